@@ -7,8 +7,8 @@ import (
 	"github.com/emmansun/gmsm/sm2"
 )
 
-// What the standards do not give: HMAC-SM3 and HKDF-SM3 values, computed with
-// both SM libraries (digest_test.go repeats it with the other one).
+// The standards give no vectors for HMAC-SM3 and HKDF-SM3. These were computed with both SM libraries (digest_test.go
+// checks them with the second one).
 const (
 	selfTestHMAC = "bd4a34077888162b210645b8ebf74b9af357303789357a27c7fc457244ebd398"
 	selfTestHKDF = "59fadf6f9c171ab4a9a57fa699cb54280bf8d322b4ebaa5eac37ea05409da88ae7e72f6ab919aa6ea21da2db17287a8a"
@@ -23,14 +23,14 @@ const (
 )
 
 func selfTestSignature() error {
-	k, err := ParsePrivateKey(known(selfTestPrivate))
+	k, err := ParsePrivateKey(decodeHex(selfTestPrivate))
 	if err != nil {
 		return err
 	}
-	if err := expect(k.Public().Bytes(), selfTestPublic); err != nil {
+	if err := expectHex(k.Public().Bytes(), selfTestPublic); err != nil {
 		return err
 	}
-	if !sm2.VerifyASN1WithSM2(k.pub.key, []byte(selfTestDefaultID), []byte("message digest"), known(selfTestSig)) {
+	if !sm2.VerifyASN1WithSM2(k.pub.key, []byte(selfTestDefaultID), []byte("message digest"), decodeHex(selfTestSig)) {
 		return errSelfTest
 	}
 	sig, err := k.Sign("self-test", []byte("message digest"))
@@ -49,11 +49,11 @@ func selfTestSignature() error {
 
 // GB/T 32918.5-2017 annex C: C1 || C3 || C2.
 func selfTestDecryption() error {
-	k, err := ParsePrivateKey(known(selfTestPrivate))
+	k, err := ParsePrivateKey(decodeHex(selfTestPrivate))
 	if err != nil {
 		return err
 	}
-	ct := known("0404ebfc718e8d1798620432268e77feb6415e2ede0e073c0f4f640ecd2e149a73e858f9d81e5430a57b36daab8f950a3c64e6ee6a63094d99283aff767e124df0" +
+	ct := decodeHex("0404ebfc718e8d1798620432268e77feb6415e2ede0e073c0f4f640ecd2e149a73e858f9d81e5430a57b36daab8f950a3c64e6ee6a63094d99283aff767e124df0" +
 		"59983c18f809e262923c53aec295d30383b54e39d609d160afcb1908d0bd8766" +
 		"21886ca989ca9c7d58087307ca93092d651efa")
 	pt, err := k.Decrypt(ct)
@@ -67,7 +67,8 @@ func selfTestDecryption() error {
 	return nil
 }
 
-// GB/T 32918.5-2017 annex B: both sides reach the printed 128-bit key.
+// selfTestExchange follows GB/T 32918.5-2017 annex B: both sides must derive the published 128-bit key. dA and dB are
+// the static keys of the parties A and B, and rA and rB their ephemeral keys.
 func selfTestExchange() error {
 	const wantKey = "6c89347354de2484c60b4ab1fde4c6e5"
 	scalars := []string{
@@ -79,11 +80,15 @@ func selfTestExchange() error {
 	var k [4]*ecdh.PrivateKey
 	for i, s := range scalars {
 		var err error
-		if k[i], err = ecdh.P256().NewPrivateKey(known(s)); err != nil {
+		k[i], err = ecdh.P256().NewPrivateKey(decodeHex(s))
+		if err != nil {
 			return err
 		}
 	}
-	dA, rA, dB, rB := k[0], k[1], k[2], k[3]
+	dA := k[0]
+	rA := k[1]
+	dB := k[2]
+	rB := k[3]
 	u, err := dA.SM2MQV(rA, dB.PublicKey(), rB.PublicKey())
 	if err != nil {
 		return err
@@ -100,7 +105,7 @@ func selfTestExchange() error {
 	if err != nil {
 		return err
 	}
-	return expect(key, wantKey)
+	return expectHex(key, wantKey)
 }
 
 func selfTestSealer() error {

@@ -24,24 +24,33 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// acting puts the name of whoever holds the local socket on what is proposed in ctx.
-func (n *Node) acting(ctx context.Context, uid int) context.Context {
+// WithOperator returns a context whose proposals are audited under the name of the local user with this ID.
+func (n *Node) WithOperator(ctx context.Context, uid int) context.Context {
 	name := "uid " + strconv.Itoa(uid)
 	if u, err := osuser.LookupId(strconv.Itoa(uid)); err == nil {
 		name = u.Username
 	}
-	return n.Recorder.By(ctx, ledger.Actor{Type: ledger.ActorOperator, Number: uint32(uid)}, name+" at "+n.Config.Node)
+	return n.Recorder.WithActor(ctx, ledger.Actor{Type: ledger.ActorOperator, Number: uint32(uid)},
+		name+" at "+n.Config.Node)
 }
 
-func ownCertificates(c config.Console) ca.Own {
+// ownCertificates returns the console certificates and keys that the operator has configured.
+func ownCertificates(console config.Console) ca.Own {
 	return ca.Own{
-		Certificate: c.Certificate, Key: c.Key, SigningCertificate: c.TLCP.SigningCertificate, SigningKey: c.TLCP.SigningKey,
-		EncryptionCertificate: c.TLCP.EncryptionCertificate, EncryptionKey: c.TLCP.EncryptionKey,
-		Passphrase: func() ([]byte, error) { return config.ReadSecret("console.passphrase_file", c.PassphraseFile) },
+		Certificate:           console.Certificate,
+		Key:                   console.Key,
+		SigningCertificate:    console.TLCP.SigningCertificate,
+		SigningKey:            console.TLCP.SigningKey,
+		EncryptionCertificate: console.TLCP.EncryptionCertificate,
+		EncryptionKey:         console.TLCP.EncryptionKey,
+		Passphrase: func() ([]byte, error) {
+			return config.ReadSecret("console.passphrase_file", console.PassphraseFile)
+		},
 	}
 }
 
-// accounts is the module of users, approvals, the audit recorder and the console's certificates. Their routes are the router's own.
+// accounts is the module for users, approvals, the audit recorder and the console's certificates. Their routes are
+// built into the router.
 type accounts struct{ n *Node }
 
 // Spec implements module.Module.
@@ -57,53 +66,96 @@ func (a accounts) Spec() module.Spec {
 func (n *Node) openAccounts(*module.Host) error {
 	log := n.Log.With("part", "people")
 	n.Recorder = audit.NewRecorder(audit.Config{
-		Ledger: n.Table(schema.TableAudit), ReadOnly: n.Cluster.ReadOnly, NewID: n.Intake.NewID, Seal: n.records.Reader.SealActor,
-		Spool: func(r journal.Record) bool { return n.Intake.Offer(ingest.Record{Class: wire.ClassAudit, Record: r}) },
+		Ledger:   n.Table(schema.TableAudit),
+		ReadOnly: n.Cluster.ReadOnly,
+		NewID:    n.Intake.NewID,
+		Seal:     n.records.Reader.SealActor,
+		Spool: func(r journal.Record) bool {
+			return n.Intake.Offer(ingest.Record{Class: wire.ClassAudit, Record: r})
+		},
 	})
-	n.People = user.New(user.Config{
-		Ledger: n.Table(schema.TableUsers), Sealer: n.Cred.Sealer, Issuer: n.SiteName(), Rules: user.DefaultRules(), Settle: n.Settle, Logger: log, KiB: n.opt.hashKiB,
-		Documents: n.Documents(), Site: n.Site, Signer: n.Signer(), Trust: n.Cred.Trust, Tree: &n.Lineage, Audit: n.Recorder, ReadOnly: n.Cluster.ReadOnly,
+	n.Users = user.New(user.Config{
+		Ledger:        n.Table(schema.TableUsers),
+		Sealer:        n.Cred.Sealer,
+		Issuer:        n.SiteName(),
+		Rules:         user.DefaultRules(),
+		WaitApplied:   n.WaitApplied,
+		Logger:        log,
+		HashMemoryKiB: n.opt.PasswordHashKiB,
+		Documents:     n.Documents(),
+		Site:          n.Site,
+		Signer:        n.Signer(),
+		Trust:         n.Cred.Trust,
+		Tree:          &n.Lineage,
+		Audit:         n.Recorder,
+		ReadOnly:      n.Cluster.ReadOnly,
 	})
-	n.Gauge("fengsui_account_numbers_used", "Account numbers of this site that are taken, or were skipped after a restore.", n.People.NumbersUsed)
+	n.Gauge("fengsui_account_numbers_used",
+		"Account numbers of this site that are taken, or were skipped after a restore.", n.Users.NumbersUsed)
 	c := n.Config.Console
 	n.CA = ca.New(ca.Config{
-		Ledger: n.Table(schema.TableRoot), Sealer: n.Cred.Sealer, Site: n.SiteName(), Names: c.Names, Settle: n.Settle, Own: ownCertificates(c), Clock: n.Clock,
+		Ledger:      n.Table(schema.TableRoot),
+		Sealer:      n.Cred.Sealer,
+		Site:        n.SiteName(),
+		Names:       c.Names,
+		WaitApplied: n.WaitApplied,
+		Own:         ownCertificates(c),
+		Clock:       n.Clock,
 	})
 	if err := n.CA.Check(); err != nil {
 		return err
 	}
+	// Services start in ascending Order and stop in reverse. Why gives the reason for a service's Order, and Budget
+	// limits the time that it may take to stop.
 	n.Lifecycle.Add(
 		lifecycle.Service{
 			Name: "audit", Order: 390, Budget: 4 * time.Second, Run: n.Recorder.Run, Restart: true,
 			Why: "no more requests, and ledger and spool still take the last lines",
 		},
-		lifecycle.Service{Name: "people", Order: 400, Budget: time.Second, Run: n.People.Run, Restart: true, Why: "it proposes"},
+		lifecycle.Service{
+			Name:    "people",
+			Order:   400,
+			Budget:  time.Second,
+			Run:     n.Users.Run,
+			Restart: true,
+			// The service proposes ledger commands, so it needs the ledger to be running.
+			Why: "it proposes",
+		},
 	)
 	return nil
 }
 
-// actingPerson puts the name of somebody who has logged in on what is proposed in ctx.
-func (n *Node) actingPerson(ctx context.Context, s *user.Session) context.Context {
-	now := *s
-	if c := api.CallerOf(ctx); c != nil && c.From.IsValid() { // where this call comes from, not where the session began
-		now.From = c.From.String()
+// WithUser returns a context whose proposals are audited under the name of the session's user.
+func (n *Node) WithUser(ctx context.Context, s *user.Session) context.Context {
+	session := *s
+	// the address of this call, not the one where the session began
+	if c := api.CallerOf(ctx); c != nil && c.From.IsValid() {
+		session.From = c.From.String()
 	}
-	return n.Recorder.Person(ctx, &now)
+	return n.Recorder.WithUserActor(ctx, &session)
 }
 
-func (n *Node) requests() *approval.Service {
-	return &approval.Service{Ledger: n.Table(schema.TableRequests), Sealer: n.Cred.Sealer, Settle: n.Settle}
+func (n *Node) approvalService() *approval.Service {
+	return &approval.Service{Ledger: n.Table(schema.TableRequests), Sealer: n.Cred.Sealer, WaitApplied: n.WaitApplied}
 }
 
-// rescued raises an alert when the node's operator has reset an account. The line in the audit climbs too, but only auditors read that: this is also
-// what taking over an administrator looks like, and those on duty above should see it tonight.
-func (n *Node) rescued(a *user.Account) {
+// alertAccountReset raises an alert when the node's operator has reset an account. The audit entry is forwarded upward
+// too, but only auditors read it. A takeover of an administrator's account looks the same, so the staff on duty above
+// should see it promptly.
+func (n *Node) alertAccountReset(a *user.Account) {
 	now := time.Now()
 	class, r, err := alertcodec.AlertRecord(&alert.Alert{
-		ID: n.Intake.NewID(), Time: now, Detector: "audit", Rule: "account-reset", Severity: 1, Entity: fmt.Sprintf("account:%d", a.Number),
-		Msg: "An account of the console was reset at the node's command line", Metadata: map[string][]string{"title_zh": {"控制台账号在节点命令行上被重置"}},
+		ID:       n.Intake.NewID(),
+		Time:     now,
+		Detector: "audit",
+		Rule:     "account-reset",
+		Severity: 1,
+		Entity:   fmt.Sprintf("account:%d", a.Number),
+		Msg:      "An account of the console was reset at the node's command line",
+		Metadata: map[string][]string{"title_zh": {"控制台账号在节点命令行上被重置"}},
 	}, n.Site, n.Config.Node, now)
 	if err != nil || !n.Intake.Offer(ingest.Record{Class: class, Record: r}) {
-		n.Log.Error("the sites above learn of a reset from the audit alone: its alert was not taken", "account", a.Number, "error", err)
+		n.Log.Error("the alert for an account reset was not queued: higher sites will see the reset only in the audit log",
+			"account", a.Number, "error", err)
 	}
 }

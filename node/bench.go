@@ -25,19 +25,19 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// LedgerBenchmark says what BenchLedger fills a site with.
+// LedgerBenchmark configures BenchLedger.
 type LedgerBenchmark struct {
 	Records  int
 	Dir      string // emptied afterwards by the caller
-	Capture  string // whose alerts are varied
+	Capture  string // packet capture whose alerts serve as templates
 	Rules    []byte
 	Progress func(step string)
 }
 
-// LedgerFigures is what it finds. Times are in seconds unless the name says otherwise.
-type LedgerFigures struct {
+// LedgerResults holds the measurements of BenchLedger. Times are in seconds unless the name says otherwise.
+type LedgerResults struct {
 	Records         int     `json:"records"`
-	Templates       int     `json:"templates"` // alerts the sensor made, of which the records are variations
+	Templates       int     `json:"templates"` // alerts raised by the sensor; the records are variations of them
 	AppendPerSecond float64 `json:"append_per_second"`
 	StateBytes      int64   `json:"state_db_bytes"` // the file never shrinks, so this is its peak
 	Segments        uint64  `json:"segments"`
@@ -47,12 +47,16 @@ type LedgerFigures struct {
 	Snapshot        float64 `json:"snapshot"`
 	SnapshotBytes   int64   `json:"snapshot_bytes"`
 	Restart         float64 `json:"restart_to_serving"`
-	ResidentBytes   int64   `json:"resident_bytes"`      // when all is quiet
-	ResidentMost    int64   `json:"resident_most_bytes"` // the peak under load
-	QuietP99        float64 `json:"commit_p99_quiet_ms"`
-	SealingP99      float64 `json:"commit_p99_sealing_ms"`
-	NewNodeVotes    float64 `json:"new_node_votes"`
-	NewNodeWhole    float64 `json:"new_node_has_all_segments"`
+	ResidentBytes   int64   `json:"resident_bytes"`      // when idle
+	ResidentPeak    int64   `json:"resident_most_bytes"` // the peak under load
+	// IdleP99 and ArchivingP99 are the 99th percentiles of commit latency in milliseconds, on an idle node and while
+	// records are being archived.
+	IdleP99      float64 `json:"commit_p99_quiet_ms"`
+	ArchivingP99 float64 `json:"commit_p99_sealing_ms"`
+	// NewNodeVotes and NewNodeHasAllSegments are the times until an added node is a voting member, and until it holds
+	// every segment.
+	NewNodeVotes          float64 `json:"new_node_votes"`
+	NewNodeHasAllSegments float64 `json:"new_node_has_all_segments"`
 }
 
 // bench is a site under measurement.
@@ -61,110 +65,116 @@ type bench struct {
 	ctx       context.Context
 	templates []journal.Record // still encoded: decoded, they would take more memory than the node that is measured
 	n         *Node
-	out       LedgerFigures
+	out       LedgerResults
 }
 
-// BenchLedger fills a site of one node with alerts, no two alike, and measures it: a real node, on a real disk, over the real way into the ledger.
-func BenchLedger(ctx context.Context, b LedgerBenchmark) (*LedgerFigures, error) {
-	m := &bench{LedgerBenchmark: b, ctx: ctx}
-	m.out.Records = b.Records
+// BenchLedger fills a single-node site with distinct alerts and measures it. It uses a real node, a real disk and the
+// real write path of the ledger.
+func BenchLedger(ctx context.Context, cfg LedgerBenchmark) (*LedgerResults, error) {
+	be := &bench{LedgerBenchmark: cfg, ctx: ctx}
+	be.out.Records = cfg.Records
 	for _, step := range []struct {
 		name string
 		do   func() error
 	}{
-		{"letting the sensor make alerts", m.makeTemplates},
-		{"filling the ledger", m.loaded(m.fill)},
-		{"waiting until closed runs are segments", m.loaded(m.settle)},
-		{"measuring commits, quiet and while runs are sealed", m.loaded(m.commits)},
-		{"measuring the state", m.state},
-		{"restarting", m.restart},
-		{"adding a node", m.join},
+		{"letting the sensor make alerts", be.makeTemplates},
+		{"filling the ledger", be.withPeakMemory(be.fillLedger)},
+		{"waiting until closed runs are segments", be.withPeakMemory(be.waitForSegments)},
+		{"measuring commits, quiet and while runs are sealed", be.withPeakMemory(be.measureCommits)},
+		{"measuring the state", be.measureState},
+		{"restarting", be.measureRestart},
+		{"adding a node", be.measureJoin},
 	} {
-		b.Progress(step.name)
+		cfg.Progress(step.name)
 		if err := step.do(); err != nil {
-			return nil, errors.Join(fmt.Errorf("%s: %w", step.name, err), m.stop())
+			return nil, errors.Join(fmt.Errorf("%s: %w", step.name, err), be.stop())
 		}
 	}
-	return &m.out, m.stop()
+	return &be.out, be.stop()
 }
 
-// loaded makes a step count towards the peak of memory.
-func (m *bench) loaded(step func() error) func() error {
+// withPeakMemory wraps a step so that it counts towards the peak memory use.
+func (be *bench) withPeakMemory(step func() error) func() error {
 	return func() error {
 		peak, err := resident.Peak(step)
-		m.out.ResidentMost = max(m.out.ResidentMost, peak)
+		be.out.ResidentPeak = max(be.out.ResidentPeak, peak)
 		return err
 	}
 }
 
-// begin starts a node in a directory of its own.
-func (m *bench) begin(dir, name, token string) (*Node, error) {
+// initNode sets up and starts a node in its own directory.
+func (be *bench) initNode(dir, name, token string) (*Node, error) {
 	port, err := net.ListenPacket("udp", "127.0.0.1:0")
 	if err != nil {
 		return nil, err
 	}
 	cfg := *config.Default()
-	cfg.Site, cfg.Node, cfg.Data, cfg.Listen = "440106", name, filepath.Join(m.Dir, dir), port.LocalAddr().String()
+	cfg.Site = "440106"
+	cfg.Node = name
+	cfg.Data = filepath.Join(be.Dir, dir)
+	cfg.Listen = port.LocalAddr().String()
 	cfg.FoldWindow = 0
 	if err := port.Close(); err != nil {
 		return nil, err
 	}
-	if err := Init(m.ctx, cfg, InitOptions{Token: token, NoBuiltin: true}); err != nil {
+	if err := Init(be.ctx, cfg, InitOptions{Token: token, NoBuiltin: true}); err != nil {
 		return nil, err
 	}
-	return run(cfg)
+	return startBenchNode(cfg)
 }
 
-func run(cfg config.Config) (*Node, error) {
-	n, err := open(&cfg, Options{Logger: slog.New(slog.DiscardHandler), Version: "bench"})
+func startBenchNode(cfg config.Config) (*Node, error) {
+	n, err := Open(&cfg, Options{Logger: slog.New(slog.DiscardHandler), Version: "bench"})
 	if err != nil {
-		return nil, errors.Join(err, n.stop())
+		return nil, errors.Join(err, n.Stop())
 	}
-	n.start()
+	n.Start()
 	return n, nil
 }
 
-func (m *bench) stop() error {
-	if m.n == nil {
+func (be *bench) stop() error {
+	if be.n == nil {
 		return nil
 	}
-	n := m.n
-	m.n = nil
-	return n.stop()
+	n := be.n
+	be.n = nil
+	return n.Stop()
 }
 
-// until asks again and again.
-func (m *bench) until(f func() (bool, error)) error {
+// pollUntil calls f until it returns true or an error.
+func (be *bench) pollUntil(f func() (bool, error)) error {
 	for {
 		if done, err := f(); done || err != nil {
 			return err
 		}
 		select {
-		case <-m.ctx.Done():
-			return context.Cause(m.ctx)
+		case <-be.ctx.Done():
+			return context.Cause(be.ctx)
 		case <-time.After(10 * time.Millisecond):
 		}
 	}
 }
 
-// makeTemplates replays the capture in a site of its own, whose rules must not count as the measured one's memory.
-func (m *bench) makeTemplates() (err error) {
-	if m.n, err = m.begin("sensor", "n1", ""); err != nil {
+// makeTemplates replays the capture in a separate site, so that the rules do not count towards the memory of the
+// measured site.
+func (be *bench) makeTemplates() (err error) {
+	be.n, err = be.initNode("sensor", "n1", "")
+	if err != nil {
 		return err
 	}
-	n := m.n
-	if err := m.until(func() (bool, error) { return n.Cluster.IsLeader(), nil }); err != nil {
+	n := be.n
+	if err := be.pollUntil(func() (bool, error) { return n.Cluster.IsLeader(), nil }); err != nil {
 		return err
 	}
-	if _, err := n.policy.Issue(m.ctx, api.PolicyRequest{Kind: "ruleset", Name: "bench", Body: m.Rules}); err != nil {
+	if _, err := n.policy.Issue(be.ctx, api.PolicyRequest{Kind: "ruleset", Name: "bench", Body: be.Rules}); err != nil {
 		return err
 	}
-	if err := m.until(func() (bool, error) { return n.detection.Status().Signatures > 0, nil }); err != nil {
+	if err := be.pollUntil(func() (bool, error) { return n.detection.Status().Signatures > 0, nil }); err != nil {
 		return err
 	}
-	job, err := n.sensor.Service.Start(m.ctx, api.ReplayRequest{Path: m.Capture})
+	job, err := n.sensor.Service.Start(be.ctx, api.ReplayRequest{Path: be.Capture})
 	if err == nil {
-		job, err = n.sensor.Service.Wait(m.ctx, job.ID)
+		job, err = n.sensor.Service.Wait(be.ctx, job.ID)
 	}
 	if err != nil {
 		return err
@@ -173,7 +183,7 @@ func (m *bench) makeTemplates() (err error) {
 		return fmt.Errorf("the replay is %s: %s", job.State, job.Error)
 	}
 	for _, class := range []wire.Class{wire.ClassAlert, wire.ClassAlarm} {
-		entries, err := n.entries(class)
+		entries, err := n.Entries(class)
 		if err != nil {
 			return err
 		}
@@ -182,50 +192,56 @@ func (m *bench) makeTemplates() (err error) {
 			if err != nil {
 				return err
 			}
-			m.templates = append(m.templates, records...)
+			be.templates = append(be.templates, records...)
 		}
 	}
-	m.out.Templates, m.Rules = len(m.templates), nil
-	if len(m.templates) == 0 {
+	be.out.Templates = len(be.templates)
+	be.Rules = nil
+	if len(be.templates) == 0 {
 		return errors.New("the rules find nothing in the capture")
 	}
-	err = m.stop()
-	runtime.GC() // what the sensor has put into pools outlives one collection
+	err = be.stop()
+	runtime.GC() // objects that the sensor put into pools survive one garbage collection
 	debug.FreeOSMemory()
 	return err
 }
 
-// producer forms batches as a node does that has much to say.
+// producer generates batches as a busy node does.
 type producer struct {
-	m       *bench
-	random  *rand.Rand
-	process journal.Process
-	ids     *journal.IDs
-	number  map[wire.Class]uint64
+	bench           *bench
+	random          *rand.Rand
+	process         journal.Process
+	ids             *journal.IDs
+	lastBatchNumber map[wire.Class]uint64
 }
 
-func (m *bench) producer(seed uint64) *producer {
+func (be *bench) newProducer(seed uint64) *producer {
 	p := journal.NewProcess(time.Now())
-	return &producer{m, rand.New(rand.NewPCG(seed, 1)), p, journal.NewIDs(p), map[wire.Class]uint64{}}
+	return &producer{be, rand.New(rand.NewPCG(seed, 1)), p, journal.NewIDs(p), map[wire.Class]uint64{}}
 }
 
-// record varies an alert of the sensor: another time, other hosts, ports and flow.
-func (p *producer) record(t *journal.Record) (journal.Record, error) {
-	what, errWhat := alertcodec.DecodeAlert(t.Type, t.Parts[0].Data)
-	who, errWho := alertcodec.DecodeAlert(t.Type, t.Parts[1].Data)
-	if err := errors.Join(errWhat, errWho); err != nil {
+// record returns a variation of a template alert, with a different time, hosts, ports and flow. An alert record has two
+// parts: journal.TagEvent describes the event, and journal.TagParties the parties involved.
+func (p *producer) record(template *journal.Record) (journal.Record, error) {
+	details, errDetails := alertcodec.DecodeAlert(template.Type, template.Parts[0].Data)
+	parties, errParties := alertcodec.DecodeAlert(template.Type, template.Parts[1].Data)
+	if err := errors.Join(errDetails, errParties); err != nil {
 		return journal.Record{}, err
 	}
 	now := time.Now().UnixNano()
 	id := p.ids.Next()
-	what.Id, what.Detected, what.Timestamp, what.First, what.Last = id[:], now, now-int64(p.random.IntN(1e9)), 0, 0
-	who.FlowId, who.SrcPort = p.random.Uint64(), uint32(1024+p.random.IntN(64000))
-	who.SrcIp, who.DestIp = []byte{10, byte(p.random.IntN(4)), byte(p.random.IntN(256)), byte(p.random.IntN(256))}, []byte{198, 51, 100, byte(p.random.IntN(256))}
-	r := journal.Record{ID: id, At: what.Timestamp, Level: t.Level, Type: t.Type}
+	// The alert gets a new ID, is detected now, occurred within the last second, and has no First or Last time.
+	details.Id, details.Detected, details.Timestamp, details.First, details.Last = id[:], now,
+		now-int64(p.random.IntN(1e9)), 0, 0
+	parties.FlowId, parties.SrcPort = p.random.Uint64(), uint32(1024+p.random.IntN(64000))
+	parties.SrcIp, parties.DestIp = []byte{
+		10, byte(p.random.IntN(4)), byte(p.random.IntN(256)), byte(p.random.IntN(256)),
+	}, []byte{198, 51, 100, byte(p.random.IntN(256))}
+	r := journal.Record{ID: id, At: details.Timestamp, Level: template.Level, Type: template.Type}
 	for _, part := range []struct {
 		tag   journal.Tag
 		alert *wire.Alert
-	}{{journal.What, what}, {journal.Who, who}} {
+	}{{journal.TagEvent, details}, {journal.TagParties, parties}} {
 		b, err := alertcodec.EncodeAlert(part.alert)
 		if err != nil {
 			return r, err
@@ -235,39 +251,46 @@ func (p *producer) record(t *journal.Record) (journal.Record, error) {
 	return r, nil
 }
 
-// batch forms one batch of one class.
+// batch returns one encrypted and encoded batch with size records of a class.
 func (p *producer) batch(class wire.Class, size int) ([]byte, error) {
 	list := make([]journal.Record, 0, size)
 	for len(list) < size {
-		r, err := p.record(&p.m.templates[p.random.IntN(len(p.m.templates))])
+		r, err := p.record(&p.bench.templates[p.random.IntN(len(p.bench.templates))])
 		if err != nil {
 			return nil, err
 		}
 		list = append(list, r)
 	}
-	n := p.m.n
+	n := p.bench.n
 	b, err := n.Codec.Form(list)
 	if err != nil {
 		return nil, err
 	}
-	p.number[class]++
-	f := journal.Formed{Origin: n.Site, Class: class, Process: p.process, Number: p.number[class], Outline: b.Outline, Sealed: b.Seal(n.Cred.Sealer, class)}
+	p.lastBatchNumber[class]++
+	f := journal.Formed{
+		Origin:  n.Site,
+		Class:   class,
+		Process: p.process,
+		Number:  p.lastBatchNumber[class],
+		Outline: b.Outline,
+		Sealed:  b.Seal(n.Cred.Sealer, class),
+	}
 	return f.Encode(), nil
 }
 
 const (
-	benchBatch   = 256 // records
-	benchGroup   = 4   // batches a proposal
+	benchBatch   = 256 // records per batch
+	benchGroup   = 4   // batches per proposal
 	benchWorkers = 3
 )
 
-// pour commits so many records, as fast as the site takes them.
-func (m *bench) pour(records int, seed uint64) error {
+// commitRecords commits the given number of records, as fast as the site accepts them.
+func (be *bench) commitRecords(records int, seed uint64) error {
 	var workers sync.WaitGroup
-	faults := make(chan error, benchWorkers)
+	errs := make(chan error, benchWorkers)
 	for w := range benchWorkers {
 		workers.Go(func() {
-			p := m.producer(seed + uint64(w))
+			p := be.newProducer(seed + uint64(w))
 			left := records / benchWorkers
 			if w < records%benchWorkers {
 				left++
@@ -281,15 +304,17 @@ func (m *bench) pour(records int, seed uint64) error {
 					size := min(left, benchBatch)
 					b, err := p.batch(wire.ClassAlert, size)
 					if err != nil {
-						faults <- err
+						errs <- err
 						return
 					}
-					group, left = append(group, b), left-size
+					group = append(group, b)
+					left = left - size
 				}
+				// AppendOwn may take only the first batches, and returns one answer for each that it took.
 				for len(group) > 0 {
-					answers, err := m.n.mesh.AppendOwn(m.ctx, group)
+					answers, err := be.n.mesh.AppendOwn(be.ctx, group)
 					if err != nil {
-						faults <- err
+						errs <- err
 						return
 					}
 					group = group[len(answers):]
@@ -298,109 +323,120 @@ func (m *bench) pour(records int, seed uint64) error {
 		})
 	}
 	workers.Wait()
-	close(faults)
-	return <-faults
+	close(errs)
+	return <-errs
 }
 
-func (m *bench) fill() (err error) {
-	if m.n, err = m.begin("ledger", "n1", ""); err != nil {
+func (be *bench) fillLedger() (err error) {
+	be.n, err = be.initNode("ledger", "n1", "")
+	if err != nil {
 		return err
 	}
-	if err := m.until(func() (bool, error) { return m.n.Cluster.IsLeader(), nil }); err != nil {
+	if err := be.pollUntil(func() (bool, error) { return be.n.Cluster.IsLeader(), nil }); err != nil {
 		return err
 	}
 	start := time.Now()
-	for done := 0; done < m.Records; {
-		part := min(m.Records-done, max(m.Records/10, 1<<18))
-		if err := m.pour(part, uint64(done)); err != nil {
+	for done := 0; done < be.Records; {
+		part := min(be.Records-done, max(be.Records/10, 1<<18))
+		if err := be.commitRecords(part, uint64(done)); err != nil {
 			return err
 		}
 		done += part
-		m.Progress(fmt.Sprintf("  %d records after %v, %d MB resident", done, time.Since(start).Round(time.Second), resident.Bytes()>>20))
+		be.Progress(fmt.Sprintf("  %d records after %v, %d MB resident", done, time.Since(start).Round(time.Second),
+			resident.Bytes()>>20))
 	}
-	m.out.AppendPerSecond = float64(m.Records) / time.Since(start).Seconds()
+	be.out.AppendPerSecond = float64(be.Records) / time.Since(start).Seconds()
 	return nil
 }
 
-// settle waits until no closed run is in the state.
-func (m *bench) settle() error {
-	return m.until(func() (bool, error) {
-		s := m.n.History.Stats()
-		return s.Waiting == 0 && m.n.closedRuns() == 0, nil
+// waitForSegments waits until every closed run (a full range of journal entries) has been archived from the state to a
+// segment file.
+func (be *bench) waitForSegments() error {
+	return be.pollUntil(func() (bool, error) {
+		s := be.n.History.Stats()
+		return s.Waiting == 0 && be.n.ClosedRuns() == 0, nil
 	})
 }
 
-// commits measures single alerts, one after the other: while nothing else happens, and while a run is written, held and dropped.
-func (m *bench) commits() error {
-	p := m.producer(1 << 40)
-	probe := func(while func(i int) bool) (p99 float64, err error) {
-		var took []float64
-		for i := 0; while(i); i++ {
+// measureCommits measures the commit latency of single alerts in sequence, both on an idle node and while a run is
+// being archived.
+func (be *bench) measureCommits() error {
+	// The large seeds here and below differ from those that fillLedger has used.
+	p := be.newProducer(1 << 40)
+	probe := func(more func(i int) bool) (p99 float64, err error) {
+		var latenciesMs []float64
+		for i := 0; more(i); i++ {
 			b, err := p.batch(wire.ClassAlarm, 1)
 			if err != nil {
 				return 0, err
 			}
 			start := time.Now()
-			if _, err := m.n.mesh.AppendOwn(m.ctx, [][]byte{b}); err != nil {
+			if _, err := be.n.mesh.AppendOwn(be.ctx, [][]byte{b}); err != nil {
 				return 0, err
 			}
-			took = append(took, float64(time.Since(start).Microseconds())/1000)
+			latenciesMs = append(latenciesMs, float64(time.Since(start).Microseconds())/1000)
 			select {
-			case <-m.ctx.Done():
-				return 0, context.Cause(m.ctx)
+			case <-be.ctx.Done():
+				return 0, context.Cause(be.ctx)
 			case <-time.After(2 * time.Millisecond):
 			}
 		}
-		slices.Sort(took)
-		return took[len(took)*99/100], nil
+		slices.Sort(latenciesMs)
+		return latenciesMs[len(latenciesMs)*99/100], nil
 	}
-	var quiet, sealing []float64
-	for round := range 3 { // by turns: the machine's other work falls on both
-		q, err := probe(func(i int) bool { return i < 400 })
+	var idle, archiving []float64
+	for round := range 3 { // alternate, so that other load on the machine affects both
+		idleP99, err := probe(func(i int) bool { return i < 400 })
 		if err != nil {
 			return err
 		}
-		if err := m.pour(journal.RunRecordsMax, uint64(1<<41+round)); err != nil { // closes one run
+		if err := be.commitRecords(journal.RunRecordsMax, uint64(1<<41+round)); err != nil { // closes one run
 			return err
 		}
-		s, err := probe(func(i int) bool { return i == 0 || m.n.closedRuns() > 0 })
+		archivingP99, err := probe(func(i int) bool { return i == 0 || be.n.ClosedRuns() > 0 })
 		if err != nil {
 			return err
 		}
-		quiet, sealing = append(quiet, q), append(sealing, s)
+		idle = append(idle, idleP99)
+		archiving = append(archiving, archivingP99)
 	}
-	slices.Sort(quiet)
-	slices.Sort(sealing)
-	m.out.QuietP99, m.out.SealingP99 = quiet[len(quiet)/2], sealing[len(sealing)/2]
+	slices.Sort(idle)
+	slices.Sort(archiving)
+	be.out.IdleP99 = idle[len(idle)/2]
+	be.out.ArchivingP99 = archiving[len(archiving)/2]
 	return nil
 }
 
-func (m *bench) state() error {
-	info, err := os.Stat(filepath.Join(m.n.Config.Data, format.StateDir, "state.db"))
+// measureState measures the size of the state and the segments, the size and duration of a snapshot, and the idle
+// memory use.
+func (be *bench) measureState() error {
+	info, err := os.Stat(filepath.Join(be.n.Config.Data, format.StateDir, "state.db"))
 	if err != nil {
 		return err
 	}
-	m.out.StateBytes = info.Size()
-	runs, err := m.n.mesh.Runs()
+	be.out.StateBytes = info.Size()
+	runs, err := be.n.mesh.Runs()
 	if err != nil {
 		return err
 	}
 	for _, r := range runs {
+		// A run (a range of journal entries) is Sealed once it has been written to a segment file.
 		if r.Sealed {
-			m.out.Segments++
-			m.out.SegmentRecords += r.Records
-			m.out.SegmentBytes += r.Size
+			be.out.Segments++
+			be.out.SegmentRecords += r.Records
+			be.out.SegmentBytes += r.Size
 		}
 	}
-	m.out.BytesPerRecord = float64(m.out.SegmentBytes) / float64(max(m.out.SegmentRecords, 1))
+	be.out.BytesPerRecord = float64(be.out.SegmentBytes) / float64(max(be.out.SegmentRecords, 1))
 	count := &byteCount{}
 	start := time.Now()
-	if _, err := m.n.mesh.State.Copy(count); err != nil {
+	if _, err := be.n.mesh.State.Copy(count); err != nil {
 		return err
 	}
-	m.out.Snapshot, m.out.SnapshotBytes = time.Since(start).Seconds(), count.n
+	be.out.Snapshot = time.Since(start).Seconds()
+	be.out.SnapshotBytes = count.n
 	debug.FreeOSMemory()
-	m.out.ResidentBytes = resident.Bytes()
+	be.out.ResidentBytes = resident.Bytes()
 	return nil
 }
 
@@ -413,54 +449,86 @@ func (c *byteCount) Write(p []byte) (int, error) {
 
 var _ io.Writer = (*byteCount)(nil)
 
-// restart stops the node and measures until a new one has committed an alert and shown the newest.
-func (m *bench) restart() error {
-	cfg := *m.n.Config
-	if err := m.stop(); err != nil {
+// measureRestart stops the node, and measures the time until a new one has committed an alert and listed the newest
+// alerts.
+func (be *bench) measureRestart() error {
+	cfg := *be.n.Config
+	if err := be.stop(); err != nil {
 		return err
 	}
 	start := time.Now()
-	n, err := run(cfg)
+	n, err := startBenchNode(cfg)
 	if err != nil {
 		return err
 	}
-	m.n = n
-	b, err := m.producer(1<<42).batch(wire.ClassAlarm, 1)
+	be.n = n
+	b, err := be.newProducer(1<<42).batch(wire.ClassAlarm, 1)
 	if err != nil {
 		return err
 	}
-	if err := m.until(func() (bool, error) {
-		_, err := n.mesh.AppendOwn(m.ctx, [][]byte{b})
+	if err := be.pollUntil(func() (bool, error) {
+		_, err := n.mesh.AppendOwn(be.ctx, [][]byte{b})
 		return err == nil, nil
 	}); err != nil {
 		return err
 	}
-	if _, err := n.records.Reader.Alerts(m.ctx, api.AlertFilter{Newest: true, Limit: 10}); err != nil {
+	if _, err := n.records.Reader.Alerts(be.ctx, api.AlertFilter{Newest: true, Limit: 10}); err != nil {
 		return err
 	}
-	m.out.Restart = time.Since(start).Seconds()
+	be.out.Restart = time.Since(start).Seconds()
 	return nil
 }
 
-// join adds a second node and measures until it votes, and until it holds all segments.
-func (m *bench) join() error {
-	invite, err := m.n.tree.Invite(m.ctx, api.InviteRequest{Purpose: "node", Name: "n2", TTL: time.Hour})
+// measureJoin adds a second node, and measures the time until it votes and until it holds all segments.
+func (be *bench) measureJoin() error {
+	invite, err := be.n.tree.Invite(be.ctx, api.InviteRequest{Purpose: "node", Name: "n2", TTL: time.Hour})
 	if err != nil {
 		return err
 	}
 	start := time.Now()
-	second, err := m.begin("second", "n2", invite.Token)
+	second, err := be.initNode("second", "n2", invite.Token)
 	if err != nil {
 		return err
 	}
-	err = m.until(func() (bool, error) { return second.mesh.IsMember(), nil })
-	m.out.NewNodeVotes = time.Since(start).Seconds()
+	err = be.pollUntil(func() (bool, error) { return second.mesh.IsMember(), nil })
+	be.out.NewNodeVotes = time.Since(start).Seconds()
 	if err == nil {
-		err = m.until(func() (bool, error) {
+		err = be.pollUntil(func() (bool, error) {
 			runs, err := second.mesh.Runs()
-			return err == nil && !slices.ContainsFunc(runs, func(r *journal.Run) bool { return r.Sealed && !slices.Contains(r.Holders, "n2") }), err
+			return err == nil &&
+				!slices.ContainsFunc(runs, func(r *journal.Run) bool {
+					return r.Sealed && !slices.Contains(r.Holders, "n2")
+				}), err
 		})
-		m.out.NewNodeWhole = time.Since(start).Seconds()
+		be.out.NewNodeHasAllSegments = time.Since(start).Seconds()
 	}
-	return errors.Join(err, second.stop())
+	return errors.Join(err, second.Stop())
+}
+
+// AlertSource produces any number of distinct alerts, modelled on those that the sensor raises for a capture.
+type AlertSource struct{ bench bench }
+
+// NewAlertSource runs the sensor over the benchmark's capture.
+func NewAlertSource(ctx context.Context, b LedgerBenchmark) (*AlertSource, error) {
+	source := &AlertSource{bench{LedgerBenchmark: b, ctx: ctx}}
+	return source, source.bench.makeTemplates()
+}
+
+// Fill commits this many alerts to a node's ledger. Each seed gives other alerts.
+func (s *AlertSource) Fill(n *Node, records int, seed uint64) error {
+	s.bench.n = n
+	return s.bench.commitRecords(records, seed)
+}
+
+// NewGenerator returns a function that makes the next alert record for a node.
+func (s *AlertSource) NewGenerator(n *Node, seed uint64) func() (journal.Record, error) {
+	s.bench.n = n
+	p := s.bench.newProducer(seed)
+	templates := s.bench.templates
+	next := 0
+	return func() (journal.Record, error) {
+		template := &templates[next%len(templates)]
+		next++
+		return p.record(template)
+	}
 }

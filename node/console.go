@@ -15,18 +15,25 @@ import (
 	"fengsui/node/infra/telemetry"
 )
 
-// openConsole listens for people, if this node has a console.
+// openConsole opens the web console's listener, if one is configured.
 func (n *Node) openConsole() error {
 	c, log := n.Config.Console, n.Log.With("part", "people")
 	if c.Listen == "" {
 		return nil
 	}
 	cfg := console.Config{
-		Listen: c.Listen, Rate: c.Rate, API: n.handler(log), People: n.People, Acting: n.actingPerson, Console: console.Pages(), Logger: log,
-		Platform: n.tree.Platforms.Owner,
+		Listen:           c.Listen,
+		Rate:             c.Rate,
+		API:              n.Handler(log),
+		Users:            n.Users,
+		WithActor:        n.WithUser,
+		Console:          console.Pages(),
+		Logger:           log,
+		PlatformForToken: n.tree.Hooks.Platforms.Owner,
 	}
 	if !c.Plain {
-		cfg.TLS, cfg.TLCP = n.CA.Lazy(), n.CA.Identity
+		cfg.TLS = n.CA.LazyTLS()
+		cfg.TLCP = n.CA.Identity
 	}
 	cfg.SkipClientCertificates = c.SkipClientCertificates
 	if c.ClientAuthorities != "" {
@@ -42,17 +49,19 @@ func (n *Node) openConsole() error {
 		}
 	}
 	for _, text := range c.Clients {
-		p, err := network(text)
+		p, err := parseClientNetwork(text)
 		if err != nil {
 			return err
 		}
 		cfg.Clients = append(cfg.Clients, p)
 	}
 	var err error
-	if n.console, err = console.Open(cfg); err != nil {
+	n.console, err = console.Open(cfg)
+	if err != nil {
 		return err
 	}
-	n.watchConsole()
+	n.registerConsoleTelemetry()
+	// Services stop in descending Order, and Why gives the reason for this one's.
 	n.Lifecycle.Add(lifecycle.Service{
 		Name: "console", Order: 510, Budget: 4 * time.Second, Run: n.console.Run, Close: n.console.Close,
 		Why: "people are told at once instead of waiting for an answer",
@@ -60,12 +69,16 @@ func (n *Node) openConsole() error {
 	return nil
 }
 
-// watchConsole publishes whom the console turns away, and when its certificates end.
-func (n *Node) watchConsole() {
+// registerConsoleTelemetry adds the metric of refused clients, and the health check for the expiry of the console's
+// certificates.
+func (n *Node) registerConsoleTelemetry() {
 	refusals := n.console.Refusals
 	n.Health.Add("console", n.checkConsole)
 	n.AddFamily(telemetry.Family{
-		Name: "fengsui_console_refused_total", Help: "Connections and calls that the console turned away.", Kind: telemetry.Counter, Labels: []string{"reason"},
+		Name:   "fengsui_console_refused_total",
+		Help:   "Connections and calls that the console turned away.",
+		Kind:   telemetry.Counter,
+		Labels: []string{"reason"},
 		Read: func(emit func(float64, ...string)) {
 			for reason, count := range refusals() {
 				emit(float64(count), reason)
@@ -77,7 +90,7 @@ func (n *Node) watchConsole() {
 func (n *Node) checkConsole(context.Context) (telemetry.State, string) {
 	var texts []string
 	for _, notice := range n.CA.Notices(time.Now()) {
-		if notice.Ended {
+		if notice.Expired {
 			return telemetry.Failing, notice.Text
 		}
 		texts = append(texts, notice.Text)
@@ -88,7 +101,7 @@ func (n *Node) checkConsole(context.Context) (telemetry.State, string) {
 	return telemetry.OK, ""
 }
 
-func network(text string) (netip.Prefix, error) {
+func parseClientNetwork(text string) (netip.Prefix, error) {
 	if a, err := netip.ParseAddr(text); err == nil {
 		return a.Prefix(a.BitLen())
 	}

@@ -13,26 +13,29 @@ import (
 	"fengsui/node/site/damagemod"
 )
 
-func (n *Node) takeCredentials() error {
+func (n *Node) loadCredentials() error {
 	pass, err := n.Config.Passphrase()
 	if err != nil {
 		return err
 	}
-	if n.Cred, err = damagemod.Credentials(n.Inventory, n.Config, pass); err != nil {
+	n.Cred, err = damagemod.Credentials(n.Inventory, n.Config, pass)
+	if err != nil {
 		return err
 	}
 	m := n.Cred.Member
 	if m.Site != n.Site || m.Node != n.Config.Node {
-		return fmt.Errorf("the data directory %s belongs to %s/%s, the configuration says %s/%s", n.Config.Data, m.Site, m.Node, n.Site, n.Config.Node)
+		return fmt.Errorf("the data directory %s belongs to %s/%s, the configuration says %s/%s", n.Config.Data,
+			m.Site, m.Node, n.Site, n.Config.Node)
 	}
 	n.Inventory.Trust()
-	n.renew(time.Now())
+	n.renewCertificateIfDue(time.Now())
 	return n.checkClock()
 }
 
-// renew issues the node's certificate anew when that is due. Where it cannot, the present one stays, and the next look tries again.
-func (n *Node) renew(now time.Time) {
-	if !n.Cred.Due(now) {
+// renewCertificateIfDue renews the node's certificate when that is due. On failure the current one stays, and the next
+// check tries again.
+func (n *Node) renewCertificateIfDue(now time.Time) {
+	if !n.Cred.RenewalDue(now) {
 		return
 	}
 	if err := n.Cred.Renew(now); err != nil {
@@ -42,12 +45,15 @@ func (n *Node) renew(now time.Time) {
 	n.Log.Info("the node's certificate was renewed", "until", n.Cred.Certificate().NotAfter())
 }
 
-// checkClock finds a clock that stands before everything this node was ever given; handshakes would fail one by one without saying so.
+// checkClock detects a clock that is earlier than the validity of the node's certificates. Otherwise every handshake
+// would fail without naming the cause.
 func (n *Node) checkClock() error {
 	now := time.Now()
 	_, err := n.Cred.Trust.Verify(n.Cred.Chain(), now)
+	// A site below the top may start with an expired certificate, so that it can ask its parent for a renewal.
 	if errors.Is(err, identity.ErrExpired) && !n.Cred.IsTop() {
-		n.Log.Warn("the site's certificate has lapsed: the parent is asked to renew it, and does nothing else for this site until then", "clock", beijing.Stamp(now))
+		n.Log.Warn("the site's certificate has lapsed: the parent is asked to renew it, and does nothing else for this site until then",
+			"clock", beijing.Stamp(now))
 		return nil
 	}
 	if err != nil {
@@ -59,7 +65,8 @@ func (n *Node) checkClock() error {
 	return nil
 }
 
-// renewLoop keeps the node's certificate good. It looks often: the clock may be set meanwhile, in either direction.
+// renewLoop keeps the node's certificate valid. It checks often, because the clock may be changed in either direction
+// at any time.
 func (n *Node) renewLoop(ctx context.Context) error {
 	tick := time.NewTicker(time.Minute)
 	defer tick.Stop()
@@ -68,21 +75,22 @@ func (n *Node) renewLoop(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-tick.C:
-			n.renew(time.Now())
+			n.renewCertificateIfDue(time.Now())
 		}
 	}
 }
 
-// certificateWarn is how long before its end a certificate that was not renewed is a worry.
-const certificateWarn = 20 * 24 * time.Hour
+// certificateExpiryWarning is how long before its expiry an unrenewed certificate degrades the node's health.
+const certificateExpiryWarning = 20 * 24 * time.Hour
 
 func (n *Node) checkCertificate(context.Context) (telemetry.State, string) {
 	left := time.Until(n.Cred.Certificate().NotAfter())
 	switch {
 	case left < 0:
 		return telemetry.Failing, "the node's certificate has ended: is the clock right?"
-	case left < certificateWarn:
-		return telemetry.Degraded, fmt.Sprintf("the node's certificate ends in %d days and was not renewed", int(left.Hours()/24))
+	case left < certificateExpiryWarning:
+		return telemetry.Degraded, fmt.Sprintf("the node's certificate ends in %d days and was not renewed",
+			int(left.Hours()/24))
 	}
 	return telemetry.OK, ""
 }

@@ -19,21 +19,22 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// InitOptions say how a data directory is set up.
+// InitOptions configures Init.
 type InitOptions struct {
-	Token    string // of an invitation; "" makes a topmost site
+	Token    string // invitation token; "" creates a top site
 	Version  string // of the program
 	Logger   *slog.Logger
-	Progress func(step string) // one line a step; nil = nobody watches
-	Recovery func(key string)  // shows the recovery key of a new site to a person, who must keep it; nil = none is made
+	Progress func(step string) // called with one line per step; may be nil
+	// shows a new site's recovery key to the operator, who must keep it; nil = no key is created
+	Recovery func(key string)
 
-	NoBuiltin bool // a new site is only offered built-in detection
+	NoBuiltin bool // built-in detection is only offered to a new site, not enabled
 
-	socket net.PacketConn // to ask the parent with, instead of a UDP socket: see Options
+	Socket net.PacketConn // as in Options; used to contact the parent
 }
 
-// Init sets up cfg.Data: keys, certificates, and the place in the tree. With a token it waits for the inviting site's decision until ctx ends. It
-// may be run again after any interruption and goes on where it stopped.
+// Init sets up cfg.Data with keys, certificates and the site's position in the tree. With a token it waits for the
+// inviting site's decision until ctx ends. It can be run again after any interruption, and resumes where it stopped.
 func Init(ctx context.Context, cfg config.Config, opt InitOptions) error {
 	if err := gmcrypto.SelfTest(); err != nil {
 		return fmt.Errorf("check the cryptography: %w", err)
@@ -46,14 +47,23 @@ func Init(ctx context.Context, cfg config.Config, opt InitOptions) error {
 		return err
 	}
 	c := enrol.Config{
-		Dir: cfg.Data, Site: identity.Site(cfg.Site), Name: cfg.Name, Node: cfg.Node, Passphrase: pass, Logger: opt.Logger, Progress: opt.Progress,
-		Socket: opt.socket, Recovery: opt.Recovery, Release: opt.Version, Existing: func() (enrol.Existing, error) { return existingSite(&cfg) },
+		Dir:        cfg.Data,
+		Site:       identity.Site(cfg.Site),
+		Name:       cfg.Name,
+		Node:       cfg.Node,
+		Passphrase: pass,
+		Logger:     opt.Logger,
+		Progress:   opt.Progress,
+		Socket:     opt.Socket,
+		Recovery:   opt.Recovery,
+		Release:    opt.Version,
+		Existing:   func() (enrol.Existing, error) { return existingSite(&cfg) },
 	}
 	if cfg.Advertise != "" {
 		c.Advertise = []string{cfg.Advertise}
 	}
 	if opt.Token == "" && cfg.Probe {
-		return errors.New("a probe watches for a site above it: give that site's token with --invite")
+		return errors.New("a probe requires a parent site: give that site's token with --invite")
 	}
 	if !opt.NoBuiltin {
 		c.Begin = func() error { return builtin.MarkNewSite(cfg.Data) }
@@ -64,7 +74,7 @@ func Init(ctx context.Context, cfg config.Config, opt InitOptions) error {
 		err = enrol.Join(ctx, c, opt.Token, cfg.Parent.Via)
 	}
 	if err != nil {
-		return explain(&cfg, err)
+		return explainError(&cfg, err)
 	}
 	return format.Mark(cfg.Data)
 }
@@ -79,10 +89,17 @@ func migrateData(cfg *config.Config, log *slog.Logger) error {
 	if err != nil {
 		return err
 	}
-	return migrate.Run(migrate.Config{Dir: cfg.Data, Site: identity.Site(cfg.Site), Passphrase: pass, Tables: tables, Logger: log})
+	return migrate.Run(migrate.Config{
+		Dir:        cfg.Data,
+		Site:       identity.Site(cfg.Site),
+		Passphrase: pass,
+		Tables:     tables,
+		Logger:     log,
+	})
 }
 
-// lockAndMigrate does the same for a command that works on a stopped node. A directory that does not exist needs nothing.
+// lockAndMigrate locks and migrates the data directory, for a command that works on a stopped node, and then unlocks
+// it. It does nothing if the directory does not exist or already has the current format.
 func lockAndMigrate(cfg *config.Config, log *slog.Logger) error {
 	if declared, err := format.Of(cfg.Data); err != nil || declared == format.Current {
 		return err

@@ -9,10 +9,10 @@ import (
 	"fengsui/node/feature/assets/assetsmod"
 	"fengsui/node/feature/cloud/cloudmod"
 	"fengsui/node/feature/datasec/datasecmod"
-	"fengsui/node/feature/decoy/decoymod"
 	"fengsui/node/feature/doctor/doctormod"
 	"fengsui/node/feature/filescan/filescanmod"
 	"fengsui/node/feature/handback/handbackmod"
+	"fengsui/node/feature/honeypot/honeypotmod"
 	"fengsui/node/feature/hosts/hostsmod"
 	"fengsui/node/feature/response/responsemod"
 	"fengsui/node/feature/storecatalog/storecatalogmod"
@@ -51,10 +51,10 @@ import (
 	"fengsui/node/soc/triage/triagemod"
 )
 
-// assemble makes a node's modules, in the order in which they open: site, siem, soc, features.
+// assemble creates a node's modules, in the order in which they open: site, siem, soc, features.
 func assemble(opt Options) *Node {
 	n := &Node{opt: opt}
-	n.mesh = add(n, mesh.New(tables, mesh.Options{Raft: n.opt.raft, Retry: n.opt.retry, Socket: n.opt.socket}))
+	n.mesh = add(n, mesh.New(tables, mesh.Options{Raft: n.opt.Raft, Retry: n.opt.LedgerRetry, Socket: n.opt.Socket}))
 	n.storage = add(n, storagemod.New(n.mesh))
 	n.damage = add(n, damagemod.New(n.mesh, n.storage))
 	add(n, clockmod.New(n.mesh))
@@ -74,35 +74,38 @@ func assemble(opt Options) *Node {
 	n.events = add(n, eventsmod.New(n.mesh, masks, n.records))
 	n.detection = add(n, detectionmod.New(n.mesh, n.tree, n.policy, n.settings, addresses))
 	n.sensor = add(n, sensormod.New(n.tree, n.policy, masks, n.settings, addresses, n.events, n.detection))
-	n.events.Raise = n.sensor.Raise
-	n.collector = add(n, collectormod.New(n.mesh, n.policy, masks, n.settings, addresses, n.events, n.detection, n.sensor))
+	n.collector = add(n,
+		collectormod.New(n.mesh, n.policy, masks, n.settings, addresses, n.events, n.detection, n.sensor))
 	search := add(n, searchmod.New(n.tree, n.policy, masks, n.records, n.events))
 	n.forward = add(n, forwardmod.New(masks, n.records, n.events))
 
 	dispatch := add(n, dispatchmod.New(masks, n.records, addresses))
-	triage := add(n, triagemod.New(n.mesh, n.tree, n.policy, masks, n.records, addresses, n.events, n.detection, n.sensor, dispatch))
+	triage := add(n, triagemod.New(n.mesh, n.tree, n.policy, masks, n.records, addresses, n.events, n.detection,
+		n.sensor, dispatch))
 	cases := add(n, casesmod.New(n.tree, n.policy, masks, n.records, dispatch, triage))
 	add(n, planmod.New())
 	add(n, exchangemod.New(cases))
 	reports := add(n, reportmod.New(n.tree, dispatch, triage, cases))
 	add(n, dashboardmod.New(n.tree, n.policy, n.records, dispatch))
 
-	intel := add(n, threatintelmod.New(n.tree, n.policy, n.events, n.detection, n.sensor, dispatch, masks, n.records, triage, cases))
-	add(n, updatesmod.New(n.tree, n.policy, n.sensor, intel))
-	assets := add(n, assetsmod.New(n.policy, addresses, n.events, n.detection, n.sensor, dispatch, triage, cases))
+	intel := add(n, threatintelmod.New(n.tree, n.policy, n.events, n.detection, dispatch, masks, n.records,
+		triage, cases))
+	add(n, updatesmod.New(n.tree, n.policy, intel))
+	assets := add(n, assetsmod.New(n.policy, addresses, n.events, n.detection, dispatch, triage, cases))
 	vulns := add(n, vulnmgmtmod.New(n.policy, addresses, n.detection, dispatch, triage, cases, intel, assets))
-	reports.Risk = vulns
-	add(n, cloudmod.New(n.records, addresses, n.events, n.detection, n.sensor, n.collector, dispatch, assets))
-	add(n, websitemod.New(n.tree, n.policy, addresses, n.sensor, intel, vulns))
+	reports.Hooks.Risk = vulns
+	add(n, cloudmod.New(n.records, addresses, n.events, n.detection, n.collector, dispatch, assets))
+	add(n, websitemod.New(n.tree, n.policy, addresses, intel, vulns))
 	files := add(n, filescanmod.New(n.policy, n.sensor))
-	data := add(n, datasecmod.New(n.policy, n.detection, n.sensor, triage, vulns))
+	data := add(n, datasecmod.New(n.policy, n.detection, triage, vulns))
 	add(n, appauditmod.New(n.policy, masks, n.records, n.detection, search, dispatch, cases, assets, data))
 	add(n, agentmod.New())
-	hosts := add(n, hostsmod.New(n.mesh, n.tree, n.sensor, n.collector, assets, vulns, files))
-	add(n, responsemod.New(n.tree, n.policy, n.records, n.sensor, dispatch, triage, cases, hosts))
-	add(n, decoymod.New(n.mesh, n.sensor, dispatch, cases))
+	hosts := add(n, hostsmod.New(n.mesh, n.tree, n.collector, assets, vulns, files))
+	add(n, responsemod.New(n.tree, n.policy, n.records, dispatch, triage, cases, hosts))
+	add(n, honeypotmod.New(n.mesh, dispatch, cases))
 	add(n, handbackmod.New(n.tree, backups, n.records, dispatch, assets, hosts))
-	n.doctor = add(n, doctormod.New(n.mesh, n.storage, n.tree, n.policy, n.records, addresses, n.detection, n.sensor, n.collector, dispatch, intel, n.events, status{n}))
+	n.doctor = add(n, doctormod.New(n.mesh, n.storage, n.tree, n.policy, n.records, addresses, n.detection, n.sensor,
+		n.collector, dispatch, intel, n.events, status{n}))
 	add(n, storecatalogmod.New(n.records, search, cases, intel, assets, vulns, n.doctor))
 	return n
 }
@@ -131,7 +134,8 @@ func (n *Node) routes(r *api.Router) {
 // Specs describes the modules without opening any.
 func Specs() []module.Spec { return assemble(Options{}).specs() }
 
-// Routes declares the routes of all modules, for the OpenAPI document. Nothing stands behind them.
+// Routes declares the routes of all modules, for the OpenAPI document. The modules are not opened, so the routes cannot
+// be called.
 func Routes(r *api.Router) { assemble(Options{}).routes(r) }
 
 // tables lists every table of a site's replicated state.

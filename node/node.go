@@ -1,9 +1,9 @@
-// Package node assembles the modules into one node of one site, starts it and stops it.
+// Package node assembles the modules into one node of a site, and starts and stops it.
 //
-// modules.go lists the modules, and start.go opens them. The rest is what concerns the whole node: status, reload, accounts, the console's listener,
-// setting up and restoring a data directory, and the ledger benchmark.
+// modules.go lists the modules, and start.go opens them. The other files handle the node as a whole: status, reload,
+// accounts, the console's listener, setting up and restoring a data directory, and the ledger benchmark.
 //
-// Concurrency: Run owns every goroutine a node has, and returns when all have ended.
+// Concurrency: Run owns all goroutines of a node, and returns when they have all ended.
 package node
 
 import (
@@ -17,6 +17,7 @@ import (
 
 	"fengsui/deploy/upgrade"
 	"fengsui/federation/cluster"
+	"fengsui/node/api"
 	"fengsui/node/config"
 	"fengsui/node/console"
 	"fengsui/node/feature/doctor/doctormod"
@@ -36,21 +37,26 @@ import (
 	"fengsui/node/site/tree"
 )
 
-// Options are what the program gives a node besides its configuration.
+// Options holds a node's settings that do not come from the configuration file.
 type Options struct {
 	Logger  *slog.Logger // nil = discard
 	Version string       // of the program
-	Engine  []string     // starts this program as the engine of an event store; nil = this node keeps no events
-	Ready   func()       // called once everything has started; nil = nobody waits
-	Process *Process     // nil = the node is a part of another program
+	// command line that starts this program as the event store's engine; nil = this node stores no events
+	Engine  []string
+	Ready   func()   // called once everything has started; may be nil
+	Process *Process // nil = the node is embedded in another program
 
-	raft    func(*cluster.Config) // changes how the site agrees; nil = the defaults. Tests make elections shorter and files smaller
-	retry   time.Duration         // first pause before a failed ledger is taken up again; zero = the default
-	hashKiB uint32                // memory that checking a password takes; zero = the default
-	socket  net.PacketConn        // instead of a UDP socket: a node of a simulated network, which has no local API either
+	// The remaining options are for tests. A zero value selects the default.
+
+	Raft            func(*cluster.Config) // changes Raft's settings, for shorter elections and smaller files
+	LedgerRetry     time.Duration         // first delay before a failed ledger is opened again
+	PasswordHashKiB uint32                // memory for hashing a password
+	// a simulated network in place of the UDP socket; the node then has no local API
+	Socket net.PacketConn
 }
 
-// Node is one process of one site. Every node of a site runs all modules; only the uplink to the parent runs on the leader alone.
+// Node is one process of one site. Every node of a site runs all modules; only the uplink to the parent runs on the
+// leader alone.
 type Node struct {
 	*module.Host
 	opt       Options
@@ -58,7 +64,7 @@ type Node struct {
 	reloading sync.Mutex
 	console   *console.Server // nil when not configured
 
-	// The modules that status, reload and the benchmark ask.
+	// The modules that status, reload and the benchmark use.
 	mesh      *mesh.Mesh
 	storage   *storagemod.Module
 	damage    *damagemod.Module
@@ -75,14 +81,14 @@ type Node struct {
 	doctor    *doctormod.Module
 }
 
-// Run runs the node that cfg.Data holds until ctx ends, then stops it in order and returns nil, or what went wrong while stopping. An error before
-// that is why the node could not start, or could not go on; nothing accepted is lost by it.
+// Run runs the node in cfg.Data until ctx ends, then shuts it down in order and returns any error from the shutdown. If
+// it returns earlier, the error says why the node could not start or continue; no accepted data is lost in that case.
 func Run(ctx context.Context, cfg config.Config, opt Options) error {
-	n, err := open(&cfg, opt)
+	n, err := Open(&cfg, opt)
 	if err != nil {
-		return explain(&cfg, errors.Join(err, n.stop()))
+		return explainError(&cfg, errors.Join(err, n.Stop()))
 	}
-	n.start()
+	n.Start()
 	n.Log.Info("the node has started", "node", cfg.Site+"/"+cfg.Node, "version", opt.Version, "pid", os.Getpid())
 	defer n.Log.Info("the node has stopped", "node", cfg.Site+"/"+cfg.Node, "version", opt.Version)
 	if opt.Ready != nil {
@@ -91,10 +97,16 @@ func Run(ctx context.Context, cfg config.Config, opt Options) error {
 	select {
 	case <-ctx.Done():
 		err = nil
-	case err = <-n.Lifecycle.Broken:
+	case err = <-n.Lifecycle.Failed:
 		if !errors.Is(err, upgrade.ErrSwitch) {
 			n.Log.Error("a part of the node cannot go on: stopping", "error", err)
 		}
 	}
-	return explain(&cfg, errors.Join(err, n.stop()))
+	return explainError(&cfg, errors.Join(err, n.Stop()))
 }
+
+// Modules returns the node's modules, in the order in which they were opened.
+func (n *Node) Modules() []module.Module { return n.modules }
+
+// StatusSource returns the source of the node's status and health, as the API sees it.
+func (n *Node) StatusSource() api.Node { return status{n} }

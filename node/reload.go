@@ -20,7 +20,8 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// Process is what a node gets that has a process to itself. Only such a one reloads, makes planned backups, and is upgraded: Run then returns upgrade.ErrSwitch.
+// Process holds the hooks of a node that runs in its own process. Only such a node reloads its configuration, makes
+// scheduled backups and can be upgraded; for an upgrade, Run returns upgrade.ErrSwitch.
 type Process struct {
 	Load   func() (*config.Config, error) // reads the configuration again
 	Level  *slog.LevelVar                 // of the logger
@@ -32,7 +33,7 @@ func CheckConfig(cfg *config.Config) error {
 	if err := format.Check(cfg.Data); err != nil {
 		return err
 	}
-	if missing := cfg.Missing(); len(missing) > 0 {
+	if missing := cfg.MissingFiles(); len(missing) > 0 {
 		return missing
 	}
 	var errs [6]error
@@ -47,10 +48,12 @@ func CheckConfig(cfg *config.Config) error {
 	return errors.Join(errs[:]...)
 }
 
-// reload takes over what needs no restart. A configuration with any mistake changes nothing.
+// reload rereads the configuration and applies the changes that need no restart. An invalid configuration changes
+// nothing.
 func (n *Node) reload() (config.Reloaded, error) {
 	if n.opt.Process == nil {
-		return config.Reloaded{}, api.Problemf(api.CodeRefused, "", "this node was not started from a configuration file")
+		return config.Reloaded{}, api.Problemf(api.CodeRefused,
+			"", "this node was not started from a configuration file")
 	}
 	n.reloading.Lock()
 	defer n.reloading.Unlock()
@@ -58,23 +61,24 @@ func (n *Node) reload() (config.Reloaded, error) {
 	if err == nil {
 		err = CheckConfig(next)
 	}
-	was := n.Live.Load()
-	var now *config.Config
+	previous := n.Live.Load()
+	var updated *config.Config
 	var r config.Reloaded
 	if err == nil {
-		now, r = was.Reload(next, n.Started)
-		r.Failed, err = n.settings.Manager.Reload(context.Background(), now)
+		updated, r = previous.Reload(next, n.Started)
+		r.Failed, err = n.settings.Manager.Reload(context.Background(), updated)
 	}
 	if err != nil {
-		n.Log.Error("the configuration is refused: the node goes on as it was", "error", err)
-		return config.Reloaded{}, api.Problemf(api.CodeRefused, "the node goes on as it was", "%v", err)
+		n.Log.Error("the configuration was rejected: the node keeps its previous configuration", "error", err)
+		return config.Reloaded{}, api.Problemf(api.CodeRefused, "the node keeps its previous configuration", "%v", err)
 	}
-	n.Live.Store(now)
-	n.Log.Info("the configuration was read again", "applied", strings.Join(r.Applied, ","), "needs_restart", strings.Join(r.Restart, ","))
-	if g := now.Governor; g != was.Governor { // else what `uplink limit` has set stays
-		n.sensor.Governor.Bucket().Set(governor.Limits{Link: g.Link, Upward: g.Upward}.Rate())
+	n.Live.Store(updated)
+	n.Log.Info("the configuration was read again", "applied", strings.Join(r.Applied, ","),
+		"needs_restart", strings.Join(r.Restart, ","))
+	if g := updated.Governor; g != previous.Governor { // otherwise keep the limit set by `uplink limit`
+		n.sensor.Governor.Bucket().Set(governor.Limits{Link: g.Link, UploadPercent: g.Upward}.Rate())
 	}
-	return r, n.opt.Process.Level.UnmarshalText([]byte(now.Log.Level))
+	return r, n.opt.Process.Level.UnmarshalText([]byte(updated.Log.Level))
 }
 
 func (n *Node) reloadOnHangup(ctx context.Context) error {
@@ -83,18 +87,24 @@ func (n *Node) reloadOnHangup(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-n.opt.Process.Hangup:
-			_, _ = n.reload() // it has told the log
+			_, _ = n.reload() // reload has logged the error
 		}
 	}
 }
 
-func (n *Node) watchMachine() {
+func (n *Node) registerMachineMetrics() {
 	n.AddFamily(telemetry.Family{
-		Name: "fengsui_node_info", Help: "Which node this is, and the version it runs.", Kind: telemetry.Gauge, Labels: []string{"site", "node", "version"},
-		Read: func(emit func(float64, ...string)) { emit(1, n.Config.Site, n.Config.Node, n.Version) },
+		Name:   "fengsui_node_info",
+		Help:   "Which node this is, and the version it runs.",
+		Kind:   telemetry.Gauge,
+		Labels: []string{"site", "node", "version"},
+		Read:   func(emit func(float64, ...string)) { emit(1, n.Config.Site, n.Config.Node, n.Version) },
 	})
 	n.AddFamily(telemetry.Family{
-		Name: "fengsui_health", Help: "State of a health check: 0 ok, 1 degraded, 2 failing.", Kind: telemetry.Gauge, Labels: []string{"check"},
+		Name:   "fengsui_health",
+		Help:   "State of a health check: 0 ok, 1 degraded, 2 failing.",
+		Kind:   telemetry.Gauge,
+		Labels: []string{"check"},
 		Read: func(emit func(float64, ...string)) {
 			for _, f := range n.Health.Report(context.Background()).Findings {
 				emit(float64(f.State), f.Name)
@@ -102,16 +112,20 @@ func (n *Node) watchMachine() {
 		},
 	})
 	n.Gauge("fengsui_disk_free_bytes", "Free on the disk of the data directory.", func() uint64 {
-		free, _ := durable.FreeSpace(n.Config.Data) // the health check says why not
+		free, _ := durable.FreeSpace(n.Config.Data) // the health check reports the error
 		return free
 	})
 }
 
-// fitLimits settles the limits for this machine and publishes their use.
-func (n *Node) fitLimits() error {
-	self, _ := governor.Self()() // what cannot be read is 0, and gives the largest defaults
+// initLimits computes the limits for this machine and registers the metrics of their use.
+func (n *Node) initLimits() error {
+	// Self returns a function that samples the resources of this process.
+	self, _ := governor.Self()() // unreadable values are 0, which gives the largest defaults
 	volume, _ := durable.VolumeSize(n.Config.Data)
-	n.Limits = limits.NewSet(n.Config.Limits.Settable, limits.Machine{Memory: int64(self.Memory), Volume: int64(volume)})
+	n.Limits = limits.NewSet(n.Config.Limits.Settable, limits.Machine{
+		Memory: int64(self.Memory),
+		Volume: int64(volume),
+	})
 	publish := func(f telemetry.Family, value func(limits.Use) float64) {
 		f.Read = func(emit func(float64, ...string)) {
 			for _, u := range n.Limits.Uses() {
@@ -120,18 +134,39 @@ func (n *Node) fitLimits() error {
 		}
 		n.AddFamily(f)
 	}
-	publish(telemetry.Family{Name: "fengsui_limit_used", Help: "Items or bytes that count toward a key of limits.", Kind: telemetry.Gauge, Labels: []string{"limit"}},
+	publish(telemetry.Family{
+		Name:   "fengsui_limit_used",
+		Help:   "Items or bytes that count toward a key of limits.",
+		Kind:   telemetry.Gauge,
+		Labels: []string{"limit"},
+	},
 		func(u limits.Use) float64 { return float64(u.Used) })
-	publish(telemetry.Family{Name: "fengsui_limit_max", Help: "The value of that key in force.", Kind: telemetry.Gauge, Labels: []string{"limit"}},
-		func(u limits.Use) float64 { return float64(u.InForce) })
-	publish(telemetry.Family{Name: "fengsui_limit_lost_total", Help: "Items that were dropped or refused at that limit.", Kind: telemetry.Counter, Labels: []string{"limit"}},
+	publish(telemetry.Family{
+		Name:   "fengsui_limit_max",
+		Help:   "The value of that key in force.",
+		Kind:   telemetry.Gauge,
+		Labels: []string{"limit"},
+	},
+		func(u limits.Use) float64 { return float64(u.Effective) })
+	publish(telemetry.Family{
+		Name:   "fengsui_limit_lost_total",
+		Help:   "Items that were dropped or refused at that limit.",
+		Kind:   telemetry.Counter,
+		Labels: []string{"limit"},
+	},
 		func(u limits.Use) float64 { return float64(u.LostItems) })
 	return nil
 }
 
 func (n *Node) limitsStatus() (list []api.LimitStatus) {
 	for _, u := range n.Limits.Uses() {
-		list = append(list, api.LimitStatus{Key: u.Key, Bytes: u.Bytes, Used: u.Used, Max: u.InForce, Lost: u.LostItems})
+		list = append(list, api.LimitStatus{
+			Key:   u.Key,
+			Bytes: u.Bytes,
+			Used:  u.Used,
+			Max:   u.Effective,
+			Lost:  u.LostItems,
+		})
 	}
 	return list
 }

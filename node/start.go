@@ -31,20 +31,29 @@ import (
 
 // healthOrder is the order of the checks in a health report. Checks that it does not name come last.
 var healthOrder = []string{
-	"shelves", "topology", "backup", "ledger", "state machine", "parts", "lanes", "history", "intake", "events", "share", "parent", "capture", "enforcement",
+	"shelves", "topology", "backup", "ledger", "state machine", "parts", "lanes",
+	"history", "intake", "events", "share", "parent", "capture", "enforcement",
 	"certificate", "disk", "clock", "clock jump",
 }
 
-// open takes everything a node needs, in the order in which a mistake is cheapest to find. Nothing is accepted, sent or changed before start.
-// On an error the caller stops the returned node, which frees what it holds.
-func open(cfg *config.Config, opt Options) (*Node, error) {
+// Open acquires everything that a node needs, cheapest checks first. Nothing is accepted, sent or changed before
+// [Node.Start]. On an error, the caller must stop the returned node to release its resources.
+func Open(cfg *config.Config, opt Options) (*Node, error) {
 	if opt.Logger == nil {
 		opt.Logger = slog.New(slog.DiscardHandler)
 	}
 	n := assemble(opt)
 	n.Host = &module.Host{
-		Config: cfg, Log: opt.Logger, Site: identity.Site(cfg.Site), Version: opt.Version, Started: time.Now(), Engine: opt.Engine, Standalone: opt.Process != nil,
-		Metrics: telemetry.NewRegistry(), Health: telemetry.NewHealth(healthOrder...), Lifecycle: lifecycle.New(opt.Logger),
+		Config:     cfg,
+		Log:        opt.Logger,
+		Site:       identity.Site(cfg.Site),
+		Version:    opt.Version,
+		Started:    time.Now(),
+		Engine:     opt.Engine,
+		Standalone: opt.Process != nil,
+		Metrics:    telemetry.NewRegistry(),
+		Health:     telemetry.NewHealth(healthOrder...),
+		Lifecycle:  lifecycle.New(opt.Logger),
 	}
 	n.Live.Store(new(*cfg)) // a copy: the settings change cfg, and a reload compares with the file
 	type step struct {
@@ -52,14 +61,15 @@ func open(cfg *config.Config, opt Options) (*Node, error) {
 		do   func() error
 	}
 	steps := []step{
-		{"check the cryptography", gmcrypto.SelfTest}, // a wrong processor or binary must not touch a key
-		{"read the data's format", n.checkFormat},     // a newer release's directory is not touched, not even its lock
-		{"lock the data directory", n.takeDirectory},  // a second start must not touch a file
+		{"check the cryptography", gmcrypto.SelfTest}, // a faulty processor or binary must not touch a key
+		// a newer release's directory is not touched, not even its lock
+		{"read the data's format", n.checkFormat},
+		{"lock the data directory", n.lockDataDirectory}, // a second start must not touch a file
 		{"check the data directory", func() error { return damagemod.Inspect(n.Inventory) }},
 		{"check the clock", n.openClockGuard}, // before a migration changes the dates of the files
 		{"open the data directory", n.migrate},
-		{"open the node's credentials", n.takeCredentials},
-		{"fit the limits to the machine", n.fitLimits},
+		{"open the node's credentials", n.loadCredentials},
+		{"fit the limits to the machine", n.initLimits},
 		{"watch the node", n.openMonitor},
 	}
 	var ready []step
@@ -71,7 +81,10 @@ func open(cfg *config.Config, opt Options) (*Node, error) {
 			ready = append(ready, step{"prepare the " + s.Name, s.Ready})
 		}
 	}
-	for _, s := range slices.Concat(steps, ready, []step{{"open the console", n.openConsole}, {"open the local API", n.openAPI}}) {
+	steps = append(steps, step{"connect the modules", func() error { return module.CheckHooks(n.specs()) }})
+	for _, s := range slices.Concat(steps, ready, []step{
+		{"open the console", n.openConsole}, {"open the local API", n.openAPI},
+	}) {
 		if err := s.do(); err != nil {
 			return n, fmt.Errorf("%s: %w", s.name, err)
 		}
@@ -79,12 +92,13 @@ func open(cfg *config.Config, opt Options) (*Node, error) {
 	return n, nil
 }
 
-func (n *Node) start() { n.Lifecycle.StartAll() }
+// Start starts the services of an open node.
+func (n *Node) Start() { n.Lifecycle.StartAll() }
 
-// stop ends a node, started or not. A second call returns nil.
-func (n *Node) stop() error { return n.Lifecycle.Stop() }
+// Stop stops a node, whether or not it was started. A second call returns nil.
+func (n *Node) Stop() error { return n.Lifecycle.Stop() }
 
-func (n *Node) takeDirectory() error {
+func (n *Node) lockDataDirectory() error {
 	inventory, err := damagemod.Lock(n.Config, n.Log)
 	if errors.Is(err, os.ErrNotExist) {
 		return fmt.Errorf("%w: %s (run: fengsui node init)", enrol.ErrNotEnrolled, n.Config.Data)
@@ -106,28 +120,58 @@ func (n *Node) openClockGuard() error {
 	return nil
 }
 
+// openMonitor registers the node's own metrics, health checks and housekeeping services, and opens the metrics page if
+// one is configured. Services start in ascending Order and stop in reverse; Why gives the reason for a service's Order.
 func (n *Node) openMonitor() error {
-	n.watchMachine()
+	n.registerMachineMetrics()
 	n.countPanics()
-	n.Health.Add("parts", n.checkParts)
+	n.Health.Add("parts", n.checkServicePanics)
 	n.Health.Add("certificate", n.checkCertificate)
 	n.Health.Add("disk", n.checkDisk)
-	n.Lifecycle.Add(lifecycle.Service{Name: "certificate", Order: 60, Budget: time.Second, Run: n.renewLoop, Restart: true, Why: "handshakes use the newest certificate until the end"})
+	n.Lifecycle.Add(lifecycle.Service{
+		Name:    "certificate",
+		Order:   60,
+		Budget:  time.Second,
+		Run:     n.renewLoop,
+		Restart: true,
+		Why:     "handshakes use the newest certificate until the end",
+	})
 	if n.Standalone {
-		n.Lifecycle.Add(lifecycle.Service{Name: "reload", Order: 480, Budget: time.Second, Run: n.reloadOnHangup, Restart: true, Why: "nothing is to change any more"})
-		n.Lifecycle.Add(lifecycle.Service{Name: "memory", Order: 485, Budget: 5 * time.Second, Run: shrinkAfterStart, Why: "the other services have started"})
+		n.Lifecycle.Add(lifecycle.Service{
+			Name:    "reload",
+			Order:   480,
+			Budget:  time.Second,
+			Run:     n.reloadOnHangup,
+			Restart: true,
+			Why:     "nothing is to change any more",
+		})
+		n.Lifecycle.Add(lifecycle.Service{
+			Name:   "memory",
+			Order:  485,
+			Budget: 5 * time.Second,
+			Run:    shrinkAfterStart,
+			Why:    "the other services have started",
+		})
 	}
 	if n.Config.Metrics.Listen == "" {
 		return nil
 	}
-	page, err := telemetry.Listen(n.Config.Metrics.Listen, n.Metrics, n.Health)
+	metricsPage, err := telemetry.Listen(n.Config.Metrics.Listen, n.Metrics, n.Health)
 	if err == nil {
-		n.Lifecycle.Add(lifecycle.Service{Name: "metrics page", Order: 490, Budget: 2 * time.Second, Run: page.Run, Close: page.Close, Why: "nobody should read half a node"})
+		n.Lifecycle.Add(lifecycle.Service{
+			Name:   "metrics page",
+			Order:  490,
+			Budget: 2 * time.Second,
+			Run:    metricsPage.Run,
+			Close:  metricsPage.Close,
+			Why:    "nobody should read half a node",
+		})
 	}
 	return err
 }
 
-// shrinkAfterStart gives back the memory that only the start has needed. The first election and the replay of the log are part of that.
+// shrinkAfterStart releases the memory that was needed only during startup, which includes the first election and the
+// replay of the log.
 func shrinkAfterStart(ctx context.Context) error {
 	if task.Sleep(ctx, 5*time.Second) {
 		resident.Shrink()
@@ -136,44 +180,70 @@ func shrinkAfterStart(ctx context.Context) error {
 	return nil
 }
 
-// handler is the API with the routes of all modules. The socket and the console each get their own. It is built for the first request: its schemas
-// are more than half of the heap of an idle node.
-func (n *Node) handler(log *slog.Logger) http.Handler {
+// Handler returns the API with the routes of all modules. The local socket and the console each get their own. It is
+// built at the first request, because its schemas are more than half of an idle node's heap.
+func (n *Node) Handler(log *slog.Logger) http.Handler {
 	core := api.Core{
-		Node: status{n}, Site: n.SiteName(), People: n.People, Requests: n.requests(), Recorder: n.Recorder, Rescued: n.rescued,
-		Root: n.CA.Root, SM2: n.CA, Metrics: n.Metrics.Handler(), Reload: n.reload, Directories: n.Config.Console.Directories,
+		Node:            status{n},
+		Site:            n.SiteName(),
+		Users:           n.Users,
+		Requests:        n.approvalService(),
+		Recorder:        n.Recorder,
+		OnOperatorReset: n.alertAccountReset,
+		Root:            n.CA.Root,
+		SM2:             n.CA,
+		Metrics:         n.Metrics.Handler(),
+		Reload:          n.reload,
+		Directories:     n.Config.Console.Directories,
 	}
 	built := sync.OnceValue(func() http.Handler { return api.Handler(core, log, n.routes) })
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { built().ServeHTTP(w, r) })
 }
 
 func (n *Node) openAPI() error {
-	if n.opt.socket != nil {
+	// A node that was given its own network socket has no local API.
+	if n.opt.Socket != nil {
 		return nil
 	}
 	log := n.Log.With("part", "api")
-	server, err := api.Open(api.Config{Socket: n.Config.Socket(), Handler: n.handler(log), Logger: log, Owner: os.Geteuid(), Acting: n.acting})
+	server, err := api.Open(api.Config{
+		Socket:    n.Config.Socket(),
+		Handler:   n.Handler(log),
+		Logger:    log,
+		Owner:     os.Geteuid(),
+		WithActor: n.WithOperator,
+	})
 	if err == nil {
-		n.Lifecycle.Add(lifecycle.Service{Name: "api", Order: 520, Budget: 4 * time.Second, Run: server.Run, Close: server.Close, Why: "first of all, no new requests"})
+		n.Lifecycle.Add(lifecycle.Service{
+			Name:   "api",
+			Order:  520,
+			Budget: 4 * time.Second,
+			Run:    server.Run,
+			Close:  server.Close,
+			Why:    "first of all, no new requests",
+		})
 	}
 	return err
 }
 
-// explain turns errors whose cause an operator can see into one line that says what to do.
-func explain(cfg *config.Config, err error) error {
-	var addr *net.OpError
+// explainError rewrites errors that an operator can fix into one line that says what to do.
+func explainError(cfg *config.Config, err error) error {
+	var opErr *net.OpError
 	switch {
 	case err == nil:
 		return nil
-	case errors.As(err, &addr) && addr.Op == "listen" && addr.Net == "tcp": // the console or the metrics page, which name their own address
+	case errors.As(err, &opErr) && opErr.Op == "listen" && opErr.Net == "tcp":
+		// The error is from the console or the metrics page, and already names the address.
 		return err
 	case errors.Is(err, syscall.EADDRINUSE):
 		return fmt.Errorf("the UDP port of %s is in use: another node or program holds it (%w)", cfg.Listen, err)
 	case errors.Is(err, syscall.EADDRNOTAVAIL):
 		return fmt.Errorf("%s is not an address of this machine (%w)", cfg.Listen, err)
 	case errors.Is(err, syscall.ENOSPC):
-		return fmt.Errorf("the disk of %s is full: make room and start again, nothing accepted is lost (%w)", cfg.Data, errors.Join(durable.Room(cfg.Data, diskWarnBytes), err))
-	case errors.As(err, &addr) && errors.Is(err, syscall.EACCES):
+		return fmt.Errorf("the disk of %s is full: free up space and start again, nothing accepted is lost (%w)",
+			cfg.Data,
+			errors.Join(durable.CheckFreeSpace(cfg.Data, diskWarnBytes), err))
+	case errors.As(err, &opErr) && errors.Is(err, syscall.EACCES):
 		return fmt.Errorf("no right to listen on %s (%w)", cfg.Listen, err)
 	}
 	return err

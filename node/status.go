@@ -20,94 +20,133 @@ import (
 // status implements api.Node.
 type status struct{ *Node }
 
-// Status says what the node says about itself.
-func (n status) Status(ctx context.Context) (api.Status, error) {
-	c := n.Cred.Certificate()
-	in := n.Intake.Stats()
+// Status returns the node's status.
+func (s status) Status(ctx context.Context) (api.Status, error) {
+	cert := s.Cred.Certificate()
+	intake := s.Intake.Stats()
 	out := api.Status{
-		Version: n.Version, Site: n.Site.String(), SiteName: n.SiteName(), Node: n.Config.Node, State: "running", Started: n.Started, PID: os.Getpid(),
-		Listen: n.mesh.Link.Addr().String(), Advertise: n.mesh.Link.Advertise(), Cluster: n.mesh.Status(), Parent: n.tree.ParentStatus(),
-		Capture: n.sensor.Service.Sources(), Inputs: n.collector.InputsStatus(), Detection: n.detection.Status(),
-		Pipeline: api.PipelineStatus{Queued: in.Queued, Spooled: in.Spooled + n.storage.OldSpool.Waiting(), Exposed: in.Exposed, Committed: in.Committed, Shed: in.Shed},
-		Certificate: api.Certificate{
-			Fingerprint: c.Fingerprint().String(), NotBefore: c.NotBefore(), NotAfter: c.NotAfter(), RenewAt: n.Cred.RenewAt(),
+		Version:   s.Version,
+		Site:      s.Site.String(),
+		SiteName:  s.SiteName(),
+		Node:      s.Config.Node,
+		State:     "running",
+		Started:   s.Started,
+		PID:       os.Getpid(),
+		Listen:    s.mesh.Link.Addr().String(),
+		Advertise: s.mesh.Link.Advertise(),
+		Cluster:   s.mesh.Status(),
+		Parent:    s.tree.ParentStatus(),
+		Capture:   s.sensor.Service.Sources(),
+		Inputs:    s.collector.InputsStatus(),
+		Detection: s.detection.Status(),
+		Pipeline: api.PipelineStatus{
+			Queued:     intake.Queued,
+			Spooled:    intake.Spooled + s.storage.OldSpool.Waiting(),
+			MemoryOnly: intake.Unspooled,
+			Committed:  intake.Committed,
+			Shed:       intake.Shed,
 		},
-		Roots: tree.RootsStatus(n.Cred.Roots()),
+		Certificate: api.Certificate{
+			Fingerprint: cert.Fingerprint().String(),
+			NotBefore:   cert.NotBefore(),
+			NotAfter:    cert.NotAfter(),
+			RenewAt:     s.Cred.RenewAt(),
+		},
+		Roots: tree.RootsStatus(s.Cred.Roots()),
 	}
-	if n.console != nil {
-		out.Console = n.console.URL()
+	if s.console != nil {
+		out.Console = s.console.URL()
 		if !console.Built() {
 			out.ConsoleNote = console.NotBuilt
 		}
 	}
-	out.Load, out.Evidence, out.History, out.Events = n.sensor.LoadStatus(), n.sensor.EvidenceStatus(), n.storage.HistoryStatus(), n.events.EventsStatus()
-	out.Share, out.BlindSpots = n.forward.ShareStatus(), n.doctor.BlindSpots(ctx)
-	out.Pipeline.Alerts, out.Pipeline.Records = n.sensor.Service.Counts()
-	out.Pipeline.Folded = out.Pipeline.Alerts - min(out.Pipeline.Alerts, out.Pipeline.Records)
-	if !out.Cluster.Quorum { // for a moment at every start and change of leader; if it lasts, there is a reason
+	out.Load = s.sensor.LoadStatus()
+	out.Evidence = s.sensor.EvidenceStatus()
+	out.History = s.storage.HistoryStatus()
+	out.Events = s.events.EventsStatus()
+	out.Share = s.forward.ShareStatus()
+	out.BlindSpots = s.doctor.BlindSpots(ctx)
+	out.Pipeline.Alerts, out.Pipeline.Records = s.sensor.Service.Counts()
+	// Aggregated counts the alerts that were merged into another alert's record.
+	out.Pipeline.Aggregated = out.Pipeline.Alerts - min(out.Pipeline.Alerts, out.Pipeline.Records)
+	// A missing quorum is normal for a moment at every start and change of leader.
+	if !out.Cluster.Quorum {
 		out.State = "read-only"
 	}
-	if why := storagemod.ReadOnly(n.storage.Refusal(), in); why != "" {
-		out.State, out.ReadOnly = "read-only", why
+	if reason := storagemod.DescribeReadOnly(s.storage.Refusal(), intake); reason != "" {
+		out.State = "read-only"
+		out.ReadOnly = reason
 	}
-	out.Restarts, out.Limits = n.restarts(), n.limitsStatus()
-	out.Damage = n.damage.Losses()
-	out.Keys, out.Halted = n.tree.Keys.Fault(), n.mesh.Halted()
-	if r := n.mesh.Link.Revoked(); r != nil && (r.By == n.Site || r.By.String() == n.Parent().GetSite()) {
+	out.Restarts = s.restarts()
+	out.Limits = s.limitsStatus()
+	out.Damage = s.damage.Losses()
+	out.KeyProblem = s.tree.Keys.LastError()
+	out.HaltedStreams = s.mesh.Halted()
+	// Report a revocation of this node only if it comes from its own site or the parent.
+	if r := s.mesh.Link.Revoked(); r != nil && (r.By == s.Site || r.By.String() == s.Parent().GetSite()) {
 		out.Revoked = fmt.Sprintf("%s does not let this node in since %s", r.By, beijing.Stamp(r.At))
 	}
-	out.Clock = n.Clock.Status().Problem()
+	out.ClockProblem = s.Clock.Status().Problem()
 	return out, nil
 }
 
-// Health asks all parts how they are.
-func (n status) Health(ctx context.Context) (api.Health, error) {
-	words := map[telemetry.State]string{telemetry.OK: "ok", telemetry.Degraded: "degraded", telemetry.Failing: "failing"}
-	r := n.Host.Health.Report(ctx)
-	out := api.Health{Status: words[r.State], Checks: []api.HealthCheck{}, BlindSpots: n.doctor.BlindSpots(ctx)}
+// Health runs all health checks.
+func (s status) Health(ctx context.Context) (api.Health, error) {
+	stateNames := map[telemetry.State]string{
+		telemetry.OK:       "ok",
+		telemetry.Degraded: "degraded",
+		telemetry.Failing:  "failing",
+	}
+	r := s.Host.Health.Report(ctx)
+	out := api.Health{Status: stateNames[r.State], Checks: []api.HealthCheck{}, BlindSpots: s.doctor.BlindSpots(ctx)}
 	for _, f := range r.Findings {
-		out.Checks = append(out.Checks, api.HealthCheck{Name: f.Name, Status: words[f.State], Detail: f.Detail})
+		out.Checks = append(out.Checks, api.HealthCheck{Name: f.Name, Status: stateNames[f.State], Detail: f.Detail})
 	}
 	return out, nil
 }
 
-// restarts lists the parts that have panicked since the start. Sessions with others and log senders are parts, too.
+// restarts lists the services that have panicked since the start. Handlers of peer sessions and of log senders count as
+// services too.
 func (n *Node) restarts() (list []api.Restart) {
 	for name, p := range n.Lifecycle.Restarts() {
-		list = append(list, api.Restart{Part: name, Times: p.Times, Last: p.Last, Why: p.Why})
+		list = append(list, api.Restart{Service: name, Times: p.Count, Last: p.Last, Reason: p.LastError})
 	}
 	if times := n.mesh.Link.Stats().HandlerPanics; times > 0 {
-		list = append(list, api.Restart{Part: "sessions", Times: times, Why: "see the log"})
+		list = append(list, api.Restart{Service: "sessions", Times: times, Reason: "see the log"})
 	}
-	slices.SortFunc(list, func(a, b api.Restart) int { return strings.Compare(a.Part, b.Part) })
+	slices.SortFunc(list, func(a, b api.Restart) int { return strings.Compare(a.Service, b.Service) })
 	return list
 }
 
-func (n *Node) checkParts(context.Context) (telemetry.State, string) {
-	var words []string
+// checkServicePanics reports a degraded state if any service has panicked.
+func (n *Node) checkServicePanics(context.Context) (telemetry.State, string) {
+	var panics []string
 	for _, p := range n.restarts() {
-		words = append(words, fmt.Sprintf("%s %d times (%s)", p.Part, p.Times, p.Why))
+		panics = append(panics, fmt.Sprintf("%s %d times (%s)", p.Service, p.Times, p.Reason))
 	}
-	if len(words) == 0 {
+	if len(panics) == 0 {
 		return telemetry.OK, ""
 	}
-	return telemetry.Degraded, "panicked and went on: " + strings.Join(words, ", ") + ": report it with this node's log"
+	return telemetry.Degraded, "panicked and went on: " + strings.Join(panics, ", ") +
+		": report it with this node's log"
 }
 
-// Bounds beyond which a node is not well.
+// Thresholds of the disk health check.
 const (
 	diskWarnBytes = 1 << 30   // free on the disk of the data directory
-	diskFailBytes = 256 << 20 // below which the ledger takes nothing, unless limits.free_disk says otherwise
+	diskFailBytes = 256 << 20 // below this the ledger accepts no writes, unless limits.free_disk overrides it
 )
 
+// checkDisk checks the free disk space. Its message says how many MiB must be freed for the check to pass.
 func (n *Node) checkDisk(context.Context) (telemetry.State, string) {
 	free, err := durable.FreeSpace(n.Config.Data)
-	least := cmp.Or(uint64(n.Config.Limits.FreeBytes), diskFailBytes)
+	minFree := cmp.Or(uint64(n.Config.Limits.FreeBytes), diskFailBytes)
 	switch {
 	case err != nil:
 		return telemetry.Degraded, err.Error()
-	case free < least:
-		return telemetry.Failing, fmt.Sprintf("%d MiB free: the ledger takes nothing more; %d MiB are missing", free>>20, max(least, diskWarnBytes)>>20-free>>20)
+	case free < minFree:
+		return telemetry.Failing, fmt.Sprintf("%d MiB free: the ledger takes nothing more; %d MiB are missing",
+			free>>20, max(minFree, diskWarnBytes)>>20-free>>20)
 	case free < diskWarnBytes:
 		return telemetry.Degraded, fmt.Sprintf("%d MiB free; %d MiB are missing", free>>20, diskWarnBytes>>20-free>>20)
 	}
@@ -116,10 +155,13 @@ func (n *Node) checkDisk(context.Context) (telemetry.State, string) {
 
 func (n *Node) countPanics() {
 	n.AddFamily(telemetry.Family{
-		Name: "fengsui_part_panics_total", Help: "Panics of a part of the node; it was started again.", Kind: telemetry.Counter, Labels: []string{"part"},
+		Name:   "fengsui_part_panics_total",
+		Help:   "Panics of a part of the node; it was started again.",
+		Kind:   telemetry.Counter,
+		Labels: []string{"part"},
 		Read: func(emit func(float64, ...string)) {
 			for _, p := range n.restarts() {
-				emit(float64(p.Times), p.Part)
+				emit(float64(p.Times), p.Service)
 			}
 		},
 	})

@@ -26,8 +26,11 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// commands revoke the other nodes, and begin a new life, so that the parent never takes a new record for an old one.
-func (out *Refounded) commands(cfg *config.Config, f *fsm.FSM, reason string) (list []ledger.Command, err error) {
+// recoveryCommands returns commands that revoke the other nodes and begin a new epoch, so that the parent never
+// mistakes a new record for an old one.
+func (r *RecoveryResult) recoveryCommands(
+	cfg *config.Config, f *fsm.FSM, reason string,
+) (list []ledger.Command, err error) {
 	now := time.Now()
 	add := func(kind uint16, body []byte) {
 		c := ledger.Command{Kind: kind, Version: 1, At: now, Body: body}
@@ -35,6 +38,7 @@ func (out *Refounded) commands(cfg *config.Config, f *fsm.FSM, reason string) (l
 		list = append(list, c)
 	}
 	err = f.View(func(tx *bbolt.Tx) error {
+		// The register is the table of the site's enrolled nodes and child sites.
 		nodes, err := register.Members(tx.Bucket([]byte(schema.TableRegister)), wire.PurposeNode)
 		if err != nil {
 			return err
@@ -48,19 +52,22 @@ func (out *Refounded) commands(cfg *config.Config, f *fsm.FSM, reason string) (l
 				return err
 			}
 			add(register.KindDecide, body)
-			out.Revoked = append(out.Revoked, m.Node)
+			r.Revoked = append(r.Revoked, m.Node)
 		}
 		_, epoch, _, err := journal.Own(tx.Bucket([]byte(schema.TableJournal)))
-		add(journal.KindLife, journal.LifeBody(out.Site, epoch))
+		add(journal.KindNewEpoch, journal.NewEpochBody(r.Site, epoch))
 		return err
 	})
 	return list, err
 }
 
-// missLater notes what follows from the restored site's place in the tree.
-func (out *Refounded) missLater(f *fsm.FSM, cfg *config.Config, copied *backup.Copy, sealer *gmcrypto.Sealer) error {
-	known := nodefiles.Addresses(copied, sealer)
-	place := nodefiles.Place{Address: cmp.Or(known["advertise"], known["listen"])}
+// noteTreePosition adds to the result the consequences of the restored site's position in the tree: its parent,
+// children and other nodes.
+func (r *RecoveryResult) noteTreePosition(
+	f *fsm.FSM, cfg *config.Config, source *backup.Copy, sealer *gmcrypto.Sealer,
+) error {
+	addresses := nodefiles.Addresses(source, sealer)
+	position := nodefiles.TreePosition{Address: cmp.Or(addresses["advertise"], addresses["listen"])}
 	err := f.View(func(tx *bbolt.Tx) error {
 		b := tx.Bucket([]byte(schema.TableRegister))
 		parent, errParent := register.ParentOf(b)
@@ -68,39 +75,43 @@ func (out *Refounded) missLater(f *fsm.FSM, cfg *config.Config, copied *backup.C
 		sites, errSites := register.Members(b, wire.PurposeSite)
 		for _, m := range append(nodes, sites...) {
 			if m.State == wire.EnrolApproved && m.Purpose == wire.PurposeSite {
-				place.Children = append(place.Children, m.Site)
-			} else if m.State == wire.EnrolApproved && m.Node != copied.Node {
-				place.Others = append(place.Others, m.Node)
+				position.Children = append(position.Children, m.Site)
+			} else if m.State == wire.EnrolApproved && m.Node != source.Node {
+				position.Others = append(position.Others, m.Node)
 			}
 		}
-		place.Parent = parent.GetSite()
+		position.Parent = parent.GetSite()
 		return errors.Join(errParent, errNodes, errSites)
 	})
-	out.Parent = place.Parent
-	out.MissLater(place, cfg)
+	r.Parent = position.Parent
+	r.AddMissingSinceBackup(position, cfg)
 	return err
 }
 
-// newName makes sure that the site never had a node of that name: its key would be another.
-func newName(f *fsm.FSM, site identity.Site, node string) error {
+// checkNodeNameUnused returns an error if the site has ever had a node with that name, because the restored node would
+// have a different key.
+func checkNodeNameUnused(f *fsm.FSM, site identity.Site, node string) error {
 	return f.View(func(tx *bbolt.Tx) error {
 		m, err := register.MemberOf(tx.Bucket([]byte(schema.TableRegister)), wire.PurposeNode, site, node)
 		if err == nil && m != nil {
-			err = fmt.Errorf("%s has had a node %s: give the restored one a name of its own (node: in %s)", site, node, config.FileName)
+			err = fmt.Errorf("%s has had a node %s: give the restored one a name of its own (node: in %s)", site, node,
+				config.FileName)
 		}
 		return err
 	})
 }
 
-// entries reads a whole journal that is still in the state.
-func (n *Node) entries(class wire.Class) (all []*journal.Entry, err error) {
+// Entries returns all batches of a class that are still in the state, and not yet archived.
+func (n *Node) Entries(class wire.Class) (all []*journal.Entry, err error) {
 	err = n.Table(schema.TableJournal).View(func(b *bbolt.Bucket) error {
 		for from := uint64(1); ; {
 			page, err := journal.Read(b, class, from, 1<<20)
 			if err != nil {
 				return err
 			}
-			all, from = append(all, page.Entries...), page.Next
+			all = append(all, page.Entries...)
+			from = page.Next
+			// Away is set if the next entries are archived.
 			if page.End || page.Away != nil {
 				return nil
 			}
@@ -109,10 +120,12 @@ func (n *Node) entries(class wire.Class) (all []*journal.Entry, err error) {
 	return all, err
 }
 
-// closedRuns counts the closed runs whose records are still in the state.
-func (n *Node) closedRuns() (count int) {
-	runs, _ := n.mesh.Runs() // a state that cannot be read will be told by the next commit
+// ClosedRuns returns the number of runs (ranges of journal entries, each archived as one segment) that are closed and
+// wait to be archived.
+func (n *Node) ClosedRuns() (count int) {
+	runs, _ := n.mesh.Runs() // the next commit will report an unreadable state
 	for _, r := range runs {
+		// A run is Dropped from the state once it has been archived.
 		if r.Closed && !r.Dropped {
 			count++
 		}
@@ -120,7 +133,8 @@ func (n *Node) closedRuns() (count int) {
 	return count
 }
 
-// existingSite reads what a site that joins a parent must consider. The data directory is locked.
+// existingSite reads the state that a site must take into account when it joins a parent. The data directory must be
+// locked.
 func existingSite(cfg *config.Config) (site enrol.Existing, err error) {
 	dir := filepath.Join(cfg.Data, format.StateDir)
 	if _, err := os.Stat(dir); errors.Is(err, os.ErrNotExist) { // it has never run
@@ -136,21 +150,25 @@ func existingSite(cfg *config.Config) (site enrol.Existing, err error) {
 		children, err2 := register.Members(b, wire.PurposeSite)
 		keys, err3 := register.KeysOf(b)
 		parent, err4 := register.ParentOf(b)
-		chart, err5 := register.ChartOf(b)
-		site.Chart, site.KeysDue = chart != nil, keys != nil && len(keys.Chain) == 0
+		topologyDoc, err5 := register.TopologyOf(b)
+		site.HasTopology = topologyDoc != nil
+		site.NeedsNewKey = keys != nil && len(keys.Chain) == 0
 		for _, m := range nodes {
 			if m.State == wire.EnrolApproved && m.Node != cfg.Node {
-				site.Nodes = append(site.Nodes, m.Node)
+				site.OtherNodes = append(site.OtherNodes, m.Node)
 			}
-			site.KeysDue = site.KeysDue || m.State == wire.EnrolRevoked && m.DecidedAt > keys.GetDrawn()
+			// A node that was revoked after the site's keys were last generated (Drawn) still knows them.
+			site.NeedsNewKey = site.NeedsNewKey || m.State == wire.EnrolRevoked && m.DecidedAt > keys.GetDrawn()
 		}
 		for _, m := range children {
 			if m.State == wire.EnrolApproved {
 				site.Children = append(site.Children, m.Site)
 			}
 		}
-		if moved := chart.Place(identity.Site(cfg.Site)).Parent; moved != "" {
-			site.Parent = &enrol.ParentSite{Site: moved, Addrs: chart.Station(moved).Addrs}
+		// A parent named by the topology document takes precedence over the registered one. Place returns a site's
+		// position in the document, and Station its addresses.
+		if moved := topologyDoc.Place(identity.Site(cfg.Site)).Parent; moved != "" {
+			site.Parent = &enrol.ParentSite{Site: moved, Addrs: topologyDoc.Station(moved).Addrs}
 		} else if parent != nil {
 			site.Parent = &enrol.ParentSite{Site: identity.Site(parent.Site)}
 			for _, n := range parent.Nodes {

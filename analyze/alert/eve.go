@@ -11,7 +11,8 @@ import (
 // timestampLayout is how Suricata writes times.
 const timestampLayout = "2006-01-02T15:04:05.000000-0700"
 
-// eve is the line's form. Names are those of Suricata's eve.json; fengsui holds what Suricata has no name for.
+// eve is the JSON form of an alert. Its names are those of Suricata's eve.json, and the "fengsui" object holds the
+// fields that Suricata lacks.
 type eve struct {
 	Timestamp string    `json:"timestamp"`
 	FlowID    uint64    `json:"flow_id,omitempty"`
@@ -62,7 +63,7 @@ type eveExtra struct {
 	Last      string `json:"last,omitempty"`
 }
 
-// ParseEVE reads a line AppendEVE wrote, or Suricata did.
+// ParseEVE parses a line written by AppendEVE or by Suricata.
 func ParseEVE(line []byte) (*Alert, error) {
 	var e eve
 	if err := json.Unmarshal(line, &e); err != nil {
@@ -77,30 +78,35 @@ func ParseEVE(line []byte) (*Alert, error) {
 		Proto: e.Proto, AppProto: e.AppProto, FlowID: e.FlowID, PacketNumber: e.PcapCnt, Count: 1,
 	}
 	var err error
-	if a.Time, err = time.Parse(timestampLayout, e.Timestamp); err != nil {
+	a.Time, err = time.Parse(timestampLayout, e.Timestamp)
+	if err != nil {
 		return nil, fmt.Errorf("decode alert: timestamp: %w", err)
 	}
-	if a.Src, err = addrPort(e.SrcIP, e.SrcPort); err != nil {
+	a.Src, err = addrPort(e.SrcIP, e.SrcPort)
+	if err != nil {
 		return nil, fmt.Errorf("decode alert: src_ip: %w", err)
 	}
-	if a.Dst, err = addrPort(e.DestIP, e.DestPort); err != nil {
+	a.Dst, err = addrPort(e.DestIP, e.DestPort)
+	if err != nil {
 		return nil, fmt.Errorf("decode alert: dest_ip: %w", err)
 	}
 	if e.TxID != nil {
-		a.TxID, a.HasTx = *e.TxID, true
+		a.TxID = *e.TxID
+		a.HasTx = true
 	}
-	a.First, a.Last = a.Time, a.Time
-	a.sides(&e)
+	a.First = a.Time
+	a.Last = a.Time
+	a.setSides(&e)
 	if x := e.Fengsui; x != nil {
-		if err := a.extra(x); err != nil {
+		if err := a.setExtra(x); err != nil {
 			return nil, err
 		}
 	}
 	return a, nil
 }
 
-// sides takes what a line says of the roles of its ends.
-func (a *Alert) sides(e *eve) {
+// setSides sets Client, Target and Status from an EVE record.
+func (a *Alert) setSides(e *eve) {
 	switch e.Direction {
 	case "to_server":
 		a.Client = SideSource
@@ -119,20 +125,22 @@ func (a *Alert) sides(e *eve) {
 	}
 }
 
-func (a *Alert) extra(x *eveExtra) error {
-	a.Detector, a.Indicator, a.Outcome = x.Detector, x.Indicator, ParseOutcome(x.Outcome)
-	if raw, err := hex.DecodeString(x.ID); err != nil || len(raw) != len(a.ID) && x.ID != "" {
-		return fmt.Errorf("decode alert: id %q is not 16 bytes in hexadecimal", x.ID)
+func (a *Alert) setExtra(extra *eveExtra) error {
+	a.Detector, a.Indicator, a.Outcome = extra.Detector, extra.Indicator, ParseOutcome(extra.Outcome)
+	if raw, err := hex.DecodeString(extra.ID); err != nil || len(raw) != len(a.ID) && extra.ID != "" {
+		return fmt.Errorf("decode alert: id %q is not 16 bytes in hexadecimal", extra.ID)
 	} else {
 		copy(a.ID[:], raw)
 	}
-	if x.Count > 1 {
-		a.Count = x.Count
+	if extra.Count > 1 {
+		a.Count = extra.Count
 		var err error
-		if a.First, err = time.Parse(timestampLayout, x.First); err != nil {
+		a.First, err = time.Parse(timestampLayout, extra.First)
+		if err != nil {
 			return fmt.Errorf("decode alert: first: %w", err)
 		}
-		if a.Last, err = time.Parse(timestampLayout, x.Last); err != nil {
+		a.Last, err = time.Parse(timestampLayout, extra.Last)
+		if err != nil {
 			return fmt.Errorf("decode alert: last: %w", err)
 		}
 	}

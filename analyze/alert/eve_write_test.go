@@ -24,7 +24,12 @@ func marshalEVE(a *Alert) ([]byte, error) {
 			Action: a.Action, GID: a.GID, SignatureID: a.SID, Rev: a.Rev, Signature: a.Msg, Category: a.Class,
 			Severity: a.Severity, Metadata: a.Metadata,
 		},
-		Fengsui: &eveExtra{ID: hex.EncodeToString(a.ID[:]), Detector: a.Detector, Indicator: a.Indicator, Outcome: string(a.Outcome)},
+		Fengsui: &eveExtra{
+			ID:        hex.EncodeToString(a.ID[:]),
+			Detector:  a.Detector,
+			Indicator: a.Indicator,
+			Outcome:   string(a.Outcome),
+		},
 	}
 	if a.Proto == "TCP" || a.Proto == "UDP" || a.Proto == "SCTP" {
 		src, dst := a.Src.Port(), a.Dst.Port()
@@ -59,15 +64,41 @@ func TestAppendEVEEqualsEncodingJSON(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	texts := []string{"", "TCP", "UDP", "SCTP", "plain text", `a "quoted" \ <b> & c`, "攻击\u2028", "\xff\x00\x7f\n"}
 	text := func() string { return texts[rng.IntN(len(texts))] }
-	addrs := []netip.Addr{{}, netip.MustParseAddr("10.0.0.1"), netip.MustParseAddr("::ffff:1.2.3.4"), netip.MustParseAddr(`fe80::1%e"th`)}
+	addrs := []netip.Addr{
+		{},
+		netip.MustParseAddr("10.0.0.1"),
+		netip.MustParseAddr("::ffff:1.2.3.4"),
+		netip.MustParseAddr(`fe80::1%e"th`),
+	}
 	end := func() netip.AddrPort { return netip.AddrPortFrom(addrs[rng.IntN(len(addrs))], uint16(rng.IntN(3))) }
 	when := func() time.Time { return time.Unix(0, rng.Int64()).In(time.FixedZone("", 3600*(rng.IntN(20)-9))) }
 	for range 5000 {
 		a := &Alert{
-			ID: NewID(when()), Time: when(), First: when(), Last: when(), Count: rng.Uint64N(3), FlowID: rng.Uint64N(2), PacketNumber: rng.Uint64N(2),
-			Src: end(), Dst: end(), Proto: text(), AppProto: text(), Action: text(), GID: rng.Uint32N(2), SID: rng.Uint32(), Rev: rng.Uint32N(2),
-			Msg: text(), Class: text(), Severity: rng.IntN(5) - 1, Detector: text(), Indicator: text(), Outcome: Outcome(text()),
-			Target: []Side{SideUnknown, SideSource, SideDestination}[rng.IntN(3)], HasTx: rng.IntN(2) == 0, TxID: rng.Uint64N(2), Metadata: map[string][]string{},
+			ID:           NewID(when()),
+			Time:         when(),
+			First:        when(),
+			Last:         when(),
+			Count:        rng.Uint64N(3),
+			FlowID:       rng.Uint64N(2),
+			PacketNumber: rng.Uint64N(2),
+			Src:          end(),
+			Dst:          end(),
+			Proto:        text(),
+			AppProto:     text(),
+			Action:       text(),
+			GID:          rng.Uint32N(2),
+			SID:          rng.Uint32(),
+			Rev:          rng.Uint32N(2),
+			Msg:          text(),
+			Class:        text(),
+			Severity:     rng.IntN(5) - 1,
+			Detector:     text(),
+			Indicator:    text(),
+			Outcome:      Outcome(text()),
+			Target:       []Side{SideUnknown, SideSource, SideDestination}[rng.IntN(3)],
+			HasTx:        rng.IntN(2) == 0,
+			TxID:         rng.Uint64N(2),
+			Metadata:     map[string][]string{},
 		}
 		for range rng.IntN(4) {
 			a.Metadata[text()] = [][]string{nil, {}, {text()}, {text(), text()}}[rng.IntN(4)]

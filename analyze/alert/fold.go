@@ -9,59 +9,70 @@ import (
 	"fengsui/capture/zone"
 )
 
-// foldsMax is the default bound of the repeats remembered at once; beyond it alerts pass through unfolded.
-const foldsMax = 1 << 16
+// defaultMaxWindows is the default limit on open windows. Beyond it, alerts pass through without aggregation.
+const defaultMaxWindows = 1 << 16
 
-// foldKey is what makes two alerts repeats of each other.
+// foldKey holds the fields in which an alert and its repeats are equal.
 type foldKey struct {
-	detector  string
-	gid, sid  uint32
-	indicator string
-	rule      string
-	entity    string
-	src, dst  netip.Addr
-	dport     uint16
-	from, to  string // zones: tenants of a cloud may have the same addresses
-	outcome   Outcome
-	refused   bool // a request that got through must not hide among those that were turned down
+	detector         string
+	gid, sid         uint32
+	indicator        string
+	rule             string
+	entity           string
+	src, dst         netip.Addr
+	dport            uint16
+	srcZone, dstZone string // distinguish the tenants of a cloud, which may have the same addresses
+	outcome          Outcome
+	refused          bool // keeps an accepted request from being counted among rejected ones
 }
 
-type fold struct {
+// openWindow holds the first alert of a window and its repeats so far. count excludes the first alert, and last is nil
+// until there is a repeat.
+type openWindow struct {
 	first *Alert
 	last  *Alert
 	count uint64
 	end   time.Time
 }
 
-// Fold turns repeats into a count: of the alerts that agree in detector, rule, indicator, entity, zones, addresses, destination port and outcome within a window,
-// the first is emitted at once and the others as one tally when the window closes.
+// Fold aggregates repeated alerts. Of the alerts that agree in detector, rule, indicator, entity, zones, addresses,
+// destination port and outcome within a window, the first is emitted at once. The others are emitted as one summary
+// alert with a count when the window closes.
 type Fold struct {
-	// Passed counts alerts let through unfolded because the table was full.
+	// Passed counts the alerts emitted without aggregation because the table was full.
 	Passed uint64
 
-	most   int
-	window time.Duration
-	id     func() [16]byte
-	emit   func(*Alert)
-	live   map[foldKey]*fold
-	order  []foldKey // by end of window
+	maxWindows int
+	window     time.Duration
+	newID      func() [16]byte
+	emit       func(*Alert)
+	windows    map[foldKey]*openWindow
+	order      []foldKey // by end of window
 }
 
-// NewFold makes a Fold; id names its tallies. A window of 0 folds nothing.
+// NewFold returns a Fold. id generates the IDs of its summary alerts. A window of 0 disables aggregation.
 func NewFold(window time.Duration, id func() [16]byte, emit func(*Alert)) *Fold {
-	return &Fold{most: foldsMax, window: window, id: id, emit: emit, live: map[foldKey]*fold{}}
+	return &Fold{
+		maxWindows: defaultMaxWindows,
+		window:     window,
+		newID:      id,
+		emit:       emit,
+		windows:    map[foldKey]*openWindow{},
+	}
 }
 
-// Limit sets how many alerts have their repeats counted at once; 0 is the default.
-func (f *Fold) Limit(alerts int) { f.most = cmp.Or(alerts, foldsMax) }
+// Limit sets the maximum number of open windows; 0 selects the default.
+func (f *Fold) Limit(maxWindows int) { f.maxWindows = cmp.Or(maxWindows, defaultMaxWindows) }
 
 // Len is how many windows are open.
-func (f *Fold) Len() int { return len(f.live) }
+func (f *Fold) Len() int { return len(f.windows) }
 
-// Add takes an alert. Time moves with the alerts: windows that ended before a.Time are closed first.
+// Add processes an alert. The alerts drive the time: windows that ended before a.Time are closed first.
 func (f *Fold) Add(a *Alert) {
 	if a.Count == 0 {
-		a.Count, a.First, a.Last = 1, a.Time, a.Time
+		a.Count = 1
+		a.First = a.Time
+		a.Last = a.Time
 	}
 	if f.window <= 0 {
 		f.emit(a)
@@ -69,17 +80,17 @@ func (f *Fold) Add(a *Alert) {
 	}
 	f.Advance(a.Time)
 	key := keyOf(a)
-	if have := f.live[key]; have != nil {
-		have.last = a
-		have.count += a.Count
+	if open := f.windows[key]; open != nil {
+		open.last = a
+		open.count += a.Count
 		return
 	}
-	if len(f.live) >= f.most {
+	if len(f.windows) >= f.maxWindows {
 		f.Passed++
 		f.emit(a)
 		return
 	}
-	f.live[key] = &fold{first: a, end: a.Time.Add(f.window)}
+	f.windows[key] = &openWindow{first: a, end: a.Time.Add(f.window)}
 	f.order = append(f.order, key)
 	f.emit(a)
 }
@@ -87,29 +98,31 @@ func (f *Fold) Add(a *Alert) {
 func keyOf(a *Alert) foldKey {
 	label := func(name string) string { return strings.Join(a.Metadata[name], " ") }
 	return foldKey{
-		a.Detector, a.GID, a.SID, a.Indicator, a.Rule, a.Entity, a.Src.Addr(), a.Dst.Addr(), a.Dst.Port(), label(zone.LabelSource), label(zone.LabelDestination),
+		a.Detector, a.GID, a.SID, a.Indicator, a.Rule,
+		a.Entity, a.Src.Addr(), a.Dst.Addr(), a.Dst.Port(), label(zone.LabelSource), label(zone.LabelDestination),
 		a.Outcome, a.Refused(),
 	}
 }
 
-// Previous returns the newest alert of the window in which Add would count a as a repeat, nil when Add would emit it.
+// Previous returns the newest alert that a would repeat if it were passed to Add. It returns nil if Add would emit a at
+// once.
 func (f *Fold) Previous(a *Alert) *Alert {
 	f.Advance(a.Time)
-	have := f.live[keyOf(a)]
-	if have == nil {
+	open := f.windows[keyOf(a)]
+	if open == nil {
 		return nil
 	}
-	return cmp.Or(have.last, have.first)
+	return cmp.Or(open.last, open.first)
 }
 
 // Advance closes the windows that ended before now.
 func (f *Fold) Advance(now time.Time) {
 	n := 0
-	for n < len(f.order) && !now.Before(f.live[f.order[n]].end) {
+	for n < len(f.order) && !now.Before(f.windows[f.order[n]].end) {
 		f.close(f.order[n])
 		n++
 	}
-	f.order = f.order[n:] // not moved: in a flood that would copy the whole table for each alert
+	f.order = f.order[n:] // reslice rather than shift, which in a flood would copy the whole table for each alert
 }
 
 // Flush closes every window.
@@ -120,17 +133,17 @@ func (f *Fold) Flush() {
 	f.order = f.order[:0]
 }
 
-// close emits the tally of a window, if anything repeated in it.
+// close removes a window, and emits its summary alert if it had repeats.
 func (f *Fold) close(key foldKey) {
-	have := f.live[key]
-	delete(f.live, key)
-	if have.count == 0 {
+	open := f.windows[key]
+	delete(f.windows, key)
+	if open.count == 0 {
 		return
 	}
-	tally := *have.last
-	tally.ID = f.id()
-	tally.Count = have.count
-	tally.First = have.first.Time
-	tally.Last = have.last.Time
-	f.emit(&tally)
+	summary := *open.last
+	summary.ID = f.newID()
+	summary.Count = open.count
+	summary.First = open.first.Time
+	summary.Last = open.last.Time
+	f.emit(&summary)
 }

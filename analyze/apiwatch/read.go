@@ -28,24 +28,26 @@ const (
 // field is a parameter of a request or a member of a response.
 type field struct {
 	name, value string
-	words       dataclass.Name
-	inURL       bool
-	depth       int // in JSON
+	// words is the name split into words, for matching against a vocabulary.
+	words dataclass.Name
+	inURL bool
+	depth int // nesting depth in JSON
 }
 
 type fields []field
 
-func (l *fields) add(f field) {
-	if len(*l) < fieldsMax && len(f.name) <= nameMax {
-		f.value, f.words = f.value[:min(len(f.value), valueMax)], dataclass.NameOf(f.name)
-		*l = append(*l, f)
+func (fi *fields) add(f field) {
+	if len(*fi) < fieldsMax && len(f.name) <= nameMax {
+		f.value = f.value[:min(len(f.value), valueMax)]
+		f.words = dataclass.NameOf(f.name)
+		*fi = append(*fi, f)
 	}
 }
 
-func (l *fields) addQuery(query string, inURL bool) {
+func (fi *fields) addQuery(query string, inURL bool) {
 	for pair := range strings.SplitSeq(query, "&") {
 		if name, value, ok := strings.Cut(pair, "="); ok {
-			l.add(field{name: unescape(name), value: unescape(value), inURL: inURL})
+			fi.add(field{name: unescape(name), value: unescape(value), inURL: inURL})
 		}
 	}
 }
@@ -57,74 +59,79 @@ func unescape(s string) string {
 	return s
 }
 
-// addJSON reads as far as it can: sensors keep only the beginning of a long body.
-func (l *fields) addJSON(body []byte, most int) {
+// addJSON parses as much of body as it can, because sensors keep only the beginning of a long body.
+func (fi *fields) addJSON(body []byte, limit int) {
 	type level struct {
-		name          string
-		object, named bool
+		name            string
+		object, haveKey bool
 	}
-	in, open := json.NewDecoder(bytes.NewReader(body)), []level{{}}
+	in := json.NewDecoder(bytes.NewReader(body))
+	stack := []level{{}}
 	in.UseNumber()
-	for token, err := in.Token(); err == nil && len(*l) < most && len(open) < 64; token, err = in.Token() {
-		top := &open[len(open)-1]
+	for token, err := in.Token(); err == nil && len(*fi) < limit && len(stack) < 64; token, err = in.Token() {
+		top := &stack[len(stack)-1]
 		switch delim, _ := token.(json.Delim); {
 		case delim == '}' || delim == ']':
-			open = open[:len(open)-1]
-		case top.object && !top.named:
-			top.name, top.named = token.(string)
+			stack = stack[:len(stack)-1]
+		case top.object && !top.haveKey:
+			top.name, top.haveKey = token.(string)
 		case delim != 0:
-			top.named = false
-			open = append(open, level{name: top.name, object: delim == '{'})
+			top.haveKey = false
+			stack = append(stack, level{name: top.name, object: delim == '{'})
 		default:
-			if top.named = false; token != nil {
-				l.add(field{name: top.name, value: fmt.Sprint(token), depth: len(open) - 1})
+			top.haveKey = false
+			if token != nil {
+				fi.add(field{name: top.name, value: fmt.Sprint(token), depth: len(stack) - 1})
 			}
 		}
 	}
 }
 
-func (l *fields) addXML(body []byte, most int) {
-	in, name := xml.NewDecoder(bytes.NewReader(body)), ""
-	in.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil } // it has been decoded
-	for token, err := in.RawToken(); err == nil && len(*l) < most; token, err = in.RawToken() {
+func (fi *fields) addXML(body []byte, limit int) {
+	in := xml.NewDecoder(bytes.NewReader(body))
+	name := ""
+	in.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil } // the body is already decoded
+	for token, err := in.RawToken(); err == nil && len(*fi) < limit; token, err = in.RawToken() {
 		switch t := token.(type) {
 		case xml.StartElement:
 			name = t.Name.Local
 		case xml.CharData:
 			if value := bytes.TrimSpace(t); len(value) > 0 {
-				l.add(field{name: name, value: string(value)})
+				fi.add(field{name: name, value: string(value)})
 			}
 		}
 	}
 }
 
-func (l *fields) addParts(body []byte, boundary string) {
+func (fi *fields) addParts(body []byte, boundary string) {
 	in := multipart.NewReader(bytes.NewReader(body), boundary)
 	for part, err := in.NextPart(); err == nil; part, err = in.NextPart() {
 		if value, err := io.ReadAll(io.LimitReader(part, valueMax)); err == nil && part.FileName() == "" {
-			l.add(field{name: part.FormName(), value: string(value)})
+			fi.add(field{name: part.FormName(), value: string(value)})
 		}
 	}
 }
 
-// fields returns up to so many of those in a body. JSON is known by its look: many send it as text/html or as a form.
-func (m *message) fields(most int) (l fields) {
+// fields returns up to limit fields of the body. JSON is recognised by its first byte, because many applications send
+// it as text/html or as a form.
+func (m *message) fields(limit int) (list fields) {
 	kind, parameters, _ := mime.ParseMediaType(m.headers["content-type"])
-	switch body := bytes.TrimLeft(decoded(m.body), " \t\r\n\ufeff"); {
+	switch body := bytes.TrimLeft(decodeBody(m.body), " \t\r\n\ufeff"); {
 	case len(body) == 0:
 	case body[0] == '{' || body[0] == '[':
-		l.addJSON(body, most)
+		list.addJSON(body, limit)
 	case strings.HasSuffix(kind, "xml") && !strings.Contains(kind, "html"):
-		l.addXML(body, most)
+		list.addXML(body, limit)
 	case kind == "multipart/form-data":
-		l.addParts(m.body, parameters["boundary"])
+		list.addParts(m.body, parameters["boundary"])
 	case kind == "application/x-www-form-urlencoded":
-		l.addQuery(string(body), false)
+		list.addQuery(string(body), false)
 	}
-	return l
+	return list
 }
 
-// route returns the path with a wildcard for each segment that names one record, and all parameters, those segments among them.
+// route returns the path with a wildcard for each segment that names one record, and all parameters, those segments
+// among them.
 func (c *Call) route() (template string, parameters fields) {
 	raw, query, _ := strings.Cut(c.uri, "?")
 	if _, rest, ok := strings.Cut(raw, "://"); ok && raw[0] != '/' {
@@ -138,33 +145,42 @@ func (c *Call) route() (template string, parameters fields) {
 	}
 	segments = strings.SplitN(path.Clean("/"+strings.Join(segments, "/")), "/", segmentsMax+1)
 	for i, s := range segments {
-		if i > 0 && variable(s) {
+		if i > 0 && isVariable(s) {
 			segments[i] = wildcard
-			parameters.add(field{name: segments[i-1] + "/" + wildcard, value: strings.TrimSuffix(s, path.Ext(s)), inURL: true})
+			parameters.add(field{
+				name:  segments[i-1] + "/" + wildcard,
+				value: strings.TrimSuffix(s, path.Ext(s)),
+				inURL: true,
+			})
 		}
 	}
 	parameters.addQuery(query, true)
 	return strings.Join(segments, "/"), slices.Concat(parameters, c.request.fields(fieldsMax))
 }
 
-// variable tells that a word is a value, which may be personal, and no name that a programmer chose.
-func variable(word string) bool {
+// isVariable reports whether word looks like a value, which may be personal data, rather than a name chosen by a
+// programmer.
+func isVariable(word string) bool {
 	digits := 0
 	for _, c := range []byte(word) {
 		switch {
+		// Byte arithmetic wraps around, so this matches a digit, and c|0x20-'a' >= 26 matches anything but an ASCII
+		// letter.
 		case c-'0' < 10:
 			digits++
 		case c|0x20-'a' >= 26 && c != '-' && c != '_' && c != '.':
 			return true
 		}
 	}
+	// A name is short, has at most three digits, and does not begin with one.
 	return len(word) > 40 || digits > 3 || digits > 0 && word[0]-'0' < 10
 }
 
-// endpoint names what was called. The Host header is the client's to choose, and counts only where the target was given by it.
+// endpoint returns the name of the called endpoint. The client controls the Host header, so it is used only if the
+// target was configured by host name.
 func (c *Call) endpoint(template string) string {
 	method := c.method
-	if variable(method) {
+	if isVariable(method) {
 		method = "OTHER"
 	}
 	return method + " " + cmp.Or(c.host, c.Server.String()) + template

@@ -20,9 +20,9 @@ import (
 	"fengsui/capture/stream"
 )
 
-// Target says whose traffic is read.
+// Target selects the servers whose traffic is inspected.
 type Target struct {
-	Source  string // the caller's name for it
+	Source  string // the name under which the caller knows this target
 	network netip.Prefix
 	host    string
 	port    uint16
@@ -31,27 +31,33 @@ type Target struct {
 // ParseTarget reads a network, or an address or host name with or without a port.
 func ParseTarget(source, address string) (t Target, err error) {
 	t.Source = source
-	if t.network, err = netip.ParsePrefix(address); err == nil {
+	t.network, err = netip.ParsePrefix(address)
+	if err == nil {
 		if t.network.Bits() < 8 {
-			return t, fmt.Errorf("%s is nearly everybody: name your own servers", address)
+			return t, fmt.Errorf("%s is too broad: specify your own servers", address)
 		}
 		return t, nil
 	}
 	if host, port, err := net.SplitHostPort(address); err == nil {
 		if n, err := strconv.ParseUint(port, 10, 16); err == nil {
-			address, t.port = host, uint16(n)
+			address = host
+			t.port = uint16(n)
 		}
 	}
 	if a, err := netip.ParseAddr(address); err == nil {
 		t.network = netip.PrefixFrom(a, a.BitLen())
-	} else if t.host = strings.ToLower(address); t.host == "" || strings.Trim(t.host, "abcdefghijklmnopqrstuvwxyz0123456789.-") != "" {
-		return t, fmt.Errorf("%.80q is no server: write such as 10.1.2.3:8080, 10.1.2.0/24 or api.example.gov.cn", address)
+	} else if t.host = strings.ToLower(address); t.host == "" ||
+		strings.Trim(t.host, "abcdefghijklmnopqrstuvwxyz0123456789.-") != "" {
+		return t, fmt.Errorf(
+			"%.80q is not a server: use a form such as 10.1.2.3:8080, 10.1.2.0/24 or api.example.gov.cn",
+			address)
 	}
 	return t, nil
 }
 
 func (t *Target) covers(server netip.AddrPort, host []byte) bool {
-	return (t.port == 0 || t.port == server.Port()) && (t.network.Contains(server.Addr()) || t.host != "" && t.host == string(host))
+	return (t.port == 0 || t.port == server.Port()) &&
+		(t.network.Contains(server.Addr()) || t.host != "" && t.host == string(host))
 }
 
 // Call is a request with its response.
@@ -67,7 +73,7 @@ type Call struct {
 }
 
 type message struct {
-	headers map[string]string // by their names in small letters
+	headers map[string]string // by lower-case name
 	body    []byte
 }
 
@@ -80,10 +86,10 @@ func copyOf(m *http.Message) message {
 }
 
 func (m *message) size() int {
-	const entry = 64
+	const headerOverhead = 64
 	size := len(m.body)
 	for name, value := range m.headers {
-		size += len(name) + len(value) + entry
+		size += len(name) + len(value) + headerOverhead
 	}
 	return size
 }
@@ -98,18 +104,19 @@ const (
 
 // Tap is the detector that queues calls.
 type Tap struct {
-	targets []Target
-	missed  *atomic.Uint64
-	calls   chan *Call
-	bytes   atomic.Int64
+	targets     []Target
+	dropped     *atomic.Uint64
+	calls       chan *Call
+	queuedBytes atomic.Int64
 }
 
-// NewTap returns one that counts in missed the calls for which its queue has no room.
-func NewTap(targets []Target, missed *atomic.Uint64) *Tap {
-	return &Tap{targets: targets, missed: missed, calls: make(chan *Call, queueCalls)}
+// NewTap returns a Tap that counts in dropped the calls that do not fit in its queue.
+func NewTap(targets []Target, dropped *atomic.Uint64) *Tap {
+	return &Tap{targets: targets, dropped: dropped, calls: make(chan *Call, queueCalls)}
 }
 
-// Calls is the queue; of no tap, one that never delivers. Each call taken from it is handed to Done.
+// Calls returns the queue. For a nil Tap it returns a channel that never delivers. Each received call must be passed to
+// Done.
 func (t *Tap) Calls() <-chan *Call {
 	if t == nil {
 		return nil
@@ -117,11 +124,11 @@ func (t *Tap) Calls() <-chan *Call {
 	return t.calls
 }
 
-// Done frees the room of a call.
-func (t *Tap) Done(c *Call) { t.bytes.Add(-c.size()) }
+// Done releases the queue space of a call.
+func (t *Tap) Done(c *Call) { t.queuedBytes.Add(-c.size()) }
 
-func (t *Tap) offer(c *Call) {
-	if t.bytes.Add(c.size()) <= queueBytesMax {
+func (t *Tap) enqueue(c *Call) {
+	if t.queuedBytes.Add(c.size()) <= queueBytesMax {
 		select {
 		case t.calls <- c:
 			return
@@ -129,7 +136,7 @@ func (t *Tap) offer(c *Call) {
 		}
 	}
 	t.Done(c)
-	t.missed.Add(1)
+	t.dropped.Add(1)
 }
 
 // Name implements engine.Detector.
@@ -146,26 +153,35 @@ func (inspector) FlowEnd(*flow.Flow)                                            
 
 func (in inspector) Transaction(_ *packet.Packet, f *flow.Flow, dir flow.Direction, transaction proto.Transaction) {
 	tx, _ := transaction.(*http.Transaction)
-	if second, ok := transaction.(*http2.Transaction); ok {
-		tx = &second.Transaction
+	if h2, ok := transaction.(*http2.Transaction); ok {
+		tx = &h2.Transaction
 	}
-	// Of a request with a hole nobody knows whether it had a login.
-	if tx == nil || dir != flow.ToClient || !tx.Complete(dir) || !tx.RequestSeen || tx.Request.Gap || tx.Response.Status < 200 {
+	// A request with a gap is skipped, because its credentials may be in the missing part.
+	if tx == nil || dir != flow.ToClient || !tx.Complete(dir) || !tx.RequestSeen || tx.Request.Gap ||
+		tx.Response.Status < 200 {
 		return
 	}
 	for i := range in.targets {
-		if t := &in.targets[i]; t.covers(f.Server, tx.Request.Host) && !decoration(tx.Response.Get("content-type")) {
-			in.offer(&Call{
-				Source: t.Source, Time: f.Last, Client: f.Client, Server: f.Server, FlowID: f.ID,
-				host: t.host, method: string(tx.Request.Method), uri: string(tx.Request.RawURI), status: tx.Response.Status,
-				request: copyOf(&tx.Request.Message), response: copyOf(&tx.Response.Message),
+		if t := &in.targets[i]; t.covers(f.Server, tx.Request.Host) && !isStaticMedia(tx.Response.Get("content-type")) {
+			in.enqueue(&Call{
+				Source:   t.Source,
+				Time:     f.Last,
+				Client:   f.Client,
+				Server:   f.Server,
+				FlowID:   f.ID,
+				host:     t.host,
+				method:   string(tx.Request.Method),
+				uri:      string(tx.Request.RawURI),
+				status:   tx.Response.Status,
+				request:  copyOf(&tx.Request.Message),
+				response: copyOf(&tx.Response.Message),
 			})
 			return
 		}
 	}
 }
 
-func decoration(mediaType []byte) bool {
+func isStaticMedia(mediaType []byte) bool {
 	kind, sub, _ := bytes.Cut(mediaType, []byte("/"))
 	switch string(kind) {
 	case "image", "audio", "video", "font":

@@ -7,7 +7,8 @@ import (
 	"strings"
 )
 
-// products says by which word, in lower case, software is known. The first that occurs counts, so forks stand before their origins. Never written.
+// products maps lower-case banner keywords to software. The first match wins, so forks come before their origins. It is
+// read-only.
 var products = [...]struct{ word, name, cpe string }{
 	{"openssh_for_windows", "OpenSSH", "openbsd:openssh"},
 	{"openssh", "OpenSSH", "openbsd:openssh"},
@@ -16,7 +17,7 @@ var products = [...]struct{ word, name, cpe string }{
 	{"openresty", "OpenResty", "openresty:openresty"},
 	{"tengine", "Tengine", "alibaba:tengine"},
 	{"nginx", "nginx", "f5:nginx"},
-	{"apache-coyote/1.1", "Tomcat", "apache:tomcat"}, // the number is the connector's
+	{"apache-coyote/1.1", "Tomcat", "apache:tomcat"}, // the number is the connector's version
 	{"tomcat", "Tomcat", "apache:tomcat"},
 	{"apache/", "Apache httpd", "apache:http_server"},
 	{"apache httpd", "Apache httpd", "apache:http_server"},
@@ -53,7 +54,7 @@ var products = [...]struct{ word, name, cpe string }{
 	{"elasticsearch", "Elasticsearch", "elastic:elasticsearch"},
 }
 
-// systems is the same for operating systems. Never written.
+// systems maps lower-case keywords to operating systems. The first match wins. It is read-only.
 var systems = [...][2]string{
 	{"windows nt 10", "Windows 10 or later"},
 	{"windows nt 6.1", "Windows 7"},
@@ -82,7 +83,8 @@ var systems = [...][2]string{
 	{"cisco", "Cisco IOS"},
 }
 
-// SystemOf guesses the operating system from a banner, a browser's name or a DHCP vendor class; "" when it says nothing of that.
+// SystemOf guesses the operating system from a banner, a user agent or a DHCP vendor class. It returns "" if there is
+// no hint.
 func SystemOf(text string) string {
 	text = strings.ToLower(text)
 	for _, s := range systems {
@@ -94,69 +96,79 @@ func SystemOf(text string) string {
 }
 
 var (
-	versionAhead = regexp.MustCompile(`^[ /_(v-]*(\d+(?:\.\d+)*)(p\d+|[a-z]\b)?`)
-	ownName      = regexp.MustCompile(`^([A-Za-z][\w .-]{0,40}?)(?:[/_ -]v?(\d+(?:\.\d+)+)|[/(,;]|$)`)
-	serverLine   = regexp.MustCompile(`(?im)^server:[ \t]*([^\r\n]+)`)
-	tomcatPage   = regexp.MustCompile(`<(?:title|h3)>Apache (Tomcat/[\d.]+)`)
-	elasticPage  = regexp.MustCompile(`(?s)"number" ?: ?"([\d.]+)".*"lucene_version"`)
+	leadingVersion     = regexp.MustCompile(`^[ /_(v-]*(\d+(?:\.\d+)*)(p\d+|[a-z]\b)?`)
+	productNamePattern = regexp.MustCompile(`^([A-Za-z][\w .-]{0,40}?)(?:[/_ -]v?(\d+(?:\.\d+)+)|[/(,;]|$)`)
+	serverLine         = regexp.MustCompile(`(?im)^server:[ \t]*([^\r\n]+)`)
+	tomcatPage         = regexp.MustCompile(`<(?:title|h3)>Apache (Tomcat/[\d.]+)`)
+	elasticPage        = regexp.MustCompile(`(?s)"number" ?: ?"([\d.]+)".*"lucene_version"`)
 )
 
-// Recognise names the software that a server of a protocol says it is.
-func Recognise(protocol, says string) OpenPort {
+// Recognise identifies a server's software from its protocol and banner.
+func Recognise(protocol, banner string) OpenPort {
 	s := OpenPort{Protocol: protocol}
-	says = tidy(says)
-	lower := strings.ToLower(says)
+	banner = sanitize(banner)
+	lower := strings.ToLower(banner)
 	switch {
-	case says == "":
+	case banner == "":
 		return s
 	case protocol == "mysql" && strings.Contains(lower, "-mariadb"):
-		lower = "mariadb " + strings.TrimPrefix(lower, "5.5.5-") // which it says for the sake of old clients
+		lower = "mariadb " + strings.TrimPrefix(lower, "5.5.5-") // a prefix that MariaDB sends for old clients
 	case protocol == "mysql" || protocol == "pgsql" || protocol == "mssql":
 		lower = protocol + " " + lower
 	case lower == "apache":
 		lower += "/"
 	}
 	for _, p := range products {
-		_, rest, is := strings.Cut(lower, p.word)
-		if !is {
+		_, rest, found := strings.Cut(lower, p.word)
+		if !found {
 			continue
 		}
 		version, update := "*", "*"
-		if m := versionAhead.FindStringSubmatch(rest); m != nil {
-			if s.Version, version = m[1]+m[2], m[1]+m[2]; len(m[2]) > 1 {
-				version, update = m[1], m[2]
+		if m := leadingVersion.FindStringSubmatch(rest); m != nil {
+			s.Version = m[1] + m[2]
+			version = m[1] + m[2]
+			// A suffix such as OpenSSH's "p1" goes into the CPE's update field. A single letter stays in the version.
+			if len(m[2]) > 1 {
+				version = m[1]
+				update = m[2]
 			}
 		}
-		s.Product, s.CPE = p.name, fmt.Sprintf("cpe:2.3:a:%s:%s:%s:*:*:*:*:*:*", p.cpe, version, update)
+		s.Product = p.name
+		s.CPE = fmt.Sprintf("cpe:2.3:a:%s:%s:%s:*:*:*:*:*:*", p.cpe, version, update)
 		return s
 	}
-	// Where the protocol has a place for the name, an unknown one is taken as it stands. Greetings are prose, with dates in them.
-	if m := ownName.FindStringSubmatch(says); m != nil && (protocol == "http" || protocol == "ssh" || protocol == "rtsp") {
-		s.Product, s.Version = strings.TrimSpace(m[1]), m[2]
+	// If the protocol has a field for the product name, an unknown name is taken as it is. The greetings of other
+	// protocols are free text, with dates in them.
+	if m := productNamePattern.FindStringSubmatch(banner); m != nil &&
+		(protocol == "http" || protocol == "ssh" || protocol == "rtsp") {
+		s.Product = strings.TrimSpace(m[1])
+		s.Version = m[2]
 	}
 	return s
 }
 
-// ReadAnswer says what has sent these first bytes of a connection, and on which operating system. What it does not know stays empty.
+// ReadAnswer identifies the service and the operating system from the first bytes that a server sent. Unknown fields
+// stay empty.
 func ReadAnswer(answer []byte) (s OpenPort, system string) {
-	protocol, says := speaker(string(answer))
-	return Recognise(protocol, says), SystemOf(says)
+	protocol, banner := identifyProtocol(string(answer))
+	return Recognise(protocol, banner), SystemOf(banner)
 }
 
-func speaker(text string) (protocol, says string) {
+func identifyProtocol(text string) (protocol, banner string) {
 	line, _, _ := strings.Cut(text, "\n")
 	begins := func(prefix string) bool { return strings.HasPrefix(text, prefix) }
 	switch upper := strings.ToUpper(text); {
 	case begins("SSH-"):
-		_, says, _ = strings.Cut(line[len("SSH-"):], "-")
-		return "ssh", says
+		_, banner, _ = strings.Cut(line[len("SSH-"):], "-")
+		return "ssh", banner
 	case begins("HTTP/") || begins("RTSP/"):
 		head, body, _ := strings.Cut(text, "\r\n\r\n")
 		if version := submatch(elasticPage, body); version != "" {
 			return "http", "elasticsearch " + version
 		}
 		return strings.ToLower(text[:4]), cmp.Or(submatch(tomcatPage, body), submatch(serverLine, head))
-	case begins("220") && (strings.Contains(upper, "FTP") || strings.Contains(upper, "FILEZILLA")) && !strings.Contains(upper, "SMTP"):
+	case begins("220") && (strings.Contains(upper, "FTP") || strings.Contains(upper, "FILEZILLA")) &&
+		!strings.Contains(upper, "SMTP"):
 		return "ftp", line
 	case begins("220") && (strings.Contains(upper, "SMTP") || strings.Contains(upper, "MAIL")):
 		return "smtp", line
@@ -164,7 +176,8 @@ func speaker(text string) (protocol, says string) {
 		return "pop3", line
 	case begins("* OK"):
 		return "imap", line[strings.LastIndexByte(line, ']')+1:]
-	case begins("$") && strings.Contains(text, "redis_version:"), begins("-NOAUTH"), begins("-DENIED"), begins("-ERR wrong number"):
+	case begins("$") && strings.Contains(text, "redis_version:"), begins("-NOAUTH"), begins("-DENIED"),
+		begins("-ERR wrong number"):
 		_, version, _ := strings.Cut(text, "redis_version:")
 		version, _, _ = strings.Cut(version, "\r")
 		return "redis", "redis " + version
@@ -174,27 +187,31 @@ func speaker(text string) (protocol, says string) {
 		return "rfb", ""
 	case begins("@RSYNCD"):
 		return "rsync", ""
-	case text == "S" || text == "N": // whether it takes TLS
+	case text == "S" || text == "N": // the reply to a request for TLS
 		return "pgsql", ""
 	}
-	return binarySpeaker(text)
+	return identifyBinaryProtocol(text)
 }
 
-func binarySpeaker(b string) (protocol, says string) {
+// identifyBinaryProtocol recognises a binary protocol from a server's first bytes. It returns "" for an unknown one.
+func identifyBinaryProtocol(b string) (protocol, banner string) {
 	switch {
+	// Telnet starts with option negotiation: IAC, then WILL, WONT, DO or DONT.
 	case len(b) >= 3 && b[0] == 0xff && b[1] >= 0xfb:
 		return "telnet", ""
+	// The reply is too short for the checks below.
 	case len(b) < 11:
 	case b[5:8] == "SMB":
 		return "smb", ""
 	case b[:2] == "\x03\x00" && b[5] == 0xd0: // X.224: connection confirmed
 		return "rdp", ""
+	// A MySQL handshake has protocol version 10, followed by the server's version.
 	case b[1:5] == "\x00\x00\x00\x0a":
-		says, _, _ = strings.Cut(b[5:], "\x00")
-		return "mysql", says
-	case b[1:5] == "\x00\x00\x00\xff": // this host may not connect
+		banner, _, _ = strings.Cut(b[5:], "\x00")
+		return "mysql", banner
+	case b[1:5] == "\x00\x00\x00\xff": // a MySQL error packet: this host may not connect
 		return "mysql", ""
-	case b[:2] == "\x04\x01" && b[8] == 0: // TDS: the first option of its PRELOGIN is the version
+	case b[:2] == "\x04\x01" && b[8] == 0: // a TDS PRELOGIN reply, whose first option gives the offset of the version
 		if at := 8 + int(b[9])<<8 + int(b[10]); at+4 <= len(b) {
 			return "mssql", fmt.Sprintf("%d.%d.%d", b[at], b[at+1], int(b[at+2])<<8|int(b[at+3]))
 		}

@@ -5,45 +5,52 @@ import (
 	"time"
 )
 
-// Anybody inside the network can send DHCP and UDP in another's name. These limit what that does to the records.
+// Any host inside the network can spoof DHCP and UDP. These limits bound the effect of that on the records.
 const (
 	// UDPOnlyMax is how many of the MachinesMax machines may be known from datagrams alone, by default.
 	UDPOnlyMax = 20_000
 	// udpServicesMax leaves the rest of a machine's services to TCP.
 	udpServicesMax = ServicesMax / 4
-	// serving is how long after it has last served over TCP a machine keeps its addresses against DHCP.
-	serving = 7 * 24 * time.Hour
+	// servingGracePeriod is how long after it last served over TCP a machine keeps its addresses despite conflicting
+	// DHCP leases.
+	servingGracePeriod = 7 * 24 * time.Hour
 )
 
-// serves tells whether the machine has lately accepted a connection from a client or a scan.
-func (m *Machine) serves(now time.Time) bool {
-	return m != nil && !m.Offline && slices.ContainsFunc(m.Services, func(s OpenPort) bool {
-		return s.Transport == "tcp" && (s.Reached || len(s.Clients) > 0 || !s.Exposed.IsZero()) && now.Sub(s.Last) < serving
+// recentlyServed reports whether the machine has recently accepted a TCP connection from a client or a scan.
+func (m *Machine) recentlyServed(now time.Time) bool {
+	return m != nil && !m.Offline && slices.ContainsFunc(m.Services, func(port OpenPort) bool {
+		return port.Transport == "tcp" && (port.Reached || len(port.Clients) > 0 || !port.Exposed.IsZero()) &&
+			now.Sub(port.Last) < servingGracePeriod
 	})
 }
 
-// contested returns the server that a lease would replace, merge into another machine, or move away; nil when there is none. holder has the
-// lease's address, and known its hardware address.
-func contested(s *Sighting, holder, known *Machine) *Machine {
+// contestedServer returns the server that a DHCP lease would replace, merge into another machine, or move, or nil if
+// there is none. atAddr is the machine with the lease's address, and withMAC the one with its hardware address. Either
+// may be nil.
+func contestedServer(s *Sighting, atAddr, withMAC *Machine) *Machine {
 	switch {
+	// Only a lease seen in traffic can be forged, so no other sighting is contested.
 	case !s.UDPOnly || !s.Leased:
-	case holder != known && holder.serves(s.At) && (known != nil || holder.contradicts(s.Mark)):
-		return holder
-	case known.serves(s.At) && (known != holder || known.Leased.IsValid() && known.Leased != s.Addr):
-		return known
-	case known == nil && holder.serves(s.At) && holder.Leased.IsValid() && holder.Leased != s.Addr:
-		return holder
+	// The server at the address would be replaced, or merged into another machine.
+	case atAddr != withMAC && atAddr.recentlyServed(s.At) && (withMAC != nil || atAddr.contradicts(s.Mark)):
+		return atAddr
+	// The server with this hardware address would get a different address.
+	case withMAC.recentlyServed(s.At) && (withMAC != atAddr || withMAC.Leased.IsValid() && withMAC.Leased != s.Addr):
+		return withMAC
+	// The server at the address would lose the other address that it has leased.
+	case withMAC == nil && atAddr.recentlyServed(s.At) && atAddr.Leased.IsValid() && atAddr.Leased != s.Addr:
+		return atAddr
 	}
 	return nil
 }
 
-// roomFor tells whether the machine takes one more service.
-func (u *update) roomFor(s OpenPort) bool {
+// canAddService reports whether s fits within the machine's limits on services.
+func (u *update) canAddService(port OpenPort) bool {
 	udp := 0
 	for i := range u.Services {
 		if u.Services[i].Transport == "udp" {
 			udp++
 		}
 	}
-	return len(u.Services) < ServicesMax && (!u.seen.UDPOnly || s.Transport != "udp" || udp < udpServicesMax)
+	return len(u.Services) < ServicesMax && (!u.sighting.UDPOnly || port.Transport != "udp" || udp < udpServicesMax)
 }

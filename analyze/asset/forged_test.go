@@ -72,11 +72,12 @@ func TestDHCPTakesNoAddressFromAServer(t *testing.T) {
 				n.lease(l[0], l[1])
 			}
 			contested, _ := n.enter()
-			if m := n.At(addr(server)); contested != 1 || m == nil || len(m.Services) != 1 || len(m.Addresses) != 1 || len(m.History) != 1 {
+			if m := n.At(addr(server)); contested != 1 || m == nil || len(m.Services) != 1 || len(m.Addresses) != 1 ||
+				len(m.History) != 1 {
 				t.Errorf("%d leases were contested; the server: %+v", contested, m)
 			}
 
-			n.now = n.now.Add(serving + time.Hour) // it has gone for good
+			n.now = n.now.Add(servingGracePeriod + time.Hour) // it has gone for good
 			n.lease(leases[1][0], leases[1][1])
 			if contested, _ = n.enter(); contested != 0 || n.At(addr(leases[1][0])).Leased != addr(leases[1][0]) {
 				t.Errorf("after a week: %+v", n.At(addr(leases[1][0])))
@@ -93,7 +94,7 @@ func TestDatagramsLeaveRoomForMachinesThatConnect(t *testing.T) {
 			n.flow("udp", a, outside, 53)
 		}
 	}
-	flood(waitingMax)
+	flood(defaultMaxWaiting)
 	n.flow("tcp", addr("10.0.0.1"), outside, 443)
 	if n.enter(); n.At(addr("10.0.0.1")) == nil || n.Shed() == 0 {
 		t.Fatalf("a flood has filled the queue; %d were shed", n.Shed())
@@ -128,7 +129,7 @@ func TestSightingsBeyondTheLimitAreShed(t *testing.T) {
 		a = a.Next()
 		n.flow("tcp", a, addr("203.0.113.9"), 443)
 	}
-	if waiting, shed := n.Held(); waiting != 4 || shed != 2 {
+	if waiting, shed := n.QueueStats(); waiting != 4 || shed != 2 {
 		t.Errorf("%d wait, %d were shed", waiting, shed)
 	}
 	if n.enter(); n.At(a) != nil {

@@ -9,130 +9,147 @@ import (
 	"strings"
 )
 
-// MachinesMax is how many machines an Index takes from sightings.
+// MachinesMax is the maximum number of machines that an Index creates from sightings.
 const MachinesMax = 200_000
 
 // Index holds the machines of one site.
 type Index struct {
-	listed map[netip.Addr]*Machine // by their first address
-	at     map[netip.Addr]*Machine
-	marked map[string]*Machine
+	byPrimary    map[netip.Addr]*Machine // by their first address
+	byAddress    map[netip.Addr]*Machine
+	byIdentifier map[string]*Machine
 
-	udpOnly    int // of listed
+	udpOnly    int // machines known from datagrams alone
 	udpOnlyMax int // 0: UDPOnlyMax
 }
 
 // NewIndex returns an empty Index.
 func NewIndex() *Index {
-	return &Index{listed: map[netip.Addr]*Machine{}, at: map[netip.Addr]*Machine{}, marked: map[string]*Machine{}}
+	return &Index{
+		byPrimary:    map[netip.Addr]*Machine{},
+		byAddress:    map[netip.Addr]*Machine{},
+		byIdentifier: map[string]*Machine{},
+	}
 }
 
-// LimitUDPOnly sets how many machines See takes from datagrams alone; 0 is UDPOnlyMax.
-func (x *Index) LimitUDPOnly(n int) { x.udpOnlyMax = n }
+// LimitUDPOnly sets how many machines See creates from datagrams alone; 0 selects UDPOnlyMax.
+func (i *Index) LimitUDPOnly(n int) { i.udpOnlyMax = n }
 
 // UDPOnly is how many machines are known from datagrams alone.
-func (x *Index) UDPOnly() int { return x.udpOnly }
+func (i *Index) UDPOnly() int { return i.udpOnly }
 
 // All yields each machine once, in no order.
-func (x *Index) All() iter.Seq[*Machine] { return maps.Values(x.listed) }
+func (i *Index) All() iter.Seq[*Machine] { return maps.Values(i.byPrimary) }
 
 // At returns the machine that has an address; nil when none has.
-func (x *Index) At(a netip.Addr) *Machine { return x.at[a.Unmap()] }
+func (i *Index) At(a netip.Addr) *Machine { return i.byAddress[a.Unmap()] }
 
-// Set lists a machine in place of the one with the same first address.
-func (x *Index) Set(m *Machine) {
-	x.Remove(m.Addr())
-	if x.listed[m.Addr()] = m; m.UDPOnly {
-		x.udpOnly++
+// Set adds a machine, replacing the one with the same first address.
+func (i *Index) Set(m *Machine) {
+	i.Remove(m.Addr())
+	i.byPrimary[m.Addr()] = m
+	if m.UDPOnly {
+		i.udpOnly++
 	}
 	for _, a := range m.Addresses {
-		x.at[a] = m
+		i.byAddress[a] = m
 	}
 	for _, mark := range m.Marks {
-		x.marked[mark] = m
+		i.byIdentifier[mark] = m
 	}
 }
 
-// Remove forgets the machine that is listed under an address.
-func (x *Index) Remove(listed netip.Addr) {
-	m := x.listed[listed]
+// Remove deletes the machine whose first address is primary.
+func (i *Index) Remove(primary netip.Addr) {
+	m := i.byPrimary[primary]
 	if m == nil {
 		return
 	}
-	if delete(x.listed, listed); m.UDPOnly {
-		x.udpOnly--
+	delete(i.byPrimary, primary)
+	if m.UDPOnly {
+		i.udpOnly--
 	}
 	for _, a := range m.Addresses {
-		if x.at[a] == m {
-			delete(x.at, a)
+		if i.byAddress[a] == m {
+			delete(i.byAddress, a)
 		}
 	}
 	for _, mark := range m.Marks {
-		if x.marked[mark] == m {
-			delete(x.marked, mark)
+		if i.byIdentifier[mark] == m {
+			delete(i.byIdentifier, mark)
 		}
 	}
 }
 
-// Effect is what a sighting has done.
+// Effect describes the changes that a sighting caused.
 type Effect struct {
-	Before, After *Machine // Before is nil for a new machine; both are when the sighting was no news
-	Turns         []Turn
-	Writes        map[netip.Addr]*Machine // what to store under which address; nil: nothing any more
-	Full          bool                    // there was no room for it
-	Contested     *Machine                // the server in whose favour a lease was ignored
+	Before, After *Machine // Before is nil for a new machine; both are nil if nothing changed
+	// Turns are the entries that were added to the machine's history.
+	Turns     []Turn
+	Writes    map[netip.Addr]*Machine // records to store, by address; nil means delete
+	Full      bool                    // the index had reached its limit
+	Contested *Machine                // the server in whose favour a lease was ignored
 }
 
-// See takes a sighting by the rules in the package's comment.
-func (x *Index) See(s Sighting) Effect {
-	s.Addr, s.At, s.Mark = s.Addr.Unmap(), s.At.UTC(), tidy(s.Mark)
-	holder, known := x.at[s.Addr], x.marked[s.Mark]
+// See applies a sighting, one source's observation of one address, by the rules in the package comment. The sighting's
+// Mark is an identifier that is unique to a machine, such as "mac:…" or "agent:…".
+func (i *Index) See(s Sighting) Effect {
+	s.Addr, s.At, s.Mark = s.Addr.Unmap(), s.At.UTC(), sanitize(s.Mark)
+	atAddr := i.byAddress[s.Addr]
+	withIdentifier := i.byIdentifier[s.Mark]
 	switch {
-	case !s.Addr.IsValid() || s.Addr.IsUnspecified() || s.Addr.IsMulticast() || s.Silent && holder == nil:
+	// Ignore unusable addresses, and unanswered probes (Silent) of addresses without a machine.
+	case !s.Addr.IsValid() || s.Addr.IsUnspecified() || s.Addr.IsMulticast() || s.Silent && atAddr == nil:
 		return Effect{}
-	case holder == nil && known == nil && (len(x.listed) >= MachinesMax || s.UDPOnly && x.udpOnly >= cmp.Or(x.udpOnlyMax, UDPOnlyMax)):
+	case atAddr == nil && withIdentifier == nil &&
+		(len(i.byPrimary) >= MachinesMax || s.UDPOnly && i.udpOnly >= cmp.Or(i.udpOnlyMax, UDPOnlyMax)):
 		return Effect{Full: true}
 	}
-	if server := contested(&s, holder, known); server != nil {
+	if server := contestedServer(&s, atAddr, withIdentifier); server != nil {
 		return Effect{Contested: server}
 	}
-	e := Effect{Before: known, Writes: map[netip.Addr]*Machine{}}
-	ousted := holder != nil && holder != known && holder.contradicts(s.Mark)
-	if known == nil && !ousted {
-		e.Before = holder
+	// The machine to update is the one with the sighting's mark, or else the one at its address, unless the mark shows
+	// that a different machine has taken that address.
+	e := Effect{Before: withIdentifier, Writes: map[netip.Addr]*Machine{}}
+	replaced := atAddr != nil && atAddr != withIdentifier && atAddr.contradicts(s.Mark)
+	if withIdentifier == nil && !replaced {
+		e.Before = atAddr
 	}
 	u := newUpdate(e.Before, &s)
-	if holder != nil && holder != e.Before {
-		e.Writes[holder.Addr()] = nil
-		if !ousted {
-			u.absorb(holder)
-		} else if u.turn(Turn{What: Replaced}); len(holder.Addresses) > 1 {
-			rest := *holder
-			rest.Addresses = without(holder.Addresses, s.Addr)
+	// Another record has the address. If it describes the same machine, it is merged in. Otherwise it loses the
+	// address, and is deleted if it has no other.
+	if atAddr != nil && atAddr != e.Before {
+		e.Writes[atAddr.Addr()] = nil
+		if !replaced {
+			u.mergeFrom(atAddr)
+		} else if u.recordChange(Turn{What: Replaced}); len(atAddr.Addresses) > 1 {
+			rest := *atAddr
+			rest.Addresses = without(atAddr.Addresses, s.Addr)
 			e.Writes[rest.Addr()] = &rest
 		}
 	}
-	if u.apply(); !u.news {
+	u.apply()
+	if !u.changed {
 		return Effect{}
 	}
 	if e.Before != nil {
 		e.Writes[e.Before.Addr()] = nil
 	}
-	e.After, e.Turns, e.Writes[u.Addr()] = u.Machine, u.turns, u.Machine
+	e.After, e.Turns, e.Writes[u.Addr()] = u.Machine, u.changes, u.Machine
 	for a, m := range e.Writes {
-		if x.Remove(a); m != nil {
-			x.Set(m)
+		i.Remove(a)
+		if m != nil {
+			i.Set(m)
 		}
 	}
 	return e
 }
 
-// contradicts tells whether the machine, which has not this mark, has another of its kind.
+// contradicts reports whether the machine, which does not have this mark, has another of the same kind.
 func (m *Machine) contradicts(mark string) bool {
 	return mark != "" && slices.ContainsFunc(m.Marks, func(has string) bool { return kindOf(has) == kindOf(mark) })
 }
 
-// kindOf returns what stands before the colon of a mark or a fingerprint.
+// kindOf returns the prefix before the colon of a mark or a fingerprint.
 func kindOf(mark string) string {
 	kind, _, _ := strings.Cut(mark, ":")
 	return kind

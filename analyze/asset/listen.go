@@ -15,270 +15,314 @@ import (
 )
 
 const (
-	waitingMax = 20_000           // by default: sightings between two calls of Drain, and as many outsiders
-	slots      = 1 << 17          // of what was heard lately
-	again      = 20 * time.Minute // the same thing is worth a sighting once in this time
+	defaultMaxWaiting = 20_000           // sightings between two calls of Drain, and as many external addresses
+	dedupSlots        = 1 << 17          // size of the table of recently seen keys
+	dedupPeriod       = 20 * time.Minute // identical observations give one sighting in this period
 )
 
-// Listener makes sightings of events. An event that says nothing new costs no lock and no memory.
+// Listener turns events into sightings, which are observations of a machine at an address. An event with no new
+// information takes no lock and allocates nothing.
 type Listener struct {
-	inside func(netip.Addr) bool
-	seed   maphash.Seed
-	heard  func() *[slots]atomic.Uint64
-	wake   chan struct{}
-	shed   atomic.Uint64
+	inside  func(netip.Addr) bool
+	seed    maphash.Seed
+	recent  func() *[dedupSlots]atomic.Uint64
+	wake    chan struct{}
+	dropped atomic.Uint64
 
-	mu        sync.Mutex
-	most      int
-	sightings []Sighting
-	outsiders map[netip.Addr]time.Time
+	mu         sync.Mutex
+	maxWaiting int
+	sightings  []Sighting
+	external   map[netip.Addr]time.Time
 }
 
-// NewListener returns a Listener. Besides what inside says, addresses in a zone are the site's.
+// NewListener returns a Listener. An address belongs to the site if inside returns true for it, or if it is in a zone.
 func NewListener(inside func(netip.Addr) bool) *Listener {
 	return &Listener{
-		inside: inside, most: waitingMax, seed: maphash.MakeSeed(), wake: make(chan struct{}, 1), outsiders: map[netip.Addr]time.Time{},
-		heard: sync.OnceValue(func() *[slots]atomic.Uint64 { return new([slots]atomic.Uint64) }),
+		inside:     inside,
+		maxWaiting: defaultMaxWaiting,
+		seed:       maphash.MakeSeed(),
+		wake:       make(chan struct{}, 1),
+		external:   map[netip.Addr]time.Time{},
+		recent:     sync.OnceValue(func() *[dedupSlots]atomic.Uint64 { return new([dedupSlots]atomic.Uint64) }),
 	}
 }
 
-// Waiting receives when there is something to drain.
+// Waiting returns a channel that receives when there is something to drain.
 func (l *Listener) Waiting() <-chan struct{} { return l.wake }
 
-// Shed counts what found no room. It is heard again when it happens again.
-func (l *Listener) Shed() uint64 { return l.shed.Load() }
+// Shed returns the number of observations dropped because the queue was full. A dropped one is recorded when it recurs.
+func (l *Listener) Shed() uint64 { return l.dropped.Load() }
 
-// Limit sets how many sightings, and how many outsiders, may wait for Drain; 0 is the default.
+// Limit sets how many sightings, and how many external addresses, may wait for Drain; 0 selects the default.
 func (l *Listener) Limit(n int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.most = cmp.Or(n, waitingMax)
+	l.maxWaiting = cmp.Or(n, defaultMaxWaiting)
 }
 
-// Held tells how many sightings or outsiders wait, whichever are more, and what Shed does.
-func (l *Listener) Held() (waiting int64, shed uint64) {
+// QueueStats returns the number of waiting sightings or external addresses, whichever is larger, and the value of Shed.
+func (l *Listener) QueueStats() (waiting int64, shed uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return int64(max(len(l.sightings), len(l.outsiders))), l.Shed()
+	return int64(max(len(l.sightings), len(l.external))), l.Shed()
 }
 
-// Drain hands out what has gathered: sightings, and when addresses outside had to do with the site.
+// Drain returns and clears the queued sightings, and the external addresses that communicated with the site, each with
+// the time when it was first seen.
 func (l *Listener) Drain() (sightings []Sighting, outsiders map[netip.Addr]time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	sightings, outsiders = l.sightings, l.outsiders
-	l.sightings, l.outsiders = nil, map[netip.Addr]time.Time{}
+	sightings = l.sightings
+	outsiders = l.external
+	l.sightings = nil
+	l.external = map[netip.Addr]time.Time{}
 	return sightings, outsiders
 }
 
-// glance is what one pass over an event's fields gives.
-type glance struct {
-	client, server         netip.Addr
-	clientIn, serverIn     bool
-	clientSays, serverSays uint64 // digests
-	port                   uint16
-	protocol               []byte
+// eventSummary holds the values collected in one pass over an event's fields.
+type eventSummary struct {
+	client, server             netip.Addr
+	clientInside, serverInside bool
+	clientDigest, serverDigest uint64 // hashes of the identifying fields
+	port                       uint16
+	protocol                   []byte
+	// accepted means that the server sent a SYN, and replied that it sent any packet.
 	tcp, accepted, replied bool
 }
 
-func (l *Listener) glance(e *event.Event) (g glance) {
+func (l *Listener) summarize(e *event.Event) (summary eventSummary) {
 	fields := e.Fields()
 	for i := range fields {
 		switch f := &fields[i]; f.Name() {
 		case event.SourceIP:
-			g.client = e.Address(f).Unmap()
+			summary.client = e.Address(f).Unmap()
 		case event.DestinationIP:
-			g.server = e.Address(f).Unmap()
+			summary.server = e.Address(f).Unmap()
 		case event.ObserverIngressZone, event.ObserverEgressZone:
-			ours := e.Class == event.ClassTraffic // a firewall's log has zones of its own, and "untrust" among them
-			g.clientIn = g.clientIn || ours && f.Name() == event.ObserverIngressZone
-			g.serverIn = g.serverIn || ours && f.Name() == event.ObserverEgressZone
+			// a firewall's log uses its own zones, such as "untrust", which do not mean inside the site
+			zonesAreLocal := e.Class == event.ClassTraffic
+			summary.clientInside = summary.clientInside || zonesAreLocal && f.Name() == event.ObserverIngressZone
+			summary.serverInside = summary.serverInside || zonesAreLocal && f.Name() == event.ObserverEgressZone
 		case event.DestinationPort:
-			g.port = uint16(f.Number())
+			summary.port = uint16(f.Number())
 		case event.NetworkTransport:
-			g.tcp = string(e.Raw(f)) == "tcp"
+			summary.tcp = string(e.Raw(f)) == "tcp"
 		case event.NetworkProtocol:
-			g.protocol = e.Raw(f)
+			summary.protocol = e.Raw(f)
 		case event.FlowTCPFlagsServer:
-			g.accepted = bytes.IndexByte(e.Raw(f), 'S') >= 0
+			summary.accepted = bytes.IndexByte(e.Raw(f), 'S') >= 0
 		case event.DestinationPackets:
-			g.replied = f.Number() > 0
-		case event.UserAgentOriginal, event.TLSClientJA3, event.SSHClientHASSHHash, event.SMBNtlmsspHost, event.SMBRequestNativeOS, event.RDPClientClientName:
-			g.clientSays += maphash.Bytes(l.seed, e.Raw(f))
-		case event.HTTPResponseServer, event.SSHServerSoftwareVersion, event.SSHServerHASSHHash, event.DBServerVersion, event.SMBResponseNativeOS, event.TLSServerHashSHA1:
-			g.serverSays += maphash.Bytes(l.seed, e.Raw(f))
+			summary.replied = f.Number() > 0
+		case event.UserAgentOriginal, event.TLSClientJA3, event.SSHClientHASSHHash, event.SMBNtlmsspHost,
+			event.SMBRequestNativeOS, event.RDPClientClientName:
+			summary.clientDigest += maphash.Bytes(l.seed, e.Raw(f))
+		case event.HTTPResponseServer, event.SSHServerSoftwareVersion, event.SSHServerHASSHHash, event.DBServerVersion,
+			event.SMBResponseNativeOS, event.TLSServerHashSHA1:
+			summary.serverDigest += maphash.Bytes(l.seed, e.Raw(f))
 		}
 	}
-	g.clientIn = unicast(g.client) && (g.clientIn || l.inside(g.client))
-	g.serverIn = unicast(g.server) && (g.serverIn || l.inside(g.server))
-	return g
+	summary.clientInside = unicast(summary.client) && (summary.clientInside || l.inside(summary.client))
+	summary.serverInside = unicast(summary.server) && (summary.serverInside || l.inside(summary.server))
+	return summary
 }
 
 func unicast(a netip.Addr) bool { return a.IsGlobalUnicast() || a.IsLoopback() }
 
-// serves tells whether the server has shown a service. To be asked is not enough, or every scanner would fill the network with machines.
-func (g *glance) serves(e *event.Event) bool {
+// showsService reports whether the event proves that the server offers a service. A request alone is not enough, or
+// every scanner would fill the index with machines.
+func (s *eventSummary) showsService(e *event.Event) bool {
 	const ephemeral = 32768
-	switch string(g.protocol) {
+	switch string(s.protocol) {
 	case "ftp-data", "ftp_data":
 		return false
 	case "", "dcerpc":
-		if g.port >= ephemeral {
+		if s.port >= ephemeral {
 			return false
 		}
 	}
 	if e.Kind != event.KindFlow {
-		return g.tcp && e.Kind == string(g.protocol) // a transaction is read from a session that was accepted
+		return s.tcp && e.Kind == string(s.protocol) // a transaction is read from a session that was accepted
 	}
-	return g.accepted || !g.tcp && g.replied && g.protocol != nil && g.port < ephemeral
+	// A TCP flow must have been accepted. A UDP flow needs a reply, a known protocol and a port below the ephemeral
+	// range.
+	return s.accepted || !s.tcp && s.replied && s.protocol != nil && s.port < ephemeral
 }
 
-// fact is what is the same in events that say the same.
-type fact struct {
-	of, with [16]byte
-	says     uint64
-	port     uint64
-	period   int64
-	tcp      bool
+// dedupKey is equal for events that carry the same information.
+type dedupKey struct {
+	addr, peer [16]byte
+	digest     uint64
+	port       uint64
+	period     int64
+	tcp        bool
 }
 
-// once calls keep, with the lock held, unless the fact was heard lately. keep says whether there was room.
-func (l *Listener) once(e *event.Event, f fact, keep func() bool) {
-	f.period = e.Time / int64(again)
-	sum := maphash.Comparable(l.seed, f)
-	slot := &l.heard()[sum%slots]
-	if slot.Load() == sum {
+// recordOnce calls record, with the lock held, unless the key was seen recently. record reports whether the queue had
+// space.
+func (l *Listener) recordOnce(e *event.Event, key dedupKey, record func() bool) {
+	key.period = e.Time / int64(dedupPeriod)
+	hash := maphash.Comparable(l.seed, key)
+	slot := &l.recent()[hash%dedupSlots]
+	if slot.Load() == hash {
 		return
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if !keep() {
-		l.shed.Add(1)
+	if !record() {
+		l.dropped.Add(1)
 		return
 	}
-	slot.Store(sum)
+	slot.Store(hash)
 	select {
 	case l.wake <- struct{}{}:
 	default:
 	}
 }
 
-func (l *Listener) sight(e *event.Event, a netip.Addr, f fact, read func() Sighting) {
-	f.of = a.As16()
-	l.once(e, f, func() bool {
-		if len(l.sightings) >= l.most || !f.tcp && len(l.sightings) >= l.most/2 { // forged datagrams leave room
+func (l *Listener) addSighting(e *event.Event, a netip.Addr, key dedupKey, read func() Sighting) {
+	key.addr = a.As16()
+	l.recordOnce(e, key, func() bool {
+		// datagrams can be forged, so they may fill only half
+		if len(l.sightings) >= l.maxWaiting || !key.tcp && len(l.sightings) >= l.maxWaiting/2 {
 			return false
 		}
 		s := read()
-		s.Addr, s.At, s.Source, s.UDPOnly = a, e.When(), Traffic, !f.tcp
+		s.Addr, s.At, s.Source, s.UDPOnly = a, e.When(), Traffic, !key.tcp
 		l.sightings = append(l.sightings, s)
 		return true
 	})
 }
 
-func (l *Listener) outsider(e *event.Event, a netip.Addr) {
-	l.once(e, fact{with: a.As16()}, func() bool {
-		first, known := l.outsiders[a]
-		room := known || len(l.outsiders) < l.most
-		if room && (!known || e.When().Before(first)) {
-			l.outsiders[a] = e.When()
+func (l *Listener) addExternal(e *event.Event, a netip.Addr) {
+	l.recordOnce(e, dedupKey{peer: a.As16()}, func() bool {
+		first, known := l.external[a]
+		hasCapacity := known || len(l.external) < l.maxWaiting
+		if hasCapacity && (!known || e.When().Before(first)) {
+			l.external[a] = e.When()
 		}
-		return room
+		return hasCapacity
 	})
 }
 
-// Event looks at an event and keeps nothing of its memory. Logs tell of outsiders only: what they say of a machine is hearsay.
+// Event processes an event, and retains none of its memory. Logs contribute only external addresses, because their
+// information about a machine is second-hand.
 func (l *Listener) Event(e *event.Event) {
-	g := l.glance(e)
+	summary := l.summarize(e)
 	switch {
-	case !g.clientIn && unicast(g.client) && (g.serverIn || !g.server.IsValid()):
-		l.outsider(e, g.client)
-	case g.clientIn && !g.serverIn && unicast(g.server):
-		l.outsider(e, g.server)
+	case !summary.clientInside && unicast(summary.client) && (summary.serverInside || !summary.server.IsValid()):
+		l.addExternal(e, summary.client)
+	case summary.clientInside && !summary.serverInside && unicast(summary.server):
+		l.addExternal(e, summary.server)
 	}
 	if e.Class != event.ClassTraffic {
 		return
 	}
 	switch e.Kind {
 	case "dhcp":
-		l.lease(e)
+		l.addLease(e)
 	case "mdns":
-		if name := announced(e, g.client); name != "" && g.clientIn {
-			l.sight(e, g.client, fact{says: maphash.String(l.seed, name)}, func() Sighting { return Sighting{Names: []string{name}} })
+		if name := mdnsName(e, summary.client); name != "" && summary.clientInside {
+			l.addSighting(e, summary.client, dedupKey{digest: maphash.String(l.seed, name)}, func() Sighting {
+				return Sighting{Names: []string{name}}
+			})
 		}
 	}
-	if g.clientIn && (g.protocol != nil || g.replied && (!g.tcp || acknowledged(e))) {
-		l.sight(e, g.client, fact{says: g.clientSays, tcp: g.tcp}, func() Sighting { return asClient(e) })
+	// A client counts only if it spoke a known protocol, or got a reply and, over TCP, acknowledged it.
+	if summary.clientInside && (summary.protocol != nil || summary.replied && (!summary.tcp || acknowledged(e))) {
+		l.addSighting(e, summary.client, dedupKey{digest: summary.clientDigest, tcp: summary.tcp}, func() Sighting {
+			return clientSighting(e)
+		})
 	}
-	if g.serverIn && g.port != 0 && g.serves(e) {
-		f := fact{port: uint64(g.port), says: g.serverSays + maphash.Bytes(l.seed, g.protocol), tcp: g.tcp}
-		if !g.fromInternet() {
-			f.with = g.client.As16()
+	if summary.serverInside && summary.port != 0 && summary.showsService(e) {
+		key := dedupKey{
+			port:   uint64(summary.port),
+			digest: summary.serverDigest + maphash.Bytes(l.seed, summary.protocol),
+			tcp:    summary.tcp,
 		}
-		l.sight(e, g.server, f, func() Sighting { return asServer(e, &g) })
+		if !summary.fromInternet() {
+			key.peer = summary.client.As16()
+		}
+		l.addSighting(e, summary.server, key, func() Sighting { return serverSighting(e, &summary) })
 	}
 }
 
-// acknowledged tells that a client has gone on after its SYN, which one with a forged address cannot.
+// acknowledged reports whether a client sent an ACK after its SYN, which one with a forged address cannot do.
 func acknowledged(e *event.Event) bool {
 	f := e.Find(event.FlowTCPFlagsClient)
 	return f == nil || bytes.IndexByte(e.Raw(f), 'A') >= 0
 }
 
-func (g *glance) fromInternet() bool {
-	shared := g.client.Is4() && g.client.As4()[0] == 100 && g.client.As4()[1]>>6 == 1 // RFC 6598: clouds check health from there
-	return !g.clientIn && g.client.IsGlobalUnicast() && !g.client.IsPrivate() && !shared
+func (s *eventSummary) fromInternet() bool {
+	// Cloud health checks come from the shared address space of RFC 6598, 100.64.0.0/10.
+	shared := s.client.Is4() && s.client.As4()[0] == 100 && s.client.As4()[1]>>6 == 1
+	return !s.clientInside && s.client.IsGlobalUnicast() && !s.client.IsPrivate() && !shared
 }
 
 func labelled(kind, value string) string {
 	if value == "" {
 		return ""
 	}
-	return tidy(kind + ":" + value)
+	return sanitize(kind + ":" + value)
 }
 
-func hostName(text string) string { return strings.ToLower(strings.TrimSuffix(tidy(text), ".local")) }
+func hostName(text string) string {
+	return strings.ToLower(strings.TrimSuffix(sanitize(text), ".local"))
+}
 
-func asClient(e *event.Event) Sighting {
+func clientSighting(e *event.Event) Sighting {
 	return Sighting{
-		Zone:   e.Text(event.ObserverIngressZone),
-		Names:  []string{hostName(cmp.Or(e.Text(event.SMBNtlmsspHost), e.Text(event.RDPClientClientName)))},
-		OS:     SystemOf(tidy(cmp.Or(e.Text(event.SMBRequestNativeOS), e.Text(event.UserAgentOriginal), e.Text(event.SSHClientComments)))),
-		Prints: []string{cmp.Or(labelled("ja3", e.Text(event.TLSClientJA3)), labelled("hassh", e.Text(event.SSHClientHASSHHash)))},
+		Zone:  e.Text(event.ObserverIngressZone),
+		Names: []string{hostName(cmp.Or(e.Text(event.SMBNtlmsspHost), e.Text(event.RDPClientClientName)))},
+		// OS is a guess from the client's own description, and Prints holds its fingerprints.
+		OS: SystemOf(sanitize(cmp.Or(e.Text(event.SMBRequestNativeOS), e.Text(event.UserAgentOriginal),
+			e.Text(event.SSHClientComments)))),
+		Prints: []string{
+			cmp.Or(labelled("ja3", e.Text(event.TLSClientJA3)), labelled("hassh", e.Text(event.SSHClientHASSHHash))),
+		},
 	}
 }
 
-func asServer(e *event.Event, g *glance) Sighting {
-	says := cmp.Or(e.Text(event.SSHServerSoftwareVersion), e.Text(event.DBServerVersion), e.Text(event.SMBResponseNativeLm))
+func serverSighting(e *event.Event, summary *eventSummary) Sighting {
+	banner := cmp.Or(e.Text(event.SSHServerSoftwareVersion), e.Text(event.DBServerVersion),
+		e.Text(event.SMBResponseNativeLm))
 	switch {
-	case strings.HasPrefix(e.Text(event.URLOriginal), "/"): // a proxy passes on what others call themselves
-		says = e.Text(event.HTTPResponseServer)
+	case strings.HasPrefix(e.Text(event.URLOriginal), "/"):
+		// skips proxy requests, whose Server header belongs to another host
+		banner = e.Text(event.HTTPResponseServer)
 	case strings.HasPrefix(e.Text(event.FTPCompletionCode), "220"):
-		says = e.Text(event.FTPReply)
+		banner = e.Text(event.FTPReply)
 	}
-	service := Recognise(tidy(string(g.protocol)), says)
-	service.Port, service.Transport, service.Print = g.port, "udp", labelled("hassh", e.Text(event.SSHServerHASSHHash))
-	if g.tcp {
+	service := Recognise(sanitize(string(summary.protocol)), banner)
+	// Print is the service's fingerprint.
+	service.Port, service.Transport, service.Print = summary.port,
+		"udp", labelled("hassh", e.Text(event.SSHServerHASSHHash))
+	if summary.tcp {
 		service.Transport = "tcp"
 	}
-	if g.fromInternet() {
+	if summary.fromInternet() {
 		service.Exposed = e.When()
 	} else {
-		service.Clients = []netip.Addr{g.client}
+		service.Clients = []netip.Addr{summary.client}
 	}
-	s := Sighting{Zone: e.Text(event.ObserverEgressZone), OS: cmp.Or(tidy(e.Text(event.SMBResponseNativeOS)), SystemOf(tidy(says+e.Text(event.SSHServerComments))))}
-	switch asked := hostName(e.Text(event.TLSClientServerName)); {
-	case asked == "": // the certificate that a scan gets too
-		service.Print = cmp.Or(service.Print, labelled("cert", strings.ReplaceAll(e.Text(event.TLSServerHashSHA1), ":", "")))
-	case g.clientIn && e.Text(event.TLSEstablished) == "true": // strangers ask for any name
-		s.Names = []string{asked}
+	s := Sighting{
+		Zone: e.Text(event.ObserverEgressZone),
+		OS: cmp.Or(sanitize(e.Text(event.SMBResponseNativeOS)),
+			SystemOf(sanitize(banner+e.Text(event.SSHServerComments)))),
+	}
+	switch serverName := hostName(e.Text(event.TLSClientServerName)); {
+	case serverName == "": // without a server name, the certificate is the default one, which a scan also gets
+		service.Print = cmp.Or(service.Print,
+			labelled("cert", strings.ReplaceAll(e.Text(event.TLSServerHashSHA1), ":", "")))
+	case summary.clientInside && e.Text(event.TLSEstablished) == "true": // external clients may ask for any name
+		s.Names = []string{serverName}
 	}
 	s.Services = []OpenPort{service}
 	return s
 }
 
-// lease reads DHCP. The request has the machine's name; it counts once it has chosen a server's offer or renews its own address, for else it may be refused.
-func (l *Listener) lease(e *event.Event) {
+// addLease records a DHCP lease. A request carries the machine's name. It counts only once it selects a server's offer
+// or renews its own address, because any other request may be refused.
+func (l *Listener) addLease(e *event.Event) {
 	field := event.DHCPClientIP
 	switch kind := e.Text(event.DHCPDHCPType); {
 	case kind == "ack":
@@ -293,16 +337,21 @@ func (l *Listener) lease(e *event.Event) {
 	if err != nil || mark == "" || !unicast(a) || !l.inside(a) {
 		return
 	}
-	l.sight(e, a, fact{says: maphash.String(l.seed, mark+e.Text(event.DHCPID)) + uint64(field)}, func() Sighting {
-		return Sighting{
-			Mark: mark, Leased: true, Names: []string{hostName(e.Text(event.DHCPHostname))},
-			OS: SystemOf(e.Text(event.DHCPVendorClassIdentifier)), Prints: []string{labelled("dhcp", e.Text(event.DHCPParams))},
-		}
-	})
+	l.addSighting(e, a, dedupKey{digest: maphash.String(l.seed, mark+e.Text(event.DHCPID)) + uint64(field)},
+		func() Sighting {
+			return Sighting{
+				// Mark is an identifier that is unique to the machine.
+				Mark:   mark,
+				Leased: true,
+				Names:  []string{hostName(e.Text(event.DHCPHostname))},
+				OS:     SystemOf(e.Text(event.DHCPVendorClassIdentifier)),
+				Prints: []string{labelled("dhcp", e.Text(event.DHCPParams))},
+			}
+		})
 }
 
-// announced returns the name that a machine gives its own address by mDNS.
-func announced(e *event.Event, own netip.Addr) string {
+// mdnsName returns the name that a machine announces for its own address by mDNS.
+func mdnsName(e *event.Event, own netip.Addr) string {
 	var names, data []string
 	for _, f := range e.Fields() {
 		switch f.Name() {

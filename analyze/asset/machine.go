@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// Sources of knowledge.
+// Sources of sightings.
 const (
 	Traffic = "traffic"
 	Scan    = "scan"
@@ -16,30 +16,31 @@ const (
 	Agent   = "agent"
 )
 
-// Machine is one machine as it was found.
+// Machine is the record of a discovered machine.
 type Machine struct {
 	Addresses []netip.Addr `json:"addresses" doc:"the first is the one it is listed under"`
 	Leased    netip.Addr   `json:"leased,omitzero" doc:"the one it has from DHCP"`
-	Marks     []string     `json:"marks,omitempty" doc:"what tells it from all others: mac:…, instance:…, agent:…"`
-	Names     []string     `json:"names,omitempty"`
-	OS        string       `json:"os,omitempty"`
-	Prints    []string     `json:"prints,omitempty" doc:"fingerprints of it as a client: ja3:…, hassh:…, dhcp:…"`
-	Services  []OpenPort   `json:"services,omitempty" doc:"by port"`
-	Zone      string       `json:"zone,omitempty"`
-	Sources   []string     `json:"sources" enum:"traffic,scan,cloud,agent"`
-	First     time.Time    `json:"first"`
-	Last      time.Time    `json:"last"`
-	Scanned   time.Time    `json:"scanned,omitzero"`
-	Probed    Ports        `json:"probed,omitempty" doc:"TCP ports that scans have tried"`
-	Offline   bool         `json:"offline,omitempty" doc:"it did not answer the last scan, and was not seen since"`
-	UDPOnly   bool         `json:"udp_only,omitempty" doc:"known only from DHCP and other UDP, whose senders can be forged"`
-	History   []Turn       `json:"history,omitempty" doc:"the latest changes, oldest first"`
+	// Marks are identifiers that are unique to the machine.
+	Marks    []string   `json:"marks,omitempty" doc:"what tells it from all others: mac:…, instance:…, agent:…"`
+	Names    []string   `json:"names,omitempty"`
+	OS       string     `json:"os,omitempty"`
+	Prints   []string   `json:"prints,omitempty" doc:"fingerprints of it as a client: ja3:…, hassh:…, dhcp:…"`
+	Services []OpenPort `json:"services,omitempty" doc:"by port"`
+	Zone     string     `json:"zone,omitempty"`
+	Sources  []string   `json:"sources" enum:"traffic,scan,cloud,agent"`
+	First    time.Time  `json:"first"`
+	Last     time.Time  `json:"last"`
+	Scanned  time.Time  `json:"scanned,omitzero"`
+	Probed   Ports      `json:"probed,omitempty" doc:"TCP ports that scans have tried"`
+	Offline  bool       `json:"offline,omitempty" doc:"it did not answer the last scan, and was not seen since"`
+	UDPOnly  bool       `json:"udp_only,omitempty" doc:"known only from DHCP and other UDP, whose senders can be forged"`
+	History  []Turn     `json:"history,omitempty" doc:"the latest changes, oldest first"`
 }
 
-// Addr is the address that the machine is listed under.
+// Addr returns the machine's first address, under which it is listed.
 func (m *Machine) Addr() netip.Addr { return m.Addresses[0] }
 
-// Exposed tells whether the machine has served the Internet.
+// Exposed reports whether the machine has served clients on the Internet.
 func (m *Machine) Exposed() bool {
 	for i := range m.Services {
 		if !m.Services[i].Exposed.IsZero() {
@@ -49,48 +50,53 @@ func (m *Machine) Exposed() bool {
 	return false
 }
 
-// Sound tells whether a record that came from elsewhere keeps the bounds of those made here.
+// Sound reports whether a record received from elsewhere is within the limits that apply to local ones.
 func (m *Machine) Sound() bool {
-	return len(m.Addresses) > 0 && !slices.Contains(m.Addresses, netip.Addr{}) && len(m.Services) <= ServicesMax && len(m.History) <= historyMax &&
+	return len(m.Addresses) > 0 && !slices.Contains(m.Addresses, netip.Addr{}) && len(m.Services) <= ServicesMax &&
+		len(m.History) <= historyMax &&
 		max(len(m.Addresses), len(m.Marks), len(m.Names), len(m.Prints), len(m.Sources)) <= listMax
 }
 
-// Anonymous returns the machine without what may name a person: desktops are called after their users.
+// Anonymous returns a copy without the names and marks, which may identify a person: desktops are often named after
+// their users.
 func (m *Machine) Anonymous() *Machine {
 	c := *m
-	c.Names, c.Marks = nil, nil
+	c.Names = nil
+	c.Marks = nil
 	return &c
 }
 
 // OpenPort is a service of a machine.
 type OpenPort struct {
-	Port      uint16       `json:"port"`
-	Transport string       `json:"transport" enum:"tcp,udp"`
-	Protocol  string       `json:"protocol,omitempty" doc:"by what it said, never by its number: http, ssh, tls …"`
-	Product   string       `json:"product,omitempty"`
-	Version   string       `json:"version,omitempty"`
-	CPE       string       `json:"cpe,omitempty" doc:"cpe:2.3:…, where the product is known"`
-	Print     string       `json:"print,omitempty" doc:"its fingerprint: hassh:…, cert:…"`
-	Source    string       `json:"source,omitempty" doc:"who has named the product"`
-	Reached   bool         `json:"reached,omitempty" doc:"a scan has reached it"`
-	Clients   []netip.Addr `json:"clients,omitempty" doc:"the first 16 machines of the site that it has served"`
-	Exposed   time.Time    `json:"exposed,omitzero" doc:"when it last served the Internet"`
-	First     time.Time    `json:"first"`
-	Last      time.Time    `json:"last"`
+	Port      uint16 `json:"port"`
+	Transport string `json:"transport" enum:"tcp,udp"`
+	// Protocol is identified from the server's responses, never from the port number.
+	Protocol string `json:"protocol,omitempty" doc:"by what it said, never by its number: http, ssh, tls …"`
+	Product  string `json:"product,omitempty"`
+	Version  string `json:"version,omitempty"`
+	CPE      string `json:"cpe,omitempty" doc:"cpe:2.3:…, where the product is known"`
+	Print    string `json:"print,omitempty" doc:"its fingerprint: hassh:…, cert:…"`
+	// Source is the source of the sighting that identified Product.
+	Source  string       `json:"source,omitempty" doc:"who has named the product"`
+	Reached bool         `json:"reached,omitempty" doc:"a scan has reached it"`
+	Clients []netip.Addr `json:"clients,omitempty" doc:"the first 16 machines of the site that it has served"`
+	Exposed time.Time    `json:"exposed,omitzero" doc:"when it last served the Internet"`
+	First   time.Time    `json:"first"`
+	Last    time.Time    `json:"last"`
 }
 
-// Name is such as 443/tcp.
-func (s *OpenPort) Name() string { return strconv.Itoa(int(s.Port)) + "/" + s.Transport }
+// Name returns the port and transport, such as 443/tcp.
+func (p *OpenPort) Name() string { return strconv.Itoa(int(p.Port)) + "/" + p.Transport }
 
 // Software is the product with its version, or else the protocol.
-func (s *OpenPort) Software() string {
-	if s.Product == "" {
-		return s.Protocol
+func (p *OpenPort) Software() string {
+	if p.Product == "" {
+		return p.Protocol
 	}
-	return strings.TrimSpace(s.Product + " " + s.Version)
+	return strings.TrimSpace(p.Product + " " + p.Version)
 }
 
-// What can happen to a machine.
+// Kinds of change, the values of Turn.What.
 const (
 	Found          = "found"
 	Moved          = "moved"    // to another address
@@ -104,7 +110,7 @@ const (
 	BecameExposed  = "exposed"
 )
 
-// Turn is one change of a machine.
+// Turn is one change in the history of a machine.
 type Turn struct {
 	At   time.Time `json:"at"`
 	What string    `json:"what" enum:"found,moved,replaced,offline,online,port_opened,port_closed,service_changed,print_changed,exposed"`
@@ -113,19 +119,20 @@ type Turn struct {
 	To   string    `json:"to,omitempty"`
 }
 
-// Sighting is what one source says of one address.
+// Sighting is one source's observation of one address.
 type Sighting struct {
-	Addr     netip.Addr
-	At       time.Time
-	Source   string
+	Addr   netip.Addr
+	At     time.Time
+	Source string
+	// Mark is an identifier that is unique to the machine, such as "mac:…". It may be empty.
 	Mark     string
-	Leased   bool // the address was given to the machine of that mark, in place of the one it had
+	Leased   bool // the address was leased to the machine with Mark, replacing its former one
 	Names    []string
 	OS       string
 	Prints   []string
 	Zone     string
-	Services []OpenPort // without their times, but for Exposed
+	Services []OpenPort // times are unset, except Exposed
 	Probed   Ports      // TCP ports that were tried: those that are not among the services are closed
-	UDPOnly  bool       // it rests on datagrams, whose sender can be forged
+	UDPOnly  bool       // based on datagrams, whose sender can be forged
 	Silent   bool       // it was probed, and nothing answered
 }

@@ -9,7 +9,7 @@ import (
 	"unicode"
 )
 
-// Bounds of one machine.
+// Limits for one machine.
 const (
 	listMax     = 16 // addresses, marks, names, fingerprints, clients of a service
 	ServicesMax = 256
@@ -18,52 +18,61 @@ const (
 )
 
 const (
-	// Learning is how long traffic takes to show what a machine usually serves. A port that turns up before was not opened, only noticed.
+	// Learning is how long traffic takes to reveal a machine's usual services. A port first seen within that time is
+	// not reported as newly opened.
 	Learning = 7 * 24 * time.Hour
-	// precision is that of "last seen": every finer step would be a write, and travel to the province.
-	precision = time.Hour
-	// fading is after how long without a sign a service, or its being exposed, is no longer believed.
-	fading = 45 * 24 * time.Hour
+	// lastSeenPrecision is the resolution of "last seen" times. Every finer step would cause a write that is replicated
+	// up to the province.
+	lastSeenPrecision = time.Hour
+	// staleAfter is how long after its last sighting a service, or its exposure, expires.
+	staleAfter = 45 * 24 * time.Hour
 )
 
-// update makes the next version of a machine from a sighting.
+// update makes the next version of a machine from a sighting, which is one source's observation of it. Each change is
+// recorded in the machine's history as a Turn.
 type update struct {
 	*Machine
-	seen  *Sighting
-	turns []Turn
-	news  bool
+	sighting *Sighting
+	changes  []Turn
+	changed  bool
 }
 
 func newUpdate(before *Machine, s *Sighting) *update {
 	if before == nil {
-		u := &update{Machine: &Machine{Addresses: []netip.Addr{s.Addr}, First: s.At, Last: s.At, UDPOnly: s.UDPOnly}, seen: s}
-		u.turn(Turn{What: Found, To: s.Source})
+		u := &update{
+			Machine:  &Machine{Addresses: []netip.Addr{s.Addr}, First: s.At, Last: s.At, UDPOnly: s.UDPOnly},
+			sighting: s,
+		}
+		u.recordChange(Turn{What: Found, To: s.Source})
 		return u
 	}
-	u := &update{Machine: new(*before), seen: s}
+	u := &update{Machine: new(*before), sighting: s}
 	u.Services = slices.Clone(before.Services)
 	return u
 }
 
-func (u *update) turn(t Turn) {
-	t.At = u.seen.At
-	u.turns, u.news = append(u.turns, t), true
+func (u *update) recordChange(t Turn) {
+	t.At = u.sighting.At
+	u.changes = append(u.changes, t)
+	u.changed = true
 	u.History = append(slices.Clip(u.History[max(len(u.History)+1-historyMax, 0):]), t)
 }
 
-// join adds values to a list that others may share, while there is room, and tells whether any was new.
-func join[T comparable](list *[]T, values ...T) (grown bool) {
+// addUnique appends new values to a list, up to listMax, and reports whether it added any. It copies the list first,
+// because older versions may share it.
+func addUnique[T comparable](list *[]T, values ...T) (grown bool) {
 	var none T
 	for _, v := range values {
 		if v != none && len(*list) < listMax && !slices.Contains(*list, v) {
-			*list, grown = append(slices.Clip(*list), v), true
+			*list = append(slices.Clip(*list), v)
+			grown = true
 		}
 	}
 	return grown
 }
 
-// tidy makes what a machine says of itself fit to be shown.
-func tidy(text string) string {
+// sanitize truncates text from a machine and removes unprintable characters, so that it is safe to display.
+func sanitize(text string) string {
 	return strings.TrimSpace(strings.Map(func(r rune) rune {
 		if r == unicode.ReplacementChar || !unicode.IsPrint(r) {
 			return -1
@@ -74,31 +83,36 @@ func tidy(text string) string {
 
 func (u *update) add(list *[]string, texts ...string) {
 	for _, text := range texts {
-		u.news = join(list, tidy(text)) || u.news
+		u.changed = addUnique(list, sanitize(text)) || u.changed
 	}
 }
 
 func (u *update) set(field *string, text string) {
-	if text = tidy(text); text != "" && text != *field {
-		*field, u.news = text, true
+	text = sanitize(text)
+	if text != "" && text != *field {
+		*field = text
+		u.changed = true
 	}
 }
 
-func (u *update) touch(last *time.Time) {
-	if since := u.seen.At.Sub(*last); since > 0 {
-		*last, u.news = u.seen.At, u.news || since >= precision
+func (u *update) updateLastSeen(last *time.Time) {
+	if since := u.sighting.At.Sub(*last); since > 0 {
+		*last, u.changed = u.sighting.At, u.changed || since >= lastSeenPrecision
 	}
 }
 
-// absorb takes over the record of what has turned out to be the same machine.
-func (u *update) absorb(other *Machine) {
-	u.news, u.UDPOnly = true, u.UDPOnly && other.UDPOnly
-	join(&u.Addresses, other.Addresses...)
-	join(&u.Marks, other.Marks...)
-	join(&u.Names, other.Names...)
-	join(&u.Prints, other.Prints...)
-	join(&u.Sources, other.Sources...)
-	if u.OS = cmp.Or(u.OS, other.OS); other.First.Before(u.First) {
+// mergeFrom merges in the record of another machine that has turned out to be the same one.
+func (u *update) mergeFrom(other *Machine) {
+	u.changed = true
+	u.UDPOnly = u.UDPOnly && other.UDPOnly
+	addUnique(&u.Addresses, other.Addresses...)
+	// Marks are unique identifiers, such as MAC addresses, and Prints are client fingerprints.
+	addUnique(&u.Marks, other.Marks...)
+	addUnique(&u.Names, other.Names...)
+	addUnique(&u.Prints, other.Prints...)
+	addUnique(&u.Sources, other.Sources...)
+	u.OS = cmp.Or(u.OS, other.OS)
+	if other.First.Before(u.First) {
 		u.First = other.First
 	}
 	for _, s := range other.Services {
@@ -113,135 +127,169 @@ func byPort(a, b OpenPort) int {
 }
 
 func (u *update) apply() {
-	s := u.seen
+	s := u.sighting
+	// Silent means that the address was probed and nothing answered.
 	if s.Silent {
-		// A machine that is heard in traffic is only out of the scanner's reach.
-		heard := u.Last.After(u.Scanned) && s.At.Sub(u.Last) < 2*precision
-		if !u.Offline && !heard && s.Addr == u.Addr() {
+		// A machine that was recently seen in traffic is not offline, only unreachable for the scanner.
+		seenInTraffic := u.Last.After(u.Scanned) && s.At.Sub(u.Last) < 2*lastSeenPrecision
+		if !u.Offline && !seenInTraffic && s.Addr == u.Addr() {
 			u.Offline = true
-			u.turn(Turn{What: WentOffline})
+			u.recordChange(Turn{What: WentOffline})
 		}
 		return
 	}
 	if u.Offline && s.At.After(u.Last) {
 		u.Offline = false
-		u.turn(Turn{What: CameOnline})
+		u.recordChange(Turn{What: CameOnline})
 	}
 	if u.UDPOnly && !s.UDPOnly {
-		u.UDPOnly, u.news = false, true
+		u.UDPOnly = false
+		u.changed = true
 	}
-	u.place()
+	u.applyAddress()
 	u.add(&u.Marks, s.Mark)
 	u.add(&u.Names, s.Names...)
 	u.add(&u.Prints, s.Prints...)
 	u.add(&u.Sources, s.Source)
 	u.set(&u.Zone, s.Zone)
-	if told := s.Source == Agent || s.Source == Cloud; told || strings.HasPrefix(s.OS, u.OS) { // a guess may only make a guess more exact
+	// a guess may only refine the current value
+	if authoritative := s.Source == Agent || s.Source == Cloud; authoritative || strings.HasPrefix(s.OS, u.OS) {
 		u.set(&u.OS, s.OS)
 	}
 	for _, service := range s.Services {
-		u.serve(service)
+		u.applyService(service)
 	}
 	u.prune()
-	u.touch(&u.Last)
+	u.updateLastSeen(&u.Last)
 	if s.Probed != "" && s.Source == Scan {
-		u.Scanned, u.Probed, u.news = s.At, u.Probed.with(s.Probed), true
+		u.Scanned, u.Probed, u.changed = s.At, u.Probed.with(s.Probed), true
 	}
 }
 
-// place gives the machine the address of the sighting.
-func (u *update) place() {
-	a := u.seen.Addr
+// applyAddress gives the machine the address of the sighting.
+func (u *update) applyAddress() {
+	a := u.sighting.Addr
 	former := u.Leased
-	if u.seen.Leased && former != a {
-		u.Leased, u.news = a, true
+	if u.sighting.Leased && former != a {
+		u.Leased = a
+		u.changed = true
 		if former.IsValid() {
 			rest := without(without(u.Addresses, former), a)
 			u.Addresses = []netip.Addr{a}
-			join(&u.Addresses, rest...)
-			u.turn(Turn{What: Moved, From: former.String(), To: a.String()})
+			addUnique(&u.Addresses, rest...)
+			u.recordChange(Turn{What: Moved, From: former.String(), To: a.String()})
 		}
 	}
-	u.news = join(&u.Addresses, a) || u.news
+	u.changed = addUnique(&u.Addresses, a) || u.changed
 }
 
-func (u *update) serve(seen OpenPort) {
-	settled := u.seen.At.Sub(u.First) > Learning && u.seen.Source == Traffic
-	i, known := slices.BinarySearchFunc(u.Services, seen, byPort)
+func (u *update) applyService(observed OpenPort) {
+	pastLearning := u.sighting.At.Sub(u.First) > Learning && u.sighting.Source == Traffic
+	i, known := slices.BinarySearchFunc(u.Services, observed, byPort)
 	if !known {
-		if !u.roomFor(seen) {
+		if !u.canAddService(observed) {
 			return
 		}
-		u.Services = slices.Insert(u.Services, i, OpenPort{Port: seen.Port, Transport: seen.Transport, First: u.seen.At})
+		u.Services = slices.Insert(u.Services, i, OpenPort{
+			Port:      observed.Port,
+			Transport: observed.Transport,
+			First:     u.sighting.At,
+		})
 	}
 	s := &u.Services[i]
-	if s.Product == "" || !u.seen.At.Before(s.Last) { // what comes late may fill a gap, and undoes nothing
-		u.identify(s, seen)
+	if s.Product == "" || !u.sighting.At.Before(s.Last) { // a late sighting may fill a gap, but overwrites nothing
+		u.identify(s, observed)
 	}
-	if wasClosed := s.Transport == "tcp" && u.Probed.Has(s.Port) && !u.seen.At.Before(u.Scanned) && u.seen.Addr == u.Addr(); !known && (settled || wasClosed) {
-		u.turn(Turn{What: PortOpened, Port: s.Name(), To: s.Software()})
+	// A new port is reported as opened if it appears in traffic after the learning period, or if an earlier scan tried
+	// it and found it closed.
+	if wasClosed := s.Transport == "tcp" && u.Probed.Has(s.Port) && !u.sighting.At.Before(u.Scanned) &&
+		u.sighting.Addr == u.Addr(); !known && (pastLearning || wasClosed) {
+		u.recordChange(Turn{What: PortOpened, Port: s.Name(), To: s.Software()})
 	}
-	if !seen.Exposed.IsZero() {
-		if s.Exposed.IsZero() && settled {
-			u.turn(Turn{What: BecameExposed, Port: s.Name(), To: s.Software()})
+	if !observed.Exposed.IsZero() {
+		if s.Exposed.IsZero() && pastLearning {
+			u.recordChange(Turn{What: BecameExposed, Port: s.Name(), To: s.Software()})
 		}
-		u.touch(&s.Exposed)
+		u.updateLastSeen(&s.Exposed)
 	}
-	s.Reached = s.Reached || u.seen.Source == Scan && u.seen.Addr == u.Addr()
-	u.news = join(&s.Clients, seen.Clients...) || u.news
-	u.touch(&s.Last)
+	s.Reached = s.Reached || u.sighting.Source == Scan && u.sighting.Addr == u.Addr()
+	u.changed = addUnique(&s.Clients, observed.Clients...) || u.changed
+	u.updateLastSeen(&s.Last)
 }
 
-// identify notes what runs at a port. To learn more of the same thing is no change, and neither is it that two sources name it differently.
-func (u *update) identify(s *OpenPort, seen OpenPort) {
-	seen.Product, seen.Version, seen.Source = tidy(seen.Product), tidy(seen.Version), cmp.Or(seen.Source, u.seen.Source)
-	guess := seen.Source == Traffic
-	otherProtocol := differ(s.Protocol, seen.Protocol) && !guess && s.Source == seen.Source
-	otherProduct := differ(s.Product, seen.Product) && s.Source == seen.Source
-	otherVersion := s.Product == seen.Product && differ(s.Version, seen.Version)
-	take := s.Product == "" && (seen.Product != "" || !guess) || s.Product == seen.Product && seen.Version != "" && (s.Version == "" || !guess) ||
-		!guess && differ(s.Product, seen.Product)
+// identify records the software at a port. More detail about the same software is not a change, and neither is a
+// different name from another source.
+func (u *update) identify(port *OpenPort, observed OpenPort) {
+	observed.Product, observed.Version, observed.Source = sanitize(observed.Product), sanitize(observed.Version),
+		cmp.Or(observed.Source, u.sighting.Source)
+	fromTraffic := observed.Source == Traffic
+	otherProtocol := differ(port.Protocol, observed.Protocol) && !fromTraffic && port.Source == observed.Source
+	otherProduct := differ(port.Product, observed.Product) && port.Source == observed.Source
+	otherVersion := port.Product == observed.Product && differ(port.Version, observed.Version)
+	// Traffic may only fill in a missing product or version. Other sources may also overwrite them. A real change is
+	// accepted whenever it is recorded in the history.
+	accept := port.Product == "" && (observed.Product != "" || !fromTraffic) ||
+		port.Product == observed.Product && observed.Version != "" && (port.Version == "" || !fromTraffic) ||
+		!fromTraffic && differ(port.Product, observed.Product)
 	if otherProtocol || otherProduct || otherVersion {
-		take = u.change(Turn{What: ServiceChanged, Port: s.Name(), From: s.Software(), To: seen.Software()})
+		accept = u.recordUnlessRepeat(Turn{
+			What: ServiceChanged,
+			Port: port.Name(),
+			From: port.Software(),
+			To:   observed.Software(),
+		})
 	}
-	if take {
-		u.news = u.news || s.Product != seen.Product || s.Version != seen.Version
-		s.Product, s.Version, s.CPE, s.Source = seen.Product, seen.Version, tidy(seen.CPE), seen.Source
+	if accept {
+		u.changed = u.changed || port.Product != observed.Product || port.Version != observed.Version
+		port.Product, port.Version, port.CPE, port.Source = observed.Product, observed.Version, sanitize(observed.CPE),
+			observed.Source
 	}
-	if s.Protocol == "" || take {
-		u.set(&s.Protocol, seen.Protocol)
+	if port.Protocol == "" || accept {
+		u.set(&port.Protocol, observed.Protocol)
 	}
-	if !differ(s.Print, seen.Print) || u.change(Turn{What: PrintChanged, Port: s.Name(), From: s.Print, To: tidy(seen.Print)}) {
-		u.set(&s.Print, seen.Print)
+	// Store the port's fingerprint, unless it is a change that was skipped as a repeat.
+	if !differ(port.Print, observed.Print) ||
+		u.recordUnlessRepeat(Turn{
+			What: PrintChanged,
+			Port: port.Name(),
+			From: port.Print,
+			To:   sanitize(observed.Print),
+		}) {
+		u.set(&port.Print, observed.Print)
 	}
 }
 
 func differ(a, b string) bool { return a != "" && b != "" && a != b }
 
-// change notes a turn, unless traffic shows again what it has shown before: behind a load balancer several servers take turns all day.
-func (u *update) change(t Turn) bool {
-	if u.seen.Source == Traffic && slices.ContainsFunc(u.History, func(was Turn) bool { return was.What == t.What && was.Port == t.Port && was.From == t.To }) {
+// recordUnlessRepeat records a change, and reports whether it did. It skips a return to an earlier value seen in
+// traffic, because servers behind a load balancer alternate all day.
+func (u *update) recordUnlessRepeat(t Turn) bool {
+	if u.sighting.Source == Traffic &&
+		slices.ContainsFunc(u.History, func(was Turn) bool {
+			return was.What == t.What && was.Port == t.Port && was.From == t.To
+		}) {
 		return false
 	}
-	u.turn(t)
+	u.recordChange(t)
 	return true
 }
 
-// prune drops services that have ended. A scan closes only what a scan has reached, or what nobody has used for a day: a firewall may stand in its way.
+// prune drops services that have ended. A firewall may block a scan, so a scan closes only a port that a scan has
+// reached before, or that has been unused for a day.
 func (u *update) prune() {
-	seen := u.seen
-	u.Services = slices.DeleteFunc(u.Services, func(s OpenPort) bool {
-		quiet := seen.At.Sub(s.Last)
-		missed := s.Transport == "tcp" && seen.Addr == u.Addr() && seen.Probed.Has(s.Port) &&
-			!slices.ContainsFunc(seen.Services, func(open OpenPort) bool { return byPort(open, s) == 0 })
-		if missed && (s.Reached || quiet > 24*time.Hour) || !s.Reached && quiet > fading {
-			u.turn(Turn{What: PortClosed, Port: s.Name(), From: s.Software()})
+	sighting := u.sighting
+	u.Services = slices.DeleteFunc(u.Services, func(port OpenPort) bool {
+		idle := sighting.At.Sub(port.Last)
+		missed := port.Transport == "tcp" && sighting.Addr == u.Addr() && sighting.Probed.Has(port.Port) &&
+			!slices.ContainsFunc(sighting.Services, func(open OpenPort) bool { return byPort(open, port) == 0 })
+		if missed && (port.Reached || idle > 24*time.Hour) || !port.Reached && idle > staleAfter {
+			u.recordChange(Turn{What: PortClosed, Port: port.Name(), From: port.Software()})
 			return true
 		}
 		return false
 	})
 	for i := range u.Services {
-		if s := &u.Services[i]; seen.At.Sub(s.Exposed) > fading {
+		if s := &u.Services[i]; sighting.At.Sub(s.Exposed) > staleAfter {
 			s.Exposed = time.Time{}
 		}
 	}

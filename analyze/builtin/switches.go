@@ -17,7 +17,7 @@ const SwitchesMax = 2000
 // Selector names detections: All, a part, "part/category", or an ID.
 type Selector string
 
-// Selects tells whether d is among them.
+// Selects reports whether the selector matches d.
 func (s Selector) Selects(d *Detection) bool {
 	part, category, both := strings.Cut(string(s), "/")
 	if both {
@@ -33,7 +33,7 @@ type Switch struct {
 	Line     int // where it was read, from 1
 }
 
-// String is its line in a document.
+// String returns the switch as a line of a document.
 func (s Switch) String() string {
 	if s.On {
 		return "on " + string(s.Selector)
@@ -41,25 +41,28 @@ func (s Switch) String() string {
 	return "off " + string(s.Selector)
 }
 
-// Switches are the lines of one document. Of those that select a detection, the last counts.
+// Switches are the lines of one document. The last switch that selects a detection wins.
 type Switches []Switch
 
-// ParseSwitches reads lines of "on SELECTOR…" and "off SELECTOR…"; "#" starts a comment. It takes selectors that name nothing, because the document may
-// come from a newer program: Check finds those.
+// ParseSwitches parses lines of "on SELECTOR…" and "off SELECTOR…"; "#" starts a comment. It accepts selectors that
+// match nothing, because the document may come from a newer release. Check finds those.
 func ParseSwitches(text string) (Switches, error) {
 	var list Switches
 	number := 0
 	for line := range strings.Lines(strings.ReplaceAll(strings.ReplaceAll(text, "\r\n", "\n"), "\r", "\n")) {
 		number++
 		line, _, _ = strings.Cut(width.Fold.String(line), "#")
-		words := strings.FieldsFunc(strings.ToLower(line), func(r rune) bool { return strings.ContainsRune(" \t\n,、\u00a0\u200b\ufeff", r) })
+		words := strings.FieldsFunc(strings.ToLower(line), func(r rune) bool {
+			return strings.ContainsRune(" \t\n,、\u00a0\u200b\ufeff", r)
+		})
 		switch {
 		case len(words) == 0:
 			continue
 		case words[0] != "on" && words[0] != "off":
 			return nil, fmt.Errorf("line %d: %.40q is neither on nor off", number, words[0])
 		case len(words) == 1:
-			return nil, fmt.Errorf("line %d: %s wants all, a part, PART/CATEGORY or the id of a detection", number, words[0])
+			return nil, fmt.Errorf("line %d: %s wants all, a part, PART/CATEGORY or the id of a detection", number,
+				words[0])
 		case len(list)+len(words)-1 > SwitchesMax:
 			return nil, fmt.Errorf("line %d: more than %d switches", number, SwitchesMax)
 		}
@@ -70,20 +73,20 @@ func ParseSwitches(text string) (Switches, error) {
 	return list, nil
 }
 
-// String is the document.
-func (l Switches) String() string {
+// String returns the switches as a document.
+func (sw Switches) String() string {
 	var b strings.Builder
-	for _, s := range l {
+	for _, s := range sw {
 		b.WriteString(s.String() + "\n")
 	}
 	return b.String()
 }
 
 // Check reports the first switch that names none of the detections.
-func (l Switches) Check(all []Detection) error {
-	for _, s := range l {
+func (sw Switches) Check(all []Detection) error {
+	for _, s := range sw {
 		if !slices.ContainsFunc(all, func(d Detection) bool { return s.Selector.Selects(&d) }) {
-			err := fmt.Errorf("%.60q is no part, category or id of a built-in detection", s.Selector)
+			err := fmt.Errorf("%.60q is not a part, category or id of a built-in detection", s.Selector)
 			if s.Line > 0 {
 				err = fmt.Errorf("line %d: %w", s.Line, err)
 			}
@@ -93,9 +96,9 @@ func (l Switches) Check(all []Detection) error {
 	return nil
 }
 
-// Says tells what the list says of a detection; said is false when no switch selects it.
-func (l Switches) Says(d *Detection) (on, said bool) {
-	for _, s := range slices.Backward(l) {
+// Lookup returns the state that the list gives a detection. found is false if no switch selects it.
+func (sw Switches) Lookup(d *Detection) (on, found bool) {
+	for _, s := range slices.Backward(sw) {
 		if s.Selector.Selects(d) {
 			return s.On, true
 		}
@@ -104,13 +107,14 @@ func (l Switches) Says(d *Detection) (on, said bool) {
 }
 
 // With appends a switch, and drops the earlier ones that it wholly overrides.
-func (l Switches) With(next Switch, all []Detection) Switches {
+func (sw Switches) With(next Switch, all []Detection) Switches {
 	overridden := func(s Switch) bool {
 		if next.Selector == All || next.Selector == s.Selector {
 			return true
 		}
 		selected := slices.DeleteFunc(slices.Clone(all), func(d Detection) bool { return !s.Selector.Selects(&d) })
-		return s.Selector != All && len(selected) > 0 && !slices.ContainsFunc(selected, func(d Detection) bool { return !next.Selector.Selects(&d) })
+		return s.Selector != All && len(selected) > 0 &&
+			!slices.ContainsFunc(selected, func(d Detection) bool { return !next.Selector.Selects(&d) })
 	}
-	return append(slices.DeleteFunc(slices.Clone(l), overridden), next)
+	return append(slices.DeleteFunc(slices.Clone(sw), overridden), next)
 }

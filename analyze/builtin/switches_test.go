@@ -15,7 +15,7 @@ var sample = []Detection{
 
 func states(l Switches) (out string) {
 	for i := range sample {
-		switch on, said := l.Says(&sample[i]); {
+		switch on, said := l.Lookup(&sample[i]); {
 		case !said:
 			out += "."
 		case on:
@@ -50,8 +50,8 @@ func TestMistakesAreNamedWithTheirLine(t *testing.T) {
 	for text, want := range map[string]string{
 		"on all\n\ndisable web": `line 3: "disable" is neither on nor off`,
 		"off":                   "line 1: off wants",
-		"on all\noff signature": `line 2: "signature" is no part`,
-		"off web/mining":        `line 1: "web/mining" is no part`,
+		"on all\noff signature": `line 2: "signature" is not a part`,
+		"off web/mining":        `line 1: "web/mining" is not a part`,
 		strings.Repeat("on all\n", SwitchesMax+1): "line 2001: more than 2000",
 	} {
 		l, err := ParseSwitches(text)
@@ -65,7 +65,9 @@ func TestMistakesAreNamedWithTheirLine(t *testing.T) {
 }
 
 func TestWithMeansAppendingAndStaysShort(t *testing.T) {
-	selectors := []Selector{All, "signatures", "web", "signatures/mining", "9100001", "9100003", "web-xss", "a-later-detection"}
+	selectors := []Selector{
+		All, "signatures", "web", "signatures/mining", "9100001", "9100003", "web-xss", "a-later-detection",
+	}
 	r := rand.New(rand.NewPCG(1, 2))
 	var short, long Switches
 	for range 500 {

@@ -16,7 +16,7 @@ import (
 	"fengsui/capture/proto/database"
 )
 
-// Verb is what an act does.
+// Verb is the kind of operation that an act performs.
 type Verb string
 
 // Verbs.
@@ -24,63 +24,69 @@ const (
 	View    Verb = "view"
 	Change  Verb = "change"
 	Export  Verb = "export"
-	Alter   Verb = "alter" // tables and rights themselves
+	Alter   Verb = "alter" // changes the schema or privileges
 	Login   Verb = "login"
 	Logout  Verb = "logout"
-	Nothing Verb = "nothing" // that is worth counting: pictures, polling, BEGIN
+	Nothing Verb = "nothing" // not worth counting: images, polling, BEGIN
 )
 
 const (
-	// AmountMax bounds limits, and what one line may claim of rows or bytes.
+	// AmountMax is the upper bound of configured limits, and of the rows or bytes that one log line may report.
 	AmountMax = 1 << 30
 	textMax   = 96
 	pathMax   = 2048
-	// aheadMax is how far an event may be dated after its arrival. One from next year would age all that is remembered.
-	aheadMax = 24 * time.Hour
+	// maxFutureSkew is how far an event may be dated after its arrival. An event dated next year would expire all
+	// remembered state.
+	maxFutureSkew = 24 * time.Hour
 )
 
-// KindRecord is the kind of an event that was made of a row of an exported audit log.
+// KindRecord is the kind of an event that was created from a row of an exported audit log.
 const KindRecord = "record"
 
 var (
-	requestLine = regexp.MustCompile(`^([A-Z]{3,7}) (/\S*)(?: HTTP/\S+)?$`)
-	refusal     = regexp.MustCompile(`^(?i:[45]..|fail(ed|ure)?|false|error|denied|forbidden|rejected|否)$|^[^,，]{0,4}(失败|拒绝|无权|异常|不成功)`)
-	// particulars is where an action goes on to name its record, as in 查看详情：张三 or "view case 1234". The colon of s3:getobject is none.
-	particulars = regexp.MustCompile(`[：，（【“《(\[{"=#]|[:,] |[^\x00-\x7f]([:,\d]|\s\d)|[ :]\d|\d{3}`)
+	requestLine   = regexp.MustCompile(`^([A-Z]{3,7}) (/\S*)(?: HTTP/\S+)?$`)
+	refusedStatus = regexp.MustCompile(
+		`^(?i:[45]..|fail(ed|ure)?|false|error|denied|forbidden|rejected|否)$|^[^,，]{0,4}(失败|拒绝|无权|异常|不成功)`)
+	// actionDetails matches the position at which an action starts to name a specific record, as in 查看详情：张三 or "view
+	// case 1234". The colon in s3:getobject does not match.
+	actionDetails = regexp.MustCompile(`[：，（【“《(\[{"=#]|[:,] |[^\x00-\x7f]([:,\d]|\s\d)|[ :]\d|\d{3}`)
 )
 
-// Act is one thing that somebody did in a system.
+// Act is one operation that a person or program performed in a system.
 type Act struct {
 	At      time.Time
-	Account string // in lower case; "" for who has not logged in
+	Account string // in lower case; "" if not logged in
 	Role    string
 	Program bool
 	Session string
 	Address netip.Addr
 
-	Verb      Verb
-	Method    string // GET, SELECT
-	Resource  string // its name in the description; else the table, the action, or the path without what varies in it
-	Target    string // the path or the action, with what varies in it
-	Query     string
+	Verb     Verb
+	Method   string // GET, SELECT
+	Resource string // name in the description; otherwise the table, the action, or the path without its variable parts
+	Target   string // the path or the action, including its variable parts
+	Query    string
+	// Described is true if a resource of the system's description matched.
 	Described bool
 	Sensitive bool
 	Database  bool
-	Whole     bool // a statement about all rows
+	Whole     bool // the statement affects all rows
 	Refused   bool
 	Counted   bool // Rows is known
 	Rows      int64
 	Bytes     int64
 
-	terms   *Terms
-	allowed []string // roles
+	// terms are the permitted hours, networks and limits that apply to the actor.
+	terms        *Terms
+	allowedRoles []string // roles that may use the resource
 
-	database, table string // as the statement has them
-	asset           string // and as they are known
-	grade           int
+	database, table string // as written in the statement
+	asset           string // the table's name as a data asset
+	// grade is the sensitivity grade of the data asset, from 1 to 4, or 0 if unknown.
+	grade int
 }
 
-// Actor is the account, or for want of one the address.
+// Actor returns the account, or the address if there is no account.
 func (a *Act) Actor() string {
 	if a.Account == "" && a.Address.IsValid() {
 		return a.Address.String()
@@ -88,104 +94,123 @@ func (a *Act) Actor() string {
 	return a.Account
 }
 
-// Reads tells that data was given out.
+// Reads reports whether the act returned data.
 func (a *Act) Reads() bool { return !a.Refused && (a.Verb == View || a.Verb == Export) }
 
-// Records is how many rows the act concerns; one where nobody says.
-func (a *Act) Records() int64 {
+// RowsOrOne returns the number of rows that the act affects, or 1 if it is unknown.
+func (a *Act) RowsOrOne() int64 {
 	if a.Counted {
 		return a.Rows
 	}
 	return 1
 }
 
-// Acts appends what an event of the system tells: mostly one act, and one for each table of each statement.
+// Acts appends the acts of an event to list: usually one, but for SQL one for each table of each statement.
 func (s *System) Acts(list []Act, e *event.Event) []Act {
-	list, _ = s.acts(list, e)
+	list, _ = s.appendActs(list, e)
 	return list
 }
 
-// Understands tells that an event is a request, an action or a statement, be it one that counts as nothing.
+// Understands reports whether an event is a request, an action or a statement, even one whose verb is [Nothing].
 func (s *System) Understands(e *event.Event) bool {
-	_, understood := s.acts(nil, e)
+	_, understood := s.appendActs(nil, e)
 	return understood
 }
 
-func (s *System) acts(list []Act, e *event.Event) (_ []Act, understood bool) {
-	r := s.readRecord(e)
-	sql, method, target := e.Text(event.DBStatement), r.text[slotMethod], r.text[slotPath]
-	module, action := fold(r.text[slotModule]), fold(r.text[slotAction])
+func (s *System) appendActs(list []Act, e *event.Event) (_ []Act, understood bool) {
+	record := s.readRecord(e)
+	sql := e.Text(event.DBStatement)
+	method := record.text[slotMethod]
+	target := record.text[slotPath]
+	module := lowerAndClip(record.text[slotModule])
+	action := lowerAndClip(record.text[slotAction])
 	if m := requestLine.FindStringSubmatch(target); m != nil {
-		method, target = cmp.Or(method, m[1]), m[2]
+		method = cmp.Or(method, m[1])
+		target = m[2]
 	}
 	if sql == "" && target == "" && e.Text(event.EventCategory) == "authentication" {
 		action = cmp.Or(action, string(Login))
 	}
-	if action == "" && e.Kind == KindRecord { // in a line of a program's log, a module is where the code stands
+	// An audit record without an action uses its module as the action. In a program's log, a module is only a location
+	// in the code.
+	if action == "" && e.Kind == KindRecord {
 		module, action = "", module
 	}
-	a := Act{At: timeOf(e), Account: fold(r.text[slotAccount]), terms: &s.Terms}
+	a := Act{At: timeOf(e), Account: lowerAndClip(record.text[slotAccount]), terms: &s.Terms}
+	// An act needs a statement, a path, or both an action and an account.
 	if sql == "" && target == "" && (action == "" || a.Account == "") {
 		return list, false
 	}
-	a.Session, a.Address = r.text[slotSession], lastAddress(r.text[slotAddress])
-	a.Rows, a.Counted = r.number(slotRows)
-	a.Bytes, _ = r.number(slotBytes)
-	status := r.text[slotStatus]
-	a.Refused = refusal.MatchString(status)
+	a.Session, a.Address = record.text[slotSession], lastAddress(record.text[slotAddress])
+	a.Rows, a.Counted = record.number(slotRows)
+	a.Bytes, _ = record.number(slotBytes)
+	status := record.text[slotStatus]
+	a.Refused = refusedStatus.MatchString(status)
 	if a.Account != "" {
-		a.Role = fold(r.text[slotRole])
+		a.Role = lowerAndClip(record.text[slotRole])
 	}
 	if role := s.roleOf(a.Actor(), a.Role); role != nil {
 		a.Role, a.Program, a.terms = role.Name, role.Program, &role.Terms
 	}
 	if sql != "" {
 		a.database = e.Text(event.DBName)
-		return s.statements(list, a, sql, e.Find(event.DBStatementCut) != nil), true
+		return s.appendStatementActs(list, a, sql, e.Find(event.DBStatementCut) != nil), true
 	}
 	a.Method = strings.ToUpper(clip(method))
-	if s.request(&a, target, module, action); a.Verb == Nothing {
+	s.classifyRequest(&a, target, module, action)
+	if a.Verb == Nothing {
 		return list, true
 	}
-	a.Refused = a.Refused || a.Reads() && a.Account == "" && (status == "302" || status == "303") // sent to the login page
+	// An anonymous read that is redirected counts as refused, because it was presumably sent to the login page.
+	a.Refused = a.Refused || a.Reads() && a.Account == "" && (status == "302" || status == "303")
 	return append(list, a), true
 }
 
-func (s *System) request(a *Act, target, module, action string) {
-	target, query := plainPath(target)
-	name := actionName(action)
-	a.Target, a.Query, a.Verb = cmp.Or(target, action), query, guess(a.Method, target, name)
-	if module != "" && name != "" {
-		name = clip(module + " " + name)
+// classifyRequest sets the target, verb and resource of an act that is a web request or a named action.
+func (s *System) classifyRequest(a *Act, target, module, action string) {
+	target, query := normalizePath(target)
+	label := actionName(action)
+	a.Target, a.Query, a.Verb = cmp.Or(target, action), query, guessVerb(a.Method, target, label)
+	if module != "" && label != "" {
+		label = clip(module + " " + label)
 	}
-	a.Resource = cmp.Or(template(target), name)
-	s.describe(a, func(r *Resource) bool {
-		return fitsAny(r.actions, action) || fitsAny(r.actions, name) ||
-			target != "" && slices.ContainsFunc(r.pages, func(p page) bool { return p.fits(a.Method, target, query) })
+	a.Resource = cmp.Or(pathTemplate(target), label)
+	s.applyResource(a, func(r *Resource) bool {
+		return matchAnyGlob(r.actions, action) || matchAnyGlob(r.actions, label) ||
+			target != "" &&
+				slices.ContainsFunc(r.pages, func(p pagePattern) bool { return p.matchGlob(a.Method, target, query) })
 	})
 }
 
-// actionName puts * for the particulars of an action: they differ each time, and are often a citizen's name or number.
+// actionName replaces the details of an action with *. They differ each time, and are often a citizen's name or ID
+// number.
 func actionName(action string) string {
 	_, first := utf8.DecodeRuneInString(action)
-	at := particulars.FindStringIndex(action[first:]) // an action may begin with a bracket or a number
+	at := actionDetails.FindStringIndex(action[first:]) // an action may begin with a bracket or a number
 	if at == nil || strings.Trim(action, "0123456789") == "" {
 		return action
 	}
 	end := first + at[0]
+	// A match may begin with the last letter of the action's name, which is kept.
 	if r, size := utf8.DecodeRuneInString(action[end:]); unicode.IsLetter(r) {
 		end += size
 	}
 	return strings.TrimSpace(action[:end]) + "*"
 }
 
-func (s *System) describe(a *Act, fits func(*Resource) bool) {
-	if i := slices.IndexFunc(s.Resources, fits); i >= 0 {
+// applyResource copies into a the properties of the first described resource that matches, if there is one.
+func (s *System) applyResource(a *Act, matches func(*Resource) bool) {
+	if i := slices.IndexFunc(s.Resources, matches); i >= 0 {
 		r := s.Resources[i]
-		if a.Verb == Nothing && r.Sensitive { // a scan of an identity card is a picture too
+		if a.Verb == Nothing && r.Sensitive { // a sensitive image, such as a scanned identity card, counts
 			a.Verb = View
 		}
-		a.Resource, a.Described, a.Verb, a.Sensitive, a.allowed = r.Name, true, cmp.Or(r.Does, a.Verb), r.Sensitive, r.Roles
+		a.Resource = r.Name
+		a.Described = true
+		// Does is the verb that the description gives the resource, if any.
+		a.Verb = cmp.Or(r.Does, a.Verb)
+		a.Sensitive = r.Sensitive
+		a.allowedRoles = r.Roles
 	}
 }
 
@@ -195,25 +220,38 @@ var sqlVerbs = map[string]Verb{
 	"DROP": Alter, "TRUNCATE": Alter, "ALTER": Alter, "RENAME": Alter, "GRANT": Alter, "REVOKE": Alter,
 }
 
-func (s *System) statements(list []Act, base Act, sql string, cut bool) []Act {
+func (s *System) appendStatementActs(list []Act, base Act, sql string, truncated bool) []Act {
 	for _, shape := range database.Shapes([]byte(sql)) {
-		base.Database, base.Method, base.Verb, base.Whole = true, shape.Operation, sqlVerbs[shape.Operation], shape.Whole && !cut
+		base.Database = true
+		base.Method = shape.Operation
+		base.Verb = sqlVerbs[shape.Operation]
+		base.Whole = shape.Whole && !truncated
+		// Out means that the statement exports rows in bulk, as COPY TO and INTO OUTFILE do.
 		if shape.Out {
 			base.Verb = Export
 		}
-		if len(shape.Objects) == 0 && slices.Contains([]string{"DROP", "GRANT", "REVOKE", "FETCH"}, shape.Operation) { // but ALTER SESSION is what drivers say
-			shape.Objects, base.Whole = []string{"database"}, false
+		// These statements count even when they name no table. ALTER is left out, because drivers send ALTER SESSION
+		// routinely.
+		if len(shape.Objects) == 0 && slices.Contains([]string{"DROP", "GRANT", "REVOKE", "FETCH"}, shape.Operation) {
+			shape.Objects = []string{"database"}
+			base.Whole = false
 		}
 		for i, object := range shape.Objects {
-			a, name := base, fold(object)
+			a, name := base, lowerAndClip(object)
 			if a.Verb == "" || strings.HasPrefix(name, "pg_") || strings.HasPrefix(name, "information_schema.") {
 				continue
 			}
-			if i > 0 && a.Verb == Change { // only the first is written to
-				a.Verb, a.Whole, a.Counted = View, false, false
+			if i > 0 && a.Verb == Change { // only the first table is written to
+				a.Verb = View
+				a.Whole = false
+				a.Counted = false
 			}
-			a.table, a.Resource = name, name[strings.LastIndexByte(name, '.')+1:]
-			if s.describe(&a, func(r *Resource) bool { return fitsAny(r.tables, name) || fitsAny(r.tables, a.Resource) }); a.Verb != Nothing {
+			a.table = name
+			a.Resource = name[strings.LastIndexByte(name, '.')+1:]
+			s.applyResource(&a, func(r *Resource) bool {
+				return matchAnyGlob(r.tables, name) || matchAnyGlob(r.tables, a.Resource)
+			})
+			if a.Verb != Nothing {
 				list = append(list, a)
 			}
 		}
@@ -221,8 +259,8 @@ func (s *System) statements(list []Act, base Act, sql string, cut bool) []Act {
 	return list
 }
 
-// plainPath reads a target as servers do, so that /x/../%41dmin;a=b is /admin.
-func plainPath(target string) (plain, query string) {
+// normalizePath decodes a request target as servers do, so that /x/../%41dmin;a=b becomes /admin.
+func normalizePath(target string) (plain, query string) {
 	if target == "" {
 		return "", ""
 	}
@@ -245,8 +283,8 @@ func unescape(text string) string {
 	return strings.ToLower(text)
 }
 
-// template puts * for the segments of a path that look like a record's number or name.
-func template(target string) string {
+// pathTemplate replaces with * the path segments that look like a record's number or name.
+func pathTemplate(target string) string {
 	segments := strings.Split(target, "/")
 	for i, s := range segments {
 		version := len(s) == 2 && s[0] == 'v' && unicode.IsDigit(rune(s[1]))
@@ -257,7 +295,7 @@ func template(target string) string {
 	return clip(strings.Join(segments, "/"))
 }
 
-// verbWords are how the words of paths and actions begin; the first row that fits counts.
+// verbWords maps word prefixes in paths and actions to verbs. The first matching row wins.
 var verbWords = []struct {
 	verb  Verb
 	words []string
@@ -266,32 +304,39 @@ var verbWords = []struct {
 	{Login, []string{"login", "signin", "logon", "登录", "登陆"}},
 	{Export, []string{"export", "download", "dump", "导出", "下载"}},
 	{Change, []string{
-		"update", "delete", "remove", "save", "modify", "create", "insert", "edit", "change", "approve", "修改", "删除", "新增", "保存", "审批",
+		"update", "delete", "remove", "save", "modify", "create", "insert",
+		"edit", "change", "approve", "修改", "删除", "新增", "保存", "审批",
 		"添加", "编辑", "录入",
 	}},
 	{View, []string{"query", "search", "list", "find", "get", "view", "detail", "查询", "查看"}},
 }
 
-// looksAt is an action that reads, whatever it reads: 查看登录日志 is no login.
-var looksAt = regexp.MustCompile(`^(查看|查询|浏览)|(查看|查询|浏览)\*?$`)
+// viewAction matches an action that only reads, whatever its object is: 查看登录日志 (view the login log) is not a login.
+var viewAction = regexp.MustCompile(`^(查看|查询|浏览)|(查看|查询|浏览)\*?$`)
 
-var ornaments = []string{".css", ".js", ".map", ".ico", ".png", ".jpg", ".jpeg", ".gif", ".svg", ".webp", ".woff", ".woff2", ".ttf"}
+var staticExtensions = []string{
+	".css", ".js", ".map", ".ico", ".png", ".jpg", ".jpeg", ".gif", ".svg", ".webp", ".woff", ".woff2", ".ttf",
+}
 
-// guess says what a request does that no resource describes. Many applications ask by POST, so words go before the method.
-func guess(method, target, action string) Verb {
-	if method == "HEAD" || method == "OPTIONS" || method == "GET" && slices.Contains(ornaments, path.Ext(target)) {
+// guessVerb infers the verb of a request that no resource describes. Many applications query by POST, so keywords take
+// precedence over that method.
+func guessVerb(method, target, action string) Verb {
+	if method == "HEAD" || method == "OPTIONS" ||
+		method == "GET" && slices.Contains(staticExtensions, path.Ext(target)) {
 		return Nothing
 	}
 	if method == "PUT" || method == "PATCH" || method == "DELETE" {
 		return Change
 	}
-	if looksAt.MatchString(action) && !strings.Contains(action, "导出") && !strings.Contains(action, "下载") {
+	if viewAction.MatchString(action) && !strings.Contains(action, "导出") && !strings.Contains(action, "下载") {
 		return View
 	}
 	text := action + " " + target
 	for _, row := range verbWords {
 		for _, word := range row.words {
-			if i := strings.Index(text, word); (i == 0 || i > 0 && (text[i-1] < 'a' || text[i-1] > 'z')) && (row.verb != Change || method != "GET") {
+			// The keyword must not follow a letter, and a GET is never taken for a change.
+			if i := strings.Index(text, word); (i == 0 || i > 0 && (text[i-1] < 'a' || text[i-1] > 'z')) &&
+				(row.verb != Change || method != "GET") {
 				return row.verb
 			}
 		}
@@ -302,27 +347,29 @@ func guess(method, target, action string) Verb {
 	return View
 }
 
-// lastAddress takes of a list, as in X-Forwarded-For, the one that the nearest proxy wrote: the others are the client's claim.
+// lastAddress returns the last address of a list such as X-Forwarded-For. The nearest proxy wrote that one; the client
+// can forge the others.
 func lastAddress(text string) netip.Addr {
 	text = strings.TrimSpace(text[strings.LastIndexByte(text, ',')+1:])
 	a, err := netip.ParseAddr(text)
 	if err != nil {
-		withPort, _ := netip.ParseAddrPort(text) // none is an answer
+		withPort, _ := netip.ParseAddrPort(text) // on error, the zero address means unknown
 		a = withPort.Addr()
 	}
 	return a.Unmap().WithZone("")
 }
 
 func timeOf(e *event.Event) time.Time {
-	if came := time.Unix(0, e.Ingest).UTC(); e.Ingest != 0 && (e.Time == 0 || e.When().Sub(came) > aheadMax) {
-		return came
+	if receivedAt := time.Unix(0, e.Ingest).UTC(); e.Ingest != 0 &&
+		(e.Time == 0 || e.When().Sub(receivedAt) > maxFutureSkew) {
+		return receivedAt
 	}
 	return e.When()
 }
 
-func fold(text string) string { return strings.ToLower(clip(text)) }
+func lowerAndClip(text string) string { return strings.ToLower(clip(text)) }
 
-// clip copies, so that what is remembered does not hold on to a long line.
+// clip truncates text to textMax bytes and copies it, so that stored values do not keep a long line in memory.
 func clip(text string) string {
 	return strings.Clone(strings.ToValidUTF8(text[:min(len(text), textMax)], "?"))
 }

@@ -23,7 +23,7 @@ resources:
 
 type office struct {
 	Memory
-	judge  engine.EventJudge
+	judge  engine.EventEvaluator
 	now    time.Time
 	alerts []*alert.Alert
 }
@@ -86,11 +86,18 @@ func TestMistakesAreRefusedWithTheirPlace(t *testing.T) {
 
 func TestPagesCannotBeDisguised(t *testing.T) {
 	for target, sensitive := range map[string]bool{
-		"/admin": true, "//ADMIN/users/": true, "/x/..;/%61dmin;a=b/users": true, "http://shop/admin/a.css": true, "/do?a=1&op=gr%61nt": true,
-		"/administration": false, "/news?from=/admin/": false, "/do?op=granted": false,
+		"/admin":                   true,
+		"//ADMIN/users/":           true,
+		"/x/..;/%61dmin;a=b/users": true,
+		"http://shop/admin/a.css":  true,
+		"/do?a=1&op=gr%61nt":       true,
+		"/administration":          false,
+		"/news?from=/admin/":       false,
+		"/do?op=granted":           false,
 	} {
 		o := new(office).open(t, described, Site{})
-		if o.line("Clerk1", "path", target, "http.request.method", "POST"); (o.raised() == "sensitive-page") != sensitive {
+		if o.line("Clerk1", "path", target, "http.request.method",
+			"POST"); (o.raised() == "sensitive-page") != sensitive {
 			t.Errorf("%s: want %v", target, sensitive)
 		}
 	}
@@ -104,13 +111,14 @@ func TestAWrongDescriptionRaisesFewAlertsAndHidesNothing(t *testing.T) {
 		o.line(fmt.Sprint("clerk", i), "path", "/")
 	}
 	o.line("clerk1", "path", "/export", "rows", "5000")
-	if got := o.raised(); got != strings.Repeat("odd-hours ", alertsMax)+"too-many-alerts bulk-export" {
+	if got := o.raised(); got != strings.Repeat("odd-hours ", maxAlertsPerHour)+"too-many-alerts bulk-export" {
 		t.Errorf("%.400s", got)
 	}
 	if o.Actors() != len(o.systems["shop"].actors) {
 		t.Errorf("%d actors are counted", o.Actors())
 	}
-	if o.Withheld.Load() < people-alertsMax || o.Crowded.Load() == 0 || len(o.systems["shop"].actors) > systemActorsMax {
+	if o.Withheld.Load() < people-maxAlertsPerHour || o.Crowded.Load() == 0 ||
+		len(o.systems["shop"].actors) > systemActorsMax {
 		t.Errorf("%d withheld, %d crowded out", o.Withheld.Load(), o.Crowded.Load())
 	}
 	var reads int64
@@ -152,7 +160,8 @@ func TestTheSiteIsAsked(t *testing.T) {
 		Table: func(database, table string) (string, int, []string) { return database + "/" + table, 4, nil },
 	})
 	o.line("clerk1", "fengsui.db.name", "shop", "fengsui.db.statement", "SELECT * FROM people")
-	if all := o.alerts; o.raised() != "table-dump odd-hours" || all[0].Indicator != "shop/people" || all[0].Grade != alert.Critical || strings.Contains(fmt.Sprint(*all[0]), "clerk1") {
+	if all := o.alerts; o.raised() != "table-dump odd-hours" || all[0].Indicator != "shop/people" ||
+		all[0].Grade != alert.Critical || strings.Contains(fmt.Sprint(*all[0]), "clerk1") {
 		t.Errorf("%+v", all)
 	}
 }

@@ -6,26 +6,27 @@ import (
 )
 
 const (
-	// usesMax bounds the uses of a day; further ones are counted without a name.
+	// usesMax bounds the Use entries of a day, of which there is one per account and resource. Further ones are counted
+	// under the empty Link.
 	usesMax = 3000
-	// daysMax bounds the days of a system that wait to be taken.
+	// daysMax bounds the days of one system that are buffered until TakeDays is called.
 	daysMax = 40
 )
 
-// Day is how one system was used on one day.
+// Day holds the usage statistics of one system on one day.
 type Day struct {
 	System string    `json:"system"`
 	Title  string    `json:"title"`
 	Date   string    `json:"date"`
 	Last   time.Time `json:"last"`
-	Hours  [24]int64 `json:"hours"` // acts
+	Hours  [24]int64 `json:"hours"` // acts per hour
 	Alerts int64     `json:"alerts"`
 	Uses   []Use     `json:"uses"`
 
-	places map[Link]int // in Uses
+	indexByLink map[Link]int // index into Uses
 }
 
-// Link is somebody and something. An empty name stands for all that have none, or found no room.
+// Link is a pair of an account and a resource. An empty name groups all that are unnamed or exceeded the size limit.
 type Link struct {
 	Account  string `json:"account"`
 	Role     string `json:"role"`
@@ -33,43 +34,52 @@ type Link struct {
 	Table    bool   `json:"table,omitempty"`
 }
 
-// Use is what went along a link.
+// Use holds the usage counters of one Link.
 type Use struct {
 	Link
 	Described bool  `json:"described,omitempty"`
 	Sensitive bool  `json:"sensitive,omitempty"`
 	Reads     int64 `json:"reads"`
-	Rows      int64 `json:"rows" doc:"read; one for each request whose log does not say"`
-	Changes   int64 `json:"changes"`
-	Alerts    int64 `json:"alerts"`
+	// Rows is the number of rows read. A request whose log gives no number counts as one.
+	Rows    int64 `json:"rows" doc:"read; one for each request whose log does not say"`
+	Changes int64 `json:"changes"`
+	Alerts  int64 `json:"alerts"`
 }
 
-// Add counts a use. One with an alert finds room a little longer than others.
+// Add adds the counters of u to the day. Uses with alerts may exceed the size limit by 10%.
 func (d *Day) Add(u Use) {
-	if d.places == nil {
-		d.places = map[Link]int{}
+	if d.indexByLink == nil {
+		d.indexByLink = map[Link]int{}
 		for i, known := range d.Uses {
-			d.places[known.Link] = i
+			d.indexByLink[known.Link] = i
 		}
 	}
-	i, known := d.places[u.Link]
+	i, known := d.indexByLink[u.Link]
 	if !known && len(d.Uses) >= usesMax && (u.Alerts == 0 || len(d.Uses) >= usesMax+usesMax/10) {
 		u.Link = Link{}
-		i, known = d.places[u.Link]
+		i, known = d.indexByLink[u.Link]
 	}
 	if !known {
-		i, d.places[u.Link] = len(d.Uses), len(d.Uses)
+		i = len(d.Uses)
+		d.indexByLink[u.Link] = len(d.Uses)
 		d.Uses = append(d.Uses, Use{Link: u.Link})
 	}
 	to := &d.Uses[i]
-	to.Described, to.Sensitive = to.Described || u.Described, to.Sensitive || u.Sensitive
-	to.Reads, to.Rows, to.Changes, to.Alerts = to.Reads+u.Reads, to.Rows+u.Rows, to.Changes+u.Changes, to.Alerts+u.Alerts
+	to.Described = to.Described || u.Described
+	to.Sensitive = to.Sensitive || u.Sensitive
+	to.Reads = to.Reads + u.Reads
+	to.Rows = to.Rows + u.Rows
+	to.Changes = to.Changes + u.Changes
+	to.Alerts = to.Alerts + u.Alerts
 }
 
-// Merge adds another count of the same system.
+// Merge adds the counters of another Day of the same system.
 func (d *Day) Merge(other *Day) {
 	if !other.Last.Before(d.Last) {
-		d.System, d.Title, d.Date, d.Last = other.System, other.Title, other.Date, other.Last
+		d.System = other.System
+		d.Title = other.Title
+		d.Date = other.Date
+		d.Last = other.Last
 	}
 	d.Alerts += other.Alerts
 	for hour, n := range other.Hours {
@@ -80,12 +90,14 @@ func (d *Day) Merge(other *Day) {
 	}
 }
 
-// ByRole returns the day without accounts, and without paths that nobody has described: so it may leave the site.
+// ByRole returns the day without accounts and undescribed paths, so that it may leave the site.
 func (d *Day) ByRole() Day {
 	out := *d
-	out.Uses, out.places = nil, nil
+	out.Uses = nil
+	out.indexByLink = nil
 	for _, u := range d.Uses {
-		if u.Account = ""; !u.Described && !u.Table {
+		u.Account = ""
+		if !u.Described && !u.Table {
 			u.Resource = ""
 		}
 		out.Add(u)
@@ -94,16 +106,23 @@ func (d *Day) ByRole() Day {
 }
 
 func (d *Day) count(a *Act, alerts int) {
-	if d.Hours[Beijing(a.At).Hour()]++; a.At.After(d.Last) {
+	d.Hours[Beijing(a.At).Hour()]++
+	if a.At.After(d.Last) {
 		d.Last = a.At
 	}
-	u := Use{Link: Link{a.Account, a.Role, a.Resource, a.Database}, Described: a.Described, Sensitive: a.Sensitive, Alerts: int64(alerts)}
-	if len(a.terms.Networks) > 0 { // inside, an address is somebody's desk
+	u := Use{
+		Link:      Link{a.Account, a.Role, a.Resource, a.Database},
+		Described: a.Described,
+		Sensitive: a.Sensitive,
+		Alerts:    int64(alerts),
+	}
+	if len(a.terms.Networks) > 0 { // on an internal network, an address identifies a workstation
 		u.Account = cmp.Or(u.Account, a.Actor())
 	}
 	switch {
 	case a.Reads():
-		u.Reads, u.Rows = 1, a.Records()
+		u.Reads = 1
+		u.Rows = a.RowsOrOne()
 	case !a.Refused && (a.Verb == Change || a.Verb == Alter):
 		u.Changes = 1
 	case alerts == 0:
@@ -112,7 +131,7 @@ func (d *Day) count(a *Act, alerts int) {
 	d.Add(u)
 }
 
-// TakeDays returns what was counted since the last call.
+// TakeDays returns and clears the statistics collected since the last call.
 func (m *Memory) TakeDays() (days []*Day) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -17,12 +17,12 @@ import (
 )
 
 const (
-	membersMax = 256 // of one record
+	membersMax = 256 // per record
 	depthMax   = 4
 	nameMax    = 100
 )
 
-// slot is one thing that a record tells about an act.
+// slot identifies one attribute of an act that is read from a log record.
 type slot int
 
 const (
@@ -42,20 +42,33 @@ const (
 	slotCount
 )
 
-// vocabulary has for each slot its key in a description, the event fields that hold it, and the headings that applications give it. The best come first.
+// vocabulary lists for each slot its key in a description, the event fields that hold it, and the column headings that
+// applications use for it, in order of preference.
 var vocabulary = [slotCount]struct{ key, fields, headings string }{
 	slotAccount: {"account", "user.name fengsui.db.user user.id user_id remote_user operator", `操作人账号 操作账号 操作员账号 登录账号 用户账号 登录名 账号 帐号 账户 帐户 用户名
 		操作人 操作员 操作人员 操作用户 操作者 经办人 经办人员 访问人 查询人 登录用户 用户 工号 操作人姓名 用户名称 用户姓名 用户id 操作人id 用户编号
 		operatoraccount operaccount loginname loginaccount operator opername operatorname operuser opuser useraccount account accountname username user loginuser
 		actor actorname principal performedby operatorid operid actorid userid usercode loginid accountid staffno createby createdby uid`},
-	slotRole:    {"role", "user.roles user.group.name role", "角色 角色名称 用户角色 操作人角色 所属角色 岗位 role rolename roles userrole operatorrole actorrole rolecode"},
-	slotSession: {"session", "session session_id session.id sessionId sid", "会话id 会话 会话标识 会话编号 sessionid session jsessionid"},
+	slotRole: {
+		"role",
+		"user.roles user.group.name role",
+		"角色 角色名称 用户角色 操作人角色 所属角色 岗位 role rolename roles userrole operatorrole actorrole rolecode",
+	},
+	slotSession: {
+		"session",
+		"session session_id session.id sessionId sid",
+		"会话id 会话 会话标识 会话编号 sessionid session jsessionid",
+	},
 	slotAddress: {"address", "client.ip source.ip", `客户端ip 操作ip 来源ip 源ip 登录ip 访问ip 用户ip 终端ip 请求ip ip地址 ip 客户端ip地址 操作ip地址 源ip地址 客户端地址 操作地址 来源地址 源地址
 		登录地址 终端地址 终端ip地址 主机ip clientip operip operatorip sourceip srcip remoteip remoteaddr remoteaddress userip loginip requestip actorip ipaddress ipaddr clientaddress clientaddr`},
 	slotMethod: {"method", "http.request.method", "请求方式 请求方法 httpmethod requestmethod reqmethod requesttype method"},
 	slotPath: {"path", "url.original url.path path request_uri", `请求地址 请求路径 请求url 请求uri 访问地址 访问路径 访问url 操作url 接口地址 接口路径 url地址
 		requesturi requesturl requestpath requrl requri operurl httppath apipath url uri path endpoint`},
-	slotModule: {"module", "", "功能模块 操作模块 业务模块 系统模块 所属模块 模块名称 模块 菜单名称 菜单 module modulename opermodule menuname resourcetype"},
+	slotModule: {
+		"module",
+		"",
+		"功能模块 操作模块 业务模块 系统模块 所属模块 模块名称 模块 菜单名称 菜单 module modulename opermodule menuname resourcetype",
+	},
 	slotAction: {"action", "event.action", `操作名称 功能名称 操作类型 操作行为 操作动作 操作事项 业务操作 办理事项 操作 动作 行为 操作内容 操作描述 操作说明 事件名称 事件类型 业务类型 操作类别 功能 日志内容 操作详情 事件 内容 描述
 		action actionname operation operationname actiontype operationtype operatetype opertype optype eventname activity eventtype event
 		opercontent operatecontent operationcontent operdesc opdesc operatedesc operationdesc logcontent content description`},
@@ -63,60 +76,70 @@ var vocabulary = [slotCount]struct{ key, fields, headings string }{
 		statuscode httpstatus responsecode responsestatus outcome status result operresult success issuccess`},
 	slotRows: {"rows", "fengsui.db.rows rows records count", `返回条数 记录条数 数据条数 导出条数 记录数 返回记录数 条数 行数 返回行数 影响行数 数据量
 		rows records rowcount recordcount resultcount affectedrows count`},
-	slotBytes: {"bytes", "http.response.body.bytes http.response.bytes bytes body_bytes_sent", "字节数 响应字节数 bytes responsebytes responsesize bytessent"},
-	slotDate:  {"date", "", "操作日期 访问日期 日期 operdate operatedate logdate date"},
+	slotBytes: {
+		"bytes",
+		"http.response.body.bytes http.response.bytes bytes body_bytes_sent",
+		"字节数 响应字节数 bytes responsebytes responsesize bytessent",
+	},
+	slotDate: {"date", "", "操作日期 访问日期 日期 operdate operatedate logdate date"},
 	slotTime: {"time", "", `操作时间 访问时间 请求时间 发生时间 日志时间 记录时间 事件时间 审计时间 查询时间 办理时间 经办时间 时间 日期时间 时间戳 创建时间 登录时间
 		opertime operatetime operationtime optime eventtime logtime audittime accesstime actiontime occurredat timestamp @timestamp datetime time ts requesttime
 		createtime createdtime createdat createdate gmtcreate`},
 }
 
-// meaning is what a heading stands for. Of two headings for one slot, that of the lower rank counts.
-type meaning struct {
+// headingInfo is the slot that a column heading maps to. Of two headings for one slot, the one with the lower rank
+// wins.
+type headingInfo struct {
 	slot slot
 	rank int
 }
 
-var meanings = sync.OnceValue(func() map[string]meaning {
-	all := map[string]meaning{}
+var knownHeadings = sync.OnceValue(func() map[string]headingInfo {
+	all := map[string]headingInfo{}
 	for s, v := range vocabulary {
 		for rank, heading := range strings.Fields(v.headings) {
-			all[heading] = meaning{slot(s), rank}
+			all[heading] = headingInfo{slot(s), rank}
 		}
 	}
 	return all
 })
 
-// envelopes are objects in which applications put the record itself.
+// envelopes are the prefixes of JSON objects in which applications wrap the actual record.
 var envelopes = []string{"data.", "audit.", "payload.", "context.", "fields.", "mdc."}
 
-// subjects are objects about who acts, and not about what he acts on.
-var subjects = []string{"operator", "user", "actor", "subject", "principal", "client", "source", "request", "req", "http", "response"}
+// actorObjects are the JSON objects that describe the actor rather than the data acted on.
+var actorObjects = []string{
+	"operator", "user", "actor", "subject", "principal", "client", "source", "request", "req", "http", "response",
+}
 
-// meaningOf also understands inner members such as operator.loginName and operation.code.
-func meaningOf(name string) (meaning, bool) {
+// lookupMember is like lookupHeading, but also understands nested members such as operator.loginName and
+// operation.code.
+func lookupMember(name string) (headingInfo, bool) {
 	for _, envelope := range envelopes {
 		name = strings.TrimPrefix(name, envelope)
 	}
-	m, ok := headingOf(name)
+	m, ok := lookupHeading(name)
 	outer, inner, nested := strings.Cut(name, ".")
 	switch {
 	case ok || !nested:
 		return m, ok
+	// In operation.code, the outer name gives the meaning. A type counts only for an action.
 	case inner == "name" || inner == "code" || inner == "type":
-		m, ok = headingOf(outer)
+		m, ok = lookupHeading(outer)
 		ok = ok && (inner != "type" || m.slot == slotAction)
 		m.rank += membersMax // less certain than any plain heading
-	case slices.Contains(subjects, outer):
-		m, ok = headingOf(inner)
+	case slices.Contains(actorObjects, outer):
+		m, ok = lookupHeading(inner)
 	}
 	return m, ok
 }
 
-// headingOf ignores case, separators and a remark in brackets.
-func headingOf(name string) (meaning, bool) {
-	var room [nameMax]byte
-	key := room[:0]
+// lookupHeading looks up a column heading, ignoring case, separators and a remark in brackets.
+func lookupHeading(name string) (headingInfo, bool) {
+	var buf [nameMax]byte
+	key := buf[:0]
 	for _, r := range name[:min(len(name), nameMax)] {
+		// Convert full-width forms to ASCII.
 		if r >= '！' && r <= '～' {
 			r -= '！' - '!'
 		}
@@ -127,16 +150,16 @@ func headingOf(name string) (meaning, bool) {
 			key = utf8.AppendRune(key, unicode.ToLower(r))
 		}
 	}
-	m, ok := meanings()[string(key)]
+	m, ok := knownHeadings()[string(key)]
 	return m, ok
 }
 
-// field is the names under which something may stand in an event.
+// field lists the alternative names of one value in an event.
 type field []fieldName
 
 type fieldName struct {
 	text  string
-	known event.Name // 0: one of the sender's own
+	known event.Name // 0 for a sender-specific field
 }
 
 func fieldOf(names ...string) (f field) {
@@ -161,14 +184,14 @@ func (f field) read(e *event.Event) (text string) {
 	return ""
 }
 
-var usualFields = sync.OnceValue(func() (all [slotCount]field) {
+var standardFields = sync.OnceValue(func() (all [slotCount]field) {
 	for s, v := range vocabulary {
 		all[s] = fieldOf(strings.Fields(v.fields)...)
 	}
 	return all
 })
 
-// FieldKeys lists what a description can name a log's field for.
+// FieldKeys returns the keys that a description can map to log fields.
 func FieldKeys() (keys []string) {
 	for _, v := range vocabulary {
 		keys = append(keys, v.key)
@@ -176,11 +199,12 @@ func FieldKeys() (keys []string) {
 	return keys
 }
 
-// SetField says under which name the system's logs have one of FieldKeys.
+// SetField maps key, which is one of FieldKeys, to the named field of the system's logs.
 func (s *System) SetField(key, name string) error {
 	i := slices.Index(FieldKeys(), key)
 	if i < 0 {
-		return fmt.Errorf("column %.60q is mapped to %.60q, which is none of %s", name, key, strings.Join(FieldKeys(), ", "))
+		return fmt.Errorf("column %.60q is mapped to %.60q, which is none of %s", name, key,
+			strings.Join(FieldKeys(), ", "))
 	}
 	s.fields[i] = fieldOf(name)
 	return nil
@@ -197,35 +221,37 @@ func (s *System) NamedFields() map[string]string {
 	return named
 }
 
-// AccountFields lists where an account may stand in the system's events.
+// AccountFields returns the event fields that may hold the account.
 func (s *System) AccountFields() (names []string) {
-	for _, name := range slices.Concat(s.fields[slotAccount], usualFields()[slotAccount]) {
+	for _, name := range slices.Concat(s.fields[slotAccount], standardFields()[slotAccount]) {
 		names = append(names, name.text)
 	}
 	return names
 }
 
-// AreHeadings tells whether names are those of an audit log's columns: when, what, and who or from where.
+// AreHeadings reports whether names look like the columns of an audit log: a time, an operation, and an account or
+// address.
 func (s *System) AreHeadings(names []string) bool {
 	var has [slotCount]bool
 	for _, name := range names {
-		if m, ok := meaningOf(name); ok {
+		if m, ok := lookupMember(name); ok {
 			has[m.slot] = true
 		}
 		for i, f := range s.fields {
 			has[i] = has[i] || len(f) > 0 && f[0].text == name
 		}
 	}
-	return (has[slotTime] || has[slotDate]) && (has[slotPath] || has[slotAction] || has[slotModule]) && (has[slotAccount] || has[slotAddress])
+	return (has[slotTime] || has[slotDate]) && (has[slotPath] || has[slotAction] || has[slotModule]) &&
+		(has[slotAccount] || has[slotAddress])
 }
 
-// TimeText is what the record has for its time, and whether the description names that field.
+// TimeText returns the record's date and time as text, and whether the description names either field.
 func (s *System) TimeText(e *event.Event) (date, clock string, named bool) {
 	r := s.readRecord(e)
 	return r.text[slotDate], r.text[slotTime], r.named[slotDate] || r.named[slotTime]
 }
 
-// GuessedFields returns, by key, the names in a record that were recognised as usual headings.
+// GuessedFields returns, by key, the names in a record that were recognised as common column headings.
 func (s *System) GuessedFields(e *event.Event) map[string]string {
 	guessed := map[string]string{}
 	for i, name := range s.readRecord(e).guessed {
@@ -235,15 +261,16 @@ func (s *System) GuessedFields(e *event.Event) map[string]string {
 	return guessed
 }
 
-// reading is what one record has in each slot.
-type reading struct {
+// slotValues holds one record's value for each slot.
+type slotValues struct {
 	text    [slotCount]string
 	named   [slotCount]bool
-	guessed [slotCount]string // the heading
+	guessed [slotCount]string // the recognised heading
 }
 
-// readRecord takes first what the description names, then the standard fields, then usual headings.
-func (s *System) readRecord(e *event.Event) (r reading) {
+// readRecord fills the slots from an event. It prefers the fields that the description names, then the standard fields,
+// then common headings.
+func (s *System) readRecord(e *event.Event) (r slotValues) {
 	for i, f := range s.fields {
 		r.text[i] = f.read(e)
 		r.named[i] = r.text[i] != ""
@@ -256,42 +283,46 @@ func (s *System) readRecord(e *event.Event) (r reading) {
 		if text == "-" {
 			text = ""
 		}
-		for i, f := range s.fields { // a mapping pack may have renamed it
+		for i, f := range s.fields { // a mapping pack may have renamed the field
 			if len(f) > 0 && !r.named[i] && f[0].text == name && text != "" {
 				r.text[i], r.named[i] = text, true
 			}
 		}
-		// An empty cell of the better column counts: the next best may be about the citizen, not the clerk.
-		if m, ok := meaningOf(name); ok && (best[m.slot].name == "" || m.rank < best[m.slot].rank) && !s.namesField(name) {
+		// The preferred column wins even if it is empty, because the next best may describe the citizen rather than the
+		// clerk.
+		if m, ok := lookupMember(name); ok && (best[m.slot].name == "" || m.rank < best[m.slot].rank) &&
+			!s.isNamedField(name) {
 			best[m.slot].name, best[m.slot].text, best[m.slot].rank = name, text, m.rank
 		}
 	}
-	for i, usual := range usualFields() {
+	for i, standard := range standardFields() {
 		if r.named[i] {
 			continue
 		}
-		if r.text[i] = usual.read(e); r.text[i] == "" && best[i].text != "" {
+		r.text[i] = standard.read(e)
+		if r.text[i] == "" && best[i].text != "" {
 			r.text[i], r.guessed[i] = best[i].text, best[i].name
 		}
 	}
 	return r
 }
 
-func (s *System) namesField(name string) bool {
+func (s *System) isNamedField(name string) bool {
 	return slices.ContainsFunc(s.fields[:], func(f field) bool { return len(f) > 0 && f[0].text == name })
 }
 
-func (r *reading) number(s slot) (int64, bool) {
-	if r.text[s] == "" {
+func (v *slotValues) number(s slot) (int64, bool) {
+	if v.text[s] == "" {
 		return 0, false
 	}
-	n, err := strconv.ParseUint(strings.TrimRight(strings.ReplaceAll(r.text[s], ",", ""), " 条行"), 10, 64)
+	n, err := strconv.ParseUint(strings.TrimRight(strings.ReplaceAll(v.text[s], ",", ""), " 条行"), 10, 64)
 	return int64(min(n, AmountMax)), err == nil
 }
 
 var parsers fastjson.ParserPool
 
-// Members gives a log record's values under the names that its sender wrote: those of its JSON, or else the fields that are not standard.
+// Members iterates over a log record's values under their original names: the members of its JSON, or otherwise its
+// non-standard fields.
 func Members(e *event.Event) iter.Seq2[string, string] {
 	return func(yield func(name, text string) bool) {
 		if e.Class != event.ClassLog {
@@ -301,8 +332,8 @@ func Members(e *event.Event) iter.Seq2[string, string] {
 			p := parsers.Get()
 			defer parsers.Put(p)
 			if v, err := p.ParseBytes(e.Raw(f)); err == nil {
-				room := membersMax
-				flatten("", v, depthMax, &room, yield)
+				remaining := membersMax
+				flatten("", v, depthMax, &remaining, yield)
 				return
 			}
 		}
@@ -316,21 +347,22 @@ func Members(e *event.Event) iter.Seq2[string, string] {
 	}
 }
 
-// flatten gives inner members dotted names, and of a list its first item. It ends when room is used up.
-func flatten(name string, v *fastjson.Value, depth int, room *int, yield func(name, text string) bool) {
-	if *room <= 0 || depth < 0 {
+// flatten yields nested members under dotted names, and only the first item of an array. It stops when *remaining
+// reaches 0.
+func flatten(name string, v *fastjson.Value, depth int, remaining *int, yield func(name, text string) bool) {
+	if *remaining <= 0 || depth < 0 {
 		return
 	}
 	var text string
 	switch v.Type() {
 	case fastjson.TypeObject:
 		v.GetObject().Visit(func(key []byte, inner *fastjson.Value) {
-			flatten(strings.TrimPrefix(name+"."+string(key), "."), inner, depth-1, room, yield)
+			flatten(strings.TrimPrefix(name+"."+string(key), "."), inner, depth-1, remaining, yield)
 		})
 		return
 	case fastjson.TypeArray:
 		if items := v.GetArray(); len(items) > 0 {
-			flatten(name, items[0], depth-1, room, yield)
+			flatten(name, items[0], depth-1, remaining, yield)
 		}
 		return
 	case fastjson.TypeString:
@@ -339,7 +371,8 @@ func flatten(name string, v *fastjson.Value, depth int, room *int, yield func(na
 	default:
 		text = v.String()
 	}
-	if *room--; !yield(name, text) {
-		*room = 0
+	*remaining--
+	if !yield(name, text) {
+		*remaining = 0
 	}
 }

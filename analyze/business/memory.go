@@ -15,50 +15,50 @@ import (
 )
 
 const (
-	actorsMax   = 100_000 // of all systems
-	systemShare = 5       // one system has at most this part of them
-	recentMax   = 16      // addresses and resources of one actor
-	hoursKept   = 40      // of one actor's views: a working week
-	hoursLeast  = 4       // that tell his pace
-	peersLeast  = 3       // with the actor himself
+	actorsMax       = 100_000 // across all systems
+	systemShare     = 5       // one system gets at most 1/systemShare of the actors
+	recentMax       = 16      // addresses and resources per actor
+	maxHistoryHours = 40      // hours of view counts per actor: a working week
+	minHistoryHours = 4       // hours needed to estimate an actor's usual rate
+	minPeers        = 3       // including the actor
 )
 
-// Memory is what a node knows of the actors of all systems. The zero value is ready.
+// Memory holds a node's state about the actors of all systems. The zero value is ready to use.
 type Memory struct {
-	ActorsMax int // of all systems, for detectors made from now on; 0: 100 000
+	ActorsMax int // across all systems, for detectors created afterwards; 0 means 100 000
 
-	Crowded  atomic.Uint64 // actors, and days of use, that were forgotten for want of room
-	Withheld atomic.Uint64 // alerts beyond what one check may raise in an hour
+	Crowded  atomic.Uint64 // actors and days of statistics evicted because of size limits
+	Withheld atomic.Uint64 // alerts suppressed by the hourly quota of a check
 
 	mu      sync.Mutex
-	systems map[string]*record
+	systems map[string]*systemState
 }
 
-// Actors is how many actors all systems hold.
+// Actors returns the number of actors in all systems.
 func (m *Memory) Actors() (n int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for _, r := range m.systems {
-		r.mu.Lock()
-		n += len(r.actors)
-		r.mu.Unlock()
+	for _, state := range m.systems {
+		state.mu.Lock()
+		n += len(state.actors)
+		state.mu.Unlock()
 	}
 	return n
 }
 
-// record is what is known of one system.
-type record struct {
-	mu         sync.Mutex
-	actors     map[string]*actor
-	yardsticks recent[group, yardstick]
-	ports      recent[netip.AddrPort, time.Time] // odd ones, and when they were told of
-	raised     map[Check]*quota
-	logged     time.Time // when a log last told of a request
-	days       map[string]*Day
+// systemState holds the counters and history of one system.
+type systemState struct {
+	mu                sync.Mutex
+	actors            map[string]*actor
+	peerBaselines     lruCache[peerGroup, peerBaseline]
+	ports             lruCache[netip.AddrPort, time.Time] // undescribed ports, with the time of their last alert
+	quotas            map[Check]*quota
+	lastLoggedRequest time.Time // time of the last request seen in a log
+	days              map[string]*Day
 }
 
-func newRecord() *record {
-	return &record{actors: map[string]*actor{}, raised: map[Check]*quota{}, days: map[string]*Day{}}
+func newSystemState() *systemState {
+	return &systemState{actors: map[string]*actor{}, quotas: map[Check]*quota{}, days: map[string]*Day{}}
 }
 
 // quota counts the alerts of one check in one hour.
@@ -67,61 +67,67 @@ type quota struct {
 	count int
 }
 
-// group is those who are compared with each other.
-type group struct {
+// peerGroup identifies a set of actors that are compared with each other.
+type peerGroup struct {
 	Role  string `json:"role,omitempty"`
 	Named bool   `json:"named,omitempty"` // accounts, not addresses
 }
 
-// actor is one account or address. What is exported outlives a restart.
+// actor is the state of one account or address. Its exported fields survive a restart. Told holds the time of each
+// check's last alert.
 type actor struct {
-	group
+	peerGroup
 	Seen     time.Time           `json:"seen"`
-	Hours    []int64             `json:"hours,omitempty"` // views in the last hours that had any
-	Hour     int64               `json:"hour,omitempty"`  // the last of them
+	Hours    []int64             `json:"hours,omitempty"` // view counts of the most recent active hours
+	Hour     int64               `json:"hour,omitempty"`  // the latest of those hours, as Unix time / 3600
 	Volume   baseline.Volume     `json:"volume,omitzero"`
 	Networks baseline.Habit      `json:"networks,omitzero"`
 	Told     map[Check]time.Time `json:"told,omitempty"`
 
 	views, calls, exported, bytes, changed, refused window
 
-	resources recent[string, window]
-	addresses recent[netip.Addr, time.Time]
+	resources lruCache[string, window]
+	addresses lruCache[netip.Addr, time.Time]
 }
 
-// view counts one, and returns those of the last hour.
-func (a *actor) view(at time.Time) int64 {
+// countView counts one view and returns the number of views in the last hour.
+func (a *actor) countView(at time.Time) int64 {
+	// Begin a new hourly count, unless the view belongs to the latest hour or arrives late from the one before.
 	if hour := at.Unix() / 3600; len(a.Hours) == 0 || hour != a.Hour && hour != a.Hour-1 {
-		a.Hour, a.Hours = hour, append(a.Hours[max(0, len(a.Hours)-hoursKept):], 0)
+		a.Hour, a.Hours = hour, append(a.Hours[max(0, len(a.Hours)-maxHistoryHours):], 0)
 	}
 	a.Hours[len(a.Hours)-1]++
 	return a.views.add(at, time.Hour, 1)
 }
 
-func (a *actor) quiet(c Check, at time.Time) bool {
-	told, ok := a.Told[c]
-	return ok && at.Sub(told).Abs() < checks[c].quiet
+func (a *actor) inCooldown(c Check, at time.Time) bool {
+	lastAlert, ok := a.Told[c]
+	return ok && at.Sub(lastAlert).Abs() < checks[c].cooldown
 }
 
-// yardstick is how much one of a group views in an hour.
-type yardstick struct {
-	views  int64 // 0: they are too few to tell
-	people int
-	usual  int64 // whatever this hour is like
-	at     time.Time
-	asked  int
+// peerBaseline is how many views a typical member of a peer group makes in an hour.
+type peerBaseline struct {
+	views   int64 // 0 if there are too few peers
+	people  int
+	usual   int64 // median of past hours, ignoring the current one
+	at      time.Time
+	lookups int
 }
 
-// yardstick is the median over the group, of their usual hour or of this one, whichever is more: a rush that all share is nobody's fault, and one person cannot move it.
-func (r *record) yardstick(of *actor, at time.Time) *yardstick {
-	y := r.yardsticks.touch(of.group)
-	if y.asked++; y.asked < len(r.actors) && at.Sub(y.at).Abs() < time.Minute {
-		return y
+// peerBaseline returns the baseline of an actor's group: the median of the members' usual hour or of the current hour,
+// whichever is higher. A rush that affects everyone then raises no alert, and one person cannot move the baseline.
+func (s *systemState) peerBaseline(of *actor, at time.Time) *peerBaseline {
+	cached := s.peerBaselines.getOrAdd(of.peerGroup)
+	cached.lookups++
+	// Recomputing reads every actor, so reuse the result for up to a minute, or for as many lookups as there are
+	// actors.
+	if cached.lookups < len(s.actors) && at.Sub(cached.at).Abs() < time.Minute {
+		return cached
 	}
 	var usual, now []int64
-	*y = yardstick{at: at}
-	for _, a := range r.actors {
-		if a.group != of.group || len(a.Hours) == 0 {
+	*cached = peerBaseline{at: at}
+	for _, a := range s.actors {
+		if a.peerGroup != of.peerGroup || len(a.Hours) == 0 {
 			continue
 		}
 		if n := a.views.sum(at, time.Hour); n > 0 {
@@ -131,24 +137,27 @@ func (r *record) yardstick(of *actor, at time.Time) *yardstick {
 			usual = append(usual, Median(closed))
 		}
 	}
-	y.usual = Median(usual)
+	cached.usual = Median(usual)
 	for _, views := range [][]int64{usual, now} {
-		if len(views) >= peersLeast {
-			y.views, y.people = max(y.views, Median(views)), max(y.people, len(views))
+		if len(views) >= minPeers {
+			cached.views = max(cached.views, Median(views))
+			cached.people = max(cached.people, len(views))
 		}
 	}
-	return y
+	return cached
 }
 
-// allowance is how much busier than the others somebody is known to be. It ends at twice: more cannot be earned by taking a little more each day.
-func (y *yardstick) allowance(a *actor) float64 {
-	if len(a.Hours) <= hoursLeast || y.usual == 0 {
+// allowance returns the factor by which an actor is usually busier than its peers. It is capped at 2, so that an actor
+// cannot raise its threshold by reading a little more each day.
+func (b *peerBaseline) allowance(a *actor) float64 {
+	if len(a.Hours) <= minHistoryHours || b.usual == 0 {
+		// There is too little history, so use the middle of the range.
 		return 1.5
 	}
-	return min(max(float64(Median(a.Hours))/float64(y.usual), 1), 2)
+	return min(max(float64(Median(a.Hours))/float64(b.usual), 1), 2)
 }
 
-// Median returns the lower one, and 0 of nothing.
+// Median returns the lower median of values, or 0 if there are none.
 func Median(values []int64) int64 {
 	if len(values) == 0 {
 		return 0
@@ -156,20 +165,22 @@ func Median(values []int64) int64 {
 	return slices.Sorted(slices.Values(values))[(len(values)-1)/2]
 }
 
-// makeRoom forgets a tenth of the actors: those with the shortest past first, so that a flood of new names pushes out its own kind.
-func (r *record) makeRoom() uint64 {
-	names := slices.SortedFunc(maps.Keys(r.actors), func(x, y string) int {
-		a, b := r.actors[x], r.actors[y]
+// evictActors removes a tenth of the actors and returns their number. Those with the shortest history go first, so that
+// a flood of new names evicts only other new names.
+func (s *systemState) evictActors() uint64 {
+	names := slices.SortedFunc(maps.Keys(s.actors), func(x, y string) int {
+		// The number of recorded peaks measures the length of an actor's history.
+		a, b := s.actors[x], s.actors[y]
 		return cmp.Or(cmp.Compare(len(a.Volume.Peaks), len(b.Volume.Peaks)), a.Seen.Compare(b.Seen))
 	})
 	names = names[:len(names)/10+1]
 	for _, name := range names {
-		delete(r.actors, name)
+		delete(s.actors, name)
 	}
 	return uint64(len(names))
 }
 
-// Save returns what has been learnt; nil if there is no system.
+// Save serializes the learned state. It returns nil if there are no systems.
 func (m *Memory) Save() ([]byte, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -177,29 +188,29 @@ func (m *Memory) Save() ([]byte, error) {
 		return nil, nil
 	}
 	all := map[string]json.RawMessage{}
-	for name, r := range m.systems {
-		r.mu.Lock()
-		text, err := json.Marshal(r.actors)
-		r.mu.Unlock()
+	for name, state := range m.systems {
+		state.mu.Lock()
+		text, err := json.Marshal(state.actors)
+		state.mu.Unlock()
 		if err != nil {
-			return nil, fmt.Errorf("write down the actors of %s: %w", name, err)
+			return nil, fmt.Errorf("save the actors of %s: %w", name, err)
 		}
 		all[name] = text
 	}
 	return json.Marshal(all)
 }
 
-// Restore reads what Save wrote, before the first detector is made.
+// Restore loads the output of Save. Call it before the first detector is created.
 func (m *Memory) Restore(text []byte) error {
 	var all map[string]map[string]actor
 	if err := json.Unmarshal(text, &all); err != nil {
-		return fmt.Errorf("read what was learnt of business systems: %w", err)
+		return fmt.Errorf("read the learned state of business systems: %w", err)
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.systems = map[string]*record{}
+	m.systems = map[string]*systemState{}
 	for system, actors := range all {
-		m.systems[system] = newRecord()
+		m.systems[system] = newSystemState()
 		for name, a := range actors {
 			m.systems[system].actors[name] = &a
 		}
@@ -207,20 +218,22 @@ func (m *Memory) Restore(text []byte) error {
 	return nil
 }
 
-const slots = 12
+const windowSlots = 12
 
-// window sums amounts over a span that slides in twelfths. It takes memory from its first amount on.
+// window is a sliding-window sum with twelve slots. It allocates on the first add.
 type window struct {
 	newest  int64
 	amounts []int64 // the newest first
 }
 
+// add adds amount at the given time, and returns the total of the span that ends then.
 func (w *window) add(at time.Time, span time.Duration, amount int64) int64 {
-	slot := at.UnixNano() / int64(span/slots)
+	slot := at.UnixNano() / int64(span/windowSlots)
 	switch ahead := slot - w.newest; {
 	case w.amounts == nil:
-		w.newest, w.amounts = slot, make([]int64, slots)
-	case ahead >= slots || ahead <= -slots: // backwards too: a clock that was wrong must not blind it
+		w.newest = slot
+		w.amounts = make([]int64, windowSlots)
+	case ahead >= windowSlots || ahead <= -windowSlots: // also reset on a jump back, to recover from a wrong clock
 		w.newest = slot
 		clear(w.amounts)
 	case ahead > 0:
@@ -233,30 +246,31 @@ func (w *window) add(at time.Time, span time.Duration, amount int64) int64 {
 }
 
 func (w *window) sum(at time.Time, span time.Duration) (total int64) {
-	ahead := at.UnixNano()/int64(span/slots) - w.newest
+	ahead := at.UnixNano()/int64(span/windowSlots) - w.newest
 	for i, amount := range w.amounts {
-		if ahead+int64(i) < slots {
+		if ahead+int64(i) < windowSlots {
 			total += amount
 		}
 	}
 	return total
 }
 
-// recent keeps values for the few keys that were used last.
-type recent[K comparable, V any] []entry[K, V]
+// lruCache holds the values of the recentMax most recently used keys.
+type lruCache[K comparable, V any] []entry[K, V]
 
 type entry[K comparable, V any] struct {
 	key   K
 	value V
 }
 
-// touch returns the value of a key, good until the next call.
-func (r *recent[K, V]) touch(key K) *V {
+// getOrAdd marks key as recently used and returns its value, adding a zero value if needed. The pointer is valid until
+// the next call.
+func (c *lruCache[K, V]) getOrAdd(key K) *V {
 	e := entry[K, V]{key: key}
-	if i := slices.IndexFunc(*r, func(e entry[K, V]) bool { return e.key == key }); i >= 0 {
-		e = (*r)[i]
-		*r = slices.Delete(*r, i, i+1)
+	if i := slices.IndexFunc(*c, func(e entry[K, V]) bool { return e.key == key }); i >= 0 {
+		e = (*c)[i]
+		*c = slices.Delete(*c, i, i+1)
 	}
-	*r = slices.Insert((*r)[:min(len(*r), recentMax-1)], 0, e)
-	return &(*r)[0].value
+	*c = slices.Insert((*c)[:min(len(*c), recentMax-1)], 0, e)
+	return &(*c)[0].value
 }

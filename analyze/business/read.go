@@ -18,40 +18,42 @@ import (
 )
 
 const (
-	// SystemsMax is how many systems a node watches.
+	// SystemsMax is the maximum number of systems that a node watches.
 	SystemsMax = 200
-	// FileMax bounds a file of descriptions.
+	// FileMax is the maximum size of a description file, in bytes.
 	FileMax = 1 << 20
-	// ListMax bounds each of its lists.
+	// ListMax is the maximum length of each list in a description.
 	ListMax = 5000
-	// patternsMax bounds what each act of a system is compared with, one by one.
+	// patternsMax bounds the patterns, roles, logs and servers of a system, because each act is compared with them one
+	// by one.
 	patternsMax = 500
 )
 
 var systemName = regexp.MustCompile(`^[a-z0-9][a-z0-9_-]{0,47}$`)
 
-// Read reads descriptions, one a YAML document. An error names file, line and column.
+// Read parses system descriptions, one per YAML document. An error names file, line and column.
 func Read(file string, text []byte) (list []*System, err error) {
 	if len(text) > FileMax || !utf8.Valid(text) {
 		return nil, fmt.Errorf("%s:1:1: descriptions are UTF-8, at most 1 MiB a file", file)
 	}
-	parsed, wrong := yamltext.Parse(document.PlainText(text))
-	for i := 0; wrong == nil && i < len(parsed.Docs); i++ {
+	parsed, parseErr := yamltext.Parse(document.PlainText(text))
+	for i := 0; parseErr == nil && i < len(parsed.Docs); i++ {
 		if body := parsed.Docs[i].Body; body != nil {
 			r := reader{Reader: &form.Reader{ListMax: ListMax}, s: NewSystem()}
 			r.system(body)
 			r.Need(Named(list, r.s.Name) == nil, body, "%q is there twice", r.s.Name)
 			r.Need(len(list) < SystemsMax, body, "there are more than %d systems", SystemsMax)
-			list, wrong = append(list, r.s), r.Err
+			list = append(list, r.s)
+			parseErr = r.Err
 		}
 	}
-	if wrong != nil {
-		return nil, fmt.Errorf("%s:%d:%d: %s", file, wrong.Line, wrong.Column, wrong.Reason)
+	if parseErr != nil {
+		return nil, fmt.Errorf("%s:%d:%d: %s", file, parseErr.Line, parseErr.Column, parseErr.Reason)
 	}
 	return list, nil
 }
 
-// Named finds a system; nil if there is none of the name.
+// Named returns the system with the given name, or nil.
 func Named(list []*System, name string) *System {
 	if i := slices.IndexFunc(list, func(s *System) bool { return s.Name == name }); i >= 0 {
 		return list[i]
@@ -59,6 +61,9 @@ func Named(list []*System, name string) *System {
 	return nil
 }
 
+// reader builds one System from a YAML document. The embedded form.Reader keeps the first error in Err: Need records
+// one at a node unless a condition holds, Members dispatches the known keys of a mapping, and Pairs iterates over
+// arbitrary keys.
 type reader struct {
 	*form.Reader
 	s        *System
@@ -67,11 +72,12 @@ type reader struct {
 
 func (r *reader) system(doc form.Node) {
 	s := r.s
-	var roles, resources form.Node // are read last: roles inherit terms, resources name roles
+	var roles, resources form.Node // read last: roles inherit terms, and resources refer to roles
 	r.Members(doc, r.withTerms(&s.Terms, form.Keys{
 		"system": func(n form.Node) {
 			s.Name = r.Text(n)
-			r.Need(systemName.MatchString(s.Name), n, "a system's name is up to 48 of a-z, 0-9, - and _; what people call it is its title")
+			r.Need(systemName.MatchString(s.Name), n,
+				"a system's name is up to 48 of a-z, 0-9, - and _; what people call it is its title")
 		},
 		"title":     func(n form.Node) { s.Title = r.Text(n) },
 		"logs":      func(n form.Node) { s.Logs = form.List(r.Reader, n, r.selector) },
@@ -87,29 +93,37 @@ func (r *reader) system(doc form.Node) {
 		r.Pairs(resources, r.resource)
 	}
 	s.Title = cmp.Or(s.Title, s.Name)
-	r.Need(len(s.Logs)+len(s.Servers) > 0, doc, "without logs or servers this would match everything: say which are the system's")
-	r.Need(r.patterns+len(s.Logs)+len(s.Servers)+len(s.Roles) <= patternsMax, doc, "more than %d patterns, roles, logs and servers: join some with *", patternsMax)
+	r.Need(len(s.Logs)+len(s.Servers) > 0, doc,
+		"without logs or servers this would match everything: say which are the system's")
+	r.Need(r.patterns+len(s.Logs)+len(s.Servers)+len(s.Roles) <= patternsMax, doc,
+		"more than %d patterns, roles, logs and servers: join some with *", patternsMax)
 }
 
 func (r *reader) check(n form.Node) Check { return form.OneOf(r.Reader, n, Checks()...) }
 
-// broadFields say what kind of line it is, and nothing about whose.
-var broadFields = []string{"event.kind", "event.category", "event.outcome", "event.type", "http.request.method", "http.version", "log.level", "fengsui.site", "fengsui.node"}
+// broadFields describe the kind of a log line, and do not identify its system.
+var broadFields = []string{
+	"event.kind", "event.category", "event.outcome", "event.type",
+	"http.request.method", "http.version", "log.level", "fengsui.site", "fengsui.node",
+}
 
 func (r *reader) selector(n form.Node) (s Selector) {
 	narrow := false
 	r.Pairs(n, func(field string, values form.Node) {
 		c := Condition{field, form.List(r.Reader, values, r.Text)}
-		r.Need(!strings.Contains(field+strings.Join(c.Values, ""), "*"), values, "* would match the lines of other systems: write whole values")
+		r.Need(!strings.Contains(field+strings.Join(c.Values, ""), "*"), values,
+			"* would match the lines of other systems: write whole values")
 		s, narrow = append(s, c), narrow || !slices.Contains(broadFields, field)
 	})
-	r.Need(narrow, n, "this matches the lines of every system: add a field that tells whose they are, such as fengsui.collector or host.name")
+	r.Need(narrow, n,
+		"this matches the lines of every system: add a field that tells whose they are, such as fengsui.collector or host.name")
 	return s
 }
 
 func (r *reader) server(n form.Node) netip.AddrPort {
 	a, err := netip.ParseAddrPort(r.Text(n))
-	r.Need(err == nil && a.Port() != 0 && !a.Addr().IsUnspecified(), n, "one address with its port is wanted, such as 10.0.0.5:443")
+	r.Need(err == nil && a.Port() != 0 && !a.Addr().IsUnspecified(), n,
+		"one address with its port is wanted, such as 10.0.0.5:443")
 	return netip.AddrPortFrom(a.Addr().Unmap(), a.Port())
 }
 
@@ -124,8 +138,9 @@ func (r *reader) fields(n form.Node) {
 // withTerms adds the keys that a system and a role have in common.
 func (r *reader) withTerms(t *Terms, keys form.Keys) form.Keys {
 	l := &t.Limits
-	limit := func(to *int64, most int) func(form.Node) {
-		return func(n form.Node) { *to = int64(r.Number(n, 2, most)) }
+	limit := func(to *int64, upperBound int) func(form.Node) {
+		// A limit must be between 2 and upperBound.
+		return func(n form.Node) { *to = int64(r.Number(n, 2, upperBound)) }
 	}
 	maps.Copy(keys, form.Keys{
 		"hours":    func(n form.Node) { t.Hours = r.hours(n) },
@@ -134,9 +149,15 @@ func (r *reader) withTerms(t *Terms, keys form.Keys) form.Keys {
 		"off":      func(n form.Node) { t.Off = slices.Concat(t.Off, form.List(r.Reader, n, r.check)) },
 		"limits": func(n form.Node) {
 			r.Members(n, form.Keys{
-				"peers": limit(&l.Peers, 1000), "views": limit(&l.Views, AmountMax), "repeats": limit(&l.Repeats, AmountMax), "calls": limit(&l.Calls, AmountMax),
-				"addresses": limit(&l.Addresses, recentMax), "exported": limit(&l.Exported, AmountMax), "megabytes": limit(&l.Megabytes, AmountMax),
-				"changed": limit(&l.Changed, AmountMax), "read": limit(&l.Read, AmountMax),
+				"peers":     limit(&l.Peers, 1000),
+				"views":     limit(&l.Views, AmountMax),
+				"repeats":   limit(&l.Repeats, AmountMax),
+				"calls":     limit(&l.Calls, AmountMax),
+				"addresses": limit(&l.Addresses, recentMax),
+				"exported":  limit(&l.Exported, AmountMax),
+				"megabytes": limit(&l.Megabytes, AmountMax),
+				"changed":   limit(&l.Changed, AmountMax),
+				"read":      limit(&l.Read, AmountMax),
 			})
 		},
 	})
@@ -173,8 +194,8 @@ func (r *reader) role(name string, from form.Node) {
 		text := strings.ToLower(r.Text(n))
 		if strings.Contains(text, "*") {
 			role.patterns = append(role.patterns, r.pattern(n))
-		} else if r.Need(cmp.Or(r.s.members[text], role) == role, n, "this account has another role already") {
-			r.s.members[text] = role
+		} else if r.Need(cmp.Or(r.s.roleByAccount[text], role) == role, n, "this account has another role already") {
+			r.s.roleByAccount[text] = role
 		}
 		return text
 	}
@@ -193,10 +214,12 @@ func (r *reader) resource(name string, from form.Node) {
 		return text
 	}
 	r.Members(from, form.Keys{
-		"path":      func(n form.Node) { res.pages = form.List(r.Reader, n, r.page) },
-		"action":    func(n form.Node) { res.actions = form.List(r.Reader, n, r.pattern) },
-		"table":     func(n form.Node) { res.tables = form.List(r.Reader, n, r.pattern) },
-		"does":      func(n form.Node) { res.Does = form.OneOf(r.Reader, n, View, Change, Export, Login, Logout, Nothing) },
+		"path":   func(n form.Node) { res.pages = form.List(r.Reader, n, r.page) },
+		"action": func(n form.Node) { res.actions = form.List(r.Reader, n, r.pattern) },
+		"table":  func(n form.Node) { res.tables = form.List(r.Reader, n, r.pattern) },
+		"does": func(n form.Node) {
+			res.Does = form.OneOf(r.Reader, n, View, Change, Export, Login, Logout, Nothing)
+		},
 		"sensitive": func(n form.Node) { res.Sensitive = r.Bool(n) },
 		"roles":     func(n form.Node) { res.Roles = form.List(r.Reader, n, role) },
 	})
@@ -214,13 +237,14 @@ func (r *reader) pattern(n form.Node) string {
 	return text
 }
 
-func (r *reader) page(n form.Node) (p page) {
+func (r *reader) page(n form.Node) (p pagePattern) {
 	p.path = r.pattern(n)
 	if method, rest, ok := strings.Cut(p.path, " /"); ok {
-		p.method, p.path = strings.ToUpper(method), "/"+rest
+		p.method = strings.ToUpper(method)
+		p.path = "/" + rest
 	}
 	r.Need(strings.HasPrefix(p.path, "/"), n, "a path is written /citizens/*, /admin/** or POST /do?op=export")
 	p.path, p.parameter, _ = strings.Cut(p.path, "?")
-	p.path, p.below = strings.CutSuffix(path.Clean(p.path), "/**")
+	p.path, p.recursive = strings.CutSuffix(path.Clean(p.path), "/**")
 	return p
 }

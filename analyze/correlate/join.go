@@ -11,46 +11,51 @@ import (
 )
 
 const (
-	// Gap is the silence after which an attack is over.
+	// Gap is the time without findings after which an attack has ended.
 	Gap = 6 * time.Hour
 	// NamesMax bounds the attackers and the victims that an attack names.
 	NamesMax = 32
-	// gravestStages is how many stages make a breach critical.
-	gravestStages = 4
-	dnsPort       = 53
+	// criticalStageCount is the number of stages from which a breach is critical.
+	criticalStageCount = 4
+	dnsPort            = 53
 )
 
-// Finding is an alert, or several like ones.
+// Finding is an alert, or a group of similar alerts.
 type Finding struct {
-	ID             string // orders those of one moment and stage
+	ID             string // tie-breaker for findings with the same time and stage
 	Site           string
 	Source, Target string // addresses
-	Port           uint16 // of the target
+	Port           uint16 // the target's port
 	Entity         string // as in alerts: "host:pc1, user:root"
 	Stage          Stage
 	Level          alert.Level
 	First, Last    time.Time
-	Roles          Roles // of its alerts; left out, they follow from stage and addresses
+	Roles          Roles // from its alerts; if zero, derived from the stage and addresses
 }
 
-// alert is as much of an alert as a finding tells.
-func (f *Finding) alert() *alert.Alert {
+// toAlert returns a partial alert with the finding's addresses and stage.
+func (f *Finding) toAlert() *alert.Alert {
 	src, _ := netip.ParseAddr(f.Source) // either may be missing
 	dst, _ := netip.ParseAddr(f.Target)
-	return &alert.Alert{Src: netip.AddrPortFrom(src, 0), Dst: netip.AddrPortFrom(dst, f.Port), Metadata: map[string][]string{LabelStage: {string(f.Stage)}}}
+	return &alert.Alert{
+		Src:      netip.AddrPortFrom(src, 0),
+		Dst:      netip.AddrPortFrom(dst, f.Port),
+		Metadata: map[string][]string{LabelStage: {string(f.Stage)}},
+	}
 }
 
-// Attack is findings that belong together.
+// Attack is a group of related findings.
 type Attack struct {
-	Findings           []int   // by their place in what was joined, in the order of time
+	Findings           []int   // indexes into the argument of Join, in time order
 	Stages             []Stage // in the order in which they were reached
 	Attackers, Victims []string
-	Breached           bool        // some stage lies beyond trying
-	Level              alert.Level // that of its gravest finding; a breach is at least high, and critical from four stages on
-	Last               time.Time
+	Breached           bool // a stage after Access was reached
+	// Level is that of the most severe finding. A breach is at least high, and critical if it has four or more stages.
+	Level alert.Level
+	Last  time.Time
 }
 
-// party is an address or a host. Private addresses and the names of hosts mean something at one site only.
+// party is an address or a host. Private addresses and host names are unique only within one site.
 type party struct{ site, name string }
 
 func (f *Finding) party(name string) party {
@@ -60,7 +65,7 @@ func (f *Finding) party(name string) party {
 	return party{f.Site, name}
 }
 
-func (p party) public() bool { return p.name != "" && p.site == "" }
+func (p party) isPublic() bool { return p.name != "" && p.site == "" }
 
 func (f *Finding) host() string {
 	for part := range strings.SplitSeq(f.Entity, ", ") {
@@ -71,68 +76,73 @@ func (f *Finding) host() string {
 	return ""
 }
 
-// hold is how far an attack has got on a machine.
-type hold struct {
+// progress is the stage that an attack has reached on a machine.
+type progress struct {
 	attack *Attack
 	stage  Stage
 }
 
 type joiner struct {
-	attacks   []*Attack
-	attackers map[party]*Attack
-	holds     map[party]hold
+	attacks          []*Attack
+	attackers        map[party]*Attack
+	progressByVictim map[party]progress
 }
 
 // Join returns the attacks among findings, in the order in which they began.
 func Join(findings []Finding) []*Attack {
-	type turn struct { // small, for there may be a hundred thousand to sort
+	type sortKey struct { // kept small, because there may be a hundred thousand to sort
 		at          int64
-		rank, place int
+		rank, index int
 	}
-	order := make([]turn, len(findings))
+	order := make([]sortKey, len(findings))
 	for i := range findings {
-		order[i] = turn{findings[i].First.UnixNano(), findings[i].Stage.rank(), i}
+		order[i] = sortKey{findings[i].First.UnixNano(), findings[i].Stage.rank(), i}
 	}
-	slices.SortFunc(order, func(a, b turn) int {
+	slices.SortFunc(order, func(a, b sortKey) int {
 		if c := cmp.Or(cmp.Compare(a.at, b.at), a.rank-b.rank); c != 0 {
 			return c
 		}
-		return strings.Compare(findings[a.place].ID, findings[b.place].ID)
+		return strings.Compare(findings[a.index].ID, findings[b.index].ID)
 	})
-	j := joiner{attackers: map[party]*Attack{}, holds: map[party]hold{}}
-	for _, t := range order {
-		j.place(t.place, &findings[t.place])
+	j := joiner{attackers: map[party]*Attack{}, progressByVictim: map[party]progress{}}
+	for _, key := range order {
+		j.assign(key.index, &findings[key.index])
 	}
+	// Findings count as an attack only if they span at least two stages.
 	return slices.DeleteFunc(j.attacks, func(a *Attack) bool { return len(a.Stages) < 2 })
 }
 
-// at returns the attack if it still goes on at a finding.
-func (a *Attack) at(f *Finding) *Attack {
+// ifActiveAt returns a if the attack is still going on at the time of f, and nil otherwise. a may be nil.
+func (a *Attack) ifActiveAt(f *Finding) *Attack {
 	if a == nil || f.First.Sub(a.Last) > Gap {
 		return nil
 	}
 	return a
 }
 
-// roles tells the machine that is harmed from the other end, and whether the finding goes out from that machine.
+// roles returns the victim of a finding, the other end, and whether the activity originates from the victim.
 func (j *joiner) roles(f *Finding) (victim, other party, outward bool) {
-	source, target := f.party(f.Source), f.party(cmp.Or(f.Target, f.host()))
+	source := f.party(f.Source)
+	target := f.party(cmp.Or(f.Target, f.host()))
 	r := f.Roles
 	if r == (Roles{}) && f.Stage != "" {
-		r = RolesOf(f.alert(), nil)
+		r = RolesOf(f.toAlert(), nil)
 	}
 	unknown := r.Attacker == alert.SideUnknown && r.Victim == alert.SideUnknown
 	switch {
 	case source.name == "":
 		return target, party{}, true
-	case r.Victim == alert.SideSource && r.Attacker == alert.SideUnknown, unknown && f.Port == dnsPort && !source.public():
-		return source, party{}, true // neither a resolver nor the host that logged a question is an accomplice
+	case r.Victim == alert.SideSource && r.Attacker == alert.SideUnknown,
+		unknown && f.Port == dnsPort && !source.isPublic():
+		return source, party{}, true // neither a resolver nor the host that logged a DNS query is an attacker
 	case r.Victim == alert.SideSource:
 		outward = true
-	case source.public() != target.public():
-		outward = unknown && target.public()
-	default: // on one side, as where a network uses public addresses inside: what goes from a victim to its attacker is an answer
-		outward = j.attackers[target].at(f) != nil && slices.Contains(j.attackers[target].Victims, source.name)
+	case source.isPublic() != target.isPublic():
+		outward = unknown && target.isPublic()
+	default:
+		// both public or both private, as with public addresses used internally: traffic from a victim to its attacker
+		// is a response
+		outward = j.attackers[target].ifActiveAt(f) != nil && slices.Contains(j.attackers[target].Victims, source.name)
 	}
 	if outward {
 		return source, target, true
@@ -140,16 +150,22 @@ func (j *joiner) roles(f *Finding) (victim, other party, outward bool) {
 	return target, source, false
 }
 
-func (j *joiner) place(i int, f *Finding) {
+// assign adds finding number i to the attack that it continues, or starts a new attack. A finding without a stage can
+// only join the attack of a known attacker.
+func (j *joiner) assign(i int, f *Finding) {
 	victim, other, outward := j.roles(f)
-	a, pivot := j.attackers[other].at(f), false
-	if h := j.holds[other]; !outward && h.attack.at(f) != nil && (a == nil || h.stage.inside()) {
-		a, pivot = h.attack, true
+	a := j.attackers[other].ifActiveAt(f)
+	// In a pivot, the other end is itself a victim of an ongoing attack, which now spreads from it.
+	pivot := false
+	if reached := j.progressByVictim[other]; !outward && reached.attack.ifActiveAt(f) != nil &&
+		(a == nil || reached.stage.isBreach()) {
+		a = reached.attack
+		pivot = true
 	}
 	if a == nil && outward && f.Stage != "" {
-		a = j.holds[victim].attack.at(f)
+		a = j.progressByVictim[victim].attack.ifActiveAt(f)
 	}
-	if f.Stage == "" && (a == nil || pivot) { // a victim has its ordinary alerts too
+	if f.Stage == "" && (a == nil || pivot) { // a victim also has unrelated alerts
 		return
 	}
 	if a == nil {
@@ -158,33 +174,36 @@ func (j *joiner) place(i int, f *Finding) {
 	}
 	a.add(i, f)
 	if other.name != "" && !pivot {
-		j.attackers[other], a.Attackers = a, with(a.Attackers, other.name)
+		j.attackers[other], a.Attackers = a, appendUnique(a.Attackers, other.name)
 	}
 	if victim.name != "" && f.Stage.rank() >= Access.rank() {
-		a.Victims = with(a.Victims, victim.name)
-		if h := j.holds[victim]; h.attack.at(f) == nil || f.Stage.rank() >= h.stage.rank() {
-			j.holds[victim] = hold{a, f.Stage}
+		a.Victims = appendUnique(a.Victims, victim.name)
+		if reached := j.progressByVictim[victim]; reached.attack.ifActiveAt(f) == nil ||
+			f.Stage.rank() >= reached.stage.rank() {
+			j.progressByVictim[victim] = progress{a, f.Stage}
 		}
 	}
 }
 
 func (a *Attack) add(i int, f *Finding) {
-	a.Findings, a.Level, a.Breached = append(a.Findings, i), min(a.Level, f.Level), a.Breached || f.Stage.inside()
+	// A lower level is more severe, so min keeps the most severe one.
+	a.Findings, a.Level, a.Breached = append(a.Findings, i), min(a.Level, f.Level), a.Breached || f.Stage.isBreach()
 	if f.Last.After(a.Last) {
 		a.Last = f.Last
 	}
 	if f.Stage != "" {
-		a.Stages = with(a.Stages, f.Stage)
+		a.Stages = appendUnique(a.Stages, f.Stage)
 	}
 	switch {
-	case a.Breached && len(a.Stages) >= gravestStages:
+	case a.Breached && len(a.Stages) >= criticalStageCount:
 		a.Level = alert.Critical
 	case a.Breached:
 		a.Level = min(a.Level, alert.High)
 	}
 }
 
-func with[T comparable](list []T, item T) []T {
+// appendUnique appends item unless the list already contains it or has NamesMax items.
+func appendUnique[T comparable](list []T, item T) []T {
 	if len(list) == NamesMax || slices.Contains(list, item) {
 		return list
 	}

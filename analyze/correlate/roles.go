@@ -8,51 +8,57 @@ import (
 	"fengsui/analyze/alert"
 )
 
-// Roles says which end of an alert attacks, which suffers, and how it ended. Each may be unknown: a host that looks up a malicious name is a victim, and its
-// resolver is no attacker.
+// Roles holds the attacking end of an alert, the victim's end, and the outcome. Each may be unknown: a host that looks
+// up a malicious name is a victim, but its resolver is not an attacker.
 type Roles struct {
 	Attacker, Victim alert.Side
 	Outcome          alert.Outcome
 }
 
-// Private is what stands in for the home network where that is not known.
+// Private reports whether a is a private, loopback or link-local address. It is the default for an unknown home
+// network.
 func Private(a netip.Addr) bool { return a.IsPrivate() || a.IsLoopback() || a.IsLinkLocalUnicast() }
 
-// scene is what is known of an alert's ends.
-type scene struct {
+// roleContext holds the facts about an alert's two ends from which roles are decided. The embedded ruleTraits provides
+// the kind of activity and the flags inferred from the rule, such as output (it matches data that a victim sends) and
+// inbound (it matches data that a victim receives).
+type roleContext struct {
 	*alert.Alert
-	nature
-	client alert.Side // opened the connection
-	inside alert.Side // the only end whose address is the site's own
-	own    alert.Side // that, or else the one that the rule takes for the site's own
+	ruleTraits
+	client alert.Side // the end that opened the connection
+	inside alert.Side // the end with an internal address, if exactly one has
+	home   alert.Side // inside, or else the end that the rule treats as the home network
 }
 
-// RolesOf decides the roles of an alert. What its detector says comes first; then what kind of activity the rule describes, who opened the connection, and
-// which end is the site's own. inside tells the site's own addresses; nil stands for [Private].
+// RolesOf decides the roles of an alert. Roles set by the detector take precedence; then it considers the rule's kind
+// of activity, which end opened the connection, and which end is internal. inside reports whether an address is the
+// site's own; nil means [Private].
 func RolesOf(a *alert.Alert, inside func(netip.Addr) bool) Roles {
 	if inside == nil {
 		inside = Private
 	}
-	s := scene{Alert: a, nature: natureOf(a), client: cmp.Or(a.Client, clientOf(a))}
-	own := func(end netip.AddrPort) bool { return end.IsValid() && inside(end.Addr().Unmap()) }
-	switch src, dst := own(a.Src), own(a.Dst); {
+	c := roleContext{Alert: a, ruleTraits: traitsOf(a), client: cmp.Or(a.Client, clientOf(a))}
+	isInternal := func(end netip.AddrPort) bool { return end.IsValid() && inside(end.Addr().Unmap()) }
+	switch src, dst := isInternal(a.Src), isInternal(a.Dst); {
 	case src && !dst:
-		s.inside = alert.SideSource
+		c.inside = alert.SideSource
 	case dst && !src:
-		s.inside = alert.SideDestination
+		c.inside = alert.SideDestination
 	}
-	if s.own = cmp.Or(s.inside, a.Home); s.own == alert.SideUnknown && s.inbound {
-		s.own = alert.SideDestination
+	c.home = cmp.Or(c.inside, a.Home)
+	if c.home == alert.SideUnknown && c.inbound {
+		c.home = alert.SideDestination
 	}
 
-	r := Roles{Victim: cmp.Or(a.Target, s.victim())}
-	if s.reaction {
+	r := Roles{Victim: cmp.Or(a.Target, c.victim())}
+	// The rule matches a server's reaction to an exploit, so the sender is the victim.
+	if c.reaction {
 		r.Victim = alert.SideSource
 	}
-	if !s.bystander(r.Victim) {
+	if !c.isOtherEndBystander(r.Victim) {
 		r.Attacker = r.Victim.Other()
 	}
-	r.Outcome = cmp.Or(a.Outcome, alert.ParseOutcome(a.Metadata[alert.LabelOutcome]...), s.outcome(r))
+	r.Outcome = cmp.Or(a.Outcome, alert.ParseOutcome(a.Metadata[alert.LabelOutcome]...), c.outcome(r))
 	if !a.End(r.Attacker).IsValid() {
 		r.Attacker = alert.SideUnknown
 	}
@@ -62,156 +68,172 @@ func RolesOf(a *alert.Alert, inside func(netip.Addr) bool) Roles {
 	return r
 }
 
-// Ports below the first belong to services, ports from the second on to clients.
-const servicePorts, clientPorts = 1024, 32768
+// Ports below servicePortLimit belong to services, and ports from firstEphemeralPort on to clients.
+const servicePortLimit, firstEphemeralPort = 1024, 32768
 
 // adminPorts are those of DCERPC, SMB, RDP and WinRM.
 var adminPorts = []uint16{135, 139, 445, 3389, 5985, 5986}
 
-// clientOf tells the client of an alert that does not say. The source of an event is its client; that of a packet may be either end.
+// clientOf infers the client of an alert that does not name one. The source of an event is its client; that of a packet
+// may be either end.
 func clientOf(a *alert.Alert) alert.Side {
-	serves := func(port, other uint16) bool {
-		return port != 0 && (port < servicePorts && other >= servicePorts || port < clientPorts && other >= clientPorts)
+	isServerPort := func(port, other uint16) bool {
+		return port != 0 &&
+			(port < servicePortLimit && other >= servicePortLimit ||
+				port < firstEphemeralPort && other >= firstEphemeralPort)
 	}
 	switch src, dst := a.Src.Port(), a.Dst.Port(); {
-	case a.Detector != alert.Signature && a.Detector != alert.Intel && a.Detector != alert.YARA, serves(dst, src):
+	case a.Detector != alert.Signature && a.Detector != alert.Intel && a.Detector != alert.YARA, isServerPort(dst, src):
 		return alert.SideSource
-	case serves(src, dst):
+	case isServerPort(src, dst):
 		return alert.SideDestination
 	}
 	return alert.SideUnknown
 }
 
-// victim returns the side that suffers, also where the alert has no address for it.
-func (s *scene) victim() alert.Side {
+// victim returns the victim's side, even if the alert has no address for it. The decision depends on the kind of
+// activity that the rule detects (see activity). Each cmp.Or lists its evidence from strongest to weakest.
+func (c *roleContext) victim() alert.Side {
 	const src, dst = alert.SideSource, alert.SideDestination
-	if listed := s.listed(); listed != alert.SideUnknown {
+	if listed := c.indicatorSide(); listed != alert.SideUnknown {
 		return listed.Other()
 	}
-	if !s.Src.IsValid() || !s.Dst.IsValid() {
-		return s.victimOfOneEnd()
+	if !c.Src.IsValid() || !c.Dst.IsValid() {
+		return c.victimOfOneEnd()
 	}
-	switch s.activity {
+	switch c.activity {
 	case attacking:
-		if s.client == dst { // a response: the server's reaction to an attack, or an attack on its client
-			return cmp.Or(s.own, s.aim.of(s.client))
+		if c.client == dst { // a response: the server's reaction to an attack, or an attack on its client
+			return cmp.Or(c.home, c.victimRole.side(c.client))
 		}
-		if s.client == alert.SideUnknown && s.own == src && s.output {
+		// The rule matches data that a victim sends, and the data comes from the home network.
+		if c.client == alert.SideUnknown && c.home == src && c.output {
 			return src
 		}
 		return dst
 	case luring:
-		return cmp.Or(s.own, s.client)
+		return cmp.Or(c.home, c.client)
 	case controlling:
-		if s.Detector == alert.Intel && s.inside == dst && s.Dst.Port() == dnsPort { // an outside address asks the site's name server
+		// an outside address queries the site's name server
+		if c.Detector == alert.Intel && c.inside == dst && c.Dst.Port() == dnsPort {
 			return alert.SideUnknown
 		}
-		if s.own == alert.SideUnknown && slices.Contains(adminPorts, s.Dst.Port()) { // an intruder's tool on its way to the next host
+		// lateral movement of an intruder's tool
+		if c.home == alert.SideUnknown && slices.Contains(adminPorts, c.Dst.Port()) {
 			return dst
 		}
-		return cmp.Or(s.own, s.aim.of(s.client), s.client)
+		return cmp.Or(c.home, c.victimRole.side(c.client), c.client)
 	case intruding:
-		if s.Detector != alert.Signature && s.inside == alert.SideUnknown {
+		if c.Detector != alert.Signature && c.inside == alert.SideUnknown {
 			return dst
 		}
-		if s.own == alert.SideUnknown && s.output {
+		if c.home == alert.SideUnknown && c.output {
 			return src
 		}
-		return cmp.Or(s.own, s.aim.of(s.client), s.responder())
+		return cmp.Or(c.home, c.victimRole.side(c.client), c.responder())
 	case delivering:
-		if s.Detector == alert.YARA { // its alerts go the way of the file
-			return cmp.Or(s.inside, dst)
+		if c.Detector == alert.YARA { // the source of a YARA alert is the file's sender
+			return cmp.Or(c.inside, dst)
 		}
-		return s.inside
+		return c.inside
 	case unclear:
-		if s.inside == dst && s.client == src {
+		if c.inside == dst && c.client == src {
 			return dst
 		}
 	}
 	return alert.SideUnknown
 }
 
-// victimOfOneEnd judges a log line: it names a client, or the host that it is about.
-func (s *scene) victimOfOneEnd() alert.Side {
+// victimOfOneEnd returns the victim of an alert with only one address. Such a log line names either a client or the
+// host that it is about.
+func (c *roleContext) victimOfOneEnd() alert.Side {
 	switch {
-	case s.activity == harmless, s.activity == unclear && (!s.Src.IsValid() || s.inside == alert.SideSource):
+	case c.activity == harmless, c.activity == unclear && (!c.Src.IsValid() || c.inside == alert.SideSource):
 		return alert.SideUnknown
-	case s.activity == controlling || s.activity == luring:
-		if s.Src.IsValid() && s.inside == alert.SideUnknown && s.Detector == alert.Intel { // a visitor of the host that wrote the log
+	case c.activity == controlling || c.activity == luring:
+		// a client of the host that wrote the log
+		if c.Src.IsValid() && c.inside == alert.SideUnknown && c.Detector == alert.Intel {
 			return alert.SideUnknown
 		}
-		if s.Src.IsValid() || s.inside == alert.SideUnknown { // the caller, or whom a host without address has called
+		// the address is the caller, or the peer of a calling host whose address is unknown
+		if c.Src.IsValid() || c.inside == alert.SideUnknown {
 			return alert.SideSource
 		}
 	}
 	return alert.SideDestination
 }
 
-// responder is the source when that is a server whose answer shows a success.
-func (s *scene) responder() alert.Side {
-	if s.client == alert.SideDestination && s.success {
+// responder returns the source if it is a server whose response shows a success.
+func (c *roleContext) responder() alert.Side {
+	if c.client == alert.SideDestination && c.success {
 		return alert.SideSource
 	}
 	return alert.SideUnknown
 }
 
-// listed returns the end that an indicator names.
-func (s *scene) listed() alert.Side {
-	if s.Detector != alert.Intel {
+// indicatorSide returns the end whose address matches the alert's threat indicator.
+func (c *roleContext) indicatorSide() alert.Side {
+	if c.Detector != alert.Intel {
 		return alert.SideUnknown
 	}
 	for _, side := range [...]alert.Side{alert.SideSource, alert.SideDestination} {
-		if end := s.End(side); end.IsValid() && names(s.Indicator, end.Addr().Unmap()) {
+		if end := c.End(side); end.IsValid() && indicatorMatches(c.Indicator, end.Addr().Unmap()) {
 			return side
 		}
 	}
 	return alert.SideUnknown
 }
 
-// bystander tells that the end opposite the victim is no attacker: a resolver, a broadcast, or the receiver of a file that the victim sends.
-func (s *scene) bystander(victim alert.Side) bool {
-	other := s.End(victim.Other())
+// isOtherEndBystander reports whether the end opposite the victim is not an attacker: a resolver, a broadcast address,
+// or the receiver of a file that the victim sends.
+func (c *roleContext) isOtherEndBystander(victim alert.Side) bool {
+	other := c.End(victim.Other())
 	switch at := other.Addr().Unmap(); {
-	case s.listed() != alert.SideUnknown:
+	case c.indicatorSide() != alert.SideUnknown:
 		return false
 	case at.IsMulticast(), at.IsUnspecified(), at == netip.AddrFrom4([4]byte{255, 255, 255, 255}):
 		return true
-	case s.Detector == alert.YARA && victim == alert.SideSource:
+	case c.Detector == alert.YARA && victim == alert.SideSource:
 		return true
 	}
-	notDNS := s.Proto == "TCP" && s.Detector == alert.Signature && s.AppProto != "dns" // shells use port 53 because firewalls let it out
-	return other.Port() == dnsPort && !notDNS || s.AppProto == "dns" && s.client == victim
+	// shells use port 53 because firewalls let it out
+	notDNS := c.Proto == "TCP" && c.Detector == alert.Signature && c.AppProto != "dns"
+	return other.Port() == dnsPort && !notDNS || c.AppProto == "dns" && c.client == victim
 }
 
-func (s *scene) outcome(r Roles) alert.Outcome {
-	sent := r.Victim == alert.SideSource // what matched came from the victim
+// outcome infers whether the attack was only attempted, failed or succeeded. It returns "" if the alert does not show
+// this.
+func (c *roleContext) outcome(r Roles) alert.Outcome {
+	fromVictim := r.Victim == alert.SideSource // the matched data came from the victim
 	switch {
-	case r.Victim == alert.SideUnknown || s.activity == harmless:
+	case r.Victim == alert.SideUnknown || c.activity == harmless:
 		return ""
-	case s.Detector == detectorDecoy:
+	case c.Detector == detectorHoneypot:
 		return alert.OutcomeAttempt
-	case s.failure, s.refusal && sent:
+	case c.failure, c.refusal && fromVictim:
 		return alert.OutcomeFailed
-	case s.Detector != alert.Signature: // an event or an indicator shows a contact, not how it went
-		if s.activity == attacking || s.activity == controlling && s.client == r.Attacker {
+	case c.Detector != alert.Signature: // an event or an indicator shows a contact, not its outcome
+		if c.activity == attacking || c.activity == controlling && c.client == r.Attacker {
 			return alert.OutcomeAttempt
 		}
 		return ""
-	case s.activity == attacking && s.Refused() && !s.blind && r.Victim != s.client:
+	// The server refused the request, and the exploit is not a blind one, which may work regardless of the response.
+	case c.activity == attacking && c.Refused() && !c.blind && r.Victim != c.client:
 		return alert.OutcomeFailed
-	case sent && s.vague, r.Attacker == alert.SideUnknown: // anybody may look a name up
+	case fromVictim && c.vague, r.Attacker == alert.SideUnknown: // a hint or a DNS lookup proves nothing
 		return ""
-	case sent && (s.success || s.activity == controlling || s.activity == intruding || s.output):
+	case fromVictim && (c.success || c.activity == controlling || c.activity == intruding || c.output):
 		return alert.OutcomeSucceeded
 	}
 	return alert.OutcomeAttempt
 }
 
-// AwaitsResponse tells whether the status of a response that is still to come may change the outcome of an alert.
+// AwaitsResponse reports whether the status of a pending HTTP response may change the outcome of an alert.
 func AwaitsResponse(a *alert.Alert) bool {
-	if a.Detector != alert.Signature || a.AppProto != "http" || a.Client != alert.SideSource || a.Status != 0 || a.Outcome != "" || a.Target == alert.SideSource {
+	if a.Detector != alert.Signature || a.AppProto != "http" || a.Client != alert.SideSource || a.Status != 0 ||
+		a.Outcome != "" || a.Target == alert.SideSource {
 		return false
 	}
-	n := natureOf(a)
-	return n.activity == attacking && !n.blind
+	traits := traitsOf(a)
+	return traits.activity == attacking && !traits.blind
 }

@@ -11,24 +11,23 @@ import (
 )
 
 const (
-	// PayloadBytesMax is how much of a payload is kept and compared.
+	// PayloadBytesMax is the length of the payload prefix that is kept and compared.
 	PayloadBytesMax = 128
-	// SimilarFrom is the similarity, in percent, from which two payloads or two sets of rules count as alike.
+	// SimilarFrom is the minimum similarity, in percent, at which two payloads or two sets of rules count as similar.
 	SimilarFrom = 60
-	// trigramsMin keeps payloads out that are too short to tell anything.
+	// trigramsMin excludes payloads that are too short to compare.
 	trigramsMin = 6
 	sketchBits  = 12
 
-	labelWhy      = "why"
-	payloadPrefix = "Payload: "
+	labelWhy = "why"
 )
 
-// PayloadOf returns the beginning of what an attacker sent, as far as an alert quotes it: a web attack's payload, or the request in the line that a
-// Sigma rule has matched. It is "" for other alerts.
+// PayloadOf returns the beginning of the attacker's payload as quoted in an alert: a web attack's payload, or the
+// request in the line that a Sigma rule matched. It returns "" for other alerts.
 func PayloadOf(detector string, metadata map[string][]string, line string) string {
 	payload := ""
 	for _, why := range metadata[labelWhy] {
-		if quoted, ok := strings.CutPrefix(why, payloadPrefix); ok {
+		if quoted, ok := strings.CutPrefix(why, alert.PayloadPrefix); ok {
 			payload = quoted
 		}
 	}
@@ -38,7 +37,8 @@ func PayloadOf(detector string, metadata map[string][]string, line string) strin
 	return strings.Clone(payload[:min(len(payload), PayloadBytesMax)])
 }
 
-// requestTarget finds `METHOD target HTTP/` in the line of an access log. Where there is a query it returns that alone: the path is the victim's.
+// requestTarget finds `METHOD target HTTP/` in an access log line and returns the target. If there is a query it
+// returns only that, because the path is specific to the victim.
 func requestTarget(line string) string {
 	request, _, ok := strings.Cut(line, " HTTP/")
 	if !ok {
@@ -60,7 +60,8 @@ type Sketch struct {
 	size int
 }
 
-// Set makes the sketch that of a payload. What tools vary from one request to the next does not count: case, numbers and the amount of white space.
+// Set replaces the sketch with that of payload. It normalizes case, numbers and runs of white space, which tools vary
+// between requests.
 func (s *Sketch) Set(payload string) {
 	*s = Sketch{}
 	var window uint32
@@ -75,10 +76,14 @@ func (s *Sketch) Set(payload string) {
 		case c <= ' ' || c == '+':
 			c = ' '
 		}
+		// Collapse runs of digits and of spaces. window holds the last three bytes.
 		if (c == '0' || c == ' ') && c == byte(window) {
 			continue
 		}
-		if window, taken = (window<<8|uint32(c))&0xffffff, taken+1; taken >= 3 {
+		window = (window<<8 | uint32(c)) & 0xffffff
+		taken = taken + 1
+		if taken >= 3 {
+			// Hash the trigram to a bit (Fibonacci hashing), and count the bit if it was not yet set.
 			bit := window * 0x9e3779b1 >> (32 - sketchBits)
 			s.size += int(^s.bits[bit/64] >> (bit % 64) & 1)
 			s.bits[bit/64] |= 1 << (bit % 64)
@@ -98,13 +103,16 @@ func (s *Sketch) Similarity(other *Sketch) int {
 	return Overlap(common, s.size, other.size)
 }
 
-// Overlap is the Dice coefficient, in percent, of two sets that have some members in common.
+// Overlap returns the Dice coefficient, in percent, of two sets of sizes a and b that share common members.
 func Overlap(common, a, b int) int { return 200 * common / max(a+b, 1) }
 
-// tools are attack tools as titles of rules call them, without spaces. Those whose names are ordinary words are left out.
+// tools is the sorted list of attack tools as rule titles name them, without spaces. Tools whose names are ordinary
+// words are left out.
 var tools = []string{
-	"acunetix", "antsword", "asyncrat", "behinder", "bloodhound", "burpsuite", "chinachopper", "cobaltstrike", "crackmapexec", "dirbuster", "ffuf", "fscan",
-	"gobuster", "godzilla", "havij", "impacket", "masscan", "metasploit", "meterpreter", "mimikatz", "nessus", "nikto", "nmap", "nuclei", "openvas", "psexec",
+	"acunetix", "antsword", "asyncrat", "behinder", "bloodhound", "burpsuite",
+	"chinachopper", "cobaltstrike", "crackmapexec", "dirbuster", "ffuf", "fscan",
+	"gobuster", "godzilla", "havij", "impacket", "masscan", "metasploit", "meterpreter",
+	"mimikatz", "nessus", "nikto", "nmap", "nuclei", "openvas", "psexec",
 	"regeorg", "sqlmap", "wfuzz", "wpscan", "xray", "ysoserial", "zgrab", "zmap",
 }
 
@@ -116,10 +124,11 @@ func FamilyOf(metadata map[string][]string) string {
 	return ""
 }
 
-// ToolOf returns the attack tool in a rule's title, written like a family.
+// ToolOf returns the attack tool that a rule's title names, in lower case without spaces; "" for none.
 func ToolOf(title string) string {
 	list := words(title[:min(len(title), 2*PayloadBytesMax)])
 	for i, word := range list {
+		// Also try the word joined to the previous one, as in "Cobalt Strike".
 		for _, name := range []string{word, list[max(i-1, 0)] + word} {
 			if at, ok := slices.BinarySearch(tools, name); ok {
 				return tools[at]
@@ -130,5 +139,7 @@ func ToolOf(title string) string {
 }
 
 func words(text string) []string {
-	return strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	return strings.FieldsFunc(strings.ToLower(text), func(r rune) bool {
+		return !unicode.IsLetter(r) && !unicode.IsDigit(r)
+	})
 }

@@ -15,8 +15,10 @@ func column(name, form string) Column {
 	c, r := Column{Name: name}, rand.New(rand.NewPCG(3, 4))
 	for i := range 200 {
 		p := personaltest.Nth(i)
-		c.Values = append(c.Values, strings.NewReplacer("$I", p.Identity, "$P", p.Phone, "$C", p.Card, "$N", p.Name, "$A", p.Address, "$E", p.Email,
-			"$M", personal.Mask(p.Identity), "$R", personaltest.Digits(r, 11), "$4", fmt.Sprintf("%04d", i%50*199), "$#", fmt.Sprint(1000+i)).Replace(form))
+		c.Values = append(c.Values, strings.NewReplacer("$I", p.Identity, "$P", p.Phone, "$C", p.Card, "$N", p.Name,
+			"$A", p.Address, "$E", p.Email,
+			"$M", personal.Mask(p.Identity), "$R", personaltest.Digits(r, 11), "$4", fmt.Sprintf("%04d", i%50*199),
+			"$#", fmt.Sprint(1000+i)).Replace(form))
 	}
 	return c
 }
@@ -57,7 +59,7 @@ func TestColumnsAreJudgedByValuesBeforeNames(t *testing.T) {
 		{"password_changed_at", "2024-01-01", " "},
 		{"template", "", " "},
 	} {
-		if l := Builtin().Judge(column(c.name, c.values)); l.Class+" "+l.Basis != c.want {
+		if l := Builtin().Classify(column(c.name, c.values)); l.Class+" "+l.Basis != c.want {
 			t.Errorf("%+v: got %+v", c, l)
 		}
 	}
@@ -75,7 +77,8 @@ func TestADocumentAddsAndReplaces(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s.Judge(column("x", "DA$#")).Class != "file-number" || s.Class("phone").Grade != 2 || Builtin().Class("phone").Grade != 3 || !s.APIs.Passwords.End(NameOf("kou_ling")) {
+	if s.Classify(column("x", "DA$#")).Class != "file-number" || s.Class("phone").Grade != 2 ||
+		Builtin().Class("phone").Grade != 3 || !s.APIs.Passwords.MatchEnd(NameOf("kou_ling")) {
 		t.Errorf("%+v", s)
 	}
 	text := s.NewText()
@@ -88,10 +91,16 @@ func TestADocumentAddsAndReplaces(t *testing.T) {
 
 func TestBadDocumentsAreRefused(t *testing.T) {
 	for keys, want := range map[string]string{
-		"grade: 3, pattern: '.+', telling: true": "everything", "grade: 3, columns: ['*']": "everything", "grade: 3, phrases: [的]": "everything",
-		"grade: 5": "1 to 4", "grade: 3, pattern: '('": "missing closing", "grade: 3, colums: [a]": "colums", "grade: &a 3, name: *a": "aliases",
+		"grade: 3, pattern: '.+', telling: true": "everything",
+		"grade: 3, columns: ['*']":               "everything",
+		"grade: 3, phrases: [的]":                 "everything",
+		"grade: 5":                               "1 to 4",
+		"grade: 3, pattern: '('":                 "missing closing",
+		"grade: 3, colums: [a]":                  "colums",
+		"grade: &a 3, name: *a":                  "aliases",
 	} {
-		if _, err := Builtin().With([]byte("classes: [{id: a, category: personal, " + keys + "}]")); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := Builtin().With([]byte("classes: [{id: a, category: personal, " + keys +
+			"}]")); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", keys, err)
 		}
 	}
@@ -101,7 +110,7 @@ func FuzzWith(f *testing.F) {
 	f.Add(local, "DA1234")
 	f.Fuzz(func(_ *testing.T, document, value string) {
 		if s, err := Builtin().With([]byte(document)); err == nil {
-			s.Judge(Column{Name: value, Values: []string{value}})
+			s.Classify(Column{Name: value, Values: []string{value}})
 		}
 	})
 }

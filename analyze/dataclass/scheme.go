@@ -19,7 +19,7 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// Grades.
+// Sensitivity grades, lowest first.
 const (
 	Public = 1 + iota
 	Internal
@@ -27,7 +27,7 @@ const (
 	HighlySensitive
 )
 
-// Personal is the category of which a bulk is graded higher.
+// Personal is the category of personal data, which is graded higher in bulk.
 const Personal = "personal"
 
 const (
@@ -40,46 +40,49 @@ const (
 
 // Class is one kind of data.
 type Class struct {
-	ID       string   `json:"id"`
-	Name     string   `json:"name"`
-	NameZH   string   `json:"name_zh"`
-	Category string   `json:"category" enum:"personal,organisation,government,credential"`
-	Grade    int      `json:"grade" doc:"1 public, 2 internal, 3 sensitive, 4 highly sensitive"`
-	Columns  Words    `json:"columns,omitempty" doc:"words in the name or comment of a column"`
-	Unless   Words    `json:"unless,omitempty" doc:"words there that rule it out"`
-	Form     string   `json:"form,omitempty" doc:"of its values: identity, phone, card, passport or name"`
-	Pattern  string   `json:"pattern,omitempty" doc:"of its values: a regular expression"`
-	Telling  bool     `json:"telling,omitempty" doc:"the values suffice, whatever the column is called"`
-	Phrases  []string `json:"phrases,omitempty" doc:"a document that holds one is of this class"`
+	ID       string `json:"id"`
+	Name     string `json:"name"`
+	NameZH   string `json:"name_zh"`
+	Category string `json:"category" enum:"personal,organisation,government,credential"`
+	Grade    int    `json:"grade" doc:"1 public, 2 internal, 3 sensitive, 4 highly sensitive"`
+	Columns  Words  `json:"columns,omitempty" doc:"words in the name or comment of a column"`
+	// Unless lists words in a column's name or comment that rule the class out.
+	Unless Words `json:"unless,omitempty" doc:"words there that rule it out"`
+	// Form names a built-in format of the values, and Pattern is a regular expression for them. At most one is set.
+	Form    string `json:"form,omitempty" doc:"of its values: identity, phone, card, passport or name"`
+	Pattern string `json:"pattern,omitempty" doc:"of its values: a regular expression"`
+	// Telling means that the values alone identify the class, whatever the column's name.
+	Telling bool     `json:"telling,omitempty" doc:"the values suffice, whatever the column is called"`
+	Phrases []string `json:"phrases,omitempty" doc:"a document that holds one is of this class"`
 
 	pattern *regexp.Regexp
 }
 
-// Vocabulary is what APIs call things.
+// Vocabulary holds the words by which fields and paths of APIs are recognized.
 type Vocabulary struct {
 	Credentials Words `json:"credentials"` // headers, cookies and parameters that prove a login
 	Passwords   Words `json:"passwords"`
 	Accounts    Words `json:"accounts"`
-	Paging      Words `json:"paging"`  // parameters that count up in honest use
-	Guarded     Words `json:"guarded"` // parts of paths that are never for everybody
+	Paging      Words `json:"paging"`  // parameters that increment in legitimate use
+	Guarded     Words `json:"guarded"` // path segments that are never public
 }
 
 func (v *Vocabulary) lists() []*Words {
 	return []*Words{&v.Credentials, &v.Passwords, &v.Accounts, &v.Paging, &v.Guarded}
 }
 
-// Scheme is all that is known.
+// Scheme holds all classification rules.
 type Scheme struct {
-	Bulk    int64      `json:"bulk"` // personal data of so many people is one grade higher
+	Bulk    int64      `json:"bulk"` // personal data of this many people is one grade higher
 	Classes []Class    `json:"classes"`
 	APIs    Vocabulary `json:"apis"`
-	Digest  string     `json:"-"` // differs between schemes
+	Digest  string     `json:"-"` // identifies the scheme's content
 }
 
 //go:embed classes.yaml
 var builtinText []byte
 
-// Builtin returns the scheme that comes with the program.
+// Builtin returns the embedded default scheme.
 var Builtin = sync.OnceValue(func() *Scheme {
 	s, err := new(Scheme).With(builtinText)
 	if err != nil {
@@ -88,15 +91,21 @@ var Builtin = sync.OnceValue(func() *Scheme {
 	return s
 })
 
-// With returns s as a document changes it.
+// With returns a copy of s with a YAML document applied. The document's classes are added or replace those with the
+// same ID, and its API words are appended.
 func (s *Scheme) With(document []byte) (*Scheme, error) {
-	more, err := parse(document)
+	overlay, err := parse(document)
 	if err != nil {
 		return nil, err
 	}
 	sum := gmcrypto.SM3(append([]byte(s.Digest), document...))
-	out := &Scheme{Bulk: cmp.Or(more.Bulk, s.Bulk), Classes: slices.Clone(s.Classes), APIs: s.APIs, Digest: fmt.Sprintf("%x", sum[:8])}
-	for _, c := range more.Classes {
+	out := &Scheme{
+		Bulk:    cmp.Or(overlay.Bulk, s.Bulk),
+		Classes: slices.Clone(s.Classes),
+		APIs:    s.APIs,
+		Digest:  fmt.Sprintf("%x", sum[:8]),
+	}
+	for _, c := range overlay.Classes {
 		if err := c.compile(); err != nil {
 			return nil, fmt.Errorf("class %.40q: %w", c.ID, err)
 		}
@@ -107,7 +116,7 @@ func (s *Scheme) With(document []byte) (*Scheme, error) {
 		}
 	}
 	for i, list := range out.APIs.lists() {
-		added := *more.APIs.lists()[i]
+		added := *overlay.APIs.lists()[i]
 		if err := added.compile(); err != nil {
 			return nil, fmt.Errorf("apis: %w", err)
 		}
@@ -120,10 +129,10 @@ func parse(document []byte) (s Scheme, err error) {
 	if len(document) > documentMax || !utf8.Valid(document) {
 		return s, fmt.Errorf("classes are UTF-8, at most %d KiB a document", documentMax>>10)
 	}
-	file, wrong := yamltext.Parse(document)
+	file, parseErr := yamltext.Parse(document)
 	switch {
-	case wrong != nil:
-		return s, wrong
+	case parseErr != nil:
+		return s, parseErr
 	case len(file.Docs) != 1 || file.Docs[0].Body == nil:
 		return s, errors.New("write one YAML document with classes, apis or bulk")
 	case len(ast.FilterFile(ast.AliasType, file))+len(ast.FilterFile(ast.TagType, file)) > 0:
@@ -138,7 +147,7 @@ func parse(document []byte) (s Scheme, err error) {
 	return s, nil
 }
 
-// Class returns the class of an ID, or nil.
+// Class returns the class with the given ID, or nil.
 func (s *Scheme) Class(id string) *Class {
 	for i := range s.Classes {
 		if s.Classes[i].ID == id {
@@ -157,45 +166,57 @@ func (c *Class) compile() (err error) {
 		return errors.New("its grade must be 1 to 4")
 	case !slices.Contains([]string{Personal, "organisation", "government", "credential"}, c.Category):
 		return errors.New("its category must be personal, organisation, government or credential")
-	case !slices.Contains([]personal.Kind{"", personal.Identity, personal.Phone, personal.Card, personal.Passport, formName}, personal.Kind(c.Form)):
+	case !slices.Contains([]personal.Kind{
+		"", personal.Identity, personal.Phone, personal.Card, personal.Passport, formName,
+	}, personal.Kind(c.Form)):
 		return errors.New("its form must be identity, phone, card, passport or name")
 	case len(c.Pattern) > patternMax || c.Pattern != "" && c.Form != "":
 		return fmt.Errorf("it may have a form or a pattern of up to %d bytes", patternMax)
-	case slices.ContainsFunc(c.Phrases, func(p string) bool { return utf8.RuneCountInString(strings.TrimSpace(p)) < 3 || len(p) > phraseMax }):
-		return fmt.Errorf("a phrase has at least three characters, or it matches everything, and at most %d bytes", phraseMax)
+	case slices.ContainsFunc(c.Phrases, func(p string) bool {
+		return utf8.RuneCountInString(strings.TrimSpace(p)) < 3 || len(p) > phraseMax
+	}):
+		return fmt.Errorf("a phrase has at least three characters, or it matches everything, and at most %d bytes",
+			phraseMax)
 	case c.Pattern != "":
-		if c.pattern, err = regexp.Compile(c.Pattern); err != nil {
+		c.pattern, err = regexp.Compile(c.Pattern)
+		if err != nil {
 			return err
 		}
 		if c.Telling && slices.ContainsFunc([]string{"", "1", "2048", "ok", "正常"}, c.pattern.MatchString) {
-			return errors.New("its pattern matches nearly everything: narrow it, or leave out telling and name the columns")
+			return errors.New(
+				"its pattern matches nearly everything: narrow it, or leave out telling and name the columns")
 		}
 	}
 	return errors.Join(c.Columns.compile(), c.Unless.compile())
 }
 
-// Words are looked for in names, however those are spelt: id_card is in userIDCard2. Chinese ones are found anywhere, others as whole words.
+// Words are keywords that match names in any naming style: id_card matches userIDCard2. Chinese words match anywhere,
+// others only as whole words.
 type Words []string
 
-// Name is a name in the form in which Words are looked for.
+// Name is a name normalized for matching against Words.
 type Name string
 
-// NameOf brings a name into that form.
+// NameOf normalizes a name.
 func NameOf(name string) Name { return Name(personal.AppendWords(nil, []byte(name))) }
 
 func (w Words) compile() error {
 	for i, word := range w {
-		if w[i] = strings.TrimSpace(string(NameOf(word))); w[i] == "" {
-			return fmt.Errorf("%.40q is no word, and would match everything", word)
+		w[i] = strings.TrimSpace(string(NameOf(word)))
+		if w[i] == "" {
+			return fmt.Errorf("%.40q is not a valid word and would match everything", word)
 		}
 	}
 	return nil
 }
 
-// In tells whether one of the words is in a name.
-func (w Words) In(name Name) bool {
+// OccurIn reports whether one of the words occurs in name.
+func (w Words) OccurIn(name Name) bool {
 	for _, word := range w {
-		for before, after, found := strings.Cut(string(name), word); found; before, after, found = strings.Cut(after, word) {
+		for before, after, found := strings.Cut(string(name),
+			word); found; before, after, found = strings.Cut(after, word) {
+			// A non-ASCII word matches anywhere. Any other must follow a space, and end the name or precede a space or
+			// a digit.
 			if word[0] >= utf8.RuneSelf || strings.HasSuffix(before, " ") && (after == "" || after[0] < 'a') {
 				return true
 			}
@@ -204,7 +225,10 @@ func (w Words) In(name Name) bool {
 	return false
 }
 
-// End tells whether a name ends with one of the words, as loginPassword does and passwordType does not.
-func (w Words) End(name Name) bool {
-	return slices.ContainsFunc(w, func(word string) bool { return strings.HasSuffix(string(name), word) && Words{word}.In(name) })
+// MatchEnd reports whether name ends with one of the words. For "password", loginPassword does and passwordType does
+// not.
+func (w Words) MatchEnd(name Name) bool {
+	return slices.ContainsFunc(w, func(word string) bool {
+		return strings.HasSuffix(string(name), word) && Words{word}.OccurIn(name)
+	})
 }

@@ -19,11 +19,17 @@ func model(t testing.TB) *Model {
 
 func TestSplit(t *testing.T) {
 	for text, want := range map[string]string{
-		"A.b.Example.COM.cn.": "{a.b example com.cn} true", "d1x9.cloudfront.net": "{d1x9 cloudfront net} true", "a.qzx.ddns.net": "{a qzx ddns.net} true",
-		"qzx.bazar": "{ qzx bazar} true", "wpad": "{ wpad } false", "xn--fiq228c.cn": "{ xn--fiq228c cn} false", "pc.local": "{ pc local} false", "": "{  } false",
+		"A.b.Example.COM.cn.": "{a.b example com.cn} true",
+		"d1x9.cloudfront.net": "{d1x9 cloudfront net} true",
+		"a.qzx.ddns.net":      "{a qzx ddns.net} true",
+		"qzx.bazar":           "{ qzx bazar} true",
+		"wpad":                "{ wpad } false",
+		"xn--fiq228c.cn":      "{ xn--fiq228c cn} false",
+		"pc.local":            "{ pc local} false",
+		"":                    "{  } false",
 	} {
-		if n := Split(text); fmt.Sprint(n, n.Spelt()) != want {
-			t.Errorf("%q is %v %v, want %s", text, n, n.Spelt(), want)
+		if n := Split(text); fmt.Sprint(n, n.IsScorable()) != want {
+			t.Errorf("%q is %v %v, want %s", text, n, n.IsScorable(), want)
 		}
 	}
 }
@@ -37,7 +43,8 @@ func TestWatchersTellAbuseFromItsLookalike(t *testing.T) {
 			at, label := time.UnixMilli(1e12+int64(i)), fmt.Sprintf("%x", sha256.Sum256([]byte{byte(i)}))[:40]
 			address := []netip.Addr{netip.AddrFrom4([4]byte{byte(20 + i), 1, 1, 1})}
 			if !abuse {
-				label, address[0] = fmt.Sprint("the-government-service-centre-of-district", i), netip.AddrFrom4([4]byte{20, 1, 1, byte(i)})
+				label, address[0] = fmt.Sprint("the-government-service-centre-of-district", i),
+					netip.AddrFrom4([4]byte{20, 1, 1, byte(i)})
 			}
 			_, found[0] = generated.Add(m, at, Split(label+".com"))
 			_, _, found[1] = tunnel.Add(m, at, Split(label+".example.com"), "")
@@ -51,18 +58,25 @@ func TestWatchersTellAbuseFromItsLookalike(t *testing.T) {
 }
 
 func FuzzNamesAndModels(f *testing.F) {
-	for _, seed := range []string{"www.example.com.cn", "a..com", "\xff\x00.İ.ck", "1.2.3.4", ".ddns.net", `{"trees":[[{"n":1}]],"surprise":["AA=="]}`} {
+	for _, seed := range []string{
+		"www.example.com.cn",
+		"a..com",
+		"\xff\x00.İ.ck",
+		"1.2.3.4",
+		".ddns.net",
+		`{"trees":[[{"n":1}]],"surprise":["AA=="]}`,
+	} {
 		f.Add(seed)
 	}
 	m := model(f)
 	f.Fuzz(func(t *testing.T, text string) {
 		n := Split(text)
-		if m.Judge(n) > m.NameAbove && len(m.Reasons(n)) == 0 {
+		if m.ScoreName(n) > m.NameAbove && len(m.Reasons(n)) == 0 {
 			t.Error("generated, without a reason")
 		}
 		new(Tunnel).Add(m, time.Unix(1, 0), n, text)
 		if read, err := ReadModel([]byte(text)); err == nil {
-			read.Judge(Split("example.com"))
+			read.ScoreName(Split("example.com"))
 		}
 	})
 }
@@ -70,6 +84,6 @@ func FuzzNamesAndModels(f *testing.F) {
 func BenchmarkJudge(b *testing.B) {
 	m, names := model(b), []string{"www.gd.gov.cn", "xkqjzvbwpfhtrm.biz", "mail.example.com", "3fgbyfmxkl5n1f.ddns.net"}
 	for i := 0; b.Loop(); i++ {
-		m.Judge(Split(names[i%len(names)]))
+		m.ScoreName(Split(names[i%len(names)]))
 	}
 }

@@ -5,18 +5,18 @@ import (
 	"strings"
 )
 
-// The alphabet: 26 letters, then these.
+// The alphabet has the 26 letters, followed by these symbols.
 const (
-	digit = 26 + iota // any of the ten
+	digit = 26 + iota // any digit
 	other             // mostly a hyphen
 	edge              // before and after a label
-	symbols
+	symbolCount
 )
 
 const (
-	perBit    = 8 // steps in which surprise is kept
-	quadBytes = symbols*symbols*symbols*symbols/8 + 1
-	// smoothing is how many sightings the shorter context is worth.
+	stepsPerBit = 8 // resolution at which surprisal is stored
+	quadBytes   = symbolCount*symbolCount*symbolCount*symbolCount/8 + 1
+	// smoothing is the weight of the shorter context, as a number of observations.
 	smoothing = 12
 )
 
@@ -32,36 +32,40 @@ func symbol(label string, i int) int {
 	return other
 }
 
-// gram numbers the n symbols that end at i.
-func gram(label string, i, n int) (number int) {
+// gramIndex returns the index of the n-gram that ends at i.
+func gramIndex(label string, i, n int) (number int) {
 	for k := i - n + 1; k <= i; k++ {
-		number = number*symbols + symbol(label, k)
+		number = number*symbolCount + symbol(label, k)
 	}
 	return number
 }
 
-// Spelling is how people write names.
+// Spelling is a character n-gram model of the names that people choose.
 type Spelling struct {
-	Surprise [3][]byte          `json:"surprise"` // of a symbol after none, one and two others, by gram
-	Quads    []byte             `json:"quads"`    // a bit for each four symbols that were seen in a row
-	Suffixes map[string]float32 `json:"suffixes"` // how common each is: 0 for under one name in a thousand, 1 more for each tripling
+	// Surprise holds the surprisal (-log2 of the probability) of a symbol after zero, one and two others, indexed by
+	// n-gram.
+	Surprise [3][]byte `json:"surprise"`
+	Quads    []byte    `json:"quads"` // a bit for each 4-gram that was seen
+	// Suffixes holds the frequency of each suffix: 0 for under one name in a thousand, plus 1 for each tripling.
+	Suffixes map[string]float32 `json:"suffixes"`
 }
 
-// Learn counts the spelling of ordinary names. Words of a language may stand among them, without a suffix.
+// Learn builds a Spelling from benign names. The names may include dictionary words, which have no suffix.
 func Learn(names []Name) Spelling {
 	s := Spelling{Quads: make([]byte, quadBytes), Suffixes: map[string]float32{}}
-	shorter := []float64{1.0 / symbols}
+	shorter := []float64{1.0 / symbolCount}
 	for order := range s.Surprise {
-		shorter = chances(names, order+1, shorter)
+		shorter = gramProbabilities(names, order+1, shorter)
 		for _, p := range shorter {
-			s.Surprise[order] = append(s.Surprise[order], byte(min(math.Round(-math.Log2(p)*perBit), math.MaxUint8)))
+			s.Surprise[order] = append(s.Surprise[order],
+				byte(min(math.Round(-math.Log2(p)*stepsPerBit), math.MaxUint8)))
 		}
 	}
 	suffixes := map[string]float64{}
 	for _, n := range names {
 		suffixes[n.Suffix]++
 		for i := 2; i <= len(n.Label); i++ {
-			g := gram(n.Label, i, 4)
+			g := gramIndex(n.Label, i, 4)
 			s.Quads[g/8] |= 1 << (g % 8)
 		}
 	}
@@ -73,39 +77,42 @@ func Learn(names []Name) Spelling {
 	return s
 }
 
-// chances returns how likely the last symbol of each n-gram is after the others. Rare contexts lean on the shorter grams.
-func chances(names []Name, n int, shorter []float64) []float64 {
-	grams, contexts := make([]float64, len(shorter)*symbols), make([]float64, len(shorter))
+// gramProbabilities returns the probability of the last symbol of each n-gram, given the others. Rare contexts are
+// smoothed with the shorter n-grams.
+func gramProbabilities(names []Name, n int, shorter []float64) []float64 {
+	grams := make([]float64, len(shorter)*symbolCount)
+	contexts := make([]float64, len(shorter))
 	for _, name := range names {
 		for i := range len(name.Label) + 1 {
-			g := gram(name.Label, i, n)
+			g := gramIndex(name.Label, i, n)
 			grams[g]++
-			contexts[g/symbols]++
+			contexts[g/symbolCount]++
 		}
 	}
 	for g := range grams {
-		grams[g] = (grams[g] + smoothing*shorter[g%len(shorter)]) / (contexts[g/symbols] + smoothing)
+		grams[g] = (grams[g] + smoothing*shorter[g%len(shorter)]) / (contexts[g/symbolCount] + smoothing)
 	}
 	return grams
 }
 
-func (s *Spelling) whole() bool {
-	return len(s.Surprise[0]) == symbols && len(s.Surprise[1]) == symbols*symbols && len(s.Surprise[2]) == symbols*symbols*symbols && len(s.Quads) == quadBytes
+func (s *Spelling) isComplete() bool {
+	return len(s.Surprise[0]) == symbolCount && len(s.Surprise[1]) == symbolCount*symbolCount &&
+		len(s.Surprise[2]) == symbolCount*symbolCount*symbolCount && len(s.Quads) == quadBytes
 }
 
-// surprise is the mean of bits that a symbol of the label takes, judged by n-grams.
-func (s *Spelling) surprise(label string, n int) float32 {
+// meanSurprisal returns the mean surprisal of the label's symbols under the n-gram model, in bits.
+func (s *Spelling) meanSurprisal(label string, n int) float32 {
 	sum := 0
 	for i := range len(label) + 1 {
-		sum += int(s.Surprise[n-1][gram(label, i, n)])
+		sum += int(s.Surprise[n-1][gramIndex(label, i, n)])
 	}
-	return float32(sum) / perBit / float32(len(label)+1)
+	return float32(sum) / stepsPerBit / float32(len(label)+1)
 }
 
-// Feature is something that is measured of a name.
+// Feature names one input of the model.
 type Feature struct{ Name, NameZH string }
 
-// Features are in the order of [Spelling.Measure]. They are named as they are shown among the reasons.
+// Features lists the features in the order of [Spelling.Measure]. Their names are shown to users as reasons.
 var Features = [...]Feature{
 	{"length", "长度"},
 	{"rare letters", "少见字母"},
@@ -125,36 +132,46 @@ var Features = [...]Feature{
 	{"ending", "后缀"},
 }
 
-// diceBits is the surprise of a letter that was drawn by lot.
-const diceBits = 4.7
+// randomLetterBits is the surprisal of a uniformly random letter.
+const randomLetterBits = 4.7
 
-// Measure returns the features of a name that is [Name.Spelt].
+// Measure returns the features of a name, which must satisfy [Name.IsScorable].
 func (s *Spelling) Measure(n Name) [len(Features)]float32 {
-	label, length := n.Label, float32(len(n.Label))
-	var unknown, run, familiar float32
+	label := n.Label
+	length := float32(len(n.Label))
+	// Count the 4-grams that were never seen in training, and find the longest run of known ones.
+	var unknown, run, longestKnownRun float32
 	for i := 2; i <= len(label); i++ {
-		if g := gram(label, i, 4); s.Quads[g/8]&(1<<(g%8)) == 0 {
+		if g := gramIndex(label, i, 4); s.Quads[g/8]&(1<<(g%8)) == 0 {
 			unknown, run = unknown+1, 0
 		} else {
 			run++
-			familiar = max(familiar, run)
+			longestKnownRun = max(longestKnownRun, run)
 		}
 	}
-	triples, c := s.surprise(label, 3), count(label)
+	triples := s.meanSurprisal(label, 3)
+	c := countChars(label)
 	return [...]float32{
-		length, s.surprise(label, 1), s.surprise(label, 2), triples, (triples - diceBits) * length, unknown / length, familiar,
-		c.vowels / length, c.consonantRun, c.turns / max(length-1, 1), c.digits / length, c.mixes, c.hex / length, c.hyphens, c.different / length,
+		length,
+		s.meanSurprisal(label, 1),
+		s.meanSurprisal(label, 2),
+		triples,
+		(triples - randomLetterBits) * length,
+		unknown / length,
+		longestKnownRun,
+		c.vowels / length, c.consonantRun, c.vowelAlternations / max(length-1, 1), c.digits / length,
+		c.digitAlternations, c.hex / length, c.hyphens, c.distinct / length,
 		s.Suffixes[n.Suffix],
 	}
 }
 
-// characters is what can be counted of a label without knowing a language.
-type characters struct{ vowels, consonantRun, turns, digits, mixes, hex, hyphens, different float32 }
+// charStats holds the language-independent character counts of a label.
+type charStats struct{ vowels, consonantRun, vowelAlternations, digits, digitAlternations, hex, hyphens, distinct float32 }
 
-func count(label string) (c characters) {
+func countChars(label string) (c charStats) {
 	const vowel, consonant = 0, 1
 	var seen [256]bool
-	before, run := edge, float32(0)
+	previous, run := edge, float32(0)
 	for i, b := range []byte(label) {
 		class := symbol(label, i)
 		if class == digit || b >= 'a' && b <= 'f' {
@@ -162,23 +179,31 @@ func count(label string) (c characters) {
 		}
 		switch {
 		case class == digit:
-			c.digits, run = c.digits+1, 0
+			c.digits = c.digits + 1
+			run = 0
 		case class == other:
-			c.hyphens, run = c.hyphens+1, 0
+			c.hyphens = c.hyphens + 1
+			run = 0
 		case strings.IndexByte("aeiouy", b) >= 0:
-			class, c.vowels, run = vowel, c.vowels+1, 0
+			class = vowel
+			c.vowels = c.vowels + 1
+			run = 0
 		default:
 			class, run = consonant, run+1
 		}
-		if class != before && max(class, before) == consonant {
-			c.turns++
-		} else if class != before && max(class, before) == digit {
-			c.mixes++
+		// The classes are ordered vowel < consonant < digit < other < edge. The larger of two different classes thus
+		// shows whether the change is between a vowel and a consonant, or between a letter and a digit.
+		if class != previous && max(class, previous) == consonant {
+			c.vowelAlternations++
+		} else if class != previous && max(class, previous) == digit {
+			c.digitAlternations++
 		}
 		if !seen[b] {
-			c.different++
+			c.distinct++
 		}
-		seen[b], before, c.consonantRun = true, class, max(c.consonantRun, run)
+		seen[b] = true
+		previous = class
+		c.consonantRun = max(c.consonantRun, run)
 	}
 	return c
 }

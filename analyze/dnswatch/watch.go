@@ -8,16 +8,16 @@ import (
 	"time"
 )
 
-// Span is the longest time over which anything here is followed.
+// Span is the longest time window of any tracker in this package.
 const Span = 6 * time.Hour
 
-// recent remembers the last texts by their checksums.
-type recent []uint32
+// recentSet holds the checksums of the most recent strings.
+type recentSet []uint32
 
 const recentMax = 64
 
-// add tells whether text is new.
-func (r *recent) add(text string) bool {
+// add inserts text and reports whether it was new.
+func (r *recentSet) add(text string) bool {
 	sum := crc32.ChecksumIEEE([]byte(text))
 	if slices.Contains(*r, sum) {
 		return false
@@ -29,9 +29,9 @@ func (r *recent) add(text string) bool {
 	return true
 }
 
-// Generated follows the domains that one host asks for in vain.
+// Generated detects algorithmically generated domains (DGA) among those that one host fails to resolve.
 type Generated struct {
-	seen  recent
+	seen  recentSet
 	batch []scored
 }
 
@@ -41,47 +41,56 @@ type scored struct {
 	score float64
 }
 
-// Add tells whether the last Batch different domains look generated, and which of them most.
+// Add records a name, unless it is a repeat or cannot be scored, as with a private or Punycode name. Batch is the
+// number of domains that are averaged. Add reports whether the last Batch distinct domains look generated, and returns
+// the one with the highest score.
 func (g *Generated) Add(m *Model, at time.Time, n Name) (worst Name, found bool) {
-	if !n.Spelt() || !g.seen.add(n.Domain()) {
+	if !n.IsScorable() || !g.seen.add(n.Domain()) {
 		return worst, false
 	}
 	g.batch = slices.DeleteFunc(g.batch, func(s scored) bool { return at.Sub(s.at).Abs() > Span })
-	if g.batch = append(g.batch, scored{at, n, m.Judge(n)}); len(g.batch) < Batch {
+	g.batch = append(g.batch, scored{at, n, m.ScoreName(n)})
+	if len(g.batch) < Batch {
 		return worst, false
 	}
 	sum, top := 0.0, g.batch[0]
 	for _, s := range g.batch {
-		if sum += s.score; s.score > top.score {
+		sum += s.score
+		if s.score > top.score {
 			top = s
 		}
 	}
 	g.batch = slices.Delete(g.batch, 0, 1)
-	return top.name, sum/Batch > m.FailingAbove()
+	return top.name, sum/Batch > m.FailedBatchThreshold()
 }
 
-// A tunnel is so many bytes in so many messages, beyond what ordinary names of clouds carry in the same time.
+// A tunnel is reported at this many bytes in this many messages. The count drains over time like a leaky bucket, to
+// allow for the random-looking host names of cloud services.
 const (
-	tunnelBytes    = 2048
-	tunnelMessages = 20
-	tunnelLeak     = 4 * time.Second // a byte
-	encodedMin     = 8               // characters of a label
+	tunnelBytes        = 2048
+	tunnelMessages     = 20
+	tunnelLeakInterval = 4 * time.Second // per byte
+	encodedMin         = 8               // minimum length of an encoded label
 )
 
-// Tunnel follows what one host exchanges with one domain. It counts data, not length: a name that is asked for again, or made of words, carries none.
+// Tunnel tracks the data that one host exchanges with one domain. It counts information rather than length: a name that
+// is repeated, or made of words, carries none.
 type Tunnel struct {
-	seen     recent
+	seen     recentSet
 	last     time.Time
 	bytes    float64
 	messages int
 }
 
-// Add takes a name, and the text that it was answered with, if any. It returns what has been carried when that is a tunnel's worth.
+// Add records a queried name and the text of its response, if any. It returns the bytes and messages carried so far,
+// and whether they indicate a tunnel.
 func (t *Tunnel) Add(m *Model, at time.Time, n Name, text string) (bytes, messages int, found bool) {
 	carried := 0
+	// Public means that the name could be registered on the Internet. Sub is the part to the left of the registered
+	// domain.
 	if n.Public() && t.seen.add(n.Sub) {
 		for label := range strings.SplitSeq(n.Sub, ".") {
-			if m.encoded(label) {
+			if m.isEncoded(label) {
 				carried += len(label)
 			}
 		}
@@ -92,21 +101,28 @@ func (t *Tunnel) Add(m *Model, at time.Time, n Name, text string) (bytes, messag
 	if carried == 0 {
 		return 0, 0, false
 	}
-	if t.bytes -= float64(max(at.Sub(t.last), 0)) / float64(tunnelLeak); t.bytes <= 0 {
-		t.bytes, t.messages = 0, 0
+	t.bytes -= float64(max(at.Sub(t.last), 0)) / float64(tunnelLeakInterval)
+	if t.bytes <= 0 {
+		t.bytes = 0
+		t.messages = 0
 	}
-	t.last, t.bytes, t.messages = at, t.bytes+float64(carried), t.messages+1
+	t.last = at
+	t.bytes = t.bytes + float64(carried)
+	t.messages = t.messages + 1
 	return int(t.bytes), t.messages, t.bytes >= tunnelBytes && t.messages >= tunnelMessages
 }
 
-// encoded tells a label that holds data from one that holds words.
-func (m *Model) encoded(label string) bool {
-	return len(label) >= encodedMin && (m.surprise(label, 3) > diceBits || strings.Trim(label, "0123456789abcdef") == "")
+// isEncoded reports whether a long label looks like encoded data rather than words: it is hexadecimal, or is less
+// likely under the trigram model than random letters.
+func (m *Model) isEncoded(label string) bool {
+	return len(label) >= encodedMin &&
+		(m.meanSurprisal(label, 3) > randomLetterBits || strings.Trim(label, "0123456789abcdef") == "")
 }
 
-// Network is the wider network of an address: as a rule, one provider in one region.
+// Network returns the /16 (IPv4) or /32 (IPv6) network of an address, which is usually one provider in one region.
 func Network(a netip.Addr) netip.Prefix {
-	if a = a.Unmap(); a.Is4() {
+	a = a.Unmap()
+	if a.Is4() {
 		return netip.PrefixFrom(a, 16).Masked()
 	}
 	return netip.PrefixFrom(a, 32).Masked()
@@ -118,14 +134,15 @@ const (
 	fluxAnswers  = 3
 )
 
-// Flux follows the addresses of one name. Those of a delivery network are many too, but lie together; hijacked home computers are each in another network.
+// Flux tracks the addresses of one name to detect fast flux. A CDN also has many addresses, but in few networks,
+// whereas hijacked home computers are each in a different one.
 type Flux struct {
 	since               time.Time
-	addresses, networks recent
-	answers             int // that brought something new
+	addresses, networks recentSet
+	movingResponses     int // responses that added a network
 }
 
-// Add takes an answer, and tells whether the name is in flux.
+// Add records a response and reports whether the name shows fast flux.
 func (f *Flux) Add(at time.Time, addresses []netip.Addr, ttl time.Duration) (networks int, found bool) {
 	if ttl > fluxTTL {
 		return 0, false
@@ -140,28 +157,33 @@ func (f *Flux) Add(at time.Time, addresses []netip.Addr, ttl time.Duration) (net
 		}
 	}
 	if moved {
-		f.answers++
+		f.movingResponses++
 	}
 	networks = len(f.networks)
-	return networks, moved && f.answers >= fluxAnswers && networks >= fluxNetworks && networks*5 >= len(f.addresses)*4
+	// Besides the minimum counts, there must be at least four networks for every five addresses.
+	return networks, moved && f.movingResponses >= fluxAnswers && networks >= fluxNetworks &&
+		networks*5 >= len(f.addresses)*4
 }
 
-// Race is how soon after a forged answer the true one arrives. A question that is sent again comes later.
+// Race is the time after a forged response within which the genuine one arrives. A retransmitted query comes later.
 const Race = 900 * time.Millisecond
 
-// Forgery follows the answers to one question. Whoever forges one from beside the path cannot hold back the true one.
+// Forgery tracks the responses to one query. An off-path attacker can forge a response but cannot suppress the genuine
+// one.
 type Forgery struct {
 	at    time.Time
 	first []netip.Addr
 }
 
-// Add takes an answer. If it has no network in common with the one just before, it returns an address of that.
+// Add records a response. If it shares no network with the response just before it, Add reports a forgery and returns
+// an address from that earlier response.
 func (f *Forgery) Add(at time.Time, addresses []netip.Addr) (earlier netip.Addr, found bool) {
 	if len(addresses) == 0 {
 		return earlier, false
 	}
 	if at.Sub(f.at).Abs() > Race {
-		f.at, f.first = at, slices.Clone(addresses[:min(len(addresses), recentMax)])
+		f.at = at
+		f.first = slices.Clone(addresses[:min(len(addresses), recentMax)])
 		return earlier, false
 	}
 	return f.first[0], !slices.ContainsFunc(addresses, func(a netip.Addr) bool {

@@ -14,13 +14,14 @@ import (
 
 const (
 	depthMax = 64
-	// widthMax bounds the cells of a line and the attributes of an element, which the standard parsers gather before we can count them.
+	// widthMax limits the cells of a line and the attributes of an element, which the standard parsers allocate before
+	// they can be counted here.
 	widthMax = 100_000
 )
 
 var errTooDeep = fmt.Errorf("%w: nested deeper than %d levels", ErrTooLarge, depthMax)
 
-// attach puts a new node below parent. The parsers ask full after each step.
+// attach adds a new child to parent. The parsers call checkValueLimit after each step.
 func (f *File) attach(parent *Node, name, text string, s shape) *Node {
 	f.values++
 	n := &Node{Name: name, text: text, shape: s}
@@ -28,15 +29,15 @@ func (f *File) attach(parent *Node, name, text string, s shape) *Node {
 	return n
 }
 
-func (f *File) full() error {
+func (f *File) checkValueLimit() error {
 	if f.values > f.limits.Values {
 		return fmt.Errorf("%w: more than %d values; export it in parts", ErrTooLarge, f.limits.Values)
 	}
 	return nil
 }
 
-// tooWide refuses a text in which mark stands too often between two of end.
-func (f *File) tooWide(end, mark string) error {
+// checkWidth rejects a text in which mark occurs too often between two occurrences of end.
+func (f *File) checkWidth(end, mark string) error {
 	for part := range bytes.SplitSeq(f.Text, []byte(end)) {
 		if len(part) > widthMax && bytes.Count(part, []byte(mark)) > widthMax {
 			return fmt.Errorf("%w: more than %d fields in one place", ErrTooLarge, widthMax)
@@ -45,14 +46,16 @@ func (f *File) tooWide(end, mark string) error {
 	return nil
 }
 
-// danglingEnd is how old versions of masscan end their list.
+// danglingEnd matches the invalid JSON with which old versions of masscan end their list.
 var danglingEnd = regexp.MustCompile(`,\s*(\{finished: 1\}\s*\]?|\])\s*$`)
 
 // parseJSON reads one value, or several one after the other.
 func (f *File) parseJSON() error {
 	text := f.Text
+	// Repair masscan's output by dropping the dangling end and closing the list.
 	if end := danglingEnd.Find(text[max(0, len(text)-64):]); end != nil {
-		text = slices.Concat([]byte("["), bytes.TrimPrefix(bytes.TrimSpace(text[:len(text)-len(end)]), []byte("[")), []byte("]"))
+		text = slices.Concat([]byte("["), bytes.TrimPrefix(bytes.TrimSpace(text[:len(text)-len(end)]), []byte("[")),
+			[]byte("]"))
 	}
 	dec := json.NewDecoder(bytes.NewReader(text))
 	dec.UseNumber()
@@ -106,17 +109,19 @@ func (f *File) jsonValue(dec *json.Decoder, parent *Node, name string, depth int
 			return err
 		}
 	}
-	return f.full()
+	return f.checkValueLimit()
 }
 
-// controlReference is such as &#x1b;. Tabs and line ends are allowed.
+// controlReference matches a reference to a control character, such as &#x1b;, other than a tab or a line end.
 var controlReference = regexp.MustCompile(`&#(x0*([0-8bcefBCEF]|1[[:xdigit:]])|0*([0-8]|1[124-9]|2\d|3[01]));`)
 
 func (f *File) parseXML() error {
-	if err := errors.Join(f.tooWide("<", `"`), f.tooWide("<", "'")); err != nil {
+	// Limit the attributes of each element by counting the quotes between one "<" and the next.
+	if err := errors.Join(f.checkWidth("<", `"`), f.checkWidth("<", "'")); err != nil {
 		return err
 	}
-	for i, c := range f.Text { // scanners copy banners as they come
+	// Losses records the data that is dropped from the import.
+	for i, c := range f.Text { // scanners copy banners verbatim
 		if c < ' ' && c != '\t' && c != '\n' && c != '\r' {
 			f.Text[i] = ' '
 			f.Losses.Add("characters", "not allowed in XML", "")
@@ -128,7 +133,8 @@ func (f *File) parseXML() error {
 	})
 	dec := xml.NewDecoder(bytes.NewReader(f.Text))
 	dec.Entity = xml.HTMLEntity
-	dec.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil } // decode has been there
+	// decode has already converted the text
+	dec.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil }
 	f.Root = &Node{shape: shapeObject}
 	if err := f.xmlContent(dec, f.Root, 0); !errors.Is(err, io.EOF) {
 		return fmt.Errorf("reading XML: %w", err)
@@ -136,12 +142,14 @@ func (f *File) parseXML() error {
 	return nil
 }
 
-// xmlContent reads up to the end of n. Text before the first inner element is n's own; later text becomes children, so that prose keeps its order.
+// xmlContent reads up to the end of element n. Text before the first inner element belongs to n. Later text becomes
+// child nodes, so that prose keeps its order.
 func (f *File) xmlContent(dec *xml.Decoder, n *Node, depth int) error {
 	if depth > depthMax {
 		return errTooDeep
 	}
 	var text []byte
+	// So far, the only children are the attributes.
 	attributes := len(n.children)
 	flush := func() {
 		if s := string(bytes.TrimSpace(text)); len(n.children) == attributes {
@@ -174,7 +182,7 @@ func (f *File) xmlContent(dec *xml.Decoder, n *Node, depth int) error {
 			}
 		case xml.EndElement:
 			flush()
-			return f.full()
+			return f.checkValueLimit()
 		}
 	}
 }

@@ -7,29 +7,33 @@ import (
 	"fengsui/analyze/document/table"
 )
 
-// Header is the names of a table's columns.
+// Header holds the names of a table's columns.
 type Header []string
 
-// Has tells whether one of names, joined by "|", is a column.
+// Has reports whether one of names, joined by "|", is a column.
 func (h Header) Has(names string) bool {
-	return slices.ContainsFunc(h, func(column string) bool { return Named(column, names) })
+	return slices.ContainsFunc(h, func(column string) bool { return NameMatches(column, names) })
 }
 
-// Table reads the file with package table, on each sheet from the first line that isHeader accepts, and makes the list of its rows the Root. It tells whether
-// there is such a line, and isHeader is last called with the first of them. The header may stand in a comment. A row that may be misread is kept without its
-// error values, and counted among the Losses.
+// Table reads the file with package table and sets Root to the list of its rows. Each sheet is read from the first line
+// that isHeader accepts, which may be a comment. Table reports whether there is such a line, and its last call of
+// isHeader is with the first of them. A row that may be misread is kept without its error values, and counted in
+// Losses.
 func (f *File) Table(isHeader func(Header) bool) (bool, error) {
 	source := f.workbook
 	if source == nil {
 		source = table.OpenText(f.Text, f.Encoding)
 	}
-	root, before := &Node{shape: shapeList}, f.values
+	root := &Node{shape: shapeList}
+	before := f.values
 	var first Header
 	f.values = 0
 	summary, err := source.Scan(table.Scanner{
 		Options: table.Options{Fields: f.Fields, Mapping: f.Mapping, RowsMax: f.RowsMax},
 		IsHeader: func(headings []string) bool {
 			ok := isHeader(headings)
+			// Remember the first accepted header or, in a text file, the widest. The headings of the first row replace
+			// it below.
 			if ok && len(headings) > len(first) && f.workbook == nil || ok && first == nil {
 				first = headings
 			}
@@ -48,6 +52,7 @@ func (f *File) Table(isHeader func(Header) bool) (bool, error) {
 	} else if err != nil {
 		return first != nil, err
 	}
+	// Callers may record state in isHeader, so the last call must be with the chosen header.
 	isHeader(first)
 	f.Root = root
 	for _, skip := range summary.Skipped {
@@ -55,9 +60,9 @@ func (f *File) Table(isHeader func(Header) bool) (bool, error) {
 		case table.SkipTitle:
 			f.Losses.Add("lines before the header", NotRead, "")
 		case table.SkipSheet:
-			f.lose("sheet", "it has no row of known headings", skip.Sheet)
+			f.recordLoss("sheet", "it has no row of known headings", skip.Sheet)
 		case table.SkipHidden:
-			f.lose("sheet", "it is hidden", skip.Sheet)
+			f.recordLoss("sheet", "it is hidden", skip.Sheet)
 		}
 	}
 	return true, nil
@@ -65,7 +70,7 @@ func (f *File) Table(isHeader func(Header) bool) (bool, error) {
 
 func (f *File) addRow(root *Node, r table.Row) error {
 	if r.Fault != "" {
-		f.lose("rows", r.Fault, r.Place())
+		f.recordLoss("rows", r.Fault, r.Place())
 	}
 	row := f.attach(root, r.Sheet, "", shapeObject)
 	row.row = int32(min(r.Number, 1<<31-1))
@@ -78,18 +83,24 @@ func (f *File) addRow(root *Node, r table.Row) error {
 			f.attach(row, name, cell, shapeText)
 		}
 	}
-	return f.full()
+	return f.checkValueLimit()
 }
 
-func (f *File) lose(what, why, example string) {
+func (f *File) recordLoss(what, reason, example string) {
 	f.incomplete = true
-	f.Losses.Add(what, why, example)
+	f.Losses.Add(what, reason, example)
+	f.unreadParts.Add(what, reason, example)
 }
 
-// Complete reports that no row, sheet or character of the file was lost or may be misread. What a caller could not understand is for the caller to add.
+// UnreadParts returns the losses for which the file is not complete: rows, sheets and characters that could not be
+// read.
+func (f *File) UnreadParts() []Loss { return f.unreadParts.List() }
+
+// Complete reports whether no row, sheet or character of the file was lost or may be misread. It does not cover values
+// that the caller could not interpret.
 func (f *File) Complete() bool { return !f.incomplete }
 
-// Place names a row of a table for a message, as "row 7" or "sheet 卫健局, row 7". It is empty for other nodes.
+// Place describes a table row for a message, as "row 7" or "sheet 卫健局, row 7". It returns "" for other nodes.
 func (n *Node) Place() string {
 	if n == nil || n.row == 0 {
 		return ""

@@ -15,40 +15,42 @@ import (
 	"fengsui/analyze/document/table"
 )
 
-// Limits bound one file.
+// Limits are the size limits for one file.
 type Limits struct {
-	Bytes  int64 // after unpacking
+	Bytes  int64 // after decompression
 	Values int
-	Rows   int // of a workbook; 0 is Values
+	Rows   int // of a workbook; 0 means the same as Values
 }
 
-// Foreign are the limits for a file that others wrote.
-func Foreign() Limits { return Limits{Bytes: 256 << 20, Values: 5_000_000} }
+// UntrustedLimits returns the limits for an untrusted file.
+func UntrustedLimits() Limits { return Limits{Bytes: 256 << 20, Values: 5_000_000} }
 
-// ErrTooLarge is the error for input beyond a bound.
+// ErrTooLarge is the error for input that exceeds a limit.
 var ErrTooLarge = table.ErrTooLarge
 
 // File is a text in UTF-8 and, for JSON and XML, its tree.
 type File struct {
 	Syntax   Syntax
-	Encoding string // as it came; "XLSX" for a workbook, whose Text is its cells as CSV
+	Encoding string // original encoding; "XLSX" for a workbook, whose Text is its cells as CSV
 	Text     []byte
-	Root     *Node // JSON: the list of the values at the top; XML: what holds the root element; else nil, see Table
+	Root     *Node // JSON: the list of top-level values; XML: the parent of the root element; otherwise nil, see Table
 	Losses   Losses
 
-	// For Table. Mapping renames headings, Fields only describe the columns in Summary, and RowsMax 0 is no limit.
+	// These fields configure Table. Mapping renames headings, Fields only describe the columns in Summary, and a
+	// RowsMax of 0 means no limit.
 	Fields  []table.Field
 	Mapping table.Mapping
 	RowsMax int
 	Summary *table.Summary // set by Table; if that found no header, it has the columns of the likeliest row
 
-	limits     Limits
-	values     int
-	workbook   *table.Source
-	incomplete bool
+	limits      Limits
+	values      int
+	workbook    *table.Source
+	incomplete  bool
+	unreadParts Losses
 }
 
-// Syntax is how a file is written.
+// Syntax is the format of a file.
 type Syntax string
 
 // The syntaxes.
@@ -58,7 +60,7 @@ const (
 	Lines Syntax = "text"
 )
 
-// opensJSON keeps lines like "[2001:db8::1]:443" and "[template] [http] …" from being taken for JSON.
+// opensJSON matches the start of JSON, but not lines like "[2001:db8::1]:443" and "[template] [http] …".
 var opensJSON = regexp.MustCompile(`^(\{|\[\s*([\[\]{"]|$))`)
 
 // Read reads a whole file.
@@ -73,7 +75,7 @@ func Read(r io.Reader, limits Limits) (*File, error) {
 	return f, nil
 }
 
-// ReadText is the first half of Read: it unpacks and decodes, and builds no tree.
+// ReadText is the first half of Read: it decompresses and decodes, but builds no tree.
 func ReadText(r io.Reader, limits Limits) (*File, error) {
 	raw, err := unpack(r, limits.Bytes)
 	if err != nil {
@@ -83,7 +85,7 @@ func ReadText(r io.Reader, limits Limits) (*File, error) {
 	return f, f.decode(raw)
 }
 
-// Parse is the second half of Read.
+// Parse is the second half of Read: it builds the tree of a JSON or XML file.
 func (f *File) Parse() (err error) {
 	switch start := bytes.TrimSpace(f.Text); {
 	case f.workbook != nil:
@@ -97,15 +99,18 @@ func (f *File) Parse() (err error) {
 	return err
 }
 
+// unpack reads all of r, and decompresses it if it is gzipped. It fails if the result exceeds bytesMax.
 func unpack(r io.Reader, bytesMax int64) ([]byte, error) {
-	size, buffered := sizeOf(r), bufio.NewReader(r)
+	size := sizeOf(r)
+	buffered := bufio.NewReader(r)
 	r = buffered
 	magic, err := buffered.Peek(2)
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, err
 	}
 	if string(magic) == "\x1f\x8b" {
-		if r, err = gzip.NewReader(r); err != nil {
+		r, err = gzip.NewReader(r)
+		if err != nil {
 			return nil, fmt.Errorf("unpacking: %w", err)
 		}
 		size = 0
@@ -115,12 +120,13 @@ func unpack(r io.Reader, bytesMax int64) ([]byte, error) {
 		return nil, tooLarge
 	}
 	var raw []byte
-	if r = io.LimitReader(r, bytesMax+1); size == 0 {
+	r = io.LimitReader(r, bytesMax+1)
+	if size == 0 {
 		raw, err = io.ReadAll(r)
 	} else { // in one allocation, where ReadAll would need the memory twice
-		whole := bytes.NewBuffer(make([]byte, 0, size+bytes.MinRead))
-		_, err = whole.ReadFrom(r)
-		raw = whole.Bytes()
+		buf := bytes.NewBuffer(make([]byte, 0, size+bytes.MinRead))
+		_, err = buf.ReadFrom(r)
+		raw = buf.Bytes()
 	}
 	if int64(len(raw)) > bytesMax {
 		return nil, tooLarge
@@ -128,7 +134,7 @@ func unpack(r io.Reader, bytesMax int64) ([]byte, error) {
 	return raw, err
 }
 
-// sizeOf is the size of a file or a buffer; 0 if it is not known.
+// sizeOf returns the size of a file or a buffer, or 0 if it is unknown.
 func sizeOf(r io.Reader) int64 {
 	switch r := r.(type) {
 	case interface{ Len() int }:
@@ -144,22 +150,26 @@ func sizeOf(r io.Reader) int64 {
 // decode unpacks a workbook, or converts a text.
 func (f *File) decode(raw []byte) (err error) {
 	if table.IsWorkbook(raw) {
-		if f.workbook, err = table.Open(raw, cmp.Or(f.limits.Rows, f.limits.Values)); err != nil {
+		f.workbook, err = table.Open(raw, cmp.Or(f.limits.Rows, f.limits.Values))
+		if err != nil {
 			return err
 		}
 		f.Encoding, f.Text = "XLSX", f.workbook.Text()
 		return nil
 	}
-	if err := text.OtherFormat(raw); err != nil {
+	if err := text.CheckIsText(raw); err != nil {
 		return err
 	}
 	var bad int
-	if f.Text, f.Encoding, bad = text.Convert(raw); bad > 0 {
+	f.Text, f.Encoding, bad = text.Convert(raw)
+	if bad > 0 {
 		f.incomplete = true
-		f.Losses.add(Loss{What: "characters", Why: "not valid " + f.Encoding, Count: bad})
+		loss := Loss{What: "characters", Why: "not valid " + f.Encoding, Count: bad}
+		f.Losses.add(loss)
+		f.unreadParts.add(loss)
 	}
 	if start := bytes.TrimSpace(f.Text); !opensJSON.Match(start) && !bytes.HasPrefix(start, []byte("<")) {
-		f.Text = text.LineEnds(f.Text)
+		f.Text = text.NormalizeLineEnds(f.Text)
 	}
 	return nil
 }

@@ -13,7 +13,7 @@ import (
 	"fengsui/capture/stream"
 )
 
-// Engine holds the ruleset in force and the counters of all workers.
+// Engine holds the active ruleset and the counters of all workers.
 type Engine struct {
 	current atomic.Pointer[Ruleset]
 
@@ -22,7 +22,7 @@ type Engine struct {
 	swaps uint64
 }
 
-// Rule names a rule across detectors: by numbers, by the indicator that matched, or by text.
+// Rule identifies a rule across detectors: by its numbers, by the indicator that matched, or by name.
 type Rule struct {
 	Detector  string
 	GID, SID  uint32
@@ -30,13 +30,13 @@ type Rule struct {
 	Name      string
 }
 
-// Hit is how often a rule has alerted.
+// Hit is the number of alerts that a rule has raised.
 type Hit struct {
 	Rule   Rule
 	Alerts uint64
 }
 
-// New makes an engine with a ruleset in force. rs may be nil: nothing is detected until Swap.
+// New returns an engine with rs as its active ruleset. If rs is nil, nothing is detected until Swap is called.
 func New(rs *Ruleset) *Engine {
 	e := &Engine{hits: map[Rule]uint64{}}
 	if rs == nil {
@@ -46,7 +46,7 @@ func New(rs *Ruleset) *Engine {
 	return e
 }
 
-// Swap puts another ruleset in force. Workers take it up at their next packet.
+// Swap activates another ruleset. Workers adopt it at their next packet.
 func (e *Engine) Swap(rs *Ruleset) {
 	if rs == nil {
 		rs = &Ruleset{}
@@ -57,10 +57,11 @@ func (e *Engine) Swap(rs *Ruleset) {
 	e.mu.Unlock()
 }
 
-// Ruleset is the one in force.
+// Ruleset returns the active ruleset.
 func (e *Engine) Ruleset() *Ruleset { return e.current.Load() }
 
-// Frames names the frames of a protocol that the detectors in force look at: only these are cut out of flows.
+// Frames returns the names of the protocol's frames that the active detectors inspect. Only these are extracted from
+// flows.
 func (e *Engine) Frames(app flow.App) (names []string) {
 	for _, d := range e.current.Load().Detectors {
 		if f, ok := d.(interface{ Frames(flow.App) []string }); ok {
@@ -70,7 +71,7 @@ func (e *Engine) Frames(app flow.App) (names []string) {
 	return names
 }
 
-// Swaps counts calls of Swap.
+// Swaps returns the number of calls of Swap.
 func (e *Engine) Swaps() uint64 {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -86,16 +87,19 @@ func (e *Engine) Hits() []Hit {
 	}
 	e.mu.Unlock()
 	slices.SortFunc(hits, func(a, b Hit) int {
-		return cmp.Or(cmp.Compare(b.Alerts, a.Alerts), cmp.Compare(a.Rule.Detector, b.Rule.Detector), cmp.Compare(a.Rule.GID, b.Rule.GID),
-			cmp.Compare(a.Rule.SID, b.Rule.SID), cmp.Compare(a.Rule.Indicator, b.Rule.Indicator), cmp.Compare(a.Rule.Name, b.Rule.Name))
+		return cmp.Or(cmp.Compare(b.Alerts, a.Alerts), cmp.Compare(a.Rule.Detector, b.Rule.Detector),
+			cmp.Compare(a.Rule.GID, b.Rule.GID),
+			cmp.Compare(a.Rule.SID, b.Rule.SID), cmp.Compare(a.Rule.Indicator, b.Rule.Indicator),
+			cmp.Compare(a.Rule.Name, b.Rule.Name))
 	})
 	return hits
 }
 
-// hitsMax bounds the rules counted apart; indicators beyond it are counted together.
+// hitsMax limits the rules that are counted separately. Further rules and indicators are counted together for each
+// detector.
 const hitsMax = 1 << 20
 
-func (e *Engine) count(a *alert.Alert) {
+func (e *Engine) countHit(a *alert.Alert) {
 	r := Rule{Detector: a.Detector, GID: a.GID, SID: a.SID, Indicator: a.Indicator, Name: a.Rule}
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -105,84 +109,87 @@ func (e *Engine) count(a *alert.Alert) {
 	e.hits[r]++
 }
 
-// Worker judges the flows of one goroutine.
+// Worker runs the traffic detectors on the flows of one goroutine.
 type Worker struct {
-	engine *Engine
-	emit   func(*alert.Alert)
-	rs     *Ruleset
-	insp   []Inspector
-	gate   func()
+	engine     *Engine
+	emit       func(*alert.Alert)
+	rs         *Ruleset
+	inspectors []Inspector
+	gate       func()
 }
 
-// Gate makes detectors that share counts between workers call wait first, see signature.Worker.Gate.
+// Gate sets a function that detectors call before they use counts that are shared between workers. See
+// signature.Worker.Gate.
 func (w *Worker) Gate(wait func()) {
 	w.gate = wait
-	w.passGate()
+	w.propagateGate()
 }
 
-func (w *Worker) passGate() {
-	for _, in := range w.insp {
+func (w *Worker) propagateGate() {
+	for _, in := range w.inspectors {
 		if g, ok := in.(interface{ Gate(wait func()) }); ok && w.gate != nil {
 			g.Gate(w.gate)
 		}
 	}
 }
 
-// NewWorker makes a worker that calls emit for each alert, on the worker's goroutine. emit keeps the alert.
+// NewWorker returns a worker that calls emit for each alert, on the worker's goroutine. emit takes ownership of the
+// alert.
 func (e *Engine) NewWorker(emit func(*alert.Alert)) *Worker {
 	w := &Worker{engine: e, emit: emit}
-	w.take(e.current.Load())
+	w.useRuleset(e.current.Load())
 	return w
 }
 
-func (w *Worker) take(rs *Ruleset) {
-	for _, in := range w.insp {
-		if r, ok := in.(interface{ Retire() }); ok { // it holds alerts back
+func (w *Worker) useRuleset(rs *Ruleset) {
+	for _, in := range w.inspectors {
+		if r, ok := in.(interface{ Retire() }); ok { // it may have buffered alerts
 			r.Retire()
 		}
 	}
 	w.rs = rs
-	w.insp = w.insp[:0]
+	w.inspectors = w.inspectors[:0]
 	for _, d := range rs.Detectors {
 		if t, ok := d.(TrafficDetector); ok {
-			w.insp = append(w.insp, t.NewInspector(w.raise))
+			w.inspectors = append(w.inspectors, t.NewInspector(w.raise))
 		}
 	}
-	w.passGate()
+	w.propagateGate()
 }
 
 func (w *Worker) raise(a *alert.Alert) {
-	w.engine.count(a)
+	w.engine.countHit(a)
 	w.emit(a)
 }
 
-// Packet implements capture's pipeline.Inspector. It is the last call for a packet, so a new ruleset is taken up after it.
+// Packet implements capture's pipeline.Inspector. It is the last call for a packet, so a new ruleset is adopted after
+// it.
 func (w *Worker) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
-	for _, in := range w.insp {
+	for _, in := range w.inspectors {
 		in.Packet(p, f, dir)
 	}
 	if rs := w.engine.current.Load(); rs != w.rs {
-		w.take(rs)
+		w.useRuleset(rs)
 	}
 }
 
 // Stream implements capture's pipeline.Inspector.
 func (w *Worker) Stream(p *packet.Packet, f *flow.Flow, dir flow.Direction, c *stream.Chunk) {
-	for _, in := range w.insp {
+	for _, in := range w.inspectors {
 		in.Stream(p, f, dir, c)
 	}
 }
 
 // Transaction implements capture's pipeline.Inspector.
 func (w *Worker) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction) {
-	for _, in := range w.insp {
+	for _, in := range w.inspectors {
 		in.Transaction(p, f, dir, tx)
 	}
 }
 
 // FlowEnd implements capture's pipeline.Inspector.
 func (w *Worker) FlowEnd(f *flow.Flow) {
-	for _, in := range w.insp {
+	for _, in := range w.inspectors {
 		in.FlowEnd(f)
 	}
 }

@@ -11,14 +11,14 @@ import (
 	"fengsui/capture/event"
 )
 
-// Place is a field of events in which values of a kind stand.
+// Place is an event field that holds values of one kind of indicator.
 type Place struct {
 	Field event.Name
-	Kind  Kind // IP also stands for networks; URL for the host of one, whose rest is in url.original
-	Port  bool // destination.port belongs to it
+	Kind  Kind // IP includes networks; URL means a URL's host, with the rest in url.original
+	Port  bool // destination.port is the value's port
 }
 
-// Places are where indicators are looked for, in logs as they come and in what is stored.
+// Places returns the fields that are searched for indicators, in incoming logs and in stored events.
 func Places() []Place {
 	return []Place{
 		{event.SourceIP, IP, false},
@@ -41,7 +41,7 @@ func Places() []Place {
 	}
 }
 
-// At looks for what stands at a place of an event.
+// At looks up the value of one field of an event.
 func (s *Seeker) At(p Place, e *event.Event) {
 	f := e.Find(p.Field)
 	if f == nil {
@@ -75,42 +75,45 @@ func portOf(e *event.Event, name event.Name) uint16 {
 	return uint16(port)
 }
 
-func endOf(e *event.Event, address, port event.Name) netip.AddrPort {
+func endpointOf(e *event.Event, address, port event.Name) netip.AddrPort {
 	if f := e.Find(address); f != nil {
 		return netip.AddrPortFrom(e.Address(f), portOf(e, port))
 	}
 	return netip.AddrPort{}
 }
 
-type judge struct {
+type eventEvaluator struct {
 	seek     Seeker
 	places   []Place
 	patterns func() *Patterns
-	event    observed
+	event    eventView
 	hits     hits
 	emit     func(*alert.Alert)
 }
 
-// NewJudge looks for indicators in what others have logged, and for patterns and senders of mail in all events. The node's own traffic has met a Detector.
-func NewJudge(in Finder, patterns func() *Patterns, emit func(*alert.Alert)) engine.EventJudge {
-	j := &judge{places: Places(), patterns: patterns, emit: emit}
-	j.seek = Seeker{In: in, Found: j.hits.add}
-	return j
+// NewEventEvaluator returns an evaluator that matches indicators against logs from other systems, and patterns and mail
+// senders against all events. The node's own traffic has already been matched by a Detector.
+func NewEventEvaluator(in Finder, patterns func() *Patterns, emit func(*alert.Alert)) engine.EventEvaluator {
+	ee := &eventEvaluator{places: Places(), patterns: patterns, emit: emit}
+	ee.seek = Seeker{In: in, Found: ee.hits.add}
+	return ee
 }
 
-// Event implements engine.EventJudge.
-func (j *judge) Event(e *event.Event) {
+// Event implements engine.EventEvaluator.
+func (ee *eventEvaluator) Event(e *event.Event) {
+	// Skip the node's own traffic events, which have no Sender. A Detector has already matched them.
 	if e.Class != event.ClassTraffic || e.Find(event.Sender) != nil {
-		for _, p := range j.places {
-			j.seek.At(p, e)
+		for _, p := range ee.places {
+			ee.seek.At(p, e)
 		}
 	}
-	j.seek.At(Place{Field: event.EmailFromAddress, Kind: Email}, e)
-	j.patterns().step(e, &j.event, func(text string) { j.seek.try(Pattern, []byte(text)) })
-	for _, h := range j.hits {
-		seen, _, _ := strings.Cut(h.seen, "?") // a query may hold a password, and alerts climb
+	ee.seek.At(Place{Field: event.EmailFromAddress, Kind: Email}, e)
+	ee.patterns().evaluate(e, &ee.event, func(text string) { ee.seek.try(Pattern, []byte(text)) })
+	for _, h := range ee.hits {
+		seen, _, _ := strings.Cut(h.seen, "?") // a query may hold a password, and alerts are sent to the sites above
 		a := h.Alert(e.When(), seen)
-		a.Src, a.Dst = endOf(e, event.SourceIP, event.SourcePort), endOf(e, event.DestinationIP, event.DestinationPort)
+		a.Src, a.Dst = endpointOf(e, event.SourceIP, event.SourcePort),
+			endpointOf(e, event.DestinationIP, event.DestinationPort)
 		a.Proto, a.AppProto = strings.ToUpper(e.Text(event.NetworkTransport)), e.Text(event.NetworkProtocol)
 		if host := e.Text(event.HostName); host != "" && !a.Src.IsValid() {
 			a.Entity = "host:" + host
@@ -118,7 +121,7 @@ func (j *judge) Event(e *event.Event) {
 		if e.Sequence != 0 {
 			a.Events = []uint64{e.Sequence}
 		}
-		j.emit(a)
+		ee.emit(a)
 	}
-	j.hits = j.hits[:0]
+	ee.hits = ee.hits[:0]
 }

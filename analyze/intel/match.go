@@ -21,10 +21,10 @@ import (
 )
 
 // Detector looks for indicators in traffic.
-type Detector struct{ in Finder }
+type Detector struct{ finder Finder }
 
 // NewDetector makes a detector for an engine.
-func NewDetector(in Finder) *Detector { return &Detector{in: in} }
+func NewDetector(in Finder) *Detector { return &Detector{finder: in} }
 
 // Name implements engine.Detector.
 func (d *Detector) Name() string { return alert.Intel }
@@ -32,14 +32,14 @@ func (d *Detector) Name() string { return alert.Intel }
 // NewInspector implements engine.Detector.
 func (d *Detector) NewInspector(emit func(*alert.Alert)) engine.Inspector {
 	in := &inspector{emit: emit}
-	in.seek = Seeker{In: d.in, Found: in.hits.add, key: make([]byte, 0, 4096)}
+	in.seeker = Seeker{In: d.finder, Found: in.hits.add, key: make([]byte, 0, 4096)}
 	return in
 }
 
 type inspector struct {
-	seek Seeker
-	hits hits
-	emit func(*alert.Alert)
+	seeker Seeker
+	hits   hits
+	emit   func(*alert.Alert)
 }
 
 type hit struct {
@@ -47,25 +47,30 @@ type hit struct {
 	seen string
 }
 
-// hits are those of one packet, transaction or event: each indicator once.
+// hits holds the matches of one packet, transaction or event, with each indicator at most once.
 type hits []hit
 
-func (h *hits) add(x *Indicator, seen string) {
-	if !slices.ContainsFunc(*h, func(other hit) bool { return other.Kind == x.Kind && other.Value == x.Value }) {
-		*h = append(*h, hit{x, seen})
+func (h *hits) add(indicator *Indicator, seen string) {
+	if !slices.ContainsFunc(*h, func(other hit) bool {
+		return other.Kind == indicator.Kind && other.Value == indicator.Value
+	}) {
+		*h = append(*h, hit{indicator, seen})
 	}
 }
 
 // Packet matches the addresses of a flow on its first packet, and of packets without a flow.
 func (in *inspector) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
-	if p.IPVersion == 0 || p.Pseudo || f != nil && (dir != flow.ToServer || f.Count[flow.ToServer].Packets != 1 || f.Count[flow.ToClient].Packets != 0) {
+	// Skip non-IP and synthetic packets, and every packet of a flow but the client's first.
+	if p.IPVersion == 0 || p.Pseudo ||
+		f != nil &&
+			(dir != flow.ToServer || f.Count[flow.ToServer].Packets != 1 || f.Count[flow.ToClient].Packets != 0) {
 		return
 	}
 	if f == nil && (p.Fragment || p.Invalid != packet.EventNone) {
-		return // the whole packet will come with a flow, or there is nothing to trust
+		return // the reassembled packet will come with a flow; an invalid one cannot be trusted
 	}
-	in.seek.Addr(p.Src, 0)
-	in.seek.Addr(p.Dst, p.DstPort)
+	in.seeker.Addr(p.Src, 0)
+	in.seeker.Addr(p.Dst, p.DstPort)
 	in.report(p, f, nil)
 }
 
@@ -81,29 +86,29 @@ func (in *inspector) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direct
 	switch t := tx.(type) {
 	case *dns.Transaction:
 		if t.Response {
-			return // the question has been judged already
+			return // the query has already been matched
 		}
 		for i := range t.Questions {
-			in.seek.Name(t.Questions[i].Name, 0)
+			in.seeker.Name(t.Questions[i].Name, 0)
 		}
 	case *tls.Transaction:
 		if dir == flow.ToServer && complete && t.Client.Seen {
-			in.seek.Name(t.Client.SNI, f.Server.Port())
-			in.seek.Text(JA3, []byte(t.Client.JA3Hash))
-			in.seek.Text(JA4, []byte(t.Client.JA4))
+			in.seeker.Name(t.Client.SNI, f.Server.Port())
+			in.seeker.Text(JA3, []byte(t.Client.JA3Hash))
+			in.seeker.Text(JA4, []byte(t.Client.JA4))
 		}
 	case *http.Transaction:
 		if dir == flow.ToServer && complete && t.RequestSeen {
-			in.seek.Request(t.Request.Host, f.Server.Port(), t.Request.RawURI)
+			in.seeker.Request(t.Request.Host, f.Server.Port(), t.Request.RawURI)
 		}
 	case *ssh.Transaction:
 		if complete {
-			in.seek.Text(HASSH, t.Offer[dir].HASSH)
+			in.seeker.Text(HASSH, t.Offer[dir].HASSH)
 		}
 	}
 	if c, ok := tx.(proto.FileCarrier); ok && complete {
 		for _, x := range c.Files(dir) {
-			in.seek.File(x.Sum)
+			in.seeker.File(x.Sum)
 		}
 	}
 	in.report(p, f, tx)
@@ -112,7 +117,10 @@ func (in *inspector) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direct
 func (in *inspector) report(p *packet.Packet, f *flow.Flow, tx proto.Transaction) {
 	for _, h := range in.hits {
 		a := h.Alert(p.Time, h.seen)
-		a.Proto, a.Src, a.Dst, a.PacketNumber = protoName(p), netip.AddrPortFrom(p.Src, p.SrcPort), netip.AddrPortFrom(p.Dst, p.DstPort), p.Number
+		a.Proto = protoName(p)
+		a.Src = netip.AddrPortFrom(p.Src, p.SrcPort)
+		a.Dst = netip.AddrPortFrom(p.Dst, p.DstPort)
+		a.PacketNumber = p.Number
 		if f != nil {
 			a.FlowID = f.ID
 			if f.App != flow.AppUnknown {
@@ -120,21 +128,32 @@ func (in *inspector) report(p *packet.Packet, f *flow.Flow, tx proto.Transaction
 			}
 		}
 		if tx != nil {
-			a.TxID, a.HasTx = tx.ID(), true
+			a.TxID = tx.ID()
+			a.HasTx = true
 		}
 		in.emit(a)
 	}
 	in.hits = in.hits[:0]
 }
 
-// Alert begins the alert of a hit.
-func (x *Indicator) Alert(at time.Time, seen string) *alert.Alert {
+// Alert returns the alert for a match on the observed value seen. The caller fills in the endpoints.
+func (i *Indicator) Alert(at time.Time, seen string) *alert.Alert {
 	a := &alert.Alert{
-		ID: alert.NewID(at), Time: at, Detector: alert.Intel, GID: 1, Msg: cmp.Or(x.Name, "Indicator "+x.Kind.String()+" "+x.Value),
-		Class: "Threat Intelligence Match", Severity: x.Severity, Action: "allowed", Indicator: x.Kind.String() + ":" + x.Value, Count: 1, First: at, Last: at,
-		Metadata: map[string][]string{},
+		ID:        alert.NewID(at),
+		Time:      at,
+		Detector:  alert.Intel,
+		GID:       1,
+		Msg:       cmp.Or(i.Name, "Indicator "+i.Kind.String()+" "+i.Value),
+		Class:     "Threat Intelligence Match",
+		Severity:  i.Severity,
+		Action:    "allowed",
+		Indicator: i.Kind.String() + ":" + i.Value,
+		Count:     1,
+		First:     at,
+		Last:      at,
+		Metadata:  map[string][]string{},
 	}
-	for name, text := range map[string]string{"seen": seen, "source": x.Source, "confidence": x.Confidence} {
+	for name, text := range map[string]string{"seen": seen, "source": i.Source, "confidence": i.Confidence} {
 		if text != "" {
 			a.Metadata[name] = []string{text}
 		}

@@ -13,7 +13,7 @@ import (
 // lineBytesMax bounds a line.
 const lineBytesMax = 8 << 10
 
-// Problem is a line that is no indicator. Line and Column count from 1, Column in bytes.
+// Problem is a line that is not a valid indicator. Line and Column count from 1, Column in bytes.
 type Problem struct {
 	File   string
 	Line   int
@@ -21,23 +21,25 @@ type Problem struct {
 	Reason string
 }
 
-// Error is "file:line:column: reason".
+// Error returns "file:line:column: reason".
 func (p *Problem) Error() string {
 	return fmt.Sprintf("%s:%d:%d: %s", p.File, p.Line, p.Column, p.Reason)
 }
 
-// Parse reads a list. The set holds what could be read; problems are in the order of lines.
+// Parse parses a list. The set holds the valid indicators, and the problems are in line order.
 func Parse(file, text string) (*Set, []Problem) {
 	s := newSet()
-	problems := eachLine(file, text, func(x *Indicator, _ string, _, _ int) {
-		s.add(x) // a value that is listed twice says nothing new
+	problems := eachLine(file, text, func(indicator *Indicator, _ string, _, _ int) {
+		s.add(indicator) // duplicates are ignored
 	})
-	s.seal()
+	s.sortNetworks()
 	return s, problems
 }
 
-// eachLine shows each indicator with its value as written, and where that stands.
-func eachLine(file, text string, visit func(x *Indicator, written string, line, column int)) (problems []Problem) {
+// eachLine calls visit for each indicator, with its value as written and the position of that value.
+func eachLine(
+	file, text string, visit func(indicator *Indicator, written string, line, column int),
+) (problems []Problem) {
 	for number := 1; text != ""; number++ {
 		var line string
 		line, text, _ = strings.Cut(text, "\n")
@@ -55,8 +57,8 @@ func eachLine(file, text string, visit func(x *Indicator, written string, line, 
 	return problems
 }
 
-// words cuts a line into words; a word may hold a quoted part. # outside quotes starts a comment.
-func words(line string) (list []string, columns []int) {
+// splitWords splits a line into words, which may contain quoted parts. # outside quotes starts a comment.
+func splitWords(line string) (list []string, columns []int) {
 	at := 0
 	for at < len(line) {
 		c := line[at]
@@ -80,50 +82,53 @@ func words(line string) (list []string, columns []int) {
 	return list, columns
 }
 
-// parseLine reads one line; the indicator is nil when the line is blank. The column is that of the error, or of the value.
+// parseLine reads one line; the indicator is nil when the line is blank. The column is that of the error, or of the
+// value.
 func parseLine(line string) (x *Indicator, column int, err error) {
 	if len(line) > lineBytesMax {
 		return nil, 1, fmt.Errorf("line is longer than %d bytes", lineBytesMax)
 	}
-	list, columns := words(line)
+	list, columns := splitWords(line)
 	if len(list) == 0 {
 		return nil, 0, nil
 	}
-	kind := kindCount
-	for k, name := range kindNames[:kindCount] {
+	kind := listKindCount
+	for k, name := range kindNames[:listKindCount] {
 		if strings.EqualFold(list[0], name) {
 			kind = Kind(k)
 		}
 	}
-	if kind == kindCount {
-		return nil, columns[0], fmt.Errorf("type %q is not one of %s", list[0], strings.Join(kindNames[:kindCount], ", "))
+	if kind == listKindCount {
+		return nil, columns[0], fmt.Errorf("type %q is not one of %s", list[0],
+			strings.Join(kindNames[:listKindCount], ", "))
 	}
 	if len(list) < 2 {
 		return nil, columns[0] + len(list[0]), fmt.Errorf("%s without a value", kind)
 	}
 	x = &Indicator{Kind: kind, Severity: 2}
-	if x.Value, err = normalize(kind, list[1]); err != nil {
+	x.Value, err = normalize(kind, list[1])
+	if err != nil {
 		return nil, columns[1], err
 	}
 	if kind == CIDR && !strings.Contains(x.Value, "/") {
 		x.Kind = IP
 	}
 	for i := 2; i < len(list); i++ {
-		if err := x.field(list[i]); err != nil {
+		if err := x.setField(list[i]); err != nil {
 			return nil, columns[i], err
 		}
 	}
 	return x, columns[1], nil
 }
 
-func (x *Indicator) field(word string) error {
+func (i *Indicator) setField(word string) error {
 	key, value, ok := strings.Cut(word, "=")
 	if !ok {
 		return fmt.Errorf("%q is not key=value", word)
 	}
 	if strings.HasPrefix(value, `"`) {
 		if len(value) < 2 || !strings.HasSuffix(value, `"`) {
-			return fmt.Errorf("quote of %s has no end", key)
+			return fmt.Errorf("unterminated quote in %s", key)
 		}
 		value = value[1 : len(value)-1]
 	}
@@ -132,19 +137,20 @@ func (x *Indicator) field(word string) error {
 		if len(value) != 1 || value[0] < '1' || value[0] > '4' {
 			return fmt.Errorf("severity %q is not 1 to 4", value)
 		}
-		x.Severity = int(value[0] - '0')
+		i.Severity = int(value[0] - '0')
 	case "name":
-		x.Name = value
+		i.Name = value
 	case "source":
-		x.Source = value
+		i.Source = value
 	case "confidence":
-		x.Confidence = value
+		i.Confidence = value
 	default:
 		return fmt.Errorf("field %q is not severity, name, source or confidence", key)
 	}
 	return nil
 }
 
+// normalize validates a value and returns its canonical form. The only kind that the switch does not handle is JA4.
 func normalize(kind Kind, text string) (string, error) {
 	switch kind {
 	case IP:
@@ -159,7 +165,7 @@ func normalize(kind Kind, text string) (string, error) {
 			return "", fmt.Errorf("%q is not a network", text)
 		}
 		if p.Masked() != p {
-			return "", fmt.Errorf("%q has bits set behind its length: did you mean %s?", text, p.Masked())
+			return "", fmt.Errorf("%q has host bits set: did you mean %s?", text, p.Masked())
 		}
 		return p.String(), nil
 	case Domain:
@@ -176,7 +182,8 @@ func normalize(kind Kind, text string) (string, error) {
 	case SHA256, SM3:
 		return normalizeHex(text, 32)
 	}
-	if parts := strings.Split(text, "_"); len(parts) != 3 || len(parts[0]) != 10 || len(parts[1]) != 12 || len(parts[2]) != 12 {
+	if parts := strings.Split(text, "_"); len(parts) != 3 || len(parts[0]) != 10 || len(parts[1]) != 12 ||
+		len(parts[2]) != 12 {
 		return "", fmt.Errorf("%q is not a JA4 fingerprint", text)
 	}
 	return strings.ToLower(text), nil
@@ -211,7 +218,7 @@ func normalizeDomain(text string) (string, error) {
 	return name, nil
 }
 
-// normalizeURL keeps host and path with query: the scheme is what the traffic shows.
+// normalizeURL keeps the host, path and query. The scheme is dropped, because the traffic determines it.
 func normalizeURL(text string) (string, error) {
 	if !strings.Contains(text, "://") {
 		text = "http://" + text

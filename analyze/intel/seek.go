@@ -8,26 +8,28 @@ import (
 	"strconv"
 )
 
-// Finder holds indicators: a Set, or a library. It is asked by many goroutines.
+// Finder looks up indicators, in a Set or in the intelligence store. It must be safe for concurrent use.
 type Finder interface {
-	// Count is 0 for a kind that need not be asked for.
+	// Count returns the number of indicators of a kind. If it is 0, lookups of that kind can be skipped.
 	Count(Kind) int
-	// Find finds an indicator by its whole value in normal form. That of a URL has no scheme.
+	// Find looks up an indicator by its complete, normalized value. The value of a URL has no scheme.
 	Find(k Kind, value []byte) *Indicator
-	// FindAddr finds that of an address, or of a network around it.
+	// FindAddr looks up the indicator for an address, or for a network that contains it.
 	FindAddr(netip.Addr) *Indicator
 }
 
-// Seeker knows under which values a thing that was seen may be listed, and tries them from the narrowest to the widest. It belongs to one goroutine.
-// A port of 0 is one that is not known.
+// Seeker looks up an observed value under each form in which it may be listed, from the most specific to the least. It
+// is not safe for concurrent use. A port of 0 means unknown.
 type Seeker struct {
 	In    Finder
-	Found func(x *Indicator, seen string)
+	Found func(indicator *Indicator, seen string)
 
 	key []byte
 }
 
-// try tells whether the search is over.
+// try looks up one value and passes a hit to Found, with the concatenation of seen as the observed text. It reports
+// whether the search is over. That is so after any hit except a Weak one, which lets the search go on to wider
+// indicators.
 func (s *Seeker) try(k Kind, value []byte, seen ...[]byte) bool {
 	x := s.In.Find(k, value)
 	if x != nil {
@@ -39,7 +41,8 @@ func (s *Seeker) try(k Kind, value []byte, seen ...[]byte) bool {
 // Addr looks for an address with its port, and alone.
 func (s *Seeker) Addr(a netip.Addr, port uint16) {
 	if port != 0 && s.In.Count(IPPort) > 0 {
-		if s.key = netip.AddrPortFrom(a.Unmap(), port).AppendTo(s.key[:0]); s.try(IPPort, s.key, s.key) {
+		s.key = netip.AddrPortFrom(a.Unmap(), port).AppendTo(s.key[:0])
+		if s.try(IPPort, s.key, s.key) {
 			return
 		}
 	}
@@ -48,7 +51,7 @@ func (s *Seeker) Addr(a netip.Addr, port uint16) {
 	}
 }
 
-// Name looks for a name and the domains above it, with the port and without.
+// Name looks up a name and its parent domains, with the port and without.
 func (s *Seeker) Name(name []byte, port uint16) {
 	if len(name) > nameBytesMax {
 		return
@@ -56,16 +59,19 @@ func (s *Seeker) Name(name []byte, port uint16) {
 	s.key = appendName(s.key[:0], name)
 	bare := len(s.key)
 	if port != 0 && s.In.Count(DomainPort) > 0 {
-		if s.key = appendPort(s.key, port); s.upward(DomainPort, s.key, name) {
+		s.key = appendPort(s.key, port)
+		if s.tryDomains(DomainPort, s.key, name) {
 			return
 		}
 	}
 	if s.In.Count(Domain) > 0 {
-		s.upward(Domain, s.key[:bare], name)
+		s.tryDomains(Domain, s.key[:bare], name)
 	}
 }
 
-func (s *Seeker) upward(k Kind, name, seen []byte) bool {
+// tryDomains looks up name and each of its parent domains except the top-level one. It reports whether the search is
+// over.
+func (s *Seeker) tryDomains(k Kind, name, seen []byte) bool {
 	for {
 		dot := bytes.IndexByte(name, '.')
 		if dot < 0 || s.try(k, name, seen) {
@@ -75,15 +81,19 @@ func (s *Seeker) upward(k Kind, name, seen []byte) bool {
 	}
 }
 
-// Request looks for a URL, then for its host. host comes without port, uri as it was sent.
+// Request looks up a URL with its port, then without it, and then the host alone. It stops at the first hit that is not
+// Weak. host has no port, and uri is as it was sent.
 func (s *Seeker) Request(host []byte, port uint16, uri []byte) {
-	if s.In.Count(URL) == 0 || len(host) == 0 || (port == 0 || !s.url(host, port, uri)) && !s.url(host, 0, uri) {
+	// Fall back to the host if URLs cannot be looked up, or if neither form of the URL ends the search.
+	if s.In.Count(URL) == 0 || len(host) == 0 || (port == 0 || !s.tryURL(host, port, uri)) && !s.tryURL(host, 0, uri) {
 		s.Name(host, port)
 	}
 }
 
-func (s *Seeker) url(host []byte, port uint16, uri []byte) bool {
-	if s.key = appendName(s.key[:0], host); host[0] != '[' && bytes.IndexByte(host, ':') >= 0 {
+func (s *Seeker) tryURL(host []byte, port uint16, uri []byte) bool {
+	s.key = appendName(s.key[:0], host)
+	// An IPv6 address needs brackets in a URL.
+	if host[0] != '[' && bytes.IndexByte(host, ':') >= 0 {
 		s.key = append(slices.Insert(s.key, 0, '['), ']')
 	}
 	if port != 0 {
@@ -97,7 +107,7 @@ func (s *Seeker) url(host []byte, port uint16, uri []byte) bool {
 		s.key = append(s.key, '/')
 	}
 	s.key = append(s.key, path...)
-	query := bytes.IndexByte(s.key, '?') // an indicator without one matches whatever query follows its path
+	query := bytes.IndexByte(s.key, '?') // an indicator without a query matches its path with any query
 	return s.try(URL, s.key, host, path) || query >= 0 && s.try(URL, s.key[:query], host, path)
 }
 
@@ -115,13 +125,14 @@ func (s *Seeker) File(sum func(name string) []byte) {
 		if s.In.Count(k) == 0 {
 			continue
 		}
-		if s.key = hex.AppendEncode(s.key[:0], sum(k.String())); s.try(k, s.key, s.key) {
+		s.key = hex.AppendEncode(s.key[:0], sum(k.String()))
+		if s.try(k, s.key, s.key) {
 			return
 		}
 	}
 }
 
-// appendName appends in lower case, and without a dot at the end.
+// appendName appends name in lower case, without a trailing dot.
 func appendName(to, name []byte) []byte {
 	for _, c := range bytes.TrimSuffix(name, []byte(".")) {
 		if c >= 'A' && c <= 'Z' {
@@ -136,7 +147,7 @@ func appendPort(to []byte, port uint16) []byte {
 	return strconv.AppendUint(append(to, ':'), uint64(port), 10)
 }
 
-// pathOf cuts scheme and host off an absolute URI, as proxies are asked.
+// pathOf strips the scheme and host from an absolute URI, as sent to proxies.
 func pathOf(uri []byte) []byte {
 	i := 0
 	for ; i+2 < len(uri); i++ {

@@ -25,25 +25,26 @@ const (
 	DomainPort
 	SHA512
 	Email
-	Pattern // of STIX
+	Pattern // a STIX pattern
 	Kinds   // how many there are
 )
 
-// kindCount is how many of the kinds a list can hold. The others come from a library.
-const kindCount = IPPort
+// listKindCount is the number of kinds that a list can hold. The others occur only in the intelligence store.
+const listKindCount = IPPort
 
 // kindNames is indexed by Kind and never written.
 var kindNames = [Kinds]string{
-	"ip", "cidr", "domain", "url", "ja3", "ja4", "hassh", "md5", "sha1", "sha256", "sm3", "ip:port", "domain:port", "sha512", "email", "pattern",
+	"ip", "cidr", "domain", "url", "ja3", "ja4", "hassh", "md5",
+	"sha1", "sha256", "sm3", "ip:port", "domain:port", "sha512", "email", "pattern",
 }
 
-// KindOf reads what String writes.
+// KindOf is the inverse of Kind.String.
 func KindOf(name string) (Kind, bool) {
 	i := slices.Index(kindNames[:], name)
 	return Kind(i), i >= 0
 }
 
-// String is the kind's word in lists.
+// String returns the kind's name as used in lists.
 func (k Kind) String() string {
 	if k < Kinds {
 		return kindNames[k]
@@ -80,7 +81,7 @@ type network struct {
 
 func newSet() *Set {
 	s := &Set{ips: map[netip.Addr]*Indicator{}}
-	for k := Domain; k < kindCount; k++ {
+	for k := Domain; k < listKindCount; k++ {
 		s.texts[k] = map[string]*Indicator{}
 	}
 	return s
@@ -92,13 +93,13 @@ func (s *Set) Len() int { return s.size }
 // Count is the number of indicators of a kind.
 func (s *Set) Count(k Kind) int { return s.counts[k] }
 
-// Merge joins sets; of equal indicators the first stays.
+// Merge returns the union of sets. Of equal indicators, the first is kept.
 func Merge(sets ...*Set) *Set {
 	out := newSet()
 	for _, s := range sets {
 		s.each(out.add)
 	}
-	out.seal()
+	out.sortNetworks()
 	return out
 }
 
@@ -118,47 +119,51 @@ func (s *Set) each(visit func(*Indicator) bool) {
 	}
 }
 
-// add puts an indicator in; false means that its value is there already.
-func (s *Set) add(x *Indicator) bool {
-	switch x.Kind {
+// add inserts an indicator. It returns false if the value is already present.
+func (s *Set) add(indicator *Indicator) bool {
+	switch indicator.Kind {
 	case IP:
-		a, err := netip.ParseAddr(x.Value)
+		a, err := netip.ParseAddr(indicator.Value)
 		if err != nil || s.ips[a] != nil {
 			return false
 		}
-		s.ips[a] = x
+		s.ips[a] = indicator
 	case CIDR:
-		p, err := netip.ParsePrefix(x.Value)
-		if err != nil || !s.addNetwork(p, x) {
+		p, err := netip.ParsePrefix(indicator.Value)
+		if err != nil || !s.addNetwork(p, indicator) {
 			return false
 		}
 	default:
-		m := s.texts[x.Kind]
-		if m[x.Value] != nil {
+		m := s.texts[indicator.Kind]
+		if m[indicator.Value] != nil {
 			return false
 		}
-		m[x.Value] = x
+		m[indicator.Value] = indicator
 	}
 	s.size++
-	s.counts[x.Kind]++
+	s.counts[indicator.Kind]++
 	return true
 }
 
-func (s *Set) addNetwork(p netip.Prefix, x *Indicator) bool {
+func (s *Set) addNetwork(p netip.Prefix, indicator *Indicator) bool {
 	at := slices.IndexFunc(s.networks, func(n network) bool { return n.bits == p.Bits() && n.v4 == p.Addr().Is4() })
 	if at < 0 {
-		s.networks = append(s.networks, network{bits: p.Bits(), v4: p.Addr().Is4(), values: map[netip.Addr]*Indicator{}})
+		s.networks = append(s.networks, network{
+			bits:   p.Bits(),
+			v4:     p.Addr().Is4(),
+			values: map[netip.Addr]*Indicator{},
+		})
 		at = len(s.networks) - 1
 	}
 	if s.networks[at].values[p.Addr()] != nil {
 		return false
 	}
-	s.networks[at].values[p.Addr()] = x
+	s.networks[at].values[p.Addr()] = indicator
 	return true
 }
 
-// seal puts the set in the order look-ups want.
-func (s *Set) seal() {
+// sortNetworks orders the networks for lookup, longest prefix first.
+func (s *Set) sortNetworks() {
 	slices.SortFunc(s.networks, func(a, b network) int { return b.bits - a.bits })
 }
 
@@ -212,7 +217,7 @@ func (s *Set) Find(k Kind, value []byte) *Indicator { return s.texts[k][string(v
 // digests are the kinds that name files by digest. Never written.
 var digests = [...]Kind{MD5, SHA1, SHA256, SM3}
 
-// Digests are the names of the digests that the list asks for: files need no other.
+// Digests returns the names of the digests that the list uses. No others need to be computed for files.
 func (s *Set) Digests() []string {
 	var names []string
 	for _, k := range digests {

@@ -10,28 +10,28 @@ import (
 	"fengsui/analyze/signature/rule"
 )
 
-// Outcome is what one change has done.
+// Outcome summarizes the effect of one change.
 type Outcome struct {
-	Matched int    // rules that it selects; of a modify, those that it alters
+	Matched int    // rules that it selects; for a modify, those that it alters
 	Kept    int    // of these, disabled ones that keep running without alerts because others need them
-	Failed  int    // of these, left as they were because the engine would refuse them
-	Reason  string // for the first that failed
+	Failed  int    // of these, left unchanged because the engine would reject them
+	Reason  string // of the first failure
 }
 
-// Place is where a signature begins: the number of its source from 0, and its line from 1.
+// Place is the location of a signature: the index of its source from 0, and its first line from 1.
 type Place struct{ Source, Line int }
 
-// Effect is what the changes have made of one signature.
+// Effect is the result of all changes on one signature.
 type Effect struct {
-	On      bool   // it raises alerts, unless it says noalert itself
-	Silent  bool   // it is disabled, and runs for the bits that it sets
+	On      bool   // it raises alerts, unless it has noalert itself
+	Silent  bool   // it is disabled, but runs for the bits that it sets
 	Text    string // with level, threshold and modifications; not commented out
-	Changes []int  // indexes of the changes that decide about it
+	Changes []int  // indexes of the changes that determine the result
 }
 
-// Result is rules with the changes applied.
+// Result holds the rules with the changes applied.
 type Result struct {
-	Sources  []signature.Source // every rule is in the line where it was
+	Sources  []signature.Source // every rule keeps its line number
 	Options  signature.Options  // with the classtypes of sources and changes
 	Outcomes []Outcome          // one for each change
 	Effects  map[Place]Effect
@@ -48,18 +48,21 @@ func Apply(sources []signature.Source, opt signature.Options, changes []Change) 
 		}
 		res.Options.Classes = classes
 	}
+	// There is nothing more to do if all changes are for Sigma rules.
 	if !slices.ContainsFunc(changes, func(c Change) bool { return c.selects.sigma == nil }) {
 		return res
 	}
 	a := applier{changes: changes, outcomes: res.Outcomes, opt: res.Options, modified: map[*entry]*rule.Rule{}}
-	a.opt.Names, a.opt.Thresholds = nil, "" // trying rules must leave no trace
+	// trial compilations must have no side effects
+	a.opt.Names = nil
+	a.opt.Thresholds = ""
 	for i, s := range sources {
-		a.all = append(a.all, entries(i, s.Name, s.Text)...)
+		a.entries = append(a.entries, parseEntries(i, s.Name, s.Text)...)
 	}
-	a.choose()
+	a.matchChanges()
 	a.modify()
 	a.enable()
-	a.keepBits()
+	a.keepBitSetters()
 	res.Sources = a.write(sources, res.Effects)
 	return res
 }
@@ -68,13 +71,14 @@ type applier struct {
 	changes  []Change
 	outcomes []Outcome
 	opt      signature.Options
-	all      []*entry
+	entries  []*entry
 	modified map[*entry]*rule.Rule
 }
 
-// choose finds for every signature the changes that select it. Selectors read the rule as its source has it.
-func (a *applier) choose() {
-	bySID, patterns := map[uint32][]int{}, []int{}
+// matchChanges finds the changes that select each signature. Selectors see the rule as it is in its source.
+func (a *applier) matchChanges() {
+	bySID := map[uint32][]int{}
+	patterns := []int{}
 	for i, c := range a.changes {
 		if c.selects.matches != nil || c.Action == Class {
 			patterns = append(patterns, i)
@@ -83,23 +87,25 @@ func (a *applier) choose() {
 			bySID[id.first] = append(bySID[id.first], i)
 		}
 	}
-	for _, e := range a.all {
-		var chosen []int
+	for _, e := range a.entries {
+		var selecting []int
 		for _, i := range bySID[e.sid] {
-			if slices.ContainsFunc(a.changes[i].selects.ids, func(r idRange) bool { return r.holds(e) }) {
-				chosen = append(chosen, i)
+			if slices.ContainsFunc(a.changes[i].selects.ids, func(r idRange) bool { return r.contains(e) }) {
+				selecting = append(selecting, i)
 			}
 		}
 		for _, i := range patterns {
 			if a.changes[i].selectsByPattern(e) {
-				chosen = append(chosen, i)
+				selecting = append(selecting, i)
 			}
 		}
-		slices.Sort(chosen)
-		for _, i := range slices.Compact(chosen) {
+		slices.Sort(selecting)
+		for _, i := range slices.Compact(selecting) {
 			switch a.changes[i].Action {
 			case Disable, Enable:
-				e.on, e.switched = a.changes[i].Action == Enable, i+1
+				e.on = a.changes[i].Action == Enable
+				// Entries store 1-based change numbers, so that 0 means none.
+				e.switchedBy = i + 1
 			case Level:
 				e.level = i + 1
 			case Threshold:
@@ -110,6 +116,7 @@ func (a *applier) choose() {
 			}
 			a.outcomes[i].Matched++
 		}
+		// Free the cached lower-case text.
 		e.lower = ""
 	}
 }
@@ -118,22 +125,26 @@ func (c *Change) selectsByPattern(e *entry) bool {
 	switch {
 	case c.Action == Class:
 		return strings.EqualFold(e.option("classtype"), c.Selector)
-	case c.Action == Enable && !e.shipped && strings.HasSuffix(e.file, "deleted.rules"): // withdrawn by their authors; suricata-update ignores them too
+	case c.Action == Enable && !e.enabledInSource && strings.HasSuffix(e.file, "deleted.rules"):
+		// These rules were withdrawn by their authors. suricata-update ignores them too.
 		return false
-	case c.Action == Threshold && (e.option("threshold") != "" || e.option("detection_filter") != ""): // as in threshold.config: counting is part of such a rule
+	case c.Action == Threshold && (e.option("threshold") != "" || e.option("detection_filter") != ""):
+		// As with threshold.config, a rule that has its own threshold keeps it.
 		return false
 	}
 	return c.selects.matches(e)
 }
 
-func (a *applier) fail(change int, e *entry, reason string) {
-	o := &a.outcomes[change-1]
-	if o.Failed++; o.Reason == "" {
+// fail records that the change with the given 1-based number could not be applied to e.
+func (a *applier) fail(changeNumber int, e *entry, reason string) {
+	o := &a.outcomes[changeNumber-1]
+	o.Failed++
+	if o.Reason == "" {
 		o.Reason = fmt.Sprintf("sid %d: %s", e.sid, reason)
 	}
 }
 
-// current is a signature with its modifications.
+// current returns a signature with its modifications.
 func (a *applier) current(e *entry) *rule.Rule {
 	if r := a.modified[e]; r != nil {
 		return r
@@ -141,8 +152,8 @@ func (a *applier) current(e *entry) *rule.Rule {
 	return e.rule
 }
 
-// refused says why the engine would refuse some of these signatures, whose ids differ.
-func (a *applier) refused(list []*entry) map[*entry]string {
+// compileErrors returns the reason for each of these signatures that the engine would reject. Their ids must differ.
+func (a *applier) compileErrors(list []*entry) map[*entry]string {
 	reasons := map[*entry]string{}
 	if len(list) == 0 {
 		return reasons
@@ -160,18 +171,21 @@ func (a *applier) refused(list []*entry) map[*entry]string {
 	return reasons
 }
 
-// ruleBytesMax bounds what modifications make of a rule: each of them could multiply its length.
+// ruleBytesMax limits the size of a modified rule, because each modification could multiply its length.
 const ruleBytesMax = 64 << 10
 
+// modify applies the modify changes to the enabled rules. It reverts all modifications of a rule that no longer
+// compiles.
 func (a *applier) modify() {
 	var altered []*entry
-	for _, e := range a.all {
+	for _, e := range a.entries {
+		// Apply each modification, and keep only those that altered the rule.
 		e.modifies = slices.DeleteFunc(e.modifies, func(n int) bool { return !e.on || !a.modifyOne(e, n) })
 		if a.modified[e] != nil {
 			altered = append(altered, e)
 		}
 	}
-	reasons := a.refused(altered)
+	reasons := a.compileErrors(altered)
 	for _, e := range altered {
 		if reason, bad := reasons[e]; bad {
 			for _, n := range e.modifies {
@@ -183,29 +197,30 @@ func (a *applier) modify() {
 	}
 }
 
-// modifyOne tells whether the change has altered the rule.
-func (a *applier) modifyOne(e *entry, n int) bool {
-	c, before := &a.changes[n-1], a.current(e).Text
+// modifyOne applies the change with the given 1-based number to a rule, and reports whether it altered the rule.
+func (a *applier) modifyOne(e *entry, changeNumber int) bool {
+	c, before := &a.changes[changeNumber-1], a.current(e).Text
 	found := len(c.pattern.FindAllStringIndex(before, -1))
 	if found == 0 {
 		return false
 	}
-	a.outcomes[n-1].Matched++
+	a.outcomes[changeNumber-1].Matched++
 	if found*len(c.template) > ruleBytesMax {
-		a.fail(n, e, "the rule would be too long")
+		a.fail(changeNumber, e, "the rule would be too long")
 		return false
 	}
 	after := strings.TrimSpace(c.pattern.ReplaceAllString(before, c.template))
 	if strings.HasPrefix(after, "#") { // Oinkmaster's way to disable a rule
-		e.on, e.switched = false, n
+		e.on = false
+		e.switchedBy = changeNumber
 		return false
 	}
 	next := entry{rule: parseRule(after)}
 	switch {
-	case next.rule == nil || !next.identify():
-		a.fail(n, e, "what comes out is no rule")
+	case next.rule == nil || !next.readIDs():
+		a.fail(changeNumber, e, "what comes out is no rule")
 	case next.id() != e.id() || next.rev < e.rev:
-		a.fail(n, e, "it would change the rule's id, or lower its rev")
+		a.fail(changeNumber, e, "it would change the rule's id, or lower its rev")
 	default:
 		a.modified[e] = next.rule
 		return true
@@ -213,71 +228,79 @@ func (a *applier) modifyOne(e *entry, n int) bool {
 	return false
 }
 
-// enable leaves those commented out that have an enabled copy, or that the engine refuses.
+// enable enables commented-out rules, except those that have an enabled copy or that the engine rejects.
 func (a *applier) enable() {
-	taken := a.shippedIDs()
-	var woken []*entry
-	for _, e := range a.all {
-		if e.on && !e.shipped {
-			if e.on = !taken[e.id()]; e.on {
-				taken[e.id()], woken = true, append(woken, e)
+	idInUse := a.enabledSourceIDs()
+	var uncommented []*entry
+	for _, e := range a.entries {
+		if e.on && !e.enabledInSource {
+			e.on = !idInUse[e.id()]
+			if e.on {
+				idInUse[e.id()], uncommented = true, append(uncommented, e)
 			}
 		}
 	}
-	reasons := a.refused(woken)
-	for _, e := range woken {
+	reasons := a.compileErrors(uncommented)
+	for _, e := range uncommented {
 		if reason, bad := reasons[e]; bad {
-			a.fail(e.switched, e, reason)
+			a.fail(e.switchedBy, e, reason)
 			e.on = false
 		}
 	}
 }
 
-func (a *applier) shippedIDs() map[[2]uint32]bool {
+func (a *applier) enabledSourceIDs() map[[2]uint32]bool {
 	ids := map[[2]uint32]bool{}
-	for _, e := range a.all {
-		if e.shipped {
+	for _, e := range a.entries {
+		if e.enabledInSource {
 			ids[e.id()] = true
 		}
 	}
 	return ids
 }
 
-// keepBits keeps the disabled rules running that change a bit which a running rule tests. One that its source has commented out is only brought back
-// for a rule that an override has enabled: what the source ships is otherwise left as it is.
-func (a *applier) keepBits() {
-	setters, taken := map[string][]*entry{}, a.shippedIDs()
-	var queue, woken []*entry
-	for _, e := range a.all {
+// keepBitSetters keeps disabled rules running if they change a bit that a running rule tests. A rule that is commented
+// out in its source is restored only for a rule that an override has enabled; otherwise the source is left as shipped.
+func (a *applier) keepBitSetters() {
+	setters := map[string][]*entry{}
+	idInUse := a.enabledSourceIDs()
+	var queue, uncommented []*entry
+	for _, e := range a.entries {
 		if e.on {
-			taken[e.id()], queue = true, append(queue, e)
+			idInUse[e.id()], queue = true, append(queue, e)
 			continue
 		}
-		changed, _ := bits(e.rule)
+		changed, _ := bitsOf(e.rule)
 		for _, name := range changed {
 			setters[name] = append(setters[name], e)
 		}
 	}
+	// The queue grows, because a setter that is kept may itself test bits.
 	for i := 0; i < len(queue); i++ {
-		_, tested := bits(a.current(queue[i]))
+		_, tested := bitsOf(a.current(queue[i]))
 		for _, name := range tested {
 			for _, e := range setters[name] {
-				if e.silent || !e.shipped && (queue[i].shipped || taken[e.id()] || strings.HasSuffix(e.file, "deleted.rules")) {
+				// Skip a setter that is already kept. Skip a commented-out one too if the testing rule was enabled in
+				// its source, if its ID is in use, or if it was withdrawn.
+				if e.silent ||
+					!e.enabledInSource &&
+						(queue[i].enabledInSource || idInUse[e.id()] || strings.HasSuffix(e.file, "deleted.rules")) {
 					continue
 				}
-				if e.silent, taken[e.id()], queue = true, true, append(queue, e); !e.shipped {
-					woken = append(woken, e)
+				e.silent, idInUse[e.id()], queue = true, true, append(queue, e)
+				if !e.enabledInSource {
+					uncommented = append(uncommented, e)
 				}
 			}
 		}
 	}
-	for e := range a.refused(woken) {
+	for e := range a.compileErrors(uncommented) {
 		e.silent = false
 	}
 }
 
-// text is the signature as it is compiled.
-func (a *applier) text(e *entry) string {
+// finalText returns the text of the signature as it will be compiled.
+func (a *applier) finalText(e *entry) string {
 	r := a.current(e)
 	if e.silent {
 		return rewrite(r, "alert", []string{"alert", "noalert", "tag", "filestore", "bypass"}, "noalert;")
@@ -285,10 +308,12 @@ func (a *applier) text(e *entry) string {
 	var without, with []string
 	if e.level != 0 {
 		l := levels[a.changes[e.level-1].Value]
-		without, with = append(without, "priority", severityKey), append(with, "priority:"+l.priority+";", "metadata:"+severityKey+" "+l.severity+";")
+		without = append(without, "priority", severityKey)
+		with = append(with, "priority:"+l.priority+";", "metadata:"+severityKey+" "+l.severity+";")
 	}
 	if e.threshold != 0 {
-		without, with = append(without, "threshold", "detection_filter"), append(with, "threshold:"+a.changes[e.threshold-1].Value+";")
+		without = append(without, "threshold", "detection_filter")
+		with = append(with, "threshold:"+a.changes[e.threshold-1].Value+";")
 	}
 	if with == nil {
 		return r.Text
@@ -296,11 +321,15 @@ func (a *applier) text(e *entry) string {
 	return rewrite(r, r.Action.Text, without, with...)
 }
 
+// write returns the sources with the final text of each changed rule, and fills in effects. It pads with empty lines,
+// so that every rule keeps its line number.
 func (a *applier) write(sources []signature.Source, effects map[Place]Effect) []signature.Source {
-	texts, copied := make([]strings.Builder, len(sources)), make([]int, len(sources))
-	for _, e := range a.all {
+	texts := make([]strings.Builder, len(sources))
+	// copied holds, for each source, the offset up to which its text has been written.
+	copied := make([]int, len(sources))
+	for _, e := range a.entries {
 		var deciding []int
-		for _, n := range append([]int{e.switched, e.level, e.threshold}, e.modifies...) {
+		for _, n := range append([]int{e.switchedBy, e.level, e.threshold}, e.modifies...) {
 			if n != 0 {
 				deciding = append(deciding, n-1)
 			}
@@ -308,10 +337,10 @@ func (a *applier) write(sources []signature.Source, effects map[Place]Effect) []
 		if deciding == nil && !e.silent {
 			continue
 		}
-		text := a.text(e)
+		text := a.finalText(e)
 		effects[Place{e.source, e.line}] = Effect{On: e.on, Silent: e.silent, Text: text, Changes: deciding}
-		if e.silent && e.switched != 0 {
-			a.outcomes[e.switched-1].Kept++
+		if e.silent && e.switchedBy != 0 {
+			a.outcomes[e.switchedBy-1].Kept++
 		}
 		if !e.on && !e.silent {
 			text = "# " + text
@@ -331,7 +360,8 @@ func (a *applier) write(sources []signature.Source, effects map[Place]Effect) []
 	return out
 }
 
-// ApplySigma applies changes to a set of Sigma rules that has not judged an event yet. It returns one outcome for each change.
+// ApplySigma applies changes to a set of Sigma rules that has not evaluated an event yet. It returns one outcome for
+// each change.
 func ApplySigma(set *sigma.Set, changes []Change) []Outcome {
 	outcomes := make([]Outcome, len(changes))
 	set.Disable(func(r *sigma.Rule) bool {
@@ -341,14 +371,16 @@ func ApplySigma(set *sigma.Set, changes []Change) []Outcome {
 			if c.selects.sigma == nil || !c.selects.sigma(r.Rule) {
 				continue
 			}
-			if outcomes[i].Matched++; c.Action == Level {
+			outcomes[i].Matched++
+			if c.Action == Level {
 				r.Level = c.Value
 			} else {
 				switched = i
 			}
 		}
 		off := switched >= 0 && changes[switched].Action == Disable
-		if off && r.Counted() && r.Window == nil {
+		// A disabled rule keeps running if a correlation counts it, unless it is itself a correlation.
+		if off && r.FeedsCorrelation() && r.Window == nil {
 			outcomes[switched].Kept++
 		}
 		return off
@@ -356,5 +388,5 @@ func ApplySigma(set *sigma.Set, changes []Change) []Outcome {
 	return outcomes
 }
 
-// ForSigma tells whether the change is for Sigma rules.
+// ForSigma reports whether the change is for Sigma rules.
 func (c Change) ForSigma() bool { return c.selects.sigma != nil }

@@ -44,7 +44,7 @@ type Change struct {
 	Action   string
 	Selector string // of a classification: its name
 	Value    string // the level, the threshold, the pattern, or a classification's description and priority
-	With     string // what replaces the pattern
+	With     string // the replacement for the pattern
 	Note     string
 	Line     int
 
@@ -53,21 +53,22 @@ type Change struct {
 	template string
 }
 
-// Problem is a line that is no override.
+// Problem describes a line that is not a valid override.
 type Problem struct {
 	Line   int
 	Reason string
 }
 
-// Error is "line N: reason".
+// Error returns "line N: reason".
 func (p Problem) Error() string { return fmt.Sprintf("line %d: %s", p.Line, p.Reason) }
 
-// levels gives for each level the priority, and the signature_severity that decides an alert's level. Never written.
+// levels maps each level to its priority and to the signature_severity that determines an alert's level. It is
+// read-only.
 var levels = map[string]struct{ priority, severity string }{
 	"critical": {"1", "Critical"}, "high": {"1", "Major"}, "medium": {"2", "Minor"}, "low": {"3", "Informational"},
 }
 
-// chineseLevels are the console's words for them. Never written.
+// chineseLevels maps the console's Chinese level names to levels. It is read-only.
 var chineseLevels = map[string]string{"严重": "critical", "危急": "critical", "高危": "high", "中危": "medium", "低危": "low"}
 
 // Parse reads a list of overrides.
@@ -77,20 +78,28 @@ func parseLines(text string, parse func(string) (Change, error)) (changes []Chan
 	number, patterns := 0, 0
 	for line := range strings.Lines(strings.TrimPrefix(text, "\ufeff")) {
 		number++
-		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
+		line = strings.TrimSpace(line)
+		if line == "" || line[0] == '#' {
 			continue
 		}
 		c, err := parse(line)
 		if err != nil {
 			problems = append(problems, Problem{number, err.Error()})
 		} else {
-			if c.Line = number; c.selects.matches != nil || c.selects.sigma != nil {
+			c.Line = number
+			if c.selects.matches != nil || c.selects.sigma != nil {
 				patterns++
 			}
 			changes = append(changes, c)
 		}
 		if len(changes)+len(problems) > ChangesMax || patterns > PatternsMax {
-			return nil, []Problem{{number, fmt.Sprintf("a list holds at most %d overrides, and %d of them may select by something else than single ids", ChangesMax, PatternsMax)}}
+			return nil, []Problem{
+				{
+					number,
+					fmt.Sprintf(
+						"a list holds at most %d overrides, and %d of them may select by something else than single ids", ChangesMax, PatternsMax),
+				},
+			}
 		}
 	}
 	return changes, problems
@@ -105,14 +114,14 @@ func ParseLine(line string) (Change, error) {
 	if strings.HasPrefix(line, "config") {
 		return parseClass(line)
 	}
-	words, note, err := split(line)
+	words, note, err := splitWords(line)
 	if err != nil {
 		return Change{}, err
 	}
 	return New(words, note)
 }
 
-// New makes an override of its words: the action, the selector, and what the action needs.
+// New builds an override from its words: the action, the selector, and the action's arguments.
 func New(words []string, note string) (c Change, err error) {
 	if len(words) < 2 {
 		return c, errors.New("want an action and the rules that it is for, such as: disable 2019401")
@@ -127,16 +136,18 @@ func New(words []string, note string) (c Change, err error) {
 		c.Selector = strings.Join(words[1:], " ")
 	case Level:
 		word := strings.ToLower(strings.Join(rest, " "))
-		if c.Value = cmp.Or(chineseLevels[word], word); levels[c.Value].priority == "" {
+		c.Value = cmp.Or(chineseLevels[word], word)
+		if levels[c.Value].priority == "" {
 			return c, fmt.Errorf("the level is %.40q: want critical, high, medium or low", word)
 		}
 	case Threshold:
-		c.Value, err = thresholdOf(strings.Join(rest, " "))
+		c.Value, err = normalizeThreshold(strings.Join(rest, " "))
 	case Modify:
 		if len(rest) != 2 {
 			return c, errors.New(`want: modify SELECTOR "PATTERN" "REPLACEMENT"`)
 		}
-		c.Value, c.With = rest[0], rest[1]
+		c.Value = rest[0]
+		c.With = rest[1]
 		err = c.compileModify()
 	default:
 		return c, fmt.Errorf("the action is %.40q: want disable, enable, level, threshold or modify", words[0])
@@ -144,17 +155,19 @@ func New(words []string, note string) (c Change, err error) {
 	if err != nil {
 		return c, err
 	}
-	if c.selects, c.Selector, err = parseSelector(c.Selector); err != nil {
+	c.selects, c.Selector, err = parseSelector(c.Selector)
+	if err != nil {
 		return c, err
 	}
 	if c.selects.sigma != nil && (c.Action == Threshold || c.Action == Modify) {
-		return c, fmt.Errorf("%s is for signatures; a Sigma rule is narrowed by a Sigma filter, and counted by a correlation", c.Action)
+		return c, fmt.Errorf(
+			"%s is for signatures; a Sigma rule is narrowed by a Sigma filter, and counted by a correlation", c.Action)
 	}
 	return c, nil
 }
 
-// thresholdOf has the engine judge a threshold, and writes it in one way.
-func thresholdOf(text string) (string, error) {
+// normalizeThreshold validates a threshold by compiling it, and returns it in canonical form.
+func normalizeThreshold(text string) (string, error) {
 	words := strings.Fields(strings.ReplaceAll(width.Narrow.String(text), ",", " "))
 	if len(words) != 8 || strings.ContainsAny(text, `;()\"`) {
 		return "", errors.New("want a threshold such as: type limit, track by_src, count 1, seconds 60")
@@ -164,7 +177,9 @@ func thresholdOf(text string) (string, error) {
 		parts = append(parts, words[i]+" "+words[i+1])
 	}
 	text = strings.Join(parts, ", ")
-	_, refused := signature.Compile([]signature.Source{{Text: "alert tcp any any -> any any (threshold:" + text + "; sid:1;)"}}, signature.Options{})
+	_, refused := signature.Compile([]signature.Source{
+		{Text: "alert tcp any any -> any any (threshold:" + text + "; sid:1;)"},
+	}, signature.Options{})
 	if len(refused) > 0 {
 		return "", fmt.Errorf("threshold: %s", refused[0].Reason)
 	}
@@ -176,13 +191,15 @@ var (
 	templatePart  = regexp.MustCompile(`\\g<(\w+)>|\\(\d\d?)|\$\{(\d+)\}|\\*\$|\\\\`)
 )
 
-// compileModify takes the replacement as suricata-update does: groups are \1, \g<1> or ${1}, and any other $ is itself.
+// compileModify interprets the replacement as suricata-update does: groups are \1, \g<1> or ${1}, and any other $ is
+// literal.
 func (c *Change) compileModify() (err error) {
 	if c.Value == "" {
 		return errors.New("the pattern is empty")
 	}
-	// Files in use write $HOME_NET with one to three backslashes.
-	if c.pattern, err = regexp.Compile(escapedDollar.ReplaceAllLiteralString(c.Value, `\$`)); err != nil {
+	// Existing files write $HOME_NET with one to three backslashes.
+	c.pattern, err = regexp.Compile(escapedDollar.ReplaceAllLiteralString(c.Value, `\$`))
+	if err != nil {
 		return fmt.Errorf("the pattern (RE2 syntax): %w", err)
 	}
 	c.template = templatePart.ReplaceAllStringFunc(c.With, func(part string) string {
@@ -191,10 +208,12 @@ func (c *Change) compileModify() (err error) {
 		switch {
 		case part == `\\`:
 			return `\`
+		// A literal $ is written $$ in a Go template.
 		case group == "":
 			return "$$"
 		}
-		if n, isNumber := number(group); isNumber && int(n) > c.pattern.NumSubexp() || !isNumber && c.pattern.SubexpIndex(group) < 0 {
+		if n, isNumber := parseUint32(group); isNumber && int(n) > c.pattern.NumSubexp() ||
+			!isNumber && c.pattern.SubexpIndex(group) < 0 {
 			err = fmt.Errorf("the replacement names the group %s, which the pattern does not have", group)
 		}
 		return "${" + group + "}"
@@ -202,7 +221,7 @@ func (c *Change) compileModify() (err error) {
 	return err
 }
 
-// String is the change as a line of a list.
+// String formats the change as a line of a list.
 func (c Change) String() string {
 	if c.Action == Class {
 		return "config classification: " + c.Selector + "," + c.Value
@@ -219,7 +238,7 @@ func (c Change) String() string {
 	return line
 }
 
-// Subject is equal for two changes of which the later leaves nothing of the earlier.
+// Subject returns a key that is equal for two changes if the later completely replaces the earlier.
 func (c Change) Subject() string {
 	switch c.Action {
 	case Enable:
@@ -240,46 +259,52 @@ func quote(word string) string {
 	return `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(word) + `"`
 }
 
-// split cuts a line into words as a shell does, but keeps a backslash that escapes nothing: it belongs to a regular expression.
-func split(line string) (words []string, note string, err error) {
+// splitWords splits a line into words as a shell does, but keeps a backslash that escapes nothing, because it belongs
+// to a regular expression.
+func splitWords(line string) (words []string, note string, err error) {
 	var word strings.Builder
-	var open rune
-	begun, runes := false, []rune(line)
+	var openQuote rune
+	inWord, runes := false, []rune(line)
 	for i := 0; i < len(runes); i++ {
 		switch r := runes[i]; {
-		case open != 0 && r == open:
-			open = 0
-		case r == '\\' && open != '\'' && i+1 < len(runes) && (strings.ContainsRune(`\"`, runes[i+1]) || open == 0 && strings.ContainsRune(`' `, runes[i+1])):
+		case openQuote != 0 && r == openQuote:
+			openQuote = 0
+		// Outside single quotes, a backslash escapes a backslash or a double quote. Outside all quotes, it also escapes
+		// a single quote or a space.
+		case r == '\\' && openQuote != '\'' && i+1 < len(runes) &&
+			(strings.ContainsRune(`\"`, runes[i+1]) || openQuote == 0 && strings.ContainsRune(`' `, runes[i+1])):
 			i++
 			word.WriteRune(runes[i])
-			begun = true
-		case open != 0:
+			inWord = true
+		case openQuote != 0:
 			word.WriteRune(r)
 		case r == '"' || r == '\'':
-			open, begun = r, true
-		case r == '#' && !begun:
+			openQuote, inWord = r, true
+		case r == '#' && !inWord:
 			return words, string(runes[i+1:]), nil
 		case !unicode.IsSpace(r):
 			word.WriteRune(r)
-			begun = true
-		case begun:
-			words, begun = append(words, word.String()), false
+			inWord = true
+		case inWord:
+			words = append(words, word.String())
+			inWord = false
 			word.Reset()
 		}
 	}
-	if open != 0 {
-		return nil, "", fmt.Errorf("the quote %c is not closed", open)
+	if openQuote != 0 {
+		return nil, "", fmt.Errorf("the quote %c is not closed", openQuote)
 	}
-	if begun {
+	if inWord {
 		words = append(words, word.String())
 	}
 	return words, "", nil
 }
 
-// Naming returns a test for the changes that a text names: a whole line, an action with its selector, or a selector alone.
-func Naming(text string) func(Change) bool {
-	if whole, err := ParseLine(text); err == nil {
-		return func(c Change) bool { return c.Action == whole.Action && c.Subject() == whole.Subject() }
+// MatcherFor returns a predicate for the changes that text refers to. text is a whole line, an action with its
+// selector, or a selector alone.
+func MatcherFor(text string) func(Change) bool {
+	if parsed, err := ParseLine(text); err == nil {
+		return func(c Change) bool { return c.Action == parsed.Action && c.Subject() == parsed.Subject() }
 	}
 	action, selector, _ := strings.Cut(strings.TrimSpace(text), " ")
 	if action != Level && action != Threshold && action != Modify && action != Class {

@@ -14,10 +14,12 @@ import (
 	"fengsui/analyze/signature/rule"
 )
 
-// confKinds are suricata-update's files and Suricata's classification.config, in the order in which they are applied. Never written.
+// confKinds are suricata-update's files and Suricata's classification.config, in the order in which they are applied.
+// It is read-only.
 var confKinds = []string{Class, Disable, Enable, Modify}
 
-// ConfKind tells by its name which of these a file is, such as disable.conf or local-enable.conf; "" for any other.
+// ConfKind returns the kind of a configuration file from its name, such as disable.conf or local-enable.conf. It
+// returns "" for any other file.
 func ConfKind(name string) string {
 	base := strings.ToLower(path.Base(strings.ReplaceAll(name, `\`, "/")))
 	if !strings.Contains(base, ".conf") {
@@ -31,7 +33,8 @@ func ConfKind(name string) string {
 	return ""
 }
 
-// ConfOrder is the place of a file among others that are read together; a list in our own form comes last.
+// ConfOrder returns the position of a file among those that are read together. A list in this package's own format
+// comes last.
 func ConfOrder(name string) int {
 	if i := slices.Index(confKinds, ConfKind(name)); i >= 0 {
 		return i
@@ -39,7 +42,8 @@ func ConfOrder(name string) int {
 	return len(confKinds)
 }
 
-// ParseFile reads disable.conf, enable.conf, modify.conf or classification.config, and a file of any other name as a list of overrides.
+// ParseFile reads disable.conf, enable.conf, modify.conf or classification.config, and a file of any other name as a
+// list of overrides.
 func ParseFile(name, text string) ([]Change, []Problem) {
 	switch kind := ConfKind(name); kind {
 	case Class:
@@ -50,7 +54,8 @@ func ParseFile(name, text string) ([]Change, []Problem) {
 		return parseLines(text, func(line string) (Change, error) {
 			selector, note := line, ""
 			if at := trailingNote.FindStringIndex(line); at != nil {
-				selector, note = line[:at[0]], line[at[1]:]
+				selector = line[:at[0]]
+				note = line[at[1]:]
 			}
 			return New([]string{kind, selector}, note)
 		})
@@ -60,28 +65,35 @@ func ParseFile(name, text string) ([]Change, []Problem) {
 
 var trailingNote = regexp.MustCompile(`[\s\x{3000}]#`)
 
-// parseModify reads `SELECTOR "FROM" "TO"`, Oinkmaster's `modifysid SELECTOR "FROM" | "TO"`, and `metadata-add SELECTOR KEY VALUE`.
+// parseModify reads `SELECTOR "FROM" "TO"`, Oinkmaster's `modifysid SELECTOR "FROM" | "TO"`, and `metadata-add SELECTOR
+// KEY VALUE`.
 func parseModify(line string) (Change, error) {
-	words, note, err := split(line)
+	words, note, err := splitWords(line)
 	switch {
 	case err != nil:
 		return Change{}, err
 	case len(words) == 5 && words[0] == "modifysid" && words[3] == "|":
 		words = []string{words[1], words[2], words[4]}
 	case len(words) == 4 && words[0] == "metadata-add":
-		words = []string{words[1], `(?P<` + groupName(words[2]) + `>;)\s*\)$`, "; metadata:" + words[2] + " " + words[3] + ";)"}
+		words = []string{
+			words[1],
+			`(?P<` + groupName(words[2]) + `>;)\s*\)$`,
+			"; metadata:" + words[2] + " " + words[3] + ";)",
+		}
 	case len(words) != 3:
 		return Change{}, errors.New(`want: SELECTOR "PATTERN" "REPLACEMENT"`)
 	}
 	return New(append([]string{Modify}, words...), note)
 }
 
-// groupName makes the patterns that add different keys differ, so that one does not replace the other in a list.
+// groupName returns a capture group name that makes the pattern unique for each key, so that overrides that add
+// different keys do not replace each other.
 func groupName(key string) string { return "add_" + notWord.ReplaceAllString(key, "_") }
 
 var (
 	notWord   = regexp.MustCompile(`\W`)
-	classLine = regexp.MustCompile(`^config\s+classification\s*[:：]\s*([\w-]+)\s*[,，]\s*(.+?)\s*[,，]\s*([0-9０-９]+)\s*(#.*)?$`)
+	classLine = regexp.MustCompile(
+		`^config\s+classification\s*[:：]\s*([\w-]+)\s*[,，]\s*(.+?)\s*[,，]\s*([0-9０-９]+)\s*(#.*)?$`)
 )
 
 func parseClass(line string) (Change, error) {
@@ -89,14 +101,15 @@ func parseClass(line string) (Change, error) {
 	if m == nil {
 		return Change{}, errors.New("want: config classification: NAME,DESCRIPTION,PRIORITY")
 	}
-	priority, ok := number(width.Narrow.String(m[3]))
+	priority, ok := parseUint32(width.Narrow.String(m[3]))
 	if !ok || priority < 1 || priority > 255 {
 		return Change{}, fmt.Errorf("the priority is %.20s: want 1 to 255", m[3])
 	}
 	return Change{Action: Class, Selector: strings.ToLower(m[1]), Value: fmt.Sprintf("%s,%d", m[2], priority)}, nil
 }
 
-// classMark begins a line of a rule set that defines a classtype. For Suricata, and for versions that do not know it, it is a comment.
+// classMark begins a line of a rule set that defines a classtype. Suricata, and versions that do not support it, treat
+// the line as a comment.
 const classMark = "#@"
 
 // ClassLines writes a classification.config as lines of a rule set.
@@ -109,11 +122,12 @@ func ClassLines(text string) (string, []Problem) {
 	return b.String(), problems
 }
 
-// Classes gathers the classtypes that rule sets define, then those of the changes; nil when there are none.
+// Classes collects the classtypes that the rule sets define, followed by those of the changes. It returns nil if there
+// are none.
 func Classes(sources []signature.Source, changes []Change) (classes map[string]signature.Class) {
 	add := func(c Change) {
 		i := strings.LastIndexByte(c.Value, ',')
-		priority, _ := number(c.Value[i+1:])
+		priority, _ := parseUint32(c.Value[i+1:])
 		if classes == nil {
 			classes = map[string]signature.Class{}
 		}
@@ -136,10 +150,12 @@ func Classes(sources []signature.Source, changes []Change) (classes map[string]s
 	return classes
 }
 
-// UnknownClasses lists the classtypes of a set that nothing defines. Their rules have priority 3, unless they give their own.
+// UnknownClasses lists the classtypes of a set that nothing defines. Their rules have priority 3, unless they give
+// their own.
 func UnknownClasses(set *signature.Set) (names []string) {
 	set.Rules(func(m *signature.Meta) {
-		if m.Class != "" && strings.EqualFold(m.Category, m.Class) { // the engine gives such a class its name for a description
+		// the engine uses the name of an undefined class as its description
+		if m.Class != "" && strings.EqualFold(m.Category, m.Class) {
 			names = append(names, m.Class)
 		}
 	})
@@ -157,6 +173,8 @@ func UndefinedClasses(text string) []string {
 			fmt.Fprintf(&probes, "alert ip any any -> any any (classtype:%s; sid:%d;)\n", name, len(seen))
 		}
 	}, func(*rule.Problem) {})
-	set, _ := signature.Compile([]signature.Source{{Text: probes.String()}}, signature.Options{Classes: Classes([]signature.Source{{Text: text}}, nil)}) // refusals are told elsewhere
+	// rejected rules are reported elsewhere
+	set, _ := signature.Compile([]signature.Source{{Text: probes.String()}},
+		signature.Options{Classes: Classes([]signature.Source{{Text: text}}, nil)})
 	return UnknownClasses(set)
 }

@@ -11,19 +11,20 @@ import (
 type entry struct {
 	rule          *rule.Rule
 	source        int
-	line, lines   int // where it begins, and how many it takes
+	line, lines   int // first line and number of lines
 	start, end    int // in the source's text, without the last line break
 	file          string
 	gid, sid, rev uint32
 	lower         string
 
-	shipped bool // enabled in the source
-	on      bool
-	silent  bool // disabled, and kept for the bits that it sets
+	enabledInSource bool
+	on              bool
+	silent          bool // disabled, and kept for the bits that it sets
 
-	// Numbers of the changes that decide about it, from 1.
-	switched, level, threshold int
-	modifies                   []int
+	// These are the 1-based numbers of the changes that apply to the rule; 0 means none. switchedBy is the last enable
+	// or disable.
+	switchedBy, level, threshold int
+	modifies                     []int
 }
 
 func (e *entry) option(name string) string {
@@ -40,13 +41,13 @@ func (e *entry) lowered() string {
 
 func (e *entry) id() [2]uint32 { return [2]uint32{e.gid, e.sid} }
 
-// parseRule returns nil for what is not one rule.
+// parseRule returns nil if text is not a rule.
 func parseRule(text string) (parsed *rule.Rule) {
 	rule.Read("", text, func(r *rule.Rule) { parsed = r }, func(*rule.Problem) {})
 	return parsed
 }
 
-// FileLine is the comment that tells from which file the rules behind it are.
+// FileLine returns the comment line that names the file from which the following rules come.
 func FileLine(name string) string {
 	if !strings.HasSuffix(name, ".rules") {
 		name += ".rules"
@@ -54,7 +55,7 @@ func FileLine(name string) string {
 	return "# " + strings.Join(strings.Fields(strings.ToValidUTF8(name, "_")), "_") + "\n"
 }
 
-// FileOf reads a FileLine, without the name of the archive.
+// FileOf parses a FileLine and returns the file name, without the name of the archive.
 func FileOf(line string) (string, bool) {
 	name, ok := strings.CutPrefix(line, "# ")
 	if !ok || !strings.HasSuffix(name, ".rules") || strings.ContainsAny(name, " \t") || strings.Contains(name, "://") {
@@ -63,17 +64,21 @@ func FileOf(line string) (string, bool) {
 	return name[strings.LastIndexByte(name, ':')+1:], true
 }
 
-// entries lists the signatures of a text. Lines are joined as rule.Read joins them.
-func entries(source int, file, text string) (list []*entry) {
-	for at, line := 0, 1; at < len(text); {
-		e := entry{source: source, line: line, start: at}
+// parseEntries lists the signatures of a text. Lines are joined as rule.Read joins them.
+func parseEntries(source int, file, text string) (list []*entry) {
+	for offset, line := 0, 1; offset < len(text); {
+		e := entry{source: source, line: line, start: offset}
 		var joined string
 		for more := true; more; {
-			raw, _, _ := strings.Cut(text[at:], "\n")
-			e.end, at, e.lines = at+len(raw), min(at+len(raw)+1, len(text)), e.lines+1
+			raw, _, _ := strings.Cut(text[offset:], "\n")
+			e.end = offset + len(raw)
+			offset = min(offset+len(raw)+1, len(text))
+			e.lines = e.lines + 1
 			part := strings.TrimRight(raw, " \t\r\f\v")
 			comment := joined == "" && strings.HasPrefix(strings.TrimLeft(part, " \t"), "#")
-			if more = !comment && strings.HasSuffix(part, `\`) && at < len(text) && len(joined) < 64<<10; more {
+			// A trailing backslash continues the line, except in a comment, at the end of the text, or beyond 64 KiB.
+			more = !comment && strings.HasSuffix(part, `\`) && offset < len(text) && len(joined) < 64<<10
+			if more {
 				part = part[:len(part)-1]
 			}
 			joined += part
@@ -86,26 +91,30 @@ func entries(source int, file, text string) (list []*entry) {
 		if !strings.HasSuffix(joined, ")") {
 			continue
 		}
-		if e.rule = parseRule(strings.TrimLeft(joined, "# \t")); e.rule != nil && e.identify() {
-			e.file, e.shipped = file, joined[0] != '#'
-			e.on = e.shipped
+		e.rule = parseRule(strings.TrimLeft(joined, "# \t"))
+		if e.rule != nil && e.readIDs() {
+			e.file = file
+			e.enabledInSource = joined[0] != '#'
+			e.on = e.enabledInSource
 			list = append(list, &e)
 		}
 	}
 	return list
 }
 
-func (e *entry) identify() (ok bool) {
-	if e.gid, ok = number(e.option("gid")); !ok {
+// readIDs sets gid, sid and rev from the rule's options, and reports whether it has a valid sid.
+func (e *entry) readIDs() (ok bool) {
+	e.gid, ok = parseUint32(e.option("gid"))
+	if !ok {
 		e.gid = 1
 	}
-	e.rev, _ = number(e.option("rev"))
-	e.sid, ok = number(e.option("sid"))
+	e.rev, _ = parseUint32(e.option("rev"))
+	e.sid, ok = parseUint32(e.option("sid"))
 	return ok
 }
 
-// bits lists the flowbits, xbits, hostbits and flowints that a rule changes, and those that it tests.
-func bits(r *rule.Rule) (changed, tested []string) {
+// bitsOf lists the flowbits, xbits, hostbits and flowints that a rule changes, and those that it tests.
+func bitsOf(r *rule.Rule) (changed, tested []string) {
 	for _, o := range r.Options {
 		if o.Name != "flowbits" && o.Name != "xbits" && o.Name != "hostbits" && o.Name != "flowint" {
 			continue
@@ -114,31 +123,40 @@ func bits(r *rule.Rule) (changed, tested []string) {
 		if len(words) < 2 {
 			continue
 		}
-		verb, names, space := words[0], words[1], strings.Replace(o.Name, "hostbits", "xbits", 1)
+		verb := words[0]
+		names := words[1]
+		namespace := strings.Replace(o.Name, "hostbits", "xbits", 1)
+		// flowint puts the name before the operation.
 		if o.Name == "flowint" {
 			verb, names = names, verb
 		}
 		into := &tested
-		if slices.Contains([]string{"set", "unset", "toggle", "=", "+", "-"}, strings.ToLower(strings.TrimSpace(verb))) {
+		if slices.Contains([]string{"set", "unset", "toggle", "=", "+", "-"},
+			strings.ToLower(strings.TrimSpace(verb))) {
 			into = &changed
 		}
 		for name := range strings.SplitSeq(names, "|") {
-			*into = append(*into, space+" "+strings.TrimSpace(name))
+			*into = append(*into, namespace+" "+strings.TrimSpace(name))
 		}
 	}
 	return changed, tested
 }
 
-// rewrite writes a rule with another action, without some options and with others at its end.
+// rewrite formats a rule with a new action, dropping the options in without and appending those in with.
 func rewrite(r *rule.Rule, action string, without []string, with ...string) string {
 	var b strings.Builder
 	arrow := [...]string{rule.OneWay: "->", rule.BothWays: "<>", rule.BothInTransaction: "=>"}[r.Direction]
-	b.WriteString(strings.Join([]string{action, r.Proto.Text, r.Src.Text, r.SrcPorts.Text, arrow, r.Dst.Text, r.DstPorts.Text, "("}, " "))
+	b.WriteString(strings.Join([]string{
+		action, r.Proto.Text, r.Src.Text, r.SrcPorts.Text, arrow, r.Dst.Text, r.DstPorts.Text, "(",
+	}, " "))
 	for _, o := range r.Options {
 		if o.Name == "metadata" && slices.Contains(without, severityKey) {
 			items := strings.Split(rule.Unquote(o.Value), ",")
-			items = slices.DeleteFunc(items, func(item string) bool { return strings.HasPrefix(strings.TrimSpace(item), severityKey+" ") })
-			if o.Value = strings.TrimSpace(strings.Join(items, ",")); o.Value == "" {
+			items = slices.DeleteFunc(items, func(item string) bool {
+				return strings.HasPrefix(strings.TrimSpace(item), severityKey+" ")
+			})
+			o.Value = strings.TrimSpace(strings.Join(items, ","))
+			if o.Value == "" {
 				continue
 			}
 		}

@@ -15,7 +15,7 @@ import (
 	sigmarule "fengsui/analyze/sigma/rule"
 )
 
-// selector has one of its fields set.
+// selector selects rules. Exactly one of its fields is set.
 type selector struct {
 	ids     []idRange // single ids, which are looked up
 	matches func(*entry) bool
@@ -24,21 +24,26 @@ type selector struct {
 
 type idRange struct{ gid, first, last, rev uint32 }
 
-func (r idRange) holds(e *entry) bool {
+func (r idRange) contains(e *entry) bool {
 	return e.gid == r.gid && e.sid >= r.first && e.sid <= r.last && (r.rev == 0 || e.rev == r.rev)
 }
 
 var uuidForm = regexp.MustCompile(`^(?i)[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
 
-// parseSelector also returns the selector as it is stored.
+// parseSelector parses a selector, and also returns its canonical form for storage.
 func parseSelector(text string) (s selector, stored string, err error) {
 	text = strings.TrimSpace(text)
 	if uuidForm.MatchString(text) {
 		text = "sigma:" + text
 	}
 	if ids, stored, ok := parseIDs(text); ok {
+		// Ranges cannot be looked up by id, so they are tried on every rule.
 		if slices.ContainsFunc(ids, func(r idRange) bool { return r.first != r.last }) {
-			return selector{matches: func(e *entry) bool { return slices.ContainsFunc(ids, func(r idRange) bool { return r.holds(e) }) }}, stored, nil
+			return selector{
+				matches: func(e *entry) bool {
+					return slices.ContainsFunc(ids, func(r idRange) bool { return r.contains(e) })
+				},
+			}, stored, nil
 		}
 		return selector{ids: ids}, stored, nil
 	}
@@ -56,19 +61,21 @@ func parseSelector(text string) (s selector, stored string, err error) {
 	case by == "group" && value != "":
 		s.matches, err = fileMatcher(value, groupNames)
 	case (by == "classtype" || by == "class") && value != "":
-		s.matches, stored = func(e *entry) bool { return strings.EqualFold(e.option("classtype"), value) }, "classtype:"+value
+		s.matches = func(e *entry) bool { return strings.EqualFold(e.option("classtype"), value) }
+		stored = "classtype:" + value
 	case by == "metadata" && len(strings.Fields(value)) >= 2:
 		s.matches = metadataMatcher(value)
 	case strings.HasSuffix(text, ".rules") && value == "":
 		s.matches, err = fileMatcher(text, groupNames)
 		stored = text
 	default:
-		err = fmt.Errorf("%.80q selects no rules: want ids such as 2019401, group:FILE, classtype:NAME, metadata:KEY VALUE, re:PATTERN, sigma:ID or *", text)
+		err = fmt.Errorf("%.80q selects no rules: want ids such as 2019401, group:FILE, classtype:NAME, metadata:KEY VALUE, re:PATTERN, sigma:ID or *",
+			text)
 	}
 	return s, stored, err
 }
 
-// cutSelector cuts at the first colon, which may be a Chinese one.
+// cutSelector splits at the first colon, which may be full-width.
 func cutSelector(text string) (by, value string) {
 	i := strings.IndexAny(text, ":：")
 	if i < 0 {
@@ -81,7 +88,7 @@ func cutSelector(text string) (by, value string) {
 	return strings.ToLower(strings.TrimSpace(text[:i])), strings.TrimSpace(value)
 }
 
-func number(text string) (uint32, bool) {
+func parseUint32(text string) (uint32, bool) {
 	n, err := strconv.ParseUint(strings.TrimSpace(text), 10, 32)
 	return uint32(n), err == nil
 }
@@ -89,7 +96,8 @@ func number(text string) (uint32, bool) {
 // parseIDs reads [gid:]sid[:rev] and [gid:]sid-[gid:]sid, with commas between them.
 func parseIDs(text string) (ids []idRange, stored string, ok bool) {
 	var written []string
-	text = strings.NewReplacer(": ", ":", " :", ":", " - ", "-").Replace(width.Narrow.String(strings.ReplaceAll(text, "、", ",")))
+	text = strings.NewReplacer(": ", ":", " :", ":", " - ",
+		"-").Replace(width.Narrow.String(strings.ReplaceAll(text, "、", ",")))
 	for _, item := range strings.Fields(strings.ReplaceAll(text, ",", " ")) {
 		item = strings.TrimPrefix(item, "sid:")
 		from, to, isRange := strings.Cut(item, "-")
@@ -97,19 +105,23 @@ func parseIDs(text string) (ids []idRange, stored string, ok bool) {
 		if isRange && ok {
 			var end idRange
 			end, ok = parseID(to)
-			r.last, ok = end.first, ok && end.first >= r.first && r.rev == 0
+			r.last = end.first
+			ok = ok && end.first >= r.first && r.rev == 0
 		}
 		if !ok {
 			return nil, "", false
 		}
+		// The canonical form omits the default gid.
 		if r.gid == 1 && r.rev == 0 && !isRange {
 			item = strconv.FormatUint(uint64(r.first), 10)
 		}
-		ids, written = append(ids, r), append(written, item)
+		ids = append(ids, r)
+		written = append(written, item)
 	}
 	return ids, strings.Join(written, ","), len(ids) > 0
 }
 
+// parseID parses sid, gid:sid or gid:sid:rev. The default gid is 1.
 func parseID(text string) (r idRange, ok bool) {
 	parts := strings.Split(text, ":")
 	if len(parts) == 1 {
@@ -119,7 +131,9 @@ func parseID(text string) (r idRange, ok bool) {
 		return r, false
 	}
 	for i, part := range parts {
-		if *[]*uint32{&r.gid, &r.first, &r.rev}[i], ok = number(part); !ok {
+		// The parts are, in order, the gid, the sid and the rev.
+		*[]*uint32{&r.gid, &r.first, &r.rev}[i], ok = parseUint32(part)
+		if !ok {
 			return r, false
 		}
 	}
@@ -132,12 +146,13 @@ func textMatcher(pattern string) (func(*entry) bool, error) {
 	if err != nil {
 		return nil, fmt.Errorf("re (RE2 syntax): %w", err)
 	}
-	needed := neededText(pattern)
+	needed := requiredLiteral(pattern)
 	return func(e *entry) bool { return strings.Contains(e.lowered(), needed) && re.MatchString(e.rule.Text) }, nil
 }
 
-// neededText is a text that every match holds, in lower case. Looking for it first spares most rules the regular expression.
-func neededText(pattern string) (longest string) {
+// requiredLiteral returns a string, in lower case, that every match contains. Checking it first avoids running the
+// regular expression on most rules.
+func requiredLiteral(pattern string) (longest string) {
 	tree, err := syntax.Parse(pattern, syntax.Perl)
 	if err != nil {
 		return ""
@@ -154,16 +169,18 @@ func neededText(pattern string) (longest string) {
 	return strings.ToLower(longest)
 }
 
-// glob compiles a pattern as fnmatch reads it: * also passes slashes.
+// glob compiles a pattern with the rules of fnmatch: * also matches slashes.
 func glob(pattern string) (*regexp.Regexp, error) {
-	expr := strings.NewReplacer(`\*`, ".*", `\?`, ".", `\[!`, "[^", `\[`, "[", `\]`, "]").Replace(regexp.QuoteMeta(pattern))
+	expr := strings.NewReplacer(`\*`, ".*", `\?`, ".", `\[!`, "[^", `\[`, "[", `\]`,
+		"]").Replace(regexp.QuoteMeta(pattern))
 	re, err := regexp.Compile("(?i)^" + expr + "$")
 	if err != nil {
-		return nil, fmt.Errorf("%.80q is no pattern of names", pattern)
+		return nil, fmt.Errorf("%.80q is not a valid name pattern", pattern)
 	}
 	return re, nil
 }
 
+// groupNames returns the names by which group: selects a file: its base name with and without the extension.
 func groupNames(file string) []string {
 	base := path.Base(file)
 	return []string{base, strings.TrimSuffix(base, path.Ext(base))}
@@ -209,7 +226,8 @@ func sigmaMatcher(text string) (func(*sigmarule.Rule) bool, error) {
 		"group":    sigmaGroups,
 	}[by]
 	if !known {
-		names, value = func(r *sigmarule.Rule) []string { return []string{r.ID, r.Name, r.Title} }, text
+		names = func(r *sigmarule.Rule) []string { return []string{r.ID, r.Name, r.Title} }
+		value = text
 	}
 	if value == "" {
 		return nil, errors.New("sigma:" + by + " needs a value, such as sigma:product:windows")
@@ -220,13 +238,15 @@ func sigmaMatcher(text string) (func(*sigmarule.Rule) bool, error) {
 	}, err
 }
 
-// sigmaGroups lists the folders of a rule, each alone and with those around it, and its file.
+// sigmaGroups lists the names by which a rule can be selected as a group: its file, and every contiguous run of folders
+// in its path.
 func sigmaGroups(r *sigmarule.Rule) []string {
 	file := r.File
-	if _, inner, ok := strings.Cut(file, ": "); ok { // behind the name of its document
+	if _, inner, ok := strings.Cut(file, ": "); ok { // the path follows the name of its document
 		file = inner
 	}
-	names, parts := groupNames(file), strings.Split(path.Dir(file), "/")
+	names := groupNames(file)
+	parts := strings.Split(path.Dir(file), "/")
 	for i := range parts {
 		for j := i + 1; j <= len(parts); j++ {
 			names = append(names, strings.Join(parts[i:j], "/"))

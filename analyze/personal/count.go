@@ -8,10 +8,10 @@ import (
 	"strings"
 )
 
-// Tally is how many different numbers of each kind a text holds.
+// Tally holds the number of distinct identifiers of each kind in a text.
 type Tally map[Kind]int
 
-// People is how many are concerned at least.
+// People returns a lower bound on the number of people affected.
 func (t Tally) People() (n int) {
 	for _, count := range t {
 		n = max(n, count)
@@ -19,10 +19,11 @@ func (t Tally) People() (n int) {
 	return n
 }
 
-// Serious is false for what notices print on purpose, the phones of a few contacts, and true for anything more.
+// Serious reports whether the tally holds more than the phone numbers of a few contacts, which notices publish on
+// purpose.
 func (t Tally) Serious() bool { return t[Identity]+t[Card]+t[Passport] > 0 || t[Phone] >= listMin }
 
-// String is like "identity 3, phone 2".
+// String returns a text such as "identity 3, phone 2".
 func (t Tally) String() string {
 	var parts []string
 	for _, k := range slices.Sorted(maps.Keys(t)) {
@@ -39,8 +40,8 @@ func Count(hits []Hit) Tally {
 }
 
 const (
-	pieceSize = 256 << 10
-	seenMax   = 100_000 // beyond so many, a number that comes again may be counted again
+	chunkSize = 256 << 10
+	seenMax   = 100_000 // beyond this, a repeated number may be counted twice
 )
 
 // Counter tallies the UTF-8 text that is written to it, in bounded memory. The zero value is ready.
@@ -54,17 +55,18 @@ type Counter struct {
 
 // Write never fails.
 func (c *Counter) Write(p []byte) (int, error) {
-	for piece := range slices.Chunk(p, pieceSize) {
-		// As much again stays behind, so that the last piece is never too short for its columns to be judged.
-		if c.pending = append(c.pending, piece...); len(c.pending) >= 2*pieceSize {
-			c.search(cut(c.pending[:len(c.pending)-pieceSize]))
+	for piece := range slices.Chunk(p, chunkSize) {
+		// One chunk stays buffered, so that the last chunk is never too short for its columns to be evaluated.
+		c.pending = append(c.pending, piece...)
+		if len(c.pending) >= 2*chunkSize {
+			c.consume(splitPoint(c.pending[:len(c.pending)-chunkSize]))
 		}
 	}
 	return len(p), nil
 }
 
-// cut finds a place near the end of a text that parts no number from its label.
-func cut(text []byte) int {
+// splitPoint returns an offset near the end of text that does not separate a number from its label.
+func splitPoint(text []byte) int {
 	for _, mark := range []string{"\n", "。", ",", " "} {
 		if i := bytes.LastIndex(text, []byte(mark)); i > len(text)/2 {
 			return i + len(mark)
@@ -73,13 +75,14 @@ func cut(text []byte) int {
 	return len(text)
 }
 
-// Tally ends the text and returns what it held.
+// Tally processes the remaining text and returns the counts.
 func (c *Counter) Tally() Tally {
-	c.search(len(c.pending))
+	c.consume(len(c.pending))
 	return c.tally
 }
 
-func (c *Counter) search(size int) {
+// consume counts the identifiers in the first size bytes of pending, and removes those bytes.
+func (c *Counter) consume(size int) {
 	c.hits = c.finder.find(c.hits[:0], c.pending[:size])
 	c.add(c.hits)
 	c.pending = slices.Delete(c.pending, 0, size)
@@ -87,13 +90,15 @@ func (c *Counter) search(size int) {
 
 func (c *Counter) add(hits []Hit) {
 	if c.tally == nil && len(hits) > 0 {
-		c.tally, c.seen = Tally{}, map[string]bool{}
+		c.tally = Tally{}
+		c.seen = map[string]bool{}
 	}
 	for _, h := range hits {
 		if c.seen[h.Value] {
 			continue
 		}
-		if c.tally[h.Kind]++; len(c.seen) < seenMax {
+		c.tally[h.Kind]++
+		if len(c.seen) < seenMax {
 			c.seen[h.Value] = true
 		}
 	}

@@ -5,17 +5,18 @@ import (
 	"strings"
 )
 
-// Hit is somebody's number in a text.
+// Hit is a personal identifier found in a text.
 type Hit struct {
 	Kind     Kind
 	From, To int
-	Value    string // in clear, without spaces or the country's code: Mask it before it is kept
+	Value    string // cleartext, without spaces or country code; Mask it before storing
 }
 
-// Find returns the numbers of people in UTF-8 text, in order.
+// Find returns the personal identifiers in UTF-8 text, in order.
 func Find(text []byte) []Hit { return new(finder).find(nil, text) }
 
-// Redact returns text in which all that has the form of somebody's number is masked, whatever its context: for excerpts that are kept or shown.
+// Redact masks every number that has the format of a personal identifier, regardless of context. Use it for excerpts
+// that are stored or displayed.
 func Redact(text string) string {
 	b := []byte(text)
 	for n, ok := nextNumber(b, 0); ok; n, ok = nextNumber(b, n.to) {
@@ -27,71 +28,79 @@ func Redact(text string) string {
 }
 
 const (
-	cellsMax   = 256 // a longer line is no row of a table
-	headingGap = 3   // lines above the first number in which the heading is looked for
-	nameReach  = 48  // bytes on both sides of a number
-	listMin    = 5   // numbers that make a list
+	cellsMax     = 256 // a line with more is not a table row
+	headingGap   = 3   // lines above the first number that are searched for a heading
+	nameDistance = 48  // bytes searched for a name on each side of a number
+	listMin      = 5   // numbers that make a list
 )
 
-// finder keeps the heading of a table from one piece of a text to the next.
+// finder holds the search state. It keeps a table's heading from one chunk of a text to the next.
 type finder struct {
 	heading    []Kind
-	cells      []int // where those of the present line end
+	cells      []int // end offsets of the current line's cells
 	columns    map[columnKey]*column
 	candidates []candidate
 }
 
-// columnKey tells apart the numbers that are judged together.
+// columnKey identifies a column: a set of numbers that are evaluated together, because they have the same cell index,
+// length and label. cell is -1 for a number that does not begin a table cell.
 type columnKey struct {
 	cell, size int
-	said       Kind
+	label      Kind
 }
 
 type column struct {
-	all, formed, counting int
-	last                  number
+	all, wellFormed, sequential int
+	last                        number
 }
 
-// add notes a number, and whether it differs from the one before only at its end, as those of a counter do.
-func (c *column) add(n number, formed bool) {
+// add records a number, and whether it differs from the previous one only in its last digits, as serial numbers do.
+func (c *column) add(n number, wellFormed bool) {
 	c.all++
-	if formed {
-		c.formed++
+	if wellFormed {
+		c.wellFormed++
 	}
 	if bytes.HasPrefix(c.last.bytes(), n.digits[:n.size-2]) {
-		c.counting++
+		c.sequential++
 	}
 	c.last = n
 }
 
-func (c *column) random() bool { return c.all >= listMin && c.formed*2 < c.all }
+// isRandom reports whether fewer than half of the numbers have an identifier's format, which suggests that those have
+// it by chance.
+func (c *column) isRandom() bool { return c.all >= listMin && c.wellFormed*2 < c.all }
 
-func (c *column) list() bool {
-	return c.formed >= listMin && c.formed*10 >= c.all*9 && c.counting*2 < c.all
+// isList reports whether at least 90% of the numbers have an identifier's format, and most are not sequential.
+func (c *column) isList() bool {
+	return c.wellFormed >= listMin && c.wellFormed*10 >= c.all*9 && c.sequential*2 < c.all
 }
 
+// candidate is a number with an identifier's format. Its context decides whether it becomes a Hit.
 type candidate struct {
 	number
-	kind   Kind
-	called bool // by the name of its kind
-	column *column
+	kind     Kind
+	labelled bool // its label names its kind
+	column   *column
 }
 
 func (f *finder) find(hits []Hit, text []byte) []Hit {
-	f.candidates, f.columns = f.candidates[:0], nil
-	for done := 0; ; {
-		n, ok := nextNumber(text, done)
+	f.candidates = f.candidates[:0]
+	f.columns = nil
+	for scanned := 0; ; {
+		n, ok := nextNumber(text, scanned)
 		if !ok {
 			break
 		}
-		from, to := lineAround(text, done, n.from, len(text))
+		from, to := lineAround(text, scanned, n.from, len(text))
 		f.cells = cellEnds(f.cells[:0], text[from:to])
-		f.seekHeading(text[done:from])
-		f.line(text[:to], done, from, n)
-		done = to
+		f.seekHeading(text[scanned:from])
+		f.scanLine(text[:to], scanned, from, n)
+		scanned = to
 	}
 	for _, c := range f.candidates {
-		if !c.column.random() && (c.called || c.column.list() || named(text, c.number)) {
+		// Outside a random-looking column, a number counts if its label names its kind, if it is part of a list, or if
+		// a person's name is nearby.
+		if !c.column.isRandom() && (c.labelled || c.column.isList() || hasNameNearby(text, c.number)) {
 			hits = append(hits, Hit{c.kind, c.from, c.to, strings.ToUpper(string(c.bytes()))})
 		}
 	}
@@ -106,60 +115,72 @@ func lineAround(text []byte, from, at, to int) (int, int) {
 	return from + 1 + bytes.LastIndexByte(text[from:at], '\n'), to
 }
 
-func named(text []byte, n number) bool {
-	from, to := lineAround(text, max(0, n.from-nameReach), n.from, min(len(text), n.to+nameReach))
+func hasNameNearby(text []byte, n number) bool {
+	from, to := lineAround(text, max(0, n.from-nameDistance), n.from, min(len(text), n.to+nameDistance))
 	return hasName(text[from:to])
 }
 
-// line judges the numbers of the last line of text, which begins at start. The first is n; labels are looked for from done on.
-func (f *finder) line(text []byte, done, start int, n number) {
-	var said, last Kind
+// scanLine evaluates the numbers on the last line of text, which begins at start. n is the first of them. The search
+// for a label begins at the offset scanned.
+func (f *finder) scanLine(text []byte, scanned, start int, n number) {
+	var label, previousKind Kind
 	cell, cellStart := 0, start
-	for ok := true; ok; n, ok = nextNumber(text, done) {
+	for ok := true; ok; n, ok = nextNumber(text, scanned) {
 		for ; cell < len(f.cells) && start+f.cells[cell] <= n.from; cell++ {
 			cellStart = start + f.cells[cell]
 		}
 		key := columnKey{cell: -1, size: n.size}
+		// The number begins its cell if only separators, quotes and signs precede it there.
 		if cell < len(f.cells) && len(bytes.TrimLeft(text[cellStart:n.from], " \t,|\"'=+")) == 0 {
 			key.cell = cell
 		}
-		kind, faint := formOf(n.bytes())
+		// A weak format is so common that the number counts only if its label names the kind.
+		kind, weak := formOf(n.bytes())
 		switch {
+		// The table's heading labels this cell.
 		case key.cell >= 0 && len(f.heading) == len(f.cells) && f.heading[cell] != "":
-			said = f.heading[cell]
-		case done > start && n.from-done <= len(`", "`) && (kind == last || said == other): // 手机：138…、139…
+			label = f.heading[cell]
+		case scanned > start && n.from-scanned <= len(`", "`) && (kind == previousKind || label == otherLabel):
+			// a number directly after another keeps its label, as in "phone: 138…, 139…"
 		default:
-			said = says(labelIn(text[done:n.from]))
+			label = labelKind(labelIn(text[scanned:n.from]))
 		}
-		key.said, done, last = said, n.to, kind
-		f.note(key, n, kind, faint)
+		key.label = label
+		scanned = n.to
+		previousKind = kind
+		f.addNumber(key, n, kind, weak)
 	}
 }
 
-func (f *finder) note(key columnKey, n number, kind Kind, faint bool) {
-	if key.said == other || key.said == published || n.digits[0] == '0' { // landlines among mobile phones do not make a column random
+func (f *finder) addNumber(key columnKey, n number, kind Kind, weak bool) {
+	// Skip numbers that are labelled as not personal. Skip landlines too, which begin with 0, so that they do not make
+	// a column of mobile phones look random.
+	if key.label == otherLabel || key.label == publishedLabel || n.digits[0] == '0' {
 		return
 	}
 	c := f.columns[key]
 	if c == nil {
-		if c = new(column); f.columns == nil {
+		c = new(column)
+		if f.columns == nil {
 			f.columns = map[columnKey]*column{}
 		}
 		f.columns[key] = c
 	}
-	// People log in with their phone or identity card, and "cardNo" is either card.
-	called := key.said == kind || key.said == Card && !faint || key.said == Identity && kind == Passport
-	formed := kind != "" && (called || !faint)
-	c.add(n, formed)
-	if formed && (key.said != vague || kind == Identity) {
-		f.candidates = append(f.candidates, candidate{n, kind, called, c})
+	// An account number may be a phone or identity number, and "cardNo" may mean either card.
+	labelled := key.label == kind || key.label == Card && !weak || key.label == Identity && kind == Passport
+	wellFormed := kind != "" && (labelled || !weak)
+	c.add(n, wellFormed)
+	// Under a vague label such as "id", only an identity card number counts.
+	if wellFormed && (key.label != vagueLabel || kind == Identity) {
+		f.candidates = append(f.candidates, candidate{n, kind, labelled, c})
 	}
 }
 
-// seekHeading looks among the last lines of above for one that names the cells of the present line.
+// seekHeading searches the last lines of above for a heading that names the cells of the current line.
 func (f *finder) seekHeading(above []byte) {
 	for range headingGap {
-		if above = bytes.TrimRight(above, "\r\n"); len(above) == 0 {
+		above = bytes.TrimRight(above, "\r\n")
+		if len(above) == 0 {
 			return
 		}
 		start := 1 + bytes.LastIndexByte(above, '\n')
@@ -171,37 +192,45 @@ func (f *finder) seekHeading(above []byte) {
 	}
 }
 
+// headingOf returns the kind that each cell of line names. It returns nil if line has a different number of cells, or
+// if no cell is a label.
 func headingOf(line []byte, cells int) (heading []Kind) {
-	var room [cellsMax]int
-	ends, from := cellEnds(room[:0], line), 0
+	var buf [cellsMax]int
+	ends, from := cellEnds(buf[:0], line), 0
 	if len(ends) != cells {
 		return nil
 	}
 	for i, to := range ends {
 		cell := bytes.TrimSpace(line[from:to])
-		if from = to; len(cell) > labelMax {
+		from = to
+		if len(cell) > labelMax {
 			continue
 		}
-		if said := says(cell); said != "" {
+		if label := labelKind(cell); label != "" {
 			if heading == nil {
 				heading = make([]Kind, cells)
 			}
-			heading[i] = said
+			heading[i] = label
 		}
 	}
 	return heading
 }
 
-// cellEnds cuts a line at its tabs; one without, at commas and bars outside quotes; one without those, at spaces that do not group digits.
+// cellEnds appends the end offsets of a line's cells. It splits at tabs; without tabs, at commas and bars outside
+// quotes; and without those, at spaces that do not group digits.
 func cellEnds(ends []int, line []byte) []int {
 	line = bytes.TrimRight(line, " \r")
-	tabs, marks, quoted := bytes.IndexByte(line, '\t') >= 0, bytes.ContainsAny(line, ",|"), false
+	hasTabs := bytes.IndexByte(line, '\t') >= 0
+	hasCommaOrBar := bytes.ContainsAny(line, ",|")
+	quoted := false
 	for i, c := range line {
 		switch {
 		case c == '"':
 			quoted = !quoted
-		case c == '\t', !tabs && !quoted && (c == ',' || c == '|'), c == ' ' && !tabs && !marks && i > 0 && line[i-1] != ' ' && !groups(line, i):
-			if ends = append(ends, i); len(ends) == cellsMax {
+		case c == '\t', !hasTabs && !quoted && (c == ',' || c == '|'),
+			c == ' ' && !hasTabs && !hasCommaOrBar && i > 0 && line[i-1] != ' ' && !isDigitSeparator(line, i):
+			ends = append(ends, i)
+			if len(ends) == cellsMax {
 				return ends[:0]
 			}
 		}
@@ -209,8 +238,8 @@ func cellEnds(ends []int, line []byte) []int {
 	return append(ends, len(line))
 }
 
-// groups tells that the space at i stands between a digit and three or four more.
-func groups(line []byte, i int) bool {
+// isDigitSeparator reports whether the space at i is between a digit and a group of three or four more.
+func isDigitSeparator(line []byte, i int) bool {
 	size := endOfDigits(line, i+1) - i - 1
-	return digit(line[i-1]) && (size == 3 || size == 4)
+	return isDigit(line[i-1]) && (size == 3 || size == 4)
 }

@@ -8,41 +8,46 @@ import (
 	"unicode/utf8"
 )
 
-// What a label may say beside the kinds.
+// Pseudo-kinds that a label may have besides the real ones.
 const (
-	other     Kind = "other"     // the number of a thing
-	vague     Kind = "vague"     // the same, unless another word says better: 编号, but 身份证编号
-	published Kind = "published" // an office's own or an example, whatever else is said
+	otherLabel Kind = "other" // the number identifies a thing, not a person
+	// like otherLabel, unless another word is more specific: 编号 (number), but 身份证编号 (ID card number)
+	vagueLabel     Kind = "vague"
+	publishedLabel Kind = "published" // an office's number or an example; overrides all other words
 )
 
-type word struct {
+type labelWord struct {
 	text []byte
-	says Kind
+	kind Kind
 }
 
-// wordsByEnd holds the words of labels under their last byte.
-var wordsByEnd = sync.OnceValue(func() *[256][]word {
-	var table [256][]word
+// wordsByEnd returns the words that occur in labels, indexed by their last byte. A label is the text that names a
+// number, such as a column heading.
+var wordsByEnd = sync.OnceValue(func() *[256][]labelWord {
+	var table [256][]labelWord
 	for _, list := range []struct {
-		says  Kind
+		kind  Kind
 		words string
 	}{
 		{Identity, "身份证,身份號,身份證,身份号,证件,社会保障号,社保号,id card,idcard,idcardno,id no,idno,id num,idnum,id number,idnumber,identity,national id,citizen id,cert no,certno," +
 			"驾驶证,残疾证,残疾人证,sfz,sfzh,sfzhm,sfzjh,gmsfhm,zjh,zjhm,aac002,aac147"},
-		{Phone, "手机,手機,电话,電話,联系方式,联系号码,phone,phones,phoneno,phonenumber,telephone,cellphone,mobile,mobiles,mobilephone,tel,cell,msisdn,contact,sjh,sjhm,lxdh,lxfs,dhhm,aae005"},
+		{
+			Phone,
+			"手机,手機,电话,電話,联系方式,联系号码,phone,phones,phoneno,phonenumber,telephone,cellphone,mobile,mobiles,mobilephone,tel,cell,msisdn,contact,sjh,sjhm,lxdh,lxfs,dhhm,aae005",
+		},
 		{Card, "银行卡,銀行卡,卡号,信用卡,借记卡,储蓄卡,一卡通,账号,帐号,账户,card,cardno,bankcard,bank,account,acct,pan,yhk,yhkh,yhzh,aae010"},
 		{Passport, "护照,護照,passport,hzhm"},
-		{other, "订单,单号,流水,运单,快递,序列,批次,条码,条形码,发票,合同,文号,索引号,受理号,办件,税号,注册号,许可证,时间戳,金额,总额,校验,随机,准考证,考号,考生号,学号,工号,报名号,证书号," +
+		{otherLabel, "订单,单号,流水,运单,快递,序列,批次,条码,条形码,发票,合同,文号,索引号,受理号,办件,税号,注册号,许可证,时间戳,金额,总额,校验,随机,准考证,考号,考生号,学号,工号,报名号,证书号," +
 			"order,orderid,orderno,serial,sn,tracking,trace,traceid,transaction,txn,trade,invoice,batch,barcode,imei,iccid,timestamp,time,ts,nonce,seq,amount,size,bytes,random,lsh,ddh"},
-		{vague, "编号,编码,代码,序号,id,ids,no,code,key,ref,uid"},
-		{published, "示例,例如,样例,格式,热线,咨询电话,举报电话,投诉电话,监督电话,值班,客服,办公电话,服务电话,传真,对公,专户,example,placeholder,hotline,fax"},
+		{vagueLabel, "编号,编码,代码,序号,id,ids,no,code,key,ref,uid"},
+		{publishedLabel, "示例,例如,样例,格式,热线,咨询电话,举报电话,投诉电话,监督电话,值班,客服,办公电话,服务电话,传真,对公,专户,example,placeholder,hotline,fax"},
 	} {
 		for text := range strings.SplitSeq(list.words, ",") {
 			end := text[len(text)-1]
 			if end < utf8.RuneSelf {
-				text = " " + text // there is no "tel" in "hotel"
+				text = " " + text // match only at the start of a word, so that "hotel" does not match "tel"
 			}
-			table[end] = append(table[end], word{[]byte(text), list.says})
+			table[end] = append(table[end], labelWord{[]byte(text), list.kind})
 		}
 	}
 	return &table
@@ -50,27 +55,33 @@ var wordsByEnd = sync.OnceValue(func() *[256][]word {
 
 const labelMax = 60 // bytes: twenty characters
 
-// AppendWords appends a name in small letters with a space before each of its words: userIDCard and user_id_card become " user id card".
-// Forms stretch short labels, so 姓 名 is one word.
+// AppendWords appends a name in lower case with a space before each of its words: userIDCard and user_id_card become "
+// user id card". Forms pad short labels with spaces, so 姓 名 is one word.
 func AppendWords(dst, name []byte) []byte {
 	upper := func(i int) bool { return i < len(name) && name[i]-'A' < 26 }
 	lower := func(i int) bool { return i < len(name) && name[i]-'a' < 26 }
 	for i := 0; i < len(name); i++ {
 		c := name[i]
+		// Skip white space after a non-ASCII character. If another non-ASCII character follows, it continues the word.
 		if i > 0 && name[i-1] >= utf8.RuneSelf && (c == ' ' || c == "\u3000"[0] || c == "\u00a0"[0]) {
 			if rest := bytes.TrimLeftFunc(name[i:], unicode.IsSpace); len(rest) < len(name)-i {
-				if i = len(name) - len(rest) - 1; len(rest) > 0 && rest[0] >= utf8.RuneSelf {
-					dst, i = append(dst, rest[0]), i+1
+				i = len(name) - len(rest) - 1
+				if len(rest) > 0 && rest[0] >= utf8.RuneSelf {
+					dst = append(dst, rest[0])
+					i = i + 1
 				}
 				continue
 			}
 		}
-		wide := c >= utf8.RuneSelf
-		if !wide && !letter(c) && !digit(c) {
+		nonASCII := c >= utf8.RuneSelf
+		if !nonASCII && !isLetter(c) && !isDigit(c) {
 			continue
 		}
 		switch {
-		case i == 0, wide != (name[i-1] >= utf8.RuneSelf), !wide && !letter(name[i-1]) && !digit(name[i-1]), upper(i) && (lower(i-1) || lower(i+1)):
+		// A word begins at the start, between ASCII and non-ASCII text, after a separator, and at a camel-case
+		// boundary.
+		case i == 0, nonASCII != (name[i-1] >= utf8.RuneSelf), !nonASCII && !isLetter(name[i-1]) && !isDigit(name[i-1]),
+			upper(i) && (lower(i-1) || lower(i+1)):
 			dst = append(dst, ' ')
 		}
 		if upper(i) {
@@ -81,24 +92,29 @@ func AppendWords(dst, name []byte) []byte {
 	return dst
 }
 
-// says reads a label. Its last telling word counts: order_phone is a phone, 手机订单号 an order.
-func says(label []byte) (said Kind) {
-	var room [2 * labelMax]byte
-	text, table := AppendWords(room[:0], label), wordsByEnd()
+// labelKind returns the kind that a label names. The last significant word wins: order_phone is a phone, and 手机订单号
+// (phone order number) is an order.
+func labelKind(label []byte) (kind Kind) {
+	var buf [2 * labelMax]byte
+	text := AppendWords(buf[:0], label)
+	table := wordsByEnd()
 	for end := len(text); end > 0; end-- {
-		if end < len(text) && (letter(text[end]) || !utf8.RuneStart(text[end])) {
+		// A word cannot end before an ASCII letter or within a character.
+		if end < len(text) && (isLetter(text[end]) || !utf8.RuneStart(text[end])) {
 			continue
 		}
 		for _, w := range table[text[end-1]] {
-			if (said == "" || said == vague || w.says == published) && bytes.HasSuffix(text[:end], w.text) {
-				said = w.says
+			// The text is scanned backwards, so an earlier word replaces the result only if that is vague, or if the
+			// word marks a published number.
+			if (kind == "" || kind == vagueLabel || w.kind == publishedLabel) && bytes.HasSuffix(text[:end], w.text) {
+				kind = w.kind
 			}
 		}
 	}
-	return said
+	return kind
 }
 
-// labelIn returns the last phrase of what stands before a number.
+// labelIn returns the last phrase of the text before a number.
 func labelIn(before []byte) []byte {
 	before = bytes.TrimRight(before, " \t\r\n,|\"'")
 	before = before[max(0, len(before)-labelMax):]
@@ -111,9 +127,9 @@ func labelIn(before []byte) []byte {
 	}):]
 }
 
-// hasName tells whether one of the words of a text may be a person's name.
+// hasName reports whether any word of a text may be a person's name.
 func hasName(text []byte) bool {
-	for w := range bytes.FieldsFuncSeq(text, outsideName) {
+	for w := range bytes.FieldsFuncSeq(text, isNonNameRune) {
 		if IsName(w) || IsName(afterRole(w)) {
 			return true
 		}
@@ -121,9 +137,12 @@ func hasName(text []byte) bool {
 	return false
 }
 
-// afterRole returns what follows a word such as 当事人, which papers join to the name without a space.
+// afterRole returns the text after a role such as 当事人 (party to a case), which official documents join to the name
+// without a space.
 func afterRole(word []byte) []byte {
-	for _, role := range []string{"当事人", "申请人", "执行人", "代表人", "负责人", "监护人", "权利人", "被告人", "被告", "原告", "经营者", "户主", "村民", "居民", "患者", "姓名"} {
+	for _, role := range []string{
+		"当事人", "申请人", "执行人", "代表人", "负责人", "监护人", "权利人", "被告人", "被告", "原告", "经营者", "户主", "村民", "居民", "患者", "姓名",
+	} {
 		if _, name, ok := bytes.Cut(word, []byte(role)); ok {
 			return name
 		}

@@ -7,22 +7,22 @@ const (
 	digitsMax = 20
 )
 
-// number is a long run of digits that stands for itself, or a passport's letters and digits.
+// number is a long standalone run of digits, or a passport's letters and digits.
 type number struct {
 	from, to int
 	size     int
-	digits   [digitsMax]byte // without what groups them, and without the country's code
+	digits   [digitsMax]byte // without separators and country code
 }
 
 func (n *number) bytes() []byte { return n.digits[:n.size] }
 
-// groupings are how people write long numbers, the longest first. Never written.
+// groupings are the usual digit groups of long numbers, longest first. It is read-only.
 var groupings = [][]int{{4, 4, 4, 4, 3}, {4, 4, 4, 4}, {6, 4, 4, 4}, {6, 8, 4}, {3, 4, 4}, {6, 13}}
 
-// nextNumber finds the first number at or after a place.
+// nextNumber finds the first number at or after the offset at.
 func nextNumber(text []byte, at int) (n number, ok bool) {
 	for ; at < len(text); at++ {
-		if !digit(text[at]) {
+		if !isDigit(text[at]) {
 			continue
 		}
 		from := at
@@ -31,23 +31,29 @@ func nextNumber(text []byte, at int) (n number, ok bool) {
 		switch size := to - from; {
 		case size == 18 && endOfDigits(text, to) == to+2: // the X is in the middle of a disability card
 			to += 2
+		// A run of this length is a number as it is.
 		case size >= digitsMin && size <= digitsMax:
+		// A passport number is E or G with eight digits, or E and a letter with seven.
 		case size == 8 && from >= 1 && (text[from-1] == 'E' || text[from-1] == 'G'):
 			from--
-		case size == 7 && from >= 2 && text[from-2] == 'E' && letter(text[from-1]):
+		case size == 7 && from >= 2 && text[from-2] == 'E' && isLetter(text[from-1]):
 			from -= 2
 		default:
-			if to = endOfGroups(text, from, to); to == 0 {
+			to = endOfGroups(text, from, to)
+			if to == 0 {
 				continue
 			}
 		}
-		if !alone(text, from, to) {
+		if !isStandalone(text, from, to) {
 			continue
 		}
-		n.from, n.to = from, to
+		n.from = from
+		n.to = to
 		digits := text[from:to]
-		if code := len(digits) - digitsMin; code > 0 && (string(digits[:code]) == "86" || string(digits[:code]) == "0086") {
-			digits = digits[code:]
+		// Strip China's country code from a phone number.
+		if prefixLen := len(digits) - digitsMin; prefixLen > 0 &&
+			(string(digits[:prefixLen]) == "86" || string(digits[:prefixLen]) == "0086") {
+			digits = digits[prefixLen:]
 		}
 		for _, c := range digits {
 			if c != ' ' && c != '-' {
@@ -60,9 +66,9 @@ func nextNumber(text []byte, at int) (n number, ok bool) {
 	return n, false
 }
 
-// endOfDigits takes the X of an identity card for a digit.
+// endOfDigits returns the end of a run of digits. The X of an identity card counts as a digit.
 func endOfDigits(text []byte, at int) int {
-	for at < len(text) && digit(text[at]) {
+	for at < len(text) && isDigit(text[at]) {
 		at++
 	}
 	if at < len(text) && text[at]|0x20 == 'x' {
@@ -71,7 +77,7 @@ func endOfDigits(text []byte, at int) int {
 	return at
 }
 
-// endOfGroups returns where a number ends of which text[from:to] is the first group, or 0.
+// endOfGroups returns the end of a grouped number whose first group is text[from:to], or 0.
 func endOfGroups(text []byte, from, to int) int {
 	if to == len(text) || text[to] != ' ' && text[to] != '-' {
 		return 0
@@ -83,7 +89,8 @@ next:
 		}
 		end := to
 		for _, size := range sizes[1:] {
-			if end == len(text) || text[end] != text[to] || !digit(text[end-1]) || endOfDigits(text, end+1) != end+1+size {
+			if end == len(text) || text[end] != text[to] || !isDigit(text[end-1]) ||
+				endOfDigits(text, end+1) != end+1+size {
 				continue next
 			}
 			end += 1 + size
@@ -93,14 +100,16 @@ next:
 	return 0
 }
 
-// alone is false for a part of a word, a hash or a fraction, and for an amount.
-func alone(text []byte, from, to int) bool {
+// isStandalone reports whether text[from:to] is neither part of a word, a hash or a fraction, nor an amount of money.
+func isStandalone(text []byte, from, to int) bool {
 	before, after := text[:from], text[to:]
-	if from > 0 && (letter(text[from-1]) || digit(text[from-1])) || bytes.HasSuffix(before, []byte(".")) && from > 1 && digit(text[from-2]) {
+	if from > 0 && (isLetter(text[from-1]) || isDigit(text[from-1])) ||
+		bytes.HasSuffix(before, []byte(".")) && from > 1 && isDigit(text[from-2]) {
 		return false
 	}
 	if bytes.HasPrefix(after, []byte("元")) {
 		return false
 	}
-	return len(after) == 0 || !letter(after[0]) && !digit(after[0]) && (after[0] != '.' || len(after) == 1 || !digit(after[1]))
+	return len(after) == 0 ||
+		!isLetter(after[0]) && !isDigit(after[0]) && (after[0] != '.' || len(after) == 1 || !isDigit(after[1]))
 }

@@ -13,8 +13,9 @@ import (
 	"golang.org/x/text/width"
 )
 
-// Plain makes the text that Find wants of what a server sent: GB 18030 and UTF-16 are decoded, the escapes of JSON and wide digits resolved, and of markup
-// there remain a line for each row or paragraph and a tab between cells. It may return body itself.
+// Plain converts a server's response into text for Find. It decodes GB 18030 and UTF-16, and resolves JSON escapes and
+// full-width digits. Markup is reduced to a line for each row or paragraph, with tabs between cells. It may return body
+// itself.
 func Plain(body []byte) []byte {
 	if enc := Encoding(body); enc != encoding.Nop {
 		if decoded, err := enc.NewDecoder().Bytes(body); err == nil {
@@ -24,14 +25,15 @@ func Plain(body []byte) []byte {
 	if bytes.HasPrefix(bytes.TrimLeft(body, " \t\r\n\ufeff"), []byte("<")) {
 		body = flatten(body)
 	}
+	// A full-width 1 is the sign that digits need folding to ASCII.
 	if bytes.Contains(body, []byte("１")) {
 		body = width.Fold.Bytes(body)
 	}
-	return spellX(unescape(body))
+	return normalizeCheckX(unescape(body))
 }
 
-// spellX mends identity cards whose last character was typed as a sign that looks like it.
-func spellX(text []byte) []byte {
+// normalizeCheckX fixes identity card numbers whose final X was typed as a similar symbol.
+func normalizeCheckX(text []byte) []byte {
 	const digits = 17
 	for _, sign := range [][]byte{[]byte("×"), []byte("Ⅹ"), []byte("Ｘ")} {
 		if !bytes.Contains(text, sign) {
@@ -39,7 +41,8 @@ func spellX(text []byte) []byte {
 		}
 		out := make([]byte, 0, len(text))
 		for part := range bytes.SplitAfterSeq(text, sign) {
-			if before, ok := bytes.CutSuffix(part, sign); ok && len(before)-len(bytes.TrimRight(before, "0123456789")) == digits {
+			if before, ok := bytes.CutSuffix(part,
+				sign); ok && len(before)-len(bytes.TrimRight(before, "0123456789")) == digits {
 				out = append(append(out, before...), 'X')
 			} else {
 				out = append(out, part...)
@@ -50,7 +53,8 @@ func spellX(text []byte) []byte {
 	return text
 }
 
-// Encoding guesses from a text, or its beginning, how it is written. For UTF-8, also with a few broken characters, that is encoding.Nop.
+// Encoding guesses the encoding of a text from all of it or its beginning. It returns encoding.Nop for UTF-8, even with
+// a few invalid characters.
 func Encoding(text []byte) encoding.Encoding {
 	if bytes.HasPrefix(text, []byte("\xff\xfe")) || bytes.HasPrefix(text, []byte("\xfe\xff")) {
 		return unicode.UTF16(unicode.LittleEndian, unicode.UseBOM)
@@ -58,21 +62,23 @@ func Encoding(text []byte) encoding.Encoding {
 	if utf8.Valid(text) {
 		return encoding.Nop
 	}
-	balance := 0
+	utf8Score := 0
 	for utf8.FullRune(text) {
 		r, size := utf8.DecodeRune(text)
-		if text = text[size:]; size >= 3 {
-			balance++
+		text = text[size:]
+		if size >= 3 {
+			utf8Score++
 		} else if r == utf8.RuneError {
-			balance -= 2 // three bytes of GB 18030 often happen to be a character
+			utf8Score -= 2 // three bytes of GB 18030 often happen to be valid UTF-8
 		}
 	}
-	if balance >= 0 {
+	if utf8Score >= 0 {
 		return encoding.Nop
 	}
 	return simplifiedchinese.GB18030
 }
 
+// unescape resolves backslash escapes such as \n and \u4e2d, and leaves invalid ones unchanged.
 func unescape(text []byte) []byte {
 	var out []byte
 	for {
@@ -83,16 +89,20 @@ func unescape(text []byte) []byte {
 			}
 			return append(out, text...)
 		}
+		// Take as many bytes as the longest supported escape. tail is the part of them that the escape does not use.
 		escape := string(text[len(before):min(len(text), len(before)+len(`\u0000`))])
 		r, _, tail, err := strconv.UnquoteChar(escape, '"')
-		if err != nil || digit(after[0]) { // in D:\13912345678 nothing is octal
-			r, tail = '\\', escape[1:]
+		if err != nil || isDigit(after[0]) { // a digit is not an octal escape, as in D:\13912345678
+			r = '\\'
+			tail = escape[1:]
 		}
-		out, text = utf8.AppendRune(append(out, before...), r), text[len(before)+len(escape)-len(tail):]
+		out = utf8.AppendRune(append(out, before...), r)
+		text = text[len(before)+len(escape)-len(tail):]
 	}
 }
 
-// flatten keeps what anybody can read who has the source: comments, scripts and the values of inputs too.
+// flatten converts markup to text. It keeps everything readable in the source, including comments, scripts and the
+// values of inputs.
 func flatten(markup []byte) []byte {
 	out := make([]byte, 0, len(markup)/2)
 	inCell := false
@@ -108,20 +118,24 @@ func flatten(markup []byte) []byte {
 			out = append(out, text...)
 			continue
 		}
-		name, more := z.TagName()
+		name, hasAttr := z.TagName()
 		opens := token != html.EndTagToken
 		switch tag := atom.Lookup(name); tag {
-		case atom.Span, atom.B, atom.I, atom.U, atom.Em, atom.Strong, atom.Font: // word processors put them in the middle of numbers
+		case atom.Span, atom.B, atom.I, atom.U, atom.Em, atom.Strong, atom.Font:
+			// Inline tags add no separator, because word processors put them in the middle of numbers.
 		case atom.Tr, atom.Table:
-			if out, inCell = cells.endRow(out), false; tag == atom.Table {
+			out = cells.endRow(out)
+			inCell = false
+			if tag == atom.Table {
 				cells = table{}
 			}
 		case atom.Td, atom.Th:
 			if opens {
-				out = cells.cell(out, z, more)
+				out = cells.cell(out, z, hasAttr)
 			}
 			inCell = true
 		default:
+			// tag is 0 for an element that HTML does not define, which is taken for XML.
 			if inCell || tag == 0 || tag == atom.A {
 				out = append(out, ' ')
 			} else {
@@ -130,9 +144,10 @@ func flatten(markup []byte) []byte {
 			if tag == 0 && opens && !inCell { // XML: the element's name is the label
 				out = append(append(append(out, '<'), name...), '>')
 			}
-			for more && (tag == 0 || tag == atom.Input) {
+			// Keep all attributes of an XML element, and the name and value of an HTML input.
+			for hasAttr && (tag == 0 || tag == atom.Input) {
 				var key, value []byte
-				key, value, more = z.TagAttr()
+				key, value, hasAttr = z.TagAttr()
 				if tag == 0 || string(key) == "name" || string(key) == "value" {
 					out = append(append(append(append(out, key...), '='), value...), ' ')
 				}

@@ -37,10 +37,10 @@ var method = Method{
 	}, [4]int{6, 12, 18, 23}},
 }
 
-// Matrices returns the method, for who shows it.
+// Matrices returns the method's matrices, for display.
 func Matrices() Method { return method }
 
-// Cell is what a matrix gave.
+// Cell is the result of a matrix lookup.
 type Cell struct {
 	Value int `json:"value"`
 	Grade int `json:"grade"`
@@ -48,8 +48,8 @@ type Cell struct {
 
 func (m *Matrix) at(row, column int) Cell {
 	c := Cell{Value: m.Cells[row-1][column-1], Grade: 1}
-	for _, most := range m.UpTo {
-		if c.Value > most {
+	for _, upperBound := range m.UpTo {
+		if c.Value > upperBound {
 			c.Grade++
 		}
 	}
@@ -61,13 +61,16 @@ type Factors struct {
 	Confidentiality int `json:"confidentiality" minimum:"1" maximum:"5"`
 	Integrity       int `json:"integrity" minimum:"1" maximum:"5"`
 	Availability    int `json:"availability" minimum:"1" maximum:"5"`
-	Threat          int `json:"threat" minimum:"1" maximum:"5" doc:"how often it comes"`
-	Weakness        int `json:"weakness" minimum:"1" maximum:"5" doc:"how grave it is"`
-	Controls        int `json:"controls,omitempty" minimum:"0" maximum:"4" doc:"by how many grades what is in place lessens the weakness"`
+	// Threat is the frequency of the threat, and Weakness is the severity of the vulnerability. Controls is the number
+	// of grades by which existing safeguards reduce that severity.
+	Threat   int `json:"threat" minimum:"1" maximum:"5" doc:"how often it comes"`
+	Weakness int `json:"weakness" minimum:"1" maximum:"5" doc:"how grave it is"`
+	Controls int `json:"controls,omitempty" minimum:"0" maximum:"4" doc:"by how many grades what is in place lessens the weakness"`
 }
 
-// Rating is a risk with every step towards it.
+// Rating is a rated risk, with all intermediate results.
 type Rating struct {
+	// Value is the asset's value: the highest of its confidentiality, integrity and availability grades.
 	Value      int  `json:"value" doc:"of the asset: the highest of its three"`
 	Threat     int  `json:"threat"`
 	Weakness   int  `json:"weakness" doc:"after controls"`
@@ -76,11 +79,16 @@ type Rating struct {
 	Risk       Cell `json:"risk"`
 }
 
-// Rate goes through the matrices. A grade beyond the scale counts as its end.
+// Rate applies the matrices. Grades outside 1 to 5 are clamped.
 func (f Factors) Rate() Rating {
 	grade := func(n int) int { return min(max(n, 1), 5) }
-	r := Rating{Value: grade(max(f.Confidentiality, f.Integrity, f.Availability)), Threat: grade(f.Threat), Weakness: grade(f.Weakness - f.Controls)}
-	r.Likelihood, r.Loss = method.Likelihood.at(r.Threat, r.Weakness), method.Loss.at(r.Value, r.Weakness)
+	r := Rating{
+		Value:    grade(max(f.Confidentiality, f.Integrity, f.Availability)),
+		Threat:   grade(f.Threat),
+		Weakness: grade(f.Weakness - f.Controls),
+	}
+	r.Likelihood = method.Likelihood.at(r.Threat, r.Weakness)
+	r.Loss = method.Loss.at(r.Value, r.Weakness)
 	r.Risk = method.Risk.at(r.Loss.Grade, r.Likelihood.Grade)
 	return r
 }

@@ -5,52 +5,53 @@ import (
 	"slices"
 )
 
-// Machine is an asset as an attacker meets it.
+// Machine is an asset from an attacker's point of view.
 type Machine struct {
-	Address  netip.Addr // none for what is known by name alone
+	Address  netip.Addr // zero for an asset known only by name
 	Marks    Marks
 	Openings []Opening // the most urgent first
 	Services []Service
 }
 
-// Opening is a weakness by which a machine can be taken over the network.
+// Opening is a vulnerability through which a machine can be compromised over the network.
 type Opening struct {
 	ID      string
-	Port    uint16 // 0: whichever is open
+	Port    uint16 // 0 means any open port
 	Exposed bool
 }
 
-// Service is a port and who has been seen to use it.
+// Service is a port with the clients that have been seen to use it.
 type Service struct {
 	Port    uint16
 	Clients []netip.Addr
 }
 
-// How an attacker gets to a machine.
+// These are the ways in which an attacker reaches a machine, and the values of Step.How.
 const (
 	FromOutside = "outside"
 	IsThere     = "fallen"
-	AsClient    = "client"    // the machine before has been seen to use the weak service
-	AsNeighbour = "neighbour" // both lie in one /24 or /64, where seldom anything filters
-	WithAccess  = "access"    // no weakness: the machine before uses its database or administers it, and so holds the keys
+	AsClient    = "client"    // the previous machine has been seen to use the vulnerable service
+	AsNeighbour = "neighbour" // both are in one /24 or /64, where traffic is seldom filtered
+	// no vulnerability: the previous machine uses its database or administers it, and so has credentials
+	WithAccess = "access"
 )
 
-// Step is one machine on a path.
+// Step is one machine on a path. Opening is the ID of the vulnerability that is exploited, if any.
 type Step struct {
-	Machine int // its place in the list
+	Machine int // index into the list of machines
 	How     string
 	Port    uint16
 	Opening string
 }
 
-// keyed are the ports of databases and of remote administration.
-var keyed = []uint16{22, 23, 1433, 1521, 3306, 3389, 5236, 5432, 5900, 5985, 5986, 6379, 9200, 27017, 54321}
+// adminPorts are the ports of databases and of remote administration.
+var adminPorts = []uint16{22, 23, 1433, 1521, 3306, 3389, 5236, 5432, 5900, 5985, 5986, 6379, 9200, 27017, 54321}
 
-// stepsMax is where a path stops being credible.
+// stepsMax is the length beyond which a path is no longer credible.
 const stepsMax = 8
 
-// Paths returns a shortest path to each important machine that has one, from outside or from a machine that has fallen, the shortest first.
-// It takes time in proportion to machines and clients.
+// Paths returns a shortest path to each reachable important machine, from outside or from a compromised machine,
+// shortest first. It runs in time linear in machines and clients.
 func Paths(machines []Machine) (paths [][]Step) {
 	g := newGraph(machines)
 	var queue [][]Step
@@ -71,13 +72,14 @@ func Paths(machines []Machine) (paths [][]Step) {
 		if len(path) < stepsMax && m.Address.IsValid() {
 			extend(path, g.byClient[m.Address])
 			extend(path, g.bySegment[segment(m.Address)])
+			// Each segment is expanded only once, which keeps the search linear.
 			delete(g.bySegment, segment(m.Address))
 		}
 	}
 	return paths
 }
 
-// graph holds the steps that can be taken, by where from.
+// graph holds the possible steps, indexed by their starting point.
 type graph struct {
 	entries   []Step
 	byClient  map[netip.Addr][]Step
@@ -89,18 +91,23 @@ func newGraph(machines []Machine) graph {
 	for i, m := range machines {
 		if at := slices.IndexFunc(m.Openings, func(o Opening) bool { return o.Exposed }); at >= 0 {
 			g.entries = append(g.entries, Step{i, FromOutside, m.Openings[at].Port, m.Openings[at].ID})
-		} else if m.Marks.Has(Fallen) {
+		} else if m.Marks.Has(Compromised) {
 			g.entries = append(g.entries, Step{Machine: i, How: IsThere})
 		}
 		if len(m.Openings) > 0 {
-			around := segment(m.Address)
-			g.bySegment[around] = append(g.bySegment[around], Step{i, AsNeighbour, m.Openings[0].Port, m.Openings[0].ID})
+			subnet := segment(m.Address)
+			g.bySegment[subnet] = append(g.bySegment[subnet], Step{
+				i, AsNeighbour, m.Openings[0].Port, m.Openings[0].ID,
+			})
 		}
 		for _, s := range m.Services {
 			step := Step{Machine: i, How: WithAccess, Port: s.Port}
-			if at := slices.IndexFunc(m.Openings, func(o Opening) bool { return o.Port == 0 || o.Port == s.Port }); at >= 0 {
-				step.How, step.Opening = AsClient, m.Openings[at].ID
-			} else if !slices.Contains(keyed, s.Port) {
+			if at := slices.IndexFunc(m.Openings, func(o Opening) bool {
+				return o.Port == 0 || o.Port == s.Port
+			}); at >= 0 {
+				step.How = AsClient
+				step.Opening = m.Openings[at].ID
+			} else if !slices.Contains(adminPorts, s.Port) {
 				continue
 			}
 			for _, client := range s.Clients {

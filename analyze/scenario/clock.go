@@ -6,42 +6,45 @@ import (
 	"fengsui/capture/event"
 )
 
-// How far an event may be dated after its arrival. One from next year would age all that is remembered.
+// Limits on how far after its arrival an event may be dated. An event from next year would expire all state.
 const (
-	aheadMax    = 24 * time.Hour // a capture whose zone is set wrongly
+	aheadMax    = 24 * time.Hour // allows for a capture with a wrong time zone
 	logAheadMax = time.Minute
 )
 
-// date gives the sighting an event and its time.
-func (s *sighting) date(e *event.Event) {
-	s.Event, s.at, s.came = e, e.When(), time.Time{}
+// setEvent sets the event and its effective time. An event that has no time, or is dated too far ahead, takes its
+// arrival time.
+func (v *eventView) setEvent(e *event.Event) {
+	v.Event, v.at, v.arrived = e, e.When(), time.Time{}
 	if e.Ingest == 0 { // read from a file, without a node
 		return
 	}
-	came, ahead := time.Unix(0, e.Ingest).UTC(), aheadMax
+	ingested := time.Unix(0, e.Ingest).UTC()
+	ahead := aheadMax
 	if e.Class != event.ClassTraffic || e.Find(event.Sender) != nil {
-		s.came, ahead = came, logAheadMax
+		v.arrived = ingested
+		ahead = logAheadMax
 	}
-	if e.Time == 0 || s.at.Sub(came) > ahead {
-		s.at = came
+	if e.Time == 0 || v.at.Sub(ingested) > ahead {
+		v.at = ingested
 	}
 }
 
-// logged tells that the event's time is a sender's claim.
-func (s *sighting) logged() bool { return !s.came.IsZero() }
+// isLog reports whether the event's time was supplied by a sender, and so is untrusted.
+func (v *eventView) isLog() bool { return !v.arrived.IsZero() }
 
 // earliest is the event's time, but not after its arrival.
-func (s *sighting) earliest() time.Time {
-	if s.logged() && s.came.Before(s.at) {
-		return s.came
+func (v *eventView) earliest() time.Time {
+	if v.isLog() && v.arrived.Before(v.at) {
+		return v.arrived
 	}
-	return s.at
+	return v.at
 }
 
-// lateMax is how far behind a key's newest event one may be dated without making its gauge start again.
+// lateMax returns how far behind a key's newest event an event may be dated without resetting its gauge.
 func (st *step) lateMax() time.Duration {
 	switch st.gauge {
-	case "habit": // never goes back
+	case "habit": // a baseline of usual values is never reset by a late event
 		return 1<<63 - 1
 	case "volume":
 		return 24 * time.Hour
@@ -49,24 +52,26 @@ func (st *step) lateMax() time.Duration {
 	return lateMax
 }
 
-// trackFor returns where an event of t's key counts, and sets that track's clock; called with mu held. A log never turns the clock of a key back: one that
-// is dated long before the newest counts apart, where it empties no gauge.
-func (p *post) trackFor(t *track, s *sighting) *track {
+// trackFor returns the state in which the event counts, which is state or state.older, and sets its clock. It must be
+// called with mu held. A log never turns a key's clock back: one that is dated long before the newest is counted
+// separately, so that it cannot reset the key's gauge (its accumulated measurement).
+func (as *activeStep) trackFor(state *keyState, view *eventView) *keyState {
 	switch {
-	case !s.logged() || !s.at.Before(t.seen):
-		t.seen = s.at
-	case t.seen.Sub(s.at) > p.step.lateMax():
-		if p.backdated.Add(1); t.older == nil {
-			t.older = &track{gauge: gauges[p.table.gauge].make()}
+	case !view.isLog() || !view.at.Before(state.seen):
+		state.seen = view.at
+	case state.seen.Sub(view.at) > as.step.lateMax():
+		as.backdated.Add(1)
+		if state.older == nil {
+			state.older = &keyState{gauge: gauges[as.table.gauge].make()}
 		}
-		t = t.older
-		t.seen = s.at
+		state = state.older
+		state.seen = view.at
 	}
-	s.newest = t.seen
-	return t
+	view.newest = state.seen
+	return state
 }
 
-// leadsTo tells whether an event at that time follows the passage soon enough.
-func (p *passage) leadsTo(at time.Time, within time.Duration) bool {
-	return p != nil && !at.Before(p.from) && at.Sub(p.at) <= within
+// isFollowedAt reports whether an event at the given time comes after the completed step, and soon enough.
+func (c *completion) isFollowedAt(at time.Time, within time.Duration) bool {
+	return c != nil && !at.Before(c.from) && at.Sub(c.at) <= within
 }

@@ -16,111 +16,142 @@ import (
 	"fengsui/capture/event"
 )
 
-// Detector runs scenarios.
+// Detector runs scenarios. A scenario is a sequence of steps, each of which matches events, and raises an alert when
+// its last step completes.
 type Detector struct {
 	site  Site
 	model *dnswatch.Model
 	set   *sigma.Set
-	posts []*post // by the number of their rule in set
+	steps []*activeStep // by the number of their rule in set
 }
 
-// post is a step at work.
-type post struct {
+// activeStep is a step of a scenario together with its runtime state. For each key, such as an address or account, its
+// table holds a gauge, which accumulates matching events until it triggers.
+type activeStep struct {
 	*table
 	scenario *Scenario
 	step     *step
-	before   *table // of the step before; nil for the first
-	keep     time.Duration
-	room     int
+	previous *table // of the previous step; nil for the first
+	idleTTL  time.Duration
+	maxKeys  int
 
-	crowded, backdated *atomic.Uint64
+	evicted, backdated *atomic.Uint64
 }
 
-// NewDetector runs scenarios, those that are off too, with the gauges that m has for them. m forgets those of all others.
+// NewDetector returns a detector that runs the scenarios, including those that are off, with the gauges that m has for
+// them. m drops the gauges of all other scenarios.
 func NewDetector(scenarios []*Scenario, site Site, model *dnswatch.Model, m *Memory) *Detector {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	d := &Detector{site: site, model: model}
 	tables := map[string]*table{}
 	for _, s := range scenarios {
-		var before *table
+		var previousTable *table
 		for i, st := range s.steps {
 			t := cmp.Or(m.tables[s.id(i)], newTable(st.gauge))
-			d.posts = append(d.posts, &post{table: t, scenario: s, step: st, before: before, keep: st.keep(), crowded: &m.crowded, backdated: &m.backdated})
-			tables[s.id(i)], before = t, t
+			d.steps = append(d.steps, &activeStep{
+				table:     t,
+				scenario:  s,
+				step:      st,
+				previous:  previousTable,
+				idleTTL:   st.idleTTL(),
+				evicted:   &m.evicted,
+				backdated: &m.backdated,
+			})
+			tables[s.id(i)] = t
+			previousTable = t
 		}
 	}
-	slices.Reverse(d.posts) // later steps first, so that one event never takes two
+	slices.Reverse(d.steps) // later steps first, so that one event never completes two
 	var matches []*rule.Expr
-	for _, p := range d.posts {
-		p.room, matches = max(cmp.Or(m.KeysMax, keysMax)/max(len(d.posts), stepShare), 1), append(matches, p.step.match)
+	for _, as := range d.steps {
+		// The steps share the key limit equally, and none gets more than 1/stepShare of it.
+		as.maxKeys, matches = max(cmp.Or(m.KeysMax, keysMax)/max(len(d.steps), stepShare), 1),
+			append(matches, as.step.match)
 	}
 	m.tables, d.set = tables, sigma.SetOf(matches)
 	return d
 }
 
-// On returns the scenarios that are not off.
-func On(scenarios []*Scenario) []*Scenario {
+// Enabled returns the scenarios that are not off.
+func Enabled(scenarios []*Scenario) []*Scenario {
 	return slices.DeleteFunc(slices.Clone(scenarios), func(s *Scenario) bool { return s.Off != "" })
 }
 
 // Name implements engine.Detector.
 func (d *Detector) Name() string { return Name }
 
-// NewJudge implements engine.EventDetector.
-func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventJudge {
-	return &judge{posts: d.posts, matcher: d.set.NewJudge(), emit: emit, now: sighting{site: &d.site, model: d.model}}
+// NewJudge implements engine.EventDetector. It returns a new evaluator of events.
+func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
+	return &evaluator{
+		steps:   d.steps,
+		matcher: d.set.NewEvaluator(),
+		emit:    emit,
+		current: eventView{site: &d.site, model: d.model},
+	}
 }
 
-type judge struct {
-	posts   []*post
-	matcher *sigma.Judge
+type evaluator struct {
+	steps   []*activeStep
+	matcher *sigma.Evaluator
 	emit    func(*alert.Alert)
-	now     sighting
+	current eventView
 }
 
-// Event implements engine.EventJudge.
-func (j *judge) Event(e *event.Event) {
-	j.now.date(e)
-	j.matcher.Judge(e, func(r *sigma.Rule) {
-		p := j.posts[r.Number]
-		if way := p.take(&j.now); way != nil && p.step.last {
-			j.emit(p.alert(&j.now, way))
+// Event implements engine.EventEvaluator.
+func (ev *evaluator) Event(e *event.Event) {
+	ev.current.setEvent(e)
+	ev.matcher.Evaluate(e, func(r *sigma.Rule) {
+		as := ev.steps[r.Number]
+		if completed := as.observe(&ev.current); completed != nil && as.step.last {
+			ev.emit(as.alert(&ev.current, completed))
 		}
 	})
 }
 
-// take gives a matching event to the gauge of its key, and returns the passage if that runs over.
-func (p *post) take(s *sighting) *passage {
-	key := p.step.key(s)
+// observe adds a matching event to the gauge of its key, and returns the completion if the gauge triggers.
+func (as *activeStep) observe(view *eventView) *completion {
+	key := as.step.key(view)
 	if key == "" {
 		return nil
 	}
-	before := &passage{}
-	if p.before != nil {
-		if before = p.before.passed(key, s.at, p.scenario.within); before == nil {
+	previous := &completion{}
+	if as.previous != nil {
+		previous = as.previous.findCompletion(key, view.at, as.scenario.within)
+		if previous == nil {
 			return nil
 		}
 	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	t := p.find(key, s.at)
-	t.count += sigma.Repeats(s.Event)
-	if t = p.trackFor(t, s); s.Sequence != 0 {
-		t.events = append(newest(t.events, p.step.witnesses()-1), s.Sequence)
+	as.mu.Lock()
+	defer as.mu.Unlock()
+	state := as.find(key, view.at)
+	// One event may stand for several identical ones.
+	state.count += sigma.Repeats(view.Event)
+	// A log that is dated long before the key's newest event is counted in a separate state.
+	state = as.trackFor(state, view)
+	if view.Sequence != 0 {
+		state.events = append(newest(state.events, as.step.maxEvidence()-1), view.Sequence)
 	}
-	why := t.gauge.add(p.step, s)
-	if why == nil || p.step.last && t.passed != nil && t.seen.Sub(t.passed.at).Abs() < p.scenario.quiet {
+	reason := state.gauge.add(as.step, view)
+	// Stop if the gauge did not trigger, or if this key raised an alert within the scenario's quiet period.
+	if reason == nil ||
+		as.step.last && state.completed != nil && state.seen.Sub(state.completed.at).Abs() < as.scenario.quiet {
 		return nil
 	}
-	t.passed = &passage{s.earliest(), t.seen, append(slices.Clone(before.reasons), *why), newest(slices.Concat(before.events, t.events), alert.EventsMax)}
-	return t.passed
+	state.completed = &completion{
+		view.earliest(),
+		state.seen,
+		append(slices.Clone(previous.reasons), *reason),
+		newest(slices.Concat(previous.events, state.events), alert.EventsMax),
+	}
+	return state.completed
 }
 
+// newest returns the last n elements of events. It modifies events.
 func newest(events []uint64, n int) []uint64 { return slices.Delete(events, 0, max(0, len(events)-n)) }
 
-// witnesses is how many of its last events a step gives to the alert.
-func (st *step) witnesses() int {
+// maxEvidence returns how many of its latest events a step contributes to the alert.
+func (st *step) maxEvidence() int {
 	if st.gauge == "once" || st.gauge == "habit" {
 		return 1
 	}
@@ -130,13 +161,13 @@ func (st *step) witnesses() int {
 	return alert.EventsMax / 2
 }
 
-// key says for whom an event counts; "" for nobody.
-func (st *step) key(s *sighting) (key string) {
-	if st.direction != "" && st.direction != s.direction() {
+// key returns the key under which an event counts, or "" if it does not count.
+func (st *step) key(view *eventView) (key string) {
+	if st.direction != "" && st.direction != view.direction() {
 		return ""
 	}
 	for _, f := range st.by {
-		value := f.value(s)
+		value := f.value(view)
 		if value == "" {
 			return ""
 		}
@@ -145,11 +176,20 @@ func (st *step) key(s *sighting) (key string) {
 	return key
 }
 
-func (p *post) alert(s *sighting, way *passage) *alert.Alert {
-	sc, a := p.scenario, sigma.Quote(s.Event)
-	a.Detector, a.Rule, a.Msg, a.Class, a.Grade, a.Severity = Name, sc.Name, sc.Title, Name, sc.Level, max(int(sc.Level)-1, 1)
-	a.Time, a.First, a.Last, a.Entity, a.Events = s.at, s.at, s.at, p.step.entity(s), slices.Clone(way.events)
-	a.Metadata, a.Target, a.Outcome = map[string][]string{}, sc.Target, sc.Outcome
+func (as *activeStep) alert(view *eventView, completed *completion) *alert.Alert {
+	// AlertFromEvent returns an alert that is filled in from the event.
+	sc, a := as.scenario, sigma.AlertFromEvent(view.Event)
+	a.Detector = Name
+	a.Rule = sc.Name
+	a.Msg = sc.Title
+	a.Class = Name
+	a.Grade = sc.Level
+	a.Severity = max(int(sc.Level)-1, 1)
+	a.Time, a.First, a.Last, a.Entity, a.Events = view.at, view.at, view.at, as.step.entity(view),
+		slices.Clone(completed.events)
+	a.Metadata = map[string][]string{}
+	a.Target = sc.Target
+	a.Outcome = sc.Outcome
 	label := func(name, value string) {
 		if value != "" {
 			a.Metadata[name] = append(a.Metadata[name], value)
@@ -160,22 +200,25 @@ func (p *post) alert(s *sighting, way *passage) *alert.Alert {
 	for _, technique := range sc.Techniques {
 		label(correlate.LabelTechnique, technique)
 	}
-	for _, r := range way.reasons {
+	for _, r := range completed.reasons {
 		label(LabelWhy, r.en)
 		label(LabelWhyZH, r.zh)
 	}
 	return a
 }
 
-// entity names the host, and what the key says beside the ends of the alert. Values stand as in the event, where masking will look for them.
-func (st *step) entity(s *sighting) string {
+// entity names the host, and the parts of the key other than the alert's endpoints. Values are written exactly as in
+// the event, because masking looks for them in that form.
+func (st *step) entity(view *eventView) string {
 	var parts []string
-	if host := s.host(); host != "" {
+	if host := view.host(); host != "" {
 		parts = append(parts, "host:"+clip(host))
 	}
 	for _, f := range st.by {
-		if !slices.Contains([]string{"source.ip", "source.port", "destination.ip", "destination.port", "target", "host.name", "dns.id"}, f.name) {
-			parts = append(parts, strings.TrimSuffix(f.name, ".name")+":"+clip(f.read(s)))
+		if !slices.Contains([]string{
+			"source.ip", "source.port", "destination.ip", "destination.port", "target", "host.name", "dns.id",
+		}, f.name) {
+			parts = append(parts, strings.TrimSuffix(f.name, ".name")+":"+clip(f.read(view)))
 		}
 	}
 	return strings.Join(parts, ", ")

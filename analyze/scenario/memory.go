@@ -9,24 +9,25 @@ import (
 	"time"
 )
 
-// Keys of all steps together. Each takes some 300 bytes, and a few thousand at worst.
+// Limits on the keys of all steps together. Each takes about 300 bytes, and a few thousand at worst.
 const (
 	keysMax   = 1 << 19
-	stepShare = 16 // one step has at most this part of them
+	stepShare = 16 // one step gets at most 1/stepShare of them
 )
 
-// Memory holds the gauges of a node. The zero value is ready.
+// Memory holds the gauges of a node: the measurements that each scenario step has accumulated for each key. The zero
+// value is ready to use.
 type Memory struct {
-	KeysMax int // of all steps, for detectors made from now on; 0: 524 288
+	KeysMax int // limit for all steps together, used by detectors made from now on; 0 means 524,288
 
-	crowded, backdated atomic.Uint64
+	evicted, backdated atomic.Uint64
 
 	mu     sync.Mutex
 	tables map[string]*table // by Scenario.id
 }
 
-// Crowded counts the keys that were given up for want of room.
-func (m *Memory) Crowded() uint64 { return m.crowded.Load() }
+// Evicted returns the number of keys that were dropped because a table was full.
+func (m *Memory) Evicted() uint64 { return m.evicted.Load() }
 
 // Keys is how many keys all steps hold.
 func (m *Memory) Keys() (n int) {
@@ -40,89 +41,93 @@ func (m *Memory) Keys() (n int) {
 	return n
 }
 
-// Backdated counts, once for each step, the log events that were counted apart because they were dated long before the newest of their key.
+// Backdated counts, once for each step, the log events that were counted separately because they were dated long before
+// the newest of their key.
 func (m *Memory) Backdated() uint64 { return m.backdated.Load() }
 
-// table is the keys of one step.
+// table holds the keys of one step.
 type table struct {
 	gauge string
 
 	mu    sync.Mutex
 	keys  map[string]*list.Element
-	order list.List // of *track, the one that was seen longest ago first
+	order list.List // of *keyState, least recently seen first
 }
 
 func newTable(gauge string) *table { return &table{gauge: gauge, keys: map[string]*list.Element{}} }
 
-// track is what a step knows of one key.
-type track struct {
-	key    string
-	gauge  gauge
-	seen   time.Time
-	count  int      // of its events
-	events []uint64 // the last of them
-	passed *passage // when its gauge last ran over
-	older  *track   // for logs that are dated long before seen; it is not saved
+// keyState is the state of one step for one key.
+type keyState struct {
+	key       string
+	gauge     gauge
+	seen      time.Time
+	count     int         // of its events
+	events    []uint64    // sequence numbers of the latest ones
+	completed *completion // from the last time that its gauge triggered
+	older     *keyState   // for logs that are dated long before seen; it is not saved
 }
 
-// passage is the way through a step and those before it. It is never changed.
-type passage struct {
-	from    time.Time // of the event that completed it
-	at      time.Time // of the key's newest event then
+// completion records that a key has completed a step and all steps before it. It is immutable.
+type completion struct {
+	from    time.Time // time of the event that completed it
+	at      time.Time // time of the key's newest event at that moment
 	reasons []reason
 	events  []uint64
 }
 
-// passed returns the passage of a key that an event at that time may follow.
-func (t *table) passed(key string, at time.Time, within time.Duration) *passage {
+// findCompletion returns a completion of the key that an event at the given time may follow, or nil.
+func (t *table) findCompletion(key string, at time.Time, within time.Duration) *completion {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if e := t.keys[key]; e != nil {
-		for one := e.Value.(*track); one != nil; one = one.older {
-			if one.passed.leadsTo(at, within) {
-				return one.passed
+		for state := e.Value.(*keyState); state != nil; state = state.older {
+			if state.completed.isFollowedAt(at, within) {
+				return state.completed
 			}
 		}
 	}
 	return nil
 }
 
-// find returns the track of a key, a new one if need be; called with mu held.
-func (p *post) find(key string, at time.Time) *track {
-	if e := p.keys[key]; e != nil {
-		p.order.MoveToBack(e)
-		return e.Value.(*track)
+// find returns the state of a key, creating it if necessary. It must be called with mu held.
+func (as *activeStep) find(key string, at time.Time) *keyState {
+	if e := as.keys[key]; e != nil {
+		as.order.MoveToBack(e)
+		return e.Value.(*keyState)
 	}
-	p.makeRoom(at)
-	t := &track{key: key, gauge: gauges[p.table.gauge].make()}
-	p.keys[key] = p.order.PushBack(t)
-	return t
+	as.evictKeys(at)
+	state := &keyState{key: key, gauge: gauges[as.table.gauge].make()}
+	as.keys[key] = as.order.PushBack(state)
+	return state
 }
 
-// makeRoom lets idle keys go, and others when the table is full. A key buys another round with half of its events, so a flood of keys that are seen once
-// pushes out its own kind before a filling bucket or a baseline.
-func (p *post) makeRoom(at time.Time) {
-	for gone := 0; len(p.keys) > 0 && (gone < 2 || len(p.keys) >= p.room); {
-		oldest := p.order.Front()
-		t := oldest.Value.(*track)
-		switch idle := at.Sub(t.seen) > p.keep && (t.passed == nil || at.Sub(t.passed.at) > max(p.scenario.within, p.scenario.quiet)); {
+// evictKeys removes idle keys, and others when the table is full. A key with several events gets a second chance at the
+// cost of half its count, so a flood of keys seen only once evicts its own kind before a filling bucket or a baseline.
+func (as *activeStep) evictKeys(at time.Time) {
+	// Remove up to two idle keys on each call, and continue for as long as the table is full.
+	for removed := 0; len(as.keys) > 0 && (removed < 2 || len(as.keys) >= as.maxKeys); {
+		oldest := as.order.Front()
+		state := oldest.Value.(*keyState)
+		switch idle := at.Sub(state.seen) > as.idleTTL &&
+			(state.completed == nil || at.Sub(state.completed.at) > max(as.scenario.within, as.scenario.quiet)); {
+		// An idle key is removed below, and does not count as evicted.
 		case idle:
-		case len(p.keys) < p.room:
+		case len(as.keys) < as.maxKeys:
 			return
-		case t.count > 1:
-			t.count /= 2
-			p.order.MoveToBack(oldest)
+		case state.count > 1:
+			state.count /= 2
+			as.order.MoveToBack(oldest)
 			continue
 		default:
-			p.crowded.Add(1)
+			as.evicted.Add(1)
 		}
-		delete(p.keys, p.order.Remove(oldest).(*track).key)
-		gone++
+		delete(as.keys, as.order.Remove(oldest).(*keyState).key)
+		removed++
 	}
 }
 
-// learnt is a baseline as it is kept on disk.
-type learnt struct {
+// savedBaseline is the stored form of a baseline.
+type savedBaseline struct {
 	Step  string          `json:"step"`
 	Gauge string          `json:"gauge"`
 	Key   string          `json:"key"`
@@ -131,11 +136,11 @@ type learnt struct {
 	State json.RawMessage `json:"state"`
 }
 
-// Save returns the baselines, nil when there are none. They name people.
+// Save returns the baselines, or nil if there are none. They contain personal data.
 func (m *Memory) Save() ([]byte, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	var all []learnt
+	var all []savedBaseline
 	for id, t := range m.tables {
 		some, err := t.save(id)
 		if err != nil {
@@ -149,39 +154,44 @@ func (m *Memory) Save() ([]byte, error) {
 	return json.Marshal(all)
 }
 
-func (t *table) save(id string) (all []learnt, err error) {
+func (t *table) save(id string) (all []savedBaseline, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for e := t.order.Front(); e != nil && gauges[t.gauge].learns; e = e.Next() {
-		one := e.Value.(*track)
-		state, err := json.Marshal(one.gauge)
+		ks := e.Value.(*keyState)
+		state, err := json.Marshal(ks.gauge)
 		if err != nil {
 			return nil, fmt.Errorf("write a baseline of %s: %w", id, err)
 		}
-		all = append(all, learnt{id, t.gauge, one.key, one.seen, one.count, state})
+		all = append(all, savedBaseline{id, t.gauge, ks.key, ks.seen, ks.count, state})
 	}
 	return all, nil
 }
 
-// Restore takes what Save returned, before the first detector is made.
+// Restore loads the output of Save. Call it before the first detector is made.
 func (m *Memory) Restore(saved []byte) error {
-	var all []learnt
+	var all []savedBaseline
 	if err := json.Unmarshal(saved, &all); err != nil {
 		return fmt.Errorf("read baselines: %w", err)
 	}
 	tables := map[string]*table{}
-	for _, l := range all {
-		if !gauges[l.Gauge].learns { // of a newer version
+	for _, entry := range all {
+		if !gauges[entry.Gauge].learns { // saved by a newer version
 			continue
 		}
-		if tables[l.Step] == nil {
-			tables[l.Step] = newTable(l.Gauge)
+		if tables[entry.Step] == nil {
+			tables[entry.Step] = newTable(entry.Gauge)
 		}
-		t, one := tables[l.Step], &track{key: l.Key, gauge: gauges[l.Gauge].make(), seen: l.Seen, count: l.Count}
-		if err := json.Unmarshal(l.State, one.gauge); err != nil {
-			return fmt.Errorf("read a baseline of %s: %w", l.Step, err)
+		t, state := tables[entry.Step], &keyState{
+			key:   entry.Key,
+			gauge: gauges[entry.Gauge].make(),
+			seen:  entry.Seen,
+			count: entry.Count,
 		}
-		t.keys[l.Key] = t.order.PushBack(one)
+		if err := json.Unmarshal(entry.State, state.gauge); err != nil {
+			return fmt.Errorf("read a baseline of %s: %w", entry.Step, err)
+		}
+		t.keys[entry.Key] = t.order.PushBack(state)
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()

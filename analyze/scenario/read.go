@@ -26,18 +26,20 @@ const (
 	listMax     = 8
 	textMax     = 256
 	countMax    = 1_000_000
-	distinctMax = 256 // each is remembered
+	distinctMax = 256 // each value is kept in memory
 	spanMax     = 30 * 24 * time.Hour
 )
 
-// Read reads the scenarios of a file, one a YAML document. For each that is refused there is a *rule.Error.
+// Read parses the scenarios of a file, one per YAML document. It returns a *rule.Error for each that it rejects.
 func Read(file string, text []byte, options rule.Options) (list []*Scenario, refused []error) {
 	if len(text) > fileMax || !utf8.Valid(text) {
-		return nil, []error{&rule.Error{File: file, Line: 1, Column: 1, Reason: "scenarios are UTF-8, at most 1 MiB a file"}}
+		return nil, []error{
+			&rule.Error{File: file, Line: 1, Column: 1, Reason: "scenarios are UTF-8, at most 1 MiB a file"},
+		}
 	}
-	parsed, wrong := yamltext.Parse(document.PlainText(text))
-	if wrong != nil {
-		return nil, []error{&rule.Error{File: file, Line: wrong.Line, Column: wrong.Column, Reason: wrong.Reason}}
+	parsed, problem := yamltext.Parse(document.PlainText(text))
+	if problem != nil {
+		return nil, []error{&rule.Error{File: file, Line: problem.Line, Column: problem.Column, Reason: problem.Reason}}
 	}
 	selections := rule.NewSelections(options)
 	for _, doc := range parsed.Docs {
@@ -46,9 +48,17 @@ func Read(file string, text []byte, options rule.Options) (list []*Scenario, ref
 		}
 		r := reader{&form.Reader{ListMax: listMax}, selections}
 		s := r.scenario(doc.Body)
-		r.Need(!slices.ContainsFunc(list, func(other *Scenario) bool { return other.Name == s.Name }), doc.Body, "%q is there twice", s.Name)
-		if r.Need(len(list) < Max, doc.Body, "there are more than %d scenarios", Max); r.Err != nil {
-			refused = append(refused, &rule.Error{File: file, Line: r.Err.Line, Column: r.Err.Column, Reason: r.Err.Reason})
+		// Need records an error at the node unless its condition holds.
+		r.Need(!slices.ContainsFunc(list, func(other *Scenario) bool { return other.Name == s.Name }), doc.Body,
+			"%q is there twice", s.Name)
+		r.Need(len(list) < Max, doc.Body, "there are more than %d scenarios", Max)
+		if r.Err != nil {
+			refused = append(refused, &rule.Error{
+				File:   file,
+				Line:   r.Err.Line,
+				Column: r.Err.Column,
+				Reason: r.Err.Reason,
+			})
 			continue
 		}
 		list = append(list, s)
@@ -56,7 +66,7 @@ func Read(file string, text []byte, options rule.Options) (list []*Scenario, ref
 	return list, refused
 }
 
-// reader reads one scenario and keeps its first mistake.
+// reader parses one scenario and keeps its first error.
 type reader struct {
 	*form.Reader
 	selections *rule.Selections
@@ -65,58 +75,70 @@ type reader struct {
 func (r *reader) scenario(doc ast.Node) *Scenario {
 	s := &Scenario{Level: alert.Medium, within: 10 * time.Minute, quiet: time.Hour}
 	levels := []string{"critical", "high", "medium", "low"}
-	var by []field
+	var keyFields []field
+	// Members calls the function for each key of the mapping. The keys listed after the functions are required.
 	r.Members(doc, form.Keys{
-		"scenario":   func(n ast.Node) { s.Name = r.Text(n) },
-		"title":      func(n ast.Node) { s.Title = r.Text(n) },
-		"title_zh":   func(n ast.Node) { s.TitleZH = r.Text(n) },
-		"level":      func(n ast.Node) { s.Level = alert.Level(1 + slices.Index(levels, form.OneOf(r.Reader, n, levels...))) },
+		"scenario": func(n ast.Node) { s.Name = r.Text(n) },
+		"title":    func(n ast.Node) { s.Title = r.Text(n) },
+		"title_zh": func(n ast.Node) { s.TitleZH = r.Text(n) },
+		"level": func(n ast.Node) {
+			s.Level = alert.Level(1 + slices.Index(levels, form.OneOf(r.Reader, n, levels...)))
+		},
 		"stage":      func(n ast.Node) { s.Stage = form.OneOf(r.Reader, n, correlate.Stages...) },
 		"techniques": func(n ast.Node) { s.Techniques = form.List(r.Reader, n, r.technique) },
 		"off": func(n ast.Node) {
 			s.Off = r.Text(n)
 			r.Need(n.Type() != ast.BoolType, n, "off says why, in words; to switch on, take it out")
 		},
-		"within": func(n ast.Node) { s.within = r.span(n) },
-		"quiet":  func(n ast.Node) { s.quiet = r.span(n) },
-		"by":     func(n ast.Node) { by = form.List(r.Reader, n, r.field) },
+		"within": func(n ast.Node) { s.within = r.duration(n) },
+		"quiet":  func(n ast.Node) { s.quiet = r.duration(n) },
+		"by":     func(n ast.Node) { keyFields = form.List(r.Reader, n, r.field) },
 		"steps":  func(n ast.Node) { s.steps = form.List(r.Reader, n, r.step) },
 	}, "scenario", "title", "by", "steps")
 	for i, st := range s.steps {
-		if st.last = i == len(s.steps)-1; st.by == nil {
-			st.by = by
+		st.last = i == len(s.steps)-1
+		if st.by == nil {
+			st.by = keyFields
 		}
-		r.Need(len(st.by) == len(by), doc, "by of step %d must have as many fields as that of the scenario", i+1)
+		r.Need(len(st.by) == len(keyFields), doc, "by of step %d must have as many fields as that of the scenario", i+1)
 	}
 	return s
 }
 
+// step reads one step. It may name one gauge, the measurement that decides when the step is complete. Without one, a
+// single matching event completes it.
 func (r *reader) step(from ast.Node) *step {
 	s := &step{count: 1, limits: baseline.Limits{LearnDays: 7, Times: 5}}
-	use := func(gauge string) {
+	setGauge := func(gauge string) {
 		r.Need(s.gauge == "", from, "a step has one gauge, not %s and %s", s.gauge, gauge)
 		s.gauge = gauge
 	}
-	of := func(n ast.Node) { s.of = r.field(n) }
-	learn := func(n ast.Node) { s.limits.LearnDays = r.Number(n, 1, 90) }
+	readField := func(n ast.Node) { s.of = r.field(n) }
+	readLearnDays := func(n ast.Node) { s.limits.LearnDays = r.Number(n, 1, 90) }
 	r.Members(from, form.Keys{
 		"match":     func(n ast.Node) { s.match = r.match(n) },
 		"direction": func(n ast.Node) { s.direction = form.OneOf(r.Reader, n, inbound, outbound, internal) },
 		"by":        func(n ast.Node) { s.by = form.List(r.Reader, n, r.field) },
-		"dns":       func(n ast.Node) { use(form.OneOf(r.Reader, n, "generated", "tunnel", "flux", "forgery")) },
-		"rhythm":    func(n ast.Node) { use("rhythm"); s.count = r.Number(n, 6, distinctMax) },
-		"habit":     func(n ast.Node) { use("habit"); r.Members(n, form.Keys{"of": of, "learn_days": learn}, "of") },
+		"dns":       func(n ast.Node) { setGauge(form.OneOf(r.Reader, n, "generated", "tunnel", "flux", "forgery")) },
+		"rhythm":    func(n ast.Node) { setGauge("rhythm"); s.count = r.Number(n, 6, distinctMax) },
+		"habit": func(n ast.Node) {
+			setGauge("habit")
+			r.Members(n, form.Keys{"of": readField, "learn_days": readLearnDays}, "of")
+		},
 		"bucket": func(n ast.Node) {
-			use("bucket")
+			setGauge("bucket")
 			r.Members(n, form.Keys{
-				"holds": func(n ast.Node) { s.count = r.Number(n, 1, countMax) }, "leak": func(n ast.Node) { s.leak = r.span(n) }, "distinct": of,
+				"holds":    func(n ast.Node) { s.count = r.Number(n, 1, countMax) },
+				"leak":     func(n ast.Node) { s.leak = r.duration(n) },
+				"distinct": readField,
 			}, "holds", "leak")
-			r.Need(s.of.read == nil || s.count <= distinctMax, n, "a bucket holds at most %d distinct values", distinctMax)
+			r.Need(s.of.read == nil || s.count <= distinctMax, n, "a bucket holds at most %d distinct values",
+				distinctMax)
 		},
 		"volume": func(n ast.Node) {
-			use("volume")
+			setGauge("volume")
 			r.Members(n, form.Keys{
-				"of": of, "learn_days": learn,
+				"of": readField, "learn_days": readLearnDays,
 				"times": func(n ast.Node) { s.limits.Times = float64(r.Number(n, 2, 1000)) },
 				"floor": func(n ast.Node) { s.limits.Floor = float64(r.Number(n, 1, 1<<50)) },
 			}, "floor")
@@ -129,14 +151,14 @@ func (r *reader) step(from ast.Node) *step {
 func (r *reader) match(n ast.Node) *rule.Expr {
 	r.Need(n.Type() != ast.NullType, n, "match is empty")
 	x, err := r.selections.Read(n)
-	if wrong, ok := errors.AsType[*rule.Error](err); ok && r.Err == nil {
-		r.Err = &yamltext.Error{Line: wrong.Line, Column: wrong.Column, Reason: wrong.Reason}
+	if problem, ok := errors.AsType[*rule.Error](err); ok && r.Err == nil {
+		r.Err = &yamltext.Error{Line: problem.Line, Column: problem.Column, Reason: problem.Reason}
 	}
 	r.Need(err == nil, n, "%v", err)
 	return x
 }
 
-func (r *reader) span(n ast.Node) time.Duration {
+func (r *reader) duration(n ast.Node) time.Duration {
 	d, err := time.ParseDuration(r.Text(n))
 	r.Need(err == nil && d >= time.Millisecond && d <= spanMax, n, "a time from 1ms to 720h is wanted, such as 30s")
 	return d
@@ -150,6 +172,7 @@ func (r *reader) technique(n ast.Node) string {
 
 func (r *reader) field(n ast.Node) field {
 	f := fieldOf(r.Text(n))
-	r.Need(f.read != nil, n, "%q is no field: see docs/fields.md, or write one of %v", f, slices.Sorted(maps.Keys(derived)))
+	r.Need(f.read != nil, n, "%q is no field: see docs/fields.md, or write one of %v", f,
+		slices.Sorted(maps.Keys(derived)))
 	return f
 }

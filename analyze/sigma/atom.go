@@ -7,33 +7,34 @@ import (
 	"fengsui/analyze/sigma/rule"
 )
 
-// shape is how an atom of text compares; others go by their rule.Test.
+// shape is the kind of comparison of a text atom. Other atoms compare by their rule.Test.
 type shape uint8
 
 const (
 	shapeOther shape = iota
 	shapeEqual
-	shapeBegins
-	shapeEnds
-	shapeHolds
+	shapePrefix
+	shapeSuffix
+	shapeContains
 	shapeGlob
 )
 
 // atom is one comparison, shared by all rules that make it.
 type atom struct {
-	slot   slot
-	with   slot // of a comparison with another field
-	shape  shape
-	text   string   // of all shapes but glob, folded unless cased
-	pieces []string // of glob
-	clock  bool     // of a moment: the field is the event's own time if nothing else has that name
-	test   *rule.Test
+	slot         slot
+	otherSlot    slot // for a comparison with another field
+	shape        shape
+	text         string   // for all shapes but glob; lower case unless case-sensitive
+	pieces       []string // for glob
+	useEventTime bool     // for a time comparison: fall back to the event's time if the field is absent
+	test         *rule.Test
 }
 
-// newAtom prepares a comparison and a key that equal ones share.
-func newAtom(t *rule.Test, at, with slot) (atom, string) {
-	a := atom{slot: at, with: with, test: t}
-	key := fmt.Sprintf("%d %d %d %t", at, with, t.Kind, t.Cased)
+// newAtom returns the atom for t, and a key that is the same for equal comparisons.
+func newAtom(t *rule.Test, fieldSlot, otherSlot slot) (atom, string) {
+	a := atom{slot: fieldSlot, otherSlot: otherSlot, test: t}
+	// A slot numbers a field that the rules use. Cased means that the comparison is case-sensitive.
+	key := fmt.Sprintf("%d %d %d %t", fieldSlot, otherSlot, t.Kind, t.Cased)
 	switch t.Kind {
 	case rule.Like:
 		a.pieces = t.Pattern
@@ -49,17 +50,19 @@ func newAtom(t *rule.Test, at, with slot) (atom, string) {
 		key += " " + t.Regex.Text
 	case rule.Network:
 		key += " " + t.Network.String()
-	case rule.Number, rule.Moment:
-		a.clock = t.Kind == rule.Moment && clocks[t.Field]
+	case rule.Number, rule.TimePart:
+		a.useEventTime = t.Kind == rule.TimePart && eventTimeFields[t.Field]
 		key += fmt.Sprintf(" %d %d %v", t.Order, t.Part, t.Value)
+	// The field is compared with another field.
 	case rule.Other:
 		key += fmt.Sprintf(" %t %t %t %d", t.Before, t.After, t.ByNumber, t.Order)
 	}
 	return a, key
 }
 
-// foldPiece folds around the bytes that stand for "?".
+// foldPiece folds the case of p, keeping the bytes that stand for "?".
 func foldPiece(p string) string {
+	// AnyOne is the byte that stands for the "?" wildcard.
 	one := string([]byte{rule.AnyOne})
 	parts := strings.Split(p, one)
 	for i := range parts {
@@ -68,6 +71,8 @@ func foldPiece(p string) string {
 	return strings.Join(parts, one)
 }
 
+// shapeOf classifies a pattern, given as the pieces between its "*" wildcards, and returns its literal text unless it
+// is a glob.
 func shapeOf(pieces []string) (shape, string) {
 	for _, p := range pieces {
 		if strings.IndexByte(p, rule.AnyOne) >= 0 {
@@ -78,16 +83,16 @@ func shapeOf(pieces []string) (shape, string) {
 	case n == 1:
 		return shapeEqual, pieces[0]
 	case n == 2 && pieces[1] == "":
-		return shapeBegins, pieces[0]
+		return shapePrefix, pieces[0]
 	case n == 2 && pieces[0] == "":
-		return shapeEnds, pieces[1]
+		return shapeSuffix, pieces[1]
 	case n == 3 && pieces[0] == "" && pieces[2] == "":
-		return shapeHolds, pieces[1]
+		return shapeContains, pieces[1]
 	}
 	return shapeGlob, ""
 }
 
-// literal is the longest text, folded, that every value has for which the atom holds.
+// literal returns the longest text, in lower case, that every matching value contains.
 func (a *atom) literal() string {
 	switch {
 	case a.shape == shapeGlob:
@@ -108,33 +113,38 @@ func (a *atom) literal() string {
 	return ""
 }
 
-// common are texts that many events have: poor reasons to look at a rule.
-var common = []string{"microsoft", "windows", "system32", "powershell.exe", "cmd.exe", "program files", ".exe", "http", `c:\`, `\appdata\`, "users"}
+// commonTexts occur in many events, and so are poor triggers for a rule.
+var commonTexts = []string{
+	"microsoft", "windows", "system32", "powershell.exe", "cmd.exe",
+	"program files", ".exe", "http", `c:\`, `\appdata\`, "users",
+}
 
-// rarity guesses how often the atom holds, from 0 to 1; 1 is for what says nothing.
-func (a *atom) rarity() float64 {
-	l := a.literal()
+// frequency estimates how often the atom holds, from 0 to 1. An atom with 1 is useless as a trigger.
+func (a *atom) frequency() float64 {
+	literal := a.literal()
 	switch {
 	case a.shape == shapeEqual:
-		return commonness(l) / 2
+		return commonness(literal) / 2
 	case a.shape != shapeOther || a.test.Kind == rule.Regex:
-		if len(l) < 3 {
+		if len(literal) < 3 {
 			return 0.95
 		}
-		return commonness(l)
-	case a.test.Kind == rule.Empty || a.clock: // may hold without a field to look up
+		return commonness(literal)
+	case a.test.Kind == rule.Empty || a.useEventTime: // may hold without a field to look up
 		return 1
 	}
 	return 0.9
 }
 
-func commonness(l string) float64 {
+// commonness estimates the share of events that contain literal. Each byte, up to 12, makes it rarer, unless it
+// resembles one of commonTexts.
+func commonness(literal string) float64 {
 	c := 0.5
-	for range min(len(l), 12) {
+	for range min(len(literal), 12) {
 		c *= 0.6
 	}
-	for _, w := range common {
-		if strings.Contains(w, l) || strings.Contains(l, w) && len(l) < len(w)+3 {
+	for _, w := range commonTexts {
+		if strings.Contains(w, literal) || strings.Contains(literal, w) && len(literal) < len(w)+3 {
 			c = max(c, 0.2)
 		}
 	}

@@ -11,7 +11,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// benchRules makes n rules as SigmaHQ's are: some endings of a path, a few words of a command line, a filter. One in ten looks at something else.
+// benchRules makes n rules as SigmaHQ's are: some endings of a path, a few words of a command line, a filter. One in
+// ten looks at something else.
 func benchRules(n int) *sigma.Set {
 	var files []sigma.File
 	for i := range n {
@@ -47,7 +48,10 @@ func benchEvent() *event.Event {
 	e.Uint(event.WinlogEventID, 1)
 	e.Str(event.WinlogComputerName, "pc1.example.org")
 	e.Str(event.ProcessExecutable, `C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe`)
-	e.Str(event.ProcessCommandLine, `"C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe" -NoProfile -ExecutionPolicy Bypass -File "C:\Program Files\Monitoring\collect.ps1" -Interval 60 -Output C:\ProgramData\Monitoring\out.json`)
+	e.Str(event.ProcessCommandLine,
+		`"C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe" -NoProfile -ExecutionPolicy `+
+			`Bypass -File "C:\Program Files\Monitoring\collect.ps1" -Interval 60 -Output `+
+			`C:\ProgramData\Monitoring\out.json`)
 	e.Str(event.ProcessParentExecutable, `C:\Windows\System32\svchost.exe`)
 	e.Str(event.ProcessParentCommandLine, `C:\Windows\system32\svchost.exe -k netsvcs -p -s Schedule`)
 	e.Str(event.ProcessWorkingDirectory, `C:\Windows\system32\`)
@@ -67,12 +71,12 @@ func processorTime(b *testing.B) time.Duration {
 }
 
 func measure(b *testing.B, set *sigma.Set, e *event.Event) {
-	j := set.NewJudge()
-	j.Judge(e, func(*sigma.Rule) {}) // the first event of a log source builds its matcher
+	j := set.NewEvaluator()
+	j.Evaluate(e, func(*sigma.Rule) {}) // the first event of a log source builds its matcher
 	b.ReportAllocs()
 	start := processorTime(b)
 	for b.Loop() {
-		j.Judge(e, func(*sigma.Rule) {})
+		j.Evaluate(e, func(*sigma.Rule) {})
 	}
 	b.ReportMetric(float64(processorTime(b)-start)/float64(b.N), "cpu-ns/op")
 }
@@ -88,10 +92,10 @@ func BenchmarkJudge(b *testing.B) {
 
 func TestJudgingAllocatesNothing(t *testing.T) {
 	set, e := benchRules(300), benchEvent()
-	j := set.NewJudge()
+	j := set.NewEvaluator()
 	hits := 0
 	count := func(*sigma.Rule) { hits++ }
-	if n := testing.AllocsPerRun(100, func() { j.Judge(e, count) }); n > 0 || hits > 0 {
+	if n := testing.AllocsPerRun(100, func() { j.Evaluate(e, count) }); n > 0 || hits > 0 {
 		t.Errorf("%g allocations an event, %d hits", n, hits)
 	}
 }

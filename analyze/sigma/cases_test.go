@@ -15,9 +15,10 @@ func TestMeaning(t *testing.T) {
 	f := func(sel, json string, want bool) {
 		t.Helper()
 		text := "title: t\nlogsource: {product: p}\ndetection:\n  sel: " + sel + "\n  condition: sel\n"
-		set, refused := sigma.Compile([]sigma.File{{Name: "t.yml", Text: []byte(text)}}, rule.Options{Values: map[string][]string{
-			"Admins": {"root", "adm*"}, "Net": {"10.0.0.0/8"}, "Dot": {"a.c"},
-		}})
+		set, refused := sigma.Compile([]sigma.File{{Name: "t.yml", Text: []byte(text)}},
+			rule.Options{Values: map[string][]string{
+				"Admins": {"root", "adm*"}, "Net": {"10.0.0.0/8"}, "Dot": {"a.c"},
+			}})
 		if len(refused) > 0 {
 			t.Error(refused[0])
 			return
@@ -28,7 +29,7 @@ func TestMeaning(t *testing.T) {
 		}
 		e.Str(event.LogsourceProduct, "P")
 		got := false
-		set.NewJudge().Judge(&e, func(*sigma.Rule) { got = true })
+		set.NewEvaluator().Evaluate(&e, func(*sigma.Rule) { got = true })
 		if got != want {
 			t.Errorf("%s on %s: %t", sel, json, got)
 		}
@@ -169,13 +170,14 @@ func TestMeaning(t *testing.T) {
 func TestConditions(t *testing.T) {
 	f := func(condition, holds string) { // holds lists the fields that are there
 		t.Helper()
-		text := "title: t\nlogsource: {category: c}\ndetection:\n  a: {a: 1}\n  ab: {b: 1}\n  _c: {c: 1}\n  condition: " + condition + "\n"
+		text := "title: t\nlogsource: {category: c}\ndetection:\n  a: {a: 1}\n  ab: {b: 1}\n  _c: {c: 1}\n  condition: " +
+			condition + "\n"
 		set, refused := sigma.Compile([]sigma.File{{Name: "t.yml", Text: []byte(text)}}, rule.Options{})
 		if len(refused) > 0 {
 			t.Error(refused[0])
 			return
 		}
-		j := set.NewJudge()
+		j := set.NewEvaluator()
 		for _, fields := range []string{"", "a", "b", "c", "ab", "ac", "bc", "abc"} {
 			e := event.Event{Head: event.Head{Class: event.ClassLog}}
 			e.Str(event.LogsourceCategory, "c")
@@ -183,7 +185,7 @@ func TestConditions(t *testing.T) {
 				e.Int(e.Name(string(c)), 1)
 			}
 			got := false
-			j.Judge(&e, func(*sigma.Rule) { got = true })
+			j.Evaluate(&e, func(*sigma.Rule) { got = true })
 			if want := strings.Contains(" "+holds+" ", " "+fields+" "); fields != "" && got != want {
 				t.Errorf("%s with %s: %t", condition, fields, got)
 			}
@@ -234,7 +236,7 @@ detection: {s: {c-uri: '*'}, condition: not s}
 	e.Str(event.DNSQuestionType, "A")
 	e.Uint(event.DestinationPort, 53)
 	var got []string
-	set.NewJudge().Judge(&e, func(r *sigma.Rule) { got = append(got, r.ID) })
+	set.NewEvaluator().Evaluate(&e, func(r *sigma.Rule) { got = append(got, r.ID) })
 	if strings.Join(got, " ") != "name zeek" {
 		t.Errorf("%v", got)
 	}

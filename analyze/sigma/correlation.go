@@ -7,42 +7,44 @@ import (
 	"fengsui/analyze/sigma/rule"
 )
 
-// feed says that hits of a rule count for a correlation, and which of its fields are asked for.
-type feed struct {
-	to            *Rule
-	part          int // which of the correlation's rules this is
+// correlationInput records that hits of a rule count for a correlation, and which of the rule's fields the correlation
+// uses.
+type correlationInput struct {
+	correlation   *Rule
+	ruleIndex     int // which of the correlation's rules this is
 	group, values []string
 }
 
-// tap is a feed with the places of its fields in one matcher.
-type tap struct {
-	*feed
+// boundInput is a correlationInput with the slots of its fields in one matcher.
+type boundInput struct {
+	*correlationInput
 	group, values []slot
-	then          []tap // of the correlation, should it fire
+	then          []boundInput // inputs to feed when the correlation fires
 }
 
-// chainMax is how many correlations may stand one upon the other.
+// chainMax is the maximum nesting depth of correlations.
 const chainMax = 8
 
-// correlate joins the rules that count to those they name. It refuses what names nothing, itself, or something that cannot be counted.
-func (s *Set) correlate() []*rule.Error {
+// resolveCorrelations links each correlation to the rules that it names. It rejects correlations that name an unknown
+// rule, themselves, or a rule that cannot be counted.
+func (s *Set) resolveCorrelations() []*rule.Error {
 	var refused []*rule.Error
 	for {
 		bad := map[*Rule]string{}
 		for _, r := range s.rules {
-			if reason := s.join(r); reason != "" {
+			if reason := s.linkInputs(r); reason != "" {
 				bad[r] = reason
 			}
 		}
 		for _, r := range s.rules {
-			if bad[r] == "" && r.Correlates && r.depth(0) > chainMax {
+			if bad[r] == "" && r.Correlates && r.chainDepth(0) > chainMax {
 				bad[r] = fmt.Sprintf("more than %d correlations stand one upon the other, or in a circle", chainMax)
 			}
 		}
 		if len(bad) == 0 {
 			return refused
 		}
-		// What is refused may be named by others: try again without it.
+		// Other correlations may name a rejected one, so try again without it.
 		s.rules = slices.DeleteFunc(s.rules, func(r *Rule) bool {
 			if bad[r] != "" {
 				refused = append(refused, refuse(r.Rule, bad[r]))
@@ -50,41 +52,50 @@ func (s *Set) correlate() []*rule.Error {
 			return bad[r] != ""
 		})
 		for i, r := range s.rules {
-			r.Number, r.feeds, r.Silent = i, nil, false
+			r.Number = i
+			r.feeds = nil
+			r.Silent = false
 		}
 	}
 }
 
-// join makes the rules that r names count for it. It returns why it cannot.
-func (s *Set) join(r *Rule) string {
+// linkInputs makes the rules that r names count for it. It returns the reason if it cannot.
+func (s *Set) linkInputs(r *Rule) string {
+	// Window holds the correlation settings of a rule. Correlates is set if the rule is a correlation of other rules.
 	if r.Window == nil {
 		return ""
 	}
-	if !r.Correlates { // the old "| count()": it names itself
-		r.feeds = append(r.feeds, feed{to: r, group: r.Window.GroupBy, values: r.Window.Fields})
+	if !r.Correlates { // the legacy "| count()" syntax: the rule counts its own hits
+		r.feeds = append(r.feeds, correlationInput{correlation: r, group: r.Window.GroupBy, values: r.Window.Fields})
 		return ""
 	}
 	for part, name := range r.Window.Rules {
-		i := slices.IndexFunc(s.rules, func(o *Rule) bool { return name != "" && (o.ID == name || o.Name == name) })
+		i := slices.IndexFunc(s.rules, func(input *Rule) bool {
+			return name != "" && (input.ID == name || input.Name == name)
+		})
 		switch {
 		case i < 0:
 			return fmt.Sprintf("correlation: no rule of this set has the id or name %q", name)
-		case s.rules[i].Window != nil && s.rules[i].Window.Reached() == 0:
-			return fmt.Sprintf("correlation: rule %q is known only when its time is over, and cannot be correlated further", name)
+		case s.rules[i].Window != nil && s.rules[i].Window.TriggerCount() == 0:
+			return fmt.Sprintf(
+				"correlation: rule %q is known only when its time is over, and cannot be correlated further", name)
 		}
-		o := s.rules[i]
-		o.Silent = o.Silent || !r.Window.Generate
-		o.feeds = append(o.feeds, feed{r, part, o.fieldsFor(r.Window, r.Window.GroupBy), o.fieldsFor(r.Window, r.Window.Fields)})
+		source := s.rules[i]
+		// A rule that feeds a correlation raises no alert of its own, unless the correlation sets generate.
+		source.Silent = source.Silent || !r.Window.Generate
+		source.feeds = append(source.feeds, correlationInput{
+			r, part, source.fieldsFor(r.Window, r.Window.GroupBy), source.fieldsFor(r.Window, r.Window.Fields),
+		})
 	}
 	return ""
 }
 
 // fieldsFor translates the aliases of a correlation into the fields of this rule.
-func (r *Rule) fieldsFor(w *rule.Correlation, names []string) []string {
+func (r *Rule) fieldsFor(correlation *rule.Correlation, names []string) []string {
 	out := slices.Clone(names)
 	for i, name := range names {
 		for _, key := range []string{r.Name, r.ID} {
-			if field := w.Aliases[name][key]; field != "" && key != "" {
+			if field := correlation.Aliases[name][key]; field != "" && key != "" {
 				out[i] = field
 			}
 		}
@@ -92,38 +103,39 @@ func (r *Rule) fieldsFor(w *rule.Correlation, names []string) []string {
 	return out
 }
 
-// depth is how many correlations stand upon a rule.
-func (r *Rule) depth(below int) int {
-	deepest := below
-	if below > chainMax {
-		return below
+// chainDepth returns how many levels of correlations are built on a rule.
+func (r *Rule) chainDepth(depth int) int {
+	deepest := depth
+	if depth > chainMax {
+		return depth
 	}
 	for _, f := range r.feeds {
-		if f.to != r {
-			deepest = max(deepest, f.to.depth(below+1))
+		if f.correlation != r {
+			deepest = max(deepest, f.correlation.chainDepth(depth+1))
 		}
 	}
 	return deepest
 }
 
-// tap finds the fields that correlations ask of a rule. One that counts its own hits counts for others only when it fires.
-func (b *builder) tap(r *Rule) []tap {
+// bindInputs resolves the fields that correlations need from a rule. A rule that counts its own hits counts for other
+// correlations only when it fires.
+func (b *builder) bindInputs(r *Rule) []boundInput {
 	if r.Window == nil || r.Correlates {
-		return b.tapAll(r.feeds)
+		return b.bindAll(r.feeds)
 	}
-	own := func(f feed) bool { return f.to == r }
-	all := b.tapAll(slices.DeleteFunc(slices.Clone(r.feeds), func(f feed) bool { return !own(f) }))
-	all[0].then = b.tapAll(slices.DeleteFunc(slices.Clone(r.feeds), own))
+	own := func(input correlationInput) bool { return input.correlation == r }
+	all := b.bindAll(slices.DeleteFunc(slices.Clone(r.feeds), func(input correlationInput) bool { return !own(input) }))
+	all[0].then = b.bindAll(slices.DeleteFunc(slices.Clone(r.feeds), own))
 	return all
 }
 
-func (b *builder) tapAll(feeds []feed) []tap {
-	all := make([]tap, len(feeds))
+func (b *builder) bindAll(feeds []correlationInput) []boundInput {
+	all := make([]boundInput, len(feeds))
 	for i := range feeds {
 		f := &feeds[i]
-		all[i] = tap{feed: f, group: b.slotsOf(f.group), values: b.slotsOf(f.values)}
-		if f.to.Correlates {
-			all[i].then = b.tapAll(f.to.feeds)
+		all[i] = boundInput{correlationInput: f, group: b.slotsOf(f.group), values: b.slotsOf(f.values)}
+		if f.correlation.Correlates {
+			all[i].then = b.bindAll(f.correlation.feeds)
 		}
 	}
 	return all

@@ -27,11 +27,12 @@ detection: {s: {a: ok}, condition: s}
 func TestCorrelation(t *testing.T) {
 	f := func(rules, events, want string) {
 		t.Helper()
-		set, refused := sigma.Compile([]sigma.File{{Name: "t.yml", Text: []byte(basics + "---\n" + rules)}}, rule.Options{})
+		set, refused := sigma.Compile([]sigma.File{{Name: "t.yml", Text: []byte(basics + "---\n" + rules)}},
+			rule.Options{})
 		for _, e := range refused {
 			t.Error(e)
 		}
-		j, c := set.NewJudge(), set.NewCounter()
+		j, c := set.NewEvaluator(), set.NewCounter()
 		var got []string
 		found := func(f sigma.Finding) {
 			s := f.Rule.Title
@@ -63,7 +64,8 @@ func TestCorrelation(t *testing.T) {
 	f("title: many\ncorrelation: {type: value_count, rules: [failed], group-by: [ip], timespan: 1m, condition: {gte: 2, field: user}}\n",
 		"fail 1 x,fail 1 X,fail 1 y", "many[1][2 3]")
 	// Correlations upon correlations, with a field that has two names.
-	f(many+"---\ntitle: broken in\ncorrelation:\n  type: temporal_ordered\n  rules: [many, done]\n  group-by: [who]\n  aliases: {who: {many: ip, done: user}}\n  timespan: 1m\n",
+	f(many+
+		"---\ntitle: broken in\ncorrelation:\n  type: temporal_ordered\n  rules: [many, done]\n  group-by: [who]\n  aliases: {who: {many: ip, done: user}}\n  timespan: 1m\n",
 		"ok - 7,fail 7,fail 7,ok - 7", "broken in[7][3 4]")
 	f("title: old\nlogsource: {product: p}\ndetection:\n  s: {a: fail}\n  condition: s | count(user) by ip > 1\n  timeframe: 1m\n",
 		"fail 1 x,fail 1 y", "failed; failed; old[1][1 2]")
@@ -74,7 +76,8 @@ func TestCorrelation(t *testing.T) {
 func TestFilters(t *testing.T) {
 	f := func(filter, want string) {
 		t.Helper()
-		set, refused := sigma.Compile([]sigma.File{{Name: "t.yml", Text: []byte(basics + "---\n" + filter)}}, rule.Options{})
+		set, refused := sigma.Compile([]sigma.File{{Name: "t.yml", Text: []byte(basics + "---\n" + filter)}},
+			rule.Options{})
 		var got []string
 		for _, e := range refused {
 			got = append(got, e.Reason)
@@ -83,7 +86,7 @@ func TestFilters(t *testing.T) {
 		e.Str(event.LogsourceProduct, "p")
 		e.Str(e.Name("a"), "fail")
 		e.Str(e.Name("user"), "root")
-		set.NewJudge().Judge(&e, func(r *sigma.Rule) { got = append(got, r.Title) })
+		set.NewEvaluator().Evaluate(&e, func(r *sigma.Rule) { got = append(got, r.Title) })
 		if s := strings.Join(got, "; "); s != want {
 			t.Errorf("%s\n got %s\nwant %s", filter, s, want)
 		}
@@ -117,7 +120,9 @@ correlation: {type: temporal, rules: [c, failed], timespan: 1m}
 	for _, e := range refused {
 		reasons = append(reasons, e.Reason)
 	}
-	if n := slices.IndexFunc(reasons, func(s string) bool { return strings.Contains(s, "in a circle") }); len(set.Rules()) != 2 || len(refused) != 4 || n < 0 {
+	if n := slices.IndexFunc(reasons, func(s string) bool {
+		return strings.Contains(s, "in a circle")
+	}); len(set.Rules()) != 2 || len(refused) != 4 || n < 0 {
 		t.Errorf("%d rules left, refused: %q", len(set.Rules()), reasons)
 	}
 	for _, r := range set.Rules() {

@@ -2,39 +2,40 @@ package sigma
 
 import "time"
 
-// Cost is what a rule took.
+// Cost is the profiling data of one rule.
 type Cost struct {
-	Judged  uint64        // events for which its condition was evaluated, because something it cannot do without was there
-	Matched uint64        // of those
-	Time    time.Duration // for that, and for trying the comparisons that wake it
-	Always  bool          // nothing wakes it: it is evaluated for every event of its log source
+	Judged  uint64        // events for which its condition was evaluated, because one of its triggers held
+	Matched uint64        // evaluated events that matched
+	Time    time.Duration // spent on evaluation and on its trigger comparisons
+	Always  bool          // it has no trigger, and is evaluated for every event of its log source
 }
 
-// Measure makes the judge note what each rule costs. It is slower from then on.
-func (j *Judge) Measure() { j.costs = make([]Cost, len(j.set.rules)) }
+// Measure turns on profiling of each rule, which slows the evaluator down.
+func (ev *Evaluator) Measure() { ev.costs = make([]Cost, len(ev.set.rules)) }
 
-// Costs lists what rules took, by Rule.Number.
-func (j *Judge) Costs() []Cost { return j.costs }
+// Costs returns the profiling data, indexed by Rule.Number.
+func (ev *Evaluator) Costs() []Cost { return ev.costs }
 
-func (j *Judge) measured(r int32, hit func(int32)) {
-	c := &j.costs[j.m.rules[r].Number]
+// evalMeasured evaluates rule r, records its cost, and calls hit if it matches.
+func (ev *Evaluator) evalMeasured(r int32, hit func(int32)) {
+	c := &ev.costs[ev.m.rules[r].Number]
 	start := time.Now()
-	ok := j.eval(&j.m.conds[r])
+	ok := ev.eval(&ev.m.conds[r])
 	c.Time += time.Since(start)
 	c.Judged++
-	c.Always = c.Always || j.seen[r] != j.round
+	c.Always = c.Always || ev.triggeredIn[r] != ev.generation
 	if ok {
 		c.Matched++
 		hit(r)
 	}
 }
 
-// charge notes the time of a comparison with the rules that wait for it.
-func (j *Judge) charge(a, i int32) {
+// charge times the comparison of atom a with field i, and splits that time among the rules that the atom triggers.
+func (ev *Evaluator) charge(a, i int32) {
 	start := time.Now()
-	j.compare(&j.m.atoms[a], i)
-	each := time.Since(start) / time.Duration(len(j.m.wakes[a]))
-	for _, r := range j.m.wakes[a] {
-		j.costs[j.m.rules[r].Number].Time += each
+	ev.compare(&ev.m.atoms[a], i)
+	each := time.Since(start) / time.Duration(len(ev.m.triggers[a]))
+	for _, r := range ev.m.triggers[a] {
+		ev.costs[ev.m.rules[r].Number].Time += each
 	}
 }

@@ -10,15 +10,16 @@ import (
 	"fengsui/capture/event"
 )
 
-// Finding is a rule that was met, by an event or by several.
+// Finding is a match of a rule, by one event or by several.
 type Finding struct {
 	Rule  *Rule
-	Event *event.Event     // the one that completed it; nil for counts that were known only when their time was over
-	Match *correlate.Match // of rules that count
-	Group []string         // of rules that count: the values of Rule.Window.GroupBy
+	Event *event.Event     // the event that completed it; nil for counts known only at the end of their window
+	Match *correlate.Match // for correlations
+	Group []string         // for correlations: the values of Rule.Window.GroupBy
 }
 
-// Counter counts for the correlations of a set. All judges of a node share one, so it counts what any of them sees.
+// Counter holds the correlation state of a set. All Evaluators of a node share one, so it counts the events of all of
+// them.
 type Counter struct {
 	mu      sync.Mutex
 	windows map[*Rule]*correlate.Window
@@ -37,46 +38,48 @@ func (s *Set) NewCounter() *Counter {
 	return c
 }
 
-// Find calls found for each rule that e meets on its own, and for each correlation that it completes.
-func (j *Judge) Find(e *event.Event, c *Counter, found func(Finding)) {
-	j.judge(e, func(r int32) {
-		one := j.m.rules[r]
-		if !one.Silent && one.Window == nil {
-			found(Finding{Rule: one, Event: e})
+// Find calls found for each rule that e matches on its own, and for each correlation that it completes.
+func (ev *Evaluator) Find(e *event.Event, c *Counter, found func(Finding)) {
+	ev.evaluate(e, func(r int32) {
+		matched := ev.m.rules[r]
+		if !matched.Silent && matched.Window == nil {
+			found(Finding{Rule: matched, Event: e})
 		}
-		if taps := j.m.taps[r]; len(taps) > 0 {
+		if inputs := ev.m.inputs[r]; len(inputs) > 0 {
 			c.mu.Lock()
 			defer c.mu.Unlock()
 			c.events++
-			c.count(j, taps, Repeats(j.e), found)
+			c.count(ev, inputs, Repeats(ev.e), found)
 		}
 	})
 }
 
-// Repeats is how many events a log stands for: its event.count, as of "message repeated 5 times", or 1.
+// Repeats returns how many events a log stands for: its event.count, as in "message repeated 5 times", or else 1.
 func Repeats(e *event.Event) int {
-	const most = 1 << 30
+	const maxRepeats = 1 << 30
 	if f := e.Find(event.EventCount); f != nil && e.Class == event.ClassLog {
-		return int(min(max(whole(e, f), 1), most))
+		return int(min(max(uintValue(e, f), 1), maxRepeats))
 	}
 	return 1
 }
 
-// A group is its values with between among them. Where a value itself holds one of these two bytes, escape stands before it.
+// A group key is its values joined by groupSeparator. If a value contains either of these bytes, groupEscape precedes
+// it.
 const (
-	between = 0x1f
-	escape  = 0x1b
+	groupSeparator = 0x1f
+	groupEscape    = 0x1b
 )
 
-// split undoes Judge.joined.
-func split(group string) (values []string) {
+// splitGroup is the inverse of Evaluator.groupKey.
+func splitGroup(group string) (values []string) {
 	var v []byte
 	for i := 0; i < len(group); i++ {
 		switch group[i] {
-		case between:
-			values, v = append(values, string(v)), v[:0]
+		case groupSeparator:
+			values = append(values, string(v))
+			v = v[:0]
 			continue
-		case escape:
+		case groupEscape:
 			i++
 		}
 		v = append(v, group[i])
@@ -84,25 +87,28 @@ func split(group string) (values []string) {
 	return append(values, string(v))
 }
 
-// count adds the present event to windows, as so many.
-func (c *Counter) count(j *Judge, taps []tap, times int, found func(Finding)) {
-	for i := range taps {
-		t := &taps[i]
-		w := c.windows[t.to]
-		h := correlate.Hit{Time: j.e.Time, Rule: t.part, Event: c.events, Sequence: j.e.Sequence}
+// count adds the current event to the window of each correlation in inputs, with the given multiplicity.
+func (c *Counter) count(ev *Evaluator, inputs []boundInput, times int, found func(Finding)) {
+	for i := range inputs {
+		input := &inputs[i]
+		w := c.windows[input.correlation]
+		h := correlate.Hit{Time: ev.e.Time, Rule: input.ruleIndex, Event: c.events, Sequence: ev.e.Sequence}
 		var ok bool
-		if h.Group, ok = j.joined(t.group); !ok {
+		h.Group, ok = ev.groupKey(input.group)
+		if !ok {
 			continue // an event without the field belongs to no group
 		}
-		switch t.to.Window.Type {
+		switch input.correlation.Window.Type {
 		case rule.ValueCount:
-			v, there := j.joined(t.values)
-			ok, h.Value = there, maphash.String(c.seed, v)
+			v, present := ev.groupKey(input.values)
+			ok = present
+			h.Value = maphash.String(c.seed, v)
 		case rule.ValueSum, rule.ValueAverage, rule.ValuePercentile, rule.ValueMedian:
-			ok = len(t.values) > 0 && j.heads[t.values[0]] != 0
+			ok = len(input.values) > 0 && ev.heads[input.values[0]] != 0
 			if ok {
 				var n rule.Exact
-				n, ok = j.number(j.links[j.heads[t.values[0]]].field)
+				n, ok = ev.number(ev.links[ev.heads[input.values[0]]].field)
+				// Near is the number as a float64.
 				h.Number = n.Near
 			}
 		}
@@ -110,12 +116,13 @@ func (c *Counter) count(j *Judge, taps []tap, times int, found func(Finding)) {
 			continue
 		}
 		w.AddTimes(h, times, func(m correlate.Match) {
-			f := c.finding(t.to, m)
-			if t.to.Window.Reached() > 0 {
-				f.Event = j.e
-				c.count(j, t.then, 1, found)
+			f := c.finding(input.correlation, m)
+			// A correlation with a lower bound fires on the current event, so it can feed further correlations.
+			if input.correlation.Window.TriggerCount() > 0 {
+				f.Event = ev.e
+				c.count(ev, input.then, 1, found)
 			}
-			if !t.to.Silent {
+			if !input.correlation.Silent {
 				found(f)
 			}
 		})
@@ -125,12 +132,12 @@ func (c *Counter) count(j *Judge, taps []tap, times int, found func(Finding)) {
 func (c *Counter) finding(r *Rule, m correlate.Match) Finding {
 	f := Finding{Rule: r, Match: &m}
 	if len(r.Window.GroupBy) > 0 {
-		f.Group = split(m.Group)
+		f.Group = splitGroup(m.Group)
 	}
 	return f
 }
 
-// End closes the windows that wait for their time to be over.
+// End closes the windows that are still waiting for their time to end.
 func (c *Counter) End(set *Set, found func(Finding)) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -141,7 +148,7 @@ func (c *Counter) End(set *Set, found func(Finding)) {
 	}
 }
 
-// Evicted is how many groups made room for others before their time was over.
+// Evicted returns the number of groups that were dropped for lack of space before their window ended.
 func (c *Counter) Evicted() (n uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -151,27 +158,27 @@ func (c *Counter) Evicted() (n uint64) {
 	return n
 }
 
-// joined is the values of fields of the present event as one text; false when one is absent.
-func (j *Judge) joined(fields []slot) (string, bool) {
+// groupKey joins the values of some fields of the current event. It returns false if one is absent.
+func (ev *Evaluator) groupKey(fields []slot) (string, bool) {
 	var b strings.Builder
 	for i, s := range fields {
 		if i > 0 {
-			b.WriteByte(between)
+			b.WriteByte(groupSeparator)
 		}
-		l := j.heads[s]
+		l := ev.heads[s]
 		if l == 0 {
 			return "", false
 		}
-		for ; l != 0; l = j.links[l].next {
-			value := j.folded(j.links[l].field)
+		for ; l != 0; l = ev.links[l].next {
+			value := ev.folded(ev.links[l].field)
 			b.Grow(len(value))
 			for _, c := range value {
-				if c == between || c == escape {
-					b.WriteByte(escape)
+				if c == groupSeparator || c == groupEscape {
+					b.WriteByte(groupEscape)
 				}
 				b.WriteByte(c)
 			}
-			if j.links[l].next != 0 {
+			if ev.links[l].next != 0 {
 				b.WriteByte(',')
 			}
 		}

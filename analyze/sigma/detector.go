@@ -11,7 +11,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// Detector judges live events by a set. Correlations count over all its judges, and go on as long as the detector is in force.
+// Detector evaluates a set against live events. Correlations count across all its evaluators, and keep their state for
+// as long as the detector is in use.
 type Detector struct {
 	set     *Set
 	counter *Counter
@@ -20,11 +21,11 @@ type Detector struct {
 // NewDetector makes the detector of a set.
 func NewDetector(s *Set) *Detector { return &Detector{set: s, counter: s.NewCounter()} }
 
-// Crowded counts events from more log sources than the set has room for: every rule looked at them.
-func (d *Detector) Crowded() uint64 { return d.set.Crowded() }
+// SourceOverflows counts the events from log sources beyond the set's limit. Every rule was evaluated for them.
+func (d *Detector) SourceOverflows() uint64 { return d.set.SourceOverflows() }
 
-// Limit sets how many groups each correlation holds.
-func (d *Detector) Limit(groups int) {
+// SetMaxGroups sets how many groups each correlation holds.
+func (d *Detector) SetMaxGroups(groups int) {
 	d.counter.mu.Lock()
 	defer d.counter.mu.Unlock()
 	for _, w := range d.counter.windows {
@@ -32,56 +33,64 @@ func (d *Detector) Limit(groups int) {
 	}
 }
 
-// Groups tells how many groups the fullest correlation holds, and how many all have evicted.
-func (d *Detector) Groups() (most int, evicted uint64) {
+// Groups returns the number of groups in the fullest correlation, and the total number of evicted groups.
+func (d *Detector) Groups() (largest int, evicted uint64) {
 	d.counter.mu.Lock()
 	defer d.counter.mu.Unlock()
 	for _, w := range d.counter.windows {
-		most, evicted = max(most, w.Groups()), evicted+w.Evicted
+		largest = max(largest, w.Groups())
+		evicted = evicted + w.Evicted
 	}
-	return most, evicted
+	return largest, evicted
 }
 
 // Name implements engine.Detector.
 func (d *Detector) Name() string { return alert.Sigma }
 
 // NewJudge implements engine.EventDetector.
-func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventJudge {
-	return &live{judge: d.set.NewJudge(), counter: d.counter, emit: emit}
+func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
+	return &liveEvaluator{evaluator: d.set.NewEvaluator(), counter: d.counter, emit: emit}
 }
 
-type live struct {
-	judge   *Judge
-	counter *Counter
-	emit    func(*alert.Alert)
+type liveEvaluator struct {
+	evaluator *Evaluator
+	counter   *Counter
+	emit      func(*alert.Alert)
 }
 
-// Event implements engine.EventJudge. Rules of level informational raise nothing: they are written to be counted, not to call people.
-func (l *live) Event(e *event.Event) {
-	l.judge.Find(e, l.counter, func(f Finding) {
+// Event evaluates one event. Rules of level informational raise no alert, because they are meant to be counted, not to
+// notify people.
+func (l *liveEvaluator) Event(e *event.Event) {
+	l.evaluator.Find(e, l.counter, func(f Finding) {
 		if f.Rule.Level != "informational" {
 			l.emit(f.alert())
 		}
 	})
 }
 
-// grades are what Sigma's levels are here.
+// grades maps Sigma's levels to alert levels and severities.
 var grades = map[string]struct {
 	grade    alert.Level
 	severity int
 }{
-	"critical": {alert.Critical, 1}, "high": {alert.High, 1}, "medium": {alert.Medium, 2}, "": {alert.Medium, 2}, "low": {alert.Low, 3}, "informational": {alert.Low, 4},
+	"critical":      {alert.Critical, 1},
+	"high":          {alert.High, 1},
+	"medium":        {alert.Medium, 2},
+	"":              {alert.Medium, 2},
+	"low":           {alert.Low, 3},
+	"informational": {alert.Low, 4},
 }
 
 // lineMax is how much of an event's text an alert carries.
 const lineMax = 4096
 
-// Quote begins an alert with what an event says; e may be nil.
-func Quote(e *event.Event) *alert.Alert {
+// AlertFromEvent returns a partial alert filled from an event. e may be nil.
+func AlertFromEvent(e *event.Event) *alert.Alert {
 	a := &alert.Alert{Action: "allowed", Count: 1}
 	if e != nil {
-		a.Time, a.Line, a.Entity = e.When(), line(e), entity(e)
-		a.Src, a.Dst = end(e, event.SourceIP, event.SourcePort), end(e, event.DestinationIP, event.DestinationPort)
+		a.Time, a.Line, a.Entity = e.When(), eventText(e), entity(e)
+		a.Src, a.Dst = endpointOf(e, event.SourceIP, event.SourcePort),
+			endpointOf(e, event.DestinationIP, event.DestinationPort)
 		if e.Sequence != 0 {
 			a.Events = []uint64{e.Sequence}
 		}
@@ -90,8 +99,10 @@ func Quote(e *event.Event) *alert.Alert {
 }
 
 func (f *Finding) alert() *alert.Alert {
-	a, g := Quote(f.Event), grades[f.Rule.Level]
-	a.Detector, a.Rule, a.Msg, a.Class, a.Severity, a.Grade = alert.Sigma, f.Rule.Key(), f.Rule.Title, sourceText(f.Rule.Source), g.severity, g.grade
+	a := AlertFromEvent(f.Event)
+	g := grades[f.Rule.Level]
+	a.Detector, a.Rule, a.Msg, a.Class, a.Severity, a.Grade = alert.Sigma, f.Rule.Key(), f.Rule.Title,
+		sourceText(f.Rule.Source), g.severity, g.grade
 	if t := f.Rule.Techniques(); len(t) > 0 {
 		a.Metadata = map[string][]string{"mitre_technique_id": t}
 	}
@@ -101,7 +112,8 @@ func (f *Finding) alert() *alert.Alert {
 		}
 		a.Metadata["title_zh"] = []string{f.Rule.TitleZH}
 	}
-	a.First, a.Last = a.Time, a.Time
+	a.First = a.Time
+	a.Last = a.Time
 	if m := f.Match; m != nil {
 		a.First, a.Last, a.Entity, a.Events = time.Unix(0, m.First).UTC(), time.Unix(0, m.Last).UTC(), f.group(), nil
 		a.Time = a.Last
@@ -114,7 +126,7 @@ func (f *Finding) alert() *alert.Alert {
 	return a
 }
 
-// group writes the group of a correlation: "User:root, Computer:pc1".
+// group formats the group of a correlation, such as "User:root, Computer:pc1".
 func (f *Finding) group() string {
 	parts := make([]string, len(f.Group))
 	for i, v := range f.Group {
@@ -123,7 +135,7 @@ func (f *Finding) group() string {
 	return strings.Join(parts, ", ")
 }
 
-// entity is whom an event is about beside its addresses.
+// entity returns the subject of an event other than its addresses, such as a host or a user.
 func entity(e *event.Event) string {
 	for _, n := range []struct {
 		name event.Name
@@ -144,20 +156,20 @@ func entity(e *event.Event) string {
 	return ""
 }
 
-func end(e *event.Event, ip, port event.Name) netip.AddrPort {
+func endpointOf(e *event.Event, ip, port event.Name) netip.AddrPort {
 	f := e.Find(ip)
 	if f == nil {
 		return netip.AddrPort{}
 	}
 	n := uint64(0)
 	if p := e.Find(port); p != nil {
-		n = whole(e, p)
+		n = uintValue(e, p)
 	}
 	return netip.AddrPortFrom(e.Address(f), uint16(n))
 }
 
-// line is what the event says: as it came, or else its fields.
-func line(e *event.Event) string {
+// eventText returns the event's original text, or else its fields as JSON.
+func eventText(e *event.Event) string {
 	text := e.Text(event.EventOriginal)
 	if text == "" {
 		text = string(e.AppendJSON(nil))

@@ -11,41 +11,47 @@ import (
 	"fengsui/capture/event"
 )
 
-// filterMax is the longest filter; a rule with more texts than that is asked for by its log source alone.
+// filterMax is the maximum length of a filter. A rule that needs more is queried by its log source alone.
 const filterMax = 12 << 10
 
-// Filter writes what every stored event has that the rule can match, in the store's language: where it comes from, and the texts that wake the rule.
-// More events pass than match, so a Judge looks at what returns. false: no event of this class is of the rule's log source.
+// Filter returns an event store query that every event matching the rule passes. It tests the log source and the texts
+// that trigger the rule. More events pass than match, so an Evaluator must check the results. It returns false if no
+// event of this class belongs to the rule's log source.
 func (r *Rule) Filter(class event.Class) (string, bool) {
 	if r.Condition == nil {
 		return "", false
 	}
-	from, ok := sourceFilter(r.Source, class)
+	sourceQuery, ok := sourceFilter(r.Source, class)
 	if !ok {
 		return "", false
 	}
 	o := Origin{Product: r.Source.Product, Category: r.Source.Category, Service: r.Source.Service}
 	m := build([]*Rule{r}, o)
-	var wakes []string
+	var triggerQueries []string
 	for a := range m.atoms {
-		if m.wakes[a] != nil {
-			wakes = append(wakes, m.atoms[a].filter(o))
+		if m.triggers[a] != nil {
+			triggerQueries = append(triggerQueries, m.atoms[a].filter(o))
 		}
 	}
-	slices.Sort(wakes)
-	if wakes = slices.Compact(wakes); len(m.always) > 0 || len(wakes) == 0 {
-		return from, true
+	slices.Sort(triggerQueries)
+	triggerQueries = slices.Compact(triggerQueries)
+	// The rule has no text that every matching event must contain, so only the log source can be tested.
+	if len(m.always) > 0 || len(triggerQueries) == 0 {
+		return sourceQuery, true
 	}
-	if filter := from + " (" + strings.Join(wakes, " or ") + ")"; len(filter) <= filterMax {
+	if filter := sourceQuery + " (" + strings.Join(triggerQueries, " or ") + ")"; len(filter) <= filterMax {
 		return filter, true
 	}
-	return from, true
+	return sourceQuery, true
 }
 
-// filter is what the store can tell of an atom: one of its fields has the longest text that no writer of JSON changes, for lists are stored as such.
+// filter returns the store query for an atom: one of its fields contains the longest part of its literal that no JSON
+// encoder escapes, since lists are stored as JSON.
 func (a *atom) filter(o Origin) string {
 	text := ""
-	for _, piece := range strings.FieldsFunc(a.literal(), func(c rune) bool { return c < ' ' || strings.ContainsRune(`\"/<>&`, c) }) {
+	for _, piece := range strings.FieldsFunc(a.literal(), func(c rune) bool {
+		return c < ' ' || strings.ContainsRune(`\"/<>&`, c)
+	}) {
 		if len(piece) > len(text) {
 			text = piece
 		}
@@ -54,6 +60,7 @@ func (a *atom) filter(o Origin) string {
 	if text != "" {
 		value = "~" + strconv.Quote("(?i)"+regexp.QuoteMeta(text))
 	}
+	// A keyword may occur in any field.
 	if a.test.Field == "" {
 		return "*:" + value
 	}
@@ -64,11 +71,13 @@ func (a *atom) filter(o Origin) string {
 	return strings.Join(all, " or ")
 }
 
+// sourceFilter returns the store query for the events of a class that belong to log source s. It returns false if there
+// can be none.
 func sourceFilter(s rule.Source, class event.Class) (string, bool) {
 	if class == event.ClassTraffic {
 		var kinds []string
-		for _, kind := range slices.Sorted(maps.Keys(traffic)) {
-			if traffic[kind].meets(s) {
+		for _, kind := range slices.Sorted(maps.Keys(trafficOrigins)) {
+			if trafficOrigins[kind].matchesSource(s) {
 				kinds = append(kinds, strconv.Quote(kind))
 			}
 		}
@@ -81,7 +90,7 @@ func sourceFilter(s rule.Source, class event.Class) (string, bool) {
 	if s.Product != "" {
 		all = append(all, "fengsui.logsource.product:="+strconv.Quote(s.Product))
 	}
-	if s.Category != "" && s.Product != "linux" { // Sysmon for Linux says it by numbers
+	if s.Category != "" && s.Product != "linux" { // Sysmon for Linux gives the category by event id
 		all = append(all, "fengsui.logsource.category:="+strconv.Quote(s.Category))
 	}
 	if len(all) == 0 {
@@ -90,28 +99,28 @@ func sourceFilter(s rule.Source, class event.Class) (string, bool) {
 	return strings.Join(all, " "), true
 }
 
-// windowsFilter finds the logs and numbers that a rule's log source stands for.
+// windowsFilter returns the query for the channels and event ids that a rule's log source stands for.
 func windowsFilter(s rule.Source) (string, bool) {
 	if s.Category == "" && s.Service == "" {
 		return "winlog.channel:*", true
 	}
-	var logs, numbers []string
+	var channelPatterns, eventIDs []string
 	add := func(channel string) {
 		if s.Category == "" {
-			if windows(channel, 0).meets(s) {
-				logs = append(logs, regexp.QuoteMeta(channel))
+			if windowsOrigin(channel, 0).matchesSource(s) {
+				channelPatterns = append(channelPatterns, regexp.QuoteMeta(channel))
 			}
 			return
 		}
 		found := false
-		for _, id := range numbered {
-			if windows(channel, id).meets(s) {
+		for _, id := range categorizedEventIDs {
+			if windowsOrigin(channel, id).matchesSource(s) {
 				found = true
-				numbers = append(numbers, strconv.FormatUint(id, 10))
+				eventIDs = append(eventIDs, strconv.FormatUint(id, 10))
 			}
 		}
 		if found {
-			logs = append(logs, regexp.QuoteMeta(channel))
+			channelPatterns = append(channelPatterns, regexp.QuoteMeta(channel))
 		}
 	}
 	for _, channel := range slices.Sorted(maps.Keys(channels)) {
@@ -120,16 +129,16 @@ func windowsFilter(s rule.Source) (string, bool) {
 	for _, channel := range slices.Sorted(maps.Keys(channelsOfMicrosoft)) {
 		add("microsoft-windows-" + channel)
 	}
-	if len(logs) == 0 {
+	if len(channelPatterns) == 0 {
 		return "", false
 	}
-	filter := "winlog.channel:~" + strconv.Quote("(?i)^("+strings.Join(logs, "|")+")$")
-	if len(numbers) > 0 {
-		slices.Sort(numbers)
-		filter += " winlog.event_id:in(" + strings.Join(slices.Compact(numbers), ",") + ")"
+	filter := "winlog.channel:~" + strconv.Quote("(?i)^("+strings.Join(channelPatterns, "|")+")$")
+	if len(eventIDs) > 0 {
+		slices.Sort(eventIDs)
+		filter += " winlog.event_id:in(" + strings.Join(slices.Compact(eventIDs), ",") + ")"
 	}
 	return filter, true
 }
 
-// numbered are the events of Windows whose number says the category.
-var numbered = append([]uint64{4103, 4104, 400, 600, 800}, slices.Sorted(maps.Keys(sysmon))...)
+// categorizedEventIDs are the Windows event ids that determine a category.
+var categorizedEventIDs = append([]uint64{4103, 4104, 400, 600, 800}, slices.Sorted(maps.Keys(sysmonCategories))...)

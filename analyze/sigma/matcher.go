@@ -8,7 +8,7 @@ import (
 	"fengsui/capture/event"
 )
 
-// slot is the number of a rule's field within one matcher. Slot 0 is any value.
+// slot is the number of a rule's field within one matcher. Slot 0 stands for any field, and is used for keywords.
 type slot uint32
 
 // cond is a compiled condition.
@@ -18,43 +18,50 @@ type cond struct {
 	of   []cond
 }
 
-// matcher judges the events of one origin. It is never changed once built.
+// matcher holds the compiled rules for the events of one origin (log source). It is immutable once built. An atom is
+// one comparison, shared by all rules that make it. A rule's triggers are indexed atoms of which at least one must hold
+// for the rule to match.
 type matcher struct {
-	rules   []*Rule
-	conds   []cond
-	atoms   []atom
-	wakes   [][]int32 // atom → the rules it makes worth a look
-	taps    [][]tap   // by rule: the correlations it counts for
-	always  []int32   // rules that nothing wakes
-	slots   []*index  // by slot; nil where nothing is looked up
-	byName  [][]slot  // by event.Name
-	byText  map[string][]slot
-	anyText bool // some rule has keywords
-	crowd   bool // for all log sources that have no matcher of their own
+	rules       []*Rule
+	conds       []cond
+	atoms       []atom
+	triggers    [][]int32      // by atom: the rules that it triggers
+	inputs      [][]boundInput // by rule: the correlations it counts for
+	always      []int32        // rules without a trigger
+	slots       []*index       // by slot; nil where nothing is looked up
+	byName      [][]slot       // by event.Name
+	byText      map[string][]slot
+	hasKeywords bool // some rule has keywords
+	isFallback  bool // for all log sources that have no matcher of their own
 }
 
 // build compiles the rules for events of one origin.
 func build(all []*Rule, o Origin) *matcher {
 	b := builder{
-		matcher: &matcher{rules: rulesFor(all, o), slots: make([]*index, 1), byName: make([][]slot, event.Names()), byText: map[string][]slot{}},
-		origin:  o, atoms: map[string]int32{}, fields: map[string]slot{"": 0},
+		matcher: &matcher{
+			rules:  rulesFor(all, o),
+			slots:  make([]*index, 1),
+			byName: make([][]slot, event.Names()),
+			byText: map[string][]slot{},
+		},
+		origin: o, atoms: map[string]int32{}, fields: map[string]slot{"": 0},
 	}
 	for _, r := range b.rules {
 		b.conds = append(b.conds, b.cond(o.condition(r)))
-		b.taps = append(b.taps, b.tap(r))
+		b.inputs = append(b.inputs, b.bindInputs(r))
 	}
-	b.wakes = make([][]int32, len(b.matcher.atoms))
+	b.triggers = make([][]int32, len(b.matcher.atoms))
 	for i := range b.conds {
-		woken, _ := b.trigger(&b.conds[i])
-		if woken == nil {
+		triggerAtoms, _ := b.trigger(&b.conds[i])
+		if triggerAtoms == nil {
 			b.always = append(b.always, int32(i))
 		}
-		slices.Sort(woken)
-		for _, a := range slices.Compact(woken) {
-			if b.wakes[a] == nil {
+		slices.Sort(triggerAtoms)
+		for _, a := range slices.Compact(triggerAtoms) {
+			if b.triggers[a] == nil {
 				b.index(a)
 			}
-			b.wakes[a] = append(b.wakes[a], int32(i))
+			b.triggers[a] = append(b.triggers[a], int32(i))
 		}
 	}
 	return b.matcher
@@ -64,13 +71,13 @@ type builder struct {
 	*matcher
 	origin Origin
 	atoms  map[string]int32 // by key
-	fields map[string]slot  // by the names they stand under
+	fields map[string]slot  // by their event field names
 }
 
-func (b *builder) cond(x *rule.Expr) cond {
-	if x.Op == rule.Is {
-		c := cond{op: rule.Is, atom: b.atom(x.Test)}
-		if more := verdict(x.Test, b.origin); more != nil {
+func (b *builder) cond(expr *rule.Expr) cond {
+	if expr.Op == rule.Is {
+		c := cond{op: rule.Is, atom: b.atom(expr.Test)}
+		if more := firewallActionTests(expr.Test, b.origin); more != nil {
 			c = cond{op: rule.Or, of: []cond{c}}
 			for _, t := range more {
 				c.of = append(c.of, cond{op: rule.Is, atom: b.atom(t)})
@@ -78,19 +85,20 @@ func (b *builder) cond(x *rule.Expr) cond {
 		}
 		return c
 	}
-	c := cond{op: x.Op}
-	for _, part := range x.Of {
+	c := cond{op: expr.Op}
+	for _, part := range expr.Of {
 		c.of = append(c.of, b.cond(part))
 	}
 	return c
 }
 
 func (b *builder) atom(t *rule.Test) int32 {
-	with := slot(0)
+	otherSlot := slot(0)
+	// The test compares its field with the field named by With.
 	if t.Kind == rule.Other {
-		with = b.field(t.With)
+		otherSlot = b.field(t.With)
 	}
-	a, key := newAtom(t, b.field(t.Field), with)
+	a, key := newAtom(t, b.field(t.Field), otherSlot)
 	n, ok := b.atoms[key]
 	if !ok {
 		n = int32(len(b.matcher.atoms))
@@ -100,10 +108,10 @@ func (b *builder) atom(t *rule.Test) int32 {
 	return n
 }
 
-// field gives a rule's field its slot. Two names for the same thing share one.
+// field returns the slot of a rule's field. Names that map to the same event fields share a slot.
 func (b *builder) field(name string) slot {
 	if name == "" {
-		b.anyText = true
+		b.hasKeywords = true
 		return 0
 	}
 	names := fieldNames(name, b.origin)

@@ -19,32 +19,35 @@ type File struct {
 // Rule is a rule of a Set.
 type Rule struct {
 	*rule.Rule
-	Number int  // its place in the set
+	Number int  // its index in the set
 	Silent bool // its hits only count for correlations
-	feeds  []feed
+	// feeds lists the correlations for which the rule's hits count.
+	feeds []correlationInput
 }
 
-// originsMax bounds the matchers of a set. A site has tens of log sources; should there ever be more, the others share one that has every rule.
+// originsMax bounds the matchers of a set. A site has tens of log sources. Any beyond the limit share one matcher that
+// has every rule.
 const originsMax = 1024
 
-// Counted tells that hits of the rule count for a correlation.
-func (r *Rule) Counted() bool { return len(r.feeds) > 0 }
+// FeedsCorrelation reports whether hits of the rule count for a correlation.
+func (r *Rule) FeedsCorrelation() bool { return len(r.feeds) > 0 }
 
-// Set is compiled rules. It may be shared.
+// Set is a set of compiled rules. It is safe for concurrent use.
 type Set struct {
 	rules []*Rule
 
-	mu       sync.Mutex
-	matchers map[Origin]*matcher
-	crowded  atomic.Uint64
+	mu        sync.Mutex
+	matchers  map[Origin]*matcher
+	overflows atomic.Uint64
 }
 
-// Compile reads files of rules, joins filters to the rules they name, and resolves what correlations name. What is refused is left out and listed.
+// Compile parses files of rules, applies filters to the rules that they name, and resolves correlations. Rejected rules
+// are left out and returned as errors.
 func Compile(files []File, options rule.Options) (*Set, []*rule.Error) {
 	s := &Set{matchers: map[Origin]*matcher{}}
 	var filters []*rule.Rule
 	var refused []*rule.Error
-	keys := map[string]*rule.Rule{}
+	byID := map[string]*rule.Rule{}
 	seen := map[string]bool{}
 	for _, f := range files {
 		if seen[string(f.Text)] { // the same file from two places counts once
@@ -54,11 +57,11 @@ func Compile(files []File, options rule.Options) (*Set, []*rule.Error) {
 		rules, errs := rule.Read(f.Name, f.Text, options)
 		refused = append(refused, errs...)
 		for _, r := range rules {
-			if other := keys[r.ID]; r.ID != "" && other != nil {
+			if other := byID[r.ID]; r.ID != "" && other != nil {
 				refused = append(refused, refuse(r, "its id is that of "+other.File))
 				continue
 			}
-			keys[r.ID] = r
+			byID[r.ID] = r
 			if r.IsFilter {
 				filters = append(filters, r)
 			} else {
@@ -67,16 +70,19 @@ func Compile(files []File, options rule.Options) (*Set, []*rule.Error) {
 		}
 	}
 	for _, f := range filters {
-		if !s.narrow(f) {
+		if !s.applyFilter(f) {
 			refused = append(refused, refuse(f, "the filter names no rule of this set and log source"))
 		}
 	}
-	refused = append(refused, s.correlate()...)
-	slices.SortStableFunc(refused, func(a, b *rule.Error) int { return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line)) })
+	refused = append(refused, s.resolveCorrelations()...)
+	slices.SortStableFunc(refused, func(a, b *rule.Error) int {
+		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line))
+	})
 	return s, refused
 }
 
-// SetOf makes a set of bare conditions, which look at events of every source. Their rules are numbered as they stand.
+// SetOf makes a set from bare conditions, which apply to events of every source. Each rule's Number is the index of its
+// condition.
 func SetOf(conditions []*rule.Expr) *Set {
 	s := &Set{matchers: map[Origin]*matcher{}}
 	for i, x := range conditions {
@@ -89,12 +95,12 @@ func refuse(r *rule.Rule, reason string) *rule.Error {
 	return &rule.Error{File: r.File, Line: r.Line, Column: 1, Reason: reason}
 }
 
-// narrow adds a filter's condition to the rules it names.
-func (s *Set) narrow(f *rule.Rule) bool {
+// applyFilter adds a filter's condition to the rules that it names, and reports whether there were any.
+func (s *Set) applyFilter(f *rule.Rule) bool {
 	found := false
 	for _, r := range s.rules {
 		o := Origin{Product: r.Source.Product, Category: r.Source.Category, Service: r.Source.Service}
-		if r.Condition == nil || !o.meets(f.Source) || !named(f.Filters, r.Rule) {
+		if r.Condition == nil || !o.matchesSource(f.Source) || !isNamedIn(f.Filters, r.Rule) {
 			continue
 		}
 		found = true
@@ -103,8 +109,10 @@ func (s *Set) narrow(f *rule.Rule) bool {
 	return found
 }
 
-func named(names []string, r *rule.Rule) bool {
-	return slices.ContainsFunc(names, func(n string) bool { return n != "" && (n == r.ID || n == r.Name || n == "any") })
+func isNamedIn(names []string, r *rule.Rule) bool {
+	return slices.ContainsFunc(names, func(n string) bool {
+		return n != "" && (n == r.ID || n == r.Name || n == "any")
+	})
 }
 
 // Rules lists the rules, in the order of their files.
@@ -116,22 +124,23 @@ func (s *Set) matcher(o Origin) *matcher {
 	defer s.mu.Unlock()
 	m := s.matchers[o]
 	if m == nil && len(s.matchers) >= originsMax {
-		o = s.anywhere()
+		o = s.catchAllOrigin()
 		m = s.matchers[o]
 	}
 	if m == nil {
 		m = build(s.rules, o)
-		m.crowd = len(s.matchers) >= originsMax
+		m.isFallback = len(s.matchers) >= originsMax
 		s.matchers[o] = m
 	}
 	return m
 }
 
-// anywhere is an origin that every rule looks at.
-func (s *Set) anywhere() Origin {
+// catchAllOrigin returns an origin to which every rule applies.
+func (s *Set) catchAllOrigin() Origin {
 	var products, categories, services []string
 	for _, r := range s.rules {
-		products, categories, services = append(products, r.Source.Product), append(categories, r.Source.Category), append(services, r.Source.Service)
+		products, categories, services = append(products, r.Source.Product), append(categories, r.Source.Category),
+			append(services, r.Source.Service)
 	}
 	all := func(names []string) string {
 		slices.Sort(names)
@@ -140,5 +149,5 @@ func (s *Set) anywhere() Origin {
 	return Origin{Product: all(products), Category: all(categories), Service: all(services)}
 }
 
-// Crowded counts the events that were judged by every rule, because there were too many log sources.
-func (s *Set) Crowded() uint64 { return s.crowded.Load() }
+// SourceOverflows counts the events that were evaluated against every rule, because there were too many log sources.
+func (s *Set) SourceOverflows() uint64 { return s.overflows.Load() }

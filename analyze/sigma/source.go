@@ -8,18 +8,18 @@ import (
 	"fengsui/capture/event"
 )
 
-// Origin is what an event is to Sigma. A part may name several, separated by commas.
+// Origin is the Sigma log source of an event. Each part may list several names, separated by commas.
 type Origin struct {
 	Product, Category, Service string
-	// Sensor says that it is traffic that a sensor saw: it has the fields that names.go lists for it and no others.
+	// Sensor marks traffic seen by a sensor, which has only the fields that names.go lists for it.
 	Sensor bool
 }
 
-func (o Origin) hasProduct(s string) bool  { return has(o.Product, s) }
-func (o Origin) hasCategory(s string) bool { return has(o.Category, s) }
-func (o Origin) hasService(s string) bool  { return has(o.Service, s) }
+func (o Origin) hasProduct(s string) bool  { return listContains(o.Product, s) }
+func (o Origin) hasCategory(s string) bool { return listContains(o.Category, s) }
+func (o Origin) hasService(s string) bool  { return listContains(o.Service, s) }
 
-func has(list, one string) bool {
+func listContains(list, one string) bool {
 	for item := range strings.SplitSeq(list, ",") {
 		if item == one {
 			return true
@@ -28,54 +28,106 @@ func has(list, one string) bool {
 	return false
 }
 
-// meets tells whether a rule looks at events of this origin.
-func (o Origin) meets(s rule.Source) bool {
-	return (s.Product == "" || o.hasProduct(s.Product)) && (s.Category == "" || o.hasCategory(s.Category)) && (s.Service == "" || o.hasService(s.Service))
+// matchesSource reports whether a rule with log source s applies to events of this origin.
+func (o Origin) matchesSource(s rule.Source) bool {
+	return (s.Product == "" || o.hasProduct(s.Product)) && (s.Category == "" || o.hasCategory(s.Category)) &&
+		(s.Service == "" || o.hasService(s.Service))
 }
 
-// channels are the services of Windows by the log that they write.
+// channels maps Windows event log channels to Sigma services.
 var channels = map[string]string{
-	"security": "security", "system": "system", "application": "application", "windows powershell": "powershell-classic", "dns server": "dns-server",
-	"msexchange management": "msexchange-management", "openssh/operational": "openssh", "powershellcore/operational": "powershell",
-	"microsoft-servicebus-client/operational": "servicebus-client", "microsoft-servicebus-client/admin": "servicebus-client",
-	"linux-sysmon/operational": "sysmon",
+	"security":                   "security",
+	"system":                     "system",
+	"application":                "application",
+	"windows powershell":         "powershell-classic",
+	"dns server":                 "dns-server",
+	"msexchange management":      "msexchange-management",
+	"openssh/operational":        "openssh",
+	"powershellcore/operational": "powershell",
+	"microsoft-servicebus-client/operational": "servicebus-client",
+	"microsoft-servicebus-client/admin":       "servicebus-client",
+	"linux-sysmon/operational":                "sysmon",
 }
 
 // channelsOfMicrosoft are those whose name begins with "Microsoft-Windows-".
 var channelsOfMicrosoft = map[string]string{
-	"sysmon/operational": "sysmon", "powershell/operational": "powershell", "windows defender/operational": "windefend", "ntlm/operational": "ntlm",
-	"windows firewall with advanced security/firewall": "firewall-as", "dns client events/operational": "dns-client", "dns-client/operational": "dns-client",
-	"dns-server/analytical": "dns-server-analytic", "dns-server/audit": "dns-server-audit", "dhcp-server/operational": "dhcp",
-	"wmi-activity/operational": "wmi", "taskscheduler/operational": "taskscheduler", "bits-client/operational": "bits-client", "capi2/operational": "capi2",
-	"application-experience/program-telemetry": "application-experience", "application-experience/program-compatibility-assistant": "application-experience",
-	"applocker/msi and script": "applocker", "applocker/exe and dll": "applocker", "applocker/packaged app-deployment": "applocker",
-	"applocker/packaged app-execution": "applocker", "appmodel-runtime/admin": "appmodel-runtime", "appxdeploymentserver/operational": "appxdeployment-server",
-	"appxpackaging/operational": "appxpackaging-om", "bitlocker/bitlocker management": "bitlocker",
+	"sysmon/operational":                                     "sysmon",
+	"powershell/operational":                                 "powershell",
+	"windows defender/operational":                           "windefend",
+	"ntlm/operational":                                       "ntlm",
+	"windows firewall with advanced security/firewall":       "firewall-as",
+	"dns client events/operational":                          "dns-client",
+	"dns-client/operational":                                 "dns-client",
+	"dns-server/analytical":                                  "dns-server-analytic",
+	"dns-server/audit":                                       "dns-server-audit",
+	"dhcp-server/operational":                                "dhcp",
+	"wmi-activity/operational":                               "wmi",
+	"taskscheduler/operational":                              "taskscheduler",
+	"bits-client/operational":                                "bits-client",
+	"capi2/operational":                                      "capi2",
+	"application-experience/program-telemetry":               "application-experience",
+	"application-experience/program-compatibility-assistant": "application-experience",
+	"applocker/msi and script":                               "applocker",
+	"applocker/exe and dll":                                  "applocker",
+	"applocker/packaged app-deployment":                      "applocker",
+	"applocker/packaged app-execution":                       "applocker",
+	"appmodel-runtime/admin":                                 "appmodel-runtime",
+	"appxdeploymentserver/operational":                       "appxdeployment-server",
+	"appxpackaging/operational":                              "appxpackaging-om",
+	"bitlocker/bitlocker management":                         "bitlocker",
 	"certificateservicesclient-lifecycle-system/operational": "certificateservicesclient-lifecycle-system",
-	"codeintegrity/operational":                              "codeintegrity-operational", "diagnosis-scripted/operational": "diagnosis-scripted",
-	"driverframeworks-usermode/operational": "driver-framework", "hyper-v-worker": "hyper-v-worker", "hyper-v-worker-admin": "hyper-v-worker",
-	"kernel-eventtracing": "kernel-event-tracing", "kernel-eventtracing/admin": "kernel-event-tracing",
-	"kernel-shimengine/operational": "kernel-shimengine", "kernel-shimengine/diagnostic": "kernel-shimengine",
-	"ldap-client/debug": "ldap", "lsa/operational": "lsa-server", "ntfs/operational": "ntfs", "printservice/admin": "printservice-admin",
-	"printservice/operational": "printservice-operational", "security-mitigations/kernel mode": "security-mitigations",
-	"security-mitigations/kernelmode": "security-mitigations", "security-mitigations/user mode": "security-mitigations",
-	"security-mitigations/usermode": "security-mitigations", "sense/operational": "sense", "shell-core/operational": "shell-core",
-	"smbclient/security": "smbclient-security", "smbclient/connectivity": "smbclient-connectivity", "smbserver/security": "smbserver-security",
-	"terminalservices-localsessionmanager/operational": "terminalservices-localsessionmanager", "vhdmp/operational": "vhdmp",
-	"winrm/operational": "winrm", "iis-configuration/operational": "iis-configuration",
+	"codeintegrity/operational":                              "codeintegrity-operational",
+	"diagnosis-scripted/operational":                         "diagnosis-scripted",
+	"driverframeworks-usermode/operational":                  "driver-framework",
+	"hyper-v-worker":                                         "hyper-v-worker",
+	"hyper-v-worker-admin":                                   "hyper-v-worker",
+	"kernel-eventtracing":                                    "kernel-event-tracing",
+	"kernel-eventtracing/admin":                              "kernel-event-tracing",
+	"kernel-shimengine/operational":                          "kernel-shimengine",
+	"kernel-shimengine/diagnostic":                           "kernel-shimengine",
+	"ldap-client/debug":                                      "ldap",
+	"lsa/operational":                                        "lsa-server",
+	"ntfs/operational":                                       "ntfs",
+	"printservice/admin":                                     "printservice-admin",
+	"printservice/operational":                               "printservice-operational",
+	"security-mitigations/kernel mode":                       "security-mitigations",
+	"security-mitigations/kernelmode":                        "security-mitigations",
+	"security-mitigations/user mode":                         "security-mitigations",
+	"security-mitigations/usermode":                          "security-mitigations",
+	"sense/operational":                                      "sense",
+	"shell-core/operational":                                 "shell-core",
+	"smbclient/security":                                     "smbclient-security",
+	"smbclient/connectivity":                                 "smbclient-connectivity",
+	"smbserver/security":                                     "smbserver-security",
+	"terminalservices-localsessionmanager/operational":       "terminalservices-localsessionmanager",
+	"vhdmp/operational":                                      "vhdmp",
+	"winrm/operational":                                      "winrm",
+	"iis-configuration/operational":                          "iis-configuration",
 }
 
-// sysmon are the categories of what Sysmon reports, by event id.
-var sysmon = map[uint64]string{
-	1: "process_creation", 2: "file_change", 3: "network_connection", 4: "sysmon_status", 5: "process_termination", 6: "driver_load", 7: "image_load",
-	8: "create_remote_thread", 9: "raw_access_thread", 10: "process_access", 11: "file_event", 12: "registry_add,registry_delete,registry_event",
-	13: "registry_set,registry_event", 14: "registry_rename,registry_event", 15: "create_stream_hash", 16: "sysmon_status", 17: "pipe_created",
-	18: "pipe_created", 19: "wmi_event", 20: "wmi_event", 21: "wmi_event", 22: "dns_query", 23: "file_delete", 24: "clipboard_capture",
-	25: "process_tampering", 26: "file_delete", 27: "file_block_executable", 28: "file_block_shredding", 29: "file_executable_detected", 255: "sysmon_error",
+// sysmonCategories maps Sysmon event ids to Sigma categories.
+var sysmonCategories = map[uint64]string{
+	1: "process_creation", 2: "file_change", 3: "network_connection",
+	4: "sysmon_status", 5: "process_termination", 6: "driver_load", 7: "image_load",
+	8:  "create_remote_thread",
+	9:  "raw_access_thread",
+	10: "process_access",
+	11: "file_event",
+	12: "registry_add,registry_delete,registry_event",
+	13: "registry_set,registry_event",
+	14: "registry_rename,registry_event",
+	15: "create_stream_hash",
+	16: "sysmon_status",
+	17: "pipe_created",
+	18: "pipe_created", 19: "wmi_event", 20: "wmi_event",
+	21: "wmi_event", 22: "dns_query", 23: "file_delete", 24: "clipboard_capture",
+	25: "process_tampering", 26: "file_delete", 27: "file_block_executable",
+	28: "file_block_shredding", 29: "file_executable_detected", 255: "sysmon_error",
 }
 
-// windows tells the origin of an event by the log it stood in. Names compare without regard to case: some forwarders write "security".
-func windows(channel string, id uint64) Origin {
+// windowsOrigin derives an event's origin from its channel and id. Channel names are case-insensitive, because some
+// forwarders write "security".
+func windowsOrigin(channel string, id uint64) Origin {
 	channel = strings.TrimPrefix(strings.ToLower(channel), "wineventlog:")
 	o := Origin{Product: "windows", Service: channels[channel]}
 	if rest, ok := strings.CutPrefix(channel, "microsoft-windows-"); ok {
@@ -86,7 +138,7 @@ func windows(channel string, id uint64) Origin {
 	}
 	switch {
 	case o.Service == "sysmon":
-		o.Category = sysmon[id]
+		o.Category = sysmonCategories[id]
 	case o.Service == "powershell" && id == 4103:
 		o.Category = "ps_module"
 	case o.Service == "powershell" && id == 4104:
@@ -101,71 +153,101 @@ func windows(channel string, id uint64) Origin {
 	return o
 }
 
-// traffic are the origins of what the sensor itself saw, by kind: the logs that Zeek would have written, and the category of the logs of a proxy,
-// web server or resolver.
-var traffic = map[string]Origin{
-	event.KindFlow: {"zeek", "firewall", "conn", true}, event.KindHTTP: {"zeek", "proxy,webserver", "http", true}, event.KindDNS: {"zeek", "dns", "dns", true},
-	event.KindTLS: {"zeek", "", "ssl,x509", true}, "smb": {"zeek", "", "smb_files,smb_mapping", true}, "rdp": {"zeek", "", "rdp", true}, "dcerpc": {"zeek", "", "dce_rpc", true},
-	"krb5": {"zeek", "", "kerberos", true}, "ssh": {"zeek", "", "ssh", true}, "ftp": {"zeek", "", "ftp", true}, "smtp": {"zeek", "", "smtp", true}, "snmp": {"zeek", "", "snmp", true},
-	event.KindFile: {"zeek", "", "files", true}, "mysql": {"zeek", "database", "mysql", true}, "pgsql": {"zeek", "database", "postgresql", true},
-	"mssql": {"", "database", "", true}, "tns": {"", "database", "", true},
+// trafficOrigins are the origins of the sensor's own events, by kind: the logs that Zeek would have written, and the
+// category of the equivalent proxy, web server or resolver logs.
+var trafficOrigins = map[string]Origin{
+	event.KindFlow: {"zeek", "firewall", "conn", true},
+	event.KindHTTP: {"zeek", "proxy,webserver", "http", true},
+	event.KindDNS:  {"zeek", "dns", "dns", true},
+	event.KindTLS:  {"zeek", "", "ssl,x509", true},
+	"smb":          {"zeek", "", "smb_files,smb_mapping", true},
+	"rdp":          {"zeek", "", "rdp", true},
+	"dcerpc":       {"zeek", "", "dce_rpc", true},
+	"krb5":         {"zeek", "", "kerberos", true},
+	"ssh":          {"zeek", "", "ssh", true},
+	"ftp":          {"zeek", "", "ftp", true},
+	"smtp":         {"zeek", "", "smtp", true},
+	"snmp":         {"zeek", "", "snmp", true},
+	event.KindFile: {"zeek", "", "files", true},
+	"mysql":        {"zeek", "database", "mysql", true},
+	"pgsql":        {"zeek", "database", "postgresql", true},
+	"mssql":        {"", "database", "", true},
+	"tns":          {"", "database", "", true},
 }
 
-// zeek are the logs of a Zeek that tell of the same as events of ours.
-var zeek = map[string]string{"conn": event.KindFlow, "http": event.KindHTTP, "dns": event.KindDNS, "mysql": "mysql", "postgresql": "pgsql"}
+// zeekLogKinds maps Zeek logs to the equivalent kinds of event.
+var zeekLogKinds = map[string]string{
+	"conn":       event.KindFlow,
+	"http":       event.KindHTTP,
+	"dns":        event.KindDNS,
+	"mysql":      "mysql",
+	"postgresql": "pgsql",
+}
 
-// also are the logs in which a Linux service's lines stand beside its own; those of all others stand in syslog.
-var also = map[string]string{
+// extraLinuxLogs are the logs in which a Linux service's lines also appear. The lines of all other services appear in
+// syslog.
+var extraLinuxLogs = map[string]string{
 	"sshd": "auth,syslog", "sudo": "auth,syslog", "su": "auth,syslog", "login": "auth,syslog",
 }
 
-// wholly are products that write all their services into one log, so that an event does not say which.
-var wholly = map[string]string{
-	"cisco": "aaa,bgp,ldp,syslog", "huawei": "bgp,ldp", "juniper": "bgp,ldp", "fortigate": "event,traffic,utm", "fortios": "event,sslvpnd",
-	"paloalto": "globalprotect", "apache": "apache,access,error",
+// combinedLogServices lists the services of products that write them all into one log, so that an event does not name
+// its service.
+var combinedLogServices = map[string]string{
+	"cisco":     "aaa,bgp,ldp,syslog",
+	"huawei":    "bgp,ldp",
+	"juniper":   "bgp,ldp",
+	"fortigate": "event,traffic,utm",
+	"fortios":   "event,sslvpnd",
+	"paloalto":  "globalprotect",
+	"apache":    "apache,access,error",
 }
 
-// place is what an origin is told from. Finding the matcher for one costs a look-up.
-type place struct {
-	product, category, service string // as a pack wrote them; for Windows the service is the channel
+// sourceKey holds the raw fields from which an origin is derived. It is the key for caching matchers.
+type sourceKey struct {
+	product, category, service string // as set by a mapping pack; for Windows the service is the channel
 	id                         uint64
-	kind                       string // of traffic
-	lacks                      uint8  // of event 4688
+	kind                       string // for traffic
+	missingFields              uint8  // mask of the fields missing from Windows event 4688
 }
 
-func placeOf(e *event.Event) place {
+func sourceKeyOf(e *event.Event) sourceKey {
 	if f := e.Find(event.WinlogChannel); f != nil {
-		p := place{product: "windows", service: view(e.Raw(f))}
+		key := sourceKey{product: "windows", service: unsafeString(e.Raw(f))}
 		if id := e.Find(event.WinlogEventID); id != nil {
-			p.id = whole(e, id)
+			key.id = uintValue(e, id)
 		}
-		if p.id == 4688 {
-			p.lacks = lacking(e)
+		// Event 4688 reports a process creation. Its category depends on which of its fields are missing.
+		if key.id == 4688 {
+			key.missingFields = missingFieldMask(e)
 		}
-		return p
+		return key
 	}
-	if e.Class == event.ClassTraffic && e.Find(event.LogsourceProduct) == nil && e.Find(event.LogsourceCategory) == nil {
-		return place{kind: e.Kind}
+	if e.Class == event.ClassTraffic && e.Find(event.LogsourceProduct) == nil &&
+		e.Find(event.LogsourceCategory) == nil {
+		return sourceKey{kind: e.Kind}
 	}
 	text := func(n event.Name) string {
 		if f := e.Find(n); f != nil {
-			return view(e.Raw(f))
+			return unsafeString(e.Raw(f))
 		}
 		return ""
 	}
-	return place{
-		product: text(event.LogsourceProduct), category: text(event.LogsourceCategory), service: text(event.LogsourceService),
+	return sourceKey{
+		product:  text(event.LogsourceProduct),
+		category: text(event.LogsourceCategory),
+		service:  text(event.LogsourceService),
 	}
 }
 
-// whole reads a number that may have come as text.
-func whole(e *event.Event, f *event.Field) uint64 {
+// uintValue returns a field as an unsigned integer, parsing it if it is text.
+func uintValue(e *event.Event, f *event.Field) uint64 {
 	if f.Type() != event.TypeText {
 		return f.Number()
 	}
 	n := uint64(0)
 	for _, c := range e.Raw(f) {
-		if c -= '0'; c > 9 || n > 1<<32 {
+		c -= '0'
+		if c > 9 || n > 1<<32 {
 			return 0
 		}
 		n = n*10 + uint64(c)
@@ -173,24 +255,29 @@ func whole(e *event.Event, f *event.Field) uint64 {
 	return n
 }
 
-func (p place) origin() Origin {
+func (k sourceKey) origin() Origin {
 	switch {
-	case p.kind != "":
-		return traffic[p.kind]
-	case p.product == "windows" && p.category == "":
-		o := windows(p.service, p.id)
-		if o.Service == "security" && p.id == 4688 {
-			o.Category = auditedCategories[p.lacks]
+	case k.kind != "":
+		return trafficOrigins[k.kind]
+	case k.product == "windows" && k.category == "":
+		o := windowsOrigin(k.service, k.id)
+		if o.Service == "security" && k.id == 4688 {
+			o.Category = categories4688[k.missingFields]
 		}
 		return o
 	}
-	o := Origin{Product: strings.ToLower(p.product), Category: strings.ToLower(p.category), Service: strings.ToLower(p.service)}
-	if t, ok := traffic[zeek[o.Service]]; ok && o.Product == "zeek" && o.Category == "" {
+	o := Origin{
+		Product:  strings.ToLower(k.product),
+		Category: strings.ToLower(k.category),
+		Service:  strings.ToLower(k.service),
+	}
+	if t, ok := trafficOrigins[zeekLogKinds[o.Service]]; ok && o.Product == "zeek" && o.Category == "" {
 		o.Category = t.Category
 	}
-	switch more := also[o.Service]; {
+	// Add the other services whose rules apply. On Linux, every service except auditd also logs to syslog.
+	switch more := extraLinuxLogs[o.Service]; {
 	case o.Service == "":
-		o.Service = wholly[o.Product]
+		o.Service = combinedLogServices[o.Product]
 	case o.Product != "linux" || o.Service == "auditd" || o.Service == "syslog":
 	case more != "":
 		o.Service += "," + more
@@ -200,26 +287,34 @@ func (p place) origin() Origin {
 	return o
 }
 
-// clone keeps a place beyond its event.
-func (p place) clone() place {
-	p.product, p.category, p.service, p.kind = strings.Clone(p.product), strings.Clone(p.category), strings.Clone(p.service), strings.Clone(p.kind)
-	return p
+// clone returns a copy that does not share the event's memory.
+func (k sourceKey) clone() sourceKey {
+	k.product = strings.Clone(k.product)
+	k.category = strings.Clone(k.category)
+	k.service = strings.Clone(k.service)
+	k.kind = strings.Clone(k.kind)
+	return k
 }
 
-// rulesFor lists the rules that look at events of an origin.
+// rulesFor lists the rules that apply to events of an origin.
 func rulesFor(rules []*Rule, o Origin) []*Rule {
 	return slices.DeleteFunc(slices.Clone(rules), func(r *Rule) bool {
-		return !o.meets(r.Source) || o.condition(r) == nil || o.Sensor && !o.has(r.Condition)
+		return !o.matchesSource(r.Source) || o.condition(r) == nil || o.Sensor && !o.hasAllFields(r.Condition)
 	})
 }
 
-// has tells whether every field of a condition can be there. Where one never is, "not" would be true of all events.
-func (o Origin) has(x *rule.Expr) bool {
-	if x.Op != rule.Is {
-		return !slices.ContainsFunc(x.Of, func(part *rule.Expr) bool { return !o.has(part) })
+// hasAllFields reports whether events of this origin can have every field of a condition. If a field never exists,
+// "not" would be true for all events.
+func (o Origin) hasAllFields(expr *rule.Expr) bool {
+	if expr.Op != rule.Is {
+		return !slices.ContainsFunc(expr.Of, func(part *rule.Expr) bool { return !o.hasAllFields(part) })
 	}
-	for _, field := range []string{x.Test.Field, x.Test.With} {
-		if field != "" && !slices.ContainsFunc(fieldNames(field, o), func(name string) bool { _, known := event.Lookup(name); return known }) {
+	for _, field := range []string{expr.Test.Field, expr.Test.With} {
+		if field != "" &&
+			!slices.ContainsFunc(fieldNames(field, o), func(name string) bool {
+				_, known := event.Lookup(name)
+				return known
+			}) {
 			return false
 		}
 	}

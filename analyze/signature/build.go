@@ -16,7 +16,7 @@ import (
 	"fengsui/capture/flow"
 )
 
-// valueError is a bad option value with the place of the fault inside it.
+// valueError is an invalid option value, with the offset of the error inside the value.
 type valueError struct {
 	offset int
 	reason string
@@ -24,18 +24,18 @@ type valueError struct {
 
 func (e *valueError) Error() string { return e.reason }
 
-func atOffset(offset int, format string, args ...any) error {
+func errorAt(offset int, format string, args ...any) error {
 	return &valueError{offset: offset, reason: fmt.Sprintf(format, args...)}
 }
 
-// list is a buffer of the rule being built with the keywords on it.
-type list struct {
-	buffer     *buffer // nil: packet or stream bytes
-	names      string
-	transforms []transform.Func
-	steps      []inspect.Step
-	absent     bool
-	orElse     bool
+// stepList is a buffer of the rule being built, with the keywords that apply to it.
+type stepList struct {
+	buffer         *buffer // nil: packet or stream bytes
+	transformNames string
+	transforms     []transform.Func
+	steps          []inspect.Step
+	absent         bool
+	orElse         bool
 }
 
 // builder compiles one rule.
@@ -43,39 +43,44 @@ type builder struct {
 	c     *compiler
 	src   *rule.Rule
 	out   *sig
-	lists []*list // lists[0] is the payload
-	cur   *list   // where keywords go now; not in lists before its first keyword
-	// sticky: a sticky buffer is in force, so relative keywords stay in it whatever came before.
-	sticky  bool
-	last    *list                      // of the last content or pcre
-	lastTo  *inspect.Content           // the last content
-	fast    *inspect.Content           // marked fast_pattern
-	chop    [2]int                     // fast_pattern:offset,length
-	where   map[*inspect.Content]*list // which list a content is in
-	vars    map[string]inspect.Var
-	base64  *inspect.Base64 // base64_data: keywords go into it
-	decoded []inspect.Step
-	inner   bool // inside base64_data
+	lists []*stepList // lists[0] is the payload
+	cur   *stepList   // receives new keywords; added to lists at its first keyword
+	// sticky is set while a sticky buffer is in force. Relative keywords then stay in that buffer, regardless of
+	// earlier keywords.
+	sticky           bool
+	lastList         *stepList // the list of the last content or pcre
+	lastContent      *inspect.Content
+	fastPattern      *inspect.Content // the content marked fast_pattern
+	fastPatternRange [2]int           // from fast_pattern:offset,length
+	listOfContent    map[*inspect.Content]*stepList
+	vars             map[string]inspect.Var
+	base64           *inspect.Base64 // the rule's base64_decode, which gets the keywords after base64_data
+	base64Steps      []inspect.Step
+	inBase64Data     bool
 
-	txApps     appSet // protocols of the header whose transactions the rule may look at; 0: any
-	flowSeen   bool   // looks at the flow or the single packet: never judged once per flow
-	streamSize bool
-	appProto   bool // has app-layer-protocol
+	txApps              appSet // protocols from the header whose transactions the rule may inspect; 0: any
+	needsPerPacketCheck bool   // inspects the flow or the single packet, so once per flow is not enough
+	hasStreamSize       bool
+	hasAppProto         bool // has app-layer-protocol
 }
 
 func newBuilder(c *compiler, src *rule.Rule) *builder {
-	payload := &list{}
+	payload := &stepList{}
 	return &builder{
-		c: c, src: src, out: &sig{Meta: Meta{GID: 1, Priority: 3, File: src.Pos.File, Line: src.Pos.Line}, dirs: bothDirs},
-		lists: []*list{payload}, cur: payload, where: map[*inspect.Content]*list{},
-		vars: map[string]inspect.Var{},
+		c:             c,
+		src:           src,
+		out:           &sig{Meta: Meta{GID: 1, Priority: 3, File: src.Pos.File, Line: src.Pos.Line}, dirs: bothDirs},
+		lists:         []*stepList{payload},
+		cur:           payload,
+		listOfContent: map[*inspect.Content]*stepList{},
+		vars:          map[string]inspect.Var{},
 	}
 }
 
-// build compiles the rule or says why not.
+// build compiles the rule, or returns the reason for rejecting it.
 func (b *builder) build() (*sig, *Refusal) {
-	if b.elsewhere() {
-		return b.silent()
+	if b.hasUnmetRequirement() {
+		return b.buildPlaceholder()
 	}
 	if r := b.header(); r != nil {
 		return nil, r
@@ -94,15 +99,16 @@ func (b *builder) build() (*sig, *Refusal) {
 	return b.out, nil
 }
 
-// option takes one option of the rule.
+// option compiles one option of the rule.
 func (b *builder) option(o rule.Option) *Refusal {
 	k, ok := b.c.keywords[o.Name]
 	if !ok {
+		// The option is not in the keyword table. It may be a sticky buffer, a transaction field or a transform.
 		if bf := findBuffer(o.Name); bf != nil && !o.HasValue {
 			b.setBuffer(bf)
 			return nil
 		}
-		if bf := b.c.oneSide(findBuffer(o.Name), strings.TrimSpace(o.Value)); bf != nil {
+		if bf := b.c.directionalBuffer(findBuffer(o.Name), strings.TrimSpace(o.Value)); bf != nil {
 			b.setBuffer(bf)
 			return nil
 		}
@@ -132,6 +138,7 @@ func (b *builder) option(o rule.Option) *Refusal {
 	return nil
 }
 
+// refuse returns the refusal for an option's error, positioned at the error's offset within the value.
 func (b *builder) refuse(o rule.Option, err error) *Refusal {
 	pos := o.ValuePos
 	var at *valueError
@@ -160,61 +167,65 @@ func (b *builder) refuseAt(pos rule.Pos, keyword, reason string) *Refusal {
 	return &Refusal{File: pos.File, Line: pos.Line, Column: pos.Column, SID: sid, Keyword: keyword, Reason: reason}
 }
 
-// oneSide narrows a buffer to a direction, as in file.data:to_client, which => rules need; nil when it has no such side.
-func (c *compiler) oneSide(bf *buffer, side string) *buffer {
+// directionalBuffer restricts a buffer to one direction, as in file.data:to_client, which => rules need. It returns nil
+// if the buffer does not exist in that direction.
+func (c *compiler) directionalBuffer(bf *buffer, side string) *buffer {
 	dirs := map[string]field.Dirs{"to_server": field.ToServer, "to_client": field.ToClient}[side]
 	if bf == nil || dirs == 0 {
 		return nil
 	}
 	name := bf.name + ":" + side
-	if known := c.sided[name]; known != nil {
+	if known := c.directionalBuffers[name]; known != nil {
 		return known
 	}
-	one := &buffer{name: name, multi: bf.multi, grows: bf.grows}
+	one := &buffer{name: name, multiValued: bf.multiValued, grows: bf.grows}
 	bf.apps.each(func(app flow.App) {
-		if f := *bf.at[app]; f.Dirs&dirs != 0 {
+		if f := *bf.byApp[app]; f.Dirs&dirs != 0 {
 			f.Dirs = dirs
-			one.at[app] = &f
+			one.byApp[app] = &f
 			one.apps |= appBit(app)
 		}
 	})
 	if one.apps == 0 {
 		return nil
 	}
-	c.sided[name] = one
+	c.directionalBuffers[name] = one
 	return one
 }
 
-// setBuffer makes a sticky buffer current.
+// setBuffer makes a sticky buffer current. A sticky buffer, such as http.uri, applies to all keywords that follow it.
 func (b *builder) setBuffer(bf *buffer) {
-	b.sticky, b.inner = true, false
-	b.cur = &list{buffer: bf}
+	b.sticky = true
+	b.inBase64Data = false
+	b.cur = &stepList{buffer: bf}
 }
 
+// addTransform applies a transform, such as to_lowercase, to the keywords that follow in the current sticky buffer.
 func (b *builder) addTransform(o rule.Option) error {
 	f, err := transform.Parse(o.Name, o.Value, o.HasValue)
 	if err != nil {
 		return err
 	}
 	if b.cur.buffer == nil {
-		return atOffset(0, "transform without a sticky buffer before it")
+		return errorAt(0, "transform without a sticky buffer before it")
 	}
-	if slices.Contains(b.lists, b.cur) { // keywords before it keep the buffer as it was
-		b.cur = &list{buffer: b.cur.buffer}
+	if slices.Contains(b.lists, b.cur) { // earlier keywords keep the untransformed buffer
+		b.cur = &stepList{buffer: b.cur.buffer}
 	}
 	b.cur.transforms = append(b.cur.transforms, f)
-	b.cur.names += "+" + o.Name + ":" + o.Value
+	b.cur.transformNames += "+" + o.Name + ":" + o.Value
 	return nil
 }
 
-// settle puts the current list among those of the rule; a buffer used again goes on with the list it has, unless it has several values.
-func (b *builder) settle() *list {
+// commitList adds the current list to the rule's lists. A buffer that is used again continues its existing list, unless
+// it has multiple values.
+func (b *builder) commitList() *stepList {
 	if slices.Contains(b.lists, b.cur) {
 		return b.cur
 	}
-	if !b.cur.buffer.multi {
+	if !b.cur.buffer.multiValued {
 		for _, l := range b.lists {
-			if l.buffer == b.cur.buffer && l.names == b.cur.names {
+			if l.buffer == b.cur.buffer && l.transformNames == b.cur.transformNames {
 				b.cur = l
 				return l
 			}
@@ -224,26 +235,28 @@ func (b *builder) settle() *list {
 	return b.cur
 }
 
-// addStep adds a keyword to the current buffer; a relative one outside sticky buffers goes where the last content or pcre is.
+// addStep adds a keyword to the current buffer. Outside sticky buffers, a relative keyword goes to the buffer of the
+// last content or pcre.
 func (b *builder) addStep(s inspect.Step, relative bool) {
-	if b.inner {
-		b.decoded = append(b.decoded, s)
+	if b.inBase64Data {
+		b.base64Steps = append(b.base64Steps, s)
 		return
 	}
-	l := b.settle()
-	if relative && !b.sticky && b.last != nil {
-		l = b.last
+	l := b.commitList()
+	if relative && !b.sticky && b.lastList != nil {
+		l = b.lastList
 	}
 	l.steps = append(l.steps, s)
 }
 
-// before gives the content that a relative keyword standing here leans on, nil when it is another keyword.
-func (b *builder) before() *inspect.Content {
-	steps := b.decoded
-	if !b.inner {
+// previousContent returns the content to which a relative keyword at this point would refer, or nil if it would refer
+// to another kind of keyword.
+func (b *builder) previousContent() *inspect.Content {
+	steps := b.base64Steps
+	if !b.inBase64Data {
 		l := b.cur
-		if !b.sticky && b.last != nil {
-			l = b.last
+		if !b.sticky && b.lastList != nil {
+			l = b.lastList
 		}
 		steps = l.steps
 	}
@@ -262,14 +275,14 @@ func (b *builder) before() *inspect.Content {
 	return nil
 }
 
-// listOf finds or makes the list of a buffer without making it current.
-func (b *builder) listOf(bf *buffer) *list {
+// listOf finds or creates the list of a buffer without making it current.
+func (b *builder) listOf(bf *buffer) *stepList {
 	for _, l := range b.lists {
-		if l.buffer == bf && l.names == "" {
+		if l.buffer == bf && l.transformNames == "" {
 			return l
 		}
 	}
-	l := &list{buffer: bf}
+	l := &stepList{buffer: bf}
 	b.lists = append(b.lists, l)
 	return l
 }
@@ -282,7 +295,7 @@ func (b *builder) variable(name string) (inspect.Var, bool) {
 
 func (b *builder) newVariable(name string) (inspect.Var, error) {
 	if name == "" || name[0] >= '0' && name[0] <= '9' {
-		return 0, fmt.Errorf("%q is no name for a variable", name)
+		return 0, fmt.Errorf("%q is not a valid variable name", name)
 	}
 	if v, ok := b.vars[name]; ok {
 		return v, nil

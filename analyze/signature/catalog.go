@@ -9,22 +9,24 @@ import (
 	"fengsui/capture/proto"
 )
 
-// buffer is one place bytes come from: a part of transactions, under the same name in one or several protocols, or a header of a packet.
+// buffer is a source of bytes for matching: a part of a transaction, which several protocols may have under the same
+// name, or a packet header.
 type buffer struct {
 	name string
-	// header gives the bytes of a packet header, for packet buffers.
+	// header returns the bytes of a packet header. It is set only for packet buffers.
 	header func(p *packet.Packet) []byte
 
-	apps appSet // protocols that have it
-	at   [appsMax]*field.Buffer
-	// multi and grows: true when so in any protocol.
-	multi, grows bool
-	frame        frameKind // for buffers of frames
+	apps  appSet // protocols that have it
+	byApp [appsMax]*field.Buffer
+	// multiValued means that the buffer can have several values, and grows that it gains bytes over time. Each is true
+	// if it is true in any protocol.
+	multiValued, grows bool
+	frame              frameKind // for buffers of frames
 }
 
 func appBit(a flow.App) appSet { return 1 << a }
 
-// each visits the protocols of a set.
+// each calls visit for each protocol in the set.
 func (s appSet) each(visit func(app flow.App)) {
 	for app := range flow.App(appsMax) {
 		if s&appBit(app) != 0 {
@@ -33,33 +35,37 @@ func (s appSet) each(visit func(app flow.App)) {
 	}
 }
 
-// eventSet are the events of one prefix of app-layer-event.
+// eventSet holds the events of one prefix of app-layer-event.
 type eventSet struct {
 	apps  appSet
-	names map[string]string // as rules write them, to the parser's name
+	names map[string]string // from the name in rules to the parser's name
 }
 
-// catalog is what the tables of package field say, by keyword. It is never written once made.
+// catalog indexes the tables of package field by keyword. It is read-only after construction.
 type catalog struct {
-	buffers map[string]*buffer
-	numbers map[string]map[flow.App]*field.Number
-	tests   map[string]map[flow.App]*field.Test
-	frames  map[frameKind]*buffer
-	events  map[string]*eventSet
-	parsed  appSet // protocols whose transactions capture yields
-	files   appSet // protocols that carry files
-	fileIn  [appsMax]field.Dirs
-	stages  [appsMax]field.Stages
-	silent  [appsMax]func(v *field.View) bool
+	buffers  map[string]*buffer
+	numbers  map[string]map[flow.App]*field.Number
+	tests    map[string]map[flow.App]*field.Test
+	frames   map[frameKind]*buffer
+	events   map[string]*eventSet
+	parsed   appSet // protocols whose transactions capture yields
+	files    appSet // protocols that carry files
+	fileDirs [appsMax]field.Dirs
+	stages   [appsMax]field.Stages
+	// silent holds, for each protocol, a function that reports whether a side of a transaction was never sent.
+	silent [appsMax]func(v *field.View) bool
 }
 
-// fields is the catalog of this build. Never written.
-var fields = makeCatalog(field.Protocols())
+// fieldCatalog is the catalog of this build. It is read-only.
+var fieldCatalog = makeCatalog(field.Protocols())
 
 func makeCatalog(list []field.Protocol) *catalog {
 	c := &catalog{
-		buffers: map[string]*buffer{}, numbers: map[string]map[flow.App]*field.Number{}, tests: map[string]map[flow.App]*field.Test{},
-		frames: map[frameKind]*buffer{}, events: map[string]*eventSet{},
+		buffers: map[string]*buffer{},
+		numbers: map[string]map[flow.App]*field.Number{},
+		tests:   map[string]map[flow.App]*field.Test{},
+		frames:  map[frameKind]*buffer{},
+		events:  map[string]*eventSet{},
 	}
 	for name, b := range packetBuffers {
 		c.buffers[name] = b
@@ -69,7 +75,7 @@ func makeCatalog(list []field.Protocol) *catalog {
 		c.parsed |= appBit(p.App)
 		if p.Files != 0 {
 			c.files |= appBit(p.App)
-			c.fileIn[p.App] = p.Files
+			c.fileDirs[p.App] = p.Files
 		}
 		for k := range p.Buffers {
 			for _, name := range p.Buffers[k].Names {
@@ -107,12 +113,14 @@ func addKeyword[T any](m map[string]map[flow.App]*T, name string, app flow.App, 
 	m[name][app] = k
 }
 
-// addBuffer joins a protocol's buffer to that of the same name. All spellings are one buffer, so that keywords on either meet.
+// addBuffer merges a protocol's buffer into the buffer of the same name. All spellings share one buffer, so that
+// keywords on either spelling are combined.
 func addBuffer(m map[string]*buffer, name string, app flow.App, f *field.Buffer) {
 	b := m[name]
 	if b == nil {
 		for _, other := range f.Names {
-			if b = m[other]; b != nil {
+			b = m[other]
+			if b != nil {
 				break
 			}
 		}
@@ -122,8 +130,8 @@ func addBuffer(m map[string]*buffer, name string, app flow.App, f *field.Buffer)
 		m[name] = b
 	}
 	b.apps |= appBit(app)
-	b.at[app] = f
-	b.multi = b.multi || f.Multi
+	b.byApp[app] = f
+	b.multiValued = b.multiValued || f.Multi
 	b.grows = b.grows || f.Grows
 }
 
@@ -147,29 +155,30 @@ func (c *catalog) addEvents(prefix string, p *field.Protocol) {
 	}
 }
 
-// isSilent tells that a side of a transaction was never sent.
+// isSilent reports whether a side of a transaction was never sent.
 func (c *catalog) isSilent(app flow.App, v *field.View) bool {
 	return c.silent[app] != nil && c.silent[app](v)
 }
 
 // findBuffer looks a sticky buffer up by keyword.
-func findBuffer(name string) *buffer { return fields.buffers[name] }
+func findBuffer(name string) *buffer { return fieldCatalog.buffers[name] }
 
-// known tells whether a keyword stands in the tables.
-func (c *catalog) known(name string) bool {
+// hasKeyword reports whether a keyword is in the tables.
+func (c *catalog) hasKeyword(name string) bool {
 	return c.buffers[name] != nil || c.numbers[name] != nil || c.tests[name] != nil
 }
 
-// closure is the flows on which transactions of some protocols may be found: those of DNS and HTTP/2 in DNS over HTTP/2 as well.
-func closure(apps appSet) appSet {
+// withCarrierFlows returns the flow protocols in which transactions of apps may occur. It adds DNS over HTTP/2 for DNS
+// and for HTTP/2.
+func withCarrierFlows(apps appSet) appSet {
 	if apps&(appBit(flow.AppDNS)|appBit(flow.AppHTTP2)) != 0 {
 		apps |= appBit(flow.AppDoH2)
 	}
 	return apps
 }
 
-// nameApps is what a protocol's name in a rule stands for: the transactions, and the flows.
-func nameApps(app flow.App) (transactions, flows appSet) {
+// appsForName returns the transaction protocols and the flow protocols that a protocol name in a rule covers.
+func appsForName(app flow.App) (transactions, flows appSet) {
 	bit := appBit(app)
 	switch app {
 	case flow.AppHTTP:
@@ -179,10 +188,10 @@ func nameApps(app flow.App) (transactions, flows appSet) {
 	case flow.AppDoH2:
 		return bit | appBit(flow.AppHTTP2) | appBit(flow.AppDNS), bit
 	}
-	return bit, closure(bit)
+	return bit, withCarrierFlows(bit)
 }
 
-// packetBuffers are headers of the packet. Never written.
+// packetBuffers are the buffers for packet headers. It is read-only.
 var packetBuffers = map[string]*buffer{
 	"ipv4.hdr": {name: "ipv4.hdr", header: func(p *packet.Packet) []byte {
 		if p.IPVersion != 4 {
@@ -219,17 +228,36 @@ func transportOf(kind packet.Kind) func(*packet.Packet) []byte {
 	}
 }
 
-// legacyModifiers move the content before them into a buffer. Never written.
+// legacyModifiers maps each legacy modifier to the buffer into which it moves the preceding content. It is read-only.
 var legacyModifiers = map[string]string{
-	"http_uri": "http.uri", "http_raw_uri": "http.uri.raw", "http_method": "http.method", "http_client_body": "http.request_body",
-	"http_server_body": "http.response_body", "http_header": "http.header", "http_raw_header": "http.header.raw", "http_cookie": "http.cookie",
-	"http_user_agent": "http.user_agent", "http_host": "http.host", "http_raw_host": "http.host.raw", "http_stat_code": "http.stat_code",
-	"http_stat_msg": "http.stat_msg",
+	"http_uri":         "http.uri",
+	"http_raw_uri":     "http.uri.raw",
+	"http_method":      "http.method",
+	"http_client_body": "http.request_body",
+	"http_server_body": "http.response_body",
+	"http_header":      "http.header",
+	"http_raw_header":  "http.header.raw",
+	"http_cookie":      "http.cookie",
+	"http_user_agent":  "http.user_agent",
+	"http_host":        "http.host",
+	"http_raw_host":    "http.host.raw",
+	"http_stat_code":   "http.stat_code",
+	"http_stat_msg":    "http.stat_msg",
 }
 
-// pcreBuffers are the flags after an expression that name a buffer. Never written.
+// pcreBuffers maps the flags after an expression to the buffers that they select. It is read-only.
 var pcreBuffers = map[byte]string{
-	'U': "http.uri", 'I': "http.uri.raw", 'P': "http.request_body", 'Q': "http.response_body", 'H': "http.header", 'D': "http.header.raw",
-	'M': "http.method", 'C': "http.cookie", 'S': "http.stat_code", 'Y': "http.stat_msg", 'V': "http.user_agent", 'W': "http.host",
+	'U': "http.uri",
+	'I': "http.uri.raw",
+	'P': "http.request_body",
+	'Q': "http.response_body",
+	'H': "http.header",
+	'D': "http.header.raw",
+	'M': "http.method",
+	'C': "http.cookie",
+	'S': "http.stat_code",
+	'Y': "http.stat_msg",
+	'V': "http.user_agent",
+	'W': "http.host",
 	'Z': "http.host.raw",
 }

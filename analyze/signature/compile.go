@@ -11,40 +11,47 @@ import (
 	"fengsui/analyze/signature/rule"
 )
 
-// compiler holds what the rules of one set share while they are built.
+// compiler holds the state that the rules of one set share while they are built.
 type compiler struct {
-	opt        Options
-	addresses  addressCache
-	names      *Names
-	datasets   map[string]*dataset.Set
-	orders     map[*sig]*order
-	prefilter  map[*sig]choice
-	keywords   map[string]keyword
-	sided      map[string]*buffer // see oneSide
-	recognised appSet
+	opt                Options
+	addresses          addressCache
+	names              *Names
+	datasets           map[string]*dataset.Set
+	sortKeys           map[*sig]*sortKey
+	prefilter          map[*sig]prefilterPattern
+	keywords           map[string]keyword
+	directionalBuffers map[string]*buffer // cache for directionalBuffer
+	recognised         appSet
 }
 
-// order is what decides which of two rules is judged first, besides the action.
-type order struct {
+// sortKey holds the values, besides the action, that determine the evaluation order of rules.
+type sortKey struct {
 	flowbits, flowint, variables, xbits, hostbits bitUse
-	line                                          int
+	position                                      int
 }
 
-func (c *compiler) order(s *sig) *order {
-	o := c.orders[s]
-	if o == nil {
-		o = &order{}
-		c.orders[s] = o
+func (c *compiler) sortKeyOf(s *sig) *sortKey {
+	key := c.sortKeys[s]
+	if key == nil {
+		key = &sortKey{}
+		c.sortKeys[s] = key
 	}
-	return o
+	return key
 }
 
-// Compile builds a set out of rule files. Every rule is in the set or among the refusals, whole; the order of refusals is that of the text.
-// A rule whose gid and sid stood earlier replaces it when its rev is higher, and is refused otherwise.
+// Compile builds a set from rule files. Every rule is either loaded completely or listed in the refusals, which are in
+// text order. A rule with the same gid and sid as an earlier one replaces it if its rev is higher, and is rejected
+// otherwise.
 func Compile(sources []Source, opt Options) (*Set, []Refusal) {
 	c := &compiler{
-		opt: opt, names: opt.Names, datasets: map[string]*dataset.Set{}, orders: map[*sig]*order{},
-		prefilter: map[*sig]choice{}, keywords: buildKeywords(), sided: map[string]*buffer{}, recognised: recognisedApps(),
+		opt:                opt,
+		names:              opt.Names,
+		datasets:           map[string]*dataset.Set{},
+		sortKeys:           map[*sig]*sortKey{},
+		prefilter:          map[*sig]prefilterPattern{},
+		keywords:           buildKeywords(),
+		directionalBuffers: map[string]*buffer{},
+		recognised:         recognisedApps(),
 	}
 	if c.names == nil {
 		c.names = &Names{}
@@ -61,27 +68,28 @@ func Compile(sources []Source, opt Options) (*Set, []Refusal) {
 				refusals = append(refusals, *refusal)
 				return
 			}
-			c.prefilter[s] = b.choose()
+			c.prefilter[s] = b.choosePattern()
 			id := [2]uint32{s.GID, s.SID}
 			if at, ok := byID[id]; ok {
 				if s.Rev <= sigs[at].Rev {
-					refusals = append(refusals, *b.refuseAt(r.Pos, "sid", "rule with this sid stands in "+sigs[at].File+" line "+
-						strconv.Itoa(sigs[at].Line)+" with the same or a higher rev"))
+					refusals = append(refusals,
+						*b.refuseAt(r.Pos, "sid", "rule with this sid stands in "+sigs[at].File+" line "+
+							strconv.Itoa(sigs[at].Line)+" with the same or a higher rev"))
 					return
 				}
 				sigs[at] = s
-				c.order(s).line = at + 1
+				c.sortKeyOf(s).position = at + 1
 				return
 			}
 			byID[id] = len(sigs)
 			sigs = append(sigs, s)
-			c.order(s).line = len(sigs)
+			c.sortKeyOf(s).position = len(sigs)
 		}, func(p *rule.Problem) {
 			refusals = append(refusals, problemRefusal(p))
 		})
 	}
 	loaded := len(sigs)
-	sigs = c.mirror(sigs)
+	sigs = c.addMirrors(sigs)
 	refusals = append(refusals, c.applyThresholds(sigs)...)
 	c.sort(sigs)
 	return c.assemble(sigs, loaded), refusals
@@ -89,40 +97,49 @@ func Compile(sources []Source, opt Options) (*Set, []Refusal) {
 
 func problemRefusal(p *rule.Problem) Refusal {
 	sid, _ := strconv.ParseUint(p.SID, 10, 32)
-	return Refusal{File: p.Pos.File, Line: p.Pos.Line, Column: p.Pos.Column, SID: uint32(sid), Keyword: p.Keyword, Reason: p.Reason}
+	return Refusal{
+		File:    p.Pos.File,
+		Line:    p.Pos.Line,
+		Column:  p.Pos.Column,
+		SID:     uint32(sid),
+		Keyword: p.Keyword,
+		Reason:  p.Reason,
+	}
 }
 
-// mirror adds the second half of <> rules: the same rule with its two ends exchanged.
-func (c *compiler) mirror(sigs []*sig) []*sig {
+// addMirrors adds the second half of each <> rule: the same rule with source and destination swapped.
+func (c *compiler) addMirrors(sigs []*sig) []*sig {
 	for _, s := range sigs[:len(sigs):len(sigs)] {
-		if !s.bothWays || reflect.DeepEqual(s.src, s.dst) && reflect.DeepEqual(s.srcPort, s.dstPort) { // with equal ends it is its own mirror
+		// If source and destination are equal, the rule is its own mirror.
+		if !s.bothWays || reflect.DeepEqual(s.src, s.dst) && reflect.DeepEqual(s.srcPort, s.dstPort) {
 			continue
 		}
 		m := *s
 		m.src, m.dst, m.srcPort, m.dstPort = s.dst, s.src, s.dstPort, s.srcPort
+		// Duplicate marks the mirror. Home is the end in the home network, so it swaps too.
 		m.Duplicate, m.Home = true, s.Home.Other()
 		sigs = append(sigs, &m)
-		*c.order(&m) = *c.order(s)
+		*c.sortKeyOf(&m) = *c.sortKeyOf(s)
 		c.prefilter[&m] = c.prefilter[s]
 	}
 	return sigs
 }
 
-// sort puts rules in the order they are judged in: by action, then those that change bits before those that read them, then by priority, then by
-// number, whatever file they stand in. This is Suricata's order.
+// sort puts rules in evaluation order: by action, then those that change bits before those that read them, then by
+// priority, then by sid, regardless of their file. This is Suricata's order.
 func (c *compiler) sort(sigs []*sig) {
 	slices.SortStableFunc(sigs, func(a, b *sig) int {
-		x, y := c.order(a), c.order(b)
+		x, y := c.sortKeyOf(a), c.sortKeyOf(b)
 		return cmp.Or(
 			cmp.Compare(a.Action, b.Action),
-			-cmp.Compare(rank(x.flowbits), rank(y.flowbits)),
-			-cmp.Compare(rank(x.flowint), rank(y.flowint)),
-			-cmp.Compare(rank(x.variables), rank(y.variables)),
-			-cmp.Compare(rank(x.hostbits), rank(y.hostbits)),
-			-cmp.Compare(rank(x.xbits), rank(y.xbits)),
+			-cmp.Compare(bitUseRank(x.flowbits), bitUseRank(y.flowbits)),
+			-cmp.Compare(bitUseRank(x.flowint), bitUseRank(y.flowint)),
+			-cmp.Compare(bitUseRank(x.variables), bitUseRank(y.variables)),
+			-cmp.Compare(bitUseRank(x.hostbits), bitUseRank(y.hostbits)),
+			-cmp.Compare(bitUseRank(x.xbits), bitUseRank(y.xbits)),
 			cmp.Compare(a.Priority, b.Priority),
 			cmp.Compare(a.SID, b.SID),
-			cmp.Compare(x.line, y.line),
+			cmp.Compare(x.position, y.position),
 		)
 	})
 	for i, s := range sigs {
@@ -130,8 +147,9 @@ func (c *compiler) sort(sigs []*sig) {
 	}
 }
 
-// rank orders rules by their use of bits: those that only change them, those that do both, those that only read, the others.
-func rank(u bitUse) int {
+// bitUseRank ranks rules by their use of bits, highest first: those that only change them, those that do both, those
+// that only read them, and the rest.
+func bitUseRank(u bitUse) int {
 	switch u {
 	case bitChanges:
 		return 3

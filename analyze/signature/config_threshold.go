@@ -27,32 +27,40 @@ func (s *suppression) covers(src, dst netip.Addr) bool {
 	return true
 }
 
-// rate is a rate_filter: it changes a rule's action while the rule matches too often.
-type rate struct {
+// rateFilter is a rate_filter. It changes a rule's action while the rule matches too often.
+type rateFilter struct {
 	spec    track.Spec
 	timeout time.Duration
 	action  Action
 }
 
-// configLine is one line of a threshold.config, read.
+// configLine is one parsed line of a threshold.config.
 type configLine struct {
-	gid, sid  uint32 // sid 0: all of the gid; gid 0: all
+	gid, sid  uint32 // sid 0: all rules of the gid; gid 0: all rules
 	threshold *track.Spec
-	rate      *rate
+	rate      *rateFilter
 	suppress  *suppression
 }
 
-// applyThresholds reads the threshold file and attaches its lines to the rules they name. A line that cannot be honoured is refused by itself.
+// applyThresholds parses the threshold file and attaches its lines to the rules that they name. An invalid line is
+// rejected without affecting the others.
 func (c *compiler) applyThresholds(sigs []*sig) []Refusal {
 	var refusals []Refusal
 	for i, text := range joinedLines(strings.TrimPrefix(c.opt.Thresholds, "\ufeff")) {
-		if text = strings.TrimSpace(text); text == "" || text[0] == '#' {
+		text = strings.TrimSpace(text)
+		if text == "" || text[0] == '#' {
 			continue
 		}
-		line, err := c.configLine(text)
+		line, err := c.parseConfigLine(text)
 		if err != nil {
 			word, _, _ := strings.Cut(text, " ")
-			refusals = append(refusals, Refusal{File: c.opt.ThresholdName, Line: i + 1, Column: 1, Keyword: word, Reason: err.Error()})
+			refusals = append(refusals, Refusal{
+				File:    c.opt.ThresholdName,
+				Line:    i + 1,
+				Column:  1,
+				Keyword: word,
+				Reason:  err.Error(),
+			})
 			continue
 		}
 		for _, s := range sigs {
@@ -65,7 +73,7 @@ func (c *compiler) applyThresholds(sigs []*sig) []Refusal {
 			case line.rate != nil:
 				s.rate = append(s.rate, *line.rate)
 			case line.sid == 0 && (len(s.thresholds) > 0 || s.filter != nil):
-				// A line for all rules leaves those alone that have their own.
+				// A line for all rules does not override a rule's own threshold.
 			default:
 				s.thresholds = []track.Spec{*line.threshold}
 			}
@@ -74,7 +82,8 @@ func (c *compiler) applyThresholds(sigs []*sig) []Refusal {
 	return refusals
 }
 
-// joinedLines cuts text into lines; a line that goes on after a backslash stands whole at its first place.
+// joinedLines splits text into lines. A line that is continued with a backslash is joined at the index of its first
+// line.
 func joinedLines(text string) []string {
 	lines := strings.Split(text, "\n")
 	for i := len(lines) - 2; i >= 0; i-- {
@@ -87,8 +96,8 @@ func joinedLines(text string) []string {
 	return lines
 }
 
-// splitOutside cuts at commas that are in no brackets.
-func splitOutside(text string) []string {
+// splitOutsideBrackets splits text at the commas that are not inside brackets.
+func splitOutsideBrackets(text string) []string {
 	var parts []string
 	depth, from := 0, 0
 	for i := 0; i < len(text); i++ {
@@ -107,13 +116,13 @@ func splitOutside(text string) []string {
 	return append(parts, strings.TrimSpace(text[from:]))
 }
 
-func (c *compiler) configLine(text string) (configLine, error) {
+func (c *compiler) parseConfigLine(text string) (configLine, error) {
 	var line configLine
 	command, rest, _ := strings.Cut(text, " ")
-	words := splitOutside(rest)
-	var own []string // words for the threshold itself
+	words := splitOutsideBrackets(rest)
+	var thresholdWords []string
 	var suppress suppression
-	var r rate
+	var rate rateFilter
 	for _, word := range words {
 		name, value, _ := strings.Cut(word, " ")
 		value = strings.TrimSpace(value)
@@ -143,51 +152,54 @@ func (c *compiler) configLine(text string) (configLine, error) {
 			if err != nil {
 				return line, err
 			}
-			r.timeout = time.Duration(n) * time.Second
+			rate.timeout = time.Duration(n) * time.Second
 		case command == "rate_filter" && name == "new_action":
 			action, ok := map[string]Action{"alert": Alert, "drop": Drop, "pass": Pass, "reject": Reject}[value]
 			if !ok {
-				return line, atOffset(0, "new_action %q is not alert, drop, pass or reject", value)
+				return line, errorAt(0, "new_action %q is not alert, drop, pass or reject", value)
 			}
-			r.action = action
+			rate.action = action
 		default:
-			own = append(own, word)
+			thresholdWords = append(thresholdWords, word)
 		}
 	}
-	return c.finishLine(line, command, own, suppress, r)
+	return c.finishLine(line, command, thresholdWords, suppress, rate)
 }
 
-func (c *compiler) finishLine(line configLine, command string, own []string, suppress suppression, r rate) (configLine, error) {
+func (c *compiler) finishLine(
+	line configLine, command string, thresholdWords []string, suppress suppression, rate rateFilter,
+) (configLine, error) {
 	switch command {
 	case "suppress":
 		switch suppress.by {
 		case "":
 		case "by_src", "by_dst", "by_either":
 			if suppress.set == nil {
-				return line, atOffset(0, "suppress with track needs ip")
+				return line, errorAt(0, "suppress with track needs ip")
 			}
 		default:
-			return line, atOffset(0, "track %q is not by_src, by_dst or by_either", suppress.by)
+			return line, errorAt(0, "track %q is not by_src, by_dst or by_either", suppress.by)
 		}
-		if len(own) > 0 {
-			return line, atOffset(0, "%q is not known in suppress", own[0])
+		if len(thresholdWords) > 0 {
+			return line, errorAt(0, "%q is not known in suppress", thresholdWords[0])
 		}
 		line.suppress = &suppress
 	case "threshold", "event_filter":
-		spec, err := parseThreshold(own, true)
+		// A threshold needs a type; a rate_filter has none.
+		spec, err := parseThreshold(thresholdWords, true)
 		if err != nil {
 			return line, err
 		}
 		line.threshold = &spec
 	case "rate_filter":
-		spec, err := parseThreshold(own, false)
+		spec, err := parseThreshold(thresholdWords, false)
 		if err != nil {
 			return line, err
 		}
-		r.spec = spec
-		line.rate = &r
+		rate.spec = spec
+		line.rate = &rate
 	default:
-		return line, atOffset(0, "%q is not suppress, threshold, event_filter or rate_filter", command)
+		return line, errorAt(0, "%q is not suppress, threshold, event_filter or rate_filter", command)
 	}
 	return line, nil
 }

@@ -15,74 +15,75 @@ import (
 	"fengsui/capture/stream"
 )
 
-// Explanation is why a rule alerted, or did not, on the traffic an Explainer has seen.
+// Explanation describes why a rule did or did not alert on the traffic that an Explainer has seen.
 type Explanation struct {
-	Rule       string // as written
-	Meta       Meta
-	Packets    uint64 // seen
-	TxRule     bool   // the rule looks at transactions
-	Looked     uint64 // transactions of its protocols that came by, by side
-	Matches    uint64 // times everything the rule asks held
-	Alerts     uint64 // of them, those that became alerts
+	Rule    string // as written
+	Meta    Meta
+	Packets uint64 // seen
+	TxRule  bool   // the rule inspects transactions
+	Looked  uint64 // transaction sides of its protocols that were seen
+	Matches uint64 // times the whole rule matched
+	Alerts  uint64 // matches that became alerts
+	// Misfits lists the reasons why the rule's header did not match, the most frequent first.
 	Misfits    []Misfit
-	Attempts   []Attempt // the furthest first
-	Overlooked uint64    // attempts beyond explainAttemptsMax, not kept
+	Attempts   []Attempt // sorted so that the attempts that got furthest come first
+	Overlooked uint64    // attempts that are not listed, because of explainAttemptsMax or explainListed
 }
 
-// Misfit is a reason why the rule's header kept it from being tried, with how often it did.
+// Misfit is a reason why the rule's header did not match, with the number of packets affected.
 type Misfit struct {
 	Reason  string
 	Packets uint64
 }
 
-// Attempt is one try of the rule: on the packets of one flow and direction, or on one side of a transaction. The packet that got furthest
-// stands for the others.
+// Attempt is one evaluation of the rule: on the packets of one flow and direction, or on one side of a transaction. The
+// packet that got furthest represents the others.
 type Attempt struct {
-	Packet   uint64 // its position in the capture, 0 at the end of a flow
-	At       time.Time
-	Src, Dst netip.AddrPort
-	Proto    string // "TCP/http"
-	ToClient bool
-	Tx       string // "transaction 3 (http)", "" when the rule does not look at them
-	Tried    int    // packets it was tried on
-	Matched  bool
-	Alerted  bool
-	Steps    []ExplainStep // in order, up to and with the one that failed
-	held     int
+	Packet    uint64 // its position in the capture, 0 at the end of a flow
+	At        time.Time
+	Src, Dst  netip.AddrPort
+	Proto     string // "TCP/http"
+	ToClient  bool
+	Tx        string // "transaction 3 (http)"; "" if the rule does not inspect transactions
+	Tried     int    // packets it was tried on
+	Matched   bool
+	Alerted   bool
+	Steps     []ExplainStep // in order, up to and including the one that failed
+	stepsHeld int
 }
 
-// ExplainStep is one thing the rule asks.
+// ExplainStep is one condition of the rule and its result.
 type ExplainStep struct {
 	What   string // the keyword as written, "header", …
-	Buffer string // the buffer it looks at, "" for conditions
+	Buffer string // the buffer that it inspects; "" for other conditions
 	Held   bool
 	Detail string // where it was found, or why it did not hold
-	Data   []byte // bytes of the buffer round the place, nil when there is none to show
-	Offset int    // of Data in the buffer
-	Mark   [2]int // the place itself, in Data; equal when there is none
+	Data   []byte // excerpt of the buffer around the position; nil if there is none to show
+	Offset int    // the position of Data in the buffer
+	Mark   [2]int // the range of the position in Data; empty if there is none
 }
 
 // Limits of an explanation.
 const (
 	explainAttemptsMax = 4096 // attempts kept while traffic runs
 	explainListed      = 32   // attempts in the Explanation
-	excerptBytes       = 64   // bytes shown round a place
+	excerptBytes       = 64   // bytes shown around a position
 )
 
-// Explainer runs a whole rule set over traffic, as a Worker does, and watches one rule in it. It has the methods of capture's
-// pipeline.Inspector. It is slow: every packet is tried on that rule by a second evaluator that writes down each step.
+// Explainer runs a whole rule set over traffic, as a Worker does, and traces one rule in it. It implements capture's
+// pipeline.Inspector. It is slow, because a second evaluator tries every packet on that rule and records each step.
 type Explainer struct {
-	worker *Worker
-	target []*watched
-	out    Explanation
-	misfit map[string]uint64
-	tries  map[tryKey]*Attempt
-	order  []*Attempt
+	worker       *Worker
+	targets      []*tracedRule
+	out          Explanation
+	misfitCounts map[string]uint64
+	attempts     map[attemptKey]*Attempt
+	order        []*Attempt
 
-	chunks []explainChunk
-	views  []txView
-	took   bool // the rule matched on the packet being judged
-	raised bool // and became an alert
+	chunks  []explainChunk
+	views   []txView
+	matched bool // the rule matched on the current packet
+	raised  bool // the match became an alert
 }
 
 type explainChunk struct {
@@ -90,8 +91,8 @@ type explainChunk struct {
 	seen int
 }
 
-// tryKey is what attempts are gathered by.
-type tryKey struct {
+// attemptKey is the key by which attempts are merged.
+type attemptKey struct {
 	flow   uint64
 	tx     uint64
 	dir    flow.Direction
@@ -99,25 +100,26 @@ type tryKey struct {
 	mirror bool
 }
 
-// NewExplainer compiles the rules and picks the one to watch. A rule that is not there, or is refused, is an error that says so.
+// NewExplainer compiles the rules and selects the one to trace. It returns an error if that rule is missing or
+// rejected.
 func NewExplainer(sources []Source, opt Options, gid, sid uint32) (*Explainer, error) {
-	x := &describer{sid: strconv.FormatUint(uint64(sid), 10), found: map[*sig]*described{}}
-	opt.watch = x.watch
+	collector := &describer{sid: strconv.FormatUint(uint64(sid), 10), found: map[*sig]*ruleDescription{}}
+	opt.watch = collector.watch
 	set, refusals := Compile(sources, opt)
-	e := &Explainer{misfit: map[string]uint64{}, tries: map[tryKey]*Attempt{}}
-	var d *described
-	for _, s := range set.sigs { // the rule stands before its mirror or behind it
-		if s.GID == gid && s.SID == sid && x.found[s] != nil {
-			d = x.found[s]
+	e := &Explainer{misfitCounts: map[string]uint64{}, attempts: map[attemptKey]*Attempt{}}
+	var d *ruleDescription
+	for _, s := range set.sigs { // the rule may come before or after its mirror
+		if s.GID == gid && s.SID == sid && collector.found[s] != nil {
+			d = collector.found[s]
 		}
 	}
 	if d == nil {
-		return nil, missing(refusals, gid, sid)
+		return nil, missingRuleError(refusals, gid, sid)
 	}
 	for _, s := range set.sigs {
 		if s.GID == gid && s.SID == sid {
-			s.effects = append(slices.Clone(s.effects), func(*Worker) { e.took = true })
-			e.target = append(e.target, &watched{in: s, described: d})
+			s.effects = append(slices.Clone(s.effects), func(*Worker) { e.matched = true })
+			e.targets = append(e.targets, &tracedRule{sig: s, ruleDescription: d})
 			e.out.Rule, e.out.Meta, e.out.TxRule = d.src.Text, s.Meta, s.phase == phaseTx
 		}
 	}
@@ -130,17 +132,18 @@ func NewExplainer(sources []Source, opt Options, gid, sid uint32) (*Explainer, e
 	return e, nil
 }
 
-// missing says why there is no such rule.
-func missing(refusals []Refusal, gid, sid uint32) error {
+// missingRuleError explains why a rule is not in the set.
+func missingRuleError(refusals []Refusal, gid, sid uint32) error {
 	for _, r := range refusals {
 		if r.SID == sid {
-			return fmt.Errorf("rule %d is refused, so it can never match: %s:%d:%d: %s%s", sid, r.File, r.Line, r.Column, colon(r.Keyword), r.Reason)
+			return fmt.Errorf("rule %d is refused, so it can never match: %s:%d:%d: %s%s", sid, r.File, r.Line,
+				r.Column, withColon(r.Keyword), r.Reason)
 		}
 	}
 	return fmt.Errorf("no rule with sid %d (gid %d) is in these files", sid, gid)
 }
 
-func colon(keyword string) string {
+func withColon(keyword string) string {
 	if keyword == "" {
 		return ""
 	}
@@ -158,93 +161,111 @@ func (e *Explainer) Stream(p *packet.Packet, f *flow.Flow, dir flow.Direction, c
 // Transaction implements capture's pipeline.Inspector.
 func (e *Explainer) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction) {
 	v := txView{}
-	v.Tx, v.Dir, v.Now = tx, dir, p.Time
+	v.Tx = tx
+	v.Dir = dir
+	v.Now = p.Time
 	e.views = append(e.views, v)
 	e.worker.Transaction(p, f, dir, tx)
 }
 
-// Frames names the frames of a protocol that the rules look at, for pipeline.Config.
+// Frames returns the names of the protocol's frames that the rules inspect, for pipeline.Config.
 func (e *Explainer) Frames(app flow.App) []string { return e.worker.Frames(app) }
 
 // FlowEnd implements capture's pipeline.Inspector.
 func (e *Explainer) FlowEnd(f *flow.Flow) {
-	e.chunks, e.views = e.chunks[:0], e.views[:0]
+	e.chunks = e.chunks[:0]
+	e.views = e.views[:0]
 	e.worker.FlowEnd(f)
 }
 
-// Packet implements capture's pipeline.Inspector: the rule is traced on what the rules before it have left, then all rules are judged. Where only
-// a mark (flowbits, …) was missing it is traced once more, for another rule may have set it on this very packet.
+// Packet implements capture's pipeline.Inspector. It traces the rule on the state before this packet, and then
+// evaluates all rules. If only a state condition (flowbits, …) failed, it traces the rule again, because another rule
+// may have set the state on this packet.
 func (e *Explainer) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	if !p.Pseudo {
 		e.out.Packets++
 	}
-	before := e.trace(p, f, dir)
-	e.took, e.raised = false, false
+	traces := e.trace(p, f, dir)
+	e.matched = false
+	e.raised = false
 	e.worker.Packet(p, f, dir)
-	if e.took {
+	if e.matched {
 		e.out.Matches++
-	} else if slices.ContainsFunc(before, func(t *try) bool { return t.state }) {
-		before = e.trace(p, f, dir)
+	} else if slices.ContainsFunc(traces, func(t *ruleTrace) bool { return t.failedOnState }) {
+		traces = e.trace(p, f, dir)
 	}
-	for _, t := range before {
-		e.note(t, p, f, dir)
+	for _, t := range traces {
+		e.recordAttempt(t, p, f, dir)
 	}
-	e.chunks, e.views = e.chunks[:0], e.views[:0]
+	e.chunks = e.chunks[:0]
+	e.views = e.views[:0]
 }
 
-// note keeps an attempt, or the better of it and the one of the same flow or transaction.
-func (e *Explainer) note(t *try, p *packet.Packet, f *flow.Flow, dir flow.Direction) {
-	if t.misfit != "" {
-		e.misfit[t.misfit]++
+// recordAttempt stores an attempt. If there is one for the same flow or transaction, it keeps the better of the two.
+func (e *Explainer) recordAttempt(t *ruleTrace, p *packet.Packet, f *flow.Flow, dir flow.Direction) {
+	if t.headerMismatch != "" {
+		e.misfitCounts[t.headerMismatch]++
 		return
 	}
 	a := &Attempt{
-		Packet: p.Number, At: p.Time, Src: netip.AddrPortFrom(p.Src, p.SrcPort), Dst: netip.AddrPortFrom(p.Dst, p.DstPort),
-		Proto: protoName(p), ToClient: dir == flow.ToClient, Tx: t.tx, Tried: 1, Steps: t.steps, held: t.held(),
+		Packet:    p.Number,
+		At:        p.Time,
+		Src:       netip.AddrPortFrom(p.Src, p.SrcPort),
+		Dst:       netip.AddrPortFrom(p.Dst, p.DstPort),
+		Proto:     protoName(p),
+		ToClient:  dir == flow.ToClient,
+		Tx:        t.tx,
+		Tried:     1,
+		Steps:     t.steps,
+		stepsHeld: t.heldCount(),
 	}
 	if f != nil && f.App.Known() {
 		a.Proto += "/" + f.App.String()
 	}
-	a.Matched = e.took && t.complete()
+	a.Matched = e.matched && t.complete()
 	if a.Matched {
 		a.Alerted = e.raised
 		a.Steps = e.afterMatch(t, a)
 	} else if t.failed() == nil {
-		a.Steps = append(a.Steps, ExplainStep{What: "all of it holds here", Detail: "but the rule is not due yet: more of the buffer may come, or it has matched on this side before"})
+		a.Steps = append(a.Steps, ExplainStep{
+			What:   "all of it holds here",
+			Detail: "but the rule is not due yet: more of the buffer may come, or it has matched on this side before",
+		})
 	}
-	key := tryKey{dir: dir, mirror: t.of.in.Duplicate, tx: t.txID, hasTx: t.tx != ""}
+	key := attemptKey{dir: dir, mirror: t.target.sig.Duplicate, tx: t.txID, hasTx: t.tx != ""}
 	if f != nil {
 		key.flow = f.ID
 	}
-	have := e.tries[key]
+	existing := e.attempts[key]
 	switch {
-	case have == nil && len(e.tries) >= explainAttemptsMax:
+	case existing == nil && len(e.attempts) >= explainAttemptsMax:
+		// Overlooked counts the attempts that are not listed.
 		e.out.Overlooked++
-	case have == nil:
-		e.tries[key] = a
+	case existing == nil:
+		e.attempts[key] = a
 		e.order = append(e.order, a)
-	case a.better(have):
-		a.Tried += have.Tried
-		*have = *a
+	case a.isBetterThan(existing):
+		a.Tried += existing.Tried
+		*existing = *a
 	default:
-		have.Tried++
+		existing.Tried++
 	}
 }
 
-// better tells whether a got further than b.
-func (a *Attempt) better(b *Attempt) bool {
-	if a.Alerted != b.Alerted {
+// isBetterThan reports whether a got further than b.
+func (a *Attempt) isBetterThan(attempt *Attempt) bool {
+	if a.Alerted != attempt.Alerted {
 		return a.Alerted
 	}
-	if a.Matched != b.Matched {
+	if a.Matched != attempt.Matched {
 		return a.Matched
 	}
-	return a.held > b.held
+	return a.stepsHeld > attempt.stepsHeld
 }
 
-// afterMatch says what became of a match: alert, or what kept it quiet.
-func (e *Explainer) afterMatch(t *try, a *Attempt) []ExplainStep {
-	s := t.of.in
+// afterMatch appends a step for the result of a match: an alert, or the reason why there was none.
+func (e *Explainer) afterMatch(t *ruleTrace, a *Attempt) []ExplainStep {
+	s := t.target.sig
 	step := ExplainStep{What: "alert", Held: true}
 	switch {
 	case a.Alerted:
@@ -253,14 +274,17 @@ func (e *Explainer) afterMatch(t *try, a *Attempt) []ExplainStep {
 	case s.Action == Pass:
 		step = ExplainStep{What: "pass", Held: true, Detail: "the flow is let go; nothing alerts"}
 	case len(s.suppress) > 0 || s.filter != nil || len(s.thresholds) > 0:
-		step = ExplainStep{What: t.of.limits, Detail: "the rule matched, but its limit kept this match from becoming an alert"}
+		step = ExplainStep{
+			What:   t.target.limits,
+			Detail: "the rule matched, but its limit kept this match from becoming an alert",
+		}
 	default:
 		step = ExplainStep{What: "alert", Detail: "a pass rule came before it, or the packet had raised its 15 alerts"}
 	}
 	return append(t.steps, step)
 }
 
-// Hits lists the attempts that matched, in the order of the traffic, and whether all attempts were kept.
+// Hits returns the attempts that matched, in traffic order, and whether all attempts were kept.
 func (e *Explainer) Hits() (list []Attempt, all bool) {
 	for _, a := range e.order {
 		if a.Matched {
@@ -270,10 +294,10 @@ func (e *Explainer) Hits() (list []Attempt, all bool) {
 	return list, e.out.Overlooked == 0
 }
 
-// Explain is what has been found out so far.
+// Explain returns the findings so far.
 func (e *Explainer) Explain() *Explanation {
 	out := e.out
-	for reason, n := range e.misfit {
+	for reason, n := range e.misfitCounts {
 		out.Misfits = append(out.Misfits, Misfit{reason, n})
 	}
 	slices.SortFunc(out.Misfits, func(a, b Misfit) int {
@@ -282,9 +306,9 @@ func (e *Explainer) Explain() *Explanation {
 	list := slices.Clone(e.order)
 	slices.SortStableFunc(list, func(a, b *Attempt) int {
 		switch {
-		case a.better(b):
+		case a.isBetterThan(b):
 			return -1
-		case b.better(a):
+		case b.isBetterThan(a):
 			return 1
 		}
 		return 0

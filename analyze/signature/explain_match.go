@@ -12,30 +12,32 @@ import (
 	"fengsui/capture/proto"
 )
 
-// try is one evaluation of the watched rule, step by step.
-type try struct {
-	of     *watched
-	w      *Worker
-	misfit string // the header does not fit: nothing else was tried
-	tx     string
-	txID   uint64
-	steps  []ExplainStep
-	turned bool // the misfit is only that the packet goes the other way
-	state  bool // what failed is a mark that another rule may set
+// ruleTrace is one step-by-step evaluation of the traced rule.
+type ruleTrace struct {
+	target         *tracedRule
+	w              *Worker
+	headerMismatch string // why the header did not match; nothing else was tried
+	tx             string
+	txID           uint64
+	steps          []ExplainStep
+	wrongDirection bool // the only mismatch is the packet's direction
+	failedOnState  bool // the failed condition reads state that another rule may set
 }
 
-func (t *try) failed() *ExplainStep {
+func (t *ruleTrace) failed() *ExplainStep {
 	if n := len(t.steps); n > 0 && !t.steps[n-1].Held {
 		return &t.steps[n-1]
 	}
 	return nil
 }
 
-// complete tells whether nothing failed, or only a mark did, which the engine's own verdict decides.
-func (t *try) complete() bool { return t.misfit == "" && (t.failed() == nil || t.state) }
+// complete reports whether nothing failed, or only a state condition, for which the engine's own verdict counts.
+func (t *ruleTrace) complete() bool {
+	return t.headerMismatch == "" && (t.failed() == nil || t.failedOnState)
+}
 
-// held ranks attempts: the steps that held.
-func (t *try) held() int {
+// heldCount returns the number of steps that held, which ranks attempts.
+func (t *ruleTrace) heldCount() int {
 	n := 0
 	for _, s := range t.steps {
 		if s.Held {
@@ -45,8 +47,8 @@ func (t *try) held() int {
 	return n
 }
 
-// hold adds a condition. It tells whether it held.
-func (t *try) hold(what string, ok bool, detail string) bool {
+// addCondition records the result of a condition, and returns ok.
+func (t *ruleTrace) addCondition(what string, ok bool, detail string) bool {
 	if ok {
 		detail = ""
 	}
@@ -54,27 +56,34 @@ func (t *try) hold(what string, ok bool, detail string) bool {
 	return ok
 }
 
-// trace tries the watched rule, and its mirror, on the packet with everything that came on it.
-func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []*try {
+// trace tries the traced rule and its mirror on the packet, with its stream chunks and transactions.
+func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []*ruleTrace {
 	w := e.worker
-	w.p, w.f, w.dir, w.fs = p, f, dir, nil
+	w.pkt = p
+	w.flow = f
+	w.dir = dir
+	w.flowState = nil
 	if f != nil {
-		w.fs, _ = f.Ext.(*flowState)
+		w.flowState, _ = f.Ext.(*flowState)
 	}
-	defer func() { w.p, w.f, w.fs = nil, nil, nil }()
-	var out []*try
-	for _, target := range e.target {
-		s := target.in
+	defer func() {
+		w.pkt = nil
+		w.flow = nil
+		w.flowState = nil
+	}()
+	var out []*ruleTrace
+	for _, target := range e.targets {
+		s := target.sig
 		if s.phase != phaseTx {
 			if s.phase == phaseAddress && p.Pseudo {
 				continue
 			}
 			if s.payload != nil && len(e.chunks) == 0 && len(w.payload()) == 0 {
-				continue // nothing to look at: an acknowledgement
+				continue // a bare acknowledgement has nothing to inspect
 			}
-			t := &try{of: target, w: w}
-			if t.header() && t.conditions() && t.packetHeaders() && s.payload != nil {
-				e.payload(t)
+			t := &ruleTrace{target: target, w: w}
+			if t.traceHeader() && t.traceConditions() && t.tracePacketHeaders() && s.payload != nil {
+				e.tracePayload(t)
 			}
 			out = append(out, t)
 			continue
@@ -85,106 +94,126 @@ func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []
 			}
 		}
 	}
-	if len(out) == 0 && len(e.target) > 0 && e.target[0].in.phase == phaseTx { // no transaction came by: at least say whether the header fits
-		t := &try{of: e.target[0], w: w}
-		if !t.header() && !t.turned {
+	// no transaction was seen, so at least report whether the header matches
+	if len(out) == 0 && len(e.targets) > 0 && e.targets[0].sig.phase == phaseTx {
+		t := &ruleTrace{target: e.targets[0], w: w}
+		if !t.traceHeader() && !t.wrongDirection {
 			out = append(out, t)
 		}
 	}
 	return out
 }
 
-// traceTx tries the rule on one side of a transaction, nil when it does not look at such.
-func (e *Explainer) traceTx(target *watched, v *txView) *try {
-	s, w := target.in, e.worker
+// traceTx tries the rule on one side of a transaction. It returns nil if the rule does not inspect that side.
+func (e *Explainer) traceTx(target *tracedRule, v *txView) *ruleTrace {
+	s, w := target.sig, e.worker
 	app, ok := flow.ParseApp(v.Tx.Protocol())
-	if !ok || w.f == nil {
+	if !ok || w.flow == nil {
 		return nil
 	}
-	t := &try{of: target, w: w, tx: fmt.Sprintf("transaction %d (%s)", v.Tx.ID(), v.Tx.Protocol()), txID: v.Tx.ID()}
+	t := &ruleTrace{
+		target: target,
+		w:      w,
+		tx:     fmt.Sprintf("transaction %d (%s)", v.Tx.ID(), v.Tx.Protocol()),
+		txID:   v.Tx.ID(),
+	}
 	if frame, ok := v.Tx.(*proto.Frame); ok {
 		if s.plan(appFrames) == nil || s.parts[0].buffer.frame != (frameKind{app, frame.Name}) {
 			return nil
 		}
-		app, t.tx = appFrames, "frame "+frame.Protocol()+"."+frame.Name
+		app = appFrames
+		t.tx = "frame " + frame.Protocol() + "." + frame.Name
 	}
 	v.app = app
 	plan := s.plan(app)
 	if plan == nil {
-		t.misfit = "the transaction is " + v.Tx.Protocol() + ", the rule looks at others"
+		t.headerMismatch = "the transaction is " + v.Tx.Protocol() + ", the rule looks at others"
 		return t
 	}
-	if !s.txBoth && !plan.dirs.has(v.Dir) {
-		return nil // the other side's
+	if !s.bothSidesOfTx && !plan.dirs.has(v.Dir) {
+		return nil // the rule is for the other side
 	}
+	// Looked counts the transaction sides that were inspected.
 	e.out.Looked++
-	if !t.header() {
+	if !t.traceHeader() {
 		return t
 	}
-	if !t.conditions() {
+	if !t.traceConditions() {
 		return t
 	}
 	w.scratch.StartRule()
 	if s.payload != nil {
-		if w.fs != nil && slices.Contains(w.fs.paid[v.Dir], s.num) {
-			t.hold("payload", true, "")
-		} else if !e.payload(t) {
+		if w.flowState != nil && slices.Contains(w.flowState.payloadMatched[v.Dir], s.num) {
+			t.addCondition("payload", true, "")
+		} else if !e.tracePayload(t) {
 			return t
 		}
 	}
-	for i := range s.txs {
-		x := s.txs[i].of(app)
-		if !t.hold(name(target.txs, i, s.txs[i].name), x.test(w.sideOf(s, v, x.dirs)), "does not hold for this transaction") {
+	for i := range s.txChecks {
+		x := s.txChecks[i].testFor(app)
+		if !t.addCondition(textAt(target.txs, i, s.txChecks[i].name), x.test(w.sideOf(s, v, x.dirs)),
+			"does not hold for this transaction") {
 			return t
 		}
 	}
 	for i := range s.parts {
 		part := &s.parts[i]
-		f := part.buffer.at[app]
-		if !e.part(t, part, f, w.sideOf(s, v, dirSet(f.Dirs)), plan, v) {
+		f := part.buffer.byApp[app]
+		if !e.tracePart(t, part, f, w.sideOf(s, v, dirSet(f.Dirs)), plan, v) {
 			return t
 		}
 	}
 	return t
 }
 
-func name(list []string, i int, other string) string {
+func textAt(list []string, i int, fallback string) string {
 	if i < len(list) {
 		return list[i]
 	}
-	return other
+	return fallback
 }
 
-// header tries protocol, addresses, ports and direction. What fails there is a misfit, not an attempt.
-func (t *try) header() bool {
-	s, w := t.of.in, t.w
-	p := w.p
-	src, dst, srcPort, dstPort := p.Src, p.Dst, p.SrcPort, p.DstPort
-	if s.txBoth && w.dir == flow.ToClient {
+// traceHeader checks protocol, addresses, ports and direction. A failure is recorded as a header mismatch and does not
+// count as an attempt.
+func (t *ruleTrace) traceHeader() bool {
+	s, w := t.target.sig, t.w
+	p := w.pkt
+	src := p.Src
+	dst := p.Dst
+	srcPort := p.SrcPort
+	dstPort := p.DstPort
+	if s.bothSidesOfTx && w.dir == flow.ToClient {
 		src, dst, srcPort, dstPort = dst, src, dstPort, srcPort
 	}
-	r := t.of.src
+	r := t.target.src
 	switch {
 	case s.protos&kindBits[kindOf(p)] == 0:
-		t.misfit = fmt.Sprintf("the packet is %s, the rule asks for %s", protoText(p), r.Proto.Text)
+		t.headerMismatch = fmt.Sprintf("the packet is %s, the rule asks for %s", protoText(p), r.Proto.Text)
 	case s.protos&protoV4 != 0 && p.IPVersion != 4 || s.protos&protoV6 != 0 && p.IPVersion != 6:
-		t.misfit = fmt.Sprintf("the packet is IPv%d, the rule asks for %s", p.IPVersion, r.Proto.Text)
+		t.headerMismatch = fmt.Sprintf("the packet is IPv%d, the rule asks for %s", p.IPVersion, r.Proto.Text)
 	case !s.src.Contains(src):
-		t.misfit = fmt.Sprintf("source %s is not in %s", src, r.Src.Text)
+		t.headerMismatch = fmt.Sprintf("source %s is not in %s", src, r.Src.Text)
 	case !s.dst.Contains(dst):
-		t.misfit = fmt.Sprintf("destination %s is not in %s", dst, r.Dst.Text)
+		t.headerMismatch = fmt.Sprintf("destination %s is not in %s", dst, r.Dst.Text)
 	case !s.srcPort.Contains(srcPort):
-		t.misfit = "source port is not in " + r.SrcPorts.Text
+		t.headerMismatch = "source port is not in " + r.SrcPorts.Text
 	case !s.dstPort.Contains(dstPort):
-		t.misfit = "destination port is not in " + r.DstPorts.Text
-	case !s.txBoth && !s.dirs.has(w.dir):
-		t.turned = true
-		t.misfit = "the packet goes " + [2]string{"to the server", "to the client"}[w.dir] + ", the rule (its flow or its buffers) asks for the other direction"
+		t.headerMismatch = "destination port is not in " + r.DstPorts.Text
+	case !s.bothSidesOfTx && !s.dirs.has(w.dir):
+		t.wrongDirection = true
+		t.headerMismatch = "the packet goes " + [2]string{"to the server", "to the client"}[w.dir] +
+			", the rule (its flow or its buffers) asks for the other direction"
 	}
-	if t.misfit != "" {
+	if t.headerMismatch != "" {
 		return false
 	}
-	t.steps = append(t.steps, ExplainStep{What: "header", Held: true, Detail: strings.Join([]string{r.Proto.Text, r.Src.Text, r.SrcPorts.Text, "->", r.Dst.Text, r.DstPorts.Text}, " ")})
+	t.steps = append(t.steps, ExplainStep{
+		What: "header",
+		Held: true,
+		Detail: strings.Join([]string{
+			r.Proto.Text, r.Src.Text, r.SrcPorts.Text, "->", r.Dst.Text, r.DstPorts.Text,
+		}, " "),
+	})
 	return true
 }
 
@@ -195,46 +224,54 @@ func protoText(p *packet.Packet) string {
 	return "not IP"
 }
 
-// conditions tries what is no byte keyword, in the engine's order.
-func (t *try) conditions() bool {
-	s, w, p := t.of.in, t.w, t.w.p
+// traceConditions checks the conditions other than byte keywords, in the engine's order.
+func (t *ruleTrace) traceConditions() bool {
+	s := t.target.sig
+	w := t.w
+	p := t.w.pkt
 	if s.apps != 0 {
 		app := "not known yet"
-		if w.f != nil && w.f.App != flow.AppUnknown {
-			app = w.f.App.String()
+		if w.flow != nil && w.flow.App != flow.AppUnknown {
+			app = w.flow.App.String()
 		}
-		ok := w.f != nil && s.apps&appBit(w.f.App) != 0
-		if !t.hold("application protocol "+apps(s.apps), ok, "that of the flow is "+app) {
+		ok := w.flow != nil && s.apps&appBit(w.flow.App) != 0
+		if !t.addCondition("application protocol "+appListText(s.apps), ok, "that of the flow is "+app) {
 			return false
 		}
 	}
-	if s.realPacket && !t.hold("a packet of its own", !p.Pseudo, "this is the made-up packet at the end of a flow") {
+	if s.realPacket &&
+		!t.addCondition("a packet of its own", !p.Pseudo, "this is the made-up packet at the end of a flow") {
 		return false
 	}
-	if s.established && !t.hold("flow:established", w.establishedNow(), "the flow is not established at this packet (no whole handshake was seen; --midstream follows such sessions)") {
+	if s.established &&
+		!t.addCondition("flow:established", w.isEstablished(),
+			"the flow is not established at this packet (no whole handshake was seen; --midstream follows such sessions)") {
 		return false
 	}
-	if s.notEstablished && !t.hold("flow:not_established", w.f != nil && !w.establishedNow(), "the flow is established") {
+	if s.notEstablished &&
+		!t.addCondition("flow:not_established", w.flow != nil && !w.isEstablished(), "the flow is established") {
 		return false
 	}
-	if s.onlyFrag && !t.hold("flow:only_frag", p.Rebuilt, "the packet was not fragmented") || s.noFrag && !t.hold("flow:no_frag", !p.Rebuilt, "the packet was put together from fragments") {
+	if s.onlyFrag && !t.addCondition("flow:only_frag", p.Rebuilt, "the packet was not fragmented") ||
+		s.noFrag && !t.addCondition("flow:no_frag", !p.Rebuilt, "the packet was put together from fragments") {
 		return false
 	}
-	if s.pdOnly && s.phase == phasePacket && s.payload == nil && !t.hold("protocol recognition", w.justDecided(), "not decided on this packet") {
+	if s.protocolDetectionOnly && s.phase == phasePacket && s.payload == nil &&
+		!t.addCondition("protocol recognition", w.protocolJustDecided(), "not decided on this packet") {
 		return false
 	}
 	for i, c := range s.checks {
-		text := name(t.of.checks, i, "condition")
-		if !t.hold(text, c(w), notHeld(text)) {
-			t.state = isState(text)
+		text := textAt(t.target.checks, i, "condition")
+		if !t.addCondition(text, c(w), failureDetail(text)) {
+			t.failedOnState = isStateKeyword(text)
 			return false
 		}
 	}
 	return true
 }
 
-// isState tells whether a keyword reads what other rules leave.
-func isState(text string) bool {
+// isStateKeyword reports whether a keyword reads state that other rules set.
+func isStateKeyword(text string) bool {
 	word, _, _ := strings.Cut(text, ":")
 	switch word {
 	case "flowbits", "flowint", "xbits", "hostbits", "flowvar", "pktvar":
@@ -243,11 +280,11 @@ func isState(text string) bool {
 	return false
 }
 
-// notHeld says what it means that a condition does not hold.
-func notHeld(text string) string {
+// failureDetail explains why a condition did not hold.
+func failureDetail(text string) string {
 	word, value, _ := strings.Cut(text, ":")
 	command, names, _ := strings.Cut(value, ",")
-	if !isState(text) {
+	if !isStateKeyword(text) {
 		return "does not hold for this packet"
 	}
 	switch strings.TrimSpace(command) {
@@ -259,57 +296,64 @@ func notHeld(text string) string {
 	return "the " + word + " have other values"
 }
 
-func apps(s appSet) string {
+func appListText(s appSet) string {
 	var list []string
 	s.each(func(app flow.App) { list = append(list, app.String()) })
 	return strings.Join(list, " or ")
 }
 
-// packetHeaders tries keywords on header buffers.
-func (t *try) packetHeaders() bool {
+// tracePacketHeaders tries the keywords on packet header buffers.
+func (t *ruleTrace) tracePacketHeaders() bool {
 	t.w.scratch.StartRule()
-	for i := range t.of.in.headers {
-		h := &t.of.in.headers[i]
-		data := h.buffer.header(t.w.p)
+	for i := range t.target.sig.headers {
+		h := &t.target.sig.headers[i]
+		data := h.buffer.header(t.w.pkt)
 		if data == nil {
-			return t.hold(h.buffer.name, false, "the packet has no such header")
+			return t.addCondition(h.buffer.name, false, "the packet has no such header")
 		}
-		if !t.program(h.buffer.name, h.program, [][]byte{t.w.transform(h.transforms, data)}, nil) {
+		if !t.traceProgram(h.buffer.name, h.program, [][]byte{t.w.transform(h.transforms, data)}, nil) {
 			return false
 		}
 	}
 	return true
 }
 
-// payload tries the payload keywords on what the engine tries them on: stream chunks, then the packet.
-func (e *Explainer) payload(t *try) bool {
-	s, w := t.of.in, t.w
+// tracePayload tries the payload keywords on the same data as the engine: stream chunks, and then the packet.
+func (e *Explainer) tracePayload(t *ruleTrace) bool {
+	s, w := t.target.sig, t.w
 	var values [][]byte
-	var names []string
-	if w.p.Kind == packet.KindTCP && (s.wantsStream || s.phase == phaseTx) {
+	var labels []string
+	if w.pkt.Kind == packet.KindTCP && (s.wantsStream || s.phase == phaseTx) {
 		for i := range e.chunks {
 			data := e.chunks[i].data
-			if s.placed {
+			if s.usesAbsoluteOffsets {
 				data = data[e.chunks[i].seen:]
 			}
-			values, names = append(values, data), append(names, "stream")
+			values = append(values, data)
+			labels = append(labels, "stream")
 		}
 	}
-	packets := !s.onlyStream && (s.wantsPacket || !(w.p.Kind == packet.KindTCP && (s.phase == phaseTx || w.inStream())))
-	if packets && len(w.payload()) > 0 || s.holdsNothing && len(values) > 0 && !w.p.Pseudo && !s.onlyStream && s.phase != phaseTx {
-		values, names = append(values, w.payload()), append(names, "payload")
+	// Unless the rule asks for packets, a TCP payload is left to the stream if it is part of one, or if the rule
+	// inspects transactions. A rule that matches empty input is also tried on an empty packet that delivered stream
+	// chunks.
+	inspectsPacket := !s.onlyStream &&
+		(s.wantsPacket || !(w.pkt.Kind == packet.KindTCP && (s.phase == phaseTx || w.inStream())))
+	if inspectsPacket && len(w.payload()) > 0 ||
+		s.matchesEmpty && len(values) > 0 && !w.pkt.Pseudo && !s.onlyStream && s.phase != phaseTx {
+		values, labels = append(values, w.payload()), append(labels, "payload")
 	}
 	if len(values) == 0 {
-		return t.hold("payload", false, "nothing new of the stream is visible on this packet")
+		return t.addCondition("payload", false, "nothing new of the stream is visible on this packet")
 	}
-	return t.program(names[0], s.payload, values, names)
+	return t.traceProgram(labels[0], s.payload, values, labels)
 }
 
-// part tries the keywords on one buffer of a transaction.
-func (e *Explainer) part(t *try, p *part, f *field.Buffer, v *field.View, plan *plan, view *txView) bool {
+// tracePart tries the keywords on one buffer of a transaction. v is the side that holds the buffer, and view is the
+// side being evaluated. They differ only for => rules.
+func (e *Explainer) tracePart(t *ruleTrace, p *part, f *field.Buffer, v *field.View, plan *plan, view *txView) bool {
 	label := p.buffer.name
-	if p.names != "" {
-		label += " (" + strings.TrimPrefix(p.names, "+") + ")"
+	if p.transformNames != "" {
+		label += " (" + strings.TrimPrefix(p.transformNames, "+") + ")"
 	}
 	var values [][]byte
 	for i := 0; ; i++ {
@@ -324,7 +368,12 @@ func (e *Explainer) part(t *try, p *part, f *field.Buffer, v *field.View, plan *
 	}
 	if len(values) == 0 {
 		if p.absent {
-			t.steps = append(t.steps, ExplainStep{What: "absent", Buffer: label, Held: true, Detail: "the buffer is not there"})
+			t.steps = append(t.steps, ExplainStep{
+				What:   "absent",
+				Buffer: label,
+				Held:   true,
+				Detail: "the buffer is not there",
+			})
 			return true
 		}
 		detail := "the transaction has no " + p.buffer.name
@@ -335,14 +384,17 @@ func (e *Explainer) part(t *try, p *part, f *field.Buffer, v *field.View, plan *
 		return false
 	}
 	if p.absent && !p.orElse {
-		t.steps = append(t.steps, excerpt(ExplainStep{What: "absent", Buffer: label, Detail: "the buffer is there"}, values[0], inspect.Span{From: -1}))
+		t.steps = append(t.steps, excerpt(ExplainStep{What: "absent", Buffer: label, Detail: "the buffer is there"},
+			values[0], inspect.Span{From: -1}))
 		return false
 	}
-	return t.program(label, p.program, values, nil)
+	return t.traceProgram(label, p.program, values, nil)
 }
 
-// program tries keywords on each value of a buffer and keeps the way that got furthest.
-func (t *try) program(label string, p *inspect.Program, values [][]byte, names []string) bool {
+// traceProgram tries keywords on each value of a buffer and keeps the trace that got furthest. labels, if not nil,
+// names each value and replaces label.
+func (t *ruleTrace) traceProgram(label string, p *inspect.Program, values [][]byte, labels []string) bool {
+	// Reached is the number of keywords that held before the first failure.
 	best, at := inspect.Trace{Reached: -1}, 0
 	for i, data := range values {
 		got := p.Trace(&t.w.scratch, &inspect.Buffer{Data: data})
@@ -353,11 +405,11 @@ func (t *try) program(label string, p *inspect.Program, values [][]byte, names [
 			break
 		}
 	}
-	if names != nil {
-		label = names[at]
+	if labels != nil {
+		label = labels[at]
 	}
 	data := values[at]
-	if len(values) > 1 && names == nil {
+	if len(values) > 1 && labels == nil {
 		label += fmt.Sprintf(" [%d of %d]", at+1, len(values))
 	}
 	steps := p.Steps()
@@ -370,29 +422,40 @@ func (t *try) program(label string, p *inspect.Program, values [][]byte, names [
 				detail = fmt.Sprintf("matches, ends at %d", span.To)
 			}
 		}
-		t.steps = append(t.steps, excerpt(ExplainStep{What: t.of.stepText(steps[i]), Buffer: label, Held: true, Detail: detail}, data, span))
+		t.steps = append(t.steps, excerpt(ExplainStep{
+			What:   t.target.stepText(steps[i]),
+			Buffer: label,
+			Held:   true,
+			Detail: detail,
+		}, data, span))
 	}
 	if best.Matched {
 		return true
 	}
-	t.steps = append(t.steps, excerpt(ExplainStep{What: t.of.stepText(steps[best.Reached]), Buffer: label, Detail: best.Failed}, data, best.Near))
+	t.steps = append(t.steps, excerpt(ExplainStep{
+		What:   t.target.stepText(steps[best.Reached]),
+		Buffer: label,
+		Detail: best.Failed,
+	}, data, best.Near))
 	return false
 }
 
-// excerpt adds the bytes round a place; the buffer's beginning when there is no place.
+// excerpt adds the bytes around span to a step, or the start of the buffer if there is no span.
 func excerpt(s ExplainStep, data []byte, span inspect.Span) ExplainStep {
 	if s.Held && span.From < 0 {
 		return s
 	}
-	from, to := max(span.From, 0), max(span.To, 0)
+	from := max(span.From, 0)
+	to := max(span.To, 0)
 	from, to = min(from, len(data)), min(max(to, from), len(data))
-	room := max((excerptBytes-(to-from))/2, 8)
-	start := max(from-room, 0)
+	margin := max((excerptBytes-(to-from))/2, 8)
+	start := max(from-margin, 0)
 	end := min(start+max(excerptBytes, to-start), len(data))
 	if end-start > 4*excerptBytes {
 		end = start + 4*excerptBytes
 	}
-	s.Data, s.Offset = slices.Clone(data[start:end]), start
+	s.Data = slices.Clone(data[start:end])
+	s.Offset = start
 	if span.From >= 0 {
 		s.Mark = [2]int{min(from-start, end-start), min(to-start, end-start)}
 	}

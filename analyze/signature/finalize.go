@@ -14,40 +14,43 @@ import (
 	"fengsui/capture/proto/http"
 )
 
-// take records a match and does at once what the rule does to flows and hosts, so that rules judged later see it.
-func (w *Worker) take(s *sig, tx proto.Transaction, whole bool) {
+// recordMatch records a match and immediately applies the rule's effects on flows and hosts, so that later rules see
+// them.
+func (w *Worker) recordMatch(s *sig, tx proto.Transaction, wholeFlow bool) {
 	w.stats.Matches++
-	w.matched = append(w.matched, match{sig: s, tx: tx, whole: whole})
+	w.matched = append(w.matched, match{sig: s, tx: tx, wholeFlow: wholeFlow})
 	for _, effect := range s.effects {
 		effect(w)
 	}
 }
 
-// finish turns matches into alerts: in rule order, pass rules first, thresholds applied, at most alertsPerPacketMax.
-func (w *Worker) finish() {
+// emitAlerts turns matches into alerts: in rule order, pass rules first, with thresholds applied, and at most
+// alertsPerPacketMax.
+func (w *Worker) emitAlerts() {
 	slices.SortStableFunc(w.matched, func(a, b match) int { return cmp.Compare(a.sig.num, b.sig.num) })
-	first := w.stats.Alerts
+	alertsBefore := w.stats.Alerts
 	for i := range w.matched {
 		m := &w.matched[i]
-		action, silent := w.limit(m.sig)
+		action, silent := w.applyLimits(m.sig)
 		if m.sig.Action == Pass || action == Pass {
-			if m.sig.acceptsPass && !silent {
-				w.report(m, action)
+			if m.sig.alertsOnPass && !silent {
+				w.emitAlert(m, action)
 			}
-			if m.whole && w.f != nil {
+			if m.wholeFlow && w.flow != nil {
 				w.state().pass = true
 			}
 			break
 		}
 		switch {
-		case silent || m.sig.NoAlert: // takes no place: such matches are easy to provoke, and would hide the alerts behind them
-		case w.stats.Alerts-first >= alertsPerPacketMax:
+		case silent || m.sig.NoAlert: // not counted: such matches are easy to provoke, and would hide later alerts
+		case w.stats.Alerts-alertsBefore >= alertsPerPacketMax:
 			w.stats.Overflow++
 		default:
-			w.report(m, action)
+			w.emitAlert(m, action)
 		}
-		// What drops ends the flow for detection, as in Suricata: a rule when it matched on stream or transaction, a rate filter always.
-		if w.f != nil && (action == Drop || action == Reject) && (m.whole || action != m.sig.Action) {
+		// As in Suricata, a drop ends detection for the flow: for a rule, if it matched on a stream or transaction, and
+		// for a rate filter always.
+		if w.flow != nil && (action == Drop || action == Reject) && (m.wholeFlow || action != m.sig.Action) {
 			w.state().pass = true
 		}
 	}
@@ -55,95 +58,102 @@ func (w *Worker) finish() {
 	w.matched = w.matched[:0]
 }
 
-// limit applies thresholds, filters and suppressions. The action may come out changed by a rate filter.
-func (w *Worker) limit(s *sig) (action Action, silent bool) {
+// applyLimits applies thresholds, filters and suppressions. A rate filter may change the action.
+func (w *Worker) applyLimits(s *sig) (action Action, silent bool) {
 	action = s.Action
-	now, src, dst := w.p.Time, w.p.Src, w.p.Dst
-	var id uint64
-	if w.f != nil {
-		id = w.f.ID
+	now := w.pkt.Time
+	src := w.pkt.Src
+	dst := w.pkt.Dst
+	var flowID uint64
+	if w.flow != nil {
+		flowID = w.flow.ID
 	}
 	for i := range s.suppress {
 		if s.suppress[i].covers(src, dst) {
-			return Alert, true // whatever the rule asked for is not done
+			return Alert, true // the rule's action is suppressed too
 		}
 	}
 	if s.filter != nil || len(s.thresholds) > 0 || len(s.rate) > 0 {
-		if w.settled(s, id) {
+		if w.isAlreadySilenced(s, flowID) {
 			return Alert, true
 		}
-		w.inOrder()
+		w.waitTurn()
 	}
 	if s.filter != nil {
-		key := track.MakeKey(s.GID, s.SID, 0, s.filter.By, src, dst, id)
+		// The third argument separates a rule's counters: 0 is its detection_filter, and thresholds count from 1.
+		key := track.MakeKey(s.GID, s.SID, 0, s.filter.By, src, dst, flowID)
 		if !w.shared.thresholds.Pass(s.filter, key, now) {
 			return Alert, true
 		}
 	}
 	for i := range s.thresholds {
-		key := track.MakeKey(s.GID, s.SID, uint8(i+1), s.thresholds[i].By, src, dst, id)
+		key := track.MakeKey(s.GID, s.SID, uint8(i+1), s.thresholds[i].By, src, dst, flowID)
+		// Every threshold counts the match, even if an earlier one has already silenced it.
 		silent = !w.shared.thresholds.Pass(&s.thresholds[i], key, now) || silent
 	}
 	for i := range s.rate {
 		r := &s.rate[i]
-		key := track.MakeKey(s.GID, s.SID, uint8(i+1), r.spec.By, src, dst, id)
-		if w.shared.rates.Over(&r.spec, r.timeout, key, now) {
+		key := track.MakeKey(s.GID, s.SID, uint8(i+1), r.spec.By, src, dst, flowID)
+		if w.shared.rates.Exceeded(&r.spec, r.timeout, key, now) {
 			action = r.action
 		}
 	}
 	return action, silent
 }
 
-// settled tells whether a rule is silent whatever other workers still have to count: most matches of rules with a limit come when it has been reached, and
-// need not wait for their turn.
-func (w *Worker) settled(s *sig, id uint64) bool {
+// isAlreadySilenced reports whether a rule is silent regardless of what other workers have yet to count. Most matches
+// of a rule with a limit occur after the limit is reached, and need not wait for the other workers.
+func (w *Worker) isAlreadySilenced(s *sig, flowID uint64) bool {
 	if s.Action != Alert || len(s.rate) > 0 || len(s.thresholds) != 1 {
 		return false
 	}
 	if s.filter != nil {
-		key := track.MakeKey(s.GID, s.SID, 0, s.filter.By, w.p.Src, w.p.Dst, id)
-		if pass, ok := w.shared.thresholds.Settled(s.filter, key, w.p.Time); !ok || !pass {
+		key := track.MakeKey(s.GID, s.SID, 0, s.filter.By, w.pkt.Src, w.pkt.Dst, flowID)
+		// Settled gives a result only if it cannot depend on matches that other workers have yet to count.
+		if pass, ok := w.shared.thresholds.Settled(s.filter, key, w.pkt.Time); !ok || !pass {
 			return false
 		}
 	}
-	key := track.MakeKey(s.GID, s.SID, 1, s.thresholds[0].By, w.p.Src, w.p.Dst, id)
-	pass, ok := w.shared.thresholds.Settled(&s.thresholds[0], key, w.p.Time)
+	key := track.MakeKey(s.GID, s.SID, 1, s.thresholds[0].By, w.pkt.Src, w.pkt.Dst, flowID)
+	pass, ok := w.shared.thresholds.Settled(&s.thresholds[0], key, w.pkt.Time)
 	return ok && !pass
 }
 
-func (w *Worker) report(m *match, action Action) {
-	s, p := m.sig, w.p
+func (w *Worker) emitAlert(m *match, action Action) {
+	s, p := m.sig, w.pkt
 	w.stats.Alerts++
 	w.hits[s.num]++
 	a := &alert.Alert{
-		ID: alert.NewID(p.Time), Time: p.Time, Detector: alert.Signature, GID: s.GID, SID: s.SID, Rev: s.Rev, Msg: s.Msg,
+		ID: alert.NewID(p.Time), Time: p.Time, Detector: alert.Signature,
+		GID: s.GID, SID: s.SID, Rev: s.Rev, Msg: s.Msg,
 		Class: s.Category, Severity: s.Priority, Action: "allowed", Proto: protoName(p),
 		Src: netip.AddrPortFrom(p.Src, p.SrcPort), Dst: netip.AddrPortFrom(p.Dst, p.DstPort),
 		Metadata: w.metadata(s), Count: 1, First: p.Time, Last: p.Time, PacketNumber: p.Number,
 	}
-	_ = action // detection never blocks: a drop is reported, not done
-	if w.f != nil {
-		a.FlowID = w.f.ID
-		if w.f.App != flow.AppUnknown {
-			a.AppProto = w.f.App.String()
+	_ = action // detection never blocks: a drop is only reported
+	if w.flow != nil {
+		a.FlowID = w.flow.ID
+		if w.flow.App != flow.AppUnknown {
+			a.AppProto = w.flow.App.String()
 		}
 	}
 	if _, frame := m.tx.(*proto.Frame); m.tx != nil && !frame {
-		a.TxID, a.HasTx = m.tx.ID(), true
+		a.TxID = m.tx.ID()
+		a.HasTx = true
 	}
 	w.fillRoles(a, m)
 	w.emit(a)
 	if len(s.tags) > 0 {
-		w.tag(s)
+		w.startTags(s)
 	}
 }
 
-// metadata gives what a rule says about itself: made when it first alerts, then shared by all its alerts.
+// metadata returns a rule's metadata. It is built when the rule first alerts, and then shared by all its alerts.
 func (w *Worker) metadata(s *sig) map[string][]string {
-	m, ok := w.said[s.num]
+	m, ok := w.metadataCache[s.num]
 	if !ok {
 		m = s.Metadata()
-		w.said[s.num] = m
+		w.metadataCache[s.num] = m
 	}
 	return m
 }
@@ -169,11 +179,13 @@ func protoName(p *packet.Packet) string {
 	return strconv.Itoa(int(p.Proto))
 }
 
-// fillRoles adds what rule and flow say about the ends of an alert and its outcome.
+// fillRoles sets the roles of an alert's endpoints and its outcome, from the rule and the flow.
 func (w *Worker) fillRoles(a *alert.Alert, m *match) {
-	a.Target, a.Home, a.Outcome = alert.ParseSide(m.sig.Target), m.sig.Home, alert.ParseOutcome(a.Metadata[alert.LabelOutcome]...)
-	if w.f != nil {
-		if a.Client = alert.SideSource; w.dir == flow.ToClient {
+	a.Target, a.Home, a.Outcome = alert.ParseSide(m.sig.Target), m.sig.Home,
+		alert.ParseOutcome(a.Metadata[alert.LabelOutcome]...)
+	if w.flow != nil {
+		a.Client = alert.SideSource
+		if w.dir == flow.ToClient {
 			a.Client = alert.SideDestination
 		}
 	}

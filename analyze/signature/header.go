@@ -12,9 +12,10 @@ import (
 	"fengsui/capture/proto/registry"
 )
 
-// ipProtocols are names of IP protocols that a header or ip_proto may use. Never written.
+// ipProtocols are the names of IP protocols that a header or ip_proto may use. It is read-only.
 var ipProtocols = map[string]uint8{
-	"icmp": 1, "igmp": 2, "ipip": 4, "tcp": 6, "egp": 8, "igp": 9, "udp": 17, "ipv6": 41, "rsvp": 46, "gre": 47, "esp": 50, "ah": 51,
+	"icmp": 1, "igmp": 2, "ipip": 4, "tcp": 6, "egp": 8, "igp": 9,
+	"udp": 17, "ipv6": 41, "rsvp": 46, "gre": 47, "esp": 50, "ah": 51,
 	"ipv6-icmp": 58, "icmpv6": 58, "ospf": 89, "pim": 103, "vrrp": 112, "sctp": 132,
 }
 
@@ -31,25 +32,28 @@ func (b *builder) header() *Refusal {
 	case "reject", "rejectsrc", "rejectdst", "rejectboth":
 		s.Action = Reject
 	case "config":
-		s.Action, s.NoAlert = Alert, true
+		s.Action = Alert
+		s.NoAlert = true
 	default:
 		return b.refuseAt(src.Action.Pos, src.Action.Text, "action is not alert, pass, drop, reject or config")
 	}
-	name, point, hooked := strings.Cut(src.Proto.Text, ":")
+	name, hookName, hasHook := strings.Cut(src.Proto.Text, ":")
 	if reason := b.protocol(name); reason != "" {
 		return b.refuseAt(src.Proto.Pos, src.Proto.Text, reason)
 	}
-	if hooked {
-		if err := b.hook(point); err != nil {
+	if hasHook {
+		if err := b.hook(hookName); err != nil {
 			return b.refuseAt(src.Proto.Pos, src.Proto.Text, err.Error())
 		}
 	}
-	s.txBoth = src.Direction == rule.BothInTransaction
+	s.bothSidesOfTx = src.Direction == rule.BothInTransaction
 	s.bothWays = src.Direction == rule.BothWays
 	s.Home = homeSide(src.Src.Text, src.Dst.Text)
+	// word tracks the part of the header that is being parsed, for the position of an error.
 	var err error
 	word := src.Src
-	if s.src, err = b.c.addresses.set(word.Text); err == nil {
+	s.src, err = b.c.addresses.set(word.Text)
+	if err == nil {
 		word = src.Dst
 		s.dst, err = b.c.addresses.set(word.Text)
 	}
@@ -72,6 +76,7 @@ func (b *builder) header() *Refusal {
 	return nil
 }
 
+// protocol applies the protocol named in the rule's header. It returns the reason for rejecting the name, or "".
 func (b *builder) protocol(name string) string {
 	s := b.out
 	switch name {
@@ -84,9 +89,11 @@ func (b *builder) protocol(name string) string {
 	case "tcp":
 		s.protos = protoTCP
 	case "tcp-pkt":
-		s.protos, s.wantsPacket = protoTCP, true
+		s.protos = protoTCP
+		s.wantsPacket = true
 	case "tcp-stream":
-		s.protos, s.wantsStream = protoTCP, true
+		s.protos = protoTCP
+		s.wantsStream = true
 	case "udp":
 		s.protos = protoUDP
 	case "icmp":
@@ -99,7 +106,7 @@ func (b *builder) protocol(name string) string {
 		s.protos = protoSCTP
 	case "igmp":
 		s.protos = protoOther
-		s.checks = append(s.checks, func(w *Worker) bool { return isIGMP(w.p) })
+		s.checks = append(s.checks, func(w *Worker) bool { return isIGMP(w.pkt) })
 	case "pkthdr":
 		s.protos = protoAnyIP | protoPkt
 	case "http1":
@@ -110,7 +117,7 @@ func (b *builder) protocol(name string) string {
 		if !ok {
 			return "protocol is not known"
 		}
-		b.txApps, s.apps = nameApps(app)
+		b.txApps, s.apps = appsForName(app)
 		if b.c.recognised&s.apps == 0 {
 			return "protocol is not recognised in this build"
 		}
@@ -119,12 +126,12 @@ func (b *builder) protocol(name string) string {
 	return ""
 }
 
-// appNames are spellings of protocols other than ours. Never written.
-var appNames = map[string]flow.App{"ssl": flow.AppTLS, "http1": flow.AppHTTP, "ikev2": flow.AppIKE}
+// appAliases are alternative protocol names. It is read-only.
+var appAliases = map[string]flow.App{"ssl": flow.AppTLS, "http1": flow.AppHTTP, "ikev2": flow.AppIKE}
 
 // parseApp finds a protocol by its name in rules.
 func parseApp(name string) (flow.App, bool) {
-	app, ok := appNames[name]
+	app, ok := appAliases[name]
 	if !ok {
 		app, ok = flow.ParseApp(name)
 	}
@@ -142,16 +149,16 @@ func (s appSet) String() string {
 	return strings.Join(names, ", ")
 }
 
-// recognisedApps are the protocols capture tells apart: only rules on these can ever match.
+// recognisedApps returns the protocols that capture can identify. Only rules on these can ever match.
 func recognisedApps() appSet {
 	set := appSet(0)
 	for _, p := range registry.Protocols(registry.Limits{}) {
 		set |= appBit(p.App)
 	}
 	if set.has(flow.AppHTTP2) {
-		set |= appBit(flow.AppDoH2) // what HTTP/2 becomes when it carries DNS
+		set |= appBit(flow.AppDoH2) // HTTP/2 that carries DNS
 	}
-	set |= fields.parsed
+	set |= fieldCatalog.parsed
 	return set
 }
 
@@ -159,15 +166,15 @@ func recognisedApps() appSet {
 func parseUint(text string, limit uint64) (uint64, error) {
 	n, err := strconv.ParseUint(text, 10, 64)
 	if err != nil || n > limit {
-		return 0, atOffset(0, "%q is not a number up to %d", text, limit)
+		return 0, errorAt(0, "%q is not a number up to %d", text, limit)
 	}
 	return n, nil
 }
 
-// homeSide reads from the names of a header's variables which end its author takes for the defender's. That still holds where both ends of a packet are
-// private addresses and EXTERNAL_NET is any.
+// homeSide infers from the variable names in a header which end the author considers the defender's. This also works
+// when both ends of a packet are private addresses and EXTERNAL_NET is any.
 func homeSide(src, dst string) alert.Side {
-	switch from, to := homeliness(src), homeliness(dst); {
+	switch from, to := homeScore(src), homeScore(dst); {
 	case from > to:
 		return alert.SideSource
 	case from < to:
@@ -176,11 +183,13 @@ func homeSide(src, dst string) alert.Side {
 	return alert.SideUnknown
 }
 
-// homeliness is 1 for the home network and its servers, -1 for the outside, and 0 for any other list.
-func homeliness(list string) int {
-	for item := range strings.FieldsFuncSeq(list, func(r rune) bool { return r == '[' || r == ']' || r == ',' || r == ' ' }) {
+// homeScore returns 1 for the home network and its servers, -1 for the outside, and 0 for any other list.
+func homeScore(list string) int {
+	for item := range strings.FieldsFuncSeq(list, func(r rune) bool {
+		return r == '[' || r == ']' || r == ',' || r == ' '
+	}) {
 		switch {
-		case item == "!": // of a whole list
+		case item == "!": // negation of a whole list
 			return 0
 		case item == "$EXTERNAL_NET", item == "!$HOME_NET":
 			return -1

@@ -2,7 +2,7 @@ package signature
 
 import "fengsui/analyze/signature/rule"
 
-// valueRule says whether a keyword has a value.
+// valueRule specifies whether a keyword takes a value.
 type valueRule uint8
 
 const (
@@ -11,11 +11,11 @@ const (
 	valueNone
 )
 
-// keyword is how one option is compiled.
+// keyword describes how one option is compiled.
 type keyword struct {
 	value valueRule
 	parse func(b *builder, o rule.Option) error
-	// addressOK: the keyword may stand in a rule that is judged once per flow.
+	// addressOK means that the keyword is allowed in a rule that is evaluated once per flow.
 	addressOK bool
 }
 
@@ -24,7 +24,7 @@ func Keywords() (list []string) {
 	for name := range buildKeywords() {
 		list = append(list, name)
 	}
-	for name := range fields.buffers {
+	for name := range fieldCatalog.buffers {
 		list = append(list, name)
 	}
 	return list
@@ -34,7 +34,8 @@ func Keywords() (list []string) {
 func buildKeywords() map[string]keyword {
 	m := map[string]keyword{}
 	for _, family := range []map[string]keyword{
-		metaKeywords(), contentKeywords(), flowKeywords(), packetKeywords(), byteKeywords(), stateKeywords(), thresholdKeywords(),
+		metaKeywords(), contentKeywords(), flowKeywords(),
+		packetKeywords(), byteKeywords(), stateKeywords(), thresholdKeywords(),
 		txKeywords(), dataKeywords(), eventKeywords(), fileKeywords(),
 	} {
 		for name, k := range family {
@@ -47,12 +48,16 @@ func buildKeywords() map[string]keyword {
 	return m
 }
 
-// unsupported are keywords of Suricata that are refused here, with the reason an operator reads. Never written.
+// unsupported maps the Suricata keywords that this engine rejects to the reason shown to the operator. It is read-only.
 var unsupported = map[string]string{
-	"lua": "scripts in rules are not run", "luajit": "scripts in rules are not run", "luaxform": "scripts in rules are not run",
+	"lua":               "scripts in rules are not run",
+	"luajit":            "scripts in rules are not run",
+	"luaxform":          "scripts in rules are not run",
 	"stream_reassembly": "is no keyword of rules",
 	"detect-event":      "the engine raises no events about itself",
-	"hostvar":           "hosts have no variables", "ndpi-protocol": "nDPI is not part of this engine", "ndpi-risk": "nDPI is not part of this engine",
+	"hostvar":           "hosts have no variables",
+	"ndpi-protocol":     "nDPI is not part of this engine",
+	"ndpi-risk":         "nDPI is not part of this engine",
 }
 
 func unsupportedReason(name string) string {

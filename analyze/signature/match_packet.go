@@ -9,17 +9,19 @@ import (
 	"fengsui/capture/packet"
 )
 
-// judge finds the rules that match on the packet, in Suricata's order: addresses once per flow, then packet and stream, then transactions.
-func (w *Worker) judge() {
-	g := &w.set.groups[kindOf(w.p)][w.dir]
-	if len(g.address) > 0 && !w.p.Pseudo && (w.f == nil || w.firstOfSide()) {
+// evaluate finds the rules that match the packet, in Suricata's order: address rules once per flow, then packet and
+// stream rules, then transaction rules.
+func (w *Worker) evaluate() {
+	g := &w.set.groups[kindOf(w.pkt)][w.dir]
+	if len(g.address) > 0 && !w.pkt.Pseudo && (w.flow == nil || w.isFirstInDirection()) {
 		for _, num := range g.address {
-			if s := w.set.sigs[num]; w.fits(s) {
-				w.take(s, nil, true)
+			if s := w.set.sigs[num]; w.conditionsMatch(s) {
+				// The action of an address rule applies to the whole flow.
+				w.recordMatch(s, nil, true)
 			}
 		}
 	}
-	w.gather(g)
+	w.gatherCandidates(g)
 	if len(w.found.IDs) > 0 {
 		w.stats.Candidates += uint64(len(w.found.IDs))
 		slices.Sort(w.found.IDs)
@@ -28,29 +30,29 @@ func (w *Worker) judge() {
 		}
 	}
 	for i := range w.views {
-		w.judgeTx(&w.views[i])
+		w.evaluateTx(&w.views[i])
 	}
 }
 
-// firstOfSide tells whether the flow's side has had no packet before this one. Without ports nothing tells the sides apart, and the flow counts as
-// one, as in Suricata.
-func (w *Worker) firstOfSide() bool {
-	c := &w.f.Count
-	if w.f.Kind == packet.KindIP {
+// isFirstInDirection reports whether this is the flow's first packet in its direction. Without ports the directions
+// cannot be distinguished, so only the flow's first packet counts, as in Suricata.
+func (w *Worker) isFirstInDirection() bool {
+	c := &w.flow.Count
+	if w.flow.Kind == packet.KindIP {
 		return c[0].Packets+c[1].Packets <= 1
 	}
 	return c[w.dir].Packets <= 1
 }
 
-// gather collects the rules worth trying on the packet's own bytes and its stream chunks.
-func (w *Worker) gather(g *group) {
+// gatherCandidates collects the rules worth trying on the packet's own bytes and its stream chunks.
+func (w *Worker) gatherCandidates(g *group) {
 	w.found.Reset(len(w.set.sigs))
-	w.gatherList(&g.bare)
+	w.gatherList(&g.patternless)
 	payload := w.payload()
 	if len(payload) > 0 {
 		w.scan(g.packet, payload)
-		if g.loose != nil && !w.inStream() {
-			w.scan(g.loose, payload)
+		if g.unstreamed != nil && !w.inStream() {
+			w.scan(g.unstreamed, payload)
 		}
 	}
 	for _, c := range w.chunks {
@@ -66,12 +68,15 @@ func (w *Worker) gather(g *group) {
 	}
 }
 
-// payload is what rules may look at of the packet's own bytes: nothing of one that carries another packet, nor of a flow that has gone on encrypted.
+// payload returns the packet bytes that rules may inspect. It returns nil for a pseudo packet, which only flushes a
+// flow, and for a packet that encapsulates another (Carrier). It also returns nil for a direction that is no longer
+// matched in order to shed load (Cut), and for a flow that has become encrypted or bypassed (NoPayload).
 func (w *Worker) payload() []byte {
-	if w.p.Pseudo || w.p.Carrier || w.f != nil && (w.f.Cut[w.dir] || w.f.NoPayload && w.p.Number > w.f.NoPayloadAt) {
+	if w.pkt.Pseudo || w.pkt.Carrier ||
+		w.flow != nil && (w.flow.Cut[w.dir] || w.flow.NoPayload && w.pkt.Number > w.flow.NoPayloadAt) {
 		return nil
 	}
-	return w.p.Payload
+	return w.pkt.Payload
 }
 
 // scan looks for a slot's patterns in a packet's payload.
@@ -84,43 +89,56 @@ func (w *Worker) scan(s *slot, data []byte) {
 	}
 }
 
-// inStream tells whether the packet's payload is taken into its stream, so that rules on streams will see it there.
-func (w *Worker) inStream() bool { return w.p.InStream }
+// inStream reports whether the packet's payload was added to its stream, where stream rules will see it.
+func (w *Worker) inStream() bool { return w.pkt.InStream }
 
-// quick looks at what is cheap and fails most often.
-func (w *Worker) quick(s *sig) bool {
-	if s.apps != 0 && (w.f == nil || s.apps&appBit(w.f.App) == 0) {
+// passesQuickCheck checks the conditions that are cheap and fail most often.
+func (w *Worker) passesQuickCheck(s *sig) bool {
+	if s.apps != 0 && (w.flow == nil || s.apps&appBit(w.flow.App) == 0) {
 		return false
 	}
-	return s.srcPort.Contains(w.p.SrcPort) && s.dstPort.Contains(w.p.DstPort)
+	return s.srcPort.Contains(w.pkt.SrcPort) && s.dstPort.Contains(w.pkt.DstPort)
 }
 
-// fits tells whether header, flow and conditions of a rule hold for the packet.
-func (w *Worker) fits(s *sig) bool {
-	p := w.p
+// conditionsMatch reports whether the header, the flow options and the other conditions of a rule hold for the packet.
+func (w *Worker) conditionsMatch(s *sig) bool {
+	p := w.pkt
 	if s.protos&protoV4 != 0 && p.IPVersion != 4 || s.protos&protoV6 != 0 && p.IPVersion != 6 {
 		return false
 	}
-	if s.apps != 0 && (w.f == nil || s.apps&(appBit(w.f.App)|w.judging) == 0) || !s.txBoth && !s.dirs.has(w.dir) {
+	// The rule's protocols must include that of the flow or of the current transaction. The direction must match too,
+	// unless the rule sees both sides.
+	if s.apps != 0 && (w.flow == nil || s.apps&(appBit(w.flow.App)|w.currentTxApp) == 0) ||
+		!s.bothSidesOfTx && !s.dirs.has(w.dir) {
 		return false
 	}
 	if p.Pseudo && (s.realPacket || s.phase == phasePacket && s.payload == nil && !s.addressLike) {
-		return false // it is made up for the sake of streams and transactions
+		return false // a pseudo packet exists only to flush streams and transactions
 	}
-	src, dst, srcPort, dstPort := p.Src, p.Dst, p.SrcPort, p.DstPort
-	if s.txBoth && w.dir == flow.ToClient {
+	src := p.Src
+	dst := p.Dst
+	srcPort := p.SrcPort
+	dstPort := p.DstPort
+	if s.bothSidesOfTx && w.dir == flow.ToClient {
 		src, dst, srcPort, dstPort = dst, src, dstPort, srcPort
 	}
 	if !s.srcPort.Contains(srcPort) || !s.dstPort.Contains(dstPort) || !s.src.Contains(src) || !s.dst.Contains(dst) {
 		return false
 	}
-	if s.established && !w.establishedNow() || s.notEstablished && (w.f == nil || w.establishedNow()) {
+	return w.meetsConditions(s)
+}
+
+// meetsConditions reports whether the rule's flow keywords and packet checks hold.
+func (w *Worker) meetsConditions(s *sig) bool {
+	p := w.pkt
+	if s.established && !w.isEstablished() || s.notEstablished && (w.flow == nil || w.isEstablished()) {
 		return false
 	}
+	// Rebuilt means that the packet was reassembled from fragments.
 	if s.onlyFrag && !p.Rebuilt || s.noFrag && p.Rebuilt {
 		return false
 	}
-	if s.pdOnly && s.phase == phasePacket && s.payload == nil && !w.justDecided() {
+	if s.protocolDetectionOnly && s.phase == phasePacket && s.payload == nil && !w.protocolJustDecided() {
 		return false
 	}
 	for _, c := range s.checks {
@@ -131,74 +149,80 @@ func (w *Worker) fits(s *sig) bool {
 	return true
 }
 
-// justDecided tells, once per flow and direction, that the protocol has been recognised or given up.
-func (w *Worker) justDecided() bool {
-	if w.f == nil || w.f.AppDir[w.dir] == flow.AppUnknown {
+// protocolJustDecided reports, once per flow and direction, that protocol detection has succeeded or given up.
+func (w *Worker) protocolJustDecided() bool {
+	if w.flow == nil || w.flow.AppDir[w.dir] == flow.AppUnknown {
 		return false
 	}
 	fs := w.state()
-	now := w.f.Count[flow.ToServer].Packets + w.f.Count[flow.ToClient].Packets + 1
+	// The flow's packet count identifies the current packet. One is added so that 0 can mean "not yet".
+	now := w.flow.Count[flow.ToServer].Packets + w.flow.Count[flow.ToClient].Packets + 1
 	if fs.decided[w.dir] == 0 {
 		fs.decided[w.dir] = now
 	}
-	if fs.decided[w.dir] == now || w.p.Kind == packet.KindTCP {
+	if fs.decided[w.dir] == now || w.pkt.Kind == packet.KindTCP {
 		return fs.decided[w.dir] == now
 	}
-	// Without a stream the packet that tells and the next of its direction count, as in Suricata.
+	// Without a stream, both the deciding packet and the next in its direction count, as in Suricata.
 	if fs.decidedNext[w.dir] == 0 {
 		fs.decidedNext[w.dir] = now
 	}
 	return fs.decidedNext[w.dir] == now
 }
 
-// tryPacket judges a rule on packet and stream bytes.
+// tryPacket evaluates a rule on packet and stream bytes.
 func (w *Worker) tryPacket(s *sig) {
 	if w.costs == nil {
-		w.judgePacket(s)
+		w.evaluatePacketRule(s)
 		return
 	}
 	begun, before := time.Now(), len(w.matched)
-	w.judgePacket(s)
-	w.charge(s, begun, len(w.matched)-before)
+	w.evaluatePacketRule(s)
+	w.recordCost(s, begun, len(w.matched)-before)
 }
 
-func (w *Worker) judgePacket(s *sig) {
-	if s.phase == phaseTx { // its payload part: remembered until a transaction completes it
-		hosts := s.txBoth || s.src.Contains(w.p.Src) && s.dst.Contains(w.p.Dst)
-		if w.f != nil && s.payload != nil && w.quick(s) && hosts && w.payloadMatches(s) {
+func (w *Worker) evaluatePacketRule(s *sig) {
+	if s.phase == phaseTx { // try only the payload keywords; a match is remembered until a transaction completes it
+		hostsMatch := s.bothSidesOfTx || s.src.Contains(w.pkt.Src) && s.dst.Contains(w.pkt.Dst)
+		if w.flow != nil && s.payload != nil && w.passesQuickCheck(s) && hostsMatch && w.payloadMatches(s) {
 			fs := w.state()
-			if !slices.Contains(fs.paid[w.dir], s.num) {
-				fs.paid[w.dir] = append(fs.paid[w.dir], s.num)
+			if !slices.Contains(fs.payloadMatched[w.dir], s.num) {
+				fs.payloadMatched[w.dir] = append(fs.payloadMatched[w.dir], s.num)
 			}
 		}
 		return
 	}
-	if !w.fits(s) {
+	if !w.conditionsMatch(s) {
 		return
 	}
 	w.scratch.StartRule()
 	for i := range s.headers {
-		data := s.headers[i].buffer.header(w.p)
-		if data == nil || !s.headers[i].program.Match(&w.scratch, w.buffer(inspect.Buffer{Data: w.transform(s.headers[i].transforms, data)})) {
+		data := s.headers[i].buffer.header(w.pkt)
+		if data == nil ||
+			!s.headers[i].program.Match(&w.scratch,
+				w.buffer(inspect.Buffer{Data: w.transform(s.headers[i].transforms, data)})) {
 			return
 		}
 	}
-	whole := false
+	wholeFlow := false
 	if s.payload != nil {
 		if !w.payloadMatches(s) {
 			return
 		}
-		whole = len(w.chunks) > 0
+		wholeFlow = len(w.chunks) > 0
 	}
-	w.take(s, nil, whole || s.pdOnly || s.apps != 0)
+	w.recordMatch(s, nil, wholeFlow || s.protocolDetectionOnly || s.apps != 0)
 }
 
-// payloadMatches tries a rule's payload keywords on stream chunks and then, where it looks at packets, on the packet.
+// payloadMatches tries a rule's payload keywords on the stream chunks and then, if the rule inspects packets, on the
+// packet.
 func (w *Worker) payloadMatches(s *sig) bool {
-	if w.p.Kind == packet.KindTCP && (s.wantsStream || s.phase == phaseTx) {
+	if w.pkt.Kind == packet.KindTCP && (s.wantsStream || s.phase == phaseTx) {
 		for _, c := range w.chunks {
 			data := w.bytes[c.from:c.to]
-			if s.placed { // places count from where the chunk begins, as in Suricata: a message boundary where a parser knows one
+			// offsets count from the start of the new bytes, as in Suricata; that is a message boundary if a parser
+			// knows one
+			if s.usesAbsoluteOffsets {
 				data = data[c.seen:]
 			}
 			if s.payload.Match(&w.scratch, w.buffer(inspect.Buffer{Data: data})) {
@@ -210,11 +234,12 @@ func (w *Worker) payloadMatches(s *sig) bool {
 		}
 	}
 	data := w.payload()
-	if len(data) == 0 { // a bare acknowledgement that has brought stream bytes is a packet like others: it holds what a rule only forbids
-		return s.holdsNothing && len(w.chunks) > 0 && !w.p.Pseudo
+	// a bare acknowledgement that delivered stream bytes counts as a packet, so it matches a rule with only negations
+	if len(data) == 0 {
+		return s.matchesEmpty && len(w.chunks) > 0 && !w.pkt.Pseudo
 	}
-	if w.p.Kind == packet.KindTCP && (s.apps != 0 && !w.inStream() || !s.wantsPacket && w.inStream()) {
-		return false // what the stream did not take is nothing of its protocol's; what it took is seen there
+	if w.pkt.Kind == packet.KindTCP && (s.apps != 0 && !w.inStream() || !s.wantsPacket && w.inStream()) {
+		return false // bytes outside the stream are not protocol data, and bytes inside it are inspected there
 	}
 	return s.payload.Match(&w.scratch, w.buffer(inspect.Buffer{Data: data}))
 }

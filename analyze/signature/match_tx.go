@@ -11,8 +11,9 @@ import (
 	"fengsui/capture/proto"
 )
 
-// bodyFirst is how many bytes of a body are gathered before it is first looked at, unless it ends sooner; each further look waits for twice as many.
-const bodyFirst = 4096
+// firstBodyScanBytes is how many bytes of a body are buffered before its first scan, unless it ends sooner. Each
+// further scan waits for twice as many.
+const firstBodyScanBytes = 4096
 
 // txView is a transaction seen from one side.
 type txView struct {
@@ -20,7 +21,7 @@ type txView struct {
 	app flow.App
 }
 
-// txState is what the detector remembers of a transaction.
+// txState is the detector's state for a transaction.
 type txState struct {
 	set   *Set
 	sides [2]txSide
@@ -28,56 +29,65 @@ type txState struct {
 }
 
 type txSide struct {
-	next       int      // fixed tables before it have been scanned
-	nextBare   int      // rules without pattern before it are among the candidates
-	candidates []uint32 // rules to judge
-	decided    []uint32 // rules that have matched
-	grown      []grown  // values of growing buffers that have begun
-	latest     int      // the one of them found last
-	done       bool     // judged to its end
+	nextFixed       int            // the prefilters in txGroup.fixed before this index have been run
+	nextPatternless int            // rules without a pattern before this index are among the candidates
+	candidates      []uint32       // rules to evaluate
+	matched         []uint32       // rules that have matched
+	progress        []scanProgress // for each value of a growing buffer that has begun
+	latest          int            // index of the last entry found in progress
+	done            bool           // evaluated to its end
 }
 
-// grown is how much of one value of a growing buffer has been scanned.
-type grown struct {
-	buffer int // index in txGroup.growing
-	value  int
-	seen   int // bytes scanned
-	next   int // size that is worth another look
+// scanProgress records how much of one value of a growing buffer has been scanned.
+type scanProgress struct {
+	buffer     int // index in txGroup.growing
+	value      int
+	seen       int // bytes scanned; -1 before the first scan
+	nextScanAt int // size at which to scan again; -1 once the value has ended
 }
 
-// growth finds the record of a value. Values are asked for in order, so the search goes on from the last one: a form or mail may have a thousand.
-func (x *txSide) growth(buffer, value int) *grown {
-	for range x.grown {
-		if x.latest++; x.latest >= len(x.grown) {
-			x.latest = 0
+// progressOf finds or creates the record of a value. Values are requested in order and a form or mail may have a
+// thousand, so the search resumes from the last one.
+func (s *txSide) progressOf(buffer, value int) *scanProgress {
+	for range s.progress {
+		s.latest++
+		if s.latest >= len(s.progress) {
+			s.latest = 0
 		}
-		if g := &x.grown[x.latest]; g.buffer == buffer && g.value == value {
+		if g := &s.progress[s.latest]; g.buffer == buffer && g.value == value {
 			return g
 		}
 	}
-	x.grown = append(x.grown, grown{buffer: buffer, value: value, seen: -1, next: bodyFirst})
-	return &x.grown[len(x.grown)-1]
+	s.progress = append(s.progress, scanProgress{
+		buffer:     buffer,
+		value:      value,
+		seen:       -1,
+		nextScanAt: firstBodyScanBytes,
+	})
+	return &s.progress[len(s.progress)-1]
 }
 
 func (t *txState) reset(set *Set) {
-	t.set, t.bits = set, t.bits[:0]
+	t.set = set
+	t.bits = t.bits[:0]
 	for i := range t.sides {
 		x := &t.sides[i]
-		*x = txSide{candidates: x.candidates[:0], decided: x.decided[:0], grown: x.grown[:0]}
+		*x = txSide{candidates: x.candidates[:0], matched: x.matched[:0], progress: x.progress[:0]}
 	}
 }
 
-// txDone marks a transaction that has been judged on all its sides, so that a late word about it judges nothing twice.
+// txDone marks a transaction that has been evaluated on all its sides, so that a late notification does not evaluate it
+// twice.
 type txDone struct{}
 
-// txStateOf gives the state of a transaction, made when first needed.
+// txStateOf returns the state of a transaction, creating it on first use.
 func (w *Worker) txStateOf(t *txView) *txState {
 	base := t.Tx.Base()
 	state, _ := base.Ext.(*txState)
 	if state == nil {
-		if n := len(w.spare); n > 0 {
-			state = w.spare[n-1]
-			w.spare = w.spare[:n-1]
+		if n := len(w.freeTxStates); n > 0 {
+			state = w.freeTxStates[n-1]
+			w.freeTxStates = w.freeTxStates[:n-1]
 		} else {
 			state = &txState{}
 		}
@@ -90,22 +100,24 @@ func (w *Worker) txStateOf(t *txView) *txState {
 	return state
 }
 
-// spareMax bounds the states kept for reuse.
-const spareMax = 256
+// freeTxStatesMax bounds the states kept for reuse.
+const freeTxStatesMax = 256
 
-// judgeTx judges the rules on one side of a transaction.
-func (w *Worker) judgeTx(t *txView) {
-	if w.f == nil {
+// evaluateTx evaluates the rules on one side of a transaction.
+func (w *Worker) evaluateTx(t *txView) {
+	if w.flow == nil {
 		return
 	}
 	name := t.Tx.Protocol()
-	if t.app = w.f.App; t.app.String() != name {
+	t.app = w.flow.App
+	if t.app.String() != name {
 		var ok bool
-		if t.app, ok = flow.ParseApp(name); !ok || t.app >= appsMax {
+		t.app, ok = flow.ParseApp(name)
+		if !ok || t.app >= appsMax {
 			return
 		}
 	}
-	speaks := appBit(t.app)
+	txApp := appBit(t.app)
 	if _, frame := t.Tx.(*proto.Frame); frame {
 		t.app = appFrames
 	}
@@ -113,74 +125,80 @@ func (w *Worker) judgeTx(t *txView) {
 		return
 	}
 	g := &w.set.txs[t.app][t.Dir]
-	if len(g.bare) == 0 && len(g.fixed) == 0 && len(g.growing) == 0 && (w.fs == nil || len(w.fs.paid[t.Dir]) == 0) && !awaited(t) {
+	// Do not create state if no rule can apply to this side.
+	if len(g.patternless) == 0 && len(g.fixed) == 0 && len(g.growing) == 0 &&
+		(w.flowState == nil || len(w.flowState.payloadMatched[t.Dir]) == 0) && !hasPendingCandidates(t) {
 		return
 	}
-	t.Now = w.p.Time
+	t.Now = w.pkt.Time
 	state := w.txStateOf(t)
 	side := &state.sides[t.Dir]
-	complete := t.Tx.Complete(t.Dir) || w.p.Pseudo
+	complete := t.Tx.Complete(t.Dir) || w.pkt.Pseudo
 	progress := t.Tx.Progress(t.Dir)
-	bodyDue := w.collect(g, t, side, progress, complete)
-	if w.fs != nil && w.fs.set == w.set {
-		for _, num := range w.fs.paid[t.Dir] {
+	bodyDue := w.collectCandidates(g, t, side, progress, complete)
+	if w.flowState != nil && w.flowState.set == w.set {
+		for _, num := range w.flowState.payloadMatched[t.Dir] {
 			if w.set.sigs[num].plan(t.app) != nil {
 				side.add(num)
 			}
 		}
 	}
 	if len(side.candidates) > 0 {
-		w.judging, w.judged = speaks, state
+		w.currentTxApp = txApp
+		w.currentTxState = state
 		w.tryCandidates(t, state, progress, complete, bodyDue)
-		w.judging, w.judged = 0, nil
+		w.currentTxApp = 0
+		w.currentTxState = nil
 	}
-	w.settle(t, state)
+	w.releaseTxState(t, state)
 }
 
-// awaited tells whether the other side has left rules for this one.
-func awaited(t *txView) bool {
+// hasPendingCandidates reports whether this side has candidate rules, which the other side may have added.
+func hasPendingCandidates(t *txView) bool {
 	state, _ := t.Tx.Base().Ext.(*txState)
 	return state != nil && len(state.sides[t.Dir].candidates) > 0
 }
 
-// settle gives the state back when both sides are done.
-func (w *Worker) settle(t *txView, state *txState) {
+// releaseTxState returns the state to the pool when both sides are done.
+func (w *Worker) releaseTxState(t *txView, state *txState) {
 	base := t.Tx.Base()
 	if !t.Tx.Complete(flow.ToServer) || !t.Tx.Complete(flow.ToClient) {
 		return
 	}
-	if !base.OneSide && !(state.shown(flow.ToServer, t) && state.shown(flow.ToClient, t)) {
+	if !base.OneSide && !(state.isSideDone(flow.ToServer, t) && state.isSideDone(flow.ToClient, t)) {
 		return
 	}
 	base.Ext = txDone{}
-	if len(w.spare) < spareMax {
-		w.spare = append(w.spare, state)
+	if len(w.freeTxStates) < freeTxStatesMax {
+		w.freeTxStates = append(w.freeTxStates, state)
 	}
 }
 
-// shown tells whether a side has been judged completely; only then may its state go.
-func (s *txState) shown(dir flow.Direction, t *txView) bool {
+// isSideDone reports whether a side has been evaluated completely. Its state may be released only then.
+func (s *txState) isSideDone(dir flow.Direction, t *txView) bool {
 	return dir == t.Dir || s.sides[dir].done
 }
 
-// add puts a rule among the candidates, once.
-func (x *txSide) add(num uint32) {
-	if !slices.Contains(x.candidates, num) && !slices.Contains(x.decided, num) {
-		x.candidates = append(x.candidates, num)
+// add adds a rule to the candidates, unless it is already one or has matched.
+func (s *txSide) add(num uint32) {
+	if !slices.Contains(s.candidates, num) && !slices.Contains(s.matched, num) {
+		s.candidates = append(s.candidates, num)
 	}
 }
 
-// collect scans the buffers that have become final since the last call, and what grows when enough of it has come. It tells whether anything that
-// grows was worth a look.
-func (w *Worker) collect(g *txGroup, t *txView, side *txSide, progress int, complete bool) bool {
+// collectCandidates scans the buffers that have become final since the last call, and the growing buffers that have
+// enough new data. It reports whether any growing buffer was due for a scan.
+func (w *Worker) collectCandidates(g *txGroup, t *txView, side *txSide, progress int, complete bool) bool {
 	w.txFound.Reset(len(w.set.sigs))
 	base := t.Tx.Base()
 	revised := base.Revised[t.Dir]
+	// The parser has changed buffers that were already scanned, so start again.
 	if revised {
-		side.next, side.nextBare, base.Revised[t.Dir] = 0, 0, false
+		side.nextFixed, side.nextPatternless, base.Revised[t.Dir] = 0, 0, false
 	}
-	for ; side.next < len(g.fixed) && (g.fixed[side.next].field.Need[t.Dir] <= progress || complete); side.next++ {
-		w.scanTable(&g.fixed[side.next], t)
+	for ; side.nextFixed < len(g.fixed) &&
+		(g.fixed[side.nextFixed].field.Need[t.Dir] <= progress || complete); side.nextFixed++ {
+		w.scanTable(&g.fixed[side.nextFixed], t)
 	}
 	bodyDue := complete
 	for i := range g.growing {
@@ -193,13 +211,13 @@ func (w *Worker) collect(g *txGroup, t *txView, side *txSide, progress int, comp
 	for _, num := range w.txFound.IDs {
 		side.add(num)
 	}
-	for ; side.nextBare < len(g.bare); side.nextBare++ {
-		r := g.bare[side.nextBare]
+	for ; side.nextPatternless < len(g.patternless); side.nextPatternless++ {
+		r := g.patternless[side.nextPatternless]
 		if r.need > progress && !complete {
 			break
 		}
 		w.stats.Candidates++
-		if revised || w.set.sigs[r.num].txBoth { // it may have been brought up, or decided, before
+		if revised || w.set.sigs[r.num].bothSidesOfTx { // it may already be a candidate or have matched
 			side.add(r.num)
 		} else {
 			side.candidates = append(side.candidates, r.num)
@@ -209,7 +227,7 @@ func (w *Worker) collect(g *txGroup, t *txView, side *txSide, progress int, comp
 }
 
 // scanTable runs a prefilter over all values of its buffer.
-func (w *Worker) scanTable(table *table, t *txView) {
+func (w *Worker) scanTable(table *bufferPrefilter, t *txView) {
 	for i := 0; ; i++ {
 		data, ok := table.field.Get(&t.View, i, w.value[:0])
 		if !ok {
@@ -223,16 +241,16 @@ func (w *Worker) scanTable(table *table, t *txView) {
 }
 
 // scanValue runs a prefilter over one value; seen is how much of it has been scanned before.
-func (w *Worker) scanValue(table *table, data []byte, seen int) {
+func (w *Worker) scanValue(table *bufferPrefilter, data []byte, seen int) {
 	if len(table.transforms) > 0 {
 		data = w.transform(table.transforms, data)
 		seen = 0
 	}
-	table.found.ScanNew(data, min(seen, len(data)), &w.txFound)
+	table.patterns.ScanNew(data, min(seen, len(data)), &w.txFound)
 }
 
-// scanGrowing runs the prefilters over what is new of a growing buffer, where enough of a value has come or it has ended. It tells whether that was
-// so.
+// scanGrowing runs the prefilters over the new bytes of each value of a growing buffer that has grown enough or has
+// ended. It reports whether there was such a value.
 func (w *Worker) scanGrowing(g *txGroup, at int, t *txView, side *txSide, complete bool) (due bool) {
 	b := &g.growing[at]
 	for i := 0; ; i++ {
@@ -240,18 +258,19 @@ func (w *Worker) scanGrowing(g *txGroup, at int, t *txView, side *txSide, comple
 		if !ok {
 			return due
 		}
-		x := side.growth(at, i)
+		scanned := side.progressOf(at, i)
 		ended := complete || b.field.Ended != nil && b.field.Ended(&t.View, i)
-		if x.next >= 0 && (ended || len(data) >= x.next) {
+		if scanned.nextScanAt >= 0 && (ended || len(data) >= scanned.nextScanAt) {
 			due = true
-			if len(data) > x.seen {
+			if len(data) > scanned.seen {
 				for k := range b.tables {
-					w.scanValue(&b.tables[k], data, max(x.seen, 0))
+					w.scanValue(&b.tables[k], data, max(scanned.seen, 0))
 				}
 			}
-			x.seen, x.next = len(data), 2*len(data)
+			scanned.seen = len(data)
+			scanned.nextScanAt = 2 * len(data)
 			if ended {
-				x.next = -1
+				scanned.nextScanAt = -1
 			}
 		}
 		if !b.field.Multi {
@@ -260,16 +279,18 @@ func (w *Worker) scanGrowing(g *txGroup, at int, t *txView, side *txSide, comple
 	}
 }
 
+// transform applies the transforms in order. The result is valid until the next call, because it alternates between two
+// scratch buffers.
 func (w *Worker) transform(list []transform.Func, data []byte) []byte {
 	for i, f := range list {
-		to := &w.forms[i&1]
+		to := &w.transformed[i&1]
 		*to = f((*to)[:0], data)
 		data = *to
 	}
 	return data
 }
 
-// tryCandidates judges those candidates of a side for which enough is known.
+// tryCandidates evaluates those candidates of a side for which enough data has arrived.
 func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete, bodyDue bool) {
 	side := &state.sides[t.Dir]
 	slices.Sort(side.candidates)
@@ -278,9 +299,12 @@ func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete
 		s := w.set.sigs[num]
 		p := s.plan(t.app)
 		other := t.Dir.Other()
-		ready := complete || p.need[t.Dir] <= progress && !s.final && (!p.grows || bodyDue || p.late)
-		if s.txBoth && ready {
-			state.sides[other].add(num) // its pattern was found on this side, but the other may be the one that completes it
+		// A rule is ready when the side is complete. Before that, the side must have progressed far enough, and a rule
+		// on a body waits until the body is due for a scan, unless it has a late condition.
+		ready := complete || p.need[t.Dir] <= progress && !s.needsCompleteSide && (!p.grows || bodyDue || p.late)
+		if s.bothSidesOfTx && ready {
+			// its pattern was found on this side, but the other may be the one that completes it
+			state.sides[other].add(num)
 			ready = p.need[other] <= t.Tx.Progress(other) || t.Tx.Complete(other)
 		}
 		if !ready {
@@ -288,79 +312,89 @@ func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete
 			continue
 		}
 		if w.txMatches(s, p, t) {
-			side.decided = append(side.decided, num)
-			if s.txBoth {
+			side.matched = append(side.matched, num)
+			if s.bothSidesOfTx {
 				x := &state.sides[other]
-				x.decided = append(x.decided, num)
+				x.matched = append(x.matched, num)
 				x.candidates = slices.DeleteFunc(x.candidates, func(n uint32) bool { return n == num })
 			}
-			w.unpay(s)
-			for _, mark := range s.marks {
+			w.clearPayloadMatch(s)
+			for _, mark := range s.txEffects {
 				mark(&t.View)
 			}
-			w.take(s, t.Tx, true)
+			w.recordMatch(s, t.Tx, true)
 			continue
 		}
-		if !complete && (p.grows || p.late && (p.until == 0 || progress < p.until) || s.payload != nil) || s.txBoth && !t.Tx.Complete(other) {
+		// The rule did not match. Keep it if more data could still make it match.
+		if !complete && (p.grows || p.late && (p.until == 0 || progress < p.until) || s.payload != nil) ||
+			s.bothSidesOfTx && !t.Tx.Complete(other) {
 			kept = append(kept, num)
 		}
 	}
 	side.candidates = kept
 }
 
-// unpay forgets that the payload part of a rule has matched: the next transaction needs its own.
-func (w *Worker) unpay(s *sig) {
-	if s.payload != nil && w.fs != nil && w.fs.set == w.set {
-		w.fs.paid[w.dir] = slices.DeleteFunc(w.fs.paid[w.dir], func(n uint32) bool { return n == s.num })
+// clearPayloadMatch forgets that the payload part of a rule has matched, because the next transaction needs its own
+// match.
+func (w *Worker) clearPayloadMatch(s *sig) {
+	if s.payload != nil && w.flowState != nil && w.flowState.set == w.set {
+		w.flowState.payloadMatched[w.dir] = slices.DeleteFunc(w.flowState.payloadMatched[w.dir], func(n uint32) bool {
+			return n == s.num
+		})
 	}
 }
 
-// txMatches tells whether all of a rule holds for one side of a transaction (for => rules: for both).
+// txMatches reports whether the whole rule holds for one side of a transaction (for => rules, for both).
 func (w *Worker) txMatches(s *sig, p *plan, t *txView) bool {
 	if w.costs == nil {
-		return w.holds(s, p, t)
+		return w.evaluateTxRule(s, p, t)
 	}
 	begun, matches := time.Now(), 0
-	ok := w.holds(s, p, t)
+	ok := w.evaluateTxRule(s, p, t)
 	if ok {
 		matches = 1
 	}
-	w.charge(s, begun, matches)
+	w.recordCost(s, begun, matches)
 	return ok
 }
 
-func (w *Worker) holds(s *sig, p *plan, t *txView) bool {
-	if !s.txBoth && !p.dirs.has(t.Dir) || !w.fits(s) {
+func (w *Worker) evaluateTxRule(s *sig, p *plan, t *txView) bool {
+	if !s.bothSidesOfTx && !p.dirs.has(t.Dir) || !w.conditionsMatch(s) {
 		return false
 	}
 	w.scratch.StartRule()
 	if s.dce {
+		// The rule reads numbers in the byte order of the DCE/RPC call. Little means little-endian.
 		w.scratch.Little, _ = field.DCEOrder(&t.View)
 	}
-	if s.payload != nil && !(w.fs != nil && slices.Contains(w.fs.paid[t.Dir], s.num)) && !w.payloadMatches(s) {
+	// The payload keywords must have matched earlier in this direction, or match now.
+	if s.payload != nil && !(w.flowState != nil && slices.Contains(w.flowState.payloadMatched[t.Dir], s.num)) &&
+		!w.payloadMatches(s) {
 		return false
 	}
-	for i := range s.txs {
-		x := s.txs[i].of(t.app)
+	for i := range s.txChecks {
+		x := s.txChecks[i].testFor(t.app)
 		if !x.test(w.sideOf(s, t, x.dirs)) {
 			return false
 		}
 	}
 	for i := range s.parts {
 		part := &s.parts[i]
-		f := part.buffer.at[t.app]
+		f := part.buffer.byApp[t.app]
 		v := w.sideOf(s, t, dirSet(f.Dirs))
-		// Nothing is absent from an answer that may still have come when the capture ended.
-		if !w.partMatches(part, f, v) || part.absent && w.f.State != flow.StateClosed && fields.isSilent(t.app, v) {
+		// A buffer does not count as absent if the response might still have come when the capture ended.
+		if !w.partMatches(part, f, v) ||
+			part.absent && w.flow.State != flow.StateClosed && fieldCatalog.isSilent(t.app, v) {
 			return false
 		}
 	}
 	return true
 }
 
-// sideOf gives the side a keyword looks at: for => rules the other one, where it does not exist on this.
+// sideOf returns the side that a keyword inspects. For => rules that is the other side if the keyword does not exist on
+// this one.
 func (w *Worker) sideOf(s *sig, t *txView, dirs dirSet) *field.View {
-	if !s.txBoth || dirs.has(t.Dir) {
+	if !s.bothSidesOfTx || dirs.has(t.Dir) {
 		return &t.View
 	}
 	w.other = t.View
@@ -368,16 +402,17 @@ func (w *Worker) sideOf(s *sig, t *txView, dirs dirSet) *field.View {
 	return &w.other
 }
 
-// partMatches tries one buffer: any of its values will do.
+// partMatches reports whether any value of one buffer matches.
 func (w *Worker) partMatches(p *part, f *field.Buffer, v *field.View) bool {
-	there := false
+	present := false
 	for i := 0; ; i++ {
 		data, ok := f.Get(v, i, w.value[:0])
 		if !ok {
 			break
 		}
-		there = true
+		present = true
 		data = w.transform(p.transforms, data)
+		// With a plain absent, a value that is present never matches.
 		if !(p.absent && !p.orElse) && p.program.Match(&w.scratch, w.buffer(inspect.Buffer{Data: data})) {
 			return true
 		}
@@ -385,5 +420,5 @@ func (w *Worker) partMatches(p *part, f *field.Buffer, v *field.View) bool {
 			break
 		}
 	}
-	return !there && p.absent
+	return !present && p.absent
 }

@@ -9,14 +9,14 @@ import (
 	"fengsui/analyze/signature/rule"
 )
 
-// asn1Wish is what asn1 looks for in a run of BER elements.
-type asn1Wish struct {
-	bitString bool // a bit string with more unused bits than it has
-	double    bool // a real number in text form that is longer than a small buffer
-	oversize  uint64
-	sized     bool
-	offset    int
-	relative  bool
+// asn1Check holds the anomalies that the asn1 keyword looks for in a sequence of BER elements.
+type asn1Check struct {
+	bitString   bool // a bit string with more unused bits than it has
+	double      bool // a real number in text form that is longer than a small buffer
+	oversize    uint64
+	hasOversize bool
+	offset      int
+	relative    bool
 }
 
 // asn1ElementsMax bounds the elements in a row and their depth, as Suricata's asn1-max-frames does.
@@ -24,43 +24,47 @@ const asn1ElementsMax = 256
 
 // optASN1 reads asn1:bitstring_overflow, double_overflow, oversize_length N, absolute_offset N, relative_offset N.
 func optASN1(b *builder, o rule.Option) error {
-	var wish asn1Wish
-	for _, part := range split(o.Value) {
+	var spec asn1Check
+	for _, part := range splitCommas(o.Value) {
 		name, value, _ := strings.Cut(part, " ")
 		switch name {
 		case "bitstring_overflow", "double_overflow":
 			if value != "" {
-				return atOffset(0, "%s takes no number", name)
+				return errorAt(0, "%s takes no number", name)
 			}
-			wish.bitString = wish.bitString || name == "bitstring_overflow"
-			wish.double = wish.double || name == "double_overflow"
+			spec.bitString = spec.bitString || name == "bitstring_overflow"
+			spec.double = spec.double || name == "double_overflow"
 		case "oversize_length":
 			n, err := parseUint(strings.TrimSpace(value), 1<<32-1)
 			if err != nil {
 				return err
 			}
-			wish.oversize, wish.sized = n, true
+			spec.oversize = n
+			spec.hasOversize = true
 		case "absolute_offset", "relative_offset":
 			n, err := b.number(strings.TrimSpace(value), -65535, 65535)
 			if err != nil {
 				return err
 			}
-			wish.offset, wish.relative = int(n.Plain), name == "relative_offset"
+			spec.offset = int(n.Plain)
+			spec.relative = name == "relative_offset"
 		default:
-			return atOffset(0, "%q is not bitstring_overflow, double_overflow, oversize_length, absolute_offset or relative_offset", name)
+			return errorAt(0,
+				"%q is not bitstring_overflow, double_overflow, oversize_length, absolute_offset or relative_offset",
+				name)
 		}
 	}
-	if !wish.bitString && !wish.double && !wish.sized {
-		return atOffset(0, "nothing to look for")
+	if !spec.bitString && !spec.double && !spec.hasOversize {
+		return errorAt(0, "nothing to look for")
 	}
-	b.addStep(&inspect.At{Relative: wish.relative, Test: func(data []byte, offset int) bool {
-		offset += wish.offset
-		return offset >= 0 && offset < len(data) && wish.in(data[offset:])
-	}}, wish.relative)
+	b.addStep(&inspect.At{Relative: spec.relative, Test: func(data []byte, offset int) bool {
+		offset += spec.offset
+		return offset >= 0 && offset < len(data) && spec.matches(data[offset:])
+	}}, spec.relative)
 	return nil
 }
 
-// BER identifiers asn1 cares about.
+// BER tags that the asn1 keyword uses.
 const (
 	berEnd       = 0
 	berBoolean   = 1
@@ -80,15 +84,15 @@ const (
 	berVisible   = 26
 	berGeneral   = 27
 	berBMP       = 30
-	doubleMax    = 256 // bytes of a real number that the parsers of old had room for
+	doubleMax    = 256 // buffer size for a real number in old, vulnerable parsers
 )
 
-// in reads one element after the other, each whole with all that is in it. The first that is none ends the reading: any bytes look like the head of an
-// element, and only what lies within it tells that they are.
-func (w *asn1Wish) in(data []byte) bool {
+// matches parses complete elements one after the other and reports whether any has an anomaly. It stops at the first
+// invalid one: any bytes look like an element header, and only valid contents show that they are one.
+func (c *asn1Check) matches(data []byte) bool {
 	hit := false
 	for range asn1ElementsMax {
-		rest, found, ok := w.element(data, asn1ElementsMax)
+		rest, found, ok := c.element(data, asn1ElementsMax)
 		if !ok {
 			return hit
 		}
@@ -100,60 +104,62 @@ func (w *asn1Wish) in(data []byte) bool {
 	return false
 }
 
-// element reads the element at the start of data. Sequences and sets are entered, other constructed elements are taken as they are.
-func (w *asn1Wish) element(data []byte, depth int) (rest []byte, hit, ok bool) {
-	head, tag, constructed, universal := berIdentifier(data)
-	if head == 0 || depth == 0 {
+// element parses the element at the start of data. It descends into sequences and sets, but not into other constructed
+// elements.
+func (c *asn1Check) element(data []byte, depth int) (rest []byte, hit, ok bool) {
+	idLen, tag, constructed, universal := berIdentifier(data)
+	if idLen == 0 || depth == 0 {
 		return nil, false, false
 	}
-	length, size, ok := berLength(data[head:])
+	length, lengthLen, ok := berLength(data[idLen:])
 	if !ok {
 		return nil, false, false
 	}
-	open := data[head] == 0x80 // ends with an element of its own
-	body := data[head+size:]
-	enter := universal && constructed && (tag == berSequence || tag == berSet)
-	if open && !constructed || length > uint64(len(body)) {
+	indefinite := data[idLen] == 0x80 // ends with an end-of-contents element
+	body := data[idLen+lengthLen:]
+	descend := universal && constructed && (tag == berSequence || tag == berSet)
+	if indefinite && !constructed || length > uint64(len(body)) {
 		return nil, false, false
 	}
-	if !open {
+	if !indefinite {
 		body, rest = body[:length], body[length:]
-		hit = w.sized && length > w.oversize
+		hit = c.hasOversize && length > c.oversize
 	}
-	if !enter && !open {
+	if !descend && !indefinite {
 		if !universal || constructed {
 			return rest, hit, true
 		}
-		return rest, hit || w.overflows(tag, body), berHolds(tag, body)
+		return rest, hit || c.overflows(tag, body), berIsValid(tag, body)
 	}
-	for open || len(body) > 0 {
-		if open && len(body) >= 2 && body[0] == berEnd && body[1] == 0 {
+	for indefinite || len(body) > 0 {
+		if indefinite && len(body) >= 2 && body[0] == berEnd && body[1] == 0 {
 			return body[2:], hit, true
 		}
 		var found bool
-		if body, found, ok = w.element(body, depth-1); !ok {
+		body, found, ok = c.element(body, depth-1)
+		if !ok {
 			return nil, false, false
 		}
-		hit = hit || found && enter
+		hit = hit || found && descend
 	}
 	return rest, hit, true
 }
 
-// overflows tells whether a value would have overrun the parsers of old.
-func (w *asn1Wish) overflows(tag uint32, body []byte) bool {
+// overflows reports whether a value would overflow old, vulnerable parsers.
+func (c *asn1Check) overflows(tag uint32, body []byte) bool {
 	switch {
 	case len(body) == 0:
 		return false
 	case tag == berBitString:
-		return w.bitString && int(body[0]) > 8*len(body)
+		return c.bitString && int(body[0]) > 8*len(body)
 	case tag == berReal:
-		return w.double && body[0]&0xc0 == 0 && len(body) > doubleMax
+		return c.double && body[0]&0xc0 == 0 && len(body) > doubleMax
 	}
 	return false
 }
 
-// berHolds tells whether a value is one of its type.
-func berHolds(tag uint32, body []byte) bool {
+// berIsValid reports whether a value is valid for its type.
+func berIsValid(tag uint32, body []byte) bool {
 	all := func(test func(c byte) bool) bool {
 		return !slices.ContainsFunc(body, func(c byte) bool { return !test(c) })
 	}
@@ -185,13 +191,15 @@ func berHolds(tag uint32, body []byte) bool {
 	return true
 }
 
-// berIdentifier reads tag and class; head is 0 when they do not fit.
-func berIdentifier(data []byte) (head int, tag uint32, constructed, universal bool) {
+// berIdentifier parses tag and class. idLen is the size of the identifier, or 0 if it is truncated or too long.
+func berIdentifier(data []byte) (idLen int, tag uint32, constructed, universal bool) {
 	if len(data) == 0 {
 		return 0, 0, false, false
 	}
-	constructed, universal = data[0]&0x20 != 0, data[0]&0xc0 == 0
-	if tag = uint32(data[0] & 0x1f); tag != 0x1f {
+	constructed = data[0]&0x20 != 0
+	universal = data[0]&0xc0 == 0
+	tag = uint32(data[0] & 0x1f)
+	if tag != 0x1f {
 		return 1, tag, constructed, universal
 	}
 	tag = 0
@@ -204,7 +212,7 @@ func berIdentifier(data []byte) (head int, tag uint32, constructed, universal bo
 	return 0, 0, false, false
 }
 
-// berLength reads a length; the indefinite form counts as 0, its content follows.
+// berLength parses a length and returns it with the size of its encoding. The indefinite form yields length 0.
 func berLength(data []byte) (length uint64, size int, ok bool) {
 	if len(data) == 0 {
 		return 0, 0, false

@@ -22,8 +22,8 @@ func byteKeywords() map[string]keyword {
 	}
 }
 
-// split cuts a value at commas and trims.
-func split(text string) []string {
+// splitCommas splits a value at commas and trims each part.
+func splitCommas(text string) []string {
 	parts := strings.Split(text, ",")
 	for i := range parts {
 		parts[i] = strings.TrimSpace(parts[i])
@@ -33,7 +33,7 @@ func split(text string) []string {
 
 func optIsDataAt(b *builder, o rule.Option) error {
 	text, negated := strings.CutPrefix(o.Value, "!")
-	parts := split(text)
+	parts := splitCommas(text)
 	d := &inspect.DataAt{Negated: negated}
 	for _, word := range parts[1:] {
 		switch word {
@@ -41,29 +41,36 @@ func optIsDataAt(b *builder, o rule.Option) error {
 			d.Relative = true
 		case "rawbytes":
 		default:
-			return atOffset(0, "%q is not relative or rawbytes", word)
+			return errorAt(0, "%q is not relative or rawbytes", word)
 		}
 	}
 	var err error
-	if d.Offset, err = b.number(parts[0], 0, 65535); err != nil {
+	d.Offset, err = b.number(parts[0], 0, 65535)
+	if err != nil {
 		return err
 	}
-	if c := b.before(); c != nil && d.Negated && d.Relative && d.Offset == inspect.Plain(1) {
-		c.EndsWith = true // nothing behind the content: so of a negated one, too, it is the end that is meant
+	if c := b.previousContent(); c != nil && d.Negated && d.Relative && d.Offset == inspect.Plain(1) {
+		c.EndsWith = true // no data may follow the content; this also means "at the end" for a negated content
 		return nil
 	}
 	b.addStep(d, d.Relative)
 	return nil
 }
 
-// byteOperators are those of byte_test. Never written.
+// byteOperators are the operators of byte_test. It is read-only.
 var byteOperators = map[string]inspect.Operator{
-	"=": inspect.Equal, "": inspect.Equal, "<": inspect.Less, ">": inspect.Greater, "<=": inspect.LessEqual, ">=": inspect.GreaterEqual,
-	"&": inspect.And, "^": inspect.Xor,
+	"=":  inspect.Equal,
+	"":   inspect.Equal,
+	"<":  inspect.Less,
+	">":  inspect.Greater,
+	"<=": inspect.LessEqual,
+	">=": inspect.GreaterEqual,
+	"&":  inspect.And,
+	"^":  inspect.Xor,
 }
 
-// sourceWords reads the words that the byte keywords share. It reports whether the word was one of them.
-func sourceWord(src *inspect.Source, mask *uint64, word string) (bool, error) {
+// parseSourceOption parses an option that the byte keywords share. It reports whether word was one of them.
+func parseSourceOption(src *inspect.Source, mask *uint64, word string) (bool, error) {
 	name, value, _ := strings.Cut(word, " ")
 	value = strings.TrimSpace(value)
 	switch name {
@@ -76,7 +83,7 @@ func sourceWord(src *inspect.Source, mask *uint64, word string) (bool, error) {
 	case "string":
 		src.Text = true
 		if value != "" {
-			return sourceWord(src, mask, value)
+			return parseSourceOption(src, mask, value)
 		}
 	case "hex":
 		src.Base = 16
@@ -91,12 +98,12 @@ func sourceWord(src *inspect.Source, mask *uint64, word string) (bool, error) {
 		case "dce":
 			src.DCE = true
 		default:
-			return true, atOffset(0, "endian %q is not big, little or dce", value)
+			return true, errorAt(0, "endian %q is not big, little or dce", value)
 		}
 	case "bitmask":
 		m, err := strconv.ParseUint(strings.TrimPrefix(strings.ToLower(value), "0x"), 16, 64)
 		if err != nil || m == 0 || m > 1<<32-1 {
-			return true, atOffset(0, "bitmask %q is not 1 to 4 bytes in hexadecimal", value)
+			return true, errorAt(0, "bitmask %q is not 1 to 4 bytes in hexadecimal", value)
 		}
 		*mask = m
 	case "dce":
@@ -113,59 +120,64 @@ func (b *builder) useDCE(src *inspect.Source) {
 		return
 	}
 	b.out.dce = true
-	carriers, flows := nameApps(flow.AppDCERPC)
+	carriers, flows := appsForName(flow.AppDCERPC)
 	if b.txApps == 0 {
-		b.txApps, b.out.apps = carriers, flows
+		b.txApps = carriers
+		b.out.apps = flows
 	}
 }
 
-// checkWidth says whether so many bytes can be read that way.
+// checkWidth validates the number of bytes for the source's number format.
 func (b *builder) checkWidth(src *inspect.Source) error {
 	b.useDCE(src)
 	if src.Bytes.Var != inspect.NoVar {
 		return nil
 	}
 	if src.Bytes.Plain == 0 && !src.Text {
-		return atOffset(0, "0 bytes make no number")
+		return errorAt(0, "0 bytes make no number")
 	}
 	if n := src.Bytes.Plain; !src.Text && n > 8 || src.Text && n > 23 {
-		return atOffset(0, "%d bytes are too many to read as a number", n)
+		return errorAt(0, "%d bytes are too many to read as a number", n)
 	}
 	if !src.Text && src.Base != 0 {
-		return atOffset(0, "hex, dec and oct need string")
+		return errorAt(0, "hex, dec and oct need string")
 	}
 	return nil
 }
 
 func optByteTest(b *builder, o rule.Option) error {
-	parts := split(o.Value)
+	parts := splitCommas(o.Value)
 	if len(parts) < 4 {
-		return atOffset(0, "want byte_test:bytes,operator,value,offset[,…]")
+		return errorAt(0, "want byte_test:bytes,operator,value,offset[,…]")
 	}
 	t := &inspect.ByteTest{}
 	op, negated := strings.CutPrefix(parts[1], "!")
 	t.Negated = negated
 	var ok bool
-	if t.Op, ok = byteOperators[strings.TrimSpace(op)]; !ok {
-		return atOffset(len(parts[0])+1, "operator %q is not known", parts[1])
+	t.Op, ok = byteOperators[strings.TrimSpace(op)]
+	if !ok {
+		return errorAt(len(parts[0])+1, "operator %q is not known", parts[1])
 	}
 	var err error
-	if t.Source.Bytes, err = b.number(parts[0], 0, 23); err != nil {
+	t.Source.Bytes, err = b.number(parts[0], 0, 23)
+	if err != nil {
 		return err
 	}
-	if t.Value, err = b.unsigned(parts[2]); err != nil {
+	t.Value, err = b.unsigned(parts[2])
+	if err != nil {
 		return err
 	}
-	if t.Source.Offset, err = b.number(parts[3], -1<<31, 1<<31); err != nil {
+	t.Source.Offset, err = b.number(parts[3], -1<<31, 1<<31)
+	if err != nil {
 		return err
 	}
 	for _, word := range parts[4:] {
-		known, err := sourceWord(&t.Source, &t.Mask, word)
+		known, err := parseSourceOption(&t.Source, &t.Mask, word)
 		if err != nil {
 			return err
 		}
 		if !known {
-			return atOffset(0, "%q is not known", word)
+			return errorAt(0, "%q is not known", word)
 		}
 	}
 	if err := b.checkWidth(&t.Source); err != nil {
@@ -182,25 +194,28 @@ func (b *builder) unsigned(text string) (inspect.Number, error) {
 	}
 	n, err := strconv.ParseUint(text, 0, 64)
 	if err != nil {
-		// A leading zero is decimal to rule writers unless it reads as octal.
-		if n, err = strconv.ParseUint(text, 10, 64); err != nil {
-			return inspect.Number{}, atOffset(0, "%q is neither a number nor a variable set before", text)
+		// Base 0 reads a leading zero as octal. Fall back to decimal for a number such as 089.
+		n, err = strconv.ParseUint(text, 10, 64)
+		if err != nil {
+			return inspect.Number{}, errorAt(0, "%q is neither a number nor a variable set before", text)
 		}
 	}
 	return inspect.Plain(int64(n)), nil
 }
 
 func optByteJump(b *builder, o rule.Option) error {
-	parts := split(o.Value)
+	parts := splitCommas(o.Value)
 	if len(parts) < 2 {
-		return atOffset(0, "want byte_jump:bytes,offset[,…]")
+		return errorAt(0, "want byte_jump:bytes,offset[,…]")
 	}
 	j := &inspect.ByteJump{Multiplier: 1, PostOffset: inspect.Plain(0)}
 	var err error
-	if j.Source.Bytes, err = b.number(parts[0], 0, 23); err != nil {
+	j.Source.Bytes, err = b.number(parts[0], 0, 23)
+	if err != nil {
 		return err
 	}
-	if j.Source.Offset, err = b.number(parts[1], -65535, 65535); err != nil {
+	j.Source.Offset, err = b.number(parts[1], -65535, 65535)
+	if err != nil {
 		return err
 	}
 	for _, word := range parts[2:] {
@@ -214,20 +229,22 @@ func optByteJump(b *builder, o rule.Option) error {
 		case "from_end":
 			j.FromEnd = true
 		case "multiplier":
-			if j.Multiplier, err = parseUint(value, 65535); err != nil {
+			j.Multiplier, err = parseUint(value, 65535)
+			if err != nil {
 				return err
 			}
 		case "post_offset":
-			if j.PostOffset, err = b.number(value, -65535, 65535); err != nil {
+			j.PostOffset, err = b.number(value, -65535, 65535)
+			if err != nil {
 				return err
 			}
 		default:
-			known, err := sourceWord(&j.Source, &j.Mask, word)
+			known, err := parseSourceOption(&j.Source, &j.Mask, word)
 			if err != nil {
 				return err
 			}
 			if !known {
-				return atOffset(0, "%q is not known", word)
+				return errorAt(0, "%q is not known", word)
 			}
 		}
 	}
@@ -241,19 +258,22 @@ func optByteJump(b *builder, o rule.Option) error {
 }
 
 func optByteExtract(b *builder, o rule.Option) error {
-	parts := split(o.Value)
+	parts := splitCommas(o.Value)
 	if len(parts) < 3 {
-		return atOffset(0, "want byte_extract:bytes,offset,name[,…]")
+		return errorAt(0, "want byte_extract:bytes,offset,name[,…]")
 	}
 	e := &inspect.ByteExtract{Multiplier: 1}
 	var err error
-	if e.Source.Bytes, err = b.number(parts[0], 1, 23); err != nil {
+	e.Source.Bytes, err = b.number(parts[0], 1, 23)
+	if err != nil {
 		return err
 	}
-	if e.Source.Offset, err = b.number(parts[1], -65535, 65535); err != nil {
+	e.Source.Offset, err = b.number(parts[1], -65535, 65535)
+	if err != nil {
 		return err
 	}
-	if e.Into, err = b.newVariable(parts[2]); err != nil {
+	e.Into, err = b.newVariable(parts[2])
+	if err != nil {
 		return err
 	}
 	var mask uint64
@@ -261,20 +281,22 @@ func optByteExtract(b *builder, o rule.Option) error {
 		name, value, _ := strings.Cut(word, " ")
 		switch name {
 		case "multiplier":
-			if e.Multiplier, err = parseUint(strings.TrimSpace(value), 65535); err != nil {
+			e.Multiplier, err = parseUint(strings.TrimSpace(value), 65535)
+			if err != nil {
 				return err
 			}
 		case "align":
-			if e.Align, err = parseUint(strings.TrimSpace(value), 4); err != nil || e.Align != 2 && e.Align != 4 {
-				return atOffset(0, "align is 2 or 4")
+			e.Align, err = parseUint(strings.TrimSpace(value), 4)
+			if err != nil || e.Align != 2 && e.Align != 4 {
+				return errorAt(0, "align is 2 or 4")
 			}
 		default:
-			known, err := sourceWord(&e.Source, &mask, word)
+			known, err := parseSourceOption(&e.Source, &mask, word)
 			if err != nil {
 				return err
 			}
 			if !known || mask != 0 {
-				return atOffset(0, "%q is not known", word)
+				return errorAt(0, "%q is not known", word)
 			}
 		}
 	}
@@ -285,16 +307,21 @@ func optByteExtract(b *builder, o rule.Option) error {
 	return nil
 }
 
-// mathOperators are those of byte_math. Never written.
+// mathOperators are the operators of byte_math. It is read-only.
 var mathOperators = map[string]inspect.Operator{
-	"+": inspect.Add, "-": inspect.Subtract, "*": inspect.Multiply, "/": inspect.Divide, "<<": inspect.ShiftLeft, ">>": inspect.ShiftRight,
+	"+":  inspect.Add,
+	"-":  inspect.Subtract,
+	"*":  inspect.Multiply,
+	"/":  inspect.Divide,
+	"<<": inspect.ShiftLeft,
+	">>": inspect.ShiftRight,
 }
 
 func optByteMath(b *builder, o rule.Option) error {
 	m := &inspect.ByteMath{}
 	seen := map[string]bool{}
 	var result string
-	for _, word := range split(o.Value) {
+	for _, word := range splitCommas(o.Value) {
 		name, value, _ := strings.Cut(word, " ")
 		value = strings.TrimSpace(value)
 		seen[name] = true
@@ -306,8 +333,9 @@ func optByteMath(b *builder, o rule.Option) error {
 			m.Source.Offset, err = b.number(value, -65535, 65535)
 		case "oper":
 			var ok bool
-			if m.Op, ok = mathOperators[value]; !ok {
-				err = atOffset(0, "operator %q is not known", value)
+			m.Op, ok = mathOperators[value]
+			if !ok {
+				err = errorAt(0, "operator %q is not known", value)
 			}
 		case "rvalue":
 			m.Right, err = b.unsigned(value)
@@ -315,8 +343,9 @@ func optByteMath(b *builder, o rule.Option) error {
 			result = value
 		default:
 			var known bool
-			if known, err = sourceWord(&m.Source, &m.Mask, word); err == nil && !known {
-				err = atOffset(0, "%q is not known", word)
+			known, err = parseSourceOption(&m.Source, &m.Mask, word)
+			if err == nil && !known {
+				err = errorAt(0, "%q is not known", word)
 			}
 		}
 		if err != nil {
@@ -325,11 +354,12 @@ func optByteMath(b *builder, o rule.Option) error {
 	}
 	for _, name := range []string{"bytes", "offset", "oper", "rvalue", "result"} {
 		if !seen[name] {
-			return atOffset(0, "%s is missing", name)
+			return errorAt(0, "%s is missing", name)
 		}
 	}
 	var err error
-	if m.Into, err = b.newVariable(result); err != nil {
+	m.Into, err = b.newVariable(result)
+	if err != nil {
 		return err
 	}
 	if err := b.checkWidth(&m.Source); err != nil {
@@ -341,11 +371,11 @@ func optByteMath(b *builder, o rule.Option) error {
 
 func optBase64Decode(b *builder, o rule.Option) error {
 	if b.base64 != nil {
-		return atOffset(0, "base64_decode stands twice in the rule")
+		return errorAt(0, "base64_decode stands twice in the rule")
 	}
 	d := &inspect.Base64{}
 	if o.HasValue {
-		for _, word := range split(o.Value) {
+		for _, word := range splitCommas(o.Value) {
 			name, value, _ := strings.Cut(word, " ")
 			switch name {
 			case "relative":
@@ -361,7 +391,7 @@ func optBase64Decode(b *builder, o rule.Option) error {
 					d.Offset = int(n)
 				}
 			default:
-				return atOffset(0, "%q is not bytes, offset or relative", word)
+				return errorAt(0, "%q is not bytes, offset or relative", word)
 			}
 		}
 	}
@@ -372,8 +402,8 @@ func optBase64Decode(b *builder, o rule.Option) error {
 
 func optBase64Data(b *builder, _ rule.Option) error {
 	if b.base64 == nil {
-		return atOffset(0, "no base64_decode stands before it")
+		return errorAt(0, "no base64_decode stands before it")
 	}
-	b.inner = true
+	b.inBase64Data = true
 	return nil
 }

@@ -18,29 +18,39 @@ import (
 
 func fileKeywords() map[string]keyword {
 	return map[string]keyword{
-		"filename":   {value: valueNeeded, parse: optFileText("file.name", "", false)},
-		"fileext":    {value: valueNeeded, parse: optFileText("file.name", ".", true)},
-		"filemagic":  {value: valueNeeded, parse: optFileText("file.magic", "", false)},
-		"filesize":   {value: valueNeeded, parse: optFileSize},
-		"filemd5":    {value: valueNeeded, parse: optFileDigest("md5", func(b []byte) []byte { h := md5.Sum(b); return h[:] })},   //nolint:gosec // see import
-		"filesha1":   {value: valueNeeded, parse: optFileDigest("sha1", func(b []byte) []byte { h := sha1.Sum(b); return h[:] })}, //nolint:gosec // see import
-		"filesha256": {value: valueNeeded, parse: optFileDigest("sha256", func(b []byte) []byte { h := sha256.Sum256(b); return h[:] })},
-		"filestore":  {value: valueOptional, parse: optFileStore},
+		"filename":  {value: valueNeeded, parse: optFileText("file.name", "", false)},
+		"fileext":   {value: valueNeeded, parse: optFileText("file.name", ".", true)},
+		"filemagic": {value: valueNeeded, parse: optFileText("file.magic", "", false)},
+		"filesize":  {value: valueNeeded, parse: optFileSize},
+		"filemd5":   {value: valueNeeded, parse: optFileDigest("md5", func(b []byte) []byte { h := md5.Sum(b); return h[:] })},   //nolint:gosec // see import
+		"filesha1":  {value: valueNeeded, parse: optFileDigest("sha1", func(b []byte) []byte { h := sha1.Sum(b); return h[:] })}, //nolint:gosec // see import
+		"filesha256": {
+			value: valueNeeded,
+			parse: optFileDigest("sha256", func(b []byte) []byte { h := sha256.Sum256(b); return h[:] }),
+		},
+		"filestore": {value: valueOptional, parse: optFileStore},
 	}
 }
 
-// optFileText reads filename:[!]"text", fileext:[!]"text" and filemagic:[!]"text": part of the name or type, or the end of the name behind a dot,
-// without regard to case.
+// optFileText reads filename:[!]"text", fileext:[!]"text" and filemagic:[!]"text". They match, case-insensitively, a
+// part of the name or type, or the end of the name after a dot.
 func optFileText(name, prefix string, atEnd bool) func(*builder, rule.Option) error {
 	return func(b *builder, o rule.Option) error {
 		text, negated := strings.CutPrefix(o.Value, "!")
 		text = rule.Text(text)
 		if text == "" {
-			return atOffset(0, "text is empty")
+			return errorAt(0, "text is empty")
 		}
 		none := inspect.Plain(0)
 		c := &inspect.Content{
-			Pattern: lowered([]byte(prefix + text)), NoCase: true, Negated: negated, EndsWith: atEnd, Offset: none, Depth: none, Distance: none, Within: none,
+			Pattern:  toLowerASCII([]byte(prefix + text)),
+			NoCase:   true,
+			Negated:  negated,
+			EndsWith: atEnd,
+			Offset:   none,
+			Depth:    none,
+			Distance: none,
+			Within:   none,
 		}
 		l := b.listOf(findBuffer(name))
 		l.steps = append(l.steps, c)
@@ -51,7 +61,7 @@ func optFileText(name, prefix string, atEnd bool) func(*builder, rule.Option) er
 // addFileCheck adds a condition that one of the files of a transaction must meet, on every protocol that carries files.
 func (b *builder) addFileCheck(name string, dirs dirSet, test func(f *file.File) bool) {
 	c := txCheck{name: name}
-	any := func(v *field.View) bool {
+	anyFile := func(v *field.View) bool {
 		for _, f := range field.FilesOf(v) {
 			if test(f) {
 				return true
@@ -59,21 +69,23 @@ func (b *builder) addFileCheck(name string, dirs dirSet, test func(f *file.File)
 		}
 		return false
 	}
-	fields.files.each(func(app flow.App) {
-		if in := dirSet(fields.fileIn[app]) & dirs; in != 0 {
+	fieldCatalog.files.each(func(app flow.App) {
+		if in := dirSet(fieldCatalog.fileDirs[app]) & dirs; in != 0 {
 			c.apps |= appBit(app)
-			c.tests = append(c.tests, appTest{app: app, dirs: in, late: true, test: any})
+			c.tests = append(c.tests, appTest{app: app, dirs: in, late: true, test: anyFile})
 		}
 	})
-	b.out.txs = append(b.out.txs, c)
+	b.out.txChecks = append(b.out.txChecks, c)
 }
 
-// optFileSize reads filesize:[to_server,|to_client,]condition. Of a file that is not complete only a lower bound can be told.
+// optFileSize reads filesize:[to_server,|to_client,]condition. For an incomplete file, only a lower bound can be
+// decided.
 func optFileSize(b *builder, o rule.Option) error {
 	dirs, value := bothDirs, o.Value
 	if side, rest, ok := strings.Cut(value, ","); ok {
 		if only := map[string]dirSet{"to_server": toServer, "to_client": toClient}[strings.TrimSpace(side)]; only != 0 {
-			dirs, value = only, strings.TrimSpace(rest)
+			dirs = only
+			value = strings.TrimSpace(rest)
 		}
 	}
 	cond, err := number.Parse(value, 1<<62)
@@ -81,18 +93,19 @@ func optFileSize(b *builder, o rule.Option) error {
 		return err
 	}
 	b.addFileCheck(o.Name, dirs, func(f *file.File) bool {
-		return (f.State == file.Closed || cond.Rising()) && cond.Match(f.Size)
+		return (f.State == file.Closed || cond.IsLowerBound()) && cond.Match(f.Size)
 	})
 	return nil
 }
 
-// optFileDigest reads filemd5:[!]list, a file with one hexadecimal digest a line. A file with missing bytes has no digest.
+// optFileDigest reads filemd5:[!]list, a file with one hexadecimal digest a line. A file with missing bytes has no
+// digest.
 func optFileDigest(kind string, sum func([]byte) []byte) func(*builder, rule.Option) error {
 	size := len(sum(nil))
 	return func(b *builder, o rule.Option) error {
 		name, negated := strings.CutPrefix(o.Value, "!")
 		if b.c.opt.ReadFile == nil {
-			return atOffset(0, "files named in rules cannot be read here")
+			return errorAt(0, "files named in rules cannot be read here")
 		}
 		text, err := b.c.opt.ReadFile(b.out.File, strings.TrimSpace(rule.Unquote(name)))
 		if err != nil {
@@ -115,7 +128,7 @@ func optFileDigest(kind string, sum func([]byte) []byte) func(*builder, rule.Opt
 				return false
 			}
 			digest := f.Sum(kind)
-			if digest == nil && !f.Cut() { // not computed as it passed, but all of it is here
+			if digest == nil && !f.Cut() { // not computed while streaming, but the whole file is available
 				digest = sum(f.Data)
 			}
 			return digest != nil && digests[string(digest)] != negated
@@ -124,12 +137,13 @@ func optFileDigest(kind string, sum func([]byte) []byte) func(*builder, rule.Opt
 	}
 }
 
-// optFileStore reads filestore[:direction[,scope]]: files of a transaction that matches are marked to be kept. It asks that there be a file.
+// optFileStore reads filestore[:direction[,scope]], which marks the files of a matching transaction for storage. The
+// rule matches only if there is a file.
 func optFileStore(b *builder, o rule.Option) error {
 	var dirs dirSet
 	scope := ""
 	if o.HasValue {
-		parts := split(o.Value)
+		parts := splitCommas(o.Value)
 		switch parts[0] {
 		case "request", "to_server":
 			dirs = toServer
@@ -138,7 +152,7 @@ func optFileStore(b *builder, o rule.Option) error {
 		case "both":
 			dirs = bothDirs
 		default:
-			return atOffset(0, "direction %q is not request, response or both", parts[0])
+			return errorAt(0, "direction %q is not request, response or both", parts[0])
 		}
 		if len(parts) > 1 {
 			scope = parts[1]
@@ -146,12 +160,13 @@ func optFileStore(b *builder, o rule.Option) error {
 		switch scope {
 		case "", "file", "tx", "ssn", "flow":
 		default:
-			return atOffset(len(parts[0])+1, "scope %q is not file, tx, ssn or flow", scope)
+			return errorAt(len(parts[0])+1, "scope %q is not file, tx, ssn or flow", scope)
 		}
 	}
 	b.addFileCheck(o.Name, bothDirs, func(*file.File) bool { return true })
-	b.out.marks = append(b.out.marks, func(v *field.View) {
+	b.out.txEffects = append(b.out.txEffects, func(v *field.View) {
 		view := *v
+		// Without a direction, only the files of the matching side are stored.
 		for dir := range flow.Direction(2) {
 			if dirs == 0 && dir == v.Dir || dirs.has(dir) {
 				view.Dir = dir

@@ -14,19 +14,31 @@ import (
 
 func flowKeywords() map[string]keyword {
 	return map[string]keyword{
-		"flow":               {value: valueNeeded, parse: optFlow},
-		"tcp.session":        {value: valueNeeded, parse: optTCPSession},
-		"flow.age":           {value: valueNeeded, parse: optFlowAge},
-		"flow.pkts_toserver": {value: valueNeeded, parse: optFlowCount(func(f *flow.Flow) uint64 { return f.Count[flow.ToServer].Packets })},
-		"flow.pkts_toclient": {value: valueNeeded, parse: optFlowCount(func(f *flow.Flow) uint64 { return f.Count[flow.ToClient].Packets })},
+		"flow":        {value: valueNeeded, parse: optFlow},
+		"tcp.session": {value: valueNeeded, parse: optTCPSession},
+		"flow.age":    {value: valueNeeded, parse: optFlowAge},
+		"flow.pkts_toserver": {
+			value: valueNeeded,
+			parse: optFlowCount(func(f *flow.Flow) uint64 { return f.Count[flow.ToServer].Packets }),
+		},
+		"flow.pkts_toclient": {
+			value: valueNeeded,
+			parse: optFlowCount(func(f *flow.Flow) uint64 { return f.Count[flow.ToClient].Packets }),
+		},
 		"flow.bytes_toserver": {value: valueNeeded, parse: optFlowCount(func(f *flow.Flow) uint64 {
 			return f.Count[flow.ToServer].Bytes
 		})},
 		"flow.bytes_toclient": {value: valueNeeded, parse: optFlowCount(func(f *flow.Flow) uint64 {
 			return f.Count[flow.ToClient].Bytes
 		})},
-		"flow.pkts":          {value: valueNeeded, parse: optFlowSides(func(c *flow.Counters) uint64 { return c.Packets })},
-		"flow.bytes":         {value: valueNeeded, parse: optFlowSides(func(c *flow.Counters) uint64 { return c.Bytes })},
+		"flow.pkts": {
+			value: valueNeeded,
+			parse: optFlowSides(func(c *flow.Counters) uint64 { return c.Packets }),
+		},
+		"flow.bytes": {
+			value: valueNeeded,
+			parse: optFlowSides(func(c *flow.Counters) uint64 { return c.Bytes }),
+		},
 		"flow.elephant":      {value: valueNeeded, parse: optElephant},
 		"app-layer-protocol": {value: valueNeeded, parse: optAppProto},
 	}
@@ -34,7 +46,7 @@ func flowKeywords() map[string]keyword {
 
 func optFlow(b *builder, o rule.Option) error {
 	s := b.out
-	b.flowSeen = true
+	b.needsPerPacketCheck = true
 	dirs := dirSet(0)
 	for _, word := range strings.Split(o.Value, ",") {
 		switch strings.ToLower(strings.TrimSpace(word)) {
@@ -47,9 +59,10 @@ func optFlow(b *builder, o rule.Option) error {
 		case "not_established":
 			s.notEstablished = true
 		case "stateless":
-			// No demand on the state.
+			// Any state matches.
 		case "only_stream":
-			s.wantsStream, s.onlyStream = true, true
+			s.wantsStream = true
+			s.onlyStream = true
 		case "no_stream":
 			s.wantsPacket = true
 		case "only_frag":
@@ -57,24 +70,25 @@ func optFlow(b *builder, o rule.Option) error {
 		case "no_frag":
 			s.noFrag = true
 		default:
-			return atOffset(strings.Index(o.Value, word), "%q is no state of a flow", strings.TrimSpace(word))
+			return errorAt(strings.Index(o.Value, word), "%q is no state of a flow", strings.TrimSpace(word))
 		}
 	}
 	switch {
 	case dirs == bothDirs:
-		return atOffset(0, "a flow cannot go both ways at once")
-	case s.established && s.notEstablished, s.wantsStream && s.wantsPacket && s.protos == protoTCP && strings.Contains(o.Value, "_stream"):
-		return atOffset(0, "states exclude each other")
-	case dirs != 0 && s.txBoth:
-		return atOffset(0, "a => rule sees both directions")
+		return errorAt(0, "a flow cannot go both ways at once")
+	case s.established && s.notEstablished,
+		s.wantsStream && s.wantsPacket && s.protos == protoTCP && strings.Contains(o.Value, "_stream"):
+		return errorAt(0, "states exclude each other")
+	case dirs != 0 && s.bothSidesOfTx:
+		return errorAt(0, "a => rule sees both directions")
 	}
 	if dirs != 0 {
 		s.dirs &= dirs
 		if s.dirs == 0 {
-			return atOffset(0, "direction is not the one the rule's other keywords ask for")
+			return errorAt(0, "direction is not the one the rule's other keywords ask for")
 		}
 	}
-	s.checks = append(s.checks, func(w *Worker) bool { return w.f != nil })
+	s.checks = append(s.checks, func(w *Worker) bool { return w.flow != nil })
 	return nil
 }
 
@@ -83,9 +97,9 @@ func optFlowAge(b *builder, o rule.Option) error {
 	if err != nil {
 		return err
 	}
-	b.flowSeen = true
+	b.needsPerPacketCheck = true
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
-		return w.f != nil && cond.Match(uint64(w.p.Time.Sub(w.f.First)/time.Second))
+		return w.flow != nil && cond.Match(uint64(w.pkt.Time.Sub(w.flow.First)/time.Second))
 	})
 	return nil
 }
@@ -96,18 +110,18 @@ func optFlowCount(get func(*flow.Flow) uint64) func(*builder, rule.Option) error
 		if err != nil {
 			return err
 		}
-		b.flowSeen = true
-		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.f != nil && cond.Match(get(w.f)) })
+		b.needsPerPacketCheck = true
+		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.flow != nil && cond.Match(get(w.flow)) })
 		return nil
 	}
 }
 
-// optFlowSides reads flow.pkts:toserver,>3 and its like.
+// optFlowSides reads keywords such as flow.pkts:toserver,>3.
 func optFlowSides(get func(*flow.Counters) uint64) func(*builder, rule.Option) error {
 	return func(b *builder, o rule.Option) error {
 		side, text, ok := strings.Cut(o.Value, ",")
 		if !ok {
-			return atOffset(0, "want toserver|toclient|both|either,number")
+			return errorAt(0, "want toserver|toclient|both|either,number")
 		}
 		cond, err := number.Parse(text, 1<<62)
 		if err != nil {
@@ -117,14 +131,15 @@ func optFlowSides(get func(*flow.Counters) uint64) func(*builder, rule.Option) e
 		switch side {
 		case "toserver", "toclient", "both", "either":
 		default:
-			return atOffset(0, "%q is not toserver, toclient, both or either", side)
+			return errorAt(0, "%q is not toserver, toclient, both or either", side)
 		}
-		b.flowSeen = true
+		b.needsPerPacketCheck = true
 		b.out.checks = append(b.out.checks, func(w *Worker) bool {
-			if w.f == nil {
+			if w.flow == nil {
 				return false
 			}
-			up, down := cond.Match(get(&w.f.Count[0])), cond.Match(get(&w.f.Count[1]))
+			up := cond.Match(get(&w.flow.Count[0]))
+			down := cond.Match(get(&w.flow.Count[1]))
 			switch side {
 			case "toserver":
 				return up
@@ -142,7 +157,7 @@ func optFlowSides(get func(*flow.Counters) uint64) func(*builder, rule.Option) e
 // optTCPSession reads tcp.session:phase[,phase…]. A session that closes is still established, as for flow:established.
 func optTCPSession(b *builder, o rule.Option) error {
 	var setup, established, closing bool
-	for _, word := range split(o.Value) {
+	for _, word := range splitCommas(o.Value) {
 		switch word {
 		case "setup":
 			setup = true
@@ -151,23 +166,25 @@ func optTCPSession(b *builder, o rule.Option) error {
 		case "closing":
 			closing = true
 		default:
-			return atOffset(strings.Index(o.Value, word), "%q is not setup, established or closing", word)
+			return errorAt(strings.Index(o.Value, word), "%q is not setup, established or closing", word)
 		}
 	}
 	if b.out.protos&protoTCP == 0 {
-		return atOffset(0, "the rule's protocol is not carried by TCP")
+		return errorAt(0, "the rule's protocol is not carried by TCP")
 	}
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
-		if w.f == nil || w.f.TCP == nil || w.p.Kind != packet.KindTCP {
+		if w.flow == nil || w.flow.TCP == nil || w.pkt.Kind != packet.KindTCP {
 			return false
 		}
-		state, up := w.f.TCP.State, w.f.Established()
-		return setup && !up || established && up || closing && state > stream.StateEstablished && state != stream.StateClosed
+		state, up := w.flow.TCP.State, w.flow.Established()
+		return setup && !up || established && up ||
+			closing && state > stream.StateEstablished && state != stream.StateClosed
 	})
 	return nil
 }
 
-// namedApps gives the flows that a name in app-layer-protocol stands for: unless exact, also those of the protocols that carry it.
+// namedApps returns the flow protocols that a name in app-layer-protocol covers. Unless exact is set, these include the
+// protocols that carry it.
 func (b *builder) namedApps(name string, exact bool) (appSet, error) {
 	app, ok := parseApp(name)
 	switch {
@@ -176,25 +193,25 @@ func (b *builder) namedApps(name string, exact bool) (appSet, error) {
 	case name == "unknown":
 		return appBit(flow.AppUnknown), nil
 	case !ok:
-		return 0, atOffset(0, "protocol %q is not known", name)
+		return 0, errorAt(0, "protocol %q is not known", name)
 	case !b.c.recognised.has(app):
-		return 0, atOffset(0, "protocol %q is not recognised in this build", name)
+		return 0, errorAt(0, "protocol %q is not recognised in this build", name)
 	case exact || name == "http1":
 		return appBit(app), nil
 	}
-	_, flows := nameApps(app)
+	_, flows := appsForName(app)
 	return flows, nil
 }
 
 // optAppProto reads app-layer-protocol:[!]name[|name…][,mode][,exact].
 func optAppProto(b *builder, o rule.Option) error {
-	words := split(o.Value)
+	words := splitCommas(o.Value)
 	get, exact := appModes["direction"], false
 	for _, word := range words[1:] {
 		if word == "exact" {
 			exact = true
 		} else if get = appModes[word]; get == nil {
-			return atOffset(len(words[0])+1, "mode %q is not known", word)
+			return errorAt(len(words[0])+1, "mode %q is not known", word)
 		}
 	}
 	names, negated := strings.CutPrefix(words[0], "!")
@@ -207,36 +224,48 @@ func optAppProto(b *builder, o rule.Option) error {
 		want |= apps
 	}
 	if negated && want.has(flow.AppUnknown) {
-		return atOffset(0, "unknown cannot be negated: name what the protocol should not be")
+		return errorAt(0, "unknown cannot be negated: name what the protocol should not be")
 	}
-	b.flowSeen, b.appProto = true, true
+	b.needsPerPacketCheck = true
+	b.hasAppProto = true
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
-		if w.f == nil {
+		if w.flow == nil {
 			return false
 		}
 		one, other := get(w)
 		if negated && one == flow.AppUnknown && other == flow.AppUnknown {
-			return false // what has not been told yet is not another protocol either
+			return false // an undetected protocol does not count as a different one
 		}
 		return (want.has(one) || want.has(other)) != negated
 	})
 	return nil
 }
 
-// has tells whether a set contains a protocol.
+// has reports whether the set contains a protocol.
 func (s appSet) has(app flow.App) bool { return s&appBit(app) != 0 }
 
-// appModes are the places where app-layer-protocol may look for a flow's protocol: one, or either of two. Never written.
+// appModes maps each mode of app-layer-protocol to the flow's protocols that it checks: one, or either of two. It is
+// read-only.
 var appModes = map[string]func(w *Worker) (one, other flow.App){
-	"final":     func(w *Worker) (flow.App, flow.App) { return w.f.App, cmp.Or(w.f.App, w.f.AppDir[w.dir]) },
-	"original":  func(w *Worker) (flow.App, flow.App) { return w.f.AppBefore, w.f.AppBefore },
-	"to_server": func(w *Worker) (flow.App, flow.App) { return w.f.AppDir[flow.ToServer], w.f.AppDir[flow.ToServer] },
-	"to_client": func(w *Worker) (flow.App, flow.App) { return w.f.AppDir[flow.ToClient], w.f.AppDir[flow.ToClient] },
-	"toserver":  func(w *Worker) (flow.App, flow.App) { return w.f.AppDir[flow.ToServer], w.f.AppDir[flow.ToServer] },
-	"toclient":  func(w *Worker) (flow.App, flow.App) { return w.f.AppDir[flow.ToClient], w.f.AppDir[flow.ToClient] },
-	"direction": func(w *Worker) (flow.App, flow.App) { return w.f.AppDir[w.dir], w.f.AppDir[w.dir] },
-	"either":    func(w *Worker) (flow.App, flow.App) { return w.f.AppDir[flow.ToServer], w.f.AppDir[flow.ToClient] },
+	"final":    func(w *Worker) (flow.App, flow.App) { return w.flow.App, cmp.Or(w.flow.App, w.flow.AppDir[w.dir]) },
+	"original": func(w *Worker) (flow.App, flow.App) { return w.flow.AppBefore, w.flow.AppBefore },
+	"to_server": func(w *Worker) (flow.App, flow.App) {
+		return w.flow.AppDir[flow.ToServer], w.flow.AppDir[flow.ToServer]
+	},
+	"to_client": func(w *Worker) (flow.App, flow.App) {
+		return w.flow.AppDir[flow.ToClient], w.flow.AppDir[flow.ToClient]
+	},
+	"toserver": func(w *Worker) (flow.App, flow.App) {
+		return w.flow.AppDir[flow.ToServer], w.flow.AppDir[flow.ToServer]
+	},
+	"toclient": func(w *Worker) (flow.App, flow.App) {
+		return w.flow.AppDir[flow.ToClient], w.flow.AppDir[flow.ToClient]
+	},
+	"direction": func(w *Worker) (flow.App, flow.App) { return w.flow.AppDir[w.dir], w.flow.AppDir[w.dir] },
+	"either": func(w *Worker) (flow.App, flow.App) {
+		return w.flow.AppDir[flow.ToServer], w.flow.AppDir[flow.ToClient]
+	},
 }
 
-// establishedNow tells whether flow:established holds for the packet being judged.
-func (w *Worker) establishedNow() bool { return w.f != nil && w.f.Established() }
+// isEstablished reports whether flow:established holds for the current packet.
+func (w *Worker) isEstablished() bool { return w.flow != nil && w.flow.Established() }

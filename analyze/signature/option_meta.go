@@ -10,30 +10,33 @@ import (
 	"fengsui/analyze/signature/rule"
 )
 
+// metaKeywords returns the keywords that describe a rule. addressOK marks those that still let a rule be evaluated only
+// once per flow and direction.
 func metaKeywords() map[string]keyword {
 	return map[string]keyword{
-		"msg":          {value: valueNeeded, parse: optMsg, addressOK: true},
-		"sid":          {value: valueNeeded, parse: optNumber(func(s *sig) *uint32 { return &s.SID }), addressOK: true},
-		"gid":          {value: valueNeeded, parse: optNumber(func(s *sig) *uint32 { return &s.GID }), addressOK: true},
-		"rev":          {value: valueNeeded, parse: optNumber(func(s *sig) *uint32 { return &s.Rev }), addressOK: true},
-		"classtype":    {value: valueNeeded, parse: optClass, addressOK: true},
-		"priority":     {value: valueNeeded, parse: optPriority, addressOK: true},
-		"reference":    {value: valueNeeded, parse: optReference, addressOK: true},
-		"metadata":     {value: valueNeeded, parse: optMetadata, addressOK: true},
-		"target":       {value: valueNeeded, parse: optTarget, addressOK: true},
-		"noalert":      {value: valueNone, parse: optNoAlert, addressOK: true},
-		"alert":        {value: valueNone, parse: optAlert, addressOK: true},
-		"requires":     {value: valueNeeded, parse: optRequires, addressOK: true},
-		"prefilter":    {value: valueNone, parse: ignore, addressOK: true}, // a hint on speed: ours are chosen without it
+		"msg":       {value: valueNeeded, parse: optMsg, addressOK: true},
+		"sid":       {value: valueNeeded, parse: optNumber(func(s *sig) *uint32 { return &s.SID }), addressOK: true},
+		"gid":       {value: valueNeeded, parse: optNumber(func(s *sig) *uint32 { return &s.GID }), addressOK: true},
+		"rev":       {value: valueNeeded, parse: optNumber(func(s *sig) *uint32 { return &s.Rev }), addressOK: true},
+		"classtype": {value: valueNeeded, parse: optClass, addressOK: true},
+		"priority":  {value: valueNeeded, parse: optPriority, addressOK: true},
+		"reference": {value: valueNeeded, parse: optReference, addressOK: true},
+		"metadata":  {value: valueNeeded, parse: optMetadata, addressOK: true},
+		"target":    {value: valueNeeded, parse: optTarget, addressOK: true},
+		"noalert":   {value: valueNone, parse: optNoAlert, addressOK: true},
+		"alert":     {value: valueNone, parse: optAlert, addressOK: true},
+		"requires":  {value: valueNeeded, parse: optRequires, addressOK: true},
+		// a performance hint; this engine chooses prefilters itself
+		"prefilter":    {value: valueNone, parse: ignore, addressOK: true},
 		"config":       {value: valueNeeded, parse: optConfig},
-		"replace":      {value: valueNeeded, parse: ignore}, // for engines that pass packets on
+		"replace":      {value: valueNeeded, parse: ignore}, // for inline engines, which forward packets
 		"nfq_set_mark": {value: valueNeeded, parse: ignore}, // as above
 		"bypass":       {value: valueNone, parse: optBypass},
 		"tag":          {value: valueNeeded, parse: optTag, addressOK: true},
 	}
 }
 
-// ignore accepts a keyword that asks for nothing this engine does differently.
+// ignore accepts a keyword that has no effect in this engine.
 func ignore(*builder, rule.Option) error { return nil }
 
 func optMsg(b *builder, o rule.Option) error {
@@ -62,7 +65,8 @@ func optClass(b *builder, o rule.Option) error {
 	if !ok {
 		class = Class{Text: o.Value, Priority: 3}
 	}
-	b.out.Class, b.out.Category = name, class.Text
+	b.out.Class = name
+	b.out.Category = class.Text
 	if _, given := b.src.First("priority"); !given {
 		b.out.Priority = class.Priority
 	}
@@ -72,7 +76,7 @@ func optClass(b *builder, o rule.Option) error {
 func optPriority(b *builder, o rule.Option) error {
 	n, err := parseUint(rule.Unquote(o.Value), 255)
 	if err != nil || n == 0 {
-		return atOffset(0, "priority is not between 1 and 255")
+		return errorAt(0, "priority is not between 1 and 255")
 	}
 	b.out.Priority = int(n)
 	return nil
@@ -92,8 +96,8 @@ func optMetadata(b *builder, o rule.Option) error {
 	return nil
 }
 
-// Metadata gives what the rule says about itself by key. It is made anew each time: few rules ever alert, and a quarter of a million small strings and
-// maps would be looked at by every garbage collection.
+// Metadata returns the rule's metadata by key. It is parsed on each call: few rules ever alert, and keeping a quarter
+// of a million small strings and maps would slow every garbage collection.
 func (m *Meta) Metadata() map[string][]string {
 	var all map[string][]string
 	for item := range strings.SplitSeq(m.metadata, ",") {
@@ -111,7 +115,7 @@ func (m *Meta) Metadata() map[string][]string {
 
 func optTarget(b *builder, o rule.Option) error {
 	if o.Value != "src_ip" && o.Value != "dest_ip" {
-		return atOffset(0, "target is src_ip or dest_ip")
+		return errorAt(0, "target is src_ip or dest_ip")
 	}
 	b.out.Target = o.Value
 	return nil
@@ -122,49 +126,52 @@ func optNoAlert(b *builder, _ rule.Option) error {
 	return nil
 }
 
-// optAlert makes a pass rule say that it passed.
+// optAlert makes a pass rule also raise an alert.
 func optAlert(b *builder, _ rule.Option) error {
 	if b.out.NoAlert {
-		return atOffset(0, "alert and noalert exclude each other")
+		return errorAt(0, "alert and noalert exclude each other")
 	}
-	b.out.acceptsPass = true
+	b.out.alertsOnPass = true
 	return nil
 }
 
-// optConfig reads config:logging disable,type tx,scope tx: the transaction becomes no event. Other settings are not changed by rules.
+// optConfig reads config:logging disable,type tx,scope tx, which suppresses the transaction's event. Rules cannot
+// change other settings.
 func optConfig(b *builder, o rule.Option) error {
-	parts := split(o.Value)
-	if len(parts) != 3 || strings.Join(strings.Fields(parts[0]), " ") != "logging disable" || strings.Join(strings.Fields(parts[1]), " ") != "type tx" {
-		return atOffset(0, "only logging disable, type tx is changed by rules")
+	parts := splitCommas(o.Value)
+	if len(parts) != 3 || strings.Join(strings.Fields(parts[0]), " ") != "logging disable" ||
+		strings.Join(strings.Fields(parts[1]), " ") != "type tx" {
+		return errorAt(0, "only logging disable, type tx is changed by rules")
 	}
 	switch strings.Join(strings.Fields(parts[2]), " ") {
 	case "scope tx":
-		b.out.marks = append(b.out.marks, func(v *field.View) { v.Tx.Base().TakeLog() })
+		// TakeLog returns true only once, so calling it here keeps the event from being logged.
+		b.out.txEffects = append(b.out.txEffects, func(v *field.View) { v.Tx.Base().TakeLog() })
 	default:
-		return atOffset(0, "scope is not tx")
+		return errorAt(0, "scope is not tx")
 	}
 	return nil
 }
 
-// engineMajor is the Suricata release whose rules we read.
+// engineMajor and engineMinor are the Suricata release whose rules this engine reads.
 const engineMajor, engineMinor = 8, 0
 
-// errUnmet says that a rule is for another engine.
-var errUnmet = errors.New("the rule is for another engine")
+// errUnmetRequirement means that a rule is for another engine.
+var errUnmetRequirement = errors.New("the rule is for another engine")
 
-// elsewhere tells whether the rule asks for what is not here: another version, a feature, a keyword. Such a rule is in the set and never judged; it is no
-// fault that the rest of it may not be understood.
-func (b *builder) elsewhere() bool {
+// hasUnmetRequirement reports whether the rule requires another version, or a feature or keyword that this engine
+// lacks. Such a rule is loaded but never matches, and it is not an error if the rest of it cannot be parsed.
+func (b *builder) hasUnmetRequirement() bool {
 	for _, o := range b.src.Options {
-		if o.Name == "requires" && errors.Is(optRequires(b, o), errUnmet) {
+		if o.Name == "requires" && errors.Is(optRequires(b, o), errUnmetRequirement) {
 			return true
 		}
 	}
 	return false
 }
 
-// silent reads what the rule says about itself, and no more.
-func (b *builder) silent() (*sig, *Refusal) {
+// buildPlaceholder compiles only the rule's ids and message, into a rule that never matches.
+func (b *builder) buildPlaceholder() (*sig, *Refusal) {
 	for _, o := range b.src.Options {
 		switch o.Name {
 		case "sid", "gid", "rev", "msg":
@@ -174,42 +181,44 @@ func (b *builder) silent() (*sig, *Refusal) {
 		}
 	}
 	s := b.out
-	s.Action, s.phase, s.protos = Alert, phasePacket, protoTCP
+	s.Action = Alert
+	s.phase = phasePacket
+	s.protos = protoTCP
 	s.src, s.dst, s.srcPort, s.dstPort = address.Any(), address.Any(), address.AnyPort(), address.AnyPort()
-	b.never()
+	b.neverMatch()
 	return s, nil
 }
 
-// optRequires reads what a rule asks of the engine; errUnmet when it is not here.
+// optRequires checks a rule's requirements on the engine, and returns errUnmetRequirement if one is not met.
 func optRequires(b *builder, o rule.Option) error {
 	for _, clause := range strings.Split(o.Value, ",") {
 		words := strings.Fields(clause)
 		if len(words) < 2 {
-			return atOffset(0, "%q is no requirement", strings.TrimSpace(clause))
+			return errorAt(0, "%q is no requirement", strings.TrimSpace(clause))
 		}
 		switch words[0] {
 		case "feature":
 			switch words[1] {
 			case "ja3", "ja4", "output::file-store":
 			default:
-				return errUnmet
+				return errUnmetRequirement
 			}
 		case "keyword":
-			if b.c.keywords[words[1]].parse == nil && !fields.known(words[1]) {
-				return errUnmet
+			if b.c.keywords[words[1]].parse == nil && !fieldCatalog.hasKeyword(words[1]) {
+				return errUnmetRequirement
 			}
 		case "version":
 			if !versionOK(strings.TrimSpace(strings.TrimPrefix(strings.TrimSpace(clause), "version"))) {
-				return errUnmet
+				return errUnmetRequirement
 			}
 		default:
-			return errUnmet // as new as the engine it is for
+			return errUnmetRequirement // an unknown requirement is for a newer engine
 		}
 	}
 	return nil
 }
 
-// versionOK judges ">= 8", ">= 7.0.3 < 8" and "< 8 | >= 9".
+// versionOK evaluates version constraints such as ">= 8", ">= 7.0.3 < 8" and "< 8 | >= 9".
 func versionOK(text string) bool {
 	for _, alternative := range strings.Split(text, "|") {
 		ok := true
@@ -239,8 +248,9 @@ func versionOK(text string) bool {
 	return false
 }
 
-// compareVersion says whether our version is above (1), at (0) or below (-1) text.
+// compareVersion returns 1, 0 or -1 if the engine's version is above, equal to or below text.
 func compareVersion(text string) int {
+	// The last element is the patch release.
 	ours := []int{engineMajor, engineMinor, 8}
 	for i, word := range strings.Split(text, ".") {
 		n, err := strconv.Atoi(word)

@@ -12,39 +12,105 @@ import (
 
 func packetKeywords() map[string]keyword {
 	return map[string]keyword{
-		"dsize":      {value: valueNeeded, parse: optDsize},
-		"ttl":        {value: valueNeeded, parse: onPacket(255, hasIP, func(p *packet.Packet) uint64 { return uint64(p.TTL) })},
-		"tos":        {value: valueNeeded, parse: onPacket(255, isV4, func(p *packet.Packet) uint64 { return uint64(p.TOS) })},
-		"id":         {value: valueNeeded, parse: onPacket(65535, isV4, func(p *packet.Packet) uint64 { return uint64(p.IPID) })},
-		"itype":      {value: valueNeeded, parse: onPacket(255, isICMP, func(p *packet.Packet) uint64 { return uint64(p.ICMP.Type) })},
-		"icode":      {value: valueNeeded, parse: onPacket(255, isICMP, func(p *packet.Packet) uint64 { return uint64(p.ICMP.Code) })},
-		"icmp_id":    {value: valueNeeded, parse: onPacket(65535, hasICMPID, func(p *packet.Packet) uint64 { return uint64(p.ICMP.ID) })},
-		"icmp_seq":   {value: valueNeeded, parse: onPacket(65535, hasICMPID, func(p *packet.Packet) uint64 { return uint64(p.ICMP.Seq) })},
-		"seq":        {value: valueNeeded, parse: onPacket(1<<32-1, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Seq) })},
-		"tcp.seq":    {value: valueNeeded, parse: onPacket(1<<32-1, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Seq) })},
-		"ack":        {value: valueNeeded, parse: onPacket(1<<32-1, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Ack) })},
-		"tcp.ack":    {value: valueNeeded, parse: onPacket(1<<32-1, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Ack) })},
-		"window":     {value: valueNeeded, parse: onPacket(65535, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Window) })},
-		"tcp.window": {value: valueNeeded, parse: onPacket(65535, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Window) })},
-		"tcp.urp":    {value: valueNeeded, parse: onPacket(65535, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Urgent) })},
-		"tcp.mss":    {value: valueNeeded, parse: onPacket(65535, hasMSS, func(p *packet.Packet) uint64 { return uint64(p.TCP.Options.MSS) })},
-		"tcp.wscale": {value: valueNeeded, parse: onPacket(255, hasWScale, func(p *packet.Packet) uint64 { return uint64(p.TCP.Options.WScale) })},
-		"igmp.type":  {value: valueNeeded, parse: onPacket(255, isIGMP, func(p *packet.Packet) uint64 { return uint64(p.IPPayload[0]) })},
-		"icmpv6.mtu": {value: valueNeeded, parse: onPacket(1<<32-1, isTooBig, func(p *packet.Packet) uint64 { return uint64(p.ICMP.Rest) })},
-		"flags":      {value: valueNeeded, parse: optFlags},
-		"tcp.flags":  {value: valueNeeded, parse: optFlags},
-		"fragbits":   {value: valueNeeded, parse: optFragBits},
-		"fragoffset": {value: valueNeeded, parse: onPacket(8191, hasFragOff, func(p *packet.Packet) uint64 { return uint64(p.FragOff / 8) })},
-		"ip_proto":   {value: valueNeeded, parse: optIPProto, addressOK: true},
-		"l3_proto":   {value: valueNeeded, parse: optL3Proto, addressOK: true},
-		"rpc":        {value: valueNeeded, parse: optRPC},
-		"sameip":     {value: valueNone, parse: optSameIP},
-		"geoip":      {value: valueNeeded, parse: optGeoIP, addressOK: true},
-		"ipopts":     {value: valueNeeded, parse: optIPOpts},
-		"vlan.id":    {value: valueNeeded, parse: optVLAN},
-		"vlan.layers": {value: valueNeeded, parse: onPacket(3, func(*packet.Packet) bool { return true }, func(p *packet.Packet) uint64 {
-			return uint64(p.VLANs)
-		})},
+		"dsize": {value: valueNeeded, parse: optDsize},
+		"ttl": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(255, hasIP, func(p *packet.Packet) uint64 { return uint64(p.TTL) }),
+		},
+		"tos": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(255, isV4, func(p *packet.Packet) uint64 { return uint64(p.TOS) }),
+		},
+		"id": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(65535, isV4, func(p *packet.Packet) uint64 { return uint64(p.IPID) }),
+		},
+		"itype": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(255, isICMP, func(p *packet.Packet) uint64 { return uint64(p.ICMP.Type) }),
+		},
+		"icode": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(255, isICMP, func(p *packet.Packet) uint64 { return uint64(p.ICMP.Code) }),
+		},
+		"icmp_id": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(65535, hasICMPID, func(p *packet.Packet) uint64 { return uint64(p.ICMP.ID) }),
+		},
+		"icmp_seq": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(65535, hasICMPID, func(p *packet.Packet) uint64 { return uint64(p.ICMP.Seq) }),
+		},
+		"seq": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(1<<32-1, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Seq) }),
+		},
+		"tcp.seq": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(1<<32-1, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Seq) }),
+		},
+		"ack": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(1<<32-1, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Ack) }),
+		},
+		"tcp.ack": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(1<<32-1, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Ack) }),
+		},
+		"window": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(65535, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Window) }),
+		},
+		"tcp.window": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(65535, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Window) }),
+		},
+		"tcp.urp": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(65535, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Urgent) }),
+		},
+		"tcp.mss": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(65535, hasMSS, func(p *packet.Packet) uint64 {
+				return uint64(p.TCP.Options.MSS)
+			}),
+		},
+		"tcp.wscale": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(255, hasWScale, func(p *packet.Packet) uint64 {
+				return uint64(p.TCP.Options.WScale)
+			}),
+		},
+		"igmp.type": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(255, isIGMP, func(p *packet.Packet) uint64 { return uint64(p.IPPayload[0]) }),
+		},
+		"icmpv6.mtu": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(1<<32-1, isTooBig, func(p *packet.Packet) uint64 { return uint64(p.ICMP.Rest) }),
+		},
+		"flags":     {value: valueNeeded, parse: optFlags},
+		"tcp.flags": {value: valueNeeded, parse: optFlags},
+		"fragbits":  {value: valueNeeded, parse: optFragBits},
+		"fragoffset": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(8191, hasFragOff, func(p *packet.Packet) uint64 {
+				return uint64(p.FragOff / 8)
+			}),
+		},
+		"ip_proto": {value: valueNeeded, parse: optIPProto, addressOK: true},
+		"l3_proto": {value: valueNeeded, parse: optL3Proto, addressOK: true},
+		"rpc":      {value: valueNeeded, parse: optRPC},
+		"sameip":   {value: valueNone, parse: optSameIP},
+		"geoip":    {value: valueNeeded, parse: optGeoIP, addressOK: true},
+		"ipopts":   {value: valueNeeded, parse: optIPOpts},
+		"vlan.id":  {value: valueNeeded, parse: optVLAN},
+		"vlan.layers": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(3, func(*packet.Packet) bool { return true }, func(p *packet.Packet) uint64 {
+				return uint64(p.VLANs)
+			}),
+		},
 	}
 }
 
@@ -60,18 +126,21 @@ func hasMSS(p *packet.Packet) bool    { return p.Kind == packet.KindTCP && p.TCP
 func hasWScale(p *packet.Packet) bool { return p.Kind == packet.KindTCP && p.TCP.Options.HasWScale }
 func isTooBig(p *packet.Packet) bool  { return p.Kind == packet.KindICMPv6 && p.ICMP.Type == 2 }
 
-// addPacketCheck adds a condition on the packet itself, which the made-up packet at a flow's end never meets.
+// addPacketCheck adds a condition on the packet itself. The pseudo packet at a flow's end never meets it.
 func (b *builder) addPacketCheck(test func(p *packet.Packet) bool) {
-	b.out.realPacket, b.out.wantsPacket = true, true
-	b.flowSeen = true // never once per flow
-	b.out.checks = append(b.out.checks, func(w *Worker) bool { return test(w.p) })
+	b.out.realPacket = true
+	b.out.wantsPacket = true
+	b.needsPerPacketCheck = true
+	b.out.checks = append(b.out.checks, func(w *Worker) bool { return test(w.pkt) })
 }
 
-// onPacket makes a keyword out of a number of the packet.
-func onPacket(limit uint64, has func(*packet.Packet) bool, get func(*packet.Packet) uint64) func(*builder, rule.Option) error {
+// packetNumberKeyword returns the parser of a keyword that tests a numeric field of the packet.
+func packetNumberKeyword(
+	limit uint64, has func(*packet.Packet) bool, get func(*packet.Packet) uint64,
+) func(*builder, rule.Option) error {
 	return func(b *builder, o rule.Option) error {
 		text := rule.Unquote(o.Value)
-		if sign, hex, ok := strings.Cut(text, "x"); ok && (sign == "" || sign == "!") { // as tos may be written
+		if sign, hex, ok := strings.Cut(text, "x"); ok && (sign == "" || sign == "!") { // tos allows the form xNN
 			text = sign + "0x" + hex
 		}
 		cond, err := number.Parse(text, limit)
@@ -89,22 +158,32 @@ func optDsize(b *builder, o rule.Option) error {
 		return err
 	}
 	b.addPacketCheck(func(p *packet.Packet) bool { return p.IPVersion != 0 && cond.Match(uint64(len(p.Payload))) })
-	if most, ok := cond.Max(); ok {
-		b.out.dsizeMax = int(most)
+	if maxSize, ok := cond.Max(); ok {
+		b.out.dsizeMax = int(maxSize)
 	}
-	if cond.Unlike() || !cond.Match(0) { // asks for bytes, so for some that may be looked at
+	if cond.IsNotEqual() || !cond.Match(0) { // the rule needs bytes, so they must be inspectable
 		b.out.checks = append(b.out.checks, func(w *Worker) bool { return len(w.payload()) > 0 })
 	}
 	return nil
 }
 
-// flagLetters are TCP flags as rules write them. Never written.
+// flagLetters are the TCP flags as rules write them. It is read-only.
 var flagLetters = map[rune]uint8{
-	'F': packet.FIN, 'S': packet.SYN, 'R': packet.RST, 'P': packet.PSH, 'A': packet.ACK, 'U': packet.URG, 'E': packet.ECE, 'C': packet.CWR,
-	'1': packet.CWR, '2': packet.ECE, '0': 0,
+	'F': packet.FIN,
+	'S': packet.SYN,
+	'R': packet.RST,
+	'P': packet.PSH,
+	'A': packet.ACK,
+	'U': packet.URG,
+	'E': packet.ECE,
+	'C': packet.CWR,
+	'1': packet.CWR,
+	'2': packet.ECE,
+	'0': 0,
 }
 
-// optFlags reads flags:[!|*|+]letters[,ignored].
+// optFlags reads flags:[!|*|+]letters[,ignored]. With ! not all the flags may be set, with * any must be, and with +
+// all must be. Without a modifier, exactly these flags must be set.
 func optFlags(b *builder, o rule.Option) error {
 	text, ignored, _ := strings.Cut(rule.Unquote(o.Value), ",")
 	mode := byte('=')
@@ -116,19 +195,19 @@ func optFlags(b *builder, o rule.Option) error {
 		}
 		bit, ok := flagLetters[toUpperRune(c)]
 		if !ok {
-			return atOffset(i, "%q is no TCP flag", c)
+			return errorAt(i, "%q is no TCP flag", c)
 		}
 		want |= bit
 	}
 	for i, c := range strings.TrimSpace(ignored) {
 		bit, ok := flagLetters[toUpperRune(c)]
 		if !ok {
-			return atOffset(len(text)+1+i, "%q is no TCP flag", c)
+			return errorAt(len(text)+1+i, "%q is no TCP flag", c)
 		}
 		skip |= bit
 	}
 	b.addPacketCheck(func(p *packet.Packet) bool {
-		if p.Kind != packet.KindTCP || !flagGroups(p.TCP.Flags, want) {
+		if p.Kind != packet.KindTCP || !passesFlagGroups(p.TCP.Flags, want) {
 			return false
 		}
 		have := p.TCP.Flags &^ skip
@@ -145,9 +224,10 @@ func optFlags(b *builder, o rule.Option) error {
 	return nil
 }
 
-// flagGroups tells whether a packet is among those that a rule on these flags is tried on, as in Suricata: one that names SYN, FIN or RST, even to exclude it,
-// never looks at packets with none of the three; nor one that names URG, ECE or CWR at packets with none of those.
-func flagGroups(have, want uint8) bool {
+// passesFlagGroups reports whether a rule on the flags want is tried on a packet at all. As in Suricata, a rule that
+// names SYN, FIN or RST, even to exclude it, skips packets with none of the three. The same applies to URG, ECE and
+// CWR.
+func passesFlagGroups(have, want uint8) bool {
 	for _, group := range [...]uint8{packet.SYN | packet.FIN | packet.RST, packet.URG | packet.ECE | packet.CWR} {
 		if want&group != 0 && have&group == 0 {
 			return false
@@ -163,14 +243,15 @@ func toUpperRune(c rune) rune {
 	return c
 }
 
-// optFragBits reads fragbits:[!|*|+]MDR.
+// optFragBits reads fragbits:[!|*|+]MDR. The letters stand for more fragments, don't fragment and reserved, and are
+// held as the bits 1, 2 and 4.
 func optFragBits(b *builder, o rule.Option) error {
 	mode := byte('=')
 	var want uint8
 	for i, c := range o.Value {
 		switch toUpperRune(c) {
 		case '!', '*', '+':
-			if want == 0 { // behind the letters it says nothing
+			if want == 0 { // a modifier after the letters is ignored
 				mode = byte(c)
 			}
 		case 'M':
@@ -181,7 +262,7 @@ func optFragBits(b *builder, o rule.Option) error {
 			want |= 4
 		case ' ':
 		default:
-			return atOffset(i, "%q is no fragment bit", c)
+			return errorAt(i, "%q is no fragment bit", c)
 		}
 	}
 	b.addPacketCheck(func(p *packet.Packet) bool {
@@ -204,7 +285,7 @@ func optFragBits(b *builder, o rule.Option) error {
 		case '*':
 			return have&want != 0
 		case '+':
-			return have&want == want && have != want // and others
+			return have&want == want && have != want // at least one other bit must be set
 		}
 		return have == want
 	})
@@ -227,9 +308,9 @@ func optIPProto(b *builder, o rule.Option) error {
 		n = uint8(value)
 	}
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
-		have := uint8(w.p.Proto)
+		have := uint8(w.pkt.Proto)
 		switch {
-		case w.p.IPVersion == 0:
+		case w.pkt.IPVersion == 0:
 			return false
 		case op == '!':
 			return have != n
@@ -244,7 +325,7 @@ func optIPProto(b *builder, o rule.Option) error {
 }
 
 func optSameIP(b *builder, _ rule.Option) error {
-	b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.p.IPVersion != 0 && w.p.Src == w.p.Dst })
+	b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.pkt.IPVersion != 0 && w.pkt.Src == w.pkt.Dst })
 	return nil
 }
 
@@ -255,20 +336,22 @@ func isIGMP(p *packet.Packet) bool {
 	return uint8(p.Proto) == protoIGMP && p.IPVersion == 4 && len(p.IPPayload) > 0
 }
 
-// optGeoIP reads geoip:src|dst|any|both,[!]country[,country…]; without a side it is any. A ! before any country negates the list.
+// optGeoIP reads geoip:src|dst|any|both,[!]country[,country…]; without a side it is any. A ! before any country negates
+// the list.
 func optGeoIP(b *builder, o rule.Option) error {
 	locate := b.c.opt.GeoIP
 	if locate == nil {
-		return atOffset(0, "no location data are loaded")
+		return errorAt(0, "no location data are loaded")
 	}
-	parts := split(rule.Unquote(o.Value))
+	parts := splitCommas(rule.Unquote(o.Value))
 	side := "any"
 	switch strings.ToLower(parts[0]) {
 	case "src", "dst", "dest", "any", "both":
-		side, parts = strings.ToLower(parts[0]), parts[1:]
+		side = strings.ToLower(parts[0])
+		parts = parts[1:]
 	}
 	if len(parts) == 0 {
-		return atOffset(0, "want geoip:src|dst|any|both,country[,country…]")
+		return errorAt(0, "want geoip:src|dst|any|both,country[,country…]")
 	}
 	negated := false
 	countries := map[string]bool{}
@@ -277,7 +360,7 @@ func optGeoIP(b *builder, o rule.Option) error {
 			negated, word = true, rest
 		}
 		if len(word) != 2 {
-			return atOffset(0, "%q is no country of two letters", word)
+			return errorAt(0, "%q is no country of two letters", word)
 		}
 		countries[strings.ToUpper(word)] = true
 	}
@@ -286,32 +369,43 @@ func optGeoIP(b *builder, o rule.Option) error {
 		return country != "" && countries[country] != negated
 	}
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
-		if w.p.IPVersion == 0 {
+		if w.pkt.IPVersion == 0 {
 			return false
 		}
 		switch side {
 		case "src":
-			return in(w.p.Src)
+			return in(w.pkt.Src)
 		case "dst", "dest":
-			return in(w.p.Dst)
+			return in(w.pkt.Dst)
 		case "both":
-			return in(w.p.Src) && in(w.p.Dst)
+			return in(w.pkt.Src) && in(w.pkt.Dst)
 		}
-		return in(w.p.Src) || in(w.p.Dst)
+		return in(w.pkt.Src) || in(w.pkt.Dst)
 	})
 	return nil
 }
 
-// ipOptions are the names of IPv4 options with their type octets. Never written.
+// ipOptions maps the names of IPv4 options to their type octets. It is read-only.
 var ipOptions = map[string]uint8{
-	"rr": 7, "lsrr": 131, "eol": 0, "nop": 1, "ts": 68, "sec": 130, "ssrr": 137, "satid": 136, "esec": 133, "cipso": 134, "qs": 25, "rtralt": 148,
+	"rr":     7,
+	"lsrr":   131,
+	"eol":    0,
+	"nop":    1,
+	"ts":     68,
+	"sec":    130,
+	"ssrr":   137,
+	"satid":  136,
+	"esec":   133,
+	"cipso":  134,
+	"qs":     25,
+	"rtralt": 148,
 }
 
 func optIPOpts(b *builder, o rule.Option) error {
 	name := strings.ToLower(strings.TrimSpace(o.Value))
 	want, ok := ipOptions[name]
 	if !ok && name != "any" {
-		return atOffset(0, "IP option %q is not known", name)
+		return errorAt(0, "IP option %q is not known", name)
 	}
 	b.addPacketCheck(func(p *packet.Packet) bool {
 		if name == "any" {
@@ -322,13 +416,14 @@ func optIPOpts(b *builder, o rule.Option) error {
 	return nil
 }
 
-// hasIPOption walks IPv4 options.
+// hasIPOption reports whether the IPv4 options include the type want.
 func hasIPOption(options []byte, want uint8) bool {
 	for len(options) > 0 {
 		if options[0] == want {
 			return true
 		}
 		switch {
+		// Type 0 ends the list, and type 1 is one byte of padding. Every other option has a length byte.
 		case options[0] == 0:
 			return false
 		case options[0] == 1:
@@ -361,11 +456,12 @@ func optVLAN(b *builder, o rule.Option) error {
 	case "-1", "-2", "-3":
 		index = -int(layer[1] - '0')
 	default:
-		return atOffset(len(text)+1, "layer %q is not 0 to 2, -1 to -3, any or all", layer)
+		return errorAt(len(text)+1, "layer %q is not 0 to 2, -1 to -3, any or all", layer)
 	}
 	b.addPacketCheck(func(p *packet.Packet) bool {
 		if layer == "any" || layer == "all" {
 			for _, id := range p.VLAN[:p.VLANs] {
+				// The first match decides "any", and the first mismatch decides "all".
 				if cond.Match(uint64(id)) != (layer == "all") {
 					return layer == "any"
 				}
@@ -390,23 +486,24 @@ func optL3Proto(b *builder, o rule.Option) error {
 	case "ipv6", "ip6":
 		version = 6
 	default:
-		return atOffset(0, "%q is not ipv4 or ipv6", o.Value)
+		return errorAt(0, "%q is not ipv4 or ipv6", o.Value)
 	}
-	b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.p.IPVersion == version })
+	b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.pkt.IPVersion == version })
 	return nil
 }
 
-// rpcCallMin is a call of ONC RPC (RFC 5531) up to its procedure.
+// rpcCallMin is the size of an ONC RPC call (RFC 5531) up to and including its procedure number.
 const rpcCallMin = 24
 
-// optRPC reads rpc:program,version,procedure, the last two a number or *: a call of ONC RPC begins the packet.
+// optRPC reads rpc:program,version,procedure, where the last two are a number or *. It matches a packet that begins
+// with an ONC RPC call.
 func optRPC(b *builder, o rule.Option) error {
-	parts := split(o.Value)
+	parts := splitCommas(o.Value)
 	if len(parts) > 3 {
-		return atOffset(0, "want rpc:program[,version[,procedure]]")
+		return errorAt(0, "want rpc:program[,version[,procedure]]")
 	}
 	var want [3]uint64
-	var asked [3]bool
+	var specified [3]bool
 	for i, word := range parts {
 		if word == "*" && i > 0 {
 			continue
@@ -415,18 +512,20 @@ func optRPC(b *builder, o rule.Option) error {
 		if err != nil {
 			return err
 		}
-		want[i], asked[i] = n, true
+		want[i] = n
+		specified[i] = true
 	}
 	b.addPacketCheck(func(p *packet.Packet) bool {
 		data := p.Payload
 		if p.Kind == packet.KindTCP && len(data) > 4 {
 			data = data[4:] // the length of the fragment
 		}
+		// The message type must be 0 (call) and the RPC version 2. Program, version and procedure follow.
 		if len(data) < rpcCallMin || binary.BigEndian.Uint32(data[4:]) != 0 || binary.BigEndian.Uint32(data[8:]) != 2 {
 			return false
 		}
 		for i := range want {
-			if asked[i] && uint64(binary.BigEndian.Uint32(data[12+4*i:])) != want[i] {
+			if specified[i] && uint64(binary.BigEndian.Uint32(data[12+4*i:])) != want[i] {
 				return false
 			}
 		}

@@ -21,31 +21,33 @@ func txKeywords() map[string]keyword {
 	}
 }
 
-// fieldKeyword compiles a numeric or other condition of the tables of package field; done is false when it is none.
+// fieldKeyword compiles a numeric or other condition from the tables of package field. done is false if the option is
+// not one of them.
 func (b *builder) fieldKeyword(o rule.Option) (done bool, err error) {
 	c := txCheck{name: o.Name}
-	if by := fields.numbers[o.Name]; by != nil {
-		err = b.numberTests(&c, by, o)
-	} else if by := fields.tests[o.Name]; by != nil {
-		err = b.otherTests(&c, by, o)
+	if byApp := fieldCatalog.numbers[o.Name]; byApp != nil {
+		err = b.numberTests(&c, byApp, o)
+	} else if byApp := fieldCatalog.tests[o.Name]; byApp != nil {
+		err = b.otherTests(&c, byApp, o)
 	} else {
 		return false, nil
 	}
 	if err == nil {
-		b.out.txs = append(b.out.txs, c)
+		b.out.txChecks = append(b.out.txChecks, c)
 	}
 	return true, err
 }
 
-// addApps calls make for each protocol of a keyword. A protocol that cannot read the value is left out; when none can, that is the error.
-func addApps[T any](c *txCheck, by map[flow.App]*T, make func(k *T) (appTest, error)) error {
+// addApps calls makeTest for each protocol of a keyword. It skips a protocol that cannot parse the value, and returns
+// the first error if none can.
+func addApps[T any](c *txCheck, byApp map[flow.App]*T, makeTest func(k *T) (appTest, error)) error {
 	var first error
 	for app := range flow.App(appsMax) {
-		k := by[app]
+		k := byApp[app]
 		if k == nil {
 			continue
 		}
-		t, err := make(k)
+		t, err := makeTest(k)
 		if err != nil {
 			if first == nil {
 				first = err
@@ -62,19 +64,20 @@ func addApps[T any](c *txCheck, by map[flow.App]*T, make func(k *T) (appTest, er
 	return nil
 }
 
-func (b *builder) numberTests(c *txCheck, by map[flow.App]*field.Number, o rule.Option) error {
+func (b *builder) numberTests(c *txCheck, byApp map[flow.App]*field.Number, o rule.Option) error {
 	if o.Value == "" {
-		return atOffset(0, "needs a value")
+		return errorAt(0, "needs a value")
 	}
-	return addApps(c, by, func(k *field.Number) (appTest, error) {
+	return addApps(c, byApp, func(k *field.Number) (appTest, error) {
 		m, err := number.ParseMulti(rule.Unquote(o.Value), k.Max, k.Words, k.Bits)
 		if err != nil {
 			return appTest{}, err
 		}
 		t := appTest{dirs: dirSet(k.Dirs), need: k.Need, late: k.Late}
 		get := k.Get
-		if m.Waits() {
-			c.final = true
+		// This condition needs the complete list of values. Any other holds as soon as one value matches.
+		if m.NeedsAllValues() {
+			c.needsCompleteSide = true
 			t.test = func(v *field.View) bool { return m.Match(func(i int) (uint64, bool) { return get(v, i) }) }
 			return t, nil
 		}
@@ -94,23 +97,24 @@ func (b *builder) numberTests(c *txCheck, by map[flow.App]*field.Number, o rule.
 	})
 }
 
-func (b *builder) otherTests(c *txCheck, by map[flow.App]*field.Test, o rule.Option) error {
-	return addApps(c, by, func(k *field.Test) (appTest, error) {
+func (b *builder) otherTests(c *txCheck, byApp map[flow.App]*field.Test, o rule.Option) error {
+	return addApps(c, byApp, func(t *field.Test) (appTest, error) {
 		switch {
-		case k.Value == field.ValueNeeded && o.Value == "":
-			return appTest{}, atOffset(0, "needs a value")
-		case k.Value == field.ValueNone && o.HasValue:
-			return appTest{}, atOffset(0, "takes no value")
+		case t.Value == field.ValueNeeded && o.Value == "":
+			return appTest{}, errorAt(0, "needs a value")
+		case t.Value == field.ValueNone && o.HasValue:
+			return appTest{}, errorAt(0, "takes no value")
 		}
-		test, err := k.Parse(o.Value)
+		test, err := t.Parse(o.Value)
 		if err != nil {
 			return appTest{}, err
 		}
-		return appTest{dirs: dirSet(k.Dirs), need: k.Need, late: k.Late, until: k.Until, test: test}, nil
+		return appTest{dirs: dirSet(t.Dirs), need: t.Need, late: t.Late, until: t.Until, test: test}, nil
 	})
 }
 
-// optURILen reads urilen:condition[,norm|raw]: the length of http.uri or http.uri.raw. It ends a sticky buffer, as in Suricata: what follows is about the payload.
+// optURILen reads urilen:condition[,norm|raw], which tests the length of http.uri or http.uri.raw. As in Suricata it
+// ends a sticky buffer, so later keywords apply to the payload.
 func optURILen(b *builder, o rule.Option) error {
 	text, which, _ := strings.Cut(o.Value, ",")
 	cond, err := number.Parse(text, 65535)
@@ -123,27 +127,27 @@ func optURILen(b *builder, o rule.Option) error {
 	case "raw":
 		name = "http.uri.raw"
 	default:
-		return atOffset(len(text)+1, "%q is not norm or raw", which)
+		return errorAt(len(text)+1, "%q is not norm or raw", which)
 	}
 	l := b.listOf(findBuffer(name))
 	l.steps = append(l.steps, &inspect.Check{Test: func(data []byte) bool { return cond.Match(uint64(len(data))) }})
 	return optPktData(b, o)
 }
 
-// hook reads what stands behind the protocol in the header, as in http1:request_headers: the rule matches once on each transaction, while that side of it
-// is at that stage or when it has just passed it.
+// hook parses the hook after the protocol in the header, as in http1:request_headers. The rule then matches once per
+// transaction, while that side is at that stage or has just passed it.
 func (b *builder) hook(name string) error {
 	if b.txApps != 0 {
 		return b.addStage(name, atStage)
 	}
 	switch name {
-	case "all", "pre_flow", "pre_stream": // the last two are where a firewall drops early; all packets come by
+	case "all", "pre_flow", "pre_stream": // the last two are early drop points of a firewall; here they see all packets
 	case "flow_start":
-		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.f != nil && w.firstOfSide() })
+		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.flow != nil && w.isFirstInDirection() })
 	default:
 		return fmt.Errorf("hook %q is not all, flow_start, pre_flow or pre_stream", name)
 	}
-	b.flowSeen = true
+	b.needsPerPacketCheck = true
 	return nil
 }
 
@@ -159,36 +163,39 @@ func optAppState(b *builder, o rule.Option) error {
 	return b.addStage(name, atStage)
 }
 
-// addStage adds a condition on a stage of the rule's protocol; compile gets the stages from that one on.
+// addStage adds a condition on a stage, which is a named point in the progress of one side of a transaction. compile
+// gets the side's stages from the named one on.
 func (b *builder) addStage(name string, compile func(stages []field.Stage) appTest) error {
 	protocol, _, _ := strings.Cut(b.src.Proto.Text, ":")
 	app, _ := parseApp(protocol)
 	if app == flow.AppDoH2 {
 		app = flow.AppHTTP2
 	}
-	if !fields.parsed.has(app) {
+	if !fieldCatalog.parsed.has(app) {
 		return fmt.Errorf("%s has no stages: name an application protocol in the header", protocol)
 	}
 	for dir, side := range [2]string{"request", "response"} {
 		first := field.Stage{Name: side + "_started"}
 		last := field.Stage{Name: side + "_complete", Need: math.MaxInt}
-		stages := slices.Concat([]field.Stage{first}, fields.stages[app][dir], []field.Stage{last})
+		stages := slices.Concat([]field.Stage{first}, fieldCatalog.stages[app][dir], []field.Stage{last})
 		at := slices.IndexFunc(stages, func(s field.Stage) bool { return s.Name == name })
 		if at < 0 {
 			continue
 		}
 		t := compile(stages[at:])
-		t.app, t.dirs = app, 1<<dir
+		t.app = app
+		t.dirs = 1 << dir
+		// On a side that was never sent, only a stage that needs no progress can match.
 		if test := t.test; stages[at].Need > 0 {
-			t.test = func(v *field.View) bool { return !fields.isSilent(app, v) && test(v) }
+			t.test = func(v *field.View) bool { return !fieldCatalog.isSilent(app, v) && test(v) }
 		}
-		b.out.txs = append(b.out.txs, txCheck{name: name, apps: appBit(app), tests: []appTest{t}})
+		b.out.txChecks = append(b.out.txChecks, txCheck{name: name, apps: appBit(app), tests: []appTest{t}})
 		return nil
 	}
-	return fmt.Errorf("%q is no stage of %s", name, protocol)
+	return fmt.Errorf("%q is not a stage of %s", name, protocol)
 }
 
-// atStage holds from the first of stages on, and is asked until the next one is reached.
+// atStage returns a test that holds from the first of stages on, and is evaluated until the next one is reached.
 func atStage(stages []field.Stage) appTest {
 	if len(stages) == 0 {
 		return appTest{test: func(*field.View) bool { return false }}
@@ -196,12 +203,15 @@ func atStage(stages []field.Stage) appTest {
 	s := stages[0]
 	t := appTest{need: field.After(s.Need), test: func(v *field.View) bool { return s.Passed == nil || s.Passed(v) }}
 	if len(stages) > 1 && stages[1].Need > s.Need {
-		t.late, t.until = true, stages[1].Need
+		t.late = true
+		t.until = stages[1].Need
 	}
 	return t
 }
 
-// beforeStage holds of a side that is seen before it has reached the first of stages.
+// beforeStage returns a test that holds for a side that has not reached the first of stages.
 func beforeStage(stages []field.Stage) appTest {
-	return appTest{test: func(v *field.View) bool { return !v.Tx.Complete(v.Dir) && v.Tx.Progress(v.Dir) < stages[0].Need }}
+	return appTest{
+		test: func(v *field.View) bool { return !v.Tx.Complete(v.Dir) && v.Tx.Progress(v.Dir) < stages[0].Need },
+	}
 }

@@ -14,7 +14,7 @@ const (
 	capturesMax  = 8  // of one expression
 )
 
-// variables are texts that expressions have captured, by the numbers of their names.
+// variables holds the texts that expressions have captured, by the numbers of their names.
 type variables map[uint32][]byte
 
 func (v *variables) set(name uint32, text []byte) {
@@ -26,34 +26,39 @@ func (v *variables) set(name uint32, text []byte) {
 	}
 }
 
-// variables gives those of the packet being judged ("pkt") or of its flow ("flow"), nil where it has no flow.
+// variables returns the variables of the current packet ("pkt") or of its flow ("flow"). For "flow" it returns nil if
+// the packet has no flow.
 func (w *Worker) variables(scope string) *variables {
 	switch {
 	case scope == "pkt":
 		if w.pktvarsOf != w.stats.Packets {
-			w.pktvars, w.pktvarsOf = nil, w.stats.Packets
+			w.pktvars = nil
+			w.pktvarsOf = w.stats.Packets
 		}
 		return &w.pktvars
-	case w.f == nil:
+	case w.flow == nil:
 		return nil
 	}
 	return &w.rare().flowvars
 }
 
-// optVariable reads flowvar:name,content and pktvar:name,content: what was captured under that name holds the content.
+// optVariable reads flowvar:name,content and pktvar:name,content, which match if the text captured under that name
+// contains the content.
 func optVariable(b *builder, o rule.Option) error {
 	name, text, ok := strings.Cut(o.Value, ",")
-	if name = strings.TrimSpace(name); !ok || name == "" {
-		return atOffset(0, "want %s:name,content", o.Name)
+	name = strings.TrimSpace(name)
+	if !ok || name == "" {
+		return errorAt(0, "want %s:name,content", o.Name)
 	}
 	want, _, err := parseContent(`"` + strings.TrimSuffix(strings.TrimPrefix(strings.TrimSpace(text), `"`), `"`) + `"`)
 	if err != nil {
-		return atOffset(len(name)+1, "%v", err)
+		return errorAt(len(name)+1, "%v", err)
 	}
-	scope, num := strings.TrimSuffix(o.Name, "var"), b.c.names.number(o.Name, name)
-	b.c.order(b.out).variables |= bitReads
+	scope := strings.TrimSuffix(o.Name, "var")
+	num := b.c.names.number(o.Name, name)
+	b.c.sortKeyOf(b.out).variables |= bitReads
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
-		if scope == "flow" && (w.fs == nil || w.fs.rare == nil) {
+		if scope == "flow" && (w.flowState == nil || w.flowState.rare == nil) {
 			return false
 		}
 		return bytes.Contains((*w.variables(scope))[num], want)
@@ -61,7 +66,7 @@ func optVariable(b *builder, o rule.Option) error {
 	return nil
 }
 
-// cutCaptures parts /expression/flags from the list of variables behind it, whose names may hold slashes.
+// cutCaptures splits /expression/flags from the list of variables that follows it, whose names may contain slashes.
 func cutCaptures(value string) (expression string, list []string) {
 	for at := 1; at < len(value); at++ {
 		if value[at] == '\\' {
@@ -71,16 +76,18 @@ func cutCaptures(value string) (expression string, list []string) {
 		if value[at] != '/' {
 			continue
 		}
-		behind := strings.TrimLeft(value[at+1:], "imsxABCDEGHIMOPQRSUVWYZ")
-		names := strings.TrimLeft(behind, ", ")
-		if scope, _, ok := strings.Cut(names, ":"); ok && names != behind && (scope == "flow" || scope == "pkt" || scope == "alert") {
-			return value[:len(value)-len(behind)], split(names)
+		afterFlags := strings.TrimLeft(value[at+1:], "imsxABCDEGHIMOPQRSUVWYZ")
+		names := strings.TrimLeft(afterFlags, ", ")
+		if scope, _, ok := strings.Cut(names, ":"); ok && names != afterFlags &&
+			(scope == "flow" || scope == "pkt" || scope == "alert") {
+			return value[:len(value)-len(afterFlags)], splitCommas(names)
 		}
 	}
 	return value, nil
 }
 
-// addCaptures has the groups of an expression kept when the rule matches: in the order of the list, or else those called flow_NAME and pkt_NAME.
+// addCaptures arranges for the groups of an expression to be stored when the rule matches: in the order of list, or
+// else the groups named flow_NAME and pkt_NAME.
 func (b *builder) addCaptures(step *inspect.Regex, pattern string, opt pcre.Options, list []string) error {
 	if len(list) == 0 && !strings.Contains(pattern, "<flow_") && !strings.Contains(pattern, "<pkt_") {
 		return nil
@@ -90,7 +97,7 @@ func (b *builder) addCaptures(step *inspect.Regex, pattern string, opt pcre.Opti
 		return err
 	}
 	if len(list) > len(groups) {
-		return atOffset(0, "%d variables are named, but the expression has %d groups", len(list), len(groups))
+		return errorAt(0, "%d variables are named, but the expression has %d groups", len(list), len(groups))
 	}
 	separator := ":"
 	if len(list) == 0 {
@@ -99,10 +106,10 @@ func (b *builder) addCaptures(step *inspect.Regex, pattern string, opt pcre.Opti
 	for i, item := range list {
 		scope, name, _ := strings.Cut(item, separator)
 		if scope != "flow" && scope != "pkt" {
-			continue // no rule can read it
+			continue // only flow and pkt variables can be read by rules
 		}
 		if len(step.Groups) == capturesMax {
-			return atOffset(0, "more than %d groups are captured", capturesMax)
+			return errorAt(0, "more than %d groups are captured", capturesMax)
 		}
 		group, err := pcre.CompileGroup(pattern, opt, i+1)
 		if err != nil {
@@ -110,7 +117,7 @@ func (b *builder) addCaptures(step *inspect.Regex, pattern string, opt pcre.Opti
 		}
 		num := b.c.names.number(scope+"var", name)
 		step.Groups = append(step.Groups, inspect.Group{Expr: group, Name: num})
-		b.c.order(b.out).variables |= bitChanges
+		b.c.sortKeyOf(b.out).variables |= bitChanges
 		b.out.effects = append(b.out.effects, func(w *Worker) {
 			if text, to := w.scratch.Captured[num], w.variables(scope); text != nil && to != nil {
 				to.set(num, text)

@@ -8,17 +8,18 @@ import (
 	"fengsui/capture/flow"
 )
 
-// finish turns the lists into parts and decides what kind of rule it is. It names the keyword at fault.
+// finish compiles the keyword list of each buffer and determines when the rule is evaluated. On error it also returns
+// the offending keyword.
 func (b *builder) finish() (keyword string, err error) {
 	if b.out.SID == 0 {
 		return "sid", errors.New("rule has no sid")
 	}
-	if b.base64 != nil && len(b.decoded) > 0 {
-		b.base64.Then = inspect.NewProgram(b.decoded)
-	} else if b.inner {
+	if b.base64 != nil && len(b.base64Steps) > 0 {
+		b.base64.Then = inspect.NewProgram(b.base64Steps)
+	} else if b.inBase64Data {
 		return "base64_data", errors.New("nothing follows base64_data")
 	}
-	// A sticky buffer that nothing follows asks for nothing.
+	// A sticky buffer without keywords imposes no condition.
 	for _, l := range b.lists {
 		if err := b.addList(l); err != nil {
 			name := "content"
@@ -34,7 +35,7 @@ func (b *builder) finish() (keyword string, err error) {
 	return b.classify()
 }
 
-func (b *builder) addList(l *list) error {
+func (b *builder) addList(l *stepList) error {
 	if len(l.steps) == 0 && !l.absent {
 		return nil
 	}
@@ -42,28 +43,33 @@ func (b *builder) addList(l *list) error {
 	switch {
 	case l.buffer == nil:
 		b.out.payload = program
-		b.out.anchored, b.out.placed = hasDepth(program), program.Placed()
-		b.out.holdsNothing = program.Match(&inspect.Scratch{}, &inspect.Buffer{})
+		b.out.anchored, b.out.usesAbsoluteOffsets = hasDepth(program), program.UsesAbsoluteOffsets()
+		b.out.matchesEmpty = program.Match(&inspect.Scratch{}, &inspect.Buffer{})
 	case l.buffer.header != nil:
 		b.out.realPacket = true
 		b.out.wantsPacket = true
 		b.out.headers = append(b.out.headers, part{buffer: l.buffer, transforms: l.transforms, program: program})
 	default:
 		b.out.parts = append(b.out.parts, part{
-			buffer: l.buffer, transforms: l.transforms, names: l.names, program: program, absent: l.absent, orElse: l.orElse,
+			buffer:         l.buffer,
+			transforms:     l.transforms,
+			transformNames: l.transformNames,
+			program:        program,
+			absent:         l.absent,
+			orElse:         l.orElse,
 		})
 	}
 	return nil
 }
 
-// plan finds out on whose transactions the rule can match, and when: on those of the protocols that have all its keywords, in a direction that all
-// of them have.
+// plan determines on which transactions the rule can match, and when: on those of the protocols that have all its
+// keywords, in a direction that all the keywords support.
 func (b *builder) plan() (keyword string, err error) {
 	s := b.out
-	if len(s.parts) == 0 && len(s.txs) == 0 {
+	if len(s.parts) == 0 && len(s.txChecks) == 0 {
 		return "", nil
 	}
-	if s.looksAtRecords() {
+	if s.inspectsRecords() {
 		return "frame", b.planFrame()
 	}
 	apps := b.txApps
@@ -73,41 +79,44 @@ func (b *builder) plan() (keyword string, err error) {
 	for i := range s.parts {
 		bf := s.parts[i].buffer
 		if apps&bf.apps == 0 {
-			return bf.name, fmt.Errorf("%s belongs to %s, which the rule's protocol or other keywords exclude", bf.name, bf.apps)
+			return bf.name, fmt.Errorf("%s belongs to %s, which the rule's protocol or other keywords exclude",
+				bf.name, bf.apps)
 		}
 		apps &= bf.apps
 	}
-	for i := range s.txs {
-		c := &s.txs[i]
+	for i := range s.txChecks {
+		c := &s.txChecks[i]
 		if apps&c.apps == 0 {
-			return c.name, fmt.Errorf("%s belongs to %s, which the rule's protocol or other keywords exclude", c.name, c.apps)
+			return c.name, fmt.Errorf("%s belongs to %s, which the rule's protocol or other keywords exclude", c.name,
+				c.apps)
 		}
 		apps &= c.apps
 	}
-	if apps.has(flow.AppDNS) { // nothing is asked of the stream that carries a message, and the message is judged by itself
+	if apps.has(flow.AppDNS) { // the DNS message is evaluated by itself, not the HTTP/2 stream that carries it
 		apps &^= appBit(flow.AppHTTP2)
 	}
-	blame := ""
+	badKeyword := ""
 	apps.each(func(app flow.App) {
-		p, at := b.planFor(app)
-		if at != "" {
-			blame = at
+		p, conflict := b.planFor(app)
+		if conflict != "" {
+			badKeyword = conflict
 			return
 		}
 		s.plans = append(s.plans, p)
 	})
 	if len(s.plans) == 0 {
-		return blame, fmt.Errorf("%s is not there in the direction that the rule's flow or other buffers ask for", blame)
+		return badKeyword, fmt.Errorf("%s is not there in the direction that the rule's flow or other buffers ask for",
+			badKeyword)
 	}
 	dirs, flows := dirSet(0), appSet(0)
 	for i := range s.plans {
 		dirs |= s.plans[i].dirs
 		flows |= appBit(s.plans[i].app)
 	}
-	if !s.txBoth {
+	if !s.bothSidesOfTx {
 		s.dirs = dirs
 	}
-	flows = closure(flows)
+	flows = withCarrierFlows(flows)
 	if s.apps != 0 {
 		flows &= s.apps
 	}
@@ -115,12 +124,13 @@ func (b *builder) plan() (keyword string, err error) {
 	return "", nil
 }
 
-// planFor makes the plan for one protocol; blame names the keyword that has no direction left.
-func (b *builder) planFor(app flow.App) (p plan, blame string) {
+// planFor makes the plan for one protocol. badKeyword names the keyword that leaves no possible direction.
+func (b *builder) planFor(app flow.App) (p plan, badKeyword string) {
 	s := b.out
 	p = plan{app: app, dirs: s.dirs}
-	join := func(name string, dirs dirSet, need [2]int) bool {
-		if !s.txBoth {
+	// require adds one keyword's directions and needed progress to the plan. It reports whether a direction remains.
+	require := func(name string, dirs dirSet, need [2]int) bool {
+		if !s.bothSidesOfTx {
 			p.dirs &= dirs
 		}
 		for dir := range need {
@@ -129,23 +139,25 @@ func (b *builder) planFor(app flow.App) (p plan, blame string) {
 			}
 		}
 		if p.dirs == 0 {
-			blame = name
+			badKeyword = name
 		}
 		return p.dirs != 0
 	}
 	for i := range s.parts {
-		f := s.parts[i].buffer.at[app]
-		if !join(s.parts[i].buffer.name, dirSet(f.Dirs), f.Need) {
-			return p, blame
+		f := s.parts[i].buffer.byApp[app]
+		if !require(s.parts[i].buffer.name, dirSet(f.Dirs), f.Need) {
+			return p, badKeyword
 		}
 		p.grows = p.grows || f.Grows
 	}
-	for i := range s.txs {
-		t := s.txs[i].of(app)
-		if !join(s.txs[i].name, t.dirs, t.need) {
-			return p, blame
+	for i := range s.txChecks {
+		t := s.txChecks[i].testFor(app)
+		if !require(s.txChecks[i].name, t.dirs, t.need) {
+			return p, badKeyword
 		}
 		switch {
+		// A late test may become true later, so the plan is retried until the last of these tests stops. An until of 0
+		// means the end of the side.
 		case !t.late:
 			continue
 		case !p.late:
@@ -160,21 +172,22 @@ func (b *builder) planFor(app flow.App) (p plan, blame string) {
 	return p, ""
 }
 
-// classify decides when the rule is judged.
+// classify determines the phase in which the rule is evaluated.
 func (b *builder) classify() (keyword string, err error) {
 	s := b.out
-	isTx := len(s.parts) > 0 || len(s.txs) > 0
-	if s.txBoth && !isTx {
+	isTx := len(s.parts) > 0 || len(s.txChecks) > 0
+	if s.bothSidesOfTx && !isTx {
 		return "=>", errors.New("a => rule needs a transaction buffer")
 	}
 	if isTx {
 		s.phase = phaseTx
 		for i := range s.parts {
 			p := &s.parts[i]
-			s.final = s.final || p.absent || p.buffer.grows && needsEnd(p.program)
+			// Absence, and conditions on the end of a growing buffer, can be decided only when the side is complete.
+			s.needsCompleteSide = s.needsCompleteSide || p.absent || p.buffer.grows && needsEnd(p.program)
 		}
-		for i := range s.txs {
-			s.final = s.final || s.txs[i].final
+		for i := range s.txChecks {
+			s.needsCompleteSide = s.needsCompleteSide || s.txChecks[i].needsCompleteSide
 		}
 		if s.protos&(protoTCP|protoUDP) == 0 {
 			return "", errors.New("transaction buffers need tcp, udp or an application protocol")
@@ -182,26 +195,30 @@ func (b *builder) classify() (keyword string, err error) {
 		return "", nil
 	}
 	s.phase = phasePacket
-	s.realPacket = s.realPacket || b.streamSize // a transaction may be completed by a pseudo packet, and is judged there
-	s.pdOnly = b.appProto && s.payload == nil && len(s.headers) == 0 && b.protocolOnly()
-	if s.payload == nil && len(s.headers) == 0 && !b.flowSeen && b.addressOnly() {
-		// Rules with negated addresses are judged on every packet, there as here.
-		if s.addressLike = s.src.Negated() || s.dst.Negated(); !s.addressLike {
+	// not for transaction rules, which are also evaluated on the pseudo packet that completes a transaction
+	s.realPacket = s.realPacket || b.hasStreamSize
+	s.protocolDetectionOnly = b.hasAppProto && s.payload == nil && len(s.headers) == 0 && b.isProtocolOnly()
+	if s.payload == nil && len(s.headers) == 0 && !b.needsPerPacketCheck && b.isAddressOnly() {
+		// As in Suricata, rules with negated addresses are evaluated on every packet.
+		s.addressLike = s.src.Negated() || s.dst.Negated()
+		if !s.addressLike {
 			s.phase = phaseAddress
 			return "", nil
 		}
 	}
+	// A TCP rule that asks for neither inspects the stream, and also packets if it uses stream_size, depth or offset.
 	if s.protos&protoTCP != 0 && !s.wantsPacket && !s.wantsStream {
 		s.wantsStream = true
-		if b.streamSize || s.anchored {
+		if b.hasStreamSize || s.anchored {
 			s.wantsPacket = true
 		}
 	}
 	return "", nil
 }
 
-// addressOnly tells whether the rule only asks who talks to whom: such a rule is judged once per flow and direction, as in Suricata.
-func (b *builder) addressOnly() bool {
+// isAddressOnly reports whether the rule tests only the endpoints. Such a rule is evaluated once per flow and
+// direction, as in Suricata.
+func (b *builder) isAddressOnly() bool {
 	s := b.out
 	if s.apps != 0 || s.protos&protoPkt != 0 || s.dirs != bothDirs {
 		return false
@@ -217,11 +234,13 @@ func (b *builder) addressOnly() bool {
 	return true
 }
 
-// protocolOnly tells whether a rule with app-layer-protocol asks for nothing else but a direction: it is judged when the protocol has been told, as in
-// Suricata. Anything that looks at packets or at the flow's state makes it a rule for every packet.
-func (b *builder) protocolOnly() bool {
+// isProtocolOnly reports whether a rule with app-layer-protocol tests nothing else but a direction. As in Suricata,
+// such a rule is evaluated when the protocol is detected. Any test of packets or of the flow's state makes it a rule
+// for every packet.
+func (b *builder) isProtocolOnly() bool {
 	s := b.out
-	if s.apps != 0 || s.protos&protoPkt != 0 || s.established || s.notEstablished || s.onlyStream || s.wantsPacket || s.noFrag || s.onlyFrag {
+	if s.apps != 0 || s.protos&protoPkt != 0 || s.established || s.notEstablished || s.onlyStream || s.wantsPacket ||
+		s.noFrag || s.onlyFrag {
 		return false
 	}
 	for _, o := range b.src.Options {
@@ -249,7 +268,7 @@ func hasDepth(p *inspect.Program) bool {
 	return false
 }
 
-// needsEnd tells whether a program on a growing buffer can only be judged when all of it is there.
+// needsEnd reports whether a program on a growing buffer can only be evaluated when the buffer is complete.
 func needsEnd(p *inspect.Program) bool {
 	for _, step := range p.Steps() {
 		switch t := step.(type) {

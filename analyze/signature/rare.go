@@ -8,16 +8,16 @@ import (
 	"fengsui/capture/flow"
 )
 
-// rareState is what the detector remembers of those few flows that a rare keyword has looked at.
+// rareState is the detector's state for the few flows that a rarely used keyword has inspected.
 type rareState struct {
-	tags     []flowTag
-	flowvars variables
-	rates    [2]rateWindow
-	elephant [2]bool
-	odd      [8]uint64 // packets the flow had, plus one, when each event of protocol recognition was first seen
+	tags           []activeTag
+	flowvars       variables
+	rates          [2]rateWindow
+	elephant       [2]bool
+	appEventSeenAt [8]uint64 // the flow's packet count, plus one, when each protocol detection event was first seen
 }
 
-// rare gives the flow's rare state, made when first needed.
+// rare returns the flow's rare state, creating it on first use.
 func (w *Worker) rare() *rareState {
 	fs := w.state()
 	if fs.rare == nil {
@@ -26,17 +26,17 @@ func (w *Worker) rare() *rareState {
 	return fs.rare
 }
 
-// raisedNow tells, once per flow, that an event of protocol recognition has come up: on the packet on which it is first asked for.
+// raisedNow reports a protocol detection event once per flow, on the packet on which it is first queried.
 func (w *Worker) raisedNow(e flow.AppEvent) bool {
-	seen := &w.rare().odd[bits.TrailingZeros8(uint8(e))&7]
-	now := w.f.Count[flow.ToServer].Packets + w.f.Count[flow.ToClient].Packets + 1
+	seen := &w.rare().appEventSeenAt[bits.TrailingZeros8(uint8(e))&7]
+	now := w.flow.Count[flow.ToServer].Packets + w.flow.Count[flow.ToClient].Packets + 1
 	if *seen == 0 {
 		*seen = now
 	}
 	return *seen == now
 }
 
-// A direction of a flow that carries so many bytes within such a time makes the flow an elephant.
+// A flow is an elephant if one direction carries this many bytes within this time.
 const (
 	elephantBytes = 1 << 30
 	elephantTime  = 10 * time.Second
@@ -48,14 +48,17 @@ type rateWindow struct {
 	bytes uint64
 }
 
-// isElephant tells whether a direction has ever been so fast, looking at it now.
+// isElephant updates the rate of a direction and reports whether it has ever reached the elephant rate.
 func (w *Worker) isElephant(dir flow.Direction) bool {
-	r, have := w.rare(), w.f.Count[dir].Bytes
+	r := w.rare()
+	have := w.flow.Count[dir].Bytes
 	x := &r.rates[dir]
-	if now := w.p.Time; now.Sub(x.start) > elephantTime {
-		x.start, x.bytes = now, have
-		if now.Sub(w.f.First) <= elephantTime { // a flow seen from its start on counts from its start on
-			x.start, x.bytes = w.f.First, 0
+	if now := w.pkt.Time; now.Sub(x.start) > elephantTime {
+		x.start = now
+		x.bytes = have
+		if now.Sub(w.flow.First) <= elephantTime { // a young flow is measured from its start
+			x.start = w.flow.First
+			x.bytes = 0
 		}
 	}
 	r.elephant[dir] = r.elephant[dir] || have-x.bytes >= elephantBytes
@@ -65,27 +68,30 @@ func (w *Worker) isElephant(dir flow.Direction) bool {
 // optElephant reads flow.elephant:toserver|toclient|both|either.
 func optElephant(b *builder, o rule.Option) error {
 	test, ok := map[string]func(up, down bool) bool{
-		"toserver": func(up, _ bool) bool { return up }, "toclient": func(_, down bool) bool { return down },
-		"both": func(up, down bool) bool { return up && down }, "either": func(up, down bool) bool { return up || down },
+		"toserver": func(up, _ bool) bool { return up },
+		"toclient": func(_, down bool) bool { return down },
+		"both":     func(up, down bool) bool { return up && down },
+		"either":   func(up, down bool) bool { return up || down },
 	}[o.Value]
 	if !ok {
-		return atOffset(0, "%q is not toserver, toclient, both or either", o.Value)
+		return errorAt(0, "%q is not toserver, toclient, both or either", o.Value)
 	}
-	b.flowSeen = true
+	b.needsPerPacketCheck = true
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
-		if w.f == nil {
+		if w.flow == nil {
 			return false
 		}
-		up, down := w.isElephant(flow.ToServer), w.isElephant(flow.ToClient)
+		up := w.isElephant(flow.ToServer)
+		down := w.isElephant(flow.ToClient)
 		return test(up, down)
 	})
 	return nil
 }
 
-// optBypass lets the rest of a flow go once the rule has matched on it.
+// optBypass stops inspection of the rest of a flow once the rule has matched on it.
 func optBypass(b *builder, _ rule.Option) error {
 	b.out.effects = append(b.out.effects, func(w *Worker) {
-		if w.f != nil {
+		if w.flow != nil {
 			w.state().pass = true
 		}
 	})

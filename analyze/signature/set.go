@@ -10,7 +10,7 @@ import (
 	"fengsui/capture/packet"
 )
 
-// packetKind groups packets by what rules they can meet.
+// packetKind groups packets by the rules that can apply to them.
 type packetKind uint8
 
 const (
@@ -24,7 +24,7 @@ const (
 	kindCount
 )
 
-// kindBits gives the rule protocol of each packet kind. Never written.
+// kindBits maps each packet kind to its rule protocol. It is read-only.
 var kindBits = [kindCount]protoSet{protoTCP, protoUDP, protoICMP, protoICMPv6, protoSCTP, protoOther, protoPkt}
 
 func kindOf(p *packet.Packet) packetKind {
@@ -58,44 +58,44 @@ func kindOf(p *packet.Packet) packetKind {
 
 const appsMax = 64
 
-// txGroup is what the transactions of one protocol and direction are tried against.
+// txGroup holds the rules and prefilters for the transactions of one protocol and direction.
 type txGroup struct {
-	fixed   []table    // buffers that are final once there, by needed progress
-	growing []growing  // bodies
-	bare    []bareRule // rules without a pattern, by needed progress
+	fixed       []bufferPrefilter // buffers that are final once present, by needed progress
+	growing     []growingBuffer   // bodies
+	patternless []patternlessRule // rules without a pattern, by needed progress
 }
 
-// growing is a buffer that gains bytes, with the prefilters over it: as it is, and transformed.
-type growing struct {
+// growingBuffer is a buffer that gains bytes over time, with the prefilters over its raw and transformed forms.
+type growingBuffer struct {
 	field  *field.Buffer
-	tables []table
+	tables []bufferPrefilter
 }
 
-// bareRule is a rule without a pattern and the progress from which on it may be judged.
-type bareRule struct {
+// patternlessRule is a rule without a prefilter pattern, with the progress from which it can be evaluated.
+type patternlessRule struct {
 	num  uint32
 	need int
 }
 
-func (g *txGroup) grow(t table) {
+func (g *txGroup) addGrowing(prefilter bufferPrefilter) {
 	for i := range g.growing {
-		if g.growing[i].field == t.field {
-			g.growing[i].tables = append(g.growing[i].tables, t)
+		if g.growing[i].field == prefilter.field {
+			g.growing[i].tables = append(g.growing[i].tables, prefilter)
 			return
 		}
 	}
-	g.growing = append(g.growing, growing{field: t.field, tables: []table{t}})
+	g.growing = append(g.growing, growingBuffer{field: prefilter.field, tables: []bufferPrefilter{prefilter}})
 }
 
-// group is what packets of one kind and direction are tried against.
+// group holds the rules and prefilters for the packets of one kind and direction.
 type group struct {
-	address []uint32 // judged once per flow
-	bare    ruleList // judged on every packet
-	packet  *slot    // payload of single packets
-	loose   *slot    // payload of packets that are in no stream, by rules that prefer streams
-	stream  *slot    // stream chunks
-	chunked ruleList // rules without a pattern that look at stream chunks or payload
-	beside  bool     // a rule found by its transaction looks at stream chunks too
+	address       []uint32 // evaluated once per flow
+	patternless   ruleList // evaluated on every packet
+	packet        *slot    // payload of single packets
+	unstreamed    *slot    // payload of packets that are in no stream, for rules that prefer streams
+	stream        *slot    // stream chunks
+	chunked       ruleList // rules without a pattern that inspect stream chunks or payload
+	txNeedsChunks bool     // a rule that is prefiltered on its transaction also inspects stream chunks
 }
 
 // Set is a compiled rule set, immutable and safe for concurrent use.
@@ -104,14 +104,14 @@ type Set struct {
 	loaded int
 	groups [kindCount][2]group
 	txs    [appsMax][2]txGroup
-	tables tables // of payload patterns, made as classes of traffic come
-	frames bool   // some rule looks at records as they were sent
+	tables tables // of payload patterns, built lazily for each class of traffic
+	frames bool   // some rule inspects raw records
 }
 
 // Len is the number of rules; a <> rule counts once.
 func (s *Set) Len() int { return s.loaded }
 
-// Rules calls visit for each rule in the order they are judged in.
+// Rules calls visit for each rule, in evaluation order.
 func (s *Set) Rules(visit func(m *Meta)) {
 	for _, r := range s.sigs {
 		if !r.Duplicate {
@@ -123,26 +123,32 @@ func (s *Set) Rules(visit func(m *Meta)) {
 // assembler builds the tables of a set.
 type assembler struct {
 	set      *Set
-	packets  [kindCount][2][3]slot // packet, loose, stream
+	slots    [kindCount][2][3]slot // packet, unstreamed, stream
 	patterns map[tableKey]*prefilter.Builder
 	parts    map[tableKey]part
 }
 
 type tableKey struct {
-	app   flow.App
-	dir   flow.Direction
-	name  string
-	names string
+	app            flow.App
+	dir            flow.Direction
+	name           string
+	transformNames string
 }
 
 func (c *compiler) assemble(sigs []*sig, loaded int) *Set {
-	a := &assembler{set: &Set{sigs: sigs, loaded: loaded}, patterns: map[tableKey]*prefilter.Builder{}, parts: map[tableKey]part{}}
+	a := &assembler{
+		set:      &Set{sigs: sigs, loaded: loaded},
+		patterns: map[tableKey]*prefilter.Builder{},
+		parts:    map[tableKey]part{},
+	}
 	for _, s := range sigs {
-		a.set.frames = a.set.frames || s.looksAtRecords()
+		a.set.frames = a.set.frames || s.inspectsRecords()
 		choice := c.prefilter[s]
 		switch {
 		case s.phase == phaseAddress:
 			a.eachGroup(s, func(g *group, _ packetKind, _ int) { g.address = append(g.address, s.num) })
+		// choice.part says where the rule's prefilter pattern is searched: in the payload, or in the transaction buffer
+		// with that index. Any other value means that the rule has no pattern.
 		case choice.part == onPayload:
 			a.addPayload(s, choice)
 		case s.phase == phasePacket:
@@ -150,7 +156,7 @@ func (c *compiler) assemble(sigs []*sig, loaded int) *Set {
 				if s.payload != nil && kind == kindTCP {
 					g.chunked.add(s)
 				} else {
-					g.bare.add(s)
+					g.patternless.add(s)
 				}
 			})
 		case choice.part >= 0:
@@ -158,7 +164,7 @@ func (c *compiler) assemble(sigs []*sig, loaded int) *Set {
 			a.addTx(s, &s.parts[choice.part], choice)
 		default:
 			a.keepChunks(s)
-			a.addBareTx(s)
+			a.addPatternlessTx(s)
 		}
 	}
 	a.finish()
@@ -179,10 +185,10 @@ func (a *assembler) eachGroup(s *sig, visit func(g *group, kind packetKind, dir 
 	}
 }
 
-// looksAtRecords tells whether a rule needs what parsers keep of records.
-func (s *sig) looksAtRecords() bool {
+// inspectsRecords reports whether a rule needs the raw records that parsers keep.
+func (s *sig) inspectsRecords() bool {
 	for i := range s.parts {
-		for _, f := range s.parts[i].buffer.at {
+		for _, f := range s.parts[i].buffer.byApp {
 			if f != nil && f.Record {
 				return true
 			}
@@ -191,67 +197,72 @@ func (s *sig) looksAtRecords() bool {
 	return false
 }
 
-// keepChunks has stream chunks kept for a rule on transactions that looks at them, though no pattern of it is searched there.
+// keepChunks makes workers keep stream chunks for a transaction rule that inspects them, although its pattern is not
+// searched there.
 func (a *assembler) keepChunks(s *sig) {
 	if s.payload != nil {
-		a.eachGroup(s, func(g *group, _ packetKind, _ int) { g.beside = true })
+		a.eachGroup(s, func(g *group, _ packetKind, _ int) { g.txNeedsChunks = true })
 	}
 }
 
-func (a *assembler) addPayload(s *sig, c choice) {
-	inPacket := c
-	if s.phase == phasePacket && s.dsizeMax > 0 && (c.to == 0 || s.dsizeMax < c.to) {
+// addPayload registers the payload pattern of a rule in the prefilters of its groups. In a single packet, dsize also
+// limits where the pattern can occur.
+func (a *assembler) addPayload(s *sig, pattern prefilterPattern) {
+	inPacket := pattern
+	if s.phase == phasePacket && s.dsizeMax > 0 && (pattern.to == 0 || s.dsizeMax < pattern.to) {
 		inPacket.to = s.dsizeMax
 	}
 	a.eachGroup(s, func(_ *group, kind packetKind, dir int) {
-		b := &a.packets[kind][dir]
+		// Slot 0 scans every packet, slot 1 only packets that are in no stream, and slot 2 stream chunks.
+		slots := &a.slots[kind][dir]
 		if kind != kindTCP {
-			b[0].add(s, inPacket)
+			slots[0].add(s, inPacket)
 			return
 		}
 		if s.phase == phaseTx {
-			b[2].add(s, c)
+			slots[2].add(s, pattern)
 			return
 		}
 		if s.wantsPacket {
-			b[0].add(s, inPacket)
+			slots[0].add(s, inPacket)
 		} else {
-			b[1].add(s, c)
+			slots[1].add(s, pattern)
 		}
 		if s.wantsStream {
-			b[2].add(s, c)
+			slots[2].add(s, pattern)
 		}
 	})
 }
 
-// addTx registers the pattern of a rule in the prefilter of its buffer, for each protocol and the directions the buffer has there.
-func (a *assembler) addTx(s *sig, p *part, c choice) {
+// addTx registers the pattern of a rule in the prefilter of its buffer, for each protocol and the directions the buffer
+// has there.
+func (a *assembler) addTx(s *sig, p *part, pattern prefilterPattern) {
 	for i := range s.plans {
 		pl := &s.plans[i]
-		f := p.buffer.at[pl.app]
+		f := p.buffer.byApp[pl.app]
 		for dir := range 2 {
 			d := flow.Direction(dir)
-			if !f.Dirs.Has(d) || !s.txBoth && !pl.dirs.has(d) {
+			if !f.Dirs.Has(d) || !s.bothSidesOfTx && !pl.dirs.has(d) {
 				continue
 			}
-			key := tableKey{pl.app, d, p.buffer.name, p.names}
+			key := tableKey{pl.app, d, p.buffer.name, p.transformNames}
 			b := a.patterns[key]
 			if b == nil {
 				b = &prefilter.Builder{}
 				a.patterns[key] = b
 				a.parts[key] = *p
 			}
-			b.AddWithin(c.pattern, s.num, c.from, c.to)
+			b.AddWithin(pattern.pattern, s.num, pattern.from, pattern.to)
 		}
 	}
 }
 
-func (a *assembler) addBareTx(s *sig) {
+func (a *assembler) addPatternlessTx(s *sig) {
 	for i := range s.plans {
 		for dir := range 2 {
-			if s.txBoth || s.plans[i].dirs.has(flow.Direction(dir)) {
+			if s.bothSidesOfTx || s.plans[i].dirs.has(flow.Direction(dir)) {
 				g := &a.set.txs[s.plans[i].app][dir]
-				g.bare = append(g.bare, bareRule{num: s.num, need: s.plans[i].need[dir]})
+				g.patternless = append(g.patternless, patternlessRule{num: s.num, need: s.plans[i].need[dir]})
 			}
 		}
 	}
@@ -259,12 +270,13 @@ func (a *assembler) addBareTx(s *sig) {
 
 func (a *assembler) finish() {
 	slots := uint8(0)
-	for kind := range a.packets {
-		for dir := range a.packets[kind] {
+	for kind := range a.slots {
+		for dir := range a.slots[kind] {
 			g := &a.set.groups[kind][dir]
-			for i, to := range []**slot{&g.packet, &g.loose, &g.stream} {
-				if s := a.packets[kind][dir][i]; len(s.entries) > 0 {
-					s.number, s.tcp = slots, packetKind(kind) == kindTCP
+			for i, to := range []**slot{&g.packet, &g.unstreamed, &g.stream} {
+				if s := a.slots[kind][dir][i]; len(s.entries) > 0 {
+					s.number = slots
+					s.tcp = packetKind(kind) == kindTCP
 					s.finish()
 					slots++
 					*to = &s
@@ -274,10 +286,15 @@ func (a *assembler) finish() {
 	}
 	for key, b := range a.patterns {
 		p := a.parts[key]
-		t := table{field: p.buffer.at[key.app], transforms: p.transforms, name: key.name + p.names, found: b.Build()}
+		t := bufferPrefilter{
+			field:      p.buffer.byApp[key.app],
+			transforms: p.transforms,
+			name:       key.name + p.transformNames,
+			patterns:   b.Build(),
+		}
 		g := &a.set.txs[key.app][key.dir]
 		if t.field.Grows {
-			g.grow(t)
+			g.addGrowing(t)
 		} else {
 			g.fixed = append(g.fixed, t)
 		}
@@ -285,10 +302,10 @@ func (a *assembler) finish() {
 	for app := range a.set.txs {
 		for dir := range a.set.txs[app] {
 			g := &a.set.txs[app][dir]
-			slices.SortFunc(g.fixed, func(x, y table) int {
+			slices.SortFunc(g.fixed, func(x, y bufferPrefilter) int {
 				return cmp.Or(cmp.Compare(x.field.Need[dir], y.field.Need[dir]), cmp.Compare(x.name, y.name))
 			})
-			slices.SortStableFunc(g.bare, func(x, y bareRule) int { return cmp.Compare(x.need, y.need) })
+			slices.SortStableFunc(g.patternless, func(x, y patternlessRule) int { return cmp.Compare(x.need, y.need) })
 		}
 	}
 }

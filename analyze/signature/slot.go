@@ -9,16 +9,16 @@ import (
 	"fengsui/capture/flow"
 )
 
-// slot is the payload patterns that one kind of packets meets in one direction and place (packet, stream chunk). Rules ask
-// for protocols and ports, so packets of one class (protocol, class of either port) meet the same few of them: each class
-// has a table of just these, made when its first packet comes, by whichever worker has it.
+// slot holds the payload patterns for one kind of packet, direction and source (packet or stream chunk). Rules specify
+// protocols and ports, so only a few patterns apply to each class of packets (protocol, class of either port). Each
+// class has a table of just those, built by the worker that sees its first packet.
 type slot struct {
-	entries  []slotEntry
-	whole    *prefilter.Table // of all, when there are too many classes
-	apps     appSet           // protocols that its rules tell apart
-	dst, src portClasses
-	number   uint8 // among the slots of its set
-	tcp      bool  // it tells established flows from others, as nearly all rules on TCP do
+	entries   []slotEntry
+	fullTable *prefilter.Table // all patterns, for when there are too many classes
+	apps      appSet           // protocols that its rules distinguish
+	dst, src  portClasses
+	number    uint8 // index among the slots of its set
+	tcp       bool  // distinguishes established flows from others, as nearly all TCP rules do
 }
 
 // slotEntry is a rule's pattern.
@@ -27,13 +27,14 @@ type slotEntry struct {
 	sig     *sig
 }
 
-// classKey names a table of a slot: its number, the protocol, and the classes of both ports.
+// classKey identifies a table by its slot's number, the protocol, and the classes of both ports.
 type classKey uint64
 
 // notEstablished marks the key of packets outside established flows.
 const notEstablished classKey = 1 << 48
 
-// key names the table for a protocol, AppUnknown for one that no rule of the slot asks for, and classes of ports.
+// key returns the key of the table for a protocol and port classes. app is AppUnknown for a protocol that no rule of
+// the slot names.
 func (s *slot) key(app flow.App, dst, src uint16) classKey {
 	return classKey(s.number)<<40 | classKey(app)<<32 | classKey(dst)<<16 | classKey(src)
 }
@@ -41,29 +42,29 @@ func (s *slot) key(app flow.App, dst, src uint16) classKey {
 // tablesMax bounds the tables of a set.
 const tablesMax = 1024
 
-// portClasses parts ports into classes that no rule of a slot tells apart.
+// portClasses partitions ports into classes that no rule of a slot distinguishes.
 type portClasses struct {
-	of    []uint16 // class by port; nil: all ports are alike
-	ports []uint16 // the lowest port of each class
+	classOf []uint16 // by port; nil: all ports are in one class
+	ports   []uint16 // the lowest port of each class
 }
 
 func (c *portClasses) class(port uint16) uint16 {
-	if c.of == nil {
+	if c.classOf == nil {
 		return 0
 	}
-	return c.of[port]
+	return c.classOf[port]
 }
 
-// port gives a port of a class.
+// port returns a representative port of a class.
 func (c *portClasses) port(class uint16) uint16 {
-	if c.of == nil {
+	if c.classOf == nil {
 		return 0
 	}
 	return c.ports[class]
 }
 
-// classify finds the classes that sets of ports make.
-func classify(sets []*address.Ports) portClasses {
+// classifyPorts computes the equivalence classes of ports under the given sets.
+func classifyPorts(sets []*address.Ports) portClasses {
 	var c portClasses
 	edges := []int{0}
 	for _, s := range sets {
@@ -74,8 +75,9 @@ func classify(sets []*address.Ports) portClasses {
 	if len(edges) == 1 {
 		return c
 	}
-	c.of = make([]uint16, 1<<16)
+	c.classOf = make([]uint16, 1<<16)
 	known := map[string]uint16{}
+	// Between two edges, all ports belong to the same sets. Ranges with the same membership form one class.
 	members := make([]byte, len(sets))
 	for i, from := range edges {
 		to := 1 << 16
@@ -95,15 +97,15 @@ func classify(sets []*address.Ports) portClasses {
 			c.ports = append(c.ports, uint16(from))
 		}
 		for port := from; port < to; port++ {
-			c.of[port] = class
+			c.classOf[port] = class
 		}
 	}
 	return c
 }
 
 // add registers a rule's pattern.
-func (s *slot) add(x *sig, c choice) {
-	if p, ok := prefilter.Prepare(c.pattern, x.num, c.from, c.to); ok {
+func (s *slot) add(x *sig, pattern prefilterPattern) {
+	if p, ok := prefilter.Prepare(pattern.pattern, x.num, pattern.from, pattern.to); ok {
 		s.entries = append(s.entries, slotEntry{p, x})
 	}
 }
@@ -121,12 +123,12 @@ func (s *slot) finish() {
 			src = append(src, x.srcPort)
 		}
 	}
-	s.dst, s.src = classify(dst), classify(src)
-	s.whole = s.build(nil, len(s.entries), func(*sig) bool { return true })
+	s.dst, s.src = classifyPorts(dst), classifyPorts(src)
+	s.fullTable = s.build(nil, len(s.entries), func(*sig) bool { return true })
 }
 
 // build makes a table of the n entries that fit, nil when there are none.
-func (s *slot) build(cache *prefilter.Cache, n int, fits func(x *sig) bool) *prefilter.Table {
+func (s *slot) build(cache *prefilter.Cache, n int, fits func(s *sig) bool) *prefilter.Table {
 	var b prefilter.Builder
 	b.Grow(n)
 	for i := range s.entries {
@@ -140,20 +142,20 @@ func (s *slot) build(cache *prefilter.Cache, n int, fits func(x *sig) bool) *pre
 	return b.BuildShared(cache)
 }
 
-// tables are those of a set that have been made. Workers share them and remember for themselves which they have asked for.
+// tables caches the class tables of a set. Workers share it, and each also caches the tables that it has requested.
 type tables struct {
 	mu      sync.Mutex
 	classes map[classKey]*prefilter.Table
-	members map[membersKey]*prefilter.Table // by the rules that are in: many classes have the same
+	members map[membersKey]*prefilter.Table // by member rules, because many classes have the same
 	cache   prefilter.Cache
 }
 
 type membersKey struct {
 	slot    *slot
-	members string // a bit an entry
+	members string // one bit per entry
 }
 
-// get gives the table of a class, made when nobody has asked for it yet; nil when no rule is for it.
+// get returns the table of a class, building it on first use. It returns nil if no rule applies to the class.
 func (t *tables) get(s *slot, k classKey) *prefilter.Table {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -161,40 +163,49 @@ func (t *tables) get(s *slot, k classKey) *prefilter.Table {
 		return found
 	}
 	if len(t.classes) >= tablesMax {
-		return s.whole
+		return s.fullTable
 	}
 	if t.classes == nil {
-		t.classes, t.members = map[classKey]*prefilter.Table{}, map[membersKey]*prefilter.Table{}
+		t.classes = map[classKey]*prefilter.Table{}
+		t.members = map[membersKey]*prefilter.Table{}
 	}
 	return t.make(s, k)
 }
 
-// make makes the table of a class; called with mu held.
+// make builds the table of a class. The caller holds mu.
 func (t *tables) make(s *slot, k classKey) *prefilter.Table {
-	app, dst, src := flow.App(k>>32), s.dst.port(uint16(k>>16)), s.src.port(uint16(k))
-	in, n := make([]byte, (len(s.entries)+7)/8), 0
+	// Unpack the key; see slot.key.
+	app := flow.App(k >> 32)
+	dst := s.dst.port(uint16(k >> 16))
+	src := s.src.port(uint16(k))
+	memberBits := make([]byte, (len(s.entries)+7)/8)
+	n := 0
 	for i := range s.entries {
 		x := s.entries[i].sig
-		if k&notEstablished != 0 && x.established && x.phase == phasePacket { // a rule on transactions is held to its flow keyword later
+		// a transaction rule's flow keyword is checked later
+		if k&notEstablished != 0 && x.established && x.phase == phasePacket {
 			continue
 		}
-		if (x.apps == 0 || app != flow.AppUnknown && x.apps&appBit(app) != 0) && x.dstPort.Contains(dst) && x.srcPort.Contains(src) {
-			in[i/8] |= 1 << (i % 8)
+		if (x.apps == 0 || app != flow.AppUnknown && x.apps&appBit(app) != 0) && x.dstPort.Contains(dst) &&
+			x.srcPort.Contains(src) {
+			memberBits[i/8] |= 1 << (i % 8)
 			n++
 		}
 	}
-	mk := membersKey{s, string(in)}
+	mk := membersKey{s, string(memberBits)}
 	found, ok := t.members[mk]
 	if !ok {
+		// build calls the function once for each entry, in order.
 		i := -1
-		found = s.build(&t.cache, n, func(*sig) bool { i++; return in[i/8]>>(i%8)&1 != 0 })
+		found = s.build(&t.cache, n, func(*sig) bool { i++; return memberBits[i/8]>>(i%8)&1 != 0 })
 		t.members[mk] = found
 	}
 	t.classes[k] = found
 	return found
 }
 
-// recentTable is an entry of a direct-mapped cache. Its key has the packet's own ports where a classKey has their classes, and the bit recentUsed.
+// recentTable is an entry of a direct-mapped cache. Its key has the packet's own ports where a classKey has their
+// classes, and the bit recentUsed.
 type recentTable struct {
 	key   classKey
 	table *prefilter.Table
@@ -205,46 +216,48 @@ const (
 	recentUsed classKey = 1 << 49
 )
 
-// tableFor gives the table for the packet being judged, nil when no rule of the slot can match on it.
+// tableFor returns the table for the current packet, or nil if no rule of the slot can match it.
 func (w *Worker) tableFor(s *slot) *prefilter.Table {
+	// Tables are split by class only if the prefilter implementation asks for it.
 	if !prefilter.Parted {
-		return s.whole
+		return s.fullTable
 	}
 	app := flow.AppUnknown
-	if w.f != nil && s.apps&appBit(w.f.App) != 0 {
-		app = w.f.App
+	if w.flow != nil && s.apps&appBit(w.flow.App) != 0 {
+		app = w.flow.App
 	}
 	var state classKey
-	if s.tcp && !w.establishedNow() {
+	if s.tcp && !w.isEstablished() {
 		state = notEstablished
 	}
-	k := s.key(app, w.p.DstPort, w.p.SrcPort) | state | recentUsed
+	k := s.key(app, w.pkt.DstPort, w.pkt.SrcPort) | state | recentUsed
+	// Fibonacci hashing maps the key to a cache entry.
 	r := &w.recent[k*0x9E3779B97F4A7C15>>(64-recentBits)]
 	if r.key != k {
-		*r = recentTable{k, w.classTable(s, s.key(app, s.dst.class(w.p.DstPort), s.src.class(w.p.SrcPort))|state)}
+		*r = recentTable{k, w.classTable(s, s.key(app, s.dst.class(w.pkt.DstPort), s.src.class(w.pkt.SrcPort))|state)}
 	}
 	return r.table
 }
 
-// classTable gives the table of a class, without the set's lock if the worker has asked before.
+// classTable returns the table of a class, without taking the set's lock if the worker has requested it before.
 func (w *Worker) classTable(s *slot, k classKey) *prefilter.Table {
 	t, ok := w.tables[k]
 	if ok {
 		return t
 	}
 	if len(w.tables) >= tablesMax {
-		return s.whole
+		return s.fullTable
 	}
 	t = w.set.tables.get(s, k)
 	w.tables[k] = t
 	return t
 }
 
-// ruleList is rules without a pattern. Most name a port, so a bitmap of ports spares most packets a look at them.
+// ruleList holds rules without a pattern. Most name a port, so a bitmap of ports lets most packets skip them.
 type ruleList struct {
 	anyPort  []uint32
-	ported   []uint32
-	src, dst *portBitmap // a ported rule is in dst, or in src if it takes any destination port
+	withPort []uint32
+	src, dst *portBitmap // the ports of a rule in withPort are in dst, or in src if it takes any destination port
 }
 
 type portBitmap [1 << 16 / 64]uint64
@@ -255,17 +268,18 @@ func (b *portBitmap) add(ports *address.Ports) {
 	ports.Each(func(port uint16) { b[port/64] |= 1 << (port % 64) })
 }
 
-func (l *ruleList) empty() bool { return len(l.anyPort) == 0 && len(l.ported) == 0 }
+func (l *ruleList) empty() bool { return len(l.anyPort) == 0 && len(l.withPort) == 0 }
 
 func (l *ruleList) add(s *sig) {
 	if s.srcPort.IsAny() && s.dstPort.IsAny() {
 		l.anyPort = append(l.anyPort, s.num)
 		return
 	}
-	if l.ported == nil {
-		l.src, l.dst = new(portBitmap), new(portBitmap)
+	if l.withPort == nil {
+		l.src = new(portBitmap)
+		l.dst = new(portBitmap)
 	}
-	l.ported = append(l.ported, s.num)
+	l.withPort = append(l.withPort, s.num)
 	if s.dstPort.IsAny() {
 		l.src.add(s.srcPort)
 	} else {
@@ -273,17 +287,17 @@ func (l *ruleList) add(s *sig) {
 	}
 }
 
-// gatherList makes candidates of the rules whose protocol and ports fit the packet.
+// gatherList adds to the candidates the rules whose protocol and ports match the packet.
 func (w *Worker) gatherList(l *ruleList) {
 	w.gatherQuick(l.anyPort)
-	if l.ported != nil && (l.dst.has(w.p.DstPort) || l.src.has(w.p.SrcPort)) {
-		w.gatherQuick(l.ported)
+	if l.withPort != nil && (l.dst.has(w.pkt.DstPort) || l.src.has(w.pkt.SrcPort)) {
+		w.gatherQuick(l.withPort)
 	}
 }
 
 func (w *Worker) gatherQuick(nums []uint32) {
 	for _, num := range nums {
-		if w.quick(w.set.sigs[num]) {
+		if w.passesQuickCheck(w.set.sigs[num]) {
 			w.found.Add(num)
 		}
 	}

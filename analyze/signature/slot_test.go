@@ -21,7 +21,7 @@ func TestClassify(t *testing.T) {
 		return p
 	}
 	sets := []*address.Ports{set("any"), set("80"), set("[80,443,8000:8080]"), set("!1024:"), set("65535")}
-	c := classify(sets)
+	c := classifyPorts(sets)
 	members := map[uint16]string{}
 	for port := range 1 << 16 {
 		now := ""
@@ -40,12 +40,13 @@ func TestClassify(t *testing.T) {
 	if len(members) != 6 { // 80; 443; below 1024; 8000 to 8080; 65535; the rest
 		t.Errorf("%d classes: %v", len(members), members)
 	}
-	if c := classify(sets[:1]); c.of != nil || c.class(80) != 0 {
+	if c := classifyPorts(sets[:1]); c.classOf != nil || c.class(80) != 0 {
 		t.Error("rules for any port tell ports apart")
 	}
 }
 
-// Port bitmaps, tables by class and bounds from dsize only choose candidates: the alerts are those of trying every rule.
+// Port bitmaps, tables by class and bounds from dsize only choose candidates: the alerts are those of trying every
+// rule.
 func TestCandidatesAgainstAllRules(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	pick := func(list ...string) string { return list[rng.IntN(len(list))] }
@@ -55,8 +56,10 @@ func TestCandidatesAgainstAllRules(t *testing.T) {
 	for range 200 {
 		var rules strings.Builder
 		for sid := 1; sid <= 8; sid++ {
-			fmt.Fprintf(&rules, "alert %s any %s %s any %s (ttl:64; %s %s %s sid:%d;)\n", pick("tcp", "udp"), port(), pick("->", "->", "<>"), port(),
-				pick("", "flow:established;", "flow:not_established;"), pick("", "dsize:4;", "dsize:<6;", "dsize:<=5;", "dsize:2<>7;", "dsize:>3;", "dsize:!4;"),
+			fmt.Fprintf(&rules, "alert %s any %s %s any %s (ttl:64; %s %s %s sid:%d;)\n", pick("tcp", "udp"), port(),
+				pick("->", "->", "<>"), port(),
+				pick("", "flow:established;", "flow:not_established;"),
+				pick("", "dsize:4;", "dsize:<6;", "dsize:<=5;", "dsize:2<>7;", "dsize:>3;", "dsize:!4;"),
 				pick("", `content:"ab";`, `content:"b";`, `content:"ba"; offset:1; depth:4;`, `pcre:"/aa/";`), sid)
 		}
 		r := newRig(t, rules.String())
@@ -70,17 +73,18 @@ func TestCandidatesAgainstAllRules(t *testing.T) {
 			p.SrcPort, p.DstPort = ports[rng.IntN(len(ports))], ports[rng.IntN(len(ports))]
 			f, dir, _ := flows.Packet(p)
 			flows.SetState(f, flow.State(rng.IntN(2))) // for its next packet
-			r.p, r.f, r.dir = p, f, dir
+			r.pkt, r.flow, r.dir = p, f, dir
 			for _, s := range r.set.sigs {
 				if s.protos&kindBits[kindOf(p)] != 0 {
-					r.judgePacket(s)
+					r.evaluatePacketRule(s)
 				}
 			}
-			r.finish()
+			r.emitAlerts()
 			want := r.take()
 			r.Packet(p, f, dir)
 			if got := r.take(); !slices.Equal(got, want) {
-				t.Fatalf("%q from %d to %d, established %t: %v, want %v of\n%s", payload, p.SrcPort, p.DstPort, f.Established(), got, want, &rules)
+				t.Fatalf("%q from %d to %d, established %t: %v, want %v of\n%s", payload, p.SrcPort, p.DstPort,
+					f.Established(), got, want, &rules)
 			}
 			alerts += len(want)
 		}

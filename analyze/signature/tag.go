@@ -12,13 +12,14 @@ import (
 	"fengsui/capture/packet"
 )
 
-// TaggedPacket takes a packet that follows an alert whose rule has a tag: the packet, its flow (nil when it has none), and the rule.
+// TaggedPacket is called for a packet that follows an alert whose rule has a tag. It gets the packet, its flow (nil if
+// it has none), and the rule.
 type TaggedPacket func(p *packet.Packet, f *flow.Flow, gid, sid uint32)
 
-// OnTagged makes the worker show packets that rules have tagged. Without it tags do nothing.
-func (w *Worker) OnTagged(show TaggedPacket) { w.tagged = show }
+// OnTagged sets the callback for packets that rules have tagged. Without one, tags have no effect.
+func (w *Worker) OnTagged(report TaggedPacket) { w.tagged = report }
 
-// tagMetric is what a tag counts.
+// tagMetric is the unit that a tag counts.
 type tagMetric uint8
 
 const (
@@ -27,10 +28,10 @@ const (
 	tagSeconds
 )
 
-// tagDefault is how many packets a tag without count lasts.
-const tagDefault = 256
+// defaultTagPackets is the number of packets for which a tag without a count lasts.
+const defaultTagPackets = 256
 
-// tagsMax bounds the tags of one flow or host; hostsTaggedMax the hosts.
+// tagsMax limits the tags of one flow or host, and hostsTaggedMax the tagged hosts.
 const (
 	tagsMax        = 32
 	hostsTaggedMax = 1 << 16
@@ -39,23 +40,23 @@ const (
 // tagSpec is a tag keyword.
 type tagSpec struct {
 	host   bool
-	source bool // host: the packet's source rather than its destination
+	source bool // for host: the packet's source rather than its destination
 	metric tagMetric
 	count  uint64
 }
 
-// flowTag is a tag at work.
-type flowTag struct {
-	gid, sid uint32
-	metric   tagMetric
-	left     uint64    // packets or bytes
-	until    time.Time // seconds
-	since    uint64    // number of the packet that began it
+// activeTag is a tag that is in force on a flow or a host.
+type activeTag struct {
+	gid, sid    uint32
+	metric      tagMetric
+	left        uint64    // packets or bytes
+	until       time.Time // for the metric seconds
+	startPacket uint64    // number of the packet that began it
 }
 
-// counts tells whether the packet falls under the tag, and takes it off; over tells that the tag is used up.
-func (t *flowTag) counts(p *packet.Packet) (yes, over bool) {
-	if p.Number == t.since || p.Pseudo {
+// consume reports whether the tag applies to the packet and whether it is exhausted, and deducts the packet from it.
+func (t *activeTag) consume(p *packet.Packet) (applies, exhausted bool) {
+	if p.Number == t.startPacket || p.Pseudo {
 		return false, false
 	}
 	switch t.metric {
@@ -75,29 +76,30 @@ func (t *flowTag) counts(p *packet.Packet) (yes, over bool) {
 
 // hostTags are the tags of hosts, shared by the workers of an engine.
 type hostTags struct {
-	active atomic.Int64 // hosts in the map, so that packets need not ask
+	active atomic.Int64 // len(hosts), so that packets can skip the lock
 	mu     sync.Mutex
-	hosts  map[netip.Addr][]flowTag
+	hosts  map[netip.Addr][]activeTag
 }
 
-// tag begins the tags of a rule that has alerted.
-func (w *Worker) tag(s *sig) {
+// startTags activates the tags of a rule that has alerted.
+func (w *Worker) startTags(s *sig) {
 	if w.tagged == nil {
 		return
 	}
 	for _, spec := range s.tags {
-		t := flowTag{gid: s.GID, sid: s.SID, metric: spec.metric, left: spec.count, since: w.p.Number}
+		t := activeTag{gid: s.GID, sid: s.SID, metric: spec.metric, left: spec.count, startPacket: w.pkt.Number}
 		if spec.metric == tagSeconds {
-			t.until = w.p.Time.Add(time.Duration(spec.count) * time.Second)
+			t.until = w.pkt.Time.Add(time.Duration(spec.count) * time.Second)
 		}
 		switch {
-		case spec.host && w.p.IPVersion != 0:
-			addr := w.p.Dst
+		case spec.host && w.pkt.IPVersion != 0:
+			addr := w.pkt.Dst
 			if spec.source {
-				addr = w.p.Src
+				addr = w.pkt.Src
 			}
 			w.shared.tags.add(addr, t)
-		case !spec.host && w.f != nil:
+		case !spec.host && w.flow != nil:
+			// rare returns the part of the flow's state that is allocated only when needed.
 			r := w.rare()
 			r.tags = addTag(r.tags, t)
 		}
@@ -105,7 +107,7 @@ func (w *Worker) tag(s *sig) {
 }
 
 // addTag renews the tag of the same rule, or adds it.
-func addTag(tags []flowTag, t flowTag) []flowTag {
+func addTag(tags []activeTag, t activeTag) []activeTag {
 	for i := range tags {
 		if tags[i].gid == t.gid && tags[i].sid == t.sid && tags[i].metric == t.metric {
 			tags[i] = t
@@ -118,11 +120,11 @@ func addTag(tags []flowTag, t flowTag) []flowTag {
 	return append(tags, t)
 }
 
-func (h *hostTags) add(addr netip.Addr, t flowTag) {
+func (h *hostTags) add(addr netip.Addr, t activeTag) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.hosts == nil {
-		h.hosts = map[netip.Addr][]flowTag{}
+		h.hosts = map[netip.Addr][]activeTag{}
 	}
 	if h.hosts[addr] == nil && len(h.hosts) >= hostsTaggedMax {
 		return
@@ -131,26 +133,27 @@ func (h *hostTags) add(addr netip.Addr, t flowTag) {
 	h.active.Store(int64(len(h.hosts)))
 }
 
-// showTagged shows the packet for each tag it falls under.
-func (w *Worker) showTagged() {
+// reportTagged reports the packet once for each tag that applies to it.
+func (w *Worker) reportTagged() {
 	if w.tagged == nil {
 		return
 	}
-	if w.fs != nil && w.fs.rare != nil {
-		w.fs.rare.tags = w.takeTags(w.fs.rare.tags)
+	if w.flowState != nil && w.flowState.rare != nil {
+		w.flowState.rare.tags = w.applyTags(w.flowState.rare.tags)
 	}
 	h := &w.shared.tags
-	if h.active.Load() == 0 || w.p.IPVersion == 0 {
+	if h.active.Load() == 0 || w.pkt.IPVersion == 0 {
 		return
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	for _, addr := range [2]netip.Addr{w.p.Src, w.p.Dst} {
+	for _, addr := range [2]netip.Addr{w.pkt.Src, w.pkt.Dst} {
 		tags := h.hosts[addr]
 		if tags == nil {
 			continue
 		}
-		if tags = w.takeTags(tags); len(tags) > 0 {
+		tags = w.applyTags(tags)
+		if len(tags) > 0 {
 			h.hosts[addr] = tags
 		} else {
 			delete(h.hosts, addr)
@@ -159,15 +162,15 @@ func (w *Worker) showTagged() {
 	h.active.Store(int64(len(h.hosts)))
 }
 
-func (w *Worker) takeTags(tags []flowTag) []flowTag {
+func (w *Worker) applyTags(tags []activeTag) []activeTag {
 	kept := tags[:0]
 	for i := range tags {
 		t := tags[i]
-		yes, over := t.counts(w.p)
-		if yes {
-			w.tagged(w.p, w.f, t.gid, t.sid)
+		applies, exhausted := t.consume(w.pkt)
+		if applies {
+			w.tagged(w.pkt, w.flow, t.gid, t.sid)
 		}
-		if !over {
+		if !exhausted {
 			kept = append(kept, t)
 		}
 	}
@@ -176,19 +179,19 @@ func (w *Worker) takeTags(tags []flowTag) []flowTag {
 
 // optTag reads tag:session|host[,count,packets|bytes|seconds][,src|dst].
 func optTag(b *builder, o rule.Option) error {
-	parts := split(o.Value)
-	spec := tagSpec{count: tagDefault}
+	parts := splitCommas(o.Value)
+	spec := tagSpec{count: defaultTagPackets}
 	switch parts[0] {
 	case "session":
 	case "host":
 		spec.host = true
 	default:
-		return atOffset(0, "tag is session or host")
+		return errorAt(0, "tag is session or host")
 	}
 	rest := parts[1:]
 	if n := len(rest); n > 0 && (rest[n-1] == "src" || rest[n-1] == "dst") {
 		if !spec.host {
-			return atOffset(0, "a session has no src or dst")
+			return errorAt(0, "a session has no src or dst")
 		}
 		spec.source = rest[n-1] == "src"
 		rest = rest[:n-1]
@@ -198,15 +201,20 @@ func optTag(b *builder, o rule.Option) error {
 	case 2:
 		n, err := parseUint(rest[0], 1<<32-1)
 		if err != nil || n == 0 {
-			return atOffset(len(parts[0])+1, "count %q is no number above 0", rest[0])
+			return errorAt(len(parts[0])+1, "count %q is no number above 0", rest[0])
 		}
-		metric, ok := map[string]tagMetric{"packets": tagPackets, "bytes": tagBytes, "seconds": tagSeconds}[strings.ToLower(rest[1])]
+		metric, ok := map[string]tagMetric{
+			"packets": tagPackets,
+			"bytes":   tagBytes,
+			"seconds": tagSeconds,
+		}[strings.ToLower(rest[1])]
 		if !ok {
-			return atOffset(0, "tag counts packets, bytes or seconds")
+			return errorAt(0, "tag counts packets, bytes or seconds")
 		}
-		spec.count, spec.metric = n, metric
+		spec.count = n
+		spec.metric = metric
 	default:
-		return atOffset(0, "want tag:session|host[,count,packets|bytes|seconds][,src|dst]")
+		return errorAt(0, "want tag:session|host[,count,packets|bytes|seconds][,src|dst]")
 	}
 	b.out.tags = append(b.out.tags, spec)
 	return nil

@@ -15,138 +15,147 @@ import (
 	"fengsui/capture/stream"
 )
 
-// Shared is what the workers of one engine have in common: counts and bits that belong to hosts, not flows. It outlives the sets. The zero value
-// is ready.
+// Shared is the state that the workers of one engine have in common: counts and bits that belong to hosts rather than
+// flows. It outlives the sets. The zero value is ready to use.
 type Shared struct {
 	thresholds track.Thresholds
 	rates      track.Rate
 	bits       track.Bits
 	tags       hostTags
-	cut        atomic.Uint64
+	aborted    atomic.Uint64
 }
 
-// Cut is how many searches of workers were cut short because they would have taken too long: their rules were taken not to match.
-func (s *Shared) Cut() uint64 { return s.cut.Load() }
+// Cut returns how many searches were aborted because they would have taken too long. Their rules counted as not
+// matching.
+func (s *Shared) Cut() uint64 { return s.aborted.Load() }
 
-// Lost is how many counts and bits of hosts were forgotten before their time because there were too many.
-func (s *Shared) Lost() uint64 { return s.thresholds.Lost() + s.rates.Lost() + s.bits.Lost() }
+// Evicted returns how many counts and bits of hosts were evicted early because there were too many.
+func (s *Shared) Evicted() uint64 { return s.thresholds.Lost() + s.rates.Lost() + s.bits.Lost() }
 
-// Limit sets how many thresholds, rate filters and bits are held, each. Call it before the first worker runs.
-func (s *Shared) Limit(entries int) {
+// SetLimit sets the capacity of each of the tables of thresholds, rate filters and bits. Call it before the first
+// worker runs.
+func (s *Shared) SetLimit(entries int) {
 	s.thresholds.Limit(entries)
 	s.rates.Limit(entries)
 	s.bits.Limit(entries)
 }
 
-// Held is how many entries the fullest of the three holds.
+// Held returns the number of entries in the fullest of the three tables.
 func (s *Shared) Held() int { return max(s.thresholds.Len(), s.rates.Len(), s.bits.Len()) }
 
 // Stats counts a worker's work.
 type Stats struct {
-	Packets    uint64 // packets judged
-	Candidates uint64 // rules the prefilters and the lists without pattern brought up
+	Packets    uint64 // packets evaluated
+	Candidates uint64 // rules selected by the prefilters and by the lists of rules without a pattern
 	Matches    uint64 // rules that matched
 	Alerts     uint64 // alerts emitted
 	Overflow   uint64 // alerts beyond alertsPerPacketMax
-	Steps      uint64 // that took: patterns compared, keywords tried, turns of expressions; the same in every run
-	GivenUp    uint64 // regular expressions that had used up their steps
-	Exceeds    uint64 // searches cut off
+	Steps      uint64 // deterministic work count: patterns compared, keywords tried, regular expression steps
+	GivenUp    uint64 // regular expressions that exhausted their step budget
+	Exceeds    uint64 // searches that were aborted
 }
 
 // alertsPerPacketMax is how many alerts one packet may raise, as in Suricata.
 const alertsPerPacketMax = 15
 
-// Worker judges the flows of one goroutine. It has the methods of capture's pipeline.Inspector.
+// Worker evaluates the flows of one goroutine. It implements capture's pipeline.Inspector.
 type Worker struct {
-	set    *Set
-	shared *Shared
-	emit   func(*alert.Alert)
-	stats  Stats
-	hits   []uint64                       // alerts by rule number of the set
-	said   map[uint32]map[string][]string // metadata of rules that have alerted
+	set           *Set
+	shared        *Shared
+	emit          func(*alert.Alert)
+	stats         Stats
+	hits          []uint64                       // alerts by rule number of the set
+	metadataCache map[uint32]map[string][]string // metadata of rules that have alerted
 
-	p   *packet.Packet
-	f   *flow.Flow
-	dir flow.Direction
-	fs  *flowState
+	pkt       *packet.Packet
+	flow      *flow.Flow
+	dir       flow.Direction
+	flowState *flowState
 
-	found   prefilter.Hits
-	txFound prefilter.Hits
-	scratch inspect.Scratch
-	input   inspect.Buffer // of the program being tried
-	value   []byte         // built by buffer getters
-	forms   [2][]byte      // results of transforms
-	chunks  []chunk        // of the packet being judged
-	bytes   []byte         // behind chunks
-	views   []txView       // transactions that advanced on it
-	other   field.View     // the other side of the transaction being judged
-	judging appSet         // the protocol of that transaction, which its flow may have left behind by an upgrade
-	matched []match
-	judged  *txState                      // of the transaction being judged
-	spare   []*txState                    // to be used again
-	tables  map[classKey]*prefilter.Table // those of the set it has asked for
-	recent  [1 << recentBits]recentTable  // the latest of them, by ports
-	cut     uint64                        // searches of scratch that were cut short, as far as shared knows
-	tagged  TaggedPacket
-	costs   []Cost // by rule number of the set; nil unless Profile is on
-	gate    func() // waits for other workers, see Gate
+	found          prefilter.Hits
+	txFound        prefilter.Hits
+	scratch        inspect.Scratch
+	input          inspect.Buffer // of the program being tried
+	value          []byte         // built by buffer getters
+	transformed    [2][]byte      // results of transforms
+	chunks         []chunk        // of the current packet
+	bytes          []byte         // backing storage for chunks
+	views          []txView       // transactions that advanced on the current packet
+	other          field.View     // the other side of the current transaction
+	currentTxApp   appSet         // the protocol of that transaction, which differs from its flow's after an upgrade
+	matched        []match
+	currentTxState *txState
+	freeTxStates   []*txState                    // for reuse
+	tables         map[classKey]*prefilter.Table // local cache of the set's class tables
+	recent         [1 << recentBits]recentTable  // the most recently used of them, by ports
+	reportedAborts uint64                        // aborted searches that have been added to shared
+	tagged         TaggedPacket
+	costs          []Cost // by rule number of the set; nil unless Profile is on
+	gate           func() // waits for other workers, see Gate
 
 	pktvars   variables
 	pktvarsOf uint64 // the packet they belong to, by Stats.Packets
 }
 
-// chunk is a piece of stream kept until the packet is judged.
+// chunk is a piece of stream that is kept until the packet is evaluated.
 type chunk struct {
 	from, to int // in Worker.bytes
-	seen     int // bytes at its start that have been judged before
+	seen     int // leading bytes that have been evaluated before
 }
 
-// match is a rule that matched on the packet being judged.
+// match is a rule that matched on the current packet.
 type match struct {
-	sig   *sig
-	tx    proto.Transaction
-	whole bool // its action applies to the flow
+	sig       *sig
+	tx        proto.Transaction
+	wholeFlow bool // its action applies to the flow
 }
 
-// flowState is what the detector remembers of a flow.
+// flowState is the detector's state for a flow.
 type flowState struct {
-	flowbits []uint32
-	ints     map[uint32]uint32
-	set      *Set        // that the following belong to
-	paid     [2][]uint32 // rules on transactions whose payload part has matched
-	pass     bool        // a pass rule let the flow go
-	rare     *rareState  // nil for nearly all flows
+	flowbits       []uint32
+	ints           map[uint32]uint32
+	set            *Set        // the set to which the rule numbers in payloadMatched refer
+	payloadMatched [2][]uint32 // transaction rules whose payload part has matched
+	pass           bool        // a pass rule ended inspection of the flow
+	rare           *rareState  // nil for nearly all flows
 
-	decided     [2]uint64 // packets the flow had, plus one, when the protocol of a direction was seen to be decided; 0 before
-	decidedNext [2]uint64 // the same of the packet after that, where there is no stream
+	// the flow's packet count, plus one, when the protocol of a direction was first seen as decided; 0 before
+	decided     [2]uint64
+	decidedNext [2]uint64 // the same for the following packet, if there is no stream
 }
 
-// NewWorker makes a worker that emits alerts by calling emit, which keeps them. Shared must be the same for all workers of an engine.
+// NewWorker returns a worker that calls emit for each alert. emit takes ownership of the alert. shared must be the same
+// for all workers of an engine.
 func NewWorker(set *Set, shared *Shared, emit func(*alert.Alert)) *Worker {
 	w := &Worker{shared: shared, emit: emit, value: make([]byte, 0, 4096)}
 	w.Swap(set)
 	return w
 }
 
-// Swap makes the worker use another set from the next packet on. What flows and hosts have been marked with stays.
+// Swap makes the worker use another set from the next packet on. The bits and variables of flows and hosts are kept.
 func (w *Worker) Swap(set *Set) {
 	w.set = set
-	w.hits, w.said = make([]uint64, len(set.sigs)), map[uint32]map[string][]string{}
+	w.hits = make([]uint64, len(set.sigs))
+	w.metadataCache = map[uint32]map[string][]string{}
 	if w.costs != nil {
 		w.costs = make([]Cost, len(set.sigs))
 	}
-	w.found, w.txFound = prefilter.Hits{Tried: w.found.Tried}, prefilter.Hits{Tried: w.txFound.Tried}
+	w.found = prefilter.Hits{Tried: w.found.Tried}
+	w.txFound = prefilter.Hits{Tried: w.txFound.Tried}
 	w.tables = map[classKey]*prefilter.Table{}
 	clear(w.recent[:])
-	w.chunks, w.views, w.bytes = w.chunks[:0], w.views[:0], w.bytes[:0]
+	w.chunks = w.chunks[:0]
+	w.views = w.views[:0]
+	w.bytes = w.bytes[:0]
 }
 
-// Gate makes the worker call wait before it uses what it shares with other workers: counts of thresholds, bits of hosts. wait returns when all packets before
-// the worker's own have been judged by whoever has them; so the outcome does not depend on how packets are spread over workers.
+// Gate makes the worker call wait before it uses state shared with other workers: threshold counts and host bits. wait
+// must return once all earlier packets have been evaluated by their workers, so that the result does not depend on how
+// packets are distributed.
 func (w *Worker) Gate(wait func()) { w.gate = wait }
 
-// inOrder waits for the worker's turn.
-func (w *Worker) inOrder() {
+// waitTurn waits until other workers have evaluated all earlier packets.
+func (w *Worker) waitTurn() {
 	if w.gate != nil {
 		w.gate()
 	}
@@ -156,7 +165,8 @@ func (w *Worker) inOrder() {
 func (w *Worker) Stats() Stats {
 	s := w.stats
 	s.Steps = s.Candidates + w.scratch.Spent + w.scratch.Regex.Spent + w.found.Tried + w.txFound.Tried
-	s.GivenUp, s.Exceeds = w.scratch.Regex.GivenUp, w.scratch.Exceeds
+	s.GivenUp = w.scratch.Regex.GivenUp
+	s.Exceeds = w.scratch.Exceeds
 	return s
 }
 
@@ -169,13 +179,13 @@ func (w *Worker) EachHit(visit func(m *Meta, alerts uint64)) {
 	}
 }
 
-// Stream takes reassembled bytes; they are judged with the packet they came on.
+// Stream accepts reassembled bytes. They are evaluated with the packet that delivered them.
 func (w *Worker) Stream(_ *packet.Packet, f *flow.Flow, dir flow.Direction, c *stream.Chunk) {
 	if len(c.Data) == 0 || f.TCP != nil && f.TCP.State <= stream.StateSynSent {
-		return // a session that never was has no stream: its packets have been judged by themselves
+		return // a session that was never established has no stream; its packets were evaluated individually
 	}
 	g := &w.set.groups[kindTCP][dir]
-	if g.chunked.empty() && g.stream == nil && !g.beside {
+	if g.chunked.empty() && g.stream == nil && !g.txNeedsChunks {
 		return
 	}
 	from := len(w.bytes)
@@ -183,66 +193,76 @@ func (w *Worker) Stream(_ *packet.Packet, f *flow.Flow, dir flow.Direction, c *s
 	w.chunks = append(w.chunks, chunk{from: from, to: len(w.bytes), seen: len(c.Data) - c.New})
 }
 
-// Transaction notes that a side of a transaction has advanced; it is judged with the packet it came on.
+// Transaction records that a side of a transaction has advanced. It is evaluated with the packet that advanced it.
 func (w *Worker) Transaction(_ *packet.Packet, _ *flow.Flow, dir flow.Direction, tx proto.Transaction) {
 	w.views = append(w.views, txView{View: field.View{Tx: tx, Dir: dir}})
 }
 
 // FlowEnd forgets the flow.
 func (w *Worker) FlowEnd(f *flow.Flow) {
-	w.chunks, w.views, w.bytes = w.chunks[:0], w.views[:0], w.bytes[:0]
+	w.chunks = w.chunks[:0]
+	w.views = w.views[:0]
+	w.bytes = w.bytes[:0]
 	f.Ext = nil
 }
 
-// Packet judges the packet with everything that came on it. f is nil for packets without a flow.
+// Packet evaluates the packet, with the stream chunks and transactions that it delivered. f is nil for packets without
+// a flow.
 func (w *Worker) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	w.stats.Packets++
-	w.p, w.f, w.dir, w.fs = p, f, dir, nil
+	w.pkt = p
+	w.flow = f
+	w.dir = dir
+	w.flowState = nil
 	if f != nil {
-		w.fs, _ = f.Ext.(*flowState)
+		w.flowState, _ = f.Ext.(*flowState)
 	}
-	if w.fs == nil || !w.fs.pass {
-		w.judge()
+	if w.flowState == nil || !w.flowState.pass {
+		w.evaluate()
 		if len(w.matched) > 0 {
-			w.finish()
+			w.emitAlerts()
 		}
 	}
-	if n := w.scratch.Exceeds + w.scratch.Regex.GivenUp; n != w.cut {
-		w.shared.cut.Add(n - w.cut)
-		w.cut = n
+	if n := w.scratch.Exceeds + w.scratch.Regex.GivenUp; n != w.reportedAborts {
+		w.shared.aborted.Add(n - w.reportedAborts)
+		w.reportedAborts = n
 	}
 	if w.tagged != nil {
-		w.showTagged()
+		w.reportTagged()
 	}
-	w.chunks, w.views, w.bytes = w.chunks[:0], w.views[:0], w.bytes[:0]
-	w.p, w.f, w.fs = nil, nil, nil
+	w.chunks = w.chunks[:0]
+	w.views = w.views[:0]
+	w.bytes = w.bytes[:0]
+	w.pkt = nil
+	w.flow = nil
+	w.flowState = nil
 }
 
-// buffer keeps what a program is tried on where it costs no allocation.
+// buffer stores a program's input in the worker and returns a pointer to it, which avoids an allocation.
 func (w *Worker) buffer(b inspect.Buffer) *inspect.Buffer {
 	w.input = b
 	return &w.input
 }
 
-// state gives the flow's state, made when first needed.
+// state returns the flow's state, creating it on first use.
 func (w *Worker) state() *flowState {
-	if w.fs == nil {
-		w.fs = &flowState{set: w.set}
-		w.f.Ext = w.fs
+	if w.flowState == nil {
+		w.flowState = &flowState{set: w.set}
+		w.flow.Ext = w.flowState
 	}
-	if w.fs.set != w.set { // rule numbers of another set mean nothing here
-		w.fs.set = w.set
-		w.fs.paid = [2][]uint32{}
+	if w.flowState.set != w.set { // rule numbers of another set mean nothing here
+		w.flowState.set = w.set
+		w.flowState.payloadMatched = [2][]uint32{}
 	}
-	return w.fs
+	return w.flowState
 }
 
 func (w *Worker) anyFlowbit(nums []uint32) bool {
-	if w.fs == nil {
+	if w.flowState == nil {
 		return false
 	}
 	for _, n := range nums {
-		if slices.Contains(w.fs.flowbits, n) {
+		if slices.Contains(w.flowState.flowbits, n) {
 			return true
 		}
 	}
@@ -250,17 +270,19 @@ func (w *Worker) anyFlowbit(nums []uint32) bool {
 }
 
 func (w *Worker) allFlowbits(nums []uint32) bool {
-	return w.fs != nil && !slices.ContainsFunc(nums, func(n uint32) bool { return !slices.Contains(w.fs.flowbits, n) })
+	return w.flowState != nil &&
+		!slices.ContainsFunc(nums, func(n uint32) bool { return !slices.Contains(w.flowState.flowbits, n) })
 }
 
 // flowbitsMax bounds the bits of one flow.
 const flowbitsMax = 1024
 
 func (w *Worker) changeFlowbit(num uint32, command bitCommand) {
-	if w.f == nil {
+	if w.flow == nil {
 		return
 	}
 	fs := w.state()
+	// Set and toggle add a missing bit. Unset and toggle remove a present one.
 	at := slices.Index(fs.flowbits, num)
 	switch {
 	case at < 0 && command != bitUnset:
@@ -273,10 +295,10 @@ func (w *Worker) changeFlowbit(num uint32, command bitCommand) {
 }
 
 func (w *Worker) flowint(num uint32) (uint32, bool) {
-	if w.fs == nil {
+	if w.flowState == nil {
 		return 0, false
 	}
-	v, ok := w.fs.ints[num]
+	v, ok := w.flowState.ints[num]
 	return v, ok
 }
 
@@ -293,11 +315,25 @@ func (w *Worker) setFlowint(num, value uint32) {
 // streamSize is how much a side has sent by its sequence numbers since the handshake; the SYN counts as one.
 func (w *Worker) streamSize(dir flow.Direction) uint64 {
 	n := uint64(0)
-	if w.f.TCP.State >= stream.StateEstablished {
-		n = w.f.TCP.Size(dir)
+	if w.flow.TCP.State >= stream.StateEstablished {
+		n = w.flow.TCP.Size(dir)
 	}
-	if w.f.TCPFlags[dir]&packet.SYN != 0 {
+	if w.flow.TCPFlags[dir]&packet.SYN != 0 {
 		n++
 	}
 	return n
+}
+
+// Lost is the earlier name of [Shared.Evicted].
+//
+// Deprecated: Use [Shared.Evicted].
+func (s *Shared) Lost() uint64 {
+	return s.Evicted()
+}
+
+// Limit is the earlier name of [Shared.SetLimit].
+//
+// Deprecated: Use [Shared.SetLimit].
+func (s *Shared) Limit(entries int) {
+	s.SetLimit(entries)
 }

@@ -9,13 +9,14 @@ import (
 	"github.com/glaslos/tlsh"
 )
 
-// Distances of TLSH at which two files are the same but for details, and at which they are still akin.
+// TLSH distances up to which two files are nearly identical, and up to which they are still related.
 const (
-	twin = 30
-	Akin = 60
+	nearIdenticalDistance = 30
+	MaxSimilarDistance    = 60
 )
 
-// Files outside these sizes get no fuzzy hash: the small say too little, and large programs are mostly their runtime.
+// Files outside these sizes get no fuzzy hash: small ones carry too little information, and large programs are mostly
+// their runtime.
 const (
 	fuzzyMin = 256
 	fuzzyMax = 8 << 20
@@ -25,7 +26,7 @@ func fuzzyHash(data []byte) string {
 	if len(data) < fuzzyMin || len(data) > fuzzyMax {
 		return ""
 	}
-	defer func() { _ = recover() }() // the library divides by zero where a file has too few different bytes
+	defer func() { _ = recover() }() // the library divides by zero if a file has too few distinct bytes
 	h, err := tlsh.HashBytes(data)
 	if err != nil || strings.Count(h.String(), "0") > 50 {
 		return ""
@@ -38,10 +39,13 @@ func parseFuzzy(text string) *tlsh.Tlsh {
 	if err != nil || len(b) != 35 {
 		return nil
 	}
+	// The bytes are the checksum and the length, each with its nibbles swapped, the two quartile ratios, and the
+	// 32-byte body.
 	return tlsh.New(bits.RotateLeft8(b[0], 4), bits.RotateLeft8(b[1], 4), b[2]>>4, b[2]&15, b[2], [32]byte(b[3:]))
 }
 
-// Distance is how unlike two files are by their fuzzy hashes: 0 for the same, more than Akin for strangers or where one has none.
+// Distance returns the TLSH distance between two fuzzy hashes. It is 0 for equal files, and more than
+// MaxSimilarDistance for unrelated files or if a hash is missing.
 func Distance(a, b string) int {
 	x, y := parseFuzzy(a), parseFuzzy(b)
 	if x == nil || y == nil {
@@ -50,25 +54,31 @@ func Distance(a, b string) int {
 	return x.Diff(y)
 }
 
-// family names the one with the nearest member, if that is near enough.
-func (k *Knowledge) family(hash string) (name string, r Reason) {
-	h, nearest := parseFuzzy(hash), Akin+1
+// nearestFamily returns the family of the nearest known member, if that is near enough.
+func (k *Knowledge) nearestFamily(hash string) (name string, r Reason) {
+	h, nearest := parseFuzzy(hash), MaxSimilarDistance+1
 	if h == nil {
 		return "", r
 	}
 	for _, m := range k.members {
 		if d := h.Diff(m.hash); d < nearest || d == nearest && m.family < name {
-			name, nearest = m.family, d
+			name = m.family
+			nearest = d
 		}
 	}
-	r = Reason{Trait: "family", Weight: suspiciousFrom, EN: fmt.Sprintf("Resembles %s (distance %d)", name, nearest), ZH: fmt.Sprintf("与 %s 家族相似（距离 %d）", name, nearest)}
-	if nearest <= twin {
-		r.Weight = maliciousFrom
+	r = Reason{
+		Trait:  "family",
+		Weight: minSuspiciousScore,
+		EN:     fmt.Sprintf("Resembles %s (distance %d)", name, nearest),
+		ZH:     fmt.Sprintf("与 %s 家族相似（距离 %d）", name, nearest),
+	}
+	if nearest <= nearIdenticalDistance {
+		r.Weight = minMaliciousScore
 	}
 	return name, r
 }
 
-type member struct {
+type familyMember struct {
 	family string
 	hash   *tlsh.Tlsh
 }

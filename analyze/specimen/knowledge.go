@@ -15,47 +15,48 @@ import (
 )
 
 //go:embed traits.yaml
-var shipped string
+var builtinTraits string
 
 const (
 	documentMax = 1 << 20
-	wordsMax    = 2000 // of all traits: each is one pass over a file
+	wordsMax    = 2000 // across all traits, because each word costs one pass over a file
 )
 
-// Knowledge is what files are judged by.
+// Knowledge holds the rules by which files are analyzed.
 type Knowledge struct {
 	Traits   []Trait             `yaml:"traits"`
 	Families map[string][]string `yaml:"families"` // TLSH of known members, by name
 	Harmless []string            `yaml:"harmless"` // SHA-256 of files that a person has cleared
 
-	members []member
+	members []familyMember
 }
 
-// Trait is something that speaks against a part.
+// Trait is a suspicious characteristic that a part may have.
 type Trait struct {
 	ID        string     `yaml:"id"`
-	Weight    int        `yaml:"weight"` // 0 puts one of that ID out of force
+	Weight    int        `yaml:"weight"` // 0 disables the trait with that ID
 	EN        string     `yaml:"en"`
 	ZH        string     `yaml:"zh"`
 	Technique string     `yaml:"technique"`
 	In        []string   `yaml:"in"`     // kinds of parts; none: all
-	Facts     []string   `yaml:"facts"`  // all of them
-	Words     [][]string `yaml:"words"`  // one of each list
-	Within    int        `yaml:"within"` // characters around the first; 0: anywhere
+	Facts     []string   `yaml:"facts"`  // all are required
+	Words     [][]string `yaml:"words"`  // one word of each list is required
+	Within    int        `yaml:"within"` // characters around the first word; 0: anywhere
 
-	plain [][][]byte
+	normalizedWords [][][]byte
 }
 
-// Learn reads the shipped knowledge, then documents: a later trait takes the place of an earlier one of its ID.
-func Learn(documents ...string) (*Knowledge, error) {
+// CompileTraits loads the built-in knowledge and then the documents. A later trait replaces an earlier one with the
+// same ID.
+func CompileTraits(documents ...string) (*Knowledge, error) {
 	k := &Knowledge{}
-	for _, text := range append([]string{shipped}, documents...) {
+	for _, text := range append([]string{builtinTraits}, documents...) {
 		if len(text) > documentMax {
 			return nil, errors.New("a document of traits has at most 1 MiB")
 		}
-		parsed, wrong := yamltext.Parse([]byte(text))
-		if wrong != nil {
-			return nil, fmt.Errorf("line %d, column %d: %s", wrong.Line, wrong.Column, wrong.Reason)
+		parsed, parseErr := yamltext.Parse([]byte(text))
+		if parseErr != nil {
+			return nil, fmt.Errorf("line %d, column %d: %s", parseErr.Line, parseErr.Column, parseErr.Reason)
 		}
 		for _, doc := range parsed.Docs {
 			var more Knowledge
@@ -78,7 +79,8 @@ func (k *Knowledge) Size() int { return len(k.Traits) + len(k.members) + len(k.H
 
 func (k *Knowledge) add(more *Knowledge) error {
 	for i, t := range more.Traits {
-		if k.Traits = slices.DeleteFunc(k.Traits, func(old Trait) bool { return old.ID == t.ID }); t.Weight == 0 && len(t.Words)+len(t.Facts) == 0 {
+		k.Traits = slices.DeleteFunc(k.Traits, func(old Trait) bool { return old.ID == t.ID })
+		if t.Weight == 0 && len(t.Words)+len(t.Facts) == 0 {
 			continue
 		}
 		if err := t.compile(); err != nil {
@@ -88,7 +90,8 @@ func (k *Knowledge) add(more *Knowledge) error {
 	}
 	words := 0
 	for _, t := range k.Traits {
-		if words += len(slices.Concat(t.Words...)); words > wordsMax {
+		words += len(slices.Concat(t.Words...))
+		if words > wordsMax {
 			return fmt.Errorf("traits have at most %d words in all: long lists are for indicators or YARA", wordsMax)
 		}
 	}
@@ -96,14 +99,16 @@ func (k *Knowledge) add(more *Knowledge) error {
 		for _, text := range hashes {
 			h := parseFuzzy(text)
 			if h == nil {
-				return fmt.Errorf("family %s: %.80q is no TLSH; `fengsui file judge` prints a file's", family, text)
+				return fmt.Errorf("family %s: %.80q is not a TLSH; `fengsui file analyse` prints a file's TLSH",
+					family, text)
 			}
-			k.members = append(k.members, member{family, h})
+			k.members = append(k.members, familyMember{family, h})
 		}
 	}
 	for _, sum := range more.Harmless {
-		if sum = strings.ToLower(sum); len(sum) != 64 || strings.Trim(sum, "0123456789abcdef") != "" {
-			return fmt.Errorf("harmless: %.80q is no SHA-256", sum)
+		sum = strings.ToLower(sum)
+		if len(sum) != 64 || strings.Trim(sum, "0123456789abcdef") != "" {
+			return fmt.Errorf("harmless: %.80q is not a SHA-256", sum)
 		}
 		k.Harmless = append(k.Harmless, sum)
 	}
@@ -115,35 +120,37 @@ func (t *Trait) compile() error {
 	case t.ID == "" || t.EN == "" || t.ZH == "" || t.Weight < 1 || t.Weight > 100:
 		return errors.New("it needs an id, a weight of 1 to 100, and its reason in en and zh")
 	case len(t.Facts)+len(t.Words) == 0:
-		return errors.New("it would hold for every file: give it facts or words")
-	case !subset(t.In, dissect.Kinds()):
+		return errors.New("it would match every file: give it facts or words")
+	case !isSubset(t.In, dissect.Kinds()):
 		return fmt.Errorf("in is %v, want some of %v", t.In, dissect.Kinds())
-	case !subset(t.Facts, dissect.Facts()):
+	case !isSubset(t.Facts, dissect.Facts()):
 		return fmt.Errorf("facts are %v, want some of %v", t.Facts, dissect.Facts())
 	case t.Within < 0 || t.Within > 10_000:
 		return errors.New("within is 0 to 10000")
 	}
-	t.plain = make([][][]byte, len(t.Words))
+	t.normalizedWords = make([][][]byte, len(t.Words))
 	for i, list := range t.Words {
 		for _, word := range list {
-			w := plain([]byte(word))
+			w := normalizeScript([]byte(word))
 			if len(w) < 2 {
 				return fmt.Errorf("nothing is left of the word %q without spaces, quotes and joining signs", word)
 			}
-			t.plain[i] = append(t.plain[i], w)
+			t.normalizedWords[i] = append(t.normalizedWords[i], w)
 		}
 	}
 	return nil
 }
 
-func subset(some, all []string) bool {
+func isSubset(some, all []string) bool {
 	return !slices.ContainsFunc(some, func(s string) bool { return !slices.Contains(all, s) })
 }
 
-// plain undoes the cheap disguises of scripts: case, width, spaces, escapes, short comments, and strings that are cut up and joined again.
-func plain(text []byte) []byte {
+// normalizeScript undoes simple script obfuscation: case, character width, spaces, escapes, /* */ comments of up to 16
+// bytes, and strings that are split and concatenated. It drops a +, & or . between two quotes, if the second quote
+// follows within 8 bytes.
+func normalizeScript(text []byte) []byte {
 	out := make([]byte, 0, len(text))
-	quoted := false // the last that was no space
+	quoted := false // the last non-space byte was a quote
 	for i := 0; i < len(text); i++ {
 		c := text[i]
 		switch c {
@@ -153,17 +160,23 @@ func plain(text []byte) []byte {
 			quoted = true
 			continue
 		case '+', '&', '.':
-			if next := bytes.TrimLeft(text[i+1:min(len(text), i+9)], " _\r\n"); quoted && len(next) > 0 && (next[0] == '"' || next[0] == '\'') {
+			// Drop a concatenation operator between two quotes, as in "po" + "wer". The second quote must follow within
+			// 8 bytes.
+			if next := bytes.TrimLeft(text[i+1:min(len(text), i+9)],
+				" _\r\n"); quoted && len(next) > 0 && (next[0] == '"' || next[0] == '\'') {
 				i = min(len(text), i+9) - len(next) - 1
 				continue
 			}
 		case '/':
-			if rest := text[i:min(len(text), i+16)]; bytes.HasPrefix(rest, []byte("/*")) && bytes.Contains(rest[2:], []byte("*/")) {
+			// Drop a /* */ comment of up to 16 bytes.
+			if rest := text[i:min(len(text), i+16)]; bytes.HasPrefix(rest, []byte("/*")) &&
+				bytes.Contains(rest[2:], []byte("*/")) {
 				i += bytes.Index(rest[2:], []byte("*/")) + 3
 				continue
 			}
 		}
-		if quoted = false; c >= 'A' && c <= 'Z' {
+		quoted = false
+		if c >= 'A' && c <= 'Z' {
 			c += 'a' - 'A'
 		}
 		out = append(out, c)
@@ -172,10 +185,10 @@ func plain(text []byte) []byte {
 }
 
 func (k *Knowledge) reasons(p *dissect.Part) (list []Reason) {
-	text := plain(p.Text)
+	text := normalizeScript(p.Text)
 	for i := range k.Traits {
 		t := &k.Traits[i]
-		if len(t.In) > 0 && !slices.Contains(t.In, p.Kind) || !subset(t.Facts, p.Facts) {
+		if len(t.In) > 0 && !slices.Contains(t.In, p.Kind) || !isSubset(t.Facts, p.Facts) {
 			continue
 		}
 		if words, ok := t.find(text); ok {
@@ -187,18 +200,20 @@ func (k *Knowledge) reasons(p *dissect.Part) (list []Reason) {
 
 // find returns a word of each list, if the text has them close enough together.
 func (t *Trait) find(text []byte) ([]string, bool) {
-	words, ok := t.anywhere(text)
+	words, ok := t.findAnywhere(text)
 	if !ok || t.Within == 0 || len(words) == 0 {
 		return words, ok
 	}
-	for _, first := range t.plain[0] {
-		for from := 0; from < len(text); from += 1 + t.Within/4 { // a text of nothing but that word costs eight passes, not thousands
+	for _, first := range t.normalizedWords[0] {
+		// Advancing by a quarter of Within limits a text that only repeats this word to about eight passes, rather than
+		// thousands.
+		for from := 0; from < len(text); from += 1 + t.Within/4 {
 			at := bytes.Index(text[from:], first)
 			if at < 0 {
 				break
 			}
 			from += at
-			if words, ok := t.anywhere(text[max(0, from-t.Within):min(len(text), from+len(first)+t.Within)]); ok {
+			if words, ok := t.findAnywhere(text[max(0, from-t.Within):min(len(text), from+len(first)+t.Within)]); ok {
 				return words, true
 			}
 		}
@@ -206,8 +221,8 @@ func (t *Trait) find(text []byte) ([]string, bool) {
 	return nil, false
 }
 
-func (t *Trait) anywhere(text []byte) (words []string, ok bool) {
-	for i, list := range t.plain {
+func (t *Trait) findAnywhere(text []byte) (words []string, ok bool) {
+	for i, list := range t.normalizedWords {
 		at := slices.IndexFunc(list, func(word []byte) bool { return bytes.Contains(text, word) })
 		if at < 0 {
 			return nil, false

@@ -7,88 +7,99 @@ import (
 	"strings"
 )
 
-// Weakness is one flaw in one place.
-type Weakness struct {
+// Vulnerability is one security issue on one host and port.
+type Vulnerability struct {
 	Host     string   `json:"host"`
 	Port     uint16   `json:"port,omitempty"`
 	Protocol string   `json:"protocol,omitempty"`
 	ID       string   `json:"id,omitempty"`
-	Subject  string   `json:"-"` // what tells it from others when it has no ID
+	Subject  string   `json:"-"` // identifies it if it has no ID
 	Title    string   `json:"title"`
-	Severity Severity `json:"severity"` // the worst that a tool gave
+	Severity Severity `json:"severity"` // the highest that any tool reported
 	Status   Status   `json:"status"`
 	Exploit  bool     `json:"exploit,omitempty"`
 	Tools    []string `json:"tools"`
-	Findings []int    `json:"findings"` // places in the list that was merged
+	Findings []int    `json:"findings"` // indexes into the list that was merged
 
 	Priority int      `json:"priority"` // 0 to 100, see Rank
 	Reasons  []string `json:"reasons,omitempty"`
 }
 
-// flaw is what is wrong with a host: a public number, else a subject.
-type flaw struct{ host, id, subject string }
+// issueKey identifies an issue on a host: by a public ID, or else by a subject.
+type issueKey struct{ host, id, subject string }
 
 type socket struct {
 	port     uint16
 	protocol string
 }
 
-// Merge joins the findings that stand and say the same about the same place:
+// Merge combines the open and potential findings that report the same issue in the same place:
 //
-//   - A host known by name alone is the one with an address, if the findings give that name exactly one.
-//   - A finding with several CVEs counts for each. Joining by any shared CVE would chain a host's patches into one lump.
-//   - Without a number, findings are the same by a well-known topic, or by title, page and component.
-//   - A finding without a port joins that with one, if the flaw is on exactly one port.
-func Merge(findings []Finding) []Weakness {
+//   - A host known only by name is merged with an address, if the findings give that name exactly one.
+//   - A finding with several CVEs counts for each. Merging by any shared CVE would chain all of a host's patches into one.
+//   - Findings without an ID are the same if they share a well-known topic, or title, page and component.
+//   - A finding without a port is merged with one that has a port, if the issue is on exactly one port.
+func Merge(findings []Finding) []Vulnerability {
 	addresses := addressesByName(findings)
-	places := map[flaw]map[socket][]int{}
+	findingsByIssue := map[issueKey]map[socket][]int{}
 	for i, f := range findings {
-		if !f.Status.Stands() {
+		if !f.Status.NeedsFix() {
 			continue
 		}
-		for _, what := range flaws(f, cmp.Or(f.Host.Address, addresses[f.Host.Name], f.Host.Name)) {
-			if places[what] == nil {
-				places[what] = map[socket][]int{}
+		for _, key := range issueKeys(f, cmp.Or(f.Host.Address, addresses[f.Host.Name], f.Host.Name)) {
+			if findingsByIssue[key] == nil {
+				findingsByIssue[key] = map[socket][]int{}
 			}
 			at := socket{f.Port, f.Protocol}
-			places[what][at] = append(places[what][at], i)
+			findingsByIssue[key][at] = append(findingsByIssue[key][at], i)
 		}
 	}
-	merged := make([]Weakness, 0, len(places))
-	for what, sockets := range places {
+	merged := make([]Vulnerability, 0, len(findingsByIssue))
+	for key, sockets := range findingsByIssue {
+		// If the issue has one port and also findings without a port, add those to that port's vulnerability.
 		var portless []int
 		if len(sockets) == 2 {
 			portless = sockets[socket{}]
 			delete(sockets, socket{})
 		}
 		for at, members := range sockets {
-			w := Weakness{Host: what.host, Port: at.port, Protocol: at.protocol, ID: what.id, Subject: what.subject, Findings: slices.Concat(members, portless)}
-			w.sumUp(findings)
-			merged = append(merged, w)
+			v := Vulnerability{
+				Host:     key.host,
+				Port:     at.port,
+				Protocol: at.protocol,
+				ID:       key.id,
+				Subject:  key.subject,
+				Findings: slices.Concat(members, portless),
+			}
+			v.summarize(findings)
+			merged = append(merged, v)
 		}
 	}
-	slices.SortFunc(merged, func(a, b Weakness) int { return cmp.Or(a.Findings[0]-b.Findings[0], cmp.Compare(a.ID, b.ID)) })
+	slices.SortFunc(merged, func(a, b Vulnerability) int {
+		return cmp.Or(a.Findings[0]-b.Findings[0], cmp.Compare(a.ID, b.ID))
+	})
 	return merged
 }
 
-func (w *Weakness) sumUp(findings []Finding) {
-	for _, i := range w.Findings {
+func (v *Vulnerability) summarize(findings []Finding) {
+	for _, i := range v.Findings {
 		f := &findings[i]
-		if w.Title == "" || w.Title == w.ID {
-			w.Title = f.Title
+		if v.Title == "" || v.Title == v.ID {
+			v.Title = f.Title
 		}
-		if w.Status != Open {
-			w.Status = f.Status
+		if v.Status != Open {
+			v.Status = f.Status
 		}
-		if !slices.Contains(w.Tools, f.Tool) {
-			w.Tools = append(w.Tools, f.Tool)
+		if !slices.Contains(v.Tools, f.Tool) {
+			v.Tools = append(v.Tools, f.Tool)
 		}
-		w.Severity, w.Exploit = max(w.Severity, f.Severity), w.Exploit || f.Exploit
+		v.Severity = max(v.Severity, f.Severity)
+		v.Exploit = v.Exploit || f.Exploit
 	}
-	slices.Sort(w.Tools)
+	slices.Sort(v.Tools)
 }
 
-// addressesByName gives "" for a name with several addresses.
+// addressesByName maps host names to addresses. A name with several addresses maps to "".
 func addressesByName(findings []Finding) map[string]string {
 	addresses := map[string]string{}
 	for _, f := range findings {
@@ -102,22 +113,22 @@ func addressesByName(findings []Finding) map[string]string {
 	return addresses
 }
 
-func flaws(f Finding, host string) []flaw {
+func issueKeys(f Finding, host string) []issueKey {
 	isCVE := func(id string) bool { return strings.HasPrefix(id, "CVE-") }
 	hasCVE := slices.ContainsFunc(f.IDs, isCVE)
-	var all []flaw
+	var all []issueKey
 	for _, id := range f.IDs {
-		if isCVE(id) || !hasCVE { // a national number beside a CVE is a second name of it
-			all = append(all, flaw{host: host, id: id})
+		if isCVE(id) || !hasCVE { // a national ID next to a CVE is an alias of it
+			all = append(all, issueKey{host: host, id: id})
 		}
 	}
 	if all == nil {
-		return []flaw{{host: host, subject: subject(f)}}
+		return []issueKey{{host: host, subject: subject(f)}}
 	}
 	return all
 }
 
-// topics are flaws without a number that many scanners report, each in its own words.
+// topics match issues without an ID that many scanners report, each in its own words.
 var topics = []*regexp.Regexp{
 	regexp.MustCompile(`^tcp(/ip)? timestamp`),
 	regexp.MustCompile(`self.signed.*certificate|certificate.*self.signed`),
@@ -131,9 +142,11 @@ var topics = []*regexp.Regexp{
 }
 
 func missingHeader(name string) *regexp.Regexp {
-	return regexp.MustCompile(`missing.*(` + name + `)|(` + name + `).*(missing|not (set|present|defined|offered|enabled|implemented))`)
+	return regexp.MustCompile(`missing.*(` + name + `)|(` + name +
+		`).*(missing|not (set|present|defined|offered|enabled|implemented))`)
 }
 
+// subject identifies a finding that has no ID: by a well-known topic, or else by its title, page and component.
 func subject(f Finding) string {
 	if f.Check == OpenPort {
 		return OpenPort

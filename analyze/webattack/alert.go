@@ -11,45 +11,51 @@ import (
 	"fengsui/analyze/webattack/syntax"
 )
 
-// How many characters an alert quotes.
+// These limit how many characters an alert quotes.
 const (
 	nameMax    = 60
 	excerptMax = 100
 )
 
-var secretWords = []string{"pass", "pwd", "secret", "token", "auth", "session", "credential", "apikey", "api-key", "api_key", "mima", "密码", "口令"}
+var secretWords = []string{
+	"pass", "pwd", "secret", "token", "auth", "session",
+	"credential", "apikey", "api-key", "api_key", "mima", "密码", "口令",
+}
 
-// secretName tells whether a parameter or header is called like a password.
-func secretName(name string) bool {
+// isSecretName reports whether a parameter or header name suggests a password or another secret.
+func isSecretName(name string) bool {
 	var low [64]byte
 	n := copy(low[:], name)
 	for i, c := range low[:n] {
+		// Convert ASCII upper case to lower case. The byte subtraction wraps around for smaller characters.
 		if c-'A' < 26 {
 			low[i] = c | 0x20
 		}
 	}
-	return containsAny(view(low[:n]), secretWords)
+	return containsAny(unsafeString(low[:n]), secretWords)
 }
 
-// excerpt quotes an attack from where it begins: what stands before it is the user's own. It ends at a password that follows.
-func excerpt(value string, from int) string {
-	value = value[from:min(from+4*excerptMax, len(value))]
+// excerpt returns the text of an attack from offset start. It omits the text before start, which is the user's own
+// data, and stops at a password that follows.
+func excerpt(value string, start int) string {
+	value = value[start:min(start+4*excerptMax, len(value))]
 	for i := range len(value) {
 		if value[i] != '=' && value[i] != ':' && value[i] != '>' {
 			continue
 		}
 		key := strings.TrimRight(value[:i], `"' `)
 		key = key[strings.LastIndexAny(key, "&;,{<\"' ?\n")+1:]
-		if secretName(key) && !strings.Contains(key, "/") {
+		if isSecretName(key) && !strings.Contains(key, "/") {
 			value = value[:i+1] + "…"
 			break
 		}
 	}
-	return shown(value, excerptMax)
+	return sanitize(value, excerptMax)
 }
 
-// shown returns a copy of at most n printable characters. Numbers as long as those of phones and identity cards are masked.
-func shown(s string, n int) string {
+// sanitize returns a copy of at most n printable characters of s. It masks digit runs as long as phone and identity
+// card numbers.
+func sanitize(s string, n int) string {
 	var out []rune
 	digits := 0
 	for _, r := range s {
@@ -57,13 +63,16 @@ func shown(s string, n int) string {
 			out = append(out, '…')
 			break
 		}
-		if digits++; r < '0' || r > '9' {
+		digits++
+		if r < '0' || r > '9' {
 			digits = 0
 		}
 		if r == unicode.ReplacementChar || !unicode.IsPrint(r) {
 			r = '·'
 		}
-		if out = append(out, r); digits >= 11 {
+		out = append(out, r)
+		if digits >= 11 {
+			// Keep the first three digits.
 			for i := len(out) - digits + 3; i < len(out); i++ {
 				out[i] = '*'
 			}
@@ -72,22 +81,27 @@ func shown(s string, n int) string {
 	return string(out)
 }
 
-// requestLine names a request without its query and session id.
+// requestLine returns the method and path of a request, without the query and session ID.
 func requestLine(method, uri string) string {
 	if i := strings.IndexAny(uri, "?;"); i >= 0 {
 		uri = uri[:i]
 	}
-	return strings.TrimSpace(shown(method, 16) + " " + shown(uri, excerptMax))
+	return strings.TrimSpace(sanitize(method, 16) + " " + sanitize(uri, excerptMax))
 }
 
 var partNames = [...]text{
-	partPath: {ZH: "路径", EN: "the path"}, partQuery: {ZH: "查询参数", EN: "query parameter"}, partBody: {ZH: "请求体字段", EN: "body field"},
-	partHeader: {ZH: "请求头", EN: "header"}, partCookie: {ZH: "Cookie", EN: "cookie"}, partFile: {ZH: "上传文件", EN: "uploaded file"},
+	partPath:   {ZH: "路径", EN: "the path"},
+	partQuery:  {ZH: "查询参数", EN: "query parameter"},
+	partBody:   {ZH: "请求体字段", EN: "body field"},
+	partHeader: {ZH: "请求头", EN: "header"},
+	partCookie: {ZH: "Cookie", EN: "cookie"},
+	partFile:   {ZH: "上传文件", EN: "uploaded file"},
 }
 
-var layersInChinese = map[layer]string{layerOverlong: "超长 UTF-8", layerWide: "全角字符", layerHex: "十六进制"}
+var layersInChinese = map[layer]string{layerOverlong: "超长 UTF-8", layerFullWidth: "全角字符", layerHex: "十六进制"}
 
-func (f *finding) why(request string) text {
+// explanation says where in the request the attack was found, which construct (Form) it used, and how it was encoded.
+func (f *finding) explanation(request string) text {
 	where := partNames[f.part]
 	switch {
 	case f.name != "":
@@ -97,7 +111,10 @@ func (f *finding) why(request string) text {
 	case f.part != partPath:
 		where.EN = "a " + where.EN
 	}
-	why := text{ZH: fmt.Sprintf("%s：%s中发现：%s", request, where.ZH, f.Form.ZH), EN: fmt.Sprintf("%s: %s has %s", request, where.EN, f.Form.EN)}
+	explanation := text{
+		ZH: fmt.Sprintf("%s：%s中发现：%s", request, where.ZH, f.Form.ZH),
+		EN: fmt.Sprintf("%s: %s has %s", request, where.EN, f.Form.EN),
+	}
 	if len(f.layers) > 0 {
 		var zh, en []string
 		for _, l := range f.layers {
@@ -105,16 +122,18 @@ func (f *finding) why(request string) text {
 			if !has {
 				name = string(l)
 			}
-			zh, en = append(zh, name), append(en, string(l))
+			zh = append(zh, name)
+			en = append(en, string(l))
 		}
-		why.ZH += "（解码：" + strings.Join(zh, " → ") + "）"
-		why.EN += " (decoded: " + strings.Join(en, " → ") + ")"
+		explanation.ZH += "（解码：" + strings.Join(zh, " → ") + "）"
+		explanation.EN += " (decoded: " + strings.Join(en, " → ") + ")"
 	}
-	return why
+	return explanation
 }
 
-// alert words a finding, or returns nil for a doubtful one that nothing confirms. The caller adds where it was seen.
-func (f *finding) alert(at time.Time, request string, status int, v verdict) *alert.Alert {
+// newAlert builds the alert for a finding. It returns nil for a doubtful finding, one that harmless requests also
+// produce, unless the response confirms it. The caller adds where the attack was seen.
+func (f *finding) newAlert(at time.Time, request string, status int, v verdict) *alert.Alert {
 	if f.Doubtful && v.outcome != alert.OutcomeSucceeded {
 		return nil
 	}
@@ -123,30 +142,53 @@ func (f *finding) alert(at time.Time, request string, status int, v verdict) *al
 	switch {
 	case v.outcome == alert.OutcomeFailed:
 		level = alert.Medium
+	// An unknown outcome keeps the detection's level. The cases below raise it after a success.
 	case v.outcome != alert.OutcomeSucceeded:
 	case d.level == alert.High:
-		level, stage = alert.Critical, "execution"
+		level = alert.Critical
+		stage = "execution"
 	default:
 		level = alert.High
 	}
-	why := f.why(request)
-	zh, en := []string{why.ZH}, []string{why.EN}
+	explanation := f.explanation(request)
+	zh := []string{explanation.ZH}
+	en := []string{explanation.EN}
 	if f.excerpt != "" && f.Class != syntax.Smuggling {
-		zh, en = append(zh, "攻击内容："+f.excerpt), append(en, "Payload: "+f.excerpt)
+		zh, en = append(zh, "攻击内容："+f.excerpt), append(en, alert.PayloadPrefix+f.excerpt)
 	}
 	switch {
 	case status == 0:
-		zh, en = append(zh, "未见响应"), append(en, "No response was seen")
+		zh = append(zh, "未见响应")
+		en = append(en, "No response was seen")
 	case v.reason.EN == "":
-		zh, en = append(zh, fmt.Sprintf("状态码 %d，未见得手迹象", status)), append(en, fmt.Sprintf("Status %d, with no sign that it worked", status))
+		zh = append(zh, fmt.Sprintf("状态码 %d，未见得手迹象", status))
+		en = append(en, fmt.Sprintf("Status %d, with no sign that it worked", status))
 	default:
-		zh, en = append(zh, fmt.Sprintf("状态码 %d，%s", status, v.reason.ZH)), append(en, fmt.Sprintf("Status %d: %s", status, v.reason.EN))
+		zh = append(zh, fmt.Sprintf("状态码 %d，%s", status, v.reason.ZH))
+		en = append(en, fmt.Sprintf("Status %d: %s", status, v.reason.EN))
 	}
 	return &alert.Alert{
-		ID: alert.NewID(at), Time: at, First: at, Last: at, Count: 1, Detector: Name, Rule: d.id, Msg: d.title.EN, Class: "Web Application Attack", Action: "allowed",
-		Grade: level, Severity: max(1, int(level)-1), Target: alert.SideDestination, Outcome: v.outcome, Status: status,
+		ID:       alert.NewID(at),
+		Time:     at,
+		First:    at,
+		Last:     at,
+		Count:    1,
+		Detector: Name,
+		Rule:     d.id,
+		Msg:      d.title.EN,
+		Class:    "Web Application Attack",
+		Action:   "allowed",
+		Grade:    level,
+		Severity: max(1, int(level)-1),
+		Target:   alert.SideDestination,
+		Outcome:  v.outcome,
+		Status:   status,
 		Metadata: map[string][]string{
-			"title_zh": {d.title.ZH}, "mitre_technique_id": slices.Clone(d.techniques), "attack_stage": {stage}, "why": en, "why_zh": zh,
+			"title_zh":           {d.title.ZH},
+			"mitre_technique_id": slices.Clone(d.techniques),
+			"attack_stage":       {stage},
+			"why":                en,
+			"why_zh":             zh,
 		},
 	}
 }

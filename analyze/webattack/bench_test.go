@@ -23,18 +23,34 @@ func parse(raw string) *http.Transaction {
 
 var ordinary = []struct{ name, request string }{
 	{"page", "GET /news/2026/0315.html HTTP/1.1\r\nHost: portal.example\r\nUser-Agent: Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 Chrome/126.0.0.0\r\n" +
-		"Accept: text/html,application/xml;q=0.9,*/*;q=0.8\r\nAccept-Language: zh-CN,zh;q=0.9\r\nReferer: http://portal.example/list?page=2\r\nCookie: JSESSIONID=8F3A0C5D9E1B; lang=zh\r\n\r\n"},
-	{"query", webtest.Request("target", "/search?q=%E7%A4%BE%E4%BF%9D+2026&page=2&sort=date&back=https%3A%2F%2Fportal.example%2Fa%3Fb%3D1&token=dGhpcyBpcyBhIHRva2Vu")},
-	{"json", webtest.Request("body:application/json", `{"user":{"name":"张三","tags":["a","b c"],"note":"line\none"},"page":1,"from":"2026-03-15 08:00:00"}`)},
+		"Accept: text/html,application/xml;q=0.9,*/*;q=0.8\r\nAccept-Language: zh-CN,zh;q=0.9\r\nReferer: " +
+		"http://portal.example/list?page=2\r\nCookie: JSESSIONID=8F3A0C5D9E1B; lang=zh\r\n\r\n"},
+	{
+		"query",
+		webtest.Request("target",
+			"/search?q=%E7%A4%BE%E4%BF%9D+2026&page=2&sort=date&back=https%3A%2F%2Fportal.example%2Fa%3Fb%3D1&token=dGhpcyBpcyBhIHRva2Vu"),
+	},
+	{
+		"json",
+		webtest.Request("body:application/json",
+			`{"user":{"name":"张三","tags":["a","b c"],"note":"line\none"},"page":1,"from":"2026-03-15 08:00:00"}`),
+	},
 	{"xml", webtest.Request("xml", "区政府办公室 (2026)")},
-	{"article", webtest.Request("form:content", strings.Repeat("<p>区政府召开常务会议，研究部署安全生产工作。It's the 3rd (third) meeting.</p>\n", 100))},
+	{
+		"article",
+		webtest.Request("form:content",
+			strings.Repeat("<p>区政府召开常务会议，研究部署安全生产工作。It's the 3rd (third) meeting.</p>\n", 100)),
+	},
 	{"picture", webtest.Request("file:a.jpg", "\xff\xd8\xff"+strings.Repeat("\x00\x91<%\x17\xa3\x5c\x27", 8000))},
 }
 
 func TestOrdinaryRequestsAllocateNothing(t *testing.T) {
 	for _, o := range ordinary {
 		s, tx := newScanner(New(nil)), parse(o.request)
-		if n := testing.AllocsPerRun(5, func() { clear(s.clean[:]); s.request(tx) }); n > 0 || len(s.found) > 0 {
+		if n := testing.AllocsPerRun(5, func() {
+			clear(s.cleanCache[:])
+			s.scanRequest(tx)
+		}); n > 0 || len(s.found) > 0 {
 			t.Errorf("%s: %v allocations, found %+v", o.name, n, s.found)
 		}
 	}
@@ -48,7 +64,7 @@ func BenchmarkRequest(b *testing.B) {
 			b.ReportAllocs()
 			b.SetBytes(int64(len(o.request)))
 			for b.Loop() {
-				s.request(tx)
+				s.scanRequest(tx)
 			}
 		})
 	}
@@ -56,11 +72,14 @@ func BenchmarkRequest(b *testing.B) {
 
 // BenchmarkHostile sends 100 KB made to keep a check busy. None may take much longer than the others.
 func BenchmarkHostile(b *testing.B) {
-	for _, unit := range []string{"(", "${", "{{", "<a ", "<a b='", "<script>", ";", "`", ";cat ", "$(", "../", "<!entity ", "eval(", "1 or ", "<pre", "%25", "/*", `"\\`, "<s", "o:1:", "<a:include"} {
+	for _, unit := range []string{
+		"(", "${", "{{", "<a ", "<a b='", "<script>", ";", "`", ";cat ", "$(",
+		"../", "<!entity ", "eval(", "1 or ", "<pre", "%25", "/*", `"\\`, "<s", "o:1:", "<a:include",
+	} {
 		b.Run(strings.ReplaceAll(unit, "/", "slash"), func(b *testing.B) {
 			s, tx := newScanner(New(nil)), parse(webtest.Request("field", strings.Repeat(unit, 100_000/len(unit))))
 			for b.Loop() {
-				s.request(tx)
+				s.scanRequest(tx)
 			}
 		})
 	}
@@ -73,7 +92,7 @@ func FuzzRequest(f *testing.F) {
 	s := newScanner(New(nil))
 	f.Fuzz(func(t *testing.T, raw string) {
 		if tx := parse(raw); tx != nil {
-			sound(t, s, s.request(tx))
+			sound(t, s, s.scanRequest(tx))
 		}
 	})
 }
@@ -88,12 +107,12 @@ func FuzzValue(f *testing.F) {
 
 func everywhere(t *testing.T, s *scanner, value string) {
 	s.begin()
-	s.target(value)
-	s.header("Cookie", value)
-	s.body(value, "")
+	s.scanTarget(value)
+	s.scanHeader("Cookie", value)
+	s.scanBody(value, "")
 	s.part, s.name = partBody, "text"
-	s.value(value)
-	s.file(value, value)
+	s.scanValue(value)
+	s.scanFile(value, value)
 	sound(t, s, s.end())
 }
 

@@ -6,116 +6,138 @@ import (
 	"fengsui/analyze/webattack/syntax"
 )
 
-// body judges a body by what it looks like as well as by its declared type: applications do not all ask.
-func (s *scanner) body(body, contentType string) {
-	s.part, s.name = partBody, ""
-	if hasPrefixFold(contentType, "multipart/") && s.multipart(body) {
+// scanBody scans a body according to both its content and its declared type, because not all applications check the
+// type.
+func (s *scanner) scanBody(body, contentType string) {
+	s.part = partBody
+	s.name = ""
+	if hasPrefixFold(contentType, "multipart/") && s.scanMultipart(body) {
 		return
 	}
-	form := hasPrefixFold(contentType, "application/x-www-form-urlencoded")
+	isForm := hasPrefixFold(contentType, "application/x-www-form-urlencoded")
 	switch {
 	case isUTF16(body) || strings.HasPrefix(body, gzipMagic):
-		s.value(body)
+		s.scanValue(body)
 	case isBinary(body, 256):
-		if s.object(body); form {
-			s.pairs(body)
+		s.scanBinary(body)
+		if isForm {
+			s.scanPairs(body)
 		}
-	case s.markup(body) || s.document(body):
-		if form && strings.Contains(body, "&") && !strings.Contains(body, "\n") {
-			s.pairs(body)
+	case s.scanXMLBody(body) || s.scanDocument(body):
+		// A one-line document that is declared as a form may be parsed as a form too.
+		if isForm && strings.Contains(body, "&") && !strings.Contains(body, "\n") {
+			s.scanPairs(body)
 		}
-	case form || looksLikeForm(body):
-		s.pairs(body)
+	case isForm || looksLikeForm(body):
+		s.scanPairs(body)
 	default:
-		s.value(body)
+		s.scanValue(body)
 	}
 }
 
 func looksLikeForm(body string) bool {
 	name, _, has := strings.Cut(body[:min(len(body), 64)], "=")
-	return has && name != "" && plainName(name) && !strings.ContainsAny(strings.TrimSpace(body), " \n")
+	return has && name != "" && isPlainName(name) && !strings.ContainsAny(strings.TrimSpace(body), " \n")
 }
 
 func trimStart(text string) string {
 	return strings.TrimLeft(strings.TrimPrefix(text, "\xef\xbb\xbf"), " \t\r\n")
 }
 
-// document judges the values in JSON or XML, and tells whether text is such a document.
-func (s *scanner) document(text string) bool {
+// scanDocument scans the values of a JSON or XML document, and reports whether text is such a document.
+func (s *scanner) scanDocument(text string) bool {
 	text = trimStart(text)
 	if len(text) < 4 || len(s.layers) >= layersMax {
 		return false
 	}
 	switch text[0] {
 	case '{', '[':
-		return s.inside(layerJSON, text, (*scanner).json)
+		return s.scanContainer(layerJSON, text, (*scanner).scanJSON)
 	case '<':
-		return (strings.HasPrefix(text, "<?xml") || hasPrefixFold(text, "<soap")) && s.inside(layerXML, text, (*scanner).xml)
+		return (strings.HasPrefix(text, "<?xml") || hasPrefixFold(text, "<soap")) &&
+			s.scanContainer(layerXML, text, (*scanner).scanXML)
 	}
 	return false
 }
 
-// markup is document for a whole body, which needs no declaration to be XML.
-func (s *scanner) markup(body string) bool {
+// scanXMLBody is like scanDocument for a whole body, which counts as XML even without an XML declaration.
+func (s *scanner) scanXMLBody(body string) bool {
 	body = trimStart(body)
-	return len(body) > 4 && body[0] == '<' && body[1] != '%' && (body[1] != '?' || strings.HasPrefix(body, "<?xml")) && s.inside(layerXML, body, (*scanner).xml)
+	// Server-side script tags, such as "<%" and "<?php", do not begin XML.
+	return len(body) > 4 && body[0] == '<' && body[1] != '%' && (body[1] != '?' || strings.HasPrefix(body, "<?xml")) &&
+		s.scanContainer(layerXML, body, (*scanner).scanXML)
 }
 
-func (s *scanner) inside(l layer, text string, walk func(*scanner, string) bool) bool {
+// scanContainer calls walk on a JSON or XML document with l added to the current layers, and then restores the
+// scanner's state. All values inside a secret parameter are secret too.
+func (s *scanner) scanContainer(l layer, text string, walk func(*scanner, string) bool) bool {
 	name, secret := s.name, s.secret
-	s.layers, s.secret = append(s.layers, l), secret || s.part != partFile && secretName(name)
-	is := walk(s, text)
-	s.layers, s.name, s.secret = s.layers[:len(s.layers)-1], name, secret
-	return is
+	s.layers, s.secret = append(s.layers, l), secret || s.part != partFile && isSecretName(name)
+	ok := walk(s, text)
+	s.layers = s.layers[:len(s.layers)-1]
+	s.name = name
+	s.secret = secret
+	return ok
 }
 
-// json judges the strings of a document. It reads what Fastjson reads (single quotes, comments, bare keys) and what was cut off, and tells whether it met nothing
-// else.
-func (s *scanner) json(text string) bool {
+// scanJSON scans the strings of a JSON document. It accepts Fastjson's extensions (single quotes, comments, bare keys)
+// and truncated input, and reports whether text contained only such syntax.
+func (s *scanner) scanJSON(text string) bool {
+	// Decoded strings are pushed onto the arena, a stack of bytes, and popped when they have been scanned.
 	base := len(s.arena)
 	defer func() { s.arena = s.arena[:base] }()
-	var before byte // the last punctuation
-	for i := 0; i < len(text) && s.work >= 0; i++ {
+	var lastPunct byte // the last punctuation character
+	for i := 0; i < len(text) && s.budget >= 0; i++ {
 		switch c := text[i]; {
 		case c == '"' || c == '\'':
 			end := stringEnd(text, i)
-			raw, next := text[i+1:end], trimStart(text[min(end+1, len(text)):])
-			if comment, is := strings.CutPrefix(next, "/*"); is {
+			raw := text[i+1 : end]
+			next := trimStart(text[min(end+1, len(text)):])
+			if comment, isComment := strings.CutPrefix(next, "/*"); isComment {
 				_, after, _ := strings.Cut(comment[:min(len(comment), 256)], "*/")
 				next = trimStart(after)
 			}
+			// If anything but JSON punctuation follows the string, this is not JSON.
 			if next != "" && strings.IndexByte(":,]}/{[", next[0]) < 0 {
 				return false
 			}
 			mark := len(s.arena)
 			if strings.IndexByte(raw, '\\') >= 0 {
 				s.arena = decodeString(s.arena, raw)
-				raw = view(s.arena[mark:])
+				raw = unsafeString(s.arena[mark:])
 			}
-			if i = end; strings.HasPrefix(next, ":") {
-				if s.name = ""; !plainName(raw) {
-					s.value(raw)
+			i = end
+			if strings.HasPrefix(next, ":") {
+				s.name = ""
+				if !isPlainName(raw) {
+					s.scanValue(raw)
 				}
-				s.name = raw // stays on the arena
+				s.name = raw // the decoded key stays on the arena
 				continue
 			}
-			if hinted := before == ':' && isTypeKey(s.name); hinted || before == '[' && strings.HasPrefix(next, ",") && startsObject(next[1:], raw) {
-				if h, found := s.checker.TypeHint(raw, hinted); found {
-					s.note(h, raw)
+			// The string may name a class to instantiate: as the value of a type key, or as the first element of a
+			// Jackson wrapper array.
+			if isTypeKeyValue := lastPunct == ':' && isTypeKey(s.name); isTypeKeyValue ||
+				lastPunct == '[' && strings.HasPrefix(next, ",") && isJacksonWrapper(next[1:], raw) {
+				if h, found := s.checker.CheckTypeHint(raw, isTypeKeyValue); found {
+					s.recordHit(h, raw)
 				}
 			}
-			s.value(raw)
+			s.scanValue(raw)
 			s.arena = s.arena[:mark]
-		case c == '{' && before == '{' && !strings.HasPrefix(text[i+1:], `"`): // a template; Fastjson takes an object as a key
+		case c == '{' && lastPunct == '{' && !strings.HasPrefix(text[i+1:], `"`):
+			// a template, unless it is an object used as a key, which Fastjson accepts
 			return false
 		case strings.IndexByte("{}[]:,", c) >= 0:
-			before = c
+			lastPunct = c
 		case strings.HasPrefix(text[i:], "/*"):
 			n := strings.Index(text[i+2:], "*/")
 			if n < 0 {
 				return false
 			}
 			i += n + 3
+		// Outside strings, only the characters of numbers, literals and bare keys may occur. MarksOf returns the
+		// classes of special characters in a text.
 		case c > ' ' && syntax.MarksOf(text[i:i+1])&^(syntax.Dot|syntax.Plus) != 0:
 			return false
 		}
@@ -123,6 +145,8 @@ func (s *scanner) json(text string) bool {
 	return true
 }
 
+// stringEnd returns the index of the unescaped quote that closes the string opened at text[open], or len(text) if there
+// is none.
 func stringEnd(text string, open int) int {
 	for i := open + 1; ; i++ {
 		n := strings.IndexByte(text[i:], text[open])
@@ -140,29 +164,32 @@ func isTypeKey(key string) bool {
 	return key == "@type" || key == "@class" || key == "$type" || key == "__type" || key == "@c"
 }
 
-// startsObject tells whether ["class", …] goes on as Jackson's wrapper does: with the object, or with a URL for its constructor.
-func startsObject(rest, class string) bool {
+// isJacksonWrapper reports whether ["class", …] continues like Jackson's wrapper array: with the object, or with a URL
+// for its constructor.
+func isJacksonWrapper(rest, class string) bool {
 	rest = trimStart(rest)
 	return strings.HasPrefix(rest, "{") || strings.HasPrefix(rest, `"http`) && strings.HasSuffix(class, "Context")
 }
 
-// xml judges a document as a whole, and then its texts and attributes.
-func (s *scanner) xml(text string) bool {
-	whole := syntax.XXE.Set() | syntax.Deserialization.Set() | syntax.XSS.Set() | syntax.JNDI.Set()
-	s.check(text, syntax.Markup, syntax.MarksOf(text), s.detector.on&whole)
-	for text != "" && s.work >= 0 {
+// scanXML scans a document as a whole, and then its text nodes and attribute values.
+func (s *scanner) scanXML(text string) bool {
+	documentClasses := syntax.XXE.Set() | syntax.Deserialization.Set() | syntax.XSS.Set() | syntax.JNDI.Set()
+	s.check(text, syntax.Markup, syntax.MarksOf(text), s.detector.enabled&documentClasses)
+	for text != "" && s.budget >= 0 {
 		content, rest, _ := strings.Cut(text, "<")
-		s.xmlText(strings.TrimSpace(content))
-		if data, is := strings.CutPrefix(rest, "![CDATA["); is {
+		s.scanXMLText(strings.TrimSpace(content))
+		if data, isCDATA := strings.CutPrefix(rest, "![CDATA["); isCDATA {
 			data, text, _ = strings.Cut(data, "]]>")
-			s.value(data)
+			s.scanValue(data)
 			continue
 		}
 		end := strings.IndexAny(rest, " \t\r\n>")
 		if end < 0 {
 			break
 		}
-		s.name, text = rest[:end], rest[end:]
+		s.name = rest[:end]
+		text = rest[end:]
+		// Scan the quoted attribute values up to the end of the tag, except in declarations.
 		declaration := strings.HasPrefix(rest, "!") || strings.HasPrefix(rest, "?")
 		for {
 			i := strings.IndexAny(text, `"'>`)
@@ -170,82 +197,96 @@ func (s *scanner) xml(text string) bool {
 				return true
 			}
 			quote := text[i : i+1]
-			if text = text[i+1:]; quote == ">" {
+			text = text[i+1:]
+			if quote == ">" {
 				break
 			}
-			if content, text, _ = strings.Cut(text, quote); !declaration {
-				s.xmlText(content)
+			content, text, _ = strings.Cut(text, quote)
+			if !declaration {
+				s.scanXMLText(content)
 			}
 		}
 	}
 	return true
 }
 
-func (s *scanner) xmlText(text string) {
+func (s *scanner) scanXMLText(text string) {
 	mark := len(s.arena)
 	if strings.IndexByte(text, '&') >= 0 {
 		s.arena = decodeEntities(s.arena, text)
-		text = view(s.arena[mark:])
+		text = unsafeString(s.arena[mark:])
 	}
-	s.value(text)
+	s.scanValue(text)
 	s.arena = s.arena[:mark]
 }
 
-// multipart judges the fields and files of a form. The boundary is taken from the body: servers differ in how they read it from the header.
-func (s *scanner) multipart(body string) bool {
+// scanMultipart scans the fields and files of a form. It takes the boundary from the body, because servers differ in
+// how they read it from the header.
+func (s *scanner) scanMultipart(body string) bool {
 	if !strings.HasPrefix(body, "--") {
 		body = body[strings.Index(body, "\n--")+1:]
 	}
 	boundary, rest, _ := strings.Cut(body, "\n")
-	if boundary = strings.TrimRight(boundary, "\r \t"); len(boundary) < 3 || len(boundary) > 300 || !strings.HasPrefix(boundary, "--") {
+	boundary = strings.TrimRight(boundary, "\r \t")
+	if len(boundary) < 3 || len(boundary) > 300 || !strings.HasPrefix(boundary, "--") {
 		return false
 	}
 	mark := len(s.arena)
 	s.arena = append(append(s.arena, '\n'), boundary...)
-	for separator := view(s.arena[mark:]); rest != "" && s.spend(""); {
+	for separator := unsafeString(s.arena[mark:]); rest != "" && s.spendBudget(""); {
 		var content, name, file string
 		content, rest, _ = strings.Cut(rest, separator)
 		_, rest, _ = strings.Cut(rest, "\n")
 		for content != "" {
 			var line string
-			if line, content, _ = strings.Cut(content, "\n"); line == "" || line == "\r" {
+			line, content, _ = strings.Cut(content, "\n")
+			if line == "" || line == "\r" {
 				break
 			}
-			name, file = disposition(line, name, file)
+			name, file = parseDisposition(line, name, file)
 		}
 		content = strings.TrimSuffix(content, "\r")
-		if s.part, s.name = partBody, ""; !plainName(name) {
-			s.value(name)
+		s.part = partBody
+		s.name = ""
+		if !isPlainName(name) {
+			s.scanValue(name)
 		}
-		if s.name = name; file != "" {
-			s.file(file, content)
+		s.name = name
+		if file != "" {
+			s.scanFile(file, content)
 		} else if isBinary(content, 256) {
-			s.object(content)
+			s.scanBinary(content)
 		} else {
-			s.value(content)
+			s.scanValue(content)
 		}
 	}
 	s.arena = s.arena[:mark]
 	return true
 }
 
-// disposition takes the names of field and file from a line of a part's header. Of several the last counts, as in PHP.
-func disposition(line, name, file string) (string, string) {
+// parseDisposition updates the field name and file name from one header line of a part. If a name is given more than
+// once, the last one wins, as in PHP.
+func parseDisposition(line, name, file string) (string, string) {
 	for {
 		key, rest, has := strings.Cut(line, "=")
 		if !has {
 			return name, file
 		}
-		end := ";"
-		if rest = strings.TrimLeft(rest, " \t"); rest != "" && (rest[0] == '"' || rest[0] == '\'') {
-			end, rest = rest[:1], rest[1:]
+		terminator := ";"
+		rest = strings.TrimLeft(rest, " \t")
+		if rest != "" && (rest[0] == '"' || rest[0] == '\'') {
+			terminator = rest[:1]
+			rest = rest[1:]
 		}
 		var value string
 		rest = strings.TrimSuffix(rest, "\r")
-		if value, line, _ = strings.Cut(rest, end); end != ";" && line != "" && line[0] != ';' && line[0] != ' ' { // a quote inside the name
-			value, line = strings.TrimSuffix(rest, end), ""
+		value, line, _ = strings.Cut(rest, terminator)
+		if terminator != ";" && line != "" && line[0] != ';' && line[0] != ' ' { // a quote inside the name
+			value = strings.TrimSuffix(rest, terminator)
+			line = ""
 		}
-		switch key = strings.TrimSpace(key[strings.LastIndexAny(key, ";:")+1:]); {
+		key = strings.TrimSpace(key[strings.LastIndexAny(key, ";:")+1:])
+		switch {
 		case strings.EqualFold(key, "name"):
 			name = value
 		case hasPrefixFold(key, "filename"):
@@ -254,34 +295,43 @@ func disposition(line, name, file string) (string, string) {
 	}
 }
 
-// file judges an uploaded file and its name.
-func (s *scanner) file(name, content string) {
-	if !s.spend(content[:len(content)/8]) { // most of it is only searched for a few bytes
+// scanFile scans an uploaded file and its name.
+func (s *scanner) scanFile(name, content string) {
+	if !s.spendBudget(content[:len(content)/8]) { // cheaper, as most of a file is only searched for a few bytes
 		return
 	}
-	s.part, s.name = partFile, name
-	if i := max(strings.Index(name, "../"), strings.Index(name, `..\`)); i == 0 || i > 0 && (name[i-1] == '/' || name[i-1] == '\\') {
-		s.note(syntax.Hit{Class: syntax.Traversal, Form: formStoredElsewhere}, name)
+	s.part = partFile
+	s.name = name
+	// Look for ".." as a whole path element.
+	if i := max(strings.Index(name, "../"),
+		strings.Index(name, `..\`)); i == 0 || i > 0 && (name[i-1] == '/' || name[i-1] == '\\') {
+		s.recordHit(syntax.Hit{Class: syntax.Traversal, Form: formUploadTraversal}, name)
 	}
-	s.value(name)
-	s.put(name, content)
+	s.scanValue(name)
+	s.scanUpload(name, content)
 	if strings.Contains(name, "%") {
-		s.peel(layerURL, decodePath, name, func(s *scanner, name string) { s.put(name, content) })
+		s.decodeLayer(layerURL, decodePath, name, func(s *scanner, name string) { s.scanUpload(name, content) })
 	}
 	switch start := trimStart(content); {
-	case syntax.IsObject(content):
-		s.object(content)
-	case strings.HasPrefix(start, "<?xml") || strings.HasPrefix(start, "<svg") || strings.HasPrefix(start, "<!DOCTYPE") && !hasPrefixFold(start, "<!DOCTYPE html"):
-		s.check(start, syntax.Markup, syntax.MarksOf(start), s.detector.on&(syntax.XXE.Set()|syntax.XSS.Set()|syntax.Deserialization.Set()))
+	case syntax.IsSerializedObject(content):
+		s.scanBinary(content)
+	case strings.HasPrefix(start, "<?xml") || strings.HasPrefix(start, "<svg") ||
+		strings.HasPrefix(start, "<!DOCTYPE") && !hasPrefixFold(start, "<!DOCTYPE html"):
+		s.check(start, syntax.Markup, syntax.MarksOf(start),
+			s.detector.enabled&(syntax.XXE.Set()|syntax.XSS.Set()|syntax.Deserialization.Set()))
 	}
 }
 
-// put judges content that the server is asked to store under a name.
-func (s *scanner) put(name, content string) {
-	if h, found := s.checker.File(name, content); found && (s.part == partFile || h.At > 0 || strings.HasPrefix(content, "<%") || strings.HasPrefix(content, "<?p") || strings.HasPrefix(content, "<jsp")) {
+// scanUpload scans content that the server is asked to store under the given name. Outside a multipart file, a hit at
+// offset 0 (h.At) counts only if the content begins with a server-side script tag.
+func (s *scanner) scanUpload(name, content string) {
+	if h, found := s.checker.File(name, content); found &&
+		(s.part == partFile || h.At > 0 || strings.HasPrefix(content, "<%") || strings.HasPrefix(content, "<?p") ||
+			strings.HasPrefix(content, "<jsp")) {
 		part := s.part
-		s.part, s.name = partFile, name
-		s.note(h, content)
+		s.part = partFile
+		s.name = name
+		s.recordHit(h, content)
 		s.part = part
 	}
 }

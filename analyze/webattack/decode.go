@@ -16,11 +16,13 @@ import (
 	"fengsui/analyze/webattack/syntax"
 )
 
-// Each decoder appends to dst, and leaves what it cannot read as it is: servers are as tolerant.
+// Each decoder appends to dst and copies input that it cannot decode unchanged, because servers are equally tolerant.
 
-// view reads b as a string for as long as b is not changed.
-func view(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
+// unsafeString returns b as a string without copying. The string is valid only while b is unchanged.
+func unsafeString(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
+// hexValue returns the value of a hexadecimal digit, or -1. Here and below, c|0x20 lowers the case of a letter, and an
+// unsigned comparison such as c-'0' < 10 tests both ends of a range.
 func hexValue(c byte) int {
 	switch {
 	case c-'0' < 10:
@@ -31,8 +33,8 @@ func hexValue(c byte) int {
 	return -1
 }
 
-// hexNumber reads n digits from i on, or returns -1.
-func hexNumber(s string, i, n int) rune {
+// parseHex parses the n hexadecimal digits at s[i:]. It returns -1 if they are missing or invalid.
+func parseHex(s string, i, n int) rune {
 	if i+n > len(s) {
 		return -1
 	}
@@ -50,16 +52,19 @@ func hexNumber(s string, i, n int) rune {
 func decodePath(dst []byte, s string) []byte { return decodePercent(dst, s, '+') }
 func decodeForm(dst []byte, s string) []byte { return decodePercent(dst, s, ' ') }
 
+// decodePercent decodes %XX and %uXXXX escapes, and replaces each '+' with plus.
 func decodePercent(dst []byte, s string, plus byte) []byte {
 	for i := 0; i < len(s); i++ {
 		c := s[i]
 		if c == '+' {
 			c = plus
 		} else if c == '%' {
-			if r := hexNumber(s, i+1, 2); r >= 0 {
-				c, i = byte(r), i+2
-			} else if r = hexNumber(s, i+2, 4); r >= 0 && s[i+1]|0x20 == 'u' {
-				dst, i = utf8.AppendRune(dst, r), i+5
+			if r := parseHex(s, i+1, 2); r >= 0 {
+				c = byte(r)
+				i = i + 2
+			} else if r = parseHex(s, i+2, 4); r >= 0 && s[i+1]|0x20 == 'u' {
+				dst = utf8.AppendRune(dst, r)
+				i = i + 5
 				continue
 			}
 		}
@@ -71,6 +76,7 @@ func decodePercent(dst []byte, s string, plus byte) []byte {
 // dropPercent removes percent signs inside words, as ASP does: un%ion.
 func dropPercent(dst []byte, s string) []byte {
 	for i := range len(s) {
+		// Keep every byte except a percent sign between two letters.
 		if s[i] != '%' || i == 0 || i+1 == len(s) || s[i-1]|0x20-'a' >= 26 || s[i+1]|0x20-'a' >= 26 {
 			dst = append(dst, s[i])
 		}
@@ -78,13 +84,15 @@ func dropPercent(dst []byte, s string) []byte {
 	return dst
 }
 
-// decodeEscapes undoes \uXXXX, \xXX and octal escapes. Other backslashes may be those of a Windows path.
+// decodeEscapes decodes \uXXXX, \xXX and octal escapes. It keeps other backslashes, which may belong to a Windows path.
 func decodeEscapes(dst []byte, s string) []byte { return unescape(dst, s, false) }
 
-// decodeString reads the inside of a string of JSON, or of a quoted field of a log.
+// decodeString decodes the content of a JSON string or of a quoted log field.
 func decodeString(dst []byte, s string) []byte { return unescape(dst, s, true) }
 
-func unescape(dst []byte, s string, all bool) []byte {
+// unescape decodes \uXXXX and \xXX. It also decodes one-character escapes such as \n if isJSON is set, and octal
+// escapes otherwise.
+func unescape(dst []byte, s string, isJSON bool) []byte {
 	for i := 0; i < len(s); i++ {
 		c := s[i]
 		if c != '\\' || i+1 == len(s) {
@@ -92,14 +100,18 @@ func unescape(dst []byte, s string, all bool) []byte {
 			continue
 		}
 		next := s[i+1]
-		if r := hexNumber(s, i+2, 4); next == 'u' && r >= 0 {
-			dst, i = utf8.AppendRune(dst, r), i+5
-		} else if r = hexNumber(s, i+2, 2); next == 'x' && r >= 0 {
-			dst, i = append(dst, byte(r)), i+3
-		} else if !all && next-'0' < 2 && i+3 < len(s) && s[i+2]-'0' < 8 && s[i+3]-'0' < 8 {
-			dst, i = append(dst, (next-'0')<<6|(s[i+2]-'0')<<3|(s[i+3]-'0')), i+3
-		} else if k := strings.IndexByte(`nrtbf"'\/`, next); all && k >= 0 {
-			dst, i = append(dst, "\n\r\t\b\f\"'\\/"[k]), i+1
+		if r := parseHex(s, i+2, 4); next == 'u' && r >= 0 {
+			dst = utf8.AppendRune(dst, r)
+			i = i + 5
+		} else if r = parseHex(s, i+2, 2); next == 'x' && r >= 0 {
+			dst = append(dst, byte(r))
+			i = i + 3
+		} else if !isJSON && next-'0' < 2 && i+3 < len(s) && s[i+2]-'0' < 8 && s[i+3]-'0' < 8 {
+			dst = append(dst, (next-'0')<<6|(s[i+2]-'0')<<3|(s[i+3]-'0'))
+			i = i + 3
+		} else if k := strings.IndexByte(`nrtbf"'\/`, next); isJSON && k >= 0 {
+			dst = append(dst, "\n\r\t\b\f\"'\\/"[k])
+			i = i + 1
 		} else {
 			dst = append(dst, c)
 		}
@@ -108,18 +120,19 @@ func unescape(dst []byte, s string, all bool) []byte {
 }
 
 var entities = map[string]byte{
-	"lt": '<', "gt": '>', "amp": '&', "quot": '"', "apos": '\'', "colon": ':', "lpar": '(', "rpar": ')', "sol": '/', "bsol": '\\', "tab": '\t', "newline": '\n',
+	"lt": '<', "gt": '>', "amp": '&', "quot": '"', "apos": '\'', "colon": ':',
+	"lpar": '(', "rpar": ')', "sol": '/', "bsol": '\\', "tab": '\t', "newline": '\n',
 	"equals": '=', "grave": '`', "semi": ';', "period": '.', "dollar": '$', "lbrace": '{', "rbrace": '}', "num": '#',
 }
 
-func entity(name string, ends bool) (c byte, known bool) {
-	if ends {
+func lookupEntity(name string, terminated bool) (c byte, known bool) {
+	if terminated {
 		c, known = entities[strings.ToLower(name)]
 	}
 	return c, known
 }
 
-// decodeEntities undoes numeric character references, and the named ones that stand for punctuation.
+// decodeEntities decodes numeric character references, and the named references for punctuation.
 func decodeEntities(dst []byte, s string) []byte {
 	for i := 0; i < len(s); i++ {
 		if s[i] != '&' || i+2 >= len(s) {
@@ -127,9 +140,10 @@ func decodeEntities(dst []byte, s string) []byte {
 			continue
 		}
 		if s[i+1] != '#' {
-			name, _, ends := strings.Cut(s[i+1:min(i+9, len(s))], ";")
-			if c, known := entity(name, ends); known {
-				dst, i = append(dst, c), i+len(name)+1
+			name, _, terminated := strings.Cut(s[i+1:min(i+9, len(s))], ";")
+			if c, known := lookupEntity(name, terminated); known {
+				dst = append(dst, c)
+				i = i + len(name) + 1
 			} else {
 				dst = append(dst, '&')
 			}
@@ -147,31 +161,36 @@ func decodeEntities(dst []byte, s string) []byte {
 			dst = append(dst, '&')
 			continue
 		}
-		if dst, i = utf8.AppendRune(dst, rune(r)), end-1; end < len(s) && s[end] == ';' {
+		dst = utf8.AppendRune(dst, rune(r))
+		i = end - 1
+		if end < len(s) && s[end] == ';' {
 			i++
 		}
 	}
 	return dst
 }
 
-// decodeOverlong turns overlong UTF-8 into the ASCII that careless decoders make of it.
+// decodeOverlong converts overlong UTF-8 sequences to ASCII, as lenient decoders do.
 func decodeOverlong(dst []byte, s string) []byte {
 	for i := 0; i < len(s); i++ {
 		c := s[i]
 		switch {
+		// ASCII in two bytes begins with C0 or C1, and in three bytes with E0 80 or E0 81.
 		case c&0xfe == 0xc0 && i+1 < len(s):
-			c, i = c<<6&0x40|s[i+1]&0x3f, i+1
+			c = c<<6&0x40 | s[i+1]&0x3f
+			i = i + 1
 		case c == 0xe0 && i+2 < len(s) && s[i+1]&0xfe == 0x80:
-			c, i = s[i+1]<<6&0x40|s[i+2]&0x3f, i+2
+			c = s[i+1]<<6&0x40 | s[i+2]&0x3f
+			i = i + 2
 		}
 		dst = append(dst, c)
 	}
 	return dst
 }
 
-// decodeWide turns full-width signs into ASCII, as Windows does when it converts text. Chinese is written with them, so a value with other letters that are not
-// ASCII is left as it is.
-func decodeWide(dst []byte, s string) []byte {
+// decodeFullWidth converts full-width characters to ASCII, as Windows does when it converts text. Chinese text uses
+// these characters too, so a value with any other non-ASCII character is left unchanged.
+func decodeFullWidth(dst []byte, s string) []byte {
 	begin := len(dst)
 	for _, r := range s {
 		switch {
@@ -191,39 +210,43 @@ func decodeWide(dst []byte, s string) []byte {
 	return dst
 }
 
-// gbk decodes GBK, whose second bytes look like \, | and `.
-type gbk struct{ decoder transform.Transformer }
+// gbkDecoder decodes GBK, in which the second byte of a character can look like \, | or `.
+type gbkDecoder struct{ decoder transform.Transformer }
 
-func (g *gbk) decode(dst []byte, s string) []byte {
+func (g *gbkDecoder) decode(dst []byte, s string) []byte {
 	if g.decoder == nil {
 		g.decoder = simplifiedchinese.GBK.NewDecoder()
 	}
 	dst = slices.Grow(dst, 3*len(s))
-	room := dst[len(dst):cap(dst)]
-	n, _, err := g.decoder.Transform(room, unsafe.Slice(unsafe.StringData(s), len(s)), true)
-	if err != nil || bytes.ContainsRune(room[:n], utf8.RuneError) {
+	spare := dst[len(dst):cap(dst)]
+	n, _, err := g.decoder.Transform(spare, unsafe.Slice(unsafe.StringData(s), len(s)), true)
+	if err != nil || bytes.ContainsRune(spare[:n], utf8.RuneError) {
 		return append(dst, s...)
 	}
 	return dst[:len(dst)+n]
 }
 
 func isUTF16(s string) bool {
-	return strings.HasPrefix(s, "\xff\xfe") || strings.HasPrefix(s, "\xfe\xff") || strings.HasPrefix(s, "<\x00?\x00") || strings.HasPrefix(s, "\x00<\x00?")
+	return strings.HasPrefix(s, "\xff\xfe") || strings.HasPrefix(s, "\xfe\xff") || strings.HasPrefix(s, "<\x00?\x00") ||
+		strings.HasPrefix(s, "\x00<\x00?")
 }
 
+// decodeUTF16 converts UTF-16 to UTF-8, dropping byte order marks and surrogates. The first byte of s gives the byte
+// order.
 func decodeUTF16(dst []byte, s string) []byte {
-	high := 1
+	highByte := 1
 	if s[0] == 0xfe || s[0] == 0 {
-		high = 0
+		highByte = 0
 	}
 	for i := 0; i+1 < len(s); i += 2 {
-		if r := rune(s[i+high])<<8 | rune(s[i+1-high]); r != 0xfeff && !utf16.IsSurrogate(r) {
+		if r := rune(s[i+highByte])<<8 | rune(s[i+1-highByte]); r != 0xfeff && !utf16.IsSurrogate(r) {
 			dst = utf8.AppendRune(dst, r)
 		}
 	}
 	return dst
 }
 
+// base64Values maps the characters of both Base64 alphabets to their values, and all others to -1.
 var base64Values = func() (t [256]int8) {
 	for i := range t {
 		t[i] = int8(strings.IndexByte("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/", byte(i)))
@@ -234,10 +257,13 @@ var base64Values = func() (t [256]int8) {
 
 const gzipMagic = "\x1f\x8b\x08"
 
-// packed tells whether bytes that are no text are worth decoding to their end.
-func packed(b []byte) bool { return syntax.IsObject(view(b)) || strings.HasPrefix(view(b), gzipMagic) }
+// isObjectOrGzip reports whether b begins like a serialized object or gzip data, the only binary data that is worth
+// decoding in full.
+func isObjectOrGzip(b []byte) bool {
+	return syntax.IsSerializedObject(unsafeString(b)) || strings.HasPrefix(unsafeString(b), gzipMagic)
+}
 
-// isBinary tells whether text begins with control bytes among its first n.
+// isBinary reports whether the first n bytes of s include a control byte.
 func isBinary(s string, n int) bool {
 	for i := range min(n, len(s)) {
 		if c := s[i]; c < '\t' || c > '\r' && c < ' ' && c != 0x1b {
@@ -247,8 +273,8 @@ func isBinary(s string, n int) bool {
 	return false
 }
 
-// readable tells whether the beginning of what a token decodes to is text. Most tokens are random, and end here.
-func readable(b []byte) bool {
+// looksLikeText reports whether the first decoded bytes of a token are text. Most tokens are random and fail this test.
+func looksLikeText(b []byte) bool {
 	for len(b) > 3 {
 		r, n := utf8.DecodeRune(b)
 		if r == utf8.RuneError || r < '\t' || r > '\r' && r < ' ' {
@@ -259,11 +285,13 @@ func readable(b []byte) bool {
 	return true
 }
 
-const sniffed = 9 // bytes by which a decoded token is told
+const sniffLen = 9 // decoded bytes that decide whether a token is decoded further
 
-// decodeBase64 appends nothing unless the whole of s is Base64 of text or of an object.
+// decodeBase64 appends nothing unless all of s is the Base64 encoding of text, a serialized object or gzip data.
 func decodeBase64(dst []byte, s string) []byte {
-	begin, bits, have := len(dst), 0, 0
+	begin := len(dst)
+	bits := 0
+	bitCount := 0
 	s = strings.TrimRight(s, "=\r\n")
 	for i := range len(s) {
 		v := base64Values[s[i]]
@@ -273,49 +301,54 @@ func decodeBase64(dst []byte, s string) []byte {
 			}
 			return dst[:begin]
 		}
-		if bits, have = bits<<6&0xffff|int(v), have+6; have >= 8 {
-			have -= 8
-			if dst = append(dst, byte(bits>>have)); len(dst)-begin == sniffed && !readable(dst[begin:]) && !packed(dst[begin:]) {
+		bits = bits<<6&0xffff | int(v)
+		bitCount = bitCount + 6
+		if bitCount >= 8 {
+			bitCount -= 8
+			dst = append(dst, byte(bits>>bitCount))
+			if len(dst)-begin == sniffLen && !looksLikeText(dst[begin:]) && !isObjectOrGzip(dst[begin:]) {
 				return dst[:begin]
 			}
 		}
 	}
-	return keepReadable(dst, begin)
+	return discardUnlessTextOrObject(dst, begin)
 }
 
-// decodeHex is decodeBase64 for hexadecimal digits.
+// decodeHex is like decodeBase64 for hexadecimal digits.
 func decodeHex(dst []byte, s string) []byte {
 	begin := len(dst)
 	s = strings.TrimPrefix(s, "0x")
 	for i := 0; i < len(s); i += 2 {
-		r := hexNumber(s, i, 2)
-		if dst = append(dst, byte(r)); r < 0 || len(dst)-begin == sniffed && !readable(dst[begin:]) && !packed(dst[begin:]) {
+		r := parseHex(s, i, 2)
+		dst = append(dst, byte(r))
+		if r < 0 || len(dst)-begin == sniffLen && !looksLikeText(dst[begin:]) && !isObjectOrGzip(dst[begin:]) {
 			return dst[:begin]
 		}
 	}
-	return keepReadable(dst, begin)
+	return discardUnlessTextOrObject(dst, begin)
 }
 
-func keepReadable(dst []byte, begin int) []byte {
-	if b := dst[begin:]; !packed(b) && !utf8.Valid(b) {
+func discardUnlessTextOrObject(dst []byte, begin int) []byte {
+	if b := dst[begin:]; !isObjectOrGzip(b) && !utf8.Valid(b) {
 		return dst[:begin]
 	}
 	return dst
 }
 
-const unpackedMax = 128 << 10
+const decompressedMax = 128 << 10
 
-// unzipper unpacks gzip inside a value, as the view states of JSF are sent.
-type unzipper struct {
-	from   strings.Reader
+// gzipDecoder decompresses gzip data inside a value, such as a JSF view state.
+type gzipDecoder struct {
+	src    strings.Reader
 	reader gzip.Reader
 }
 
-func (u *unzipper) decode(dst []byte, s string) []byte {
-	if u.from.Reset(s); u.reader.Reset(&u.from) != nil {
+func (d *gzipDecoder) decode(dst []byte, s string) []byte {
+	d.src.Reset(s)
+	if d.reader.Reset(&d.src) != nil {
 		return dst
 	}
-	dst = slices.Grow(dst, unpackedMax)
-	n, _ := io.ReadFull(&u.reader, dst[len(dst):len(dst)+unpackedMax]) // what came before an error is judged
+	dst = slices.Grow(dst, decompressedMax)
+	n, _ := io.ReadFull(&d.reader, dst[len(dst):len(dst)+decompressedMax]) // data read before an error is still scanned
 	return dst[:len(dst)+n]
 }

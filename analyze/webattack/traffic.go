@@ -21,15 +21,16 @@ import (
 )
 
 const (
-	patience   = 15 * time.Second // for a response
-	waitingMax = 4096             // by default
-	aheadMax   = 16               // transactions of a flow that are read ahead
-	overlap    = 128              // bytes of a response that are read again, for a proof that two packets share
+	responseTimeout = 15 * time.Second // how long an alert waits for the response
+	waitingMax      = 4096             // default limit of waiting attacks per inspector
+	lookAheadMax    = 16               // transactions of a flow that are read ahead
+	rescanOverlap   = 128              // response bytes that are scanned again, to find a proof that spans two packets
 )
 
-type exchange struct{ flow, tx uint64 }
+// exchangeID identifies a request. tx is the transaction ID plus 1, so that the zero value matches no request.
+type exchangeID struct{ flow, tx uint64 }
 
-// network tells flows apart whose alerts may get different zones.
+// network distinguishes flows whose alerts may be assigned different zones.
 type network struct {
 	vlan [3]uint16
 	vni  uint32
@@ -37,30 +38,32 @@ type network struct {
 
 // attack is a request with findings, whose alerts wait for the response.
 type attack struct {
-	exchange
-	findings        []finding
-	verdicts        []verdict
-	request, app    string
-	client, server  netip.AddrPort
-	network         network
-	at              time.Time
-	packet          uint64
-	status          int
-	after           time.Duration
-	read            int // bytes of the response's body that were looked at
-	shown, reported bool
+	exchangeID
+	findings       []finding
+	verdicts       []verdict
+	request, app   string
+	client, server netip.AddrPort
+	network        network
+	at             time.Time
+	packet         uint64
+	status         int
+	latency        time.Duration
+	bytesScanned   int // bytes of the response body examined so far
+	// delivered is set once the pipeline has delivered the request, which lookAhead may have seen earlier. reported is
+	// set once the alerts are raised.
+	delivered, reported bool
 }
 
-// inspector judges the requests of one worker.
+// inspector scans the requests of one worker.
 type inspector struct {
 	*scanner
-	emit    func(*alert.Alert)
-	judged  [512]exchange        // lately: an HTTP/2 stream is shown again for every frame
-	waiting map[uint64][]*attack // by flow
-	count   int                  // of those in waiting
-	most    int                  // of count
-	held    atomic.Int64         // count, for other goroutines
-	queue   []*attack            // oldest first; reported ones leave it late
+	emit         func(*alert.Alert)
+	scanned      [512]exchangeID      // recently scanned requests; an HTTP/2 stream is delivered again for every frame
+	waiting      map[uint64][]*attack // by flow ID
+	waitingCount int                  // number of attacks in waiting
+	maxWaiting   int                  // limit of waitingCount
+	waitingGauge atomic.Int64         // copy of waitingCount for other goroutines
+	queue        []*attack            // oldest first; reported attacks are removed lazily
 }
 
 // NewInspector implements engine.TrafficDetector.
@@ -68,8 +71,10 @@ func (d *Detector) NewInspector(emit func(*alert.Alert)) engine.Inspector {
 	in := &inspector{scanner: newScanner(d), emit: emit, waiting: map[uint64][]*attack{}}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	in.most = cmp.Or(d.waitingMax, waitingMax)
-	d.inspectors = append(slices.DeleteFunc(d.inspectors, func(p weak.Pointer[inspector]) bool { return p.Value() == nil }), weak.Make(in))
+	in.maxWaiting = cmp.Or(d.waitingMax, waitingMax)
+	d.inspectors = append(slices.DeleteFunc(d.inspectors, func(p weak.Pointer[inspector]) bool {
+		return p.Value() == nil
+	}), weak.Make(in))
 	return in
 }
 
@@ -78,25 +83,27 @@ func (*inspector) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Chu
 
 // Transaction implements engine.Inspector.
 func (in *inspector) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction) {
-	in.look(p, f, dir, tx, false)
+	in.inspect(p, f, dir, tx, false)
 }
 
-// lookAhead reads what this packet has acknowledged. The pipeline shows that only with the other side's next packet, and behind a request that hangs, or a
-// response on a connection that is kept open, there is none for a long time.
+// lookAhead inspects the data that this packet acknowledges. The pipeline delivers that data only with the other side's
+// next packet, which can be long in coming after a request that hangs or a response on a keep-alive connection.
 func (in *inspector) lookAhead(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	list := pipeline.Transactions(f)
 	if dir == flow.ToServer && len(list) > 0 && len(in.waiting[f.ID]) == 0 {
-		return // a response that nobody waits for
+		return // no attack is waiting for this response
 	}
-	for _, tx := range list[max(0, len(list)-aheadMax):] {
+	for _, tx := range list[max(0, len(list)-lookAheadMax):] {
+		// The last argument marks the change as seen ahead of its delivery.
 		if tx.Base().Changed(dir.Other()) {
-			in.look(p, f, dir.Other(), tx, true)
+			in.inspect(p, f, dir.Other(), tx, true)
 		}
 	}
 }
 
-// look judges a request once it is complete, and follows the response to an attack. ahead says that the pipeline will still show this change.
-func (in *inspector) look(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction, ahead bool) {
+// inspect scans a request once it is complete, and follows the response to an attack. ahead is true if the pipeline has
+// yet to deliver this change.
+func (in *inspector) inspect(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction, ahead bool) {
 	var t *http.Transaction
 	switch tx := tx.(type) {
 	case *http.Transaction:
@@ -104,20 +111,29 @@ func (in *inspector) look(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx
 	case *http2.Transaction:
 		t = &tx.Transaction
 	}
-	if t == nil || !t.RequestSeen || !t.Complete(flow.ToServer) || in.detector.on == 0 {
+	if t == nil || !t.RequestSeen || !t.Complete(flow.ToServer) || in.detector.enabled == 0 {
 		return
 	}
-	id := exchange{f.ID, t.TxID + 1}
-	a, slot := in.find(id), &in.judged[(id.flow*31+id.tx)%uint64(len(in.judged))]
-	if a == nil && dir == flow.ToServer && *slot != id && (!ahead || in.count < in.most) {
+	id := exchangeID{f.ID, t.TxID + 1}
+	a := in.find(id)
+	slot := &in.scanned[(id.flow*31+id.tx)%uint64(len(in.scanned))]
+	// Scan each request once. While the waiting list is full, leave a request seen ahead until it is delivered.
+	if a == nil && dir == flow.ToServer && *slot != id && (!ahead || in.waitingCount < in.maxWaiting) {
 		*slot = id
-		if found := in.request(t); len(found) > 0 {
+		if found := in.scanRequest(t); len(found) > 0 {
 			a = &attack{
-				exchange: id, findings: found, request: requestLine(view(t.Request.Method), view(t.Request.RawURI)), app: tx.Protocol(),
-				client: f.Client, server: f.Server, network: network{f.VLAN, f.VNI}, at: p.Time, packet: p.Number,
+				exchangeID: id,
+				findings:   found,
+				request:    requestLine(unsafeString(t.Request.Method), unsafeString(t.Request.RawURI)),
+				app:        tx.Protocol(),
+				client:     f.Client,
+				server:     f.Server,
+				network:    network{f.VLAN, f.VNI},
+				at:         p.Time,
+				packet:     p.Number,
 			}
-			if !in.wait(a) {
-				a.answered(t, p.Time)
+			if !in.enqueue(a) {
+				a.observeResponse(t, p.Time)
 				in.raise(a)
 				return
 			}
@@ -127,15 +143,16 @@ func (in *inspector) look(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx
 		return
 	}
 	if dir == flow.ToServer && !ahead {
-		a.shown, *slot = true, id
+		a.delivered = true
+		*slot = id
 	}
-	if a.reported || a.answered(t, p.Time) {
+	if a.reported || a.observeResponse(t, p.Time) {
 		in.report(a)
 	}
 }
 
-func (in *inspector) find(id exchange) *attack {
-	if in.count > 0 {
+func (in *inspector) find(id exchangeID) *attack {
+	if in.waitingCount > 0 {
 		for _, a := range in.waiting[id.flow] {
 			if a.tx == id.tx {
 				return a
@@ -145,25 +162,25 @@ func (in *inspector) find(id exchange) *attack {
 	return nil
 }
 
-// wait tells whether there is room for one more attack.
-func (in *inspector) wait(a *attack) bool {
+// enqueue adds a to the attacks that wait for a response. It returns false if the limit is reached.
+func (in *inspector) enqueue(a *attack) bool {
 	a.verdicts = slices.Repeat([]verdict{{outcome: alert.OutcomeAttempt}}, len(a.findings))
-	if in.count >= in.most {
-		in.detector.hurried.Add(1)
+	if in.waitingCount >= in.maxWaiting {
+		in.detector.reportedEarly.Add(1)
 		return false
 	}
-	if len(in.queue) >= 2*in.most {
+	if len(in.queue) >= 2*in.maxWaiting {
 		in.queue = slices.DeleteFunc(in.queue, func(a *attack) bool { return a.reported })
 	}
 	in.waiting[a.flow], in.queue = append(in.waiting[a.flow], a), append(in.queue, a)
-	in.count++
-	in.held.Store(int64(in.count))
+	in.waitingCount++
+	in.waitingGauge.Store(int64(in.waitingCount))
 	return true
 }
 
-// answered looks at what has come of the response, and tells whether there is nothing more to wait for.
-func (a *attack) answered(t *http.Transaction, now time.Time) bool {
-	if now.Sub(a.at) > patience { // the same result whether or not another flow's packet came first
+// observeResponse evaluates the response received so far, and reports whether the wait is over.
+func (a *attack) observeResponse(t *http.Transaction, now time.Time) bool {
+	if now.Sub(a.at) > responseTimeout { // keeps the result independent of whether another flow's packet came first
 		return true
 	}
 	r := &t.Response
@@ -171,26 +188,36 @@ func (a *attack) answered(t *http.Transaction, now time.Time) bool {
 		return t.Complete(flow.ToClient)
 	}
 	if a.status == 0 {
-		a.status, a.after = r.Status, now.Sub(a.at)
+		a.status = r.Status
+		a.latency = now.Sub(a.at)
 	}
-	done, kind := t.Complete(flow.ToClient), r.Get("content-type")
-	from := min(max(0, a.read-overlap), len(r.Body.Data))
+	done := t.Complete(flow.ToClient)
+	contentType := r.Get("content-type")
+	from := min(max(0, a.bytesScanned-rescanOverlap), len(r.Body.Data))
+	// Some checks, such as the one for block pages, need a small body as a whole.
 	if done && len(r.Body.Data) < 8<<10 {
 		from = 0
 	}
-	seen := response{status: a.status, after: a.after, html: kind == nil || bytes.Contains(kind, []byte("html")), body: view(r.Body.Data[from:]), whole: done && from == 0}
-	a.read = len(r.Body.Data)
-	proved := true
+	seen := response{
+		status:   a.status,
+		latency:  a.latency,
+		html:     contentType == nil || bytes.Contains(contentType, []byte("html")),
+		body:     unsafeString(r.Body.Data[from:]),
+		complete: done && from == 0,
+	}
+	a.bytesScanned = len(r.Body.Data)
+	allSucceeded := true
 	for i := range a.findings {
 		if a.verdicts[i].outcome != alert.OutcomeSucceeded {
-			a.verdicts[i] = a.findings[i].judge(&seen)
+			a.verdicts[i] = a.findings[i].evaluateResponse(&seen)
 		}
-		proved = proved && a.verdicts[i].outcome == alert.OutcomeSucceeded
+		allSucceeded = allSucceeded && a.verdicts[i].outcome == alert.OutcomeSucceeded
 	}
-	return done || proved || r.Body.Truncated
+	return done || allSucceeded || r.Body.Truncated
 }
 
-// Packet implements engine.Inspector. It reports attacks that have waited long enough, since a silent flow ends only minutes later.
+// Packet implements engine.Inspector. It reports attacks that have waited long enough, since a silent flow ends only
+// minutes later.
 func (in *inspector) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	if f != nil && (f.App == flow.AppHTTP || f.App == flow.AppHTTP2) {
 		in.lookAhead(p, f, dir)
@@ -199,41 +226,44 @@ func (in *inspector) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) 
 		a := in.queue[0]
 		if !a.reported {
 			waited := p.Time.Sub(a.at)
-			// The sensor takes an alert's VLAN from the flow at hand, so one of the same network is waited for.
-			if waited <= patience || waited <= 2*patience && (f == nil || a.network != network{f.VLAN, f.VNI}) {
+			// The sensor takes an alert's VLAN from the current flow, so wait for a flow of the same network.
+			if waited <= responseTimeout ||
+				waited <= 2*responseTimeout && (f == nil || a.network != network{f.VLAN, f.VNI}) {
 				return
 			}
 			in.report(a)
 		}
-		in.queue[0], in.queue = nil, in.queue[1:]
+		in.queue[0] = nil
+		in.queue = in.queue[1:]
 	}
 }
 
 // FlowEnd implements engine.Inspector.
 func (in *inspector) FlowEnd(f *flow.Flow) {
-	for in.count > 0 && len(in.waiting[f.ID]) > 0 {
+	for in.waitingCount > 0 && len(in.waiting[f.ID]) > 0 {
 		a := in.waiting[f.ID][0]
-		a.shown = true
+		a.delivered = true
 		in.report(a)
 	}
 }
 
-// Retire reports what still waits: the engine goes on with another ruleset.
+// Retire reports all waiting attacks, because the engine is switching to another rule set.
 func (in *inspector) Retire() {
 	for _, a := range in.queue {
 		if !a.reported {
 			in.report(a)
 		}
 	}
-	in.held.Store(0)
+	in.waitingGauge.Store(0)
 }
 
-// report raises an attack's alerts, once. It is remembered until the pipeline has shown its request, so as not to be found again.
+// report raises the alerts of an attack once. The attack stays in waiting until the pipeline has delivered its request,
+// so that it is not detected again.
 func (in *inspector) report(a *attack) {
 	if !a.reported {
 		in.raise(a)
 	}
-	if !a.shown {
+	if !a.delivered {
 		return
 	}
 	if rest := slices.DeleteFunc(in.waiting[a.flow], func(b *attack) bool { return a == b }); len(rest) > 0 {
@@ -241,17 +271,25 @@ func (in *inspector) report(a *attack) {
 	} else {
 		delete(in.waiting, a.flow)
 	}
-	in.count--
-	in.held.Store(int64(in.count))
+	in.waitingCount--
+	in.waitingGauge.Store(int64(in.waitingCount))
 }
 
 func (in *inspector) raise(a *attack) {
 	for i := range a.findings {
-		if out := a.findings[i].alert(a.at, a.request, a.status, a.verdicts[i]); out != nil {
-			out.Proto, out.AppProto, out.Src, out.Dst = "TCP", a.app, a.client, a.server
-			out.FlowID, out.TxID, out.HasTx, out.PacketNumber = a.flow, a.tx-1, true, a.packet
+		if out := a.findings[i].newAlert(a.at, a.request, a.status, a.verdicts[i]); out != nil {
+			out.Proto = "TCP"
+			out.AppProto = a.app
+			out.Src = a.client
+			out.Dst = a.server
+			out.FlowID = a.flow
+			out.TxID = a.tx - 1
+			out.HasTx = true
+			out.PacketNumber = a.packet
 			in.emit(out)
 		}
 	}
-	a.reported, a.findings, a.verdicts = true, nil, nil
+	a.reported = true
+	a.findings = nil
+	a.verdicts = nil
 }

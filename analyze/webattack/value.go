@@ -10,28 +10,28 @@ import (
 )
 
 const (
-	layersMax    = 6
-	workMax      = 2 << 20 // bytes of all values and layers of a request
-	workOfValue  = 16      // counted for each value beside its bytes
-	arenaKeptMax = 1 << 20
+	layersMax        = 6
+	scanBudget       = 2 << 20 // bytes of all values and layers of a request
+	costPerValue     = 16      // charged for each value in addition to its length
+	arenaRetainedMax = 1 << 20
 )
 
-// layer is an encoding or a container that was undone, by the name that alerts give it.
+// layer is a decoded encoding or container format, named as it appears in alerts.
 type layer string
 
 const (
-	layerURL      layer = "URL"
-	layerEscapes  layer = `\u`
-	layerEntities layer = "HTML"
-	layerOverlong layer = "overlong UTF-8"
-	layerWide     layer = "full-width"
-	layerGBK      layer = "GBK"
-	layerUTF16    layer = "UTF-16"
-	layerBase64   layer = "Base64"
-	layerHex      layer = "hex"
-	layerGzip     layer = "gzip"
-	layerJSON     layer = "JSON"
-	layerXML      layer = "XML"
+	layerURL       layer = "URL"
+	layerEscapes   layer = `\u`
+	layerEntities  layer = "HTML"
+	layerOverlong  layer = "overlong UTF-8"
+	layerFullWidth layer = "full-width"
+	layerGBK       layer = "GBK"
+	layerUTF16     layer = "UTF-16"
+	layerBase64    layer = "Base64"
+	layerHex       layer = "hex"
+	layerGzip      layer = "gzip"
+	layerJSON      layer = "JSON"
+	layerXML       layer = "XML"
 )
 
 // part is a part of a request.
@@ -50,69 +50,87 @@ func (p part) place() syntax.Place {
 	return [...]syntax.Place{syntax.Path, syntax.Query, syntax.Body, syntax.Header, syntax.Cookie, syntax.Body}[p]
 }
 
-// finding is the attack of one class in a request. It holds nothing of the request's memory.
+// finding is an attack of one class in a request. It does not reference the request's memory. The hit is Doubtful if
+// harmless requests look the same, and its Expect is the output of a server that ran the payload.
 type finding struct {
 	syntax.Hit
 	part    part
 	name    string
 	layers  []layer
-	excerpt string // "" where the value is secret
-	quoted  uint32 // the proofs that the value holds itself, which prove nothing when a page repeats them
+	excerpt string // "" if the value is secret
+	// proofsInRequest is a bit set of the successProofs in the value itself. They prove nothing if the response echoes
+	// them.
+	proofsInRequest uint32
 }
 
-// scanner judges one request after another. It allocates only for what it finds.
+// scanner scans one request at a time. It allocates only for findings.
 type scanner struct {
-	detector *Detector
-	checker  syntax.Checker
-	found    []finding
-	hits     int        // counts also those that were not kept
-	want     syntax.Set // classes without a sure finding
-	work     int
+	detector  *Detector
+	checker   syntax.Checker
+	found     []finding
+	hits      int        // includes hits that were not kept
+	undecided syntax.Set // classes without a certain finding yet
+	budget    int
 
 	part   part
 	name   string
-	secret bool // the value lies inside a secret one
+	secret bool // the value is nested in a secret value
 	layers []layer
-	arena  []byte // decoded texts, a stack
+	arena  []byte // stack of decoded texts
 
-	gbk   gbk
-	unzip unzipper
+	gbk   gbkDecoder
+	unzip gzipDecoder
 
-	// clean remembers headers and cookies without a hit: clients repeat them in every request. The seed is random, so nobody can make two collide.
-	seed  maphash.Seed
-	clean [2048]uint64
+	// cleanCache holds the hashes of headers and cookies that had no hit, because clients repeat them in every request.
+	// The seed is random, so an attacker cannot construct a collision.
+	seed       maphash.Seed
+	cleanCache [2048]uint64
 }
 
 func newScanner(d *Detector) *scanner { return &scanner{detector: d, seed: maphash.MakeSeed()} }
 
-func (s *scanner) begin() { s.found, s.want, s.work = nil, s.detector.on, workMax }
+func (s *scanner) begin() {
+	s.found = nil
+	s.undecided = s.detector.enabled
+	s.budget = scanBudget
+}
 
 func (s *scanner) end() []finding {
-	if s.work < 0 {
-		s.detector.partly.Add(1)
+	if s.budget < 0 {
+		s.detector.partlyScanned.Add(1)
 	}
-	if s.name = ""; cap(s.arena) > arenaKeptMax {
+	s.name = ""
+	if cap(s.arena) > arenaRetainedMax {
 		s.arena = nil
 	}
 	return s.found
 }
 
-// note keeps the first hit of a class; a sure one takes the place of a doubtful one.
-func (s *scanner) note(h syntax.Hit, text string) {
+// recordHit keeps the first hit of each class. A certain hit replaces a doubtful one.
+func (s *scanner) recordHit(h syntax.Hit, text string) {
 	s.hits++
 	i := slices.IndexFunc(s.found, func(f finding) bool { return f.Class == h.Class })
-	if !s.want.Has(h.Class) || i >= 0 && h.Doubtful {
+	if !s.undecided.Has(h.Class) || i >= 0 && h.Doubtful {
 		return
 	}
-	f := finding{Hit: h, part: s.part, name: shown(s.name, nameMax), layers: slices.Clone(s.layers), quoted: proofsIn(text, h.Class)}
-	if !s.secret && s.part != partCookie && (s.part == partFile || !secretName(s.name)) {
+	f := finding{
+		Hit:             h,
+		part:            s.part,
+		name:            sanitize(s.name, nameMax),
+		layers:          slices.Clone(s.layers),
+		proofsInRequest: findProofs(text, h.Class),
+	}
+	// Quote the attack unless the value may be confidential: it is nested in a secret, is a cookie, or has the name of
+	// a secret and is not a file.
+	if !s.secret && s.part != partCookie && (s.part == partFile || !isSecretName(s.name)) {
 		f.excerpt = excerpt(text, h.At)
 	}
+	// An expected result that the request already contains could be a mere echo. For XSS, the echo is the proof.
 	if h.Class != syntax.XSS && strings.Contains(text, h.Expect) {
 		f.Expect = ""
 	}
 	if !h.Doubtful {
-		s.want &^= h.Class.Set()
+		s.undecided &^= h.Class.Set()
 	}
 	if i >= 0 {
 		s.found[i] = f
@@ -121,20 +139,24 @@ func (s *scanner) note(h syntax.Hit, text string) {
 	}
 }
 
+// check records the hits in text for the attack classes in only. marks is the set of kinds of special character in
+// text.
 func (s *scanner) check(text string, place syntax.Place, marks syntax.Marks, only syntax.Set) {
 	for _, h := range s.checker.Check(syntax.Value{Text: text, Name: s.name, Place: place, Marks: marks}, only) {
-		s.note(h, text)
+		s.recordHit(h, text)
 	}
 }
 
-// peel decodes text and, if that changes it, hands the result on.
-func (s *scanner) peel(l layer, decode func([]byte, string) []byte, text string, then func(*scanner, string)) bool {
+// decodeLayer decodes text and, if that changes it, calls then with the result. It reports whether it called then.
+func (s *scanner) decodeLayer(
+	l layer, decode func([]byte, string) []byte, text string, then func(*scanner, string),
+) bool {
 	if len(s.layers) >= layersMax {
 		return false
 	}
 	mark := len(s.arena)
 	s.arena = decode(s.arena, text)
-	decoded := view(s.arena[mark:])
+	decoded := unsafeString(s.arena[mark:])
 	changed := decoded != "" && decoded != text
 	if changed {
 		s.layers = append(s.layers, l)
@@ -145,93 +167,110 @@ func (s *scanner) peel(l layer, decode func([]byte, string) []byte, text string,
 	return changed
 }
 
-// spend takes from the work that a request may cause, and tells whether there is any left.
-func (s *scanner) spend(text string) bool {
-	s.work -= len(text) + workOfValue
-	return s.work >= 0
+// spendBudget charges text to the request's scan budget, and reports whether the budget covers it.
+func (s *scanner) spendBudget(text string) bool {
+	s.budget -= len(text) + costPerValue
+	return s.budget >= 0
 }
 
-// value judges a value as it is, and then what it decodes to.
-func (s *scanner) value(text string) {
-	if len(text) < 2 || !s.spend(text) {
+// scanValue scans a value as it is, and then its decoded forms.
+func (s *scanner) scanValue(text string) {
+	if len(text) < 2 || !s.spendBudget(text) {
 		return
 	}
 	marks := syntax.MarksOf(text)
-	if marks&(syntax.Control|syntax.High) != 0 && s.bytes(text, marks) {
+	// marks holds the classes of special characters in text. High stands for non-ASCII bytes.
+	if marks&(syntax.Control|syntax.High) != 0 && s.scanNonUTF8(text, marks) {
 		return
 	}
-	if marks&(syntax.Quote|syntax.Angle) != 0 && s.document(text) {
+	if marks&(syntax.Quote|syntax.Angle) != 0 && s.scanDocument(text) {
 		return
 	}
-	s.check(text, s.part.place(), marks, s.detector.on)
-	if len(text) >= 8 && marks&^(syntax.Plus|syntax.Slash|syntax.Equals|syntax.Space|syntax.Separator) == 0 && s.part != partPath {
-		if s.peel(layerHex, decodeHex, text, (*scanner).value) || s.peel(layerBase64, decodeBase64, text, (*scanner).value) {
+	s.check(text, s.part.place(), marks, s.detector.enabled)
+	// A value without other special characters may be hexadecimal or Base64.
+	if len(text) >= 8 && marks&^(syntax.Plus|syntax.Slash|syntax.Equals|syntax.Space|syntax.Separator) == 0 &&
+		s.part != partPath {
+		if s.decodeLayer(layerHex, decodeHex, text, (*scanner).scanValue) ||
+			s.decodeLayer(layerBase64, decodeBase64, text, (*scanner).scanValue) {
 			return
 		}
 	}
+	s.scanUnescaped(text, marks)
+}
+
+// scanUnescaped scans a value again after undoing the first kind of escaping that applies to it.
+func (s *scanner) scanUnescaped(text string, marks syntax.Marks) {
+	// In a path, or in a value that already has spaces, a plus does not stand for a space.
 	decode := decodeForm
 	if s.part == partPath || marks&syntax.Space != 0 {
 		decode = decodePath
 	}
-	if (marks&syntax.Percent != 0 || marks&syntax.Plus != 0 && s.part >= partHeader) && s.peel(layerURL, decode, text, (*scanner).value) {
+	// A plus alone triggers decoding only in headers, cookies and files.
+	if (marks&syntax.Percent != 0 || marks&syntax.Plus != 0 && s.part >= partHeader) &&
+		s.decodeLayer(layerURL, decode, text, (*scanner).scanValue) {
 		return
 	}
-	if marks&syntax.Percent != 0 && s.part == partQuery && s.peel(layerURL, dropPercent, text, (*scanner).value) {
+	if marks&syntax.Percent != 0 && s.part == partQuery &&
+		s.decodeLayer(layerURL, dropPercent, text, (*scanner).scanValue) {
 		return
 	}
-	escapes := marks&syntax.Backslash != 0
-	entities := marks&syntax.Ampersand != 0 && (s.part != partBody || !strings.Contains(text, "</")) // beside tags they are what an editor has escaped
-	if (escapes || entities) && !syntax.IsText(text) &&
-		(escapes && s.peel(layerEscapes, decodeEscapes, text, (*scanner).value) || entities && s.peel(layerEntities, decodeEntities, text, (*scanner).value)) {
+	hasEscapes := marks&syntax.Backslash != 0
+	// next to tags, entities are text that an editor has escaped
+	hasEntities := marks&syntax.Ampersand != 0 && (s.part != partBody || !strings.Contains(text, "</"))
+	if (hasEscapes || hasEntities) && !syntax.IsProse(text) &&
+		(hasEscapes && s.decodeLayer(layerEscapes, decodeEscapes, text, (*scanner).scanValue) ||
+			hasEntities && s.decodeLayer(layerEntities, decodeEntities, text, (*scanner).scanValue)) {
 		return
 	}
 	if marks&syntax.High != 0 {
-		s.peel(layerWide, decodeWide, text, (*scanner).value)
+		s.decodeLayer(layerFullWidth, decodeFullWidth, text, (*scanner).scanValue)
 	}
 }
 
-// bytes judges a value that may be no UTF-8, and tells whether that is all there is to do.
-func (s *scanner) bytes(text string, marks syntax.Marks) bool {
+// scanNonUTF8 scans a value that may not be valid UTF-8, and reports whether the value needs no further scanning.
+func (s *scanner) scanNonUTF8(text string, marks syntax.Marks) bool {
 	switch {
 	case strings.HasPrefix(text, gzipMagic):
-		s.peel(layerGzip, s.unzip.decode, text, (*scanner).value)
+		s.decodeLayer(layerGzip, s.unzip.decode, text, (*scanner).scanValue)
 		return true
 	case isUTF16(text):
-		return s.peel(layerUTF16, decodeUTF16, text, (*scanner).value)
-	case syntax.IsObject(text):
-		s.object(text)
+		return s.decodeLayer(layerUTF16, decodeUTF16, text, (*scanner).scanValue)
+	case syntax.IsSerializedObject(text):
+		s.scanBinary(text)
 		return true
 	case marks&syntax.High == 0 || utf8.ValidString(text):
 		return false
 	}
-	s.peel(layerOverlong, decodeOverlong, text, (*scanner).value)
-	if strings.IndexByte(text, 0xa0) >= 0 { // a space to MySQL
-		s.check(text, s.part.place(), marks|syntax.Space, s.detector.on&syntax.SQL.Set())
+	s.decodeLayer(layerOverlong, decodeOverlong, text, (*scanner).scanValue)
+	if strings.IndexByte(text, 0xa0) >= 0 { // MySQL treats 0xa0 as a space
+		s.check(text, s.part.place(), marks|syntax.Space, s.detector.enabled&syntax.SQL.Set())
 	}
-	return s.peel(layerGBK, s.gbk.decode, text, (*scanner).value)
+	return s.decodeLayer(layerGBK, s.gbk.decode, text, (*scanner).scanValue)
 }
 
-// object judges bytes that are no text.
-func (s *scanner) object(b string) {
-	if h, found := s.checker.Binary(b); found {
-		s.note(h, b)
-	} else if syntax.IsObject(b) && len(s.layers) < layersMax/2 { // Java reads class names in overlong UTF-8 too
-		s.peel(layerOverlong, decodeOverlong, b, (*scanner).object)
+// scanBinary scans binary data.
+func (s *scanner) scanBinary(b string) {
+	if h, found := s.checker.CheckBinary(b); found {
+		s.recordHit(h, b)
+	} else if syntax.IsSerializedObject(b) && len(s.layers) < layersMax/2 {
+		// Java reads class names in overlong UTF-8 too
+		s.decodeLayer(layerOverlong, decodeOverlong, b, (*scanner).scanBinary)
 	}
 	if i := strings.Index(b, "${jndi:"); i >= 0 {
 		s.check(b[i:min(i+256, len(b))], syntax.Header, syntax.Brace, syntax.JNDI.Set())
 	}
 }
 
-// repeated judges a header or cookie unless it is known to be clean.
-func (s *scanner) repeated(text string, judge func(*scanner, string)) {
+// scanCached calls scan on a header or cookie, unless cleanCache shows that it has no hit.
+func (s *scanner) scanCached(text string, scan func(*scanner, string)) {
 	key := maphash.String(s.seed, text) ^ maphash.String(s.seed, s.name)*31
-	slot := &s.clean[key%uint64(len(s.clean))]
+	slot := &s.cleanCache[key%uint64(len(s.cleanCache))]
 	if *slot == key {
 		return
 	}
 	hits := s.hits
-	if judge(s, text); s.hits == hits && s.work >= 0 {
+	scan(s, text)
+	if s.hits == hits && s.budget >= 0 {
 		*slot = key
 	}
 }

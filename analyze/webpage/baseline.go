@@ -8,125 +8,144 @@ import (
 	"unicode"
 )
 
-// What a baseline holds at most.
+// Size limits of a Baseline.
 const (
 	textBytesMax = 128 << 10
 	shapesMax    = 4000
 	marksMax     = 1000
 )
 
-// Outline is what is compared of two versions of a page.
+// Outline holds the features by which two versions of a page are compared.
 type Outline struct {
-	Title   string   `json:"title,omitempty"`
-	Lines   []string `json:"lines,omitempty"`
+	Title string   `json:"title,omitempty"`
+	Lines []string `json:"lines,omitempty"`
+	// Shape is the sorted set of hashes that describes the page's element structure.
 	Shape   []uint32 `json:"shape,omitempty"`
 	Picture Grid     `json:"picture,omitempty"`
 }
 
-// Outline leaves the picture to who has one.
+// Outline returns the outline of p. Picture is left empty, for the caller to set if it has an image.
 func (p *Page) Outline() *Outline {
 	o := &Outline{Title: p.Title, Shape: p.Shape[:min(len(p.Shape), shapesMax)]}
-	room := textBytesMax
+	remaining := textBytesMax
 	for _, line := range p.Lines {
-		o.Lines = append(o.Lines, strings.ToValidUTF8(line[:min(len(line), room)], ""))
-		if room -= len(line); room <= 0 {
+		o.Lines = append(o.Lines, strings.ToValidUTF8(line[:min(len(line), remaining)], ""))
+		remaining -= len(line)
+		if remaining <= 0 {
 			break
 		}
 	}
 	return o
 }
 
-// Digest changes with a page, but not with its clocks and counters.
+// Digest returns a checksum of the page that ignores volatile content such as clocks and counters.
 func (p *Page) Digest() uint32 {
 	var all strings.Builder
+	// Unseen is the hidden text, and Covers lists the elements that cover the whole window.
 	fmt.Fprint(&all, p.Title, p.Lines, p.Unseen, p.Covers, p.Code, p.Styles)
 	for _, r := range p.Refs {
 		all.WriteString(r.URL.Host + r.URL.Path + r.Hidden)
 	}
-	// Tokens and nonces are words with a digit in them.
+	// Drop words that contain a digit: they are likely to be tokens or nonces.
 	words := strings.FieldsFunc(all.String(), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
-	words = slices.DeleteFunc(words, func(w string) bool { return strings.ContainsAny(w, "0123456789") && !strings.ContainsFunc(w, isHan) })
+	words = slices.DeleteFunc(words, func(w string) bool {
+		return strings.ContainsAny(w, "0123456789") && !strings.ContainsFunc(w, isHan)
+	})
 	return crc32.ChecksumIEEE(fmt.Append([]byte(withoutDigits(strings.Join(words, ""))), p.Shape))
 }
 
 func isHan(r rune) bool { return unicode.Is(unicode.Han, r) }
 
-// Baseline is how a page is when nothing is wrong. The zero value has seen nothing.
+// Baseline is the known-good state of a page. The zero value describes a page that has not been seen yet.
 type Baseline struct {
 	Seen    bool     `json:"seen"`
 	Outline *Outline `json:"outline,omitempty"`
-	Marks   []string `json:"marks,omitempty"` // of the signs that it is known to have, oldest first
+	Marks   []string `json:"marks,omitempty"` // keys (Sign.Key) of the known signs, oldest first
 }
 
-// Judge returns the signs that are cause for alarm, and learns the rest. now is nil where only signs count.
-func (b *Baseline) Judge(now *Outline, signs []Sign) (alarms []Sign) {
-	for _, s := range Gravest(signs, marksMax/4) {
+// Evaluate returns the signs that should raise an alarm, and adds the others to the baseline. A sign is one indication
+// that the page is compromised. Known signs are skipped, and after the first check every new sign raises an alarm. If
+// current is nil, only the signs are evaluated and outlines are not compared.
+func (b *Baseline) Evaluate(current *Outline, signs []Sign) (alarms []Sign) {
+	// A sign's Weight is Common, Odd or Sure, in order of rising suspicion.
+	for _, s := range MostSuspicious(signs, marksMax/4) {
 		switch {
-		case slices.Contains(b.Marks, s.Mark()):
-		case !b.Seen && s.Weight < Sure && (s.Kind != HiddenLink || s.Weight == Common): // hidden links may be years old
-			b.learn(s)
+		case slices.Contains(b.Marks, s.Key()):
+		case !b.Seen && s.Weight < Sure && (s.Kind != HiddenLink || s.Weight == Common):
+			// The first check accepts inconclusive signs as normal for this page. Suspicious hidden links are the
+			// exception, because they may have been planted years ago.
+			b.rememberSign(s)
 		default:
 			alarms = append(alarms, s)
 		}
 	}
 	b.Seen = true
-	if now == nil {
+	if current == nil {
 		return alarms
 	}
 	if b.Outline != nil {
-		if s, ok := replaced(b.Outline, now); ok {
+		if s, ok := detectReplacement(b.Outline, current); ok {
 			alarms = append(alarms, s)
 		}
 	}
 	if !slices.ContainsFunc(alarms, func(s Sign) bool { return s.Kind == Defaced }) {
-		b.Outline = now
+		b.Outline = current
 	}
 	return alarms
 }
 
-func (b *Baseline) learn(s Sign) {
-	b.Marks = append(b.Marks[max(0, len(b.Marks)+1-marksMax):], s.Mark())
+func (b *Baseline) rememberSign(s Sign) {
+	b.Marks = append(b.Marks[max(0, len(b.Marks)+1-marksMax):], s.Key())
 }
 
-// Accept makes a sign harmless. After one of defacement, the next page is taken as it is.
+// Accept records s as harmless. If s is a sign of defacement, the next version of the page becomes the new baseline
+// outline.
 func (b *Baseline) Accept(s Sign) {
-	if b.learn(s); s.Kind == Defaced {
+	b.rememberSign(s)
+	if s.Kind == Defaced {
 		b.Outline = nil
 	}
 }
 
-// Change is how much of a page is gone, in per cent.
+// Change measures how much of a page was removed or altered, in per cent.
 type Change struct {
 	Structure int `json:"structure"`
 	Text      int `json:"text"`
 	Picture   int `json:"picture"`
 }
 
-// Compare measures a change.
-func Compare(was, now *Outline) Change {
-	c := Change{Structure: lost(was.Shape, now.Shape), Picture: was.Picture.Differs(now.Picture)}
-	if !slices.Equal(was.Lines, now.Lines) {
-		c.Text = lost(shingles(was.Lines), shingles(now.Lines))
+// Compare measures the change between two versions of a page.
+func Compare(previous, current *Outline) Change {
+	c := Change{
+		Structure: percentMissing(previous.Shape, current.Shape),
+		Picture:   previous.Picture.Differs(current.Picture),
+	}
+	if !slices.Equal(previous.Lines, current.Lines) {
+		c.Text = percentMissing(shingles(previous.Lines), shingles(current.Lines))
 	}
 	return c
 }
 
-// replaced tells a change that editors do not make. They keep the frame and write as much as they remove, in the same language; a new design keeps the text.
-func replaced(was, now *Outline) (Sign, bool) {
-	sign := func(why, whyZH string) (Sign, bool) { return NewSign(Defaced, Odd, why, whyZH, now.Title), true }
-	c := Compare(was, now)
-	removed, added := Missing(was.Lines, now.Lines), Missing(now.Lines, was.Lines)
-	gone, goneHan := letters(removed)
-	come, comeHan := letters(added)
-	renamed := lost(shingles([]string{was.Title}), shingles([]string{now.Title}))
+// detectReplacement returns a defacement sign if the change does not look like normal editing. Editors keep the layout
+// and add about as much text as they remove, in the same language. A redesign keeps the text.
+func detectReplacement(previous, current *Outline) (Sign, bool) {
+	sign := func(reason, reasonZH string) (Sign, bool) {
+		return NewSign(Defaced, Odd, reason, reasonZH, current.Title), true
+	}
+	c := Compare(previous, current)
+	removed := Missing(previous.Lines, current.Lines)
+	added := Missing(current.Lines, previous.Lines)
+	removedLetters, removedHan := countLetters(removed)
+	addedLetters, addedHan := countLetters(added)
+	titleChange := percentMissing(shingles([]string{previous.Title}), shingles([]string{current.Title}))
 	switch {
-	case c.Text >= 50 && (c.Structure >= 60 || renamed > 80), c.Text >= 97, renamed > 80 && c.Structure >= 50:
+	case c.Text >= 50 && (c.Structure >= 60 || titleChange > 80), c.Text >= 97, titleChange > 80 && c.Structure >= 50:
 		return sign("the page has been replaced", "页面被整体替换")
-	case c.Text >= 60 && come*5 < gone:
+	case c.Text >= 60 && addedLetters*5 < removedLetters:
 		return sign("most of the text has been wiped out", "页面内容被大量清除")
-	case c.Text >= 30 && goneHan*2 > gone && comeHan*10 < come:
+	case c.Text >= 30 && removedHan*2 > removedLetters && addedHan*10 < addedLetters:
 		return sign("the text has given way to another language", "正文被替换为其他语言")
-	case renamed == 100 && !strings.Contains(now.Title, was.Title):
+	case titleChange == 100 && !strings.Contains(current.Title, previous.Title):
 		return sign("the title has been replaced", "标题被替换")
 	case c.Picture >= 60:
 		return sign("the page looks wholly different", "页面外观整体改变")
@@ -134,7 +153,7 @@ func replaced(was, now *Outline) (Sign, bool) {
 	return Sign{}, false
 }
 
-func letters(lines []string) (all, han int) {
+func countLetters(lines []string) (all, han int) {
 	for _, r := range strings.Join(lines, "") {
 		if unicode.IsLetter(r) {
 			all++
@@ -146,34 +165,37 @@ func letters(lines []string) (all, han int) {
 	return all, han
 }
 
-// shingles is the sorted set of all runs of nine bytes: three characters, or about two words.
+// shingles returns the sorted set of hashes of all nine-byte substrings. Nine bytes are three Chinese characters, or
+// about two English words.
 func shingles(lines []string) (set []uint32) {
-	const run = 9
+	const shingleBytes = 9
 	for _, line := range lines {
 		text := []byte(withoutDigits(line))
-		for i := range max(len(text)-run+1, min(len(text), 1)) {
-			set = append(set, crc32.ChecksumIEEE(text[i:min(len(text), i+run)]))
+		// A shorter line yields one hash, unless it is empty.
+		for i := range max(len(text)-shingleBytes+1, min(len(text), 1)) {
+			set = append(set, crc32.ChecksumIEEE(text[i:min(len(text), i+shingleBytes)]))
 		}
 	}
 	slices.Sort(set)
 	return slices.Compact(set)
 }
 
-func lost(was, now []uint32) int {
+// percentMissing returns the percentage of previous that is not in current, which must be sorted.
+func percentMissing(previous, current []uint32) int {
 	n := 0
-	for _, x := range was {
-		if _, kept := slices.BinarySearch(now, x); !kept {
+	for _, x := range previous {
+		if _, found := slices.BinarySearch(current, x); !found {
 			n++
 		}
 	}
-	return 100 * n / max(len(was), 1)
+	return 100 * n / max(len(previous), 1)
 }
 
-// Missing returns the lines that others do not have.
+// Missing returns the elements of lines that are not in others.
 func Missing(lines, others []string) []string {
-	there := make(map[string]bool, len(others))
+	present := make(map[string]bool, len(others))
 	for _, line := range others {
-		there[line] = true
+		present[line] = true
 	}
-	return slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return there[line] })
+	return slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return present[line] })
 }

@@ -9,28 +9,40 @@ import (
 	"golang.org/x/net/html/atom"
 )
 
-// isFamiliar tells the domains that nobody advertises by hidden links, and that honest pages hide in share buttons and notices.
-func isFamiliar(u *url.URL) bool {
+// isWellKnownDomain reports whether u is on a domain that link spam does not advertise, and that legitimate pages hide
+// in share buttons and notices.
+func isWellKnownDomain(u *url.URL) bool {
 	host := "." + strings.ToLower(u.Hostname())
-	return slices.ContainsFunc(ordinaryWords().Familiar, func(d string) bool { return strings.HasSuffix(host, "."+d) })
+	return slices.ContainsFunc(benignWords().Familiar, func(d string) bool { return strings.HasSuffix(host, "."+d) })
 }
 
-// isOrdinary tells a hidden link that honest pages have. It matters only when it is new.
-func (r Ref) isOrdinary() bool {
-	body := slices.ContainsFunc(ordinaryWords().Bodies, func(ending string) bool { return strings.HasSuffix(r.Text, ending) })
-	return isFamiliar(r.URL) || isFolded(r.Hidden) && (r.folded || body) && !containsAny(strings.ToLower(r.Text), ordinaryWords().Adverts...)
+// isBenignHiddenLink reports whether r is a kind of hidden link that legitimate pages have. Such a link matters only
+// when it is new.
+func (r Ref) isBenignHiddenLink() bool {
+	isPublicBody := slices.ContainsFunc(benignWords().Bodies, func(ending string) bool {
+		return strings.HasSuffix(r.Text, ending)
+	})
+	return isWellKnownDomain(r.URL) ||
+		isCollapsingMethod(r.Hidden) && (r.collapsed || isPublicBody) &&
+			!containsAny(strings.ToLower(r.Text), benignWords().Adverts...)
 }
 
-// isFolded tells the ways in which pages put away what a click brings back. Nothing that is meant to be seen has tiny letters, or those of its background.
-func isFolded(how string) bool { return how == undisplayed || how == transparent || how == noRoom }
+// isCollapsingMethod reports whether pages use this hiding method for content that a click reveals. Such content never
+// has a tiny font or the colour of its background.
+func isCollapsingMethod(method string) bool {
+	return method == notDisplayed || method == transparent || method == tinySize
+}
 
-// isWidget tells, by its names, an element that is shown on demand, or lies in one: a dialog, a share box, a panel.
+// isWidget reports whether n or a close ancestor is an element that is shown on demand, such as a dialog, share box or
+// panel. It goes by tag, class, id and role.
 func isWidget(n *html.Node) bool {
 	for range 3 {
 		if n == nil || n.DataAtom == atom.Body {
 			break
 		}
-		if n.DataAtom == atom.Dialog || containsAny(strings.ToLower(attr(n, "class")+" "+attr(n, "id")+" "+attr(n, "role")), ordinaryWords().Widgets...) {
+		if n.DataAtom == atom.Dialog ||
+			containsAny(strings.ToLower(attr(n, "class")+" "+attr(n, "id")+" "+attr(n, "role")),
+				benignWords().Widgets...) {
 			return true
 		}
 		n = n.Parent
@@ -38,12 +50,13 @@ func isWidget(n *html.Node) bool {
 	return false
 }
 
-// isDropdown tells a list that follows a short label in a box of their own.
+// isDropdown reports whether n is a list that follows a short label in a shared container.
 func isDropdown(n *html.Node) bool {
 	const labelMax = 36 // bytes
 	if n.Parent == nil || n.Parent.DataAtom == atom.Body {
 		return false
 	}
+	// Look through a wrapping div to its child.
 	list := n
 	for c := range n.ChildNodes() {
 		if list.DataAtom == atom.Div && c.Type == html.ElementNode {
@@ -55,48 +68,52 @@ func isDropdown(n *html.Node) bool {
 	}
 	label, siblings := "", 0
 	for c := n.PrevSibling; c != nil && siblings < 8; c, siblings = c.PrevSibling, siblings+1 {
-		if label += textOf(c); c.Type == html.TextNode {
-			label += Clip(squeeze(c.Data))
+		label += textOf(c)
+		if c.Type == html.TextNode {
+			label += Clip(collapseSpaces(c.Data))
 		}
 	}
 	return siblings < 8 && label != "" && len(label) <= labelMax
 }
 
-// block is a hidden element, and the references from first to last that it holds.
-type block struct {
+// hiddenBlock is a hidden element. It contains the references Page.Refs[first:last].
+type hiddenBlock struct {
 	id          string
 	widget      bool
 	first, last int
 }
 
-// markFolded marks the links of blocks that visitors can open: widgets, lists of authorities, and those that a script shows.
-func (p *Page) markFolded(blocks []block) {
+// markCollapsed marks the links in blocks that a user can expand: widgets, lists of government sites, and blocks that a
+// script shows.
+func (p *Page) markCollapsed(blocks []hiddenBlock) {
 	const searchesMax = 50
 	searches := 0
 	for _, b := range blocks {
-		refs, official := p.Refs[b.first:b.last], 0
+		refs := p.Refs[b.first:b.last]
+		governmentLinks := 0
 		for _, r := range refs {
 			if r.URL.Host != p.URL.Host && strings.HasSuffix(r.URL.Hostname(), ".gov.cn") {
-				official++
+				governmentLinks++
 			}
 		}
-		folded := b.widget || official*2 >= len(refs)
-		if !folded && b.id != "" && searches < searchesMax {
+		collapsed := b.widget || governmentLinks*2 >= len(refs)
+		if !collapsed && b.id != "" && searches < searchesMax {
 			searches++
-			folded = slices.ContainsFunc(p.Code, func(code string) bool { return shows(code, b.id) })
+			collapsed = slices.ContainsFunc(p.Code, func(code string) bool { return scriptShowsElement(code, b.id) })
 		}
 		for i := range refs {
-			refs[i].folded = folded
+			refs[i].collapsed = collapsed
 		}
 	}
 }
 
-// shows tells whether code names an element close to a word for showing it.
-func shows(code, id string) bool {
+// scriptShowsElement reports whether code mentions the element id near a keyword such as "show" or "toggle".
+func scriptShowsElement(code, id string) bool {
 	const near = 80
 	for _, name := range []string{"'" + id + "'", `"` + id + `"`, "#" + id + "'", "#" + id + `"`} {
 		if at := strings.Index(code, name); at >= 0 &&
-			containsAny(strings.ToLower(code[max(0, at-near):min(len(code), at+near)]), "block", "show", "toggle", "fadein", "slidedown", "open") {
+			containsAny(strings.ToLower(code[max(0, at-near):min(len(code), at+near)]), "block", "show", "toggle",
+				"fadein", "slidedown", "open") {
 			return true
 		}
 	}

@@ -18,18 +18,19 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 )
 
-// Bounds of what is made of a page: a tag of three bytes costs a hundred, and a parser copies attributes and base addresses without end.
+// Limits on the parsed form of a page. A three-byte tag costs about a hundred bytes, and attributes and base URLs can
+// be copied any number of times.
 const (
 	tagsMax           = 100_000
 	attributeBytesMax = 8 << 20
 )
 
-var errBomb = errors.New("the page has too many elements")
+var errTooComplex = errors.New("the page has too many elements")
 
-// Use is what a page does with an address.
+// Use is the way in which a page uses a URL.
 type Use string
 
-// The uses.
+// Values of Use.
 const (
 	Link     Use = "link"
 	Script   Use = "script"
@@ -40,30 +41,30 @@ const (
 	Redirect Use = "redirect"
 )
 
-// Ref is an address in a page.
+// Ref is a URL that a page refers to.
 type Ref struct {
-	Use    Use
-	URL    *url.URL
-	Text   string
-	Hidden string // how; "" when a visitor can see it
-	folded bool   // it is hidden in something that visitors can open
+	Use       Use
+	URL       *url.URL
+	Text      string
+	Hidden    string // the hiding method; "" if visible
+	collapsed bool   // hidden in an element that the user can expand
 }
 
-// Page is what is left of HTML for judging.
+// Page is the content extracted from an HTML document for analysis.
 type Page struct {
 	URL    *url.URL
 	Title  string
 	Meta   []string // keywords and description
-	Lines  []string // what a visitor reads, by block; the cells of a row are divided by tabs
-	Unseen []string // text that is hidden
-	Shape  []uint32 // the set of its kinds of elements, each with its parent's, sorted
+	Lines  []string // visible text, one line per block; table cells are separated by tabs
+	Unseen []string // hidden text
+	Shape  []uint32 // sorted set of hashes of each element's tag and class with those of its parent
 	Refs   []Ref
 	Code   []string // scripts and handlers
 	Styles []string
-	Covers []string // elements that lie over the whole window
+	Covers []string // elements that cover the whole window
 }
 
-// Decode turns a body into UTF-8. What names no encoding and is not UTF-8 is taken for GB 18030.
+// Decode converts a body to UTF-8. A body that declares no encoding and is not UTF-8 is decoded as GB 18030.
 func Decode(body []byte, contentType string) string {
 	if utf8.Valid(body) {
 		return string(body)
@@ -72,61 +73,77 @@ func Decode(body []byte, contentType string) string {
 	if !certain && name == "windows-1252" {
 		encoding = simplifiedchinese.GB18030
 	}
-	text, _ := encoding.NewDecoder().Bytes(body) // decoders replace what they cannot read
+	text, _ := encoding.NewDecoder().Bytes(body) // decoders replace invalid bytes instead of failing
 	return strings.ToValidUTF8(string(text), "\ufffd")
 }
 
-// Parse reads a page as its server sent it. What is hidden is inferred from the styles within it.
-func Parse(at *url.URL, source string) (*Page, error) { return parse(at, source, false, pageBudget()) }
-
-// ParseRendered reads a page in which a browser has set Attribute.
-func ParseRendered(at *url.URL, source string) (*Page, error) {
-	return parse(at, source, true, pageBudget())
+// Parse parses a page as its server sent it. Hidden elements are inferred from the styles within the page.
+func Parse(pageURL *url.URL, source string) (*Page, error) {
+	return parse(pageURL, source, false, pageBudget())
 }
 
-func parse(at *url.URL, source string, rendered bool, b budget) (*Page, error) {
-	if !fits(source) {
-		return nil, errBomb
+// ParseRendered parses a page that a browser has rendered. The browser has marked hidden and covering elements with the
+// HTML attribute named by Attribute.
+func ParseRendered(pageURL *url.URL, source string) (*Page, error) {
+	return parse(pageURL, source, true, pageBudget())
+}
+
+func parse(pageURL *url.URL, source string, rendered bool, b budget) (*Page, error) {
+	if !isWithinTreeLimits(source) {
+		return nil, errTooComplex
 	}
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
-	m := newMeter(strings.NewReader(source), b)
+	m := newMeteredReader(strings.NewReader(source), b)
 	root, err := html.ParseWithOptions(m, html.ParseOptionEnableScripting(false))
 	if err != nil {
 		return nil, fmt.Errorf("read the page: %w", err)
 	}
-	r := reader{Page: &Page{URL: at}, base: at, meter: m, appearance: func(n *html.Node) string { return attr(n, Attribute) }}
-	if !rendered {
-		r.appearance = sheetOf(root).appearance
+	r := extractor{
+		Page:       &Page{URL: pageURL},
+		base:       pageURL,
+		meter:      m,
+		appearance: func(n *html.Node) string { return attr(n, Attribute) },
 	}
-	if r.children(root, place{}); r.spent > attributeBytesMax || m.over {
-		return nil, errBomb
+	if !rendered {
+		r.appearance = parseStyleSheet(root).appearance
+	}
+	r.walkChildren(root, parentContext{})
+	if r.attributeBytes > attributeBytesMax || m.exceeded {
+		return nil, errTooComplex
 	}
 	r.endLine()
-	r.markFolded(r.blocks)
+	r.markCollapsed(r.blocks)
 	slices.Sort(r.Shape)
 	r.Shape = slices.Compact(r.Shape)
 	return r.Page, nil
 }
 
-// fits estimates the tree before it is built. A parser opens unclosed formatting anew in each block, so that a few hundred tags can make millions of elements.
-func fits(source string) bool {
-	const formatting, madeMax = " b big code em font i nobr s small strike strong tt u ", 10 * tagsMax
-	tokens, open, distinct := html.NewTokenizer(strings.NewReader(source)), map[string]int{}, map[string]bool{}
-	for tags, unclosed, made := 0, 0, 0; tags <= tagsMax && made <= madeMax; {
+// isWithinTreeLimits estimates the size of the DOM tree before it is built, and reports whether it is acceptable. An
+// HTML parser reopens unclosed formatting elements in each block, so a few hundred tags can create millions of
+// elements.
+func isWithinTreeLimits(source string) bool {
+	const formatting, elementsMax = " b big code em font i nobr s small strike strong tt u ", 10 * tagsMax
+	tokens := html.NewTokenizer(strings.NewReader(source))
+	open := map[string]int{}
+	distinct := map[string]bool{}
+	for tags, unclosed, elements := 0, 0, 0; tags <= tagsMax && elements <= elementsMax; {
 		kind := tokens.Next()
-		tokens.NextIsNotRawText() // within SVG nothing is
+		tokens.NextIsNotRawText() // inside SVG, no element holds raw text
 		switch raw := tokens.Raw(); kind {
 		case html.ErrorToken:
 			return true
 		case html.TextToken:
 		default:
-			tags, made = tags+1, made+min(unclosed, 3*len(distinct)) // of the same tag, a parser keeps three
+			// a parser reopens at most three identical tags
+			tags = tags + 1
+			elements = elements + min(unclosed, 3*len(distinct))
 			if name, _ := tokens.TagName(); !strings.Contains(formatting, " "+string(name)+" ") {
 				continue
 			} else if kind != html.EndTagToken {
 				open[string(name)]++
-				unclosed, distinct[string(raw)] = unclosed+1, true
+				unclosed = unclosed + 1
+				distinct[string(raw)] = true
 			} else if open[string(name)] > 0 {
 				open[string(name)]--
 				unclosed--
@@ -136,131 +153,142 @@ func fits(source string) bool {
 	return false
 }
 
-type reader struct {
+// extractor walks the DOM tree and fills in a Page.
+type extractor struct {
 	*Page
-	base       *url.URL
-	meter      *meter
-	appearance func(*html.Node) string
-	line       strings.Builder
-	blocks     []block
-	spent      int // of attributeBytesMax
+	base           *url.URL
+	meter          *meteredReader
+	appearance     func(*html.Node) string
+	line           strings.Builder
+	blocks         []hiddenBlock
+	attributeBytes int // counted against attributeBytesMax
 }
 
-// place is what an element has from those around it.
-type place struct {
-	parent string
-	hidden string
-	menu   int // for so many levels more, being out of sight is how menus, tabs and sliders work
-	cell   bool
+// parentContext is the state that an element inherits from its ancestors.
+type parentContext struct {
+	parent         string
+	hidden         string
+	menuLevelsLeft int // remaining levels in which hiding is normal for a menu, tab or slider
+	inCell         bool
 }
 
-func (r *reader) children(n *html.Node, in place) {
+func (e *extractor) walkChildren(n *html.Node, inherited parentContext) {
 	for c := range n.ChildNodes() {
 		switch {
 		case c.Type == html.ElementNode:
-			r.element(c, in)
+			e.walkElement(c, inherited)
 		case c.Type != html.TextNode:
-		case in.hidden == "":
-			r.line.WriteString(strings.ReplaceAll(c.Data, "\t", " "))
+		case inherited.hidden == "":
+			e.line.WriteString(strings.ReplaceAll(c.Data, "\t", " "))
 		case strings.TrimSpace(c.Data) != "":
-			r.Unseen = append(r.Unseen, squeeze(c.Data))
+			e.Unseen = append(e.Unseen, collapseSpaces(c.Data))
 		}
 	}
 }
 
-func (r *reader) element(n *html.Node, in place) {
+func (e *extractor) walkElement(n *html.Node, inherited parentContext) {
 	const menuLevels = 4
 	for _, a := range n.Attr {
-		r.spent += len(a.Key) + len(a.Val)
+		e.attributeBytes += len(a.Key) + len(a.Val)
 	}
-	if r.spent > attributeBytesMax || r.meter.exhausted() {
+	if e.attributeBytes > attributeBytesMax || e.meter.exhausted() {
 		return
 	}
 	class, _, _ := strings.Cut(attr(n, "class"), " ")
 	name := n.Data + "." + withoutDigits(Clip(class))
-	r.Shape = append(r.Shape, crc32.ChecksumIEEE([]byte(in.parent+">"+name)))
-	in.parent, in.menu = name, in.menu-1
+	e.Shape = append(e.Shape, crc32.ChecksumIEEE([]byte(inherited.parent+">"+name)))
+	inherited.parent = name
+	inherited.menuLevelsLeft = inherited.menuLevelsLeft - 1
 	if isMenu(n) {
-		in.menu = menuLevels
+		inherited.menuLevelsLeft = menuLevels
 	}
-	switch how := r.appearance(n); {
-	case in.hidden != "":
-	case how == covering:
-		r.Covers = append(r.Covers, "<"+n.Data+"> "+cmp.Or(textOf(n), attr(n, "src")))
-	case in.menu <= 0 || how == tinyText || n.DataAtom == atom.A && attr(n, "style") != "" || n.DataAtom == atom.Iframe:
-		if in.hidden = how; how != "" {
-			defer r.endBlock(n, len(r.Refs))
+	// An element inherits its ancestor's hiding method. Hiding is normal inside a menu, so there it counts only for
+	// tiny text, links with an inline style, and iframes.
+	switch hiding := e.appearance(n); {
+	case inherited.hidden != "":
+	case hiding == covering:
+		e.Covers = append(e.Covers, "<"+n.Data+"> "+cmp.Or(textOf(n), attr(n, "src")))
+	case inherited.menuLevelsLeft <= 0 || hiding == tinyText || n.DataAtom == atom.A && attr(n, "style") != "" ||
+		n.DataAtom == atom.Iframe:
+		inherited.hidden = hiding
+		if hiding != "" {
+			defer e.endBlock(n, len(e.Refs))
 		}
 	}
-	r.references(n, in.hidden)
+	e.collectReferences(n, inherited.hidden)
 	switch n.DataAtom {
+	// The content of these elements is not shown.
 	case atom.Template, atom.Iframe:
 	case atom.Style:
 		if n.FirstChild != nil {
-			r.Styles = append(r.Styles, n.FirstChild.Data)
+			e.Styles = append(e.Styles, n.FirstChild.Data)
 		}
 	case atom.Title:
-		r.Title = cmp.Or(r.Title, textOf(n))
+		e.Title = cmp.Or(e.Title, textOf(n))
 	case atom.Script:
 		if n.FirstChild != nil && !containsAny(attr(n, "type"), "json", "template", "html") {
-			r.Code = append(r.Code, n.FirstChild.Data)
+			e.Code = append(e.Code, n.FirstChild.Data)
 		}
 	case atom.Td, atom.Th:
-		in.cell = true
-		r.children(n, in)
-		r.line.WriteByte('\t')
-	case atom.A, atom.Span, atom.B, atom.I, atom.U, atom.Em, atom.Strong, atom.Font, atom.Small, atom.Code, atom.Time, atom.Sup, atom.Sub, atom.Abbr, atom.Bdi:
-		r.children(n, in)
+		inherited.inCell = true
+		e.walkChildren(n, inherited)
+		e.line.WriteByte('\t')
+	case atom.A, atom.Span, atom.B, atom.I, atom.U, atom.Em, atom.Strong, atom.Font, atom.Small, atom.Code, atom.Time,
+		atom.Sup, atom.Sub, atom.Abbr, atom.Bdi:
+		e.walkChildren(n, inherited)
 	default:
-		if in.cell && n.DataAtom == atom.P { // word processors put one into every cell
-			r.children(n, in)
+		if inherited.inCell && n.DataAtom == atom.P { // word processors put a <p> into every table cell
+			e.walkChildren(n, inherited)
 			return
 		}
-		r.endLine()
-		in.cell = false
-		r.children(n, in)
-		r.endLine()
+		e.endLine()
+		inherited.inCell = false
+		e.walkChildren(n, inherited)
+		e.endLine()
 	}
 }
 
-// endBlock notes a hidden element whose references begin at first.
-func (r *reader) endBlock(n *html.Node, first int) {
-	if first < len(r.Refs) {
-		r.blocks = append(r.blocks, block{attr(n, "id"), isWidget(n) || isDropdown(n), first, len(r.Refs)})
+// endBlock records a hidden element whose references begin at index first.
+func (e *extractor) endBlock(n *html.Node, first int) {
+	if first < len(e.Refs) {
+		e.blocks = append(e.blocks, hiddenBlock{attr(n, "id"), isWidget(n) || isDropdown(n), first, len(e.Refs)})
 	}
 }
 
-func (r *reader) endLine() {
-	if text := strings.TrimSpace(r.line.String()); text != "" {
+func (e *extractor) endLine() {
+	if text := strings.TrimSpace(e.line.String()); text != "" {
 		cells := strings.Split(text, "\t")
 		for i := range cells {
-			cells[i] = squeeze(cells[i])
+			cells[i] = collapseSpaces(cells[i])
 		}
-		r.Lines = append(r.Lines, strings.Join(cells, "\t"))
+		e.Lines = append(e.Lines, strings.Join(cells, "\t"))
 	}
-	r.line.Reset()
+	e.line.Reset()
 }
 
-func (r *reader) references(n *html.Node, hidden string) {
+func (e *extractor) collectReferences(n *html.Node, hidden string) {
 	add := func(use Use, address, text string) {
-		switch to, err := Resolve(r.base, address); {
+		switch to, err := Resolve(e.base, address); {
 		case address == "" || err != nil:
 		case to.Scheme == "javascript" || to.Scheme == "data" && (use == Script || use == Frame):
-			r.Code = append(r.Code, "src="+address)
+			e.Code = append(e.Code, "src="+address)
 		case to.Host != "":
-			r.spent += len(r.base.Path) + len(r.base.RawQuery)
-			r.Refs = append(r.Refs, Ref{Use: use, URL: to, Text: text, Hidden: hidden})
+			e.attributeBytes += len(e.base.Path) + len(e.base.RawQuery)
+			e.Refs = append(e.Refs, Ref{Use: use, URL: to, Text: text, Hidden: hidden})
 		}
 	}
 	for _, a := range n.Attr {
 		if strings.HasPrefix(a.Key, "on") || a.Key == "srcdoc" {
-			r.Code = append(r.Code, a.Val)
+			e.Code = append(e.Code, a.Val)
 		}
 	}
 	switch n.DataAtom {
 	case atom.A, atom.Area:
-		if only := n.FirstChild; only != nil && only == n.LastChild && only.Type == html.ElementNode && len(n.Attr) <= 2 && attr(only, "class") == "" {
-			hidden = cmp.Or(hidden, r.appearance(only))
+		// A plain link is also hidden if its only child is.
+		if onlyChild := n.FirstChild; onlyChild != nil && onlyChild == n.LastChild &&
+			onlyChild.Type == html.ElementNode &&
+			len(n.Attr) <= 2 && attr(onlyChild, "class") == "" {
+			hidden = cmp.Or(hidden, e.appearance(onlyChild))
 		}
 		add(Link, attr(n, "href"), cmp.Or(textOf(n), attr(n, "title")))
 	case atom.Script:
@@ -277,15 +305,15 @@ func (r *reader) references(n *html.Node, hidden string) {
 		}
 	case atom.Base:
 		add(Redirect, attr(n, "href"), "")
-		if to, err := Resolve(r.URL, Clip(attr(n, "href"))); err == nil {
-			r.base = to
+		if to, err := Resolve(e.URL, Clip(attr(n, "href"))); err == nil {
+			e.base = to
 		}
 	case atom.Meta:
 		content := attr(n, "content")
 		if _, to, ok := strings.Cut(content, "="); ok && strings.EqualFold(attr(n, "http-equiv"), "refresh") {
 			add(Redirect, strings.Trim(to, `'" `), "")
 		} else if containsAny(strings.ToLower(attr(n, "name")), "keywords", "description") {
-			r.Meta = append(r.Meta, content)
+			e.Meta = append(e.Meta, content)
 		}
 	}
 }
@@ -295,7 +323,8 @@ func isMenu(n *html.Node) bool {
 		return false
 	}
 	names := strings.ReplaceAll(strings.ToLower(attr(n, "class")+" "+attr(n, "id")+" "+attr(n, "role")), "table", "")
-	return n.DataAtom == atom.Nav || n.DataAtom == atom.Details || containsAny(names, "menu", "nav", "drop", "tab", "slide", "swiper", "carousel", "collaps", "select")
+	return n.DataAtom == atom.Nav || n.DataAtom == atom.Details ||
+		containsAny(names, "menu", "nav", "drop", "tab", "slide", "swiper", "carousel", "collaps", "select")
 }
 
 func attr(n *html.Node, key string) string {
@@ -307,36 +336,37 @@ func attr(n *html.Node, key string) string {
 	return ""
 }
 
-// textOf is the beginning of what an element says.
+// textOf returns the beginning of an element's text.
 func textOf(n *html.Node) string {
 	var text strings.Builder
-	nodes := 50
+	nodesLeft := 50
 	for d := range n.Descendants() {
-		if nodes--; nodes < 0 {
+		nodesLeft--
+		if nodesLeft < 0 {
 			break
 		}
 		if d.Type == html.TextNode {
 			text.WriteString(Clip(d.Data))
 		}
 	}
-	return Clip(squeeze(text.String()))
+	return Clip(collapseSpaces(text.String()))
 }
 
-// Clip cuts foreign text to what fits a message.
+// Clip truncates untrusted text to a length that fits in a message.
 func Clip(s string) string {
-	const most = 300
-	if len(s) <= most {
+	const maxBytes = 300
+	if len(s) <= maxBytes {
 		return s
 	}
-	return strings.ToValidUTF8(s[:most], "") + "…"
+	return strings.ToValidUTF8(s[:maxBytes], "") + "…"
 }
 
-func squeeze(s string) string { return strings.Join(strings.Fields(s), " ") }
+func collapseSpaces(s string) string { return strings.Join(strings.Fields(s), " ") }
 
-// withoutDigits leaves out what clocks, counters and serial numbers change.
-func withoutDigits(s string) string { return without(s, unicode.IsDigit) }
+// withoutDigits removes digits, so that clocks, counters and serial numbers do not count as changes.
+func withoutDigits(s string) string { return removeRunes(s, unicode.IsDigit) }
 
-func without(s string, drop func(rune) bool) string {
+func removeRunes(s string, drop func(rune) bool) string {
 	return strings.Map(func(r rune) rune {
 		if drop(r) {
 			return -1

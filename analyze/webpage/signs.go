@@ -11,10 +11,10 @@ import (
 	"golang.org/x/net/publicsuffix"
 )
 
-// Kind is what a sign points to.
+// Kind is the type of compromise that a Sign indicates.
 type Kind string
 
-// The kinds that a page can show.
+// Values of Kind.
 const (
 	Defaced    Kind = "defaced"
 	HiddenLink Kind = "hidden-link"
@@ -24,17 +24,17 @@ const (
 	Leak       Kind = "leak"
 )
 
-// Weight is what a sign means to somebody who sees the page for the first time.
+// Weight is how suspicious a sign is on a page that has no baseline, that is, no known-good version to compare with.
 type Weight int
 
-// The weights.
+// Values of Weight, from least to most suspicious.
 const (
-	Common Weight = iota // honest pages have it
+	Common Weight = iota // also found on legitimate pages
 	Odd
 	Sure
 )
 
-// Sign is one reason to worry.
+// Sign is one indication that a page is compromised. Why and WhyZH give the reason in English and Chinese.
 type Sign struct {
 	Kind    Kind   `json:"kind"`
 	Weight  Weight `json:"weight" doc:"0: matters only when it is new, 1: odd, 2: sure"`
@@ -43,50 +43,57 @@ type Sign struct {
 	Subject string `json:"subject,omitempty" doc:"the domain, words or code that it is about: foreign text"`
 }
 
-// NewSign makes a sign about foreign text.
-func NewSign(kind Kind, weight Weight, why, whyZH, subject string) Sign {
-	return Sign{Kind: kind, Weight: weight, Why: why, WhyZH: whyZH, Subject: Clip(strings.ToValidUTF8(subject, ""))}
+// NewSign returns a Sign. subject is untrusted text, so it is truncated and made valid UTF-8.
+func NewSign(kind Kind, weight Weight, reason, reasonZH, subject string) Sign {
+	return Sign{
+		Kind:    kind,
+		Weight:  weight,
+		Why:     reason,
+		WhyZH:   reasonZH,
+		Subject: Clip(strings.ToValidUTF8(subject, "")),
+	}
 }
 
-// Mark is the same for a sign that is seen again.
-func (s Sign) Mark() string { return string(s.Kind) + " " + s.Subject }
+// Key returns a key that identifies the sign across checks of a page.
+func (s Sign) Key() string { return string(s.Kind) + " " + s.Subject }
 
-const coverWhy = "something lies over the whole page"
+const coverReason = "something lies over the whole page"
 
-// Signs returns all that a page of the website at home shows by itself.
+// Signs returns the signs that p shows without comparison to a baseline. home is the URL of its website.
 func (l Lexicon) Signs(home *url.URL, p *Page) []Sign {
-	signs := l.inText(p)
+	signs := l.signsInText(p)
 	for _, ref := range p.Refs {
-		if s, ok := l.inRef(home, ref); ok {
+		if s, ok := l.signInRef(home, ref); ok {
 			signs = append(signs, s)
 		}
 	}
 	for _, code := range p.Code {
-		signs = append(signs, l.inCode(home, unescapeMarkup(foldCode(code)))...)
+		signs = append(signs, l.signsInCode(home, unescapeMarkup(normalizeCode(code)))...)
 	}
 	for _, cover := range p.Covers {
-		signs = append(signs, NewSign(Defaced, Common, coverWhy, "整个页面被覆盖", withoutDigits(cover)))
+		signs = append(signs, NewSign(Defaced, Common, coverReason, "整个页面被覆盖", withoutDigits(cover)))
 	}
 	return signs
 }
 
-func (l Lexicon) inText(p *Page) (signs []Sign) {
-	const slogan = 200 // bytes; a longer line with one such phrase is prose
+func (l Lexicon) signsInText(p *Page) (signs []Sign) {
+	const maxSloganBytes = 200 // a longer line with one such phrase is ordinary prose
 	for _, part := range []struct {
-		lines      []string
-		kind       Kind
-		spam       int // so many words of it
-		why, whyZH string
+		lines        []string
+		kind         Kind
+		minSpamWords int // minimum number of spam words
+		why, whyZH   string
 	}{
 		{append([]string{p.Title}, p.Meta...), Defaced, 1, "title or keywords carry spam", "标题或关键词被植入违规内容"},
 		{p.Lines, Defaced, 2, "the text carries spam", "正文被植入违规内容"},
 		{p.Unseen, HiddenLink, 1, "hidden text carries spam", "隐藏文字含违规内容"},
 	} {
 		for _, line := range part.lines {
-			folded := fold(line)
-			if n := l.count(folded, l.Boasts); n > 1 || n == 1 && len(line) < slogan {
+			folded := normalizeText(line)
+			// Boasts are phrases that intruders leave on a page.
+			if n := l.countMatches(folded, l.Boasts); n > 1 || n == 1 && len(line) < maxSloganBytes {
 				signs = append(signs, NewSign(Defaced, Sure, "an intruder has left a message", "出现入侵者留言", line))
-			} else if l.count(folded, l.Spam) >= part.spam {
+			} else if l.countMatches(folded, l.Spam) >= part.minSpamWords {
 				signs = append(signs, NewSign(part.kind, Sure, part.why, part.whyZH, line))
 			}
 		}
@@ -94,24 +101,28 @@ func (l Lexicon) inText(p *Page) (signs []Sign) {
 	return signs
 }
 
-func (l Lexicon) inRef(home *url.URL, r Ref) (Sign, bool) {
+// signInRef returns the sign of compromise that a reference shows, if any. Apart from harmful scripts and automatic
+// downloads, only references to other owners' domains count.
+func (l Lexicon) signInRef(home *url.URL, r Ref) (Sign, bool) {
 	host := r.URL.Host
 	if r.Use == Script {
-		if signs := l.inCode(home, strings.ToLower(host+r.URL.Path)); len(signs) > 0 {
+		if signs := l.signsInCode(home, strings.ToLower(host+r.URL.Path)); len(signs) > 0 {
 			return signs[0], true
 		}
 	}
 	switch {
 	case IsProgram(r.URL.Path) && (r.Use == Frame || r.Use == Redirect):
-		return Download(r.URL), true
-	case !l.Foreign(home, r.URL):
+		return DownloadSign(r.URL), true
+	case !l.IsThirdParty(home, r.URL):
 	case r.Use == Link && r.Hidden != "":
-		weight := Odd + Weight(min(1, l.count(fold(r.Text+" "+host), l.Spam)))
-		if weight == Odd && r.isOrdinary() {
+		// A hidden link is Odd, or Sure if it contains a spam word.
+		weight := Odd + Weight(min(1, l.countMatches(normalizeText(r.Text+" "+host), l.Spam)))
+		if weight == Odd && r.isBenignHiddenLink() {
 			weight = Common
 		}
-		return NewSign(HiddenLink, weight, "a link to another domain is hidden by "+Clip(r.Hidden), "外链被隐藏（"+Clip(r.Hidden)+"）", host), true
-	case (r.Use == Link || r.Use == Image) && l.count(fold(r.Text+" "+host), l.Spam) > 0:
+		return NewSign(HiddenLink, weight, "a link to another domain is hidden by "+Clip(r.Hidden),
+			"外链被隐藏（"+Clip(r.Hidden)+"）", host), true
+	case (r.Use == Link || r.Use == Image) && l.countMatches(normalizeText(r.Text+" "+host), l.Spam) > 0:
 		return NewSign(HiddenLink, Sure, "a link leads to spam", "链接指向违规网站", host), true
 	case r.Use == Link && IsProgram(r.URL.Path):
 		return NewSign(Trojan, Common, "a link leads to a program on another domain", "链接指向外站可执行程序", host), true
@@ -127,37 +138,44 @@ func (l Lexicon) inRef(home *url.URL, r Ref) (Sign, bool) {
 	return Sign{}, false
 }
 
-// Download is the sign of a program that is fetched without a click.
-func Download(from *url.URL) Sign {
+// DownloadSign returns the sign for a program that is downloaded without a click.
+func DownloadSign(from *url.URL) Sign {
 	return NewSign(Trojan, Sure, "a program is downloaded unasked", "未经点击即下载可执行程序", from.Host+from.Path)
 }
 
-// IsProgram tells the names of files that run when they are opened.
+// IsProgram reports whether name has the extension of an executable file.
 func IsProgram(name string) bool {
-	return slices.Contains([]string{".exe", ".scr", ".msi", ".hta", ".vbs", ".bat", ".ps1", ".apk", ".jar", ".lnk"}, strings.ToLower(path.Ext(name)))
+	return slices.Contains([]string{
+		".exe", ".scr", ".msi", ".hta", ".vbs", ".bat", ".ps1", ".apk", ".jar", ".lnk",
+	}, strings.ToLower(path.Ext(name)))
 }
 
-// fetches matches the actions of download handlers.
-var fetches = regexp.MustCompile(`(action|do)=(down|attach|file|getfile)`)
+// downloadAction matches the query parameters of download handlers.
+var downloadAction = regexp.MustCompile(`(action|do)=(down|attach|file|getfile)`)
 
-// Acts tells links that may do something when they are followed.
-func Acts(u *url.URL) bool {
-	return containsAny(fetches.ReplaceAllString(strings.ToLower(u.RequestURI()), ""), "delete", "remove", "logout", "vote", "action=", "do=")
+// MayHaveSideEffects reports whether following the link u may change something, such as deleting or logging out.
+func MayHaveSideEffects(u *url.URL) bool {
+	return containsAny(downloadAction.ReplaceAllString(strings.ToLower(u.RequestURI()), ""), "delete", "remove",
+		"logout", "vote", "action=", "do=")
 }
 
 var (
 	escapedMarkup = regexp.MustCompile(`unescape\('%3c(?:[^%()+\\]|%3[c-f]|%2[027])*'\)`)
-	markupEscapes = strings.NewReplacer("unescape", "", "%3c", "<", "%3d", "=", "%3e", ">", "%3f", "?", "%20", "", "%22", "'", "%27", "'")
+	markupEscapes = strings.NewReplacer("unescape", "", "%3c", "<", "%3d", "=", "%3e", ">", "%3f", "?", "%20",
+		"", "%22", "'", "%27", "'")
 )
 
-// unescapeMarkup spells out strings of which only brackets and quotes are escaped. They hide nothing, and the badge of government sites is written so.
+// unescapeMarkup decodes unescape() calls in which only brackets and quotes are escaped. Such strings hide nothing, and
+// the official badge of government sites is written this way.
 func unescapeMarkup(code string) string {
 	return escapedMarkup.ReplaceAllStringFunc(code, markupEscapes.Replace)
 }
 
 var hostInCode = regexp.MustCompile(`//[a-z0-9-]+(\.[a-z0-9-]+)+(:\d+)?`)
 
-func (l Lexicon) inCode(home *url.URL, code string) (signs []Sign) {
+// signsInCode returns the signs in a normalized script: matches of the lexicon's patterns, and contacts with other
+// owners' domains.
+func (l Lexicon) signsInCode(home *url.URL, code string) (signs []Sign) {
 	for _, p := range l.Code {
 		if excerpt, ok := p.find(code); ok {
 			weight := Odd
@@ -167,28 +185,34 @@ func (l Lexicon) inCode(home *url.URL, code string) (signs []Sign) {
 			signs = append(signs, NewSign(p.Kind, weight, p.Why, p.WhyZH, excerpt))
 		}
 	}
-	const lead, most = 28, 1000
-	for _, at := range hostInCode.FindAllStringIndex(code, most) {
-		before, to := code[max(0, at[0]-lead):at[0]], &url.URL{Host: code[at[0]+len("//") : at[1]]}
-		loads := containsAny(before, "src=", "'src',", "location=", "location.href=", "n.replace(", "n.assign(", "fetch(", "beacon(", "socket(", "import(", "getscript(", "'post',")
-		if loads && strings.ContainsAny(before[len(before)-1:], ":'=") && l.Foreign(home, to) {
+	const contextBytes, maxHosts = 28, 1000
+	for _, at := range hostInCode.FindAllStringIndex(code, maxHosts) {
+		before := code[max(0, at[0]-contextBytes):at[0]]
+		to := &url.URL{Host: code[at[0]+len("//") : at[1]]}
+		// A host counts only if the preceding code loads from it or sends to it. "n.replace(" and "n.assign(" match the
+		// methods of location.
+		loads := containsAny(before, "src=", "'src',", "location=", "location.href=", "n.replace(", "n.assign(",
+			"fetch(", "beacon(", "socket(", "import(", "getscript(", "'post',")
+		if loads && strings.ContainsAny(before[len(before)-1:], ":'=") && l.IsThirdParty(home, to) {
 			signs = append(signs, NewSign(Injected, Common, "a script turns to another domain", "脚本访问外站", to.Host))
 		}
 	}
 	return signs
 }
 
-// Foreign tells whether an address is neither the website's own nor trusted.
-func (l Lexicon) Foreign(home, to *url.URL) bool {
+// IsThirdParty reports whether to is outside both the registered domain of home and the trusted domains.
+func (l Lexicon) IsThirdParty(home, to *url.URL) bool {
 	host := "." + strings.ToLower(to.Hostname())
-	return domain(home) != domain(to) && !slices.ContainsFunc(l.Trusted, func(d string) bool { return strings.HasSuffix(host, "."+d) })
+	return registeredDomain(home) != registeredDomain(to) &&
+		!slices.ContainsFunc(l.Trusted, func(d string) bool { return strings.HasSuffix(host, "."+d) })
 }
 
-// SameOwner tells whether two addresses are under one registered domain.
-func SameOwner(a, b *url.URL) bool { return domain(a) == domain(b) }
+// SameOwner reports whether two URLs are under the same registered domain.
+func SameOwner(a, b *url.URL) bool { return registeredDomain(a) == registeredDomain(b) }
 
-// domain is what somebody has registered. Where there are only numbers, the port tells owners apart.
-func domain(u *url.URL) string {
+// registeredDomain returns the eTLD+1 of u. For an IP address it returns host and port, because different ports may
+// belong to different owners.
+func registeredDomain(u *url.URL) string {
 	host := strings.ToLower(u.Hostname())
 	if _, err := netip.ParseAddr(host); err == nil {
 		return u.Host
@@ -199,12 +223,15 @@ func domain(u *url.URL) string {
 	return host
 }
 
-// Gravest returns up to so many signs of each kind, each once, the surest first.
-func Gravest(signs []Sign, each int) (out []Sign) {
-	seen, kinds := map[string]bool{}, map[Kind]int{}
-	for _, s := range slices.SortedStableFunc(slices.Values(signs), func(a, b Sign) int { return int(b.Weight - a.Weight) }) {
-		if !seen[s.Mark()] && kinds[s.Kind] < each {
-			seen[s.Mark()] = true
+// MostSuspicious returns up to maxPerKind distinct signs of each kind, ordered by descending weight.
+func MostSuspicious(signs []Sign, maxPerKind int) (out []Sign) {
+	seen := map[string]bool{}
+	kinds := map[Kind]int{}
+	for _, s := range slices.SortedStableFunc(slices.Values(signs), func(a, b Sign) int {
+		return int(b.Weight - a.Weight)
+	}) {
+		if !seen[s.Key()] && kinds[s.Kind] < maxPerKind {
+			seen[s.Key()] = true
 			kinds[s.Kind]++
 			out = append(out, s)
 		}

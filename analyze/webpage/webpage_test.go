@@ -23,7 +23,7 @@ func judge(t *testing.T, b *Baseline, source string) (first Kind) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return append(b.Judge(p.Outline(), Builtin().Signs(site(), p)), Sign{})[0].Kind
+	return append(b.Evaluate(p.Outline(), Builtin().Signs(site(), p)), Sign{})[0].Kind
 }
 
 const frame = `<title>青山区</title><header><h1>青山区人民政府门户网站</h1></header><footer><p>主办单位：区政府办公室，承办单位：区政务数据局</p></footer>`
@@ -80,7 +80,10 @@ func TestAdditions(t *testing.T) {
 }
 
 func TestAtFirstSightOnlySureSignsCount(t *testing.T) {
-	for more, want := range map[string]Kind{`<script src="//cdn.example/a.js"></script>`: "", `<a hidden href="//a.example">博彩</a>`: HiddenLink} {
+	for more, want := range map[string]Kind{
+		`<script src="//cdn.example/a.js"></script>`: "",
+		`<a hidden href="//a.example">博彩</a>`:        HiddenLink,
+	} {
 		var b Baseline
 		if first, second := judge(t, &b, frame+more), judge(t, &b, frame+more); first != want || second != want {
 			t.Errorf("%s: %q, then %q, want %q", more, first, second, want)
@@ -91,20 +94,23 @@ func TestAtFirstSightOnlySureSignsCount(t *testing.T) {
 func TestHiddenLinksAtFirstSight(t *testing.T) {
 	const link = `<a href="http://www.tank.example/">宏达水箱</a>`
 	for more, want := range map[string]Kind{
-		`<div><b>媒体网站</b><ul style="display:none"><li>` + link:                                                                    "",
-		`<div><b>友情链接</b><ul style="display:none"><li><a href="//a.example">水箱厂家</a>`:                                             HiddenLink,
-		`<div style="position:absolute;left:-9999px">` + link:                                                                     HiddenLink,
-		`<div class=links style="display:none">` + link:                                                                           HiddenLink,
-		`<div class=share style="font-size:0"><p style="font-size:1px">` + link:                                                   HiddenLink,
-		`<marquee width=1 height=1>` + link + `</marquee>`:                                                                        HiddenLink,
-		`<div id=a style="display:none">` + link + `</div><script>document.getElementById('a').style.display='none'</script>`:     HiddenLink,
-		`<div id=a style="display:none">` + link + `</div><b onclick="document.getElementById('a').style.display='block'">更多</b>`: "",
-		`<div class=modal hidden>` + link:                                                                                         "",
-		`<nav><ul hidden><li>` + link:                                                                                             "",
-		`<a style="position:absolute;left:-9999px" href="#main">跳到正文</a>`:                                                         "",
-		`<p hidden><a href="//service.weibo.com/share">微博</a>`:                                                                    "",
-		`<p hidden><a href="//paper.example">青山日报</a>`:                                                                            "",
-		`<p hidden><a href="//www.gd.gov.cn">省</a><a href="//www.gz.gov.cn">市</a>` + link:                                         "",
+		`<div><b>媒体网站</b><ul style="display:none"><li>` + link:                        "",
+		`<div><b>友情链接</b><ul style="display:none"><li><a href="//a.example">水箱厂家</a>`: HiddenLink,
+		`<div style="position:absolute;left:-9999px">` + link:                         HiddenLink,
+		`<div class=links style="display:none">` + link:                               HiddenLink,
+		`<div class=share style="font-size:0"><p style="font-size:1px">` + link:       HiddenLink,
+		`<marquee width=1 height=1>` + link +
+			`</marquee>`: HiddenLink,
+		`<div id=a style="display:none">` + link +
+			`</div><script>document.getElementById('a').style.display='none'</script>`: HiddenLink,
+		`<div id=a style="display:none">` + link +
+			`</div><b onclick="document.getElementById('a').style.display='block'">更多</b>`: "",
+		`<div class=modal hidden>` + link:                                                 "",
+		`<nav><ul hidden><li>` + link:                                                     "",
+		`<a style="position:absolute;left:-9999px" href="#main">跳到正文</a>`:                 "",
+		`<p hidden><a href="//service.weibo.com/share">微博</a>`:                            "",
+		`<p hidden><a href="//paper.example">青山日报</a>`:                                    "",
+		`<p hidden><a href="//www.gd.gov.cn">省</a><a href="//www.gz.gov.cn">市</a>` + link: "",
 	} {
 		var b Baseline
 		if first, second := judge(t, &b, frame+more), judge(t, &b, frame+more); first != want || second != want {
@@ -132,7 +138,7 @@ func TestStandIns(t *testing.T) {
 		var b Baseline
 		judge(t, &b, frame)
 		p, err := Parse(site(), source)
-		if _, got := b.StandIn(Builtin(), site(), p); err != nil || got != want {
+		if _, got := b.DetectPlaceholder(Builtin(), site(), p); err != nil || got != want {
 			t.Errorf("%s: %v, %v", source, got, err)
 		}
 	}
@@ -153,8 +159,10 @@ func TestBombs(t *testing.T) {
 		reopened.WriteString("<b id=" + strings.Repeat("x", i) + ">")
 	}
 	for name, source := range map[string]string{
-		"copying": "<p><a href=" + strings.Repeat("x", 20_000) + ">" + strings.Repeat("<p>x", 5000),
-		"wide":    strings.Repeat("<br>", tagsMax+1), "deep": strings.Repeat("<div>", 10_000), "multiplying": "<p>" + reopened.String() + strings.Repeat("<p>x", 5000),
+		"copying":     "<p><a href=" + strings.Repeat("x", 20_000) + ">" + strings.Repeat("<p>x", 5000),
+		"wide":        strings.Repeat("<br>", tagsMax+1),
+		"deep":        strings.Repeat("<div>", 10_000),
+		"multiplying": "<p>" + reopened.String() + strings.Repeat("<p>x", 5000),
 	} {
 		if _, err := Parse(site(), source); err == nil {
 			t.Errorf("a %s page was read", name)
@@ -175,8 +183,8 @@ func FuzzParse(f *testing.F) {
 			return
 		}
 		var b Baseline
-		first := b.Judge(p.Outline(), Builtin().Signs(site(), p))
-		if second := b.Judge(p.Outline(), Builtin().Signs(site(), p)); len(first) != len(second) {
+		first := b.Evaluate(p.Outline(), Builtin().Signs(site(), p))
+		if second := b.Evaluate(p.Outline(), Builtin().Signs(site(), p)); len(first) != len(second) {
 			t.Errorf("the same page gave %v, then %v", first, second)
 		}
 	})
@@ -184,7 +192,8 @@ func FuzzParse(f *testing.F) {
 
 func TestAddressesAreReadAsBrowsersDo(t *testing.T) {
 	for _, address := range []string{
-		"//evil.example/%zz", "//evil.example/#%", `\\evil.example\a`, "//ev\til.exam\nple/", "\x01//evil.example/\x7f", "https:////evil.example", "HTTP:evil.example",
+		"//evil.example/%zz", "//evil.example/#%", `\\evil.example\a`,
+		"//ev\til.exam\nple/", "\x01//evil.example/\x7f", "https:////evil.example", "HTTP:evil.example",
 		"//%65vil.example", "//a b@evil.example/", `//evil.example\@www.qingshan.gov.cn/`,
 	} {
 		p, err := Parse(site(), `<script src="`+address+`"></script>`)
@@ -192,7 +201,11 @@ func TestAddressesAreReadAsBrowsersDo(t *testing.T) {
 			t.Errorf("%q gives %v, %v", address, p, err)
 		}
 	}
-	for address, want := range map[string]string{"https:a.js": "/a.js", `img\a%20b?c=\%`: `/img/a%20b?c=\%`, "a//b": "/a//b"} {
+	for address, want := range map[string]string{
+		"https:a.js":     "/a.js",
+		`img\a%20b?c=\%`: `/img/a%20b?c=\%`,
+		"a//b":           "/a//b",
+	} {
 		p, err := Parse(site(), `<img src="`+address+`">`)
 		if err != nil || len(p.Refs) != 1 || p.Refs[0].URL.String() != "https://"+site().Host+want {
 			t.Errorf("%q gives %v, %v", address, p, err)
@@ -222,7 +235,8 @@ func TestPagesThatEscapeTheEstimateEndWithTheirBudget(t *testing.T) {
 		"<p><a" + string(attributes) + ">" + strings.Repeat("<p>x", 4000),
 		"<script><!--</script><p>" + string(tags) + strings.Repeat("<p>x", 4000),
 	} {
-		if _, err := parse(site(), source, false, budget{cpu: time.Hour, bytes: 4 << 20}); !errors.Is(err, errBomb) {
+		if _, err := parse(site(), source, false,
+			budget{cpu: time.Hour, bytes: 4 << 20}); !errors.Is(err, errTooComplex) {
 			t.Errorf("%.40s: %v", source, err)
 		}
 	}

@@ -20,16 +20,16 @@ import (
 // ScanTimeout bounds the scan of one file.
 const ScanTimeout = time.Second
 
-// severityDefault is that of a rule whose meta does not say.
+// severityDefault applies to a rule whose meta sets no severity.
 const severityDefault = 2
 
-// ErrNotBuilt says that this program was built without YARA.
+// ErrNotBuilt means that this program was built without YARA.
 var ErrNotBuilt = errors.New("this program was built without YARA: build it with -tags yara and libyara installed")
 
 // Source is one file of rules.
 type Source struct{ Name, Text string }
 
-// Problem is a rule file's fault, with its line.
+// Problem is an error in a rule file, with its line number.
 type Problem struct {
 	File   string
 	Line   int
@@ -46,24 +46,24 @@ type Match struct {
 	Tags []string
 }
 
-// scanner is what one goroutine scans with.
+// scanner scans files. It is used by one goroutine only.
 type scanner interface {
 	scan(data []byte) ([]Match, error)
 }
 
-// Detector is a set ready for an engine.
+// Detector adapts a Set to engine.Detector.
 type Detector struct {
 	set      *Set
 	failures atomic.Uint64
 }
 
-// NewDetector makes a detector of a set.
+// NewDetector returns a detector that matches files against set.
 func NewDetector(set *Set) *Detector { return &Detector{set: set} }
 
 // Name implements engine.Detector.
 func (d *Detector) Name() string { return alert.YARA }
 
-// Failures counts scans that were given up (too slow, or out of memory).
+// Failures returns the number of scans that timed out or ran out of memory.
 func (d *Detector) Failures() uint64 { return d.failures.Load() }
 
 // NewInspector implements engine.Detector.
@@ -77,7 +77,7 @@ type inspector struct {
 	failures *atomic.Uint64
 }
 
-// Packet implements engine.Inspector: only files are looked at.
+// Packet implements engine.Inspector. It does nothing, because only files are scanned.
 func (in *inspector) Packet(*packet.Packet, *flow.Flow, flow.Direction) {}
 
 // Stream implements engine.Inspector.
@@ -89,25 +89,26 @@ func (in *inspector) FlowEnd(*flow.Flow) {}
 // Transaction scans the files of a side when that side is complete, which happens once.
 func (in *inspector) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction) {
 	c, ok := tx.(proto.FileCarrier)
+	// A pseudo packet, which was not seen on the wire, triggers the scan even if the side is incomplete.
 	if !ok || !tx.Complete(dir) && !p.Pseudo {
 		return
 	}
-	for _, x := range c.Files(dir) {
-		if len(x.Data) == 0 {
+	for _, carried := range c.Files(dir) {
+		if len(carried.Data) == 0 {
 			continue
 		}
-		matches, err := in.scanner.scan(x.Data)
+		matches, err := in.scanner.scan(carried.Data)
 		if err != nil {
 			in.failures.Add(1)
 			continue
 		}
 		for i := range matches {
-			in.emit(newAlert(p, f, tx, x, &matches[i]))
+			in.emit(newAlert(p, f, tx, carried, &matches[i]))
 		}
 	}
 }
 
-func newAlert(p *packet.Packet, f *flow.Flow, tx proto.Transaction, x *file.File, m *Match) *alert.Alert {
+func newAlert(p *packet.Packet, f *flow.Flow, tx proto.Transaction, scanned *file.File, m *Match) *alert.Alert {
 	msg := m.Meta["description"]
 	if msg == "" {
 		msg = "YARA rule " + m.Rule
@@ -117,9 +118,25 @@ func newAlert(p *packet.Packet, f *flow.Flow, tx proto.Transaction, x *file.File
 		severity = n
 	}
 	a := &alert.Alert{
-		ID: alert.NewID(p.Time), Time: p.Time, Detector: alert.YARA, GID: 1, Msg: msg, Class: "Malicious File", Severity: severity, Action: "allowed",
-		Proto: "TCP", Src: netip.AddrPortFrom(p.Src, p.SrcPort), Dst: netip.AddrPortFrom(p.Dst, p.DstPort), Indicator: "yara:" + m.Rule,
-		Count: 1, First: p.Time, Last: p.Time, PacketNumber: p.Number, TxID: tx.ID(), HasTx: true, Metadata: map[string][]string{},
+		ID:           alert.NewID(p.Time),
+		Time:         p.Time,
+		Detector:     alert.YARA,
+		GID:          1,
+		Msg:          msg,
+		Class:        "Malicious File",
+		Severity:     severity,
+		Action:       "allowed",
+		Proto:        "TCP",
+		Src:          netip.AddrPortFrom(p.Src, p.SrcPort),
+		Dst:          netip.AddrPortFrom(p.Dst, p.DstPort),
+		Indicator:    "yara:" + m.Rule,
+		Count:        1,
+		First:        p.Time,
+		Last:         p.Time,
+		PacketNumber: p.Number,
+		TxID:         tx.ID(),
+		HasTx:        true,
+		Metadata:     map[string][]string{},
 	}
 	if p.Kind == packet.KindUDP {
 		a.Proto = "UDP"
@@ -130,14 +147,15 @@ func newAlert(p *packet.Packet, f *flow.Flow, tx proto.Transaction, x *file.File
 			a.AppProto = f.App.String()
 		}
 	}
-	if len(x.Name) > 0 {
-		a.Metadata["file"] = []string{string(x.Name)}
+	if len(scanned.Name) > 0 {
+		a.Metadata["file"] = []string{string(scanned.Name)}
 	}
 	if len(m.Tags) > 0 {
 		a.Metadata["tags"] = m.Tags
 	}
-	if x.Cut() || x.State != file.Closed {
-		a.Metadata["scanned"] = []string{fmt.Sprintf("the first %d bytes of %d", len(x.Data), x.Size)}
+	// Say so if only a part of the file was scanned: its data was truncated (Cut), or it was not received completely.
+	if scanned.Cut() || scanned.State != file.Closed {
+		a.Metadata["scanned"] = []string{fmt.Sprintf("the first %d bytes of %d", len(scanned.Data), scanned.Size)}
 	}
 	return a
 }

@@ -11,12 +11,17 @@ import (
 )
 
 func TestTheLongestPrefixCounts(t *testing.T) {
-	table, err := Parse("assets", "# ours\n10.20.0.0/16 unit=信息中心\n10.20.6.11\tunit=信息中心 name=oa-web-1 owner=\"李 工\" # the portal\n2001:db8::/32 unit=v6\n\n")
+	table, err := Parse("assets",
+		"# ours\n10.20.0.0/16 unit=信息中心\n10.20.6.11\tunit=信息中心 name=oa-web-1 owner=\"李 工\" # the portal\n2001:db8::/32 unit=v6\n\n")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for a, want := range map[string]Asset{
-		"10.20.6.11": {"oa-web-1", "信息中心", "李 工"}, "10.20.6.12": {"", "信息中心", ""}, "10.21.0.1": {}, "2001:db8::1": {"", "v6", ""}, "::ffff:10.20.1.1": {"", "信息中心", ""},
+		"10.20.6.11":       {"oa-web-1", "信息中心", "李 工"},
+		"10.20.6.12":       {"", "信息中心", ""},
+		"10.21.0.1":        {},
+		"2001:db8::1":      {"", "v6", ""},
+		"::ffff:10.20.1.1": {"", "信息中心", ""},
 	} {
 		if got, ok := table.Find(netip.MustParseAddr(a)); got != want || ok != (want != Asset{}) {
 			t.Errorf("%s: %+v, want %+v", a, got, want)
@@ -60,14 +65,14 @@ func TestWhoIsNew(t *testing.T) {
 	if first := s.First(fresh, later.Add(Young)); !first.IsZero() {
 		t.Errorf("it is no longer new: %v", first)
 	}
-	for n := uint32(0); len(s.places) < seenMax; n++ {
+	for n := uint32(0); len(s.addresses) < seenMax; n++ {
 		s.First(netip.AddrFrom4([4]byte(binary.BigEndian.AppendUint32(nil, 0x0b000000+n))), later)
 	}
 	s.First(netip.MustParseAddr("10.0.0.3"), later)
 	if known, full := s.Stats(); known != seenMax || full != 1 {
 		t.Errorf("%d known, no room for %d", known, full)
 	}
-	if first := s.First(netip.MustParseAddr("10.0.0.3"), later.Add(forget+2*time.Hour)); first.IsZero() {
+	if first := s.First(netip.MustParseAddr("10.0.0.3"), later.Add(staleAfter+2*time.Hour)); first.IsZero() {
 		t.Error("nobody made room")
 	}
 }
@@ -82,7 +87,9 @@ func TestTag(t *testing.T) {
 	e.Addr(event.SourceIP, netip.MustParseAddr("203.0.113.9"))
 	e.Addr(event.DestinationIP, netip.MustParseAddr("10.20.6.11"))
 	Tag(&e, table, NewSeen(time.Now().Add(-30*24*time.Hour)))
-	if e.Text(event.DestinationUnit) != "信息中心" || e.Text(event.DestinationAsset) != "oa" || e.Text(event.DestinationOwner) != "李" || e.Find(event.DestinationFirstSeen) == nil || e.Find(event.SourceFirstSeen) != nil {
+	if e.Text(event.DestinationUnit) != "信息中心" || e.Text(event.DestinationAsset) != "oa" ||
+		e.Text(event.DestinationOwner) != "李" || e.Find(event.DestinationFirstSeen) == nil ||
+		e.Find(event.SourceFirstSeen) != nil {
 		t.Errorf("%s", e.AppendJSON(nil))
 	}
 }

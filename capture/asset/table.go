@@ -10,11 +10,11 @@ import (
 	"fengsui/capture/event"
 )
 
-// Asset is what is known of an address. An empty text is not known.
+// Asset describes an address. An empty field is unknown.
 type Asset struct {
-	Name  string // what stands there: oa-web-1
-	Unit  string // whose it is: 信息中心
-	Owner string // who answers for it
+	Name  string // host or system name, such as oa-web-1
+	Unit  string // owning unit, such as 信息中心
+	Owner string // responsible person
 }
 
 // Directory finds assets.
@@ -22,10 +22,10 @@ type Directory interface {
 	Find(a netip.Addr) (Asset, bool)
 }
 
-// Table finds assets by address: the longest prefix counts.
+// Table looks up assets by longest prefix match.
 type Table struct {
-	assets map[netip.Prefix]Asset
-	bits   [2][]int // lengths of prefixes, the longest first: of IPv4, of IPv6
+	assets        map[netip.Prefix]Asset
+	prefixLengths [2][]int // for IPv4 and IPv6, longest first
 }
 
 // Limits of a table.
@@ -35,7 +35,8 @@ const (
 	fileBytesMax = 64 << 20
 )
 
-// Parse reads a table, a line each: a network or an address, and what is known of it. What stands in quotes may hold spaces.
+// Parse parses a table. Each line has a network or an address, followed by its attributes. Quoted values may contain
+// spaces.
 //
 //	10.20.0.0/16  unit=信息中心
 //	10.20.6.11    unit=信息中心 name=oa-web-1 owner="李 工"
@@ -44,11 +45,12 @@ func Parse(file, text string) (*Table, error) {
 		return nil, fmt.Errorf("%s: larger than %d MiB", file, fileBytesMax>>20)
 	}
 	t := &Table{assets: map[netip.Prefix]Asset{}}
-	number := 0
+	lineNumber := 0
 	for line := range strings.Lines(text) {
-		number++
-		wrong := func(at int, format string, args ...any) error {
-			return fmt.Errorf("%s:%d:%d: %s", file, number, utf8.RuneCountInString(line[:at])+1, fmt.Sprintf(format, args...))
+		lineNumber++
+		errorAt := func(at int, format string, args ...any) error {
+			return fmt.Errorf("%s:%d:%d: %s", file, lineNumber, utf8.RuneCountInString(line[:at])+1,
+				fmt.Sprintf(format, args...))
 		}
 		var network netip.Prefix
 		var a Asset
@@ -57,35 +59,38 @@ func Parse(file, text string) (*Table, error) {
 			if at == len(line) || line[at] == '#' {
 				break
 			}
+			// A word ends at the first white space outside quotes.
 			end := at
 			for quoted := false; end < len(line) && (quoted || strings.IndexByte(" \t\r\n", line[end]) < 0); end++ {
 				quoted = quoted != (line[end] == '"')
 			}
 			word := line[at:end]
 			if !network.IsValid() {
-				if network = prefix(word); !network.IsValid() {
-					return nil, wrong(at, "%q is no network; write such as 10.20.0.0/16 or 10.20.6.11", word)
+				network = parsePrefix(word)
+				if !network.IsValid() {
+					return nil, errorAt(at, "%q is no network; write such as 10.20.0.0/16 or 10.20.6.11", word)
 				}
 				at = end
 				continue
 			}
 			name, value, _ := strings.Cut(word, "=")
 			value = strings.Trim(value, `"`)
-			to := map[string]*string{"name": &a.Name, "unit": &a.Unit, "owner": &a.Owner}[name]
-			if to == nil || value == "" || len(value) > textMax || strings.Contains(value, `"`) {
-				return nil, wrong(at, "%q: want name=, unit= or owner= and a text of at most %d bytes", word, textMax)
+			field := map[string]*string{"name": &a.Name, "unit": &a.Unit, "owner": &a.Owner}[name]
+			if field == nil || value == "" || len(value) > textMax || strings.Contains(value, `"`) {
+				return nil, errorAt(at, "%q: want name=, unit= or owner= and a text of at most %d bytes", word, textMax)
 			}
-			*to = value
+			*field = value
 			at = end
 		}
 		if !network.IsValid() {
 			continue
 		}
 		if _, again := t.assets[network]; again {
-			return nil, wrong(0, "%s stands in a line before", network)
+			return nil, errorAt(0, "%s stands in a line before", network)
 		}
-		if t.assets[network] = a; len(t.assets) > assetsMax {
-			return nil, wrong(0, "more than %d lines", assetsMax)
+		t.assets[network] = a
+		if len(t.assets) > assetsMax {
+			return nil, errorAt(0, "more than %d lines", assetsMax)
 		}
 	}
 	t.index()
@@ -94,17 +99,17 @@ func Parse(file, text string) (*Table, error) {
 
 func (t *Table) index() {
 	for p := range t.assets {
-		of := &t.bits[family(p.Addr())]
-		if !slices.Contains(*of, p.Bits()) {
-			*of = append(*of, p.Bits())
+		lengths := &t.prefixLengths[family(p.Addr())]
+		if !slices.Contains(*lengths, p.Bits()) {
+			*lengths = append(*lengths, p.Bits())
 		}
 	}
-	for i := range t.bits {
-		slices.SortFunc(t.bits[i], func(a, b int) int { return b - a })
+	for i := range t.prefixLengths {
+		slices.SortFunc(t.prefixLengths[i], func(a, b int) int { return b - a })
 	}
 }
 
-func prefix(s string) netip.Prefix {
+func parsePrefix(s string) netip.Prefix {
 	p, err := netip.ParsePrefix(s)
 	if err != nil {
 		a, err := netip.ParseAddr(s)
@@ -123,13 +128,13 @@ func family(a netip.Addr) int {
 	return 1
 }
 
-// Find returns what is known of an address.
+// Find returns the asset with the longest prefix that contains a.
 func (t *Table) Find(a netip.Addr) (Asset, bool) {
 	if t == nil || !a.IsValid() {
 		return Asset{}, false
 	}
 	a = a.Unmap()
-	for _, bits := range t.bits[family(a)] {
+	for _, bits := range t.prefixLengths[family(a)] {
 		p, err := a.Prefix(bits)
 		if err != nil {
 			break
@@ -141,34 +146,39 @@ func (t *Table) Find(a netip.Addr) (Asset, bool) {
 	return Asset{}, false
 }
 
-// names are the fields of one end of an event.
-type names struct{ ip, name, unit, owner, seen event.Name }
+// endpointFields names the fields of an event's source or destination.
+type endpointFields struct{ ip, name, unit, owner, seen event.Name }
 
-func ends() [2]names {
-	return [2]names{
+func endpoints() [2]endpointFields {
+	return [2]endpointFields{
 		{event.SourceIP, event.SourceAsset, event.SourceUnit, event.SourceOwner, event.SourceFirstSeen},
-		{event.DestinationIP, event.DestinationAsset, event.DestinationUnit, event.DestinationOwner, event.DestinationFirstSeen},
+		{
+			event.DestinationIP, event.DestinationAsset,
+			event.DestinationUnit, event.DestinationOwner, event.DestinationFirstSeen,
+		},
 	}
 }
 
-// Tag adds what a directory and a memory know of an event's source and destination. Either may be nil.
+// Tag adds asset details from d and first-seen times from s to an event's source and destination. Either may be nil.
 func Tag(e *event.Event, d Directory, s *Seen) {
-	for _, end := range ends() {
-		f := e.Find(end.ip)
-		if f == nil || e.Find(end.unit) != nil {
+	for _, endpoint := range endpoints() {
+		f := e.Find(endpoint.ip)
+		// Skip an endpoint that has no address or is already tagged with a unit.
+		if f == nil || e.Find(endpoint.unit) != nil {
 			continue
 		}
 		a, known := e.Address(f), false
 		if d != nil {
-			var about Asset
-			if about, known = d.Find(a); known {
-				e.Str(end.name, about.Name)
-				e.Str(end.unit, about.Unit)
-				e.Str(end.owner, about.Owner)
+			var info Asset
+			info, known = d.Find(a)
+			if known {
+				e.Str(endpoint.name, info.Name)
+				e.Str(endpoint.unit, info.Unit)
+				e.Str(endpoint.owner, info.Owner)
 			}
 		}
 		if s != nil && (known || a.IsPrivate()) {
-			e.At(end.seen, s.First(a, e.When()))
+			e.At(endpoint.seen, s.First(a, e.When()))
 		}
 	}
 }

@@ -9,40 +9,40 @@ import (
 
 // appendHTTP appends the http object.
 func appendHTTP(b []byte, t *http.Transaction) []byte {
-	q, r := &t.Request, &t.Response
+	req, resp := &t.Request, &t.Response
 	b = append(b, `,"http":{`...)
 	if t.RequestSeen {
-		b = field(b, "hostname", q.Host)
-		if port := hostPort(q.HostRaw); port > 0 {
-			b = number(b, "http_port", port)
+		b = appendString(b, "hostname", req.Host)
+		if port := hostPort(req.HostRaw); port > 0 {
+			b = appendUint(b, "http_port", port)
 		}
-		b = field(b, "url", q.RawURI)
-		b = field(b, "http_user_agent", q.Get("user-agent"))
-		b = field(b, "xff", q.Get("x-forwarded-for"))
+		b = appendString(b, "url", req.RawURI)
+		b = appendString(b, "http_user_agent", req.Get("user-agent"))
+		b = appendString(b, "xff", req.Get("x-forwarded-for"))
 	}
 	if t.ResponseSeen {
-		kind, _, _ := bytes.Cut(r.Get("content-type"), []byte{';'})
-		b = field(b, "http_content_type", bytes.TrimRight(kind, " \t"))
-		b = contentRange(b, r.Get("content-range"))
+		mediaType, _, _ := bytes.Cut(resp.Get("content-type"), []byte{';'})
+		b = appendString(b, "http_content_type", bytes.TrimRight(mediaType, " \t"))
+		b = appendContentRange(b, resp.Get("content-range"))
 	}
 	if t.RequestSeen {
-		b = field(b, "http_refer", q.Get("referer"))
-		b = field(b, "http_method", q.Method)
-		b = field(b, "protocol", q.Protocol)
+		b = appendString(b, "http_refer", req.Get("referer"))
+		b = appendString(b, "http_method", req.Method)
+		b = appendString(b, "protocol", req.Protocol)
 	}
 	if t.ResponseSeen {
-		if r.Status > 0 {
-			b = number(b, "status", uint64(r.Status))
-			if r.Status >= 300 && r.Status < 400 {
-				b = field(b, "redirect", r.Get("location"))
+		if resp.Status > 0 {
+			b = appendUint(b, "status", uint64(resp.Status))
+			if resp.Status >= 300 && resp.Status < 400 {
+				b = appendString(b, "redirect", resp.Get("location"))
 			}
 		}
 	}
-	b = number(b, "length", r.Body.Wire)
+	b = appendUint(b, "length", resp.Body.Wire)
 	return append(b, '}')
 }
 
-// hostPort is the port in a Host header, 0 when there is none.
+// hostPort returns the port in a Host header, or 0 if there is none.
 func hostPort(host []byte) uint64 {
 	at := bytes.LastIndexByte(host, ':')
 	if at < 0 || bytes.IndexByte(host[at:], ']') >= 0 || len(host)-at > 6 {
@@ -58,13 +58,13 @@ func hostPort(host []byte) uint64 {
 	return n
 }
 
-// contentRange appends "bytes 0-99/1000" with its numbers.
-func contentRange(b, v []byte) []byte {
+// appendContentRange appends a Content-Range value such as "bytes 0-99/1000", both raw and parsed.
+func appendContentRange(b, v []byte) []byte {
 	if len(v) == 0 {
 		return b
 	}
-	b = object(b, "content_range")
-	b = field(b, "raw", v)
+	b = beginObject(b, "content_range")
+	b = appendString(b, "raw", v)
 	if rest, ok := bytes.CutPrefix(v, []byte("bytes ")); ok {
 		span, size, _ := bytes.Cut(bytes.TrimSpace(rest), []byte{'/'})
 		from, to, _ := bytes.Cut(span, []byte{'-'})
@@ -72,7 +72,7 @@ func contentRange(b, v []byte) []byte {
 			key string
 			v   []byte
 		}{{"start", from}, {"end", to}, {"size", size}} {
-			if n, ok := decimal(x.v); ok {
+			if n, ok := parseDecimal(x.v); ok {
 				b = strconv.AppendUint(appendKey(b, x.key), n, 10)
 			}
 		}
@@ -80,7 +80,7 @@ func contentRange(b, v []byte) []byte {
 	return append(b, '}')
 }
 
-func decimal(v []byte) (n uint64, ok bool) {
+func parseDecimal(v []byte) (n uint64, ok bool) {
 	for _, c := range v {
 		if c < '0' || c > '9' || n > 1<<59 {
 			return 0, false

@@ -12,18 +12,18 @@ import (
 	"fengsui/capture/stream"
 )
 
-// bufferBytes is how much gathers before it is written.
+// bufferBytes is the buffer size at which lines are written to the output.
 const bufferBytes = 64 << 10
 
-// Config says what is written.
+// Config selects the event types and optional fields that a Logger writes.
 type Config struct {
 	Types     Types
-	Interface string // in_iface, "" leaves it out
+	Interface string // in_iface; omitted if empty
 	Payload   bool   // alerts carry payload_printable and payload
 	Packet    bool   // alerts carry the frame
 }
 
-// Alert is what a detector found, in EVE's words.
+// Alert is a detection, with the fields of an EVE alert record.
 type Alert struct {
 	Time          time.Time
 	Action        string // "allowed" or "blocked"
@@ -41,120 +41,133 @@ type Alert struct {
 
 // Logger writes the events of one worker. It has the methods of pipeline.Inspector.
 type Logger struct {
-	cfg    Config
-	out    *Output
-	buf    []byte
-	lines  uint64
-	clock  clock
-	head   [headPlaces]head
-	alerts []Alert
-	ready  []done                         // transactions that are over, of the packet being handled
-	ended  []proto.Transaction            // written on the made-up packets at the end of a flow
-	marked map[uint64]struct{}            // flows that have alerted
-	early  map[proto.Transaction]struct{} // written, but still to be shown to the inspectors
-	nest   nest
+	cfg        Config
+	out        *Output
+	buf        []byte
+	lines      uint64
+	timestamps timeFormatter
+	headers    [headerCacheSize]flowHeader
+	alerts     []Alert
+	ready      []completedTx // transactions to write with the current packet
+	// ended holds the transactions that FlowEnd must skip, because they have been written
+	ended        []proto.Transaction
+	alerted      map[uint64]struct{}            // IDs of flows that raised an alert
+	writtenEarly map[proto.Transaction]struct{} // written, but not yet passed to the inspectors in full
+	nester       nester
 
-	// what is asked for, looked up once
-	alert, flows, files, anomalies, decode bool
+	// These flags cache the selected event types.
+	logAlerts, logFlows, logFiles, logAnomalies, logDecode bool
 }
 
-// done is a transaction to be written with the packet it ended on.
-type done struct {
+// completedTx is a transaction to be written with the packet that completed it.
+type completedTx struct {
 	tx  proto.Transaction
 	dir flow.Direction
 }
 
 var _ pipeline.Inspector = (*Logger)(nil)
 
-// markedMax bounds the flows remembered as alerted.
-const markedMax = 1 << 16
+// alertedMax limits the size of Logger.alerted.
+const alertedMax = 1 << 16
 
-// NewLogger makes the logger of one worker.
+// NewLogger returns a logger for one worker.
 func NewLogger(cfg Config, out *Output) *Logger {
-	l := &Logger{cfg: cfg, out: out, buf: make([]byte, 0, bufferBytes+16<<10), marked: map[uint64]struct{}{}, early: map[proto.Transaction]struct{}{}}
-	l.alert, l.flows, l.files = cfg.Types.Has("alert"), cfg.Types.Has("flow"), cfg.Types.Has("fileinfo")
-	l.anomalies, l.decode = cfg.Types.Has("anomaly"), cfg.Types.Has("decode")
+	l := &Logger{
+		cfg:          cfg,
+		out:          out,
+		buf:          make([]byte, 0, bufferBytes+16<<10),
+		alerted:      map[uint64]struct{}{},
+		writtenEarly: map[proto.Transaction]struct{}{},
+	}
+	l.logAlerts, l.logFlows, l.logFiles = cfg.Types.Has("alert"), cfg.Types.Has("flow"), cfg.Types.Has("fileinfo")
+	l.logAnomalies, l.logDecode = cfg.Types.Has("anomaly"), cfg.Types.Has("decode")
 	return l
 }
 
-// Alert takes an alert raised on the packet that the Logger will see next.
+// Alert queues an alert raised on the packet that the Logger will see next.
 func (l *Logger) Alert(a Alert) { l.alerts = append(l.alerts, a) }
 
-// Flush writes what has gathered.
+// Flush writes the buffered lines to the output.
 func (l *Logger) Flush() error {
 	l.out.write(l.buf, l.lines)
-	l.buf, l.lines = l.buf[:0], 0
+	l.buf = l.buf[:0]
+	l.lines = 0
 	return l.out.Err()
 }
 
-// end finishes a line.
-func (l *Logger) end() {
+// endRecord finishes a line, and writes the buffer if it is full.
+func (l *Logger) endRecord() {
 	l.buf = append(l.buf, '}', '\n')
-	if l.lines++; len(l.buf) >= bufferBytes {
+	l.lines++
+	if len(l.buf) >= bufferBytes {
 		l.out.write(l.buf, l.lines)
-		l.buf, l.lines = l.buf[:0], 0
+		l.buf = l.buf[:0]
+		l.lines = 0
 	}
 }
 
 // Stream implements pipeline.Inspector.
 func (l *Logger) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Chunk) {}
 
-// Transaction implements pipeline.Inspector: it notes the transactions that are over.
+// Transaction implements pipeline.Inspector. It queues finished transactions for writing.
 func (l *Logger) Transaction(_ *packet.Packet, _ *flow.Flow, dir flow.Direction, tx proto.Transaction) {
-	if _, frame := tx.(*proto.Frame); frame || !over(tx) {
+	if _, frame := tx.(*proto.Frame); frame || !isFinished(tx) {
 		return
 	}
-	if len(l.early) > 0 {
-		if _, ok := l.early[tx]; ok {
-			delete(l.early, tx)
+	if len(l.writtenEarly) > 0 {
+		if _, ok := l.writtenEarly[tx]; ok {
+			delete(l.writtenEarly, tx)
 			l.ended = append(l.ended, tx)
 			return
 		}
 	}
-	l.ready = append(l.ready, done{tx, dir})
+	l.ready = append(l.ready, completedTx{tx, dir})
 }
 
 const (
-	// liveMax is up to how many live transactions a flow's are looked through on each packet.
+	// liveMax is the most live transactions that a flow may have for queueCompleted to scan them on each packet.
 	liveMax = 16
-	// earlyMax bounds the transactions remembered as written early; beyond it they are written when they have been shown.
+	// earlyMax limits the size of Logger.writtenEarly. Beyond it, transactions are written only after inspection.
 	earlyMax = 1 << 16
 )
 
-// finished notes the transactions that both sides have completed, though not all of it has been shown to the inspectors: an answer is
-// parsed when its receiver acknowledges it, and judged on the sender's next packet, which may be long in coming.
-func (l *Logger) finished(f *flow.Flow, dir flow.Direction) {
+// queueCompleted queues the transactions that are complete in both directions but not yet fully inspected. A response
+// is parsed when its receiver acknowledges it, but is inspected on the sender's next packet, which may come much later.
+func (l *Logger) queueCompleted(f *flow.Flow, dir flow.Direction) {
 	list := pipeline.Transactions(f)
-	if len(list) == 0 || len(list) > liveMax || len(l.early) >= earlyMax {
+	if len(list) == 0 || len(list) > liveMax || len(l.writtenEarly) >= earlyMax {
 		return
 	}
 	for _, tx := range list {
-		s := tx.Base()
-		if s.OneSide || !s.Pending() || !tx.Complete(flow.ToServer) || !tx.Complete(flow.ToClient) {
+		base := tx.Base()
+		// Skip a transaction that has only one direction, has no changes left to inspect, or is not complete.
+		if base.OneSide || !base.Pending() || !tx.Complete(flow.ToServer) || !tx.Complete(flow.ToClient) {
 			continue
 		}
-		if _, ok := l.early[tx]; !ok {
-			l.early[tx] = struct{}{}
-			l.ready = append(l.ready, done{tx, dir})
+		if _, ok := l.writtenEarly[tx]; !ok {
+			l.writtenEarly[tx] = struct{}{}
+			l.ready = append(l.ready, completedTx{tx, dir})
 		}
 	}
 }
 
-// over tells whether both sides are complete and shown: the pipeline lets the transaction go after this packet.
-func over(tx proto.Transaction) bool {
-	s := tx.Base()
+// isFinished reports whether both directions are complete and inspected. The pipeline then releases the transaction
+// after the current packet.
+func isFinished(tx proto.Transaction) bool {
+	base := tx.Base()
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
-		if s.OneSide && dir != s.Only {
+		// A one-sided transaction has only the direction Only.
+		if base.OneSide && dir != base.Only {
 			continue
 		}
-		if !tx.Complete(dir) || s.Changed(dir) {
+		if !tx.Complete(dir) || base.Changed(dir) {
 			return false
 		}
 	}
 	return true
 }
 
-// Packet implements pipeline.Inspector: alerts first, then the transactions that ended on it.
+// Packet implements pipeline.Inspector. It writes the packet's alerts, then the transactions that the packet completed.
 func (l *Logger) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	if len(l.alerts) > 0 {
 		for i := range l.alerts {
@@ -162,12 +175,12 @@ func (l *Logger) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 		}
 		clear(l.alerts)
 		l.alerts = l.alerts[:0]
-		if f != nil && len(l.marked) < markedMax {
-			l.marked[f.ID] = struct{}{}
+		if f != nil && len(l.alerted) < alertedMax {
+			l.alerted[f.ID] = struct{}{}
 		}
 	}
 	if f != nil && !p.Pseudo {
-		l.finished(f, dir)
+		l.queueCompleted(f, dir)
 	}
 	if len(l.ready) > 0 {
 		for i := range l.ready {
@@ -180,36 +193,39 @@ func (l *Logger) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 		clear(l.ready)
 		l.ready = l.ready[:0]
 	}
+	// Pseudo-packets are generated just before a flow ends. After a real packet, no FlowEnd needs the list.
 	if !p.Pseudo {
 		clear(l.ended)
 		l.ended = l.ended[:0]
 	}
-	if l.decode && !p.Pseudo && (p.Invalid != packet.EventNone || !p.Events.Empty() || p.StreamEvents != [2]uint64{}) {
+	// Write a decode record if the packet is invalid or has decoder or stream events.
+	if l.logDecode && !p.Pseudo &&
+		(p.Invalid != packet.EventNone || !p.Events.Empty() || p.StreamEvents != [2]uint64{}) {
 		l.writeDecode(p, f, dir)
 	}
 }
 
-// FlowEnd implements pipeline.Inspector: what never ended is written as it stands, then the flow.
+// FlowEnd implements pipeline.Inspector. It writes the unfinished transactions in their current state, then the flow.
 func (l *Logger) FlowEnd(f *flow.Flow) {
 	p := packet.Packet{Time: f.Last, Pseudo: true, Kind: f.Kind, Proto: f.Proto}
 	for _, tx := range pipeline.Transactions(f) {
 		if slices.Contains(l.ended, tx) {
 			continue
 		}
-		if _, ok := l.early[tx]; ok {
-			delete(l.early, tx)
+		if _, ok := l.writtenEarly[tx]; ok {
+			delete(l.writtenEarly, tx)
 			continue
 		}
 		dir := flow.ToServer
-		if s := tx.Base(); s.OneSide {
-			dir = s.Only
+		if base := tx.Base(); base.OneSide {
+			dir = base.Only
 		}
 		l.writeTx(&p, f, dir, tx)
 	}
 	clear(l.ended)
 	l.ended = l.ended[:0]
-	if l.flows {
+	if l.logFlows {
 		l.writeFlow(f)
 	}
-	delete(l.marked, f.ID)
+	delete(l.alerted, f.ID)
 }

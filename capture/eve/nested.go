@@ -9,17 +9,17 @@ import (
 	"fengsui/capture/proto"
 )
 
-// nest turns the flat fields of an event into nested objects. It is working memory.
-type nest struct {
+// nester converts the flat fields of an event into nested JSON objects. It holds reusable scratch space.
+type nester struct {
 	ev      event.Event
 	entries []entry
-	paths   map[string][]route // by event type and number of the name, found when first needed
+	paths   map[string][]cachedPath // by event type, then by event.Name; filled lazily
 }
 
-// route is a path, once it was looked up.
-type route struct {
-	path  string
-	found bool
+// cachedPath is the cached EVE path of a field.
+type cachedPath struct {
+	path     string
+	resolved bool
 }
 
 // entry is one value, or one list, and the path it is written under.
@@ -29,73 +29,75 @@ type entry struct {
 	done bool
 }
 
-// path returns where a field goes in the records of a protocol, "" when it is left out.
-func (n *nest) path(f *event.Field, protocol, kind string) string {
+// path returns the EVE path of a field in a protocol's records, or "" if the field is omitted.
+func (n *nester) path(f *event.Field, protocol, eventType string) string {
 	if !f.Name().Known() {
-		return defaultPath(n.ev.NameOf(f), protocol, kind)
+		return defaultPath(n.ev.NameOf(f), protocol, eventType)
 	}
-	list := n.paths[kind]
+	list := n.paths[eventType]
 	if list == nil {
 		if n.paths == nil {
-			n.paths = map[string][]route{}
+			n.paths = map[string][]cachedPath{}
 		}
-		list = make([]route, event.Names())
-		n.paths[kind] = list
+		list = make([]cachedPath, event.Names())
+		n.paths[eventType] = list
 	}
-	at := &list[f.Name()]
-	if !at.found {
+	cached := &list[f.Name()]
+	if !cached.resolved {
 		name, ok := f.Name().String(), false
-		if at.path, ok = names[kind][name]; !ok {
-			at.path = defaultPath(name, protocol, kind)
+		cached.path, ok = pathOverrides[eventType][name]
+		if !ok {
+			cached.path = defaultPath(name, protocol, eventType)
 		}
-		at.found = true
+		cached.resolved = true
 	}
-	return at.path
+	return cached.path
 }
 
-// nested appends a transaction through its event: the object named like the protocol, with the fields below "fengsui.<protocol>."
-// in it, and the fields of ECS that it has.
-func (l *Logger) nested(b []byte, tx proto.Transaction) []byte {
-	n, kind := &l.nest, typeName(tx)
+// appendNested converts a transaction to an event and appends it as an object named after the protocol. The object
+// holds the fields below "fengsui.<protocol>." and the event's ECS fields.
+func (l *Logger) appendNested(b []byte, tx proto.Transaction) []byte {
+	n, eventType := &l.nester, typeName(tx)
 	n.ev.Reset(tx.Protocol(), tx.Base().Begun)
 	tx.Event(&n.ev)
 	n.entries = n.entries[:0]
 	fields := n.ev.Fields()
 	for i := 0; i < len(fields); {
 		end := n.ev.End(i)
-		if path := n.path(&fields[i], tx.Protocol(), kind); path != "" {
+		if path := n.path(&fields[i], tx.Protocol(), eventType); path != "" {
 			n.entries = append(n.entries, entry{path: path, list: fields[i:end]})
 		}
 		i = end
 	}
-	// Members that stand beside the protocol's object ("email" of smtp) have a path that begins with a slash.
-	b = object(b, kind)
+	// Members that go next to the protocol's object, such as "email" for smtp, have a path that begins with a slash.
+	// The first pass skips them by marking them done, and the second pass writes only them.
+	b = beginObject(b, eventType)
 	for i := range n.entries {
 		n.entries[i].done = strings.HasPrefix(n.entries[i].path, "/")
 	}
-	b = append(n.members(b, n.entries, 0), '}')
-	beside := false
+	b = append(n.appendMembers(b, n.entries, 0), '}')
+	hasSiblings := false
 	for i := range n.entries {
 		e := &n.entries[i]
 		e.done = !strings.HasPrefix(e.path, "/")
-		beside = beside || !e.done
+		hasSiblings = hasSiblings || !e.done
 	}
-	if beside {
-		b = n.members(b, n.entries, 1)
+	if hasSiblings {
+		b = n.appendMembers(b, n.entries, 1)
 	}
 	return b
 }
 
-// defaultPath is where a field goes that no table names: below the protocol's prefix the rest of its name, other fields under the name they
-// have in ECS. "" leaves it out.
-func defaultPath(name, protocol, kind string) string {
-	const ours = "fengsui."
-	if rest, ok := strings.CutPrefix(name, ours); ok {
+// defaultPath returns the path of a field that is not in pathOverrides, or "" to omit it. A field with the protocol's
+// prefix loses that prefix, and other fields keep their ECS name.
+func defaultPath(name, protocol, eventType string) string {
+	const productPrefix = "fengsui."
+	if rest, ok := strings.CutPrefix(name, productPrefix); ok {
 		if len(rest) > len(protocol) && rest[len(protocol)] == '.' && rest[:len(protocol)] == protocol {
 			return rest[len(protocol)+1:]
 		}
-		if len(rest) > len(kind) && rest[len(kind)] == '.' && rest[:len(kind)] == kind {
-			return rest[len(kind)+1:]
+		if len(rest) > len(eventType) && rest[len(eventType)] == '.' && rest[:len(eventType)] == eventType {
+			return rest[len(eventType)+1:]
 		}
 		if strings.HasPrefix(rest, "tx.") {
 			return ""
@@ -105,48 +107,49 @@ func defaultPath(name, protocol, kind string) string {
 	if strings.HasPrefix(name, "event.") || strings.HasPrefix(name, "network.") {
 		return ""
 	}
-	if len(name) > len(kind) && name[len(kind)] == '.' && name[:len(kind)] == kind {
-		return name[len(kind)+1:]
+	if len(name) > len(eventType) && name[len(eventType)] == '.' && name[:len(eventType)] == eventType {
+		return name[len(eventType)+1:]
 	}
 	return name
 }
 
-// members appends the entries that are not done, each at its path from position at on; entries that share the first part of it become one
-// object.
-func (n *nest) members(b []byte, list []entry, at int) []byte {
+// appendMembers appends the entries that are not yet done, using their paths from offset on. Entries that share the
+// next path component become one object.
+func (n *nester) appendMembers(b []byte, list []entry, offset int) []byte {
 	for i := range list {
 		if e := &list[i]; !e.done {
-			b = n.member(b, list[i:], e, at)
+			b = n.appendMember(b, list[i:], e, offset)
 		}
 	}
 	return b
 }
 
-// member appends the entry e and those of the list that share the part of its path at position at.
-func (n *nest) member(b []byte, list []entry, e *entry, at int) []byte {
-	head, _, deeper := strings.Cut(e.path[at:], ".")
-	if !deeper {
+// appendMember appends e and the entries of list that share its path component at offset. A component that ends in "!"
+// writes only the first value of a list, and one that ends in "[]" combines parallel lists into a list of objects.
+func (n *nester) appendMember(b []byte, list []entry, e *entry, offset int) []byte {
+	head, _, nested := strings.Cut(e.path[offset:], ".")
+	if !nested {
 		e.done = true
-		if key, first := strings.CutSuffix(head, "!"); first {
-			return n.value(appendKey(b, key), &e.list[0])
+		if key, firstOnly := strings.CutSuffix(head, "!"); firstOnly {
+			return n.appendValue(appendKey(b, key), &e.list[0])
 		}
-		return n.values(appendKey(b, head), e.list)
+		return n.appendValues(appendKey(b, head), e.list)
 	}
-	prefix := e.path[:at+len(head)+1]
+	prefix := e.path[:offset+len(head)+1]
 	if key, rows := strings.CutSuffix(head, "[]"); rows {
-		return n.table(appendKey(b, key), list, prefix)
+		return n.appendRows(appendKey(b, key), list, prefix)
 	}
-	b = object(b, head)
+	b = beginObject(b, head)
 	for i := range list {
 		if x := &list[i]; !x.done && strings.HasPrefix(x.path, prefix) {
-			b = n.member(b, list[i:], x, len(prefix))
+			b = n.appendMember(b, list[i:], x, len(prefix))
 		}
 	}
 	return append(b, '}')
 }
 
-// table appends lists of equal length as a list of objects.
-func (n *nest) table(b []byte, list []entry, prefix string) []byte {
+// appendRows appends parallel lists of equal length as a list of objects.
+func (n *nester) appendRows(b []byte, list []entry, prefix string) []byte {
 	b = append(b, '[')
 	for row := 0; ; row++ {
 		at := len(b)
@@ -162,7 +165,8 @@ func (n *nest) table(b []byte, list []entry, prefix string) []byte {
 			}
 			x.done = true
 			if row < len(x.list) {
-				b, more = n.value(appendKey(b, x.path[len(prefix):]), &x.list[row]), true
+				b = n.appendValue(appendKey(b, x.path[len(prefix):]), &x.list[row])
+				more = true
 			}
 		}
 		if !more {
@@ -172,25 +176,25 @@ func (n *nest) table(b []byte, list []entry, prefix string) []byte {
 	}
 }
 
-// values appends a value, or a list as a list.
-func (n *nest) values(b []byte, list []event.Field) []byte {
+// appendValues appends a single value, or a list as a JSON array.
+func (n *nester) appendValues(b []byte, list []event.Field) []byte {
 	if !list[0].InList() {
-		return n.value(b, &list[0])
+		return n.appendValue(b, &list[0])
 	}
 	b = append(b, '[')
 	for i := range list {
 		if i > 0 {
 			b = append(b, ',')
 		}
-		b = n.value(b, &list[i])
+		b = n.appendValue(b, &list[i])
 	}
 	return append(b, ']')
 }
 
-// value appends one value; times are written as EVE has those of certificates.
-func (n *nest) value(b []byte, f *event.Field) []byte {
+// appendValue appends one value. Times use EVE's format for certificate dates.
+func (n *nester) appendValue(b []byte, f *event.Field) []byte {
 	if f.Type() == event.TypeTime {
-		return append(zulu(append(b, '"'), time.UnixMicro(int64(f.Number()))), '"')
+		return append(appendUTCTime(append(b, '"'), time.UnixMicro(int64(f.Number()))), '"')
 	}
 	if f.Type() == event.TypeText {
 		return jsontext.WireText(b, n.ev.Raw(f))

@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 )
 
-// Kinds of events that capture itself produces; transactions have the name of their protocol.
+// Kinds of events that capture itself produces. The kind of a transaction is the name of its protocol.
 const (
 	KindFlow = "flow"
 	KindHTTP = "http"
@@ -18,14 +18,14 @@ const (
 	KindFile = "fileinfo" // a file seen in a transaction
 )
 
-// Class decides where an event is kept, and how long.
+// Class determines where an event is stored, and for how long.
 type Class uint8
 
 // Classes of events.
 const (
 	ClassTraffic Class = iota // flows, transactions, files, anomalies
-	ClassLog                  // lines that others sent
-	ClassAlert                // what detectors found, ours and others'
+	ClassLog                  // log lines from other systems
+	ClassAlert                // alerts from Fengsui's and other products' detectors
 )
 
 // Severity is one of four grades, or none.
@@ -40,11 +40,11 @@ const (
 	SeverityCritical          // 危急
 )
 
-// Head is what every event has.
+// Head holds the attributes that every event has.
 type Head struct {
 	Time     int64  // when it happened, nanoseconds since 1970
-	Ingest   int64  // when it came in; 0 for what was seen live
-	Sequence uint64 // its number on the node that took it, 0 before it has one
+	Ingest   int64  // when it was received; 0 if it was observed live
+	Sequence uint64 // number on the receiving node; 0 until assigned
 	Kind     string // event.dataset
 	Class    Class
 	Severity Severity
@@ -72,25 +72,26 @@ const (
 	TypeMAC
 )
 
-// Field is one value: 16 bytes without a pointer. What it says can only be read with its event.
+// Field is one value, in 16 bytes without pointers. It can be read only together with its event.
 type Field struct {
-	name Name
-	size uint16 // bytes of text; of an address 4 or 16
-	typ  Type
-	row  row
-	word uint64 // a number, or where the text begins
+	name     Name
+	size     uint16 // length of the text in bytes; 4 or 16 for an address
+	typ      Type
+	position listPosition
+	word     uint64 // a number, or an offset into the event's text
 }
 
-// row says how a value stands in a list.
-type row uint8
+// listPosition marks a value as a scalar, the first item of a list, or a later item.
+type listPosition uint8
 
 const (
-	alone row = iota
-	first
-	next
+	scalar listPosition = iota
+	listFirst
+	listNext
 )
 
-// TextMax is the longest value; what is longer is cut, and the event says so.
+// TextMax is the maximum length of a value in bytes. Longer values are truncated, and the event gets the field
+// EventTruncated.
 const TextMax = math.MaxUint16
 
 // Reset empties e for reuse, keeping its storage.
@@ -109,98 +110,112 @@ func (e *Event) Clone() *Event {
 // When returns the time of the event.
 func (e *Event) When() time.Time { return time.Unix(0, e.Time).UTC() }
 
-// Name gives the number of a name: that of the dictionary, or else one that is good for this event until its Reset.
+// Name returns the Name for text. If text is not in the dictionary, the Name is valid only for this event, until its
+// Reset.
 func (e *Event) Name(text string) Name {
-	if n, ok := numbers[text]; ok {
+	if n, ok := nameByText[text]; ok {
 		return n
 	}
-	if len(text) > ownNameMax {
-		text = text[:ownNameMax]
+	if len(text) > customNameMax {
+		text = text[:customNameMax]
 	}
-	n := ownName | Name(len(e.text))
+	// A custom Name is a flag bit plus the offset in e.text of the length-prefixed name.
+	n := customName | Name(len(e.text))
 	e.text = append(append(e.text, byte(len(text))), text...)
 	return n
 }
 
-// Str adds a text; an empty one is left out, as ECS does.
+// Str adds a string. An empty string is omitted, as in ECS.
 func (e *Event) Str(name Name, v string) {
 	if v != "" {
-		put(e, name, alone, v)
+		addText(e, name, scalar, v)
 	}
 }
 
-// Bytes adds bytes as they were seen. Those that are no text are escaped where the event is written.
+// Bytes adds raw bytes. Bytes that are not valid text are escaped when the event is written.
 func (e *Event) Bytes(name Name, v []byte) {
 	if len(v) > 0 {
-		put(e, name, alone, v)
+		addText(e, name, scalar, v)
 	}
 }
 
-// put adds a text that may be empty.
-func put[T string | []byte](e *Event, name Name, r row, v T) {
+// addText adds a text value, even an empty one.
+func addText[T string | []byte](e *Event, name Name, position listPosition, v T) {
 	if len(v) > TextMax {
 		end := TextMax
 		for end > TextMax-utf8.UTFMax && !utf8.RuneStart(v[end]) {
 			end--
 		}
 		v = v[:end]
-		e.once(EventTruncated)
+		e.setFlagOnce(EventTruncated)
 	}
-	e.fields = append(e.fields, Field{name: name, size: uint16(len(v)), row: r, word: uint64(len(e.text))})
+	e.fields = append(e.fields, Field{name: name, size: uint16(len(v)), position: position, word: uint64(len(e.text))})
 	e.text = append(e.text, v...)
 }
 
-// once adds a truth unless it is there.
-func (e *Event) once(name Name) {
+// setFlagOnce adds the field with the value true, unless it is already present.
+func (e *Event) setFlagOnce(name Name) {
 	if e.Find(name) == nil {
 		e.Bool(name, true)
 	}
 }
 
-func (e *Event) number(name Name, t Type, r row, v uint64) {
-	e.fields = append(e.fields, Field{name: name, typ: t, row: r, word: v})
+func (e *Event) addNumber(name Name, t Type, position listPosition, v uint64) {
+	e.fields = append(e.fields, Field{name: name, typ: t, position: position, word: v})
 }
 
 // Int adds a signed number.
-func (e *Event) Int(name Name, v int64) { e.number(name, TypeInt, alone, uint64(v)) }
+func (e *Event) Int(name Name, v int64) { e.addNumber(name, TypeInt, scalar, uint64(v)) }
 
 // Uint adds an unsigned number.
-func (e *Event) Uint(name Name, v uint64) { e.number(name, TypeUint, alone, v) }
+func (e *Event) Uint(name Name, v uint64) { e.addNumber(name, TypeUint, scalar, v) }
 
-// Float adds a number with a fraction. One that is none, or endless, is left out: JSON cannot say it.
+// Float adds a floating-point number. NaN and infinities are omitted, because JSON cannot represent them.
 func (e *Event) Float(name Name, v float64) {
 	if !math.IsNaN(v) && !math.IsInf(v, 0) {
-		e.number(name, TypeFloat, alone, math.Float64bits(v))
+		e.addNumber(name, TypeFloat, scalar, math.Float64bits(v))
 	}
 }
 
-// Bool adds a truth value.
+// Bool adds a boolean.
 func (e *Event) Bool(name Name, v bool) {
 	var n uint64
 	if v {
 		n = 1
 	}
-	e.number(name, TypeBool, alone, n)
+	e.addNumber(name, TypeBool, scalar, n)
 }
 
 // At adds a point in time, to the microsecond; the zero time is left out.
 func (e *Event) At(name Name, v time.Time) {
 	if !v.IsZero() {
-		e.number(name, TypeTime, alone, uint64(v.UnixMicro()))
+		e.addNumber(name, TypeTime, scalar, uint64(v.UnixMicro()))
 	}
 }
 
 // Addr adds an address; an invalid one is left out.
-func (e *Event) Addr(name Name, v netip.Addr) { e.addr(name, alone, v) }
+func (e *Event) Addr(name Name, v netip.Addr) { e.addAddr(name, scalar, v) }
 
-func (e *Event) addr(name Name, r row, v netip.Addr) {
+func (e *Event) addAddr(name Name, position listPosition, v netip.Addr) {
 	switch {
 	case v.Is4():
 		b := v.As4()
-		e.fields = append(e.fields, Field{name: name, typ: TypeIP, row: r, size: 4, word: uint64(binary.BigEndian.Uint32(b[:]))})
+		e.fields = append(e.fields, Field{
+			name:     name,
+			typ:      TypeIP,
+			position: position,
+			size:     4,
+			word:     uint64(binary.BigEndian.Uint32(b[:])),
+		})
 	case v.IsValid():
 		b := v.As16()
-		e.fields = append(e.fields, Field{name: name, typ: TypeIP, row: r, size: 16, word: uint64(len(e.text))})
+		e.fields = append(e.fields, Field{
+			name:     name,
+			typ:      TypeIP,
+			position: position,
+			size:     16,
+			word:     uint64(len(e.text)),
+		})
 		e.text = append(e.text, b[:]...)
 	}
 }
@@ -208,49 +223,50 @@ func (e *Event) addr(name Name, r row, v netip.Addr) {
 // MAC adds a hardware address of six bytes; others are left out.
 func (e *Event) MAC(name Name, v net.HardwareAddr) {
 	if len(v) == 6 {
-		e.number(name, TypeMAC, alone, uint64(binary.BigEndian.Uint16(v))<<32|uint64(binary.BigEndian.Uint32(v[2:])))
+		e.addNumber(name, TypeMAC, scalar,
+			uint64(binary.BigEndian.Uint16(v))<<32|uint64(binary.BigEndian.Uint32(v[2:])))
 	}
 }
 
-// Strs adds a list of texts; an empty one is left out.
+// Strs adds a list of strings. An empty list is omitted.
 func (e *Event) Strs(name Name, v []string) {
-	r := first
+	position := listFirst
 	for _, s := range v {
-		put(e, name, r, s)
-		r = next
+		addText(e, name, position, s)
+		position = listNext
 	}
 }
 
-// Further adds another text to the field that was added last, which thereby is a list.
-func (e *Event) Further(v string) {
+// AppendListItem appends a string to the most recently added field, which becomes a list.
+func (e *Event) AppendListItem(v string) {
 	last := &e.fields[len(e.fields)-1]
-	if last.row == alone {
-		last.row = first
+	if last.position == scalar {
+		last.position = listFirst
 	}
-	put(e, last.name, next, v)
+	addText(e, last.name, listNext, v)
 }
 
 // Ints adds a list of numbers; an empty one is left out.
 func (e *Event) Ints(name Name, v []int64) {
-	r := first
+	position := listFirst
 	for _, n := range v {
-		e.number(name, TypeInt, r, uint64(n))
-		r = next
+		e.addNumber(name, TypeInt, position, uint64(n))
+		position = listNext
 	}
 }
 
 // Addrs adds a list of addresses; an empty one is left out.
 func (e *Event) Addrs(name Name, v []netip.Addr) {
-	r := first
+	position := listFirst
 	for _, a := range v {
 		if a.IsValid() {
-			e.addr(name, r, a)
-			r = next
+			e.addAddr(name, position, a)
+			position = listNext
 		}
 	}
 }
 
-// Remove takes away every value of a name.
+// Remove deletes all values of a name.
 func (e *Event) Remove(name Name) {
 	kept := e.fields[:0]
 	for _, f := range e.fields {
@@ -261,11 +277,12 @@ func (e *Event) Remove(name Name) {
 	e.fields = kept
 }
 
-// Disown takes away the names that are ours from what a stranger wrote, but for the time he claims.
-func (e *Event) Disown() {
+// RemoveReservedFields removes the reserved fields (see [IsReserved]) from an event that an untrusted sender wrote. It
+// keeps TimeClaimed.
+func (e *Event) RemoveReservedFields() {
 	kept := e.fields[:0]
 	for i := range e.fields {
-		if f := &e.fields[i]; f.name == TimeClaimed || !Ours(e.NameOf(f)) {
+		if f := &e.fields[i]; f.name == TimeClaimed || !IsReserved(e.NameOf(f)) {
 			kept = append(kept, *f)
 		}
 	}

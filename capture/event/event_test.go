@@ -56,7 +56,13 @@ func TestJSON(t *testing.T) {
 func TestValuesAreFound(t *testing.T) {
 	e := sample()
 	for name, want := range map[string]string{
-		"source.ip": "2001:db8::1", "sender.signed": "-5", `odd "name"`: "9223372036854775809", "dns.answers.data": "1.2.3.4,,5.6.7.8", "user.name": "", "sender.none": "", "absent": "",
+		"source.ip":        "2001:db8::1",
+		"sender.signed":    "-5",
+		`odd "name"`:       "9223372036854775809",
+		"dns.answers.data": "1.2.3.4,,5.6.7.8",
+		"user.name":        "",
+		"sender.none":      "",
+		"absent":           "",
 	} {
 		if got := e.TextOf(name); got != want {
 			t.Errorf("%s is %q, want %q", name, got, want)
@@ -77,7 +83,8 @@ func TestValuesAreFound(t *testing.T) {
 func TestLongValuesAreCutBetweenLetters(t *testing.T) {
 	var e event.Event
 	e.Str(event.Message, "x"+strings.Repeat("例", event.TextMax/3))
-	if got := e.Text(event.Message); len(got) != event.TextMax-2 || !strings.HasSuffix(got, "例") || e.Text(event.EventTruncated) != "true" {
+	if got := e.Text(event.Message); len(got) != event.TextMax-2 || !strings.HasSuffix(got, "例") ||
+		e.Text(event.EventTruncated) != "true" {
 		t.Errorf("%d bytes, truncated %q", len(got), e.Text(event.EventTruncated))
 	}
 }
@@ -135,7 +142,10 @@ func TestObjectsBecomeEvents(t *testing.T) {
 		{`{"n":[1.50,1e400,1.5,18446744073709551615]}`, `"n":["1.50","1e400",1.5,18446744073709551615]`},
 		{`{"m":[1,{"a":2}],"l":[[1]]}`, `"event.rest":"{\"m\":1,\"m\":{\"a\":2},\"l\":[1]}"`},
 		{deep, `"event.rest":"{\"x.x.x.x.x.x.x.x.x\":1}"`},
-		{`{"@timestamp":"yesterday","event.severity":"high","event.dataset":7}`, `"fengsui.time.claimed":"yesterday","event.severity_name":"high"`},
+		{
+			`{"@timestamp":"yesterday","event.severity":"high","event.dataset":7}`,
+			`"fengsui.time.claimed":"yesterday","event.severity_name":"high"`,
+		},
 	} {
 		var r event.Reader
 		var e event.Event
@@ -193,7 +203,8 @@ func FuzzDecode(f *testing.F) {
 		if b.Decode(src) != nil {
 			return
 		}
-		if err := again.Decode(b.AppendBinary(nil)); err != nil || !reflect.DeepEqual(b.AppendBinary(nil), again.AppendBinary(nil)) {
+		if err := again.Decode(b.AppendBinary(nil)); err != nil ||
+			!reflect.DeepEqual(b.AppendBinary(nil), again.AppendBinary(nil)) {
 			t.Fatalf("what was read does not come back: %v", err)
 		}
 		var e event.Event
@@ -205,7 +216,12 @@ func FuzzDecode(f *testing.F) {
 }
 
 func TestTimesAreWrittenAsFormatWould(t *testing.T) {
-	for _, at := range []time.Time{time.Unix(0, 0), time.Unix(1700000000, 999999999), time.Date(2262, 4, 11, 23, 47, 16, 1, time.UTC), time.Date(1700, 1, 1, 0, 0, 0, 0, time.UTC)} {
+	for _, at := range []time.Time{
+		time.Unix(0, 0),
+		time.Unix(1700000000, 999999999),
+		time.Date(2262, 4, 11, 23, 47, 16, 1, time.UTC),
+		time.Date(1700, 1, 1, 0, 0, 0, 0, time.UTC),
+	} {
 		var e event.Event
 		e.Time = at.UnixNano()
 		want := at.UTC().Format("2006-01-02T15:04:05.000000000Z07:00")

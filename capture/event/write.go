@@ -7,7 +7,8 @@ import (
 	"fengsui/capture/jsontext"
 )
 
-// AppendJSON appends the event as one flat JSON object without a line end. Equal names are written once, the first wins.
+// AppendJSON appends the event as one flat JSON object without a newline. If a name occurs more than once, only the
+// first is written.
 func (e *Event) AppendJSON(dst []byte) []byte {
 	dst = append(dst, `{"@timestamp":"`...)
 	dst = appendTime(dst, time.Unix(0, e.Time))
@@ -24,7 +25,7 @@ func (e *Event) AppendJSON(dst []byte) []byte {
 	}
 	for i := 0; i < len(e.fields); {
 		end := e.End(i)
-		if !e.shadowed(i) {
+		if !e.isDuplicate(i) {
 			dst = append(dst, ',')
 			dst = append(jsontext.Text(dst, e.NameOf(&e.fields[i])), ':')
 			dst = e.appendJSON(dst, e.fields[i:end])
@@ -34,11 +35,11 @@ func (e *Event) AppendJSON(dst []byte) []byte {
 	return append(dst, '}')
 }
 
-// shadowed tells that the name of field i was there before.
-func (e *Event) shadowed(i int) bool {
+// isDuplicate reports whether an earlier field has the same name as field i.
+func (e *Event) isDuplicate(i int) bool {
 	name := e.fields[i].name
 	for j := range i {
-		if e.fields[j].name == name || name&ownName != 0 && e.NameOf(&e.fields[j]) == e.NameOf(&e.fields[i]) {
+		if e.fields[j].name == name || name&customName != 0 && e.NameOf(&e.fields[j]) == e.NameOf(&e.fields[i]) {
 			return true
 		}
 	}
@@ -60,7 +61,7 @@ func (e *Event) appendJSON(dst []byte, list []Field) []byte {
 	return append(dst, ']')
 }
 
-// AppendJSONValue appends a value as JSON: numbers and truths as they are, everything else as a text.
+// AppendJSONValue appends a value as JSON. Numbers and booleans are literals, and all other types are strings.
 func (e *Event) AppendJSONValue(dst []byte, f *Field) []byte {
 	switch f.typ {
 	case TypeText:
@@ -77,8 +78,8 @@ func (e *Event) MarshalJSON() ([]byte, error) { return e.AppendJSON(nil), nil }
 // timeLayout is RFC 3339 with fixed nine fractional digits, so that encoded times sort as text.
 const timeLayout = "2006-01-02T15:04:05.000000000Z07:00"
 
-// appendTime writes what AppendFormat writes with timeLayout for years of four digits, four times as fast: times are
-// half of an event's cost otherwise.
+// appendTime is equivalent to AppendFormat with timeLayout, but four times as fast for four-digit years. Formatting
+// times would otherwise be half the cost of writing an event.
 func appendTime(dst []byte, at time.Time) []byte {
 	at = at.UTC()
 	year, month, day := at.Date()

@@ -14,25 +14,26 @@ const (
 	commentBytes = 1024
 )
 
-// cut is a file in the making.
+// cut is an evidence file whose packets are still being collected.
 type cut struct {
-	file     stored
+	file     fileInfo
 	rule     uint64
 	limits   *Limits
-	end      time.Time // of packet time
-	mark     uint64    // the frame the alert was raised on
+	end      time.Time // deadline, in packet time
+	alertSeq uint64    // sequence number of the frame that raised the alert
 	comments []string
 
 	ifaces  []iface
 	blocks  []byte // packet blocks
 	packets int
 	bytes   int
-	full    bool
+	// full means that the cut accepts no more packets.
+	full bool
 
-	draft bool      // its alert may yet turn out to be a repeat
-	long  bool      // it has a place among the open cuts
-	early time.Time // of packet time, when it is written for the first time; zero: at its end
-	saved bool      // nothing was added since that
+	draft           bool      // the alert may still turn out to be a repeat
+	waitsForPackets bool      // counts against the quota of open cuts
+	earlyWriteAt    time.Time // packet time of the first write; zero means only at the end
+	saved           bool      // unchanged since the early write
 }
 
 type iface struct {
@@ -40,15 +41,16 @@ type iface struct {
 	name string
 }
 
-// interfacesMax bounds the interfaces of a cut: a flow comes from one, or from two where a bond is watched.
+// interfacesMax limits the interfaces of a cut. A flow normally uses one, or two on a bonded link.
 const interfacesMax = 16
 
-func (c *cut) comment(s string) {
+func (c *cut) addComment(s string) {
 	if len(c.comments) < commentsMax {
 		if len(s) > commentBytes {
 			s = strings.ToValidUTF8(s[:commentBytes], "") + "…"
 		}
-		c.comments, c.saved = append(c.comments, s), false
+		c.comments = append(c.comments, s)
+		c.saved = false
 	}
 }
 
@@ -77,20 +79,20 @@ func (c *cut) add(r *ring, e *entry) {
 	c.packets++
 	c.saved = false
 	c.bytes += int(e.size)
-	o := binary.LittleEndian
-	body := o.AppendUint32(nil, uint32(index))
-	body = o.AppendUint32(body, uint32(uint64(e.time)>>32))
-	body = o.AppendUint32(body, uint32(e.time))
-	body = o.AppendUint32(body, e.size)
-	body = o.AppendUint32(body, e.orig)
+	le := binary.LittleEndian
+	body := le.AppendUint32(nil, uint32(index))
+	body = le.AppendUint32(body, uint32(uint64(e.time)>>32))
+	body = le.AppendUint32(body, uint32(e.time))
+	body = le.AppendUint32(body, e.size)
+	body = le.AppendUint32(body, e.origLen)
 	body = pad(append(body, r.bytes(e)...))
-	if e.seq == c.mark && len(c.comments) > 0 {
-		body = endOptions(option(body, optComment, c.comments[0]))
+	if e.seq == c.alertSeq && len(c.comments) > 0 {
+		body = endOptions(appendOption(body, optComment, c.comments[0]))
 	}
 	c.blocks = appendBlock(c.blocks, blockEnhanced, body)
 }
 
-// Numbers of pcapng (draft-ietf-opsawg-pcapng).
+// Block types and option codes of pcapng (draft-ietf-opsawg-pcapng).
 const (
 	blockSection   = 0x0a0d0d0a
 	blockInterface = 0x00000001
@@ -104,23 +106,26 @@ const (
 
 // encode returns the whole file.
 func (c *cut) encode() []byte {
-	o := binary.LittleEndian
-	head := o.AppendUint32(nil, 0x1a2b3c4d)
-	head = o.AppendUint16(head, 1)
-	head = o.AppendUint16(head, 0)
-	head = o.AppendUint64(head, ^uint64(0)) // length of the section: not told
+	le := binary.LittleEndian
+	// The section header begins with the byte-order magic and the version, 1.0.
+	head := le.AppendUint32(nil, 0x1a2b3c4d)
+	head = le.AppendUint16(head, 1)
+	head = le.AppendUint16(head, 0)
+	head = le.AppendUint64(head, ^uint64(0)) // section length: unspecified
 	for _, s := range c.comments {
-		head = option(head, optComment, s)
+		head = appendOption(head, optComment, s)
 	}
-	out := appendBlock(make([]byte, 0, len(c.blocks)+1024), blockSection, endOptions(option(head, optUserAppl, "fengsui")))
+	out := appendBlock(make([]byte, 0, len(c.blocks)+1024), blockSection,
+		endOptions(appendOption(head, optUserAppl, "fengsui")))
 	for _, f := range c.ifaces {
-		body := o.AppendUint16(nil, uint16(f.link))
-		body = o.AppendUint16(body, 0)
-		body = o.AppendUint32(body, 0) // no limit to packets
+		body := le.AppendUint16(nil, uint16(f.link))
+		body = le.AppendUint16(body, 0)
+		body = le.AppendUint32(body, 0) // snap length: unlimited
 		if f.name != "" {
-			body = option(body, optIfName, f.name)
+			body = appendOption(body, optIfName, f.name)
 		}
-		out = appendBlock(out, blockInterface, endOptions(option(body, optTSResol, "\x09")))
+		// The resolution 9 means nanosecond timestamps.
+		out = appendBlock(out, blockInterface, endOptions(appendOption(body, optTSResol, "\x09")))
 	}
 	return append(out, c.blocks...)
 }
@@ -132,7 +137,7 @@ func pad(b []byte) []byte {
 	return b
 }
 
-func option(b []byte, code uint16, v string) []byte {
+func appendOption(b []byte, code uint16, v string) []byte {
 	if code != optTSResol && !utf8.ValidString(v) {
 		v = strings.ToValidUTF8(v, "�")
 	}

@@ -10,9 +10,10 @@ import (
 	"strings"
 )
 
-// write puts a file in place whole. A sealed one is flushed, as long as the queue lets it: its packets are for whoever asks what happened before the
-// power went. One flush is enough, because all of it is written at once.
-func (s *Store) write(j *job, flush bool) error {
+// writeFile creates a file atomically. An encrypted file is synced if flush is set, because its packets may be needed
+// to investigate the time before a power failure. The caller sets flush while the queue is short. One sync is enough,
+// because the file is written all at once.
+func (s *Store) writeFile(j *job, flush bool) error {
 	name := Name(j.id)
 	f, err := os.CreateTemp(s.cfg.Dir, "."+name+".*")
 	if err != nil {
@@ -22,23 +23,26 @@ func (s *Store) write(j *job, flush bool) error {
 	if s.cfg.Vault == nil {
 		_, err = f.Write(j.data)
 	} else {
-		out := &counted{f: f}
+		out := &countingWriter{f: f}
 		var w io.WriteCloser
-		if w, err = s.cfg.Vault.Create(out, name); err == nil {
+		w, err = s.cfg.Vault.Create(out, name)
+		if err == nil {
 			_, err = w.Write(j.data)
 			err = errors.Join(err, w.Close())
 		}
-		if size = out.size; err == nil && flush {
+		size = out.size
+		if err == nil && flush {
 			err = f.Sync()
 		}
 	}
 	if err = errors.Join(err, f.Close()); err == nil {
 		j.blocks = blocksOf(size)
-		if at, again := s.find(j.id); again {
+		if at, exists := s.find(j.id); exists {
 			j.incident = s.files[at].incident
 		}
-		s.record(flush && j.level.known() <= High, j.stored) // first, so that a crash leaves no file without its rank
-		err = os.Rename(f.Name(), s.file(name))
+		// The index is updated before the rename, so that a crash leaves no file without an index record.
+		s.addToIndex(flush && j.level.effective() <= High, j.fileInfo)
+		err = os.Rename(f.Name(), s.filePath(name))
 	}
 	if err != nil {
 		return errors.Join(err, os.Remove(f.Name()))
@@ -46,21 +50,22 @@ func (s *Store) write(j *job, flush bool) error {
 	return nil
 }
 
-// counted counts the bytes written to a file.
-type counted struct {
+// countingWriter counts the bytes written to a file.
+type countingWriter struct {
 	f    *os.File
 	size int64
 }
 
 // Write implements io.Writer.
-func (w *counted) Write(p []byte) (int, error) {
+func (w *countingWriter) Write(p []byte) (int, error) {
 	n, err := w.f.Write(p)
 	w.size += int64(n)
 	return n, err
 }
 
-// scan finds what is there from before. Files that are not ours are left alone. Of an interrupted write, what was sealed is kept: it can be read up to
-// where it was cut off. A file that the index does not know has its time of change, and no level or group.
+// scan loads the existing evidence files and ignores all other files. An encrypted file from an interrupted write is
+// kept, because it is readable up to the point of truncation. A file that is not in the index gets its modification
+// time, and no level or group.
 func (s *Store) scan() error {
 	entries, err := os.ReadDir(s.cfg.Dir)
 	if err != nil {
@@ -70,30 +75,32 @@ func (s *Store) scan() error {
 		if !e.Type().IsRegular() {
 			continue
 		}
-		id, ours := s.parseName(e.Name())
+		id, valid := s.parseName(e.Name())
+		// A leading dot marks the temporary file of an interrupted write.
 		if hidden, ok := strings.CutPrefix(e.Name(), "."); ok {
 			name, _, ok := strings.Cut(hidden, extension+".")
 			id, _ = parseName(name + extension)
-			ours = ok && s.half(name+extension, e.Name())
+			valid = ok && s.recoverPartial(name+extension, e.Name())
 		}
-		if ours {
-			s.files = append(s.files, stored{id: id})
+		if valid {
+			s.files = append(s.files, fileInfo{id: id})
 		}
 	}
-	slices.SortFunc(s.files, func(a, b stored) int { return slices.Compare(a.id[:], b.id[:]) })
-	if err := s.index.read(func(f stored) {
-		if at, there := s.find(f.id); there {
+	slices.SortFunc(s.files, func(a, b fileInfo) int { return slices.Compare(a.id[:], b.id[:]) })
+	if err := s.index.read(func(f fileInfo) {
+		if at, found := s.find(f.id); found {
 			s.files[at] = f
 		} else if f.id == [16]byte{} {
-			s.removedUpTo[f.level.known()-1] = f.at
+			// A record with the zero ID holds the time up to which files of its level were evicted.
+			s.removedUpTo[f.level.effective()-1] = f.at
 		}
-	}); err != nil { // the packets can be read without it
+	}); err != nil { // the packets are readable without the index
 		s.index.torn = true
-		s.fault(err)
+		s.recordError(err)
 	}
 	for i := range s.files {
 		if f := &s.files[i]; f.blocks == 0 {
-			if info, err := os.Stat(s.file(Name(f.id))); err == nil { // else removed by somebody since
+			if info, err := os.Stat(s.filePath(Name(f.id))); err == nil { // otherwise it has been deleted meanwhile
 				f.at, f.blocks = info.ModTime().UnixNano(), blocksOf(info.Size())
 			}
 		}
@@ -102,24 +109,25 @@ func (s *Store) scan() error {
 	return nil
 }
 
-// half puts what an interrupted write left into its place, or removes it.
-func (s *Store) half(name, as string) (kept bool) {
-	path := filepath.Join(s.cfg.Dir, as)
-	if _, ours := parseName(name); !ours {
+// recoverPartial renames the temporary file of an interrupted write to its final name, or removes it.
+func (s *Store) recoverPartial(name, tempName string) (recovered bool) {
+	path := filepath.Join(s.cfg.Dir, tempName)
+	if _, valid := parseName(name); !valid {
 		return false
 	}
-	if _, err := os.Stat(s.file(name)); s.cfg.Vault != nil && errors.Is(err, fs.ErrNotExist) {
+	// Keep it only if it is encrypted, no complete file exists, and its first byte can be decrypted.
+	if _, err := os.Stat(s.filePath(name)); s.cfg.Vault != nil && errors.Is(err, fs.ErrNotExist) {
 		if f, err := os.Open(path); err == nil {
 			r, err := s.cfg.Vault.Unseal(f, name)
 			if err == nil {
 				_, err = io.ReadFull(r, make([]byte, 1))
 			}
 			_ = f.Close()
-			if err == nil && os.Rename(path, s.file(name)) == nil {
+			if err == nil && os.Rename(path, s.filePath(name)) == nil {
 				return true
 			}
 		}
 	}
-	_ = os.Remove(path) // tried again at the next start
+	_ = os.Remove(path) // retried at the next start
 	return false
 }

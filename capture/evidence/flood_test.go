@@ -45,7 +45,10 @@ func vault(t testing.TB) Vault {
 func newBench(t *testing.T, cfg StoreConfig) *bench {
 	b := &bench{t: t, cfg: cfg, now: start, clock: start, decided: Decisions{Closed: map[string]time.Time{}}}
 	b.cfg.Dir, b.cfg.Limits.RingBytes = t.TempDir(), 1<<16
-	b.cfg.Hooks = &Hooks{Now: func() time.Time { return b.clock }, Decisions: func() (Decisions, error) { return b.decided, nil }}
+	b.cfg.Hooks = &Hooks{
+		Now:       func() time.Time { return b.clock },
+		Decisions: func() (Decisions, error) { return b.decided, nil },
+	}
 	b.restart()
 	t.Cleanup(b.stop)
 	return b
@@ -78,7 +81,15 @@ func (b *bench) request(level Level, rule, src string) Request {
 	b.n++
 	b.now = b.now.Add(time.Second / 350)
 	b.packet(b.n, "attack")
-	q := Request{FlowID: b.n, Time: b.now, Level: level, Kind: rule, Source: src, Group: rule + " " + src, Early: b.early}
+	q := Request{
+		FlowID: b.n,
+		Time:   b.now,
+		Level:  level,
+		Kind:   rule,
+		Source: src,
+		Group:  rule + " " + src,
+		Early:  b.early,
+	}
 	binary.BigEndian.PutUint64(q.ID[8:], b.n)
 	return q
 }
@@ -176,7 +187,8 @@ func TestTheLimitHoldsWhenAllIsProtected(t *testing.T) {
 		}
 	}
 	b.has("of an open group", kept...)
-	if st := b.bounded(); st.Removed > 0 || st.NoRoom < 1900 || st.Files < 120 || st.Levels[0].Files <= st.Levels[3].Files {
+	if st := b.bounded(); st.Removed > 0 || st.NoRoom < 1900 || st.Files < 120 ||
+		st.Levels[0].Files <= st.Levels[3].Files {
 		t.Errorf("%+v", st)
 	}
 }
@@ -194,7 +206,7 @@ func TestTheOrderOfGivingWay(t *testing.T) {
 	for _, name := range []string{closedLow, middle, closedCritical, newest} {
 		b.has("before its turn", name)
 		b.crowd(Critical, 1)
-		b.lacks(name, GaveWay)
+		b.lacks(name, Evicted)
 	}
 	b.crowd(Critical, 10)
 	if b.has("protected", incident, low, reopened, first); b.bounded().Displaced > 0 {
@@ -252,12 +264,13 @@ func TestRanksSurviveARestart(t *testing.T) {
 		t.Fatal(err)
 	}
 	b.restart()
-	if after := b.store.Stats().Levels; after != before || !after[3].RemovedUpTo.Equal(start) || !after[0].RemovedUpTo.IsZero() {
+	if after := b.store.Stats().Levels; after != before || !after[3].RemovedUpTo.Equal(start) ||
+		!after[0].RemovedUpTo.IsZero() {
 		t.Errorf("levels %+v, before %+v", after, before)
 	}
 	b.lacks(lost, Unknown)
 	b.crowd(High, 16)
-	b.lacks(old, GaveWay)
+	b.lacks(old, Evicted)
 
 	// With a lower limit nothing goes before the decisions are known.
 	b.cfg.FilesMax = 2
@@ -271,14 +284,17 @@ func TestRanksSurviveARestart(t *testing.T) {
 }
 
 func TestTheIndexIsBounded(t *testing.T) {
-	x, one := index{dir: t.TempDir(), vault: vault(t)}, []stored{{id: [16]byte{1}, at: 2, origin: origin{3, 4, 5, High}, blocks: 6, incident: true}}
+	x, one := index{
+		dir:   t.TempDir(),
+		vault: vault(t),
+	}, []fileInfo{{id: [16]byte{1}, at: 2, origin: origin{3, 4, 5, High}, blocks: 6, incident: true}}
 	for range 3000 {
-		if err := x.add(one, false, 1, func() []stored { return nil }); err != nil {
+		if err := x.add(one, false, 1, func() []fileInfo { return nil }); err != nil {
 			t.Fatal(err)
 		}
 	}
 	n := 0
-	if err := x.read(func(f stored) {
+	if err := x.read(func(f fileInfo) {
 		if n++; f != one[0] {
 			t.Fatalf("%+v", f)
 		}
@@ -293,18 +309,19 @@ type plain struct{ Vault }
 func (plain) Unseal(r io.Reader, _ string) (io.Reader, error) { return r, nil }
 
 func FuzzIndex(f *testing.F) {
-	f.Add(appendRecord([]byte{recordBytes, 0, 0, 0}, stored{id: [16]byte{1}, blocks: 1, origin: origin{1, 1, 1, 9}}))
+	f.Add(appendRecord([]byte{recordBytes, 0, 0, 0}, fileInfo{id: [16]byte{1}, blocks: 1, origin: origin{1, 1, 1, 9}}))
 	f.Add([]byte{255, 255, 255, 255})
 	f.Fuzz(func(t *testing.T, data []byte) {
 		x := index{dir: t.TempDir(), vault: plain{}}
 		if err := os.WriteFile(x.path(), data, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		var files []stored
-		if err := x.read(func(f stored) { files = append(files, f) }); err != nil {
+		var files []fileInfo
+		if err := x.read(func(f fileInfo) { files = append(files, f) }); err != nil {
 			t.Fatal(err)
 		}
-		if r := newRanking(files, small, 8, Decisions{}, start).arrange(); len(r.order) != len(files) || len(files) > len(data)/recordBytes {
+		if r := newRanking(files, small, 8, Decisions{},
+			start).arrange(); len(r.order) != len(files) || len(files) > len(data)/recordBytes {
 			t.Errorf("%d of %d files are ranked", len(r.order), len(files))
 		}
 	})
@@ -335,8 +352,9 @@ func TestAFloodLeavesOpenCutsToOthers(t *testing.T) {
 			t.Errorf("alert %d lacks what followed it: %v", i, err)
 		}
 	}
-	if st := b.store.Stats(); st.Refused != 350-64 || st.LastNotKept.IsZero() || b.rec.long.used != 0 || len(b.rec.long.held) != 0 {
-		t.Errorf("%+v, %+v", st, b.rec.long)
+	if st := b.store.Stats(); st.Refused != 350-64 || st.LastNotKept.IsZero() || b.rec.longQuota.used != 0 ||
+		len(b.rec.longQuota.held) != 0 {
+		t.Errorf("%+v, %+v", st, b.rec.longQuota)
 	}
 }
 
@@ -349,7 +367,7 @@ func TestTheDefaultsKeepAll350AlertsASecond(t *testing.T) {
 			t.Fatalf("alert %d is refused", i)
 		}
 		if long {
-			b.rec.long.add(q.origin(), 1)
+			b.rec.longQuota.add(q.origin(), 1)
 		}
 	}
 	if st := b.store.Stats(); st.FilesMax*blockBytes < st.BytesMax {
@@ -364,17 +382,17 @@ func TestASlowDiskLosesTheFloodOnly(t *testing.T) {
 		defer func() { b.rec.FlowEnd(&flow.Flow{ID: b.n}) }()
 		return b.alert(level, rule, src)
 	}
-	b.store.work.Lock() // the disk stands still
+	b.store.dirMu.Lock() // the disk stands still
 	var last string
 	for i := range 350 {
 		last = alert(High, "scan", fmt.Sprint(i))
 	}
 	others := []string{alert(Low, "policy", "pc1"), alert(Critical, "ETERNALBLUE", "attacker")}
-	b.store.work.Unlock()
+	b.store.dirMu.Unlock()
 	b.store.Flush()
 	b.has("of the others", others...)
 	b.lacks(last, DiskSlow)
-	if err := os.Remove(b.store.file(others[0])); err != nil {
+	if err := os.Remove(b.store.filePath(others[0])); err != nil {
 		t.Fatal(err)
 	}
 	b.lacks(others[0], Vanished)
@@ -392,7 +410,8 @@ func TestALiveAlertHasItsPacketsAfterASecond(t *testing.T) {
 	b.now = b.now.Add(30 * time.Second)
 	b.packet(b.n, "too late")
 	b.store.Flush()
-	if data, _ := b.read(name); !bytes.Contains(data, []byte("later")) || bytes.Contains(data, []byte("too late")) || b.bounded().Written != 1 {
+	if data, _ := b.read(name); !bytes.Contains(data, []byte("later")) || bytes.Contains(data, []byte("too late")) ||
+		b.bounded().Written != 1 {
 		t.Errorf("%q, %+v", data, b.store.Stats())
 	}
 }
@@ -412,16 +431,19 @@ func TestADraftTakesAFileOnlyWhenItIsKept(t *testing.T) {
 			t.Errorf("%q, %v", data, err)
 		}
 	}
-	if st := b.bounded(); st.Files != 2 || st.Cuts != 2 || b.rec.count != 0 || len(b.rec.open) != 0 {
-		t.Errorf("%+v, %d open", st, b.rec.count)
+	if st := b.bounded(); st.Files != 2 || st.Cuts != 2 || b.rec.openCount != 0 || len(b.rec.open) != 0 {
+		t.Errorf("%+v, %d open", st, b.rec.openCount)
 	}
 }
 
 // BenchmarkRank ranks the most files that the largest default holds.
 func BenchmarkRank(b *testing.B) {
-	files := make([]stored, 1<<20)
+	files := make([]fileInfo, 1<<20)
 	for i := range files {
-		files[i] = stored{blocks: 1, origin: origin{uint64(i/2 + 1), uint32(i%500 + 1), uint32(i/8 + 1), Level(i/2%4 + 1)}}
+		files[i] = fileInfo{
+			blocks: 1,
+			origin: origin{uint64(i/2 + 1), uint32(i%500 + 1), uint32(i/8 + 1), Level(i/2%4 + 1)},
+		}
 	}
 	b.ReportAllocs()
 	for b.Loop() {

@@ -13,50 +13,60 @@ import (
 	"slices"
 )
 
-// IndexFile, in the directory of a store with a Vault, holds what ranks the files. It is a row of frames: a length, then records sealed by the vault. A later
-// record replaces an earlier one of its id. The record with the zero id tells up to when files of its level gave way.
+// IndexFile is the name of the file that holds the metadata for ranking evidence files. It exists only in a store with
+// a Vault. It is a sequence of frames, each a length followed by records encrypted by the vault. A later record
+// replaces an earlier one with the same id. A record with the zero id holds the time up to which files of its level
+// were evicted.
 const IndexFile = "index"
 
 const (
+	// A record holds id, at, group, rule, source, blocks, level and the incident flag, in that order.
 	recordBytes   = 16 + 8 + 8 + 4 + 4 + 4 + 1 + 1
 	frameRecords  = 4096
 	frameBytesMax = 1 << 20
 )
 
-func appendRecord(b []byte, f stored) []byte {
-	o := binary.LittleEndian
-	b = o.AppendUint64(o.AppendUint64(append(b, f.id[:]...), uint64(f.at)), f.group)
-	b = append(o.AppendUint32(o.AppendUint32(o.AppendUint32(b, f.rule), f.source), f.blocks), byte(f.level), 0)
+func appendRecord(b []byte, f fileInfo) []byte {
+	le := binary.LittleEndian
+	b = le.AppendUint64(le.AppendUint64(append(b, f.id[:]...), uint64(f.at)), f.group)
+	b = append(le.AppendUint32(le.AppendUint32(le.AppendUint32(b, f.rule), f.source), f.blocks), byte(f.level), 0)
 	if f.incident {
 		b[len(b)-1] = 1
 	}
 	return b
 }
 
-func parseRecord(b []byte) stored {
-	o := binary.LittleEndian
-	return stored{
-		id: [16]byte(b), at: int64(o.Uint64(b[16:])), blocks: o.Uint32(b[40:]), incident: b[45]&1 != 0,
-		origin: origin{group: o.Uint64(b[24:]), rule: o.Uint32(b[32:]), source: o.Uint32(b[36:]), level: min(Level(b[44]), Low)},
+func parseRecord(b []byte) fileInfo {
+	le := binary.LittleEndian
+	return fileInfo{
+		id: [16]byte(b), at: int64(le.Uint64(b[16:])), blocks: le.Uint32(b[40:]), incident: b[45]&1 != 0,
+		origin: origin{
+			group:  le.Uint64(b[24:]),
+			rule:   le.Uint32(b[32:]),
+			source: le.Uint32(b[36:]),
+			level:  min(Level(b[44]), Low),
+		},
 	}
 }
 
-// index writes IndexFile. Without a vault it does nothing: a directory in clear is the analyst's own, and holds captures only.
+// index reads and writes IndexFile. Without a vault it does nothing, because a plaintext directory belongs to an
+// analyst and holds only captures.
 type index struct {
 	dir     string
 	vault   Vault
-	records int  // in the file
-	torn    bool // its end is no end of a frame: nothing can be appended
+	records int  // number of records in the file
+	torn    bool // the file is damaged and must be rewritten before an append
 }
 
-func (x *index) path() string { return filepath.Join(x.dir, IndexFile) }
+func (i *index) path() string { return filepath.Join(i.dir, IndexFile) }
 
-// read shows the records that can be read. A frame that cannot costs the ranks of its files, not the files.
-func (x *index) read(each func(stored)) error {
-	if x.vault == nil {
+// read calls each for every readable record. An unreadable frame loses the ranking metadata of its files, but not the
+// files.
+func (i *index) read(each func(fileInfo)) error {
+	if i.vault == nil {
 		return nil
 	}
-	f, err := os.Open(x.path())
+	f, err := os.Open(i.path())
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -67,35 +77,35 @@ func (x *index) read(each func(stored)) error {
 	for in := bufio.NewReader(f); ; {
 		var length uint32
 		if err := binary.Read(in, binary.LittleEndian, &length); err != nil || length > frameBytesMax {
-			x.torn = !errors.Is(err, io.EOF)
+			i.torn = !errors.Is(err, io.EOF)
 			return nil
 		}
 		frame := make([]byte, length)
 		if n, _ := io.ReadFull(in, frame); n < len(frame) {
-			x.torn = true
+			i.torn = true
 			return nil
 		}
 		var plain []byte
-		r, err := x.vault.Unseal(bytes.NewReader(frame), IndexFile)
+		r, err := i.vault.Unseal(bytes.NewReader(frame), IndexFile)
 		if err == nil {
 			plain, err = io.ReadAll(r)
 		}
-		x.torn = x.torn || err != nil
+		i.torn = i.torn || err != nil
 		for ; len(plain) >= recordBytes; plain = plain[recordBytes:] {
-			x.records++
+			i.records++
 			each(parseRecord(plain))
 		}
 	}
 }
 
-func (x *index) writeFrames(f *os.File, list []stored) error {
+func (i *index) writeFrames(f *os.File, list []fileInfo) error {
 	for part := range slices.Chunk(list, frameRecords) {
 		var plain []byte
-		for _, one := range part {
-			plain = appendRecord(plain, one)
+		for _, info := range part {
+			plain = appendRecord(plain, info)
 		}
 		frame := bytes.NewBuffer(make([]byte, 4, len(plain)+256))
-		w, err := x.vault.Create(frame, IndexFile)
+		w, err := i.vault.Create(frame, IndexFile)
 		if err != nil {
 			return err
 		}
@@ -111,53 +121,59 @@ func (x *index) writeFrames(f *os.File, list []stored) error {
 	return nil
 }
 
-// add appends records. all returns everything that the index must hold besides, for when it is written anew.
-func (x *index) add(list []stored, flush bool, files int, all func() []stored) error {
-	if x.vault == nil || len(list) == 0 {
+// add appends records, and syncs the file if flush is set. If the index is damaged or has grown far beyond fileCount
+// records, add rewrites it, and calls all to get the other records.
+func (i *index) add(list []fileInfo, flush bool, fileCount int, all func() []fileInfo) error {
+	if i.vault == nil || len(list) == 0 {
 		return nil
 	}
-	if x.torn || x.records > 2*files+frameRecords/4 {
-		return x.rewrite(append(all(), list...))
+	if i.torn || i.records > 2*fileCount+frameRecords/4 {
+		return i.rewrite(append(all(), list...))
 	}
-	f, err := os.OpenFile(x.path(), os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600)
+	f, err := os.OpenFile(i.path(), os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600)
 	if err != nil {
 		return err
 	}
-	if err = x.writeFrames(f, list); err == nil && flush {
+	if err = i.writeFrames(f, list); err == nil && flush {
 		err = f.Sync()
 	}
 	err = errors.Join(err, f.Close())
-	x.records, x.torn = x.records+len(list), err != nil
+	i.records = i.records + len(list)
+	i.torn = err != nil
 	return err
 }
 
-func (x *index) rewrite(list []stored) error {
-	f, err := os.OpenFile(x.path()+".tmp", os.O_WRONLY|os.O_TRUNC|os.O_CREATE, 0o600)
+func (i *index) rewrite(list []fileInfo) error {
+	f, err := os.OpenFile(i.path()+".tmp", os.O_WRONLY|os.O_TRUNC|os.O_CREATE, 0o600)
 	if err != nil {
 		return err
 	}
-	if err = errors.Join(x.writeFrames(f, list), f.Sync(), f.Close()); err == nil {
-		err = os.Rename(f.Name(), x.path())
+	if err = errors.Join(i.writeFrames(f, list), f.Sync(), f.Close()); err == nil {
+		err = os.Rename(f.Name(), i.path())
 	}
 	if err != nil {
 		return errors.Join(err, os.Remove(f.Name()))
 	}
-	x.records, x.torn = len(list), false
+	i.records = len(list)
+	i.torn = false
 	return nil
 }
 
-// record adds to the index; called with work held. A failure costs ranks after a restart, not packets.
-func (s *Store) record(flush bool, list ...stored) {
-	if err := s.index.add(list, flush, len(s.files), func() []stored { return append(s.horizons(), s.files...) }); err != nil {
-		s.fault(err)
+// addToIndex appends records to the index. A failure loses ranking metadata after a restart, but no packets. s.dirMu
+// must be held.
+func (s *Store) addToIndex(flush bool, list ...fileInfo) {
+	if err := s.index.add(list, flush, len(s.files), func() []fileInfo {
+		return append(s.watermarkRecords(), s.files...)
+	}); err != nil {
+		s.recordError(err)
 	}
 }
 
-// horizons returns the records that tell up to when each level gave way.
-func (s *Store) horizons() (list []stored) {
+// watermarkRecords returns the index records that hold, for each level, the time up to which files were evicted.
+func (s *Store) watermarkRecords() (list []fileInfo) {
 	for i, at := range s.removedUpTo {
 		if at != 0 {
-			list = append(list, stored{at: at, origin: origin{level: Level(i + 1)}})
+			list = append(list, fileInfo{at: at, origin: origin{level: Level(i + 1)}})
 		}
 	}
 	return list

@@ -1,7 +1,8 @@
 package evidence
 
-// quota bounds open cuts, short cuts or the queue to the disk. Up to its limit it admits everybody. Above it lies a reserve for rules and sources that hold
-// little: an eighth of the limit for Low, and another for each level above.
+// quota limits one resource: the evidence files that are still collecting packets (open cuts), those that end at the
+// alert (short cuts), or the write queue. Up to its limit it admits every request. Above the limit is a reserve for
+// rules and sources with low usage: an eighth of the limit for Low, and another eighth for each more severe level.
 type quota struct {
 	limit, used int64
 	held        map[holder]int64
@@ -13,21 +14,22 @@ func (q *quota) admits(o origin, cost int64) bool {
 	if q.used+cost <= q.limit {
 		return true
 	}
-	little := max(q.limit/32, 1)
-	if o.level == 0 || q.held[o.ruleHolder()] >= little || q.held[o.sourceHolder()] >= little {
+	smallUsage := max(q.limit/32, 1)
+	if o.level == 0 || q.held[o.ruleHolder()] >= smallUsage || q.held[o.sourceHolder()] >= smallUsage {
 		return false
 	}
-	return q.used < q.limit+max(q.limit/8, 1)*int64(Low+1-o.level.known())
+	return q.used < q.limit+max(q.limit/8, 1)*int64(Low+1-o.level.effective())
 }
 
-// add takes room, or gives it back when cost is negative.
+// add charges cost to the quota. A negative cost releases it.
 func (q *quota) add(o origin, cost int64) {
 	q.used += cost
 	for _, h := range [...]holder{o.ruleHolder(), o.sourceHolder()} {
 		if h.hash == 0 {
 			continue
 		}
-		if q.held[h] += cost; q.held[h] <= 0 {
+		q.held[h] += cost
+		if q.held[h] <= 0 {
 			delete(q.held, h)
 		}
 	}

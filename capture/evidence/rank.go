@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Level is the level of an alert, 1 the most severe. 0 is not known and ranks as Medium.
+// Level is the severity of an alert, where 1 is the most severe. 0 means unknown and ranks as Medium.
 type Level uint8
 
 // The levels, numbered as those of alerts.
@@ -16,138 +16,148 @@ const (
 	Low
 )
 
-func (l Level) known() Level {
+func (l Level) effective() Level {
 	if l == 0 {
 		return Medium
 	}
 	return min(l, Low)
 }
 
-// Decisions is what people have decided about alert groups, by Request.Group. All other groups are open.
+// Decisions holds the triage decisions about alert groups, keyed by Request.Group. Groups that are not listed are open.
 type Decisions struct {
-	Closed    map[string]time.Time // a group with a file of a later time is open again
+	Closed    map[string]time.Time // a group with a later file counts as reopened
 	Incidents []string
 }
 
-// origin is whose a file is, as hashes; 0 is not known.
+// origin identifies the alert group, rule and source of a file by their hashes, and holds its level. 0 means unknown.
 type origin struct {
 	group        uint64
 	rule, source uint32
 	level        Level
 }
 
+// hash returns 0 for an empty string, which means unknown, and a nonzero hash for any other.
 func hash(s string) uint64 {
 	if s == "" {
 		return 0
 	}
 	h := fnv.New64a()
-	_, _ = h.Write([]byte(s)) // a hash takes everything
+	_, _ = h.Write([]byte(s)) // writing to a hash never fails
 	return h.Sum64() | 1
 }
 
-func short(h uint64) uint32 {
+// shortHash reduces h to 32 bits. The result is 0 only if h is 0.
+func shortHash(h uint64) uint32 {
 	if h == 0 {
 		return 0
 	}
 	return uint32(h*0x9e3779b97f4a7c15>>32) | 1
 }
 
-// holder is a rule or a source at one level. A source's flood of low alerts does not count against its critical one.
+// holder is a rule or a source at one level, to which usage is charged. A source's flood of low alerts therefore does
+// not count against its critical ones.
 type holder struct {
 	hash   uint32
 	level  Level
 	source bool
 }
 
-func (o origin) ruleHolder() holder   { return holder{o.rule, o.level.known(), false} }
-func (o origin) sourceHolder() holder { return holder{o.source, o.level.known(), true} }
+func (o origin) ruleHolder() holder   { return holder{o.rule, o.level.effective(), false} }
+func (o origin) sourceHolder() holder { return holder{o.source, o.level.effective(), true} }
 
-// stored is a file on the disk.
-type stored struct {
+// fileInfo is the metadata of an evidence file.
+type fileInfo struct {
 	id [16]byte
-	at int64 // when it was begun, in Unix nanoseconds
+	at int64 // start time, in Unix nanoseconds
 	origin
 	blocks   uint32
-	incident bool // its group has been part of one
+	incident bool // its group has been part of an incident
 }
 
-// blockBytes is the unit in which files are counted, as file systems do: small files cannot take more of the disk than the limit says.
+// blockBytes is the unit of file size accounting. Sizes are rounded up as in a file system, so that small files cannot
+// use more disk space than the limit.
 const blockBytes = 4096
 
 func blocksOf(size int64) uint32 { return uint32((size + blockBytes - 1) / blockBytes) }
 
-func (f *stored) bytes() int64 { return int64(f.blocks) * blockBytes }
+func (f *fileInfo) bytes() int64 { return int64(f.blocks) * blockBytes }
 
 const (
-	// incidentKept is how long a file stays protected when its incident is no longer listed: the six months for which logs must be kept.
-	incidentKept = 184 * 24 * time.Hour
-	// floodFiles is what a rule or source may always hold, however large they are.
+	// incidentRetention is how long a file stays protected when its incident is no longer listed: the six months for
+	// which logs must be kept.
+	incidentRetention = 184 * 24 * time.Hour
+	// floodFiles is the number of files that a rule or source may hold, whatever their size, before it counts as a
+	// flood.
 	floodFiles = 8
 )
 
-// role is what a file is to its group.
+// role classifies a file by the state of its alert group and its position in that group.
 type role uint8
 
 const (
 	ofClosed role = iota
 	middleOfOpen
-	newestOfOpen // which the console opens
-	firstOfOpen  // at its level
+	newestOfOpen // the file that the console opens
+	firstOfOpen  // the first at its level
 	middleOfIncident
 	endOfIncident
 )
 
 func (r role) protected() bool { return r >= firstOfOpen }
 
-// Ranks: the lowest gives way first. Each level, from Low upward, has the first three, and one each of rankNewest and rankFirst.
+// Eviction ranks. The lowest rank is evicted first. Each level, from Low upward, has its own copy of the first three
+// ranks, and its own rankNewest and rankFirst.
 const (
-	rankFlood   = iota // beyond the share of its rule or source
-	rankClosed         // its group is closed
-	rankMiddle         // of an open group
-	ranksALevel        // how many those are
+	rankFlood     = iota // beyond the share of its rule or source
+	rankClosed           // its group is closed
+	rankMiddle           // intermediate file of an open group
+	ranksPerLevel        // the number of ranks that each level has in this block
 
-	rankNewest   = 4 * ranksALevel
-	rankFirst    = rankNewest + 4 // from here on, only when the limits have been lowered
+	rankNewest   = 4 * ranksPerLevel
+	rankFirst    = rankNewest + 4 // from here on, evicted only if the limits were lowered
 	rankIncident = rankFirst + 4
 )
 
-// ranking orders the files of a store.
+// ranking computes the eviction order of a store's files.
 type ranking struct {
-	files  []stored // the oldest first
-	total  int64    // the store's limit in bytes
-	least  int64    // what a file counts at least, so that shares also hold where the number of files is the limit
-	roles  []role
-	ranks  []uint8
-	groups map[uint64]span
-	order  []int32 // of files, the first to give way first
+	files   []fileInfo // oldest first
+	total   int64      // the store's limit in bytes
+	minCost int64      // minimum cost of a file, so that shares also apply when the file count is the limit
+	roles   []role
+	ranks   []uint8
+	groups  map[uint64]span
+	order   []int32 // indexes into files, in eviction order
 }
 
-// span is the files of a group.
+// span holds the indexes of a group's first and last file.
 type span struct{ first, last int32 }
 
-// newRanking gives each file its role; arrange orders them.
-func newRanking(files []stored, bytesMax int64, filesMax int, d Decisions, now time.Time) *ranking {
+// newRanking assigns each file its role. Call arrange to compute the order.
+func newRanking(files []fileInfo, bytesMax int64, filesMax int, d Decisions, now time.Time) *ranking {
 	r := &ranking{
-		files: files, total: bytesMax, least: bytesMax / int64(filesMax),
+		files: files, total: bytesMax, minCost: bytesMax / int64(filesMax),
 		roles: make([]role, len(files)), ranks: make([]uint8, len(files)), groups: map[uint64]span{},
 	}
 	r.assignRoles(d, now)
 	return r
 }
 
+// arrange computes the eviction order and returns r. It sorts again after markFloods, which changes ranks.
 func (r *ranking) arrange() *ranking {
 	r.sort()
-	r.markFloods(origin.sourceHolder, 16) // the smaller share, so that one source does not use up the share of a rule
+	r.markFloods(origin.sourceHolder, 16) // the smaller share first, so that one source does not use up a rule's share
 	r.markFloods(origin.ruleHolder, 8)
 	r.sort()
 	return r
 }
 
-func (r *ranking) cost(i int32) int64 { return max(r.files[i].bytes(), r.least) }
+func (r *ranking) cost(i int32) int64 { return max(r.files[i].bytes(), r.minCost) }
 
-// step counts levels from Low, which is 0.
-func (r *ranking) step(i int32) uint8 { return uint8(Low - r.files[i].level.known()) }
+// levelIndex returns the level of file i, counted from Low, which is 0.
+func (r *ranking) levelIndex(i int32) uint8 { return uint8(Low - r.files[i].level.effective()) }
 
+// assignRoles sets each file's role and initial rank, from the triage state of its alert group and its position in that
+// group.
 func (r *ranking) assignRoles(d Decisions, now time.Time) {
 	for i, f := range r.files {
 		s, seen := r.groups[f.group]
@@ -156,36 +166,40 @@ func (r *ranking) assignRoles(d Decisions, now time.Time) {
 		}
 		r.groups[f.group] = span{s.first, int32(i)}
 	}
-	closed, incidents := map[uint64]bool{}, hashes(d.Incidents)
+	closed := map[uint64]bool{}
+	incidents := hashSet(d.Incidents)
 	for name, upTo := range d.Closed {
 		if s, ok := r.groups[hash(name)]; ok && !time.Unix(0, r.files[s.last].at).After(upTo) {
 			closed[hash(name)] = true
 		}
 	}
-	begun := map[groupLevel]bool{}
+	hasFirst := map[groupLevel]bool{}
 	for n, f := range r.files {
 		i, s := int32(n), r.groups[f.group]
-		end := f.group == 0 || i == s.first || i == s.last // a file of no known group may be the only one of an open one
+		// A file without a group counts as first or last, because it may be the only file of an open group.
+		isFirstOrLast := f.group == 0 || i == s.first || i == s.last
 		age := now.Sub(time.Unix(0, f.at))
-		switch incident := incidents[f.group] || f.incident && age < incidentKept; {
-		case incident && end:
-			r.roles[i], r.ranks[i] = endOfIncident, rankIncident+1
+		switch incident := incidents[f.group] || f.incident && age < incidentRetention; {
+		case incident && isFirstOrLast:
+			r.roles[i] = endOfIncident
+			r.ranks[i] = rankIncident + 1
 		case incident:
-			r.roles[i], r.ranks[i] = middleOfIncident, rankIncident
-		case closed[f.group] || age >= openFor:
-			r.roles[i], r.ranks[i] = ofClosed, r.step(i)*ranksALevel+rankClosed
-		case f.group != 0 && !begun[f.groupLevel()]:
-			begun[f.groupLevel()] = true
-			r.roles[i], r.ranks[i] = firstOfOpen, rankFirst+r.step(i)
-		case !end:
-			r.roles[i], r.ranks[i] = middleOfOpen, r.step(i)*ranksALevel+rankMiddle
+			r.roles[i] = middleOfIncident
+			r.ranks[i] = rankIncident
+		case closed[f.group] || age >= openGroupTTL:
+			r.roles[i], r.ranks[i] = ofClosed, r.levelIndex(i)*ranksPerLevel+rankClosed
+		case f.group != 0 && !hasFirst[f.groupLevel()]:
+			hasFirst[f.groupLevel()] = true
+			r.roles[i], r.ranks[i] = firstOfOpen, rankFirst+r.levelIndex(i)
+		case !isFirstOrLast:
+			r.roles[i], r.ranks[i] = middleOfOpen, r.levelIndex(i)*ranksPerLevel+rankMiddle
 		default:
-			r.roles[i], r.ranks[i] = newestOfOpen, rankNewest+r.step(i)
+			r.roles[i], r.ranks[i] = newestOfOpen, rankNewest+r.levelIndex(i)
 		}
 	}
 }
 
-func hashes(groups []string) map[uint64]bool {
+func hashSet(groups []string) map[uint64]bool {
 	set := make(map[uint64]bool, len(groups))
 	for _, g := range groups {
 		set[hash(g)] = g != ""
@@ -193,7 +207,8 @@ func hashes(groups []string) map[uint64]bool {
 	return set
 }
 
-// sort orders by rank, then by age. There are few ranks and may be a million files, so it counts.
+// sort orders the files by rank, then by age. It uses a counting sort, because there are few ranks and may be a million
+// files.
 func (r *ranking) sort() {
 	var next [rankIncident + 3]int32
 	for _, rank := range r.ranks {
@@ -209,23 +224,25 @@ func (r *ranking) sort() {
 	}
 }
 
-// markFloods puts first in their level the files with which a holder exceeds its share: one part of the store, twice that at High, four times at Critical.
-func (r *ranking) markFloods(of func(origin) holder, parts int64) {
+// markFloods moves the files by which a holder exceeds its share to the lowest rank of their level. The share is
+// 1/parts of the store, twice that at High, and four times that at Critical.
+func (r *ranking) markFloods(holderOf func(origin) holder, parts int64) {
 	type use struct{ cost, files int64 }
 	uses := map[holder]use{}
-	counts := func(i int32) bool {
-		return !r.roles[i].protected() && r.ranks[i] != r.step(i)*ranksALevel+rankFlood
+	eligible := func(i int32) bool {
+		return !r.roles[i].protected() && r.ranks[i] != r.levelIndex(i)*ranksPerLevel+rankFlood
 	}
 	for _, i := range r.order {
-		if h := of(r.files[i].origin); h.hash != 0 && counts(i) {
+		if h := holderOf(r.files[i].origin); h.hash != 0 && eligible(i) {
 			uses[h] = use{uses[h].cost + r.cost(i), uses[h].files + 1}
 		}
 	}
 	for _, i := range r.order {
-		h := of(r.files[i].origin)
-		if u := uses[h]; u.files > floodFiles && u.cost > r.total/parts<<(Medium-min(h.level, Medium)) && counts(i) {
+		h := holderOf(r.files[i].origin)
+		// The shift multiplies the share by 2 at High and by 4 at Critical.
+		if u := uses[h]; u.files > floodFiles && u.cost > r.total/parts<<(Medium-min(h.level, Medium)) && eligible(i) {
 			uses[h] = use{u.cost - r.cost(i), u.files - 1}
-			r.ranks[i] = r.step(i)*ranksALevel + rankFlood
+			r.ranks[i] = r.levelIndex(i)*ranksPerLevel + rankFlood
 		}
 	}
 }

@@ -13,20 +13,20 @@ import (
 	"fengsui/capture/stream"
 )
 
-// Limits bound a Recorder and its cuts. A zero field takes the default in its comment.
+// Limits bounds a Recorder and its cuts (evidence files in progress). A zero field takes the default in its comment.
 type Limits struct {
-	RingBytes     int           // recent frames, for each worker, 32 MiB
+	RingBytes     int           // buffer of recent frames, per worker, 32 MiB
 	Before        time.Duration // packet time before the alert, 60 s
-	After         time.Duration // and after it, 30 s
+	After         time.Duration // packet time after the alert, 30 s
 	BeforePackets int           // packets before the alert, 64
 	BeforeBytes   int           // bytes before the alert, 256 KiB
-	Packets       int           // packets in all, 1000
-	Bytes         int           // bytes of packets in all, 1 MiB
+	Packets       int           // total packets, 1000
+	Bytes         int           // total packet bytes, 1 MiB
 	Open          int           // cuts that wait for more packets, 256
-	Short         int           // further cuts in the time of After, which end with the alert's packet, 16384
+	Short         int           // additional cuts per After interval, which end with the alert's packet, 16384
 }
 
-func (l *Limits) fill() {
+func (l *Limits) setDefaults() {
 	set := func(p *int, v int) {
 		if *p <= 0 {
 			*p = v
@@ -47,41 +47,46 @@ func (l *Limits) fill() {
 	}
 }
 
-// Request is an alert that wants its packets kept.
+// Request asks for the packets of an alert to be stored.
 type Request struct {
 	ID      [16]byte  // names the file
 	Rule    uint64    // alerts of one rule in one flow share a file while its cut is open; 0 never shares
-	FlowID  uint64    // 0: no flow, the current frame alone
+	FlowID  uint64    // 0 means no flow: only the current frame is stored
 	Time    time.Time // packet time
-	Comment string    // the alert, for people
+	Comment string    // human-readable description of the alert
 
-	// These rank the file, and share out room among alerts. Each may be left out.
+	// The following fields rank the file and divide the space among alerts. All are optional.
 	Level  Level
 	Group  string // the alert group
-	Source string // who sent it
-	Kind   string // the rule whose share it counts against; Rule when that is ""
+	Source string // the sender of the traffic
+	Kind   string // the rule whose share is charged; if empty, Rule is used
 
-	Early bool // somebody may be waiting: the file is also written a second after the alert
+	Early bool // also write the file one second after the alert, since a user may be waiting
 }
 
-// earlyAfter is time enough for the server's answer.
-const earlyAfter = time.Second
+// earlyWriteDelay is long enough to include the server's response.
+const earlyWriteDelay = time.Second
 
-func (q *Request) origin() origin {
-	return origin{group: hash(q.Group), rule: short(cmp.Or(hash(q.Kind), q.Rule)), source: short(hash(q.Source)), level: min(q.Level, Low)}
+func (r *Request) origin() origin {
+	return origin{
+		group:  hash(r.Group),
+		rule:   shortHash(cmp.Or(hash(r.Kind), r.Rule)),
+		source: shortHash(hash(r.Source)),
+		level:  min(r.Level, Low),
+	}
 }
 
-// Recorder keeps the recent frames of one worker and cuts evidence out of them. It is a pipeline.Inspector.
+// Recorder buffers the recent frames of one worker and extracts evidence files from them. It is a pipeline.Inspector.
 type Recorder struct {
-	limits Limits
-	store  *Store
-	ring   *ring
-	open   map[uint64][]*cut // by flow
-	count  int               // open cuts
-	due    time.Time         // when the first of them ends or is written early
-	long   quota             // those of them that are no drafts
+	limits       Limits
+	store        *Store
+	ring         *ring
+	open         map[uint64][]*cut // by flow
+	openCount    int               // number of open cuts
+	nextDeadline time.Time         // earliest end or early write of an open cut
+	longQuota    quota             // open cuts other than drafts
 
-	short      quota // short cuts made in the time that ends at shortUntil
+	shortQuota quota // short cuts in the interval that ends at shortUntil
 	shortUntil time.Time
 
 	stats recorderStats
@@ -91,21 +96,22 @@ type recorderStats struct {
 	frames, cuts, joined, refused atomic.Uint64
 }
 
-// Frame takes the next frame, before the pipeline does.
+// Frame records the next frame. Call it before the pipeline processes the frame.
 func (r *Recorder) Frame(f *source.Frame) {
-	if r.count > 0 && !f.Time.Before(r.due) {
+	if r.openCount > 0 && !f.Time.Before(r.nextDeadline) {
 		r.expire(f.Time)
 	}
 	if len(f.Data) == 0 {
-		return // it only tells the time
+		return // an empty frame only advances the time
 	}
 	r.ring.put(f)
+	// Publish the counter only every 1024 frames.
 	if r.ring.seq&0x3ff == 0 {
 		r.stats.frames.Store(r.ring.seq)
 	}
 }
 
-// Packet implements pipeline.Inspector: the current frame belongs to f.
+// Packet implements pipeline.Inspector. It assigns the current frame to f.
 func (r *Recorder) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
 	e := r.ring.get(r.ring.seq)
 	if e == nil || p.Pseudo {
@@ -113,19 +119,19 @@ func (r *Recorder) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
 	}
 	if f == nil {
 		if p.Fragment {
-			e.frag = fragment(p)
+			e.frag = fragmentKey(p)
 		}
 		return
 	}
 	if p.Rebuilt {
-		r.fragments(p, f.ID)
+		r.assignFragments(p, f.ID)
 	}
-	r.take(e, f.ID)
+	r.assignFrame(e, f.ID)
 }
 
-// take gives a frame to its flow, and to the cuts that wait for it.
-func (r *Recorder) take(e *entry, flowID uint64) {
-	if !r.ring.claim(e, flowID) || r.count == 0 {
+// assignFrame assigns a frame to a flow and adds it to the flow's open cuts.
+func (r *Recorder) assignFrame(e *entry, flowID uint64) {
+	if !r.ring.claim(e, flowID) || r.openCount == 0 {
 		return
 	}
 	for _, c := range r.open[flowID] {
@@ -134,9 +140,11 @@ func (r *Recorder) take(e *entry, flowID uint64) {
 	r.sweep(flowID)
 }
 
-// fragment tells fragments of one packet from others, well enough: it is compared only with recent ones.
-func fragment(p *packet.Packet) uint32 {
+// fragmentKey returns a hash that is shared by the fragments of one IP packet. It is unique enough, because it is
+// compared only with recent frames.
+func fragmentKey(p *packet.Packet) uint32 {
 	a, b := p.Src.As16(), p.Dst.As16()
+	// This is FNV-1a. The lowest bit of the result is set, because 0 means "not a fragment".
 	h := uint32(2166136261)
 	for i := range a {
 		h = (h ^ uint32(a[i])) * 16777619
@@ -145,14 +153,14 @@ func fragment(p *packet.Packet) uint32 {
 	return (h^p.IPID)*16777619 | 1
 }
 
-// fragmentsBack is how many frames back the pieces of a packet are looked for.
-const fragmentsBack = 1024
+// fragmentLookback is the number of recent frames that are searched for a packet's fragments.
+const fragmentLookback = 1024
 
-// fragments gives the frames a packet was put together from to its flow, oldest first.
-func (r *Recorder) fragments(p *packet.Packet, flowID uint64) {
-	want := fragment(p)
+// assignFragments assigns the fragments of a reassembled packet to its flow, oldest first.
+func (r *Recorder) assignFragments(p *packet.Packet, flowID uint64) {
+	want := fragmentKey(p)
 	var found []*entry
-	for seq := r.ring.seq; seq > 0 && r.ring.seq-seq < fragmentsBack; seq-- {
+	for seq := r.ring.seq; seq > 0 && r.ring.seq-seq < fragmentLookback; seq-- {
 		e := r.ring.get(seq)
 		if e == nil {
 			break
@@ -162,7 +170,7 @@ func (r *Recorder) fragments(p *packet.Packet, flowID uint64) {
 		}
 	}
 	for i := len(found) - 1; i >= 0; i-- {
-		r.take(found[i], flowID)
+		r.assignFrame(found[i], flowID)
 	}
 }
 
@@ -172,44 +180,45 @@ func (r *Recorder) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Ch
 // Transaction implements pipeline.Inspector.
 func (r *Recorder) Transaction(*packet.Packet, *flow.Flow, flow.Direction, proto.Transaction) {}
 
-// FlowEnd implements pipeline.Inspector: nothing more can come for the flow's cuts. An alert that is raised in FlowEnd,
-// after this call, gets the packets before it and ends by time.
+// FlowEnd implements pipeline.Inspector. It finishes the flow's cuts. An alert that a later inspector raises in FlowEnd
+// gets the earlier packets, and its cut ends by timeout.
 func (r *Recorder) FlowEnd(f *flow.Flow) {
-	if r.count == 0 {
+	if r.openCount == 0 {
 		return
 	}
-	r.end(f.ID)
+	r.finishFlow(f.ID)
 }
 
-// Cut begins a file for an alert and returns its name, "" when there are too many cuts; for a Critical alert there never are. It is called by the worker,
-// from within the pipeline's call for the packet the alert was raised on.
-func (r *Recorder) Cut(q Request) string {
-	if name := r.join(&q); name != "" {
+// Cut starts an evidence file for an alert and returns its name. It returns "" if there are too many cuts, which never
+// happens for a Critical alert. The worker calls it while the pipeline processes the packet that raised the alert.
+func (r *Recorder) Cut(req Request) string {
+	if name := r.join(&req); name != "" {
 		return name
 	}
-	long, ok := r.admit(&q)
+	long, ok := r.admit(&req)
 	if !ok {
 		return ""
 	}
-	return r.keep(r.start(&q), &q, long)
+	return r.commitDraft(r.startCut(&req), &req, long)
 }
 
-// Draft is a cut that takes no file until Keep is called. Its caller bounds how many there are, and calls Keep or Discard before the recorder is closed.
+// Draft is a cut that gets a file only if Keep is called. The caller must limit the number of drafts, and call Keep or
+// Discard before the recorder is closed.
 type Draft struct {
-	r *Recorder
-	c *cut
-	q Request
+	recorder *Recorder
+	cut      *cut
+	req      Request
 }
 
-// Draft is Cut for an alert of which it is not yet known whether it needs a file.
-func (r *Recorder) Draft(q Request) *Draft { return &Draft{r, r.start(&q), q} }
+// Draft is like Cut, for an alert that may turn out not to need a file.
+func (r *Recorder) Draft(req Request) *Draft { return &Draft{r, r.startCut(&req), req} }
 
-// Keep returns what Cut would have.
+// Keep commits the draft and returns the name that Cut would have returned.
 func (d *Draft) Keep() string {
-	name := d.r.join(&d.q)
+	name := d.recorder.join(&d.req)
 	if name == "" {
-		if long, ok := d.r.admit(&d.q); ok {
-			return d.r.keep(d.c, &d.q, long)
+		if long, ok := d.recorder.admit(&d.req); ok {
+			return d.recorder.commitDraft(d.cut, &d.req, long)
 		}
 	}
 	d.Discard()
@@ -218,16 +227,18 @@ func (d *Draft) Keep() string {
 
 // Discard drops the packets.
 func (d *Draft) Discard() {
-	d.c.full = true
-	d.r.sweep(d.q.FlowID)
+	d.cut.full = true
+	d.recorder.sweep(d.req.FlowID)
 }
 
-// join adds an alert to an open cut of its flow and rule, if that is ranked as well as its own would be.
-func (r *Recorder) join(q *Request) string {
-	o := q.origin()
-	for _, c := range r.open[q.FlowID] {
-		if q.Rule != 0 && c.rule == q.Rule && !c.draft && c.file.group == o.group && c.file.level.known() <= o.level.known() {
-			c.comment(q.Comment)
+// join adds an alert to an open cut of the same flow, rule and group whose level is at least as severe. It returns the
+// file's name, or "" if there is no such cut.
+func (r *Recorder) join(req *Request) string {
+	o := req.origin()
+	for _, c := range r.open[req.FlowID] {
+		if req.Rule != 0 && c.rule == req.Rule && !c.draft && c.file.group == o.group &&
+			c.file.level.effective() <= o.level.effective() {
+			c.addComment(req.Comment)
 			r.stats.joined.Add(1)
 			return Name(c.file.id)
 		}
@@ -235,81 +246,92 @@ func (r *Recorder) join(q *Request) string {
 	return ""
 }
 
-// admit tells whether an alert gets a file, and whether that waits for more packets. One that finds all places taken still gets the packets that led to it:
-// a scan must not leave the attack behind it without evidence.
-func (r *Recorder) admit(q *Request) (long, ok bool) {
-	o := q.origin()
-	if long = r.long.admits(o, 1); !long {
-		if !q.Time.Before(r.shortUntil) || r.short.held == nil {
-			r.short, r.shortUntil = newQuota(int64(r.limits.Short)), q.Time.Add(r.limits.After)
+// admit reports whether an alert gets a file (ok), and whether its cut waits for more packets (long). When the quota of
+// long cuts is full, an alert still gets a short cut, with only the packets that led to it, so that a scan cannot
+// deprive a later attack of evidence.
+func (r *Recorder) admit(req *Request) (long, ok bool) {
+	o := req.origin()
+	long = r.longQuota.admits(o, 1)
+	if !long {
+		if !req.Time.Before(r.shortUntil) || r.shortQuota.held == nil {
+			r.shortQuota = newQuota(int64(r.limits.Short))
+			r.shortUntil = req.Time.Add(r.limits.After)
 		}
-		if ok = o.level == Critical || r.short.admits(o, 1); ok {
-			r.short.add(o, 1)
+		if ok = o.level == Critical || r.shortQuota.admits(o, 1); ok {
+			r.shortQuota.add(o, 1)
 		} else {
 			r.stats.refused.Add(1)
 		}
 	}
-	r.store.begin(q.ID, long || ok)
+	r.store.recordAdmission(req.ID, long || ok)
 	return long, long || ok
 }
 
-// start returns a draft with the packets up to the alert's. Unless it is full, it is listed under its flow.
-func (r *Recorder) start(q *Request) *cut {
+// startCut returns a draft with the packets up to the alert's. The draft is added to r.open unless it is full.
+func (r *Recorder) startCut(req *Request) *cut {
 	c := &cut{
-		file: stored{id: q.ID, at: r.store.cfg.Hooks.Now().UnixNano(), origin: q.origin()}, rule: q.Rule, limits: &r.limits,
-		end: q.Time.Add(r.limits.After), mark: r.ring.seq, draft: true,
+		file:     fileInfo{id: req.ID, at: r.store.cfg.Hooks.Now().UnixNano(), origin: req.origin()},
+		rule:     req.Rule,
+		limits:   &r.limits,
+		end:      req.Time.Add(r.limits.After),
+		alertSeq: r.ring.seq,
+		draft:    true,
 	}
-	c.comment(q.Comment)
-	if q.FlowID == 0 {
+	c.addComment(req.Comment)
+	if req.FlowID == 0 {
 		c.add(r.ring, r.ring.get(r.ring.seq))
 		c.full = true
 		return c
 	}
-	for _, seq := range slices.Backward(r.ring.before(q.FlowID, q.Time.Add(-r.limits.Before), r.limits.BeforePackets, r.limits.BeforeBytes)) {
+	for _, seq := range slices.Backward(r.ring.recentFrames(req.FlowID, req.Time.Add(-r.limits.Before),
+		r.limits.BeforePackets, r.limits.BeforeBytes)) {
 		c.add(r.ring, r.ring.get(seq))
 	}
 	if !c.full {
-		r.open[q.FlowID] = append(r.open[q.FlowID], c)
-		if r.count++; r.count == 1 || c.end.Before(r.due) {
-			r.due = c.end
+		r.open[req.FlowID] = append(r.open[req.FlowID], c)
+		r.openCount++
+		if r.openCount == 1 || c.end.Before(r.nextDeadline) {
+			r.nextDeadline = c.end
 		}
 	}
 	return c
 }
 
-// keep makes a file of a draft.
-func (r *Recorder) keep(c *cut, q *Request, long bool) string {
+// commitDraft turns a draft into a real cut and returns its file name.
+func (r *Recorder) commitDraft(c *cut, req *Request, long bool) string {
 	r.stats.cuts.Add(1)
-	switch c.draft = false; {
-	case c.full: // and no longer listed
+	c.draft = false
+	switch {
+	case c.full: // already removed from r.open
 		r.finish(c)
 	case !long:
 		c.full = true
-		r.sweep(q.FlowID)
+		r.sweep(req.FlowID)
 	default:
-		c.long = true
-		r.long.add(c.file.origin, 1)
-		if q.Early {
-			if c.early = q.Time.Add(earlyAfter); c.early.Before(r.due) {
-				r.due = c.early
+		c.waitsForPackets = true
+		r.longQuota.add(c.file.origin, 1)
+		if req.Early {
+			c.earlyWriteAt = req.Time.Add(earlyWriteDelay)
+			if c.earlyWriteAt.Before(r.nextDeadline) {
+				r.nextDeadline = c.earlyWriteAt
 			}
 		}
 	}
-	return Name(q.ID)
+	return Name(req.ID)
 }
 
-// finish hands a cut to the store, unless it is a draft or its early file is complete.
+// finish queues a cut for writing, unless it is a draft or is unchanged since its early write.
 func (r *Recorder) finish(c *cut) {
-	if c.long {
-		r.long.add(c.file.origin, -1)
+	if c.waitsForPackets {
+		r.longQuota.add(c.file.origin, -1)
 	}
 	if !c.draft && !c.saved {
-		r.store.put(job{stored: c.file, data: c.encode()})
+		r.store.enqueue(job{fileInfo: c.file, data: c.encode()})
 	}
 }
 
-// end finishes the cuts of a flow.
-func (r *Recorder) end(flowID uint64) {
+// finishFlow finishes the cuts of a flow.
+func (r *Recorder) finishFlow(flowID uint64) {
 	for _, c := range r.open[flowID] {
 		c.full = true
 	}
@@ -319,37 +341,39 @@ func (r *Recorder) end(flowID uint64) {
 // sweep finishes the full cuts of a flow.
 func (r *Recorder) sweep(flowID uint64) {
 	list := r.open[flowID]
-	kept := list[:0]
+	remaining := list[:0]
 	for _, c := range list {
 		if c.full {
-			r.count--
+			r.openCount--
 			r.finish(c)
 		} else {
-			kept = append(kept, c)
+			remaining = append(remaining, c)
 		}
 	}
-	if len(kept) == 0 {
+	if len(remaining) == 0 {
 		delete(r.open, flowID)
 		return
 	}
-	clear(list[len(kept):])
-	r.open[flowID] = kept
+	clear(list[len(remaining):])
+	r.open[flowID] = remaining
 }
 
-// expire finishes the cuts whose time is over, and writes those early that ask for it.
+// expire finishes the cuts whose deadline has passed, and performs the early writes that are due.
 func (r *Recorder) expire(now time.Time) {
-	r.due = time.Time{}
+	r.nextDeadline = time.Time{}
 	for id, list := range r.open {
 		for _, c := range list {
-			if c.full = !now.Before(c.end); c.full {
+			c.full = !now.Before(c.end)
+			if c.full {
 				continue
 			}
-			if !c.early.IsZero() && !now.Before(c.early) {
-				c.early, c.saved = time.Time{}, r.store.put(job{stored: c.file, data: c.encode(), early: true})
+			if !c.earlyWriteAt.IsZero() && !now.Before(c.earlyWriteAt) {
+				c.earlyWriteAt, c.saved = time.Time{},
+					r.store.enqueue(job{fileInfo: c.file, data: c.encode(), early: true})
 			}
-			for _, t := range [...]time.Time{c.early, c.end} {
-				if !t.IsZero() && (r.due.IsZero() || t.Before(r.due)) {
-					r.due = t
+			for _, t := range [...]time.Time{c.earlyWriteAt, c.end} {
+				if !t.IsZero() && (r.nextDeadline.IsZero() || t.Before(r.nextDeadline)) {
+					r.nextDeadline = t
 				}
 			}
 		}
@@ -357,10 +381,10 @@ func (r *Recorder) expire(now time.Time) {
 	}
 }
 
-// Close finishes all open cuts; the worker has ended.
+// Close finishes all open cuts. Call it after the worker has stopped.
 func (r *Recorder) Close() {
 	for id := range r.open {
-		r.end(id)
+		r.finishFlow(id)
 	}
 	r.stats.frames.Store(r.ring.seq)
 }

@@ -56,7 +56,9 @@ func TestEvidenceIsSealed(t *testing.T) {
 	}
 
 	// The power goes while the last chunk is written: the file has no name yet.
-	if err := errors.Join(os.Remove(path), os.WriteFile(filepath.Join(dir, "."+name+".77"), file[:len(file)-10], 0o600), os.WriteFile(filepath.Join(dir, "."+Name([16]byte{8})+".78"), file[:30], 0o600)); err != nil {
+	if err := errors.Join(os.Remove(path),
+		os.WriteFile(filepath.Join(dir, "."+name+".77"), file[:len(file)-10], 0o600),
+		os.WriteFile(filepath.Join(dir, "."+Name([16]byte{8})+".78"), file[:30], 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	w = newWorld(t, StoreConfig{Dir: dir, Vault: sealfile.Vault{Sealer: key}})
@@ -65,7 +67,8 @@ func TestEvidenceIsSealed(t *testing.T) {
 	if !errors.Is(err, sealfile.ErrCut) || len(part) < len(whole)/3 || !bytes.HasPrefix(whole, part) {
 		t.Errorf("after the cut %d of %d bytes can be read, %v", len(part), len(whole), err)
 	}
-	if left, err := os.ReadDir(dir); err != nil || len(left) != 2 || left[1].Name() != IndexFile || w.store.Stats().Files != 1 {
+	if left, err := os.ReadDir(dir); err != nil || len(left) != 2 || left[1].Name() != IndexFile ||
+		w.store.Stats().Files != 1 {
 		t.Errorf("the directory holds %v, %v", left, err)
 	}
 }

@@ -16,75 +16,78 @@ import (
 	"time"
 )
 
-// Vault seals what lies on the disk; gmcrypto/sealfile has one. Each chunk of a sealed file is one write.
+// Vault encrypts files on disk. Package gmcrypto/sealfile implements it. Each chunk of an encrypted file is one write.
 type Vault interface {
 	Create(w io.Writer, name string) (io.WriteCloser, error)
 	Unseal(r io.Reader, name string) (io.Reader, error)
 }
 
-// StoreConfig says where evidence goes. A zero field takes the default in its comment.
+// StoreConfig configures a Store. A zero field takes the default in its comment.
 type StoreConfig struct {
-	Dir        string // made when it is not there, mode 0700
-	FilesMax   int    // as many as BytesMax has blocks of 4 KiB, so that it is never the limit
+	Dir        string // created with mode 0700 if missing
+	FilesMax   int    // BytesMax / 4 KiB, so that it is never the limit
 	BytesMax   int64  // 1 GiB
-	Queue      int    // cuts that wait for the disk, 4096
-	QueueBytes int64  // and their bytes, 64 MiB
+	Queue      int    // cuts in the write queue, 4096
+	QueueBytes int64  // bytes in the write queue, 64 MiB
 	Limits     Limits
-	Vault      Vault // nil: the files lie in clear, for whoever may read the directory, and their ranks are not stored
+	Vault      Vault // if nil, files are plaintext and their ranking metadata is not stored
 	Hooks      *Hooks
 }
 
-// Hooks are what a store calls. They stand apart so that a StoreConfig stays comparable.
+// Hooks holds the callbacks of a store. It is a separate type so that StoreConfig stays comparable.
 type Hooks struct {
-	// Decisions is asked before files give way, never by two goroutines at once and not by NewStore; see Review. nil: all groups are open.
+	// Decisions is called before files are evicted; see Review. It is never called concurrently, nor by NewStore. If it
+	// is nil, all groups are open.
 	Decisions func() (Decisions, error)
-	Now       func() time.Time // time.Now
+	Now       func() time.Time // defaults to time.Now
 	// ExpiryNow is the clock by which the protection of an open group ends. Nil means Now.
 	ExpiryNow func() time.Time
 }
 
-// Stats count since the store was opened.
+// Stats holds counters since the store was opened.
 type Stats struct {
-	Frames  uint64 // recorded
-	Cuts    uint64 // files begun
+	Frames  uint64 // frames recorded
+	Cuts    uint64 // files started
 	Joined  uint64 // alerts that share another's file
 	Refused uint64 // alerts without a file: too many cuts were open
 	Lost    uint64 // files not written: the disk was too slow
-	NoRoom  uint64 // files not written: protected ones left no room
-	Failed  uint64 // files the disk refused
-	Written uint64 // files
-	Removed uint64 // files that gave way
-	Files   uint64 // now there
-	Bytes   uint64 // now there, in whole blocks of 4 KiB
-	Error   string // of the last write that failed
+	NoRoom  uint64 // files not written: protected files left no space
+	Failed  uint64 // files not written: disk error
+	Written uint64 // files written
+	Removed uint64 // files evicted
+	Files   uint64 // files currently stored
+	Bytes   uint64 // current size, rounded up to blocks of 4 KiB
+	Error   string // error of the last failed write
 
-	Displaced                              uint64 // of Removed, the protected, which did not fit into lowered limits
+	// Displaced counts the protected files among Removed, which were evicted because the limits were lowered.
+	Displaced                              uint64
 	LastNotKept, LastNoRoom, LastDisplaced time.Time
 	FilesMax, BytesMax                     uint64
 	Levels                                 [4]Reach // from Critical to Low
 }
 
-// Reach is how far back the files of a level go.
+// Reach describes how far back the files of one level go.
 type Reach struct {
 	Files       uint64
-	Oldest      time.Time // zero: there is none
-	RemovedUpTo time.Time // no later file gave way; zero: none has
+	Oldest      time.Time // zero if there are no files
+	RemovedUpTo time.Time // time of the newest evicted file; zero if none was evicted
 }
 
 const (
-	extension = ".pcapng"
-	sealed    = ".sealed" // behind it, when it is
+	extension       = ".pcapng"
+	encryptedSuffix = ".sealed" // follows extension in encrypted files
 )
 
-// Name returns the file name for an alert: its id as events and the command line write it.
+// Name returns the file name for an alert. It uses the id in the same format as events and the command line.
 func Name(id [16]byte) string {
 	return hex.EncodeToString(id[:]) + extension
 }
 
-// parseName tells our files from others.
-func (s *Store) parseName(name string) (id [16]byte, ours bool) {
+// parseName returns the alert id in a file name, and whether the name is that of an evidence file of this store.
+func (s *Store) parseName(name string) (id [16]byte, valid bool) {
 	if s.cfg.Vault != nil {
-		if name, ours = strings.CutSuffix(name, sealed); !ours {
+		name, valid = strings.CutSuffix(name, encryptedSuffix)
+		if !valid {
 			return id, false
 		}
 	}
@@ -103,41 +106,43 @@ func parseName(name string) ([16]byte, bool) {
 	return id, Name(id) == name
 }
 
-// Store writes finished cuts into a directory it owns, and keeps that within its bounds.
+// Store writes finished cuts (the packets collected for an alert) to a directory that it owns, and keeps the directory
+// within its limits.
 type Store struct {
 	cfg  StoreConfig
 	done chan struct{}
 
-	work    sync.Mutex // held while the directory is changed; taken before mu
-	index   index
-	decided Decisions
-	room    room
+	dirMu     sync.Mutex // held while the directory is changed; taken before mu
+	index     index
+	decisions Decisions
+	// budget tracks the space of the protected files, which are evicted only if the limits are lowered.
+	budget protectedBudget
 
 	mu        sync.Mutex
-	changed   sync.Cond // of queue, writing and closed
+	changed   sync.Cond // signals changes of queue, writing and closed
 	closed    bool
 	writing   bool
 	queue     [4][]job // by level: the most severe is written first
 	queued    quota
 	recorders []*Recorder
 	stats     Stats
-	begun     map[[16]byte]bool // named, and not yet written
+	pending   map[[16]byte]bool // files whose name was returned but that are not yet written
 
-	notKept, gaveWay losses
+	dropped, evicted lossLog
 
-	// Changed with both locks held, read with either.
-	files       []stored // by id, which is by time
+	// Writing the following fields requires both locks. Reading requires either.
+	files       []fileInfo // sorted by id, and so by time
 	bytes       int64
 	removedUpTo [4]int64
 }
 
 type job struct {
-	stored
+	fileInfo
 	data  []byte
-	early bool // the cut goes on
+	early bool // an early write; the cut is still open
 }
 
-// NewStore opens a directory and starts writing. Close ends it.
+// NewStore opens a directory and starts the writer goroutine. Close stops it.
 func NewStore(cfg StoreConfig) (*Store, error) {
 	if cfg.BytesMax <= 0 {
 		cfg.BytesMax = 1 << 30
@@ -152,22 +157,30 @@ func NewStore(cfg StoreConfig) (*Store, error) {
 		cfg.QueueBytes = 64 << 20
 	}
 	hooks := *cmp.Or(cfg.Hooks, &Hooks{})
-	if cfg.Hooks = &hooks; hooks.Now == nil {
+	cfg.Hooks = &hooks
+	if hooks.Now == nil {
 		hooks.Now = time.Now
 	}
 	if hooks.ExpiryNow == nil {
 		hooks.ExpiryNow = hooks.Now
 	}
-	cfg.Limits.fill()
+	cfg.Limits.setDefaults()
 	if err := os.MkdirAll(cfg.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("evidence: %w", err)
 	}
-	s := &Store{cfg: cfg, done: make(chan struct{}), index: index{dir: cfg.Dir, vault: cfg.Vault}, queued: newQuota(cfg.QueueBytes), begun: map[[16]byte]bool{}}
+	s := &Store{
+		cfg:     cfg,
+		done:    make(chan struct{}),
+		index:   index{dir: cfg.Dir, vault: cfg.Vault},
+		queued:  newQuota(cfg.QueueBytes),
+		pending: map[[16]byte]bool{},
+	}
 	s.changed.L = &s.mu
 	if err := s.scan(); err != nil {
 		return nil, fmt.Errorf("evidence: %w", err)
 	}
-	if s.account(); cfg.Hooks.Decisions == nil {
+	s.recomputeBudget()
+	if cfg.Hooks.Decisions == nil {
 		s.trim()
 	}
 	go s.run()
@@ -177,14 +190,20 @@ func NewStore(cfg StoreConfig) (*Store, error) {
 // NewRecorder returns the recorder of one worker.
 func (s *Store) NewRecorder() *Recorder {
 	l := s.cfg.Limits
-	r := &Recorder{limits: l, store: s, ring: newRing(l.RingBytes), open: map[uint64][]*cut{}, long: newQuota(int64(l.Open))}
+	r := &Recorder{
+		limits:    l,
+		store:     s,
+		ring:      newRing(l.RingBytes),
+		open:      map[uint64][]*cut{},
+		longQuota: newQuota(int64(l.Open)),
+	}
 	s.mu.Lock()
 	s.recorders = append(s.recorders, r)
 	s.mu.Unlock()
 	return r
 }
 
-// Release takes a recorder whose worker has ended out of the store's books, after closing it; its counts stay.
+// Release closes a recorder whose worker has stopped, and removes it from the store. Its counters remain in Stats.
 func (s *Store) Release(r *Recorder) {
 	r.Close()
 	s.mu.Lock()
@@ -194,27 +213,31 @@ func (s *Store) Release(r *Recorder) {
 		return
 	}
 	s.recorders = slices.Delete(s.recorders, i, i+1)
-	past := &Recorder{}
+	// The counters of released recorders accumulate in a placeholder without a ring, which is first in the list.
+	totals := &Recorder{}
 	if len(s.recorders) > 0 && s.recorders[0].ring == nil {
-		past = s.recorders[0]
+		totals = s.recorders[0]
 	} else {
-		s.recorders = slices.Insert(s.recorders, 0, past)
+		s.recorders = slices.Insert(s.recorders, 0, totals)
 	}
-	past.stats.frames.Add(r.stats.frames.Load())
-	past.stats.cuts.Add(r.stats.cuts.Load())
-	past.stats.joined.Add(r.stats.joined.Load())
-	past.stats.refused.Add(r.stats.refused.Load())
+	totals.stats.frames.Add(r.stats.frames.Load())
+	totals.stats.cuts.Add(r.stats.cuts.Load())
+	totals.stats.joined.Add(r.stats.joined.Load())
+	totals.stats.refused.Add(r.stats.refused.Load())
 }
 
-// Dir is where the files are.
+// Dir returns the store's directory.
 func (s *Store) Dir() string { return s.cfg.Dir }
 
-// Stats counts what recorders and the store have done.
+// Stats returns the counters of the store and its recorders.
 func (s *Store) Stats() Stats {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	st := s.stats
-	st.Files, st.Bytes, st.FilesMax, st.BytesMax = uint64(len(s.files)), uint64(s.bytes), uint64(s.cfg.FilesMax), uint64(s.cfg.BytesMax)
+	st.Files = uint64(len(s.files))
+	st.Bytes = uint64(s.bytes)
+	st.FilesMax = uint64(s.cfg.FilesMax)
+	st.BytesMax = uint64(s.cfg.BytesMax)
 	for i, at := range s.removedUpTo {
 		if at != 0 {
 			st.Levels[i].RemovedUpTo = time.Unix(0, at)
@@ -229,42 +252,46 @@ func (s *Store) Stats() Stats {
 	return st
 }
 
-// begin notes that an alert names a file that is yet to come, or that it gets none.
-func (s *Store) begin(id [16]byte, admitted bool) {
+// recordAdmission records that an alert's file is pending, or that the alert gets no file.
+func (s *Store) recordAdmission(id [16]byte, admitted bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if admitted {
-		s.begun[id] = true
+		s.pending[id] = true
 	} else {
-		s.lose(id, TooMany)
+		s.recordLoss(id, TooMany)
 	}
 }
 
-// cost makes one limit of the queue's two.
-func (s *Store) cost(j job) int64 {
+// queueCost returns a job's cost in bytes. Its minimum makes one quota enforce both Queue and QueueBytes.
+func (s *Store) queueCost(j job) int64 {
 	return max(int64(len(j.data)), s.cfg.QueueBytes/int64(s.cfg.Queue))
 }
 
-// put queues a cut, or counts it as lost. An early one takes only room that nobody needs.
-func (s *Store) put(j job) bool {
+// enqueue queues a cut for writing, or counts it as lost. An early write uses only spare capacity, and is not counted
+// if it is dropped.
+func (s *Store) enqueue(j job) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.closed || !s.queued.admits(j.origin, s.cost(j)) || j.early && j.level != Critical && s.queued.used > s.queued.limit/4 {
+	// An early write below Critical is also dropped once the queue is a quarter full.
+	if s.closed || !s.queued.admits(j.origin, s.queueCost(j)) ||
+		j.early && j.level != Critical && s.queued.used > s.queued.limit/4 {
 		if !j.early {
 			s.stats.Lost++
-			s.lose(j.id, DiskSlow)
+			s.recordLoss(j.id, DiskSlow)
 		}
 		return false
 	}
-	s.queued.add(j.origin, s.cost(j))
-	q := &s.queue[j.level.known()-1]
+	s.queued.add(j.origin, s.queueCost(j))
+	q := &s.queue[j.level.effective()-1]
 	*q = append(*q, j)
 	s.changed.Broadcast()
 	return true
 }
 
-// next waits for a job; false when the store is closed and none is left. idle tells that there is time to flush it.
-func (s *Store) next() (j job, idle, ok bool) {
+// dequeue waits for a job. ok is false if the store is closed and the queue is empty. queueShort reports whether the
+// queue is short enough to sync the file.
+func (s *Store) dequeue() (j job, queueShort, ok bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.writing = false
@@ -272,9 +299,11 @@ func (s *Store) next() (j job, idle, ok bool) {
 	for {
 		for i, q := range s.queue {
 			if len(q) > 0 {
-				j, q[0] = q[0], job{}
-				s.queue[i], s.writing = q[1:], true
-				s.queued.add(j.origin, -s.cost(j))
+				j = q[0]
+				q[0] = job{}
+				s.queue[i] = q[1:]
+				s.writing = true
+				s.queued.add(j.origin, -s.queueCost(j))
 				return j, s.queued.used <= s.queued.limit/32, true
 			}
 		}
@@ -285,7 +314,7 @@ func (s *Store) next() (j job, idle, ok bool) {
 	}
 }
 
-// Flush waits until nothing is queued for the disk. Cuts that are open stay so.
+// Flush waits until the write queue is empty. Open cuts stay open.
 func (s *Store) Flush() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -294,15 +323,15 @@ func (s *Store) Flush() {
 	}
 }
 
-// Close writes what is queued and ends. Recorders must have been closed before. A second call does nothing.
+// Close writes the queued cuts and stops the store. All recorders must be closed first. A second call does nothing.
 func (s *Store) Close() error {
 	s.mu.Lock()
-	again := s.closed
+	wasClosed := s.closed
 	s.closed = true
 	s.changed.Broadcast()
 	s.mu.Unlock()
 	<-s.done
-	if st := s.Stats(); st.Failed > 0 && !again {
+	if st := s.Stats(); st.Failed > 0 && !wasClosed {
 		return fmt.Errorf("evidence: %d files could not be written; the last: %s", st.Failed, st.Error)
 	}
 	return nil
@@ -310,45 +339,45 @@ func (s *Store) Close() error {
 
 func (s *Store) run() {
 	defer close(s.done)
-	for j, idle, ok := s.next(); ok; j, idle, ok = s.next() {
-		s.work.Lock()
+	for j, queueShort, ok := s.dequeue(); ok; j, queueShort, ok = s.dequeue() {
+		s.dirMu.Lock()
 		if s.admit(&j) {
-			s.store(j, idle)
+			s.writeJob(j, queueShort)
 			s.trim()
 		}
-		s.work.Unlock()
+		s.dirMu.Unlock()
 	}
 }
 
-// store writes a file and counts it; called with work held.
-func (s *Store) store(j job, flush bool) {
-	err := s.write(&j, flush)
+// writeJob writes a file and updates the counters. s.dirMu must be held.
+func (s *Store) writeJob(j job, flush bool) {
+	err := s.writeFile(&j, flush)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	delete(s.begun, j.id)
-	switch at, again := s.find(j.id); {
+	delete(s.pending, j.id)
+	switch at, exists := s.find(j.id); {
 	case err != nil:
 		s.stats.Failed++
 		s.stats.Error = err.Error()
-		s.lose(j.id, DiskError)
-	case again:
-		if s.room.protects(&j.stored) {
-			s.room.add(&j.stored, s.room.cost(j.blocks)-s.room.cost(s.files[at].blocks))
+		s.recordLoss(j.id, DiskError)
+	case exists:
+		if s.budget.isProtected(&j.fileInfo) {
+			s.budget.add(&j.fileInfo, s.budget.cost(j.blocks)-s.budget.cost(s.files[at].blocks))
 		}
 		s.bytes += j.bytes() - s.files[at].bytes()
 		s.files[at].blocks = j.blocks
 	default:
-		if s.room.protects(&j.stored) {
-			s.room.add(&j.stored, s.room.cost(j.blocks))
-			s.room.files++
+		if s.budget.isProtected(&j.fileInfo) {
+			s.budget.add(&j.fileInfo, s.budget.cost(j.blocks))
+			s.budget.files++
 		}
-		s.files = slices.Insert(s.files, at, j.stored)
-		s.count(&j.stored)
+		s.files = slices.Insert(s.files, at, j.fileInfo)
+		s.countFile(&j.fileInfo)
 		s.stats.Written++
 	}
 }
 
-func (s *Store) fault(err error) {
+func (s *Store) recordError(err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.stats.Failed++
@@ -356,29 +385,32 @@ func (s *Store) fault(err error) {
 }
 
 func (s *Store) find(id [16]byte) (int, bool) {
-	return slices.BinarySearchFunc(s.files, id, func(f stored, id [16]byte) int { return bytes.Compare(f.id[:], id[:]) })
+	return slices.BinarySearchFunc(s.files, id, func(f fileInfo, id [16]byte) int {
+		return bytes.Compare(f.id[:], id[:])
+	})
 }
 
-// file is where an alert's packets lie.
-func (s *Store) file(name string) string {
+// filePath returns the path of the named evidence file.
+func (s *Store) filePath(name string) string {
 	if s.cfg.Vault != nil {
-		name += sealed
+		name += encryptedSuffix
 	}
 	return filepath.Join(s.cfg.Dir, name)
 }
 
-// Open reads the packets kept for an alert, by the name that its metadata tells. What an interrupted write left ends with the vault's error.
-// A *MissingError says why there is none.
+// Open opens the evidence file that is named in an alert's metadata. Reading a file from an interrupted write ends with
+// the vault's error. If the file does not exist, a *MissingError gives the reason.
 func (s *Store) Open(name string) (io.ReadCloser, error) {
-	id, ours := parseName(name)
-	if !ours {
-		return nil, fmt.Errorf("evidence: %q is no name of a file: %w", name, fs.ErrNotExist)
+	id, valid := parseName(name)
+	if !valid {
+		return nil, fmt.Errorf("evidence: %q is not a valid file name: %w", name, fs.ErrNotExist)
 	}
-	f, err := os.Open(s.file(name))
+	f, err := os.Open(s.filePath(name))
 	if errors.Is(err, fs.ErrNotExist) {
-		why := s.missing(id)
-		if f, err = os.Open(s.file(name)); errors.Is(err, fs.ErrNotExist) { // it may have been written meanwhile
-			return nil, why
+		missingErr := s.missingError(id)
+		f, err = os.Open(s.filePath(name))
+		if errors.Is(err, fs.ErrNotExist) { // it may have been written meanwhile
+			return nil, missingErr
 		}
 	}
 	if err != nil {

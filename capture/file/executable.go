@@ -6,46 +6,49 @@ import (
 	"strings"
 )
 
-// executable reads DOS, Windows and OS/2 programs, which begin with MZ.
-func executable(b []byte) (Type, bool) {
-	if !prefix(b, "MZ") && !prefix(b, "ZM") {
+// identifyMZ identifies DOS, Windows and OS/2 programs, which begin with MZ.
+func identifyMZ(b []byte) (Type, bool) {
+	if !hasPrefix(b, "MZ") && !hasPrefix(b, "ZM") {
 		return Type{}, false
 	}
 	w := window(b)
 	const mime = "application/x-dosexec"
+	// Offset 0x3c points to the second header (PE, NE, LE or LX). In a plain DOS program, the relocation table offset
+	// at 0x18 is less than 0x40, and there is no second header.
 	at := int(w.le32(0x3c))
-	if w.le16(0x18) < 0x40 && !w.has(at, "PE\x00\x00") || at <= 0 || at > len(b)-4 {
+	if w.le16(0x18) < 0x40 && !w.hasAt(at, "PE\x00\x00") || at <= 0 || at > len(b)-4 {
 		if at > 0 && at < 1<<24 && at > len(b)-4 && w.le16(0x18) >= 0x40 {
-			return Type{mime, "MS-DOS executable, MZ for MS-DOS"}, true // its second header is not in view
+			// the second header is beyond the available bytes
+			return Type{mime, "MS-DOS executable, MZ for MS-DOS"}, true
 		}
 		return Type{mime, "MS-DOS executable"}, true
 	}
 	switch {
-	case w.has(at, "PE\x00\x00"):
-		return portable(w, at), true
-	case w.has(at, "NE"):
+	case w.hasAt(at, "PE\x00\x00"):
+		return describePE(w, at), true
+	case w.hasAt(at, "NE"):
 		kind := "executable"
 		if w.le16(at+0x0c)&0x8000 != 0 {
 			kind = "DLL"
 		}
 		return Type{mime, "MS-DOS executable, NE for MS Windows 3.x (" + kind + ")"}, true
-	case w.has(at, "LE"):
+	case w.hasAt(at, "LE"):
 		return Type{mime, "MS-DOS executable, LE executable"}, true
-	case w.has(at, "LX"):
+	case w.hasAt(at, "LX"):
 		return Type{mime, "MS-DOS executable, LX for OS/2"}, true
 	}
 	return Type{mime, "MS-DOS executable"}, true
 }
 
-// portable describes a PE file, its header at an offset (Microsoft PE Format).
-func portable(w window, at int) Type {
+// describePE describes a PE file whose header is at the given offset (Microsoft PE Format).
+func describePE(w window, at int) Type {
 	var s strings.Builder
-	optional := at + 24
+	optionalHeader := at + 24
 	characteristics := w.le16(at + 22)
-	wide := false
-	switch w.le16(optional) {
+	is64Bit := false
+	switch w.le16(optionalHeader) {
 	case 0x20b:
-		wide = true
+		is64Bit = true
 		s.WriteString("PE32+ executable")
 	case 0x107:
 		s.WriteString("PE ROM image")
@@ -55,7 +58,8 @@ func portable(w window, at int) Type {
 	if characteristics&0x2000 != 0 {
 		s.WriteString(" (DLL)")
 	}
-	switch w.le16(optional + 68) {
+	// This field is the subsystem.
+	switch w.le16(optionalHeader + 68) {
 	case 1:
 		s.WriteString(" (native)")
 	case 2:
@@ -76,26 +80,29 @@ func portable(w window, at int) Type {
 		s.WriteString(" (XBOX)")
 	}
 	s.WriteString(" " + peMachine(w.le16(at+4)))
+	// This is IMAGE_FILE_DEBUG_STRIPPED.
 	if characteristics&0x0200 != 0 {
 		s.WriteString(" (stripped to external PDB)")
 	}
-	directories := optional + 96
-	if wide {
-		directories = optional + 112
+	directories := optionalHeader + 96
+	if is64Bit {
+		directories = optionalHeader + 112
 	}
+	// Data directory 14 is the CLR runtime header. The number of directories precedes their table.
 	if w.le32(directories+14*8) != 0 && w.le32(directories-4) > 14 {
 		s.WriteString(" Mono/.Net assembly")
 	}
 	s.WriteString(", for MS Windows")
 	sections := w.le16(at + 6)
-	table := optional + w.le16(at+20)
+	sectionTable := optionalHeader + w.le16(at+20)
+	// Each 40-byte section header begins with its name, which reveals common packers.
 	for i := range min(sections, 96) {
 		switch {
-		case w.has(table+40*i, "UPX0"):
+		case w.hasAt(sectionTable+40*i, "UPX0"):
 			s.WriteString(", UPX compressed")
-		case w.has(table+40*i, ".petite"):
+		case w.hasAt(sectionTable+40*i, ".petite"):
 			s.WriteString(", Petite compressed")
-		case w.has(table+40*i, ".aspack"):
+		case w.hasAt(sectionTable+40*i, ".aspack"):
 			s.WriteString(", ASPack compressed")
 		}
 	}
@@ -131,25 +138,26 @@ func peMachine(n int) string {
 	return "unknown processor"
 }
 
-// elf reads ELF headers (System V ABI, chapter 4).
-func elf(b []byte) (Type, bool) {
-	if !prefix(b, "\x7fELF") {
+// identifyELF reads ELF headers (System V ABI, chapter 4).
+func identifyELF(b []byte) (Type, bool) {
+	if !hasPrefix(b, "\x7fELF") {
 		return Type{}, false
 	}
 	w := window(b)
-	big := w.u8(5) == 2
+	bigEndian := w.u8(5) == 2
 	u16 := func(at int) int {
-		if big {
+		if bigEndian {
 			return w.be16(at)
 		}
 		return w.le16(at)
 	}
-	word, order := "invalid class", "invalid byte order"
+	class := "invalid class"
+	order := "invalid byte order"
 	switch w.u8(4) {
 	case 1:
-		word = "32-bit"
+		class = "32-bit"
 	case 2:
-		word = "64-bit"
+		class = "64-bit"
 	}
 	switch w.u8(5) {
 	case 1:
@@ -157,23 +165,30 @@ func elf(b []byte) (Type, bool) {
 	case 2:
 		order = "MSB"
 	}
-	mime, kind := "application/x-object", "*unknown type*"
+	mime := "application/x-object"
+	kind := "*unknown type*"
+	// This field is e_type. The e_machine field follows at offset 18.
 	switch u16(16) {
 	case 1:
 		kind = "relocatable"
 	case 2:
-		mime, kind = "application/x-executable", "executable"
+		mime = "application/x-executable"
+		kind = "executable"
 	case 3:
-		mime, kind = "application/x-sharedlib", "shared object"
-		if hasInterpreter(w, big) {
-			mime, kind = "application/x-pie-executable", "pie executable"
+		mime = "application/x-sharedlib"
+		kind = "shared object"
+		if hasInterpreter(w, bigEndian) {
+			mime = "application/x-pie-executable"
+			kind = "pie executable"
 		}
 	case 4:
-		mime, kind = "application/x-coredump", "core file"
+		mime = "application/x-coredump"
+		kind = "core file"
 	}
-	text := "ELF " + word + " " + order + " " + kind + ", " + elfMachine(u16(18)) + ", version 1 (" + elfSystem(w.u8(7)) + ")"
+	text := "ELF " + class + " " + order + " " + kind + ", " + elfMachine(u16(18)) +
+		", version 1 (" + elfSystem(w.u8(7)) + ")"
 	if kind == "executable" || kind == "pie executable" {
-		if hasInterpreter(w, big) {
+		if hasInterpreter(w, bigEndian) {
 			text += ", dynamically linked"
 		} else {
 			text += ", statically linked"
@@ -183,15 +198,22 @@ func elf(b []byte) (Type, bool) {
 }
 
 // hasInterpreter looks for a PT_INTERP program header.
-func hasInterpreter(w window, big bool) bool {
+func hasInterpreter(w window, bigEndian bool) bool {
 	u16, u32 := w.le16, w.le32
-	if big {
-		u16, u32 = w.be16, w.be32
+	if bigEndian {
+		u16 = w.be16
+		u32 = w.be32
 	}
-	at, size, count := int(u32(28)), u16(42), u16(44)
+	// Read e_phoff, e_phentsize and e_phnum. They are at other offsets in a 64-bit file, of whose e_phoff only the low
+	// half is read.
+	at := int(u32(28))
+	size := u16(42)
+	count := u16(44)
 	if w.u8(4) == 2 {
-		at, size, count = int(u32(32)), u16(54), u16(56)
-		if big {
+		at = int(u32(32))
+		size = u16(54)
+		count = u16(56)
+		if bigEndian {
 			at = int(u32(36))
 		}
 	}
@@ -263,12 +285,12 @@ func elfMachine(n int) string {
 	return fmt.Sprintf("*unknown arch 0x%x*", n)
 }
 
-// macho reads Mach-O headers and universal binaries.
-func macho(b []byte) (Type, bool) {
+// identifyMachO reads Mach-O headers and universal binaries.
+func identifyMachO(b []byte) (Type, bool) {
 	w := window(b)
 	const mime = "application/x-mach-binary"
 	var u32 func(int) uint32
-	word := ""
+	bitness := ""
 	switch w.be32(0) {
 	case 0xfeedface, 0xfeedfacf:
 		u32 = w.be32
@@ -285,22 +307,38 @@ func macho(b []byte) (Type, bool) {
 	if len(b) < 16 {
 		return Type{}, false
 	}
+	// The magic number of a 64-bit file is 0xfeedfacf.
 	if u32(0)&1 == 1 {
-		word = "64-bit "
+		bitness = "64-bit "
 	}
-	cpu := map[uint32]string{7: "i386", 0x01000007: "x86_64", 12: "arm", 0x0100000c: "arm64", 18: "ppc", 0x01000012: "ppc64"}[u32(4)]
+	cpu := map[uint32]string{
+		7:          "i386",
+		0x01000007: "x86_64",
+		12:         "arm",
+		0x0100000c: "arm64",
+		18:         "ppc",
+		0x01000012: "ppc64",
+	}[u32(4)]
 	if cpu == "" {
 		cpu = "unknown architecture"
 	}
 	kind := map[uint32]string{
-		1: "object", 2: "executable", 4: "core", 5: "preload executable", 6: "dynamically linked shared library",
-		7: "dynamic linker", 8: "bundle", 9: "dynamically linked shared library stub", 10: "dSYM companion file", 11: "kext bundle",
+		1:  "object",
+		2:  "executable",
+		4:  "core",
+		5:  "preload executable",
+		6:  "dynamically linked shared library",
+		7:  "dynamic linker",
+		8:  "bundle",
+		9:  "dynamically linked shared library stub",
+		10: "dSYM companion file",
+		11: "kext bundle",
 	}[u32(12)]
-	return Type{mime, strings.TrimSpace("Mach-O " + word + cpu + " " + kind)}, true
+	return Type{mime, strings.TrimSpace("Mach-O " + bitness + cpu + " " + kind)}, true
 }
 
-// javaClass reads the version of a class file (JVM specification 4.1).
-func javaClass(b []byte) (Type, bool) {
+// identifyJavaClass reads the version of a class file (JVM specification 4.1).
+func identifyJavaClass(b []byte) (Type, bool) {
 	w := window(b)
 	major := w.be16(6)
 	if w.be32(0) != 0xcafebabe || len(b) < 8 || major < 45 {
@@ -310,5 +348,8 @@ func javaClass(b []byte) (Type, bool) {
 	if major <= 52 {
 		release = fmt.Sprintf("Java 1.%d", major-44)
 	}
-	return Type{"application/x-java-applet", fmt.Sprintf("compiled Java class data, version %d.%d (%s)", major, w.be16(4), release)}, true
+	return Type{
+		"application/x-java-applet",
+		fmt.Sprintf("compiled Java class data, version %d.%d (%s)", major, w.be16(4), release),
+	}, true
 }

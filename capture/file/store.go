@@ -21,7 +21,7 @@ import (
 	"fengsui/capture/event"
 )
 
-// Vault seals what lies on the disk; gmcrypto/sealfile has one. Each chunk of a sealed file is one write.
+// Vault encrypts the files on disk; gmcrypto/sealfile implements it. Each chunk of an encrypted file is one write.
 type Vault interface {
 	Create(w io.Writer, name string) (io.WriteCloser, error)
 	Unseal(r io.Reader, name string) (io.Reader, error)
@@ -35,37 +35,41 @@ type StoreConfig struct {
 	FileBytesMax   int   // of one file, 16 MiB
 	MemoryBytesMax int64 // of files not written yet, 128 MiB
 	Gzip           bool  // files are compressed on disk (name.gz)
-	Vault          Vault // nil: files lie in clear; else sealed (name.sealed), the events beside them too
+	Vault          Vault // nil stores plaintext; otherwise files and their sidecar events are encrypted (name.sealed)
 
-	Kept func(Sighting) // hears of every file that is on disk now, also one that was before; it must not wait. nil: nobody does
+	Kept func(Sighting) // optional; called for each stored file, including duplicates; must not block
 }
 
-// Sighting is a kept file, and the flow that carried it.
+// Sighting describes a stored file and the flow that carried it.
 type Sighting struct {
 	Digest, Name, Protocol string
 	Src, Dst               netip.AddrPort
 }
 
 func sightingOf(f *File, e *event.Event) Sighting {
-	end := func(address, port event.Name) (at netip.AddrPort) {
+	endpoint := func(address, port event.Name) (at netip.AddrPort) {
 		if a, p := e.Find(address), e.Find(port); a != nil && p != nil {
 			at = netip.AddrPortFrom(e.Address(a), uint16(p.Number()))
 		}
 		return at
 	}
-	s := Sighting{Name: string(f.Name), Src: end(event.SourceIP, event.SourcePort), Dst: end(event.DestinationIP, event.DestinationPort)}
+	s := Sighting{
+		Name: string(f.Name),
+		Src:  endpoint(event.SourceIP, event.SourcePort),
+		Dst:  endpoint(event.DestinationIP, event.DestinationPort),
+	}
 	if p := e.Find(event.NetworkProtocol); p != nil {
 		s.Protocol = string(e.Raw(p))
 	}
 	return s
 }
 
-// StoreStats counts what a store did.
+// StoreStats holds the counters of a Store.
 type StoreStats struct {
 	Written, Bytes uint64 // files and bytes written
-	Known          uint64 // files that were there already
-	Refused        uint64 // not kept: too large, cut off, or memory or queue full
-	Removed        uint64 // removed to make room
+	Known          uint64 // files that were already stored
+	Refused        uint64 // not stored: too large, truncated, or memory or queue full
+	Removed        uint64 // evicted to free space
 	Failed         uint64 // disk errors
 }
 
@@ -77,11 +81,11 @@ const (
 	sealedSuffix  = ".sealed"
 )
 
-// Store keeps files on disk by their SHA-256: dir/ab/abcdef…, beside each a JSON line with the event of its first
-// sighting. OpenStore makes one, Run writes.
+// Store keeps files on disk by their SHA-256, as dir/ab/abcdef…. Each has a sidecar file with one JSON line: the event
+// of its first sighting. OpenStore creates a Store, and Run writes the files.
 type Store struct {
 	cfg    StoreConfig
-	queue  chan *stored
+	queue  chan *pendingFile
 	memory atomic.Int64
 	total  atomic.Int64 // bytes on disk
 
@@ -92,22 +96,22 @@ type Store struct {
 	order   []*entry // oldest first
 }
 
-// stored is a file on its way to the disk.
-type stored struct {
-	head, tail []byte
-	held       int
-	sidecar    []byte
-	seen       Sighting
+// pendingFile is a file that is queued for writing.
+type pendingFile struct {
+	head, tail    []byte
+	reservedBytes int
+	sidecar       []byte
+	sighting      Sighting
 }
 
 // entry is a file on disk.
 type entry struct {
-	name string // hexadecimal digest
-	size int64  // on disk, with its sidecar
-	at   time.Time
+	digest string // hexadecimal digest
+	size   int64  // on disk, with its sidecar
+	at     time.Time
 }
 
-// OpenStore opens or makes the directory and reads what is there. It removes what an interrupted run left half written.
+// OpenStore opens or creates the directory and indexes its files. It removes partial files left by an interrupted run.
 func OpenStore(cfg StoreConfig) (*Store, error) {
 	if cfg.BytesMax <= 0 {
 		cfg.BytesMax = 2 << 30
@@ -121,7 +125,7 @@ func OpenStore(cfg StoreConfig) (*Store, error) {
 	if cfg.MemoryBytesMax <= 0 {
 		cfg.MemoryBytesMax = 128 << 20
 	}
-	s := &Store{cfg: cfg, queue: make(chan *stored, queueMax), entries: map[string]*entry{}}
+	s := &Store{cfg: cfg, queue: make(chan *pendingFile, queueMax), entries: map[string]*entry{}}
 	if err := os.MkdirAll(cfg.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("opening the file store: %w", err)
 	}
@@ -131,7 +135,7 @@ func OpenStore(cfg StoreConfig) (*Store, error) {
 	return s, nil
 }
 
-// scan lists the files that are there.
+// scan indexes the files on disk.
 func (s *Store) scan() error {
 	err := filepath.WalkDir(s.cfg.Dir, func(path string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
@@ -150,17 +154,17 @@ func (s *Store) scan() error {
 		}
 		if s.cfg.Vault != nil {
 			if !strings.HasSuffix(name, sealedSuffix) {
-				return nil // not ours
+				return nil // not a file of the store
 			}
 			name = strings.TrimSuffix(name, sealedSuffix)
 		}
 		digest := strings.TrimSuffix(strings.TrimSuffix(name, sidecarSuffix), gzipSuffix)
 		if !isDigest(digest) {
-			return nil // not ours
+			return nil // not a file of the store
 		}
 		e := s.entries[digest]
 		if e == nil {
-			e = &entry{name: digest, at: info.ModTime()}
+			e = &entry{digest: digest, at: info.ModTime()}
 			s.entries[digest] = e
 			s.order = append(s.order, e)
 		}
@@ -171,7 +175,9 @@ func (s *Store) scan() error {
 	if err != nil {
 		return fmt.Errorf("listing: %w", err)
 	}
-	slices.SortStableFunc(s.order, func(a, b *entry) int { return cmp.Or(a.at.Compare(b.at), cmp.Compare(a.name, b.name)) })
+	slices.SortStableFunc(s.order, func(a, b *entry) int {
+		return cmp.Or(a.at.Compare(b.at), cmp.Compare(a.digest, b.digest))
+	})
 	return nil
 }
 
@@ -180,13 +186,13 @@ func isDigest(name string) bool {
 	return err == nil && len(raw) == sha256.Size
 }
 
-// Open reads a kept file by its SHA-256. Any goroutine may call it.
+// Open opens a stored file by its SHA-256. It is safe for concurrent use.
 func (s *Store) Open(digest string) (io.ReadCloser, error) {
 	if !isDigest(digest) {
-		return nil, fmt.Errorf("%q is no SHA-256: %w", digest, fs.ErrNotExist)
+		return nil, fmt.Errorf("%q is not a SHA-256: %w", digest, fs.ErrNotExist)
 	}
 	path := s.path(digest)
-	f, err := os.Open(s.onDisk(path))
+	f, err := os.Open(s.diskPath(path))
 	if err != nil {
 		return nil, fmt.Errorf("opening a kept file: %w", err)
 	}
@@ -206,8 +212,8 @@ func (s *Store) Open(digest string) (io.ReadCloser, error) {
 	}{r, f}, nil
 }
 
-// onDisk is the name under which a file lies.
-func (s *Store) onDisk(path string) string {
+// diskPath adds the suffix of encrypted files to path, if the store has a Vault.
+func (s *Store) diskPath(path string) string {
 	if s.cfg.Vault != nil {
 		path += sealedSuffix
 	}
@@ -225,7 +231,7 @@ func (s *Store) Stats() StoreStats {
 // Size is how many bytes the files take on disk. Any goroutine may call it.
 func (s *Store) Size() int64 { return s.total.Load() }
 
-// reserve takes n bytes of the memory all files may hold together.
+// reserve takes n bytes from the memory budget that all files share, and reports whether they were available.
 func (s *Store) reserve(n int) bool {
 	if s.memory.Add(int64(n)) > s.cfg.MemoryBytesMax {
 		s.memory.Add(-int64(n))
@@ -236,17 +242,27 @@ func (s *Store) reserve(n int) bool {
 
 func (s *Store) release(n int) { s.memory.Add(-int64(n)) }
 
-// put queues a whole file. It tells whether it will be kept.
-func (s *Store) put(f *File, e *event.Event) bool {
-	if f.gap || f.lost || f.State != Closed || uint64(len(f.Data)+len(f.tail)) != f.Size || !s.reserve(len(f.Data)) {
+// enqueue queues a complete file for writing, and reports whether it was accepted.
+func (s *Store) enqueue(f *File, e *event.Event) bool {
+	// The file must have ended normally, all its bytes must be in memory, and Data must fit into the memory budget.
+	if f.gap || f.tailDropped || f.State != Closed || uint64(len(f.Data)+len(f.tail)) != f.Size ||
+		!s.reserve(len(f.Data)) {
 		s.refused.Add(1)
 		return false
 	}
 	// Data is not copied: nothing writes it after Close.
-	q := &stored{head: f.Data, tail: f.tail, held: f.held + len(f.Data), sidecar: e.AppendJSON(nil), seen: sightingOf(f, e)}
+	pending := &pendingFile{
+		head:          f.Data,
+		tail:          f.tail,
+		reservedBytes: f.reservedBytes + len(f.Data),
+		sidecar:       e.AppendJSON(nil),
+		sighting:      sightingOf(f, e),
+	}
 	select {
-	case s.queue <- q:
-		f.held, f.tail = 0, nil // the queue's now
+	case s.queue <- pending:
+		// the queue owns the buffer
+		f.reservedBytes = 0
+		f.tail = nil
 		return true
 	default:
 		s.release(len(f.Data))
@@ -255,18 +271,18 @@ func (s *Store) put(f *File, e *event.Event) bool {
 	}
 }
 
-// Run writes files until ctx is done, then what is queued. It returns nil when ctx ends it; disk errors are counted, for a
+// Run writes files until ctx is done, then drains the queue and returns nil. Disk errors are only counted, because a
 // full disk must not stop a sensor.
 func (s *Store) Run(ctx context.Context) error {
 	for {
 		select {
-		case q := <-s.queue:
-			s.save(q)
+		case pending := <-s.queue:
+			s.save(pending)
 		case <-ctx.Done():
 			for {
 				select {
-				case q := <-s.queue:
-					s.save(q)
+				case pending := <-s.queue:
+					s.save(pending)
 				default:
 					return nil
 				}
@@ -275,54 +291,55 @@ func (s *Store) Run(ctx context.Context) error {
 	}
 }
 
-func (s *Store) save(q *stored) {
-	defer s.release(q.held)
+func (s *Store) save(pending *pendingFile) {
+	defer s.release(pending.reservedBytes)
 	h := sha256.New()
-	h.Write(q.head)
-	h.Write(q.tail)
-	name := hex.EncodeToString(h.Sum(nil))
+	h.Write(pending.head)
+	h.Write(pending.tail)
+	digest := hex.EncodeToString(h.Sum(nil))
 	defer func() {
-		if q.seen.Digest = name; s.cfg.Kept != nil && s.entries[name] != nil {
-			s.cfg.Kept(q.seen)
+		pending.sighting.Digest = digest
+		if s.cfg.Kept != nil && s.entries[digest] != nil {
+			s.cfg.Kept(pending.sighting)
 		}
 	}()
-	if s.entries[name] != nil {
+	if s.entries[digest] != nil {
 		s.known.Add(1)
 		return
 	}
-	size, err := s.write(name, q)
+	size, err := s.write(digest, pending)
 	if err != nil {
 		s.failed.Add(1)
 		return
 	}
-	e := &entry{name: name, size: size, at: time.Now()}
-	s.entries[name] = e
+	e := &entry{digest: digest, size: size, at: time.Now()}
+	s.entries[digest] = e
 	s.order = append(s.order, e)
 	s.total.Add(size)
 	s.written.Add(1)
-	s.bytes.Add(uint64(len(q.head) + len(q.tail)))
-	s.trim()
+	s.bytes.Add(uint64(len(pending.head) + len(pending.tail)))
+	s.evictOldest()
 }
 
-func (s *Store) write(name string, q *stored) (int64, error) {
-	dir := filepath.Join(s.cfg.Dir, name[:2])
+func (s *Store) write(digest string, pending *pendingFile) (int64, error) {
+	dir := filepath.Join(s.cfg.Dir, digest[:2])
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return 0, fmt.Errorf("making %s: %w", dir, err)
 	}
-	path := s.path(name)
-	n, err := s.place(path, func(f io.Writer) error {
+	path := s.path(digest)
+	n, err := s.writeAtomic(path, func(f io.Writer) error {
 		if !s.cfg.Gzip {
-			if _, err := f.Write(q.head); err != nil {
+			if _, err := f.Write(pending.head); err != nil {
 				return fmt.Errorf("writing: %w", err)
 			}
-			_, err := f.Write(q.tail)
+			_, err := f.Write(pending.tail)
 			return err
 		}
 		z := gzip.NewWriter(f)
-		if _, err := z.Write(q.head); err != nil {
+		if _, err := z.Write(pending.head); err != nil {
 			return fmt.Errorf("compressing: %w", err)
 		}
-		if _, err := z.Write(q.tail); err != nil {
+		if _, err := z.Write(pending.tail); err != nil {
 			return fmt.Errorf("compressing: %w", err)
 		}
 		return z.Close()
@@ -330,18 +347,18 @@ func (s *Store) write(name string, q *stored) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
-	m, err := s.place(filepath.Join(dir, name+sidecarSuffix), func(f io.Writer) error {
-		_, err := f.Write(append(q.sidecar, '\n'))
+	m, err := s.writeAtomic(filepath.Join(dir, digest+sidecarSuffix), func(f io.Writer) error {
+		_, err := f.Write(append(pending.sidecar, '\n'))
 		return err
 	})
 	if err != nil {
-		os.Remove(s.onDisk(path)) //nolint:errcheck // the first error is the one to tell
+		os.Remove(s.diskPath(path)) //nolint:errcheck // the first error is the one to tell
 		return 0, err
 	}
 	return n + m, nil
 }
 
-// path is where a file lies.
+// path returns the path of the file with the given digest, without the suffix that diskPath adds.
 func (s *Store) path(name string) string {
 	if s.cfg.Gzip {
 		name += gzipSuffix
@@ -349,8 +366,9 @@ func (s *Store) path(name string) string {
 	return filepath.Join(s.cfg.Dir, name[:2], name)
 }
 
-// place writes a file beside its place and moves it there, so that a reader never sees half of it. It returns its size.
-func (s *Store) place(path string, fill func(io.Writer) error) (int64, error) {
+// writeAtomic writes a temporary file and renames it to path, so that a reader never sees a partial file. It returns
+// the size on disk.
+func (s *Store) writeAtomic(path string, fill func(io.Writer) error) (int64, error) {
 	f, err := os.CreateTemp(filepath.Dir(path), tempPrefix)
 	if err != nil {
 		return 0, fmt.Errorf("making a file: %w", err)
@@ -360,10 +378,11 @@ func (s *Store) place(path string, fill func(io.Writer) error) (int64, error) {
 		err = fill(f)
 	} else {
 		var w io.WriteCloser
-		if w, err = s.cfg.Vault.Create(f, filepath.Base(path)); err == nil {
+		w, err = s.cfg.Vault.Create(f, filepath.Base(path))
+		if err == nil {
 			err = errors.Join(fill(w), w.Close())
 		}
-		path = s.onDisk(path)
+		path = s.diskPath(path)
 	}
 	if err == nil {
 		if info, e := f.Stat(); e == nil {
@@ -381,18 +400,20 @@ func (s *Store) place(path string, fill func(io.Writer) error) (int64, error) {
 	return size, nil
 }
 
-// trim removes the oldest files until the limits hold.
-func (s *Store) trim() {
+// evictOldest removes the oldest files until the limits hold.
+func (s *Store) evictOldest() {
 	n := 0
+	// n counts the files removed. The newest file always stays.
 	for len(s.order)-n > 1 && (s.total.Load() > s.cfg.BytesMax || len(s.order)-n > s.cfg.FilesMax) {
 		e := s.order[n]
 		n++
-		delete(s.entries, e.name)
+		delete(s.entries, e.digest)
 		s.total.Add(-e.size)
 		s.removed.Add(1)
-		dir := filepath.Join(s.cfg.Dir, e.name[:2])
+		dir := filepath.Join(s.cfg.Dir, e.digest[:2])
 		for _, suffix := range [...]string{"", gzipSuffix, sidecarSuffix} {
-			if err := os.Remove(s.onDisk(filepath.Join(dir, e.name+suffix))); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			if err := os.Remove(s.diskPath(filepath.Join(dir,
+				e.digest+suffix))); err != nil && !errors.Is(err, fs.ErrNotExist) {
 				s.failed.Add(1)
 			}
 		}

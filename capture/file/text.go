@@ -6,8 +6,8 @@ import (
 	"unicode/utf8"
 )
 
-// document reads documents that begin with readable marks but need not be text.
-func document(b []byte) (Type, bool) {
+// identifyDocument identifies documents that begin with a readable signature but need not be text.
+func identifyDocument(b []byte) (Type, bool) {
 	w := window(b)
 	if i := bytes.Index(b[:min(len(b), 1024)], []byte("%PDF-")); i >= 0 && (i == 0 || i < 1019) {
 		v := b[i+5:]
@@ -18,40 +18,44 @@ func document(b []byte) (Type, bool) {
 		return Type{"application/pdf", "PDF document, version " + string(v[:end])}, true
 	}
 	switch {
-	case prefix(b, "{\\rtf"):
+	case hasPrefix(b, "{\\rtf"):
 		s := "Rich Text Format data"
 		if w.u8(5) >= '0' && w.u8(5) <= '9' {
 			s += fmt.Sprintf(", version %c", w.u8(5))
 		}
 		switch {
-		case w.has(6, "\\ansi"):
+		case w.hasAt(6, "\\ansi"):
 			s += ", ANSI"
-		case w.has(6, "\\mac"):
+		case w.hasAt(6, "\\mac"):
 			s += ", Apple Macintosh"
 		}
 		return Type{"text/rtf", s}, true
-	case prefix(b, "{\\rt"): // what Word still opens
+	case hasPrefix(b, "{\\rt"): // Word still opens this shortened signature
 		return Type{"text/rtf", "Rich Text Format data, unknown version"}, true
 	}
 	return Type{}, false
 }
 
-// capture reads packet captures.
-func capture(b []byte) (Type, bool) {
+// identifyPcap identifies packet captures.
+func identifyPcap(b []byte) (Type, bool) {
 	w := window(b)
 	const mime = "application/vnd.tcpdump.pcap"
-	line := func(resolution, order string, u16 func(int) int, u32 func(int) uint32) (Type, bool) {
-		return Type{mime, fmt.Sprintf("pcap capture file, %s ts (%s) - version %d.%d (link type %d, capture length %d)", resolution, order, u16(4), u16(6), u32(20), u32(16))}, true
+	describe := func(resolution, order string, u16 func(int) int, u32 func(int) uint32) (Type, bool) {
+		return Type{
+			mime,
+			fmt.Sprintf("pcap capture file, %s ts (%s) - version %d.%d (link type %d, capture length %d)", resolution,
+				order, u16(4), u16(6), u32(20), u32(16)),
+		}, true
 	}
 	switch w.be32(0) {
 	case 0xa1b2c3d4:
-		return line("microsecond", "big-endian", w.be16, w.be32)
+		return describe("microsecond", "big-endian", w.be16, w.be32)
 	case 0xd4c3b2a1:
-		return line("microsecond", "little-endian", w.le16, w.le32)
+		return describe("microsecond", "little-endian", w.le16, w.le32)
 	case 0xa1b23c4d:
-		return line("nanosecond", "big-endian", w.be16, w.be32)
+		return describe("nanosecond", "big-endian", w.be16, w.be32)
 	case 0x4d3cb2a1:
-		return line("nanosecond", "little-endian", w.le16, w.le32)
+		return describe("nanosecond", "little-endian", w.le16, w.le32)
 	case 0x0a0d0d0a:
 		if w.le32(8) == 0x1a2b3c4d || w.be32(8) == 0x1a2b3c4d {
 			return Type{"application/octet-stream", "pcapng capture file"}, true
@@ -60,15 +64,15 @@ func capture(b []byte) (Type, bool) {
 	return Type{}, false
 }
 
-// keys reads certificates and keys, PEM and DER, and OpenPGP.
-func keys(b []byte) (Type, bool) {
-	if prefix(b, "-----BEGIN ") {
+// identifyKeys identifies certificates and keys in PEM and DER, and OpenPGP data.
+func identifyKeys(b []byte) (Type, bool) {
+	if hasPrefix(b, "-----BEGIN ") {
 		end := bytes.Index(b[:min(len(b), 80)], []byte("-----\n"))
 		if end < 0 {
 			end = bytes.Index(b[:min(len(b), 80)], []byte("-----\r"))
 		}
 		if end > 11 {
-			switch what := string(b[11:end]); what {
+			switch label := string(b[11:end]); label {
 			case "CERTIFICATE":
 				return Type{"text/plain", "PEM certificate"}, true
 			case "CERTIFICATE REQUEST", "NEW CERTIFICATE REQUEST":
@@ -96,70 +100,71 @@ func keys(b []byte) (Type, bool) {
 			}
 		}
 	}
-	// A certificate is a sequence of a sequence that begins with [0] version, or PKCS#7 and #12, which name themselves.
+	// A certificate is a sequence of a sequence that begins with [0] version. PKCS#7 and PKCS#12 have their own
+	// identifying first fields.
 	w := window(b)
 	if w.be16(0) == 0x3082 && len(b) > 32 {
 		switch {
-		case w.be16(4) == 0x3082 && w.has(8, "\xa0\x03\x02\x01"):
+		case w.be16(4) == 0x3082 && w.hasAt(8, "\xa0\x03\x02\x01"):
 			return Type{"application/pkix-cert", fmt.Sprintf("Certificate, Version=%d", w.u8(12)+1)}, true
-		case w.has(4, "\x06\x09\x2a\x86\x48\x86\xf7\x0d\x01\x07\x02"):
+		case w.hasAt(4, "\x06\x09\x2a\x86\x48\x86\xf7\x0d\x01\x07\x02"):
 			return Type{"application/pkcs7-mime", "DER Encoded PKCS#7 Signed Data"}, true
-		case w.has(4, "\x02\x01\x03\x30"):
+		case w.hasAt(4, "\x02\x01\x03\x30"):
 			return Type{"application/x-pkcs12", "DER Encoded PKCS#12"}, true
-		case w.has(4, "\x02\x01\x00\x30\x0d\x06\x09\x2a\x86\x48\x86\xf7\x0d\x01\x01\x01"):
+		case w.hasAt(4, "\x02\x01\x00\x30\x0d\x06\x09\x2a\x86\x48\x86\xf7\x0d\x01\x01\x01"):
 			return Type{"application/octet-stream", "DER Encoded Key Pair, RSA"}, true
 		}
 	}
 	return Type{}, false
 }
 
-// text tells text from data, its encoding, and the languages that can be told.
-func text(b []byte) (Type, bool) {
+// identifyText distinguishes text from binary data, and identifies its encoding and, if possible, its language.
+func identifyText(b []byte) (Type, bool) {
 	encoding, plain, ok := encodingOf(b)
 	if !ok {
 		return Type{}, false
 	}
 	head := plain[:min(len(plain), 8192)]
-	t := language(head)
-	lines := lineNotes(plain)
+	t := detectLanguage(head)
+	lines := describeLines(plain)
 	switch {
 	case t.Description == "":
 		return Type{"text/plain", encoding + lines}, true
-	case t.bare:
+	case t.omitEncoding:
 		return Type{t.MIME, t.Description}, true
-	case t.runs:
+	case t.executable:
 		return Type{t.MIME, t.Description + ", " + encoding + " executable" + lines}, true
 	}
 	return Type{t.MIME, t.Description + ", " + encoding + lines}, true
 }
 
-// encodingOf names the character set; plain is the text to look at (UTF-16 narrowed).
+// encodingOf returns the name of the character set, and the text to examine, with UTF-16 narrowed to single bytes.
 func encodingOf(b []byte) (name string, plain []byte, ok bool) {
 	switch {
-	case prefix(b, "\xef\xbb\xbf"):
-		if textual(b[3:]) {
+	case hasPrefix(b, "\xef\xbb\xbf"):
+		if isText(b[3:]) {
 			return "Unicode text, UTF-8 (with BOM) text", b[3:], true
 		}
 		return "", nil, false
-	case prefix(b, "\xff\xfe"):
-		return "Unicode text, UTF-16, little-endian text", narrow(b[2:], 0), true
-	case prefix(b, "\xfe\xff"):
-		return "Unicode text, UTF-16, big-endian text", narrow(b[2:], 1), true
+	case hasPrefix(b, "\xff\xfe"):
+		return "Unicode text, UTF-16, little-endian text", narrowUTF16(b[2:], 0), true
+	case hasPrefix(b, "\xfe\xff"):
+		return "Unicode text, UTF-16, big-endian text", narrowUTF16(b[2:], 1), true
 	}
-	if !textual(b) {
+	if !isText(b) {
 		return "", nil, false
 	}
-	high := false
+	hasNonASCII := false
 	for _, c := range b {
 		if c >= 0x80 {
-			high = true
+			hasNonASCII = true
 			break
 		}
 	}
 	switch {
-	case !high:
+	case !hasNonASCII:
 		return "ASCII text", b, true
-	case utf8.Valid(wholeRunes(b)):
+	case utf8.Valid(trimPartialRune(b)):
 		return "Unicode text, UTF-8 text", b, true
 	}
 	for _, c := range b {
@@ -170,8 +175,8 @@ func encodingOf(b []byte) (name string, plain []byte, ok bool) {
 	return "ISO-8859 text", b, true
 }
 
-// wholeRunes leaves out a character that the window cuts.
-func wholeRunes(b []byte) []byte {
+// trimPartialRune removes an incomplete UTF-8 sequence from the end of b.
+func trimPartialRune(b []byte) []byte {
 	for i := 1; i <= 3 && i <= len(b); i++ {
 		c := b[len(b)-i]
 		if c >= 0xc0 {
@@ -187,9 +192,10 @@ func wholeRunes(b []byte) []byte {
 	return b
 }
 
-// textual tells that no byte is one that text does not have.
-func textual(b []byte) bool {
+// isText reports whether b contains only bytes that occur in text.
+func isText(b []byte) bool {
 	for _, c := range b {
+		// The only control characters allowed are BEL to CR, and ESC.
 		if c < ' ' && (c < 7 || c > 13) && c != 0x1b || c == 0x7f {
 			return false
 		}
@@ -197,7 +203,9 @@ func textual(b []byte) bool {
 	return true
 }
 
-func narrow(b []byte, low int) []byte {
+// narrowUTF16 converts up to 8192 UTF-16 code units to one byte each, with 0x80 for any unit above 0xff. low is the
+// position of the low byte in a unit: 0 for little-endian, 1 for big-endian.
+func narrowUTF16(b []byte, low int) []byte {
 	out := make([]byte, 0, min(len(b)/2, 8192))
 	for i := 0; i+1 < len(b) && len(out) < 8192; i += 2 {
 		c := b[i+low]
@@ -209,14 +217,18 @@ func narrow(b []byte, low int) []byte {
 	return out
 }
 
-// lineNotes describes line lengths and ends as file(1) does.
-func lineNotes(b []byte) string {
-	longest, crlf, lf, cr := 0, 0, 0, 0
+// describeLines describes line lengths and ends as file(1) does.
+func describeLines(b []byte) string {
+	longest := 0
+	crlf := 0
+	lf := 0
+	cr := 0
 	for rest := b; len(rest) > 0; {
 		i := bytes.IndexByte(rest, '\n')
 		line := rest
 		if i >= 0 {
-			line, rest = rest[:i], rest[i+1:]
+			line = rest[:i]
+			rest = rest[i+1:]
 			if len(line) > 0 && line[len(line)-1] == '\r' {
 				crlf++
 				line = line[:len(line)-1]

@@ -6,53 +6,62 @@ import (
 	"golang.org/x/net/bpf"
 )
 
-// scratchSlots is how many words of memory the machine has.
+// scratchSlots is the number of words of BPF scratch memory.
 const scratchSlots = 16
 
-// relation tests arithmetic; the protocols whose bytes are read must be there.
-func (b *builder) relation(n *node) (*cond, error) {
-	var needs []*cond
-	x, err := b.fold(n.a, &needs)
+// buildRelation builds an arithmetic comparison. The protocols whose bytes it reads must be present in the packet.
+func (b *builder) buildRelation(n *node) (*cond, error) {
+	var guards []*cond
+	x, err := b.foldConstants(n.a, &guards)
 	if err != nil {
 		return nil, err
 	}
-	y, err := b.fold(n.b, &needs)
+	y, err := b.foldConstants(n.b, &guards)
 	if err != nil {
 		return nil, err
 	}
 	c := &cond{jump: map[string]bpf.JumpTest{
-		"=": bpf.JumpEqual, "==": bpf.JumpEqual, "!=": bpf.JumpNotEqual, "<": bpf.JumpLessThan, "<=": bpf.JumpLessOrEqual,
-		">": bpf.JumpGreaterThan, ">=": bpf.JumpGreaterOrEqual,
+		"=":  bpf.JumpEqual,
+		"==": bpf.JumpEqual,
+		"!=": bpf.JumpNotEqual,
+		"<":  bpf.JumpLessThan,
+		"<=": bpf.JumpLessOrEqual,
+		">":  bpf.JumpGreaterThan,
+		">=": bpf.JumpGreaterOrEqual,
 	}[n.op]}
 	b.slot = 0
+	// An empty op is a constant, which the jump can compare with directly.
 	if y.op == "" {
 		c.val = y.k
-		if c.load, err = b.compute(x); err != nil {
+		c.load, err = b.compileArith(x)
+		if err != nil {
 			return nil, err
 		}
 	} else {
-		c.x = true
-		if c.load, err = b.pair(x, y); err != nil {
+		c.compareX = true
+		c.load, err = b.compileOperands(x, y)
+		if err != nil {
 			return nil, err
 		}
 	}
-	return all(append(needs, c)...), nil
+	return allOf(append(guards, c)...), nil
 }
 
-// fold computes constants, and gathers what must hold for the loads to have meaning.
-func (b *builder) fold(a *arith, needs *[]*cond) (*arith, error) {
+// foldConstants evaluates constant subexpressions, and appends to guards the conditions under which the loads are
+// valid. In an arith, the op "" is the constant k, and the op "[" is a load, proto[l:size].
+func (b *builder) foldConstants(a *arith, guards *[]*cond) (*arith, error) {
 	switch a.op {
 	case "", "len":
 		return a, nil
 	case "[":
-		need, err := b.presence(a)
+		guard, err := b.protocolGuard(a)
 		if err != nil {
 			return nil, err
 		}
-		if need != nil {
-			*needs = append(*needs, need)
+		if guard != nil {
+			*guards = append(*guards, guard)
 		}
-		index, err := b.fold(a.l, needs)
+		index, err := b.foldConstants(a.l, guards)
 		if err != nil {
 			return nil, err
 		}
@@ -62,45 +71,47 @@ func (b *builder) fold(a *arith, needs *[]*cond) (*arith, error) {
 	}
 	c := *a
 	var err error
-	if c.l, err = b.fold(a.l, needs); err != nil {
+	c.l, err = b.foldConstants(a.l, guards)
+	if err != nil {
 		return nil, err
 	}
 	if a.op == "neg" {
 		if c.l.op == "" {
-			return &arith{at: a.at, k: -c.l.k}, nil
+			return &arith{offset: a.offset, k: -c.l.k}, nil
 		}
 		return &c, nil
 	}
-	if c.r, err = b.fold(a.r, needs); err != nil {
+	c.r, err = b.foldConstants(a.r, guards)
+	if err != nil {
 		return nil, err
 	}
 	if c.r.op == "" && c.r.k == 0 && (a.op == "/" || a.op == "%") {
-		return nil, &Error{b.e.text, a.at, "division by zero"}
+		return nil, &Error{b.e.text, a.offset, "division by zero"}
 	}
 	if c.r.op == "" && c.r.k > 31 && (a.op == "<<" || a.op == ">>") {
-		return nil, &Error{b.e.text, a.at, "a shift by more than 31 bits"}
+		return nil, &Error{b.e.text, a.offset, "a shift by more than 31 bits"}
 	}
 	if c.l.op == "" && c.r.op == "" {
-		return &arith{at: a.at, k: calculate(a.op, c.l.k, c.r.k)}, nil
+		return &arith{offset: a.offset, k: calculate(a.op, c.l.k, c.r.k)}, nil
 	}
 	return &c, nil
 }
 
-// presence is what must hold for proto[...] to be read.
-func (b *builder) presence(a *arith) (*cond, error) {
+// protocolGuard returns the condition under which proto[...] may be read, or nil if there is none.
+func (b *builder) protocolGuard(a *arith) (*cond, error) {
 	switch a.proto {
 	case "ether", "link":
 		return nil, nil
 	case "ip":
-		return b.network(typeIP), nil
+		return b.matchEtherType(typeIP), nil
 	case "ip6":
-		return b.network(typeIP6), nil
+		return b.matchEtherType(typeIP6), nil
 	case "arp", "rarp", "decnet", "lat", "moprc", "mopdl", "aarp", "atalk", "sca", "loopback":
-		return b.network(etherTypes[a.proto]), nil
+		return b.matchEtherType(etherTypes[a.proto]), nil
 	case "icmp6":
-		return b.ip6(58), nil
+		return b.matchIPv6Proto(58), nil
 	}
-	return all(b.ip4(ipProtocols[a.proto]), b.unfragmented()), nil
+	return allOf(b.matchIPv4Proto(ipProtocols[a.proto]), b.matchFirstFragment()), nil
 }
 
 func calculate(op string, x, y uint32) uint32 {
@@ -127,46 +138,46 @@ func calculate(op string, x, y uint32) uint32 {
 	return x >> y
 }
 
-// aluOps are the machine's names of operators. Never written.
+// aluOps maps operators to BPF ALU operations. It is read-only.
 var aluOps = map[string]bpf.ALUOp{
 	"+": bpf.ALUOpAdd, "-": bpf.ALUOpSub, "*": bpf.ALUOpMul, "/": bpf.ALUOpDiv, "%": bpf.ALUOpMod,
 	"&": bpf.ALUOpAnd, "|": bpf.ALUOpOr, "^": bpf.ALUOpXor, "<<": bpf.ALUOpShiftLeft, ">>": bpf.ALUOpShiftRight,
 }
 
-// compute leaves the value of a in A.
-func (b *builder) compute(a *arith) ([]bpf.Instruction, error) {
+// compileArith returns code that leaves the value of a in register A.
+func (b *builder) compileArith(a *arith) ([]bpf.Instruction, error) {
 	switch a.op {
 	case "":
 		return []bpf.Instruction{bpf.LoadConstant{Dst: bpf.RegA, Val: a.k}}, nil
 	case "len":
 		return []bpf.Instruction{bpf.LoadExtension{Num: bpf.ExtLen}}, nil
 	case "[":
-		return b.read(a)
+		return b.compileLoad(a)
 	case "neg":
-		code, err := b.compute(a.l)
+		code, err := b.compileArith(a.l)
 		return append(code, bpf.NegateA{}), err
 	}
 	op := aluOps[a.op]
 	if a.r.op == "" {
-		code, err := b.compute(a.l)
+		code, err := b.compileArith(a.l)
 		return append(code, bpf.ALUOpConstant{Op: op, Val: a.r.k}), err
 	}
-	code, err := b.pair(a.l, a.r)
+	code, err := b.compileOperands(a.l, a.r)
 	return append(code, bpf.ALUOpX{Op: op}), err
 }
 
-// pair leaves x in A and y in X.
-func (b *builder) pair(x, y *arith) ([]bpf.Instruction, error) {
-	code, err := b.compute(x)
+// compileOperands returns code that leaves x in register A and y in register X.
+func (b *builder) compileOperands(x, y *arith) ([]bpf.Instruction, error) {
+	code, err := b.compileArith(x)
 	if err != nil {
 		return nil, err
 	}
-	slot, err := b.reserve(x)
+	slot, err := b.reserveSlot(x)
 	if err != nil {
 		return nil, err
 	}
 	code = append(code, bpf.StoreScratch{Src: bpf.RegA, N: slot})
-	more, err := b.compute(y)
+	more, err := b.compileArith(y)
 	if err != nil {
 		return nil, err
 	}
@@ -174,17 +185,23 @@ func (b *builder) pair(x, y *arith) ([]bpf.Instruction, error) {
 	return append(append(code, more...), bpf.TAX{}, bpf.LoadScratch{Dst: bpf.RegA, N: slot}), nil
 }
 
-func (b *builder) reserve(a *arith) (int, error) {
+func (b *builder) reserveSlot(a *arith) (int, error) {
 	if b.slot >= scratchSlots {
-		return 0, &Error{b.e.text, a.at, fmt.Sprintf("the arithmetic needs more than %d intermediate results", scratchSlots)}
+		return 0, &Error{
+			b.e.text,
+			a.offset,
+			fmt.Sprintf("the arithmetic needs more than %d intermediate results", scratchSlots),
+		}
 	}
 	b.slot++
 	return b.slot - 1, nil
 }
 
-// read loads proto[index:size] into A.
-func (b *builder) read(a *arith) ([]bpf.Instruction, error) {
-	base, behind := b.st.net, false // behind: after an IPv4 header of unknown length
+// compileLoad returns code that loads proto[index:size] into register A.
+func (b *builder) compileLoad(a *arith) ([]bpf.Instruction, error) {
+	// Find where the protocol's header starts. afterIPv4 means that it follows a variable-length IPv4 header.
+	base := b.layout.netOffset
+	afterIPv4 := false
 	switch a.proto {
 	case "ether", "link":
 		base = 0
@@ -192,29 +209,32 @@ func (b *builder) read(a *arith) ([]bpf.Instruction, error) {
 	case "icmp6":
 		base += 40
 	default:
-		behind = true
+		afterIPv4 = true
 	}
-	shift := bpf.LoadMemShift{Off: uint32(b.st.net)}
+	// LoadMemShift loads the length of the IPv4 header into register X.
+	shift := bpf.LoadMemShift{Off: uint32(b.layout.netOffset)}
 	if a.l.op == "" {
 		off := uint32(base) + a.l.k
 		if off < a.l.k || off > 1<<20 {
-			return nil, &Error{b.e.text, a.at, "the offset is behind every packet"}
+			return nil, &Error{b.e.text, a.offset, "the offset is behind every packet"}
 		}
-		if !behind {
+		if !afterIPv4 {
 			return []bpf.Instruction{bpf.LoadAbsolute{Off: off, Size: int(a.size)}}, nil
 		}
 		return []bpf.Instruction{shift, bpf.LoadIndirect{Off: off, Size: int(a.size)}}, nil
 	}
-	code, err := b.compute(a.l)
+	code, err := b.compileArith(a.l)
 	if err != nil {
 		return nil, err
 	}
-	if behind {
-		slot, err := b.reserve(a)
+	if afterIPv4 {
+		slot, err := b.reserveSlot(a)
 		if err != nil {
 			return nil, err
 		}
-		code = append(code, bpf.StoreScratch{Src: bpf.RegA, N: slot}, shift, bpf.LoadScratch{Dst: bpf.RegA, N: slot}, bpf.ALUOpX{Op: bpf.ALUOpAdd})
+		// Add the length of the IPv4 header to the index in A.
+		code = append(code, bpf.StoreScratch{Src: bpf.RegA, N: slot}, shift, bpf.LoadScratch{Dst: bpf.RegA, N: slot},
+			bpf.ALUOpX{Op: bpf.ALUOpAdd})
 		b.slot--
 	}
 	return append(code, bpf.TAX{}, bpf.LoadIndirect{Off: uint32(base), Size: int(a.size)}), nil

@@ -2,15 +2,15 @@ package filter
 
 import "golang.org/x/net/bpf"
 
-// cond is a condition over a packet: a test, or conditions joined.
+// cond is a condition on a packet: a single test, or a Boolean combination of conditions.
 type cond struct {
 	op   condOp
 	list []*cond // condAnd, condOr; one for condNot
 
-	load []bpf.Instruction // leaves what is compared in A, and in X when x is set
-	jump bpf.JumpTest
-	val  uint32
-	x    bool
+	load     []bpf.Instruction // loads the operands into A and, if compareX is set, into X
+	jump     bpf.JumpTest
+	val      uint32
+	compareX bool
 }
 
 type condOp uint8
@@ -27,12 +27,12 @@ const (
 func always() *cond { return &cond{op: condTrue} }
 func never() *cond  { return &cond{op: condFalse} }
 
-func all(list ...*cond) *cond  { return &cond{op: condAnd, list: list} }
-func some(list ...*cond) *cond { return &cond{op: condOr, list: list} }
-func not(c *cond) *cond        { return &cond{op: condNot, list: []*cond{c}} }
+func allOf(list ...*cond) *cond { return &cond{op: condAnd, list: list} }
+func anyOf(list ...*cond) *cond { return &cond{op: condOr, list: list} }
+func not(c *cond) *cond         { return &cond{op: condNot, list: []*cond{c}} }
 
-// absolute tests size bytes at a fixed offset: masked, equal to val.
-func absolute(off, size int, mask, val uint32) *cond {
+// matchBytes tests that size bytes at a fixed offset equal val after masking.
+func matchBytes(off, size int, mask, val uint32) *cond {
 	c := &cond{load: []bpf.Instruction{bpf.LoadAbsolute{Off: uint32(off), Size: size}}, jump: bpf.JumpEqual, val: val}
 	if mask != 0xffffffff>>(32-8*size) {
 		c.load = append(c.load, bpf.ALUOpConstant{Op: bpf.ALUOpAnd, Val: mask})
@@ -41,7 +41,7 @@ func absolute(off, size int, mask, val uint32) *cond {
 }
 
 const (
-	// programMax is the kernel's limit.
+	// programMax is the kernel's limit on the number of instructions.
 	programMax = 4096
 	accept     = -1
 	reject     = -2
@@ -49,33 +49,33 @@ const (
 
 // step is one instruction with symbolic targets.
 type step struct {
-	ins  bpf.Instruction // nil: a jump
-	jump bpf.JumpTest
-	val  uint32
-	x    bool
-	t, f int // labels; equal for an unconditional jump
+	ins             bpf.Instruction // nil: a jump
+	jump            bpf.JumpTest
+	val             uint32
+	compareX        bool
+	onTrue, onFalse int // labels; equal for an unconditional jump
 }
 
-// emitter turns conditions into code. Labels are numbers; marks[l] is the index of the step a label stands before.
+// emitter turns conditions into code. Labels are numbers; labelSteps[l] is the index of the step that follows label l.
 type emitter struct {
-	steps []step
-	marks []int
+	steps      []step
+	labelSteps []int
 }
 
-func (e *emitter) label() int {
-	e.marks = append(e.marks, -1)
-	return len(e.marks) - 1
+func (e *emitter) newLabel() int {
+	e.labelSteps = append(e.labelSteps, -1)
+	return len(e.labelSteps) - 1
 }
 
-func (e *emitter) mark(l int) { e.marks[l] = len(e.steps) }
+func (e *emitter) placeLabel(l int) { e.labelSteps[l] = len(e.steps) }
 
-// emit writes c so that control goes on at t when it holds, else at f. All jumps lead forward.
+// emit generates code for c that jumps to label t if c is true, and to label f otherwise. All jumps go forward.
 func (e *emitter) emit(c *cond, t, f int) {
 	switch c.op {
 	case condTrue:
-		e.steps = append(e.steps, step{t: t, f: t})
+		e.steps = append(e.steps, step{onTrue: t, onFalse: t})
 	case condFalse:
-		e.steps = append(e.steps, step{t: f, f: f})
+		e.steps = append(e.steps, step{onTrue: f, onFalse: f})
 	case condNot:
 		e.emit(c.list[0], f, t)
 	case condAnd, condOr:
@@ -84,34 +84,36 @@ func (e *emitter) emit(c *cond, t, f int) {
 				e.emit(sub, t, f)
 				return
 			}
-			next := e.label()
+			next := e.newLabel()
 			if c.op == condAnd {
 				e.emit(sub, next, f)
 			} else {
 				e.emit(sub, t, next)
 			}
-			e.mark(next)
+			e.placeLabel(next)
 		}
 	default:
 		for _, ins := range c.load {
 			e.steps = append(e.steps, step{ins: ins})
 		}
-		e.steps = append(e.steps, step{jump: c.jump, val: c.val, x: c.x, t: t, f: f})
+		e.steps = append(e.steps, step{jump: c.jump, val: c.val, compareX: c.compareX, onTrue: t, onFalse: f})
 	}
 }
 
-// assemble resolves labels. It works from the end: every target is known when its jump is written. Conditional jumps
-// reach 255 instructions; where a target is farther an unconditional jump is put between. (t and f of the program are
-// labels 0 and 1.)
+// assemble resolves labels. It works backward, so every target is known when its jump is written. A conditional jump
+// reaches 255 instructions; a farther target is reached through an unconditional jump. Label 0 accepts the packet and
+// label 1 rejects it.
 func (e *emitter) assemble(snapLen uint32) []bpf.Instruction {
-	var out []bpf.Instruction // backward
+	var out []bpf.Instruction // in reverse order
+	// The program ends with the instruction that accepts, followed by the one that rejects.
 	out = append(out, bpf.RetConstant{Val: 0}, bpf.RetConstant{Val: snapLen})
-	place := make([]int, len(e.marks)) // instructions from the label to the end
-	place[1], place[0] = 1, 2
-	at := map[int][]int{}
-	for l, i := range e.marks {
+	distToEnd := make([]int, len(e.labelSteps)) // instructions from the label to the end
+	distToEnd[1] = 1
+	distToEnd[0] = 2
+	labelsAtStep := map[int][]int{}
+	for l, i := range e.labelSteps {
 		if l > 1 && i >= 0 {
-			at[i] = append(at[i], l)
+			labelsAtStep[i] = append(labelsAtStep[i], l)
 		}
 	}
 	for i := len(e.steps); i >= 0; i-- {
@@ -120,11 +122,11 @@ func (e *emitter) assemble(snapLen uint32) []bpf.Instruction {
 			if s.ins != nil {
 				out = append(out, s.ins)
 			} else {
-				out = s.append(out, place)
+				out = s.appendJump(out, distToEnd)
 			}
 		}
-		for _, l := range at[i] {
-			place[l] = len(out)
+		for _, l := range labelsAtStep[i] {
+			distToEnd[l] = len(out)
 		}
 		if len(out) > programMax {
 			return nil
@@ -136,14 +138,16 @@ func (e *emitter) assemble(snapLen uint32) []bpf.Instruction {
 	return out
 }
 
-func (s step) append(out []bpf.Instruction, place []int) []bpf.Instruction {
-	if s.t == s.f {
-		if d := len(out) - place[s.t]; d > 0 {
+// appendJump appends the jump s to the reversed program. A target more than 250 instructions away gets an unconditional
+// jump in between, which keeps both skips within a byte.
+func (s step) appendJump(out []bpf.Instruction, distToEnd []int) []bpf.Instruction {
+	if s.onTrue == s.onFalse {
+		if d := len(out) - distToEnd[s.onTrue]; d > 0 {
 			out = append(out, bpf.Jump{Skip: uint32(d)})
 		}
 		return out
 	}
-	t, f := place[s.t], place[s.f]
+	t, f := distToEnd[s.onTrue], distToEnd[s.onFalse]
 	if len(out)-t > 250 {
 		out = append(out, bpf.Jump{Skip: uint32(len(out) - t)})
 		t = len(out)
@@ -152,8 +156,9 @@ func (s step) append(out []bpf.Instruction, place []int) []bpf.Instruction {
 		out = append(out, bpf.Jump{Skip: uint32(len(out) - f)})
 		f = len(out)
 	}
-	skipT, skipF := uint8(len(out)-t), uint8(len(out)-f)
-	if s.x {
+	skipT := uint8(len(out) - t)
+	skipF := uint8(len(out) - f)
+	if s.compareX {
 		return append(out, bpf.JumpIfX{Cond: s.jump, SkipTrue: skipT, SkipFalse: skipF})
 	}
 	return append(out, bpf.JumpIf{Cond: s.jump, Val: s.val, SkipTrue: skipT, SkipFalse: skipF})

@@ -7,10 +7,10 @@ import (
 
 const textBytesMax = 16 << 10
 
-// Error is what is wrong with an expression, and where.
+// Error is an error in a filter expression, with its position.
 type Error struct {
 	Text   string // the expression
-	Offset int    // byte offset of the trouble, from 0
+	Offset int    // zero-based byte offset of the error
 	Reason string
 }
 
@@ -46,7 +46,8 @@ func isWordByte(c byte) bool {
 	return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '_' || c == '.' || c >= 0x80
 }
 
-// lex splits an expression. A colon belongs to a word (an address) except between brackets, where it separates offset and size.
+// lex splits an expression. A colon belongs to a word (an address) except between brackets, where it separates offset
+// and size.
 func lex(text string) ([]token, error) {
 	if len(text) > textBytesMax {
 		return nil, &Error{text, textBytesMax, fmt.Sprintf("the expression is longer than %d KiB", textBytesMax>>10)}
@@ -65,7 +66,9 @@ func lex(text string) ([]token, error) {
 				i++
 			}
 			from := i
-			for i < len(text) && (isWordByte(text[i]) || text[i] == ':' && brackets == 0 || text[i] == '-' && i > from && i+1 < len(text) && isWordByte(text[i+1])) {
+			for i < len(text) &&
+				(isWordByte(text[i]) || text[i] == ':' && brackets == 0 ||
+					text[i] == '-' && i > from && i+1 < len(text) && isWordByte(text[i+1])) {
 				i++
 			}
 			if i == from {
@@ -73,7 +76,7 @@ func lex(text string) ([]token, error) {
 			}
 			out = append(out, token{kind, strings.ToLower(text[from:i]), start})
 		default:
-			n := operator(text[i:])
+			n := operatorLen(text[i:])
 			if n == 0 {
 				return nil, &Error{text, i, fmt.Sprintf("%q means nothing here", c)}
 			}
@@ -90,7 +93,7 @@ func lex(text string) ([]token, error) {
 	return append(out, token{kind: tokEnd, at: len(text)}), nil
 }
 
-func operator(s string) int {
+func operatorLen(s string) int {
 	if len(s) > 1 {
 		switch s[:2] {
 		case "&&", "||", "<<", ">>", "<=", ">=", "==", "!=":

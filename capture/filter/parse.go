@@ -12,7 +12,7 @@ const nestingMax = 64
 // Expr is a parsed expression.
 type Expr struct {
 	text string
-	root *node // nil passes everything
+	root *node // nil matches every packet
 }
 
 // String returns the expression as it was given.
@@ -29,63 +29,90 @@ const (
 	nodeRelation
 )
 
-// node is one part of an expression.
+// node is one part of an expression. offset is its position in the text. l and r are the operands of and, or and not (l
+// only). A relation compares a with b by op.
 type node struct {
-	kind nodeKind
-	at   int
-	l, r *node
+	kind   nodeKind
+	offset int
+	l, r   *node
 
-	q    qualifiers
-	id   value
-	word string
-	has  bool // id is given (nodeWord)
+	quals      qualifiers
+	operand    value
+	word       string
+	hasOperand bool // operand is given (nodeWord)
 
 	op   string
 	a, b *arith
 }
 
+// qualifiers are the words before a value: in "tcp src port 80", proto is "tcp", dir is "src" and kind is "port".
 type qualifiers struct{ proto, dir, kind string }
 
-// value is what a primitive compares with.
+// value is the operand of a primitive.
 type value struct {
 	text   string
-	at     int
+	offset int
 	lo, hi uint32 // numbers, ports
 	num    bool
 	addr   netip.Addr
-	bits   int // of a network
+	bits   int // prefix length of a network
 	mac    [6]byte
 }
 
-// arith is an arithmetic expression.
+// arith is an arithmetic expression. k is the value of a constant. A load reads size bytes at index l of proto.
 type arith struct {
-	at    int
-	op    string // "" for a constant, "len", "[" for a load, else an operator
-	k     uint32
-	proto string
-	size  uint32
-	l, r  *arith
+	offset int
+	op     string // "" for a constant, "len", "[" for a load, else an operator
+	k      uint32
+	proto  string
+	size   uint32
+	l, r   *arith
 }
 
-// Words of the language. Never written.
+// The keywords of the language. The maps are read-only.
 var (
 	protoWords = map[string]bool{
-		"ether": true, "link": true, "ip": true, "ip6": true, "arp": true, "rarp": true, "tcp": true, "udp": true, "sctp": true, "icmp": true,
+		"ether": true, "link": true, "ip": true, "ip6": true, "arp": true,
+		"rarp": true, "tcp": true, "udp": true, "sctp": true, "icmp": true,
 		"icmp6": true, "igmp": true, "igrp": true, "pim": true, "vrrp": true, "carp": true, "ah": true, "esp": true,
-		"aarp": true, "atalk": true, "decnet": true, "sca": true, "lat": true, "mopdl": true, "moprc": true, "loopback": true,
+		"aarp": true, "atalk": true, "decnet": true, "sca": true,
+		"lat": true, "mopdl": true, "moprc": true, "loopback": true,
 	}
-	kindWords  = map[string]bool{"host": true, "net": true, "port": true, "portrange": true, "proto": true}
-	plainWords = map[string]bool{
-		"vlan": true, "mpls": true, "pppoed": true, "pppoes": true, "broadcast": true, "multicast": true, "less": true, "greater": true, "inbound": true, "outbound": true,
+	kindWords       = map[string]bool{"host": true, "net": true, "port": true, "portrange": true, "proto": true}
+	standaloneWords = map[string]bool{
+		"vlan":      true,
+		"mpls":      true,
+		"pppoed":    true,
+		"pppoes":    true,
+		"broadcast": true,
+		"multicast": true,
+		"less":      true,
+		"greater":   true,
+		"inbound":   true,
+		"outbound":  true,
 	}
-	refusedWords = map[string]string{
-		"gateway": "gateway needs a look-up of the gateway's link address", "protochain": "protochain needs a loop, which no kernel runs",
-		"wlan": "IEEE 802.11 frames are not read", "type": "IEEE 802.11 frames are not read", "subtype": "IEEE 802.11 frames are not read",
-		"ra": "IEEE 802.11 frames are not read", "ta": "IEEE 802.11 frames are not read", "fddi": "FDDI is not read", "tr": "Token Ring is not read",
-		"geneve": "tunnels are looked into by the decoder; capture them by udp port 6081", "vxlan": "tunnels are looked into by the decoder; capture them by udp port 4789",
-		"stp": "LLC protocols are not told apart", "iso": "LLC protocols are not told apart", "clnp": "LLC protocols are not told apart",
-		"ipx": "LLC protocols are not told apart", "netbeui": "LLC protocols are not told apart", "llc": "LLC protocols are not told apart",
-		"ifname": "this belongs to PF", "rset": "this belongs to PF", "action": "this belongs to PF", "on": "this belongs to PF",
+	unsupportedWords = map[string]string{
+		"gateway":    "gateway needs a look-up of the gateway's link address",
+		"protochain": "protochain needs a loop, which no kernel runs",
+		"wlan":       "IEEE 802.11 frames are not read",
+		"type":       "IEEE 802.11 frames are not read",
+		"subtype":    "IEEE 802.11 frames are not read",
+		"ra":         "IEEE 802.11 frames are not read",
+		"ta":         "IEEE 802.11 frames are not read",
+		"fddi":       "FDDI is not read",
+		"tr":         "Token Ring is not read",
+		"geneve":     "tunnels are looked into by the decoder; capture them by udp port 6081",
+		"vxlan":      "tunnels are looked into by the decoder; capture them by udp port 4789",
+		"stp":        "LLC protocols are not told apart",
+		"iso":        "LLC protocols are not told apart",
+		"clnp":       "LLC protocols are not told apart",
+		"ipx":        "LLC protocols are not told apart",
+		"netbeui":    "LLC protocols are not told apart",
+		"llc":        "LLC protocols are not told apart",
+		"ifname":     "this belongs to PF",
+		"rset":       "this belongs to PF",
+		"action":     "this belongs to PF",
+		"on":         "this belongs to PF",
 	}
 )
 
@@ -94,10 +121,10 @@ type parser struct {
 	toks  []token
 	pos   int
 	depth int
-	last  qualifiers // for values that stand alone: port 80 or 443
+	last  qualifiers // carried over to bare values: port 80 or 443
 }
 
-// Parse reads an expression. The error is an *Error. An expression of blanks passes everything.
+// Parse parses an expression. The error is an *Error. A blank expression matches every packet.
 func Parse(text string) (*Expr, error) {
 	toks, err := lex(text)
 	if err != nil {
@@ -108,13 +135,15 @@ func Parse(text string) (*Expr, error) {
 	if p.peek().kind == tokEnd {
 		return e, nil
 	}
-	if e.root, err = p.expression(); err != nil {
+	e.root, err = p.parseExpression()
+	if err != nil {
 		return nil, err
 	}
 	if t := p.peek(); t.kind != tokEnd {
 		return nil, p.fail(t, fmt.Sprintf("%q does not follow here; join tests with and, or", t.text))
 	}
-	// What depends on the link type is found when the expression is compiled; what does not must be found here.
+	// A trial compilation for Ethernet finds the errors that do not depend on the link type. The others are found by
+	// Compile.
 	if _, err := e.Compile(Target{Link: 1, Metadata: true}); err != nil {
 		return nil, err
 	}
@@ -123,7 +152,7 @@ func Parse(text string) (*Expr, error) {
 
 func (p *parser) peek() token { return p.toks[p.pos] }
 
-func (p *parser) take() token {
+func (p *parser) next() token {
 	t := p.toks[p.pos]
 	if t.kind != tokEnd {
 		p.pos++
@@ -137,8 +166,8 @@ func (p *parser) isOp(text string) bool { t := p.peek(); return t.kind == tokOp 
 
 func (p *parser) isWord(text string) bool { t := p.peek(); return t.kind == tokWord && t.text == text }
 
-// join reads a connective and tells which.
-func (p *parser) join() (nodeKind, bool) {
+// parseConnective consumes an "and" or an "or", and returns its kind.
+func (p *parser) parseConnective() (nodeKind, bool) {
 	switch {
 	case p.isWord("and") || p.isOp("&&"):
 		p.pos++
@@ -150,54 +179,56 @@ func (p *parser) join() (nodeKind, bool) {
 	return 0, false
 }
 
-func (p *parser) enter() error {
-	if p.depth++; p.depth > nestingMax {
+func (p *parser) enterNested() error {
+	p.depth++
+	if p.depth > nestingMax {
 		return p.fail(p.peek(), fmt.Sprintf("nested deeper than %d", nestingMax))
 	}
 	return nil
 }
 
-// expression reads terms joined by and, or: equally strong, from the left.
-func (p *parser) expression() (*node, error) {
-	if err := p.enter(); err != nil {
+// parseExpression parses terms joined by "and" and "or", which have equal precedence and associate to the left.
+func (p *parser) parseExpression() (*node, error) {
+	if err := p.enterNested(); err != nil {
 		return nil, err
 	}
 	defer func() { p.depth-- }()
-	left, err := p.term()
+	left, err := p.parseTerm()
 	for err == nil {
 		at := p.peek().at
-		kind, ok := p.join()
+		kind, ok := p.parseConnective()
 		if !ok {
 			return left, nil
 		}
 		var right *node
-		if right, err = p.term(); err == nil {
-			left = &node{kind: kind, at: at, l: left, r: right}
+		right, err = p.parseTerm()
+		if err == nil {
+			left = &node{kind: kind, offset: at, l: left, r: right}
 		}
 	}
 	return nil, err
 }
 
-func (p *parser) term() (*node, error) {
+func (p *parser) parseTerm() (*node, error) {
 	t := p.peek()
 	if p.isWord("not") || p.isOp("!") {
 		p.pos++
-		if err := p.enter(); err != nil {
+		if err := p.enterNested(); err != nil {
 			return nil, err
 		}
 		defer func() { p.depth-- }()
-		x, err := p.term()
+		x, err := p.parseTerm()
 		if err != nil {
 			return nil, err
 		}
-		return &node{kind: nodeNot, at: t.at, l: x}, nil
+		return &node{kind: nodeNot, offset: t.at, l: x}, nil
 	}
-	if n, ok, err := p.relation(); ok || err != nil {
+	if n, ok, err := p.parseRelation(); ok || err != nil {
 		return n, err
 	}
 	if p.isOp("(") {
 		p.pos++
-		x, err := p.expression()
+		x, err := p.parseExpression()
 		if err != nil {
 			return nil, err
 		}
@@ -207,47 +238,50 @@ func (p *parser) term() (*node, error) {
 		p.pos++
 		return x, nil
 	}
-	return p.primitive()
+	return p.parsePrimitive()
 }
 
-// relation reads arithmetic and a comparison, or puts everything back.
-func (p *parser) relation() (*node, bool, error) {
+// parseRelation parses an arithmetic comparison. If the input is not one, it restores the position and returns false.
+func (p *parser) parseRelation() (*node, bool, error) {
 	start, depth, t := p.pos, p.depth, p.peek()
-	a, err := p.sum(0)
+	a, err := p.parseBinary(0)
 	if err == nil {
 		if op := p.peek(); op.kind == tokOp {
 			switch op.text {
 			case "=", "==", "!=", "<", "<=", ">", ">=":
 				p.pos++
-				b, err := p.sum(0)
+				b, err := p.parseBinary(0)
 				if err != nil {
 					return nil, false, err
 				}
-				return &node{kind: nodeRelation, at: t.at, op: op.text, a: a, b: b}, true, nil
+				return &node{kind: nodeRelation, offset: t.at, op: op.text, a: a, b: b}, true, nil
 			}
 		}
-		if a.op != "" && start != p.pos && a.op != "len" { // a load or an operator can be nothing else
+		if a.op != "" && start != p.pos && a.op != "len" { // a load or an operator can only be part of a comparison
 			return nil, false, p.fail(p.peek(), "a comparison is missing: write such as tcp[13] & 2 != 0")
 		}
 	}
-	if err != nil && t.kind == tokWord && (protoWords[t.text] || refusedWords[t.text] != "") && start+1 < len(p.toks) && p.toks[start+1].text == "[" {
+	// Input that starts with "proto[" can only be a comparison, so report its error instead of backtracking.
+	if err != nil && t.kind == tokWord && (protoWords[t.text] || unsupportedWords[t.text] != "") &&
+		start+1 < len(p.toks) && p.toks[start+1].text == "[" {
 		return nil, false, err
 	}
-	p.pos, p.depth = start, depth
+	p.pos = start
+	p.depth = depth
 	return nil, false, nil
 }
 
-// levels are the binary operators of arithmetic from weak to strong. Never written.
-var levels = [][]string{{"|"}, {"^"}, {"&"}, {"<<", ">>"}, {"+", "-"}, {"*", "/", "%"}}
+// precedenceLevels lists the binary arithmetic operators from lowest to highest precedence. It is read-only.
+var precedenceLevels = [][]string{{"|"}, {"^"}, {"&"}, {"<<", ">>"}, {"+", "-"}, {"*", "/", "%"}}
 
-func (p *parser) sum(level int) (*arith, error) {
-	if level == len(levels) {
-		return p.factor()
+func (p *parser) parseBinary(level int) (*arith, error) {
+	if level == len(precedenceLevels) {
+		return p.parseFactor()
 	}
-	left, err := p.sum(level + 1)
+	left, err := p.parseBinary(level + 1)
 	for err == nil {
 		t, found := p.peek(), false
-		for _, op := range levels[level] {
+		for _, op := range precedenceLevels[level] {
 			found = found || t.kind == tokOp && t.text == op
 		}
 		if !found {
@@ -255,22 +289,23 @@ func (p *parser) sum(level int) (*arith, error) {
 		}
 		p.pos++
 		var right *arith
-		if right, err = p.sum(level + 1); err == nil {
-			left = &arith{at: t.at, op: t.text, l: left, r: right}
+		right, err = p.parseBinary(level + 1)
+		if err == nil {
+			left = &arith{offset: t.at, op: t.text, l: left, r: right}
 		}
 	}
 	return nil, err
 }
 
-func (p *parser) factor() (*arith, error) {
-	if err := p.enter(); err != nil {
+func (p *parser) parseFactor() (*arith, error) {
+	if err := p.enterNested(); err != nil {
 		return nil, err
 	}
 	defer func() { p.depth-- }()
-	t := p.take()
+	t := p.next()
 	switch {
 	case t.kind == tokOp && t.text == "(":
-		x, err := p.sum(0)
+		x, err := p.parseBinary(0)
 		if err != nil {
 			return nil, err
 		}
@@ -280,43 +315,43 @@ func (p *parser) factor() (*arith, error) {
 		p.pos++
 		return x, nil
 	case t.kind == tokOp && t.text == "-":
-		x, err := p.factor()
+		x, err := p.parseFactor()
 		if err != nil {
 			return nil, err
 		}
-		return &arith{at: t.at, op: "neg", l: x}, nil
+		return &arith{offset: t.at, op: "neg", l: x}, nil
 	case t.kind == tokWord && t.text == "len":
-		return &arith{at: t.at, op: "len"}, nil
+		return &arith{offset: t.at, op: "len"}, nil
 	case t.kind == tokWord && p.isOp("["):
-		return p.load(t)
+		return p.parseLoad(t)
 	case t.kind == tokWord:
 		if k, ok := constants[t.text]; ok {
-			return &arith{at: t.at, k: k}, nil
+			return &arith{offset: t.at, k: k}, nil
 		}
 		if k, err := strconv.ParseUint(t.text, 0, 32); err == nil {
-			return &arith{at: t.at, k: uint32(k)}, nil
+			return &arith{offset: t.at, k: uint32(k)}, nil
 		}
 	}
 	return nil, p.fail(t, "a number is missing")
 }
 
-// load reads proto[offset:size].
-func (p *parser) load(t token) (*arith, error) {
-	if why := refusedWords[t.text]; why != "" {
-		return nil, p.fail(t, why)
+// parseLoad reads proto[offset:size].
+func (p *parser) parseLoad(t token) (*arith, error) {
+	if reason := unsupportedWords[t.text]; reason != "" {
+		return nil, p.fail(t, reason)
 	}
 	if !protoWords[t.text] {
 		return nil, p.fail(t, fmt.Sprintf("%q is no protocol with bytes to read", t.text))
 	}
 	p.pos++
-	index, err := p.sum(0)
+	index, err := p.parseBinary(0)
 	if err != nil {
 		return nil, err
 	}
-	a := &arith{at: t.at, op: "[", proto: t.text, size: 1, l: index}
+	a := &arith{offset: t.at, op: "[", proto: t.text, size: 1, l: index}
 	if p.isOp(":") {
 		p.pos++
-		s := p.take()
+		s := p.next()
 		switch s.text {
 		case "1", "2", "4":
 			a.size = uint32(s.text[0] - '0')
@@ -331,8 +366,8 @@ func (p *parser) load(t token) (*arith, error) {
 	return a, nil
 }
 
-// number reads a plain number.
-func number(text string, most uint64) (uint32, bool) {
+// parseNumber parses an unsigned number that is at most limit.
+func parseNumber(text string, limit uint64) (uint32, bool) {
 	n, err := strconv.ParseUint(text, 0, 64)
-	return uint32(n), err == nil && n <= min(most, math.MaxUint32)
+	return uint32(n), err == nil && n <= min(limit, math.MaxUint32)
 }

@@ -15,23 +15,29 @@ type Key struct {
 	vlan uint64
 }
 
-// MakeKey returns the key of a packet, whether the packet's source is the pair that stands first in it (swapped =
-// false), and whether the packet belongs to a flow at all.
+// MakeKey returns the key of a packet. swapped is true if the packet's source is the second endpoint of the key, and ok
+// is false if the packet belongs to no flow.
 func MakeKey(p *packet.Packet) (k Key, swapped, ok bool) {
 	swapped, ok = k.set(p)
 	return k, swapped, ok
 }
 
-// set is MakeKey in place. It keeps to single words: a copy of an array that has just been written word by word stalls the processor.
+// set is MakeKey in place. It works on single words, because copying an array that has just been written word by word
+// stalls the processor.
 func (k *Key) set(p *packet.Packet) (swapped, ok bool) {
-	src, dst := words(p.Src), words(p.Dst)
+	src := addressWords(p.Src)
+	dst := addressWords(p.Dst)
 	sport, dport := p.SrcPort, p.DstPort
 	proto := p.Proto
 	switch p.Kind {
 	case packet.KindTCP, packet.KindUDP:
 	case packet.KindICMP, packet.KindICMPv6:
-		if q, quoted := quotedPorts(p); quoted {
-			src, dst, sport, dport, proto = q.src, q.dst, q.sport, q.dport, q.proto
+		if q, quoted := reversedQuotedTuple(p); quoted {
+			src = q.src
+			dst = q.dst
+			sport = q.sport
+			dport = q.dport
+			proto = q.proto
 		} else {
 			sport, dport = icmpPorts(p)
 		}
@@ -51,7 +57,8 @@ func (k *Key) set(p *packet.Packet) (swapped, ok bool) {
 	if swapped {
 		src, dst, sport, dport = dst, src, dport, sport
 	}
-	k.a, k.b = src, dst
+	k.a = src
+	k.b = dst
 	k.rest = uint64(sport)<<48 | uint64(dport)<<32 | uint64(proto)<<16 | uint64(p.IPVersion)<<8 | uint64(p.Depth)
 	k.vlan = uint64(p.VLAN[0])<<32 | uint64(p.VLAN[1])<<16 | uint64(p.VLAN[2])
 	return swapped, true
@@ -60,43 +67,47 @@ func (k *Key) set(p *packet.Packet) (swapped, ok bool) {
 // address is an IP address in the form of netip.Addr.As16, big-endian.
 type address struct{ hi, lo uint64 }
 
-func words(a netip.Addr) address {
+func addressWords(a netip.Addr) address {
 	if a.Is4() {
 		b := a.As4()
-		return v4words(b[:])
+		return ipv4Words(b[:])
 	}
 	b := a.As16()
 	return address{binary.BigEndian.Uint64(b[:8]), binary.BigEndian.Uint64(b[8:])}
 }
 
-// Hash mixes the key with a seed. The same seed spreads flows over workers; it should be secret where senders may be
-// hostile, so that they cannot aim at one chain.
+// Hash mixes the key with a seed. The same seed spreads flows over workers. It should be secret where senders may be
+// hostile, to prevent hash flooding.
 func (k *Key) Hash(seed uint64) uint64 { return k.hash(seed, k.vlan) }
 
-// hash is Hash of the key with other VLAN tags.
+// hash is like Hash, but uses vlan in place of the key's own VLAN tags.
 func (k *Key) hash(seed, vlan uint64) uint64 {
-	h := mul(k.a.hi^seed, k.a.lo^0xa0761d6478bd642f)
-	h = mul(h^k.b.hi, k.b.lo^0xe7037ed1a0b428db)
-	return mul(h^k.rest, vlan^seed^0x8ebc6af09c88c6e3)
+	h := mix(k.a.hi^seed, k.a.lo^0xa0761d6478bd642f)
+	h = mix(h^k.b.hi, k.b.lo^0xe7037ed1a0b428db)
+	return mix(h^k.rest, vlan^seed^0x8ebc6af09c88c6e3)
 }
 
-func mul(a, b uint64) uint64 {
+func mix(a, b uint64) uint64 {
 	hi, lo := bits.Mul64(a, b)
 	return hi ^ lo ^ a
 }
 
-// icmpPorts makes ports of ICMP types, so that a request and its answer are one flow.
+// icmpPorts derives pseudo-ports from the ICMP type, so that a request and its reply are one flow.
 func icmpPorts(p *packet.Packet) (sport, dport uint16) {
 	t := uint16(p.ICMP.Type)
-	other, paired := counterpart(p)
+	other, paired := icmpCounterpart(p)
 	if !paired {
 		return t, uint16(p.ICMP.Code)
 	}
 	return t, uint16(other)
 }
 
-// counterpart returns the type that answers a packet's ICMP type.
-func counterpart(p *packet.Packet) (uint8, bool) {
+// icmpCounterpart returns the reply type for an ICMP request, or the request type for a reply.
+//
+// The ICMPv4 pairs are echo (8, 0), router discovery (10, 9), timestamp (13, 14), information (15, 16) and address mask
+// (17, 18). The ICMPv6 pairs are echo (128, 129), multicast listener (130, 131), router discovery (133, 134), neighbor
+// discovery (135, 136), node information (139, 140) and home agent discovery (144, 145).
+func icmpCounterpart(p *packet.Packet) (uint8, bool) {
 	t := p.ICMP.Type
 	if p.Kind == packet.KindICMP {
 		switch t {
@@ -146,14 +157,15 @@ func counterpart(p *packet.Packet) (uint8, bool) {
 	return 0, false
 }
 
-type quoted struct {
+type quotedTuple struct {
 	src, dst     address
 	sport, dport uint16
 	proto        packet.Proto
 }
 
-// quotedPorts reads the packet that an ICMP destination-unreachable message quotes (RFC 792: header and 8 bytes).
-func quotedPorts(p *packet.Packet) (q quoted, ok bool) {
+// reversedQuotedTuple returns the addresses, ports and protocol of the packet that an ICMP destination-unreachable
+// message quotes (RFC 792: header and 8 bytes), with source and destination exchanged.
+func reversedQuotedTuple(p *packet.Packet) (q quotedTuple, ok bool) {
 	if p.Kind != packet.KindICMP || p.ICMP.Type != 3 {
 		return q, false
 	}
@@ -169,8 +181,9 @@ func quotedPorts(p *packet.Packet) (q quoted, ok bool) {
 	if q.proto != packet.ProtoTCP && q.proto != packet.ProtoUDP {
 		return q, false
 	}
-	// The message travels against the packet it quotes.
-	q.src, q.dst = v4words(b[16:20]), v4words(b[12:16])
+	// The ICMP message travels in the opposite direction to the packet it quotes.
+	q.src = ipv4Words(b[16:20])
+	q.dst = ipv4Words(b[12:16])
 	q.sport = binary.BigEndian.Uint16(b[n+2:])
 	q.dport = binary.BigEndian.Uint16(b[n:])
 	return q, true
@@ -178,13 +191,13 @@ func quotedPorts(p *packet.Packet) (q quoted, ok bool) {
 
 // Quoted returns the addresses of the packet that an ICMP error quotes, which decide its flow.
 func Quoted(p *packet.Packet) (src, dst netip.Addr, ok bool) {
-	if _, ok = quotedPorts(p); !ok {
+	if _, ok = reversedQuotedTuple(p); !ok {
 		return src, dst, false
 	}
 	return netip.AddrFrom4([4]byte(p.Payload[12:16])), netip.AddrFrom4([4]byte(p.Payload[16:20])), true
 }
 
-// v4words gives an IPv4 address the form netip.Addr.As16 gives it.
-func v4words(b []byte) address {
+// ipv4Words gives an IPv4 address the form netip.Addr.As16 gives it.
+func ipv4Words(b []byte) address {
 	return address{0, 0xffff<<32 | uint64(binary.BigEndian.Uint32(b))}
 }

@@ -37,7 +37,7 @@ func TransportName(p packet.Proto) string {
 	return strconv.Itoa(int(p))
 }
 
-// Header fills e with what all events of a flow carry: addresses, transport, its number.
+// Header fills e with the fields common to all events of a flow, such as addresses, transport and flow ID.
 func (f *Flow) Header(e *event.Event) {
 	e.Addr(event.SourceIP, f.Client.Addr())
 	e.Addr(event.DestinationIP, f.Server.Addr())
@@ -61,12 +61,13 @@ func (f *Flow) Header(e *event.Event) {
 	}
 }
 
-// Record fills e (already Reset) with the finished flow. What follows from other fields (sums, the end) is not written: a column costs its
-// place in the store for years.
+// Record fills e, which must already be Reset, with the finished flow. Derived fields (totals, the end time) are
+// omitted, because every column takes space in the store for years.
 func (f *Flow) Record(e *event.Event) {
 	f.Header(e)
 	e.Str(event.NetworkCommunityID, f.CommunityID(0))
-	c, s := &f.Count[ToServer], &f.Count[ToClient]
+	c := &f.Count[ToServer]
+	s := &f.Count[ToClient]
 	e.Uint(event.SourceBytes, c.Bytes)
 	e.Uint(event.SourcePackets, c.Packets)
 	e.Uint(event.DestinationBytes, s.Bytes)
@@ -121,16 +122,20 @@ const communityIDLen = 2 + 28
 // AppendCommunityID appends the flow's Community ID to b.
 func (f *Flow) AppendCommunityID(b []byte, seed uint16) []byte {
 	src, dst := f.Client, f.Server
-	sport, dport, ports := src.Port(), dst.Port(), true
+	sport := src.Port()
+	dport := dst.Port()
+	ports := true
 	oneWay := false
 	switch f.Kind {
 	case packet.KindTCP, packet.KindUDP:
 	case packet.KindICMP, packet.KindICMPv6:
 		p := packet.Packet{Kind: f.Kind, ICMP: packet.ICMPHeader{Type: f.ICMPType, Code: f.ICMPCode}}
-		other, paired := counterpart(&p)
-		sport, dport = uint16(f.ICMPType), uint16(other)
+		other, paired := icmpCounterpart(&p)
+		sport = uint16(f.ICMPType)
+		dport = uint16(other)
 		if !paired {
-			dport, oneWay = uint16(f.ICMPCode), true
+			dport = uint16(f.ICMPCode)
+			oneWay = true
 		}
 	default:
 		ports = f.Proto == packet.ProtoSCTP

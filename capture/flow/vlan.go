@@ -1,36 +1,41 @@
 package flow
 
-// VLANMode says what VLAN tags mean for telling flows apart.
+// VLANMode selects how VLAN tags distinguish flows.
 type VLANMode uint8
 
 // Modes of VLAN tracking.
 const (
-	VLANStrict VLANMode = iota // other tags, other flow
-	VLANAuto                   // the same, but the first answer to a flow may carry other tags, as many mirror ports deliver it
-	VLANIgnore                 // tags do not count
+	VLANStrict VLANMode = iota // different tags mean different flows
+	// like VLANStrict, but a flow's first reply may have different tags, as on many mirror ports
+	VLANAuto
+	VLANIgnore // tags are ignored
 )
 
-// siblingsMax bounds the flows of one chain that differ only in their tags. Further ones are hashed with their tags, or a sender could make a chain
-// as long as it likes.
+// siblingsMax limits the flows in one hash chain that differ only in their VLAN tags. Further ones are hashed with
+// their tags; otherwise a sender could make a chain arbitrarily long.
 const siblingsMax = 8
 
-// find returns the flow of a packet's key. Without one, hash and spilled say where a new flow belongs. join lets a first answer with other tags count.
+// find returns the flow for a packet's key. If there is none, hash is the hash for a new flow, and spilled reports
+// whether that hash includes the VLAN tags. join allows a first reply with different VLAN tags to join an existing
+// flow.
 func (t *Table) find(key *Key, swapped, join bool) (f *Flow, hash uint64, spilled bool) {
 	hash = key.hash(t.seed, 0)
+	// Among the flows that differ from key only in their tags, answered has already accepted these tags for this
+	// direction, and unanswered could still accept them.
 	var answered, unanswered *Flow
 	siblings := 0
 	for f = t.buckets[hash&t.mask]; f != nil; f = f.link.chain {
 		if f.Key.rest != key.rest || f.Key.a != key.a || f.Key.b != key.b {
 			continue
 		}
-		if f.Key.vlan == key.vlan || t.cfg.VLAN == VLANIgnore && f.link.joined {
+		if f.Key.vlan == key.vlan || t.cfg.VLAN == VLANIgnore && f.link.asymmetricVLAN {
 			return f, hash, false
 		}
 		siblings++
 		switch {
-		case f.link.joined && f.link.vlan == key.vlan && f.link.joinedB == swapped:
+		case f.link.asymmetricVLAN && f.link.otherVLAN == key.vlan && f.link.otherVLANFromB == swapped:
 			answered = f
-		case t.cfg.VLAN == VLANIgnore || !f.link.joined && f.Count[f.direction(swapped)].Packets == 0:
+		case t.cfg.VLAN == VLANIgnore || !f.link.asymmetricVLAN && f.Count[f.direction(swapped)].Packets == 0:
 			unanswered = f
 		}
 	}
@@ -44,10 +49,13 @@ func (t *Table) find(key *Key, swapped, join bool) (f *Flow, hash uint64, spille
 	if answered != nil {
 		return answered, hash, false
 	}
-	if f = unanswered; f != nil && join {
+	f = unanswered
+	if f != nil && join {
 		t.stats.VLANMismatch++
 		if t.cfg.VLAN != VLANStrict {
-			f.link.joined, f.link.joinedB, f.link.vlan = true, swapped, key.vlan
+			f.link.asymmetricVLAN = true
+			f.link.otherVLANFromB = swapped
+			f.link.otherVLAN = key.vlan
 			return f, hash, false
 		}
 	}

@@ -17,17 +17,18 @@ import (
 	"fengsui/capture/logs"
 )
 
-// charset makes text of bytes so that the bytes can always be made again: from the text and log.charset, or from fengsui.raw.
+// charset holds the state for converting lines to UTF-8. The conversion is reversible: the original bytes can be
+// recovered from the text and log.charset, or from fengsui.raw.
 type charset struct {
-	decoded, back []byte
-	converted     bool // the present line has been converted
+	decoded, reencoded []byte
+	converted          bool // the current line has been converted
 }
 
-// rawPart is how many bytes make one value of base64 that is not cut.
-const rawPart = event.TextMax / 4 * 3
+// rawChunkBytes is the most bytes whose base64 form fits in one field value without truncation.
+const rawChunkBytes = event.TextMax / 4 * 3
 
-// ascii returns how many bytes at the beginning of b are ASCII.
-func ascii(b []byte) int {
+// asciiPrefixLen returns how many bytes at the beginning of b are ASCII.
+func asciiPrefixLen(b []byte) int {
 	const high = 0x8080808080808080
 	n := 0
 	for ; len(b) >= 16 && (binary.LittleEndian.Uint64(b)|binary.LittleEndian.Uint64(b[8:]))&high == 0; b = b[16:] {
@@ -42,31 +43,35 @@ func ascii(b []byte) int {
 	return n
 }
 
-// decode returns a line as UTF-8. What is needed to get the bytes back goes into the envelope.
+// decode returns a line as UTF-8, and adds the fields needed to recover the original bytes to the envelope, the
+// metadata that accompanies the line.
 func (r *Reader) decode(raw []byte) []byte {
-	plain := ascii(raw)
-	if plain == len(raw) {
+	asciiLen := asciiPrefixLen(raw)
+	if asciiLen == len(raw) {
 		return raw
 	}
-	raw, marked := bytes.CutPrefix(raw, []byte("\ufeff"))
+	raw, hasBOM := bytes.CutPrefix(raw, []byte("\ufeff"))
 	if r.converted {
 		return raw
 	}
-	valid, name := utf8.Valid(raw[plain:]), r.from.Encoding
+	valid := utf8.Valid(raw[asciiLen:])
+	encodingName := r.from.Encoding
 	switch {
-	case marked && valid:
+	case hasBOM && valid:
 		return raw
-	case name == "" || name == logs.UTF16: // the file reader has converted UTF-16; other files of the input may be anything
-		name = r.guess(raw, plain, valid)
-	case valid && (name == logs.Latin1 || weigh(raw, plain) == wide): // a shipper has converted it
+	case encodingName == "" || encodingName == logs.UTF16:
+		// the file reader has converted UTF-16; other files of the input may be anything
+		encodingName = r.guessEncoding(raw, asciiLen, valid)
+	case valid && (encodingName == logs.Latin1 || classifyUTF8(raw, asciiLen) == wide): // a shipper has converted it
 		return raw
 	}
-	if name != logs.UTF8 && r.transcode(raw, name) {
+	if encodingName != logs.UTF8 && r.transcode(raw, encodingName) {
 		r.converted = true
-		if r.outer.Str(event.LogCharset, name); len(r.decoded) > event.TextMax {
-			keep(raw, &r.outer)
+		r.envelope.Str(event.LogCharset, encodingName)
+		if len(r.decoded) > event.TextMax {
+			storeRaw(raw, &r.envelope)
 		}
-		if !valid && name == logs.GB18030 {
+		if !valid && encodingName == logs.GB18030 {
 			r.memory.setGBK(r.stream(), true)
 		}
 		return r.decoded
@@ -77,68 +82,77 @@ func (r *Reader) decode(raw []byte) []byte {
 	return r.escape(raw)
 }
 
-// guess names the encoding to try. plain is where the first byte stands that is not ASCII.
-func (r *Reader) guess(raw []byte, plain int, valid bool) string {
+// guessEncoding returns the encoding to try. asciiLen is the offset of the first non-ASCII byte.
+func (r *Reader) guessEncoding(raw []byte, asciiLen int, valid bool) string {
 	if !valid {
-		if cutUTF8(raw[plain:]) {
+		if isTruncatedUTF8(raw[asciiLen:]) {
 			return logs.UTF8
 		}
 		return logs.GB18030
 	}
-	known := r.memory.anyGBK.Load()
-	switch weigh(raw, plain) {
+	anyGBK := r.memory.anyGBK.Load()
+	// The line is valid UTF-8, but GBK text can be that by chance. classifyUTF8 rates how plausible it is as UTF-8. An
+	// ambiguous line follows the earlier lines of its stream.
+	switch classifyUTF8(raw, asciiLen) {
 	case unlikely:
 		return logs.GB18030
-	case either:
-		if known && r.memory.isGBK(r.stream()) {
+	case ambiguous:
+		if anyGBK && r.memory.isGBK(r.stream()) {
 			return logs.GB18030
 		}
 	case likely, wide:
-		if known {
+		if anyGBK {
 			r.memory.setGBK(r.stream(), false)
 		}
 	}
 	return logs.UTF8
 }
 
-// cutUTF8 tells that b is Chinese text in UTF-8 whose last character was cut, as senders with a size limit leave it. Half of these are valid GBK.
-func cutUTF8(b []byte) bool {
+// isTruncatedUTF8 reports whether b is Chinese UTF-8 text whose last character was cut off, as happens with senders
+// that limit the line length. Half of such lines are also valid GBK.
+func isTruncatedUTF8(b []byte) bool {
 	for n := 1; n < utf8.UTFMax && n < len(b); n++ {
 		if before := b[:len(b)-n]; !utf8.FullRune(b[len(before):]) && utf8.Valid(before) {
 			last, _ := utf8.DecodeLastRune(before)
+			// Require at least four continuation bytes, as in two Chinese characters, and a last whole character that
+			// is plausible in Chinese text.
 			return len(before)-utf8.RuneCount(before) >= 4 && (last < utf8.RuneSelf || last >= 0x2000)
 		}
 	}
 	return false
 }
 
-// again returns the bytes of a line that an agent has converted, where the input names another encoding than the agent guessed.
-func (r *Reader) again(text []byte) []byte {
-	guessed, kept := r.outer.Text(event.LogCharset), r.outer.Text(event.Raw)
-	if r.converted = guessed != "" || kept != ""; !r.converted || r.from.Encoding == "" || r.from.Encoding == guessed {
+// undoAgentDecoding undoes an agent's conversion of a line, so that it can be decoded again: it returns the original
+// bytes if the input is configured with a different encoding than the agent guessed. Otherwise it returns text.
+func (r *Reader) undoAgentDecoding(text []byte) []byte {
+	guessed := r.envelope.Text(event.LogCharset)
+	encodedRaw := r.envelope.Text(event.Raw)
+	r.converted = guessed != "" || encodedRaw != ""
+	if !r.converted || r.from.Encoding == "" || r.from.Encoding == guessed {
 		return text
 	}
 	var raw []byte
 	var err error
-	if kept != "" {
-		raw, err = base64.StdEncoding.DecodeString(strings.ReplaceAll(kept, ",", ""))
+	if encodedRaw != "" {
+		raw, err = base64.StdEncoding.DecodeString(strings.ReplaceAll(encodedRaw, ",", ""))
 	} else {
 		raw, err = simplifiedchinese.GB18030.NewEncoder().Bytes(text)
 	}
 	if err != nil {
 		return text
 	}
-	r.outer.Remove(event.LogCharset)
-	r.outer.Remove(event.Raw)
+	r.envelope.Remove(event.LogCharset)
+	r.envelope.Remove(event.Raw)
 	r.converted = false
 	return raw
 }
 
-// escape writes bytes that are no text as \xff.
+// escape returns raw with each invalid byte written in the form \xff.
 func (r *Reader) escape(raw []byte) []byte {
 	const hex = "0123456789abcdef"
-	keep(raw, &r.outer)
-	r.decoded, r.converted = r.decoded[:0], true
+	storeRaw(raw, &r.envelope)
+	r.decoded = r.decoded[:0]
+	r.converted = true
 	for len(raw) > 0 {
 		c, n := utf8.DecodeRune(raw)
 		if c == utf8.RuneError && n == 1 {
@@ -151,21 +165,21 @@ func (r *Reader) escape(raw []byte) []byte {
 	return r.decoded
 }
 
-// keep stores the bytes beside the text.
-func keep(raw []byte, e *event.Event) {
+// storeRaw adds the original bytes to e, in base64.
+func storeRaw(raw []byte, e *event.Event) {
 	var parts []string
 	for len(raw) > 0 {
-		n := min(len(raw), rawPart)
+		n := min(len(raw), rawChunkBytes)
 		parts = append(parts, base64.StdEncoding.EncodeToString(raw[:n]))
 		raw = raw[n:]
 	}
 	e.Strs(event.Raw, parts)
 }
 
-// transcode decodes raw, and tells whether the text encodes back to the same bytes.
-func (c *charset) transcode(raw []byte, name string) bool {
+// transcode decodes raw and reports whether the text encodes back to the same bytes.
+func (c *charset) transcode(raw []byte, encodingName string) bool {
 	var set encoding.Encoding
-	switch name {
+	switch encodingName {
 	case logs.Big5:
 		set = traditionalchinese.Big5
 	case logs.Latin1:
@@ -174,15 +188,16 @@ func (c *charset) transcode(raw []byte, name string) bool {
 		set = simplifiedchinese.GB18030
 	}
 	var ok bool
-	if c.decoded, ok = run(c.decoded, raw, set.NewDecoder()); !ok || bytes.ContainsRune(c.decoded, utf8.RuneError) {
+	c.decoded, ok = transformBytes(c.decoded, raw, set.NewDecoder())
+	if !ok || bytes.ContainsRune(c.decoded, utf8.RuneError) {
 		return false
 	}
-	c.back, ok = run(c.back, c.decoded, set.NewEncoder())
-	return ok && bytes.Equal(c.back, raw)
+	c.reencoded, ok = transformBytes(c.reencoded, c.decoded, set.NewEncoder())
+	return ok && bytes.Equal(c.reencoded, raw)
 }
 
-// run transforms src into dst, which it may replace.
-func run(dst, src []byte, t transform.Transformer) ([]byte, bool) {
+// transformBytes transforms src into dst, reallocating dst if it is too small.
+func transformBytes(dst, src []byte, t transform.Transformer) ([]byte, bool) {
 	if need := 4*len(src) + 16; cap(dst) < need { // at most three bytes of UTF-8 for two, four for one
 		dst = make([]byte, need)
 	}

@@ -10,83 +10,101 @@ import (
 	"fengsui/capture/logs"
 )
 
-// kindAgent is the transport whose hosts are known by their token or key, and whose times are times of reading.
+// kindAgent is the agent transport. Its hosts are authenticated by token or key, and its timestamps say when a line was
+// read.
 const kindAgent = "agent"
 
-// headed gives a bare message the header that its envelope describes, as syslog would have, and returns the line to read.
-func (r *Reader) headed(line []byte) []byte {
-	h, program := &r.header, raw(&r.outer, event.LogSyslogAppname)
+// prependEnvelopeHeader gives a bare message a syslog-style header, "host program[pid]: ", and returns the line to
+// parse. The values come from the envelope, the metadata that a wrapper or transport supplied with the line.
+func (r *Reader) prependEnvelopeHeader(line []byte) []byte {
+	h, program := &r.header, rawField(&r.envelope, event.LogSyslogAppname)
 	if program == nil {
-		program = raw(&r.outer, event.ProcessName)
+		program = rawField(&r.envelope, event.ProcessName)
 	}
+	// Keep the line if the envelope names no program, or if the line has its own header.
 	if program == nil || h.Priority >= 0 || h.Program != nil && (h.Host != nil || bytes.Equal(h.Program, program)) {
 		return line
 	}
-	b := r.whole[:0]
-	for _, name := range []event.Name{event.HostName, event.HostHostname, event.HostIP} {
-		if f := r.outer.Find(name); f != nil {
-			b = r.outer.AppendValue(b, f)
+	b := r.withHeader[:0]
+	for _, hostField := range []event.Name{event.HostName, event.HostHostname, event.HostIP} {
+		if f := r.envelope.Find(hostField); f != nil {
+			b = r.envelope.AppendValue(b, f)
 			break
 		}
 	}
-	host := len(b)
+	hostEnd := len(b)
 	b = append(append(b, ' '), program...)
-	name, pid := len(b), len(b)
-	if f := r.outer.Find(event.ProcessPid); f != nil {
-		b = r.outer.AppendValue(append(b, '['), f)
-		pid = len(b)
+	programNameEnd, pidEnd := len(b), len(b)
+	if f := r.envelope.Find(event.ProcessPid); f != nil {
+		b = r.envelope.AppendValue(append(b, '['), f)
+		pidEnd = len(b)
 		b = append(b, ']')
 	}
 	b = append(b, ": "...)
-	message := len(b)
+	messageStart := len(b)
 	b = append(b, bytes.TrimPrefix(line, []byte(" "))...)
-	*h = logs.Header{Priority: -1, Line: b, Body: b[host+1:], Program: b[host+1 : name], Message: b[message:]}
-	if host > 0 {
-		h.Host = b[:host]
+	*h = logs.Header{
+		Priority: -1,
+		Line:     b,
+		Body:     b[hostEnd+1:],
+		Program:  b[hostEnd+1 : programNameEnd],
+		Message:  b[messageStart:],
 	}
-	if pid > name {
-		h.PID = b[name+1 : pid]
+	if hostEnd > 0 {
+		h.Host = b[:hostEnd]
 	}
-	r.whole = b
+	if pidEnd > programNameEnd {
+		h.PID = b[programNameEnd+1 : pidEnd]
+	}
+	r.withHeader = b
 	return b
 }
 
-// addEnvelope adds what was said beside the line. That counts more than a pack's reading, except for the host in the line's header and a time with a zone.
+// addEnvelope merges the envelope into e. Envelope fields override those parsed by a pack, except for the host in the
+// line's header and a time with a zone.
 func (r *Reader) addEnvelope(e *event.Event) {
-	o, h := &r.outer, &r.header
-	if len(o.Fields()) == 0 && o.Time == 0 {
+	envelope, h := &r.envelope, &r.header
+	if len(envelope.Fields()) == 0 && envelope.Time == 0 {
 		return
 	}
-	agent := r.from.Kind == kindAgent
-	if name := raw(o, event.HostHostname); o.Find(event.HostName) == nil {
-		o.Bytes(event.HostName, name)
+	isAgent := r.from.Kind == kindAgent
+	if name := rawField(envelope, event.HostHostname); envelope.Find(event.HostName) == nil {
+		envelope.Bytes(event.HostName, name)
 	}
-	named := r.windows || h.Priority >= 0 || h.Program != nil
-	if !agent && (named && e.Find(event.HostName) != nil || bytes.Equal(raw(e, event.ObserverHostname), raw(o, event.HostName))) {
-		o.Remove(event.HostName)
+	lineNamesHost := r.isWindowsEvent || h.Priority >= 0 || h.Program != nil
+	// Drop the envelope's host name if the line names its own host, or if it is only the name of the observer. An
+	// agent's host name always stays, because it is authenticated.
+	if !isAgent &&
+		(lineNamesHost && e.Find(event.HostName) != nil ||
+			bytes.Equal(rawField(e, event.ObserverHostname), rawField(envelope, event.HostName))) {
+		envelope.Remove(event.HostName)
 	}
-	overlay(e, o, 0, 0)
-	ofReading := agent && o.Find(event.LogSyslogPriority) == nil && !r.dated
+	overlay(e, envelope, 0, 0)
+	// An agent's time is only the time of reading, unless it came from syslog or from a wrapper.
+	isReadTime := isAgent && envelope.Find(event.LogSyslogPriority) == nil && !r.hasWrapperTime
 	switch {
-	case o.Time == 0 || o.Time == e.Time:
-	case e.Time != 0 && (r.assumed == nil || r.from.Zone != nil || ofReading):
+	case envelope.Time == 0 || envelope.Time == e.Time:
+	// The line's own time wins if its zone is stated or configured, or if the envelope only says when the line was
+	// read.
+	case e.Time != 0 && (r.assumedZone == nil || r.from.Zone != nil || isReadTime):
 		if e.Find(event.EventCreated) == nil {
-			e.At(event.EventCreated, time.Unix(0, o.Time))
+			e.At(event.EventCreated, time.Unix(0, envelope.Time))
 		}
 	default:
-		e.Time, r.assumed = o.Time, r.outerZone
+		e.Time = envelope.Time
+		r.assumedZone = r.envelopeZone
 	}
 }
 
-func raw(e *event.Event, name event.Name) []byte {
+func rawField(e *event.Event, name event.Name) []byte {
 	if f := e.Find(name); f != nil {
 		return e.Raw(f)
 	}
 	return nil
 }
 
-// find returns the first field of any name.
-func find(e *event.Event, name string) *event.Field {
+// findField returns the first field with the given name, which need not be in the dictionary.
+func findField(e *event.Event, name string) *event.Field {
 	fields := e.Fields()
 	for i := range fields {
 		if e.NameOf(&fields[i]) == name {
@@ -96,14 +114,14 @@ func find(e *event.Event, name string) *event.Field {
 	return nil
 }
 
-func remove(e *event.Event, name string) {
-	for f := find(e, name); f != nil; f = find(e, name) {
+func removeField(e *event.Event, name string) {
+	for f := findField(e, name); f != nil; f = findField(e, name) {
 		e.Remove(f.Name())
 	}
 }
 
-// overlay copies the fields of src from a place on, except those of one name, in the place of dst's fields of the same names. Where src has a name
-// twice the first counts.
+// overlay copies the fields of src to dst, starting at index from and skipping those named except. They replace dst's
+// fields of the same name. If src has a name twice, the first wins.
 func overlay(dst, src *event.Event, from int, except event.Name) {
 	fields := src.Fields()
 next:
@@ -120,14 +138,14 @@ next:
 			}
 			dst.Remove(name)
 		default:
-			remove(dst, src.NameOf(&fields[i]))
+			removeField(dst, src.NameOf(&fields[i]))
 			name = dst.Name(src.NameOf(&fields[i]))
 		}
 		copyField(dst, name, src, i)
 	}
 }
 
-// copyField copies the value that begins at field i. Text gets the type that the dictionary wants.
+// copyField copies the value that begins at field i. Text is converted to the type that the field dictionary specifies.
 func copyField(dst *event.Event, name event.Name, src *event.Event, i int) {
 	f := &src.Fields()[i]
 	typ, _ := name.Type()
@@ -141,7 +159,7 @@ func copyField(dst *event.Event, name event.Name, src *event.Event, i int) {
 	case f.Type() == event.TypeInt:
 		dst.Int(name, int64(f.Number()))
 	case f.Type() == event.TypeFloat:
-		n, _ := strconv.ParseFloat(string(src.AppendValue(nil, f)), 64) // it was just written
+		n, _ := strconv.ParseFloat(string(src.AppendValue(nil, f)), 64) // cannot fail: it was just formatted
 		dst.Float(name, n)
 	case f.Type() == event.TypeBool:
 		dst.Bool(name, f.Number() != 0)
@@ -160,12 +178,14 @@ func copyList(dst *event.Event, name event.Name, src *event.Event, items []event
 	texts := make([]string, len(items))
 	for i := range items {
 		f := &items[i]
-		if texts[i] = string(src.AppendValue(nil, f)); f.Type() == event.TypeInt {
+		texts[i] = string(src.AppendValue(nil, f))
+		if f.Type() == event.TypeInt {
 			numbers = append(numbers, int64(f.Number()))
 		} else if f.Type() == event.TypeIP {
 			addresses = append(addresses, src.Address(f))
 		}
 	}
+	// The list keeps its type only if all items have that type.
 	switch len(items) {
 	case len(numbers):
 		dst.Ints(name, numbers)

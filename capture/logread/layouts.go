@@ -11,27 +11,29 @@ import (
 	"time"
 )
 
-// savedMax bounds what Layouts returns.
-const savedMax = 4 << 20
+// maxSavedLayoutBytes bounds the output of Layouts.
+const maxSavedLayoutBytes = 4 << 20
 
-// declared is the layout of a stream.
-type declared struct {
+// layoutEntry is a stream's layout, the columns that the directives of a W3C log have declared, and the time of its
+// last use.
+type layoutEntry struct {
 	*layout
-	used atomic.Int64 // seconds since 1970
+	lastUsed atomic.Int64 // seconds since 1970
 }
 
 func (m *Memory) layout(s stream, now time.Time) *layout {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
-	d := m.layouts[s]
-	if d == nil {
+	entry := m.layouts[s]
+	if entry == nil {
 		return nil
 	}
-	d.used.Store(now.Unix())
-	return d.layout
+	entry.lastUsed.Store(now.Unix())
+	return entry.layout
 }
 
-// setLayout makes room by forgetting the stream that was silent for longest: IIS begins a new file every day.
+// setLayout stores a stream's layout. If the table is full it evicts the least recently used stream, because IIS starts
+// a new file every day.
 func (m *Memory) setLayout(s stream, l *layout, now time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -41,17 +43,17 @@ func (m *Memory) setLayout(s stream, l *layout, now time.Time) {
 	}
 	if before == nil && len(m.layouts) >= layoutsMax {
 		var oldest stream
-		var least *declared
-		for other, d := range m.layouts {
-			if least == nil || d.used.Load() < least.used.Load() {
-				oldest, least = other, d
+		var oldestEntry *layoutEntry
+		for other, entry := range m.layouts {
+			if oldestEntry == nil || entry.lastUsed.Load() < oldestEntry.lastUsed.Load() {
+				oldest, oldestEntry = other, entry
 			}
 		}
 		delete(m.layouts, oldest)
 	}
-	d := &declared{layout: l}
-	d.used.Store(now.Unix())
-	put(&m.layouts, layoutsMax, s, d)
+	d := &layoutEntry{layout: l}
+	d.lastUsed.Store(now.Unix())
+	putBounded(&m.layouts, layoutsMax, s, d)
 	m.anyLayout.Store(true)
 	m.changes.Add(1)
 }
@@ -70,17 +72,25 @@ type savedLayout struct {
 	Kind     string `json:"kind,omitempty"`
 }
 
-// LayoutChanges counts how often a directive of a W3C log has said something new.
+// LayoutChanges returns how many times a W3C directive has changed a layout.
 func (m *Memory) LayoutChanges() uint64 { return m.changes.Load() }
 
-// Layouts returns what the directives of W3C logs have said, for LoadLayouts: of the streams that were last heard, as many as fit 4 MiB.
+// Layouts serializes the W3C column layouts for LoadLayouts, most recently used first, up to 4 MiB.
 func (m *Memory) Layouts() ([]byte, error) {
 	m.mu.RLock()
 	all := make([]savedLayout, 0, len(m.layouts))
-	for s, d := range m.layouts {
+	for s, entry := range m.layouts {
 		all = append(all, savedLayout{
-			Input: s.input, Sender: []byte(s.sender), Part: []byte(s.part), Used: d.used.Load(),
-			Software: d.software, Day: d.day, Local: d.local, Commas: d.commas, Fields: strings.Join(d.names, " "), Kind: d.kind,
+			Input:    s.input,
+			Sender:   []byte(s.sender),
+			Part:     []byte(s.part),
+			Used:     entry.lastUsed.Load(),
+			Software: entry.software,
+			Day:      entry.day,
+			Local:    entry.local,
+			Commas:   entry.commas,
+			Fields:   strings.Join(entry.names, " "),
+			Kind:     entry.kind,
 		})
 	}
 	m.mu.RUnlock()
@@ -92,7 +102,7 @@ func (m *Memory) Layouts() ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		if len(text)+1+len(one)+len(end) > savedMax {
+		if len(text)+1+len(one)+len(end) > maxSavedLayoutBytes {
 			break
 		}
 		if i > 0 {
@@ -103,7 +113,7 @@ func (m *Memory) Layouts() ([]byte, error) {
 	return append(text, end...), nil
 }
 
-// LoadLayouts takes what Layouts has returned.
+// LoadLayouts restores the layouts serialized by Layouts.
 func (m *Memory) LoadLayouts(text []byte) error {
 	var saved struct {
 		Layouts []savedLayout `json:"layouts"`

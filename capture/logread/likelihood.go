@@ -2,21 +2,22 @@ package logread
 
 import "unicode/utf8"
 
-// verdict says how likely it is that valid UTF-8 was meant as UTF-8. About one common Chinese character in seven has a GBK code that is also a
-// two-byte character of UTF-8, so a short name can be both. Read as UTF-8, such names mix alphabets or use letters that hardly any text has.
-type verdict uint8
+// utf8Likelihood is how likely it is that valid UTF-8 was meant as UTF-8. About one common Chinese character in seven
+// has a GBK code that is also a two-byte UTF-8 character, so a short name can be valid in both. Read as UTF-8, such
+// names mix alphabets or use very rare letters.
+type utf8Likelihood uint8
 
 const (
-	unlikely verdict = iota // 谢伟 is "лΰ"
-	either                  // 写邪 is "да": the sender's other lines decide
-	likely                  // José, Иванов
-	wide                    // it has characters of three bytes or more
+	unlikely  utf8Likelihood = iota // 谢伟 is "лΰ"
+	ambiguous                       // 写邪 is "да": the sender's other lines decide
+	likely                          // José, Иванов
+	wide                            // it has characters of three bytes or more
 )
 
-// weigh judges valid UTF-8, whose first plain bytes are ASCII.
-func weigh(b []byte, plain int) verdict {
-	odd, sure := false, false
-	for i := plain; i < len(b); {
+// classifyUTF8 rates valid UTF-8 whose first asciiLen bytes are ASCII.
+func classifyUTF8(b []byte, asciiLen int) utf8Likelihood {
+	anyUnlikely, anyLikely := false, false
+	for i := asciiLen; i < len(b); {
 		if b[i] < utf8.RuneSelf {
 			i++
 			continue
@@ -26,25 +27,26 @@ func weigh(b []byte, plain int) verdict {
 			if b[i] >= 0xe0 {
 				return wide
 			}
-			sure = sure || b[i+1] < 0xa1 // no character of GB 2312
+			anyLikely = anyLikely || b[i+1] < 0xa1 // no GB 2312 character has such a second byte
 		}
-		v := weighWord(b[from:i], from > 0 && letter(b[from-1]) || i < len(b) && letter(b[i]))
-		odd, sure = odd || v == unlikely, sure || v == likely
+		v := classifyWord(b[from:i], from > 0 && isASCIILetter(b[from-1]) || i < len(b) && isASCIILetter(b[i]))
+		anyUnlikely = anyUnlikely || v == unlikely
+		anyLikely = anyLikely || v == likely
 	}
 	switch {
-	case sure:
+	case anyLikely:
 		return likely
-	case odd:
+	case anyUnlikely:
 		return unlikely
 	}
-	return either
+	return ambiguous
 }
 
-func letter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' }
+func isASCIILetter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' }
 
-// weighWord judges a run of two-byte characters. attached says that an ASCII letter stands next to it.
-func weighWord(word []byte, attached bool) verdict {
-	const long = 4 // letters of one alphabet, which chance hardly brings together
+// classifyWord rates a run of two-byte characters. attached is true if the run is adjacent to an ASCII letter.
+func classifyWord(word []byte, attached bool) utf8Likelihood {
+	const long = 4 // this many letters of one alphabet rarely occur by chance
 	kind, n := neutral, 0
 	for _, c := range string(word) {
 		s := scriptOf(c)
@@ -60,20 +62,21 @@ func weighWord(word []byte, attached bool) verdict {
 		kind, n = s, n+1
 	}
 	switch {
+	// The scripts after latin are the other alphabets.
 	case kind == latin && attached, kind > latin && n >= long:
 		return likely
-	case kind == latin && n > 1, kind == sign && n > 1 && !attached, kind == armenian && n < 3:
+	case kind == latin && n > 1, kind == symbol && n > 1 && !attached, kind == armenian && n < 3:
 		return unlikely
 	}
-	return either
+	return ambiguous
 }
 
 type script uint8
 
 const (
-	neutral script = iota // stands next to any alphabet
+	neutral script = iota // may appear with any alphabet
 	rare
-	sign
+	symbol
 	accent // ordinary only within a Latin word
 	latin
 	greek
@@ -96,7 +99,7 @@ func scriptOf(c rune) script {
 	}
 	switch {
 	case c < 0xc0 || c == '÷':
-		return sign
+		return symbol
 	case c < 0x180:
 		return latin
 	case c < 0x2b0 || c == 0x2bb || c == 0x2bc || c >= 0x300 && c < 0x329:

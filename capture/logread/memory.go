@@ -11,60 +11,63 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Bounds of a Memory. Beyond the first two an entry is forgotten for the new one; beyond the others, records and parts of lines stay unjoined.
+// Limits of a Memory. At gbkMax and layoutsMax, an entry is evicted for the new one. At the other two, audit records
+// and partial lines are left unjoined.
 const (
-	gbkMax       = 16384
-	layoutsMax   = 4096
-	pendingMax   = 4096 // by default
-	pendingBytes = 32 << 20
+	gbkMax          = 16384
+	layoutsMax      = 4096
+	pendingMax      = 4096 // by default
+	maxPendingBytes = 32 << 20
 )
 
 // JoinWithin is how long a node waits for the rest of a line, or for the other audit records of a process.
 const JoinWithin = 3 * time.Second
 
-// stream names lines that belong together: those of a sender, or of one file of a sender that ships several.
+// stream identifies related lines: those of one sender, or of one file if the sender ships several.
 type stream struct{ input, sender, part string }
 
-// partMax bounds what a sender can make a Memory keep as a name.
-const partMax = 512
+// maxKeyPartBytes bounds each sender-supplied part of a stream key.
+const maxKeyPartBytes = 512
 
-// stream names that of the present line.
+// stream returns the stream of the current line.
 func (r *Reader) stream() stream {
 	s := stream{input: r.from.Input, sender: r.from.Name}
 	if r.wrapped {
-		s.part = tail(r.outer.Text(event.HostName)) + "\x00" + tail(r.outer.Text(event.Sender)) + tail(r.outer.Text(event.LogFilePath))
+		s.part = truncateKeyPart(r.envelope.Text(event.HostName)) +
+			"\x00" + truncateKeyPart(r.envelope.Text(event.Sender)) +
+			truncateKeyPart(r.envelope.Text(event.LogFilePath))
 	}
 	return s
 }
 
-func tail(s string) string { return s[max(0, len(s)-partMax):] }
+func truncateKeyPart(s string) string { return s[max(0, len(s)-maxKeyPartBytes):] }
 
-// Memory is what earlier lines have told about their senders. The zero value is empty.
+// Memory is the per-sender state learned from earlier lines. The zero value is empty and ready to use.
 type Memory struct {
-	anyGBK, anyLayout atomic.Bool // ordinary lines ask these, and take no lock
-	waiting           atomic.Int32
+	anyGBK, anyLayout atomic.Bool // let ordinary lines skip the lock
+	pendingCount      atomic.Int32
 	unjoined          atomic.Uint64
 
 	mu      sync.RWMutex
 	gbk     map[stream]bool
-	layouts map[stream]*declared
-	changes atomic.Uint64 // of layouts
+	layouts map[stream]*layoutEntry
+	changes atomic.Uint64 // counts layout changes
 
 	previous previousLines
 
-	joining sync.Mutex
-	pending map[stream]*list.Element // of *pending
-	order   list.List                // the oldest first
-	bytes   int
-	most    int // of pending; 0: pendingMax
+	joinMu       sync.Mutex
+	pending      map[stream]*list.Element // of *pending
+	order        list.List                // the oldest first
+	pendingBytes int
+	maxPending   int // limit on len(pending); 0 means pendingMax
 }
 
-// put adds to a map of limited size.
-func put[V any](m *map[stream]V, most int, s stream, v V) {
+// putBounded adds to a map, first evicting an arbitrary entry if it has limit entries.
+func putBounded[V any](m *map[stream]V, limit int, s stream, v V) {
 	if *m == nil {
 		*m = map[stream]V{}
 	}
-	if _, there := (*m)[s]; !there && len(*m) >= most {
+	if _, exists := (*m)[s]; !exists && len(*m) >= limit {
 		for other := range *m {
 			delete(*m, other)
 			break
@@ -86,14 +89,14 @@ func (m *Memory) setGBK(s stream, is bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if is {
-		put(&m.gbk, gbkMax, s, true)
+		putBounded(&m.gbk, gbkMax, s, true)
 	} else {
 		delete(m.gbk, s)
 	}
 	m.anyGBK.Store(len(m.gbk) > 0)
 }
 
-// pending is the beginning of a line, or what the audit records so far have said of a process.
+// pending is an incomplete line, or the data collected so far from a process's audit records.
 type pending struct {
 	key    stream
 	from   *logs.Sender
@@ -101,16 +104,18 @@ type pending struct {
 	size   int
 	fields event.Event // the line's envelope, or the process
 
-	text  []byte // of the line
-	saved int    // how much of it has become an event already
+	text    []byte // the line so far
+	emitted int    // bytes of text already emitted as an event
 
-	args []string // of the process
+	args []string // the process's arguments
 }
 
-// wait finds what is pending under a key and charges it size more bytes; nil when there is no room. joining is held.
-func (r *Reader) wait(key stream, size int) *pending {
+// reservePending finds or creates the pending entry for key and charges it size more bytes. It returns nil if a limit
+// is reached. The caller must hold joinMu.
+func (r *Reader) reservePending(key stream, size int) *pending {
 	m := r.memory
-	if m.bytes+size > pendingBytes || m.pending[key] == nil && len(m.pending) >= cmp.Or(m.most, pendingMax) {
+	if m.pendingBytes+size > maxPendingBytes ||
+		m.pending[key] == nil && len(m.pending) >= cmp.Or(m.maxPending, pendingMax) {
 		m.unjoined.Add(1)
 		return nil
 	}
@@ -119,10 +124,11 @@ func (r *Reader) wait(key stream, size int) *pending {
 			m.pending = map[stream]*list.Element{}
 		}
 		m.pending[key] = m.order.PushBack(&pending{key: key, from: r.from, since: r.now})
-		m.waiting.Add(1)
+		m.pendingCount.Add(1)
 	}
 	p := m.find(key)
-	p.size, m.bytes = p.size+size, m.bytes+size
+	p.size = p.size + size
+	m.pendingBytes = m.pendingBytes + size
 	return p
 }
 
@@ -137,33 +143,35 @@ func (m *Memory) find(key stream) *pending {
 func (m *Memory) remove(p *pending) {
 	m.order.Remove(m.pending[p.key])
 	delete(m.pending, p.key)
-	m.bytes -= p.size
-	m.waiting.Add(-1)
+	m.pendingBytes -= p.size
+	m.pendingCount.Add(-1)
 }
 
-// Waiting tells that there is something for Reader.Flush.
-func (m *Memory) Waiting() bool { return m.waiting.Load() > 0 }
+// HasPending reports whether any entries are pending for Reader.Flush.
+func (m *Memory) HasPending() bool { return m.pendingCount.Load() > 0 }
 
-// Limit sets how many records may wait for their further lines; 0 is the default.
-func (m *Memory) Limit(records int) {
-	m.joining.Lock()
-	defer m.joining.Unlock()
-	m.most = records
+// SetMaxPending sets how many records may wait for their further lines; 0 is the default.
+func (m *Memory) SetMaxPending(records int) {
+	m.joinMu.Lock()
+	defer m.joinMu.Unlock()
+	m.maxPending = records
 }
 
-// Held tells how many records wait, and how many lines and records could not for want of room.
-func (m *Memory) Held() (waiting int64, unjoined uint64) {
-	return int64(m.waiting.Load()), m.unjoined.Load()
+// JoinStats returns the number of pending entries, and the number of lines and records left unjoined for lack of
+// capacity.
+func (m *Memory) JoinStats() (waiting int64, unjoined uint64) {
+	return int64(m.pendingCount.Load()), m.unjoined.Load()
 }
 
-// due takes out what has waited since before then, and the oldest while more than half of the room is used.
-func (m *Memory) due(then time.Time) (all []*pending) {
-	m.joining.Lock()
-	defer m.joining.Unlock()
+// popExpired removes and returns the entries pending since before cutoff, and then the oldest ones while more than half
+// of the capacity is used.
+func (m *Memory) popExpired(cutoff time.Time) (all []*pending) {
+	m.joinMu.Lock()
+	defer m.joinMu.Unlock()
 	for m.order.Len() > 0 {
 		p, _ := m.order.Front().Value.(*pending)
-		if p.since.After(then) {
-			if len(m.pending) <= cmp.Or(m.most, pendingMax)/2 && m.bytes <= pendingBytes/2 {
+		if p.since.After(cutoff) {
+			if len(m.pending) <= cmp.Or(m.maxPending, pendingMax)/2 && m.pendingBytes <= maxPendingBytes/2 {
 				break
 			}
 			m.unjoined.Add(1)
@@ -174,44 +182,54 @@ func (m *Memory) due(then time.Time) (all []*pending) {
 	return all
 }
 
-// unsaved copies the parts of lines of a sender that are in no event yet. They stay, so that the whole line can still be read.
-func (m *Memory) unsaved(from *logs.Sender) (all []*pending) {
-	m.joining.Lock()
-	defer m.joining.Unlock()
+// copyUnsaved copies the parts of a sender's pending lines that have not been emitted yet. The entries remain, so that
+// the complete line can still be parsed.
+func (m *Memory) copyUnsaved(from *logs.Sender) (all []*pending) {
+	m.joinMu.Lock()
+	defer m.joinMu.Unlock()
 	for at := m.order.Front(); at != nil; at = at.Next() {
-		if p, _ := at.Value.(*pending); p.saved < len(p.text) && p.key.input == from.Input && p.key.sender == from.Name {
-			all = append(all, &pending{from: p.from, fields: *p.fields.Clone(), text: append([]byte(nil), p.text[p.saved:]...)})
-			p.saved = len(p.text)
+		if p, _ := at.Value.(*pending); p.emitted < len(p.text) && p.key.input == from.Input &&
+			p.key.sender == from.Name {
+			all = append(all, &pending{
+				from:   p.from,
+				fields: *p.fields.Clone(),
+				text:   append([]byte(nil), p.text[p.emitted:]...),
+			})
+			p.emitted = len(p.text)
 		}
 	}
 	return all
 }
 
-// Flush makes events of what has waited in vain since before then, and calls take for each with e filled.
-func (r *Reader) Flush(then, now time.Time, e *event.Event, take func(from *logs.Sender)) {
-	if r.memory.Waiting() {
-		r.give(r.memory.due(then), now, e, take)
+// Flush emits the incomplete entries that have been pending since before cutoff. For each it fills e and calls emit.
+func (r *Reader) Flush(cutoff, now time.Time, e *event.Event, emit func(from *logs.Sender)) {
+	if r.memory.HasPending() {
+		r.emitPending(r.memory.popExpired(cutoff), now, e, emit)
 	}
 }
 
-// Save makes events of a sender's lines that were Held. Whoever acknowledges them calls it first.
-func (r *Reader) Save(from *logs.Sender, now time.Time, e *event.Event, take func(from *logs.Sender)) {
-	r.give(r.memory.unsaved(from), now, e, take)
+// Save emits events for a sender's incomplete lines, whose parts returned the result JoinStats. It must be called before
+// those lines are acknowledged.
+func (r *Reader) Save(from *logs.Sender, now time.Time, e *event.Event, emit func(from *logs.Sender)) {
+	r.emitPending(r.memory.copyUnsaved(from), now, e, emit)
 }
 
-func (r *Reader) give(all []*pending, now time.Time, e *event.Event, take func(*logs.Sender)) {
+func (r *Reader) emitPending(all []*pending, now time.Time, e *event.Event, emit func(*logs.Sender)) {
 	for _, p := range all {
 		r.begin(p.from, now)
 		switch {
+		// The entry holds the audit records of a process start.
 		case p.args != nil:
-			r.empty(e, nil)
-			e.Kind, e.Time = kindAudit, p.fields.Time
+			r.resetEvent(e, nil)
+			e.Kind = kindAudit
+			e.Time = p.fields.Time
 			e.Str(event.EventKind, "event")
 			e.Str(event.LogsourceProduct, "linux")
-			p.started(e)
-		case p.saved < len(p.text):
-			r.outer, r.wrapped, r.converted = p.fields, true, p.fields.Find(event.LogCharset) != nil
-			if !r.text(r.decode(p.text[p.saved:]), e).IsEvent() {
+			p.fillProcessStart(e)
+		// The entry holds the beginning of a line, which is emitted as a truncated event.
+		case p.emitted < len(p.text):
+			r.envelope, r.wrapped, r.converted = p.fields, true, p.fields.Find(event.LogCharset) != nil
+			if !r.parseText(r.decode(p.text[p.emitted:]), e).IsEvent() {
 				continue
 			}
 			e.Remove(event.EventTruncated)
@@ -219,43 +237,45 @@ func (r *Reader) give(all []*pending, now time.Time, e *event.Event, take func(*
 		default:
 			continue
 		}
-		take(p.from)
+		emit(p.from)
 	}
 }
 
-// join puts the parts of a container's line together. It returns the whole line, or false while more is to come.
+// join reassembles the parts of a container's log line. It returns the complete line, or false if more parts are
+// expected.
 func (r *Reader) join(part []byte, more bool) ([]byte, bool) {
 	const partBytes = 17 << 10 // runtimes cut at 16 KiB
 	m := r.memory
-	if !more && !m.Waiting() {
+	if !more && !m.HasPending() {
 		return part, true
 	}
 	key := r.stream()
-	key.part += "\x00" + tail(r.outer.TextOf("stream"))
-	m.joining.Lock()
-	defer m.joining.Unlock()
-	p, have := m.find(key), 0
+	key.part += "\x00" + truncateKeyPart(r.envelope.TextOf("stream"))
+	m.joinMu.Lock()
+	defer m.joinMu.Unlock()
+	p, buffered := m.find(key), 0
 	if p != nil {
-		have = len(p.text)
+		buffered = len(p.text)
 	}
-	if more && have+len(part)+partBytes <= event.TextMax {
+	// Hold this part only if the next one will fit too.
+	if more && buffered+len(part)+partBytes <= event.TextMax {
 		size := len(part)
 		if p == nil {
-			size += sizeOf(&r.outer)
+			size += sizeOf(&r.envelope)
 		}
-		if q := r.wait(key, size); q != nil {
+		if q := r.reservePending(key, size); q != nil {
 			if p == nil {
-				q.fields = *r.outer.Clone()
+				q.fields = *r.envelope.Clone()
 			}
 			q.text = append(q.text, part...)
 			return nil, false
 		}
 	}
-	if p == nil || have+len(part) > event.TextMax { // Flush stores the beginning
+	if p == nil || buffered+len(part) > event.TextMax { // Return this part alone. Flush emits any earlier parts.
 		return part, true
 	}
 	m.remove(p)
-	r.outer.Time = p.fields.Time
+	r.envelope.Time = p.fields.Time
 	return append(p.text, part...), true
 }
 

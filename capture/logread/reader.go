@@ -11,21 +11,21 @@ import (
 	"fengsui/capture/normalize"
 )
 
-// Result is what became of a line.
+// Result is the outcome of parsing a line.
 type Result uint8
 
 // Results. Only the first two give an event.
 const (
-	Unread  Result = iota // no pack knows the line
-	Read                  // it was understood
-	Dropped               // a pack drops it, or it is a directive of a W3C log
-	Held                  // it is part of a line: see Reader.Save
+	Unparsed Result = iota // no pack matches the line
+	Read                   // the line was parsed
+	Dropped                // a pack drops it, or it is a directive of a W3C log
+	Held                   // it is part of a line: see Reader.Save
 )
 
-// IsEvent tells that there is an event to store.
+// IsEvent reports whether there is an event to store.
 func (r Result) IsEvent() bool { return r <= Read }
 
-// Reader is the working memory of one goroutine.
+// Reader parses log lines. It holds scratch buffers and belongs to one goroutine.
 type Reader struct {
 	// Explain makes the reader keep a Trace of each line.
 	Explain bool
@@ -35,18 +35,18 @@ type Reader struct {
 	charset
 	wrappers
 
-	from    *logs.Sender
-	now     time.Time
-	header  logs.Header
-	assumed *time.Location
-	trace   Trace
+	from        *logs.Sender
+	now         time.Time
+	header      logs.Header
+	assumedZone *time.Location
+	trace       Trace
 
-	whole, single []byte   // the line with its envelope's header; without "message repeated"
-	previous      []byte   // the line that "last message repeated" stands for
-	values        [][]byte // of a W3C line
+	withHeader, withoutRepeat []byte   // the line with its envelope's header; the line without "message repeated"
+	previous                  []byte   // the line that "last message repeated" refers to
+	values                    [][]byte // column values of a W3C line
 }
 
-// Trace tells how the last line was read. It is good until the next.
+// Trace describes how the last line was parsed. It is valid until the next line.
 type Trace struct {
 	Line   []byte // without its wrappers
 	Header logs.Header
@@ -61,26 +61,34 @@ func New(packs *normalize.Packs, m *Memory) *Reader {
 // Trace returns how the last line was read, if Explain is set.
 func (r *Reader) Trace() *Trace { return &r.trace }
 
-// AssumedZone returns the zone in which the last event's time was read, nil when the time named its own.
-func (r *Reader) AssumedZone() *time.Location { return r.assumed }
+// AssumedZone returns the time zone assumed for the last event's timestamp, or nil if the timestamp had its own.
+func (r *Reader) AssumedZone() *time.Location { return r.assumedZone }
 
 func (r *Reader) begin(from *logs.Sender, now time.Time) {
-	r.from, r.now, r.assumed, r.converted, r.wrapped, r.windows = from, now, nil, false, false, false
-	r.posted, r.dated, r.outerZone = false, false, nil
-	r.outer.Reset("", time.Time{})
+	r.from = from
+	r.now = now
+	r.assumedZone = nil
+	r.converted = false
+	r.wrapped = false
+	r.isWindowsEvent = false
+	r.isSubmittedDocument = false
+	r.hasWrapperTime = false
+	r.envelopeZone = nil
+	r.envelope.Reset("", time.Time{})
 	if r.Explain {
 		r.trace = Trace{}
 	}
 }
 
-// Line makes e the event of a line as it came. now is when that was.
+// Line parses a raw line into e. now is the time at which the line arrived.
 func (r *Reader) Line(from *logs.Sender, raw []byte, now time.Time, e *event.Event) Result {
 	r.begin(from, now)
 	return r.unwrap(r.decode(raw), e)
 }
 
-// Fields reads an event that arrived in fields: its event.original is the line, the rest its envelope. An event of another kind than its sender's,
-// or of another class than log, has been read by its input already and only has its text converted.
+// Fields parses an event that its input delivered as fields rather than as a raw line: event.original is the line, and
+// the other fields are its envelope, the metadata that accompanies it. If the event's kind differs from its sender's,
+// or its class is not log, its input has already parsed it and only its text is converted to UTF-8.
 func (r *Reader) Fields(from *logs.Sender, now time.Time, e *event.Event) Result {
 	r.begin(from, now)
 	f := e.Find(event.EventOriginal)
@@ -91,72 +99,82 @@ func (r *Reader) Fields(from *logs.Sender, now time.Time, e *event.Event) Result
 		r.convert(e)
 		return Read
 	}
-	r.wrapped, r.outer.Time = true, e.Time
-	line, rest := e.Raw(f), 0
-	if doc, at := posted(e); doc != nil {
-		line, rest, r.posted = doc, at, true
+	r.wrapped = true
+	r.envelope.Time = e.Time
+	line, envelopeStart := e.Raw(f), 0
+	if doc, at := postedDocument(e); doc != nil {
+		line = doc
+		envelopeStart = at
+		r.isSubmittedDocument = true
 	}
-	if overlay(&r.outer, e, rest, event.EventOriginal); from.Kind == kindHTTP && len(r.outer.Fields()) > 0 {
-		origin(&r.outer)
+	overlay(&r.envelope, e, envelopeStart, event.EventOriginal)
+	if from.Kind == kindHTTP && len(r.envelope.Fields()) > 0 {
+		normalizeOrigin(&r.envelope)
 	}
-	r.first = append(r.first[:0], line...) // e is about to be emptied
-	return r.unwrap(r.decode(r.again(r.first)), e)
+	r.rawLine = append(r.rawLine[:0], line...) // e is about to be emptied
+	return r.unwrap(r.decode(r.undoAgentDecoding(r.rawLine)), e)
 }
 
-// Forward makes e the event of a line that another node will read: its text, and the time in its header, which older nodes rely on.
+// Forward fills e for a line that another node will parse. It sets the text, and the time from the header, which older
+// nodes rely on.
 func (r *Reader) Forward(from *logs.Sender, raw []byte, now time.Time, e *event.Event) {
 	e.Reset(from.Kind, time.Time{})
 	e.Class = event.ClassLog
 	e.Bytes(event.EventOriginal, raw)
 	r.begin(from, now)
-	if r.header.Read(r.convert(e), now, r.zone()); !r.header.Time.IsZero() {
+	r.header.Read(r.convert(e), now, r.zone())
+	if !r.header.Time.IsZero() {
 		e.Time = r.header.Time.UnixNano()
 	}
 }
 
-// Convert only makes text of the line of an event that arrived in fields.
+// Convert converts the line of an event that arrived as fields to UTF-8, without parsing it.
 func (r *Reader) Convert(from *logs.Sender, e *event.Event) {
-	if r.begin(from, time.Time{}); e.Find(event.EventOriginal) != nil {
+	r.begin(from, time.Time{})
+	if e.Find(event.EventOriginal) != nil {
 		r.convert(e)
 	}
 }
 
-// convert turns an event's own line into text, and returns that.
+// convert converts e's event.original to UTF-8 and returns it.
 func (r *Reader) convert(e *event.Event) []byte {
 	raw := e.Raw(e.Find(event.EventOriginal))
 	text := r.decode(raw)
 	if r.converted || len(text) != len(raw) {
 		e.Remove(event.EventOriginal)
 		e.Bytes(event.EventOriginal, text)
-		overlay(e, &r.outer, 0, 0)
+		overlay(e, &r.envelope, 0, 0)
 	}
 	return text
 }
 
 func (r *Reader) zone() *time.Location { return cmp.Or(r.from.Zone, logs.China()) }
 
-// text reads a line that has no wrapper left.
-func (r *Reader) text(line []byte, e *event.Event) Result {
-	r.empty(e, line)
+// parseText parses a line whose wrappers have been removed.
+func (r *Reader) parseText(line []byte, e *event.Event) Result {
+	r.resetEvent(e, line)
 	h := &r.header
 	h.Read(line, r.now, r.zone())
 	at, zoned := h.Time, h.Zoned
-	line, again := r.lastRepeated(line)
+	line, lastRepeatCount := r.expandLastRepeated(line)
 	if r.wrapped {
-		line = r.headed(line)
+		line = r.prependEnvelopeHeader(line)
 	}
-	line, count := r.repeated(line)
-	result, done := r.w3c(e)
+	line, count := r.expandRepeated(line)
+	result, done := r.parseW3C(e)
 	if !done {
-		result = r.pack(line, r.from.Pack, e)
+		result = r.applyPacks(line, r.from.Pack, e)
 	} else if r.Explain {
 		r.trace = Trace{Line: line}
 	}
-	if again > 0 { // the repetitions happened by the time of the notice
-		count, e.Time, r.assumed = again, 0, nil
+	if lastRepeatCount > 0 { // the repetitions take the time of the notice
+		count = lastRepeatCount
+		e.Time = 0
+		r.assumedZone = nil
 		if !at.IsZero() {
-			if e.Time = at.UnixNano(); !zoned {
-				r.assumed = r.zone()
+			e.Time = at.UnixNano()
+			if !zoned {
+				r.assumedZone = r.zone()
 			}
 		}
 	}
@@ -164,37 +182,41 @@ func (r *Reader) text(line []byte, e *event.Event) Result {
 		e.Remove(event.EventCount)
 		e.Uint(event.EventCount, count)
 	}
-	if r.addEnvelope(e); e.Kind == kindAudit && again == 0 {
-		r.audit(line, e)
+	r.addEnvelope(e)
+	if e.Kind == kindAudit && lastRepeatCount == 0 {
+		r.joinAuditRecord(line, e)
 	}
 	return result
 }
 
-func (r *Reader) empty(e *event.Event, line []byte) {
+func (r *Reader) resetEvent(e *event.Event, line []byte) {
 	e.Reset(r.from.Kind, time.Time{})
 	e.Class = event.ClassLog
 	e.Bytes(event.EventOriginal, line)
 }
 
-// pack gives a line, whose header has been read, to the mapping packs.
-func (r *Reader) pack(line []byte, first string, e *event.Event) Result {
+// applyPacks runs the mapping packs, which map a product's log format to event fields, on a line whose header has been
+// parsed.
+func (r *Reader) applyPacks(line []byte, preferredPack string, e *event.Event) Result {
 	if r.Explain {
 		r.trace = Trace{Line: line, Header: r.header}
 		r.packs.Listen(&r.trace.Packs)
 	}
-	fate := r.packs.Line(line, &r.header, normalize.Hints{Pack: first, Zone: r.from.Zone, Received: r.now}, e)
-	r.assumed, r.trace.Packs.Fate = r.packs.AssumedZone(), fate
-	switch fate {
+	result := r.packs.Line(line, &r.header, normalize.Hints{Pack: preferredPack, Zone: r.from.Zone, Received: r.now}, e)
+	r.assumedZone = r.packs.AssumedZone()
+	r.trace.Packs.Fate = result
+	switch result {
 	case normalize.Read:
 		return Read
 	case normalize.Dropped:
 		return Dropped
 	}
-	return Unread
+	return Unparsed
 }
 
-// repeated undoes rsyslog's "message repeated 5 times: [ text]". It returns the line with the text alone, and the count; 0 for any other line.
-func (r *Reader) repeated(line []byte) ([]byte, uint64) {
+// expandRepeated resolves rsyslog's "message repeated 5 times: [ text]". It returns the line with only the text, and
+// the count, which is 0 for any other line.
+func (r *Reader) expandRepeated(line []byte) ([]byte, uint64) {
 	message := r.header.Message
 	if len(message) > 0 && message[0] == ' ' {
 		message = message[1:]
@@ -210,14 +232,16 @@ func (r *Reader) repeated(line []byte) ([]byte, uint64) {
 	}
 	text = bytes.TrimSuffix(bytes.TrimSpace(text), []byte("]"))
 	at := len(line) - len(message)
-	r.single = append(append(r.single[:0], line[:at]...), text...)
+	r.withoutRepeat = append(append(r.withoutRepeat[:0], line[:at]...), text...)
 	h := &r.header
+	// Point the header's slices at the new line. The difference in capacity gives each one's offset in the old line.
 	for _, part := range []*[]byte{&h.Host, &h.Program, &h.PID, &h.MsgID, &h.Data} {
 		if from := cap(line) - cap(*part); *part != nil && from >= 0 && from+len(*part) <= at {
-			*part = r.single[from : from+len(*part)]
+			*part = r.withoutRepeat[from : from+len(*part)]
 		}
 	}
-	h.Line, h.Body = r.single[min(at, len(line)-len(h.Line)):], r.single[min(at, len(line)-len(h.Body)):]
-	h.Message = r.single[at:]
-	return r.single, count
+	h.Line = r.withoutRepeat[min(at, len(line)-len(h.Line)):]
+	h.Body = r.withoutRepeat[min(at, len(line)-len(h.Body)):]
+	h.Message = r.withoutRepeat[at:]
+	return r.withoutRepeat, count
 }

@@ -21,14 +21,20 @@ func builtin(t testing.TB) *normalize.Packs {
 func TestOrdinaryLinesAndNamedEncodings(t *testing.T) {
 	r, now := New(builtin(t), &Memory{}), time.Now()
 	var e event.Event
-	from, line := &logs.Sender{}, []byte("<38>Nov 12 10:00:01 gw sshd[8]: Failed password for 张伟 from 203.0.113.8 port 22 ssh2")
+	from, line := &logs.Sender{}, []byte(
+		"<38>Nov 12 10:00:01 gw sshd[8]: Failed password for 张伟 from 203.0.113.8 port 22 ssh2")
 	if n := testing.AllocsPerRun(20, func() { r.Line(from, line, now, &e) }); n > 0 {
 		t.Errorf("%v allocations a line", n)
 	}
 	for _, c := range [][3]string{
-		{logs.Big5, "\xb1\x69\xb0\xb6", "張偉"}, {logs.Latin1, "M\xfcller", "Müller"}, {logs.GB18030, "да", "写邪"}, {logs.UTF8, "лΰ", "лΰ"}, {"", "登录\xe5\xa4", `登录\xe5\xa4`},
+		{logs.Big5, "\xb1\x69\xb0\xb6", "張偉"},
+		{logs.Latin1, "M\xfcller", "Müller"},
+		{logs.GB18030, "да", "写邪"},
+		{logs.UTF8, "лΰ", "лΰ"},
+		{"", "登录\xe5\xa4", `登录\xe5\xa4`},
 	} {
-		if r.Line(&logs.Sender{Encoding: c[0]}, []byte(c[1]), now, &e); e.Text(event.EventOriginal) != c[2] || e.Time != 0 {
+		if r.Line(&logs.Sender{Encoding: c[0]}, []byte(c[1]), now,
+			&e); e.Text(event.EventOriginal) != c[2] || e.Time != 0 {
 			t.Errorf("%q: %s", c, e.AppendJSON(nil))
 		}
 	}
@@ -46,8 +52,8 @@ func FuzzLines(f *testing.F) {
 		for line := range bytes.SplitSeq(text, []byte("\n")) {
 			r.Line(from, line, now, &e)
 		}
-		if r.Flush(now, now, &e, func(*logs.Sender) {}); m.Waiting() || m.bytes != 0 {
-			t.Errorf("%d bytes are left after a flush", m.bytes)
+		if r.Flush(now, now, &e, func(*logs.Sender) {}); m.HasPending() || m.pendingBytes != 0 {
+			t.Errorf("%d bytes are left after a flush", m.pendingBytes)
 		}
 	})
 }

@@ -12,28 +12,43 @@ import (
 	"fengsui/capture/logs"
 )
 
-// kindHTTP is the transport whose senders choose the names of what stands beside a line: OTLP's attributes, Loki's labels, Splunk's fields.
+// kindHTTP is the HTTP transport, whose senders choose the names of a line's metadata: OTLP attributes, Loki labels,
+// Splunk fields.
 const kindHTTP = "http"
 
-// What rsyslog, syslog-ng, Filebeat, Logstash, Fluent Bit, Vector and NXLog call the things they say of a line, the best first. Never written.
+// Member names that rsyslog, syslog-ng, Filebeat, Logstash, Fluent Bit, Vector and NXLog use for a line's metadata, in
+// order of preference. They are read-only.
 var (
 	programNames = []string{
-		"SYSLOG_IDENTIFIER", "syslog_identifier", "syslog.identifier", "PROGRAM", "program", "programname", "process.program", "app-name", "appname", "app_name",
+		"SYSLOG_IDENTIFIER", "syslog_identifier", "syslog.identifier", "PROGRAM", "program",
+		"programname", "process.program", "app-name", "appname", "app_name",
 		"ident", "SourceName", "syslogtag", "syslog-tag", "syslog_tag",
 	}
 	pidNames  = []string{"PID", "pid", "procid", "proc_id", "ProcessID", "_PID", "log.syslog.procid", "syslog.pid"}
-	hostNames = []string{"log.syslog.hostname", "hostname", "Hostname", "HOSTNAME", "HOST", "_HOSTNAME", "host", "fromhost", "HOST_FROM"}
-	nodeNames = []string{"kubernetes.host", "kubernetes.pod_node_name", "kubernetes.node.name", "kubernetes.node_name", "k8s.node.name"}
+	hostNames = []string{
+		"log.syslog.hostname", "hostname", "Hostname", "HOSTNAME", "HOST", "_HOSTNAME", "host", "fromhost", "HOST_FROM",
+	}
+	nodeNames = []string{
+		"kubernetes.host", "kubernetes.pod_node_name", "kubernetes.node.name", "kubernetes.node_name", "k8s.node.name",
+	}
 	fileNames = []string{"file", "FILE_NAME", "filename", "filepath", "path", "source", "SourceFile"}
-	timeNames = []string{"@timestamp", "timereported", "ISODATE", "EventTime", "timestamp", "time", "date", "DATE", "ts", "timegenerated", "EventReceivedTime"}
+	timeNames = []string{
+		"@timestamp", "timereported", "ISODATE", "EventTime", "timestamp",
+		"time", "date", "DATE", "ts", "timegenerated", "EventReceivedTime",
+	}
 
-	// otherNames may stand in a wrapper too, and say nothing of the event.
-	otherNames = []string{"stream", "tag", "tags", "facility", "offset", "attrs", "container_id", "container_name", "logtag", "_p"}
+	// otherNames may also appear in a wrapper, and carry no information about the event.
+	otherNames = []string{
+		"stream", "tag", "tags", "facility", "offset", "attrs", "container_id", "container_name", "logtag", "_p",
+	}
 
-	// Members by which a wrapper is certain.
-	journalMarks = []string{"__REALTIME_TIMESTAMP", "__CURSOR", "SYSLOG_IDENTIFIER", "_HOSTNAME", "_TRANSPORT", "_SYSTEMD_UNIT", "_COMM"}
-	shipperMarks = []string{
-		"fromhost", "fromhost-ip", "syslogtag", "programname", "timereported", "PROGRAM", "HOST_FROM", "ISODATE", "SYSLOG_IDENTIFIER", "source_type",
+	// These members identify an object as a wrapper.
+	journalMarkers = []string{
+		"__REALTIME_TIMESTAMP", "__CURSOR", "SYSLOG_IDENTIFIER", "_HOSTNAME", "_TRANSPORT", "_SYSTEMD_UNIT", "_COMM",
+	}
+	shipperMarkers = []string{
+		"fromhost", "fromhost-ip", "syslogtag", "programname", "timereported",
+		"PROGRAM", "HOST_FROM", "ISODATE", "SYSLOG_IDENTIFIER", "source_type",
 		"SourceModuleType", "kubernetes", "logtag", "_p",
 	}
 )
@@ -42,13 +57,15 @@ func hasAny(v *fastjson.Value, names []string) bool {
 	return slices.ContainsFunc(names, func(name string) bool { return v.Exists(name) })
 }
 
-// onlyEnvelope tells that an object says nothing but a line and where and when it was written.
-func onlyEnvelope(v *fastjson.Value) bool {
+// isOnlyEnvelope reports whether an object holds only a line and metadata on where and when it was written.
+func isOnlyEnvelope(v *fastjson.Value) bool {
 	only := true
 	v.GetObject().Visit(func(key []byte, _ *fastjson.Value) {
 		name := string(key)
-		only = only && (logs.IsLineName(name) || slices.ContainsFunc([][]string{timeNames, hostNames, fileNames, programNames, pidNames, otherNames},
-			func(names []string) bool { return slices.Contains(names, name) }))
+		only = only &&
+			(logs.IsLineName(name) ||
+				slices.ContainsFunc([][]string{timeNames, hostNames, fileNames, programNames, pidNames, otherNames},
+					func(names []string) bool { return slices.Contains(names, name) }))
 	})
 	return only
 }
@@ -62,10 +79,10 @@ func programOf(v *fastjson.Value) []byte {
 	return nil
 }
 
-// member returns the first of some members that says something.
-func member(e *event.Event, names []string) []byte {
+// firstNonEmpty returns the value of the first named field that is neither empty nor "-".
+func firstNonEmpty(e *event.Event, names []string) []byte {
 	for _, name := range names {
-		if f := find(e, name); f != nil {
+		if f := findField(e, name); f != nil {
 			if text := e.AppendValue(nil, f); len(text) > 0 && string(text) != "-" {
 				return text
 			}
@@ -74,37 +91,40 @@ func member(e *event.Event, names []string) []byte {
 	return nil
 }
 
-// describe gives program, process id, host and file of a wrapper the names that all events use. The shipper's own names stay.
-func describe(e *event.Event) {
-	origin(e)
-	if file := member(e, fileNames); bytes.ContainsAny(file, `/\`) && e.Find(event.LogFilePath) == nil {
+// normalizeEnvelope copies a wrapper's program, process ID, host and file to the standard event fields. The shipper's
+// own fields remain.
+func normalizeEnvelope(e *event.Event) {
+	normalizeOrigin(e)
+	if file := firstNonEmpty(e, fileNames); bytes.ContainsAny(file, `/\`) && e.Find(event.LogFilePath) == nil {
 		e.Bytes(event.LogFilePath, file)
 	}
 }
 
-// origin does so for program, process id and host.
-func origin(e *event.Event) {
-	program, pid, _ := bytes.Cut(bytes.TrimRight(member(e, programNames), "]: "), []byte("[")) // a tag is "sshd[811]:"
+// normalizeOrigin copies a wrapper's program, process ID and host to the standard event fields.
+func normalizeOrigin(e *event.Event) {
+	// a tag is "sshd[811]:"
+	program, pid, _ := bytes.Cut(bytes.TrimRight(firstNonEmpty(e, programNames), "]: "), []byte("["))
 	if e.Find(event.LogSyslogAppname) == nil {
 		e.Bytes(event.LogSyslogAppname, program)
 	}
 	if len(pid) == 0 {
-		pid = member(e, pidNames)
+		pid = firstNonEmpty(e, pidNames)
 	}
 	if len(pid) == 0 {
-		_, pid, _ = bytes.Cut(bytes.TrimRight(member(e, []string{"syslogtag", "syslog-tag", "syslog_tag"}), "]: "), []byte("["))
+		_, pid, _ = bytes.Cut(bytes.TrimRight(firstNonEmpty(e, []string{"syslogtag", "syslog-tag", "syslog_tag"}),
+			"]: "), []byte("["))
 	}
 	if n, err := strconv.ParseUint(string(pid), 10, 32); err == nil && e.Find(event.ProcessPid) == nil {
 		e.Uint(event.ProcessPid, n)
 	}
-	host := member(e, hostNames[:1]) // of the sender, where host.name is that of the Filebeat that listened
+	host := firstNonEmpty(e, hostNames[:1]) // the original sender; host.name is then the Filebeat that listened
 	if host == nil {
-		host = member(e, nodeNames) // in Kubernetes the shipper's own host is its pod
+		host = firstNonEmpty(e, nodeNames) // in Kubernetes the shipper's own host is its pod
 	}
 	if host != nil {
 		e.Remove(event.HostName)
 	} else if e.Find(event.HostName) == nil {
-		host = member(e, hostNames)
+		host = firstNonEmpty(e, hostNames)
 	}
 	if addr, err := netip.ParseAddr(string(host)); err != nil {
 		e.Bytes(event.HostName, host)

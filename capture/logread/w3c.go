@@ -12,18 +12,18 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Bounds of a #Fields line. The lines behind a longer one are left to the packs.
+// Limits of a #Fields line. The lines that follow a longer one are left to the mapping packs.
 const (
 	columnsMax   = 128
 	directiveMax = 4096
 )
 
-// layout is what the directives of a W3C log have said. It is replaced, never changed.
+// layout is the format declared by the directives of a W3C log. It is replaced, never modified.
 type layout struct {
 	software string
-	day      string // of #Date, for logs without that column
+	day      string // from #Date, for logs without a date column
 	local    bool   // its times are not UTC
-	commas   bool   // Exchange separates by them
+	commas   bool   // columns are comma-separated, as in Exchange
 	names    []string
 	kind     string
 }
@@ -35,51 +35,82 @@ const (
 	kindW3C      = "w3c"
 )
 
-// columns are the places of columns, by their names in small letters. Others are kept as w3c.NAME. Never written.
-var columns = map[string]event.Name{
-	"s-sitename": event.ServiceName, "s-computername": event.HostName, "s-ip": event.DestinationIP, "s-port": event.DestinationPort, "c-ip": event.SourceIP,
-	"c-port": event.SourcePort, "cs-method": event.HTTPRequestMethod, "cs-uri-stem": event.URLPath, "cs-uri-query": event.URLQuery, "cs-uri": event.URLOriginal,
-	"cs-username": event.UserName, "cs(user-agent)": event.UserAgentOriginal, "cs(referer)": event.HTTPRequestReferrer, "cs(referrer)": event.HTTPRequestReferrer,
-	"cs-host": event.URLDomain, "cs(host)": event.URLDomain, "sc-status": event.HTTPResponseStatusCode, "sc-bytes": event.HTTPResponseBytes,
-	"cs-bytes": event.HTTPRequestBytes, "s-reason": event.EventReason,
+// columnFields maps lower-case column names to event fields. Other columns are stored as w3c.NAME. It is read-only.
+var columnFields = map[string]event.Name{
+	"s-sitename":     event.ServiceName,
+	"s-computername": event.HostName,
+	"s-ip":           event.DestinationIP,
+	"s-port":         event.DestinationPort,
+	"c-ip":           event.SourceIP,
+	"c-port":         event.SourcePort,
+	"cs-method":      event.HTTPRequestMethod,
+	"cs-uri-stem":    event.URLPath,
+	"cs-uri-query":   event.URLQuery,
+	"cs-uri":         event.URLOriginal,
+	"cs-username":    event.UserName,
+	"cs(user-agent)": event.UserAgentOriginal,
+	"cs(referer)":    event.HTTPRequestReferrer,
+	"cs(referrer)":   event.HTTPRequestReferrer,
+	"cs-host":        event.URLDomain,
+	"cs(host)":       event.URLDomain,
+	"sc-status":      event.HTTPResponseStatusCode,
+	"sc-bytes":       event.HTTPResponseBytes,
+	"cs-bytes":       event.HTTPRequestBytes,
+	"s-reason":       event.EventReason,
 
-	"src-ip": event.SourceIP, "dst-ip": event.DestinationIP, "src-port": event.SourcePort, "dst-port": event.DestinationPort, "size": event.NetworkBytes,
-	"pid": event.ProcessPid, "client-ip": event.SourceIP, "server-ip": event.DestinationIP, "server-hostname": event.HostName,
+	"src-ip":          event.SourceIP,
+	"dst-ip":          event.DestinationIP,
+	"src-port":        event.SourcePort,
+	"dst-port":        event.DestinationPort,
+	"size":            event.NetworkBytes,
+	"pid":             event.ProcessPid,
+	"client-ip":       event.SourceIP,
+	"server-ip":       event.DestinationIP,
+	"server-hostname": event.HostName,
 }
 
-// w3c reads the present line if it is a directive, or fits the columns that its stream has declared.
-func (r *Reader) w3c(e *event.Event) (result Result, done bool) {
+// parseW3C parses the current line if it is a directive or matches the columns declared for its stream. done is false
+// if the mapping packs must still parse the line.
+func (r *Reader) parseW3C(e *event.Event) (result Result, done bool) {
 	h := &r.header
-	for _, text := range [...][]byte{h.Line, h.Message} { // the line first: "#Date: 2020-11-12 02:00:00" also passes for a host and a date
-		if len(text) > 0 && text[0] == '#' && r.directive(text) {
-			return Dropped, len(text) == len(h.Line) && h.Priority < 0 // inside a syslog message it is somebody's log all the same
+	// try the whole line first: "#Date: 2020-11-12 02:00:00" also parses as a host and a date
+	for _, text := range [...][]byte{h.Line, h.Message} {
+		if len(text) > 0 && text[0] == '#' && r.applyDirective(text) {
+			// inside a syslog message, a directive is also parsed as an ordinary log
+			return Dropped, len(text) == len(h.Line) && h.Priority < 0
 		}
 	}
-	if !r.memory.anyLayout.Load() || h.Priority >= 0 && !digitFirst(h.Message) && !digitFirst(h.Line) || r.from.Pack != "" && r.from.Pack != kindIIS {
+	// Skip the line if no layout is known, if it is syslog that does not begin like a row, or if the sender is
+	// configured for another mapping pack.
+	if !r.memory.anyLayout.Load() || h.Priority >= 0 && !startsWithDigit(h.Message) && !startsWithDigit(h.Line) ||
+		r.from.Pack != "" && r.from.Pack != kindIIS {
 		return 0, false
 	}
 	l := r.memory.layout(r.stream(), r.now)
 	if l == nil || l.names == nil {
 		return 0, false
 	}
-	if r.fits(l, h.Line) {
-		*h = logs.Header{Priority: -1} // it was made of the first columns
-	} else if !r.fits(l, h.Message) {
+	if r.matchLayout(l, h.Line) {
+		*h = logs.Header{Priority: -1} // the supposed header was really the first columns
+	} else if !r.matchLayout(l, h.Message) {
 		return 0, false
 	}
-	r.row(l, e)
+	r.mapRow(l, e)
 	if e.Find(event.HostName) == nil {
 		e.Bytes(event.HostName, h.Host)
 	}
 	return Read, true
 }
 
-func digitFirst(b []byte) bool { return len(b) > 0 && b[0]-'0' <= 9 }
+func startsWithDigit(b []byte) bool { return len(b) > 0 && b[0]-'0' <= 9 }
 
-// directive notes what a line such as "#Fields: date time" says, and tells whether it is one.
-func (r *Reader) directive(line []byte) bool {
+// applyDirective applies a line such as "#Fields: date time" to the stream's layout, and reports whether it is a
+// directive.
+func (r *Reader) applyDirective(line []byte) bool {
 	name, value, _ := strings.Cut(string(line[1:]), ":")
-	if !slices.Contains([]string{"Fields", "Software", "Version", "Date", "Time Format", "Log-type", "Start-Date", "End-Date", "Remark"}, name) {
+	if !slices.Contains([]string{
+		"Fields", "Software", "Version", "Date", "Time Format", "Log-type", "Start-Date", "End-Date", "Remark",
+	}, name) {
 		return false
 	}
 	var l layout
@@ -87,15 +118,16 @@ func (r *Reader) directive(line []byte) bool {
 		l = *before
 	}
 	value = strings.TrimSpace(value)
-	switch short := strings.Clone(value[:min(len(value), 64)]); name {
+	switch truncatedValue := strings.Clone(value[:min(len(value), 64)]); name {
 	case "Software":
-		l.software, l.local = short, false
+		l.software = truncatedValue
+		l.local = false
 	case "Date":
-		l.day, _, _ = strings.Cut(short, " ")
+		l.day, _, _ = strings.Cut(truncatedValue, " ")
 	case "Time Format":
 		l.local = strings.EqualFold(value, "local")
 	case "Fields":
-		l.declare(value)
+		l.setColumns(value)
 	default:
 		return true
 	}
@@ -103,7 +135,7 @@ func (r *Reader) directive(line []byte) bool {
 	return true
 }
 
-func (l *layout) declare(fields string) {
+func (l *layout) setColumns(fields string) {
 	l.names = nil
 	if len(fields) > directiveMax || strings.HasPrefix(l.software, "SGOS") { // Blue Coat has a pack
 		return
@@ -114,11 +146,15 @@ func (l *layout) declare(fields string) {
 	if len(names) == 0 || len(names) > columnsMax {
 		return
 	}
-	l.names, l.kind = names, kindW3C
+	l.names = names
+	l.kind = kindW3C
 	has := func(name string) bool { return slices.Contains(names, name) }
 	switch {
 	case has("src-ip") && has("tcpflags"):
-		l.kind, l.local = kindFirewall, l.local || l.software == "" // a file that is resumed repeats #Fields alone
+		// The firewall logs local time. A resumed file repeats only #Fields, so assume local time if no other directive
+		// was seen.
+		l.kind = kindFirewall
+		l.local = l.local || l.software == ""
 	case has("x-session"): // the FTP server of IIS
 	case has("cs-uri-stem") || has("cs-uri") || has("cs-method"):
 		if l.software == "" || strings.HasPrefix(l.software, "Microsoft") {
@@ -127,17 +163,18 @@ func (l *layout) declare(fields string) {
 	}
 }
 
-// fits cuts a line into r.values, and tells whether they can be those of the layout.
-func (r *Reader) fits(l *layout, line []byte) bool {
-	sign := byte(' ')
+// matchLayout splits a line into r.values and reports whether they match the layout.
+func (r *Reader) matchLayout(l *layout, line []byte) bool {
+	separator := byte(' ')
 	if l.commas {
-		sign = ','
+		separator = ','
 	} else if bytes.Count(line, []byte("\t")) == len(l.names)-1 {
-		sign = '\t'
+		separator = '\t'
 	}
 	line = bytes.TrimRight(line, " \r\n")
-	if r.values = split(r.values[:0], line, sign, false); len(r.values) != len(l.names) { // IIS quotes nothing: a client's quotes must not move columns
-		r.values = split(r.values[:0], line, sign, true)
+	r.values = splitColumns(r.values[:0], line, separator, false)
+	if len(r.values) != len(l.names) { // IIS quotes nothing: a client's quotes must not move columns
+		r.values = splitColumns(r.values[:0], line, separator, true)
 	}
 	if len(r.values) != len(l.names) {
 		return false
@@ -145,20 +182,22 @@ func (r *Reader) fits(l *layout, line []byte) bool {
 	for i, name := range l.names {
 		v := r.values[i]
 		if name == "date" || name == "time" || name == "date-time" {
-			if !digitFirst(v) {
+			if !startsWithDigit(v) {
 				return false
 			}
-		} else if (name == "c-ip" || name == "s-ip") && string(v) != "-" && !address(v).IsValid() {
+		} else if (name == "c-ip" || name == "s-ip") && string(v) != "-" && !parseAddress(v).IsValid() {
 			return false
 		}
 	}
 	return true
 }
 
-func split(values [][]byte, line []byte, sign byte, quotes bool) [][]byte {
+// splitColumns appends the columns of line to values. If quotes is set, a column that begins with a quote may contain
+// the separator.
+func splitColumns(values [][]byte, line []byte, separator byte, quotes bool) [][]byte {
 	for len(values) <= columnsMax {
 		end := 0
-		for quoted := false; end < len(line) && (quoted || line[end] != sign); end++ {
+		for quoted := false; end < len(line) && (quoted || line[end] != separator); end++ {
 			if quotes && line[end] == '"' && line[0] == '"' {
 				quoted = !quoted
 			}
@@ -167,7 +206,8 @@ func split(values [][]byte, line []byte, sign byte, quotes bool) [][]byte {
 		if len(v) > 1 && v[0] == '"' && v[len(v)-1] == '"' {
 			v = v[1 : len(v)-1]
 		}
-		if values = append(values, v); end == len(line) {
+		values = append(values, v)
+		if end == len(line) {
 			break
 		}
 		line = line[end+1:]
@@ -175,18 +215,18 @@ func split(values [][]byte, line []byte, sign byte, quotes bool) [][]byte {
 	return values
 }
 
-// address reads one that may have a port or an interface behind it.
-func address(text []byte) netip.Addr {
+// parseAddress parses an IP address that may be followed by a port or an interface.
+func parseAddress(text []byte) netip.Addr {
 	a, err := netip.ParseAddr(string(text))
 	if err != nil {
-		withPort, _ := netip.ParseAddrPort(string(text)) // invalid where it is none
+		withPort, _ := netip.ParseAddrPort(string(text)) // the zero value if it does not parse
 		a = withPort.Addr()
 	}
 	return a.WithZone("").Unmap()
 }
 
-// row makes fields of r.values.
-func (r *Reader) row(l *layout, e *event.Event) {
+// mapRow converts r.values to event fields.
+func (r *Reader) mapRow(l *layout, e *event.Event) {
 	e.Kind = l.kind
 	day, clock := l.day, ""
 	ftp := slices.Contains(l.names, "x-session")
@@ -199,16 +239,18 @@ func (r *Reader) row(l *layout, e *event.Event) {
 			clock = string(v)
 		case name == "date-time":
 			day, clock, _ = strings.Cut(string(v), "T")
-		case ftp && strings.HasPrefix(name, "cs-uri"), ftp && (name == "cs-method" || name == "sc-status"): // see command
+		case ftp && strings.HasPrefix(name, "cs-uri"), ftp && (name == "cs-method" || name == "sc-status"):
+			// see parseFTPCommand
 		default:
-			l.column(e, name, v)
+			l.mapColumn(e, name, v)
 		}
 	}
 	zone := time.UTC
 	if l.local {
-		zone, r.assumed = r.zone(), r.zone()
+		zone = r.zone()
+		r.assumedZone = r.zone()
 	} else {
-		r.assumed = nil
+		r.assumedZone = nil
 	}
 	if at, _, n := logs.ReadTime([]byte(day+" "+clock), r.now, zone); n > 0 {
 		e.Time = at.UnixNano()
@@ -220,37 +262,37 @@ func (r *Reader) row(l *layout, e *event.Event) {
 		e.Str(event.LogsourceProduct, "windows")
 		e.Str(event.LogsourceCategory, "firewall")
 	case ftp:
-		r.command(l, e)
+		r.parseFTPCommand(l, e)
 	case l.kind == kindIIS || e.Find(event.URLPath) != nil || e.Find(event.URLOriginal) != nil:
-		l.request(e)
+		l.addWebFields(e)
 	}
 }
 
-func (l *layout) column(e *event.Event, name string, v []byte) {
-	to, known := columns[name]
-	typ, _ := to.Type()
+func (l *layout) mapColumn(e *event.Event, name string, v []byte) {
+	field, known := columnFields[name]
+	typ, _ := field.Type()
 	switch {
-	case known && e.Find(to) == nil && typ == event.TypeIP && address(v).IsValid():
-		e.Addr(to, address(v))
-	case known && e.Find(to) == nil:
-		logs.Put(e, to, v)
+	case known && e.Find(field) == nil && typ == event.TypeIP && parseAddress(v).IsValid():
+		e.Addr(field, parseAddress(v))
+	case known && e.Find(field) == nil:
+		logs.Put(e, field, v)
 	case name == "cs-version":
 		e.Bytes(event.HTTPVersion, bytes.TrimPrefix(v, []byte("HTTP/")))
 	case name == "time-taken":
-		unit := time.Millisecond // of IIS; the standard says seconds
+		unit := time.Millisecond // for IIS; the standard specifies seconds
 		if l.kind != kindIIS {
 			unit = time.Second
 		}
 		if n, err := strconv.ParseFloat(string(v), 64); err == nil && n >= 0 && n < 1e9 {
 			e.Int(event.EventDuration, int64(n*float64(unit)))
 		}
-	case name == "cs(cookie)": // a credential, which only the line keeps
+	case name == "cs(cookie)": // a credential, so it is kept only in the original line
 	case strings.Contains(name, "forwarded-for") || strings.Contains(name, "x-real-ip") || name == "originalip":
 		var all []netip.Addr
 		for item := range bytes.SplitSeq(v, []byte(",")) {
-			all = append(all, address(bytes.Trim(item, "+ ")))
+			all = append(all, parseAddress(bytes.Trim(item, "+ ")))
 		}
-		if find(e, forwardedIP) == nil {
+		if findField(e, forwardedIP) == nil {
 			e.Addrs(e.Name(forwardedIP), all)
 		}
 	case l.kind == kindFirewall && name == "action":
@@ -269,26 +311,28 @@ func (l *layout) column(e *event.Event, name string, v []byte) {
 
 const forwardedIP = "network.forwarded_ip"
 
-// request adds what follows from the columns of a web server, as the iis pack does.
-func (l *layout) request(e *event.Event) {
+// addWebFields adds the fields derived from a web server's columns, as the iis pack does.
+func (l *layout) addWebFields(e *event.Event) {
 	e.Str(event.EventCategory, "web")
 	if f := e.Find(event.HTTPResponseStatusCode); f != nil && f.Type() == event.TypeUint {
 		e.Str(event.EventOutcome, map[bool]string{true: "success", false: "failure"}[f.Number() < 400])
 	}
-	path := raw(e, event.URLPath)
-	if url := raw(e, event.URLOriginal); url == nil {
+	path := rawField(e, event.URLPath)
+	if url := rawField(e, event.URLOriginal); url == nil {
 		e.Bytes(event.URLOriginal, path)
 	} else if path == nil {
 		var query []byte
 		path, query, _ = bytes.Cut(url, []byte("?"))
-		if e.Bytes(event.URLPath, path); e.Find(event.URLQuery) == nil {
+		e.Bytes(event.URLPath, path)
+		if e.Find(event.URLQuery) == nil {
 			e.Bytes(event.URLQuery, query)
 		}
 	}
 	if dot := bytes.LastIndexAny(path, "./"); dot >= 0 && path[dot] == '.' {
 		e.Bytes(event.URLExtension, path[dot+1:])
 	}
-	if e.Str(event.LogsourceCategory, "webserver"); l.kind == kindIIS {
+	e.Str(event.LogsourceCategory, "webserver")
+	if l.kind == kindIIS {
 		e.Str(event.LogsourceProduct, "windows")
 		e.Str(event.LogsourceService, "iis")
 	}

@@ -13,48 +13,53 @@ import (
 	"fengsui/capture/windows"
 )
 
-// wrappersMax is how many wrappers are taken off one line: Loki around Fluent Bit around Docker around the journal makes three.
+// wrappersMax is the maximum number of wrappers removed from one line. A wrapper is the record in which a shipper or
+// container runtime encloses a line, and they can be nested, such as Fluent Bit's around Docker's.
 const wrappersMax = 4
 
-// dockerPart is the size at which Docker cuts a line, less a character that did not fit.
-const dockerPart = 16<<10 - 4
+// dockerPartBytes is the size at which Docker cuts a line, less a character that did not fit.
+const dockerPartBytes = 16<<10 - 4
 
-// wrappers is the working memory for taking them off.
+// wrappers is the scratch state for unwrapping a line.
 type wrappers struct {
-	outer     event.Event    // the envelope: what all wrappers so far have said
-	outerZone *time.Location // in which its time was read; nil: it named one
-	wrapped   bool           // the line came in a wrapper, or in fields
-	dated     bool           // a wrapper has named a time
-	posted    bool           // the outermost document was posted as such, not as a line
-	windows   bool           // the line is a Windows event in JSON
+	envelope     event.Event    // metadata from all wrappers removed so far
+	envelopeZone *time.Location // zone assumed for the envelope's time; nil if it had its own
+	// the line came with metadata: in a wrapper, or as an event with fields (see Reader.Fields)
+	wrapped        bool
+	hasWrapperTime bool // a wrapper supplied a time
+	// the input received the outermost JSON document as an event, not as a line of text
+	isSubmittedDocument bool
+	isWindowsEvent      bool // the line is a Windows event in JSON
 
-	parser fastjson.Parser
-	object event.Reader
-	layer  event.Event // the members of one document
-	first  []byte
-	inner  [wrappersMax][]byte
+	parser  fastjson.Parser
+	object  event.Reader
+	layer   event.Event // the members of one document
+	rawLine []byte
+	inner   [wrappersMax][]byte
 }
 
-// posted returns the document of which an event was made (logs.Settle), and where the fields begin that its transport added.
-func posted(e *event.Event) (doc []byte, rest int) {
+// postedDocument returns the JSON document from which the input built e, or nil. The input stores the line as
+// event.original, and the whole document as a second event.original, so that it can be parsed as if it came from a
+// file. envelopeStart is the index of the first field that the transport added after it.
+func postedDocument(e *event.Event) (doc []byte, envelopeStart int) {
 	fields, seen := e.Fields(), false
 	for i := range fields {
 		if f := &fields[i]; f.Name() == event.EventOriginal && !f.InList() {
 			if text := e.Raw(f); seen && isJSON(text) {
-				doc, rest = text, i+1
+				doc, envelopeStart = text, i+1
 			}
 			seen = true
 		}
 	}
-	return doc, rest
+	return doc, envelopeStart
 }
 
 func isJSON(line []byte) bool { return len(line) > 1 && line[0] == '{' }
 
-// unwrap takes the wrappers off a line, and reads what is left.
+// unwrap removes a line's wrappers and parses the innermost line.
 func (r *Reader) unwrap(line []byte, e *event.Event) Result {
 	for depth := range wrappersMax {
-		inner, more, ok := r.cri(line)
+		inner, more, ok := r.unwrapCRI(line)
 		if !ok {
 			if !isJSON(line) {
 				break
@@ -63,13 +68,16 @@ func (r *Reader) unwrap(line []byte, e *event.Event) Result {
 			if err != nil {
 				break
 			}
-			if inner, more, ok = r.document(line, v, e); !ok {
-				return r.record(line, e)
+			inner, more, ok = r.unwrapDocument(line, v, e)
+			if !ok {
+				return r.parseRecord(line, e)
 			}
 		}
-		r.wrapped, r.posted = true, false
+		r.wrapped = true
+		r.isSubmittedDocument = false
 		r.inner[depth] = append(r.inner[depth][:0], inner...)
-		if line, ok = r.join(r.inner[depth], more); !ok {
+		line, ok = r.join(r.inner[depth], more)
+		if !ok {
 			return Held
 		}
 		line = r.decode(line)
@@ -77,107 +85,122 @@ func (r *Reader) unwrap(line []byte, e *event.Event) Result {
 	if r.wrapped {
 		line = bytes.TrimRight(line, "\r\n")
 	}
-	return r.text(line, e)
+	return r.parseText(line, e)
 }
 
-// cri reads a line of containerd or CRI-O: "2026-11-12T02:00:01.5Z stdout F text", with P for F where the text goes on in the next.
-func (r *Reader) cri(line []byte) (text []byte, more, ok bool) {
-	const timeMost = len(time.RFC3339Nano) + 1
+// unwrapCRI unwraps a line of containerd or CRI-O: "2026-11-12T02:00:01.5Z stdout F text". P instead of F means that
+// the text continues on the next line.
+func (r *Reader) unwrapCRI(line []byte) (text []byte, more, ok bool) {
+	const maxTimeLen = len(time.RFC3339Nano) + 1
 	if len(line) < 29 || line[10] != 'T' || line[4] != '-' {
 		return nil, false, false
 	}
-	n := bytes.IndexByte(line[:min(len(line), timeMost)], ' ')
+	n := bytes.IndexByte(line[:min(len(line), maxTimeLen)], ' ')
 	if n < 0 || len(line) < n+9 {
 		return nil, false, false
 	}
-	name, tag, text := line[n+1:n+7], line[n+8], line[n+9:]
-	if string(name) != "stdout" && string(name) != "stderr" || line[n+7] != ' ' || tag != 'F' && tag != 'P' || len(text) > 0 && text[0] != ' ' {
+	// After the time come a six-letter stream name and a one-letter tag.
+	name := line[n+1 : n+7]
+	tag := line[n+8]
+	text = line[n+9:]
+	if string(name) != "stdout" && string(name) != "stderr" || line[n+7] != ' ' || tag != 'F' && tag != 'P' ||
+		len(text) > 0 && text[0] != ' ' {
 		return nil, false, false
 	}
 	at, _, size := logs.ReadTime(line[:n], r.now, time.UTC)
 	if size == 0 {
 		return nil, false, false
 	}
-	r.outer.Time, r.outerZone, r.dated = at.UnixNano(), nil, true
-	remove(&r.outer, "stream")
-	r.outer.Bytes(r.outer.Name("stream"), name)
+	r.envelope.Time = at.UnixNano()
+	r.envelopeZone = nil
+	r.hasWrapperTime = true
+	removeField(&r.envelope, "stream")
+	r.envelope.Bytes(r.envelope.Name("stream"), name)
 	return text[min(1, len(text)):], tag == 'P', true
 }
 
-// document takes a JSON object for a wrapper if it is one: its members join the envelope, and its line is returned. e is working memory. Of any other
-// object the members are left in r.layer.
-func (r *Reader) document(doc []byte, v *fastjson.Value, e *event.Event) (line []byte, more, ok bool) {
-	l := &r.layer
-	l.Reset("", time.Time{})
-	if r.windows = windows.IsObject(v); r.windows {
+// unwrapDocument unwraps a JSON object if it is a wrapper: it adds the members to the envelope and returns the inner
+// line. For any other object, it leaves the members in r.layer. e is scratch space.
+func (r *Reader) unwrapDocument(doc []byte, v *fastjson.Value, e *event.Event) (line []byte, more, ok bool) {
+	layer := &r.layer
+	layer.Reset("", time.Time{})
+	r.isWindowsEvent = windows.IsObject(v)
+	if r.isWindowsEvent {
 		if v.Exists("winlog") {
-			r.members(doc)
+			r.loadMembers(doc)
 		} else if at, err := time.Parse(time.RFC3339Nano, string(v.GetStringBytes("@timestamp"))); err == nil {
-			l.Time = at.UnixNano()
+			layer.Time = at.UnixNano()
 		}
 		return nil, false, false
 	}
-	if v.Exists("MESSAGE") && hasAny(v, journalMarks) {
-		logs.JournalEntry(l, v)
-		if line = raw(l, event.EventOriginal); line != nil {
-			r.enclose(v)
+	if v.Exists("MESSAGE") && hasAny(v, journalMarkers) {
+		logs.JournalEntry(layer, v)
+		line = rawField(layer, event.EventOriginal)
+		if line != nil {
+			r.mergeIntoEnvelope(v)
 			return line, false, true
 		}
-		l.Reset("", time.Time{})
+		layer.Reset("", time.Time{})
 	}
-	r.members(doc)
-	name, line := logs.LineOf(l)
+	r.loadMembers(doc)
+	name, line := logs.LineOf(layer)
 	if line == nil {
 		return nil, false, false
 	}
-	// The line as it was parsed: a field holds only 64 KiB of it.
+	// Prefer the line from the parsed JSON, because a field holds only 64 KiB of it.
 	if whole := v.GetStringBytes(name); len(whole) > len(line) {
 		line = whole
 	}
-	if !r.wraps(doc, v, line, e) {
+	if !r.isWrapper(doc, v, line, e) {
 		return nil, false, false
 	}
-	if remove(l, name); bytes.Equal(raw(l, event.Message), line) { // Logstash sends it twice
-		l.Remove(event.Message)
+	removeField(layer, name)
+	if bytes.Equal(rawField(layer, event.Message), line) { // Logstash sends it twice
+		layer.Remove(event.Message)
 	}
-	describe(l)
-	r.enclose(v)
-	more = name == "log" && v.Exists("stream") && len(line) >= dockerPart && line[len(line)-1] != '\n' ||
+	normalizeEnvelope(layer)
+	r.mergeIntoEnvelope(v)
+	// Docker marks a partial line by a full-sized part without a newline, and Fluent Bit and Fluentd by the tag P.
+	more = name == "log" && v.Exists("stream") && len(line) >= dockerPartBytes && line[len(line)-1] != '\n' ||
 		string(v.GetStringBytes("logtag")) == "P" || string(v.GetStringBytes("_p")) == "P"
 	return line, more, true
 }
 
-// members puts those of a document into r.layer, without what only a node may say.
-func (r *Reader) members(doc []byte) {
-	l := &r.layer
-	if r.object.Object(l, doc) != nil {
-		return // it has been parsed before
+// loadMembers loads a document's members into r.layer, dropping the fields that only a node may set.
+func (r *Reader) loadMembers(doc []byte) {
+	layer := &r.layer
+	if r.object.Object(layer, doc) != nil {
+		return // not expected: doc has already been parsed
 	}
-	l.Disown()
-	l.Str(event.EventProvider, l.Kind)
-	if l.Severity != event.SeverityNone {
-		l.Str(event.EventSeverityName, strconv.Itoa(int(l.Severity)))
+	layer.RemoveReservedFields()
+	// Object stores the members event.dataset and event.severity outside the fields, so add them back as fields.
+	layer.Str(event.EventProvider, layer.Kind)
+	if layer.Severity != event.SeverityNone {
+		layer.Str(event.EventSeverityName, strconv.Itoa(int(layer.Severity)))
 	}
 }
 
-// enclose adds r.layer to the envelope. The inner wrapper was closer to the event, so it counts more.
-func (r *Reader) enclose(v *fastjson.Value) {
-	l := &r.layer
+// mergeIntoEnvelope adds r.layer to the envelope. An inner wrapper is closer to the event, so its fields override those
+// of outer ones.
+func (r *Reader) mergeIntoEnvelope(v *fastjson.Value) {
+	layer := &r.layer
 	var zone *time.Location
-	if l.Time == 0 {
-		l.Time, zone = r.moment(v)
+	if layer.Time == 0 {
+		layer.Time, zone = r.documentTime(v)
 	}
-	if l.Time != 0 {
-		r.outer.Time, r.outerZone, r.dated = l.Time, zone, true
+	if layer.Time != 0 {
+		r.envelope.Time = layer.Time
+		r.envelopeZone = zone
+		r.hasWrapperTime = true
 	}
-	if r.from.Kind == kindAgent { // a host speaks only for itself
-		l.Remove(event.HostName)
+	if r.from.Kind == kindAgent { // an agent may not claim another host's name
+		layer.Remove(event.HostName)
 	}
-	overlay(&r.outer, l, 0, event.EventOriginal)
+	overlay(&r.envelope, layer, 0, event.EventOriginal)
 }
 
-// moment finds the time of a document, and the zone that had to be assumed for it.
-func (r *Reader) moment(v *fastjson.Value) (int64, *time.Location) {
+// documentTime returns a document's time, and the zone assumed for it, if any.
+func (r *Reader) documentTime(v *fastjson.Value) (int64, *time.Location) {
 	for _, name := range timeNames {
 		member := v.Get(name)
 		if member == nil {
@@ -197,34 +220,43 @@ func (r *Reader) moment(v *fastjson.Value) (int64, *time.Location) {
 	return 0, nil
 }
 
-// wraps tells a shipper's wrapper from the record of an application or a device, which may have a member "message" too.
-func (r *Reader) wraps(doc []byte, v *fastjson.Value, line []byte, e *event.Event) bool {
-	if hasAny(v, shipperMarks) || v.Exists("agent", "type") || v.Exists("log", "file") || isJSON(line) || line[0] == '#' {
+// isWrapper reports whether v is a shipper's wrapper rather than a record of an application or device, which may also
+// have a "message" member.
+func (r *Reader) isWrapper(doc []byte, v *fastjson.Value, line []byte, e *event.Event) bool {
+	if hasAny(v, shipperMarkers) || v.Exists("agent", "type") || v.Exists("log", "file") || isJSON(line) ||
+		line[0] == '#' {
 		return true
 	}
 	h := &r.header
-	if h.Read(line, r.now, r.zone()); h.Priority >= 0 || !h.Time.IsZero() && h.Host != nil && h.Program != nil {
+	h.Read(line, r.now, r.zone())
+	if h.Priority >= 0 || !h.Time.IsZero() && h.Host != nil && h.Program != nil {
 		return true
 	}
-	if r.plain(doc, r.from.Pack, e); r.packs.Known() && r.packs.Structured() {
+	// If a mapping pack recognizes the whole document, it is a record. If one recognizes the inner line, it is a
+	// wrapper.
+	r.applyPacksToDocument(doc, r.from.Pack, e)
+	if r.packs.MatchedSpecificPack() && r.packs.Structured() {
 		return false
 	}
-	if onlyEnvelope(v) {
+	if isOnlyEnvelope(v) {
 		return true
 	}
-	r.empty(e, nil)
-	if h.Read(line, r.now, r.zone()); h.Program == nil && hasAny(v, programNames) {
+	r.resetEvent(e, nil)
+	h.Read(line, r.now, r.zone())
+	if h.Program == nil && hasAny(v, programNames) {
 		line = append(append(programOf(v), ": "...), line...)
 		h.Read(line, r.now, r.zone())
 	}
-	if r.pack(line, r.from.Pack, e); r.packs.Known() {
+	r.applyPacks(line, r.from.Pack, e)
+	// MatchedSpecificPack means that a product-specific pack matched, rather than one that guesses.
+	if r.packs.MatchedSpecificPack() {
 		return true
 	}
-	return r.posted && !r.tellsMore(v, e)
+	return r.isSubmittedDocument && !r.hasRecordFields(v, e)
 }
 
-// tellsMore says whether the members beside the message name a user, an address, a request or a level.
-func (r *Reader) tellsMore(v *fastjson.Value, e *event.Event) bool {
+// hasRecordFields reports whether the members other than the message contain a user, an address, a request or a level.
+func (r *Reader) hasRecordFields(v *fastjson.Value, e *event.Event) bool {
 	var a fastjson.Arena
 	rest := a.NewObject()
 	name, _ := logs.LineOf(&r.layer)
@@ -233,44 +265,49 @@ func (r *Reader) tellsMore(v *fastjson.Value, e *event.Event) bool {
 			rest.Set(string(key), member)
 		}
 	})
-	r.plain(rest.MarshalTo(nil), "", e)
-	return e.Severity != event.SeverityNone || e.Find(event.UserName) != nil || e.Find(event.SourceIP) != nil || e.Find(event.URLOriginal) != nil
+	r.applyPacksToDocument(rest.MarshalTo(nil), "", e)
+	return e.Severity != event.SeverityNone || e.Find(event.UserName) != nil || e.Find(event.SourceIP) != nil ||
+		e.Find(event.URLOriginal) != nil
 }
 
-// plain gives the packs a document, which has no header.
-func (r *Reader) plain(doc []byte, first string, e *event.Event) Result {
-	r.empty(e, doc)
+// applyPacksToDocument runs the mapping packs on a document, which has no header.
+func (r *Reader) applyPacksToDocument(doc []byte, preferredPack string, e *event.Event) Result {
+	r.resetEvent(e, doc)
 	r.header = logs.Header{Priority: -1, Line: doc, Body: doc, Message: doc}
-	return r.pack(doc, first, e)
+	return r.applyPacks(doc, preferredPack, e)
 }
 
-// record reads a document that is no wrapper. Its members are in r.layer.
-func (r *Reader) record(doc []byte, e *event.Event) Result {
-	first, l := r.from.Pack, &r.layer
-	if r.windows && first == "" {
-		first = "windows"
+// parseRecord parses a document that is not a wrapper. Its members are in r.layer.
+func (r *Reader) parseRecord(doc []byte, e *event.Event) Result {
+	preferredPack, layer := r.from.Pack, &r.layer
+	if r.isWindowsEvent && preferredPack == "" {
+		preferredPack = "windows"
 	}
-	result := r.plain(doc, first, e)
-	for _, name := range []string{"@timestamp", "event.dataset", "event.sequence", "event.severity", "event.ingested"} { // no fields
-		remove(e, name)
+	result := r.applyPacksToDocument(doc, preferredPack, e)
+	// these are not stored as fields
+	for _, name := range []string{"@timestamp", "event.dataset", "event.sequence", "event.severity", "event.ingested"} {
+		removeField(e, name)
 	}
-	if e.Time == 0 && l.Time == 0 {
+	if e.Time == 0 && layer.Time == 0 {
 		if v, err := r.parser.ParseBytes(doc); err == nil {
-			e.Time, r.assumed = r.moment(v)
+			e.Time, r.assumedZone = r.documentTime(v)
 		}
 	}
-	if l.Time != 0 && (e.Time == 0 || r.assumed != nil || !r.packs.Known()) {
-		e.Time, r.assumed = l.Time, nil
+	// The document's own @timestamp wins, unless a product-specific mapping pack found a time with an explicit zone.
+	if layer.Time != 0 && (e.Time == 0 || r.assumedZone != nil || !r.packs.MatchedSpecificPack()) {
+		e.Time = layer.Time
+		r.assumedZone = nil
 	}
-	if r.windows { // what Winlogbeat adds to the event
-		fields := l.Fields()
-		for i := 0; i < len(fields); i = l.End(i) {
-			if name := l.NameOf(&fields[i]); find(e, name) == nil && !strings.HasPrefix(name, "winlog.event_data.") {
-				copyField(e, e.Name(name), l, i)
+	if r.isWindowsEvent { // copy the fields that Winlogbeat adds to the event
+		fields := layer.Fields()
+		for i := 0; i < len(fields); i = layer.End(i) {
+			if name := layer.NameOf(&fields[i]); findField(e, name) == nil &&
+				!strings.HasPrefix(name, "winlog.event_data.") {
+				copyField(e, e.Name(name), layer, i)
 			}
 		}
-	} else if !r.packs.Known() {
-		overlay(e, l, 0, event.EventOriginal)
+	} else if !r.packs.MatchedSpecificPack() {
+		overlay(e, layer, 0, event.EventOriginal)
 	}
 	r.addEnvelope(e)
 	return result

@@ -8,20 +8,23 @@ import (
 
 // ClockOffset says that a sender's times are off by whole hours, as when its zone is not the one assumed.
 type ClockOffset struct {
-	Hours int    // ahead of this node's clock; 0: nothing is wrong
+	Hours int    // ahead of this node's clock; 0 means no offset
 	Zone  string // the time_zone that would correct it, such as "+00:00"; "" when its times name their zone
 }
 
-// A sender is flagged when clockLeast more of its recent lines were off by the same hours than were not. A backlog passes such an offset only briefly.
+// A sender is flagged when its recent lines with the same whole-hour offset outnumber the others by minOffsetScore. A
+// backlog shows such an offset only briefly.
 const (
-	clockSlack = 3 * time.Minute
-	clockLeast = 5
-	clockMost  = 20
-	clockFor   = time.Hour // after the last such line
+	offsetTolerance = 3 * time.Minute
+	minOffsetScore  = 5
+	maxOffsetScore  = 20
+	offsetTTL       = time.Hour // counted from the last line with the offset
 )
 
-type clock struct {
-	score atomic.Int32 // lines on time only read this
+// offsetTracker detects a constant whole-hour error in a sender's timestamps. Lines with that error raise score, and
+// all others lower it.
+type offsetTracker struct {
+	score atomic.Int32 // atomic, so that lines without an offset take no lock
 
 	mu     sync.Mutex
 	hours  int
@@ -30,13 +33,14 @@ type clock struct {
 	last   time.Time
 }
 
-// Dated notes the time of a line that arrived now. assumed is the zone it was read in, nil when it named one.
-func (s *Sender) Dated(at, now time.Time, assumed *time.Location) {
-	c, off := &s.clock, at.Sub(now)
+// RecordTimestamp records the timestamp of a line that arrived at now. assumed is the zone assumed for it, or nil if it
+// had its own.
+func (s *Sender) RecordTimestamp(at, now time.Time, assumed *time.Location) {
+	c, skew := &s.clock, at.Sub(now)
 	hours := 0
-	if off.Abs() > time.Hour-clockSlack && off.Abs() < 23*time.Hour {
-		if whole := off.Round(time.Hour); (off - whole).Abs() <= clockSlack {
-			hours = int(whole / time.Hour)
+	if skew.Abs() > time.Hour-offsetTolerance && skew.Abs() < 23*time.Hour {
+		if rounded := skew.Round(time.Hour); (skew - rounded).Abs() <= offsetTolerance {
+			hours = int(rounded / time.Hour)
 		}
 	}
 	if hours == 0 && c.score.Load() == 0 {
@@ -49,18 +53,21 @@ func (s *Sender) Dated(at, now time.Time, assumed *time.Location) {
 		c.score.Store(max(score-1, 0))
 		return
 	}
-	c.score.Store(min(score+1, clockMost))
-	if c.hours, c.zoned, c.last = hours, assumed == nil, now; assumed != nil {
+	c.score.Store(min(score+1, maxOffsetScore))
+	c.hours = hours
+	c.zoned = assumed == nil
+	c.last = now
+	if assumed != nil {
 		_, c.offset = at.In(assumed).Zone()
 	}
 }
 
-// ClockOffset tells whether the sender's recent times were off by whole hours.
+// ClockOffset returns the whole-hour offset of the sender's recent timestamps, or the zero value if there is none.
 func (s *Sender) ClockOffset(now time.Time) (o ClockOffset) {
 	c := &s.clock
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.score.Load() < clockLeast || now.Sub(c.last) > clockFor {
+	if c.score.Load() < minOffsetScore || now.Sub(c.last) > offsetTTL {
 		return o
 	}
 	o.Hours = c.hours

@@ -11,23 +11,24 @@ import (
 	"fengsui/capture/event"
 )
 
-// Names says where the members of a foreign record belong, by their path ("flow.bytes_toserver").
+// Names maps the member paths of a third-party record, such as "flow.bytes_toserver", to event fields.
 type Names map[string]event.Name
 
-// Bounds of a foreign record; what is beyond them is left out of the fields and stands in its line only.
+// Limits of a third-party record. Members beyond them get no field and remain only in the original line.
 const (
-	memberDepth = 6
-	membersMax  = 256
-	pathMax     = 200
+	maxMemberDepth = 6
+	membersMax     = 256
+	pathMax        = 200
 )
 
-// Members adds the members of a JSON object: those that names knows under its names, the others under prefix and their path.
+// Members adds the members of a JSON object to e. A member listed in names goes to its mapped field; any other is named
+// prefix plus its path.
 func (names Names) Members(e *event.Event, prefix string, o *fastjson.Object) {
-	w := members{e: e, names: names, prefix: prefix}
+	w := memberWalker{e: e, names: names, prefix: prefix}
 	w.object(o, 0)
 }
 
-type members struct {
+type memberWalker struct {
 	e      *event.Event
 	names  Names
 	prefix string
@@ -35,7 +36,7 @@ type members struct {
 	count  int
 }
 
-func (w *members) object(o *fastjson.Object, depth int) {
+func (w *memberWalker) object(o *fastjson.Object, depth int) {
 	at := len(w.path)
 	o.Visit(func(key []byte, v *fastjson.Value) {
 		if at > 0 {
@@ -47,43 +48,45 @@ func (w *members) object(o *fastjson.Object, depth int) {
 	})
 }
 
-func (w *members) member(v *fastjson.Value, depth int) {
-	if w.count++; w.count > membersMax || len(w.path) > pathMax {
+func (w *memberWalker) member(v *fastjson.Value, depth int) {
+	w.count++
+	if w.count > membersMax || len(w.path) > pathMax {
 		return
 	}
 	switch v.Type() {
 	case fastjson.TypeNull:
 	case fastjson.TypeObject:
-		if depth < memberDepth {
+		if depth < maxMemberDepth {
 			w.object(v.GetObject(), depth+1)
 		}
 	case fastjson.TypeArray:
 		list := v.GetArray()
 		texts := make([]string, 0, len(list))
 		for _, item := range list {
-			texts = append(texts, string(plain(item)))
+			texts = append(texts, string(jsonText(item)))
 		}
 		w.e.Strs(w.name(), texts)
 	default:
-		Put(w.e, w.name(), plain(v))
+		Put(w.e, w.name(), jsonText(v))
 	}
 }
 
-func (w *members) name() event.Name {
+func (w *memberWalker) name() event.Name {
 	if n, ok := w.names[string(w.path)]; ok {
 		return n
 	}
 	return w.e.Name(w.prefix + string(w.path))
 }
 
-func plain(v *fastjson.Value) []byte {
+func jsonText(v *fastjson.Value) []byte {
 	if v.Type() == fastjson.TypeString {
 		return v.GetStringBytes()
 	}
 	return v.MarshalTo(nil)
 }
 
-// Put adds a value that came as text, as the type the dictionary wants; as text where it is none of that.
+// Put adds a text value to e, converted to the type that the field dictionary specifies. If the conversion fails, it is
+// added as text.
 func Put(e *event.Event, name event.Name, text []byte) {
 	if len(text) == 0 {
 		return

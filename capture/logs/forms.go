@@ -2,38 +2,40 @@ package logs
 
 import "time"
 
-// form reads what begins with digits and is neither a year nor seconds since 1970: 07/Dec/2026:16:59:13 and 07-Dec-2026 16:59:13 of servers,
-// 20261207165913, 20261207:165913 and 20261207 16:59:13 without signs.
-func (s *scan) form(d *date) bool {
-	run := 0
-	for s.at+run < len(s.b) && s.b[s.at+run] >= '0' && s.b[s.at+run] <= '9' {
-		run++
+// otherNumericTime parses a time that begins with digits other than a separate year or Unix seconds:
+// 07/Dec/2026:16:59:13 and 07-Dec-2026 16:59:13 as servers write them, and the compact forms 20261207165913,
+// 20261207:165913 and 20261207 16:59:13.
+func (s *timeScanner) otherNumericTime(d *date) bool {
+	digits := 0
+	for s.at+digits < len(s.b) && s.b[s.at+digits] >= '0' && s.b[s.at+digits] <= '9' {
+		digits++
 	}
-	switch run {
+	switch digits {
 	case 1, 2:
 		d.day = s.number(2)
-		if !s.between("/- ") {
+		if !s.skipAny("/- ") {
 			return false
 		}
-		if d.month = monthOf(s.b[s.at:]); d.month == 0 {
+		d.month = monthOf(s.b[s.at:])
+		if d.month == 0 {
 			return false
 		}
 		s.at += 3
-		if !s.between("/- ") {
+		if !s.skipAny("/- ") {
 			return false
 		}
 		d.year = s.number(4)
-		return d.year >= 1970 && s.between(": ") && s.clock(d)
+		return d.year >= 1970 && s.skipAny(": ") && s.clock(d)
 	case 8, 14, 17:
 		d.year, d.month, d.day = s.number(4), s.number(2), s.number(2)
 		if d.year < 1970 || d.year > 2262 {
 			return false
 		}
-		if run == 8 {
-			return s.between(" T-:") && (s.compactClock(d) || s.clock(d))
+		if digits == 8 {
+			return s.skipAny(" T-:") && (s.compactClock(d) || s.clock(d))
 		}
 		d.hour, d.minute, d.second = s.number(2), s.number(2), s.number(2)
-		if run == 17 {
+		if digits == 17 {
 			d.nano = s.fraction()
 		}
 		return true
@@ -41,34 +43,39 @@ func (s *scan) form(d *date) bool {
 	return false
 }
 
-// shortYear reads a time whose year has two digits: "26-12-07 9:59:13" and "12/7/26 9:59:13" of WebSphere, "26/12/07 09:59:13" of log4j,
-// "261207  9:59:13" of MySQL. Where slashes allow two dates, it is the later one that is not in the future.
-func (s *scan) shortYear(d *date, now time.Time) bool {
+// shortYear reads a time whose year has two digits: "26-12-07 9:59:13" and "12/7/26 9:59:13" of WebSphere, "26/12/07
+// 09:59:13" of log4j, "261207 9:59:13" of MySQL. Where slashes allow two dates, it is the later one that is not in the
+// future.
+func (s *timeScanner) shortYear(d *date, now time.Time) bool {
 	s.at = 0
 	a := s.number(2)
-	sign, wide := s.peek(), s.at == 2
-	signed := s.between("-/")
+	sep, yearFirst := s.peek(), s.at == 2
+	hasSep := s.skipAny("-/")
 	b := s.number(2)
-	if signed && !s.skip(sign) {
+	if hasSep && !s.skip(sep) {
 		return false
 	}
 	from := s.at
 	c := s.number(2)
-	yearLast := sign == '/' && s.at-from == 2
-	if !signed && s.at != 6 || !s.skip(' ') {
+	yearLast := sep == '/' && s.at-from == 2
+	if !hasSep && s.at != 6 || !s.skip(' ') {
 		return false
 	}
-	if s.spaces(); !s.clock(d) {
+	s.spaces()
+	if !s.clock(d) {
 		return false
 	}
 	var best time.Time
 	try := func(year, month, day int) {
 		t := time.Date(2000+year, time.Month(month), day, 0, 0, 0, 0, time.UTC)
 		if int(t.Month()) == month && t.Day() == day && t.After(best) && t.Before(now.Add(24*time.Hour)) {
-			best, d.year, d.month, d.day = t, t.Year(), month, day
+			best = t
+			d.year = t.Year()
+			d.month = month
+			d.day = day
 		}
 	}
-	if wide {
+	if yearFirst {
 		try(a, b, c)
 	}
 	if yearLast {
@@ -78,23 +85,27 @@ func (s *scan) shortYear(d *date, now time.Time) bool {
 }
 
 // compactClock reads "165913", and a fraction behind it.
-func (s *scan) compactClock(d *date) bool {
+func (s *timeScanner) compactClock(d *date) bool {
 	from := s.at
 	n := s.number(7)
-	if s.at-from != 6 || s.b[from-1] == ' ' || s.b[from-1] == '-' { // behind those it is more often a serial number
+	// after a space or hyphen it is more often a serial number
+	if s.at-from != 6 || s.b[from-1] == ' ' || s.b[from-1] == '-' {
 		s.at = from
 		return false
 	}
-	if d.hour, d.minute, d.second = n/10000, n/100%100, n%100; s.skip('.') {
+	d.hour = n / 10000
+	d.minute = n / 100 % 100
+	d.second = n % 100
+	if s.skip('.') {
 		d.nano = s.fraction()
 	}
 	return true
 }
 
-// between passes one of several signs.
-func (s *scan) between(signs string) bool {
-	for i := range len(signs) {
-		if s.skip(signs[i]) {
+// skipAny skips the next byte if it is one of chars.
+func (s *timeScanner) skipAny(chars string) bool {
+	for i := range len(chars) {
+		if s.skip(chars[i]) {
 			return true
 		}
 	}

@@ -11,28 +11,29 @@ import (
 	"fengsui/capture/event"
 )
 
-// FrameMax is the longest line that is taken whole; what is longer is cut, counted, and skipped to the next.
+// FrameMax is the maximum line length. A longer line is truncated and counted, and its remainder is skipped.
 const FrameMax = event.TextMax
 
-// ErrFrame is returned for a stream on which no frame begins where one should.
+// ErrFrame is returned when a frame does not begin with the expected length.
 var ErrFrame = errors.New("a length was expected")
 
-// Framing is how lines stand on a stream.
+// Framing is the way that lines are delimited in a stream.
 type Framing uint8
 
 // Framings of syslog over TCP (RFC 6587).
 const (
-	Unknown Framing = iota // told by the next bytes
+	Unknown Framing = iota // detected from the next bytes
 	Lines                  // each ends with a line feed
 	Counted                // each begins with its length
 )
 
-// Frames cuts a stream into lines. The two framings of syslog are told apart by the first bytes, and again after an error.
+// Frames splits a stream into lines. It detects which of the two syslog framings is in use from the first bytes, and
+// again after an error.
 type Frames struct {
 	Framing Framing
 	r       *bufio.Reader
 	syslog  bool   // a NUL may end a message too
-	own     []byte // a line that does not fit the reader's buffer
+	buf     []byte // a line that does not fit the reader's buffer
 }
 
 // NewFrames reads from r.
@@ -40,22 +41,23 @@ func NewFrames(r io.Reader, framing Framing) *Frames {
 	return &Frames{Framing: framing, syslog: framing == Unknown, r: bufio.NewReaderSize(r, 64<<10)}
 }
 
-// Waiting tells how many bytes are here already: at 0 the next call may wait for the sender.
-func (f *Frames) Waiting() int { return f.r.Buffered() }
+// Buffered returns the number of buffered bytes. If it is 0, Next may block.
+func (f *Frames) Buffered() int { return f.r.Buffered() }
 
-// Next returns the next line without its end, good until the next call. cut tells that it was longer. After ErrFrame the line holds what was skipped
-// and the next call goes on.
+// Next returns the next line without its terminator. The line is valid until the next call, and cut reports whether it
+// was truncated. With ErrFrame, line holds the skipped bytes and reading can continue.
 func (f *Frames) Next() (line []byte, cut bool, err error) {
 	for {
 		if f.Framing == Unknown {
-			if f.Framing, err = f.tell(); err != nil {
+			f.Framing, err = f.detectFraming()
+			if err != nil {
 				return nil, false, err
 			}
 		}
 		if f.Framing == Counted {
-			line, cut, err = f.counted()
+			line, cut, err = f.readCounted()
 		} else {
-			line, cut, err = f.line()
+			line, cut, err = f.readLine()
 		}
 		if len(line) > 0 || err != nil {
 			return line, cut, err
@@ -63,11 +65,11 @@ func (f *Frames) Next() (line []byte, cut bool, err error) {
 	}
 }
 
-// countDigits is how many digits a length may have.
-const countDigits = 9
+// maxLengthDigits is the maximum number of digits in a length prefix.
+const maxLengthDigits = 9
 
-// tell looks at what comes next: digits, a space and '<' are a length.
-func (f *Frames) tell() (Framing, error) {
+// detectFraming peeks at the next bytes. Digits followed by a space and '<' are a length prefix.
+func (f *Frames) detectFraming() (Framing, error) {
 	for n := 1; ; n++ {
 		b, err := f.r.Peek(n)
 		if err != nil {
@@ -77,9 +79,11 @@ func (f *Frames) tell() (Framing, error) {
 			return Unknown, err
 		}
 		switch c := b[n-1]; {
-		case c >= '0' && c <= '9' && n <= countDigits:
+		// This may still be a length prefix, so look at the next byte.
+		case c >= '0' && c <= '9' && n <= maxLengthDigits:
 		case c == ' ' && n > 1:
-			if b, err = f.r.Peek(n + 1); err == nil && b[n] == '<' {
+			b, err = f.r.Peek(n + 1)
+			if err == nil && b[n] == '<' {
 				return Counted, nil
 			}
 			return Lines, nil
@@ -89,7 +93,7 @@ func (f *Frames) tell() (Framing, error) {
 	}
 }
 
-func (f *Frames) counted() (line []byte, cut bool, err error) {
+func (f *Frames) readCounted() (line []byte, cut bool, err error) {
 	size, n := 0, 0
 	for ; ; n++ {
 		c, err := f.r.ReadByte()
@@ -103,10 +107,10 @@ func (f *Frames) counted() (line []byte, cut bool, err error) {
 			n--
 			continue
 		}
-		if c < '0' || c > '9' || n == countDigits {
+		if c < '0' || c > '9' || n == maxLengthDigits {
 			f.Framing = Unknown
 			_ = f.r.UnreadByte() // nothing was read since
-			line, _, err = f.line()
+			line, _, err = f.readLine()
 			if err == nil {
 				err = ErrFrame
 			}
@@ -115,23 +119,23 @@ func (f *Frames) counted() (line []byte, cut bool, err error) {
 		size = size*10 + int(c-'0')
 	}
 	keep := min(size, FrameMax)
-	if cap(f.own) < keep {
-		f.own = make([]byte, max(keep, 4096))
+	if cap(f.buf) < keep {
+		f.buf = make([]byte, max(keep, 4096))
 	}
-	line = f.own[:keep]
+	line = f.buf[:keep]
 	if _, err = io.ReadFull(f.r, line); err != nil {
-		return nil, false, unexpected(err)
+		return nil, false, asUnexpectedEOF(err)
 	}
 	if size > keep {
 		if _, err = f.r.Discard(size - keep); err != nil {
-			return line, true, unexpected(err)
+			return line, true, asUnexpectedEOF(err)
 		}
 	}
 	return trimEnd(line), size > keep, nil
 }
 
-// unexpected says that a stream ended inside a frame.
-func unexpected(err error) error {
+// asUnexpectedEOF converts an EOF or a connection reset inside a frame to io.ErrUnexpectedEOF.
+func asUnexpectedEOF(err error) error {
 	if errors.Is(err, io.EOF) {
 		return io.ErrUnexpectedEOF
 	}
@@ -141,44 +145,45 @@ func unexpected(err error) error {
 	return err
 }
 
-// line reads up to a line feed.
-func (f *Frames) line() (line []byte, cut bool, err error) {
-	line, err = f.slice()
+// readLine reads up to a line feed.
+func (f *Frames) readLine() (line []byte, cut bool, err error) {
+	line, err = f.readSlice()
 	if err == nil {
 		return trimEnd(line), false, nil
 	}
-	f.own = f.own[:0]
+	f.buf = f.buf[:0]
 	for {
-		room := FrameMax - len(f.own)
-		if len(line) > room {
-			cut = cut || len(trimEnd(line)) > room
-			line = line[:room]
+		remaining := FrameMax - len(f.buf)
+		if len(line) > remaining {
+			cut = cut || len(trimEnd(line)) > remaining
+			line = line[:remaining]
 		}
-		f.own = append(f.own, line...)
+		f.buf = append(f.buf, line...)
 		if !errors.Is(err, bufio.ErrBufferFull) {
 			break
 		}
-		line, err = f.slice()
+		line, err = f.readSlice()
 	}
-	if errors.Is(err, io.EOF) && len(f.own) > 0 {
+	if errors.Is(err, io.EOF) && len(f.buf) > 0 {
 		err = nil // the last line may lack its end
 	}
-	return trimEnd(f.own), cut, err
+	return trimEnd(f.buf), cut, err
 }
 
-// slice is ReadSlice for either end of a message.
-func (f *Frames) slice() ([]byte, error) {
+// readSlice is like bufio.Reader.ReadSlice, but in syslog a message may end with a line feed or a NUL.
+func (f *Frames) readSlice() ([]byte, error) {
 	if !f.syslog {
 		return f.r.ReadSlice('\n')
 	}
-	for seen := 0; ; {
-		_, err := f.r.Peek(seen + 1)
+	for searched := 0; ; {
+		_, err := f.r.Peek(searched + 1)
 		b, _ := f.r.Peek(f.r.Buffered())
-		end := messageEnd(b, seen)
+		end := messageEnd(b, searched)
+		// Without a terminator, return the buffered bytes with the read error, or else wait for more.
 		if end == 0 && err != nil {
 			end = len(b)
 		} else if err = nil; end == 0 {
-			seen = len(b)
+			searched = len(b)
 			continue
 		}
 		_, _ = f.r.Discard(end) // they are buffered
@@ -186,13 +191,16 @@ func (f *Frames) slice() ([]byte, error) {
 	}
 }
 
-// messageEnd returns the length of the first message in b with its end, which is not before from; 0 if it has none yet. Python's SysLogHandler and
-// others end each with a NUL (RFC 6587, 3.4.2), and may have line feeds inside it. A NUL in the middle of a text ends nothing.
+// messageEnd returns the length of the first message in b, including its terminator, or 0 if it is incomplete. The
+// search starts at from. Python's SysLogHandler and others end each message with a NUL (RFC 6587, 3.4.2), and may have
+// line feeds inside it. A NUL in the middle of text does not end a message.
 func messageEnd(b []byte, from int) int {
 	end, limit := 0, len(b)
 	if feed := bytes.IndexByte(b[from:], '\n'); feed >= 0 {
 		end = from + feed + 1
-		if limit = end; b[0] == '<' && end < len(b) && b[end] != '<' { // perhaps a stack trace
+		limit = end
+		// the next line may continue this message, as in a stack trace
+		if b[0] == '<' && end < len(b) && b[end] != '<' {
 			limit = len(b)
 			if next := bytes.Index(b[end:], []byte("\n<")); next >= 0 {
 				limit = end + next
@@ -204,7 +212,9 @@ func messageEnd(b []byte, from int) int {
 		if nul < 0 {
 			return end
 		}
-		if at += nul + 1; at == len(b) || b[at] == '<' && (at+1 == len(b) || b[at+1] >= '0' && b[at+1] <= '9') {
+		at += nul + 1
+		// A NUL ends the message only at the end of b, or before the next priority, such as <13>.
+		if at == len(b) || b[at] == '<' && (at+1 == len(b) || b[at+1] >= '0' && b[at+1] <= '9') {
 			return at
 		}
 	}

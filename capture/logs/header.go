@@ -6,10 +6,10 @@ import (
 	"unicode/utf8"
 )
 
-// Header is what a line says before its message. All texts are parts of the line; what it does not say is nil.
+// Header is the part of a log line before its message. All byte slices point into the line; absent fields are nil.
 type Header struct {
-	Priority int       // -1 when there is none; vendors send more than RFC 5424 knows
-	Time     time.Time // zero when it says none
+	Priority int       // -1 if absent; vendors send values beyond the range of RFC 5424
+	Time     time.Time // zero if absent
 	Zoned    bool      // the line names the zone of its time
 	Host     []byte
 	Program  []byte
@@ -17,10 +17,10 @@ type Header struct {
 	MsgID    []byte // RFC 5424
 	Data     []byte // structured data of RFC 5424, with its brackets
 	Line     []byte // the line without priority
-	Body     []byte // that without date and host
+	Body     []byte // Line without date and host
 	Message  []byte // the body without the program
 	Level    []byte // the word for its level, in an application's line that has a time and no host
-	Inline   bool   // the time stands in brackets, behind a level or before a separator, and is still part of Body
+	Inline   bool   // the time is in brackets, after a level or before a separator, and remains part of Body
 	Doubtful bool   // the first word of Body could be a host, but nothing shows that the line is syslog: see TakeHost
 }
 
@@ -30,64 +30,68 @@ const (
 	hostMax        = 255
 )
 
-// Read reads the header of a line: RFC 5424, RFC 3164, what vendors make of it, or none. now gives the year where the line has none, zone the
-// time zone.
+// Read parses the header of a line: RFC 5424, RFC 3164, a vendor's variant, or none. now supplies the year and zone the
+// time zone if the line lacks them.
 func (h *Header) Read(line []byte, now time.Time, zone *time.Location) {
 	*h = Header{Priority: -1}
-	rest := h.priority(line)
+	rest := h.parsePriority(line)
 	h.Line = rest
-	if h.rfc5424(rest, now, zone) {
+	if h.parseRFC5424(rest, now, zone) {
 		return
 	}
 	rest = bytes.TrimLeft(rest, " ")
-	dated := h.date(rest, now, zone)
-	if dated < 0 { // a counter, and perhaps the host, before the date: Cisco, Ruijie
-		for at, tries := 0, 0; tries < 2 && dated < 0; tries++ {
+	dateEnd := h.parseDate(rest, now, zone)
+	if dateEnd < 0 { // a counter, and perhaps the host, before the date: Cisco, Ruijie
+		for at, tries := 0, 0; tries < 2 && dateEnd < 0; tries++ {
 			n := bytes.Index(rest[at:min(len(rest), at+hostMax)], []byte(": "))
 			if n <= 0 || bytes.IndexByte(rest[at:at+n], ' ') >= 0 {
 				break
 			}
 			word := rest[at : at+n]
 			at += n + 2
-			if dated = h.date(rest[at:], now, zone); dated >= 0 {
-				if !digits(word) {
+			dateEnd = h.parseDate(rest[at:], now, zone)
+			if dateEnd >= 0 {
+				if !allDigits(word) {
 					h.Host = word
 				}
-				dated += at
+				dateEnd += at
 			}
 		}
 	}
-	if dated < 0 {
-		if h.inline(rest, now, zone); !h.Inline && h.Priority < 0 {
-			h.prefixed(rest, now, zone)
+	if dateEnd < 0 {
+		h.parseInlineTime(rest, now, zone)
+		if !h.Inline && h.Priority < 0 {
+			h.parsePrefixedTime(rest, now, zone)
 		}
 		h.Body = rest
-		h.Message = h.program(rest)
+		h.Message = h.parseProgram(rest)
 		return
 	}
-	date := rest[:dated]
-	rest = verbose(bytes.TrimLeft(rest[dated:], " "))
+	date := rest[:dateEnd]
+	rest = skipVerbosePriority(bytes.TrimLeft(rest[dateEnd:], " "))
 	if h.Host == nil {
-		rest = h.hostOrText(date, rest)
+		rest = h.parseHostIfSyslog(date, rest)
 	}
 	h.Body = rest
-	h.Message = h.program(rest)
+	h.Message = h.parseProgram(rest)
 	if h.Host == nil {
 		h.Level = levelIn(rest)
+		// A tag such as "ERROR:" is the level, not the name of a program.
 		if h.PID == nil && isLevel(h.Program) {
-			h.Program, h.Message = nil, rest
+			h.Program = nil
+			h.Message = rest
 		}
 	}
 }
 
-// priority takes <13> away.
-func (h *Header) priority(b []byte) []byte {
+// parsePriority parses a priority such as <13> and returns the rest of b.
+func (h *Header) parsePriority(b []byte) []byte {
 	if len(b) < 3 || b[0] != '<' {
 		return b
 	}
 	i, n := 1, 0
-	minus := b[1] == '-'
-	if minus {
+	negative := b[1] == '-'
+	if negative {
 		i++
 	}
 	from := i
@@ -98,14 +102,14 @@ func (h *Header) priority(b []byte) []byte {
 	if i == from || i == len(b) || b[i] != '>' {
 		return b
 	}
-	if !minus {
+	if !negative {
 		h.Priority = n
 	}
 	return b[i+1:]
 }
 
-// rfc5424 reads the whole header of version 1, or nothing.
-func (h *Header) rfc5424(b []byte, now time.Time, zone *time.Location) bool {
+// parseRFC5424 parses a complete version 1 header. If b has none, it returns false and leaves h unchanged.
+func (h *Header) parseRFC5424(b []byte, now time.Time, zone *time.Location) bool {
 	if len(b) < 2 || b[0] != '1' || b[1] != ' ' {
 		return false
 	}
@@ -116,29 +120,32 @@ func (h *Header) rfc5424(b []byte, now time.Time, zone *time.Location) bool {
 		if n <= 0 {
 			return false
 		}
-		words[i], rest = rest[:n], rest[n+1:]
+		words[i] = rest[:n]
+		rest = rest[n+1:]
 	}
-	n := structured(rest)
+	n := structuredDataLen(rest)
 	if n < 0 {
 		return false
 	}
-	h.Time, h.Zoned, _ = ReadTime(words[0], now, zone) // some send a word for a time: the rest is good all the same
-	h.Host, h.Program, h.PID, h.MsgID = said(words[1]), said(words[2]), said(words[3]), said(words[4])
-	h.Data = said(rest[:n])
+	h.Time, h.Zoned, _ = ReadTime(words[0], now, zone) // some senders put a word here; the rest is still valid
+	h.Host, h.Program, h.PID, h.MsgID = nilIfDash(words[1]), nilIfDash(words[2]), nilIfDash(words[3]),
+		nilIfDash(words[4])
+	h.Data = nilIfDash(rest[:n])
 	rest = bytes.TrimPrefix(bytes.TrimPrefix(rest[n:], []byte(" ")), []byte("\xef\xbb\xbf"))
-	h.Body, h.Message = rest, rest
+	h.Body = rest
+	h.Message = rest
 	return true
 }
 
-func said(b []byte) []byte {
+func nilIfDash(b []byte) []byte {
 	if string(b) == "-" {
 		return nil
 	}
 	return b
 }
 
-// structured returns the length of structured data at the beginning of b, -1 when there is none.
-func structured(b []byte) int {
+// structuredDataLen returns the length of structured data at the beginning of b, -1 when there is none.
+func structuredDataLen(b []byte) int {
 	if len(b) > 0 && b[0] == '-' && (len(b) == 1 || b[1] == ' ') {
 		return 1
 	}
@@ -165,8 +172,9 @@ func structured(b []byte) int {
 	return i
 }
 
-// date reads a date, perhaps behind a mark of Cisco's or H3C's, and returns where it ends, -1 when there is none.
-func (h *Header) date(b []byte, now time.Time, zone *time.Location) int {
+// parseDate parses a date, optionally preceded by a Cisco or H3C marker. It returns the offset of its end, or -1 if
+// there is none.
+func (h *Header) parseDate(b []byte, now time.Time, zone *time.Location) int {
 	at := 0
 	for at < len(b) && at < 2 && (b[at] == '*' || b[at] == '.' || b[at] == '%' || at > 0 && b[at] == ' ') {
 		at++
@@ -182,18 +190,19 @@ func (h *Header) date(b []byte, now time.Time, zone *time.Location) int {
 	if at < len(b) && b[at] != ' ' { // a date glued to text is part of the message
 		return -1
 	}
-	h.Time, h.Zoned = t, zoned
+	h.Time = t
+	h.Zoned = zoned
 	return at
 }
 
-// host takes the host away, if the next word can be one.
-func (h *Header) host(b []byte) []byte {
+// parseHost takes the next word as the host if it can be one, and returns the rest of b.
+func (h *Header) parseHost(b []byte) []byte {
 	n := bytes.IndexByte(b, ' ')
 	if n <= 0 || n > hostMax {
 		return b
 	}
 	word := b[:n]
-	if word[n-1] == ':' { // a program, unless it is followed by Cisco's kind of program
+	if word[n-1] == ':' { // a program name, unless Cisco's %FACILITY tag follows
 		if rest := bytes.TrimLeft(b[n:], " "); len(rest) > 0 && rest[0] == '%' {
 			h.Host = word[:n-1]
 			return rest
@@ -201,15 +210,15 @@ func (h *Header) host(b []byte) []byte {
 		return b
 	}
 	if bytes.ContainsAny(word, "=[]{}%|;\"'<>,\t") || word[0] >= utf8.RuneSelf && bytes.ContainsAny(word, "【：，。") ||
-		h.Priority < 0 && digits(word) { // in a file a number follows the date: of a thread, of milliseconds
+		h.Priority < 0 && allDigits(word) { // in a file, a number after the date is a thread ID or milliseconds
 		return b
 	}
 	h.Host = word
 	return bytes.TrimLeft(b[n:], " ")
 }
 
-// verbose passes <auth.info> or <4.6>, which syslogd of BSD writes behind the date when it is asked to.
-func verbose(b []byte) []byte {
+// skipVerbosePriority skips <auth.info> or <4.6>, which BSD syslogd can be configured to write after the date.
+func skipVerbosePriority(b []byte) []byte {
 	if len(b) == 0 || b[0] != '<' {
 		return b
 	}
@@ -220,10 +229,10 @@ func verbose(b []byte) []byte {
 	return b[end+2:]
 }
 
-// program finds "name[123]: " or "name: " and returns what follows it, b when there is none.
-func (h *Header) program(b []byte) []byte {
+// parseProgram parses "name[123]: " or "name: " and returns the rest of b, or all of b if there is no such tag.
+func (h *Header) parseProgram(b []byte) []byte {
 	i := 0
-	for i < len(b) && i < programMax && nameByte(b[i]) {
+	for i < len(b) && i < programMax && isNameByte(b[i]) {
 		i++
 	}
 	if i == 0 || i == len(b) {
@@ -243,7 +252,8 @@ func (h *Header) program(b []byte) []byte {
 		if end == len(b) || b[end] != ']' || len(pid) == 0 {
 			return b
 		}
-		h.Program, h.PID = name, pid
+		h.Program = name
+		h.PID = pid
 		rest := b[end+1:]
 		if len(rest) > 0 && rest[0] == ':' {
 			rest = rest[1:]
@@ -261,11 +271,12 @@ func (h *Header) program(b []byte) []byte {
 	return bytes.TrimPrefix(b[i+1:], []byte(" "))
 }
 
-func nameByte(c byte) bool {
-	return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '_' || c == '-' || c == '.' || c == '/' || c == '@' || c == '+'
+func isNameByte(c byte) bool {
+	return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '_' || c == '-' || c == '.' ||
+		c == '/' || c == '@' || c == '+'
 }
 
-func digits(b []byte) bool {
+func allDigits(b []byte) bool {
 	for _, c := range b {
 		if c < '0' || c > '9' {
 			return false

@@ -5,64 +5,81 @@ import (
 	"time"
 )
 
-// inline reads a time that begins an application's line in brackets or quotes, or with a separator behind it. It stays part of the message.
-func (h *Header) inline(b []byte, now time.Time, zone *time.Location) {
-	s := scan{b: b}
-	opened := s.word("[", "(", `"`, "【") >= 0
+// parseInlineTime parses a time that begins an application's line and is in brackets or quotes, or followed by a
+// separator. The time remains part of the message.
+func (h *Header) parseInlineTime(b []byte, now time.Time, zone *time.Location) {
+	s := timeScanner{b: b}
+	opened := s.skipWord("[", "(", `"`, "【") >= 0
 	from := s.at
 	t, zoned, n := ReadTime(b[from:], now, zone)
-	if n == 0 || digits(b[s.at:s.at+n]) && !opened { // a bare number before a comma is more often an id
+	if n == 0 || allDigits(b[s.at:s.at+n]) && !opened { // a bare number before a comma is more often an id
 		return
 	}
 	s.at += n
 	if opened {
-		if s.word(" Asia/Shanghai", " Asia/Chongqing", " PRC") >= 0 {
+		if s.skipWord(" Asia/Shanghai", " Asia/Chongqing", " PRC") >= 0 {
 			t, _, _ = ReadTime(b[from:], now, China())
 			zoned = true
 		}
-		if s.word("]", ")", `"`, "】") < 0 {
+		if s.skipWord("]", ")", `"`, "】") < 0 {
 			return
 		}
-	} else if s.word(",", "\t", "，", "[", "【", "：") < 0 && (h.Priority >= 0 || !s.between("|;")) {
+	} else if s.skipWord(",", "\t", "，", "[", "【", "：") < 0 && (h.Priority >= 0 || !s.skipAny("|;")) {
 		return
 	}
-	h.Time, h.Zoned, h.Inline = t, zoned, true
+	h.Time = t
+	h.Zoned = zoned
+	h.Inline = true
 	h.Level = levelIn(b[s.at:])
 }
 
-// TakeHost takes the first word of a Doubtful header for its host. It is for callers who know that a device wrote the line.
+// TakeHost takes the first word of a Doubtful header for its host. It is for callers who know that a device wrote the
+// line.
 func (h *Header) TakeHost() {
 	if !h.Doubtful {
 		return
 	}
-	h.Doubtful, h.Level, h.Program, h.PID = false, nil, nil, nil
-	h.Body = h.host(h.Body)
-	h.Message = h.program(h.Body)
+	h.Doubtful = false
+	h.Level = nil
+	h.Program = nil
+	h.PID = nil
+	h.Body = h.parseHost(h.Body)
+	h.Message = h.parseProgram(h.Body)
 }
 
-// hostOrText takes the host from the text behind a date, unless the line is an application's: there a level, a thread or a sentence follows.
-func (h *Header) hostOrText(date, b []byte) []byte {
-	if bytes.HasPrefix(bytes.TrimPrefix(b, []byte("--- ")), []byte("last message repeated ")) { // older syslogds forward without a host
+// parseHostIfSyslog parses the host from the text after a date, unless the line comes from an application, where a
+// level, a thread or a sentence follows the date.
+func (h *Header) parseHostIfSyslog(date, b []byte) []byte {
+	// older syslogds forward without a host
+	if bytes.HasPrefix(bytes.TrimPrefix(b, []byte("--- ")), []byte("last message repeated ")) {
 		return b
 	}
-	rest := h.host(b)
+	rest := h.parseHost(b)
 	word := h.Host
 	if word == nil || len(rest) > 0 && rest[0] == '%' {
 		return rest
 	}
-	classic, offset := syslogDate(date)
+	isClassic, hasOffset := classifySyslogDate(date)
 	var next Header
-	next.program(rest)
-	tagged := next.Program != nil && !isLevel(next.Program)
+	next.parseProgram(rest)
+	hasProgramTag := next.Program != nil && !isLevel(next.Program)
 	switch {
-	case (classic || offset) && tagged && next.PID != nil && word[0] >= 'a':
+	// The cases that return accept word as the host. All others give it back to the message below.
+	case (isClassic || hasOffset) && hasProgramTag && next.PID != nil && word[0] >= 'a':
 		return rest
-	case isLevel(word) || ofProgram(word):
-	case classic || h.Priority >= 0 && !bytes.Contains(date[len(date)/2:], []byte(",")) && !bytes.HasPrefix(b[len(word):], []byte("   ")):
+	case isLevel(word) || isProgramInternalName(word):
+	// A classic syslog date, or a priority with a date that has no comma before its fraction, marks a syslog line.
+	case isClassic ||
+		h.Priority >= 0 && !bytes.Contains(date[len(date)/2:], []byte(",")) &&
+			!bytes.HasPrefix(b[len(word):], []byte("   ")):
 		return rest
 	case bytes.HasPrefix(b[len(word):], []byte("  ")): // a column, as in SQL Server's log
 		h.Doubtful = true
-	case tagged && (offset || next.PID != nil || systemProgram(next.Program) || bytes.ContainsAny(word, "0123456789")) || untagged(rest):
+	// A program tag marks syslog if the date has an offset, the tag has a process ID or names a system program, or the
+	// word contains a digit. So does a known untagged syslog message.
+	case hasProgramTag &&
+		(hasOffset || next.PID != nil || isSystemProgram(next.Program) || bytes.ContainsAny(word, "0123456789")) ||
+		isUntaggedSyslog(rest):
 		return rest
 	default:
 		h.Doubtful = true
@@ -71,8 +88,9 @@ func (h *Header) hostOrText(date, b []byte) []byte {
 	return b
 }
 
-// syslogDate tells the two forms in which syslog daemons write files: "Nov 12 10:01:02", and RFC 3339 with an offset.
-func syslogDate(date []byte) (classic, offset bool) {
+// classifySyslogDate recognizes the two date forms that syslog daemons write to files: "Nov 12 10:01:02", and RFC 3339
+// with an offset.
+func classifySyslogDate(date []byte) (classic, offset bool) {
 	n := len(date)
 	if n > 19 && date[10] == 'T' {
 		return false, bytes.ContainsAny(date[19:], "+-")
@@ -80,31 +98,35 @@ func syslogDate(date []byte) (classic, offset bool) {
 	if monthOf(date) != 0 {
 		return bytes.IndexByte(date, ',') < 0, false
 	}
-	if n >= 10 && digits(date[:10]) { // seconds since 1970 have no zone to doubt either
+	if n >= 10 && allDigits(date[:10]) { // Unix seconds are as unambiguous as a time with an offset
 		return false, true
 	}
+	// Accept the classic form with a localized month name.
 	const longest = len("十一月 12 10:01:02")
-	return n >= 8 && n <= longest && date[n-3] == ':' && date[n-6] == ':' && !digits(date[:4]) && bytes.Count(date, []byte(" ")) >= 2 && date[0] != '0' &&
+	return n >= 8 && n <= longest && date[n-3] == ':' && date[n-6] == ':' && !allDigits(date[:4]) &&
+		bytes.Count(date, []byte(" ")) >= 2 && date[0] != '0' &&
 		!bytes.ContainsAny(date, "-/,"), false
 }
 
-// untagged tells the syslog messages that have no program before them.
-func untagged(b []byte) bool {
-	s := scan{b: b}
-	return s.word("CEF:", "LEEF:", "MSWinEventLog", "last message repeated", "-- MARK --") >= 0
+// isUntaggedSyslog reports whether b is a known syslog message that has no program tag.
+func isUntaggedSyslog(b []byte) bool {
+	s := timeScanner{b: b}
+	return s.skipWord("CEF:", "LEEF:", "MSWinEventLog", "last message repeated", "-- MARK --") >= 0
 }
 
-// systemProgram tells the programs that usually log without a process id, and the MODULE/LEVEL/NAME of network devices.
-func systemProgram(name []byte) bool {
+// isSystemProgram reports whether name is a program that usually logs without a process ID, or the MODULE/LEVEL/NAME of
+// a network device.
+func isSystemProgram(name []byte) bool {
 	switch string(name) {
-	case "kernel", "sudo", "su", "systemd", "sshd", "login", "passwd", "crond", "audispd", "auditd", "rsyslogd", "syslogd", "dhcpd", "dovecot", "nginx", "httpd", "root":
+	case "kernel", "sudo", "su", "systemd", "sshd", "login", "passwd", "crond", "audispd", "auditd", "rsyslogd",
+		"syslogd", "dhcpd", "dovecot", "nginx", "httpd", "root":
 		return true
 	}
 	return bytes.IndexByte(name, '/') > 0
 }
 
-// ofProgram tells the names of output streams, threads and classes.
-func ofProgram(word []byte) bool {
+// isProgramInternalName reports whether word is the name of an output stream, a thread or a class.
+func isProgramInternalName(word []byte) bool {
 	switch string(word) {
 	case "stdout", "stderr", "MainThread", "MainProcess":
 		return true
@@ -115,22 +137,25 @@ func ofProgram(word []byte) bool {
 		}
 	}
 	dot := bytes.LastIndexByte(word, '.')
+	// A class name looks like com.example.Main.
 	return dot > 0 && dot+2 < len(word) && word[0] >= 'a' && word[dot+1]-'A' < 26 && word[dot+2]-'a' < 26
 }
 
-// isLevel tells the words for the level of a message, in English or Chinese and in any case.
+// isLevel reports whether word is a log level, in English or Chinese, ignoring case.
 func isLevel(word []byte) bool {
-	var small [len("informational")]byte
-	if len(word) > len(small) {
+	var lower [len("informational")]byte
+	if len(word) > len(lower) {
 		return false
 	}
 	for i, c := range word {
-		if small[i] = c; c-'A' < 26 {
-			small[i] = c | 0x20
+		lower[i] = c
+		if c-'A' < 26 {
+			lower[i] = c | 0x20
 		}
 	}
-	switch string(small[:len(word)]) {
-	case "emergency", "emerg", "panic", "fatal", "alert", "critical", "crit", "severe", "error", "err", "warning", "warn", "notice", "info", "information",
+	switch string(lower[:len(word)]) {
+	case "emergency", "emerg", "panic", "fatal", "alert", "critical", "crit", "severe", "error", "err", "warning",
+		"warn", "notice", "info", "information",
 		"informational", "debug", "trace", "verbose", "fine", "finer", "finest", "inf", "wrn", "dbg", "ftl",
 		"致命", "紧急", "严重", "错误", "警告", "告警", "注意", "通知", "信息", "调试", "跟踪", "详细":
 		return true
@@ -138,20 +163,21 @@ func isLevel(word []byte) bool {
 	return false
 }
 
-// levelWithin is how many words behind its time a line names its level at most.
-const levelWithin = 5
+// maxLevelWordOffset is how many words after the time are searched for a level.
+const maxLevelWordOffset = 5
 
-// levelIn finds the level among the first words of b. In a sentence "error" is a word like any other: a level is first, in capitals, in brackets, or Chinese.
+// levelIn finds the log level among the first words of b. Because "error" can also be an ordinary word, a level must
+// come first, or be in capitals, in brackets, or in Chinese.
 func levelIn(b []byte) []byte {
-	const signs = " \t[]()<>|,;:\"【】：，"
+	const separators = " \t[]()<>|,;:\"【】：，"
 	b = b[:min(len(b), 160)]
-	for n := 0; n < levelWithin; {
-		rest := bytes.TrimLeft(b, signs)
+	for n := 0; n < maxLevelWordOffset; {
+		rest := bytes.TrimLeft(b, separators)
 		if len(rest) == 0 {
 			break
 		}
 		bracket := len(rest) < len(b) && b[len(b)-len(rest)-1] == '['
-		end := bytes.IndexAny(rest, signs)
+		end := bytes.IndexAny(rest, separators)
 		if end < 0 {
 			end = len(rest)
 		}
@@ -159,10 +185,12 @@ func levelIn(b []byte) []byte {
 		if dot := bytes.IndexByte(word, '.'); dot > 0 && dot+1 < end && word[end-1] < 'a' { // Monolog's channel.LEVEL
 			word = word[dot+1:]
 		}
+		// A last byte outside a to z means that the word is in capitals or in Chinese.
 		if last := rest[end-1]; isLevel(word) && (n == 0 || bracket || last < 'a' || last > 'z') {
 			return word
 		}
-		if b = rest[end:]; word[0] != '-' {
+		b = rest[end:]
+		if word[0] != '-' {
 			n++
 		}
 	}

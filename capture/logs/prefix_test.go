@@ -26,7 +26,8 @@ func TestTimesBehindAPrefix(t *testing.T) {
 	} {
 		var h Header
 		h.Read([]byte(c.line), now, China())
-		if !h.Time.Truncate(time.Second).Equal(want) || h.Host != nil || c.level != "" && string(h.Level) != c.level || string(h.Body) != strings.TrimSpace(c.line) {
+		if !h.Time.Truncate(time.Second).Equal(want) || h.Host != nil || c.level != "" && string(h.Level) != c.level ||
+			string(h.Body) != strings.TrimSpace(c.line) {
 			t.Errorf("%s: time %s, host %q, level %q, body %q", c.line, h.Time, h.Host, h.Level, h.Body)
 		}
 		for n := range len(c.line) { // a line may be cut anywhere
@@ -36,8 +37,13 @@ func TestTimesBehindAPrefix(t *testing.T) {
 		}
 	}
 	for _, line := range []string{
-		"expires 2026-12-20 10:00:05 at the latest", "ERROR 1797732005 bytes were lost", "12 1797732005.5 of the total", "E1399 10:00:05.1 811 a.go:1] x",
-		"1 2 3 2026-12-20 10:00:05 is too far", "<13>ERROR 2026-12-20 10:00:05 is a device's text", "到期 2026-12-20 10:00:05",
+		"expires 2026-12-20 10:00:05 at the latest",
+		"ERROR 1797732005 bytes were lost",
+		"12 1797732005.5 of the total",
+		"E1399 10:00:05.1 811 a.go:1] x",
+		"1 2 3 2026-12-20 10:00:05 is too far",
+		"<13>ERROR 2026-12-20 10:00:05 is a device's text",
+		"到期 2026-12-20 10:00:05",
 	} {
 		var h Header
 		if h.Read([]byte(line), now, China()); !h.Time.IsZero() {

@@ -9,32 +9,33 @@ import (
 	"time"
 )
 
-// Sender is who lines come from: an address, a file, a topic of one input. Its exported fields do not change.
+// Sender is a source of lines within one input, such as an address, a file or a topic. Its exported fields do not
+// change.
 type Sender struct {
 	Input string         // name of the input in the configuration
 	Kind  string         // its transport
 	Name  string         // address, path, topic, …
 	Addr  netip.Addr     // not valid where there is none
 	Unit  string         // the organization it belongs to; "" = not known
-	Pack  string         // the mapping pack its lines are read by; "" = found by the line
-	Zone  *time.Location // of times that name none; nil = as the pack says, or +08:00
+	Pack  string         // mapping pack for its lines; "" = detect from each line
+	Zone  *time.Location // for times without a zone; nil = the pack's zone, or +08:00
 
-	Encoding string // of its lines, as ParseEncoding returns it; "" = found from them
+	Encoding string // as returned by ParseEncoding; "" = detect from the lines
 
-	clock clock
+	clock offsetTracker
 
-	lines, bytes, shed, cut, unread atomic.Uint64
+	lines, bytes, shed, truncated, unmatched atomic.Uint64
 
-	last  atomic.Int64 // when it last sent, nanoseconds since 1970
-	heard atomic.Int64 // when it was last asked for
-	gap   atomic.Int64 // its longest pause, halved in weight every day
+	lastSent   atomic.Int64 // nanoseconds since 1970
+	lastLookup atomic.Int64 // when the sender was last looked up
+	longestGap atomic.Int64 // longest pause between lines, halved every day
 
 	tag atomic.Uint64 // of the next line
 
-	ends   atomic.Bool // its silence is no news
-	left   atomic.Bool // nobody remembers it
-	mu     sync.Mutex
-	faults map[string]*Fault
+	finite    atomic.Bool // it is expected to end, so silence is not reported
+	evicted   atomic.Bool // it was removed from the table of senders
+	mu        sync.Mutex
+	malformed map[string]*Fault
 }
 
 // Fault is one kind of malformed input from one sender.
@@ -45,61 +46,62 @@ type Fault struct {
 	At     time.Time
 }
 
-// Bounds of what is kept of malformed input.
+// Limits on the retained samples of malformed input.
 const (
 	SampleMax = 256
 	kindsMax  = 16
 )
 
-// Took counts a line.
-func (s *Sender) Took(size int, now int64) {
+// CountLine counts a received line.
+func (s *Sender) CountLine(size int, now int64) {
 	s.lines.Add(1)
 	s.bytes.Add(uint64(size))
-	if before := s.last.Swap(now); before != 0 && now-before > s.gap.Load() {
-		s.gap.Store(now - before)
+	if before := s.lastSent.Swap(now); before != 0 && now-before > s.longestGap.Load() {
+		s.longestGap.Store(now - before)
 	}
 }
 
-// Dropped counts lines that found no room.
-func (s *Sender) Dropped(n uint64) { s.shed.Add(n) }
+// CountDropped counts lines that were dropped for lack of capacity.
+func (s *Sender) CountDropped(n uint64) { s.shed.Add(n) }
 
-// Cut counts a line that was longer than FrameMax.
-func (s *Sender) Cut() { s.cut.Add(1) }
+// Cut counts a line that was truncated because it was longer than FrameMax.
+func (s *Sender) Cut() { s.truncated.Add(1) }
 
-// Unread counts a line that no mapping pack knew.
-func (s *Sender) Unread() { s.unread.Add(1) }
+// CountUnparsed counts a line that matched no mapping pack.
+func (s *Sender) CountUnparsed() { s.unmatched.Add(1) }
 
 // Malformed counts input that could not be read, and keeps one sample an hour. kind is a constant of the transport.
 func (s *Sender) Malformed(kind string, sample []byte, now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	f := s.faults[kind]
+	f := s.malformed[kind]
 	if f == nil {
-		if len(s.faults) >= kindsMax {
+		if len(s.malformed) >= kindsMax {
 			kind = "other"
-			f = s.faults[kind]
+			f = s.malformed[kind]
 		}
 		if f == nil {
 			f = &Fault{Kind: kind}
-			if s.faults == nil {
-				s.faults = map[string]*Fault{}
+			if s.malformed == nil {
+				s.malformed = map[string]*Fault{}
 			}
-			s.faults[kind] = f
+			s.malformed[kind] = f
 		}
 	}
 	f.Count++
 	if f.At.IsZero() || now.Sub(f.At) >= time.Hour {
-		f.At, f.Sample = now, string(sample[:min(len(sample), SampleMax)])
+		f.At = now
+		f.Sample = string(sample[:min(len(sample), SampleMax)])
 	}
 }
 
-// SenderStatus is what is known of a sender now.
+// SenderStatus is a snapshot of a sender's counters.
 type SenderStatus struct {
 	Input, Kind, Name string
 	Lines, Bytes      uint64
-	Shed              uint64 // found no room
-	Cut               uint64 // were longer than FrameMax
-	Unread            uint64 // no mapping pack knew them
+	Shed              uint64 // lines dropped for lack of capacity
+	Cut               uint64 // lines longer than FrameMax
+	Unread            uint64 // lines that matched no mapping pack
 	Last              time.Time
 	Faults            []Fault
 	Clock             ClockOffset
@@ -108,16 +110,22 @@ type SenderStatus struct {
 // Status reads the counters.
 func (s *Sender) Status() SenderStatus {
 	out := SenderStatus{
-		Input: s.Input, Kind: s.Kind, Name: s.Name,
-		Lines: s.lines.Load(), Bytes: s.bytes.Load(), Shed: s.shed.Load(), Cut: s.cut.Load(), Unread: s.unread.Load(),
+		Input:  s.Input,
+		Kind:   s.Kind,
+		Name:   s.Name,
+		Lines:  s.lines.Load(),
+		Bytes:  s.bytes.Load(),
+		Shed:   s.shed.Load(),
+		Cut:    s.truncated.Load(),
+		Unread: s.unmatched.Load(),
 	}
 	out.Clock = s.ClockOffset(time.Now())
-	if n := s.last.Load(); n != 0 {
+	if n := s.lastSent.Load(); n != 0 {
 		out.Last = time.Unix(0, n)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, f := range s.faults {
+	for _, f := range s.malformed {
 		out.Faults = append(out.Faults, *f)
 	}
 	slices.SortFunc(out.Faults, func(a, b Fault) int { return strings.Compare(a.Kind, b.Kind) })
@@ -126,60 +134,75 @@ func (s *Sender) Status() SenderStatus {
 
 // A sender is silent when it has paused ten times as long as it ever did before, and at least a quarter of an hour.
 const (
-	silenceTimes = 10
-	silenceLeast = 15 * time.Minute
+	silenceFactor = 10
+	minSilence    = 15 * time.Minute
 )
 
-// Silent tells since when a sender has sent nothing, and whether that is long for it.
+// Silent returns the time since which the sender has sent nothing, and reports whether that pause is unusually long for
+// it.
 func (s *Sender) Silent(now time.Time) (since time.Time, silent bool) {
-	last := s.last.Load()
+	last := s.lastSent.Load()
 	if last == 0 {
-		last = s.heard.Load()
+		last = s.lastLookup.Load()
 	}
 	since = time.Unix(0, last)
-	return since, now.Sub(since) > max(silenceLeast, silenceTimes*time.Duration(s.gap.Load()))
+	return since, now.Sub(since) > max(minSilence, silenceFactor*time.Duration(s.longestGap.Load()))
 }
 
-// Ends says that the sender is something that comes to an end, such as a file: nobody is told of its silence.
-func (s *Sender) Ends() { s.ends.Store(true) }
+// MarkFinite marks the sender as finite, like a file, so that its silence is not reported.
+func (s *Sender) MarkFinite() { s.finite.Store(true) }
 
-// Expected tells that more ought to come from the sender: who sent once has no habit.
-func (s *Sender) Expected() bool { return !s.ends.Load() && s.lines.Load() > 1 }
+// Expected reports whether more lines are expected from the sender. A single line does not establish that it sends
+// regularly.
+func (s *Sender) Expected() bool { return !s.finite.Load() && s.lines.Load() > 1 }
 
-// Heard notes that somebody asked for the sender.
-func (s *Sender) Heard(now time.Time) { s.heard.Store(now.UnixNano()) }
+// RecordLookup records that the sender was looked up at now.
+func (s *Sender) RecordLookup(now time.Time) { s.lastLookup.Store(now.UnixNano()) }
 
-// Leave returns what was counted and begins anew: the sender is about to be forgotten. Should it send again, Back says so once.
-func (s *Sender) Leave() SenderStatus {
-	s.left.Store(true)
+// Evict marks the sender as evicted, and returns and resets its counters. If it sends again, ClearEvicted returns true
+// once.
+func (s *Sender) Evict() SenderStatus {
+	s.evicted.Store(true)
 	out := s.Status()
 	for _, c := range []struct {
-		of  *atomic.Uint64
-		was uint64
-	}{{&s.lines, out.Lines}, {&s.bytes, out.Bytes}, {&s.shed, out.Shed}, {&s.cut, out.Cut}, {&s.unread, out.Unread}} {
-		c.of.Add(-c.was)
+		counter *atomic.Uint64
+		was     uint64
+	}{
+		{&s.lines, out.Lines},
+		{&s.bytes, out.Bytes},
+		{&s.shed, out.Shed},
+		{&s.truncated, out.Cut},
+		{&s.unmatched, out.Unread},
+	} {
+		c.counter.Add(-c.was)
 	}
-	s.last.Store(0)
-	s.gap.Store(0)
+	s.lastSent.Store(0)
+	s.longestGap.Store(0)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.faults = nil
+	s.malformed = nil
 	return out
 }
 
-// Left tells that the sender was forgotten: whoever holds it should ask for it anew.
-func (s *Sender) Left() bool { return s.left.Load() }
+// IsEvicted reports whether the sender was evicted. A caller that has cached it should look it up again.
+func (s *Sender) IsEvicted() bool { return s.evicted.Load() }
 
-// Back tells once that a sender is to be remembered again.
-func (s *Sender) Back() bool { return s.left.Load() && s.left.CompareAndSwap(true, false) }
+// ClearEvicted clears the evicted mark and reports whether it was set, in which case the sender must be tracked again.
+func (s *Sender) ClearEvicted() bool {
+	return s.evicted.Load() && s.evicted.CompareAndSwap(true, false)
+}
 
-// Add adds what was counted of another sender.
-func (s *SenderStatus) Add(o SenderStatus) {
-	s.Lines, s.Bytes, s.Shed, s.Cut, s.Unread = s.Lines+o.Lines, s.Bytes+o.Bytes, s.Shed+o.Shed, s.Cut+o.Cut, s.Unread+o.Unread
-	if o.Last.After(s.Last) {
-		s.Last = o.Last
+// Add adds another sender's counters to s.
+func (s *SenderStatus) Add(status SenderStatus) {
+	s.Lines = s.Lines + status.Lines
+	s.Bytes = s.Bytes + status.Bytes
+	s.Shed = s.Shed + status.Shed
+	s.Cut = s.Cut + status.Cut
+	s.Unread = s.Unread + status.Unread
+	if status.Last.After(s.Last) {
+		s.Last = status.Last
 	}
-	for _, f := range o.Faults {
+	for _, f := range status.Faults {
 		at := slices.IndexFunc(s.Faults, func(have Fault) bool { return have.Kind == f.Kind })
 		if at < 0 {
 			s.Faults = append(s.Faults, f)
@@ -190,5 +213,6 @@ func (s *SenderStatus) Add(o SenderStatus) {
 	}
 }
 
-// Forget halves the memory of the longest pause, so that one long night does not count for ever. It is called once a day.
-func (s *Sender) Forget() { s.gap.Store(s.gap.Load() / 2) }
+// DecayLongestGap halves the recorded longest pause, so that one long night does not count forever. It is called once a
+// day.
+func (s *Sender) DecayLongestGap() { s.longestGap.Store(s.longestGap.Load() / 2) }

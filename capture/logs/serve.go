@@ -19,21 +19,26 @@ import (
 // Limits of streams that senders open.
 const (
 	handshakeTimeout = 10 * time.Second
-	acceptPause      = 100 * time.Millisecond // after an error such as too many open files
+	acceptRetryDelay = 100 * time.Millisecond // after an error such as too many open files
 )
 
-// Serve hands each connection to handle in a goroutine of its own, until ctx ends or l fails. It returns when all have returned; connections are
-// closed under those that read. Guard says how many there may be.
-func Serve(ctx context.Context, in Intake, l net.Listener, handle func(ctx context.Context, conn net.Conn, from *Sender) error) error {
+// Serve calls handle for each connection in its own goroutine, until ctx ends or l fails. It then closes the
+// connections, which interrupts their reads, and waits for all handlers. LimitConnections limits the number of connections.
+func Serve(
+	ctx context.Context,
+	in Intake,
+	l net.Listener,
+	handle func(ctx context.Context, conn net.Conn, from *Sender) error,
+) error {
 	ctx, cancel := context.WithCancel(ctx)
 	var all sync.WaitGroup
 	defer all.Wait()
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { _ = l.Close() })()
 	in.Listening(l.Addr())
-	door := Guard(in, l)
+	limited := LimitConnections(in, l)
 	for {
-		conn, err := door.Accept()
+		conn, err := limited.Accept()
 		if err != nil {
 			if ctx.Err() != nil {
 				return nil
@@ -44,7 +49,7 @@ func Serve(ctx context.Context, in Intake, l net.Listener, handle func(ctx conte
 			in.Log().Warn("a connection could not be accepted", "error", err)
 			select {
 			case <-ctx.Done():
-			case <-time.After(acceptPause):
+			case <-time.After(acceptRetryDelay):
 			}
 			continue
 		}
@@ -60,7 +65,7 @@ func Serve(ctx context.Context, in Intake, l net.Listener, handle func(ctx conte
 	}
 }
 
-// Secure speaks TLS on a connection, and says who did not.
+// Secure performs the server side of a TLS handshake on conn. A failure is counted as malformed input from the sender.
 func Secure(ctx context.Context, conn net.Conn, config *tls.Config, from *Sender) (net.Conn, error) {
 	secured := tls.Server(conn, config)
 	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
@@ -72,14 +77,15 @@ func Secure(ctx context.Context, conn net.Conn, config *tls.Config, from *Sender
 	return secured, nil
 }
 
-// ServerTLS is the site's proof to senders; with clients, a file of PEM certificates, senders must prove themselves to one of those as well.
+// ServerTLS returns the TLS configuration that authenticates the site to senders. If clients names a file of PEM
+// certificates, senders must present a client certificate that verifies against one of them.
 func ServerTLS(in Intake, clients string) (*tls.Config, error) {
 	config, err := in.TLS()
 	if err != nil {
 		return nil, err
 	}
-	// TLS 1.3 sends session tickets after the handshake. A sender that never reads would close its socket with them unread, which resets the
-	// connection and discards the lines that have not left it yet.
+	// TLS 1.3 sends session tickets after the handshake. A sender that never reads would close its socket with them
+	// unread, which resets the connection and discards the lines that have not left it yet.
 	config = config.Clone()
 	config.SessionTicketsDisabled = true
 	if clients == "" {
@@ -107,7 +113,7 @@ func Peer(a net.Addr) netip.Addr {
 	return netip.Addr{}
 }
 
-// CheckListen accepts IP:port.
+// CheckListen validates a listen address of the form IP:port. It returns a description of the problem, or "".
 func CheckListen(s string) string {
 	if _, err := netip.ParseAddrPort(s); err != nil {
 		return "is not an address to listen at; write IP:port, such as 0.0.0.0:514"
@@ -115,10 +121,10 @@ func CheckListen(s string) string {
 	return ""
 }
 
-// CheckReach accepts host:port.
+// CheckReach validates a remote address of the form host:port. It returns a description of the problem, or "".
 func CheckReach(s string) string {
 	host, port, err := net.SplitHostPort(s)
-	if n, bad := strconv.ParseUint(port, 10, 16); err != nil || host == "" || bad != nil || n == 0 {
+	if n, portErr := strconv.ParseUint(port, 10, 16); err != nil || host == "" || portErr != nil || n == 0 {
 		return "is not an address to reach; write host:port, such as 10.20.0.11:9092"
 	}
 	return ""

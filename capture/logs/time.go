@@ -8,11 +8,12 @@ import (
 	"fengsui/internal/chinatime"
 )
 
-// ReadTime reads the time at the beginning of b, in any of the forms that headers have: RFC 3339 and its relatives, "Dec  7 10:13:06" with a
-// year before, behind or not at all, seconds since 1970, and those of Chinese locales. It returns how long it was, 0 when there is none, and whether
-// it names its zone.
+// ReadTime parses the time at the beginning of b, in any form found in log headers: RFC 3339 and its variants, "Dec 7
+// 10:13:06" with a year before, after or absent, Unix time, and the forms of Chinese locales. It returns the time,
+// whether it specifies its zone, and its length in bytes, which is 0 if there is none.
 func ReadTime(b []byte, now time.Time, zone *time.Location) (at time.Time, zoned bool, size int) {
-	if at, zoned, size = readEnglish(b, now, zone); size > 0 {
+	at, zoned, size = readEnglish(b, now, zone)
+	if size > 0 {
 		return at, zoned, size
 	}
 	return readChinese(b, now, zone)
@@ -22,31 +23,37 @@ func readEnglish(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 	if len(b) < 8 {
 		return time.Time{}, false, 0
 	}
-	s := scan{b: b}
+	s := timeScanner{b: b}
 	var d date
 	if c := b[0]; c >= '0' && c <= '9' {
-		if t, n := epoch(b); n > 0 {
+		if t, n := parseUnixTime(b); n > 0 {
 			return t, true, n
 		}
 		d.year = s.number(4)
+		// The first number does not have exactly four digits, so it is not a full year. Try the other numeric forms.
 		if s.at < 4 || s.peek() >= '0' && s.peek() <= '9' {
 			s.at = 0
-			if d = (date{}); !s.form(&d) && !s.shortYear(&d, now) {
+			d = (date{})
+			if !s.otherNumericTime(&d) && !s.shortYear(&d, now) {
 				return time.Time{}, false, 0
 			}
-		} else if d.year < 1970 || d.year > 2262 || !s.numeric(&d) && (!s.skip(' ') || !s.named(&d)) || !s.separator() || !s.clock(&d) {
+			// Otherwise the time begins with a four-digit year. 2262 is the last year of int64 nanoseconds.
+		} else if d.year < 1970 || d.year > 2262 || !s.numericMonthDay(&d) && (!s.skip(' ') || !s.namedMonthDay(&d)) ||
+			!s.separator() || !s.clock(&d) {
 			return time.Time{}, false, 0
 		}
 	} else {
-		if s.weekday(); s.at > 0 && s.peek()-'0' < 10 && s.form(&d) { // "Thu, 12 Nov 2026 10:01:02"
+		s.weekday()
+		if s.at > 0 && s.peek()-'0' < 10 && s.otherNumericTime(&d) { // "Thu, 12 Nov 2026 10:01:02"
 			return s.finish(&d, now, zone)
 		}
-		if !s.named(&d) {
+		if !s.namedMonthDay(&d) {
 			return time.Time{}, false, 0
 		}
 		s.skip(',')
 		before := s.at
-		if s.spaces(); s.year(&d) {
+		s.spaces()
+		if s.year(&d) {
 			s.spaces()
 		} else {
 			s.at = before
@@ -55,7 +62,7 @@ func readEnglish(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 		if !s.clock(&d) {
 			return time.Time{}, false, 0
 		}
-		if d.year == 0 { // the year may stand behind: H3C, asctime
+		if d.year == 0 { // the year may follow: H3C, asctime
 			before = s.at
 			if !s.skip(' ') || !s.year(&d) {
 				s.at = before
@@ -65,20 +72,22 @@ func readEnglish(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 	return s.finish(&d, now, zone)
 }
 
-// date is a date as it is read. Year 0 is none.
+// date holds the parsed components of a time. Year 0 means that the year is absent.
 type date struct {
 	year, month, day, hour, minute, second, nano int
 }
 
-func (d *date) possible() bool {
-	return d.month >= 1 && d.month <= 12 && d.day >= 1 && d.day <= 31 && d.hour <= 23 && d.minute <= 59 && d.second <= 60
+func (d *date) isValid() bool {
+	return d.month >= 1 && d.month <= 12 && d.day >= 1 && d.day <= 31 && d.hour <= 23 && d.minute <= 59 &&
+		d.second <= 60
 }
 
-// leapCycle is how many years may lie between two 29ths of February.
-const leapCycle = 8
+// maxLeapYearGap is the maximum number of years between two leap days.
+const maxLeapYearGap = 8
 
-// in makes a time of it. Without a year it is the last such day that is not in the future, a day of wrong clocks allowed.
-func (d *date) in(zone *time.Location, now time.Time) time.Time {
+// toTime converts d to a time. Without a year, it chooses the latest such date that is not in the future, allowing a
+// day for clock errors.
+func (d *date) toTime(zone *time.Location, now time.Time) time.Time {
 	day := func(year int) time.Time {
 		return time.Date(year, time.Month(d.month), d.day, d.hour, d.minute, d.second, d.nano, zone)
 	}
@@ -87,7 +96,8 @@ func (d *date) in(zone *time.Location, now time.Time) time.Time {
 	}
 	limit := now.Add(24 * time.Hour)
 	year := limit.In(zone).Year()
-	for y := year; y > year-leapCycle; y-- {
+	for y := year; y > year-maxLeapYearGap; y-- {
+		// February 29 exists only in a leap year.
 		if t := day(y); !t.After(limit) && (d.day < 29 || t.Day() == d.day || d.month != 2) {
 			return t
 		}
@@ -95,8 +105,8 @@ func (d *date) in(zone *time.Location, now time.Time) time.Time {
 	return day(year)
 }
 
-// epoch reads 10 digits of seconds, perhaps with a fraction, 13 of milliseconds or 16 of microseconds.
-func epoch(b []byte) (time.Time, int) {
+// parseUnixTime reads 10 digits of seconds, perhaps with a fraction, 13 of milliseconds or 16 of microseconds.
+func parseUnixTime(b []byte) (time.Time, int) {
 	n, v := 0, int64(0)
 	for n < len(b) && n < 17 && b[n] >= '0' && b[n] <= '9' {
 		v = v*10 + int64(b[n]-'0')
@@ -112,27 +122,27 @@ func epoch(b []byte) (time.Time, int) {
 	}
 	nano := 0
 	if n < len(b) && b[n] == '.' {
-		s := scan{b: b, at: n + 1}
+		s := timeScanner{b: b, at: n + 1}
 		nano = s.fraction()
 		n = s.at
 	}
 	return time.Unix(v, int64(nano)), n
 }
 
-// scan reads b from at on.
-type scan struct {
+// timeScanner is a cursor over b; at is the current offset.
+type timeScanner struct {
 	b  []byte
 	at int
 }
 
-func (s *scan) peek() byte {
+func (s *timeScanner) peek() byte {
 	if s.at < len(s.b) {
 		return s.b[s.at]
 	}
 	return 0
 }
 
-func (s *scan) skip(c byte) bool {
+func (s *timeScanner) skip(c byte) bool {
 	if s.peek() != c {
 		return false
 	}
@@ -140,15 +150,15 @@ func (s *scan) skip(c byte) bool {
 	return true
 }
 
-func (s *scan) spaces() {
+func (s *timeScanner) spaces() {
 	for s.skip(' ') {
 	}
 }
 
-// number reads up to most digits; -1 when there is none.
-func (s *scan) number(most int) int {
+// number parses up to maxDigits digits. It returns -1 if there are none.
+func (s *timeScanner) number(maxDigits int) int {
 	n, from := 0, s.at
-	for s.at-from < most && s.peek() >= '0' && s.peek() <= '9' {
+	for s.at-from < maxDigits && s.peek() >= '0' && s.peek() <= '9' {
 		n = n*10 + int(s.b[s.at]-'0')
 		s.at++
 	}
@@ -158,8 +168,8 @@ func (s *scan) number(most int) int {
 	return n
 }
 
-// numeric reads "-12-07", "/12/07", ".12.07", " 12 07".
-func (s *scan) numeric(d *date) bool {
+// numericMonthDay reads "-12-07", "/12/07", ".12.07", " 12 07".
+func (s *timeScanner) numericMonthDay(d *date) bool {
 	c := s.peek()
 	if c != '-' && c != '/' && c != '.' && (c != ' ' || s.at+1 == len(s.b) || s.b[s.at+1] > '1') {
 		return false
@@ -173,21 +183,22 @@ func (s *scan) numeric(d *date) bool {
 	return d.day > 0
 }
 
-// separator reads what stands between date and time.
-func (s *scan) separator() bool {
+// separator skips the separator between date and time.
+func (s *timeScanner) separator() bool {
 	switch s.peek() {
 	case 'T', 't', ' ', ':', '-':
 		s.at++
 		s.spaces()
-		s.word("- ")
+		s.skipWord("- ")
 		return true
 	}
 	return false
 }
 
-// clock reads "10:13:06", and a fraction behind it.
-func (s *scan) clock(d *date) bool {
-	if d.hour = s.number(2); d.hour < 0 {
+// clock parses a time of day such as "10:13:06", with an optional fraction.
+func (s *timeScanner) clock(d *date) bool {
+	d.hour = s.number(2)
+	if d.hour < 0 {
 		return false
 	}
 	c := s.peek()
@@ -195,13 +206,16 @@ func (s *scan) clock(d *date) bool {
 		return false
 	}
 	s.at++
-	if d.minute = s.number(2); d.minute < 0 || !s.skip(c) {
+	d.minute = s.number(2)
+	if d.minute < 0 || !s.skip(c) {
 		return false
 	}
-	if d.second = s.number(2); d.second < 0 {
+	d.second = s.number(2)
+	if d.second < 0 {
 		return false
 	}
-	if f := s.peek(); (f == '.' || f == ',' || f == ':') && s.at+1 < len(s.b) && s.b[s.at+1] >= '0' && s.b[s.at+1] <= '9' {
+	if f := s.peek(); (f == '.' || f == ',' || f == ':') && s.at+1 < len(s.b) && s.b[s.at+1] >= '0' &&
+		s.b[s.at+1] <= '9' {
 		s.at++
 		d.nano = s.fraction()
 	}
@@ -209,7 +223,7 @@ func (s *scan) clock(d *date) bool {
 }
 
 // fraction reads digits as nanoseconds.
-func (s *scan) fraction() int {
+func (s *timeScanner) fraction() int {
 	n, unit := 0, int(time.Second)
 	for s.peek() >= '0' && s.peek() <= '9' {
 		unit /= 10
@@ -219,11 +233,12 @@ func (s *scan) fraction() int {
 	return n
 }
 
-// year reads four digits that end there.
-func (s *scan) year(d *date) bool {
+// year parses a year of exactly four digits.
+func (s *timeScanner) year(d *date) bool {
 	before := s.at
 	y := s.number(4)
-	if s.at-before == 4 && y >= 1970 && y <= 2262 && (s.at == len(s.b) || s.b[s.at] < '0' || s.b[s.at] > '9') && s.peek() != ':' && s.peek() != '-' {
+	if s.at-before == 4 && y >= 1970 && y <= 2262 && (s.at == len(s.b) || s.b[s.at] < '0' || s.b[s.at] > '9') &&
+		s.peek() != ':' && s.peek() != '-' {
 		d.year = y
 		return true
 	}
@@ -232,7 +247,7 @@ func (s *scan) year(d *date) bool {
 }
 
 // weekday skips "Mon ", "Mon, " and "Monday, ".
-func (s *scan) weekday() {
+func (s *timeScanner) weekday() {
 	if len(s.b) < 8 || monthOf(s.b) != 0 {
 		return
 	}
@@ -252,9 +267,10 @@ func (s *scan) weekday() {
 	}
 }
 
-// named reads "Dec  7" and "December 7".
-func (s *scan) named(d *date) bool {
-	if d.month = monthOf(s.b[s.at:]); d.month == 0 {
+// namedMonthDay reads "Dec  7" and "December 7".
+func (s *timeScanner) namedMonthDay(d *date) bool {
+	d.month = monthOf(s.b[s.at:])
+	if d.month == 0 {
 		return false
 	}
 	for c := s.peek() | 0x20; c >= 'a' && c <= 'z'; c = s.peek() | 0x20 {
@@ -274,7 +290,9 @@ func monthOf(b []byte) int {
 		return 0
 	}
 	const names = "janfebmaraprmayjunjulaugsepoctnovdec"
-	x, y, z := b[0]|0x20, b[1]|0x20, b[2]|0x20
+	x := b[0] | 0x20
+	y := b[1] | 0x20
+	z := b[2] | 0x20
 	for i := 0; i < len(names); i += 3 {
 		if names[i] == x && names[i+1] == y && names[i+2] == z {
 			return i/3 + 1
@@ -283,15 +301,17 @@ func monthOf(b []byte) int {
 	return 0
 }
 
-// zone reads "Z", "+08:00", "+0800", "+08", " +0800", " UTC", " GMT+8", " CST" and returns seconds east of Greenwich. CST is China's.
-func (s *scan) zone() (offset int, ok bool) {
+// zone reads "Z", "+08:00", "+0800", "+08", " +0800", " UTC", " GMT+8", " CST" and returns seconds east of Greenwich.
+// CST is China's.
+func (s *timeScanner) zone() (offset int, ok bool) {
 	before := s.at
 	spaced := s.skip(' ')
 	hourDigits := 2
 	if spaced && s.at+4 < len(s.b) {
 		switch string(s.b[s.at : s.at+4]) {
 		case "GMT+", "GMT-", "UTC+", "UTC-":
-			s.at, hourDigits = s.at+3, 1
+			s.at = s.at + 3
+			hourDigits = 1
 		}
 	}
 	switch c := s.peek(); {
@@ -306,12 +326,13 @@ func (s *scan) zone() (offset int, ok bool) {
 			s.skip(':')
 			m := max(s.number(2), 0)
 			s.skip('Z') // "+08:00Z" is seen
-			if offset = (h*60 + m) * 60; c == '-' {
+			offset = (h*60 + m) * 60
+			if c == '-' {
 				offset = -offset
 			}
 			return offset, m < 60
 		}
-	case spaced && s.at+3 <= len(s.b) && (s.at+3 == len(s.b) || !nameByte(s.b[s.at+3])):
+	case spaced && s.at+3 <= len(s.b) && (s.at+3 == len(s.b) || !isNameByte(s.b[s.at+3])):
 		word := string(s.b[s.at : s.at+3])
 		s.at += 3
 		switch word {
@@ -325,8 +346,8 @@ func (s *scan) zone() (offset int, ok bool) {
 	return 0, false
 }
 
-// fixed returns the zone of an offset; those of whole hours are made once.
-func fixed(offset int) *time.Location {
+// fixedZone returns the zone of an offset; those of whole hours are made once.
+func fixedZone(offset int) *time.Location {
 	if offset == 0 {
 		return time.UTC
 	}
@@ -336,7 +357,7 @@ func fixed(offset int) *time.Location {
 	return time.FixedZone("", offset)
 }
 
-// zones are those of whole hours, from -14 to 14. Never written.
+// zones holds the whole-hour time zones from -14 to 14. It is read-only.
 var zones = func() (out [29]*time.Location) {
 	for i := range out {
 		out[i] = time.FixedZone("", (i-14)*3600)
@@ -344,13 +365,16 @@ var zones = func() (out [29]*time.Location) {
 	return out
 }()
 
-// China is the zone of times that name none, unless the sender's setting says otherwise.
-func China() *time.Location { return fixed(chinatime.OffsetSeconds) }
+// China returns the zone assumed for times that specify none, unless the sender is configured otherwise.
+func China() *time.Location { return fixedZone(chinatime.OffsetSeconds) }
 
-// aheadMax is how far clocks of senders may be ahead. What they claim beyond it would end windows in which others are counted.
-const aheadMax = time.Minute
+// maxClockAhead is how far a sender's clock may be ahead. A later timestamp would close the time windows in which other
+// events are counted.
+const maxClockAhead = time.Minute
 
-// Plausible tells whether a time can be the time of an event that is kept from oldest on; later than a minute from now it cannot.
+// Plausible reports whether at is an acceptable event time: after oldest, where retention begins, and less than a
+// minute after now.
 func Plausible(at time.Time, oldest, now time.Time) bool {
-	return at.Unix() > 0 && at.Unix() < math.MaxInt64/int64(time.Second) && at.After(oldest) && at.Before(now.Add(aheadMax))
+	return at.Unix() > 0 && at.Unix() < math.MaxInt64/int64(time.Second) && at.After(oldest) &&
+		at.Before(now.Add(maxClockAhead))
 }

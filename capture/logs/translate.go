@@ -11,8 +11,8 @@ import (
 // ErrSkip is returned for lines that are no logs, such as the names of columns.
 var ErrSkip = errors.New("not a log")
 
-// Translated returns an intake whose lines are turned into fields by read before they go in. What read refuses is counted as malformed. read belongs
-// to the goroutine that opened the Out.
+// Translated wraps an Intake so that each line is parsed into fields by the function that open returns. Lines that fail
+// to parse are counted as malformed. Each parse function belongs to the goroutine that opened the Out.
 func Translated(in Intake, open func() func(from *Sender, line []byte, e *event.Event) error) Intake {
 	return translated{in, open}
 }
@@ -32,15 +32,15 @@ type translator struct {
 
 // Line implements Out.
 func (t *translator) Line(from *Sender, raw []byte) error {
-	var wrong error
+	var parseErr error
 	err := t.out.Event(from, func(e *event.Event) error {
-		wrong = t.read(from, raw, e)
-		return wrong
+		parseErr = t.read(from, raw, e)
+		return parseErr
 	})
-	if errors.Is(wrong, ErrSkip) {
+	if errors.Is(parseErr, ErrSkip) {
 		return nil
 	}
-	if wrong != nil {
+	if parseErr != nil {
 		from.Malformed("record", raw, time.Now())
 		return nil
 	}

@@ -7,17 +7,19 @@ import (
 	"unicode/utf8"
 )
 
-// envelope reads CEF or LEEF: a header of values between bars, then pairs. Both have backslash escapes.
-type envelope struct {
+// cefStep parses CEF or LEEF: a header of values separated by "|", followed by key=value pairs. Both parts use
+// backslash escapes. The values are stored in slots, the named pieces of a line from which a mapping pack writes event
+// fields.
+type cefStep struct {
 	leef   bool
-	header []int // slots, behind the format's version
-	keys   *index
-	rest   restOf
+	header []int // slots of the header values after the format version
+	keys   *keyIndex
+	rest   passthroughRule
 }
 
-func (c *compiler) compileEnvelope(n node, format string) step {
-	s := &envelope{leef: format == "leef", keys: c.keys, rest: restOf{"", format}}
-	c.members(n, nil)
+func (c *compiler) compileCEF(n yamlNode, format string) step {
+	s := &cefStep{leef: format == "leef", keys: c.keys, rest: passthroughRule{"", format}}
+	c.dispatchMembers(n, nil)
 	names := []string{"vendor", "product", "version", "id", "name", "level"}
 	if s.leef {
 		names = names[:4]
@@ -28,15 +30,15 @@ func (c *compiler) compileEnvelope(n node, format string) step {
 	return s
 }
 
-func (s *envelope) source() int { return slotMessage }
+func (s *cefStep) source() int { return slotMessage }
 
-func (s *envelope) run(w *work, from span) bool {
-	text := w.text(from)
+func (s *cefStep) run(ps *parseState, from span) bool {
+	text := ps.text(from)
 	at := bytes.IndexByte(text, '|') + 1
 	if at == 0 {
 		return false
 	}
-	second := bytes.IndexByte(text[:at], '2') >= 0
+	isVersion2 := bytes.IndexByte(text[:at], '2') >= 0
 	for _, slot := range s.header {
 		if at > len(text) {
 			return false
@@ -48,147 +50,164 @@ func (s *envelope) run(w *work, from span) bool {
 			}
 			end++
 		}
-		w.put(slot, w.unescaped(span{from.from + int32(at), from.from + int32(end)}, `\|=`, nil))
+		ps.setSlot(slot, ps.unescapeCEF(span{from.from + int32(at), from.from + int32(end)}, `\|=`, nil))
 		at = end + 1
 	}
 	if at >= len(text) {
 		return true
 	}
-	between, escapes := []byte(" "), `\|=nr`
+	delim, escapes := []byte(" "), `\|=nr`
 	if s.leef {
 		var size int
-		between, size = leefDelimiter(w, text[at:], second)
+		delim, size = leefDelimiter(ps, text[at:], isVersion2)
 		at, escapes = at+size, `\|=`
 	}
-	s.pairs(w, span{from.from + int32(at), from.to}, between, escapes)
+	s.parsePairs(ps, span{from.from + int32(at), from.to}, delim, escapes)
 	return true
 }
 
-// leefDelimiter reads the delimiter that LEEF 2.0 names before its pairs, and the length of that field. Where none is named it is a tab, or what senders
-// and relays put in its place.
-func leefDelimiter(w *work, text []byte, named bool) (between []byte, size int) {
-	if named {
+// leefDelimiter parses the delimiter field that precedes the pairs in LEEF 2.0, and returns the delimiter and the
+// field's length. If no delimiter is declared, it is a tab or one of the substitutes that senders and relays use for a
+// tab.
+func leefDelimiter(ps *parseState, text []byte, isVersion2 bool) (delim []byte, size int) {
+	if isVersion2 {
 		if bytes.HasPrefix(text, []byte("||")) || bytes.HasPrefix(text, []byte(`\||`)) {
-			return bytesOf("|"), bytes.Index(text, []byte("||")) + 2
+			return unsafeBytes("|"), bytes.Index(text, []byte("||")) + 2
 		}
 		end := bytes.IndexByte(text[:min(len(text), len("0x0000|"))], '|')
 		field := text[:max(end, 0)]
 		if end >= 0 && bytes.IndexByte(field, '=') < 0 {
 			size = end + 1
 		}
+		// The field holds either one character, or its code in the form x5E, 0x5E or \x5E.
 		digits := bytes.TrimPrefix(bytes.TrimPrefix(field, []byte("0")), []byte(`\`))
 		if utf8.RuneCount(field) == 1 {
-			between = field
+			delim = field
 		} else if len(digits) > 1 && digits[0]|0x20 == 'x' {
-			if r, err := strconv.ParseUint(viewOf(digits[1:]), 16, 16); err == nil {
-				start := len(w.spare)
-				w.spare = utf8.AppendRune(w.spare, rune(r))
-				between = w.spare[start:]
+			if r, err := strconv.ParseUint(unsafeString(digits[1:]), 16, 16); err == nil {
+				start := len(ps.scratch)
+				ps.scratch = utf8.AppendRune(ps.scratch, rune(r))
+				delim = ps.scratch[start:]
 			}
 		}
-		if len(between) > 0 && (between[0] != '\t' || bytes.IndexByte(text[size:], '\t') >= 0) {
-			return between, size
+		// A declared tab counts only if the text really contains one.
+		if len(delim) > 0 && (delim[0] != '\t' || bytes.IndexByte(text[size:], '\t') >= 0) {
+			return delim, size
 		}
 	}
-	for _, sign := range [...]string{"\t", "#011", "^", "|", "¦", `\t`} {
-		if i := bytes.Index(text[size:], bytesOf(sign)); i >= 0 && (sign == "\t" || keyLength(text[size+i+len(sign):]) > 0) {
-			return bytesOf(sign), size
+	for _, candidate := range [...]string{"\t", "#011", "^", "|", "¦", `\t`} {
+		if i := bytes.Index(text[size:],
+			unsafeBytes(candidate)); i >= 0 && (candidate == "\t" || keyLength(text[size+i+len(candidate):]) > 0) {
+			return unsafeBytes(candidate), size
 		}
 	}
-	return bytesOf(" "), size
+	return unsafeBytes(" "), size
 }
 
-// keyLength returns the length of the key that text begins with, 0 unless "=" follows it.
+// keyLength returns the length of the key at the start of text, or 0 if no "=" follows it.
 func keyLength(text []byte) int {
 	for i, c := range text[:min(len(text), keyMax)] {
 		if c == '=' {
 			return i
 		}
-		if !wordByte(c) && c < utf8.RuneSelf && c != '[' && c != ']' {
+		if !isWordByte(c) && c < utf8.RuneSelf && c != '[' && c != ']' {
 			break
 		}
 	}
 	return 0
 }
 
-// pairs reads the pairs. A value ends at a delimiter that is not escaped and that a key follows.
-func (s *envelope) pairs(w *work, from span, between []byte, escapes string) {
-	text := w.text(from)
+// parsePairs parses the key=value pairs. A value ends at an unescaped delimiter that is followed by a key.
+func (s *cefStep) parsePairs(ps *parseState, from span, delim []byte, escapes string) {
+	text := ps.text(from)
 	var name []byte
-	value := 0
+	valueStart := 0
 	flush := func(end int) {
 		if name == nil {
 			return
 		}
-		v := w.unescaped(span{from.from + int32(value), from.from + int32(value+len(bytes.TrimRight(text[value:end], " \t")))}, escapes, between)
-		if slot := s.keys.get(name); slot >= slotsOwn {
-			w.put(slot, v)
+		v := ps.unescapeCEF(span{
+			from.from + int32(valueStart),
+			from.from + int32(valueStart+len(bytes.TrimRight(text[valueStart:end], " \t"))),
+		}, escapes, delim)
+		// A key may fill a slot that the pack defines, but not a built-in one.
+		if slot := s.keys.get(name); slot >= firstPackSlot {
+			ps.setSlot(slot, v)
 		}
-		w.unasked(&s.rest, name, v)
+		ps.addExtra(&s.rest, name, v)
 	}
+	// At the start of the text and after each delimiter, look for a key at next. A key ends the previous value.
 	for i, first := 0, true; i < len(text); first = false {
 		next := i
 		switch {
-		case bytes.HasPrefix(text[i:], between):
-			next += len(between)
+		case bytes.HasPrefix(text[i:], delim):
+			next += len(delim)
 		case text[i] == '\t' && !s.leef:
 			next++
-		case text[i] == '\\' && between[0] != ' ' && between[0] != '\t':
+		case text[i] == '\\' && delim[0] != ' ' && delim[0] != '\t':
 			i += 2
 			continue
 		case !first:
 			i++
 			continue
 		}
-		if s.leef && next < len(text) && text[next] == ' ' && between[0] != ' ' {
+		if s.leef && next < len(text) && text[next] == ' ' && delim[0] != ' ' {
 			next++
 		}
 		n := keyLength(text[next:])
-		if n == 0 || between[0] != ' ' && bytes.Contains(text[next:next+n], between) {
+		if n == 0 || delim[0] != ' ' && bytes.Contains(text[next:next+n], delim) {
 			i++
 			continue
 		}
 		flush(i)
-		name, value = text[next:next+n], next+n+1
-		i = value
+		name = text[next : next+n]
+		valueStart = next + n + 1
+		i = valueStart
 	}
-	flush(max(value, len(bytes.TrimSuffix(text, between))))
+	flush(max(valueStart, len(bytes.TrimSuffix(text, delim))))
 }
 
-// unescaped undoes the escapes of a piece of the line. A backslash before any other character shows that the sender does not escape backslashes,
-// as in C:\temp\new: then only those before "=" and "|" go.
-func (w *work) unescaped(v span, escapes string, delimiter []byte) span {
-	text := w.text(v)
+// unescapeCEF removes the backslash escapes from the span s. A backslash before a character that is not in escapes
+// shows that the sender does not escape backslashes, as in C:\temp\new. In that case only those before "=" and "|" are
+// removed.
+func (ps *parseState) unescapeCEF(s span, escapes string, delimiter []byte) span {
+	text := ps.text(s)
 	if bytes.IndexByte(text, '\\') < 0 {
-		return v
+		return s
 	}
 	escaped := func(i int) bool {
-		return i < len(text) && (strings.IndexByte(escapes, text[i]) >= 0 || len(delimiter) > 0 && delimiter[0] != ' ' && text[i] == delimiter[0])
+		return i < len(text) &&
+			(strings.IndexByte(escapes, text[i]) >= 0 ||
+				len(delimiter) > 0 && delimiter[0] != ' ' && text[i] == delimiter[0])
 	}
 	for i := 0; i < len(text); i++ {
 		if text[i] == '\\' {
-			if i++; !escaped(i) {
+			i++
+			if !escaped(i) {
 				escapes = "=|"
-				if bytes.Contains(text[1:], []byte(`\\`)) { // doubled within the value: it does, and escapes more than it should
+				// A doubled backslash shows that the sender does escape backslashes, and merely escapes other
+				// characters needlessly.
+				if bytes.Contains(text[1:], []byte(`\\`)) {
 					escapes = `=|\`
 				}
 				break
 			}
 		}
 	}
-	start := len(w.spare)
+	start := len(ps.scratch)
 	for i := 0; i < len(text); i++ {
 		c := text[i]
 		if c == '\\' && escaped(i+1) {
 			i++
-			switch c = text[i]; c {
+			c = text[i]
+			switch c {
 			case 'n':
 				c = '\n'
 			case 'r':
 				c = '\r'
 			}
 		}
-		w.spare = append(w.spare, c)
+		ps.scratch = append(ps.scratch, c)
 	}
-	return w.made(start)
+	return ps.scratchSpan(start)
 }

@@ -13,11 +13,11 @@ import (
 	"fengsui/capture/logs"
 )
 
-// kind is how a value is read.
-type kind uint8
+// valueKind is the type as which a value is parsed.
+type valueKind uint8
 
 const (
-	asText kind = iota
+	asText valueKind = iota
 	asInt
 	asUint
 	asFloat
@@ -32,18 +32,31 @@ const (
 	asCVE
 	asHash
 	asList
-	asName   // a text that is no address
-	asDomain // a name without the port or the dot behind it
+	asName   // text that is not an IP address
+	asDomain // a host name; a port or trailing dot is removed
 )
 
-// kinds are the types that a pack can name. Without one, the dictionary's type of the field is taken. Never written.
-var kinds = map[string]kind{
-	"text": asText, "int": asInt, "float": asFloat, "bool": asBool, "time": asTime, "utc": asUTC, "ip": asIP, "mac": asMAC, "port": asPort,
-	"bytes": asBytes, "duration": asDuration, "cve": asCVE, "list": asList, "name": asName,
+// valueKinds are the types that a mapping pack, which describes one log format, can specify. The default is the field's
+// type in the event dictionary. Read-only.
+var valueKinds = map[string]valueKind{
+	"text":     asText,
+	"int":      asInt,
+	"float":    asFloat,
+	"bool":     asBool,
+	"time":     asTime,
+	"utc":      asUTC,
+	"ip":       asIP,
+	"mac":      asMAC,
+	"port":     asPort,
+	"bytes":    asBytes,
+	"duration": asDuration,
+	"cve":      asCVE,
+	"list":     asList,
+	"name":     asName,
 }
 
-// kindOf returns the kind of a field that a pack does not say.
-func kindOf(name string, t event.Type) kind {
+// defaultKind returns the kind of a field for which the pack specifies none.
+func defaultKind(name string, t event.Type) valueKind {
 	switch {
 	case name == "@timestamp":
 		return asTime
@@ -56,26 +69,32 @@ func kindOf(name string, t event.Type) kind {
 	case strings.HasSuffix(name, ".domain") || name == "dns.question.name":
 		return asDomain
 	}
-	return [...]kind{
-		event.TypeText: asText, event.TypeInt: asInt, event.TypeUint: asUint, event.TypeFloat: asFloat, event.TypeBool: asBool,
-		event.TypeTime: asTime, event.TypeIP: asIP, event.TypeMAC: asMAC,
+	return [...]valueKind{
+		event.TypeText:  asText,
+		event.TypeInt:   asInt,
+		event.TypeUint:  asUint,
+		event.TypeFloat: asFloat,
+		event.TypeBool:  asBool,
+		event.TypeTime:  asTime,
+		event.TypeIP:    asIP,
+		event.TypeMAC:   asMAC,
 	}[t]
 }
 
-// put writes a value under a name if it is of the kind.
-func (m *emit) put(w *work, name event.Name, v []byte) bool {
-	e := w.event
+// writeTyped parses v as m.as and writes it to the named field. It reports whether v was valid.
+func (m *fieldMapping) writeTyped(ps *parseState, name event.Name, v []byte) bool {
+	e := ps.event
 	if m.list && m.as != asCVE {
-		return m.items(w, name, v)
+		return m.writeList(ps, name, v)
 	}
 	switch m.as {
 	case asInt, asUint, asBytes:
-		n, rest, ok := number(v)
+		n, rest, ok := parseIntPrefix(v)
 		if !ok {
 			return false
 		}
 		if m.as == asBytes {
-			n *= multiple(rest)
+			n *= byteMultiplier(rest)
 		}
 		if n < 0 {
 			e.Int(name, n)
@@ -83,13 +102,13 @@ func (m *emit) put(w *work, name event.Name, v []byte) bool {
 			e.Uint(name, uint64(n))
 		}
 	case asPort:
-		n, ok := port(v)
+		n, ok := parsePort(v)
 		if !ok {
 			return false
 		}
 		e.Uint(name, n)
 	case asFloat, asDuration:
-		f, err := strconv.ParseFloat(viewOf(numeral(v)), 64)
+		f, err := strconv.ParseFloat(unsafeString(decimalPrefix(v)), 64)
 		if err != nil {
 			return false
 		}
@@ -101,7 +120,7 @@ func (m *emit) put(w *work, name event.Name, v []byte) bool {
 	case asBool:
 		e.Bool(name, len(v) > 0 && (v[0] == '1' || v[0]|0x20 == 't' || v[0]|0x20 == 'y'))
 	case asTime, asUTC:
-		at, _, ok := m.moment(w, v)
+		at, _, ok := m.parseTime(ps, v)
 		e.At(name, at)
 		return ok
 	case asIP:
@@ -117,33 +136,11 @@ func (m *emit) put(w *work, name event.Name, v []byte) bool {
 		}
 		e.MAC(name, mac[:])
 	case asCVE:
-		found := 0
-		for {
-			start := len(w.spare)
-			rest := appendCVE(w, v)
-			if rest == nil {
-				break
-			}
-			if id := viewOf(w.spare[start:]); found == 0 {
-				e.Strs(name, []string{id})
-			} else {
-				e.Further(id)
-			}
-			found, v = found+1, rest
-		}
-		return found > 0
+		return putCVEs(ps, name, v)
 	case asHash:
-		e.Bytes(name, lower(w, v))
+		e.Bytes(name, toLower(ps, v))
 	case asDomain:
-		if i := bytes.LastIndexByte(v, ':'); i > 0 && bytes.IndexByte(v[:i], ':') < 0 {
-			if n, rest, ok := number(v[i+1:]); ok && n > 0 && len(rest) == 0 {
-				v = v[:i]
-			}
-		}
-		if len(v) > 1 && v[len(v)-1] == '.' {
-			v = v[:len(v)-1]
-		}
-		e.Bytes(name, v)
+		e.Bytes(name, trimDomain(v))
 	case asName:
 		if _, ok := parseAddr(v); ok {
 			return false
@@ -155,20 +152,54 @@ func (m *emit) put(w *work, name event.Name, v []byte) bool {
 	return true
 }
 
-// port reads a port, alone or behind an address: 192.0.2.1:80(ge0/1), 192.0.2.1/80, 192.0.2.1(80).
-func port(v []byte) (uint64, bool) {
+// putCVEs writes all CVE numbers in v as a list, and reports whether there were any.
+func putCVEs(ps *parseState, name event.Name, v []byte) bool {
+	e := ps.event
+	found := 0
+	for {
+		start := len(ps.scratch)
+		rest := appendCVE(ps, v)
+		if rest == nil {
+			break
+		}
+		if id := unsafeString(ps.scratch[start:]); found == 0 {
+			e.Strs(name, []string{id})
+		} else {
+			e.AppendListItem(id)
+		}
+		found, v = found+1, rest
+	}
+	return found > 0
+}
+
+// trimDomain removes a port and a final dot from a domain name.
+func trimDomain(v []byte) []byte {
+	if i := bytes.LastIndexByte(v, ':'); i > 0 && bytes.IndexByte(v[:i], ':') < 0 {
+		if n, rest, ok := parseIntPrefix(v[i+1:]); ok && n > 0 && len(rest) == 0 {
+			v = v[:i]
+		}
+	}
+	if len(v) > 1 && v[len(v)-1] == '.' {
+		v = v[:len(v)-1]
+	}
+	return v
+}
+
+// parsePort parses a port, alone or after an address: 192.0.2.1:80(ge0/1), 192.0.2.1/80, 192.0.2.1(80).
+func parsePort(v []byte) (uint64, bool) {
 	i := bytes.LastIndexByte(v, ':') + 1
-	version6 := i > 0 && bytes.IndexByte(v[:i-1], ':') >= 0 && bytes.IndexByte(v, '.') < 0 && bytes.IndexByte(v, ']') < 0
-	if i == 0 || version6 {
+	isIPv6 := i > 0 && bytes.IndexByte(v[:i-1], ':') >= 0 && bytes.IndexByte(v, '.') < 0 && bytes.IndexByte(v, ']') < 0
+	if i == 0 || isIPv6 {
 		i = bytes.LastIndexAny(v, "/(") + 1
 	}
-	n, rest, ok := number(v[i:])
+	n, rest, ok := parseIntPrefix(v[i:])
 	return uint64(n), ok && n > 0 && n <= 65535 && (len(rest) == 0 || rest[0] != '.' && rest[0] != ':')
 }
 
-// moment reads a point in time by the layout, or as any device writes it. zoned tells that the text names its zone.
-func (m *emit) moment(w *work, v []byte) (at time.Time, zoned, ok bool) {
-	zone := w.hints.zone()
+// parseTime parses a timestamp with m.layout or, without a layout, in any known device format. zoned reports whether
+// the text includes a time zone.
+func (m *fieldMapping) parseTime(ps *parseState, v []byte) (at time.Time, zoned, ok bool) {
+	zone := ps.hints.zone()
 	if m.as == asUTC {
 		zone = time.UTC
 	}
@@ -179,11 +210,11 @@ func (m *emit) moment(w *work, v []byte) (at time.Time, zoned, ok bool) {
 		at, err := time.ParseInLocation(m.layout, string(v), zone)
 		return at, strings.Contains(m.layout, "-07") || strings.Contains(m.layout, "Z07"), err == nil
 	}
-	at, zoned, n := logs.ReadTime(v, w.hints.now(), zone)
+	at, zoned, n := logs.ReadTime(v, ps.hints.now(), zone)
 	return at, zoned, n > 0
 }
 
-// trim takes spaces from both ends.
+// trim removes spaces and control characters from both ends.
 func trim(v []byte) []byte {
 	for len(v) > 0 && v[0] <= ' ' {
 		v = v[1:]
@@ -194,8 +225,8 @@ func trim(v []byte) []byte {
 	return v
 }
 
-// nothing tells that a value is one of the words for none.
-func nothing(v []byte) bool {
+// isPlaceholder reports whether v means "no value", such as "-" or "null". v must not be empty.
+func isPlaceholder(v []byte) bool {
 	if len(v) > 9 {
 		return false
 	}
@@ -204,12 +235,13 @@ func nothing(v []byte) bool {
 		return len(bytes.Trim(v, "-@*")) == 0
 	case '?':
 		return len(v) == 1
+	// 0xe6 is the first byte of 未知 (unknown).
 	case 0xe6:
 		return string(v) == "未知"
 	case 'n', 'N', 'u', 'U', '(', '<':
 		var small [9]byte
 		for i, c := range v {
-			small[i] = folded[c]
+			small[i] = caseFoldMap[c]
 		}
 		switch string(small[:len(v)]) {
 		case "null", "none", "nil", "n/a", "(null)", "(none)", "<null>", "unknown", "undefined":
@@ -220,10 +252,10 @@ func nothing(v []byte) bool {
 	return false
 }
 
-// number reads the number a value begins with: decimal, or hexadecimal with 0x.
-func number(v []byte) (n int64, rest []byte, ok bool) {
+// parseIntPrefix parses the integer at the start of v: decimal, or hexadecimal with 0x.
+func parseIntPrefix(v []byte) (n int64, rest []byte, ok bool) {
 	if len(v) > 2 && v[0] == '0' && v[1]|0x20 == 'x' {
-		u, err := strconv.ParseUint(viewOf(v[2:]), 16, 63)
+		u, err := strconv.ParseUint(unsafeString(v[2:]), 16, 63)
 		return int64(u), nil, err == nil
 	}
 	negative := len(v) > 0 && v[0] == '-'
@@ -233,7 +265,8 @@ func number(v []byte) (n int64, rest []byte, ok bool) {
 	}
 	from := i
 	for ; i < len(v) && v[i]-'0' < 10; i++ {
-		if n = n*10 + int64(v[i]-'0'); n < 0 {
+		n = n*10 + int64(v[i]-'0')
+		if n < 0 {
 			return 0, nil, false
 		}
 	}
@@ -243,8 +276,8 @@ func number(v []byte) (n int64, rest []byte, ok bool) {
 	return n, v[i:], i > from
 }
 
-// numeral returns the decimal number a value begins with.
-func numeral(v []byte) []byte {
+// decimalPrefix returns the decimal number at the start of v.
+func decimalPrefix(v []byte) []byte {
 	for i, c := range v {
 		if c-'0' > 9 && c != '.' && c != '-' {
 			return v[:i]
@@ -253,9 +286,10 @@ func numeral(v []byte) []byte {
 	return v
 }
 
-// multiple reads the unit of a number of bytes.
-func multiple(unit []byte) int64 {
-	if unit = trim(unit); len(unit) == 0 {
+// byteMultiplier returns the number of bytes in a size unit such as "KB".
+func byteMultiplier(unit []byte) int64 {
+	unit = trim(unit)
+	if len(unit) == 0 {
 		return 1
 	}
 	switch unit[0] | 0x20 {
@@ -269,16 +303,16 @@ func multiple(unit []byte) int64 {
 	return 1
 }
 
-// parseAddr reads an address as devices write it: with a port, an interface or a length behind it, in brackets, mapped into version 6, and as
-// DPtech does, 4-0a010164.
+// parseAddr parses an IP address in the forms that devices use: followed by a port, interface or prefix length, in
+// brackets, IPv4-mapped, or as DPtech's 4-0a010164.
 func parseAddr(v []byte) (netip.Addr, bool) {
-	if n, used, ok := dotted(v); ok && (used == len(v) || !wordByte(v[used])) {
+	if n, used, ok := parseIPv4Prefix(v); ok && (used == len(v) || !isWordByte(v[used])) {
 		var b [4]byte
 		binary.BigEndian.PutUint32(b[:], n)
 		return netip.AddrFrom4(b), true
 	}
 	if len(v) == 10 && v[0] == '4' && v[1] == '-' {
-		n, err := strconv.ParseUint(viewOf(v[2:]), 16, 32)
+		n, err := strconv.ParseUint(unsafeString(v[2:]), 16, 32)
 		var b [4]byte
 		binary.BigEndian.PutUint32(b[:], uint32(n))
 		return netip.AddrFrom4(b), err == nil
@@ -291,25 +325,29 @@ func parseAddr(v []byte) (netip.Addr, bool) {
 	for end < len(v) && (unhex(v[end]) < 16 || v[end] == ':' || v[end] == '.') {
 		end++
 	}
-	if end < 2 || end > 45 || bytes.IndexByte(v[:end], ':') < 0 || end < len(v) && wordByte(v[end]) {
+	// An IPv6 address has 2 to 45 characters, contains a colon, and is not followed by more of a word.
+	if end < 2 || end > 45 || bytes.IndexByte(v[:end], ':') < 0 || end < len(v) && isWordByte(v[end]) {
 		return netip.Addr{}, false
 	}
-	if four, ok := bytes.CutPrefix(v, []byte("::ffff:")); ok && bytes.IndexByte(four, '.') > 0 {
-		return parseAddr(four) // a port may follow
+	if ipv4, ok := bytes.CutPrefix(v, []byte("::ffff:")); ok && bytes.IndexByte(ipv4, '.') > 0 {
+		return parseAddr(ipv4) // a port may follow
 	}
-	if four, ok := bytes.CutPrefix(v[:end], []byte("::")); ok && bytes.Count(four, []byte(".")) == 3 && bytes.IndexByte(four, ':') < 0 {
-		v, end = four, len(four) // as Qi'anxin writes version 4
+	if ipv4, ok := bytes.CutPrefix(v[:end],
+		[]byte("::")); ok && bytes.Count(ipv4, []byte(".")) == 3 && bytes.IndexByte(ipv4, ':') < 0 {
+		// Qi'anxin devices write an IPv4 address as "::192.0.2.1".
+		v = ipv4
+		end = len(ipv4)
 	}
-	a, err := netip.ParseAddr(viewOf(v[:end]))
+	a, err := netip.ParseAddr(unsafeString(v[:end]))
 	return a.Unmap(), err == nil
 }
 
-func wordByte(c byte) bool {
+func isWordByte(c byte) bool {
 	return c-'0' < 10 || c|0x20 >= 'a' && c|0x20 <= 'z' || c == '.' || c == '-' || c == '_'
 }
 
-// dotted reads 192.0.2.1 at the beginning and tells how long it is.
-func dotted(v []byte) (n uint32, used int, ok bool) {
+// parseIPv4Prefix parses a dotted IPv4 address at the start of v. used is its length in bytes.
+func parseIPv4Prefix(v []byte) (n uint32, used int, ok bool) {
 	for part := range 4 {
 		if part > 0 {
 			if used >= len(v) || v[used] != '.' {
@@ -330,12 +368,13 @@ func dotted(v []byte) (n uint32, used int, ok bool) {
 	return n, used, true
 }
 
-// parseMAC reads twelve hexadecimal digits with any signs between them.
+// parseMAC parses twelve hexadecimal digits, optionally separated by ":", "-" or ".".
 func parseMAC(v []byte) (mac [6]byte, ok bool) {
 	n := 0
-	group := 0 // digits since the last sign: 0:0:5e leaves out zeros
+	group := 0 // digits since the last separator; 0:0:5e omits leading zeros
 	for i := 0; i <= len(v); i++ {
 		if i == len(v) || v[i] == ':' || v[i] == '-' || v[i] == '.' {
+			// A group of one digit is the low half of its byte.
 			if group == 1 && n < 12 {
 				mac[n/2] >>= 4
 				n++
@@ -358,8 +397,9 @@ func parseMAC(v []byte) (mac [6]byte, ok bool) {
 	return mac, n == 12 && mac != [6]byte{}
 }
 
-// appendCVE finds CVE-2021-44228 in a value, or takes one that is only the numbers, and returns what follows it.
-func appendCVE(w *work, v []byte) []byte {
+// appendCVE finds an id such as CVE-2021-44228 in v, or accepts a bare 2021-44228, and appends it to ps.scratch. It
+// returns the rest of v, or nil if there is no id.
+func appendCVE(ps *parseState, v []byte) []byte {
 	for i := 0; i+13 <= len(v); i++ {
 		if v[i]|0x20 == 'c' && v[i+1]|0x20 == 'v' && v[i+2]|0x20 == 'e' && v[i+3] == '-' {
 			v = v[i+4:]
@@ -370,104 +410,114 @@ func appendCVE(w *work, v []byte) []byte {
 	for end < len(v) && (v[end]-'0' < 10 || v[end] == '-' && end == 4) {
 		end++
 	}
+	// Require a year that begins with 1 or 2, a hyphen, and at least four digits.
 	if end < 9 || v[4] != '-' || v[0] != '1' && v[0] != '2' {
 		return nil
 	}
-	w.spare = append(append(w.spare, "CVE-"...), v[:end]...)
+	ps.scratch = append(append(ps.scratch, "CVE-"...), v[:end]...)
 	return v[end:]
 }
 
-// turn makes another text of a value.
-type turn func(w *work, v []byte) []byte
+// transform decodes or rewrites a value.
+type transform func(ps *parseState, v []byte) []byte
 
-// turns are the decodings that a pack can name. Never written.
-var turns = map[string]turn{"lower": lower, "upper": upper, "url": percent, "hex": hexadecimal, "base64": base64Text, "unescape": unescape, "username": account}
+// transforms are the transforms that a pack can specify, by name. Read-only.
+var transforms = map[string]transform{
+	"lower":    toLower,
+	"upper":    toUpper,
+	"url":      decodePercent,
+	"hex":      decodeHex,
+	"base64":   decodeBase64,
+	"unescape": unescape,
+	"username": dropStopWord,
+}
 
-func lower(w *work, v []byte) []byte {
-	start := len(w.spare)
+func toLower(ps *parseState, v []byte) []byte {
+	start := len(ps.scratch)
 	for _, c := range v {
 		if c >= 'A' && c <= 'Z' {
 			c += 'a' - 'A'
 		}
-		w.spare = append(w.spare, c)
+		ps.scratch = append(ps.scratch, c)
 	}
-	return w.spare[start:]
+	return ps.scratch[start:]
 }
 
-func upper(w *work, v []byte) []byte {
-	start := len(w.spare)
+func toUpper(ps *parseState, v []byte) []byte {
+	start := len(ps.scratch)
 	for _, c := range v {
 		if c >= 'a' && c <= 'z' {
 			c -= 'a' - 'A'
 		}
-		w.spare = append(w.spare, c)
+		ps.scratch = append(ps.scratch, c)
 	}
-	return w.spare[start:]
+	return ps.scratch[start:]
 }
 
-// percent decodes %2f. What is no such code stays.
-func percent(w *work, v []byte) []byte {
-	start := len(w.spare)
+// decodePercent decodes escapes such as %2f. Invalid escapes are left unchanged.
+func decodePercent(ps *parseState, v []byte) []byte {
+	start := len(ps.scratch)
 	for i := 0; i < len(v); i++ {
 		if v[i] == '%' && i+2 < len(v) && unhex(v[i+1]) < 16 && unhex(v[i+2]) < 16 {
-			w.spare = append(w.spare, unhex(v[i+1])<<4|unhex(v[i+2]))
+			ps.scratch = append(ps.scratch, unhex(v[i+1])<<4|unhex(v[i+2]))
 			i += 2
 		} else {
-			w.spare = append(w.spare, v[i])
+			ps.scratch = append(ps.scratch, v[i])
 		}
 	}
-	return w.spare[start:]
+	return ps.scratch[start:]
 }
 
-// hexadecimal decodes a text in digits, as auditd writes what holds spaces. Zeros between arguments become spaces; any other value stays, and so does
-// one in quotes: they say that it is written as it is.
-func hexadecimal(w *work, v []byte) []byte {
+// decodeHex decodes hex-encoded text, which auditd uses for values that contain spaces. NULs between arguments become
+// spaces. A value that is not hexadecimal is returned unchanged, and so is a quoted value, because quotes mean that it
+// is not encoded.
+func decodeHex(ps *parseState, v []byte) []byte {
 	if len(v)%2 != 0 || len(v) < 4 {
 		return v
 	}
-	if at := w.place(v); at.from > 0 && w.line[at.from-1] == '"' {
+	if at := ps.spanOf(v); at.from > 0 && ps.line[at.from-1] == '"' {
 		return v
 	}
-	start := len(w.spare)
+	start := len(ps.scratch)
 	for i := 0; i < len(v); i += 2 {
 		a, b := unhex(v[i]), unhex(v[i+1])
 		if a > 15 || b > 15 {
-			w.spare = w.spare[:start]
+			ps.scratch = ps.scratch[:start]
 			return v
 		}
 		c := a<<4 | b
 		if c == 0 {
 			c = ' '
 		}
-		w.spare = append(w.spare, c)
+		ps.scratch = append(ps.scratch, c)
 	}
-	return w.spare[start:]
+	return ps.scratch[start:]
 }
 
-// base64Text decodes base64; what is none stays.
-func base64Text(w *work, v []byte) []byte {
-	start := len(w.spare)
-	w.spare = append(w.spare, make([]byte, base64.StdEncoding.DecodedLen(len(v)))...)
-	n, err := base64.StdEncoding.Decode(w.spare[start:], v)
+// decodeBase64 decodes base64. Invalid input is returned unchanged.
+func decodeBase64(ps *parseState, v []byte) []byte {
+	start := len(ps.scratch)
+	ps.scratch = append(ps.scratch, make([]byte, base64.StdEncoding.DecodedLen(len(v)))...)
+	n, err := base64.StdEncoding.Decode(ps.scratch[start:], v)
 	if err != nil {
-		w.spare = w.spare[:start]
+		ps.scratch = ps.scratch[:start]
 		return v
 	}
-	w.spare = w.spare[:start+n]
-	return w.spare[start:]
+	ps.scratch = ps.scratch[:start+n]
+	return ps.scratch[start:]
 }
 
-// unescape takes the backslash from \= \| \\, as CEF writes them.
-func unescape(w *work, v []byte) []byte {
+// unescape removes the backslash from the CEF escapes \= \| and \\.
+func unescape(ps *parseState, v []byte) []byte {
 	if bytes.IndexByte(v, '\\') < 0 {
 		return v
 	}
-	start := len(w.spare)
+	start := len(ps.scratch)
 	for i := 0; i < len(v); i++ {
 		if v[i] == '\\' && i+1 < len(v) && strings.IndexByte(`=|\`, v[i+1]) >= 0 {
 			i++
 		}
-		w.spare = append(w.spare, v[i])
+		ps.scratch = append(ps.scratch, v[i])
 	}
-	return w.spare[start:]
+	return ps.scratch[start:]
 }

@@ -5,114 +5,115 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Explanation is how a line was read, step by step: what `normalize test` prints.
+// Explanation is a step-by-step trace of how a line was parsed. `normalize test` prints it.
 type Explanation struct {
-	Tries []Try // packs in the order in which they were tried; the last one read the line if Fate says so
+	Tries []Try // in the order tried; the last one matched, unless Fate is Unread
 	Fate  Fate
 
 	steps []Step
 }
 
-// Try is one pack's attempt.
+// Try is the attempt to parse the line with one mapping pack, whose steps split the line into named values (slots).
+// Fits is true if the pack matched.
 type Try struct {
 	Pack   string
 	Fits   bool
 	Steps  []Step
 	Slots  []Slot // filled, in the order of the pack
-	Unused []Slot // filled, or found in the line, but asked for by nothing: the next mappings to write
+	Unused []Slot // filled or found in the line, but not mapped to any field
 }
 
-// Step is what one reader did.
+// Step is the result of one parsing step. Fits is true if it matched.
 type Step struct {
-	Reader string // the pattern, or the kind of reader
-	Slot   string // what it read
+	Reader string // the pattern, or the kind of step
+	Slot   string // the input slot
 	Fits   bool
-	At     int    // a pattern that does not fit: where it stopped in its slot
-	Want   string // and what it expected there
+	At     int    // for a failed pattern, the offset in the slot where matching stopped
+	Want   string // for a failed pattern, the text expected at that offset
 }
 
-// Slot is a name with what was found for it.
+// Slot is a slot's name and extracted value.
 type Slot struct{ Name, Value string }
 
-// Explain reads a line as a Reader does, and tells how.
+// Explain parses a line as a Reader does, and returns a trace.
 func Explain(s *Set, line []byte, h *logs.Header, hints Hints, e *event.Event) *Explanation {
 	r := NewReader(NewPacks(s))
 	x := &Explanation{}
-	r.work.listener = x
+	r.state.listener = x
 	x.Fate = r.Line(line, h, hints, e)
 	return x
 }
 
-func (x *Explanation) read(p *pattern, ok bool, where stop) {
-	x.steps = append(x.steps, Step{Reader: p.source, Slot: "message", Fits: ok, At: where.at, Want: where.want})
+func (e *Explanation) recordPattern(p *pattern, ok bool, where mismatch) {
+	e.steps = append(e.steps, Step{Reader: p.source, Slot: "message", Fits: ok, At: where.at, Want: where.want})
 }
 
-func (x *Explanation) step(p *pack, s step, ok bool) {
-	x.steps = append(x.steps, Step{Reader: kindOfStep(s), Slot: p.slots[s.source()], Fits: ok})
+func (e *Explanation) recordStep(p *pack, s step, ok bool) {
+	e.steps = append(e.steps, Step{Reader: kindOfStep(s), Slot: p.slots[s.source()], Fits: ok})
 }
 
 func kindOfStep(s step) string {
 	switch s := s.(type) {
-	case *envelope:
+	case *cefStep:
 		return s.rest.to
-	case *proxies:
+	case *forwardedStep:
 		return "forwarded"
-	case *winText:
+	case *winTextStep:
 		return "windows_text"
-	case *pairs:
+	case *pairsStep:
 		return "pairs"
-	case *object:
+	case *jsonStep:
 		return "json"
-	case *markup:
+	case *xmlStep:
 		return "xml"
-	case *columns:
+	case *csvStep:
 		return "csv"
-	case *winEvent:
+	case *winEventStep:
 		return "windows"
-	case *expression:
+	case *regexStep:
 		return "regex"
-	case *speech:
+	case *freeTextStep:
 		return "speech"
-	case *parties:
+	case *sidesStep:
 		return "sides"
 	}
 	return "inside"
 }
 
-// tried is told when a pack has read, with its slots still there.
-func (x *Explanation) tried(w *work, p *pack, fits bool) {
-	t := Try{Pack: p.name, Fits: fits, Steps: x.steps}
-	x.steps = nil
-	used := p.used()
-	for i := slotsOwn; i < len(p.slots); i++ {
-		if w.slots[i].empty() {
+// recordTry records the attempt with pack p. It must be called while ps still holds that pack's slots.
+func (e *Explanation) recordTry(ps *parseState, p *pack, matched bool) {
+	t := Try{Pack: p.name, Fits: matched, Steps: e.steps}
+	e.steps = nil
+	used := p.usedSlots()
+	for i := firstPackSlot; i < len(p.slots); i++ {
+		if ps.slots[i].empty() {
 			continue
 		}
-		s := Slot{p.slots[i], string(w.text(w.slots[i]))}
+		s := Slot{p.slots[i], string(ps.text(ps.slots[i]))}
 		t.Slots = append(t.Slots, s)
 		if !used[i] {
 			t.Unused = append(t.Unused, s)
 		}
 	}
-	for _, o := range w.others {
+	for _, o := range ps.extras {
 		if o.rest == nil {
-			t.Unused = append(t.Unused, Slot{string(w.text(o.name)), string(w.text(o.value))})
+			t.Unused = append(t.Unused, Slot{string(ps.text(o.name)), string(ps.text(o.value))})
 		}
 	}
-	x.Tries = append(x.Tries, t)
+	e.Tries = append(e.Tries, t)
 }
 
-// used tells of each slot whether anything is made of it.
-func (p *pack) used() [slotsMax]bool {
+// usedSlots reports for each slot whether a mapping, branch or step reads it.
+func (p *pack) usedSlots() [slotsMax]bool {
 	var used [slotsMax]bool
-	mark := func(list []emit) {
+	mark := func(list []fieldMapping) {
 		for i := range list {
 			for _, s := range list[i].slots {
 				used[s] = true
 			}
 		}
 	}
-	mark(p.emits)
+	mark(p.mappings)
 	for _, b := range p.branches {
 		for _, s := range b.slots {
 			used[s] = true

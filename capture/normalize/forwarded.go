@@ -2,98 +2,119 @@ package normalize
 
 import "bytes"
 
-// proxies finds X-Forwarded-For in an access log that patterns have read, and fills the slot "forwarded". It stands in the slot "tail", or before
-// the time. There it has shifted the client and the user, which are read again.
-type proxies struct{ forwarded, tail, time, ip, user, host int }
+// forwardedStep finds X-Forwarded-For in an access log line that patterns have already parsed, and fills the slot (a
+// named piece of the line) "forwarded". The value is either in the slot "tail" or before the timestamp. In the second
+// case it has shifted the client and user fields, so those are parsed again. The struct's fields are slot numbers.
+type forwardedStep struct{ forwarded, tail, time, ip, user, host int }
 
-func (c *compiler) compileProxies(n node) step {
-	s := &proxies{forwarded: c.slot(n, "forwarded"), tail: c.slot(n, "tail"), time: c.slot(n, "time"), ip: c.slot(n, "ip"), user: c.slot(n, "user")}
-	c.members(n, map[string]func(node){"host": func(v node) { s.host = c.slot(v, c.text(v)) }})
+func (c *compiler) compileForwarded(n yamlNode) step {
+	s := &forwardedStep{
+		forwarded: c.slot(n, "forwarded"),
+		tail:      c.slot(n, "tail"),
+		time:      c.slot(n, "time"),
+		ip:        c.slot(n, "ip"),
+		user:      c.slot(n, "user"),
+	}
+	c.dispatchMembers(n, map[string]func(yamlNode){"host": func(node yamlNode) { s.host = c.slot(node, c.text(node)) }})
 	return s
 }
 
-func (s *proxies) source() int { return slotMessage }
+func (s *forwardedStep) source() int { return slotMessage }
 
-func (s *proxies) run(w *work, from span) bool {
-	if front := (span{from.from, w.slots[s.time].from - int32(len(" ["))}); s.host != 0 && !front.empty() && front.to < from.to {
-		if text := w.text(front); bytes.Count(text, []byte(" ")) > 2 || bytes.IndexByte(text, ',') >= 0 {
-			s.front(w, front)
+func (s *forwardedStep) run(ps *parseState, from span) bool {
+	// The text before the timestamp is normally "client ident user". More words or a comma mean that it also holds
+	// forwarded addresses.
+	if prefix := (span{
+		from.from, ps.slots[s.time].from - int32(len(" [")),
+	}); s.host != 0 && !prefix.empty() && prefix.to < from.to {
+		if text := ps.text(prefix); bytes.Count(text, []byte(" ")) > 2 || bytes.IndexByte(text, ',') >= 0 {
+			s.parsePrefix(ps, prefix)
 		}
 	}
-	for rest := w.slots[s.tail]; !rest.empty(); {
-		var g group
-		if g, rest = nextGroup(w, rest); g.addresses > 0 && (!g.port || g.quoted && !g.private) {
-			w.put(s.forwarded, g.span)
+	for rest := ps.slots[s.tail]; !rest.empty(); {
+		var token logToken
+		token, rest = nextToken(ps, rest)
+		// An address with a port is an upstream server, unless it is quoted and public.
+		if token.addresses > 0 && (!token.hasPort || token.quoted && !token.private) {
+			ps.setSlot(s.forwarded, token.span)
 		}
 	}
-	return !w.slots[s.forwarded].empty()
+	return !ps.slots[s.forwarded].empty()
 }
 
-// front reads "client ident user" with forwarded addresses before, behind or instead of the client.
-func (s *proxies) front(w *work, rest span) {
-	var found [2]group
+// parsePrefix parses "client ident user" with forwarded addresses before, after or instead of the client.
+func (s *forwardedStep) parsePrefix(ps *parseState, rest span) {
+	var found [2]logToken
 	n := 0
 	for !rest.empty() && n < len(found) {
-		g, behind := nextGroup(w, rest)
-		if g.addresses > 0 && (n > 0 || !g.port || w.slots[s.ip].from != g.from || !nextIsAddress(w, behind)) {
-			found[n] = g
+		token, after := nextToken(ps, rest)
+		// Collect up to two address tokens. A leading address with a port that is followed by another address is the
+		// virtual host.
+		if token.addresses > 0 &&
+			(n > 0 || !token.hasPort || ps.slots[s.ip].from != token.from || !nextIsAddress(ps, after)) {
+			found[n] = token
 			n++
-		} else if g.addresses > 0 { // a virtual host that is an address
-			w.slots[s.host] = g.span
-		} else if n > 0 && !bytes.Equal(w.text(g.span), []byte("unknown")) {
+		} else if token.addresses > 0 { // a virtual host that is an address
+			ps.slots[s.host] = token.span
+		} else if n > 0 && !bytes.Equal(ps.text(token.span), []byte("unknown")) {
 			break
 		}
-		rest = behind
+		rest = after
 	}
 	if n == 0 {
 		return
 	}
+	// Decide which token is the direct peer and which is the forwarded list. The peer comes first, unless the other
+	// token is a single unquoted address and the first is a list, is quoted, or is the only public one.
 	peer, list := found[0], found[1]
 	if n == 1 && peer.items > 1 {
 		list = peer // the last address is the one that the nearest proxy saw; the client may have written the others
-	} else if n == 2 && list.items == 1 && !list.quoted && (peer.items > 1 || peer.quoted || list.private && !peer.private) {
+	} else if n == 2 && list.items == 1 && !list.quoted &&
+		(peer.items > 1 || peer.quoted || list.private && !peer.private) {
 		peer, list = list, peer
 	}
-	if host := w.slots[s.host]; host.to > found[0].from {
-		w.slots[s.host] = span{}
+	if host := ps.slots[s.host]; host.to > found[0].from {
+		ps.slots[s.host] = span{}
 	}
-	_, rest = nextGroup(w, rest) // ident
-	for text := w.text(rest); len(text) > 1 && (text[0] == ' ' || text[0] == '-' && text[1] == ' '); text = text[1:] {
+	_, rest = nextToken(ps, rest) // ident
+	for text := ps.text(rest); len(text) > 1 && (text[0] == ' ' || text[0] == '-' && text[1] == ' '); text = text[1:] {
 		rest.from++
 	}
-	w.slots[s.ip], w.slots[s.forwarded] = peer.last, list.span
+	ps.slots[s.ip], ps.slots[s.forwarded] = peer.last, list.span
 	if !rest.empty() {
-		w.slots[s.user] = rest
+		ps.slots[s.user] = rest
 	}
 }
 
-// group is one value of a log line: a word, a text in quotes, or a list with commas.
-type group struct {
+// logToken is one value of a log line: a word, a quoted string, or a comma-separated list.
+type logToken struct {
 	span
-	last                  span // address
-	items, addresses      int
-	quoted, port, private bool // port: behind its first address, as behind those of upstream servers
+	last             span // the last address
+	items, addresses int
+	// hasPort means that the first address has a port, as upstream servers do. private refers to the last address.
+	quoted, hasPort, private bool
 }
 
-func nextIsAddress(w *work, from span) bool {
-	g, _ := nextGroup(w, from)
-	return g.addresses > 0
+func nextIsAddress(ps *parseState, from span) bool {
+	token, _ := nextToken(ps, from)
+	return token.addresses > 0
 }
 
-// nextGroup reads the next value. Of key=value it counts addresses only where the key says "forwarded" or "xff".
-func nextGroup(w *work, from span) (g group, rest span) {
-	text := w.text(from)
+// nextToken parses the next value. For key=value, it counts addresses only if the key contains "forward" or "xff".
+func nextToken(ps *parseState, from span) (token logToken, rest span) {
+	text := ps.text(from)
 	i := 0
 	for i < len(text) && (text[i] == ' ' || text[i] == '|') {
 		i++
 	}
-	wanted := true
+	countAddresses := true
 	if n := keyLength(text[i:]); n > 0 {
-		wanted = holds(text[i:i+n], "forward") || holds(text[i:i+n], "xff")
+		countAddresses = containsFold(text[i:i+n], "forward") || containsFold(text[i:i+n], "xff")
 		i += n + 1
 	}
 	end, next := i, 0
-	if g.quoted = i < len(text) && (text[i] == '"' || text[i] == '('); g.quoted {
+	token.quoted = i < len(text) && (text[i] == '"' || text[i] == '(')
+	if token.quoted {
 		closing := byte('"')
 		if text[i] == '(' {
 			closing = ')'
@@ -103,27 +124,31 @@ func nextGroup(w *work, from span) (g group, rest span) {
 		}
 		next = min(end+1, len(text))
 	} else {
+		// An unquoted value ends at "|" or at a space, except for a space after a comma within a list.
 		for end < len(text) && text[end] != '|' && (text[end] != ' ' || end > i && text[end-1] == ',') {
 			end++
 		}
 		next = end
 	}
-	g.span, rest = span{from.from + int32(i), from.from + int32(end)}, span{from.from + int32(next), from.to}
-	for wanted && i < end {
+	token.span = span{from.from + int32(i), from.from + int32(end)}
+	rest = span{from.from + int32(next), from.to}
+	for countAddresses && i < end {
 		stop := end
 		if n := bytes.IndexByte(text[i:end], ','); n >= 0 {
 			stop = i + n
 		}
 		item := trim(text[i:stop])
-		g.items++
+		token.items++
 		if bytes.ContainsAny(item, ".:") && !bytes.ContainsAny(item, " /") {
 			if a, ok := parseAddr(item); ok {
-				g.port = g.port || g.addresses == 0 && (bytes.Count(item, []byte(":")) == 1 || bytes.Contains(item, []byte("]:")))
-				g.last, g.private = span{from.from + int32(i), from.from + int32(stop)}, a.IsPrivate() || a.IsLoopback()
-				g.addresses++
+				token.hasPort = token.hasPort ||
+					token.addresses == 0 && (bytes.Count(item, []byte(":")) == 1 || bytes.Contains(item, []byte("]:")))
+				token.last = span{from.from + int32(i), from.from + int32(stop)}
+				token.private = a.IsPrivate() || a.IsLoopback()
+				token.addresses++
 			}
 		}
 		i = stop + 1
 	}
-	return g, rest
+	return token, rest
 }

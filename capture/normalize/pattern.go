@@ -5,47 +5,49 @@ import (
 	"strings"
 )
 
-// pattern cuts a text at literals: "Accepted {method} for {user*} from {ip}". The text must begin with the first literal, hold the others in
-// their order, and may go on behind the last.
+// pattern splits a text at literals, as in "Accepted {method} for {user*} from {ip}", and stores each piece in the slot
+// that its braces name. The text must start with the first literal and contain the others in order. It may continue
+// after the last one.
 type pattern struct {
-	name   string // what @case says when it fits
+	name   string // stored in the slot @case on a match
 	source string
 	head   string
-	parts  []part
+	parts  []patternPart
 }
 
-// part is a slot and the literal that ends it; "" ends it with the text.
-type part struct {
-	slot   int // 0: thrown away
-	most   bool
-	kind   wordKind
-	behind string
+// patternPart is a slot and the literal that ends it. With an empty literal, the slot ends with the text.
+type patternPart struct {
+	slot    int // 0: discard the value
+	greedy  bool
+	kind    slotConstraint
+	literal string
 }
 
-// wordKind is what a slot must look like, or else the pattern does not fit.
-type wordKind uint8
+// slotConstraint is the form that a slot's value must have for the pattern to match.
+type slotConstraint uint8
 
 const (
-	anything wordKind = iota
-	oneWord
-	digits
-	address
-	levelWord
+	matchAny slotConstraint = iota
+	matchWord
+	matchDigits
+	matchAddress
+	matchLevel
 )
 
-// partsMax is the most slots of a pattern.
+// partsMax is the maximum number of slots in a pattern.
 const partsMax = 24
 
-// compilePatterns reads a list of patterns. One with a name before it, "- login: …", puts that into the slot @case.
-func (c *compiler) compilePatterns(n node) []*pattern {
+// compilePatterns compiles a list of patterns. A named pattern, such as "- login: …", stores its name in the slot @case
+// when it matches.
+func (c *compiler) compilePatterns(n yamlNode) []*pattern {
 	var list []*pattern
 	for _, i := range n.items() {
 		name := ""
-		patterns := []node{i}
-		if i.mapping() {
+		patterns := []yamlNode{i}
+		if i.isMapping() {
 			members, err := i.members()
 			if err != nil || len(members) != 1 {
-				c.fail(i.wrong("a pattern has at most one name"))
+				c.fail(i.errorf("a pattern has at most one name"))
 				continue
 			}
 			name, patterns = members[0].key, members[0].value.items()
@@ -60,8 +62,9 @@ func (c *compiler) compilePatterns(n node) []*pattern {
 	return list
 }
 
-// compilePattern reads {slot}, {slot*} (as much as possible), {slot:word|int|ip|level} and {_}. "{{" is a brace.
-func (c *compiler) compilePattern(n node) *pattern {
+// compilePattern compiles a pattern with {slot}, {slot*} (greedy), {slot:word|int|ip|level} and {_}. "{{" is a literal
+// brace.
+func (c *compiler) compilePattern(n yamlNode) *pattern {
 	source, err := n.text()
 	if err != nil {
 		c.fail(err)
@@ -89,147 +92,150 @@ func (c *compiler) compilePattern(n node) *pattern {
 	}
 	var more bool
 	for p.head, more = literal(); more; {
-		name, behind, closed := strings.Cut(rest, "}")
+		name, after, closed := strings.Cut(rest, "}")
 		if !closed {
-			c.fail(n.wrong("%q: a { is not closed", source))
+			c.fail(n.errorf("%q: a { is not closed", source))
 			return nil
 		}
-		rest = behind
+		rest = after
 		name, kind, _ := strings.Cut(name, ":")
-		q := part{}
+		part := patternPart{}
 		switch kind {
 		case "":
 		case "word":
-			q.kind = oneWord
+			part.kind = matchWord
 		case "int":
-			q.kind = digits
+			part.kind = matchDigits
 		case "ip":
-			q.kind = address
+			part.kind = matchAddress
 		case "level":
-			q.kind = levelWord
+			part.kind = matchLevel
 		default:
-			c.fail(n.wrong("%q: %q is none of word, int, ip, level", source, kind))
+			c.fail(n.errorf("%q: %q is none of word, int, ip, level", source, kind))
 		}
-		name, q.most = strings.CutSuffix(name, "*")
-		q.slot = c.slot(n, name)
-		if q.behind, more = literal(); q.behind == "" && more {
-			c.fail(n.wrong("%q: two slots need something between them", source))
+		name, part.greedy = strings.CutSuffix(name, "*")
+		part.slot = c.slot(n, name)
+		part.literal, more = literal()
+		if part.literal == "" && more {
+			c.fail(n.errorf("%q: two slots need something between them", source))
 		}
-		p.parts = append(p.parts, q)
+		p.parts = append(p.parts, part)
 	}
 	if len(p.parts) > partsMax {
-		c.fail(n.wrong("a pattern has at most %d slots", partsMax))
+		c.fail(n.errorf("a pattern has at most %d slots", partsMax))
 		return nil
 	}
 	return p
 }
 
-// stop is where a reader could not go on.
-type stop struct {
+// mismatch is the offset at which a pattern failed, and the text expected there.
+type mismatch struct {
 	at   int
 	want string
 }
 
-// run fits the pattern to a piece of the line and fills the slots, or says where it stopped and leaves them.
-func (p *pattern) run(w *work, from span) (bool, stop) {
-	for !from.empty() && w.text(from)[0] == ' ' {
+// run matches the pattern against a span and fills the slots. On failure it leaves the slots unchanged and returns the
+// mismatch.
+func (p *pattern) run(ps *parseState, from span) (bool, mismatch) {
+	for !from.empty() && ps.text(from)[0] == ' ' {
 		from.from++
 	}
-	text := w.text(from)
+	text := ps.text(from)
 	if len(text) < len(p.head) || string(text[:len(p.head)]) != p.head {
-		return false, stop{0, p.head}
+		return false, mismatch{0, p.head}
 	}
-	f := fitting{pattern: p, text: text, tries: triesMax}
-	if !f.fit(0, len(p.head)) {
-		return false, f.stop
+	m := matcher{pattern: p, text: text, backtracksLeft: backtracksMax}
+	if !m.match(0, len(p.head)) {
+		return false, m.furthest
 	}
 	for i := range p.parts {
 		if s := p.parts[i].slot; s > 0 {
-			w.put(s, span{from.from + f.found[i].from, from.from + f.found[i].to})
+			ps.setSlot(s, span{from.from + m.found[i].from, from.from + m.found[i].to})
 		}
 	}
 	if p.name != "" {
-		start := len(w.spare)
-		w.spare = append(w.spare, p.name...)
-		w.put(slotCase, w.made(start))
+		start := len(ps.scratch)
+		ps.scratch = append(ps.scratch, p.name...)
+		ps.setSlot(slotCase, ps.scratchSpan(start))
 	}
-	return true, stop{}
+	return true, mismatch{}
 }
 
-// triesMax is how often slots that take as much as possible may take less, all together.
-const triesMax = 64
+// backtracksMax limits the total backtracking of all greedy slots in one match.
+const backtracksMax = 64
 
-// fitting is one attempt.
-type fitting struct {
+// matcher is the state of one attempt to match a pattern.
+type matcher struct {
 	*pattern
-	text  []byte
-	found [partsMax]span
-	tries int
-	stop  stop // of what came furthest
+	text           []byte
+	found          [partsMax]span
+	backtracksLeft int
+	furthest       mismatch // the mismatch at the highest offset
 }
 
-// fit fits the parts from i on to the text from at on.
-func (f *fitting) fit(i, at int) bool {
-	for ; i < len(f.parts); i++ {
-		q := &f.parts[i]
-		end, next := len(f.text), len(f.text)
+// match matches parts[i:] against text[at:].
+func (m *matcher) match(i, at int) bool {
+	for ; i < len(m.parts); i++ {
+		part := &m.parts[i]
+		end, next := len(m.text), len(m.text)
 		switch {
-		case q.behind == "" && q.kind != anything: // the text may go on
-			end = q.kind.reach(f.text, at)
-		case q.behind != "" && q.most:
-			return f.most(i, at)
-		case q.behind != "":
+		case part.literal == "" && part.kind != matchAny: // the text may continue after the last slot
+			end = part.kind.tokenEnd(m.text, at)
+		case part.literal != "" && part.greedy:
+			return m.matchGreedy(i, at)
+		case part.literal != "":
 			j := 0
-			if len(q.behind) == 1 {
-				j = bytes.IndexByte(f.text[at:], q.behind[0])
+			if len(part.literal) == 1 {
+				j = bytes.IndexByte(m.text[at:], part.literal[0])
 			} else {
-				j = bytes.Index(f.text[at:], bytesOf(q.behind))
+				j = bytes.Index(m.text[at:], unsafeBytes(part.literal))
 			}
 			if j < 0 {
-				return f.stopped(at, q.behind)
+				return m.fail(at, part.literal)
 			}
-			end, next = at+j, at+j+len(q.behind)
+			end = at + j
+			next = at + j + len(part.literal)
 		}
-		if q.kind != anything && !q.kind.fits(trim(f.text[at:end])) {
-			return f.stopped(at, [...]string{"", "one word", "a number", "an address", "a level"}[q.kind])
+		if part.kind != matchAny && !part.kind.accepts(trim(m.text[at:end])) {
+			return m.fail(at, [...]string{"", "one word", "a number", "an address", "a level"}[part.kind])
 		}
-		f.found[i] = span{int32(at), int32(end)}
+		m.found[i] = span{int32(at), int32(end)}
 		at = next
 	}
 	return true
 }
 
-// most lets a slot take as much as the rest of the pattern leaves it.
-func (f *fitting) most(i, at int) bool {
-	q := &f.parts[i]
-	for end := len(f.text); f.tries > 0; f.tries-- {
-		j := bytes.LastIndex(f.text[at:end], bytesOf(q.behind))
+// matchGreedy gives part i the longest value that lets the rest of the pattern match.
+func (m *matcher) matchGreedy(i, at int) bool {
+	part := &m.parts[i]
+	for end := len(m.text); m.backtracksLeft > 0; m.backtracksLeft-- {
+		j := bytes.LastIndex(m.text[at:end], unsafeBytes(part.literal))
 		if j < 0 {
 			break
 		}
 		end = at + j
-		if q.kind != anything && !q.kind.fits(trim(f.text[at:end])) {
+		if part.kind != matchAny && !part.kind.accepts(trim(m.text[at:end])) {
 			continue
 		}
-		if f.fit(i+1, end+len(q.behind)) {
-			f.found[i] = span{int32(at), int32(end)}
+		if m.match(i+1, end+len(part.literal)) {
+			m.found[i] = span{int32(at), int32(end)}
 			return true
 		}
-		end += len(q.behind) - 1
+		end += len(part.literal) - 1
 	}
-	return f.stopped(at, q.behind)
+	return m.fail(at, part.literal)
 }
 
-func (f *fitting) stopped(at int, want string) bool {
-	if at >= f.stop.at {
-		f.stop = stop{at, want}
+func (m *matcher) fail(at int, want string) bool {
+	if at >= m.furthest.at {
+		m.furthest = mismatch{at, want}
 	}
 	return false
 }
 
-// levelWords are the words of a severity that programs write into their logs. Never written.
-var levelWords = func() *index {
-	x := newIndex(&folded)
+// levelWords are the log level names that programs use. Read-only.
+var levelWords = func() *keyIndex {
+	x := newKeyIndex(&caseFoldMap)
 	for i, w := range strings.Fields("emergency emerg panic fatal alert critical crit severe error err warning warn notice info information informational debug trace verbose " +
 		"ftl wrn inf dbg 致命 严重 错误 警告") {
 		x.set(w, i+1)
@@ -237,11 +243,11 @@ var levelWords = func() *index {
 	return x
 }()
 
-// reach tells how far a last slot goes: to the end of its word, or of its digits.
-func (k wordKind) reach(text []byte, at int) int {
+// tokenEnd returns where a pattern's final slot ends: at the end of its word or its digits.
+func (s slotConstraint) tokenEnd(text []byte, at int) int {
 	from := at
 	for ; at < len(text) && text[at] != ' '; at++ {
-		if k == digits && text[at]-'0' > 9 {
+		if s == matchDigits && text[at]-'0' > 9 {
 			return at
 		}
 	}
@@ -251,18 +257,18 @@ func (k wordKind) reach(text []byte, at int) int {
 	return at
 }
 
-func (k wordKind) fits(v []byte) bool {
-	switch k {
-	case oneWord:
+func (s slotConstraint) accepts(v []byte) bool {
+	switch s {
+	case matchWord:
 		return len(v) > 0 && bytes.IndexByte(v, ' ') < 0
-	case digits:
+	case matchDigits:
 		for _, c := range v {
 			if c-'0' > 9 {
 				return false
 			}
 		}
 		return len(v) > 0
-	case levelWord:
+	case matchLevel:
 		return levelWords.get(v) != 0
 	}
 	_, ok := parseAddr(v)

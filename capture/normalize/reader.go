@@ -10,23 +10,25 @@ import (
 	"fengsui/internal/chinatime"
 )
 
-// Hints are what is known of a line from elsewhere. The zero value knows nothing.
+// Hints holds information about a line that does not come from the line itself. All fields are optional. A pack is a
+// mapping pack, which describes how to parse one log format into event fields.
 type Hints struct {
-	Pack     string         // the setting of the sender: this pack is tried first
-	Program  string         // where the line has no header: the service whose file it stands in
-	Zone     *time.Location // the setting of the sender, for times that do not say it
-	Received time.Time      // for times without a year; the zero time is now
+	Pack     string         // the pack configured for the sender; tried first
+	Program  string         // for lines without a header: the service that wrote the log file
+	Zone     *time.Location // the zone configured for the sender, for times without one
+	Received time.Time      // supplies a missing year; zero means the current time
 }
 
 func (h *Hints) zone() *time.Location {
 	if h.Zone != nil {
 		return h.Zone
 	}
-	return unnamed
+	return defaultZone
 }
 
-// unnamed is +08:00 as the zone of times that name none: by it they are told from those that say +08:00. Never written.
-var unnamed = time.FixedZone("", chinatime.OffsetSeconds)
+// defaultZone is UTC+8, for times without a zone. Its pointer identity distinguishes them from times that state +08:00.
+// Read-only.
+var defaultZone = time.FixedZone("", chinatime.OffsetSeconds)
 
 func (h *Hints) now() time.Time {
 	if h.Received.IsZero() {
@@ -35,400 +37,437 @@ func (h *Hints) now() time.Time {
 	return h.Received
 }
 
-// Fate is what became of a line.
+// Fate is the outcome of parsing a line.
 type Fate uint8
 
-// Fates.
+// Values of Fate.
 const (
-	Unread  Fate = iota // no pack reads it: the event has what its header says
-	Read                // a pack read it; the event's kind is the pack's name
-	Dropped             // a pack read it and says that nobody needs it
+	Unread  Fate = iota // no pack matched; the event has only the header's fields
+	Read                // a pack matched; the event's kind is the pack's name
+	Dropped             // a pack matched and marked the line to be discarded
 )
 
-// KindUnread is the kind of events made of lines that no pack reads.
+// KindUnread is the event kind for lines that no pack matches.
 const KindUnread = "log"
 
-// Reader reads lines into events. It is working memory: one for each goroutine.
+// Reader converts lines to events. It holds scratch state, so each goroutine needs its own.
 type Reader struct {
 	packs *Packs
-	work  work
+	state parseState
 	found []*pack
-	last  *pack // that read the last line
+	last  *pack // the pack that matched the last line
 }
 
-// NewReader returns a reader with the packs that are in use.
+// NewReader returns a Reader that uses the current Set of p.
 func NewReader(p *Packs) *Reader { return &Reader{packs: p, found: make([]*pack, 0, 8)} }
 
-// Line reads a line in UTF-8 and adds to e what it says: fields, kind, class, severity, and the time if there is one. h is the header of this
-// line. It allocates nothing unless a pack uses regular expressions.
+// Line parses a UTF-8 line and adds its fields, kind, class, severity and, if present, time to e. h is the parsed
+// header of the line. Line does not allocate unless a pack uses regular expressions.
 func (r *Reader) Line(line []byte, h *logs.Header, hints Hints, e *event.Event) Fate {
-	w := &r.work
-	w.event, w.hints, w.fate, w.header = e, hints, Read, h
-	w.line = end(line)
+	ps := &r.state
+	ps.event, ps.hints, ps.fate, ps.header = e, hints, Read, h
+	ps.line = trimLineEnd(line)
 	e.Class = event.ClassLog
-	w.peel()
-	p := r.choose(r.packs.inUse())
-	h = w.header // that of a relay may have stood before it
-	r.last, w.assumed = p, nil
+	ps.unwrapRelayHeader()
+	p := r.choosePack(r.packs.current())
+	h = ps.header // may have changed to the device's header, if a relay's came first
+	r.last = p
+	ps.assumedZone = nil
 	if !h.Time.IsZero() {
-		if e.Time = h.Time.UnixNano(); !h.Zoned {
-			w.assumed = hints.zone()
+		e.Time = h.Time.UnixNano()
+		if !h.Zoned {
+			ps.assumedZone = hints.zone()
 		}
 	}
 	if p == nil {
-		e.Kind, w.fate = KindUnread, Unread
-		w.bare()
-		w.derive(nil)
+		e.Kind = KindUnread
+		ps.fate = Unread
+		ps.writeHeaderFields()
+		ps.deriveFields(nil)
 	} else {
 		e.Kind = p.name
+		// If neither the line nor the sender's configuration gives a zone, read the header's time in the pack's zone.
 		if p.zone != nil && !h.Zoned && hints.Zone == nil && !h.Time.IsZero() {
 			y, m, d := h.Time.Date()
-			e.Time = time.Date(y, m, d, h.Time.Hour(), h.Time.Minute(), h.Time.Second(), h.Time.Nanosecond(), p.zone).UnixNano()
-			w.assumed = p.zone
+			e.Time = time.Date(y, m, d, h.Time.Hour(), h.Time.Minute(), h.Time.Second(), h.Time.Nanosecond(),
+				p.zone).UnixNano()
+			ps.assumedZone = p.zone
 		}
-		w.write(p)
-		w.derive(p)
+		ps.writeFields(p)
+		ps.deriveFields(p)
 	}
-	w.event, w.header = nil, nil
-	return w.fate
+	ps.event = nil
+	ps.header = nil
+	return ps.fate
 }
 
-// AssumedZone returns the zone in which the time of the last line was read; nil when it named its own, or had no time.
-func (r *Reader) AssumedZone() *time.Location { return r.work.assumed }
+// AssumedZone returns the zone assumed for the time of the last line. It returns nil if the line stated its zone or had
+// no time.
+func (r *Reader) AssumedZone() *time.Location { return r.state.assumedZone }
 
-// Known tells that the last line was read by a pack for its product, not by one that guesses.
-func (r *Reader) Known() bool {
-	return r.last != nil && !slices.Contains(r.packs.inUse().guesses, r.last)
+// MatchedSpecificPack reports whether the last line matched a product-specific pack rather than a fallback.
+func (r *Reader) MatchedSpecificPack() bool {
+	return r.last != nil && !slices.Contains(r.packs.current().fallbackPacks, r.last)
 }
 
-// Structured tells that the last line was read by a pack for JSON.
+// Structured reports whether the last line matched a pack for JSON or Windows events.
 func (r *Reader) Structured() bool {
 	return r.last != nil && slices.ContainsFunc(r.last.steps, func(s step) bool {
-		_, json := s.(*object)
-		_, windows := s.(*winEvent)
+		_, json := s.(*jsonStep)
+		_, windows := s.(*winEventStep)
 		return json || windows
 	})
 }
 
-// Listen makes the reader tell x how it reads the following lines.
-func (r *Reader) Listen(x *Explanation) { r.work.listener = x }
+// Listen makes the Reader record a trace of the following lines in explanation.
+func (r *Reader) Listen(explanation *Explanation) { r.state.listener = explanation }
 
-// stamp sets the event's time to one that a pack has read.
-func (w *work) stamp(at time.Time, zoned bool) {
-	if w.event.Time, w.assumed = at.UnixNano(), nil; !zoned && at.Location() == w.hints.zone() {
-		w.assumed = at.Location()
+// setTime sets the event's time to one that a pack has parsed.
+func (ps *parseState) setTime(at time.Time, zoned bool) {
+	ps.event.Time = at.UnixNano()
+	ps.assumedZone = nil
+	if !zoned && at.Location() == ps.hints.zone() {
+		ps.assumedZone = at.Location()
 	}
 }
 
-// end takes the signs that end a message in some protocols.
-func end(line []byte) []byte {
+// trimLineEnd removes the trailing NUL, CR and LF bytes that some protocols add.
+func trimLineEnd(line []byte) []byte {
 	for len(line) > 0 && (line[len(line)-1] == 0 || line[len(line)-1] == '\n' || line[len(line)-1] == '\r') {
 		line = line[:len(line)-1]
 	}
 	return line
 }
 
-// peel takes the header of the device where one stands first in the message: a relay has put its own before it. What it does not say, the relay's says.
-func (w *work) peel() {
-	text := trim(w.header.Message)
+// unwrapRelayHeader switches to the device's own header if the message starts with one, which happens when a relay has
+// prepended its header. A missing time or host is taken from the relay's header.
+func (ps *parseState) unwrapRelayHeader() {
+	text := trim(ps.header.Message)
 	if len(text) < 16 {
 		return
 	}
-	month := text[0] >= 'A' && text[0] <= 'Z' && text[1] >= 'a' && text[3] == ' '
-	program := text[0] == '2' && text[10] == 'T' // programs begin their messages with a time too: the name of one must follow
-	console := (text[0] == '*' || text[0] == '%') && text[1] != '%'
-	if !month && !program && !console && text[0] != '<' {
+	startsWithMonth := text[0] >= 'A' && text[0] <= 'Z' && text[1] >= 'a' && text[3] == ' '
+	// Application messages also start with an ISO time, so it counts as a header only if a program name follows.
+	startsWithISOTime := text[0] == '2' && text[10] == 'T'
+	isConsoleLine := (text[0] == '*' || text[0] == '%') && text[1] != '%'
+	if !startsWithMonth && !startsWithISOTime && !isConsoleLine && text[0] != '<' {
 		return
 	}
-	w.peeled.Read(text, w.hints.now(), w.hints.zone())
-	inner, outer := &w.peeled, w.header
-	if console || inner.Priority >= 0 {
+	ps.deviceHeader.Read(text, ps.hints.now(), ps.hints.zone())
+	inner, outer := &ps.deviceHeader, ps.header
+	if isConsoleLine || inner.Priority >= 0 {
 		inner.TakeHost()
 	}
-	if inner.Priority < 0 && (inner.Time.IsZero() || inner.Host == nil && month || program && inner.Program == nil) {
+	// Without a priority, the text is a header only if it has a time, and also a host after a month or a program after
+	// an ISO time.
+	if inner.Priority < 0 &&
+		(inner.Time.IsZero() || inner.Host == nil && startsWithMonth || startsWithISOTime && inner.Program == nil) {
 		return
 	}
 	if inner.Time.IsZero() {
-		inner.Time, inner.Zoned = outer.Time, outer.Zoned
+		inner.Time = outer.Time
+		inner.Zoned = outer.Zoned
 	}
 	if inner.Host == nil {
 		inner.Host = outer.Host
 	}
-	w.header = inner
+	ps.header = inner
 }
 
-// place returns where a piece of the line stands in it.
-func (w *work) place(piece []byte) span {
-	from := int32(cap(w.line) - cap(piece))
-	if to := from + int32(len(piece)); piece != nil && from >= 0 && to <= int32(len(w.line)) {
+// spanOf returns the position in the line of piece, which is a subslice of it.
+func (ps *parseState) spanOf(piece []byte) span {
+	from := int32(cap(ps.line) - cap(piece))
+	if to := from + int32(len(piece)); piece != nil && from >= 0 && to <= int32(len(ps.line)) {
 		return span{from, to}
 	}
 	return span{}
 }
 
-// rest returns where a piece that ends with the line begins in it.
-func (w *work) rest(piece []byte) int {
-	if s := w.place(piece[:0]); piece != nil {
+// suffixOffset returns the offset in the line of piece, which is a suffix of it.
+func (ps *parseState) suffixOffset(piece []byte) int {
+	if s := ps.spanOf(piece[:0]); piece != nil {
 		return int(s.from)
 	}
-	return len(w.line)
+	return len(ps.line)
 }
 
-// choose finds the pack that reads the line, and leaves its slots filled: that of the sender's setting, those of the program, those whose marker
-// stands first, and in the end those that guess.
-func (r *Reader) choose(s *Set) *pack {
-	w := &r.work
-	message := w.rest(w.header.Message)
-	var named *pack
-	if w.hints.Pack != "" {
-		if named = s.named(w.hints.Pack); named != nil && w.try(named, named.marked(w.line, message)) {
-			return named
+// choosePack returns the pack that matches the line, with its slots (named pieces of the line) filled, or nil. It tries
+// the pack configured for the sender, then the packs for the program, then packs in the order of their markers
+// (identifying substrings) in the line, and finally the fallback packs.
+func (r *Reader) choosePack(s *Set) *pack {
+	ps := &r.state
+	message := ps.suffixOffset(ps.header.Message)
+	var configured *pack
+	if ps.hints.Pack != "" {
+		configured = s.packByName(ps.hints.Pack)
+		if configured != nil && ps.tryPack(configured, configured.markerOffset(ps.line, message)) {
+			return configured
 		}
 	}
-	program := w.header.Program
+	program := ps.header.Program
 	if len(program) == 0 {
-		program = bytesOf(w.hints.Program)
+		program = unsafeBytes(ps.hints.Program)
 	}
 	if len(program) > 0 {
 		for _, p := range s.byProgram(program) {
-			if p != named && w.try(p, p.marked(w.line, message)) {
+			if p != configured && ps.tryPack(p, p.markerOffset(ps.line, message)) {
 				return p
 			}
 		}
 	}
 	for at := 0; ; at++ {
-		if r.found, at = s.markers.next(w.line, at, r.found); at < 0 {
+		r.found, at = s.markers.next(ps.line, at, r.found)
+		if at < 0 {
 			break
 		}
 		for _, p := range r.found {
-			if w.try(p, at) {
+			if ps.tryPack(p, at) {
 				return p
 			}
 		}
 	}
-	for _, p := range s.guesses {
-		if w.try(p, w.rest(w.header.Body)) {
+	for _, p := range s.fallbackPacks {
+		if ps.tryPack(p, ps.suffixOffset(ps.header.Body)) {
 			return p
 		}
 	}
 	return nil
 }
 
-// marked returns where the first of the pack's markers stands, or else is.
-func (p *pack) marked(line []byte, or int) int {
+// markerOffset returns the offset of the first of the pack's markers that occurs in line, or fallback.
+func (p *pack) markerOffset(line []byte, fallback int) int {
 	if p.begin == atMarker {
 		for _, m := range p.markers {
-			if i := bytes.Index(line, bytesOf(m)); i >= 0 {
+			if i := bytes.Index(line, unsafeBytes(m)); i >= 0 {
 				return i
 			}
 		}
 	}
-	return or
+	return fallback
 }
 
-// try lets the readers of a pack fill its slots, and tells whether the pack reads this line.
-func (w *work) try(p *pack, marker int) bool {
-	outer := w.header
+// tryPack runs the steps of p to fill its slots, and reports whether p matches the line.
+func (ps *parseState) tryPack(p *pack, marker int) bool {
+	outer := ps.header
+	// Doubtful means that the header has a word that may or may not be a host name. For a device's pack, it is.
 	if p.device && outer.Doubtful {
-		w.hosted = *outer
-		if w.hosted.TakeHost(); p.begin != atMarker || w.rest(w.hosted.Body) <= marker {
-			w.header = &w.hosted
+		ps.headerWithHost = *outer
+		ps.headerWithHost.TakeHost()
+		if p.begin != atMarker || ps.suffixOffset(ps.headerWithHost.Body) <= marker {
+			ps.header = &ps.headerWithHost
 		}
 	}
 	if p.begin == atMarker {
-		w.relayed(marker)
+		ps.parseRelayedHeader(marker)
 	}
-	fits := w.tryWith(w.header, p, marker)
-	if !fits {
-		w.header = outer
+	matched := ps.tryWithHeader(ps.header, p, marker)
+	if !matched {
+		ps.header = outer
 	}
-	return fits
+	return matched
 }
 
-// beforeMax is how much may stand between a relay's header and the marker of a message: another header.
-const beforeMax = 128
+// relayGapBytesMax is the maximum distance between a relay's header and the marker. It allows for one more header.
+const relayGapBytesMax = 128
 
-// relayed reads what stands between the header and the marker. A relay puts its own header before that of the device, and the device is asked for.
-func (w *work) relayed(marker int) {
-	from := w.rest(w.header.Message)
-	if marker <= from || marker > from+beforeMax {
+// parseRelayedHeader parses the text between the header and the marker as a second header. A relay prepends its own
+// header to the device's, and the device's is the relevant one.
+func (ps *parseState) parseRelayedHeader(marker int) {
+	from := ps.suffixOffset(ps.header.Message)
+	if marker <= from || marker > from+relayGapBytesMax {
 		return
 	}
-	before := w.line[from:marker]
-	w.inner.Read(before, w.hints.now(), w.hints.zone())
-	if w.inner.TakeHost(); w.inner.Time.IsZero() || w.inner.Inline {
-		w.inner = *w.header
+	before := ps.line[from:marker]
+	ps.relayedHeader.Read(before, ps.hints.now(), ps.hints.zone())
+	ps.relayedHeader.TakeHost()
+	// Keep the first header if the text has no time, or only one that is part of the message (Inline).
+	if ps.relayedHeader.Time.IsZero() || ps.relayedHeader.Inline {
+		ps.relayedHeader = *ps.header
 	}
-	if last := trim(before); w.inner.Program == nil && len(last) > 1 && last[len(last)-1] == ':' { // "host NAME: " without a time
-		w.inner.Program = last[bytes.LastIndexByte(last, ' ')+1 : len(last)-1]
+	// Without a time, the text may still name the program, as in "host NAME: ".
+	if last := trim(before); ps.relayedHeader.Program == nil && len(last) > 1 && last[len(last)-1] == ':' {
+		ps.relayedHeader.Program = last[bytes.LastIndexByte(last, ' ')+1 : len(last)-1]
 	}
-	w.inner.Body, w.inner.Message = w.header.Body, w.header.Message
-	w.header = &w.inner
+	ps.relayedHeader.Body = ps.header.Body
+	ps.relayedHeader.Message = ps.header.Message
+	ps.header = &ps.relayedHeader
 }
 
-func (w *work) tryWith(h *logs.Header, p *pack, marker int) bool {
-	clear(w.slots[:len(p.slots)])
-	w.spare, w.others, w.windows.filled = w.spare[:0], w.others[:0], false
+// tryWithHeader resets the slots, fills the built-in ones from h, and runs the steps of p. It reports whether p
+// matches.
+func (ps *parseState) tryWithHeader(h *logs.Header, p *pack, marker int) bool {
+	clear(ps.slots[:len(p.slots)])
+	ps.scratch = ps.scratch[:0]
+	ps.extras = ps.extras[:0]
+	ps.windows.filled = false
 	begin := marker
 	switch {
 	case p.begin == atHost:
-		begin = w.rest(h.Body)
+		begin = ps.suffixOffset(h.Body)
 	case p.begin == atTime:
-		begin = w.rest(h.Body)
-		if host := w.place(h.Host); !host.empty() {
+		begin = ps.suffixOffset(h.Body)
+		if host := ps.spanOf(h.Host); !host.empty() {
 			begin = int(host.from)
 		}
 	case p.begin == atMessage:
-		begin = w.rest(h.Message)
+		begin = ps.suffixOffset(h.Message)
 	case p.begin == atDate:
-		if begin = w.rest(h.Message); begin+4 >= len(w.line) || w.line[begin]-'0' > 9 || w.line[begin+4] != '-' && w.line[begin+4] != '/' {
-			begin = w.rest(h.Line)
+		begin = ps.suffixOffset(h.Message)
+		// If the message does not start with a date such as 2026-01-05, start at h.Line instead.
+		if begin+4 >= len(ps.line) || ps.line[begin]-'0' > 9 || ps.line[begin+4] != '-' && ps.line[begin+4] != '/' {
+			begin = ps.suffixOffset(h.Line)
 		}
 	}
-	for begin < len(w.line) && w.line[begin] == ' ' {
+	for begin < len(ps.line) && ps.line[begin] == ' ' {
 		begin++
 	}
-	w.slots[slotMessage] = span{int32(begin), int32(len(w.line))}
-	w.slots[slotHost], w.slots[slotProgram] = w.place(h.Host), w.place(h.Program)
-	w.slots[slotPID], w.slots[slotData], w.slots[slotID] = w.place(h.PID), w.place(h.Data), w.place(h.MsgID)
-	if from := w.rest(h.Message); p.begin == atMarker && from < begin {
-		w.slots[slotBefore] = span{int32(from), int32(begin)}
+	ps.slots[slotMessage] = span{int32(begin), int32(len(ps.line))}
+	ps.slots[slotHost], ps.slots[slotProgram] = ps.spanOf(h.Host), ps.spanOf(h.Program)
+	ps.slots[slotPID], ps.slots[slotData], ps.slots[slotID] = ps.spanOf(h.PID), ps.spanOf(h.Data), ps.spanOf(h.MsgID)
+	if from := ps.suffixOffset(h.Message); p.begin == atMarker && from < begin {
+		ps.slots[slotBefore] = span{int32(from), int32(begin)}
 	}
-	if h.Program == nil && w.hints.Program != "" {
-		w.spare = append(w.spare, w.hints.Program...)
-		w.slots[slotProgram] = w.made(0)
+	if h.Program == nil && ps.hints.Program != "" {
+		ps.scratch = append(ps.scratch, ps.hints.Program...)
+		ps.slots[slotProgram] = ps.scratchSpan(0)
 	}
-	fits := w.fits(p)
-	if w.listener != nil {
-		w.listener.tried(w, p, fits)
+	matched := ps.runSteps(p)
+	if ps.listener != nil {
+		ps.listener.recordTry(ps, p, matched)
 	}
-	return fits
+	return matched
 }
 
-func (w *work) fits(p *pack) bool {
-	message := w.slots[slotMessage]
-	begun := len(p.read) == 0
-	for _, read := range p.read {
-		ok, where := read.run(w, message)
-		if w.listener != nil {
-			w.listener.read(read, ok, where)
+// runSteps runs the patterns and steps of p, and reports whether p matches. One pattern must match or, if p has none,
+// the first step must. All required slots must be filled.
+func (ps *parseState) runSteps(p *pack) bool {
+	message := ps.slots[slotMessage]
+	patternMatched := len(p.patterns) == 0
+	for _, pat := range p.patterns {
+		ok, where := pat.run(ps, message)
+		if ps.listener != nil {
+			ps.listener.recordPattern(pat, ok, where)
 		}
 		if ok {
-			begun = true
+			patternMatched = true
 			break
 		}
 	}
-	if !begun {
+	if !patternMatched {
 		return false
 	}
 	for i, s := range p.steps {
-		from := w.slots[s.source()]
-		ok := !from.empty() && s.run(w, from)
-		if w.listener != nil && !from.empty() {
-			w.listener.step(p, s, ok)
+		from := ps.slots[s.source()]
+		ok := !from.empty() && s.run(ps, from)
+		if ps.listener != nil && !from.empty() {
+			ps.listener.recordStep(p, s, ok)
 		}
-		if !ok && i == 0 && len(p.read) == 0 {
+		if !ok && i == 0 && len(p.patterns) == 0 {
 			return false
 		}
 	}
-	return w.has(p.need)
+	return ps.hasSlots(p.requiredSlots)
 }
 
-func (w *work) has(need []int) bool {
+func (ps *parseState) hasSlots(need []int) bool {
 	for _, s := range need {
-		if w.slots[s].empty() {
+		if ps.slots[s].empty() {
 			return false
 		}
 	}
 	return true
 }
 
-// write makes fields of the slots.
-func (w *work) write(p *pack) {
-	w.done, w.taken, w.left = [targetsMax / 64]uint64{}, [slotsMax / 64]uint64{}, 0
-	if w.windows.filled {
-		if w.adopt(); w.windows.event.Time != 0 {
-			w.assumed = nil
+// writeFields writes the event's fields from the slots.
+func (ps *parseState) writeFields(p *pack) {
+	ps.written = [targetsMax / 64]uint64{}
+	ps.consumed = [slotsMax / 64]uint64{}
+	ps.leftovers = 0
+	if ps.windows.filled {
+		ps.copyWindowsFields()
+		if ps.windows.event.Time != 0 {
+			ps.assumedZone = nil
 		}
 	}
 	for i := range p.branches {
 		b := &p.branches[i]
 		var v []byte
 		for _, s := range b.slots {
-			if v = trim(w.text(w.slots[s])); len(v) > 0 {
+			v = trim(ps.text(ps.slots[s]))
+			if len(v) > 0 {
 				break
 			}
 		}
-		list := b.cases[b.choice.of(v)]
+		list := b.cases[b.choice.match(v)]
 		for j := range list {
-			list[j].run(w)
+			list[j].run(ps)
 		}
 	}
-	for i := range p.emits {
-		p.emits[i].run(w)
+	for i := range p.mappings {
+		p.mappings[i].run(ps)
 	}
-	for i := range w.others {
-		switch o := &w.others[i]; {
-		case o.left:
-			w.keepLeft(o)
-		case o.rest != nil:
-			w.keep(o)
+	for i := range ps.extras {
+		switch extra := &ps.extras[i]; {
+		case extra.isLeftover:
+			ps.writeLeftover(extra)
+		case extra.rest != nil:
+			ps.writeExtra(extra)
 		}
 	}
-	for i := range p.senders {
-		if w.event.Find(p.senders[i].name) == nil {
-			p.senders[i].run(w)
+	for i := range p.senderMappings {
+		if ps.event.Find(p.senderMappings[i].name) == nil {
+			p.senderMappings[i].run(ps)
 		}
 	}
 }
 
-// keep writes a member that has no slot under its own name.
-func (w *work) keep(o *other) {
-	v := w.text(o.value)
-	path := w.text(o.name)
-	if len(o.rest.path) > 0 {
-		path = path[len(o.rest.path)+1:]
+// writeExtra writes an extra member to the event under its own name.
+func (ps *parseState) writeExtra(extra *extraMember) {
+	v := ps.text(extra.value)
+	path := ps.text(extra.name)
+	if len(extra.rest.path) > 0 {
+		path = path[len(extra.rest.path)+1:]
 	}
 	if len(v) == 0 || len(path) == 0 {
 		return
 	}
-	name, known := event.LookupAlias(viewOf(path))
+	name, known := event.LookupAlias(unsafeString(path))
 	if !known {
-		start := len(w.spare)
-		if o.rest.to != "" {
-			w.spare = append(append(w.spare, o.rest.to...), '.')
+		start := len(ps.scratch)
+		if extra.rest.to != "" {
+			ps.scratch = append(append(ps.scratch, extra.rest.to...), '.')
 		}
-		w.spare = append(w.spare, path...)
-		text := viewOf(w.spare[start:])
-		if event.Ours(text) { // a device cannot know, and a forger must not say
+		ps.scratch = append(ps.scratch, path...)
+		text := unsafeString(ps.scratch[start:])
+		if event.IsReserved(text) { // reserved for this program; a sender must not be able to forge it
 			return
 		}
-		name = w.event.Name(text)
+		name = ps.event.Name(text)
 		known = name.Known()
 	}
-	if known && w.event.Find(name) != nil {
+	if known && ps.event.Find(name) != nil {
 		return
 	}
 	typ, list := event.TypeText, false
 	if known {
 		typ, list = name.Type()
 	}
-	m := emit{as: kindOf(name.String(), typ), list: list}
-	if !m.put(w, name, v) {
-		w.event.Bytes(name, v)
+	m := fieldMapping{as: defaultKind(name.String(), typ), list: list}
+	if !m.writeTyped(ps, name, v) {
+		ps.event.Bytes(name, v)
 	}
 }
 
-// bare writes what the header of a line says that no pack reads.
-func (w *work) bare() {
-	h, e := w.header, w.event
+// writeHeaderFields writes the header's fields for a line that no pack matches.
+func (ps *parseState) writeHeaderFields() {
+	h, e := ps.header, ps.event
 	if a, ok := parseAddr(h.Host); ok {
 		e.Addr(event.HostIP, a)
-	} else if len(h.Host) > 0 && !nothing(h.Host) {
+	} else if len(h.Host) > 0 && !isPlaceholder(h.Host) {
 		e.Bytes(event.HostName, h.Host)
 	}
 	e.Bytes(event.ProcessName, h.Program)
-	if n, _, ok := number(h.PID); ok {
+	if n, _, ok := parseIntPrefix(h.PID); ok {
 		e.Uint(event.ProcessPid, uint64(n))
 	}
 }

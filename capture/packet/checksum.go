@@ -10,7 +10,7 @@ type Checksum uint8
 
 // Results of a verification.
 const (
-	ChecksumAbsent Checksum = iota // no checksum field that applies (UDP over IPv4 with zero, IPv6 header, a fragment)
+	ChecksumAbsent Checksum = iota // no applicable checksum (zero in UDP over IPv4, an IPv6 header, a fragment)
 	ChecksumGood
 	ChecksumBad
 )
@@ -20,18 +20,18 @@ type checksums struct {
 	ipDone, transportDone bool
 }
 
-// IPChecksum verifies the IPv4 header checksum, once.
+// IPChecksum verifies the IPv4 header checksum and caches the result.
 func (p *Packet) IPChecksum() Checksum {
 	if !p.csum.ipDone {
 		p.csum.ipDone = true
 		if p.IPVersion == 4 {
-			p.csum.ip = verdict(fold(sum(0, p.IPHeader)) == 0xffff)
+			p.csum.ip = checksumResult(fold(sum(0, p.IPHeader)) == 0xffff)
 		}
 	}
 	return p.csum.ip
 }
 
-// TransportChecksum verifies the TCP, UDP, ICMP or ICMPv6 checksum, once.
+// TransportChecksum verifies the TCP, UDP, ICMP or ICMPv6 checksum and caches the result.
 func (p *Packet) TransportChecksum() Checksum {
 	if !p.csum.transportDone {
 		p.csum.transportDone = true
@@ -42,6 +42,7 @@ func (p *Packet) TransportChecksum() Checksum {
 
 func (p *Packet) verifyTransport() Checksum {
 	b := p.IPPayload
+	// Sound means that the capture source has already verified the checksum.
 	if p.Sound && p.Kind >= KindTCP {
 		return ChecksumGood
 	}
@@ -54,32 +55,34 @@ func (p *Packet) verifyTransport() Checksum {
 			return ChecksumBad // mandatory over IPv6 (RFC 8200 8.1)
 		}
 		b = b[:8+len(p.Payload)]
+	// These are verified below, together with the pseudo header.
 	case KindTCP, KindICMPv6:
 	case KindICMP:
-		return verdict(fold(sum(0, b)) == 0xffff)
+		return checksumResult(fold(sum(0, b)) == 0xffff)
 	default:
 		return ChecksumAbsent
 	}
-	return verdict(fold(sum(p.pseudoHeader(len(b)), b)) == 0xffff)
+	return checksumResult(fold(sum(p.pseudoHeader(len(b)), b)) == 0xffff)
 }
 
 func (p *Packet) pseudoHeader(n int) uint64 {
-	acc := swapped(uint16(n)) + swapped(uint16(p.Proto))
+	acc := toSumOrder(uint16(n)) + toSumOrder(uint16(p.Proto))
 	if p.IPVersion == 4 {
 		return sum(acc, p.IPHeader[12:20])
 	}
 	return sum(acc, p.IPHeader[8:40])
 }
 
-func verdict(good bool) Checksum {
+func checksumResult(good bool) Checksum {
 	if good {
 		return ChecksumGood
 	}
 	return ChecksumBad
 }
 
-// sum adds b to a ones' complement accumulator (RFC 1071). The sum does not depend on byte order, so it is taken in the
-// machine's natural one, eight bytes at a time, and fold turns the result; acc therefore comes from swapped or from sum.
+// sum adds b to a ones' complement accumulator (RFC 1071). The sum does not depend on byte order, so it is computed in
+// little-endian order, eight bytes at a time, and fold swaps the result. acc must therefore come from toSumOrder or
+// sum.
 func sum(acc uint64, b []byte) uint64 {
 	var carry uint64
 	for len(b) >= 64 {
@@ -108,8 +111,8 @@ func sum(acc uint64, b []byte) uint64 {
 	return acc + carry
 }
 
-// swapped brings a number in network order into the order sum works in.
-func swapped(v uint16) uint64 { return uint64(bits.ReverseBytes16(v)) }
+// toSumOrder converts a number from network byte order to the order that sum uses.
+func toSumOrder(v uint16) uint64 { return uint64(bits.ReverseBytes16(v)) }
 
 // fold returns the sixteen-bit sum in network order.
 func fold(acc uint64) uint16 {

@@ -6,16 +6,20 @@ import (
 	"time"
 )
 
-// Decode fills p from one frame, replacing everything it held. data is kept (not copied) until the next Decode. It
-// returns EventNone when the packet could be read as far as we understand it, else the event that stopped it; then Kind
-// tells how far it got, and nothing below the broken layer is set.
+// Decode overwrites p with the contents of one frame. p refers to data, without copying it, until the next Decode. It
+// returns EventNone if all supported layers were decoded, and otherwise the event that stopped decoding. In that case
+// Kind shows how far it got, and no fields of the layers inside the malformed one are set.
 func (p *Packet) Decode(at time.Time, data []byte, origLen int, link LinkType) Event {
-	*p = Packet{} // cleared in place; a composite literal with values would be built aside and copied
-	p.Time, p.Data, p.OrigLen, p.Link = at, data, origLen, link
+	*p = Packet{} // clear in place; a composite literal with values would be built in a temporary and copied
+	p.Time = at
+	p.Data = data
+	p.OrigLen = origLen
+	p.Link = link
 	return p.decodeLink(data)
 }
 
-// DecodeIP fills p from a bare IP packet, as defragmentation and tunnels give it. The link layer is taken from outer.
+// DecodeIP fills p from a bare IP packet, as produced by defragmentation or a tunnel. The link layer is copied from
+// outer.
 func (p *Packet) DecodeIP(outer *Packet, data []byte) Event {
 	p.inherit(outer, data)
 	return p.decodeRaw(data)
@@ -27,6 +31,8 @@ func (p *Packet) DecodeEthernet(outer *Packet, data []byte) Event {
 	return p.decodeEthernet(data)
 }
 
+// inherit resets p to hold data, a packet found inside outer. It copies the capture metadata, the link layer, the
+// tunnel fields and Sound (the capture source's report that the transport checksum is valid) from outer.
 func (p *Packet) inherit(outer *Packet, data []byte) {
 	*p = Packet{
 		Time: outer.Time, Number: outer.Number, Data: data, OrigLen: len(data), Link: outer.Link,
@@ -35,7 +41,7 @@ func (p *Packet) inherit(outer *Packet, data []byte) {
 	}
 }
 
-// fail notes an event that makes the rest of the packet unreadable.
+// fail records an event that makes the rest of the packet unreadable.
 func (p *Packet) fail(e Event) Event {
 	p.Events.Add(e)
 	p.Invalid = e
@@ -54,12 +60,14 @@ func (p *Packet) decodeIPv4(b []byte) Event {
 		return p.fail(EventIPv4HeaderTooSmall)
 	}
 	total := int(binary.BigEndian.Uint16(b[2:]))
-	if total == 0 && (len(b) > 0xffff || p.byFrame) { // merged by the kernel beyond what the field can say
+	if total == 0 && (len(b) > 0xffff || p.useFrameLen) { // offloaded segment whose length is not in the header
 		total = len(b)
 	}
 	if total < header {
+		// Segmentation offload can leave the length at zero. Remember where the header is, so that the packet can be
+		// decoded again with useFrameLen set.
 		if total == 0 && Proto(b[9]) == ProtoTCP {
-			p.noteZeroLength(b)
+			p.recordZeroLength(b)
 		}
 		return p.fail(EventIPv4LenBelowHeader)
 	}
@@ -77,6 +85,7 @@ func (p *Packet) decodeIPv4(b []byte) Event {
 	p.Reserved = frag&0x8000 != 0
 	p.DontFrag = frag&0x4000 != 0
 	p.MoreFrags = frag&0x2000 != 0
+	// The low 13 bits hold the offset in units of 8 bytes.
 	p.FragOff = frag & 0x1fff << 3
 	p.Fragment = frag&0x3fff != 0 // MF or an offset
 	p.TTL = b[8]
@@ -85,7 +94,8 @@ func (p *Packet) decodeIPv4(b []byte) Event {
 	p.Dst = netip.AddrFrom4([4]byte(b[16:20]))
 	if header > 20 {
 		p.IPOptions = b[20:header]
-		if p.decodeIPv4Options(); p.Invalid != EventNone {
+		p.decodeIPv4Options()
+		if p.Invalid != EventNone {
 			return p.Invalid
 		}
 	}
@@ -115,7 +125,7 @@ func (p *Packet) decodeTransport() Event {
 		}
 		return p.decodeICMPv6(b)
 	}
-	switch p.Proto { // others have no bytes of an application
+	switch p.Proto { // these protocols have no decoded application layer
 	case ProtoSCTP:
 		if len(b) < 12 {
 			return p.fail(EventSCTPTooSmall)

@@ -6,15 +6,15 @@ import (
 	"time"
 )
 
-// DefragLimits bound a Defragmenter. A zero field takes the default in its comment.
+// DefragLimits bounds a Defragmenter. A zero field takes the default in its comment.
 type DefragLimits struct {
-	TrackersMax  int           // packets being put together at once, 4096; the oldest gives way
-	BytesMax     int           // bytes they hold together, 32 MiB; the oldest gives way
-	FragmentsMax int           // fragments of one packet, 8192 (65 535 bytes in eights); later ones are ignored
-	Timeout      time.Duration // packet time a packet may take to arrive, 60 s
+	TrackersMax  int           // packets in reassembly at once, 4096; the oldest is evicted
+	BytesMax     int           // total bytes buffered, 32 MiB; the oldest packet is evicted
+	FragmentsMax int           // fragments per packet, 8192 (65 535 bytes in units of 8); later ones are ignored
+	Timeout      time.Duration // packet time to wait for the next fragment, 60 s
 }
 
-func (l *DefragLimits) fill() {
+func (l *DefragLimits) setDefaults() {
 	if l.TrackersMax <= 0 {
 		l.TrackersMax = 4096
 	}
@@ -29,12 +29,12 @@ func (l *DefragLimits) fill() {
 	}
 }
 
-// DefragStats count what a Defragmenter did.
+// DefragStats holds the counters of a Defragmenter.
 type DefragStats struct {
 	Fragments, Rebuilt, TimedOut, Evicted, Refused uint64
 }
 
-// Defragmenter puts IPv4 and IPv6 fragments together. See doc.go for the overlap policy.
+// Defragmenter reassembles IPv4 and IPv6 fragments. See the package comment for the overlap policy.
 type Defragmenter struct {
 	limits     DefragLimits
 	trackers   map[fragKey]*fragTracker
@@ -54,61 +54,67 @@ type fragKey struct {
 	vlan     [3]uint16
 }
 
+// fragTracker holds the fragments of one packet. A fragment is deliverable if it will reach the host: its header is
+// acceptable and its TTL is not too low (see ExpiresInTransit). A packet that is complete only with undeliverable
+// fragments is dubious.
 type fragTracker struct {
-	key        fragKey
-	next, prev *fragTracker
-	last       time.Duration // age of the capture at its latest fragment
-	data       []byte
-	parts      []fragPart // sorted by start
-	longest    int        // length of the longest part: how far back an overlap may begin
-	lead       int        // bytes from the packet's beginning without a hole
-	firm       int        // the same without fragments that die on their way
-	far        int        // where the last one of those that do not ends
-	shown      bool       // it was complete, but doubtful
-	total      int        // -1 until the last fragment has come
-	header     []byte     // of the first fragment
-	proto      Proto
-	haveFirst  bool
-	ttl        uint8 // highest of its fragments
-	totalTTL   uint8 // of the fragment that told the end
-	ext        uint16
-	events     EventSet
+	key                   fragKey
+	next, prev            *fragTracker
+	lastSeen              time.Duration // Clock age at the latest fragment
+	data                  []byte
+	parts                 []fragPart // sorted by start
+	longestPart           int        // length of the longest part, which bounds the search for overlaps
+	contiguous            int        // bytes received without a gap from the start of the packet
+	deliverableContiguous int        // like contiguous, but only from fragments that will reach the host
+	deliverableEnd        int        // highest end offset of the fragments that will reach the host
+	emitted               bool       // already returned once, as a dubious packet
+	total                 int        // payload length; -1 until the last fragment arrives
+	header                []byte     // IP header of the first fragment
+	proto                 Proto
+	haveFirst             bool
+	maxTTL                uint8 // highest TTL among the fragments
+	totalTTL              uint8 // TTL of the fragment that set total
+	extHeaders            uint16
+	events                EventSet
 }
 
 // NewDefragmenter returns an empty Defragmenter.
 func NewDefragmenter(l DefragLimits) *Defragmenter {
-	l.fill()
+	l.setDefaults()
 	return &Defragmenter{limits: l, trackers: make(map[fragKey]*fragTracker)}
 }
 
 // Stats returns the counters so far.
 func (d *Defragmenter) Stats() DefragStats { return d.stats }
 
-// Held is how many bytes the fragments take.
+// Held returns the number of bytes buffered for fragments.
 func (d *Defragmenter) Held() int { return d.bytes }
 
-// GiveUp forgets the older half of the packets that are not complete.
-func (d *Defragmenter) GiveUp() {
+// EvictOlderHalf evicts the older half of the incomplete packets.
+func (d *Defragmenter) EvictOlderHalf() {
 	for range (len(d.trackers) + 1) / 2 {
 		d.stats.Evicted++
 		d.drop(d.head)
 	}
 }
 
-// Add takes a fragment. When it completes a packet, Add decodes that packet into whole and returns true; whole is valid
-// until the next call. An event of the packet (overlap) is added to whole, an event of the fragment to p.
-func (d *Defragmenter) Add(p, whole *Packet) bool {
+// Add stores the fragment p. If p completes a packet, Add decodes that packet into rebuilt and returns true; rebuilt is
+// valid until the next call. Events of the packet, such as an overlap, are added to rebuilt, and events of the fragment
+// to p.
+func (d *Defragmenter) Add(p, rebuilt *Packet) bool {
 	d.stats.Fragments++
+	// At advances the clock to the packet's timestamp and returns the clock's age, which never decreases.
 	d.expire(d.clock.At(p.Time))
-	start, end := int(p.FragOff), int(p.FragOff)+len(p.IPPayload)
+	start := int(p.FragOff)
+	end := int(p.FragOff) + len(p.IPPayload)
 	if end > 0xffff {
-		p.Events.Add(pick(p, EventIPv4FragTooLarge, EventIPv6FragTooLarge))
+		p.Events.Add(eventForIPVersion(p, EventIPv4FragTooLarge, EventIPv6FragTooLarge))
 		d.stats.Refused++
 		return false
 	}
-	t := d.tracker(p)
+	t := d.trackerFor(p)
 	if !t.add(p, start, end, d.limits.FragmentsMax, &d.bytes) {
-		p.Events.Add(pick(p, EventIPv4FragIgnored, EventIPv6FragIgnored))
+		p.Events.Add(eventForIPVersion(p, EventIPv4FragIgnored, EventIPv6FragIgnored))
 		d.stats.Refused++
 		return false
 	}
@@ -120,39 +126,43 @@ func (d *Defragmenter) Add(p, whole *Packet) bool {
 			return false
 		}
 	}
-	if !t.complete() {
+	if !t.isComplete() {
 		return false
 	}
-	doubtful := t.doubtful()
-	if doubtful && t.shown { // once is enough until all of it has come in fragments that arrive
+	dubious := t.isDubious()
+	if dubious && t.emitted { // return a dubious packet only once, then wait for deliverable fragments
 		return false
 	}
-	t.shown = true
+	t.emitted = true
 	d.rebuild(t, p)
-	events, ext := t.events, t.ext
-	if !doubtful {
+	events, ext := t.events, t.extHeaders
+	if !dubious {
 		d.drop(t)
 	}
-	whole.DecodeIP(p, d.out)
-	whole.Dubious = whole.Dubious || doubtful
-	whole.OrigLen += p.LinkLen // as if it had come in one frame
-	whole.Rebuilt, whole.Sound = true, false
-	whole.ExtHdrs |= ext
+	rebuilt.DecodeIP(p, d.out)
+	rebuilt.Dubious = rebuilt.Dubious || dubious
+	rebuilt.OrigLen += p.LinkLen // as if it had arrived in one frame
+	rebuilt.Rebuilt = true
+	// Sound means that the capture source verified the transport checksum. It saw only the fragments.
+	rebuilt.Sound = false
+	rebuilt.ExtHdrs |= ext
 	for i := range events {
-		whole.Events[i] |= events[i]
+		rebuilt.Events[i] |= events[i]
 	}
 	d.stats.Rebuilt++
 	return true
 }
 
-func pick(p *Packet, v4, v6 Event) Event {
+func eventForIPVersion(p *Packet, v4, v6 Event) Event {
 	if p.IPVersion == 6 {
 		return v6
 	}
 	return v4
 }
 
-func (d *Defragmenter) tracker(p *Packet) *fragTracker {
+// trackerFor returns the tracker of the packet that the fragment p belongs to, and marks it as most recently used. It
+// creates the tracker if necessary, evicting the oldest one at the limit.
+func (d *Defragmenter) trackerFor(p *Packet) *fragTracker {
 	k := fragKey{src: p.Src, dst: p.Dst, id: p.IPID, vlan: p.VLAN}
 	if p.IPVersion == 4 {
 		k.proto = p.Proto
@@ -174,30 +184,35 @@ func (d *Defragmenter) tracker(p *Packet) *fragTracker {
 		d.bytes += cap(t.data)
 		d.trackers[k] = t
 	}
-	t.last = d.age
-	d.link(t)
+	t.lastSeen = d.age
+	d.pushBack(t)
 	return t
 }
 
-// add stores one fragment; false means it was refused.
-func (t *fragTracker) add(p *Packet, start, end, partsMax int, bytes *int) bool {
+// add stores one fragment, whose payload covers the offsets from start to end. It adds any growth of the buffer to
+// *bufferedBytes. It returns false if the packet already has partsMax parts.
+func (t *fragTracker) add(p *Packet, start, end, partsMax int, bufferedBytes *int) bool {
 	if len(t.parts) >= partsMax {
 		return false
 	}
 	ttl := p.TTL
-	if p.Lost() {
+	// A fragment that hosts drop because of its header is treated like one whose TTL has run out.
+	if p.DroppedByHosts() {
 		ttl = 0
 	}
-	if ttl > t.ttl {
-		t.ttl = ttl
-		t.weigh()
+	if ttl > t.maxTTL {
+		t.maxTTL = ttl
+		t.recomputeDeliverable()
 	}
+	// The last fragment gives the total length. A later one overrides it only if the earlier one will not reach the
+	// host.
 	if !p.MoreFrags {
 		switch {
-		case t.total < 0 || Dies(t.totalTTL, ttl):
-			t.total, t.totalTTL = end, ttl
+		case t.total < 0 || ExpiresInTransit(t.totalTTL, ttl):
+			t.total = end
+			t.totalTTL = ttl
 		case t.total != end:
-			t.events.Add(pick(p, EventIPv4FragOverlap, EventIPv6FragOverlap))
+			t.events.Add(eventForIPVersion(p, EventIPv4FragOverlap, EventIPv6FragOverlap))
 		}
 	}
 	if start == 0 && !t.haveFirst {
@@ -205,7 +220,7 @@ func (t *fragTracker) add(p *Packet, start, end, partsMax int, bytes *int) bool 
 		t.header = append(t.header[:0], p.IPHeader...)
 		t.proto = p.Proto
 	}
-	t.ext |= p.ExtHdrs
+	t.extHeaders |= p.ExtHdrs
 	if start == end {
 		return true
 	}
@@ -218,48 +233,54 @@ func (t *fragTracker) add(p *Packet, start, end, partsMax int, bytes *int) bool 
 		} else {
 			t.data = t.data[:end]
 		}
-		*bytes += cap(t.data) - before
+		*bufferedBytes += cap(t.data) - before
 	}
-	t.place(p, start, end, ttl)
+	t.mergeFragment(p, start, end, ttl)
 	return true
 }
 
-// complete tells whether every byte has come. Hosts do not take a packet of which pieces lie beyond its end.
-func (t *fragTracker) complete() bool {
-	return t.total >= 0 && t.haveFirst && t.lead >= max(t.total, t.far)
+// isComplete reports whether every byte has arrived. Hosts do not accept a packet that has fragments beyond its end.
+func (t *fragTracker) isComplete() bool {
+	return t.total >= 0 && t.haveFirst && t.contiguous >= max(t.total, t.deliverableEnd)
 }
 
-// rebuild writes the whole packet into d.out: the first fragment's header, without its fragmentation, and the data.
+// rebuild writes the reassembled packet to d.out: the first fragment's header with its fragment fields cleared, then
+// the data.
 func (d *Defragmenter) rebuild(t *fragTracker, p *Packet) {
 	d.out = append(d.out[:0], t.header...)
 	d.out = append(d.out, t.data[:t.total]...)
 	h := d.out
 	if p.IPVersion == 6 {
 		binary.BigEndian.PutUint16(h[4:], uint16(t.total))
-		h[6] = byte(t.proto) // headers before the fragment header are left out
+		h[6] = byte(t.proto) // headers before the fragment header are omitted
 		return
 	}
-	// The largest sum is 60 + 65535: cut what an IPv4 length cannot say.
+	// Header and data can reach 60 + 65535 bytes. Truncate them to the maximum IPv4 length.
 	if len(h) > 0xffff {
 		h = h[:0xffff]
 		d.out = h
 	}
 	binary.BigEndian.PutUint16(h[2:], uint16(len(h)))
-	h[6], h[7] = h[6]&0xc0, 0
-	h[10], h[11] = 0, 0
+	// Clear MF and the fragment offset, then recompute the header checksum.
+	h[6] = h[6] & 0xc0
+	h[7] = 0
+	h[10] = 0
+	h[11] = 0
 	binary.BigEndian.PutUint16(h[10:], ^fold(sum(0, h[:len(t.header)])))
 }
 
+// expire sets the current age and drops the packets whose latest fragment is older than the timeout.
 func (d *Defragmenter) expire(age time.Duration) {
 	d.age = age
-	for d.head != nil && age-d.head.last > d.limits.Timeout {
+	for d.head != nil && age-d.head.lastSeen > d.limits.Timeout {
 		d.stats.TimedOut++
 		d.drop(d.head)
 	}
 }
 
-func (d *Defragmenter) link(t *fragTracker) {
-	t.prev, t.next = d.tail, nil
+func (d *Defragmenter) pushBack(t *fragTracker) {
+	t.prev = d.tail
+	t.next = nil
 	if d.tail != nil {
 		d.tail.next = t
 	} else {
@@ -279,9 +300,11 @@ func (d *Defragmenter) unlink(t *fragTracker) {
 	} else {
 		d.tail = t.prev
 	}
-	t.next, t.prev = nil, nil
+	t.next = nil
+	t.prev = nil
 }
 
+// drop removes t and keeps it as the spare tracker.
 func (d *Defragmenter) drop(t *fragTracker) {
 	d.unlink(t)
 	delete(d.trackers, t.key)

@@ -1,9 +1,13 @@
 package packet
 
 const (
-	// oddTTL is fewer routers than a packet passes on its way to a host that is not beside the tap, and fallTTL more than routes differ by.
-	oddTTL, fallTTL = 8, 16
+	// A TTL below lowTTL is too small to reach a host that is not close to the tap. Ordinary routes differ by less than
+	// maxTTLVariation hops.
+	lowTTL, maxTTLVariation = 8, 16
 )
 
-// Dies tells whether a packet with this TTL at the tap does not get where others of its sender, that have the usual one, do.
-func Dies(ttl, usual uint8) bool { return ttl < oddTTL && usual > ttl && usual-ttl > fallTTL }
+// ExpiresInTransit reports whether a packet seen at the tap with this TTL will expire before it reaches the host, given
+// the usual TTL of its sender's packets.
+func ExpiresInTransit(ttl, usual uint8) bool {
+	return ttl < lowTTL && usual > ttl && usual-ttl > maxTTLVariation
+}

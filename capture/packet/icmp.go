@@ -8,11 +8,14 @@ func (p *Packet) decodeICMPv4(b []byte) Event {
 	}
 	p.Kind = KindICMP
 	h := &p.ICMP
-	h.Type, h.Code = b[0], b[1]
+	h.Type = b[0]
+	h.Code = b[1]
 	h.Rest = binary.BigEndian.Uint32(b[4:])
-	header := icmpv4Header(b)
-	p.Transport, p.Payload = b[:header], b[header:]
+	header := icmpv4HeaderLen(b)
+	p.Transport = b[:header]
+	p.Payload = b[header:]
 	switch h.Type {
+	// Echo, timestamp, information and address mask messages have an ID and a sequence number.
 	case 0, 8, 13, 14, 15, 16, 17, 18:
 		h.HasID = true
 		h.ID = binary.BigEndian.Uint16(b[4:])
@@ -25,28 +28,31 @@ func (p *Packet) decodeICMPv4(b []byte) Event {
 		p.Events.Add(EventICMPUnknownCode)
 	} else {
 		switch h.Type {
-		case 3, 4, 5, 11, 12: // errors quote the packet they speak of
+		case 3, 4, 5, 11, 12: // error messages quote the packet that caused them
 			p.checkQuoted(4, 20, EventICMPEmbeddedTruncated, EventICMPEmbeddedVersion)
 		}
 	}
 	return EventNone
 }
 
-// checkQuoted looks at the IP header inside an ICMP error.
-func (p *Packet) checkQuoted(version byte, header int, truncated, wrong Event) {
+// checkQuoted validates the IP header quoted in an ICMP error. It records truncated if the payload is shorter than
+// header bytes, and badVersion if the quoted IP version differs from version.
+func (p *Packet) checkQuoted(version byte, header int, truncated, badVersion Event) {
 	switch b := p.Payload; {
 	case len(b) < header:
 		p.Events.Add(truncated)
 	case b[0]>>4 != version:
-		p.Events.Add(wrong)
+		p.Events.Add(badVersion)
 	}
 }
 
-// icmpv4Codes tells whether a type is assigned and its highest code (IANA icmp-parameters).
-func icmpv4Codes(t uint8) (known bool, codeMax uint8) {
-	switch t {
+// icmpv4Codes reports whether a type is assigned, and returns its highest code (IANA icmp-parameters).
+func icmpv4Codes(icmpType uint8) (known bool, codeMax uint8) {
+	switch icmpType {
 	case 0, 4, 8, 10, 13, 14, 15, 16, 17, 18:
 		return true, 0
+	// The types from here on are destination unreachable (3), redirect (5), router advertisement (9), time exceeded
+	// (11) and parameter problem (12).
 	case 3:
 		return true, 15
 	case 5:
@@ -57,19 +63,20 @@ func icmpv4Codes(t uint8) (known bool, codeMax uint8) {
 		return true, 1
 	case 12:
 		return true, 2
+	// These deprecated or rarely used types may have any code.
 	case 6, 30, 31, 32, 33, 34, 35, 36, 37, 38, 39, 40:
 		return true, 255
 	}
 	return false, 0
 }
 
-// icmpv4Header is how long the header of a message is: eight bytes, and what some types have of fixed form behind them.
-func icmpv4Header(b []byte) int {
+// icmpv4HeaderLen returns the header length of a message: eight bytes, plus the fixed fields of some types.
+func icmpv4HeaderLen(b []byte) int {
 	n := 8
 	switch b[0] {
-	case 9: // a router's addresses: so many, of so many words each
+	case 9: // router advertisement: address count times words per entry
 		n += int(b[4]) * int(b[5]) * 4
-	case 13, 14: // three times
+	case 13, 14: // three timestamps
 		n += 12
 	}
 	if n > len(b) {
@@ -85,14 +92,18 @@ func (p *Packet) decodeICMPv6(b []byte) Event {
 	}
 	p.Kind = KindICMPv6
 	h := &p.ICMP
-	h.Type, h.Code = b[0], b[1]
+	h.Type = b[0]
+	h.Code = b[1]
 	h.Rest = binary.BigEndian.Uint32(b[4:])
-	p.Transport, p.Payload = b[:8], b[8:]
+	p.Transport = b[:8]
+	p.Payload = b[8:]
 	switch t := h.Type; {
+	// These are echo request and echo reply.
 	case t == 128 || t == 129:
 		h.HasID = true
 		h.ID = binary.BigEndian.Uint16(b[4:])
 		h.Seq = binary.BigEndian.Uint16(b[6:])
+	// These are the Multicast Listener Discovery (MLD) messages.
 	case t >= 130 && t <= 132 || t == 143:
 		if p.TTL != 1 { // RFC 2710 3: MLD is sent with hop limit 1
 			p.Events.Add(EventICMPv6MLDHopLimit)
@@ -102,26 +113,30 @@ func (p *Packet) decodeICMPv6(b []byte) Event {
 	return EventNone
 }
 
-func (p *Packet) checkICMPv6Type(t, code uint8) {
+// checkICMPv6Type records an event if the type is reserved, experimental or unassigned, or if the code exceeds the
+// highest one for the type (IANA icmpv6-parameters). Types 1 to 4 are errors, which quote the offending packet.
+func (p *Packet) checkICMPv6Type(icmpType, code uint8) {
 	codeMax := uint8(0)
 	switch {
-	case t == 1:
+	case icmpType == 1:
 		codeMax = 8
-	case t == 2 || t == 128 || t == 129 || t >= 130 && t <= 137 || t == 141 || t == 142 || t == 143:
-	case t == 3:
+	// Packet too big, echo, MLD and neighbor discovery messages allow only code 0, so codeMax stays 0.
+	case icmpType == 2 || icmpType == 128 || icmpType == 129 || icmpType >= 130 && icmpType <= 137 || icmpType == 141 ||
+		icmpType == 142 || icmpType == 143:
+	case icmpType == 3:
 		codeMax = 1
-	case t == 4:
+	case icmpType == 4:
 		codeMax = 10
-	case t == 138:
+	case icmpType == 138:
 		codeMax = 255
-	case t == 139 || t == 140:
+	case icmpType == 139 || icmpType == 140:
 		codeMax = 2
-	case t >= 144 && t <= 155 || t >= 157 && t <= 161:
+	case icmpType >= 144 && icmpType <= 155 || icmpType >= 157 && icmpType <= 161:
 		codeMax = 255
-	case t == 100 || t == 101 || t == 200 || t == 201:
+	case icmpType == 100 || icmpType == 101 || icmpType == 200 || icmpType == 201:
 		p.Events.Add(EventICMPv6Experimental)
 		return
-	case t == 0 || t == 127 || t == 255:
+	case icmpType == 0 || icmpType == 127 || icmpType == 255:
 		p.Events.Add(EventICMPv6UnknownType)
 		return
 	default:
@@ -130,7 +145,7 @@ func (p *Packet) checkICMPv6Type(t, code uint8) {
 	}
 	if code > codeMax {
 		p.Events.Add(EventICMPv6UnknownCode)
-	} else if t <= 4 {
+	} else if icmpType <= 4 {
 		p.checkQuoted(6, 40, EventICMPv6EmbeddedTruncated, EventICMPv6EmbeddedVersion)
 	}
 }

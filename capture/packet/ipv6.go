@@ -28,43 +28,51 @@ func (p *Packet) decodeIPv6(b []byte) Event {
 	if b[0]>>4 != 6 {
 		return p.fail(EventIPv6WrongVersion)
 	}
-	n := int(binary.BigEndian.Uint16(b[4:]))
-	if n > len(b)-40 {
+	payloadLen := int(binary.BigEndian.Uint16(b[4:]))
+	if payloadLen > len(b)-40 {
 		return p.fail(EventIPv6Truncated)
 	}
-	if n == 0 && (len(b) > 0xffff+40 || p.byFrame) { // merged by the kernel beyond what the field can say
-		n = len(b) - 40
-	} else if n == 0 && Proto(b[6]) == ProtoTCP {
-		p.noteZeroLength(b)
+	if payloadLen == 0 && (len(b) > 0xffff+40 || p.useFrameLen) { // offloaded segment whose length is not in the header
+		payloadLen = len(b) - 40
+	} else if payloadLen == 0 && Proto(b[6]) == ProtoTCP {
+		// Segmentation offload can leave the length at zero. Remember where the header is, so that the packet can be
+		// decoded again with useFrameLen set.
+		p.recordZeroLength(b)
 	}
-	first := binary.BigEndian.Uint32(b)
+	firstWord := binary.BigEndian.Uint32(b)
 	p.IPVersion = 6
 	p.LinkLen = len(p.Data) - len(b)
 	p.Kind = KindIP
-	p.TOS = uint8(first >> 20)
-	p.FlowLabel = first & 0xfffff
+	p.TOS = uint8(firstWord >> 20)
+	p.FlowLabel = firstWord & 0xfffff
 	p.TTL = b[7]
 	p.Src = netip.AddrFrom16([16]byte(b[8:24]))
 	p.Dst = netip.AddrFrom16([16]byte(b[24:40]))
 	p.IPHeader = b[:40]
-	return p.decodeExtensions(b[6], b[40:40+n])
+	return p.decodeExtensions(b[6], b[40:40+payloadLen])
 }
 
-// IPv6Headers returns the fixed header of an IPv6 packet with the extension headers behind it.
+// IPv6Headers returns the fixed header of an IPv6 packet and the extension headers that follow it.
 func (p *Packet) IPv6Headers() []byte {
 	h, rest := p.IPHeader, p.IPPayload
-	n := cap(h) - cap(rest) // both are slices of one frame, unless the payload was put together elsewhere
+	// Both are normally slices of one frame, so n is the distance between their starts. Only the fixed header is
+	// returned if there are no extension headers, if the payload does not start beyond the fixed header, or if the
+	// address comparison shows that the payload was reassembled elsewhere.
+	n := cap(h) - cap(rest)
 	if p.ExtHdrs == 0 || rest == nil || n <= len(h) || cap(rest) > 0 && &h[:n+1][n] != &rest[:1][0] {
 		return h
 	}
 	return h[:n]
 }
 
-// decodeExtensions walks the extension headers. Its loop is bounded by a count, not by the packet's word.
+// decodeExtensions walks the extension headers in b, the first of which has the type next, and then decodes the
+// transport layer. It sets p.Dubious if the destination host would drop the packet because of these headers. The loop
+// is bounded by extHeadersMax, whatever the packet declares.
 func (p *Packet) decodeExtensions(next byte, b []byte) Event {
 	for range extHeadersMax {
 		p.Proto = Proto(next)
 		p.IPPayload = b
+		// At least two bytes must follow an extension header, unless its next header is 59 ("no next header").
 		if p.ExtHdrs != 0 && len(b) < 2 && next != 59 {
 			return p.fail(EventIPv6ExtTruncated)
 		}
@@ -77,8 +85,10 @@ func (p *Packet) decodeExtensions(next byte, b []byte) Event {
 			if n > len(b) {
 				return p.fail(EventIPv6ExtTruncated)
 			}
-			p.noteExtension(next, b[:n])
-			next, b = b[0], b[n:]
+			p.checkExtension(next, b[:n])
+			next = b[0]
+			b = b[n:]
+		// 44 is the fragment header.
 		case 44:
 			if len(b) < 8 {
 				return p.fail(EventIPv6ExtTruncated)
@@ -86,7 +96,9 @@ func (p *Packet) decodeExtensions(next byte, b []byte) Event {
 			if stop := p.decodeFragmentHeader(b); stop {
 				return EventNone
 			}
-			next, b = b[0], b[8:]
+			next = b[0]
+			b = b[8:]
+		// 51 is the authentication header (AH).
 		case 51:
 			if len(b) < 8 {
 				return p.fail(EventIPv6ExtTruncated)
@@ -95,14 +107,16 @@ func (p *Packet) decodeExtensions(next byte, b []byte) Event {
 			if n > len(b) {
 				return p.fail(EventIPv6ExtTruncated)
 			}
-			p.noteOnce(ExtAH, EventIPv6ExtDuplicateAH)
-			p.Dubious = true // nobody agreed on it, or its inside would not be readable as plain TCP
+			p.markExtension(ExtAH, EventIPv6ExtDuplicateAH)
+			p.Dubious = true // assume that the host has no security association for it and drops it
 			if b[2] != 0 || b[3] != 0 {
 				p.Events.Add(EventIPv6ExtAHReserved)
 			}
-			next, b = b[0], b[n:]
+			next = b[0]
+			b = b[n:]
+		// 50 is ESP.
 		case 50:
-			p.noteOnce(ExtESP, EventIPv6ExtDuplicateEH)
+			p.markExtension(ExtESP, EventIPv6ExtDuplicateEH)
 			return p.decodeTransport()
 		case 59:
 			p.ExtHdrs |= ExtNone
@@ -110,6 +124,7 @@ func (p *Packet) decodeExtensions(next byte, b []byte) Event {
 				p.Events.Add(EventIPv6DataAfterNone)
 			}
 			return EventNone
+		// These are ICMP, IPv4, TCP, UDP, IPv6, GRE, ICMPv6 and SCTP.
 		case 1, 4, 6, 17, 41, 47, 58, 132:
 			return p.decodeTransport()
 		default:
@@ -120,18 +135,21 @@ func (p *Packet) decodeExtensions(next byte, b []byte) Event {
 	return p.fail(EventIPv6ExtTooMany)
 }
 
-func (p *Packet) noteOnce(bit uint16, twice Event) {
+// markExtension sets bit in p.ExtHdrs, and records the event duplicate if it was already set.
+func (p *Packet) markExtension(bit uint16, duplicate Event) {
 	if p.ExtHdrs&bit != 0 {
-		p.Events.Add(twice)
+		p.Events.Add(duplicate)
 	}
 	p.ExtHdrs |= bit
 }
 
-func (p *Packet) noteExtension(next byte, h []byte) {
+// checkExtension validates the extension header h, whose type is next: 0 is hop-by-hop, 60 destination options, 43
+// routing and 135 mobility. It sets p.Dubious if hosts would drop the packet.
+func (p *Packet) checkExtension(next byte, h []byte) {
 	switch next {
 	case 0:
-		p.Dubious = p.Dubious || p.ExtHdrs != 0 // it has to come first
-		p.noteOnce(ExtHopByHop, EventIPv6ExtDuplicateHH)
+		p.Dubious = p.Dubious || p.ExtHdrs != 0 // hop-by-hop must be the first extension header
+		p.markExtension(ExtHopByHop, EventIPv6ExtDuplicateHH)
 		p.checkOptions(h[2:], EventIPv6HopUnknownOpt, EventIPv6HopOnlyPadding)
 	case 60:
 		// Two destination headers are legal, one before routing, one last (RFC 8200 4.1).
@@ -141,8 +159,10 @@ func (p *Packet) noteExtension(next byte, h []byte) {
 		p.ExtHdrs |= ExtDestination
 		p.checkOptions(h[2:], EventIPv6DstUnknownOpt, EventIPv6DstOnlyPadding)
 	case 43:
-		p.noteOnce(ExtRouting, EventIPv6ExtDuplicateRH)
-		p.Dubious = p.Dubious || h[3] != 0 || h[2] == 4 // for somebody else next, or segment routing, which hosts are not part of
+		p.markExtension(ExtRouting, EventIPv6ExtDuplicateRH)
+		// Hosts drop the packet if segments are left (h[3]), or if it uses segment routing (type 4), in which they take
+		// no part.
+		p.Dubious = p.Dubious || h[3] != 0 || h[2] == 4
 		if h[2] == 0 {
 			p.Events.Add(EventIPv6RHType0)
 		}
@@ -155,12 +175,14 @@ func (p *Packet) noteExtension(next byte, h []byte) {
 	}
 }
 
-// checkOptions reads the options of a hop-by-hop or destination header. The two upper bits of an option's type say what a host does that does not know it.
+// checkOptions validates the options of a hop-by-hop or destination header. It records unknown for an unknown option,
+// and onlyPadding if the header holds nothing but padding. The top two bits of an option's type specify what a host
+// does if it does not know the option: it drops the packet unless both are zero.
 func (p *Packet) checkOptions(b []byte, unknown, onlyPadding Event) {
-	padding, other := false, false
+	hasPadding, hasOther := false, false
 	for len(b) > 0 {
 		if b[0] == 0 { // Pad1
-			padding = true
+			hasPadding = true
 			b = b[1:]
 			continue
 		}
@@ -171,29 +193,34 @@ func (p *Packet) checkOptions(b []byte, unknown, onlyPadding Event) {
 		}
 		switch b[0] {
 		case 1:
-			padding = true
+			hasPadding = true
 			if b[1] == 0 {
 				p.Events.Add(EventIPv6ZeroLenPadN)
 			}
-			p.Dubious = p.Dubious || b[1] > 5 || bytes.Count(b[2:2+int(b[1])], []byte{0}) != int(b[1]) // hosts want padding short and empty
+			// This is PadN. Hosts require it to be short and all zero.
+			p.Dubious = p.Dubious || b[1] > 5 || bytes.Count(b[2:2+int(b[1])], []byte{0}) != int(b[1])
 		case 0x05, 0xc2, 0xc9, 0x04, 0x06, 0x07, 0x26, 0x31, 0x63, 0x8b: // router alert, jumbo, home address, limits, …
-			other = true
-			p.Dubious = p.Dubious || b[0]&0xc0 == 0xc0 // no jumbogram, no mobile host
+			hasOther = true
+			// assume that the host accepts neither jumbograms nor Mobile IPv6
+			p.Dubious = p.Dubious || b[0]&0xc0 == 0xc0
 		default:
-			other = true
+			hasOther = true
 			p.Events.Add(unknown)
 			p.Dubious = p.Dubious || b[0]&0xc0 != 0
 		}
 		b = b[2+int(b[1]):]
 	}
-	if padding && !other {
+	if hasPadding && !hasOther {
 		p.Events.Add(onlyPadding)
 	}
 }
 
-// decodeFragmentHeader notes the fragment header and tells whether decoding ends here (a real fragment).
+// decodeFragmentHeader decodes the fragment header. It reports whether the packet is a real fragment, in which case
+// decoding stops.
 func (p *Packet) decodeFragmentHeader(b []byte) bool {
-	p.noteOnce(ExtFragment, EventIPv6ExtDuplicateFH)
+	p.markExtension(ExtFragment, EventIPv6ExtDuplicateFH)
+	// The field holds 13 bits of offset in units of 8 bytes, two reserved bits and the more-fragments flag. Clearing
+	// the low three bits therefore gives the offset in bytes.
 	off := binary.BigEndian.Uint16(b[2:])
 	p.FragOff = off &^ 7
 	p.MoreFrags = off&1 != 0
@@ -201,7 +228,7 @@ func (p *Packet) decodeFragmentHeader(b []byte) bool {
 	if b[1] != 0 || off&6 != 0 {
 		p.Events.Add(EventIPv6FHReserved)
 	}
-	if p.FragOff == 0 && !p.MoreFrags { // an atomic fragment (RFC 6946): whole
+	if p.FragOff == 0 && !p.MoreFrags { // an atomic fragment (RFC 6946) is a complete packet
 		p.Events.Add(EventIPv6ExtUselessFH)
 		return false
 	}

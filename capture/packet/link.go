@@ -5,7 +5,7 @@ import (
 	"strconv"
 )
 
-// EtherTypes that are followed.
+// EtherTypes that the decoder handles.
 const (
 	EtherTypeIPv4     = 0x0800
 	EtherTypeARP      = 0x0806
@@ -35,17 +35,34 @@ const (
 	pppMPLS       = 0x0281
 )
 
-// linkNames holds names of link types for messages, also of those we refuse. Never written.
+// linkNames holds the names of link types for messages, including unsupported types. Read-only.
 var linkNames = map[LinkType]string{
-	LinkNull: "BSD loopback", LinkEthernet: "Ethernet", 6: "Token Ring (802.5)", 7: "ARCNET", 8: "SLIP", LinkPPP: "PPP", 10: "FDDI",
-	LinkRawAlt: "raw IP", LinkRawBSD: "raw IP", LinkPPPHDLC: "PPP in HDLC framing", 51: "PPPoE", 100: "ATM RFC 1483", LinkRaw: "raw IP",
-	LinkCHDLC: "Cisco HDLC", 105: "IEEE 802.11", LinkLoop: "OpenBSD loopback", 107: "Frame Relay", LinkSLL: "Linux cooked", 117: "PF log",
-	119: "IEEE 802.11 with Prism header", 127: "IEEE 802.11 with radiotap header", 143: "DOCSIS", 147: "user 0", 163: "IEEE 802.11 with AVS header",
-	187: "Bluetooth HCI H4", 189: "USB", 192: "PPI", 195: "IEEE 802.15.4", 201: "Bluetooth HCI H4 with direction", 220: "USB, Linux",
-	227: "CAN", LinkIPv4: "IPv4", LinkIPv6: "IPv6", 239: "NF log", 249: "USBPcap", 251: "Bluetooth LE", 253: "netlink", LinkSLL2: "Linux cooked v2",
+	LinkNull: "BSD loopback", LinkEthernet: "Ethernet", 6: "Token Ring (802.5)",
+	7: "ARCNET", 8: "SLIP", LinkPPP: "PPP", 10: "FDDI",
+	LinkRawAlt:  "raw IP",
+	LinkRawBSD:  "raw IP",
+	LinkPPPHDLC: "PPP in HDLC framing",
+	51:          "PPPoE",
+	100:         "ATM RFC 1483",
+	LinkRaw:     "raw IP",
+	LinkCHDLC:   "Cisco HDLC", 105: "IEEE 802.11", LinkLoop: "OpenBSD loopback",
+	107: "Frame Relay", LinkSLL: "Linux cooked", 117: "PF log",
+	119: "IEEE 802.11 with Prism header",
+	127: "IEEE 802.11 with radiotap header",
+	143: "DOCSIS",
+	147: "user 0",
+	163: "IEEE 802.11 with AVS header",
+	187: "Bluetooth HCI H4",
+	189: "USB",
+	192: "PPI",
+	195: "IEEE 802.15.4",
+	201: "Bluetooth HCI H4 with direction",
+	220: "USB, Linux",
+	227: "CAN", LinkIPv4: "IPv4", LinkIPv6: "IPv6", 239: "NF log",
+	249: "USBPcap", 251: "Bluetooth LE", 253: "netlink", LinkSLL2: "Linux cooked v2",
 }
 
-// String names the link type.
+// String returns the name of the link type.
 func (l LinkType) String() string {
 	if n, ok := linkNames[l]; ok {
 		return n
@@ -53,10 +70,11 @@ func (l LinkType) String() string {
 	return "link type " + strconv.Itoa(int(l))
 }
 
-// Supported tells whether Decode can read frames of this link type.
+// Supported reports whether Decode can read frames of this link type.
 func (l LinkType) Supported() bool {
 	switch l {
-	case LinkNull, LinkEthernet, LinkPPP, LinkRawAlt, LinkRawBSD, LinkPPPHDLC, LinkRaw, LinkCHDLC, LinkLoop, LinkSLL, LinkIPv4, LinkIPv6, LinkSLL2:
+	case LinkNull, LinkEthernet, LinkPPP, LinkRawAlt, LinkRawBSD, LinkPPPHDLC, LinkRaw, LinkCHDLC, LinkLoop, LinkSLL,
+		LinkIPv4, LinkIPv6, LinkSLL2:
 		return true
 	}
 	return false
@@ -122,13 +140,13 @@ func (p *Packet) decodeEtherType(t uint16, b []byte) Event {
 	}
 }
 
-// decodeOther follows what stands between Ethernet and IP on some networks.
+// decodeOther decodes the less common headers that can occur between Ethernet and IP.
 func (p *Packet) decodeOther(t uint16, b []byte) Event {
 	switch t {
 	case EtherTypePPPoES:
 		return p.decodePPPoE(b)
 	case EtherTypePPPoED:
-		return p.decodeDiscovery(b)
+		return p.decodePPPoEDiscovery(b)
 	case EtherTypeNSH:
 		return p.decodeNSH(b)
 	case EtherTypeMPLS, EtherTypeMPLSMC:
@@ -139,33 +157,38 @@ func (p *Packet) decodeOther(t uint16, b []byte) Event {
 		if len(b) < 6 {
 			return p.fail(EventVNTagTooSmall)
 		}
-		return p.again(b, 4, EventVNTagUnknownType)
-	case EtherTypeBackbone: // flags and service 4, customer addresses 12, type 2
+		return p.followEtherType(b, 4, EventVNTagUnknownType)
+	case EtherTypeBackbone: // 4 bytes of flags and service ID, 12 of customer addresses and 2 of EtherType
 		if len(b) < 18 {
 			return p.fail(EventIEEE8021ahTooSmall)
 		}
-		return p.again(b, 16, EventEthernetUnknownType)
+		return p.followEtherType(b, 16, EventEthernetUnknownType)
 	case EtherTypeETag:
 		if len(b) >= 8 {
-			return p.again(b, 6, EventEthernetUnknownType)
+			return p.followEtherType(b, 6, EventEthernetUnknownType)
 		}
-	case EtherTypeMACsec: // readable unless it is encrypted or changed; with a channel's identifier 8 bytes more
+	case EtherTypeMACsec:
+		// The payload is readable unless the encrypted or changed flag (0x0c) is set. The tag has 6 bytes, and 8 more
+		// if flag 0x20 announces a channel identifier.
 		if len(b) >= 16 && b[0]&0x0c == 0 {
-			return p.again(b, 6+int(b[0]&0x20)/4, EventEthernetUnknownType)
+			return p.followEtherType(b, 6+int(b[0]&0x20)/4, EventEthernetUnknownType)
 		}
-	case EtherTypeDCE: // an outer header without type, then the frame
+	case EtherTypeDCE: // an outer header without EtherType, then the frame
 		if len(b) < 16 {
 			return p.fail(EventDCETooSmall)
 		}
-		if p.shims++; p.shims > shimsMax {
+		p.shims++
+		if p.shims > shimsMax {
 			return p.fail(EventTunnelTooDeep)
 		}
 		return p.decodeEthernet(b[16:])
 	}
-	if t <= 1500 && len(b) > 8 && string(b[:6]) == "\xaa\xaa\x03\x00\x00\x00" { // 802.3 with SNAP (RFC 1042)
-		return p.again(b, 6, EventEthernetUnknownType)
+	// A value of at most 1500 is an 802.3 length, here followed by a SNAP header (RFC 1042).
+	if t <= 1500 && len(b) > 8 && string(b[:6]) == "\xaa\xaa\x03\x00\x00\x00" {
+		return p.followEtherType(b, 6, EventEthernetUnknownType)
 	}
-	// 802.3 length fields (LLC), LLDP, … carry no IP: not an error of the packet. Behind a tag it is one to the rule language.
+	// Frames with an 802.3 length field (LLC), LLDP and the like carry no IP, but are not malformed. After a VLAN tag,
+	// however, the rule language treats an unknown type as an error.
 	p.Events.Add(EventEthernetUnknownType)
 	if p.VLANs > 0 {
 		return p.fail(EventVLANUnknownType)
@@ -173,12 +196,16 @@ func (p *Packet) decodeOther(t uint16, b []byte) Event {
 	return EventNone
 }
 
-// shimsMax bounds headers inside each other that lead to another Ethernet type.
+// shimsMax limits the shims in one frame. A shim is a header, such as VN-Tag or MACsec, that leads to another
+// link-layer header or EtherType. Packet.shims counts them.
 const shimsMax = 4
 
-// again reads the type that stands at off and follows it, unless there have been too many such headers.
-func (p *Packet) again(b []byte, off int, unknown Event) Event {
-	if p.shims++; p.shims > shimsMax {
+// followEtherType continues decoding with the EtherType at offset off, unless shimsMax is exceeded. If that EtherType
+// is not recognized, decoding fails with the event unknown. The exception is EventEthernetUnknownType, which is
+// recorded without being a failure.
+func (p *Packet) followEtherType(b []byte, off int, unknown Event) Event {
+	p.shims++
+	if p.shims > shimsMax {
 		return p.fail(EventTunnelTooDeep)
 	}
 	e := p.decodeEtherType(binary.BigEndian.Uint16(b[off:]), b[off+2:])
@@ -188,7 +215,7 @@ func (p *Packet) again(b []byte, off int, unknown Event) Event {
 	return e
 }
 
-// decodeARP checks what an ARP packet for IPv4 over Ethernet says about itself (RFC 826).
+// decodeARP validates the header of an ARP packet for IPv4 over Ethernet (RFC 826).
 func (p *Packet) decodeARP(b []byte) Event {
 	switch {
 	case len(b) < 8:
@@ -204,7 +231,7 @@ func (p *Packet) decodeARP(b []byte) Event {
 	case b[5] != 4:
 		return p.fail(EventARPProtocolSize)
 	}
-	if op := binary.BigEndian.Uint16(b[6:]); op == 0 || op > 4 { // requests and replies, reverse ones too
+	if op := binary.BigEndian.Uint16(b[6:]); op == 0 || op > 4 { // requests and replies of ARP and RARP
 		return p.fail(EventARPOpcode)
 	}
 	return EventNone
@@ -229,6 +256,7 @@ func (p *Packet) decodeSLL(b []byte) Event {
 	if len(b) < 16 {
 		return p.fail(EventSLLTooSmall)
 	}
+	// A link-layer address of 6 bytes is a MAC address.
 	if binary.BigEndian.Uint16(b[4:]) == 6 {
 		copy(p.SrcMAC[:], b[6:])
 		p.HasMAC = true
@@ -236,6 +264,8 @@ func (p *Packet) decodeSLL(b []byte) Event {
 	return p.decodeEtherType(binary.BigEndian.Uint16(b[14:]), b[16:])
 }
 
+// decodeSLL2 decodes a Linux cooked v2 header. Byte 11 is the length of the link-layer address, which is a MAC address
+// if that length is 6.
 func (p *Packet) decodeSLL2(b []byte) Event {
 	if len(b) < 20 {
 		return p.fail(EventSLL2TooSmall)
@@ -247,8 +277,8 @@ func (p *Packet) decodeSLL2(b []byte) Event {
 	return p.decodeEtherType(binary.BigEndian.Uint16(b), b[20:])
 }
 
-// decodeNull reads the four-byte address family, whose byte order is that of the capturing host: families are small, so
-// the order that gives a small number is the right one.
+// decodeNull reads the four-byte address family, which is in the byte order of the capturing host. Families are small
+// numbers, so the order that gives a small number is the right one.
 func (p *Packet) decodeNull(b []byte) Event {
 	if len(b) < 4 {
 		return p.fail(EventNullTooSmall)
@@ -261,7 +291,8 @@ func (p *Packet) decodeNull(b []byte) Event {
 	case 2:
 		p.EtherType = EtherTypeIPv4
 		return p.decodeIPv4(b[4:])
-	case 10, 24, 28, 30: // Linux, NetBSD and OpenBSD, FreeBSD, Darwin
+	case 10, 24, 28, 30:
+		// AF_INET6 differs by system: Linux, NetBSD and OpenBSD, FreeBSD, Darwin. AF_INET is 2 on all of them.
 		p.EtherType = EtherTypeIPv6
 		return p.decodeIPv6(b[4:])
 	}
@@ -278,14 +309,16 @@ func (p *Packet) decodePPP(b []byte) Event {
 	return p.decodePPPProto(b, false)
 }
 
-// decodePPPProto reads the protocol field and what follows; session tells that PPPoE carries it.
-func (p *Packet) decodePPPProto(b []byte, session bool) Event {
+// decodePPPProto decodes the PPP protocol field and its payload. inPPPoE is true if PPPoE carries the packet.
+func (p *Packet) decodePPPProto(b []byte, inPPPoE bool) Event {
 	if len(b) < 2 {
 		return p.fail(EventPPPTooSmall)
 	}
-	proto, rest := binary.BigEndian.Uint16(b), b[2:]
+	proto := binary.BigEndian.Uint16(b)
+	rest := b[2:]
 	if b[0]&1 == 1 { // protocol field compression: an odd first byte is the whole field
-		proto, rest = uint16(b[0]), b[1:]
+		proto = uint16(b[0])
+		rest = b[1:]
 	}
 	switch proto {
 	case pppIPv4:
@@ -308,17 +341,18 @@ func (p *Packet) decodePPPProto(b []byte, session bool) Event {
 		return p.decodeIPv6(rest)
 	case pppMPLS:
 		return p.decodeMPLS(rest)
-	case 0x0023, 0x0025, 0x0027, 0x0029, 0x002b, 0x002d, 0x0031, 0x0033, 0x0035, 0x0201, 0x0231, 0x0233, 0x0283: // OSI, XNS, DECnet, AppleTalk, IPX, VJ, bridging, …
+	case 0x0023, 0x0025, 0x0027, 0x0029, 0x002b, 0x002d, 0x0031, 0x0033, 0x0035, 0x0201, 0x0231, 0x0233, 0x0283:
+		// OSI, XNS, DECnet, AppleTalk, IPX, VJ, bridging, …
 		p.Events.Add(EventPPPUnsupported)
 		return EventNone
 	}
-	if proto >= 0x4000 && proto&1 == 1 { // RFC 1661 2: control protocols, LCP and its kin
-		if !session { // every PPPoE session begins with them
+	if proto >= 0x4000 && proto&1 == 1 { // RFC 1661 2: control protocols such as LCP
+		if !inPPPoE { // every PPPoE session begins with them
 			p.Events.Add(EventPPPUnsupported)
 		}
 		return EventNone
 	}
-	if proto == 0xfd { // compressed or encrypted (RFC 1962), as all data of PPTP are
+	if proto == 0xfd { // compressed or encrypted (RFC 1962), like all PPTP data
 		return EventNone
 	}
 	return p.fail(EventPPPWrongType)
@@ -340,8 +374,9 @@ func (p *Packet) decodePPPoE(b []byte) Event {
 	return p.decodePPPProto(b, true)
 }
 
-// decodeDiscovery checks the discovery stage of RFC 2516: codes, and that the tags fill the length.
-func (p *Packet) decodeDiscovery(b []byte) Event {
+// decodePPPoEDiscovery validates a PPPoE discovery packet (RFC 2516): the code must be known, and the tags must fill
+// the length.
+func (p *Packet) decodePPPoEDiscovery(b []byte) Event {
 	if len(b) < 6 {
 		return p.fail(EventPPPoETooSmall)
 	}
@@ -385,32 +420,37 @@ func (p *Packet) decodeNSH(b []byte) Event {
 		p.Events.Add(EventNSHVersion)
 		return EventNone
 	}
-	n, kind, next := int(head&0x3f)*4, b[2]&0x0f, b[3]
+	headerLen := int(head&0x3f) * 4
+	// Metadata type 1 has a fixed length and type 2 a variable one.
+	metadataType := b[2] & 0x0f
+	nextProto := b[3]
 	switch {
-	case n >= len(b) || n < 8:
+	case headerLen >= len(b) || headerLen < 8:
 		return p.fail(EventNSHLength)
-	case kind == 0 || kind == 0x0f:
+	case metadataType == 0 || metadataType == 0x0f:
 		p.Events.Add(EventNSHReservedType)
 		return EventNone
-	case kind == 1 && n != 24:
+	case metadataType == 1 && headerLen != 24:
 		return p.fail(EventNSHLength)
-	case kind > 2:
+	case metadataType > 2:
 		p.Events.Add(EventNSHUnsupportedType)
 		return EventNone
 	}
-	b = b[n:]
-	switch next {
+	b = b[headerLen:]
+	switch nextProto {
 	case 1:
 		p.EtherType = EtherTypeIPv4
 		return p.decodeIPv4(b)
 	case 2:
 		p.EtherType = EtherTypeIPv6
 		return p.decodeIPv6(b)
+	// 3 is Ethernet and 5 is MPLS.
 	case 3, 5:
-		if p.shims++; p.shims > shimsMax {
+		p.shims++
+		if p.shims > shimsMax {
 			return p.fail(EventTunnelTooDeep)
 		}
-		if next == 5 {
+		if nextProto == 5 {
 			return p.decodeMPLS(b)
 		}
 		return p.decodeEthernet(b)
@@ -419,30 +459,31 @@ func (p *Packet) decodeNSH(b []byte) Event {
 	return EventNone
 }
 
-// decodeMPLS passes the label stack (RFC 3032); what follows is told by the last label where that is reserved, else by
-// its first four bits.
+// decodeMPLS skips the label stack (RFC 3032). The payload type is given by the last label if that is reserved, and
+// otherwise by the payload's first four bits.
 func (p *Packet) decodeMPLS(b []byte) Event {
 	for range mplsLabelsMax {
 		if len(b) < 4 {
 			return p.fail(EventMPLSTooSmall)
 		}
-		shim := binary.BigEndian.Uint32(b)
+		labelEntry := binary.BigEndian.Uint32(b)
 		b = b[4:]
-		if shim&0x100 == 0 {
+		// Skip labels until the one with the bottom-of-stack bit.
+		if labelEntry&0x100 == 0 {
 			continue
 		}
-		switch label := shim >> 12; {
+		switch label := labelEntry >> 12; {
 		case label == 0:
 			p.EtherType = EtherTypeIPv4
 			return p.decodeIPv4(b)
 		case label == 1:
-			p.Events.Add(EventMPLSRouterAlert) // not at the bottom of a stack
+			p.Events.Add(EventMPLSRouterAlert) // not allowed at the bottom of the stack
 			return EventNone
 		case label == 2:
 			p.EtherType = EtherTypeIPv6
 			return p.decodeIPv6(b)
 		case label == 3:
-			p.Events.Add(EventMPLSImplicitNull) // never on a wire
+			p.Events.Add(EventMPLSImplicitNull) // must not appear on the wire
 			return EventNone
 		case label < 15:
 			p.Events.Add(EventMPLSReserved)
@@ -459,7 +500,8 @@ func (p *Packet) decodeMPLS(b []byte) Event {
 			p.EtherType = EtherTypeIPv6
 			return p.decodeIPv6(b)
 		case 0: // pseudo-wire control word, then Ethernet
-			if p.shims++; p.shims > shimsMax {
+			p.shims++
+			if p.shims > shimsMax {
 				return p.fail(EventTunnelTooDeep)
 			}
 			return p.decodeEthernet(b[4:])

@@ -5,16 +5,20 @@ import "encoding/binary"
 // mtu is the largest IP packet on ordinary Ethernet.
 const mtu = 1500
 
-// ZeroLength tells whether the packet is TCP whose IP header says that its length is 0, as a sending host with segmentation offload writes it.
-func (p *Packet) ZeroLength() bool { return p.zeroAt > 0 }
+// ZeroLength reports whether the packet is TCP with a length of 0 in its IP header, as written by a sending host that
+// uses segmentation offload.
+func (p *Packet) ZeroLength() bool { return p.zeroLengthOffset > 0 }
 
-// UseFrameLength decodes such a packet again with the length of its frame. It does nothing to other packets.
+// UseFrameLength decodes a [Packet.ZeroLength] packet again, using the length of its frame. It does nothing to other
+// packets.
 func (p *Packet) UseFrameLength() {
-	if p.zeroAt == 0 || p.byFrame {
+	if p.zeroLengthOffset == 0 || p.useFrameLen {
 		return
 	}
-	b := p.Data[p.zeroAt-1:]
-	p.byFrame, p.Invalid, p.Events = true, EventNone, EventSet{}
+	b := p.Data[p.zeroLengthOffset-1:]
+	p.useFrameLen = true
+	p.Invalid = EventNone
+	p.Events = EventSet{}
 	if b[0]>>4 == 4 {
 		p.decodeIPv4(b)
 	} else {
@@ -22,20 +26,21 @@ func (p *Packet) UseFrameLength() {
 	}
 }
 
-// noteZeroLength remembers where the IP header b begins. b must reach to the end of the frame.
-func (p *Packet) noteZeroLength(b []byte) {
+// recordZeroLength records the offset of the IP header b. b must extend to the end of the frame.
+func (p *Packet) recordZeroLength(b []byte) {
 	if at := len(p.Data) - len(b); at >= 0 && at < 0xffff && &p.Data[at] == &b[0] {
-		p.zeroAt = uint16(at + 1)
+		p.zeroLengthOffset = uint16(at + 1)
 	}
 }
 
-// Offloaded tells whether a TCP segment looks as if it was captured before a network card finished it, or after a card merged it: its checksum field
-// is empty or holds only the sum of the pseudo header, or it is longer than a wire carries. A sender can forge the first two.
+// Offloaded reports whether a TCP segment appears to have been captured before a network card finished it, or after a
+// card merged it. That is the case if its checksum field is zero or holds only the sum of the pseudo header, or if it
+// exceeds the MTU. A sender can forge the first two conditions.
 func (p *Packet) Offloaded() bool {
 	if p.Kind != KindTCP || p.Rebuilt {
 		return false
 	}
-	if p.byFrame || len(p.IPHeader)+len(p.IPPayload) > mtu {
+	if p.useFrameLen || len(p.IPHeader)+len(p.IPPayload) > mtu {
 		return true
 	}
 	field := binary.BigEndian.Uint16(p.Transport[16:])

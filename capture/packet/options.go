@@ -2,7 +2,7 @@ package packet
 
 import "encoding/binary"
 
-// IPv4 options seen, bits of Packet.IPOpts, named as the rule keyword ipopts names them.
+// Bits of Packet.IPOpts, one per IPv4 option, named as in the rule keyword ipopts.
 const (
 	IPOptEOL uint16 = 1 << iota
 	IPOptNOP
@@ -46,10 +46,12 @@ func ipOptBit(t byte) uint16 {
 	return IPOptOther
 }
 
+// decodeIPv4Options walks p.IPOptions and sets a bit in p.IPOpts for each option. It sets p.Dubious if the destination
+// host would drop the packet because of an option.
 func (p *Packet) decodeIPv4Options() {
 	b := p.IPOptions
 	if len(b)%8 != 0 {
-		p.Events.Add(EventIPv4OptPadRequired) // allowed by RFC 791; the rule language has a name for it
+		p.Events.Add(EventIPv4OptPadRequired) // allowed by RFC 791, but the rule language has an event for it
 	}
 	for len(b) > 0 {
 		switch b[0] {
@@ -77,34 +79,38 @@ func (p *Packet) decodeIPv4Options() {
 		} else if p.IPOpts&bit != 0 {
 			p.Events.Add(EventIPv4OptDuplicate)
 		}
-		if malformedIPOpt(b[0], b[:n]) {
+		if isMalformedIPOpt(b[0], b[:n]) {
 			p.Events.Add(EventIPv4OptMalformed)
 			p.Dubious = true
 		}
 		if bit&(IPOptLSRR|IPOptSSRR|IPOptCIPSO) != 0 {
-			p.Dubious = true // hosts take neither routes from strangers nor labels that nobody agreed on
+			p.Dubious = true // hosts drop source-routed packets and unconfigured security labels
 		}
 		p.IPOpts |= bit
 		b = b[n:]
 	}
 }
 
-// malformedIPOpt checks what RFC 791 demands of routes and time stamps: room for whole slots and a pointer inside.
-func malformedIPOpt(t byte, o []byte) bool {
-	switch t {
-	case 7, 131, 137: // routes: pointer from 4, slots of 4
-		if len(o) < 3 {
+// isMalformedIPOpt reports whether an option violates RFC 791. Routes need complete slots, and routes and timestamps
+// need a pointer (the third byte) that is within the option or just past its end.
+func isMalformedIPOpt(optType byte, option []byte) bool {
+	switch optType {
+	case 7, 131, 137: // Route options have a pointer of at least 4 and slots of 4 bytes.
+		if len(option) < 3 {
 			return true
 		}
-		return o[2] < 4 || (len(o)-3)%4 != 0 || int(o[2]) > len(o)+1
+		return option[2] < 4 || (len(option)-3)%4 != 0 || int(option[2]) > len(option)+1
 	case 68:
-		return len(o) < 4 || o[2] < 5 || int(o[2]) > len(o)+1
+		// The timestamp option has a header of 4 bytes, so its pointer, which counts from 1, is at least 5.
+		return len(option) < 4 || option[2] < 5 || int(option[2]) > len(option)+1
+	// Stream ID and router alert have a fixed length.
 	case 136, 148:
-		return len(o) != 4
+		return len(option) != 4
 	}
 	return false
 }
 
+// decodeTCPOptions walks the TCP options. Kind 0 ends the list, and kind 1 is padding.
 func (p *Packet) decodeTCPOptions(b []byte) {
 	o := &p.TCP.Options
 	for len(b) > 0 {
@@ -124,61 +130,67 @@ func (p *Packet) decodeTCPOptions(b []byte) {
 			p.Events.Add(EventTCPOptInvalidLen)
 			return
 		}
-		if !o.take(b[0], b[2:n], p) {
+		if !o.parseOption(b[0], b[2:n], p) {
 			p.Events.Add(EventTCPOptInvalidLen)
 		}
 		b = b[n:]
 	}
 }
 
-// take reads one option; false means its length does not fit its type.
-func (o *TCPOptions) take(kind byte, v []byte, p *Packet) bool {
+// parseOption parses one option: MSS (2), window scale (3), SACK permitted (4), timestamps (8), MD5 signature (19) or
+// Fast Open (34, 254). It returns false if the length is invalid for the option's kind.
+func (o *TCPOptions) parseOption(kind byte, value []byte, p *Packet) bool {
 	switch kind {
 	case 2:
-		if len(v) != 2 {
+		if len(value) != 2 {
 			return false
 		}
-		p.twice(o.HasMSS)
-		o.HasMSS, o.MSS = true, binary.BigEndian.Uint16(v)
+		p.flagDuplicateOption(o.HasMSS)
+		o.HasMSS = true
+		o.MSS = binary.BigEndian.Uint16(value)
 	case 3:
-		if len(v) != 1 {
+		if len(value) != 1 {
 			return false
 		}
-		p.twice(o.HasWScale)
-		o.HasWScale, o.WScale = true, v[0]
-		if v[0] > 14 { // RFC 7323 2.3
+		p.flagDuplicateOption(o.HasWScale)
+		o.HasWScale = true
+		o.WScale = value[0]
+		if value[0] > 14 { // RFC 7323 2.3
 			p.Events.Add(EventTCPWScaleOverMax)
 			o.WScale = 14
 		}
 	case 4:
-		if len(v) != 0 {
+		if len(value) != 0 {
 			return false
 		}
-		p.twice(o.SACKPermitted)
+		p.flagDuplicateOption(o.SACKPermitted)
 		o.SACKPermitted = true
 	case 8:
-		if len(v) != 8 {
+		if len(value) != 8 {
 			return false
 		}
-		if p.twice(o.HasTimestamp); o.HasTimestamp {
+		p.flagDuplicateOption(o.HasTimestamp)
+		if o.HasTimestamp {
 			return true
 		}
 		o.HasTimestamp = true
-		o.TSVal = binary.BigEndian.Uint32(v)
-		o.TSEcr = binary.BigEndian.Uint32(v[4:])
+		o.TSVal = binary.BigEndian.Uint32(value)
+		o.TSEcr = binary.BigEndian.Uint32(value[4:])
 	case 19:
 		o.Signed = true
 	case 34:
-		o.FastOpen, o.FastOpenData = true, v
+		o.FastOpen = true
+		o.FastOpenData = value
 	case 254:
-		if len(v) >= 2 && v[0] == 0xf9 && v[1] == 0x89 { // the experimental TFO option
-			o.FastOpen, o.FastOpenData = true, v[2:]
+		if len(value) >= 2 && value[0] == 0xf9 && value[1] == 0x89 { // the experimental TFO option
+			o.FastOpen = true
+			o.FastOpenData = value[2:]
 		}
 	}
 	return true
 }
 
-func (p *Packet) twice(seen bool) {
+func (p *Packet) flagDuplicateOption(seen bool) {
 	if seen {
 		p.Events.Add(EventTCPOptDuplicate)
 	}

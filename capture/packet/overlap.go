@@ -2,107 +2,125 @@ package packet
 
 import "sort"
 
-// fragPart is what one fragment brought to a packet.
+// fragPart is the byte range that one fragment contributed to a packet.
 type fragPart struct {
 	start, end int
-	ttl        uint8 // 0 when hosts drop it
+	ttl        uint8 // 0 if hosts drop the fragment
 }
 
-// place writes a fragment's bytes where nobody has a better right to the place. See doc.go for the policy.
-func (t *fragTracker) place(p *Packet, start, end int, ttl uint8) {
+// mergeFragment copies a fragment's bytes wherever no stored fragment takes precedence. A fragment whose TTL is too low
+// to reach the host (see ExpiresInTransit) always loses. Otherwise the policy is that of BSD for IPv6 and of Windows
+// for IPv4, as described in the package comment.
+func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 	first := sort.Search(len(t.parts), func(i int) bool { return t.parts[i].start > start })
-	for first > 0 && t.parts[first-1].start+t.longest > start {
+	for first > 0 && t.parts[first-1].start+t.longestPart > start {
 		first--
 	}
-	last, pos, held := first, start, start // held: up to where fragments that do not give way to this one have the place
+	// Find t.parts[first:last], the parts that may overlap the fragment. coveredEnd is the end of the range covered by
+	// those that do not lose to it by TTL.
+	last := first
+	overlapEnd := start
+	coveredEnd := start
 	for ; last < len(t.parts) && t.parts[last].start < end; last++ {
-		if q := &t.parts[last]; q.end > start {
-			if !Dies(q.ttl, ttl) && q.start <= held {
-				held = max(held, q.end)
+		if old := &t.parts[last]; old.end > start {
+			if !ExpiresInTransit(old.ttl, ttl) && old.start <= coveredEnd {
+				coveredEnd = max(coveredEnd, old.end)
 			}
-			pos = max(pos, q.end)
+			overlapEnd = max(overlapEnd, old.end)
 		}
 	}
-	if pos > start {
-		t.events.Add(pick(p, EventIPv4FragOverlap, EventIPv6FragOverlap))
+	if overlapEnd > start {
+		t.events.Add(eventForIPVersion(p, EventIPv4FragOverlap, EventIPv6FragOverlap))
 	}
-	if end <= t.lead && end <= held {
-		return // all of it is there, in order
+	if end <= t.contiguous && end <= coveredEnd {
+		return // all of its bytes have already arrived in order
 	}
-	from, begin, seen := start, start, false // from: up to where the place is given away; begin: where the part begins in the end
+	// Copy the fragment's bytes around the parts that keep theirs. copyFrom is the first offset not yet resolved, and
+	// partStart is where the new part will begin.
+	copyFrom := start
+	partStart := start
+	pastFirstOverlap := false
 	for i := first; i < last; i++ {
-		q := &t.parts[i]
-		if q.end <= start {
+		old := &t.parts[i]
+		if old.end <= start {
 			continue
 		}
-		stays := q.start <= start
+		keepOld := old.start <= start
 		switch {
-		case Dies(ttl, q.ttl):
-			stays = true
-		case Dies(q.ttl, ttl):
-			stays = false
+		case ExpiresInTransit(ttl, old.ttl):
+			keepOld = true
+		case ExpiresInTransit(old.ttl, ttl):
+			keepOld = false
+		// For IPv6, the fragment that starts first wins.
 		case p.IPVersion == 6:
-		case !seen:
-			seen = true
-			if stays {
-				begin = q.end
+		// For IPv4, the first overlapping part also wins if it starts later but does not end before the new fragment
+		// does.
+		case !pastFirstOverlap:
+			pastFirstOverlap = true
+			if keepOld {
+				partStart = old.end
 			} else {
-				stays = end <= q.end
+				keepOld = end <= old.end
 			}
 		default:
-			stays = q.start > begin
+			keepOld = old.start > partStart
 		}
-		if !stays {
+		if !keepOld {
 			continue
 		}
-		if from < q.start {
-			copy(t.data[from:q.start], p.IPPayload[from-start:])
+		if copyFrom < old.start {
+			copy(t.data[copyFrom:old.start], p.IPPayload[copyFrom-start:])
 		}
-		from = max(from, q.end)
+		copyFrom = max(copyFrom, old.end)
 	}
-	if from < end {
-		copy(t.data[from:end], p.IPPayload[from-start:])
+	if copyFrom < end {
+		copy(t.data[copyFrom:end], p.IPPayload[copyFrom-start:])
 	}
-	t.keep(fragPart{start: min(begin, end), end: end, ttl: ttl})
+	t.insertPart(fragPart{start: min(partStart, end), end: end, ttl: ttl})
 }
 
-// keep inserts a part behind those that begin at the same place.
-func (t *fragTracker) keep(q fragPart) {
-	at := sort.Search(len(t.parts), func(i int) bool { return t.parts[i].start > q.start })
-	t.longest = max(t.longest, q.end-q.start)
+// insertPart inserts a part in sorted order, after any parts with the same start.
+func (t *fragTracker) insertPart(part fragPart) {
+	at := sort.Search(len(t.parts), func(i int) bool { return t.parts[i].start > part.start })
+	t.longestPart = max(t.longestPart, part.end-part.start)
 	t.parts = append(t.parts, fragPart{})
 	copy(t.parts[at+1:], t.parts[at:])
-	t.parts[at] = q
-	if q.start <= t.lead && q.end > t.lead {
-		t.lead = t.reach(at, t.lead, 0)
+	t.parts[at] = part
+	if part.start <= t.contiguous && part.end > t.contiguous {
+		t.contiguous = t.contiguousEnd(at, t.contiguous, 0)
 	}
-	if q.start <= t.firm && q.end > t.firm {
-		t.firm = t.reach(at, t.firm, t.ttl)
+	if part.start <= t.deliverableContiguous && part.end > t.deliverableContiguous {
+		t.deliverableContiguous = t.contiguousEnd(at, t.deliverableContiguous, t.maxTTL)
 	}
-	if !Dies(q.ttl, t.ttl) {
-		t.far = max(t.far, q.end)
+	if !ExpiresInTransit(part.ttl, t.maxTTL) {
+		t.deliverableEnd = max(t.deliverableEnd, part.end)
 	}
 }
 
-// weigh judges the parts again by the highest TTL.
-func (t *fragTracker) weigh() {
-	t.firm, t.far = t.reach(0, 0, t.ttl), 0
+// recomputeDeliverable updates deliverableContiguous and deliverableEnd after the highest TTL has changed.
+func (t *fragTracker) recomputeDeliverable() {
+	t.deliverableContiguous = t.contiguousEnd(0, 0, t.maxTTL)
+	t.deliverableEnd = 0
 	for i := range t.parts {
-		if q := &t.parts[i]; !Dies(q.ttl, t.ttl) {
-			t.far = max(t.far, q.end)
+		if q := &t.parts[i]; !ExpiresInTransit(q.ttl, t.maxTTL) {
+			t.deliverableEnd = max(t.deliverableEnd, q.end)
 		}
 	}
 }
 
-// reach tells how far the parts from the given one on go without a hole behind pos, without those that die where others have the usual TTL.
-func (t *fragTracker) reach(at, pos int, usual uint8) int {
+// contiguousEnd returns the end of the gapless range that the parts from index at onward cover after pos. It skips
+// parts that will expire in transit, given the usual TTL.
+func (t *fragTracker) contiguousEnd(at, pos int, usual uint8) int {
 	for ; at < len(t.parts) && t.parts[at].start <= pos; at++ {
-		if q := &t.parts[at]; !Dies(q.ttl, usual) {
+		if q := &t.parts[at]; !ExpiresInTransit(q.ttl, usual) {
 			pos = max(pos, q.end)
 		}
 	}
 	return pos
 }
 
-// doubtful tells whether bytes of the packet, or its end, have come only in fragments that die on their way.
-func (t *fragTracker) doubtful() bool { return t.firm < t.total || Dies(t.totalTTL, t.ttl) }
+// isDubious reports whether some of the packet's bytes, or its length, came only from fragments that will not reach the
+// host.
+func (t *fragTracker) isDubious() bool {
+	return t.deliverableContiguous < t.total || ExpiresInTransit(t.totalTTL, t.maxTTL)
+}

@@ -2,11 +2,11 @@ package packet
 
 import "encoding/binary"
 
-// TunnelDepthMax is how many tunnels inside each other are followed.
+// TunnelDepthMax is the maximum number of nested tunnels that are decoded.
 const TunnelDepthMax = 8
 
-// DecodeInner decodes what p carries in a tunnel into inner and returns true, or returns false when p is no tunnel we
-// follow. inner refers to the same bytes as p. A broken inner packet still returns true, with inner.Invalid set.
+// DecodeInner decodes the packet that p carries in a tunnel into inner, and reports whether p is a supported tunnel.
+// inner refers to the same bytes as p. For a malformed inner packet it still returns true, with inner.Invalid set.
 func (p *Packet) DecodeInner(inner *Packet) bool {
 	switch {
 	case p.Fragment || p.Invalid != EventNone:
@@ -22,7 +22,8 @@ func (p *Packet) DecodeInner(inner *Packet) bool {
 		case ProtoESP:
 			return p.decodeClearESP(inner)
 		case ProtoEtherIP: // RFC 3378: version 3 and twelve zero bits
-			return len(p.IPPayload) > 16 && p.IPPayload[0] == 0x30 && p.IPPayload[1] == 0 && p.enter(inner, EtherTypeTEB, p.IPPayload[2:])
+			return len(p.IPPayload) > 16 && p.IPPayload[0] == 0x30 && p.IPPayload[1] == 0 &&
+				p.enterTunnel(inner, EtherTypeTEB, p.IPPayload[2:])
 		}
 	case p.Kind == KindUDP:
 		return p.decodeOverUDP(inner)
@@ -30,15 +31,17 @@ func (p *Packet) DecodeInner(inner *Packet) bool {
 	return false
 }
 
-// enter hands the inner bytes on unless the tunnels are too deep.
-func (p *Packet) enter(inner *Packet, etherType uint16, b []byte) bool {
+// enterTunnel decodes b into inner, unless tunnels are nested too deeply. It returns false only in that case.
+// EtherTypeTEB (transparent Ethernet bridging) means that b is a whole Ethernet frame.
+func (p *Packet) enterTunnel(inner *Packet, etherType uint16, b []byte) bool {
 	if p.Depth >= TunnelDepthMax {
 		p.Events.Add(EventTunnelTooDeep)
 		return false
 	}
 	inner.inherit(p, b)
 	inner.Depth = p.Depth + 1
-	inner.VLAN, inner.VLANs = [3]uint16{}, 0
+	inner.VLAN = [3]uint16{}
+	inner.VLANs = 0
 	inner.Proto = 0
 	switch etherType {
 	case EtherTypeIPv4, EtherTypeIPv6, EtherTypeVLAN, EtherTypeQinQ, EtherTypeMPLS:
@@ -49,17 +52,19 @@ func (p *Packet) enter(inner *Packet, etherType uint16, b []byte) bool {
 	return true
 }
 
-// guess is enter for tunnels that only look like one: it returns false unless an IP packet is inside.
-func (p *Packet) guess(inner *Packet, etherType uint16, b []byte) bool {
-	return p.Depth < TunnelDepthMax && p.enter(inner, etherType, b) && inner.IPVersion != 0 && inner.Invalid == EventNone
+// tryEnterTunnel is like enterTunnel, for tunnels that are recognized heuristically. It returns false unless b holds a
+// valid IP packet.
+func (p *Packet) tryEnterTunnel(inner *Packet, etherType uint16, b []byte) bool {
+	return p.Depth < TunnelDepthMax && p.enterTunnel(inner, etherType, b) && inner.IPVersion != 0 &&
+		inner.Invalid == EventNone
 }
 
-// enterVNI does the same for a tunnel with a network identifier.
+// enterVNI is like enterTunnel, for a tunnel with a virtual network identifier.
 func (p *Packet) enterVNI(inner *Packet, vni uint32, etherType uint16, b []byte) bool {
-	own := p.VNI
+	outerVNI := p.VNI
 	p.VNI = vni // for inner to inherit
-	ok := p.enter(inner, etherType, b)
-	p.VNI = own
+	ok := p.enterTunnel(inner, etherType, b)
+	p.VNI = outerVNI
 	return ok
 }
 
@@ -74,7 +79,7 @@ func (p *Packet) decodeIPIP(inner *Packet) bool {
 			p.Events.Add(EventIPv4InIPv6Version)
 			return false
 		}
-		return p.enter(inner, EtherTypeIPv4, b)
+		return p.enterTunnel(inner, EtherTypeIPv4, b)
 	}
 	if p.IPVersion == 6 && len(b) < 40 {
 		p.Events.Add(EventIPv6InIPv6TooSmall)
@@ -84,7 +89,7 @@ func (p *Packet) decodeIPIP(inner *Packet) bool {
 		p.Events.Add(EventIPv6InIPv6Version)
 		return false
 	}
-	return p.enter(inner, EtherTypeIPv6, b)
+	return p.enterTunnel(inner, EtherTypeIPv6, b)
 }
 
 // decodeGRE reads versions 0 (RFC 2784, 2890, with routing of RFC 1701) and 1 (PPTP, RFC 2637).
@@ -94,14 +99,16 @@ func (p *Packet) decodeGRE(inner *Packet) bool {
 		p.Events.Add(EventGRETooSmall)
 		return false
 	}
-	flags, proto := binary.BigEndian.Uint16(b), binary.BigEndian.Uint16(b[2:])
-	var n int
+	flags := binary.BigEndian.Uint16(b)
+	proto := binary.BigEndian.Uint16(b[2:])
+	var headerLen int
 	var e Event
+	// The low three bits are the GRE version.
 	switch flags & 7 {
 	case 0:
-		n, e = greHeader0(b, flags)
+		headerLen, e = greV0HeaderLen(b, flags)
 	case 1:
-		n, e = greHeader1(b, flags, proto)
+		headerLen, e = greV1HeaderLen(b, flags, proto)
 	default:
 		e = EventGREWrongVersion
 	}
@@ -109,10 +116,10 @@ func (p *Packet) decodeGRE(inner *Packet) bool {
 		p.Events.Add(e)
 		return false
 	}
-	b = b[n:]
+	b = b[headerLen:]
 	switch proto {
 	case EtherTypeIPv4, EtherTypeIPv6, EtherTypeTEB, EtherTypeVLAN, EtherTypeMPLS:
-		return p.enter(inner, proto, b)
+		return p.enterTunnel(inner, proto, b)
 	case 0x880b: // PPP
 		if len(b) == 0 {
 			return false
@@ -125,28 +132,30 @@ func (p *Packet) decodeGRE(inner *Packet) bool {
 		inner.Depth = p.Depth + 1
 		inner.decodePPP(b)
 		return true
-	case 0x88be: // ERSPAN type II has a sequence number, type I no header of its own
+	case 0x88be: // ERSPAN type II has a GRE sequence number; type I has no header of its own
 		if flags&0x1000 != 0 {
 			return p.decodeERSPAN(inner, b)
 		}
-		return flags == 0 && p.guess(inner, EtherTypeTEB, b)
-	case 0x22eb: // ERSPAN type III: 12 bytes, and 8 more when the last bit says so
+		return flags == 0 && p.tryEnterTunnel(inner, EtherTypeTEB, b)
+	case 0x22eb: // ERSPAN type III: 12 bytes, and 8 more if the last bit is set
 		if len(b) > 12 && b[0]>>4 == 2 {
-			if n = 12 + int(b[11]&1)*8; n < len(b) {
-				return p.guess(inner, EtherTypeTEB, b[n:])
+			headerLen = 12 + int(b[11]&1)*8
+			if headerLen < len(b) {
+				return p.tryEnterTunnel(inner, EtherTypeTEB, b[headerLen:])
 			}
 		}
 	case 0x883e: // WCCP: a redirect header of 4 bytes since version 2, none before
 		if len(b) > 4 && b[0]>>4 != 4 {
 			b = b[4:]
 		}
-		return p.guess(inner, EtherTypeIPv4, b)
+		return p.tryEnterTunnel(inner, EtherTypeIPv4, b)
 	}
 	return false
 }
 
-// greHeader0 returns where the payload of a version 0 header begins.
-func greHeader0(b []byte, flags uint16) (int, Event) {
+// greV0HeaderLen validates a GRE version 0 header and returns its length. The key (flag 0x2000) and the sequence number
+// (0x1000) add four bytes each, and routing (0x4000) adds a list of entries.
+func greV0HeaderLen(b []byte, flags uint16) (int, Event) {
 	n := 4
 	switch {
 	case flags&0x0700 != 0:
@@ -154,7 +163,7 @@ func greHeader0(b []byte, flags uint16) (int, Event) {
 	case flags&0x00f8 != 0:
 		return 0, EventGREv0Flags
 	}
-	if flags&0xc000 != 0 { // checksum or routing present: both fields are there
+	if flags&0xc000 != 0 { // the checksum or routing flag implies both fields
 		n += 4
 	}
 	if flags&0x2000 != 0 {
@@ -167,15 +176,17 @@ func greHeader0(b []byte, flags uint16) (int, Event) {
 		return 0, EventGREHeaderTooBig
 	}
 	if flags&0x4000 != 0 {
-		if n = skipGRERoutes(b, n); n < 0 || n > len(b) {
+		n = skipGRERoutes(b, n)
+		if n < 0 || n > len(b) {
 			return 0, EventGREv0Route
 		}
 	}
 	return n, EventNone
 }
 
-// greHeader1 returns where the payload of a version 1 header begins.
-func greHeader1(b []byte, flags, proto uint16) (int, Event) {
+// greV1HeaderLen validates a GRE version 1 header and returns its length. The payload must be PPP (0x880b). The
+// sequence number (flag 0x1000) and the acknowledgement number (0x0080) add four bytes each.
+func greV1HeaderLen(b []byte, flags, proto uint16) (int, Event) {
 	switch {
 	case flags&0x8000 != 0:
 		return 0, EventGREv1Checksum
@@ -226,7 +237,8 @@ func (p *Packet) decodeERSPAN(inner *Packet, b []byte) bool {
 	}
 	inner.inherit(p, b[8:])
 	inner.Depth = p.Depth + 1
-	inner.VLAN, inner.VLANs = [3]uint16{vlan}, 0
+	inner.VLAN = [3]uint16{vlan}
+	inner.VLANs = 0
 	if vlan != 0 {
 		inner.VLANs = 1
 	}
@@ -234,12 +246,15 @@ func (p *Packet) decodeERSPAN(inner *Packet, b []byte) bool {
 	return true
 }
 
+// skipGRERoutes skips the source route entries that begin at offset n. It returns the offset after the terminating
+// entry, or -1 if there is none among the first 16.
 func skipGRERoutes(b []byte, n int) int {
 	for range 16 {
 		if n+4 > len(b) {
 			return -1
 		}
-		family, size := binary.BigEndian.Uint16(b[n:]), int(b[n+3])
+		family := binary.BigEndian.Uint16(b[n:])
+		size := int(b[n+3])
 		n += 4
 		if family == 0 && size == 0 {
 			return n
@@ -249,7 +264,8 @@ func skipGRERoutes(b []byte, n int) int {
 	return -1
 }
 
-// decodeAH reads what an authentication header (RFC 4302) over IPv4 protects: a packet, or a transport header of this one.
+// decodeAH decodes the payload of an authentication header (RFC 4302) over IPv4, which is either an inner packet or
+// this packet's transport layer.
 func (p *Packet) decodeAH(inner *Packet) bool {
 	b := p.IPPayload
 	if len(b) < 12 {
@@ -259,39 +275,48 @@ func (p *Packet) decodeAH(inner *Packet) bool {
 	if n < 12 || n >= len(b) {
 		return false
 	}
-	return p.unwrap(inner, Proto(b[0]), b[n:])
+	return p.decodeIPsecPayload(inner, Proto(b[0]), b[n:])
 }
 
-// decodeClearESP reads ESP without encryption (RFC 2410). Nothing in it says so: the trailer must fit, for one of the usual lengths of the check value,
-// and what it names must be there.
+// decodeClearESP decodes ESP with null encryption (RFC 2410). No field indicates null encryption, so it tries the usual
+// lengths of the integrity check value. The trailer must fit, and the payload must be of the protocol that the trailer
+// names.
 func (p *Packet) decodeClearESP(inner *Packet) bool {
 	b := p.IPPayload
-	for _, icv := range [...]int{12, 16, 0, 32} {
-		end := len(b) - icv
+	for _, icvLen := range [...]int{12, 16, 0, 32} {
+		end := len(b) - icvLen
+		// There must be room for the ESP header, an IP header and the trailer.
 		if end < 8+20+2 {
 			continue
 		}
-		pad, next := int(b[end-2]), Proto(b[end-1])
-		if stop := end - 2 - pad; (next == ProtoIPIP || next == ProtoIPv6) && stop >= 8+20 && p.unwrap(inner, next, b[8:stop]) {
+		// The trailer is the padding, its length and the next protocol. The payload lies between the 8-byte ESP header
+		// and the padding, and is accepted only if it is a valid IPv4 or IPv6 packet.
+		padLen, next := int(b[end-2]), Proto(b[end-1])
+		if payloadEnd := end - 2 - padLen; (next == ProtoIPIP || next == ProtoIPv6) && payloadEnd >= 8+20 &&
+			p.decodeIPsecPayload(inner, next, b[8:payloadEnd]) {
 			return true
 		}
 	}
 	return false
 }
 
-// unwrap decodes what followed a security header.
-func (p *Packet) unwrap(inner *Packet, next Proto, b []byte) bool {
+// decodeIPsecPayload decodes the bytes that follow an AH or ESP header.
+func (p *Packet) decodeIPsecPayload(inner *Packet, next Proto, b []byte) bool {
 	switch next {
 	case ProtoIPIP:
-		return p.guess(inner, EtherTypeIPv4, b)
+		return p.tryEnterTunnel(inner, EtherTypeIPv4, b)
 	case ProtoIPv6:
-		return p.guess(inner, EtherTypeIPv6, b)
+		return p.tryEnterTunnel(inner, EtherTypeIPv6, b)
 	case ProtoTCP, ProtoUDP, ProtoICMP:
 		if p.Depth >= TunnelDepthMax {
 			return false
 		}
+		// In transport mode there is no inner IP header, so inner keeps the IP layer of p.
 		*inner = *p
-		inner.Depth, inner.Proto, inner.IPPayload, inner.Payload = p.Depth+1, next, b, nil
+		inner.Depth = p.Depth + 1
+		inner.Proto = next
+		inner.IPPayload = b
+		inner.Payload = nil
 		return inner.decodeTransport() == EventNone
 	}
 	return false

@@ -16,32 +16,33 @@ func Ethernet(etherType uint16, payload []byte, vlans ...uint16) []byte {
 	return append(b, payload...)
 }
 
-// IP4 is an IPv4 header in words.
+// IP4 describes an IPv4 header.
 type IP4 struct {
 	Src, Dst netip.Addr
 	Proto    uint8
 	ID       uint16
-	Frag     uint16 // flags and offset as they stand in the header
+	Frag     uint16 // flags and offset, as encoded in the header
 	TTL      uint8  // 64 when zero
 	Options  []byte // padded to four bytes by the caller
 }
 
 // Packet returns header and payload.
-func (h IP4) Packet(payload []byte) []byte {
-	if h.TTL == 0 {
-		h.TTL = 64
+func (i IP4) Packet(payload []byte) []byte {
+	if i.TTL == 0 {
+		i.TTL = 64
 	}
-	n := 20 + len(h.Options)
+	n := 20 + len(i.Options)
 	b := make([]byte, n, n+len(payload))
 	b[0] = 0x40 | byte(n/4)
 	binary.BigEndian.PutUint16(b[2:], uint16(n+len(payload)))
-	binary.BigEndian.PutUint16(b[4:], h.ID)
-	binary.BigEndian.PutUint16(b[6:], h.Frag)
-	b[8], b[9] = h.TTL, h.Proto
-	src, dst := h.Src.As4(), h.Dst.As4()
+	binary.BigEndian.PutUint16(b[4:], i.ID)
+	binary.BigEndian.PutUint16(b[6:], i.Frag)
+	b[8] = i.TTL
+	b[9] = i.Proto
+	src, dst := i.Src.As4(), i.Dst.As4()
 	copy(b[12:], src[:])
 	copy(b[16:], dst[:])
-	copy(b[20:], h.Options)
+	copy(b[20:], i.Options)
 	binary.BigEndian.PutUint16(b[10:], ^onesSum(b))
 	return append(b, payload...)
 }
@@ -51,14 +52,15 @@ func IP6(src, dst netip.Addr, next uint8, payload []byte) []byte {
 	b := make([]byte, 40, 40+len(payload))
 	b[0] = 0x60
 	binary.BigEndian.PutUint16(b[4:], uint16(len(payload)))
-	b[6], b[7] = next, 64
+	b[6] = next
+	b[7] = 64
 	s, d := src.As16(), dst.As16()
 	copy(b[8:], s[:])
 	copy(b[24:], d[:])
 	return append(b, payload...)
 }
 
-// IP returns an IPv4 or IPv6 packet, as the addresses say.
+// IP returns an IPv4 or IPv6 packet, depending on the addresses.
 func IP(src, dst netip.Addr, proto uint8, payload []byte) []byte {
 	if src.Is4() {
 		return IP4{Src: src, Dst: dst, Proto: proto}.Packet(payload)
@@ -66,7 +68,7 @@ func IP(src, dst netip.Addr, proto uint8, payload []byte) []byte {
 	return IP6(src, dst, proto, payload)
 }
 
-// TCP is a TCP header in words.
+// TCP describes a TCP header.
 type TCP struct {
 	SrcPort, DstPort uint16
 	Seq, Ack         uint32
@@ -84,7 +86,8 @@ func (t TCP) Segment(src, dst netip.Addr, payload []byte) []byte {
 	binary.BigEndian.PutUint16(b[2:], t.DstPort)
 	binary.BigEndian.PutUint32(b[4:], t.Seq)
 	binary.BigEndian.PutUint32(b[8:], t.Ack)
-	b[12], b[13] = byte(n/4)<<4, t.Flags
+	b[12] = byte(n/4) << 4
+	b[13] = t.Flags
 	binary.BigEndian.PutUint16(b[14:], t.Window)
 	binary.BigEndian.PutUint16(b[18:], t.Urgent)
 	copy(b[20:], t.Options)
@@ -101,6 +104,7 @@ func UDP(src, dst netip.AddrPort, payload []byte) []byte {
 	binary.BigEndian.PutUint16(b[4:], uint16(8+len(payload)))
 	b = append(b, payload...)
 	sum := transportSum(src.Addr(), dst.Addr(), 17, b)
+	// In UDP, zero means that there is no checksum, so a computed zero is sent as all ones.
 	if sum == 0 {
 		sum = 0xffff
 	}
@@ -108,7 +112,8 @@ func UDP(src, dst netip.AddrPort, payload []byte) []byte {
 	return b
 }
 
-// ICMP returns a message (ICMPv6 when the addresses are IPv6) with the right checksum. rest is what follows the checksum.
+// ICMP returns an ICMP message with a correct checksum, or an ICMPv6 message for IPv6 addresses. rest holds the bytes
+// after the checksum.
 func ICMP(src, dst netip.Addr, kind, code uint8, rest []byte) []byte {
 	b := append([]byte{kind, code, 0, 0}, rest...)
 	if src.Is4() {
@@ -133,6 +138,7 @@ func onesSum(b []byte) uint16 {
 	return uint16(sum)
 }
 
+// transportSum returns the checksum of segment, including the IPv4 or IPv6 pseudo header.
 func transportSum(src, dst netip.Addr, proto uint8, segment []byte) uint16 {
 	var b []byte
 	b = append(b, src.AsSlice()...)

@@ -8,219 +8,236 @@ import (
 )
 
 const (
-	// unconsumedMax bounds what a parser may leave unconsumed before it is taken to be lost.
+	// unconsumedMax is the most that a parser may leave unconsumed before it is considered to have failed.
 	unconsumedMax = 256 << 10
-	// undetectedMax bounds what is kept of one direction while only the other could still tell the protocol.
+	// undetectedMax limits the bytes buffered for one direction while only the other could still identify the protocol.
 	undetectedMax = 64 << 10
-	// datagramProbes is how many datagrams of a direction recognition looks at.
-	datagramProbes = 2
-	layersKeep     = 1024
-	restartsMax    = 256 // times a flow may change its protocol
+	// datagramProbes is the number of datagrams per direction that protocol detection examines.
+	datagramProbes    = 2
+	maxFreeFlowStates = 1024
+	restartsMax       = 256 // times a flow may change its protocol
 )
 
-func (w *Pipeline) newLayer(f *flow.Flow) *layer {
-	var l *layer
-	if n := len(w.free); n > 0 {
-		l, w.free = w.free[n-1], w.free[:n-1]
+func (pi *Pipeline) newFlowState(f *flow.Flow) *flowState {
+	var fs *flowState
+	if n := len(pi.free); n > 0 {
+		fs = pi.free[n-1]
+		pi.free = pi.free[:n-1]
 	} else {
-		l = &layer{}
+		fs = &flowState{}
 	}
-	l.w, l.f = w, f
-	w.share.Open(&l.live.Account, l)
-	return l
+	fs.pipeline = pi
+	fs.flow = f
+	pi.share.Open(&fs.live.Account, fs)
+	return fs
 }
 
-func (w *Pipeline) dropLayer(l *layer) {
-	l.live.Account.Close()
-	list := l.live.List
+func (pi *Pipeline) releaseFlowState(fs *flowState) {
+	fs.live.Account.Close()
+	list := fs.live.List
 	clear(list)
 	if cap(list) > 16 {
 		list = nil
 	}
-	*l = layer{}
-	l.live.List = list[:0]
-	if len(w.free) < layersKeep {
-		w.free = append(w.free, l)
+	*fs = flowState{}
+	fs.live.List = list[:0]
+	if len(pi.free) < maxFreeFlowStates {
+		pi.free = append(pi.free, fs)
 	}
 }
 
-// feed gives the parser what has become visible of one direction. Each turn of its loop consumes bytes or passes a hole,
-// and there are only so many of both in a window.
-func (w *Pipeline) feed(p *packet.Packet, f *flow.Flow, l *layer, dir flow.Direction) {
+// feedParser passes the newly available bytes of one direction to the parser. The loop terminates because each
+// iteration consumes bytes or skips a gap, and a window has a finite number of both.
+func (pi *Pipeline) feedParser(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction) {
 	s := f.TCP
-	for !l.noApp {
+	for !fs.parsingStopped {
+		// Ready returns the bytes that the parser may see and has not consumed. Hole, below, is the size of the gap
+		// after them.
 		b := s.Ready(dir)
-		if len(b) > l.tried[dir] {
-			if l.parser == nil {
-				turned := w.detect(p, f, l, dir, b)
-				if turned {
+		if len(b) > fs.examinedBytes[dir] {
+			if fs.parser == nil {
+				swapped := pi.detect(p, f, fs, dir, b)
+				if swapped {
 					dir = dir.Other()
 				}
 			}
-			if l.parser != nil {
-				if l.second && l.secondDir == dir {
-					w.lookAtSecond(f, l, b)
+			if fs.parser != nil {
+				if fs.checkSecond && fs.secondDir == dir {
+					pi.checkSecondDirection(f, fs, b)
 				}
-				settleApp(f, dir)
-				w.parse(f, l, dir, b)
+				inheritProtocol(f, dir)
+				pi.parse(f, fs, dir, b)
 				continue
 			}
 		}
 		hole := s.Hole(dir)
-		if hole == 0 || l.noApp {
+		if hole == 0 || fs.parsingStopped {
 			break
 		}
-		w.pass(p, f, l, dir, hole)
+		pi.handleGap(p, f, fs, dir, hole)
 	}
-	if l.noApp {
-		w.holes(p, f, l, dir)
+	if fs.parsingStopped {
+		pi.skipGaps(p, f, fs, dir)
 		return
 	}
-	if s.Finished(dir) && !l.ended[dir] && len(s.Ready(dir)) <= l.tried[dir] {
-		l.ended[dir] = true
-		if l.parser != nil {
-			l.parser.End(&w.ctx, dir, s.Ready(dir))
-			w.after(l)
+	if s.Finished(dir) && !fs.ended[dir] && len(s.Ready(dir)) <= fs.examinedBytes[dir] {
+		fs.ended[dir] = true
+		if fs.parser != nil {
+			fs.parser.End(&pi.ctx, dir, s.Ready(dir))
+			pi.afterParserCall(fs)
 		} else {
 			f.AppDone[dir] = true
-			w.concludeDetection(f, l)
+			pi.concludeDetection(f, fs)
 		}
 	}
 }
 
-func (w *Pipeline) parse(f *flow.Flow, l *layer, dir flow.Direction, b []byte) {
-	n, v := w.read(f, l, dir, b)
+// parse gives b to the parser, consumes the bytes that it read, and acts on its verdict. Sealed means that the rest of
+// the flow is encrypted.
+func (pi *Pipeline) parse(f *flow.Flow, fs *flowState, dir flow.Direction, b []byte) {
+	n, verdict := pi.callParser(f, fs, dir, b)
 	n = min(max(n, 0), len(b))
-	l.note(n)
-	w.streams.Consume(f.TCP, dir, n)
-	l.tried[dir] = len(b) - n
-	w.after(l)
+	fs.chargeTx(n)
+	pi.streams.Consume(f.TCP, dir, n)
+	fs.examinedBytes[dir] = len(b) - n
+	pi.afterParserCall(fs)
 	switch {
-	case v == proto.Restart:
-		w.restart(f, l)
-	case v == proto.Fail || l.tried[dir] > unconsumedMax:
-		w.stats.ParserFailed++
-		w.stopApp(f, l)
-	case v == proto.Stop:
-		w.stopApp(f, l)
-	case v == proto.Sealed:
-		if l.frames == nil { // encrypted records are frames too: where these are wanted the parser reads on
-			w.stopApp(f, l)
+	case verdict == proto.Restart:
+		pi.restartDetection(f, fs)
+	case verdict == proto.Fail || fs.examinedBytes[dir] > unconsumedMax:
+		pi.stats.ParserFailed++
+		pi.stopApp(f, fs)
+	case verdict == proto.Stop:
+		pi.stopApp(f, fs)
+	case verdict == proto.Sealed:
+		if fs.frames == nil { // encrypted records are frames too, so parsing continues if frames are wanted
+			pi.stopApp(f, fs)
 		}
 		if !f.NoPayload {
-			f.NoPayload, f.NoPayloadAt = true, w.number // what has gathered is still shown once
-			l.flush = [2]bool{true, true}
+			// buffered bytes are still inspected once
+			f.NoPayload = true
+			f.NoPayloadAt = pi.packetNumber
+			fs.flush = [2]bool{true, true}
 		}
 	}
 }
 
-// after notes what a parser call did.
-func (w *Pipeline) after(l *layer) {
-	for d := range l.flush {
-		l.flush[d] = l.flush[d] || w.ctx.Flush[d]
+// afterParserCall collects the flush requests, expected flows and transaction changes from a parser call.
+func (pi *Pipeline) afterParserCall(fs *flowState) {
+	for d := range fs.flush {
+		fs.flush[d] = fs.flush[d] || pi.ctx.Flush[d]
 	}
-	w.ctx.Flush = [2]bool{}
-	if len(w.ctx.Expected) > 0 {
-		w.expect()
+	pi.ctx.Flush = [2]bool{}
+	if len(pi.ctx.Expected) > 0 {
+		pi.addExpectedFlows()
 	}
-	l.dirty = l.dirty || l.live.Changed[0] || l.live.Changed[1]
+	fs.dirty = fs.dirty || fs.live.Changed[0] || fs.live.Changed[1]
 }
 
-// restart begins recognition anew at the current place of both directions.
-func (w *Pipeline) restart(f *flow.Flow, l *layer) {
-	l.parser.End(&w.ctx, flow.ToServer, nil)
-	l.parser.End(&w.ctx, flow.ToClient, nil)
-	w.after(l)
-	l.endFrames()
-	l.parser, f.AppBefore = nil, f.App
-	if l.restarts++; l.restarts > restartsMax {
-		w.stopApp(f, l)
+// restartDetection restarts protocol detection at the current position of both directions.
+func (pi *Pipeline) restartDetection(f *flow.Flow, fs *flowState) {
+	fs.parser.End(&pi.ctx, flow.ToServer, nil)
+	fs.parser.End(&pi.ctx, flow.ToClient, nil)
+	pi.afterParserCall(fs)
+	fs.endFrames()
+	fs.parser = nil
+	f.AppBefore = f.App
+	fs.restarts++
+	if fs.restarts > restartsMax {
+		pi.stopApp(f, fs)
 		return
 	}
-	l.tried = [2]int{}
-	l.second, l.wantsTLS = false, w.ctx.Next == flow.AppTLS
+	fs.examinedBytes = [2]int{}
+	fs.checkSecond = false
+	fs.wantsTLS = pi.ctx.Next == flow.AppTLS
 	f.AppDone = [2]bool{}
 	f.AppDir = [2]flow.App{}
-	if w.ctx.Next != flow.AppUnknown {
-		if w.ctx.Next != flow.AppTLS { // whether TLS really comes is seen by its first bytes
-			w.assign(f, l, w.ctx.Next, w.ctx.NextData)
+	if pi.ctx.Next != flow.AppUnknown {
+		if pi.ctx.Next != flow.AppTLS { // TLS must be confirmed by its first bytes
+			pi.assignProtocol(f, fs, pi.ctx.Next, pi.ctx.NextData)
 		}
-		w.ctx.Next, w.ctx.NextData = flow.AppUnknown, nil
+		pi.ctx.Next = flow.AppUnknown
+		pi.ctx.NextData = nil
 	}
 }
 
-func (w *Pipeline) stopApp(f *flow.Flow, l *layer) {
-	l.noApp = true
-	l.endFrames()
+// stopApp ends protocol detection and parsing for a flow.
+func (pi *Pipeline) stopApp(f *flow.Flow, fs *flowState) {
+	fs.parsingStopped = true
+	fs.endFrames()
 	if f.TCP != nil {
-		w.streams.StopApp(f.TCP, flow.ToServer)
-		w.streams.StopApp(f.TCP, flow.ToClient)
+		pi.streams.StopApp(f.TCP, flow.ToServer)
+		pi.streams.StopApp(f.TCP, flow.ToClient)
 	}
 }
 
-// holes passes holes of a direction that has no parser; its bytes are only matched raw.
-func (w *Pipeline) holes(p *packet.Packet, f *flow.Flow, l *layer, dir flow.Direction) {
+// skipGaps skips the gaps of a direction that has no parser; its bytes are only matched raw.
+func (pi *Pipeline) skipGaps(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction) {
 	for hole := f.TCP.Hole(dir); hole > 0; hole = f.TCP.Hole(dir) {
-		w.rawBefore(p, f, dir)
-		w.streams.Skip(f.TCP, dir, hole)
+		pi.inspectBeforeGap(p, f, dir)
+		pi.streams.Skip(f.TCP, dir, hole)
 	}
 }
 
-// rawBefore shows what lies before a hole: it cannot be shown together with what lies behind. Where the packet that proves the hole is the other side's,
-// a pseudo packet stands for this one.
-func (w *Pipeline) rawBefore(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
-	if len(w.insp) == 0 || f.TCP.Pending(dir) == 0 {
+// inspectBeforeGap inspects the bytes before a gap, because they must not be joined with the bytes after it. If the
+// packet that reveals the gap is from the other direction, a pseudo packet is used instead.
+func (pi *Pipeline) inspectBeforeGap(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
+	if len(pi.inspectors) == 0 || f.TCP.Pending(dir) == 0 {
 		return
 	}
-	if own := p.Src == f.Client.Addr() && p.SrcPort == f.Client.Port(); own == (dir == flow.ToServer) {
-		w.raw(p, f, dir)
+	if fromClient := p.Src == f.Client.Addr() && p.SrcPort == f.Client.Port(); fromClient == (dir == flow.ToServer) {
+		pi.inspectStream(p, f, dir)
 		return
 	}
-	w.makePseudo(f, dir)
-	w.raw(&w.pseudo[dir], f, dir)
-	w.show(&w.pseudo[dir], f, dir)
-	w.shown, w.raws = 0, [2]bool{}
+	pi.makePseudo(f, dir)
+	pi.inspectStream(&pi.pseudo[dir], f, dir)
+	pi.inspectPacket(&pi.pseudo[dir], f, dir)
+	pi.chunksUsed = 0
+	pi.streamInspected = [2]bool{}
 }
 
-// pass tells the parser of a hole and goes on behind it.
-func (w *Pipeline) pass(p *packet.Packet, f *flow.Flow, l *layer, dir flow.Direction, hole int64) {
+// handleGap reports a gap to the parser and continues after it.
+func (pi *Pipeline) handleGap(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction, hole int64) {
 	stream.Note(p, stream.EventGap)
-	w.rawBefore(p, f, dir)
-	l.tried[dir] = 0
-	if l.parser == nil {
-		w.streams.Skip(f.TCP, dir, hole)
+	pi.inspectBeforeGap(p, f, dir)
+	fs.examinedBytes[dir] = 0
+	if fs.parser == nil {
+		pi.streams.Skip(f.TCP, dir, hole)
 		f.AppDone[dir] = true
-		w.concludeDetection(f, l)
+		pi.concludeDetection(f, fs)
 		return
 	}
-	v := l.parser.Gap(&w.ctx, dir, f.TCP.Ready(dir), hole)
-	w.after(l)
-	w.streams.Skip(f.TCP, dir, hole)
-	if v != proto.Continue {
-		w.stats.ParserFailed++
-		w.stopApp(f, l)
+	verdict := fs.parser.Gap(&pi.ctx, dir, f.TCP.Ready(dir), hole)
+	pi.afterParserCall(fs)
+	pi.streams.Skip(f.TCP, dir, hole)
+	if verdict != proto.Continue {
+		pi.stats.ParserFailed++
+		pi.stopApp(f, fs)
 	}
 }
 
-// detect tries to recognise the protocol from one direction. It returns true when it turned the flow round.
-func (w *Pipeline) detect(p *packet.Packet, f *flow.Flow, l *layer, dir flow.Direction, b []byte) bool {
-	l.tried[dir] = len(b)
+// detect tries to detect the protocol from one direction. It reports whether it swapped the flow's client and server.
+func (pi *Pipeline) detect(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction, b []byte) bool {
+	fs.examinedBytes[dir] = len(b)
 	if !f.AppDone[dir] {
-		w.probe = proto.Probe{
+		pi.probe = proto.Probe{
 			Dir: dir, Data: b[:min(len(b), proto.DetectBytesMax)],
 			ServerPort: f.Server.Port(), ClientPort: f.Client.Port(),
 		}
-		found, reversed, pending := proto.Detect(w.protocols, &w.probe)
+		// reversed means that the bytes match the opposite direction, and pending that more bytes may still match.
+		found, reversed, pending := proto.Detect(pi.protocols, &pi.probe)
 		if found != nil {
-			turn := reversed && f.TCP.Midstream && !f.TCP.Shown()
-			if turn {
-				w.table.Swap(f)
-				l.tried[0], l.tried[1] = l.tried[1], l.tried[0]
-				l.ended[0], l.ended[1] = l.ended[1], l.ended[0]
+			// In a session picked up midstream, client and server were guessed. Swap them if the protocol shows that
+			// the guess was wrong.
+			swap := reversed && f.TCP.Midstream && !f.TCP.RawDelivered()
+			if swap {
+				pi.table.Swap(f)
+				fs.examinedBytes[0], fs.examinedBytes[1] = fs.examinedBytes[1], fs.examinedBytes[0]
+				fs.ended[0], fs.ended[1] = fs.ended[1], fs.ended[0]
 				dir = dir.Other()
 			}
-			w.adopt(p, f, l, dir, found)
-			return turn
+			pi.setDetectedProtocol(p, f, fs, dir, found)
+			return swap
 		}
 		if !pending {
 			f.AppDone[dir] = true
@@ -232,82 +249,93 @@ func (w *Pipeline) detect(p *packet.Packet, f *flow.Flow, l *layer, dir flow.Dir
 		}
 		f.AppDone = [2]bool{true, true}
 	}
-	w.concludeDetection(f, l)
+	pi.concludeDetection(f, fs)
 	return false
 }
 
-// adopt gives the flow its protocol and parser, and the parser what the other direction has gathered.
-func (w *Pipeline) adopt(p *packet.Packet, f *flow.Flow, l *layer, dir flow.Direction, q *proto.Protocol) {
-	f.App, f.AppDir[dir], f.AppDone[dir] = q.App, q.App, true
-	w.adopted(f, l, dir, q)
-	liftDepth(f, q)
-	w.wantFrames(f, l)
-	if q.New == nil {
-		w.stopApp(f, l)
+// setDetectedProtocol sets the flow's protocol and parser, and feeds the parser the buffered bytes of the other
+// direction.
+func (pi *Pipeline) setDetectedProtocol(
+	p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction, protocol *proto.Protocol,
+) {
+	f.App, f.AppDir[dir], f.AppDone[dir] = protocol.App, protocol.App, true
+	pi.recordDetectionAnomalies(f, fs, dir, protocol)
+	liftDepth(f, protocol)
+	pi.attachFramer(f, fs)
+	if protocol.New == nil {
+		pi.stopApp(f, fs)
 		return
 	}
-	l.parser = q.New(f.TCP == nil)
+	fs.parser = protocol.New(f.TCP == nil)
 	if f.TCP == nil {
 		return
 	}
 	if other := dir.Other(); len(f.TCP.Ready(other)) > 0 {
-		l.tried[other] = 0
-		w.feed(p, f, l, other)
+		fs.examinedBytes[other] = 0
+		pi.feedParser(p, f, fs, other)
 	}
 }
 
-// settleApp ends recognition of the second direction with its first bytes: it is of the protocol of the first.
-func settleApp(f *flow.Flow, dir flow.Direction) {
+// inheritProtocol ends detection for the second direction at its first bytes, by giving it the protocol of the first.
+func inheritProtocol(f *flow.Flow, dir flow.Direction) {
 	if !f.AppDone[dir] {
 		f.AppDir[dir], f.AppDone[dir] = f.App, true
 	}
 }
 
-// liftDepth takes the depth limit off protocols that carry files whole, as Suricata does.
-func liftDepth(f *flow.Flow, q *proto.Protocol) {
-	if q.Whole && f.TCP != nil {
+// liftDepth removes the stream depth limit for protocols that carry entire files, as Suricata does.
+func liftDepth(f *flow.Flow, protocol *proto.Protocol) {
+	// Whole marks a protocol that carries files of any size.
+	if protocol.Whole && f.TCP != nil {
 		f.TCP.LiftDepth()
 	}
 }
 
-// concludeDetection gives up once neither direction can tell.
-func (w *Pipeline) concludeDetection(f *flow.Flow, l *layer) {
-	if f.AppDone[0] && f.AppDone[1] && l.parser == nil && !l.noApp {
-		if l.wantsTLS {
+// concludeDetection gives up detection once neither direction can identify the protocol.
+func (pi *Pipeline) concludeDetection(f *flow.Flow, fs *flowState) {
+	if f.AppDone[0] && f.AppDone[1] && fs.parser == nil && !fs.parsingStopped {
+		if fs.wantsTLS {
 			f.AppEvents |= flow.AppEventNoTLS
 		}
 		if f.App == flow.AppUnknown {
-			f.App, f.AppDir = flow.AppFailed, [2]flow.App{flow.AppFailed, flow.AppFailed}
+			f.App = flow.AppFailed
+			f.AppDir = [2]flow.App{flow.AppFailed, flow.AppFailed}
 		}
-		w.stopApp(f, l)
+		pi.stopApp(f, fs)
 	}
 }
 
-// datagram gives one UDP payload to the flow's parser, recognising the protocol first.
-func (w *Pipeline) datagram(p *packet.Packet, f *flow.Flow, l *layer, dir flow.Direction) {
-	if l.noApp {
+// feedDatagram gives one UDP payload to the flow's parser, recognising the protocol first.
+func (pi *Pipeline) feedDatagram(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction) {
+	if fs.parsingStopped {
 		return
 	}
-	if l.parser == nil && !f.AppDone[dir] {
-		l.probes[dir]++
-		w.probe = proto.Probe{Dir: dir, Data: p.Payload, Datagram: true, ServerPort: f.Server.Port(), ClientPort: f.Client.Port()}
-		if found, _, _ := proto.Detect(w.protocols, &w.probe); found != nil {
-			w.adopt(p, f, l, dir, found)
+	if fs.parser == nil && !f.AppDone[dir] {
+		fs.probes[dir]++
+		pi.probe = proto.Probe{
+			Dir:        dir,
+			Data:       p.Payload,
+			Datagram:   true,
+			ServerPort: f.Server.Port(),
+			ClientPort: f.Client.Port(),
+		}
+		if found, _, _ := proto.Detect(pi.protocols, &pi.probe); found != nil {
+			pi.setDetectedProtocol(p, f, fs, dir, found)
 		} else {
-			f.AppDir[dir] = flow.AppFailed // unless the next one tells
-			if l.probes[dir] >= datagramProbes {
+			f.AppDir[dir] = flow.AppFailed // unless the next datagram is recognised
+			if fs.probes[dir] >= datagramProbes {
 				f.AppDone[dir] = true
-				w.concludeDetection(f, l)
+				pi.concludeDetection(f, fs)
 			}
 		}
 	}
-	if l.parser == nil || l.noApp {
+	if fs.parser == nil || fs.parsingStopped {
 		return
 	}
-	settleApp(f, dir)
-	_, v := w.read(f, l, dir, p.Payload)
-	w.after(l)
-	if v != proto.Continue {
-		w.stopApp(f, l)
+	inheritProtocol(f, dir)
+	_, verdict := pi.callParser(f, fs, dir, p.Payload)
+	pi.afterParserCall(fs)
+	if verdict != proto.Continue {
+		pi.stopApp(f, fs)
 	}
 }

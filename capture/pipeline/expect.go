@@ -9,63 +9,66 @@ import (
 )
 
 const (
-	expectMax = 1024             // announced flows that are waited for; the oldest is forgotten beyond it
-	expectFor = 30 * time.Second // of packet time
+	maxExpectedFlows = 1024             // beyond this the oldest is dropped
+	expectedFlowTTL  = 30 * time.Second // in packet time
 )
 
-// expected is a flow that a parser has announced.
-type expected struct {
+// expectedFlow is a future connection that a parser has announced, such as an FTP data connection.
+type expectedFlow struct {
 	proto.Expectation
 	until time.Time
 }
 
-// expect takes the announcements of a parser call.
-func (w *Pipeline) expect() {
-	for _, e := range w.ctx.Expected {
-		if len(w.expected) >= expectMax {
-			w.expected = append(w.expected[:0], w.expected[1:]...)
+// addExpectedFlows records the flows that a parser call has announced.
+func (pi *Pipeline) addExpectedFlows() {
+	for _, e := range pi.ctx.Expected {
+		if len(pi.expected) >= maxExpectedFlows {
+			pi.expected = append(pi.expected[:0], pi.expected[1:]...)
 		}
-		w.expected = append(w.expected, expected{e, w.ctx.Now.Add(expectFor)})
+		pi.expected = append(pi.expected, expectedFlow{e, pi.ctx.Now.Add(expectedFlowTTL)})
 	}
-	w.ctx.Expected = nil
+	pi.ctx.Expected = nil
 }
 
-// welcome gives a new TCP flow the protocol that another flow has announced for it.
-func (w *Pipeline) welcome(p *packet.Packet, f *flow.Flow, l *layer) {
-	kept := w.expected[:0]
+// matchExpectedFlow gives a new TCP flow the protocol that another flow has announced for it.
+func (pi *Pipeline) matchExpectedFlow(p *packet.Packet, f *flow.Flow, fs *flowState) {
+	kept := pi.expected[:0]
 	found := false
-	for _, e := range w.expected {
+	for _, e := range pi.expected {
 		switch {
 		case p.Time.After(e.until):
 			continue
-		case !found && f.Kind == packet.KindTCP && e.Server == f.Server && (!e.Client.IsValid() || e.Client == f.Client.Addr()):
+		case !found && f.Kind == packet.KindTCP && e.Server == f.Server &&
+			(!e.Client.IsValid() || e.Client == f.Client.Addr()):
 			found = true
-			w.assign(f, l, e.App, e.Data)
+			pi.assignProtocol(f, fs, e.App, e.Data)
 			continue
 		}
 		kept = append(kept, e)
 	}
-	clear(w.expected[len(kept):])
-	w.expected = kept
+	clear(pi.expected[len(kept):])
+	pi.expected = kept
 }
 
-// assign makes a flow one of a named protocol without recognition.
-func (w *Pipeline) assign(f *flow.Flow, l *layer, app flow.App, data any) {
-	for i := range w.protocols {
-		q := &w.protocols[i]
-		if q.App != app {
+// assignProtocol sets a flow's protocol without detection.
+func (pi *Pipeline) assignProtocol(f *flow.Flow, fs *flowState, app flow.App, data any) {
+	for i := range pi.protocols {
+		protocol := &pi.protocols[i]
+		if protocol.App != app {
 			continue
 		}
-		f.App, f.AppDir, f.AppDone = app, [2]flow.App{app, app}, [2]bool{true, true}
-		liftDepth(f, q)
-		w.wantFrames(f, l)
+		f.App = app
+		f.AppDir = [2]flow.App{app, app}
+		f.AppDone = [2]bool{true, true}
+		liftDepth(f, protocol)
+		pi.attachFramer(f, fs)
 		switch {
-		case q.NewExpected != nil:
-			l.parser = q.NewExpected(data)
-		case q.New != nil:
-			l.parser = q.New(f.TCP == nil)
+		case protocol.NewExpected != nil:
+			fs.parser = protocol.NewExpected(data)
+		case protocol.New != nil:
+			fs.parser = protocol.New(f.TCP == nil)
 		default:
-			w.stopApp(f, l)
+			pi.stopApp(f, fs)
 		}
 		return
 	}

@@ -6,56 +6,57 @@ import (
 	"fengsui/capture/proto"
 )
 
-// wantFrames gives a flow whose protocol has just been told a framer, if rules look at frames of that protocol.
-func (w *Pipeline) wantFrames(f *flow.Flow, l *layer) {
-	if w.cfg.Frames == nil || len(w.insp) == 0 {
+// attachFramer gives a flow a framer once its protocol is known, if rules inspect frames of that protocol. A frame here
+// is a raw record of the application protocol, not a link-layer frame.
+func (pi *Pipeline) attachFramer(f *flow.Flow, fs *flowState) {
+	if pi.cfg.Frames == nil || len(pi.inspectors) == 0 {
 		return
 	}
-	names := w.cfg.Frames(f.App)
-	if l.frames == nil && len(names) > 0 {
-		l.frames = proto.NewFramer(&l.live.Account)
+	names := pi.cfg.Frames(f.App)
+	if fs.frames == nil && len(names) > 0 {
+		fs.frames = proto.NewFramer(&fs.live.Account)
 	}
-	if l.frames != nil {
-		l.frames.Want(f.App, names)
+	if fs.frames != nil {
+		fs.frames.Want(f.App, names)
 	}
 }
 
-// read gives bytes to the flow's parser, through its framer where it has one.
-func (w *Pipeline) read(f *flow.Flow, l *layer, dir flow.Direction, b []byte) (int, proto.Verdict) {
+// callParser gives bytes to the flow's parser, through its framer where it has one.
+func (pi *Pipeline) callParser(f *flow.Flow, fs *flowState, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	switch {
-	case l.frames == nil:
-		return l.parser.Data(&w.ctx, dir, b)
+	case fs.frames == nil:
+		return fs.parser.Data(&pi.ctx, dir, b)
 	case f.TCP == nil:
-		return l.frames.Datagram(l.parser, &w.ctx, dir, b)
+		return fs.frames.Datagram(fs.parser, &pi.ctx, dir, b)
 	}
-	return l.frames.Stream(l.parser, &w.ctx, dir, f.TCP.Position(dir), b)
+	return fs.frames.Stream(fs.parser, &pi.ctx, dir, f.TCP.Position(dir), b)
 }
 
-func (w *Pipeline) showFrames(p *packet.Packet, f *flow.Flow, l *layer, dir flow.Direction) {
-	if l.ended[dir] {
-		l.frames.End(dir)
+func (pi *Pipeline) inspectFrames(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction) {
+	if fs.ended[dir] {
+		fs.frames.End(dir)
 	}
-	w.stats.TxLost += l.frames.Show(dir, func(frame *proto.Frame) {
-		for _, in := range w.insp {
+	pi.stats.TxLost += fs.frames.Deliver(dir, func(frame *proto.Frame) {
+		for _, in := range pi.inspectors {
 			in.Transaction(p, f, dir, frame)
 		}
 	})
 }
 
-// endFrames completes the flow's frames: its parser reads no more.
-func (l *layer) endFrames() {
-	if l.frames != nil {
-		l.frames.End(flow.ToServer)
-		l.frames.End(flow.ToClient)
+// endFrames completes the flow's frames when its parser stops reading.
+func (fs *flowState) endFrames() {
+	if fs.frames != nil {
+		fs.frames.End(flow.ToServer)
+		fs.frames.End(flow.ToClient)
 	}
 }
 
-// dropFrames lets go of the frames of a flow that is no longer inspected.
-func (l *layer) dropFrames() {
-	if l.frames != nil {
-		l.endFrames()
-		l.frames.Show(flow.ToServer, func(*proto.Frame) {})
-		l.frames.Show(flow.ToClient, func(*proto.Frame) {})
-		l.frames = nil
+// dropFrames discards the frames of a flow that is no longer inspected.
+func (fs *flowState) dropFrames() {
+	if fs.frames != nil {
+		fs.endFrames()
+		fs.frames.Deliver(flow.ToServer, func(*proto.Frame) {})
+		fs.frames.Deliver(flow.ToClient, func(*proto.Frame) {})
+		fs.frames = nil
 	}
 }

@@ -6,10 +6,11 @@ import (
 	"fengsui/capture/stream"
 )
 
-// Repairs say which faults of mirror ports and offloading network cards a worker makes up for. The zero value is none, as with Suricata's defaults.
-// Faults are counted either way.
+// Repairs selects the faults of mirror ports and offloading network cards for which a worker compensates. The zero
+// value selects none, like Suricata's defaults. Faults are counted either way.
 type Repairs struct {
-	// Offload uses the segments of a sender whose checksums are wrong from its first segment on. Those of other senders are still validated.
+	// Offload uses the segments of a sender whose checksums are wrong from its first segment on. Those of other senders
+	// are still validated.
 	Offload bool
 	// ZeroLength takes the frame's length where the IP header of a TCP segment says 0.
 	ZeroLength bool
@@ -17,9 +18,14 @@ type Repairs struct {
 	stream.Repairs
 }
 
-// AllRepairs is what a node does by default.
+// AllRepairs returns Repairs with everything enabled, which is a node's default.
 func AllRepairs() Repairs {
-	return Repairs{Offload: true, ZeroLength: true, VLAN: flow.VLANAuto, Repairs: stream.Repairs{SynAckFirst: true, OneSided: true, Midstream: true}}
+	return Repairs{
+		Offload:    true,
+		ZeroLength: true,
+		VLAN:       flow.VLANAuto,
+		Repairs:    stream.Repairs{SynAckFirst: true, OneSided: true, Midstream: true},
+	}
 }
 
 // MirrorStats count signs of a faulty capture. Sessions are counted when they end.
@@ -27,7 +33,7 @@ type MirrorStats struct {
 	Sessions    uint64 // TCP sessions that carried data
 	OneSided    uint64 // of these, seen in one direction only
 	Midstream   uint64 // of these, seen in both directions but without a whole handshake
-	NoSynAck    uint64 // of those, with a SYN: Config.Midstream does not follow them
+	NoSynAck    uint64 // of the Midstream sessions, those with a SYN; Config.Midstream does not follow them
 	SynAckFirst uint64 // SYNs that came after their SYN/ACK
 	Offloaded   uint64 // TCP segments that were used although their checksum is wrong, see Repairs.Offload
 	ZeroLength  uint64 // TCP segments whose IP header says length 0
@@ -47,14 +53,14 @@ const (
 	FaultMidstream   FaultKind = "midstream"
 )
 
-// Fault is how often one kind was seen: in Count of Of segments or sessions.
+// Fault reports that one kind of fault was seen in Count out of Of segments or sessions.
 type Fault struct {
 	Kind      FaultKind
 	Count, Of uint64
-	Handled   bool // the traffic was inspected all the same
+	Handled   bool // the traffic was inspected despite the fault
 }
 
-// Faults lists every kind, also those that were not seen, for counters s of workers with this configuration.
+// Faults lists every kind of fault, including those not seen. s holds the counters of workers with this configuration.
 func (c *Config) Faults(s *Stats) []Fault {
 	m, r := &s.Mirror, &c.Repairs
 	oneSided := m.OneSided
@@ -68,84 +74,98 @@ func (c *Config) Faults(s *Stats) []Fault {
 		{FaultVLAN, s.Flows.VLANMismatch, s.Flows.Created, r.VLAN != flow.VLANStrict},
 		{FaultSynAckFirst, m.SynAckFirst, s.Flows.TCP, r.SynAckFirst || c.Midstream || c.AsyncOneside},
 		{FaultOneSided, oneSided, m.Sessions, r.OneSided || c.AsyncOneside},
-		{FaultMidstream, m.Midstream, m.Sessions, r.Midstream || c.Midstream && (m.NoSynAck == 0 || r.OneSided || c.AsyncOneside)},
+		{
+			FaultMidstream,
+			m.Midstream,
+			m.Sessions,
+			r.Midstream || c.Midstream && (m.NoSynAck == 0 || r.OneSided || c.AsyncOneside),
+		},
 	}
 	if r.VLAN == flow.VLANStrict {
+		// Entry 3 is FaultVLAN. In strict mode each mismatch created a second flow for the same session.
 		list[3].Of -= min(list[3].Of, list[3].Count)
 	}
 	return list
 }
 
-// sender is what one end of a session has shown of its checksums.
-type sender uint8
+// checksumState records whether one endpoint of a session sends valid checksums.
+type checksumState uint8
 
 const (
-	senderUnknown  sender = iota
-	senderOffloads        // wrong from its first segment on
-	senderSums            // right in a segment that counts
+	checksumUnknown   checksumState = iota
+	checksumOffloaded               // invalid from the first segment on
+	checksumValid                   // valid in a conclusive segment
 )
 
-// checksumFits tells whether a segment is used. A host cannot open a session with wrong checksums, so if they are wrong from the start the fault is the
-// capture's. Once a sender has shown right ones, a wrong one is damage or a decoy.
-func (w *Pipeline) checksumFits(p *packet.Packet, l *layer) bool {
-	from := &l.senders[0] // by address and port, since a flow may be turned round
+// acceptChecksum reports whether a segment should be used, given its checksum. A host cannot open a session with bad
+// checksums, so if they are bad from the start, the capture is at fault. Once a sender has sent valid ones, a bad one
+// means corruption or an evasion attempt.
+func (pi *Pipeline) acceptChecksum(p *packet.Packet, fs *flowState) bool {
+	sender := &fs.senders[0] // by address and port, because client and server may be swapped
 	if p.SrcPort < p.DstPort || p.SrcPort == p.DstPort && p.Src.Less(p.Dst) {
-		from = &l.senders[1]
+		sender = &fs.senders[1]
 	}
-	if w.cfg.IgnoreChecksums || p.TransportChecksum() != packet.ChecksumBad {
-		// A host that offloads still sums some bare acknowledgements itself, and one of 65536 unfinished checksums is right by chance.
-		if *from == senderUnknown || *from == senderOffloads && (p.TCP.Flags&packet.SYN != 0 || len(p.Payload) > 0 && !p.Offloaded()) {
-			*from = senderSums
+	if pi.cfg.IgnoreChecksums || p.TransportChecksum() != packet.ChecksumBad {
+		// A host that offloads still computes the checksum of some bare ACKs itself, and one in 65536 unfinished
+		// checksums is valid by chance.
+		if *sender == checksumUnknown ||
+			*sender == checksumOffloaded && (p.TCP.Flags&packet.SYN != 0 || len(p.Payload) > 0 && !p.Offloaded()) {
+			*sender = checksumValid
 		}
-		p.Dubious = p.Dubious || p.ZeroLength() && !w.cfg.IgnoreChecksums
+		// Dubious marks a packet that the receiving host may drop.
+		p.Dubious = p.Dubious || p.ZeroLength() && !pi.cfg.IgnoreChecksums
 		return true
 	}
 	switch {
-	case w.cfg.Repairs.Offload && *from != senderSums:
-		*from = senderOffloads
-	case w.cfg.Repairs.Offload && len(p.Payload) > 0 && p.Offloaded(), p.ZeroLength():
-		p.Dubious = true // only large segments are offloaded, or it is a decoy: its bytes count unless others come for their place
+	case pi.cfg.Repairs.Offload && *sender != checksumValid:
+		*sender = checksumOffloaded
+	case pi.cfg.Repairs.Offload && len(p.Payload) > 0 && p.Offloaded(), p.ZeroLength():
+		p.Dubious = true // large-segment offload or evasion; the bytes count unless others replace them
 	default:
-		w.stats.BadChecksum++
+		pi.stats.BadChecksum++
 		return false
 	}
-	w.stats.Mirror.Offloaded++
+	pi.stats.Mirror.Offloaded++
 	return true
 }
 
-// zeroLength counts a packet with length 0, and has it decoded if that is wanted.
-func (w *Pipeline) zeroLength(p *packet.Packet) {
-	w.stats.Mirror.ZeroLength++
-	if w.cfg.Repairs.ZeroLength {
+// handleZeroLength counts a packet whose IP length is 0, and decodes it with the frame's length if that repair is
+// enabled.
+func (pi *Pipeline) handleZeroLength(p *packet.Packet) {
+	pi.stats.Mirror.ZeroLength++
+	if pi.cfg.Repairs.ZeroLength {
 		p.UseFrameLength()
 	}
 }
 
-// orient looks at a segment of a session that is not established yet, and returns its direction. A session that is picked up in mid-stream is turned
-// round if the ports say that its first packet came from the server.
-func (w *Pipeline) orient(p *packet.Packet, f *flow.Flow, dir flow.Direction) flow.Direction {
+// inferDirection returns the direction of a segment of a session that is not established yet. For a session picked up
+// midstream, it swaps client and server if the ports suggest that the first packet came from the server.
+func (pi *Pipeline) inferDirection(p *packet.Packet, f *flow.Flow, dir flow.Direction) flow.Direction {
+	// Count a client's first packet if it is a SYN that arrives after the server's SYN/ACK, unless the session replaced
+	// an earlier one (Opening).
 	if p.TCP.Flags&(packet.SYN|packet.ACK) == packet.SYN && dir == flow.ToServer && f.Count[dir].Packets == 1 &&
 		f.TCPFlags[flow.ToClient]&packet.SYN != 0 && f.Opening == (stream.Opening{}) {
-		w.stats.Mirror.SynAckFirst++
+		pi.stats.Mirror.SynAckFirst++
 	}
-	if !w.streams.PicksUp(f.TCP, p) {
+	if !pi.streams.StartsMidstream(f.TCP, p) {
 		return dir
 	}
 	const privileged, ephemeral = 1024, 32768
 	if c, s := f.Client.Port(), f.Server.Port(); c < privileged && s >= privileged || c < ephemeral && s >= ephemeral {
-		w.table.Swap(f)
+		pi.table.Swap(f)
 		return dir.Other()
 	}
 	return dir
 }
 
-// countSession looks at a TCP flow that ends.
-func (w *Pipeline) countSession(f *flow.Flow) {
-	flags, both := f.TCPFlags[0]|f.TCPFlags[1], f.TCPFlags[0]&f.TCPFlags[1]
+// countSession updates MirrorStats for a TCP flow that ends.
+func (pi *Pipeline) countSession(f *flow.Flow) {
+	flags := f.TCPFlags[0] | f.TCPFlags[1]
+	both := f.TCPFlags[0] & f.TCPFlags[1]
 	if f.Count[0].Payload+f.Count[1].Payload == 0 || flags&packet.ACK == 0 {
 		return
 	}
-	m := &w.stats.Mirror
+	m := &pi.stats.Mirror
 	m.Sessions++
 	switch {
 	case !f.SeenBoth():

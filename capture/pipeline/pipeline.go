@@ -17,7 +17,7 @@ import (
 	"fengsui/capture/stream"
 )
 
-// Config says how a worker treats traffic. The zero value is what an IDS does by default.
+// Config configures a worker. The zero value gives the usual defaults of an IDS.
 type Config struct {
 	// IgnoreChecksums uses TCP segments whose checksum is wrong, for captures taken on a host that leaves checksums to
 	// its card. By default they are not used.
@@ -26,50 +26,55 @@ type Config struct {
 	AsyncOneside    bool // follow TCP sessions of which one direction is seen
 	NoTunnels       bool // do not look into GRE, IP in IP, VXLAN, GENEVE, Teredo
 	Repairs         Repairs
-	// RawChunk is how many new bytes of a stream gather before inspectors see them, 2560 when zero. A parser's
-	// completed message is shown at once.
+	// RawChunk is the number of new stream bytes that are buffered before inspectors see them; zero means 2560. A
+	// message that a parser has completed is inspected at once.
 	RawChunk int
 	Flow     flow.Config
-	Stream   stream.Config // Midstream, AsyncOneway and Raw are set from the above and from whether there are inspectors
-	Defrag   packet.DefragLimits
-	Limits   registry.Limits // of the protocol parsers
-	Files    *file.Config    // what is kept and computed of files; nil is the default
-	// Frames names the frames of a protocol that inspectors want to be shown; it is asked when a flow is recognised. nil: none.
+	// Midstream, AsyncOneway and Raw are set from the above and from whether there are inspectors
+	Stream stream.Config
+	Defrag packet.DefragLimits
+	Limits registry.Limits // of the protocol parsers
+	Files  *file.Config    // the data to keep and compute for files; nil is the default
+	// Frames returns the names of a protocol's frames that inspectors want. It is called when a flow's protocol is
+	// detected. nil means no frames.
 	Frames func(flow.App) []string
-	Load   Load // says when work must be shed, see shed.go; nil is never
-	// Budget bounds what is held for traffic, for all workers of the process together. nil: one of its own.
+	Load   Load // controls load shedding, see shed.go; nil disables it
+	// Budget limits the memory that all workers of the process hold for traffic. If it is nil, the worker creates its
+	// own.
 	Budget *budget.Budget
-	// LowPriority says which flows are let go first when work must be shed. nil: those whose protocol is unknown or cannot be read, and bulk.
+	// LowPriority selects the flows that are shed first under load. The default selects bulk flows, and flows whose
+	// protocol is unknown or unreadable.
 	LowPriority func(f *flow.Flow) bool
 }
 
 // Pipeline is one worker. See doc.go for the order of things.
 type Pipeline struct {
-	cfg       Config
-	insp      []Inspector
-	sink      Sink
-	share     *budget.Share
-	table     *flow.Table
-	streams   *stream.Assembler
-	defrag    *packet.Defragmenter
-	parts     budget.Account // what defrag holds
-	protocols []proto.Protocol
-	stats     Stats
-	published atomic.Pointer[Stats]
+	cfg           Config
+	inspectors    []Inspector
+	sink          Sink
+	share         *budget.Share
+	table         *flow.Table
+	streams       *stream.Assembler
+	defrag        *packet.Defragmenter
+	defragAccount budget.Account // memory held by defrag
+	protocols     []proto.Protocol
+	stats         Stats
+	published     atomic.Pointer[Stats]
 
-	pkts   [packet.TunnelDepthMax + 3]packet.Packet
-	pseudo [2]packet.Packet // by direction, see makePseudo
-	ctx    proto.Context
-	probe  proto.Probe     // here, so that recognition allocates nothing
-	chunks []*stream.Chunk // shown for the current packet
-	shown  int
-	raws   [2]bool // chunks were shown by direction since Packet was last called
-	ev     event.Event
-	free   []*layer
-	number uint64
+	// pkts holds the current packet and those nested in it, by depth.
+	pkts            [packet.TunnelDepthMax + 3]packet.Packet
+	pseudo          [2]packet.Packet // by direction, see makePseudo
+	ctx             proto.Context
+	probe           proto.Probe     // reused, so that detection does not allocate
+	chunks          []*stream.Chunk // passed to inspectors for the current packet
+	chunksUsed      int
+	streamInspected [2]bool // by direction: Stream was called since the last call of Packet
+	ev              event.Event
+	free            []*flowState
+	packetNumber    uint64
 
-	expected []expected // flows that parsers have announced
-	told     time.Time  // packet time of the last publication
+	expected      []expectedFlow // flows that parsers have announced
+	lastPublished time.Time      // packet time of the last publication
 }
 
 // New returns a worker. It starts nothing. sink may be nil.
@@ -82,7 +87,8 @@ func New(cfg Config, insp []Inspector, sink Sink) *Pipeline {
 	}
 	cfg.Stream.Midstream = cfg.Midstream
 	cfg.Stream.AsyncOneway = cfg.AsyncOneside
-	cfg.Stream.Repairs, cfg.Flow.VLAN = cfg.Repairs.Repairs, cfg.Repairs.VLAN
+	cfg.Stream.Repairs = cfg.Repairs.Repairs
+	cfg.Flow.VLAN = cfg.Repairs.VLAN
 	cfg.Stream.Raw = len(insp) > 0
 	if cfg.Flow.FlowsMax <= 0 {
 		cfg.Flow.FlowsMax = flow.FlowsMax
@@ -90,23 +96,23 @@ func New(cfg Config, insp []Inspector, sink Sink) *Pipeline {
 	if cfg.Budget == nil {
 		cfg.Budget = budget.New(0)
 	}
-	w := &Pipeline{
-		cfg: cfg, insp: insp, sink: sink, share: cfg.Budget.Join(), streams: stream.NewAssembler(cfg.Stream),
+	pi := &Pipeline{
+		cfg: cfg, inspectors: insp, sink: sink, share: cfg.Budget.Join(), streams: stream.NewAssembler(cfg.Stream),
 		defrag: packet.NewDefragmenter(cfg.Defrag), protocols: registry.Protocols(cfg.Limits),
 	}
-	w.share.Open(&w.parts, fragments{w})
-	w.table = flow.NewTable(cfg.Flow, w.endFlow)
-	w.publish()
-	return w
+	pi.share.Open(&pi.defragAccount, defragHolder{pi})
+	pi.table = flow.NewTable(cfg.Flow, pi.endFlow)
+	pi.publish()
+	return pi
 }
 
 // Run feeds the worker from src until the input ends or ctx is cancelled, then flushes. The error is the source's.
-func (w *Pipeline) Run(ctx context.Context, src source.Source) error {
+func (pi *Pipeline) Run(ctx context.Context, src source.Source) error {
 	err := src.Run(ctx, func(f *source.Frame) error {
-		w.Frame(f)
+		pi.Frame(f)
 		return nil
 	})
-	w.Flush()
+	pi.Flush()
 	if err != nil {
 		return fmt.Errorf("reading packets: %w", err)
 	}
@@ -114,49 +120,51 @@ func (w *Pipeline) Run(ctx context.Context, src source.Source) error {
 }
 
 // Frame takes one frame. A frame without data only moves the clock (live sources send them while nothing arrives).
-func (w *Pipeline) Frame(f *source.Frame) {
+func (pi *Pipeline) Frame(f *source.Frame) {
 	if len(f.Data) == 0 && f.OrigLen == 0 {
-		w.Tick(f.Time)
+		pi.Tick(f.Time)
 		return
 	}
-	w.FrameAt(w.number+1, f)
+	pi.FrameAt(pi.packetNumber+1, f)
 }
 
-// FrameAt is Frame for a worker that gets a share of a source: the frame has a number of its own.
-func (w *Pipeline) FrameAt(number uint64, f *source.Frame) {
-	w.number = number
-	w.stats.Packets++
-	w.stats.Bytes += uint64(len(f.Data))
-	p := &w.pkts[0]
+// FrameAt is like Frame, for a worker that gets only part of a source. The caller supplies the frame's number.
+func (pi *Pipeline) FrameAt(number uint64, f *source.Frame) {
+	pi.packetNumber = number
+	pi.stats.Packets++
+	pi.stats.Bytes += uint64(len(f.Data))
+	p := &pi.pkts[0]
 	p.Decode(f.Time, f.Data, f.OrigLen, f.Link)
-	p.Number, p.Sound = w.number, f.Sound
-	w.packet(p, 0)
-	w.share.Settle()
-	if w.stats.Packets%publishEvery == 0 || f.Time.Sub(w.told).Abs() >= publishAfter {
-		w.told = f.Time
-		w.publish()
+	p.Number = pi.packetNumber
+	// Sound means that the source reports the transport checksum as valid.
+	p.Sound = f.Sound
+	pi.processPacket(p, 0)
+	pi.share.EnforceLimit()
+	if pi.stats.Packets%publishEvery == 0 || f.Time.Sub(pi.lastPublished).Abs() >= publishAfter {
+		pi.lastPublished = f.Time
+		pi.publish()
 	}
 }
 
 // Tick moves the clock without a packet, so that flows end while nothing arrives.
-func (w *Pipeline) Tick(now time.Time) {
-	w.table.Tick(now)
-	w.publish()
+func (pi *Pipeline) Tick(now time.Time) {
+	pi.table.Tick(now)
+	pi.publish()
 }
 
-// Close leaves the worker's share of the budget to the others. The worker is not used afterwards, but for its counters.
-func (w *Pipeline) Close() { w.share.Leave() }
+// Close returns the worker's share of the budget to the other workers. Only Stats may be called afterwards.
+func (pi *Pipeline) Close() { pi.share.Leave() }
 
 // Flush ends all flows. The worker can go on afterwards.
-func (w *Pipeline) Flush() {
-	w.table.Flush()
-	w.publish()
+func (pi *Pipeline) Flush() {
+	pi.table.Flush()
+	pi.publish()
 }
 
 // Transactions returns the live transactions of a flow, oldest first, for inspectors.
 func Transactions(f *flow.Flow) []proto.Transaction {
-	if l, ok := f.Layer.(*layer); ok && l != nil {
-		return l.live.List
+	if fs, ok := f.Layer.(*flowState); ok && fs != nil {
+		return fs.live.List
 	}
 	return nil
 }

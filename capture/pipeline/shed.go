@@ -6,7 +6,7 @@ import (
 	"fengsui/capture/packet"
 )
 
-// Load tells how much work must be shed. Level is called by the worker every 64 packets and may be called by any goroutine.
+// Load reports how much work must be shed. The worker calls Level every 64 packets, and any goroutine may call it.
 type Load interface {
 	// Level is 0 for a worker that keeps up, up to LevelMax.
 	Level() int
@@ -15,33 +15,41 @@ type Load interface {
 // LevelMax is the highest level of shedding.
 const LevelMax = 6
 
-// The declared order. Levels up to levelCut shorten how much payload of a direction is matched, headers, protocols and transactions are not touched.
-// From levelLow on flows that matter least are let go: they are still counted and recorded, but neither parsed nor inspected. levelAll lets every flow
-// go once its beginning has been seen. What has been shed of a flow stays so: taking up in its middle would tell nonsense.
+// The order of load shedding. Levels up to levelCut reduce how much payload is matched per direction; headers,
+// protocols and transactions are unaffected. From levelLow on, low-priority flows are shed: they are still counted and
+// recorded, but neither parsed nor inspected. levelAll sheds every flow once its beginning has been seen. Shedding is
+// permanent for a flow, because resuming in the middle would give wrong results.
 const (
 	levelCut = 4
 	levelLow = 5
 	levelAll = 6
 )
 
-// cutAfter is how many payload bytes of a direction are matched, by level. Never written.
-var cutAfter = [LevelMax + 1]uint64{1: 512 << 10, 2: 128 << 10, 3: 32 << 10, levelCut: 8 << 10, levelLow: 8 << 10, levelAll: 8 << 10}
+// cutAfter is the number of payload bytes that are matched per direction, by level. It is read-only.
+var cutAfter = [LevelMax + 1]uint64{
+	1:        512 << 10,
+	2:        128 << 10,
+	3:        32 << 10,
+	levelCut: 8 << 10,
+	levelLow: 8 << 10,
+	levelAll: 8 << 10,
+}
 
-// bulkBytes is from when on a flow counts as bulk.
+// bulkBytes is the payload size above which a flow counts as bulk.
 const bulkBytes = 1 << 20
 
-// loadEvery is how many packets pass between looks at the load.
-const loadEvery = 64
+// loadPollPackets is the number of packets between polls of the load level.
+const loadPollPackets = 64
 
-// ShedStats count what was shed because of load or for want of memory.
+// ShedStats counts the work that was shed because of load or lack of memory.
 type ShedStats struct {
-	Level       int64        // now
+	Level       int64        // current level
 	Cuts        uint64       // directions of which payload was no longer matched
 	CutBytes    uint64       // payload bytes that were not matched
-	Flows       uint64       // flows let go
-	FlowPackets uint64       // their packets from then on
-	FlowBytes   uint64       // and payload bytes
-	Budget      budget.Stats // what is held for traffic, and what gave way because that was too much
+	Flows       uint64       // flows that were shed
+	FlowPackets uint64       // their packets after shedding
+	FlowBytes   uint64       // their payload bytes after shedding
+	Budget      budget.Stats // memory held for traffic, and evictions when it exceeded the budget
 }
 
 // lowPriority is the default of Config.LowPriority: flows whose protocol is not known or cannot be read, and bulk.
@@ -52,21 +60,23 @@ func lowPriority(f *flow.Flow) bool {
 	return f.Count[0].Payload+f.Count[1].Payload > bulkBytes
 }
 
-// look asks for the load now and then.
-func (w *Pipeline) look() {
-	if w.stats.Packets%loadEvery == 0 {
-		w.stats.Shed.Level = int64(min(max(w.cfg.Load.Level(), 0), LevelMax))
+// pollLoad reads the load level every loadPollPackets packets.
+func (pi *Pipeline) pollLoad() {
+	if pi.stats.Packets%loadPollPackets == 0 {
+		pi.stats.Shed.Level = int64(min(max(pi.cfg.Load.Level(), 0), LevelMax))
 	}
 }
 
-// relieve sheds what the level asks for. It returns true when the packet needs nothing more than to be counted.
-func (w *Pipeline) relieve(p *packet.Packet, f *flow.Flow, l *layer, dir flow.Direction) bool {
-	shed, n := &w.stats.Shed, uint64(len(p.Payload))
+// shedLoad sheds work according to the current level. It returns true if the packet needs no further processing.
+func (pi *Pipeline) shedLoad(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction) bool {
+	shed := &pi.stats.Shed
+	n := uint64(len(p.Payload))
+	// LetGo marks a flow that has been shed.
 	if f.LetGo {
 		shed.FlowPackets++
 		shed.FlowBytes += n
 		if p.Kind == packet.KindTCP && f.Kind == packet.KindTCP {
-			w.follow(p, f, dir) // the end of the flow must still be seen
+			pi.trackSegment(p, f, dir) // the end of the flow must still be seen
 		}
 		return true
 	}
@@ -75,10 +85,10 @@ func (w *Pipeline) relieve(p *packet.Packet, f *flow.Flow, l *layer, dir flow.Di
 		f.Cut[dir] = true
 		shed.Cuts++
 		if f.TCP != nil {
-			if len(w.insp) > 0 {
-				w.raw(p, f, dir) // what has gathered is still shown
+			if len(pi.inspectors) > 0 {
+				pi.inspectStream(p, f, dir) // buffered bytes are still inspected
 			}
-			w.streams.StopRaw(f.TCP, dir)
+			pi.streams.StopRaw(f.TCP, dir)
 		}
 	}
 	if f.Cut[dir] {
@@ -87,20 +97,20 @@ func (w *Pipeline) relieve(p *packet.Packet, f *flow.Flow, l *layer, dir flow.Di
 	if shed.Level < levelLow || n == 0 {
 		return false
 	}
-	if w.cfg.LowPriority(f) || shed.Level == levelAll && f.Count[0].Payload+f.Count[1].Payload > 2*limit {
-		w.letGo(f, l)
+	if pi.cfg.LowPriority(f) || shed.Level == levelAll && f.Count[0].Payload+f.Count[1].Payload > 2*limit {
+		pi.shedFlow(f, fs)
 	}
-	return false // this packet is the last to be seen
+	return false // this packet is still processed
 }
 
-// letGo stops parsing and inspection of a flow.
-func (w *Pipeline) letGo(f *flow.Flow, l *layer) {
+// shedFlow stops parsing and inspection of a flow.
+func (pi *Pipeline) shedFlow(f *flow.Flow, fs *flowState) {
 	f.LetGo = true
-	w.stats.Shed.Flows++
-	l.dropFrames()
-	w.stopApp(f, l)
+	pi.stats.Shed.Flows++
+	fs.dropFrames()
+	pi.stopApp(f, fs)
 	if f.TCP != nil {
-		w.streams.StopRaw(f.TCP, flow.ToServer)
-		w.streams.StopRaw(f.TCP, flow.ToClient)
+		pi.streams.StopRaw(f.TCP, flow.ToServer)
+		pi.streams.StopRaw(f.TCP, flow.ToClient)
 	}
 }

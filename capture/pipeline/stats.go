@@ -9,7 +9,7 @@ import (
 	"fengsui/capture/stream"
 )
 
-// Stats are a worker's counters, a plain copy.
+// Stats is a snapshot of a worker's counters.
 type Stats struct {
 	Packets, Bytes uint64 // frames taken from the source
 	IPv4, IPv6     uint64
@@ -27,9 +27,9 @@ type Stats struct {
 	FlowsByApp     [64]uint64 // ended flows by flow.App
 	Transactions   [64]uint64 // transaction events by flow.App
 	Files          uint64     // file events
-	TxLost         uint64     // transactions let go because a flow had too many
+	TxLost         uint64     // transactions dropped because a flow had too many
 	ParserFailed   uint64     // flows whose parser gave up
-	Shed           ShedStats  // what was not done because of load
+	Shed           ShedStats  // work skipped because of load
 	Mirror         MirrorStats
 }
 
@@ -45,8 +45,8 @@ func (s *Stats) InvalidBy() map[string]uint64 {
 }
 
 // Stats returns the counters as of at most 4096 packets or a second of packet time ago; after Flush they are exact.
-func (w *Pipeline) Stats() Stats {
-	if s := w.published.Load(); s != nil {
+func (pi *Pipeline) Stats() Stats {
+	if s := pi.published.Load(); s != nil {
 		return *s
 	}
 	return Stats{}
@@ -58,36 +58,38 @@ const (
 )
 
 // publish hands a copy of the counters to readers in other goroutines.
-func (w *Pipeline) publish() {
-	w.table.Limit(w.share.Part(w.cfg.Flow.FlowsMax)) // workers come and go
+func (pi *Pipeline) publish() {
+	pi.table.Limit(pi.share.Part(pi.cfg.Flow.FlowsMax)) // the number of workers may have changed
 	s := new(Stats)
-	*s = w.stats
-	s.Defrag = w.defrag.Stats()
-	s.Flows = w.table.Stats()
-	s.Stream = w.streams.Stats()
-	s.Shed.Budget = w.share.Stats()
-	w.published.Store(s)
+	*s = pi.stats
+	s.Defrag = pi.defrag.Stats()
+	s.Flows = pi.table.Stats()
+	s.Stream = pi.streams.Stats()
+	s.Shed.Budget = pi.share.Stats()
+	pi.published.Store(s)
 }
 
-// Sum adds the counters of several workers. Peaks are added too: they are bounds then, not what stood at one time.
+// Sum adds the counters of several workers. Peaks are added too, so they become upper bounds rather than simultaneous
+// values.
 func Sum(list ...Stats) Stats {
 	var sum Stats
 	for i := range list {
-		add(reflect.ValueOf(&sum).Elem(), reflect.ValueOf(&list[i]).Elem())
+		addCounters(reflect.ValueOf(&sum).Elem(), reflect.ValueOf(&list[i]).Elem())
 	}
 	return sum
 }
 
-// add adds the numbers of a structure, field by field: a counter that is added to Stats cannot be forgotten here.
-func add(to, from reflect.Value) {
+// addCounters adds the numbers in a struct field by field. It uses reflection so that a new counter in Stats cannot be
+// missed.
+func addCounters(to, from reflect.Value) {
 	switch to.Kind() {
 	case reflect.Struct:
 		for i := range to.NumField() {
-			add(to.Field(i), from.Field(i))
+			addCounters(to.Field(i), from.Field(i))
 		}
 	case reflect.Array:
 		for i := range to.Len() {
-			add(to.Index(i), from.Index(i))
+			addCounters(to.Index(i), from.Index(i))
 		}
 	case reflect.Uint64:
 		to.SetUint(to.Uint() + from.Uint())

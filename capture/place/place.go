@@ -19,35 +19,36 @@ import (
 	"fengsui/capture/event"
 )
 
-// Place is what is known of a range. An empty text is not known.
+// Place is the location and operator of a range. An empty field is unknown.
 type Place struct{ Country, Region, City, Operator string }
 
 // Table finds places by address.
 type Table struct {
-	starts []uint32 // where each piece begins, in order; it goes up to the next
-	which  []uint32 // its place, 0 = none
-	places []Place
+	starts     []uint32 // sorted start of each interval, which ends where the next begins
+	placeIndex []uint32 // each interval's index in places, 0 = none
+	places     []Place
 }
 
 const (
-	rangesMax = 4_000_000
-	fileMax   = 1 << 30 // unpacked
+	rangesMax    = 4_000_000
+	maxFileBytes = 1 << 30 // after decompression
 )
 
-// Open reads a file, which may be packed with gzip.
+// Open reads a file, which may be gzip-compressed.
 func Open(path string) (*Table, error) {
 	f, err := os.Open(path)
 	if err != nil {
-		return nil, fmt.Errorf("read places: %w", err)
+		return nil, fmt.Errorf("read the geolocation database: %w", err)
 	}
 	defer f.Close()
 	var r io.Reader = bufio.NewReader(f)
 	if head, _ := r.(*bufio.Reader).Peek(2); bytes.Equal(head, []byte{0x1f, 0x8b}) {
-		if r, err = gzip.NewReader(r); err != nil {
+		r, err = gzip.NewReader(r)
+		if err != nil {
 			return nil, fmt.Errorf("unpack %s: %w", path, err)
 		}
 	}
-	t, err := Read(io.LimitReader(r, fileMax))
+	t, err := Read(io.LimitReader(r, maxFileBytes))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
@@ -57,19 +58,21 @@ func Open(path string) (*Table, error) {
 // span is one line of a file.
 type span struct{ first, last, place uint32 }
 
-// Read reads the ranges of a file. A first line with names is passed over.
+// Read reads the ranges of a file. A header line is skipped.
 func Read(r io.Reader) (*Table, error) {
-	t, numbers := &Table{places: []Place{{}}}, map[Place]uint32{}
+	t := &Table{places: []Place{{}}}
+	indexOf := map[Place]uint32{}
 	var spans []span
 	lines := csv.NewReader(r)
-	lines.ReuseRecord, lines.FieldsPerRecord = true, -1
+	lines.ReuseRecord = true
+	lines.FieldsPerRecord = -1
 	for {
 		record, err := lines.Read()
 		if errors.Is(err, io.EOF) {
 			break
 		}
 		if err != nil {
-			return nil, err // it names the line
+			return nil, err // the error includes the line number
 		}
 		line, _ := lines.FieldPos(0)
 		if len(record) < 3 {
@@ -82,44 +85,49 @@ func Read(r io.Reader) (*Table, error) {
 		first, err1 := netip.ParseAddr(record[0])
 		last, err2 := netip.ParseAddr(record[1])
 		if err := errors.Join(err1, err2); err != nil || !first.Is4() || !last.Is4() || last.Less(first) {
-			if line == 1 && !strings.ContainsAny(record[0], ".．。") { // a mistyped range is no line of names
+			if line == 1 && !strings.ContainsAny(record[0], ".．。") { // a mistyped range is not a header line
 				continue
 			}
-			return nil, fmt.Errorf("line %d: %q to %q is no range of IPv4 addresses", line, record[0], record[1])
+			return nil, fmt.Errorf("line %d: %q to %q is not an IPv4 address range", line, record[0], record[1])
 		}
 		if len(spans) == rangesMax {
 			return nil, fmt.Errorf("more than %d ranges", rangesMax)
 		}
+		// Province, city and operator are optional.
 		texts := append(slices.Clone(record[2:]), "", "", "")
 		p := Place{texts[0], texts[1], texts[2], texts[3]}
-		n, known := numbers[p]
+		n, known := indexOf[p]
 		if !known {
 			n = uint32(len(t.places))
-			numbers[p], t.places = n, append(t.places, p)
+			indexOf[p], t.places = n, append(t.places, p)
 		}
-		spans = append(spans, span{number(first), number(last), n})
+		spans = append(spans, span{ipv4ToUint32(first), ipv4ToUint32(last), n})
 	}
-	t.lay(spans)
+	t.flatten(spans)
 	return t, nil
 }
 
-func number(a netip.Addr) uint32 {
+func ipv4ToUint32(a netip.Addr) uint32 {
 	b := a.As4()
 	return binary.BigEndian.Uint32(b[:])
 }
 
-// lay turns ranges, which may lie in each other, into pieces beside each other.
-func (t *Table) lay(spans []span) {
-	slices.SortStableFunc(spans, func(a, b span) int { return cmp.Or(cmp.Compare(a.first, b.first), cmp.Compare(b.last, a.last)) })
+// flatten turns ranges, which may be nested, into adjacent intervals that do not overlap.
+func (t *Table) flatten(spans []span) {
+	slices.SortStableFunc(spans, func(a, b span) int {
+		return cmp.Or(cmp.Compare(a.first, b.first), cmp.Compare(b.last, a.last))
+	})
 	begin := func(at, place uint32) {
 		if n := len(t.starts); n > 0 && t.starts[n-1] == at {
-			t.which[n-1] = place
+			t.placeIndex[n-1] = place
 		} else {
-			t.starts, t.which = append(t.starts, at), append(t.which, place)
+			t.starts, t.placeIndex = append(t.starts, at), append(t.placeIndex, place)
 		}
 	}
-	var open []span // around the present place, the widest first
-	close := func(before uint64) {
+	var open []span // ranges that contain the current address, widest first
+	// closeBefore ends the open ranges that end before an address. After each, the enclosing range takes over, if there
+	// is one.
+	closeBefore := func(before uint64) {
 		for len(open) > 0 && uint64(open[len(open)-1].last) < before {
 			end := open[len(open)-1].last
 			open = open[:len(open)-1]
@@ -136,39 +144,47 @@ func (t *Table) lay(spans []span) {
 		}
 	}
 	for _, s := range spans {
-		close(uint64(s.first))
+		closeBefore(uint64(s.first))
 		begin(s.first, s.place)
 		open = append(open, s)
 	}
-	close(1 << 32)
+	closeBefore(1 << 32)
 }
 
-// Find returns where an address is.
+// Find returns the location of an address.
 func (t *Table) Find(a netip.Addr) (Place, bool) {
-	if a = a.Unmap(); t == nil || !a.Is4() {
+	a = a.Unmap()
+	if t == nil || !a.Is4() {
 		return Place{}, false
 	}
-	i, exact := slices.BinarySearch(t.starts, number(a))
+	i, exact := slices.BinarySearch(t.starts, ipv4ToUint32(a))
 	if !exact {
 		i--
 	}
-	if i < 0 || t.which[i] == 0 {
+	if i < 0 || t.placeIndex[i] == 0 {
 		return Place{}, false
 	}
-	return t.places[t.which[i]], true
+	return t.places[t.placeIndex[i]], true
 }
 
-// Tag adds where an event's source and destination are, unless the event says it.
+// Tag adds the locations of an event's source and destination, unless the event already has them.
 func (t *Table) Tag(e *event.Event) {
 	if t == nil {
 		return
 	}
-	t.tag(e, event.SourceIP, [4]event.Name{event.SourceGeoCountryName, event.SourceGeoRegionName, event.SourceGeoCityName, event.SourceASOrganizationName})
-	t.tag(e, event.DestinationIP, [4]event.Name{event.DestinationGeoCountryName, event.DestinationGeoRegionName, event.DestinationGeoCityName, event.DestinationASOrganizationName})
+	t.tag(e, event.SourceIP, [4]event.Name{
+		event.SourceGeoCountryName, event.SourceGeoRegionName, event.SourceGeoCityName, event.SourceASOrganizationName,
+	})
+	t.tag(e, event.DestinationIP, [4]event.Name{
+		event.DestinationGeoCountryName,
+		event.DestinationGeoRegionName,
+		event.DestinationGeoCityName,
+		event.DestinationASOrganizationName,
+	})
 }
 
-func (t *Table) tag(e *event.Event, of event.Name, names [4]event.Name) {
-	f := e.Find(of)
+func (t *Table) tag(e *event.Event, ipField event.Name, names [4]event.Name) {
+	f := e.Find(ipField)
 	if f == nil || e.Find(names[0]) != nil {
 		return
 	}

@@ -9,42 +9,44 @@ import (
 )
 
 const (
-	keptBytes      = 16 << 20 // of all workers; the oldest excerpts go
-	allowanceBytes = 2 << 20  // of one worker in a period
-	period         = 10 * time.Minute
-	excerptTime    = 10 * time.Second // of packet time
-	frameBytes     = 96               // what a frame costs beside its data
-	blockBytes     = 16 << 10
+	maxSampleBytes     = 16 << 20 // across all workers; the oldest excerpts are evicted
+	allowanceBytes     = 2 << 20  // per worker and period
+	period             = 10 * time.Minute
+	excerptDuration    = 10 * time.Second // in packet time
+	frameOverheadBytes = 96               // memory per frame, besides its data
+	blockBytes         = 16 << 10
 )
 
-// Sample is the excerpts of all workers. The zero value is ready; any goroutine may use it.
+// Sample holds the excerpts of all workers. The zero value is ready to use, and it is safe for concurrent use.
 type Sample struct {
 	mu       sync.Mutex
 	excerpts []excerpt
 	bytes    int
 }
 
+// excerpt holds the frames that one worker copied during a short interval.
 type excerpt struct {
 	tap      *Tap
 	frames   []source.Frame
 	bytes    int
-	seen     uint64 // frames that passed, copied or not
+	seen     uint64 // frames observed, whether copied or not
 	from, to time.Time
 }
 
-// Traffic is a sample at one moment. Its frames must not be changed.
+// Traffic is a snapshot of a Sample. Its frames must not be modified.
 type Traffic struct {
 	Runs [][]source.Frame // one for each worker
-	Kept uint64           // frames in them
-	Seen uint64           // frames that they stand for
+	Kept uint64           // frames in Runs
+	Seen uint64           // frames observed, including those not copied
 	Span time.Duration    // the longest time that a run covers
 }
 
-// Traffic returns what is kept now.
+// Traffic returns a snapshot of the sample.
 func (s *Sample) Traffic() (t Traffic) {
 	s.mu.Lock()
 	excerpts := slices.Clone(s.excerpts)
 	s.mu.Unlock()
+	// firsts holds each worker's oldest excerpt, at the same index as its frames in t.Runs.
 	var firsts []excerpt
 	for _, e := range excerpts {
 		i := slices.IndexFunc(firsts, func(first excerpt) bool { return first.tap == e.tap })
@@ -52,7 +54,9 @@ func (s *Sample) Traffic() (t Traffic) {
 			i, firsts, t.Runs = len(firsts), append(firsts, e), append(t.Runs, nil)
 		}
 		t.Runs[i] = append(t.Runs[i], e.frames...)
-		t.Kept, t.Seen, t.Span = t.Kept+uint64(len(e.frames)), t.Seen+e.seen, max(t.Span, e.to.Sub(firsts[i].from))
+		t.Kept = t.Kept + uint64(len(e.frames))
+		t.Seen = t.Seen + e.seen
+		t.Span = max(t.Span, e.to.Sub(firsts[i].from))
 	}
 	return t
 }
@@ -60,56 +64,65 @@ func (s *Sample) Traffic() (t Traffic) {
 func (s *Sample) add(e excerpt) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	e.bytes += frameBytes
-	s.excerpts, s.bytes = append(s.excerpts, e), s.bytes+e.bytes
-	for s.bytes > keptBytes {
+	e.bytes += frameOverheadBytes
+	s.excerpts = append(s.excerpts, e)
+	s.bytes = s.bytes + e.bytes
+	for s.bytes > maxSampleBytes {
 		s.bytes -= s.excerpts[0].bytes
 		s.excerpts = slices.Delete(s.excerpts, 0, 1)
 	}
 }
 
-// Tap samples for one worker, and belongs to its goroutine.
+// Tap samples frames for one worker, and belongs to that worker's goroutine.
 type Tap struct {
-	sample    *Sample
-	open      excerpt
-	ends      int64  // second of packet time at which the excerpt does
-	block     []byte // holds the data of frames
-	allowance int
-	granted   time.Time
+	sample         *Sample
+	current        excerpt
+	excerptEnd     int64  // end of the current excerpt, in Unix seconds of packet time
+	block          []byte // backing storage for frame data
+	allowance      int
+	allowanceStart time.Time
 }
 
-// NewTap returns the tap of another worker.
+// NewTap returns a tap for one worker.
 func (s *Sample) NewTap() *Tap { return &Tap{sample: s} }
 
-// Frame takes the next frame.
+// Frame counts a frame, and copies it if the allowance permits.
 func (t *Tap) Frame(f *source.Frame) {
-	if left := t.ends - f.Time.Unix(); left <= 0 || left > int64(period/time.Second) { // or the clock was set back
+	// Start a new excerpt if the current one has ended, or if the clock was set back.
+	if left := t.excerptEnd - f.Time.Unix(); left <= 0 || left > int64(period/time.Second) {
 		t.Flush()
-		t.open.from, t.ends = f.Time, f.Time.Add(excerptTime).Unix()
-		if f.Time.Sub(t.granted).Abs() >= period {
-			t.allowance, t.granted = allowanceBytes, f.Time
+		t.current.from = f.Time
+		t.excerptEnd = f.Time.Add(excerptDuration).Unix()
+		if f.Time.Sub(t.allowanceStart).Abs() >= period {
+			t.allowance = allowanceBytes
+			t.allowanceStart = f.Time
 		}
 	}
-	if t.open.to = f.Time; len(f.Data) == 0 {
+	t.current.to = f.Time
+	if len(f.Data) == 0 {
 		return
 	}
-	if t.open.seen++; t.allowance <= 0 {
+	t.current.seen++
+	if t.allowance <= 0 {
 		return
 	}
 	if len(f.Data) > cap(t.block)-len(t.block) {
 		t.block = make([]byte, 0, max(blockBytes, len(f.Data)))
 	}
 	t.block = append(t.block, f.Data...)
-	kept, cost := *f, len(f.Data)+frameBytes
-	kept.Data = slices.Clip(t.block[len(t.block)-len(f.Data):])
-	t.open.frames, t.open.bytes, t.allowance = append(t.open.frames, kept), t.open.bytes+cost, t.allowance-cost
+	copied := *f
+	cost := len(f.Data) + frameOverheadBytes
+	copied.Data = slices.Clip(t.block[len(t.block)-len(f.Data):])
+	t.current.frames = append(t.current.frames, copied)
+	t.current.bytes = t.current.bytes + cost
+	t.allowance = t.allowance - cost
 }
 
-// Flush hands over what the tap holds; its worker calls it last.
+// Flush adds the current excerpt to the sample. The worker must call it before it exits.
 func (t *Tap) Flush() {
-	if t.open.seen > 0 {
-		t.open.tap = t
-		t.sample.add(t.open)
+	if t.current.seen > 0 {
+		t.current.tap = t
+		t.sample.add(t.current)
 	}
-	t.open = excerpt{}
+	t.current = excerpt{}
 }

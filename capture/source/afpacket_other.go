@@ -8,7 +8,7 @@ import (
 	"runtime"
 )
 
-// unavailable is a Source that says why it cannot capture.
+// unavailable is a Source whose Run fails with ErrPlatform.
 type unavailable struct{ iface string }
 
 // Live returns sources whose Run fails: live capture needs Linux.
@@ -22,7 +22,8 @@ func Live(iface string, rings int, _ LiveOptions) []Source {
 
 // CheckInterface fails: live capture needs Linux.
 func CheckInterface(iface string) error {
-	return fmt.Errorf("capturing %s: %w: live capture needs Linux, this is %s; read a capture file instead", iface, ErrPlatform, runtime.GOOS)
+	return fmt.Errorf("capturing %s: %w: live capture needs Linux, this is %s; read a capture file instead", iface,
+		ErrPlatform, runtime.GOOS)
 }
 
 // Run implements Source.

@@ -9,32 +9,32 @@ import (
 )
 
 const (
-	// readAhead is how much of a file is read at once: large enough that the calls do not count, small enough for the
-	// second-level cache of a core to hold what the worker looks at.
+	// readAhead is the size of one read from a file: large enough to make the cost of system calls negligible, and
+	// small enough for the buffer to fit in a core's L2 cache.
 	readAhead = 512 << 10
-	// mergedReadAhead is used for each of several files that are read side by side.
+	// mergedReadAhead is the read size for each of several files that are merged.
 	mergedReadAhead = 128 << 10
 )
 
-// input gives out pieces of a stream in place, so that a frame is not copied between the read and the decoder. A piece
-// is valid until the next call of need.
+// input is a buffered reader that returns slices of its buffer, so that a frame is not copied between the read and the
+// decoder. A slice is valid until the next call of peek.
 type input struct {
 	r    io.Reader
 	name string
 	buf  []byte
-	pos  int   // of the next byte not yet given out
-	end  int   // of what has been read
+	pos  int   // index of the next unconsumed byte
+	end  int   // end of the buffered data
 	base int64 // offset in the stream of buf[0]
-	err  error // that ended reading
+	err  error // the error that ended reading
 }
 
 func newInput(r io.Reader, name string, size int) *input {
 	return &input{r: r, name: name, buf: make([]byte, size)}
 }
 
-// need returns the next n bytes without passing them: io.EOF when there is none, errTruncated when there are fewer. The
-// buffer grows only as bytes come, so that a length that lies costs no memory.
-func (in *input) need(n int) ([]byte, error) {
+// peek returns the next n bytes without consuming them. It returns io.EOF if there are none, and errTruncated if there
+// are fewer. The buffer grows only as bytes arrive, so a false length costs no memory.
+func (in *input) peek(n int) ([]byte, error) {
 	if in.end-in.pos >= n {
 		return in.buf[in.pos : in.pos+n], nil
 	}
@@ -48,16 +48,17 @@ func (in *input) fill(n int) ([]byte, error) {
 		in.end -= in.pos
 		in.pos = 0
 	}
-	for idle := 0; in.end < n && in.err == nil; {
+	for emptyReads := 0; in.end < n && in.err == nil; {
 		if in.end == len(in.buf) {
 			in.buf = append(in.buf, make([]byte, min(len(in.buf), 1<<20))...)
 		}
 		k, err := in.r.Read(in.buf[in.end:])
 		in.end += k
 		in.err = err
-		if idle++; k > 0 {
-			idle = 0
-		} else if idle > 100 {
+		emptyReads++
+		if k > 0 {
+			emptyReads = 0
+		} else if emptyReads > 100 {
 			in.err = io.ErrNoProgress
 		}
 	}
@@ -72,19 +73,21 @@ func (in *input) fill(n int) ([]byte, error) {
 	return nil, errTruncated
 }
 
-// skip passes n bytes that need has returned.
+// skip consumes n bytes that peek has returned.
 func (in *input) skip(n int) { in.pos += n }
 
-// have returns what is left after need failed.
-func (in *input) have() []byte { return in.buf[in.pos:in.end] }
+// buffered returns the unconsumed bytes, for use after peek has failed.
+func (in *input) buffered() []byte { return in.buf[in.pos:in.end] }
 
-func (in *input) bad(format string, args ...any) error {
-	return fmt.Errorf("reading %s at byte %d: %w: %s", in.name, in.base+int64(in.pos), ErrFormat, fmt.Sprintf(format, args...))
+func (in *input) formatError(format string, args ...any) error {
+	return fmt.Errorf("reading %s at byte %d: %w: %s", in.name, in.base+int64(in.pos), ErrFormat,
+		fmt.Sprintf(format, args...))
 }
 
-func (in *input) badLink(l packet.LinkType) error {
+func (in *input) linkTypeError(l packet.LinkType) error {
 	hint := "readable are Ethernet, Linux cooked, raw IP, BSD loopback, PPP and Cisco HDLC"
 	switch l {
+	// These are the link types of IEEE 802.11, plain or with a Prism, radiotap, AVS or PPI header.
 	case 105, 119, 127, 163, 192:
 		hint = "radio frames are mostly encrypted and carry no addresses of the wired side; capture behind the access point, or decrypt and convert to Ethernet first"
 	}

@@ -13,15 +13,16 @@ import (
 	"fengsui/capture/packet"
 )
 
-// libpcap is a Source that captures through libpcap: systems without AF_PACKET, and cards with a library of their own.
+// libpcap is a Source that captures through libpcap, for systems without AF_PACKET and for cards with their own
+// library.
 type libpcap struct {
 	iface  string
 	opts   LiveOptions
 	counts counts
 }
 
-// Libpcap returns a source that captures a network interface through libpcap (build tag libpcap, needs cgo). RingBytes is
-// its buffer; FanoutGroup has no meaning; the filter is libpcap's own.
+// Libpcap returns a source that captures a network interface through libpcap (build tag libpcap, needs cgo). RingBytes
+// is its buffer; FanoutGroup has no meaning; the filter is libpcap's own.
 func Libpcap(iface string, opts LiveOptions) Source {
 	opts.fill()
 	return &libpcap{iface: iface, opts: opts}
@@ -37,7 +38,10 @@ func (s *libpcap) open() (*pcap.Handle, error) {
 	}
 	defer in.CleanUp()
 	for _, err := range []error{
-		in.SetSnapLen(s.opts.SnapLen), in.SetPromisc(!s.opts.NoPromisc), in.SetTimeout(pollEveryPcap), in.SetBufferSize(s.opts.RingBytes),
+		in.SetSnapLen(s.opts.SnapLen),
+		in.SetPromisc(!s.opts.NoPromisc),
+		in.SetTimeout(pollEveryPcap),
+		in.SetBufferSize(s.opts.RingBytes),
 	} {
 		if err != nil {
 			return nil, err
@@ -82,6 +86,7 @@ func (s *libpcap) Run(ctx context.Context, emit func(*Frame) error) error {
 				continue
 			}
 			ticked = now
+			// After an idle second, emit an empty frame to advance the clock.
 			f.Time, f.Data, f.OrigLen = now.UTC(), nil, 0
 		case err != nil:
 			return fmt.Errorf("capturing %s: %w", s.iface, err)

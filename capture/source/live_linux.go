@@ -20,12 +20,12 @@ import (
 )
 
 const (
-	pollEvery  = 100 * time.Millisecond // so that cancelling takes effect soon
-	idleTick   = time.Second            // a frame without data while nothing arrives
-	statsEvery = time.Second
+	pollInterval     = 100 * time.Millisecond // short, so that cancellation takes effect soon
+	idleTickInterval = time.Second            // interval of the empty frames that an idle source emits
+	statsInterval    = time.Second
 )
 
-// tap is an interface that one or several sources share.
+// tap is the state of an interface that one or several sources share.
 type tap struct {
 	iface string
 	opts  LiveOptions
@@ -33,10 +33,10 @@ type tap struct {
 	once  sync.Once
 	err   error
 	link  packet.LinkType
-	code  []bpf.RawInstruction // the filter
+	code  []bpf.RawInstruction // the compiled filter
 	rings []*ring
 
-	mu    sync.Mutex // for what follows: rings come back one by one
+	mu    sync.Mutex // guards the fields below; rings are reopened independently
 	group int
 	bound []int // interface index each ring is bound to
 
@@ -45,19 +45,19 @@ type tap struct {
 
 // live is a Source that captures an interface through a TPACKET_V3 ring.
 type live struct {
-	tap    *tap
-	index  int
-	counts counts
-	away   atomic.Bool // the interface has gone and not come back
+	tap           *tap
+	index         int
+	counts        counts
+	interfaceDown atomic.Bool // the interface is down or removed
 
-	// Of the first source only.
-	told      error // what Notice was told last
-	noCarrier bool  // at the last look
+	// The remaining fields are used only by the first source.
+	lastNotice error // the last value passed to Notice
+	noCarrier  bool  // the previous check found no carrier
 }
 
-// Live returns sources that share the traffic of a network interface, each packet going to one of them and the packets
-// of a flow always to the same. Nothing is opened before the first Run; then all rings are, so all sources must be run.
-// CheckInterface tells beforehand whether that will do.
+// Live returns sources that share the traffic of a network interface. Each packet goes to one of them, and the packets
+// of a flow always to the same one. The first Run opens all rings, so all sources must be run. CheckInterface tests
+// beforehand whether opening will succeed.
 func Live(iface string, rings int, opts LiveOptions) []Source {
 	opts.fill()
 	t := &tap{iface: iface, opts: opts, rings: make([]*ring, max(rings, 1)), bound: make([]int, max(rings, 1))}
@@ -68,7 +68,8 @@ func Live(iface string, rings int, opts LiveOptions) []Source {
 	return list
 }
 
-// CheckInterface tells whether an interface exists, is up, has a link type we read, and whether we may capture it.
+// CheckInterface returns an error unless the interface exists, is up, has a supported link type, and this process may
+// capture it.
 func CheckInterface(iface string) error {
 	opts := LiveOptions{RingBytes: 1, SnapLen: 2048, NoPromisc: true}
 	opts.fill()
@@ -79,11 +80,12 @@ func CheckInterface(iface string) error {
 }
 
 // Counters implements Source.
-func (s *live) Counters() Counters { return s.counts.load() }
+func (l *live) Counters() Counters { return l.counts.load() }
 
 func (t *tap) open() {
 	t.once.Do(func() {
-		if t.err = t.openAll(); t.err != nil {
+		t.err = t.openAll()
+		if t.err != nil {
 			t.close()
 			t.err = fmt.Errorf("capturing %s: %w", t.iface, t.err)
 		}
@@ -107,18 +109,21 @@ func (t *tap) openAll() error {
 	if ifc.Flags&net.FlagUp == 0 {
 		return fmt.Errorf("the interface is down; run: ip link set %s up", t.iface)
 	}
-	if t.link, err = interfaceLink(t.iface); err != nil {
+	t.link, err = interfaceLink(t.iface)
+	if err != nil {
 		return err
 	}
-	program, err := t.opts.program(t.link)
+	program, err := t.opts.compileFilter(t.link)
 	if err != nil {
 		return err
 	}
 	t.code = program.Raw()
 	if ifc.Flags&net.FlagLoopback != 0 {
-		// The loopback device shows every packet twice, going out and coming in: the first is refused.
+		// The loopback device shows every packet twice, outgoing and incoming. Drop the outgoing copy.
 		skip, err := bpf.Assemble([]bpf.Instruction{
-			bpf.LoadExtension{Num: bpf.ExtType}, bpf.JumpIf{Cond: bpf.JumpNotEqual, Val: unix.PACKET_OUTGOING, SkipTrue: 1}, bpf.RetConstant{Val: 0},
+			bpf.LoadExtension{Num: bpf.ExtType},
+			bpf.JumpIf{Cond: bpf.JumpNotEqual, Val: unix.PACKET_OUTGOING, SkipTrue: 1},
+			bpf.RetConstant{Val: 0},
 		})
 		if err != nil {
 			return fmt.Errorf("assembling filter: %w", err)
@@ -126,33 +131,38 @@ func (t *tap) openAll() error {
 		t.code = append(skip, t.code...)
 	}
 	for i := range t.rings {
-		if t.rings[i], err = t.bind(i, ifc); err != nil {
+		t.rings[i], err = t.bind(i, ifc)
+		if err != nil {
 			if errors.Is(err, unix.EPERM) || errors.Is(err, unix.EACCES) {
-				return fmt.Errorf("%w: run as root, or give the program the capability: setcap cap_net_raw,cap_net_admin+ep FILE", ErrRights)
+				return fmt.Errorf(
+					"%w: run as root, or give the program the capability: setcap cap_net_raw,cap_net_admin+ep FILE",
+					ErrRights)
 			}
 			return err
 		}
 	}
 	for _, r := range t.rings {
-		if err := r.filter(t.code); err != nil {
+		if err := r.setFilter(t.code); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// bind opens ring i on an interface and has it join the others. It refuses every packet until it is given the filter.
+// bind opens ring i on an interface and adds it to the fanout group. The ring drops every packet until its filter is
+// set.
 func (t *tap) bind(i int, ifc *net.Interface) (*ring, error) {
 	r, err := openRing(ifc, &t.opts)
 	if err != nil {
 		return nil, err
 	}
-	if t.shared() {
+	if t.usesFanout() {
 		if i == 0 {
 			t.group = t.opts.FanoutGroup
 		}
-		if t.group, err = r.join(t.group, i == 0 && t.opts.FanoutGroup == 0); err == nil {
-			err = r.share(t.fragmented)
+		t.group, err = r.joinFanoutGroup(t.group, i == 0 && t.opts.FanoutGroup == 0)
+		if err == nil {
+			err = r.loadFanoutProgram(t.fragmented)
 		}
 		if err != nil {
 			r.close()
@@ -164,50 +174,54 @@ func (t *tap) bind(i int, ifc *net.Interface) (*ring, error) {
 }
 
 // Run implements Source.
-func (s *live) Run(ctx context.Context, emit func(*Frame) error) error {
-	s.tap.open()
-	if s.tap.err != nil {
-		return s.tap.err
+func (l *live) Run(ctx context.Context, emit func(*Frame) error) error {
+	l.tap.open()
+	if l.tap.err != nil {
+		return l.tap.err
 	}
-	runtime.LockOSThread() // a thread for each ring: what it reads and judges stays in one processor's cache
+	runtime.LockOSThread() // one thread per ring keeps its data in one processor's cache
 	defer runtime.UnlockOSThread()
-	r := s.tap.rings[s.index]
-	defer func() { r.close() }() // it may be another one by then
-	defer s.counts.publish()
-	f := Frame{Link: s.tap.link, Iface: s.tap.iface}
-	ethernet, shared := s.tap.link == packet.LinkEthernet, s.tap.shared()
-	asked, ticked := time.Now(), time.Now()
+	r := l.tap.rings[l.index]
+	defer func() { r.close() }() // r may have been replaced by then
+	defer l.counts.publish()
+	f := Frame{Link: l.tap.link, Iface: l.tap.iface}
+	ethernet, usesFanout := l.tap.link == packet.LinkEthernet, l.tap.usesFanout()
+	lastStats := time.Now()
+	lastTick := time.Now()
 	stopped := errors.New("stopped")
 	deliver := func() error {
 		if ctx.Err() != nil {
 			return stopped
 		}
-		if key, found := fragmentedTunnel(f.Data, ethernet); found && shared {
-			if err := s.tap.keepTogether(r, key); err != nil {
+		if key, found := fragmentedTunnel(f.Data, ethernet); found && usesFanout {
+			if err := l.tap.pinTunnel(r, key); err != nil {
 				return err
 			}
 		}
-		f.Number = s.counts.delivered(len(f.Data))
+		f.Number = l.counts.delivered(len(f.Data))
 		return emit(&f)
 	}
 	for ctx.Err() == nil {
-		ready, err := r.wait(pollEvery)
+		ready, err := r.wait(pollInterval)
 		if errors.Is(err, errDown) {
-			s.counts.drops.Add(r.lost())
-			if r, err = s.regain(ctx, r, func() error {
-				f.Time, f.Data, f.OrigLen = time.Now().UTC(), nil, 0
+			l.counts.drops.Add(r.takeDrops())
+			r, err = l.waitForInterface(ctx, r, func() error {
+				f.Time = time.Now().UTC()
+				f.Data = nil
+				f.OrigLen = 0
 				return emit(&f)
-			}); err == nil {
+			})
+			if err == nil {
 				continue
 			}
 		}
 		if err != nil {
-			return fmt.Errorf("capturing %s: %w", s.tap.iface, err)
+			return fmt.Errorf("capturing %s: %w", l.tap.iface, err)
 		}
 		if ready {
-			err := r.packets(&f, ethernet, deliver)
+			err := r.forEachPacket(&f, ethernet, deliver)
 			r.release()
-			s.counts.publish()
+			l.counts.publish()
 			switch {
 			case errors.Is(err, stopped):
 			case err != nil:
@@ -215,26 +229,28 @@ func (s *live) Run(ctx context.Context, emit func(*Frame) error) error {
 			}
 		}
 		now := time.Now()
-		if now.Sub(asked) >= statsEvery {
-			asked = now
-			s.counts.drops.Add(r.lost())
-			s.watchCarrier(r)
+		if now.Sub(lastStats) >= statsInterval {
+			lastStats = now
+			l.counts.drops.Add(r.takeDrops())
+			l.watchCarrier(r)
 		}
 		if ready {
-			ticked = now
-		} else if now.Sub(ticked) >= idleTick {
-			ticked = now
-			f.Time, f.Data, f.OrigLen = now.UTC(), nil, 0
+			lastTick = now
+		} else if now.Sub(lastTick) >= idleTickInterval {
+			lastTick = now
+			f.Time = now.UTC()
+			f.Data = nil
+			f.OrigLen = 0
 			if err := emit(&f); err != nil {
 				return err
 			}
 		}
 	}
-	s.counts.drops.Add(r.lost())
+	l.counts.drops.Add(r.takeDrops())
 	return nil
 }
 
-// interfaceLink maps the kernel's device type (ARPHRD_*) to what a raw socket delivers.
+// interfaceLink maps the kernel's device type (ARPHRD_*) to the link type that a raw socket delivers.
 func interfaceLink(iface string) (packet.LinkType, error) {
 	n, err := deviceType(iface)
 	if err != nil {
@@ -243,7 +259,8 @@ func interfaceLink(iface string) (packet.LinkType, error) {
 	switch n {
 	case unix.ARPHRD_ETHER, unix.ARPHRD_LOOPBACK:
 		return packet.LinkEthernet, nil
-	case unix.ARPHRD_NONE, unix.ARPHRD_PPP, unix.ARPHRD_TUNNEL, unix.ARPHRD_TUNNEL6, unix.ARPHRD_SIT, unix.ARPHRD_IPGRE, unix.ARPHRD_RAWIP:
+	case unix.ARPHRD_NONE, unix.ARPHRD_PPP, unix.ARPHRD_TUNNEL, unix.ARPHRD_TUNNEL6, unix.ARPHRD_SIT,
+		unix.ARPHRD_IPGRE, unix.ARPHRD_RAWIP:
 		return packet.LinkRaw, nil
 	case unix.ARPHRD_IEEE80211, unix.ARPHRD_IEEE80211_PRISM, unix.ARPHRD_IEEE80211_RADIOTAP:
 		return 0, fmt.Errorf("%w: IEEE 802.11 monitor mode; capture the managed interface instead", ErrLinkType)
@@ -251,11 +268,13 @@ func interfaceLink(iface string) (packet.LinkType, error) {
 	return 0, fmt.Errorf("%w: device type %d", ErrLinkType, n)
 }
 
-// deviceType asks the kernel, and not /sys: that shows the namespace it was mounted in.
+// deviceType returns an interface's ARPHRD type. It prefers an ioctl to /sys, which shows the network namespace that it
+// was mounted in.
 func deviceType(iface string) (int, error) {
 	fd, err := unix.Socket(unix.AF_PACKET, unix.SOCK_RAW|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
-		b, readErr := os.ReadFile("/sys/class/net/" + iface + "/type") // without the right to capture, which is told later
+		// This process may not capture, which is reported later. Fall back to /sys.
+		b, readErr := os.ReadFile("/sys/class/net/" + iface + "/type")
 		if readErr != nil {
 			return 0, err
 		}

@@ -7,27 +7,28 @@ import (
 	"io"
 )
 
-// memory is a Source that reads a capture which never touches a disk.
+// memory is a Source that reads a capture held in memory.
 type memory struct {
-	files
+	fileSource
 	name string
 	data []byte
 }
 
-// PcapBytes returns a source that reads an uncompressed pcap or pcapng capture as fast as it can; errors call it name.
+// PcapBytes returns a source that reads an uncompressed pcap or pcapng capture as fast as it can. name is used in
+// errors.
 func PcapBytes(name string, data []byte) Source { return &memory{name: name, data: data} }
 
 // Run implements Source.
-func (s *memory) Run(ctx context.Context, emit func(*Frame) error) error {
-	defer s.counts.publish()
-	r, err := newReader(bytes.NewReader(s.data), s.name, &s.counts, readAhead)
-	o := &opened{r: r, iface: s.name}
+func (m *memory) Run(ctx context.Context, emit func(*Frame) error) error {
+	defer m.counts.publish()
+	r, err := newReader(bytes.NewReader(m.data), m.name, &m.counts, readAhead)
+	o := &openedFile{r: r, iface: m.name}
 	for err == nil && ctx.Err() == nil {
-		if err = s.advance(o); errors.Is(err, io.EOF) {
+		if err = m.advance(o); errors.Is(err, io.EOF) {
 			return nil
 		}
 		if err == nil {
-			err = s.deliver(ctx, &o.f, &pace{idle: true}, emit)
+			err = m.deliver(ctx, &o.f, &pacer{disabled: true}, emit)
 		}
 	}
 	return err

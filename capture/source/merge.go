@@ -14,17 +14,18 @@ import (
 )
 
 const (
-	// standardInput is the path that stands for it.
+	// standardInput is the path that means standard input.
 	standardInput = "-"
-	// directoryFilesMax bounds what a directory may hold.
+	// directoryFilesMax bounds the entries of a directory of captures.
 	directoryFilesMax = 65536
-	// openMax bounds how many files are read side by side. Where more overlap in time, the rest wait for one to end, and
-	// their first packets come late; packets are never lost.
+	// openMax bounds the files that are open at once. If more overlap in time, the rest wait for one to end, so their
+	// first packets arrive late; no packets are lost.
 	openMax = 64
 )
 
-// expand replaces directories by the captures directly in them, told by their first bytes, in the order of their names.
-func expand(paths []string) ([]string, error) {
+// expandDirectories replaces each directory with the captures directly in it, in name order. Captures are recognised by
+// their first bytes.
+func expandDirectories(paths []string) ([]string, error) {
 	var list []string
 	for _, p := range paths {
 		if p == standardInput {
@@ -39,7 +40,7 @@ func expand(paths []string) ([]string, error) {
 			list = append(list, p)
 			continue
 		}
-		inside, err := captures(p)
+		inside, err := listCaptures(p)
 		if err != nil {
 			return nil, err
 		}
@@ -51,19 +52,20 @@ func expand(paths []string) ([]string, error) {
 	return list, nil
 }
 
-func captures(dir string) ([]string, error) {
+func listCaptures(dir string) ([]string, error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return nil, fmt.Errorf("opening directory of captures: %w", err)
 	}
 	if len(entries) > directoryFilesMax {
-		return nil, fmt.Errorf("opening directory of captures: %s holds %d files, at most %d are read", dir, len(entries), directoryFilesMax)
+		return nil, fmt.Errorf("opening directory of captures: %s holds %d files, at most %d are read", dir,
+			len(entries), directoryFilesMax)
 	}
 	var list []string
 	for _, e := range entries {
 		p := filepath.Join(dir, e.Name())
 		if st, err := os.Stat(p); err != nil || !st.Mode().IsRegular() {
-			continue // a folder, a socket, a link to nowhere
+			continue // a directory, a socket or a dangling link
 		}
 		var c counts
 		o, err := open(p, &c, 1<<12)
@@ -83,50 +85,52 @@ func captures(dir string) ([]string, error) {
 	return list, nil
 }
 
-// member is a file of a merge.
-type member struct {
+// mergeFile is one input file of a merge.
+type mergeFile struct {
 	path  string
 	first time.Time
-	order int // in which it was named: ties keep it
-	*opened
+	order int // position in the list of paths, to break ties
+	*openedFile
 }
 
 // merge reads several files in the order of packet time.
-func (s *files) merge(ctx context.Context, list []string, clock *pace, emit func(*Frame) error) error {
-	waiting, err := s.schedule(list)
+func (fi *fileSource) merge(ctx context.Context, list []string, clock *pacer, emit func(*Frame) error) error {
+	waiting, err := fi.sortByFirstPacket(list)
 	if err != nil {
 		return err
 	}
-	var now merging
+	var active mergeHeap
 	defer func() {
-		for _, m := range now {
+		for _, m := range active {
 			m.close()
 		}
 	}()
 	for ctx.Err() == nil {
-		for len(waiting) > 0 && len(now) < openMax && (len(now) == 0 || !waiting[0].first.After(now[0].f.Time)) {
+		for len(waiting) > 0 && len(active) < openMax &&
+			(len(active) == 0 || !waiting[0].first.After(active[0].f.Time)) {
 			m := waiting[0]
 			waiting = waiting[1:]
-			if m.opened, err = open(m.path, &s.counts, mergedReadAhead); err != nil {
+			m.openedFile, err = open(m.path, &fi.counts, mergedReadAhead)
+			if err != nil {
 				return err
 			}
-			if err := s.push(&now, m); err != nil {
+			if err := fi.push(&active, m); err != nil {
 				return err
 			}
 		}
-		if len(now) == 0 {
+		if len(active) == 0 {
 			return nil
 		}
-		m := now[0]
-		if err := s.deliver(ctx, &m.f, clock, emit); err != nil {
+		m := active[0]
+		if err := fi.deliver(ctx, &m.f, clock, emit); err != nil {
 			return err
 		}
-		switch err := s.advance(m.opened); {
+		switch err := fi.advance(m.openedFile); {
 		case err == nil:
-			heap.Fix(&now, 0)
+			heap.Fix(&active, 0)
 		case errors.Is(err, io.EOF):
 			m.close()
-			heap.Pop(&now)
+			heap.Pop(&active)
 		default:
 			return err
 		}
@@ -134,11 +138,12 @@ func (s *files) merge(ctx context.Context, list []string, clock *pace, emit func
 	return nil
 }
 
-// push puts an opened file where its first passing frame belongs.
-func (s *files) push(now *merging, m *member) error {
-	err := s.advance(m.opened)
+// push reads a file's first frame that passes the filter, and adds the file to the heap. It closes a file that has no
+// such frame.
+func (fi *fileSource) push(active *mergeHeap, m *mergeFile) error {
+	err := fi.advance(m.openedFile)
 	if err == nil {
-		heap.Push(now, m)
+		heap.Push(active, m)
 		return nil
 	}
 	m.close()
@@ -148,14 +153,14 @@ func (s *files) push(now *merging, m *member) error {
 	return err
 }
 
-// schedule finds when each file begins and sorts by that.
-func (s *files) schedule(list []string) ([]*member, error) {
-	members := make([]*member, 0, len(list))
+// sortByFirstPacket returns the files in the order of their first packets' times.
+func (fi *fileSource) sortByFirstPacket(list []string) ([]*mergeFile, error) {
+	members := make([]*mergeFile, 0, len(list))
 	for i, p := range list {
-		m := &member{path: p, order: i}
+		m := &mergeFile{path: p, order: i}
 		members = append(members, m)
 		if p == standardInput {
-			continue // it cannot be looked at twice: it is opened first
+			continue // it cannot be read twice, so it sorts first
 		}
 		var c counts
 		o, err := open(p, &c, 1<<16)
@@ -172,29 +177,29 @@ func (s *files) schedule(list []string) ([]*member, error) {
 			return nil, err
 		}
 	}
-	slices.SortStableFunc(members, func(a, b *member) int { return a.first.Compare(b.first) })
+	slices.SortStableFunc(members, func(a, b *mergeFile) int { return a.first.Compare(b.first) })
 	return members, nil
 }
 
-// merging is a heap of open files by the time of their next frame.
-type merging []*member
+// mergeHeap is a heap of open files, ordered by the time of their next frame.
+type mergeHeap []*mergeFile
 
 // Len implements heap.Interface.
-func (h merging) Len() int { return len(h) }
+func (h mergeHeap) Len() int { return len(h) }
 
 // Less implements heap.Interface.
-func (h merging) Less(i, j int) bool {
+func (h mergeHeap) Less(i, j int) bool {
 	return cmp.Or(h[i].f.Time.Compare(h[j].f.Time), cmp.Compare(h[i].order, h[j].order)) < 0
 }
 
 // Swap implements heap.Interface.
-func (h merging) Swap(i, j int) { h[i], h[j] = h[j], h[i] }
+func (h mergeHeap) Swap(i, j int) { h[i], h[j] = h[j], h[i] }
 
 // Push implements heap.Interface.
-func (h *merging) Push(x any) { *h = append(*h, x.(*member)) }
+func (h *mergeHeap) Push(x any) { *h = append(*h, x.(*mergeFile)) }
 
 // Pop implements heap.Interface.
-func (h *merging) Pop() any {
+func (h *mergeHeap) Pop() any {
 	old := *h
 	last := old[len(old)-1]
 	*h = old[:len(old)-1]

@@ -8,44 +8,44 @@ import (
 	"time"
 )
 
-// regain waits until the interface can be captured again: the same one, whatever it is called by then, or another one by its name. What the workers
-// know of their flows stays. idle is called each second.
-func (s *live) regain(ctx context.Context, r *ring, idle func() error) (*ring, error) {
-	t := s.tap
-	s.away.Store(true)
-	defer s.away.Store(false)
-	s.tell(errDown)
-	look := time.NewTicker(pollEvery)
-	defer look.Stop()
-	ticked, fresh := time.Now(), false
+// waitForInterface waits until capture can resume, on the same interface under any name or on a new interface with the
+// configured name. The workers keep their flow state. idle is called each second.
+func (l *live) waitForInterface(ctx context.Context, r *ring, idle func() error) (*ring, error) {
+	t := l.tap
+	l.interfaceDown.Store(true)
+	defer l.interfaceDown.Store(false)
+	l.notify(errDown)
+	ticker := time.NewTicker(pollInterval)
+	defer ticker.Stop()
+	lastTick, reopened := time.Now(), false
 	for {
-		if !isUp(r.index) { // the one we had, or the one we have found since
-			fresh = false
-			next, err := t.rebind(s.index)
+		if !isUp(r.index) { // the original interface, or a replacement found since
+			reopened = false
+			next, err := t.rebind(l.index)
 			if err != nil {
 				return r, err
 			}
 			if next != nil {
-				s.counts.drops.Add(r.abandon())
-				r, fresh = next, true
+				l.counts.drops.Add(r.abandon())
+				r, reopened = next, true
 			}
 		}
-		if isUp(r.index) && (!fresh || t.together(r.index)) {
-			if fresh {
-				if err := r.filter(t.code); err != nil {
+		if isUp(r.index) && (!reopened || t.allBoundTo(r.index)) {
+			if reopened {
+				if err := r.setFilter(t.code); err != nil {
 					return r, err
 				}
 			}
-			s.noCarrier = false
-			s.watchCarrier(r)
+			l.noCarrier = false
+			l.watchCarrier(r)
 			return r, nil
 		}
 		select {
 		case <-ctx.Done():
 			return r, nil
-		case now := <-look.C:
-			if now.Sub(ticked) >= idleTick {
-				ticked = now
+		case now := <-ticker.C:
+			if now.Sub(lastTick) >= idleTickInterval {
+				lastTick = now
 				if err := idle(); err != nil {
 					return r, err
 				}
@@ -54,34 +54,37 @@ func (s *live) regain(ctx context.Context, r *ring, idle func() error) (*ring, e
 	}
 }
 
-// watchCarrier is called each second. The kernel tells a socket nothing of the carrier. It must be missing twice, because the flag lags behind an interface
-// that has just come up; the ring is read meanwhile, so a wrong flag loses nothing.
-func (s *live) watchCarrier(r *ring) {
+// watchCarrier polls the carrier once a second, because the kernel does not notify sockets of it. It reports a loss
+// only on the second miss, because the flag lags after an interface comes up. The ring is read meanwhile, so a wrong
+// flag loses nothing.
+func (l *live) watchCarrier(r *ring) {
 	switch {
-	case s.index > 0:
+	// Only the first source watches the carrier.
+	case l.index > 0:
 	case r.hasCarrier():
-		s.noCarrier = false
-		s.tell(nil)
-	case s.noCarrier:
-		s.tell(errNoCarrier)
+		l.noCarrier = false
+		l.notify(nil)
+	case l.noCarrier:
+		l.notify(errNoCarrier)
 	default:
-		s.noCarrier = true
+		l.noCarrier = true
 	}
 }
 
-// tell passes on why nothing is captured, or nil, if that has changed.
-func (s *live) tell(why error) {
-	if s.index > 0 || errors.Is(s.told, why) {
+// notify passes the reason for an outage, or nil, to Notice if it has changed, and counts new outages.
+func (l *live) notify(reason error) {
+	if l.index > 0 || errors.Is(l.lastNotice, reason) {
 		return
 	}
-	if s.told == nil {
-		s.counts.outages.Add(1)
+	if l.lastNotice == nil {
+		l.counts.outages.Add(1)
 	}
-	if s.told = why; why != nil {
-		why = fmt.Errorf("capturing %s: %w", s.tap.iface, why)
+	l.lastNotice = reason
+	if reason != nil {
+		reason = fmt.Errorf("capturing %s: %w", l.tap.iface, reason)
 	}
-	if s.tap.opts.Notice != nil {
-		s.tap.opts.Notice(why)
+	if l.tap.opts.Notice != nil {
+		l.tap.opts.Notice(reason)
 	}
 }
 
@@ -90,8 +93,8 @@ func isUp(index int) bool {
 	return err == nil && ifc.Flags&net.FlagUp != 0
 }
 
-// rebind opens ring i on the interface that has the name now; nil when there is none yet, or when it is not the ring's turn: the order in which rings
-// join decides which flows each gets.
+// rebind opens ring i on the interface that has the configured name. It returns nil if there is none yet, or if the
+// previous ring has not joined: the join order decides which flows each ring gets.
 func (t *tap) rebind(i int) (*ring, error) {
 	ifc, err := net.InterfaceByName(t.iface)
 	if err != nil || ifc.Flags&net.FlagUp == 0 {
@@ -99,18 +102,20 @@ func (t *tap) rebind(i int) (*ring, error) {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	// The same interface may have come up since the caller looked. A new ring would be in another group than the rest, and all would get every packet.
+	// The same interface may have come up since the caller checked. A new ring would then be in a different group from
+	// the rest, and would get every packet too.
 	if t.bound[i] == ifc.Index || i > 0 && t.bound[i-1] != ifc.Index {
 		return nil, nil //nolint:nilnil // not yet
 	}
 	if link, err := interfaceLink(t.iface); err != nil || link != t.link {
-		return nil, fmt.Errorf("the interface has come back as another kind (%s, was %s): start the capture anew", link, t.link)
+		return nil, fmt.Errorf("the interface has come back as another kind (%s, was %s): start the capture anew",
+			link, t.link)
 	}
 	return t.bind(i, ifc)
 }
 
-// together tells whether all rings are bound to an interface.
-func (t *tap) together(index int) bool {
+// allBoundTo reports whether all rings are bound to the interface with this index.
+func (t *tap) allBoundTo(index int) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, b := range t.bound {

@@ -13,54 +13,54 @@ import (
 	"fengsui/federation/task"
 )
 
-// FileOptions say how capture files are read.
+// FileOptions configures the reading of capture files.
 type FileOptions struct {
-	// Speed is how fast time passes: 0 as fast as possible, 1 as it was captured, 10 ten times that.
+	// Speed is the replay speed: 0 as fast as possible, 1 as captured, 10 ten times as fast.
 	Speed float64
-	// Repeat is how many more times the files are read after the first; -1 until ctx is cancelled. Each round begins where
-	// the one before ended in time, so packet time never goes back.
+	// Repeat is how many more times the files are read after the first; -1 until ctx is cancelled. Each round begins
+	// where the one before ended in time, so packet time never goes back.
 	Repeat int
-	// Rebase moves packet time so that the first packet happens at the moment Run begins. It is the clock reading to use,
+	// Rebase shifts packet time so that the first packet has the time at which Run begins. It is the clock to use,
 	// usually time.Now; nil keeps the times of the file.
 	Rebase func() time.Time
-	// Filter is a tcpdump expression; packets it refuses are counted and not delivered. "" passes everything.
+	// Filter is a tcpdump expression; packets that do not match are counted and not delivered. "" passes everything.
 	Filter string
-	// Sleep waits for d or until ctx ends; nil means a timer. Tests that own time replace it.
+	// Sleep waits for d or until ctx ends; nil means a real timer. Tests with a fake clock replace it.
 	Sleep func(ctx context.Context, d time.Duration)
 }
 
-// files is a Source that reads capture files.
-type files struct {
+// fileSource is a Source that reads capture files.
+type fileSource struct {
 	paths  []string
 	opts   FileOptions
 	counts counts
-	sieve  sieve
+	filter frameFilter
 }
 
-// PcapFile returns a source that reads what is at path: a pcap or pcapng file, plain or compressed with gzip, zstd or
-// lz4, or a directory of them. "-" is standard input. Files are opened, and their headers checked, by Run.
+// PcapFile returns a source that reads path: a pcap or pcapng file, plain or compressed with gzip, zstd or lz4, or a
+// directory of them. "-" is standard input. Files are opened, and their headers checked, by Run.
 func PcapFile(path string, opts FileOptions) Source { return PcapFiles([]string{path}, opts) }
 
-// PcapFiles returns a source that reads several captures as one: packets come in the order of their time stamps, so that
-// the two directions of a tap, or the pieces of a rotated capture, fit together whatever their names. Each file is
+// PcapFiles returns a source that reads several captures as one: packets come in the order of their time stamps, so
+// that the two directions of a tap, or the pieces of a rotated capture, fit together whatever their names. Each file is
 // opened when time reaches its first packet, and packets within one file keep their order.
 func PcapFiles(paths []string, opts FileOptions) Source {
 	if opts.Sleep == nil {
 		opts.Sleep = func(ctx context.Context, d time.Duration) { task.Sleep(ctx, d) }
 	}
-	return &files{paths: paths, opts: opts}
+	return &fileSource{paths: paths, opts: opts}
 }
 
-// CheckPcapFile opens what is at path and reads headers and the first packet, so that a wrong file is found before
-// anything is started.
+// CheckPcapFile reads the header and first packet of each capture at path, so that a bad file is found before anything
+// is started.
 func CheckPcapFile(path string) error {
-	list, err := expand([]string{path})
+	list, err := expandDirectories([]string{path})
 	if err != nil {
 		return err
 	}
 	for _, p := range list {
 		if p == standardInput {
-			continue // what is read to look at would be missing later
+			continue // reading would consume the input
 		}
 		var c counts
 		o, err := open(p, &c, 1<<16)
@@ -68,7 +68,7 @@ func CheckPcapFile(path string) error {
 			return err
 		}
 		var f Frame
-		err = o.r.next(&f) // pcapng tells its link types only here
+		err = o.r.next(&f) // pcapng declares its link types only after the header
 		o.close()
 		if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, errTruncated) {
 			return err
@@ -78,30 +78,30 @@ func CheckPcapFile(path string) error {
 }
 
 // Counters implements Source.
-func (s *files) Counters() Counters { return s.counts.load() }
+func (fi *fileSource) Counters() Counters { return fi.counts.load() }
 
 // Run implements Source.
-func (s *files) Run(ctx context.Context, emit func(*Frame) error) error {
-	if s.opts.Filter != "" {
-		e, err := filter.Parse(s.opts.Filter)
+func (fi *fileSource) Run(ctx context.Context, emit func(*Frame) error) error {
+	if fi.opts.Filter != "" {
+		e, err := filter.Parse(fi.opts.Filter)
 		if err != nil {
 			return fmt.Errorf("filter: %w", err)
 		}
-		s.sieve.expr = e
+		fi.filter.expr = e
 	}
-	list, err := expand(s.paths)
+	list, err := expandDirectories(fi.paths)
 	if err != nil {
 		return err
 	}
-	clock := pace{idle: s.opts.Speed <= 0 && s.opts.Repeat == 0 && s.opts.Rebase == nil}
-	if s.opts.Rebase != nil {
+	clock := pacer{disabled: fi.opts.Speed <= 0 && fi.opts.Repeat == 0 && fi.opts.Rebase == nil}
+	if fi.opts.Rebase != nil {
 		clock.rebase = true
-		clock.start = s.opts.Rebase()
+		clock.rebaseTo = fi.opts.Rebase()
 	}
-	defer s.counts.publish()
-	for round := 0; s.opts.Repeat < 0 || round <= s.opts.Repeat; round++ {
-		n := s.counts.read
-		if err := s.once(ctx, list, &clock, emit); err != nil {
+	defer fi.counts.publish()
+	for round := 0; fi.opts.Repeat < 0 || round <= fi.opts.Repeat; round++ {
+		readBefore := fi.counts.read
+		if err := fi.readOnce(ctx, list, &clock, emit); err != nil {
 			if ctx.Err() != nil && errors.Is(err, ctx.Err()) {
 				return nil
 			}
@@ -110,24 +110,24 @@ func (s *files) Run(ctx context.Context, emit func(*Frame) error) error {
 		if ctx.Err() != nil {
 			return nil
 		}
-		if s.counts.read == n {
+		if fi.counts.read == readBefore {
 			break // an empty file repeated for ever would spin
 		}
-		clock.next()
+		clock.nextRound()
 	}
 	return nil
 }
 
-// opened is a file being read.
-type opened struct {
+// openedFile is a capture file that is being read.
+type openedFile struct {
 	r     reader
 	iface string
 	f     Frame
 	close func()
 }
 
-// open opens one file, sees through compression and reads its header.
-func open(path string, c *counts, size int) (*opened, error) {
+// open opens one capture file, sets up decompression and reads its header.
+func open(path string, c *counts, bufferSize int) (*openedFile, error) {
 	var in io.ReadCloser = io.NopCloser(os.Stdin)
 	name := "standard input"
 	if path != standardInput {
@@ -135,9 +135,10 @@ func open(path string, c *counts, size int) (*opened, error) {
 		if err != nil {
 			return nil, fmt.Errorf("opening capture: %w", err)
 		}
-		in, name = f, filepath.Base(path)
+		in = f
+		name = filepath.Base(path)
 	}
-	plain, release, err := unpack(in, name)
+	plain, release, err := decompress(in, name)
 	if err != nil {
 		_ = in.Close() // opened for reading only
 		return nil, err
@@ -146,116 +147,118 @@ func open(path string, c *counts, size int) (*opened, error) {
 		release()
 		_ = in.Close() // opened for reading only
 	}
-	r, err := newReader(plain, name, c, size)
+	r, err := newReader(plain, name, c, bufferSize)
 	if err != nil {
 		closeAll()
 		return nil, err
 	}
-	return &opened{r: r, iface: filepath.Base(path), close: closeAll}, nil
+	return &openedFile{r: r, iface: filepath.Base(path), close: closeAll}, nil
 }
 
-// advance reads the next frame that the filter passes; io.EOF when the file has ended, well or cut off.
-func (s *files) advance(o *opened) error {
+// advance reads the next frame that passes the filter. It returns io.EOF at the end of the file, even if the file is
+// truncated.
+func (fi *fileSource) advance(o *openedFile) error {
 	for {
 		o.f.Iface = o.iface
 		err := o.r.next(&o.f)
 		if errors.Is(err, errTruncated) {
-			s.counts.truncated.Add(1)
+			fi.counts.truncated.Add(1)
 			return io.EOF
 		}
 		if err != nil {
 			return err
 		}
-		s.counts.read++
-		if s.sieve.expr == nil {
+		fi.counts.read++
+		if fi.filter.expr == nil {
 			return nil
 		}
-		pass, err := s.sieve.pass(&o.f)
+		pass, err := fi.filter.matches(&o.f)
 		if err != nil {
 			return err
 		}
 		if pass {
 			return nil
 		}
-		s.counts.filtered.Add(1)
+		fi.counts.filtered.Add(1)
 	}
 }
 
-// once reads everything once.
-func (s *files) once(ctx context.Context, list []string, clock *pace, emit func(*Frame) error) error {
+// readOnce replays all files for one round.
+func (fi *fileSource) readOnce(ctx context.Context, list []string, clock *pacer, emit func(*Frame) error) error {
 	if len(list) > 1 {
-		return s.merge(ctx, list, clock, emit)
+		return fi.merge(ctx, list, clock, emit)
 	}
-	o, err := open(list[0], &s.counts, readAhead)
+	o, err := open(list[0], &fi.counts, readAhead)
 	if err != nil {
 		return err
 	}
 	defer o.close()
 	for ctx.Err() == nil {
-		if err := s.advance(o); err != nil {
+		if err := fi.advance(o); err != nil {
 			if errors.Is(err, io.EOF) {
 				return nil
 			}
 			return err
 		}
-		if err := s.deliver(ctx, &o.f, clock, emit); err != nil {
+		if err := fi.deliver(ctx, &o.f, clock, emit); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (s *files) deliver(ctx context.Context, f *Frame, clock *pace, emit func(*Frame) error) error {
-	if !clock.idle {
-		if wait := clock.adjust(f, s.opts.Speed); wait > 0 {
-			s.opts.Sleep(ctx, wait)
+func (fi *fileSource) deliver(ctx context.Context, f *Frame, clock *pacer, emit func(*Frame) error) error {
+	if !clock.disabled {
+		if wait := clock.adjust(f, fi.opts.Speed); wait > 0 {
+			fi.opts.Sleep(ctx, wait)
 			if ctx.Err() != nil {
 				return nil
 			}
 		}
 	}
-	f.Number = s.counts.delivered(len(f.Data))
+	f.Number = fi.counts.delivered(len(f.Data))
 	return emit(f)
 }
 
-// pace moves packet time and says how long to wait.
-type pace struct {
-	idle    bool // time is neither moved nor waited for
-	rebase  bool
-	started bool
-	start   time.Time     // clock when the first packet was emitted
-	offset  time.Duration // added to file times in this round
-	last    time.Time     // latest time emitted
-	begun   time.Time     // wall clock at the first packet
-	origin  time.Time     // emitted time of the first packet
-	round   bool          // the next packet begins a round
+// pacer shifts packet times and computes the delays of a replay.
+type pacer struct {
+	disabled        bool // no shifting and no delays
+	rebase          bool
+	started         bool
+	rebaseTo        time.Time     // the time to which the first packet is shifted, if rebase is set
+	offset          time.Duration // added to file times in this round
+	last            time.Time     // latest time emitted
+	wallStart       time.Time     // wall clock at the first packet
+	firstPacketTime time.Time     // emitted time of the first packet
+	newRound        bool          // the next packet begins a round
 }
 
-// next begins another round: its first packet comes right after the last one of the round before.
-func (c *pace) next() { c.round = true }
+// nextRound begins another round, whose first packet comes right after the last packet of the previous one.
+func (p *pacer) nextRound() { p.newRound = true }
 
-func (c *pace) adjust(f *Frame, speed float64) time.Duration {
-	if !c.started {
-		c.started = true
-		if c.rebase {
-			c.offset = c.start.Sub(f.Time)
+// adjust shifts the time of f, and returns how long to wait before delivering it at the given replay speed.
+func (p *pacer) adjust(f *Frame, speed float64) time.Duration {
+	if !p.started {
+		p.started = true
+		if p.rebase {
+			p.offset = p.rebaseTo.Sub(f.Time)
 		}
-		c.origin = f.Time.Add(c.offset)
-		c.begun = time.Now()
-	} else if c.round {
-		c.offset = c.last.Add(time.Microsecond).Sub(f.Time)
+		p.firstPacketTime = f.Time.Add(p.offset)
+		p.wallStart = time.Now()
+	} else if p.newRound {
+		p.offset = p.last.Add(time.Microsecond).Sub(f.Time)
 	}
-	c.round = false
-	f.Time = f.Time.Add(c.offset)
-	if f.Time.After(c.last) {
-		c.last = f.Time
+	p.newRound = false
+	f.Time = f.Time.Add(p.offset)
+	if f.Time.After(p.last) {
+		p.last = f.Time
 	}
 	if speed <= 0 {
 		return 0
 	}
-	due := time.Duration(float64(f.Time.Sub(c.origin)) / speed)
+	due := time.Duration(float64(f.Time.Sub(p.firstPacketTime)) / speed)
 	if due <= 0 {
 		return 0
 	}
-	return due - time.Since(c.begun)
+	return due - time.Since(p.wallStart)
 }

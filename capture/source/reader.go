@@ -11,99 +11,110 @@ import (
 )
 
 const (
-	// frameBytesMax bounds one record: 256 KiB is what libpcap accepts.
+	// frameBytesMax bounds one record, at the same 256 KiB as libpcap.
 	frameBytesMax = 256 << 10
 	// blockBytesMax bounds one pcapng block.
 	blockBytesMax = 16 << 20
 	// interfacesMax bounds the interfaces of one pcapng section.
 	interfacesMax = 4096
 
-	magicMicro  = 0xa1b2c3d4
-	magicNano   = 0xa1b23c4d
-	magicNG     = 0x0a0d0d0a
-	magicKuzn   = 0xa1b2cd34 // a "modified" pcap with 24-byte records
-	headerBytes = 24
+	magicMicro    = 0xa1b2c3d4
+	magicNano     = 0xa1b23c4d
+	magicNG       = 0x0a0d0d0a
+	magicModified = 0xa1b2cd34 // a "modified" pcap with 24-byte records
+	headerBytes   = 24
 )
 
-// errTruncated tells that the input ended inside a record: what came before is good.
+// errTruncated means that the input ended inside a record. The earlier records are valid.
 var errTruncated = errors.New("ends inside a packet")
 
-// reader reads one capture, whatever its format. next fills f, whose data is valid until the next call; io.EOF ends.
+// reader reads one capture of any format. next fills f, whose data is valid until the next call, and returns io.EOF at
+// the end.
 type reader interface {
 	next(f *Frame) error
 }
 
-// newReader finds out the format by its first bytes. name is for messages.
-func newReader(r io.Reader, name string, c *counts, size int) (reader, error) {
-	in := newInput(r, name, size)
-	head, err := in.need(4)
+// newReader detects the format from the first bytes. name is used in errors.
+func newReader(r io.Reader, name string, c *counts, bufferSize int) (reader, error) {
+	in := newInput(r, name, bufferSize)
+	head, err := in.peek(4)
 	if err != nil {
 		if errors.Is(err, io.EOF) || errors.Is(err, errTruncated) {
-			return nil, fmt.Errorf("reading %s: %w: it is %d bytes long, a capture file has at least %d", name, ErrFormat, len(in.have()), headerBytes)
+			return nil, fmt.Errorf("reading %s: %w: it is %d bytes long, a capture file has at least %d", name,
+				ErrFormat, len(in.buffered()), headerBytes)
 		}
 		return nil, err
 	}
 	switch le, be := binary.LittleEndian.Uint32(head), binary.BigEndian.Uint32(head); {
 	case le == magicMicro || le == magicNano:
-		return newClassic(in, false, le == magicNano)
+		return newClassicReader(in, false, le == magicNano)
 	case be == magicMicro || be == magicNano:
-		return newClassic(in, true, be == magicNano)
+		return newClassicReader(in, true, be == magicNano)
 	case le == magicNG:
 		return &ngReader{in: in, counts: c}, nil
-	case le == magicKuzn || be == magicKuzn:
-		return nil, fmt.Errorf("reading %s: %w: a modified pcap of old Linux libpcap; convert it with editcap -F pcap", name, ErrFormat)
+	case le == magicModified || be == magicModified:
+		return nil, fmt.Errorf("reading %s: %w: a modified pcap of old Linux libpcap; convert it with editcap -F pcap",
+			name, ErrFormat)
 	}
 	return nil, fmt.Errorf("reading %s: %w: it begins with % x, neither pcap nor pcapng", name, ErrFormat, head)
 }
 
-// classic reads the format of libpcap (https://www.ietf.org/archive/id/draft-ietf-opsawg-pcap-04.html).
-type classic struct {
-	in   *input
-	big  bool   // byte order of the file
-	unit uint32 // nanoseconds of one fraction
-	link packet.LinkType
+// classicReader reads the format of libpcap (https://www.ietf.org/archive/id/draft-ietf-opsawg-pcap-04.html).
+type classicReader struct {
+	in        *input
+	bigEndian bool   // byte order of the file
+	unit      uint32 // nanoseconds per unit of a time stamp's fraction
+	link      packet.LinkType
 }
 
-func newClassic(in *input, big, nano bool) (*classic, error) {
-	h, err := in.need(headerBytes)
+func newClassicReader(in *input, big, nano bool) (*classicReader, error) {
+	h, err := in.peek(headerBytes)
 	if err != nil {
-		return nil, in.bad("the file header is cut off")
+		return nil, in.formatError("the file header is cut off")
 	}
-	r := &classic{in: in, big: big, unit: 1000}
+	r := &classicReader{in: in, bigEndian: big, unit: 1000}
 	if nano {
 		r.unit = 1
 	}
-	major, minor, link := binary.LittleEndian.Uint16(h[4:]), binary.LittleEndian.Uint16(h[6:]), binary.LittleEndian.Uint32(h[20:])
+	major := binary.LittleEndian.Uint16(h[4:])
+	minor := binary.LittleEndian.Uint16(h[6:])
+	link := binary.LittleEndian.Uint32(h[20:])
 	if big {
-		major, minor, link = binary.BigEndian.Uint16(h[4:]), binary.BigEndian.Uint16(h[6:]), binary.BigEndian.Uint32(h[20:])
+		major = binary.BigEndian.Uint16(h[4:])
+		minor = binary.BigEndian.Uint16(h[6:])
+		link = binary.BigEndian.Uint32(h[20:])
 	}
 	if major != 2 {
-		return nil, in.bad("version %d.%d, only 2.x is known", major, minor)
+		return nil, in.formatError("version %d.%d, only 2.x is known", major, minor)
 	}
-	r.link = packet.LinkType(link & 0xffff) // the upper bits tell about frame check sequences
+	r.link = packet.LinkType(link & 0xffff) // the upper bits describe frame check sequences
 	if !r.link.Supported() {
-		return nil, in.badLink(r.link)
+		return nil, in.linkTypeError(r.link)
 	}
 	in.skip(headerBytes)
 	return r, nil
 }
 
-func (r *classic) next(f *Frame) error {
+func (r *classicReader) next(f *Frame) error {
 	in := r.in
-	h, err := in.need(16)
+	h, err := in.peek(16)
 	if err != nil {
 		return err
 	}
-	sec, frac := binary.LittleEndian.Uint32(h), binary.LittleEndian.Uint32(h[4:])
-	n, orig := binary.LittleEndian.Uint32(h[8:]), binary.LittleEndian.Uint32(h[12:])
-	if r.big {
-		sec, frac = binary.BigEndian.Uint32(h), binary.BigEndian.Uint32(h[4:])
-		n, orig = binary.BigEndian.Uint32(h[8:]), binary.BigEndian.Uint32(h[12:])
+	sec := binary.LittleEndian.Uint32(h)
+	frac := binary.LittleEndian.Uint32(h[4:])
+	capturedLen := binary.LittleEndian.Uint32(h[8:])
+	origLen := binary.LittleEndian.Uint32(h[12:])
+	if r.bigEndian {
+		sec = binary.BigEndian.Uint32(h)
+		frac = binary.BigEndian.Uint32(h[4:])
+		capturedLen = binary.BigEndian.Uint32(h[8:])
+		origLen = binary.BigEndian.Uint32(h[12:])
 	}
-	if n > frameBytesMax {
-		return in.bad("a packet claims %d bytes (at most %d are possible)", n, frameBytesMax)
+	if capturedLen > frameBytesMax {
+		return in.formatError("a packet claims %d bytes (at most %d are possible)", capturedLen, frameBytesMax)
 	}
-	b, err := in.need(16 + int(n))
+	b, err := in.peek(16 + int(capturedLen))
 	if err != nil {
 		if errors.Is(err, io.EOF) {
 			return errTruncated
@@ -112,6 +123,8 @@ func (r *classic) next(f *Frame) error {
 	}
 	in.skip(len(b))
 	f.Time = time.Unix(int64(sec), int64(frac)*int64(r.unit)).UTC()
-	f.Data, f.OrigLen, f.Link = b[16:], int(min(max(orig, n), 1<<30)), r.link
+	f.Data = b[16:]
+	f.OrigLen = int(min(max(origLen, capturedLen), 1<<30))
+	f.Link = r.link
 	return nil
 }

@@ -16,14 +16,14 @@ import (
 // ring is one TPACKET_V3 ring: a socket, and blocks of memory that the kernel fills and hands over in turn
 // (Documentation/networking/packet_mmap.rst). It belongs to one goroutine.
 type ring struct {
-	fd      int
-	index   int // of its interface
-	mem     []byte
-	size    int // of a block
-	blocks  int
-	current int // block to be read next
+	fd        int
+	index     int // interface index
+	mem       []byte
+	blockSize int // in bytes
+	blocks    int
+	current   int // block to be read next
 
-	stored, read uint64 // packets that the kernel has put in, as of the last call of lost, and packets taken out
+	stored, read uint64 // packets written by the kernel, as of the last takeDrops, and packets read
 }
 
 // Offsets in struct tpacket_block_desc and struct tpacket3_hdr (linux/if_packet.h).
@@ -34,18 +34,19 @@ const (
 	hdrStatus, hdrMAC, hdrTCI, hdrTPID           = 20, 24, 32, 36
 	hdrBytes                                     = 48
 
-	vlanRoom = 4 // kept free in front of each frame, so that a tag goes back without copying the frame
+	vlanTagBytes = 4 // reserved before each frame, so that a tag can be reinserted without copying the frame
 )
 
 // native is the byte order of ring headers: that of the machine.
 var native = binary.NativeEndian
 
-func openRing(ifc *net.Interface, o *LiveOptions) (r *ring, err error) {
-	fd, err := unix.Socket(unix.AF_PACKET, unix.SOCK_RAW|unix.SOCK_CLOEXEC, 0) // protocol 0: nothing arrives before bind
+func openRing(ifc *net.Interface, o *LiveOptions) (_ *ring, err error) {
+	// With protocol 0, the socket receives nothing before bind.
+	fd, err := unix.Socket(unix.AF_PACKET, unix.SOCK_RAW|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
 		return nil, err
 	}
-	r = &ring{fd: fd, index: ifc.Index, size: o.BlockBytes, blocks: max(o.RingBytes/o.BlockBytes, 2)}
+	r := &ring{fd: fd, index: ifc.Index, blockSize: o.BlockBytes, blocks: max(o.RingBytes/o.BlockBytes, 2)}
 	defer func() {
 		if err != nil {
 			r.close()
@@ -54,24 +55,32 @@ func openRing(ifc *net.Interface, o *LiveOptions) (r *ring, err error) {
 	if err := unix.SetsockoptInt(fd, unix.SOL_PACKET, unix.PACKET_VERSION, unix.TPACKET_V3); err != nil {
 		return nil, fmt.Errorf("packet version: %w", err)
 	}
-	if err := unix.SetsockoptInt(fd, unix.SOL_PACKET, unix.PACKET_RESERVE, vlanRoom); err != nil {
+	if err := unix.SetsockoptInt(fd, unix.SOL_PACKET, unix.PACKET_RESERVE, vlanTagBytes); err != nil {
 		return nil, fmt.Errorf("reserve: %w", err)
 	}
 	req := unix.TpacketReq3{
-		Block_size: uint32(r.size), Block_nr: uint32(r.blocks), Frame_size: 2048, Frame_nr: uint32(r.size / 2048 * r.blocks),
+		Block_size:     uint32(r.blockSize),
+		Block_nr:       uint32(r.blocks),
+		Frame_size:     2048,
+		Frame_nr:       uint32(r.blockSize / 2048 * r.blocks),
 		Retire_blk_tov: uint32(max(o.BlockTimeout/time.Millisecond, 1)),
 	}
 	if err := unix.SetsockoptTpacketReq3(fd, unix.SOL_PACKET, unix.PACKET_RX_RING, &req); err != nil {
-		return nil, fmt.Errorf("ring of %d KiB: %w", r.size*r.blocks>>10, err)
+		return nil, fmt.Errorf("ring of %d KiB: %w", r.blockSize*r.blocks>>10, err)
 	}
-	if r.mem, err = unix.Mmap(fd, 0, r.size*r.blocks, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED); err != nil {
+	r.mem, err = unix.Mmap(fd, 0, r.blockSize*r.blocks, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED)
+	if err != nil {
 		return nil, fmt.Errorf("mapping the ring: %w", err)
 	}
-	// Until every ring of the interface has joined the group, each would be given every packet: refuse all.
-	if err := r.filter([]bpf.RawInstruction{{Op: 0x06}}); err != nil {
+	// Until every ring of the interface has joined the fanout group, each would receive every packet. So begin with the
+	// filter "ret #0", which drops all.
+	if err := r.setFilter([]bpf.RawInstruction{{Op: 0x06}}); err != nil {
 		return nil, err
 	}
-	if err := unix.Bind(fd, &unix.SockaddrLinklayer{Protocol: native.Uint16([]byte{unix.ETH_P_ALL >> 8, unix.ETH_P_ALL & 0xff}) /* in network order */, Ifindex: ifc.Index}); err != nil {
+	if err := unix.Bind(fd, &unix.SockaddrLinklayer{
+		Protocol: native.Uint16([]byte{unix.ETH_P_ALL >> 8, unix.ETH_P_ALL & 0xff}), /* in network order */
+		Ifindex:  ifc.Index,
+	}); err != nil {
 		return nil, fmt.Errorf("bind: %w", err)
 	}
 	if !o.NoPromisc && ifc.Flags&net.FlagLoopback == 0 {
@@ -83,8 +92,8 @@ func openRing(ifc *net.Interface, o *LiveOptions) (r *ring, err error) {
 	return r, nil
 }
 
-// filter puts a program in place of the one before.
-func (r *ring) filter(code []bpf.RawInstruction) error {
+// setFilter replaces the socket's filter.
+func (r *ring) setFilter(code []bpf.RawInstruction) error {
 	list := make([]unix.SockFilter, len(code))
 	for i, c := range code {
 		list[i] = unix.SockFilter{Code: c.Op, Jt: c.Jt, Jf: c.Jf, K: c.K}
@@ -98,30 +107,31 @@ func (r *ring) filter(code []bpf.RawInstruction) error {
 
 func (r *ring) close() {
 	if r.mem != nil {
-		_ = unix.Munmap(r.mem) // a mapping of ours cannot fail to go
+		_ = unix.Munmap(r.mem) // unmapping a valid mapping cannot fail
 		r.mem = nil
 	}
 	_ = unix.Close(r.fd) // nothing was written
 }
 
-// lost asks the kernel what it had no room for since it was asked last.
-func (r *ring) lost() uint64 {
+// takeDrops returns the number of packets that the kernel dropped since the last call.
+func (r *ring) takeDrops() uint64 {
 	st, err := unix.GetsockoptTpacketStatsV3(r.fd, unix.SOL_PACKET, unix.PACKET_STATISTICS)
 	if err != nil {
 		return 0
 	}
-	r.stored += uint64(st.Packets - st.Drops) // the first includes the second
+	r.stored += uint64(st.Packets - st.Drops) // Packets includes Drops
 	return uint64(st.Drops)
 }
 
 // abandon closes a ring that is replaced, and returns the packets that are lost with it.
 func (r *ring) abandon() uint64 {
-	n := r.lost()
+	n := r.takeDrops()
 	r.close()
 	return n + r.stored - min(r.read, r.stored)
 }
 
-// hasCarrier is true also when the kernel does not say. It asks by index, since the interface may have been renamed.
+// hasCarrier reports whether the interface has a carrier, and true if that is unknown. It looks up by index, since the
+// interface may have been renamed.
 func (r *ring) hasCarrier() bool {
 	req, _ := unix.NewIfreq("") // fails only for a long name
 	req.SetUint32(uint32(r.index))
@@ -136,7 +146,7 @@ var (
 	errNoCarrier = errors.New("no carrier: the cable is pulled, or the port at its other end is down")
 )
 
-// wait returns true when the current block is ours, false when nothing came for d.
+// wait returns true when the kernel has handed over the current block, and false if nothing arrived within d.
 func (r *ring) wait(d time.Duration) (bool, error) {
 	if r.status()&unix.TP_STATUS_USER != 0 {
 		return true, nil
@@ -149,50 +159,55 @@ func (r *ring) wait(d time.Duration) (bool, error) {
 		return true, nil
 	}
 	if fds[0].Revents&(unix.POLLERR|unix.POLLNVAL) != 0 {
-		_, _ = unix.GetsockoptInt(r.fd, unix.SOL_SOCKET, unix.SO_ERROR) // reading it clears it: the ring may be used again
+		// reading clears the error, so that the ring can be reused
+		_, _ = unix.GetsockoptInt(r.fd, unix.SOL_SOCKET, unix.SO_ERROR)
 		return false, errDown
 	}
 	return false, nil
 }
 
-func (r *ring) word() *uint32 {
-	return (*uint32)(unsafe.Pointer(&r.mem[r.current*r.size+blockStatus])) //nolint:gosec // shared with the kernel: needs an atomic access
+func (r *ring) statusWord() *uint32 {
+	return (*uint32)(unsafe.Pointer(&r.mem[r.current*r.blockSize+blockStatus])) //nolint:gosec // shared with the kernel: needs an atomic access
 }
 
-func (r *ring) status() uint32 { return atomic.LoadUint32(r.word()) }
+func (r *ring) status() uint32 { return atomic.LoadUint32(r.statusWord()) }
 
 // release gives the current block back to the kernel.
 func (r *ring) release() {
-	atomic.StoreUint32(r.word(), unix.TP_STATUS_KERNEL)
+	atomic.StoreUint32(r.statusWord(), unix.TP_STATUS_KERNEL)
 	r.current = (r.current + 1) % r.blocks
 }
 
-// packets calls emit for each frame of the current block, which must be ours.
-func (r *ring) packets(f *Frame, ethernet bool, emit func() error) error {
-	block := r.mem[r.current*r.size : (r.current+1)*r.size]
+// forEachPacket calls emit for each frame of the current block, which the kernel must have handed over.
+func (r *ring) forEachPacket(f *Frame, ethernet bool, emit func() error) error {
+	block := r.mem[r.current*r.blockSize : (r.current+1)*r.blockSize]
 	n := int(native.Uint32(block[blockPackets:]))
 	at := int(native.Uint32(block[blockFirst:]))
 	r.read += uint64(n)
 	for range n {
-		if at < 0 || at+hdrBytes > len(block) { // the kernel is trusted, but not with our memory
+		if at < 0 || at+hdrBytes > len(block) { // bounds check, even on the kernel's offsets
 			return fmt.Errorf("the ring is damaged at byte %d", at)
 		}
 		h := block[at:]
-		mac, size := int(native.Uint16(h[hdrMAC:])), int(native.Uint32(h[hdrSnapLen:]))
+		mac := int(native.Uint16(h[hdrMAC:]))
+		size := int(native.Uint32(h[hdrSnapLen:]))
 		if mac+size > len(h) {
 			return fmt.Errorf("the ring is damaged at byte %d", at)
 		}
 		f.Time = time.Unix(int64(native.Uint32(h[hdrSec:])), int64(native.Uint32(h[hdrNsec:]))).UTC()
-		f.Data, f.OrigLen = h[mac:mac+size:mac+size], max(int(native.Uint32(h[hdrLen:])), size)
+		f.Data = h[mac : mac+size : mac+size]
+		f.OrigLen = max(int(native.Uint32(h[hdrLen:])), size)
 		st := native.Uint32(h[hdrStatus:])
 		f.Sound = st&(unix.TP_STATUS_CSUMNOTREADY|unix.TP_STATUS_CSUM_VALID) != 0
-		if st&unix.TP_STATUS_VLAN_VALID != 0 && ethernet && size >= 12 && mac >= hdrBytes+vlanRoom {
+		// The kernel has stripped a VLAN tag. Move the MAC addresses into the reserved space, and reinsert the tag
+		// after them.
+		if st&unix.TP_STATUS_VLAN_VALID != 0 && ethernet && size >= 12 && mac >= hdrBytes+vlanTagBytes {
 			tpid := uint16(unix.ETH_P_8021Q)
 			if st&unix.TP_STATUS_VLAN_TPID_VALID != 0 {
 				tpid = native.Uint16(h[hdrTPID:])
 			}
-			f.Data = h[mac-vlanRoom : mac+size : mac+size]
-			f.OrigLen += vlanRoom
+			f.Data = h[mac-vlanTagBytes : mac+size : mac+size]
+			f.OrigLen += vlanTagBytes
 			copy(f.Data, h[mac:mac+12])
 			binary.BigEndian.PutUint16(f.Data[12:], tpid)
 			binary.BigEndian.PutUint16(f.Data[14:], uint16(native.Uint32(h[hdrTCI:])))

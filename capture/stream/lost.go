@@ -2,32 +2,34 @@ package stream
 
 import "fengsui/capture/packet"
 
-// hopsMax is more routers than lie on any path: a sender beyond it began with a TTL of its own.
+// hopsMax exceeds the number of routers on any path. A larger hop count means that the sender uses a non-standard
+// initial TTL.
 const hopsMax = 40
 
-// lost tells whether a packet of x has probably not reached y, or been dropped there: a decoy for whoever looks on. Its bytes are kept for the case that
-// no others come; nothing else about it counts.
-func (s *Session) lost(x, y *side, p *packet.Packet) bool {
-	if x.ttl == 0 {
-		x.ailing = p.Lost() // as where a sending host leaves checksums to its hardware
+// isLikelyDropped reports whether a packet from sender has probably not reached receiver, or was dropped there, as in
+// an insertion attack on a monitor. Its bytes are kept in case no other copy arrives; everything else in it is ignored.
+func (s *Session) isLikelyDropped(sender, receiver *side, p *packet.Packet) bool {
+	if sender.ttl == 0 {
+		sender.alwaysLooksLost = p.DroppedByHosts() // for example, when the sending host offloads checksums
 	}
-	if !x.ailing && p.Lost() || p.TCP.Options.Signed && !s.signed {
+	if !sender.alwaysLooksLost && p.DroppedByHosts() || p.TCP.Options.Signed && !s.signed {
 		return true
 	}
-	if p.TTL >= x.ttl {
-		x.ttl = p.TTL
+	if p.TTL >= sender.ttl {
+		sender.ttl = p.TTL
 		return false
 	}
-	return p.TTL <= y.hops() || packet.Dies(p.TTL, x.ttl)
+	// The TTL is lower than the sender's usual one, and may run out before the receiver.
+	return p.TTL <= receiver.hops() || packet.ExpiresInTransit(p.TTL, sender.ttl)
 }
 
-// hops is how many routers lie between the tap and the side, as far as its packets tell: hosts begin with 64, 128 or 255.
-func (x *side) hops() uint8 {
-	for _, begin := range [...]uint8{64, 128, 255} {
-		if x.ttl > begin {
+// hops estimates the number of routers between the tap and the side from its TTL. Hosts start with 64, 128 or 255.
+func (s *side) hops() uint8 {
+	for _, initialTTL := range [...]uint8{64, 128, 255} {
+		if s.ttl > initialTTL {
 			continue
 		}
-		if n := begin - x.ttl; x.ttl > 0 && n <= hopsMax {
+		if n := initialTTL - s.ttl; s.ttl > 0 && n <= hopsMax {
 			return n
 		}
 		break

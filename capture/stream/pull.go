@@ -1,140 +1,145 @@
 package stream
 
-// Pull results for the parser.
+// The protocol parser (Ready, Consume) and pattern matching (Raw) read each direction's bytes independently. The
+// methods below serve both.
 
 // Ready returns the bytes of a direction that the parser has not consumed and may see: acknowledged ones, or all of
 // them once the session has ended. They stay valid until the session's next call.
 func (s *Session) Ready(dir Direction) []byte {
-	x := &s.side[dir]
-	to := s.visible(x)
-	if x.win.appOff || to <= x.win.app {
+	sender := &s.side[dir]
+	to := s.visibleEnd(sender)
+	if sender.win.appOff || to <= sender.win.app {
 		return nil
 	}
-	return x.win.slice(x.win.app, to)
+	return sender.win.slice(sender.win.app, to)
 }
 
-// visible is the offset up to which bytes may be shown.
-func (s *Session) visible(x *side) int64 {
-	to := x.win.end()
+// visibleEnd returns the offset up to which bytes may be delivered.
+func (s *Session) visibleEnd(sender *side) int64 {
+	to := sender.win.end()
 	if !s.flush {
-		to = min(x.inStream(x.acked), to)
+		to = min(sender.streamOffset(sender.acked), to)
 	}
-	if x.pointed && x.inStream(x.pointer) < to {
-		x.passUrgent(to)
-		return s.visible(x)
+	if sender.hasUrgent && sender.streamOffset(sender.urgentOffset) < to {
+		sender.removeUrgentByte(to)
+		return s.visibleEnd(sender)
 	}
-	return max(to, x.win.base)
+	return max(to, sender.win.base)
 }
 
 // Position is the stream offset of the first byte Ready returns.
 func (s *Session) Position(dir Direction) uint64 { return uint64(max(0, s.side[dir].win.app)) }
 
-// Consume tells that the parser is done with the first n bytes of Ready.
+// Consume marks the first n bytes of Ready as consumed by the parser.
 func (a *Assembler) Consume(s *Session, dir Direction, n int) {
-	x := &s.side[dir]
-	x.win.app += int64(n)
-	x.win.shown = max(x.win.shown, s.visible(x))
-	x.win.settled()
-	x.win.trim(&a.cfg, &a.pool)
+	sender := &s.side[dir]
+	sender.win.app += int64(n)
+	sender.win.delivered = max(sender.win.delivered, s.visibleEnd(sender))
+	sender.win.dropDeliveredSpans()
+	sender.win.trim(&a.cfg, &a.pool)
 }
 
-// Hole returns how many bytes are missing behind what Ready returned, when it is certain that they will not come: the other side has acknowledged them
-// and their sender has gone on, or the session has ended and later bytes are there. An acknowledgement alone says little: where the directions are tapped
-// apart it is often captured before the data.
+// Hole returns the number of bytes missing after the data that Ready returned, once it is certain that they will not
+// arrive: either they are acknowledged and their sender has sent later bytes, or the session has ended and later bytes
+// are stored. An acknowledgement alone is not enough, because with a separate tap for each direction it is often
+// captured before the data.
 func (s *Session) Hole(dir Direction) int64 {
-	x := &s.side[dir]
-	end := x.win.end()
-	limit := min(x.acked, x.next)
-	if x.fin >= 0 {
-		limit = min(limit, x.fin)
+	sender := &s.side[dir]
+	end := sender.win.end()
+	limit := min(sender.acked, sender.next)
+	if sender.fin >= 0 {
+		limit = min(limit, sender.fin)
 	}
-	limit = x.inStream(limit)
-	if len(x.win.early) > 0 {
-		first := x.win.early[0].off
+	limit = sender.streamOffset(limit)
+	if len(sender.win.early) > 0 {
+		first := sender.win.early[0].off
 		if s.flush {
 			limit = first
 		} else {
 			limit = min(limit, first)
 		}
 	}
-	if x.win.appOff && x.win.rawOff {
+	if sender.win.appOff && sender.win.rawOff {
 		return 0
 	}
-	if x.depth {
-		limit = min(limit, x.depthAt)
+	if sender.depthReached {
+		limit = min(limit, sender.depthAt)
 	}
 	return max(0, limit-end)
 }
 
-// Skip passes over the hole. Unconsumed bytes in front of it are given up; Raw must have been asked before.
+// Skip skips a hole of n bytes and discards the unconsumed bytes before it. Raw must be called first.
 func (a *Assembler) Skip(s *Session, dir Direction, n int64) {
-	x := &s.side[dir]
-	x.gaps += n
+	sender := &s.side[dir]
+	sender.gaps += n
 	a.stats.Gaps++
 	a.stats.GapBytes += uint64(n)
-	x.win.skip(n, &a.cfg, &a.pool)
-	x.next = max(x.next, x.win.end()+int64(len(x.urgent)))
+	sender.win.skip(n, &a.cfg, &a.pool)
+	sender.next = max(sender.next, sender.win.end()+int64(len(sender.urgent)))
 }
 
-// Pending tells how many bytes Raw would show for the first time.
+// Pending returns the number of new bytes that Raw would deliver.
 func (s *Session) Pending(dir Direction) int {
-	x := &s.side[dir]
-	if x.win.rawOff {
+	sender := &s.side[dir]
+	if sender.win.rawOff {
 		return 0
 	}
-	return int(max(0, s.visible(x)-x.win.raw))
+	return int(max(0, s.visibleEnd(sender)-sender.win.raw))
 }
 
-// Raw fills c with the bytes not shown before and the look-back in front of them, and counts them as shown. It returns
-// false when there is nothing new.
+// Raw fills c with the bytes not yet delivered, preceded by the look-back, and marks them as delivered. It returns
+// false if there is nothing new.
 func (a *Assembler) Raw(s *Session, dir Direction, c *Chunk) bool {
-	x := &s.side[dir]
-	w := &x.win
-	to := s.visible(x)
+	sender := &s.side[dir]
+	w := &sender.win
+	to := s.visibleEnd(sender)
 	if w.rawOff || to <= w.raw {
 		return false
 	}
-	from := max(w.base, w.part, w.raw-int64(a.cfg.LookBack))
+	from := max(w.base, w.messageEnd, w.raw-int64(a.cfg.LookBack))
 	*c = Chunk{
 		Data: w.slice(from, to), New: int(to - w.raw), Offset: uint64(from), Start: from == 0 && !s.Midstream,
 		Gap: w.gap && from == w.raw && w.raw == w.base, End: s.Finished(dir) && to == w.end() && len(w.early) == 0,
 	}
-	x.started = true
-	w.shown = max(w.shown, to)
-	if c.Gap && !w.twice { // Suricata shows what follows a gap twice, and alerts are counted as there
-		w.twice = true
+	sender.started = true
+	w.delivered = max(w.delivered, to)
+	// Suricata presents the data after a gap twice; do the same so that alert counts match
+	if c.Gap && !w.gapDeliveredOnce {
+		w.gapDeliveredOnce = true
 		return true
 	}
-	w.gap, w.twice = w.gap && !c.Gap, false
+	w.gap = w.gap && !c.Gap
+	w.gapDeliveredOnce = false
 	w.raw = to
 	return true
 }
 
-// Part tells that what Raw has shown ends with a message: the next chunk is another one and has nothing of it in front.
-func (s *Session) Part(dir Direction) { s.side[dir].win.part = s.side[dir].win.raw }
+// MarkMessageEnd marks a message boundary at the end of the data that Raw has delivered, so the next chunk has no
+// look-back into it.
+func (s *Session) MarkMessageEnd(dir Direction) { s.side[dir].win.messageEnd = s.side[dir].win.raw }
 
 // Trim lets go of bytes that neither Ready nor Raw needs. The slices they returned stay valid until the next Packet.
 func (a *Assembler) Trim(s *Session, dir Direction) {
-	x := &s.side[dir]
-	x.win.settled()
-	x.win.trim(&a.cfg, &a.pool)
+	sender := &s.side[dir]
+	sender.win.dropDeliveredSpans()
+	sender.win.trim(&a.cfg, &a.pool)
 }
 
-// StopApp says that no parser wants this direction any more.
+// StopApp records that no parser needs this direction any more.
 func (a *Assembler) StopApp(s *Session, dir Direction) {
 	w := &s.side[dir].win
 	w.appOff = true
-	a.settle(w)
+	a.releaseUnneeded(w)
 }
 
-// StopRaw says that pattern matching does not want this direction any more.
+// StopRaw records that pattern matching no longer needs this direction.
 func (a *Assembler) StopRaw(s *Session, dir Direction) {
 	w := &s.side[dir].win
 	w.rawOff = true
-	a.settle(w)
+	a.releaseUnneeded(w)
 }
 
-func (a *Assembler) settle(w *window) {
+func (a *Assembler) releaseUnneeded(w *window) {
 	if w.appOff && w.rawOff {
 		w.release(&a.pool)
 		return
@@ -142,19 +147,19 @@ func (a *Assembler) settle(w *window) {
 	w.trim(&a.cfg, &a.pool)
 }
 
-// Wanted tells whether anybody still wants the bytes of a direction.
+// Wanted reports whether the parser or pattern matching still needs the bytes of a direction.
 func (s *Session) Wanted(dir Direction) bool {
 	w := &s.side[dir].win
 	return !w.appOff || !w.rawOff
 }
 
-// Flush says that the session is over: what has not been acknowledged becomes visible as well, unless the session
-// closed in order (then what nobody acknowledged was never received).
+// Flush marks the session as ended, which makes unacknowledged bytes visible too. It does nothing after an orderly
+// close, where unacknowledged bytes were never received.
 func (s *Session) Flush() {
 	if s.State != StateClosed || s.Reset {
 		s.flush = true
 	}
 }
 
-// Shown tells whether Raw has shown any byte of the session.
-func (s *Session) Shown() bool { return s.side[0].started || s.side[1].started }
+// RawDelivered reports whether Raw has delivered any byte of the session.
+func (s *Session) RawDelivered() bool { return s.side[0].started || s.side[1].started }

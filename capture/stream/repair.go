@@ -2,47 +2,54 @@ package stream
 
 import "fengsui/capture/packet"
 
-// Repairs say which sessions are followed although the capture lacks part of their handshake. Unlike with Config.Midstream and Config.AsyncOneway, such a
-// session is only a guess: a real handshake replaces it, and the usual checks apply again as soon as both sides are seen.
+// Repairs say which sessions are followed although the capture lacks part of their handshake. Unlike with
+// Config.Midstream and Config.AsyncOneway, such a session is only a guess: a real handshake replaces it, and the usual
+// checks apply again as soon as both sides are seen.
 type Repairs struct {
 	SynAckFirst bool // the SYN/ACK is captured before its SYN
 	OneSided    bool // only one direction is captured
 	Midstream   bool // the handshake is missing
 }
 
-// Unconfirmed tells whether the session is a guess from the packets of one side.
+// Unconfirmed reports whether the session is guessed from the packets of only one side.
 func (s *Session) Unconfirmed() bool { return s.guessed && s.Async }
 
-// PicksUp tells whether p would begin a guessed session in mid-stream. Segments without data do not: scans and late acknowledgements are no sessions.
-func (a *Assembler) PicksUp(s *Session, p *packet.Packet) bool {
+// StartsMidstream reports whether p would start a guessed session in mid-stream. Segments without data do not, because
+// scans and late acknowledgements are not sessions.
+func (a *Assembler) StartsMidstream(s *Session, p *packet.Packet) bool {
 	return s.State == StateNone && a.cfg.Repairs.Midstream && !a.cfg.Midstream && len(p.Payload) > 0 &&
 		p.TCP.Flags&(packet.SYN|packet.RST|packet.ACK) == packet.ACK
 }
 
-// revise compares a packet with what was guessed. done means that the packet needs nothing more, and ok whether it fits then.
-func (a *Assembler) revise(s *Session, p *packet.Packet, dir Direction) (ok, done bool) {
+// reviseGuess updates a guessed session with a packet. If done is true, the packet needs no further handling and ok
+// reports whether it fits the session.
+func (a *Assembler) reviseGuess(s *Session, p *packet.Packet, dir Direction) (ok, done bool) {
 	t := &p.TCP
-	x, y := &s.side[dir], &s.side[dir.Other()]
+	sender, receiver := &s.side[dir], &s.side[dir.Other()]
 	kind := t.Flags & (packet.SYN | packet.ACK | packet.RST)
 	switch {
-	case s.State == StateSynRecv && kind == packet.SYN && s.missingSyn(p, dir) && a.cfg.Repairs.SynAckFirst:
-		x.start(opening(p))
-		s.agree(t.Options.HasWScale && s.offered)
+	case s.State == StateSynRecv && kind == packet.SYN && s.isMissingSyn(p, dir) && a.cfg.Repairs.SynAckFirst:
+		sender.start(openingOf(p))
+		s.negotiateOptions(t.Options.HasWScale && s.scaleOffered)
 		s.Midstream = false
 		a.stats.Midstream--
 		return true, true
 	case s.State == StateSynRecv && kind == packet.ACK && dir == packet.ToClient:
-		s.lone = dir
+		s.seenDir = dir
 		return false, !a.cfg.Repairs.OneSided
-	case !s.Async || dir == s.lone:
-	case kind == packet.SYN|packet.ACK && !s.Midstream && t.Seq == x.isn && t.Ack == y.isn+1: // the SYN/ACK was only captured late
-		x.wscale, x.hasTS, x.ts = t.Options.WScale, t.Options.HasTimestamp, t.Options.TSVal
-		s.agree(t.Options.HasWScale)
+	// Nothing changes. The remaining cases handle the first packet from the side that was not seen.
+	case !s.Async || dir == s.seenDir:
+	case kind == packet.SYN|packet.ACK && !s.Midstream && t.Seq == sender.isn && t.Ack == receiver.isn+1:
+		// the SYN/ACK was only captured late
+		sender.wscale = t.Options.WScale
+		sender.hasTS = t.Options.HasTimestamp
+		sender.ts = t.Options.TSVal
+		s.negotiateOptions(t.Options.HasWScale)
 		s.Async = false
 		return true, true
 	case kind == packet.ACK:
 		s.Async = false
-		x.limit = max(x.limit, x.acked+unseenWindow)
+		sender.limit = max(sender.limit, sender.acked+unseenWindow)
 	}
 	return false, false
 }
@@ -50,32 +57,38 @@ func (a *Assembler) revise(s *Session, p *packet.Packet, dir Direction) (ok, don
 // unseenWindow is how far beyond the last acknowledgement a side may be when it is first seen.
 const unseenWindow = 1 << 20
 
-// agree settles the options of a handshake whose packets came in the wrong order. The session is no guess any more.
-func (s *Session) agree(scaled bool) {
-	client, server := &s.side[packet.ToServer], &s.side[packet.ToClient]
+// negotiateOptions sets the options of a handshake whose packets were captured out of order, and marks the session as
+// confirmed.
+func (s *Session) negotiateOptions(scaled bool) {
+	client := &s.side[packet.ToServer]
+	server := &s.side[packet.ToClient]
 	if !scaled {
-		client.wscale, server.wscale = 0, 0
+		client.wscale = 0
+		server.wscale = 0
 	}
-	s.scaled, s.stamps, s.guessed = scaled, client.hasTS && server.hasTS, false
+	s.scaled = scaled
+	s.timestamps = client.hasTS && server.hasTS
+	s.guessed = false
 }
 
-// missingSyn tells whether p is the SYN that the session's first packet, a SYN/ACK, answered.
-func (s *Session) missingSyn(p *packet.Packet, dir Direction) bool {
-	return s.answerFirst && dir == packet.ToServer && p.TCP.Seq == s.side[dir].isn
+// isMissingSyn reports whether p is the SYN that the session's first packet, a SYN/ACK, answered.
+func (s *Session) isMissingSyn(p *packet.Packet, dir Direction) bool {
+	return s.synAckFirst && dir == packet.ToServer && p.TCP.Seq == s.side[dir].isn
 }
 
-// refuted tells whether a SYN or SYN/ACK shows the guess to be wrong, so that a decoy sent ahead of a handshake cannot hide the session that follows.
-func (s *Session) refuted(p *packet.Packet, dir Direction) (Opening, bool) {
-	x, y := &s.side[dir], &s.side[dir.Other()]
+// refutesGuess reports whether a SYN or SYN/ACK proves the guess wrong, so that a fake packet sent ahead of a handshake
+// cannot hide the real session.
+func (s *Session) refutesGuess(p *packet.Packet, dir Direction) (Opening, bool) {
+	sender, receiver := &s.side[dir], &s.side[dir.Other()]
 	switch {
 	case !s.Async && s.State != StateSynRecv:
 		return Opening{}, false
 	case p.TCP.Flags&packet.ACK == 0 && s.Midstream:
-		return Opening{}, !s.missingSyn(p, dir)
+		return Opening{}, !s.isMissingSyn(p, dir)
 	case p.TCP.Flags&packet.ACK == 0: // only the client is seen, and it uses its port again
-		return Opening{}, x.fin >= 0 && p.TCP.Seq != x.isn
+		return Opening{}, sender.fin >= 0 && p.TCP.Seq != sender.isn
 	case s.Midstream:
-		return Opening{}, p.TCP.Seq != x.isn
+		return Opening{}, p.TCP.Seq != sender.isn
 	}
-	return y.says(), dir == packet.ToClient && p.TCP.Ack == y.isn+1 && p.TCP.Seq != x.isn
+	return receiver.currentOpening(), dir == packet.ToClient && p.TCP.Ack == receiver.isn+1 && p.TCP.Seq != sender.isn
 }

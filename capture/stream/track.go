@@ -7,10 +7,10 @@ import (
 )
 
 // Packet takes one TCP packet of the session, sent by the side dir (ToServer = by the client). It returns whether the
-// packet fits the session; only then was its payload used. A packet without session (no SYN seen, no mid-stream pick-up)
-// leaves the session in StateNone. Slices that Ready and Raw returned before are invalid after the call.
+// packet fits the session; only then was its payload used. A packet without session (no SYN seen, no mid-stream
+// pick-up) leaves the session in StateNone. Slices that Ready and Raw returned before are invalid after the call.
 func (a *Assembler) Packet(s *Session, p *packet.Packet, dir Direction) bool {
-	a.pool.settle()
+	a.pool.recycle()
 	ok := a.step(s, p, dir)
 	if !ok && s.State != StateNone {
 		a.stats.Rejected++
@@ -19,15 +19,15 @@ func (a *Assembler) Packet(s *Session, p *packet.Packet, dir Direction) bool {
 }
 
 func (a *Assembler) step(s *Session, p *packet.Packet, dir Direction) bool {
-	f := p.TCP.Flags
-	if f&packet.ACK == 0 && p.TCP.Ack != 0 {
+	flags := p.TCP.Flags
+	if flags&packet.ACK == 0 && p.TCP.Ack != 0 {
 		Note(p, EventPacketBrokenAck)
 	}
-	if f&(packet.SYN|packet.FIN) == packet.SYN|packet.FIN {
+	if flags&(packet.SYN|packet.FIN) == packet.SYN|packet.FIN {
 		Note(p, EventFinSyn)
 	}
 	if s.guessed {
-		if ok, done := a.revise(s, p, dir); done {
+		if ok, done := a.reviseGuess(s, p, dir); done {
 			return ok
 		}
 	}
@@ -37,47 +37,53 @@ func (a *Assembler) step(s *Session, p *packet.Packet, dir Direction) bool {
 	case StateSynSent, StateSynRecv:
 		return a.handshake(s, p, dir)
 	case StateClosed:
-		if f&packet.SYN != 0 && !s.Reset { // who was refused tries again
+		if flags&packet.SYN != 0 && !s.Reset { // a refused client may retry, so only note it after an orderly close
 			Note(p, EventShutdownSynResend)
 		}
-		if s.Reset && f&packet.RST == 0 && f&(packet.SYN|packet.ACK) != packet.SYN {
-			return a.resume(s, p, dir)
+		if s.Reset && flags&packet.RST == 0 && flags&(packet.SYN|packet.ACK) != packet.SYN {
+			return a.resumeAfterReset(s, p, dir)
 		}
-		return f&packet.SYN == 0 && a.late(s, p, dir)
+		return flags&packet.SYN == 0 && a.handleLateAck(s, p, dir)
 	}
 	switch {
-	case f&packet.RST != 0:
-		return a.reset(s, p, dir)
-	case f&packet.SYN != 0:
+	case flags&packet.RST != 0:
+		return a.handleReset(s, p, dir)
+	case flags&packet.SYN != 0:
 		s.noteLateSyn(p, dir)
-		if f&packet.ACK == 0 && dir == packet.ToServer && p.TCP.Seq != s.side[dir].isn && !s.lost(&s.side[dir], &s.side[dir.Other()], p) {
-			s.again = opening(p)
+		if flags&packet.ACK == 0 && dir == packet.ToServer && p.TCP.Seq != s.side[dir].isn &&
+			!s.isLikelyDropped(&s.side[dir], &s.side[dir.Other()], p) {
+			s.pendingSyn = openingOf(p)
 		}
 		return false
 	}
-	return a.data(s, p, dir)
+	return a.handleData(s, p, dir)
 }
 
-// Renewal tells whether a packet begins another session on the same addresses and ports, and with which SYN where that came before.
+// Renewal reports whether a packet starts a new session on the same addresses and ports. It also returns the new
+// session's SYN if that arrived earlier.
 func (s *Session) Renewal(p *packet.Packet, dir Direction) (Opening, bool) {
 	if s.guessed && p.TCP.Flags&(packet.SYN|packet.RST|packet.FIN) == packet.SYN {
-		if o, wrong := s.refuted(p, dir); wrong {
+		if o, refuted := s.refutesGuess(p, dir); refuted {
 			return o, true
 		}
 	}
-	over := s.State >= StateTimeWait
-	x, y := &s.side[packet.ToServer], &s.side[packet.ToClient]
+	// The states from StateTimeWait on are those in which the client has sent a FIN, or the session is closed.
+	ended := s.State >= StateTimeWait
+	client := &s.side[packet.ToServer]
+	server := &s.side[packet.ToClient]
 	switch f := p.TCP.Flags; {
 	case f&packet.SYN == 0 || f&(packet.RST|packet.FIN) != 0:
 		return Opening{}, false
-	case f&packet.ACK != 0: // the server answers a SYN that looked like noise, and not by repeating its old answer
-		return s.again, s.again.seen && dir == packet.ToClient && p.TCP.Ack == s.again.seq+1 && p.TCP.Seq != y.isn
+	case f&packet.ACK != 0: // the server answers a SYN that was ignored, and this is no repeat of its old SYN/ACK
+		return s.pendingSyn, s.pendingSyn.seen && dir == packet.ToClient && p.TCP.Ack == s.pendingSyn.seq+1 &&
+			p.TCP.Seq != server.isn
 	case dir == packet.ToClient:
-		return Opening{}, over
+		return Opening{}, ended
 	}
-	// The same number again is a repetition of the SYN, unless the session has come to life and ended since.
-	lived := s.Reset && s.before >= StateEstablished || !s.Reset && s.State != StateCloseWait && s.State != StateClosing
-	return Opening{}, over && (p.TCP.Seq != x.isn || lived)
+	// A SYN with the same sequence number is a retransmission, unless the session was established and has ended since.
+	wasEstablished := s.Reset && s.stateBeforeReset >= StateEstablished ||
+		!s.Reset && s.State != StateCloseWait && s.State != StateClosing
+	return Opening{}, ended && (p.TCP.Seq != client.isn || wasEstablished)
 }
 
 // Open begins a session with a SYN, which may have been seen before.
@@ -93,10 +99,12 @@ func (a *Assembler) Open(s *Session, o Opening) {
 // open handles the first packet of a session.
 func (a *Assembler) open(s *Session, p *packet.Packet, dir Direction) bool {
 	t := &p.TCP
-	x, y := &s.side[dir], &s.side[dir.Other()]
+	sender, receiver := &s.side[dir], &s.side[dir.Other()]
 	switch {
-	case a.PicksUp(s, p):
-		s.guessed, s.lone, s.Async = true, dir, a.cfg.Repairs.OneSided
+	case a.StartsMidstream(s, p):
+		s.guessed = true
+		s.seenDir = dir
+		s.Async = a.cfg.Repairs.OneSided
 	case t.Flags&packet.RST != 0:
 		Note(p, EventRSTNoSession)
 		return false
@@ -104,145 +112,175 @@ func (a *Assembler) open(s *Session, p *packet.Packet, dir Direction) bool {
 		Note(p, EventFinNoSession)
 		return false
 	case t.Flags&(packet.SYN|packet.ACK) == packet.SYN:
-		a.Open(s, opening(p))
-		a.synPayload(s, x, p)
+		a.Open(s, openingOf(p))
+		a.storeSynPayload(s, sender, p)
 		return true
 	case t.Flags&packet.SYN != 0: // SYN/ACK without its SYN
 		if !a.cfg.Midstream && !a.cfg.AsyncOneway {
 			if !a.cfg.Repairs.SynAckFirst && !a.cfg.Repairs.OneSided {
 				return false
 			}
-			s.guessed, s.answerFirst, s.offered = true, true, t.Options.HasWScale
+			s.guessed = true
+			s.synAckFirst = true
+			s.scaleOffered = t.Options.HasWScale
 		}
-		s.State, s.Midstream = StateSynRecv, true
+		s.State = StateSynRecv
+		s.Midstream = true
 		a.stats.Midstream++
-		s.stamps, s.signed = t.Options.HasTimestamp, t.Options.Signed
-		x.start(opening(p))
-		y.adopt(t.Ack - 1)
-		y.setWindow(t.Ack, t.Window, 0)
+		s.timestamps = t.Options.HasTimestamp
+		s.signed = t.Options.Signed
+		sender.start(openingOf(p))
+		receiver.adopt(t.Ack - 1)
+		receiver.setWindow(t.Ack, t.Window, 0)
 		// The client's scale is unknown: the largest one, so that none of its windows looks too small.
 		s.scaled = true
-		y.wscale = 14
+		receiver.wscale = 14
 		return true
 	case t.Flags&packet.ACK == 0 || !a.cfg.Midstream:
 		return false
 	}
-	s.State, s.Midstream = StateEstablished, true
+	s.State = StateEstablished
+	s.Midstream = true
 	a.stats.Midstream++
-	x.adopt(t.Seq - 1)
-	y.adopt(t.Ack - 1)
-	s.scaled, s.stamps, s.signed = true, t.Options.HasTimestamp, t.Options.Signed
-	x.wscale, y.wscale = 14, 14
-	return a.data(s, p, dir)
+	sender.adopt(t.Seq - 1)
+	receiver.adopt(t.Ack - 1)
+	s.scaled = true
+	s.timestamps = t.Options.HasTimestamp
+	s.signed = t.Options.Signed
+	sender.wscale = 14
+	receiver.wscale = 14
+	return a.handleData(s, p, dir)
 }
 
-func (x *side) start(o Opening) {
-	x.isn, x.known, x.ttl, x.ailing = o.seq, true, max(x.ttl, o.ttl), o.lost
-	x.next, x.acked = 0, 0
-	x.wscale, x.hasTS, x.ts = o.wscale, o.stamped, o.ts
+func (s *side) start(o Opening) {
+	s.isn = o.seq
+	s.known = true
+	s.ttl = max(s.ttl, o.ttl)
+	s.alwaysLooksLost = o.lost
+	s.next = 0
+	s.acked = 0
+	s.wscale = o.wscale
+	s.hasTS = o.hasTS
+	s.ts = o.ts
 }
 
-// adopt takes over a numbering seen in the middle.
-func (x *side) adopt(isn uint32) { x.isn, x.known = isn, true }
-
-// setWindow notes how far the other side lets x send.
-func (x *side) setWindow(ack uint32, window uint16, scale uint8) {
-	x.limit = max(x.limit, x.offset(ack)+int64(window)<<scale)
-	x.hasLimit = true
+// adopt sets the initial sequence number of a side that was picked up in mid-stream.
+func (s *side) adopt(isn uint32) {
+	s.isn = isn
+	s.known = true
 }
 
-// synPayload keeps the data of a SYN until the SYN/ACK tells whether the server took it.
-func (a *Assembler) synPayload(s *Session, x *side, p *packet.Packet) {
+// setWindow records how far the other side allows s to send.
+func (s *side) setWindow(ack uint32, window uint16, scale uint8) {
+	s.limit = max(s.limit, s.offset(ack)+int64(window)<<scale)
+	s.hasLimit = true
+}
+
+// storeSynPayload stores the data of a SYN until the SYN/ACK shows whether the server accepted it.
+func (a *Assembler) storeSynPayload(s *Session, client *side, p *packet.Packet) {
 	s.synData = 0
-	x.win.base, x.win.app, x.win.raw, x.win.shown = 0, 0, 0, 0
+	client.win.base = 0
+	client.win.app = 0
+	client.win.raw = 0
+	client.win.delivered = 0
 	if len(p.Payload) == 0 {
 		return
 	}
-	if what, _ := x.win.insert(0, p.Payload, 0, &a.cfg, &a.pool); what == stored {
+	if result, _ := client.win.insert(0, p.Payload, 0, &a.cfg, &a.pool); result == stored {
 		s.synData = int64(len(p.Payload))
-		x.next = s.synData
-		p.InStream = p.TCP.Options.FastOpen // others' data in a SYN are inspected by themselves: servers seldom take them
+		client.next = s.synData
+		// without Fast Open, SYN data is inspected as a packet, since servers seldom accept it
+		p.InStream = p.TCP.Options.FastOpen
 	}
 }
 
 // dropSynPayload forgets data of the SYN that the server did not take.
 func (a *Assembler) dropSynPayload(s *Session) {
-	x := &s.side[packet.ToServer]
+	client := &s.side[packet.ToServer]
 	if s.synData == 0 {
 		return
 	}
-	w := &x.win
+	w := &client.win
 	a.pool.put(w.data)
-	w.data, w.head, w.base, w.weak = nil, 0, 0, w.weak[:0]
-	x.next, s.synData = 0, 0
+	w.data = nil
+	w.head = 0
+	w.base = 0
+	w.suspect = w.suspect[:0]
+	client.next = 0
+	s.synData = 0
 }
 
-// resetFits checks the numbers of a RST. Before the handshake is complete it must answer the SYN (RFC 9293 3.10.7.3); then its sequence number must be
-// the very next one, or hosts ask back instead of closing (RFC 5961 3).
-func (s *Session) resetFits(x, y *side, t *packet.TCPHeader) bool {
-	if !x.known {
-		off := y.offset(t.Ack)
-		return t.Flags&packet.ACK != 0 && off >= 0 && off <= y.next
+// isResetValid checks the numbers of a RST. Before the handshake is complete it must answer the SYN (RFC 9293
+// 3.10.7.3). Afterwards its sequence number must be exactly the next one, or hosts send a challenge ACK instead of
+// closing (RFC 5961 3).
+func (s *Session) isResetValid(sender, receiver *side, t *packet.TCPHeader) bool {
+	if !sender.known {
+		off := receiver.offset(t.Ack)
+		return t.Flags&packet.ACK != 0 && off >= 0 && off <= receiver.next
 	}
 	if s.Async {
 		return true
 	}
-	off := x.offset(t.Seq)
+	off := sender.offset(t.Seq)
 	if t.Seq == 0 && t.Flags&packet.ACK != 0 { // some hosts answer like this; the ACK proves that they know the session
-		ack := y.offset(t.Ack)
-		return ack >= min(y.acked, y.next) && ack <= y.next
+		ack := receiver.offset(t.Ack)
+		return ack >= min(receiver.acked, receiver.next) && ack <= receiver.next
 	}
-	return off == x.next || off == min(x.acked, x.next) || off == x.fin+1 && x.fin >= 0
+	return off == sender.next || off == min(sender.acked, sender.next) || off == sender.fin+1 && sender.fin >= 0
 }
 
-func (a *Assembler) reset(s *Session, p *packet.Packet, dir Direction) bool {
-	x, y := &s.side[dir], &s.side[dir.Other()]
-	if !s.resetFits(x, y, &p.TCP) {
+func (a *Assembler) handleReset(s *Session, p *packet.Packet, dir Direction) bool {
+	sender, receiver := &s.side[dir], &s.side[dir.Other()]
+	if !s.isResetValid(sender, receiver, &p.TCP) {
 		Note(p, EventRSTInvalid)
 		return false
 	}
-	if s.lost(x, y, p) {
+	if s.isLikelyDropped(sender, receiver, p) {
 		Note(p, EventRSTInject)
 		return false
 	}
-	if p.TCP.Flags&packet.ACK != 0 && y.known {
-		y.acked = max(y.acked, min(y.offset(p.TCP.Ack), y.next))
+	if p.TCP.Flags&packet.ACK != 0 && receiver.known {
+		receiver.acked = max(receiver.acked, min(receiver.offset(p.TCP.Ack), receiver.next))
 	}
-	s.before, s.resetBy = s.State, dir
-	s.State, s.Reset = StateClosed, true
+	s.stateBeforeReset = s.State
+	s.resetBy = dir
+	s.State = StateClosed
+	s.Reset = true
 	return true
 }
 
-// resume goes on with a session whose RST its alleged sender, or the handshake, does not know of: it was injected. Until then what the other side sends
-// is kept.
-func (a *Assembler) resume(s *Session, p *packet.Packet, dir Direction) bool {
-	s.State, s.Reset = s.before, false
+// resumeAfterReset handles a packet after a RST. If the supposed sender of the RST continues, or the handshake does,
+// the RST was injected and the session resumes. Until then, data from the other side is stored.
+func (a *Assembler) resumeAfterReset(s *Session, p *packet.Packet, dir Direction) bool {
+	s.State = s.stateBeforeReset
+	s.Reset = false
 	var ok, alive bool
-	if s.before < StateEstablished {
+	if s.stateBeforeReset < StateEstablished {
 		ok = a.handshake(s, p, dir)
 		alive = ok
 	} else {
-		ok = p.TCP.Flags&packet.SYN == 0 && a.data(s, p, dir)
+		ok = p.TCP.Flags&packet.SYN == 0 && a.handleData(s, p, dir)
 		alive = ok && dir == s.resetBy
 	}
 	if !alive {
-		s.State, s.Reset = StateClosed, true
+		s.State = StateClosed
+		s.Reset = true
 		return ok
 	}
 	Note(p, EventRSTInject)
 	return true
 }
 
-// late handles ACKs that come after the session has closed.
-func (a *Assembler) late(s *Session, p *packet.Packet, dir Direction) bool {
-	y := &s.side[dir.Other()]
-	if p.TCP.Flags&packet.ACK != 0 && y.known {
-		if ack := y.offset(p.TCP.Ack); ack > y.acked && ack <= y.next+1 {
-			y.acked = ack
+// handleLateAck handles ACKs that come after the session has closed.
+func (a *Assembler) handleLateAck(s *Session, p *packet.Packet, dir Direction) bool {
+	receiver := &s.side[dir.Other()]
+	if p.TCP.Flags&packet.ACK != 0 && receiver.known {
+		if ack := receiver.offset(p.TCP.Ack); ack > receiver.acked && ack <= receiver.next+1 {
+			receiver.acked = ack
 		}
 	}
 	return len(p.Payload) == 0
 }
 
-// tsIdleMax is how long a time stamp is believed (RFC 7323 5.5).
+// tsIdleMax is how long a recorded timestamp stays valid (RFC 7323 5.5).
 const tsIdleMax = int64(24 * 24 * time.Hour)

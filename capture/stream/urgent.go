@@ -6,58 +6,61 @@ import (
 	"fengsui/capture/packet"
 )
 
-// Programs do not read urgent bytes in line (RFC 9293 3.8.5 and what hosts do), so a word with one in its middle is whole for the program, and must be for
-// us. A host knows one urgent byte at a time: when the next is announced before the program has come to the last, the last is a byte like any other. Whether
-// it has, only the acknowledgement tells.
+// Applications do not read urgent bytes inline (RFC 9293 3.8.5, and host behaviour), so a word with an urgent byte in
+// its middle is intact for the application and must be for detection too. A host tracks one urgent byte at a time: if
+// the next is announced before the application has reached the previous one, the previous one becomes ordinary data.
+// Only the acknowledgement shows whether it has been reached.
 
-// point takes the urgent pointer of a segment that begins at off.
-func (x *side) point(off int64, p *packet.Packet) {
+// setUrgentPointer records the urgent pointer of a segment that begins at off.
+func (s *side) setUrgentPointer(off int64, p *packet.Packet) {
 	if p.TCP.Flags&packet.URG == 0 || p.TCP.Urgent == 0 {
 		return
 	}
 	at := off + int64(p.TCP.Urgent) - 1
 	switch {
-	case at < x.acked || x.inStream(at) < x.win.firm() || x.pointed && at <= x.pointer:
-		return // hosts do not go back
-	case len(x.urgent) >= urgentMax:
+	case at < s.acked || s.streamOffset(at) < s.win.certainEnd() || s.hasUrgent && at <= s.urgentOffset:
+		return // hosts never move the pointer backwards
+	case len(s.urgent) >= urgentMax:
 		Note(p, EventUrgentDropped)
 		return
 	}
-	if x.pointed && x.pointer <= x.acked {
-		x.passUrgent(x.win.end())
+	if s.hasUrgent && s.urgentOffset <= s.acked {
+		s.removeUrgentByte(s.win.end())
 	}
-	x.pointed, x.pointer = true, at
+	s.hasUrgent = true
+	s.urgentOffset = at
 }
 
-// passUrgent takes the urgent byte out of the stream if it lies before the given place there.
-func (x *side) passUrgent(to int64) {
-	if !x.pointed {
+// removeUrgentByte removes the pending urgent byte from the stream if its stream offset is less than to.
+func (s *side) removeUrgentByte(to int64) {
+	if !s.hasUrgent {
 		return
 	}
-	at := x.inStream(x.pointer)
+	at := s.streamOffset(s.urgentOffset)
 	if at >= to {
 		return
 	}
-	x.pointed = false
-	if at >= x.win.base { // else it lay in a hole
-		x.win.cut(at)
-		x.urgent = append(x.urgent, x.pointer)
+	s.hasUrgent = false
+	if at >= s.win.base { // otherwise it was in a hole
+		s.win.removeByte(at)
+		s.urgent = append(s.urgent, s.urgentOffset)
 	}
 }
 
-// cutUrgent takes the bytes out of a segment that are out of the stream already.
-func (a *Assembler) cutUrgent(x *side, off int64, b []byte) []byte {
-	first, _ := slices.BinarySearch(x.urgent, off)
-	if first == len(x.urgent) || x.urgent[first] >= off+int64(len(b)) {
+// stripUrgentBytes returns a segment without the urgent bytes that have already been removed from the stream.
+func (a *Assembler) stripUrgentBytes(sender *side, off int64, b []byte) []byte {
+	first, _ := slices.BinarySearch(sender.urgent, off)
+	if first == len(sender.urgent) || sender.urgent[first] >= off+int64(len(b)) {
 		return b
 	}
 	a.scratch = a.scratch[:0]
-	for _, at := range x.urgent[first:] {
+	for _, at := range sender.urgent[first:] {
 		if at >= off+int64(len(b)) {
 			break
 		}
 		a.scratch = append(a.scratch, b[:at-off]...)
-		b, off = b[at-off+1:], at+1
+		b = b[at-off+1:]
+		off = at + 1
 	}
 	a.scratch = append(a.scratch, b...)
 	return a.scratch

@@ -8,11 +8,11 @@ import (
 	"fengsui/capture/event"
 )
 
-// System adds a part of the event's head by its path: "EventID", "Provider_Name", "TimeCreated_SystemTime".
+// System adds a part of the event's System element by its path: "EventID", "Provider_Name", "TimeCreated_SystemTime".
 func System(e *event.Event, path, value string) {
 	switch path {
 	case "TimeCreated_SystemTime", "TimeCreated":
-		if at, ok := moment(value); ok {
+		if at, ok := parseTime(value); ok {
 			e.Time = at.UnixNano()
 			return
 		}
@@ -23,28 +23,30 @@ func System(e *event.Event, path, value string) {
 	}
 	if name, ok := event.LookupAlias(path); ok {
 		if e.Find(name) == nil {
-			add(e, name, value)
+			addValue(e, name, value)
 		}
 		return
 	}
 	Data(e, path, value)
 }
 
-// Data adds a value of the event's own data under the name that Windows gives it. Values of one name that follow each other are a list.
+// Data adds a value of the event's own data under the name that Windows gives it. Values of one name that follow each
+// other are a list.
 func Data(e *event.Event, key, value string) {
 	if value == "" {
 		return
 	}
 	name := dataName(key)
 	if f := e.Fields(); len(f) > 0 && e.NameOf(&f[len(f)-1]) == name {
-		e.Further(value)
+		e.AppendListItem(value)
 		return
 	}
-	add(e, e.Name(name), value)
+	addValue(e, e.Name(name), value)
 }
 
-// dataName finds the name of a key of EventData, without its spaces ("Process Name" is ProcessName, as Sigma has it). Keys that are also parts of the
-// head keep a name apart: the log that was cleared is not the log that says so.
+// dataName returns the field name for a key of EventData, ignoring spaces ("Process Name" is ProcessName, as in Sigma).
+// A key that is also a part of System keeps a separate name: the log that was cleared differs from the log that reports
+// it.
 func dataName(key string) string {
 	key = strings.ReplaceAll(key, " ", "")
 	if name, ok := event.LookupAlias(key); ok && !strings.HasPrefix(name.String(), "winlog.") {
@@ -53,8 +55,8 @@ func dataName(key string) string {
 	return "winlog.event_data." + key
 }
 
-// add writes digits as a number, if they would come back the same.
-func add(e *event.Event, name event.Name, value string) {
+// addValue adds value as a number if it converts back to the same text, and as text otherwise.
+func addValue(e *event.Event, name event.Name, value string) {
 	if n, err := strconv.ParseUint(value, 10, 64); err == nil && (len(value) == 1 || value[0] != '0') {
 		e.Uint(name, n)
 		return
@@ -62,10 +64,10 @@ func add(e *event.Event, name event.Name, value string) {
 	e.Str(name, value)
 }
 
-var layouts = []string{time.RFC3339Nano, "2006-01-02 15:04:05.999999999", "2006-01-02T15:04:05.999999999"}
+var timeLayouts = []string{time.RFC3339Nano, "2006-01-02 15:04:05.999999999", "2006-01-02T15:04:05.999999999"}
 
-func moment(text string) (time.Time, bool) {
-	for _, layout := range layouts {
+func parseTime(text string) (time.Time, bool) {
+	for _, layout := range timeLayouts {
 		if at, err := time.Parse(layout, text); err == nil {
 			return at, true
 		}

@@ -15,7 +15,9 @@ func TestObject(t *testing.T) {
 	want := `"winlog.event_id":1,"winlog.channel":"Microsoft-Windows-Sysmon/Operational","process.executable":"C:\\a.exe","winlog.event_data.ProcessName":"x"`
 	for _, text := range []string{
 		`{"Event":{"#attributes":{"xmlns":"x"},"System":{"EventID":1,"Channel":"Microsoft-Windows-Sysmon/Operational"},"EventData":{"Image":"C:\\a.exe","Process Name":"x"}}}`,
-		`{"Event":{"System":{"EventID":{"#text":"1","@Qualifiers":""},"Channel":"Microsoft-Windows-Sysmon/Operational"},"EventData":{"Data":[{"@Name":"Image","#text":"C:\\a.exe"},{"Name":"ProcessName","Value":"x"}]}}}`,
+		`{"Event":{"System":{"EventID":{"#text":"1","@Qualifiers":""},` +
+			`"Channel":"Microsoft-Windows-Sysmon/Operational"},"EventData":{"Data":[{"@Name":"Image",` +
+			`"#text":"C:\\a.exe"},{"Name":"ProcessName","Value":"x"}]}}}`,
 		`{"System":{"EventID":1,"Channel":"Microsoft-Windows-Sysmon/Operational"},"UserData":{"X":{"Image":"C:\\a.exe","ProcessName":"x"}}}`,
 		`{"EventID":"1","Channel":"Microsoft-Windows-Sysmon/Operational","Image":"C:\\a.exe","ProcessName":"x"}`,
 		`{"winlog":{"event_id":1,"channel":"Microsoft-Windows-Sysmon/Operational","event_data":{"Image":"C:\\a.exe","ProcessName":"x"}},"process":{"executable":"C:\\a.exe"}}`,
@@ -38,7 +40,11 @@ func TestHead(t *testing.T) {
 		t.Errorf("time %s", got)
 	}
 	for name, want := range map[string]string{
-		"winlog.provider_name": "P", "winlog.provider_guid": "G", "winlog.channel": "System", "winlog.process.pid": "7", "winlog.event_data.Channel": "Application",
+		"winlog.provider_name":      "P",
+		"winlog.provider_guid":      "G",
+		"winlog.channel":            "System",
+		"winlog.process.pid":        "7",
+		"winlog.event_data.Channel": "Application",
 	} {
 		if got := e.TextOf(name); got != want {
 			t.Errorf("%s: %q, want %q", name, got, want)
@@ -78,7 +84,12 @@ func FuzzObject(f *testing.F) {
 func TestShipped(t *testing.T) {
 	var e event.Event
 	windows.Object(&e, fastjson.MustParse(`{"winlog":{"event_id":"1","channel":"c"},"process":{"executable":"a","args":["b","c"],"parent":{"pid":7}},"ecs":{"version":"8"}}`))
-	for name, want := range map[string]string{"process.executable": "a", "process.args": "b,c", "process.parent.pid": "7", "ecs.version": ""} {
+	for name, want := range map[string]string{
+		"process.executable": "a",
+		"process.args":       "b,c",
+		"process.parent.pid": "7",
+		"ecs.version":        "",
+	} {
 		if got := e.TextOf(name); got != want {
 			t.Errorf("%s: %q, want %q", name, got, want)
 		}

@@ -13,22 +13,26 @@ const (
 	labelsMax = 128
 )
 
-// unescaped undoes what rsyslog makes of control characters.
-var unescaped = strings.NewReplacer("#011", "\t", "#012", "\n", "#015", "\r")
+// rsyslogUnescaper reverses rsyslog's escaping of control characters.
+var rsyslogUnescaper = strings.NewReplacer("#011", "\t", "#012", "\n", "#015", "\r")
 
-type value struct{ name, text string }
+type labelledValue struct{ name, text string }
 
-// Text adds the values that stand in the English or Chinese text of an event, under the names that its XML gives them. It is for agents that send
-// nothing but the text.
+// Text adds the values in the English or Chinese message text of an event, under their XML names. It is for agents that
+// send only the text.
 func Text(e *event.Event, id uint64, provider, text string) {
 	known := labels
 	if strings.Contains(provider, "Sysmon") {
 		known = sysmonLabels
 	}
-	var found []value
-	has := func(name string) int { return slices.IndexFunc(found, func(v value) bool { return v.name == name }) }
+	var found []labelledValue
+	indexOf := func(name string) int {
+		return slices.IndexFunc(found, func(v labelledValue) bool { return v.name == name })
+	}
 	role := "Subject"
-	for _, v := range labelled(unescaped.Replace(text), known, id) {
+	for _, v := range splitAtLabels(rsyslogUnescaper.Replace(text), known, id) {
+		// In labelList, "-" marks a label without a value, "=" a heading that sets the role of the next account, and
+		// "+" a part of that account.
 		switch v.name[0] {
 		case '-':
 			continue
@@ -36,15 +40,16 @@ func Text(e *event.Event, id uint64, provider, text string) {
 			role = v.name[1:]
 			continue
 		case '+':
-			if has(nameFor(id, role+v.name[1:])) >= 0 { // a second account, under a heading that is not known
+			if indexOf(nameFor(id, role+v.name[1:])) >= 0 { // a second account, under a heading that is not known
 				role = "Target"
 			}
 			v.name = role + v.name[1:]
 		}
 		v.name = nameFor(id, v.name)
-		if i := has(v.name); i < 0 {
+		if i := indexOf(v.name); i < 0 {
 			found = append(found, v)
-		} else if v.name == "IpAddress" || v.name == "IpPort" { // whoever logs in chooses the names before it, and may put a label into them
+		} else if v.name == "IpAddress" || v.name == "IpPort" {
+			// the last one wins: a client chooses the earlier names and could inject a label
 			found[i] = v
 		}
 	}
@@ -53,7 +58,9 @@ func Text(e *event.Event, id uint64, provider, text string) {
 	}
 }
 
-// nameFor corrects the names that differ by event.
+// nameFor returns the XML name that a value has in the event with this ID, where it differs from the usual one. IDs
+// 5150 to 5159 belong to the Windows Filtering Platform, 4634 and 4647 are logoffs, 4720 to 4799 are mostly account
+// management, 4776 is a credential validation, and 7045 a service installation.
 func nameFor(id uint64, name string) string {
 	filtering := id >= 5150 && id <= 5159
 	switch {
@@ -79,12 +86,13 @@ func nameFor(id uint64, name string) string {
 	return name
 }
 
-// labelled cuts a text at the labels that are known.
-func labelled(text string, known map[string]string, id uint64) []value {
-	if i := strings.LastIndexByte(text, '\t'); i > 0 && strings.Trim(text[i+1:], "0123456789") == "" && !strings.HasSuffix(strings.TrimRight(text[:i], "\t "), ":") {
-		text = text[:i] // Snare's counter
+// splitAtLabels cuts a text at the labels that are known.
+func splitAtLabels(text string, known map[string]string, id uint64) []labelledValue {
+	if i := strings.LastIndexByte(text, '\t'); i > 0 && strings.Trim(text[i+1:], "0123456789") == "" &&
+		!strings.HasSuffix(strings.TrimRight(text[:i], "\t "), ":") {
+		text = text[:i] // remove the counter that the Snare agent appends
 	}
-	var list []value
+	var list []labelledValue
 	from := 0 // of the last value
 	for at, r := range text {
 		if r != ':' && r != '：' {
@@ -95,23 +103,28 @@ func labelled(text string, known map[string]string, id uint64) []value {
 			continue
 		}
 		if n := len(list); n > 0 {
-			list[n-1].text = trimmed(list[n-1].name, text[from:from+start])
+			list[n-1].text = trimValue(list[n-1].name, text[from:from+start])
 		}
-		list, from = append(list, value{name: name}), at+len(string(r))
-		if name == "CommandLine" && id == 4688 || name == "TaskContent" || len(list) == labelsMax { // labels within these are text
+		list = append(list, labelledValue{name: name})
+		from = at + len(string(r))
+		// These values are free text, so stop looking for labels.
+		if name == "CommandLine" && id == 4688 || name == "TaskContent" || len(list) == labelsMax {
 			break
 		}
 	}
 	if n := len(list); n > 0 {
 		rest := text[from:]
 		end := -1
-		for _, note := range []string{"Token Elevation Type indicates", "“令牌提升类型”", `"令牌提升类型"`, "令牌提升类型表示", "令牌提升类型指示"} {
+		// Cut off the explanation that Windows appends to event 4688.
+		for _, note := range []string{
+			"Token Elevation Type indicates", "“令牌提升类型”", `"令牌提升类型"`, "令牌提升类型表示", "令牌提升类型指示",
+		} {
 			end = max(end, strings.LastIndex(rest, note))
 		}
 		if end >= 0 {
 			rest = rest[:end]
 		}
-		list[n-1].text = trimmed(list[n-1].name, rest)
+		list[n-1].text = trimValue(list[n-1].name, rest)
 	}
 	return list
 }
@@ -129,8 +142,9 @@ func labelBefore(text string, known map[string]string) (start int, name string) 
 	return 0, ""
 }
 
-// trimmed ends a value where its line ended: agents write several spaces for that. Commands may contain such spaces themselves.
-func trimmed(name, text string) string {
+// trimValue cuts a value at the end of its original line, which agents replace with several spaces. Commands are not
+// cut, because they may contain such spaces.
+func trimValue(name, text string) string {
 	text = strings.TrimSpace(text)
 	if strings.HasSuffix(name, "CommandLine") || name == "TaskContent" || name == "ServiceFileName" {
 		return text
@@ -143,7 +157,8 @@ func trimmed(name, text string) string {
 	case "LogonType", "Status", "SubStatus", "IpAddress", "IpPort", "SourcePort", "KeyLength", "+LogonId":
 		text, _, _ = strings.Cut(text, " ")
 	}
-	if strings.HasSuffix(text, ":") || strings.HasSuffix(text, "：") { // the value is empty, and a label follows that is not known
+	// the value is empty, and a label follows that is not known
+	if strings.HasSuffix(text, ":") || strings.HasSuffix(text, "：") {
 		return ""
 	}
 	return text

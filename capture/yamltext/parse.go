@@ -32,19 +32,20 @@ func (e *Error) Error() string { return fmt.Sprintf("%d:%d: %s", e.Line, e.Colum
 func errorAt(t *token.Token, format string, args ...any) *Error {
 	e := &Error{Line: 1, Column: 1, Reason: fmt.Sprintf(format, args...)}
 	if t != nil && t.Position != nil {
-		e.Line, e.Column = t.Position.Line, t.Position.Column
+		e.Line = t.Position.Line
+		e.Column = t.Position.Column
 	}
 	return e
 }
 
 // Parse returns the syntax tree of a text, without its comments.
 func Parse(text []byte, options ...parser.Option) (*ast.File, *Error) {
-	if marks(text) > marksMax {
+	if countMarks(text) > marksMax {
 		return nil, errorAt(nil, "too much YAML: more than %d lines and punctuation marks; split the file", marksMax)
 	}
 	tokens := lexer.Tokenize(string(text))
-	if wrong := check(tokens); wrong != nil {
-		return nil, wrong
+	if limitErr := checkLimits(tokens); limitErr != nil {
+		return nil, limitErr
 	}
 	file, err := parser.Parse(tokens, 0, options...)
 	if known, ok := errors.AsType[yaml.Error](err); ok {
@@ -56,7 +57,7 @@ func Parse(text []byte, options ...parser.Option) (*ast.File, *Error) {
 	return file, nil
 }
 
-func marks(text []byte) (n int) {
+func countMarks(text []byte) (n int) {
 	for _, c := range text {
 		if strings.IndexByte("[]{},:-?!&*'\"\r\n", c) >= 0 {
 			n++
@@ -67,14 +68,14 @@ func marks(text []byte) (n int) {
 
 // level is a list or mapping that is open.
 type level struct {
-	bracket bool
-	indent  int // twice the column, and one more for a list: that may stand in the column of its key
-	path    int
-	keys    int
+	bracket   bool
+	indent    int // twice the column, plus one for a list, which may share the column of its key
+	pathBytes int
+	keys      int
 }
 
-// check follows the nesting of tokens. Whether they are good YAML is for the parser to say.
-func check(tokens token.Tokens) *Error {
+// checkLimits follows the nesting of tokens and enforces the limits. It leaves syntax checking to the parser.
+func checkLimits(tokens token.Tokens) *Error {
 	tokens = slices.DeleteFunc(slices.Clone(tokens), func(t *token.Token) bool { return t.Type == token.CommentType })
 	open, brackets := []level{{}}, 0
 	for i, t := range tokens {
@@ -86,37 +87,40 @@ func check(tokens token.Tokens) *Error {
 		case token.SequenceEntryType:
 			next.indent = 2*t.Position.Column + 1
 		case token.MappingKeyType:
-			next = level{indent: 2 * t.Position.Column, path: len(tokens[min(i+1, len(tokens)-1)].Value), keys: 1}
+			next = level{indent: 2 * t.Position.Column, pathBytes: len(tokens[min(i+1, len(tokens)-1)].Value), keys: 1}
 		case token.MappingValueType:
 			start = keyStart(tokens, i)
-			next = level{indent: 2 * tokens[start].Position.Column, path: len(tokens[max(i-1, 0)].Value), keys: 1}
+			next = level{indent: 2 * tokens[start].Position.Column, pathBytes: len(tokens[max(i-1, 0)].Value), keys: 1}
 		case token.CollectEntryType, token.SequenceEndType, token.MappingEndType:
 			for brackets > 0 && !open[len(open)-1].bracket {
 				open = open[:len(open)-1]
 			}
 			if brackets > 0 && t.Type != token.CollectEntryType {
-				open, brackets = open[:len(open)-1], brackets-1
+				open = open[:len(open)-1]
+				brackets = brackets - 1
 			}
 			continue
 		case token.DocumentHeaderType, token.DocumentEndType:
-			open, brackets = open[:1], 0
+			open = open[:1]
+			brackets = 0
 			continue
 		default:
 			continue
 		}
+		// Close the levels that are indented at least as far as the next one. A sibling carries its key count over.
 		for ; brackets == 0 && len(open) > 1 && open[len(open)-1].indent >= next.indent; open = open[:len(open)-1] {
-			if swallows(tokens[:start], next) {
+			if lacksValue(tokens[:start], next) {
 				return errorAt(tokens[start-1], "a dash, tag or anchor has no value")
 			}
 			if last := open[len(open)-1]; last.indent == next.indent {
 				next.keys += last.keys
 			}
 		}
-		next.path += open[len(open)-1].path
+		next.pathBytes += open[len(open)-1].pathBytes
 		switch {
 		case len(open) > depthMax:
 			return errorAt(t, "lists and mappings are nested deeper than %d", depthMax)
-		case next.path > pathMax:
+		case next.pathBytes > pathMax:
 			return errorAt(tokens[start], "the keys that lead here are longer than %d bytes together", pathMax)
 		case next.keys > keysMax:
 			return errorAt(tokens[start], "a mapping has more than %d keys; split it, or write it in braces", keysMax)
@@ -129,15 +133,17 @@ func check(tokens token.Tokens) *Error {
 // keyStart finds where the key before a colon begins, with its tag and anchor.
 func keyStart(tokens token.Tokens, colon int) int {
 	i := colon
-	for i > 0 && tokens[i-1].Position.Line == tokens[colon].Position.Line && tokens[i-1].Indicator != token.BlockStructureIndicator &&
+	for i > 0 && tokens[i-1].Position.Line == tokens[colon].Position.Line &&
+		tokens[i-1].Indicator != token.BlockStructureIndicator &&
 		tokens[i-1].Indicator != token.FlowCollectionIndicator {
 		i--
 	}
 	return i
 }
 
-// swallows tells that tokens end without a value where the library would take next for it, though next is not indented.
-func swallows(tokens token.Tokens, next level) bool {
+// lacksValue reports whether tokens end with a dash, tag or anchor for which the library would take next as the value,
+// although next is not indented.
+func lacksValue(tokens token.Tokens, next level) bool {
 	n := len(tokens)
 	if n > 0 && tokens[n-1].Type == token.SequenceEntryType {
 		return next.indent == 2*tokens[n-1].Position.Column

@@ -10,7 +10,7 @@ import (
 // textBytesMax bounds a zone file.
 const textBytesMax = 4 << 20
 
-// Error is what is wrong with a zone file, and where.
+// Error is an error in a zone file, with its position.
 type Error struct {
 	Name         string // of the file
 	Line, Column int    // from 1
@@ -22,8 +22,8 @@ func (e *Error) Error() string {
 	return fmt.Sprintf("%s:%d:%d: %s", e.Name, e.Line, e.Column, e.Reason)
 }
 
-// Parse reads a zone file: a line for each zone with name, kind and members, and comments after #. Lines of one name add
-// up.
+// Parse reads a zone file: a line for each zone with name, kind and members, and comments after #. Lines of one name
+// add up.
 //
 //	office    in-vpc     10.1.0.0/16 10.2.0.0/16
 //	tenant-7  in-vpc     vni:7007 10.0.0.0/8
@@ -43,38 +43,39 @@ func Parse(name, text string) ([]Zone, error) {
 		if len(words) == 0 {
 			continue
 		}
-		bad := func(w word, format string, args ...any) error {
+		errorAt := func(w word, format string, args ...any) error {
 			return &Error{name, number, w.column, fmt.Sprintf(format, args...)}
 		}
-		if why := CheckName(words[0].text); why != "" {
-			return nil, bad(words[0], "the name %s", why)
+		if reason := CheckName(words[0].text); reason != "" {
+			return nil, errorAt(words[0], "the name %s", reason)
 		}
 		if len(words) < 3 {
-			return nil, bad(words[len(words)-1], "a zone has a name, a kind, and networks, vlan:N or vni:N")
+			return nil, errorAt(words[len(words)-1], "a zone has a name, a kind, and networks, vlan:N or vni:N")
 		}
 		kind, ok := ParseKind(words[1].text)
 		if !ok {
-			return nil, bad(words[1], "kind %q is not boundary, management, in-vpc or inter-vpc", words[1].text)
+			return nil, errorAt(words[1], "kind %q is not boundary, management, in-vpc or inter-vpc", words[1].text)
 		}
-		i, again := index[words[0].text]
-		if !again {
+		i, exists := index[words[0].text]
+		if !exists {
 			i = len(zones)
 			index[words[0].text] = i
 			zones = append(zones, Zone{Name: words[0].text, Kind: kind})
 		} else if zones[i].Kind != kind {
-			return nil, bad(words[1], "zone %s is %s above", zones[i].Name, zones[i].Kind)
+			return nil, errorAt(words[1], "zone %s is %s above", zones[i].Name, zones[i].Kind)
 		}
 		for _, w := range words[2:] {
-			if why := zones[i].Member(w.text); why != "" {
-				return nil, bad(w, "%s", why)
+			if reason := zones[i].AddMember(w.text); reason != "" {
+				return nil, errorAt(w, "%s", reason)
 			}
 		}
 	}
 	return zones, nil
 }
 
-// Member adds what a text names: a network, an address, vlan:N or vni:N. It returns "" or what is wrong.
-func (z *Zone) Member(s string) string {
+// AddMember adds the member that s names: a network, an address, vlan:N or vni:N. It returns "" or a description of the
+// problem.
+func (z *Zone) AddMember(s string) string {
 	if rest, ok := strings.CutPrefix(s, "vlan:"); ok {
 		n, err := strconv.ParseUint(rest, 10, 16)
 		if err != nil || n == 0 || n > 4094 {

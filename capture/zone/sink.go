@@ -4,19 +4,19 @@ import (
 	"fengsui/capture/event"
 )
 
-// next is what takes events on: pipeline.Sink, declared here so that this package knows nothing of pipelines.
-type next interface {
+// eventSink is pipeline.Sink, declared here so that this package does not import the pipeline.
+type eventSink interface {
 	Event(e *event.Event)
 }
 
 // Sink adds zones to events on their way.
 type Sink struct {
 	table *Table
-	next  next
+	next  eventSink
 }
 
 // NewSink returns a Sink that hands every event on to next, with the zones of its addresses.
-func NewSink(t *Table, to next) *Sink { return &Sink{t, to} }
+func NewSink(t *Table, to eventSink) *Sink { return &Sink{t, to} }
 
 // Event implements pipeline.Sink.
 func (s *Sink) Event(e *event.Event) {
@@ -24,13 +24,14 @@ func (s *Sink) Event(e *event.Event) {
 	s.next.Event(e)
 }
 
-// Tag adds the zones of an event's source and destination, the class and the direction of its flow. Tags of the flow are
-// read from the event: the innermost VLAN and the VNI.
+// Tag adds the zones of an event's source and destination, the class and the direction of its flow. Tags of the flow
+// are read from the event: the innermost VLAN and the VNI.
 func (t *Table) Tag(e *event.Event) {
 	if t.Empty() {
 		return
 	}
-	source, destination := e.Find(event.SourceIP), e.Find(event.DestinationIP)
+	source := e.Find(event.SourceIP)
+	destination := e.Find(event.DestinationIP)
 	if source == nil || destination == nil {
 		return // an event without a flow
 	}
@@ -38,16 +39,17 @@ func (t *Table) Tag(e *event.Event) {
 	if vlan == nil {
 		vlan = e.Find(event.NetworkVLANID)
 	}
-	p := t.Path(e.Address(source), e.Address(destination), uint16(number(vlan)), uint32(number(e.Find(event.NetworkVNI))))
+	p := t.Path(e.Address(source), e.Address(destination), uint16(fieldNumber(vlan)),
+		uint32(fieldNumber(e.Find(event.NetworkVNI))))
 	from, to := p.Names()
 	e.Str(event.ObserverIngressZone, from)
 	e.Str(event.ObserverEgressZone, to)
 	e.Str(event.ZoneClass, p.Class.String())
 	e.Str(event.ZoneDirection, p.Class.Direction())
-	e.Str(event.NetworkDirection, p.Way())
+	e.Str(event.NetworkDirection, p.NetworkDirection())
 }
 
-func number(f *event.Field) uint64 {
+func fieldNumber(f *event.Field) uint64 {
 	if f == nil {
 		return 0
 	}

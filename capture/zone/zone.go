@@ -11,7 +11,7 @@ import (
 	"unicode/utf8"
 )
 
-// Kind says what a zone is, and what class a flow is of.
+// Kind is the kind of a zone, and also the class of a flow.
 type Kind uint8
 
 // Kinds of zones. None is the class of a flow with both ends outside.
@@ -23,7 +23,7 @@ const (
 	InterVPC
 )
 
-// kindNames is indexed by Kind. Never written.
+// kindNames is indexed by Kind. It is read-only.
 var kindNames = [...]string{"", "boundary", "management", "in-vpc", "inter-vpc"}
 
 // String returns the kind's word in configuration and events.
@@ -34,7 +34,8 @@ func (k Kind) String() string {
 	return ""
 }
 
-// Direction returns "north-south" for what crosses the edge of the site, "east-west" for what stays inside, "" for None.
+// Direction returns "north-south" for traffic that crosses the edge of the site, "east-west" for traffic that stays
+// inside, and "" for None.
 func (k Kind) Direction() string {
 	switch k {
 	case Boundary, Management:
@@ -58,33 +59,34 @@ const (
 	nameMax    = 64
 )
 
-// Zone is one place of the network.
+// Zone is a named part of the network.
 type Zone struct {
 	Name     string
 	Kind     Kind
 	Networks []netip.Prefix
 	VLANs    []uint16 // 1 to 4094
 	VNIs     []uint32 // 1 to 2^24-1
-	// Anywhere are networks that it claims whatever the tags, unless a zone before it has just the same.
+	// Anywhere lists networks that belong to the zone regardless of tags, unless an earlier zone has the same network.
 	Anywhere []netip.Prefix
 }
 
-// Table finds zones. The nil Table knows none.
+// Table finds the zone of an address. A tag is a VLAN ID or a VNI (the network identifier of a tunnel). The nil Table
+// has no zones.
 type Table struct {
-	zones []Zone
-	all   trie             // zones without tags
-	vlans map[uint16]*tags // by innermost VLAN
-	vnis  map[uint32]*tags
+	zones    []Zone
+	untagged trie                 // zones without tags
+	vlans    map[uint16]*tagZones // by innermost VLAN
+	vnis     map[uint32]*tagZones
 
-	extended atomic.Pointer[Table] // answers in its place
+	extended atomic.Pointer[Table] // if set, look-ups use it instead of this table
 }
 
-// Own returns the zones that the table was made with.
-func (t *Table) Own() []Zone { return slices.Clone(t.zones) }
+// BaseZones returns the zones that the table was made with, without those that Extend added.
+func (t *Table) BaseZones() []Zone { return slices.Clone(t.zones) }
 
-// Extend lets the table find more zones besides its own, in place of those it was given last. After an error it is as it was.
+// Extend adds zones to the table's own, replacing those of the previous call. On error the table is unchanged.
 func (t *Table) Extend(more []Zone) error {
-	next, err := New(append(t.Own(), more...))
+	next, err := New(append(t.BaseZones(), more...))
 	if err == nil {
 		t.extended.Store(next)
 	}
@@ -98,13 +100,13 @@ func (t *Table) current() *Table {
 	return cmp.Or(t.extended.Load(), t)
 }
 
-// Empty tells that the table knows no zone.
+// Empty reports whether the table has no zones.
 func (t *Table) Empty() bool { return t == nil || len(t.current().zones) == 0 }
 
-// tags is what a VLAN or VNI claims.
-type tags struct {
-	nets trie
-	rest int // zone index + 1 of addresses no network claims
+// tagZones holds the zones of one VLAN or VNI.
+type tagZones struct {
+	nets        trie
+	defaultZone int // index + 1 of the zone for addresses that match no network
 }
 
 // New makes a table.
@@ -112,7 +114,7 @@ func New(zones []Zone) (*Table, error) {
 	if len(zones) > zonesMax {
 		return nil, fmt.Errorf("%d zones, at most %d", len(zones), zonesMax)
 	}
-	t := &Table{zones: slices.Clone(zones), vlans: map[uint16]*tags{}, vnis: map[uint32]*tags{}}
+	t := &Table{zones: slices.Clone(zones), vlans: map[uint16]*tagZones{}, vnis: map[uint32]*tagZones{}}
 	members := 0
 	names := map[string]bool{}
 	for i := range t.zones {
@@ -124,7 +126,8 @@ func New(zones []Zone) (*Table, error) {
 			return nil, fmt.Errorf("zone %s: there are two of this name", z.Name)
 		}
 		names[z.Name] = true
-		if members += len(z.Networks) + len(z.Anywhere) + len(z.VLANs) + len(z.VNIs); members > membersMax {
+		members += len(z.Networks) + len(z.Anywhere) + len(z.VLANs) + len(z.VNIs)
+		if members > membersMax {
 			return nil, fmt.Errorf("zone %s: more than %d networks, VLANs and VNIs together", z.Name, membersMax)
 		}
 		if err := t.add(z, i+1); err != nil {
@@ -156,13 +159,13 @@ func (z *Zone) check() error {
 	}
 	for _, n := range slices.Concat(z.Networks, z.Anywhere) {
 		if !n.IsValid() || n != n.Masked() {
-			return fmt.Errorf("zone %s: %s has bits set behind its prefix", z.Name, n)
+			return fmt.Errorf("zone %s: %s has host bits set", z.Name, n)
 		}
 	}
 	return nil
 }
 
-// CheckName returns "" or what is wrong with the name of a zone.
+// CheckName validates the name of a zone. It returns "" or a description of the problem.
 func CheckName(s string) string {
 	if s == "" || len(s) > nameMax || !utf8.ValidString(s) {
 		return fmt.Sprintf("is not 1 to %d bytes of text", nameMax)
@@ -175,19 +178,21 @@ func CheckName(s string) string {
 	return ""
 }
 
-var errTwice = errors.New("already belongs to another zone")
+var errDuplicateMember = errors.New("already belongs to another zone")
 
+// add indexes z under index, which is its position plus 1. A zone that has tags but no networks becomes the default
+// zone of those tags.
 func (t *Table) add(z *Zone, index int) error {
-	var tagged []*tags
+	var tagged []*tagZones
 	for _, v := range z.VLANs {
 		if t.vlans[v] == nil {
-			t.vlans[v] = &tags{}
+			t.vlans[v] = &tagZones{}
 		}
 		tagged = append(tagged, t.vlans[v])
 	}
 	for _, v := range z.VNIs {
 		if t.vnis[v] == nil {
-			t.vnis[v] = &tags{}
+			t.vnis[v] = &tagZones{}
 		}
 		tagged = append(tagged, t.vnis[v])
 	}
@@ -195,36 +200,39 @@ func (t *Table) add(z *Zone, index int) error {
 		if len(z.Networks) > 0 {
 			continue
 		}
-		if tag.rest != 0 && tag.rest != index {
+		if tag.defaultZone != 0 && tag.defaultZone != index {
 			if i < len(z.VLANs) {
-				return fmt.Errorf("VLAN %d %w", z.VLANs[i], errTwice)
+				return fmt.Errorf("VLAN %d %w", z.VLANs[i], errDuplicateMember)
 			}
-			return fmt.Errorf("VNI %d %w", z.VNIs[i-len(z.VLANs)], errTwice)
+			return fmt.Errorf("VNI %d %w", z.VNIs[i-len(z.VLANs)], errDuplicateMember)
 		}
-		tag.rest = index
+		tag.defaultZone = index
 	}
 	for _, n := range z.Networks {
-		if len(tagged) == 0 && !t.all.add(n, index) {
-			return fmt.Errorf("%s %w", n, errTwice)
+		if len(tagged) == 0 && !t.untagged.add(n, index) {
+			return fmt.Errorf("%s %w", n, errDuplicateMember)
 		}
 		for _, tag := range tagged {
 			if !tag.nets.add(n, index) {
-				return fmt.Errorf("%s %w with the same tag", n, errTwice)
+				return fmt.Errorf("%s %w with the same tag", n, errDuplicateMember)
 			}
 		}
 	}
 	for _, n := range z.Anywhere {
-		t.all.add(n, index)
+		t.untagged.add(n, index)
 	}
 	return nil
 }
 
 // Find returns the zone of an address in packets with that innermost VLAN and VNI (0: none), or nil when it is outside.
 func (t *Table) Find(a netip.Addr, vlan uint16, vni uint32) *Zone {
-	if t = t.current(); t == nil {
+	t = t.current()
+	if t == nil {
 		return nil
 	}
-	var byVNI, byVLAN *tags
+	// Try the networks of the VNI, those of the VLAN and the untagged ones, and then the default zones of the VNI and
+	// the VLAN.
+	var byVNI, byVLAN *tagZones
 	if vni != 0 {
 		byVNI = t.vnis[vni]
 	}
@@ -239,13 +247,13 @@ func (t *Table) Find(a netip.Addr, vlan uint16, vni uint32) *Zone {
 		i = byVLAN.nets.find(a)
 	}
 	if i == 0 {
-		i = t.all.find(a)
+		i = t.untagged.find(a)
 	}
 	if i == 0 && byVNI != nil {
-		i = byVNI.rest
+		i = byVNI.defaultZone
 	}
 	if i == 0 && byVLAN != nil {
-		i = byVLAN.rest
+		i = byVLAN.defaultZone
 	}
 	if i == 0 {
 		return nil
@@ -261,13 +269,13 @@ type Path struct {
 
 // Path classifies a flow by its two addresses and the tags of its packets.
 func (t *Table) Path(src, dst netip.Addr, vlan uint16, vni uint32) Path {
-	t = t.current() // one for both ends
+	t = t.current() // use one snapshot for both ends
 	p := Path{Src: t.Find(src, vlan, vni), Dst: t.Find(dst, vlan, vni)}
-	p.Class = class(p.Src, p.Dst)
+	p.Class = classify(p.Src, p.Dst)
 	return p
 }
 
-func class(a, b *Zone) Kind {
+func classify(a, b *Zone) Kind {
 	is := func(k Kind) bool { return a != nil && a.Kind == k || b != nil && b.Kind == k }
 	switch {
 	case a == nil && b == nil:
@@ -282,8 +290,8 @@ func class(a, b *Zone) Kind {
 	return InVPC
 }
 
-// Way returns ECS's word for the direction as seen from inside: inbound, outbound, internal or external.
-func (p Path) Way() string {
+// NetworkDirection returns ECS's word for the direction as seen from inside: inbound, outbound, internal or external.
+func (p Path) NetworkDirection() string {
 	switch {
 	case p.Src == nil && p.Dst == nil:
 		return "external"
@@ -306,18 +314,24 @@ func (p Path) Names() (src, dst string) {
 	return src, dst
 }
 
-// Keys by which an alert's metadata tells its path.
+// Keys of the alert metadata that describes the path.
 const (
 	LabelSource      = "source_zone"
 	LabelDestination = "destination_zone"
 	LabelClass       = "zone_class"
-	LabelWay         = "network_direction" // is always there
+	LabelWay         = "network_direction" // always present
 )
 
 // Label writes the path into an alert's metadata.
 func (p Path) Label(metadata map[string][]string) {
 	src, dst := p.Names()
-	for _, l := range [...][2]string{{LabelSource, src}, {LabelDestination, dst}, {LabelClass, p.Class.String()}, {"zone_direction", p.Class.Direction()}, {LabelWay, p.Way()}} {
+	for _, l := range [...][2]string{
+		{LabelSource, src},
+		{LabelDestination, dst},
+		{LabelClass, p.Class.String()},
+		{"zone_direction", p.Class.Direction()},
+		{LabelWay, p.NetworkDirection()},
+	} {
 		if l[1] != "" {
 			metadata[l[0]] = []string{l[1]}
 		}

@@ -12,48 +12,51 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Beginnings of topics that say how far the acts of a lasting log travel. Those of other topics are held from their home up.
+// These topic prefixes set how far the acts of a lasting log (one whose acts never expire) are replicated. Acts of
+// other topics are stored at their home site and the sites above it.
 const (
-	Local = "local." // they never leave their origin
-	Down  = "down."  // every site below their home gets them too
+	Local = "local." // acts never leave their origin
+	Down  = "down."  // acts also go to every site below their home
 )
 
-// ErrNoRoom says that a lasting log holds as much of this site as it may. Nothing was written.
-var ErrNoRoom = errors.New("the ledger holds as much of open cases as it may: close what is done")
+// ErrQuotaExceeded means that this site has used up its quota in a lasting log. Nothing was written.
+var ErrQuotaExceeded = errors.New("the ledger holds as much of open cases as it may: close what is done")
 
-func (l *Log) reach(a *wire.Act, prefix string) bool {
+// hasScope reports whether this is a lasting log and the act's topic has the given prefix, Local or Down.
+func (l *Log) hasScope(a *wire.Act, prefix string) bool {
 	return l.Lasting && strings.HasPrefix(a.GetTopic(), prefix)
 }
 
-// belongs tells whether a site is to hold an act that its parent has.
-func (s *session) belongs(a *wire.Act, site identity.Site) bool {
+// belongsAt reports whether site should store an act that its parent has.
+func (s *session) belongsAt(a *wire.Act, site identity.Site) bool {
 	home := identity.Site(a.GetHome())
-	return s.chart.Carries(site, home) || s.reach(a, Down) && s.chart.Contains(home, site)
+	return s.topology.Carries(site, home) || s.hasScope(a, Down) && s.topology.Contains(home, site)
 }
 
-// Release takes acts out of a lasting log. The caller has put them somewhere else, and has asked Passed.
+// Release removes acts from a lasting log. The caller must have stored them elsewhere and checked [Log.Passed].
 func (l *Log) Release(ctx context.Context, list []Act) error {
 	command := &wire.CommandActs{}
 	for _, a := range list {
 		id, err := hex.DecodeString(a.ID)
 		if err != nil {
-			return fmt.Errorf("release act %q: %w", a.ID, err)
+			return fmt.Errorf("release action record %q: %w", a.ID, err)
 		}
-		command.Acts = append(command.Acts, &wire.StoredAct{Id: id, Act: a.name()})
+		command.Acts = append(command.Acts, &wire.StoredAct{Id: id, Act: a.storageKey()})
 	}
 	return l.propose(ctx, KindRelease, command)
 }
 
-// Passed tells whether each neighbour has committed all of the acts that concern it.
+// Passed reports whether each neighbour has committed all acts in list that concern it.
 func (l *Log) Passed(list []Act, neighbours []identity.Site) (bool, error) {
 	for _, peer := range neighbours {
-		taken, err := l.place(prefixTaken + peer.String())
+		acked, err := l.position(prefixAcked + peer.String())
 		if err != nil {
 			return false, err
 		}
 		s := l.session(nil, peer)
 		for _, a := range list {
-			if a.Place > taken.GetSeq() && a.via != peer && s.concerns(a.name()) {
+			// The peer lacks an act that lies after its acknowledged position, unless the act came from that peer.
+			if a.Place > acked.GetSeq() && a.via != peer && s.concerns(a.storageKey()) {
 				return false, nil
 			}
 		}
@@ -61,25 +64,28 @@ func (l *Log) Passed(list []Act, neighbours []identity.Site) (bool, error) {
 	return true, nil
 }
 
-// acknowledge tells the peer how far its log is committed here, unless it was told.
+// acknowledge sends the peer the position up to which its log is committed here, unless that position was already sent.
 func (s *session) acknowledge() error {
-	held, err := s.place(prefixHeld + s.peer.String())
-	if err != nil || bytes.Equal(held.GetHead(), s.told) {
+	held, err := s.position(prefixPeerPosition + s.peer.String())
+	if err != nil || bytes.Equal(held.GetHead(), s.ackedHead) {
 		return err
 	}
-	s.told = held.GetHead()
-	return s.conn.Write(hello(s.mask(held)))
+	s.ackedHead = held.GetHead()
+	return s.conn.Write(helloFrame(s.maskPosition(held)))
 }
 
-// noteTaken writes down how far the peer has committed this site's log.
-func (s *session) noteTaken(ctx context.Context, held *wire.LogPlace) error {
-	known, err := s.place(prefixTaken + s.peer.String())
+// recordAck stores the position up to which the peer has committed this site's log.
+func (s *session) recordAck(ctx context.Context, held *wire.LogPlace) error {
+	known, err := s.position(prefixAcked + s.peer.String())
 	if err != nil {
 		return err
 	}
-	after, err := s.resume(s.peer, held)
+	after, err := s.resumePosition(s.peer, held)
 	if err != nil || after == known.GetSeq() {
 		return err
 	}
-	return s.propose(ctx, KindTaken, &wire.CommandActs{Via: s.peer.String(), Reached: &wire.LogPlace{Seq: after, Head: held.GetHead()}})
+	return s.propose(ctx, KindTaken, &wire.CommandActs{
+		Via:     s.peer.String(),
+		Reached: &wire.LogPlace{Seq: after, Head: held.GetHead()},
+	})
 }

@@ -18,13 +18,14 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Errors of Append after which nothing was written.
+// Append returns these errors without having written anything.
 var (
 	ErrChanged = errors.New("somebody else has acted on it meanwhile")
 	ErrFull    = errors.New("this site has acted on it as often as it may")
 )
 
-// Log is the acts that a site holds. All fields but Tree, Lasting and Signatures are required; any goroutine may use it.
+// Log holds a site's acts: the actions that people take on cases, replicated between sites. All fields except Tree,
+// Lasting and Signatures are required. It is safe for concurrent use.
 type Log struct {
 	Site   identity.Site
 	Tree   *topology.Lineage
@@ -32,98 +33,126 @@ type Log struct {
 	Sealer *gmcrypto.Sealer
 	Logger *slog.Logger
 
-	Lasting    bool            // Ledger is a LastingTable
+	Lasting    bool            // true if Ledger is a LastingTable, whose acts never expire
 	Signatures *attest.Service // nil: nothing is signed or verified
 
-	endings wire.Endings
-	index   index
+	// sessionErrors ends failed sessions and counts refusals and malformed frames.
+	sessionErrors wire.Endings
+	index         index
 }
 
 // Draft is an act to be appended.
 type Draft struct {
 	Case    Case
-	Seen    []Act // the case as it was read and judged
+	Seen    []Act // the acts of the case on which this draft is based
 	Body    []byte
-	Expires time.Time // not in a lasting log
+	Expires time.Time // ignored in a lasting log
 
-	Unjudged bool // it holds whatever else has happened to the case
+	Unjudged bool // skips the optimistic locking check: append even if the case has changed since Seen was read
 }
 
-// Append commits drafts, all or none, in the name of this site and the actor of ctx, and returns their IDs. what is a word for the audit.
-func (l *Log) Append(ctx context.Context, what string, drafts ...Draft) ([]string, error) {
-	command := &wire.CommandActs{Via: l.Site.String(), What: what}
+// Append commits drafts atomically on behalf of this site and the actor of ctx, and returns their IDs. auditLabel names
+// the action in the audit trail.
+func (l *Log) Append(ctx context.Context, auditLabel string, drafts ...Draft) ([]string, error) {
+	command := &wire.CommandActs{Via: l.Site.String(), What: auditLabel}
 	now := time.Now().UnixNano()
 	var ids []string
 	for _, d := range drafts {
 		if !l.Tree.Contains(l.Site, d.Case.Home) {
 			return nil, wire.Refuse(wire.CodeOutOfScope, "%s is not %s or below it", d.Case.Home, l.Site)
 		}
-		a := &wire.Act{Topic: d.Case.Topic, Home: d.Case.Home.String(), Key: d.Case.Key, Origin: l.Site.String(), At: now, Order: now, Expires: d.Expires.UnixNano(), Body: d.Body}
+		a := &wire.Act{
+			Topic: d.Case.Topic,
+			// Home is the site that the case belongs to, and Origin is the site that acts on it.
+			Home:    d.Case.Home.String(),
+			Key:     d.Case.Key,
+			Origin:  l.Site.String(),
+			At:      now,
+			Order:   now,
+			Expires: d.Expires.UnixNano(),
+			Body:    d.Body,
+		}
+		// Sort the act after every act that it is based on, regardless of clocks. The min prevents overflow.
 		for _, seen := range d.Seen {
 			a.Order = max(a.Order, min(seen.order, math.MaxInt64-1)+1)
 		}
 		if l.Lasting {
 			a.Expires = math.MaxInt64
 		}
-		a.Mark = l.mark(a)
+		a.Mark = l.computeMark(a)
 		if err := a.Check(); err != nil {
 			return nil, err
 		}
-		stored, seen := l.seal(a), uint32(len(d.Seen))
+		stored := l.seal(a)
+		seen := uint32(len(d.Seen))
 		if d.Unjudged {
-			seen = unjudged
+			seen = seenUnchecked
 		}
 		command.Acts, command.Seen = append(command.Acts, stored), append(command.Seen, seen)
 		ids = append(ids, actOf(a, stored.GetId()).ID)
 	}
-	switch err := l.propose(ctx, l.kind(KindAppend, KindAppendLasting), command); {
+	switch err := l.propose(ctx, l.commandKind(KindAppend, KindAppendLasting), command); {
 	case errors.Is(err, &ledger.Refusal{Code: codeChanged}):
 		return nil, ErrChanged
 	case errors.Is(err, &ledger.Refusal{Code: codeFull}):
 		return nil, ErrFull
-	case errors.Is(err, &ledger.Refusal{Code: codeNoRoom}):
-		return nil, ErrNoRoom
+	case errors.Is(err, &ledger.Refusal{Code: codeQuotaExceeded}):
+		return nil, ErrQuotaExceeded
 	case err != nil:
 		return nil, err
 	}
 	return ids, nil
 }
 
-// Refused counts acts and sessions of other sites that were turned down since the start.
-func (l *Log) Refused() uint64 { return l.endings.Refused() + l.endings.Malformed() }
+// Refused returns the number of acts and sessions of other sites that were refused since startup.
+func (l *Log) Refused() uint64 { return l.sessionErrors.Refused() + l.sessionErrors.Malformed() }
 
-func (l *Log) kind(passing, lasting uint16) uint16 {
+func (l *Log) commandKind(expiring, lasting uint16) uint16 {
 	if l.Lasting {
 		return lasting
 	}
-	return passing
+	return expiring
 }
 
+// propose commits a command to the ledger. Refusals and invalid commands are returned unchanged; any other failure is
+// reported as wire.CodeUnavailable.
 func (l *Log) propose(ctx context.Context, kind uint16, c proto.Message) error {
 	_, err := ledger.ProposeEncoded(ctx, l.Ledger, kind, proto.Marshal, c)
-	if _, refused := errors.AsType[*ledger.Refusal](err); err != nil && !refused && !errors.Is(err, ledger.ErrInvalid) && !errors.Is(err, ledger.ErrEncoding) {
+	if _, refused := errors.AsType[*ledger.Refusal](err); err != nil && !refused &&
+		!errors.Is(err, ledger.ErrInvalid) &&
+		!errors.Is(err, ledger.ErrEncoding) {
 		return wire.Refuse(wire.CodeUnavailable, "the site cannot commit now: %w", err)
 	}
 	return err
 }
 
-func (l *Log) mark(a *wire.Act) []byte { return l.Sealer.BlindIndex("act", digest(a)) }
+// computeMark returns the act's mark, a keyed digest by which this site later recognizes the act as its own.
+func (l *Log) computeMark(a *wire.Act) []byte { return l.Sealer.BlindIndex("act", digest(a)) }
 
 func sealContext(id []byte) []byte { return append([]byte("fengsui act v1"), id...) }
 
-// seal copies field by field: what a peer has added to a message is not covered by the digest, and is not kept.
+// seal returns the act with its body encrypted. It copies field by field, so that unknown fields added by a peer, which
+// the digest does not cover, are not stored.
 func (l *Log) seal(a *wire.Act) *wire.StoredAct {
 	id := idOf(a)
 	return &wire.StoredAct{Id: id, Act: &wire.Act{
-		Topic: a.Topic, Home: a.Home, Key: a.Key, Origin: a.Origin, At: a.At, Order: a.Order, Expires: a.Expires, Mark: a.Mark,
-		Body: l.Sealer.Seal(nil, a.Body, sealContext(id)),
+		Topic:   a.Topic,
+		Home:    a.Home,
+		Key:     a.Key,
+		Origin:  a.Origin,
+		At:      a.At,
+		Order:   a.Order,
+		Expires: a.Expires,
+		Mark:    a.Mark,
+		Body:    l.Sealer.Seal(nil, a.Body, sealContext(id)),
 	}}
 }
 
-// unseal opens the body in place.
+// unseal decrypts the body in place.
 func (l *Log) unseal(s *wire.StoredAct) (err error) {
-	if s.Act.Body, err = l.Sealer.Open(nil, s.Act.Body, sealContext(s.GetId())); err != nil {
-		return fmt.Errorf("open act %x: %w", s.GetId(), err)
+	s.Act.Body, err = l.Sealer.Open(nil, s.Act.Body, sealContext(s.GetId()))
+	if err != nil {
+		return fmt.Errorf("decrypt action record %x: %w", s.GetId(), err)
 	}
 	return nil
 }

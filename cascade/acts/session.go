@@ -13,16 +13,18 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// commitPause lies between two commits of one session: a peer that floods takes little of the ledger's time.
+// commitPause is the delay between two commits of one session. It limits the load that a flooding peer can put on the
+// ledger.
 const commitPause = 20 * time.Millisecond
 
-// Serve exchanges acts with a child until the stream or ctx ends. Who may open it was decided before.
+// Serve exchanges acts with a child until the stream or ctx ends. The caller must have authorized the child.
 func (l *Log) Serve(ctx context.Context, conn net.Conn, child identity.Peer) error {
 	return l.exchange(ctx, conn, child.Site)
 }
 
-// Uplink exchanges acts with the parent, one session after another, until ctx ends. It belongs on the node that leads the site.
+// Uplink exchanges acts with the parent, one session after another, until ctx ends. It should run on the site's leader.
 func (l *Log) Uplink(ctx context.Context, parent identity.Site, open func(context.Context) (net.Conn, error)) error {
+	// Keep reconnects with backoff. Returning false means that only a session that lasted resets the backoff.
 	wire.Keep(ctx, func(ctx context.Context) (bool, error) {
 		conn, err := open(ctx)
 		if err != nil {
@@ -37,31 +39,34 @@ func (l *Log) Uplink(ctx context.Context, parent identity.Site, open func(contex
 	return nil
 }
 
-// session is one end of a stream.
+// session is one end of a stream on which two neighbouring sites exchange acts, the actions that people take on cases.
 type session struct {
 	*Log
-	conn   *wire.Conn
-	peer   identity.Site
-	upward bool            // the peer is the parent
-	told   []byte          // head of the place in the peer's log that was last acknowledged
-	chart  *topology.Chart // the session ends with the next
-	scope  []byte          // what it says of the lower of the two
+	conn      *wire.Conn
+	peer      identity.Site
+	upward    bool               // the peer is the parent
+	ackedHead []byte             // digest of the last acknowledged position in the peer's log
+	topology  *topology.Document // the session ends when the topology changes
+	// describes the routes of the lower site and the sites exempt from signing; see maskPosition
+	scope []byte
 }
 
 func (l *Log) session(conn *wire.Conn, peer identity.Site) *session {
-	s := &session{Log: l, conn: conn, peer: peer, upward: topology.Outranks(peer, l.Site), chart: l.Tree.Chart()}
+	s := &session{Log: l, conn: conn, peer: peer, upward: topology.Outranks(peer, l.Site), topology: l.Tree.Document()}
 	lower := peer
 	if s.upward {
 		lower = l.Site
 	}
-	s.scope = append(s.chart.Scope(lower), l.Signatures.Exceptions()...)
+	s.scope = append(s.topology.Scope(lower), l.Signatures.Exceptions()...)
 	return s
 }
 
-func hello(held *wire.LogPlace) *wire.ActsFrame {
+// helloFrame returns a hello. held is the position up to which this site has committed the peer's log.
+func helloFrame(held *wire.LogPlace) *wire.ActsFrame {
 	return &wire.ActsFrame{Body: &wire.ActsFrame_Hello{Hello: &wire.ActsHello{Version: wire.Version, Held: held}}}
 }
 
+// exchange runs one session: after the handshake, it sends and receives acts concurrently until either direction ends.
 func (l *Log) exchange(ctx context.Context, conn net.Conn, peer identity.Site) error {
 	ctx, unbind := l.Tree.Bind(ctx)
 	defer unbind()
@@ -71,24 +76,27 @@ func (l *Log) exchange(ctx context.Context, conn net.Conn, peer identity.Site) e
 	sender := task.Group{Stop: func() { cancel(nil) }}
 	defer sender.Wait()
 	defer cancel(nil)
-	held, err := s.greet()
+	peerPosition, err := s.handshake()
 	if err == nil {
-		sender.Go(func() { cancel(s.send(ctx, held)) })
+		sender.Go(func() { cancel(s.send(ctx, peerPosition)) })
 		err = s.receive(ctx)
 	}
 	if ctx.Err() != nil {
 		err = context.Cause(ctx)
 	}
-	return l.endings.End(s.conn, peer, err, func(st *wire.Status) wire.Message { return &wire.ActsFrame{Body: &wire.ActsFrame_End{End: st}} })
+	return l.sessionErrors.End(s.conn, peer, err, func(st *wire.Status) wire.Message {
+		return &wire.ActsFrame{Body: &wire.ActsFrame_End{End: st}}
+	})
 }
 
-// greet returns how far the peer has taken this site's log.
-func (s *session) greet() (*wire.LogPlace, error) {
-	held, err := s.place(prefixHeld + s.peer.String())
+// handshake exchanges hellos and returns the peer's position in this site's log.
+func (s *session) handshake() (*wire.LogPlace, error) {
+	held, err := s.position(prefixPeerPosition + s.peer.String())
 	if err != nil {
 		return nil, err
 	}
-	ours, theirs := hello(s.mask(held)), &wire.ActsFrame{}
+	ours := helloFrame(s.maskPosition(held))
+	theirs := &wire.ActsFrame{}
 	if s.upward {
 		if err := s.conn.Write(ours); err != nil {
 			return nil, err
@@ -98,17 +106,18 @@ func (s *session) greet() (*wire.LogPlace, error) {
 		return nil, err
 	}
 	if theirs.GetHello() == nil {
-		return nil, unexpected(theirs)
+		return nil, unexpectedFrameError(theirs)
 	}
 	if _, err = wire.CheckVersion(theirs.GetHello().GetVersion()); err == nil && !s.upward {
 		err = s.conn.Write(ours)
 	}
-	return s.mask(theirs.GetHello().GetHeld()), err
+	return s.maskPosition(theirs.GetHello().GetHeld()), err
 }
 
-// mask ties a place to the scope in which it was reached, and unties it again. Acts that were passed over or not believed in one scope may count in the next:
-// there the place fits no log, which is then read from its start.
-func (s *session) mask(p *wire.LogPlace) *wire.LogPlace {
+// maskPosition binds a position to the scope in which it was reached; a second call undoes the first. Acts that were
+// skipped or not trusted in one scope may be valid in another. In a different scope the position matches no log, so the
+// log is read from its start.
+func (s *session) maskPosition(p *wire.LogPlace) *wire.LogPlace {
 	if p == nil || len(s.scope) == 0 {
 		return p
 	}
@@ -117,23 +126,25 @@ func (s *session) mask(p *wire.LogPlace) *wire.LogPlace {
 	return &wire.LogPlace{Seq: p.GetSeq(), Head: head[:]}
 }
 
-func unexpected(f *wire.ActsFrame) error {
+func unexpectedFrameError(f *wire.ActsFrame) error {
 	if end := f.GetEnd(); end != nil {
 		return wire.Refuse(end.GetCode(), "the other side has ended it: %s", end.GetText())
 	}
 	return wire.Refuse(wire.CodeMalformed, "want one hello, then pages")
 }
 
-// send follows the log. What the peer brought before this session is handed back to it, for it may have been restored since.
-func (s *session) send(ctx context.Context, held *wire.LogPlace) error {
-	after, err := s.resume(s.peer, held)
+// send streams the log to the peer. Acts that the peer sent before this session are sent back to it, because it may
+// have been restored from a backup since.
+func (s *session) send(ctx context.Context, peerPosition *wire.LogPlace) error {
+	after, err := s.resumePosition(s.peer, peerPosition)
 	if err != nil {
 		return err
 	}
-	began, err := s.End()
+	lastSeqBeforeSession, err := s.End()
 	if err != nil {
 		return err
 	}
+	// The loop sends one page of acts at a time, and waits for a ledger change when there is nothing to send.
 	keys := s.indexKeys()
 	for {
 		changed := s.Ledger.Watch()
@@ -142,22 +153,26 @@ func (s *session) send(ctx context.Context, held *wire.LogPlace) error {
 				return err
 			}
 		}
-		var due []*wire.StoredAct
-		size, brought := 0, false
+		var pending []*wire.StoredAct
+		size, sawPeerActs := 0, false
 		reached := &wire.LogPlace{Seq: after}
-		if err := s.walkFor(keys, after, func(seq uint64, a *wire.StoredAct) bool {
-			if s.concerns(a.GetAct()) && (seq <= began || a.GetVia() != s.peer.String()) {
-				due, size = append(due, a), size+len(a.GetAct().GetBody())
+		if err := s.walkForPeer(keys, after, func(seq uint64, a *wire.StoredAct) bool {
+			if s.concerns(a.GetAct()) && (seq <= lastSeqBeforeSession || a.GetVia() != s.peer.String()) {
+				pending = append(pending, a)
+				size = size + len(a.GetAct().GetBody())
 			}
-			brought = brought || a.GetVia() == s.peer.String()
+			sawPeerActs = sawPeerActs || a.GetVia() == s.peer.String()
 			reached.Seq, reached.Head = seq, a.GetHead()
-			return len(due) < wire.PageActsMax && size < wire.PageBytesMax
+			return len(pending) < wire.PageActsMax && size < wire.PageBytesMax
 		}); err != nil {
 			return err
 		}
-		// An empty page moves the peer behind its own acts, or the next session would hand back what it has released.
-		if after = reached.Seq; len(due) > 0 || s.Lasting && brought {
-			if err := s.write(ctx, due, reached); err != nil {
+		// In a lasting log (one whose acts never expire), even an empty page is sent to advance the peer's position
+		// past its own acts. Otherwise the next session would send back acts that the peer has released (removed from
+		// its log).
+		after = reached.Seq
+		if len(pending) > 0 || s.Lasting && sawPeerActs {
+			if err := s.writePage(ctx, pending, reached); err != nil {
 				return err
 			}
 			continue
@@ -170,46 +185,56 @@ func (s *session) send(ctx context.Context, held *wire.LogPlace) error {
 	}
 }
 
-func (s *session) write(ctx context.Context, list []*wire.StoredAct, reached *wire.LogPlace) (err error) {
-	page := &wire.ActsPage{Reached: s.mask(reached)}
+func (s *session) writePage(ctx context.Context, list []*wire.StoredAct, reached *wire.LogPlace) (err error) {
+	page := &wire.ActsPage{Reached: s.maskPosition(reached)}
 	for _, a := range list {
 		if err := s.unseal(a); err != nil {
 			return err
 		}
 		page.Acts = append(page.Acts, a.GetAct())
 	}
-	if page.Chains, err = s.sign(ctx, list); err != nil {
+	page.Chains, err = s.sign(ctx, list)
+	if err != nil {
 		return err
 	}
 	return s.conn.Write(&wire.ActsFrame{Body: &wire.ActsFrame_Page{Page: page}})
 }
 
-// concerns tells whether the peer gets an act: a child all about its subtree, the parent all but what was done above it.
+// concerns reports whether an act is sent to the peer. A child gets all acts about its subtree. The parent gets all
+// acts except those made above it.
 func (s *session) concerns(a *wire.Act) bool {
 	switch {
-	case s.reach(a, Local):
+	// Acts of a Local topic never leave the site that made them.
+	case s.hasScope(a, Local):
 		return false
 	case s.upward:
 		origin := identity.Site(a.GetOrigin())
-		return s.belongs(a, s.Site) && (origin == s.peer || s.chart.Carries(s.Site, origin))
+		return s.belongsAt(a, s.Site) && (origin == s.peer || s.topology.Carries(s.Site, origin))
 	}
-	return s.belongs(a, s.peer)
+	return s.belongsAt(a, s.peer)
 }
 
-// believed tells whether the peer may say that an act was done.
-func (s *session) believed(a *wire.Act) bool {
-	origin, home := identity.Site(a.GetOrigin()), identity.Site(a.GetHome())
+// isTrusted reports whether the peer is an acceptable source for the act. The origin is the site that made the act, and
+// the home is the site that its case belongs to. Carries(a, b) reports whether b's data may pass through a; Carried
+// also counts the past.
+func (s *session) isTrusted(a *wire.Act) bool {
+	origin := identity.Site(a.GetOrigin())
+	home := identity.Site(a.GetHome())
 	switch {
-	case !s.chart.Carried(origin, home), s.reach(a, Local):
+	// A site can act only on cases whose data passes, or once passed, through it. Local acts are never accepted.
+	case !s.topology.EverCarried(origin, home), s.hasScope(a, Local):
 		return false
 	case s.upward:
-		return s.belongs(a, s.Site)
+		return s.belongsAt(a, s.Site)
+	// A child may return this site's own acts, for example after this site was restored from a backup.
 	case origin == s.Site:
-		return s.marked(a)
+		return s.hasOwnMark(a)
 	}
-	return s.chart.Carries(s.peer, origin) && s.chart.Carries(s.peer, home)
+	return s.topology.Carries(s.peer, origin) && s.topology.Carries(s.peer, home)
 }
 
+// receive commits each page of acts that the peer sends, leaving out untrusted and unverifiable acts. In a lasting log,
+// a repeated hello is an acknowledgement.
 func (s *session) receive(ctx context.Context) error {
 	for warned := false; ; {
 		var f wire.ActsFrame
@@ -217,31 +242,35 @@ func (s *session) receive(ctx context.Context) error {
 			return err
 		}
 		if s.Lasting && f.GetHello() != nil {
-			if err := s.noteTaken(ctx, s.mask(f.GetHello().GetHeld())); err != nil {
+			if err := s.recordAck(ctx, s.maskPosition(f.GetHello().GetHeld())); err != nil {
 				return err
 			}
 			continue
 		}
 		if f.GetPage() == nil {
-			return unexpected(&f)
+			return unexpectedFrameError(&f)
 		}
-		command := &wire.CommandActs{Via: s.peer.String(), Reached: s.mask(f.GetPage().GetReached())}
-		var believed []*wire.Act
+		command := &wire.CommandActs{Via: s.peer.String(), Reached: s.maskPosition(f.GetPage().GetReached())}
+		var trusted []*wire.Act
 		for _, a := range f.GetPage().GetActs() {
-			if s.believed(a) {
-				believed = append(believed, a)
+			if s.isTrusted(a) {
+				trusted = append(trusted, a)
 				continue
 			}
-			if s.endings.Refuse(); !warned {
+			// Count the refusal; the session continues.
+			s.sessionErrors.CountRefused()
+			if !warned {
 				warned = true
-				s.Logger.Warn("acts: a site is not believed: it speaks for others, or hands back what this site did under keys it has lost", "peer", s.peer, "origin", a.GetOrigin(), "home", a.GetHome())
+				s.Logger.Warn("acts: a site is not trusted: it sends records on behalf of other sites, or returns this site's records made under lost keys",
+					"peer", s.peer, "origin", a.GetOrigin(), "home", a.GetHome())
 			}
 		}
 		var err error
-		if command.Acts, err = s.verify(ctx, f.GetPage().GetChains(), believed); err != nil {
+		command.Acts, err = s.verify(ctx, f.GetPage().GetChains(), trusted)
+		if err != nil {
 			return err
 		}
-		if err := s.propose(ctx, s.kind(KindAccept, KindAcceptLasting), command); err != nil {
+		if err := s.propose(ctx, s.commandKind(KindAccept, KindAcceptLasting), command); err != nil {
 			return err
 		}
 		select {

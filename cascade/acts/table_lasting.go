@@ -13,99 +13,108 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// Commands of the lasting table. The numbers are a file format.
+// Command kinds of the lasting table. The numbers are stored on disk and must not change.
 const (
 	KindAppendLasting uint16 = 600
 	KindAcceptLasting uint16 = 601
-	KindTaken         uint16 = 602 // a neighbour has committed this log up to a place
+	KindTaken         uint16 = 602 // a neighbour has committed this log up to a position
 	KindRelease       uint16 = 603
 )
 
-// LastingKinds lists them.
+// LastingKinds lists the lasting table's command kinds.
 func LastingKinds() []uint16 {
 	return []uint16{KindAppendLasting, KindAcceptLasting, KindTaken, KindRelease}
 }
 
-// Bounds of a lasting log.
+// Limits of a lasting log. Quotas are given in shares, units of lastingBytesMax bytes.
 const (
-	lastingActsMax  = 10_000    // of this site in one case
-	lastingBytesMax = 128 << 20 // one share: what this site may have of acts that travel
-	localShares     = 8         // of acts that stay
-	peerShares      = 2         // of a neighbour's own acts, which this site may release later than it does
-	relayedShares   = 16        // of all that came by way of one neighbour
+	lastingActsMax  = 10_000    // acts of this site per case
+	lastingBytesMax = 128 << 20 // one share: the quota for this site's replicated acts
+	localShares     = 8         // shares for acts of Local topics
+	// shares for a neighbour's own acts, which this site may release later than the neighbour
+	peerShares    = 2
+	relayedShares = 16 // shares for all acts received through one neighbour
 )
 
-// LastingTable keeps acts until they are released. Where Table sheds, it refuses: the act stays with its sender, who offers it again.
+// LastingTable stores acts until they are released. Unlike [Table], it refuses new acts when it is full instead of
+// evicting old ones. A refused act stays with its sender, which offers it again.
 type LastingTable struct{ shareBytes uint64 }
 
 // NewLastingTable returns the table.
 func NewLastingTable() *LastingTable { return &LastingTable{lastingBytesMax} }
 
-// Apply carries out one command. Each may be repeated.
+// Apply applies one command. All command kinds are idempotent.
 func (t *LastingTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if !slices.Contains(LastingKinds(), c.Kind) || c.Version > 1 {
-		return nil, fmt.Errorf("command kind %d, version %d, does not belong to lasting acts: upgrade this node", c.Kind, c.Version)
+		return nil, fmt.Errorf("command kind %d, version %d, does not belong to lasting acts: upgrade this node",
+			c.Kind, c.Version)
 	}
 	var body wire.CommandActs
 	if err := proto.Unmarshal(c.Body, &body); err != nil {
 		return nil, fmt.Errorf("acts: %w", err)
 	}
-	b, own := tx.Bucket(), c.Kind == KindAppendLasting
+	b := tx.Bucket()
+	own := c.Kind == KindAppendLasting
 	var err error
 	switch {
 	case c.Kind == KindTaken:
-		return nil, putPlace(b, prefixTaken+body.GetVia(), body.GetReached())
+		return nil, putPosition(b, prefixAcked+body.GetVia(), body.GetReached())
 	case c.Kind == KindRelease:
 		return nil, release(b, body.GetActs())
-	case len(body.GetActs()) > 0 && t.full(b, &body, own):
-		return nil, &ledger.Refusal{Code: codeNoRoom, Text: ErrNoRoom.Error()}
+	case len(body.GetActs()) > 0 && t.isFull(b, &body, own):
+		return nil, &ledger.Refusal{Code: codeQuotaExceeded, Text: ErrQuotaExceeded.Error()}
 	case own:
-		err = unchanged(b, &body, lastingActsMax)
+		err = checkUnchanged(b, &body, lastingActsMax)
 	default:
-		err = putPlace(b, prefixHeld+body.GetVia(), body.GetReached())
+		err = putPosition(b, prefixPeerPosition+body.GetVia(), body.GetReached())
 	}
 	for _, s := range body.GetActs() {
 		if err == nil && b.Get(actKey(s)) == nil {
-			s.Via = payer(&body, s)
-			err = put(b, s)
+			s.Via = quotaOwner(&body, s)
+			err = putAct(b, s)
 		}
 	}
 	return nil, err
 }
 
-// payer gives what stays a share of its own, so that files leave room for reports.
-func payer(c *wire.CommandActs, s *wire.StoredAct) string {
+// quotaOwner returns the quota that an act is charged to. Local acts have a quota of their own, so that files cannot
+// use up the space for reports.
+func quotaOwner(c *wire.CommandActs, s *wire.StoredAct) string {
 	if strings.HasPrefix(s.GetAct().GetTopic(), Local) {
 		return Local
 	}
 	return c.GetVia()
 }
 
-// full counts what a neighbour only relays against the larger bound: a county that floods is held up at its city, and the city's line stays free.
-func (t *LastingTable) full(b *bbolt.Bucket, c *wire.CommandActs, own bool) bool {
-	over := func(share string, shares uint64) bool {
+// isFull reports whether a quota that applies to the command is exceeded. Acts that a neighbour only relays count
+// against the larger limit, so a flooding county is blocked at its city, and the city's link stays usable.
+func (t *LastingTable) isFull(b *bbolt.Bucket, c *wire.CommandActs, own bool) bool {
+	// exceeds reports whether the byte counters whose keys begin with sharePrefix add up to more than that many shares.
+	exceeds := func(sharePrefix string, shares uint64) bool {
 		var sum uint64
-		for _, v := range under(b, []byte(prefixShare+share)) {
-			sum += numberOf(v)
+		for _, v := range scanPrefix(b, []byte(prefixShare+sharePrefix)) {
+			sum += decodeUint64(v)
 		}
 		return sum > shares*t.shareBytes
 	}
 	via := c.GetVia() + "\x00"
 	if !own {
-		return over(fmt.Sprintf("%s%.6s", via, via), peerShares) || over(via, relayedShares)
+		// A counter's key is the sending site followed by the first six digits of the origin (see shareOf). The first
+		// test therefore covers the neighbour's own acts, and the second all acts that it sent.
+		return exceeds(fmt.Sprintf("%s%.6s", via, via), peerShares) || exceeds(via, relayedShares)
 	}
 	return slices.ContainsFunc(c.GetActs(), func(s *wire.StoredAct) bool {
-		if payer(c, s) == Local {
-			return over(Local, localShares)
+		if quotaOwner(c, s) == Local {
+			return exceeds(Local, localShares)
 		}
-		return over(via, 1)
+		return exceeds(via, 1)
 	})
 }
 
 func release(b *bbolt.Bucket, list []*wire.StoredAct) error {
 	for _, s := range list {
 		if seq := b.Get(actKey(s)); seq != nil {
-			if err := errors.Join(forget(b, numberOf(seq)), add(b, keyReleased, 1)); err != nil {
+			if err := errors.Join(deleteAct(b, decodeUint64(seq)), addToCounter(b, keyReleased, 1)); err != nil {
 				return err
 			}
 		}

@@ -11,11 +11,12 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Limits of what is stored. They go by the code, so that invented sites use up only their inventor's share.
+// Storage limits. They apply per prefix of the site code, so that invented sites use up only the quota of the site that
+// invented them.
 const (
 	countyRecordsMax = 512
 	cityRecordsMax   = 4096
-	verifiedMax      = 4096 // chains in memory
+	verifiedMax      = 4096 // verified chains cached in memory
 )
 
 // key is a site's key whose chain leads to a known root.
@@ -28,8 +29,9 @@ func keyName(origin identity.Site, id keyID) string { return fmt.Sprintf("key/%s
 
 func (k *key) name() string { return keyName(k.Site, idOf(k.Key)) }
 
-// verify returns nil for a chain that is not a site's, or leads to no known root.
-func (s *Service) verify(encoded []byte) *key {
+// verifyChain returns the key of an encoded certificate chain. It returns nil if the chain is not a site's or leads to
+// no known root.
+func (s *Service) verifyChain(encoded []byte) *key {
 	if len(encoded) == 0 || len(encoded) > wire.ProofChainBytesMax {
 		return nil
 	}
@@ -40,7 +42,8 @@ func (s *Service) verify(encoded []byte) *key {
 	if k != nil {
 		return k
 	}
-	peer, _ := s.cfg.Trust.Verify(parseChain(encoded), time.Now()) // filled also when only the dates are wrong
+	// peer is set even if the certificate dates are invalid
+	peer, _ := s.cfg.Trust.Verify(parseChain(encoded), time.Now())
 	if peer.Key == nil || peer.Role != identity.RoleSite {
 		return nil
 	}
@@ -54,78 +57,92 @@ func (s *Service) verify(encoded []byte) *key {
 	return k
 }
 
-// stored returns a key from the store, or nil. Where its chain passes through a key of this site's own chain, the present certificates take the place of the
-// earlier ones: this site may have joined a parent since.
-func (s *Service) stored(name string) (*key, error) {
+// loadKey returns a key from the store, or nil. If the key's chain passes through a key of this site's own chain, the
+// current certificates replace the stored ones from there up, because this site may have joined a parent since.
+func (s *Service) loadKey(name string) (*key, error) {
 	r, found, err := s.cfg.Store.Get(name)
 	if !found {
 		return nil, err
 	}
-	present := s.cfg.Signer.Chain()
-	own := parseChain(joinChain(present))
-	var below [][]byte
+	current := s.cfg.Signer.Chain()
+	own := parseChain(encodeChain(current))
+	var lowerCerts [][]byte
 	for _, c := range parseChain(r.Data) {
-		if i := slices.IndexFunc(own, func(o *identity.Certificate) bool { return o.Site() == c.Site() && o.PublicKey().Equal(c.PublicKey()) }); i >= 0 {
-			if k := s.verify(joinChain(append(below, present[i:]...))); k != nil {
+		if i := slices.IndexFunc(own, func(certificate *identity.Certificate) bool {
+			return certificate.Site() == c.Site() && certificate.PublicKey().Equal(c.PublicKey())
+		}); i >= 0 {
+			if k := s.verifyChain(encodeChain(append(lowerCerts, current[i:]...))); k != nil {
 				return k, nil
 			}
 			break
 		}
-		below = append(below, c.Raw())
+		lowerCerts = append(lowerCerts, c.Raw())
 	}
-	return s.verify(r.Data), nil
+	return s.verifyChain(r.Data), nil
 }
 
-// keep stores a key, unless a chain of it that still verifies is there.
-func (s *Service) keep(ctx context.Context, k *key) error {
-	if held, err := s.stored(k.name()); held != nil || err != nil {
+// storeKey stores a key, unless the store already has a chain for it that still verifies.
+func (s *Service) storeKey(ctx context.Context, k *key) error {
+	if held, err := s.loadKey(k.name()); held != nil || err != nil {
 		return err
 	}
-	return s.put(ctx, "key/", k.Site, k.name(), fmt.Sprintf("signing key of %s recorded: %s", k.Site, k.Key.Fingerprint()), k.encoded)
+	return s.put(ctx, "key/", k.Site, k.name(),
+		fmt.Sprintf("signing key of %s recorded: %s", k.Site, k.Key.Fingerprint()), k.encoded)
 }
 
-// put stores a record whose ID begins with prefix and the origin, if that has room.
-func (s *Service) put(ctx context.Context, prefix string, origin identity.Site, id, what string, data []byte) error {
-	for digits, most := range map[int]int{4: cityRecordsMax, 6: countyRecordsMax} {
+// put stores a record whose ID begins with prefix and origin. It drops the record if the origin's city or county has
+// reached its limit.
+func (s *Service) put(
+	ctx context.Context, prefix string, origin identity.Site, id, auditText string, data []byte,
+) error {
+	// The first four digits of a site code identify the city, and the first six the county.
+	for digits, limit := range map[int]int{4: cityRecordsMax, 6: countyRecordsMax} {
 		n, err := s.cfg.Store.Count(fmt.Sprintf("%s%.*s", prefix, digits, origin))
 		if err != nil {
 			return err
 		}
-		if n >= most {
+		if n >= limit {
 			s.cfg.Logger.Debug("no room for another signing record", "id", id)
 			return nil
 		}
 	}
-	return s.cfg.Store.Put(ctx, id, what, data)
+	return s.cfg.Store.Put(ctx, id, auditText, data)
 }
 
-func requirement(kind Kind, via, origin identity.Site) string {
+func requirementID(kind Kind, via, origin identity.Site) string {
 	return fmt.Sprintf("required/%s/%s/%s", via, origin, kind)
 }
 
-func (s *Service) require(ctx context.Context, kind Kind, via, origin identity.Site) error {
-	id := requirement(kind, via, origin)
+// requireSignatures records that items of this kind and origin must be signed when they arrive through the neighbour
+// via.
+func (s *Service) requireSignatures(ctx context.Context, kind Kind, via, origin identity.Site) error {
+	id := requirementID(kind, via, origin)
 	if _, found, err := s.cfg.Store.Get(id); found || err != nil {
 		return err
 	}
-	return s.put(ctx, "required/"+via.String()+"/", origin, id, fmt.Sprintf("%s of %s from %s must be signed from now on", kind, origin, via), nil)
+	return s.put(ctx, "required/"+via.String()+"/", origin, id,
+		fmt.Sprintf("%s of %s from %s must be signed from now on", kind, origin, via), nil)
 }
 
-func (s *Service) required(kind Kind, via, origin identity.Site) (bool, error) {
+// isSignatureRequired reports whether items of this kind and origin must be signed when they arrive through via. A
+// requirement applies to its own kind at once, and to the other kinds after a day, because their backlog travels on
+// other streams.
+func (s *Service) isSignatureRequired(kind Kind, via, origin identity.Site) (bool, error) {
 	for _, k := range []Kind{Observations, Acts, CaseEvents} {
-		r, found, err := s.cfg.Store.Get(requirement(k, via, origin))
+		r, found, err := s.cfg.Store.Get(requirementID(k, via, origin))
 		if err != nil || found && (k == kind || time.Since(r.Changed) > day) {
+			// The result is true if a requirement applies, and false if the lookup failed.
 			return err == nil, err
 		}
 	}
 	return false, nil
 }
 
-// RequireOwn ends the time in which a parent may hand back unsigned items in this site's name, once the site is upgraded. A site that was set up anew has got
-// those of its predecessor by then.
+// RequireOwn stops accepting unsigned items that the parent sends back in this site's name. It has no effect until
+// Config.Upgraded reports true. The delay lets a reinstalled site first receive the items of its previous installation.
 func (s *Service) RequireOwn(ctx context.Context, kind Kind, parent identity.Site) error {
 	if s == nil || !s.cfg.Upgraded() {
 		return nil
 	}
-	return s.require(ctx, kind, parent, s.cfg.Site)
+	return s.requireSignatures(ctx, kind, parent, s.cfg.Site)
 }

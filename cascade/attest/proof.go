@@ -10,14 +10,17 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-const (
-	label     gmcrypto.Label = "fengsui items v1"
-	batchMax                 = 32 // items under one signature
-	keyBytes                 = 8
-	headBytes                = 1 + keyBytes + 1
-	stepBytes                = 1 + 32
+const signatureLabel gmcrypto.Label = "fengsui items v1"
 
-	flagUpgraded = 1 // every node on the way signs and passes proofs on
+const (
+	batchMax = 32 // items under one signature
+	keyBytes = 8
+	// The header holds the flags, the key ID and the signature length.
+	headerBytes = 1 + keyBytes + 1
+	// A path step holds the sibling's side (0 for left, 1 for right) and its hash.
+	pathStepBytes = 1 + 32
+
+	flagUpgraded = 1 // every node on the path signs items and forwards proofs
 )
 
 type keyID [keyBytes]byte
@@ -27,7 +30,8 @@ func idOf(key *gmcrypto.PublicKey) keyID {
 	return keyID(sum[:keyBytes])
 }
 
-// proof is, in this order: flags, key, length of the signature, signature, and for each level of the tree the side and the hash of the sibling.
+// proof is the signature of one item. It is encoded as flags, key ID, signature length, signature, and the sibling's
+// side and hash for each level of the Merkle tree.
 type proof struct {
 	flags           byte
 	key             keyID
@@ -37,42 +41,44 @@ type proof struct {
 var errMalformed = errors.New("its signature cannot be read")
 
 func parseProof(b []byte) (proof, error) {
-	if len(b) < headBytes || len(b) > wire.ProofBytesMax {
+	if len(b) < headerBytes || len(b) > wire.ProofBytesMax {
 		return proof{}, errMalformed
 	}
-	end := headBytes + int(b[headBytes-1])
-	if end > len(b) || (len(b)-end)%stepBytes != 0 {
+	end := headerBytes + int(b[headerBytes-1])
+	if end > len(b) || (len(b)-end)%pathStepBytes != 0 {
 		return proof{}, errMalformed
 	}
-	return proof{b[0], keyID(b[1 : 1+keyBytes]), b[headBytes:end], b[end:]}, nil
+	return proof{b[0], keyID(b[1 : 1+keyBytes]), b[headerBytes:end], b[end:]}, nil
 }
 
 func (p proof) bytes() []byte {
 	return bytes.Join([][]byte{{p.flags}, p.key[:], {byte(len(p.signature))}, p.signature, p.path}, nil)
 }
 
-func leaf(digest [32]byte) [32]byte    { return gmcrypto.SM3([]byte{0}, digest[:]) }
-func pair(left, right []byte) [32]byte { return gmcrypto.SM3([]byte{1}, left, right) }
+func hashLeaf(digest [32]byte) [32]byte    { return gmcrypto.SM3([]byte{0}, digest[:]) }
+func hashPair(left, right []byte) [32]byte { return gmcrypto.SM3([]byte{1}, left, right) }
 
+// root returns the Merkle root that the proof's path yields for an item with the given digest.
 func (p proof) root(digest [32]byte) [32]byte {
-	sum := leaf(digest)
-	for path := p.path; len(path) > 0; path = path[stepBytes:] {
-		if sibling := path[1:stepBytes]; path[0] == 0 {
-			sum = pair(sibling, sum[:])
+	sum := hashLeaf(digest)
+	for path := p.path; len(path) > 0; path = path[pathStepBytes:] {
+		if sibling := path[1:pathStepBytes]; path[0] == 0 {
+			sum = hashPair(sibling, sum[:])
 		} else {
-			sum = pair(sum[:], sibling)
+			sum = hashPair(sum[:], sibling)
 		}
 	}
 	return sum
 }
 
-// merkle returns the root over items, and appends each item's path to paths.
-func merkle(items []*Item, paths [][]byte) [32]byte {
+// merkleRoot returns the Merkle root of items, and appends each item's path to paths.
+func merkleRoot(items []*Item, paths [][]byte) [32]byte {
 	if len(items) == 1 {
-		return leaf(items[0].Digest)
+		return hashLeaf(items[0].Digest)
 	}
 	half := len(items) / 2
-	left, right := merkle(items[:half], paths[:half]), merkle(items[half:], paths[half:])
+	left := merkleRoot(items[:half], paths[:half])
+	right := merkleRoot(items[half:], paths[half:])
 	for i := range paths {
 		if i < half {
 			paths[i] = append(append(paths[i], 1), right[:]...)
@@ -80,22 +86,22 @@ func merkle(items []*Item, paths [][]byte) [32]byte {
 			paths[i] = append(append(paths[i], 0), left[:]...)
 		}
 	}
-	return pair(left[:], right[:])
+	return hashPair(left[:], right[:])
 }
 
-func message(kind Kind, origin identity.Site, root [32]byte) []byte {
+func signedMessage(kind Kind, origin identity.Site, root [32]byte) []byte {
 	return fmt.Appendf(nil, "%s\x00%s\x00%s", kind, origin, root[:])
 }
 
-// joinChain writes certificates, each behind its length in two bytes.
-func joinChain(chain [][]byte) (b []byte) {
+// encodeChain concatenates certificates, each prefixed with its length in two bytes.
+func encodeChain(chain [][]byte) (b []byte) {
 	for _, der := range chain {
 		b = append(append(b, byte(len(der)>>8), byte(len(der))), der...)
 	}
 	return b
 }
 
-// parseChain returns nil for what is no chain.
+// parseChain reverses encodeChain. It returns nil if b is not a valid chain.
 func parseChain(b []byte) (chain []*identity.Certificate) {
 	for len(b) > 0 {
 		if len(b) < 2 || len(chain) == identity.ChainMax {
@@ -109,7 +115,8 @@ func parseChain(b []byte) (chain []*identity.Certificate) {
 		if err != nil {
 			return nil
 		}
-		chain, b = append(chain, c), b[end:]
+		chain = append(chain, c)
+		b = b[end:]
 	}
 	return chain
 }

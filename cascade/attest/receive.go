@@ -11,7 +11,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// standbyWait is how long unsigned items of a backup parent wait for the news that their origin has left its parent.
+// standbyWait is how long unsigned items from a backup parent wait for a report that their origin has left its own
+// parent.
 const standbyWait = 15 * time.Second
 
 var (
@@ -19,19 +20,21 @@ var (
 	errStandby = errors.New("it is unsigned, and comes from a backup parent that is not in use")
 )
 
-// page is one call of Receive.
-type page struct {
+// pageVerifier holds the state of one call of Receive.
+type pageVerifier struct {
 	*Service
 	kind     Kind
 	via      identity.Site
 	keys     map[string]*key         // by name; nil: unknown
 	checked  map[string]error        // by key, message and signature
 	unsigned map[identity.Site]error // why unsigned items of an origin are refused
-	waited   time.Duration
+	// waited is the total time that this page has waited, up to standbyWait.
+	waited time.Duration
 }
 
-// Receive verifies a page that the neighbour via has sent. It marks the items that are refused, and leaves with the others the proof to store, if any. After an
-// error nothing is decided, and the page must come again.
+// Receive verifies a page of items sent by the neighbour via. It sets Refused on the items that it refuses, and sets
+// Proof on the others to the proof to store, if any. After an error the results are invalid, and the page must be sent
+// again.
 func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, chains [][]byte, items []Item) error {
 	if s == nil {
 		for i := range items {
@@ -42,94 +45,116 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 	if len(items) == 0 {
 		return nil
 	}
-	g := &page{Service: s, kind: kind, via: via, keys: map[string]*key{}, checked: map[string]error{}, unsigned: map[identity.Site]error{}}
+	verifier := &pageVerifier{
+		Service:  s,
+		kind:     kind,
+		via:      via,
+		keys:     map[string]*key{},
+		checked:  map[string]error{},
+		unsigned: map[identity.Site]error{},
+	}
 	for _, encoded := range chains {
-		if k := s.verify(encoded); k != nil {
-			g.keys[k.name()] = k
+		if k := s.verifyChain(encoded); k != nil {
+			verifier.keys[k.name()] = k
 		}
 	}
-	used, flagged, upgraded := map[*key]bool{}, map[identity.Site]bool{}, s.cfg.Upgraded()
+	used := map[*key]bool{}
+	mustSign := map[identity.Site]bool{}
+	upgraded := s.cfg.Upgraded()
 	for i := range items {
 		it := &items[i]
-		p, k, err := g.check(it)
+		itemProof, k, err := verifier.check(it)
 		if err == nil && k == nil && !it.Refused {
-			err = g.checkUnsigned(ctx, it)
+			err = verifier.checkUnsigned(ctx, it)
 		}
 		if err != nil {
 			return err
 		}
-		if it.Proof = nil; k != nil {
-			it.Proof, used[k] = p.passed(upgraded), true
-			if p.flags&flagUpgraded != 0 && it.Origin != via {
-				flagged[it.Origin] = true
+		it.Proof = nil
+		if k != nil {
+			it.Proof = itemProof.encodeForwarded(upgraded)
+			used[k] = true
+			// The flag shows that every node on the path forwards proofs, so later items of this origin must be signed
+			// too. A neighbour's own items need no proof.
+			if itemProof.flags&flagUpgraded != 0 && it.Origin != via {
+				mustSign[it.Origin] = true
 			}
 		}
 	}
 	var err error
 	for k := range used {
-		err = errors.Join(err, s.keep(ctx, k))
+		err = errors.Join(err, s.storeKey(ctx, k))
 	}
-	for origin := range flagged {
-		err = errors.Join(err, s.require(ctx, kind, via, origin))
+	for origin := range mustSign {
+		err = errors.Join(err, s.requireSignatures(ctx, kind, via, origin))
 	}
 	return err
 }
 
-// check returns the key that has signed an item; nil if the item is unsigned or was refused.
-func (g *page) check(it *Item) (p proof, k *key, err error) {
+// check returns an item's proof and the key that signed it. The key is nil if the item is unsigned or was refused.
+func (v *pageVerifier) check(it *Item) (p proof, k *key, err error) {
 	if len(it.Proof) == 0 {
 		return p, nil, nil
 	}
-	p, bad := parseProof(it.Proof)
-	if bad == nil {
-		name, known := keyName(it.Origin, p.key), false
-		if k, known = g.keys[name]; !known {
-			k, err = g.stored(name)
-			g.keys[name] = k
+	p, proofErr := parseProof(it.Proof)
+	if proofErr == nil {
+		name := keyName(it.Origin, p.key)
+		cached := false
+		k, cached = v.keys[name]
+		if !cached {
+			k, err = v.loadKey(name)
+			v.keys[name] = k
 		}
 		if k == nil {
 			return p, nil, err
 		}
-		msg := message(g.kind, it.Origin, p.root(it.Digest))
-		id := name + string(msg) + string(p.signature)
-		if bad, known = g.checked[id]; !known {
-			if k.Key.Verify(label, msg, p.signature) != nil {
-				bad = errAltered
+		msg := signedMessage(v.kind, it.Origin, p.root(it.Digest))
+		cacheKey := name + string(msg) + string(p.signature)
+		proofErr, cached = v.checked[cacheKey]
+		if !cached {
+			if k.Key.Verify(signatureLabel, msg, p.signature) != nil {
+				proofErr = errAltered
 			}
-			g.checked[id] = bad
+			v.checked[cacheKey] = proofErr
 		}
 	}
-	if bad != nil {
-		g.refuse(g.kind, g.via, it, bad)
+	if proofErr != nil {
+		v.refuse(v.kind, v.via, it, proofErr)
 		return p, nil, nil
 	}
 	return p, k, nil
 }
 
-func (g *page) checkUnsigned(ctx context.Context, it *Item) error {
-	why, known := g.unsigned[it.Origin]
-	excepted := slices.Contains(g.cfg.AcceptUnsigned, it.Origin.String()) || slices.Contains(g.cfg.AcceptUnsigned, g.via.String())
-	if !known && it.Origin != g.via {
-		required, err := g.required(g.kind, g.via, it.Origin)
+// checkUnsigned accepts or refuses an unsigned item, deciding once per origin and page. The neighbour's own items are
+// always accepted. Others are refused if their origin is known to sign, or if the neighbour is still only the origin's
+// unused backup parent after standbyWait.
+func (v *pageVerifier) checkUnsigned(ctx context.Context, it *Item) error {
+	reason, decided := v.unsigned[it.Origin]
+	excepted := slices.Contains(v.cfg.AcceptUnsigned, it.Origin.String()) ||
+		slices.Contains(v.cfg.AcceptUnsigned, v.via.String())
+	if !decided && it.Origin != v.via {
+		required, err := v.isSignatureRequired(v.kind, v.via, it.Origin)
 		if err != nil {
 			return err
 		}
 		if required && !excepted {
-			why = fmt.Errorf("it is unsigned, though that site signs; if %s or %s has gone back to an earlier release, list it in accept_unsigned and restart", it.Origin, g.via)
+			reason = fmt.Errorf("it is unsigned, though that site signs; if %s or %s has gone back to an earlier release, list it in accept_unsigned and restart",
+				it.Origin, v.via)
 		}
-		for why == nil && g.cfg.Standby(g.via, it.Origin) {
-			if g.waited += time.Second; g.waited > standbyWait {
-				why = errStandby
+		for reason == nil && v.cfg.Standby(v.via, it.Origin) {
+			v.waited += time.Second
+			if v.waited > standbyWait {
+				reason = errStandby
 			} else if !task.Sleep(ctx, time.Second) {
 				return ctx.Err()
 			}
 		}
-		g.unsigned[it.Origin] = why
+		v.unsigned[it.Origin] = reason
 	}
-	if why != nil {
-		g.refuse(g.kind, g.via, it, why)
+	if reason != nil {
+		v.refuse(v.kind, v.via, it, reason)
 	} else {
-		g.acceptUnsigned(it.Origin)
+		v.acceptUnsigned(it.Origin)
 	}
 	return nil
 }

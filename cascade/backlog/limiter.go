@@ -10,11 +10,14 @@ import (
 )
 
 const (
-	// bytesMax is how much of a class's closed runs may be in the state before writers wait: more than three full runs.
+	// bytesMax is the total size of a record class's closed runs at which writers start to wait. A closed run is a
+	// completed group of journal batches, which stays in the Raft state until it is archived. The limit is more than
+	// three full runs.
 	bytesMax = 52 << 20
 	// waitMax is the longest delay of one proposal.
 	waitMax = time.Second
-	// stalledAfter is how long one run may be the oldest before waiting for it counts as useless.
+	// stalledAfter is how long one run may remain the oldest before archiving counts as stalled and writers stop
+	// waiting.
 	stalledAfter = 10 * time.Second
 )
 
@@ -38,17 +41,17 @@ func NewLimiter(journal *ledger.Handle) *Limiter {
 	return &Limiter{journal: journal, bytesMax: bytesMax, oldest: map[wire.Class]oldestRun{}}
 }
 
-// Wait returns when records of a class may be proposed, or ctx ends; after a second at the latest.
+// Wait blocks until records of the class may be proposed or ctx ends, but for at most one second.
 func (l *Limiter) Wait(ctx context.Context, class wire.Class) {
-	if !l.full(class) {
+	if !l.shouldWait(class) {
 		return
 	}
-	late := time.NewTimer(waitMax)
-	defer late.Stop()
-	for changed := l.journal.Watch(); l.full(class); changed = l.journal.Watch() {
+	timeout := time.NewTimer(waitMax)
+	defer timeout.Stop()
+	for changed := l.journal.Watch(); l.shouldWait(class); changed = l.journal.Watch() {
 		select {
 		case <-changed:
-		case <-late.C:
+		case <-timeout.C:
 			return
 		case <-ctx.Done():
 			return
@@ -56,9 +59,10 @@ func (l *Limiter) Wait(ctx context.Context, class wire.Class) {
 	}
 }
 
-func (l *Limiter) full(class wire.Class) bool {
-	run, bytes, err := l.closed(class)
-	if err != nil || run == nil { // the proposal will meet the error too
+// shouldWait reports whether the class's closed runs have reached the size limit while archiving still makes progress.
+func (l *Limiter) shouldWait(class wire.Class) bool {
+	run, bytes, err := l.closedRuns(class)
+	if err != nil || run == nil { // the proposal will report the same error
 		return false
 	}
 	l.mu.Lock()
@@ -67,6 +71,7 @@ func (l *Limiter) full(class wire.Class) bool {
 	oldest, seen := l.oldest[class]
 	if run.Number > oldest.number {
 		oldest = oldestRun{run.Number, now}
+		// The first run seen may have been waiting since before this Limiter existed, so count from its last entry.
 		if closed := time.Unix(0, run.Newest); !seen && closed.Before(now) {
 			oldest.since = closed
 		}

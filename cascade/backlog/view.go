@@ -7,8 +7,9 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// closed returns the oldest closed run of a class that is in the state, and about how much they take together.
-func (l *Limiter) closed(class wire.Class) (oldest *journal.Run, bytes uint64, err error) {
+// closedRuns returns the oldest closed run (completed group of journal batches) of a class that is still in the Raft
+// state, and the approximate total size of all such runs.
+func (l *Limiter) closedRuns(class wire.Class) (oldest *journal.Run, bytes uint64, err error) {
 	err = l.journal.View(func(b *bbolt.Bucket) error {
 		runs, err := journal.ClosedRuns(b, class, runsMax)
 		for _, r := range runs {
@@ -22,5 +23,5 @@ func (l *Limiter) closed(class wire.Class) (oldest *journal.Run, bytes uint64, e
 	return oldest, bytes, err
 }
 
-// runsMax bounds the work for each proposal in a site that has stalled.
+// runsMax limits how many runs closedRuns reads, which bounds the work per proposal when archiving has stalled.
 const runsMax = 64

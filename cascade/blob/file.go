@@ -13,7 +13,7 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// A blob's file is its pieces, each sealed by itself: any of them can be found and read without the others.
+// A blob's file is a sequence of separately encrypted pieces, which allows random access.
 const (
 	pieceBytes  = wire.BlobPieceBytes
 	sealedBytes = pieceBytes + gmcrypto.SealOverhead
@@ -29,14 +29,14 @@ type File struct {
 	io.Closer
 }
 
-// reader reads a file in clear.
+// reader decrypts a blob's file.
 type reader struct {
 	file   *os.File
 	sealer *gmcrypto.Sealer
 
 	mu     sync.Mutex
 	sealed [sealedBytes]byte
-	piece  []byte // the one opened last
+	piece  []byte // the most recently decrypted piece
 	index  int64
 }
 
@@ -45,14 +45,16 @@ func (r *reader) ReadAt(p []byte, offset int64) (n int, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for n < len(p) {
-		index, skip := (offset+int64(n))/pieceBytes, (offset+int64(n))%pieceBytes
+		index := (offset + int64(n)) / pieceBytes
+		skip := (offset + int64(n)) % pieceBytes
 		if r.piece == nil || index != r.index {
 			size, err := r.file.ReadAt(r.sealed[:], index*sealedBytes)
 			if err != nil && !errors.Is(err, io.EOF) {
 				return n, err
 			}
 			r.index = index
-			if r.piece, err = r.sealer.Open(r.piece[:0], r.sealed[:size], pieceAAD(index)); err != nil {
+			r.piece, err = r.sealer.Open(r.piece[:0], r.sealed[:size], pieceAAD(index))
+			if err != nil {
 				return n, fmt.Errorf("read piece %d of %s: %w", index, r.file.Name(), err)
 			}
 		}
@@ -73,9 +75,11 @@ type writer struct {
 	sealed []byte
 }
 
-// resume returns a writer that goes on behind the last whole piece of a file: a power cut may have left anything after that.
-func resume(f *os.File, sealer *gmcrypto.Sealer) (*writer, error) {
-	w, r := &writer{file: f, sealer: sealer, sum: gmcrypto.NewSM3()}, &reader{file: f, sealer: sealer}
+// resumeWriter returns a writer that continues after the last complete piece of f. It truncates the rest, which a power
+// failure may have corrupted.
+func resumeWriter(f *os.File, sealer *gmcrypto.Sealer) (*writer, error) {
+	w := &writer{file: f, sealer: sealer, sum: gmcrypto.NewSM3()}
+	r := &reader{file: f, sealer: sealer}
 	for piece := make([]byte, pieceBytes); ; w.size += pieceBytes {
 		if n, _ := r.ReadAt(piece, w.size); n < pieceBytes {
 			return w, f.Truncate(w.size / pieceBytes * sealedBytes)
@@ -88,7 +92,7 @@ func (w *writer) add(piece []byte) error {
 	index := w.size / pieceBytes
 	w.sealed = w.sealer.Seal(w.sealed[:0], piece, pieceAAD(index))
 	if _, err := w.file.WriteAt(w.sealed, index*sealedBytes); err != nil {
-		return fmt.Errorf("keep a blob: %w", err)
+		return fmt.Errorf("store a blob: %w", err)
 	}
 	w.sum.Write(piece)
 	w.size += int64(len(piece))

@@ -15,16 +15,17 @@ type Ref struct {
 	Size   int64
 }
 
-// String is the digest in hex, a dash, and the size.
+// String returns the digest in hex, a dash, and the size.
 func (r Ref) String() string { return fmt.Sprintf("%x-%d", r.Digest, r.Size) }
 
-// ParseRef reads what String writes.
+// ParseRef parses the format produced by [Ref.String].
 func ParseRef(s string) (Ref, error) {
 	head, tail, _ := strings.Cut(s, "-")
-	digest, badDigest := hex.DecodeString(head)
-	size, badSize := strconv.ParseInt(tail, 10, 64)
-	if badDigest != nil || badSize != nil || len(digest) != wire.DigestBytes || size < 0 || size > wire.BlobBytesMax {
-		return Ref{}, fmt.Errorf("%.100q names no blob: want 64 hex digits, a dash and a size up to %d", s, wire.BlobBytesMax)
+	digest, digestErr := hex.DecodeString(head)
+	size, sizeErr := strconv.ParseInt(tail, 10, 64)
+	if digestErr != nil || sizeErr != nil || len(digest) != wire.DigestBytes || size < 0 || size > wire.BlobBytesMax {
+		return Ref{}, fmt.Errorf("%.100q is not a blob name: want 64 hex digits, a dash and a size up to %d", s,
+			wire.BlobBytesMax)
 	}
 	return Ref{[32]byte(digest), size}, nil
 }

@@ -21,70 +21,75 @@ import (
 )
 
 const (
-	bytesDefault = 2 << 30
-	weightMin    = 256 << 10 // what a file counts for at least, so that their number is bounded too
-	partial      = ".part"
+	defaultMaxBytes = 2 << 30
+	minChargedBytes = 256 << 10 // minimum charge per file, which also bounds the number of files
+	partialSuffix   = ".part"
 )
 
-// Config is what a Store needs; only Kept and BytesMax are optional.
+// Config configures a Store. Only Kept and BytesMax are optional.
 type Config struct {
 	Site    identity.Site
 	Dir     string
 	Sealer  *gmcrypto.Sealer
-	Leads   func() bool     // this node fetches for the others of its site
-	Sources func() []Source // whom to ask, in order
-	// Kept returns a blob that this node has somewhere else, nil for any other. It is served from there.
+	Leads   func() bool     // reports whether this node is the leader, which fetches for its site
+	Sources func() []Source // the nodes to ask, in order
+	// Kept returns the body of a blob that this node stores elsewhere, or nil for any other blob. Such a blob is served
+	// from that body.
 	Kept     func(Ref) []byte
-	BytesMax int64 // of all blobs together; 0: 2 GiB
+	BytesMax int64 // total size of all blobs; 0: 2 GiB
 	Logger   *slog.Logger
 }
 
 // Store holds the blobs of one node.
 type Store struct {
-	cfg                        Config
-	ends                       wire.Endings
+	cfg Config
+	// sessionErrors ends failed sessions and counts refusals and malformed frames.
+	sessionErrors              wire.Endings
 	received, damaged, evicted atomic.Uint64
 
 	mu       sync.Mutex
-	fetching map[Ref]chan struct{}           // closed when that attempt is over
-	serving  map[identity.Site]chan struct{} // a place for each blob that a child is given
+	fetching map[Ref]chan struct{}           // closed when the fetch attempt ends
+	serving  map[identity.Site]chan struct{} // per-child semaphore, one slot per blob being served
 }
 
-// NewStore makes the folder if it is not there.
+// NewStore returns a Store, and creates its directory if necessary.
 func NewStore(cfg Config) (*Store, error) {
 	if err := os.MkdirAll(cfg.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("make the folder of blobs: %w", err)
 	}
-	cfg.BytesMax = cmp.Or(cfg.BytesMax, bytesDefault)
+	cfg.BytesMax = cmp.Or(cfg.BytesMax, defaultMaxBytes)
 	return &Store{cfg: cfg, fetching: map[Ref]chan struct{}{}, serving: map[identity.Site]chan struct{}{}}, nil
 }
 
 // Received counts the bytes fetched since the start.
 func (s *Store) Received() uint64 { return s.received.Load() }
 
-// Damaged counts the blobs that were thrown away because they were not what their name said.
+// Damaged returns the number of blobs that were discarded because they did not match their digest.
 func (s *Store) Damaged() uint64 { return s.damaged.Load() }
 
-// Use tells how much of BytesMax the files take, and how many have given way since the start.
-func (s *Store) Use() (size int64, evicted uint64) {
+// Usage returns the bytes that count against BytesMax, and the number of files evicted since startup.
+func (s *Store) Usage() (size int64, evicted uint64) {
 	files, _ := s.files() // Put and Fetch report a folder that cannot be read
 	for _, f := range files {
-		size += weight(f)
+		size += chargedBytes(f)
 	}
 	return size, s.evicted.Load()
 }
 
-func weight(f fs.FileInfo) int64 { return max(f.Size(), weightMin) }
+func chargedBytes(f fs.FileInfo) int64 { return max(f.Size(), minChargedBytes) }
 
 func (s *Store) path(ref Ref) string { return filepath.Join(s.cfg.Dir, ref.String()) }
 
-// Put keeps what r holds and returns its name.
+// Put stores the content of r and returns its Ref.
 func (s *Store) Put(r io.Reader) (Ref, error) {
-	f, err := os.CreateTemp(s.cfg.Dir, "*"+partial)
+	f, err := os.CreateTemp(s.cfg.Dir, "*"+partialSuffix)
 	if err != nil {
-		return Ref{}, fmt.Errorf("keep a blob: %w", err)
+		return Ref{}, fmt.Errorf("store a blob: %w", err)
 	}
-	defer func() { _, _ = f.Close(), os.Remove(f.Name()) }() // a whole one was flushed, and has another name by then
+	defer func() {
+		_ = f.Close()
+		_ = os.Remove(f.Name())
+	}() // a complete file has been synced and renamed by then
 	w := &writer{file: f, sealer: s.cfg.Sealer, sum: gmcrypto.NewSM3()}
 	for piece := new(bytes.Buffer); ; piece.Reset() {
 		n, err := piece.ReadFrom(io.LimitReader(r, pieceBytes))
@@ -92,7 +97,7 @@ func (s *Store) Put(r io.Reader) (Ref, error) {
 		case err != nil:
 			return Ref{}, fmt.Errorf("read a blob: %w", err)
 		case n == 0:
-			return w.ref(), s.keep(w)
+			return w.ref(), s.commitFile(w)
 		case w.size+n > wire.BlobBytesMax:
 			return Ref{}, wire.Refuse(wire.CodeTooLarge, "a blob has at most %d MiB", wire.BlobBytesMax>>20)
 		}
@@ -102,21 +107,23 @@ func (s *Store) Put(r io.Reader) (Ref, error) {
 	}
 }
 
-// keep gives a finished file its name.
-func (s *Store) keep(w *writer) error {
+// commitFile syncs a finished file and renames it to its final name.
+func (s *Store) commitFile(w *writer) error {
 	err := w.file.Sync()
 	if err == nil {
 		err = os.Rename(w.file.Name(), s.path(w.ref()))
 	}
 	if err != nil {
-		return fmt.Errorf("keep a blob: %w", err)
+		return fmt.Errorf("store a blob: %w", err)
 	}
-	s.touch(w.ref())
-	return s.trim()
+	s.markUsed(w.ref())
+	return s.evict()
 }
 
-// touch notes that a blob is in use, and tells whether it is here.
-func (s *Store) touch(ref Ref) bool { return os.Chtimes(s.path(ref), time.Time{}, time.Now()) == nil }
+// markUsed updates a blob's last-use time, and reports whether the blob exists.
+func (s *Store) markUsed(ref Ref) bool {
+	return os.Chtimes(s.path(ref), time.Time{}, time.Now()) == nil
+}
 
 func (s *Store) files() ([]fs.FileInfo, error) {
 	entries, err := os.ReadDir(s.cfg.Dir)
@@ -125,15 +132,15 @@ func (s *Store) files() ([]fs.FileInfo, error) {
 	}
 	var files []fs.FileInfo
 	for _, e := range entries {
-		if info, err := e.Info(); err == nil { // else it has just gone
+		if info, err := e.Info(); err == nil { // on error, the file has just been removed
 			files = append(files, info)
 		}
 	}
 	return files, nil
 }
 
-// trim removes the files unused for longest, whole or not, until the rest is within the bound.
-func (s *Store) trim() error {
+// evict removes the least recently used files, complete or partial, until the rest fit in BytesMax.
+func (s *Store) evict() error {
 	files, err := s.files()
 	if err != nil {
 		return err
@@ -141,21 +148,22 @@ func (s *Store) trim() error {
 	slices.SortFunc(files, func(a, b fs.FileInfo) int { return b.ModTime().Compare(a.ModTime()) })
 	total := int64(0)
 	for _, f := range files {
-		if total += weight(f); total > s.cfg.BytesMax {
+		total += chargedBytes(f)
+		if total > s.cfg.BytesMax {
 			s.evicted.Add(1)
-			s.cfg.Logger.Info("a blob gives way to newer ones", "blob", f.Name())
+			s.cfg.Logger.Info("a blob was evicted to make space for newer ones", "blob", f.Name())
 			err = errors.Join(err, os.RemoveAll(filepath.Join(s.cfg.Dir, f.Name())))
 		}
 	}
 	return err
 }
 
-// Open opens a blob that is here; for any other the error has wire.CodeNotFound. It reads the blob through first: one that the disk has damaged is
-// removed, so that the next Fetch brings it again.
+// Open opens a locally stored blob. If there is none, the error has wire.CodeNotFound. Open first verifies the whole
+// blob and removes it if it is corrupt, so that the next Fetch downloads it again.
 func (s *Store) Open(ref Ref) (*File, error) {
 	f, err := os.Open(s.path(ref))
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, s.missing(ref)
+		return nil, s.notFoundError(ref)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("open a blob: %w", err)
@@ -164,20 +172,21 @@ func (s *Store) Open(ref Ref) (*File, error) {
 	if _, err := io.Copy(sum, io.NewSectionReader(r, 0, ref.Size)); err != nil || [32]byte(sum.Sum(nil)) != ref.Digest {
 		return nil, errors.Join(s.discard(ref, f.Name()), f.Close())
 	}
-	s.touch(ref)
+	s.markUsed(ref)
 	return &File{io.NewSectionReader(r, 0, ref.Size), f}, nil
 }
 
-func (s *Store) missing(ref Ref) error {
+func (s *Store) notFoundError(ref Ref) error {
 	return wire.Refuse(wire.CodeNotFound, "%s does not have the blob %s", s.cfg.Site, ref)
 }
 
-// discard removes a file that is not the blob it should be, and returns the error that says so.
+// discard removes a file that does not match its Ref, and returns an error that reports the mismatch.
 func (s *Store) discard(ref Ref, path string) error {
 	s.damaged.Add(1)
 	s.cfg.Logger.Warn("a blob has the wrong digest and is thrown away", "blob", ref.String())
-	return errors.Join(wire.Refuse(wire.CodeDigest, "the blob %s has the wrong digest and was thrown away", ref), os.RemoveAll(path))
+	return errors.Join(wire.Refuse(wire.CodeDigest, "the blob %s has the wrong digest and was thrown away", ref),
+		os.RemoveAll(path))
 }
 
-// Remove forgets a blob, if it is here.
+// Remove deletes a blob if it exists.
 func (s *Store) Remove(ref Ref) error { return os.RemoveAll(s.path(ref)) }

@@ -16,38 +16,39 @@ import (
 )
 
 const (
-	fetchingMax = 64 // blobs that are under way to one node
-	servingMax  = 8  // … and from it to one child: each costs a fetch, or a body in memory
+	fetchingMax = 64 // concurrent fetches per node
+	servingMax  = 8  // concurrent transfers to one child; each costs a fetch, or a body in memory
 )
 
 // Source is a node that may have a blob.
 type Source struct {
-	Open  func(context.Context) (net.Conn, error) // a stream to its Store.Serve
-	Relay bool                                    // it is to get what it does not hold
+	Open  func(context.Context) (net.Conn, error) // opens a stream to the node's Store.Serve
+	Relay bool                                    // the node should fetch the blob if it lacks it
 }
 
-// Fetch returns nil when the blob is here. It asks each source once; after an error, what has come is kept for the next call.
+// Fetch ensures that the blob is stored locally. It tries each source once. After an error, the partial download is
+// kept for the next call.
 func (s *Store) Fetch(ctx context.Context, ref Ref) error {
-	done, err := s.turn(ctx, ref)
+	done, err := s.lockFetch(ctx, ref)
 	if err != nil {
 		return err
 	}
 	defer done()
-	if s.touch(ref) {
+	if s.markUsed(ref) {
 		return nil
 	}
-	err = s.missing(ref)
-	for _, from := range s.cfg.Sources() {
-		if err = s.fetchFrom(ctx, from, ref); err == nil {
+	err = s.notFoundError(ref)
+	for _, source := range s.cfg.Sources() {
+		if err = s.fetchFrom(ctx, source, ref); err == nil {
 			return nil
 		}
 	}
-	return errors.Join(fmt.Errorf("fetch a blob: %w", err), s.trim())
+	return errors.Join(fmt.Errorf("fetch a blob: %w", err), s.evict())
 }
 
-// Bytes fetches a blob and reads it into memory. The caller bounds its size.
+// Bytes fetches a blob and reads it into memory. The caller must limit ref.Size.
 func (s *Store) Bytes(ctx context.Context, ref Ref) ([]byte, error) {
-	if body := s.kept(ref); body != nil {
+	if body := s.externalBody(ref); body != nil {
 		return body, nil
 	}
 	if err := s.Fetch(ctx, ref); err != nil {
@@ -62,15 +63,16 @@ func (s *Store) Bytes(ctx context.Context, ref Ref) ([]byte, error) {
 	return body, errors.Join(err, f.Close())
 }
 
-func (s *Store) kept(ref Ref) []byte {
+// externalBody returns the body of a blob that this node holds outside the Store, or nil.
+func (s *Store) externalBody(ref Ref) []byte {
 	if s.cfg.Kept == nil {
 		return nil
 	}
 	return s.cfg.Kept(ref)
 }
 
-// turn waits until nobody else fetches the blob.
-func (s *Store) turn(ctx context.Context, ref Ref) (done func(), err error) {
+// lockFetch waits until no other goroutine is fetching the blob, and then claims the fetch until done is called.
+func (s *Store) lockFetch(ctx context.Context, ref Ref) (done func(), err error) {
 	s.mu.Lock()
 	for s.fetching[ref] != nil {
 		other := s.fetching[ref]
@@ -95,34 +97,41 @@ func (s *Store) turn(ctx context.Context, ref Ref) (done func(), err error) {
 	}, nil
 }
 
-func (s *Store) fetchFrom(ctx context.Context, from Source, ref Ref) error {
-	conn, err := from.Open(ctx)
+// fetchFrom downloads a blob from one source, resuming a partial download if there is one.
+func (s *Store) fetchFrom(ctx context.Context, source Source, ref Ref) error {
+	conn, err := source.Open(ctx)
 	if err != nil {
 		return err
 	}
 	defer wire.Bind(ctx, conn)()
-	f, err := os.OpenFile(s.path(ref)+partial, os.O_RDWR|os.O_CREATE, 0o600)
+	f, err := os.OpenFile(s.path(ref)+partialSuffix, os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = f.Close() }() // keep flushes what counts
-	w, err := resume(f, s.cfg.Sealer)
+	defer func() { _ = f.Close() }() // commitFile syncs a complete file
+	w, err := resumeWriter(f, s.cfg.Sealer)
 	if err == nil {
-		err = s.receive(wire.NewConn(conn), w, ref, from.Relay)
+		err = s.receive(wire.NewConn(conn), w, ref, source.Relay)
 	}
 	switch {
-	case err != nil && w.size == 0: // or asking for what does not exist would push out what does
+	case err != nil && w.size == 0: // otherwise requests for nonexistent blobs would evict real ones
 		return errors.Join(err, os.Remove(f.Name()))
 	case err != nil:
 		return err
 	case w.ref() != ref:
 		return s.discard(ref, f.Name())
 	}
-	return s.keep(w)
+	return s.commitFile(w)
 }
 
 func (s *Store) receive(conn *wire.Conn, w *writer, ref Ref, relay bool) error {
-	if err := conn.Write(&wire.BlobWant{Version: wire.Version, Digest: ref.Digest[:], Size: ref.Size, Offset: w.size, Relay: relay}); err != nil {
+	if err := conn.Write(&wire.BlobWant{
+		Version: wire.Version,
+		Digest:  ref.Digest[:],
+		Size:    ref.Size,
+		Offset:  w.size,
+		Relay:   relay,
+	}); err != nil {
 		return err
 	}
 	for w.size < ref.Size {
@@ -133,6 +142,7 @@ func (s *Store) receive(conn *wire.Conn, w *writer, ref Ref, relay bool) error {
 		switch size, want := int64(len(piece.GetData())), min(ref.Size-w.size, pieceBytes); {
 		case piece.GetEnd() != nil:
 			return piece.GetEnd().Err()
+		// An empty piece is a keepalive.
 		case size == 0:
 			continue
 		case size != want:
@@ -150,31 +160,35 @@ func (s *Store) receive(conn *wire.Conn, w *writer, ref Ref, relay bool) error {
 func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	defer wire.Bind(ctx, conn)()
 	framed := wire.NewConn(conn)
-	return s.ends.End(framed, peer, s.serve(ctx, framed, peer), func(st *wire.Status) wire.Message { return &wire.BlobPiece{End: st} })
+	return s.sessionErrors.End(framed, peer, s.serve(ctx, framed, peer), func(st *wire.Status) wire.Message {
+		return &wire.BlobPiece{End: st}
+	})
 }
 
 func (s *Store) serve(ctx context.Context, conn *wire.Conn, peer identity.Peer) error {
-	var want wire.BlobWant
-	if err := conn.ReadWithin(wire.HelloTimeout, &want); err != nil {
+	var request wire.BlobWant
+	if err := conn.ReadWithin(wire.HelloTimeout, &request); err != nil {
 		return err
 	}
-	if _, err := wire.CheckVersion(want.GetVersion()); err != nil {
+	if _, err := wire.CheckVersion(request.GetVersion()); err != nil {
 		return err
 	}
 	if peer.Site != s.cfg.Site {
-		leave, err := s.queue(ctx, conn, peer.Site)
+		release, err := s.acquireSlot(ctx, conn, peer.Site)
 		if err != nil {
 			return err
 		}
-		defer leave()
+		defer release()
 	}
-	ref := Ref{[32]byte(want.GetDigest()), want.GetSize()}
-	if body := s.kept(ref); body != nil {
-		return send(conn, bytes.NewReader(body), &want)
+	ref := Ref{[32]byte(request.GetDigest()), request.GetSize()}
+	if body := s.externalBody(ref); body != nil {
+		return sendPieces(conn, bytes.NewReader(body), &request)
 	}
 	var f *File
-	err := reassure(ctx, conn, func(ctx context.Context) (err error) {
-		if want.GetRelay() && (peer.Site != s.cfg.Site || s.cfg.Leads()) { // two nodes that take each other for the leader must not wait for each other
+	err := withKeepalive(ctx, conn, func(ctx context.Context) (err error) {
+		// Fetch on behalf of a node of the same site only if this node is the leader. Otherwise two nodes that each
+		// consider the other the leader would deadlock.
+		if request.GetRelay() && (peer.Site != s.cfg.Site || s.cfg.Leads()) {
 			if err := s.Fetch(ctx, ref); err != nil {
 				return err
 			}
@@ -185,20 +199,21 @@ func (s *Store) serve(ctx context.Context, conn *wire.Conn, peer identity.Peer) 
 	if err != nil {
 		return err
 	}
-	return errors.Join(send(conn, f, &want), f.Close())
+	return errors.Join(sendPieces(conn, f, &request), f.Close())
 }
 
-// queue waits for one of a child's places. It does not refuse, for a city asks on behalf of all its counties.
-func (s *Store) queue(ctx context.Context, conn *wire.Conn, child identity.Site) (leave func(), err error) {
+// acquireSlot waits for one of a child's transfer slots. It waits instead of refusing, because a city makes requests on
+// behalf of all its counties.
+func (s *Store) acquireSlot(ctx context.Context, conn *wire.Conn, child identity.Site) (release func(), err error) {
 	s.mu.Lock()
 	if s.serving[child] == nil {
 		s.serving[child] = make(chan struct{}, servingMax)
 	}
-	places := s.serving[child]
+	slots := s.serving[child]
 	s.mu.Unlock()
-	return func() { <-places }, reassure(ctx, conn, func(ctx context.Context) error {
+	return func() { <-slots }, withKeepalive(ctx, conn, func(ctx context.Context) error {
 		select {
-		case places <- struct{}{}:
+		case slots <- struct{}{}:
 			return nil
 		case <-ctx.Done():
 			return ctx.Err()
@@ -206,8 +221,9 @@ func (s *Store) queue(ctx context.Context, conn *wire.Conn, child identity.Site)
 	})
 }
 
-// reassure runs work while it tells the asker, now and then, to go on waiting. The work ends when the asker has gone.
-func reassure(ctx context.Context, conn *wire.Conn, work func(context.Context) error) error {
+// withKeepalive runs work while it periodically sends empty pieces to keep the client waiting. The work is cancelled if
+// the client disconnects.
+func withKeepalive(ctx context.Context, conn *wire.Conn, work func(context.Context) error) error {
 	ctx, cancel := context.WithCancel(ctx)
 	var wg task.Group
 	defer wg.Wait()
@@ -228,10 +244,10 @@ func reassure(ctx context.Context, conn *wire.Conn, work func(context.Context) e
 	return work(ctx)
 }
 
-func send(conn *wire.Conn, from io.ReaderAt, want *wire.BlobWant) error {
+func sendPieces(conn *wire.Conn, from io.ReaderAt, request *wire.BlobWant) error {
 	buf := make([]byte, pieceBytes)
-	for at := want.GetOffset(); at < want.GetSize(); at += pieceBytes {
-		piece := buf[:min(want.GetSize()-at, pieceBytes)]
+	for at := request.GetOffset(); at < request.GetSize(); at += pieceBytes {
+		piece := buf[:min(request.GetSize()-at, pieceBytes)]
 		if n, err := from.ReadAt(piece, at); n < len(piece) {
 			return err
 		}
@@ -239,7 +255,7 @@ func send(conn *wire.Conn, from io.ReaderAt, want *wire.BlobWant) error {
 			return err
 		}
 	}
-	// The asker closes first: on a slow line the last pieces are still under way.
+	// Wait for the client to close first, because on a slow link the last pieces are still in flight.
 	_ = conn.ReadWithin(10*wire.ReceiptTimeout, &wire.BlobWant{})
 	return nil
 }

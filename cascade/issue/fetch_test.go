@@ -10,12 +10,14 @@ func TestALargeBodyHoldsNothingUpAndTravelsOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tr := newTree(t)
 		publish := func(key Key, body []byte) {
-			if _, err := tr.places[city].publisher.Issue(t.Context(), Draft{Kind: key.Kind, Name: key.Name, Body: body}); err != nil {
+			if _, err := tr.places[city].publisher.Issue(t.Context(),
+				Draft{Kind: key.Kind, Name: key.Name, Body: body}); err != nil {
 				t.Fatal(err)
 			}
 			synctest.Wait()
 		}
-		rules, blocks, large := Key{city, "ruleset", "r"}, Key{city, "blocklist", "b"}, bytes.Repeat([]byte("a rule\n"), 50_000)
+		rules, blocks, large := Key{city, "ruleset", "r"}, Key{city, "blocklist", "b"},
+			bytes.Repeat([]byte("a rule\n"), 50_000)
 		bulk := tr.places[county].bulk
 		bulk.Freeze(true)
 		publish(rules, large)
@@ -24,7 +26,7 @@ func TestALargeBodyHoldsNothingUpAndTravelsOnce(t *testing.T) {
 			t.Error("the block list has not overtaken the rules")
 		}
 		bulk.Freeze(false)
-		bulk.Bound(-1, 200_000) // no stream carries it whole
+		bulk.LimitBytes(-1, 200_000) // no stream carries it whole
 		bulk.Drop()
 		tr.arrives(county, rules, 1, large)
 		publish(rules, []byte("a mistake"))

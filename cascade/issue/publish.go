@@ -21,36 +21,37 @@ import (
 // Signer signs with the site's authority key.
 type Signer interface {
 	Sign(label gmcrypto.Label, msg []byte) ([]byte, error)
-	// Chain is the authority's certificate and those above it, DER, the site's own first.
+	// Chain returns the authority's certificate chain in DER, the site's own certificate first.
 	Chain() [][]byte
 }
 
-// PublisherConfig is what a Publisher needs; all but Tree is required.
+// PublisherConfig configures a Publisher. All fields except Tree are required.
 type PublisherConfig struct {
 	Site   identity.Site
 	Ledger *ledger.Handle
 	Sealer Sealer
 	Signer Signer
-	Tree   *topology.Lineage // nil: by the codes
+	Tree   *topology.Lineage // nil: derive the hierarchy from site codes
 }
 
 // Draft is a document to be issued.
 type Draft struct {
 	Kind, Name string
-	Targets    []identity.Site // each means its subtree; none means this site's
+	Targets    []identity.Site // each includes its subtree; empty: this site's subtree
 	Body       []byte          // up to wire.DocumentBodyBytesMax
-	Replaces   uint64          // the version it was made from: refused with CodeConflict when that is no longer the newest; 0: any
-	First      bool            // refused likewise when there is a version already
-	Terms      *wire.Terms     // nil: in force at once, at all targets
+	Replaces   uint64          // expected newest version; Issue fails with CodeConflict on a mismatch; 0: no check
+	First      bool            // Issue fails with CodeConflict if any version exists
+	Terms      *wire.Terms     // conditions on where and when it is in force; nil: at once, at all targets
 }
 
-// Header is as much of the document as says whom it is meant for.
+// Header returns a partial document with only the fields that determine its recipients: key, targets and terms.
 func (d Draft) Header(issuer identity.Site) (doc *wire.Document, err error) {
 	doc = &wire.Document{Issuer: string(issuer), Kind: d.Kind, Name: d.Name}
 	for _, t := range d.Targets {
 		doc.Targets = append(doc.Targets, string(t))
 	}
-	if doc.Terms, err = proto.Marshal(d.Terms); err != nil {
+	doc.Terms, err = proto.Marshal(d.Terms)
+	if err != nil {
 		return nil, wire.Refuse(wire.CodeMalformed, "terms: %w", err)
 	}
 	return doc, nil
@@ -67,7 +68,7 @@ func NewPublisher(cfg PublisherConfig) (*Publisher, error) {
 	return &Publisher{cfg}, nil
 }
 
-// attemptsMax bounds how often two publishers of one document may overtake each other.
+// attemptsMax bounds the attempts of Issue when a concurrent publisher takes the same version number.
 const attemptsMax = 8
 
 // Issue signs the draft as the next version of its document and commits it. The returned
@@ -75,7 +76,8 @@ const attemptsMax = 8
 // CodeTooLarge or CodeOutOfScope.
 func (p *Publisher) Issue(ctx context.Context, d Draft) (*wire.Document, error) {
 	if len(d.Body) > wire.DocumentBodyBytesMax {
-		return nil, wire.Refuse(wire.CodeTooLarge, "body of %d bytes, at most %d", len(d.Body), wire.DocumentBodyBytesMax)
+		return nil, wire.Refuse(wire.CodeTooLarge, "body of %d bytes, at most %d", len(d.Body),
+			wire.DocumentBodyBytesMax)
 	}
 	for _, t := range d.Targets {
 		if !p.cfg.Tree.Contains(p.cfg.Site, t) {
@@ -99,13 +101,16 @@ func (p *Publisher) Issue(ctx context.Context, d Draft) (*wire.Document, error) 
 	return nil, wire.Refuse(wire.CodeConflict, "others issue %s/%s at the same time: try again", d.Kind, d.Name)
 }
 
+// sign builds and signs the header of the next version of the draft's document.
 func (p *Publisher) sign(d Draft) (*wire.Document, error) {
 	key := Key{p.cfg.Site, d.Kind, d.Name}
 	highest, err := readHighest(p.cfg.Ledger, key)
 	if err != nil {
 		return nil, err
 	}
-	if d.Replaces != 0 || d.First { // after highest: a version that comes in between is seen here, or takes our number
+	// This check must follow readHighest. A concurrent version is then either seen here, or takes the same version
+	// number and makes the commit fail.
+	if d.Replaces != 0 || d.First {
 		if err := checkNewest(p.cfg.Ledger, key, d.Replaces); err != nil {
 			return nil, err
 		}
@@ -115,14 +120,16 @@ func (p *Publisher) sign(d Draft) (*wire.Document, error) {
 		return nil, err
 	}
 	sum := gmcrypto.SM3(d.Body)
-	doc.Version, doc.Created, doc.BodySize, doc.BodyDigest = highest+1, time.Now().UnixNano(), uint64(len(d.Body)), sum[:]
+	doc.Version, doc.Created, doc.BodySize, doc.BodyDigest = highest+1, time.Now().UnixNano(), uint64(len(d.Body)),
+		sum[:]
 	digest := Digest(doc)
-	for signed := false; !signed; { // the site's key may change between the two
+	for chainUnchanged := false; !chainUnchanged; { // retry if the site's key changes between Chain and Sign
 		doc.Chain = p.cfg.Signer.Chain()
-		if doc.Signature, err = p.cfg.Signer.Sign(Label, digest[:]); err != nil {
+		doc.Signature, err = p.cfg.Signer.Sign(Label, digest[:])
+		if err != nil {
 			return nil, fmt.Errorf("signing %s: %w", key, err)
 		}
-		signed = slices.EqualFunc(doc.Chain, p.cfg.Signer.Chain(), bytes.Equal)
+		chainUnchanged = slices.EqualFunc(doc.Chain, p.cfg.Signer.Chain(), bytes.Equal)
 	}
 	if err := doc.Check(); err != nil {
 		return nil, err
@@ -136,20 +143,19 @@ func propose(ctx context.Context, l *ledger.Handle, kind uint16, m proto.Message
 	return value, commitError(err)
 }
 
-// commitError gives the error of a site that cannot commit the code for that, so that a peer
-// learns as much and no more.
+// commitError maps a ledger failure to a wire error code, so that a peer learns only that the site cannot commit.
 func commitError(err error) error {
 	var refusal *ledger.Refusal
 	switch {
 	case err == nil, errors.As(err, &refusal), errors.Is(err, ledger.ErrEncoding):
 		return err
-	case errors.Is(err, ledger.ErrInvalid): // for ever
+	case errors.Is(err, ledger.ErrInvalid): // permanent failure
 		return wire.Refuse(wire.CodeTooLarge, "the site cannot take this command: %w", err)
 	}
 	return wire.Refuse(wire.CodeUnavailable, "the site cannot commit now: %w", err)
 }
 
-// committer brings a document into the ledger, its body sealed in pieces.
+// committer writes a document to the ledger, with its body encrypted in pieces.
 type committer struct {
 	site   identity.Site
 	ledger *ledger.Handle
@@ -160,10 +166,11 @@ type committer struct {
 func (c committer) commit(ctx context.Context, doc *wire.Document, body []byte) error {
 	bodyID := make([]byte, wire.IDBytes)
 	if _, err := rand.Read(bodyID); err != nil {
-		return fmt.Errorf("naming the body: %w", err)
+		return fmt.Errorf("generating the body id: %w", err)
 	}
 	header := proto.CloneOf(doc)
-	header.Body, header.Detached = nil, false
+	header.Body = nil
+	header.Detached = false
 	var sealed [][]byte
 	for i := uint32(0); int(i)*wire.DocumentChunkBytes < len(body); i++ {
 		piece := body[int(i)*wire.DocumentChunkBytes:]
@@ -174,6 +181,7 @@ func (c committer) commit(ctx context.Context, doc *wire.Document, body []byte) 
 		Document: &wire.StoredDocument{Header: header, BodyId: bodyID, Pieces: uint32(len(sealed))},
 		Site:     string(c.site),
 	}
+	// A single piece travels in the commit command. Several pieces are staged first, one command each.
 	if len(sealed) <= 1 {
 		command.Sealed = sealed
 	} else {
@@ -196,7 +204,8 @@ func (c committer) commit(ctx context.Context, doc *wire.Document, body []byte) 
 	case wire.CodeOK:
 		return nil
 	case wire.CodeDuplicate, wire.CodeStaleVersion:
-		return fmt.Errorf("%s version %d: %w (version %d)", KeyOf(doc), doc.GetVersion(), errNotNewer, result.GetNewest())
+		return fmt.Errorf("%s version %d: %w (version %d)", KeyOf(doc), doc.GetVersion(), errNotNewer,
+			result.GetNewest())
 	}
 	return wire.Refuse(result.GetCode(), "%s version %d was not taken into the ledger", KeyOf(doc), doc.GetVersion())
 }

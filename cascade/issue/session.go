@@ -11,22 +11,22 @@ import (
 	"fengsui/federation/task"
 )
 
-// session is the child's side of one stream: one goroutine takes documents in, one fetches bodies, one tells what
-// became of them, one reports states. The one that reads never writes: were it to wait until
-// the parent takes what it writes, while the parent waits until it reads, both would wait.
+// session is the child's side of one stream. It runs four goroutines, which read documents, fetch bodies, send results
+// and report states. The reader never writes, because it could deadlock with a parent that is itself blocked writing.
 type session struct {
 	*Client
-	conn  *wire.Conn
-	acks  chan uint64
-	later chan *wire.Document // see postpone
+	conn      *wire.Conn
+	acks      chan uint64
+	postponed chan *wire.Document // documents waiting for their body or base version
 
 	mu      sync.Mutex
-	results []*wire.DocumentResult // to be told
-	wake    chan struct{}          // there are results
+	results []*wire.DocumentResult // waiting to be sent
+	wake    chan struct{}          // signals that results is not empty
 }
 
-// session opens a stream, greets, and works until something breaks.
-func (c *Client) session(ctx context.Context) (greeted bool, err error) {
+// session opens a stream, performs the handshake and runs until an error occurs. The handshakeDone result reports
+// whether the handshake succeeded.
+func (c *Client) session(ctx context.Context) (handshakeDone bool, err error) {
 	conn, err := c.cfg.Open(ctx)
 	if err != nil {
 		return false, fmt.Errorf("opening issue stream: %w", err)
@@ -35,32 +35,43 @@ func (c *Client) session(ctx context.Context) (greeted bool, err error) {
 	defer cancel()
 	defer wire.Bind(ctx, conn)()
 	c.stats.sessions.Add(1)
-	s := &session{Client: c, conn: wire.NewSmallConn(conn), acks: make(chan uint64, 1), later: make(chan *wire.Document, laterMax), wake: make(chan struct{}, 1)}
-	mark, err := s.greet()
+	s := &session{
+		Client:    c,
+		conn:      wire.NewSmallConn(conn),
+		acks:      make(chan uint64, 1),
+		postponed: make(chan *wire.Document, maxPostponed),
+		wake:      make(chan struct{}, 1),
+	}
+	parentPosition, err := s.handshake()
 	if err != nil {
 		return false, err
 	}
 	wg := task.Group{Stop: cancel}
-	var reporting, telling, fetching error
+	var reportErr, resultsErr, fetchErr error
 	wg.Go(func() {
-		if fetching = s.fetch(ctx); fetching != nil {
+		fetchErr = s.fetchPostponed(ctx)
+		if fetchErr != nil {
 			cancel()
 		}
 	})
 	wg.Go(func() {
-		if reporting = s.report(ctx, mark); reporting != nil {
+		reportErr = s.reportStates(ctx, parentPosition)
+		if reportErr != nil {
 			cancel()
 		}
 	})
 	wg.Go(func() {
-		if telling = s.tellResults(ctx); telling != nil {
+		resultsErr = s.sendResults(ctx)
+		if resultsErr != nil {
 			cancel()
 		}
 	})
 	err = s.read(ctx)
 	cancel()
 	wg.Wait()
-	for _, other := range []error{reporting, telling, fetching} {
+	// A goroutine that fails closes the stream, which the reader sees as an ordinary end. Return the real cause
+	// instead.
+	for _, other := range []error{reportErr, resultsErr, fetchErr} {
 		if wire.Ended(err) && other != nil {
 			err = other
 		}
@@ -68,8 +79,8 @@ func (c *Client) session(ctx context.Context) (greeted bool, err error) {
 	return true, err
 }
 
-// tellResults writes what document leaves in results.
-func (s *session) tellResults(ctx context.Context) error {
+// sendResults sends the results queued by queueResult to the parent.
+func (s *session) sendResults(ctx context.Context) error {
 	for {
 		s.mu.Lock()
 		due := s.results
@@ -88,15 +99,22 @@ func (s *session) tellResults(ctx context.Context) error {
 	}
 }
 
-// greet tells what is held and learns how far the parent knows this site's log.
-func (s *session) greet() (mark uint64, err error) {
-	have, log, last, err := readHeld(s.cfg.Ledger, s.cfg.Tree, s.cfg.Site)
+// handshake sends the versions that this site has, and returns the position up to which the parent has this site's
+// state log.
+func (s *session) handshake() (parentPosition uint64, err error) {
+	have, logID, lastChange, err := readHelloState(s.cfg.Ledger, s.cfg.Tree, s.cfg.Site)
 	if err != nil {
 		return 0, err
 	}
 	for more := true; more; {
 		n := min(len(have), wire.HelloVersionsMax)
-		h := &wire.IssueHello{Version: wire.Version, Have: have[:n], Log: log[:], Last: last, Blobs: s.cfg.Blobs != nil}
+		h := &wire.IssueHello{
+			Version: wire.Version,
+			Have:    have[:n],
+			Log:     logID[:],
+			Last:    lastChange,
+			Blobs:   s.cfg.Blobs != nil,
+		}
 		have = have[n:]
 		more = len(have) > 0
 		h.More = more
@@ -111,22 +129,22 @@ func (s *session) greet() (mark uint64, err error) {
 	if end := down.GetEnd(); end != nil {
 		return 0, end.Err()
 	}
-	w := down.GetWelcome()
-	if w == nil {
+	welcome := down.GetWelcome()
+	if welcome == nil {
 		return 0, wire.Refuse(wire.CodeMalformed, "welcome: the first frame is another")
 	}
-	if _, err := wire.CheckVersion(w.GetVersion()); err != nil {
+	if _, err := wire.CheckVersion(welcome.GetVersion()); err != nil {
 		return 0, err
 	}
-	if w.GetMark() > last {
-		// The parent knows more of this log than there is: it was cut back (a restored backup), so
-		// that the numbers mean other changes now. Tell all of it.
+	if welcome.GetMark() > lastChange {
+		// The parent is ahead of the local log, so the log was truncated (by restoring a backup) and its numbers refer
+		// to different changes. Resend the whole log.
 		return 0, nil
 	}
-	return w.GetMark(), nil
+	return welcome.GetMark(), nil
 }
 
-// read takes frames until the stream ends.
+// read handles frames until the stream ends.
 func (s *session) read(ctx context.Context) error {
 	for {
 		var down wire.IssueDown
@@ -135,7 +153,7 @@ func (s *session) read(ctx context.Context) error {
 		}
 		switch body := down.GetBody().(type) {
 		case *wire.IssueDown_Document:
-			if err := s.document(ctx, body.Document); err != nil {
+			if err := s.handleDocument(ctx, body.Document); err != nil {
 				return err
 			}
 		case *wire.IssueDown_StateAck:
@@ -152,41 +170,53 @@ func (s *session) read(ctx context.Context) error {
 	}
 }
 
-// document reads the rest of a document's body, verifies and commits it, and answers. A
-// document that may not be believed is refused and costs nothing but itself; a ledger that
-// cannot commit ends the session, so that the parent sends the document again.
-func (s *session) document(ctx context.Context, d *wire.Document) (err error) {
+// handleDocument reads the rest of a document's body, verifies and commits the document, and queues the result. A
+// document that fails verification is rejected, and the session continues. A failure to commit ends the session, so
+// that the parent sends the document again.
+func (s *session) handleDocument(ctx context.Context, d *wire.Document) (err error) {
+	// A body arrives in one of three ways: in chunks after the header, inside the header, or as a separate blob
+	// (detached).
 	if !d.GetDetached() && uint64(len(d.GetBody())) != d.GetBodySize() {
-		if d.Body, err = s.chunks(d); err != nil {
+		d.Body, err = s.readChunks(d)
+		if err != nil {
 			return err
 		}
 	} else if postponed, err := s.postpone(ctx, d); postponed || err != nil {
 		return err
 	}
-	return s.answer(d, s.take(ctx, d, d.GetBody()))
+	return s.queueResult(d, s.verifyAndCommit(ctx, d, d.GetBody()))
 }
 
-func (s *session) take(ctx context.Context, d *wire.Document, body []byte) error {
-	if err := verify(d, body, s.cfg.Site, s.cfg.Tree, s.cfg.Trust, time.Now()); err != nil {
+func (s *session) verifyAndCommit(ctx context.Context, d *wire.Document, body []byte) error {
+	if err := verifyWithBody(d, body, s.cfg.Site, s.cfg.Tree, s.cfg.Trust, time.Now()); err != nil {
 		return err
 	}
 	return committer{s.cfg.Site, s.cfg.Ledger, s.cfg.Sealer}.commit(ctx, d, body)
 }
 
-// answer tells the parent what came of a document; an error that is none of the document's is returned instead.
-func (s *session) answer(d *wire.Document, err error) error {
-	result := &wire.DocumentResult{Issuer: d.GetIssuer(), Kind: d.GetKind(), Name: d.GetName(), Version: d.GetVersion(), Code: wire.CodeOK}
+// queueResult queues the outcome of a document for the parent. If err is not caused by the document itself, it is
+// returned instead.
+func (s *session) queueResult(d *wire.Document, err error) error {
+	result := &wire.DocumentResult{
+		Issuer:  d.GetIssuer(),
+		Kind:    d.GetKind(),
+		Name:    d.GetName(),
+		Version: d.GetVersion(),
+		Code:    wire.CodeOK,
+	}
 	var refusal *wire.Error
 	switch {
 	case err == nil:
 		s.stats.documents.Add(1)
 	case errors.Is(err, errNotNewer):
 		s.stats.refused.Add(1)
-		result.Code, result.Text = wire.CodeStaleVersion, "this version or a newer one is held"
+		result.Code = wire.CodeStaleVersion
+		result.Text = "this version or a newer one is held"
 	case errors.As(err, &refusal) && refusal.Code != wire.CodeUnavailable:
 		s.stats.refused.Add(1)
 		result.Code, result.Text = refusal.Code, wire.Clip(refusal.Text)
-		s.cfg.Logger.Warn("issue: a document from the parent is refused", "document", KeyOf(d).String(), "version", d.GetVersion(), "err", err)
+		s.cfg.Logger.Warn("issue: a document from the parent is refused", "document", KeyOf(d).String(),
+			"version", d.GetVersion(), "err", err)
 	default:
 		return err
 	}
@@ -203,14 +233,15 @@ func (s *session) answer(d *wire.Document, err error) error {
 	return nil
 }
 
-// chunks reads the body that follows a document.
-func (s *session) chunks(d *wire.Document) ([]byte, error) {
-	body := make([]byte, 0, wire.DocumentChunkBytes) // grows with what really comes
+// readChunks reads the body chunks that follow a document's header.
+func (s *session) readChunks(d *wire.Document) ([]byte, error) {
+	body := make([]byte, 0, wire.DocumentChunkBytes) // grows with the data received, not with the claimed size
 	for i := uint32(0); uint64(len(body)) < d.GetBodySize(); i++ {
 		var down wire.IssueDown
 		if err := s.conn.ReadWithin(wire.ReceiptTimeout, &down); err != nil {
 			return nil, err
 		}
+		// An acknowledgement between chunks does not count as a chunk.
 		if ack := down.GetStateAck(); ack != nil {
 			select {
 			case s.acks <- ack.GetThrough():
@@ -222,22 +253,24 @@ func (s *session) chunks(d *wire.Document) ([]byte, error) {
 		}
 		chunk := down.GetChunk()
 		if chunk == nil || chunk.GetIndex() != i || uint64(len(body)+len(chunk.GetData())) > d.GetBodySize() {
-			return nil, wire.Refuse(wire.CodeMalformed, "chunk: want number %d of a body of %d bytes", i, d.GetBodySize())
+			return nil, wire.Refuse(wire.CodeMalformed, "chunk: want number %d of a body of %d bytes", i,
+				d.GetBodySize())
 		}
 		body = append(body, chunk.GetData()...)
 	}
 	return body, nil
 }
 
-// report tells the parent every change after mark, now and as they come, one report at a time.
-func (s *session) report(ctx context.Context, mark uint64) error {
+// reportStates sends the parent every state change after position in this site's change log, including future ones, one
+// report at a time.
+func (s *session) reportStates(ctx context.Context, position uint64) error {
 	for {
 		changed := s.cfg.Ledger.Watch()
-		report, through, err := readChanges(s.cfg.Ledger, s.cfg.Sealer, s.cfg.Tree, s.cfg.Site, mark)
+		report, through, err := readChanges(s.cfg.Ledger, s.cfg.Sealer, s.cfg.Tree, s.cfg.Site, position)
 		if err != nil {
 			return err
 		}
-		if len(report.GetStates()) == 0 && through == mark {
+		if len(report.GetStates()) == 0 && through == position {
 			select {
 			case <-changed:
 				continue
@@ -246,28 +279,28 @@ func (s *session) report(ctx context.Context, mark uint64) error {
 			}
 		}
 		if len(report.GetStates()) > 0 {
-			if err := s.tell(ctx, report); err != nil {
+			if err := s.sendReport(ctx, report); err != nil {
 				return err
 			}
 		}
-		mark = through
+		position = through
 	}
 }
 
-// tell sends one report and waits for its acknowledgement.
-func (s *session) tell(ctx context.Context, report *wire.StateReport) error {
+// sendReport sends one report and waits for its acknowledgement.
+func (s *session) sendReport(ctx context.Context, report *wire.StateReport) error {
 	if err := s.conn.Write(&wire.IssueUp{Body: &wire.IssueUp_Report{Report: report}}); err != nil {
 		return err
 	}
-	late := time.NewTimer(wire.ReceiptTimeout)
-	defer late.Stop()
+	timeout := time.NewTimer(wire.ReceiptTimeout)
+	defer timeout.Stop()
 	select {
 	case through := <-s.acks:
 		if through != report.GetThrough() {
 			return wire.Refuse(wire.CodeMalformed, "state_ack.through: %d, want %d", through, report.GetThrough())
 		}
-	case <-late.C:
-		return fmt.Errorf("the parent owes an acknowledgement for %s", wire.ReceiptTimeout)
+	case <-timeout.C:
+		return fmt.Errorf("no acknowledgement from the parent for %s", wire.ReceiptTimeout)
 	case <-ctx.Done():
 		return ctx.Err()
 	}

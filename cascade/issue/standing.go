@@ -10,43 +10,46 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Place is for whom, and when, terms are judged.
+// Place is the site and time for which a document's terms are evaluated.
 type Place struct {
 	Site identity.Site
 	Tree *topology.Lineage
 	Now  time.Time
-	// Runs is the version of a document that is in force there. It is nil for another site than the ledger's, of which neither that nor its holds are known.
+	// Runs returns the version of a document that is in force at Site. It is nil if Site is not the local site, because
+	// the versions in force and the holds of other sites are unknown.
 	Runs func(Key) uint64
 }
 
-// Standing is what the terms of a document come to at one place.
+// Standing says which versions of a document may be enforced at one Place. It follows from the document's terms, which
+// are the issuer's conditions on where and when a version is in force.
 type Standing struct {
 	Key
 	Newest   *wire.Document
-	Versions []*wire.StoredDocument // to be in force: the first of them that the node can honour
+	Versions []*wire.StoredDocument // candidates to enforce; the node uses the first one that it can apply
 	State    wire.State             // waiting, held or ended; zero when the newest version is the first of Versions
 	Reason   string
-	Next     time.Time // when the clock alone changes this; zero: never
+	Next     time.Time // when the result next changes through time alone; zero: never
 }
 
-// Dossier is what a site knows of one document.
-type Dossier struct {
+// DocumentInfo holds a document's stored versions, roll-out progress and hold at this site. A hold pins the site to one
+// version and keeps later ones out of force.
+type DocumentInfo struct {
 	Versions        []*wire.StoredDocument // the newest first
-	Progress        *wire.Progress         // of the latest roll-out that has made any; never nil
-	ProgressVersion uint64                 // of the document that says so
-	Hold            *Hold                  // nil: none
+	Progress        *wire.Progress         // of the latest roll-out that has recorded progress; never nil
+	ProgressVersion uint64                 // version of the document that carries Progress
+	Hold            *Hold                  // nil if the document is not held
 }
 
-// Newest is the header of the newest version, nil when there is none.
-func (d *Dossier) Newest() *wire.Document {
+// Newest returns the header of the newest version, or nil if there is none.
+func (d *DocumentInfo) Newest() *wire.Document {
 	if len(d.Versions) == 0 {
 		return nil
 	}
 	return d.Versions[0].GetHeader()
 }
 
-// Version finds one that is kept; nil when it is not.
-func (d *Dossier) Version(number uint64) *wire.StoredDocument {
+// Version returns the stored version with the given number, or nil.
+func (d *DocumentInfo) Version(number uint64) *wire.StoredDocument {
 	for _, v := range d.Versions {
 		if v.GetHeader().GetVersion() == number {
 			return v
@@ -55,19 +58,21 @@ func (d *Dossier) Version(number uint64) *wire.StoredDocument {
 	return nil
 }
 
-// standing goes from the newest version to the oldest, past those that have to wait, up to one that ends the document at this place.
-func (d *Dossier) standing(at Place) Standing {
+// standingAt evaluates the versions from newest to oldest. It skips waiting and held versions, and stops at one that
+// ends the document for this Place.
+func (d *DocumentInfo) standingAt(place Place) Standing {
 	s := Standing{Key: KeyOf(d.Newest()), Newest: d.Newest()}
 	for i, v := range d.Versions {
 		terms := TermsOf(v.GetHeader())
 		for _, ns := range []int64{terms.NotBefore, terms.NotAfter} {
-			if t := time.Unix(0, ns); t.After(at.Now) && (s.Next.IsZero() || t.Before(s.Next)) {
+			if t := time.Unix(0, ns); t.After(place.Now) && (s.Next.IsZero() || t.Before(s.Next)) {
 				s.Next = t
 			}
 		}
-		state, reason := d.judge(v.GetHeader(), terms, at)
+		state, reason := d.evaluateVersion(v.GetHeader(), terms, place)
 		if i == 0 {
-			s.State, s.Reason = state, reason
+			s.State = state
+			s.Reason = reason
 		}
 		if state == wire.StateEnded {
 			break
@@ -79,28 +84,33 @@ func (d *Dossier) standing(at Place) Standing {
 	return s
 }
 
-// judge says what keeps a version out of force; the state is zero when nothing does.
-func (d *Dossier) judge(v *wire.Document, t *wire.Terms, at Place) (wire.State, string) {
-	held := d.Hold != nil && at.Runs != nil
-	pinned := held && v.GetVersion() == d.Hold.Version
+// evaluateVersion returns the state and reason that keep a version out of force. The state is zero if the version may
+// be in force.
+func (d *DocumentInfo) evaluateVersion(document *wire.Document, terms *wire.Terms, place Place) (wire.State, string) {
+	// A hold applies only to the local site, which is the only one for which Runs is set.
+	held := d.Hold != nil && place.Runs != nil
+	// The version that a hold pins does not wait for its roll-out wave.
+	pinned := held && document.GetVersion() == d.Hold.Version
 	stamp := func(ns int64) string { return time.Unix(0, ns).UTC().Format(time.RFC3339) }
 	switch {
-	case held && v.GetVersion() > d.Hold.Version:
+	case held && document.GetVersion() > d.Hold.Version:
 		return wire.StateHeld, d.Hold.Why
-	case !pinned && !d.admits(v, t.Rollout, at.Site):
-		return wire.StateWaiting, fmt.Sprintf("for wave %d", WaveOf(t.Rollout, at.Site)+1)
-	case at.Now.UnixNano() < t.NotBefore:
-		return wire.StateWaiting, "until " + stamp(t.NotBefore)
-	case t.Withdrawn:
+	case !pinned && !d.rolloutReached(document, terms.Rollout, place.Site):
+		return wire.StateWaiting, fmt.Sprintf("for wave %d", WaveOf(terms.Rollout, place.Site)+1)
+	case place.Now.UnixNano() < terms.NotBefore:
+		return wire.StateWaiting, "until " + stamp(terms.NotBefore)
+	case terms.Withdrawn:
 		return wire.StateEnded, "withdrawn"
-	case t.NotAfter != 0 && at.Now.UnixNano() >= t.NotAfter:
-		return wire.StateEnded, "expired at " + stamp(t.NotAfter)
-	case !Meant(at.Tree, v, at.Site):
+	case terms.NotAfter != 0 && place.Now.UnixNano() >= terms.NotAfter:
+		return wire.StateEnded, "expired at " + stamp(terms.NotAfter)
+	case !AppliesTo(place.Tree, document, place.Site):
 		return wire.StateEnded, "meant for other sites"
 	}
-	for _, need := range t.Needs {
-		if at.Runs != nil && at.Runs(KeyOf(need)) < need.GetVersion() {
-			return wire.StateWaiting, fmt.Sprintf("for %s %s version %d", need.GetKind(), need.GetName(), need.GetVersion())
+	// Needs lists versions of other documents that must be in force first.
+	for _, need := range terms.Needs {
+		if place.Runs != nil && place.Runs(KeyOf(need)) < need.GetVersion() {
+			return wire.StateWaiting, fmt.Sprintf("for %s %s version %d", need.GetKind(), need.GetName(),
+				need.GetVersion())
 		}
 	}
 	if pinned {
@@ -109,29 +119,35 @@ func (d *Dossier) judge(v *wire.Document, t *wire.Terms, at Place) (wire.State, 
 	return 0, ""
 }
 
-// admits tells whether the roll-out of a version has reached a site. One that was given up has reached nobody: no node falls back on it.
-func (d *Dossier) admits(v *wire.Document, r *wire.Rollout, site identity.Site) bool {
-	if !Unfinished(v, d.Progress) {
+// rolloutReached reports whether a version's roll-out has reached site. An abandoned roll-out reaches no site, so that
+// no node falls back to its version.
+func (d *DocumentInfo) rolloutReached(document *wire.Document, r *wire.Rollout, site identity.Site) bool {
+	if !Unfinished(document, d.Progress) {
 		return true
 	}
 	if newest := TermsOf(d.Newest()); r.GetId() != newest.Rollout.GetId() {
-		return v.GetVersion() == newest.Base // it has finished, and the word of that is on its way
+		// This version belongs to an earlier roll-out. If the newest version names it as its base (fallback), that
+		// roll-out has finished and only its progress document is still missing. Otherwise it was abandoned.
+		return document.GetVersion() == newest.Base
 	}
 	wave := WaveOf(r, site)
+	// The first wave is open at once. Each later wave opens when the one before it has passed.
 	return wave == 0 || d.Progress.GetId() == r.GetId() && wave <= len(d.Progress.GetPassed())
 }
 
-// override ends the defaults for which a nearer site has issued its own.
-func override(all []Standing, tree *topology.Lineage) {
+// applyOverrides ends each default document for which a nearer site has issued one of the same kind and name.
+func applyOverrides(all []Standing, tree *topology.Lineage) {
 	for i, s := range all {
 		if len(s.Versions) == 0 || !TermsOf(s.Versions[0].GetHeader()).Default {
 			continue
 		}
-		nearer := slices.IndexFunc(all, func(o Standing) bool {
-			return o.Kind == s.Kind && o.Name == s.Name && len(o.Versions) > 0 && tree.Above(s.Issuer, o.Issuer)
+		nearer := slices.IndexFunc(all, func(standing Standing) bool {
+			return standing.Kind == s.Kind && standing.Name == s.Name && len(standing.Versions) > 0 &&
+				tree.Above(s.Issuer, standing.Issuer)
 		})
 		if nearer >= 0 {
-			all[i].Versions, all[i].State, all[i].Reason = nil, wire.StateEnded, "overridden by "+all[nearer].Issuer.String()
+			all[i].Versions, all[i].State, all[i].Reason = nil, wire.StateEnded,
+				"overridden by "+all[nearer].Issuer.String()
 		}
 	}
 }

@@ -18,9 +18,9 @@ import (
 const (
 	KindStage  uint16 = 300 // a piece of a body that does not fit into one command
 	KindCommit uint16 = 301 // a document
-	KindStates uint16 = 302 // what nodes did with documents
-	KindHold   uint16 = 303 // this site stays on a version, or no longer
-	KindLabel  uint16 = 304 // a name for some sites
+	KindStates uint16 = 302 // states of documents on nodes
+	KindHold   uint16 = 303 // pins this site to a version, or releases it
+	KindLabel  uint16 = 304 // a name for a set of sites
 )
 
 // Kinds lists the table's command kinds.
@@ -28,22 +28,23 @@ func Kinds() []uint16 { return []uint16{KindStage, KindCommit, KindStates, KindH
 
 const (
 	commandVersion = 1
-	historyMax     = 8             // versions kept of a document, the newest included
-	stagedFor      = 2 * time.Hour // after which the pieces of a body that was never committed go
-	aheadMax       = 1 << 20       // versions that a state may be ahead of what is held: no child may drive the numbers to their end
+	historyMax     = 8             // versions stored per document, including the newest
+	stagedBodyTTL  = 2 * time.Hour // lifetime of the pieces of an uncommitted body
+	// how far a reported version may exceed the stored one, so a child cannot exhaust version numbers
+	maxVersionsAhead = 1 << 20
 )
 
 // Keys of the bucket. A document key is issuer 0 kind 0 name 0; numbers are big endian.
 //
 //	d document version(8)        StoredDocument
-//	p bodyID(16) index(4)        a sealed piece of a body
-//	b bodyID(16)                 when it was first staged, ns(8): only until it is committed
+//	p bodyID(16) index(4)        an encrypted piece of a body
+//	b bodyID(16)                 time first staged, ns(8); deleted on commit
 //	s document site 0 node       StoredState
-//	c change(8)                  the key of the state that changed then; each state is named once
+//	c change(8)                  key of the changed state; only its latest change is listed
 //	m child                      StateMark
-//	g                            identity of the log of changes(16), last change(8)
-//	h document                   the version held(8), the sealed reason
-//	l label                      site codes, with spaces between
+//	g                            ID of the change log(16), last change(8)
+//	h document                   held version(8), encrypted reason
+//	l label                      site codes, separated by spaces
 const (
 	prefixDocument = 'd'
 	prefixPiece    = 'p'
@@ -58,21 +59,21 @@ const (
 
 var keyLog = []byte{prefixLog}
 
-// TopicDocuments wakes those who wait for documents, and not for what became of them: states change all the time.
+// TopicDocuments is the ledger topic for changes to documents and holds. It excludes states, which change constantly.
 const TopicDocuments = "documents"
 
-// Table holds the site's documents and what became of them at every node it knows of. It has
-// no state of its own: all of it lies in the bucket.
+// Table holds the site's documents and their states on every known node. It is stateless: all data is in the bucket.
 type Table struct{}
 
 // NewTable returns the table.
 func NewTable() *Table { return &Table{} }
 
-// Apply carries out one command. An error means the body was not one this program would write;
-// nothing was changed then. What a program decides upon is in the value (CommitResult).
+// Apply executes one command. An error means that the command was invalid and nothing changed. Outcomes that callers
+// act on are in the returned value (CommitResult).
 func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Version > commandVersion {
-		return nil, fmt.Errorf("issue command %d has version %d, known up to %d: upgrade this node", c.Kind, c.Version, commandVersion)
+		return nil, fmt.Errorf("issue command %d has version %d, known up to %d: upgrade this node", c.Kind, c.Version,
+			commandVersion)
 	}
 	b := tx.Bucket()
 	switch c.Kind {
@@ -125,11 +126,12 @@ func applyStage(b *bbolt.Bucket, at time.Time, body []byte) error {
 	if len(c.GetBodyId()) != wire.IDBytes || len(c.GetSealed()) == 0 {
 		return errors.New("stage command: body id or piece missing")
 	}
-	if err := dropStale(b, at); err != nil {
+	if err := dropStaleBodies(b, at); err != nil {
 		return err
 	}
 	if b.Get(stagedKey(c.GetBodyId())) == nil {
-		if err := b.Put(stagedKey(c.GetBodyId()), binary.BigEndian.AppendUint64(nil, uint64(at.UnixNano()))); err != nil {
+		if err := b.Put(stagedKey(c.GetBodyId()),
+			binary.BigEndian.AppendUint64(nil, uint64(at.UnixNano()))); err != nil {
 			return fmt.Errorf("noting staged body: %w", err)
 		}
 	}
@@ -139,17 +141,17 @@ func applyStage(b *bbolt.Bucket, at time.Time, body []byte) error {
 	return nil
 }
 
-// dropStale removes bodies whose commit never came: a publisher or a link that broke off.
-func dropStale(b *bbolt.Bucket, at time.Time) error {
+// dropStaleBodies removes staged bodies that were never committed, because the publisher or the link failed.
+func dropStaleBodies(b *bbolt.Bucket, at time.Time) error {
 	var stale [][]byte
 	cur := b.Cursor()
 	for k, v := cur.Seek([]byte{prefixStaged}); bytes.HasPrefix(k, []byte{prefixStaged}); k, v = cur.Next() {
-		if len(v) == 8 && at.Sub(time.Unix(0, int64(binary.BigEndian.Uint64(v)))) > stagedFor {
+		if len(v) == 8 && at.Sub(time.Unix(0, int64(binary.BigEndian.Uint64(v)))) > stagedBodyTTL {
 			stale = append(stale, bytes.Clone(k[1:]))
 		}
 	}
-	for _, id := range stale {
-		if err := dropBody(b, id); err != nil {
+	for _, bodyID := range stale {
+		if err := dropBody(b, bodyID); err != nil {
 			return err
 		}
 	}
@@ -172,13 +174,16 @@ func dropBody(b *bbolt.Bucket, bodyID []byte) error {
 	return nil
 }
 
-func applyCommit(b *bbolt.Bucket, at time.Time, id [16]byte, body []byte) ([]byte, error) {
+// applyCommit stores a new version of a document and returns an encoded CommitResult. If the document applies to this
+// site, it also records the state "received".
+func applyCommit(b *bbolt.Bucket, at time.Time, commandID [16]byte, body []byte) ([]byte, error) {
 	var c wire.CommandCommit
 	if err := proto.Unmarshal(body, &c); err != nil {
 		return nil, fmt.Errorf("commit command: %w", err)
 	}
 	doc := c.GetDocument()
-	if doc.GetHeader().GetVersion() == 0 || len(doc.GetBodyId()) != wire.IDBytes || len(c.GetSealed()) > int(doc.GetPieces()) {
+	if doc.GetHeader().GetVersion() == 0 || len(doc.GetBodyId()) != wire.IDBytes ||
+		len(c.GetSealed()) > int(doc.GetPieces()) {
 		return nil, errors.New("commit command: document, body id or pieces missing")
 	}
 	key := KeyOf(doc.GetHeader())
@@ -190,15 +195,18 @@ func applyCommit(b *bbolt.Bucket, at time.Time, id [16]byte, body []byte) ([]byt
 	if newest != nil && newest.GetHeader().GetVersion() >= doc.GetHeader().GetVersion() {
 		result.Newest = newest.GetHeader().GetVersion()
 		result.Code = wire.CodeStaleVersion
-		if result.Newest == doc.GetHeader().GetVersion() && bytes.Equal(newest.GetHeader().GetBodyDigest(), doc.GetHeader().GetBodyDigest()) {
+		if result.Newest == doc.GetHeader().GetVersion() &&
+			bytes.Equal(newest.GetHeader().GetBodyDigest(), doc.GetHeader().GetBodyDigest()) {
 			result.Code = wire.CodeDuplicate
 		}
 		return proto.Marshal(result)
 	}
 	if newest == nil && countDocuments(b, prefixDocument) >= wire.DocumentsMax {
-		result.Code, result.Newest = wire.CodeTooLarge, 0
+		result.Code = wire.CodeTooLarge
+		result.Newest = 0
 		return proto.Marshal(result)
 	}
+	// Pieces that are not in the command must have been staged before.
 	for i := len(c.GetSealed()); i < int(doc.GetPieces()); i++ {
 		if b.Get(pieceKey(doc.GetBodyId(), uint32(i))) == nil {
 			result.Code, result.Newest = wire.CodeConflict, newest.GetHeader().GetVersion()
@@ -213,14 +221,15 @@ func applyCommit(b *bbolt.Bucket, at time.Time, id [16]byte, body []byte) ([]byt
 			Issuer: string(key.Issuer), Kind: key.Kind, Name: key.Name, Version: doc.GetHeader().GetVersion(),
 			Site: c.GetSite(), State: wire.StateReceived, At: at.UnixNano(),
 		}
-		if err := putState(b, id, &wire.StoredState{State: received}); err != nil {
+		if err := putState(b, commandID, &wire.StoredState{State: received}); err != nil {
 			return nil, err
 		}
 	}
 	return proto.Marshal(result)
 }
 
-// putDocument writes a document with its pieces and forgets the versions beyond the history, except those that sites stay on.
+// putDocument writes a document with its pieces. It deletes versions beyond historyMax, except the held version and the
+// new version's base.
 func putDocument(b *bbolt.Bucket, key Key, doc *wire.StoredDocument, sealed [][]byte, at time.Time) error {
 	for i, piece := range sealed {
 		if err := b.Put(pieceKey(doc.GetBodyId(), uint32(i)), piece); err != nil {
@@ -243,6 +252,7 @@ func putDocument(b *bbolt.Bucket, key Key, doc *wire.StoredDocument, sealed [][]
 		return err
 	}
 	terms := TermsOf(doc.GetHeader())
+	// A mandatory version or a withdrawal ends any hold that pins this site to an older version.
 	if terms.Mandatory || terms.Withdrawn {
 		if err := b.Delete(holdKey(key)); err != nil {
 			return fmt.Errorf("ending a hold: %w", err)
@@ -264,7 +274,9 @@ func putDocument(b *bbolt.Bucket, key Key, doc *wire.StoredDocument, sealed [][]
 	return nil
 }
 
-func applyStates(b *bbolt.Bucket, id [16]byte, body []byte) error {
+// applyStates stores the states in a command. If they come from a child, it also advances the child's mark, the
+// position up to which the child's change log is committed here.
+func applyStates(b *bbolt.Bucket, commandID [16]byte, body []byte) error {
 	var c wire.CommandStates
 	if err := proto.Unmarshal(body, &c); err != nil {
 		return fmt.Errorf("states command: %w", err)
@@ -278,7 +290,7 @@ func applyStates(b *bbolt.Bucket, id [16]byte, body []byte) error {
 		}
 	}
 	for _, s := range c.GetStates() {
-		if err := putState(b, id, s); err != nil {
+		if err := putState(b, commandID, s); err != nil {
 			return err
 		}
 	}
@@ -289,10 +301,14 @@ func applyStates(b *bbolt.Bucket, id [16]byte, body []byte) error {
 	if err != nil {
 		return err
 	}
+	// Within the same change log, the mark only moves forward.
 	if bytes.Equal(mark.GetLog(), c.GetLog()) && mark.GetThrough() >= c.GetThrough() {
 		return nil
 	}
-	v, err := proto.MarshalOptions{Deterministic: true}.Marshal(&wire.StateMark{Log: c.GetLog(), Through: c.GetThrough()})
+	v, err := proto.MarshalOptions{Deterministic: true}.Marshal(&wire.StateMark{
+		Log:     c.GetLog(),
+		Through: c.GetThrough(),
+	})
 	if err != nil {
 		return fmt.Errorf("encoding mark: %w", err)
 	}
@@ -302,50 +318,58 @@ func applyStates(b *bbolt.Bucket, id [16]byte, body []byte) error {
 	return nil
 }
 
-// putState keeps the newer of two states about the same place and numbers the change. A state may be about a version that is not
-// held here: this site was restored from a backup, and those below have what it issued or passed on since.
-func putState(b *bbolt.Bucket, id [16]byte, s *wire.StoredState) error {
+// putState stores a state if it is newer than the stored one for the same document, site and node, and adds it to the
+// change log. The state may refer to a version that is not stored here: after a restore from backup, the sites below
+// still have the versions issued or relayed since that backup.
+func putState(b *bbolt.Bucket, commandID [16]byte, s *wire.StoredState) error {
 	state := s.GetState()
 	key := KeyOf(state)
 	newest, err := newestOf(b, key)
 	if err != nil {
 		return err
 	}
-	if state.GetVersion() > newest.GetHeader().GetVersion()+aheadMax {
+	if state.GetVersion() > newest.GetHeader().GetVersion()+maxVersionsAhead {
 		return nil
 	}
-	at := stateKey(key, state.GetSite(), state.GetNode())
-	old, err := getState(b, at)
+	entryKey := stateKey(key, state.GetSite(), state.GetNode())
+	old, err := getState(b, entryKey)
 	if err != nil {
 		return err
 	}
+	// Limit the number of documents that are known only from state reports.
 	if newest == nil && old == nil && countDocuments(b, prefixState) >= wire.DocumentsMax {
 		return nil
 	}
 	if old != nil {
-		was := old.GetState()
-		if was.GetVersion() > state.GetVersion() || was.GetVersion() == state.GetVersion() && was.GetAt() >= state.GetAt() {
+		oldState := old.GetState()
+		if oldState.GetVersion() > state.GetVersion() ||
+			oldState.GetVersion() == state.GetVersion() && oldState.GetAt() >= state.GetAt() {
 			return nil
 		}
 		if err := b.Delete(changeKey(old.GetChange())); err != nil {
 			return fmt.Errorf("renumbering state: %w", err)
 		}
 	}
-	log, last, err := logOf(b)
+	logID, last, err := logOf(b)
 	if err != nil {
 		return err
 	}
-	if log == ([16]byte{}) {
-		log = id
+	// The change log takes its ID from the command that writes its first change.
+	if logID == ([16]byte{}) {
+		logID = commandID
 	}
 	last++
-	kept := proto.CloneOf(s)
-	kept.Change = last
-	v, err := proto.MarshalOptions{Deterministic: true}.Marshal(kept)
+	stored := proto.CloneOf(s)
+	stored.Change = last
+	v, err := proto.MarshalOptions{Deterministic: true}.Marshal(stored)
 	if err != nil {
 		return fmt.Errorf("encoding state: %w", err)
 	}
-	for _, put := range [][2][]byte{{at, v}, {changeKey(last), at}, {keyLog, binary.BigEndian.AppendUint64(log[:], last)}} {
+	for _, put := range [][2][]byte{
+		{entryKey, v},
+		{changeKey(last), entryKey},
+		{keyLog, binary.BigEndian.AppendUint64(logID[:], last)},
+	} {
 		if err := b.Put(put[0], put[1]); err != nil {
 			return fmt.Errorf("writing state: %w", err)
 		}

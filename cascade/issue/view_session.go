@@ -12,7 +12,7 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// What the sessions and the publisher read, each in one transaction.
+// The functions below read for the sessions and the publisher, each in one transaction.
 
 func readHighest(l *ledger.Handle, key Key) (version uint64, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
@@ -38,14 +38,15 @@ func readBody(l *ledger.Handle, s Sealer, d *wire.StoredDocument) (body []byte, 
 	return body, err
 }
 
-// readMark is how far a child's log is known here; zero for another log than the one known.
-func readMark(l *ledger.Handle, child identity.Site, log []byte) (through uint64, err error) {
+// readMark returns the position up to which a child's change log is committed here, or zero if logID is not the
+// recorded log ID.
+func readMark(l *ledger.Handle, child identity.Site, logID []byte) (through uint64, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
 		if b == nil {
 			return nil
 		}
 		m, err := markOf(b, child)
-		if err == nil && bytes.Equal(m.GetLog(), log) {
+		if err == nil && bytes.Equal(m.GetLog(), logID) {
 			through = m.GetThrough()
 		}
 		return err
@@ -53,9 +54,11 @@ func readMark(l *ledger.Handle, child identity.Site, log []byte) (through uint64
 	return through, err
 }
 
-// readHeld is what a child greets with: the versions it holds of documents from above, and its
-// log of changes.
-func readHeld(l *ledger.Handle, tree *topology.Lineage, site identity.Site) (have []*wire.DocumentVersion, log [16]byte, last uint64, err error) {
+// readHelloState returns the contents of a child's hello: its versions of documents issued by sites above, and the ID
+// and last number of its change log.
+func readHelloState(
+	l *ledger.Handle, tree *topology.Lineage, site identity.Site,
+) (have []*wire.DocumentVersion, logID [16]byte, last uint64, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
 		docs, err := Documents(b)
 		if err != nil || b == nil {
@@ -63,32 +66,41 @@ func readHeld(l *ledger.Handle, tree *topology.Lineage, site identity.Site) (hav
 		}
 		for _, d := range docs {
 			if h := d.GetHeader(); tree.Above(siteOf(h.GetIssuer()), site) {
-				have = append(have, &wire.DocumentVersion{Issuer: h.GetIssuer(), Kind: h.GetKind(), Name: h.GetName(), Version: h.GetVersion()})
+				have = append(have, &wire.DocumentVersion{
+					Issuer:  h.GetIssuer(),
+					Kind:    h.GetKind(),
+					Name:    h.GetName(),
+					Version: h.GetVersion(),
+				})
 			}
 		}
-		log, last, err = logOf(b)
+		logID, last, err = logOf(b)
 		return err
 	})
-	return have, log, last, err
+	return have, logID, last, err
 }
 
-// reportBytesMax closes a report before it fills a frame.
+// reportBytesMax limits a report's size so that it fits in a frame.
 const reportBytesMax = 256 << 10
 
-// readChanges gathers the next report: only about documents from above, for whose issuers it is.
-func readChanges(l *ledger.Handle, sealer Sealer, tree *topology.Lineage, site identity.Site, mark uint64) (*wire.StateReport, uint64, error) {
+// readChanges builds a report of the state changes that follow position after, and returns the position of the last
+// change that it covers. It includes only states of documents issued by sites above, because reports are meant for the
+// issuers.
+func readChanges(
+	l *ledger.Handle, sealer Sealer, tree *topology.Lineage, site identity.Site, after uint64,
+) (*wire.StateReport, uint64, error) {
 	report := &wire.StateReport{}
-	through := mark
+	through := after
 	err := l.View(func(b *bbolt.Bucket) error {
-		list, end, err := changesAfter(b, mark, wire.ReportStatesMax)
+		list, end, err := changesAfter(b, after, wire.ReportStatesMax)
 		if err != nil || b == nil {
 			return err
 		}
-		log, _, err := logOf(b)
+		logID, _, err := logOf(b)
 		if err != nil {
 			return err
 		}
-		report.Log = log[:]
+		report.Log = logID[:]
 		size := 0
 		for _, stored := range list {
 			if !tree.Above(siteOf(stored.GetState().GetIssuer()), site) {
@@ -99,7 +111,8 @@ func readChanges(l *ledger.Handle, sealer Sealer, tree *topology.Lineage, site i
 			if err != nil {
 				return err
 			}
-			if size += proto.Size(state); size > reportBytesMax && len(report.GetStates()) > 0 {
+			size += proto.Size(state)
+			if size > reportBytesMax && len(report.GetStates()) > 0 {
 				report.Through = through
 				return nil
 			}
@@ -113,11 +126,13 @@ func readChanges(l *ledger.Handle, sealer Sealer, tree *topology.Lineage, site i
 	return report, through, err
 }
 
+// checkNewest fails with CodeConflict unless version is the newest stored version. Zero means that none may exist.
 func checkNewest(l *ledger.Handle, key Key, version uint64) error {
 	return l.View(func(b *bbolt.Bucket) error {
 		d, err := Newest(b, key)
 		if newest := d.GetHeader().GetVersion(); err == nil && newest != version {
-			return wire.Refuse(wire.CodeConflict, "%s is at version %d, and this change was made from %d: look at what came since", key, newest, version)
+			return wire.Refuse(wire.CodeConflict,
+				"%s is at version %d, and this change was made from %d: look at what came since", key, newest, version)
 		}
 		return err
 	})

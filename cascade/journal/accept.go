@@ -9,29 +9,38 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Offer is a batch or a gap that a child brings, with the hash of the ends its sender has seen.
+// Offer is a batch, or a gap (a placeholder for discarded records), that a child site sends to its parent. Seen is the
+// hash of the parent's [Ends] as the child last saw them. Ends lists the branches (unbroken ranges) of a stream that a
+// site holds.
 type Offer struct {
 	Entry
 	Seen Hash
 }
 
-// NewOffer makes the offer of a batch that was received and sealed.
-func NewOffer(l Lane, first uint64, before Hash, ingest int64, b *Batch, sealed []byte, seen Hash) *Offer {
-	return &Offer{Entry{Lane: l, First: first, Before: before, Ingest: ingest, Outline: b.Outline, sealed: sealed}, seen}
+// NewOffer returns the offer for a batch that the parent has received from a child. sealed is the batch, encrypted for
+// the parent's ledger. The Lane field of an entry identifies its stream.
+func NewOffer(stream Stream, first uint64, before Hash, ingest int64, b *Batch, sealed []byte, seen Hash) *Offer {
+	return &Offer{
+		Entry{Lane: stream, First: first, Before: before, Ingest: ingest, Outline: b.Outline, sealed: sealed},
+		seen,
+	}
 }
 
-// NewGapOffer makes the offer of a gap.
-func NewGapOffer(l Lane, first uint64, before Hash, ingest int64, records int, g Gap, seen Hash) *Offer {
-	return &Offer{Entry{Lane: l, First: first, Before: before, Ingest: ingest, Outline: Outline{Records: records}, Gap: &g}, seen}
+// NewGapOffer returns the offer for a gap.
+func NewGapOffer(stream Stream, first uint64, before Hash, ingest int64, records int, g Gap, seen Hash) *Offer {
+	return &Offer{
+		Entry{Lane: stream, First: first, Before: before, Ingest: ingest, Outline: Outline{Records: records}, Gap: &g},
+		seen,
+	}
 }
 
-// Bytes is about what the offer takes in a command.
+// Bytes returns the approximate size of the offer in a command.
 func (o *Offer) Bytes() int { return 256 + len(o.sealed) }
 
-// AcceptOffersMax bounds the offers of one command.
+// AcceptOffersMax is the maximum number of offers in one command.
 const AcceptOffersMax = 256
 
-// AcceptBody is the body of KindAccept: offers of one class that a child brought.
+// AcceptBody returns the body of a KindAccept command, which holds a child's offers of one class.
 func AcceptBody(child identity.Site, class wire.Class, offers []*Offer) []byte {
 	size := 64
 	for _, o := range offers {
@@ -48,30 +57,33 @@ func AcceptBody(child identity.Site, class wire.Class, offers []*Offer) []byte {
 	return b
 }
 
-// Outcome is what became of an offer.
+// Outcome is the result of applying an offer.
 type Outcome uint8
 
-// The outcomes.
+// Outcomes of an offer.
 const (
 	OfferTaken   Outcome = 1
-	OfferPassed  Outcome = 2 // a repeat, a rival, or news out of order: the ends tell
-	OfferUnknown Outcome = 3 // no life of that epoch is on record here
-	OfferForeign Outcome = 4 // the lane of that life begins with another head
-	OfferHalted  Outcome = 5 // the lane is disputed: see LaneState.Halted
+	OfferSkipped Outcome = 2 // duplicate, conflicting or out of order; the returned branches show which
+	OfferUnknown Outcome = 3 // the epoch is not registered at this site
+	OfferForeign Outcome = 4 // the stream of the registered epoch has a different genesis hash
+	OfferHalted  Outcome = 5 // the stream is disputed; see LaneState.Halted
 )
 
-// Accepted is the value of KindAccept: an outcome for each offer, and the ends of every lane they named.
+// Accepted is the result of a KindAccept command. It has an outcome for each offer. Lanes lists the branches of every
+// stream that the offers belong to.
 type Accepted struct {
 	Outcomes []Outcome
-	Lanes    []LaneEnds
+	Lanes    []StreamEnds
 }
 
-// LaneEnds are the strands a site holds of a lane.
-type LaneEnds struct {
-	Lane
+// StreamEnds lists the branches of a stream that a site holds.
+type StreamEnds struct {
+	Lane // the stream
 	Ends
 }
 
+// applyAccept applies a KindAccept command. Its result, which DecodeAccepted reads, has one outcome byte per offer,
+// followed by the branches of each stream.
 func (s store) applyAccept(at int64, body []byte) ([]byte, error) {
 	r := reader{b: body}
 	child, class := identity.Site(r.str8("child")), wire.Class(r.u8("class"))
@@ -79,7 +91,7 @@ func (s store) applyAccept(at int64, body []byte) ([]byte, error) {
 	if n > AcceptOffersMax || child == "" || !class.Valid() {
 		return nil, fmt.Errorf("accept: %d offers of %q, class %d", n, child, class)
 	}
-	o, err := s.own()
+	o, err := s.ownSite()
 	if err != nil {
 		return nil, err
 	}
@@ -93,64 +105,73 @@ func (s store) applyAccept(at int64, body []byte) ([]byte, error) {
 		if err != nil {
 			return nil, fmt.Errorf("accept: offer %d: %w", len(offers), err)
 		}
-		if child != e.Origin && !topology.Outranks(child, e.Origin) || e.Origin == o.origin { // the proposer has asked the chart
-			return nil, fmt.Errorf("accept: offer %d: %s has no business with records of %s", len(offers), child, e.Origin)
+		// A child may deliver its own records and those of lower tiers, but never this site's. The proposer has already
+		// checked that the origin really is below the child.
+		if child != e.Origin && !topology.Outranks(child, e.Origin) || e.Origin == o.origin {
+			return nil, fmt.Errorf("accept: offer %d: %s has no business with records of %s", len(offers), child,
+				e.Origin)
 		}
 		offers = append(offers, &Offer{*e, seen})
 	}
 	if err := r.end(); err != nil {
 		return nil, fmt.Errorf("accept: %w", err)
 	}
-	lanes, order := map[Lane]*LaneState{}, []*LaneState(nil)
-	value := make([]byte, 0, 256)
+	streams := map[Stream]*StreamState{}
+	streamsInOrder := []*StreamState(nil)
+	result := make([]byte, 0, 256)
 	for _, o := range offers {
-		lane := lanes[o.Lane]
-		if lane == nil {
-			if lane, err = s.lane(o.Lane); err != nil {
+		stream := streams[o.Lane]
+		if stream == nil {
+			stream, err = s.streamState(o.Lane)
+			if err != nil {
 				return nil, err
 			}
-			lanes[o.Lane], order = lane, append(order, lane)
+			streams[o.Lane], streamsInOrder = stream, append(streamsInOrder, stream)
 		}
-		outcome, err := s.accept(lane, o, at)
+		outcome, err := s.acceptOffer(stream, o, at)
 		if err != nil {
 			return nil, err
 		}
-		value = append(value, byte(outcome))
+		result = append(result, byte(outcome))
 	}
-	for _, lane := range order {
-		if len(lane.Ends) > 0 {
-			if err := s.putLane(lane); err != nil {
+	for _, stream := range streamsInOrder {
+		if len(stream.Ends) > 0 {
+			if err := s.putStream(stream); err != nil {
 				return nil, err
 			}
 		}
-		value = appendEnds(appendLane(value, lane.Lane), lane.Ends)
+		result = appendEnds(appendStream(result, stream.Lane), stream.Ends)
 	}
-	return value, s.closeLargest()
+	// The new entries were added to open runs, the journal ranges that are later archived. Close one if they have grown
+	// too large.
+	return result, s.closeLargestRun()
 }
 
-func (s store) accept(lane *LaneState, o *Offer, at int64) (Outcome, error) {
-	if lane.Halted() {
+// acceptOffer adds the offer to its stream if the stream accepts it. The epoch is checked only if the stream is new to
+// this site or the offer starts at sequence number 1.
+func (s store) acceptOffer(stream *StreamState, o *Offer, at int64) (Outcome, error) {
+	if stream.Halted() {
 		return OfferHalted, nil
 	}
-	if len(lane.Ends) == 0 || o.First == 1 {
-		known, begins, err := s.knows(o.Lane, o.First, o.Before)
+	if len(stream.Ends) == 0 || o.First == 1 {
+		known, validStart, err := s.checkEpoch(o.Lane, o.First, o.Before)
 		switch {
 		case err != nil:
 			return 0, err
 		case !known:
 			return OfferUnknown, nil
-		case !begins:
+		case !validStart:
 			return OfferForeign, nil
 		}
 	}
-	taken, err := s.take(lane, &o.Entry, o.Seen, at)
+	taken, err := s.appendToStream(stream, &o.Entry, o.Seen, at)
 	if err != nil || !taken {
-		return OfferPassed, err
+		return OfferSkipped, err
 	}
 	return OfferTaken, nil
 }
 
-// DecodeAccepted reads the value of KindAccept for so many offers of a class.
+// DecodeAccepted decodes the result of a KindAccept command that had the given class and number of offers.
 func DecodeAccepted(value []byte, class wire.Class, offers int) (*Accepted, error) {
 	r := reader{b: value}
 	a := &Accepted{}
@@ -158,7 +179,7 @@ func DecodeAccepted(value []byte, class wire.Class, offers int) (*Accepted, erro
 		a.Outcomes = append(a.Outcomes, Outcome(r.u8("outcome")))
 	}
 	for r.err == nil && r.off < len(value) {
-		a.Lanes = append(a.Lanes, LaneEnds{readLane(&r, class), readEnds(&r)})
+		a.Lanes = append(a.Lanes, StreamEnds{readStream(&r, class), readEnds(&r)})
 	}
 	if err := r.end(); err != nil {
 		return nil, fmt.Errorf("the answer to %d offers cannot be read: %w", offers, err)

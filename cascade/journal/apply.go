@@ -12,17 +12,23 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Command kinds of the table. The numbers are a file format.
+// Command kinds of the journal table. The numbers are stored on disk and must not change. The kinds from KindClose on
+// manage a run, which is a range of entries that is archived as one segment file; segment.go describes its lifecycle.
 const (
-	KindAppend    uint16 = 210 // a batch of this site's own
-	KindAccept    uint16 = 211 // batches and gaps from a child
-	KindAbove     uint16 = 212 // what the parent holds
-	KindLife      uint16 = 213 // begin a new life
-	KindVouch     uint16 = 214 // signed statements: grants, heads, receipts
-	KindNote      uint16 = 215 // a record that the ledger makes itself, in the transaction of what it is about
-	KindHalt      uint16 = 216 // the origin signed another head than the one here
-	KindResume    uint16 = 217 // a person lets the lane go on
-	KindGrant     uint16 = 218 // KindVouch for an enrolled child, where this site has granted lives to OriginsMax sites already
+	KindAppend   uint16 = 210 // appends a batch produced by this site
+	KindAccept   uint16 = 211 // accepts batches and gaps from a child
+	KindAbove    uint16 = 212 // records which entries the parent holds
+	KindNewEpoch uint16 = 213 // begins a new epoch
+	KindAttest   uint16 = 214 // stores signed statements: grants, heads, receipts
+	// appends a record that the ledger creates itself, in the transaction of the action that it describes
+	KindNote   uint16 = 215
+	KindHalt   uint16 = 216 // halts a stream whose origin signed a head that differs from the local one
+	KindResume uint16 = 217 // resumes a halted stream at an operator's request
+	// KindGrant is like KindAttest, but grants an epoch to an enrolled child even if this site has already granted
+	// epochs to OriginsMax sites.
+	KindGrant uint16 = 218
+	// These kinds close a run, record its segment and which nodes hold it, drop its entries from the state, expire it,
+	// discard it, place a hold on it, and replace its segment with a trimmed one.
 	KindClose     uint16 = 220
 	KindSealed    uint16 = 221
 	KindHeld      uint16 = 222
@@ -37,32 +43,39 @@ const (
 
 // Kinds lists the table's command kinds.
 func Kinds() []uint16 {
-	return []uint16{KindAppend, KindAccept, KindAbove, KindLife, KindVouch, KindNote, KindHalt, KindResume, KindGrant, KindClose, KindSealed, KindHeld, KindDrop, KindExpire, KindShed, KindHold, KindTrim, KindTrimmed}
+	return []uint16{
+		KindAppend, KindAccept, KindAbove, KindNewEpoch, KindAttest, KindNote, KindHalt, KindResume, KindGrant,
+		KindClose, KindSealed, KindHeld, KindDrop, KindExpire, KindShed, KindHold, KindTrim, KindTrimmed,
+	}
 }
 
-// Table is what a site has of its own records and of those from below. It holds no state itself: all of it lies in the bucket.
+// Table is the ledger table that holds the records of a site and of the sites below it. All of its state is in its
+// bbolt bucket.
 type Table struct{}
 
 // NewTable returns the table.
 func NewTable() *Table { return &Table{} }
 
-// Apply carries out one command. An error means that nothing was changed; what a sender decides upon is in the value.
+// Apply executes one command. An error means that nothing was changed. Outcomes that a sender acts on are returned in
+// the result, not as errors.
 func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Version > commandFormat {
-		return nil, fmt.Errorf("journal command %d has version %d, known up to %d: upgrade this node", c.Kind, c.Version, commandFormat)
+		return nil, fmt.Errorf("journal command %d has version %d, known up to %d: upgrade this node", c.Kind,
+			c.Version, commandFormat)
 	}
-	s, at := store{tx.Bucket()}, c.At.UnixNano()
+	s := store{tx.Bucket()}
+	at := c.At.UnixNano()
 	switch c.Kind {
 	case KindAppend:
 		return s.applyAppend(c)
 	case KindAccept:
 		return s.applyAccept(at, c.Body)
 	case KindAbove:
-		return nil, s.applyAbove(c.Body)
-	case KindLife:
-		return s.applyLife(c)
-	case KindVouch, KindGrant:
-		return nil, s.applyVouch(at, c.Body, c.Kind == KindGrant)
+		return nil, s.applyParentProgress(c.Body)
+	case KindNewEpoch:
+		return s.applyNewEpoch(c)
+	case KindAttest, KindGrant:
+		return nil, s.applyAttest(at, c.Body, c.Kind == KindGrant)
 	case KindNote:
 		return nil, s.applyNote(c)
 	case KindHalt:
@@ -72,28 +85,28 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	case KindHeld:
 		return nil, s.applyHeld(c.Body)
 	case KindClose, KindSealed, KindDrop, KindExpire, KindShed, KindHold, KindTrim, KindTrimmed:
-		return nil, s.applyRun(c.Kind, at, c.Body)
+		return nil, s.applyRunCommand(c.Kind, at, c.Body)
 	}
 	return nil, fmt.Errorf("command kind %d does not belong to the journal", c.Kind)
 }
 
-// Formed is a batch as a node offers it: sealed, and numbered in the name of its process.
+// Formed is a batch as a node proposes it: encrypted, and numbered under the node's process ID.
 type Formed struct {
 	Origin  identity.Site
 	Class   wire.Class
-	Process Process // whose numbers these are; the ids of the records may be of others
+	Process Process // the process that numbered the batch; the record IDs may come from other processes
 	Number  uint64  // 1, 2, 3 … for each class
 	Outline
-	Lost   uint32 // instead of records: how many are gone
+	Lost   uint32 // number of lost records, if the batch has no records; see EncodeEmptyBatch
 	Sealed []byte
 }
 
-// Seal seals a batch for the site's ledger.
+// Seal encrypts the batch for the site's ledger.
 func (b *Batch) Seal(s Sealer, class wire.Class) []byte {
-	return s.Seal(make([]byte, 0, len(b.Packed)+sealRoomMax), b.Packed, sealContext(class, b.Root))
+	return s.Seal(make([]byte, 0, len(b.Packed)+sealOverheadMax), b.Packed, sealContext(class, b.Root))
 }
 
-// Encode is the body of KindAppend, and how a spool keeps the batch.
+// Encode returns the body of a KindAppend command. Spools store batches in the same format.
 func (f *Formed) Encode() []byte {
 	b := appendStr8(make([]byte, 0, 128+len(f.Sealed)), string(f.Origin))
 	b = append(append(b, byte(f.Class)), f.Process[:]...)
@@ -101,26 +114,29 @@ func (f *Formed) Encode() []byte {
 	return append(appendOutline(b, &f.Outline), f.Sealed...)
 }
 
-// Void is a batch without records: it spends the number of one that is gone, and puts a gap in the place of what was in it.
-func Void(origin identity.Site, class wire.Class, process Process, number uint64, lost uint32) []byte {
+// EncodeEmptyBatch returns an encoded batch without records. It consumes the number of a lost batch, and records a gap
+// in place of the lost records.
+func EncodeEmptyBatch(origin identity.Site, class wire.Class, process Process, number uint64, lost uint32) []byte {
 	f := Formed{Origin: origin, Class: class, Process: process, Number: number, Outline: Outline{Size: int(lost)}}
 	return f.Encode()
 }
 
-// DecodeFormed reads what Encode wrote; the sealed bytes alias b.
+// DecodeFormed decodes the output of [Formed.Encode]. The Sealed field of the result aliases b.
 func DecodeFormed(b []byte) (*Formed, error) {
 	r := reader{b: b}
 	f := &Formed{Origin: identity.Site(r.str8("origin")), Class: wire.Class(r.u8("class"))}
 	copy(f.Process[:], r.take(ProcessBytes, "process"))
 	f.Number = r.u64("number")
-	if len(b)-r.off == outlineBytes && r.err == nil { // void
+	// a batch without records (see EncodeEmptyBatch); its Size field holds the number of lost records
+	if len(b)-r.off == outlineBytes && r.err == nil {
 		r.take(len(f.Root)+2, "nothing")
 		f.Lost = r.u32("lost")
 		return f, nil
 	}
 	f.Outline = readOutline(&r)
 	f.Sealed = r.take(len(b)-r.off, "batch")
-	if r.err == nil && (f.Origin == "" || !f.Class.Valid() || f.Number == 0 || len(f.Sealed) > PackedBytesMax+sealRoomMax) {
+	if r.err == nil &&
+		(f.Origin == "" || !f.Class.Valid() || f.Number == 0 || len(f.Sealed) > PackedBytesMax+sealOverheadMax) {
 		r.fail("batch %d of %s, class %d, %d bytes", f.Number, f.Origin, f.Class, len(f.Sealed))
 	}
 	if err := r.end(); err != nil {
@@ -129,15 +145,15 @@ func DecodeFormed(b []byte) (*Formed, error) {
 	return f, nil
 }
 
-// Answer is the value of KindAppend: what became of the batch, and where it lies if it was taken now. First is then its sequence; of a batch that came
-// early it is the number that is wanted.
+// Answer is the result of a KindAppend command. If the verdict is Taken, Epoch and First give the epoch and sequence
+// number of the batch's first record. If it is Early, First is the batch number that the site expects next.
 type Answer struct {
 	Verdict Verdict
 	Epoch   uint32
 	First   uint64
 }
 
-// DecodeAnswer reads the value of KindAppend.
+// DecodeAnswer decodes the result of a KindAppend command.
 func DecodeAnswer(b []byte) (a Answer, err error) {
 	r := reader{b: b}
 	a.Verdict, a.Epoch, a.First = Verdict(r.u8("verdict")), r.u32("epoch"), r.u64("first")
@@ -151,201 +167,223 @@ func (a Answer) encode() []byte {
 	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint32([]byte{byte(a.Verdict)}, a.Epoch), a.First)
 }
 
-// marksKept is how long the mark of a process that no longer speaks is remembered: longer than any spool is believed.
-const marksKept = 13 * 30 * 24 * time.Hour
+// markRetention is how long the Mark (the last accepted batch number) of an inactive process is kept. It exceeds the
+// age up to which any spool is trusted.
+const markRetention = 13 * 30 * 24 * time.Hour
 
+// applyAppend appends one of this site's own batches, provided that its number is the next one expected from its
+// process. The site's first batch also begins its first epoch.
 func (s store) applyAppend(c *ledger.Command) ([]byte, error) {
-	f, err := DecodeFormed(c.Body)
+	batch, err := DecodeFormed(c.Body)
 	if err != nil {
 		return nil, err
 	}
-	o, err := s.own()
+	own, err := s.ownSite()
 	if err != nil {
 		return nil, err
 	}
-	if o.origin != "" && o.origin != f.Origin {
-		return nil, fmt.Errorf("own records are of %s here, not of %s", o.origin, f.Origin)
+	if own.origin != "" && own.origin != batch.Origin {
+		return nil, fmt.Errorf("own records are of %s here, not of %s", own.origin, batch.Origin)
 	}
-	key := append([]byte{byte(f.Class)}, f.Process[:]...)
+	key := append([]byte{byte(batch.Class)}, batch.Process[:]...)
 	var mark Mark
-	if v := s.get(inMarks, key); v != nil {
+	if v := s.get(bucketMarks, key); v != nil {
 		mark = Mark(binary.BigEndian.Uint64(v))
 	}
-	next, verdict := mark.Take(f.Number)
+	next, verdict := mark.Take(batch.Number)
 	switch {
+	// The batch arrived before an earlier one of its process.
 	case verdict == Early:
 		return Answer{Verdict: verdict, First: uint64(mark) + 1}.encode(), nil
-	case verdict == Taken && f.Lost > 0:
-		return Answer{Verdict: verdict}.encode(), errors.Join(s.appendLost(o, f, c), s.putMark(key, next, c))
-	case verdict == Taken && f.Records == 0:
+	case verdict == Taken && batch.Lost > 0:
+		return Answer{Verdict: verdict}.encode(), errors.Join(s.appendLost(own, batch, c), s.putMark(key, next, c))
+	case verdict == Taken && batch.Records == 0:
 		return Answer{Verdict: verdict}.encode(), s.putMark(key, next, c)
 	case verdict != Taken:
 		return Answer{Verdict: verdict}.encode(), nil
 	}
-	if o.epoch == 0 {
-		if o, err = s.begin(own{origin: f.Origin}, c.At, c.ID); err != nil {
+	if own.epoch == 0 {
+		own, err = s.beginEpoch(ownSite{origin: batch.Origin}, c.At, c.ID)
+		if err != nil {
 			return nil, err
 		}
 	}
-	e := &Entry{Outline: f.Outline, sealed: f.Sealed}
-	if err := s.appendOwn(o, f.Class, e, c.At.UnixNano()); err != nil {
+	e := &Entry{Outline: batch.Outline, sealed: batch.Sealed}
+	if err := s.appendOwn(own, batch.Class, e, c.At.UnixNano()); err != nil {
 		return nil, err
 	}
-	if err := errors.Join(s.putMark(key, next, c), s.closeLargest()); err != nil {
+	if err := errors.Join(s.putMark(key, next, c), s.closeLargestRun()); err != nil {
 		return nil, err
 	}
-	return Answer{Taken, o.epoch, e.First}.encode(), nil
+	return Answer{Taken, own.epoch, e.First}.encode(), nil
 }
 
-// lostReason is what the books say of records that a node could neither offer nor write down.
+// lostReason is the reason that reconciliation reports for records that a node could neither propose nor spool.
 const lostReason = "lost on the node that had them: neither the ledger nor its disk took them in time"
 
-// appendLost puts gaps in the place of records that a node lost.
-func (s store) appendLost(o own, f *Formed, c *ledger.Command) (err error) {
-	if o.epoch == 0 {
-		if o, err = s.begin(own{origin: f.Origin}, c.At, c.ID); err != nil {
+// appendLost appends gaps in place of records that a node lost.
+func (s store) appendLost(own ownSite, batch *Formed, c *ledger.Command) (err error) {
+	if own.epoch == 0 {
+		own, err = s.beginEpoch(ownSite{origin: batch.Origin}, c.At, c.ID)
+		if err != nil {
 			return err
 		}
 	}
 	at := c.At.UnixNano()
-	for left := uint64(f.Lost); left > 0; {
+	for left := uint64(batch.Lost); left > 0; {
 		n := min(left, GapRecordsMax)
 		left -= n
-		gap := &Gap{By: f.Origin, Reason: lostReason, At: at}
-		if err := s.appendOwn(o, f.Class, &Entry{Outline: Outline{Records: int(n)}, Gap: gap}, at); err != nil {
+		gap := &Gap{By: batch.Origin, Reason: lostReason, At: at}
+		if err := s.appendOwn(own, batch.Class, &Entry{Outline: Outline{Records: int(n)}, Gap: gap}, at); err != nil {
 			return err
 		}
 	}
-	return s.closeLargest()
+	return s.closeLargestRun()
 }
 
-// appendOwn puts an entry of which only the content is known at the end of an own lane.
-func (s store) appendOwn(o own, class wire.Class, e *Entry, at int64) error {
-	lane, err := s.lane(Lane{o.origin, o.epoch, class})
+// appendOwn appends e to this site's own stream of the class. The caller sets only the content of e; appendOwn fills in
+// its place in the chain.
+func (s store) appendOwn(own ownSite, class wire.Class, e *Entry, at int64) error {
+	stream, err := s.streamState(Stream{own.origin, own.epoch, class})
 	if err != nil {
 		return err
 	}
-	e.Lane, e.First, e.Before, e.Ingest = lane.Lane, 1, Genesis(o.origin, o.epoch, class, o.life), at
-	if len(lane.Ends) > 0 {
-		e.First, e.Before = lane.Ends[0].Last+1, lane.Ends[0].After
+	// Lane identifies the stream. e starts the stream, or continues its first branch; Ends lists the branches (unbroken
+	// ranges) held here.
+	e.Lane, e.First, e.Before, e.Ingest = stream.Lane, 1, Genesis(own.origin, own.epoch, class, own.epochID), at
+	if len(stream.Ends) > 0 {
+		e.First, e.Before = stream.Ends[0].Last+1, stream.Ends[0].After
 	}
 	if e.Gap != nil {
 		e.Gap.After = Next(e.Before, e.First, e.Records, at, Hash{})
 	}
-	if taken, err := s.take(lane, e, lane.Ends.Hash(), at); err != nil || !taken {
-		return fmt.Errorf("the own lane %s does not go on from %d: %w", lane.Lane, e.First, errors.Join(err))
+	if taken, err := s.appendToStream(stream, e, stream.Ends.Hash(), at); err != nil || !taken {
+		return fmt.Errorf("the own lane %s does not go on from %d: %w", stream.Lane, e.First, errors.Join(err))
 	}
-	return s.putLane(lane)
+	return s.putStream(stream)
 }
 
-// putMark moves a process's mark. When a process is new, those that have been silent for very long are forgotten: names begin with the time of
-// the start, so they come first.
+// putMark stores a process's mark. For a new process it also deletes marks that have been inactive for longer than
+// markRetention. Process IDs begin with the start time, so the oldest come first.
 func (s store) putMark(key []byte, mark Mark, c *ledger.Command) error {
 	at := c.At.UnixNano()
+	// This is the first batch of the process in this class. Delete up to four expired marks of the class.
 	if mark == 1 {
-		var old [][]byte
-		err := s.each(inMarks, key[:1], func(k, v []byte) (bool, error) {
-			if c.ExpiryTime().UnixNano()-int64(binary.BigEndian.Uint64(v[8:])) > int64(marksKept) {
-				old = append(old, append([]byte(nil), k...))
+		var expired [][]byte
+		err := s.each(bucketMarks, key[:1], func(k, v []byte) (bool, error) {
+			// The value holds the mark and then the time of its last update, 8 bytes each.
+			if c.ExpiryTime().UnixNano()-int64(binary.BigEndian.Uint64(v[8:])) > int64(markRetention) {
+				expired = append(expired, append([]byte(nil), k...))
 			}
-			return len(old) < 4, nil
+			return len(expired) < 4, nil
 		})
 		if err != nil {
 			return err
 		}
-		for _, k := range old {
-			if err := s.Bucket.Bucket(inMarks).Delete(k); err != nil {
+		for _, k := range expired {
+			if err := s.Bucket.Bucket(bucketMarks).Delete(k); err != nil {
 				return fmt.Errorf("forgetting a process: %w", err)
 			}
 		}
 	}
-	return s.put(inMarks, key, binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, uint64(mark)), uint64(at)))
+	return s.put(bucketMarks, key,
+		binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, uint64(mark)), uint64(at)))
 }
 
-// take lets a lane take an entry, if it does; the lane is the caller's to write.
-func (s store) take(lane *LaneState, e *Entry, seen Hash, at int64) (bool, error) {
+// appendToStream adds e to the journal if the stream accepts it, and reports whether it did. It updates stream in
+// memory; the caller must store it.
+func (s store) appendToStream(stream *StreamState, e *Entry, seen Hash, at int64) (bool, error) {
 	if e.First > math.MaxInt64 {
 		return false, nil
 	}
-	ends, taken := lane.Ends.Take(e.Link(), seen)
+	ends, taken := stream.Ends.Take(e.Link(), seen)
 	if !taken {
 		return false, nil
 	}
-	if err := s.add(e, at); err != nil {
+	if err := s.addEntry(e, at); err != nil {
 		return false, err
 	}
-	lane.Ends, lane.At = ends, at
-	lane.Bytes += uint64(len(e.sealed) + len(e.plain))
+	stream.Ends = ends
+	stream.At = at
+	stream.Bytes += uint64(len(e.sealed) + len(e.plain))
 	if e.Gap != nil {
-		lane.Shed += uint64(e.Records)
+		// Shed counts the stream's discarded records.
+		stream.Shed += uint64(e.Records)
 	}
 	return true, nil
 }
 
-// LifeBody is the body of KindLife: the site begins a new life, unless it has left the given epoch already. The value is the epoch in force.
-func LifeBody(origin identity.Site, leaving uint32) []byte {
-	return appendLane(nil, Lane{Origin: origin, Epoch: leaving})
+// NewEpochBody returns the body of a KindNewEpoch command. The site begins a new epoch, unless it has already left the
+// given one. The command's result is the current epoch.
+func NewEpochBody(origin identity.Site, leaving uint32) []byte {
+	return appendStream(nil, Stream{Origin: origin, Epoch: leaving})
 }
 
-func (s store) applyLife(c *ledger.Command) ([]byte, error) {
+func (s store) applyNewEpoch(c *ledger.Command) ([]byte, error) {
 	r := reader{b: c.Body}
 	origin, leaving := identity.Site(r.str8("origin")), r.u32("epoch")
 	if err := r.end(); err != nil {
 		return nil, fmt.Errorf("life: %w", err)
 	}
-	o, err := s.own()
+	own, err := s.ownSite()
 	if err != nil {
 		return nil, err
 	}
-	if o.origin != "" && o.origin != origin || origin == "" {
-		return nil, fmt.Errorf("life: this site is %q, not %q", o.origin, origin)
+	if own.origin != "" && own.origin != origin || origin == "" {
+		return nil, fmt.Errorf("life: this site is %q, not %q", own.origin, origin)
 	}
-	if o.epoch <= leaving {
-		o.origin = origin
-		if o, err = s.begin(o, c.At, c.ID); err != nil {
+	if own.epoch <= leaving {
+		own.origin = origin
+		own, err = s.beginEpoch(own, c.At, c.ID)
+		if err != nil {
 			return nil, err
 		}
 	}
-	return binary.BigEndian.AppendUint32(nil, o.epoch), nil
+	return binary.BigEndian.AppendUint32(nil, own.epoch), nil
 }
 
-// AboveBody is the body of KindAbove: the parent holds everything of a class before a position, and these pieces of some lanes.
-func AboveBody(class wire.Class, before uint64, lanes map[Lane]Ends) []byte {
+// AboveBody returns the body of a KindAbove command. It records that the parent holds all records of the class before a
+// position, and the given ranges of some streams.
+func AboveBody(class wire.Class, before uint64, streams map[Stream]Ends) []byte {
 	b := binary.BigEndian.AppendUint64([]byte{byte(class)}, before)
-	b = binary.BigEndian.AppendUint16(b, uint16(len(lanes)))
-	for l, pieces := range lanes {
-		b = appendEnds(appendLane(b, l), pieces[:min(len(pieces), PiecesMax)])
+	b = binary.BigEndian.AppendUint16(b, uint16(len(streams)))
+	for l, delivered := range streams {
+		b = appendEnds(appendStream(b, l), delivered[:min(len(delivered), PiecesMax)])
 	}
 	return b
 }
 
-// PiecesMax is how many pieces of a lane are remembered as delivered; of more, the rest is found again at the next session.
+// PiecesMax is the maximum number of ranges of a stream that are remembered as delivered. Any others are rediscovered
+// in the next session.
 const PiecesMax = 16
 
-func (s store) applyAbove(body []byte) error {
+// applyParentProgress applies a KindAbove command. The Above fields of the class and of its streams record how much the
+// parent holds.
+func (s store) applyParentProgress(body []byte) error {
 	r := reader{b: body}
 	class, err := s.class(wire.Class(r.u8("class")))
 	if err != nil {
 		return err
 	}
 	class.Above = min(r.u64("position"), class.Next)
-	var list []*LaneState
+	var list []*StreamState
 	for n := int(r.u16("lanes")); n > 0 && r.err == nil; n-- {
-		l, pieces := readLane(&r, class.Class), readEnds(&r)
-		lane, err := s.lane(l)
+		l := readStream(&r, class.Class)
+		delivered := readEnds(&r)
+		stream, err := s.streamState(l)
 		if err != nil {
 			return err
 		}
-		if len(lane.Ends) > 0 {
-			lane.Above = pieces
-			list = append(list, lane)
+		if len(stream.Ends) > 0 {
+			stream.Above = delivered
+			list = append(list, stream)
 		}
 	}
 	if err := r.end(); err != nil || !class.Class.Valid() {
 		return fmt.Errorf("above: %w", errors.Join(err))
 	}
-	for _, lane := range list {
-		if err := s.putLane(lane); err != nil {
+	for _, stream := range list {
+		if err := s.putStream(stream); err != nil {
 			return err
 		}
 	}

@@ -6,31 +6,32 @@ import (
 	"fmt"
 )
 
-// Archive reads what has left the state.
+// Archive reads entries that have been moved from the replicated state to segment files.
 type Archive interface {
-	// Around returns the entries of a dropped run that lie in its segment together with a position, in order. An *Unread says how far they reach
-	// that cannot be read.
+	// Around returns, in order, the entries of a dropped run that its segment stores together with the given position.
+	// A run is a range of entries that is archived as one segment file. If they cannot be read, the error is an
+	// *UnreadableError that gives their range.
 	Around(ctx context.Context, run *Run, position uint64) ([]*Entry, error)
-	// Holds tells whether a segment has this place of a lane's chain.
-	Holds(ctx context.Context, l Lane, seq uint64, head Hash) (bool, error)
+	// Holds reports whether a segment contains the given head of a stream at the given sequence number.
+	Holds(ctx context.Context, l Stream, seq uint64, head Hash) (bool, error)
 }
 
-// Unread is an Archive's error when records cannot be read now: their file is damaged, and nobody else has the piece. Who reads goes on behind them,
-// and says that they are missing.
-type Unread struct {
-	First, End uint64 // positions: of the first record, and behind the last
+// UnreadableError is the error that an Archive returns when records are currently unreadable: their file is damaged,
+// and no other copy has that part. The reader should continue after them, and report them as missing.
+type UnreadableError struct {
+	First, End uint64 // position of the first record, and the position after the last
 	Err        error
 }
 
-// Error says how many records it is about.
-func (u *Unread) Error() string {
+// Error reports the number of unreadable records and the cause.
+func (u *UnreadableError) Error() string {
 	return fmt.Sprintf("%d records cannot be read: %v", u.End-u.First, u.Err)
 }
 
-// Unwrap gives the cause.
-func (u *Unread) Unwrap() error { return u.Err }
+// Unwrap returns the cause.
+func (u *UnreadableError) Unwrap() error { return u.Err }
 
-// Records opens a batch and reads its records.
+// Records decrypts a batch and decodes its records. Errors name the entry's stream, e.Lane.
 func (c *Codec) Records(e *Entry, s Sealer) ([]Record, error) {
 	var list []Record
 	var err error
@@ -38,7 +39,8 @@ func (c *Codec) Records(e *Entry, s Sealer) ([]Record, error) {
 		list, err = readRecords(e.plain)
 	} else {
 		var packed []byte
-		if packed, err = e.Packed(s); err != nil {
+		packed, err = e.Packed(s)
+		if err != nil {
 			return nil, err
 		}
 		list, err = c.Unpack(packed)
@@ -49,7 +51,7 @@ func (c *Codec) Records(e *Entry, s Sealer) ([]Record, error) {
 	return list, nil
 }
 
-// Packed opens a batch as it travels.
+// Packed returns a batch compressed but not encrypted, the form in which it is sent.
 func (c *Codec) Packed(e *Entry, s Sealer) ([]byte, error) {
 	if e.plain != nil {
 		return c.enc.EncodeAll(e.plain, make([]byte, 0, len(e.plain)/2)), nil
@@ -57,6 +59,7 @@ func (c *Codec) Packed(e *Entry, s Sealer) ([]byte, error) {
 	return e.Packed(s)
 }
 
+// plain returns the encoded records of a batch, decrypted and decompressed.
 func (c *Codec) plain(e *Entry, s Sealer) ([]byte, error) {
 	if e.plain != nil {
 		return e.plain, nil
@@ -65,11 +68,11 @@ func (c *Codec) plain(e *Entry, s Sealer) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return c.unzip(nil, packed)
+	return c.decompress(nil, packed)
 }
 
-// Body is an entry as a segment keeps it, where many are compressed and sealed together: kind u8 ‖ received i64 ‖ the records, or the gap. The rest a
-// segment knows itself.
+// Body encodes an entry for a segment, which compresses and encrypts many entries together: kind u8 ‖ received i64 ‖
+// the records, or the gap. The segment stores the entry's other fields itself.
 func (c *Codec) Body(e *Entry, s Sealer) ([]byte, error) {
 	if e.Gap != nil {
 		return appendGap(binary.BigEndian.AppendUint64([]byte{rowGap}, uint64(e.Received)), e.Records, e.Gap), nil
@@ -85,8 +88,8 @@ func (e *Entry) appendBodyHeader(b []byte) []byte {
 	return binary.BigEndian.AppendUint64(append(b, rowBatch), uint64(e.Received))
 }
 
-// PackedBody is Codec.Body without decompressing: the body is header, then the e.Size bytes that packed holds. Both are nil if the entry is not
-// kept compressed.
+// PackedBody is like Codec.Body but does not decompress. The body is header followed by the e.Size bytes that packed
+// decompresses to. Both are nil if the entry is not stored compressed.
 func (e *Entry) PackedBody(s Sealer) (header, packed []byte, err error) {
 	if e.Gap != nil || e.plain != nil {
 		return nil, nil, nil
@@ -95,11 +98,18 @@ func (e *Entry) PackedBody(s Sealer) (header, packed []byte, err error) {
 	return e.appendBodyHeader(nil), packed, err
 }
 
-// Restore makes the entry of a segment's body, and computes its outline anew.
-func (c *Codec) Restore(l Lane, position, first uint64, before Hash, ingest int64, body []byte) (*Entry, error) {
+// Restore rebuilds an entry from its body in a segment, and recomputes its outline.
+func (c *Codec) Restore(stream Stream, position, first uint64, before Hash, ingest int64, body []byte) (*Entry, error) {
 	r := reader{b: body}
 	kind := r.u8("kind")
-	e := &Entry{Lane: l, Position: position, First: first, Before: before, Ingest: ingest, Received: int64(r.u64("received"))}
+	e := &Entry{
+		Lane:     stream,
+		Position: position,
+		First:    first,
+		Before:   before,
+		Ingest:   ingest,
+		Received: int64(r.u64("received")),
+	}
 	if kind == rowGap {
 		e.Records, e.Gap = readGap(&r)
 		return e, r.end()
@@ -110,37 +120,38 @@ func (c *Codec) Restore(l Lane, position, first uint64, before Hash, ingest int6
 	}
 	records, err := readRecords(e.plain)
 	if err != nil {
-		return nil, fmt.Errorf("%s from sequence %d: %w", l, first, err)
+		return nil, fmt.Errorf("%s from sequence %d: %w", stream, first, err)
 	}
 	e.Outline = outline(records)
 	e.Size = len(e.plain)
 	return e, nil
 }
 
-// RecordError says which record of a batch cannot be read.
+// RecordError identifies a record of a batch that cannot be decoded.
 type RecordError struct {
 	Index int
 	Err   error
 }
 
-// Error names the record by its place in the batch.
+// Error names the record by its index in the batch.
 func (e *RecordError) Error() string { return fmt.Sprintf("record %d of a batch: %v", e.Index, e.Err) }
 
-// Unwrap gives the cause.
+// Unwrap returns the cause.
 func (e *RecordError) Unwrap() error { return e.Err }
 
-// EncodeRecords writes records as they lie in a batch before compression.
+// EncodeRecords encodes records in the uncompressed batch format.
 func EncodeRecords(records []Record) []byte { return appendRecords(nil, records) }
 
-// DecodeRecords reads what EncodeRecords wrote. It believes nothing; a record that cannot be read is a *RecordError.
+// DecodeRecords decodes the output of EncodeRecords, treating b as untrusted. For a record that cannot be decoded it
+// returns a *RecordError.
 func DecodeRecords(b []byte) ([]Record, error) { return readRecords(b) }
 
-// Leaves are the hashes of records, each with all its parts.
+// Leaves returns the leaf hash of each record, which covers all of its parts.
 func Leaves(records []Record) []Hash {
-	s := takeScratch()
+	s := getScratch()
 	defer s.release()
 	return s.appendLeaves(make([]Hash, 0, len(records)), records)
 }
 
-// RootOf is the hash under which leaves enter the chain.
+// RootOf returns the root hash of the leaves, which represents their batch in the chain.
 func RootOf(leaves []Hash) Hash { return rootOf(leaves) }

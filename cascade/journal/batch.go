@@ -12,32 +12,34 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// Limits of one batch. A record of the greatest size always fits into a batch of its own.
+// Limits of one batch. A record of the maximum size always fits into a batch of its own.
 const (
 	BatchRecordsMax = 1024
 	BatchBytesMax   = 512 << 10 // before compression
-	// PackedBytesMax is the most a batch takes after compression, which may add a little to what cannot be compressed.
+	// PackedBytesMax is the maximum size of a compressed batch. Compression may slightly enlarge incompressible data.
 	PackedBytesMax = wire.PackedBytesMax
 )
 
 const batchFormat = 1
 
-// Batch is a run of records of one class, formed once by one node. From the spool to the province nobody splits, merges or renumbers it.
+// Batch is a sequence of records of one class, created once by one node. It is never split, merged or renumbered
+// between the spool and the top site.
 type Batch struct {
 	Outline
 	Packed []byte // the records, compressed; see Unpack
 }
 
-// Outline is what a ledger knows of a batch without opening it. It is computed from the records, by whoever forms and by whoever receives.
+// Outline is the metadata of a batch that a ledger can read without decrypting the batch. The creator and every
+// receiver compute it from the records.
 type Outline struct {
 	Root     Hash
 	Records  int
 	Size     int   // bytes before compression
-	From, To int64 // event times
-	Level    uint8 // the gravest
+	From, To int64 // earliest and latest event time
+	Level    uint8 // highest severity
 	Process  Process
-	Low      uint64 // the counters of its ids lie between Low and High; with ids of several processes
-	High     uint64 // Process is zero, and nothing is said
+	Low      uint64 // lowest counter among the record IDs
+	High     uint64 // highest counter; Process, Low and High are zero if the IDs come from several processes
 }
 
 // Codec packs and unpacks batches; it holds the compressor's memory. Safe for concurrent use.
@@ -48,20 +50,24 @@ type Codec struct {
 
 // NewCodec returns a Codec.
 func NewCodec() (*Codec, error) {
-	enc, err := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderCRC(false), zstd.WithSingleSegment(true), zstd.WithEncoderConcurrency(2),
+	enc, err := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderCRC(false),
+		zstd.WithSingleSegment(true), zstd.WithEncoderConcurrency(2),
 		zstd.WithWindowSize(BatchBytesMax))
 	if err != nil {
 		return nil, fmt.Errorf("making the compressor: %w", err)
 	}
-	dec, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(2), zstd.WithDecoderMaxMemory(BatchBytesMax), zstd.WithDecoderMaxWindow(BatchBytesMax), zstd.WithDecoderLowmem(true))
+	dec, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(2), zstd.WithDecoderMaxMemory(BatchBytesMax),
+		zstd.WithDecoderMaxWindow(BatchBytesMax), zstd.WithDecoderLowmem(true))
 	if err != nil {
 		return nil, fmt.Errorf("making the decompressor: %w", err)
 	}
 	return &Codec{enc, dec}, nil
 }
 
-// Size is how much of a batch's BatchBytesMax the record takes.
+// Size returns the number of bytes that the record counts towards BatchBytesMax.
 func (r *Record) Size() int {
+	// The terms are the ID, event time, level, type length, type and part count. A part counts as its tag plus the
+	// larger of its two encodings: a hash, or a length, salt and content.
 	n := 16 + 8 + 1 + 1 + len(r.Type) + 1
 	for i := range r.Parts {
 		n += 1 + max(len(Hash{}), 4+saltBytes+len(r.Parts[i].Data))
@@ -69,11 +75,12 @@ func (r *Record) Size() int {
 	return n
 }
 
-// Form makes a batch of records, each of which Check accepts.
+// Form builds a batch from records, all of which must pass Record.Check.
 func (c *Codec) Form(records []Record) (*Batch, error) {
 	if len(records) == 0 || len(records) > BatchRecordsMax {
 		return nil, fmt.Errorf("forming a batch: %d records, want 1 to %d", len(records), BatchRecordsMax)
 	}
+	// A batch begins with a format byte and a 16-bit record count.
 	size := 3
 	for i := range records {
 		if err := records[i].Check(); err != nil {
@@ -84,8 +91,8 @@ func (c *Codec) Form(records []Record) (*Batch, error) {
 	if size > BatchBytesMax {
 		return nil, fmt.Errorf("forming a batch: %d bytes, at most %d", size, BatchBytesMax)
 	}
-	giveSalt(records)
-	s := takeScratch()
+	addSalts(records)
+	s := getScratch()
 	defer s.release()
 	s.plain = appendRecords(slices.Grow(s.plain[:0], size), records)
 	s.packed = c.enc.EncodeAll(s.plain, s.packed[:0])
@@ -94,8 +101,8 @@ func (c *Codec) Form(records []Record) (*Batch, error) {
 	return b, nil
 }
 
-// giveSalt draws the random bytes of all parts that need some and have none yet.
-func giveSalt(records []Record) {
+// addSalts generates a random salt for every part that needs one and has none yet.
+func addSalts(records []Record) {
 	n := 0
 	each := func(f func(p *Part)) {
 		for i := range records {
@@ -109,7 +116,10 @@ func giveSalt(records []Record) {
 	each(func(*Part) { n += saltBytes })
 	random := make([]byte, n)
 	_, _ = rand.Read(random) // never fails
-	each(func(p *Part) { p.salt, random = random[:saltBytes:saltBytes], random[saltBytes:] })
+	each(func(p *Part) {
+		p.salt = random[:saltBytes:saltBytes]
+		random = random[saltBytes:]
+	})
 }
 
 func appendRecords(b []byte, records []Record) []byte {
@@ -121,55 +131,65 @@ func appendRecords(b []byte, records []Record) []byte {
 	return b
 }
 
-// outline computes all but Size.
+// outline computes every field of the Outline except Size.
 func outline(records []Record) Outline {
-	s := takeScratch()
+	s := getScratch()
 	defer s.release()
 	return s.outline(records)
 }
 
 func (s *scratch) outline(records []Record) Outline {
-	o := Outline{Records: len(records), From: records[0].At, To: records[0].At, Process: records[0].ID.Process(), Low: records[0].ID.Counter()}
+	o := Outline{
+		Records: len(records),
+		From:    records[0].At,
+		To:      records[0].At,
+		Process: records[0].ID.Process(),
+		Low:     records[0].ID.Counter(),
+	}
 	o.High = o.Low
 	for i := range records {
 		r := &records[i]
-		o.From, o.To, o.Level = min(o.From, r.At), max(o.To, r.At), max(o.Level, r.Level)
+		o.From = min(o.From, r.At)
+		o.To = max(o.To, r.At)
+		o.Level = max(o.Level, r.Level)
 		if r.ID.Process() != o.Process {
 			o.Process = Process{}
 		}
 		o.Low, o.High = min(o.Low, r.ID.Counter()), max(o.High, r.ID.Counter())
 	}
 	if o.Process == (Process{}) {
-		o.Low, o.High = 0, 0
+		o.Low = 0
+		o.High = 0
 	}
 	o.Root = s.root(records)
 	return o
 }
 
-// Holds tells whether a record of this id can be in the batch.
+// Holds reports whether the batch may contain a record with this ID.
 func (o *Outline) Holds(id ID) bool {
 	return o.Process == (Process{}) || o.Process == id.Process() && o.Low <= id.Counter() && id.Counter() <= o.High
 }
 
-// Unpack reads the records of a batch. It believes nothing: not the lengths, and not that it is a batch.
+// Unpack decompresses and decodes the records of a batch. It treats packed as untrusted, including its lengths and its
+// format.
 func (c *Codec) Unpack(packed []byte) ([]Record, error) {
-	plain, err := c.unzip(nil, packed)
+	plain, err := c.decompress(nil, packed)
 	if err != nil {
 		return nil, err
 	}
 	return readRecords(plain)
 }
 
-// unzip decompresses a batch, into buf if it fits.
-func (c *Codec) unzip(buf, packed []byte) ([]byte, error) {
+// decompress decompresses a batch, into buf if it fits.
+func (c *Codec) decompress(buf, packed []byte) ([]byte, error) {
 	if len(packed) > PackedBytesMax {
 		return nil, fmt.Errorf("a batch of %d packed bytes, at most %d", len(packed), PackedBytesMax)
 	}
 	var header zstd.Header
 	if err := header.Decode(packed); err != nil || !header.HasFCS || header.FrameContentSize > BatchBytesMax {
-		return nil, fmt.Errorf("a batch does not say its size, or more than %d bytes", BatchBytesMax)
+		return nil, fmt.Errorf("a batch does not declare its size, or declares more than %d bytes", BatchBytesMax)
 	}
-	const spare = 16 // with this much room behind the end, the decoder copies in whole words
+	const spare = 16 // extra capacity that lets the decoder copy whole words
 	plain, err := c.dec.DecodeAll(packed, slices.Grow(buf[:0], int(header.FrameContentSize)+spare))
 	if err != nil {
 		return nil, fmt.Errorf("a batch does not decompress: %w", err)
@@ -182,7 +202,7 @@ func readRecords(plain []byte) ([]Record, error) {
 	return own.readRecords(plain)
 }
 
-// readRecords returns records that point into plain and into the scratch.
+// readRecords decodes records, which point into plain and into s.
 func (s *scratch) readRecords(plain []byte) ([]Record, error) {
 	r := reader{b: plain}
 	if v := r.u8("format"); r.err == nil && v != batchFormat {
@@ -205,11 +225,11 @@ func (s *scratch) readRecords(plain []byte) ([]Record, error) {
 	return s.records, nil
 }
 
-// Receive checks a batch that came from outside, record by record, and computes its outline anew.
+// Receive validates every record of a batch from another site, and recomputes its outline.
 func (c *Codec) Receive(packed []byte) (*Batch, error) {
-	s := takeScratch()
+	s := getScratch()
 	defer s.release()
-	plain, err := c.unzip(s.plain, packed)
+	plain, err := c.decompress(s.plain, packed)
 	if err != nil {
 		return nil, err
 	}

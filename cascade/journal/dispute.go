@@ -10,46 +10,48 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// A lane is disputed when its origin has signed another head than the chain here has at that place: somebody has changed records on the way. Nothing
-// more of it is taken until a person has looked; then it goes on, and the books keep saying that it cannot be proved.
+// A stream is disputed when its origin has signed a head that differs from the local head at the same sequence number,
+// which means that records were changed in transit. The stream accepts nothing until an operator has reviewed and
+// resumed it. Reconciliation continues to report that it cannot be proved.
 
-// Halted tells whether nothing more of the lane is taken.
+// Halted reports whether the stream is disputed and has not been resumed, so that it accepts no entries.
 func (s *LaneState) Halted() bool { return s.Disputed > 0 && !s.Excused }
 
-// HaltBody is the body of KindHalt: the origin has signed a head that differs.
-func HaltBody(v *Signed) []byte { return v.Encode() }
+// HaltBody returns the body of a KindHalt command. signed is the origin's signed head that differs from the local one.
+func HaltBody(signed *Signed) []byte { return signed.Encode() }
 
 func (s store) applyHalt(body []byte) error {
-	v, err := DecodeSigned(body)
+	signed, err := DecodeSigned(body)
 	if err != nil {
 		return err
 	}
-	differs, err := Differs(s.Bucket, v.Lane, v.Seq, v.Head)
-	if err != nil || !differs || v.Kind != Headed {
-		return fmt.Errorf("halt: the head of %s at %d is not disputed: %w", v.Lane, v.Seq, errors.Join(err))
+	differs, err := HeadConflicts(s.Bucket, signed.Lane, signed.Seq, signed.Head)
+	if err != nil || !differs || signed.Kind != StatementHead {
+		return fmt.Errorf("halt: the head of %s at %d is not disputed: %w", signed.Lane, signed.Seq, errors.Join(err))
 	}
-	lane, err := s.lane(v.Lane)
-	if err != nil || lane.Disputed > 0 {
+	stream, err := s.streamState(signed.Lane)
+	if err != nil || stream.Disputed > 0 {
 		return err
 	}
-	lane.Disputed = v.Seq
-	return s.putLane(lane)
+	stream.Disputed = signed.Seq
+	return s.putStream(stream)
 }
 
-// ResumeBody is the body of KindResume: a person has looked at a disputed lane, and it goes on.
-func ResumeBody(l Lane, why string) []byte {
-	return append(appendLane([]byte{byte(l.Class)}, l), why...)
+// ResumeBody returns the body of a KindResume command, which resumes a disputed stream after an operator has reviewed
+// it.
+func ResumeBody(l Stream, reason string) []byte {
+	return append(appendStream([]byte{byte(l.Class)}, l), reason...)
 }
 
-func readResume(body []byte) (l Lane, why string, err error) {
+func readResume(body []byte) (l Stream, reason string, err error) {
 	r := reader{b: body}
 	class := wire.Class(r.u8("class"))
-	l = readLane(&r, class)
-	why = string(r.take(len(body)-r.off, "reason"))
-	if r.err == nil && (why == "" || len(why) > wire.TextBytesMax) {
+	l = readStream(&r, class)
+	reason = string(r.take(len(body)-r.off, "reason"))
+	if r.err == nil && (reason == "" || len(reason) > wire.TextBytesMax) {
 		r.fail("say why, in at most %d bytes", wire.TextBytesMax)
 	}
-	return l, why, r.end()
+	return l, reason, r.end()
 }
 
 func (s store) applyResume(body []byte) error {
@@ -57,42 +59,43 @@ func (s store) applyResume(body []byte) error {
 	if err != nil {
 		return fmt.Errorf("resume: %w", err)
 	}
-	lane, err := s.lane(l)
+	stream, err := s.streamState(l)
 	if err != nil {
 		return err
 	}
-	if !lane.Halted() {
+	if !stream.Halted() {
 		return fmt.Errorf("resume: %s is not halted", l)
 	}
-	lane.Excused = true
-	return s.putLane(lane)
+	// Disputed stays set, so the dispute remains on record.
+	stream.Excused = true
+	return s.putStream(stream)
 }
 
-// About says of a command that halts a lane, or lets it go on, whom it concerns and what it asks for, for the audit.
-func About(kind uint16, body []byte) (object, what string) {
+// About returns the object and the description for the audit record of a KindHalt or KindResume command.
+func About(kind uint16, body []byte) (object, description string) {
 	switch kind {
 	case KindHalt:
-		if v, err := DecodeSigned(body); err == nil {
-			return v.Lane.String(), fmt.Sprintf("halted: its origin signed another head at %d", v.Seq)
+		if signed, err := DecodeSigned(body); err == nil {
+			return signed.Lane.String(), fmt.Sprintf("halted: its origin signed another head at %d", signed.Seq)
 		}
 	case KindResume:
-		if l, why, err := readResume(body); err == nil {
-			return l.String(), "goes on: " + why
+		if l, reason, err := readResume(body); err == nil {
+			return l.String(), "goes on: " + reason
 		}
 	}
 	return "", ""
 }
 
-// ParseLane reads what String wrote.
-func ParseLane(text string) (Lane, error) {
+// ParseStream parses the output of [Lane.String].
+func ParseStream(text string) (Stream, error) {
 	if parts := strings.Split(text, "/"); len(parts) == 3 {
-		site, wrongSite := identity.ParseSite(parts[0])
-		epoch, wrongEpoch := strconv.ParseUint(parts[1], 10, 32)
+		site, siteErr := identity.ParseSite(parts[0])
+		epoch, epochErr := strconv.ParseUint(parts[1], 10, 32)
 		for _, class := range wire.ClassesByPriority() {
-			if class.Word() == parts[2] && wrongSite == nil && wrongEpoch == nil && epoch > 0 {
-				return Lane{Origin: site, Epoch: uint32(epoch), Class: class}, nil
+			if class.Word() == parts[2] && siteErr == nil && epochErr == nil && epoch > 0 {
+				return Stream{Origin: site, Epoch: uint32(epoch), Class: class}, nil
 			}
 		}
 	}
-	return Lane{}, fmt.Errorf("%q names no lane: one is written like 440106/1797498479/alert", text)
+	return Stream{}, fmt.Errorf("%q is not a stream name: use a form such as 440106/1797498479/alert", text)
 }

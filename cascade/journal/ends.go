@@ -9,11 +9,12 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// StrandsMax is how many strands of one lane a site holds at most. The last one is for what fills the lane from below.
-const StrandsMax = wire.StrandsMax
+// BranchesMax is the maximum number of branches of one stream that a site holds. The last one is reserved for filling
+// in the stream from a child site.
+const BranchesMax = wire.BranchesMax
 
-// Link is one unbroken piece of a lane's chain: a batch, a gap, or a whole strand. Its ends are places in the chain, each a sequence with the
-// head that belongs to it.
+// Link is an unbroken range of a stream's hash chain: a batch, a gap, or a whole branch. Each of its two ends is a
+// sequence number with the matching head (the chain's hash at that point).
 type Link struct {
 	First  uint64 // sequence of the first record
 	Before Hash   // the head before it
@@ -21,13 +22,14 @@ type Link struct {
 	After  Hash   // the head after it
 }
 
-// Records is how many sequences the link spans.
+// Records returns the number of sequence numbers that the link spans.
 func (l Link) Records() uint64 { return l.Last - l.First + 1 }
 
-// Ends are the strands a site holds of one lane, ordered by their first sequence.
+// Ends lists the branches of one stream that a site holds, ordered by their first sequence number. A branch is an
+// unbroken range of the stream's hash chain.
 type Ends []Link
 
-// Hash names the ends, and so everything they stand for.
+// Hash returns a digest of the ends, which through their heads covers all records in the branches.
 func (e Ends) Hash() Hash {
 	b := make([]byte, 0, 1+len(e)*80)
 	b = append(b, hashEnds)
@@ -40,7 +42,7 @@ func (e Ends) Hash() Hash {
 	return gmcrypto.SM3(b)
 }
 
-// Last is the greatest sequence held.
+// Last returns the highest sequence number held.
 func (e Ends) Last() (last uint64) {
 	for _, s := range e {
 		last = max(last, s.Last)
@@ -48,7 +50,7 @@ func (e Ends) Last() (last uint64) {
 	return last
 }
 
-// Records is how many sequences the strands hold; those of two lives count twice.
+// Records returns the total number of records in the branches. Sequence numbers where branches overlap count twice.
 func (e Ends) Records() (n uint64) {
 	for _, s := range e {
 		n += s.Records()
@@ -56,26 +58,28 @@ func (e Ends) Records() (n uint64) {
 	return n
 }
 
-// Take is the whole rule of receiving. A link is taken when it extends a strand, or when its sender has seen exactly these ends and so knows
-// that it is missing here: then it opens a strand. Everything else is a repeat, a rival or news out of order, and changes nothing. It
-// returns the ends afterwards, which are the only acknowledgement there is; e itself is not changed.
+// Take decides whether a receiver accepts l. A link is accepted if it extends a branch. It is also accepted, as a new
+// branch, if seen is the hash of exactly these ends, so that the sender knows it to be missing. Any other link is a
+// duplicate, conflicting or out of order, and changes nothing. Take returns the resulting ends, which are the
+// protocol's only acknowledgement; it does not modify e.
 func (e Ends) Take(l Link, seen Hash) (Ends, bool) {
-	at := slices.IndexFunc(e, func(s Link) bool { return s.Last+1 == l.First && s.After == l.Before })
+	at := slices.IndexFunc(e, func(link Link) bool { return link.Last+1 == l.First && link.After == l.Before })
 	switch {
 	case l.First == 0 || l.Last < l.First:
 		return e, false
 	case at >= 0:
 		out := slices.Clone(e)
 		out[at].Last, out[at].After = l.Last, l.After
-		return out.join(at), true
-	case len(e) < StrandsMax && seen == e.Hash():
+		return out.mergeWithNext(at), true
+	case len(e) < BranchesMax && seen == e.Hash():
 		out := append(slices.Clone(e), l)
-		return out.join(len(out) - 1), true
+		return out.mergeWithNext(len(out) - 1), true
 	}
 	return e, false
 }
 
-// With notes one more piece among pieces of one site's own chains, as a sender remembers what is delivered.
+// With returns e with l merged in. All ranges must come from one site's own chains. A sender uses it to track the
+// delivered ranges.
 func (e Ends) With(l Link) Ends {
 	out := make(Ends, 0, len(e)+1)
 	for _, p := range e {
@@ -86,6 +90,7 @@ func (e Ends) With(l Link) Ends {
 			l.First, l.Before = p.First, p.Before
 		case l.Last+1 == p.First && l.After == p.Before:
 			l.Last, l.After = p.Last, p.After
+		// l covers p, so p is left out.
 		case l.First <= p.First && p.Last <= l.Last:
 		default:
 			out = append(out, p)
@@ -95,29 +100,32 @@ func (e Ends) With(l Link) Ends {
 	return out.sorted()
 }
 
-// Twice tells whether strands share sequences: then two lives have gone on in one lane.
-func (e Ends) Twice() bool {
+// HasOverlap reports whether any branches overlap, which means that two instances of the origin have continued the same
+// stream.
+func (e Ends) HasOverlap() bool {
 	for i, s := range e {
-		if e[i+1:].Meets(s) {
+		if e[i+1:].Overlaps(s) {
 			return true
 		}
 	}
 	return false
 }
 
-// Spans tells whether one strand reaches over the whole link. Whether it is of the same chain is another question: see FateOf.
+// Spans reports whether one branch covers all sequence numbers of l. It does not check that they belong to the same
+// chain; see DeliveryStateOf.
 func (e Ends) Spans(l Link) bool {
-	return slices.ContainsFunc(e, func(s Link) bool { return s.First <= l.First && l.Last <= s.Last })
+	return slices.ContainsFunc(e, func(link Link) bool { return link.First <= l.First && l.Last <= link.Last })
 }
 
-// Meets tells whether any strand shares a sequence with the link.
-func (e Ends) Meets(l Link) bool {
-	return slices.ContainsFunc(e, func(s Link) bool { return s.First <= l.Last && l.First <= s.Last })
+// Overlaps reports whether any branch overlaps l.
+func (e Ends) Overlaps(l Link) bool {
+	return slices.ContainsFunc(e, func(link Link) bool { return link.First <= l.Last && l.First <= link.Last })
 }
 
-// join grows the strand at i by the one that begins where it ends, and puts the strands in order.
-func (e Ends) join(i int) Ends {
-	next := slices.IndexFunc(e, func(s Link) bool { return s.First == e[i].Last+1 && s.Before == e[i].After })
+// mergeWithNext merges the branch at index i with the branch that begins where it ends, if there is one, and sorts the
+// branches.
+func (e Ends) mergeWithNext(i int) Ends {
+	next := slices.IndexFunc(e, func(link Link) bool { return link.First == e[i].Last+1 && link.Before == e[i].After })
 	if next >= 0 {
 		e[i].Last, e[i].After = e[next].Last, e[next].After
 		e = slices.Delete(e, next, next+1)
@@ -127,47 +135,50 @@ func (e Ends) join(i int) Ends {
 
 func (e Ends) sorted() Ends {
 	slices.SortFunc(e, func(a, b Link) int {
-		return cmp.Or(cmp.Compare(a.First, b.First), slices.Compare(a.Before[:], b.Before[:]), cmp.Compare(a.Last, b.Last), slices.Compare(a.After[:], b.After[:]))
+		return cmp.Or(cmp.Compare(a.First, b.First), slices.Compare(a.Before[:], b.Before[:]),
+			cmp.Compare(a.Last, b.Last), slices.Compare(a.After[:], b.After[:]))
 	})
 	return e
 }
 
-// Fate is what a sender knows of one of its links.
-type Fate uint8
+// DeliveryState is the delivery state of a link, as far as its sender knows.
+type DeliveryState uint8
 
-// The fates.
+// Delivery states.
 const (
-	Missing Fate = iota // the parent does not hold it
-	Held                // the parent holds it
-	Doubt               // only the parent can tell: ask
+	Missing   DeliveryState = iota // the parent does not hold it
+	Held                           // the parent holds it
+	Uncertain                      // unknown; the sender must ask the parent
 )
 
-// FateOf compares a link of a site's own strands with the ends its parent answered. has tells whether the site itself knows a place, that is
-// a sequence with its head. A number alone proves nothing: the parent holds my link when a strand of its ends in a head of the same strand of mine.
-func FateOf(mine, theirs Ends, l Link, has func(seq uint64, head Hash) bool) Fate {
-	fate := Missing
-	for _, t := range theirs {
-		if t.Last < l.First || t.First > l.Last {
+// DeliveryStateOf returns the delivery state of l, given this site's branches (mine) and those that the parent reported
+// (theirs). has reports whether this site holds the given head at the given sequence number. Sequence numbers alone
+// prove nothing: the parent holds l only if one of its branches ends at a head of the local branch that contains l.
+func DeliveryStateOf(mine, theirs Ends, l Link, has func(seq uint64, head Hash) bool) DeliveryState {
+	state := Missing
+	for _, their := range theirs {
+		if their.Last < l.First || their.First > l.Last {
 			continue
 		}
-		if t.First <= l.First && l.Last <= t.Last && sameStrand(mine, l, t.Last) && has(t.Last, t.After) {
+		if their.First <= l.First && l.Last <= their.Last && isSameBranch(mine, l, their.Last) &&
+			has(their.Last, their.After) {
 			return Held
 		}
-		fate = Doubt
+		state = Uncertain
 	}
-	return fate
+	return state
 }
 
-// sameStrand tells whether exactly one strand of mine spans the link, and that one reaches seq.
-func sameStrand(mine Ends, l Link, seq uint64) bool {
-	n := 0
+// isSameBranch reports whether exactly one local branch spans l, and that branch reaches seq.
+func isSameBranch(mine Ends, l Link, seq uint64) bool {
+	overlapping := 0
 	for _, s := range mine {
 		if s.First <= seq && l.First <= s.Last {
-			n++
+			overlapping++
 			if l.First < s.First || seq > s.Last {
 				return false
 			}
 		}
 	}
-	return n == 1
+	return overlapping == 1
 }

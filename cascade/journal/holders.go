@@ -9,26 +9,27 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// What a node says of a segment.
+// Segment states that a node reports in a KindHeld command.
 const (
-	hasLost = 0
-	hasIt   = 1
-	hasNext = 2 // the one that is to take its place
+	segmentLost     = 0
+	segmentHeld     = 1
+	nextSegmentHeld = 2 // the node holds the trimmed segment that will replace the current one
 )
 
-// HeldBody is the body of KindHeld: a node has the segments of these runs on its disk, or has lost them.
+// HeldBody returns the body of a KindHeld command, which reports that a node has the segments of these runs on its
+// disk, or has lost them. A run is a range of journal entries that is archived as one segment file.
 func HeldBody(node string, has bool, runs ...RunRef) []byte {
 	if has {
-		return heldBody(node, hasIt, runs)
+		return heldBody(node, segmentHeld, runs)
 	}
-	return heldBody(node, hasLost, runs)
+	return heldBody(node, segmentLost, runs)
 }
 
-// HeldNextBody is the body of KindHeld when a node has the trimmed segment of a run.
-func HeldNextBody(node string, r RunRef) []byte { return heldBody(node, hasNext, []RunRef{r}) }
+// HeldNextBody returns the body of a KindHeld command that reports that a node has the trimmed segment of a run.
+func HeldNextBody(node string, r RunRef) []byte { return heldBody(node, nextSegmentHeld, []RunRef{r}) }
 
-func heldBody(node string, what byte, runs []RunRef) []byte {
-	b := append(appendStr8(nil, node), what)
+func heldBody(node string, status byte, runs []RunRef) []byte {
+	b := append(appendStr8(nil, node), status)
 	b = binary.BigEndian.AppendUint16(b, uint16(len(runs)))
 	for _, r := range runs {
 		b = appendRunRef(b, r)
@@ -36,35 +37,37 @@ func heldBody(node string, what byte, runs []RunRef) []byte {
 	return b
 }
 
-// applyHeld notes which node has which segments.
+// applyHeld records which node has which segments.
 func (s store) applyHeld(body []byte) error {
 	r := reader{b: body}
-	node, what := r.str8("node"), r.u8("what")
-	var list []*Run
+	node := r.str8("node")
+	status := r.u8("what")
+	var runs []*Run
 	for n := r.u16("runs"); n > 0 && r.err == nil; n-- {
 		run, err := s.run(wire.Class(r.u8("class")), r.u64("run"))
 		if err != nil {
 			return err
 		}
 		if run != nil && run.Sealed {
-			list = append(list, run)
+			runs = append(runs, run)
 		}
 	}
 	if err := r.end(); err != nil || node == "" {
 		return fmt.Errorf("held by %q: %w", node, err)
 	}
-	for _, run := range list {
+	for _, run := range runs {
 		holders := &run.Holders
-		if what == hasNext {
+		if status == nextSegmentHeld {
 			holders = &run.Next.Holders
 		}
 		i := slices.Index(*holders, node)
 		switch {
-		case what == hasNext && !run.Next.Any():
+		// No trimmed segment has been announced for this run.
+		case status == nextSegmentHeld && !run.Next.Exists():
 			continue
-		case what != hasLost && i < 0 && len(*holders) < holdersMax:
+		case status != segmentLost && i < 0 && len(*holders) < holdersMax:
 			*holders = append(*holders, node)
-		case what == hasLost && i >= 0:
+		case status == segmentLost && i >= 0:
 			*holders = slices.Delete(*holders, i, i+1)
 		default:
 			continue
@@ -76,18 +79,20 @@ func (s store) applyHeld(body []byte) error {
 	return nil
 }
 
-// TrimBody is the body of KindTrim: a segment of that digest holds the run with gaps in the place of what one site brought. Another one proposed
-// before is forgotten.
+// TrimBody returns the body of a KindTrim command. It announces a replacement segment for the run, in which gaps
+// replace the records that one site delivered. Any replacement announced earlier is discarded.
 func TrimBody(r RunRef, segment Hash, size uint64) []byte {
 	return binary.BigEndian.AppendUint64(append(appendRunRef(nil, r), segment[:]...), size)
 }
 
-// TrimmedBody is the body of KindTrimmed: a majority of that many voters holds the trimmed segment, and it takes the place of the other. Stretches
-// are what became gaps.
+// TrimmedBody returns the body of a KindTrimmed command. It replaces the run's segment with the trimmed one, which a
+// majority of the given number of voters must hold. stretches lists the ranges that became gaps.
 func TrimmedBody(r RunRef, segment Hash, voters int, stretches []Stretch) []byte {
 	return appendStretches(append(append(appendRunRef(nil, r), segment[:]...), byte(voters)), stretches)
 }
 
+// trim applies a KindTrim or KindTrimmed command to run. KindTrim records the replacement segment in run.Next, and
+// KindTrimmed makes it the run's segment. A run that an operator has placed on hold (run.Held) cannot be trimmed.
 func (s store) trim(kind uint16, run *Run, r *reader) error {
 	switch segment := r.hash("segment"); {
 	case run.Held:
@@ -103,27 +108,32 @@ func (s store) trim(kind uint16, run *Run, r *reader) error {
 			return err
 		}
 		if segment != run.Next.Segment || len(run.Next.Holders) <= voters/2 {
-			return fmt.Errorf("%x is held by %d of %d nodes: a majority must have it first", segment, len(run.Next.Holders), voters)
+			return fmt.Errorf("%x is held by %d of %d nodes: a majority must have it first", segment,
+				len(run.Next.Holders), voters)
 		}
-		run.Past, run.Segment, run.Size, run.Holders, run.Next = run.Segment, run.Next.Segment, run.Next.Size, run.Next.Holders, File{}
+		// The trimmed segment becomes the current one, and Past remembers the old one for removal.
+		run.Past, run.Segment, run.Size, run.Holders, run.Next = run.Segment, run.Next.Segment, run.Next.Size,
+			run.Next.Holders, File{}
 		for _, stretch := range list {
+			// Given counts the records that trimming has replaced with gaps.
 			run.Given += stretch.Records()
 		}
-		return s.givenUp(list)
+		return s.countShed(list)
 	}
 }
 
-// givenUp counts what the parent does not have of records that became gaps where they lay.
-func (s store) givenUp(list []Stretch) error {
+// countShed adds to each stream's Shed (its count of discarded records) the records in the trimmed ranges that the
+// parent does not hold. Lane identifies a stream, and Above lists the ranges that the parent holds.
+func (s store) countShed(list []Stretch) error {
 	for _, stretch := range list {
-		lane, err := s.lane(stretch.Lane)
+		stream, err := s.streamState(stretch.Lane)
 		if err != nil {
 			return err
 		}
-		for _, missing := range without(stretch.Link, lane.Above) {
-			lane.Shed += missing.Records()
+		for _, missing := range subtractRanges(stretch.Link, stream.Above) {
+			stream.Shed += missing.Records()
 		}
-		if err := s.putLane(lane); err != nil {
+		if err := s.putStream(stream); err != nil {
 			return err
 		}
 	}

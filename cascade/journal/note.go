@@ -9,8 +9,9 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Note is a record that a site's ledger writes itself while it carries out a command: every node writes the same bytes. Its time is the command's, and
-// its second part is what the command says of whoever asked for it, sealed by that node.
+// Note is a record that a site's ledger writes itself while it applies a command, so every node writes the same bytes.
+// The record has the command's time. Its first part is What, the event itself. Its second part, tagged TagParties, is
+// the command's description of the requester, encrypted by the proposing node.
 type Note struct {
 	Origin identity.Site
 	Class  wire.Class
@@ -18,7 +19,7 @@ type Note struct {
 	What   []byte
 }
 
-// Encode is the body of KindNote.
+// Encode returns the body of a KindNote command.
 func (n *Note) Encode() []byte {
 	b := append(appendStr8(nil, string(n.Origin)), byte(n.Class))
 	b = appendStr8(b, n.Type)
@@ -29,14 +30,14 @@ func (s store) applyNote(c *ledger.Command) error {
 	r := reader{b: c.Body}
 	n := Note{Origin: identity.Site(r.str8("origin")), Class: wire.Class(r.u8("class")), Type: r.str8("type")}
 	n.What = r.take(len(r.b)-r.off, "what")
-	o, err := s.own()
+	own, err := s.ownSite()
 	if err != nil {
 		return err
 	}
-	rec := Record{ID: ID(c.ID), At: c.At.UnixNano(), Type: n.Type, Parts: []Part{{Tag: What, Data: n.What}}}
+	rec := Record{ID: ID(c.ID), At: c.At.UnixNano(), Type: n.Type, Parts: []Part{{Tag: TagEvent, Data: n.What}}}
 	if len(c.Detail) > 0 {
-		salt := gmcrypto.SM3(c.ID[:], c.Detail) // nothing to guess: it is sealed already
-		rec.Parts = append(rec.Parts, Part{Tag: Who, Data: c.Detail, salt: salt[:saltBytes]})
+		salt := gmcrypto.SM3(c.ID[:], c.Detail) // a predictable salt is safe: the detail is already encrypted
+		rec.Parts = append(rec.Parts, Part{Tag: TagParties, Data: c.Detail, salt: salt[:saltBytes]})
 	}
 	if err := r.end(); err != nil {
 		return fmt.Errorf("note: %w", err)
@@ -44,19 +45,20 @@ func (s store) applyNote(c *ledger.Command) error {
 	if err := rec.Check(); err != nil {
 		return fmt.Errorf("note: %w", err)
 	}
-	if !n.Class.Valid() || n.Origin == "" || o.origin != "" && o.origin != n.Origin {
-		return fmt.Errorf("note: class %d of %q, this site is %q", n.Class, n.Origin, o.origin)
+	if !n.Class.Valid() || n.Origin == "" || own.origin != "" && own.origin != n.Origin {
+		return fmt.Errorf("note: class %d of %q, this site is %q", n.Class, n.Origin, own.origin)
 	}
-	if o.epoch == 0 {
-		if o, err = s.begin(own{origin: n.Origin}, c.At, c.ID); err != nil {
+	if own.epoch == 0 {
+		own, err = s.beginEpoch(ownSite{origin: n.Origin}, c.At, c.ID)
+		if err != nil {
 			return err
 		}
 	}
 	records := []Record{rec}
 	e := &Entry{Outline: outline(records), plain: appendRecords(nil, records)}
 	e.Size = len(e.plain)
-	if err := s.appendOwn(o, n.Class, e, c.At.UnixNano()); err != nil {
+	if err := s.appendOwn(own, n.Class, e, c.At.UnixNano()); err != nil {
 		return err
 	}
-	return s.closeLargest()
+	return s.closeLargestRun()
 }

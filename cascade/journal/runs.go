@@ -9,47 +9,50 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// When a run closes. All of it is a function of the state, so that it closes at the same entry on every node.
+// Limits at which a run is closed. They depend only on replicated state, so a run closes at the same entry on every
+// node.
 const (
-	RunRecordsMax = 131_072 // a gap counts as one: who claims many lost records must not close a run with each claim
+	RunRecordsMax = 131_072 // a gap counts as one record; otherwise every claim of a large loss would close a run
 	RunBytesMax   = 16 << 20
 	RunTimeMax    = 30 * 24 * time.Hour
 	openBytesMax  = 96 << 20 // all open runs together; the largest closes first
 	holdersMax    = 16
 )
 
-// Run is what the state knows of a closed or open stretch of a class's journal.
+// Run describes a contiguous range of a class's journal. It is open while entries are added, and is archived as one
+// segment file after it closes.
 type Run struct {
 	Class   wire.Class
 	Number  uint64
 	First   uint64 // position of its first record
 	Records uint64
-	Weight  uint64 // its records, a gap counted as one
-	Bytes   uint64 // in the state
-	Opened  int64  // when its first entry was taken
-	Newest  int64  // when its last entry was taken
+	Weight  uint64 // number of records, with each gap counted as one
+	Bytes   uint64 // size in the replicated state
+	Opened  int64  // when its first entry was accepted
+	Newest  int64  // when its last entry was accepted
 	Closed  bool
-	Dropped bool // its entries have left the state: they lie in the segment
-	Expired bool // the segment may go, too
-	Held    bool // by a person: neither may it expire nor be shed
+	Dropped bool // its entries were removed from the state and exist only in the segment
+	Expired bool // the segment may be deleted too
+	Held    bool // an operator has placed a hold, so the run may neither expire nor be discarded; unrelated to Holders
+	// Sealed is set once the run has been written to a segment file.
 	Sealed  bool
 	Segment Hash     // digest of the segment's file
 	Size    uint64   // of the segment's file
 	Holders []string // nodes that have the segment on their disk
-	Next    File     // a segment with less in it, which takes the place of this one when a majority holds it
-	Past    Hash     // the segment before this one, to be removed
-	Given   uint64   // records that were given up where they lay
+	Next    File     // a trimmed segment that replaces this one once a majority holds it
+	Past    Hash     // the previous segment, to be removed
+	Given   uint64   // number of records that trimming replaced with gaps
 }
 
-// File is a segment's file, and who has it.
+// File describes a segment file and the nodes that hold it.
 type File struct {
 	Segment Hash
 	Size    uint64
 	Holders []string
 }
 
-// Any tells whether there is one.
-func (f *File) Any() bool { return f.Segment != Hash{} }
+// Exists reports whether f refers to a segment.
+func (f *File) Exists() bool { return f.Segment != Hash{} }
 
 func appendFile(b []byte, segment Hash, size uint64, holders []string) []byte {
 	b = append(binary.BigEndian.AppendUint64(append(b, segment[:]...), size), byte(len(holders)))
@@ -60,14 +63,15 @@ func appendFile(b []byte, segment Hash, size uint64, holders []string) []byte {
 }
 
 func readFile(r *reader) (f File) {
-	f.Segment, f.Size = r.hash("segment"), r.u64("size")
+	f.Segment = r.hash("segment")
+	f.Size = r.u64("size")
 	for n := int(r.u8("holders")); n > 0 && r.err == nil; n-- {
 		f.Holders = append(f.Holders, r.str8("holder"))
 	}
 	return f
 }
 
-// End is the position behind the run's last record.
+// End returns the position after the run's last record.
 func (r *Run) End() uint64 { return r.First + r.Records }
 
 const (
@@ -79,6 +83,7 @@ const (
 )
 
 func (r *Run) flags() (f byte) {
+	// The order matches the flag constants.
 	for i, set := range []bool{r.Closed, r.Dropped, r.Expired, r.Held, r.Sealed} {
 		if set {
 			f |= 1 << i
@@ -95,7 +100,7 @@ func (s store) putRun(r *Run) error {
 	v = appendFile(v, r.Segment, r.Size, r.Holders)
 	v = append(appendFile(v, r.Next.Segment, r.Next.Size, r.Next.Holders), r.Past[:]...)
 	v = binary.BigEndian.AppendUint64(v, r.Given)
-	return s.put(inRuns, runKey(r.Class, r.Number), v)
+	return s.put(bucketRuns, runKey(r.Class, r.Number), v)
 }
 
 func readRun(key, v []byte) (*Run, error) {
@@ -103,11 +108,16 @@ func readRun(key, v []byte) (*Run, error) {
 	out := &Run{Class: wire.Class(k.u8("class")), Number: k.u64("run")}
 	r := reader{b: v}
 	flags := r.u8("flags")
-	out.Closed, out.Dropped, out.Expired, out.Held, out.Sealed = flags&flagClosed != 0, flags&flagDropped != 0, flags&flagExpired != 0, flags&flagHeld != 0, flags&flagSealed != 0
+	out.Closed = flags&flagClosed != 0
+	out.Dropped = flags&flagDropped != 0
+	out.Expired = flags&flagExpired != 0
+	out.Held = flags&flagHeld != 0
+	out.Sealed = flags&flagSealed != 0
 	out.First, out.Records, out.Weight, out.Bytes = r.u64("first"), r.u64("records"), r.u64("weight"), r.u64("bytes")
 	out.Opened, out.Newest = int64(r.u64("opened")), int64(r.u64("newest"))
 	f := readFile(&r)
-	out.Segment, out.Size, out.Holders, out.Next, out.Past = f.Segment, f.Size, f.Holders, readFile(&r), r.hash("segment before")
+	out.Segment, out.Size, out.Holders, out.Next, out.Past = f.Segment, f.Size, f.Holders, readFile(&r),
+		r.hash("segment before")
 	out.Given = r.u64("given up")
 	if err := errors.Join(k.end(), r.end()); err != nil {
 		return nil, fmt.Errorf("run %d of %s: %w", out.Number, out.Class.Word(), err)
@@ -115,37 +125,38 @@ func readRun(key, v []byte) (*Run, error) {
 	return out, nil
 }
 
-// run returns what is known of a run, or nil.
+// run returns the run with the given class and number, or nil if there is none.
 func (s store) run(class wire.Class, number uint64) (*Run, error) {
 	key := runKey(class, number)
-	v := s.get(inRuns, key)
+	v := s.get(bucketRuns, key)
 	if v == nil {
 		return nil, nil
 	}
 	return readRun(key, v)
 }
 
-// Keys inside a run's bucket: an entry by its position, and a place in a lane's chain by lane and last sequence.
+// Key prefixes in a run's bucket. Entries are keyed by position, and chain heads by stream and last sequence number.
 const (
 	prefixEntry = 'n'
-	prefixPlace = 'x'
+	prefixHead  = 'x'
 )
 
 func entryKey(position uint64) []byte {
 	return binary.BigEndian.AppendUint64([]byte{prefixEntry}, position)
 }
 
-func placeKey(l Lane, last uint64) []byte {
-	return binary.BigEndian.AppendUint64(appendLane([]byte{prefixPlace}, l), last)
+func headKey(l Stream, last uint64) []byte {
+	return binary.BigEndian.AppendUint64(appendStream([]byte{prefixHead}, l), last)
 }
 
-// add puts an entry at the end of its class's journal, and sets its position. The lane is the caller's to change.
-func (s store) add(e *Entry, at int64) error {
+// addEntry appends an entry to its class's journal and sets its position. The caller must update the stream's state.
+func (s store) addEntry(e *Entry, at int64) error {
 	class, err := s.class(e.Class)
 	if err != nil {
 		return err
 	}
-	e.Position, e.Received = class.Next, at
+	e.Position = class.Next
+	e.Received = at
 	row := e.appendRow(make([]byte, 0, 200+len(e.sealed)))
 	run, err := s.run(e.Class, class.Run)
 	if err != nil {
@@ -155,17 +166,20 @@ func (s store) add(e *Entry, at int64) error {
 	if e.Gap != nil {
 		weight = 1
 	}
-	if run != nil && (run.Weight+weight > RunRecordsMax || run.Bytes+uint64(len(row)) > RunBytesMax || at-run.Opened > int64(RunTimeMax)) {
+	if run != nil &&
+		(run.Weight+weight > RunRecordsMax || run.Bytes+uint64(len(row)) > RunBytesMax ||
+			at-run.Opened > int64(RunTimeMax)) {
 		run.Closed = true
 		if err := s.putRun(run); err != nil {
 			return err
 		}
-		class.Run, run = class.Run+1, nil
+		class.Run = class.Run + 1
+		run = nil
 	}
 	if run == nil {
 		run = &Run{Class: e.Class, Number: class.Run, First: e.Position, Opened: at}
 	}
-	data, err := s.in(inData)
+	data, err := s.subBucket(bucketData)
 	if err != nil {
 		return err
 	}
@@ -173,16 +187,17 @@ func (s store) add(e *Entry, at int64) error {
 	if err != nil {
 		return fmt.Errorf("opening run %d of %s: %w", run.Number, e.Class.Word(), err)
 	}
-	// Positions only grow, so pages fill from the left: leave little room in them.
+	// Positions only increase, so pages fill from the left and need little free space.
 	b.FillPercent = 0.9
 	after := e.After()
-	place := binary.BigEndian.AppendUint64(placeKey(e.Lane, e.First+uint64(e.Records)-1), e.Position)
-	if err := errors.Join(b.Put(entryKey(e.Position), row), b.Put(place, after[:])); err != nil {
+	// The index maps the stream, last sequence number and position of the entry to the chain's head after it.
+	indexKey := binary.BigEndian.AppendUint64(headKey(e.Lane, e.First+uint64(e.Records)-1), e.Position)
+	if err := errors.Join(b.Put(entryKey(e.Position), row), b.Put(indexKey, after[:])); err != nil {
 		return fmt.Errorf("writing position %d of %s: %w", e.Position, e.Class.Word(), err)
 	}
 	run.Records += uint64(e.Records)
 	run.Weight += weight
-	run.Bytes += uint64(len(row) + len(place) + len(after))
+	run.Bytes += uint64(len(row) + len(indexKey) + len(after))
 	run.Newest = at
 	class.Next = run.End()
 	if err := errors.Join(s.putRun(run), s.putClass(class)); err != nil {
@@ -191,11 +206,11 @@ func (s store) add(e *Entry, at int64) error {
 	return nil
 }
 
-// closeLargest closes the largest open run when all together are too large.
-func (s store) closeLargest() error {
+// closeLargestRun closes the largest open run if the open runs together exceed openBytesMax.
+func (s store) closeLargestRun() error {
 	var largest *Run
 	total := uint64(0)
-	err := s.each(inClasses, nil, func(k, _ []byte) (bool, error) {
+	err := s.each(bucketClasses, nil, func(k, _ []byte) (bool, error) {
 		class, err := s.class(wire.Class(k[0]))
 		if err != nil {
 			return false, err
@@ -204,7 +219,8 @@ func (s store) closeLargest() error {
 		if err != nil || run == nil || run.Closed {
 			return true, err
 		}
-		if total += run.Bytes; largest == nil || run.Bytes > largest.Bytes {
+		total += run.Bytes
+		if largest == nil || run.Bytes > largest.Bytes {
 			largest = run
 		}
 		return true, nil
@@ -226,9 +242,9 @@ func (s store) closeRun(run *Run) error {
 	return errors.Join(s.putRun(run), s.putClass(class))
 }
 
-// dropData lets the entries of a run go.
+// dropData deletes the entries of a run from the replicated state.
 func (s store) dropData(run *Run) error {
-	data, err := s.in(inData)
+	data, err := s.subBucket(bucketData)
 	if err != nil {
 		return err
 	}
@@ -237,6 +253,7 @@ func (s store) dropData(run *Run) error {
 			return fmt.Errorf("dropping run %d of %s: %w", run.Number, run.Class.Word(), err)
 		}
 	}
-	run.Dropped, run.Bytes = true, 0
+	run.Dropped = true
+	run.Bytes = 0
 	return nil
 }

@@ -6,7 +6,8 @@ import (
 	"fengsui/gmcrypto/sm3batch"
 )
 
-// scratch is the memory that forming or checking one batch needs for a moment. Nothing that is returned may point into it.
+// scratch holds reusable buffers for forming or checking one batch. Values returned to the package's callers must not
+// point into it.
 type scratch struct {
 	plain, packed []byte
 	records       []Record
@@ -17,16 +18,17 @@ type scratch struct {
 	leaf         []byte
 }
 
-var scratches = sync.Pool{New: func() any { return new(scratch) }}
+var scratchPool = sync.Pool{New: func() any { return new(scratch) }}
 
-func takeScratch() *scratch {
-	s, _ := scratches.Get().(*scratch) // the pool holds nothing else
+func getScratch() *scratch {
+	s, _ := scratchPool.Get().(*scratch) // the pool holds nothing else
 	return s
 }
 
-func (s *scratch) release() { scratches.Put(s) }
+func (s *scratch) release() { scratchPool.Put(s) }
 
-// appendLeaves hashes all parts together, and then all leaves.
+// appendLeaves appends the leaf hash of each record to dst. It hashes all parts in one SM3 batch, and then all leaves
+// in another.
 func (s *scratch) appendLeaves(dst []Hash, records []Record) []Hash {
 	for i := range records {
 		for j := range records[i].Parts {
@@ -43,7 +45,8 @@ func (s *scratch) appendLeaves(dst []Hash, records []Record) []Hash {
 			if p := &records[i].Parts[j]; p.withheld != nil {
 				s.leaf = append(s.leaf, p.withheld[:]...)
 			} else {
-				s.leaf, sums = append(s.leaf, sums[0][:]...), sums[1:]
+				s.leaf = append(s.leaf, sums[0][:]...)
+				sums = sums[1:]
 			}
 		}
 		s.hashes.Add(s.leaf)
@@ -51,7 +54,7 @@ func (s *scratch) appendLeaves(dst []Hash, records []Record) []Hash {
 	return s.hashes.Sums(dst)
 }
 
-// root is the hash under which records enter the chain.
+// root returns the root hash of the records, which represents them in the chain.
 func (s *scratch) root(records []Record) Hash {
 	s.leaves = s.appendLeaves(s.leaves[:0], records)
 	var root Hash

@@ -9,14 +9,14 @@ import (
 
 func TestLeavesOfManyRecordsAreThoseOfEach(t *testing.T) {
 	records := sample(100)
-	giveSalt(records)
+	addSalts(records)
 	var want []Hash
 	for i := range records {
 		r := &records[i]
 		if i%3 == 0 {
-			r.Withhold(Who)
+			r.Withhold(TagParties)
 		}
-		what, who := r.Parts[0].sum(), r.Parts[1].sum()
+		what, who := r.Parts[0].digest(), r.Parts[1].digest()
 		want = append(want, gmcrypto.SM3(r.appendLeafHeader(nil), what[:], who[:]))
 	}
 	if !slices.Equal(Leaves(records), want) {

@@ -14,25 +14,27 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// What a statement says. The numbers are a file format.
+// Kinds of statements. The numbers are stored on disk and must not change.
 const (
-	Granted  byte = 1 // the parent knows this life of a child: Head is the life
-	Headed   byte = 2 // the origin had this head at this sequence
-	Receipts byte = 3 // the parent has the lane up to this sequence, with this head
+	StatementGrant   byte = 1 // a grant: the parent recognizes this epoch of a child; Head is the epoch ID
+	StatementHead    byte = 2 // a signed head: the origin had this head at this sequence number
+	StatementReceipt byte = 3 // a receipt: the parent holds the stream up to this sequence number, with this head
 )
 
-// labels keep a signature of one kind from being passed off as another.
+// labels gives each kind of statement its own signature domain, so that a signature of one kind is not valid for
+// another.
 var labels = map[byte]gmcrypto.Label{
-	Granted:  "fengsui grant v1",
-	Headed:   "fengsui head v1",
-	Receipts: "fengsui receipt v1",
+	StatementGrant:   "fengsui grant v1",
+	StatementHead:    "fengsui head v1",
+	StatementReceipt: "fengsui receipt v1",
 }
 
-// Statement is what a site signs about a lane. A head covers everything before it, so one signature does for all.
+// Statement is a claim that a site signs about a stream. A head (the hash of the stream's chain at a sequence number)
+// covers all records before it, so one signature covers them all.
 type Statement struct {
 	Kind byte
-	By   identity.Site // who signs
-	Lane               // of a grant only origin and epoch
+	By   identity.Site // the signer
+	Lane               // the stream; a grant sets only origin and epoch
 	Seq  uint64
 	Head Hash
 	At   int64 // the signer's clock
@@ -56,42 +58,48 @@ type Verifier interface {
 	Verify(chain []*identity.Certificate, now time.Time) (identity.Peer, error)
 }
 
-// bytes is what is signed and stored: kind u8 ‖ by str8 ‖ origin str8 ‖ epoch u32 ‖ class u8 ‖ sequence u64 ‖ head ‖ clock i64.
+// bytes returns the encoding that is signed and stored: kind u8 ‖ by str8 ‖ origin str8 ‖ epoch u32 ‖ class u8 ‖
+// sequence u64 ‖ head ‖ clock i64.
 func (s *Statement) bytes() []byte {
 	b := appendStr8([]byte{s.Kind}, string(s.By))
-	b = append(appendLane(b, s.Lane), byte(s.Class))
+	b = append(appendStream(b, s.Lane), byte(s.Class))
 	b = binary.BigEndian.AppendUint64(b, s.Seq)
 	b = append(b, s.Head[:]...)
 	return binary.BigEndian.AppendUint64(b, uint64(s.At))
 }
 
 func readStatement(r *reader) (s Statement) {
-	s.Kind, s.By = r.u8("kind"), identity.Site(r.str8("signer"))
+	s.Kind = r.u8("kind")
+	s.By = identity.Site(r.str8("signer"))
 	s.Origin, s.Epoch, s.Class = identity.Site(r.str8("origin")), r.u32("epoch"), wire.Class(r.u8("class"))
-	s.Seq, s.Head, s.At = r.u64("sequence"), r.hash("head"), int64(r.u64("clock"))
+	s.Seq = r.u64("sequence")
+	s.Head = r.hash("head")
+	s.At = int64(r.u64("clock"))
 	if r.err == nil && (labels[s.Kind] == "" || s.Epoch == 0) {
 		r.fail("a statement of kind %d about %s", s.Kind, s.Lane)
 	}
 	return s
 }
 
-// Sign signs a statement in the name of the signer's site.
+// Sign signs the statement with the key of the signer's site.
 func (s Statement) Sign(by Signer) (*Signed, error) {
-	sum := gmcrypto.SM3(s.bytes())
+	digest := gmcrypto.SM3(s.bytes())
 	for {
 		chain := by.Chain()
-		sig, err := by.Sign(labels[s.Kind], sum[:])
+		sig, err := by.Sign(labels[s.Kind], digest[:])
 		if err != nil {
 			return nil, fmt.Errorf("signing a statement about %s: %w", s.Lane, err)
 		}
-		if slices.EqualFunc(chain, by.Chain(), bytes.Equal) { // else the site's key has changed between the two
+		// If the chain differs, the site's key changed between Chain and Sign, and the loop signs again.
+		if slices.EqualFunc(chain, by.Chain(), bytes.Equal) {
 			return &Signed{Statement: s, Signature: sig, Chain: chain}, nil
 		}
 	}
 }
 
-// Verify tells whether the site that the statement names has signed it: its certificate leads to a trusted root and was valid at the time that the
-// statement gives. Any site of a higher tier may have been the parent: whether it was, the chart says.
+// Verify checks that the site named in the statement has signed it. The certificate must lead to a trusted root, and
+// have been valid at the statement's time. Any site of a higher tier is accepted as the parent; only the topology shows
+// whether it really was.
 func (s *Signed) Verify(trust Verifier) error {
 	chain := make([]*identity.Certificate, 0, len(s.Chain))
 	for i, der := range s.Chain {
@@ -108,11 +116,12 @@ func (s *Signed) Verify(trust Verifier) error {
 	if peer.Role != identity.RoleSite || peer.Site != s.By {
 		return fmt.Errorf("signed by %s (%s), not by %s", peer.Site, peer.Role, s.By)
 	}
-	if s.By != s.Origin && (s.Kind == Headed || !topology.Outranks(s.By, s.Origin)) {
-		return fmt.Errorf("%s has nothing to say about %s", s.By, s.Lane)
+	// Only the origin may sign a head. A site of a higher tier may also sign grants and receipts.
+	if s.By != s.Origin && (s.Kind == StatementHead || !topology.Outranks(s.By, s.Origin)) {
+		return fmt.Errorf("%s is not authorized to make statements about %s", s.By, s.Lane)
 	}
-	sum := gmcrypto.SM3(s.bytes())
-	if err := peer.Key.Verify(labels[s.Kind], sum[:], s.Signature); err != nil {
+	digest := gmcrypto.SM3(s.bytes())
+	if err := peer.Key.Verify(labels[s.Kind], digest[:], s.Signature); err != nil {
 		return fmt.Errorf("signature of %s: %w", s.By, err)
 	}
 	return nil
@@ -124,7 +133,7 @@ const (
 	signedBytesMax    = 1024 + wire.ChainCertsMax*(wire.CertBytesMax+4)
 )
 
-// Encode writes the statement for another site or an export.
+// Encode encodes the signed statement for another site or an export.
 func (s *Signed) Encode() []byte {
 	b := appendStr8(s.bytes(), string(s.Signature))
 	return append(b, encodeChain(s.Chain)...)
@@ -154,7 +163,7 @@ func readChain(r *reader) (chain [][]byte) {
 	return chain
 }
 
-// DecodeSigned reads what Encode wrote; it believes nothing.
+// DecodeSigned decodes the output of [Signed.Encode], treating b as untrusted. It does not verify the signature.
 func DecodeSigned(b []byte) (*Signed, error) {
 	if len(b) > signedBytesMax {
 		return nil, fmt.Errorf("a signed statement of %d bytes, at most %d", len(b), signedBytesMax)
@@ -172,11 +181,12 @@ func DecodeSigned(b []byte) (*Signed, error) {
 	return s, nil
 }
 
-// vouchedPerLane is how many statements of a kind are kept of each lane: the newest.
-const vouchedPerLane = 16
+// maxStatementsPerStream is the number of most recent statements of each kind that are kept for a stream.
+const maxStatementsPerStream = 16
 
-// applyVouch stores signed statements, each checked by whoever proposed it. Their chains are stored once.
-func (s store) applyVouch(at int64, body []byte, enrolled bool) error {
+// applyAttest stores signed statements, which the proposer has already verified. Each certificate chain is stored only
+// once. enrolled exempts the grants from the OriginsMax limit.
+func (s store) applyAttest(at int64, body []byte, enrolled bool) error {
 	r := reader{b: body}
 	var list []*Signed
 	for n := int(r.u16("statements")); n > 0 && r.err == nil; n-- {
@@ -189,86 +199,91 @@ func (s store) applyVouch(at int64, body []byte, enrolled bool) error {
 	if err := r.end(); err != nil {
 		return fmt.Errorf("vouch: %w", err)
 	}
-	for _, v := range list { // all are looked at before one is written
-		if v.Kind == Granted && s.get(inLives, lifeKey(v.Origin, v.Epoch, v.Head)) == nil {
-			if err := s.mayLive(v, at, enrolled); err != nil {
+	for _, signed := range list { // check all statements before writing any
+		if signed.Kind == StatementGrant &&
+			s.get(bucketEpochs, epochKey(signed.Origin, signed.Epoch, signed.Head)) == nil {
+			if err := s.checkEpochBudget(signed, at, enrolled); err != nil {
 				return err
 			}
 		}
 	}
-	for _, v := range list {
-		if v.Kind == Granted {
-			if err := s.putLife(v, at); err != nil {
+	for _, signed := range list {
+		if signed.Kind == StatementGrant {
+			if err := s.putEpoch(signed, at); err != nil {
 				return err
 			}
 			continue
 		}
-		if err := s.putVouched(v); err != nil {
+		if err := s.putStatement(signed); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// VouchBody is the body of KindVouch.
-func VouchBody(list ...*Signed) []byte {
+// AttestBody returns the body of a KindAttest command.
+func AttestBody(list ...*Signed) []byte {
 	b := binary.BigEndian.AppendUint16(nil, uint16(len(list)))
-	for _, v := range list {
-		one := v.Encode()
-		b = binary.BigEndian.AppendUint32(b, uint32(len(one)))
-		b = append(b, one...)
+	for _, signed := range list {
+		encoded := signed.Encode()
+		b = binary.BigEndian.AppendUint32(b, uint32(len(encoded)))
+		b = append(b, encoded...)
 	}
 	return b
 }
 
-func vouchedKey(kind byte, l Lane) []byte { return append([]byte{kind}, laneKey(l)...) }
+func statementKeyPrefix(kind byte, l Stream) []byte { return append([]byte{kind}, streamKey(l)...) }
 
-// stored is a statement with its signature, and its chain by name.
-func (s store) stored(v *Signed) ([]byte, error) {
-	chain := encodeChain(v.Chain)
-	name := gmcrypto.SM3(chain)
-	if s.get(inChains, name[:]) == nil {
-		if err := s.put(inChains, name[:], chain); err != nil {
+// encodeStored returns the storage format of a signed statement, which refers to its certificate chain by hash. It
+// stores the chain if it is new.
+func (s store) encodeStored(signed *Signed) ([]byte, error) {
+	chain := encodeChain(signed.Chain)
+	chainHash := gmcrypto.SM3(chain)
+	if s.get(bucketChains, chainHash[:]) == nil {
+		if err := s.put(bucketChains, chainHash[:], chain); err != nil {
 			return nil, err
 		}
 	}
-	return append(appendStr8(v.bytes(), string(v.Signature)), name[:]...), nil
+	return append(appendStr8(signed.bytes(), string(signed.Signature)), chainHash[:]...), nil
 }
 
 func (s store) readStored(b []byte) (*Signed, error) {
 	r := reader{b: b}
-	v := &Signed{Statement: readStatement(&r)}
-	v.Signature = []byte(r.str8("signature"))
-	name := r.hash("chain")
+	signed := &Signed{Statement: readStatement(&r)}
+	signed.Signature = []byte(r.str8("signature"))
+	chainHash := r.hash("chain")
 	if err := r.end(); err != nil {
 		return nil, fmt.Errorf("a stored statement: %w", err)
 	}
-	c := reader{b: append([]byte(nil), s.get(inChains, name[:])...)}
-	v.Chain = readChain(&c)
+	c := reader{b: append([]byte(nil), s.get(bucketChains, chainHash[:])...)}
+	signed.Chain = readChain(&c)
 	if err := c.end(); err != nil {
 		return nil, fmt.Errorf("certificates of a stored statement: %w", err)
 	}
-	return v, nil
+	return signed, nil
 }
 
-func (s store) putVouched(v *Signed) error {
-	row, err := s.stored(v)
+// putStatement stores a signed head or a receipt. If the stream then has more than maxStatementsPerStream of that kind,
+// it deletes the one with the lowest sequence number.
+func (s store) putStatement(signed *Signed) error {
+	row, err := s.encodeStored(signed)
 	if err != nil {
 		return err
 	}
-	prefix := vouchedKey(v.Kind, v.Lane)
-	if err := s.put(inVouched, binary.BigEndian.AppendUint64(append([]byte(nil), prefix...), v.Seq), row); err != nil {
+	prefix := statementKeyPrefix(signed.Kind, signed.Lane)
+	if err := s.put(bucketStatements, binary.BigEndian.AppendUint64(append([]byte(nil), prefix...), signed.Seq),
+		row); err != nil {
 		return err
 	}
 	var keys [][]byte
-	err = s.each(inVouched, prefix, func(k, _ []byte) (bool, error) {
+	err = s.each(bucketStatements, prefix, func(k, _ []byte) (bool, error) {
 		keys = append(keys, append([]byte(nil), k...))
 		return true, nil
 	})
-	if err != nil || len(keys) <= vouchedPerLane {
+	if err != nil || len(keys) <= maxStatementsPerStream {
 		return err
 	}
-	b, err := s.in(inVouched)
+	b, err := s.subBucket(bucketStatements)
 	if err != nil {
 		return err
 	}

@@ -13,22 +13,23 @@ import (
 
 // Buckets of the table; DESIGN.md has the layouts.
 var (
-	inLanes   = []byte("lanes")   // class, origin, epoch        → strands and counts
-	inLives   = []byte("lives")   // origin, epoch, life         → the parent's grant
-	inMarks   = []byte("marks")   // class, process              → number of the last batch taken
-	inClasses = []byte("classes") // class                       → next position, open run
-	inRuns    = []byte("runs")    // class, run                  → what is known of it, also when its records have gone
-	inData    = []byte("data")    // class, run                  → a bucket with the entries of the run
-	inVouched = []byte("vouched") // kind, lane, sequence        → signed statements
-	inChains  = []byte("chains")  // SM3                         → certificates of whoever signed them
-	keyOwn    = []byte("own")     // this site, its epoch and life
+	bucketStreams    = []byte("lanes")   // class, origin, epoch → branches and counts
+	bucketEpochs     = []byte("lives")   // origin, epoch, epoch ID → the parent's grant
+	bucketMarks      = []byte("marks")   // class, process → number of the last accepted batch
+	bucketClasses    = []byte("classes") // class                       → next position, open run
+	bucketRuns       = []byte("runs")    // class, run → the run's metadata, kept after its records are deleted
+	bucketData       = []byte("data")    // class, run                  → a bucket with the entries of the run
+	bucketStatements = []byte("vouched") // kind, stream, sequence → signed statements
+	bucketChains     = []byte("chains")  // SM3 → certificate chain of a signer
+	keyOwnSite       = []byte("own")     // this site's code, epoch and epoch ID
 )
 
-// store is the table's bucket with what lies in it.
+// store wraps the table's bucket with accessors for its contents.
 type store struct{ *bbolt.Bucket }
 
-// in returns one of the buckets; for writing it is made when missing, for reading it may be nil.
-func (s store) in(name []byte) (*bbolt.Bucket, error) {
+// subBucket returns the named bucket. A missing bucket is created in a write transaction, and is nil in a read
+// transaction.
+func (s store) subBucket(name []byte) (*bbolt.Bucket, error) {
 	if b := s.Bucket.Bucket(name); b != nil || !s.Writable() {
 		return b, nil
 	}
@@ -50,7 +51,7 @@ func (s store) get(name, key []byte) []byte {
 }
 
 func (s store) put(name, key, value []byte) error {
-	b, err := s.in(name)
+	b, err := s.subBucket(name)
 	if err != nil {
 		return err
 	}
@@ -78,62 +79,66 @@ func (s store) each(name, prefix []byte, f func(key, value []byte) (bool, error)
 	return nil
 }
 
-// own is what a site knows of itself.
-type own struct {
-	origin identity.Site
-	epoch  uint32
-	life   Hash
+// ownSite holds this site's code and current epoch.
+type ownSite struct {
+	origin  identity.Site
+	epoch   uint32
+	epochID Hash
 }
 
-func (s store) own() (o own, err error) {
+func (s store) ownSite() (o ownSite, err error) {
 	if s.Bucket == nil {
 		return o, nil
 	}
-	v := s.Get(keyOwn)
+	v := s.Get(keyOwnSite)
 	if v == nil {
 		return o, nil
 	}
 	r := reader{b: v}
-	o.origin, o.epoch, o.life = identity.Site(r.str8("origin")), r.u32("epoch"), r.hash("life")
+	o.origin, o.epoch, o.epochID = identity.Site(r.str8("origin")), r.u32("epoch"), r.hash("life")
 	if err := r.end(); err != nil {
 		return o, fmt.Errorf("own site: %w", err)
 	}
 	return o, nil
 }
 
-func (s store) putOwn(o own) error {
-	if err := s.Put(keyOwn, append(appendLane(nil, Lane{Origin: o.origin, Epoch: o.epoch}), o.life[:]...)); err != nil {
+func (s store) putOwnSite(o ownSite) error {
+	if err := s.Put(keyOwnSite,
+		append(appendStream(nil, Stream{Origin: o.origin, Epoch: o.epoch}), o.epochID[:]...)); err != nil {
 		return fmt.Errorf("writing own site: %w", err)
 	}
 	return nil
 }
 
-// LaneState is what a site knows of a lane.
+// LaneState is a site's state for one stream. The embedded Lane identifies the stream.
 type LaneState struct {
-	Lane
-	Ends  Ends   // held here
-	Above Ends   // pieces of them that the parent holds
-	Shed  uint64 // records in gaps
-	Bytes uint64 // taken, sealed
-	At    int64  // of the last taken
+	Lane         // the stream
+	Ends  Ends   // branches (unbroken ranges of the stream) held at this site
+	Above Ends   // ranges of them that the parent holds
+	Shed  uint64 // records that were discarded and replaced by gaps
+	Bytes uint64 // encrypted bytes accepted
+	At    int64  // when the last entry was accepted
 
-	Disputed uint64 // sequence at which the origin signed another head; 0: none
-	Excused  bool   // a person let it go on all the same
+	Disputed uint64 // sequence number at which the origin signed a different head; 0 if none
+	Excused  bool   // an operator resumed the stream despite the dispute
 }
 
-// Produced is how many records the lane is known to have; two lives in one lane count both.
+// StreamState is the usual name of LaneState. The type keeps its older name, because exported structs embed it.
+type StreamState = LaneState
+
+// Produced returns the number of records that the stream is known to have. Records of overlapping branches all count.
 func (s *LaneState) Produced() uint64 { return s.Ends.Records() }
 
-// Delivered is how many of them the parent holds. It only ever understates.
+// Delivered returns the number of records that the parent holds. It may be too low, but never too high.
 func (s *LaneState) Delivered() uint64 {
 	n := min(s.Above.Records(), s.Produced())
 	return n - min(n, s.Shed)
 }
 
-// Pending is how many still wait for the parent: produced = delivered + shed + pending.
+// Pending returns the number of records that are still to be delivered: produced = delivered + shed + pending.
 func (s *LaneState) Pending() uint64 { return s.Produced() - s.Delivered() - s.Shed }
 
-func laneKey(l Lane) []byte { return appendLane([]byte{byte(l.Class)}, l) }
+func streamKey(l Stream) []byte { return appendStream([]byte{byte(l.Class)}, l) }
 
 func appendEnds(b []byte, e Ends) []byte {
 	b = append(b, byte(len(e)))
@@ -148,14 +153,19 @@ func appendEnds(b []byte, e Ends) []byte {
 
 func readEnds(r *reader) (e Ends) {
 	for n := int(r.u8("strands")); n > 0 && r.err == nil; n-- {
-		e = append(e, Link{First: r.u64("first"), Before: r.hash("head before"), Last: r.u64("last"), After: r.hash("head after")})
+		e = append(e, Link{
+			First:  r.u64("first"),
+			Before: r.hash("head before"),
+			Last:   r.u64("last"),
+			After:  r.hash("head after"),
+		})
 	}
 	return e
 }
 
-func (s store) lane(l Lane) (*LaneState, error) {
-	state := &LaneState{Lane: l}
-	v := s.get(inLanes, laneKey(l))
+func (s store) streamState(l Stream) (*StreamState, error) {
+	state := &StreamState{Lane: l}
+	v := s.get(bucketStreams, streamKey(l))
 	if v == nil {
 		return state, nil
 	}
@@ -173,15 +183,15 @@ func (s *LaneState) read(v []byte) error {
 	return nil
 }
 
-func (s store) putLane(l *LaneState) error {
-	v := appendEnds(appendEnds(make([]byte, 0, 199), l.Ends), l.Above)
-	for _, n := range []uint64{l.Shed, l.Bytes, uint64(l.At), l.Disputed} {
+func (s store) putStream(state *StreamState) error {
+	v := appendEnds(appendEnds(make([]byte, 0, 199), state.Ends), state.Above)
+	for _, n := range []uint64{state.Shed, state.Bytes, uint64(state.At), state.Disputed} {
 		v = binary.BigEndian.AppendUint64(v, n)
 	}
-	return s.put(inLanes, laneKey(l.Lane), appendFlag(v, l.Excused))
+	return s.put(bucketStreams, streamKey(state.Lane), appendFlag(v, state.Excused))
 }
 
-// ClassState is where the journal of a class stands.
+// ClassState holds the current positions in the journal of a class.
 type ClassState struct {
 	Class wire.Class
 	Next  uint64 // position of the next record; the first is 1
@@ -191,7 +201,7 @@ type ClassState struct {
 
 func (s store) class(class wire.Class) (*ClassState, error) {
 	c := &ClassState{Class: class, Next: 1, Run: 1, Above: 1}
-	v := s.get(inClasses, []byte{byte(class)})
+	v := s.get(bucketClasses, []byte{byte(class)})
 	if v == nil {
 		return c, nil
 	}
@@ -208,10 +218,10 @@ func (s store) putClass(c *ClassState) error {
 	for _, n := range []uint64{c.Next, c.Run, c.Above} {
 		v = binary.BigEndian.AppendUint64(v, n)
 	}
-	return s.put(inClasses, []byte{byte(c.Class)}, v)
+	return s.put(bucketClasses, []byte{byte(c.Class)}, v)
 }
 
-// runKey names a run in runs and data.
+// runKey returns the key of a run in bucketRuns and bucketData.
 func runKey(class wire.Class, run uint64) []byte {
 	return binary.BigEndian.AppendUint64([]byte{byte(class)}, run)
 }

@@ -8,64 +8,73 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// Importer fills a journal that no node is running on with records that already have a sequence and times.
-// It is good for one write transaction.
+// Importer loads records that already have sequence numbers and times into the journal of a stopped node. It is valid
+// for one write transaction.
 type Importer struct{ s store }
 
-// NewImporter writes into the journal's bucket.
+// NewImporter returns an Importer that writes to the journal's bucket.
 func NewImporter(b *bbolt.Bucket) Importer { return Importer{store{b}} }
 
-// SaltedPart is a part whose random bytes are given, so that several sites can form the same batch.
+// SaltedPart returns a part with the given salt instead of a random one, so that several sites can form the same batch.
 func SaltedPart(tag Tag, data []byte, salt Hash) Part {
 	return Part{Tag: tag, Data: data, salt: salt[:saltBytes]}
 }
 
-// Life puts a life on record, with its grant if it has one.
-func (i Importer) Life(l Life, at int64) error {
-	if l.Grant != nil {
-		return i.s.putLife(l.Grant, at)
+// AddEpoch registers an epoch, with its grant if it has one.
+func (i Importer) AddEpoch(epoch EpochInfo, at int64) error {
+	if epoch.Grant != nil {
+		return i.s.putEpoch(epoch.Grant, at)
 	}
-	return i.s.put(inLives, lifeKey(l.Origin, l.Epoch, l.Life), binary.BigEndian.AppendUint64(nil, uint64(at)))
+	return i.s.put(bucketEpochs, epochKey(epoch.Origin, epoch.Epoch, epoch.Life),
+		binary.BigEndian.AppendUint64(nil, uint64(at)))
 }
 
-// Imported is a batch with its place and times.
+// Imported is a batch with its stream, sequence number and times. Life is the ID of the stream's epoch.
 type Imported struct {
-	Lane
+	Lane      // the stream
 	Life      Hash
-	First     uint64 // must follow the last sequence of the lane
+	First     uint64 // must follow the last sequence number of the stream
 	Ingest    int64
 	Received  int64
 	Batch     *Batch
-	Delivered bool // the parent holds the lane up to and including this batch
+	Delivered bool // the parent holds the stream up to and including this batch
 }
 
-// Add appends a batch to its lane and to the journal of its class.
-func (i Importer) Add(b Imported, sealer Sealer) error {
-	lane, err := i.s.lane(b.Lane)
+// Add appends a batch to its stream and to the journal of its class.
+func (i Importer) Add(imported Imported, sealer Sealer) error {
+	stream, err := i.s.streamState(imported.Lane)
 	if err != nil {
 		return err
 	}
-	if b.First != lane.Ends.Last()+1 {
-		return fmt.Errorf("lane %s: sequence %d follows %d", b.Lane, b.First, lane.Ends.Last())
+	if imported.First != stream.Ends.Last()+1 {
+		return fmt.Errorf("stream %s: sequence %d follows %d", imported.Lane, imported.First, stream.Ends.Last())
 	}
-	e := &Entry{Lane: b.Lane, First: b.First, Before: Genesis(b.Origin, b.Epoch, b.Class, b.Life), Ingest: b.Ingest, Outline: b.Batch.Outline}
-	e.sealed = b.Batch.Seal(sealer, b.Class)
-	if len(lane.Ends) > 0 {
-		e.Before = lane.Ends[0].After
+	e := &Entry{
+		Lane:    imported.Lane,
+		First:   imported.First,
+		Before:  Genesis(imported.Origin, imported.Epoch, imported.Class, imported.Life),
+		Ingest:  imported.Ingest,
+		Outline: imported.Batch.Outline,
 	}
-	if taken, err := i.s.take(lane, e, lane.Ends.Hash(), b.Received); err != nil || !taken {
-		return errors.Join(fmt.Errorf("lane %s does not take sequence %d", b.Lane, b.First), err)
+	e.sealed = imported.Batch.Seal(sealer, imported.Class)
+	if len(stream.Ends) > 0 {
+		e.Before = stream.Ends[0].After
 	}
-	if !b.Delivered {
-		return i.s.putLane(lane)
+	if taken, err := i.s.appendToStream(stream, e, stream.Ends.Hash(), imported.Received); err != nil || !taken {
+		return errors.Join(fmt.Errorf("stream %s does not accept sequence %d", imported.Lane, imported.First), err)
 	}
-	lane.Above = lane.Ends
-	class, err := i.s.class(b.Class)
+	if !imported.Delivered {
+		return i.s.putStream(stream)
+	}
+	// The Above fields record how much the parent holds. The position in the class advances only if all earlier entries
+	// were delivered too.
+	stream.Above = stream.Ends
+	class, err := i.s.class(imported.Class)
 	if err != nil {
 		return err
 	}
 	if class.Above == e.Position {
 		class.Above = class.Next
 	}
-	return errors.Join(i.s.putLane(lane), i.s.putClass(class))
+	return errors.Join(i.s.putStream(stream), i.s.putClass(class))
 }

@@ -47,7 +47,14 @@ func (p *producer) append(class wire.Class, number uint64, n int) ledger.Command
 	if err != nil {
 		p.t.Fatal(err)
 	}
-	f := Formed{Origin: "440106", Class: class, Process: p.process, Number: number, Outline: b.Outline, Sealed: b.Seal(p.sealer, class)}
+	f := Formed{
+		Origin:  "440106",
+		Class:   class,
+		Process: p.process,
+		Number:  number,
+		Outline: b.Outline,
+		Sealed:  b.Seal(p.sealer, class),
+	}
 	return p.command(KindAppend, f.Encode())
 }
 
@@ -60,7 +67,7 @@ func TestTable(t *testing.T) {
 		p.append(wire.ClassAlert, 3, 3), // one is missing
 		p.append(wire.ClassAlert, 2, 2),
 		p.append(wire.ClassAlarm, 1, 1), // each class counts for itself
-		p.command(KindLife, LifeBody("440106", 1_700_000_001)),
+		p.command(KindNewEpoch, NewEpochBody("440106", 1_700_000_001)),
 		p.append(wire.ClassAlert, 3, 4),
 		p.command(KindClose, CloseBody(run)),
 		p.command(KindDrop, DropBody(run, 3)), // refused: nobody holds it
@@ -75,9 +82,13 @@ func TestTable(t *testing.T) {
 		p.command(KindExpire, ExpireBody(run, true)), // refused: the law
 		p.command(KindHold, HoldBody(run, true)),
 		p.command(KindAppend, []byte{1}), // refused: nonsense
-		p.command(KindNote, (&Note{Origin: "440106", Class: wire.ClassAudit, Type: "audit", What: []byte("{}")}).Encode()),
-		p.command(KindNote, (&Note{Origin: "440111", Class: wire.ClassAudit, Type: "audit", What: []byte("{}")}).Encode()), // refused: another site's
-		p.command(KindTrim, TrimBody(run, Hash{10}, 50)),                                                                   // refused: a person holds it
+		p.command(KindNote,
+			(&Note{Origin: "440106", Class: wire.ClassAudit, Type: "audit", What: []byte("{}")}).Encode()),
+		// refused: another site's
+		p.command(KindNote,
+			(&Note{Origin: "440111", Class: wire.ClassAudit, Type: "audit", What: []byte("{}")}).Encode()),
+		// refused: a person holds it
+		p.command(KindTrim, TrimBody(run, Hash{10}, 50)),
 		p.command(KindHold, HoldBody(run, false)),
 		p.command(KindTrim, TrimBody(run, Hash{11}, 50)),
 		p.command(KindTrim, TrimBody(run, Hash{10}, 50)), // another takes its place
@@ -85,16 +96,34 @@ func TestTable(t *testing.T) {
 		p.command(KindTrimmed, TrimmedBody(run, Hash{10}, 3, nil)), // refused: one of three holds it
 		p.command(KindHeld, HeldNextBody("n2", run)),
 		p.command(KindTrimmed, TrimmedBody(run, Hash{11}, 3, nil)), // refused: another one is held
-		p.command(KindTrimmed, TrimmedBody(run, Hash{10}, 3, []Stretch{{Lane{"440106", 1_700_000_001, wire.ClassAlert}, Link{First: 2, Last: 4}}})),
+		p.command(KindTrimmed, TrimmedBody(run, Hash{10}, 3,
+			[]Stretch{{Stream{"440106", 1_700_000_001, wire.ClassAlert}, Link{First: 2, Last: 4}}})),
 	)
-	refused := map[int]string{8: "majority", 13: "majority", 15: "segment already", 17: "6 months", 19: "formed batch", 21: "of \"440111\"", 22: "person", 27: "majority", 29: "majority"}
+	refused := map[int]string{
+		8:  "majority",
+		13: "majority",
+		15: "segment already",
+		17: "6 months",
+		19: "formed batch",
+		21: "of \"440111\"",
+		22: "person",
+		27: "majority",
+		29: "majority",
+	}
 	for i, r := range results {
 		want, no := refused[i]
 		if no != (r.Err != nil) || no && !strings.Contains(r.Err.Error(), want) {
 			t.Errorf("command %d: %v, want %q", i, r.Err, want)
 		}
 	}
-	for i, want := range map[int]Answer{0: {Taken, 1_700_000_001, 1}, 1: {Verdict: Recognised}, 2: {Verdict: Early, First: 2}, 3: {Taken, 1_700_000_001, 4}, 4: {Taken, 1_700_000_001, 1}, 6: {Taken, 1_700_000_006, 1}} {
+	for i, want := range map[int]Answer{
+		0: {Taken, 1_700_000_001, 1},
+		1: {Verdict: Recognised},
+		2: {Verdict: Early, First: 2},
+		3: {Taken, 1_700_000_001, 4},
+		4: {Taken, 1_700_000_001, 1},
+		6: {Taken, 1_700_000_006, 1},
+	} {
 		if got, err := DecodeAnswer(results[i].Value); err != nil || got != want {
 			t.Errorf("command %d: %+v, %v, want %+v", i, got, err, want)
 		}
@@ -106,8 +135,15 @@ func TestBudgets(t *testing.T) {
 	f := fsmtest.Open(t, spec())
 	p := newProducer(t, 1)
 	grant := func(by, origin identity.Site, epoch uint32) error {
-		s := &Signed{Statement: Statement{Kind: Granted, By: by, Lane: Lane{Origin: origin, Epoch: epoch}, Head: Hash{1}}}
-		return fsmtest.Apply(t, f, p.command(KindVouch, VouchBody(s)))[0].Err
+		s := &Signed{
+			Statement: Statement{
+				Kind: StatementGrant,
+				By:   by,
+				Lane: Stream{Origin: origin, Epoch: epoch},
+				Head: Hash{1},
+			},
+		}
+		return fsmtest.Apply(t, f, p.command(KindAttest, AttestBody(s)))[0].Err
 	}
 	taken := 0
 	for i := range 20 {
@@ -115,8 +151,8 @@ func TestBudgets(t *testing.T) {
 			taken++
 		}
 	}
-	if taken != livesBurst {
-		t.Errorf("%d lives at once, want %d", taken, livesBurst)
+	if taken != maxEpochBurst {
+		t.Errorf("%d lives at once, want %d", taken, maxEpochBurst)
 	}
 	p.clock = p.clock.Add(time.Hour)
 	if err := grant("440100", "440106", 99); err != nil {
@@ -141,15 +177,17 @@ func TestLostRecordsAreInTheBooks(t *testing.T) {
 	p := newProducer(t, 1)
 	f := fsmtest.Open(t, spec())
 	lost := uint32(GapRecordsMax + 5)
-	void := Void("440106", wire.ClassAlert, p.process, 2, lost)
-	for i, r := range fsmtest.Apply(t, f, p.append(wire.ClassAlert, 1, 3), p.command(KindAppend, void), p.command(KindAppend, void), p.append(wire.ClassAlert, 3, 4)) {
+	void := EncodeEmptyBatch("440106", wire.ClassAlert, p.process, 2, lost)
+	for i, r := range fsmtest.Apply(t, f, p.append(wire.ClassAlert, 1, 3), p.command(KindAppend, void),
+		p.command(KindAppend, void), p.append(wire.ClassAlert, 3, 4)) {
 		if a, err := DecodeAnswer(r.Value); err != nil || r.Err != nil || (a.Verdict == Taken) != (i != 2) {
 			t.Errorf("command %d: %+v, %v, %v", i, a, err, r.Err)
 		}
 	}
 	if err := f.View(func(tx *bbolt.Tx) error {
-		lanes, err := Lanes(tx.Bucket([]byte("journal")), wire.ClassAlert)
-		if len(lanes) != 1 || len(lanes[0].Ends) != 1 || lanes[0].Produced() != uint64(lost)+7 || lanes[0].Shed != uint64(lost) || lanes[0].Pending() != 7 {
+		lanes, err := Streams(tx.Bucket([]byte("journal")), wire.ClassAlert)
+		if len(lanes) != 1 || len(lanes[0].Ends) != 1 || lanes[0].Produced() != uint64(lost)+7 ||
+			lanes[0].Shed != uint64(lost) || lanes[0].Pending() != 7 {
 			t.Errorf("lanes %+v", lanes)
 		}
 		return err

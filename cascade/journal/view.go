@@ -13,55 +13,60 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The functions below read within one transaction of the table's bucket, which may be nil while the table is empty. What they return is a copy.
+// The functions below read the table's bucket within one transaction. The bucket may be nil while the table is empty.
+// Their results are copies, which remain valid after the transaction.
 
-// Lanes returns every lane of a class, or of all classes when class is 0, ordered by class, origin, epoch.
-func Lanes(b *bbolt.Bucket, class wire.Class) (list []*LaneState, err error) {
+// Streams returns every stream of a class, or of all classes when class is 0, ordered by class, origin and epoch. In
+// each result, Lane identifies the stream, and Ends lists its branches (unbroken ranges) held here.
+func Streams(b *bbolt.Bucket, class wire.Class) (list []*StreamState, err error) {
 	var prefix []byte
 	if class != 0 {
 		prefix = []byte{byte(class)}
 	}
-	err = store{b}.each(inLanes, prefix, func(k, v []byte) (bool, error) {
+	err = store{b}.each(bucketStreams, prefix, func(k, v []byte) (bool, error) {
 		r := reader{b: k}
-		l := &LaneState{Lane: readLane(&r, wire.Class(r.u8("class")))}
+		stream := &StreamState{Lane: readStream(&r, wire.Class(r.u8("class")))}
 		if err := r.end(); err != nil {
-			return false, fmt.Errorf("key of a lane: %w", err)
+			return false, fmt.Errorf("key of a stream: %w", err)
 		}
-		list = append(list, l)
-		if err := l.read(v); err != nil || !l.Ends.Twice() {
+		list = append(list, stream)
+		// Only a stream with overlapping branches needs the correction below.
+		if err := stream.read(v); err != nil || !stream.Ends.HasOverlap() {
 			return true, err
 		}
-		// Above goes by sequences, and so holds once what two lives share. That both are delivered shows only when the whole class is.
-		c, err := ClassOf(b, l.Class)
+		// Above, the ranges that the parent holds, tracks sequence numbers, so it counts a range only once where two
+		// branches overlap. Both branches are known to be delivered only when the whole class is.
+		c, err := ClassOf(b, stream.Class)
 		if err == nil && c.Above == c.Next {
-			l.Above = l.Ends
+			stream.Above = stream.Ends
 		}
 		return true, err
 	})
 	return list, err
 }
 
-// LaneOf returns one lane; all of it is zero when nothing is known of it.
-func LaneOf(b *bbolt.Bucket, l Lane) (*LaneState, error) { return store{b}.lane(l) }
+// StreamOf returns the state of one stream. For an unknown stream, its branches and counts are zero.
+func StreamOf(b *bbolt.Bucket, l Stream) (*StreamState, error) { return store{b}.streamState(l) }
 
-// ClassOf tells where the journal of a class stands.
+// ClassOf returns the current positions in the journal of a class.
 func ClassOf(b *bbolt.Bucket, class wire.Class) (*ClassState, error) { return store{b}.class(class) }
 
-// Classes lists the classes of which there is a journal.
+// Classes lists the classes that have a journal.
 func Classes(b *bbolt.Bucket) (list []wire.Class, err error) {
-	err = store{b}.each(inClasses, nil, func(k, _ []byte) (bool, error) {
+	err = store{b}.each(bucketClasses, nil, func(k, _ []byte) (bool, error) {
 		list = append(list, wire.Class(k[0]))
 		return true, nil
 	})
 	return list, err
 }
 
-// Runs returns the runs of a class, the oldest first, from a number on; also those of which only the row is left.
+// Runs returns the runs of a class from the given number on, oldest first. A run is a range of entries that is archived
+// as one segment file. The list includes expired runs, of which only the metadata is left.
 func Runs(b *bbolt.Bucket, class wire.Class, from uint64) (list []*Run, err error) {
-	if b == nil || b.Bucket(inRuns) == nil {
+	if b == nil || b.Bucket(bucketRuns) == nil {
 		return nil, nil
 	}
-	c := b.Bucket(inRuns).Cursor()
+	c := b.Bucket(bucketRuns).Cursor()
 	for k, v := c.Seek(runKey(class, from)); len(k) > 0 && k[0] == byte(class); k, v = c.Next() {
 		r, err := readRun(k, v)
 		if err != nil {
@@ -72,77 +77,79 @@ func Runs(b *bbolt.Bucket, class wire.Class, from uint64) (list []*Run, err erro
 	return list, nil
 }
 
-// ClosedRuns returns at most so many closed runs of a class whose entries are still in the state, the oldest first.
-func ClosedRuns(b *bbolt.Bucket, class wire.Class, most int) (list []*Run, err error) {
+// ClosedRuns returns up to limit closed runs of a class whose entries are still in the state, oldest first.
+func ClosedRuns(b *bbolt.Bucket, class wire.Class, limit int) (list []*Run, err error) {
 	s := store{b}
-	err = s.each(inData, []byte{byte(class)}, func(k, _ []byte) (bool, error) {
-		r, err := readRun(k, s.get(inRuns, k))
+	err = s.each(bucketData, []byte{byte(class)}, func(k, _ []byte) (bool, error) {
+		r, err := readRun(k, s.get(bucketRuns, k))
 		if err == nil && r.Closed {
 			list = append(list, r)
 		}
-		return len(list) < most, err
+		return len(list) < limit, err
 	})
 	return list, err
 }
 
-// Own returns the site whose own records these are, its present epoch and its life; nothing before the first record.
-func Own(b *bbolt.Bucket) (origin identity.Site, epoch uint32, life Hash, err error) {
-	o, err := store{b}.own()
-	return o.origin, o.epoch, o.life, err
+// Own returns this site's code, current epoch and epoch ID. All are zero before the first record.
+func Own(b *bbolt.Bucket) (origin identity.Site, epoch uint32, epochID Hash, err error) {
+	o, err := store{b}.ownSite()
+	return o.origin, o.epoch, o.epochID, err
 }
 
-// Life is one life of an origin.
-type Life struct {
+// EpochInfo describes one epoch of an origin. Life is the epoch ID, which distinguishes epochs with the same number.
+type EpochInfo struct {
 	Origin identity.Site
 	Epoch  uint32
 	Life   Hash
 	Grant  *Signed // nil while no parent has granted it
 }
 
-// Lives returns the lives of an origin that are on record, the oldest first.
-func Lives(b *bbolt.Bucket, origin identity.Site) (list []Life, err error) {
+// Epochs returns the registered epochs of an origin, oldest first.
+func Epochs(b *bbolt.Bucket, origin identity.Site) (list []EpochInfo, err error) {
 	s := store{b}
-	var fault error
-	err = s.lives(origin, func(epoch uint32, life Hash, _ int64, grant []byte) bool {
-		l := Life{Origin: origin, Epoch: epoch, Life: life}
+	var readErr error
+	err = s.eachEpoch(origin, func(epoch uint32, epochID Hash, _ int64, grant []byte) bool {
+		info := EpochInfo{Origin: origin, Epoch: epoch, Life: epochID}
 		if len(grant) > 0 {
-			l.Grant, fault = s.readStored(grant)
+			info.Grant, readErr = s.readStored(grant)
 		}
-		list = append(list, l)
-		return fault == nil
+		list = append(list, info)
+		return readErr == nil
 	})
 	if err == nil {
-		err = fault
+		err = readErr
 	}
 	return list, err
 }
 
-// Admits tells why a life could not be granted now, so that nobody has to propose what will be refused.
-func Admits(b *bbolt.Bucket, grant *Signed, now time.Time) error {
-	return store{b}.mayLive(grant, now.UnixNano(), false)
+// CheckGrant returns an error if the epoch cannot be granted at this time, so that callers need not propose a command
+// that would be refused. A grant is the parent's signed recognition of a child's epoch.
+func CheckGrant(b *bbolt.Bucket, grant *Signed, now time.Time) error {
+	return store{b}.checkEpochBudget(grant, now.UnixNano(), false)
 }
 
-// AdmitsChild is Admits for a child that is enrolled at this site. It also returns the kind of command to propose: KindVouch as long as that
-// will do, because earlier releases know no other.
-func AdmitsChild(b *bbolt.Bucket, grant *Signed, now time.Time) (kind uint16, err error) {
-	if Admits(b, grant, now) == nil {
-		return KindVouch, nil
+// CheckChildGrant is like CheckGrant for a child that is enrolled at this site. It also returns the kind of command to
+// propose, which is KindAttest whenever that suffices, because earlier releases do not know KindGrant.
+func CheckChildGrant(b *bbolt.Bucket, grant *Signed, now time.Time) (kind uint16, err error) {
+	if CheckGrant(b, grant, now) == nil {
+		return KindAttest, nil
 	}
-	return KindGrant, store{b}.mayLive(grant, now.UnixNano(), true)
+	return KindGrant, store{b}.checkEpochBudget(grant, now.UnixNano(), true)
 }
 
-// Vouched returns the newest statements of a kind about a lane, the oldest first.
-func Vouched(b *bbolt.Bucket, kind byte, l Lane) (list []*Signed, err error) {
+// Statements returns the retained statements of a kind about a stream, oldest first.
+func Statements(b *bbolt.Bucket, kind byte, l Stream) (list []*Signed, err error) {
 	s := store{b}
-	err = s.each(inVouched, vouchedKey(kind, l), func(_, v []byte) (bool, error) {
-		one, err := s.readStored(v)
-		list = append(list, one)
+	err = s.each(bucketStatements, statementKeyPrefix(kind, l), func(_, v []byte) (bool, error) {
+		signed, err := s.readStored(v)
+		list = append(list, signed)
 		return true, err
 	})
 	return list, err
 }
 
-// findRun returns the run that holds a position, by halving: run numbers have no holes, and their rows stay.
+// findRun returns the run that holds a position. It uses binary search, because run numbers are consecutive and their
+// rows are never deleted.
 func (s store) findRun(class *ClassState, position uint64) (*Run, error) {
 	low, high := uint64(1), class.Run
 	for low < high {
@@ -160,23 +167,26 @@ func (s store) findRun(class *ClassState, position uint64) (*Run, error) {
 	return s.run(class.Class, low)
 }
 
-// Page is what Read and ReadBack find.
+// Page is the result of Read and ReadBack.
 type Page struct {
 	Entries []*Entry
-	Next    uint64 // where to go on
-	Away    *Run   // what comes next has left the state: read it from its segment, or go on behind it when it has expired
-	End     bool   // there is nothing more now
+	Next    uint64 // position at which to continue
+	// Away is set if the next entries are archived. Read them from this run's segment, or skip the run if it has
+	// expired.
+	Away *Run
+	End  bool // there are currently no more entries
 }
 
-// Read returns entries of a class from a position upward, about so many bytes of them and at least one.
-func Read(b *bbolt.Bucket, class wire.Class, from uint64, most int) (*Page, error) {
+// Read returns entries of a class from a position on, oldest first. It returns about maxBytes of them, and at least
+// one.
+func Read(b *bbolt.Bucket, class wire.Class, from uint64, maxBytes int) (*Page, error) {
 	s := store{b}
 	state, err := s.class(class)
 	if err != nil {
 		return nil, err
 	}
 	page := &Page{Next: max(from, 1)}
-	for page.Next < state.Next && most > 0 {
+	for page.Next < state.Next && maxBytes > 0 {
 		run, err := s.findRun(state, page.Next)
 		if err != nil {
 			return nil, err
@@ -190,15 +200,15 @@ func Read(b *bbolt.Bucket, class wire.Class, from uint64, most int) (*Page, erro
 			}
 			return page, nil
 		}
-		c := s.Bucket.Bucket(inData).Bucket(runKey(class, run.Number)).Cursor()
-		for k, v := seekEntry(c, page.Next); most > 0 && len(k) > 0 && k[0] == prefixEntry; k, v = c.Next() {
+		c := s.Bucket.Bucket(bucketData).Bucket(runKey(class, run.Number)).Cursor()
+		for k, v := seekEntry(c, page.Next); maxBytes > 0 && len(k) > 0 && k[0] == prefixEntry; k, v = c.Next() {
 			e, err := readRow(class, binary.BigEndian.Uint64(k[1:]), bytes.Clone(v))
 			if err != nil {
 				return nil, err
 			}
 			page.Entries = append(page.Entries, e)
 			page.Next = e.Position + uint64(e.Records)
-			most -= len(v)
+			maxBytes -= len(v)
 		}
 	}
 	page.End = page.Next >= state.Next
@@ -214,8 +224,8 @@ func seekEntry(c *bbolt.Cursor, position uint64) (k, v []byte) {
 	return c.Prev()
 }
 
-// ReadBack returns entries of a class that lie before a position, the newest first; 0 stands for the end.
-func ReadBack(b *bbolt.Bucket, class wire.Class, before uint64, most int) (*Page, error) {
+// ReadBack returns entries of a class before a position, newest first. A position of 0 means the end of the journal.
+func ReadBack(b *bbolt.Bucket, class wire.Class, before uint64, maxBytes int) (*Page, error) {
 	s := store{b}
 	state, err := s.class(class)
 	if err != nil {
@@ -225,7 +235,7 @@ func ReadBack(b *bbolt.Bucket, class wire.Class, before uint64, most int) (*Page
 		before = state.Next
 	}
 	page := &Page{Next: before}
-	for page.Next > 1 && most > 0 {
+	for page.Next > 1 && maxBytes > 0 {
 		run, err := s.findRun(state, page.Next-1)
 		if err != nil || run == nil {
 			return nil, fmt.Errorf("journal of %s: no run holds position %d (%w)", class.Word(), page.Next-1, err)
@@ -236,38 +246,39 @@ func ReadBack(b *bbolt.Bucket, class wire.Class, before uint64, most int) (*Page
 			}
 			return page, nil
 		}
-		c := s.Bucket.Bucket(inData).Bucket(runKey(class, run.Number)).Cursor()
-		for k, v := seekEntry(c, page.Next-1); most > 0 && len(k) > 0 && k[0] == prefixEntry; k, v = c.Prev() {
+		c := s.Bucket.Bucket(bucketData).Bucket(runKey(class, run.Number)).Cursor()
+		for k, v := seekEntry(c, page.Next-1); maxBytes > 0 && len(k) > 0 && k[0] == prefixEntry; k, v = c.Prev() {
 			e, err := readRow(class, binary.BigEndian.Uint64(k[1:]), bytes.Clone(v))
 			if err != nil {
 				return nil, err
 			}
 			page.Entries = append(page.Entries, e)
 			page.Next = e.Position
-			most -= len(v)
+			maxBytes -= len(v)
 		}
 	}
 	page.End = page.Next <= 1
 	return page, nil
 }
 
-// Place tells where the batch lies that ends at a sequence of a lane with that head, as long as it is in the state. away tells that there are runs
-// of which only the segment knows.
-func Place(b *bbolt.Bucket, l Lane, seq uint64, head Hash) (position uint64, away bool, err error) {
-	if b == nil || b.Bucket(inData) == nil {
+// Place returns the position of the batch that ends at the given sequence number and head of a stream, if it is still
+// in the state. If it is not found, hasArchived reports whether some runs exist only as segments.
+func Place(b *bbolt.Bucket, l Stream, seq uint64, head Hash) (position uint64, hasArchived bool, err error) {
+	if b == nil || b.Bucket(bucketData) == nil {
 		return 0, false, nil
 	}
-	key, runs := placeKey(l, seq), b.Bucket(inData).Cursor()
-	k, _ := runs.Seek(runKey(l.Class, math.MaxUint64)) // behind all of the class
+	key := headKey(l, seq)
+	runs := b.Bucket(bucketData).Cursor()
+	k, _ := runs.Seek(runKey(l.Class, math.MaxUint64)) // past all runs of the class
 	if k == nil {
 		k, _ = runs.Last()
 	} else {
 		k, _ = runs.Prev()
 	}
-	lowest := uint64(0)
+	oldestRun := uint64(0)
 	for ; len(k) > 0 && k[0] == byte(l.Class); k, _ = runs.Prev() {
-		lowest = binary.BigEndian.Uint64(k[1:])
-		c := b.Bucket(inData).Bucket(k).Cursor()
+		oldestRun = binary.BigEndian.Uint64(k[1:])
+		c := b.Bucket(bucketData).Bucket(k).Cursor()
 		for k, v := c.Seek(key); bytes.HasPrefix(k, key); k, v = c.Next() {
 			if Hash(v) == head {
 				return binary.BigEndian.Uint64(k[len(key):]), false, nil
@@ -278,21 +289,26 @@ func Place(b *bbolt.Bucket, l Lane, seq uint64, head Hash) (position uint64, awa
 	if err != nil {
 		return 0, false, err
 	}
-	return 0, lowest > 1 || lowest == 0 && state.Run > 1, nil
+	// Run numbers start at 1. Some runs are archived if the oldest one in the state is a later one, or if none is in
+	// the state although some have closed.
+	return 0, oldestRun > 1 || oldestRun == 0 && state.Run > 1, nil
 }
 
-// Following returns the entry that goes on from a place of a lane's chain, as long as it is in the state; of sequence 0, the lane's first.
-func Following(b *bbolt.Bucket, l Lane, seq uint64, head Hash) (*Entry, error) {
-	if b == nil || b.Bucket(inData) == nil {
+// Following returns the entry that follows the given sequence number and head of a stream, if it is still in the state.
+// For sequence number 0 it returns the stream's first entry.
+func Following(b *bbolt.Bucket, l Stream, seq uint64, head Hash) (*Entry, error) {
+	if b == nil || b.Bucket(bucketData) == nil {
 		return nil, nil
 	}
-	data := b.Bucket(inData)
-	lane, runs := appendLane([]byte{prefixPlace}, l), data.Cursor()
+	data := b.Bucket(bucketData)
+	streamPrefix := appendStream([]byte{prefixHead}, l)
+	runs := data.Cursor()
 	for run, _ := runs.Seek([]byte{byte(l.Class)}); len(run) > 0 && run[0] == byte(l.Class); run, _ = runs.Next() {
 		entries := data.Bucket(run)
 		c := entries.Cursor()
-		for k, _ := c.Seek(placeKey(l, seq+1)); bytes.HasPrefix(k, lane); k, _ = c.Next() {
-			position := binary.BigEndian.Uint64(k[len(lane)+8:])
+		for k, _ := c.Seek(headKey(l, seq+1)); bytes.HasPrefix(k, streamPrefix); k, _ = c.Next() {
+			// After the prefix, the key holds the entry's last sequence number and then its position.
+			position := binary.BigEndian.Uint64(k[len(streamPrefix)+8:])
 			e, err := readRow(l.Class, position, bytes.Clone(entries.Get(entryKey(position))))
 			if err != nil || e.First > seq+1 {
 				return nil, err
@@ -305,7 +321,7 @@ func Following(b *bbolt.Bucket, l Lane, seq uint64, head Hash) (*Entry, error) {
 	return nil, nil
 }
 
-// BytesFrom is about how much lies behind a position of a class, in the state and in segments.
+// BytesFrom estimates the size of a class's journal from a position on, in the state and in segments.
 func BytesFrom(b *bbolt.Bucket, class wire.Class, position uint64) (total uint64, err error) {
 	s := store{b}
 	state, err := s.class(class)
@@ -322,22 +338,23 @@ func BytesFrom(b *bbolt.Bucket, class wire.Class, position uint64) (total uint64
 		if r.Dropped && !r.Expired {
 			size = r.Size
 		}
-		if behind := r.End() - max(position, r.First); behind < r.Records {
-			size = uint64(float64(size) * float64(behind) / float64(r.Records))
+		if remaining := r.End() - max(position, r.First); remaining < r.Records {
+			size = uint64(float64(size) * float64(remaining) / float64(r.Records))
 		}
 		total += size
 	}
 	return total, err
 }
 
-// Differs tells whether a head cannot be that of the lane's chain here: a batch that ends with the sequence has another. Where the place lies in a gap,
-// has left the state, or may be of another life, nobody can tell.
-func Differs(b *bbolt.Bucket, l Lane, seq uint64, head Hash) (bool, error) {
-	state, err := store{b}.lane(l)
-	if err != nil || b == nil || b.Bucket(inData) == nil || state.Ends.Twice() {
+// HeadConflicts reports whether head conflicts with the local chain: a batch that ends at seq has a different head. It
+// returns false if that cannot be decided, because seq is in a gap, has been archived, or may belong to another branch.
+func HeadConflicts(b *bbolt.Bucket, l Stream, seq uint64, head Hash) (bool, error) {
+	state, err := store{b}.streamState(l)
+	if err != nil || b == nil || b.Bucket(bucketData) == nil || state.Ends.HasOverlap() {
 		return false, err
 	}
-	data, key := b.Bucket(inData), placeKey(l, seq)
+	data := b.Bucket(bucketData)
+	key := headKey(l, seq)
 	runs := data.Cursor()
 	for run, _ := runs.Seek([]byte{byte(l.Class)}); len(run) > 0 && run[0] == byte(l.Class); run, _ = runs.Next() {
 		entries := data.Bucket(run)
@@ -345,7 +362,8 @@ func Differs(b *bbolt.Bucket, l Lane, seq uint64, head Hash) (bool, error) {
 		if !bytes.HasPrefix(k, key) {
 			continue
 		}
-		e, err := readRow(l.Class, binary.BigEndian.Uint64(k[len(key):]), bytes.Clone(entries.Get(entryKey(binary.BigEndian.Uint64(k[len(key):])))))
+		e, err := readRow(l.Class, binary.BigEndian.Uint64(k[len(key):]),
+			bytes.Clone(entries.Get(entryKey(binary.BigEndian.Uint64(k[len(key):])))))
 		return err == nil && e.Gap == nil && Hash(after) != head, err
 	}
 	return false, nil

@@ -51,11 +51,11 @@ func authorities(t testing.TB) (province, county authority) {
 	return province, county
 }
 
-// export writes a lane of three batches and a gap; who tells whether addresses are withheld.
+// export writes a lane of three batches and a gap; who reports whether addresses are withheld.
 func export(t testing.TB, withhold bool) []byte {
 	t.Helper()
 	province, county := authorities(t)
-	lane, life := journal.Lane{Origin: "440106", Epoch: 7, Class: wire.ClassAlert}, journal.Hash{1}
+	lane, life := journal.Stream{Origin: "440106", Epoch: 7, Class: wire.ClassAlert}, journal.Hash{1}
 	ids, number := journal.NewIDs(journal.NewProcess(time.Now())), 0
 	codec, err := journal.NewCodec()
 	if err != nil {
@@ -73,7 +73,8 @@ func export(t testing.TB, withhold bool) []byte {
 			for range 3 {
 				number++
 				records = append(records, journal.Record{ID: ids.Next(), Type: "alert", Parts: []journal.Part{
-					{Tag: journal.What, Data: fmt.Appendf(nil, "alert %d", number)}, {Tag: journal.Who, Data: []byte("10.106.8.14")},
+					{Tag: journal.TagEvent, Data: fmt.Appendf(nil, "alert %d", number)},
+					{Tag: journal.TagParties, Data: []byte("10.106.8.14")},
 				}})
 			}
 			b, err := codec.Form(records)
@@ -84,7 +85,7 @@ func export(t testing.TB, withhold bool) []byte {
 		}
 		if withhold {
 			for i := range records {
-				records[i].Withhold(journal.Who)
+				records[i].Withhold(journal.TagParties)
 			}
 		}
 		entries, batches = append(entries, e), append(batches, records)
@@ -96,9 +97,38 @@ func export(t testing.TB, withhold bool) []byte {
 		by authority
 		journal.Statement
 	}{
-		{province, journal.Statement{Kind: journal.Granted, By: "440000", Lane: journal.Lane{Origin: "440106", Epoch: 7}, Head: life, At: now}},
-		{county, journal.Statement{Kind: journal.Headed, By: "440106", Lane: lane, Seq: first - 1, Head: head, At: now}},
-		{province, journal.Statement{Kind: journal.Receipts, By: "440000", Lane: lane, Seq: first - 1, Head: head, At: now}},
+		{
+			province,
+			journal.Statement{
+				Kind: journal.StatementGrant,
+				By:   "440000",
+				Lane: journal.Stream{Origin: "440106", Epoch: 7},
+				Head: life,
+				At:   now,
+			},
+		},
+		{
+			county,
+			journal.Statement{
+				Kind: journal.StatementHead,
+				By:   "440106",
+				Lane: lane,
+				Seq:  first - 1,
+				Head: head,
+				At:   now,
+			},
+		},
+		{
+			province,
+			journal.Statement{
+				Kind: journal.StatementReceipt,
+				By:   "440000",
+				Lane: lane,
+				Seq:  first - 1,
+				Head: head,
+				At:   now,
+			},
+		},
 	} {
 		one, err := s.Sign(s.by)
 		if err != nil {
@@ -107,7 +137,7 @@ func export(t testing.TB, withhold bool) []byte {
 		signed = append(signed, one)
 	}
 	var out bytes.Buffer
-	w, err := NewWriter(&out, "440000", time.Now(), []Lane{{lane, []journal.Hash{life}, signed}})
+	w, err := NewWriter(&out, "440000", time.Now(), []Stream{{lane, []journal.Hash{life}, signed}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -135,7 +165,8 @@ func TestVerify(t *testing.T) {
 			t.Fatal(err)
 		}
 		l := r.Lanes[0]
-		if r.Records != 9 || l.Records != 9 || l.GivenUp != 5 || l.Signed != 14 || len(l.Receipts) != 1 || !l.Whole || (l.Withheld == 9) != withhold {
+		if r.Records != 9 || l.Records != 9 || l.GivenUp != 5 || l.Signed != 14 || len(l.Receipts) != 1 || !l.Whole ||
+			(l.Withheld == 9) != withhold {
 			t.Errorf("%+v, %+v", r, l)
 		}
 		if bytes.Contains(b, []byte("10.106.8.14")) == withhold {
@@ -164,7 +195,8 @@ func TestOneChangedByte(t *testing.T) {
 	b[at] ^= 1
 	_, err := Verify(bytes.NewReader(b), nil)
 	var fault *Fault
-	if !errors.As(err, &fault) || fault.Seq != 5 || fault.Lane.Origin != "440106" || fault.ID == (journal.ID{}) || !strings.Contains(err.Error(), "record 5") {
+	if !errors.As(err, &fault) || fault.Seq != 5 || fault.Lane.Origin != "440106" || fault.ID == (journal.ID{}) ||
+		!strings.Contains(err.Error(), "record 5") {
 		t.Errorf("the fifth record was changed: %v", err)
 	}
 	for n := range 60 {

@@ -17,52 +17,56 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// frameBytesMax caps a frame before memory is taken for it.
+// frameBytesMax limits the size of a frame. It is checked before memory is allocated.
 const frameBytesMax = 2 << 20
 
-// lanesMax caps the lanes of a file.
-const lanesMax = 1 << 20
+// streamsMax limits the number of streams in a file.
+const streamsMax = 1 << 20
 
-// Report is what a file proves.
+// Report describes the verified content of an export file.
 type Report struct {
-	Site    identity.Site // who wrote it
-	At      time.Time
-	Root    gmcrypto.Fingerprint // of the authority all signatures lead to: compare it with what the province tells on the phone
-	Entries uint64               // batches and gaps
+	Site identity.Site // the site that wrote the file
+	At   time.Time
+	// fingerprint of the root of trust; compare it with the province's out of band, e.g. by phone
+	Root    gmcrypto.Fingerprint
+	Entries uint64 // batches and gaps
 	Records uint64
-	Lanes   []*LaneReport
+	// Lanes has one report for each stream in the file.
+	Lanes []*StreamReport
 }
 
-// LaneReport is what a file proves about one lane.
-type LaneReport struct {
-	journal.Lane
-	First, Last uint64 // sequences in the file
-	Records     uint64
-	Withheld    uint64 // parts of which only the hash is there
-	GivenUp     uint64 // records in gaps
-	Signed      uint64 // the origin has signed for everything up to here
-	Whole       bool   // from the lane's first record on, in one piece
-	Receipts    []Receipt
-	lives       []journal.Hash
-	ends        []end
+// StreamReport describes the verified content of one stream: the hash chain of one origin's records of one class in one
+// epoch. The embedded Lane identifies the stream.
+type StreamReport struct {
+	journal.Lane        // the stream
+	First, Last  uint64 // range of sequence numbers in the file
+	Records      uint64
+	Withheld     uint64 // parts that are present only as hashes
+	GivenUp      uint64 // records in gaps
+	Signed       uint64 // the origin's signature covers all records up to this sequence number
+	Whole        bool   // the file has the stream unbroken from its first record
+	Receipts     []Receipt
+	epochIDs     []journal.Hash
+	ends         []branchEnd
 }
 
-// Receipt is a site's word that it had a lane up to a sequence.
+// Receipt is a site's signed statement that it held a stream up to a sequence number.
 type Receipt struct {
 	By  identity.Site
 	Seq uint64
 	At  time.Time
 }
 
-type end struct {
+// branchEnd is the last sequence number of an unbroken range of a stream, with the chain's hash (head) at that point.
+type branchEnd struct {
 	seq  uint64
 	head journal.Hash
 }
 
-// Fault says what is wrong with a file, and where.
+// Fault is a verification error, with the stream and record where it was found.
 type Fault struct {
-	Lane journal.Lane
-	Seq  uint64     // 0: not about one record
+	Lane journal.Stream
+	Seq  uint64     // 0 if the error is not about one record
 	ID   journal.ID // of the record, when that can still be read
 	What string
 }
@@ -81,15 +85,16 @@ func (f *Fault) Error() string {
 // errShort means that a frame ends before its content does.
 var errShort = errors.New("a frame of the export is cut short")
 
-// fields takes fields off a frame; the first that does not fit sets bad.
-type fields struct {
+// frameReader decodes the fields of a frame. The first field that does not fit sets bad.
+type frameReader struct {
 	b   []byte
 	bad bool
 }
 
-func (f *fields) take(n int) []byte {
+func (f *frameReader) take(n int) []byte {
 	if f.bad || n > len(f.b) {
 		f.bad = true
+		// Return enough zero bytes for any fixed-size field, so that callers can decode them and check bad later.
 		return make([]byte, max(min(n, 64), 8))
 	}
 	v := f.b[:n]
@@ -97,13 +102,13 @@ func (f *fields) take(n int) []byte {
 	return v
 }
 
-func (f *fields) u8() byte     { return f.take(1)[0] }
-func (f *fields) u16() uint16  { return binary.BigEndian.Uint16(f.take(2)) }
-func (f *fields) u32() uint32  { return binary.BigEndian.Uint32(f.take(4)) }
-func (f *fields) u64() uint64  { return binary.BigEndian.Uint64(f.take(8)) }
-func (f *fields) text() string { return string(f.take(int(f.u8()))) }
+func (f *frameReader) u8() byte     { return f.take(1)[0] }
+func (f *frameReader) u16() uint16  { return binary.BigEndian.Uint16(f.take(2)) }
+func (f *frameReader) u32() uint32  { return binary.BigEndian.Uint32(f.take(4)) }
+func (f *frameReader) u64() uint64  { return binary.BigEndian.Uint64(f.take(8)) }
+func (f *frameReader) text() string { return string(f.take(int(f.u8()))) }
 
-func (f *fields) hash() (h journal.Hash) {
+func (f *frameReader) hash() (h journal.Hash) {
 	copy(h[:], f.take(len(h)))
 	return h
 }
@@ -111,48 +116,54 @@ func (f *fields) hash() (h journal.Hash) {
 // verifier is the state of Verify.
 type verifier struct {
 	Report
-	trust  journal.Verifier
-	signed map[journal.Lane][]*journal.Signed // heads and receipts not met yet
-	grants map[journal.Hash]*journal.Signed
-	sum    hash.Hash
-	ended  bool
+	trust     journal.Verifier
+	unmatched map[journal.Stream][]*journal.Signed // heads and receipts not yet matched to an entry
+	grants    map[journal.Hash]*journal.Signed
+	digest    hash.Hash
+	ended     bool
 }
 
-// Verify reads a whole file and says what it proves. root is the authority that must have signed in the end; without one the file's own is taken, and
-// named in the report. What is wrong is a *Fault where a record or lane can be named.
+// Verify reads and verifies a whole export file. All signatures must lead to root. If root is nil, the file's own root
+// is used and named in the report. An error that concerns a particular record or stream is a *Fault.
 func Verify(r io.Reader, root *gmcrypto.Fingerprint) (*Report, error) {
 	in := bufio.NewReaderSize(r, 256<<10)
 	if start, err := in.ReadSlice('\n'); err != nil || string(start) != magic {
-		var number int
-		if _, err := fmt.Sscanf(string(start), "fengsui export v%d\n", &number); err == nil && number > 1 {
-			return nil, fmt.Errorf("the export has format %d and was written by a newer release; this program reads up to format 1: install the newer release", number)
+		var version int
+		if _, err := fmt.Sscanf(string(start), "fengsui export v%d\n", &version); err == nil && version > 1 {
+			return nil, fmt.Errorf("the export has format %d and was written by a newer release; this program reads up to format 1: install the newer release",
+				version)
 		}
-		return nil, errors.New("this is no export of a ledger, or of another version")
+		return nil, errors.New("not a ledger export, or from a different version")
 	}
-	v := &verifier{signed: map[journal.Lane][]*journal.Signed{}, grants: map[journal.Hash]*journal.Signed{}, sum: gmcrypto.NewSM3()}
+	v := &verifier{
+		unmatched: map[journal.Stream][]*journal.Signed{},
+		grants:    map[journal.Hash]*journal.Signed{},
+		digest:    gmcrypto.NewSM3(),
+	}
 	if root != nil {
 		v.trust, v.Root = identity.NewPinned(*root), *root
 	}
 	for {
-		var head [5]byte
-		if _, err := io.ReadFull(in, head[:]); errors.Is(err, io.EOF) {
+		// A frame's header is its kind (1 byte) and the length of its content (4 bytes).
+		var header [5]byte
+		if _, err := io.ReadFull(in, header[:]); errors.Is(err, io.EOF) {
 			break
 		} else if err != nil {
 			return nil, fmt.Errorf("the export is cut short: %w", err)
 		}
-		size := binary.BigEndian.Uint32(head[1:])
+		size := binary.BigEndian.Uint32(header[1:])
 		if size > frameBytesMax || v.ended {
-			return nil, fmt.Errorf("the export is damaged: a frame of kind %d, %d bytes", head[0], size)
+			return nil, fmt.Errorf("the export is damaged: a frame of kind %d, %d bytes", header[0], size)
 		}
 		content := make([]byte, size)
 		if _, err := io.ReadFull(in, content); err != nil {
 			return nil, fmt.Errorf("the export is cut short: %w", err)
 		}
-		if err := v.frame(head[0], content); err != nil {
+		if err := v.verifyFrame(header[0], content); err != nil {
 			return nil, err
 		}
-		v.sum.Write(head[:])
-		v.sum.Write(content)
+		v.digest.Write(header[:])
+		v.digest.Write(content)
 	}
 	if !v.ended {
 		return nil, errors.New("the export is cut short: it has no end")
@@ -160,32 +171,38 @@ func Verify(r io.Reader, root *gmcrypto.Fingerprint) (*Report, error) {
 	return v.finish()
 }
 
-func (v *verifier) frame(kind byte, b []byte) error {
-	f := fields{b: b}
+func (v *verifier) verifyFrame(kind byte, b []byte) error {
+	f := frameReader{b: b}
 	var err error
 	switch kind {
 	case frameFrom:
 		v.Site, v.At = identity.Site(f.text()), time.Unix(0, int64(f.u64())).UTC()
-	case frameLane:
-		l := &LaneReport{Lane: journal.Lane{Origin: identity.Site(f.text()), Epoch: f.u32(), Class: wire.Class(f.u8())}}
-		for n := f.u8(); n > 0 && !f.bad; n-- {
-			l.lives = append(l.lives, f.hash())
+	case frameStream:
+		stream := &StreamReport{
+			Lane: journal.Stream{Origin: identity.Site(f.text()), Epoch: f.u32(), Class: wire.Class(f.u8())},
 		}
-		if v.Lanes = append(v.Lanes, l); len(v.Lanes) > lanesMax {
-			return fmt.Errorf("the export names more than %d lanes", lanesMax)
+		for n := f.u8(); n > 0 && !f.bad; n-- {
+			stream.epochIDs = append(stream.epochIDs, f.hash())
+		}
+		v.Lanes = append(v.Lanes, stream)
+		if len(v.Lanes) > streamsMax {
+			return fmt.Errorf("the export lists more than %d streams", streamsMax)
 		}
 	case frameSign:
-		return v.statement(b)
+		return v.verifyStatement(b)
 	case frameBatch:
-		err = v.batch(&f)
+		err = v.verifyBatch(&f)
 	case frameGap:
-		err = v.gap(&f)
+		err = v.verifyGap(&f)
 	case frameEnd:
-		entries, records, sum := f.u64(), f.u64(), f.hash()
+		entries := f.u64()
+		records := f.u64()
+		sum := f.hash()
 		if !f.bad && (entries != v.Entries || records != v.Records) {
-			return fmt.Errorf("the export says that it has %d batches with %d records, and has %d with %d", entries, records, v.Entries, v.Records)
+			return fmt.Errorf("the export says that it has %d batches with %d records, and has %d with %d", entries,
+				records, v.Entries, v.Records)
 		}
-		if have := v.sum.Sum(nil); !f.bad && journal.Hash(have) != sum {
+		if have := v.digest.Sum(nil); !f.bad && journal.Hash(have) != sum {
 			return errors.New("the export was changed outside its records")
 		}
 		v.ended = true
@@ -198,12 +215,14 @@ func (v *verifier) frame(kind byte, b []byte) error {
 	return err
 }
 
-// statement checks a signature. Whether its head is the one of the records is known when they have come.
-func (v *verifier) statement(b []byte) error {
+// verifyStatement checks a statement's signature. Its head is compared with the chain later, when the records have been
+// read.
+func (v *verifier) verifyStatement(b []byte) error {
 	s, err := journal.DecodeSigned(b)
 	if err != nil {
 		return fmt.Errorf("the export is damaged: %w", err)
 	}
+	// The caller gave no root, so trust the topmost certificate of the first statement.
 	if v.trust == nil {
 		if len(s.Chain) == 0 {
 			return &Fault{Lane: s.Lane, What: "a statement without certificates"}
@@ -218,28 +237,31 @@ func (v *verifier) statement(b []byte) error {
 	if err := s.Verify(v.trust); err != nil {
 		return &Fault{Lane: s.Lane, What: "what " + s.By.String() + " signed: " + err.Error()}
 	}
-	if s.Kind == journal.Granted {
+	if s.Kind == journal.StatementGrant {
+		// A grant is the parent's recognition of an epoch, and its Head holds the epoch ID.
 		v.grants[s.Head] = s
 		return nil
 	}
-	v.signed[s.Lane] = append(v.signed[s.Lane], s)
+	v.unmatched[s.Lane] = append(v.unmatched[s.Lane], s)
 	return nil
 }
 
-func (v *verifier) lane(f *fields) (*LaneReport, error) {
+func (v *verifier) readStream(f *frameReader) (*StreamReport, error) {
 	i := f.u32()
 	if f.bad || int(i) >= len(v.Lanes) {
-		return nil, fmt.Errorf("the export is damaged: lane %d of %d", i, len(v.Lanes))
+		return nil, fmt.Errorf("the export is damaged: stream %d of %d", i, len(v.Lanes))
 	}
 	return v.Lanes[i], nil
 }
 
-func (v *verifier) batch(f *fields) error {
-	l, err := v.lane(f)
+func (v *verifier) verifyBatch(f *frameReader) error {
+	stream, err := v.readStream(f)
 	if err != nil {
 		return err
 	}
-	first, before, ingest := f.u64(), f.hash(), int64(f.u64())
+	first := f.u64()
+	before := f.hash()
+	ingest := int64(f.u64())
 	leaves := make([]journal.Hash, f.u16())
 	for i := range leaves {
 		leaves[i] = f.hash()
@@ -250,91 +272,132 @@ func (v *verifier) batch(f *fields) error {
 	records, err := journal.DecodeRecords(f.b)
 	var unreadable *journal.RecordError
 	if errors.As(err, &unreadable) {
-		return &Fault{Lane: l.Lane, Seq: first + uint64(unreadable.Index), What: "it was changed: " + unreadable.Err.Error()}
+		return &Fault{
+			Lane: stream.Lane,
+			Seq:  first + uint64(unreadable.Index),
+			What: "it was changed: " + unreadable.Err.Error(),
+		}
 	}
 	if err != nil || len(records) != len(leaves) {
-		return &Fault{Lane: l.Lane, Seq: first, What: fmt.Sprintf("the batch that begins here was changed: %d records, %d leaves (%v)", len(records), len(leaves), err)}
+		return &Fault{
+			Lane: stream.Lane,
+			Seq:  first,
+			What: fmt.Sprintf("the batch that begins here was changed: %d records, %d leaves (%v)", len(records),
+				len(leaves), err),
+		}
 	}
 	for i, leaf := range journal.Leaves(records) {
 		if leaf != leaves[i] {
-			return &Fault{Lane: l.Lane, Seq: first + uint64(i), ID: records[i].ID, What: "it was changed"}
+			return &Fault{Lane: stream.Lane, Seq: first + uint64(i), ID: records[i].ID, What: "it was changed"}
 		}
 		for j := range records[i].Parts {
 			if records[i].Parts[j].Withheld() {
-				l.Withheld++
+				stream.Withheld++
 			}
 		}
 	}
 	after := journal.Next(before, first, len(leaves), ingest, journal.RootOf(leaves))
-	l.Records += uint64(len(leaves))
+	stream.Records += uint64(len(leaves))
 	v.Records += uint64(len(leaves))
-	return v.link(l, journal.Link{First: first, Before: before, Last: first + uint64(len(leaves)) - 1, After: after})
+	return v.addLink(stream, journal.Link{
+		First:  first,
+		Before: before,
+		Last:   first + uint64(len(leaves)) - 1,
+		After:  after,
+	})
 }
 
-func (v *verifier) gap(f *fields) error {
-	l, err := v.lane(f)
+func (v *verifier) verifyGap(f *frameReader) error {
+	stream, err := v.readStream(f)
 	if err != nil {
 		return err
 	}
-	first, before, records, after := f.u64(), f.hash(), f.u32(), f.hash()
+	first := f.u64()
+	before := f.hash()
+	records := f.u32()
+	after := f.hash()
 	if f.bad || records == 0 {
 		return errShort
 	}
-	l.GivenUp += uint64(records)
-	return v.link(l, journal.Link{First: first, Before: before, Last: first + uint64(records) - 1, After: after})
+	stream.GivenUp += uint64(records)
+	return v.addLink(stream, journal.Link{
+		First:  first,
+		Before: before,
+		Last:   first + uint64(records) - 1,
+		After:  after,
+	})
 }
 
-// link puts a batch or a gap into the lane's chain and compares it with what was signed.
-func (v *verifier) link(l *LaneReport, link journal.Link) error {
+// addLink adds a batch or a gap to the stream's chain, and matches it against the signed statements.
+func (v *verifier) addLink(stream *StreamReport, link journal.Link) error {
 	v.Entries++
-	at := slices.IndexFunc(l.ends, func(e end) bool { return e.seq+1 == link.First && e.head == link.Before })
+	at := slices.IndexFunc(stream.ends, func(e branchEnd) bool {
+		return e.seq+1 == link.First && e.head == link.Before
+	})
 	switch {
 	case at >= 0:
-		l.ends[at] = end{link.Last, link.After}
+		stream.ends[at] = branchEnd{link.Last, link.After}
 	case link.First == 1:
-		if !slices.ContainsFunc(l.lives, func(life journal.Hash) bool { return journal.Genesis(l.Origin, l.Epoch, l.Class, life) == link.Before }) {
-			return &Fault{Lane: l.Lane, Seq: 1, What: "the lane does not begin with a life of its origin"}
+		if !slices.ContainsFunc(stream.epochIDs, func(epochID journal.Hash) bool {
+			return journal.Genesis(stream.Origin, stream.Epoch, stream.Class, epochID) == link.Before
+		}) {
+			return &Fault{Lane: stream.Lane, Seq: 1, What: "the lane does not begin with a life of its origin"}
 		}
-		l.ends = append(l.ends, end{link.Last, link.After})
+		stream.ends = append(stream.ends, branchEnd{link.Last, link.After})
 	default:
-		if slices.ContainsFunc(l.ends, func(e end) bool { return e.seq+1 == link.First }) {
-			return &Fault{Lane: l.Lane, Seq: link.First, What: "the batch that begins here does not follow from the one before: one of the two was changed"}
+		// The link may start a new branch, unless its sequence number continues an existing branch with a different
+		// head.
+		if slices.ContainsFunc(stream.ends, func(e branchEnd) bool { return e.seq+1 == link.First }) {
+			return &Fault{
+				Lane: stream.Lane,
+				Seq:  link.First,
+				What: "the batch that begins here does not follow from the one before: one of the two was changed",
+			}
 		}
-		l.ends = append(l.ends, end{link.Last, link.After})
+		stream.ends = append(stream.ends, branchEnd{link.Last, link.After})
 	}
-	if l.First == 0 || link.First < l.First {
-		l.First = link.First
+	if stream.First == 0 || link.First < stream.First {
+		stream.First = link.First
 	}
-	l.Last = max(l.Last, link.Last)
-	v.signed[l.Lane] = slices.DeleteFunc(v.signed[l.Lane], func(s *journal.Signed) bool {
+	stream.Last = max(stream.Last, link.Last)
+	v.unmatched[stream.Lane] = slices.DeleteFunc(v.unmatched[stream.Lane], func(s *journal.Signed) bool {
 		if s.Seq != link.Last || s.Head != link.After {
 			return false
 		}
-		if s.Kind == journal.Headed {
-			l.Signed = max(l.Signed, s.Seq)
+		if s.Kind == journal.StatementHead {
+			stream.Signed = max(stream.Signed, s.Seq)
 		} else {
-			l.Receipts = append(l.Receipts, Receipt{s.By, s.Seq, time.Unix(0, s.At).UTC()})
+			stream.Receipts = append(stream.Receipts, Receipt{s.By, s.Seq, time.Unix(0, s.At).UTC()})
 		}
 		return true
 	})
 	return nil
 }
 
-// finish looks at what was signed and never met.
+// finish checks the signed statements that matched no entry, and completes the report.
 func (v *verifier) finish() (*Report, error) {
-	for _, l := range v.Lanes {
-		for _, s := range v.signed[l.Lane] {
-			if s.Seq >= l.First && s.Seq <= l.Last && len(l.ends) < 2 { // two lives in one lane: each has signed its own
-				return nil, &Fault{Lane: l.Lane, Seq: s.Seq, What: fmt.Sprintf("%s signed another history up to here: something at or before it was changed", s.By)}
+	for _, stream := range v.Lanes {
+		for _, s := range v.unmatched[stream.Lane] {
+			// An unmatched statement within the file's range means that the chain was changed. The exception is a
+			// stream with several branches, because each branch has its own signed heads.
+			if s.Seq >= stream.First && s.Seq <= stream.Last && len(stream.ends) < 2 {
+				return nil, &Fault{
+					Lane: stream.Lane,
+					Seq:  s.Seq,
+					What: fmt.Sprintf("%s signed another history up to here: something at or before it was changed",
+						s.By),
+				}
 			}
 		}
-		for _, life := range l.lives {
-			if g := v.grants[life]; g != nil && (g.Origin != l.Origin || g.Epoch != l.Epoch) {
-				return nil, &Fault{Lane: l.Lane, What: "its grant is for another life"}
+		for _, epochID := range stream.epochIDs {
+			if g := v.grants[epochID]; g != nil && (g.Origin != stream.Origin || g.Epoch != stream.Epoch) {
+				return nil, &Fault{Lane: stream.Lane, What: "its grant is for another life"}
 			}
 		}
-		l.Whole = l.First == 1 && len(l.ends) == 1
-		slices.SortFunc(l.Receipts, func(a, b Receipt) int { return cmp.Or(cmp.Compare(a.By, b.By), cmp.Compare(a.Seq, b.Seq)) })
+		stream.Whole = stream.First == 1 && len(stream.ends) == 1
+		slices.SortFunc(stream.Receipts, func(a, b Receipt) int {
+			return cmp.Or(cmp.Compare(a.By, b.By), cmp.Compare(a.Seq, b.Seq))
+		})
 	}
 	return &v.Report, nil
 }

@@ -11,12 +11,12 @@ import (
 	"fengsui/federation/task"
 )
 
-// answerer answers one question.
-type answerer func(ctx context.Context, q *wire.Query) (*part, error)
+// queryHandler answers one query.
+type queryHandler func(ctx context.Context, q *wire.Query) (*partialResult, error)
 
-// answer is the answering side of a stream: it reads questions and answers each in its own
-// goroutine until the stream or ctx ends, and waits for all.
-func answer(ctx context.Context, conn *wire.Conn, ask answerer) error {
+// serveQueries runs the answering side of a stream. It reads queries and answers each in its own goroutine until the
+// stream or ctx ends, and then waits for those goroutines.
+func serveQueries(ctx context.Context, conn *wire.Conn, handle queryHandler) error {
 	ctx, cancel := context.WithCancel(ctx)
 	wg := task.Group{Stop: func() { _ = conn.Close() }}
 	defer wg.Wait()
@@ -41,45 +41,54 @@ func answer(ctx context.Context, conn *wire.Conn, ask answerer) error {
 		mu.Lock()
 		if len(open) >= wire.QueriesOpenMax || open[id] != nil {
 			mu.Unlock()
-			return wire.Refuse(wire.CodeMalformed, "query: more than %d under way, or one id twice", wire.QueriesOpenMax)
+			return wire.Refuse(wire.CodeMalformed, "query: more than %d under way, or one id twice",
+				wire.QueriesOpenMax)
 		}
-		one, stop := context.WithTimeout(ctx, time.Duration(q.GetRemainingMs())*time.Millisecond)
+		queryCtx, stop := context.WithTimeout(ctx, time.Duration(q.GetRemainingMs())*time.Millisecond)
 		open[id] = stop
 		mu.Unlock()
 		wg.Go(func() {
-			p, err := ask(one, q)
+			p, err := handle(queryCtx, q)
 			mu.Lock()
 			delete(open, id)
 			mu.Unlock()
 			stop()
 			if writePages(conn, q, p, err) != nil {
-				_ = conn.Close() // nobody reads any more: ends the loop above
+				_ = conn.Close() // the peer has stopped reading; this ends the loop above
 			}
 		})
 	}
 }
 
-// writePages sends a part as pages; the list of sites comes with the last.
-func writePages(conn *wire.Conn, q *wire.Query, p *part, refused error) error {
+// writePages sends a partial result as pages. The last page carries the list of sites and the aggregates. failure is
+// the handler's error, if any; p may then be nil.
+func writePages(conn *wire.Conn, q *wire.Query, p *partialResult, failure error) error {
 	if p == nil {
-		p = newPart(q)
+		p = newPartialResult(q)
 	}
 	p.mu.Lock()
-	rows, sites, sums := p.rows, p.sites, p.sums
-	if refused == nil && !isClosed(p.whole) {
-		refused = &wire.Error{Code: p.code, Text: p.text}
+	rows := p.rows
+	sites := p.sites
+	aggregates := p.aggregates
+	// A result that ended before its last page carries the reason in code and text.
+	if failure == nil && !isClosed(p.complete) {
+		failure = &wire.Error{Code: p.code, Text: p.text}
 	}
-	completeness := p.silent
+	completeness := p.fallback
 	p.mu.Unlock()
-	if refused != nil && len(sites) == 0 {
+	// Report the failure as the status of one site: the site named by Via if the query was forwarded, and otherwise the
+	// site that is the query's scope.
+	if failure != nil && len(sites) == 0 {
 		site := q.GetVia()
 		if site == "" {
-			site, completeness = q.GetScope(), wire.Refused
+			site = q.GetScope()
+			completeness = wire.Refused
 		}
-		st := wire.StatusOf(refused)
+		st := wire.StatusOf(failure)
 		sites = []*wire.SiteAnswer{{Site: site, Completeness: completeness, Code: st.GetCode(), Text: st.GetText()}}
 	}
-	sites = short(sites)
+	sites = truncateSites(sites)
+	// Send at least one page, even if there are no rows. A page takes its first row regardless of size.
 	for first := true; first || len(rows) > 0; first = false {
 		n, size := 0, 0
 		for n < len(rows) && n < wire.PageRowsMax && (n == 0 || size+proto.Size(rows[n]) <= wire.PageBytesMax) {
@@ -87,8 +96,12 @@ func writePages(conn *wire.Conn, q *wire.Query, p *part, refused error) error {
 			n++
 		}
 		page := &wire.AnswerPage{Id: q.GetId(), Rows: rows[:n]}
-		if rows = rows[n:]; len(rows) == 0 {
-			page.Last, page.Sites, page.Figures = true, sites, sums
+		rows = rows[n:]
+		if len(rows) == 0 {
+			page.Last = true
+			page.Sites = sites
+			// Figures is the protocol's name for the aggregates.
+			page.Figures = aggregates
 		}
 		if err := conn.Write(&wire.QueryUp{Body: &wire.QueryUp_Page{Page: page}}); err != nil {
 			return err
@@ -97,22 +110,22 @@ func writePages(conn *wire.Conn, q *wire.Query, p *part, refused error) error {
 	return nil
 }
 
-// sitesInFull is up to how many sites the list keeps whole texts, siteTextBytes what is left of
-// them in a longer list, so that it fits into a frame.
+// In a list of more than maxSitesWithFullText sites, each site's text is cut to truncatedTextBytes so that the list
+// fits into a frame.
 const (
-	sitesInFull   = 256
-	siteTextBytes = 48
+	maxSitesWithFullText = 256
+	truncatedTextBytes   = 48
 )
 
-func short(sites []*wire.SiteAnswer) []*wire.SiteAnswer {
-	if len(sites) <= sitesInFull {
+func truncateSites(sites []*wire.SiteAnswer) []*wire.SiteAnswer {
+	if len(sites) <= maxSitesWithFullText {
 		return sites
 	}
 	out := make([]*wire.SiteAnswer, 0, min(len(sites), wire.SummarySitesMax))
 	for _, s := range sites[:min(len(sites), wire.SummarySitesMax)] {
-		if len(s.GetText()) > siteTextBytes {
+		if len(s.GetText()) > truncatedTextBytes {
 			s = proto.CloneOf(s)
-			s.Text = wire.Clip(s.Text[:siteTextBytes])
+			s.Text = wire.Clip(s.Text[:truncatedTextBytes])
 		}
 		out = append(out, s)
 	}

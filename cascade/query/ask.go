@@ -12,20 +12,22 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// headroom is what a site keeps of the time it was given, so that its answer is back before
-// the one who asked gives up: a tenth, within bounds.
+// headroom returns how much of the remaining time a site reserves so that its answer arrives before the requester's
+// deadline: a tenth, within bounds.
 func headroom(left time.Duration) time.Duration {
 	return min(max(left/10, 20*time.Millisecond), 250*time.Millisecond)
 }
 
-// Ask answers q from this site's own records and from every site below it that is in scope,
-// by ctx's deadline or Query.remaining_ms, whichever comes first. The error is about the
-// question alone (malformed, scope unknown, expression not understood here); what a site
-// could not answer is in the answer's list. Where a person asks for the most frequent values, further questions make their counts exact.
+// Ask answers q from this site's own records and from every site below it that is in scope, by ctx's deadline or
+// Query.remaining_ms, whichever comes first. An error concerns only the query itself (malformed, unknown scope,
+// expression not understood here); failures of single sites are reported in Answer.Sites. If a user of this site asks
+// for the most frequent values, follow-up queries make their counts exact.
 func (h *Hub) Ask(ctx context.Context, q *wire.Query) (*Answer, error) {
 	return h.AskWithCopies(ctx, q, nil)
 }
 
+// ask runs one round of q: it queries this site and its children in parallel and merges their results. If copies is not
+// nil, it also searches the local copies of the alerts of sites below.
 func (h *Hub) ask(caller context.Context, q *wire.Query, copies Copies) (*Answer, error) {
 	start := time.Now()
 	h.stats.asked.Add(1)
@@ -34,79 +36,90 @@ func (h *Hub) ask(caller context.Context, q *wire.Query, copies Copies) (*Answer
 	}
 	ctx, cancel := context.WithTimeout(caller, time.Duration(q.GetRemainingMs())*time.Millisecond)
 	defer cancel()
-	m := newMerge(q, h.cfg.Tree)
-	here, below, err := h.inScope(q, m.only)
+	m := newMerger(q, h.cfg.Tree)
+	includeSelf, subtrees, err := h.resolveScope(q, m.only)
 	if err != nil {
 		return nil, err
 	}
-	template := withVia(q, "") // each branch gets a copy, which names only its own sites
+	template := withVia(q, "") // each subtree gets a copy that names only its own sites
 	template.Only = nil
 
 	var wg task.Group
 	var refused error
-	if here {
+	if includeSelf {
 		wg.Go(func() {
-			if refused = h.askSite(ctx, q, m); wire.CodeOf(refused) == wire.CodeQuery {
-				cancel() // nobody else needs to tell the one who asked about a slip of the pen
+			refused = h.askOwnSite(ctx, q, m)
+			if wire.CodeOf(refused) == wire.CodeQuery {
+				cancel() // the expression is invalid, so the other sites would only repeat the error
 			}
 		})
 	}
-	for _, b := range below {
-		wg.Go(func() { m.add(h.askChild(ctx, narrowed(template, m.only, b, len(below)), b.child), b.sites, b.child) })
+	for _, subtree := range subtrees {
+		wg.Go(func() {
+			m.add(h.askChild(ctx, queryForSubtree(template, m.only, subtree, len(subtrees)), subtree.child),
+				subtree.sites, subtree.child)
+		})
 	}
 	wg.Wait()
-	if refused != nil && (len(below) == 0 || wire.CodeOf(refused) == wire.CodeQuery) {
+	// This site's refusal fails the whole query only if there is no other site to query or the expression is invalid.
+	if refused != nil && (len(subtrees) == 0 || wire.CodeOf(refused) == wire.CodeQuery) {
 		return nil, refused
 	}
-	if copies != nil && !keptByNode(q.GetStore()) {
+	if copies != nil && !isNodeLocal(q.GetStore()) {
 		h.addCopies(caller, q, m, copies, start)
 	}
 	answer := m.answer()
 	answer.Took = time.Since(start)
-	h.count(answer)
+	h.countMissingSites(answer)
 	return answer, nil
 }
 
-// askSite adds what this node and the others of its site have. The error is this node's refusal.
-func (h *Hub) askSite(ctx context.Context, q *wire.Query, m *merge) error {
+// askOwnSite adds the results of this node and of the site's other nodes to m. It returns an error if this node refuses
+// the query.
+func (h *Hub) askOwnSite(ctx context.Context, q *wire.Query, m *merger) error {
+	// Others lists the site's other nodes that store their own events. A query about the nodes themselves goes to all
+	// other live nodes instead, which Living lists.
 	others := h.cfg.Others
 	if q.GetStore() == StoreNodes {
 		others = h.cfg.Living
 	}
 	var nodes []string
-	if others != nil && h.cfg.Forward != nil && keptByNode(q.GetStore()) {
+	if others != nil && h.cfg.Forward != nil && isNodeLocal(q.GetStore()) {
 		nodes = others()
 	}
 	var wg task.Group
-	beside := make([]*part, len(nodes))
+	peerResults := make([]*partialResult, len(nodes))
 	for i, node := range nodes {
-		wg.Go(func() { beside[i] = h.forward(ctx, h.shorter(ctx, q), h.cfg.Site, node) })
+		wg.Go(func() { peerResults[i] = h.forward(ctx, h.withRemainingTime(ctx, q), h.cfg.Site, node) })
 	}
 	own, refused := h.search(ctx, q)
 	wg.Wait()
 	m.add(own, []identity.Site{h.cfg.Site}, h.cfg.Site)
-	for _, p := range beside {
-		m.beside(p, h.cfg.Site)
+	for _, p := range peerResults {
+		m.addPeerNode(p, h.cfg.Site)
 	}
 	return refused
 }
 
-// rowBytes is what a child may spend on each row that is asked for, however many children there are: all of the newest rows may be its own.
-const rowBytes = 8 << 10
+// budgetBytesPerRow is a child's minimum byte budget for each requested row, however many children there are, because
+// all of the newest rows may come from one child.
+const budgetBytesPerRow = 8 << 10
 
-// narrowed is q for one of so many branches. Each gets twice an even share of the budget, for few use theirs.
-func narrowed(q *wire.Query, only selection, b branch, branches int) *wire.Query {
+// queryForSubtree returns the copy of q to send to subtree, which is one of subtreeCount subtrees. Each gets twice an
+// even share of the byte budget, because few use all of theirs.
+func queryForSubtree(q *wire.Query, only siteFilter, subtree childSubtree, subtreeCount int) *wire.Query {
 	down := withVia(q, "")
-	down.BudgetBytes = min(q.BudgetBytes, max(2*q.BudgetBytes/uint64(branches), uint64(q.Limit)*rowBytes, wire.RecordPayloadBytesMax))
+	down.BudgetBytes = min(q.BudgetBytes,
+		max(2*q.BudgetBytes/uint64(subtreeCount), uint64(q.Limit)*budgetBytesPerRow, wire.RecordPayloadBytesMax))
 	if len(only) > 0 {
-		for _, site := range b.sites {
+		for _, site := range subtree.sites {
 			down.Only = append(down.Only, site.String())
 		}
 	}
 	return down
 }
 
-func (h *Hub) count(a *Answer) {
+func (h *Hub) countMissingSites(a *Answer) {
 	for _, s := range a.Sites {
 		switch s.GetCompleteness() {
 		case wire.Offline:
@@ -117,120 +130,140 @@ func (h *Hub) count(a *Answer) {
 	}
 }
 
-// branch is a child to be asked, and the sites in scope behind it.
-type branch struct {
+// childSubtree is a child to query and the sites in scope that are reached through it.
+type childSubtree struct {
 	child identity.Site
 	sites []identity.Site
 }
 
-// inScope tells whether this site itself is asked, and which children are.
-func (h *Hub) inScope(q *wire.Query, only selection) (here bool, below []branch, err error) {
+// resolveScope reports whether this site is in the scope of q, and returns the children to query.
+func (h *Hub) resolveScope(q *wire.Query, only siteFilter) (includeSelf bool, subtrees []childSubtree, err error) {
 	scope := identity.Site(q.GetScope())
 	wanted := func(s identity.Site) bool {
 		return (s == scope || q.GetSubtree() && h.cfg.Tree.Contains(scope, s)) && only.has(s.String())
 	}
-	if identity.Site(q.GetAsker()) == h.cfg.Site && !h.cfg.Tree.Contains(h.cfg.Site, scope) { // asked here, not by a site above
+	// the query started here, not at a site above
+	if identity.Site(q.GetAsker()) == h.cfg.Site && !h.cfg.Tree.Contains(h.cfg.Site, scope) {
 		where := "beside"
 		if h.cfg.Tree.Above(scope, h.cfg.Site) {
 			where = "above"
 		}
-		return false, nil, wire.Refuse(wire.CodeOutOfScope, "%s is not %s or below it, but %s it, and questions only go down: ask there, or ask here for less",
+		return false, nil, wire.Refuse(wire.CodeOutOfScope,
+			"%s is not %s or below it, but %s it, and questions only go down: ask there, or ask here for less",
 			scope, h.cfg.Site, where)
 	}
-	here = wanted(h.cfg.Site)
+	includeSelf = wanted(h.cfg.Site)
+	// Known lists every site below this one. Via is the child through which a site is reached.
 	known, err := h.cfg.Known()
 	if err != nil {
 		return false, nil, err
 	}
 	byChild := map[identity.Site][]identity.Site{}
-	for _, p := range known {
-		if wanted(p.Site) {
-			byChild[p.Via] = append(byChild[p.Via], p.Site)
+	for _, descendant := range known {
+		if wanted(descendant.Site) {
+			byChild[descendant.Via] = append(byChild[descendant.Via], descendant.Site)
 		}
 	}
-	if !here && len(byChild) == 0 {
+	if !includeSelf && len(byChild) == 0 {
 		return false, nil, wire.Refuse(wire.CodeNotFound, "scope %s: %s knows no such site below it", scope, h.cfg.Site)
 	}
 	for child, sites := range byChild {
-		below = append(below, branch{child, sites})
+		subtrees = append(subtrees, childSubtree{child, sites})
 	}
-	slices.SortFunc(below, func(a, b branch) int { return cmp.Compare(a.child, b.child) })
-	return here, below, nil
+	slices.SortFunc(subtrees, func(a, b childSubtree) int { return cmp.Compare(a.child, b.child) })
+	return includeSelf, subtrees, nil
 }
 
-// selection is the sites to which a question is restricted; empty when it is not.
-type selection map[string]bool
+// siteFilter is the set of sites to which a query is restricted. An empty set allows all sites.
+type siteFilter map[string]bool
 
-func selectionOf(q *wire.Query) selection {
-	only := make(selection, len(q.GetOnly()))
+func newSiteFilter(q *wire.Query) siteFilter {
+	only := make(siteFilter, len(q.GetOnly()))
 	for _, site := range q.GetOnly() {
 		only[site] = true
 	}
 	return only
 }
 
-func (s selection) has(site string) bool { return len(s) == 0 || s[site] }
+func (s siteFilter) has(site string) bool { return len(s) == 0 || s[site] }
 
-// search is this site's own part.
-func (h *Hub) search(ctx context.Context, q *wire.Query) (*part, error) {
-	return h.searchAt(ctx, q, h.cfg.Site, h.cfg.Searcher)
+// search returns this site's own partial result.
+func (h *Hub) search(ctx context.Context, q *wire.Query) (*partialResult, error) {
+	return h.searchSite(ctx, q, h.cfg.Site, h.cfg.Searcher)
 }
 
-// searchAt is the part of a site whose records are searched from this node.
-func (h *Hub) searchAt(ctx context.Context, q *wire.Query, site identity.Site, s Searcher) (*part, error) {
+// searchSite returns the partial result of a site whose records this node searches through s.
+func (h *Hub) searchSite(ctx context.Context, q *wire.Query, site identity.Site, s Searcher) (*partialResult, error) {
 	start := time.Now()
-	p := newPart(q)
-	matched, sums, err := s.Search(ctx, q, p.take)
-	own := &wire.SiteAnswer{
+	p := newPartialResult(q)
+	matched, aggregates, err := s.Search(ctx, q, p.addRow)
+	status := &wire.SiteAnswer{
 		Site: string(site), Completeness: wire.Answered, Matched: matched, TookMs: milliseconds(time.Since(start)),
 	}
-	if h.cfg.Holdings != nil && site == h.cfg.Site && identity.Site(q.GetAsker()) != site && !keptByNode(q.GetStore()) {
-		own.Holdings = h.cfg.Holdings() // after the search, so that they cover all that it counted
+	// When a site above queries this site's alerts, report how much of them this site still holds. The requester can
+	// then add those lost in a restore from its own copy.
+	if h.cfg.Holdings != nil && site == h.cfg.Site && identity.Site(q.GetAsker()) != site &&
+		!isNodeLocal(q.GetStore()) {
+		status.Holdings = h.cfg.Holdings() // read after the search, so that the holdings cover every counted alert
 	}
 	var refusal *wire.Error
 	switch {
-	case err == nil && p.spent && keptByNode(q.GetStore()): // pages of these have no holes
-		own.Completeness, own.Code, own.Text = wire.Partial, wire.CodeTooLarge, overBudget
+	case err == nil && p.overBudget && isNodeLocal(q.GetStore()):
+		// these stores are paged, and a page must have no gaps
+		status.Completeness = wire.Partial
+		status.Code = wire.CodeTooLarge
+		status.Text = overBudgetText
 	case err == nil:
 	case site != h.cfg.Site && errors.Is(err, context.DeadlineExceeded):
-		own.Completeness, own.Code, own.Text = wire.Late, wire.CodeDeadline, "it did not answer in time"
+		status.Completeness = wire.Late
+		status.Code = wire.CodeDeadline
+		status.Text = "it did not answer in time"
+	// The site has accepted events that cannot be searched yet.
 	case errors.Is(err, ErrBehind):
-		own.Completeness, own.Code, own.Text = wire.Partial, wire.CodeUnavailable, wire.Clip(err.Error())
-	case errors.Is(err, ErrCut) || ctx.Err() != nil:
-		own.Completeness, own.Code, own.Text = wire.Partial, wire.CodeDeadline, "not all records were looked through"
+		status.Completeness, status.Code, status.Text = wire.Partial, wire.CodeUnavailable, wire.Clip(err.Error())
+	// The search stopped early.
+	case errors.Is(err, ErrTruncated) || ctx.Err() != nil:
+		status.Completeness = wire.Partial
+		status.Code = wire.CodeDeadline
+		status.Text = "not all records were looked through"
 	case errors.As(err, &refusal):
-		own.Completeness, own.Code, own.Text = wire.Refused, refusal.Code, refusal.Text
+		status.Completeness = wire.Refused
+		status.Code = refusal.Code
+		status.Text = refusal.Text
 	default:
 		h.cfg.Logger.Error("query: own records cannot be searched", "err", err)
-		own.Completeness, own.Code, own.Text = wire.Refused, wire.CodeInternal, "its own records cannot be searched"
+		status.Completeness = wire.Refused
+		status.Code = wire.CodeInternal
+		status.Text = "its own records cannot be searched"
 		err = wire.Refuse(wire.CodeInternal, "searching the records of %s: %w", h.cfg.Site, err)
 	}
-	p.add(&wire.AnswerPage{Last: true, Sites: []*wire.SiteAnswer{own}, Figures: sums})
-	if own.Completeness != wire.Refused {
+	p.addPage(&wire.AnswerPage{Last: true, Sites: []*wire.SiteAnswer{status}, Figures: aggregates})
+	if status.Completeness != wire.Refused {
 		err = nil
 	}
 	return p, err
 }
 
-// askChild asks over the session held here, or through the node that holds it.
-func (h *Hub) askChild(ctx context.Context, q *wire.Query, child identity.Site) *part {
-	if p := h.askHere(ctx, h.shorter(ctx, q), child); p != nil {
+// askChild queries a child over its session on this node, or through the node that holds the session.
+func (h *Hub) askChild(ctx context.Context, q *wire.Query, child identity.Site) *partialResult {
+	if p := h.askAttachedChild(ctx, h.withRemainingTime(ctx, q), child); p != nil {
 		return p
 	}
-	p := newPart(q).end(wire.Offline, wire.CodeUnavailable, "no link with it")
+	p := newPartialResult(q).end(wire.Offline, wire.CodeUnavailable, "no link with it")
 	if h.cfg.Locate == nil || h.cfg.Forward == nil {
 		return p
 	}
 	for _, node := range h.cfg.Locate(child) {
-		if p = h.forward(ctx, h.shorter(ctx, q), child, node); !p.misses(child) || ctx.Err() != nil {
+		p = h.forward(ctx, h.withRemainingTime(ctx, q), child, node)
+		if !p.isUnreachable(child) || ctx.Err() != nil {
 			break
 		}
 	}
 	return p
 }
 
-// misses tells that a part has nothing of a child because there was no way to it.
-func (p *part) misses(child identity.Site) bool {
+// isUnreachable reports whether p has no results from child because child could not be reached.
+func (p *partialResult) isUnreachable(child identity.Site) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, s := range p.sites {
@@ -238,14 +271,15 @@ func (p *part) misses(child identity.Site) bool {
 			return s.GetCompleteness() == wire.Offline
 		}
 	}
-	return p.silent == wire.Offline && len(p.rows) == 0
+	return p.fallback == wire.Offline && len(p.rows) == 0
 }
 
-// askHere asks a child that is attached to this node; nil when it is not.
-func (h *Hub) askHere(ctx context.Context, q *wire.Query, child identity.Site) *part {
+// askAttachedChild queries a child that is attached to this node. It returns nil if the child is not attached.
+func (h *Hub) askAttachedChild(ctx context.Context, q *wire.Query, child identity.Site) *partialResult {
 	if s := h.session(child); s != nil {
 		return s.ask(ctx, q)
 	}
+	// A child that is a third-party platform has no session. Foreign returns its Searcher, and nil for any other child.
 	if h.cfg.Foreign == nil {
 		return nil
 	}
@@ -253,34 +287,37 @@ func (h *Hub) askHere(ctx context.Context, q *wire.Query, child identity.Site) *
 	if s == nil {
 		return nil
 	}
-	p, _ := h.searchAt(ctx, q, child, s) // a refusal stands in the part
+	p, _ := h.searchSite(ctx, q, child, s) // p records any refusal
 	return p
 }
 
-// keptByNode tells whether each node has only what it took itself. Alerts are in the ledger, which is the same everywhere.
-func keptByNode(store string) bool { return store != "" && store != "alerts" }
+// isNodeLocal reports whether each node holds only the part of the store that it received itself. Alerts are in the
+// ledger, which is the same on all nodes.
+func isNodeLocal(store string) bool { return store != "" && store != "alerts" }
 
-// shorter is q with the time that is left for whoever is asked next.
-func (h *Hub) shorter(ctx context.Context, q *wire.Query) *wire.Query {
-	deadline, _ := ctx.Deadline() // ask has set one
+// withRemainingTime returns a copy of q with the time that remains for the next hop.
+func (h *Hub) withRemainingTime(ctx context.Context, q *wire.Query) *wire.Query {
+	deadline, _ := ctx.Deadline() // Hub.ask always sets a deadline
 	left := time.Until(deadline)
 	down := withVia(q, "")
 	down.RemainingMs = uint32(max(1, (left - headroom(left)).Milliseconds()))
 	return down
 }
 
-// forward asks by way of another node of this site.
-func (h *Hub) forward(ctx context.Context, q *wire.Query, via identity.Site, node string) *part {
+// forward sends q to another node of this site. via is the child whose session that node holds, or this site to search
+// that node's own data.
+func (h *Hub) forward(ctx context.Context, q *wire.Query, via identity.Site, node string) *partialResult {
 	conn, err := h.cfg.Forward(ctx, node)
 	if err != nil {
-		return newPart(q).end(wire.Offline, wire.CodeUnavailable, "node "+node+" of "+string(h.cfg.Site)+" cannot be reached")
+		return newPartialResult(q).end(wire.Offline, wire.CodeUnavailable,
+			"node "+node+" of "+string(h.cfg.Site)+" cannot be reached")
 	}
 	hop, cancel := context.WithCancel(ctx)
 	defer cancel()
 	release := wire.Bind(hop, conn)
 	s := newSession(wire.NewSmallConn(conn))
 	var wg task.Group
-	wg.Go(func() { _ = s.run(hop) }) // its end shows in the part
+	wg.Go(func() { _ = s.run(hop) }) // a failed session is recorded in the partial result
 	p := s.ask(ctx, withVia(q, string(via)))
 	release()
 	wg.Wait()

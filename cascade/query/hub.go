@@ -11,8 +11,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Hub answers questions for this site and everything below it: with its own records, and over
-// the sessions its children hold open.
+// Hub answers queries for this site and all sites below it, from its own records and over the sessions that its
+// children keep open.
 type Hub struct {
 	cfg HubConfig
 
@@ -22,7 +22,8 @@ type Hub struct {
 	stats struct {
 		asked, sessions, offline, late atomic.Uint64
 	}
-	ends wire.Endings
+	// endings notifies a peer when its stream ends, and counts the failures that peers cause.
+	endings wire.Endings
 }
 
 // NewHub returns a Hub.
@@ -38,27 +39,28 @@ func (h *Hub) Stats() Stats {
 	c := &h.stats
 	return Stats{
 		Asked: c.asked.Load(), Sessions: c.sessions.Load(), Offline: c.offline.Load(), Late: c.late.Load(),
-		Malformed: h.ends.Malformed(), Refused: h.ends.Refused(),
+		Malformed: h.endings.Malformed(), Refused: h.endings.Refused(),
 	}
 }
 
-// Serve runs one stream until it or ctx ends, and closes conn: the session a child holds open
-// for questions to itself, or questions that another node of this site hands over because
-// this one holds the child's session. It returns nil on an ordinary end.
+// Serve serves one stream until it or ctx ends, and closes conn. The stream is either a child's session, on which the
+// child receives queries, or comes from another node of this site that forwards queries because this node holds the
+// child's session. Serve returns nil on an ordinary end.
 func (h *Hub) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	defer wire.Bind(ctx, conn)()
 	framed := wire.NewSmallConn(conn)
 	var err error
 	if peer.Site == h.cfg.Site {
-		err = answer(ctx, framed, h.viaSession)
+		err = serveQueries(ctx, framed, h.handleForwarded)
 	} else {
 		err = h.serveChild(ctx, framed, peer)
 	}
-	return h.ends.End(framed, peer, err, func(st *wire.Status) wire.Message {
+	return h.endings.End(framed, peer, err, func(st *wire.Status) wire.Message {
 		return &wire.QueryUp{Body: &wire.QueryUp_End{End: st}}
 	})
 }
 
+// serveChild reads a child's hello and then keeps its session available for queries until the stream ends.
 func (h *Hub) serveChild(ctx context.Context, conn *wire.Conn, peer identity.Peer) error {
 	var hello wire.QueryUp
 	if err := conn.ReadWithin(wire.HelloTimeout, &hello); err != nil {
@@ -92,12 +94,13 @@ func (h *Hub) detach(site identity.Site, s *session) {
 			left = append(left, other)
 		}
 	}
-	if h.sessions[site] = left; len(left) == 0 {
+	h.sessions[site] = left
+	if len(left) == 0 {
 		delete(h.sessions, site)
 	}
 }
 
-// session returns the newest session of a child here, or nil.
+// session returns a child's newest session on this node, or nil.
 func (h *Hub) session(site identity.Site) *session {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -118,14 +121,14 @@ func (h *Hub) Attached() []identity.Site {
 	return out
 }
 
-// viaSession answers a question handed over by another node of this site: from the session of
-// the child it names, or, for this site, from this node's own events; and from nothing else.
-func (h *Hub) viaSession(ctx context.Context, q *wire.Query) (*part, error) {
+// handleForwarded answers a query forwarded by another node of this site. It uses only the session of the child that
+// Query.via names or, if that is this site, only this node's own events.
+func (h *Hub) handleForwarded(ctx context.Context, q *wire.Query) (*partialResult, error) {
 	child := identity.Site(q.GetVia())
-	if child == h.cfg.Site { // what this node alone keeps
+	if child == h.cfg.Site { // search only this node's data
 		return h.search(ctx, withVia(q, ""))
 	}
-	p := h.askHere(ctx, withVia(q, ""), child)
+	p := h.askAttachedChild(ctx, withVia(q, ""), child)
 	if p == nil {
 		return nil, wire.Refuse(wire.CodeNotFound, "no session with %s here", child)
 	}

@@ -37,12 +37,20 @@ func records(site identity.Site, n int) *archive {
 	for i := range n {
 		id := make([]byte, wire.IDBytes)
 		copy(id, fmt.Sprintf("%s-%06d", site, i))
-		a.rows = append(a.rows, &wire.Row{Origin: string(site), Id: id, Type: "alert", At: int64(n - i), Payload: []byte("payload")})
+		a.rows = append(a.rows, &wire.Row{
+			Origin:  string(site),
+			Id:      id,
+			Type:    "alert",
+			At:      int64(n - i),
+			Payload: []byte("payload"),
+		})
 	}
 	return a
 }
 
-func (a *archive) Search(ctx context.Context, q *wire.Query, found func(*wire.Row) bool) (uint64, *wire.Figures, error) {
+func (a *archive) Search(
+	ctx context.Context, q *wire.Query, found func(*wire.Row) bool,
+) (uint64, *wire.Aggregates, error) {
 	if q.GetExpr() != "all" {
 		return 0, nil, wire.Refuse(wire.CodeQuery, "column 1: unknown word")
 	}
@@ -57,12 +65,12 @@ func (a *archive) Search(ctx context.Context, q *wire.Query, found func(*wire.Ro
 			break
 		}
 	}
-	var sums *wire.Figures
+	var sums *wire.Aggregates
 	switch f := q.GetFigure(); {
 	case f.GetField() != "":
-		sums = Tell(f, a.values)
+		sums = AggregateCounts(f, a.values)
 	case f.GetStep() > 0:
-		sums = &wire.Figures{Steps: []*wire.Step{{At: 0, Count: 1}, {At: int64(len(a.rows)), Count: 2}}}
+		sums = &wire.Aggregates{Steps: []*wire.Step{{At: 0, Count: 1}, {At: int64(len(a.rows)), Count: 2}}}
 	}
 	return uint64(len(a.rows)), sums, ctx.Err()
 }
@@ -76,7 +84,11 @@ type tree struct {
 
 func newTree(t *testing.T) *tree {
 	t.Helper()
-	tr := &tree{hubs: map[identity.Site]*Hub{}, archives: map[identity.Site]*archive{}, links: map[identity.Site]*cascadetest.Link{}}
+	tr := &tree{
+		hubs:     map[identity.Site]*Hub{},
+		archives: map[identity.Site]*archive{},
+		links:    map[identity.Site]*cascadetest.Link{},
+	}
 	known := map[identity.Site][]Place{
 		province: {{city, city}, {county, city}, {county2, city}},
 		city:     {{county, county}, {county2, county2}},
@@ -96,9 +108,16 @@ func newTree(t *testing.T) *tree {
 	ran := make(chan error, 3)
 	for child, parent := range map[identity.Site]identity.Site{city: province, county: city, county2: city} {
 		peer := identity.Peer{Site: child, Node: "n1", Role: identity.RoleNode}
-		link := cascadetest.NewLink(func(ctx context.Context, c net.Conn) error { return tr.hubs[parent].Serve(ctx, c, peer) })
+		link := cascadetest.NewLink(func(ctx context.Context, c net.Conn) error {
+			return tr.hubs[parent].Serve(ctx, c, peer)
+		})
 		tr.links[child] = link
-		client, err := NewClient(ClientConfig{Site: child, Hub: tr.hubs[child], Open: link.Open, Logger: slog.New(slog.DiscardHandler)})
+		client, err := NewClient(ClientConfig{
+			Site:   child,
+			Hub:    tr.hubs[child],
+			Open:   link.Open,
+			Logger: slog.New(slog.DiscardHandler),
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -145,19 +164,85 @@ func TestAsk(t *testing.T) {
 		prepare func(*tree)
 		want    string
 	}{
-		{"the whole tree", province, question(province, true), all, "18 rows of 18; 440000 answered 440100 answered 440106 answered 440111 answered"},
+		{
+			"the whole tree",
+			province,
+			question(province, true),
+			all,
+			"18 rows of 18; 440000 answered 440100 answered 440106 answered 440111 answered",
+		},
 		{"one site alone", province, question(province, false), all, "3 rows of 3; 440000 answered"},
 		{"a county asked from the top", province, question(county, false), all, "5 rows of 5; 440106 answered"},
-		{"a city's subtree", province, question(city, true), all, "15 rows of 15; 440100 answered 440106 answered 440111 answered"},
-		{"asked in the middle", city, question(city, true), all, "15 rows of 15; 440100 answered 440106 answered 440111 answered"},
-		{"a link is cut", province, question(province, true), func(tr *tree) { tr.links[county].Cut() }, "13 rows of 13; 440000 answered 440100 answered 440106 offline 440111 answered"},
-		{"a whole city is cut", province, question(province, true), func(tr *tree) { tr.links[city].Cut() }, "3 rows of 3; 440000 answered 440100 offline 440106 offline 440111 offline"},
-		{"a site hangs", province, question(province, true), func(tr *tree) { tr.archives[county].hangs = true }, "18 rows of 18; 440000 answered 440100 answered 440106 partial 440111 answered"},
-		{"a store is behind", province, question(province, true), func(tr *tree) { tr.archives[county].fails = ErrBehind }, "13 rows of 13; 440000 answered 440100 answered 440106 partial 440111 answered"},
-		{"a site fails", province, question(province, true), func(tr *tree) { tr.archives[county].fails = errors.New("disk") }, "13 rows of 13; 440000 answered 440100 answered 440106 refused 440111 answered"},
-		{"a search is cut short", province, question(county, false), func(tr *tree) { tr.archives[county].fails = fmt.Errorf("%w: too many", ErrCut) }, "0 rows of 0; 440106 partial"},
-		{"the limit cuts rows, not the count", province, func() *wire.Query { q := question(province, true); q.Limit = 4; return q }(), all, "4 rows of 18; 440000 answered 440100 answered 440106 answered 440111 answered"},
-		{"the budget cuts rows", province, func() *wire.Query { q := question(province, true); q.BudgetBytes = 20; return q }(), all, "2 rows of 18; 440000 answered 440100 answered 440106 answered 440111 answered"},
+		{
+			"a city's subtree",
+			province,
+			question(city, true),
+			all,
+			"15 rows of 15; 440100 answered 440106 answered 440111 answered",
+		},
+		{
+			"asked in the middle",
+			city,
+			question(city, true),
+			all,
+			"15 rows of 15; 440100 answered 440106 answered 440111 answered",
+		},
+		{
+			"a link is cut",
+			province,
+			question(province, true),
+			func(tr *tree) { tr.links[county].Cut() },
+			"13 rows of 13; 440000 answered 440100 answered 440106 offline 440111 answered",
+		},
+		{
+			"a whole city is cut",
+			province,
+			question(province, true),
+			func(tr *tree) { tr.links[city].Cut() },
+			"3 rows of 3; 440000 answered 440100 offline 440106 offline 440111 offline",
+		},
+		{
+			"a site hangs",
+			province,
+			question(province, true),
+			func(tr *tree) { tr.archives[county].hangs = true },
+			"18 rows of 18; 440000 answered 440100 answered 440106 partial 440111 answered",
+		},
+		{
+			"a store is behind",
+			province,
+			question(province, true),
+			func(tr *tree) { tr.archives[county].fails = ErrBehind },
+			"13 rows of 13; 440000 answered 440100 answered 440106 partial 440111 answered",
+		},
+		{
+			"a site fails",
+			province,
+			question(province, true),
+			func(tr *tree) { tr.archives[county].fails = errors.New("disk") },
+			"13 rows of 13; 440000 answered 440100 answered 440106 refused 440111 answered",
+		},
+		{
+			"a search is cut short",
+			province,
+			question(county, false),
+			func(tr *tree) { tr.archives[county].fails = fmt.Errorf("%w: too many", ErrTruncated) },
+			"0 rows of 0; 440106 partial",
+		},
+		{
+			"the limit cuts rows, not the count",
+			province,
+			func() *wire.Query { q := question(province, true); q.Limit = 4; return q }(),
+			all,
+			"4 rows of 18; 440000 answered 440100 answered 440106 answered 440111 answered",
+		},
+		{
+			"the budget cuts rows",
+			province,
+			func() *wire.Query { q := question(province, true); q.BudgetBytes = 20; return q }(),
+			all,
+			"2 rows of 18; 440000 answered 440100 answered 440106 answered 440111 answered",
+		},
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
@@ -195,7 +280,9 @@ func TestFrozenChildDelaysNobody(t *testing.T) {
 		peer := identity.Peer{Site: county, Node: "n2", Role: identity.RoleNode}
 		go func() { served <- tr.hubs[city].Serve(t.Context(), frozen, peer) }()
 		hello := wire.NewConn(child)
-		if err := hello.Write(&wire.QueryUp{Body: &wire.QueryUp_Hello{Hello: &wire.QueryHello{Version: wire.Version}}}); err != nil {
+		if err := hello.Write(&wire.QueryUp{
+			Body: &wire.QueryUp_Hello{Hello: &wire.QueryHello{Version: wire.Version}},
+		}); err != nil {
 			t.Fatal(err)
 		}
 		synctest.Wait() // the newest session of the county is now the frozen one
@@ -227,14 +314,17 @@ func TestAskThroughAnotherNode(t *testing.T) {
 		})
 		defer handed.Close()
 		var other *Hub
-		vain := cascadetest.NewLink(func(ctx context.Context, c net.Conn) error { // a node that hears the county's heart, and has no session for questions
+		// a node that hears the county's heart, and has no session for questions
+		vain := cascadetest.NewLink(func(ctx context.Context, c net.Conn) error {
 			return other.Serve(ctx, c, identity.Peer{Site: city, Node: "n2", Role: identity.RoleNode})
 		})
 		defer vain.Close()
 		other, err := NewHub(HubConfig{
 			Site: city, Searcher: tr.archives[city], Logger: slog.New(slog.DiscardHandler),
-			Known:  func() ([]Place, error) { return []Place{{county, county}, {county2, county2}}, nil },
-			Locate: func(child identity.Site) []string { return map[identity.Site][]string{county: {"n3", "n1"}}[child] },
+			Known: func() ([]Place, error) { return []Place{{county, county}, {county2, county2}}, nil },
+			Locate: func(child identity.Site) []string {
+				return map[identity.Site][]string{county: {"n3", "n1"}}[child]
+			},
 			Forward: func(ctx context.Context, node string) (net.Conn, error) {
 				if node == "n3" {
 					return vain.Open(ctx)
@@ -298,7 +388,9 @@ func TestHostileChild(t *testing.T) {
 		peer := identity.Peer{Site: county2, Node: "n9", Role: identity.RoleNode}
 		go func() { served <- tr.hubs[city].Serve(t.Context(), conn, peer) }()
 		c := wire.NewConn(child)
-		if err := c.Write(&wire.QueryUp{Body: &wire.QueryUp_Hello{Hello: &wire.QueryHello{Version: wire.Version}}}); err != nil {
+		if err := c.Write(&wire.QueryUp{
+			Body: &wire.QueryUp_Hello{Hello: &wire.QueryHello{Version: wire.Version}},
+		}); err != nil {
 			t.Fatal(err)
 		}
 		synctest.Wait()
@@ -344,17 +436,22 @@ func TestHostileChild(t *testing.T) {
 
 // While rows are short each source gets an equal share, whatever dates and sizes it gives its rows.
 func TestAnswersAreCutFairly(t *testing.T) {
-	rows := func(origin identity.Site, count, size int, at int64) *part {
-		p := newPart(&wire.Query{Limit: 1000, BudgetBytes: wire.QueryBytesMax})
+	rows := func(origin identity.Site, count, size int, at int64) *partialResult {
+		p := newPartialResult(&wire.Query{Limit: 1000, BudgetBytes: wire.QueryBytesMax})
 		for i := range count {
-			p.take(&wire.Row{Origin: string(origin), Id: fmt.Appendf(nil, "%016d", i), At: at - int64(i), Payload: make([]byte, size)})
+			p.addRow(&wire.Row{
+				Origin:  string(origin),
+				Id:      fmt.Appendf(nil, "%016d", i),
+				At:      at - int64(i),
+				Payload: make([]byte, size),
+			})
 		}
 		return p
 	}
 	for name, c := range map[string]struct {
 		limit                uint32
 		budget               uint64
-		liar                 *part
+		liar                 *partialResult
 		fromLiar, fromHonest int
 	}{
 		"dated 2096":    {100, 1 << 20, rows(county, 250, 10, 4e18), 50, 50},
@@ -362,14 +459,15 @@ func TestAnswersAreCutFairly(t *testing.T) {
 		"leaves room":   {100, 1 << 20, rows(county, 10, 10, 4e18), 10, 60},
 		"room for both": {500, 1 << 20, rows(county, 250, 10, 4e18), 250, 60},
 	} {
-		m := newMerge(&wire.Query{Id: make([]byte, wire.IDBytes), Limit: c.limit, BudgetBytes: c.budget}, nil)
+		m := newMerger(&wire.Query{Id: make([]byte, wire.IDBytes), Limit: c.limit, BudgetBytes: c.budget}, nil)
 		m.add(c.liar, nil, county)
 		m.add(rows(county2, 60, 100, 1e18), nil, county2)
 		got := map[string]int{}
 		for _, r := range m.answer().Rows {
 			got[r.GetOrigin()]++
 		}
-		if liar := got[string(county)]; got[string(county2)] != c.fromHonest || liar > c.fromLiar+5 || liar < c.fromLiar-1 {
+		if liar := got[string(county)]; got[string(county2)] != c.fromHonest || liar > c.fromLiar+5 ||
+			liar < c.fromLiar-1 {
 			t.Errorf("%s: %v", name, got)
 		}
 	}

@@ -16,50 +16,62 @@ func fingerprint(k *gmcrypto.PublicKey) []byte {
 	return f[:]
 }
 
-// claimOf checks a request to enrol against the key the channel proved and against this site's place in the tree.
-func (s *Server) claimOf(peer identity.Peer, req *wire.EnrolRequest) (*wire.CommandClaim, identity.Request, error) {
-	var r identity.Request
+// buildClaim turns an enrolment request into a command, after checking it against the channel's authenticated key and
+// this site's position in the tree.
+func (s *Server) buildClaim(peer identity.Peer, req *wire.EnrolRequest) (*wire.CommandClaim, identity.Request, error) {
+	var certRequest identity.Request
 	if _, err := wire.CheckVersion(req.GetVersion()); err != nil {
-		return nil, r, err
+		return nil, certRequest, err
 	}
-	r, err := identity.ParseRequest(req.GetRequest())
+	certRequest, err := identity.ParseRequest(req.GetRequest())
 	if err != nil {
-		return nil, r, wire.Refuse(wire.CodeMalformed, "enrol.request: %w", err)
+		return nil, certRequest, wire.Refuse(wire.CodeMalformed, "enrol.request: %w", err)
 	}
 	switch {
 	case peer.Key == nil:
-		return nil, r, wire.Refuse(wire.CodeForbidden, "the channel proved no key")
-	case req.Purpose == wire.PurposeSite && (r.Node != "" || s.cfg.Tree.Chart().RoleOf(s.cfg.Site, r.Site) != topology.Parent):
-		return nil, r, wire.Refuse(wire.CodeOutOfScope, "%s/%s cannot be a child site of %s", r.Site, r.Node, s.cfg.Site)
-	case req.Purpose == wire.PurposeNode && (r.Node == "" || r.Site != s.cfg.Site):
-		return nil, r, wire.Refuse(wire.CodeOutOfScope, "%s/%s cannot be a node of %s", r.Site, r.Node, s.cfg.Site)
+		return nil, certRequest, wire.Refuse(wire.CodeForbidden, "the channel proved no key")
+	case req.Purpose == wire.PurposeSite &&
+		(certRequest.Node != "" || s.cfg.Tree.Document().RoleOf(s.cfg.Site, certRequest.Site) != topology.Parent):
+		return nil, certRequest, wire.Refuse(wire.CodeOutOfScope, "%s/%s cannot be a child site of %s",
+			certRequest.Site, certRequest.Node,
+			s.cfg.Site)
+	case req.Purpose == wire.PurposeNode && (certRequest.Node == "" || certRequest.Site != s.cfg.Site):
+		return nil, certRequest, wire.Refuse(wire.CodeOutOfScope, "%s/%s cannot be a node of %s", certRequest.Site,
+			certRequest.Node, s.cfg.Site)
 	}
 	return &wire.CommandClaim{
-		Request: req, Key: fingerprint(r.Key), ChannelKey: fingerprint(peer.Key), Site: string(r.Site), Node: r.Node,
-	}, r, nil
+		Request:    req,
+		Key:        fingerprint(certRequest.Key),
+		ChannelKey: fingerprint(peer.Key),
+		Site:       string(certRequest.Site),
+		Node:       certRequest.Node,
+	}, certRequest, nil
 }
 
-// enrol answers a request to enrol, now and again when the decision falls.
-func (s *Server) enrol(ctx context.Context, c *wire.Conn, peer identity.Peer, req *wire.EnrolRequest, vouch func()) error {
-	cmd, r, err := s.claimOf(peer, req)
+// enrol answers an enrolment request with its current state, and again when it is decided.
+func (s *Server) enrol(
+	ctx context.Context, c *wire.Conn, peer identity.Peer, req *wire.EnrolRequest, onVerified func(),
+) error {
+	cmd, certRequest, err := s.buildClaim(peer, req)
 	if err != nil {
 		return err
 	}
-	known, err := readJudgement(s.cfg.Ledger, s.cfg.Now(), cmd)
+	precheck, err := precheckClaim(s.cfg.Ledger, s.cfg.Now(), cmd)
 	if err != nil {
 		return err
 	}
-	if !answered(known.Code) {
-		return &wire.Error{Code: known.Code, Text: known.Text}
+	if !isAccepted(precheck.Code) {
+		return &wire.Error{Code: precheck.Code, Text: precheck.Text}
 	}
 	select {
-	case s.enrols <- struct{}{}:
-		defer func() { <-s.enrols }()
+	case s.enrolSlots <- struct{}{}:
+		defer func() { <-s.enrolSlots }()
 	default:
 		return wire.Refuse(wire.CodeBusy, "too many enrolments under way: try again in a minute")
 	}
-	vouch()
-	if err := s.turnAwayFirstRelease(ctx, c, req, r); err != nil {
+	onVerified()
+	// An applicant that runs the first release of this program is too old, and is turned away here.
+	if err := s.rejectFirstRelease(ctx, c, req, certRequest); err != nil {
 		return err
 	}
 	out, err := s.propose(ctx, KindClaim, cmd)
@@ -68,27 +80,32 @@ func (s *Server) enrol(ctx context.Context, c *wire.Conn, peer identity.Peer, re
 	}
 	s.stats.enrolments.Add(1)
 	m := out.Member
-	if s.underOtherRoot(m) {
-		if m, err = s.recertify(ctx, m, r, req.GetRequest()); err != nil {
+	// A child that was certified before this site joined a parent needs a certificate under the current root.
+	if s.isUnderOtherRoot(m) {
+		m, err = s.recertify(ctx, m, certRequest, req.GetRequest())
+		if err != nil {
 			return err
 		}
-		return s.reply(c, m, r.Key)
+		return s.reply(c, m, certRequest.Key)
 	}
+	// CodeOK for a pending member means that the invite grants approval without an operator.
 	if m.State == wire.EnrolPending && out.Code == wire.CodeOK {
-		if m, err = s.approve(ctx, m, "invite", "approved with the invite", req.GetInviteId()); err != nil {
+		m, err = s.approve(ctx, m, "invite", "approved with the invite", req.GetInviteId())
+		if err != nil {
 			return err
 		}
 	}
-	return s.await(ctx, c, m, r.Key)
+	return s.awaitDecision(ctx, c, m, certRequest.Key)
 }
 
-// await tells the newcomer what has been decided about it, as often as that changes, until it is decided or the newcomer
-// leaves.
-func (s *Server) await(ctx context.Context, c *wire.Conn, m *wire.Member, key *gmcrypto.PublicKey) error {
+// awaitDecision sends the enrolment state to the applicant each time it changes, until the request is decided or the
+// applicant disconnects.
+func (s *Server) awaitDecision(ctx context.Context, c *wire.Conn, m *wire.Member, key *gmcrypto.PublicKey) error {
 	ctx, cancel := context.WithCancel(ctx)
-	left := make(chan struct{})
-	go func() { // waited for below
-		defer close(left)
+	disconnected := make(chan struct{})
+	go func() { // the deferred function waits for it
+		defer close(disconnected)
+		// The applicant sends nothing more, so this read returns when it disconnects.
 		var more wire.RegisterUp
 		_ = c.Read(&more)
 		cancel()
@@ -96,24 +113,25 @@ func (s *Server) await(ctx context.Context, c *wire.Conn, m *wire.Member, key *g
 	defer func() {
 		cancel()
 		c.Interrupt()
-		<-left
+		<-disconnected
 	}()
-	told := wire.EnrolState(0)
+	sentState := wire.EnrolState(0)
 	for {
 		changed := s.cfg.Ledger.Watch()
-		now, err := readMember(s.cfg.Ledger, m.Purpose, identity.Site(m.Site), m.Node)
+		current, err := readMember(s.cfg.Ledger, m.Purpose, identity.Site(m.Site), m.Node)
 		if err != nil {
 			return err
 		}
-		if now != nil && moment(now) >= moment(m) { // this node's replica may lag behind the outcome
-			if !bytes.Equal(now.Key, m.Key) {
+		// this node's replica may lag behind the outcome
+		if current != nil && lastChangedAt(current) >= lastChangedAt(m) {
+			if !bytes.Equal(current.Key, m.Key) {
 				return wire.Refuse(wire.CodeNameTaken, "another key has meanwhile asked for %s %s", m.Site, m.Node)
 			}
-			m = now
+			m = current
 		}
-		if m.State != told {
-			told = m.State
-			if err := s.reply(c, m, key); err != nil || told != wire.EnrolPending {
+		if m.State != sentState {
+			sentState = m.State
+			if err := s.reply(c, m, key); err != nil || sentState != wire.EnrolPending {
 				return err
 			}
 		}
@@ -125,10 +143,11 @@ func (s *Server) await(ctx context.Context, c *wire.Conn, m *wire.Member, key *g
 	}
 }
 
-// moment orders what became of a member.
-func moment(m *wire.Member) int64 { return max(m.GetAskedAt(), m.GetDecidedAt()) }
+// lastChangedAt returns the time of the member's latest request or decision.
+func lastChangedAt(m *wire.Member) int64 { return max(m.GetAskedAt(), m.GetDecidedAt()) }
 
-// reply tells the state of an enrolment, with everything the newcomer needs once it is in.
+// reply sends the state of an enrolment. For an approved one it includes the certificate chain and, for a node, the
+// site's secrets.
 func (s *Server) reply(c *wire.Conn, m *wire.Member, key *gmcrypto.PublicKey) error {
 	r := &wire.EnrolReply{State: m.State, Site: string(s.cfg.Site), Text: m.Reason}
 	for _, n := range s.cfg.Nodes() {
@@ -138,15 +157,18 @@ func (s *Server) reply(c *wire.Conn, m *wire.Member, key *gmcrypto.PublicKey) er
 	}
 	switch m.State {
 	case wire.EnrolApproved:
-		r.Code, r.Chain = wire.CodeOK, m.Chain
+		r.Code = wire.CodeOK
+		r.Chain = m.Chain
 		if m.Purpose == wire.PurposeNode {
 			var err error
-			if r.Secrets, err = s.cfg.Secrets.Secrets(key); err != nil {
+			r.Secrets, err = s.cfg.Secrets.Secrets(key)
+			if err != nil {
 				return fmt.Errorf("sealing the site's secrets: %w", err)
 			}
 		}
 	case wire.EnrolPending:
-		r.Code, r.Text = wire.CodePending, "waits for approval at "+string(s.cfg.Site)
+		r.Code = wire.CodePending
+		r.Text = "waits for approval at " + string(s.cfg.Site)
 	case wire.EnrolRejected:
 		r.Code = wire.CodeRejected
 	default:

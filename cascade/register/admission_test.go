@@ -27,23 +27,36 @@ func TestWhoIsWho(t *testing.T) {
 		}
 	}
 	good := mid.peer("n3")
-	f("child", Child(top.ledger.Handle, good), wire.CodeOK)
-	f("unknown site", Child(top.ledger.Handle, identity.Peer{Site: county, Node: "n1", Role: identity.RoleNode, Chain: good.Chain}), wire.CodeForbidden)
+	f("child", CheckChild(top.ledger.Handle, good), wire.CodeOK)
+	f("unknown site",
+		CheckChild(top.ledger.Handle, identity.Peer{
+			Site:  county,
+			Node:  "n1",
+			Role:  identity.RoleNode,
+			Chain: good.Chain,
+		}),
+		wire.CodeForbidden)
 	other := newSite(t, city, top) // certified by the province once, but not the key enrolled
-	f("another key of the site", Child(top.ledger.Handle, (&child{site: other}).peer("n1")), wire.CodeForbidden)
+	f("another key of the site", CheckChild(top.ledger.Handle, (&child{site: other}).peer("n1")), wire.CodeForbidden)
 
 	// Nodes: the first lists itself, others are enrolled; a certificate alone, from a stolen site key, lists nobody.
 	own := &child{site: top}
 	n1 := own.peer("n1")
-	f("not listed yet", Node(top.ledger.Handle, n1), wire.CodeNotFound)
+	f("not listed yet", CheckNode(top.ledger.Handle, n1), wire.CodeNotFound)
 	start := func(p identity.Peer, count uint64, instance byte, first bool) error {
-		return top.server.Started(t.Context(), Start{Node: p.Node, Key: p.Key, Count: count, Instance: [wire.IDBytes]byte{instance}, First: first})
+		return top.server.Started(t.Context(), Start{
+			Node:     p.Node,
+			Key:      p.Key,
+			Count:    count,
+			Instance: [wire.IDBytes]byte{instance},
+			First:    first,
+		})
 	}
 	f("first start", start(n1, 1, 1, true), wire.CodeOK)
 	f("told again", start(n1, 1, 1, true), wire.CodeOK)
-	f("listed", Node(top.ledger.Handle, n1), wire.CodeOK)
-	f("minted under its name", Node(top.ledger.Handle, own.peer("n1")), wire.CodeForbidden)
-	f("minted under a new name", Node(top.ledger.Handle, own.peer("n9")), wire.CodeNotFound)
+	f("listed", CheckNode(top.ledger.Handle, n1), wire.CodeOK)
+	f("minted under its name", CheckNode(top.ledger.Handle, own.peer("n1")), wire.CodeForbidden)
+	f("minted under a new name", CheckNode(top.ledger.Handle, own.peer("n9")), wire.CodeNotFound)
 	f("a minted node starts", start(own.peer("n9"), 1, 9, false), wire.CodeForbidden)
 	f("a second copy of its disk", start(n1, 1, 2, true), wire.CodeConflict)
 	f("the next start", start(n1, 2, 3, true), wire.CodeOK)
@@ -56,10 +69,14 @@ func TestWhoIsWho(t *testing.T) {
 			t.Errorf("starts of %s: %d, %v, want %d", c.name, got, err, c.want)
 		}
 	}
-	if err := top.server.Revoke(t.Context(), Decision{Purpose: wire.PurposeNode, Site: province, Node: "n1"}); err != nil {
+	if err := top.server.Revoke(t.Context(), Decision{
+		Purpose: wire.PurposeNode,
+		Site:    province,
+		Node:    "n1",
+	}); err != nil {
 		t.Fatal(err)
 	}
-	f("revoked", Node(top.ledger.Handle, n1), wire.CodeRevoked)
+	f("revoked", CheckNode(top.ledger.Handle, n1), wire.CodeRevoked)
 	f("a revoked node starts", start(n1, 3, 4, true), wire.CodeRevoked)
 }
 
@@ -98,7 +115,11 @@ func TestWithdrawnInviteApprovesNothing(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		if _, err := Enrol(ctx, EnrolConfig{
-			Token: must[*wire.Token](t)(ParseToken(waiting)), Request: n.request, ChannelKey: n.channel.Public(), Name: "name", Open: n.link.Open,
+			Token:      must[*wire.Token](t)(ParseToken(waiting)),
+			Request:    n.request,
+			ChannelKey: n.channel.Public(),
+			Name:       "name",
+			Open:       n.link.Open,
 		}); err == nil {
 			t.Fatal("let in without a decision")
 		}
@@ -120,7 +141,10 @@ func TestWithdrawnInviteApprovesNothing(t *testing.T) {
 }
 
 func FuzzClaim(f *testing.F) {
-	b, err := proto.Marshal(&wire.CommandClaim{Request: &wire.EnrolRequest{Version: 1, InviteId: make([]byte, wire.IDBytes)}, Key: make([]byte, wire.DigestBytes)})
+	b, err := proto.Marshal(&wire.CommandClaim{
+		Request: &wire.EnrolRequest{Version: 1, InviteId: make([]byte, wire.IDBytes)},
+		Key:     make([]byte, wire.DigestBytes),
+	})
 	if err != nil {
 		f.Fatal(err)
 	}

@@ -14,16 +14,17 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// urgentBurst is how many changes of problems below one child are committed at once. Further ones wait as counts do.
+// urgentBurst is how many changes to the problems of one child's subtree may be committed without delay. Further
+// changes wait for countsCommitInterval.
 const urgentBurst = 3
 
-// EncodeHealth gives the form in which health travels. Nil stays nil.
+// EncodeHealth returns the wire encoding of h, or nil if h is nil.
 func EncodeHealth(h *wire.SiteHealth) []byte {
-	b, _ := proto.Marshal(h) // only text that is not UTF-8 fails, and reads as unknown then
+	b, _ := proto.Marshal(h) // fails only on invalid UTF-8; the health then reads as unknown
 	return b
 }
 
-// DecodeHealth returns nil for a site that reports nothing, or nothing readable.
+// DecodeHealth decodes a site's health. It returns nil if b is empty, too large or invalid.
 func DecodeHealth(b []byte) *wire.SiteHealth {
 	h := &wire.SiteHealth{}
 	if len(b) == 0 || len(b) > wire.HealthBytesMax || proto.Unmarshal(b, h) != nil || h.Check() != nil {
@@ -36,70 +37,83 @@ func DecodeHealth(b []byte) *wire.SiteHealth {
 func briefHealth(b []byte) []byte {
 	h := DecodeHealth(b)
 	for _, p := range h.GetProblems() {
-		p.Node, p.Detail = "", ""
+		p.Node = ""
+		p.Detail = ""
 	}
 	return EncodeHealth(h)
 }
 
-// sameProblems tells whether two summaries of one shape name the same problems, whatever their figures and details.
+// sameProblems reports whether two summaries of the same shape list the same problems, ignoring statistics and details.
 func sameProblems(a, b *wire.Summary) bool {
 	return slices.EqualFunc(a.Sites, b.Sites, func(x, y *wire.SiteState) bool {
 		if bytes.Equal(x.Health, y.Health) {
 			return true
 		}
-		hx, hy := DecodeHealth(x.Health), DecodeHealth(y.Health)
-		return (hx == nil) == (hy == nil) && slices.EqualFunc(hx.GetProblems(), hy.GetProblems(), func(p, q *wire.SiteProblem) bool {
-			return p.Id == q.Id && p.Level == q.Level
-		})
+		hx := DecodeHealth(x.Health)
+		hy := DecodeHealth(y.Health)
+		return (hx == nil) == (hy == nil) &&
+			slices.EqualFunc(hx.GetProblems(), hy.GetProblems(), func(p, q *wire.SiteProblem) bool {
+				return p.Id == q.Id && p.Level == q.Level
+			})
 	})
 }
 
-// urgent tells whether a change of problems below a child may be committed ahead of the pace of counts.
-func (s *Server) urgent(site identity.Site, now time.Time) bool {
+// allowUrgentCommit reports whether the rate limit lets a change to the problems of a child's subtree be committed
+// before countsCommitInterval has passed.
+func (s *Server) allowUrgentCommit(site identity.Site, now time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.urgency[site] == nil {
-		s.urgency[site] = rate.NewLimiter(rate.Every(3*countsEvery), urgentBurst)
+	if s.urgentLimiters[site] == nil {
+		s.urgentLimiters[site] = rate.NewLimiter(rate.Every(3*countsCommitInterval), urgentBurst)
 	}
-	return s.urgency[site].AllowN(now, 1)
+	return s.urgentLimiters[site].AllowN(now, 1)
 }
 
-// remember keeps a child's newest summary in memory while it has a session here.
-func (s *Server) remember(site identity.Site, sum *wire.Summary) {
+// cacheSummary keeps a child's newest summary in memory while the child has a session on this node.
+func (s *Server) cacheSummary(site identity.Site, summary *wire.Summary) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.heard[site] = sum
+	s.latestSummaries[site] = summary
 }
 
-// Refresh replaces the health of the sites below by what their sessions on this node have last told, and by nothing where there is none.
-// It is for a site that cannot commit, whose ledger holds only old reports.
-func (s *Server) Refresh(sum *wire.Summary) {
-	told := map[[2]string][]byte{} // by child and site: a child speaks only for what hangs below it
+// Refresh replaces the health of the sites below with the latest values from the heartbeat sessions on this node, and
+// clears it for sites without a session. It is meant for a site that cannot commit, whose ledger holds only stale
+// reports.
+func (s *Server) Refresh(summary *wire.Summary) {
+	reported := map[[2]string][]byte{} // keyed by child and site, so a child can report only on its own subtree
 	s.mu.Lock()
-	for child, heard := range s.heard {
-		for _, x := range heard.Sites {
-			told[[2]string{string(child), x.Site}] = x.Health
+	for child, latest := range s.latestSummaries {
+		for _, x := range latest.Sites {
+			reported[[2]string{string(child), x.Site}] = x.Health
 		}
 	}
 	s.mu.Unlock()
-	below := sum.Sites[1:]
-	via := map[string]string{}
+	// The first entry is this site. Parents come before their children, so one pass finds the direct child that each
+	// site is below.
+	below := summary.Sites[1:]
+	directChild := map[string]string{}
 	for _, x := range below {
-		if via[x.Site] = via[x.Parent]; x.Parent == sum.Site {
-			via[x.Site] = x.Site
+		directChild[x.Site] = directChild[x.Parent]
+		if x.Parent == summary.Site {
+			directChild[x.Site] = x.Site
 		}
-		if x.Health = told[[2]string{via[x.Site], x.Site}]; len(x.Health) > wire.HealthBytesMax {
+		x.Health = reported[[2]string{directChild[x.Site], x.Site}]
+		if len(x.Health) > wire.HealthBytesMax {
 			x.Health = nil
 		}
 	}
 }
 
-// ReportHealth tells the parent the health of a site that has no leader, and so no heartbeat. It closes conn.
+// ReportHealth sends the parent the health of a site that has no leader, and therefore no heartbeat. It closes conn.
 func ReportHealth(ctx context.Context, conn net.Conn, site identity.Site, health []byte) error {
 	defer wire.Bind(ctx, conn)()
 	c := wire.NewConn(conn)
-	sum := &wire.Summary{Site: string(site), Sites: []*wire.SiteState{{Site: string(site), Health: health}}}
-	if err := c.Write(&wire.RegisterUp{Body: &wire.RegisterUp_Heartbeat{Heartbeat: &wire.Heartbeat{Version: wire.Version, Number: 1, Summary: sum}}}); err != nil {
+	summary := &wire.Summary{Site: string(site), Sites: []*wire.SiteState{{Site: string(site), Health: health}}}
+	if err := c.Write(&wire.RegisterUp{
+		Body: &wire.RegisterUp_Heartbeat{
+			Heartbeat: &wire.Heartbeat{Version: wire.Version, Number: 1, Summary: summary},
+		},
+	}); err != nil {
 		return err
 	}
 	var down wire.RegisterDown
@@ -112,34 +126,40 @@ func ReportHealth(ctx context.Context, conn net.Conn, site identity.Site, health
 	return nil
 }
 
-// ServeHealth takes one ReportHealth, and closes conn. The child's link stays offline. While it is online the report is of a minority, and ignored.
+// ServeHealth handles one ReportHealth call and closes conn. The child's link stays offline. If the link is online, the
+// report comes from a minority of the child's nodes and is ignored.
 func (s *Server) ServeHealth(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	return s.serve(ctx, conn, peer, func(ctx context.Context, c *wire.Conn, up *wire.RegisterUp) error {
-		told := up.GetHeartbeat().GetSummary()
-		if told.GetSite() != string(peer.Site) || DecodeHealth(told.Sites[0].Health) == nil {
-			return errOtherBody("the sender's own health")
+		reported := up.GetHeartbeat().GetSummary()
+		if reported.GetSite() != string(peer.Site) || DecodeHealth(reported.Sites[0].Health) == nil {
+			return errWrongStream("the sender's own health")
 		}
-		if err := Child(s.cfg.Ledger, peer); err != nil {
+		if err := CheckChild(s.cfg.Ledger, peer); err != nil {
 			return err
 		}
-		if err := s.keepHealth(ctx, peer.Site, told.Sites[0].Health); err != nil {
+		if err := s.commitOfflineHealth(ctx, peer.Site, reported.Sites[0].Health); err != nil {
 			return err
 		}
-		return c.Write(&wire.RegisterDown{Body: &wire.RegisterDown_Heartbeat{Heartbeat: &wire.HeartbeatReply{Number: 1}}})
+		return c.Write(&wire.RegisterDown{
+			Body: &wire.RegisterDown_Heartbeat{Heartbeat: &wire.HeartbeatReply{Number: 1}},
+		})
 	})
 }
 
-// keepHealth commits an offline child's last summary again, with new health.
-func (s *Server) keepHealth(ctx context.Context, site identity.Site, health []byte) error {
+// commitOfflineHealth commits an offline child's last summary again, with the new health. It does nothing if the child
+// is online, the health is unchanged, or the previous commit is too recent.
+func (s *Server) commitOfflineHealth(ctx context.Context, site identity.Site, health []byte) error {
 	m, err := readMember(s.cfg.Ledger, wire.PurposeSite, site, "")
 	if err != nil || m.GetLink().GetOnline() {
 		return err
 	}
-	sum := &wire.Summary{Site: string(site), Sites: []*wire.SiteState{{Site: string(site), Name: m.GetName()}}}
-	if err := readSummary(s.cfg.Ledger, sum); err != nil || bytes.Equal(sum.Sites[0].Health, health) || !s.summaryDue(site, s.cfg.Now(), false) {
+	summary := &wire.Summary{Site: string(site), Sites: []*wire.SiteState{{Site: string(site), Name: m.GetName()}}}
+	// The false argument of summaryDue means that this commit is not urgent.
+	if err := readSummary(s.cfg.Ledger, summary); err != nil || bytes.Equal(summary.Sites[0].Health, health) ||
+		!s.summaryDue(site, s.cfg.Now(), false) {
 		return err
 	}
-	sum.Sites[0].Health = health
-	_, err = s.propose(ctx, KindSummary, sum)
+	summary.Sites[0].Health = health
+	_, err = s.propose(ctx, KindSummary, summary)
 	return err
 }

@@ -14,28 +14,30 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// HeartbeatConfig is what a Heartbeat needs. All fields are required but OnReply.
+// HeartbeatConfig configures a Heartbeat. All fields are required except OnReply.
 type HeartbeatConfig struct {
 	// Open returns a new stream to the parent site; it may block until there is a link.
 	Open func(ctx context.Context) (net.Conn, error)
-	// Summary returns what this site knows of its subtree, itself first; see WholeSubtree. What a parent would not take is left out.
+	// Summary returns the state of this site's subtree, starting with the site itself; see WholeSubtree. The result is
+	// trimmed to the size that a parent accepts.
 	Summary func() (*wire.Summary, error)
-	// OnReply is told each answer: the parent's present nodes, for the record of the parent.
+	// OnReply is called with each reply. A reply lists the parent's current nodes, so that the record of the parent can
+	// be updated.
 	OnReply func(*wire.HeartbeatReply)
 	Logger  *slog.Logger
 }
 
-// Heartbeat keeps a session with the parent: the child's side of the link state.
+// Heartbeat maintains a child's heartbeat session with its parent.
 type Heartbeat struct {
 	cfg   HeartbeatConfig
 	mu    sync.Mutex
 	state HeartbeatState
 }
 
-// HeartbeatState is how the session with the parent stands.
+// HeartbeatState is the state of the session with the parent.
 type HeartbeatState struct {
 	Connected bool
-	Since     time.Time     // of Connected
+	Since     time.Time     // when Connected last changed
 	Last      time.Time     // last answer
 	RoundTrip time.Duration // of the last answer
 	Offset    time.Duration // parent's clock minus ours
@@ -53,21 +55,23 @@ func NewHeartbeat(cfg HeartbeatConfig) (*Heartbeat, error) {
 	return &Heartbeat{cfg: cfg}, nil
 }
 
-// State returns how the session stands.
+// State returns the current state of the session.
 func (h *Heartbeat) State() HeartbeatState {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return h.state
 }
 
-// Run keeps a session until ctx ends, and then returns nil.
+// Run maintains a session, reconnecting as needed, until ctx ends. It then returns nil.
 func (h *Heartbeat) Run(ctx context.Context) error {
+	// Keep runs the first function repeatedly, with backoff, and passes each session's error to the second.
 	wire.Keep(ctx, func(ctx context.Context) (bool, error) {
-		answered, err := h.session(ctx)
+		answered, err := h.runSession(ctx)
 		h.mu.Lock()
 		defer h.mu.Unlock()
 		if h.state.Connected {
-			h.state.Connected, h.state.Since = false, time.Now()
+			h.state.Connected = false
+			h.state.Since = time.Now()
 		}
 		h.state.Err = err
 		return answered, err
@@ -79,7 +83,9 @@ func (h *Heartbeat) Run(ctx context.Context) error {
 	return nil
 }
 
-func (h *Heartbeat) session(ctx context.Context) (answered bool, err error) {
+// runSession sends heartbeats on a new stream until the stream fails or ctx ends. A heartbeat includes the summary only
+// if it has changed. answered reports whether the parent replied at least once.
+func (h *Heartbeat) runSession(ctx context.Context) (answered bool, err error) {
 	conn, err := h.cfg.Open(ctx)
 	if err != nil {
 		return false, fmt.Errorf("opening heartbeat stream: %w", err)
@@ -88,15 +94,17 @@ func (h *Heartbeat) session(ctx context.Context) (answered bool, err error) {
 	c := wire.NewSmallConn(conn)
 	tick := time.NewTicker(wire.HeartbeatEvery)
 	defer tick.Stop()
-	var told *wire.Summary
+	var lastSent *wire.Summary
 	for number := uint64(1); ; number++ {
 		beat := &wire.Heartbeat{Version: wire.Version, Number: number}
 		s, err := h.cfg.Summary()
 		if err != nil {
 			return answered, fmt.Errorf("summing up the subtree: %w", err)
 		}
-		if s = fit(s); told == nil || !proto.Equal(s, told) {
-			beat.Summary, told = s, s
+		s = fitSummary(s)
+		if lastSent == nil || !proto.Equal(s, lastSent) {
+			beat.Summary = s
+			lastSent = s
 		}
 		sent := time.Now()
 		beat.SentAt = sent.UnixNano()
@@ -115,7 +123,7 @@ func (h *Heartbeat) session(ctx context.Context) (answered bool, err error) {
 			return answered, wire.Refuse(wire.CodeMalformed, "heartbeat %d answered with %d", number, reply.GetNumber())
 		}
 		answered = true
-		h.note(sent, time.Now(), reply)
+		h.recordReply(sent, time.Now(), reply)
 		h.cfg.OnReply(reply)
 		select {
 		case <-tick.C:
@@ -125,21 +133,25 @@ func (h *Heartbeat) session(ctx context.Context) (answered bool, err error) {
 	}
 }
 
-// offsetGrain is the least change of an offset that is worth a new summary.
-const offsetGrain = 10 * time.Millisecond
+// minOffsetChange is the smallest change of the clock offset that justifies a new summary.
+const minOffsetChange = 10 * time.Millisecond
 
-// note estimates the clock offset as the parent's time against the middle of the round trip, which is right to within half of that trip. The
-// estimate stands until an answer contradicts it, so one that was held up on the way raises no alarm.
-func (h *Heartbeat) note(sent, got time.Time, r *wire.HeartbeatReply) {
+// recordReply updates the session state from a reply. It estimates the clock offset as the parent's time minus the
+// midpoint of the round trip, which is accurate to half the round trip. The estimate is kept until a reply contradicts
+// it, so a delayed reply raises no alarm.
+func (h *Heartbeat) recordReply(sent, received time.Time, r *wire.HeartbeatReply) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	trip := got.Sub(sent)
+	trip := received.Sub(sent)
 	offset := time.Unix(0, r.GetTime()).Sub(sent.Add(trip / 2))
-	if !h.state.Connected || (offset-h.state.Offset).Abs() > trip/2+offsetGrain {
+	if !h.state.Connected || (offset-h.state.Offset).Abs() > trip/2+minOffsetChange {
 		h.state.Offset = offset.Round(time.Millisecond)
 	}
 	if !h.state.Connected {
-		h.state.Connected, h.state.Since = true, got
+		h.state.Connected = true
+		h.state.Since = received
 	}
-	h.state.Last, h.state.RoundTrip, h.state.Err = got, trip, nil
+	h.state.Last = received
+	h.state.RoundTrip = trip
+	h.state.Err = nil
 }

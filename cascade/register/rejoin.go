@@ -9,8 +9,9 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// underOtherRoot tells whether a child's certificate on record does not lead to the present root: this site has joined a parent since.
-func (s *Server) underOtherRoot(m *wire.Member) bool {
+// isUnderOtherRoot reports whether a child's stored certificate does not chain to the current root. That happens when
+// this site joined a parent after certifying the child.
+func (s *Server) isUnderOtherRoot(m *wire.Member) bool {
 	chain, err := parseChain(m.Chain)
 	if err != nil || m.Purpose != wire.PurposeSite || m.State != wire.EnrolApproved || m.Standby {
 		return false
@@ -19,8 +20,10 @@ func (s *Server) underOtherRoot(m *wire.Member) bool {
 	return errors.Is(err, identity.ErrUntrusted)
 }
 
-// recertify certifies the key on record again, under the present root.
-func (s *Server) recertify(ctx context.Context, m *wire.Member, r identity.Request, request []byte) (*wire.Member, error) {
+// recertify certifies the member's stored key again, under the current root.
+func (s *Server) recertify(
+	ctx context.Context, m *wire.Member, r identity.Request, request []byte,
+) (*wire.Member, error) {
 	chain, err := s.certify(ctx, r, &wire.WardRequest{Request: request, Name: m.Name})
 	if err != nil {
 		return nil, fmt.Errorf("certifying %s: %w", m.Site, err)

@@ -12,20 +12,21 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// renewLabel is what the signature of a renewal is for (see gmcrypto.Label).
+// renewLabel is the domain separation label for the signature of a renewal (see gmcrypto.Label).
 const renewLabel gmcrypto.Label = "fengsui renew v1"
 
-// ServeRenew certifies the key of a child's authority anew, or a new one in its place, and closes conn. The request is
-// signed with the key on record: so a new key is asked for with both.
+// ServeRenew certifies a child's CA key again, or a new key that replaces it, and closes conn. The request must be
+// signed with the stored key, so a request for a new key is signed with both keys.
 func (s *Server) ServeRenew(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	return s.serve(ctx, conn, peer, func(ctx context.Context, c *wire.Conn, up *wire.RegisterUp) error {
 		var chain [][]byte
-		err := errOtherBody("renewals")
+		err := errWrongStream("renewals")
 		switch {
 		case up.GetRenew() != nil:
 			chain, err = s.renew(ctx, peer, up.GetRenew())
+		// A ward request is one that a child forwards for a site that was moved below it.
 		case up.GetWard() != nil:
-			chain, err = s.ward(ctx, peer, up.GetWard())
+			chain, err = s.certifyMovedSite(ctx, peer, up.GetWard())
 		}
 		if err != nil {
 			return err
@@ -34,48 +35,53 @@ func (s *Server) ServeRenew(ctx context.Context, conn net.Conn, peer identity.Pe
 	})
 }
 
+// renew verifies a child's renewal request, certifies the requested key, commits the result and returns the DER chain.
 func (s *Server) renew(ctx context.Context, peer identity.Peer, req *wire.RenewRequest) ([][]byte, error) {
 	if _, err := wire.CheckVersion(req.GetVersion()); err != nil {
 		return nil, err
 	}
-	r, err := identity.ParseRequest(req.GetRequest())
+	certRequest, err := identity.ParseRequest(req.GetRequest())
 	if err != nil {
 		return nil, wire.Refuse(wire.CodeMalformed, "renew.request: %w", err)
 	}
-	if r.Site != peer.Site || r.Node != "" {
-		return nil, wire.Refuse(wire.CodeOutOfScope, "%s asks for a certificate of %s/%s", peer, r.Site, r.Node)
+	if certRequest.Site != peer.Site || certRequest.Node != "" {
+		return nil, wire.Refuse(wire.CodeOutOfScope, "%s asks for a certificate of %s/%s", peer, certRequest.Site,
+			certRequest.Node)
 	}
 	m, err := readMember(s.cfg.Ledger, wire.PurposeSite, peer.Site, "")
 	switch {
 	case err != nil:
 		return nil, err
+	// A standby member may connect here, but another site is its parent.
 	case m.GetState() != wire.EnrolApproved || m.Standby:
 		return nil, wire.Refuse(wire.CodeRevoked, "%s is not an approved child of %s", peer.Site, s.cfg.Site)
 	}
-	if len(m.Chain) == 0 { // it was moved here, and only its key is on record
-		if err := Child(s.cfg.Ledger, peer); err != nil {
+	if len(m.Chain) == 0 { // the child was moved here, and only its key is stored
+		if err := CheckChild(s.cfg.Ledger, peer); err != nil {
 			return nil, err
 		}
 		m.Chain = [][]byte{peer.Chain[1].Raw()}
 	}
-	held, err := identity.ParseDER(m.Chain[0])
+	stored, err := identity.ParseDER(m.Chain[0])
 	if err != nil {
 		return nil, fmt.Errorf("the certificate on record of %s: %w", peer.Site, err)
 	}
-	next := fingerprint(r.Key)
-	again := bytes.Equal(next, m.Key) && !bytes.Equal(fingerprint(peer.Chain[1].PublicKey()), m.Key)
-	if again && !held.NotBefore().After(s.cfg.Now()) {
-		return m.Chain, nil // it comes with the key before: the answer was lost
+	nextKey := fingerprint(certRequest.Key)
+	// In a retry, the requested key is already stored but the peer still presents another one.
+	isRetry := bytes.Equal(nextKey, m.Key) && !bytes.Equal(fingerprint(peer.Chain[1].PublicKey()), m.Key)
+	if isRetry && !stored.NotBefore().After(s.cfg.Now()) {
+		return m.Chain, nil // a retry with the previous key: the reply was lost
 	}
-	// A certificate signed while this clock stood ahead was refused there. The key is on record, and its own signature is in the request.
-	if err := held.PublicKey().Verify(renewLabel, req.GetRequest(), req.GetProof()); err != nil && !again {
+	// The child rejects a certificate that was signed while this clock was ahead. Its retry needs no proof, because the
+	// new key is already stored and the request carries that key's signature.
+	if err := stored.PublicKey().Verify(renewLabel, req.GetRequest(), req.GetProof()); err != nil && !isRetry {
 		return nil, wire.Refuse(wire.CodeProof, "the request is not signed with the key on record")
 	}
-	chain, err := s.certify(ctx, r, &wire.WardRequest{Request: req.GetRequest(), Name: m.Name})
+	chain, err := s.certify(ctx, certRequest, &wire.WardRequest{Request: req.GetRequest(), Name: m.Name})
 	if err != nil {
 		return nil, fmt.Errorf("certifying %s: %w", peer.Site, err)
 	}
-	cmd := &wire.CommandRenew{Site: m.Site, Key: m.Key, Next: next, Request: req.GetRequest()}
+	cmd := &wire.CommandRenew{Site: m.Site, Key: m.Key, Next: nextKey, Request: req.GetRequest()}
 	for _, c := range chain {
 		cmd.Chain = append(cmd.Chain, c.Raw())
 	}
@@ -86,62 +92,87 @@ func (s *Server) renew(ctx context.Context, peer identity.Peer, req *wire.RenewR
 	return out.Member.Chain, nil
 }
 
-// certify signs for a site below this one's code, and passes the request of any other upward.
-func (s *Server) certify(ctx context.Context, r identity.Request, req *wire.WardRequest) ([]*identity.Certificate, error) {
-	if s.cfg.Site.Above(r.Site) {
-		return s.cfg.Issuer.IssueSite(ctx, r, req.GetName())
+// certify signs the certificate of a site whose code is below this site's code. It forwards any other request to the
+// parent as a WardRequest, which asks for a certificate on behalf of another site.
+func (s *Server) certify(
+	ctx context.Context, certRequest identity.Request, req *wire.WardRequest,
+) ([]*identity.Certificate, error) {
+	if s.cfg.Site.Above(certRequest.Site) {
+		return s.cfg.Issuer.IssueSite(ctx, certRequest, req.GetName())
 	}
+	// cfg.Above opens a renewal stream to the parent.
 	conn, err := s.cfg.Above(ctx)
 	if err != nil {
-		return nil, wire.Refuse(wire.CodeUnavailable, "the site above signs for %s, and cannot be asked now: %w", r.Site, err)
+		return nil, wire.Refuse(wire.CodeUnavailable, "the site above signs for %s, and cannot be asked now: %w",
+			certRequest.Site, err)
 	}
 	defer wire.Bind(ctx, conn)()
-	return askChain(conn, &wire.RegisterUp{Body: &wire.RegisterUp_Ward{Ward: req}})
+	return requestChain(conn, &wire.RegisterUp{Body: &wire.RegisterUp_Ward{Ward: req}})
 }
 
-// ward certifies a site that the chart has put under a child's command. The child vouches for the key, as every parent does; a backup parent cannot.
-func (s *Server) ward(ctx context.Context, peer identity.Peer, req *wire.WardRequest) (list [][]byte, err error) {
-	r, err := identity.ParseRequest(req.GetRequest())
+// certifyMovedSite certifies a site that the topology document has moved below a child. The child attests the key, as
+// every parent does. A backup parent cannot attest it.
+func (s *Server) certifyMovedSite(
+	ctx context.Context, peer identity.Peer, req *wire.WardRequest,
+) (list [][]byte, err error) {
+	certRequest, err := identity.ParseRequest(req.GetRequest())
 	if err != nil {
 		return nil, wire.Refuse(wire.CodeMalformed, "ward.request: %w", err)
 	}
-	if err := Child(s.cfg.Ledger, peer); err != nil {
+	if err := CheckChild(s.cfg.Ledger, peer); err != nil {
 		return nil, err
 	}
-	if peer.Lapsed || r.Node != "" || peer.Site.Contains(r.Site) || !s.cfg.Tree.Above(peer.Site, r.Site) {
-		return nil, wire.Refuse(wire.CodeOutOfScope, "%s asks for a certificate of %s, which was not moved below it", peer, r.Site)
+	// The peer's certificate must be current, and the request must be for a site that is below the peer in the topology
+	// document but not by its code.
+	if peer.Lapsed || certRequest.Node != "" || peer.Site.Contains(certRequest.Site) ||
+		!s.cfg.Tree.Above(peer.Site, certRequest.Site) {
+		return nil, wire.Refuse(wire.CodeOutOfScope, "%s asks for a certificate of %s, which was not moved below it",
+			peer, certRequest.Site)
 	}
-	chain, err := s.certify(ctx, r, req)
+	chain, err := s.certify(ctx, certRequest, req)
 	for _, c := range chain {
 		list = append(list, c.Raw())
 	}
 	return list, err
 }
 
-// Renew asks the parent over conn to certify the key of site's authority: the present one anew, or next in its place. It
-// closes conn. The chain returned has been checked to certify next below a root that trust believes.
-func Renew(ctx context.Context, conn net.Conn, site identity.Site, present, next *gmcrypto.PrivateKey, trust *identity.Trust) ([]*identity.Certificate, error) {
+// Renew asks the parent over conn to certify next as site's CA key. next may be the current key or a replacement for
+// it. Renew closes conn. The returned chain is verified to certify next under a root that trust accepts.
+func Renew(
+	ctx context.Context,
+	conn net.Conn,
+	site identity.Site,
+	current, next *gmcrypto.PrivateKey,
+	trust *identity.Trust,
+) ([]*identity.Certificate, error) {
 	defer wire.Bind(ctx, conn)()
 	request, err := identity.NewRequest(next, site, "")
 	if err != nil {
 		return nil, fmt.Errorf("ask for a new certificate: %w", err)
 	}
-	proof, err := present.Sign(renewLabel, request)
+	proof, err := current.Sign(renewLabel, request)
 	if err != nil {
 		return nil, fmt.Errorf("ask for a new certificate: %w", err)
 	}
-	chain, err := askChain(conn, &wire.RegisterUp{Body: &wire.RegisterUp_Renew{Renew: &wire.RenewRequest{Version: wire.Version, Request: request, Proof: proof}}})
+	chain, err := requestChain(conn,
+		&wire.RegisterUp{
+			Body: &wire.RegisterUp_Renew{
+				Renew: &wire.RenewRequest{Version: wire.Version, Request: request, Proof: proof},
+			},
+		})
 	if err != nil {
 		return nil, err
 	}
 	peer, err := trust.Verify(chain, time.Now())
 	if err != nil || peer.Site != site || peer.Role != identity.RoleSite || !peer.Key.Equal(next.Public()) {
-		return nil, wire.Refuse(wire.CodeSignature, "the parent's answer certifies %s, not the key asked for: %w", peer, err)
+		return nil, wire.Refuse(wire.CodeSignature, "the parent's answer certifies %s, not the key asked for: %w",
+			peer, err)
 	}
 	return chain, nil
 }
 
-func askChain(conn net.Conn, request *wire.RegisterUp) ([]*identity.Certificate, error) {
+// requestChain sends a renewal or ward request over conn and returns the chain in the reply, without verifying it.
+func requestChain(conn net.Conn, request *wire.RegisterUp) ([]*identity.Certificate, error) {
 	if err := conn.SetDeadline(time.Now().Add(wire.ReceiptTimeout)); err != nil {
 		return nil, fmt.Errorf("ask for a new certificate: %w", err)
 	}
@@ -159,7 +190,7 @@ func askChain(conn net.Conn, request *wire.RegisterUp) ([]*identity.Certificate,
 	return parseChain(down.GetRenew().GetChain())
 }
 
-// parseChain reads certificates as they travel and are stored.
+// parseChain parses a list of DER certificates, the form used on the wire and on disk.
 func parseChain(list [][]byte) ([]*identity.Certificate, error) {
 	var chain []*identity.Certificate
 	for i, der := range list {

@@ -30,9 +30,14 @@ func withChildren(t *testing.T, count int, f func(b *bbolt.Bucket)) {
 			Health: EncodeHealth(&wire.SiteHealth{Captures: 1, Enforcement: "on"}),
 		}
 		for key, m := range map[string]proto.Message{
-			string(memberKey(wire.PurposeSite, site, "")): &wire.Member{Site: site, State: wire.EnrolApproved, Key: make([]byte, wire.DigestBytes), Link: &wire.Link{Online: true}},
-			string(summaryKey(site)):                      &wire.Summary{Site: site, Sites: []*wire.SiteState{told}},
-			string(inviteKey([]byte(site))):               &wire.Invite{Site: site},
+			string(memberKey(wire.PurposeSite, site, "")): &wire.Member{
+				Site:  site,
+				State: wire.EnrolApproved,
+				Key:   make([]byte, wire.DigestBytes),
+				Link:  &wire.Link{Online: true},
+			},
+			string(summaryKey(site)):        &wire.Summary{Site: site, Sites: []*wire.SiteState{told}},
+			string(inviteKey([]byte(site))): &wire.Invite{Site: site},
 		} {
 			if err := put(b, []byte(key), m); err != nil {
 				t.Fatal(err)
@@ -50,14 +55,16 @@ func TestWorkForOneChildDoesNotGrowWithTheOthers(t *testing.T) {
 			}
 		},
 		"storing an invite": func(b *bbolt.Bucket) {
-			if full, err := makeRoomForInvite(b, time.Now().UnixNano()); full != nil || err != nil {
+			if full, err := evictInviteIfFull(b, time.Now().UnixNano()); full != nil || err != nil {
 				t.Errorf("%v, %v", full, err)
 			}
 		},
 	} {
 		var allocations []float64
 		for _, count := range []int{10, 200} {
-			withChildren(t, count, func(b *bbolt.Bucket) { allocations = append(allocations, testing.AllocsPerRun(10, func() { work(b) })) })
+			withChildren(t, count, func(b *bbolt.Bucket) {
+				allocations = append(allocations, testing.AllocsPerRun(10, func() { work(b) }))
+			})
 		}
 		if allocations[1] > allocations[0]+10 {
 			t.Errorf("%s: %v allocations with 10 and 200 children", name, allocations)
@@ -66,13 +73,19 @@ func TestWorkForOneChildDoesNotGrowWithTheOthers(t *testing.T) {
 }
 
 func TestChildOfFollowsTheChart(t *testing.T) {
-	chart := &topology.Chart{Top: province, Places: map[identity.Site]topology.Place{
+	chart := &topology.Document{Top: province, Places: map[identity.Site]topology.Place{
 		"44010101": {Parent: "440102", Backup: "440103"},
 		"44990101": {Parent: "440103"},
 	}}
 	withChildren(t, 3, func(b *bbolt.Bucket) {
 		for origin, want := range map[identity.Site]identity.Site{
-			"440101": "440101", "44010102": "440101", "44010101": "440102", "4401010107": "440102", "44990101": "440103", "449901": "449901", province: province,
+			"440101":     "440101",
+			"44010102":   "440101",
+			"44010101":   "440102",
+			"4401010107": "440102",
+			"44990101":   "440103",
+			"449901":     "449901",
+			province:     province,
 		} {
 			if got, err := ChildOf(b, chart, origin); got != want || err != nil {
 				t.Errorf("%s is below %s, want %s: %v", origin, got, want, err)
@@ -85,12 +98,16 @@ func TestManyChildrenAreAllShownAndTheSummaryFits(t *testing.T) {
 	for _, count := range []int{1400, wire.SummarySitesMax + 100} {
 		withChildren(t, count, func(b *bbolt.Bucket) {
 			whole := must[*wire.Summary](t)(WholeSubtree(b, &wire.SiteState{Site: string(province)}))
-			sent := fit(whole)
-			if len(whole.Sites) != 1+count || slices.ContainsFunc(whole.Sites[1:], func(s *wire.SiteState) bool { return s.Health == nil || s.Nodes == nil }) {
+			sent := fitSummary(whole)
+			if len(whole.Sites) != 1+count ||
+				slices.ContainsFunc(whole.Sites[1:], func(s *wire.SiteState) bool {
+					return s.Health == nil || s.Nodes == nil
+				}) {
 				t.Errorf("%d children: the site's own view has %d sites, or lacks details", count, len(whole.Sites))
 			}
 			if err := sent.Check(); err != nil || proto.Size(sent) > wire.SummaryBytesMax || len(sent.Sites) <= 1400 {
-				t.Errorf("%d children: %d sites in %d bytes go to the parent: %v", count, len(sent.Sites), proto.Size(sent), err)
+				t.Errorf("%d children: %d sites in %d bytes go to the parent: %v", count, len(sent.Sites),
+					proto.Size(sent), err)
 			}
 		})
 	}

@@ -16,43 +16,46 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// countsEvery is how often a summary is committed that differs in counts only. A change of
+// countsCommitInterval is the minimum interval between commits of summaries that differ only in counts. A change of
 // sites, nodes or links is committed with the next heartbeat.
-const countsEvery = 10 * time.Second
+const countsCommitInterval = 10 * time.Second
 
-// session is one child's heartbeats.
+// session is the server side of one child's heartbeat stream.
 type session struct {
 	*Server
 	peer      identity.Peer
 	id        [wire.IDBytes]byte
-	pending   *wire.Summary // told and not committed yet
+	pending   *wire.Summary // received but not yet committed
 	committed *wire.Summary
-	linked    bool // the link has been taken over from whoever held it
+	linked    bool // this session has taken over the link from any earlier session
 }
 
-// heartbeats serves a session: silence for HeartbeatLost, a broken stream or a revocation end
-// it, and the link is then offline unless another session has taken over.
-func (s *Server) heartbeats(ctx context.Context, c *wire.Conn, peer identity.Peer, first *wire.Heartbeat, tooOld bool) error {
+// serveSession serves a heartbeat session. It ends after silence for HeartbeatLost, a broken stream or a revocation.
+// The link is then marked offline, unless another session has taken it over. tooOld means that the child runs an
+// unsupported release, which is then recorded in its summaries.
+func (s *Server) serveSession(
+	ctx context.Context, c *wire.Conn, peer identity.Peer, first *wire.Heartbeat, tooOld bool,
+) error {
 	if _, err := wire.CheckVersion(first.GetVersion()); err != nil {
 		return err
 	}
-	if s.cfg.Tree.Chart().RoleOf(s.cfg.Site, peer.Site) == "" {
+	if s.cfg.Tree.Document().RoleOf(s.cfg.Site, peer.Site) == "" {
 		return wire.Refuse(wire.CodeForbidden, "%s is not below %s", peer, s.cfg.Site)
 	}
-	v := &session{Server: s, peer: peer}
-	if _, err := rand.Read(v.id[:]); err != nil {
+	se := &session{Server: s, peer: peer}
+	if _, err := rand.Read(se.id[:]); err != nil {
 		return fmt.Errorf("session id: %w", err)
 	}
-	if err := Child(s.cfg.Ledger, peer); err != nil {
+	if err := CheckChild(s.cfg.Ledger, peer); err != nil {
 		return err
 	}
 	s.stats.sessions.Add(1)
-	s.hold(peer.Site, v.id, true)
+	s.trackSession(peer.Site, se.id, true)
 	defer func() {
-		s.hold(peer.Site, v.id, false)
-		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), wire.HeartbeatEvery)
+		s.trackSession(peer.Site, se.id, false)
+		cleanupCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), wire.HeartbeatEvery)
 		defer cancel()
-		if err := v.link(last, false); err != nil {
+		if err := se.commitLink(cleanupCtx, false); err != nil {
 			s.cfg.Logger.Warn("register: link not noted as offline yet", "child", peer.Site, "err", err)
 		}
 	}()
@@ -60,113 +63,133 @@ func (s *Server) heartbeats(ctx context.Context, c *wire.Conn, peer identity.Pee
 		if tooOld {
 			markTooOld(beat.GetSummary())
 		}
-		if err := v.beat(ctx, c, beat); err != nil {
+		if err := se.handleHeartbeat(ctx, c, beat); err != nil {
 			return err
 		}
 		var up wire.RegisterUp
 		if err := c.ReadWithin(wire.HeartbeatLost, &up); err != nil {
 			return err
 		}
-		if beat = up.GetHeartbeat(); beat == nil {
+		beat = up.GetHeartbeat()
+		if beat == nil {
 			return wire.Refuse(wire.CodeMalformed, "heartbeat: another request inside a heartbeat session")
 		}
 	}
 }
 
-// beat answers at once, and then commits what is new.
-func (v *session) beat(ctx context.Context, c *wire.Conn, h *wire.Heartbeat) error {
-	reply := &wire.HeartbeatReply{Number: h.GetNumber(), SentAt: h.GetSentAt(), Time: v.cfg.Now().UnixNano(), Nodes: v.cfg.Nodes()}
-	reply.ClockTrusted = v.cfg.ClockTrusted != nil && v.cfg.ClockTrusted()
+// handleHeartbeat replies at once, and then commits any changes.
+func (se *session) handleHeartbeat(ctx context.Context, c *wire.Conn, h *wire.Heartbeat) error {
+	reply := &wire.HeartbeatReply{
+		Number: h.GetNumber(),
+		SentAt: h.GetSentAt(),
+		Time:   se.cfg.Now().UnixNano(),
+		Nodes:  se.cfg.Nodes(),
+	}
+	reply.ClockTrusted = se.cfg.ClockTrusted != nil && se.cfg.ClockTrusted()
 	if s := h.GetSummary(); s != nil {
-		if identity.Site(s.Site) != v.peer.Site {
-			return wire.Refuse(wire.CodeOutOfScope, "heartbeat.summary.site: %s, from %s", s.Site, v.peer.Site)
+		if identity.Site(s.Site) != se.peer.Site {
+			return wire.Refuse(wire.CodeOutOfScope, "heartbeat.summary.site: %s, from %s", s.Site, se.peer.Site)
 		}
 		if size := proto.Size(s); size > wire.SummaryBytesMax {
-			v.ends.Refuse() // the older one stands
-			v.cfg.Logger.Warn("register: a summary is too large and is left out", "child", v.peer.Site, "bytes", size)
+			se.sessionEnds.CountRefused() // the previous summary stays in effect
+			se.cfg.Logger.Warn("register: a summary is too large and is left out", "child", se.peer.Site, "bytes", size)
 		} else {
-			v.pending = s
-			v.remember(v.peer.Site, s)
+			se.pending = s
+			se.cacheSummary(se.peer.Site, s)
 		}
 	}
 	if err := c.Write(&wire.RegisterDown{Body: &wire.RegisterDown_Heartbeat{Heartbeat: reply}}); err != nil {
 		return err
 	}
-	// A ledger that cannot commit now must not end the session: it is tried again next time.
+	// A failure to commit must not end the session. The commit is retried at the next heartbeat.
 	ctx, cancel := context.WithTimeout(ctx, wire.HeartbeatEvery)
 	defer cancel()
-	m, err := readMember(v.cfg.Ledger, wire.PurposeSite, v.peer.Site, "")
+	m, err := readMember(se.cfg.Ledger, wire.PurposeSite, se.peer.Site, "")
 	if err == nil && m.GetState() != wire.EnrolApproved {
-		return wire.Refuse(wire.CodeRevoked, "%s is %s", v.peer.Site, stateWord(m.GetState()))
+		return wire.Refuse(wire.CodeRevoked, "%s is %s", se.peer.Site, stateName(m.GetState()))
 	}
-	if err == nil && (!v.linked || !m.GetLink().GetOnline()) {
-		err = v.link(ctx, true)
-		v.linked = err == nil
+	if err == nil && (!se.linked || !m.GetLink().GetOnline()) {
+		err = se.commitLink(ctx, true)
+		se.linked = err == nil
 	}
 	if err == nil {
-		err = v.summary(ctx)
+		err = se.commitSummary(ctx)
 	}
 	switch wire.CodeOf(err) {
 	case wire.CodeOK:
 	case wire.CodeUnavailable:
-		v.cfg.Logger.Warn("register: heartbeat not committed yet", "child", v.peer.Site, "err", err)
+		se.cfg.Logger.Warn("register: heartbeat not committed yet", "child", se.peer.Site, "err", err)
 	default:
 		return err
 	}
 	return nil
 }
 
-func (v *session) link(ctx context.Context, online bool) error {
-	_, err := v.propose(ctx, KindLink, &wire.CommandLink{Site: string(v.peer.Site), Node: v.cfg.Node, Session: v.id[:], Online: online})
+// commitLink records in the ledger that this session's link to the child is online or offline.
+func (se *session) commitLink(ctx context.Context, online bool) error {
+	_, err := se.propose(ctx, KindLink, &wire.CommandLink{
+		Site:    string(se.peer.Site),
+		Node:    se.cfg.Node,
+		Session: se.id[:],
+		Online:  online,
+	})
 	if wire.CodeOf(err) == wire.CodeNotFound {
-		return nil // revoked meanwhile, which has set the link offline already
+		return nil // revoked in the meantime, which already marked the link offline
 	}
 	return err
 }
 
-func (v *session) summary(ctx context.Context) error {
-	now := v.cfg.Now()
-	if v.pending == nil {
+// commitSummary commits the pending summary if it is due. The session's first summary and a change of sites, nodes or
+// links are urgent. A change of problems is urgent within a rate limit.
+func (se *session) commitSummary(ctx context.Context) error {
+	now := se.cfg.Now()
+	if se.pending == nil {
 		return nil
 	}
-	soon := v.committed == nil || !sameShape(v.pending, v.committed) || !sameProblems(v.pending, v.committed) && v.urgent(v.peer.Site, now)
-	if !v.summaryDue(v.peer.Site, now, soon) {
+	urgent := se.committed == nil || !sameShape(se.pending, se.committed) ||
+		!sameProblems(se.pending, se.committed) && se.allowUrgentCommit(se.peer.Site, now)
+	if !se.summaryDue(se.peer.Site, now, urgent) {
 		return nil
 	}
-	if _, err := v.propose(ctx, KindSummary, v.pending); err != nil {
+	if _, err := se.propose(ctx, KindSummary, se.pending); err != nil {
 		return err
 	}
-	v.committed, v.pending = v.pending, nil
+	se.committed = se.pending
+	se.pending = nil
 	return nil
 }
 
-// sameShape compares summaries without their counts and health.
+// sameShape reports whether two summaries are equal apart from counts, backlog and health.
 func sameShape(a, b *wire.Summary) bool {
 	shape := func(s *wire.Summary) *wire.Summary {
 		s = proto.Clone(s).(*wire.Summary)
 		for _, x := range s.Sites {
-			x.Counts, x.Backlog, x.Health = nil, 0, nil
+			x.Counts = nil
+			x.Backlog = 0
+			x.Health = nil
 		}
 		return s
 	}
 	return proto.Equal(shape(a), shape(b))
 }
 
-// summaryDue tells whether a child's summary may be committed now. Its pace is kept for as long as the server lives.
-func (s *Server) summaryDue(site identity.Site, now time.Time, shape bool) bool {
+// summaryDue reports whether a child's summary may be committed now, and if so records the time. The time is kept
+// across sessions, for the lifetime of the server.
+func (s *Server) summaryDue(site identity.Site, now time.Time, urgent bool) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if since := now.Sub(s.paces[site]); since < shapesEvery || !shape && since < countsEvery {
+	if since := now.Sub(s.lastSummaryAt[site]); since < shapeCommitInterval || !urgent && since < countsCommitInterval {
 		return false
 	}
-	s.paces[site] = now
+	s.lastSummaryAt[site] = now
 	return true
 }
 
-func (s *Server) hold(site identity.Site, id [wire.IDBytes]byte, on bool) {
+// trackSession records that a session has opened or closed. Closing a child's last session drops its cached summary.
+func (s *Server) trackSession(site identity.Site, id [wire.IDBytes]byte, open bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if on {
+	if open {
 		if s.sessions[site] == nil {
 			s.sessions[site] = map[[wire.IDBytes]byte]bool{}
 		}
@@ -176,17 +199,17 @@ func (s *Server) hold(site identity.Site, id [wire.IDBytes]byte, on bool) {
 	delete(s.sessions[site], id)
 	if len(s.sessions[site]) == 0 {
 		delete(s.sessions, site)
-		delete(s.heard, site)
+		delete(s.latestSummaries, site)
 	}
 }
 
-// Run sets links offline that nobody holds any more: sessions of this node's former life, and,
-// on the leader, those of nodes that are gone. It blocks until ctx ends and then returns nil.
+// Run marks links offline whose session no longer exists: sessions from an earlier run of this node and, on the leader,
+// sessions of nodes that are down. It blocks until ctx ends and then returns nil.
 func (s *Server) Run(ctx context.Context) error {
 	tick := time.NewTicker(wire.HeartbeatEvery)
 	defer tick.Stop()
 	for {
-		if err := s.reap(ctx); err != nil && ctx.Err() == nil {
+		if err := s.reapDeadLinks(ctx); err != nil && ctx.Err() == nil {
 			s.cfg.Logger.Warn("register: dead links not noted as offline yet", "err", err)
 		}
 		select {
@@ -197,21 +220,29 @@ func (s *Server) Run(ctx context.Context) error {
 	}
 }
 
-// reapAtOnce is how many links are set offline together, and so in one commit: after a restart all of them are dead.
-const reapAtOnce = 128
+// reapBatchSize is how many links are marked offline concurrently, and thus in one commit. After a restart, all links
+// are dead.
+const reapBatchSize = 128
 
-func (s *Server) reap(ctx context.Context) error {
+// reapDeadLinks marks offline every link that is recorded as online but whose session no longer exists.
+func (s *Server) reapDeadLinks(ctx context.Context) error {
 	children, err := readMembers(s.cfg.Ledger, wire.PurposeSite)
 	if err != nil {
 		return err
 	}
-	children = slices.DeleteFunc(children, func(m *wire.Member) bool { return !m.GetLink().GetOnline() || !s.dead(m, m.Link) })
-	for some := range slices.Chunk(children, reapAtOnce) {
+	children = slices.DeleteFunc(children, func(m *wire.Member) bool {
+		return !m.GetLink().GetOnline() || !s.isLinkDead(m, m.Link)
+	})
+	for batch := range slices.Chunk(children, reapBatchSize) {
 		var proposing task.Group
-		errs := make([]error, len(some))
-		for i, m := range some {
+		errs := make([]error, len(batch))
+		for i, m := range batch {
 			proposing.Go(func() {
-				_, err := s.propose(ctx, KindLink, &wire.CommandLink{Site: m.Site, Node: m.Link.Node, Session: m.Link.Session})
+				_, err := s.propose(ctx, KindLink, &wire.CommandLink{
+					Site:    m.Site,
+					Node:    m.Link.Node,
+					Session: m.Link.Session,
+				})
 				if wire.CodeOf(err) != wire.CodeNotFound {
 					errs[i] = err
 				}
@@ -225,8 +256,11 @@ func (s *Server) reap(ctx context.Context) error {
 	return nil
 }
 
-func (s *Server) dead(m *wire.Member, l *wire.Link) bool {
+// isLinkDead reports whether the session that holds l no longer exists. Only the leader decides this for another node's
+// session, by whether that node is alive.
+func (s *Server) isLinkDead(m *wire.Member, l *wire.Link) bool {
 	if l.Node != s.cfg.Node {
+		// Leads reports whether this node is the leader.
 		return s.cfg.Leads != nil && s.cfg.Alive != nil && s.cfg.Leads() && !s.cfg.Alive(l.Node)
 	}
 	s.mu.Lock()

@@ -8,47 +8,55 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// summaryOverhead is what a summary weighs beside its sites.
+// summaryOverhead is the encoded size of a summary without its sites, in bytes.
 const summaryOverhead = 64
 
-// branch is one child with all it told of below it, the nearest first.
+// branch is one child and all the sites that it reported below it, nearest first.
 type branch struct {
-	sites []*wire.SiteState
-	bytes int
-	bare  int // what has been left out below the child: 1 counts, 2 nodes too
-	own   int // the same, of the child itself
+	sites           []*wire.SiteState
+	bytes           int
+	descendantLevel int // strip level of the sites below the child: 1 drops counts, 2 also nodes
+	childLevel      int // strip level of the child itself
 }
 
-func (b *branch) weigh() {
+func (b *branch) updateSize() {
 	b.bytes = 0
 	for _, s := range b.sites {
 		b.bytes += proto.Size(s) + 4 // tag and length
 	}
 }
 
-// strip leaves out a site's counts and the details of its health, and from level 2 on its nodes and all of its health.
+// strip removes a site's counts and health details. From level 2 on, it also removes the site's nodes and all of its
+// health.
 func strip(s *wire.SiteState, level int) {
-	if s.Counts, s.Health = nil, briefHealth(s.Health); level > 1 {
-		s.Nodes, s.Health = nil, nil
+	s.Counts, s.Health = nil, briefHealth(s.Health)
+	if level > 1 {
+		s.Nodes = nil
+		s.Health = nil
 	}
 }
 
-// lighten leaves out what is least missed: details of the sites below the child, then the sites named last, then details of the child, then the child.
-func (b *branch) lighten() {
-	defer b.weigh()
+// trim removes the least important data that remains. The order is: details of the sites below the child, the sites
+// listed last, details of the child, and the child itself. Levels 1 and 2 are passed to strip; a higher level drops
+// sites.
+func (b *branch) trim() {
+	defer b.updateSize()
 	if len(b.sites) == 1 {
-		if b.own++; b.own > 2 {
+		b.childLevel++
+		if b.childLevel > 2 {
 			b.sites = nil
 			return
 		}
-		strip(b.sites[0], b.own)
+		strip(b.sites[0], b.childLevel)
 		return
 	}
-	if b.bare++; b.bare > 2 {
+	b.descendantLevel++
+	if b.descendantLevel > 2 {
+		// Drop the last eighth of the sites, and at least one.
 		b.sites = b.sites[:len(b.sites)-max(1, len(b.sites)/8)]
 	}
 	for _, s := range b.sites[1:] {
-		strip(s, b.bare)
+		strip(s, b.descendantLevel)
 	}
 }
 
@@ -58,21 +66,22 @@ type largestFirst struct {
 	size func(*branch) int
 }
 
-func (h *largestFirst) Len() int           { return len(h.list) }
-func (h *largestFirst) Less(i, j int) bool { return h.size(h.list[i]) > h.size(h.list[j]) }
-func (h *largestFirst) Swap(i, j int)      { h.list[i], h.list[j] = h.list[j], h.list[i] }
-func (h *largestFirst) Push(b any)         { h.list = append(h.list, b.(*branch)) }
+func (f *largestFirst) Len() int           { return len(f.list) }
+func (f *largestFirst) Less(i, j int) bool { return f.size(f.list[i]) > f.size(f.list[j]) }
+func (f *largestFirst) Swap(i, j int)      { f.list[i], f.list[j] = f.list[j], f.list[i] }
+func (f *largestFirst) Push(b any)         { f.list = append(f.list, b.(*branch)) }
 
-func (h *largestFirst) Pop() any {
-	last := h.list[len(h.list)-1]
-	h.list = h.list[:len(h.list)-1]
+func (f *largestFirst) Pop() any {
+	last := f.list[len(f.list)-1]
+	f.list = f.list[:len(f.list)-1]
 	return last
 }
 
-// shrink reduces the largest branch until all together are within a limit: a child that invents sites hides none of its sisters.
-func shrink(parts []*branch, limit int, size func(*branch) int, reduce func(*branch)) {
+// shrink repeatedly reduces the largest branch until the total size is within limit. A child that invents sites
+// therefore cannot crowd out its siblings.
+func shrink(branches []*branch, limit int, size func(*branch) int, reduce func(*branch)) {
 	h, total := &largestFirst{size: size}, 0
-	for _, p := range parts {
+	for _, p := range branches {
 		heap.Push(h, p)
 		total += size(p)
 	}
@@ -85,39 +94,46 @@ func shrink(parts []*branch, limit int, size func(*branch) int, reduce func(*bra
 	}
 }
 
-// fit returns sum, or a copy with as much of it as a parent takes. A site must come after its parent in sum.
-func fit(sum *wire.Summary) *wire.Summary {
-	if len(sum.GetSites()) < 2 || len(sum.Sites) <= wire.SummarySitesMax && proto.Size(sum) <= wire.SummaryBytesMax {
-		return sum
+// fitSummary returns sum, or a copy trimmed to the size that a parent accepts. A site must come after its parent in
+// sum.
+func fitSummary(summary *wire.Summary) *wire.Summary {
+	if len(summary.GetSites()) < 2 ||
+		len(summary.Sites) <= wire.SummarySitesMax && proto.Size(summary) <= wire.SummaryBytesMax {
+		return summary
 	}
-	sum = proto.CloneOf(sum)
-	var parts []*branch
-	within := map[string]*branch{}
-	for _, s := range sum.Sites[1:] {
-		b := within[s.Parent]
+	summary = proto.CloneOf(summary)
+	var branches []*branch
+	branchOf := map[string]*branch{}
+	for _, s := range summary.Sites[1:] {
+		b := branchOf[s.Parent]
 		if b == nil {
 			b = &branch{}
-			parts = append(parts, b)
+			branches = append(branches, b)
 		}
-		b.sites, within[s.Site] = append(b.sites, s), b
+		b.sites = append(b.sites, s)
+		branchOf[s.Site] = b
 	}
-	for _, p := range parts {
-		p.weigh()
+	for _, p := range branches {
+		p.updateSize()
 	}
-	shrink(parts, wire.SummarySitesMax-1, func(b *branch) int { return len(b.sites) }, func(b *branch) {
-		if b.bare = max(b.bare, 2); len(b.sites) == 1 {
-			b.own = 2
+	// First limit the number of sites, and then the size in bytes. Raising the strip level to 2 makes trim drop sites
+	// at once.
+	shrink(branches, wire.SummarySitesMax-1, func(b *branch) int { return len(b.sites) }, func(b *branch) {
+		b.descendantLevel = max(b.descendantLevel, 2)
+		if len(b.sites) == 1 {
+			b.childLevel = 2
 		}
-		b.lighten()
+		b.trim()
 	})
-	shrink(parts, wire.SummaryBytesMax-proto.Size(sum.Sites[0])-summaryOverhead, func(b *branch) int { return b.bytes }, (*branch).lighten)
-	sum.Sites = sum.Sites[:1]
-	for _, p := range parts {
-		sum.Sites = append(sum.Sites, p.sites...)
+	shrink(branches, wire.SummaryBytesMax-proto.Size(summary.Sites[0])-summaryOverhead,
+		func(b *branch) int { return b.bytes }, (*branch).trim)
+	summary.Sites = summary.Sites[:1]
+	for _, p := range branches {
+		summary.Sites = append(summary.Sites, p.sites...)
 	}
-	return sum
+	return summary
 }
 
-// shapesEvery is how often a child's summary may be committed when sites, nodes or links have changed: with each heartbeat, and no more often for a child
-// that beats faster than it should.
-const shapesEvery = wire.HeartbeatEvery * 3 / 4
+// shapeCommitInterval is the minimum interval between commits of a child's summary when sites, nodes or links have
+// changed. It allows one commit per heartbeat, and no more for a child that sends heartbeats too fast.
+const shapeCommitInterval = wire.HeartbeatEvery * 3 / 4

@@ -18,27 +18,30 @@ import (
 // (wire/state.proto); every value but that of KindSummary and KindParent is an Outcome.
 const (
 	KindInvite   uint16 = 100 // wire.Invite
-	KindClaim    uint16 = 101 // wire.CommandClaim: somebody asks to enrol
+	KindClaim    uint16 = 101 // wire.CommandClaim: an enrolment request
 	KindDecide   uint16 = 102 // wire.CommandDecide
 	KindLink     uint16 = 103 // wire.CommandLink
 	KindSummary  uint16 = 104 // wire.Summary of a child
 	KindParent   uint16 = 105 // wire.Parent
-	KindWithdraw uint16 = 106 // wire.CommandWithdraw: an invite
+	KindWithdraw uint16 = 106 // wire.CommandWithdraw: cancels an invite
 	KindStart    uint16 = 107 // wire.CommandStart: a node has started
-	KindKeys     uint16 = 108 // wire.SiteKeys: what the site's nodes share
-	KindRenew    uint16 = 109 // wire.CommandRenew: a child's key is certified anew
-	KindChart    uint16 = 110 // wire.CommandChart: who stands below whom
+	KindKeys     uint16 = 108 // wire.SiteKeys: the keys that the site's nodes share
+	KindRenew    uint16 = 109 // wire.CommandRenew: a child's key is certified again
+	KindTopology uint16 = 110 // wire.CommandChart: the topology document
 )
 
 // Kinds lists the table's command kinds.
 func Kinds() []uint16 {
-	return []uint16{KindInvite, KindClaim, KindDecide, KindLink, KindSummary, KindParent, KindWithdraw, KindStart, KindKeys, KindRenew, KindChart}
+	return []uint16{
+		KindInvite, KindClaim, KindDecide, KindLink, KindSummary,
+		KindParent, KindWithdraw, KindStart, KindKeys, KindRenew, KindTopology,
+	}
 }
 
 const commandVersion = 1
 
-// TopicTrust wakes those who decide by who is who: doors, and whoever keeps members and keys. Links and summaries change all
-// the time and do not concern them.
+// TopicTrust is the ledger topic that signals changes to membership and keys. Authorizers and the managers of members
+// and keys watch it. Links and summaries change constantly and do not trigger it.
 const TopicTrust = "trust"
 
 // Table keeps invites, members, their links and summaries, and the site's parent. Keys:
@@ -50,57 +53,63 @@ const TopicTrust = "trust"
 //	'k'                  wire.SiteKeys
 //	'c'                  wire.CommandChart
 type Table struct {
-	chart atomic.Pointer[parsedChart] // every summary is checked against the chart, which grows with the number of sites
+	// cached because every summary is checked against the document, which grows with the number of sites
+	topologyCache atomic.Pointer[parsedTopology]
 }
 
 // NewTable returns the table.
 func NewTable() *Table { return &Table{} }
 
-// Apply carries out one command. An error means the body does not decode or breaks a rule of
-// form; what a person or program decides upon is the Outcome's code.
+// Apply applies one command. An error means that the body does not decode or is malformed. Results that callers act on
+// are in the Outcome's code.
 func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Version > commandVersion {
-		return nil, fmt.Errorf("register command %d has version %d, known up to %d: upgrade this node", c.Kind, c.Version, commandVersion)
+		return nil, fmt.Errorf("register command %d has version %d, known up to %d: upgrade this node", c.Kind,
+			c.Version, commandVersion)
 	}
 	switch c.Kind {
-	case KindClaim, KindDecide, KindParent, KindStart, KindKeys, KindRenew, KindChart:
+	case KindClaim, KindDecide, KindParent, KindStart, KindKeys, KindRenew, KindTopology:
 		tx.Wake(TopicTrust)
 	}
 	switch c.Kind {
 	case KindInvite:
-		return run(tx, c, &wire.Invite{}, applyInvite)
+		return applyCommand(tx, c, &wire.Invite{}, applyInvite)
 	case KindClaim:
-		return run(tx, c, &wire.CommandClaim{}, applyClaim)
+		return applyCommand(tx, c, &wire.CommandClaim{}, applyClaim)
 	case KindDecide:
-		return run(tx, c, &wire.CommandDecide{}, applyDecide)
+		return applyCommand(tx, c, &wire.CommandDecide{}, applyDecide)
 	case KindLink:
-		return run(tx, c, &wire.CommandLink{}, applyLink)
+		return applyCommand(tx, c, &wire.CommandLink{}, applyLink)
 	case KindSummary:
-		return run(tx, c, &wire.Summary{}, t.applySummary)
+		return applyCommand(tx, c, &wire.Summary{}, t.applySummary)
 	case KindParent:
-		return run(tx, c, &wire.Parent{}, applyParent)
+		return applyCommand(tx, c, &wire.Parent{}, applyParent)
 	case KindWithdraw:
-		return run(tx, c, &wire.CommandWithdraw{}, applyWithdraw)
+		return applyCommand(tx, c, &wire.CommandWithdraw{}, applyWithdraw)
 	case KindStart:
-		return run(tx, c, &wire.CommandStart{}, applyStart)
+		return applyCommand(tx, c, &wire.CommandStart{}, applyStart)
 	case KindKeys:
-		return run(tx, c, &wire.SiteKeys{}, applyKeys)
+		return applyCommand(tx, c, &wire.SiteKeys{}, applyKeys)
 	case KindRenew:
-		return run(tx, c, &wire.CommandRenew{}, applyRenew)
-	case KindChart:
-		return run(tx, c, &wire.CommandChart{}, applyChart)
+		return applyCommand(tx, c, &wire.CommandRenew{}, applyRenew)
+	case KindTopology:
+		return applyCommand(tx, c, &wire.CommandChart{}, applyTopology)
 	}
 	return nil, fmt.Errorf("command kind %d does not belong to register", c.Kind)
 }
 
-// run decodes a body, applies it, wakes those who watch the site it speaks of, and encodes
-// the outcome.
-func run[M proto.Message](tx *ledger.Tx, c *ledger.Command, m M, apply func(*bbolt.Bucket, time.Time, M) (*wire.Outcome, error)) ([]byte, error) {
+// applyCommand decodes a body, wakes the watchers of the site that it names, applies it, and encodes the outcome.
+func applyCommand[M proto.Message](
+	tx *ledger.Tx,
+	c *ledger.Command,
+	m M,
+	apply func(*bbolt.Bucket, time.Time, M) (*wire.Outcome, error),
+) ([]byte, error) {
 	if err := proto.Unmarshal(c.Body, m); err != nil {
 		return nil, fmt.Errorf("register command: %w", err)
 	}
-	if about, ok := any(m).(interface{ GetSite() string }); ok {
-		tx.Wake(about.GetSite())
+	if withSite, ok := any(m).(interface{ GetSite() string }); ok {
+		tx.Wake(withSite.GetSite())
 	}
 	out, err := apply(tx.Bucket(), c.At, m)
 	if err != nil {
@@ -129,7 +138,7 @@ func put(b *bbolt.Bucket, key []byte, m proto.Message) error {
 	return nil
 }
 
-// get decodes what lies under key into m and tells whether anything does.
+// get decodes the value of key into m and reports whether the key exists.
 func get(b *bbolt.Bucket, key []byte, m proto.Message) (bool, error) {
 	v := b.Get(key)
 	if v == nil {
@@ -148,9 +157,9 @@ const (
 )
 
 var (
-	keyParent = []byte{'p'}
-	keyKeys   = []byte{'k'}
-	keyChart  = []byte{'c'}
+	keyParent   = []byte{'p'}
+	keyKeys     = []byte{'k'}
+	keyTopology = []byte{'c'}
 )
 
 func inviteKey(id []byte) []byte { return append([]byte{prefixInvite}, id...) }
@@ -162,7 +171,7 @@ func memberKey(purpose wire.Purpose, site, node string) []byte {
 
 func summaryKey(site string) []byte { return append([]byte{prefixSummary}, site...) }
 
-func refused(code wire.Code, format string, args ...any) *wire.Outcome {
+func refusal(code wire.Code, format string, args ...any) *wire.Outcome {
 	return &wire.Outcome{Code: code, Text: wire.Clip(fmt.Sprintf(format, args...))}
 }
 
@@ -173,29 +182,35 @@ func checkSite(s string) error {
 	return nil
 }
 
-func applyInvite(b *bbolt.Bucket, at time.Time, in *wire.Invite) (*wire.Outcome, error) {
-	if len(in.GetId()) != wire.IDBytes || len(in.GetVerifier()) != wire.DigestBytes || in.GetPurpose() == 0 {
-		return nil, fmt.Errorf("invite: id of %d bytes, verifier of %d bytes, purpose %d", len(in.GetId()), len(in.GetVerifier()), in.GetPurpose())
+func applyInvite(b *bbolt.Bucket, at time.Time, invite *wire.Invite) (*wire.Outcome, error) {
+	if len(invite.GetId()) != wire.IDBytes || len(invite.GetVerifier()) != wire.DigestBytes ||
+		invite.GetPurpose() == 0 {
+		return nil, fmt.Errorf("invite: id of %d bytes, verifier of %d bytes, purpose %d", len(invite.GetId()),
+			len(invite.GetVerifier()), invite.GetPurpose())
 	}
-	if err := checkSite(in.Site); err != nil {
+	if err := checkSite(invite.Site); err != nil {
 		return nil, err
 	}
-	if b.Get(inviteKey(in.Id)) != nil {
-		return &wire.Outcome{Code: wire.CodeOK}, nil // proposed again
+	if b.Get(inviteKey(invite.Id)) != nil {
+		return &wire.Outcome{Code: wire.CodeOK}, nil // duplicate proposal
 	}
 	now := at.UnixNano()
-	if in.Expires <= now {
-		return refused(wire.CodeInviteExpired, "the invite would have expired already"), nil
+	if invite.Expires <= now {
+		return refusal(wire.CodeInviteExpired, "the invite would have expired already"), nil
 	}
-	if full, err := makeRoomForInvite(b, now); err != nil || full != nil {
+	if full, err := evictInviteIfFull(b, now); err != nil || full != nil {
 		return full, err
 	}
-	in.Created, in.UsedBy, in.UsedAt, in.Withdrawn = now, nil, 0, false
-	return &wire.Outcome{Code: wire.CodeOK}, put(b, inviteKey(in.Id), in)
+	invite.Created = now
+	invite.UsedBy = nil
+	invite.UsedAt = 0
+	invite.Withdrawn = false
+	return &wire.Outcome{Code: wire.CodeOK}, put(b, inviteKey(invite.Id), invite)
 }
 
-// makeRoomForInvite drops the oldest invite that can no longer be used if there are too many, or returns the refusal.
-func makeRoomForInvite(b *bbolt.Bucket, now int64) (*wire.Outcome, error) {
+// evictInviteIfFull deletes the oldest unusable invite if the table holds wire.InvitesMax invites. It returns a refusal
+// if all of them are still usable.
+func evictInviteIfFull(b *bbolt.Bucket, now int64) (*wire.Outcome, error) {
 	count, c := 0, b.Cursor()
 	for k, _ := c.Seek([]byte{prefixInvite}); len(k) > 0 && k[0] == prefixInvite; k, _ = c.Next() {
 		count++
@@ -205,16 +220,17 @@ func makeRoomForInvite(b *bbolt.Bucket, now int64) (*wire.Outcome, error) {
 	}
 	var oldest *wire.Invite
 	for k, v := c.Seek([]byte{prefixInvite}); len(k) > 0 && k[0] == prefixInvite; k, v = c.Next() {
-		old := &wire.Invite{}
-		if err := proto.Unmarshal(v, old); err != nil {
+		invite := &wire.Invite{}
+		if err := proto.Unmarshal(v, invite); err != nil {
 			return nil, fmt.Errorf("reading invite: %w", err)
 		}
-		if dead := old.Withdrawn || old.Expires <= now || len(old.UsedBy) > 0; dead && (oldest == nil || old.Created < oldest.Created) {
-			oldest = old
+		if unusable := invite.Withdrawn || invite.Expires <= now ||
+			len(invite.UsedBy) > 0; unusable && (oldest == nil || invite.Created < oldest.Created) {
+			oldest = invite
 		}
 	}
 	if oldest == nil {
-		return refused(wire.CodeBusy, "%d invites are open: withdraw some", count), nil
+		return refusal(wire.CodeBusy, "%d invites are open: withdraw some", count), nil
 	}
 	if err := b.Delete(inviteKey(oldest.Id)); err != nil {
 		return nil, fmt.Errorf("dropping an old invite: %w", err)
@@ -223,20 +239,20 @@ func makeRoomForInvite(b *bbolt.Bucket, now int64) (*wire.Outcome, error) {
 }
 
 func applyWithdraw(b *bbolt.Bucket, _ time.Time, cmd *wire.CommandWithdraw) (*wire.Outcome, error) {
-	in := &wire.Invite{}
-	found, err := get(b, inviteKey(cmd.GetId()), in)
+	invite := &wire.Invite{}
+	found, err := get(b, inviteKey(cmd.GetId()), invite)
 	if err != nil {
 		return nil, err
 	}
 	if !found {
-		return refused(wire.CodeNotFound, "no such invite"), nil
+		return refusal(wire.CodeNotFound, "no such invite"), nil
 	}
-	in.Withdrawn = true
-	return &wire.Outcome{Code: wire.CodeOK}, put(b, inviteKey(in.Id), in)
+	invite.Withdrawn = true
+	return &wire.Outcome{Code: wire.CodeOK}, put(b, inviteKey(invite.Id), invite)
 }
 
-// applyDecide moves pending to approved or rejected, rejected to approved, approved to revoked.
-// Of two decisions about the same thing the first stands.
+// applyDecide changes a member from pending to approved or rejected, from rejected to approved, or from approved to
+// revoked. Of two decisions on the same request, the first wins.
 func applyDecide(b *bbolt.Bucket, at time.Time, cmd *wire.CommandDecide) (*wire.Outcome, error) {
 	key := memberKey(cmd.GetPurpose(), cmd.GetSite(), cmd.GetNode())
 	m := &wire.Member{}
@@ -245,41 +261,47 @@ func applyDecide(b *bbolt.Bucket, at time.Time, cmd *wire.CommandDecide) (*wire.
 	case err != nil:
 		return nil, err
 	case !found:
-		return refused(wire.CodeNotFound, "%s has not asked to enrol", whom(cmd.Site, cmd.Node)), nil
+		return refusal(wire.CodeNotFound, "%s has not asked to enrol", memberName(cmd.Site, cmd.Node)), nil
 	case !bytes.Equal(m.Key, cmd.Key):
-		return refused(wire.CodeConflict, "%s %s has meanwhile asked with another key: look again", cmd.Site, cmd.Node), nil
+		return refusal(wire.CodeConflict, "%s %s has meanwhile asked with another key: look again", cmd.Site,
+			cmd.Node), nil
+	// Changed is the time of a key change that no operator has reviewed yet.
 	case m.State == cmd.State && cmd.State == wire.EnrolApproved && m.Changed != 0:
-		m.Changed, m.Reason = 0, wire.Clip(cmd.Reason) // a person has looked at the change of its key: the next one need not wait
+		// an operator reviewed the key change, so the next one need not wait
+		m.Changed, m.Reason = 0, wire.Clip(cmd.Reason)
 		return &wire.Outcome{Code: wire.CodeOK, Member: m}, put(b, key, m)
 	case m.State == cmd.State:
 		return &wire.Outcome{Code: wire.CodeOK, Member: m}, nil
 	}
-	if len(cmd.Invite) > 0 { // nobody looked at it: the invitation stands for the person
-		in := &wire.Invite{}
-		if found, err = get(b, inviteKey(cmd.Invite), in); err != nil {
+	if len(cmd.Invite) > 0 { // automatic approval: the invite takes the place of an operator
+		invite := &wire.Invite{}
+		found, err = get(b, inviteKey(cmd.Invite), invite)
+		if err != nil {
 			return nil, err
 		}
-		if !found || in.Withdrawn || !in.Approved {
-			return refused(wire.CodeInviteExpired, "the invite was withdrawn: ask for a new one"), nil
+		if !found || invite.Withdrawn || !invite.Approved {
+			return refusal(wire.CodeInviteExpired, "the invite was withdrawn: ask for a new one"), nil
 		}
 	}
-	open := m.State == wire.EnrolPending || m.State == wire.EnrolRejected
+	approvable := m.State == wire.EnrolPending || m.State == wire.EnrolRejected
 	switch {
-	case cmd.State == wire.EnrolApproved && open && len(cmd.Chain) > 0:
+	case cmd.State == wire.EnrolApproved && approvable && len(cmd.Chain) > 0:
 		m.Chain = cmd.Chain
+	// A rejection needs only the change of state below.
 	case cmd.State == wire.EnrolRejected && m.State == wire.EnrolPending:
 	case cmd.State == wire.EnrolRevoked && m.State == wire.EnrolApproved:
 		if m.Link != nil && m.Link.Online {
-			m.Link.Online, m.Link.Since = false, at.UnixNano()
+			m.Link.Online = false
+			m.Link.Since = at.UnixNano()
 		}
 	default:
-		return refused(wire.CodeConflict, "%s %s is %s", cmd.Site, cmd.Node, stateWord(m.State)), nil
+		return refusal(wire.CodeConflict, "%s %s is %s", cmd.Site, cmd.Node, stateName(m.State)), nil
 	}
 	m.State, m.DecidedAt, m.DecidedBy, m.Reason = cmd.State, at.UnixNano(), cmd.By, wire.Clip(cmd.Reason)
 	return &wire.Outcome{Code: wire.CodeOK, Member: m}, put(b, key, m)
 }
 
-func stateWord(s wire.EnrolState) string {
+func stateName(s wire.EnrolState) string {
 	switch s {
 	case wire.EnrolPending:
 		return "pending"
@@ -295,7 +317,7 @@ func stateWord(s wire.EnrolState) string {
 	return "unknown"
 }
 
-// approvedSite reads an approved child, or says why there is none.
+// approvedSite returns an approved child, or a refusal if the site is not one.
 func approvedSite(b *bbolt.Bucket, site string) (*wire.Member, *wire.Outcome, error) {
 	m := &wire.Member{}
 	found, err := get(b, memberKey(wire.PurposeSite, site, ""), m)
@@ -303,17 +325,17 @@ func approvedSite(b *bbolt.Bucket, site string) (*wire.Member, *wire.Outcome, er
 		return nil, nil, err
 	}
 	if !found || m.State != wire.EnrolApproved {
-		return nil, refused(wire.CodeNotFound, "%s is not an approved child", site), nil
+		return nil, refusal(wire.CodeNotFound, "%s is not an approved child", site), nil
 	}
 	return m, nil, nil
 }
 
-// applyLink notes that a child's session began or ended. Since moves only when the link really
-// changes; the end of a session that another has replaced means nothing.
+// applyLink records that a child's session began or ended. Since changes only when the link goes online or offline. The
+// end of a session that another has replaced is ignored.
 func applyLink(b *bbolt.Bucket, at time.Time, cmd *wire.CommandLink) (*wire.Outcome, error) {
-	m, none, err := approvedSite(b, cmd.GetSite())
-	if err != nil || none != nil {
-		return none, err
+	m, denied, err := approvedSite(b, cmd.GetSite())
+	if err != nil || denied != nil {
+		return denied, err
 	}
 	old := m.Link
 	switch {
@@ -330,25 +352,31 @@ func applyLink(b *bbolt.Bucket, at time.Time, cmd *wire.CommandLink) (*wire.Outc
 	return &wire.Outcome{Code: wire.CodeOK, Member: m}, put(b, memberKey(wire.PurposeSite, m.Site, ""), m)
 }
 
+// applySummary stores the summary of an approved child.
 func (t *Table) applySummary(b *bbolt.Bucket, _ time.Time, s *wire.Summary) (*wire.Outcome, error) {
 	if err := s.Check(); err != nil {
 		return nil, fmt.Errorf("summary: %w", err)
 	}
-	chart, err := t.chartOf(b)
+	topo, err := t.storedTopology(b)
 	if err != nil {
 		return nil, err
 	}
-	for _, x := range s.Sites { // a child that goes by another chart is heard: what it may not speak of is left out when summaries are read
-		if s.Sites[0].Chart == chart.Number() && !chart.Carried(identity.Site(s.Site), identity.Site(x.Site)) {
-			return refused(wire.CodeOutOfScope, "%s tells of %s, which is not below it", s.Site, x.Site), nil
+	// Chart is the version of the child's topology document. The scope is checked only if that equals this site's
+	// version: the child must be allowed to relay each listed site's data, now or in the past. Otherwise the summary is
+	// accepted, and sites outside the child's subtree are filtered out when it is read.
+	for _, x := range s.Sites {
+		if s.Sites[0].Chart == topo.Number() && !topo.EverCarried(identity.Site(s.Site), identity.Site(x.Site)) {
+			return refusal(wire.CodeOutOfScope, "%s tells of %s, which is not below it", s.Site, x.Site), nil
 		}
 	}
-	if _, none, err := approvedSite(b, s.Site); err != nil || none != nil {
-		return none, err
+	if _, denied, err := approvedSite(b, s.Site); err != nil || denied != nil {
+		return denied, err
 	}
 	return &wire.Outcome{Code: wire.CodeOK}, put(b, summaryKey(s.Site), s)
 }
 
+// applyParent stores the record of this site's parent. If the parent is unchanged, it keeps the original Since and the
+// more recently certified site key.
 func applyParent(b *bbolt.Bucket, at time.Time, p *wire.Parent) (*wire.Outcome, error) {
 	if err := checkSite(p.GetSite()); err != nil {
 		return nil, err
@@ -369,8 +397,9 @@ func applyParent(b *bbolt.Bucket, at time.Time, p *wire.Parent) (*wire.Outcome, 
 	p.Since = at.UnixNano()
 	if known && old.Site == p.Site {
 		p.Since = old.Since
-		if old.Certified > p.Certified { // told by one who had not seen the newest
-			p.SiteKey, p.Certified = old.SiteKey, old.Certified
+		if old.Certified > p.Certified { // the proposer had not seen the newest key
+			p.SiteKey = old.SiteKey
+			p.Certified = old.Certified
 		}
 	}
 	return &wire.Outcome{Code: wire.CodeOK, Parent: p}, put(b, keyParent, p)

@@ -12,56 +12,63 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// judge decides what a request to enrol gets, and changes nothing: a replica asks it before anything is proposed, so that
-// whoever has no invitation costs no commit, and Apply asks it again. A request that is to be written down comes back
-// with its invite. The same key asking again gets the same answer for ever, whatever has become of the invite; but an
-// invite that was withdrawn approves nothing, not even what already waits.
-func judge(b *bbolt.Bucket, at time.Time, cmd *wire.CommandClaim) (out *wire.Outcome, in *wire.Invite, err error) {
+// evaluateClaim decides the outcome of an enrolment request without changing anything. A replica calls it before
+// proposing, so that a request without an invite costs no commit, and Apply calls it again. If the request must be
+// stored, its invite is returned too. A repeated request with the same key always gets the same answer, regardless of
+// the invite's later state. The exception is a withdrawn invite, which approves nothing, not even a pending request.
+func evaluateClaim(
+	b *bbolt.Bucket, at time.Time, cmd *wire.CommandClaim,
+) (out *wire.Outcome, invite *wire.Invite, err error) {
 	req := cmd.GetRequest()
-	in = &wire.Invite{}
-	found, err := get(b, inviteKey(req.GetInviteId()), in)
+	invite = &wire.Invite{}
+	found, err := get(b, inviteKey(req.GetInviteId()), invite)
 	if err != nil {
 		return nil, nil, err
 	}
 	if !found {
-		return refused(wire.CodeInviteUnknown, "no such invite here"), nil, nil
+		return refusal(wire.CodeInviteUnknown, "no such invite here"), nil, nil
 	}
-	// Who cannot prove the secret learns nothing else about the invite.
-	if want := proof(in.Verifier, req, cmd.ChannelKey); !hmac.Equal(want[:], req.Proof) {
-		return refused(wire.CodeProof, "the token's secret was not proved"), nil, nil
+	// A peer that cannot prove the secret learns nothing else about the invite.
+	if want := proof(invite.Verifier, req, cmd.ChannelKey); !hmac.Equal(want[:], req.Proof) {
+		return refusal(wire.CodeProof, "the token's secret was not proved"), nil, nil
 	}
-	if in.Purpose != req.Purpose || in.Site != cmd.Site || in.Node != "" && in.Node != cmd.Node {
-		return refused(wire.CodeForbidden, "the invite is for %s %s", in.Site, in.Node), nil, nil
+	if invite.Purpose != req.Purpose || invite.Site != cmd.Site || invite.Node != "" && invite.Node != cmd.Node {
+		return refusal(wire.CodeForbidden, "the invite is for %s %s", invite.Site, invite.Node), nil, nil
 	}
 	m := &wire.Member{}
 	known, err := get(b, memberKey(req.Purpose, cmd.Site, cmd.Node), m)
 	if err != nil {
 		return nil, nil, err
 	}
+	// CodeOK tells the caller that the invite grants approval without an operator.
 	code := wire.CodePending
-	if in.Approved && !in.Withdrawn {
+	if invite.Approved && !invite.Withdrawn {
 		code = wire.CodeOK
 	}
-	same := known && bytes.Equal(m.Key, cmd.Key)
-	if same && (m.State == wire.EnrolApproved || m.State != wire.EnrolRevoked && bytes.Equal(m.InviteId, in.Id)) {
+	sameKey := known && bytes.Equal(m.Key, cmd.Key)
+	// This is a repeated request: the key is already approved, or it has used this invite before and was not revoked.
+	if sameKey &&
+		(m.State == wire.EnrolApproved || m.State != wire.EnrolRevoked && bytes.Equal(m.InviteId, invite.Id)) {
 		return &wire.Outcome{Code: code, Member: m}, nil, nil
 	}
 	switch {
-	case same && m.State == wire.EnrolRevoked:
-		return refused(wire.CodeRevoked, "this key was revoked: enrol with a new one"), nil, nil
-	case len(in.UsedBy) > 0 && !bytes.Equal(in.UsedBy, cmd.Key):
-		return refused(wire.CodeInviteUsed, "the invite was used by another key: ask for a new one"), nil, nil
-	case in.Withdrawn:
-		return refused(wire.CodeInviteExpired, "the invite was withdrawn: ask for a new one"), nil, nil
-	case at.UnixNano() >= in.Expires:
-		return refused(wire.CodeInviteExpired, "the invite expired at %s: ask for a new one", time.Unix(0, in.Expires).UTC().Format(time.RFC3339)), nil, nil
+	case sameKey && m.State == wire.EnrolRevoked:
+		return refusal(wire.CodeRevoked, "this key was revoked: enrol with a new one"), nil, nil
+	case len(invite.UsedBy) > 0 && !bytes.Equal(invite.UsedBy, cmd.Key):
+		return refusal(wire.CodeInviteUsed, "the invite was used by another key: ask for a new one"), nil, nil
+	case invite.Withdrawn:
+		return refusal(wire.CodeInviteExpired, "the invite was withdrawn: ask for a new one"), nil, nil
+	case at.UnixNano() >= invite.Expires:
+		return refusal(wire.CodeInviteExpired, "the invite expired at %s: ask for a new one",
+			time.Unix(0, invite.Expires).UTC().Format(time.RFC3339)), nil, nil
 	case known && m.State == wire.EnrolApproved:
-		return refused(wire.CodeNameTaken, "%s %s is enrolled with another key: revoke that first", cmd.Site, cmd.Node), nil, nil
+		return refusal(wire.CodeNameTaken, "%s %s is enrolled with another key: revoke that first", cmd.Site,
+			cmd.Node), nil, nil
 	}
 	return &wire.Outcome{Code: code, Member: &wire.Member{
 		Purpose: req.Purpose, Site: cmd.Site, Node: cmd.Node, Name: req.Name, Key: cmd.Key, Request: req.Request,
-		InviteId: in.Id, State: wire.EnrolPending, Addresses: req.Addresses, AskedAt: at.UnixNano(),
-	}}, in, nil
+		InviteId: invite.Id, State: wire.EnrolPending, Addresses: req.Addresses, AskedAt: at.UnixNano(),
+	}}, invite, nil
 }
 
 func checkClaim(cmd *wire.CommandClaim) error {
@@ -78,25 +85,26 @@ func applyClaim(b *bbolt.Bucket, at time.Time, cmd *wire.CommandClaim) (*wire.Ou
 	if err := checkClaim(cmd); err != nil {
 		return nil, err
 	}
-	out, in, err := judge(b, at, cmd)
-	if err != nil || in == nil {
+	out, invite, err := evaluateClaim(b, at, cmd)
+	if err != nil || invite == nil {
 		return out, err
 	}
-	in.UsedBy, in.UsedAt = cmd.Key, at.UnixNano()
-	if err := put(b, inviteKey(in.Id), in); err != nil {
+	invite.UsedBy = cmd.Key
+	invite.UsedAt = at.UnixNano()
+	if err := put(b, inviteKey(invite.Id), invite); err != nil {
 		return nil, err
 	}
 	return out, put(b, memberKey(out.Member.Purpose, cmd.Site, cmd.Node), out.Member)
 }
 
-// applyStart notes that a node has started for the count-th time. A count that another process has used means that two
-// copies of one disk live: the second is refused. The site's first node enrolled itself, and is listed by its first
-// start.
+// applyStart records a node's start count. If another process has used the count, two copies of one disk are running,
+// and the second is refused. The site's first node never enrols, so its first start registers it.
 func applyStart(b *bbolt.Bucket, at time.Time, cmd *wire.CommandStart) (*wire.Outcome, error) {
 	if err := checkSite(cmd.GetSite()); err != nil {
 		return nil, err
 	}
-	if cmd.Node == "" || len(cmd.Key) != wire.DigestBytes || len(cmd.Instance) != wire.IDBytes || cmd.Count == 0 || len(cmd.Request) > wire.CertBytesMax {
+	if cmd.Node == "" || len(cmd.Key) != wire.DigestBytes || len(cmd.Instance) != wire.IDBytes || cmd.Count == 0 ||
+		len(cmd.Request) > wire.CertBytesMax {
 		return nil, errors.New("start: node, key, instance or count missing")
 	}
 	key := memberKey(wire.PurposeNode, cmd.Site, cmd.Node)
@@ -107,18 +115,30 @@ func applyStart(b *bbolt.Bucket, at time.Time, cmd *wire.CommandStart) (*wire.Ou
 		return nil, err
 	case !known && cmd.First:
 		m = &wire.Member{
-			Purpose: wire.PurposeNode, Site: cmd.Site, Node: cmd.Node, Name: cmd.Node, Key: cmd.Key, State: wire.EnrolApproved,
-			Request: cmd.Request, AskedAt: at.UnixNano(), DecidedAt: at.UnixNano(), Reason: "the site's first node",
+			Purpose:   wire.PurposeNode,
+			Site:      cmd.Site,
+			Node:      cmd.Node,
+			Name:      cmd.Node,
+			Key:       cmd.Key,
+			State:     wire.EnrolApproved,
+			Request:   cmd.Request,
+			AskedAt:   at.UnixNano(),
+			DecidedAt: at.UnixNano(),
+			Reason:    "the site's first node",
 		}
 	case !known:
-		return refused(wire.CodeForbidden, "%s is not enrolled at %s", cmd.Node, cmd.Site), nil
+		return refusal(wire.CodeForbidden, "%s is not enrolled at %s", cmd.Node, cmd.Site), nil
 	case m.State != wire.EnrolApproved || !bytes.Equal(m.Key, cmd.Key):
-		return refused(wire.CodeRevoked, "%s is %s, or enrolled with another key", whom(cmd.Site, cmd.Node), stateWord(m.State)), nil
+		return refusal(wire.CodeRevoked, "%s is %s, or enrolled with another key", memberName(cmd.Site, cmd.Node),
+			stateName(m.State)), nil
+	// The same process has proposed its start again.
 	case bytes.Equal(m.Instance, cmd.Instance):
 		return &wire.Outcome{Code: wire.CodeOK, Member: m}, nil
 	case cmd.Count <= m.Starts:
-		return refused(wire.CodeConflict, "%s has started %d times, this copy of it counts %d", whom(cmd.Site, cmd.Node), m.Starts, cmd.Count), nil
+		return refusal(wire.CodeConflict, "%s has started %d times, this copy of it counts %d",
+			memberName(cmd.Site, cmd.Node), m.Starts, cmd.Count), nil
 	}
-	m.Starts, m.Instance = cmd.Count, cmd.Instance
+	m.Starts = cmd.Count
+	m.Instance = cmd.Instance
 	return &wire.Outcome{Code: wire.CodeOK, Member: m}, put(b, key, m)
 }

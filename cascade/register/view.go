@@ -14,16 +14,16 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The functions below read within one transaction. What they return is a copy.
+// The functions below read within one transaction and return copies.
 
-func list[M proto.Message](b *bbolt.Bucket, prefix []byte, fresh func() M) ([]M, error) {
+func list[M proto.Message](b *bbolt.Bucket, prefix []byte, newMessage func() M) ([]M, error) {
 	if b == nil {
 		return nil, nil
 	}
 	var out []M
 	c := b.Cursor()
 	for k, v := c.Seek(prefix); bytes.HasPrefix(k, prefix); k, v = c.Next() {
-		m := fresh()
+		m := newMessage()
 		if err := proto.Unmarshal(v, m); err != nil {
 			return nil, fmt.Errorf("reading %c: %w", prefix[0], err)
 		}
@@ -51,7 +51,7 @@ func MemberOf(b *bbolt.Bucket, purpose wire.Purpose, site identity.Site, node st
 	return m, nil
 }
 
-// Invites returns the invites kept, used ones too.
+// Invites returns the stored invites, including used ones.
 func Invites(b *bbolt.Bucket) ([]*wire.Invite, error) {
 	return list(b, []byte{prefixInvite}, func() *wire.Invite { return &wire.Invite{} })
 }
@@ -77,14 +77,14 @@ func readMember(l *ledger.Handle, purpose wire.Purpose, site identity.Site, node
 	return m, err
 }
 
-// readJudgement is judge on this replica.
-func readJudgement(l *ledger.Handle, at time.Time, cmd *wire.CommandClaim) (out *wire.Outcome, err error) {
+// precheckClaim runs evaluateClaim on this replica.
+func precheckClaim(l *ledger.Handle, at time.Time, cmd *wire.CommandClaim) (out *wire.Outcome, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
 		if b == nil {
-			out = refused(wire.CodeInviteUnknown, "no such invite here")
+			out = refusal(wire.CodeInviteUnknown, "no such invite here")
 			return nil
 		}
-		out, _, err = judge(b, at, cmd)
+		out, _, err = evaluateClaim(b, at, cmd)
 		return err
 	})
 	return out, err
@@ -106,24 +106,33 @@ func readParent(l *ledger.Handle) (p *wire.Parent, err error) {
 	return p, err
 }
 
-// whom names a site, or a node of it, in an error.
-func whom(site, node string) string {
+// memberName formats a site, or one of its nodes, for a message.
+func memberName(site, node string) string {
 	if node == "" {
 		return site
 	}
 	return site + "/" + node
 }
 
-// RevokeBody is the body of a KindDecide that revokes a member as it is on record.
+// RevokeBody returns the body of a KindDecide command that revokes m.
 func RevokeBody(m *wire.Member, by, reason string) ([]byte, error) {
-	b, err := proto.Marshal(&wire.CommandDecide{Purpose: m.Purpose, Site: m.Site, Node: m.Node, Key: m.Key, State: wire.EnrolRevoked, By: by, Reason: reason})
+	b, err := proto.Marshal(&wire.CommandDecide{
+		Purpose: m.Purpose,
+		Site:    m.Site,
+		Node:    m.Node,
+		Key:     m.Key,
+		State:   wire.EnrolRevoked,
+		By:      by,
+		Reason:  reason,
+	})
 	if err != nil {
-		return nil, fmt.Errorf("revoke %s: %w", whom(m.Site, m.Node), err)
+		return nil, fmt.Errorf("revoke %s: %w", memberName(m.Site, m.Node), err)
 	}
 	return b, nil
 }
 
-// KeysOf returns what the site's nodes share, wrapped for each; nil while only the first node's own draw is in use.
+// KeysOf returns the keys that the site's nodes share, wrapped for each node. It returns nil while the first node's
+// initial keys are in use.
 func KeysOf(b *bbolt.Bucket) (*wire.SiteKeys, error) {
 	if b == nil {
 		return nil, nil
@@ -144,5 +153,5 @@ func readKeys(l *ledger.Handle) (k *wire.SiteKeys, err error) {
 	return k, err
 }
 
-// ChartOf returns the chart held, nil when there is none.
-func ChartOf(b *bbolt.Bucket) (*topology.Chart, error) { return chartOf(b) }
+// TopologyOf returns the stored topology document, or nil if there is none.
+func TopologyOf(b *bbolt.Bucket) (*topology.Document, error) { return storedTopology(b) }

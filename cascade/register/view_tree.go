@@ -11,17 +11,19 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Report is what one child has told of a site, or this site sees of that child. A site that moves or has a backup parent may have several.
+// Report is a site's state as reported by one child, or this site's own view of that child. A site that is moving or
+// has a backup parent may have several reports.
 type Report struct {
 	*wire.SiteState
 	Live bool // every link on the way to it is online
 
-	rank int // of several the highest is shown
+	rank int // of several reports on a site, the highest rank is shown
 }
 
-// reports returns, child by child, what each may speak of, parents before their children.
-func reports(b *bbolt.Bucket, here string) ([][]Report, error) {
-	chart, err := chartOf(b)
+// reportsByChild returns, for each child, its reports on the sites that it may report on. Parents come before their
+// children.
+func reportsByChild(b *bbolt.Bucket, here string) ([][]Report, error) {
+	topo, err := storedTopology(b)
 	if err != nil {
 		return nil, err
 	}
@@ -29,49 +31,57 @@ func reports(b *bbolt.Bucket, here string) ([][]Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	return reportsOf(b, here, chart, members)
+	return reportsOf(b, here, topo, members)
 }
 
-// reportsOf is reports for some of the children.
-func reportsOf(b *bbolt.Bucket, here string, chart *topology.Chart, members []*wire.Member) ([][]Report, error) {
+// reportsOf is like reportsByChild, but only for the given children.
+func reportsOf(b *bbolt.Bucket, here string, topo *topology.Document, members []*wire.Member) ([][]Report, error) {
+	// Only approved children count. A standby child, whose parent is another site, counts only while it is connected
+	// here.
 	members = slices.DeleteFunc(members, func(m *wire.Member) bool {
 		return m.State != wire.EnrolApproved || m.Site == here || m.Standby && !m.GetLink().GetOnline()
 	})
-	own := map[string]bool{} // codes that nobody else may use
+	reserved := map[string]bool{} // codes of direct children, which no other child may report
 	for _, m := range members {
-		own[m.Site] = chart.Place(identity.Site(m.Site)).Parent == ""
+		// Parent is empty unless the topology document has repositioned the site.
+		reserved[m.Site] = topo.Place(identity.Site(m.Site)).Parent == ""
 	}
 	var all [][]Report
 	for _, m := range members {
-		told := &wire.Summary{Sites: []*wire.SiteState{{Site: m.Site, Name: m.Name}}}
-		if _, err := get(b, summaryKey(m.Site), told); err != nil {
+		reported := &wire.Summary{Sites: []*wire.SiteState{{Site: m.Site, Name: m.Name}}}
+		if _, err := get(b, summaryKey(m.Site), reported); err != nil {
 			return nil, err
 		}
-		child := told.Sites[0]
-		child.Parent, child.Key, child.Online, child.Since = here, m.Key, m.GetLink().GetOnline(), m.GetLink().GetSince()
-		kept := map[string]Report{here: {Live: true}}
+		// The first entry is the child itself. Its parent, key and link state come from this site's own record.
+		child := reported.Sites[0]
+		child.Parent, child.Key, child.Online, child.Since = here, m.Key, m.GetLink().GetOnline(),
+			m.GetLink().GetSince()
+		accepted := map[string]Report{here: {Live: true}}
 		var list []Report
-		for _, s := range told.Sites {
-			site, parent := identity.Site(s.Site), identity.Site(s.Parent)
-			above, hangs := kept[s.Parent]
-			if !hangs || s != child && (own[s.Site] || chart.RoleOf(parent, site) == "") {
+		for _, s := range reported.Sites {
+			site := identity.Site(s.Site)
+			parent := identity.Site(s.Parent)
+			parentReport, hasParent := accepted[s.Parent]
+			// Skip a site if its parent was skipped, its code is reserved, or the topology does not allow the reported
+			// parent.
+			if !hasParent || s != child && (reserved[s.Site] || topo.RoleOf(parent, site) == "") {
 				continue
 			}
 			if len(s.Health) > wire.HealthBytesMax {
 				s.Health = nil
 			}
-			r := Report{SiteState: s, Live: above.Live && s.Online, rank: above.rank}
-			if p := chart.Place(site); p.Parent != "" {
+			r := Report{SiteState: s, Live: parentReport.Live && s.Online, rank: parentReport.rank}
+			if p := topo.Place(site); p.Parent != "" {
 				r.rank = rank(r, p)
 			}
-			kept[s.Site], list = r, append(list, r)
+			accepted[s.Site], list = r, append(list, r)
 		}
 		all = append(all, list)
 	}
 	return all, nil
 }
 
-// rank prefers where a site is heard to where it belongs, and that to anywhere else.
+// rank scores a report. A live path to the site counts most, and the site's assigned parent counts next.
 func rank(r Report, p topology.Place) (n int) {
 	if r.Live {
 		n += 2
@@ -83,26 +93,27 @@ func rank(r Report, p topology.Place) (n int) {
 }
 
 // readSummary replaces sum by the stored summary of its site, if there is one.
-func readSummary(l *ledger.Handle, sum *wire.Summary) error {
+func readSummary(l *ledger.Handle, summary *wire.Summary) error {
 	return l.View(func(b *bbolt.Bucket) error {
-		_, err := get(b, summaryKey(sum.Site), sum)
+		_, err := get(b, summaryKey(summary.Site), summary)
 		return err
 	})
 }
 
-// Reports returns all that the children of a site have told and may speak of.
+// Reports returns the reports from all children of a site, limited to the sites that each may report on.
 func Reports(l *ledger.Handle, here identity.Site) (list []Report, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
-		all, err := reports(b, string(here))
+		all, err := reportsByChild(b, string(here))
 		list = slices.Concat(all...)
 		return err
 	})
 	return list, err
 }
 
-// membersAbove returns the children that are a site, or may carry it, ordered by code. It reads no others.
-func membersAbove(b *bbolt.Bucket, chart *topology.Chart, site identity.Site) (list []*wire.Member, _ error) {
-	for _, code := range chart.Ancestors(site) {
+// membersAbove returns the children that are site itself or may relay for it, ordered by code. It reads no other
+// members.
+func membersAbove(b *bbolt.Bucket, topo *topology.Document, site identity.Site) (list []*wire.Member, _ error) {
+	for _, code := range topo.Ancestors(site) {
 		m, err := MemberOf(b, wire.PurposeSite, code, "")
 		if err != nil {
 			return nil, err
@@ -114,62 +125,64 @@ func membersAbove(b *bbolt.Bucket, chart *topology.Chart, site identity.Site) (l
 	return list, nil
 }
 
-// ChildOf is the child that is a site or has it under its command; the site itself where there is none.
-func ChildOf(b *bbolt.Bucket, chart *topology.Chart, site identity.Site) (identity.Site, error) {
-	members, err := membersAbove(b, chart, site)
+// ChildOf returns the child that is site or an ancestor of site. If there is none, it returns site.
+func ChildOf(b *bbolt.Bucket, topo *topology.Document, site identity.Site) (identity.Site, error) {
+	members, err := membersAbove(b, topo, site)
 	for _, m := range slices.Backward(members) {
-		if child := identity.Site(m.Site); m.State != wire.EnrolMoved && chart.Contains(child, site) {
+		if child := identity.Site(m.Site); m.State != wire.EnrolMoved && topo.Contains(child, site) {
 			return child, nil
 		}
 	}
 	return site, err
 }
 
-// readReportsOn returns what the children have told of one site.
-func readReportsOn(l *ledger.Handle, chart *topology.Chart, here, site identity.Site) (list []Report, err error) {
+// readReportsOn returns the children's reports on one site.
+func readReportsOn(l *ledger.Handle, topo *topology.Document, here, site identity.Site) (list []Report, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
-		members, err := membersAbove(b, chart, site)
+		members, err := membersAbove(b, topo, site)
 		if err != nil {
 			return err
 		}
-		all, err := reportsOf(b, string(here), chart, members)
+		all, err := reportsOf(b, string(here), topo, members)
 		list = slices.DeleteFunc(slices.Concat(all...), func(r Report) bool { return r.Site != string(site) })
 		return err
 	})
 	return list, err
 }
 
-// Subtree is WholeSubtree, cut to what a parent takes.
-func Subtree(b *bbolt.Bucket, self *wire.SiteState, foreign ...*wire.SiteState) (*wire.Summary, error) {
-	sum, err := WholeSubtree(b, self, foreign...)
-	return fit(sum), err
+// Subtree is like WholeSubtree, but trims the result to the size that a parent accepts.
+func Subtree(b *bbolt.Bucket, self *wire.SiteState, thirdParty ...*wire.SiteState) (*wire.Summary, error) {
+	summary, err := WholeSubtree(b, self, thirdParty...)
+	return fitSummary(summary), err
 }
 
-// WholeSubtree joins what this site says of itself with its approved children, their links as seen
-// here, and what they last told of theirs: the summary for this site's own parent, and the tree
-// for its console. A site below one that is offline keeps the state last told.
-// foreign are further children, which the register does not know.
-func WholeSubtree(b *bbolt.Bucket, self *wire.SiteState, foreign ...*wire.SiteState) (*wire.Summary, error) {
-	all, err := reports(b, self.GetSite())
+// WholeSubtree combines this site's own state with its approved children, their link states as seen here, and the
+// subtrees that they last reported. The result serves as the summary for this site's parent and as the tree for its
+// console. A site below an offline site keeps its last reported state. thirdParty lists further children that are not
+// in the register.
+func WholeSubtree(b *bbolt.Bucket, self *wire.SiteState, thirdParty ...*wire.SiteState) (*wire.Summary, error) {
+	all, err := reportsByChild(b, self.GetSite())
 	if err != nil {
 		return nil, err
 	}
 	best := map[string]Report{self.GetSite(): {SiteState: self}}
 	for _, r := range slices.Concat(all...) {
-		if other, twice := best[r.Site]; !twice || r.rank > other.rank {
+		if other, seen := best[r.Site]; !seen || r.rank > other.rank {
 			best[r.Site] = r
 		}
 	}
 	out := &wire.Summary{Site: self.GetSite(), Sites: []*wire.SiteState{self}}
+	// Include each site's best report, provided that its parent was included from the same child.
 	for _, list := range all {
-		named := map[string]bool{self.GetSite(): true}
+		included := map[string]bool{self.GetSite(): true}
 		for _, r := range list {
-			if named[r.Parent] && best[r.Site].SiteState == r.SiteState {
-				out.Sites, named[r.Site] = append(out.Sites, r.SiteState), true
+			if included[r.Parent] && best[r.Site].SiteState == r.SiteState {
+				out.Sites = append(out.Sites, r.SiteState)
+				included[r.Site] = true
 			}
 		}
 	}
-	for _, s := range foreign {
+	for _, s := range thirdParty {
 		if _, taken := best[s.Site]; !taken {
 			out.Sites = append(out.Sites, s)
 		}

@@ -30,7 +30,14 @@ func TestAllocationsOfARecordOverOneHop(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		f := journal.Formed{Origin: county, Class: wire.ClassAlert, Process: child.process, Number: i + 2, Outline: b.Outline, Sealed: b.Seal(child.sealer, wire.ClassAlert)}
+		f := journal.Formed{
+			Origin:  county,
+			Class:   wire.ClassAlert,
+			Process: child.process,
+			Number:  i + 2,
+			Outline: b.Outline,
+			Sealed:  b.Seal(child.sealer, wire.ClassAlert),
+		}
 		if _, err := child.ledger.Propose(context.Background(), commandOf(&f)); err != nil {
 			t.Fatal(err)
 		}
@@ -38,7 +45,8 @@ func TestAllocationsOfARecordOverOneHop(t *testing.T) {
 	}
 	runtime.ReadMemStats(&after)
 	allocations := float64(after.Mallocs-before.Mallocs) / float64(len(records))
-	t.Logf("%.2f allocations and %d bytes a record", allocations, (after.TotalAlloc-before.TotalAlloc)/uint64(len(records)))
+	t.Logf("%.2f allocations and %d bytes a record", allocations,
+		(after.TotalAlloc-before.TotalAlloc)/uint64(len(records)))
 	if allocations > allocationsMax {
 		t.Errorf("%.2f allocations a record, at most %v", allocations, allocationsMax)
 	}

@@ -11,8 +11,8 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// BenchmarkTwoHops measures records/s from a county's ledger to the province's through the city's, over loopback TCP, every ledger a bbolt file with
-// fsync, every batch unpacked, checked and sealed with SM4-GCM at each site.
+// BenchmarkTwoHops measures records/s from a county's ledger to the province's through the city's, over loopback TCP,
+// every ledger a bbolt file with fsync, every batch unpacked, checked and sealed with SM4-GCM at each site.
 func BenchmarkTwoHops(b *testing.B) {
 	for _, size := range []int{200, 1000} {
 		b.Run(fmt.Sprintf("payload=%d", size), func(b *testing.B) {
@@ -20,7 +20,7 @@ func BenchmarkTwoHops(b *testing.B) {
 			mid.under(top)
 			low.under(mid)
 			mid.link.TCP, low.link.TCP = true, true
-			var k journal.Lane
+			var k journal.Stream
 			for i := 0; i < b.N; i += 256 {
 				k = low.produce(wire.ClassAlert, i, min(256, b.N-i), size)
 			}

@@ -18,77 +18,87 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// ClientConfig is what a Client needs. All but Urgent, Away, Fresh, Child, AckEvery and AckRecords are required.
+// ClientConfig configures a Client. All fields except Urgent, Away, Fresh, Child, AckEvery and AckRecords are required.
+//
+// A stream (journal.Lane) is the hash chain of one site's records of one class in one epoch. A head is the hash of that
+// chain up to some record. A site's ends of a stream are the ranges of the chain that it holds.
 type ClientConfig struct {
 	Origin identity.Site // this site
-	Urgent bool          // only urgent classes go up: the line skips a tier
+	Urgent bool          // upload only urgent classes, because the link skips a tier
 	Ledger *ledger.Handle
-	Sealer journal.Sealer   // opens what this site sealed
-	Signer journal.Signer   // signs the heads of this site's own lanes
-	Trust  journal.Verifier // believes the parent's grants and receipts
-	// Open returns a new stream to the parent site; it may block until there is a link.
+	Sealer journal.Sealer   // decrypts records that this site encrypted
+	Signer journal.Signer   // signs the heads of this site's own streams
+	Trust  journal.Verifier // verifies the parent's grants and receipts
+	// Open returns a new connection to the parent site. It may block until a link is up.
 	Open  func(ctx context.Context) (net.Conn, error)
 	Codec *journal.Codec
-	Away  journal.Archive // nil: nothing ever leaves the state
-	// Fresh returns when everything committed so far can be seen through Ledger. It is asked before a head that the parent holds of an own lane
-	// is taken for another life's. Nil: the ledger is never behind.
+	Away  journal.Archive // reads archived records; nil if nothing is ever archived
+	// Fresh blocks until everything committed so far is visible through Ledger. It is called before the client
+	// concludes that a head which the parent holds for one of this site's streams comes from another copy of the site.
+	// Nil means that the ledger never lags.
 	Fresh func(ctx context.Context) error
-	// Child tells whose bytes an origin's records spend on the line: those of the child it lies below. Nil: each origin has its own.
+	// Child maps an origin to the direct child that the origin is below. The link is shared fairly between these
+	// children. If Child is nil, each origin has its own share.
 	Child func(origin identity.Site) identity.Site
-	// AckEvery and AckRecords bound how long and how many delivered records wait until the ledger is told (default 200 ms, 4096). Nothing depends
-	// on it: the parent's ends tell the truth.
+	// AckEvery and AckRecords bound the time and the number of delivered records before deliveries are recorded in the
+	// ledger (default 200 ms and 4096). Correctness does not depend on them, because the parent's ends are
+	// authoritative.
 	AckEvery   time.Duration
 	AckRecords uint64
 	Logger     *slog.Logger
 }
 
-// ClientStats counts since the start.
+// ClientStats holds a Client's counters since its creation.
 type ClientStats struct {
-	Sessions  uint64 // streams opened and greeted
+	Sessions  uint64 // sessions that completed the hello exchange
 	Batches   uint64 // sent
 	Records   uint64 // sent
-	Delivered uint64 // records of batches that the parent took, or had taken, when it answered
-	Rewinds   uint64 // answers that were not as expected: somebody else had sent, or a batch was refused
+	Delivered uint64 // records in batches that the parent's replies showed as committed
+	Rewinds   uint64 // unexpected replies: another sender came first, or a batch was refused
 	Failures  uint64 // sessions that ended with an error
-	Refused   uint64 // times the parent took nothing of a lane; it is tried again in a minute
-	Unread    uint64 // times a run could not be read from the archive and was passed over for a while
-	Lives     uint64 // times another life was found to go on under this site's name
+	Refused   uint64 // times the parent refused a stream; it is retried after a minute
+	Unread    uint64 // times an archived run of records was unreadable and was skipped for a while
+	// times another copy of this site was found writing under its name, so that a new epoch was started
+	Lives uint64
 }
 
-// Client drains this site's journal, own and relayed lanes alike, to the parent: one stream a class. It belongs on the node that leads the site.
+// Client uploads this site's journal, both its own and relayed streams, to the parent. It uses one session per class
+// and should run on the site's leader.
 type Client struct {
-	cfg   ClientConfig
-	acks  *acks
-	busy  []atomic.Bool // by class rank: has something to send or under way
-	kept  kept
-	stats struct {
-		sessions, batches, records, delivered, rewinds, failures, refused, unread, lives atomic.Uint64
+	cfg        ClientConfig
+	acks       *ackBatcher
+	busy       []atomic.Bool // by class rank: the class has batches to send or in flight
+	rejections rejections
+	stats      struct {
+		sessions, batches, records, delivered, rewinds, failures, refused, unread, epochForks atomic.Uint64
 	}
 }
 
-// kept is what the parent does not take now, and why.
-type kept struct {
-	mu    sync.Mutex
-	lanes map[journal.Lane]string
+// rejections holds the streams that the parent currently refuses, with its reasons.
+type rejections struct {
+	mu      sync.Mutex
+	reasons map[journal.Stream]string
 }
 
-func (k *kept) set(l journal.Lane, why string) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if k.lanes == nil {
-		k.lanes = map[journal.Lane]string{}
+// set records why the parent refuses a stream. An empty reason clears the entry.
+func (r *rejections) set(stream journal.Stream, reason string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.reasons == nil {
+		r.reasons = map[journal.Stream]string{}
 	}
-	if k.lanes[l] = why; why == "" {
-		delete(k.lanes, l)
+	r.reasons[stream] = reason
+	if reason == "" {
+		delete(r.reasons, stream)
 	}
 }
 
-// Waits says which classes of records wait here because the parent does not take them now, each with the parent's own reason.
-func (c *Client) Waits() (list []string) {
-	c.kept.mu.Lock()
-	defer c.kept.mu.Unlock()
-	for l, why := range c.kept.lanes {
-		if text := l.Class.Word() + ": " + why; !slices.Contains(list, text) {
+// RefusalReasons lists the classes of records that the parent currently refuses, each with the parent's reason.
+func (c *Client) RefusalReasons() (list []string) {
+	c.rejections.mu.Lock()
+	defer c.rejections.mu.Unlock()
+	for stream, reason := range c.rejections.reasons {
+		if text := stream.Class.Word() + ": " + reason; !slices.Contains(list, text) {
 			list = append(list, text)
 		}
 	}
@@ -98,8 +108,10 @@ func (c *Client) Waits() (list []string) {
 
 // NewClient returns a Client; nothing runs before Run.
 func NewClient(cfg ClientConfig) (*Client, error) {
-	if cfg.Origin == "" || cfg.Ledger == nil || cfg.Sealer == nil || cfg.Codec == nil || cfg.Signer == nil || cfg.Trust == nil || cfg.Open == nil || cfg.Logger == nil {
-		return nil, errors.New("upload client: origin, ledger, sealer, codec, signer, trust, open and logger are required")
+	if cfg.Origin == "" || cfg.Ledger == nil || cfg.Sealer == nil || cfg.Codec == nil || cfg.Signer == nil ||
+		cfg.Trust == nil || cfg.Open == nil || cfg.Logger == nil {
+		return nil, errors.New(
+			"upload client: origin, ledger, sealer, codec, signer, trust, open and logger are required")
 	}
 	if cfg.AckEvery == 0 {
 		cfg.AckEvery = 200 * time.Millisecond
@@ -113,25 +125,32 @@ func NewClient(cfg ClientConfig) (*Client, error) {
 	if cfg.Fresh == nil {
 		cfg.Fresh = func(context.Context) error { return nil }
 	}
-	return &Client{cfg: cfg, acks: newAcks(cfg), busy: make([]atomic.Bool, len(wire.ClassesByPriority())+1)}, nil
+	return &Client{cfg: cfg, acks: newAckBatcher(cfg), busy: make([]atomic.Bool, len(wire.ClassesByPriority())+1)}, nil
 }
 
 // Stats returns the counters.
 func (c *Client) Stats() ClientStats {
 	s := &c.stats
 	return ClientStats{
-		Sessions: s.sessions.Load(), Batches: s.batches.Load(), Records: s.records.Load(), Delivered: s.delivered.Load(),
-		Rewinds: s.rewinds.Load(), Failures: s.failures.Load(), Refused: s.refused.Load(), Unread: s.unread.Load(), Lives: s.lives.Load(),
+		Sessions:  s.sessions.Load(),
+		Batches:   s.batches.Load(),
+		Records:   s.records.Load(),
+		Delivered: s.delivered.Load(),
+		Rewinds:   s.rewinds.Load(),
+		Failures:  s.failures.Load(),
+		Refused:   s.refused.Load(),
+		Unread:    s.unread.Load(),
+		Lives:     s.epochForks.Load(),
 	}
 }
 
-// Run uploads until ctx ends, and then returns nil. It starts a goroutine for each class of which there is a journal, as they appear, and waits
-// for all.
+// Run uploads until ctx ends, and then returns nil. It starts one goroutine for each class as soon as that class has a
+// journal, and waits for all of them.
 func (c *Client) Run(ctx context.Context) error {
-	// A failure of the ledger stops everything: there is nothing to upload from.
+	// A ledger failure stops all sessions, because there is nothing to upload from.
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	wg := task.Group{Stop: func() { cancel(errors.New("a part of it panicked")) }}
+	wg := task.Group{Stop: func() { cancel(errors.New("a component panicked")) }}
 	defer wg.Wait()
 	wg.Go(func() { c.acks.run(ctx) })
 	running := map[wire.Class]bool{}
@@ -145,7 +164,7 @@ func (c *Client) Run(ctx context.Context) error {
 		for _, class := range classes {
 			if !running[class] && (class.Urgent() || !c.cfg.Urgent) {
 				running[class] = true
-				wg.Go(func() { c.drain(ctx, class) })
+				wg.Go(func() { c.uploadClass(ctx, class) })
 			}
 		}
 		select {
@@ -156,11 +175,11 @@ func (c *Client) Run(ctx context.Context) error {
 	}
 }
 
-// drain keeps a session for one class.
-func (c *Client) drain(ctx context.Context, class wire.Class) {
+// uploadClass keeps a session open for one class until ctx ends.
+func (c *Client) uploadClass(ctx context.Context, class wire.Class) {
 	wire.Keep(ctx, func(ctx context.Context) (bool, error) {
 		defer c.busy[class.Rank()].Store(false)
-		return c.session(ctx, class)
+		return c.runSession(ctx, class)
 	}, func(err error) {
 		if !wire.Ended(err) {
 			c.stats.failures.Add(1)
@@ -169,8 +188,9 @@ func (c *Client) drain(ctx context.Context, class wire.Class) {
 	})
 }
 
-// session opens a stream and drains the class through it until something breaks. It tells whether the parent committed anything.
-func (c *Client) session(ctx context.Context, class wire.Class) (moved bool, err error) {
+// runSession opens a connection and uploads the class until an error occurs. It reports whether the parent committed
+// anything.
+func (c *Client) runSession(ctx context.Context, class wire.Class) (progressed bool, err error) {
 	conn, err := c.cfg.Open(ctx)
 	if err != nil {
 		return false, fmt.Errorf("opening upload stream: %w", err)
@@ -178,67 +198,80 @@ func (c *Client) session(ctx context.Context, class wire.Class) (moved bool, err
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	release := wire.Bind(ctx, conn)
-	s := &session{Client: c, conn: wire.NewConn(conn), class: class, lines: map[journal.Lane]*line{}, wake: make(chan struct{}, 1), cancel: cancel, pace: pace{window: paceFirst}}
+	s := &session{
+		Client:  c,
+		conn:    wire.NewConn(conn),
+		class:   class,
+		streams: map[journal.Stream]*streamState{},
+		wake:    make(chan struct{}, 1),
+		cancel:  cancel,
+		pacer:   pacer{window: initialWindowBytes},
+	}
 	wg := task.Group{Stop: cancel}
 	wg.Go(func() { s.receive() })
 	err = s.send(ctx)
-	release() // ends receive
+	release() // unblocks receive
 	wg.Wait()
-	if s.failed != nil && (wire.Ended(err) || wire.CodeOf(s.failed) != wire.CodeInternal) {
-		err = s.failed // what the parent said is more than that the stream is closed
+	if s.receiveErr != nil && (wire.Ended(err) || wire.CodeOf(s.receiveErr) != wire.CodeInternal) {
+		err = s.receiveErr // the parent's error says more than "connection closed"
 	}
-	return s.moved, err
+	return s.progressed, err
 }
 
-// acks gathers what the parent holds and tells the ledger now and then.
-type acks struct {
-	cfg  ClientConfig
-	mu   sync.Mutex
-	new  map[wire.Class]*delivery
-	n    uint64 // records since the last proposal
-	full chan struct{}
+// ackBatcher collects the parent's acknowledgements and periodically records them in the ledger.
+type ackBatcher struct {
+	cfg     ClientConfig
+	mu      sync.Mutex
+	pending map[wire.Class]*delivery
+	records uint64 // records since the last proposal
+	wake    chan struct{}
 }
 
-// delivery is what the ledger is to know of a class.
+// delivery is the upload progress of one class that has not been recorded in the ledger yet.
 type delivery struct {
-	before uint64 // position
-	lanes  map[journal.Lane]journal.Ends
+	before  uint64 // the parent holds everything before this position
+	streams map[journal.Stream]journal.Ends
 }
 
-func newAcks(cfg ClientConfig) *acks {
-	return &acks{cfg: cfg, new: map[wire.Class]*delivery{}, full: make(chan struct{}, 1)}
+func newAckBatcher(cfg ClientConfig) *ackBatcher {
+	return &ackBatcher{cfg: cfg, pending: map[wire.Class]*delivery{}, wake: make(chan struct{}, 1)}
 }
 
-// add notes that the parent holds pieces of a lane, and everything of its class before a position.
-func (a *acks) add(l journal.Lane, pieces journal.Ends, before, records uint64) {
+// add records that the parent holds the delivered ranges of a stream, and everything in the stream's class before the
+// given position. records is the number of newly delivered records.
+func (a *ackBatcher) add(stream journal.Stream, delivered journal.Ends, before, records uint64) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	d := a.new[l.Class]
+	d := a.pending[stream.Class]
 	if d == nil {
-		d = &delivery{lanes: map[journal.Lane]journal.Ends{}}
-		a.new[l.Class] = d
+		d = &delivery{streams: map[journal.Stream]journal.Ends{}}
+		a.pending[stream.Class] = d
 	}
-	d.before, d.lanes[l] = before, pieces
-	if a.n += records; a.n >= a.cfg.AckRecords || len(d.lanes) == 1 {
-		a.poke()
+	d.before = before
+	d.streams[stream] = delivered
+	a.records += records
+	// Wake run if it should propose early, or if this may be the first pending acknowledgement, which starts its timer.
+	if a.records >= a.cfg.AckRecords || len(d.streams) == 1 {
+		a.signal()
 	}
 }
 
-func (a *acks) poke() {
+func (a *ackBatcher) signal() {
 	select {
-	case a.full <- struct{}{}:
+	case a.wake <- struct{}{}:
 	default:
 	}
 }
 
-// run proposes what gathered: at most every AckEvery unless AckRecords came first, and once more when ctx ends.
-func (a *acks) run(ctx context.Context) {
+// run proposes the collected acknowledgements at most every AckEvery, or sooner once AckRecords is reached, and once
+// more when ctx ends.
+func (a *ackBatcher) run(ctx context.Context) {
 	for {
 		select {
-		case <-a.full: // something new is there
+		case <-a.wake: // new acknowledgements are pending
 		case <-ctx.Done():
-			last, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
-			a.propose(last)
+			flushCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
+			a.propose(flushCtx)
 			cancel()
 			return
 		}
@@ -247,8 +280,8 @@ func (a *acks) run(ctx context.Context) {
 			select {
 			case <-wait.C:
 				waiting = false
-			case <-a.full:
-				waiting = !a.enough()
+			case <-a.wake:
+				waiting = !a.isFull()
 			case <-ctx.Done():
 				waiting = false
 			}
@@ -260,42 +293,48 @@ func (a *acks) run(ctx context.Context) {
 	}
 }
 
-func (a *acks) enough() bool {
+func (a *ackBatcher) isFull() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return a.n >= a.cfg.AckRecords
+	return a.records >= a.cfg.AckRecords
 }
 
-// propose tells the ledger. What fails is forgotten: the next answer of the parent brings it again.
-func (a *acks) propose(ctx context.Context) {
+// propose records the pending acknowledgements in the ledger. Those that fail are requeued.
+func (a *ackBatcher) propose(ctx context.Context) {
 	a.mu.Lock()
-	list := a.new
-	a.new, a.n = map[wire.Class]*delivery{}, 0
+	pending := a.pending
+	a.pending = map[wire.Class]*delivery{}
+	a.records = 0
 	a.mu.Unlock()
-	for class, d := range list {
-		_, err := a.cfg.Ledger.Propose(ctx, ledger.Command{Kind: journal.KindAbove, Body: journal.AboveBody(class, d.before, d.lanes)})
+	for class, d := range pending {
+		// The KindAbove command records which entries the parent holds.
+		_, err := a.cfg.Ledger.Propose(ctx, ledger.Command{
+			Kind: journal.KindAbove,
+			Body: journal.AboveBody(class, d.before, d.streams),
+		})
 		if err != nil {
 			if ctx.Err() == nil {
-				a.cfg.Logger.Warn("upload: what was delivered is not written down yet", "lanes", len(d.lanes), "err", err)
+				a.cfg.Logger.Warn("upload: delivery progress is not saved yet", "lanes", len(d.streams),
+					"err", err)
 			}
-			a.again(class, d)
+			a.requeue(class, d)
 		}
 	}
 }
 
-// again keeps what could not be written down, unless something newer has come.
-func (a *acks) again(class wire.Class, old *delivery) {
+// requeue puts back a delivery that could not be recorded. Newer acknowledgements take precedence.
+func (a *ackBatcher) requeue(class wire.Class, old *delivery) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	d := a.new[class]
+	d := a.pending[class]
 	if d == nil {
-		a.new[class] = old
+		a.pending[class] = old
 	} else {
-		for l, pieces := range old.lanes {
-			if d.lanes[l] == nil {
-				d.lanes[l] = pieces
+		for stream, delivered := range old.streams {
+			if d.streams[stream] == nil {
+				d.streams[stream] = delivered
 			}
 		}
 	}
-	a.poke()
+	a.signal()
 }

@@ -6,9 +6,11 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The wire's form of what the journal knows, and back. Lengths have been checked by the messages' own Check.
+// These functions convert between journal types and wire messages. The messages' Check methods have already validated
+// all lengths. A branch is an unbroken range of a record stream; it is a journal.Link in memory and a wire.Strand on
+// the wire. A journal.Lane identifies a stream.
 
-func strandsOf(e journal.Ends) []*wire.Strand {
+func branchesToWire(e journal.Ends) []*wire.Strand {
 	list := make([]*wire.Strand, 0, len(e))
 	for _, s := range e {
 		list = append(list, &wire.Strand{First: s.First, Before: s.Before[:], Last: s.Last, After: s.After[:]})
@@ -16,23 +18,28 @@ func strandsOf(e journal.Ends) []*wire.Strand {
 	return list
 }
 
-func endsOf(list []*wire.Strand) journal.Ends {
+func endsFromWire(list []*wire.Strand) journal.Ends {
 	e := make(journal.Ends, 0, len(list))
 	for _, s := range list {
-		e = append(e, journal.Link{First: s.GetFirst(), Before: journal.Hash(s.GetBefore()), Last: s.GetLast(), After: journal.Hash(s.GetAfter())})
+		e = append(e, journal.Link{
+			First:  s.GetFirst(),
+			Before: journal.Hash(s.GetBefore()),
+			Last:   s.GetLast(),
+			After:  journal.Hash(s.GetAfter()),
+		})
 	}
 	return e
 }
 
-func laneOf(m interface {
+func streamFromWire(m interface {
 	GetOrigin() string
 	GetEpoch() uint32
 }, class wire.Class,
-) journal.Lane {
-	return journal.Lane{Origin: identity.Site(m.GetOrigin()), Epoch: m.GetEpoch(), Class: class}
+) journal.Stream {
+	return journal.Stream{Origin: identity.Site(m.GetOrigin()), Epoch: m.GetEpoch(), Class: class}
 }
 
-func hashOf(b []byte) (h journal.Hash) {
+func hashFromWire(b []byte) (h journal.Hash) {
 	copy(h[:], b)
 	return h
 }

@@ -8,229 +8,270 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// plan is what a look at some entries leads to.
-type plan struct {
-	batches []*wire.Batch
-	fresh   []*line // lanes to be named to the parent
-	asks    []*line // lanes with places to ask about
-	held    []*line // lanes of which the parent turned out to hold more
-	moved   bool
-	err     error
+// sendPlan holds the messages to send after examining some journal entries.
+type sendPlan struct {
+	batches    []*wire.Batch
+	newStreams []*streamState // streams to announce to the parent
+	asks       []*streamState // streams with chain points to ask about
+	held       []*streamState // streams of which the parent holds more than was known
+	progressed bool
+	err        error
 }
 
-// plan goes through a sweep's entries until they end or the window is full. list are new ones, if any were asked for at a position, and lie behind from.
-func (s *session) plan(w *sweep, asked, from uint64, list []*journal.Entry) (p plan) {
+// planFromCursor examines the pending entries of cur until they run out or the window is full. If cur has none, it uses
+// entries, which the caller read when cur was at position requested. from is that position, advanced past any records
+// that could not be read.
+func (s *session) planFromCursor(cur *cursor, requested, from uint64, entries []*journal.Entry) (p sendPlan) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if len(w.pending) == 0 {
-		if w.next != asked {
-			return p // receive has moved the sweep meanwhile
+	if len(cur.pending) == 0 {
+		if cur.next != requested {
+			return p // receive moved the cursor in the meantime
 		}
-		w.next, w.pending = from, list
+		cur.next = from
+		cur.pending = entries
 	}
 	defer func() {
-		for _, l := range p.held {
-			s.acks.add(l.Lane, l.above, s.safe(), 0)
+		// Record the deliveries that planning discovered. Lane is the stream's ID.
+		for _, stream := range p.held {
+			s.acks.add(stream.Lane, stream.delivered, s.ackedPosition(), 0)
 		}
 	}()
-	by := older
-	if w == &s.high {
-		by = newer
+	source := sourceOldest
+	if cur == &s.high {
+		source = sourceNewest
 	}
-	mine := map[journal.Lane]journal.Ends{}
-	for len(w.pending) > 0 {
-		e := w.pending[0]
-		if w == &s.low && s.low.end > 0 && e.Position >= s.low.end {
-			s.low, s.high = sweep{next: s.high.next, pending: s.high.pending}, sweep{}
-			p.moved = true
+	localEnds := map[journal.Stream]journal.Ends{}
+	for len(cur.pending) > 0 {
+		e := cur.pending[0]
+		// The low cursor, which sends the backlog, has reached the position where the high cursor started on the newest
+		// records. Merge the two.
+		if cur == &s.low && s.low.end > 0 && e.Position >= s.low.end {
+			s.low = cursor{next: s.high.next, pending: s.high.pending}
+			s.high = cursor{}
+			p.progressed = true
 			return p
 		}
-		full, err := s.place(&p, e, by, mine)
+		full, err := s.planEntry(&p, e, source, localEnds)
 		if err != nil {
 			p.err = err
 			return p
 		}
 		if full {
-			s.crowded = true
+			s.windowFull = true
 			return p
 		}
-		w.pending = w.pending[1:]
-		w.next = e.Position + uint64(e.Records)
-		p.moved = true
+		cur.pending = cur.pending[1:]
+		cur.next = e.Position + uint64(e.Records)
+		p.progressed = true
 	}
 	return p
 }
 
-// place decides about one entry. full tells that it must wait for room in the window.
-func (s *session) place(p *plan, e *journal.Entry, by turn, mine map[journal.Lane]journal.Ends) (full bool, err error) {
-	l := s.lines[e.Lane]
-	if l == nil {
-		l = s.meet(e.Lane)
-		p.fresh = append(p.fresh, l)
+// planEntry adds to p what one entry requires: a batch if the parent lacks the entry, or a request to the parent if
+// that is unknown. An entry whose stream is not ready is marked for retry. localEnds caches the branches that this site
+// holds of each stream. full reports that the entry must wait for space in the window.
+func (s *session) planEntry(
+	p *sendPlan, e *journal.Entry, source batchSource, localEnds map[journal.Stream]journal.Ends,
+) (full bool, err error) {
+	stream := s.streams[e.Lane]
+	if stream == nil {
+		stream = s.addStream(e.Lane)
+		p.newStreams = append(p.newStreams, stream)
 	}
+	// link is the entry's range of the hash chain: its sequence numbers, and the hashes before and after it. A chain
+	// point is a sequence number with the hash after that record.
 	link := e.Link()
 	switch {
-	case l.phase == asking && len(l.asked) < wire.AskPlacesMax && slices.Contains(p.asks, l): // one question for many
-		l.asked = append(l.asked, place{link.Last, link.After})
+	case stream.phase == phaseAsking && len(stream.asked) < wire.AskPlacesMax && slices.Contains(p.asks, stream):
+		// add to the pending request
+		stream.asked = append(stream.asked, chainPoint{link.Last, link.After})
 		return false, nil
-	case l.phase != ready:
-		l.pass(e.Position)
+	case stream.phase != phaseReady:
+		stream.skip(e.Position)
 		return false, nil
 	}
 	fate := journal.Missing
-	if l.theirs.Meets(link) {
-		ends, known := mine[e.Lane]
+	// The parent can hold the entry only if one of its branches overlaps the entry's sequence numbers.
+	if stream.parentEnds.Overlaps(link) {
+		ends, known := localEnds[e.Lane]
 		if !known {
-			k, err := readLane(s.cfg.Ledger, e.Lane)
+			info, err := readStream(s.cfg.Ledger, e.Lane)
 			if err != nil {
 				return false, err
 			}
-			ends = k.Ends
-			mine[e.Lane] = ends
+			ends = info.Ends
+			localEnds[e.Lane] = ends
 		}
-		fate = l.fate(link, ends)
+		fate = stream.classify(link, ends)
 	}
 	switch fate {
 	case journal.Held:
-		if l.flying > 0 && slices.ContainsFunc(s.flight, func(f sent) bool { return f.line == l && f.link == link }) {
-			return false, nil // it overtook, and has no answer yet
+		if stream.inFlight > 0 &&
+			slices.ContainsFunc(s.inFlight, func(batch sentBatch) bool {
+				return batch.stream == stream && batch.link == link
+			}) {
+			return false, nil // sent out of order and not acknowledged yet
 		}
-		l.above = l.above.With(link)
-		if !slices.Contains(p.held, l) {
-			p.held = append(p.held, l)
+		stream.delivered = stream.delivered.With(link)
+		if !slices.Contains(p.held, stream) {
+			p.held = append(p.held, stream)
 		}
 		return false, nil
-	case journal.Doubt:
-		l.phase, l.asked = asking, []place{{link.Last, link.After}}
-		l.pass(e.Position)
-		p.asks = append(p.asks, l)
+	case journal.Uncertain:
+		stream.phase, stream.asked = phaseAsking, []chainPoint{{link.Last, link.After}}
+		stream.skip(e.Position)
+		p.asks = append(p.asks, stream)
 		return false, nil
 	}
-	if !s.room(by) {
+	if !s.windowHasSpace(source) {
 		return true, nil
 	}
-	return false, s.take(p, l, e, link, by)
+	return false, s.planBatch(p, stream, e, link, source)
 }
 
-// room tells whether the window takes another batch: all of it while no more urgent class has anything to send, half of it for each sweep while
-// there are two, and always one batch.
-func (s *session) room(by turn) bool {
-	most := s.pace.window
+// windowHasSpace reports whether the source may send another batch. The whole window is available unless a more urgent
+// class has something to send. Each cursor gets half while there are two, and one batch is always allowed.
+func (s *session) windowHasSpace(source batchSource) bool {
+	limit := s.pacer.window
 	for i := range s.class.Rank() {
 		if s.busy[i].Load() {
-			most = min(most, yieldBytes)
+			limit = min(limit, yieldBytes)
 		}
 	}
-	if s.low.end > 0 || by == others {
-		most /= 2
+	if s.low.end > 0 || source == sourceFairShare {
+		limit /= 2
 	}
-	return s.flying[by] == 0 || s.flying[by] < most && len(s.flight) < wire.WindowBatches
+	return s.inFlightBytes[source] == 0 || s.inFlightBytes[source] < limit && len(s.inFlight) < wire.WindowBatches
 }
 
-// take puts an entry under way.
-func (s *session) take(p *plan, l *line, e *journal.Entry, link journal.Link, by turn) error {
+// planBatch adds an entry to p as a batch and marks it as in flight.
+func (s *session) planBatch(
+	p *sendPlan, stream *streamState, e *journal.Entry, link journal.Link, source batchSource,
+) error {
 	b := &wire.Batch{Origin: string(e.Origin), Epoch: e.Epoch, FirstSeq: e.First, Before: e.Before[:], Ingest: e.Ingest}
 	if e.Gap != nil {
-		b.Gap = &wire.Gap{Records: uint32(e.Records), After: e.Gap.After[:], By: string(e.Gap.By), Reason: e.Gap.Reason, At: e.Gap.At}
+		b.Gap = &wire.Gap{
+			Records: uint32(e.Records),
+			After:   e.Gap.After[:],
+			By:      string(e.Gap.By),
+			Reason:  e.Gap.Reason,
+			At:      e.Gap.At,
+		}
 	} else {
 		packed, err := s.cfg.Codec.Packed(e, s.cfg.Sealer)
 		if err != nil {
-			// Leaving it out would make a hole nobody could tell from loss.
-			s.refuse(l, e.Position, "a batch cannot be opened", err)
+			// Omitting the batch would leave a hole that looks like data loss.
+			s.suspendStream(stream, e.Position, "a batch cannot be opened", err)
 			return nil
 		}
 		b.Packed = packed
 	}
-	seen, ok := l.expect(link, by == newer)
+	// markSent fails if the batch does not fit the parent's branches. Remembering its position keeps it from counting
+	// as delivered.
+	seen, ok := stream.markSent(link, source == sourceNewest)
 	if !ok {
-		if l.stuck == 0 || e.Position < l.stuck {
-			l.stuck = e.Position
+		if stream.stuckAt == 0 || e.Position < stream.stuckAt {
+			stream.stuckAt = e.Position
 		}
 		return nil
 	}
 	if seen != nil {
 		b.Seen = seen[:]
 	}
-	s.owe()
-	s.number++
-	b.Number = s.number
-	f := sent{line: l, link: link, position: e.Position, number: b.Number, bytes: len(b.Packed) + 200, by: by, at: time.Now()}
-	s.flight = append(s.flight, f)
-	s.flying[by] += f.bytes
-	s.spend(l.child, f.bytes)
+	s.startReplyTimer()
+	s.lastBatchNumber++
+	b.Number = s.lastBatchNumber
+	// The 200 extra bytes allow for the batch's fields other than its records.
+	sent := sentBatch{
+		stream:   stream,
+		link:     link,
+		position: e.Position,
+		number:   b.Number,
+		bytes:    len(b.Packed) + 200,
+		source:   source,
+		at:       time.Now(),
+	}
+	s.inFlight = append(s.inFlight, sent)
+	s.inFlightBytes[source] += sent.bytes
+	s.chargeChild(stream.child, sent.bytes)
 	s.stats.batches.Add(1)
 	s.stats.records.Add(link.Records())
 	p.batches = append(p.batches, b)
 	return nil
 }
 
-// refuse lets a lane wait; position is what of it waits, 0 when nothing is known to. Others go on.
-func (s *session) refuse(l *line, position uint64, why string, err error) {
-	if l.phase != refused {
+// suspendStream pauses a stream until the next retry, while other streams continue. position is where to resume, or 0
+// if no entry is known to be waiting.
+func (s *session) suspendStream(stream *streamState, position uint64, reason string, err error) {
+	if stream.phase != phaseRefused {
 		s.stats.refused.Add(1)
-		s.cfg.Logger.Error("upload: a lane waits, and is tried again in a minute", "lane", l.Lane.String(), "why", why, "err", err)
+		s.cfg.Logger.Error("upload: a stream is waiting and will be retried in a minute", "lane", stream.Lane.String(),
+			"why", reason, "err", err)
 	}
 	if code := wire.CodeOf(err); code == wire.CodeBusy || code == wire.CodeConflict {
-		s.kept.set(l.Lane, err.Error())
+		s.rejections.set(stream.Lane, err.Error())
 	}
-	if l.phase = refused; position > 0 {
-		l.pass(position)
+	stream.phase = phaseRefused
+	if position > 0 {
+		stream.skip(position)
 	}
 }
 
-// retry names the lanes again that were refused.
-func (s *session) retry() error {
-	var list []*line
+// retryRefused announces the refused streams to the parent again.
+func (s *session) retryRefused() error {
+	var list []*streamState
 	s.mu.Lock()
-	for _, l := range s.lines {
-		if l.phase == refused && l.flying == 0 {
-			l.phase = greeting
-			list = append(list, l)
+	for _, stream := range s.streams {
+		if stream.phase == phaseRefused && stream.inFlight == 0 {
+			stream.phase = phaseHello
+			list = append(list, stream)
 		}
 	}
 	s.mu.Unlock()
-	return s.greet(list, false)
+	return s.sendHellos(list, false)
 }
 
-// write sends what was planned, in the order of the plan.
-func (s *session) write(p plan) error {
+// writePlan sends the messages of p in order.
+func (s *session) writePlan(p sendPlan) error {
 	for _, b := range p.batches {
 		if err := s.conn.Write(&wire.UploadUp{Body: &wire.UploadUp_Batch{Batch: b}}); err != nil {
 			return err
 		}
 	}
-	for _, l := range p.asks {
+	for _, stream := range p.asks {
 		s.mu.Lock()
-		ask := &wire.UploadAsk{Origin: string(l.Origin), Epoch: l.Epoch}
-		for _, a := range l.asked {
+		ask := &wire.UploadAsk{Origin: string(stream.Origin), Epoch: stream.Epoch}
+		for _, a := range stream.asked {
 			ask.Places = append(ask.Places, &wire.Place{Seq: a.seq, Head: a.head[:]})
 		}
-		s.owe()
-		s.asked = append(s.asked, l)
+		s.startReplyTimer()
+		s.pendingAsks = append(s.pendingAsks, stream)
 		s.mu.Unlock()
 		if err := s.conn.Write(&wire.UploadUp{Body: &wire.UploadUp_Ask{Ask: ask}}); err != nil {
 			return err
 		}
 	}
-	return s.greet(p.fresh, false)
+	return s.sendHellos(p.newStreams, false)
 }
 
-// safe is the position before which the parent holds everything.
-func (s *session) safe() uint64 {
-	safe := s.low.next
-	if s.unread.run != nil {
-		safe = min(safe, s.unread.position)
+// ackedPosition returns the position before which the parent holds everything.
+func (s *session) ackedPosition() uint64 {
+	position := s.low.next
+	// An unreadable part of the archive was skipped and has yet to be sent.
+	if s.skipped.run != nil {
+		position = min(position, s.skipped.position)
 	}
-	for i := range s.flight {
-		safe = min(safe, s.flight[i].position)
+	for i := range s.inFlight {
+		position = min(position, s.inFlight[i].position)
 	}
-	for _, l := range s.lines {
-		if l.again > 0 {
-			safe = min(safe, l.again)
+	for _, stream := range s.streams {
+		if stream.retryFrom > 0 {
+			position = min(position, stream.retryFrom)
 		}
-		if l.stuck > 0 {
-			safe = min(safe, l.stuck)
+		if stream.stuckAt > 0 {
+			position = min(position, stream.stuckAt)
 		}
 	}
-	return safe
+	return position
 }

@@ -10,18 +10,18 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// receive takes the parent's answers until the stream ends, and then ends the session.
+// receive handles the parent's replies until the connection ends, and then cancels the session.
 func (s *session) receive() {
 	defer s.cancel()
 	for {
 		var down wire.UploadDown
 		err := s.conn.Read(&down)
 		if err == nil {
-			err = s.answer(&down)
+			err = s.handleReply(&down)
 		}
 		if err != nil {
 			s.mu.Lock()
-			s.failed = err
+			s.receiveErr = err
 			s.mu.Unlock()
 			return
 		}
@@ -32,183 +32,211 @@ func (s *session) receive() {
 	}
 }
 
-func (s *session) answer(down *wire.UploadDown) error {
+func (s *session) handleReply(down *wire.UploadDown) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.since = time.Now()
+	s.waitingSince = time.Now()
 	switch body := down.GetBody().(type) {
 	case *wire.UploadDown_Ends:
+		// Handled is the number of the last batch answered, so 0 marks the reply to a hello.
 		if body.Ends.GetHandled() == 0 {
-			return s.greetings(body.Ends)
+			return s.handleHelloReply(body.Ends)
 		}
-		return s.ends(body.Ends)
+		return s.handleBatchAck(body.Ends)
 	case *wire.UploadDown_Held:
-		return s.held(body.Held)
+		return s.handleHeld(body.Held)
 	case *wire.UploadDown_Receipt:
-		return s.receipt(body.Receipt)
+		return s.handleReceipt(body.Receipt)
 	case *wire.UploadDown_End:
 		return fmt.Errorf("the parent ended the session: %w", body.End.Err())
 	}
 	return nil
 }
 
-// greetings is the answer to a hello.
-func (s *session) greetings(m *wire.UploadEnds) error {
-	if len(s.hellos) == 0 || len(m.GetLanes()) != len(s.hellos[0]) {
+// handleHelloReply handles the parent's reply to a hello, which announces streams. For each stream (Lane), the reply
+// lists the parent's ends: the branches (Strands), or unbroken ranges of the stream's hash chain, that the parent
+// holds.
+func (s *session) handleHelloReply(m *wire.UploadEnds) error {
+	if len(s.pendingHellos) == 0 || len(m.GetLanes()) != len(s.pendingHellos[0]) {
 		return wire.Refuse(wire.CodeMalformed, "ends: %d lanes, not as asked", len(m.GetLanes()))
 	}
 	if !s.greeted {
 		if _, err := wire.CheckVersion(m.GetVersion()); err != nil {
 			return err
 		}
-		s.greeted, s.pace.way = true, time.Since(s.pace.asked)
+		s.greeted = true
+		s.pacer.baseRTT = time.Since(s.pacer.helloSentAt)
 		s.stats.sessions.Add(1)
 	}
-	for i, l := range s.hellos[0] {
-		k := m.GetLanes()[i]
-		if laneOf(k, s.class) != l.Lane {
-			return wire.Refuse(wire.CodeMalformed, "ends.lanes[%d]: %s/%d, asked for %s", i, k.GetOrigin(), k.GetEpoch(), l.Lane)
+	for i, stream := range s.pendingHellos[0] {
+		reply := m.GetLanes()[i]
+		if streamFromWire(reply, s.class) != stream.Lane {
+			return wire.Refuse(wire.CodeMalformed, "ends.lanes[%d]: %s/%d, asked for %s", i, reply.GetOrigin(),
+				reply.GetEpoch(), stream.Lane)
 		}
-		if k.GetCode() != wire.CodeOK {
-			s.refuse(l, l.again, "the parent takes nothing of it", (&wire.Status{Code: k.GetCode(), Text: cmp.Or(k.GetReason(), "asked for its ends")}).Err())
+		if reply.GetCode() != wire.CodeOK {
+			s.suspendStream(stream, stream.retryFrom, "the parent takes nothing of it",
+				(&wire.Status{Code: reply.GetCode(), Text: cmp.Or(reply.GetReason(), "asked for its ends")}).Err())
 			continue
 		}
-		for _, g := range k.GetGrants() {
-			if err := s.granted(l, g); err != nil {
+		for _, g := range reply.GetGrants() {
+			if err := s.handleGrant(stream, g); err != nil {
 				return err
 			}
 		}
-		if err := s.met(l, endsOf(k.GetStrands())); err != nil {
+		if err := s.reconcileStream(stream, endsFromWire(reply.GetStrands())); err != nil {
 			return err
 		}
 	}
-	s.hellos = slices.Delete(s.hellos, 0, 1)
+	s.pendingHellos = slices.Delete(s.pendingHellos, 0, 1)
 	return nil
 }
 
-// met compares what the parent holds of a lane with what this site remembers of that.
-func (s *session) met(l *line, theirs journal.Ends) error {
-	k, err := readLane(s.cfg.Ledger, l.Lane)
+// reconcileStream compares the parent's ends of a stream with the deliveries that this site has recorded.
+func (s *session) reconcileStream(stream *streamState, parentEnds journal.Ends) error {
+	info, err := readStream(s.cfg.Ledger, stream.Lane)
 	if err != nil {
 		return err
 	}
-	l.above = k.Above
-	less := slices.ContainsFunc(k.Above, func(p journal.Link) bool { return !theirs.Spans(p) })
-	if less {
-		s.cfg.Logger.Warn("upload: the parent holds less than it did: it was restored, or is another; what it lacks goes up again", "lane", l.Lane.String())
+	// Above lists the ranges that this site has recorded as held by the parent.
+	stream.delivered = info.Above
+	regressed := slices.ContainsFunc(info.Above, func(link journal.Link) bool { return !parentEnds.Spans(link) })
+	if regressed {
+		s.cfg.Logger.Warn("upload: the parent has fewer records than before: it was restored or replaced; the missing records will be uploaded again",
+			"lane", stream.Lane.String())
 	}
-	if less || k.Ends.Twice() { // of two lives in one lane, sequences do not tell which was delivered
-		l.above = nil
-		l.pass(1)
+	// if branches overlap, sequence numbers do not show which one was delivered
+	if regressed || info.Ends.HasOverlap() {
+		stream.delivered = nil
+		// Examine the whole journal again, from its first position.
+		stream.skip(1)
 	}
-	return s.settle(l, theirs)
+	return s.resyncStream(stream, parentEnds)
 }
 
-// settle takes the parent's ends for what they are and lets the lane go on.
-func (s *session) settle(l *line, theirs journal.Ends) error {
-	ours, err := s.ours(l.Lane, theirs)
+// resyncStream adopts the parent's ends and resumes the stream.
+func (s *session) resyncStream(stream *streamState, parentEnds journal.Ends) error {
+	isOwnHead, err := s.matchOwnHeads(stream.Lane, parentEnds)
 	if err != nil {
-		s.refuse(l, l.again, "what the parent holds of it cannot be looked up here", err)
+		s.suspendStream(stream, stream.retryFrom, "what the parent holds of it cannot be looked up here", err)
 		return nil
 	}
-	l.settled(theirs, ours)
-	s.kept.set(l.Lane, "")
-	if l.Origin == s.cfg.Origin && slices.Contains(ours, false) {
-		s.suspects = append(s.suspects, l)
+	stream.reset(parentEnds, isOwnHead)
+	s.rejections.set(stream.Lane, "")
+	// The parent holds records of our own stream that we do not know, so another copy of this site may have written
+	// them.
+	if stream.Origin == s.cfg.Origin && slices.Contains(isOwnHead, false) {
+		s.suspectedForks = append(s.suspectedForks, stream)
 	}
-	if again := l.again; again > 0 {
-		l.again = 0
-		s.back(again)
+	if retryFrom := stream.retryFrom; retryFrom > 0 {
+		stream.retryFrom = 0
+		s.rewind(retryFrom)
 	}
 	return nil
 }
 
-// back makes the sweeps look again at all from a position on.
-func (s *session) back(position uint64) {
+// rewind makes the cursors examine all entries from position on again.
+func (s *session) rewind(position uint64) {
 	if s.low.end == 0 || position < s.low.end {
-		s.low.back(position)
+		s.low.rewind(position)
 	}
 	if s.low.end > 0 {
-		s.high.back(max(position, s.low.end))
+		s.high.rewind(max(position, s.low.end))
 	}
 }
 
-// ends is the answer to batches: what the parent holds after it has committed them.
-func (s *session) ends(m *wire.UploadEnds) error {
-	now := map[journal.Lane]journal.Ends{}
-	for _, k := range m.GetLanes() {
-		now[laneOf(k, s.class)] = endsOf(k.GetStrands())
+// handleBatchAck handles the reply to batches, which lists the parent's ends after it committed them.
+func (s *session) handleBatchAck(m *wire.UploadEnds) error {
+	parentEnds := map[journal.Stream]journal.Ends{}
+	for _, reply := range m.GetLanes() {
+		parentEnds[streamFromWire(reply, s.class)] = endsFromWire(reply.GetStrands())
 	}
 	for _, r := range m.GetRefused() {
-		for i := range s.flight {
-			if f := &s.flight[i]; f.number == r.GetNumber() {
-				s.refuse(f.line, f.position, "the parent refused a batch", (&wire.Status{Code: r.GetCode(), Text: r.GetReason()}).Err())
+		for i := range s.inFlight {
+			if batch := &s.inFlight[i]; batch.number == r.GetNumber() {
+				s.suspendStream(batch.stream, batch.position, "the parent refused a batch",
+					(&wire.Status{Code: r.GetCode(), Text: r.GetReason()}).Err())
 			}
 		}
 	}
-	touched, records := []*line{}, uint64(0)
-	for len(s.flight) > 0 && s.flight[0].number <= m.GetHandled() {
-		f := s.flight[0]
-		s.flight = s.flight[1:]
-		s.flying[f.by] -= f.bytes
-		s.pace.answered(&f, s.number)
-		l := f.line
-		l.flying--
-		if !slices.Contains(touched, l) {
-			touched = append(touched, l)
+	affected := []*streamState{}
+	records := uint64(0)
+	for len(s.inFlight) > 0 && s.inFlight[0].number <= m.GetHandled() {
+		batch := s.inFlight[0]
+		s.inFlight = s.inFlight[1:]
+		s.inFlightBytes[batch.source] -= batch.bytes
+		s.pacer.onAck(&batch, s.lastBatchNumber)
+		stream := batch.stream
+		stream.inFlight--
+		if !slices.Contains(affected, stream) {
+			affected = append(affected, stream)
 		}
-		theirs, told := now[l.Lane]
-		if told && slices.ContainsFunc(theirs, func(t journal.Link) bool { return t.First <= f.link.First && f.link.Last <= t.Last && l.ours[t.After] }) {
-			l.above = l.above.With(f.link)
-			records += f.link.Records()
+		theirs, reported := parentEnds[stream.Lane]
+		// The batch was delivered if it lies within a branch at the parent that ends in our own chain. Otherwise it
+		// must be examined again.
+		if reported && slices.ContainsFunc(theirs, func(branch journal.Link) bool {
+			return branch.First <= batch.link.First && batch.link.Last <= branch.Last && stream.ownHeads[branch.After]
+		}) {
+			stream.delivered = stream.delivered.With(batch.link)
+			records += batch.link.Records()
 			continue
 		}
-		l.pass(f.position)
-		if l.phase == ready {
-			l.phase = settling
+		stream.skip(batch.position)
+		if stream.phase == phaseReady {
+			stream.phase = phaseResync
 			s.stats.rewinds.Add(1)
 		}
 	}
 	if records > 0 {
-		s.moved = true
+		s.progressed = true
 		s.stats.delivered.Add(records)
 	}
-	for _, l := range touched {
-		if theirs, told := now[l.Lane]; told && l.flying == 0 && l.phase != refused && l.phase != asking && (l.phase == settling || !slices.Equal(theirs, l.theirs)) {
-			if err := s.settle(l, theirs); err != nil {
+	for _, stream := range affected {
+		// Once none of the stream's batches is in flight, adopt the parent's ends if they were not as expected. A
+		// stream that is suspended, or that awaits a reply about chain points, is resynchronized later.
+		if theirs, reported := parentEnds[stream.Lane]; reported && stream.inFlight == 0 &&
+			stream.phase != phaseRefused &&
+			stream.phase != phaseAsking && (stream.phase == phaseResync || !slices.Equal(theirs, stream.parentEnds)) {
+			if err := s.resyncStream(stream, theirs); err != nil {
 				return err
 			}
 		}
-		s.acks.add(l.Lane, l.above, s.safe(), records)
+		// records is the total for all streams, so it is passed only once.
+		s.acks.add(stream.Lane, stream.delivered, s.ackedPosition(), records)
 		records = 0
 	}
 	return nil
 }
 
-// held answers a question about places.
-func (s *session) held(m *wire.UploadHeld) error {
-	if len(s.asked) == 0 || laneOf(m.GetEnds(), s.class) != s.asked[0].Lane || len(m.GetHeld()) != len(s.asked[0].asked) {
-		return wire.Refuse(wire.CodeMalformed, "held: %d places, not as asked", len(m.GetHeld()))
+// handleHeld handles the parent's reply about which chain points (sequence numbers with their chain hashes) it holds.
+func (s *session) handleHeld(h *wire.UploadHeld) error {
+	if len(s.pendingAsks) == 0 || streamFromWire(h.GetEnds(), s.class) != s.pendingAsks[0].Lane ||
+		len(h.GetHeld()) != len(s.pendingAsks[0].asked) {
+		return wire.Refuse(wire.CodeMalformed, "held: %d places, not as asked", len(h.GetHeld()))
 	}
-	l := s.asked[0]
-	s.asked = s.asked[1:]
-	if code := m.GetEnds().GetCode(); code != wire.CodeOK {
-		s.refuse(l, l.again, "the parent cannot tell now what it holds of it", (&wire.Status{Code: code, Text: "asked for places"}).Err())
+	stream := s.pendingAsks[0]
+	s.pendingAsks = s.pendingAsks[1:]
+	if code := h.GetEnds().GetCode(); code != wire.CodeOK {
+		s.suspendStream(stream, stream.retryFrom, "the parent cannot tell now what it holds of it",
+			(&wire.Status{Code: code, Text: "asked for places"}).Err())
 		return nil
 	}
-	asked, before := l.asked, l.held
-	same := slices.Equal(l.theirs, endsOf(m.GetEnds().GetStrands()))
-	if err := s.settle(l, endsOf(m.GetEnds().GetStrands())); err != nil {
+	asked := stream.asked
+	previous := stream.heldByParent
+	endsUnchanged := slices.Equal(stream.parentEnds, endsFromWire(h.GetEnds().GetStrands()))
+	if err := s.resyncStream(stream, endsFromWire(h.GetEnds().GetStrands())); err != nil {
 		return err
 	}
-	l.asked, l.held = nil, map[journal.Hash]bool{}
-	if same {
-		for head, held := range before {
-			l.held[head] = held
+	stream.asked = nil
+	stream.heldByParent = map[journal.Hash]bool{}
+	// Earlier replies remain valid only if the parent's ends have not changed.
+	if endsUnchanged {
+		for head, held := range previous {
+			stream.heldByParent[head] = held
 		}
 	}
 	for i, p := range asked {
-		l.held[p.head] = m.GetHeld()[i]
+		stream.heldByParent[p.head] = h.GetHeld()[i]
 	}
 	return nil
 }

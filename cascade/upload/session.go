@@ -14,89 +14,96 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// How a backlog is sent.
+// These constants control how a backlog is sent.
 const (
-	pageBytes   = 256 << 10 // read from the journal at once
-	newestFirst = 8         // with more waiting than so many windows, the newest go first
-	newestBytes = 64 << 10  // from so many before the end on
-	yieldBytes  = 32 << 10  // under way while a more urgent class has something to send
-	retryAfter  = time.Minute
+	pageBytes          = 256 << 10 // read from the journal at once
+	newestFirstWindows = 8         // with a backlog of more than this many windows, the newest records go first
+	newestBytes        = 64 << 10  // how far before the journal's end the newest records start
+	yieldBytes         = 32 << 10  // max bytes in flight while a more urgent class has something to send
+	retryAfter         = time.Minute
 )
 
-// session is one stream to the parent, for one class. One goroutine sends, one receives; mu guards what both touch.
+// session is one connection to the parent, for one class. One goroutine sends and one receives. mu guards the state
+// that they share.
+//
+// A hello announces streams (which the wire and journal types call Lanes). The parent replies with its ends: the ranges
+// of each stream's hash chain that it holds. A head is the chain's hash after a record. A position counts records in
+// the journal of the whole class.
 type session struct {
 	*Client
 	conn   *wire.Conn
 	class  wire.Class
-	wake   chan struct{} // receive tells send that something changed
+	wake   chan struct{} // receive signals send that something changed
 	cancel context.CancelFunc
 
-	mu       sync.Mutex
-	greeted  bool
-	begun    bool  // the first lanes have been answered
-	moved    bool  // the parent committed something
-	failed   error // what ended receive
-	lines    map[journal.Lane]*line
-	hellos   [][]*line  // not answered yet, in order
-	asked    []*line    // questions not answered yet, in order
-	flight   []sent     // batches not answered yet, in order
-	flying   [turns]int // bytes of them, by what sent them
-	pace     pace
-	spent    map[identity.Site]int // bytes sent lately for each child
-	crowded  bool                  // more waits than the window takes
-	number   uint64                // of the last batch sent
-	refusal  time.Time             // when the first lane or run began to wait; only send looks at it
-	headsDue time.Time             // when to look for heads to sign; zero: there are none
-	since    time.Time             // when the parent last did what was asked, or was asked with nothing open
-	low      sweep                 // from what is known to be delivered upward
-	high     sweep                 // from the newest on, while low has a backlog
-	store    []*journal.Signed
-	suspects []*line // own lanes in which the parent holds a head that is not ours
-	unread   unread  // only send writes it
+	mu              sync.Mutex
+	greeted         bool
+	started         bool  // the initial hellos have been answered
+	progressed      bool  // the parent committed something
+	receiveErr      error // the error that ended receive
+	streams         map[journal.Stream]*streamState
+	pendingHellos   [][]*streamState // unanswered hellos, in order
+	pendingAsks     []*streamState   // unanswered requests about chain points, in order
+	inFlight        []sentBatch      // unacknowledged batches, in order
+	inFlightBytes   [numSources]int  // their bytes, by source
+	pacer           pacer
+	usage           map[identity.Site]int // bytes recently sent for each child
+	windowFull      bool                  // the backlog exceeds the window
+	lastBatchNumber uint64
+	refusedSince    time.Time // when the first stream or run was suspended; used only by send
+	headsDue        time.Time // when to look for heads to sign; zero if there are none
+	waitingSince    time.Time // time of the last reply, or of a request sent while none was pending
+	low             cursor    // ascends from the last position known to be delivered
+	high            cursor    // ascends from the newest records while low has a backlog
+	// unsaved holds the parent's grants and receipts that have yet to be stored in the ledger.
+	unsaved        []*journal.Signed
+	suspectedForks []*streamState // own streams in which the parent holds a head that is not ours
+	skipped        skippedRun     // written only by send
 }
 
-// unread is the lowest position that was passed over because its run could not be read from the archive.
-type unread struct {
-	run      *journal.Run // nil: there is none
+// skippedRun is the lowest position that was skipped because its run (a range of entries archived as one segment file)
+// could not be read.
+type skippedRun struct {
+	run      *journal.Run // nil if nothing was skipped
 	position uint64
 }
 
-// sent is a batch under way.
-type sent struct {
-	line     *line
+// sentBatch is a batch in flight.
+type sentBatch struct {
+	stream   *streamState
 	link     journal.Link
 	position uint64
 	number   uint64
 	bytes    int
-	by       turn
+	source   batchSource
 	at       time.Time
 }
 
-// turn is what sent a batch: each has room of its own in the window.
-type turn int
+// batchSource identifies the mechanism that sent a batch. Each source has its own share of the window.
+type batchSource int
 
 const (
-	older  turn = iota // the sweep from what is known to be delivered upward
-	newer              // the sweep of the newest
-	others             // a child that would wait behind another's bulk
-	turns
+	sourceOldest    batchSource = iota // the cursor that ascends from the last delivered position
+	sourceNewest                       // the cursor over the newest records
+	sourceFairShare                    // a child that would otherwise wait behind another child's bulk
+	numSources
 )
 
-// send names the lanes, fills the window, and waits for the ledger or the parent to have something new.
+// send announces the streams, and then repeatedly fills the window and waits for the ledger or the parent.
 func (s *session) send(ctx context.Context) error {
 	if err := s.begin(); err != nil {
 		return err
 	}
 	for {
 		changed := s.cfg.Ledger.Watch()
-		some, err := s.fill(ctx)
+		progressed, err := s.fillWindow(ctx)
 		if err != nil {
 			return err
 		}
-		if err := s.headsInTime(); err != nil {
+		if err := s.sendHeadsIfDue(); err != nil {
 			return err
 		}
-		if some {
+		if progressed {
 			continue
 		}
 		if err := s.wait(ctx, changed); err != nil {
@@ -105,198 +112,215 @@ func (s *session) send(ctx context.Context) error {
 	}
 }
 
-// begin finds where to start, and names all lanes: a parent that was restored shows older ends also of those that had been delivered.
+// begin finds the starting position and announces all streams. Fully delivered streams are included, because a parent
+// that was restored from a backup has older ends for those too.
 func (s *session) begin() error {
 	state, err := readClass(s.cfg.Ledger, s.class)
 	if err != nil {
 		return err
 	}
-	lanes, err := readLanes(s.cfg.Ledger, s.class)
+	streams, err := readStreams(s.cfg.Ledger, s.class)
 	if err != nil {
 		return err
 	}
+	// The parent holds everything before the position Above.
 	s.low.next = state.Above
-	if err := s.leap(); err != nil {
+	if err := s.startNewestCursor(); err != nil {
 		return err
 	}
-	list := make([]*line, 0, len(lanes))
-	for _, l := range lanes {
-		list = append(list, s.meet(l))
+	list := make([]*streamState, 0, len(streams))
+	for _, id := range streams {
+		list = append(list, s.addStream(id))
 	}
-	return s.greet(list, true)
+	return s.sendHellos(list, true)
 }
 
-// leap begins a second sweep near the end when too much waits before it.
-func (s *session) leap() error {
+// startNewestCursor starts a second cursor near the end of the journal if the backlog is large.
+func (s *session) startNewestCursor() error {
 	s.mu.Lock()
-	from, two, most := s.low.next, s.low.end > 0, uint64(newestFirst*s.pace.window)
+	from := s.low.next
+	hasTwoCursors := s.low.end > 0
+	threshold := uint64(newestFirstWindows * s.pacer.window)
 	s.mu.Unlock()
-	if two {
+	if hasTwoCursors {
 		return nil
 	}
-	start, err := readNewest(s.cfg.Ledger, s.class, from, most)
+	start, err := readNewest(s.cfg.Ledger, s.class, from, threshold)
 	if err != nil || start <= from {
 		return err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.low.next < start {
-		s.high, s.low.end = sweep{next: start}, start
+		s.high = cursor{next: start}
+		s.low.end = start
 	}
 	return nil
 }
 
-func (s *session) meet(l journal.Lane) *line {
-	n := &line{Lane: l, child: s.cfg.Child(l.Origin)}
-	s.lines[l] = n
-	return n
+func (s *session) addStream(id journal.Stream) *streamState {
+	stream := &streamState{Lane: id, child: s.cfg.Child(id.Origin)}
+	s.streams[id] = stream
+	return stream
 }
 
-// wait returns when there may be something to send. A parent that owes an answer for longer than ReceiptTimeout ends the session.
+// wait blocks until there may be something to send. It fails, ending the session, if a reply is outstanding for longer
+// than ReceiptTimeout.
 func (s *session) wait(ctx context.Context, changed <-chan struct{}) error {
-	var late, vouch, again <-chan time.Time
+	var timeout, headsDue, retry <-chan time.Time
 	s.mu.Lock()
-	refusal := s.unread.run != nil
-	if s.owing() {
-		t := time.NewTimer(time.Until(s.since.Add(wire.ReceiptTimeout)))
+	needsRetry := s.skipped.run != nil
+	if s.isAwaitingReply() {
+		t := time.NewTimer(time.Until(s.waitingSince.Add(wire.ReceiptTimeout)))
 		defer t.Stop()
-		late = t.C
+		timeout = t.C
 	}
 	if !s.headsDue.IsZero() {
 		t := time.NewTimer(time.Until(s.headsDue))
 		defer t.Stop()
-		vouch = t.C
+		headsDue = t.C
 	}
-	for _, l := range s.lines {
-		refusal = refusal || l.phase == refused
+	for _, stream := range s.streams {
+		needsRetry = needsRetry || stream.phase == phaseRefused
 	}
-	if refusal {
-		if s.refusal.IsZero() {
-			s.refusal = time.Now()
+	if needsRetry {
+		if s.refusedSince.IsZero() {
+			s.refusedSince = time.Now()
 		}
-		t := time.NewTimer(time.Until(s.refusal.Add(retryAfter)))
+		t := time.NewTimer(time.Until(s.refusedSince.Add(retryAfter)))
 		defer t.Stop()
-		again = t.C
+		retry = t.C
 	}
 	s.mu.Unlock()
 	select {
-	case <-again:
-		s.refusal = time.Time{}
-		s.reread(ctx)
-		return s.retry()
+	case <-retry:
+		s.refusedSince = time.Time{}
+		s.retrySkippedRun(ctx)
+		return s.retryRefused()
 	case <-changed:
-		s.news()
+		s.resumeHeadChecks()
 		return nil
 	case <-s.wake:
 		return nil
-	case <-vouch:
+	case <-headsDue:
 		return nil
-	case <-late:
-		return fmt.Errorf("the parent owes an answer for %s", wire.ReceiptTimeout)
+	case <-timeout:
+		return fmt.Errorf("no response from the parent for %s", wire.ReceiptTimeout)
 	case <-ctx.Done():
 		return ctx.Err()
 	}
 }
 
-func (s *session) owing() bool { return len(s.flight)+len(s.hellos)+len(s.asked) > 0 }
+func (s *session) isAwaitingReply() bool {
+	return len(s.inFlight)+len(s.pendingHellos)+len(s.pendingAsks) > 0
+}
 
-// owe starts the clock of the answers when none was due so far.
-func (s *session) owe() {
-	if !s.owing() {
-		s.since = time.Now()
+// startReplyTimer starts the reply timeout unless a reply is already outstanding.
+func (s *session) startReplyTimer() {
+	if !s.isAwaitingReply() {
+		s.waitingSince = time.Now()
 	}
 }
 
-// greet asks for the ends of lanes; the first hello of a session also goes out when there are none.
-func (s *session) greet(lines []*line, first bool) error {
-	for ; first || len(lines) > 0; first = false {
-		part := lines[:min(len(lines), wire.HelloLanesMax)]
-		lines = lines[len(part):]
-		h := &wire.UploadHello{Version: wire.Version, Class: s.class}
-		for _, l := range part {
-			k, err := readLane(s.cfg.Ledger, l.Lane)
+// sendHellos asks the parent for its ends of the given streams. The first hello of a session is sent even if there are
+// no streams.
+func (s *session) sendHellos(streams []*streamState, first bool) error {
+	for ; first || len(streams) > 0; first = false {
+		part := streams[:min(len(streams), wire.HelloStreamsMax)]
+		streams = streams[len(part):]
+		hello := &wire.UploadHello{Version: wire.Version, Class: s.class}
+		for _, stream := range part {
+			info, err := readStream(s.cfg.Ledger, stream.Lane)
 			if err != nil {
 				return err
 			}
-			if len(k.lives) == 0 {
-				return fmt.Errorf("no life of lane %s is on record", l.Lane)
+			if len(info.epochs) == 0 {
+				return fmt.Errorf("no epoch of stream %s is on record", stream.Lane)
 			}
-			named := &wire.Lane{Origin: string(l.Origin), Epoch: l.Epoch}
-			for _, life := range k.lives[:min(len(k.lives), wire.LivesMax)] {
-				one := &wire.Life{Life: life.Life[:]}
-				grant, err := s.grantFor(life)
+			wireStream := &wire.Lane{Origin: string(stream.Origin), Epoch: stream.Epoch}
+			for _, epoch := range info.epochs[:min(len(info.epochs), wire.EpochsMax)] {
+				// Life is the epoch ID, a hash that distinguishes two epochs with the same number.
+				wireEpoch := &wire.Life{Life: epoch.Life[:]}
+				grant, err := s.grantFor(epoch)
 				if err != nil {
 					return err
 				}
 				if grant != nil {
-					one.Grant = &wire.Statement{Signed: grant.Encode()}
+					wireEpoch.Grant = &wire.Statement{Signed: grant.Encode()}
 				}
-				named.Lives = append(named.Lives, one)
+				wireStream.Lives = append(wireStream.Lives, wireEpoch)
 			}
-			h.Lanes = append(h.Lanes, named)
+			hello.Lanes = append(hello.Lanes, wireStream)
 		}
 		s.mu.Lock()
-		s.owe()
+		s.startReplyTimer()
 		if first {
-			s.pace.asked = time.Now()
+			s.pacer.helloSentAt = time.Now()
 		}
-		s.hellos = append(s.hellos, part)
+		s.pendingHellos = append(s.pendingHellos, part)
 		s.mu.Unlock()
-		if err := s.conn.Write(&wire.UploadUp{Body: &wire.UploadUp_Hello{Hello: h}}); err != nil {
+		if err := s.conn.Write(&wire.UploadUp{Body: &wire.UploadUp_Hello{Hello: hello}}); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// fill sends what the window takes, the newest first, and tells whether it got anywhere.
-func (s *session) fill(ctx context.Context) (some bool, err error) {
-	if err := s.chores(ctx); err != nil {
+// fillWindow sends as many batches as the window allows, the newest first, and reports whether it made progress.
+func (s *session) fillWindow(ctx context.Context) (progressed bool, err error) {
+	if err := s.runLedgerTasks(ctx); err != nil {
 		return false, err
 	}
 	s.mu.Lock()
-	s.begun = s.begun || len(s.hellos) == 0
-	begun := s.begun
+	s.started = s.started || len(s.pendingHellos) == 0
+	started := s.started
 	s.mu.Unlock()
-	if !begun {
-		return false, nil // the parent has not said yet what it holds
+	if !started {
+		return false, nil // the parent has not sent its ends yet
 	}
-	if some, err = s.overtake(); err != nil {
-		return some, err
+	progressed, err = s.sendFairShare()
+	if err != nil {
+		return progressed, err
 	}
-	for _, w := range []*sweep{&s.high, &s.low} {
+	for _, cur := range []*cursor{&s.high, &s.low} {
 		s.mu.Lock()
-		idle := w == &s.high && s.low.end == 0
-		need, asked := len(w.pending) == 0, w.next
+		// The high cursor is in use only while low.end marks the position where it started.
+		idle := cur == &s.high && s.low.end == 0
+		needsRead := len(cur.pending) == 0
+		requested := cur.next
 		s.mu.Unlock()
 		if idle {
 			continue
 		}
-		from, list := asked, []*journal.Entry(nil)
-		if need {
-			if list, from, err = s.read(ctx, asked); err != nil {
-				return some, err
+		from := requested
+		list := []*journal.Entry(nil)
+		if needsRead {
+			list, from, err = s.readEntries(ctx, requested)
+			if err != nil {
+				return progressed, err
 			}
 		}
-		p := s.plan(w, asked, from, list)
+		p := s.planFromCursor(cur, requested, from, list)
 		if p.err != nil {
-			return some, p.err
+			return progressed, p.err
 		}
-		if err := s.write(p); err != nil {
-			return some, err
+		if err := s.writePlan(p); err != nil {
+			return progressed, err
 		}
-		some = some || p.moved
+		progressed = progressed || p.progressed
 	}
 	s.mu.Lock()
-	s.busy[s.class.Rank()].Store(some || len(s.flight) > 0)
+	s.busy[s.class.Rank()].Store(progressed || len(s.inFlight) > 0)
 	s.mu.Unlock()
-	return some, nil
+	return progressed, nil
 }
 
-// read returns entries from a position on, wherever they lie, and the position behind what has expired.
-func (s *session) read(ctx context.Context, from uint64) ([]*journal.Entry, uint64, error) {
+// readEntries returns the entries from a position on, from the ledger or the archive. It also returns that position,
+// advanced past expired and unreadable runs.
+func (s *session) readEntries(ctx context.Context, from uint64) ([]*journal.Entry, uint64, error) {
 	for {
 		page, err := readPage(s.cfg.Ledger, s.class, from, pageBytes)
+		// page.Away is set if the next entries are archived. It names their run.
 		if err != nil || page.Away == nil {
 			return page.Entries, from, err
 		}
@@ -304,109 +328,127 @@ func (s *session) read(ctx context.Context, from uint64) ([]*journal.Entry, uint
 			from = page.Away.End()
 			continue
 		}
+		// cfg.Away reads the archive.
 		if s.cfg.Away == nil {
-			return nil, from, fmt.Errorf("run %d of %s lies in a segment, and nobody reads segments here", page.Away.Number, s.class.Word())
+			return nil, from, fmt.Errorf("run %d of %s is archived in a segment, and segments cannot be read here",
+				page.Away.Number, s.class.Word())
 		}
 		list, err := s.cfg.Away.Around(ctx, page.Away, from)
 		if err == nil {
-			return slices.DeleteFunc(list, func(e *journal.Entry) bool { return e.Position+uint64(e.Records) <= from }), from, nil
+			return slices.DeleteFunc(list, func(e *journal.Entry) bool {
+				return e.Position+uint64(e.Records) <= from
+			}), from, nil
 		}
 		if ctx.Err() != nil {
 			return nil, from, err
 		}
-		s.passOver(page.Away, from, err)
+		s.skipRun(page.Away, from, err)
 		from = page.Away.End()
-		if gone, ok := errors.AsType[*journal.Unread](err); ok {
-			from = gone.End
+		// If only a part of the run is unreadable, continue right after that part.
+		if unreadErr, ok := errors.AsType[*journal.UnreadableError](err); ok {
+			from = unreadErr.End
 		}
 	}
 }
 
-// passOver leaves the rest of a run that cannot be read for later: what lies behind it is of others, too.
-func (s *session) passOver(run *journal.Run, position uint64, err error) {
+// skipRun defers the rest of a run that cannot be read, so that it does not block the later records of other streams.
+func (s *session) skipRun(run *journal.Run, position uint64, err error) {
 	s.stats.unread.Add(1)
-	s.cfg.Logger.Error("upload: an archived run cannot be read; what follows goes up without it, and it is tried again in a minute",
+	s.cfg.Logger.Error("upload: an archived run cannot be read; later records are uploaded without it, and it will be retried in a minute",
 		"class", run.Class.Word(), "run", run.Number, "position", position, "err", err)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.unread.run == nil || position < s.unread.position {
-		s.unread = unread{run, position}
+	if s.skipped.run == nil || position < s.skipped.position {
+		s.skipped = skippedRun{run, position}
 	}
 }
 
-// reread goes back to what was passed over, once it can be read.
-func (s *session) reread(ctx context.Context) {
-	u := s.unread
-	if u.run == nil {
+// retrySkippedRun rewinds to the skipped run if the run has become readable.
+func (s *session) retrySkippedRun(ctx context.Context) {
+	skipped := s.skipped
+	if skipped.run == nil {
 		return
 	}
-	if _, err := s.cfg.Away.Around(ctx, u.run, u.position); err != nil {
+	if _, err := s.cfg.Away.Around(ctx, skipped.run, skipped.position); err != nil {
 		return
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.unread = unread{}
-	s.back(u.position)
+	s.skipped = skippedRun{}
+	s.rewind(skipped.position)
 }
 
-// chores are what receive found that needs the ledger.
-func (s *session) chores(ctx context.Context) error {
+// runLedgerTasks does the work that receive has deferred because it needs the ledger: storing signed statements and
+// checking suspected forks.
+func (s *session) runLedgerTasks(ctx context.Context) error {
 	s.mu.Lock()
-	store, suspects := s.store, s.suspects
-	s.store, s.suspects = nil, nil
+	unsaved := s.unsaved
+	suspects := s.suspectedForks
+	s.unsaved = nil
+	s.suspectedForks = nil
 	s.mu.Unlock()
-	if len(store) > 0 {
-		if _, err := s.cfg.Ledger.Propose(ctx, ledger.Command{Kind: journal.KindVouch, Body: journal.VouchBody(store...)}); err != nil {
-			s.cfg.Logger.Warn("upload: the parent's receipts are not written down", "count", len(store), "err", err)
+	if len(unsaved) > 0 {
+		if _, err := s.cfg.Ledger.Propose(ctx, ledger.Command{
+			Kind: journal.KindAttest,
+			Body: journal.AttestBody(unsaved...),
+		}); err != nil {
+			s.cfg.Logger.Warn("upload: the parent's receipts were not saved", "count", len(unsaved), "err", err)
 		}
 	}
-	for _, l := range suspects {
-		if err := s.another(ctx, l); err != nil {
+	for _, stream := range suspects {
+		if err := s.checkFork(ctx, stream); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// another looks at an own lane of which the parent holds a head that is not ours: either this replica lags, or another life of this site goes on
-// under its name, from a copy of its disk or before it was restored. New records then get an epoch of their own; what only we have still goes up.
-func (s *session) another(ctx context.Context, l *line) error {
+// checkFork examines one of this site's own streams for which the parent holds a head that is not ours. Either this
+// replica lags, or another instance has written under the site's name, from a copy of its disk or before a restore. In
+// the latter case new records get a new epoch. Records that only this site holds are still uploaded.
+func (s *session) checkFork(ctx context.Context, stream *streamState) error {
+	// Fresh waits until this replica has caught up, which rules out lag.
 	if err := s.cfg.Fresh(ctx); err != nil {
-		return fmt.Errorf("checking lane %s: %w", l.Lane, err)
+		return fmt.Errorf("checking stream %s: %w", stream.Lane, err)
 	}
 	s.mu.Lock()
-	theirs := l.theirs
+	parentEnds := stream.parentEnds
 	s.mu.Unlock()
-	ours, err := s.ours(l.Lane, theirs)
-	if err != nil || !slices.Contains(ours, false) {
+	isOwnHead, err := s.matchOwnHeads(stream.Lane, parentEnds)
+	if err != nil || !slices.Contains(isOwnHead, false) {
 		return err
 	}
-	if _, epoch, err := readOwn(s.cfg.Ledger); err != nil || epoch != l.Epoch {
+	// Nothing remains to be done if the site has already moved to another epoch.
+	if _, epoch, err := readOwnEpoch(s.cfg.Ledger); err != nil || epoch != stream.Epoch {
 		return err
 	}
-	if _, err := s.cfg.Ledger.Propose(ctx, ledger.Command{Kind: journal.KindLife, Body: journal.LifeBody(s.cfg.Origin, l.Epoch)}); err != nil {
-		return fmt.Errorf("beginning a new life: %w", err)
+	if _, err := s.cfg.Ledger.Propose(ctx, ledger.Command{
+		Kind: journal.KindNewEpoch,
+		Body: journal.NewEpochBody(s.cfg.Origin, stream.Epoch),
+	}); err != nil {
+		return fmt.Errorf("starting a new epoch: %w", err)
 	}
-	s.stats.lives.Add(1)
-	s.cfg.Logger.Error("upload: there are two lives of this site: the parent holds records of its lane that it never had here; new records get an epoch of their own",
-		"lane", l.Lane.String())
+	s.stats.epochForks.Add(1)
+	s.cfg.Logger.Error("upload: this site has two histories: the parent holds records of its stream that never existed here; new records get a new epoch",
+		"lane", stream.Lane.String())
 	return nil
 }
 
-// ours tells for each strand whether its end lies in this site's own chains.
-func (s *session) ours(l journal.Lane, theirs journal.Ends) ([]bool, error) {
-	places := make([]place, 0, len(theirs))
-	for _, t := range theirs {
-		places = append(places, place{t.Last, t.After})
+// matchOwnHeads reports, for each of the parent's branches, whether its end is in this site's own chains.
+func (s *session) matchOwnHeads(stream journal.Stream, parentEnds journal.Ends) ([]bool, error) {
+	points := make([]chainPoint, 0, len(parentEnds))
+	for _, t := range parentEnds {
+		points = append(points, chainPoint{t.Last, t.After})
 	}
-	held, _, away, err := readPlaces(s.cfg.Ledger, l, places)
-	if err != nil || !away || s.cfg.Away == nil {
+	held, _, archived, err := readChainPoints(s.cfg.Ledger, stream, points)
+	if err != nil || !archived || s.cfg.Away == nil {
 		return held, err
 	}
-	for i, p := range places {
+	for i, p := range points {
 		if !held[i] {
-			if held[i], err = s.cfg.Away.Holds(context.Background(), l, p.seq, p.head); err != nil {
-				return nil, fmt.Errorf("looking for a head of lane %s: %w", l, err)
+			held[i], err = s.cfg.Away.Holds(context.Background(), stream, p.seq, p.head)
+			if err != nil {
+				return nil, fmt.Errorf("looking for a head of stream %s: %w", stream, err)
 			}
 		}
 	}

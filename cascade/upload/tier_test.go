@@ -64,7 +64,8 @@ var shared = sync.OnceValue(func() *world {
 	var err error
 	w.codec, err = journal.NewCodec()
 	must(err)
-	b, err := w.codec.Form([]journal.Record{record(county, wire.ClassAlert, 0, 10)}) // what it makes at first use must not belong to a bubble
+	// what it makes at first use must not belong to a bubble
+	b, err := w.codec.Form([]journal.Record{record(county, wire.ClassAlert, 0, 10)})
 	must(err)
 	_, err = w.codec.Unpack(b.Packed)
 	must(err)
@@ -113,7 +114,13 @@ func newTier(t testing.TB, site identity.Site) *tier {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &tier{t: t, site: site, sealer: sealer, process: journal.NewProcess(time.Now()), formed: map[wire.Class]uint64{}}
+	s := &tier{
+		t:       t,
+		site:    site,
+		sealer:  sealer,
+		process: journal.NewProcess(time.Now()),
+		formed:  map[wire.Class]uint64{},
+	}
 	s.ledger = fsmtest.OpenTable(t, fsm.Spec{Name: "journal", Kinds: journal.Kinds(), Table: journal.NewTable()})
 	s.server = s.newServer()
 	return s
@@ -123,7 +130,14 @@ func (s *tier) newServer() *Server {
 	s.t.Helper()
 	w := shared()
 	v, err := NewServer(ServerConfig{
-		Site: s.site, Ledger: s.ledger.Handle, Sealer: s.sealer, Codec: w.codec, Signer: w.sites[s.site], Trust: w.trust, Away: s.away, Logger: slog.New(slog.DiscardHandler),
+		Site:   s.site,
+		Ledger: s.ledger.Handle,
+		Sealer: s.sealer,
+		Codec:  w.codec,
+		Signer: w.sites[s.site],
+		Trust:  w.trust,
+		Away:   s.away,
+		Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {
 		s.t.Fatal(err)
@@ -138,7 +152,9 @@ func (s *tier) peer() identity.Peer {
 // under connects s to its parent; nothing moves before start.
 func (s *tier) under(parent *tier) *tier {
 	s.t.Helper()
-	s.link = cascadetest.NewLink(func(ctx context.Context, conn net.Conn) error { return parent.server.Serve(ctx, conn, s.peer()) })
+	s.link = cascadetest.NewLink(func(ctx context.Context, conn net.Conn) error {
+		return parent.server.Serve(ctx, conn, s.peer())
+	})
 	s.client = s.newClient()
 	s.t.Cleanup(func() { s.stop(); s.link.Close() })
 	return s
@@ -154,7 +170,15 @@ func (s *tier) newClient() *Client {
 	s.t.Helper()
 	w := shared()
 	c, err := NewClient(ClientConfig{
-		Origin: s.site, Ledger: s.ledger.Handle, Sealer: s.sealer, Codec: w.codec, Signer: w.sites[s.site], Trust: w.trust, Away: s.away, Open: s.link.Open, Logger: slog.New(slog.DiscardHandler),
+		Origin: s.site,
+		Ledger: s.ledger.Handle,
+		Sealer: s.sealer,
+		Codec:  w.codec,
+		Signer: w.sites[s.site],
+		Trust:  w.trust,
+		Away:   s.away,
+		Open:   s.link.Open,
+		Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {
 		s.t.Fatal(err)
@@ -188,7 +212,12 @@ func record(site identity.Site, class wire.Class, i, size int) journal.Record {
 	for len(payload) < size {
 		payload = append(payload, sum[len(payload)%32]&0x3f+' ')
 	}
-	return journal.Record{ID: journal.ID(sum[:16]), At: 1_700_000_000_000_000_000 + int64(i), Type: "alert", Parts: []journal.Part{{Tag: journal.What, Data: payload}}}
+	return journal.Record{
+		ID:    journal.ID(sum[:16]),
+		At:    1_700_000_000_000_000_000 + int64(i),
+		Type:  "alert",
+		Parts: []journal.Part{{Tag: journal.TagEvent, Data: payload}},
+	}
 }
 
 // formed makes a batch as a node offers it to its site.
@@ -203,7 +232,14 @@ func (s *tier) form(class wire.Class, from, n, size int) ledger.Command {
 		s.t.Fatal(err)
 	}
 	s.formed[class]++
-	f := journal.Formed{Origin: s.site, Class: class, Process: s.process, Number: s.formed[class], Outline: b.Outline, Sealed: b.Seal(s.sealer, class)}
+	f := journal.Formed{
+		Origin:  s.site,
+		Class:   class,
+		Process: s.process,
+		Number:  s.formed[class],
+		Outline: b.Outline,
+		Sealed:  b.Seal(s.sealer, class),
+	}
 	return commandOf(&f)
 }
 
@@ -212,12 +248,12 @@ func commandOf(f *journal.Formed) ledger.Command {
 }
 
 // produce appends n records of a class from the i-th on, as one batch, and returns their lane.
-func (s *tier) produce(class wire.Class, from, n, size int) journal.Lane {
+func (s *tier) produce(class wire.Class, from, n, size int) journal.Stream {
 	s.t.Helper()
 	return s.append(class, s.form(class, from, n, size))
 }
 
-func (s *tier) append(class wire.Class, c ledger.Command) journal.Lane {
+func (s *tier) append(class wire.Class, c ledger.Command) journal.Stream {
 	s.t.Helper()
 	value, err := s.ledger.Propose(context.Background(), c)
 	if err != nil {
@@ -227,10 +263,11 @@ func (s *tier) append(class wire.Class, c ledger.Command) journal.Lane {
 	if err != nil || a.Verdict != journal.Taken {
 		s.t.Fatalf("%+v, %v", a, err)
 	}
-	return journal.Lane{Origin: s.site, Epoch: a.Epoch, Class: class}
+	return journal.Stream{Origin: s.site, Epoch: a.Epoch, Class: class}
 }
 
-// held opens everything a tier holds of an origin's class, and returns which records that are, and how many were given up.
+// held opens everything a tier holds of an origin's class, and returns which records that are, and how many were given
+// up.
 func (s *tier) held(origin identity.Site, class wire.Class) (list []string, gaps int) {
 	s.t.Helper()
 	var entries []*journal.Entry
@@ -277,14 +314,15 @@ func (s *tier) check(origin identity.Site, class wire.Class, n int) {
 	slices.Sort(got)
 	slices.Sort(want)
 	if !slices.Equal(got, want) {
-		s.t.Errorf("%s holds %d records of %s, %s (%d different ones), want %d", s.site, len(got), origin, class.Word(), len(slices.Compact(slices.Clone(got))), n)
+		s.t.Errorf("%s holds %d records of %s, %s (%d different ones), want %d", s.site, len(got), origin,
+			class.Word(), len(slices.Compact(slices.Clone(got))), n)
 	}
 }
 
-func (s *tier) lane(k journal.Lane) (l *journal.LaneState) {
+func (s *tier) lane(k journal.Stream) (l *journal.StreamState) {
 	s.t.Helper()
 	err := s.ledger.View(func(b *bbolt.Bucket) (err error) {
-		l, err = journal.LaneOf(b, k)
+		l, err = journal.StreamOf(b, k)
 		return err
 	})
 	if err != nil {
@@ -293,24 +331,25 @@ func (s *tier) lane(k journal.Lane) (l *journal.LaneState) {
 	return l
 }
 
-func (s *tier) lanes(origin identity.Site) (list []*journal.LaneState) {
+func (s *tier) lanes(origin identity.Site) (list []*journal.StreamState) {
 	s.t.Helper()
 	err := s.ledger.View(func(b *bbolt.Bucket) (err error) {
-		list, err = journal.Lanes(b, 0)
+		list, err = journal.Streams(b, 0)
 		return err
 	})
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	list = slices.DeleteFunc(list, func(l *journal.LaneState) bool { return l.Origin != origin })
-	slices.SortFunc(list, func(a, b *journal.LaneState) int { return cmp.Compare(a.Epoch, b.Epoch) })
+	list = slices.DeleteFunc(list, func(l *journal.StreamState) bool { return l.Origin != origin })
+	slices.SortFunc(list, func(a, b *journal.StreamState) int { return cmp.Compare(a.Epoch, b.Epoch) })
 	return list
 }
 
 // until blocks until the tier's journal is as f wants it.
 func (s *tier) until(f func() bool) {
 	s.t.Helper()
-	for late := time.After(time.Hour); ; { // sessions that try again for ever keep a bubble from noticing that nothing moves
+	// sessions that try again for ever keep a bubble from noticing that nothing moves
+	for late := time.After(time.Hour); ; {
 		changed := s.ledger.Watch()
 		if f() {
 			return
@@ -324,13 +363,13 @@ func (s *tier) until(f func() bool) {
 }
 
 // await blocks until a tier holds so many records of a lane.
-func (s *tier) await(k journal.Lane, n uint64) {
+func (s *tier) await(k journal.Stream, n uint64) {
 	s.t.Helper()
 	s.until(func() bool { return s.lane(k).Produced() >= n })
 }
 
 // awaitDelivered blocks until a tier's ledger has been told that the parent holds so many records of a lane.
-func (s *tier) awaitDelivered(k journal.Lane, n uint64) {
+func (s *tier) awaitDelivered(k journal.Stream, n uint64) {
 	s.t.Helper()
 	s.until(func() bool { return s.lane(k).Delivered() >= n })
 }

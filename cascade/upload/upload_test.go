@@ -28,13 +28,18 @@ func TestThreeTiers(t *testing.T) {
 			s.start()
 		}
 		low.produce(wire.ClassIncident, 0, 3, 100)
-		var k2, k3 journal.Lane
+		var k2, k3 journal.Stream
 		for i := range 20 {
 			low.produce(wire.ClassAlert, 700+i*10, 10, 100)
 			k2 = low2.produce(wire.ClassAlert, i*10, 10, 100)
 			k3 = mid.produce(wire.ClassAlertLog, i, 1, 100)
 		}
-		for k, n := range map[journal.Lane]int{k: 900, {Origin: county, Epoch: k.Epoch, Class: wire.ClassIncident}: 3, k2: 200, k3: 20} {
+		for k, n := range map[journal.Stream]int{
+			k: 900,
+			{Origin: county, Epoch: k.Epoch, Class: wire.ClassIncident}: 3,
+			k2: 200,
+			k3: 20,
+		} {
 			top.await(k, uint64(n))
 			for _, s := range []*tier{top, mid} {
 				s.check(k.Origin, k.Class, n)
@@ -69,8 +74,8 @@ func TestNothingLingers(t *testing.T) {
 
 func TestCutAtEveryPlace(t *testing.T) {
 	shared()
-	// Places: inside the length, the hello, between frames, inside a batch; and the same for what comes down. Every stream breaks there until one
-	// does not.
+	// Places: inside the length, the hello, between frames, inside a batch; and the same for what comes down. Every
+	// stream breaks there until one does not.
 	broken := false
 	run := func(t *testing.T, up, down int64) {
 		synctest.Test(t, func(t *testing.T) {
@@ -79,10 +84,10 @@ func TestCutAtEveryPlace(t *testing.T) {
 			for i := range 30 {
 				low.produce(wire.ClassAlert, i*10, 10, 50)
 			}
-			low.link.Bound(up, down)
+			low.link.LimitBytes(up, down)
 			low.start()
 			<-time.After(10 * time.Second) // fake: enough for several sessions to break
-			low.link.Bound(-1, -1)
+			low.link.LimitBytes(-1, -1)
 			k := low.produce(wire.ClassAlert, 300, 50, 50)
 			low.awaitDelivered(k, 350)
 			top.check(county, wire.ClassAlert, 350)
@@ -125,7 +130,8 @@ func TestParentLedgerDown(t *testing.T) {
 	})
 }
 
-// A site whose old leader does not know it yet, and a parent with two nodes: sessions cross each other; each record still arrives once.
+// A site whose old leader does not know it yet, and a parent with two nodes: sessions cross each other; each record
+// still arrives once.
 func TestTwoClientsAndTwoServers(t *testing.T) {
 	shared()
 	synctest.Test(t, func(t *testing.T) {
@@ -148,7 +154,7 @@ func TestTwoClientsAndTwoServers(t *testing.T) {
 				t.Error(err)
 			}
 		})
-		var k journal.Lane
+		var k journal.Stream
 		for i := range 30 {
 			k = low.produce(wire.ClassAlert, i*20, 20, 50)
 			if i%7 == 0 {

@@ -12,51 +12,53 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// view runs f on the journal's bucket and says what for when that fails.
-func view(l *ledger.Handle, what string, f func(b *bbolt.Bucket) error) error {
-	if err := l.View(f); err != nil {
-		return fmt.Errorf("reading %s: %w", what, err)
+// view runs f on the journal's bucket, and names the subject in any error. The subjects below, like the journal's
+// types, call a stream a "lane" and an epoch a "life".
+func view(handle *ledger.Handle, subject string, f func(b *bbolt.Bucket) error) error {
+	if err := handle.View(f); err != nil {
+		return fmt.Errorf("reading %s: %w", subject, err)
 	}
 	return nil
 }
 
-func readClasses(l *ledger.Handle) (list []wire.Class, err error) {
-	err = view(l, "the journals", func(b *bbolt.Bucket) (err error) {
+func readClasses(handle *ledger.Handle) (list []wire.Class, err error) {
+	err = view(handle, "the journals", func(b *bbolt.Bucket) (err error) {
 		list, err = journal.Classes(b)
 		return err
 	})
 	return list, err
 }
 
-func readClass(l *ledger.Handle, class wire.Class) (state *journal.ClassState, err error) {
-	err = view(l, "a journal", func(b *bbolt.Bucket) (err error) {
+func readClass(handle *ledger.Handle, class wire.Class) (state *journal.ClassState, err error) {
+	err = view(handle, "a journal", func(b *bbolt.Bucket) (err error) {
 		state, err = journal.ClassOf(b, class)
 		return err
 	})
 	return state, err
 }
 
-func readLanes(l *ledger.Handle, class wire.Class) (list []journal.Lane, err error) {
-	states, err := readStates(l, class)
+func readStreams(handle *ledger.Handle, class wire.Class) (list []journal.Stream, err error) {
+	states, err := readStreamStates(handle, class)
 	for _, s := range states {
 		list = append(list, s.Lane)
 	}
 	return list, err
 }
 
-func readPage(l *ledger.Handle, class wire.Class, from uint64, most int) (page *journal.Page, err error) {
-	err = view(l, "a journal", func(b *bbolt.Bucket) (err error) {
-		page, err = journal.Read(b, class, from, most)
+func readPage(handle *ledger.Handle, class wire.Class, from uint64, maxBytes int) (page *journal.Page, err error) {
+	err = view(handle, "a journal", func(b *bbolt.Bucket) (err error) {
+		page, err = journal.Read(b, class, from, maxBytes)
 		return err
 	})
 	return page, err
 }
 
-// readNewest finds the position of the newest records, when more bytes than most lie behind another; 0 when not.
-func readNewest(l *ledger.Handle, class wire.Class, from, most uint64) (start uint64, err error) {
-	err = view(l, "a journal", func(b *bbolt.Bucket) error {
-		waits, err := journal.BytesFrom(b, class, from)
-		if err != nil || waits <= most {
+// readNewest returns the position of the newest records if more than maxBytes follow position from. Otherwise it
+// returns 0.
+func readNewest(handle *ledger.Handle, class wire.Class, from, maxBytes uint64) (start uint64, err error) {
+	err = view(handle, "a journal", func(b *bbolt.Bucket) error {
+		backlogBytes, err := journal.BytesFrom(b, class, from)
+		if err != nil || backlogBytes <= maxBytes {
 			return err
 		}
 		page, err := journal.ReadBack(b, class, 0, newestBytes)
@@ -68,39 +70,40 @@ func readNewest(l *ledger.Handle, class wire.Class, from, most uint64) (start ui
 	return start, err
 }
 
-// readStates returns every lane of a class with what is held of it.
-func readStates(l *ledger.Handle, class wire.Class) (list []*journal.LaneState, err error) {
-	err = view(l, "the lanes", func(b *bbolt.Bucket) (err error) {
-		list, err = journal.Lanes(b, class)
+// readStreamStates returns the state of every stream of a class.
+func readStreamStates(handle *ledger.Handle, class wire.Class) (list []*journal.StreamState, err error) {
+	err = view(handle, "the lanes", func(b *bbolt.Bucket) (err error) {
+		list, err = journal.Streams(b, class)
 		return err
 	})
 	return list, err
 }
 
-// readFollowing returns the entry that goes on from a place of a lane; nil when it is not in the state.
-func readFollowing(l *ledger.Handle, k journal.Lane, p place) (e *journal.Entry, err error) {
-	err = view(l, "lane "+k.String(), func(b *bbolt.Bucket) (err error) {
-		e, err = journal.Following(b, k, p.seq, p.head)
+// readFollowing returns the entry that follows point p in a stream, or nil if that entry is not in the ledger.
+func readFollowing(handle *ledger.Handle, stream journal.Stream, p chainPoint) (e *journal.Entry, err error) {
+	err = view(handle, "lane "+stream.String(), func(b *bbolt.Bucket) (err error) {
+		e, err = journal.Following(b, stream, p.seq, p.head)
 		return err
 	})
 	return e, err
 }
 
-// known is what a site knows of a lane when it names it to the parent, or to a child that asks.
-type known struct {
-	*journal.LaneState
-	lives []journal.Life // of that epoch
+// streamInfo is the local state of a stream, as needed to send or answer a hello.
+type streamInfo struct {
+	*journal.LaneState                     // the stream's state
+	epochs             []journal.EpochInfo // the recorded epochs that have the stream's epoch number
 }
 
-func readLane(l *ledger.Handle, k journal.Lane) (out known, err error) {
-	err = view(l, "lane "+k.String(), func(b *bbolt.Bucket) (err error) {
-		if out.LaneState, err = journal.LaneOf(b, k); err != nil {
+func readStream(handle *ledger.Handle, stream journal.Stream) (out streamInfo, err error) {
+	err = view(handle, "lane "+stream.String(), func(b *bbolt.Bucket) (err error) {
+		out.LaneState, err = journal.StreamOf(b, stream)
+		if err != nil {
 			return err
 		}
-		lives, err := journal.Lives(b, k.Origin)
-		for _, life := range lives {
-			if life.Epoch == k.Epoch {
-				out.lives = append(out.lives, life)
+		epochs, err := journal.Epochs(b, stream.Origin)
+		for _, epoch := range epochs {
+			if epoch.Epoch == stream.Epoch {
+				out.epochs = append(out.epochs, epoch)
 			}
 		}
 		return err
@@ -108,54 +111,62 @@ func readLane(l *ledger.Handle, k journal.Lane) (out known, err error) {
 	return out, err
 }
 
-// readPlaces tells which places of a lane are held, with its ends at that moment. away is true when some can only be found in segments.
-func readPlaces(l *ledger.Handle, k journal.Lane, places []place) (held []bool, ends journal.Ends, away bool, err error) {
-	err = view(l, "lane "+k.String(), func(b *bbolt.Bucket) error {
-		state, err := journal.LaneOf(b, k)
+// readChainPoints reports which of the given points of a stream's hash chain this site holds. From the same snapshot it
+// returns the stream's ends, which are the ranges of the chain held here. archived is true if some points can only be
+// looked up in archive segments.
+func readChainPoints(
+	handle *ledger.Handle, stream journal.Stream, points []chainPoint,
+) (held []bool, ends journal.Ends, archived bool, err error) {
+	err = view(handle, "lane "+stream.String(), func(b *bbolt.Bucket) error {
+		state, err := journal.StreamOf(b, stream)
 		if err != nil {
 			return err
 		}
 		ends = state.Ends
-		for _, p := range places {
-			at, gone, err := journal.Place(b, k, p.seq, p.head)
+		for _, p := range points {
+			position, inArchive, err := journal.Place(b, stream, p.seq, p.head)
 			if err != nil {
 				return err
 			}
-			away = away || gone
-			held = append(held, at > 0 || endsAt(ends, p))
+			archived = archived || inArchive
+			// position is the journal position of the batch that ends at the point, or 0 if it is not in the ledger.
+			held = append(held, position > 0 || hasEndAt(ends, p))
 		}
 		return nil
 	})
-	return held, ends, away, err
+	return held, ends, archived, err
 }
 
-// readDispute tells whether a signed head cannot be that of the lane's chain here, and what is known of the lane.
-func readDispute(l *ledger.Handle, s *journal.Signed) (differs bool, state *journal.LaneState, err error) {
-	err = view(l, "lane "+s.Lane.String(), func(b *bbolt.Bucket) (err error) {
-		if state, err = journal.LaneOf(b, s.Lane); err != nil {
+// readDispute reports whether a signed head contradicts the stream's chain here, and returns the stream's state.
+func readDispute(handle *ledger.Handle, s *journal.Signed) (differs bool, state *journal.StreamState, err error) {
+	err = view(handle, "lane "+s.Lane.String(), func(b *bbolt.Bucket) (err error) {
+		state, err = journal.StreamOf(b, s.Lane)
+		if err != nil {
 			return err
 		}
-		differs, err = journal.Differs(b, s.Lane, s.Seq, s.Head)
+		differs, err = journal.HeadConflicts(b, s.Lane, s.Seq, s.Head)
 		return err
 	})
 	return differs, state, err
 }
 
-func readOwn(l *ledger.Handle) (origin identity.Site, epoch uint32, err error) {
-	err = view(l, "the own site", func(b *bbolt.Bucket) (err error) {
+// readOwnEpoch returns this site's code and its current epoch.
+func readOwnEpoch(handle *ledger.Handle) (origin identity.Site, epoch uint32, err error) {
+	err = view(handle, "the own site", func(b *bbolt.Bucket) (err error) {
 		origin, epoch, _, err = journal.Own(b)
 		return err
 	})
 	return origin, epoch, err
 }
 
-// admits returns the kind of command that stores a grant, or why the life cannot be granted now. child says that it is a direct child's own.
-func admits(l *ledger.Handle, grant *journal.Signed, child bool) (kind uint16, refused error) {
-	if err := view(l, "the lives on record", func(b *bbolt.Bucket) error {
-		if child {
-			kind, refused = journal.AdmitsChild(b, grant, time.Now())
+// checkGrant returns the kind of command that stores a grant (a parent's signed recognition of a site's epoch), or the
+// reason why the grant cannot be stored now. isDirectChild is true if the epoch belongs to a direct child.
+func checkGrant(handle *ledger.Handle, grant *journal.Signed, isDirectChild bool) (kind uint16, refused error) {
+	if err := view(handle, "the lives on record", func(b *bbolt.Bucket) error {
+		if isDirectChild {
+			kind, refused = journal.CheckChildGrant(b, grant, time.Now())
 		} else {
-			kind, refused = journal.KindVouch, journal.Admits(b, grant, time.Now())
+			kind, refused = journal.KindAttest, journal.CheckGrant(b, grant, time.Now())
 		}
 		return nil
 	}); err != nil {
@@ -164,15 +175,16 @@ func admits(l *ledger.Handle, grant *journal.Signed, child bool) (kind uint16, r
 	return kind, refused
 }
 
-// readHead returns the newest head of a lane that its origin signed; none when two lives share the lane, since the parent may have the other one.
-func readHead(l *ledger.Handle, k journal.Lane) (newest *journal.Signed, err error) {
-	err = view(l, "signed heads", func(b *bbolt.Bucket) error {
-		list, err := journal.Vouched(b, journal.Headed, k)
+// readHead returns the newest head (chain hash) of a stream that its origin signed. It returns nil if the stream's
+// branches overlap: two epochs then share the stream, and the parent may hold the other one.
+func readHead(handle *ledger.Handle, stream journal.Stream) (newest *journal.Signed, err error) {
+	err = view(handle, "signed heads", func(b *bbolt.Bucket) error {
+		list, err := journal.Statements(b, journal.StatementHead, stream)
 		if err != nil {
 			return err
 		}
-		state, err := journal.LaneOf(b, k)
-		if err == nil && len(list) > 0 && !state.Ends.Twice() {
+		state, err := journal.StreamOf(b, stream)
+		if err == nil && len(list) > 0 && !state.Ends.HasOverlap() {
 			newest = list[len(list)-1]
 		}
 		return err

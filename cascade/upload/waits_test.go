@@ -16,8 +16,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// A child with more than its share in a full archive is told so, keeps its records, and sends them when there is room: its alarms and its sister's
-// records never wait.
+// A child with more than its share in a full archive is told so, keeps its records, and sends them when there is room:
+// its alarms and its sister's records never wait.
 func TestAChildIsToldToWait(t *testing.T) {
 	shared()
 	synctest.Test(t, func(t *testing.T) {
@@ -43,7 +43,7 @@ func TestAChildIsToldToWait(t *testing.T) {
 		if n := top.lane(k).Produced(); n != 10 {
 			t.Errorf("%d records were taken from a county that is to wait", n)
 		}
-		if w := low.client.Waits(); len(w) != 1 || w[0] != "alert: no room for more of 440106" {
+		if w := low.client.RefusalReasons(); len(w) != 1 || w[0] != "alert: no room for more of 440106" {
 			t.Errorf("the county says %q", w)
 		}
 		if st := top.server.Stats(); st.Waits == 0 || st.Waits > 10 || st.Malformed != 0 {
@@ -53,20 +53,21 @@ func TestAChildIsToldToWait(t *testing.T) {
 		low.client = low.newClient()
 		low.start() // a new session is told at once
 		<-time.After(time.Second)
-		if w := low.client.Waits(); len(w) != 1 || !strings.Contains(w[0], "no room") {
+		if w := low.client.RefusalReasons(); len(w) != 1 || !strings.Contains(w[0], "no room") {
 			t.Errorf("after its start the county says %q", w)
 		}
 
 		full.Store(false)
 		low.awaitDelivered(k, 20)
 		top.check(county, wire.ClassAlert, 20)
-		if w := low.client.Waits(); len(w) != 0 {
+		if w := low.client.RefusalReasons(); len(w) != 0 {
 			t.Errorf("there is room again, and the county says %q", w)
 		}
 	})
 }
 
-// A bug that one child's session meets ends that session, wherever in it the panic is: it arrives where the session is served.
+// A bug that one child's session meets ends that session, wherever in it the panic is: it arrives where the session is
+// served.
 func TestAPanicEndsItsSession(t *testing.T) {
 	shared()
 	for name, when := range map[string]int{"while greeting": 1, "while reading": 2} {
@@ -83,7 +84,9 @@ func TestAPanicEndsItsSession(t *testing.T) {
 				child, parent := net.Pipe()
 				done := make(chan error, 1)
 				go func() {
-					done <- task.Catch(func() error { return top.server.Serve(context.Background(), parent, low.peer()) })
+					done <- task.Catch(func() error {
+						return top.server.Serve(context.Background(), parent, low.peer())
+					})
 				}()
 				c := wire.NewConn(child)
 				if err := c.Write(hello(wire.ClassAlert, county)); err != nil {

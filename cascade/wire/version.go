@@ -8,14 +8,15 @@ const (
 	VersionMin = 1
 )
 
-// CheckVersion decides about the version in a session's first frame and returns the one to
-// speak: the lower of both. A peer too old to be understood is refused with CodeVersion.
+// CheckVersion validates the version in a session's first frame and returns the version to use, which is the lower of
+// the peer's and ours. A peer that is too old is refused with CodeVersion.
 func CheckVersion(peer uint32) (uint32, error) {
 	switch {
 	case peer == 0:
 		return 0, Refuse(CodeMalformed, "version: missing")
 	case peer < VersionMin:
-		return 0, Refuse(CodeVersion, "version %d is no longer spoken here (oldest %d): upgrade the older side", peer, VersionMin)
+		return 0, Refuse(CodeVersion, "version %d is no longer spoken here (oldest %d): upgrade the older side", peer,
+			VersionMin)
 	}
 	return min(peer, Version), nil
 }

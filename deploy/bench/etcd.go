@@ -15,8 +15,9 @@ import (
 
 const etcdConnections = 8
 
-// runEtcd starts three members with their defaults, which flush every commit, and writes to the leader, as our clients do.
-func runEtcd(ctx context.Context, heat workload.Heat) (workload.Figures, error) {
+// runEtcd starts three members with their default settings, which sync every commit, and writes to the leader, as
+// Fengsui's clients do.
+func runEtcd(ctx context.Context, config workload.RunConfig) (workload.Results, error) {
 	address := func(member, port int) string { return fmt.Sprintf("http://127.0.44.%d:%d", 1+member, port) }
 	const clientPort, peerPort = 23790, 23800
 	var members []string
@@ -25,8 +26,10 @@ func runEtcd(ctx context.Context, heat workload.Heat) (workload.Figures, error) 
 	}
 	for i := range members {
 		name, peer, clients := fmt.Sprint("n", i), address(i, peerPort), address(i, clientPort)
-		cmd := exec.Command("etcd", "--name", name, "--data-dir", filepath.Join(os.TempDir(), name), "--initial-cluster", strings.Join(members, ","),
-			"--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--listen-client-urls", clients, "--advertise-client-urls", clients)
+		cmd := exec.Command("etcd", "--name", name, "--data-dir", filepath.Join(os.TempDir(), name),
+			"--initial-cluster", strings.Join(members, ","),
+			"--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--listen-client-urls", clients,
+			"--advertise-client-urls", clients)
 		if err := cmd.Start(); err != nil {
 			return nil, err
 		}
@@ -49,7 +52,7 @@ func runEtcd(ctx context.Context, heat workload.Heat) (workload.Figures, error) 
 			return nil, err
 		}
 	}
-	return new(workload.Stopwatch).Commit(heat, func(i int, record []byte) error {
+	return new(workload.Stopwatch).Commit(config, func(i int, record []byte) error {
 		_, err := conns[i%len(conns)].Put(ctx, string(record[:8]), string(record))
 		return err
 	})

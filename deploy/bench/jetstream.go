@@ -21,31 +21,39 @@ import (
 
 const stream = "records"
 
-// runJetStream joins servers as leaf → hub (→ hub). Each has a domain and a stream in files, which has the stream below as its source: that is how a hub gathers
-// many leaves. Nothing is encrypted. All of it ends with the process.
+// runJetStream connects servers as leaf → hub (→ hub). Each has a domain and a file-backed stream whose source is the
+// stream below, which is how a hub collects from many leaves. Nothing is encrypted. The servers stop when the process
+// exits.
 //
-// Tuned, it mirrors, which takes a stream for every leaf, and acknowledges before it writes, so that a killed server loses records.
-func runJetStream(ctx context.Context, heat workload.Heat, who string) (workload.Figures, error) {
+// The tuned variant uses mirrors, which need one stream per leaf, and acknowledges before it writes, so a killed server
+// loses records.
+func runJetStream(ctx context.Context, config workload.RunConfig, who string) (workload.Results, error) {
 	var chain workload.Chain
-	tiers := make([]jetstream.JetStream, heat.Hops+1)
+	tiers := make([]jetstream.JetStream, config.Hops+1)
 	hub := ""
-	for i := heat.Hops; i >= 0; i-- {
+	for i := config.Hops; i >= 0; i-- {
 		var err error
-		if i == 0 && heat.Cut {
+		if i == 0 && config.Cut {
 			l := &line{target: hub}
 			if hub, err = l.listen(); err != nil {
 				return nil, err
 			}
-			chain.Cut, chain.Mend = func() { l.set(true) }, func() { l.set(false) }
+			chain.Cut, chain.Restore = func() { l.set(true) }, func() { l.set(false) }
 		}
 		if tiers[i], hub, err = serve(ctx, domain(i), hub, who == synced); err != nil {
 			return nil, err
 		}
 	}
 	for i, js := range tiers {
-		cfg := jetstream.StreamConfig{Name: stream + domain(i), Storage: jetstream.FileStorage, Subjects: []string{stream}}
+		cfg := jetstream.StreamConfig{
+			Name:     stream + domain(i),
+			Storage:  jetstream.FileStorage,
+			Subjects: []string{stream},
+		}
 		if i > 0 {
-			cfg.Subjects, cfg.Sources = nil, []*jetstream.StreamSource{{Name: stream + domain(i-1), Domain: domain(i - 1)}}
+			cfg.Subjects, cfg.Sources = nil, []*jetstream.StreamSource{
+				{Name: stream + domain(i-1), Domain: domain(i - 1)},
+			}
 		}
 		if who == tuned {
 			cfg.PersistMode = jetstream.AsyncPersistMode
@@ -58,28 +66,32 @@ func runJetStream(ctx context.Context, heat workload.Heat, who string) (workload
 		}
 	}
 	var watch workload.Stopwatch
-	receiver, err := tiers[heat.Hops].OrderedConsumer(ctx, stream+domain(heat.Hops), jetstream.OrderedConsumerConfig{})
+	receiver, err := tiers[config.Hops].OrderedConsumer(ctx, stream+domain(config.Hops),
+		jetstream.OrderedConsumerConfig{})
 	if err == nil {
-		_, err = receiver.Consume(func(m jetstream.Msg) { watch.Arrive(m.Data()) }, jetstream.PullMaxMessages(workload.Window))
+		_, err = receiver.Consume(func(m jetstream.Msg) { watch.Arrive(m.Data()) },
+			jetstream.PullMaxMessages(workload.Window))
 	}
 	if err != nil {
 		return nil, err
 	}
-	chain.Send = func(record []byte, _ bool) error { // a stream knows no urgency
+	chain.Send = func(record []byte, _ bool) error { // JetStream has no priorities
 		_, err := tiers[0].PublishAsync(stream, record, jetstream.WithStallWait(time.Minute))
 		return err
 	}
-	return watch.Run(ctx, heat, chain)
+	return watch.Run(ctx, config, chain)
 }
 
 func domain(tier int) string { return fmt.Sprint("tier", tier) }
 
-// serve starts a server as the leaf of a hub, if there is one, and returns its client and the address for its own leaves.
+// serve starts a server, as a leaf of hub unless hub is empty. It returns a client and the address for the server's own
+// leaves.
 func serve(ctx context.Context, name, hub string, syncAlways bool) (js jetstream.JetStream, leaves string, err error) {
 	o := &server.Options{
 		ServerName: name, Host: "127.0.0.1", Port: server.RANDOM_PORT, NoSigs: true,
 		JetStream: true, JetStreamDomain: name, StoreDir: filepath.Join(os.TempDir(), name), SyncAlways: syncAlways,
-		LeafNode: server.LeafNodeOpts{Host: "127.0.0.1", Port: server.RANDOM_PORT, NoAdvertise: true}, // or a leaf dials round the cut
+		// otherwise a leaf would bypass the cut relay
+		LeafNode: server.LeafNodeOpts{Host: "127.0.0.1", Port: server.RANDOM_PORT, NoAdvertise: true},
 	}
 	if hub != "" {
 		o.LeafNode.Remotes = []*server.RemoteLeafOpts{{URLs: []*url.URL{{Scheme: "nats-leaf", Host: hub}}}}
@@ -104,7 +116,7 @@ func serve(ctx context.Context, name, hub string, syncAlways bool) (js jetstream
 	return js, fmt.Sprintf("127.0.0.1:%d", o.LeafNode.Port), err
 }
 
-// line is a TCP relay that can be cut.
+// line is a TCP relay that can be cut, to simulate a link outage.
 type line struct {
 	target string
 

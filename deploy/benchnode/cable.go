@@ -12,8 +12,9 @@ import (
 	"time"
 )
 
-// checkCable ends the soak with a pulled cable, which must show everywhere, and plugs it in again.
-func (n *node) checkCable(ctx context.Context) error {
+// checkLinkDown ends the soak test by taking the capture link down. It checks that status, health and alerts report
+// this, and that they recover when the link is back.
+func (n *node) checkLinkDown(ctx context.Context) error {
 	state := func(want string) func() bool {
 		return func() bool {
 			s, err := n.status(ctx)
@@ -25,16 +26,16 @@ func (n *node) checkCable(ctx context.Context) error {
 		happened     func() bool
 	}{
 		{"down", "the status showed the pulled cable", state("waiting")},
-		{"down", "the health check of capture showed it", func() bool { return n.unhealthyCapture(ctx) }},
+		{"down", "the health check of capture showed it", func() bool { return n.isCaptureUnhealthy(ctx) }},
 		{"down", "the site reported it", func() bool { return n.reportsNoTraffic(ctx) }},
-		{"down", "it raised one alert", func() bool { return n.cableAlerts(ctx) == 1 }},
+		{"down", "it raised one alert", func() bool { return n.countCableAlerts(ctx) == 1 }},
 		{"up", "capture ran again", state("running")},
 		{"up", "the site reported no more of it", func() bool { return !n.reportsNoTraffic(ctx) }},
 	} {
 		if err := ip(ctx, "link", "set", soakOut, step.farEnd); err != nil {
 			return err
 		}
-		if err := n.until(ctx, step.what, 2*time.Second, step.happened); err != nil {
+		if err := n.waitUntil(ctx, step.what, 2*time.Second, step.happened); err != nil {
 			return err
 		}
 	}
@@ -42,10 +43,11 @@ func (n *node) checkCable(ctx context.Context) error {
 	return nil
 }
 
-func (n *node) unhealthyCapture(ctx context.Context) bool {
+func (n *node) isCaptureUnhealthy(ctx context.Context) bool {
 	type finding struct{ Evidence struct{ EN string } }
 	var report struct{ Findings []finding }
-	out, _ := exec.CommandContext(ctx, n.program, "--data", n.data, "node", "doctor", "--json").Output() // it fails whenever something is missing
+	// the command fails whenever it has a finding
+	out, _ := exec.CommandContext(ctx, n.program, "--data", n.data, "node", "doctor", "--json").Output()
 	return json.Unmarshal(out, &report) == nil && slices.ContainsFunc(report.Findings, func(f finding) bool {
 		return strings.Contains(f.Evidence.EN, "capture: "+soakIn) && strings.Contains(f.Evidence.EN, "no carrier")
 	})
@@ -54,10 +56,11 @@ func (n *node) unhealthyCapture(ctx context.Context) bool {
 func (n *node) reportsNoTraffic(ctx context.Context) bool {
 	type problem struct{ ID, Level, Detail string }
 	var site struct{ Health struct{ Problems []problem } }
-	return n.call(ctx, &site, "topology", "show") == nil && slices.Contains(site.Health.Problems, problem{"no_traffic", "blind", soakIn})
+	return n.call(ctx, &site, "topology", "show") == nil &&
+		slices.Contains(site.Health.Problems, problem{"no_traffic", "blind", soakIn})
 }
 
-func (n *node) cableAlerts(ctx context.Context) int {
-	alerts, _ := n.alerts(ctx, `rule.id:"capture-no-traffic"`) // asked again
+func (n *node) countCableAlerts(ctx context.Context) int {
+	alerts, _ := n.alerts(ctx, `rule.id:"capture-no-traffic"`) // the caller retries
 	return len(alerts)
 }

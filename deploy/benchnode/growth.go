@@ -19,12 +19,12 @@ const (
 	nodeMemory  = "memory of the node"
 	childMemory = "memory of its children"
 
-	// Flat is growth from the third quarter to the last of at most a twentieth and these bytes.
+	// A size counts as flat if it grows from the third quarter to the last by at most 5% plus this many bytes.
 	memorySlack = 32 * mib
 	fileSlack   = mib
 )
 
-// sample has the bytes of memory, and of each file or folder of the data directory, at one time.
+// sample holds the memory use, and the size of each top-level entry of the data directory, at one time, in bytes.
 type sample map[string]int64
 
 func (n *node) sample() sample {
@@ -43,10 +43,11 @@ func (n *node) sample() sample {
 	return s
 }
 
-// judgeGrowth makes a table of the samples. Each thing must be flat in the second half, and what has a bound must keep it. Medians are compared, because
-// memory and journals rise and fall. A bound may be passed by a quarter: quotas are enforced between writes, and files grow in steps. A run with
-// slack is too short to reach the bounds, so what has one may still grow.
-func judgeGrowth(samples []sample, bounds map[string]int64, slack int64) (string, error) {
+// evaluateGrowth returns a table of the samples, and an error unless every size is flat in the second half and within
+// its bound, if it has one. It compares medians, because memory and journals fluctuate. A bound may be exceeded by a
+// quarter, because quotas are enforced between writes and files grow in steps. A run with slack above 1 is too short to
+// reach the bounds, so bounded sizes may still grow.
+func evaluateGrowth(samples []sample, bounds map[string]int64, slack int64) (string, error) {
 	if len(samples) < 8 {
 		return "", fmt.Errorf("%d samples are too few to judge", len(samples))
 	}
@@ -57,50 +58,58 @@ func judgeGrowth(samples []sample, bounds map[string]int64, slack int64) (string
 		}
 	}
 	table := "| MiB, median of quarter | 1 | 2 | 3 | 4 | peak | verdict |\n|---|---|---|---|---|---|---|\n"
-	var faults []error
-	small := 0
+	var errs []error
+	smallFiles := 0
 	for _, name := range slices.Sorted(maps.Keys(peaks)) {
-		q, peak, bound, allowed := quarters(samples, name), peaks[name], bounds[name], slack*fileSlack
+		medians := quarterMedians(samples, name)
+		peak := peaks[name]
+		bound := bounds[name]
+		allowedGrowth := slack * fileSlack
 		if name == nodeMemory || name == childMemory {
-			allowed = slack * memorySlack
+			allowedGrowth = slack * memorySlack
 		}
 		verdict := "flat"
-		switch flat := q[3]-q[2] <= q[2]/20+allowed; {
+		switch flat := medians[3]-medians[2] <= medians[2]/20+allowedGrowth; {
 		case bound > 0 && peak > bound+bound/4:
 			verdict = fmt.Sprintf("BEYOND its bound of %d", bound/mib)
-			faults = append(faults, fmt.Errorf("%s has reached %d MiB, beyond its bound of %d", name, peak/mib, bound/mib))
+			errs = append(errs, fmt.Errorf("%s has reached %d MiB, beyond its bound of %d", name, peak/mib, bound/mib))
 		case bound > 0 && slack > 1:
 			verdict = fmt.Sprintf("bound of %d kept", bound/mib)
-		case bound > 0 && (flat || noNewPeak(samples, name, allowed)):
+		case bound > 0 && (flat || hasNoNewPeak(samples, name, allowedGrowth)):
 			verdict = fmt.Sprintf("flat, bound of %d kept", bound/mib)
 		case !flat:
 			verdict = "GROWS"
-			faults = append(faults, fmt.Errorf("%s grows in the second half, from %.1f to %.1f MiB", name, inMiB(q[2]), inMiB(q[3])))
+			errs = append(errs,
+				fmt.Errorf("%s grows in the second half, from %.1f to %.1f MiB", name, inMiB(medians[2]),
+					inMiB(medians[3])))
 		case peak < mib/10:
-			small++
+			smallFiles++
 			continue
 		}
-		table += fmt.Sprintf("| %s | %.1f | %.1f | %.1f | %.1f | %.1f | %s |\n", name, inMiB(q[0]), inMiB(q[1]), inMiB(q[2]), inMiB(q[3]), inMiB(peak), verdict)
+		table += fmt.Sprintf("| %s | %.1f | %.1f | %.1f | %.1f | %.1f | %s |\n", name, inMiB(medians[0]),
+			inMiB(medians[1]),
+			inMiB(medians[2]), inMiB(medians[3]), inMiB(peak), verdict)
 	}
 	table += fmt.Sprintf("\n%d more files stay below 0.1 MiB. Flat: the last quarter exceeds the third by at most 5 %% and %d MiB (memory: %d MiB).",
-		small, slack*fileSlack/mib, slack*memorySlack/mib)
-	return table, errors.Join(faults...)
+		smallFiles, slack*fileSlack/mib, slack*memorySlack/mib)
+	return table, errors.Join(errs...)
 }
 
-// noNewPeak tells that a thing which fills and empties gets no larger in the last quarter than in the two before.
-func noNewPeak(samples []sample, name string, allowed int64) bool {
-	peak := func(part []sample) (most int64) {
+// hasNoNewPeak reports whether a fluctuating size peaks no higher in the last quarter than in the two quarters before
+// it.
+func hasNoNewPeak(samples []sample, name string, allowedGrowth int64) bool {
+	peak := func(part []sample) (largest int64) {
 		for _, s := range part {
-			most = max(most, s[name])
+			largest = max(largest, s[name])
 		}
-		return most
+		return largest
 	}
 	before := peak(samples[len(samples)/4 : len(samples)*3/4])
-	return peak(samples[len(samples)*3/4:]) <= before+before/20+allowed
+	return peak(samples[len(samples)*3/4:]) <= before+before/20+allowedGrowth
 }
 
-// quarters returns the median of each quarter of the samples.
-func quarters(samples []sample, name string) (medians [4]int64) {
+// quarterMedians returns the median of each quarter of the samples.
+func quarterMedians(samples []sample, name string) (medians [4]int64) {
 	for i := range medians {
 		var sizes []int64
 		for _, s := range samples[i*len(samples)/4 : (i+1)*len(samples)/4] {

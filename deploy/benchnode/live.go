@@ -12,29 +12,30 @@ import (
 )
 
 const (
-	ringBytes = 32 << 20 // of Fengsui by default; Suricata gets as much
+	ringBytes = 32 << 20 // Fengsui's default; Suricata gets the same
 	rateStep  = 1.1
 	rateMin   = 1000.0
-	// countMax is how long a contestant may take to account for a trial's packets. Suricata's counters are up to 4 seconds old.
-	countMax = 20 * time.Second
+	// countTimeout is how long a contestant may take to account for a trial's packets. Suricata's counters are up to 4
+	// seconds old.
+	countTimeout = 20 * time.Second
 )
 
-// counters are a contestant's, since its start.
+// counters holds a contestant's counters since its start.
 type counters struct {
 	read, dropped uint64 // packets
-	shed          uint64 // events and alerts
+	shed          uint64 // events and alerts that were dropped under load
 }
 
-// listener is a contestant on a link of its own. It runs through all rounds.
-type listener struct {
+// liveTarget is a contestant (a program under test) that captures on its own link. It keeps running through all rounds.
+type liveTarget struct {
 	*process
 	name, link string
 	count      func() (counters, error)
-	check      func() error // after the last round; may be nil
+	check      func() error // called after the last round; may be nil
 
-	rate           float64 // where the next search begins
+	rate           float64 // starting rate of the next search
 	packets, mbits []float64
-	limited        bool // by the sender, in some round
+	senderLimited  bool // the sender was the bottleneck in some round
 }
 
 // live finds the highest rate at which each contestant loses nothing.
@@ -43,33 +44,38 @@ func (b *bench) live(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var all []*listener
-	for i, c := range []string{withNode, withBuiltin, withDetect, withSuricata} {
-		// One node is enough here, and the time is short: that with built-in detection, unless it was not asked for.
-		if !b.has(c) || c == withSuricata && b.suricata == nil || c == withNode && b.has(withBuiltin) {
+	var targets []*liveTarget
+	for i, contestant := range []string{withNode, withBuiltin, withDetect, withSuricata} {
+		// To save time, only one node runs: the one with built-in detection, if it was selected.
+		if !b.has(contestant) || contestant == withSuricata && b.suricata == nil ||
+			contestant == withNode && b.has(withBuiltin) {
 			continue
 		}
-		progress("live: starting %s", c)
-		l, err := b.listen(ctx, c, strconv.Itoa(i), s.mtu)
+		progress("live: starting %s", contestant)
+		target, err := b.listen(ctx, contestant, strconv.Itoa(i), s.mtu)
 		if err != nil {
 			return err
 		}
-		defer l.stop()
-		all = append(all, l)
+		defer target.stop()
+		targets = append(targets, target)
 	}
 	for round := range b.rounds {
-		for _, l := range all {
-			best, limited, err := highestRate(l.rate, func(rate float64) (sent, float64, error) { return l.trial(ctx, s, b.livePackets, rate) })
+		for _, target := range targets {
+			best, limited, err := highestRate(target.rate, func(rate float64) (sendRate, float64, error) {
+				return target.trial(ctx, s, b.livePackets, rate)
+			})
 			if err != nil {
-				return fmt.Errorf("%s: %w", l.name, err)
+				return fmt.Errorf("%s: %w", target.name, err)
 			}
-			progress("live, round %d: %s: %.0f packets/s", round+1, l.name, best.packets)
-			l.rate, l.packets, l.mbits, l.limited = best.packets, append(l.packets, best.packets), append(l.mbits, best.mbits), l.limited || limited
+			progress("live, round %d: %s: %.0f packets/s", round+1, target.name, best.packets)
+			target.rate, target.packets, target.mbits, target.senderLimited = best.packets,
+				append(target.packets, best.packets),
+				append(target.mbits, best.mbits), target.senderLimited || limited
 		}
 	}
-	for _, l := range all {
-		if l.check != nil {
-			if err := l.check(); err != nil {
+	for _, target := range targets {
+		if target.check != nil {
+			if err := target.check(); err != nil {
 				return err
 			}
 		}
@@ -77,71 +83,88 @@ func (b *bench) live(ctx context.Context) error {
 	fmt.Printf("\nThe highest rate, in steps of %.0f %%, at which the first %d packets cross a veth pair without a lost packet, event or alert. "+
 		"The sender shares the cores. A ring of %d MiB and a node's journal absorb part of so short a burst, so a sustained rate is lower.\n\n"+
 		"| contestant | packets/s | Mbit/s |\n|---|---|---|\n", 100*(rateStep-1), b.livePackets, ringBytes>>20)
-	for _, l := range all {
+	for _, target := range targets {
 		note := ""
-		if l.limited {
+		if target.senderLimited {
 			note = "; the sender was the limit"
 		}
-		fmt.Printf("| %s | %s%s | %s |\n", b.label(l.name), spread("%.0f", l.packets), note, spread("%.0f", l.mbits))
+		fmt.Printf("| %s | %s%s | %s |\n", b.label(target.name), formatSpread("%.0f", target.packets), note,
+			formatSpread("%.0f", target.mbits))
 	}
 	return nil
 }
 
-// highestRate steps up from a rate until a trial loses something, or down until one does not. From 0 it begins with what is kept of the sender's full speed.
-// A trial returns the share that was kept. limited means that the sender could go no faster.
-func highestRate(rate float64, trial func(rate float64) (sent, float64, error)) (best sent, limited bool, err error) {
+// highestRate raises the rate in steps until a trial loses packets, or lowers it until a trial does not. If rate is 0,
+// it starts from the rate that is captured at the sender's full speed. trial returns the fraction that was captured.
+// limited means that the sender could go no faster.
+func highestRate(
+	rate float64, trial func(rate float64) (sendRate, float64, error),
+) (best sendRate, limited bool, err error) {
 	for lost := false; ; {
-		got, kept, err := trial(rate)
+		got, captured, err := trial(rate)
 		switch {
 		case err != nil:
-			return sent{}, false, err
-		case kept < 1 && best.packets > 0:
+			return sendRate{}, false, err
+		// The first loss while raising the rate ends the search.
+		case captured < 1 && best.packets > 0:
 			return best, false, nil
-		case kept < 1 && rate == 0:
-			rate = max(got.packets*kept/rateStep, rateMin)
-		case kept < 1:
-			if lost, rate = true, got.packets/rateStep; rate < rateMin {
-				return sent{}, false, fmt.Errorf("it loses packets even at %.0f a second", got.packets)
+		case captured < 1 && rate == 0:
+			rate = max(got.packets*captured/rateStep, rateMin)
+		case captured < 1:
+			lost = true
+			rate = got.packets / rateStep
+			if rate < rateMin {
+				return sendRate{}, false, fmt.Errorf("it loses packets even at %.0f a second", got.packets)
 			}
+		// The first trial without loss while lowering the rate ends the search.
 		case lost:
 			return got, false, nil
+		// Nothing was lost, but the sender ran at full speed or missed the requested rate.
 		case rate == 0 || got.packets < 0.95*rate:
-			return slices.MaxFunc([]sent{best, got}, func(a, b sent) int { return int(a.packets - b.packets) }), true, nil
+			return slices.MaxFunc([]sendRate{best, got}, func(a, b sendRate) int {
+				return int(a.packets - b.packets)
+			}), true, nil
 		default:
 			best, rate = got, rate*rateStep
 		}
 	}
 }
 
-// trial sends once, and returns the share of the packets that was kept; it is below 1 also when events or alerts were shed.
-func (l *listener) trial(ctx context.Context, s *sender, packets int, rate float64) (got sent, kept float64, err error) {
+// trial sends the packets once and returns the fraction that was captured. The fraction is also below 1 if events or
+// alerts were shed.
+func (l *liveTarget) trial(
+	ctx context.Context, s *sender, packets int, rate float64,
+) (got sendRate, captured float64, err error) {
 	before, err := l.count()
 	if err != nil {
 		return got, 0, err
 	}
-	if got, err = s.send(ctx, l.link, packets, rate); err != nil {
+	got, err = s.send(ctx, l.link, packets, rate)
+	if err != nil {
 		return got, 0, err
 	}
-	if err := l.untilIdle(ctx); err != nil {
+	if err := l.waitUntilIdle(ctx); err != nil {
 		return got, 0, err
 	}
 	now, ended := before, time.Now()
-	if waitErr := l.until(ctx, "it had counted the packets", 200*time.Millisecond, func() bool {
+	if waitErr := l.waitUntil(ctx, "it had counted the packets", 200*time.Millisecond, func() bool {
 		now, err = l.count()
-		return err != nil || now.read+now.dropped >= before.read+before.dropped+uint64(packets) || time.Since(ended) > countMax
+		return err != nil || now.read+now.dropped >= before.read+before.dropped+uint64(packets) ||
+			time.Since(ended) > countTimeout
 	}); waitErr != nil {
 		return got, 0, waitErr
 	}
-	kept = float64(now.read-before.read) / float64(packets)
+	captured = float64(now.read-before.read) / float64(packets)
 	if now.dropped > before.dropped || now.shed > before.shed {
-		kept = min(kept, 0.999)
+		captured = min(captured, 0.999)
 	}
-	return got, kept, err
+	return got, captured, err
 }
 
-// listen makes a veth pair, and starts a contestant on one end of it.
-func (b *bench) listen(ctx context.Context, contestant, number string, mtu int) (*listener, error) {
-	l, in := &listener{name: contestant, link: "send" + number}, "capture"+number
+// listen creates a veth pair and starts a contestant on one end.
+func (b *bench) listen(ctx context.Context, contestant, number string, mtu int) (*liveTarget, error) {
+	l := &liveTarget{name: contestant, link: "send" + number}
+	in := "capture" + number
 	if err := addVeth(ctx, l.link, in, mtu); err != nil {
 		return nil, err
 	}
@@ -158,7 +181,7 @@ func (b *bench) listen(ctx context.Context, contestant, number string, mtu int) 
 		err = b.listenNode(ctx, l, in)
 	}
 	if err == nil {
-		err = l.untilIdle(ctx)
+		err = l.waitUntilIdle(ctx)
 	}
 	if err != nil && l.process != nil {
 		l.stop()
@@ -170,7 +193,7 @@ func addVeth(ctx context.Context, out, in string, mtu int) error {
 	if err := ip(ctx, "link", "add", out, "type", "veth", "peer", "name", in); err != nil {
 		return err
 	}
-	for _, end := range []string{out, in} { // without an address it sends nothing of its own
+	for _, end := range []string{out, in} { // without an address, the interface sends no packets of its own
 		if err := ip(ctx, "link", "set", end, "mtu", strconv.Itoa(mtu), "addrgenmode", "none"); err != nil {
 			return err
 		}
@@ -181,23 +204,24 @@ func addVeth(ctx context.Context, out, in string, mtu int) error {
 	return nil
 }
 
-func (b *bench) listenDetect(ctx context.Context, l *listener, dir, in string) error {
-	cmd, eve, err := b.detect(ctx, dir, "--interface", in, "--stats", "1")
+func (b *bench) listenDetect(ctx context.Context, l *liveTarget, dir, in string) error {
+	cmd, eve, err := b.detectCommand(ctx, dir, "--interface", in, "--stats", "1")
 	if err != nil {
 		return err
 	}
 	defer eve.Close()
-	if l.process, err = start(cmd, dir); err != nil {
+	l.process, err = start(cmd, dir)
+	if err != nil {
 		return err
 	}
 	l.count = func() (counters, error) {
-		said := l.said()
-		return counters{read: lastNumber(said, ", packets"), dropped: lastNumber(said, "dropped by kernel")}, nil
+		logText := l.readLog()
+		return counters{read: lastNumber(logText, ", packets"), dropped: lastNumber(logText, "dropped by kernel")}, nil
 	}
-	return l.untilSaid(ctx, "stats: ", nil)
+	return l.waitForLog(ctx, "stats: ", nil)
 }
 
-func (b *bench) listenSuricata(ctx context.Context, l *listener, dir, in string, mtu int) (err error) {
+func (b *bench) listenSuricata(ctx context.Context, l *liveTarget, dir, in string, mtu int) (err error) {
 	// Suricata sizes its ring in frames of the largest size, each with a header.
 	const blockBytes, headerBytes = 1 << 20, 128
 	frame := mtu + ethernetBytes + 8
@@ -217,7 +241,7 @@ func (b *bench) listenSuricata(ctx context.Context, l *listener, dir, in string,
 	return err
 }
 
-func (b *bench) listenNode(ctx context.Context, l *listener, in string) error {
+func (b *bench) listenNode(ctx context.Context, l *liveTarget, in string) error {
 	n, err := b.startNode(ctx, l.name == withBuiltin)
 	if err != nil {
 		return err
@@ -227,17 +251,18 @@ func (b *bench) listenNode(ctx context.Context, l *listener, in string) error {
 		s, err := n.status(ctx)
 		c := counters{shed: s.shed()}
 		for _, source := range s.Capture {
-			c.read, c.dropped = c.read+source.Packets, c.dropped+source.Dropped
+			c.read = c.read + source.Packets
+			c.dropped = c.dropped + source.Dropped
 		}
 		return c, err
 	}
-	l.check = func() error { // flows go on timing out, so there may be more
+	l.check = func() error { // flows keep timing out, so the search may find more
 		s, err := n.status(ctx)
 		if err != nil {
 			return err
 		}
-		return n.until(ctx, fmt.Sprintf("a search found its %d events", s.Events.Taken), time.Second, func() bool {
-			found, err := n.searchable(ctx)
+		return n.waitUntil(ctx, fmt.Sprintf("a search found its %d events", s.Events.Taken), time.Second, func() bool {
+			found, err := n.countSearchable(ctx)
 			return err == nil && found >= s.Events.Taken
 		})
 	}

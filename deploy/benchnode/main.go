@@ -1,9 +1,11 @@
 //go:build linux
 
-// Command benchnode measures a whole node beside `fengsui detect` and Suricata: the CPU time for a replayed capture, and the highest rate of live traffic
-// without loss. It drives the built programs from outside, and prints Markdown. `make bench-node` runs it.
+// Command benchnode compares a whole node with `fengsui detect` and Suricata, which it calls contestants. It measures
+// the CPU time for a replayed capture, and the highest rate of live traffic without loss. It runs the built programs as
+// subprocesses and prints Markdown. `make bench-node` runs it.
 //
-// The part soak (`make soak-node`) runs a node alone for a long time, and fails unless its memory and files stop growing.
+// The soak test (`make soak-node`) runs a node alone for a long time, and fails unless its memory and files stop
+// growing.
 package main
 
 import (
@@ -22,7 +24,7 @@ import (
 	"time"
 )
 
-// The contestants, as -contestants names them.
+// The programs under test, by their names in -contestants.
 const (
 	withDetect   = "detect"
 	withSM3      = "sm3" // detect that also hashes files with SM3, as a node does; replay only
@@ -31,15 +33,16 @@ const (
 	withSuricata = "suricata"
 )
 
-// inNamespace is set for the copy of this program that runs in its own network namespace.
-const inNamespace = "BENCHNODE_IN_NAMESPACE"
+// inNamespaceEnv is the environment variable that marks the copy of this program that runs in its own network
+// namespace.
+const inNamespaceEnv = "BENCHNODE_IN_NAMESPACE"
 
-// bench is what all parts share.
+// bench holds the options and state that all measurements share.
 type bench struct {
 	program, pcap, rules string
 	rounds, livePackets  int
 	parts, contestants   []string
-	suricata             *suricata // nil: not measured
+	suricata             *suricata // nil if Suricata is not measured
 	dir                  string
 	soak                 soakOptions
 }
@@ -59,14 +62,16 @@ func run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if slices.ContainsFunc(b.parts, func(part string) bool { return part != "replay" }) && os.Getenv(inNamespace) == "" {
+	if slices.ContainsFunc(b.parts, func(part string) bool { return part != "replay" }) &&
+		os.Getenv(inNamespaceEnv) == "" {
 		return runInNamespace(ctx)
 	}
-	if b.dir, err = os.MkdirTemp("", "benchnode"); err != nil {
+	b.dir, err = os.MkdirTemp("", "benchnode")
+	if err != nil {
 		return err
 	}
 	defer func() { _ = os.RemoveAll(b.dir) }()
-	if os.Getenv(inNamespace) != "" {
+	if os.Getenv(inNamespaceEnv) != "" {
 		if err := ip(ctx, "link", "set", "lo", "up"); err != nil {
 			return err
 		}
@@ -75,7 +80,8 @@ func run(ctx context.Context) error {
 		return b.runSoak(ctx)
 	}
 	if b.has(withSuricata) {
-		if b.suricata, err = findSuricata(ctx, b); err != nil {
+		b.suricata, err = findSuricata(ctx, b)
+		if err != nil {
 			return err
 		}
 	}
@@ -106,19 +112,22 @@ func readFlags() (*bench, error) {
 	flag.IntVar(&b.livePackets, "live-packets", 300_000, "packets in one live trial")
 	flag.DurationVar(&b.soak.length, "soak", 2*time.Hour, "length of the soak")
 	flag.Float64Var(&b.soak.rate, "rate", 4000, "packets a second in the soak")
-	flag.Int64Var(&b.soak.slack, "slack", 1, "multiplies the growth that counts as flat, for a soak too short to fill the node's tables")
+	flag.Int64Var(&b.soak.slack, "slack", 1,
+		"multiplies the growth that counts as flat, for a soak too short to fill the node's tables")
 	parts := flag.String("parts", "replay,live", "what is measured; or soak alone")
-	contestants := flag.String("contestants", strings.Join(all, ","), "who is measured; Suricata only if SURICATA names it or it is on PATH")
+	contestants := flag.String("contestants", strings.Join(all, ","),
+		"who is measured; Suricata only if SURICATA names it or it is on PATH")
 	flag.Parse()
 	if b.pcap == "" || b.rules == "" || b.rounds < 1 || b.livePackets < 1 {
 		return nil, errors.New("-pcap and -rules are required, and -rounds and -live-packets are at least 1")
 	}
-	if b.soak.length < 20*time.Second || b.soak.rate < 100 || b.soak.slack < 1 || *parts != "soak" && strings.Contains(*parts, "soak") {
+	if b.soak.length < 20*time.Second || b.soak.rate < 100 || b.soak.slack < 1 ||
+		*parts != "soak" && strings.Contains(*parts, "soak") {
 		return nil, errors.New("-soak is at least 20s, -rate 100 and -slack 1, and the part soak runs alone")
 	}
 	var errs [2]error
-	b.parts, errs[0] = choices("parts", *parts, []string{"replay", "live", "soak"})
-	b.contestants, errs[1] = choices("contestants", *contestants, all)
+	b.parts, errs[0] = parseChoices("parts", *parts, []string{"replay", "live", "soak"})
+	b.contestants, errs[1] = parseChoices("contestants", *contestants, all)
 	err := errors.Join(errs[:]...)
 	for _, path := range []*string{&b.program, &b.pcap, &b.rules} {
 		if err == nil {
@@ -131,7 +140,7 @@ func readFlags() (*bench, error) {
 	return b, err
 }
 
-func choices(name, list string, known []string) ([]string, error) {
+func parseChoices(name, list string, known []string) ([]string, error) {
 	words := strings.Split(list, ",")
 	for _, word := range words {
 		if !slices.Contains(known, word) {
@@ -143,7 +152,7 @@ func choices(name, list string, known []string) ([]string, error) {
 
 func (b *bench) has(contestant string) bool { return slices.Contains(b.contestants, contestant) }
 
-// label names a contestant in the tables.
+// label returns a contestant's name in the tables.
 func (b *bench) label(contestant string) string {
 	switch contestant {
 	case withDetect:
@@ -158,14 +167,17 @@ func (b *bench) label(contestant string) string {
 	return "Suricata " + b.suricata.version + ", full EVE"
 }
 
-// runInNamespace starts this program again where no packet can reach a real interface. The namespace and its links end with the process.
+// runInNamespace runs this program again in a new network namespace, where no packet can reach a real interface. The
+// namespace and its links are removed when the process exits.
 func runInNamespace(ctx context.Context) error {
 	self, err := os.Executable()
 	if err != nil {
 		return err
 	}
 	cmd := exec.CommandContext(ctx, self, os.Args[1:]...)
-	cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), inNamespace+"=1"), os.Stdout, os.Stderr
+	cmd.Env = append(os.Environ(), inNamespaceEnv+"=1")
+	cmd.Stdout = os.Stdout
+	cmd.Stderr = os.Stderr
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNET}
 	if err := cmd.Start(); err != nil {
@@ -174,8 +186,8 @@ func runInNamespace(ctx context.Context) error {
 	return cmd.Wait()
 }
 
-// spread writes the median and the range of some figures, each in a format.
-func spread(format string, values []float64) string {
+// formatSpread formats the median and the range of values, using format for each number.
+func formatSpread(format string, values []float64) string {
 	if len(values) == 0 {
 		return ""
 	}

@@ -18,67 +18,71 @@ import (
 )
 
 const (
-	ticksASecond = 100              // of /proc/PID/stat, on every processor that Go runs Linux on
-	patience     = 10 * time.Minute // for anything: Suricata may compile its rules for minutes
+	ticksPerSecond = 100              // unit of /proc/PID/stat on every Linux architecture that Go supports
+	waitTimeout    = 10 * time.Minute // for every wait; Suricata may take minutes to compile its rules
 )
 
-// process is a contestant that runs.
+// process is a running contestant, a program under test.
 type process struct {
 	cmd   *exec.Cmd
-	log   string // the file with what it has said
+	log   string // path of the file with its output
 	ended chan struct{}
-	err   error // once it has ended
+	err   error // valid once ended is closed
 }
 
-// start runs cmd with its messages in a file of dir.
+// start starts cmd with its output in a log file in dir.
 func start(cmd *exec.Cmd, dir string) (*process, error) {
 	log, err := os.CreateTemp(dir, "log")
 	if err != nil {
 		return nil, err
 	}
 	defer log.Close()
-	if cmd.Stderr = log; cmd.Stdout == nil {
+	cmd.Stderr = log
+	if cmd.Stdout == nil {
 		cmd.Stdout = log
 	}
 	cmd.Env = append(cmd.Environ(), "FENGSUI_LANG=en", "LC_ALL=C")
-	cmd.Cancel, cmd.WaitDelay = func() error { return cmd.Process.Signal(syscall.SIGTERM) }, time.Minute
+	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
+	cmd.WaitDelay = time.Minute
 	if err := cmd.Start(); err != nil {
 		return nil, err
 	}
 	p := &process{cmd: cmd, log: log.Name(), ended: make(chan struct{})}
-	go func() { // stop and wait wait for it
+	go func() { // stop and wait join this goroutine
 		p.err = cmd.Wait()
 		close(p.ended)
 	}()
 	return p, nil
 }
 
-func (p *process) said() string {
-	text, _ := os.ReadFile(p.log) // nothing yet is the same as nothing
+func (p *process) readLog() string {
+	text, _ := os.ReadFile(p.log) // an unreadable log counts as empty
 	return string(text)
 }
 
 func (p *process) failure(err error) error {
-	said := strings.TrimSpace(p.said())
-	return fmt.Errorf("%s: %w; it said last: %s", strings.Join(p.cmd.Args, " "), err, said[max(0, len(said)-500):])
+	logText := strings.TrimSpace(p.readLog())
+	return fmt.Errorf("%s: %w; it said last: %s", strings.Join(p.cmd.Args, " "), err,
+		logText[max(0, len(logText)-500):])
 }
 
-// wait returns the CPU seconds of a process that ends by itself.
+// wait waits for the process to exit and returns its CPU seconds.
 func (p *process) wait() (float64, error) {
-	if <-p.ended; p.err != nil {
+	<-p.ended
+	if p.err != nil {
 		return 0, p.failure(p.err)
 	}
 	return (p.cmd.ProcessState.UserTime() + p.cmd.ProcessState.SystemTime()).Seconds(), nil
 }
 
 func (p *process) stop() {
-	_ = p.cmd.Process.Signal(syscall.SIGTERM) // it may have ended
+	_ = p.cmd.Process.Signal(syscall.SIGTERM) // it may have exited already
 	<-p.ended
 }
 
-// until asks at intervals whether something has happened. It fails when the process ends before.
-func (p *process) until(ctx context.Context, what string, every time.Duration, happened func() bool) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+// waitUntil polls until happened returns true. It fails if the process exits first.
+func (p *process) waitUntil(ctx context.Context, what string, every time.Duration, happened func() bool) error {
+	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
 	for !happened() {
 		select {
@@ -96,43 +100,43 @@ func (p *process) until(ctx context.Context, what string, every time.Duration, h
 	return nil
 }
 
-// untilSaid waits for words among the process's messages. each, which may be nil, is called whenever it looks.
-func (p *process) untilSaid(ctx context.Context, words string, each func()) error {
-	var read int64
-	return p.until(ctx, fmt.Sprintf("it said %q", words), 10*time.Millisecond, func() bool {
-		if each != nil {
-			each()
+// waitForLog waits until the process's log contains text. onPoll, if not nil, is called at each poll.
+func (p *process) waitForLog(ctx context.Context, text string, onPoll func()) error {
+	var lastSize int64
+	return p.waitUntil(ctx, fmt.Sprintf("it said %q", text), 10*time.Millisecond, func() bool {
+		if onPoll != nil {
+			onPoll()
 		}
 		info, err := os.Stat(p.log)
-		if err != nil || info.Size() == read {
+		if err != nil || info.Size() == lastSize {
 			return false
 		}
-		read = info.Size()
-		return strings.Contains(p.said(), words)
+		lastSize = info.Size()
+		return strings.Contains(p.readLog(), text)
 	})
 }
 
-// untilIdle waits until the process and its children have next to nothing to do.
-func (p *process) untilIdle(ctx context.Context) error {
-	const every, idle = 300 * time.Millisecond, 0.035
+// waitUntilIdle waits until the process and its children use almost no CPU.
+func (p *process) waitUntilIdle(ctx context.Context) error {
+	const every, maxIdleCPUSeconds = 300 * time.Millisecond, 0.035
 	last := -1.0
-	return p.until(ctx, "it was idle", every, func() bool {
+	return p.waitUntil(ctx, "it was idle", every, func() bool {
 		own, children := p.cpu()
 		used := own + children - last
 		last = own + children
-		return used < idle
+		return used < maxIdleCPUSeconds
 	})
 }
 
-// cpu returns the CPU seconds of the process, and those of its children, living or not.
+// cpu returns the CPU seconds of the process, and those of its running and exited children.
 func (p *process) cpu() (own, children float64) { return processCPU(strconv.Itoa(p.cmd.Process.Pid)) }
 
 func processCPU(pid string) (own, children float64) {
-	stat, _ := os.ReadFile("/proc/" + pid + "/stat") // one that has ended counts in its parent
+	stat, _ := os.ReadFile("/proc/" + pid + "/stat") // an exited process is counted in its parent
 	own, children = statCPU(stat)
 	for _, child := range childrenOf(pid) {
-		its, below := processCPU(child)
-		children += its + below
+		childOwn, descendants := processCPU(child)
+		children += childOwn + descendants
 	}
 	return own, children
 }
@@ -146,21 +150,22 @@ func childrenOf(pid string) (children []string) {
 	return children
 }
 
-// processMemory returns the resident bytes of a process and of its descendants, without mapped files: the kernel takes those pages back as it needs them.
+// processMemory returns the resident bytes of a process and of its descendants. It excludes mapped files, whose pages
+// the kernel can reclaim.
 func processMemory(pid string) (own, children int64) {
-	status, _ := os.ReadFile("/proc/" + pid + "/status") // one that has ended holds nothing
+	status, _ := os.ReadFile("/proc/" + pid + "/status") // an exited process uses no memory
 	_, rest, _ := strings.Cut(string(status), "RssAnon:")
 	_, _ = fmt.Sscan(rest, &own)
 	for _, child := range childrenOf(pid) {
-		its, below := processMemory(child)
-		children += its + below
+		childOwn, descendants := processMemory(child)
+		children += childOwn + descendants
 	}
 	return own << 10, children
 }
 
 // statCPU reads utime and stime, and cutime and cstime, of /proc/PID/stat.
 func statCPU(stat []byte) (own, ended float64) {
-	fields := bytes.Fields(stat[bytes.LastIndexByte(stat, ')')+1:]) // the name may hold anything
+	fields := bytes.Fields(stat[bytes.LastIndexByte(stat, ')')+1:]) // the command name may contain any character
 	if len(fields) < 15 {
 		return 0, 0
 	}
@@ -168,16 +173,16 @@ func statCPU(stat []byte) (own, ended float64) {
 	for i := range ticks {
 		ticks[i], _ = strconv.ParseFloat(string(fields[11+i]), 64)
 	}
-	return (ticks[0] + ticks[1]) / ticksASecond, (ticks[2] + ticks[3]) / ticksASecond
+	return (ticks[0] + ticks[1]) / ticksPerSecond, (ticks[2] + ticks[3]) / ticksPerSecond
 }
 
-// output runs a short command.
+// output runs a short command and returns its standard output.
 func output(cmd *exec.Cmd) ([]byte, error) {
-	var said bytes.Buffer
-	cmd.Stderr = &said
+	var stderr bytes.Buffer
+	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w: %s", strings.Join(cmd.Args, " "), err, bytes.TrimSpace(said.Bytes()))
+		return nil, fmt.Errorf("%s: %w: %s", strings.Join(cmd.Args, " "), err, bytes.TrimSpace(stderr.Bytes()))
 	}
 	return out, nil
 }

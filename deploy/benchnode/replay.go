@@ -20,16 +20,16 @@ import (
 	"fengsui/federation/task"
 )
 
-// storeHold is how long a node waits at least before it counts events as stored.
-const storeHold = 15 * time.Second
+// storeFlushWait is the minimum time to wait after a replay before a node's events count as stored.
+const storeFlushWait = 15 * time.Second
 
-// cost is what one replay took.
+// cost holds the measurements of one replay.
 type cost struct {
-	cpu, engines   float64 // seconds of all processes, and of the store's engines among them
+	cpu, engines   float64 // CPU seconds of all processes, and the share of the event store's engines
 	alerts, events uint64
 }
 
-// replay measures the CPU time for the capture. Every contestant is started anew in every round.
+// replay measures the CPU time for the capture. Every contestant (program under test) is restarted for each round.
 func (b *bench) replay(ctx context.Context) error {
 	order := slices.DeleteFunc([]string{withNode, withBuiltin, withDetect, withSM3, withSuricata}, func(c string) bool {
 		return !b.has(c) || c == withSuricata && b.suricata == nil
@@ -45,28 +45,34 @@ func (b *bench) replay(ctx context.Context) error {
 		"| contestant | CPU seconds | in the store's engines | ÷ `detect` | alerts | events stored |\n|---|---|---|---|---|---|\n")
 	for _, c := range order {
 		var cpu, engines, ratio, alerts, events []float64
-		for round, one := range costs[c] {
-			cpu, alerts = append(cpu, one.cpu), append(alerts, float64(one.alerts))
+		for round, roundCost := range costs[c] {
+			cpu = append(cpu, roundCost.cpu)
+			alerts = append(alerts, float64(roundCost.alerts))
 			if c == withNode || c == withBuiltin {
-				engines, events = append(engines, one.engines), append(events, float64(one.events))
+				engines = append(engines, roundCost.engines)
+				events = append(events, float64(roundCost.events))
 			}
 			if b.has(withDetect) {
-				ratio = append(ratio, one.cpu/costs[withDetect][round].cpu)
+				ratio = append(ratio, roundCost.cpu/costs[withDetect][round].cpu)
 			}
 		}
-		fmt.Printf("| %s | %s | %s | %s | %s | %s |\n", b.label(c), spread("%.2f", cpu), spread("%.2f", engines), spread("%.2f", ratio), spread("%.0f", alerts), spread("%.0f", events))
+		fmt.Printf("| %s | %s | %s | %s | %s | %s |\n", b.label(c), formatSpread("%.2f", cpu),
+			formatSpread("%.2f", engines), formatSpread("%.2f", ratio), formatSpread("%.0f", alerts),
+			formatSpread("%.0f", events))
 	}
 	if b.has(withNode) && b.has(withDetect) && b.has(withSM3) {
 		var floor []float64
-		for round, one := range costs[withNode] {
-			floor = append(floor, (costs[withSM3][round].cpu+one.engines)/costs[withDetect][round].cpu)
+		for round, roundCost := range costs[withNode] {
+			floor = append(floor, (costs[withSM3][round].cpu+roundCost.engines)/costs[withDetect][round].cpu)
 		}
-		fmt.Printf("\nFloor for the node, (`detect` with SM3 + the store's engines) ÷ `detect`: %s\n", spread("%.2f", floor))
+		fmt.Printf("\nFloor for the node, (`detect` with SM3 + the store's engines) ÷ `detect`: %s\n",
+			formatSpread("%.2f", floor))
 	}
 	return nil
 }
 
-// replayRounds fills costs. A node is nearly idle while it waits for its store's flush, so the next contestant runs meanwhile.
+// replayRounds fills costs. A node is nearly idle while it waits for its store's flush, so the next contestant runs
+// meanwhile.
 func (b *bench) replayRounds(ctx context.Context, order []string, costs map[string][]cost) error {
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
@@ -78,7 +84,7 @@ func (b *bench) replayRounds(ctx context.Context, order []string, costs map[stri
 			}
 			progress("replay, round %d: %s", round+1, c)
 			into := &costs[c][round]
-			err := readThrough(b.pcap)
+			err := warmPageCache(b.pcap)
 			switch {
 			case err != nil:
 			case c == withDetect, c == withSM3:
@@ -87,10 +93,12 @@ func (b *bench) replayRounds(ctx context.Context, order []string, costs map[stri
 				*into, err = b.replaySuricata(ctx)
 			default:
 				var finish func() (cost, error)
-				if finish, err = b.replayNode(ctx, c == withBuiltin); err == nil {
+				finish, err = b.replayNode(ctx, c == withBuiltin)
+				if err == nil {
 					storing.Go(func() {
 						var err error
-						if *into, err = finish(); err != nil {
+						*into, err = finish()
+						if err != nil {
 							fail(err)
 						}
 					})
@@ -105,8 +113,8 @@ func (b *bench) replayRounds(ctx context.Context, order []string, costs map[stri
 	return context.Cause(ctx)
 }
 
-// readThrough brings a file into the kernel's cache, or the contestant that reads it first would pay for the disk.
-func readThrough(path string) error {
+// warmPageCache reads a file into the page cache, so that the first contestant does not pay for the disk reads.
+func warmPageCache(path string) error {
 	f, err := os.Open(path)
 	if err != nil {
 		return err
@@ -116,7 +124,7 @@ func readThrough(path string) error {
 	return err
 }
 
-// replayNode replays the capture in a new node. finish waits until the events are stored, and ends the node.
+// replayNode replays the capture in a new node. finish waits until the events are stored, and stops the node.
 func (b *bench) replayNode(ctx context.Context, builtin bool) (finish func() (cost, error), err error) {
 	n, err := b.startNode(ctx, builtin)
 	if err != nil {
@@ -132,7 +140,7 @@ func (b *bench) replayNode(ctx context.Context, builtin bool) (finish func() (co
 	}
 	ended := time.Now()
 	if err == nil {
-		err = n.untilIdle(ctx)
+		err = n.waitUntilIdle(ctx)
 	}
 	if err != nil {
 		n.close()
@@ -140,9 +148,9 @@ func (b *bench) replayNode(ctx context.Context, builtin bool) (finish func() (co
 	}
 	return func() (cost, error) {
 		defer n.close()
-		task.Sleep(ctx, storeHold-time.Since(ended))
+		task.Sleep(ctx, storeFlushWait-time.Since(ended))
 		var s nodeStatus
-		if err := n.until(ctx, "its events were stored", time.Second, func() bool {
+		if err := n.waitUntil(ctx, "its events were stored", time.Second, func() bool {
 			var err error
 			s, err = n.status(ctx)
 			return err == nil && s.Events.Classes[0].Waiting == 0
@@ -150,25 +158,43 @@ func (b *bench) replayNode(ctx context.Context, builtin bool) (finish func() (co
 			return cost{}, err
 		}
 		ownNow, enginesNow := n.cpu()
-		found, err := n.searchable(ctx)
-		if stored := s.Events.Classes[0].Stored; err == nil && (found != s.Events.Taken || stored != found || s.shed() > 0) {
-			err = fmt.Errorf("the node took %d events, stored %d and finds %d; it shed %d events and alerts", s.Events.Taken, stored, found, s.shed())
+		found, err := n.countSearchable(ctx)
+		if stored := s.Events.Classes[0].Stored; err == nil &&
+			(found != s.Events.Taken || stored != found || s.shed() > 0) {
+			err = fmt.Errorf("the node took %d events, stored %d and finds %d; it shed %d events and alerts",
+				s.Events.Taken, stored, found, s.shed())
 		}
-		return cost{cpu: ownNow - own + enginesNow - engines, engines: enginesNow - engines, alerts: job.Raised, events: found}, err
+		return cost{
+			cpu:     ownNow - own + enginesNow - engines,
+			engines: enginesNow - engines,
+			alerts:  job.Raised,
+			events:  found,
+		}, err
 	}, nil
 }
 
-// detect prepares `fengsui detect` with a node's settings. Its EVE goes to a file in dir, which the caller closes.
-func (b *bench) detect(ctx context.Context, dir string, args ...string) (*exec.Cmd, *os.File, error) {
+// detectCommand prepares `fengsui detect` with a node's settings. Its EVE output goes to a file in dir, which the
+// caller must close.
+func (b *bench) detectCommand(ctx context.Context, dir string, args ...string) (*exec.Cmd, *os.File, error) {
 	eve, err := os.Create(filepath.Join(dir, "eve.json"))
 	cmd := exec.CommandContext(ctx, b.program, append([]string{
-		"detect", "--rules", b.rules, "--external-net", "any", "--checksum-validation=false", "--repair", "zero_length,vlan_mismatch,synack_first,one_direction,midstream", "--eve", "-",
+		"detect",
+		"--rules",
+		b.rules,
+		"--external-net",
+		"any",
+		"--checksum-validation=false",
+		"--repair",
+		"zero_length,vlan_mismatch,synack_first,one_direction,midstream",
+		"--eve",
+		"-",
 	}, args...)...)
 	cmd.Stdout = eve
 	return cmd, eve, err
 }
 
-// replayDetect gives detect an empty capture on a pipe before the real one: when it has read that, its rules are loaded.
+// replayDetect passes an empty capture on a pipe before the real one. Once detect has read the pipe, its rules are
+// known to be loaded.
 func (b *bench) replayDetect(ctx context.Context, sm3 bool) (cost, error) {
 	dir, err := os.MkdirTemp(b.dir, withDetect)
 	if err != nil {
@@ -176,14 +202,14 @@ func (b *bench) replayDetect(ctx context.Context, sm3 bool) (cost, error) {
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
 	args := []string{"--pcap", "-", "--pcap", b.pcap}
-	if sm3 { // detect computes it only for an indicator
+	if sm3 { // detect computes SM3 only if an indicator needs it
 		list := filepath.Join(dir, "indicators")
 		if err := os.WriteFile(list, []byte("sm3 "+strings.Repeat("5a", 32)+"\n"), 0o600); err != nil {
 			return cost{}, err
 		}
 		args = append(args, "--indicators", list)
 	}
-	cmd, eve, err := b.detect(ctx, dir, args...)
+	cmd, eve, err := b.detectCommand(ctx, dir, args...)
 	if err != nil {
 		return cost{}, err
 	}
@@ -202,17 +228,18 @@ func (b *bench) replayDetect(ctx context.Context, sm3 bool) (cost, error) {
 	if err != nil {
 		return cost{}, err
 	}
-	err = p.until(ctx, "its rules were loaded", 20*time.Millisecond, func() bool {
+	err = p.waitUntil(ctx, "its rules were loaded", 20*time.Millisecond, func() bool {
+		// TIOCINQ returns the number of bytes that are still in the pipe.
 		unread, err := unix.IoctlGetInt(int(empty.Fd()), unix.TIOCINQ)
 		return err == nil && unread == 0
 	})
 	if err == nil {
-		err = p.untilIdle(ctx)
+		err = p.waitUntilIdle(ctx)
 	}
-	loading, _ := p.cpu()
+	loadingCPU, _ := p.cpu()
 	err = errors.Join(err, feed.Close())
-	all, waitErr := p.wait()
-	return cost{cpu: all - loading, alerts: lastNumber(p.said(), ", alerts")}, errors.Join(err, waitErr)
+	totalCPU, waitErr := p.wait()
+	return cost{cpu: totalCPU - loadingCPU, alerts: lastNumber(p.readLog(), ", alerts")}, errors.Join(err, waitErr)
 }
 
 func copyHeader(to io.Writer, pcap string) error {
@@ -225,7 +252,8 @@ func copyHeader(to io.Writer, pcap string) error {
 	return err
 }
 
-// replaySuricata counts until Suricata says that it has read the capture: freeing its rules afterwards is no work on packets.
+// replaySuricata measures until Suricata logs that it has read the capture, because freeing its rules afterwards is not
+// packet processing.
 func (b *bench) replaySuricata(ctx context.Context) (cost, error) {
 	dir, err := os.MkdirTemp(b.dir, withSuricata)
 	if err != nil {
@@ -236,12 +264,12 @@ func (b *bench) replaySuricata(ctx context.Context) (cost, error) {
 	if err != nil {
 		return cost{}, err
 	}
-	loading, _ := p.cpu()
-	all := loading
-	err = p.untilSaid(ctx, "pcap: read ", func() {
+	loadingCPU, _ := p.cpu()
+	totalCPU := loadingCPU
+	err = p.waitForLog(ctx, "pcap: read ", func() {
 		own, _ := p.cpu()
-		all = max(all, own) // 0 once it has ended
+		totalCPU = max(totalCPU, own) // own is 0 after the process exits
 	})
 	_, waitErr := p.wait()
-	return cost{cpu: all - loading, alerts: suricataCounter(dir, "detect.alert")}, errors.Join(err, waitErr)
+	return cost{cpu: totalCPU - loadingCPU, alerts: suricataCounter(dir, "detect.alert")}, errors.Join(err, waitErr)
 }

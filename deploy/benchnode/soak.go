@@ -22,11 +22,11 @@ import (
 )
 
 const (
-	soakOut, soakIn = "send0", "capture0"
-	soakSyslog      = "127.0.0.1:5514" // free: the namespace is ours
-	packetsALine    = 100
-	soakSamples     = 120
-	accountWithin   = 2 * time.Minute
+	soakOut, soakIn    = "send0", "capture0"
+	soakSyslog         = "127.0.0.1:5514" // the port is free, because the network namespace is private
+	packetsPerLogLine  = 100
+	soakSamples        = 120
+	packetCountTimeout = 2 * time.Minute
 )
 
 type soakOptions struct {
@@ -37,31 +37,38 @@ type soakOptions struct {
 
 // soakLimits are small, so that the node reaches them early.
 var soakLimits = []string{
-	"limits.traffic_memory=16MiB", "limits.events=256MiB", "limits.free_disk=64MiB", "limits.raft_log=48MiB", "store.quota=128MiB", "history.quota=6MiB",
+	"limits.traffic_memory=16MiB", "limits.events=256MiB", "limits.free_disk=64MiB",
+	"limits.raft_log=48MiB", "store.quota=128MiB", "history.quota=6MiB",
 	"evidence.dir=DATA/evidence", "evidence.bytes=32MiB", "evidence.files=500", "evidence.ring=8MiB",
-	"limits.observations=16MiB", "limits.observations_below=16MiB", "limits.machines=1000", "limits.external_addresses=2000", "limits.first_seen=2000",
-	"limits.scenario_keys=2000", "limits.sigma_groups=500", "limits.rule_counters=2000", "limits.business_actors=1000", "limits.alert_groups=2000",
+	"limits.observations=16MiB",
+	"limits.observations_below=16MiB",
+	"limits.machines=1000",
+	"limits.external_addresses=2000",
+	"limits.first_seen=2000",
+	"limits.scenario_keys=2000", "limits.sigma_groups=500",
+	"limits.rule_counters=2000", "limits.business_actors=1000", "limits.alert_groups=2000",
 }
 
-// soakBounds are of what grows by design until it reaches a limit, which takes about an hour.
+// soakBounds limits the data that grows by design until it reaches a limit, which takes about an hour.
 var soakBounds = map[string]int64{
 	"events":     256 * mib,
 	"evidence":   32 * mib,
 	"shelves.db": (16 + 16) * mib,
-	"archive":    (6 + 6) * mib, // the quota, and a new segment until the oldest has gone
+	"archive":    (6 + 6) * mib, // the quota, plus a new segment until the oldest is deleted
 	"store":      128 * mib,
 	"state":      96 * mib,               // records that are not yet archived
 	"raft":       (48 + 32 + 2*96) * mib, // the log, the reserve, and two snapshots
 }
 
-// runSoak sends traffic and logs to a whole node, and judges how it has grown.
+// runSoak sends traffic and logs to a whole node, and evaluates the growth of its memory and files.
 func (b *bench) runSoak(ctx context.Context) error {
 	s, err := soakSender(b.pcap)
 	if err != nil {
 		return err
 	}
-	// Else the kernel answers router advertisements in the capture, with packets that nobody has sent.
-	_ = os.WriteFile("/proc/sys/net/ipv6/conf/default/disable_ipv6", []byte("1"), 0o600) // absent without IPv6
+	// Otherwise the kernel answers router advertisements in the capture, and its packets distort the counts.
+	// the file is absent without IPv6
+	_ = os.WriteFile("/proc/sys/net/ipv6/conf/default/disable_ipv6", []byte("1"), 0o600)
 	if err := addVeth(ctx, soakOut, soakIn, s.mtu); err != nil {
 		return err
 	}
@@ -79,42 +86,48 @@ func (b *bench) runSoak(ctx context.Context) error {
 	packets := int(b.soak.rate * b.soak.length.Seconds())
 	var first *nodeAlert
 	rate, samples, err := b.feed(ctx, n, s, packets, func() {
-		if first == nil { // at once: the archive's small quota soon deletes it from the ledger
+		if first == nil { // fetch it early, because the small archive quota soon removes it from the ledger
 			first = n.firstCritical(ctx)
 		}
 	})
 	if err != nil {
 		return err
 	}
-	fmt.Printf("%s at %.0f packets/s (%.1f Mbit/s) on %d cores, %d passes with new addresses.\n\n", b.soak.length, rate.packets, rate.mbits, runtime.NumCPU(), s.pass)
-	table, growing := judgeGrowth(samples, soakBounds, b.soak.slack)
+	fmt.Printf("%s at %.0f packets/s (%.1f Mbit/s) on %d cores, %d passes with new addresses.\n\n", b.soak.length,
+		rate.packets, rate.mbits, runtime.NumCPU(), s.pass)
+	table, growthErr := evaluateGrowth(samples, soakBounds, b.soak.slack)
 	fmt.Println(table)
-	return errors.Join(growing, n.checkAccount(ctx, uint64(packets)), n.checkEvidence(ctx, first), n.checkCable(ctx))
+	return errors.Join(growthErr, n.checkPacketCounts(ctx, uint64(packets)), n.checkEvidence(ctx, first),
+		n.checkLinkDown(ctx))
 }
 
-// soakSender reads a capture, or those of a directory one after the other.
+// soakSender reads one capture, or concatenates all captures in a directory.
 func soakSender(path string) (*sender, error) {
 	files, _ := filepath.Glob(filepath.Join(path, "*.pcap"))
 	if len(files) == 0 {
 		return newSender(path, math.MaxInt)
 	}
-	all, unread := &sender{}, 0
+	all, unreadable := &sender{}, 0
 	for _, file := range files {
 		if s, err := newSender(file, math.MaxInt); err != nil {
-			unread++
+			unreadable++
 		} else {
-			all.frames, all.mtu = append(all.frames, s.frames...), max(all.mtu, s.mtu)
+			all.frames = append(all.frames, s.frames...)
+			all.mtu = max(all.mtu, s.mtu)
 		}
 	}
 	if len(all.frames) == 0 {
 		return nil, fmt.Errorf("%s has no little-endian pcap of Ethernet", path)
 	}
-	progress("soak: %d packets of %d captures; %d more are no whole little-endian pcap of Ethernet, and are left out", len(all.frames), len(files)-unread, unread)
+	progress("soak: %d packets of %d captures; %d more are no whole little-endian pcap of Ethernet, and are left out",
+		len(all.frames), len(files)-unreadable, unreadable)
 	return all, nil
 }
 
-// feed sends packets and logs. Meanwhile it takes samples, and calls sampled after each.
-func (b *bench) feed(ctx context.Context, n *node, s *sender, packets int, sampled func()) (rate sent, samples []sample, err error) {
+// feed sends packets and logs. Meanwhile it takes samples, and calls afterSample after each.
+func (b *bench) feed(
+	ctx context.Context, n *node, s *sender, packets int, afterSample func(),
+) (rate sendRate, samples []sample, err error) {
 	group, ctx := errgroup.WithContext(ctx)
 	sending, done := context.WithCancel(ctx)
 	defer done()
@@ -123,7 +136,9 @@ func (b *bench) feed(ctx context.Context, n *node, s *sender, packets int, sampl
 		rate, err = s.send(ctx, soakOut, packets, b.soak.rate)
 		return err
 	})
-	group.Go(func() error { return sendLogs(sending, time.Duration(packetsALine/b.soak.rate*float64(time.Second))) })
+	group.Go(func() error {
+		return sendLogs(sending, time.Duration(packetsPerLogLine/b.soak.rate*float64(time.Second)))
+	})
 	group.Go(func() error {
 		for began := time.Now(); task.Sleep(sending, b.soak.length/soakSamples); {
 			select {
@@ -132,9 +147,11 @@ func (b *bench) feed(ctx context.Context, n *node, s *sender, packets int, sampl
 			default:
 			}
 			now := n.sample()
-			sampled()
-			if samples = append(samples, now); len(samples)%(soakSamples/12) == 0 {
-				progress("soak, %s: node %d MiB, children %d MiB", time.Since(began).Round(time.Second), now[nodeMemory]/mib, now[childMemory]/mib)
+			afterSample()
+			samples = append(samples, now)
+			if len(samples)%(soakSamples/12) == 0 {
+				progress("soak, %s: node %d MiB, children %d MiB", time.Since(began).Round(time.Second),
+					now[nodeMemory]/mib, now[childMemory]/mib)
 			}
 		}
 		return nil
@@ -143,7 +160,7 @@ func (b *bench) feed(ctx context.Context, n *node, s *sender, packets int, sampl
 	return rate, samples, err
 }
 
-// sendLogs sends lines of SSH and web servers, each from an address of its own.
+// sendLogs sends SSH and web server log lines, each with a different client address.
 func sendLogs(ctx context.Context, every time.Duration) error {
 	conn, err := (&net.Dialer{}).DialContext(ctx, "udp", soakSyslog)
 	if err != nil {
@@ -151,11 +168,14 @@ func sendLogs(ctx context.Context, every time.Duration) error {
 	}
 	defer conn.Close()
 	for i := 0; task.Sleep(ctx, every); i++ {
-		now, from := time.Now(), netip.AddrFrom4([4]byte{[2]byte{10, 36}[i/3%2], byte(i >> 16), byte(i >> 8), byte(i)})
+		now := time.Now()
+		// Alternate between private (10.x) and public (36.x) clients after each set of three lines.
+		from := netip.AddrFrom4([4]byte{[2]byte{10, 36}[i/3%2], byte(i >> 16), byte(i >> 8), byte(i)})
 		line := [...]string{
 			fmt.Sprintf("sshd 812 - - Failed password for invalid user u%d from %s port 40022 ssh2", i, from),
 			fmt.Sprintf("sshd 812 - - Accepted password for clerk%d from %s port 40022 ssh2", i%500, from),
-			fmt.Sprintf(`nginx - - - %s - - [%s] "GET /notice/%d HTTP/1.1" 200 512 "-" "Mozilla/5.0"`, from, now.Format("02/Jan/2006:15:04:05 -0700"), i),
+			fmt.Sprintf(`nginx - - - %s - - [%s] "GET /notice/%d HTTP/1.1" 200 512 "-" "Mozilla/5.0"`, from,
+				now.Format("02/Jan/2006:15:04:05 -0700"), i),
 		}[i%3]
 		if _, err := fmt.Fprintf(conn, "<38>1 %s host%d %s", now.Format(time.RFC3339), i%20, line); err != nil {
 			return fmt.Errorf("send a line of logs: %w", err)
@@ -164,14 +184,16 @@ func sendLogs(ctx context.Context, every time.Duration) error {
 	return nil
 }
 
-// checkAccount wants every packet that was sent to be read or dropped, and the node to have done the work.
-func (n *node) checkAccount(ctx context.Context, packets uint64) error {
+// checkPacketCounts checks that every sent packet was read or dropped, and that the node read at least half of them and
+// some log lines.
+func (n *node) checkPacketCounts(ctx context.Context, packets uint64) error {
 	var s nodeStatus
 	var err error
 	began := time.Now()
-	waitErr := n.until(ctx, "it had counted the packets", time.Second, func() bool {
+	waitErr := n.waitUntil(ctx, "it had counted the packets", time.Second, func() bool {
 		s, err = n.status(ctx)
-		return err == nil && len(s.Capture) == 1 && s.Capture[0].Packets+s.Capture[0].Dropped >= packets || time.Since(began) > accountWithin
+		return err == nil && len(s.Capture) == 1 && s.Capture[0].Packets+s.Capture[0].Dropped >= packets ||
+			time.Since(began) > packetCountTimeout
 	})
 	if err := cmp.Or(waitErr, err); err != nil {
 		return err
@@ -179,7 +201,9 @@ func (n *node) checkAccount(ctx context.Context, packets uint64) error {
 	if len(s.Capture) != 1 || len(s.Inputs) != 1 {
 		return fmt.Errorf("the node has %d sources and %d inputs, not one of each", len(s.Capture), len(s.Inputs))
 	}
-	read, dropped, lines := s.Capture[0].Packets, s.Capture[0].Dropped, s.Inputs[0].Lines
+	read := s.Capture[0].Packets
+	dropped := s.Capture[0].Dropped
+	lines := s.Inputs[0].Lines
 	fmt.Printf("Packets: %d sent, %d read, %d dropped. Lines of logs: %d. Alerts: %d. Events: %d. Alerts and events shed: %d.\n",
 		packets, read, dropped, lines, s.Pipeline.Alerts, s.Events.Taken, s.shed())
 	switch {
@@ -191,11 +215,12 @@ func (n *node) checkAccount(ctx context.Context, packets uint64) error {
 	return nil
 }
 
-// firstCritical returns the first critical alert of a flow; nil if there is none yet, or no answer.
+// firstCritical returns the first critical alert that belongs to a flow. It returns nil if there is none yet or the
+// query fails.
 func (n *node) firstCritical(ctx context.Context) *nodeAlert {
-	alerts, _ := n.alerts(ctx, "event.severity:>=critical") // asked again
+	alerts, _ := n.alerts(ctx, "event.severity:>=critical") // the caller retries
 	for _, a := range alerts {
-		if a.FlowID != 0 { // not of logs, nor of the node itself
+		if a.FlowID != 0 { // skip alerts from logs and about the node itself
 			return &a
 		}
 	}
@@ -211,7 +236,8 @@ func (n *node) checkEvidence(ctx context.Context, a *nodeAlert) error {
 		return fmt.Errorf("the first critical alert, %s, never had packets", a.ID)
 	}
 	file := filepath.Join(filepath.Dir(n.log), "first.pcapng")
-	if err := n.call(ctx, nil, "alert", "packets", a.Metadata.Evidence[0], "--reason", "soak", "--out", file); err != nil {
+	if err := n.call(ctx, nil, "alert", "packets", a.Metadata.Evidence[0], "--reason", "soak",
+		"--out", file); err != nil {
 		return fmt.Errorf("the first critical alert, %s, has lost its packets: %w", a.ID, err)
 	}
 	data, err := os.ReadFile(file)
@@ -219,7 +245,8 @@ func (n *node) checkEvidence(ctx context.Context, a *nodeAlert) error {
 	if err != nil || count == 0 {
 		return errors.Join(fmt.Errorf("the export of the first critical alert, %s, has no packets", a.ID), err)
 	}
-	fmt.Printf("The first critical alert (%s, %s ago) has its %d packets.\n", a.Msg, time.Since(a.Detected).Round(time.Second), count)
+	fmt.Printf("The first critical alert (%s, %s ago) has its %d packets.\n", a.Msg,
+		time.Since(a.Detected).Round(time.Second), count)
 	return nil
 }
 

@@ -20,13 +20,13 @@ import (
 
 // suricata is an installed Suricata, with the benchmark's rules and settings.
 type suricata struct {
-	program []string // with what must stand in front of it
+	program []string // the command, preceded by a dynamic loader if one is needed
 	env     []string
 	args    []string
 	version string
 }
 
-// suricataOutputs writes the events that `detect --eve` writes, and the counters every second.
+// suricataOutputs configures Suricata to write the same events as `detect --eve`, and its counters every second.
 const suricataOutputs = `%%YAML 1.1
 ---
 classification-file: %[1]s/classification.config
@@ -44,17 +44,27 @@ outputs:
       threads: no
 `
 
-// findSuricata takes what SURICATA names, a program or a whole Debian tree, or else the one on PATH. It returns nil if there is none and none was named.
+// findSuricata locates Suricata through $SURICATA, which names a program or a Debian root file system, or else on PATH.
+// It returns nil if $SURICATA is unset and Suricata is not on PATH.
 func findSuricata(ctx context.Context, b *bench) (*suricata, error) {
-	name, etc, s := os.Getenv("SURICATA"), "/etc/suricata", &suricata{}
+	name := os.Getenv("SURICATA")
+	etc := "/etc/suricata"
+	s := &suricata{}
 	if info, err := os.Stat(name); err == nil && info.IsDir() {
 		loaders, _ := filepath.Glob(filepath.Join(name, "lib*", "ld-linux*.so.*"))
 		libraries, _ := filepath.Glob(filepath.Join(name, "usr/lib/*-linux-gnu"))
 		if len(loaders) == 0 || len(libraries) == 0 {
-			return nil, fmt.Errorf("%s holds no loader or no libraries: SURICATA must name a program or a whole Debian tree", name)
+			return nil, fmt.Errorf(
+				"%s holds no loader or no libraries: SURICATA must name a program or a whole Debian tree", name)
 		}
-		s.program = []string{loaders[0], "--library-path", strings.Join(libraries, ":"), filepath.Join(name, "usr/bin/suricata")}
-		etc, s.env = filepath.Join(name, etc), []string{"MAGIC=" + filepath.Join(name, "usr/lib/file/magic.mgc")}
+		s.program = []string{
+			loaders[0],
+			"--library-path",
+			strings.Join(libraries, ":"),
+			filepath.Join(name, "usr/bin/suricata"),
+		}
+		etc = filepath.Join(name, etc)
+		s.env = []string{"MAGIC=" + filepath.Join(name, "usr/lib/file/magic.mgc")}
 	} else if path, err := exec.LookPath(cmp.Or(name, "suricata")); err == nil {
 		s.program = []string{path}
 	} else if name != "" {
@@ -73,18 +83,25 @@ func findSuricata(ctx context.Context, b *bench) (*suricata, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", b.rules, err)
 	}
-	rules, outputs := filepath.Join(b.dir, "all.rules"), filepath.Join(b.dir, "outputs.yaml")
+	rules := filepath.Join(b.dir, "all.rules")
+	outputs := filepath.Join(b.dir, "outputs.yaml")
 	s.args = []string{"-c", filepath.Join(etc, "suricata.yaml"), "--include", outputs, "-S", rules, "-k", "none"}
 	for _, setting := range []string{
-		"vars.address-groups.EXTERNAL_NET=any", "stream.midstream=true", "stream.async-oneside=true", "stats.interval=1", "unix-command.enabled=no",
-		"detect.sgh-mpm-caching-path=" + filepath.Join(filepath.Dir(b.pcap), "suricata-cache"), // compiling for Hyperscan takes ten times as long as the packets
+		"vars.address-groups.EXTERNAL_NET=any",
+		"stream.midstream=true",
+		"stream.async-oneside=true",
+		"stats.interval=1",
+		"unix-command.enabled=no",
+		// Cache the compiled Hyperscan databases, because compiling takes ten times as long as processing the packets.
+		"detect.sgh-mpm-caching-path=" + filepath.Join(filepath.Dir(b.pcap), "suricata-cache"),
 	} {
 		s.args = append(s.args, "--set", setting)
 	}
-	return s, errors.Join(os.WriteFile(rules, text, 0o600), os.WriteFile(outputs, fmt.Appendf(nil, suricataOutputs, etc), 0o600))
+	return s, errors.Join(os.WriteFile(rules, text, 0o600),
+		os.WriteFile(outputs, fmt.Appendf(nil, suricataOutputs, etc), 0o600))
 }
 
-// ruleText returns a rule file, or all those of a .tar.gz in one text.
+// ruleText returns the contents of a rule file, or of all rule files in a .tar.gz.
 func ruleText(path string) ([]byte, error) {
 	content, err := os.ReadFile(path)
 	if err != nil || !strings.HasSuffix(path, ".tar.gz") {
@@ -116,13 +133,13 @@ func (s *suricata) command(ctx context.Context, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// start returns when the rules are loaded. Suricata writes into dir.
+// start starts Suricata and waits until its rules are loaded. Suricata writes its logs to dir.
 func (s *suricata) start(ctx context.Context, dir string, args ...string) (*process, error) {
 	p, err := start(s.command(ctx, append(args, "-l", dir)...), dir)
 	if err != nil {
 		return nil, err
 	}
-	if err := p.untilSaid(ctx, "Engine started", nil); err != nil {
+	if err := p.waitForLog(ctx, "Engine started", nil); err != nil {
 		p.stop()
 		return nil, err
 	}
@@ -131,7 +148,7 @@ func (s *suricata) start(ctx context.Context, dir string, args ...string) (*proc
 
 // suricataCounter reads the latest value of a counter from the stats.log in dir.
 func suricataCounter(dir, name string) uint64 {
-	text, _ := os.ReadFile(filepath.Join(dir, "stats.log")) // it is not there at first
+	text, _ := os.ReadFile(filepath.Join(dir, "stats.log")) // the file does not exist at first
 	at := bytes.LastIndex(text, []byte("\n"+name+" "))
 	if at < 0 {
 		return 0

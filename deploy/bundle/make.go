@@ -18,20 +18,25 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// Content is what goes into a bundle.
+// Content is the input from which a bundle is made.
 type Content struct {
 	Version, Arch string
 	Program       []byte
-	With          fs.FS // rules, packs, manuals; nil = nothing more
+	With          fs.FS // additional files, such as rules, packs and manuals; may be nil
 }
 
-// ArchOf tells for which processor a program was built.
+// ArchOf returns the architecture (GOARCH) for which a program was built.
 func ArchOf(program []byte) (string, error) {
 	f, err := elf.NewFile(bytes.NewReader(program))
 	if err != nil {
 		return "", fmt.Errorf("this is no program for Linux: %w", err)
 	}
-	arch, ok := map[elf.Machine]string{elf.EM_X86_64: "amd64", elf.EM_AARCH64: "arm64", elf.EM_LOONGARCH: "loong64", elf.EM_RISCV: "riscv64"}[f.Machine]
+	arch, ok := map[elf.Machine]string{
+		elf.EM_X86_64:    "amd64",
+		elf.EM_AARCH64:   "arm64",
+		elf.EM_LOONGARCH: "loong64",
+		elf.EM_RISCV:     "riscv64",
+	}[f.Machine]
 	if !ok {
 		return "", fmt.Errorf("the program is for %s, want amd64, arm64, loong64 or riscv64", f.Machine)
 	}
@@ -40,7 +45,7 @@ func ArchOf(program []byte) (string, error) {
 
 // Make packs and signs a bundle.
 func Make(c Content, key *gmcrypto.PrivateKey) ([]byte, error) {
-	if !versionForm.MatchString(c.Version) {
+	if !versionPattern.MatchString(c.Version) {
 		return nil, fmt.Errorf("version %q: want at most 48 letters, digits and .+-, such as 0.3.0", c.Version)
 	}
 	files, err := c.files()
@@ -51,14 +56,14 @@ func Make(c Content, key *gmcrypto.PrivateKey) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("pack the bundle: %w", err)
 	}
-	return frame(key, label, archive, Manifest{
+	return prependManifest(key, label, archive, Manifest{
 		Format: format, Version: c.Version, Arch: c.Arch, Key: key.Public().Bytes(),
 		ProgramBytes: int64(len(c.Program)), Bytes: int64(len(archive)), Digest: gmcrypto.SM3(archive),
 	})
 }
 
-// frame puts the signed manifest in front of an archive.
-func frame(key *gmcrypto.PrivateKey, label gmcrypto.Label, archive []byte, fields any) ([]byte, error) {
+// prependManifest signs the manifest and puts it in front of an archive.
+func prependManifest(key *gmcrypto.PrivateKey, label gmcrypto.Label, archive []byte, fields any) ([]byte, error) {
 	manifest, err := json.Marshal(fields)
 	if err != nil {
 		return nil, fmt.Errorf("write the manifest: %w", err)
@@ -78,7 +83,8 @@ type file struct {
 	data []byte
 }
 
-// files lists the program first and the checksums last, in the form that `cksum -c` reads.
+// files returns the files of the archive: first the program, and last the checksums in the format that `cksum -c`
+// reads.
 func (c Content) files() ([]file, error) {
 	files := []file{{programName, 0o755, c.Program}}
 	if c.With != nil {
@@ -99,7 +105,8 @@ func (c Content) files() ([]file, error) {
 	}
 	var sums []byte
 	for _, f := range files {
-		sums = fmt.Appendf(sums, "SM3 (%s) = %x\nSHA256 (%[1]s) = %[3]x\n", f.name, gmcrypto.SM3(f.data), sha256.Sum256(f.data))
+		sums = fmt.Appendf(sums, "SM3 (%s) = %x\nSHA256 (%[1]s) = %[3]x\n", f.name, gmcrypto.SM3(f.data),
+			sha256.Sum256(f.data))
 	}
 	return append(files, file{"CHECKSUMS", 0o644, sums}), nil
 }
@@ -111,9 +118,14 @@ func pack(files []file) ([]byte, error) {
 		return nil, err
 	}
 	w := tar.NewWriter(packer)
-	fixed := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC) // the same content gives the same archive
+	fixed := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC) // makes the archive reproducible
 	for _, f := range files {
-		if err := w.WriteHeader(&tar.Header{Name: f.name, Mode: f.mode, Size: int64(len(f.data)), ModTime: fixed}); err != nil {
+		if err := w.WriteHeader(&tar.Header{
+			Name:    f.name,
+			Mode:    f.mode,
+			Size:    int64(len(f.data)),
+			ModTime: fixed,
+		}); err != nil {
 			return nil, err
 		}
 		if _, err := w.Write(f.data); err != nil {

@@ -6,12 +6,12 @@ import (
 	"time"
 )
 
-// delayQueue runs functions when they are due, in the order of their due times and, where those are equal, of their arrival.
+// delayQueue runs functions when they are due, ordered by due time and then by arrival.
 type delayQueue struct {
 	mu     sync.Mutex
 	items  items
 	serial uint64
-	wake   chan struct{} // capacity 1: something earlier than before is due
+	wake   chan struct{} // capacity 1; signals a new earliest item
 	done   chan struct{}
 	once   sync.Once
 }
@@ -26,7 +26,7 @@ func newDelayQueue() *delayQueue {
 	return &delayQueue{wake: make(chan struct{}, 1), done: make(chan struct{})}
 }
 
-// put adds a function; false means too many are waiting.
+// put adds a function. It returns false if the queue is full.
 func (q *delayQueue) put(due time.Time, run func()) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -44,7 +44,7 @@ func (q *delayQueue) put(due time.Time, run func()) bool {
 	return true
 }
 
-// run works until stop; what is still waiting then is dropped.
+// run executes due functions until stop is called. Functions that are still queued then are dropped.
 func (q *delayQueue) run() {
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
@@ -64,7 +64,7 @@ func (q *delayQueue) run() {
 	}
 }
 
-// next returns what is due, or how long nothing is.
+// next returns a function that is due, or else the time until the next one is.
 func (q *delayQueue) next(now time.Time) (run func(), wait time.Duration) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -82,19 +82,19 @@ func (q *delayQueue) stop() { q.once.Do(func() { close(q.done) }) }
 // items is a heap by due time, then arrival.
 type items []item
 
-func (h items) Len() int { return len(h) }
-func (h items) Less(i, j int) bool {
-	if h[i].due.Equal(h[j].due) {
-		return h[i].serial < h[j].serial
+func (it items) Len() int { return len(it) }
+func (it items) Less(i, j int) bool {
+	if it[i].due.Equal(it[j].due) {
+		return it[i].serial < it[j].serial
 	}
-	return h[i].due.Before(h[j].due)
+	return it[i].due.Before(it[j].due)
 }
-func (h items) Swap(i, j int) { h[i], h[j] = h[j], h[i] }
-func (h *items) Push(x any)   { *h = append(*h, x.(item)) }
-func (h *items) Pop() any {
-	old := *h
+func (it items) Swap(i, j int) { it[i], it[j] = it[j], it[i] }
+func (it *items) Push(x any)   { *it = append(*it, x.(item)) }
+func (it *items) Pop() any {
+	old := *it
 	last := old[len(old)-1]
 	old[len(old)-1] = item{}
-	*h = old[:len(old)-1]
+	*it = old[:len(old)-1]
 	return last
 }

@@ -12,8 +12,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Switch joins machines that are network namespaces. Each has one interface, whose other end is in this process, and between any two stands a [Relay].
-// Nothing is configured for it and nothing can go round it. It needs root, or a user namespace (unshare -r).
+// Switch connects machines that are network namespaces. Each has one interface, whose other end is in this process, and
+// each pair is connected through a [Relay]. The machines need no configuration for it and cannot bypass it. It needs
+// root, or a user namespace (unshare -r).
 type Switch struct {
 	ports []atomic.Pointer[os.File]
 	lines map[[2]int]*Relay
@@ -21,7 +22,7 @@ type Switch struct {
 	wg    sync.WaitGroup
 }
 
-// NewSwitch has room for so many machines, at most 254.
+// NewSwitch returns a switch for the given number of machines, at most 254.
 func NewSwitch(machines int, seed uint64) *Switch {
 	s := &Switch{ports: make([]atomic.Pointer[os.File], machines), lines: map[[2]int]*Relay{}, seed: seed}
 	for b := range machines {
@@ -34,7 +35,7 @@ func NewSwitch(machines int, seed uint64) *Switch {
 	return s
 }
 
-// Line is the relay between two machines; nil when there are no such two.
+// Line returns the relay between two machines, or nil if there is no such pair.
 func (s *Switch) Line(a, b int) *Relay { return s.lines[[2]int{min(a, b), max(a, b)}] }
 
 // Lines yields every relay.
@@ -46,8 +47,8 @@ func (s *Switch) Lines(yield func(*Relay) bool) {
 	}
 }
 
-// Plug makes the calling thread a machine, with all processes that it starts from then on, and returns its address. The caller has locked its goroutine to the
-// thread, and never unlocks it.
+// Plug moves the calling thread, and all processes that it starts afterwards, into the machine's network namespace, and
+// returns its address. The caller must lock its goroutine to the thread and never unlock it.
 func (s *Switch) Plug(machine int) (string, error) {
 	if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
 		return "", fmt.Errorf("make a network namespace (as root, or under unshare -r): %w", err)
@@ -69,30 +70,32 @@ func (s *Switch) Plug(machine int) (string, error) {
 	s.wg.Go(func() { s.serve(machine) })
 	addr := fmt.Sprintf("192.0.2.%d", machine+1)
 	ip := exec.Command("ip", "-batch", "-")
-	ip.Stdin = strings.NewReader("link set lo up\naddress add " + addr + "/24 dev " + name + "\nlink set " + name + " up\n")
+	ip.Stdin = strings.NewReader("link set lo up\naddress add " + addr + "/24 dev " + name + "\nlink set " + name +
+		" up\n")
 	if out, err := ip.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("give the interface its address: %w: %s", err, out)
 	}
 	return addr, nil
 }
 
-// serve passes on what a machine sends, until its port is closed.
+// serve forwards a machine's packets until its port is closed.
 func (s *Switch) serve(from int) {
-	const headerBytes = 20 // of IPv4: the destination ends it
-	chance := newShaper(s.seed, uint64(from))
+	const headerBytes = 20 // IPv4 header, which ends with the destination address
+	shaper := newShaper(s.seed, uint64(from))
 	for buf := make([]byte, packetBytesMax); ; {
 		n, err := s.ports[from].Load().Read(buf)
 		if err != nil {
 			return
 		}
+		// Machine n has the address 192.0.2.(n+1). Only IPv4 packets are forwarded.
 		to := int(buf[headerBytes-1]) - 1
 		if line := s.Line(from, to); line != nil && n >= headerBytes && buf[0]>>4 == 4 {
-			line.forward(buf[:n], chance, func(b []byte) error { _, err := s.ports[to].Load().Write(b); return err })
+			line.forward(buf[:n], shaper, func(b []byte) error { _, err := s.ports[to].Load().Write(b); return err })
 		}
 	}
 }
 
-// Close takes every machine's interface away.
+// Close removes the interfaces of all machines.
 func (s *Switch) Close() error {
 	var errs []error
 	for i := range s.ports {

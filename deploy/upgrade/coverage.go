@@ -17,27 +17,28 @@ const (
 	coveragePollInterval = 500 * time.Millisecond
 )
 
-// Coverage is what a running node watches, and with which rules.
+// Coverage lists the sources that a running node monitors, and the rules that it applies.
 type Coverage struct {
-	Sources  []string          `json:"sources,omitempty"`  // capture interfaces and log inputs that have not failed
-	Rules    map[string]int    `json:"rules,omitempty"`    // number of rules in force, by kind
-	Applied  []string          `json:"applied,omitempty"`  // policies whose rules are in force
+	Sources []string       `json:"sources,omitempty"` // capture interfaces and log inputs that have not failed
+	Rules   map[string]int `json:"rules,omitempty"`   // number of rules in force, by kind
+	Applied []string       `json:"applied,omitempty"` // policies whose rules are in force
+	// Versions is compared before and after, to recognize rules that the operator has changed meanwhile.
 	Versions map[string]uint64 `json:"versions,omitempty"` // newest issued version of each policy that affects rules
 }
 
-// Inspector lets a supervisor look at the node that it runs.
+// Inspector lets a supervisor query the node that it runs.
 type Inspector interface {
-	// ReadCoverage asks the running node.
+	// ReadCoverage queries the running node for its coverage.
 	ReadCoverage(ctx context.Context) (Coverage, error)
 	// IsConfigured reports whether the node's settings still name a source.
 	IsConfigured(source string) bool
 }
 
 // lostSources lists the sources of c that are missing now, except those that the operator has removed.
-func (c *Coverage) lostSources(now Coverage, isConfigured func(string) bool) []string {
+func (c *Coverage) lostSources(current Coverage, isConfigured func(string) bool) []string {
 	var lost []string
 	for _, source := range c.Sources {
-		if !slices.Contains(now.Sources, source) && isConfigured(source) {
+		if !slices.Contains(current.Sources, source) && isConfigured(source) {
 			lost = append(lost, source)
 		}
 	}
@@ -46,25 +47,25 @@ func (c *Coverage) lostSources(now Coverage, isConfigured func(string) bool) []s
 
 // lostRules lists the rules of c that are missing now, except where the operator has changed a policy.
 // A release may retire some built-in rules, so a count matters only when more than half are gone.
-func (c *Coverage) lostRules(now Coverage) []string {
+func (c *Coverage) lostRules(current Coverage) []string {
 	var lost []string
-	isChanged := func(policy string) bool { return now.Versions[policy] > c.Versions[policy] }
-	if !slices.ContainsFunc(slices.Collect(maps.Keys(now.Versions)), isChanged) {
+	isChanged := func(policy string) bool { return current.Versions[policy] > c.Versions[policy] }
+	if !slices.ContainsFunc(slices.Collect(maps.Keys(current.Versions)), isChanged) {
 		for _, kind := range slices.Sorted(maps.Keys(c.Rules)) {
-			if 2*now.Rules[kind] < c.Rules[kind] {
-				lost = append(lost, fmt.Sprintf("%s %d → %d", kind, c.Rules[kind], now.Rules[kind]))
+			if 2*current.Rules[kind] < c.Rules[kind] {
+				lost = append(lost, fmt.Sprintf("%s %d → %d", kind, c.Rules[kind], current.Rules[kind]))
 			}
 		}
 	}
 	for _, policy := range c.Applied {
-		if !slices.Contains(now.Applied, policy) && !isChanged(policy) {
+		if !slices.Contains(current.Applied, policy) && !isChanged(policy) {
 			lost = append(lost, policy)
 		}
 	}
 	return lost
 }
 
-// coverageError says why the supervisor has rejected a program that was otherwise running.
+// coverageError is the reason that the supervisor rejected a program that was otherwise running.
 type coverageError struct{ reason error }
 
 func (e *coverageError) Error() string { return e.reason.Error() }
@@ -83,10 +84,10 @@ func (d Dir) watchCoverage(ctx context.Context, inspector Inspector, started Sta
 			return nil
 		case <-ticker.C:
 		}
-		ended := !d.onTrial(started)
-		now, err := readCoverageWithin(ctx, inspector, trial.Within)
+		trialEnded := !d.isOnTrial(started)
+		current, err := readCoverageWithin(ctx, inspector, trial.Within)
 		if err != nil {
-			if !ended {
+			if !trialEnded {
 				continue // it is still starting
 			}
 			if silentSince.IsZero() {
@@ -97,20 +98,21 @@ func (d Dir) watchCoverage(ctx context.Context, inspector Inspector, started Sta
 			}
 			continue
 		}
-		lost := trial.Coverage.lostSources(now, inspector.IsConfigured)
+		lost := trial.Coverage.lostSources(current, inspector.IsConfigured)
 		if !rulesSeen { // once the rules were in force, only a policy can take them away
-			lostRules := trial.Coverage.lostRules(now)
+			lostRules := trial.Coverage.lostRules(current)
 			rulesSeen = len(lostRules) == 0
 			lost = append(lost, lostRules...)
 		}
 		switch {
-		case len(lost) == 0 && ended:
+		case len(lost) == 0 && trialEnded:
 			return nil
 		case len(lost) == 0:
 			lostSince = time.Time{}
 		case lostSince.IsZero():
 			lostSince = time.Now()
-		case time.Since(lostSince) >= trial.Settle/2:
+		// The loss has lasted for half of the time for which the program must stay healthy.
+		case time.Since(lostSince) >= trial.HealthyFor/2:
 			return &coverageError{fmt.Errorf("lost sources or rules: %s", strings.Join(lost, ", "))}
 		}
 	}
@@ -122,12 +124,12 @@ func readCoverageWithin(ctx context.Context, inspector Inspector, timeout time.D
 	return inspector.ReadCoverage(ctx)
 }
 
-// reject returns to the program before a trial, even if the program on trial has confirmed itself meanwhile.
-func (d Dir) reject(started State, why string) error {
-	return d.change(func(s *State) {
+// reject rolls back to the program before a trial, even if the program on trial has confirmed itself meanwhile.
+func (d Dir) reject(started State, reason string) error {
+	return d.updateState(func(s *State) {
 		s.Current = started.Current
 		s.Trial = nil
 		s.Order = started.Trial.Order
-		s.Failure = started.Trial.Version + " " + why
+		s.Failure = started.Trial.Version + " " + reason
 	})
 }

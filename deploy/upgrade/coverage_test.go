@@ -41,25 +41,34 @@ func TestCoverageIsComparedDuringTrial(t *testing.T) {
 			now.Rules["signatures"] = 440
 			return nil
 		}},
-		"one kind of rules is gone": {want: "lost sources or rules: sigma 64 → 0", change: func(now *Coverage, _ time.Duration) error {
-			now.Rules["sigma"] = 0
-			return nil
-		}},
-		"a policy is not applied": {want: "lost sources or rules: ruleset/base", change: func(now *Coverage, _ time.Duration) error {
-			now.Applied = nil
-			return nil
-		}},
+		"one kind of rules is gone": {
+			want: "lost sources or rules: sigma 64 → 0",
+			change: func(now *Coverage, _ time.Duration) error {
+				now.Rules["sigma"] = 0
+				return nil
+			},
+		},
+		"a policy is not applied": {
+			want: "lost sources or rules: ruleset/base",
+			change: func(now *Coverage, _ time.Duration) error {
+				now.Applied = nil
+				return nil
+			},
+		},
 		"the operator empties a policy": {change: func(now *Coverage, _ time.Duration) error {
 			now.Rules, now.Applied = nil, nil
 			now.Versions["ruleset/base"] = 2
 			return nil
 		}},
-		"an input fails later": {want: "lost sources or rules: input syslog", change: func(now *Coverage, elapsed time.Duration) error {
-			if elapsed > 25*time.Second {
-				now.Sources = now.Sources[:1]
-			}
-			return nil
-		}},
+		"an input fails later": {
+			want: "lost sources or rules: input syslog",
+			change: func(now *Coverage, elapsed time.Duration) error {
+				if elapsed > 25*time.Second {
+					now.Sources = now.Sources[:1]
+				}
+				return nil
+			},
+		},
 		"the operator removes an input": {removed: "input syslog", change: func(now *Coverage, _ time.Duration) error {
 			now.Sources = now.Sources[:1]
 			return nil
@@ -70,17 +79,20 @@ func TestCoverageIsComparedDuringTrial(t *testing.T) {
 			}
 			return nil
 		}},
-		"the node never answers": {want: "did not report its sources and rules: refused", change: func(*Coverage, time.Duration) error {
-			return errors.New("refused")
-		}},
+		"the node never answers": {
+			want: "did not report its sources and rules: refused",
+			change: func(*Coverage, time.Duration) error {
+				return errors.New("refused")
+			},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				d, before, began := Dir(t.TempDir()), fullCoverage(), time.Now()
-				trial := Trial{Order: 1, Settle: 30 * time.Second, Within: time.Minute, Coverage: &before}
+				trial := Trial{Order: 1, HealthyFor: 30 * time.Second, Within: time.Minute, Coverage: &before}
 				check(t, d.Begin(trial))
 				read := func() (Coverage, error) {
-					if time.Since(began) >= trial.Settle { // the program finds itself healthy in every case
+					if time.Since(began) >= trial.HealthyFor { // the program finds itself healthy in every case
 						check(t, d.Confirm())
 					}
 					now := fullCoverage()
@@ -111,7 +123,8 @@ func TestProgramWithoutRulesIsRolledBackAfterConfirmingItself(t *testing.T) {
 	}))
 	s, err := d.State()
 	check(t, err)
-	if out.String() != "2.0.0\n" || s.Order != 2 || !strings.Contains(s.Failure, "3.0.0 lost sources or rules: source eth0") {
+	if out.String() != "2.0.0\n" || s.Order != 2 ||
+		!strings.Contains(s.Failure, "3.0.0 lost sources or rules: source eth0") {
 		t.Errorf("%q ran, and the state is %+v", out.String(), s)
 	}
 }
@@ -119,7 +132,7 @@ func TestProgramWithoutRulesIsRolledBackAfterConfirmingItself(t *testing.T) {
 func TestPackageEndsTrial(t *testing.T) {
 	d := upgraded(t)
 	try(t, d, "3.0.0", speaks, time.Hour)
-	_, err := d.choose("1.0.0")
+	_, err := d.selectRelease("1.0.0")
 	check(t, err)
 	if got := ran(t, d, "4.0.0"); got != "installed" {
 		t.Errorf("%s ran", got)

@@ -17,44 +17,47 @@ import (
 	"fengsui/federation/durable"
 )
 
-// What a supervisor and its child have agreed on, whatever their versions.
+// The protocol between a supervisor and its child, which is the same in all versions.
 const (
-	// EnvRelease tells a program that it is supervised, and the version of its bundle.
+	// EnvRelease is set for a supervised program, and holds the version of its bundle.
 	EnvRelease = "SUPERVISED_RELEASE"
-	// EnvChecksCoverage tells a program that its supervisor compares sources and rules during a trial.
+	// EnvChecksCoverage is set if the supervisor compares sources and rules during a trial.
 	EnvChecksCoverage = "SUPERVISOR_CHECKS_COVERAGE"
 	// ExitSwitch is the exit code for ErrSwitch.
 	ExitSwitch = 75
 )
 
 const (
-	startsMax = 3 // of one trial: a program that takes the machine down must not do so for ever
-	// StopBudget is how long a node may take to stop: more than the budgets of its services together, less than the unit's TimeoutStopSec.
+	startsMax = 3 // per trial, so that a program that crashes the machine is not restarted forever
+	// StopBudget is how long a node may take to stop: more than the budgets of its services together, less than the
+	// unit's TimeoutStopSec.
 	StopBudget = 280 * time.Second
 )
 
-// ErrSwitch means that another program is to run now.
+// ErrSwitch means that a different program must run next.
 var ErrSwitch = errors.New("another version takes over")
 
-// Supervisor is the installed program, as the parent of a release.
+// Supervisor configures the installed program in its role as the parent process of a release, which is a program from
+// an upgrade bundle. A new release first runs on trial, and is rolled back if that fails.
 type Supervisor struct {
 	Version        string
 	Args, Environ  []string
 	Stdout, Stderr io.Writer
-	Signals        <-chan os.Signal // are passed on
+	Signals        <-chan os.Signal // forwarded to the child
 	Logger         *slog.Logger
 	Inspector      Inspector // needed for a trial that has a Coverage
 }
 
-// Supervise runs releases until ctx ends or the current one does. ErrSwitch says that the caller is to be the node itself, which is the answer at once
-// where there was never an upgrade.
-func (d Dir) Supervise(ctx context.Context, by Supervisor) error {
+// Supervise runs releases until ctx ends or the current release exits. It returns ErrSwitch if the caller must run the
+// node itself, and does so immediately if the node was never upgraded.
+func (d Dir) Supervise(ctx context.Context, sup Supervisor) error {
 	switch s, err := d.State(); {
 	case err != nil:
 		return err
 	case s.Running() == nil:
 		return ErrSwitch
 	}
+	// The effective user must own the directory, so that root runs no program that the node's user may have written.
 	if err := owned(string(d)); err != nil {
 		return err
 	}
@@ -62,16 +65,16 @@ func (d Dir) Supervise(ctx context.Context, by Supervisor) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = unlock() }() // the lock ends with the process at the latest
+	defer func() { _ = unlock() }() // process exit releases the lock in any case
 	for ctx.Err() == nil {
-		s, err := d.choose(by.Version)
+		s, err := d.selectRelease(sup.Version)
 		if err != nil {
 			return err
 		}
 		if s.Running() == nil {
 			return ErrSwitch
 		}
-		if err := d.runAndJudge(ctx, by, s); !errors.Is(err, ErrSwitch) {
+		if err := d.runAndEvaluate(ctx, sup, s); !errors.Is(err, ErrSwitch) {
 			return err
 		}
 	}
@@ -84,20 +87,20 @@ func (d Dir) HasUnstartedTrial() bool {
 	return err == nil && s.Trial != nil && s.Trial.Starts == 0
 }
 
-// SuperviseTrial runs the release on trial as a child of the current one, and so every trial that follows it. It is for
-// a machine whose installed program does not check coverage. That program holds the lock, and chooses what runs after
-// ErrSwitch.
-func (d Dir) SuperviseTrial(ctx context.Context, by Supervisor) error {
+// SuperviseTrial runs the release on trial as a child of the current release, and likewise each trial that follows. It
+// is for a machine whose installed program does not check coverage. That program holds the lock, and selects the next
+// release after ErrSwitch.
+func (d Dir) SuperviseTrial(ctx context.Context, sup Supervisor) error {
 	for d.HasUnstartedTrial() {
 		var started State
-		err := d.change(func(s *State) {
+		err := d.updateState(func(s *State) {
 			s.Trial.Starts++
 			started = *s
 		})
 		if err != nil {
 			return err
 		}
-		if err := d.runAndJudge(ctx, by, started); !errors.Is(err, ErrSwitch) {
+		if err := d.runAndEvaluate(ctx, sup, started); !errors.Is(err, ErrSwitch) {
 			return err
 		}
 		if ctx.Err() != nil {
@@ -107,35 +110,37 @@ func (d Dir) SuperviseTrial(ctx context.Context, by Supervisor) error {
 	return ErrSwitch
 }
 
-// runAndJudge runs a release until it ends, and records a failed trial. ErrSwitch asks for a new choice of program.
-func (d Dir) runAndJudge(ctx context.Context, by Supervisor, s State) error {
-	ended := d.run(ctx, by, s)
+// runAndEvaluate runs a release until it exits, and records a failed trial. It returns ErrSwitch if the program must be
+// selected again.
+func (d Dir) runAndEvaluate(ctx context.Context, sup Supervisor, s State) error {
+	runErr := d.run(ctx, sup, s)
 	var exit *exec.ExitError
 	var lost *coverageError
-	var why string
+	var reason string
 	switch {
-	case errors.As(ended, &lost):
-		why = lost.Error()
-	case errors.Is(ended, context.Canceled):
+	case errors.As(runErr, &lost):
+		reason = lost.Error()
+	case errors.Is(runErr, context.Canceled):
 		return nil
-	case errors.As(ended, &exit) && exit.ExitCode() == ExitSwitch:
+	case errors.As(runErr, &exit) && exit.ExitCode() == ExitSwitch:
 		return ErrSwitch
-	case ctx.Err() != nil || !d.onTrial(s):
-		return ended
-	case ended != nil:
-		why = "did not run: " + ended.Error()
+	case ctx.Err() != nil || !d.isOnTrial(s):
+		return runErr
+	case runErr != nil:
+		reason = "did not run: " + runErr.Error()
 	default:
-		why = "ended by itself"
+		reason = "exited on its own"
 	}
-	by.Logger.Error("the new version has failed: going back", "version", s.Trial.Version, "why", why)
-	if err := d.reject(s, why); err != nil {
+	sup.Logger.Error("the new version has failed: going back", "version", s.Trial.Version, "why", reason)
+	if err := d.reject(s, reason); err != nil {
 		return err
 	}
 	return ErrSwitch
 }
 
-// choose settles what runs next. It writes nothing for a release that is current already: that must start on a full disk too.
-func (d Dir) choose(installed string) (State, error) {
+// selectRelease decides which program runs next. It writes nothing for a release that is already current, which must
+// start even on a full disk.
+func (d Dir) selectRelease(installed string) (State, error) {
 	s, err := d.State()
 	if err != nil || s.Running() == nil || s.Trial == nil && s.Installed == installed {
 		return s, err
@@ -145,12 +150,13 @@ func (d Dir) choose(installed string) (State, error) {
 			return s, err
 		}
 	}
-	err = d.change(func(next *State) {
+	err = d.updateState(func(next *State) {
 		reinstalled := next.Installed != installed
 		if reinstalled && next.Current != nil && release.Compare(installed, next.Current.Version) != release.Older {
-			next.Current = nil // a package has caught up
+			next.Current = nil // the installed package has caught up with the bundle
 		}
-		if reinstalled && next.Trial != nil && next.Trial.Starts > 0 { // a package has overtaken the order
+		// Installing a package supersedes a trial that has already started.
+		if reinstalled && next.Trial != nil && next.Trial.Starts > 0 {
 			next.Order = next.Trial.Order
 			next.Trial = nil
 			next.Failure = ""
@@ -164,35 +170,39 @@ func (d Dir) choose(installed string) (State, error) {
 	return s, err
 }
 
-// onTrial tells whether what was started as a trial still is one.
-func (d Dir) onTrial(started State) bool {
-	s, _ := d.State() // unreadable: the next choice says so
+// isOnTrial reports whether the trial in started is still in progress.
+func (d Dir) isOnTrial(started State) bool {
+	s, _ := d.State() // the next selectRelease reports an unreadable state
 	return started.Trial != nil && s.Trial != nil && s.Trial.Order == started.Trial.Order
 }
 
-func (d Dir) run(ctx context.Context, by Supervisor, s State) error {
+func (d Dir) run(ctx context.Context, sup Supervisor, s State) error {
 	r := s.Running()
 	var watcher sync.WaitGroup
 	defer watcher.Wait()
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	cmd := exec.CommandContext(ctx, d.Path(r.File), by.Args...)
-	cmd.Env = append(slices.Clone(by.Environ), EnvRelease+"="+r.Version, EnvChecksCoverage+"=1")
-	cmd.Stdout, cmd.Stderr = by.Stdout, by.Stderr
-	cmd.Cancel, cmd.WaitDelay = func() error { return cmd.Process.Signal(syscall.SIGTERM) }, StopBudget
+	cmd := exec.CommandContext(ctx, d.Path(r.File), sup.Args...)
+	cmd.Env = append(slices.Clone(sup.Environ), EnvRelease+"="+r.Version, EnvChecksCoverage+"=1")
+	cmd.Stdout = sup.Stdout
+	cmd.Stderr = sup.Stderr
+	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
+	cmd.WaitDelay = StopBudget
+	// tie makes the kernel kill the child if this process dies.
 	defer tie(cmd)()
 	if err := cmd.Start(); err != nil {
 		return err
 	}
 	ended := make(chan error, 1)
 	go func() { ended <- cmd.Wait() }()
-	var late <-chan time.Time
+	var deadline <-chan time.Time
 	if s.Trial != nil {
-		late = time.After(2 * s.Trial.Within) // a program that works at all has judged itself by then, and can say why
+		// by then a working program has evaluated itself and can report its own reason
+		deadline = time.After(2 * s.Trial.Within)
 	}
 	if s.Trial != nil && s.Trial.Coverage != nil {
 		watcher.Go(func() {
-			if err := d.watchCoverage(ctx, by.Inspector, s); err != nil {
+			if err := d.watchCoverage(ctx, sup.Inspector, s); err != nil {
 				stop(err)
 			}
 		})
@@ -205,11 +215,11 @@ func (d Dir) run(ctx context.Context, by Supervisor, s State) error {
 				return lost
 			}
 			return err
-		case sig := <-by.Signals:
-			_ = cmd.Process.Signal(sig) // it has just ended
-		case <-late:
-			if d.onTrial(s) {
-				_ = cmd.Process.Kill() // it has just ended
+		case sig := <-sup.Signals:
+			_ = cmd.Process.Signal(sig) // fails only if it has just exited
+		case <-deadline:
+			if d.isOnTrial(s) {
+				_ = cmd.Process.Kill() // fails only if it has just exited
 				<-ended                //nolint:errcheck // it says that it was killed
 				return fmt.Errorf("no word from it in %s", 2*s.Trial.Within)
 			}

@@ -48,7 +48,7 @@ func upgraded(t *testing.T) Dir {
 	t.Helper()
 	d := In(t.TempDir())
 	try(t, d, "2.0.0", speaks, time.Hour)
-	_, err := d.choose("1.0.0")
+	_, err := d.selectRelease("1.0.0")
 	check(t, errors.Join(err, d.Confirm()))
 	return d
 }
@@ -71,7 +71,7 @@ func TestAProgramThatFailsGivesWay(t *testing.T) {
 		within       time.Duration
 	}{
 		{"#!/bin/sh\nexit 3", "exit status 3", time.Hour},
-		{"#!/bin/sh\nexit 0", "ended by itself", time.Hour},
+		{"#!/bin/sh\nexit 0", "exited on its own", time.Hour},
 		{"#!/bin/sh\nkill -KILL $$", "killed", time.Hour},
 		{"#!/bin/sh\nexit 75", "interrupted 3 times", time.Hour},
 		{"no program", "exec format error", time.Hour},
@@ -120,7 +120,14 @@ func TestAnUpgradeIsInterruptedAtEachStep(t *testing.T) {
 }
 
 func TestAPackageThatHasCaughtUpRuns(t *testing.T) {
-	for installed, want := range map[string]string{"1.5.0": "2.0.0", "2.0.0-rc.1": "2.0.0", "2.0.0": "installed", "v10.0.0": "installed", "1": "installed", "251b8763": "2.0.0"} {
+	for installed, want := range map[string]string{
+		"1.5.0":      "2.0.0",
+		"2.0.0-rc.1": "2.0.0",
+		"2.0.0":      "installed",
+		"v10.0.0":    "installed",
+		"1":          "installed",
+		"251b8763":   "2.0.0",
+	} {
 		if got := ran(t, upgraded(t), installed); got != want {
 			t.Errorf("with %s installed ran %q, want %s", installed, got, want)
 		}
@@ -128,7 +135,8 @@ func TestAPackageThatHasCaughtUpRuns(t *testing.T) {
 }
 
 func TestABundleForAnotherProcessorIsRefused(t *testing.T) {
-	if _, err := In(t.TempDir()).Stage(packed(t, "2.0.0", "vax", speaks)); err == nil || !strings.Contains(err.Error(), "is for vax") {
+	if _, err := In(t.TempDir()).Stage(packed(t, "2.0.0",
+		"vax", speaks)); err == nil || !strings.Contains(err.Error(), "is for vax") {
 		t.Error(err)
 	}
 }

@@ -10,14 +10,19 @@ import (
 
 // TestCheatsAreFound: a chain gets figures only when every record came once, and none through the cut.
 func TestCheatsAreFound(t *testing.T) {
-	for want, copies := range map[string]int{"": 1, "arrived twice": 2, "deadline exceeded": 0, "through the cut": -1} {
+	for want, copies := range map[string]int{
+		"":                       1,
+		"arrived twice":          2,
+		"deadline exceeded":      0,
+		"while the link was cut": -1,
+	} {
 		synctest.Test(t, func(t *testing.T) {
 			var s Stopwatch
 			var held [][]byte
 			cut := false
 			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
 			defer cancel()
-			got, err := s.Run(ctx, Heat{Hops: 1, Cut: true, Time: 100 * time.Millisecond}, Chain{
+			got, err := s.Run(ctx, RunConfig{Hops: 1, Cut: true, Time: 100 * time.Millisecond}, Chain{
 				Cut: func() { cut = copies >= 0 },
 				Send: func(r []byte, _ bool) error {
 					if cut {
@@ -27,7 +32,7 @@ func TestCheatsAreFound(t *testing.T) {
 					}
 					return nil
 				},
-				Mend: func() {
+				Restore: func() {
 					cut = false
 					time.AfterFunc(time.Second, func() {
 						for range copies {

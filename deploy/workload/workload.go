@@ -1,7 +1,9 @@
-// Package workload is the course that Fengsui and its peers run for `make bench-peers`: the same records, pace and stopwatch for each.
+// Package workload is the benchmark that Fengsui and comparable systems run for `make bench-peers`. Each gets the same
+// records, rates and measurements.
 //
-// A contestant runs one [Heat] in a process of its own, with all its servers, its sender and its receiver, so that processor time and memory are its alone.
-// The peers stand in deploy/bench, a module of its own; Fengsui stands in node/peers_test.go.
+// Each system under test runs one [RunConfig] in its own process, with all its servers, its sender and its receiver, so
+// that its CPU time and memory can be measured alone. The drivers for the other systems are in deploy/bench, a separate
+// module. Fengsui's is in node/internal/integration/peers_test.go.
 package workload
 
 import (
@@ -21,58 +23,61 @@ import (
 	"fengsui/federation/task"
 )
 
-// Variable is the environment variable that tells a contestant its heat, as JSON. It answers with a line of [Figures] as JSON.
-const Variable = "FENGSUI_HEAT"
+// ConfigEnv is the environment variable that passes a run's configuration ([RunConfig]) to a benchmark process, as
+// JSON. The process prints its results ([Results]) as one line of JSON.
+const ConfigEnv = "FENGSUI_HEAT"
 
-// The course.
+// Parameters of the workload.
 const (
 	RecordBytes = 300
 	Window      = 8192 // records that the first hop has not acknowledged
-	Clients     = 512  // of a cluster
-	underWay    = 4 * Window
+	Clients     = 512  // concurrent writers in the cluster benchmark
+	maxInFlight = 4 * Window
 	steadyRate  = 10_000
 	cutRate     = 20_000
 	urgentEvery = 10 * time.Millisecond
 )
 
-// Heat is one run.
-type Heat struct {
-	Hops int           // links between the sender's server and the receiver's; 0: a cluster of three instead
+// RunConfig is the configuration of one benchmark run.
+type RunConfig struct {
+	Hops int           // links between the sender's server and the receiver's; 0 selects a three-node cluster instead
 	Cut  bool          // the first link is cut for Time
-	Time time.Duration // of each part
+	Time time.Duration // duration of each phase
 }
 
-// Figures are what a heat has measured, by name.
-type Figures map[string]float64
+// Results holds the measurements of a run, by name.
+type Results map[string]float64
 
-// Chain is a contestant's servers, each of which keeps what it passes on.
+// Chain controls a chain of servers, each of which stores the records that it forwards.
 type Chain struct {
-	Send      func(record []byte, urgent bool) error // waits only while the window is full; the record is the chain's
-	Cut, Mend func()                                 // the first link
+	// Send sends one record, and takes ownership of it. It blocks only while the window is full.
+	Send         func(record []byte, urgent bool) error
+	Cut, Restore func() // take the first link down and bring it back
 }
 
-// Stopwatch makes records and sees them arrive.
+// Stopwatch generates records and tracks their arrival and latency.
 type Stopwatch struct {
 	sent, arrived atomic.Uint64
 
-	mu    sync.Mutex
-	seen  []bool
-	twice int
-	took  []time.Duration // of the records that are timed
+	mu         sync.Mutex
+	seen       []bool
+	duplicates int
+	latencies  []time.Duration // only of timed records
 }
 
-// text is the part of a record that does not change. The rest is its number, its time and 128 random digits, so that it packs about as well as an alert.
-const text = `{"site":"440106","detector":"signature","msg":"WEB_SERVER Possible SQL injection in a request","category":"web-application-attack","severity":1,"payload":"`
+// recordBody is the constant part of a record. The rest is its number, its time and 128 random digits, so that it
+// compresses about as well as an alert.
+const recordBody = `{"site":"440106","detector":"signature","msg":"WEB_SERVER Possible SQL injection in a request","category":"web-application-attack","severity":1,"payload":"`
 
-// record makes the next one. It is timed from due on, unless that is zero.
-func (s *Stopwatch) record(due time.Time) []byte {
+// newRecord returns the next record. Its latency is measured from due, unless due is zero.
+func (s *Stopwatch) newRecord(due time.Time) []byte {
 	r := make([]byte, 16, RecordBytes+16)
 	binary.BigEndian.PutUint64(r, s.sent.Add(1)-1)
 	if !due.IsZero() {
 		binary.BigEndian.PutUint64(r[8:], uint64(due.UnixNano()))
 	}
 	var random [8]byte
-	for r = append(r, text...); len(r) < RecordBytes; r = hex.AppendEncode(r, random[:]) {
+	for r = append(r, recordBody...); len(r) < RecordBytes; r = hex.AppendEncode(r, random[:]) {
 		binary.BigEndian.PutUint64(random[:], rand.Uint64())
 	}
 	return r[:RecordBytes]
@@ -80,64 +85,66 @@ func (s *Stopwatch) record(due time.Time) []byte {
 
 // Arrive is called with every record that the receiver has read from the last server.
 func (s *Stopwatch) Arrive(record []byte) {
-	number, due := binary.BigEndian.Uint64(record), binary.BigEndian.Uint64(record[8:])
+	number := binary.BigEndian.Uint64(record)
+	due := binary.BigEndian.Uint64(record[8:])
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for uint64(len(s.seen)) <= number {
 		s.seen = append(s.seen, false)
 	}
 	if s.seen[number] {
-		s.twice++
+		s.duplicates++
 		return
 	}
 	s.seen[number] = true
 	if due != 0 {
-		s.took = append(s.took, time.Since(time.Unix(0, int64(due))))
+		s.latencies = append(s.latencies, time.Since(time.Unix(0, int64(due))))
 	}
 	s.arrived.Add(1)
 }
 
-// Run takes a chain over the course. A record that comes twice is an error; for one that is lost it waits until ctx ends.
-func (s *Stopwatch) Run(ctx context.Context, h Heat, c Chain) (Figures, error) {
-	r := &run{Stopwatch: s, Heat: h, chain: c, figures: Figures{}}
-	parts := []func(context.Context) error{r.connect, r.steady, r.flood}
-	if h.Cut {
-		parts = []func(context.Context) error{r.connect, r.outage}
+// Run runs the workload on a chain. A duplicate record is an error. If a record is lost, Run waits until ctx ends.
+func (s *Stopwatch) Run(ctx context.Context, cfg RunConfig, c Chain) (Results, error) {
+	r := &run{Stopwatch: s, RunConfig: cfg, chain: c, results: Results{}}
+	phases := []func(context.Context) error{r.connect, r.steady, r.flood}
+	if cfg.Cut {
+		phases = []func(context.Context) error{r.connect, r.outage}
 	}
-	for _, part := range parts {
-		if err := part(ctx); err != nil {
+	for _, phase := range phases {
+		if err := phase(ctx); err != nil {
 			return nil, fmt.Errorf("%d of %d records arrived: %w", s.arrived.Load(), s.sent.Load(), err)
 		}
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.twice > 0 {
-		return nil, fmt.Errorf("%d records arrived twice", s.twice)
+	if s.duplicates > 0 {
+		return nil, fmt.Errorf("%d records arrived twice", s.duplicates)
 	}
-	slices.Sort(s.took)
-	r.figures["p50"], r.figures["p99"] = s.took[len(s.took)/2].Seconds()*1000, s.took[len(s.took)*99/100].Seconds()*1000
-	_, r.figures["memory"] = used()
-	return r.figures, nil
+	slices.Sort(s.latencies)
+	r.results["p50"], r.results["p99"] = s.latencies[len(s.latencies)/2].Seconds()*1000,
+		s.latencies[len(s.latencies)*99/100].Seconds()*1000
+	_, r.results["memory"] = resourceUsage()
+	return r.results, nil
 }
 
 type run struct {
 	*Stopwatch
-	Heat
+	RunConfig
 	chain   Chain
-	figures Figures
+	results Results
 }
 
-// connect returns when a record has gone all the way.
+// connect waits until one record has passed through the whole chain.
 func (r *run) connect(ctx context.Context) error {
-	if err := r.chain.Send(r.record(time.Time{}), false); err != nil {
+	if err := r.chain.Send(r.newRecord(time.Time{}), false); err != nil {
 		return err
 	}
 	return r.drain(ctx, 0)
 }
 
-// drain waits until no more than so many records are under way.
-func (r *run) drain(ctx context.Context, most uint64) error {
-	for r.sent.Load()-r.arrived.Load() > most {
+// drain waits until at most maxPending records are in flight.
+func (r *run) drain(ctx context.Context, maxPending uint64) error {
+	for r.sent.Load()-r.arrived.Load() > maxPending {
 		if !task.Sleep(ctx, time.Millisecond) {
 			return ctx.Err()
 		}
@@ -145,7 +152,8 @@ func (r *run) drain(ctx context.Context, most uint64) error {
 	return nil
 }
 
-// pace sends so many records a second. They are timed from when they were due, so a sender that is held up hides nothing.
+// pace sends rate records per second. Latency is measured from each record's scheduled time, so a blocked sender does
+// not hide delays.
 func (r *run) pace(ctx context.Context, rate int, timed bool) error {
 	for began, at := time.Now(), time.Duration(0); at < r.Time; at += time.Second / time.Duration(rate) {
 		due := began.Add(at)
@@ -157,7 +165,7 @@ func (r *run) pace(ctx context.Context, rate int, timed bool) error {
 		if !timed {
 			due = time.Time{}
 		}
-		if err := r.chain.Send(r.record(due), false); err != nil {
+		if err := r.chain.Send(r.newRecord(due), false); err != nil {
 			return err
 		}
 	}
@@ -174,40 +182,43 @@ func (r *run) steady(ctx context.Context) error {
 // flood sends as fast as records arrive.
 func (r *run) flood(ctx context.Context) error {
 	began, before := time.Now(), r.sent.Load()
-	cpuBefore, _ := used()
+	cpuBefore, _ := resourceUsage()
 	for time.Since(began) < r.Time {
-		if err := r.drain(ctx, underWay); err != nil {
+		if err := r.drain(ctx, maxInFlight); err != nil {
 			return err
 		}
-		if err := r.chain.Send(r.record(time.Time{}), false); err != nil {
+		if err := r.chain.Send(r.newRecord(time.Time{}), false); err != nil {
 			return err
 		}
 	}
 	err := r.drain(ctx, 0)
-	cpu, _ := used()
+	cpu, _ := resourceUsage()
 	records := float64(r.sent.Load() - before)
-	r.figures["rate"], r.figures["cpu"] = records/time.Since(began).Seconds(), float64((cpu-cpuBefore).Microseconds())/records
+	r.results["rate"] = records / time.Since(began).Seconds()
+	r.results["cpu"] = float64((cpu - cpuBefore).Microseconds()) / records
 	return err
 }
 
-// outage lets a backlog grow behind a cut link, mends it, and from the first arrival on times urgent records that are sent while the backlog drains.
+// outage builds a backlog behind a cut link, and then restores the link. From the first arrival until the backlog has
+// drained, it measures the latency of urgent records.
 func (r *run) outage(ctx context.Context) error {
 	r.chain.Cut()
 	if err := r.pace(ctx, cutRate, false); err != nil {
 		return err
 	}
 	all := r.sent.Load()
-	if through := r.arrived.Load() - 1; through > 0 {
-		return fmt.Errorf("%d records came through the cut", through)
+	// One record arrived before the cut, in connect.
+	if arrivedDuringCut := r.arrived.Load() - 1; arrivedDuringCut > 0 {
+		return fmt.Errorf("%d records arrived while the link was cut", arrivedDuringCut)
 	}
-	r.chain.Mend()
-	mended, backlog := time.Now(), all-1
+	r.chain.Restore()
+	restored, backlog := time.Now(), all-1
 	if err := r.drain(ctx, backlog-1); err != nil {
 		return err
 	}
-	r.figures["first"] = time.Since(mended).Seconds()
+	r.results["first"] = time.Since(restored).Seconds()
 	for more := true; more; more = r.arrived.Load() < all {
-		if err := r.chain.Send(r.record(time.Now()), true); err != nil {
+		if err := r.chain.Send(r.newRecord(time.Now()), true); err != nil {
 			return err
 		}
 		if !task.Sleep(ctx, urgentEvery) {
@@ -215,29 +226,30 @@ func (r *run) outage(ctx context.Context) error {
 		}
 	}
 	err := r.drain(ctx, 0)
-	r.figures["catch-up"] = float64(backlog) / time.Since(mended).Seconds()
+	r.results["catch-up"] = float64(backlog) / time.Since(restored).Seconds()
 	return err
 }
 
-// Commit lets every client of a cluster write one record after the other; write returns when a majority has it on disk.
-func (s *Stopwatch) Commit(h Heat, write func(client int, record []byte) error) (Figures, error) {
+// Commit measures the write rate of a cluster, with each client writing one record at a time. write must return once a
+// majority has the record on disk.
+func (s *Stopwatch) Commit(cfg RunConfig, write func(client int, record []byte) error) (Results, error) {
 	var clients errgroup.Group
 	began := time.Now()
 	for i := range Clients {
 		clients.Go(func() (err error) {
-			for err == nil && time.Since(began) < h.Time {
-				err = write(i, s.record(time.Time{}))
+			for err == nil && time.Since(began) < cfg.Time {
+				err = write(i, s.newRecord(time.Time{}))
 			}
 			return err
 		})
 	}
 	err := clients.Wait()
-	return Figures{"rate": float64(s.sent.Load()) / time.Since(began).Seconds()}, err
+	return Results{"rate": float64(s.sent.Load()) / time.Since(began).Seconds()}, err
 }
 
-// used is the processor time of this process, and the most memory it has held.
-func used() (cpu time.Duration, megabytes float64) {
+// resourceUsage returns the CPU time and peak memory of this process.
+func resourceUsage() (cpu time.Duration, megabytes float64) {
 	var u syscall.Rusage
-	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u) // fails only for another first argument
+	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u) // cannot fail with RUSAGE_SELF
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano()), float64(u.Maxrss) / 1024
 }

@@ -16,89 +16,91 @@ import (
 )
 
 var (
-	// ErrDamaged means that bytes are not what their digest, their seal or their own counts say.
+	// ErrDamaged means that data does not match its digest, its authentication tag or its own counts.
 	ErrDamaged = errors.New("segment is damaged")
-	// ErrMissing means that a piece is neither here nor with anybody who was asked.
-	ErrMissing = errors.New("segment is not to be had")
+	// ErrMissing means that a piece (a segment's encrypted footer or one of its blocks) is available neither locally
+	// nor from the Source.
+	ErrMissing = errors.New("segment is unavailable")
 
-	// errChanged is damage that another copy mends.
-	errChanged = fmt.Errorf("%w on this disk", ErrDamaged)
+	// errLocalDamage means that the local file is damaged. Another copy of the segment can repair it.
+	errLocalDamage = fmt.Errorf("%w on this disk", ErrDamaged)
 )
 
 const (
 	dirMode       = 0o700
-	tmpSuffix     = ".tmp"  // being written: removed at the next start
-	partSuffix    = ".part" // being fetched: gone on with
+	tmpSuffix     = ".tmp"  // being built; removed at the next start
+	partSuffix    = ".part" // being fetched; the fetch can be resumed
 	quarantineDir = "quarantine"
-	quarantineMax = 16 // damaged files kept for whoever asks why
+	quarantineMax = 16 // damaged files kept for diagnosis
 )
 
-// Digest names a segment: SM3 of its sealed footer, which names every block's digest.
+// Digest identifies a segment. It is the SM3 hash of the encrypted footer, which contains the digest of every block.
 type Digest [32]byte
 
-// String is the digest as its file is called.
+// String returns the digest in hexadecimal, which is the segment's file name.
 func (d Digest) String() string { return hex.EncodeToString(d[:]) }
 
-// ParseDigest reads what String wrote.
+// ParseDigest parses the output of [Digest.String].
 func ParseDigest(s string) (d Digest, err error) {
 	b, err := hex.DecodeString(s)
 	if err != nil || len(b) != len(d) {
-		return d, fmt.Errorf("%q names no segment: %d hexadecimal digits are wanted", s, 2*len(d))
+		return d, fmt.Errorf("%q is not a segment name: want %d hexadecimal digits", s, 2*len(d))
 	}
 	return Digest(b), nil
 }
 
-// Sealer seals what is stored. Open may know more keys than Seal uses.
+// Sealer encrypts and decrypts stored data. Open may accept more keys than Seal uses.
 type Sealer interface {
 	Seal(dst, plaintext, aad []byte) []byte
 	Open(dst, sealed, aad []byte) ([]byte, error)
 }
 
-// Config says where an archive lies and how gently it works.
+// Config holds the location, the encryption and the throttling of an archive.
 type Config struct {
 	Dir    string
 	Sealer Sealer
-	Source Source               // has pieces that are missing here; nil: nobody has
-	Rest   func() time.Duration // after each block that is built; nil: none
+	Source Source               // provides pieces that are missing locally; may be nil
+	Rest   func() time.Duration // pause after building each block; nil = no pause
 }
 
-// Archive is the directory of a node's segments.
+// Archive is the directory of a node's segments. A segment is an immutable, encrypted file that holds a range of the
+// journal as blocks of batches, followed by an index (the footer).
 type Archive struct {
-	dir    string
-	pack   *packer
-	source Source
-	rest   func() time.Duration
-	disk   disk
+	dir        string
+	packer     *packer
+	source     Source
+	blockPause func() time.Duration
+	disk       disk
 
-	making sync.Mutex // one segment is made whole at a time
+	ensureMu sync.Mutex // lets Ensure restore only one segment at a time
 
-	mu      sync.Mutex
-	damaged map[Digest]bool
-	footers map[Digest]*Footer
-	room    int // what footers may still grow by, in bytes
+	mu              sync.Mutex
+	damaged         map[Digest]bool
+	footers         map[Digest]*Footer
+	footerCacheFree int // bytes left in the footers cache
 
 	counters counters
 }
 
 type counters struct{ blocksRead, blocksDamaged, blocksFetched, segmentsHealed atomic.Uint64 }
 
-// Stats are the archive's counters since the start.
+// Stats holds the archive's counters since it was opened.
 type Stats struct {
 	BlocksRead     uint64 // from this node's disk
-	BlocksDamaged  uint64 // found on it
+	BlocksDamaged  uint64 // found on this node's disk
 	BlocksFetched  uint64 // from other nodes
-	SegmentsHealed uint64 // made whole from pieces of other nodes
+	SegmentsHealed uint64 // restored with pieces from other nodes
 	Damaged        []Digest
 }
 
-// disk is the order in which things become durable, so that tests can cut the power in between.
+// disk holds the file operations that make data durable, so that tests can simulate a power failure between them.
 type disk struct {
-	flush    func(*os.File) error
+	syncFile func(*os.File) error
 	rename   func(from, to string) error
-	flushDir func(string) error
+	syncDir  func(string) error
 }
 
-// Open opens the archive in a directory and removes what an earlier process had half written.
+// Open opens the archive in cfg.Dir and removes the unfinished builds of an earlier process.
 func Open(cfg Config) (*Archive, error) {
 	pack, err := newPacker(cfg.Sealer)
 	if err != nil {
@@ -108,17 +110,23 @@ func Open(cfg Config) (*Archive, error) {
 		cfg.Rest = func() time.Duration { return 0 }
 	}
 	a := &Archive{
-		dir: cfg.Dir, pack: pack, source: cfg.Source, rest: cfg.Rest, disk: disk{(*os.File).Sync, os.Rename, durable.SyncDir},
-		damaged: map[Digest]bool{}, footers: map[Digest]*Footer{}, room: footerCacheBytes,
+		dir:             cfg.Dir,
+		packer:          pack,
+		source:          cfg.Source,
+		blockPause:      cfg.Rest,
+		disk:            disk{(*os.File).Sync, os.Rename, durable.SyncDir},
+		damaged:         map[Digest]bool{},
+		footers:         map[Digest]*Footer{},
+		footerCacheFree: footerCacheBytes,
 	}
 	if err := durable.EnsureDir(filepath.Join(cfg.Dir, quarantineDir), dirMode); err != nil {
 		return nil, err
 	}
-	left, err := filepath.Glob(filepath.Join(cfg.Dir, "*"+tmpSuffix))
+	tmpFiles, err := filepath.Glob(filepath.Join(cfg.Dir, "*"+tmpSuffix))
 	if err != nil {
 		return nil, fmt.Errorf("looking for unfinished segments: %w", err)
 	}
-	for _, name := range left {
+	for _, name := range tmpFiles {
 		if err := durable.Remove(name); err != nil {
 			return nil, err
 		}
@@ -126,11 +134,11 @@ func Open(cfg Config) (*Archive, error) {
 	return a, nil
 }
 
-func (a *Archive) folder(d Digest) string { return filepath.Join(a.dir, d.String()[:2]) }
+func (a *Archive) shardDir(d Digest) string { return filepath.Join(a.dir, d.String()[:2]) }
 
-func (a *Archive) path(d Digest) string { return filepath.Join(a.folder(d), d.String()) }
+func (a *Archive) path(d Digest) string { return filepath.Join(a.shardDir(d), d.String()) }
 
-// Has tells whether the segment lies here and nothing is known to be wrong with it.
+// Has reports whether the segment is stored locally and is not known to be damaged.
 func (a *Archive) Has(d Digest) bool {
 	a.mu.Lock()
 	bad := a.damaged[d]
@@ -142,10 +150,15 @@ func (a *Archive) Has(d Digest) bool {
 	return err == nil
 }
 
-// Stats returns the counters and which segments are known to be damaged.
+// Stats returns the counters and the segments that are known to be damaged.
 func (a *Archive) Stats() Stats {
 	c := &a.counters
-	s := Stats{BlocksRead: c.blocksRead.Load(), BlocksDamaged: c.blocksDamaged.Load(), BlocksFetched: c.blocksFetched.Load(), SegmentsHealed: c.segmentsHealed.Load()}
+	s := Stats{
+		BlocksRead:     c.blocksRead.Load(),
+		BlocksDamaged:  c.blocksDamaged.Load(),
+		BlocksFetched:  c.blocksFetched.Load(),
+		SegmentsHealed: c.segmentsHealed.Load(),
+	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	for d := range a.damaged {
@@ -154,20 +167,21 @@ func (a *Archive) Stats() Stats {
 	return s
 }
 
-// File is what the directory tells of one segment.
+// File describes the file of one segment.
 type File struct {
 	Digest Digest
 	Bytes  int64
-	Time   time.Time // when it was written here, or touched
+	Time   time.Time // when the file was written or last touched
 }
 
-// Files calls fn for each segment that lies here, until it returns an error.
+// Files calls fn for each local segment, and stops at the first error.
 func (a *Archive) Files(fn func(File) error) error {
 	folders, err := os.ReadDir(a.dir)
 	if err != nil {
 		return fmt.Errorf("listing the archive: %w", err)
 	}
 	for _, folder := range folders {
+		// Segments are stored in subdirectories named after the first two digits of their digest.
 		if !folder.IsDir() || len(folder.Name()) != 2 {
 			continue
 		}
@@ -195,28 +209,29 @@ func (a *Archive) Files(fn func(File) error) error {
 	return nil
 }
 
-// Touch notes that a segment is still named, for Sweep.
+// Touch updates a segment's modification time to record, for Sweep, that the segment is still referenced.
 func (a *Archive) Touch(d Digest) error {
 	return a.TouchAt(d, time.Now())
 }
 
-// TouchAt is Touch with a time of the caller's choice.
+// TouchAt is like Touch, but uses the given time.
 func (a *Archive) TouchAt(d Digest, at time.Time) error {
 	return os.Chtimes(a.path(d), at, at)
 }
 
-// Remove deletes a segment. One that is not here is no error.
+// Remove deletes a segment. Removing a segment that does not exist is not an error.
 func (a *Archive) Remove(d Digest) error {
-	a.mended(d)
-	a.forget(d)
+	a.clearDamaged(d)
+	a.evictFooter(d)
 	return errors.Join(durable.Remove(a.path(d)), durable.Remove(a.path(d)+partSuffix))
 }
 
-// Sweep removes the segments that were written before a time and that named does not know. It must only be called when the
-// state has seen everything that was committed before it was opened: what it does not name then, nobody will.
-func (a *Archive) Sweep(before time.Time, named func(Digest) bool) (removed int, err error) {
+// Sweep removes the segments that were last modified before the given time and for which isReferenced returns false.
+// Call it only after the state machine has applied everything that was committed before it was opened. Only then is an
+// unreferenced segment certain to stay unreferenced.
+func (a *Archive) Sweep(before time.Time, isReferenced func(Digest) bool) (removed int, err error) {
 	err = a.Files(func(f File) error {
-		if !f.Time.Before(before) || named(f.Digest) {
+		if !f.Time.Before(before) || isReferenced(f.Digest) {
 			return nil
 		}
 		removed++
@@ -225,13 +240,14 @@ func (a *Archive) Sweep(before time.Time, named func(Digest) bool) (removed int,
 	if err != nil {
 		return removed, fmt.Errorf("sweeping the archive: %w", err)
 	}
+	// Also remove the partial fetches of unreferenced segments, regardless of their age.
 	parts, err := filepath.Glob(filepath.Join(a.dir, "??", "*"+partSuffix))
 	if err != nil {
 		return removed, fmt.Errorf("sweeping the archive: %w", err)
 	}
 	for _, name := range parts {
 		d, err := ParseDigest(strings.TrimSuffix(filepath.Base(name), partSuffix))
-		if err == nil && named(d) {
+		if err == nil && isReferenced(d) {
 			continue
 		}
 		if err := durable.Remove(name); err != nil {
@@ -241,15 +257,15 @@ func (a *Archive) Sweep(before time.Time, named func(Digest) bool) (removed int,
 	return removed, nil
 }
 
-// broken notes that a segment needs mending.
-func (a *Archive) broken(d Digest) {
+// markDamaged records that a segment needs repair.
+func (a *Archive) markDamaged(d Digest) {
 	a.counters.blocksDamaged.Add(1)
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.damaged[d] = true
 }
 
-func (a *Archive) mended(d Digest) {
+func (a *Archive) clearDamaged(d Digest) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	delete(a.damaged, d)

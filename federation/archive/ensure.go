@@ -14,63 +14,65 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// Ensure makes sure that a segment lies here whole and durable. Blocks that a damaged file or an interrupted fetch still
-// has are kept; the others come from the Source. Each is checked before it is written, so memory holds one at a time.
+// Ensure makes sure that a complete segment is durably stored on this node. It reuses the intact blocks of a damaged
+// file or an interrupted fetch, and gets the others from the Source. Each block is verified before it is written, and
+// only one is in memory at a time.
 func (a *Archive) Ensure(ctx context.Context, d Digest) error {
 	if a.Has(d) {
 		return nil
 	}
-	a.making.Lock()
-	defer a.making.Unlock()
+	a.ensureMu.Lock()
+	defer a.ensureMu.Unlock()
 	if a.Has(d) {
 		return nil
 	}
-	if err := a.make(ctx, d); err != nil {
-		return fmt.Errorf("making segment %s whole: %w", d, err)
+	if err := a.restore(ctx, d); err != nil {
+		return fmt.Errorf("repairing segment %s: %w", d, err)
 	}
 	a.counters.segmentsHealed.Add(1)
 	return nil
 }
 
-func (a *Archive) make(ctx context.Context, d Digest) error {
-	sealed, err := a.footer(ctx, d)
+func (a *Archive) restore(ctx context.Context, d Digest) error {
+	sealed, err := a.loadSealedFooter(ctx, d)
 	if err != nil {
 		return err
 	}
-	footer, err := a.readFooter(sealed)
+	footer, err := a.openFooter(sealed)
 	if err != nil {
 		return err
 	}
-	if err := durable.EnsureDir(a.folder(d), dirMode); err != nil {
+	if err := durable.EnsureDir(a.shardDir(d), dirMode); err != nil {
 		return err
 	}
 	part, err := os.OpenFile(a.path(d)+partSuffix, os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = part.Close() }() // settle has closed it, or it is gone on with next time
-	if err := a.fill(ctx, d, footer, part); err != nil {
+	defer func() { _ = part.Close() }() // already closed by commitFile, or left for the next attempt to resume
+	if err := a.fillBlocks(ctx, d, footer, part); err != nil {
 		return err
 	}
 	if err := a.quarantine(d); err != nil {
 		return err
 	}
-	return a.settle(part, d, sealed)
+	return a.commitFile(part, d, sealed)
 }
 
-// fill writes all blocks to a new file. Afterwards the file ends with the last block, and its offset is there.
-func (a *Archive) fill(ctx context.Context, d Digest, f *Footer, part *os.File) error {
+// fillBlocks writes all blocks to the partial file. On return the file ends with the last block, and its offset is at
+// the end.
+func (a *Archive) fillBlocks(ctx context.Context, d Digest, f *Footer, part *os.File) error {
 	old, err := os.Open(a.path(d))
 	if err == nil {
-		defer func() { _ = old.Close() }() // only read
+		defer func() { _ = old.Close() }() // read-only file
 	}
 	for i := 0; i < len(f.Blocks); {
-		if _, err := blockOf(part, &f.Blocks[i]); err == nil {
+		if _, err := readSealedBlock(part, &f.Blocks[i]); err == nil {
 			i++
 			continue
 		}
 		if old != nil {
-			if sealed, err := blockOf(old, &f.Blocks[i]); err == nil {
+			if sealed, err := readSealedBlock(old, &f.Blocks[i]); err == nil {
 				if _, err := part.WriteAt(sealed, f.Blocks[i].offset); err != nil {
 					return err
 				}
@@ -79,30 +81,33 @@ func (a *Archive) fill(ctx context.Context, d Digest, f *Footer, part *os.File) 
 			}
 		}
 		n := 1
-		for old == nil && i+n < len(f.Blocks) { // what an interrupted fetch has is its beginning
+		// Without a damaged local file, fetch all remaining blocks at once: an interrupted fetch leaves a prefix, so
+		// all later blocks are missing too.
+		for old == nil && i+n < len(f.Blocks) {
 			n++
 		}
-		if err := a.fetch(ctx, d, f, i, n, part); err != nil {
+		if err := a.fetchBlocks(ctx, d, f, i, n, part); err != nil {
 			return err
 		}
 		i += n
 	}
-	if err := part.Truncate(f.end()); err != nil {
+	if err := part.Truncate(f.blocksEnd()); err != nil {
 		return err
 	}
-	_, err = part.Seek(f.end(), io.SeekStart)
+	_, err = part.Seek(f.blocksEnd(), io.SeekStart)
 	return err
 }
 
-// fetch writes n blocks from the i-th on as the Source gives them.
-func (a *Archive) fetch(ctx context.Context, d Digest, f *Footer, i, n int, part *os.File) error {
+// fetchBlocks gets n blocks from the Source, starting at block i, and writes them to part.
+func (a *Archive) fetchBlocks(ctx context.Context, d Digest, f *Footer, i, n int, part *os.File) error {
 	if a.source == nil {
-		return fmt.Errorf("%w: nobody to ask for block %d", ErrMissing, i)
+		return fmt.Errorf("%w: no source to fetch block %d from", ErrMissing, i)
 	}
 	next := i
+	// Piece 0 is the footer, so block i is piece i+1.
 	err := a.source.Pieces(ctx, d, i+1, n, func(p []byte) error {
 		if next == i+n || Digest(gmcrypto.SM3(p)) != f.Blocks[next].Digest {
-			return fmt.Errorf("%w: block %d came with other bytes than asked for", ErrDamaged, next)
+			return fmt.Errorf("%w: received block %d differs from the one requested", ErrDamaged, next)
 		}
 		_, err := part.WriteAt(p, f.Blocks[next].offset)
 		durable.WriteBack(part, f.Blocks[next].offset, int64(len(p)))
@@ -111,19 +116,20 @@ func (a *Archive) fetch(ctx context.Context, d Digest, f *Footer, i, n int, part
 		return err
 	})
 	if err == nil && next < i+n {
-		err = fmt.Errorf("%w: block %d did not come", ErrMissing, next)
+		err = fmt.Errorf("%w: block %d was not received", ErrMissing, next)
 	}
 	return err
 }
 
-// quarantine keeps a second name for a damaged file, which is about to be replaced, for whoever asks why; the oldest go.
+// quarantine hard-links a damaged file into the quarantine directory before it is replaced, for later diagnosis. It
+// deletes the oldest files beyond quarantineMax.
 func (a *Archive) quarantine(d Digest) error {
 	dir := filepath.Join(a.dir, quarantineDir)
 	name := fmt.Sprintf("%s-%s", time.Now().UTC().Format("20060102T150405.000000000"), d)
 	if err := os.Link(a.path(d), filepath.Join(dir, name)); err != nil {
-		return nil // nothing was here, or the file system knows no second names: mending goes before keeping evidence
+		return nil // no local file, or no hard link support: repair matters more than diagnosis
 	}
-	all, err := os.ReadDir(dir) // sorted, so by time
+	all, err := os.ReadDir(dir) // sorted by name, and thus by time
 	if err != nil {
 		return err
 	}
@@ -136,47 +142,50 @@ func (a *Archive) quarantine(d Digest) error {
 	return nil
 }
 
-// Pieces gives pieces of a segment that lies here to somebody else who needs them, in the way of a Source. A damaged one is
-// noted and not given.
-func (a *Archive) Pieces(ctx context.Context, d Digest, first, count int, take func(piece []byte) error) error {
-	sealed, err := a.localFooter(d)
+// Pieces implements Source for the segments stored on this node. Piece 0 is the encrypted footer, and piece i is
+// encrypted block i-1. If a piece is damaged, it is not served and the segment is marked for repair.
+func (a *Archive) Pieces(ctx context.Context, d Digest, first, count int, handle func(piece []byte) error) error {
+	sealed, err := a.readLocalFooter(d)
 	if err != nil {
-		if errors.Is(err, errChanged) {
-			a.broken(d)
+		if errors.Is(err, errLocalDamage) {
+			a.markDamaged(d)
 		}
 		return fmt.Errorf("%w: %w", ErrMissing, err)
 	}
-	footer, err := a.readFooter(sealed)
+	footer, err := a.openFooter(sealed)
 	if err != nil {
 		return err
 	}
 	if first < 0 || count < 1 || count > len(footer.Blocks)+1-first {
-		return fmt.Errorf("giving segment %s: it has %d pieces, asked for %d from %d on", d, len(footer.Blocks)+1, count, first)
+		return fmt.Errorf("serving segment %s: it has %d pieces, requested %d starting at %d", d, len(footer.Blocks)+1,
+			count, first)
 	}
 	for i := first; i < first+count; i++ {
 		piece := sealed
 		if i > 0 {
-			if piece, err = a.localBlock(a.path(d), &footer.Blocks[i-1]); err != nil {
-				a.broken(d)
+			piece, err = a.readLocalBlock(a.path(d), &footer.Blocks[i-1])
+			if err != nil {
+				a.markDamaged(d)
 				return fmt.Errorf("%w: block %d: %w", ErrMissing, i-1, err)
 			}
 		}
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if err := take(piece); err != nil {
+		if err := handle(piece); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// Check reads a whole segment as it lies on this node's disk, and rests after each block. Bytes that have changed are noted,
-// so that Ensure mends them. Whole bytes that do not open are an error too, but nobody has better ones.
+// Check verifies the whole local file of a segment, and pauses after each block. If the file has changed, the segment
+// is marked so that Ensure repairs it. Data that matches its digest but cannot be decrypted or decoded is also an
+// error, but is not marked, because every copy has the same bytes.
 func (a *Archive) Check(ctx context.Context, d Digest, pause time.Duration) error {
 	err := a.check(ctx, d, pause)
-	if errors.Is(err, errChanged) {
-		a.broken(d)
+	if errors.Is(err, errLocalDamage) {
+		a.markDamaged(d)
 	}
 	if err != nil && ctx.Err() == nil {
 		return fmt.Errorf("checking segment %s: %w", d, err)
@@ -189,21 +198,21 @@ func (a *Archive) check(ctx context.Context, d Digest, pause time.Duration) erro
 	if err != nil {
 		return err
 	}
-	defer func() { _ = file.Close() }() // only read
-	sealed, err := footerOf(file, d)
+	defer func() { _ = file.Close() }() // read-only file
+	sealed, err := readSealedFooter(file, d)
 	if err != nil {
 		return err
 	}
-	f, err := a.readFooter(sealed)
+	f, err := a.openFooter(sealed)
 	if err != nil {
 		return err
 	}
 	for i := range f.Blocks {
-		sealed, err := blockOf(file, &f.Blocks[i])
+		sealed, err := readSealedBlock(file, &f.Blocks[i])
 		if err != nil {
 			return fmt.Errorf("block %d: %w", i, err)
 		}
-		if _, err := a.pack.open(f, i, sealed); err != nil {
+		if _, err := a.packer.open(f, i, sealed); err != nil {
 			return err
 		}
 		if !task.Sleep(ctx, pause) {
@@ -211,8 +220,9 @@ func (a *Archive) check(ctx context.Context, d Digest, pause time.Duration) erro
 		}
 	}
 	info, err := file.Stat()
-	if err == nil && info.Size() != f.end()+int64(len(sealed))+trailerBytes {
-		err = fmt.Errorf("%w: %d bytes are too many", errChanged, info.Size()-f.end()-int64(len(sealed))-trailerBytes)
+	if err == nil && info.Size() != f.blocksEnd()+int64(len(sealed))+trailerBytes {
+		err = fmt.Errorf("%w: %d bytes are too many", errLocalDamage,
+			info.Size()-f.blocksEnd()-int64(len(sealed))-trailerBytes)
 	}
 	return err
 }

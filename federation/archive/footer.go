@@ -10,10 +10,12 @@ const (
 	footerVersion   = 2
 	footerBytesMax  = 16 << 20
 	blocksMax       = 1 << 16
-	blockProcesses  = 64  // id ranges one block lists; a block with more is read for every id
-	manyProcesses   = 255 // in their place
+	maxIDRanges     = 64  // per block; a block with more is read for every id lookup
+	tooManyIDRanges = 255 // stored instead of the count when it exceeds maxIDRanges
+	// These are the encoded sizes of the footer's entries, field by field (see appendEncoded). For a block and a
+	// stretch they are minimums.
 	blockEntryBytes = 4 + 32 + 4 + 4*8 + 1 + 1
-	rangeBytes      = 10 + 6 + 6
+	idRangeBytes    = 10 + 6 + 6
 	markBytes       = 4 + 4 + 4 + 32
 	stretchBytes    = 1 + 4 + 8 + 32 + 4 + markBytes
 )
@@ -21,94 +23,99 @@ const (
 // Span is a range of times in nanoseconds since 1970, both ends included.
 type Span struct{ First, Last int64 }
 
-// Meets tells whether two spans have a moment in common.
-func (s Span) Meets(o Span) bool { return s.First <= o.Last && o.First <= s.Last }
+// Overlaps reports whether two spans have a time in common.
+func (s Span) Overlaps(span Span) bool { return s.First <= span.Last && span.First <= s.Last }
 
-func (s Span) with(o Span) Span { return Span{min(s.First, o.First), max(s.Last, o.Last)} }
+func (s Span) union(span Span) Span { return Span{min(s.First, span.First), max(s.Last, span.Last)} }
 
-// nothing is the span that any other replaces in with.
-func nothing() Span { return Span{math.MaxInt64, math.MinInt64} }
+// emptySpan returns the identity element of union.
+func emptySpan() Span { return Span{math.MaxInt64, math.MinInt64} }
 
-// ID names a record: 10 bytes of the process that made it, 6 of its counter.
+// ID identifies a record: a 10-byte id of the process that created it, followed by a 6-byte counter.
 type ID [16]byte
 
 // IDs is a range of ids of one process, both ends included. First and Last differ in their counters only.
 type IDs struct{ First, Last ID }
 
-func (r IDs) process() [10]byte { return [10]byte(r.First[:10]) }
+func (i IDs) process() [10]byte { return [10]byte(i.First[:10]) }
 
-func (r IDs) holds(id ID) bool {
-	return r.process() == [10]byte(id[:10]) && string(r.First[10:]) <= string(id[10:]) && string(id[10:]) <= string(r.Last[10:])
+func (i IDs) contains(id ID) bool {
+	return i.process() == [10]byte(id[:10]) && string(i.First[10:]) <= string(id[10:]) &&
+		string(id[10:]) <= string(i.Last[10:])
 }
 
-// Head is where a lane's hash chain stands.
+// Head is the latest hash of a stream's hash chain.
 type Head [32]byte
 
-// Lane names one origin's sequence within the class of the segment.
+// Lane identifies a stream: the records of one origin in one epoch, within the segment's record class.
 type Lane struct {
 	Origin string
 	Epoch  uint32
 }
 
-// Block is what the footer tells of one block.
+// Stream is the usual name of Lane. The type keeps its older name, because exported structs embed it.
+type Stream = Lane
+
+// Block is the footer's index entry for one block.
 type Block struct {
 	Digest  Digest
-	First   uint64 // position of its first record in the journal
+	First   uint64 // journal position of the first record
 	Records uint32
 	Ingest  Span
 	Event   Span
-	Level   uint8 // the gravest in it
-	ids     []IDs // nil: too many processes to list
+	Level   uint8 // highest severity in the block
+	ids     []IDs // nil if there are too many processes to list
 	offset  int64
 	length  uint32
 }
 
-// MayHold tells whether the record of that id can be in the block.
+// MayHold reports whether the block may contain the record with the given id.
 func (b *Block) MayHold(id ID) bool {
 	for _, r := range b.ids {
-		if r.holds(id) {
+		if r.contains(id) {
 			return true
 		}
 	}
 	return b.ids == nil
 }
 
-// Stretch is an unbroken piece of a lane's chain that lies in the segment.
+// Stretch is a contiguous part of a stream's hash chain within the segment.
 type Stretch struct {
-	Lane
-	First, Last   uint64 // sequences
+	Lane                 // the stream
+	First, Last   uint64 // sequence numbers
 	Before, After Head
-	marks         []mark
+	marks         []blockMark
 }
 
-// mark says how a stretch goes on in one block.
-type mark struct {
+// blockMark describes the part of a stretch that is in one block.
+type blockMark struct {
 	block   uint32
 	records uint32
-	bytes   uint32 // of its batches before compression; none of what was given up
+	bytes   uint32 // uncompressed size of the batches, excluding gaps
 	before  Head
 }
 
-// Footer tells what a segment holds and where.
+// Footer is the index of a segment's contents.
 type Footer struct {
 	Run       Run
 	Blocks    []Block
 	Stretches []Stretch
 }
 
-// Records counts the records of the segment.
+// Records returns the number of records in the segment.
 func (f *Footer) Records() uint64 {
 	last := f.Blocks[len(f.Blocks)-1]
 	return last.First + uint64(last.Records) - f.Run.First
 }
 
-// Shares tells what each origin's records take of the file. Blocks are compressed whole, so what several share is divided by what they brought.
-// Nobody pays for blocks of which everything was given up.
+// Shares returns the number of bytes of the file attributed to each origin. Blocks are compressed as a whole, so a
+// shared block is divided in proportion to each origin's uncompressed bytes. A block that holds only gaps (shed
+// records) is not attributed to any origin.
 func (f *Footer) Shares() map[string]uint64 {
-	brought := make([]uint64, len(f.Blocks))
+	blockTotals := make([]uint64, len(f.Blocks))
 	for i := range f.Stretches {
 		for _, m := range f.Stretches[i].marks {
-			brought[m.block] += uint64(m.bytes)
+			blockTotals[m.block] += uint64(m.bytes)
 		}
 	}
 	shares := map[string]uint64{}
@@ -116,21 +123,21 @@ func (f *Footer) Shares() map[string]uint64 {
 		s := &f.Stretches[i]
 		for _, m := range s.marks {
 			if m.bytes > 0 {
-				shares[s.Origin] += max(1, uint64(f.Blocks[m.block].length)*uint64(m.bytes)/brought[m.block])
+				shares[s.Origin] += max(1, uint64(f.Blocks[m.block].length)*uint64(m.bytes)/blockTotals[m.block])
 			}
 		}
 	}
 	return shares
 }
 
-// end is where the blocks end in the file.
-func (f *Footer) end() int64 {
+// blocksEnd returns the file offset just after the last block.
+func (f *Footer) blocksEnd() int64 {
 	last := &f.Blocks[len(f.Blocks)-1]
 	return last.offset + int64(last.length)
 }
 
-// At is the block that holds position n.
-func (f *Footer) At(n uint64) (block int, ok bool) {
+// BlockAt returns the index of the block that holds journal position n.
+func (f *Footer) BlockAt(n uint64) (block int, ok bool) {
 	if n < f.Run.First || n-f.Run.First >= f.Records() {
 		return 0, false
 	}
@@ -145,19 +152,21 @@ func (f *Footer) At(n uint64) (block int, ok bool) {
 	return low, true
 }
 
-// Place is where a lane goes on: the block, the first sequence of the lane in it, and the chain's head before that.
+// Place is a point from which a stream can be read: a block, the stream's first sequence number in that block, and the
+// chain head before that record.
 type Place struct {
 	Block    int
 	Sequence uint64
 	Before   Head
 }
 
-// Find gives the places at which the record with that sequence lies; more than one when the lane has lived twice.
-func (f *Footer) Find(lane Lane, sequence uint64) []Place {
+// Find returns the places of a stream's record with the given sequence number. There is more than one if the stream has
+// branched and used that number twice.
+func (f *Footer) Find(stream Stream, sequence uint64) []Place {
 	var all []Place
 	for i := range f.Stretches {
 		s := &f.Stretches[i]
-		if s.Lane != lane || sequence < s.First || sequence > s.Last {
+		if s.Lane != stream || sequence < s.First || sequence > s.Last {
 			continue
 		}
 		at := s.First
@@ -172,8 +181,8 @@ func (f *Footer) Find(lane Lane, sequence uint64) []Place {
 	return all
 }
 
-// HeadIn is the head of a stretch's chain before its first batch in a block. Whoever knows how heads follow from batches goes
-// on from there.
+// HeadIn returns the chain head before a stretch's first batch in the given block. The caller can compute the later
+// heads from the batches.
 func (f *Footer) HeadIn(stretch, block int) Head {
 	for _, m := range f.Stretches[stretch].marks {
 		if int(m.block) == block {
@@ -183,28 +192,28 @@ func (f *Footer) HeadIn(stretch, block int) Head {
 	return Head{}
 }
 
-// append writes the footer's clear form; see DESIGN.md.
-func (f *Footer) append(b []byte) []byte {
+// appendEncoded appends the unencrypted encoding of the footer to b. See DESIGN.md for the format.
+func (f *Footer) appendEncoded(b []byte) []byte {
 	be := binary.BigEndian
 	b = append(b, footerVersion, f.Run.Class)
 	b = be.AppendUint64(b, f.Run.Number)
 	b = be.AppendUint64(b, f.Run.First)
 	b = be.AppendUint32(b, uint32(len(f.Blocks)))
 	for i := range f.Blocks {
-		k := &f.Blocks[i]
-		b = be.AppendUint32(b, k.length)
-		b = append(b, k.Digest[:]...)
-		b = be.AppendUint32(b, k.Records)
-		for _, t := range [...]int64{k.Ingest.First, k.Ingest.Last, k.Event.First, k.Event.Last} {
+		block := &f.Blocks[i]
+		b = be.AppendUint32(b, block.length)
+		b = append(b, block.Digest[:]...)
+		b = be.AppendUint32(b, block.Records)
+		for _, t := range [...]int64{block.Ingest.First, block.Ingest.Last, block.Event.First, block.Event.Last} {
 			b = be.AppendUint64(b, uint64(t))
 		}
-		b = append(b, k.Level)
-		if k.ids == nil {
-			b = append(b, manyProcesses)
+		b = append(b, block.Level)
+		if block.ids == nil {
+			b = append(b, tooManyIDRanges)
 			continue
 		}
-		b = append(b, byte(len(k.ids)))
-		for _, r := range k.ids {
+		b = append(b, byte(len(block.ids)))
+		for _, r := range block.ids {
 			b = append(append(b, r.First[:]...), r.Last[10:]...)
 		}
 	}
@@ -226,10 +235,10 @@ func (f *Footer) append(b []byte) []byte {
 	return b
 }
 
-// decodeFooter reads what append wrote, and checks that it agrees with itself.
+// decodeFooter decodes the output of appendEncoded and checks it for consistency.
 func decodeFooter(b []byte) (*Footer, error) {
 	c := cursor{b: b}
-	if v := c.u8(); v != footerVersion && !c.bad {
+	if v := c.u8(); v != footerVersion && !c.failed {
 		return nil, fmt.Errorf("footer has version %d, this program reads %d", v, footerVersion)
 	}
 	f := &Footer{Run: Run{Class: c.u8(), Number: c.u64(), First: c.u64()}}
@@ -240,43 +249,44 @@ func decodeFooter(b []byte) (*Footer, error) {
 	f.Blocks = make([]Block, blocks)
 	next, offset := f.Run.First, int64(0)
 	for i := range f.Blocks {
-		k := &f.Blocks[i]
-		k.offset, k.First = offset, next
-		k.length, k.Digest, k.Records = c.u32(), Digest(c.hash()), c.u32()
-		k.Ingest, k.Event = Span{c.i64(), c.i64()}, Span{c.i64(), c.i64()}
-		k.Level, k.ids = c.u8(), c.ranges()
-		if k.Records == 0 || k.length > sealedBytesMax || next+uint64(k.Records) < next {
-			return nil, fmt.Errorf("%w: footer's block %d of %d cannot be", ErrDamaged, i, blocks)
+		block := &f.Blocks[i]
+		block.offset = offset
+		block.First = next
+		block.length, block.Digest, block.Records = c.u32(), Digest(c.hash()), c.u32()
+		block.Ingest, block.Event = Span{c.i64(), c.i64()}, Span{c.i64(), c.i64()}
+		block.Level, block.ids = c.u8(), c.idRanges()
+		if block.Records == 0 || block.length > sealedBytesMax || next+uint64(block.Records) < next {
+			return nil, fmt.Errorf("%w: footer's block %d of %d is invalid", ErrDamaged, i, blocks)
 		}
-		next += uint64(k.Records)
-		offset += int64(k.length)
+		next += uint64(block.Records)
+		offset += int64(block.length)
 	}
 	f.Stretches = make([]Stretch, c.count(stretchBytes, footerBytesMax/stretchBytes))
-	told := make([]uint64, blocks) // records of each block that the stretches account for
+	blockRecords := make([]uint64, blocks) // records per block, summed over the stretches
 	for i := range f.Stretches {
-		if err := c.stretch(&f.Stretches[i], told); err != nil {
+		if err := c.stretch(&f.Stretches[i], blockRecords); err != nil {
 			return nil, fmt.Errorf("footer's stretch %d: %w", i, err)
 		}
 	}
 	for i := range f.Blocks {
-		if told[i] != uint64(f.Blocks[i].Records) {
-			c.bad = true
+		if blockRecords[i] != uint64(f.Blocks[i].Records) {
+			c.failed = true
 		}
 	}
-	if c.bad || len(c.b) != 0 {
-		return nil, fmt.Errorf("%w: footer does not agree with itself", ErrDamaged)
+	if c.failed || len(c.b) != 0 {
+		return nil, fmt.Errorf("%w: footer is inconsistent", ErrDamaged)
 	}
 	return f, nil
 }
 
-// ranges reads a block's id ranges.
-func (c *cursor) ranges() []IDs {
+// idRanges reads a block's id ranges.
+func (c *cursor) idRanges() []IDs {
 	n := int(c.u8())
-	if n == manyProcesses {
+	if n == tooManyIDRanges {
 		return nil
 	}
-	if n > blockProcesses || n*rangeBytes > len(c.b) {
-		c.bad = true
+	if n > maxIDRanges || n*idRangeBytes > len(c.b) {
+		c.failed = true
 		return nil
 	}
 	all := make([]IDs, n)
@@ -288,24 +298,27 @@ func (c *cursor) ranges() []IDs {
 	return all
 }
 
-// stretch reads one stretch and adds its records to those told of each block.
-func (c *cursor) stretch(s *Stretch, told []uint64) error {
+// stretch reads one stretch into s and adds its record counts to the per-block totals in blockRecords.
+func (c *cursor) stretch(s *Stretch, blockRecords []uint64) error {
 	s.Origin = string(c.take(int(c.u8())))
 	s.Epoch, s.First, s.After = c.u32(), c.u64(), c.hash()
-	s.marks = make([]mark, c.count(markBytes, len(told)))
+	s.marks = make([]blockMark, c.count(markBytes, len(blockRecords)))
 	records := uint64(0)
 	for i := range s.marks {
-		m := mark{c.u32(), c.u32(), c.u32(), c.hash()}
-		if c.bad || int64(m.block) >= int64(len(told)) || m.records == 0 || i > 0 && m.block <= s.marks[i-1].block {
-			return fmt.Errorf("%w: its blocks cannot be", ErrDamaged)
+		m := blockMark{c.u32(), c.u32(), c.u32(), c.hash()}
+		// Each mark must refer to an existing block, hold records, and follow the previous mark in block order.
+		if c.failed || int64(m.block) >= int64(len(blockRecords)) || m.records == 0 ||
+			i > 0 && m.block <= s.marks[i-1].block {
+			return fmt.Errorf("%w: its blocks are invalid", ErrDamaged)
 		}
 		s.marks[i] = m
-		told[m.block] += uint64(m.records)
+		blockRecords[m.block] += uint64(m.records)
 		records += uint64(m.records)
 	}
-	if c.bad || records == 0 || s.First+records < s.First {
+	if c.failed || records == 0 || s.First+records < s.First {
 		return fmt.Errorf("%w: it is empty or cut off", ErrDamaged)
 	}
-	s.Before, s.Last = s.marks[0].before, s.First+records-1
+	s.Before = s.marks[0].before
+	s.Last = s.First + records - 1
 	return nil
 }

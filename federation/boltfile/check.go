@@ -1,9 +1,11 @@
-// Package boltfile keeps a damaged bbolt file from ending the program.
+// Package boltfile prevents a damaged bbolt file from crashing the program.
 //
-// bbolt trusts its file: a bad page is a panic, and a page beyond the end a memory fault. Check reads the pages with plain reads and trusts nothing.
-// DB runs transactions so that damage which appears later is an error.
+// bbolt trusts its file: a bad page causes a panic, and a page beyond the end of the file causes a memory fault. Check
+// validates the pages with ordinary reads instead of mmap. DB wraps transactions so that damage that appears later is
+// returned as an error.
 //
-// What it does not do: it repairs nothing, and bbolt has no checksums, so a changed value in a sound page is found only by comparing Summary.Sum.
+// The package repairs nothing. bbolt has no checksums over its data, so a changed value in a well-formed page can be
+// detected only by comparing Summary.Sum.
 package boltfile
 
 import (
@@ -17,13 +19,13 @@ import (
 	"os"
 )
 
-// ErrDamaged says that a file is not what bbolt wrote.
+// ErrDamaged means that a file has been corrupted since bbolt wrote it.
 var ErrDamaged = errors.New("the database file is damaged")
 
-// The layout of bbolt's format 2.
+// These constants describe version 2 of bbolt's file format.
 const (
 	magic        = 0xED0CDAED
-	headBytes    = 16 // of a page, of an element and of a bucket
+	headerBytes  = 16 // header size of a page, an element or a bucket
 	metaBytes    = 64
 	branchPage   = 0x01
 	leafPage     = 0x02
@@ -32,38 +34,41 @@ const (
 	bucketLeaf   = 0x01
 	noFreelist   = 1<<64 - 1
 
-	depthMax = 256
-	zeroRun  = 64
+	depthMax        = 256
+	minZeroRunBytes = 64
 )
 
-// Options say how much is checked.
+// Options controls the extent of a check.
 type Options struct {
-	BytesMax int64 // of pages that are read; 0 = all
-	Sealed   bool  // values are encrypted, so a run of zeros in one is damage
+	BytesMax int64 // limit on the page bytes read; 0 = no limit
+	Sealed   bool  // values are encrypted, so a run of zeros in a value is damage
 }
 
-// Summary describes a sound file.
+// Summary describes a file that has passed the check.
 type Summary struct {
 	Tx      uint64 // number of the last transaction
-	Sum     uint32 // over the pages that were read
-	OneMeta bool   // the other meta page is unreadable: the last transaction may be gone
+	Sum     uint32 // CRC-32 of the pages that were read
+	OneMeta bool   // only one meta page is valid, so the last transaction may be lost
 
 	pageBytes int64
 }
 
-type meta struct{ pageBytes, root, freelist, end, tx uint64 }
+// meta holds the fields of a meta page: the page size, the page ids of the root bucket and the freelist, the number of
+// pages in use, and the transaction number.
+type meta struct{ pageBytes, root, freelist, pageCount, tx uint64 }
 
-func damaged(format string, args ...any) error {
+func damagedErrorf(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", ErrDamaged, fmt.Sprintf(format, args...))
 }
 
-// Check reads a file that nobody is writing. An error other than ErrDamaged is the operating system's.
+// Check validates a bbolt file, which must not be written concurrently. Any error other than ErrDamaged comes from the
+// operating system.
 func Check(path string, opt Options) (Summary, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return Summary{}, err
 	}
-	defer func() { _ = f.Close() }() // only read
+	defer func() { _ = f.Close() }() // read-only file
 	info, err := f.Stat()
 	if err != nil {
 		return Summary{}, err
@@ -77,13 +82,13 @@ func check(f io.ReaderAt, size int64, opt Options) (Summary, error) {
 	case err != nil:
 		return Summary{}, err
 	case count == 0:
-		return Summary{}, damaged("it has no meta page")
-	case m.end > uint64(size)/m.pageBytes:
-		return Summary{}, damaged("it has %d of its %d pages", uint64(size)/m.pageBytes, m.end)
+		return Summary{}, damagedErrorf("it has no meta page")
+	case m.pageCount > uint64(size)/m.pageBytes:
+		return Summary{}, damagedErrorf("it has %d of its %d pages", uint64(size)/m.pageBytes, m.pageCount)
 	}
-	w := &walk{file: f, meta: m, opt: opt, seen: make([]bool, m.end)}
-	if err = w.freelist(); err == nil {
-		err = w.tree(m.root, 0)
+	w := &walker{file: f, meta: m, opt: opt, seen: make([]bool, m.pageCount)}
+	if err = w.checkFreelist(); err == nil {
+		err = w.checkTree(m.root, 0)
 	}
 	return Summary{Tx: m.tx, Sum: w.sum, OneMeta: count == 1, pageBytes: int64(m.pageBytes)}, err
 }
@@ -97,7 +102,8 @@ func newestMeta(f io.ReaderAt) (m meta, count int, err error) {
 	if ok {
 		count++
 	}
-	for at := uint64(1 << 10); at <= 1<<24; at *= 2 { // the second lies one page further
+	for at := uint64(1 << 10); at <= 1<<24; at *= 2 { // the second meta page is one page into the file
+		// If the first meta page is valid, it gives the page size. Otherwise every power of two is tried.
 		if ok && at != m.pageBytes {
 			continue
 		}
@@ -115,21 +121,24 @@ func newestMeta(f io.ReaderAt) (m meta, count int, err error) {
 	return m, count, nil
 }
 
+// readMeta reads the meta page at a file offset. ok is false unless its magic number, version, checksum and page size
+// are valid.
 func readMeta(f io.ReaderAt, at int64) (m meta, ok bool, err error) {
 	b := make([]byte, metaBytes)
-	if _, err := f.ReadAt(b, at+headBytes); errors.Is(err, io.EOF) {
+	if _, err := f.ReadAt(b, at+headerBytes); errors.Is(err, io.EOF) {
 		return m, false, nil
 	} else if err != nil {
 		return m, false, err
 	}
 	h := fnv.New64a()
 	_, _ = h.Write(b[:56]) // never fails
-	m = meta{pageBytes: u32(b[8:]), root: u64(b[16:]), freelist: u64(b[32:]), end: u64(b[40:]), tx: u64(b[48:])}
+	m = meta{pageBytes: u32(b[8:]), root: u64(b[16:]), freelist: u64(b[32:]), pageCount: u64(b[40:]), tx: u64(b[48:])}
 	return m, u32(b) == magic && u32(b[4:]) == 2 && u64(b[56:]) == h.Sum64() && m.pageBytes >= 1<<10, nil
 }
 
-// ParseMetaPage reads meta page 0 or 1 of a file. It returns the page's transaction number, and the page as bbolt wrote it: the checksum covers
-// neither its header nor its padding. ok is false when the checksum does not match.
+// ParseMetaPage parses meta page 0 or 1 of a file. It returns the page's transaction number, and a reconstruction of
+// the page as bbolt wrote it, because the checksum covers neither the header nor the padding. ok is false if the
+// checksum does not match.
 func ParseMetaPage(page []byte, id int) (tx uint64, original []byte, ok bool) {
 	m, ok, err := readMeta(bytes.NewReader(page), 0)
 	if err != nil || !ok {
@@ -138,7 +147,7 @@ func ParseMetaPage(page []byte, id int) (tx uint64, original []byte, ok bool) {
 	original = make([]byte, len(page))
 	binary.NativeEndian.PutUint64(original, uint64(id))
 	binary.NativeEndian.PutUint16(original[8:], metaPage)
-	copy(original[headBytes:], page[headBytes:headBytes+metaBytes])
+	copy(original[headerBytes:], page[headerBytes:headerBytes+metaBytes])
 	return m.tx, original, true
 }
 
@@ -146,120 +155,137 @@ func u16(b []byte) uint64 { return uint64(binary.NativeEndian.Uint16(b)) }
 func u32(b []byte) uint64 { return uint64(binary.NativeEndian.Uint32(b)) }
 func u64(b []byte) uint64 { return binary.NativeEndian.Uint64(b) }
 
-type walk struct {
-	file io.ReaderAt
-	meta meta
-	opt  Options
-	seen []bool // free or in use
-	read int64
-	sum  uint32
+// walker checks the pages that are reachable from a meta page. A page header holds the page id at offset 0, the kind at
+// 8, the element count at 10 and the number of overflow pages at 12.
+type walker struct {
+	file      io.ReaderAt
+	meta      meta
+	opt       Options
+	seen      []bool // by page id: already found in the freelist or in a tree
+	bytesRead int64
+	sum       uint32
 }
 
-func (w *walk) claim(id uint64) error {
-	if id < 2 || id >= w.meta.end || w.seen[id] {
-		return damaged("page %d does not exist or is used twice", id)
+func (w *walker) markSeen(id uint64) error {
+	// Pages 0 and 1 are the meta pages.
+	if id < 2 || id >= w.meta.pageCount || w.seen[id] {
+		return damagedErrorf("page %d does not exist or is used twice", id)
 	}
 	w.seen[id] = true
 	return nil
 }
 
-// page reads a page with those that continue it.
-func (w *walk) page(id uint64) ([]byte, error) {
-	if err := w.claim(id); err != nil {
+// readPage reads a page together with its overflow pages.
+func (w *walker) readPage(id uint64) ([]byte, error) {
+	if err := w.markSeen(id); err != nil {
 		return nil, err
 	}
-	b, at := make([]byte, w.meta.pageBytes), int64(id*w.meta.pageBytes)
+	b := make([]byte, w.meta.pageBytes)
+	at := int64(id * w.meta.pageBytes)
 	if _, err := w.file.ReadAt(b, at); err != nil {
 		return nil, err
 	}
 	if u64(b) != id {
-		return nil, damaged("page %d calls itself %d", id, u64(b))
+		return nil, damagedErrorf("page %d calls itself %d", id, u64(b))
 	}
-	if more := u32(b[12:]); more > 0 {
-		for i := range more {
-			if err := w.claim(id + 1 + i); err != nil {
+	if overflow := u32(b[12:]); overflow > 0 {
+		for i := range overflow {
+			if err := w.markSeen(id + 1 + i); err != nil {
 				return nil, err
 			}
 		}
-		b = make([]byte, (1+more)*w.meta.pageBytes)
+		b = make([]byte, (1+overflow)*w.meta.pageBytes)
 		if _, err := w.file.ReadAt(b, at); err != nil {
 			return nil, err
 		}
 	}
-	w.read += int64(len(b))
+	w.bytesRead += int64(len(b))
 	w.sum = crc32.Update(w.sum, crc32.IEEETable, b)
 	return b, nil
 }
 
-func (w *walk) freelist() error {
+func (w *walker) checkFreelist() error {
 	if w.meta.freelist == noFreelist {
 		return nil
 	}
-	b, err := w.page(w.meta.freelist)
+	b, err := w.readPage(w.meta.freelist)
 	if err != nil {
 		return err
 	}
-	count, ids := u16(b[10:]), b[headBytes:]
+	count, ids := u16(b[10:]), b[headerBytes:]
+	// A count that does not fit in the header is stored before the first id.
 	if count == 0xFFFF {
-		count, ids = u64(ids), ids[8:]
+		count = u64(ids)
+		ids = ids[8:]
 	}
 	if u16(b[8:]) != freelistPage || count > uint64(len(ids)/8) {
-		return damaged("page %d is no list of free pages", w.meta.freelist)
+		return damagedErrorf("page %d is no list of free pages", w.meta.freelist)
 	}
 	for i := range count {
-		if err := w.claim(u64(ids[8*i:])); err != nil {
+		if err := w.markSeen(u64(ids[8*i:])); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (w *walk) tree(id uint64, depth int) error {
-	if w.opt.BytesMax > 0 && w.read >= w.opt.BytesMax {
+func (w *walker) checkTree(id uint64, depth int) error {
+	if w.opt.BytesMax > 0 && w.bytesRead >= w.opt.BytesMax {
 		return nil
 	}
-	b, err := w.page(id)
+	b, err := w.readPage(id)
 	if err != nil {
 		return err
 	}
-	return w.node(id, b, depth)
+	return w.checkNode(id, b, depth)
 }
 
-// node checks a branch or a leaf, which lies in page id, and all below it.
-func (w *walk) node(id uint64, b []byte, depth int) error {
-	if len(b) < headBytes || depth > depthMax {
-		return damaged("page %d holds no tree", id)
+// checkNode validates a branch or leaf node stored in page id, and all its descendants.
+func (w *walker) checkNode(id uint64, b []byte, depth int) error {
+	if len(b) < headerBytes || depth > depthMax {
+		return damagedErrorf("page %d holds no tree", id)
 	}
 	kind, count := u16(b[8:]), u16(b[10:])
-	if kind != leafPage && (kind != branchPage || count == 0) || headBytes*(count+1) > uint64(len(b)) {
-		return damaged("page %d is neither branch nor leaf", id)
+	// The node must be a leaf or a non-empty branch, and its element headers must fit in it.
+	if kind != leafPage && (kind != branchPage || count == 0) || headerBytes*(count+1) > uint64(len(b)) {
+		return damagedErrorf("page %d is neither branch nor leaf", id)
 	}
-	var last []byte
+	var prevKey []byte
 	for i := range count {
-		e := b[headBytes*(i+1):]
-		at, keyBytes, valueBytes := u32(e), u32(e[4:]), uint64(0)
+		// A branch element holds the key's offset, the key's length and the child's page id. A leaf element holds
+		// flags, the key's offset, the key's length and the value's length. The offset is relative to the element.
+		element := b[headerBytes*(i+1):]
+		keyOffset := u32(element)
+		keyBytes := u32(element[4:])
+		valueBytes := uint64(0)
 		if kind == leafPage {
-			at, keyBytes, valueBytes = u32(e[4:]), u32(e[8:]), u32(e[12:])
+			keyOffset = u32(element[4:])
+			keyBytes = u32(element[8:])
+			valueBytes = u32(element[12:])
 		}
-		if at+keyBytes+valueBytes > uint64(len(e)) || bytes.Compare(last, e[at:at+keyBytes]) >= 0 {
-			return damaged("key %d of page %d is out of place", i, id)
+		// The key and the value must lie within the node, and the keys must be strictly ascending.
+		if keyOffset+keyBytes+valueBytes > uint64(len(element)) ||
+			bytes.Compare(prevKey, element[keyOffset:keyOffset+keyBytes]) >= 0 {
+			return damagedErrorf("key %d of page %d is out of place", i, id)
 		}
-		last = e[at : at+keyBytes]
+		prevKey = element[keyOffset : keyOffset+keyBytes]
 		var err error
-		switch value := e[at+keyBytes:][:valueBytes]; {
+		switch value := element[keyOffset+keyBytes:][:valueBytes]; {
 		case kind == branchPage:
-			err = w.tree(u64(e[8:]), depth+1)
-		case u32(e)&bucketLeaf == 0:
-			var zeros [zeroRun]byte
+			err = w.checkTree(u64(element[8:]), depth+1)
+		case u32(element)&bucketLeaf == 0:
+			// This is an ordinary value. In the remaining cases the value is a nested bucket, which begins with the id
+			// of its root page.
+			var zeros [minZeroRunBytes]byte
 			if w.opt.Sealed && bytes.Contains(value, zeros[:]) {
-				err = damaged("value %d of page %d is zeroed", i, id)
+				err = damagedErrorf("value %d of page %d is zeroed", i, id)
 			}
-		case len(value) < headBytes:
-			err = damaged("bucket %d of page %d is cut", i, id)
-		case u64(value) == 0: // a small bucket lies in its parent's page
-			err = w.node(id, value[headBytes:], depth+1)
+		case len(value) < headerBytes:
+			err = damagedErrorf("bucket %d of page %d is cut", i, id)
+		case u64(value) == 0: // a small bucket is stored inline in its parent's page
+			err = w.checkNode(id, value[headerBytes:], depth+1)
 		default:
-			err = w.tree(u64(value), depth+1)
+			err = w.checkTree(u64(value), depth+1)
 		}
 		if err != nil {
 			return err

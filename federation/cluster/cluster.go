@@ -12,48 +12,51 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Cluster is this node's part in the site's agreement.
+// Cluster is this node's member of the site's Raft group.
 type Cluster struct {
 	cfg     Config
 	log     *logAdapter
 	storage *storage
 	layer   *trackedLayer
-	notices notices
+	// notices tells followers of a commit at once, without waiting for the next entry.
+	notices commitNotifier
 
-	calls   chan *call     // Propose → proposer; unbuffered: a call not received has had no effect
-	reads   chan *readCall // Read → reader; unbuffered
-	started chan struct{}  // closed when raft is running
-	leaving chan struct{}  // closed when stopping begins: nothing new is taken
-	dead    chan struct{}  // closed when raft has ended: nothing is answered any more
-	failed  chan struct{}  // closed when storage has failed
+	calls    chan *proposal    // from Propose to proposeLoop; unbuffered, so a call that was not received had no effect
+	reads    chan *readRequest // from Read to readLoop; unbuffered
+	started  chan struct{}     // closed when raft is running
+	stopping chan struct{}     // closed when stopping begins; no new calls are accepted
+	stopped  chan struct{}     // closed when raft has stopped; no more futures are resolved
+	failed   chan struct{}     // closed when storage has failed
 
-	raft     atomic.Pointer[raft.Raft]
-	sum      atomic.Pointer[stateSum] // of the state at the last mark; nil before the first
-	lowSpace atomic.Int32             // spaceOK, spaceLow, spaceOut
-	lowSince atomic.Int64             // when lowSpace last left spaceOK, ns
-	counters counters
-	inFlight sync.WaitGroup // groups handed to raft or forwarded
-	gathered chan struct{}  // closed when the proposer has ended: inFlight only falls from then on
-	serving  sync.WaitGroup // ServeForward calls
+	raft atomic.Pointer[raft.Raft]
+	// lastDigest is the digest of the state at the last mark entry, which the leader commits so that all replicas
+	// compare their states at the same index (see compare.go). It is nil before the first mark.
+	lastDigest   atomic.Pointer[stateDigest]
+	spaceLevel   atomic.Int32 // spaceOK, spaceLow or spaceCritical
+	lowSince     atomic.Int64 // when spaceLevel last left spaceOK, in Unix nanoseconds
+	counters     counters
+	inFlight     sync.WaitGroup // batches passed to raft or forwarded
+	proposerDone chan struct{}  // closed when proposeLoop has returned; inFlight then only decreases
+	serving      sync.WaitGroup // ServeForward calls
 
-	mu         sync.Mutex
-	state      runState
-	failure    error
-	leaderSeen chan struct{} // closed at a change of leader or role
-	runEnded   chan struct{} // closed when Run has returned
-	closeErr   func() error
+	mu            sync.Mutex
+	state         runState
+	failure       error
+	leaderChanged chan struct{} // closed at a change of leader or role
+	runEnded      chan struct{} // closed when Run has returned
+	closeOnce     func() error
 }
 
 type runState int
 
 const (
-	opened runState = iota
-	running
-	ended
+	stateOpened runState = iota
+	stateRunning
+	stateClosed
 )
 
-// Open locks cfg.Dir, opens log and snapshots and makes sure that they belong to the
-// state. It starts nothing. The caller calls Close in any case.
+// Open locks cfg.Dir, opens the log and the snapshots, and checks that they are consistent with the state. It starts no
+// goroutines. The caller must call Close even if it never calls Run.
 func Open(cfg Config) (*Cluster, error) {
 	cfg, err := cfg.withDefaults()
 	if err != nil {
@@ -66,28 +69,29 @@ func Open(cfg Config) (*Cluster, error) {
 	}
 	c := &Cluster{
 		cfg: cfg, log: log, storage: s,
-		layer:      newTrackedLayer(cfg.Layer, cfg.Node, cfg.Advertise),
-		calls:      make(chan *call),
-		reads:      make(chan *readCall),
-		started:    make(chan struct{}),
-		leaving:    make(chan struct{}),
-		dead:       make(chan struct{}),
-		failed:     make(chan struct{}),
-		leaderSeen: make(chan struct{}),
-		runEnded:   make(chan struct{}),
-		gathered:   make(chan struct{}),
+		layer:         newTrackedLayer(cfg.Layer, cfg.Node, cfg.Advertise),
+		calls:         make(chan *proposal),
+		reads:         make(chan *readRequest),
+		started:       make(chan struct{}),
+		stopping:      make(chan struct{}),
+		stopped:       make(chan struct{}),
+		failed:        make(chan struct{}),
+		leaderChanged: make(chan struct{}),
+		runEnded:      make(chan struct{}),
+		proposerDone:  make(chan struct{}),
 	}
-	s.logs.failure, c.notices.stop = c.fail, c.dead
-	c.closeErr = sync.OnceValue(c.shut)
+	s.logs.onFailure = c.fail
+	c.notices.stop = c.stopped
+	c.closeOnce = sync.OnceValue(c.shutdown)
 	return c, nil
 }
 
-// Bootstrap makes this node the first of a new site. It does nothing when the node has a
-// history, so the first node may call it at every start. It must come before Run.
+// Bootstrap makes this node the first of a new site. It does nothing if the node already has Raft state, so the first
+// node may call it at every start. It must be called before Run.
 func (c *Cluster) Bootstrap() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.state != opened {
+	if c.state != stateOpened {
 		return errors.New("bootstrapping: the cluster has been started or closed already")
 	}
 	if err := c.storage.bootstrap(&c.cfg); err != nil {
@@ -106,56 +110,57 @@ func (c *Cluster) fail(err error) {
 	}
 }
 
-// Run starts raft and blocks until ctx ends (nil), Close is called (nil), or this node
-// must not go on (the reason). A cluster runs once.
+// Run starts raft and blocks. It returns nil when ctx ends or Close is called, and an error when this node cannot
+// continue. Run may be called only once.
 func (c *Cluster) Run(ctx context.Context) error {
 	c.mu.Lock()
-	if c.state != opened {
+	if c.state != stateOpened {
 		c.mu.Unlock()
 		return fmt.Errorf("running the cluster a second time: %w", ErrClosed)
 	}
-	c.state = running
+	c.state = stateRunning
 	c.mu.Unlock()
 	defer close(c.runEnded)
 
-	if confirmed, err := c.confirm(ctx); !confirmed {
-		c.leave()
-		close(c.dead)
+	if confirmed, err := c.confirmWithVoters(ctx); !confirmed {
+		c.beginStop()
+		close(c.stopped)
 		return err
 	}
 	r, trans, err := c.startRaft()
 	if err != nil {
-		c.leave()
-		close(c.dead)
+		c.beginStop()
+		close(c.stopped)
 		return err
 	}
 	c.raft.Store(r)
 	close(c.started)
 	observed := make(chan raft.Observation, 16)
-	observer := raft.NewObserver(observed, false, isLeadership)
+	// The observer does not block raft: an observation is dropped if the channel is full.
+	observer := raft.NewObserver(observed, false, isLeadershipChange)
 	r.RegisterObserver(observer)
 
 	var loops sync.WaitGroup
 	loops.Go(c.proposeLoop)
 	loops.Go(c.readLoop)
-	loops.Go(func() { c.keepLoop(observed) })
+	loops.Go(func() { c.monitorLoop(observed) })
 	loops.Go(c.compareLoop)
 
-	cause := c.waitForEnd(ctx)
+	cause := c.waitForStop(ctx)
 	stopErr := c.stopRaft(r, trans, cause)
 	r.DeregisterObserver(observer)
 	loops.Wait()
 	c.inFlight.Wait()
 	c.serving.Wait()
-	if stopErr == nil { // else raft may still open pipelines
+	if stopErr == nil { // otherwise raft may still open pipelines
 		c.notices.sending.Wait()
 	}
 	return errors.Join(cause, stopErr)
 }
 
-// confirm asks Config.Confirm when there is anybody else to vote with. It is false, without an error, when this node was
-// stopped before the others had answered.
-func (c *Cluster) confirm(ctx context.Context) (bool, error) {
+// confirmWithVoters calls Config.Confirm if the site has other voters. It returns false without an error if this node
+// was stopped before they answered.
+func (c *Cluster) confirmWithVoters(ctx context.Context) (bool, error) {
 	if c.cfg.Confirm == nil {
 		return true, nil
 	}
@@ -167,7 +172,7 @@ func (c *Cluster) confirm(ctx context.Context) (bool, error) {
 	if len(others) == 0 {
 		return true, nil
 	}
-	ctx, cancel := c.whileRunning(ctx)
+	ctx, cancel := c.withStopCancel(ctx)
 	defer cancel()
 	err = c.cfg.Confirm(ctx, others)
 	if ctx.Err() != nil {
@@ -176,12 +181,12 @@ func (c *Cluster) confirm(ctx context.Context) (bool, error) {
 	return err == nil, err
 }
 
-// whileRunning returns a context that also ends when this cluster begins to stop.
-func (c *Cluster) whileRunning(ctx context.Context) (context.Context, context.CancelFunc) {
+// withStopCancel returns a context that is also canceled when this cluster begins to stop.
+func (c *Cluster) withStopCancel(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(ctx)
 	go func() { // ends when the caller cancels, at the latest
 		select {
-		case <-c.leaving:
+		case <-c.stopping:
 			cancel()
 		case <-ctx.Done():
 		}
@@ -189,12 +194,12 @@ func (c *Cluster) whileRunning(ctx context.Context) (context.Context, context.Ca
 	return ctx, cancel
 }
 
-// waitForEnd returns nil for a wanted end, or the reason why this node must stop.
-func (c *Cluster) waitForEnd(ctx context.Context) error {
+// waitForStop blocks until this node must stop. It returns nil if the stop was requested, and otherwise the failure.
+func (c *Cluster) waitForStop(ctx context.Context) error {
 	select {
 	case <-ctx.Done():
 		return nil
-	case <-c.leaving: // Close
+	case <-c.stopping: // Close
 		return nil
 	case <-c.cfg.FSM.Failed():
 		return c.cfg.FSM.Err()
@@ -205,28 +210,29 @@ func (c *Cluster) waitForEnd(ctx context.Context) error {
 	}
 }
 
-// startRaft makes raft out of the parts. raft panics on some failures of the disk while
-// it starts, and guardedStore ends the goroutine that meets others: so it starts in a
-// goroutine of its own, and each of these becomes an error.
+// startRaft creates the raft instance. raft panics on some disk failures during start-up, and on others guardedStore
+// exits the calling goroutine. So raft is created in its own goroutine, and both cases become errors.
 func (c *Cluster) startRaft() (r *raft.Raft, trans *raft.NetworkTransport, err error) {
 	trans = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		Stream:  c.layer,
 		MaxPool: 2,
-		Timeout: transportWait,
+		Timeout: transportTimeout,
 		Logger:  c.log.hclog(),
 	})
 	s := c.storage
 	s.logs.running.Store(true)
 	done := make(chan struct{})
 	go func() {
-		err = errors.New("its goroutine was ended") // unless told otherwise below
+		// stays set only if guardedStore calls runtime.Goexit inside NewRaft
+		err = errors.New("its goroutine was ended")
 		defer close(done)
 		defer func() {
 			if p := recover(); p != nil {
 				err = fmt.Errorf("panic: %v", p)
 			}
 		}()
-		r, err = raft.NewRaft(c.cfg.raftConfig(c.log), announcing{follower{c.cfg.FSM, c.cfg.Dir}, &c.notices}, s.cache, s.logs, s.snaps, pipelining{trans, &c.notices})
+		r, err = raft.NewRaft(c.cfg.raftConfig(c.log), notifyingFSM{raftFSM{c.cfg.FSM, c.cfg.Dir}, &c.notices},
+			s.cache, s.logs, s.snaps, failFastTransport{trans, &c.notices})
 	}()
 	<-done
 	if err != nil {
@@ -237,16 +243,15 @@ func (c *Cluster) startRaft() (r *raft.Raft, trans *raft.NetworkTransport, err e
 	return r, trans, nil
 }
 
-// stopRaft ends everything in this order: take nothing new; let what is in flight be
-// committed; hand leadership over, so that the site need not miss us first; break the
-// streams, which a frozen peer would hold; end raft.
+// stopRaft shuts down in this order: refuse new calls; let in-flight entries commit; transfer leadership, so that the
+// site need not wait for a timeout; close the streams, which a frozen peer would keep open; stop raft.
 func (c *Cluster) stopRaft(r *raft.Raft, trans *raft.NetworkTransport, cause error) error {
-	c.leave()
+	c.beginStop()
 	if cause == nil {
 		c.drain()
-		c.handOver(r)
+		c.transferLeadership(r)
 	}
-	c.layer.breakAll()
+	c.layer.abortAll()
 	done := make(chan struct{})
 	f := r.Shutdown()
 	go func() {
@@ -256,55 +261,55 @@ func (c *Cluster) stopRaft(r *raft.Raft, trans *raft.NetworkTransport, cause err
 	var err error
 	select {
 	case <-done:
-	case <-time.After(stopWait):
-		err = errors.Join(fmt.Errorf("%w within %v", ErrHanging, stopWait), trans.Close())
+	case <-time.After(stopTimeout):
+		err = errors.Join(fmt.Errorf("%w within %v", ErrHanging, stopTimeout), trans.Close())
 	}
-	close(c.dead)
-	c.notifyLeader()
+	close(c.stopped)
+	c.notifyLeaderChange()
 	return err
 }
 
-// leave makes every later call fail with ErrClosed.
-func (c *Cluster) leave() {
+// beginStop makes every later call fail with ErrClosed.
+func (c *Cluster) beginStop() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	select {
-	case <-c.leaving:
+	case <-c.stopping:
 	default:
-		close(c.leaving)
+		close(c.stopping)
 	}
 }
 
-// drain waits a moment for groups in flight.
+// drain waits up to drainTimeout for in-flight batches.
 func (c *Cluster) drain() {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		<-c.gathered
+		<-c.proposerDone
 		c.inFlight.Wait() // ends at the latest when raft has ended
 	}()
 	select {
 	case <-done:
-	case <-time.After(drainWait):
+	case <-time.After(drainTimeout):
 	case <-c.failed:
 	case <-c.cfg.FSM.Failed():
 	}
 }
 
-// handOver passes leadership to another node, if there is one.
-func (c *Cluster) handOver(r *raft.Raft) {
+// transferLeadership passes leadership to another node, if there is one.
+func (c *Cluster) transferLeadership(r *raft.Raft) {
 	if r.State() != raft.Leader || len(r.GetConfiguration().Configuration().Servers) < 2 {
 		return
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), drainWait)
+	ctx, cancel := context.WithTimeout(context.Background(), drainTimeout)
 	defer cancel()
 	if err := c.await(ctx, r.LeadershipTransfer()); err != nil {
 		c.cfg.Logger.Info("leadership was not handed over: the others will elect a leader by themselves", "error", err)
 	}
 }
 
-// await waits for a raft future, but not beyond ctx or the end of raft: raft never
-// answers some futures that are queued when it shuts down.
+// await waits for a raft future until ctx ends or raft stops. The second condition is needed because raft never
+// resolves some futures that are queued when it shuts down.
 func (c *Cluster) await(ctx context.Context, f raft.Future) error {
 	answered := make(chan error, 1)
 	go func() { answered <- f.Error() }()
@@ -313,7 +318,7 @@ func (c *Cluster) await(ctx context.Context, f raft.Future) error {
 		return err
 	case <-ctx.Done():
 		return context.Cause(ctx)
-	case <-c.dead:
+	case <-c.stopped:
 		select {
 		case err := <-answered:
 			return err
@@ -323,40 +328,40 @@ func (c *Cluster) await(ctx context.Context, f raft.Future) error {
 	}
 }
 
-// Close ends Run if it is running, closes log and snapshots and gives the directory
-// back. A second Close returns what the first returned. The FSM stays open.
-func (c *Cluster) Close() error { return c.closeErr() }
+// Close stops Run if it is running, closes the log and the snapshots, and unlocks the directory. Later calls return the
+// result of the first. The FSM stays open.
+func (c *Cluster) Close() error { return c.closeOnce() }
 
-func (c *Cluster) shut() error {
+func (c *Cluster) shutdown() error {
 	c.mu.Lock()
-	wasRunning := c.state == running
-	neverRan := c.state == opened
-	c.state = ended
+	wasRunning := c.state == stateRunning
+	neverRan := c.state == stateOpened
+	c.state = stateClosed
 	c.mu.Unlock()
 	if neverRan {
-		close(c.dead)
+		close(c.stopped)
 	}
-	c.leave()
+	c.beginStop()
 	if wasRunning {
 		<-c.runEnded
 	} else {
 		c.serving.Wait()
 	}
-	c.notifyLeader() // whoever began to watch after Run had ended
+	c.notifyLeaderChange() // wake the watchers that registered after Run returned
 	return errors.Join(c.layer.Close(), c.storage.close())
 }
 
-// running returns raft once it has been started. It waits for that, not beyond ctx.
-func (c *Cluster) running(ctx context.Context) (*raft.Raft, error) {
+// waitForRaft waits until raft has started or ctx ends, and returns raft.
+func (c *Cluster) waitForRaft(ctx context.Context) (*raft.Raft, error) {
 	select {
-	case <-c.leaving:
+	case <-c.stopping:
 		return nil, ErrClosed
 	default:
 	}
 	select {
 	case <-c.started:
 		return c.raft.Load(), nil
-	case <-c.leaving:
+	case <-c.stopping:
 		return nil, ErrClosed
 	case <-ctx.Done():
 		return nil, fmt.Errorf("%w yet: this node is starting: %w", ErrNoLeader, context.Cause(ctx))

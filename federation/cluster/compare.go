@@ -11,27 +11,27 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// Replicas compare their states: the leader commits a mark now and then, each node reads its own state as it was right after
-// that entry, and asks the others what they found. A table that is not deterministic, a disk that gives back other bytes than
-// were written: both would otherwise be seen by whoever happens to ask that node.
+// Replicas compare their states. The leader periodically commits a mark entry. Each node computes a digest of its state
+// right after that entry, and asks the others for theirs. This detects a non-deterministic table or silent disk
+// corruption, which would otherwise show only as wrong answers from one node.
 
-// ErrDiffers says that most nodes of the site hold another state than this one, all of them the same. This
-// node's must not be used any more: see Fetch.
+// ErrDiffers means that a majority of the site's nodes agree on a state that differs from this node's. This node's
+// state must no longer be used; see Fetch.
 var ErrDiffers = errors.New("the state of this node differs from that of the others")
 
-// stateSum is the digest of the state after an entry.
-type stateSum struct {
+// stateDigest is the digest of the state after an entry.
+type stateDigest struct {
 	index uint64
 	sum   [32]byte
 }
 
-// compareLoop marks and compares until this cluster stops.
+// compareLoop proposes marks and compares digests until this cluster stops.
 func (c *Cluster) compareLoop() {
-	ctx, cancel := c.whileRunning(context.Background())
+	ctx, cancel := c.withStopCancel(context.Background())
 	defer cancel()
 	mark := time.NewTicker(c.cfg.CompareEvery)
 	defer mark.Stop()
-	var others <-chan time.Time // when they have read theirs too
+	var compareTimer <-chan time.Time // fires when the other nodes should have their digests too
 	for {
 		select {
 		case <-mark.C:
@@ -46,15 +46,15 @@ func (c *Cluster) compareLoop() {
 				c.fail(fmt.Errorf("reading the whole state: %w", err))
 				return
 			}
-			c.sum.Store(&stateSum{m.Index, sum})
-			others = time.After(c.cfg.CompareEvery / 4)
-		case <-others:
-			others = nil
-			if err := c.compare(ctx); err != nil {
+			c.lastDigest.Store(&stateDigest{m.Index, sum})
+			compareTimer = time.After(c.cfg.CompareEvery / 4)
+		case <-compareTimer:
+			compareTimer = nil
+			if err := c.compareDigests(ctx); err != nil {
 				c.fail(err)
 				return
 			}
-		case <-c.leaving:
+		case <-c.stopping:
 			return
 		}
 	}
@@ -70,40 +70,42 @@ func (c *Cluster) otherVoters() []Server {
 	return list
 }
 
-// compare asks the other voters for their digest of the same entry. Only more than half of the site outvote a node: where
-// nobody can tell who is right, people have to.
-func (c *Cluster) compare(ctx context.Context) error {
-	own, voters := c.sum.Load(), c.otherVoters()
-	found := map[[32]byte]int{}
+// compareDigests asks the other voters for their digest at the same entry. It returns ErrDiffers only if more than half
+// of the site agrees on another digest. Without such a majority it logs the difference for an operator to resolve.
+func (c *Cluster) compareDigests(ctx context.Context) error {
+	own := c.lastDigest.Load()
+	voters := c.otherVoters()
+	countByDigest := map[[32]byte]int{}
 	differ := 0
 	for _, s := range voters {
-		reply, err := c.ask(ctx, s.Node, opSum, nil, func() bool { return true })
+		reply, err := c.roundTrip(ctx, s.Node, opSum, nil, func() bool { return true })
 		if err != nil {
-			continue // it is asked again after the next mark
+			continue // this voter is asked again after the next mark
 		}
-		cur := cursor{b: reply}
+		cur := payloadReader{b: reply}
 		index, sum := cur.u64(), cur.take(32)
-		if cur.end() != nil || index != own.index || [32]byte(sum) == own.sum {
+		if cur.finish() != nil || index != own.index || [32]byte(sum) == own.sum {
 			continue
 		}
 		differ++
-		found[[32]byte(sum)]++
-		if found[[32]byte(sum)] > (len(voters)+1)/2 {
+		countByDigest[[32]byte(sum)]++
+		if countByDigest[[32]byte(sum)] > (len(voters)+1)/2 {
 			return fmt.Errorf("%w: after entry %d", ErrDiffers, own.index)
 		}
 	}
 	c.counters.differing.Store(uint64(differ))
 	if differ > 0 {
-		c.cfg.Logger.Error("nodes of this site hold different states, and neither side is the majority", "entry", own.index, "others", differ)
+		c.cfg.Logger.Error("nodes of this site hold different states, and neither side is the majority",
+			"entry", own.index, "others", differ)
 	}
 	return nil
 }
 
-// ownSum answers compare.
-func (c *Cluster) ownSum() []byte {
-	own := c.sum.Load()
+// encodeLastDigest returns the reply to an opSum request.
+func (c *Cluster) encodeLastDigest() []byte {
+	own := c.lastDigest.Load()
 	if own == nil {
-		own = &stateSum{}
+		own = &stateDigest{}
 	}
 	return append(binary.BigEndian.AppendUint64(nil, own.index), own.sum[:]...)
 }

@@ -14,44 +14,46 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Converting a site's state to another format, each node by itself:
+// Each node converts the site's state to a new format independently:
 //
-// A node applies its whole log (Replay), converts the result, and keeps it as its only snapshot, with an empty log (Resume). The snapshot has the
-// term of the last entry, and an index that grows with that entry's and differs from node to node. So an election prefers the same logs as before,
-// and its winner has every committed entry. No other node matches the winner at any index, so each is sent the winner's snapshot: the replicas
-// are equal, whatever their logs were and however the conversion draws its random numbers.
+// A node applies its whole log (Replay), converts the result, and keeps it as its only snapshot, with an empty log
+// (Resume). The snapshot has the term of the last entry, and an index that grows with that entry's index and differs
+// from node to node. So an election prefers the same logs as before, and its winner has every committed entry. No other
+// node matches the winner at any index, so each receives the winner's snapshot. The replicas are therefore equal, even
+// if their logs differed or the conversion uses random numbers.
 
-// indexStride leaves an index for each node of a site at every old index.
-const indexStride = 64
+// indexMultiplier scales old log indexes so that each node of a site gets a distinct new index for the same old one.
+const indexMultiplier = 64
 
 // convertedFile marks the snapshot that a node made of its own converted state.
 const convertedFile = "converted"
 
-// History is where a node's log ends.
+// History describes the end of a node's log.
 type History struct {
 	Index, Term uint64 // of the last entry; 0 when the node has none
 	CurrentTerm uint64
 	Servers     []Server
 }
 
-// translated is a log whose commands are rewritten as they are read.
-type translated struct {
+// translatingLog is a log whose commands are rewritten as they are read.
+type translatingLog struct {
 	walStore
 	translate func([]byte) ([]byte, error)
 }
 
 // GetLog reads one entry.
-func (t translated) GetLog(index uint64, l *raft.Log) (err error) {
+func (t translatingLog) GetLog(index uint64, l *raft.Log) (err error) {
 	if err = t.walStore.GetLog(index, l); err == nil && l.Type == raft.LogCommand {
 		l.Data, err = t.translate(l.Data)
 	}
 	return err
 }
 
-// Replay applies every entry of the log in cfg.Dir to cfg.FSM, committed or not; translate gives each the present encoding. The node must not run.
+// Replay applies every entry of the log in cfg.Dir to cfg.FSM, committed or not. translate converts each entry to the
+// current encoding. The node must not be running.
 func Replay(cfg Config, translate func(entry []byte) ([]byte, error)) (h History, err error) {
-	err = offline(&cfg, func(s *storage) error {
-		s.logs.walStore = translated{s.logs.walStore, translate}
+	err = withOfflineStorage(&cfg, func(s *storage) error {
+		s.logs.walStore = translatingLog{s.logs.walStore, translate}
 		if err := s.reconcile(&cfg); err != nil {
 			return err
 		}
@@ -64,16 +66,19 @@ func Replay(cfg Config, translate func(entry []byte) ([]byte, error)) (h History
 			return fmt.Errorf("listing the snapshots: %w", err)
 		}
 		if len(snapshots) > 0 {
-			h.Index, h.Term = snapshots[0].Index, snapshots[0].Term
+			h.Index = snapshots[0].Index
+			h.Term = snapshots[0].Term
 		}
 		if last > h.Index {
 			var l raft.Log
 			if err := s.logs.GetLog(last, &l); err != nil {
 				return fmt.Errorf("reading log entry %d: %w", last, err)
 			}
-			h.Index, h.Term = l.Index, l.Term
+			h.Index = l.Index
+			h.Term = l.Term
 		}
-		if h.CurrentTerm, err = s.logs.GetUint64([]byte(keyTerm)); err != nil {
+		h.CurrentTerm, err = s.logs.GetUint64([]byte(keyTerm))
+		if err != nil {
 			return fmt.Errorf("reading the term: %w", err)
 		}
 		h.Servers, err = s.servers()
@@ -82,9 +87,10 @@ func Replay(cfg Config, translate func(entry []byte) ([]byte, error)) (h History
 	return h, err
 }
 
-// Resume makes the empty cfg.Dir go on from a history, with cfg.FSM as the state at its end. Nothing may have been applied to cfg.FSM.
+// Resume initializes the empty cfg.Dir to continue from h, with cfg.FSM as the state at the end of h. No entry may have
+// been applied to cfg.FSM yet.
 func Resume(cfg Config, h History) error {
-	return offline(&cfg, func(s *storage) error {
+	return withOfflineStorage(&cfg, func(s *storage) error {
 		if h.Index == 0 {
 			return nil
 		}
@@ -95,18 +101,25 @@ func Resume(cfg Config, h History) error {
 		var conf raft.Configuration
 		var names []string
 		for _, server := range h.Servers {
-			member := raft.Server{Suffrage: raft.Nonvoter, ID: raft.ServerID(server.Node), Address: serverAddress(server.Node, server.Address)}
+			member := raft.Server{
+				Suffrage: raft.Nonvoter,
+				ID:       raft.ServerID(server.Node),
+				Address:  serverAddress(server.Node, server.Address),
+			}
 			if server.Voter {
 				member.Suffrage = raft.Voter
 			}
-			conf.Servers, names = append(conf.Servers, member), append(names, server.Node)
+			conf.Servers = append(conf.Servers, member)
+			names = append(names, server.Node)
 		}
-		if len(names) >= indexStride {
-			return fmt.Errorf("the site has %d nodes, at most %d can be converted", len(names), indexStride-1)
+		if len(names) >= indexMultiplier {
+			return fmt.Errorf("the site has %d nodes, at most %d can be converted", len(names), indexMultiplier-1)
 		}
 		slices.Sort(names)
-		index := h.Index*indexStride + uint64(slices.Index(names, cfg.Node)+1)
-		if err := carryOut(cfg.FSM, &raft.Log{Index: index, Term: h.Term, Type: raft.LogNoop}, true); err != nil {
+		// The node's rank among the sorted names makes the index unique to this node.
+		index := h.Index*indexMultiplier + uint64(slices.Index(names, cfg.Node)+1)
+		// An empty entry moves the state's applied index to the new index.
+		if err := applyEntry(cfg.FSM, &raft.Log{Index: index, Term: h.Term, Type: raft.LogNoop}, true); err != nil {
 			return err
 		}
 		snapshot, err := cfg.FSM.Snapshot()
@@ -114,7 +127,7 @@ func Resume(cfg Config, h History) error {
 			return err
 		}
 		defer snapshot.Release()
-		_, trans := raft.NewInmemTransport("") // it only writes addresses down
+		_, trans := raft.NewInmemTransport("") // used only to encode addresses
 		sink, err := s.snaps.Create(raft.SnapshotVersionMax, index, h.Term, conf, index, trans)
 		if err != nil {
 			return fmt.Errorf("beginning a snapshot: %w", err)
@@ -126,10 +139,11 @@ func Resume(cfg Config, h History) error {
 	})
 }
 
-// offline runs f on the files of a node that does not run.
-func offline(cfg *Config, f func(*storage) error) (err error) {
-	cfg.Layer = nobody{}
-	if *cfg, err = cfg.withDefaults(); err != nil {
+// withOfflineStorage calls f with the open storage of a node that is not running.
+func withOfflineStorage(cfg *Config, f func(*storage) error) (err error) {
+	cfg.Layer = nullLayer{}
+	*cfg, err = cfg.withDefaults()
+	if err != nil {
 		return err
 	}
 	s, err := openFiles(cfg, newLogAdapter(cfg.Logger))
@@ -139,14 +153,15 @@ func offline(cfg *Config, f func(*storage) error) (err error) {
 	return errors.Join(f(s), s.close())
 }
 
-// follower is the state as raft drives it.
-type follower struct {
+// raftFSM wraps the state machine that is passed to raft.
+type raftFSM struct {
 	*fsm.FSM
 	dir string
 }
 
-// Restore installs the leader's snapshot and then drops the one made by Resume: that may have a higher index, and the next start would prefer it.
-func (f follower) Restore(source io.ReadCloser) error {
+// Restore installs the leader's snapshot and then deletes the one made by Resume, which may have a higher index and
+// would be preferred at the next start.
+func (f raftFSM) Restore(source io.ReadCloser) error {
 	if err := f.FSM.Restore(source); err != nil {
 		return err
 	}
@@ -160,7 +175,7 @@ func (f follower) Restore(source io.ReadCloser) error {
 		if _, err := os.Stat(filepath.Join(path, convertedFile)); err != nil {
 			continue
 		}
-		if err := durable.Move(path, path+".tmp"); err != nil { // a start removes what is left of it
+		if err := durable.Move(path, path+".tmp"); err != nil { // the next start removes any leftovers
 			return err
 		}
 		if err := os.RemoveAll(path + ".tmp"); err != nil {

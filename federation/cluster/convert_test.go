@@ -12,7 +12,8 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// convert moves a stopped node to a new directory. Like a real conversion, it leaves something in the state that no other node has.
+// convert moves a stopped node to a new directory. Like a real conversion, it leaves something in the state that no
+// other node has.
 func (m *member) convert() {
 	t := m.site.t
 	t.Helper()
@@ -20,7 +21,13 @@ func (m *member) convert() {
 	if err != nil {
 		t.Fatal(err)
 	}
-	h, err := Replay(Config{Node: m.name, Dir: filepath.Join(m.dir, "raft"), Advertise: m.addr, FSM: old, FreeBytesMin: 1 << 20}, func(b []byte) ([]byte, error) { return b, nil })
+	h, err := Replay(Config{
+		Node:         m.name,
+		Dir:          filepath.Join(m.dir, "raft"),
+		Advertise:    m.addr,
+		FSM:          old,
+		FreeBytesMin: 1 << 20,
+	}, func(b []byte) ([]byte, error) { return b, nil })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -36,7 +43,8 @@ func (m *member) convert() {
 				return err
 			}
 			was, own := from.Bucket([]byte("ids")), id(1<<50)
-			return errors.Join(was.ForEach(b.Put), b.SetSequence(was.Sequence()), b.Put(own[:], []byte("12345678"+m.name)))
+			return errors.Join(was.ForEach(b.Put), b.SetSequence(was.Sequence()),
+				b.Put(own[:], []byte("12345678"+m.name)))
 		})
 	})
 	if err := errors.Join(err, db.Close(), old.Close()); err != nil {
@@ -46,7 +54,13 @@ func (m *member) convert() {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(Resume(Config{Node: m.name, Dir: filepath.Join(m.dir, "raft"), Advertise: m.addr, FSM: next, FreeBytesMin: 1 << 20}, h), next.Close()); err != nil {
+	if err := errors.Join(Resume(Config{
+		Node:         m.name,
+		Dir:          filepath.Join(m.dir, "raft"),
+		Advertise:    m.addr,
+		FSM:          next,
+		FreeBytesMin: 1 << 20,
+	}, h), next.Close()); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -54,14 +68,15 @@ func (m *member) convert() {
 // appendAlone puts an entry into a stopped node's log that no other node has.
 func (m *member) appendAlone(n uint64) {
 	cfg := Config{Node: m.name, Dir: filepath.Join(m.dir, "raft"), Advertise: m.addr, FSM: m.fsm, FreeBytesMin: 1 << 20}
-	err := offline(&cfg, func(s *storage) error {
+	err := withOfflineStorage(&cfg, func(s *storage) error {
 		last, err := s.logs.LastIndex()
 		var l raft.Log
 		if err := errors.Join(err, s.logs.GetLog(last, &l)); err != nil {
 			return err
 		}
 		data, err := fsm.EncodeEntry([]ledger.Command{stamped(n)})
-		return errors.Join(err, s.logs.StoreLog(&raft.Log{Index: last + 1, Term: l.Term, Type: raft.LogCommand, Data: data}))
+		return errors.Join(err,
+			s.logs.StoreLog(&raft.Log{Index: last + 1, Term: l.Term, Type: raft.LogCommand, Data: data}))
 	})
 	if err != nil {
 		m.site.t.Fatal(err)

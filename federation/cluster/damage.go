@@ -21,15 +21,17 @@ import (
 	"github.com/hashicorp/raft-wal/types"
 )
 
-// ErrLogDamaged says that the log or the votes are not as this node wrote them. Trying again does not help: see DropLog.
+// ErrLogDamaged means that the log or the stored votes are corrupt. Retrying does not help; see DropLog.
 var ErrLogDamaged = errors.New("the log is damaged")
 
-// openLog opens the log. Only what certainly is damage is called so: a full disk shows up as many errors.
+// openLog opens the log. It returns ErrLogDamaged only for errors that certainly mean corruption, because a full disk
+// causes many different errors.
 func openLog(dir string, cfg *Config, log *logAdapter) (w *wal.WAL, err error) {
 	meta := &guardedMeta{}
 	if err = checkMeta(dir); err == nil {
 		err = boltfile.Guard(func() (err error) {
-			w, err = wal.Open(dir, wal.WithLogger(log.hclog()), wal.WithSegmentSize(int(cfg.SegmentBytes)), wal.WithMetaStore(meta),
+			w, err = wal.Open(dir, wal.WithLogger(log.hclog()), wal.WithSegmentSize(int(cfg.SegmentBytes)),
+				wal.WithMetaStore(meta),
 				wal.WithSegmentFiler(segment.NewFiler(dir, logFiles{walfs.New()})))
 			return err
 		})
@@ -37,8 +39,10 @@ func openLog(dir string, cfg *Config, log *logAdapter) (w *wal.WAL, err error) {
 	if err == nil {
 		return w, nil
 	}
-	_ = meta.Close() // raft-wal leaves it open, and the next try would wait for its lock for ever
-	for _, damage := range []error{boltfile.ErrDamaged, boltfile.ErrPanic, wal.ErrCorrupt, fs.ErrNotExist, io.EOF, io.ErrUnexpectedEOF} {
+	_ = meta.Close() // raft-wal leaves it open, and the next attempt would block on its lock forever
+	for _, damage := range []error{
+		boltfile.ErrDamaged, boltfile.ErrPanic, wal.ErrCorrupt, fs.ErrNotExist, io.EOF, io.ErrUnexpectedEOF,
+	} {
 		if errors.Is(err, damage) {
 			return nil, fmt.Errorf("%w: %w", ErrLogDamaged, err)
 		}
@@ -46,62 +50,66 @@ func openLog(dir string, cfg *Config, log *logAdapter) (w *wal.WAL, err error) {
 	return nil, err
 }
 
-// checkMeta reads the file with the votes and the list of segments. Without it raft-wal would begin anew and delete them.
+// checkMeta verifies the file that holds the votes and the list of segments. If that file were missing, raft-wal would
+// start a new log and delete the segments.
 func checkMeta(dir string) error {
 	found, err := boltfile.Check(filepath.Join(dir, metadb.FileName), boltfile.Options{})
+	// OneMeta means that only one of bbolt's two meta pages is valid.
 	if err == nil && found.OneMeta {
 		return fmt.Errorf("%w: %s may have lost its last write", boltfile.ErrDamaged, metadb.FileName)
 	}
 	if !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	entries, fault := os.ReadDir(dir)
+	// A missing file is normal for a new log. It is an error only if segments exist.
+	entries, dirErr := os.ReadDir(dir)
 	for _, e := range entries {
 		if strings.HasSuffix(e.Name(), ".wal") {
 			return err
 		}
 	}
-	return fault
+	return dirErr
 }
 
-// readLog reads every entry once. Snapshots bound the log, and so the time that this takes.
-func (s *storage) readLog() error {
+// verifyLog reads every entry once. Snapshots bound the size of the log, and so the time that this takes.
+func (s *storage) verifyLog() error {
 	first, err := s.logs.FirstIndex()
-	last, fault := s.logs.LastIndex()
-	if err := errors.Join(err, fault); err != nil {
+	last, lastErr := s.logs.LastIndex()
+	if err := errors.Join(err, lastErr); err != nil {
 		return fmt.Errorf("reading the log: %w", err)
 	}
 	for i := max(first, 1); i <= last; i++ {
 		var l raft.Log
 		err := boltfile.Guard(func() error { return s.logs.walStore.GetLog(i, &l) })
 		switch {
+		// An error from the operating system does not prove that the log is damaged.
 		case errors.As(err, new(syscall.Errno)):
 			return fmt.Errorf("reading log entry %d: %w", i, err)
 		case err != nil:
 			return fmt.Errorf("%w: entry %d in %s: %w", ErrLogDamaged, i, s.logs.dir, err)
 		case l.Index != i:
-			return fmt.Errorf("%w: entry %d in %s calls itself %d", ErrLogDamaged, i, s.logs.dir, l.Index)
+			return fmt.Errorf("%w: entry %d in %s has index %d", ErrLogDamaged, i, s.logs.dir, l.Index)
 		}
 	}
 	return nil
 }
 
-// guardedMeta is raft-wal's own store of votes, with errors in place of bbolt's panics.
+// guardedMeta wraps raft-wal's metadata store and turns bbolt's panics into errors.
 type guardedMeta struct {
-	mu     sync.Mutex
-	db     metadb.BoltMetaDB
-	broken error // after a panic bbolt may hold its locks: it is not called again
+	mu       sync.Mutex
+	db       metadb.BoltMetaDB
+	panicErr error // after a panic bbolt may still hold its locks, so it is not called again
 }
 
 func (g *guardedMeta) do(f func() error) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.broken != nil {
-		return g.broken
+	if g.panicErr != nil {
+		return g.panicErr
 	}
 	err := boltfile.Guard(f)
 	if errors.Is(err, boltfile.ErrPanic) {
-		g.broken = err
+		g.panicErr = err
 	}
 	return err
 }

@@ -105,7 +105,8 @@ func TestStorageFailureStopsTheNode(t *testing.T) {
 			s.leader().persist(record(1))
 			if c.leader {
 				s.passTo(sick)
-				// A new leader first writes an entry of its own. Were that to fail, it would stop before anything is proposed.
+				// A new leader first writes an entry of its own. Were that to fail, it would stop before anything is
+				// proposed.
 				sick.persist(record(6))
 			}
 			c.fault(disk)
@@ -151,7 +152,8 @@ func (s *site) passTo(m *member) {
 		for _, o := range s.nodes {
 			if o.cluster.IsLeader() {
 				// It fails while the other is behind; then it is tried again.
-				_ = o.cluster.raft.Load().LeadershipTransferToServer(raft.ServerID(m.name), serverAddress(m.name, m.addr)).Error()
+				_ = o.cluster.raft.Load().LeadershipTransferToServer(raft.ServerID(m.name),
+					serverAddress(m.name, m.addr)).Error()
 			}
 		}
 		return m.cluster.IsLeader()
@@ -216,14 +218,14 @@ func TestLowSpaceRefusesProposals(t *testing.T) {
 	urgent := record(3)
 	urgent.Flags = ledger.FlagReserve
 	for _, m := range []*member{leader, follower} {
-		leader.cluster.lowSpace.Store(spaceLow)
+		leader.cluster.spaceLevel.Store(spaceLow)
 		if _, err := m.cluster.Propose(s.ctx(), record(2)); !errors.Is(err, ErrLowSpace) {
 			t.Fatalf("proposing on %s with little space: %v", m.name, err)
 		}
 		if _, err := m.cluster.Propose(s.ctx(), urgent); err != nil {
 			t.Fatalf("an urgent command on %s: %v", m.name, err)
 		}
-		leader.cluster.lowSpace.Store(spaceOut)
+		leader.cluster.spaceLevel.Store(spaceCritical)
 		if _, err := m.cluster.Propose(s.ctx(), urgent); !errors.Is(err, ErrLowSpace) {
 			t.Fatalf("an urgent command on %s with no space: %v", m.name, err)
 		}
@@ -268,7 +270,7 @@ func TestReserveIsGivenUpOnAFullDisk(t *testing.T) {
 		{"plenty again", 1 << 20, true},
 	} {
 		cfg.FreeBytesMin = step.min
-		if _, err := settleReserve(cfg); err != nil {
+		if _, err := updateReserve(cfg); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := os.Stat(file); (err == nil) != step.held {

@@ -64,7 +64,8 @@ func TestLeaderCutOffDuringBurst(t *testing.T) {
 		fresh := s.leaderAmong(s.others(old))
 		fresh.propose(record(uint64(round)))
 		b.reach(t, 50)
-		if _, err := old.cluster.Propose(s.ctx(), record(999)); !errors.Is(err, ErrNoLeader) && !errors.Is(err, ErrUnknownOutcome) {
+		if _, err := old.cluster.Propose(s.ctx(),
+			record(999)); !errors.Is(err, ErrNoLeader) && !errors.Is(err, ErrUnknownOutcome) {
 			t.Fatalf("propose without a quorum: %v", err)
 		}
 		s.net.heal()
@@ -116,7 +117,7 @@ func TestFrozenFollowerDoesNotSlowCommits(t *testing.T) {
 	for i := range uint64(n) {
 		leader.persist(record(i))
 	}
-	if took := time.Since(began); took > transportWait/2 {
+	if took := time.Since(began); took > transportTimeout/2 {
 		t.Fatalf("%d commits took %v beside a frozen follower", n, took)
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
@@ -139,7 +140,7 @@ func TestCloseBesideFrozenPeers(t *testing.T) {
 	}
 	began := time.Now()
 	leader.halt()
-	if took := time.Since(began); took > 2*drainWait+transportWait {
+	if took := time.Since(began); took > 2*drainTimeout+transportTimeout {
 		t.Fatalf("stopping beside frozen peers took %v", took)
 	}
 	s.net.heal()
@@ -179,7 +180,7 @@ func TestCloseDuringDial(t *testing.T) {
 	<-layers[0].tried
 	began := time.Now()
 	first.halt()
-	if took := time.Since(began); took > transportWait/2 {
+	if took := time.Since(began); took > transportTimeout/2 {
 		t.Fatalf("stopping took %v: it waited for a dial", took)
 	}
 }
@@ -188,7 +189,12 @@ func TestCloseDuringDial(t *testing.T) {
 // instead of being missed.
 func TestOrderlyStopHandsOver(t *testing.T) {
 	s := newSite(t, 3, func(c *Config) {
-		c.Timing = Timing{Heartbeat: 4 * time.Second, Election: 4 * time.Second, Lease: 2 * time.Second, Commit: 5 * time.Millisecond}
+		c.Timing = Timing{
+			Heartbeat: 4 * time.Second,
+			Election:  4 * time.Second,
+			Lease:     2 * time.Second,
+			Commit:    5 * time.Millisecond,
+		}
 	})
 	leader := s.leader()
 	leader.propose(record(1))

@@ -17,16 +17,18 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// fetchPiece is how much of a snapshot must pass within transportWait.
-const fetchPiece = 1 << 20
+// fetchChunkBytes is how much of a snapshot must be transferred within transportTimeout.
+const fetchChunkBytes = 1 << 20
 
-// Fetch replaces state by that of another node, which it asks over a stream opened like those of Config.Forward, and leaves it beside the
-// log in dir as the newest snapshot. It is for a node whose own state is wrong, or does not reach to the log; votes and log stay as they are, so nothing that this node has
-// promised is broken. The cluster of dir must be closed. It closes from.
+// Fetch replaces state with the state of another node, and stores that in dir as the newest snapshot. from is a stream
+// to the other node, opened like those of Config.Forward; Fetch closes it. Use Fetch when this node's state is wrong or
+// too old for its log. The votes and the log are unchanged, so this node loses nothing that it has acknowledged. The
+// cluster in dir must be closed.
 func Fetch(ctx context.Context, dir string, state *fsm.FSM, from net.Conn, logger *slog.Logger) (err error) {
-	defer func() { _ = from.Close() }() // nothing more is wanted of it
-	unbind := context.AfterFunc(ctx, func() { _ = from.SetDeadline(time.Unix(1, 0)) })
-	defer unbind()
+	defer func() { _ = from.Close() }() // the transfer is over
+	// Cancellation aborts pending I/O through a deadline in the past.
+	stopWatchingContext := context.AfterFunc(ctx, func() { _ = from.SetDeadline(time.Unix(1, 0)) })
+	defer stopWatchingContext()
 	defer func() {
 		if err != nil {
 			err = fmt.Errorf("fetching the state of another node: %w", errors.Join(err, ctx.Err()))
@@ -37,27 +39,29 @@ func Fetch(ctx context.Context, dir string, state *fsm.FSM, from net.Conn, logge
 		return err
 	}
 	defer func() { err = errors.Join(err, release()) }()
-	snaps, err := raft.NewFileSnapshotStoreWithLogger(dir, snapshotsKept, newLogAdapter(logger).hclog())
+	snaps, err := raft.NewFileSnapshotStoreWithLogger(dir, retainedSnapshots, newLogAdapter(logger).hclog())
 	if err != nil {
 		return fmt.Errorf("opening the snapshots in %s: %w", dir, err)
 	}
-	head, err := askSnapshot(from)
+	head, err := requestSnapshot(from)
 	if err != nil {
 		return err
 	}
-	have, err := snaps.List()
+	localSnapshots, err := snaps.List()
 	if err != nil {
 		return fmt.Errorf("listing the snapshots in %s: %w", dir, err)
 	}
-	if len(have) > 0 && have[0].Index > head.Index {
-		return fmt.Errorf("its snapshot ends at entry %d, this node has one up to %d: the other is behind", head.Index, have[0].Index)
+	if len(localSnapshots) > 0 && localSnapshots[0].Index > head.Index {
+		return fmt.Errorf("its snapshot ends at entry %d, this node has one up to %d: the other is behind", head.Index,
+			localSnapshots[0].Index)
 	}
-	_, trans := raft.NewInmemTransport("") // it only writes addresses down
-	sink, err := snaps.Create(raft.SnapshotVersionMax, head.Index, head.Term, head.Configuration, head.ConfigurationIndex, trans)
+	_, trans := raft.NewInmemTransport("") // used only to encode addresses
+	sink, err := snaps.Create(raft.SnapshotVersionMax, head.Index, head.Term, head.Configuration,
+		head.ConfigurationIndex, trans)
 	if err != nil {
 		return fmt.Errorf("beginning a snapshot: %w", err)
 	}
-	if err := inPieces(ctx, sink, from, from, head.Size); err != nil {
+	if err := copyInChunks(ctx, sink, from, from, head.Size); err != nil {
 		return errors.Join(err, sink.Cancel())
 	}
 	if err := sink.Close(); err != nil {
@@ -67,15 +71,16 @@ func Fetch(ctx context.Context, dir string, state *fsm.FSM, from net.Conn, logge
 	if err != nil {
 		return err
 	}
+	// The current state file is preserved for diagnosis before it is replaced.
 	if err := state.Keep(); err != nil {
 		return errors.Join(err, content.Close())
 	}
 	return state.Restore(content)
 }
 
-// askSnapshot asks for a snapshot and reads what stands before its bytes.
-func askSnapshot(conn net.Conn) (*raft.SnapshotMeta, error) {
-	if err := conn.SetDeadline(time.Now().Add(2 * forwardWait)); err != nil {
+// requestSnapshot requests a snapshot and reads the header that precedes its content.
+func requestSnapshot(conn net.Conn) (*raft.SnapshotMeta, error) {
+	if err := conn.SetDeadline(time.Now().Add(2 * forwardTimeout)); err != nil {
 		return nil, err
 	}
 	if err := writeFrame(conn, byte(opSnapshot), nil); err != nil {
@@ -91,18 +96,18 @@ func askSnapshot(conn net.Conn) (*raft.SnapshotMeta, error) {
 	return decodeSnapshotHead(reply)
 }
 
-// sendSnapshot answers it with a new snapshot of the present state.
+// sendSnapshot answers an opSnapshot request with a new snapshot of the current state.
 func (c *Cluster) sendSnapshot(ctx context.Context, conn net.Conn) error {
 	meta, content, err := c.freshSnapshot()
 	if err != nil {
 		s, reply := errorStatus(err)
 		return writeFrame(conn, byte(s), reply)
 	}
-	defer func() { _ = content.Close() }() // only read
+	defer func() { _ = content.Close() }() // read-only
 	if err := writeFrame(conn, byte(statusOK), encodeSnapshotHead(meta)); err != nil {
 		return err
 	}
-	return inPieces(ctx, conn, content, conn, meta.Size)
+	return copyInChunks(ctx, conn, content, conn, meta.Size)
 }
 
 func (c *Cluster) freshSnapshot() (*raft.SnapshotMeta, io.ReadCloser, error) {
@@ -116,16 +121,16 @@ func (c *Cluster) freshSnapshot() (*raft.SnapshotMeta, io.ReadCloser, error) {
 	return c.storage.snaps.Open(list[0].ID)
 }
 
-// inPieces copies n bytes, each piece within a time of its own.
-func inPieces(ctx context.Context, to io.Writer, from io.Reader, timed net.Conn, n int64) error {
+// copyInChunks copies n bytes, and sets a new deadline on conn for each chunk.
+func copyInChunks(ctx context.Context, to io.Writer, from io.Reader, conn net.Conn, n int64) error {
 	for n > 0 {
-		if err := timed.SetDeadline(time.Now().Add(transportWait)); err != nil {
+		if err := conn.SetDeadline(time.Now().Add(transportTimeout)); err != nil {
 			return err
 		}
-		if ctx.Err() != nil { // the deadline just set may have replaced the one that ends us
+		if ctx.Err() != nil { // the new deadline may have overwritten the one set on cancellation
 			return ctx.Err()
 		}
-		piece := min(n, fetchPiece)
+		piece := min(n, fetchChunkBytes)
 		if _, err := io.CopyN(to, from, piece); err != nil {
 			return noEOF(err)
 		}
@@ -143,10 +148,10 @@ func encodeSnapshotHead(m *raft.SnapshotMeta) []byte {
 }
 
 func decodeSnapshotHead(b []byte) (*raft.SnapshotMeta, error) {
-	c := cursor{b: b}
+	c := payloadReader{b: b}
 	m := &raft.SnapshotMeta{Index: c.u64(), Term: c.u64(), ConfigurationIndex: c.u64(), Size: int64(c.u64())}
 	list, err := decodeServers(c.take(len(b) - c.off))
-	if err := errors.Join(c.end(), err); err != nil {
+	if err := errors.Join(c.finish(), err); err != nil {
 		return nil, err
 	}
 	if m.Size < 0 {
@@ -156,7 +161,11 @@ func decodeSnapshotHead(b []byte) (*raft.SnapshotMeta, error) {
 		if strings.Contains(s.Node, "@") {
 			return nil, fmt.Errorf("%w: the node name %q contains @", errProtocol, s.Node)
 		}
-		member := raft.Server{Suffrage: raft.Nonvoter, ID: raft.ServerID(s.Node), Address: serverAddress(s.Node, s.Address)}
+		member := raft.Server{
+			Suffrage: raft.Nonvoter,
+			ID:       raft.ServerID(s.Node),
+			Address:  serverAddress(s.Node, s.Address),
+		}
 		if s.Voter {
 			member.Suffrage = raft.Voter
 		}

@@ -11,31 +11,30 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// forwardGroup sends a group of calls to the leader in one request. Calls that came from
-// another node are answered "no leader": two nodes that each take the other for the
-// leader must not play ball with them.
-func (c *Cluster) forwardGroup(group []*call) {
+// forwardBatch sends a batch of calls to the leader in one request. Calls that came from another node fail with
+// ErrNoLeader, so that two nodes that each consider the other the leader do not forward them in a loop.
+func (c *Cluster) forwardBatch(batch []*proposal) {
 	leader, ok := c.Leader()
-	var own []*call
+	var local []*proposal
 	var cmds []ledger.Command
-	for _, p := range group {
-		if p.local || !ok || leader == c.cfg.Node {
-			p.done <- answer{err: fmt.Errorf("%w: this node is not it", ErrNoLeader)}
+	for _, p := range batch {
+		if p.forwarded || !ok || leader == c.cfg.Node {
+			p.done <- proposalResult{err: fmt.Errorf("%w: this node is not the leader", ErrNoLeader)}
 			continue
 		}
-		own = append(own, p)
+		local = append(local, p)
 		cmds = append(cmds, p.cmds...)
 	}
-	if len(own) == 0 {
+	if len(local) == 0 {
 		return
 	}
 	results, err := c.forwardProposal(leader, cmds)
-	for _, p := range own {
+	for _, p := range local {
 		if err != nil {
-			p.done <- answer{err: err}
+			p.done <- proposalResult{err: err}
 			continue
 		}
-		p.done <- answer{results: results[:len(p.cmds):len(p.cmds)]}
+		p.done <- proposalResult{results: results[:len(p.cmds):len(p.cmds)]}
 		results = results[len(p.cmds):]
 	}
 }
@@ -46,7 +45,7 @@ func (c *Cluster) forwardProposal(leader string, cmds []ledger.Command) ([]ledge
 		return nil, fmt.Errorf("forwarding: %w: %w", ledger.ErrInvalid, err)
 	}
 	c.counters.forwarded.Add(1)
-	reply, err := c.askLeader(context.Background(), leader, opPropose, payload)
+	reply, err := c.callLeader(context.Background(), leader, opPropose, payload)
 	if err != nil {
 		return nil, err
 	}
@@ -60,27 +59,28 @@ func (c *Cluster) forwardProposal(leader string, cmds []ledger.Command) ([]ledge
 	return results, nil
 }
 
-// askLeader asks the leader. It gives up as soon as this node no longer takes it for the
-// leader: a dead leader does not answer.
-func (c *Cluster) askLeader(ctx context.Context, leader string, op operation, payload []byte) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, forwardWait+enqueueWait) // longer than the leader takes
+// callLeader sends a request to the leader. It gives up as soon as this node no longer considers that node the leader,
+// because a dead leader would never answer.
+func (c *Cluster) callLeader(ctx context.Context, leader string, op operation, payload []byte) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, forwardTimeout+enqueueTimeout) // longer than the leader's own timeout
 	defer cancel()
-	return c.ask(ctx, leader, op, payload, func() bool {
-		now, _ := c.Leader()
-		return now == leader
+	return c.roundTrip(ctx, leader, op, payload, func() bool {
+		currentLeader, _ := c.Leader()
+		return currentLeader == leader
 	})
 }
 
-// ask makes one exchange with a node while it is worth it. Errors say what is known of
-// the effect: everything before the request has left is ErrNoLeader, everything after it
-// that is no clear answer is ErrUnknownOutcome.
-func (c *Cluster) ask(ctx context.Context, node string, op operation, payload []byte, worth func() bool) ([]byte, error) {
+// roundTrip sends one request to a node and reads the reply, as long as stillWanted returns true. A failure before the
+// request is sent is ErrNoLeader (no effect). Any later failure without a clear reply is ErrUnknownOutcome.
+func (c *Cluster) roundTrip(
+	ctx context.Context, node string, op operation, payload []byte, stillWanted func() bool,
+) ([]byte, error) {
 	conn, err := c.cfg.Forward(ctx, node)
 	if err != nil {
 		return nil, fmt.Errorf("%w: reaching %s: %w", ErrNoLeader, node, err)
 	}
 	defer func() { _ = conn.Close() }() // the exchange is over; its outcome is known
-	release := c.bound(ctx, conn, worth)
+	release := c.abortOnCancel(ctx, conn, stillWanted)
 	defer release()
 	if err := writeFrame(conn, byte(op), payload); err != nil {
 		return nil, fmt.Errorf("%w: asking %s: %w", ErrUnknownOutcome, node, err)
@@ -92,29 +92,31 @@ func (c *Cluster) ask(ctx context.Context, node string, op operation, payload []
 	return reply, statusError(node, status(code), reply)
 }
 
-// bound ends the exchange when its time is over, raft has ended, or it is no longer worth it.
-func (c *Cluster) bound(ctx context.Context, conn net.Conn, worth func() bool) (release func()) {
-	over, done := make(chan struct{}), make(chan struct{})
+// abortOnCancel aborts I/O on conn when ctx ends, raft stops, or stillWanted returns false. release ends the watch.
+func (c *Cluster) abortOnCancel(ctx context.Context, conn net.Conn, stillWanted func() bool) (release func()) {
+	released := make(chan struct{})
+	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		for {
 			changed := c.LeaderWatch()
-			if !worth() {
+			if !stillWanted() {
 				break
 			}
 			select {
-			case <-over:
+			case <-released:
 				return
 			case <-changed:
 				continue
+			// The context has ended or raft has stopped: leave the loop and abort the I/O.
 			case <-ctx.Done():
-			case <-c.dead:
+			case <-c.stopped:
 			}
 			break
 		}
-		_ = conn.SetDeadline(time.Unix(1, 0)) // an error means that it is closed already
+		_ = conn.SetDeadline(time.Unix(1, 0)) // an error means that conn is already closed
 	}()
-	return func() { close(over); <-done }
+	return func() { close(released); <-done }
 }
 
 // statusError turns an answer's status into an error.
@@ -122,9 +124,9 @@ func statusError(node string, s status, reply []byte) error {
 	if s == statusOK {
 		return nil
 	}
-	cur := cursor{b: reply}
+	cur := payloadReader{b: reply}
 	text := cur.text()
-	if cur.end() != nil {
+	if cur.finish() != nil {
 		text = "no reason given"
 	}
 	kind := ErrUnknownOutcome
@@ -137,13 +139,14 @@ func statusError(node string, s status, reply []byte) error {
 		kind = ErrLowSpace
 	case statusOK, statusUnknown:
 	}
-	return fmt.Errorf("%w: %s says: %s", kind, node, text)
+	return fmt.Errorf("%w: %s returned: %s", kind, node, text)
 }
 
-// errorStatus is the other direction.
+// errorStatus is the inverse of statusError.
 func errorStatus(err error) (status, []byte) {
 	s := statusUnknown
 	switch {
+	// This case comes first because such an error may also wrap one of the errors below.
 	case errors.Is(err, ErrUnknownOutcome):
 	case errors.Is(err, ErrNoLeader), errors.Is(err, ErrClosed):
 		s = statusNoLeader

@@ -12,21 +12,27 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// serverAddress is a Raft server address: it names the node that must answer there. An address alone is no identity;
-// another node at a dead one's address would vote as the dead one.
+// serverAddress returns a Raft server address, which includes the name of the node that must answer there. With a
+// network address alone, another node at a dead node's address could vote as the dead one.
 func serverAddress(node, address string) raft.ServerAddress {
 	return raft.ServerAddress(node + "@" + address)
 }
 
-// hostPort is the other direction.
+// hostPort returns the network address within a Raft server address.
 func hostPort(a raft.ServerAddress) string {
-	return string(a[strings.IndexByte(string(a), '@')+1:]) // a log that is being converted has no names here
+	// addresses in a log that is being converted have no node name
+	return string(a[strings.IndexByte(string(a), '@')+1:])
 }
 
 func serversOf(conf raft.Configuration, leader raft.ServerID) []Server {
 	var list []Server
 	for _, s := range conf.Servers {
-		list = append(list, Server{Node: string(s.ID), Address: hostPort(s.Address), Voter: s.Suffrage == raft.Voter, Leader: s.ID == leader})
+		list = append(list, Server{
+			Node:    string(s.ID),
+			Address: hostPort(s.Address),
+			Voter:   s.Suffrage == raft.Voter,
+			Leader:  s.ID == leader,
+		})
 	}
 	return list
 }
@@ -43,7 +49,7 @@ func (c *Cluster) Servers() []Server {
 
 // LeaderServers returns the site's nodes as the leader knows them.
 func (c *Cluster) LeaderServers(ctx context.Context) (list []Server, err error) {
-	err = c.settled(ctx, func(leader string) error {
+	err = c.retryWithLeader(ctx, func(leader string) error {
 		if leader == c.cfg.Node {
 			if !c.IsLeader() {
 				return ErrNoLeader
@@ -51,9 +57,9 @@ func (c *Cluster) LeaderServers(ctx context.Context) (list []Server, err error) 
 			list = c.Servers()
 			return nil
 		}
-		reply, err := c.askLeader(ctx, leader, opServers, nil)
+		reply, err := c.callLeader(ctx, leader, opServers, nil)
 		if err != nil {
-			return fmt.Errorf("%w: %w", ErrNoLeader, err) // asking again does no harm
+			return fmt.Errorf("%w: %w", ErrNoLeader, err) // the request is safe to retry
 		}
 		list, err = decodeServers(reply)
 		return err
@@ -61,14 +67,12 @@ func (c *Cluster) LeaderServers(ctx context.Context) (list []Server, err error) 
 	return list, err
 }
 
-// AddVoter adds a node, or gives a member a new address. It may be called on any node,
-// and again: each step is skipped when it has been done. The new node first receives the
-// log without counting for the quorum; only when it has caught up does it get its vote,
-// so that adding a node that is not there cannot stop the site. When ctx ends before
-// that the node stays a member without a vote, and the error says so.
+// AddVoter adds a node, or gives a member a new address. It may be called on any node and is idempotent. The new node
+// first receives the log as a non-voter, and gets its vote only when it has caught up, so that adding an unreachable
+// node cannot stop the site. If ctx ends before that, the node stays a non-voter, and the error says so.
 func (c *Cluster) AddVoter(ctx context.Context, node, address string) error {
-	err := c.onLeader(ctx, opAddVoter, appendText(appendText(nil, node), address), func() error {
-		return c.addVoterHere(ctx, node, address)
+	err := c.runOnLeader(ctx, opAddVoter, appendText(appendText(nil, node), address), func() error {
+		return c.addVoterAsLeader(ctx, node, address)
 	})
 	if err != nil {
 		return fmt.Errorf("adding node %s: %w", node, err)
@@ -79,8 +83,8 @@ func (c *Cluster) AddVoter(ctx context.Context, node, address string) error {
 // Remove takes a node out of the site. It may be called on any node, also for the
 // leader, which then steps down. Removing a node that is not a member does nothing.
 func (c *Cluster) Remove(ctx context.Context, node string) error {
-	err := c.onLeader(ctx, opRemove, appendText(nil, node), func() error {
-		return c.removeHere(ctx, node)
+	err := c.runOnLeader(ctx, opRemove, appendText(nil, node), func() error {
+		return c.removeAsLeader(ctx, node)
 	})
 	if err != nil {
 		return fmt.Errorf("removing node %s: %w", node, err)
@@ -88,45 +92,52 @@ func (c *Cluster) Remove(ctx context.Context, node string) error {
 	return nil
 }
 
-// onLeader carries out an operation on the leader, wherever that is.
-func (c *Cluster) onLeader(ctx context.Context, op operation, payload []byte, here func() error) error {
-	return c.settled(ctx, func(leader string) error {
+// runOnLeader runs an operation on the leader: it calls runLocally if this node is the leader, and otherwise forwards
+// op.
+func (c *Cluster) runOnLeader(ctx context.Context, op operation, payload []byte, runLocally func() error) error {
+	return c.retryWithLeader(ctx, func(leader string) error {
 		if leader == c.cfg.Node {
-			return here()
+			return runLocally()
 		}
-		_, err := c.askLeader(ctx, leader, op, payload)
+		_, err := c.callLeader(ctx, leader, op, payload)
 		return err
 	})
 }
 
-func (c *Cluster) addVoterHere(ctx context.Context, node, address string) error {
+// addVoterAsLeader performs AddVoter on the leader: it adds the node as a non-voter, waits until it has caught up, and
+// then promotes it.
+func (c *Cluster) addVoterAsLeader(ctx context.Context, node, address string) error {
 	if node == "" || address == "" || len(node) > textBytesMax || len(address) > textBytesMax {
 		return fmt.Errorf("%w: name and address are needed", ledger.ErrInvalid)
 	}
 	r := c.raft.Load()
-	id, addr := raft.ServerID(node), serverAddress(node, address)
+	id := raft.ServerID(node)
+	addr := serverAddress(node, address)
 	current, known := c.member(node)
 	switch {
 	case known && current.Voter && current.Address == address:
 		return nil
 	case known && current.Voter: // a new address; it keeps its vote
-		return c.change(ctx, func() raft.IndexFuture { return r.AddVoter(id, addr, 0, enqueueWait) })
+		return c.changeConfiguration(ctx, func() raft.IndexFuture { return r.AddVoter(id, addr, 0, enqueueTimeout) })
 	case !known || current.Address != address:
 		if len(c.Servers()) >= serversMax {
 			return fmt.Errorf("%w: the site has %d nodes already", ledger.ErrInvalid, serversMax)
 		}
-		// A newcomer restores the newest snapshot and applies the log behind it: the fresher that is, the sooner it votes.
+		// A new node restores the newest snapshot and applies the log after it, so a fresh snapshot lets it vote
+		// sooner.
 		if err := c.Snapshot(); err != nil {
 			c.cfg.Logger.Info("no fresh snapshot for a new node", "node", node, "error", err)
 		}
-		if err := c.change(ctx, func() raft.IndexFuture { return r.AddNonvoter(id, addr, 0, enqueueWait) }); err != nil {
+		if err := c.changeConfiguration(ctx, func() raft.IndexFuture {
+			return r.AddNonvoter(id, addr, 0, enqueueTimeout)
+		}); err != nil {
 			return err
 		}
 	}
-	if err := c.caughtUp(ctx, r, node); err != nil {
+	if err := c.waitForCatchUp(ctx, r, node); err != nil {
 		return err
 	}
-	return c.change(ctx, func() raft.IndexFuture { return r.AddVoter(id, addr, 0, enqueueWait) })
+	return c.changeConfiguration(ctx, func() raft.IndexFuture { return r.AddVoter(id, addr, 0, enqueueTimeout) })
 }
 
 func (c *Cluster) member(node string) (Server, bool) {
@@ -138,21 +149,21 @@ func (c *Cluster) member(node string) (Server, bool) {
 	return Server{}, false
 }
 
-// change makes one change of the configuration.
-func (c *Cluster) change(ctx context.Context, begin func() raft.IndexFuture) error {
+// changeConfiguration makes one change to the Raft configuration and waits for the result.
+func (c *Cluster) changeConfiguration(ctx context.Context, begin func() raft.IndexFuture) error {
 	err := c.await(ctx, begin())
 	if err != nil && ctx.Err() != nil {
 		return fmt.Errorf("%w: %w", ErrUnknownOutcome, err)
 	}
-	return outcome(err)
+	return classifyRaftError(err)
 }
 
-// caughtUp waits until the node has applied what the state here holds now.
-func (c *Cluster) caughtUp(ctx context.Context, r *raft.Raft, node string) error {
+// waitForCatchUp waits until node has reached the index that this node has applied at the time of the call.
+func (c *Cluster) waitForCatchUp(ctx context.Context, r *raft.Raft, node string) error {
 	target, _ := c.cfg.FSM.Applied()
-	last := errors.New("it has not answered")
+	lastErr := errors.New("it has not answered")
 	for {
-		index, err := c.progressOf(ctx, node)
+		index, err := c.fetchAppliedIndex(ctx, node)
 		if err == nil && index >= target {
 			return nil
 		}
@@ -160,35 +171,36 @@ func (c *Cluster) caughtUp(ctx context.Context, r *raft.Raft, node string) error
 			err = fmt.Errorf("it has %d of %d entries", index, target)
 		}
 		if ctx.Err() == nil {
-			last = err // the error of an attempt that ctx cut short would say less
+			lastErr = err // an attempt that ctx interrupted has a less useful error
 		}
 		if r.State() != raft.Leader {
 			return fmt.Errorf("%w: leadership was lost before the node had caught up", ErrNoLeader)
 		}
 		select {
-		case <-time.After(retryPause):
-		case <-c.leaving:
+		case <-time.After(retryDelay):
+		case <-c.stopping:
 			return ErrClosed
 		case <-ctx.Done():
-			return fmt.Errorf("%w: it receives the log but has no vote yet, because it has not caught up (%w): check that it runs and is reachable, then add it again", ErrUnknownOutcome, withoutRetry(last))
+			return fmt.Errorf("%w: it receives the log but has no vote yet, because it has not caught up (%w): check that it runs and is reachable, then add it again",
+				ErrUnknownOutcome, withoutRetry(lastErr))
 		}
 	}
 }
 
-// progressOf asks any node how far its state is.
-func (c *Cluster) progressOf(ctx context.Context, node string) (uint64, error) {
-	ctx, cancel := context.WithTimeout(ctx, progressWait)
+// fetchAppliedIndex asks a node for its applied index.
+func (c *Cluster) fetchAppliedIndex(ctx context.Context, node string) (uint64, error) {
+	ctx, cancel := context.WithTimeout(ctx, progressTimeout)
 	defer cancel()
-	reply, err := c.ask(ctx, node, opProgress, nil, func() bool { return true })
+	reply, err := c.roundTrip(ctx, node, opProgress, nil, func() bool { return true })
 	if err != nil {
 		return 0, err
 	}
-	cur := cursor{b: reply}
+	cur := payloadReader{b: reply}
 	index := cur.u64()
-	return index, cur.end()
+	return index, cur.finish()
 }
 
-func (c *Cluster) removeHere(ctx context.Context, node string) error {
+func (c *Cluster) removeAsLeader(ctx context.Context, node string) error {
 	r := c.raft.Load()
 	if r.State() != raft.Leader {
 		return ErrNoLeader
@@ -205,5 +217,7 @@ func (c *Cluster) removeHere(ctx context.Context, node string) error {
 	if voters == 0 {
 		return fmt.Errorf("%w: it is the last node with a vote", ledger.ErrInvalid)
 	}
-	return c.change(ctx, func() raft.IndexFuture { return r.RemoveServer(raft.ServerID(node), 0, enqueueWait) })
+	return c.changeConfiguration(ctx, func() raft.IndexFuture {
+		return r.RemoveServer(raft.ServerID(node), 0, enqueueTimeout)
+	})
 }

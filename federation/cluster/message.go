@@ -11,10 +11,10 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// The forward protocol: a node that is not the leader asks the leader. One stream, any
-// number of exchanges one after the other. Big-endian. A request and an answer look alike:
+// The forward protocol carries requests from a follower to the leader. One stream carries any number of exchanges in
+// sequence. Integers are big-endian. Requests and answers have the same frame format:
 //
-//	0  u8   protocol, 1
+//	0  u8   protocol version, 1
 //	1  u8   request: operation; answer: status
 //	2  u32  length of the payload, at most 18 MiB
 //	6  payload
@@ -30,14 +30,20 @@ import (
 //	7 sum         empty; answered by any node
 //	8 snapshot    empty; answered by any node, and the last exchange of its stream
 //
-// Answer payloads: ok: propose = fsm results; read index, progress = u64 index; servers =
-// u16 count, each string node, string address, u8 flags (1 voter, 2 leader); sum = u64 index
-// of the last mark, 32 bytes digest; snapshot = u64 index, u64 term, u64 index of the
-// configuration, u64 bytes that follow the frame, its servers; else empty.
-// Other statuses: a string for people. string = u16 length (at most 1024) + UTF-8.
+// Answer payloads with statusOK (empty for the other operations):
+//
+//	propose       fsm results
+//	read index    u64 index
+//	progress      u64 index
+//	servers       u16 count, each string node, string address, u8 flags (1 voter, 2 leader)
+//	sum           u64 index of the last mark, 32 bytes digest
+//	snapshot      u64 index, u64 term, u64 index of the configuration, u64 bytes that follow the frame, servers
+//
+// With any other status, the payload is a human-readable string. A string is a u16 length (at most 1024) followed by
+// UTF-8.
 const (
-	protocol   = 1
-	frameBytes = 6
+	protocolVersion  = 1
+	frameHeaderBytes = 6
 )
 
 type operation byte
@@ -49,21 +55,22 @@ const (
 	opRemove    operation = 4
 	opServers   operation = 5
 	opProgress  operation = 6
-	opSum       operation = 7
-	opSnapshot  operation = 8
+	// opSum asks for the digest of the state at the last mark, an entry at which all replicas compare their states.
+	opSum      operation = 7
+	opSnapshot operation = 8
 )
 
 type status byte
 
 const (
 	statusOK       status = 0
-	statusNoLeader status = 1 // no effect: the asked node does not lead
+	statusNoLeader status = 1 // no effect: the receiving node is not the leader
 	statusUnknown  status = 2 // the outcome is unknown
-	statusInvalid  status = 3 // no effect: wrong in itself
+	statusInvalid  status = 3 // no effect: the request is invalid
 	statusLowSpace status = 4 // no effect: the leader's disk is nearly full
 )
 
-// errProtocol is wrapped by errors about a peer's bytes.
+// errProtocol is wrapped by errors about malformed data from a peer.
 var errProtocol = errors.New("the peer does not speak the forward protocol")
 
 // writeFrame sends one frame in one Write.
@@ -71,23 +78,24 @@ func writeFrame(w io.Writer, code byte, payload []byte) error {
 	if len(payload) > frameBytesMax {
 		return fmt.Errorf("sending %d bytes, at most %d", len(payload), frameBytesMax)
 	}
-	b := make([]byte, 0, frameBytes+len(payload))
-	b = append(b, protocol, code)
+	b := make([]byte, 0, frameHeaderBytes+len(payload))
+	b = append(b, protocolVersion, code)
 	b = binary.BigEndian.AppendUint32(b, uint32(len(payload)))
 	_, err := w.Write(append(b, payload...))
 	return err
 }
 
-// readFrame reads one frame. A clean end before its first byte is io.EOF.
+// readFrame reads one frame. It returns io.EOF if the stream ends before the frame's first byte.
 func readFrame(r io.Reader) (code byte, payload []byte, err error) {
-	var head [frameBytes]byte
+	var head [frameHeaderBytes]byte
 	if _, err := io.ReadFull(r, head[:]); err != nil {
 		return 0, nil, err
 	}
 	n := binary.BigEndian.Uint32(head[2:])
-	if head[0] != protocol || n > frameBytesMax {
+	if head[0] != protocolVersion || n > frameBytesMax {
 		return 0, nil, fmt.Errorf("%w: version %d, payload of %d bytes", errProtocol, head[0], n)
 	}
+	// A small payload is allocated at once. The announced length of a large one is not trusted.
 	if n <= frameEagerBytesMax {
 		payload = make([]byte, n)
 		if _, err := io.ReadFull(r, payload); err != nil {
@@ -102,7 +110,7 @@ func readFrame(r io.Reader) (code byte, payload []byte, err error) {
 	return head[1], buf.Bytes(), nil
 }
 
-// noEOF marks an end in the middle of a frame.
+// noEOF converts io.EOF to io.ErrUnexpectedEOF, for a stream that ends within a frame.
 func noEOF(err error) error {
 	if errors.Is(err, io.EOF) {
 		return io.ErrUnexpectedEOF
@@ -110,67 +118,67 @@ func noEOF(err error) error {
 	return err
 }
 
-// cursor takes fields from a payload; the first failure sticks.
-type cursor struct {
+// payloadReader reads fields from a payload. After the first error, all reads return zero values.
+type payloadReader struct {
 	b   []byte
 	off int
 	err error
 }
 
-func (c *cursor) take(n int) []byte {
-	if c.err != nil || n > len(c.b)-c.off {
-		if c.err == nil {
-			c.err = fmt.Errorf("%w: payload ends at offset %d where %d bytes are expected", errProtocol, c.off, n)
+func (r *payloadReader) take(n int) []byte {
+	if r.err != nil || n > len(r.b)-r.off {
+		if r.err == nil {
+			r.err = fmt.Errorf("%w: payload ends at offset %d where %d bytes are expected", errProtocol, r.off, n)
 		}
 		return nil
 	}
-	out := c.b[c.off : c.off+n : c.off+n]
-	c.off += n
+	out := r.b[r.off : r.off+n : r.off+n]
+	r.off += n
 	return out
 }
 
-func (c *cursor) u8() uint8 {
-	if b := c.take(1); b != nil {
+func (r *payloadReader) u8() uint8 {
+	if b := r.take(1); b != nil {
 		return b[0]
 	}
 	return 0
 }
 
-func (c *cursor) u16() int {
-	if b := c.take(2); b != nil {
+func (r *payloadReader) u16() int {
+	if b := r.take(2); b != nil {
 		return int(binary.BigEndian.Uint16(b))
 	}
 	return 0
 }
 
-func (c *cursor) u32() int {
-	if b := c.take(4); b != nil {
+func (r *payloadReader) u32() int {
+	if b := r.take(4); b != nil {
 		return int(binary.BigEndian.Uint32(b))
 	}
 	return 0
 }
 
-func (c *cursor) u64() uint64 {
-	if b := c.take(8); b != nil {
+func (r *payloadReader) u64() uint64 {
+	if b := r.take(8); b != nil {
 		return binary.BigEndian.Uint64(b)
 	}
 	return 0
 }
 
-func (c *cursor) text() string {
-	n := c.u16()
-	if c.err == nil && n > textBytesMax {
-		c.err = fmt.Errorf("%w: text of %d bytes at offset %d, at most %d", errProtocol, n, c.off, textBytesMax)
+func (r *payloadReader) text() string {
+	n := r.u16()
+	if r.err == nil && n > textBytesMax {
+		r.err = fmt.Errorf("%w: text of %d bytes at offset %d, at most %d", errProtocol, n, r.off, textBytesMax)
 	}
-	return string(c.take(n))
+	return string(r.take(n))
 }
 
-// end returns the first failure, or one about bytes left over.
-func (c *cursor) end() error {
-	if c.err == nil && c.off != len(c.b) {
-		c.err = fmt.Errorf("%w: %d bytes left over at offset %d", errProtocol, len(c.b)-c.off, c.off)
+// finish returns the first read error, or an error if bytes are left over.
+func (r *payloadReader) finish() error {
+	if r.err == nil && r.off != len(r.b) {
+		r.err = fmt.Errorf("%w: %d bytes left over at offset %d", errProtocol, len(r.b)-r.off, r.off)
 	}
-	return c.err
+	return r.err
 }
 
 func appendText(b []byte, s string) []byte {
@@ -180,10 +188,11 @@ func appendText(b []byte, s string) []byte {
 }
 
 func encodeProposal(cmds []ledger.Command) ([]byte, error) {
+	// The number of entries is filled in at the end.
 	b := binary.BigEndian.AppendUint16(nil, 0)
 	count := uint16(0)
 	for len(cmds) > 0 {
-		n := entryLen(cmds)
+		n := commandsInNextEntry(cmds)
 		entry, err := fsm.EncodeEntry(cmds[:n])
 		if err != nil {
 			return nil, err
@@ -198,7 +207,7 @@ func encodeProposal(cmds []ledger.Command) ([]byte, error) {
 }
 
 func decodeProposal(b []byte) ([]ledger.Command, error) {
-	c := cursor{b: b}
+	c := payloadReader{b: b}
 	var all []ledger.Command
 	for range c.u16() {
 		entry := c.take(c.u32())
@@ -209,11 +218,12 @@ func decodeProposal(b []byte) ([]ledger.Command, error) {
 		if err != nil {
 			return nil, fmt.Errorf("%w: %w", errProtocol, err)
 		}
-		if all = append(all, cmds...); len(all) > callCommandsMax {
+		all = append(all, cmds...)
+		if len(all) > callCommandsMax {
 			return nil, fmt.Errorf("%w: more than %d commands", errProtocol, callCommandsMax)
 		}
 	}
-	if err := c.end(); err != nil {
+	if err := c.finish(); err != nil {
 		return nil, err
 	}
 	if len(all) == 0 {
@@ -222,7 +232,7 @@ func decodeProposal(b []byte) ([]ledger.Command, error) {
 	return all, nil
 }
 
-// Server is one node of the site as the replicated configuration has it.
+// Server is one node of the site in the Raft configuration.
 type Server struct {
 	Node    string
 	Address string
@@ -248,7 +258,7 @@ func encodeServers(list []Server) []byte {
 }
 
 func decodeServers(b []byte) ([]Server, error) {
-	c := cursor{b: b}
+	c := payloadReader{b: b}
 	n := c.u16()
 	if n > serversMax {
 		return nil, fmt.Errorf("%w: %d servers, at most %d", errProtocol, n, serversMax)
@@ -257,7 +267,8 @@ func decodeServers(b []byte) ([]Server, error) {
 	for i := range list {
 		list[i] = Server{Node: c.text(), Address: c.text()}
 		flags := c.u8()
-		list[i].Voter, list[i].Leader = flags&1 != 0, flags&2 != 0
+		list[i].Voter = flags&1 != 0
+		list[i].Leader = flags&2 != 0
 	}
-	return list, c.end()
+	return list, c.finish()
 }

@@ -23,7 +23,10 @@ import (
 var rewrite = flag.Bool("rewrite", false, "write the golden files anew")
 
 func sampleServers() []Server {
-	return []Server{{Node: "n1", Address: "10.0.0.1:7001", Voter: true, Leader: true}, {Node: "n2", Address: "[fd00::2]:7001"}}
+	return []Server{
+		{Node: "n1", Address: "10.0.0.1:7001", Voter: true, Leader: true},
+		{Node: "n2", Address: "[fd00::2]:7001"},
+	}
 }
 
 func sampleProposal(t testing.TB) []byte {
@@ -46,7 +49,9 @@ func sampleProposal(t testing.TB) []byte {
 // TestMessagesGolden pins the forward protocol: nodes of two versions speak it.
 func TestMessagesGolden(t *testing.T) {
 	var all bytes.Buffer
-	proposal, err := encodeProposal([]ledger.Command{{Kind: 7, Version: 1, At: time.Unix(1, 2), ID: id(3), Body: []byte("body")}})
+	proposal, err := encodeProposal([]ledger.Command{
+		{Kind: 7, Version: 1, At: time.Unix(1, 2), ID: id(3), Body: []byte("body")},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -143,7 +148,13 @@ func FuzzDecodePayloads(f *testing.F) {
 	f.Add(sampleProposal(f))
 	f.Add(encodeServers(sampleServers()))
 	f.Add(appendText(nil, "text"))
-	f.Add(encodeSnapshotHead(&raft.SnapshotMeta{Index: 9, Term: 2, ConfigurationIndex: 3, Size: 1000, Configuration: alone(&Config{Node: "n1", Advertise: "10.0.0.1:7001"})}))
+	f.Add(encodeSnapshotHead(&raft.SnapshotMeta{
+		Index:              9,
+		Term:               2,
+		ConfigurationIndex: 3,
+		Size:               1000,
+		Configuration:      singleNodeConfiguration(&Config{Node: "n1", Advertise: "10.0.0.1:7001"}),
+	}))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		if cmds, err := decodeProposal(b); err == nil && (len(cmds) == 0 || len(cmds) > callCommandsMax) {
 			t.Fatalf("%d commands", len(cmds))
@@ -211,7 +222,10 @@ func TestMalformedPeers(t *testing.T) {
 			t.Errorf("%s: status %d, %v", name, got, err)
 		}
 	}
-	for name, b := range map[string][]byte{"wrong version": {9, 1, 0, 0, 0, 0}, "too long": {1, 1, 255, 255, 255, 255}} {
+	for name, b := range map[string][]byte{
+		"wrong version": {9, 1, 0, 0, 0, 0},
+		"too long":      {1, 1, 255, 255, 255, 255},
+	} {
 		if _, err := exchange(b); err == nil {
 			t.Errorf("%s: answered", name)
 		}
@@ -226,7 +240,7 @@ func TestMalformedPeers(t *testing.T) {
 func TestStatusesSurviveTheWire(t *testing.T) {
 	for _, want := range []error{ErrNoLeader, ErrUnknownOutcome, ledger.ErrInvalid, ErrLowSpace} {
 		s, text := errorStatus(want)
-		if err := statusError("n1", s, text); !errors.Is(err, want) || !strings.Contains(err.Error(), "n1 says") {
+		if err := statusError("n1", s, text); !errors.Is(err, want) || !strings.Contains(err.Error(), "n1 returned") {
 			t.Errorf("%v arrived as %v", want, err)
 		}
 	}
@@ -240,20 +254,21 @@ func TestStatusesSurviveTheWire(t *testing.T) {
 }
 
 func TestJoinSaysNoEffectOnlyWhenItHoldsForAll(t *testing.T) {
-	ok := answer{results: []ledger.Result{{}}}
-	none, unknown := answer{err: outcome(errNotLeaderForTest())}, answer{err: ErrUnknownOutcome}
+	ok := proposalResult{results: []ledger.Result{{}}}
+	none, unknown := proposalResult{err: classifyRaftError(errNotLeaderForTest())},
+		proposalResult{err: ErrUnknownOutcome}
 	for _, c := range []struct {
-		parts []answer
+		parts []proposalResult
 		want  error
 	}{
-		{[]answer{ok, ok}, nil},
-		{[]answer{none, none}, ErrNoLeader},
-		{[]answer{ok, none}, ErrUnknownOutcome},
-		{[]answer{none, unknown}, ErrUnknownOutcome},
-		{[]answer{unknown, none}, ErrUnknownOutcome},
+		{[]proposalResult{ok, ok}, nil},
+		{[]proposalResult{none, none}, ErrNoLeader},
+		{[]proposalResult{ok, none}, ErrUnknownOutcome},
+		{[]proposalResult{none, unknown}, ErrUnknownOutcome},
+		{[]proposalResult{unknown, none}, ErrUnknownOutcome},
 	} {
-		a := join(c.parts)
-		if !errors.Is(a.err, c.want) || errors.Is(c.want, ErrUnknownOutcome) && retriable(a.err) {
+		a := mergeResults(c.parts)
+		if !errors.Is(a.err, c.want) || errors.Is(c.want, ErrUnknownOutcome) && isRetriable(a.err) {
 			t.Errorf("%v joined to %v, want %v", c.parts, a.err, c.want)
 		}
 	}

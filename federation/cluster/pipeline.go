@@ -6,26 +6,36 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// pipelining is raft's transport with pipelines that end at the first failed answer.
+// failFastTransport is raft's transport with pipelines that close at the first failed response.
 //
-// Raft 1.8.0 stops reading a pipeline's answers after such a one, and closes the pipeline only once its sender returns.
-// A sender with further requests under way waits for that reader for ever: the follower gets no more entries, and raft cannot stop.
-type pipelining struct {
+// Raft 1.8.0 stops reading a pipeline's responses after a failed one, and closes the pipeline only when its sender
+// returns. A sender with more requests in flight waits for that reader forever, so the follower gets no more entries
+// and raft cannot stop.
+type failFastTransport struct {
 	*raft.NetworkTransport
-	notices *notices
+	notices *commitNotifier
 }
 
 // AppendEntriesPipeline implements raft.Transport.
-func (t pipelining) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAddress) (raft.AppendPipeline, error) {
+func (t failFastTransport) AppendEntriesPipeline(
+	id raft.ServerID, target raft.ServerAddress,
+) (raft.AppendPipeline, error) {
 	inner, err := t.NetworkTransport.AppendEntriesPipeline(id, target)
 	if err != nil {
 		return nil, err
 	}
-	p := &pipeline{AppendPipeline: inner, answers: make(chan raft.AppendFuture), closed: make(chan struct{}), stored: make(chan struct{}, 1)}
-	p.passing.Go(p.pass)
-	t.notices.sending.Go(func() { // Close does not wait for it: a silent follower would hold it up
-		t.notices.serve(p, func(r *raft.AppendEntriesRequest) {
-			_ = t.AppendEntries(id, target, r, new(raft.AppendEntriesResponse)) // raft's own messages make up for it
+	p := &pipeline{
+		AppendPipeline: inner,
+		responses:      make(chan raft.AppendFuture),
+		closed:         make(chan struct{}),
+		stored:         make(chan struct{}, 1),
+	}
+	p.relaying.Go(p.relayResponses)
+	// pipeline.Close does not wait for this goroutine, because an unresponsive follower would block it.
+	t.notices.sending.Go(func() {
+		t.notices.notifyFollower(p, func(r *raft.AppendEntriesRequest) {
+			// A failure is harmless, because raft's own messages deliver the commit index later.
+			_ = t.AppendEntries(id, target, r, new(raft.AppendEntriesResponse))
 		})
 	})
 	return p, nil
@@ -33,34 +43,38 @@ func (t pipelining) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAd
 
 type pipeline struct {
 	raft.AppendPipeline
-	answers chan raft.AppendFuture
-	closed  chan struct{}
-	once    sync.Once
-	passing sync.WaitGroup
+	responses chan raft.AppendFuture
+	closed    chan struct{}
+	once      sync.Once
+	relaying  sync.WaitGroup
 
-	progress progress
-	stored   chan struct{} // the follower has stored more entries
+	progress followerProgress
+	stored   chan struct{} // signaled when the follower has stored more entries
 }
 
 // AppendEntries implements raft.AppendPipeline.
-func (p *pipeline) AppendEntries(r *raft.AppendEntriesRequest, answer *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
-	p.progress.sent(r)
+func (p *pipeline) AppendEntries(
+	r *raft.AppendEntriesRequest, answer *raft.AppendEntriesResponse,
+) (raft.AppendFuture, error) {
+	p.progress.recordSent(r)
 	return p.AppendPipeline.AppendEntries(r, answer)
 }
 
-func (p *pipeline) pass() {
-	for good := true; good; {
+// relayResponses passes the follower's responses on to raft and records its progress. It closes the wrapped pipeline
+// after the first failed response.
+func (p *pipeline) relayResponses() {
+	for succeeded := true; succeeded; {
 		select {
 		case answer := <-p.AppendPipeline.Consumer():
-			good = answer.Response().Success
-			if good && p.progress.acknowledged(answer.Request()) {
+			succeeded = answer.Response().Success
+			if succeeded && p.progress.recordAck(answer.Request()) {
 				select {
 				case p.stored <- struct{}{}:
 				default:
 				}
 			}
 			select {
-			case p.answers <- answer:
+			case p.responses <- answer:
 			case <-p.closed:
 				return
 			}
@@ -68,15 +82,15 @@ func (p *pipeline) pass() {
 			return
 		}
 	}
-	_ = p.AppendPipeline.Close() // frees the sender; always nil
+	_ = p.AppendPipeline.Close() // unblocks the sender; always nil
 }
 
 // Consumer implements raft.AppendPipeline.
-func (p *pipeline) Consumer() <-chan raft.AppendFuture { return p.answers }
+func (p *pipeline) Consumer() <-chan raft.AppendFuture { return p.responses }
 
 // Close implements raft.AppendPipeline.
 func (p *pipeline) Close() error {
 	p.once.Do(func() { close(p.closed) })
-	p.passing.Wait()
+	p.relaying.Wait()
 	return p.AppendPipeline.Close()
 }

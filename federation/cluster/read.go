@@ -8,19 +8,19 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// Level says how fresh a read must be.
+// Level is the consistency level of a read.
 type Level int
 
 const (
-	// Stale reads what this node has; it may lag, and works without a leader.
+	// Stale reads this node's state, which may lag. It works without a leader.
 	Stale Level = iota
-	// Leader reads a state that contains everything acknowledged anywhere in the site
-	// before Read was called. It costs a round between leader and quorum, no disk write.
+	// Leader reads a state that contains every command acknowledged anywhere in the site before Read was called. It
+	// costs a round trip between leader and quorum, but no disk write.
 	Leader
 )
 
-// Read runs fn on the state with the given freshness; see fsm.FSM.View for what fn may
-// do. It works on any node. Errors of level Leader: ErrNoLeader, ErrClosed, ctx's.
+// Read calls fn on the state at the given consistency level; see fsm.FSM.View for the rules that fn must follow. It
+// works on any node. At level Leader it may fail with ErrNoLeader, ErrClosed or ctx's error.
 func (c *Cluster) Read(ctx context.Context, level Level, fn func(tx *bbolt.Tx) error) error {
 	if level == Leader {
 		if err := c.Catchup(ctx); err != nil {
@@ -33,38 +33,39 @@ func (c *Cluster) Read(ctx context.Context, level Level, fn func(tx *bbolt.Tx) e
 // Catchup returns when this node's state contains everything that had been acknowledged
 // anywhere in the site before the call.
 func (c *Cluster) Catchup(ctx context.Context) error {
-	return c.settled(ctx, func(string) error {
-		index, err := c.askReader(ctx, false)
+	return c.retryWithLeader(ctx, func(string) error {
+		index, err := c.requestReadIndex(ctx, false)
 		if err != nil {
 			return err
 		}
-		waiting, cancel := context.WithTimeout(ctx, roundWait)
+		waitCtx, cancel := context.WithTimeout(ctx, readRoundTimeout)
 		defer cancel()
-		err = c.cfg.FSM.WaitApplied(waiting, index)
-		if err != nil && waiting.Err() != nil && ctx.Err() == nil {
+		err = c.cfg.FSM.WaitApplied(waitCtx, index)
+		if err != nil && waitCtx.Err() != nil && ctx.Err() == nil {
 			return fmt.Errorf("%w: this node is behind entry %d", ErrNoLeader, index)
 		}
 		return err
 	})
 }
 
-// readCall is one wait for a read index.
-type readCall struct {
-	local bool // came from another node: never forwarded again
-	done  chan readAnswer
+// readRequest is one pending request for a read index.
+type readRequest struct {
+	forwarded bool // came from another node, so it is never forwarded again
+	done      chan readResult
 }
 
-type readAnswer struct {
+type readResult struct {
 	index uint64
 	err   error
 }
 
-// askReader hands a read to the reader and waits for the index it must see.
-func (c *Cluster) askReader(ctx context.Context, local bool) (uint64, error) {
-	p := &readCall{local: local, done: make(chan readAnswer, 1)}
+// requestReadIndex asks readLoop for the index that a linearizable read must see, and waits for it. forwarded is true
+// for a request that came from another node.
+func (c *Cluster) requestReadIndex(ctx context.Context, forwarded bool) (uint64, error) {
+	p := &readRequest{forwarded: forwarded, done: make(chan readResult, 1)}
 	select {
 	case c.reads <- p:
-	case <-c.leaving:
+	case <-c.stopping:
 		return 0, ErrClosed
 	case <-ctx.Done():
 		return 0, context.Cause(ctx)
@@ -77,70 +78,72 @@ func (c *Cluster) askReader(ctx context.Context, local bool) (uint64, error) {
 	}
 }
 
-// readLoop answers all reads that wait with one round, which begins after they came.
+// readLoop serves all waiting reads with one leadership check, which starts after they arrived.
 func (c *Cluster) readLoop() {
-	var confirmed uint64 // the term in which this node has committed an entry as leader
+	var confirmedTerm uint64 // the term in which this node has committed an entry as leader
 	for {
-		var group []*readCall
+		var batch []*readRequest
 		select {
 		case p := <-c.reads:
-			group = append(group, p)
-		case <-c.leaving:
+			batch = append(batch, p)
+		case <-c.stopping:
 			return
 		}
-		for waiting := true; waiting && len(group) < callCommandsMax; {
+		for waiting := true; waiting && len(batch) < callCommandsMax; {
 			select {
 			case p := <-c.reads:
-				group = append(group, p)
+				batch = append(batch, p)
 			default:
 				waiting = false
 			}
 		}
 		c.counters.rounds.Add(1)
-		c.readRound(group, &confirmed)
+		c.readRound(batch, &confirmedTerm)
 	}
 }
 
-func (c *Cluster) readRound(group []*readCall, confirmed *uint64) {
-	ctx, cancel := context.WithTimeout(context.Background(), roundWait)
+// readRound finds one read index for the whole batch. A follower asks the leader on behalf of its own reads, and fails
+// the reads that other nodes forwarded to it.
+func (c *Cluster) readRound(batch []*readRequest, confirmedTerm *uint64) {
+	ctx, cancel := context.WithTimeout(context.Background(), readRoundTimeout)
 	defer cancel()
 	r := c.raft.Load()
-	var here, there readAnswer // for reads of other nodes, of our own
+	var forForwarded, forLocal readResult // results for other nodes' reads and for this node's
 	if r.State() == raft.Leader {
-		here.index, here.err = c.readIndex(ctx, r, confirmed)
-		there = here
+		forForwarded.index, forForwarded.err = c.readIndex(ctx, r, confirmedTerm)
+		forLocal = forForwarded
 	} else {
-		here.err = fmt.Errorf("%w: this node is not it", ErrNoLeader)
-		there = here
-		if leader, ok := c.Leader(); ok && anyOwn(group) {
-			there.index, there.err = c.remoteIndex(ctx, leader)
+		forForwarded.err = fmt.Errorf("%w: this node is not the leader", ErrNoLeader)
+		forLocal = forForwarded
+		if leader, ok := c.Leader(); ok && hasLocalRead(batch) {
+			forLocal.index, forLocal.err = c.leaderReadIndex(ctx, leader)
 		}
 	}
-	for _, p := range group {
-		if p.local {
-			p.done <- here
+	for _, p := range batch {
+		if p.forwarded {
+			p.done <- forForwarded
 		} else {
-			p.done <- there
+			p.done <- forLocal
 		}
 	}
 }
 
-func anyOwn(group []*readCall) bool {
-	for _, p := range group {
-		if !p.local {
+func hasLocalRead(batch []*readRequest) bool {
+	for _, p := range batch {
+		if !p.forwarded {
 			return true
 		}
 	}
 	return false
 }
 
-// remoteIndex asks the leader. A read can always be tried again, so every failure is "no leader".
-func (c *Cluster) remoteIndex(ctx context.Context, leader string) (uint64, error) {
-	reply, err := c.askLeader(ctx, leader, opReadIndex, nil)
+// leaderReadIndex asks the leader for a read index. A read is always safe to retry, so every failure is ErrNoLeader.
+func (c *Cluster) leaderReadIndex(ctx context.Context, leader string) (uint64, error) {
+	reply, err := c.callLeader(ctx, leader, opReadIndex, nil)
 	if err == nil {
-		cur := cursor{b: reply}
+		cur := payloadReader{b: reply}
 		index := cur.u64()
-		if err = cur.end(); err == nil {
+		if err = cur.finish(); err == nil {
 			return index, nil
 		}
 	}
@@ -151,18 +154,18 @@ func (c *Cluster) remoteIndex(ctx context.Context, leader string) (uint64, error
 // acknowledged before the call (Raft dissertation §6.4): the leader has committed an
 // entry of its own term, notes its commit index, and a quorum confirms that it still
 // leads in the same term.
-func (c *Cluster) readIndex(ctx context.Context, r *raft.Raft, confirmed *uint64) (uint64, error) {
+func (c *Cluster) readIndex(ctx context.Context, r *raft.Raft, confirmedTerm *uint64) (uint64, error) {
 	term := r.CurrentTerm()
-	if *confirmed != term {
-		// Before an entry of its own term is committed a new leader may not know yet what
-		// its predecessor had acknowledged.
-		if err := c.await(ctx, r.Barrier(enqueueWait)); err != nil {
+	if *confirmedTerm != term {
+		// Until it has committed an entry of its own term, a new leader may not know which entries its predecessor
+		// acknowledged.
+		if err := c.await(ctx, r.Barrier(enqueueTimeout)); err != nil {
 			return 0, fmt.Errorf("%w: %w", ErrNoLeader, err)
 		}
 		if r.CurrentTerm() != term || r.State() != raft.Leader {
 			return 0, fmt.Errorf("%w: leadership has just changed", ErrNoLeader)
 		}
-		*confirmed = term
+		*confirmedTerm = term
 	}
 	commit := r.CommitIndex()
 	if err := c.await(ctx, r.VerifyLeader()); err != nil {
@@ -174,8 +177,8 @@ func (c *Cluster) readIndex(ctx context.Context, r *raft.Raft, confirmed *uint64
 	return c.stateIndex(commit)
 }
 
-// stateIndex is the index at which the state contains all entries up to commit. The two
-// differ because barriers and the entry a new leader begins with never reach the state.
+// stateIndex returns the applied index at which the state contains all entries up to commit. The two differ because
+// barriers and a new leader's initial no-op entry never reach the state machine.
 func (c *Cluster) stateIndex(commit uint64) (uint64, error) {
 	applied, _ := c.cfg.FSM.Applied()
 	for i := commit; i > applied; i-- {

@@ -14,26 +14,26 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Refound makes this node the only one of its site, with the state it has and every entry of its log, and then has the
-// given commands carried out, so that the site begins its new life knowing that it is one.
-// It is for a site that has lost its quorum for ever, and for a state restored from a
-// backup. What only other nodes had is gone, and they must not be started again on their
-// old disks.
+// Refound forces a new cluster with this node as its only member, from the node's state and every entry of its log. It
+// then applies the given commands, so that the state records the start of a new epoch. Use it for a site that has
+// permanently lost its quorum, or for a state restored from a backup. Entries that only other nodes had are lost, and
+// those nodes must not be started again on their old disks.
 //
-// The node must not run. The commands come stamped, and a refused one is an error. Called
-// again after a crash it goes on.
+// The node must not be running. The commands must have their time and ID set, and a refused command is an error.
+// Refound can be called again after a crash.
 func Refound(cfg Config, commands ...ledger.Command) (err error) {
-	cfg.Layer = nobody{}
-	if cfg, err = cfg.withDefaults(); err != nil {
+	cfg.Layer = nullLayer{}
+	cfg, err = cfg.withDefaults()
+	if err != nil {
 		return err
 	}
 	log := newLogAdapter(cfg.Logger)
 	s, err := openFiles(&cfg, log)
 	if err != nil {
-		return fmt.Errorf("founding the site anew: %w", err)
+		return fmt.Errorf("re-creating the site: %w", err)
 	}
 	if err := errors.Join(s.refound(&cfg, commands), s.close()); err != nil {
-		return fmt.Errorf("founding the site anew: %w", err)
+		return fmt.Errorf("re-creating the site: %w", err)
 	}
 	return durable.Remove(filepath.Join(cfg.Dir, lostFile))
 }
@@ -47,44 +47,52 @@ func (s *storage) refound(cfg *Config, commands []ledger.Command) error {
 	if err != nil {
 		return fmt.Errorf("reading the term: %w", err)
 	}
-	index, applied := cfg.FSM.Applied()
-	index, term = index+1, max(term, applied)+1 // whatever an old leader may still say is of an older term
+	index, appliedTerm := cfg.FSM.Applied()
+	// The commands get a new term, so that any message from an old leader has a lower one.
+	index = index + 1
+	term = max(term, appliedTerm) + 1
 	data, err := fsm.EncodeEntry(commands)
 	if err != nil {
 		return err
 	}
-	if err := carryOut(cfg.FSM, &raft.Log{Index: index, Term: term, Type: raft.LogCommand, Data: data}, true); err != nil {
+	if err := applyEntry(cfg.FSM, &raft.Log{Index: index, Term: term, Type: raft.LogCommand, Data: data},
+		true); err != nil {
 		return err
 	}
 	if err := s.logs.SetUint64([]byte(keyTerm), term); err != nil {
 		return err
 	}
-	if err := s.snapshotAlone(cfg, index, term); err != nil {
+	if err := s.writeSingleNodeSnapshot(cfg, index, term); err != nil {
 		return err
 	}
 	if last == 0 {
 		return nil
 	}
-	if err := s.logs.DeleteRange(first, last); err != nil { // raft-wal accepts no gap: the next entry follows the snapshot
+	// raft-wal accepts no gap: the next entry follows the snapshot
+	if err := s.logs.DeleteRange(first, last); err != nil {
 		return fmt.Errorf("clearing the log: %w", err)
 	}
 	return nil
 }
 
-// applyLog brings the state up to the end of what this node has, committed or not: nobody else can tell any more.
+// applyLog applies all of this node's log entries to the state, committed or not, because no other node is left to
+// determine which were committed.
 func (s *storage) applyLog(cfg *Config) (first, last uint64, err error) {
-	if _, _, err := s.newestSnapshot(cfg); err != nil {
+	if _, _, err := s.loadNewestSnapshot(cfg); err != nil {
 		return 0, 0, err
 	}
-	if first, err = s.logs.FirstIndex(); err == nil {
+	first, err = s.logs.FirstIndex()
+	if err == nil {
 		last, err = s.logs.LastIndex()
 	}
 	if err != nil {
 		return 0, 0, fmt.Errorf("reading the log: %w", err)
 	}
 	index, _ := cfg.FSM.Applied()
+	// The log has entries that are not applied yet, but it begins after the next one that the state needs.
 	if index < last && index+1 < first {
-		return 0, 0, fmt.Errorf("the state ends at entry %d and the log begins at %d: entries are missing: restore a backup", index, first)
+		return 0, 0, fmt.Errorf(
+			"the state ends at entry %d and the log begins at %d: entries are missing: restore a backup", index, first)
 	}
 	for index++; index <= last; index++ {
 		var l raft.Log
@@ -94,15 +102,16 @@ func (s *storage) applyLog(cfg *Config) (first, last uint64, err error) {
 		if l.Type != raft.LogCommand && l.Type != raft.LogConfiguration {
 			continue
 		}
-		if err := carryOut(cfg.FSM, &l, false); err != nil {
+		if err := applyEntry(cfg.FSM, &l, false); err != nil {
 			return 0, 0, err
 		}
 	}
 	return first, last, nil
 }
 
-// carryOut applies one entry. What a table refused in the site's past it refuses again; only for new commands that is an error.
-func carryOut(f *fsm.FSM, l *raft.Log, strict bool) error {
+// applyEntry applies one entry. A refused command is an error only if strict is set, because replaying the log repeats
+// earlier refusals.
+func applyEntry(f *fsm.FSM, l *raft.Log, strict bool) error {
 	switch r := f.Apply(l).(type) {
 	case error:
 		return fmt.Errorf("applying entry %d: %w", l.Index, r)
@@ -116,18 +125,18 @@ func carryOut(f *fsm.FSM, l *raft.Log, strict bool) error {
 	return nil
 }
 
-// snapshotAlone writes the present state with a configuration that knows this node only.
-func (s *storage) snapshotAlone(cfg *Config, index, term uint64) error {
-	return s.snapshotWith(cfg, alone(cfg), index, term)
+// writeSingleNodeSnapshot writes a snapshot of the current state with this node as the only member.
+func (s *storage) writeSingleNodeSnapshot(cfg *Config, index, term uint64) error {
+	return s.writeSnapshot(cfg, singleNodeConfiguration(cfg), index, term)
 }
 
-func (s *storage) snapshotWith(cfg *Config, conf raft.Configuration, index, term uint64) error {
+func (s *storage) writeSnapshot(cfg *Config, conf raft.Configuration, index, term uint64) error {
 	snapshot, err := cfg.FSM.Snapshot()
 	if err != nil {
 		return err
 	}
 	defer snapshot.Release()
-	_, trans := raft.NewInmemTransport("") // it only writes addresses down
+	_, trans := raft.NewInmemTransport("") // used only to encode addresses
 	sink, err := s.snaps.Create(raft.SnapshotVersionMax, index, term, conf, index, trans)
 	if err != nil {
 		return fmt.Errorf("beginning a snapshot: %w", err)
@@ -135,11 +144,11 @@ func (s *storage) snapshotWith(cfg *Config, conf raft.Configuration, index, term
 	return snapshot.Persist(sink)
 }
 
-// nobody is the stream layer of a node that reaches nobody and is not reached.
-type nobody struct{}
+// nullLayer is a stream layer that neither dials nor accepts connections.
+type nullLayer struct{}
 
-func (nobody) Accept() (net.Conn, error) { return nil, net.ErrClosed }
+func (nullLayer) Accept() (net.Conn, error) { return nil, net.ErrClosed }
 
-func (nobody) Dial(raft.ServerAddress, time.Duration) (net.Conn, error) { return nil, net.ErrClosed }
-func (nobody) Close() error                                             { return nil }
-func (nobody) Addr() net.Addr                                           { return nodeAddr("") }
+func (nullLayer) Dial(raft.ServerAddress, time.Duration) (net.Conn, error) { return nil, net.ErrClosed }
+func (nullLayer) Close() error                                             { return nil }
+func (nullLayer) Addr() net.Addr                                           { return nodeAddr("") }

@@ -15,9 +15,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// storage is what lies in Config.Dir, open and consistent with the state.
+// storage is the open log and snapshot store in Config.Dir, consistent with the state.
 type storage struct {
-	release func() error // gives the directory's lock back
+	release func() error // unlocks the directory
 	logs    *guardedStore
 	cache   *raft.LogCache
 	snaps   *raft.FileSnapshotStore
@@ -27,8 +27,7 @@ func (s *storage) close() error {
 	return errors.Join(s.logs.Close(), s.release())
 }
 
-// openStorage opens log and snapshots, and makes sure that they and the state tell one
-// history.
+// openStorage opens the log and the snapshots, and checks that they are consistent with the state.
 func openStorage(cfg *Config, log *logAdapter) (*storage, error) {
 	s, err := openFiles(cfg, log)
 	if err != nil {
@@ -55,13 +54,13 @@ func openFiles(cfg *Config, log *logAdapter) (_ *storage, err error) {
 			err = errors.Join(err, release())
 		}
 	}()
-	if _, err := settleReserve(cfg); err != nil { // opening the log needs room itself
+	if _, err := updateReserve(cfg); err != nil { // opening the log needs disk space too
 		cfg.Logger.Warn("the free disk space is unknown", "error", err)
 	}
-	if err := removeLeftovers(filepath.Join(cfg.Dir, "snapshots")); err != nil {
+	if err := removeUnfinishedSnapshots(filepath.Join(cfg.Dir, "snapshots")); err != nil {
 		return nil, err
 	}
-	snaps, err := raft.NewFileSnapshotStoreWithLogger(cfg.Dir, snapshotsKept, log.hclog())
+	snaps, err := raft.NewFileSnapshotStoreWithLogger(cfg.Dir, retainedSnapshots, log.hclog())
 	if err != nil {
 		return nil, fmt.Errorf("opening the snapshots in %s: %w", cfg.Dir, err)
 	}
@@ -70,14 +69,15 @@ func openFiles(cfg *Config, log *logAdapter) (_ *storage, err error) {
 		return nil, fmt.Errorf("opening the log in %s: %w", logDir, err)
 	}
 	s := &storage{release: release, logs: &guardedStore{walStore: w, dir: logDir}, snaps: snaps}
-	if s.cache, err = raft.NewLogCache(logCacheEntries, s.logs); err != nil {
+	s.cache, err = raft.NewLogCache(logCacheEntries, s.logs)
+	if err != nil {
 		return nil, errors.Join(err, w.Close())
 	}
 	return s, nil
 }
 
-// removeLeftovers deletes snapshots that were being written when the process ended.
-func removeLeftovers(dir string) error {
+// removeUnfinishedSnapshots deletes snapshots that were being written when the process ended.
+func removeUnfinishedSnapshots(dir string) error {
 	entries, err := os.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -95,17 +95,16 @@ func removeLeftovers(dir string) error {
 	return nil
 }
 
-// reconcile decides from the state's own position, not from names of files, whether the
-// newest snapshot must be restored, and refuses to start where entries would be skipped
-// or a foreign log would be followed. Raft itself would notice neither.
+// reconcile uses the state's applied index, not file names, to decide whether the newest snapshot must be restored. It
+// fails if entries would be skipped or the log does not belong to the state. Raft itself would detect neither.
 func (s *storage) reconcile(cfg *Config) error {
 	if LogLost(cfg.Dir) {
 		return ErrLogLost
 	}
-	if err := s.readLog(); err != nil {
+	if err := s.verifyLog(); err != nil {
 		return err
 	}
-	snapIndex, held, err := s.newestSnapshot(cfg)
+	snapIndex, contentIndex, err := s.loadNewestSnapshot(cfg)
 	if err != nil {
 		return err
 	}
@@ -128,25 +127,30 @@ func (s *storage) reconcile(cfg *Config) error {
 	applied, term := cfg.FSM.Applied()
 	switch {
 	case last > 0 && first > snapIndex+1:
-		return fmt.Errorf("the log in %s begins at entry %d, but the newest readable snapshot ends at %d: %w", s.logs.dir, first, snapIndex, ErrMissing)
-	case applied > max(last, snapIndex, held):
-		return fmt.Errorf("the state has applied entry %d, but the log in %s ends at %d: log and state do not belong together: %w", applied, s.logs.dir, max(last, snapIndex), ErrLogDamaged)
+		return fmt.Errorf("the log in %s begins at entry %d, but the newest readable snapshot ends at %d: %w",
+			s.logs.dir, first, snapIndex, ErrMissing)
+	case applied > max(last, snapIndex, contentIndex):
+		return fmt.Errorf("the state has applied entry %d, but the log in %s ends at %d: log and state do not belong together: %w",
+			applied, s.logs.dir, max(last, snapIndex), ErrLogDamaged)
+	// The last applied entry is still in the log, where it must have the same term.
 	case applied >= first && applied <= last && applied > 0:
 		var l raft.Log
 		if err := s.logs.GetLog(applied, &l); err != nil {
 			return fmt.Errorf("reading log entry %d: %w", applied, err)
 		}
 		if l.Term != term {
-			return fmt.Errorf("the state has applied entry %d of term %d, the log has it in term %d: log and state do not belong together: empty this node's data and add it to the site again", applied, term, l.Term)
+			return fmt.Errorf("the state has applied entry %d of term %d, the log has it in term %d: log and state do not belong "+
+				"together: empty this node's data and add it to the site again",
+				applied, term, l.Term)
 		}
 	}
 	return nil
 }
 
-// newestSnapshot finds the newest snapshot that the state already contains, restoring it
-// if need be; one that cannot be restored is moved to quarantine and the next is tried.
-// held is the index the snapshot's content reaches.
-func (s *storage) newestSnapshot(cfg *Config) (index, held uint64, err error) {
+// loadNewestSnapshot ensures that the state contains the newest snapshot, restoring it if needed. A snapshot that
+// cannot be restored is moved to quarantine, and the next is tried. contentIndex is the last index that the snapshot's
+// content covers.
+func (s *storage) loadNewestSnapshot(cfg *Config) (index, contentIndex uint64, err error) {
 	for {
 		list, err := s.snaps.List()
 		if err != nil {
@@ -156,9 +160,9 @@ func (s *storage) newestSnapshot(cfg *Config) (index, held uint64, err error) {
 			return 0, 0, nil
 		}
 		newest := list[0]
-		held, err := s.contain(cfg, newest.ID)
+		contentIndex, err := s.restoreIfNeeded(cfg, newest.ID)
 		if err == nil {
-			return newest.Index, held, nil
+			return newest.Index, contentIndex, nil
 		}
 		if !errors.Is(err, errBadSnapshot) {
 			return 0, 0, err
@@ -170,18 +174,18 @@ func (s *storage) newestSnapshot(cfg *Config) (index, held uint64, err error) {
 	}
 }
 
-// errBadSnapshot marks a snapshot whose bytes are wrong, unlike a full disk.
+// errBadSnapshot marks a corrupt snapshot, as opposed to a failure such as a full disk.
 var errBadSnapshot = errors.New("unusable snapshot")
 
-// contain makes sure that the state contains the snapshot. Its header is read without
-// verifying the rest: the usual start does not read gigabytes.
-func (s *storage) contain(cfg *Config, id string) (held uint64, err error) {
-	held, _, err = snapshotPosition(filepath.Join(cfg.Dir, "snapshots", id, "state.bin"))
+// restoreIfNeeded restores the snapshot unless the state already contains it. It first reads only the header, so that a
+// normal start does not read gigabytes.
+func (s *storage) restoreIfNeeded(cfg *Config, id string) (contentIndex uint64, err error) {
+	contentIndex, _, err = snapshotPosition(filepath.Join(cfg.Dir, "snapshots", id, "state.bin"))
 	if err != nil {
 		return 0, err
 	}
-	if applied, _ := cfg.FSM.Applied(); applied >= held {
-		return held, nil
+	if applied, _ := cfg.FSM.Applied(); applied >= contentIndex {
+		return contentIndex, nil
 	}
 	_, source, err := s.snaps.Open(id) // verifies raft's own checksum
 	if err != nil {
@@ -193,7 +197,7 @@ func (s *storage) contain(cfg *Config, id string) (held uint64, err error) {
 		}
 		return 0, fmt.Errorf("snapshot %s: %w", id, err)
 	}
-	return held, nil
+	return contentIndex, nil
 }
 
 func snapshotPosition(path string) (index, term uint64, err error) {
@@ -209,7 +213,7 @@ func snapshotPosition(path string) (index, term uint64, err error) {
 	return index, term, err
 }
 
-// quarantine moves a snapshot out of raft's sight without destroying evidence.
+// quarantine moves a snapshot out of raft's directory, and keeps it for diagnosis.
 func quarantine(dir, id string) error {
 	target := filepath.Join(dir, "quarantine")
 	if err := durable.EnsureDir(target, 0o700); err != nil {
@@ -233,7 +237,8 @@ func (s *storage) servers() ([]Server, error) {
 		return nil, fmt.Errorf("reading the log: %w", err)
 	}
 	if len(list) > 0 {
-		conf, from = list[0].Configuration, max(from, list[0].ConfigurationIndex+1)
+		conf = list[0].Configuration
+		from = max(from, list[0].ConfigurationIndex+1)
 	}
 	last, err := s.logs.LastIndex()
 	if err != nil {
@@ -251,9 +256,9 @@ func (s *storage) servers() ([]Server, error) {
 	return serversOf(conf, ""), nil
 }
 
-// bootstrap writes the first configuration of a new site: this node alone. It does
-// nothing when there is a history. It completes a bootstrap that a crash cut in half
-// (term written, entry not), which raft's own refuses to.
+// bootstrap writes the first configuration of a new site, with this node as its only member. It does nothing if Raft
+// state exists. Unlike raft's own bootstrap, it completes one that a crash interrupted between writing the term and the
+// entry.
 func (s *storage) bootstrap(cfg *Config) error {
 	last, err := s.logs.LastIndex()
 	if err != nil {
@@ -273,13 +278,22 @@ func (s *storage) bootstrap(cfg *Config) error {
 	if err := s.logs.SetUint64([]byte(keyTerm), 1); err != nil {
 		return err
 	}
-	return s.logs.StoreLog(&raft.Log{Index: 1, Term: 1, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(alone(cfg))})
+	return s.logs.StoreLog(&raft.Log{
+		Index: 1,
+		Term:  1,
+		Type:  raft.LogConfiguration,
+		Data:  raft.EncodeConfiguration(singleNodeConfiguration(cfg)),
+	})
 }
 
-// keyTerm is raft's key of the present term.
+// keyTerm is raft's key for the current term.
 const keyTerm = "CurrentTerm"
 
-// alone is a configuration that knows this node only.
-func alone(cfg *Config) raft.Configuration {
-	return raft.Configuration{Servers: []raft.Server{{Suffrage: raft.Voter, ID: raft.ServerID(cfg.Node), Address: serverAddress(cfg.Node, cfg.Advertise)}}}
+// singleNodeConfiguration returns a Raft configuration with this node as the only member.
+func singleNodeConfiguration(cfg *Config) raft.Configuration {
+	return raft.Configuration{
+		Servers: []raft.Server{
+			{Suffrage: raft.Voter, ID: raft.ServerID(cfg.Node), Address: serverAddress(cfg.Node, cfg.Advertise)},
+		},
+	}
 }

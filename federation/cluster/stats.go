@@ -11,7 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// counters are since Open.
+// counters holds the counts since Open.
 type counters struct {
 	calls, commands, noLeader, unknown, lowSpace atomic.Uint64
 	entries, bytes                               atomic.Uint64
@@ -19,44 +19,44 @@ type counters struct {
 	freeBytes, differing                         atomic.Uint64
 }
 
-func (k *counters) proposed(commands int, err error) {
-	k.calls.Add(1)
+func (c *counters) recordProposal(commands int, err error) {
+	c.calls.Add(1)
 	switch {
 	case err == nil:
-		k.commands.Add(uint64(commands))
+		c.commands.Add(uint64(commands))
 	case errors.Is(err, ErrUnknownOutcome):
-		k.unknown.Add(1)
+		c.unknown.Add(1)
 	case errors.Is(err, ErrNoLeader):
-		k.noLeader.Add(1)
+		c.noLeader.Add(1)
 	case errors.Is(err, ErrLowSpace):
-		k.lowSpace.Add(1)
+		c.lowSpace.Add(1)
 	}
 }
 
-// Stats is a picture of the cluster for metrics; counters are since Open.
+// Stats holds the cluster's current metrics. Counters start at Open.
 type Stats struct {
 	Leader   string // "" when unknown
 	IsLeader bool
 	Term     uint64
 	Voters   int
 
-	LastIndex, CommitIndex, AppliedIndex, SnapshotIndex uint64 // log entries; applied: in the state
+	LastIndex, CommitIndex, AppliedIndex, SnapshotIndex uint64 // log indexes; AppliedIndex is that of the state
 	LogFirst                                            uint64 // oldest entry kept
 
 	Calls, Commands      uint64 // Propose calls, commands acknowledged
-	NoLeader, Unknown    uint64 // Propose calls that ended so
+	NoLeader, Unknown    uint64 // Propose calls that failed with ErrNoLeader, ErrUnknownOutcome
 	LowSpace             uint64
-	Entries, EntryBytes  uint64 // handed to raft here as leader
+	Entries, EntryBytes  uint64 // submitted to raft by this node as leader
 	Forwarded, Served    uint64 // requests sent to the leader, answered for others
 	BadStreams           uint64 // forward streams that ended in an error
 	ReadRounds           uint64
 	LogEntries, LogBytes uint64 // written to this node's log
-	FreeBytes            uint64 // of the disk, as last seen
+	FreeBytes            uint64 // free disk space at the last check
 	Differing            uint64 // other voters whose state differed from this node's when they were last compared
 	FSM                  fsm.Stats
 }
 
-// Stats returns the present picture. Before Run it holds zeros only.
+// Stats returns the current metrics. Before Run, all but FSM are zero.
 func (c *Cluster) Stats() Stats {
 	r := c.raft.Load()
 	if r == nil {
@@ -78,18 +78,21 @@ func (c *Cluster) Stats() Stats {
 	}
 	return Stats{
 		Leader: leader, IsLeader: c.IsLeader(), Term: r.CurrentTerm(), Voters: voters,
-		LastIndex: r.LastIndex(), CommitIndex: r.CommitIndex(), AppliedIndex: applied, SnapshotIndex: snapshot, LogFirst: first,
-		Calls: k.calls.Load(), Commands: k.commands.Load(), NoLeader: k.noLeader.Load(), Unknown: k.unknown.Load(), LowSpace: k.lowSpace.Load(),
+		LastIndex: r.LastIndex(), CommitIndex: r.CommitIndex(),
+		AppliedIndex: applied, SnapshotIndex: snapshot, LogFirst: first,
+		Calls: k.calls.Load(), Commands: k.commands.Load(),
+		NoLeader: k.noLeader.Load(), Unknown: k.unknown.Load(), LowSpace: k.lowSpace.Load(),
 		Entries: k.entries.Load(), EntryBytes: k.bytes.Load(),
-		Forwarded: k.forwarded.Load(), Served: k.served.Load(), BadStreams: k.badStreams.Load(), ReadRounds: k.rounds.Load(),
+		Forwarded: k.forwarded.Load(), Served: k.served.Load(),
+		BadStreams: k.badStreams.Load(), ReadRounds: k.rounds.Load(),
 		LogEntries: logs.entries.Load(), LogBytes: logs.bytes.Load(),
 		FreeBytes: k.freeBytes.Load(), Differing: k.differing.Load(), FSM: c.cfg.FSM.Stats(),
 	}
 }
 
-// Snapshot takes a snapshot now and shortens the log. Nothing new to hold is no error.
+// Snapshot takes a snapshot and compacts the log. It returns nil if there is nothing new to snapshot.
 func (c *Cluster) Snapshot() error {
-	r, err := c.running(context.Background())
+	r, err := c.waitForRaft(context.Background())
 	if err != nil {
 		return err
 	}

@@ -12,21 +12,20 @@ import (
 	wal "github.com/hashicorp/raft-wal"
 )
 
-// guardedStore is the log and term store with a fuse. raft v1.8.0 panics in a goroutine
-// of its own when the term cannot be written or a committed entry not read, which would
-// take capture and detection down with it. Here the first failure is recorded, which
-// makes Run stop this node with the error, and where raft would panic its goroutine is
-// ended instead.
+// guardedStore wraps the log and term store, and turns their failures into an orderly stop. raft v1.8.0 panics in one
+// of its goroutines when it cannot write the term or read a committed entry, which would also kill capture and
+// detection. guardedStore records the first failure, so that Run stops this node with that error, and exits raft's
+// goroutine where raft would panic.
 type guardedStore struct {
 	walStore
-	dir     string
-	running atomic.Bool     // raft's goroutines exist: before, errors are simply returned
-	failure func(err error) // records the first failure
-	entries atomic.Uint64   // entries written since Open
-	bytes   atomic.Uint64   // their size
+	dir       string
+	running   atomic.Bool     // raft's goroutines exist; until then, errors are only returned
+	onFailure func(err error) // records the first failure
+	entries   atomic.Uint64   // entries written since Open
+	bytes     atomic.Uint64   // their size
 }
 
-// walStore is what the guard needs of raft-wal; tests put a faulty disk here.
+// walStore is the part of raft-wal that guardedStore uses. Tests substitute a faulty disk.
 type walStore interface {
 	raft.LogStore
 	raft.StableStore
@@ -40,18 +39,18 @@ var (
 	_ raft.MonotonicLogStore = (*guardedStore)(nil)
 )
 
-func (g *guardedStore) blow(step string, err error) error {
+func (g *guardedStore) reportFailure(step string, err error) error {
 	wrapped := &StorageError{Step: step, Dir: g.dir, Err: err}
 	if free, err := durable.FreeSpace(g.dir); err == nil {
 		wrapped.Free = free
 	}
 	if g.running.Load() {
-		g.failure(wrapped)
+		g.onFailure(wrapped)
 	}
 	return wrapped
 }
 
-// endRaftGoroutine ends the raft goroutine that called, running its deferred calls.
+// endRaftGoroutine exits the calling raft goroutine, running its deferred calls.
 func (g *guardedStore) endRaftGoroutine() {
 	if g.running.Load() {
 		runtime.Goexit()
@@ -65,7 +64,7 @@ func (g *guardedStore) StoreLog(l *raft.Log) error { return g.StoreLogs([]*raft.
 // is then unknown.
 func (g *guardedStore) StoreLogs(logs []*raft.Log) error {
 	if err := g.walStore.StoreLogs(logs); err != nil {
-		return g.blow("writing the log", err)
+		return g.reportFailure("writing the log", err)
 	}
 	size := 0
 	for _, l := range logs {
@@ -76,11 +75,11 @@ func (g *guardedStore) StoreLogs(logs []*raft.Log) error {
 	return nil
 }
 
-// GetLog reads one entry. Not finding one is an answer; not being able to read is not.
+// GetLog reads one entry. A missing entry is an ordinary error, but a read failure stops the node.
 func (g *guardedStore) GetLog(index uint64, l *raft.Log) error {
 	err := g.walStore.GetLog(index, l)
 	if err != nil && !errors.Is(err, raft.ErrLogNotFound) && !errors.Is(err, wal.ErrClosed) {
-		err = g.blow("reading the log", err)
+		err = g.reportFailure("reading the log", err)
 		g.endRaftGoroutine()
 	}
 	return err
@@ -89,7 +88,7 @@ func (g *guardedStore) GetLog(index uint64, l *raft.Log) error {
 // Set stores a vote; raft treats a failure as "not voted".
 func (g *guardedStore) Set(key, value []byte) error {
 	if err := g.walStore.Set(key, value); err != nil {
-		return g.blow("writing the vote", err)
+		return g.reportFailure("writing the vote", err)
 	}
 	return nil
 }
@@ -97,7 +96,7 @@ func (g *guardedStore) Set(key, value []byte) error {
 // SetUint64 stores a term; raft would panic on a failure.
 func (g *guardedStore) SetUint64(key []byte, value uint64) error {
 	if err := g.walStore.SetUint64(key, value); err != nil {
-		err := g.blow("writing the term", err)
+		err := g.reportFailure("writing the term", err)
 		g.endRaftGoroutine()
 		return err
 	}

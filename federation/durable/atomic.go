@@ -25,7 +25,7 @@ func WriteFile(path string, data []byte, perm fs.FileMode) (err error) {
 			err = errors.Join(err, Remove(tmp))
 		}
 	}()
-	if err := fill(f, data, perm); err != nil {
+	if err := writeAndSync(f, data, perm); err != nil {
 		return fmt.Errorf("writing %s: %w", path, errors.Join(err, f.Close()))
 	}
 	if err := f.Close(); err != nil {
@@ -34,7 +34,7 @@ func WriteFile(path string, data []byte, perm fs.FileMode) (err error) {
 	return Replace(tmp, path)
 }
 
-func fill(f *os.File, data []byte, perm fs.FileMode) error {
+func writeAndSync(f *os.File, data []byte, perm fs.FileMode) error {
 	if err := f.Chmod(perm); err != nil {
 		return err
 	}
@@ -44,9 +44,9 @@ func fill(f *os.File, data []byte, perm fs.FileMode) error {
 	return f.Sync()
 }
 
-// Replace renames from to to and flushes the directory, so that the rename survives a
-// crash. The caller has flushed the content of from already. Both must lie in the same
-// directory: across directories one flush would not be enough.
+// Replace renames from to to and flushes the directory, so that the rename survives a crash. The caller must already
+// have flushed the content of from. Both paths must be in the same directory, because otherwise one flush would not be
+// enough.
 func Replace(from, to string) error {
 	if filepath.Dir(from) != filepath.Dir(to) {
 		return fmt.Errorf("replacing %s by %s: not in the same directory", to, from)

@@ -11,16 +11,17 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// position is the log entry up to which the state has been changed.
+// position identifies the last log entry applied to the state.
 type position struct {
 	index, term uint64
 }
 
 var (
-	metaKey     = []byte("state")
-	metaName    = []byte(metaBucket)
-	errNoEffect = errors.New("already applied before a restart: the result is no longer known")
-	errNotACopy = errors.New("the log and the state do not belong together: this node must be emptied and added again")
+	metaKey           = []byte("state")
+	metaName          = []byte(metaBucket)
+	errAlreadyApplied = errors.New("already applied before a restart: the result is no longer known")
+	errLogMismatch    = errors.New(
+		"the log and the state do not belong together: this node must be emptied and added again")
 )
 
 // Meta record layout, big-endian: u16 format, u64 applied index, u64 applied term.
@@ -37,7 +38,7 @@ func writeMeta(tx *bbolt.Tx, at position) error {
 	return tx.Bucket(metaName).Put(metaKey, b)
 }
 
-// readMeta returns the stored position; a state without a record is at the beginning.
+// readMeta returns the stored position, or the zero position if there is no meta record.
 func readMeta(tx *bbolt.Tx) (position, error) {
 	b := tx.Bucket(metaName)
 	if b == nil {
@@ -59,71 +60,76 @@ func readMeta(tx *bbolt.Tx) (position, error) {
 	return position{index: binary.BigEndian.Uint64(rec[2:]), term: binary.BigEndian.Uint64(rec[10:])}, nil
 }
 
-// change is a table that a command has written, or a topic of it that was woken.
+// change identifies a table that a command has written, or one of the table's topics.
 type change struct{ table, topic string }
 
 // batch is the outcome of applying consecutive log entries in one transaction.
 type batch struct {
 	responses []any           // one per log: []ledger.Result, or an error for an entry that was not applied
-	changed   map[change]bool // by commands that were accepted
-	commands  int             // commands dispatched to tables, follow-ups too
-	refused   int             // commands of the log refused
-	skipped   int             // unknown but ignorable
-	untold    int             // commands whose trail could not be written
-	panics    []string        // of tables: what, where, and the stack
-	marked    bool            // the last entry asked for a mark: those after it are left for another transaction
-	at        position        // after the last entry
+	changed   map[change]bool // tables and topics changed by accepted commands
+	commands  int             // commands dispatched to tables, including follow-ups (commands that tables queue)
+	refused   int             // refused commands from the log
+	skipped   int             // unknown commands that were allowed to be skipped
+	unaudited int             // commands whose audit record could not be written
+	panics    []string        // table panics, each with its value, table and stack
+	// endsWithMark means that the last entry had a KindMark command, which asks for a view of the state at exactly that
+	// entry so that replicas can be compared. Later entries need another transaction.
+	endsWithMark bool
+	at           position // position after the last entry
 }
 
-// place names one command of the log.
-type place struct {
+// commandPos locates a command by its log index and its offset within the entry.
+type commandPos struct {
 	index   uint64
 	command int
 }
 
-// verdict is what an earlier try of the same transaction found out about a command.
-type verdict struct {
-	refusal *ledger.Refusal // the answer: do not carry it out again; nil = try once more
-	panic   string          // its last one
-	silent  bool            // writing it down failed: it stands without
+// attemptOutcome records how a command failed in an earlier attempt at the same transaction.
+type attemptOutcome struct {
+	refusal   *ledger.Refusal // final result, so the command is not run again; nil: retry it
+	panic     string          // text of the command's last panic
+	skipAudit bool            // writing the audit record failed; apply the command without one
 }
 
-// undo says that a command has left its mark in the transaction and must not have. bbolt has
-// no savepoints, so everything is rolled back and done again without it.
-type undo struct {
-	at place
-	verdict
+// undoError means that a failed command has already written to the transaction. bbolt has no savepoints, so the whole
+// transaction is rolled back and retried without those writes.
+type undoError struct {
+	at commandPos
+	attemptOutcome
 }
 
-func (u *undo) Error() string {
+func (u *undoError) Error() string {
 	return fmt.Sprintf("command %d of entry %d must be undone", u.at.command, u.at.index)
 }
 
-// applyLogs is the state machine itself: a function of the transaction, the registry,
-// the stored position and the entries. It is used by raft, by restarts and by tests.
-// An *undo means that the transaction must be rolled back and tried again, knowing that;
-// any other error that it must be rolled back and the replica stop.
-func applyLogs(tx *bbolt.Tx, reg *registry, at position, logs []*raft.Log, known map[place]verdict) (*batch, error) {
+// applyLogs is the core of the state machine. It depends only on its arguments, and is used by Raft, by crash recovery
+// and by tests. On an *undoError the caller must roll back, add the error's outcome to outcomes, and retry. On any
+// other error it must roll back and stop the replica.
+func applyLogs(
+	tx *bbolt.Tx, reg *registry, at position, logs []*raft.Log, outcomes map[commandPos]attemptOutcome,
+) (*batch, error) {
 	out := &batch{responses: make([]any, len(logs)), changed: map[change]bool{}, at: at}
 	for i, l := range logs {
 		if l.Index <= out.at.index {
-			// A replay. Committed entries never change, so a differing term proves that log
-			// and state come from different histories.
+			// The entry is being replayed. Committed entries never change, so a different term proves that the log and
+			// the state come from different histories.
 			if l.Index == out.at.index && l.Term != out.at.term || l.Term > out.at.term {
-				return out, fail(l, "checking", fmt.Errorf("entry %d has term %d, the state has applied up to %d of term %d: %w", l.Index, l.Term, out.at.index, out.at.term, errNotACopy))
+				return out, fatalError(l,
+					"checking", fmt.Errorf("entry %d has term %d, the state has applied up to %d of term %d: %w",
+						l.Index, l.Term, out.at.index, out.at.term, errLogMismatch))
 			}
-			out.responses[i] = errNoEffect
+			out.responses[i] = errAlreadyApplied
 			continue
 		}
 		if l.Type == raft.LogCommand {
-			results, err := applyEntry(tx, reg, l, known, out)
+			results, err := applyEntry(tx, reg, l, outcomes, out)
 			if err != nil {
 				return out, err
 			}
 			out.responses[i] = results
 		}
 		out.at = position{index: l.Index, term: l.Term}
-		if out.marked {
+		if out.endsWithMark {
 			out.responses = out.responses[:i+1]
 			break
 		}
@@ -137,62 +143,67 @@ func applyLogs(tx *bbolt.Tx, reg *registry, at position, logs []*raft.Log, known
 	return out, nil
 }
 
-func fail(l *raft.Log, step string, err error) error {
+func fatalError(l *raft.Log, step string, err error) error {
 	return &FatalError{Step: step, Index: l.Index, Err: err}
 }
 
-func applyEntry(tx *bbolt.Tx, reg *registry, l *raft.Log, known map[place]verdict, out *batch) ([]ledger.Result, error) {
+// applyEntry applies the commands of one log entry, each followed by its audit record, and returns their results. A
+// command that has a refusal in outcomes, from an earlier attempt at the transaction, is not run again.
+func applyEntry(
+	tx *bbolt.Tx, reg *registry, l *raft.Log, outcomes map[commandPos]attemptOutcome, out *batch,
+) ([]ledger.Result, error) {
 	cmds, err := DecodeEntry(l.Data)
 	if err != nil {
-		return nil, fail(l, "decoding", err)
+		return nil, fatalError(l, "decoding", err)
 	}
 	results := make([]ledger.Result, len(cmds))
 	for i := range cmds {
 		c := &cmds[i]
 		if c.Kind == KindMark {
-			out.marked = true
+			out.endsWithMark = true
 			continue
 		}
 		if err := reg.check(c); err != nil {
 			if c.Flags&ledger.FlagIgnoreUnknown == 0 {
-				return nil, fail(l, "dispatching", err)
+				return nil, fatalError(l, "dispatching", err)
 			}
 			out.skipped++
 			results[i].Err = &ledger.Refusal{Code: ledger.CodeUnknownKind, Text: err.Error()}
 			continue
 		}
-		at := place{l.Index, i}
-		v := known[at]
-		if v.refusal == nil {
+		at := commandPos{l.Index, i}
+		outcome := outcomes[at]
+		if outcome.refusal == nil {
 			e := execution{tx: tx, reg: reg, root: c, out: out}
-			silent := v.silent
-			results[i].Value, v, err = e.carryOut(v)
-			v.silent = silent
-			var again *undo
+			// execute returns a new outcome, so skipAudit is carried over from the earlier attempt.
+			skipAudit := outcome.skipAudit
+			results[i].Value, outcome, err = e.execute(outcome)
+			outcome.skipAudit = skipAudit
+			var undoErr *undoError
 			switch {
-			case errors.As(err, &again):
-				again.at = at
-				return nil, again
+			case errors.As(err, &undoErr):
+				undoErr.at = at
+				return nil, undoErr
 			case err != nil:
-				return nil, fail(l, "applying", err)
+				return nil, fatalError(l, "applying", err)
 			}
 		}
-		if v.refusal != nil {
-			results[i].Err = v.refusal
+		if outcome.refusal != nil {
+			results[i].Err = outcome.refusal
 			out.refused++
 		}
-		if v.panic != "" {
-			out.panics = append(out.panics, v.panic)
+		if outcome.panic != "" {
+			out.panics = append(out.panics, outcome.panic)
 		}
-		if v.silent {
-			out.untold++
-		} else if err := writeDown(tx, reg, c, results[i], out); err != nil {
-			var again *undo
-			if !errors.As(err, &again) {
-				return nil, fail(l, "writing down", err)
+		if outcome.skipAudit {
+			out.unaudited++
+		} else if err := writeAuditRecord(tx, reg, c, results[i], out); err != nil {
+			var undoErr *undoError
+			if !errors.As(err, &undoErr) {
+				return nil, fatalError(l, "writing down", err)
 			}
-			v.silent = true
-			return nil, &undo{at: at, verdict: v}
+			outcome.skipAudit = true
+			return nil, &undoError{at: at, attemptOutcome: outcome}
 		}
 	}
 	return results, nil

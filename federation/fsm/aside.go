@@ -12,40 +12,41 @@ import (
 	berrors "go.etcd.io/bbolt/errors"
 )
 
-// asideSuffix names the state that was set aside last, kept for whoever wants to know what had happened to it.
+// asideSuffix names the most recent damaged state file, which is set aside for diagnosis.
 const asideSuffix = ".aside"
 
-// openReadable opens the state. One that cannot be read is set aside, and an empty one takes its place: log and snapshots hold what was in
-// it. aside says why; nil when that was not needed.
-func openReadable(path string, names []string) (s *store, aside, err error) {
-	err = verify(path)
+// openReadable opens the state. An unreadable file is renamed with asideSuffix and replaced by an empty state, which
+// the Raft log and snapshots refill. asideReason says why the file was set aside, and is nil if it was readable.
+func openReadable(path string, buckets []string) (s *store, asideReason, err error) {
+	err = verifyFile(path)
 	if err == nil {
-		s, err = openSound(path, names)
+		s, err = openVerified(path, buckets)
 	}
 	if !errors.Is(err, ErrCorrupt) && !errors.Is(err, ErrUnreadable) {
 		return s, nil, err
 	}
-	aside = err
+	asideReason = err
 	if err := durable.Replace(path, path+asideSuffix); err != nil {
-		return nil, nil, errors.Join(aside, err)
+		return nil, nil, errors.Join(asideReason, err)
 	}
-	s, err = openStore(path, names)
-	return s, aside, err
+	s, err = openStore(path, buckets)
+	return s, asideReason, err
 }
 
-// openSound is openStore for a file that verify could read. What bbolt still finds wrong with it, it says by a panic.
-func openSound(path string, names []string) (s *store, err error) {
+// openVerified calls openStore for a file that passed verifyFile. bbolt reports any remaining damage by panicking,
+// which is converted to ErrCorrupt.
+func openVerified(path string, buckets []string) (s *store, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			err = fmt.Errorf("opening the state %s: %w: %v", path, ErrCorrupt, p)
 		}
 	}()
-	return openStore(path, names)
+	return openStore(path, buckets)
 }
 
-// verify reads the whole file. bbolt does half of it at every opening, to find the free pages, but in a goroutine of its own where nobody can
-// catch its panic: one bad page would end the program at every start.
-func verify(path string) (err error) {
+// verifyFile reads the whole file to detect damage. bbolt reads part of it on every open to find the free pages, but in
+// its own goroutine, where a panic cannot be recovered. One bad page would then crash the program at every start.
+func verifyFile(path string) (err error) {
 	defer func() {
 		if err != nil {
 			err = fmt.Errorf("reading the state %s: %w", path, err)
@@ -53,11 +54,12 @@ func verify(path string) (err error) {
 	}()
 	info, err := os.Stat(path)
 	if errors.Is(err, os.ErrNotExist) || err == nil && info.Size() == 0 {
-		return nil // openStore makes it
+		return nil // openStore creates it
 	}
 	if err != nil {
 		return err
 	}
+	// A new bbolt file already has four pages.
 	if info.Size() < 4*storePageBytes {
 		return fmt.Errorf("%w: %d bytes", ErrCorrupt, info.Size())
 	}
@@ -66,16 +68,17 @@ func verify(path string) (err error) {
 			err = fmt.Errorf("%w: %v", ErrCorrupt, p)
 		}
 	}()
-	return guarded("reading", func() error { return readAll(path) })
+	return catchReadFault("reading", func() error { return readAll(path) })
 }
 
-// readAll opens the file for reading only, which does not look for free pages.
+// readAll reads every table of the file. It opens the file read-only, so that bbolt does not scan for free pages.
 func readAll(path string) (err error) {
-	db, err := bbolt.Open(path, 0o600, &bbolt.Options{ReadOnly: true, Timeout: lockWait, PageSize: storePageBytes})
+	db, err := bbolt.Open(path, 0o600, &bbolt.Options{ReadOnly: true, Timeout: lockTimeout, PageSize: storePageBytes})
 	switch {
 	case errors.Is(err, berrors.ErrTimeout):
-		return nil // in use: openStore says so
-	case errors.Is(err, berrors.ErrInvalid), errors.Is(err, berrors.ErrChecksum), errors.Is(err, berrors.ErrVersionMismatch):
+		return nil // in use; openStore reports that
+	case errors.Is(err, berrors.ErrInvalid), errors.Is(err, berrors.ErrChecksum),
+		errors.Is(err, berrors.ErrVersionMismatch):
 		return fmt.Errorf("%w: %w", ErrCorrupt, err)
 	case err != nil:
 		return err
@@ -89,21 +92,22 @@ func readAll(path string) (err error) {
 	})
 }
 
-// Keep gives the present file a second name beside it, for whoever wants to know what had happened to it: the next Restore takes the first.
+// Keep preserves the current state file for diagnosis by hard-linking it with the suffix ".aside". The next Restore
+// replaces only the original name.
 func (f *FSM) Keep() error {
 	if err := durable.Remove(f.path + asideSuffix); err != nil {
 		return err
 	}
 	if err := os.Link(f.path, f.path+asideSuffix); err != nil {
-		return fmt.Errorf("keeping the state: %w", err)
+		return fmt.Errorf("preserving the old state file: %w", err)
 	}
 	return nil
 }
 
-// noteAside remembers why the file found was not used; nil when it was.
-func (f *FSM) noteAside(why error) {
-	f.aside = why
-	if why != nil {
+// recordAside records why the state file was set aside. The reason is nil if the file was usable.
+func (f *FSM) recordAside(reason error) {
+	f.asideReason = reason
+	if reason != nil {
 		f.stats.Unreadable++
 	}
 }
@@ -115,9 +119,10 @@ func (f *FSM) countIgnoredCheckpoint(s *store) {
 	}
 }
 
-// Aside says why the state that was found last could not be used and has been set aside; nil when it could.
-func (f *FSM) Aside() error {
+// SetAsideReason returns the reason why the state file was set aside as unusable when it was last opened, or nil if it
+// was usable.
+func (f *FSM) SetAsideReason() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.aside
+	return f.asideReason
 }

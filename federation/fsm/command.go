@@ -22,7 +22,7 @@ const (
 	entryFormat      = 2
 	entryHeaderBytes = 4
 	entryTailBytes   = 4
-	// CommandOverheadBytes is what a command costs in an entry beyond its detail and body.
+	// CommandOverheadBytes is the encoded size of a command, excluding its detail and body.
 	CommandOverheadBytes = 2 + 1 + 1 + 8 + 16 + 1 + 4 + 2 + 2 + 4
 	// noTime encodes the zero time.Time, which has no Unix nanoseconds.
 	noTime = math.MinInt64
@@ -35,8 +35,7 @@ func EncodedLen(c *ledger.Command) int {
 	return CommandOverheadBytes + len(c.Detail) + len(c.Body)
 }
 
-// EncodeEntry encodes 1..EntryCommandsMax commands as one log entry. It refuses what
-// DecodeEntry would refuse.
+// EncodeEntry encodes 1..EntryCommandsMax commands as one log entry. It enforces the same limits as DecodeEntry.
 func EncodeEntry(cmds []ledger.Command) ([]byte, error) {
 	if len(cmds) == 0 || len(cmds) > EntryCommandsMax {
 		return nil, fmt.Errorf("encoding a log entry: %d commands, want 1 to %d", len(cmds), EntryCommandsMax)
@@ -44,10 +43,12 @@ func EncodeEntry(cmds []ledger.Command) ([]byte, error) {
 	n := entryHeaderBytes + entryTailBytes
 	for i := range cmds {
 		if len(cmds[i].Body) > BodyBytesMax {
-			return nil, fmt.Errorf("encoding a log entry: body of %d bytes in command %d, at most %d", len(cmds[i].Body), i, BodyBytesMax)
+			return nil, fmt.Errorf("encoding a log entry: body of %d bytes in command %d, at most %d",
+				len(cmds[i].Body), i, BodyBytesMax)
 		}
 		if len(cmds[i].Detail) > ledger.DetailBytesMax {
-			return nil, fmt.Errorf("encoding a log entry: detail of %d bytes in command %d, at most %d", len(cmds[i].Detail), i, ledger.DetailBytesMax)
+			return nil, fmt.Errorf("encoding a log entry: detail of %d bytes in command %d, at most %d",
+				len(cmds[i].Detail), i, ledger.DetailBytesMax)
 		}
 		n += EncodedLen(&cmds[i])
 	}
@@ -85,6 +86,7 @@ func encodeTime(t time.Time) (int64, error) {
 		return noTime, nil
 	}
 	ns := t.UnixNano()
+	// Unix nanoseconds overflow an int64 outside these years.
 	if y := t.Year(); y < 1678 || y > 2261 {
 		return 0, fmt.Errorf("time %s cannot be written in nanoseconds", t.Format(time.RFC3339))
 	}
@@ -109,7 +111,8 @@ func DecodeEntry(b []byte) ([]ledger.Command, error) {
 	case castagnoli(b[:len(b)-entryTailBytes]) != binary.BigEndian.Uint32(b[len(b)-entryTailBytes:]):
 		return nil, fmt.Errorf("log entry of %d bytes: %w: checksum differs", len(b), ErrCorrupt)
 	case b[0] != entryFormat || b[1] != 0:
-		return nil, fmt.Errorf("log entry format %d.%d, this version reads %d.0: %w", b[0], b[1], entryFormat, ErrTooNew)
+		return nil, fmt.Errorf("log entry format %d.%d, this version reads %d.0: %w", b[0], b[1], entryFormat,
+			ErrTooNew)
 	}
 	count := int(binary.BigEndian.Uint16(b[2:]))
 	body := b[:len(b)-entryTailBytes]
@@ -126,32 +129,41 @@ func DecodeEntry(b []byte) ([]ledger.Command, error) {
 		off += n
 	}
 	if off != len(body) {
-		return nil, fmt.Errorf("log entry: %w: %d bytes after the last command, at offset %d", ErrCorrupt, len(body)-off, off)
+		return nil, fmt.Errorf("log entry: %w: %d bytes after the last command, at offset %d", ErrCorrupt,
+			len(body)-off, off)
 	}
 	return cmds, nil
 }
 
+// decodeCommand decodes the command at the start of b into c and returns its encoded length. The offsets follow the
+// entry layout above.
 func decodeCommand(c *ledger.Command, b []byte) (int, error) {
 	if len(b) < CommandOverheadBytes {
 		return 0, fmt.Errorf("%w: %d bytes left, a command has at least %d", ErrCorrupt, len(b), CommandOverheadBytes)
 	}
-	detail, body := int(binary.BigEndian.Uint16(b[35:])), int(binary.BigEndian.Uint32(b[37:]))
-	if detail > ledger.DetailBytesMax || body > BodyBytesMax || detail+body > len(b)-CommandOverheadBytes {
-		return 0, fmt.Errorf("%w: detail of %d and body of %d bytes where %d are left", ErrCorrupt, detail, body, len(b)-CommandOverheadBytes)
+	detailLen := int(binary.BigEndian.Uint16(b[35:]))
+	bodyLen := int(binary.BigEndian.Uint32(b[37:]))
+	if detailLen > ledger.DetailBytesMax || bodyLen > BodyBytesMax || detailLen+bodyLen > len(b)-CommandOverheadBytes {
+		return 0, fmt.Errorf("%w: detail of %d and body of %d bytes where %d are left", ErrCorrupt, detailLen, bodyLen,
+			len(b)-CommandOverheadBytes)
 	}
-	middle := CommandOverheadBytes + detail
-	end := middle + body
+	bodyStart := CommandOverheadBytes + detailLen
+	end := bodyStart + bodyLen
 	*c = ledger.Command{
 		Kind:    binary.BigEndian.Uint16(b),
 		Version: b[2],
 		Flags:   b[3],
 		At:      decodeTime(int64(binary.BigEndian.Uint64(b[4:]))),
 		ID:      [16]byte(b[12:28]),
-		Actor:   ledger.Actor{Type: ledger.ActorType(b[28]), Number: binary.BigEndian.Uint32(b[29:]), Roles: binary.BigEndian.Uint16(b[33:])},
-		Body:    b[middle:end:end],
+		Actor: ledger.Actor{
+			Type:   ledger.ActorType(b[28]),
+			Number: binary.BigEndian.Uint32(b[29:]),
+			Roles:  binary.BigEndian.Uint16(b[33:]),
+		},
+		Body: b[bodyStart:end:end],
 	}
-	if detail > 0 {
-		c.Detail = b[CommandOverheadBytes:middle:middle]
+	if detailLen > 0 {
+		c.Detail = b[CommandOverheadBytes:bodyStart:bodyStart]
 	}
 	return end, nil
 }

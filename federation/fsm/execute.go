@@ -12,63 +12,77 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// execution is one command of the log with everything that follows from it.
+// execution tracks one command from the log and all its follow-ups, which are the commands that tables queue to run
+// atomically with it.
 type execution struct {
-	tx      *bbolt.Tx
-	reg     *registry
-	root    *ledger.Command
-	out     *batch
-	follows int // follow-ups so far
-	bytes   int // of their bodies
+	tx            *bbolt.Tx
+	reg           *registry
+	root          *ledger.Command
+	out           *batch
+	followUps     int // number so far
+	followUpBytes int // total size of the follow-ups' bodies
 }
 
-// carryOut carries the command out, depth first. A refusal of the command itself has left
-// no mark and is the answer; one of a follow-up, and a panic anywhere, is an *undo.
-// known tells of a panic in an earlier try.
-func (e *execution) carryOut(known verdict) ([]byte, verdict, error) {
+// execute runs the command and its follow-ups, depth first. If the command itself is refused, it has written nothing,
+// and the refusal is its result. A refused follow-up or any panic yields an *undoError. The previous argument records a
+// panic in an earlier attempt.
+func (e *execution) execute(previous attemptOutcome) ([]byte, attemptOutcome, error) {
 	value, refusal, err := e.run(e.root, 0)
 	if p, panicked := err.(*tablePanic); panicked { //nolint:errorlint // made in this file and never wrapped
-		v := verdict{panic: p.text}
-		if known.panic != "" { // twice: it is the command, not the moment
-			v.refusal = &ledger.Refusal{Code: ledger.CodePanic, Text: fmt.Sprintf("table %q failed on command kind %d: it has had no effect, and the program has a fault to report", p.table, p.kind)}
+		outcome := attemptOutcome{panic: p.text}
+		if previous.panic != "" { // a second panic is caused by the command and is not transient
+			outcome.refusal = &ledger.Refusal{
+				Code: ledger.CodePanic,
+				Text: fmt.Sprintf(
+					"table %q failed on command kind %d: it has had no effect, and the program has a fault to report",
+					p.table, p.kind),
+			}
 		}
-		return nil, verdict{}, &undo{verdict: v}
+		return nil, attemptOutcome{}, &undoError{attemptOutcome: outcome}
 	}
-	return value, verdict{refusal: refusal}, err
+	return value, attemptOutcome{refusal: refusal}, err
 }
 
-// run applies one command and then what follows from it. depth 0 is the log's own command.
+// run applies one command and then its follow-ups. The command from the log has depth 0.
 func (e *execution) run(c *ledger.Command, depth int) ([]byte, *ledger.Refusal, error) {
-	o := e.reg.kinds[c.Kind]
-	tx := ledger.NewTx(e.tx.Bucket(o.name))
+	info := e.reg.kinds[c.Kind]
+	tx := ledger.NewTx(e.tx.Bucket(info.name))
 	e.out.commands++
-	value, refusal, err := applyCommand(tx, o, c)
+	value, refusal, err := applyCommand(tx, info, c)
 	if err != nil || refusal != nil {
 		return nil, refusal, err
 	}
-	e.out.changed[change{string(o.name), ""}] = true
+	e.out.changed[change{string(info.name), ""}] = true
 	for _, topic := range tx.Topics() {
-		e.out.changed[change{string(o.name), topic}] = true
+		e.out.changed[change{string(info.name), topic}] = true
 	}
 	for i, next := range tx.FollowUps() {
-		e.follows++
-		e.bytes += len(next.Body)
-		if i == followUpsEach || e.follows > followUpsMax || e.bytes > followUpBytesMax || depth == followUpDepthMax {
-			return nil, nil, &undo{verdict: verdict{refusal: &ledger.Refusal{Code: ledger.CodeFollowUps, Text: fmt.Sprintf(
-				"command kind %d has too many consequences: at most %d each, %d in all, %d deep, %d bytes", e.root.Kind, followUpsEach, followUpsMax, followUpDepthMax, followUpBytesMax)}}}
+		e.followUps++
+		e.followUpBytes += len(next.Body)
+		// Follow-ups are limited per command, in total number, in total size and in depth.
+		if i == followUpsPerCommandMax || e.followUps > followUpsMax || e.followUpBytes > followUpBytesMax ||
+			depth == followUpDepthMax {
+			return nil, nil, &undoError{
+				attemptOutcome: attemptOutcome{refusal: &ledger.Refusal{Code: ledger.CodeFollowUps, Text: fmt.Sprintf(
+					"command kind %d has too many consequences: at most %d each, %d in all, %d deep, %d bytes",
+					e.root.Kind, followUpsPerCommandMax, followUpsMax, followUpDepthMax, followUpBytesMax)}},
+			}
 		}
-		next.Version, next.Flags = max(next.Version, 1), 0
+		// A follow-up inherits the root command's time, actor and detail.
+		next.Version = max(next.Version, 1)
+		next.Flags = 0
 		next.At, next.Actor, next.Detail = e.root.At, e.root.Actor, e.root.Detail
-		next.ID = followUpID(e.root.ID, e.follows)
+		next.ID = followUpID(e.root.ID, e.followUps)
 		var refusal *ledger.Refusal
 		err := e.reg.check(&next)
-		if err != nil { // a fault of the table, the same everywhere: no reason to stop the site
-			refusal, err = &ledger.Refusal{Code: ledger.CodeUnknownKind, Text: err.Error()}, nil
+		if err != nil { // a bug in the table, identical on all replicas, so no reason to stop the site
+			refusal = &ledger.Refusal{Code: ledger.CodeUnknownKind, Text: err.Error()}
+			err = nil
 		} else {
 			_, refusal, err = e.run(&next, depth+1)
 		}
 		if refusal != nil {
-			err = &undo{verdict: verdict{refusal: refusal}}
+			err = &undoError{attemptOutcome: attemptOutcome{refusal: refusal}}
 		}
 		if err != nil {
 			return nil, nil, err
@@ -77,37 +91,37 @@ func (e *execution) run(c *ledger.Command, depth int) ([]byte, *ledger.Refusal, 
 	return value, nil, nil
 }
 
-// writeDown carries out what the trail has to say about a command that has been answered.
-// It must not cost the command: when it fails, an *undo has everything done again without it.
-func writeDown(tx *bbolt.Tx, reg *registry, c *ledger.Command, answer ledger.Result, out *batch) error {
-	if reg.trail == nil {
+// writeAuditRecord applies the audit command that Spec.Trail returns for a finished command. A failure must not fail
+// that command, so it returns an *undoError and the transaction is retried without the audit record.
+func writeAuditRecord(tx *bbolt.Tx, reg *registry, c *ledger.Command, result ledger.Result, out *batch) error {
+	if reg.auditCommand == nil {
 		return nil
 	}
-	line := reg.trail(c, answer)
-	if line == nil {
+	record := reg.auditCommand(c, result)
+	if record == nil {
 		return nil
 	}
-	line.Version, line.At, line.Actor, line.Detail = max(line.Version, 1), c.At, c.Actor, c.Detail
-	line.ID = followUpID(c.ID, 0)
-	if err := reg.check(line); err != nil {
-		return &undo{}
+	record.Version, record.At, record.Actor, record.Detail = max(record.Version, 1), c.At, c.Actor, c.Detail
+	record.ID = followUpID(c.ID, 0)
+	if err := reg.check(record); err != nil {
+		return &undoError{}
 	}
-	e := execution{tx: tx, reg: reg, root: line, out: out}
-	_, v, err := e.carryOut(verdict{})
-	if v.refusal != nil {
-		return &undo{}
+	e := execution{tx: tx, reg: reg, root: record, out: out}
+	_, outcome, err := e.execute(attemptOutcome{})
+	if outcome.refusal != nil {
+		return &undoError{}
 	}
 	return err
 }
 
-// followUpID derives the id of the nth follow-up from its command's: the same on every
-// replica, and on a retry.
+// followUpID derives the ID of the nth follow-up from the root command's ID, so it is the same on every replica and on
+// a retry.
 func followUpID(root [16]byte, n int) [16]byte {
 	sum := gmcrypto.SM3(binary.BigEndian.AppendUint16(root[:], uint16(n)))
 	return [16]byte(sum[:16])
 }
 
-// tablePanic is a bug in a table: it costs the command that met it.
+// tablePanic is a panic recovered from a table. It fails only the command that triggered it.
 type tablePanic struct {
 	table string
 	kind  uint16
@@ -116,25 +130,26 @@ type tablePanic struct {
 
 func (p *tablePanic) Error() string { return p.text }
 
-// applyCommand runs the table. A read fault of the memory-mapped file arrives here as a
-// panic with an address: that is this replica's disk and not the command, so it stops
-// the state machine. Any other panic is a bug that strikes every replica alike.
-func applyCommand(tx *ledger.Tx, o owner, c *ledger.Command) (value []byte, refusal *ledger.Refusal, err error) {
+// applyCommand calls the table's Apply. A read fault in the memory-mapped file arrives as a panic with an address. It
+// is caused by this replica's disk, so it stops the state machine. Any other panic is a bug that affects every replica
+// equally.
+func applyCommand(tx *ledger.Tx, info tableInfo, c *ledger.Command) (value []byte, refusal *ledger.Refusal, err error) {
 	defer func() {
 		p := recover()
 		if p == nil {
 			return
 		}
-		text := fmt.Sprintf("table %q, kind %d version %d: panic: %v\n%s", o.name, c.Kind, c.Version, p, debug.Stack())
-		if _, fault := p.(interface{ Addr() uintptr }); fault {
+		text := fmt.Sprintf("table %q, kind %d version %d: panic: %v\n%s", info.name, c.Kind, c.Version, p,
+			debug.Stack())
+		if _, isFault := p.(interface{ Addr() uintptr }); isFault {
 			err = fmt.Errorf("reading the state: %s", text)
 			return
 		}
-		err = &tablePanic{string(o.name), c.Kind, text}
+		err = &tablePanic{string(info.name), c.Kind, text}
 	}()
-	v, no := o.table.Apply(tx, c)
-	if no != nil {
-		return nil, ledger.RefusalOf(no), nil
+	v, applyErr := info.table.Apply(tx, c)
+	if applyErr != nil {
+		return nil, ledger.RefusalOf(applyErr), nil
 	}
 	return bytes.Clone(v), nil, nil
 }

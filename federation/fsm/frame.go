@@ -9,30 +9,31 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// A framed stream is a sequence of frames (u32 length 1..262144, bytes) ended by u32 0,
-// u64 number of content bytes and a 32-byte digest. The digest is an SM3 chain: it starts
-// from a label and a header, takes in one frame (with its length) at a time, and ends
-// with the terminator. So neither side ever holds more than one frame.
-type chain [32]byte
+// digestChain is the running SM3 digest of a framed stream. The stream is a sequence of frames (u32 length 1..262144,
+// bytes), terminated by u32 0, the u64 number of content bytes and the 32-byte digest. The digest starts from a label
+// and a header, absorbs one frame (with its length) at a time, and ends with the terminator. Neither side therefore
+// buffers more than one frame.
+type digestChain [32]byte
 
-func newChain(label string, header []byte) chain {
+func newDigestChain(label string, header []byte) digestChain {
 	return gmcrypto.SM3([]byte(label), header)
 }
 
-func (c *chain) add(parts ...[]byte) {
+func (c *digestChain) add(parts ...[]byte) {
 	*c = gmcrypto.SM3(append([][]byte{c[:]}, parts...)...)
 }
 
-// frameWriter cuts what is written to it into frames. w may be nil: then only the digest
-// is wanted.
+// frameWriter splits its input into frames. If w is nil, it only computes the digest.
 type frameWriter struct {
 	w     io.Writer
-	sum   chain
+	sum   digestChain
 	buf   []byte
 	total uint64
 }
 
-func newFrameWriter(w io.Writer, sum chain) *frameWriter {
+// newFrameWriter returns a writer whose digest continues from sum. The first 4 bytes of its buffer are reserved for the
+// frame's length.
+func newFrameWriter(w io.Writer, sum digestChain) *frameWriter {
 	return &frameWriter{w: w, sum: sum, buf: make([]byte, 4, 4+frameBytesMax)}
 }
 
@@ -73,6 +74,7 @@ func (f *frameWriter) finish() ([32]byte, error) {
 	if err := f.flush(); err != nil {
 		return [32]byte{}, err
 	}
+	// The terminator starts with a zero frame length, followed by the total.
 	end := binary.BigEndian.AppendUint64(make([]byte, 4, 12), f.total)
 	f.sum.add(end)
 	if f.w != nil {
@@ -83,21 +85,21 @@ func (f *frameWriter) finish() ([32]byte, error) {
 	return f.sum, nil
 }
 
-// errTruncated is an end of the stream before its terminator.
+// errTruncated means that the stream ended before its terminator.
 var errTruncated = fmt.Errorf("%w: the stream ends before its digest", ErrCorrupt)
 
 // frameReader reads the content of a framed stream. It returns io.EOF only after the
 // digest has matched; everything it returned before must be thrown away if it does not.
 type frameReader struct {
 	r     io.Reader
-	sum   chain
+	sum   digestChain
 	buf   []byte // the current frame with its length
 	rest  []byte // unread part of buf
 	total uint64
 	err   error // sticky
 }
 
-func newFrameReader(r io.Reader, sum chain) *frameReader {
+func newFrameReader(r io.Reader, sum digestChain) *frameReader {
 	return &frameReader{r: r, sum: sum, buf: make([]byte, 4+frameBytesMax)}
 }
 
@@ -136,8 +138,9 @@ func (f *frameReader) next() error {
 	return nil
 }
 
-// verify reads the terminator, compares, and makes sure that nothing follows.
+// verify reads the terminator, checks the length and the digest, and makes sure that no data follows.
 func (f *frameReader) verify() error {
+	// end holds the total, the digest, and one more byte that detects trailing data.
 	var end [8 + 32 + 1]byte
 	if err := readFull(f.r, end[:40]); err != nil {
 		return err

@@ -26,20 +26,21 @@ type FSM struct {
 
 	avoidRedo atomic.Bool
 
-	mu       sync.Mutex
-	failed   chan struct{} // closed when the state machine has stopped; a new one after Reopen
-	cur      *store        // nil after Close
-	at       position
-	replayed uint64 // highest index raft has given us since Open, or restored
-	fatal    error
-	aside    error // why the file found last was not used
-	stats    Stats
-	watch    watchers
-	marks    chan *Mark // the newest that nobody has read
-	closeErr func() error
+	mu            sync.Mutex
+	failed        chan struct{} // closed when the state machine stops; replaced by Reopen
+	current       *store        // nil after Close
+	at            position
+	receivedIndex uint64 // highest index received from Raft or restored since Open; lower than at.index during a replay
+	fatal         error
+	asideReason   error // why the state file was renamed as unreadable when last opened; nil if it was readable
+	stats         Stats
+	watch         watchers
+	marks         chan *Mark // holds the newest Mark (a view of the state for comparing replicas) not yet received
+	// closeOnce closes the store and remembers the result. It is nil until Close is called.
+	closeOnce func() error
 }
 
-// Stats counts what the state machine has done since Open.
+// Stats holds the state machine's counters since Open.
 type Stats struct {
 	Batches   uint64 // transactions committed
 	Entries   uint64 // log entries applied
@@ -47,18 +48,18 @@ type Stats struct {
 	Refused   uint64 // commands a table refused
 	Skipped   uint64 // unknown commands that were allowed to be skipped
 	Panics    uint64 // commands refused because a table panicked
-	Untold    uint64 // commands that stand without what should have been written about them
-	Undone    uint64 // transactions repeated without a command that had to be undone
+	Untold    uint64 // unaudited commands, which were applied without their audit record
+	Undone    uint64 // transactions retried because a command had to be undone
 	Replayed  uint64 // entries that had been applied before
 	Snapshots uint64 // snapshots begun
 	Restores  uint64 // snapshots restored
 
-	Unreadable         uint64 // states found that could not be read and were set aside
-	IgnoredCheckpoints uint64 // redo files found that belonged to another state
+	Unreadable         uint64 // unreadable state files that were set aside
+	IgnoredCheckpoints uint64 // redo (crash recovery) files that were ignored because they belonged to another state
 }
 
-// Open opens or creates the state in dir (which it creates, mode 0700). The specs list
-// every table; two that claim one kind or one bucket are an error. It starts nothing.
+// Open opens or creates the state in dir, creating dir with mode 0700 if needed. The specs list every table. It is an
+// error if two of them claim the same kind or bucket. Open starts no goroutines.
 func Open(dir string, specs []Spec) (*FSM, error) {
 	reg, err := newRegistry(specs)
 	if err != nil {
@@ -68,74 +69,72 @@ func Open(dir string, specs []Spec) (*FSM, error) {
 		return nil, fmt.Errorf("opening the state: %w", err)
 	}
 	path := filepath.Join(dir, stateFile)
-	s, aside, err := openRecovered(path, reg)
+	s, asideReason, err := openRecovered(path, reg)
 	if err != nil {
 		return nil, err
 	}
 	at, err := s.position()
 	if err == nil {
-		// Only the holder of the file's lock may remove what an interrupted restore left.
+		// Only the holder of the file lock may remove the temporary file of an interrupted restore.
 		err = errors.Join(durable.Remove(path+restoreSuffix), durable.SyncDir(dir))
 	}
 	if err != nil {
 		return nil, fmt.Errorf("opening the state %s: %w", path, errors.Join(err, s.close()))
 	}
-	f := &FSM{path: path, reg: reg, failed: make(chan struct{}), cur: s, at: at, marks: make(chan *Mark, 1)}
+	f := &FSM{path: path, reg: reg, failed: make(chan struct{}), current: s, at: at, marks: make(chan *Mark, 1)}
 	f.watch.init()
-	f.noteAside(aside)
+	f.recordAside(asideReason)
 	f.countIgnoredCheckpoint(s)
 	return f, nil
 }
 
-// Close closes the state after the transactions that read it have ended. A second Close
-// returns what the first returned.
+// Close waits for open read transactions to end and closes the state. Later calls return the same result.
 func (f *FSM) Close() error {
 	f.mu.Lock()
-	if s := f.cur; s != nil {
-		f.cur = nil
-		f.closeErr = sync.OnceValue(s.close)
-	} else if f.closeErr == nil { // a Reopen has failed
-		f.closeErr = func() error { return nil }
+	if s := f.current; s != nil {
+		f.current = nil
+		f.closeOnce = sync.OnceValue(s.close)
+	} else if f.closeOnce == nil { // a Reopen has failed
+		f.closeOnce = func() error { return nil }
 	}
-	closeOnce := f.closeErr
+	closeOnce := f.closeOnce
 	f.dropMark()
 	f.mu.Unlock()
 	return closeOnce()
 }
 
-// hold returns the current store with a use counted, or ErrClosed.
-func (f *FSM) hold() (*store, error) {
+// acquireStore returns the current store with its reference count incremented, or ErrClosed.
+func (f *FSM) acquireStore() (*store, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.cur == nil {
+	if f.current == nil {
 		return nil, ErrClosed
 	}
-	f.cur.acquire()
-	return f.cur, nil
+	f.current.acquire()
+	return f.current, nil
 }
 
-// Check says whether this node can apply c. A proposer asks before it proposes, so that
-// it cannot stop the replicas with a command that its own tables do not know.
+// Check returns an error if this node cannot apply c. A proposer calls it first, so that it cannot stop the replicas
+// with a command that its own tables do not know.
 func (f *FSM) Check(c *ledger.Command) error { return f.reg.check(c) }
 
-// Failed is closed when the state machine has stopped; Err then says why, and only Reopen
-// makes it go on.
+// Failed returns a channel that is closed when the state machine stops. Err then returns the reason, and only Reopen
+// resumes it.
 func (f *FSM) Failed() <-chan struct{} {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.failed
 }
 
-// Reopen takes up a stopped state machine as a restart of the program would: from what the
-// file holds. Nobody may be applying. It waits for readers to end, and whoever reads
-// meanwhile gets ErrClosed; if it fails, that stays so until it is called again.
+// Reopen resumes a stopped state machine from the contents of its file, as a restart would. It must not run
+// concurrently with Apply. It waits for current readers, and new readers get ErrClosed until a call to Reopen succeeds.
 func (f *FSM) Reopen() error {
 	f.mu.Lock()
-	old, closing := f.cur, f.closeErr
-	f.cur = nil
+	old, closeOnce := f.current, f.closeOnce
+	f.current = nil
 	f.dropMark()
 	f.mu.Unlock()
-	if closing != nil {
+	if closeOnce != nil {
 		return ErrClosed
 	}
 	if old != nil {
@@ -143,7 +142,7 @@ func (f *FSM) Reopen() error {
 			return fmt.Errorf("closing the state: %w", err)
 		}
 	}
-	s, aside, err := openRecovered(f.path, f.reg)
+	s, asideReason, err := openRecovered(f.path, f.reg)
 	if err != nil {
 		return err
 	}
@@ -153,16 +152,19 @@ func (f *FSM) Reopen() error {
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.closeErr != nil { // closed meanwhile
+	if f.closeOnce != nil { // closed meanwhile
 		return errors.Join(ErrClosed, s.close())
 	}
-	f.cur, f.at, f.replayed = s, at, 0
-	f.noteAside(aside)
+	f.current = s
+	f.at = at
+	f.receivedIndex = 0
+	f.recordAside(asideReason)
 	f.countIgnoredCheckpoint(s)
 	if f.fatal != nil {
-		f.fatal, f.failed = nil, make(chan struct{})
+		f.fatal = nil
+		f.failed = make(chan struct{})
 	}
-	f.watch.all()
+	f.watch.notifyAll()
 	return nil
 }
 
@@ -173,7 +175,7 @@ func (f *FSM) Err() error {
 	return f.fatal
 }
 
-// stop records the first fatal error. It returns the error now in force.
+// stop records the first fatal error and returns the recorded error.
 func (f *FSM) stop(err error) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -187,16 +189,16 @@ func (f *FSM) stop(err error) error {
 // Apply applies one entry; raft calls ApplyBatch instead.
 func (f *FSM) Apply(l *raft.Log) any { return f.ApplyBatch([]*raft.Log{l})[0] }
 
-// ApplyBatch applies consecutive committed entries, in one transaction unless one of them asks for a mark, together with the
-// position of the last one. Each response is a []ledger.Result, or an error when the entry was
-// not applied by this call. After a fatal error every response is that error.
+// ApplyBatch applies consecutive committed entries and stores the position of the last one in the same transaction. An
+// entry with a KindMark command ends the transaction early. Each response is a []ledger.Result, or an error if this
+// call did not apply the entry. After a fatal error, every response is that error.
 func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	responses := make([]any, 0, len(logs))
 	for len(responses) < len(logs) {
 		rest := logs[len(responses):]
 		out, err := f.applyBatch(rest)
 		switch {
-		case errors.Is(err, errRegroup):
+		case errors.Is(err, errSplitBatch):
 			for _, l := range rest {
 				responses = append(responses, f.ApplyBatch([]*raft.Log{l})...)
 			}
@@ -211,14 +213,16 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	return responses
 }
 
-// errRegroup says that too many commands of a group had to be undone.
-var errRegroup = errors.New("apply these entries one by one")
+// errSplitBatch means that too many commands of a batch had to be undone, so its entries should be applied one by one.
+var errSplitBatch = errors.New("apply these entries one by one")
 
+// applyBatch applies logs in one transaction, up to and including the first entry with a KindMark command. An error
+// while applying, other than errSplitBatch, stops the state machine.
 func (f *FSM) applyBatch(logs []*raft.Log) (out *batch, err error) {
 	if err := f.Err(); err != nil {
 		return nil, err
 	}
-	s, err := f.hold()
+	s, err := f.acquireStore()
 	if err != nil {
 		return nil, err
 	}
@@ -233,77 +237,85 @@ func (f *FSM) applyBatch(logs []*raft.Log) (out *batch, err error) {
 		out, err = f.commit(s, at, logs)
 	}
 	switch {
-	case errors.Is(err, errRegroup):
+	case errors.Is(err, errSplitBatch):
 		return nil, err
 	case err != nil:
 		return nil, f.stop(err)
 	}
-	f.note(out, logs[:len(out.responses)])
-	if out.marked {
-		f.mark(s, out.at.index)
+	f.publishBatch(out, logs[:len(out.responses)])
+	if out.endsWithMark {
+		f.publishMark(s, out.at.index)
 	}
 	return out, nil
 }
 
-// commit runs applyLogs in a transaction, again for each command that has to be undone.
-// So a command's result never depends on how raft grouped the entries: it is carried out,
-// or refused, after exactly those before it.
+// commit runs applyLogs in a transaction, and retries it for each command that has to be undone. A command's result
+// therefore depends only on the commands before it, and never on how Raft batched the entries.
 func (f *FSM) commit(s *store, at position, logs []*raft.Log) (*batch, error) {
-	known := map[place]verdict{}
+	outcomes := map[commandPos]attemptOutcome{}
 	for {
-		out, err := f.transact(s, at, logs, known)
-		var again *undo
-		if !errors.As(err, &again) {
+		out, err := f.transact(s, at, logs, outcomes)
+		var undoErr *undoError
+		if !errors.As(err, &undoErr) {
 			return out, err
 		}
-		known[again.at] = again.verdict
+		outcomes[undoErr.at] = undoErr.attemptOutcome
 		f.mu.Lock()
 		f.stats.Undone++
 		f.mu.Unlock()
-		if len(logs) > 1 && len(known) >= regroupAfter {
-			return nil, errRegroup
+		if len(logs) > 1 && len(outcomes) >= undosPerBatchMax {
+			return nil, errSplitBatch
 		}
 	}
 }
 
-// transact runs applyLogs in one transaction. Faults of the mapped file and panics inside
-// bbolt become errors: see applyCommand.
-func (f *FSM) transact(s *store, at position, logs []*raft.Log, known map[place]verdict) (out *batch, err error) {
+// transact runs applyLogs in one transaction. Memory faults in the mapped file and panics inside bbolt become errors
+// (see applyCommand).
+func (f *FSM) transact(
+	s *store, at position, logs []*raft.Log, outcomes map[commandPos]attemptOutcome,
+) (out *batch, err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	committing := false
 	defer func() {
 		if p := recover(); p != nil {
-			err = &FatalError{Step: "committing", Index: logs[0].Index, Err: fmt.Errorf("panic: %v\n%s", p, debug.Stack())}
+			err = &FatalError{
+				Step:  "committing",
+				Index: logs[0].Index,
+				Err:   fmt.Errorf("panic: %v\n%s", p, debug.Stack()),
+			}
 		}
 		if committing && err != nil {
 			s.redo.abandonCommit(err)
 		}
 	}()
 	err = s.db.Update(func(tx *bbolt.Tx) error {
+		// If bbolt flushes this commit itself, unused space at the end of the file may be filled with zeros first.
 		if !s.db.NoSync {
-			s.prefill.Advance(s.file, tx.Size()) // no page from there on has ever been committed
+			s.prefill.Advance(s.file, tx.Size()) // no page beyond this size has ever been committed
 		}
-		if out, err = applyLogs(tx, f.reg, at, logs, known); err != nil {
+		out, err = applyLogs(tx, f.reg, at, logs, outcomes)
+		if err != nil {
 			return err
 		}
+		// The redo file may make the entries durable, so that bbolt can skip its own flushes.
 		err = s.redo.prepare(f.path, tx, logs[:len(out.responses)], f.avoidRedo.Load())
 		committing = err == nil
 		return err
 	})
 	var fatal *FatalError
-	var again *undo
-	if err != nil && !errors.As(err, &fatal) && !errors.As(err, &again) {
+	var undoErr *undoError
+	if err != nil && !errors.As(err, &fatal) && !errors.As(err, &undoErr) {
 		err = &FatalError{Step: "committing", Index: logs[0].Index, Err: err}
 	}
 	return out, err
 }
 
-// note publishes what a committed batch changed.
-func (f *FSM) note(out *batch, logs []*raft.Log) {
+// publishBatch updates the position and counters after a committed batch, and notifies watchers.
+func (f *FSM) publishBatch(out *batch, logs []*raft.Log) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for i := range logs {
-		if err, isErr := out.responses[i].(error); isErr && errors.Is(err, errNoEffect) {
+		if err, isErr := out.responses[i].(error); isErr && errors.Is(err, errAlreadyApplied) {
 			f.stats.Replayed++
 		} else {
 			f.stats.Entries++
@@ -316,11 +328,11 @@ func (f *FSM) note(out *batch, logs []*raft.Log) {
 	f.stats.Refused += uint64(out.refused)
 	f.stats.Skipped += uint64(out.skipped)
 	f.stats.Panics += uint64(len(out.panics))
-	f.stats.Untold += uint64(out.untold)
+	f.stats.Untold += uint64(out.unaudited)
 	f.at = out.at
-	f.replayed = max(f.replayed, logs[len(logs)-1].Index)
-	f.watch.applied()
+	f.receivedIndex = max(f.receivedIndex, logs[len(logs)-1].Index)
+	f.watch.notifyApplied()
 	for c := range out.changed {
-		f.watch.changed(c)
+		f.watch.notifyChanged(c)
 	}
 }

@@ -17,27 +17,29 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// openRecovered is openReadable for a state that may not have been closed: it goes back to the checkpoint of the redo file and applies the
-// entries after it again. A crash meanwhile only repeats that.
-func openRecovered(path string, reg *registry) (s *store, aside, err error) {
-	saved, err := os.ReadFile(path + redoSuffix)
+// openRecovered is like openReadable, but first recovers from an unclean shutdown: it rolls back to the redo file's
+// checkpoint and reapplies the later entries. After a crash during recovery, recovery simply runs again. If the state
+// file was unreadable and has been replaced by an empty one, asideReason says why.
+func openRecovered(path string, reg *registry) (s *store, asideReason, err error) {
+	redoData, err := os.ReadFile(path + redoSuffix)
 	if errors.Is(err, fs.ErrNotExist) {
 		return openReadable(path, reg.names)
 	}
 	var logs []*raft.Log
 	if err == nil {
-		logs, err = rollBack(path, saved)
+		logs, err = rollBack(path, redoData)
 	}
 	ignored := errors.Is(err, errForeignCheckpoint)
 	if err != nil && !ignored {
 		return nil, nil, fmt.Errorf("recovering the state %s: %w", path, err)
 	}
 	// No buckets are created yet: a second transaction could overwrite pages of the checkpoint.
-	if s, aside, err = openReadable(path, nil); err != nil {
+	s, asideReason, err = openReadable(path, nil)
+	if err != nil {
 		return nil, nil, err
 	}
 	s.ignoredCheckpoint = ignored
-	if aside == nil && len(logs) > 0 {
+	if asideReason == nil && len(logs) > 0 {
 		err = reapply(s, reg, logs)
 	}
 	if err == nil {
@@ -52,16 +54,16 @@ func openRecovered(path string, reg *registry) (s *store, aside, err error) {
 	if err != nil {
 		return nil, nil, fmt.Errorf("recovering the state %s: %w", path, errors.Join(err, s.close()))
 	}
-	return s, aside, nil
+	return s, asideReason, nil
 }
 
-// errForeignCheckpoint says that the redo file holds a checkpoint of another state than the one beside it.
+// errForeignCheckpoint means that the redo file's checkpoint belongs to a different state file.
 var errForeignCheckpoint = errors.New("the checkpoint belongs to another state")
 
-// rollBack puts the meta pages of the checkpoint back, and returns the entries after it. It changes nothing when the redo file has no
-// checkpoint, or one of another state.
-func rollBack(path string, saved []byte) (logs []*raft.Log, err error) {
-	c, err := decodeRedo(saved)
+// rollBack restores the checkpoint's meta pages and returns the entries applied after the checkpoint. It changes
+// nothing if the redo file has no checkpoint, or one of a different state file.
+func rollBack(path string, redoData []byte) (logs []*raft.Log, err error) {
+	c, err := decodeRedo(redoData)
 	if c == nil {
 		return nil, err
 	}
@@ -94,7 +96,7 @@ func rollBack(path string, saved []byte) (logs []*raft.Log, err error) {
 	return c.logs, durable.SyncData(file)
 }
 
-// lockState takes the lock that bbolt takes, and waits for it as long.
+// lockState takes the same file lock as bbolt, with the same timeout.
 func lockState(file *os.File) error {
 	const attempts = 6
 	for range attempts {
@@ -102,36 +104,42 @@ func lockState(file *os.File) error {
 		if locked || err != nil {
 			return err
 		}
-		time.Sleep(lockWait / attempts)
+		time.Sleep(lockTimeout / attempts)
 	}
 	return errInUse
 }
 
-// belongsTo reports whether the checkpoint was taken of the state that has these meta pages. A damaged page may be any of ours, so only a page
-// with a good checksum can show that the file was replaced, or written by an earlier release.
+// belongsTo reports whether the checkpoint was taken from the state file that has these meta pages. A damaged page
+// could be one that we wrote, so only a page with a valid checksum can prove that the file was replaced, or written by
+// an earlier release.
 func (c *redoContent) belongsTo(metas *metaPages) bool {
 	var valid, recorded int
 	var newest uint64
 	for id := range 2 {
 		page := metas[id*storePageBytes : (id+1)*storePageBytes]
-		tx, original, ok := boltfile.ParseMetaPage(page, id)
+		txID, reconstructed, ok := boltfile.ParseMetaPage(page, id)
 		if !ok {
 			continue
 		}
 		valid++
-		newest = max(newest, tx)
-		if c.hasSum(id, castagnoli(page)) || c.hasSum(id, castagnoli(original)) {
+		newest = max(newest, txID)
+		// bbolt's own checksum covers neither the page header nor the padding, so the page is also compared in the form
+		// in which bbolt wrote it.
+		if c.hasSum(id, castagnoli(page)) || c.hasSum(id, castagnoli(reconstructed)) {
 			recorded++
 		}
 	}
+	// valid counts the intact meta pages, and recorded counts those of them whose checksum is in the redo file. With no
+	// intact page, nothing proves that the file is a different one.
 	switch valid {
 	case 0:
 		return true
 	case 1:
-		// Each record stands for one commit, and only the meta page of the last commit is in no record.
+		// Each record corresponds to one commit, and only the last commit's meta page appears in no record.
 		lastCommit := c.tx + uint64(len(c.sums)-1)
 		return recorded == 1 || newest == lastCommit
 	default:
+		// Both pages are intact. At least one must be recorded, and the file must not be older than the checkpoint.
 		return recorded > 0 && newest >= c.tx
 	}
 }
@@ -143,25 +151,26 @@ func (c *redoContent) hasSum(id int, sum uint32) bool {
 
 // reapply applies all entries in one flushed transaction.
 func reapply(s *store, reg *registry, logs []*raft.Log) error {
-	known := map[place]verdict{}
-	all := func(tx *bbolt.Tx) error {
+	outcomes := map[commandPos]attemptOutcome{}
+	applyAll := func(tx *bbolt.Tx) error {
 		at, err := readMeta(tx)
 		if err == nil {
 			err = createBuckets(tx, reg.names)
 		}
 		for rest := logs; len(rest) > 0 && err == nil; {
 			var out *batch
-			out, err = applyLogs(tx, reg, at, rest, known) // stops after a mark
-			at, rest = out.at, rest[len(out.responses):]
+			out, err = applyLogs(tx, reg, at, rest, outcomes) // stops after an entry with a KindMark command
+			at = out.at
+			rest = rest[len(out.responses):]
 		}
 		return err
 	}
 	for {
-		err := guarded("applying the redo file", func() error { return s.db.Update(all) })
-		again, ok := errors.AsType[*undo](err)
+		err := catchReadFault("applying the redo file", func() error { return s.db.Update(applyAll) })
+		undoErr, ok := errors.AsType[*undoError](err)
 		if !ok {
 			return err
 		}
-		known[again.at] = again.verdict
+		outcomes[undoErr.at] = undoErr.attemptOutcome
 	}
 }

@@ -25,7 +25,8 @@ const (
 
 var castagnoliTable = crc32.MakeTable(crc32.Castagnoli)
 
-// metaPages are the first two pages of a bbolt file. Commits write them in turn, and the newer one names the root of the state.
+// metaPages are the first two pages of a bbolt file. Commits write them alternately, and the newer one points to the
+// root of the state.
 type metaPages [2 * storePageBytes]byte
 
 func (m *metaPages) read(state io.ReaderAt) error {
@@ -37,9 +38,10 @@ func (m *metaPages) sums() [2]uint32 {
 	return [2]uint32{castagnoli(m[:storePageBytes]), castagnoli(m[storePageBytes:])}
 }
 
-func wholePages(n int64) int64 { return (n + storePageBytes - 1) / storePageBytes * storePageBytes }
+func roundUpToPage(n int64) int64 { return (n + storePageBytes - 1) / storePageBytes * storePageBytes }
 
-// appendRedoHeader appends the header to an empty b. Each checkpoint of a file has another tx, so the records of earlier ones do not match.
+// appendRedoHeader appends the header to an empty b. Each checkpoint has a different tx and thus a different seed, so
+// records left from earlier checkpoints fail their checksum.
 func appendRedoHeader(b []byte, tx uint64, metas *metaPages) (_ []byte, seed uint32) {
 	b = append(b, redoMagic...)
 	b = binary.BigEndian.AppendUint16(b, redoFormat)
@@ -47,7 +49,7 @@ func appendRedoHeader(b []byte, tx uint64, metas *metaPages) (_ []byte, seed uin
 	b = append(b, metas[:]...)
 	seed = castagnoli(b)
 	b = binary.BigEndian.AppendUint32(b, seed)
-	return append(b, make([]byte, wholePages(int64(len(b)))-int64(len(b)))...), seed
+	return append(b, make([]byte, roundUpToPage(int64(len(b)))-int64(len(b)))...), seed
 }
 
 func redoRecordLen(logs []*raft.Log) int64 {
@@ -78,20 +80,20 @@ func appendRedoRecord(b []byte, seed uint32, sums [2]uint32, logs []*raft.Log) [
 
 // redoContent is a decoded redo file.
 type redoContent struct {
-	tx    uint64      // bbolt's number of the checkpoint
+	tx    uint64      // bbolt's transaction ID at the checkpoint
 	metas metaPages   // as they were at the checkpoint
-	sums  [][2]uint32 // of the meta pages then and later
-	logs  []*raft.Log // applied since
+	sums  [][2]uint32 // checksums of the meta pages, at the checkpoint and later
+	logs  []*raft.Log // entries applied since the checkpoint
 }
 
-// decodeRedo reads up to the first record that is not whole. It returns nil when there is no checkpoint.
+// decodeRedo decodes the redo file up to the first incomplete record. It returns nil if there is no checkpoint.
 func decodeRedo(b []byte) (*redoContent, error) {
 	if len(b) < redoHeaderBytes+4 || string(b[:len(redoMagic)]) != redoMagic {
 		return nil, nil
 	}
 	seed := castagnoli(b[:redoHeaderBytes])
 	if seed != binary.BigEndian.Uint32(b[redoHeaderBytes:]) {
-		return nil, nil // torn, so nothing had been committed after it
+		return nil, nil // torn header, so nothing was committed after it
 	}
 	head := b[len(redoMagic):]
 	if f := binary.BigEndian.Uint16(head); f != redoFormat {
@@ -100,29 +102,36 @@ func decodeRedo(b []byte) (*redoContent, error) {
 	c := &redoContent{tx: binary.BigEndian.Uint64(head[2:])}
 	copy(c.metas[:], head[2+8:])
 	c.sums = append(c.sums, c.metas.sums())
-	for at := wholePages(int64(redoHeaderBytes)); at+redoFrameBytes <= int64(len(b)); {
-		size, rest := int64(binary.BigEndian.Uint32(b[at:])), b[at+redoFrameBytes:]
-		if size < redoSumsBytes || size > int64(len(rest)) || crc32.Update(seed, castagnoliTable, rest[:size]) != binary.BigEndian.Uint32(b[at+4:]) {
+	for at := roundUpToPage(int64(redoHeaderBytes)); at+redoFrameBytes <= int64(len(b)); {
+		size := int64(binary.BigEndian.Uint32(b[at:]))
+		rest := b[at+redoFrameBytes:]
+		// An impossible length or a wrong checksum marks the end of this checkpoint's records.
+		if size < redoSumsBytes || size > int64(len(rest)) ||
+			crc32.Update(seed, castagnoliTable, rest[:size]) != binary.BigEndian.Uint32(b[at+4:]) {
 			break
 		}
 		if !c.add(rest[:size]) {
 			return nil, fmt.Errorf("the record at byte %d: %w", at, ErrCorrupt)
 		}
-		at = wholePages(at + redoFrameBytes + size)
+		at = roundUpToPage(at + redoFrameBytes + size)
 	}
 	return c, nil
 }
 
-// add decodes the body of a record.
+// add decodes the body of a record into c and reports whether it is well formed.
 func (c *redoContent) add(body []byte) bool {
 	c.sums = append(c.sums, [2]uint32{binary.BigEndian.Uint32(body), binary.BigEndian.Uint32(body[4:])})
 	for body = body[redoSumsBytes:]; len(body) >= redoEntryBytes; {
-		size, rest := int64(binary.BigEndian.Uint32(body[17:])), body[redoEntryBytes:]
+		size := int64(binary.BigEndian.Uint32(body[17:]))
+		rest := body[redoEntryBytes:]
 		if size > int64(len(rest)) {
 			return false
 		}
 		c.logs = append(c.logs, &raft.Log{
-			Index: binary.BigEndian.Uint64(body), Term: binary.BigEndian.Uint64(body[8:]), Type: raft.LogType(body[16]), Data: rest[:size],
+			Index: binary.BigEndian.Uint64(body),
+			Term:  binary.BigEndian.Uint64(body[8:]),
+			Type:  raft.LogType(body[16]),
+			Data:  rest[:size],
 		})
 		body = rest[size:]
 	}

@@ -12,7 +12,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// failWrites makes this process's descriptor of a file read-only. As after a failed write-back, commits then fail and flushes succeed.
+// failWrites makes this process's descriptor of a file read-only. As after a failed write-back, commits then fail and
+// flushes succeed.
 func failWrites(t *testing.T, path string) {
 	t.Helper()
 	readOnly, err := os.Open(path)
@@ -67,8 +68,8 @@ func TestAFailedCommitRecoversFromTheRedoFile(t *testing.T) {
 	if err := f.Reopen(); err != nil {
 		t.Fatal(err)
 	}
-	if f.Aside() != nil || fsmtest.Hash(t, f) != want {
-		t.Fatalf("another state; set aside: %v", f.Aside())
+	if f.SetAsideReason() != nil || fsmtest.Hash(t, f) != want {
+		t.Fatalf("another state; set aside: %v", f.SetAsideReason())
 	}
 	f.ApplyBatch(failing)
 	if index, _ := f.Applied(); f.Err() != nil || index != 4 {

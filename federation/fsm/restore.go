@@ -14,16 +14,15 @@ import (
 // restoreSuffix names the file a snapshot is unpacked into.
 const restoreSuffix = ".tmp"
 
-// Restore replaces the whole state by a snapshot and closes source. The snapshot is
-// unpacked into a file beside the state; only when its digest has matched and the file is
-// flushed does it take the state's name and place. On any error before that the state is
-// as it was. Readers of the old state finish on the old state.
+// Restore replaces the whole state with a snapshot and closes source. The snapshot is unpacked into a temporary file,
+// which replaces the state file only after its digest has matched and it has been flushed. An error before that leaves
+// the state unchanged. Current readers finish on the old state.
 func (f *FSM) Restore(source io.ReadCloser) (err error) {
 	defer func() { err = errors.Join(err, source.Close()) }()
 	if err := f.Err(); err != nil {
 		return err
 	}
-	old, err := f.hold() // only an open FSM may touch the files
+	old, err := f.acquireStore() // only an open FSM may touch the files
 	if err != nil {
 		return err
 	}
@@ -37,8 +36,12 @@ func (f *FSM) Restore(source io.ReadCloser) (err error) {
 		return fmt.Errorf("restoring a snapshot: %w", err)
 	}
 	if err := durable.Replace(f.path+restoreSuffix, f.path); err != nil {
-		// Whether the new name is durable is unknown: only a restart can tell which state this is.
-		return f.stop(&FatalError{Step: "restoring a snapshot up to", Index: at.index, Err: errors.Join(err, s.close())})
+		// The rename may or may not be durable, so only a restart can determine which state is on disk.
+		return f.stop(&FatalError{
+			Step:  "restoring a snapshot up to",
+			Index: at.index,
+			Err:   errors.Join(err, s.close()),
+		})
 	}
 	return f.swap(s, at)
 }
@@ -50,14 +53,16 @@ func (f *FSM) unpack(source io.Reader) (s *store, at position, err error) {
 	if err := readFull(source, header[:]); err != nil {
 		return nil, position{}, err
 	}
-	if at, err = parseSnapshotHeader(header[:]); err != nil {
+	at, err = parseSnapshotHeader(header[:])
+	if err != nil {
 		return nil, position{}, err
 	}
 	tmp := f.path + restoreSuffix
 	if err := durable.Remove(tmp); err != nil {
 		return nil, position{}, err
 	}
-	if s, err = openStore(tmp, f.reg.names); err != nil {
+	s, err = openStore(tmp, f.reg.names)
+	if err != nil {
 		return nil, position{}, err
 	}
 	defer func() {
@@ -65,10 +70,10 @@ func (f *FSM) unpack(source io.Reader) (s *store, at position, err error) {
 			err = errors.Join(err, s.close(), durable.Remove(tmp))
 		}
 	}()
-	s.db.NoSync = true // one flush at the end instead of one per transaction: nobody reads this file after a crash
+	s.db.NoSync = true // flush once at the end, not per transaction; the file is discarded after a crash
 	u := &unpacker{db: s.db}
 	defer u.rollback()
-	if err := u.run(newItemReader(newFrameReader(source, newChain(snapshotLabel, header[:])))); err != nil {
+	if err := u.run(newItemReader(newFrameReader(source, newDigestChain(snapshotLabel, header[:])))); err != nil {
 		return s, position{}, err
 	}
 	if err := s.db.Update(func(tx *bbolt.Tx) error { return writeMeta(tx, at) }); err != nil {
@@ -84,11 +89,13 @@ func (f *FSM) unpack(source io.Reader) (s *store, at position, err error) {
 // swap makes the restored store the current one.
 func (f *FSM) swap(s *store, at position) error {
 	f.mu.Lock()
-	old := f.cur
+	old := f.current
 	if old != nil {
-		f.cur, f.at, f.replayed = s, at, at.index
+		f.current = s
+		f.at = at
+		f.receivedIndex = at.index
 		f.stats.Restores++
-		f.watch.all()
+		f.watch.notifyAll()
 	}
 	f.mu.Unlock()
 	if old == nil { // closed meanwhile: the file is in place for the next start
@@ -138,7 +145,8 @@ func (u *unpacker) begin() (err error) {
 	if u.tx != nil {
 		return nil
 	}
-	if u.tx, err = u.db.Begin(true); err != nil {
+	u.tx, err = u.db.Begin(true)
+	if err != nil {
 		return err
 	}
 	u.open = u.open[:0]
@@ -149,13 +157,13 @@ func (u *unpacker) begin() (err error) {
 		} else {
 			b = u.open[len(u.open)-1].Bucket(name)
 		}
-		u.open = append(u.open, dense(b))
+		u.open = append(u.open, withHighFill(b))
 	}
 	return nil
 }
 
-// dense makes pages nearly full: keys arrive in order and are rarely inserted between.
-func dense(b *bbolt.Bucket) *bbolt.Bucket {
+// withHighFill makes b fill its pages to 90%, because keys arrive in order and are rarely inserted in between.
+func withHighFill(b *bbolt.Bucket) *bbolt.Bucket {
 	b.FillPercent = 0.9
 	return b
 }
@@ -166,7 +174,7 @@ func (u *unpacker) put(it item) error {
 		var b *bbolt.Bucket
 		var err error
 		if len(u.open) == 0 {
-			b, err = u.tx.CreateBucketIfNotExists(it.key) // the specs' buckets are there
+			b, err = u.tx.CreateBucketIfNotExists(it.key) // openStore has already created the specs' buckets
 		} else {
 			b, err = u.open[len(u.open)-1].CreateBucket(it.key)
 		}
@@ -174,15 +182,16 @@ func (u *unpacker) put(it item) error {
 			return err
 		}
 		u.path = append(u.path, it.key)
-		u.open = append(u.open, dense(b))
+		u.open = append(u.open, withHighFill(b))
 		if it.sequence == 0 {
 			return nil
 		}
 		return b.SetSequence(it.sequence)
 	case itemPair:
 		return u.open[len(u.open)-1].Put(it.key, it.value)
-	default: // itemLeave; itemReader lets nothing else through
-		u.path, u.open = u.path[:len(u.path)-1], u.open[:len(u.open)-1]
+	default: // itemLeave; itemReader rejects other tags
+		u.path = u.path[:len(u.path)-1]
+		u.open = u.open[:len(u.open)-1]
 		return nil
 	}
 }
@@ -192,7 +201,9 @@ func (u *unpacker) commit() error {
 	if tx == nil {
 		return nil
 	}
-	u.tx, u.items, u.bytes = nil, 0, 0
+	u.tx = nil
+	u.items = 0
+	u.bytes = 0
 	return tx.Commit()
 }
 

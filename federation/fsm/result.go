@@ -15,7 +15,7 @@ import (
 const (
 	resultValue   = 0
 	resultRefusal = 1
-	// resultsMax bounds what one decoded answer may hold: the results of one forwarded proposal.
+	// resultsMax bounds the results in one response to a forwarded proposal.
 	resultsMax = 1 << 14
 )
 
@@ -28,7 +28,8 @@ func AppendResults(b []byte, results []ledger.Result) ([]byte, error) {
 	for i, r := range results {
 		if r.Err == nil {
 			if len(r.Value) > ResultValueBytesMax {
-				return nil, fmt.Errorf("encoding result %d: value of %d bytes, at most %d", i, len(r.Value), ResultValueBytesMax)
+				return nil, fmt.Errorf("encoding result %d: value of %d bytes, at most %d", i, len(r.Value),
+					ResultValueBytesMax)
 			}
 			b = append(b, resultValue)
 			b = binary.BigEndian.AppendUint32(b, uint32(len(r.Value)))
@@ -36,7 +37,7 @@ func AppendResults(b []byte, results []ledger.Result) ([]byte, error) {
 			continue
 		}
 		ref := ledger.RefusalOf(r.Err)
-		text := cutText(ref.Text)
+		text := truncateText(ref.Text)
 		b = append(b, resultRefusal)
 		b = binary.BigEndian.AppendUint32(b, ref.Code)
 		b = binary.BigEndian.AppendUint16(b, uint16(len(text)))
@@ -45,8 +46,8 @@ func AppendResults(b []byte, results []ledger.Result) ([]byte, error) {
 	return b, nil
 }
 
-// cutText shortens s to the wire limit without cutting through a character.
-func cutText(s string) string {
+// truncateText shortens s to the wire limit without splitting a character.
+func truncateText(s string) string {
 	if len(s) <= refusalTextBytesMax {
 		return s
 	}
@@ -57,13 +58,14 @@ func cutText(s string) string {
 	return s[:n]
 }
 
-// DecodeResults decodes what AppendResults wrote; b must hold nothing else. Values are
-// copied. Errors wrap ErrCorrupt and name the offset.
+// DecodeResults decodes the output of AppendResults; b must hold nothing else. Values are copied. Errors wrap
+// ErrCorrupt and name the offset.
 func DecodeResults(b []byte) ([]ledger.Result, error) {
 	if len(b) < 2 {
 		return nil, fmt.Errorf("results of %d bytes: %w: too short", len(b), ErrCorrupt)
 	}
 	count := int(binary.BigEndian.Uint16(b))
+	// Every result takes at least 5 bytes.
 	if count > resultsMax || count*5 > len(b)-2 {
 		return nil, fmt.Errorf("results: %w: %d of them in %d bytes", ErrCorrupt, count, len(b))
 	}

@@ -34,16 +34,18 @@ func snapshotHeader(at position) []byte {
 
 func parseSnapshotHeader(b []byte) (position, error) {
 	if string(b[:8]) != snapshotMagic {
-		return position{}, fmt.Errorf("snapshot: %w: does not begin as one", ErrCorrupt)
+		return position{}, fmt.Errorf("snapshot: %w: invalid header", ErrCorrupt)
 	}
+	// The format and the reserved field are read as one number.
 	if f := binary.BigEndian.Uint32(b[8:]); f != snapshotFormat<<16 {
-		return position{}, fmt.Errorf("snapshot of format %d.%d, this version reads %d.0: %w", f>>16, f&0xffff, snapshotFormat, ErrTooNew)
+		return position{}, fmt.Errorf("snapshot of format %d.%d, this version reads %d.0: %w", f>>16, f&0xffff,
+			snapshotFormat, ErrTooNew)
 	}
 	return position{index: binary.BigEndian.Uint64(b[12:]), term: binary.BigEndian.Uint64(b[20:])}, nil
 }
 
-// ReadSnapshotHeader reads what a snapshot says of itself: index and term of the last
-// entry it holds. The rest of r is left unread and unverified.
+// ReadSnapshotHeader returns the index and term of the last entry in a snapshot. The rest of r is left unread and
+// unverified.
 func ReadSnapshotHeader(r io.Reader) (index, term uint64, err error) {
 	var b [snapshotHeaderBytes]byte
 	if err := readFull(r, b[:]); err != nil {
@@ -53,20 +55,23 @@ func ReadSnapshotHeader(r io.Reader) (index, term uint64, err error) {
 	return at.index, at.term, err
 }
 
-// Snapshot begins a snapshot of the present state; raft calls it between two batches.
-// It only opens a read transaction: Persist does the work while Apply goes on.
+// Snapshot begins a snapshot of the current state; Raft calls it between two batches. It only opens a read transaction,
+// and Persist does the work concurrently with Apply.
 func (f *FSM) Snapshot() (raft.FSMSnapshot, error) {
 	f.mu.Lock()
-	fatal, at, replayed := f.fatal, f.at, f.replayed
+	fatal := f.fatal
+	at := f.at
+	replayed := f.receivedIndex
 	f.mu.Unlock()
 	if fatal != nil {
-		// The state lacks entries that raft believes applied.
+		// The state lacks entries that Raft considers applied.
 		return nil, fatal
 	}
+	// After a restart, Raft has not yet replayed the log up to the state's position.
 	if replayed < at.index {
 		return nil, ErrReplaying
 	}
-	s, err := f.hold()
+	s, err := f.acquireStore()
 	if err != nil {
 		return nil, err
 	}
@@ -81,8 +86,8 @@ func (f *FSM) Snapshot() (raft.FSMSnapshot, error) {
 	return &snapshot{store: s, tx: tx}, nil
 }
 
-// Copy writes the present state to w as a snapshot, for a backup, and returns the index of the
-// last entry in it. Apply goes on meanwhile.
+// Copy writes the current state to w as a snapshot, for a backup, and returns the index of its last entry. It does not
+// block Apply.
 func (f *FSM) Copy(w io.Writer) (index uint64, err error) {
 	err = f.View(func(tx *bbolt.Tx) error {
 		at, err := readMeta(tx)
@@ -106,7 +111,7 @@ type snapshot struct {
 
 // Persist streams the snapshot to sink and closes it, or cancels it on an error.
 func (s *snapshot) Persist(sink raft.SnapshotSink) error {
-	if err := guarded("reading the state", func() error { return writeSnapshot(sink, s.tx) }); err != nil {
+	if err := catchReadFault("reading the state", func() error { return writeSnapshot(sink, s.tx) }); err != nil {
 		return fmt.Errorf("writing snapshot %s: %w", sink.ID(), errors.Join(err, sink.Cancel()))
 	}
 	return sink.Close()
@@ -121,7 +126,7 @@ func writeSnapshot(w io.Writer, tx *bbolt.Tx) error {
 	if _, err := w.Write(header); err != nil {
 		return err
 	}
-	out := newFrameWriter(w, newChain(snapshotLabel, header))
+	out := newFrameWriter(w, newDigestChain(snapshotLabel, header))
 	if err := writeState(out, tx); err != nil {
 		return err
 	}

@@ -8,28 +8,28 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// View runs fn on a consistent, read-only state. What fn reads dies with the call: it
-// copies what it keeps. It may run for long: it delays neither Apply nor a restore, but
-// pages that change meanwhile cannot be reused until it ends. fn must not call View or Close.
+// View runs fn on a consistent, read-only state. Data that fn reads is valid only during the call and must be copied to
+// be kept. A slow fn delays neither Apply nor a restore, but pages that change in the meantime cannot be reused until
+// it returns. fn must not call View or Close.
 func (f *FSM) View(fn func(tx *bbolt.Tx) error) error {
-	s, err := f.hold()
+	s, err := f.acquireStore()
 	if err != nil {
 		return err
 	}
 	defer s.release()
-	return guarded("reading the state", func() error { return s.db.View(fn) })
+	return catchReadFault("reading the state", func() error { return s.db.View(fn) })
 }
 
-// guarded turns a read fault of the mapped file into an error: a bad sector under the state
-// must not end the program. Any other panic goes on.
-func guarded(step string, read func() error) (err error) {
+// catchReadFault runs read and converts a read fault in the mapped file into an error, so that a bad sector does not
+// crash the program. Other panics propagate.
+func catchReadFault(step string, read func() error) (err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer func() {
 		p := recover()
 		if p == nil {
 			return
 		}
-		if _, fault := p.(interface{ Addr() uintptr }); !fault {
+		if _, isFault := p.(interface{ Addr() uintptr }); !isFault {
 			panic(p)
 		}
 		err = fmt.Errorf("%s: %w: %v", step, ErrUnreadable, p)
@@ -49,7 +49,10 @@ func (f *FSM) Applied() (index, term uint64) {
 func (f *FSM) WaitApplied(ctx context.Context, index uint64) error {
 	for {
 		f.mu.Lock()
-		at, fatal, failed, advanced := f.at, f.fatal, f.failed, f.watch.advanced
+		at := f.at
+		fatal := f.fatal
+		failed := f.failed
+		advanced := f.watch.advanced
 		f.mu.Unlock()
 		switch {
 		case at.index >= index:
@@ -80,11 +83,11 @@ func (f *FSM) Stats() Stats {
 func (f *FSM) Watch(table, topic string) <-chan struct{} {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.watch.on(change{table, topic})
+	return f.watch.channelFor(change{table, topic})
 }
 
-// watchers are the channels to close on change; FSM.mu guards them. Whoever waits for the
-// same thing shares one.
+// watchers holds the channels to close on a change, guarded by FSM.mu. Watchers of the same table and topic share a
+// channel.
 type watchers struct {
 	advanced chan struct{}            // closed at every advance of the position
 	changes  map[change]chan struct{} // tables, and up to topicsMax topics
@@ -95,10 +98,12 @@ func (w *watchers) init() {
 	w.changes = map[change]chan struct{}{}
 }
 
-func (w *watchers) on(c change) <-chan struct{} {
+// channelFor returns the channel for c. Once there are topicsMax channels, a new topic gets the channel of its whole
+// table.
+func (w *watchers) channelFor(c change) <-chan struct{} {
 	ch, ok := w.changes[c]
 	if !ok && c.topic != "" && len(w.changes) >= topicsMax {
-		return w.on(change{table: c.table})
+		return w.channelFor(change{table: c.table})
 	}
 	if !ok {
 		ch = make(chan struct{})
@@ -107,21 +112,21 @@ func (w *watchers) on(c change) <-chan struct{} {
 	return ch
 }
 
-func (w *watchers) applied() {
+func (w *watchers) notifyApplied() {
 	close(w.advanced)
 	w.advanced = make(chan struct{})
 }
 
-func (w *watchers) changed(c change) {
+func (w *watchers) notifyChanged(c change) {
 	if ch, ok := w.changes[c]; ok {
 		close(ch)
 		delete(w.changes, c)
 	}
 }
 
-func (w *watchers) all() {
-	w.applied()
+func (w *watchers) notifyAll() {
+	w.notifyApplied()
 	for c := range w.changes {
-		w.changed(c)
+		w.notifyChanged(c)
 	}
 }

@@ -11,14 +11,14 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// The content of a state as a stream of items, in key order, the same on every replica
-// whatever its file looks like:
+// A state's content is encoded as a stream of items in key order. The stream is the same on every replica, regardless
+// of the file's physical layout:
 //
-//	1, uvarint length, name, u64 sequence      enter a bucket (top level: of a table)
+//	1, uvarint length, name, u64 sequence      enter a bucket (at the top level, a table's)
 //	2, uvarint length, key, uvarint length, value
 //	3                                          leave the bucket
 //
-// The state machine's own bucket and top-level buckets without content are left out.
+// The state machine's own bucket and empty top-level buckets are omitted.
 const (
 	itemEnter = 1
 	itemPair  = 2
@@ -31,7 +31,7 @@ func writeState(w io.Writer, tx *bbolt.Tx) error {
 	c := tx.Cursor()
 	for name, value := c.First(); name != nil; name, value = c.Next() {
 		if value != nil || bytes.Equal(name, metaName) {
-			continue // bbolt allows no pairs at the top
+			continue // bbolt allows no key-value pairs at the top level
 		}
 		b := tx.Bucket(name)
 		if k, _ := b.Cursor().First(); k == nil && b.Sequence() == 0 {
@@ -54,6 +54,7 @@ func writeBucket(w *bufio.Writer, name []byte, b *bbolt.Bucket, depth int) error
 	_, _ = w.Write(binary.BigEndian.AppendUint64(nil, b.Sequence()))
 	c := b.Cursor()
 	for k, v := c.First(); k != nil; k, v = c.Next() {
+		// A nil value denotes a nested bucket.
 		if v == nil {
 			if err := writeBucket(w, k, b.Bucket(k), depth+1); err != nil {
 				return err
@@ -85,18 +86,18 @@ type item struct {
 
 // itemReader decodes items and checks nesting and order.
 type itemReader struct {
-	r    *bufio.Reader
-	last [][]byte // for every open bucket and the top: the last key seen
+	r        *bufio.Reader
+	lastKeys [][]byte // last key seen at the top level and in each open bucket, so the length is 1 outside all buckets
 }
 
 func newItemReader(r io.Reader) *itemReader {
-	return &itemReader{r: bufio.NewReaderSize(r, 64<<10), last: [][]byte{nil}}
+	return &itemReader{r: bufio.NewReaderSize(r, 64<<10), lastKeys: [][]byte{nil}}
 }
 
 // next returns the next item, or io.EOF after the last one at the top level.
-func (d *itemReader) next() (item, error) {
-	tag, err := d.r.ReadByte()
-	if errors.Is(err, io.EOF) && len(d.last) > 1 {
+func (r *itemReader) next() (item, error) {
+	tag, err := r.r.ReadByte()
+	if errors.Is(err, io.EOF) && len(r.lastKeys) > 1 {
 		return item{}, fmt.Errorf("%w: ends inside a bucket", ErrCorrupt)
 	}
 	if err != nil {
@@ -105,57 +106,61 @@ func (d *itemReader) next() (item, error) {
 	it := item{tag: tag}
 	switch {
 	case tag == itemEnter:
-		if len(d.last) > bucketDepthMax {
+		if len(r.lastKeys) > bucketDepthMax {
 			return item{}, fmt.Errorf("%w: buckets nested deeper than %d", ErrCorrupt, bucketDepthMax)
 		}
-		if it.key, err = d.key(); err != nil {
+		it.key, err = r.readKey()
+		if err != nil {
 			return item{}, err
 		}
 		var seq [8]byte
-		if _, err := io.ReadFull(d.r, seq[:]); err != nil {
-			return item{}, inside(err)
+		if _, err := io.ReadFull(r.r, seq[:]); err != nil {
+			return item{}, wrapTruncation(err)
 		}
 		it.sequence = binary.BigEndian.Uint64(seq[:])
-		d.last = append(d.last, nil)
-	case tag == itemPair && len(d.last) > 1:
-		if it.key, err = d.key(); err != nil {
+		r.lastKeys = append(r.lastKeys, nil)
+	case tag == itemPair && len(r.lastKeys) > 1:
+		it.key, err = r.readKey()
+		if err != nil {
 			return item{}, err
 		}
-		if it.value, err = d.bytes(valueBytesMax); err != nil {
+		it.value, err = r.readBytes(valueBytesMax)
+		if err != nil {
 			return item{}, err
 		}
-	case tag == itemLeave && len(d.last) > 1:
-		d.last = d.last[:len(d.last)-1]
+	case tag == itemLeave && len(r.lastKeys) > 1:
+		r.lastKeys = r.lastKeys[:len(r.lastKeys)-1]
 	default:
-		return item{}, fmt.Errorf("%w: item %d at depth %d", ErrCorrupt, tag, len(d.last)-1)
+		return item{}, fmt.Errorf("%w: item %d at depth %d", ErrCorrupt, tag, len(r.lastKeys)-1)
 	}
 	return it, nil
 }
 
-// key reads a key, which must be greater than the one before it in the same bucket.
-func (d *itemReader) key() ([]byte, error) {
-	k, err := d.bytes(keyBytesMax)
+// readKey reads a key, which must be greater than the previous key in the same bucket.
+func (r *itemReader) readKey() ([]byte, error) {
+	k, err := r.readBytes(keyBytesMax)
 	if err != nil {
 		return nil, err
 	}
-	top := len(d.last) - 1
-	if len(k) == 0 || d.last[top] != nil && bytes.Compare(k, d.last[top]) <= 0 {
+	top := len(r.lastKeys) - 1
+	if len(k) == 0 || r.lastKeys[top] != nil && bytes.Compare(k, r.lastKeys[top]) <= 0 {
 		return nil, fmt.Errorf("%w: keys out of order", ErrCorrupt)
 	}
 	if top == 0 && bytes.Equal(k, metaName) {
 		return nil, fmt.Errorf("%w: holds the state machine's own bucket", ErrCorrupt)
 	}
-	d.last[top] = k
+	r.lastKeys[top] = k
 	return k, nil
 }
 
-// readLength reads a varint. Unlike binary.ReadUvarint, it tells an overflow, which is damage, from a failed read.
-func (d *itemReader) readLength() (uint64, error) {
+// readLength reads a varint. Unlike binary.ReadUvarint, it distinguishes an overflow, which means corruption, from a
+// failed read.
+func (r *itemReader) readLength() (uint64, error) {
 	var encoded [binary.MaxVarintLen64]byte
 	for i := range encoded {
-		b, err := d.r.ReadByte()
+		b, err := r.r.ReadByte()
 		if err != nil {
-			return 0, inside(err)
+			return 0, wrapTruncation(err)
 		}
 		encoded[i] = b
 		if b < 0x80 {
@@ -169,9 +174,9 @@ func (d *itemReader) readLength() (uint64, error) {
 	return length, nil
 }
 
-// bytes reads a length and that many bytes; memory grows only as they arrive.
-func (d *itemReader) bytes(limit uint64) ([]byte, error) {
-	n, err := d.readLength()
+// readBytes reads a length and that many bytes. For large values, memory grows only as data arrives.
+func (r *itemReader) readBytes(limit uint64) ([]byte, error) {
+	n, err := r.readLength()
 	if err != nil {
 		return nil, err
 	}
@@ -180,18 +185,18 @@ func (d *itemReader) bytes(limit uint64) ([]byte, error) {
 	}
 	if n <= frameBytesMax {
 		b := make([]byte, n)
-		_, err := io.ReadFull(d.r, b)
-		return b, inside(err)
+		_, err := io.ReadFull(r.r, b)
+		return b, wrapTruncation(err)
 	}
 	var buf bytes.Buffer
-	if _, err := io.CopyN(&buf, d.r, int64(n)); err != nil {
-		return nil, inside(err)
+	if _, err := io.CopyN(&buf, r.r, int64(n)); err != nil {
+		return nil, wrapTruncation(err)
 	}
 	return buf.Bytes(), nil
 }
 
-// inside turns an end of input in the middle of an item into an error.
-func inside(err error) error {
+// wrapTruncation converts an EOF in the middle of an item into ErrCorrupt.
+func wrapTruncation(err error) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 		return fmt.Errorf("%w: ends inside an item", ErrCorrupt)
 	}
@@ -212,7 +217,7 @@ func (f *FSM) Hash() (sum [32]byte, err error) {
 }
 
 func hash(tx *bbolt.Tx) ([32]byte, error) {
-	w := newFrameWriter(nil, newChain(hashLabel, nil))
+	w := newFrameWriter(nil, newDigestChain(hashLabel, nil))
 	if err := writeState(w, tx); err != nil {
 		return [32]byte{}, err
 	}

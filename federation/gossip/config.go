@@ -15,29 +15,30 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Config is what Open needs.
+// Config holds the parameters of Open.
 type Config struct {
 	// Node is this node's name in its site, as in its certificate.
 	Node string
-	// Site is this node's site; members of other sites are never heard.
+	// Site is this node's site. Messages from other sites are ignored.
 	Site identity.Site
-	// Transport carries everything. It must be open, and running by the time of the first Join.
+	// Transport carries all gossip traffic. It must be open, and running by the time of the first Join.
 	Transport *link.Transport
-	// Meta is what this node says about itself; an empty Addr becomes the transport's advertised address.
+	// Meta is this node's metadata. An empty Addr defaults to the transport's advertised address.
 	Meta Meta
-	// Tuning is how fast and how chatty; the zero value is DefaultTuning.
+	// Tuning sets the timing of failure detection and gossip. The zero value means DefaultTuning.
 	Tuning Tuning
-	// Logger receives what an operator should know, and memberlist's own log at debug level.
+	// Logger receives messages for the operator, and memberlist's own log at debug level.
 	Logger *slog.Logger
 }
 
-// Tuning trades speed of detection against traffic and false alarms. A dead node is known after about
-// (nodes-1)·ProbeInterval/2 + ProbeInterval + SuspicionMult·ProbeInterval, at most twice the last term more.
+// Tuning trades speed of detection against traffic and false alarms. A dead node is detected after about
+// (nodes-1)·ProbeInterval/2 + ProbeInterval + SuspicionMult·ProbeInterval. The last term is the suspicion timeout,
+// which can grow to twice that length. The comment on each field ends with its default.
 type Tuning struct {
 	ProbeInterval    time.Duration // between probes of one random member each; 400 ms
 	ProbeTimeout     time.Duration // for an answer, before others are asked to probe; below ProbeInterval; 200 ms
-	SuspicionMult    int           // how many intervals a suspect may defend itself; 3
-	GossipInterval   time.Duration // between rounds of news; 100 ms
+	SuspicionMult    int           // probe intervals in which a suspected node may refute the suspicion; 3
+	GossipInterval   time.Duration // between gossip rounds; 100 ms
 	PushPullInterval time.Duration // between full exchanges with one random member; 15 s
 }
 
@@ -68,7 +69,8 @@ func (c *Config) validate() error {
 	}
 	t := c.Tuning
 	if t.ProbeInterval <= 0 || t.ProbeTimeout <= 0 || t.ProbeTimeout >= t.ProbeInterval {
-		errs = append(errs, fmt.Errorf("probe timeout %v must lie between 0 and the probe interval %v", t.ProbeTimeout, t.ProbeInterval))
+		errs = append(errs, fmt.Errorf("probe timeout %v must lie between 0 and the probe interval %v", t.ProbeTimeout,
+			t.ProbeInterval))
 	}
 	if t.SuspicionMult < 1 || t.GossipInterval <= 0 || t.PushPullInterval <= 0 {
 		errs = append(errs, errors.New("suspicion multiple, gossip interval and push-pull interval must be positive"))
@@ -76,43 +78,54 @@ func (c *Config) validate() error {
 	return errors.Join(errs...)
 }
 
-// Bounds handed to memberlist.
+// Fixed settings for memberlist.
 const (
 	streamTimeout        = 2 * time.Second // dialling and state exchange
 	handoffQueueMax      = 1024
 	suspicionMaxMultiple = 2
-	labelPrefix          = "fengsui/" // packets of another site's ring are dropped by their label
+	labelPrefix          = "fengsui/" // memberlist drops packets that carry another site's label
 )
 
-// ring makes memberlist's configuration.
-func (c *Config) ring(carrier *link.GossipTransport, d *delegate, output io.Writer) (*memberlist.Config, error) {
-	ip, port, err := carrier.FinalAdvertiseAddr("", 0)
+// memberlistConfig builds memberlist's configuration.
+func (c *Config) memberlistConfig(
+	transport *link.GossipTransport, d *delegate, output io.Writer,
+) (*memberlist.Config, error) {
+	ip, port, err := transport.FinalAdvertiseAddr("", 0)
 	if err != nil {
 		return nil, err
 	}
 	m := memberlist.DefaultLANConfig()
 	m.Name = c.Node
 	m.Label = labelPrefix + string(c.Site)
-	m.Transport = carrier
+	m.Transport = transport
 	// memberlist looks at these even when it does not open a socket itself.
-	m.BindAddr, m.BindPort = ip.String(), port
-	m.AdvertiseAddr, m.AdvertisePort = ip.String(), port
+	m.BindAddr = ip.String()
+	m.BindPort = port
+	m.AdvertiseAddr = ip.String()
+	m.AdvertisePort = port
 	m.UDPBufferSize = link.GossipPacketBytes
 	m.TCPTimeout = streamTimeout
-	m.ProbeInterval, m.ProbeTimeout = c.Tuning.ProbeInterval, c.Tuning.ProbeTimeout
-	m.SuspicionMult, m.SuspicionMaxTimeoutMult = c.Tuning.SuspicionMult, suspicionMaxMultiple
-	m.GossipInterval, m.PushPullInterval = c.Tuning.GossipInterval, c.Tuning.PushPullInterval
-	// A node that comes back at another address may have its name as soon as it is known to be dead.
+	m.ProbeInterval = c.Tuning.ProbeInterval
+	m.ProbeTimeout = c.Tuning.ProbeTimeout
+	m.SuspicionMult = c.Tuning.SuspicionMult
+	m.SuspicionMaxTimeoutMult = suspicionMaxMultiple
+	m.GossipInterval = c.Tuning.GossipInterval
+	m.PushPullInterval = c.Tuning.PushPullInterval
+	// A node that restarts at another address may reclaim its name as soon as it is known to be dead.
 	m.DeadNodeReclaimTime = time.Nanosecond
 	m.HandoffQueueDepth = handoffQueueMax
 	m.EnableCompression = false
-	m.GossipVerifyIncoming, m.GossipVerifyOutgoing = false, false // sealed by the link
-	m.Delegate, m.Events, m.Conflict = d, d, d
+	// The transport already encrypts all traffic.
+	m.GossipVerifyIncoming = false
+	m.GossipVerifyOutgoing = false
+	m.Delegate = d
+	m.Events = d
+	m.Conflict = d
 	m.LogOutput = output
 	return m, nil
 }
 
-// hostPort joins what memberlist knows of a node's address.
+// hostPort returns a node's address as host:port.
 func hostPort(n *memberlist.Node) string {
 	return net.JoinHostPort(n.Addr.String(), strconv.Itoa(int(n.Port)))
 }

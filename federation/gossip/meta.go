@@ -22,16 +22,21 @@ var (
 	ErrMetaMalformed = errors.New("malformed node metadata")
 )
 
-// Meta is what a node says about itself. It is believed as far as the site's nodes believe each other.
+// Meta is the metadata that a node publishes about itself. It is not verified, because the nodes of a site trust each
+// other.
 type Meta struct {
-	Addr    string // where its link is reached, host:port
-	Version string // of the program
-	Role    string // free word, such as voter or probe
-	Cut     string // of the node that holds the line upward: since when that is cut (RFC 3339); "" while it stands
-	Signs   bool   // other sites may rely on its signing what it sends; a last byte, which earlier releases ignore
+	Addr    string // host:port of the node's link transport
+	Version string // program version
+	Role    string // free-form, such as voter or probe
+	// Cut is the time (RFC 3339) at which the connection to the parent site went down. It is set only on the node that
+	// maintains that connection, and is empty while the connection is up.
+	Cut string
+	// Signs means that other sites may rely on this node to sign the data that it sends. It is encoded as a trailing
+	// byte, which earlier releases ignore.
+	Signs bool
 }
 
-// Encode gives the wire form.
+// Encode returns the wire encoding.
 func (m Meta) Encode() ([]byte, error) {
 	fields := [metaFieldCount]string{m.Addr, m.Version, m.Role, m.Cut}
 	b := []byte{metaVersion}
@@ -50,7 +55,7 @@ func (m Meta) Encode() ([]byte, error) {
 	return b, nil
 }
 
-// ParseMeta reads the wire form.
+// ParseMeta decodes the wire encoding.
 func ParseMeta(b []byte) (Meta, error) {
 	if len(b) == 0 || len(b) > MetaBytesMax {
 		return Meta{}, fmt.Errorf("%w: %d bytes", ErrMetaMalformed, len(b))
@@ -67,5 +72,11 @@ func ParseMeta(b []byte) (Meta, error) {
 		fields[i] = string(b[at+1 : at+1+int(b[at])])
 		at += 1 + int(b[at])
 	}
-	return Meta{Addr: fields[0], Version: fields[1], Role: fields[2], Cut: fields[3], Signs: at < len(b) && b[at] == 1}, nil
+	return Meta{
+		Addr:    fields[0],
+		Version: fields[1],
+		Role:    fields[2],
+		Cut:     fields[3],
+		Signs:   at < len(b) && b[at] == 1,
+	}, nil
 }

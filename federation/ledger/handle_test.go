@@ -24,7 +24,7 @@ func TestACommandCarriesWhoAskedForIt(t *testing.T) {
 	h := New(nil, p).Table("t")
 	alice := Actor{Type: ActorUser, Number: 7, Roles: 1}
 	root := Actor{Type: ActorOperator}
-	ctx := By(t.Context(), alice, []byte("sealed"))
+	ctx := WithActor(t.Context(), alice, []byte("sealed"))
 	for name, c := range map[string]struct {
 		ctx    context.Context
 		given  Command
@@ -33,7 +33,7 @@ func TestACommandCarriesWhoAskedForIt(t *testing.T) {
 	}{
 		"a part":             {t.Context(), Command{}, Actor{}, ""},
 		"whoever ctx names":  {ctx, Command{}, alice, "sealed"},
-		"the innermost":      {By(ctx, root, nil), Command{}, root, ""},
+		"the innermost":      {WithActor(ctx, root, nil), Command{}, root, ""},
 		"whoever is written": {ctx, Command{Actor: root}, root, ""},
 	} {
 		c.given.Body = []byte(name)
@@ -42,9 +42,14 @@ func TestACommandCarriesWhoAskedForIt(t *testing.T) {
 			t.Errorf("%s: proposed %+v, %q, %v", name, p.last, v, err)
 		}
 	}
-	p.err = &ReadOnly{Why: "the disk is full", Since: time.Date(2027, 1, 2, 3, 4, 5, 0, time.UTC), Err: errors.ErrUnsupported}
+	p.err = &ReadOnly{
+		Why:   "the disk is full",
+		Since: time.Date(2027, 1, 2, 3, 4, 5, 0, time.UTC),
+		Err:   errors.ErrUnsupported,
+	}
 	_, err := h.Propose(ctx, Command{})
-	if !errors.Is(err, errors.ErrUnsupported) || err.Error() != "the ledger is read-only since 2027-01-02 11:04:05: the disk is full" {
+	if !errors.Is(err, errors.ErrUnsupported) ||
+		err.Error() != "the ledger is read-only since 2027-01-02 11:04:05: the disk is full" {
 		t.Errorf("read-only: %v", err)
 	}
 }
@@ -53,7 +58,7 @@ func TestProposeEncoded(t *testing.T) {
 	p := &proposer{}
 	h := New(nil, p).Table("t")
 	alice := Actor{Type: ActorUser, Number: 7}
-	v, err := h.ProposeJSON(By(t.Context(), alice, nil), 9, map[string]string{"a": "<b>"})
+	v, err := h.ProposeJSON(WithActor(t.Context(), alice, nil), 9, map[string]string{"a": "<b>"})
 	want := Command{Kind: 9, Actor: alice, Body: []byte(`{"a":"\u003cb\u003e"}`)}
 	if err != nil || string(v) != string(want.Body) || !reflect.DeepEqual(p.last, want) {
 		t.Errorf("proposed %+v: %q, %v", p.last, v, err)

@@ -21,78 +21,81 @@ import (
 
 // conn is one authenticated connection.
 type conn struct {
-	t    *Transport
-	q    *quic.Conn
-	sess *channel.Session
-	seal *channel.Datagrams
+	t              *Transport
+	q              *quic.Conn
+	sess           *channel.Session
+	datagramCipher *channel.Datagrams
 
-	peer     identity.Peer
-	foreign  bool     // a node of another site
-	use      *siteUse // of that site
-	key      peerKey
-	print    gmcrypto.Fingerprint // of the peer's key
-	dialed   bool                 // by us: we are the channel's client
-	dialAddr string
-	remote   string // where its packets come from
-	ip       netip.Addr
-	born     time.Time
-	renewals uint64 // of this node's identity, when the handshake began
+	peer        identity.Peer
+	isOtherSite bool       // the peer is a node of another site
+	usage       *siteUsage // resource usage of the peer's site
+	key         peerKey
+	fingerprint gmcrypto.Fingerprint // of the peer's public key
+	dialed      bool                 // this node dialled, and is the channel's client
+	dialAddr    string
+	remote      string // source address of the peer's packets
+	ip          netip.Addr
+	createdAt   time.Time
+	renewals    uint64 // Transport.renewals when the handshake began
 
 	control   *channel.Conn
-	instance  [instanceBytes]byte // of the peer's process
-	serial    uint64              // the dialler's count of its dials
-	advertise string              // the peer's claim
+	instance  [instanceBytes]byte // random id of the peer's process
+	serial    uint64              // the dialler's sequence number for this dial
+	advertise string              // listen address claimed by the peer
 
-	sendq chan []byte // sealed datagrams
+	sendq chan []byte // encrypted datagrams waiting to be sent
 
-	heard   atomic.Int64 // unix nanoseconds at which the packet counter was last seen to move
-	packets uint64       // that counter; the watch's own
-	pinged  time.Time    // when the watch last sent padding; the watch's own
+	lastHeard atomic.Int64 // Unix nanoseconds when the received-packet count last changed
+	packets   uint64       // received-packet count; used only by checkLiveness
+	lastPing  time.Time    // when padding was last sent; used only by checkLiveness
 
-	vouched atomic.Bool // a guest that has proved an invitation
-	failed  atomic.Bool // QUIC says that it has ended, perhaps before its context does
+	invitationVerified atomic.Bool // a self-signed peer has proved that it holds an invitation
+	failed             atomic.Bool // QUIC reported the connection closed, possibly before its context ended
 
-	promote chan struct{} // the peer wants this connection used after all
+	promote chan struct{} // signalled when the peer asks to use this spare connection (see peerConns.spare)
 
-	mu          sync.Mutex
-	controlMu   sync.Mutex // serialises control writes; taken without mu
-	greeted     bool       // our hello is out; guarded by controlMu
-	early       []byte     // control messages that must wait for it; guarded by controlMu
-	opened      uint64     // streams we opened
-	opening     int        // streams being opened: the final number is not known before they are
-	retireSaid  bool
-	seen        uint64 // streams of the peer that arrived
-	served      map[*Stream]struct{}
-	active      int  // streams of both sides that have not ended
-	serving     int  // of those, the peer's
-	retired     bool // we open no more
-	peerRetired bool
-	peerOpened  uint64 // valid when peerRetired
-	drained     bool   // we said so
-	peerDrained bool
+	mu              sync.Mutex
+	controlMu       sync.Mutex // serialises control writes; taken without holding mu
+	helloSent       bool       // guarded by controlMu
+	pendingControl  []byte     // control messages queued until the hello is sent; guarded by controlMu
+	opened          uint64     // streams we opened
+	opening         int        // opens in progress; opened is not final until they finish
+	retireSent      bool
+	peerStreamsSeen uint64 // streams received from the peer
+	served          map[*Stream]struct{}
+	active          int  // open streams of both sides
+	serving         int  // open streams that the peer opened
+	retired         bool // we open no more streams
+	peerRetired     bool
+	peerOpened      uint64 // total streams the peer opened; valid when peerRetired
+	drainedSent     bool   // we have sent messageDrained
+	peerDrained     bool
 }
 
-func (c *conn) guest() bool { return c.peer.Role != identity.RoleNode }
+// isSelfSigned reports whether the peer is not a node of any site, and so has only a self-signed certificate.
+func (c *conn) isSelfSigned() bool { return c.peer.Role != identity.RoleNode }
 
-// logLevel keeps the coming and going of guests out of the ordinary log: hosts visit by the thousand.
+// logLevel returns the level for logging link up and link down. Self-signed peers are logged at debug level, because
+// thousands of host agents check in.
 func (c *conn) logLevel() slog.Level {
-	if c.guest() {
+	if c.isSelfSigned() {
 		return slog.LevelDebug
 	}
 	return slog.LevelInfo
 }
 
-// name is how the peer appears in logs; names of guests are claims and marked so.
+// name returns the peer's name for logs. A self-signed peer's name is unverified, so its key fingerprint is shown
+// instead.
 func (c *conn) name() string {
-	if c.guest() {
-		return "guest " + c.print.String()[:16]
+	if c.isSelfSigned() {
+		return "guest " + c.fingerprint.String()[:16]
 	}
 	return string(c.peer.Site) + "/" + c.peer.Node
 }
 
-// from is the address datagram handlers see.
-func (c *conn) from() string {
-	if c.advertise != "" && !c.guest() && c.t.sameSite(c.peer) {
+// sourceAddr returns the peer address that is passed to datagram handlers.
+func (c *conn) sourceAddr() string {
+	if c.advertise != "" && !c.isSelfSigned() && c.t.sameSite(c.peer) {
 		return c.advertise
 	}
 	return c.remote
@@ -101,15 +104,17 @@ func (c *conn) from() string {
 // run serves a connection until it ends. It starts one goroutine for each loop and waits for them and for every
 // stream's handler.
 func (c *conn) run() {
-	// A connection that came to stand while the transport closed is in none of Close's lists.
+	// Transport.Close misses a connection that was established during shutdown, so close it here.
 	defer context.AfterFunc(c.t.ctx, func() { c.close(codeShutdown) })()
-	if c.foreign && c.renewals != c.t.renewals.Load() { // it may show the old certificate, and Renewed did not see it
+	// The identity was renewed during the handshake, which may have used the old certificate. Renewed did not see this
+	// connection, so retire it here.
+	if c.isOtherSite && c.renewals != c.t.renewals.Load() {
 		c.retire()
 	}
 	var loops sync.WaitGroup
 	for _, loop := range []func(){c.controlLoop, c.datagramLoop, c.sendLoop} {
 		loops.Go(func() {
-			defer c.recovered("loop", KindLink, func() { c.close(codeProtocol) })
+			defer c.recoverPanic("loop", KindLink, func() { c.close(codeProtocol) })
 			loop()
 		})
 	}
@@ -118,39 +123,41 @@ func (c *conn) run() {
 		if err != nil {
 			break
 		}
-		c.arrived(&loops, s)
+		c.acceptStream(&loops, s)
 	}
 	<-c.q.Context().Done()
-	c.t.registry.ended(c)
+	c.t.registry.remove(c)
 	c.t.stats.closed.Add(1)
-	if ae, ok := errors.AsType[*quic.ApplicationError](context.Cause(c.q.Context())); ok && ae.Remote && ae.ErrorCode == codeRevoked {
+	if ae, ok := errors.AsType[*quic.ApplicationError](context.Cause(c.q.Context())); ok && ae.Remote &&
+		ae.ErrorCode == codeRevoked {
 		c.t.noteRevoked(c.peer.Site)
 	}
 	loops.Wait()
-	c.t.log.Log(c.t.ctx, c.logLevel(), "link down", "peer", c.name(), "dialed", c.dialed, "reason", carrierError(context.Cause(c.q.Context())))
+	c.t.log.Log(c.t.ctx, c.logLevel(), "link down", "peer", c.name(), "dialed", c.dialed,
+		"reason", carrierError(context.Cause(c.q.Context())))
 }
 
-// arrived serves a stream of the peer, or refuses it when the peer has too many. The peer may open the next one when this
-// one has been dealt with.
-func (c *conn) arrived(wg *sync.WaitGroup, s *quic.Stream) {
-	ok := c.enter()
+// acceptStream serves a stream that the peer opened, or refuses it if the peer has too many. The stream's QUIC credit
+// is released only after it has been handled.
+func (c *conn) acceptStream(wg *sync.WaitGroup, s *quic.Stream) {
+	ok := c.acquireStreamSlot()
 	if !ok {
 		c.t.stats.streamsRefused.Add(1)
 		s.CancelRead(streamBusy)
 		s.CancelWrite(streamBusy)
 		s.ReleaseStreamCredit()
-		c.maybeDrained()
+		c.advanceRetirement()
 		return
 	}
 	c.t.stats.streamsActive.Add(1)
 	wg.Go(func() {
 		defer s.ReleaseStreamCredit()
 		c.serve(s)
-		c.leave()
+		c.releaseStreamSlot()
 	})
 }
 
-// serve reads the kind of an accepted stream and gives it to its handler.
+// serve reads the kind of an accepted stream and passes the stream to its handler.
 func (c *conn) serve(qs *quic.Stream) {
 	s := c.newStream(qs)
 	defer func() { _ = s.Close() }()
@@ -172,29 +179,31 @@ func (c *conn) serve(qs *quic.Stream) {
 		refuse(streamKindUnknown)
 		return
 	}
-	defer c.letOut(s)
-	if err := c.letIn(s); err != nil {
+	defer c.untrackStream(s)
+	if err := c.admitStream(s); err != nil {
 		c.t.log.Debug("stream refused", "peer", c.name(), "kind", s.kind, "err", err)
 		refuse(streamKindRefused)
 		return
 	}
 	c.t.stats.streamsAccepted.Add(1)
-	defer c.recovered("stream", s.kind, func() { s.reset(streamInternal) })
+	defer c.recoverPanic("stream", s.kind, func() { s.reset(streamInternal) })
 	h(c.q.Context(), s)
 }
 
-// recovered is deferred around handlers: a panic there is counted and logged, and ends only what it served.
-func (c *conn) recovered(what string, k Kind, end func()) {
+// recoverPanic is deferred around handlers. It counts and logs a panic, and calls cleanup to end only the affected
+// stream or connection.
+func (c *conn) recoverPanic(where string, k Kind, cleanup func()) {
 	v := recover()
 	if v == nil {
 		return
 	}
 	c.t.stats.panics.Add(1)
-	c.t.log.Error("handler panicked", "what", what, "kind", k, "peer", c.name(), "panic", panicText(v), "stack", stack())
-	end()
+	c.t.log.Error("handler panicked", "what", where, "kind", k, "peer", c.name(), "panic", panicText(v),
+		"stack", stack())
+	cleanup()
 }
 
-// open opens a stream of kind k, or says errRetired or that the connection has ended.
+// open opens a stream of kind k. It returns errRetired if the connection is retired, or another error if it has ended.
 func (c *conn) open(ctx context.Context, k Kind) (*Stream, error) {
 	c.mu.Lock()
 	if c.retired {
@@ -211,7 +220,7 @@ func (c *conn) open(ctx context.Context, k Kind) (*Stream, error) {
 		c.active++
 	}
 	c.mu.Unlock()
-	c.maybeDrained()
+	c.advanceRetirement()
 	if err != nil {
 		return nil, c.noteFailure(err)
 	}
@@ -231,13 +240,13 @@ func (c *conn) open(ctx context.Context, k Kind) (*Stream, error) {
 	return s, nil
 }
 
-// streamEnded takes one stream off the count.
+// streamEnded decrements the count of active streams.
 func (c *conn) streamEnded() {
 	c.mu.Lock()
 	c.active--
 	c.mu.Unlock()
 	c.t.stats.streamsActive.Add(-1)
-	c.maybeDrained()
+	c.advanceRetirement()
 }
 
 // close ends the connection; streams on it fail at once on both sides.
@@ -261,19 +270,20 @@ func (c *conn) usable() bool { return !c.ended() && !c.isRetired() }
 // ended reports whether the connection is gone.
 func (c *conn) ended() bool { return c.failed.Load() || c.q.Context().Err() != nil }
 
-// noteFailure remembers that an operation failed because the connection has ended.
+// noteFailure converts err with carrierError, and marks the connection as failed if err means that it has ended.
 func (c *conn) noteFailure(err error) error {
-	ofStream := errors.Is(err, ErrStreamReset)
+	isStreamErr := errors.Is(err, ErrStreamReset)
 	if _, ok := errors.AsType[*quic.StreamError](err); ok {
-		ofStream = true
+		isStreamErr = true
 	}
-	if err = carrierError(err); !ofStream && errors.Is(err, net.ErrClosed) {
+	if err = carrierError(err); !isStreamErr && errors.Is(err, net.ErrClosed) {
 		c.failed.Store(true)
 	}
 	return err
 }
 
-// retire opens no more streams here and tells the peer; the connection closes when all its streams have ended.
+// retire stops opening streams on this connection and notifies the peer. The connection closes when all its streams
+// have ended.
 func (c *conn) retire() {
 	c.mu.Lock()
 	if c.retired {
@@ -283,28 +293,30 @@ func (c *conn) retire() {
 	c.retired = true
 	c.mu.Unlock()
 	c.t.stats.retired.Add(1)
-	c.maybeDrained()
+	c.advanceRetirement()
 }
 
-// maybeDrained takes a retired connection one step further: first tells the peer the final number of our streams, then
-// that every stream has ended, and closes when both sides have said so.
-func (c *conn) maybeDrained() {
+// advanceRetirement performs the next steps of closing a retired connection. It first sends the final number of our
+// streams, then reports that all streams have ended, and closes the connection once both sides have reported that.
+func (c *conn) advanceRetirement() {
 	c.mu.Lock()
-	sayRetire := c.retired && !c.retireSaid && c.opening == 0
-	if sayRetire {
-		c.retireSaid = true
+	sendRetire := c.retired && !c.retireSent && c.opening == 0
+	if sendRetire {
+		c.retireSent = true
 	}
-	sayDrained := c.retireSaid && c.peerRetired && c.seen >= c.peerOpened && c.active == 0 && !c.drained
-	if sayDrained {
-		c.drained = true
+	// The connection is drained when both sides have retired it, every stream that the peer announced has arrived, and
+	// no stream is open.
+	sendDrained := c.retireSent && c.peerRetired && c.peerStreamsSeen >= c.peerOpened && c.active == 0 && !c.drainedSent
+	if sendDrained {
+		c.drainedSent = true
 	}
 	opened := c.opened
-	done := c.drained && c.peerDrained
+	done := c.drainedSent && c.peerDrained
 	c.mu.Unlock()
-	if sayRetire {
+	if sendRetire {
 		c.sendControl(appendRetire(nil, opened))
 	}
-	if sayDrained {
+	if sendDrained {
 		c.sendControl(appendEmpty(nil, messageDrained))
 	}
 	if done {
@@ -312,14 +324,14 @@ func (c *conn) maybeDrained() {
 	}
 }
 
-// sendControl writes one control message, or keeps it until our hello is out: as soon as the registry knows an accepted
-// connection, others may want to say something on it. There are at most four messages in a connection's life, so it does
+// sendControl writes one control message, or queues it until our hello has been sent. Other goroutines may send on an
+// accepted connection as soon as it is registered. A connection sends at most four control messages, so the write does
 // not block.
 func (c *conn) sendControl(m []byte) {
 	c.controlMu.Lock()
 	defer c.controlMu.Unlock()
-	if !c.greeted {
-		c.early = append(c.early, m...)
+	if !c.helloSent {
+		c.pendingControl = append(c.pendingControl, m...)
 		return
 	}
 	if _, err := c.control.Write(m); err != nil {
@@ -333,7 +345,7 @@ func (c *conn) controlLoop() {
 	for {
 		kind, body, err := readControl(c.control, buf)
 		if err == nil {
-			err = c.controlMessage(kind, body)
+			err = c.handleControlMessage(kind, body)
 		}
 		if err != nil {
 			if !c.ended() && !errors.Is(err, net.ErrClosed) {
@@ -345,7 +357,7 @@ func (c *conn) controlLoop() {
 	}
 }
 
-func (c *conn) controlMessage(kind byte, body []byte) error {
+func (c *conn) handleControlMessage(kind byte, body []byte) error {
 	switch kind {
 	case messageHello:
 		return errors.New("second hello")
@@ -355,61 +367,63 @@ func (c *conn) controlMessage(kind byte, body []byte) error {
 			return err
 		}
 		c.mu.Lock()
-		again := c.peerRetired
-		c.peerRetired, c.peerOpened = true, n
+		alreadyRetired := c.peerRetired
+		c.peerRetired = true
+		c.peerOpened = n
 		c.mu.Unlock()
-		if again {
+		if alreadyRetired {
 			return errors.New("second retire")
 		}
 		c.retire()
-		c.maybeDrained()
+		c.advanceRetirement()
 	case messageDrained:
 		c.mu.Lock()
 		c.peerDrained = true
 		c.mu.Unlock()
-		c.maybeDrained()
+		c.advanceRetirement()
 	case messagePromote:
 		select {
 		case c.promote <- struct{}{}:
 		default:
 		}
-		c.t.registry.promoted(c)
+		c.t.registry.promoteSpare(c)
 	}
 	return nil
 }
 
-// observe is the watch's look at one connection.
-func (c *conn) observe(now time.Time, paused bool) {
+// checkLiveness is called periodically by the monitor loop. It records whether packets have arrived, and sends a padded
+// ping if the connection is silent. paused means that this process was stalled, so the silence is ignored.
+func (c *conn) checkLiveness(now time.Time, paused bool) {
 	if n := c.q.ConnectionStats().PacketsReceived; n != c.packets || paused {
 		c.packets = n
-		c.heard.Store(now.UnixNano())
+		c.lastHeard.Store(now.UnixNano())
 		return
 	}
-	if c.silent(now) >= paddedPingAfter && now.Sub(c.pinged) >= paddedPingAfter {
-		c.pinged = now
-		_ = c.enqueue(KindLink, make([]byte, paddedPingBytes)) // a full queue will do as well
+	if c.silentFor(now) >= paddedPingAfter && now.Sub(c.lastPing) >= paddedPingAfter {
+		c.lastPing = now
+		_ = c.enqueue(KindLink, make([]byte, paddedPingBytes)) // a full queue produces traffic anyway
 	}
 }
 
-// silent is how long nothing has arrived, as far as the watch has seen.
-func (c *conn) silent(now time.Time) time.Duration {
-	return now.Sub(time.Unix(0, c.heard.Load()))
+// silentFor returns the time since the monitor loop last saw a packet arrive.
+func (c *conn) silentFor(now time.Time) time.Duration {
+	return now.Sub(time.Unix(0, c.lastHeard.Load()))
 }
 
-// suspect reports whether the connection has been silent for so long that new streams should not rely on it. Without a
-// running watch nothing is suspect.
-func (c *conn) suspect() bool {
-	return c.t.watching() && c.silent(time.Now()) >= suspectAfter
+// isSuspect reports whether the connection has been silent for so long that new streams should not rely on it. It is
+// always false while the monitor loop is not running.
+func (c *conn) isSuspect() bool {
+	return c.t.isMonitoring() && c.silentFor(time.Now()) >= suspectAfter
 }
 
 func (c *conn) peerStats() PeerStats {
-	w := c.q.ConnectionStats()
+	quicStats := c.q.ConnectionStats()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return PeerStats{
 		Site: c.peer.Site, Node: c.peer.Node, Role: c.peer.Role, Dialed: c.dialed, Retiring: c.retired,
-		Silent: c.silent(time.Now()), RTT: w.SmoothedRTT, Streams: c.active,
-		BytesSent: w.BytesSent, BytesRecv: w.BytesReceived, Lost: w.PacketsLost,
+		Silent: c.silentFor(time.Now()), RTT: quicStats.SmoothedRTT, Streams: c.active,
+		BytesSent: quicStats.BytesSent, BytesRecv: quicStats.BytesReceived, Lost: quicStats.PacketsLost,
 	}
 }
 

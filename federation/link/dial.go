@@ -13,22 +13,22 @@ import (
 	"fengsui/gmcrypto/channel"
 )
 
-// dialCall is one dial under way, shared by all who want its target.
+// dialCall is a dial in progress, shared by all callers with the same target.
 type dialCall struct {
 	target   Target
 	key      dialKey
-	peer     peerKey // whom it reaches, as far as known; guarded by the registry's lock
-	replaces *conn   // the silent connection it is to replace
+	peer     peerKey // the peer being dialled, if known; guarded by registry.mu
+	replaces *conn   // the silent connection that this dial replaces
 
 	done chan struct{}
 
-	mu     sync.Mutex
-	ended  bool
-	wanted int // by how many
-	conn   *conn
-	err    error
-	cancel context.CancelFunc
-	queue  []queuedDatagram
+	mu      sync.Mutex
+	ended   bool
+	waiters int // callers that still want the connection
+	conn    *conn
+	err     error
+	cancel  context.CancelFunc
+	queue   []queuedDatagram
 
 	cancelled bool
 }
@@ -38,15 +38,17 @@ type queuedDatagram struct {
 	data []byte
 }
 
-// finish ends the call for everyone who waits; only the first call counts. A dial that is no longer needed is
-// cancelled, datagrams that were waiting are sent.
+// finish completes the call for all waiters. Only the first call has an effect. It cancels a dial that is no longer
+// needed, and sends the queued datagrams.
 func (d *dialCall) finish(c *conn, err error) {
 	d.mu.Lock()
 	if d.ended {
 		d.mu.Unlock()
 		return
 	}
-	d.ended, d.conn, d.err = true, c, err
+	d.ended = true
+	d.conn = c
+	d.err = err
 	queue := d.queue
 	d.queue = nil
 	d.cancelLocked()
@@ -59,8 +61,9 @@ func (d *dialCall) finish(c *conn, err error) {
 	}
 }
 
-// commit is called before our hello goes out. From then on the peer may open streams on the connection, so the dial is no longer
-// cancelled: a connection that is not needed is retired instead. It reports false when the dial is being cancelled already.
+// commit is called before our hello is sent. From then on the peer may open streams on the connection, so the dial can
+// no longer be cancelled, and an unneeded connection is retired instead. commit returns false if the dial has already
+// been cancelled.
 func (d *dialCall) commit() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -68,16 +71,16 @@ func (d *dialCall) commit() bool {
 	return !d.cancelled
 }
 
-// connect gives a connection to the target, dialling if none stands or the one that stands has fallen silent.
+// connect returns a connection to the target. It dials if there is none, or if the existing one has gone silent.
 func (t *Transport) connect(ctx context.Context, target Target) (*conn, error) {
 	c := t.registry.find(target)
-	if c != nil && (!c.suspect() || target.Addr == "") {
+	if c != nil && (!c.isSuspect() || target.Addr == "") {
 		return c, nil
 	}
 	if target.Addr == "" {
 		return nil, &DialError{Target: target, Reason: ErrNotConnected}
 	}
-	call, err := t.dialOnce(target, c)
+	call, err := t.joinOrStartDial(target, c)
 	if err != nil {
 		return nil, err
 	}
@@ -92,12 +95,13 @@ func (t *Transport) connect(ctx context.Context, target Target) (*conn, error) {
 	}
 }
 
-// abandon cancels the dial when nobody wants it any more. Somebody whose time ran out still does: the dial goes on
-// within its own bound, and the next one to ask finds the connection.
+// abandon removes a waiter, and cancels the dial if none is left. A caller whose deadline expired does not abandon the
+// dial. It continues until its own timeout, so that the next caller finds the connection.
 func (d *dialCall) abandon() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.wanted--; d.wanted == 0 {
+	d.waiters--
+	if d.waiters == 0 {
 		d.cancelLocked()
 	}
 }
@@ -117,18 +121,18 @@ func ctxDialError(target Target, ctx context.Context) error {
 	return &DialError{Target: target, Reason: err, Err: err}
 }
 
-// dialOnce joins the dial under way for a target or starts one in a goroutine of its own, which Close waits for.
-func (t *Transport) dialOnce(target Target, replaces *conn) (*dialCall, error) {
-	call, made := t.registry.joinDial(target, replaces)
+// joinOrStartDial joins the dial in progress for a target, or starts one in a new goroutine that Close waits for.
+func (t *Transport) joinOrStartDial(target Target, replaces *conn) (*dialCall, error) {
+	call, created := t.registry.joinDial(target, replaces)
 	call.mu.Lock()
-	call.wanted++
+	call.waiters++
 	call.mu.Unlock()
-	if !made {
+	if !created {
 		return call, nil
 	}
 	if !t.start(func() { t.runDial(call) }) {
 		err := &DialError{Target: target, Reason: net.ErrClosed}
-		t.registry.leaveDial(call, false)
+		t.registry.endDial(call, false)
 		call.finish(nil, err)
 		return nil, err
 	}
@@ -144,11 +148,12 @@ func (t *Transport) runDial(call *dialCall) {
 	needed := !call.ended
 	call.mu.Unlock()
 	if !needed {
-		t.registry.leaveDial(call, false)
+		t.registry.endDial(call, false)
 		return
 	}
 	if err := t.dial(ctx, call); err != nil {
-		if other := t.registry.leaveDial(call, true); other != nil {
+		// The dial failed. If the peer has connected in the meantime, use that connection instead.
+		if other := t.registry.endDial(call, true); other != nil {
 			other.sendControl(appendEmpty(nil, messagePromote))
 			call.finish(other, nil)
 			return
@@ -158,16 +163,17 @@ func (t *Transport) runDial(call *dialCall) {
 	}
 }
 
-// dial makes one connection: carrier, exchange, hello, and the registry's decision. The connection is served in a
-// goroutine of its own, which Close waits for. Without an error the call is finished, perhaps with another connection.
+// dial establishes one connection: the QUIC handshake, the channel handshake, the hellos, and the registration. The
+// connection is served in its own goroutine, which Close waits for. On success, dial finishes the call, possibly with
+// another connection.
 func (t *Transport) dial(ctx context.Context, call *dialCall) error {
 	target := call.target
 	fail := func(reason failReason, sentinel, err error) error {
 		call.mu.Lock()
 		needed := !call.ended
 		call.mu.Unlock()
-		if needed { // a dial cancelled because the peer came first has not failed
-			t.stats.failed(reason)
+		if needed { // a dial cancelled because the peer connected first is not a failure
+			t.stats.countFailure(reason)
 		}
 		return &DialError{Target: target, Reason: sentinel, Err: err}
 	}
@@ -175,55 +181,57 @@ func (t *Transport) dial(ctx context.Context, call *dialCall) error {
 	if err != nil {
 		return fail(reasonUnreachable, ErrUnreachable, err)
 	}
-	place := &slot{start: time.Now(), release: func() {}}
-	q, err := t.dialCarrier(context.WithValue(ctx, slotKey{}, place), addr)
+	handshakeSlot := &slot{start: time.Now(), release: func() {}}
+	q, err := t.dialCarrier(context.WithValue(ctx, slotKey{}, handshakeSlot), addr)
 	if err != nil {
-		reason, sentinel := carrierFailure(err)
+		reason, sentinel := classifyCarrierError(err)
 		return fail(reason, sentinel, carrierError(err))
 	}
-	cut := closeOn(ctx, q)
-	c, theirs, err := t.authenticateOutgoing(ctx, q, call)
-	if struck := cut(); err == nil && struck {
+	stopClosing := closeOnContextDone(ctx, q)
+	c, peerHello, err := t.authenticateOutgoing(ctx, q, call)
+	if closed := stopClosing(); err == nil && closed {
 		err = context.Cause(ctx)
 	}
 	if err != nil {
-		reason, sentinel := t.outgoingFailure(q, err)
+		reason, sentinel := t.failOutgoing(q, err)
 		if errors.Is(sentinel, ErrRevoked) {
 			t.noteRevoked(target.Site)
 		}
 		return fail(reason, sentinel, err)
 	}
 	c.dialAddr = target.Addr
-	place.authenticated.Store(true)
+	handshakeSlot.authenticated.Store(true)
 	if !t.start(c.run) {
 		c.close(codeShutdown)
 		return fail(reasonTimeout, net.ErrClosed, net.ErrClosed)
 	}
-	wait := theirs.flags&helloWait != 0
-	if wait {
-		t.awaitOther(c)
+	// helloWait means that the peer is dialling too, and that its connection takes priority.
+	peerDialWins := peerHello.flags&helloWait != 0
+	if peerDialWins {
+		t.awaitPeerConn(c)
 	}
-	use := t.registry.dialed(c, call.replaces != nil, wait)
-	if c.ended() { // it may have ended before the registry knew it
-		t.registry.ended(c)
+	// chosen is the connection to use for this peer, which need not be c. It is nil if a connection limit is reached.
+	chosen := t.registry.registerDialed(c, call.replaces != nil, peerDialWins)
+	if c.ended() { // it may have ended before it was registered
+		t.registry.remove(c)
 	}
-	if use == nil {
+	if chosen == nil {
 		c.close(codeBusy)
 		return fail(reasonBusy, ErrBusy, errors.New("this node's connection limit is reached"))
 	}
-	if use == c && wait {
+	if chosen == c && peerDialWins {
 		c.sendControl(appendEmpty(nil, messagePromote))
 	}
 	t.stats.dialed.Add(1)
-	t.noteLet(c.peer.Site)
-	t.log.Info("link up", "peer", c.name(), "dialed", true, "used", use == c)
-	t.registry.leaveDial(call, false)
-	call.finish(use, nil)
+	t.clearRevoked(c.peer.Site)
+	t.log.Info("link up", "peer", c.name(), "dialed", true, "used", chosen == c)
+	t.registry.endDial(call, false)
+	call.finish(chosen, nil)
 	return nil
 }
 
-// dialCarrier makes the QUIC connection. An attempt nobody answers is given up after carrierIdleTimeout and made afresh
-// until ctx ends: the first packets of a new attempt come close together, so a line that is back is found soon.
+// dialCarrier establishes the QUIC connection. An unanswered attempt is abandoned after carrierIdleTimeout and
+// restarted until ctx ends. A new attempt retransmits at short intervals, so a recovered network path is found quickly.
 func (t *Transport) dialCarrier(ctx context.Context, addr net.Addr) (*quic.Conn, error) {
 	for {
 		q, err := t.quic.Dial(ctx, addr, t.clientTLS, t.quicConf)
@@ -233,8 +241,9 @@ func (t *Transport) dialCarrier(ctx context.Context, addr net.Addr) (*quic.Conn,
 	}
 }
 
-// carrierFailure words an error of the QUIC dial: nobody there, or somebody who would not have us.
-func carrierFailure(err error) (failReason, error) {
+// classifyCarrierError maps an error of the QUIC dial to a failure reason and a sentinel error. It distinguishes an
+// unreachable peer from one that refused the connection.
+func classifyCarrierError(err error) (failReason, error) {
 	if te, ok := errors.AsType[*quic.TransportError](err); ok && te.Remote {
 		if te.ErrorCode == quic.ConnectionRefused {
 			return reasonBusy, ErrBusy
@@ -247,9 +256,9 @@ func carrierFailure(err error) (failReason, error) {
 	return reasonUnreachable, ErrUnreachable
 }
 
-// outgoingFailure closes a connection whose exchange failed and words the reason: ours, or what the peer's close code
-// says, for which it waits a moment.
-func (t *Transport) outgoingFailure(q *quic.Conn, err error) (failReason, error) {
+// failOutgoing closes a connection whose handshake failed, and returns the failure reason and a sentinel error. Unless
+// the reason is known locally, it waits briefly for the peer's close code.
+func (t *Transport) failOutgoing(q *quic.Conn, err error) (failReason, error) {
 	if he, ok := errors.AsType[*handshakeError](err); ok {
 		sentinel := map[failReason]error{
 			reasonSelf: ErrSelf, reasonBusy: ErrBusy, reasonUntrusted: ErrUntrusted, reasonRefused: ErrRefused,
@@ -259,7 +268,7 @@ func (t *Transport) outgoingFailure(q *quic.Conn, err error) (failReason, error)
 			return he.reason, sentinel
 		}
 	}
-	timer := time.NewTimer(causeWait)
+	timer := time.NewTimer(closeCodeTimeout)
 	defer timer.Stop()
 	select {
 	case <-q.Context().Done():
@@ -293,7 +302,7 @@ func (t *Transport) outgoingFailure(q *quic.Conn, err error) (failReason, error)
 	if t.ctx.Err() != nil {
 		return reasonTimeout, net.ErrClosed
 	}
-	if ok && ae.ErrorCode == codeTimeout { // our own clock
+	if ok && ae.ErrorCode == codeTimeout { // the local timeout expired
 		return reasonTimeout, ErrTimeout
 	}
 	if isTimeout(err) || isTimeout(context.Cause(q.Context())) || errors.Is(err, context.Canceled) {
@@ -302,25 +311,25 @@ func (t *Transport) outgoingFailure(q *quic.Conn, err error) (failReason, error)
 	return reasonMalformed, ErrHandshake
 }
 
-// authenticateOutgoing runs the exchange on the first stream and swaps hellos on the second.
+// authenticateOutgoing runs the channel handshake on the first stream, and exchanges hellos on the second.
 func (t *Transport) authenticateOutgoing(ctx context.Context, q *quic.Conn, call *dialCall) (*conn, hello, error) {
 	first, err := q.OpenStreamSync(ctx)
 	if err != nil {
 		return nil, hello{}, fmt.Errorf("open first stream: %w", err)
 	}
-	var verdict error
+	var verifyErr error
 	renewals := t.renewals.Load()
-	conf, err := t.channelConfig(q, call.target, &verdict)
+	conf, err := t.channelConfig(q, call.target, &verifyErr)
 	if err != nil {
 		return nil, hello{}, err
 	}
 	wire := &carrierStream{Stream: first, q: q}
 	sess, err := channel.Client(ctx, wire, conf)
 	if err != nil {
-		return nil, hello{}, classify(err, verdict)
+		return nil, hello{}, classifyHandshakeError(err, verifyErr)
 	}
 	if err := t.admit(sess.Peer(), KindLink); err != nil {
-		return nil, hello{}, notAdmitted(err)
+		return nil, hello{}, admissionError(err)
 	}
 	_ = wire.Close()
 	second, err := q.OpenStreamSync(ctx)
@@ -329,8 +338,8 @@ func (t *Transport) authenticateOutgoing(ctx context.Context, q *quic.Conn, call
 	}
 	c := t.newConn(q, sess, second, true)
 	c.renewals = renewals
-	if !call.target.named() {
-		t.registry.learnPeer(call, c.key)
+	if !call.target.isSingleNode() {
+		t.registry.setDialPeer(call, c.key)
 	}
 	c.serial = t.dials.Add(1)
 	mine := hello{instance: t.instance, advertise: t.advertise, serial: c.serial}
@@ -347,17 +356,19 @@ func (t *Transport) authenticateOutgoing(ctx context.Context, q *quic.Conn, call
 	if err != nil {
 		return nil, hello{}, err
 	}
-	c.instance, c.advertise = theirs.instance, theirs.advertise
+	c.instance = theirs.instance
+	c.advertise = theirs.advertise
 	return c, theirs, nil
 }
 
-// awaitOther waits, for a short while, for the connection the peer said goes first.
-func (t *Transport) awaitOther(c *conn) {
-	defer t.registry.forget(c.key)
+// awaitPeerConn waits up to yieldTimeout for the connection dialled by the peer, which the peer said takes priority
+// over c.
+func (t *Transport) awaitPeerConn(c *conn) {
+	defer t.registry.removeIfEmpty(c.key)
 	timer := time.NewTimer(yieldTimeout)
 	defer timer.Stop()
 	for {
-		other, changed := t.registry.watchPair(c)
+		other, changed := t.registry.watchPrimary(c)
 		if other != nil {
 			return
 		}

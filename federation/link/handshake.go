@@ -13,7 +13,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// handshakeError carries the reason a handshake failed for, as counted, and the code the peer is told.
+// handshakeError holds the reason under which a failed handshake is counted, and the close code that is sent to the
+// peer.
 type handshakeError struct {
 	reason failReason
 	code   quic.ApplicationErrorCode
@@ -27,10 +28,10 @@ func protocolError(err error) *handshakeError {
 	return &handshakeError{reason: reasonMalformed, code: codeProtocol, err: err}
 }
 
-// channelConfig makes the configuration of one exchange. What Verify said is kept in verdict, because the reason for a
-// refusal decides how the failure is reported.
-func (t *Transport) channelConfig(q *quic.Conn, want Target, verdict *error) (channel.Config, error) {
-	binding, err := bindingOf(q)
+// channelConfig returns the configuration for one channel handshake. A verification error is stored in verifyErr,
+// because it determines how the failure is reported.
+func (t *Transport) channelConfig(q *quic.Conn, want Target, verifyErr *error) (channel.Config, error) {
+	binding, err := channelBinding(q)
 	if err != nil {
 		return channel.Config{}, err
 	}
@@ -44,7 +45,7 @@ func (t *Transport) channelConfig(q *quic.Conn, want Target, verdict *error) (ch
 			err = fmt.Errorf("%w: asked for %s, found %s/%s", ErrUntrusted, want, p.Site, p.Node)
 		}
 		if err != nil {
-			*verdict = err
+			*verifyErr = err
 			return identity.Peer{}, err
 		}
 		return p, nil
@@ -52,16 +53,16 @@ func (t *Transport) channelConfig(q *quic.Conn, want Target, verdict *error) (ch
 	return channel.Config{Key: t.cfg.Key, Chain: t.cfg.Chain(), Verify: verify, Binding: binding}, nil
 }
 
-// classify turns a failed exchange into what is counted and told.
-func classify(err, verdict error) *handshakeError {
+// classifyHandshakeError maps a failed channel handshake to a failure reason and a close code.
+func classifyHandshakeError(err, verifyErr error) *handshakeError {
 	hint := channel.Hint(0)
 	if re, ok := errors.AsType[*channel.RefusedError](err); ok {
 		hint = re.Hint
 	}
 	switch {
-	case errors.Is(err, channel.ErrSelf), errors.Is(verdict, ErrSelf), hint == channel.HintSelf:
+	case errors.Is(err, channel.ErrSelf), errors.Is(verifyErr, ErrSelf), hint == channel.HintSelf:
 		return &handshakeError{reasonSelf, codeSelf, err}
-	case errors.Is(err, channel.ErrPeer), verdict != nil:
+	case errors.Is(err, channel.ErrPeer), verifyErr != nil:
 		return &handshakeError{reasonUntrusted, codeUntrusted, err}
 	case hint == channel.HintCertificate:
 		return &handshakeError{reasonRefused, codeHandshake, err}
@@ -71,59 +72,61 @@ func classify(err, verdict error) *handshakeError {
 	return &handshakeError{reasonMalformed, codeHandshake, err}
 }
 
-// serveIncoming authenticates a connection the peer dialled and, if that succeeds within authTimeout of its first
-// packet, serves it to its end.
+// serveIncoming authenticates a connection that the peer dialled. If that succeeds within authTimeout of the first
+// packet, it serves the connection until it ends.
 func (t *Transport) serveIncoming(q *quic.Conn) {
-	place := slotOf(q)
-	defer place.release()
-	ctx, end := context.WithCancelCause(t.ctx)
-	defer end(nil)
-	ctx, cancel := context.WithDeadline(ctx, place.start.Add(authTimeout))
+	handshakeSlot := slotOf(q)
+	defer handshakeSlot.release()
+	ctx, abort := context.WithCancelCause(t.ctx)
+	defer abort(nil)
+	ctx, cancel := context.WithDeadline(ctx, handshakeSlot.start.Add(authTimeout))
 	defer cancel()
-	t.gate.serve(place, end)
-	cut := closeOn(ctx, q)
+	t.limiter.setAbort(handshakeSlot, abort)
+	stopClosing := closeOnContextDone(ctx, q)
 	c, wait, err := t.authenticateIncoming(ctx, q)
-	if struck := cut(); err == nil && struck {
+	if timedOut := stopClosing(); err == nil && timedOut {
 		err = &handshakeError{reasonTimeout, codeTimeout, context.Cause(ctx)}
-		t.registry.ended(c)
+		t.registry.remove(c)
 	}
-	if errors.Is(context.Cause(ctx), errGateFull) && err != nil { // counted when it gave way
-		t.log.Debug("incoming link gave way to others", "err", err)
+	if errors.Is(context.Cause(ctx), errTooManyHandshakes) && err != nil { // already counted at eviction
+		t.log.Debug("incoming link evicted: too many pending handshakes", "err", err)
 		return
 	}
 	if err != nil {
-		he, ok := errors.AsType[*handshakeError](err)
+		failure, ok := errors.AsType[*handshakeError](err)
 		if !ok {
-			he = classify(err, nil)
+			failure = classifyHandshakeError(err, nil)
 		}
-		ae, closed := errors.AsType[*quic.ApplicationError](context.Cause(q.Context()))
-		switch closed = closed && ae.Remote; {
-		case closed && ae.ErrorCode == codeAbandoned:
-			he = &handshakeError{reasonAbandoned, codeAbandoned, err}
+		appErr, closedByPeer := errors.AsType[*quic.ApplicationError](context.Cause(q.Context()))
+		closedByPeer = closedByPeer && appErr.Remote
+		switch {
+		case closedByPeer && appErr.ErrorCode == codeAbandoned:
+			failure = &handshakeError{reasonAbandoned, codeAbandoned, err}
 		case ctx.Err() != nil:
-			he = &handshakeError{reasonTimeout, codeTimeout, err}
-		case closed && ae.ErrorCode == codeSelf: // the peer's close can overtake its refusal on the stream
-			he = &handshakeError{reasonSelf, codeSelf, err}
-		case closed && ae.ErrorCode == codeUntrusted && he.reason == reasonMalformed:
-			he = &handshakeError{reasonRefused, codeHandshake, err}
+			failure = &handshakeError{reasonTimeout, codeTimeout, err}
+		case closedByPeer && appErr.ErrorCode == codeSelf: // the peer's close can overtake its refusal on the stream
+			failure = &handshakeError{reasonSelf, codeSelf, err}
+		case closedByPeer && appErr.ErrorCode == codeUntrusted && failure.reason == reasonMalformed:
+			failure = &handshakeError{reasonRefused, codeHandshake, err}
 		}
-		t.stats.failed(he.reason)
-		t.log.Debug("incoming link refused", "reason", failReasonNames[he.reason], "err", err)
-		_ = q.CloseWithError(he.code, "")
+		t.stats.countFailure(failure.reason)
+		t.log.Debug("incoming link refused", "reason", failReasonNames[failure.reason], "err", err)
+		_ = q.CloseWithError(failure.code, "")
 		return
 	}
-	place.release()
-	if !c.guest() {
-		t.gate.known.add(addrPortOf(q.RemoteAddr()).Addr())
+	handshakeSlot.release()
+	if !c.isSelfSigned() {
+		// Later handshakes from this node's address use the limiter's pool for known addresses.
+		t.limiter.known.add(addrPortOf(q.RemoteAddr()).Addr())
 	}
 	t.stats.accepted.Add(1)
 	t.log.Log(t.ctx, c.logLevel(), "link up", "peer", c.name(), "dialed", false, "spare", wait)
 	c.run()
 }
 
-// closeOn closes q when ctx ends first. The returned function ends the arrangement, waits for it, and tells whether it
-// has struck.
-func closeOn(ctx context.Context, q *quic.Conn) func() (struck bool) {
+// closeOnContextDone arranges for q to be closed when ctx ends. The returned function cancels that, waits for a close
+// in progress, and reports whether q was closed.
+func closeOnContextDone(ctx context.Context, q *quic.Conn) func() (closed bool) {
 	done := make(chan struct{})
 	stop := context.AfterFunc(ctx, func() {
 		defer close(done)
@@ -131,7 +134,7 @@ func closeOn(ctx context.Context, q *quic.Conn) func() (struck bool) {
 		switch {
 		case errors.Is(context.Cause(ctx), net.ErrClosed):
 			code = codeShutdown
-		case errors.Is(context.Cause(ctx), errGateFull):
+		case errors.Is(context.Cause(ctx), errTooManyHandshakes):
 			code = codeBusy
 		case errors.Is(ctx.Err(), context.Canceled):
 			code = codeAbandoned
@@ -147,8 +150,9 @@ func closeOn(ctx context.Context, q *quic.Conn) func() (struck bool) {
 	}
 }
 
-// authenticateIncoming runs the exchange on the first stream, reads the peer's hello on the second and answers it. A
-// third stream before the answer is a violation.
+// authenticateIncoming runs the channel handshake on the first stream, reads the peer's hello on the second, and
+// replies. A third stream before the reply is a protocol violation. wait reports whether the connection is only a
+// spare, because our own dial to the peer takes priority.
 func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *conn, wait bool, err error) {
 	select {
 	case <-q.HandshakeComplete():
@@ -160,25 +164,26 @@ func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *
 	case <-ctx.Done():
 		return nil, false, context.Cause(ctx)
 	}
+	// early accepts the streams that the peer opens before it is authenticated.
 	early := t.acceptEarly(ctx, q)
 	defer early.stop()
 	first, err := early.next(ctx)
 	if err != nil {
 		return nil, false, err
 	}
-	var verdict error
+	var verifyErr error
 	renewals := t.renewals.Load()
-	conf, err := t.channelConfig(q, Target{}, &verdict)
+	conf, err := t.channelConfig(q, Target{}, &verifyErr)
 	if err != nil {
 		return nil, false, err
 	}
 	wire := &carrierStream{Stream: first, q: q}
 	sess, err := channel.Server(ctx, wire, conf)
 	if err != nil {
-		return nil, false, classify(err, verdict)
+		return nil, false, classifyHandshakeError(err, verifyErr)
 	}
 	if err := t.admit(sess.Peer(), KindLink); err != nil {
-		return nil, false, notAdmitted(err)
+		return nil, false, admissionError(err)
 	}
 	_ = wire.Close()
 	first.ReleaseStreamCredit()
@@ -192,11 +197,14 @@ func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *
 	if err != nil {
 		return nil, false, protocolError(err)
 	}
-	c.instance, c.advertise, c.serial = theirs.instance, theirs.advertise, theirs.serial
+	c.instance = theirs.instance
+	c.advertise = theirs.advertise
+	c.serial = theirs.serial
+	// stop reports whether the peer opened too many streams.
 	if early.stop() {
 		return nil, false, protocolError(errors.New("stream opened before authentication"))
 	}
-	wait, ok := t.registry.accepted(c, theirs.flags)
+	wait, ok := t.registry.registerAccepted(c, theirs.flags)
 	if !ok {
 		return nil, false, &handshakeError{reasonBusy, codeBusy, ErrBusy}
 	}
@@ -206,13 +214,13 @@ func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *
 		mine.flags |= helloWait
 	}
 	if err := c.sendHello(ctx, mine); err != nil {
-		t.registry.ended(c)
+		t.registry.remove(c)
 		return nil, false, err
 	}
 	return c, wait, nil
 }
 
-// earlyStreams takes in the streams of a peer that is not authenticated yet.
+// earlyStreams accepts the streams of a peer that is not authenticated yet.
 type earlyStreams struct {
 	streams chan *quic.Stream
 	cancel  context.CancelFunc
@@ -257,27 +265,27 @@ func (e *earlyStreams) next(ctx context.Context) (*quic.Stream, error) {
 	return s, nil
 }
 
-// stop ends the goroutine and tells whether the peer has opened too many streams.
+// stop ends the goroutine and reports whether the peer opened too many streams.
 func (e *earlyStreams) stop() bool {
 	e.cancel()
 	<-e.done
 	return e.tooMany
 }
 
-// newConn makes the connection of an exchange that has succeeded; its control stream is already there.
+// newConn creates the conn for a successful handshake, with its control stream already open.
 func (t *Transport) newConn(q *quic.Conn, sess *channel.Session, control *quic.Stream, dialed bool) *conn {
 	peer := sess.Peer()
 	now := time.Now()
 	from := addrPortOf(q.RemoteAddr())
 	c := &conn{
-		t: t, q: q, sess: sess, seal: sess.Datagrams(),
-		peer: peer, key: keyOf(peer), print: peer.Key.Fingerprint(),
-		foreign: peer.Role == identity.RoleNode && !t.sameSite(peer), served: make(map[*Stream]struct{}),
-		dialed: dialed, remote: from.String(), ip: from.Addr(), born: now,
+		t: t, q: q, sess: sess, datagramCipher: sess.Datagrams(),
+		peer: peer, key: keyOf(peer), fingerprint: peer.Key.Fingerprint(),
+		isOtherSite: peer.Role == identity.RoleNode && !t.sameSite(peer), served: make(map[*Stream]struct{}),
+		dialed: dialed, remote: from.String(), ip: from.Addr(), createdAt: now,
 		sendq:   make(chan []byte, datagramQueueMax),
 		promote: make(chan struct{}, 1),
 	}
-	c.heard.Store(now.UnixNano())
+	c.lastHeard.Store(now.UnixNano())
 	c.control = sess.Stream(&carrierStream{Stream: control, q: q}, uint64(control.StreamID()), dialed)
 	return c
 }
@@ -293,12 +301,12 @@ func (c *conn) readHello(ctx context.Context) (hello, error) {
 		return hello{}, fmt.Errorf("read hello: %w", err)
 	}
 	if kind != messageHello {
-		return hello{}, fmt.Errorf("control message %d where a hello belongs", kind)
+		return hello{}, fmt.Errorf("control message %d where a hello was expected", kind)
 	}
 	return parseHello(body)
 }
 
-// sendHello writes ours, and what had to wait for it.
+// sendHello writes our hello, followed by the control messages that were queued until then.
 func (c *conn) sendHello(ctx context.Context, h hello) error {
 	c.controlMu.Lock()
 	defer c.controlMu.Unlock()
@@ -306,9 +314,10 @@ func (c *conn) sendHello(ctx context.Context, h hello) error {
 		_ = c.control.SetWriteDeadline(d)
 		defer func() { _ = c.control.SetWriteDeadline(time.Time{}) }()
 	}
-	if _, err := c.control.Write(append(appendHello(nil, h), c.early...)); err != nil {
+	if _, err := c.control.Write(append(appendHello(nil, h), c.pendingControl...)); err != nil {
 		return fmt.Errorf("send hello: %w", err)
 	}
-	c.greeted, c.early = true, nil
+	c.helloSent = true
+	c.pendingControl = nil
 	return nil
 }

@@ -7,43 +7,44 @@ import (
 	"io"
 )
 
-// The control stream carries messages of one shape, all sealed:
+// All messages on the control stream are encrypted and have the same framing:
 //
 //	type(1) length(2, big endian, <= 320) body(length)
 //
 //	1 hello    version(1)=1 flags(1) instance(16) serial(8) address length(1) address   dialler → acceptor, then the reply
-//	2 retire   count(8)     the sender will open no more streams; it has opened count in all
+//	2 retire   count(8)     the sender will open no more streams; it has opened count in total
 //	3 drained  empty        every stream of a retired connection has ended at the sender
-//	4 promote  empty        the connection that was to wait is used after all
+//	4 promote  empty        the spare connection (see helloWait) is to be used
 //
-// The hello is the first message each way. A reader ignores message types it does not know, and bytes of a hello after
-// the address, so that later versions may add to both.
+// The hello is the first message in each direction. A reader ignores unknown message types, and any bytes of a hello
+// after the address, so that later versions can extend both.
 const (
 	messageHello   = 1
 	messageRetire  = 2
 	messageDrained = 3
 	messagePromote = 4
 
-	helloVersion  = 1
-	instanceBytes = 16
-	helloFixed    = 2 + instanceBytes + 8 + 1 // bytes of a hello's body before the address
+	helloVersion    = 1
+	instanceBytes   = 16
+	helloFixedBytes = 2 + instanceBytes + 8 + 1 // bytes of a hello's body before the address
 )
 
 // Flags of a hello.
 const (
-	// helloReplaces (dialler): whatever connection of ours you still know is lost to us.
+	// helloReplaces is set by the dialler. It means that the dialler has lost all earlier connections between the two
+	// nodes.
 	helloReplaces = 1 << 0
-	// helloWait (acceptor): I am dialling you, or have just done so, and that connection goes first; use this one only
-	// if the other does not come.
+	// helloWait is set by the acceptor. It means that the acceptor is dialling too, or has just dialled, and that its
+	// connection takes priority. The dialler should use this connection only if the other one does not arrive.
 	helloWait = 1 << 1
 )
 
 // hello introduces a running process to its authenticated peer.
 type hello struct {
 	flags     byte
-	instance  [instanceBytes]byte // random for each Transport: tells a restart from a second connection
-	serial    uint64              // the dialler's count of its dials: of two connections it dialled the later is used
-	advertise string              // where the sender says it listens; used only inside one site
+	instance  [instanceBytes]byte // random per Transport; distinguishes a restart from a second connection
+	serial    uint64              // the dialler's dial counter; of two connections, the later one is used
+	advertise string              // the sender's claimed listen address; used only within a site
 }
 
 var (
@@ -53,7 +54,7 @@ var (
 
 // appendHello encodes a hello as a whole control message.
 func appendHello(b []byte, h hello) []byte {
-	body := helloFixed + len(h.advertise)
+	body := helloFixedBytes + len(h.advertise)
 	b = append(b, messageHello)
 	b = binary.BigEndian.AppendUint16(b, uint16(body))
 	b = append(b, helloVersion, h.flags)
@@ -66,8 +67,8 @@ func appendHello(b []byte, h hello) []byte {
 // parseHello decodes the body of a hello.
 func parseHello(body []byte) (hello, error) {
 	var h hello
-	if len(body) < helloFixed {
-		return h, fmt.Errorf("%w: %d of %d bytes", errHelloShort, len(body), helloFixed)
+	if len(body) < helloFixedBytes {
+		return h, fmt.Errorf("%w: %d of %d bytes", errHelloShort, len(body), helloFixedBytes)
 	}
 	if body[0] != helloVersion {
 		return h, fmt.Errorf("hello version %d, this build speaks %d", body[0], helloVersion)
@@ -75,11 +76,12 @@ func parseHello(body []byte) (hello, error) {
 	h.flags = body[1]
 	copy(h.instance[:], body[2:])
 	h.serial = binary.BigEndian.Uint64(body[2+instanceBytes:])
-	n := int(body[helloFixed-1])
-	if len(body) < helloFixed+n {
-		return h, fmt.Errorf("%w: address of %d bytes at offset %d, %d left", errHelloShort, n, helloFixed, len(body)-helloFixed)
+	n := int(body[helloFixedBytes-1])
+	if len(body) < helloFixedBytes+n {
+		return h, fmt.Errorf("%w: address of %d bytes at offset %d, %d left", errHelloShort, n, helloFixedBytes,
+			len(body)-helloFixedBytes)
 	}
-	h.advertise = string(body[helloFixed : helloFixed+n])
+	h.advertise = string(body[helloFixedBytes : helloFixedBytes+n])
 	return h, nil
 }
 

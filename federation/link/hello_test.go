@@ -10,7 +10,12 @@ import (
 func TestHelloRoundTrip(t *testing.T) {
 	for _, h := range []hello{
 		{},
-		{flags: helloWait | helloReplaces, instance: [instanceBytes]byte{1, 2, 3}, serial: 1 << 40, advertise: "10.0.0.1:7430"},
+		{
+			flags:     helloWait | helloReplaces,
+			instance:  [instanceBytes]byte{1, 2, 3},
+			serial:    1 << 40,
+			advertise: "10.0.0.1:7430",
+		},
 	} {
 		b := appendHello(nil, h)
 		kind, body, err := readControl(bytes.NewReader(b), make([]byte, controlMessageMax))
@@ -27,7 +32,8 @@ func TestHelloRoundTrip(t *testing.T) {
 			}
 		}
 		for n := range b {
-			if _, _, err := readControl(bytes.NewReader(b[:n]), make([]byte, controlMessageMax)); !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
+			if _, _, err := readControl(bytes.NewReader(b[:n]),
+				make([]byte, controlMessageMax)); !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
 				t.Errorf("%d of %d bytes on the wire: %v", n, len(b), err)
 			}
 		}

@@ -17,94 +17,98 @@ import (
 	"fengsui/federation/durable"
 )
 
-// known remembers where nodes have come from lately, also over a restart: whoever starts again after a cut must find its members before strangers
-// find it.
-type known struct {
-	mu     sync.Mutex
-	path   string // "": in memory only
-	lately map[netip.Addr]time.Time
-	saved  time.Time
-	fresh  bool // an address has come that is not on disk
+// knownAddrs holds the addresses from which nodes connected recently. It is persisted, so that a restarted node can
+// accept its peers even during a flood of unauthenticated clients.
+type knownAddrs struct {
+	mu       sync.Mutex
+	path     string // empty = in memory only
+	lastSeen map[netip.Addr]time.Time
+	savedAt  time.Time
+	dirty    bool // an address was added since the last save
 }
 
-// has tells whether a node came from an address within knownFor.
-func (k *known) has(ip netip.Addr) bool {
+// has reports whether a node connected from ip within knownAddrTTL.
+func (k *knownAddrs) has(ip netip.Addr) bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	at, known := k.lately[ip]
-	return known && time.Since(at) < knownFor
+	at, known := k.lastSeen[ip]
+	return known && time.Since(at) < knownAddrTTL
 }
 
-// add notes that a node came from an address. When there are too many, the one that was silent longest is forgotten.
-func (k *known) add(ip netip.Addr) {
+// add records that a node connected from ip. If the set is full, the least recently seen address is dropped.
+func (k *knownAddrs) add(ip netip.Addr) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if _, known := k.lately[ip]; !known {
-		k.fresh = true
-		if len(k.lately) >= connectionsMax {
+	if _, known := k.lastSeen[ip]; !known {
+		k.dirty = true
+		if len(k.lastSeen) >= connectionsMax {
 			var oldest netip.Addr
-			for other, at := range k.lately {
-				if !oldest.IsValid() || at.Before(k.lately[oldest]) {
+			for other, at := range k.lastSeen {
+				if !oldest.IsValid() || at.Before(k.lastSeen[oldest]) {
 					oldest = other
 				}
 			}
-			delete(k.lately, oldest)
+			delete(k.lastSeen, oldest)
 		}
 	}
-	k.lately[ip] = time.Now()
+	k.lastSeen[ip] = time.Now()
 }
 
-// load reads what an earlier process has written. Lines that cannot be read are left out, and told.
-func (k *known) load(path string) error {
+// load reads the addresses saved by an earlier process. It skips malformed lines and reports them in the error.
+func (k *knownAddrs) load(path string) error {
 	k.path = path
 	f, err := os.Open(path)
 	if errors.Is(err, fs.ErrNotExist) || path == "" {
 		return nil
 	}
 	if err != nil {
-		return fmt.Errorf("reading the addresses where nodes came from: %w", err)
+		return fmt.Errorf("reading the known node addresses: %w", err)
 	}
 	defer func() { _ = f.Close() }()
-	if k.lately, err = readKnown(f); err != nil {
-		return fmt.Errorf("reading the addresses where nodes came from, %s: %w", path, err)
+	k.lastSeen, err = readKnownAddrs(f)
+	if err != nil {
+		return fmt.Errorf("reading the known node addresses from %s: %w", path, err)
 	}
 	return nil
 }
 
-// readKnown reads lines of a Unix time and an address.
-func readKnown(r io.Reader) (lately map[netip.Addr]time.Time, err error) {
-	lately = map[netip.Addr]time.Time{}
-	lines, bad := bufio.NewScanner(io.LimitReader(r, 128*connectionsMax)), 0
-	for n := 1; lines.Scan() && len(lately) < connectionsMax; n++ {
+// readKnownAddrs parses lines that each hold a Unix time and an address.
+func readKnownAddrs(r io.Reader) (lastSeen map[netip.Addr]time.Time, err error) {
+	lastSeen = map[netip.Addr]time.Time{}
+	lines := bufio.NewScanner(io.LimitReader(r, 128*connectionsMax))
+	bad := 0
+	for n := 1; lines.Scan() && len(lastSeen) < connectionsMax; n++ {
 		at, address, _ := strings.Cut(lines.Text(), " ")
-		seconds, wrong := strconv.ParseInt(at, 10, 64)
-		ip, wrongToo := netip.ParseAddr(address)
-		if wrong != nil || wrongToo != nil {
-			if bad++; bad == 1 {
-				err = fmt.Errorf("line %d is left out: it is no time and address", n)
+		seconds, timeErr := strconv.ParseInt(at, 10, 64)
+		ip, addrErr := netip.ParseAddr(address)
+		if timeErr != nil || addrErr != nil {
+			bad++
+			if bad == 1 {
+				err = fmt.Errorf("line %d skipped: it is not a time and an address", n)
 			}
 			continue
 		}
-		lately[ip] = time.Unix(seconds, 0)
+		lastSeen[ip] = time.Unix(seconds, 0)
 	}
-	return lately, errors.Join(err, lines.Err())
+	return lastSeen, errors.Join(err, lines.Err())
 }
 
-// save writes the addresses when a new one has come, and once a day so that their times stay true.
-func (k *known) save() error {
+// save writes the file if an address was added, and otherwise once a day to keep the timestamps current.
+func (k *knownAddrs) save() error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if k.path == "" || !k.fresh && time.Since(k.saved) < knownSaved {
+	if k.path == "" || !k.dirty && time.Since(k.savedAt) < knownAddrSaveInterval {
 		return nil
 	}
-	lines := make([]string, 0, len(k.lately))
-	for ip, at := range k.lately {
+	lines := make([]string, 0, len(k.lastSeen))
+	for ip, at := range k.lastSeen {
 		lines = append(lines, fmt.Sprintf("%d %s\n", at.Unix(), ip))
 	}
 	slices.Sort(lines)
-	k.fresh, k.saved = false, time.Now()
+	k.dirty = false
+	k.savedAt = time.Now()
 	if err := durable.WriteFile(k.path, []byte(strings.Join(lines, "")), 0o600); err != nil {
-		return fmt.Errorf("keeping the addresses where nodes came from: %w", err)
+		return fmt.Errorf("saving the known node addresses: %w", err)
 	}
 	return nil
 }

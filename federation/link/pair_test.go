@@ -50,7 +50,8 @@ func TestSimultaneousDialStorm(t *testing.T) {
 				})
 			}
 			if err := together(count, func(i int) error {
-				return callEcho(timeout(t, 5*time.Second), nodes[i].Transport, nodes[(i+1)%count].target(), []byte("after"))
+				return callEcho(timeout(t, 5*time.Second), nodes[i].Transport, nodes[(i+1)%count].target(),
+					[]byte("after"))
 			}); err != nil {
 				t.Fatal(err)
 			}
@@ -257,20 +258,20 @@ func TestIdleGuestsKeepNobodyOut(t *testing.T) {
 	ca := linktest.Root(t, "440000")
 	server := start(t, ca.Node(t, "n1"), linktest.Verify(ca))
 	server.Handle(link.KindEnrol, func(ctx context.Context, s *link.Stream) {
-		s.Vouch()
+		s.MarkInvitationVerified()
 		echo(ctx, s)
 	})
 	var idle []*link.Connection
 	connect := func() *link.Connection {
 		t.Helper()
-		g := start(t, linktest.Guest(t, "440106", "new"), linktest.Verify(ca))
+		g := start(t, linktest.SelfSigned(t, "440106", "new"), linktest.Verify(ca))
 		c, err := g.Connect(timeout(t, 5*time.Second), server.target())
 		if err != nil {
 			t.Fatal(err)
 		}
 		return c
 	}
-	honest := start(t, linktest.Guest(t, "440106", "honest"), linktest.Verify(ca))
+	honest := start(t, linktest.SelfSigned(t, "440106", "honest"), linktest.Verify(ca))
 	s, err := honest.OpenStream(timeout(t, 5*time.Second), server.target(), link.KindEnrol)
 	if err != nil {
 		t.Fatal(err)
@@ -313,7 +314,15 @@ func TestSimulatedNetwork(t *testing.T) {
 					if err != nil {
 						t.Fatal(err)
 					}
-					tr, err := link.Open(link.Config{PacketConn: socket, Advertise: addr, Key: id.Key, Chain: id.Chain, Admit: linktest.Anything, Verify: linktest.Verify(ca), Logger: slog.New(slog.DiscardHandler)})
+					tr, err := link.Open(link.Config{
+						PacketConn: socket,
+						Advertise:  addr,
+						Key:        id.Key,
+						Chain:      id.Chain,
+						Admit:      linktest.Anything,
+						Verify:     linktest.Verify(ca),
+						Logger:     slog.New(slog.DiscardHandler),
+					})
 					if err != nil {
 						t.Fatal(err)
 					}
@@ -329,7 +338,11 @@ func TestSimulatedNetwork(t *testing.T) {
 						}
 					})
 				}
-				f(t, network, trs[0], trs[1], link.Target{Addr: "10.0.0.1:1", Site: "440000", Node: "n1"}, link.Target{Addr: "10.0.0.2:1", Site: "440000", Node: "n2"})
+				f(t, network, trs[0], trs[1], link.Target{Addr: "10.0.0.1:1", Site: "440000", Node: "n1"}, link.Target{
+					Addr: "10.0.0.2:1",
+					Site: "440000",
+					Node: "n2",
+				})
 				cancel()
 				for _, stop := range stops {
 					stop()
@@ -404,7 +417,8 @@ func TestSimulatedNetwork(t *testing.T) {
 				t.Fatal(err)
 			}
 			<-time.After(3 * time.Second)
-			if ca, cb := a.Stats(), b.Stats(); ca.Connections != 1 || cb.Connections != 1 || ca.Retiring+cb.Retiring != 0 {
+			if ca, cb := a.Stats(),
+				b.Stats(); ca.Connections != 1 || cb.Connections != 1 || ca.Retiring+cb.Retiring != 0 {
 				t.Fatalf("round %d: %d and %d connections", i, ca.Connections, cb.Connections)
 			}
 			c, err := a.Connect(within(t, time.Second), tb)

@@ -9,82 +9,85 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// peerKey is who is at the other end. A guest's names are its own claim, so guests are told apart by key and never
-// found by name.
+// peerKey identifies the remote end. The names in a self-signed certificate are unverified, so such a peer is
+// identified by its key and is never found by name.
 type peerKey struct {
-	site  identity.Site
-	node  string
-	guest gmcrypto.Fingerprint
+	site          identity.Site
+	node          string
+	selfSignedKey gmcrypto.Fingerprint
 }
 
 func keyOf(p identity.Peer) peerKey {
 	if p.Role != identity.RoleNode {
-		return peerKey{guest: p.Key.Fingerprint()}
+		return peerKey{selfSignedKey: p.Key.Fingerprint()}
 	}
 	return peerKey{site: p.Site, node: p.Node}
 }
 
-// dialKey groups dials: one at a time for a named node, otherwise one for each address and site.
+// dialKey deduplicates dials. There is one dial at a time per named node, or otherwise per address and site.
 type dialKey struct {
 	peer peerKey
 	addr string
 }
 
 func dialKeyOf(t Target) dialKey {
-	if t.named() {
+	if t.isSingleNode() {
 		return dialKey{peer: peerKey{site: t.Site, node: t.Node}}
 	}
 	return dialKey{peer: peerKey{site: t.Site, node: t.Node}, addr: t.Addr}
 }
 
-// pair is everything known about one peer.
-type pair struct {
-	// primary takes new streams; nil when none stands.
+// peerConns holds the connections with one peer.
+type peerConns struct {
+	// primary is used for new streams. It is nil if there is no usable connection.
 	primary *conn
-	// spare is an accepted connection told to wait because ours to the same peer goes first.
+	// spare is an accepted connection that is on hold, because our own dial to the same peer takes priority.
 	spare *conn
 	all   map[*conn]struct{}
 	// changed is closed and replaced when primary changes.
 	changed chan struct{}
 }
 
-func (p *pair) setPrimary(c *conn) {
+func (p *peerConns) setPrimary(c *conn) {
 	p.primary = c
 	close(p.changed)
 	p.changed = make(chan struct{})
 }
 
-// registry knows every authenticated connection and every dial under way, and settles which connection a pair uses.
+// registry tracks all authenticated connections and dials in progress, and decides which connection a pair of nodes
+// uses.
 //
-// When both sides of a pair have dialled, the connection dialled by the side with the lower key fingerprint is used:
-// both sides come to the same verdict without a word. The other connection is, best case, never used (its dialler is
-// told to wait), otherwise retired: no new streams, closed when the last has ended. When one side has dialled twice the
-// newer connection is used, because a node only dials when it knows of none. A connection of an earlier instance of
-// the peer's process is dead and closed at once.
+// If both sides have dialled, the connection dialled by the side with the lower key fingerprint wins, so both reach the
+// same decision without negotiating. Ideally the other connection is never used, because its dialler receives
+// helloWait. Otherwise it is retired: it takes no new streams, and closes when the last one has ended.
+//
+// If one side has dialled twice, the newer connection wins, because a node dials only when it has no usable connection.
+// A connection to an earlier instance of the peer's process is dead, and is closed at once.
 type registry struct {
 	mu    sync.Mutex
 	self  gmcrypto.Fingerprint
-	pairs map[peerKey]*pair
+	peers map[peerKey]*peerConns
 	dials map[dialKey]*dialCall
 	total int
-	// guests are the connections guests have dialled; sites is what each other site uses.
-	guests map[*conn]struct{}
-	sites  map[identity.Site]*siteUse
+	// selfSigned holds the connections dialled by peers with a self-signed certificate. sites holds the resource usage
+	// of each other site.
+	selfSigned map[*conn]struct{}
+	sites      map[identity.Site]*siteUsage
 }
 
 func (r *registry) init(self gmcrypto.Fingerprint) {
 	r.self = self
-	r.pairs = make(map[peerKey]*pair)
+	r.peers = make(map[peerKey]*peerConns)
 	r.dials = make(map[dialKey]*dialCall)
-	r.guests = make(map[*conn]struct{})
-	r.sites = make(map[identity.Site]*siteUse)
+	r.selfSigned = make(map[*conn]struct{})
+	r.sites = make(map[identity.Site]*siteUsage)
 }
 
 func (r *registry) snapshot() (conns []*conn, dialing int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	conns = make([]*conn, 0, r.total)
-	for _, p := range r.pairs {
+	for _, p := range r.peers {
 		for c := range p.all {
 			conns = append(conns, c)
 		}
@@ -92,61 +95,63 @@ func (r *registry) snapshot() (conns []*conn, dialing int) {
 	return conns, len(r.dials)
 }
 
-// oursGoesFirst reports whether, of two connections of the pair, the one we dialled is used.
-func (r *registry) oursGoesFirst(c *conn) bool {
-	return bytes.Compare(r.self[:], c.print[:]) < 0
+// ourDialWins reports whether our dial takes priority when both this node and c's peer have dialled.
+func (r *registry) ourDialWins(c *conn) bool {
+	return bytes.Compare(r.self[:], c.fingerprint[:]) < 0
 }
 
-// effects are what a decision wants done to other connections, outside the lock.
-type effects []func()
+// deferredActions are operations on connections that are decided under the registry's lock, and run after it is
+// released.
+type deferredActions []func()
 
-func (e effects) run() {
-	for _, f := range e {
+func (a deferredActions) run() {
+	for _, f := range a {
 		f()
 	}
 }
 
-// enrol adds an authenticated connection to its pair and drops those of the peer's earlier instances.
-// It reports false when a bound is reached.
-func (r *registry) enrolLocked(c *conn) (*pair, effects, bool) {
-	if r.total >= connectionsMax || !r.useLocked(c) {
+// addLocked registers an authenticated connection, and drops the connections to earlier instances of the peer. It
+// returns false if a connection limit is reached.
+func (r *registry) addLocked(c *conn) (*peerConns, deferredActions, bool) {
+	if r.total >= connectionsMax || !r.acquireSiteSlotLocked(c) {
 		return nil, nil, false
 	}
-	p := r.pairs[c.key]
+	p := r.peers[c.key]
 	if p == nil {
-		p = &pair{all: make(map[*conn]struct{}), changed: make(chan struct{})}
-		r.pairs[c.key] = p
+		p = &peerConns{all: make(map[*conn]struct{}), changed: make(chan struct{})}
+		r.peers[c.key] = p
 	}
-	var do effects
-	if c.guest() && !c.dialed {
-		do = r.crowdLocked(c)
-		r.guests[c] = struct{}{}
+	var actions deferredActions
+	if c.isSelfSigned() && !c.dialed {
+		actions = r.evictSelfSignedLocked(c)
+		r.selfSigned[c] = struct{}{}
 	}
 	for o := range p.all {
 		if o.instance != c.instance {
-			do = append(do, func() { o.supersede() })
+			actions = append(actions, func() { o.supersede() })
 			r.dropLocked(p, o)
 		}
 	}
-	r.pairs[c.key] = p // dropping the last of the old ones has taken the pair out
+	r.peers[c.key] = p // dropping the last old connection removed the entry
 	p.all[c] = struct{}{}
 	r.total++
-	return p, do, true
+	return p, actions, true
 }
 
-// dropLocked takes a connection out of its pair; harmless when it is not in.
-func (r *registry) dropLocked(p *pair, c *conn) {
+// dropLocked removes a connection from p. It does nothing if the connection is not there.
+func (r *registry) dropLocked(p *peerConns, c *conn) {
 	if _, in := p.all[c]; !in {
 		return
 	}
 	delete(p.all, c)
 	r.total--
-	delete(r.guests, c)
-	r.leaveLocked(c)
+	delete(r.selfSigned, c)
+	r.releaseSiteSlotLocked(c)
 	if p.spare == c {
 		p.spare = nil
 	}
 	if p.primary == c {
+		// The spare connection, or else any usable one, becomes the primary.
 		next := p.spare
 		p.spare = nil
 		for o := range p.all {
@@ -157,23 +162,24 @@ func (r *registry) dropLocked(p *pair, c *conn) {
 		p.setPrimary(next)
 	}
 	if len(p.all) == 0 {
-		delete(r.pairs, c.key)
+		delete(r.peers, c.key)
 	}
 }
 
-// ended takes a closed connection out.
-func (r *registry) ended(c *conn) {
+// remove unregisters a closed connection.
+func (r *registry) remove(c *conn) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if p := r.pairs[c.key]; p != nil {
+	if p := r.peers[c.key]; p != nil {
 		r.dropLocked(p, c)
 	}
 }
 
-// accepted decides about a connection the peer dialled: whether it is admitted, and whether its dialler shall wait.
-func (r *registry) accepted(c *conn, flags byte) (wait, ok bool) {
+// registerAccepted registers a connection that the peer dialled. ok reports whether it is within the limits, and wait
+// whether the dialler should wait for our own connection.
+func (r *registry) registerAccepted(c *conn, helloFlags byte) (wait, ok bool) {
 	r.mu.Lock()
-	p, do, ok := r.enrolLocked(c)
+	p, actions, ok := r.addLocked(c)
 	if !ok {
 		r.mu.Unlock()
 		return false, false
@@ -181,86 +187,95 @@ func (r *registry) accepted(c *conn, flags byte) (wait, ok bool) {
 	old := p.primary
 	switch {
 	case old == nil || !old.usable():
-		call := r.dialOfLocked(c.key)
-		if call != nil && r.oursGoesFirst(c) {
-			p.spare, wait = c, true
+		// There is no usable connection yet. Use c, unless our own dial is in progress and wins.
+		call := r.findDialLocked(c.key)
+		if call != nil && r.ourDialWins(c) {
+			p.spare = c
+			wait = true
 			break
 		}
 		p.setPrimary(c)
 		if call != nil {
-			do = append(do, func() { call.finish(c, nil) })
+			actions = append(actions, func() { call.finish(c, nil) })
 		}
-	case flags&helloReplaces != 0:
+	// The peer considers the old connection lost.
+	case helloFlags&helloReplaces != 0:
 		p.setPrimary(c)
-		do = append(do, old.supersede)
-	case old.dialed && r.oursGoesFirst(c) && time.Since(old.born) < simultaneousMax && !old.suspect():
-		p.spare, wait = c, true
+		actions = append(actions, old.supersede)
+	// Both sides dialled at about the same time, and our connection wins.
+	case old.dialed && r.ourDialWins(c) && time.Since(old.createdAt) < simultaneousDialWindow && !old.isSuspect():
+		p.spare = c
+		wait = true
+	// The peer dialled twice, and c is the earlier dial.
 	case !old.dialed && old.serial > c.serial:
-		do = append(do, c.retire)
+		actions = append(actions, c.retire)
 	default:
 		p.setPrimary(c)
-		do = append(do, old.retire)
+		actions = append(actions, old.retire)
 	}
 	r.mu.Unlock()
-	do.run()
+	actions.run()
 	return wait, true
 }
 
-// dialed decides about a connection we dialled and the peer admitted. It returns the connection to use, which is
-// another one when the peer's own goes first; nil when a bound is reached. replaces: our earlier connections are lost
-// to us. yield: the peer asked to use its own connection if that stands.
-func (r *registry) dialed(c *conn, replaces, yield bool) *conn {
+// registerDialed registers a connection that we dialled and the peer admitted. It returns the connection to use, which
+// is another one if the peer's dial takes priority, or nil if a limit is reached. replaces means that our earlier
+// connections are considered lost. yield means that the peer asked us to use its connection if that is established.
+func (r *registry) registerDialed(c *conn, replaces, yield bool) *conn {
 	r.mu.Lock()
-	p, do, ok := r.enrolLocked(c)
+	p, actions, ok := r.addLocked(c)
 	if !ok {
 		r.mu.Unlock()
 		return nil
 	}
-	use, old := c, p.primary
+	// c is chosen unless the default case below keeps the old connection.
+	chosen, old := c, p.primary
 	switch {
 	case old == nil || !old.usable():
 	case replaces:
-		do = append(do, old.supersede)
-	case old.dialed && old.serial < c.serial, !old.dialed && r.oursGoesFirst(c) && !yield:
-		do = append(do, old.retire)
+		actions = append(actions, old.supersede)
+	// Either we dialled twice and c is the later dial, or both sides dialled and ours wins.
+	case old.dialed && old.serial < c.serial, !old.dialed && r.ourDialWins(c) && !yield:
+		actions = append(actions, old.retire)
 	default:
-		use = old
-		do = append(do, c.retire)
+		chosen = old
+		actions = append(actions, c.retire)
 	}
-	if use == c {
+	if chosen == c {
 		p.setPrimary(c)
 	}
-	if s := p.spare; s != nil && s != use {
+	if s := p.spare; s != nil && s != chosen {
 		p.spare = nil
-		do = append(do, s.retire)
+		actions = append(actions, s.retire)
 	}
 	r.mu.Unlock()
-	do.run()
-	return use
+	actions.run()
+	return chosen
 }
 
-// promoted makes an accepted connection that was to wait the pair's, unless a better one stands.
-func (r *registry) promoted(c *conn) {
+// promoteSpare makes the spare connection c the primary, unless there is a healthy primary already.
+func (r *registry) promoteSpare(c *conn) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	p := r.pairs[c.key]
+	p := r.peers[c.key]
 	if p == nil || p.spare != c {
 		return
 	}
 	p.spare = nil
-	if p.primary == nil || !p.primary.usable() || p.primary.suspect() {
+	if p.primary == nil || !p.primary.usable() || p.primary.isSuspect() {
 		p.setPrimary(c)
 	}
 }
 
-// watchPair gives the pair's present primary, if it is usable and not c, and a channel closed at the next change.
-func (r *registry) watchPair(c *conn) (other *conn, changed <-chan struct{}) {
+// watchPrimary returns the primary connection to c's peer, if it is usable and is not c, and a channel that is closed
+// at the next change.
+func (r *registry) watchPrimary(c *conn) (other *conn, changed <-chan struct{}) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	p := r.pairs[c.key]
+	p := r.peers[c.key]
 	if p == nil {
-		p = &pair{all: make(map[*conn]struct{}), changed: make(chan struct{})}
-		r.pairs[c.key] = p
+		p = &peerConns{all: make(map[*conn]struct{}), changed: make(chan struct{})}
+		r.peers[c.key] = p
 	}
 	if p.primary != nil && p.primary != c && p.primary.usable() && p.primary.instance == c.instance {
 		return p.primary, p.changed
@@ -268,27 +283,28 @@ func (r *registry) watchPair(c *conn) (other *conn, changed <-chan struct{}) {
 	return nil, p.changed
 }
 
-// forget removes a pair that watchPair made and nobody joined.
-func (r *registry) forget(k peerKey) {
+// removeIfEmpty removes a peer's entry if it has no connections, such as one that watchPrimary created.
+func (r *registry) removeIfEmpty(k peerKey) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if p := r.pairs[k]; p != nil && len(p.all) == 0 {
-		delete(r.pairs, k)
+	if p := r.peers[k]; p != nil && len(p.all) == 0 {
+		delete(r.peers, k)
 	}
 }
 
-// find gives the connection a target's streams go to, nil when none stands. For a target without a name it is one we
-// dialled at that address or whose packets come from it; inside a site the address a node advertises counts too.
+// find returns the connection for a target's streams, or nil if there is none. A target without a node name matches a
+// connection that we dialled at that address, or whose packets come from it. If the target names a site, the address
+// that a node advertises also matches.
 func (r *registry) find(t Target) *conn {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if t.named() {
-		if p := r.pairs[peerKey{site: t.Site, node: t.Node}]; p != nil && p.primary != nil && p.primary.usable() {
+	if t.isSingleNode() {
+		if p := r.peers[peerKey{site: t.Site, node: t.Node}]; p != nil && p.primary != nil && p.primary.usable() {
 			return p.primary
 		}
 		return nil
 	}
-	for _, p := range r.pairs {
+	for _, p := range r.peers {
 		c := p.primary
 		if c == nil || !c.usable() || !t.accepts(c.peer) {
 			continue
@@ -300,8 +316,8 @@ func (r *registry) find(t Target) *conn {
 	return nil
 }
 
-// dialOfLocked gives a dial under way whose peer is known to be k.
-func (r *registry) dialOfLocked(k peerKey) *dialCall {
+// findDialLocked returns a dial in progress whose peer is known to be k, or nil.
+func (r *registry) findDialLocked(k peerKey) *dialCall {
 	for _, call := range r.dials {
 		if call.peer == k {
 			return call
@@ -310,38 +326,39 @@ func (r *registry) dialOfLocked(k peerKey) *dialCall {
 	return nil
 }
 
-// joinDial gives the dial under way for a target, or makes one; made tells which.
-func (r *registry) joinDial(t Target, replaces *conn) (call *dialCall, made bool) {
+// joinDial returns the dial in progress for a target, creating one if there is none.
+func (r *registry) joinDial(t Target, replaces *conn) (call *dialCall, created bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	k := dialKeyOf(t)
-	if call = r.dials[k]; call != nil {
+	call = r.dials[k]
+	if call != nil {
 		return call, false
 	}
 	call = &dialCall{target: t, key: k, replaces: replaces, done: make(chan struct{})}
-	if t.named() {
+	if t.isSingleNode() {
 		call.peer = k.peer
 	}
 	r.dials[k] = call
 	return call, true
 }
 
-// learnPeer notes whom an unnamed dial has turned out to reach.
-func (r *registry) learnPeer(call *dialCall, k peerKey) {
+// setDialPeer records which peer a dial to an unnamed target has reached.
+func (r *registry) setDialPeer(call *dialCall, k peerKey) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	call.peer = k
 }
 
-// leaveDial ends a dial. When it failed while the peer's own connection was waiting for it, that one is promoted and
-// returned.
-func (r *registry) leaveDial(call *dialCall, failed bool) *conn {
+// endDial unregisters a dial. If the dial failed, it returns another connection to the peer, if there is one: the
+// spare, which is promoted if there is no usable primary, or else a healthy primary.
+func (r *registry) endDial(call *dialCall, failed bool) *conn {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.dials[call.key] == call {
 		delete(r.dials, call.key)
 	}
-	p := r.pairs[call.peer]
+	p := r.peers[call.peer]
 	if !failed || p == nil {
 		return nil
 	}
@@ -352,7 +369,7 @@ func (r *registry) leaveDial(call *dialCall, failed bool) *conn {
 			return s
 		}
 	}
-	if p.primary != nil && p.primary.usable() && !p.primary.suspect() {
+	if p.primary != nil && p.primary.usable() && !p.primary.isSuspect() {
 		return p.primary
 	}
 	return nil

@@ -18,7 +18,7 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Transport is a node's end of all its links.
+// Transport is a node's endpoint for all its links.
 type Transport struct {
 	cfg       Config
 	log       *slog.Logger
@@ -31,14 +31,14 @@ type Transport struct {
 	quicConf  *quic.Config
 	serverTLS *tls.Config
 	clientTLS *tls.Config
-	gate      *gate
+	limiter   *handshakeLimiter
 	registry  registry
 	stats     stats
 	dials     atomic.Uint64 // serial numbers of connections we dialled
 	revokedBy atomic.Pointer[Revocation]
 	renewals  atomic.Uint64 // calls of Renewed
 
-	// ctx ends with Close; everything the transport started hangs on it.
+	// ctx is cancelled by Close. All goroutines of the transport derive their context from it.
 	ctx    context.Context
 	cancel context.CancelCauseFunc
 	wg     sync.WaitGroup // connections, handlers, dials
@@ -70,25 +70,26 @@ func Open(cfg Config) (*Transport, error) {
 		self:      cfg.Key.Public().Fingerprint(),
 		socket:    cfg.PacketConn,
 		quicConf:  carrierConfig(),
-		gate:      newGate(),
+		limiter:   newHandshakeLimiter(),
 		handlers:  make(map[Kind]handler),
 		datagrams: make(map[Kind]datagramHandler),
 	}
 	if _, err := rand.Read(t.instance[:]); err != nil {
 		return nil, fmt.Errorf("link instance: %w", err)
 	}
-	if err := t.gate.known.load(cfg.KnownFile); err != nil {
-		t.log.Warn("members may have to wait while strangers crowd the door", "err", err)
+	if err := t.limiter.known.load(cfg.KnownFile); err != nil {
+		t.log.Warn("known addresses not loaded: unauthenticated connections may delay members", "err", err)
 	}
 	var err error
-	if t.serverTLS, t.clientTLS, err = carrierTLS(); err != nil {
-		return nil, fmt.Errorf("link: %w", err)
-	}
-	reset, err := derivedKey(cfg.Key, resetKeyLabel)
+	t.serverTLS, t.clientTLS, err = carrierTLS()
 	if err != nil {
 		return nil, fmt.Errorf("link: %w", err)
 	}
-	token, err := derivedKey(cfg.Key, tokenKeyLabel)
+	reset, err := deriveKey(cfg.Key, resetKeyLabel)
+	if err != nil {
+		return nil, fmt.Errorf("link: %w", err)
+	}
+	token, err := deriveKey(cfg.Key, tokenKeyLabel)
 	if err != nil {
 		return nil, fmt.Errorf("link: %w", err)
 	}
@@ -97,11 +98,13 @@ func Open(cfg Config) (*Transport, error) {
 		if err != nil {
 			return nil, fmt.Errorf("link listen address %q: %w", cfg.Listen, err)
 		}
-		if t.socket, err = net.ListenUDP("udp", addr); err != nil {
+		t.socket, err = net.ListenUDP("udp", addr)
+		if err != nil {
 			return nil, fmt.Errorf("link bind %s (is another node using the port?): %w", cfg.Listen, err)
 		}
 	}
-	if t.advertise = cfg.Advertise; t.advertise == "" {
+	t.advertise = cfg.Advertise
+	if t.advertise == "" {
 		t.advertise = t.socket.LocalAddr().String()
 	}
 	resetKey := quic.StatelessResetKey(reset)
@@ -119,9 +122,9 @@ func Open(cfg Config) (*Transport, error) {
 	return t, nil
 }
 
-// Handle registers who serves streams of kind k that Config.Admit lets in. h owns the stream until it returns; its
-// context ends with the connection. A nil h removes the registration. Registering a kind twice panics: two owners of one
-// kind are a programmer's error.
+// Handle registers the handler for streams of kind k that Config.Admit allows. h owns the stream until it returns, and
+// its context ends with the connection. A nil h removes the registration. Registering a kind twice is a programming
+// error and panics.
 func (t *Transport) Handle(k Kind, h func(ctx context.Context, s *Stream)) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -135,9 +138,9 @@ func (t *Transport) Handle(k Kind, h func(ctx context.Context, s *Stream)) {
 	t.handlers[k] = h
 }
 
-// HandleDatagram registers who takes datagrams of kind k. h runs on the receive loop of the peer's connection and must
-// not block or keep p. from is the peer's address: the one it advertises, if the peer is of this node's site, else the
-// one its packets come from. Otherwise as Handle.
+// HandleDatagram is like Handle, for datagrams of kind k. h runs on the receive loop of the peer's connection, and must
+// not block or retain p. from is the peer's advertised address if the peer belongs to this node's site, and otherwise
+// the source address of its packets.
 func (t *Transport) HandleDatagram(k Kind, h func(peer identity.Peer, from string, p []byte)) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -168,11 +171,11 @@ func (t *Transport) datagramHandlerOf(k Kind) (datagramHandler, bool) {
 // Addr is the bound UDP address.
 func (t *Transport) Addr() net.Addr { return t.socket.LocalAddr() }
 
-// Advertise is the address other nodes are told to reach this one at.
+// Advertise returns the address at which other nodes should reach this one.
 func (t *Transport) Advertise() string { return t.advertise }
 
-// Run accepts connections and watches the standing ones until ctx ends (nil) or the transport is closed (nil) or the
-// socket fails. Connections that stand when Run returns go on until Close.
+// Run accepts connections and monitors the established ones. It returns nil when ctx ends or the transport is closed,
+// and an error if the socket fails. Established connections stay open until Close.
 func (t *Transport) Run(ctx context.Context) error {
 	if t.ctx.Err() != nil {
 		return nil
@@ -191,17 +194,17 @@ func (t *Transport) Run(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	stop := context.AfterFunc(t.ctx, cancel)
-	var watch sync.WaitGroup
-	watch.Go(func() { t.watch(ctx) })
+	var monitorDone sync.WaitGroup
+	monitorDone.Go(func() { t.monitor(ctx) })
 	err = t.acceptConnections(ctx, listener)
 	cancel()
 	stop()
-	watch.Wait()
-	return errors.Join(err, listener.Close(), t.gate.known.save())
+	monitorDone.Wait()
+	return errors.Join(err, listener.Close(), t.limiter.known.save())
 }
 
-// acceptConnections starts a goroutine for each connection whose first message is whole, so that it can be ended from then on; the gate has bounded
-// their number.
+// acceptConnections starts a goroutine for each connection whose first message is complete. From then on the connection
+// can be closed. The handshakeLimiter limits their number.
 func (t *Transport) acceptConnections(ctx context.Context, l *quic.EarlyListener) error {
 	for {
 		q, err := l.Accept(ctx)
@@ -220,13 +223,14 @@ func (t *Transport) acceptConnections(ctx context.Context, l *quic.EarlyListener
 	}
 }
 
-// watching reports whether Run's watch keeps the ages of connections up to date.
-func (t *Transport) watching() bool { return t.running.Load() }
+// isMonitoring reports whether Run's monitor loop is tracking the liveness of connections.
+func (t *Transport) isMonitoring() bool { return t.running.Load() }
 
 // sameSite reports whether a peer is a node of this node's own site.
 func (t *Transport) sameSite(p identity.Peer) bool {
 	chain := t.cfg.Chain()
-	return p.Role == identity.RoleNode && len(chain) > 0 && chain[0].Role() == identity.RoleNode && chain[0].Site() == p.Site
+	return p.Role == identity.RoleNode && len(chain) > 0 && chain[0].Role() == identity.RoleNode &&
+		chain[0].Site() == p.Site
 }
 
 // start runs f in a goroutine Close waits for, unless the transport is closed.
@@ -240,10 +244,10 @@ func (t *Transport) start(f func()) bool {
 	return true
 }
 
-// watch looks at the standing connections four times a second: how long each has been silent, whether it wants a
-// padded ping, and once a minute whether its peer is still trusted.
-func (t *Transport) watch(ctx context.Context) {
-	tick := time.NewTicker(watchPeriod)
+// monitor checks the established connections four times a second. It tracks their silence, sends padded pings, and
+// closes expired ones. Once a minute it checks that each peer is still trusted.
+func (t *Transport) monitor(ctx context.Context) {
+	tick := time.NewTicker(monitorInterval)
 	defer tick.Stop()
 	last, verified := time.Now(), time.Now()
 	for {
@@ -253,27 +257,29 @@ func (t *Transport) watch(ctx context.Context) {
 		case <-tick.C:
 		}
 		now := time.Now()
-		// After a pause of our own (a stopped process, a starved machine) silence says nothing about the peers.
-		paused := now.Sub(last) > 4*watchPeriod
+		// If this process was paused or starved of CPU, silence says nothing about the peers.
+		paused := now.Sub(last) > 4*monitorInterval
 		last = now
 		conns, _ := t.registry.snapshot()
 		for _, c := range conns {
-			c.observe(now, paused)
-			c.expire(now)
+			c.checkLiveness(now, paused)
+			c.closeIfExpired(now)
 		}
 		if now.Sub(verified) >= reverifyPeriod {
 			verified = now
 			t.readmit(conns)
-			if err := t.gate.known.save(); err != nil {
-				t.log.Warn("members may have to wait after the next start while strangers crowd the door", "err", err)
+			if err := t.limiter.known.save(); err != nil {
+				t.log.Warn(
+					"known addresses not saved: unauthenticated connections may delay members after the next start",
+					"err", err)
 			}
 		}
 	}
 }
 
-// Close ends all connections, tells the peers, closes the socket and waits until every goroutine of the transport has
-// ended, handlers included. Data a stream has not delivered yet is lost: whoever needs it delivered waits for an
-// answer before. A second Close returns the first one's result.
+// Close closes all connections, notifies the peers, closes the socket, and waits for all goroutines of the transport,
+// including handlers. Undelivered stream data is lost, so a caller that needs delivery must wait for a reply first. A
+// second Close returns the result of the first.
 func (t *Transport) Close() error {
 	t.closeOnce.Do(func() {
 		t.mu.Lock()

@@ -14,57 +14,56 @@ import (
 	"fengsui/federation/task"
 )
 
-// Config is what a Replica needs.
+// Config configures a Replica.
 type Config struct {
 	State *fsm.FSM
 	// Open opens this node's cluster on State; it is called again after each failure.
 	Open func() (*cluster.Cluster, error)
-	// Fetch takes the state of another node of the site, with cluster.Fetch. Nil = there is nobody to ask.
+	// Fetch replaces the state with that of another node of the site, using cluster.Fetch. It is nil if there is no
+	// other node.
 	Fetch  func(ctx context.Context) error
 	Logger *slog.Logger
-	// Final is an error that trying again cannot mend: Run returns it. Nil = there is none.
+	// Final, if not nil, is an error that retrying cannot fix. Run returns when a failure matches it.
 	Final error
-	// RetryFirst and RetryMost are the first and the longest pause before trying again;
-	// defaults 5 s and 5 min.
+	// RetryFirst and RetryMost are the initial and the maximum delay between attempts. They default to 5 s and 5 min.
 	RetryFirst, RetryMost time.Duration
 }
 
-// Times.
 const (
-	retryFirst = 5 * time.Second
-	retryMost  = 5 * time.Minute
-	// leaderGrace is how long a site may be without a leader before it counts as read-only: a
-	// change of leader takes less.
+	defaultMinRetryDelay = 5 * time.Second
+	defaultMaxRetryDelay = 5 * time.Minute
+	// leaderGrace is how long a site may be without a leader before it counts as read-only. A normal change of leader
+	// takes less.
 	leaderGrace = 3 * time.Second
 )
 
-// Replica is this node's copy of the site's ledger and its part in changing it.
+// Replica is this node's copy of the site's ledger, and its membership in the Raft cluster.
 type Replica struct {
 	cfg Config
 
-	// What Run must do before it opens the next cluster.
-	reopen             bool   // read the state again
-	fetch              bool   // take that of another node
-	told               uint64 // states found unreadable that have been logged
-	ignoredCheckpoints uint64 // redo files of another state that have been logged
+	// These fields belong to Run, which uses them before it opens the next cluster.
+	needsReopen        bool   // reopen the state
+	needsFetch         bool   // fetch the state from another node
+	unreadableLogged   uint64 // count of unreadable states already logged
+	ignoredCheckpoints uint64 // count of ignored redo files (from another state) already logged
 
-	mu      sync.Mutex
-	cluster *cluster.Cluster // nil while there is none
-	changed chan struct{}    // closed when that changes
-	failure *ledger.ReadOnly // why there is none
-	alone   time.Time        // since when no leader is known; zero while one is
-	servers []cluster.Server // the last that were known
-	tries   uint64           // clusters that have failed
-	closed  bool
+	mu              sync.Mutex
+	cluster         *cluster.Cluster // nil while there is none
+	changed         chan struct{}    // closed when cluster changes
+	failure         *ledger.ReadOnly // why cluster is nil
+	leaderlessSince time.Time        // zero while a leader is known
+	servers         []cluster.Server // last known members
+	failureCount    uint64           // clusters that have failed
+	closed          bool
 }
 
 // New returns a Replica; Run opens its cluster.
 func New(cfg Config) *Replica {
 	if cfg.RetryFirst == 0 {
-		cfg.RetryFirst = retryFirst
+		cfg.RetryFirst = defaultMinRetryDelay
 	}
 	if cfg.RetryMost == 0 {
-		cfg.RetryMost = retryMost
+		cfg.RetryMost = defaultMaxRetryDelay
 	}
 	if cfg.Fetch == nil {
 		cfg.Fetch = func(context.Context) error { return errors.New("there is no other node to ask") }
@@ -72,42 +71,46 @@ func New(cfg Config) *Replica {
 	return &Replica{cfg: cfg, changed: make(chan struct{})}
 }
 
-// judge draws the consequences of a failure.
-func (r *Replica) judge(err error) {
-	r.reopen = r.reopen || errors.Is(err, fsm.ErrUnreadable)
-	r.fetch = r.fetch || errors.Is(err, cluster.ErrDiffers) || errors.Is(err, cluster.ErrMissing)
+// planRecovery decides from a failure how to recover. An unreadable state is reopened. The state is fetched from
+// another node if it differs from theirs, or if entries are missing between it and the log.
+func (r *Replica) planRecovery(err error) {
+	r.needsReopen = r.needsReopen || errors.Is(err, fsm.ErrUnreadable)
+	r.needsFetch = r.needsFetch || errors.Is(err, cluster.ErrDiffers) || errors.Is(err, cluster.ErrMissing)
 }
 
-// settle makes the state one that the cluster can go on with.
-func (r *Replica) settle(ctx context.Context) error {
-	if r.reopen || r.cfg.State.Err() != nil {
+// recoverState reopens or fetches the state if necessary, so that the cluster can be opened on it.
+func (r *Replica) recoverState(ctx context.Context) error {
+	if r.needsReopen || r.cfg.State.Err() != nil {
 		if err := r.cfg.State.Reopen(); err != nil {
 			return err
 		}
-		r.reopen = false
+		r.needsReopen = false
 	}
-	if n := r.cfg.State.Stats().Unreadable; n > r.told {
-		r.told = n
-		r.cfg.Logger.Error("the state could not be read and has been set aside: it is made anew from log and snapshots", "error", r.cfg.State.Aside())
+	// Unreadable counts the state files that could not be read and were set aside.
+	if n := r.cfg.State.Stats().Unreadable; n > r.unreadableLogged {
+		r.unreadableLogged = n
+		r.cfg.Logger.Error(
+			"the state could not be read and has been set aside: rebuilding it from log and snapshots",
+			"error", r.cfg.State.SetAsideReason())
 	}
 	ignored := r.cfg.State.Stats().IgnoredCheckpoints
 	if ignored > r.ignoredCheckpoints {
 		r.ignoredCheckpoints = ignored
 		r.cfg.Logger.Warn("state.db.redo was ignored and removed: state.db was replaced, or written by an earlier release, after the node last ran")
 	}
-	if r.fetch {
+	if r.needsFetch {
 		if err := r.cfg.Fetch(ctx); err != nil {
 			return err
 		}
-		r.fetch = false
-		r.cfg.Logger.Warn("the state of another node has taken the place of this one's, which is kept beside it")
+		r.needsFetch = false
+		r.cfg.Logger.Warn("this node's state was replaced with another node's; the old state is kept beside it")
 	}
 	return nil
 }
 
 // open makes the state usable and opens the cluster.
 func (r *Replica) open(ctx context.Context) (*cluster.Cluster, error) {
-	if err := r.settle(ctx); err != nil {
+	if err := r.recoverState(ctx); err != nil {
 		return nil, err
 	}
 	c, err := r.cfg.Open()
@@ -119,32 +122,34 @@ func (r *Replica) open(ctx context.Context) (*cluster.Cluster, error) {
 	if r.closed {
 		return nil, errors.Join(cluster.ErrClosed, c.Close())
 	}
-	r.cluster, r.failure, r.alone = c, nil, time.Now()
-	r.wake()
+	r.cluster = c
+	r.failure = nil
+	r.leaderlessSince = time.Now()
+	r.notifyChanged()
 	return c, nil
 }
 
-// failed notes that there is no cluster, and why.
-func (r *Replica) failed(err error) {
+// recordFailure records that there is no cluster, and the reason.
+func (r *Replica) recordFailure(err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.tries++
+	r.failureCount++
 	since := time.Now()
 	if r.failure != nil {
 		since = r.failure.Since
 	}
-	r.cluster, r.failure = nil, &ledger.ReadOnly{Why: sentence(err), Since: since, Err: err}
-	r.wake()
+	r.cluster, r.failure = nil, &ledger.ReadOnly{Why: describeFailure(err), Since: since, Err: err}
+	r.notifyChanged()
 }
 
-// wake wakes those who wait for a cluster, or for the lack of one.
-func (r *Replica) wake() {
+// notifyChanged wakes the goroutines that wait for r.cluster to change.
+func (r *Replica) notifyChanged() {
 	close(r.changed)
 	r.changed = make(chan struct{})
 }
 
-// sentence says what has failed in the words of an operator.
-func sentence(err error) string {
+// describeFailure returns a description of err for operators.
+func describeFailure(err error) string {
 	var storage *cluster.StorageError
 	var state *fsm.FatalError
 	switch {
@@ -158,8 +163,8 @@ func sentence(err error) string {
 	return "this node's part in the site's agreement cannot be opened: " + err.Error()
 }
 
-// Run keeps a cluster running until ctx ends; then it returns nil, or what went wrong while
-// stopping. Before that it only returns for Config.Final.
+// Run keeps a cluster running until ctx ends, and then returns nil or the error from stopping. It returns an error
+// earlier only for Config.Final.
 func (r *Replica) Run(ctx context.Context) error {
 	watched, cancel := context.WithCancel(ctx)
 	var watching sync.WaitGroup
@@ -171,12 +176,12 @@ func (r *Replica) Run(ctx context.Context) error {
 		began := time.Now()
 		c, err := r.open(ctx)
 		if err == nil {
-			if err = c.Run(ctx); err == nil || ctx.Err() != nil { // nil: Close
+			if err = c.Run(ctx); err == nil || ctx.Err() != nil { // nil means that Close was called
 				return err
 			}
 		}
-		r.failed(err)
-		r.judge(err)
+		r.recordFailure(err)
+		r.planRecovery(err)
 		if c != nil {
 			if err := c.Close(); err != nil {
 				r.cfg.Logger.Warn("closing the failed cluster", "error", err)
@@ -185,13 +190,14 @@ func (r *Replica) Run(ctx context.Context) error {
 		if r.cfg.Final != nil && errors.Is(err, r.cfg.Final) {
 			return err
 		}
+		// A cluster that ran for longer than the maximum delay starts the backoff afresh.
 		if time.Since(began) > r.cfg.RetryMost {
 			retry.Reset()
 		}
 		pause := retry.Next()
 		r.cfg.Logger.Error("the ledger is read-only on this node: trying again", "after", pause, "error", err)
 		if errors.Is(err, cluster.ErrHanging) {
-			<-ctx.Done() // it may still touch the state: only a new process may go on
+			<-ctx.Done() // the hung cluster may still access the state, so only a process restart is safe
 			return nil
 		}
 		if !task.Sleep(ctx, pause) {
@@ -200,16 +206,16 @@ func (r *Replica) Run(ctx context.Context) error {
 	}
 }
 
-// watchLeader keeps since when no leader is known.
+// watchLeader keeps leaderlessSince up to date.
 func (r *Replica) watchLeader(ctx context.Context) {
 	for {
 		changed := r.LeaderWatch()
 		_, ok := r.Leader()
 		r.mu.Lock()
 		if ok {
-			r.alone = time.Time{}
-		} else if r.alone.IsZero() {
-			r.alone = time.Now()
+			r.leaderlessSince = time.Time{}
+		} else if r.leaderlessSince.IsZero() {
+			r.leaderlessSince = time.Now()
 		}
 		r.mu.Unlock()
 		select {
@@ -220,28 +226,33 @@ func (r *Replica) watchLeader(ctx context.Context) {
 	}
 }
 
-func (r *Replica) now() *cluster.Cluster {
+func (r *Replica) currentCluster() *cluster.Cluster {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.cluster
 }
 
-// ReadOnly says why the ledger takes no commands now; nil when it does.
+// ReadOnly returns the reason why the ledger currently accepts no commands, or nil if it accepts them.
 func (r *Replica) ReadOnly() *ledger.ReadOnly {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	switch {
 	case r.cluster == nil && r.failure != nil:
 		return r.failure
-	case !r.alone.IsZero() && time.Since(r.alone) > leaderGrace:
-		return &ledger.ReadOnly{Why: "the site has no leader, because fewer than half of its nodes hear each other", Since: r.alone, Err: cluster.ErrNoLeader}
+	case !r.leaderlessSince.IsZero() && time.Since(r.leaderlessSince) > leaderGrace:
+		return &ledger.ReadOnly{
+			Why:   "the site has no leader, because fewer than half of its nodes hear each other",
+			Since: r.leaderlessSince,
+			Err:   cluster.ErrNoLeader,
+		}
 	}
 	return nil
 }
 
-// LowSpace is cluster.Cluster.LowSpace. ReadOnly leaves it out, because commands that make room still pass.
+// LowSpace reports whether this node is the leader and refuses proposals for lack of disk space, and since when.
+// ReadOnly does not report this condition, because commands that free space are still accepted.
 func (r *Replica) LowSpace() (since time.Time, low bool) {
-	if c := r.now(); c != nil {
+	if c := r.currentCluster(); c != nil {
 		return c.LowSpace()
 	}
 	return time.Time{}, false
@@ -251,15 +262,16 @@ func (r *Replica) LowSpace() (since time.Time, low bool) {
 func (r *Replica) Failures() uint64 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.tries
+	return r.failureCount
 }
 
 // Close ends Run and closes the cluster. A second Close returns nil.
 func (r *Replica) Close() error {
 	r.mu.Lock()
 	c := r.cluster
-	r.closed, r.cluster = true, nil
-	r.wake()
+	r.closed = true
+	r.cluster = nil
+	r.notifyChanged()
 	r.mu.Unlock()
 	if c == nil {
 		return nil
@@ -267,12 +279,14 @@ func (r *Replica) Close() error {
 	return c.Close()
 }
 
-// ask carries out what needs a cluster, or says why there is none. While the first one is
-// being opened it waits.
-func (r *Replica) ask(ctx context.Context, f func(*cluster.Cluster) error) error {
+// withCluster calls f with the current cluster, or returns the reason why there is none. It waits while the first
+// cluster is being opened.
+func (r *Replica) withCluster(ctx context.Context, f func(*cluster.Cluster) error) error {
 	for {
 		r.mu.Lock()
-		c, changed, closed := r.cluster, r.changed, r.closed
+		c := r.cluster
+		changed := r.changed
+		closed := r.closed
 		r.mu.Unlock()
 		if ro := r.ReadOnly(); ro != nil {
 			return ro
@@ -284,57 +298,57 @@ func (r *Replica) ask(ctx context.Context, f func(*cluster.Cluster) error) error
 			return f(c)
 		}
 		select {
-		case <-changed: // there is a cluster, or a reason why not
+		case <-changed: // a cluster was opened, or failed
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		}
 	}
 }
 
-// Propose has commands committed by the site; see cluster.Cluster.Propose. While the ledger
-// is read-only it says so at once.
+// Propose commits commands through the site's Raft group; see cluster.Cluster.Propose. It fails at once while the
+// ledger is read-only.
 func (r *Replica) Propose(ctx context.Context, cmds ...ledger.Command) (results []ledger.Result, err error) {
-	err = r.ask(ctx, func(c *cluster.Cluster) error {
+	err = r.withCluster(ctx, func(c *cluster.Cluster) error {
 		results, err = c.Propose(ctx, cmds...)
 		return err
 	})
 	return results, err
 }
 
-// Catchup returns when this node's state holds everything acknowledged in the site before.
+// Catchup waits until this node has applied every command that the site acknowledged before the call.
 func (r *Replica) Catchup(ctx context.Context) error {
-	return r.ask(ctx, func(c *cluster.Cluster) error { return c.Catchup(ctx) })
+	return r.withCluster(ctx, func(c *cluster.Cluster) error { return c.Catchup(ctx) })
 }
 
 // AddVoter adds a node to the site, or gives a member a new address.
 func (r *Replica) AddVoter(ctx context.Context, node, address string) error {
-	return r.ask(ctx, func(c *cluster.Cluster) error { return c.AddVoter(ctx, node, address) })
+	return r.withCluster(ctx, func(c *cluster.Cluster) error { return c.AddVoter(ctx, node, address) })
 }
 
 // Remove takes a node out of the site.
 func (r *Replica) Remove(ctx context.Context, node string) error {
-	return r.ask(ctx, func(c *cluster.Cluster) error { return c.Remove(ctx, node) })
+	return r.withCluster(ctx, func(c *cluster.Cluster) error { return c.Remove(ctx, node) })
 }
 
 // ServeForward answers another node of this site; it closes conn.
 func (r *Replica) ServeForward(ctx context.Context, conn net.Conn) error {
-	if c := r.now(); c != nil {
+	if c := r.currentCluster(); c != nil {
 		return c.ServeForward(ctx, conn)
 	}
-	return conn.Close() // the other asks whoever leads by then
+	return conn.Close() // the peer retries with the current leader
 }
 
 // Leader returns the name of the leader as this node knows it.
 func (r *Replica) Leader() (node string, ok bool) {
-	if c := r.now(); c != nil {
+	if c := r.currentCluster(); c != nil {
 		return c.Leader()
 	}
 	return "", false
 }
 
-// IsLeader tells whether this node believes to be the leader.
+// IsLeader reports whether this node considers itself the leader.
 func (r *Replica) IsLeader() bool {
-	c := r.now()
+	c := r.currentCluster()
 	return c != nil && c.IsLeader()
 }
 
@@ -351,7 +365,7 @@ func (r *Replica) LeaderWatch() <-chan struct{} {
 // Servers returns the site's nodes as this node knows them, or knew them last.
 func (r *Replica) Servers() []cluster.Server {
 	var list []cluster.Server
-	if c := r.now(); c != nil {
+	if c := r.currentCluster(); c != nil {
 		list = c.Servers()
 	}
 	r.mu.Lock()
@@ -364,16 +378,16 @@ func (r *Replica) Servers() []cluster.Server {
 
 // LeaderServers returns the site's nodes as the leader knows them.
 func (r *Replica) LeaderServers(ctx context.Context) (list []cluster.Server, err error) {
-	err = r.ask(ctx, func(c *cluster.Cluster) error {
+	err = r.withCluster(ctx, func(c *cluster.Cluster) error {
 		list, err = c.LeaderServers(ctx)
 		return err
 	})
 	return list, err
 }
 
-// Stats returns the present picture; zeros but for the state while there is no cluster.
+// Stats returns the cluster's statistics. While there is no cluster, only the FSM field is set.
 func (r *Replica) Stats() cluster.Stats {
-	if c := r.now(); c != nil {
+	if c := r.currentCluster(); c != nil {
 		return c.Stats()
 	}
 	return cluster.Stats{FSM: r.cfg.State.Stats()}

@@ -7,24 +7,23 @@ import (
 	"sync"
 )
 
-// A datagram is
+// A datagram has this layout (offset, size, content):
 //
 //	0  8  counter, from 1, big endian
 //	8  …  SM4-GCM ciphertext and 16-byte tag; the counter is its additional
-//	      data and, xor IV, its nonce
+//	      data, the nonce is IV xor counter
 const (
 	counterSize = 8
-	// Overhead is by how many bytes a sealed datagram is longer than its plaintext.
+	// Overhead is the number of bytes that sealing adds to a datagram.
 	Overhead = counterSize + tagSize
 	// replayWindow is how far behind the highest counter a datagram may arrive.
 	replayWindow = 2048
-	// epochBits: a datagram key serves 2^24 datagrams. At 1,200 bytes that is
-	// 2^30.3 blocks: below 2^-68.
+	// epochBits sets the lifetime of a datagram key to 2^24 datagrams. At 1,200 bytes each, that is 2^30.3 blocks,
+	// which keeps SM4-GCM's distinguishing advantage below 2^-68.
 	epochBits = 24
 )
 
-// Datagrams seals and opens packets that may be lost, doubled and reordered.
-// Safe for concurrent use.
+// Datagrams encrypts and decrypts packets that may be lost, duplicated and reordered. It is safe for concurrent use.
 type Datagrams struct {
 	send struct {
 		mu sync.Mutex
@@ -54,13 +53,15 @@ type datagramKeys struct {
 
 func newDatagrams(send, recv [32]byte) *Datagrams {
 	d := new(Datagrams)
-	d.send.secret, d.send.epochBits = send, epochBits
-	d.recv.secret, d.recv.epochBits = recv, epochBits
+	d.send.secret = send
+	d.send.epochBits = epochBits
+	d.recv.secret = recv
+	d.recv.epochBits = epochBits
 	return d
 }
 
-// at returns the key and nonce for a counter; the nonce is good until the next call.
-func (k *datagramKeys) at(counter uint64) (cipher.AEAD, []byte) {
+// keyAndNonce returns the key and nonce for a counter. The nonce is valid until the next call.
+func (k *datagramKeys) keyAndNonce(counter uint64) (cipher.AEAD, []byte) {
 	epoch := counter >> k.epochBits
 	slot := &k.slots[epoch%uint64(len(k.slots))]
 	if slot.aead == nil || slot.epoch != epoch {
@@ -80,7 +81,7 @@ func (d *Datagrams) Seal(dst, p []byte) []byte {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.counter++
-	aead, nonce := s.at(s.counter)
+	aead, nonce := s.keyAndNonce(s.counter)
 	start := len(dst)
 	dst = binary.BigEndian.AppendUint64(dst, s.counter)
 	return aead.Seal(dst, nonce, p, dst[start:])
@@ -97,16 +98,18 @@ func (d *Datagrams) Open(dst, p []byte) ([]byte, error) {
 	r := &d.recv
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	word, bit := &r.seen[counter/64%uint64(len(r.seen))], uint64(1)<<(counter%64)
+	// seen is a circular bitmap with one bit for each counter in the replay window.
+	word := &r.seen[counter/64%uint64(len(r.seen))]
+	bit := uint64(1) << (counter % 64)
 	old := counter <= r.highest
 	if counter == 0 || old && (r.highest-counter >= replayWindow || *word&bit != 0) {
 		return nil, ErrReplay
 	}
 	if counter>>r.epochBits > r.highest>>r.epochBits+1 {
-		// 2^24 datagrams in a row are never lost: do not derive keys for forgers.
+		// 2^24 consecutive datagrams are never lost, so this one is forged. Do not derive a key for it.
 		return nil, fmt.Errorf("%w: counter is impossibly far ahead", ErrRecord)
 	}
-	aead, nonce := r.at(counter)
+	aead, nonce := r.keyAndNonce(counter)
 	out, err := aead.Open(dst, nonce, p[counterSize:], p[:counterSize])
 	if err != nil {
 		return nil, ErrRecord
@@ -118,7 +121,7 @@ func (d *Datagrams) Open(dst, p []byte) ([]byte, error) {
 	return out, nil
 }
 
-// advanceLocked moves the window up to counter; the counters skipped are unseen.
+// advanceLocked slides the replay window up to counter, and marks the skipped counters as unseen.
 func (d *Datagrams) advanceLocked(counter uint64) {
 	r := &d.recv
 	if counter-r.highest >= replayWindow {

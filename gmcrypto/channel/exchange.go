@@ -12,8 +12,7 @@ import (
 	"github.com/emmansun/gmsm/sm3"
 )
 
-// Labels of the protocol. The version in them is the prologue: a side that
-// speaks another version arrives at other hashes and other keys.
+// Protocol labels. They include the version, so a peer that speaks another version derives different hashes and keys.
 const (
 	labelPrologue  = "fengsui channel v1 prologue"
 	labelClient    = "fengsui channel v1 client"
@@ -41,52 +40,51 @@ func newTranscript(binding []byte) transcript {
 
 func (t *transcript) add(part []byte) { t.hash = gmcrypto.SM3(t.hash[:], part) }
 
-// identity is the SM2 user identity of a side: its role and the transcript so
-// far. So Z, and with it the shared key and both confirmations, covers the
-// carrier binding, the versions, and every byte sent before.
+// identity returns the SM2 user identity of a party: its role label and the transcript so far. As a result Z, the
+// shared key and both confirmations cover the carrier binding, the versions, and every byte sent before.
 func (t *transcript) identity(label string) []byte { return append([]byte(label), t.hash[:]...) }
 
-// exchange is the key agreement of GB/T 32918.3-2016 §6.1 with the optional
-// confirmation made mandatory. Used once, then destroyed.
+// exchange is the key agreement of GB/T 32918.3-2016 §6.1, with the optional confirmation made mandatory. It is used
+// once and then destroyed. Names follow the standard, in which A is the client and B the server.
 type exchange struct {
 	static    gmcrypto.Holder
 	ephemeral *ecdh.PrivateKey
 
-	key      [32]byte // K, klen = 256
-	confirmB [32]byte // SB = S1
-	confirmA [32]byte // SA = S2
+	key      [32]byte // the shared key K, of 256 bits
+	confirmB [32]byte // the server's key confirmation, SB = S1
+	confirmA [32]byte // the client's key confirmation, SA = S2
 }
 
-// newExchange draws the ephemeral key (steps A1 and B1) by rejection from the
-// random source, so that a test can fix it.
+// newExchange generates the ephemeral key (steps A1 and B1) by rejection sampling from random, so that a test can
+// supply a fixed key.
 func newExchange(key *gmcrypto.PrivateKey, random io.Reader) (*exchange, error) {
 	var scalar [32]byte
 	defer clear(scalar[:])
-	for range 64 { // one draw in 2^32 is refused; 64 refusals are a broken source
+	for range 64 { // one sample in 2^32 is rejected; 64 rejections mean a broken source
 		if _, err := io.ReadFull(random, scalar[:]); err != nil {
-			return nil, fmt.Errorf("draw ephemeral key: %w", err)
+			return nil, fmt.Errorf("generate ephemeral key: %w", err)
 		}
 		e, err := ecdh.P256().NewPrivateKey(scalar[:])
 		if err == nil {
 			return &exchange{static: key.Holder(), ephemeral: e}, nil
 		}
 	}
-	return nil, fmt.Errorf("draw ephemeral key: %w: random source gives no usable number", ErrConfig)
+	return nil, fmt.Errorf("generate ephemeral key: %w: random source gives no usable number", ErrConfig)
 }
 
-// point is R, without the leading 0x04.
-func (x *exchange) point() []byte { return x.ephemeral.PublicKey().Bytes()[1:] }
+// point returns the ephemeral public point R, without the leading 0x04.
+func (e *exchange) point() []byte { return e.ephemeral.PublicKey().Bytes()[1:] }
 
-// side is one party as the exchange sees it.
-type side struct {
+// party holds the public values of one side of the key exchange.
+type party struct {
 	static   *ecdh.PublicKey
 	identity []byte
 	point    []byte // R, 64 bytes
 }
 
-// agree computes K, SA and SB. client and server are the two parties, peer the
-// one of them that is not us (steps A4–A9, B3–B9).
-func (x *exchange) agree(client, server, peer side) error {
+// agree computes the shared key and both confirmations (steps A4–A9, B3–B9). peer is whichever of client and server is
+// the remote side.
+func (e *exchange) agree(client, server, peer party) error {
 	remote, err := ecdh.P256().NewPublicKey(append([]byte{4}, peer.point...))
 	if err != nil {
 		return fmt.Errorf("%w: ephemeral point: %w", ErrMalformed, err)
@@ -99,8 +97,8 @@ func (x *exchange) agree(client, server, peer side) error {
 	if err != nil {
 		return fmt.Errorf("compute ZB: %w", err)
 	}
-	// The point at infinity is refused: in software, the only way this can fail.
-	shared, err := x.static.Agree(x.ephemeral, peer.static, remote)
+	// Agree rejects the point at infinity. For a software key, that is the only possible failure.
+	shared, err := e.static.Agree(e.ephemeral, peer.static, remote)
 	if err != nil {
 		return fmt.Errorf("%w: key agreement: %w", ErrMalformed, err)
 	}
@@ -108,22 +106,23 @@ func (x *exchange) agree(client, server, peer side) error {
 	defer clear(v)
 	vx, vy := v[1:33], v[33:65]
 	// KDF(xV || yV || ZA || ZB, 256) of §5.4.3 is one SM3 block: counter 1.
-	x.key = gmcrypto.SM3(vx, vy, za, zb, []byte{0, 0, 0, 1})
+	e.key = gmcrypto.SM3(vx, vy, za, zb, []byte{0, 0, 0, 1})
 	inner := gmcrypto.SM3(vx, za, zb, client.point, server.point)
-	x.confirmB = gmcrypto.SM3([]byte{2}, vy, inner[:])
-	x.confirmA = gmcrypto.SM3([]byte{3}, vy, inner[:])
+	e.confirmB = gmcrypto.SM3([]byte{2}, vy, inner[:])
+	e.confirmA = gmcrypto.SM3([]byte{3}, vy, inner[:])
 	return nil
 }
 
-func matches(got []byte, want *[32]byte) bool {
+func confirmationMatches(got []byte, want *[32]byte) bool {
 	return subtle.ConstantTimeCompare(got, want[:]) == 1
 }
 
-// destroy overwrites what can be reached. The library's copies of the
-// ephemeral scalar cannot; they are dropped for the garbage collector.
-func (x *exchange) destroy() {
-	clear(x.key[:])
-	clear(x.confirmA[:])
-	clear(x.confirmB[:])
-	x.static, x.ephemeral = nil, nil
+// destroy zeroes the secrets. The library's copies of the ephemeral scalar are not accessible, so they are left to the
+// garbage collector.
+func (e *exchange) destroy() {
+	clear(e.key[:])
+	clear(e.confirmA[:])
+	clear(e.confirmB[:])
+	e.static = nil
+	e.ephemeral = nil
 }

@@ -17,28 +17,27 @@ import (
 )
 
 const (
-	// HandshakeTimeMax ends a handshake whose context would let it run longer.
+	// HandshakeTimeMax limits a handshake, even if its context allows longer.
 	HandshakeTimeMax = 10 * time.Second
 	// BindingBytesMin is the shortest carrier binding that is accepted.
 	BindingBytesMin = 16
 	bindingBytesMax = 1024
-	// refusalTimeMax is how long we try to tell a peer why it was refused.
+	// refusalTimeMax is the write timeout for sending a refusal to the peer.
 	refusalTimeMax = 200 * time.Millisecond
 )
 
-// Config is what a side needs for a handshake. It is only read, and may be
-// shared by any number of handshakes.
+// Config configures one side of a handshake. It is never modified, and may be shared by any number of handshakes.
 type Config struct {
 	// Key is this side's private key, the one Chain[0] certifies.
 	Key *gmcrypto.PrivateKey
-	// Chain is this side's certificates, leaf first: a node's or a guest's.
+	// Chain is this side's certificate chain, leaf first. The leaf belongs to a node or to an enrolling peer
+	// (identity.RoleEnrolling).
 	Chain []*identity.Certificate
-	// Verify decides about the peer's chain, which is well formed but otherwise
-	// unproven. It must return the Peer that Chain[0] names, or an error.
+	// Verify accepts or rejects the peer's chain, which is well formed but not yet verified. It must return the Peer
+	// that the leaf certificate names, or an error.
 	Verify func([]*identity.Certificate) (identity.Peer, error)
-	// Binding is a value of 16 to 1024 bytes that both ends, and nobody else, take
-	// from the carrier: the TLS exporter (RFC 9266). A handshake between ends
-	// with different bindings fails.
+	// Binding is the channel binding: 16 to 1024 bytes from the underlying transport that only its two ends know,
+	// namely the TLS exporter (RFC 9266). A handshake between ends with different bindings fails.
 	Binding []byte
 }
 
@@ -51,7 +50,8 @@ func (c *Config) check() error {
 	case c.Verify == nil:
 		return fmt.Errorf("%w: no Verify", ErrConfig)
 	case len(c.Binding) < BindingBytesMin || len(c.Binding) > bindingBytesMax:
-		return fmt.Errorf("%w: binding has %d bytes, want %d to %d", ErrConfig, len(c.Binding), BindingBytesMin, bindingBytesMax)
+		return fmt.Errorf("%w: binding has %d bytes, want %d to %d", ErrConfig, len(c.Binding), BindingBytesMin,
+			bindingBytesMax)
 	case c.Chain[0].Role() == identity.RoleSite:
 		return fmt.Errorf("%w: %s signs certificates and must not open channels", ErrConfig, c.Chain[0])
 	case !c.Chain[0].PublicKey().Equal(c.Key.Public()):
@@ -60,20 +60,18 @@ func (c *Config) check() error {
 	return nil
 }
 
-// Client runs the handshake on c as the side that dialled. It returns a session,
-// or an error that tells the step; then c is in an unknown state and the caller
-// closes it. The handshake ends with ctx, or after HandshakeTimeMax. Not one byte
-// is read from c beyond the handshake.
+// Client runs the handshake on c as the dialling side. It returns a session, or an error that names the failed step.
+// After an error, c is in an unknown state and the caller must close it. The handshake is limited by ctx and by
+// HandshakeTimeMax. Client reads no bytes from c beyond the handshake.
 //
-// When Client returns, the server is proven to hold its key and to be on the
-// same carrier; that the server accepts us shows only with the first thing it
-// sends.
+// When Client succeeds, the server has proved that it holds its key and is on the same underlying connection. Only the
+// server's first data shows that it has accepted the client.
 func Client(ctx context.Context, c net.Conn, cfg Config) (*Session, error) {
 	return run(ctx, c, handshake{cfg: cfg, client: true, random: rand.Reader})
 }
 
-// Server runs the handshake on c as the side that was dialled; otherwise as
-// Client. When Server returns, the client is proven.
+// Server is like Client, but runs the handshake as the accepting side. When Server succeeds, the client is
+// authenticated.
 func Server(ctx context.Context, c net.Conn, cfg Config) (*Session, error) {
 	return run(ctx, c, handshake{cfg: cfg, random: rand.Reader})
 }
@@ -84,45 +82,45 @@ type handshake struct {
 	client bool
 	random io.Reader
 
-	conn net.Conn
-	log  transcript
-	x    *exchange
-	peer identity.Peer
+	conn       net.Conn
+	transcript transcript
+	exchange   *exchange
+	peer       identity.Peer
 }
 
 func run(ctx context.Context, c net.Conn, h handshake) (*Session, error) {
 	name, steps := "server", h.runServer
 	if h.client {
-		name, steps = "client", h.runClient
+		name = "client"
+		steps = h.runClient
 	}
 	if err := h.cfg.check(); err != nil {
 		return nil, fmt.Errorf("channel %s: %w", name, err)
 	}
-	release, err := limitTime(ctx, c)
+	release, err := applyDeadline(ctx, c)
 	if err != nil {
 		return nil, fmt.Errorf("channel %s: %w", name, err)
 	}
 	h.conn = c
-	h.x, err = newExchange(h.cfg.Key, h.random)
+	h.exchange, err = newExchange(h.cfg.Key, h.random)
 	if err != nil {
 		release()
 		return nil, fmt.Errorf("channel %s: %w", name, err)
 	}
-	defer h.x.destroy()
-	h.log = newTranscript(h.cfg.Binding)
-	salt := h.log.hash
+	defer h.exchange.destroy()
+	h.transcript = newTranscript(h.cfg.Binding)
+	salt := h.transcript.hash
 	if err := steps(); err != nil {
-		h.refuse(err)
+		h.sendRefusal(err)
 		release()
 		return nil, fmt.Errorf("channel %s: %w", name, withCause(ctx, err))
 	}
 	release()
-	return newSession(h.client, h.peer, &h.x.key, salt[:], h.log.hash[:]), nil
+	return newSession(h.client, h.peer, &h.exchange.key, salt[:], h.transcript.hash[:]), nil
 }
 
-// limitTime bounds all reading and writing on c by ctx and HandshakeTimeMax,
-// until release is called.
-func limitTime(ctx context.Context, c net.Conn) (release func(), err error) {
+// applyDeadline bounds all reads and writes on c by ctx and HandshakeTimeMax, until release is called.
+func applyDeadline(ctx context.Context, c net.Conn) (release func(), err error) {
 	if err := context.Cause(ctx); err != nil {
 		return nil, err
 	}
@@ -159,17 +157,19 @@ func withCause(ctx context.Context, err error) error {
 	return fmt.Errorf("%w (%w)", err, cause)
 }
 
+// runClient sends the hello (m1), reads the reply (m2) and sends the confirmation (m3). confirmA and confirmB are the
+// key confirmations of the client and the server.
 func (h *handshake) runClient() error {
-	mine := h.x.point()
-	m1, err := newHello(mine, h.cfg.Chain)
+	localPoint := h.exchange.point()
+	m1, err := newHello(localPoint, h.cfg.Chain)
 	if err != nil {
 		return err
 	}
 	if _, err := h.conn.Write(m1); err != nil {
 		return fmt.Errorf("send hello: %w", err)
 	}
-	h.log.add(m1)
-	client := side{static: h.cfg.Key.Public().ECDH(), identity: h.log.identity(labelClient), point: mine}
+	h.transcript.add(m1)
+	client := party{static: h.cfg.Key.Public().ECDH(), identity: h.transcript.identity(labelClient), point: localPoint}
 
 	b, err := readMessage(h.conn, typeReply)
 	if err != nil {
@@ -179,26 +179,28 @@ func (h *handshake) runClient() error {
 	if err := m2.check(); err != nil {
 		return fmt.Errorf("read reply: %w", err)
 	}
-	if err := h.verify(m2.point(), m2.chain()); err != nil {
+	if err := h.verifyPeer(m2.point(), m2.chain()); err != nil {
 		return err
 	}
-	h.log.add(m2.signed())
-	server := side{static: h.peer.Key.ECDH(), identity: h.log.identity(labelServer), point: m2.point()}
-	if err := h.x.agree(client, server, server); err != nil {
+	h.transcript.add(m2.signed())
+	server := party{static: h.peer.Key.ECDH(), identity: h.transcript.identity(labelServer), point: m2.point()}
+	// The third argument is the peer.
+	if err := h.exchange.agree(client, server, server); err != nil {
 		return err
 	}
-	if !matches(m2.confirm(), &h.x.confirmB) {
+	if !confirmationMatches(m2.confirm(), &h.exchange.confirmB) {
 		return fmt.Errorf("check reply: %w", ErrConfirm)
 	}
-	m3 := newConfirm(h.x.confirmA[:])
+	m3 := newConfirm(h.exchange.confirmA[:])
 	if _, err := h.conn.Write(m3); err != nil {
 		return fmt.Errorf("send confirmation: %w", err)
 	}
-	h.log.add(m2.confirm())
-	h.log.add(m3)
+	h.transcript.add(m2.confirm())
+	h.transcript.add(m3)
 	return nil
 }
 
+// runServer reads the hello (m1), sends the reply (m2) and reads the confirmation (m3).
 func (h *handshake) runServer() error {
 	b, err := readMessage(h.conn, typeHello)
 	if err != nil {
@@ -208,47 +210,47 @@ func (h *handshake) runServer() error {
 	if err := m1.check(); err != nil {
 		return fmt.Errorf("read hello: %w", err)
 	}
-	if err := h.verify(m1.point(), m1.chain()); err != nil {
+	if err := h.verifyPeer(m1.point(), m1.chain()); err != nil {
 		return err
 	}
-	h.log.add(m1)
-	client := side{static: h.peer.Key.ECDH(), identity: h.log.identity(labelClient), point: m1.point()}
+	h.transcript.add(m1)
+	client := party{static: h.peer.Key.ECDH(), identity: h.transcript.identity(labelClient), point: m1.point()}
 
-	mine := h.x.point()
+	localPoint := h.exchange.point()
 	chain := h.cfg.Chain
+	// Config.Verify may have set Show to another chain to present to this peer.
 	if len(h.peer.Show) > 0 {
 		chain = h.peer.Show
 	}
-	m2, err := newReply(mine, chain)
+	m2, err := newReply(localPoint, chain)
 	if err != nil {
 		return err
 	}
-	h.log.add(m2.signed())
-	server := side{static: h.cfg.Key.Public().ECDH(), identity: h.log.identity(labelServer), point: mine}
-	if err := h.x.agree(client, server, client); err != nil {
+	h.transcript.add(m2.signed())
+	server := party{static: h.cfg.Key.Public().ECDH(), identity: h.transcript.identity(labelServer), point: localPoint}
+	if err := h.exchange.agree(client, server, client); err != nil {
 		return err
 	}
-	copy(m2.confirm(), h.x.confirmB[:])
+	copy(m2.confirm(), h.exchange.confirmB[:])
 	if _, err := h.conn.Write(m2); err != nil {
 		return fmt.Errorf("send reply: %w", err)
 	}
-	h.log.add(m2.confirm())
+	h.transcript.add(m2.confirm())
 
 	m3, err := readMessage(h.conn, typeConfirm)
 	if err != nil {
 		return fmt.Errorf("read confirmation: %w", err)
 	}
-	if !matches(confirm(m3).value(), &h.x.confirmA) {
+	if !confirmationMatches(confirm(m3).value(), &h.exchange.confirmA) {
 		return fmt.Errorf("check confirmation: %w", ErrConfirm)
 	}
-	h.log.add(m3)
+	h.transcript.add(m3)
 	return nil
 }
 
-// verify reads the peer's chain and asks whether it is accepted. The cheap
-// refusals come first.
-func (h *handshake) verify(point, chain []byte) error {
-	if bytes.Equal(point, h.x.point()) {
+// verifyPeer parses and verifies the peer's chain, and sets h.peer. The cheap checks come first.
+func (h *handshake) verifyPeer(point, chain []byte) error {
+	if bytes.Equal(point, h.exchange.point()) {
 		return fmt.Errorf("check peer: %w: our own ephemeral point came back", ErrSelf)
 	}
 	certs, err := parseChain(chain)
@@ -265,20 +267,20 @@ func (h *handshake) verify(point, chain []byte) error {
 	}
 	switch {
 	case !peer.Key.Equal(leaf.PublicKey()):
-		return fmt.Errorf("%w: Verify answered for another key", ErrPeer)
-	case peer.Role != leaf.Role() || peer.Role != identity.RoleNode && peer.Role != identity.RoleGuest:
+		return fmt.Errorf("%w: Verify returned a different key", ErrPeer)
+	case peer.Role != leaf.Role() || peer.Role != identity.RoleNode && peer.Role != identity.RoleEnrolling:
 		return fmt.Errorf("%w: a %s may not open channels", ErrPeer, peer.Role)
-	case h.client && peer.Role == identity.RoleGuest:
-		// A guest's name is unproven: nobody dials one.
-		return fmt.Errorf("%w: the server is only a guest", ErrPeer)
+	case h.client && peer.Role == identity.RoleEnrolling:
+		// The name of an enrolling peer is unverified, so it may never be the server.
+		return fmt.Errorf("%w: the server is only an enrolling peer", ErrPeer)
 	}
 	h.peer = peer
 	return nil
 }
 
-// refuse tells the peer in one byte, where there is something to tell and
-// somebody listening. Failing to is of no consequence.
-func (h *handshake) refuse(err error) {
+// sendRefusal sends the peer a one-byte hint for err, if there is a hint and the peer is still in the handshake. Write
+// errors are harmless and ignored.
+func (h *handshake) sendRefusal(err error) {
 	var refused *RefusedError
 	hint, ok := hintFor(err)
 	if !ok || errors.As(err, &refused) {

@@ -59,22 +59,22 @@ func newHello(point []byte, chain []*identity.Certificate) (hello, error) {
 	return hello(m), setLength(m)
 }
 
-func (m hello) body() []byte     { return m[frameHeaderSize:] }
-func (m hello) point() []byte    { return m.body()[suiteSize : suiteSize+pointSize] }
-func (m hello) chain() []byte    { return m.body()[suiteSize+pointSize:] }
-func (m hello) suite() uint16    { return binary.BigEndian.Uint16(m.body()) }
-func (m hello) reserved() uint16 { return binary.BigEndian.Uint16(m.body()[2:]) }
+func (h hello) body() []byte     { return h[frameHeaderSize:] }
+func (h hello) point() []byte    { return h.body()[suiteSize : suiteSize+pointSize] }
+func (h hello) chain() []byte    { return h.body()[suiteSize+pointSize:] }
+func (h hello) suite() uint16    { return binary.BigEndian.Uint16(h.body()) }
+func (h hello) reserved() uint16 { return binary.BigEndian.Uint16(h.body()[2:]) }
 
-// check holds a received hello to its form; after it the accessors are safe.
-func (m hello) check() error {
-	if len(m.body()) < suiteSize+pointSize {
-		return fmt.Errorf("%w: hello has %d bytes", ErrMalformed, len(m.body()))
+// check validates the format of a received hello. If it succeeds, the accessors are safe to call.
+func (h hello) check() error {
+	if len(h.body()) < suiteSize+pointSize {
+		return fmt.Errorf("%w: hello has %d bytes", ErrMalformed, len(h.body()))
 	}
-	if m.suite() != suiteSM {
-		return fmt.Errorf("%w: suite %d, want %d", ErrVersion, m.suite(), suiteSM)
+	if h.suite() != suiteSM {
+		return fmt.Errorf("%w: suite %d, want %d", ErrVersion, h.suite(), suiteSM)
 	}
-	if m.reserved() != 0 {
-		return fmt.Errorf("%w: reserved field is %d", ErrMalformed, m.reserved())
+	if h.reserved() != 0 {
+		return fmt.Errorf("%w: reserved field is %d", ErrMalformed, h.reserved())
 	}
 	return nil
 }
@@ -83,10 +83,10 @@ func (m hello) check() error {
 //
 //	0    64  RB, the server's ephemeral point
 //	64   …   certificate chain
-//	end  32  SB, the server's key confirmation, over all that stands before it
+//	end  32  SB, the server's key confirmation, over all preceding bytes
 type reply []byte
 
-// newReply leaves SB zero; setConfirm fills it.
+// newReply builds a reply with SB zeroed. The caller fills in SB through reply.confirm.
 func newReply(point []byte, chain []*identity.Certificate) (reply, error) {
 	m := newFrame(typeReply)
 	m = append(m, point...)
@@ -98,15 +98,15 @@ func newReply(point []byte, chain []*identity.Certificate) (reply, error) {
 	return reply(m), setLength(m)
 }
 
-func (m reply) body() []byte    { return m[frameHeaderSize:] }
-func (m reply) point() []byte   { return m.body()[:pointSize] }
-func (m reply) chain() []byte   { return m[frameHeaderSize+pointSize : len(m)-confirmSize] }
-func (m reply) signed() []byte  { return m[:len(m)-confirmSize] }
-func (m reply) confirm() []byte { return m[len(m)-confirmSize:] }
+func (r reply) body() []byte    { return r[frameHeaderSize:] }
+func (r reply) point() []byte   { return r.body()[:pointSize] }
+func (r reply) chain() []byte   { return r[frameHeaderSize+pointSize : len(r)-confirmSize] }
+func (r reply) signed() []byte  { return r[:len(r)-confirmSize] }
+func (r reply) confirm() []byte { return r[len(r)-confirmSize:] }
 
-func (m reply) check() error {
-	if len(m.body()) < pointSize+confirmSize {
-		return fmt.Errorf("%w: reply has %d bytes", ErrMalformed, len(m.body()))
+func (r reply) check() error {
+	if len(r.body()) < pointSize+confirmSize {
+		return fmt.Errorf("%w: reply has %d bytes", ErrMalformed, len(r.body()))
 	}
 	return nil
 }
@@ -116,13 +116,15 @@ type confirm []byte
 
 func newConfirm(sa []byte) confirm {
 	m := append(newFrame(typeConfirm), sa...)
+	// Byte 7 is the low byte of the body length.
 	m[7] = confirmSize
 	return m
 }
 
-func (m confirm) value() []byte { return m[frameHeaderSize:] }
+func (c confirm) value() []byte { return c[frameHeaderSize:] }
 
-// newRefusal is sent instead of the next message; the body is one byte, a Hint.
+// newRefusal builds the message that is sent instead of the next one to end the handshake. Its body is one byte, a
+// Hint.
 func newRefusal(h Hint) []byte {
 	m := append(newFrame(typeRefusal), byte(h))
 	m[7] = 1
@@ -147,7 +149,8 @@ func setLength(m []byte) error {
 // appendChain writes count(1), then for each certificate length(2) and DER.
 func appendChain(m []byte, chain []*identity.Certificate) ([]byte, error) {
 	if len(chain) == 0 || len(chain) > identity.ChainMax {
-		return nil, fmt.Errorf("%w: our chain has %d certificates, want 1 to %d", ErrConfig, len(chain), identity.ChainMax)
+		return nil, fmt.Errorf("%w: our chain has %d certificates, want 1 to %d", ErrConfig, len(chain),
+			identity.ChainMax)
 	}
 	m = append(m, byte(len(chain)))
 	for _, c := range chain {
@@ -158,7 +161,7 @@ func appendChain(m []byte, chain []*identity.Certificate) ([]byte, error) {
 	return m, nil
 }
 
-// parseChain reads what appendChain wrote, all of it.
+// parseChain parses the output of appendChain. It rejects trailing bytes.
 func parseChain(b []byte) ([]*identity.Certificate, error) {
 	if len(b) == 0 {
 		return nil, fmt.Errorf("%w: no certificates", ErrMalformed)
@@ -190,8 +193,7 @@ func parseChain(b []byte) ([]*identity.Certificate, error) {
 	return chain, nil
 }
 
-// readMessage reads one frame of the wanted type and not one byte more. The
-// length is checked before memory is taken for it.
+// readMessage reads exactly one frame of the wanted type. It checks the length before allocating.
 func readMessage(r io.Reader, want byte) ([]byte, error) {
 	var h [frameHeaderSize]byte
 	if _, err := io.ReadFull(r, h[:]); err != nil {
@@ -200,10 +202,11 @@ func readMessage(r io.Reader, want byte) ([]byte, error) {
 	if string(h[:4]) != frameMagic {
 		return nil, fmt.Errorf("%w: it does not begin with %s", ErrMalformed, frameMagic)
 	}
-	kind, n := h[5], int(binary.BigEndian.Uint16(h[6:]))
+	kind := h[5]
+	n := int(binary.BigEndian.Uint16(h[6:]))
 	if h[4] != protocolVersion {
-		// Magic, version, type and length stay where they are in every version.
-		// Reading the body lets the peer finish writing and hear why.
+		// The header layout is the same in every version. Draining the body lets the peer finish its write and read the
+		// refusal.
 		_, _ = io.CopyN(io.Discard, r, int64(min(n, bodyBytesMax)))
 		return nil, fmt.Errorf("%w: %d, want %d", ErrVersion, h[4], protocolVersion)
 	}

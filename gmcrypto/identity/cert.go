@@ -12,14 +12,14 @@ import (
 )
 
 const (
-	// ChainMax is the most certificates a chain may have, root included, and two
-	// roots before that one for those who have not heard of it.
+	// ChainMax is the maximum number of certificates in a chain. It includes the root, and two earlier roots for peers
+	// that do not know the current one yet.
 	ChainMax = 10
-	// CertificateBytesMax is the most bytes one certificate or request may have.
+	// CertificateBytesMax is the maximum size of one certificate or request.
 	CertificateBytesMax = 8 << 10
 )
 
-// pathLengthMax is what a root allows: six authorities below it.
+// pathLengthMax is the path length constraint of a root: six authorities below it.
 const pathLengthMax = 6
 
 const (
@@ -30,11 +30,11 @@ const (
 // Certificate is an SM2 certificate that fits the profile of this package.
 // Immutable; safe to share.
 type Certificate struct {
-	x       *smx509.Certificate
-	subject subject
-	display string
-	key     *gmcrypto.PublicKey
-	print   gmcrypto.Fingerprint
+	x           *smx509.Certificate
+	subject     subject
+	displayName string
+	key         *gmcrypto.PublicKey
+	fingerprint gmcrypto.Fingerprint
 }
 
 // ParseDER reads one certificate of at most CertificateBytesMax bytes and checks
@@ -63,26 +63,27 @@ func fromX509(x *smx509.Certificate) (*Certificate, error) {
 	case x.SerialNumber.Sign() <= 0 || len(x.SerialNumber.Bytes()) > serialBytesMax:
 		return nil, fmt.Errorf("%w: serial number must be positive, at most %d bytes", ErrMalformed, serialBytesMax)
 	case len(x.UnhandledCriticalExtensions) > 0:
-		return nil, fmt.Errorf("%w: critical extension %v is not known here", ErrMalformed, x.UnhandledCriticalExtensions[0])
+		return nil, fmt.Errorf("%w: critical extension %v is not known here", ErrMalformed,
+			x.UnhandledCriticalExtensions[0])
 	case !x.NotBefore.Before(x.NotAfter):
-		return nil, fmt.Errorf("%w: ends before it begins", ErrMalformed)
+		return nil, fmt.Errorf("%w: validity ends before it begins", ErrMalformed)
 	}
 	key, err := gmcrypto.FromECDSA(pub)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrMalformed, err)
 	}
-	sub, err := subjectOf(x.URIs, x.Extensions)
+	sub, err := parseSubject(x.URIs, x.Extensions)
 	if err != nil {
 		return nil, err
 	}
-	if x.Subject.CommonName != sub.common() {
+	if x.Subject.CommonName != sub.commonName() {
 		return nil, fmt.Errorf("%w: common name %.80q differs from %s", ErrMalformed, x.Subject.CommonName, sub)
 	}
-	c := &Certificate{x: x, subject: sub, key: key, print: gmcrypto.SM3(x.Raw)}
+	c := &Certificate{x: x, subject: sub, key: key, fingerprint: gmcrypto.SM3(x.Raw)}
 	if len(x.Subject.Organization) > 0 {
-		c.display = x.Subject.Organization[0]
+		c.displayName = x.Subject.Organization[0]
 	}
-	if err := checkDisplay(c.display); err != nil {
+	if err := checkDisplayName(c.displayName); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrMalformed, err)
 	}
 	if err := c.checkUsage(); err != nil {
@@ -91,8 +92,8 @@ func fromX509(x *smx509.Certificate) (*Certificate, error) {
 	return c, nil
 }
 
-// checkUsage holds basic constraints, key usage and key identifiers to what the
-// role demands.
+// checkUsage checks the basic constraints, key usage and key identifier against the requirements of the certificate's
+// role.
 func (c *Certificate) checkUsage() error {
 	x := c.x
 	if !bytes.Equal(x.SubjectKeyId, keyID(c.key)) {
@@ -100,10 +101,11 @@ func (c *Certificate) checkUsage() error {
 	}
 	if c.subject.role != RoleSite {
 		if x.IsCA || !x.BasicConstraintsValid || x.KeyUsage != usageNode {
-			return fmt.Errorf("%w: a %s must have key usage signature and key agreement, and be no authority", ErrKeyUsage, c.subject.role)
+			return fmt.Errorf("%w: a %s must have key usage signature and key agreement, and not be an authority",
+				ErrKeyUsage, c.subject.role)
 		}
-		if c.subject.role == RoleGuest && !bytes.Equal(x.RawIssuer, x.RawSubject) {
-			return fmt.Errorf("%w: a guest signs itself", ErrMalformed)
+		if c.subject.role == RoleEnrolling && !bytes.Equal(x.RawIssuer, x.RawSubject) {
+			return fmt.Errorf("%w: an enrolling peer must use a self-signed certificate", ErrMalformed)
 		}
 		return nil
 	}
@@ -125,17 +127,17 @@ func keyID(k *gmcrypto.PublicKey) []byte {
 // Raw returns a copy of the DER bytes.
 func (c *Certificate) Raw() []byte { return bytes.Clone(c.x.Raw) }
 
-// Site is the site this is the authority of, or the node belongs to.
+// Site returns the site that the authority or node belongs to.
 func (c *Certificate) Site() Site { return c.subject.site }
 
 // Node is the node's name, empty for a site authority.
 func (c *Certificate) Node() string { return c.subject.node }
 
-// Role is what the certificate is for.
+// Role returns the certificate's role.
 func (c *Certificate) Role() Role { return c.subject.role }
 
 // Name is the human name of a site, such as 广东省; it may be empty.
-func (c *Certificate) Name() string { return c.display }
+func (c *Certificate) Name() string { return c.displayName }
 
 // NotBefore is the first second of validity.
 func (c *Certificate) NotBefore() time.Time { return c.x.NotBefore }
@@ -147,11 +149,11 @@ func (c *Certificate) NotAfter() time.Time { return c.x.NotAfter }
 func (c *Certificate) PublicKey() *gmcrypto.PublicKey { return c.key }
 
 // Fingerprint is the SM3 digest of the DER bytes.
-func (c *Certificate) Fingerprint() gmcrypto.Fingerprint { return c.print }
+func (c *Certificate) Fingerprint() gmcrypto.Fingerprint { return c.fingerprint }
 
 // Equal reports whether both are the same certificate, byte for byte.
-func (c *Certificate) Equal(o *Certificate) bool {
-	return c != nil && o != nil && c.print == o.print
+func (c *Certificate) Equal(certificate *Certificate) bool {
+	return c != nil && certificate != nil && c.fingerprint == certificate.fingerprint
 }
 
 // String is the certificate's name, such as "fengsui:node:440106:n1".

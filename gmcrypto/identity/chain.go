@@ -10,25 +10,25 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// signaturesMax bounds what a Trust remembers as verified: 64 bytes each.
-const signaturesMax = 4096
+// maxCachedSignatures bounds a Trust's cache of verified signatures. Each key takes 64 bytes.
+const maxCachedSignatures = 4096
 
-// Peer is who a verified chain belongs to.
+// Peer is the identity proved by a verified chain.
 type Peer struct {
 	Site  Site
 	Node  string // empty for a site authority
 	Role  Role
 	Key   *gmcrypto.PublicKey
 	Chain []*Certificate // leaf first, trusted root last
-	// Lapsed says that all but the time is in order: good for asking for renewal and nothing else. Verify never sets it;
-	// whoever forgives ErrExpired does.
+	// Lapsed means that the chain is valid except that it has expired, so the peer may only request renewal. Verify
+	// never sets it; a caller that tolerates ErrExpired does.
 	Lapsed bool
 	// Show is the chain that a server presents to this peer in place of its usual one. Verify never sets it.
 	Show []*Certificate
 }
 
-// Path returns the sites the peer's authority comes from: its own site first,
-// then the site that vouches for it, up to the root.
+// Path returns the sites from which the peer's authority derives: its own site first, then the site that certified it,
+// and so on up to the root.
 func (p Peer) Path() []Site {
 	path := []Site{p.Site}
 	for _, c := range p.Chain {
@@ -45,24 +45,23 @@ func (p Peer) String() string {
 	if p.Node != "" {
 		s += "/" + p.Node
 	}
-	if p.Role == RoleGuest {
+	if p.Role == RoleEnrolling {
 		s += " (guest)"
 	}
 	return s
 }
 
-// Trust is a set of authorities that are believed without further proof. Only
-// Follow changes it, for every Trust made from it with WithGuests too; it is safe
-// for concurrent use.
+// Trust is a set of trust anchors. Only Follow changes the set, and the change also applies to every Trust derived with
+// WithEnrollingPeers. It is safe for concurrent use.
 type Trust struct {
-	anchors *atomic.Pointer[map[gmcrypto.Fingerprint]anchor] // the map is never written to
-	guests  bool
-	memory  *signatureMemory
-	formers atomic.Pointer[[]former] // see SetFormer; not shared with trusts made from this one
+	anchors        *atomic.Pointer[map[gmcrypto.Fingerprint]anchor] // the map is never written to
+	allowEnrolling bool
+	signatures     *signatureCache
+	formerTrusts   atomic.Pointer[[]formerTrust] // see SetFormer; not shared with trusts made from this one
 }
 
-// NewTrust believes the given authorities. Certificates of other roles are
-// ignored: they can vouch for nobody.
+// NewTrust returns a Trust with the given authorities as anchors. Certificates of other roles are ignored, because they
+// cannot issue certificates.
 func NewTrust(roots ...*Certificate) *Trust {
 	anchors := make(map[gmcrypto.Fingerprint]anchor, len(roots))
 	for _, c := range roots {
@@ -74,14 +73,16 @@ func NewTrust(roots ...*Certificate) *Trust {
 }
 
 func newTrust(anchors map[gmcrypto.Fingerprint]anchor) *Trust {
-	t := &Trust{anchors: &atomic.Pointer[map[gmcrypto.Fingerprint]anchor]{}, memory: &signatureMemory{seen: make(map[[64]byte]struct{})}}
+	t := &Trust{
+		anchors:    &atomic.Pointer[map[gmcrypto.Fingerprint]anchor]{},
+		signatures: &signatureCache{seen: make(map[[64]byte]struct{})},
+	}
 	t.anchors.Store(&anchors)
 	return t
 }
 
-// NewPinned believes authorities of which only the fingerprint is known, as a
-// newcomer does who was given one in an invitation. A chain must then include
-// the root itself.
+// NewPinned returns a Trust whose anchors are known only by fingerprint, such as the one in an enrolling peer's
+// invitation. A chain must then include the root itself.
 func NewPinned(roots ...gmcrypto.Fingerprint) *Trust {
 	anchors := make(map[gmcrypto.Fingerprint]anchor, len(roots))
 	for _, f := range roots {
@@ -90,19 +91,17 @@ func NewPinned(roots ...gmcrypto.Fingerprint) *Trust {
 	return newTrust(anchors)
 }
 
-// WithGuests returns a trust that believes the same authorities and besides
-// accepts guests, as Peer with RoleGuest: whoever uses it must look at the role
-// before granting anything but enrolment.
-func (t *Trust) WithGuests() *Trust {
-	return &Trust{anchors: t.anchors, guests: true, memory: t.memory}
+// WithEnrollingPeers returns a Trust with the same anchors that also accepts self-signed enrolment certificates, as a
+// Peer with RoleEnrolling. Callers must check the role before granting anything but enrolment.
+func (t *Trust) WithEnrollingPeers() *Trust {
+	return &Trust{anchors: t.anchors, allowEnrolling: true, signatures: t.signatures}
 }
 
-// Verify believes a chain (leaf first; the root may be left out unless it is
-// known by fingerprint only) or says why not, as a *ChainError.
+// Verify verifies a chain, or returns a *ChainError with the reason for rejecting it. The chain is leaf first; the root
+// may be omitted unless it is known only by fingerprint.
 //
-// Time is checked last. With ErrExpired and ErrNotYetValid, and only with them,
-// the Peer is filled: all but the time was in order, and a renewal may look at
-// it. Never panics.
+// Validity periods are checked last. With ErrExpired and ErrNotYetValid, and with no other error, the Peer is filled
+// in: all other checks passed, so a renewal may use it. Verify never panics.
 func (t *Trust) Verify(chain []*Certificate, now time.Time) (Peer, error) {
 	if len(chain) == 0 || len(chain) > ChainMax {
 		return Peer{}, fmt.Errorf("chain of %d certificates, want 1 to %d: %w", len(chain), ChainMax, ErrMalformed)
@@ -112,18 +111,19 @@ func (t *Trust) Verify(chain []*Certificate, now time.Time) (Peer, error) {
 			return Peer{}, fmt.Errorf("certificate %d of the chain is missing: %w", i+1, ErrMalformed)
 		}
 	}
-	if chain[0].Role() == RoleGuest {
-		return t.verifyGuest(chain)
+	if chain[0].Role() == RoleEnrolling {
+		return t.verifyEnrolling(chain)
 	}
-	path, top, err := t.anchored(chain)
+	path, root, err := t.pathToAnchor(chain)
 	if err != nil {
+		// The chain may still be valid under a former trust; see SetFormer.
 		if peer, ok := t.verifyFormer(chain, now); ok {
 			return peer, nil
 		}
 		return Peer{}, err
 	}
 	for i := 1; i < len(path); i++ {
-		if err := t.checkStep(path, i, top.replaced.IsZero()); err != nil {
+		if err := t.checkStep(path, i, root.replacedAt.IsZero()); err != nil {
 			return Peer{}, err
 		}
 	}
@@ -132,28 +132,29 @@ func (t *Trust) Verify(chain []*Certificate, now time.Time) (Peer, error) {
 	if err := checkTime(path, now); err != nil {
 		return peer, err
 	}
-	return peer, top.check(path, now)
+	return peer, root.checkRotation(path, now)
 }
 
-// verifyGuest checks the self-signature, which proves the key; a guest's name
-// and time prove nothing and are not looked at.
-func (t *Trust) verifyGuest(chain []*Certificate) (Peer, error) {
+// verifyEnrolling checks the self-signature of an enrolment certificate, which proves possession of the key. The name
+// and validity period prove nothing and are not checked.
+func (t *Trust) verifyEnrolling(chain []*Certificate) (Peer, error) {
 	c := chain[0]
-	if !t.guests {
-		return Peer{}, refuse(chain, 0, ErrGuest)
+	if !t.allowEnrolling {
+		return Peer{}, newChainError(chain, 0, ErrEnrolmentOnly)
 	}
 	if len(chain) != 1 {
-		return Peer{}, refuse(chain, 1, fmt.Errorf("%w: nothing may follow a guest", ErrMalformed))
+		return Peer{}, newChainError(chain, 1,
+			fmt.Errorf("%w: nothing may follow an enrolling peer's certificate", ErrMalformed))
 	}
 	if err := c.x.CheckSignature(c.x.SignatureAlgorithm, c.x.RawTBSCertificate, c.x.Signature); err != nil {
-		return Peer{}, refuse(chain, 0, ErrSignature)
+		return Peer{}, newChainError(chain, 0, ErrSignature)
 	}
-	return Peer{Site: c.Site(), Node: c.Node(), Role: RoleGuest, Key: c.PublicKey(), Chain: []*Certificate{c}}, nil
+	return Peer{Site: c.Site(), Node: c.Node(), Role: RoleEnrolling, Key: c.PublicKey(), Chain: []*Certificate{c}}, nil
 }
 
-// anchored returns the chain up to the first certificate that is believed
-// itself; or the whole chain plus the anchor that claims to have signed its end.
-func (t *Trust) anchored(chain []*Certificate) ([]*Certificate, anchor, error) {
+// pathToAnchor returns the chain up to its first trust anchor. If it contains none, the result is the whole chain plus
+// the anchor that its last certificate names as issuer.
+func (t *Trust) pathToAnchor(chain []*Certificate) ([]*Certificate, anchor, error) {
 	anchors := *t.anchors.Load()
 	for i, c := range chain {
 		if a, ok := anchors[c.Fingerprint()]; ok && c.Role() == RoleSite {
@@ -161,56 +162,60 @@ func (t *Trust) anchored(chain []*Certificate) ([]*Certificate, anchor, error) {
 		}
 	}
 	last := chain[len(chain)-1]
-	var top anchor
+	var issuer anchor
 	for _, a := range anchors {
-		// Of several certificates of one key, the one that lasts longest.
-		if a.cert != nil && namesIssuer(last, a.cert) && (top.cert == nil || a.cert.NotAfter().After(top.cert.NotAfter())) {
-			top = a
+		// Among several certificates for one key, prefer the one that expires last.
+		if a.cert != nil && namesIssuer(last, a.cert) &&
+			(issuer.cert == nil || a.cert.NotAfter().After(issuer.cert.NotAfter())) {
+			issuer = a
 		}
 	}
 	switch {
-	case top.cert == nil:
-		return nil, top, refuse(chain, len(chain)-1, ErrUntrusted)
+	case issuer.cert == nil:
+		return nil, issuer, newChainError(chain, len(chain)-1, ErrUntrusted)
 	case len(chain) == ChainMax:
-		return nil, top, refuse(chain, len(chain)-1, ErrPathLength)
+		return nil, issuer, newChainError(chain, len(chain)-1, ErrPathLength)
 	}
-	return append(append([]*Certificate(nil), chain...), top.cert), top, nil
+	return append(append([]*Certificate(nil), chain...), issuer.cert), issuer, nil
 }
 
-// namesIssuer reports whether c says that parent signed it. The profile binds
-// key identifiers to keys, so what fits has the right key.
+// namesIssuer reports whether c names parent as its issuer. The profile binds key identifiers to keys, so a matching
+// parent has the right key.
 func namesIssuer(c, parent *Certificate) bool {
 	return bytes.Equal(c.x.RawIssuer, parent.x.RawSubject) && bytes.Equal(c.x.AuthorityKeyId, parent.x.SubjectKeyId)
 }
 
-// checkStep checks that path[i] may have signed path[i-1] and did. heir says that
-// the topmost site may come with a root that followed the one believed here; where
-// that one's successor is known, nobody else can be it.
-func (t *Trust) checkStep(path []*Certificate, i int, heir bool) error {
+// checkStep checks that path[i] was allowed to sign path[i-1] and did so. allowSuccessor permits the top site to
+// present a root that succeeds the trust anchor. It is false if the anchor's successor is already known, because no
+// other root can be that successor.
+func (t *Trust) checkStep(path []*Certificate, i int, allowSuccessor bool) error {
 	child, parent := path[i-1], path[i]
-	below := 0 // authorities below parent; an earlier root of the same site is not above it
+	authoritiesBelow := 0 // authorities below parent; an earlier root of the same site is not above it
 	for _, c := range path[:i] {
 		if c.Role() == RoleSite && c.Site() != parent.Site() {
-			below++
+			authoritiesBelow++
 		}
 	}
-	heir = heir && child.Site() == parent.Site() && parent.Site() == path[len(path)-1].Site()
+	// A successor is a root of the top site that is signed by an earlier root of the same site.
+	allowSuccessor = allowSuccessor && child.Site() == parent.Site() && parent.Site() == path[len(path)-1].Site()
 	switch {
 	case parent.Role() != RoleSite:
-		return refuse(path, i, fmt.Errorf("%w: a %s signs no certificates", ErrKeyUsage, parent.Role()))
-	case child.Role() == RoleGuest:
-		return refuse(path, i-1, ErrGuest)
-	case child.Role() == RoleSite && !parent.Site().Above(child.Site()) && !heir:
-		return refuse(path, i-1, fmt.Errorf("%w: %s is not below %s", ErrLevel, child.Site(), parent.Site()))
+		return newChainError(path, i, fmt.Errorf("%w: a %s signs no certificates", ErrKeyUsage, parent.Role()))
+	case child.Role() == RoleEnrolling:
+		return newChainError(path, i-1, ErrEnrolmentOnly)
+	case child.Role() == RoleSite && !parent.Site().Above(child.Site()) && !allowSuccessor:
+		return newChainError(path, i-1, fmt.Errorf("%w: %s is not below %s", ErrLevel, child.Site(), parent.Site()))
 	case child.Role() == RoleNode && parent.Site() != child.Site():
-		return refuse(path, i-1, fmt.Errorf("%w: a node of %s signed by %s", ErrLevel, child.Site(), parent.Site()))
-	case below > parent.x.MaxPathLen:
-		return refuse(path, i, fmt.Errorf("%w: %d below, %d allowed", ErrPathLength, below, parent.x.MaxPathLen))
+		return newChainError(path, i-1,
+			fmt.Errorf("%w: a node of %s signed by %s", ErrLevel, child.Site(), parent.Site()))
+	case authoritiesBelow > parent.x.MaxPathLen:
+		return newChainError(path, i,
+			fmt.Errorf("%w: %d authorities below it, %d allowed", ErrPathLength, authoritiesBelow, parent.x.MaxPathLen))
 	case !namesIssuer(child, parent):
-		return refuse(path, i-1, fmt.Errorf("%w: it names another issuer", ErrSignature))
+		return newChainError(path, i-1, fmt.Errorf("%w: it names another issuer", ErrSignature))
 	}
-	if err := t.memory.check(child, parent); err != nil {
-		return refuse(path, i-1, err)
+	if err := t.signatures.check(child, parent); err != nil {
+		return newChainError(path, i-1, err)
 	}
 	return nil
 }
@@ -218,46 +223,47 @@ func (t *Trust) checkStep(path []*Certificate, i int, heir bool) error {
 func checkTime(path []*Certificate, now time.Time) error {
 	for i, c := range path {
 		if now.Before(c.NotBefore()) {
-			return refuse(path, i, fmt.Errorf("%w (begins %s)", ErrNotYetValid, c.NotBefore().Format(time.RFC3339)))
+			return newChainError(path, i,
+				fmt.Errorf("%w (begins %s)", ErrNotYetValid, c.NotBefore().Format(time.RFC3339)))
 		}
 		if now.After(c.NotAfter()) {
-			return refuse(path, i, fmt.Errorf("%w (ended %s)", ErrExpired, c.NotAfter().Format(time.RFC3339)))
+			return newChainError(path, i, fmt.Errorf("%w (ended %s)", ErrExpired, c.NotAfter().Format(time.RFC3339)))
 		}
 	}
 	return nil
 }
 
-func refuse(chain []*Certificate, i int, reason error) error {
+func newChainError(chain []*Certificate, i int, reason error) error {
 	return &ChainError{Index: i, Subject: chain[i].String(), Reason: reason}
 }
 
-// signatureMemory remembers good signatures, so that a storm of reconnections
-// costs one verification a peer and not one for every authority above it. A
-// signature does not become bad with time; validity is checked elsewhere.
-type signatureMemory struct {
+// signatureCache caches valid signatures, so that a storm of reconnections costs one verification per peer rather than
+// one per authority above it. Entries never go stale; validity periods are checked elsewhere.
+type signatureCache struct {
 	mu   sync.Mutex
 	seen map[[64]byte]struct{}
 }
 
-func (m *signatureMemory) check(child, parent *Certificate) error {
+func (c *signatureCache) check(child, parent *Certificate) error {
 	var id [64]byte
-	a, b := child.Fingerprint(), parent.Fingerprint()
+	a := child.Fingerprint()
+	b := parent.Fingerprint()
 	copy(id[:32], a[:])
 	copy(id[32:], b[:])
-	m.mu.Lock()
-	_, known := m.seen[id]
-	m.mu.Unlock()
+	c.mu.Lock()
+	_, known := c.seen[id]
+	c.mu.Unlock()
 	if known {
 		return nil
 	}
 	if err := child.checkSignedBy(parent); err != nil {
 		return err
 	}
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if len(m.seen) >= signaturesMax {
-		clear(m.seen)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if len(c.seen) >= maxCachedSignatures {
+		clear(c.seen)
 	}
-	m.seen[id] = struct{}{}
+	c.seen[id] = struct{}{}
 	return nil
 }

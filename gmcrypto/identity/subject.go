@@ -11,14 +11,14 @@ import (
 	"unicode/utf8"
 )
 
-// Role is what a certificate is for.
+// Role is the kind of a certificate's holder.
 type Role uint8
 
 // The roles; the numbers are never sent or stored.
 const (
-	RoleSite  Role = iota + 1 // authority of a site
-	RoleNode                  // node of a site
-	RoleGuest                 // newcomer, may only enrol
+	RoleSite      Role = iota + 1 // authority of a site
+	RoleNode                      // node of a site
+	RoleEnrolling                 // enrolling peer ("guest" in certificate names); may only enrol
 )
 
 // String returns the word used in certificate names.
@@ -28,7 +28,7 @@ func (r Role) String() string {
 		return "site"
 	case RoleNode:
 		return "node"
-	case RoleGuest:
+	case RoleEnrolling:
 		return "guest"
 	}
 	return "unknown"
@@ -41,7 +41,7 @@ const (
 	keyIdentifierLen = 20
 )
 
-// subject is what a certificate or a request names.
+// subject is the identity named by a certificate or a request.
 type subject struct {
 	role Role
 	site Site
@@ -59,8 +59,8 @@ func (s subject) uri() *url.URL {
 	return &url.URL{Scheme: uriScheme, Opaque: strings.TrimPrefix(s.String(), uriScheme+":")}
 }
 
-// common is the subject's common name, for people and other tools.
-func (s subject) common() string {
+// commonName returns the subject's common name, which is for people and other tools.
+func (s subject) commonName() string {
 	if s.role == RoleSite {
 		return string(s.site)
 	}
@@ -68,14 +68,14 @@ func (s subject) common() string {
 }
 
 func (s subject) name(display string) pkix.Name {
-	n := pkix.Name{CommonName: s.common()}
+	n := pkix.Name{CommonName: s.commonName()}
 	if display != "" {
 		n.Organization = []string{display}
 	}
 	return n
 }
 
-// check is for subjects built from a caller's words.
+// check validates the site code and the node name.
 func (s subject) check() error {
 	if _, err := ParseSite(string(s.site)); err != nil {
 		return err
@@ -86,8 +86,8 @@ func (s subject) check() error {
 	return checkNode(s.node)
 }
 
-// checkDisplay checks the human name of a site, such as 广东省.
-func checkDisplay(name string) error {
+// checkDisplayName validates the human-readable name of a site, such as 广东省.
+func checkDisplayName(name string) error {
 	if !utf8.ValidString(name) || utf8.RuneCountInString(name) > displayRunesMax {
 		return fmt.Errorf("site name must be UTF-8 of at most %d characters", displayRunesMax)
 	}
@@ -102,8 +102,8 @@ func checkDisplay(name string) error {
 // oidAlternativeName is id-ce-subjectAltName.
 var oidAlternativeName = asn1.ObjectIdentifier{2, 5, 29, 17}
 
-// subjectOf reads the one URI that names a certificate or request.
-func subjectOf(uris []*url.URL, extensions []pkix.Extension) (subject, error) {
+// parseSubject parses the single URI that names a certificate or request.
+func parseSubject(uris []*url.URL, extensions []pkix.Extension) (subject, error) {
 	if len(uris) != 1 {
 		return subject{}, fmt.Errorf("%w: %d names, want one", ErrMalformed, len(uris))
 	}
@@ -115,20 +115,22 @@ func subjectOf(uris []*url.URL, extensions []pkix.Extension) (subject, error) {
 	case len(parts) == 3 && parts[0] == "node":
 		s = subject{role: RoleNode, site: Site(parts[1]), node: parts[2]}
 	case len(parts) == 3 && parts[0] == "guest":
-		s = subject{role: RoleGuest, site: Site(parts[1]), node: parts[2]}
+		s = subject{role: RoleEnrolling, site: Site(parts[1]), node: parts[2]}
 	default:
 		return subject{}, fmt.Errorf("%w: name %.80q is not ours", ErrMalformed, uris[0])
 	}
 	if err := s.check(); err != nil {
 		return subject{}, fmt.Errorf("%w: %w", ErrMalformed, err)
 	}
-	// The extension must be, byte for byte, the one we write: no second spelling
-	// of a name, no other names beside it.
+	// The extension must match our own encoding byte for byte, which rules out alternative encodings and additional
+	// names.
 	found := 0
 	for _, e := range extensions {
 		if e.Id.Equal(oidAlternativeName) {
-			if found++; !bytes.Equal(e.Value, s.alternativeName()) {
-				return subject{}, fmt.Errorf("%w: name %.80q is not in canonical form, or not alone", ErrMalformed, uris[0])
+			found++
+			if !bytes.Equal(e.Value, s.alternativeName()) {
+				return subject{}, fmt.Errorf("%w: name %.80q is not in canonical form, or not alone", ErrMalformed,
+					uris[0])
 			}
 		}
 	}
@@ -142,6 +144,7 @@ func subjectOf(uris []*url.URL, extensions []pkix.Extension) (subject, error) {
 // (RFC 5280 §4.2.1.6). A name has at most 96 bytes, so lengths take one byte.
 func (s subject) alternativeName() []byte {
 	uri := s.String()
+	// 0x86 is the tag of uniformResourceIdentifier, and 0x30 that of a SEQUENCE.
 	name := append([]byte{0x86, byte(len(uri))}, uri...)
 	return append([]byte{0x30, byte(len(name))}, name...)
 }

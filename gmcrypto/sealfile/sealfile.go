@@ -9,69 +9,70 @@ import (
 )
 
 var (
-	// ErrCut means that the file ends before its end was written: whoever wrote it was interrupted. All that was read before is as it was written.
+	// ErrCut means that the file is truncated because its writer was interrupted. All data read before the error is
+	// authentic.
 	ErrCut = errors.New("the sealed file is cut off")
-	// ErrDamaged means that a chunk is not what was written, or is of another file.
+	// ErrDamaged means that a chunk was modified or belongs to another file.
 	ErrDamaged = errors.New("the sealed file is damaged")
 )
 
-// Sealer seals chunks; *gmcrypto.Sealer is one. Both append to dst.
+// Sealer encrypts and decrypts chunks with an AEAD; *gmcrypto.Sealer implements it. Both methods append to dst.
 type Sealer interface {
 	Seal(dst, plaintext, aad []byte) []byte
 	Open(dst, sealed, aad []byte) ([]byte, error)
 }
 
 const (
-	magic      = "FSSF\x01"
-	nameBytes  = 16
-	headBytes  = len(magic) + nameBytes
-	chunkBytes = 128 << 10
-	roomMax    = 512 // what sealing may add
-	lastBit    = 1 << 31
+	magic           = "FSSF\x01"
+	fileIDBytes     = 16
+	headerBytes     = len(magic) + fileIDBytes
+	chunkBytes      = 128 << 10
+	maxSealOverhead = 512 // bytes that encryption may add to a chunk
+	lastBit         = 1 << 31
 )
 
-// place is where a chunk stands; it is what its seal covers besides the bytes.
-type place struct {
-	aad  []byte // up to the number
-	tail string
-	n    uint64
+// chunkAAD generates the associated data that binds each chunk to its file and position.
+type chunkAAD struct {
+	prefix  []byte // the part before the chunk number
+	context string
+	n       uint64
 }
 
-func newPlace(name []byte, context string) place {
-	return place{aad: append([]byte("fengsui sealed file v1"), name...), tail: context}
+func newChunkAAD(fileID []byte, context string) chunkAAD {
+	return chunkAAD{prefix: append([]byte("fengsui sealed file v1"), fileID...), context: context}
 }
 
-func (p *place) next(last bool) []byte {
-	b := binary.BigEndian.AppendUint64(p.aad[:len(p.aad):len(p.aad)], p.n)
-	p.n++
+func (a *chunkAAD) next(last bool) []byte {
+	b := binary.BigEndian.AppendUint64(a.prefix[:len(a.prefix):len(a.prefix)], a.n)
+	a.n++
 	if last {
 		b = append(b, 1)
 	} else {
 		b = append(b, 0)
 	}
-	return append(b, p.tail...)
+	return append(b, a.context...)
 }
 
-// Writer seals what is written to it. Close ends the file; without it the file counts as cut off.
+// Writer encrypts the data written to it. Close ends the file; without it the file counts as truncated.
 type Writer struct {
 	w       io.Writer
 	sealer  Sealer
-	place   place
+	aad     chunkAAD
 	pending []byte
 	out     []byte
-	err     error // the first one: nothing is written after it
+	err     error // first error; nothing is written after it
 }
 
 // NewWriter begins a file. Each chunk is one Write to w, so w can make it durable before the next.
 func NewWriter(w io.Writer, s Sealer, context string) (*Writer, error) {
-	name := make([]byte, nameBytes)
-	if _, err := rand.Read(name); err != nil {
-		return nil, fmt.Errorf("naming a sealed file: %w", err)
+	fileID := make([]byte, fileIDBytes)
+	if _, err := rand.Read(fileID); err != nil {
+		return nil, fmt.Errorf("generating a sealed file ID: %w", err)
 	}
-	if _, err := w.Write(append([]byte(magic), name...)); err != nil {
+	if _, err := w.Write(append([]byte(magic), fileID...)); err != nil {
 		return nil, fmt.Errorf("beginning a sealed file: %w", err)
 	}
-	return &Writer{w: w, sealer: s, place: newPlace(name, context)}, nil
+	return &Writer{w: w, sealer: s, aad: newChunkAAD(fileID, context)}, nil
 }
 
 // Write implements io.Writer.
@@ -83,12 +84,14 @@ func (w *Writer) Write(p []byte) (n int, err error) {
 		}
 		part := p[:min(len(p), chunkBytes-len(w.pending))]
 		w.pending = append(w.pending, part...)
-		n, p = n+len(part), p[len(part):]
+		n = n + len(part)
+		p = p[len(part):]
 	}
 	return n, w.err
 }
 
-// Flush seals what has been written so far, so that a reader finds it and a power cut leaves it. Each costs some 50 bytes.
+// Flush encrypts and writes the pending data, so that a reader can see it and it survives a power failure. Each flush
+// adds about 50 bytes.
 func (w *Writer) Flush() error {
 	if len(w.pending) > 0 && w.err == nil {
 		w.flush(false)
@@ -96,10 +99,11 @@ func (w *Writer) Flush() error {
 	return w.err
 }
 
-// Close writes the last chunk. It does not close what is below.
+// Close writes the last chunk. It does not close the underlying writer.
 func (w *Writer) Close() error {
 	if w.err == nil {
-		if w.flush(true); w.err == nil {
+		w.flush(true)
+		if w.err == nil {
 			w.err = errors.New("the sealed file is closed")
 			return nil
 		}
@@ -108,7 +112,8 @@ func (w *Writer) Close() error {
 }
 
 func (w *Writer) flush(last bool) {
-	w.out = w.sealer.Seal(append(w.out[:0], 0, 0, 0, 0), w.pending, w.place.next(last))
+	// The first four bytes are reserved for the length.
+	w.out = w.sealer.Seal(append(w.out[:0], 0, 0, 0, 0), w.pending, w.aad.next(last))
 	length := uint32(len(w.out) - 4)
 	if last {
 		length |= lastBit
@@ -120,80 +125,83 @@ func (w *Writer) flush(last bool) {
 	}
 }
 
-// Reader gives back what was written.
+// Reader decrypts a file written by Writer.
 type Reader struct {
-	r      io.Reader
-	sealer Sealer
-	place  place
-	sealed []byte
-	clear  []byte // opened
-	rest   []byte // of it, not read yet
-	err    error
+	r         io.Reader
+	sealer    Sealer
+	aad       chunkAAD
+	sealed    []byte
+	plaintext []byte // the current chunk, decrypted
+	unread    []byte // unread part of plaintext
+	err       error
 }
 
-// NewReader reads the head of a file.
+// NewReader reads the file's header and returns a Reader for its content.
 func NewReader(r io.Reader, s Sealer, context string) (*Reader, error) {
-	head := make([]byte, headBytes)
+	head := make([]byte, headerBytes)
 	if _, err := io.ReadFull(r, head); err != nil {
-		return nil, cut(err)
+		return nil, wrapReadError(err)
 	}
 	if string(head[:len(magic)]) != magic {
-		return nil, fmt.Errorf("%w: it does not begin like one", ErrDamaged)
+		return nil, fmt.Errorf("%w: invalid header", ErrDamaged)
 	}
-	return &Reader{r: r, sealer: s, place: newPlace(head[len(magic):], context)}, nil
+	return &Reader{r: r, sealer: s, aad: newChunkAAD(head[len(magic):], context)}, nil
 }
 
-func cut(err error) error {
+func wrapReadError(err error) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 		return ErrCut
 	}
 	return fmt.Errorf("reading a sealed file: %w", err)
 }
 
-// Read implements io.Reader. The error at the end is io.EOF only when the end was written.
+// Read implements io.Reader. It returns io.EOF only if the file is complete.
 func (r *Reader) Read(p []byte) (int, error) {
-	for len(r.rest) == 0 {
+	for len(r.unread) == 0 {
 		if r.err != nil {
 			return 0, r.err
 		}
-		r.err = r.next()
+		r.err = r.readChunk()
 	}
-	n := copy(p, r.rest)
-	r.rest = r.rest[n:]
+	n := copy(p, r.unread)
+	r.unread = r.unread[n:]
 	return n, nil
 }
 
-// next opens a chunk. The error of the last one is io.EOF, to be given when it has been read.
-func (r *Reader) next() error {
+// readChunk reads and decrypts the next chunk. For the last chunk it returns io.EOF, which Read reports once the chunk
+// is consumed.
+func (r *Reader) readChunk() error {
 	var head [4]byte
 	if _, err := io.ReadFull(r.r, head[:]); err != nil {
-		return cut(err)
+		return wrapReadError(err)
 	}
 	length := binary.BigEndian.Uint32(head[:])
 	last := length&lastBit != 0
-	if length &^= lastBit; length > chunkBytes+roomMax {
-		return fmt.Errorf("%w: chunk %d has %d bytes", ErrDamaged, r.place.n, length)
+	length &^= lastBit
+	if length > chunkBytes+maxSealOverhead {
+		return fmt.Errorf("%w: chunk %d has %d bytes", ErrDamaged, r.aad.n, length)
 	}
 	if cap(r.sealed) < int(length) {
 		r.sealed = make([]byte, length)
 	}
 	r.sealed = r.sealed[:length]
 	if _, err := io.ReadFull(r.r, r.sealed); err != nil {
-		return cut(err)
+		return wrapReadError(err)
 	}
-	n := r.place.n
-	clear, err := r.sealer.Open(r.clear[:0], r.sealed, r.place.next(last))
+	n := r.aad.n
+	plaintext, err := r.sealer.Open(r.plaintext[:0], r.sealed, r.aad.next(last))
 	if err != nil {
 		return fmt.Errorf("%w: chunk %d: %w", ErrDamaged, n, err)
 	}
-	r.clear, r.rest = clear, clear
+	r.plaintext = plaintext
+	r.unread = plaintext
 	if last {
 		return io.EOF
 	}
 	return nil
 }
 
-// Vault seals files under one key, for rooms that know nothing of keys. The name is the context.
+// Vault encrypts files under one key, for packages that do not handle keys. A file's name is used as its context.
 type Vault struct{ Sealer }
 
 // Create begins a sealed file in w.
@@ -201,7 +209,7 @@ func (v Vault) Create(w io.Writer, name string) (io.WriteCloser, error) {
 	return NewWriter(w, v.Sealer, name)
 }
 
-// Unseal reads one from r.
+// Unseal returns a reader that decrypts the file in r.
 func (v Vault) Unseal(r io.Reader, name string) (io.Reader, error) {
 	return NewReader(r, v.Sealer, name)
 }

@@ -92,7 +92,7 @@ func TestTampering(t *testing.T) {
 	s := sealer(t, 1)
 	file, ends := sealed(t, s, []byte("first "), []byte("second "))
 	other, _ := sealed(t, s, []byte("FIRST "), []byte("SECOND "))
-	head, one := file[:headBytes], file[headBytes:ends[0]]
+	head, one := file[:headerBytes], file[headerBytes:ends[0]]
 	two, end := file[ends[0]:ends[1]], file[ends[1]:]
 	join := func(parts ...[]byte) []byte { return bytes.Join(parts, nil) }
 	for name, f := range map[string][]byte{
@@ -104,7 +104,8 @@ func TestTampering(t *testing.T) {
 		"an endless chunk":  join(head, []byte{0x7f, 0xff, 0xff, 0xff}),
 		"no such file":      []byte("a pcapng that somebody put here by hand"),
 	} {
-		if got, err := read(s, f, "test"); !errors.Is(err, ErrDamaged) || !bytes.HasPrefix([]byte("first second "), got) {
+		if got, err := read(s, f, "test"); !errors.Is(err, ErrDamaged) ||
+			!bytes.HasPrefix([]byte("first second "), got) {
 			t.Errorf("%s: %q, %v", name, got, err)
 		}
 	}

@@ -9,14 +9,17 @@ import (
 )
 
 const (
+	// lanes is the number of messages that the SIMD code hashes in parallel.
 	lanes      = 8
 	blockBytes = 64
-	// A vector step costs as much as two or three single ones, however few lanes are in use.
+	// messagesMin is the smallest batch worth vectorizing: a vector step costs as much as two or three scalar ones,
+	// however few SIMD lanes are in use.
 	messagesMin     = 3
 	messageBytesMax = 4 << 10
 )
 
-// Batch collects messages. The zero value is ready, and keeps its memory from one use to the next. It belongs to one goroutine.
+// Batch collects messages. The zero value is ready, and keeps its memory from one use to the next. It belongs to one
+// goroutine.
 type Batch struct {
 	padded   []byte
 	messages []message
@@ -33,6 +36,8 @@ func (b *Batch) Add(pieces ...[]byte) {
 		b.padded = append(b.padded, p...)
 	}
 	end := len(b.padded)
+	// SM3 padding is the byte 0x80, zeros, and the 8-byte length in bits. The zeros bring the total to a multiple of
+	// blockBytes.
 	b.padded = append(append(b.padded, 0x80), zeros[:-(end-start+9)&(blockBytes-1)]...)
 	b.padded = binary.BigEndian.AppendUint64(b.padded, uint64(end-start)*8)
 	b.messages = append(b.messages, message{start, end, len(b.padded)})
@@ -49,11 +54,12 @@ func (b *Batch) Sums(dst [][32]byte) [][32]byte {
 			sums[i] = gmcrypto.SM3(b.padded[m.start:m.end])
 		}
 	}
-	b.padded, b.messages = b.padded[:0], b.messages[:0]
+	b.padded = b.padded[:0]
+	b.messages = b.messages[:0]
 	return dst
 }
 
-// vectorWorks is the self-test of the vector code.
+// vectorWorks reports whether the vector code is available and passes a self-test, which runs once.
 var vectorWorks = sync.OnceValue(func() bool {
 	if !hasVector {
 		return false
@@ -74,7 +80,9 @@ var vectorWorks = sync.OnceValue(func() bool {
 	return true
 })
 
-var initial = [8]uint32{0x7380166f, 0x4914b2b9, 0x172442d7, 0xda8a0600, 0xa96f30bc, 0x163138aa, 0xe38dee4d, 0xb0fb0e4e}
+var initialState = [8]uint32{
+	0x7380166f, 0x4914b2b9, 0x172442d7, 0xda8a0600, 0xa96f30bc, 0x163138aa, 0xe38dee4d, 0xb0fb0e4e,
+}
 
 // roundConstants are T(j) <<< j.
 var roundConstants = func() (k [64]uint32) {
@@ -88,13 +96,13 @@ var roundConstants = func() (k [64]uint32) {
 	return k
 }()
 
-// sumVector gives each lane the next message as soon as it has finished one.
+// sumVector hashes the messages in parallel, giving each SIMD lane the next message as soon as it has finished one.
 func (b *Batch) sumVector(sums [][32]byte) {
 	var (
 		state [8][lanes]uint32
 		words [68][lanes]uint32
-		rest  [lanes][]byte // blocks still to be hashed; empty: the lane is free
-		index [lanes]int    // of the lane's message
+		rest  [lanes][]byte // blocks still to be hashed; empty if the SIMD lane is idle
+		index [lanes]int    // index of each SIMD lane's message
 	)
 	for next := 0; ; {
 		busy := false
@@ -105,8 +113,9 @@ func (b *Batch) sumVector(sums [][32]byte) {
 					sums[next] = gmcrypto.SM3(b.padded[m.start:m.end])
 					continue
 				}
-				rest[l], index[l] = b.padded[m.start:m.next], next
-				for i, v := range &initial {
+				rest[l] = b.padded[m.start:m.next]
+				index[l] = next
+				for i, v := range &initialState {
 					state[i][l] = v
 				}
 			}
@@ -123,6 +132,7 @@ func (b *Batch) sumVector(sums [][32]byte) {
 		}
 		compress(&state, &words, &roundConstants)
 		for l := range lanes {
+			// After a message's last block, the state is its digest.
 			if len(rest[l]) == blockBytes {
 				sum := &sums[index[l]]
 				for i := range state {

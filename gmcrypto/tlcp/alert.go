@@ -25,23 +25,23 @@ const (
 	levelFatal   = 2
 )
 
-// failure is an error of which the other end is told, by its alert alone.
-type failure struct {
+// alertError is a local error together with the alert to send for it. The peer receives only the alert.
+type alertError struct {
 	alert alert
 	err   error
 }
 
-func (f *failure) Error() string { return "TLCP: " + f.err.Error() }
+func (e *alertError) Error() string { return "TLCP: " + e.err.Error() }
 
-func (f *failure) Unwrap() error { return f.err }
+func (e *alertError) Unwrap() error { return e.err }
 
 func failf(a alert, format string, args ...any) error {
-	return &failure{a, fmt.Errorf(format, args...)}
+	return &alertError{a, fmt.Errorf(format, args...)}
 }
 
 func malformed(what string) error { return failf(alertDecodeError, "malformed %s", what) }
 
-// Error makes an error of an alert that the other end has sent.
+// Error implements error for an alert received from the peer.
 func (a alert) Error() string {
 	return fmt.Sprintf("TLCP: the other end gave up with alert %d", uint8(a))
 }

@@ -22,18 +22,18 @@ const (
 )
 
 const (
-	version      = 0x0101
-	headerSize   = 5
-	plainMax     = 1 << 14
-	bodyMax      = plainMax + 2048
-	uselessMax   = 16 // warnings and empty records in a row
-	alertTimeout = time.Second
+	version           = 0x0101
+	headerSize        = 5
+	plainMax          = 1 << 14
+	bodyMax           = plainMax + 2048
+	maxIgnoredRecords = 16 // warnings and empty records in a row
+	alertTimeout      = time.Second
 )
 
 // PrefixSize is how many bytes Begins looks at.
 const PrefixSize = 3
 
-// Begins tells whether the first bytes that a client sends are those of TLCP, so that one port can serve TLS as well.
+// Begins reports whether a client's first bytes start a TLCP handshake, so that one port can serve both TLCP and TLS.
 func Begins(prefix [PrefixSize]byte) bool {
 	return recordType(prefix[0]) == recordHandshake && binary.BigEndian.Uint16(prefix[1:]) == version
 }
@@ -42,62 +42,69 @@ func appendHeader(dst []byte, kind recordType, length int) []byte {
 	return append(dst, byte(kind), version>>8, version&0xff, byte(length>>8), byte(length))
 }
 
-// direction is one half of a connection.
-type direction struct {
+// halfConn is the state of one direction of a connection.
+type halfConn struct {
 	sync.Mutex
 	protection protection
 	seq        uint64
-	pending    []byte // in: content that nobody has read yet; out: records that are not sent yet
-	err        error  // once it is set, nothing more passes
+	pending    []byte // in: unread content; out: unsent records
+	err        error  // sticky: once set, all further I/O fails
 }
 
-func (d *direction) protect(p protection) { d.protection, d.seq = p, 0 }
+func (c *halfConn) setProtection(p protection) {
+	c.protection = p
+	c.seq = 0
+}
 
-// Conn is a connection whose handshake is done. A read that met its deadline may be tried again; a write may not.
+// Conn is a connection that has completed its handshake. A read that timed out may be retried; a write may not.
 type Conn struct {
 	transport
 	reader  *bufio.Reader
-	in, out direction
+	in, out halfConn
 	suite   Suite
 	peer    *Certificate
 }
 
-// transport lends a Conn its addresses and deadlines, without letting anybody write past the protection.
+// transport is an unexported alias, so that Conn can embed a net.Conn for its addresses and deadlines without exposing
+// unencrypted writes.
 type transport = net.Conn
 
 func newConn(raw net.Conn) *Conn {
 	c := &Conn{transport: raw, reader: bufio.NewReaderSize(raw, headerSize+bodyMax)}
-	c.in.protect(unprotected{})
-	c.out.protect(unprotected{})
+	c.in.setProtection(unprotected{})
+	c.out.setProtection(unprotected{})
 	return c
 }
 
-// Suite is what the two ends have agreed on.
+// Suite returns the negotiated cipher suite.
 func (c *Conn) Suite() Suite { return c.suite }
 
-// Peer is the certificate whose key the other end has signed with; nil for a client that showed none.
+// Peer returns the peer's signing certificate, or nil for a client that presented none.
 func (c *Conn) Peer() *Certificate { return c.peer }
 
-// Read implements net.Conn. It returns io.EOF only when the other end has said that it is done: a line that was cut is io.ErrUnexpectedEOF.
+// Read implements net.Conn. It returns io.EOF only after the peer's close_notify; a broken connection yields
+// io.ErrUnexpectedEOF.
 func (c *Conn) Read(p []byte) (int, error) {
 	c.in.Lock()
 	defer c.in.Unlock()
 	if len(c.in.pending) == 0 && len(p) > 0 && c.in.err == nil {
-		content, err := c.expect(recordData)
+		content, err := c.expectRecord(recordData)
 		if errors.Is(err, os.ErrDeadlineExceeded) {
 			return 0, err
 		}
-		c.in.pending, c.in.err = content, err
-		c.tell(err)
+		c.in.pending = content
+		c.in.err = err
+		c.sendFatalAlert(err)
 	}
 	n := copy(p, c.in.pending)
 	c.in.pending = c.in.pending[n:]
 	return n, c.in.err
 }
 
-// expect returns the content of the next record that has any. It is good until the next call.
-func (c *Conn) expect(want recordType) ([]byte, error) {
-	for range uselessMax {
+// expectRecord returns the content of the next non-empty record, which must be of type want. The result is valid until
+// the next call.
+func (c *Conn) expectRecord(want recordType) ([]byte, error) {
+	for range maxIgnoredRecords {
 		kind, content, err := c.readRecord()
 		switch {
 		case errors.Is(err, io.EOF):
@@ -114,7 +121,7 @@ func (c *Conn) expect(want recordType) ([]byte, error) {
 			return content, nil
 		}
 	}
-	return nil, failf(alertUnexpectedMessage, "%d records in a row that say nothing", uselessMax)
+	return nil, failf(alertUnexpectedMessage, "%d records in a row that say nothing", maxIgnoredRecords)
 }
 
 // readAlert returns nil for a mere warning.
@@ -130,13 +137,14 @@ func readAlert(content []byte) error {
 	return alert(content[1])
 }
 
-// readRecord takes a record from the line only when it is whole, so that a deadline in the middle of one loses nothing.
+// readRecord consumes a record only once it is complete, so that a timeout in the middle of a record loses no data.
 func (c *Conn) readRecord() (recordType, []byte, error) {
 	header, err := c.reader.Peek(headerSize)
 	if err != nil {
 		return 0, nil, err
 	}
-	kind, length := recordType(header[0]), int(binary.BigEndian.Uint16(header[3:]))
+	kind := recordType(header[0])
+	length := int(binary.BigEndian.Uint16(header[3:]))
 	if v := binary.BigEndian.Uint16(header[1:]); v != version {
 		return 0, nil, failf(alertProtocolVersion, "a record of version %#04x: the other end speaks something else", v)
 	}
@@ -147,7 +155,7 @@ func (c *Conn) readRecord() (recordType, []byte, error) {
 	if err != nil {
 		return 0, nil, err
 	}
-	_, _ = c.reader.Discard(len(record)) // they are in the buffer
+	_, _ = c.reader.Discard(len(record)) // cannot fail: the bytes are buffered
 	content, ok := c.in.protection.open(c.in.seq, kind, record[headerSize:])
 	c.in.seq++
 	switch {
@@ -173,11 +181,12 @@ func (c *Conn) Write(p []byte) (n int, err error) {
 	return n, nil
 }
 
+// queue encrypts content into records for the next flush. Each header's length is filled in after the body is sealed.
 func (c *Conn) queue(kind recordType, content []byte) {
 	for piece := range slices.Chunk(content, plainMax) {
-		body := len(c.out.pending) + headerSize
+		bodyStart := len(c.out.pending) + headerSize
 		c.out.pending = c.out.protection.seal(appendHeader(c.out.pending, kind, 0), c.out.seq, kind, piece)
-		binary.BigEndian.PutUint16(c.out.pending[body-2:], uint16(len(c.out.pending)-body))
+		binary.BigEndian.PutUint16(c.out.pending[bodyStart-2:], uint16(len(c.out.pending)-bodyStart))
 		c.out.seq++
 	}
 }
@@ -190,20 +199,21 @@ func (c *Conn) flush() error {
 	return c.out.err
 }
 
-// tell ends the connection with the alert of an error that has one.
-func (c *Conn) tell(err error) {
-	if f, ok := errors.AsType[*failure](err); ok {
-		_ = c.end(levelFatal, f.alert) // err says more
+// sendFatalAlert sends the alert and closes the connection if err is an *alertError. Otherwise it does nothing.
+func (c *Conn) sendFatalAlert(err error) {
+	if f, ok := errors.AsType[*alertError](err); ok {
+		_ = c.closeWithAlert(levelFatal, f.alert) // err is the more useful error
 	}
 }
 
 // Close implements net.Conn.
-func (c *Conn) Close() error { return c.end(levelWarning, alertCloseNotify) }
+func (c *Conn) Close() error { return c.closeWithAlert(levelWarning, alertCloseNotify) }
 
-// end sends a last alert and closes the line. It does not wait behind a write that hangs: closing is how that one is ended.
-func (c *Conn) end(level byte, a alert) error {
+// closeWithAlert sends a final alert and closes the connection. It does not wait for a blocked write, because closing
+// is the way to interrupt that write.
+func (c *Conn) closeWithAlert(level byte, a alert) error {
 	if c.out.TryLock() {
-		_ = c.SetWriteDeadline(time.Now().Add(alertTimeout)) // a courtesy, to an end that may be gone
+		_ = c.SetWriteDeadline(time.Now().Add(alertTimeout)) // best effort: the peer may be gone
 		c.queue(recordAlert, []byte{level, byte(a)})
 		_ = c.flush()
 		c.out.err = net.ErrClosed

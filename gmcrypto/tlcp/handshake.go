@@ -32,7 +32,7 @@ const (
 
 const (
 	messageHeaderSize = 4
-	messageMax        = 32 << 10 // what a stranger can make us hold
+	messageMax        = 32 << 10 // bounds the memory that an unauthenticated peer can consume
 	chainMax          = 10
 	randomSize        = 32
 	secretSize        = 48
@@ -43,19 +43,19 @@ const (
 	serverFinished = "server finished"
 )
 
-// handshake is what both ends keep until they have agreed. Each end is straight code that names the message it reads next: there is no state machine
-// that a message out of turn could lead astray.
+// handshake is the state of a handshake in progress, on either side. Each side is sequential code that names the
+// message it reads next, so there is no state machine for an out-of-order message to confuse.
 type handshake struct {
 	*Conn
-	unread                     []byte // of messages, which need not end where records do
+	unread                     []byte // buffered message bytes; messages need not align with records
 	transcript                 hash.Hash
-	messages                   []byte // what transcript has hashed
+	messages                   []byte // the bytes hashed into transcript
 	clientRandom, serverRandom []byte
-	master                     []byte
+	masterSecret               []byte
 }
 
-// shake runs one end's steps. It closes raw when they fail or ctx ends first.
-func shake(ctx context.Context, raw net.Conn, steps func(*handshake) error) (*Conn, error) {
+// runHandshake runs one side's handshake steps. It closes raw if they fail or ctx ends first.
+func runHandshake(ctx context.Context, raw net.Conn, steps func(*handshake) error) (*Conn, error) {
 	h := &handshake{Conn: newConn(raw), transcript: gmcrypto.NewSM3()}
 	stop := context.AfterFunc(ctx, func() { _ = raw.Close() })
 	err := steps(h)
@@ -63,14 +63,14 @@ func shake(ctx context.Context, raw net.Conn, steps func(*handshake) error) (*Co
 		err = context.Cause(ctx)
 	}
 	if err != nil {
-		h.tell(err)
-		_ = raw.Close() // err says more
+		h.sendFatalAlert(err)
+		_ = raw.Close() // err is the more useful error
 		return nil, fmt.Errorf("handshake: %w", err)
 	}
 	return h.Conn, nil
 }
 
-// vector is content behind its length, which takes so many bytes.
+// vector returns content with a big-endian length prefix of lengthSize bytes.
 func vector(lengthSize int, content []byte) []byte {
 	return append(binary.BigEndian.AppendUint32(nil, uint32(len(content)))[4-lengthSize:], content...)
 }
@@ -96,10 +96,10 @@ func (h *handshake) send(kind messageType, parts ...[]byte) {
 	h.queue(recordHandshake, message)
 }
 
-// fill reads until n bytes of messages are there.
+// fill reads until at least n bytes of messages are buffered.
 func (h *handshake) fill(n int) error {
 	for len(h.unread) < n {
-		content, err := h.expect(recordHandshake)
+		content, err := h.expectRecord(recordHandshake)
 		if err != nil {
 			return err
 		}
@@ -113,7 +113,8 @@ func (h *handshake) receive(want messageType) (cryptobyte.String, error) {
 	if err := h.fill(messageHeaderSize); err != nil {
 		return nil, err
 	}
-	kind, size := messageType(h.unread[0]), messageHeaderSize+int(binary.BigEndian.Uint32(h.unread)&0xffffff)
+	kind := messageType(h.unread[0])
+	size := messageHeaderSize + int(binary.BigEndian.Uint32(h.unread)&0xffffff)
 	switch {
 	case kind != want:
 		return nil, failf(alertUnexpectedMessage, "a message of type %d where %d is due", kind, want)
@@ -167,41 +168,43 @@ func (h *handshake) receiveCertificates() ([]*Certificate, error) {
 		}
 		c, err := ParseCertificate(der)
 		if err != nil {
-			return nil, &failure{alertBadCertificate, err}
+			return nil, &alertError{alertBadCertificate, err}
 		}
 		chain = append(chain, c)
 	}
 	return chain, nil
 }
 
-// exchangeParams is what a server signs: it binds the encryption certificate to this connection (§6.4.5.4).
+// exchangeParams returns the data that the server signs to bind the encryption certificate to this connection
+// (§6.4.5.4).
 func (h *handshake) exchangeParams(encryption *Certificate) []byte {
 	return slices.Concat(h.clientRandom, h.serverRandom, vector(3, encryption.x.Raw))
 }
 
-// derive makes the connection's keys of the secret that the client drew.
-func (h *handshake) derive(secret []byte) (client, server protection, err error) {
-	h.master = prf(secret, "master secret", slices.Concat(h.clientRandom, h.serverRandom), secretSize)
-	return h.suite.protections(h.master, h.clientRandom, h.serverRandom)
+// deriveKeys derives the connection's keys from the premaster secret.
+func (h *handshake) deriveKeys(secret []byte) (client, server protection, err error) {
+	h.masterSecret = prf(secret, "master secret", slices.Concat(h.clientRandom, h.serverRandom), secretSize)
+	return h.suite.protections(h.masterSecret, h.clientRandom, h.serverRandom)
 }
 
 func (h *handshake) sendFinished(label string, p protection) error {
 	h.queue(recordChangeCipherSpec, []byte{1})
-	h.out.protect(p)
-	h.send(typeFinished, prf(h.master, label, h.transcript.Sum(nil), finishedSize))
+	h.out.setProtection(p)
+	h.send(typeFinished, prf(h.masterSecret, label, h.transcript.Sum(nil), finishedSize))
 	return h.flush()
 }
 
 func (h *handshake) receiveFinished(label string, p protection) error {
-	change, err := h.expect(recordChangeCipherSpec)
+	change, err := h.expectRecord(recordChangeCipherSpec)
 	if err != nil {
 		return err
 	}
-	if len(change) != 1 || change[0] != 1 || len(h.unread) > 0 { // nothing that came in clear may count as protected
+	// data received in plaintext must not be treated as protected
+	if len(change) != 1 || change[0] != 1 || len(h.unread) > 0 {
 		return malformed("change of cipher")
 	}
-	h.in.protect(p)
-	want := prf(h.master, label, h.transcript.Sum(nil), finishedSize)
+	h.in.setProtection(p)
+	want := prf(h.masterSecret, label, h.transcript.Sum(nil), finishedSize)
 	got, err := h.receive(typeFinished)
 	if err != nil {
 		return err

@@ -13,16 +13,19 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// Root is an authority that certifies servers and clients. Its templates say name, time and hosts; usage and serial number are set here.
+// Root is an authority that certifies servers and clients. Templates supply the name, validity period and hosts; its
+// methods set the key usage and serial number.
 type Root Credential
 
-// NewRoot draws a key and certifies it by itself.
+// NewRoot generates a key and a self-signed certificate for it.
 func NewRoot(template x509.Certificate) (*Root, error) {
 	key, err := gmcrypto.GenerateKey()
 	if err != nil {
 		return nil, err
 	}
-	template.IsCA, template.BasicConstraintsValid, template.MaxPathLenZero = true, true, true
+	template.IsCA = true
+	template.BasicConstraintsValid = true
+	template.MaxPathLenZero = true
 	template.KeyUsage = x509.KeyUsageCertSign | x509.KeyUsageCRLSign
 	c, err := certify(&template, &template, key.Public(), key)
 	if err != nil {
@@ -31,7 +34,7 @@ func NewRoot(template x509.Certificate) (*Root, error) {
 	return &Root{Certificate: c, Key: key}, nil
 }
 
-// IssueServer draws and certifies the two keys of a server.
+// IssueServer generates and certifies a server's signing and encryption keys.
 func (r *Root) IssueServer(template x509.Certificate) (*Identity, error) {
 	var both [2]*Credential
 	for i, usage := range []x509.KeyUsage{
@@ -42,7 +45,8 @@ func (r *Root) IssueServer(template x509.Certificate) (*Identity, error) {
 		if err != nil {
 			return nil, err
 		}
-		template.KeyUsage, template.ExtKeyUsage = usage, []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}
+		template.KeyUsage = usage
+		template.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}
 		c, err := certify(&template, r.Certificate.x.ToX509(), key.Public(), r.Key)
 		if err != nil {
 			return nil, err
@@ -54,22 +58,30 @@ func (r *Root) IssueServer(template x509.Certificate) (*Identity, error) {
 
 // IssueClient certifies the key of a client.
 func (r *Root) IssueClient(template x509.Certificate, key *gmcrypto.PublicKey) (*Certificate, error) {
-	template.KeyUsage, template.ExtKeyUsage = x509.KeyUsageDigitalSignature, []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}
+	template.KeyUsage = x509.KeyUsageDigitalSignature
+	template.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}
 	return certify(&template, r.Certificate.x.ToX509(), key, r.Key)
 }
 
-func certify(template, issuer *x509.Certificate, key *gmcrypto.PublicKey, by *gmcrypto.PrivateKey) (*Certificate, error) {
-	template.SerialNumber, template.SignatureAlgorithm = nil, smx509.SM2WithSM3 // nil: a random one
-	der, err := smx509.CreateCertificate(rand.Reader, template, issuer, key.SM2(), by.CertificateSigner())
+func certify(
+	template, issuer *x509.Certificate, key *gmcrypto.PublicKey, issuerKey *gmcrypto.PrivateKey,
+) (*Certificate, error) {
+	// nil selects a random serial number
+	template.SerialNumber = nil
+	template.SignatureAlgorithm = smx509.SM2WithSM3
+	der, err := smx509.CreateCertificate(rand.Reader, template, issuer, key.SM2(), issuerKey.CertificateSigner())
 	if err != nil {
 		return nil, fmt.Errorf("make an SM2 certificate for %q: %w", template.Subject.CommonName, err)
 	}
 	return ParseCertificate(der)
 }
 
-// NewRequest asks for a client's certificate: PKCS#10, as PEM.
+// NewRequest returns a PEM-encoded PKCS#10 request for a client certificate.
 func NewRequest(key *gmcrypto.PrivateKey) ([]byte, error) {
-	template := &x509.CertificateRequest{Subject: pkix.Name{CommonName: "client"}, SignatureAlgorithm: smx509.SM2WithSM3}
+	template := &x509.CertificateRequest{
+		Subject:            pkix.Name{CommonName: "client"},
+		SignatureAlgorithm: smx509.SM2WithSM3,
+	}
 	der, err := smx509.CreateCertificateRequest(rand.Reader, template, key.CertificateSigner())
 	if err != nil {
 		return nil, fmt.Errorf("make a certificate request: %w", err)
@@ -77,7 +89,8 @@ func NewRequest(key *gmcrypto.PrivateKey) ([]byte, error) {
 	return pem.EncodeToMemory(&pem.Block{Type: pemRequest, Bytes: der}), nil
 }
 
-// ParseRequest returns the key of a request whose maker held it. The name in it is not looked at: the issuer says whose the key is.
+// ParseRequest verifies a request's proof of possession and returns its key. The name in the request is ignored,
+// because the issuer decides whose key it is.
 func ParseRequest(text []byte) (*gmcrypto.PublicKey, error) {
 	block, _ := pem.Decode(text)
 	if block == nil || block.Type != pemRequest {

@@ -14,25 +14,28 @@ import (
 // Identity is the two credentials of a server.
 type Identity struct{ Signing, Encryption *Credential }
 
-// ServerConfig says how a server proves itself, and what it asks of clients.
+// ServerConfig holds a server's credentials and its client authentication settings.
 type ServerConfig struct {
-	Identity   func() (*Identity, error) // asked at every handshake, so that certificates can change
-	AskClients bool                      // for a certificate; a client without one is served all the same
+	Identity   func() (*Identity, error) // called for every handshake, so that certificates can be rotated
+	AskClients bool                      // request a client certificate; a client without one is still served
 
-	// Authorities are named in that request, so that a client can choose its certificate; none means any. Nothing is verified against them.
-	// CheckAuthorities tells whether all of them fit.
+	// Authorities are listed in the certificate request, so that a client can choose its certificate; empty means any.
+	// Nothing is verified against them. CheckAuthorities checks that all of them fit.
 	Authorities []*Certificate
 }
 
-// ErrRequestRefused says that a client gave up when it was asked for a certificate. GmSSL does so unless it has one of an authority that is named.
-var ErrRequestRefused = errors.New("the client gave up at the request for its certificate")
+// ErrRequestRefused means that a client aborted the handshake when asked for a certificate. GmSSL does so unless it has
+// one from a listed authority.
+var ErrRequestRefused = errors.New("the client aborted when asked for its certificate")
 
 // CheckAuthorities refuses a list whose names do not all fit in a request for a certificate.
 func CheckAuthorities(list []*Certificate) error {
 	size := 0
 	for i, c := range list {
-		if size += 2 + len(c.x.RawSubject); size > authoritiesMax {
-			return fmt.Errorf("only the first %d of %d authorities fit in the %d bytes of a request: keep those that issue your clients' certificates", i, len(list), authoritiesMax)
+		size += 2 + len(c.x.RawSubject)
+		if size > authoritiesMax {
+			return fmt.Errorf("only the first %d of %d authorities fit in the %d bytes of a request: keep those that issue your clients' certificates",
+				i, len(list), authoritiesMax)
 		}
 	}
 	return nil
@@ -40,33 +43,34 @@ func CheckAuthorities(list []*Certificate) error {
 
 const (
 	sessionIDMax       = 32
-	authoritiesMax     = 8 << 10 // bytes of their names
+	authoritiesMax     = 8 << 10 // total bytes of the authorities' names
 	certificateTypeSM2 = 64      // ecdsa_sign
 
-	// The two ways in which a client asks whether renegotiation is safe (RFC 5746). Those built on OpenSSL 3 hang up without an answer.
+	// These are the two ways in which a client signals secure renegotiation (RFC 5746). Clients built on OpenSSL 3
+	// disconnect if the server does not respond.
 	suiteRenegotiation     = Suite(0x00ff)
 	extensionRenegotiation = 0xff01
 )
 
-// Server answers a client's handshake on raw, which it closes if that fails. ctx bounds the handshake alone.
+// Server performs the server handshake on raw, and closes raw if it fails. ctx applies only to the handshake.
 func Server(ctx context.Context, raw net.Conn, cfg ServerConfig) (*Conn, error) {
-	return shake(ctx, raw, func(h *handshake) error {
+	return runHandshake(ctx, raw, func(h *handshake) error {
 		hello, err := h.receiveClientHello()
 		if err != nil {
 			return err
 		}
 		own, err := cfg.Identity()
 		if err != nil {
-			return &failure{alertInternalError, err}
+			return &alertError{alertInternalError, err}
 		}
-		if err := h.greetClient(hello, own, cfg); err != nil {
+		if err := h.sendServerFlight(hello, own, cfg); err != nil {
 			return err
 		}
 		secret, err := h.receiveSecret(own, cfg.AskClients)
 		if err != nil {
 			return err
 		}
-		client, server, err := h.derive(secret)
+		client, server, err := h.deriveKeys(secret)
 		if err != nil {
 			return err
 		}
@@ -85,25 +89,27 @@ type clientHello struct {
 	asksRenegotiation bool
 }
 
-func (m *clientHello) parse(body cryptobyte.String) bool {
+func (h *clientHello) parse(body cryptobyte.String) bool {
 	var session, suites, extensions, ignored cryptobyte.String
-	if !body.ReadUint16(&m.version) || !body.ReadBytes(&m.random, randomSize) || !body.ReadUint8LengthPrefixed(&session) || len(session) > sessionIDMax ||
-		!body.ReadUint16LengthPrefixed(&suites) || !body.ReadUint8LengthPrefixed(&m.compressions) {
+	if !body.ReadUint16(&h.version) || !body.ReadBytes(&h.random, randomSize) ||
+		!body.ReadUint8LengthPrefixed(&session) || len(session) > sessionIDMax ||
+		!body.ReadUint16LengthPrefixed(&suites) || !body.ReadUint8LengthPrefixed(&h.compressions) {
 		return false
 	}
 	var number uint16
 	for suites.ReadUint16(&number) {
-		m.suites = append(m.suites, Suite(number))
+		h.suites = append(h.suites, Suite(number))
 	}
-	m.asksRenegotiation = slices.Contains(m.suites, suiteRenegotiation)
-	if !body.Empty() && !body.ReadUint16LengthPrefixed(&extensions) { // the standard knows none, but browsers send those of TLS
+	h.asksRenegotiation = slices.Contains(h.suites, suiteRenegotiation)
+	// the standard defines no extensions, but browsers send those of TLS
+	if !body.Empty() && !body.ReadUint16LengthPrefixed(&extensions) {
 		return false
 	}
 	for !extensions.Empty() {
 		if !extensions.ReadUint16(&number) || !extensions.ReadUint16LengthPrefixed(&ignored) {
 			return false
 		}
-		m.asksRenegotiation = m.asksRenegotiation || number == extensionRenegotiation
+		h.asksRenegotiation = h.asksRenegotiation || number == extensionRenegotiation
 	}
 	return suites.Empty() && body.Empty()
 }
@@ -132,17 +138,20 @@ func (h *handshake) receiveClientHello() (*clientHello, error) {
 	return &hello, nil
 }
 
-func (h *handshake) greetClient(hello *clientHello, own *Identity, cfg ServerConfig) error {
+func (h *handshake) sendServerFlight(hello *clientHello, own *Identity, cfg ServerConfig) error {
 	signature, err := own.Signing.sign(h.exchangeParams(own.Encryption.Certificate))
 	if err != nil {
 		return err
 	}
 	var extensions []byte
 	if hello.asksRenegotiation {
+		// Answer with an empty renegotiation_info extension.
 		extensions = vector(2, slices.Concat(uint16Bytes(extensionRenegotiation), vector(2, vector(1, nil))))
 	}
-	h.send(typeServerHello, uint16Bytes(version), h.serverRandom, vector(1, nil), uint16Bytes(uint16(h.suite)), []byte{noCompression}, extensions)
-	h.sendCertificates(append([]*Certificate{own.Signing.Certificate, own.Encryption.Certificate}, own.Signing.Issuers...))
+	h.send(typeServerHello, uint16Bytes(version), h.serverRandom, vector(1, nil), uint16Bytes(uint16(h.suite)),
+		[]byte{noCompression}, extensions)
+	h.sendCertificates(append([]*Certificate{own.Signing.Certificate, own.Encryption.Certificate},
+		own.Signing.Issuers...))
 	h.send(typeServerKeyExchange, vector(2, signature))
 	if cfg.AskClients {
 		var names []byte
@@ -158,9 +167,9 @@ func (h *handshake) greetClient(hello *clientHello, own *Identity, cfg ServerCon
 }
 
 // receiveSecret reads the client's flight up to its ChangeCipherSpec.
-func (h *handshake) receiveSecret(own *Identity, asked bool) (secret []byte, err error) {
+func (h *handshake) receiveSecret(own *Identity, certRequested bool) (secret []byte, err error) {
 	var chain []*Certificate
-	if asked {
+	if certRequested {
 		chain, err = h.receiveCertificates()
 		if errors.Is(err, alertInternalError) || errors.Is(err, alertUnsupportedCertificate) {
 			return nil, fmt.Errorf("%w: %w", ErrRequestRefused, err)
@@ -174,7 +183,8 @@ func (h *handshake) receiveSecret(own *Identity, asked bool) (secret []byte, err
 	}
 	if len(chain) > 0 {
 		h.peer = chain[0]
-		digest, messages := h.transcript.Sum(nil), h.messages
+		digest := h.transcript.Sum(nil)
+		messages := h.messages
 		signature, err := h.receiveVector(typeCertificateVerify)
 		if err != nil {
 			return nil, err
@@ -186,7 +196,9 @@ func (h *handshake) receiveSecret(own *Identity, asked bool) (secret []byte, err
 	}
 	secret, err = own.Encryption.Key.Decrypt(encrypted)
 	if err != nil || len(secret) != secretSize || !bytes.HasPrefix(secret, uint16Bytes(version)) {
-		secret = randomBytes(secretSize) // fails at Finished like any wrong secret: the client learns nothing about the decryption
+		// Continue with a random secret. The handshake then fails at Finished, as with any wrong secret, so the client
+		// learns nothing about the decryption.
+		secret = randomBytes(secretSize)
 	}
 	return secret, nil
 }

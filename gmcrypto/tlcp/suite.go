@@ -19,7 +19,7 @@ import (
 // Suite is a cipher suite, by its number on the wire.
 type Suite uint16
 
-// The suites that are spoken.
+// The supported cipher suites.
 const (
 	SuiteGCM Suite = 0xe053 // ECC_SM4_GCM_SM3
 	SuiteCBC Suite = 0xe013 // ECC_SM4_CBC_SM3
@@ -27,8 +27,8 @@ const (
 
 const (
 	keySize      = 16
-	saltSize     = 4 // of a GCM nonce: the part that comes from the key block
-	explicitSize = 8 // … and the part that travels with the record
+	saltSize     = 4 // part of a GCM nonce that comes from the key block
+	explicitSize = 8 // part of a GCM nonce that is sent with the record
 	paddingMax   = 255
 )
 
@@ -43,27 +43,29 @@ func prf(secret []byte, label string, seed []byte, n int) []byte {
 	return out[:n]
 }
 
-// protection guards the records of one direction.
+// protection encrypts and authenticates the records of one direction.
 type protection interface {
 	// seal appends the body of a record to dst.
 	seal(dst []byte, seq uint64, kind recordType, plain []byte) []byte
-	// open decrypts a body in place. It never says what was wrong with it.
+	// open decrypts a body in place. It never reveals why decryption failed.
 	open(seq uint64, kind recordType, body []byte) ([]byte, bool)
 }
 
-// protections cuts the key block (§6.5.2) into what guards the client's records and the server's.
+// protections splits the key block (§6.5.2) into the record protection of the client and that of the server.
 func (s Suite) protections(master, clientRandom, serverRandom []byte) (client, server protection, err error) {
 	block := prf(master, "key expansion", slices.Concat(serverRandom, clientRandom), 2*(sm3.Size+keySize))
-	pair := func(n int) [2][]byte {
+	takePair := func(n int) [2][]byte {
 		both := [2][]byte{block[:n], block[n : 2*n]}
 		block = block[2*n:]
 		return both
 	}
 	var macKeys, keys, salts [2][]byte
 	if s == SuiteCBC {
-		macKeys, keys = pair(sm3.Size), pair(keySize)
+		macKeys = takePair(sm3.Size)
+		keys = takePair(keySize)
 	} else {
-		keys, salts = pair(keySize), pair(saltSize)
+		keys = takePair(keySize)
+		salts = takePair(saltSize)
 	}
 	var both [2]protection
 	for i := range both {
@@ -84,12 +86,12 @@ func (s Suite) protections(master, clientRandom, serverRandom []byte) (client, s
 	return both[0], both[1], nil
 }
 
-// covered is what is authenticated with a record besides its content.
-func covered(seq uint64, kind recordType, length int) []byte {
+// additionalData returns the data that is authenticated with a record besides its content.
+func additionalData(seq uint64, kind recordType, length int) []byte {
 	return appendHeader(binary.BigEndian.AppendUint64(make([]byte, 0, 8+headerSize), seq), kind, length)
 }
 
-// unprotected is a direction before its ChangeCipherSpec.
+// unprotected is the null protection used before ChangeCipherSpec.
 type unprotected struct{}
 
 func (unprotected) seal(dst []byte, _ uint64, _ recordType, plain []byte) []byte {
@@ -98,7 +100,7 @@ func (unprotected) seal(dst []byte, _ uint64, _ recordType, plain []byte) []byte
 
 func (unprotected) open(_ uint64, _ recordType, body []byte) ([]byte, bool) { return body, true }
 
-// gcm is explicit nonce ‖ ciphertext ‖ tag.
+// gcm protects records with SM4-GCM. A record's body is explicit nonce ‖ ciphertext ‖ tag.
 type gcm struct {
 	aead cipher.AEAD
 	salt []byte
@@ -106,7 +108,8 @@ type gcm struct {
 
 func (g *gcm) seal(dst []byte, seq uint64, kind recordType, plain []byte) []byte {
 	dst = binary.BigEndian.AppendUint64(dst, seq) // a counter cannot repeat, as 64 random bits could
-	return g.aead.Seal(dst, slices.Concat(g.salt, dst[len(dst)-explicitSize:]), plain, covered(seq, kind, len(plain)))
+	return g.aead.Seal(dst, slices.Concat(g.salt, dst[len(dst)-explicitSize:]), plain,
+		additionalData(seq, kind, len(plain)))
 }
 
 func (g *gcm) open(seq uint64, kind recordType, body []byte) ([]byte, bool) {
@@ -114,12 +117,14 @@ func (g *gcm) open(seq uint64, kind recordType, body []byte) ([]byte, bool) {
 	if length < 0 {
 		return nil, false
 	}
-	explicit, sealed := body[:explicitSize], body[explicitSize:]
-	plain, err := g.aead.Open(sealed[:0], slices.Concat(g.salt, explicit), sealed, covered(seq, kind, length))
+	explicit := body[:explicitSize]
+	sealed := body[explicitSize:]
+	plain, err := g.aead.Open(sealed[:0], slices.Concat(g.salt, explicit), sealed, additionalData(seq, kind, length))
 	return plain, err == nil
 }
 
-// cbc is IV ‖ SM4-CBC(content ‖ MAC ‖ padding ‖ length of the padding).
+// cbc protects records with SM4-CBC and HMAC-SM3. A record's body is IV ‖ SM4-CBC(content ‖ MAC ‖ padding ‖ length of
+// the padding).
 type cbc struct {
 	block cipher.Block
 	mac   hash.Hash
@@ -131,7 +136,7 @@ func (c *cbc) seal(dst []byte, seq uint64, kind recordType, plain []byte) []byte
 	dst = append(dst, iv...)
 	start := len(dst)
 	c.mac.Reset()
-	c.mac.Write(covered(seq, kind, len(plain)))
+	c.mac.Write(additionalData(seq, kind, len(plain)))
 	c.mac.Write(plain)
 	dst = c.mac.Sum(append(dst, plain...))
 	missing := sm4.BlockSize - (len(dst)-start)%sm4.BlockSize
@@ -142,13 +147,15 @@ func (c *cbc) seal(dst []byte, seq uint64, kind recordType, plain []byte) []byte
 	return dst
 }
 
-// open must not betray what the padding says, or an attacker decrypts a byte at a time (Vaudenay; Lucky Thirteen). So it checks the MAC at every length
-// that the content could have: no branch, no address and no count of hashed bytes depends on anything but the length of the record.
+// open must not leak the padding, or an attacker could decrypt a byte at a time (Vaudenay; Lucky Thirteen). It
+// therefore checks the MAC at every possible content length, so that branches, memory addresses and the number of
+// hashed bytes depend only on the record's length.
 func (c *cbc) open(seq uint64, kind recordType, body []byte) ([]byte, bool) {
 	if len(body)%sm4.BlockSize != 0 || len(body) <= sm4.BlockSize+sm3.Size {
 		return nil, false
 	}
-	iv, data := body[:sm4.BlockSize], body[sm4.BlockSize:]
+	iv := body[:sm4.BlockSize]
+	data := body[sm4.BlockSize:]
 	cipher.NewCBCDecrypter(c.block, iv).CryptBlocks(data, data)
 
 	padding := data[len(data)-1]
@@ -157,13 +164,15 @@ func (c *cbc) open(seq uint64, kind recordType, body []byte) ([]byte, bool) {
 	claimed := longest - int(padding) // if negative, it is none of the lengths tried
 
 	c.mac.Reset()
-	c.mac.Write(covered(seq, kind, claimed))
+	c.mac.Write(additionalData(seq, kind, claimed))
 	c.mac.Write(data[:shortest])
 	sum := make([]byte, 0, sm3.Size)
 	good := 0
 	for n := shortest; n <= longest; n++ {
-		good |= subtle.ConstantTimeEq(int32(n), int32(claimed)) & subtle.ConstantTimeCompare(c.mac.Sum(sum), data[n:n+sm3.Size])
-		good &= subtle.ConstantTimeByteEq(data[n+sm3.Size], padding) // from the right MAC on, every byte behind it is padding
+		good |= subtle.ConstantTimeEq(int32(n),
+			int32(claimed)) & subtle.ConstantTimeCompare(c.mac.Sum(sum), data[n:n+sm3.Size])
+		// every byte after the matching MAC must be padding
+		good &= subtle.ConstantTimeByteEq(data[n+sm3.Size], padding)
 		c.mac.Write(data[n : n+1])
 	}
 	if good != 1 {

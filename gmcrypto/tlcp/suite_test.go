@@ -15,9 +15,9 @@ import (
 func keyed(s Suite, said []byte) (*Conn, *recording) {
 	other := &recording{said: bytes.NewReader(said)}
 	c := newConn(other)
-	for _, d := range []*direction{&c.in, &c.out} {
+	for _, d := range []*halfConn{&c.in, &c.out} {
 		p, _, err := s.protections([]byte("master"), []byte("client"), []byte("server"))
-		d.protect(must(p, err))
+		d.setProtection(must(p, err))
 	}
 	return c, other
 }
@@ -76,11 +76,16 @@ func TestCBCIsNoPaddingOracle(t *testing.T) {
 	var first []int
 	for padding := range 256 {
 		length := size - 32 - 1 - padding
-		for name, spoil := range map[string]int{"nothing": -1, "MAC": length, "first of padding": length + 32, "middle of padding": size - 1 - padding/2} {
+		for name, spoil := range map[string]int{
+			"nothing":           -1,
+			"MAC":               length,
+			"first of padding":  length + 32,
+			"middle of padding": size - 1 - padding/2,
+		} {
 			c, other := keyed(SuiteCBC, nil)
 			p := c.in.protection.(*cbc)
 			content, iv := randomBytes(length), randomBytes(16)
-			p.mac.Write(slices.Concat(covered(0, recordData, length), content))
+			p.mac.Write(slices.Concat(additionalData(0, recordData, length), content))
 			data := slices.Concat(content, p.mac.Sum(nil), bytes.Repeat([]byte{byte(padding)}, padding+1))
 			if spoil >= 0 {
 				data[spoil] ^= 0x40
@@ -90,15 +95,17 @@ func TestCBCIsNoPaddingOracle(t *testing.T) {
 			mac := &traced{Hash: p.mac}
 			p.mac = mac
 
-			got, err := c.expect(recordData)
-			if f, failed := errors.AsType[*failure](err); spoil < 0 && !bytes.Equal(got, content) || spoil >= 0 && (!failed || f.alert != alertBadRecordMAC) {
+			got, err := c.expectRecord(recordData)
+			if f, failed := errors.AsType[*alertError](err); spoil < 0 && !bytes.Equal(got, content) ||
+				spoil >= 0 && (!failed || f.alert != alertBadRecordMAC) {
 				t.Fatalf("padding %d, %s spoilt: %v", padding, name, err)
 			}
 			if first == nil {
 				first = mac.work
 			}
 			if !slices.Equal(mac.work, first) {
-				t.Fatalf("padding %d, %s spoilt: the MAC did other work than for another record of this size", padding, name)
+				t.Fatalf("padding %d, %s spoilt: the MAC did other work than for another record of this size", padding,
+					name)
 			}
 		}
 	}

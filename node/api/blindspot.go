@@ -1,24 +1,38 @@
 package api
 
-import "time"
+import (
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+)
 
 // Severities of a blind spot.
 const (
-	SeverityBlind   = "blind"   // attacks go unnoticed, or nobody hears of them
-	SeverityWarning = "warning" // some do
+	SeverityBlind   = "blind"   // attacks go undetected, or their alerts reach no one
+	SeverityWarning = "warning" // some attacks are missed
 	SeverityNote    = "note"    // nothing is missed
 )
 
 // BlindSpot is a reason why a node may miss attacks.
 type BlindSpot struct {
-	ID       string  `json:"id" doc:"no_source, no_rules, no_traffic, packet_drops, traffic_memory, no_notification, nobody_on_duty, sender_clock, or a fault of the capture: bad_checksum, checksum_offload, zero_length, vlan_mismatch, synack_first, one_direction, midstream"`
+	ID       string  `json:"id"`
 	Severity string  `json:"severity" enum:"blind,warning,note"`
 	Source   string  `json:"source,omitempty" doc:"the capture source or log input that it is about"`
 	Title    Wording `json:"title"`
 	Detail   Wording `json:"detail"`
 	Advice   Wording `json:"advice"`
 	Count    uint64  `json:"count,omitempty" doc:"segments or sessions with the fault"`
-	Of       uint64  `json:"of,omitempty" doc:"all segments or sessions"`
+	// Of is the total out of which Count is taken.
+	Of uint64 `json:"of,omitempty" doc:"all segments or sessions"`
+}
+
+// TransformSchema implements huma.SchemaTransformer. It describes ID, which takes too many words for a doc tag.
+func (BlindSpot) TransformSchema(_ huma.Registry, schema *huma.Schema) *huma.Schema {
+	schema.Properties["id"].Description = "no_source, no_rules, no_traffic, packet_drops, traffic_memory, " +
+		"no_notification, nobody_on_duty, sender_clock, or a fault of the " +
+		"capture: bad_checksum, checksum_offload, zero_length, vlan_mismatch, " +
+		"synack_first, one_direction, midstream"
+	return schema
 }
 
 // States of a stage of the self-test.
@@ -34,7 +48,7 @@ type SelfTestRequest struct {
 	Timeout time.Duration `json:"timeout_ns,omitempty" minimum:"0" maximum:"60000000000" doc:"for the whole test; 0 = 20 s"`
 }
 
-// SelfTest tells how far a harmless test event came.
+// SelfTest reports how far a harmless test event got through the alert path.
 type SelfTest struct {
 	ID         string         `json:"id" doc:"of the test event; notifications name it"`
 	Passed     bool           `json:"passed" doc:"no stage failed"`
@@ -42,7 +56,7 @@ type SelfTest struct {
 	BlindSpots []BlindSpot    `json:"blind_spots" doc:"as in the status"`
 }
 
-// SelfTestStep is one step on the way of an alert.
+// SelfTestStep is the result for one stage of the alert path.
 type SelfTestStep struct {
 	ID     string        `json:"id" enum:"detection,ledger,notification,parent"`
 	State  string        `json:"state" enum:"passed,not_set_up,failed,skipped"`

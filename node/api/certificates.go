@@ -9,16 +9,16 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// Routes that go by the certificate of the caller's connection.
+// Routes that use the client certificate of the caller's connection.
 const (
 	RouteLoginCertificate  = Prefix + "/login/certificate"
 	RouteFactorCertificate = Prefix + "/me/factors/certificate"
 )
 
-// SM2Port is the site's authority for TLCP.
+// SM2Port is the site's certificate authority for TLCP, the Chinese counterpart of TLS, which uses SM2 keys.
 type SM2Port interface {
 	SM2Root() ([]byte, error)
-	IssueClient(name string, key *gmcrypto.PublicKey, life time.Duration) (*tlcp.Certificate, error)
+	IssueClient(name string, key *gmcrypto.PublicKey, validity time.Duration) (*tlcp.Certificate, error)
 }
 
 // CertificateFactor names the certificate that is to be bound.
@@ -26,51 +26,70 @@ type CertificateFactor struct {
 	Name string `json:"name,omitempty" maxLength:"64"`
 }
 
-// SessionIn looks up the session that the caller stands for at this moment. A secret goes before a certificate, which a browser shows unasked.
-func (c *Caller) SessionIn(people *user.Service, awake bool) (*user.Session, error) {
+// SessionIn looks up the caller's current session. A secret takes precedence over a certificate, because a browser
+// presents a certificate without being asked.
+func (c *Caller) SessionIn(users *user.Service, markActive bool) (*user.Session, error) {
 	switch {
 	case c.Secret != "":
-		return people.Session(c.Secret, awake)
+		return users.Session(c.Secret, markActive)
 	case c.Certificate != nil:
-		return people.Program(c.Certificate)
+		return users.CertificateSession(c.Certificate)
 	}
 	return nil, user.ErrNoSession
 }
 
-func noCertificate() *Problem {
-	return Problemf(CodeRefused, "plug the key in, and open the page anew in a browser that speaks TLCP", "this connection shows no SM2 certificate")
+func noCertificateProblem() *Problem {
+	return Problemf(CodeRefused, "plug in the USB key, and reopen the page in a browser that supports TLCP",
+		"this connection presented no SM2 certificate")
 }
 
-func certificateRoutes(s *Router) {
-	people := s.Core.People
-	login := Operation{Method: "POST", Path: RouteLoginCertificate, ID: "login-certificate", Open: true, Summary: "Log in: the connection's SM2 certificate as the second factor"}
-	enters(s, login, func(ctx context.Context, in *Body[Ticket], who *Caller) (string, LoginStep, error) {
-		if who.Certificate == nil {
-			return "", LoginStep{}, noCertificate()
+func certificateRoutes(router *Router) {
+	users := router.Core.Users
+	login := Operation{
+		Method:  "POST",
+		Path:    RouteLoginCertificate,
+		ID:      "login-certificate",
+		Public:  true,
+		Summary: "Log in: the connection's SM2 certificate as the second factor",
+	}
+	handleSessionChange(router, login,
+		func(ctx context.Context, in *Body[Ticket], caller *Caller) (string, LoginStep, error) {
+			if caller.Certificate == nil {
+				return "", LoginStep{}, noCertificateProblem()
+			}
+			result, err := users.AnswerCertificate(ctx, in.Body.Ticket, caller.Certificate, caller.From)
+			return result.Token, nextLoginStep(result), err
+		})
+	bind := Operation{
+		Method:          "POST",
+		Path:            RouteFactorCertificate,
+		ID:              "bind-certificate",
+		OwnAccount:      true,
+		NeedsRecentAuth: true,
+		Summary:         "Bind the connection's SM2 certificate as a second factor",
+	}
+	Handle(router, "me", bind, func(ctx context.Context, in *Body[CertificateFactor]) (RecoveryCodes, error) {
+		caller := CallerOf(ctx)
+		if caller.Certificate == nil {
+			return RecoveryCodes{}, noCertificateProblem()
 		}
-		w, err := people.AnswerCertificate(ctx, in.Body.Ticket, who.Certificate, who.From)
-		return w.Token, step(w), err
-	})
-	bind := Operation{Method: "POST", Path: RouteFactorCertificate, ID: "bind-certificate", Person: true, Recent: true, Summary: "Bind the connection's SM2 certificate as a second factor"}
-	Handle(s, "me", bind, func(ctx context.Context, in *Body[CertificateFactor]) (RecoveryCodes, error) {
-		who := CallerOf(ctx)
-		if who.Certificate == nil {
-			return RecoveryCodes{}, noCertificate()
-		}
-		codes, err := people.BindCertificate(ctx, who.Session, in.Body.Name, who.Certificate)
-		return RecoveryCodes{append([]string{}, codes...)}, personal(err)
+		codes, err := users.BindCertificate(ctx, caller.Session, in.Body.Name, caller.Certificate)
+		return RecoveryCodes{append([]string{}, codes...)}, accountProblem(err)
 	})
 }
 
-// certify answers a request for a token with a certificate for the key in it.
-func (s *Router) certify(ctx context.Context, r TokenRequest) (Token, error) {
+// issueClientCertificate answers a token request that contains a certificate request, by issuing a certificate for its
+// key.
+func (ro *Router) issueClientCertificate(ctx context.Context, r TokenRequest) (Token, error) {
 	key, err := tlcp.ParseRequest([]byte(r.Request))
 	if err != nil {
 		return Token{}, Problemf(CodeBadRequest, "make one with: fengsui certificate request", "%v", err)
 	}
-	c, err := s.Core.SM2.IssueClient(r.Name, key, Days(r.Days)) // not the owner's name: TLCP shows certificates in clear
+	// The certificate carries the token's name rather than its owner's, because TLCP sends certificates in clear text.
+	c, err := ro.Core.SM2.IssueClient(r.Name, key, Days(r.Days))
 	if err != nil {
 		return Token{}, err
 	}
-	return Token{Certificate: string(c.PEM())}, personal(s.Core.People.GrantCertificate(ctx, CallerOf(ctx).Session.Account.Number, r.Name, r.Rights, c))
+	return Token{Certificate: string(c.PEM())}, accountProblem(ro.Core.Users.GrantCertificate(ctx,
+		CallerOf(ctx).Session.Account.Number, r.Name, r.Rights, c))
 }

@@ -6,38 +6,46 @@ import (
 	"fengsui/analyze/document/table"
 )
 
-// CodeShrinks refuses a document that would lose half of its entries or more, or any of its sites, until the request says that this is meant.
+// CodeShrinks refuses a policy that would lose half or more of its entries, or any of its sites, unless the request
+// confirms this.
 const CodeShrinks Code = "shrinks"
 
-// PolicySite is what one site that a document is meant for has done with its newest version.
+// PolicySite is one target site's state for the newest version of a policy.
 type PolicySite struct {
-	Site   string    `json:"site"`
-	State  string    `json:"state" enum:"issued,received,waiting,applied,refused,held,ended,unknown" doc:"applied: by every node of it that runs"`
-	Holds  uint64    `json:"holds,omitempty" doc:"the version that it last told was in force"`
-	Reason string    `json:"reason,omitempty"`
-	At     time.Time `json:"at,omitzero" doc:"of its last word, by its own clock; when unknown, since then"`
+	Site  string `json:"site"`
+	State string `json:"state" enum:"issued,received,waiting,applied,refused,held,ended,unknown" doc:"applied: by every node of it that runs"`
+	// VersionInForce is the version that the site last reported as in force.
+	VersionInForce uint64 `json:"holds,omitempty" doc:"the version that it last told was in force"`
+	Reason         string `json:"reason,omitempty"`
+	// At is the time of the site's last report, by its own clock. In the state "unknown", it is when that state began.
+	At time.Time `json:"at,omitzero" doc:"of its last word, by its own clock; when unknown, since then"`
 
-	Name     string    `json:"name,omitempty"`
+	Name string `json:"name,omitempty"`
+	// Wave is the roll-out wave that includes the site, counted from 1.
 	Wave     int       `json:"wave,omitempty" doc:"from 1"`
 	Received time.Time `json:"received,omitzero"`
 	Health   string    `json:"health,omitempty" doc:"the site's state, as in the topology"`
 }
 
-// PolicyChanges is the difference between two versions of a document.
+// PolicyChanges is the difference between two versions of a policy, or between a version and a draft that has not been
+// issued. From is 0 if there is no earlier version, and To is 0 for a draft. A doc tag of the form "of X" marks a field
+// that is set only for X.
 type PolicyChanges struct {
-	From     uint64         `json:"from" doc:"0: from nothing"`
-	To       uint64         `json:"to" doc:"0: to a draft"`
-	Title    string         `json:"title,omitempty" doc:"the comment in the first line"`
-	Before   int            `json:"entries_before"`
-	After    int            `json:"entries_after"`
-	Shrinks  bool           `json:"shrinks" doc:"by half or more"`
-	Leaves   []string       `json:"leaves,omitempty" doc:"of a draft: the sites where the document would go out of force"`
-	Added    int            `json:"added"`
-	Changed  int            `json:"changed"`
-	Removed  int            `json:"removed"`
-	Changes  []PolicyChange `json:"changes" doc:"the first 500"`
-	Mistakes []RuleMistake  `json:"mistakes,omitempty" doc:"of a draft: in the rules among the listed changes"`
-	Covers   *Coverage      `json:"covers,omitempty" doc:"of a block list that would cut off home networks or registered assets: ask before it is issued"`
+	From         uint64         `json:"from" doc:"0: from nothing"`
+	To           uint64         `json:"to" doc:"0: to a draft"`
+	Title        string         `json:"title,omitempty" doc:"the comment in the first line"`
+	Before       int            `json:"entries_before"`
+	After        int            `json:"entries_after"`
+	Shrinks      bool           `json:"shrinks" doc:"by half or more"`
+	DroppedSites []string       `json:"leaves,omitempty" doc:"of a draft: the sites where the document would go out of force"`
+	Added        int            `json:"added"`
+	Changed      int            `json:"changed"`
+	Removed      int            `json:"removed"`
+	Changes      []PolicyChange `json:"changes" doc:"the first 500"`
+	Mistakes     []RuleMistake  `json:"mistakes,omitempty" doc:"of a draft: in the rules among the listed changes"`
+	// Covers is set if a block list would cut off home networks or registered assets. Clients should ask the user to
+	// confirm before issuing it.
+	Covers *Coverage `json:"covers,omitempty" doc:"of a block list that would cut off home networks or registered assets: ask before it is issued"`
 
 	Skipped *SkippedRules  `json:"skipped,omitempty" doc:"of a draft"`
 	Refusal string         `json:"refusal,omitempty" doc:"of a preview: why it would not be signed"`
@@ -52,18 +60,21 @@ type PolicyChange struct {
 	Old  string `json:"old,omitempty"`
 	New  string `json:"new,omitempty"`
 
+	// For a draft of a list, HeldBy names the lists that contain this entry regardless of this line, and HeldAt the
+	// sites at which they do. An empty HeldAt means all of the draft's target sites.
 	HeldBy []string `json:"held_by,omitempty" doc:"of a draft of a list: the lists, as ISSUER/NAME, that hold the entry whether or not this line is there"`
 	HeldAt []string `json:"held_at,omitempty" doc:"the sites where they do; absent: all that the draft is meant for"`
 }
 
-// Coverage is what a block would cut off of the site's own, and of the sites below as far as they have filed it.
+// Coverage lists the assets and networks that a block would cut off, at this site and, as far as they have registered
+// them, at the sites below.
 type Coverage struct {
 	EntryCount int            `json:"entry_count"`
 	AssetCount int            `json:"asset_count"`
 	Entries    []CoveredEntry `json:"entries" doc:"the 100 with the most assets"`
 }
 
-// CoveredEntry is an address or a network to be blocked, and what stands there.
+// CoveredEntry is an address or network to be blocked, with the assets and networks that it affects.
 type CoveredEntry struct {
 	Entry      string           `json:"entry"`
 	Line       int              `json:"line,omitempty"`
@@ -80,7 +91,7 @@ type CoveredAsset struct {
 	Unit    string `json:"unit,omitempty"`
 }
 
-// CoveredNetwork is a network that is the site's own, or may be.
+// CoveredNetwork is a network that belongs, or may belong, to the site.
 type CoveredNetwork struct {
 	Kind    string `json:"kind" enum:"home,unit,private" doc:"private: nothing more is known of it"`
 	Network string `json:"network"`
@@ -88,22 +99,25 @@ type CoveredNetwork struct {
 	Unit    string `json:"unit,omitempty"`
 }
 
-// RollbackRequest issues earlier content and targets of an own document as its next version.
+// RollbackRequest reissues the content and targets of an earlier version of one of this site's policies as its next
+// version.
 type RollbackRequest struct {
 	To       uint64 `json:"to,omitempty" doc:"absent: the last version that differs from the newest"`
 	Replaces uint64 `json:"replaces,omitempty" doc:"refuse unless this is the newest version"`
-	Shrink   bool   `json:"shrink,omitempty" doc:"losing half of the entries or more is meant"`
+	// Shrink confirms the loss of half or more of the entries.
+	Shrink bool `json:"shrink,omitempty" doc:"losing half of the entries or more is meant"`
 }
 
-// RuleFilter chooses rules.
+// RuleFilter selects rules.
 type RuleFilter struct {
 	Words string `query:"q" maxLength:"200" doc:"all of these words, anywhere in the rule"`
 	State string `query:"state" enum:",on,off"`
 	SID   uint32 `query:"sid"`
 }
 
-// RuleList is what was found in the rule sets that this site holds.
+// RuleList is the result of a search in this site's rule sets.
 type RuleList struct {
+	// Total counts all enabled rules, whether or not they match the search.
 	Total int           `json:"total" doc:"rules that are switched on, found or not"`
 	On    int           `json:"on"`
 	Off   int           `json:"off"`
@@ -123,56 +137,63 @@ type TrafficRule struct {
 	Off      bool                `json:"off" doc:"commented out, or disabled by an override"`
 	Text     string              `json:"text" doc:"as its set has it"`
 
-	Commented bool           `json:"commented,omitempty" doc:"in its set"`
-	Builtin   bool           `json:"builtin,omitempty"`
-	Group     string         `json:"group,omitempty" doc:"the file that it came from"`
-	Class     string         `json:"class,omitempty"`
-	Silent    bool           `json:"silent,omitempty" doc:"it is off, and runs without alerts for the flowbits that it sets"`
+	Commented bool   `json:"commented,omitempty" doc:"in its set"`
+	Builtin   bool   `json:"builtin,omitempty"`
+	Group     string `json:"group,omitempty" doc:"the file that it came from"`
+	Class     string `json:"class,omitempty"`
+	// Silent marks a disabled rule that still runs, without alerting, because it sets flowbits.
+	Silent bool `json:"silent,omitempty" doc:"it is off, and runs without alerts for the flowbits that it sets"`
+	// Overrides lists the local changes that apply to the rule.
 	Overrides []RuleOverride `json:"overrides,omitempty" doc:"those that decide about it"`
 }
 
-// RuleDraft is one rule, in as many lines as its writer likes.
+// RuleDraft is the text of one rule, which may span several lines.
 type RuleDraft struct {
 	Text string `json:"text" maxLength:"16384"`
 }
 
-// RuleEdit puts a rule into an own rule set, which is issued as its next version.
+// RuleEdit adds or replaces a rule in one of this site's rule sets, and issues the result as the set's next version.
 type RuleEdit struct {
 	RuleDraft
+	// Name is the rule set, which is created if it does not exist.
 	Name     string `json:"name" minLength:"1" doc:"of the rule set; it is begun if there is none"`
 	SID      uint32 `json:"sid,omitempty" doc:"of the rule that it replaces; absent: it is new"`
 	Off      bool   `json:"off,omitempty"`
 	Replaces uint64 `json:"replaces,omitempty" doc:"refuse unless this is the set's newest version"`
 }
 
-// RuleMistake says where a rule is wrong. Lines and columns count characters from 1.
+// RuleMistake locates an error in a rule. Lines and columns count characters from 1.
 type RuleMistake struct {
-	Line    int    `json:"line"`
-	Column  int    `json:"column"`
-	Keyword string `json:"keyword,omitempty"`
-	Reason  string `json:"reason"`
-	Instead string `json:"instead,omitempty" doc:"the keyword that was probably meant"`
+	Line       int    `json:"line"`
+	Column     int    `json:"column"`
+	Keyword    string `json:"keyword,omitempty"`
+	Reason     string `json:"reason"`
+	Suggestion string `json:"instead,omitempty" doc:"the keyword that was probably meant"`
 }
 
-// TrialRequest tries a rule on a capture, which is kept nowhere.
+// TrialRequest tests a rule against a capture. The capture is not stored.
 type TrialRequest struct {
 	RuleDraft
 	Before  string `json:"before,omitempty" maxLength:"16384" doc:"the rule as it was, to be tried beside it"`
 	Capture []byte `json:"capture" doc:"pcap or pcapng, also with gzip; at most 8 MiB unpacked"`
 }
 
-// Trial is what a rule made of a capture.
+// Trial is the result of testing a rule against a capture.
 type Trial struct {
-	Packets uint64        `json:"packets"`
+	Packets uint64 `json:"packets"`
+	// Checks counts how often the prefilter selected the rule for evaluation, and Time is the time spent evaluating it.
 	Checks  uint64        `json:"checks" doc:"times the prefilter brought the rule up"`
 	Matches uint64        `json:"matches"`
 	Time    time.Duration `json:"time_ns" doc:"spent judging it"`
-	Cut     bool          `json:"cut" doc:"a bound was reached: not everything was tried or listed"`
-	Hits    []TrialHit    `json:"hits"`
-	Miss    string        `json:"miss,omitempty" doc:"without a match: what did not hold where it came closest"`
+	// Cut is set if a limit truncated the test or the list of hits.
+	Cut  bool       `json:"cut" doc:"a bound was reached: not everything was tried or listed"`
+	Hits []TrialHit `json:"hits"`
+	// If nothing matched, Miss describes the condition that failed in the closest attempt.
+	Miss string `json:"miss,omitempty" doc:"without a match: what did not hold where it came closest"`
 }
 
-// TrialHit is a place where the draft, the rule as it was, or both have matched.
+// TrialHit is a place in the capture where a rule matched. Lead and Trail are the bytes before and after the match.
+// Before is set if the previous rule matched there, and Draft if the draft did.
 type TrialHit struct {
 	Packet  uint64 `json:"packet"`
 	Src     string `json:"src"`

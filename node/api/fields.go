@@ -20,13 +20,14 @@ var timeRanges = [][2]string{{"since", "until"}, {"from", "until"}, {"from", "to
 // singleLineFields are the body fields that hold a name of one line.
 var singleLineFields = []string{"title", "name", "label", "unit", "reference"}
 
-// checkFields is middleware for the rules that hold on every route and that a schema cannot express: a time range does not end before
-// it begins, and a name has no control characters. It runs after wellFormed, which has read the body and limited its depth.
-func (s *Router) checkFields(ctx huma.Context, next func(huma.Context)) {
+// checkFields is middleware for the rules that hold on every route and that a schema cannot express: a time range does
+// not end before it begins, and a name has no control characters. It runs after requireWellFormed, which has read the
+// body and limited its depth.
+func (ro *Router) checkFields(ctx huma.Context, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
 	problem := checkQueryRanges(ctx.Operation(), r.URL.Query())
 	if problem == nil {
-		problem = s.checkBodyFields(ctx, r)
+		problem = ro.checkBodyFields(ctx, r)
 	}
 	if problem != nil {
 		Refuse(w, problem)
@@ -48,10 +49,12 @@ func checkQueryRanges(o *huma.Operation, query url.Values) *Problem {
 
 func isTimeSchema(s *huma.Schema) bool { return s != nil && s.Format == "date-time" }
 
-// checkTimeRanges refuses a reversed range. A time that is missing or zero leaves the range open; a malformed one is refused by the schema.
+// checkTimeRanges refuses a reversed range. A time that is missing or zero leaves the range open; a malformed one is
+// refused by the schema.
 func checkTimeRanges(timeText func(name string) string) *Problem {
 	for _, names := range timeRanges {
-		startText, endText := timeText(names[0]), timeText(names[1])
+		startText := timeText(names[0])
+		endText := timeText(names[1])
 		start, startErr := time.Parse(time.RFC3339, startText)
 		end, endErr := time.Parse(time.RFC3339, endText)
 		if startErr != nil || endErr != nil || end.IsZero() {
@@ -65,10 +68,10 @@ func checkTimeRanges(timeText func(name string) string) *Problem {
 	return nil
 }
 
-func (s *Router) checkBodyFields(ctx huma.Context, r *http.Request) *Problem {
-	body, held := r.Body.(heldBody)
+func (ro *Router) checkBodyFields(ctx huma.Context, r *http.Request) *Problem {
+	body, buffered := r.Body.(bufferedBody)
 	declared := ctx.Operation().RequestBody
-	if !held || declared == nil || declared.Content[jsonType] == nil {
+	if !buffered || declared == nil || declared.Content[jsonType] == nil {
 		return nil
 	}
 	value, err := fastjson.ParseBytes(body.content)
@@ -76,13 +79,15 @@ func (s *Router) checkBodyFields(ctx huma.Context, r *http.Request) *Problem {
 		return Problemf(CodeBadRequest, "", "read the body as JSON: %v", err)
 	}
 	o := OperationOf(ctx)
-	// A failed login must reach the audit whatever its name is, and another platform's report must not be lost over its title.
-	anyNames := o.Open || o.Platform || o.AnyNames
-	checker := bodyChecker{schemas: s.Huma.OpenAPI().Components.Schemas, checkNames: !anyNames}
+	// A failed login must reach the audit whatever its name is, and another platform's report must not be lost over its
+	// title.
+	anyNames := o.Public || o.Platform || o.AnyNames
+	checker := bodyChecker{schemas: ro.Huma.OpenAPI().Components.Schemas, checkNames: !anyNames}
 	return checker.checkValue(declared.Content[jsonType].Schema, value)
 }
 
-// bodyChecker follows a body's schema, so that it leaves free-form maps alone: their keys are data.
+// bodyChecker checks the time ranges and names in a JSON body. It follows the body's schema, so that it skips free-form
+// maps, whose keys are data.
 type bodyChecker struct {
 	schemas    huma.Registry
 	checkNames bool
@@ -128,7 +133,8 @@ func (c bodyChecker) checkObject(schema *huma.Schema, object *fastjson.Value) *P
 	return problem
 }
 
-// checkSingleLine tolerates white space around the text, which pasting often brings along.
+// checkSingleLine refuses text that contains control characters. It tolerates white space around the text, which is
+// common in pasted values.
 func checkSingleLine(field, text string) *Problem {
 	if !strings.ContainsFunc(strings.TrimSpace(text), textformat.IsControl) {
 		return nil

@@ -28,11 +28,11 @@ import (
 
 const jsonType = "application/json"
 
-// wellFormed refuses what would be ambiguous or costly to decode, before it is decoded.
-func wellFormed(ctx huma.Context, next func(huma.Context)) {
+// requireWellFormed is middleware that rejects an ambiguous or expensive request before it is decoded.
+func requireWellFormed(ctx huma.Context, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
-	p := checkHead(r, ctx.Operation())
-	if p == nil && !OperationOf(ctx).Streams {
+	p := checkParamsAndHeaders(r, ctx.Operation())
+	if p == nil && !OperationOf(ctx).StreamsBody {
 		p = readBody(w, r, ctx.Operation())
 	}
 	if p != nil {
@@ -42,100 +42,110 @@ func wellFormed(ctx huma.Context, next func(huma.Context)) {
 	next(ctx)
 }
 
-func checkHead(r *http.Request, o *huma.Operation) *Problem {
+func checkParamsAndHeaders(r *http.Request, o *huma.Operation) *Problem {
 	query, err := url.ParseQuery(r.URL.RawQuery)
 	if err != nil {
-		return Problemf(CodeBadRequest, "", "the query is malformed: %v", err) // dropping a filter would answer another question
+		// ignoring a filter would return the wrong results
+		return Problemf(CodeBadRequest, "", "the query is malformed: %v", err)
 	}
-	for _, p := range o.Parameters {
-		values := query[p.Name]
-		if p.In == "path" {
-			values = []string{r.PathValue(p.Name)}
+	for _, param := range o.Parameters {
+		values := query[param.Name]
+		if param.In == "path" {
+			values = []string{r.PathValue(param.Name)}
 		}
-		if len(values) > 1 && (p.Explode == nil || !*p.Explode) {
-			return Problemf(CodeBadRequest, "", "the parameter %s is given %d times", p.Name, len(values))
+		// Only a list parameter ("exploded", in OpenAPI terms) may be repeated.
+		if len(values) > 1 && (param.Explode == nil || !*param.Explode) {
+			return Problemf(CodeBadRequest, "", "the parameter %s is given %d times", param.Name, len(values))
 		}
 		if !utf8.ValidString(strings.Join(values, " ")) {
-			return Problemf(CodeBadRequest, "", "the parameter %s is not UTF-8", p.Name)
+			return Problemf(CodeBadRequest, "", "the parameter %s is not UTF-8", param.Name)
 		}
-		if p.Schema != nil && p.Schema.Format == "date-time" && slices.ContainsFunc(values, beyondClocks) {
-			return Problemf(CodeBadRequest, "", "the parameter %s is not between the years 1678 and 2261", p.Name)
+		if param.Schema != nil && param.Schema.Format == "date-time" && slices.ContainsFunc(values, isTimeOutOfRange) {
+			return Problemf(CodeBadRequest, "", "the parameter %s is not between the years 1678 and 2261", param.Name)
 		}
 	}
-	if r.Header.Get("If-Match") != "" { // to ignore it would overwrite what the caller means to protect
-		return Problemf(CodeBadRequest, "send the revision that you have read in the body: the ledger compares it", "If-Match is not taken")
+	if r.Header.Get("If-Match") != "" { // ignoring it would overwrite data that the caller wants to protect
+		return Problemf(CodeBadRequest, "send the revision that you have read in the body: the ledger compares it",
+			"If-Match is not supported")
 	}
 	return nil
 }
 
-// beyondClocks tells a time that nanoseconds since 1970 cannot hold, which is how the ledger compares.
-func beyondClocks(text string) bool {
+// isTimeOutOfRange reports whether text is a time that does not fit in Unix nanoseconds, the form in which the ledger
+// compares times.
+func isTimeOutOfRange(text string) bool {
 	t, err := time.Parse(time.RFC3339, text)
 	return err == nil && !time.Unix(0, t.UnixNano()).Equal(t)
 }
 
-// heldBody is a request body that has been read whole.
-type heldBody struct {
+// bufferedBody is a request body that has been read completely into memory.
+type bufferedBody struct {
 	io.ReadCloser
 	content []byte
 }
 
+// readBody reads the request body into memory within the operation's size and time limits, and checks it if it is JSON.
 func readBody(w http.ResponseWriter, r *http.Request, o *huma.Operation) *Problem {
 	if r.ContentLength == 0 {
 		return nil
 	}
-	patience := BodyTimeout
-	if o.Security == nil { // a stranger holds a place meanwhile
-		patience = openBodyTimeout
+	timeout := BodyTimeout
+	if o.Security == nil { // an unauthenticated client occupies a call slot while it sends
+		timeout = publicBodyTimeout
 	}
-	line := http.NewResponseController(w)
-	_ = line.SetReadDeadline(time.Now().Add(patience)) // a recorder in a test has none
+	controller := http.NewResponseController(w)
+	_ = controller.SetReadDeadline(time.Now().Add(timeout)) // a test recorder supports no deadline
 	content, err := io.ReadAll(http.MaxBytesReader(w, r.Body, o.MaxBodyBytes))
 	if _, over := errors.AsType[*http.MaxBytesError](err); over {
 		return Problemf(CodeTooLarge, "", "this call takes at most %d bytes", o.MaxBodyBytes)
 	} else if err != nil {
-		return Problemf(CodeBadRequest, "", "the request did not arrive whole within %v", patience)
+		return Problemf(CodeBadRequest, "", "the request did not arrive whole within %v", timeout)
 	}
-	_ = line.SetReadDeadline(time.Time{}) // the call itself may take longer
-	r.Body = heldBody{io.NopCloser(bytes.NewReader(content)), content}
+	_ = controller.SetReadDeadline(time.Time{}) // the call itself may take longer
+	r.Body = bufferedBody{io.NopCloser(bytes.NewReader(content)), content}
 	if o.RequestBody == nil || o.RequestBody.Content[jsonType] == nil {
 		return nil
 	}
 	return checkJSON(content)
 }
 
-// exactNames makes huma refuse "Name" where the schema says "name". It would check the one and let encoding/json take the other. The switch is the process's.
-var exactNames = sync.OnceFunc(func() { huma.ValidateStrictCasing = true })
+// enableStrictCasing makes huma reject "Name" where the schema says "name". Otherwise huma would validate one spelling
+// while encoding/json decodes the other. The setting is process-wide.
+var enableStrictCasing = sync.OnceFunc(func() { huma.ValidateStrictCasing = true })
 
-// checkJSON bounds the tree that a decoder would build of a text, where a value of two bytes takes dozens. And it refuses a member that is given twice:
-// only the last would be held to the schema, and all would be merged into the request.
+// checkJSON limits the size of the tree that a decoder would build from text, in which a two-byte value takes dozens of
+// bytes. It also rejects duplicate members: only the last would be validated against the schema, but all would be
+// merged into the request.
 func checkJSON(text []byte) *Problem {
 	if !utf8.Valid(text) {
 		return Problemf(CodeBadRequest, "", "the body is not UTF-8")
 	}
 	w := jsonWalk{Decoder: json.NewDecoder(bytes.NewReader(text))}
 	w.UseNumber()
-	switch err := w.value(0); {
-	case errors.Is(err, errCostly):
-		return Problemf(CodeTooLarge, "", "a body may be %d levels deep and hold %d values", jsonDepthMax, JSONValuesMax)
+	switch err := w.walkValue(0); {
+	case errors.Is(err, errJSONTooComplex):
+		return Problemf(CodeTooLarge, "", "a body may be %d levels deep and hold %d values", jsonDepthMax,
+			JSONValuesMax)
 	case err != nil:
 		return Problemf(CodeBadRequest, "", "read the body as JSON: %v", err)
 	}
 	return nil
 }
 
-var errCostly = errors.New("too deep, or too many values")
+var errJSONTooComplex = errors.New("too deep, or too many values")
 
 type jsonWalk struct {
 	*json.Decoder
 	values int
 }
 
-func (w *jsonWalk) value(depth int) error {
+// walkValue consumes one JSON value with everything nested in it. It enforces the limits and rejects duplicate members.
+func (w *jsonWalk) walkValue(depth int) error {
 	first, err := w.Token()
 	opening, nested := first.(json.Delim)
-	if w.values++; w.values > JSONValuesMax || nested && depth == jsonDepthMax {
-		return errCostly
+	w.values++
+	if w.values > JSONValuesMax || nested && depth == jsonDepthMax {
+		return errJSONTooComplex
 	}
 	if !nested {
 		return err
@@ -152,7 +162,7 @@ func (w *jsonWalk) value(depth int) error {
 			}
 			seen[name] = true
 		}
-		if err := w.value(depth + 1); err != nil {
+		if err := w.walkValue(depth + 1); err != nil {
 			return err
 		}
 	}
@@ -160,24 +170,27 @@ func (w *jsonWalk) value(depth int) error {
 	return err
 }
 
-// CheckPath checks a path that the node is to read or write. The operator may name any; whoever comes over the network only what lies in
-// Core.Directories, or a right to export would be one to overwrite the node's own files.
-func (s *Router) CheckPath(ctx context.Context, path string) error {
+// CheckPath checks a path that the node is asked to read or write. The local operator may name any path. A network
+// caller may name only paths inside Core.Directories; otherwise the right to export would allow overwriting the node's
+// own files.
+func (ro *Router) CheckPath(ctx context.Context, path string) error {
 	if !filepath.IsAbs(path) {
-		return Problemf(CodeBadRequest, "the node has another working directory than you", "the path %q is not absolute", path)
+		return Problemf(CodeBadRequest, "the node has another working directory than you",
+			"the path %q is not absolute", path)
 	}
-	if CallerOf(ctx).Local() || slices.ContainsFunc(s.Core.Directories, func(dir string) bool { return liesIn(dir, path) }) {
+	if CallerOf(ctx).Local() ||
+		slices.ContainsFunc(ro.Core.Directories, func(dir string) bool { return isWithinDir(dir, path) }) {
 		return nil
 	}
 	hint := "the node's operator names such directories in console.directories"
-	if len(s.Core.Directories) > 0 {
-		hint = "choose a place in " + strings.Join(s.Core.Directories, " or ")
+	if len(ro.Core.Directories) > 0 {
+		hint = "choose a place in " + strings.Join(ro.Core.Directories, " or ")
 	}
 	return Problemf(CodeNotAllowed, hint, "%q is not in a directory that may be used from the console", path)
 }
 
-// liesIn tells whether path, which need not exist, is dir or below it, with no link that leads out.
-func liesIn(dir, path string) bool {
+// isWithinDir reports whether path, which need not exist, is dir or below it, with no symbolic link that leads outside.
+func isWithinDir(dir, path string) bool {
 	rel, err := filepath.Rel(dir, path)
 	if err != nil || slices.Contains(strings.Split(path, "/"), "..") { // Rel drops "link/..", the kernel does not
 		return false
@@ -186,53 +199,59 @@ func liesIn(dir, path string) bool {
 	if err != nil {
 		return false
 	}
-	defer func() { _ = root.Close() }() // only looked at
+	defer func() { _ = root.Close() }() // only read from
 	_, err = root.Stat(rel)
 	return err == nil || errors.Is(err, os.ErrNotExist)
 }
 
-// tagged gives what is read an ETag, and spares the body to a caller who has it already.
-func tagged(ctx huma.Context, next func(huma.Context)) {
+// etag is middleware that adds an ETag to JSON responses of GET requests, and omits the body if the caller already has
+// it.
+func etag(ctx huma.Context, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
-	if r.Method != http.MethodGet || !answersJSON(ctx.Operation()) {
+	if r.Method != http.MethodGet || !respondsWithJSON(ctx.Operation()) {
 		next(ctx)
 		return
 	}
-	a := record(ctx.Context(), ctx, next)
-	if a.status == http.StatusOK {
-		tag := fmt.Sprintf(`"%.16x"`, gmcrypto.SM3(a.Bytes()))
-		a.header.Set("ETag", tag)
-		if has := strings.Join(r.Header.Values("If-None-Match"), ","); has == "*" || strings.Contains(has, tag) {
-			a.status = http.StatusNotModified
-			a.Reset()
+	response := record(ctx.Context(), ctx, next)
+	if response.status == http.StatusOK {
+		currentTag := fmt.Sprintf(`"%.16x"`, gmcrypto.SM3(response.Bytes()))
+		response.header.Set("ETag", currentTag)
+		if ifNoneMatch := strings.Join(r.Header.Values("If-None-Match"),
+			","); ifNoneMatch == "*" || strings.Contains(ifNoneMatch, currentTag) {
+			response.status = http.StatusNotModified
+			response.Reset()
 		}
 	}
-	a.sendTo(w)
+	response.sendTo(w)
 }
 
-// answersJSON tells a call that answers one value from a stream or a file, which must not be held back.
-func answersJSON(o *huma.Operation) bool {
+// respondsWithJSON reports whether an operation returns one JSON value, as opposed to a stream or a file, which must
+// not be buffered.
+func respondsWithJSON(o *huma.Operation) bool {
 	success := o.Responses[fmt.Sprint(o.DefaultStatus)]
 	return success != nil && success.Content[jsonType] != nil
 }
 
-// Caller is who makes a call: the node's operator at the local socket, or somebody who has logged in.
+// Caller identifies the maker of a call: the node's operator on the local socket, or a network client.
 type Caller struct {
-	UID     int           // of the operator's process
-	Session *user.Session // nil: the operator, or nobody yet
-	Secret  string        // by which the session was shown
-	From    netip.Addr    // not valid at the local socket
-	Nobody  bool          // has not logged in
+	UID       int           // uid of the operator's process
+	Session   *user.Session // nil for the operator and for an anonymous caller
+	Secret    string        // the secret that identified the session
+	From      netip.Addr    // not valid at the local socket
+	Anonymous bool          // not logged in
 
-	Certificate *tlcp.Certificate // whose key the caller has proved to hold in the handshake; nil: none
+	Certificate *tlcp.Certificate // the client certificate authenticated in the handshake; nil if none
 
-	usedRights *rightSet // the rights that May has confirmed during this call
+	usedRights *rightSet // the rights that HasRight has confirmed during this call
 }
 
-// Local tells the operator at the socket from whoever came over the network.
-func (c *Caller) Local() bool { return c != nil && c.Session == nil && !c.Nobody && !c.From.IsValid() }
+// Local reports whether the caller is the operator on the local socket rather than a network client.
+func (c *Caller) Local() bool {
+	return c != nil && c.Session == nil && !c.Anonymous && !c.From.IsValid()
+}
 
-// Refusal says why the caller may not do what a call takes, nil when it may. Here every right is asked for.
+// Refusal returns the reason why the caller may not perform o, or nil if it may. All rights checks go through this
+// method.
 func (c *Caller) Refusal(o *Operation) *Problem {
 	p := c.refusalFor(o)
 	if p == nil || o.OrNeed == "" {
@@ -249,35 +268,39 @@ func (c *Caller) Refusal(o *Operation) *Problem {
 	return p
 }
 
-// refusalFor is Refusal without regard to o.OrNeed.
+// refusalFor is like Refusal, but ignores o.OrNeed.
 func (c *Caller) refusalFor(o *Operation) *Problem {
 	switch {
-	case o.Open:
+	case o.Public:
 		return nil
-	case c == nil || c.Nobody:
-		return Problemf(CodeLogin, "log in", "nobody is logged in, or no longer")
-	case c.Session == nil: // could read the node's files as well
-		if o.Person {
-			return Problemf(CodeNotAllowed, "log in to the console", "this is about a person's own account")
+	case c == nil || c.Anonymous:
+		return Problemf(CodeLogin, "log in", "not logged in, or the session has expired")
+	case c.Session == nil: // the operator, who could read the node's files anyway
+		if o.OwnAccount {
+			return Problemf(CodeNotAllowed, "log in to the console", "this call applies to a user's own account")
 		}
 		return nil
-	case c.Session.Locked && !o.Asleep:
-		return Problemf(CodeLocked, "show the password or a code", "the session was quiet for too long")
-	case c.Session.Token != "" && (o.Person || !slices.Contains(c.Session.Only, o.Need)):
-		return Problemf(CodeNotAllowed, "", "the token %q was not made for this", c.Session.Token)
-	case o.Need == "" && !o.Whole:
+	case c.Session.Locked && !o.AllowLocked:
+		return Problemf(CodeLocked, "enter the password or a one-time code", "the session was idle for too long")
+	// An API token has only the rights listed for it, and cannot manage its owner's account.
+	case c.Session.TokenName != "" && (o.OwnAccount || !slices.Contains(c.Session.TokenRights, o.Need)):
+		return Problemf(CodeNotAllowed, "", "the token %q does not have this permission", c.Session.TokenName)
+	case o.Need == "" && !o.NeedsSetupDone:
 		return nil
+	// The account still has mandatory setup steps.
 	case len(c.Session.Todo) > 0:
-		return Problemf(CodeNotAllowed, "first of all: "+c.Session.Todo[0], "a password of one's own and a second factor come before everything else")
-	case o.Need != "" && !c.Session.Account.May(o.Need):
-		return Problemf(CodeNotAllowed, "", "this takes the right %q, which none of your roles has", o.Need)
+		return Problemf(CodeNotAllowed, "first of all: "+c.Session.Todo[0],
+			"set your own password and a second factor first")
+	case o.Need != "" && !c.Session.Account.HasRight(o.Need):
+		return Problemf(CodeNotAllowed, "", "this requires the permission %q, which none of your roles has", o.Need)
 	}
 	return nil
 }
 
-// May tells whether the caller has a right, for what a call does beyond its own. A part of the program has none.
-// A stream or long call that has been told yes ends when the caller loses that right.
-func (c *Caller) May(right user.Right) bool {
+// HasRight reports whether the caller has a right, for actions that go beyond the route's own right. An internal
+// service, which has no Caller, has no rights. After HasRight has returned true, a stream or long call ends when the
+// caller loses that right.
+func (c *Caller) HasRight(right user.Right) bool {
 	if c.Refusal(&Operation{Need: right}) != nil {
 		return false
 	}
@@ -287,12 +310,12 @@ func (c *Caller) May(right user.Right) bool {
 
 type callerKey struct{}
 
-// WithCaller names who makes the calls of a context. Each door does that before anything else.
+// WithCaller returns a context that carries the caller. Every listener calls it before anything else.
 func WithCaller(ctx context.Context, c *Caller) context.Context {
 	return context.WithValue(ctx, callerKey{}, c)
 }
 
-// CallerOf returns who makes a call, nil when no door has said so.
+// CallerOf returns the caller in ctx, or nil if no listener has set one.
 func CallerOf(ctx context.Context) *Caller {
 	c, _ := ctx.Value(callerKey{}).(*Caller)
 	return c
@@ -304,7 +327,8 @@ const RouteReplayUpload = Prefix + "/replay-upload"
 // UploadBytesMax bounds an uploaded capture.
 const UploadBytesMax = 1 << 30
 
-// BodyLimit is how long the body of a request may be, where usual is the server's limit for bodies that are held in memory.
+// BodyLimit returns the maximum size of a request's body. usual is the server's limit for bodies that are held in
+// memory.
 func BodyLimit(r *http.Request, usual int64) int64 {
 	if r.URL.Path == RouteReplayUpload {
 		return UploadBytesMax

@@ -15,7 +15,7 @@ import (
 func TestKeptAnswersAreBounded(t *testing.T) {
 	kept, now := attempts{byKey: map[string]*attempt{}}, time.Now()
 	large := newRecording()
-	large.Grow(answersBytesMax / 4)
+	large.Grow(cachedResponseBytesMax / 4)
 	for i := range 10 {
 		a, _ := kept.begin(strconv.Itoa(i), [32]byte{}, now)
 		kept.end(a, large)
@@ -23,7 +23,7 @@ func TestKeptAnswersAreBounded(t *testing.T) {
 	if len(kept.byKey) > 4 {
 		t.Errorf("%d are kept", len(kept.byKey))
 	}
-	if _, first := kept.begin("9", [32]byte{}, now.Add(2*answersKeptFor)); !first || kept.bytes != 0 {
+	if _, first := kept.begin("9", [32]byte{}, now.Add(2*cachedResponseTTL)); !first || kept.bytes != 0 {
 		t.Errorf("%d bytes outlive their time", kept.bytes)
 	}
 }
@@ -32,7 +32,8 @@ func FuzzCheckJSON(f *testing.F) {
 	f.Add(strings.Repeat(`{"]\"":[`, 17) + strings.Repeat("]}", 17))
 	f.Add(`{"a":["\\","[["],"b":{"a":1}}`)
 	f.Fuzz(func(t *testing.T, text string) {
-		if checkJSON([]byte(text)) == nil && json.NewDecoder(strings.NewReader(text)).Decode(new(json.RawMessage)) != nil {
+		if checkJSON([]byte(text)) == nil &&
+			json.NewDecoder(strings.NewReader(text)).Decode(new(json.RawMessage)) != nil {
 			t.Error("what a decoder cannot read was let through")
 		}
 	})
@@ -45,8 +46,15 @@ func TestPathsFromTheNetworkStayInTheirDirectories(t *testing.T) {
 	}
 	s := &Router{Core: Core{Directories: []string{dir}}}
 	for path, want := range map[string]bool{
-		dir: true, dir + "/new/export": true,
-		"/etc/cron.d/x": false, dir + "x/y": false, dir + "/../x": false, dir + "/out/x": false, dir + "/out/../x": false, dir + "/\x00": false, "export": false,
+		dir:                 true,
+		dir + "/new/export": true,
+		"/etc/cron.d/x":     false,
+		dir + "x/y":         false,
+		dir + "/../x":       false,
+		dir + "/out/x":      false,
+		dir + "/out/../x":   false,
+		dir + "/\x00":       false,
+		"export":            false,
 	} {
 		if err := s.CheckPath(WithCaller(t.Context(), &Caller{Session: &user.Session{}}), path); (err == nil) != want {
 			t.Errorf("%q: %v", path, err)

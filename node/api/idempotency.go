@@ -20,123 +20,138 @@ import (
 )
 
 const (
-	HeaderKey      = "Idempotency-Key"
-	headerReplayed = "Idempotent-Replayed"
+	HeaderIdempotencyKey = "Idempotency-Key"
+	headerReplayed       = "Idempotent-Replayed"
 )
 
-// idempotent lets a write that is sent again under its Idempotency-Key have the first answer and no second effect. The answer is kept in this node's
-// memory, since it may hold a secret; where that is gone, the ledger still knows that the write was done (node/storage/idempotency).
-func (s *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
+// idempotent is middleware that gives a write repeated under the same Idempotency-Key the first response, with no
+// second effect. The response is kept only in this node's memory, because it may contain a secret. If it is lost, the
+// ledger still knows that the write was done (node/storage/idempotency).
+func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
-	key := r.Header.Get(HeaderKey)
+	key := r.Header.Get(HeaderIdempotencyKey)
 	switch {
-	case !keyed(ctx.Operation()):
+	case !acceptsIdempotencyKey(ctx.Operation()):
 		next(ctx)
 		return
-	case key == "": // nobody will ask again, but the leader may change under this call too
-		next(huma.WithContext(ctx, idempotency.Call(ctx.Context(), rand.Text())))
+	case key == "": // the caller will not retry, but the leader may still change during this call
+		next(huma.WithContext(ctx, idempotency.WithRequestKey(ctx.Context(), rand.Text())))
 		return
 	case len(key) > keyBytesMax:
-		Refuse(w, Problemf(CodeBadRequest, "take a UUID", "an %s has at most %d bytes", HeaderKey, keyBytesMax))
+		Refuse(w,
+			Problemf(CodeBadRequest, "use a UUID", "an %s has at most %d bytes", HeaderIdempotencyKey, keyBytesMax))
 		return
 	}
+	// Scope the key to the session, so that one caller cannot obtain another's response.
 	if session := CallerOf(ctx.Context()).Session; session != nil {
 		key = session.ID + " " + key
 	}
-	body, _ := r.Body.(heldBody)
-	request := gmcrypto.SM3(fmt.Appendln(nil, r.Method, r.URL.RequestURI()), body.content)
-	a, first := s.attempts.begin(key, request, time.Now())
+	body, _ := r.Body.(bufferedBody)
+	requestHash := gmcrypto.SM3(fmt.Appendln(nil, r.Method, r.URL.RequestURI()), body.content)
+	a, first := ro.attempts.begin(key, requestHash, time.Now())
 	switch {
 	case first:
-		s.attempt(a, ctx, next)
-	case a.request != request:
-		Refuse(w, Problemf(CodeKeyReused, "draw a new key for each request", "this %s came with another request before", HeaderKey))
+		ro.runAttempt(a, ctx, next)
+	case a.requestHash != requestHash:
+		Refuse(w, Problemf(CodeKeyReused, "generate a new key for each request",
+			"this %s was already used for another request", HeaderIdempotencyKey))
 		return
 	default:
 		w.Header().Set(headerReplayed, "true")
 	}
 	select {
 	case <-a.done:
-		a.answer.sendTo(w)
+		a.response.sendTo(w)
 	case <-ctx.Context().Done():
-		Refuse(w, s.Problem(ctx.Context(), ctx.Operation().OperationID, ctx.Context().Err()))
+		Refuse(w, ro.Problem(ctx.Context(), ctx.Operation().OperationID, ctx.Context().Err()))
 	}
 }
 
-// keyed tells whether a call takes a key: one that changes something, for somebody who is known. Those of platforms may be repeated as they are.
-func keyed(o *huma.Operation) bool {
-	ours, _ := o.Metadata[MetaOperation].(*Operation)
-	return o.Method != http.MethodGet && ours != nil && !ours.Open && !ours.Reads && !ours.Streams && !ours.Platform && answersJSON(o)
+// acceptsIdempotencyKey reports whether an operation accepts a key: it must be a write by an authenticated caller.
+// Calls of third-party platforms can be repeated without one.
+func acceptsIdempotencyKey(o *huma.Operation) bool {
+	op, _ := o.Metadata[MetaOperation].(*Operation)
+	return o.Method != http.MethodGet && op != nil && !op.Public && !op.ReadOnly && !op.StreamsBody &&
+		!op.Platform &&
+		respondsWithJSON(o)
 }
 
-// attempt carries a write out. That goes on when the caller's line breaks, so that the answer is there when the caller is back.
-func (s *Router) attempt(a *attempt, ctx huma.Context, next func(huma.Context)) {
-	answer := newRecording()
-	Refuse(answer, Problemf(CodeInternal, "this is a bug: please report it", "the call broke inside the node")) // stands if it panics
-	defer func() { s.attempts.end(a, answer) }()
+// runAttempt performs a write. It continues if the caller disconnects, so that the response is ready when the caller
+// retries.
+func (ro *Router) runAttempt(a *attempt, ctx huma.Context, next func(huma.Context)) {
+	response := newRecording()
+	// remains the response if the handler panics
+	Refuse(response, Problemf(CodeInternal, "this is a bug: please report it", "internal error in the node"))
+	defer func() { ro.attempts.end(a, response) }()
 
-	steady, cancel := context.WithCancel(context.WithoutCancel(ctx.Context()))
+	detached, cancel := context.WithCancel(context.WithoutCancel(ctx.Context()))
 	defer cancel()
+	// There are two exceptions: a long-running call ends when its caller disconnects, and every call ends when the
+	// server shuts down.
 	stop := context.AfterFunc(ctx.Context(), func() {
-		if OperationOf(ctx).Waits || errors.Is(context.Cause(ctx.Context()), http.ErrServerClosed) {
+		if OperationOf(ctx).LongRunning || errors.Is(context.Cause(ctx.Context()), http.ErrServerClosed) {
 			cancel()
 		}
 	})
 	defer stop()
-	answer = record(idempotency.Call(steady, a.key+string(a.request[:])), ctx, next)
+	response = record(idempotency.WithRequestKey(detached, a.key+string(a.requestHash[:])), ctx, next)
 }
 
-// attempts are the writes of the last minutes, by key.
+// attempts holds the writes of the last few minutes, by idempotency key.
 type attempts struct {
-	mu    sync.Mutex
-	byKey map[string]*attempt
-	kept  []*attempt // those that have ended well, the oldest first
-	bytes int
+	mu        sync.Mutex
+	byKey     map[string]*attempt
+	completed []*attempt // finished attempts whose response is retained, oldest first
+	bytes     int
 }
 
 type attempt struct {
-	key     string
-	request [32]byte
-	began   time.Time
-	done    chan struct{}
-	answer  *recording // once done is closed
+	key         string
+	requestHash [32]byte
+	began       time.Time
+	done        chan struct{}
+	response    *recording // set when done is closed
 }
 
-// size is about what an attempt that has ended takes in memory.
-func (a *attempt) size() int { return a.answer.Cap() + 1<<10 }
+// size returns the approximate memory use of a finished attempt, in bytes.
+func (a *attempt) size() int { return a.response.Cap() + 1<<10 }
 
-// begin returns the attempt under a key, and whether it is the caller's to make.
-func (t *attempts) begin(key string, request [32]byte, now time.Time) (a *attempt, first bool) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	old := 0
-	for ; old < len(t.kept) && (t.bytes > answersBytesMax || now.Sub(t.kept[old].began) > answersKeptFor); old++ {
-		t.bytes -= t.kept[old].size()
-		delete(t.byKey, t.kept[old].key)
+// begin returns the attempt for a key, and whether it is new and must be run by the caller. It first evicts the
+// responses that are too old or exceed the memory limit.
+func (at *attempts) begin(key string, requestHash [32]byte, now time.Time) (a *attempt, first bool) {
+	at.mu.Lock()
+	defer at.mu.Unlock()
+	expired := 0
+	for ; expired < len(at.completed) &&
+		(at.bytes > cachedResponseBytesMax || now.Sub(at.completed[expired].began) > cachedResponseTTL); expired++ {
+		at.bytes -= at.completed[expired].size()
+		delete(at.byKey, at.completed[expired].key)
 	}
-	t.kept = slices.Delete(t.kept, 0, old)
-	if a := t.byKey[key]; a != nil {
+	at.completed = slices.Delete(at.completed, 0, expired)
+	if a := at.byKey[key]; a != nil {
 		return a, false
 	}
-	a = &attempt{key: key, request: request, began: now, done: make(chan struct{})}
-	t.byKey[key] = a
+	a = &attempt{key: key, requestHash: requestHash, began: now, done: make(chan struct{})}
+	at.byKey[key] = a
 	return a, true
 }
 
-// end keeps an answer, unless it says "not now": then the next attempt is a new one.
-func (t *attempts) end(a *attempt, answer *recording) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	a.answer = answer
+// end stores an attempt's response. After a temporary failure (5xx or 429) the key is forgotten, so that a retry runs
+// again.
+func (at *attempts) end(a *attempt, response *recording) {
+	at.mu.Lock()
+	defer at.mu.Unlock()
+	a.response = response
 	close(a.done)
-	if answer.status >= http.StatusInternalServerError || answer.status == http.StatusTooManyRequests {
-		delete(t.byKey, a.key)
+	if response.status >= http.StatusInternalServerError || response.status == http.StatusTooManyRequests {
+		delete(at.byKey, a.key)
 		return
 	}
-	t.kept, t.bytes = append(t.kept, a), t.bytes+a.size()
+	// Retain the response, and count it toward the memory limit.
+	at.completed, at.bytes = append(at.completed, a), at.bytes+a.size()
 }
 
-// recording is an answer that has not been sent.
+// recording is a buffered response that has not been sent.
 type recording struct {
 	bytes.Buffer
 	header http.Header
@@ -145,35 +160,41 @@ type recording struct {
 
 func newRecording() *recording { return &recording{header: http.Header{}, status: http.StatusOK} }
 
-// record runs the rest of a call under ctx.
+// record runs the rest of the handler chain under ctx and returns the buffered response.
 func record(ctx context.Context, call huma.Context, next func(huma.Context)) *recording {
 	r, _ := humago.Unwrap(call)
-	a := newRecording()
-	next(humago.NewContext(call.Operation(), r.WithContext(ctx), a))
-	return a
+	response := newRecording()
+	next(humago.NewContext(call.Operation(), r.WithContext(ctx), response))
+	return response
 }
 
 // Header implements http.ResponseWriter.
-func (a *recording) Header() http.Header { return a.header }
+func (r *recording) Header() http.Header { return r.header }
 
 // WriteHeader implements http.ResponseWriter.
-func (a *recording) WriteHeader(status int) { a.status = status }
+func (r *recording) WriteHeader(status int) { r.status = status }
 
-func (a *recording) sendTo(w http.ResponseWriter) {
-	maps.Copy(w.Header(), a.header.Clone())
-	w.WriteHeader(a.status)
-	_, _ = w.Write(a.Bytes()) // the caller has gone: nobody to tell
+func (r *recording) sendTo(w http.ResponseWriter) {
+	maps.Copy(w.Header(), r.header.Clone())
+	w.WriteHeader(r.status)
+	_, _ = w.Write(r.Bytes()) // fails only if the caller has disconnected
 }
 
-// describeHeaders writes into the document what idempotent and tagged do for a call.
+// describeHeaders adds the headers of the idempotent and etag middleware to an operation in the OpenAPI document.
 func describeHeaders(o *huma.Operation) {
 	header := func(name, text string) {
-		o.Parameters = append(o.Parameters, &huma.Param{Name: name, In: "header", Description: text, Schema: &huma.Schema{Type: huma.TypeString}})
+		o.Parameters = append(o.Parameters, &huma.Param{
+			Name:        name,
+			In:          "header",
+			Description: text,
+			Schema:      &huma.Schema{Type: huma.TypeString},
+		})
 	}
 	switch {
-	case keyed(o):
-		header(HeaderKey, "random, and the same when the request is sent again: it then has no second effect")
-	case o.Method == http.MethodGet && answersJSON(o):
+	case acceptsIdempotencyKey(o):
+		header(HeaderIdempotencyKey,
+			"random, and the same when the request is sent again: it then has no second effect")
+	case o.Method == http.MethodGet && respondsWithJSON(o):
 		header("If-None-Match", "the ETag of an earlier answer")
 		o.Responses["304"] = &huma.Response{Description: "The answer is still the one with that ETag"}
 	}

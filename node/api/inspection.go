@@ -15,7 +15,10 @@ type Wording struct {
 
 // Wordingf fills the same values into both languages. An error among them is translated for the Chinese text.
 func Wordingf(zh, en string, args ...any) Wording {
-	return Wording{ZH: fmt.Sprintf(zh, i18n.Printer{Language: i18n.Chinese}.Arguments(args)...), EN: fmt.Sprintf(en, args...)}
+	return Wording{
+		ZH: fmt.Sprintf(zh, i18n.Printer{Language: i18n.Chinese}.Arguments(args)...),
+		EN: fmt.Sprintf(en, args...),
+	}
 }
 
 // In returns the Chinese text for "zh", else the English.
@@ -29,11 +32,11 @@ func (w Wording) In(language string) string {
 // States of a finding or a clause.
 const (
 	Met     = "met"
-	Unknown = "unknown" // the program cannot see it: a person must look
+	Unknown = "unknown" // the program cannot check it; a person must
 	Missing = "missing"
 )
 
-// Finding is one thing that was looked at.
+// Finding is the result of one check.
 type Finding struct {
 	ID       string    `json:"id"`
 	Title    Wording   `json:"title"`
@@ -43,7 +46,7 @@ type Finding struct {
 	At       time.Time `json:"at"`
 }
 
-// Diagnosis is how a node and the machines of its site are.
+// Diagnosis describes the condition of a node and of the machines of its site.
 type Diagnosis struct {
 	Findings     []Finding `json:"findings"`
 	Nodes        []Vitals  `json:"nodes" doc:"those that answered, this one first"`
@@ -51,21 +54,27 @@ type Diagnosis struct {
 	Certificates []Expiry  `json:"certificates"`
 	Backups      []Backup  `json:"backups" doc:"the last made by this node, the newest first"`
 
+	// Modules has one finding for each of the seven functional modules that the standard T/DSAG 003 defines:
+	// collection, storage, bus, analysis, display, threat intelligence and management.
 	Modules []Finding `json:"modules,omitempty" doc:"the same node under the seven modules of T/DSAG 003 §5.1"`
 }
 
-// Vitals is what one node tells of its machine.
+// Vitals is one node's report on its machine.
 type Vitals struct {
-	Node        string        `json:"node"`
-	Version     string        `json:"version"`
-	CPU         float64       `json:"cpu" doc:"percent of the machine in use"`
-	Memory      float64       `json:"memory" doc:"percent of the machine in use"`
-	DiskUsed    uint64        `json:"disk_used_bytes"`
-	DiskFree    uint64        `json:"disk_free_bytes"`
-	Clock       time.Time     `json:"clock"`
-	Offset      time.Duration `json:"offset_ns" doc:"of that clock from the answering node's, at least"`
-	Certificate time.Time     `json:"certificate" doc:"ends"`
-	Backup      time.Time     `json:"backup,omitzero" doc:"the last that it made"`
+	Node     string    `json:"node"`
+	Version  string    `json:"version"`
+	CPU      float64   `json:"cpu" doc:"percent of the machine in use"`
+	Memory   float64   `json:"memory" doc:"percent of the machine in use"`
+	DiskUsed uint64    `json:"disk_used_bytes"`
+	DiskFree uint64    `json:"disk_free_bytes"`
+	Clock    time.Time `json:"clock"`
+	// Offset is Clock minus the answering node's clock. It excludes the part that the round trip could explain, so its
+	// magnitude is a lower bound.
+	Offset time.Duration `json:"offset_ns" doc:"of that clock from the answering node's, at least"`
+	// CertificateExpiry is the expiry time of the node's certificate.
+	CertificateExpiry time.Time `json:"certificate" doc:"ends"`
+	// LastBackup is the time of the node's latest backup.
+	LastBackup time.Time `json:"backup,omitzero" doc:"the last that it made"`
 
 	ClockTrusted  bool          `json:"clock_trusted,omitempty" doc:"it has seen no unconfirmed jump of its clock; older releases do not say"`
 	Captures      []CaptureLink `json:"captures,omitempty" doc:"its first 32 interfaces; older releases tell none"`
@@ -86,20 +95,21 @@ type CaptureLink struct {
 	State string `json:"state" enum:"up,unplugged,silent,failed"`
 }
 
-// Stored is what one kind of data takes of a node's disks.
+// Stored is the disk space that one kind of data uses on a node.
 type Stored struct {
 	Kind  string `json:"kind" enum:"ledger,archive,store,waiting,evidence"`
 	Bytes uint64 `json:"bytes"`
-	Days  int    `json:"days,omitempty" doc:"it is kept at least"`
+	// Days is the minimum retention period.
+	Days int `json:"days,omitempty" doc:"it is kept at least"`
 }
 
-// Expiry is when a certificate ends.
+// Expiry is the expiry time of a certificate.
 type Expiry struct {
 	Kind  string    `json:"kind" enum:"node,site,root,console"`
 	Until time.Time `json:"until"`
 }
 
-// Compliance is the clauses of the standards with what the node finds for each.
+// Compliance lists the clauses of the standards, with the node's findings for each.
 type Compliance struct {
 	Site      string     `json:"site"`
 	Name      string     `json:"name"`
@@ -109,7 +119,7 @@ type Compliance struct {
 	Standards []Standard `json:"standards"`
 }
 
-// Standard is one of them.
+// Standard is one standard in a compliance report.
 type Standard struct {
 	ID      string   `json:"id"`
 	Title   Wording  `json:"title"`
@@ -117,62 +127,70 @@ type Standard struct {
 	Clauses []Clause `json:"clauses"`
 }
 
-// Clause is met when all its findings are.
+// Clause is one requirement of a standard. It is met when all its findings are met.
 type Clause struct {
-	Number   string    `json:"number"`
-	Demand   Wording   `json:"demand" doc:"in short, not the standard's own words"`
-	State    string    `json:"state" enum:"met,unknown,missing"`
-	Hardware bool      `json:"hardware,omitempty" doc:"keys in software cannot meet it"`
+	Number string `json:"number"`
+	// Requirement summarizes the clause.
+	Requirement Wording `json:"demand" doc:"in short, not the standard's own words"`
+	State       string  `json:"state" enum:"met,unknown,missing"`
+	// Hardware is set if the clause requires a hardware cryptographic module.
+	Hardware bool `json:"hardware,omitempty" doc:"keys in software cannot meet it"`
+	// Findings are sorted worst first, so the first one determines State.
 	Findings []Finding `json:"findings" doc:"the one that decides first"`
 }
 
-// ComplianceRequest asks for a file for the inspector.
+// ComplianceRequest requests a compliance report file for an inspector.
 type ComplianceRequest struct {
 	Standard string `json:"standard,omitempty" enum:",mlps,crypto,dsag" doc:"absent: all"`
 	Format   string `json:"format" enum:"html,csv"`
 	Language string `json:"language" enum:"zh,en"`
 }
 
-// ComplianceFile is that file. Its last line is the site's signature of all before it.
+// ComplianceFile is a compliance report file. Its last line is the site's signature over the preceding text.
 type ComplianceFile struct {
 	Name string `json:"name"`
 	Text string `json:"text"`
 }
 
-// Feeds is where this node's packets and logs come from.
+// Feeds lists the sources of this node's packets and logs.
 type Feeds struct {
-	Zones []string      `json:"zones"`
-	Step  time.Duration `json:"step_ns" doc:"between samples"`
-	Feeds []Feed        `json:"feeds"`
-	More  int           `json:"more" doc:"senders not listed: those that sent least"`
+	Zones           []string      `json:"zones"`
+	Step            time.Duration `json:"step_ns" doc:"between samples"`
+	Feeds           []Feed        `json:"feeds"`
+	UnlistedSenders int           `json:"more" doc:"senders not listed: those that sent least"`
 }
 
-// Feed is a capture source, one sender of an input of logs, or an input that has none yet.
+// Feed is a capture source, one sender of a log input, or an input that has no senders yet.
 type Feed struct {
-	ID        string       `json:"id"`
-	Kind      string       `json:"kind" doc:"capture, or the type of the input"`
-	Name      string       `json:"name"`
-	Asset     string       `json:"asset,omitempty"`
-	Input     string       `json:"input,omitempty"`
-	Zone      string       `json:"zone,omitempty" doc:"of a sender, by its address"`
-	State     string       `json:"state" enum:"well,losing,silent,failed,waiting,done"`
-	Error     string       `json:"error,omitempty"`
-	Last      time.Time    `json:"last,omitzero" doc:"when something came"`
-	Rate      float64      `json:"rate" doc:"packets or lines a second, over the last minute"`
-	Total     FeedSample   `json:"total"`
-	Samples   []FeedSample `json:"samples,omitempty" doc:"only of the feed asked for"`
-	Malformed []Malformed  `json:"malformed,omitempty" doc:"without what was sent"`
+	ID    string `json:"id"`
+	Kind  string `json:"kind" doc:"capture, or the type of the input"`
+	Name  string `json:"name"`
+	Asset string `json:"asset,omitempty"`
+	Input string `json:"input,omitempty"`
+	Zone  string `json:"zone,omitempty" doc:"of a sender, by its address"`
+	// State is "well" for a healthy feed, "losing" if it has lost data in the last minute, and "silent" if nothing has
+	// arrived for too long.
+	State   string       `json:"state" enum:"well,losing,silent,failed,waiting,done"`
+	Error   string       `json:"error,omitempty"`
+	Last    time.Time    `json:"last,omitzero" doc:"when something came"`
+	Rate    float64      `json:"rate" doc:"packets or lines a second, over the last minute"`
+	Total   FeedSample   `json:"total"`
+	Samples []FeedSample `json:"samples,omitempty" doc:"only of the feed asked for"`
+	// Malformed lists the kinds of invalid input, without samples of their content.
+	Malformed []Malformed `json:"malformed,omitempty" doc:"without what was sent"`
 }
 
-// FeedSample counts packets or lines: what came = read + unread + lost.
+// FeedSample counts packets or lines: received = Read + Unparsed + Lost.
 type FeedSample struct {
-	At     time.Time `json:"at"`
-	Read   uint64    `json:"read"`
-	Unread uint64    `json:"unread" doc:"kept, but no mapping pack knew them"`
-	Lost   uint64    `json:"lost"`
+	At   time.Time `json:"at"`
+	Read uint64    `json:"read"`
+	// Unparsed counts lines that were stored as they arrived, because no mapping pack (a set of log parsing rules)
+	// recognized them.
+	Unparsed uint64 `json:"unread" doc:"kept, but no mapping pack knew them"`
+	Lost     uint64 `json:"lost"`
 }
 
-// LimitStatus tells how much of a limit is used.
+// LimitStatus reports how much of a limit is used.
 type LimitStatus struct {
 	Key   string `json:"key" doc:"in the configuration"`
 	Bytes bool   `json:"bytes,omitempty" doc:"used and max are bytes, not items"`
@@ -181,10 +199,11 @@ type LimitStatus struct {
 	Lost  uint64 `json:"lost" doc:"items that were dropped or refused since the node started"`
 }
 
-// Restart is a part of the node that panicked since the node's start. It costs what the part was doing; the others go on.
+// Restart describes a service that has panicked since the node started. Only that service's work in progress is lost;
+// the other services keep running.
 type Restart struct {
-	Part  string    `json:"part"`
-	Times uint64    `json:"times"`
-	Last  time.Time `json:"last"`
-	Why   string    `json:"why"`
+	Service string    `json:"part"`
+	Times   uint64    `json:"times"`
+	Last    time.Time `json:"last"`
+	Reason  string    `json:"why"`
 }

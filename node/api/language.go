@@ -23,22 +23,23 @@ const (
 
 // preferredLanguage returns the language that an Accept-Language header rates highest, of those that the program has.
 func preferredLanguage(header string) (best i18n.Language, named bool) {
-	most := 0.0
+	bestWeight := 0.0
 	for item := range strings.SplitSeq(header, ",") {
 		tag, parameter, _ := strings.Cut(item, ";")
 		weight := 1.0
 		if q, ok := strings.CutPrefix(strings.ToLower(strings.TrimSpace(parameter)), "q="); ok {
 			weight, _ = strconv.ParseFloat(q, 64) // a malformed weight counts as 0
 		}
-		if language, ok := i18n.Parse(strings.TrimSpace(tag)); ok && weight > most {
-			best, most = language, weight
+		if language, ok := i18n.Parse(strings.TrimSpace(tag)); ok && weight > bestWeight {
+			best, bestWeight = language, weight
 		}
 	}
-	return best, most > 0
+	return best, bestWeight > 0
 }
 
-// Localized adds the message's id, its parameters and its translation to the problems of next, for callers that send Accept-Language. It works on the
-// finished answer, so it also covers refusals made before the router and answers that are replayed under an Idempotency-Key.
+// Localized adds the message's id, its parameters and its translation to the problems of next, for callers that send
+// Accept-Language. It works on the finished answer, so it also covers refusals made before the router and answers that
+// are replayed under an Idempotency-Key.
 func Localized(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if language, named := preferredLanguage(r.Header.Get(headerLanguage)); named {
@@ -55,16 +56,17 @@ type localizedWriter struct {
 
 // Write implements http.ResponseWriter. A problem is always written in one piece.
 func (w localizedWriter) Write(b []byte) (int, error) {
-	var d document
+	var d problemDocument
 	if w.Header().Get("Content-Type") != problemType || json.Unmarshal(b, &d) != nil {
 		return w.ResponseWriter.Write(b)
 	}
 	if m, ok := i18n.Match(d.Detail); ok {
-		d.MessageID, d.Params = m.ID, m.Params
+		d.MessageID = m.ID
+		d.Params = m.Params
 	}
 	if w.printer.Language == i18n.Chinese {
 		d.DetailZH = w.printer.Message(d.Detail)
-		if d.Code != CodeDenied { // whose hint names a step, for programs
+		if d.Code != CodeDenied { // the hint of CodeDenied names a login step, for programs
 			d.HintZH = w.printer.Message(d.Hint)
 		}
 	}
@@ -77,7 +79,7 @@ func (w localizedWriter) Write(b []byte) (int, error) {
 // Unwrap lets http.ResponseController reach the connection.
 func (w localizedWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
-// translateAudit adds Chinese to a page of the audit, for callers that ask for it.
+// translateAudit adds Chinese translations to a page of audit entries, for callers that request Chinese.
 func translateAudit(ctx huma.Context, _ string, v any) (any, error) {
 	lines, ok := v.([]AuditLine)
 	if !ok {
@@ -88,7 +90,11 @@ func translateAudit(ctx huma.Context, _ string, v any) (any, error) {
 	}
 	for i := range lines {
 		l := &lines[i]
-		l.ZH = &AuditText{Object: audit.ChineseObject(l.Object), Name: audit.ChineseName(l.Actor, l.Name), Refused: audit.ChineseRefusal(l.Refused)}
+		l.ZH = &AuditText{
+			Object:  audit.ChineseObject(l.Object),
+			Name:    audit.ChineseName(l.Actor, l.Name),
+			Refused: audit.ChineseRefusal(l.Refused),
+		}
 		l.ZH.Action, l.ZH.Detail = audit.ChineseAction(l.Kind, l.What)
 	}
 	return lines, nil
@@ -99,14 +105,19 @@ type Messages struct {
 	Messages []string `json:"messages" maxItems:"200"`
 }
 
-func languageRoutes(s *Router) {
+func languageRoutes(r *Router) {
 	type request struct {
 		Language string `header:"Accept-Language" doc:"zh for Chinese"`
 		Body     Messages
 	}
-	Handle(s, "node", Operation{
-		Method: "POST", Path: RouteTranslations, ID: "translate", Reads: true, Asleep: true, BodyMax: translationBytesMax,
-		Summary: "Translate messages of the node; unknown ones come back unchanged",
+	Handle(r, "node", Operation{
+		Method:      "POST",
+		Path:        RouteTranslations,
+		ID:          "translate",
+		ReadOnly:    true,
+		AllowLocked: true,
+		BodyMax:     translationBytesMax,
+		Summary:     "Translate messages of the node; unknown ones come back unchanged",
 	}, func(_ context.Context, in *request) (Messages, error) {
 		language, _ := preferredLanguage(in.Language)
 		out := Messages{Messages: make([]string, len(in.Body.Messages))}

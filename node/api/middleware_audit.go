@@ -9,32 +9,37 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// RecorderPort takes what the audit has to know of calls beyond their commands.
+// RecorderPort connects the API to the audit trail. RecordCall records a call that no ledger command would record; refused
+// is the problem code, or "" on success. WithUserActor returns a context whose actions are attributed to the session's
+// user.
 type RecorderPort interface {
-	Called(ctx context.Context, call, object, refused string)
-	Person(ctx context.Context, s *user.Session) context.Context
+	RecordCall(ctx context.Context, call, object, refused string)
+	WithUserActor(ctx context.Context, s *user.Session) context.Context
 }
 
-// audited writes down calls that somebody had no right to, and those that ask for a line because they leave no command.
-func (s *Router) audited(ctx huma.Context, next func(huma.Context)) {
-	o, who := OperationOf(ctx), CallerOf(ctx.Context())
-	if s.Core.Recorder == nil {
+// auditCalls is middleware that records calls refused for lack of rights, and calls marked Audited, which leave no
+// ledger command.
+func (ro *Router) auditCalls(ctx huma.Context, next func(huma.Context)) {
+	o := OperationOf(ctx)
+	caller := CallerOf(ctx.Context())
+	if ro.Core.Recorder == nil {
 		next(ctx)
 		return
 	}
-	switch p := who.Refusal(o); {
+	switch p := caller.Refusal(o); {
 	case p == nil && o.Audited:
 		var object, refused string
 		if n, err := strconv.ParseUint(ctx.Param("number"), 10, 32); err == nil && o.Need == user.RightUsers {
 			object = "user " + strconv.FormatUint(n, 10)
 		}
-		if p = outcome(ctx, next); p != nil {
+		p = callAndCaptureProblem(ctx, next)
+		if p != nil {
 			refused = string(p.Code)
 		}
-		s.Core.Recorder.Called(ctx.Context(), o.ID, object, refused)
+		ro.Core.Recorder.RecordCall(ctx.Context(), o.ID, object, refused)
 		return
-	case p != nil && p.Code == CodeNotAllowed && who.Session != nil:
-		s.Core.Recorder.Called(ctx.Context(), o.ID, "", string(p.Code))
+	case p != nil && p.Code == CodeNotAllowed && caller.Session != nil:
+		ro.Core.Recorder.RecordCall(ctx.Context(), o.ID, "", string(p.Code))
 	}
 	next(ctx)
 }

@@ -6,7 +6,7 @@ type PolicyFile struct {
 	Content []byte `json:"content"`
 }
 
-// PolicyAccount tells what was made of a table or a loosely typed list.
+// PolicyAccount reports how a table or a loosely formatted list was imported.
 type PolicyAccount struct {
 	Rows      int      `json:"rows" doc:"rows and lines read, without comments"`
 	Entries   int      `json:"entries" doc:"made of them; a range gives several"`
@@ -15,29 +15,33 @@ type PolicyAccount struct {
 	MoreNotes int      `json:"more_notes,omitempty"`
 }
 
-// SkippedRules are those that were left out of a rule set because the engine refuses them.
+// SkippedRules describes the rules that were left out of a rule set because the engine rejects them.
 type SkippedRules struct {
 	Count   int      `json:"count"`
 	Reasons []string `json:"reasons" doc:"the first 20"`
 }
 
-// RuleOverride is one local change to rules, which updates of those rules leave in force.
+// RuleOverride is one local change to rules. It survives updates of those rules.
 type RuleOverride struct {
-	Issuer   string `json:"issuer"`
-	Name     string `json:"name" doc:"of its policy"`
+	Issuer string `json:"issuer"`
+	Name   string `json:"name" doc:"of its policy"`
+	// Text is the override as written in the policy.
 	Text     string `json:"text" doc:"as it stands there"`
 	Action   string `json:"action" enum:"disable,enable,level,threshold,modify,classification"`
 	Selector string `json:"selector"`
 	Value    string `json:"value,omitempty" doc:"the level, the threshold, the pattern, or a class's description and priority"`
 	With     string `json:"with,omitempty" doc:"what replaces the pattern"`
 	Note     string `json:"note,omitempty"`
-	Matched  int    `json:"matched" doc:"rules of this site that it selects"`
-	Kept     int    `json:"kept,omitempty" doc:"of these, disabled ones that run without alerts because other rules need them"`
-	Failed   int    `json:"failed,omitempty" doc:"of these, left as they were because the engine would refuse them"`
-	Reason   string `json:"reason,omitempty" doc:"for the first that failed"`
+	// Matched counts this site's rules that the override selects. Kept and Failed count subsets of them, and Reason
+	// explains the first failure.
+	Matched int    `json:"matched" doc:"rules of this site that it selects"`
+	Kept    int    `json:"kept,omitempty" doc:"of these, disabled ones that run without alerts because other rules need them"`
+	Failed  int    `json:"failed,omitempty" doc:"of these, left as they were because the engine would refuse them"`
+	Reason  string `json:"reason,omitempty" doc:"for the first that failed"`
 }
 
-// OverrideRequest changes this site's overrides. One that is added replaces an earlier one of the same sort for the same selector.
+// OverrideRequest changes this site's overrides. One that is added replaces an earlier one of the same sort for the
+// same selector.
 type OverrideRequest struct {
 	Name   string       `json:"name,omitempty" maxLength:"64" doc:"of the policy; absent: local"`
 	Add    []string     `json:"add,omitempty" maxItems:"1000" doc:"lines such as: disable 2019401 # too noisy"`
@@ -45,7 +49,7 @@ type OverrideRequest struct {
 	Files  []PolicyFile `json:"files,omitempty" maxItems:"100" doc:"to add: disable.conf, enable.conf, modify.conf, classification.config, lists of overrides, or archives of them"`
 }
 
-// OverrideResult is what came of it.
+// OverrideResult is the result of an OverrideRequest.
 type OverrideResult struct {
 	Policy  Policy         `json:"policy"`
 	Added   []RuleOverride `json:"added"`

@@ -2,31 +2,37 @@ package api
 
 import "time"
 
-// QueryRequest asks this site and sites below it.
+// QueryRequest is a query to this site and the sites below it.
 type QueryRequest struct {
-	Expr     string        `json:"expr" maxLength:"16384"`                      // LogsQL
-	Store    string        `json:"store,omitempty" enum:",alerts,events,logs"`  // what is looked through; "" = alerts
-	Since    time.Time     `json:"since,omitzero"`                              // by event time, inclusive
-	Until    time.Time     `json:"until,omitzero"`                              // exclusive
-	After    string        `json:"after,omitempty"`                             // Next of the page before
-	Scope    string        `json:"scope,omitempty"`                             // site (default): own records. subtree: own and all below. A site code: that site and all below it; with ! behind it, alone
+	Expr  string    `json:"expr" maxLength:"16384"`                     // LogsQL
+	Store string    `json:"store,omitempty" enum:",alerts,events,logs"` // the store to search; "" = alerts
+	Since time.Time `json:"since,omitzero"`                             // by event time, inclusive
+	Until time.Time `json:"until,omitzero"`                             // exclusive
+	After string    `json:"after,omitempty"`                            // Next of the previous page
+	// site (default): own records. subtree: own and all below. A site code: that site and all below it, or only that
+	// site if followed by !
+	Scope    string        `json:"scope,omitempty"`
 	Deadline time.Duration `json:"deadline_ns,omitempty"`                       // 0 = 5 s; at most 60 s
 	Limit    int           `json:"limit,omitempty" minimum:"0" maximum:"10000"` // rows, or values; 0 = 100
-	Count    bool          `json:"count,omitempty"`                             // only how many match
-	Top      string        `json:"top,omitempty" maxLength:"128"`               // instead of rows: the most frequent values of this field
-	Step     time.Duration `json:"step_ns,omitempty" minimum:"0"`               // instead of rows: how many match in each step of time
-	Offset   time.Duration `json:"offset_ns,omitempty"`                         // where steps begin, after midnight UTC; east of Greenwich it is negative
-	Why      string        `json:"why,omitempty" maxLength:"500" doc:"why it is asked; stands in the audit, beside who asked for what"`
+	Count    bool          `json:"count,omitempty"`                             // return only the number of matches
+	// instead of rows: the most frequent values of this field
+	Top string `json:"top,omitempty" maxLength:"128"`
+	// instead of rows: how many match in each step of time
+	Step time.Duration `json:"step_ns,omitempty" minimum:"0"`
+	// where steps begin, after midnight UTC; east of Greenwich it is negative
+	Offset time.Duration `json:"offset_ns,omitempty"`
+	// Reason is recorded in the audit trail with the user and the query.
+	Reason string `json:"why,omitempty" maxLength:"500" doc:"why it is asked; stands in the audit, beside who asked for what"`
 
 	Strict bool `json:"strict,omitempty" doc:"fail with the code incomplete unless every site answers in full"`
 }
 
-// QueryResult holds the newest matching rows and who answered.
+// QueryResult holds the newest matching rows and lists the sites that answered.
 type QueryResult struct {
 	ID        string        `json:"id"`
 	Rows      []Alert       `json:"rows"`             // alerts
-	Events    []Event       `json:"events,omitempty"` // of the other stores
-	Next      string        `json:"next,omitempty"`   // ask with it for the next page
+	Events    []Event       `json:"events,omitempty"` // rows from the other stores
+	Next      string        `json:"next,omitempty"`   // cursor for the next page
 	Top       []ValueCount  `json:"top,omitempty"`
 	Steps     []StepCount   `json:"steps,omitempty"`
 	Matched   uint64        `json:"matched"`   // over all sites that answered, also beyond Limit
@@ -38,7 +44,7 @@ type QueryResult struct {
 	Warnings []QueryWarning `json:"warnings,omitempty"`
 }
 
-// QueryWarning says why a result may not be what was meant.
+// QueryWarning explains why a result may differ from the one intended.
 type QueryWarning struct {
 	Code       string `json:"code" doc:"unknown_field or narrow_negation"`
 	Term       string `json:"term" doc:"the field or the word of the query"`
@@ -46,23 +52,24 @@ type QueryWarning struct {
 	Text       string `json:"text"`
 }
 
-// Event is what was observed: texts by the names of docs/fields.md. Lists are JSON.
+// Event is an observed event: text values by the field names of docs/fields.md. Lists are encoded as JSON.
 type Event map[string]string
 
-// ValueCount says how many rows have a value: Count, and at most More besides at sites that could not be asked again.
+// ValueCount is the number of rows with a value. Up to More further rows may exist at sites that could not be queried
+// again.
 type ValueCount struct {
 	Value string `json:"value"`
 	Count uint64 `json:"count"`
 	More  uint64 `json:"more,omitempty"`
 }
 
-// StepCount is how many rows begin in one step.
+// StepCount is the number of rows that begin in one time step.
 type StepCount struct {
 	At    time.Time `json:"at"`
 	Count uint64    `json:"count"`
 }
 
-// SiteAnswer is one line of the completeness list.
+// SiteAnswer reports how completely one site answered a query.
 type SiteAnswer struct {
 	Site    string        `json:"site"`
 	Status  string        `json:"status"` // answered, partial, late, offline, refused
@@ -72,12 +79,14 @@ type SiteAnswer struct {
 
 	TimedOut bool `json:"timed_out,omitempty" doc:"the deadline ended its search"`
 
+	// FromCopy is set if this site's alerts were searched in the answering site's copy of them. CopyRows is the part of
+	// Rows that came from the copy.
 	FromCopy bool   `json:"from_copy,omitempty" doc:"the answering site's copy of its alerts stood in: it is offline or late, or lost them in a restore"`
 	CopyRows uint64 `json:"copy_rows,omitempty" doc:"those of rows that came from the copy"`
 }
 
-// Complete fills what a question leaves open, and refuses what no question may have.
-func (r *QueryRequest) Complete() error {
+// Normalize fills in the defaults of a query and rejects invalid values.
+func (r *QueryRequest) Normalize() error {
 	if r.Deadline == 0 {
 		r.Deadline = QueryDeadline
 	}
@@ -85,7 +94,7 @@ func (r *QueryRequest) Complete() error {
 		return Problemf(CodeBadRequest, "", "the deadline is %v, want up to %v", r.Deadline, queryTimeoutMax)
 	}
 	if r.Limit == 0 {
-		r.Limit = PageDefault
+		r.Limit = DefaultPageSize
 	}
 	return nil
 }

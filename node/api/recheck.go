@@ -16,21 +16,22 @@ import (
 const (
 	// recheckInterval is how often the rights of a long call are checked while it sends nothing.
 	recheckInterval = time.Second
-	// recheckBytes is the most that a stream sends on the strength of one check.
+	// recheckBytes is the maximum number of bytes that a stream sends between checks.
 	recheckBytes = 64 << 10
 )
 
 // recheckRights ends a call when its caller loses the session, or a right on which the call relies.
-func (s *Router) recheckRights(ctx huma.Context, next func(huma.Context)) {
-	o, who := OperationOf(ctx), CallerOf(ctx.Context())
+func (ro *Router) recheckRights(ctx huma.Context, next func(huma.Context)) {
+	o := OperationOf(ctx)
+	who := CallerOf(ctx.Context())
 	// Routes that need no right include those that end or renew the caller's own session.
-	if o.Need == "" || !s.canRecheck(who) {
+	if o.Need == "" || !ro.canRecheck(who) {
 		next(ctx)
 		return
 	}
 	tracked := *who
 	tracked.usedRights = &rightSet{}
-	check := func() *Problem { return s.currentRefusal(&tracked, o) }
+	check := func() *Problem { return ro.currentRefusal(&tracked, o) }
 
 	// A request body may have taken many seconds to arrive.
 	r, w := humago.Unwrap(ctx)
@@ -41,7 +42,7 @@ func (s *Router) recheckRights(ctx huma.Context, next func(huma.Context)) {
 		}
 	}
 	// A short change was allowed when it began, and its caller must learn the outcome.
-	if r.Method != http.MethodGet && !o.Reads && !o.Waits && answersJSON(ctx.Operation()) {
+	if r.Method != http.MethodGet && !o.ReadOnly && !o.LongRunning && respondsWithJSON(ctx.Operation()) {
 		next(ctx)
 		return
 	}
@@ -50,8 +51,8 @@ func (s *Router) recheckRights(ctx huma.Context, next func(huma.Context)) {
 
 // canRecheck reports whether the caller has shown a credential that can be looked up again.
 // The local operator has none, nor has an approved request that the node carries out.
-func (s *Router) canRecheck(who *Caller) bool {
-	if s.Core.People == nil || who == nil || who.Session == nil {
+func (ro *Router) canRecheck(who *Caller) bool {
+	if ro.Core.Users == nil || who == nil || who.Session == nil {
 		return false
 	}
 	return who.Secret != "" || who.Certificate != nil
@@ -59,10 +60,11 @@ func (s *Router) canRecheck(who *Caller) bool {
 
 // currentRefusal looks the caller's session up again, and returns why a running call may not go on, or nil.
 // It uses no cache, so a change that this node has applied always counts.
-func (s *Router) currentRefusal(who *Caller, o *Operation) *Problem {
-	session, err := who.SessionIn(s.Core.People, false)
+func (ro *Router) currentRefusal(who *Caller, o *Operation) *Problem {
+	// The lookup does not count as user activity, so it does not keep the session from locking.
+	session, err := who.SessionIn(ro.Core.Users, false)
 	if err != nil {
-		return (&Caller{Nobody: true}).Refusal(o)
+		return (&Caller{Anonymous: true}).Refusal(o)
 	}
 	// A locked session keeps its open streams, so that alerts still sound in the duty room.
 	session.Locked = false
@@ -104,8 +106,9 @@ func (s *rightSet) list() []user.Right {
 	return slices.Clone(s.rights)
 }
 
-// ServeWhileAllowed runs next, and calls check before anything is sent. Once check returns a problem, nothing more is sent and the call's
-// context ends. The caller gets the problem as the answer or, if the answer has begun, in the trailer Fengsui-End.
+// ServeWhileAllowed runs next, and calls check before anything is sent. Once check returns a problem, nothing more is
+// sent and the call's context ends. The caller gets the problem as the answer or, if the answer has begun, in the
+// trailer Fengsui-End.
 func ServeWhileAllowed(ctx huma.Context, check func() *Problem, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
 	callCtx, cancel := context.WithCancel(ctx.Context())
@@ -114,7 +117,7 @@ func ServeWhileAllowed(ctx huma.Context, check func() *Problem, next func(huma.C
 	var watcher sync.WaitGroup
 	defer watcher.Wait()
 	defer cancel()
-	if OperationOf(ctx).Waits {
+	if OperationOf(ctx).LongRunning {
 		watcher.Go(func() { out.checkPeriodically(callCtx) })
 	}
 	next(humago.NewContext(ctx.Operation(), r.WithContext(callCtx), out))
@@ -197,7 +200,7 @@ func (w *checkedWriter) Write(b []byte) (int, error) {
 	return written, nil
 }
 
-// FlushError is what http.ResponseController flushes with.
+// FlushError implements flushing for http.ResponseController.
 func (w *checkedWriter) FlushError() error {
 	w.WriteHeader(http.StatusOK)
 	if !w.started {
@@ -216,6 +219,7 @@ func (w *checkedWriter) finish() {
 	refusal := w.refusal
 	w.mu.Unlock()
 	switch {
+	// The call was allowed to the end, so there is nothing to report.
 	case refusal == nil:
 	case !w.started:
 		for _, name := range []string{"Content-Disposition", "Content-Length", "ETag", "Trailer", trailerEnd} {

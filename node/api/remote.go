@@ -15,28 +15,29 @@ import (
 	"fengsui/gmcrypto/tlcp"
 )
 
-// Remote says how a node is reached over the network, at the port of its console.
+// Remote describes how to reach a node over the network, on its console port.
 type Remote struct {
 	URL        string           // https://host:port
-	Roots      []byte           // PEM. With an SM2 root TLCP is spoken, else TLS 1.3; nil: the roots of this machine
-	Token      string           // who calls, or else …
-	Credential *tlcp.Credential // … the SM2 certificate that says so
+	Roots      []byte           // PEM. An SM2 root selects TLCP, any other TLS 1.3; nil: the system roots
+	Token      string           // authenticates the caller
+	Credential *tlcp.Credential // SM2 client certificate, an alternative to Token
 }
 
 const (
-	dialTimeout = 15 * time.Second
-	retriesMax  = 4
-	retryPause  = 250 * time.Millisecond // doubles each time
+	dialTimeout       = 15 * time.Second
+	retriesMax        = 4
+	initialRetryDelay = 250 * time.Millisecond // doubles each time
 )
 
-// NewRemoteClient returns a client that sends a request again when the line breaks or the site is between two leaders. Nothing is dialled before the first call.
+// NewRemoteClient returns a client that retries a request when the connection breaks or the site is electing a leader.
+// Nothing is dialled before the first call.
 func NewRemoteClient(r Remote) (*Client, error) {
 	u, err := url.Parse(r.URL)
 	if err != nil || u.Hostname() == "" || u.User != nil || strings.Trim(u.Path, "/") != "" {
 		return nil, Problemf(CodeBadRequest, "write https://host:port", "this is not the address of a node")
 	}
 	if u.Scheme != "https" && (u.Scheme != "http" || !net.ParseIP(u.Hostname()).IsLoopback()) {
-		return nil, Problemf(CodeBadRequest, "write https://", "%s would be asked in clear", r.URL)
+		return nil, Problemf(CodeBadRequest, "write https://", "requests to %s would be sent in cleartext", r.URL)
 	}
 	dial, err := r.dialer(u.Hostname())
 	if err != nil {
@@ -62,12 +63,14 @@ func (r Remote) dialer(host string) (func(ctx context.Context, network, addr str
 		}, nil
 	}
 	if r.Credential != nil {
-		return nil, Problemf(CodeBadRequest, "give as root what `fengsui site root --sm2` prints at the node", "an SM2 certificate is shown over TLCP, which takes an SM2 root")
+		return nil, Problemf(CodeBadRequest, "give as root what `fengsui site root --sm2` prints at the node",
+			"an SM2 certificate is presented over TLCP, which requires an SM2 root")
 	}
 	cfg := &tls.Config{MinVersion: tls.VersionTLS13}
 	if r.Roots != nil {
-		if cfg.RootCAs = x509.NewCertPool(); !cfg.RootCAs.AppendCertsFromPEM(r.Roots) {
-			return nil, Problemf(CodeBadRequest, rootHint, "the root is no certificate as PEM")
+		cfg.RootCAs = x509.NewCertPool()
+		if !cfg.RootCAs.AppendCertsFromPEM(r.Roots) {
+			return nil, Problemf(CodeBadRequest, rootHint, "the root is not a PEM certificate")
 		}
 	}
 	return (&tls.Dialer{NetDialer: tcp, Config: cfg}).DialContext, nil
@@ -79,17 +82,20 @@ func (c *Client) unreachableRemote(err error) *Problem {
 	if inner, ok := errors.AsType[*url.Error](err); ok {
 		err = inner.Err // without the route
 	}
-	if _, untrusted := errors.AsType[*tls.CertificateVerificationError](err); untrusted || errors.Is(err, tlcp.ErrUntrusted) {
+	if _, untrusted := errors.AsType[*tls.CertificateVerificationError](err); untrusted ||
+		errors.Is(err, tlcp.ErrUntrusted) {
 		return Problemf(CodeUntrusted, rootHint, "call %s: %v", c.base, err)
 	}
-	return Problemf(CodeInterrupted, "is the node running, and is this machine among its console.clients?", "call %s: %v", c.base, err)
+	return Problemf(CodeInterrupted, "is the node running, and is this machine among its console.clients?",
+		"call %s: %v", c.base, err)
 }
 
-// again waits and says yes when a request to a remote node has failed for a reason that passes.
-func (c *Client) again(ctx context.Context, retries int, pause *task.Backoff, err error) bool {
+// waitForRetry reports whether a request to a remote node should be retried after a transient failure. If so, it first
+// waits for the back-off delay.
+func (c *Client) waitForRetry(ctx context.Context, retries int, backoff *task.Backoff, err error) bool {
 	code := CodeOf(err)
 	if c.socket != "" || retries == retriesMax || code != CodeInterrupted && code != CodeNoQuorum && code != CodeBusy {
 		return false
 	}
-	return pause.Wait(ctx)
+	return backoff.Wait(ctx)
 }

@@ -18,21 +18,21 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// Request is a call that takes an approver.
+// Request is a call that needs an approver.
 type Request struct {
-	Number    uint32         `json:"number"`
-	Operation string         `json:"operation"` // its id in this document
-	State     approval.State `json:"state" enum:"waiting,agreed,declined,withdrawn,done,failed,lapsed"`
-	Asked     Signature      `json:"asked"`
-	Decided   *Signature     `json:"decided,omitempty"`
-	Until     time.Time      `json:"until"` // it lapses then
-	Why       string         `json:"why,omitempty"`
-	Remark    string         `json:"remark,omitempty"` // why it was declined, or has failed
-	Call      *approval.Call `json:"call,omitempty"`   // not in lists
-	Whom      string         `json:"whom,omitempty"`   // whose account it is about; the same
+	Number      uint32         `json:"number"`
+	Operation   string         `json:"operation"` // its operation id in the OpenAPI document
+	State       approval.State `json:"state" enum:"waiting,agreed,declined,withdrawn,done,failed,lapsed"`
+	Requested   Signature      `json:"asked"`
+	Decided     *Signature     `json:"decided,omitempty"`
+	Until       time.Time      `json:"until"` // expiry time
+	Reason      string         `json:"why,omitempty"`
+	Remark      string         `json:"remark,omitempty"` // why it was declined or failed
+	Call        *approval.Call `json:"call,omitempty"`   // omitted in lists
+	AccountName string         `json:"whom,omitempty"`   // the account that the call concerns; omitted in lists
 }
 
-// Signature is who took a step, and when.
+// Signature records who took a step of a request, and when.
 type Signature struct {
 	Number uint32      `json:"number"` // 0: the node's operator
 	Name   string      `json:"name"`
@@ -40,47 +40,63 @@ type Signature struct {
 	At     time.Time   `json:"at"`
 }
 
-// Remark goes with a step of a request.
+// Remark is the comment that accompanies a step of a request.
 type Remark struct {
 	Text string `json:"text,omitempty" maxLength:"500"`
 }
 
-// seconded holds back a call for which the site's rules ask an approver, until one has agreed to it. The node's operator holds the site's keys,
-// and is not asked.
-func (s *Router) seconded(ctx huma.Context, next func(huma.Context)) {
-	o, who := OperationOf(ctx), CallerOf(ctx.Context())
-	if o.Approval == "" || who.Session == nil || s.Core.Requests == nil || !s.Core.People.Rules().NeedsSecond(o.Approval) && !carried(ctx.Context()) {
+// requireApproval is middleware that holds back a call until an approver has agreed, if the site's rules require that.
+// The node's operator holds the site's keys and needs no approval.
+func (ro *Router) requireApproval(ctx huma.Context, next func(huma.Context)) {
+	o := OperationOf(ctx)
+	caller := CallerOf(ctx.Context())
+	// Pass the call on if its route needs no approval, the operator makes it, or the node has no approval service. Also
+	// pass it on if the site's rules do not require approval, unless it is an approved call, which must still use up
+	// its approval.
+	if o.Approval == "" || caller.Session == nil || ro.Core.Requests == nil ||
+		!ro.Core.Users.Rules().NeedsApproval(o.Approval) && !isApprovedCall(ctx.Context()) {
 		next(ctx)
 		return
 	}
 	r, w := humago.Unwrap(ctx)
-	body, _ := r.Body.(heldBody)
-	call := approval.Call{Operation: o.ID, Method: r.Method, Target: r.URL.RequestURI(), Body: body.content, From: who.From.String(), Fetch: o.Fetch}
-	number, agreed, err := s.Core.Requests.Pass(ctx.Context(), who.Session.Account.Number, call)
+	body, _ := r.Body.(bufferedBody)
+	call := approval.Call{
+		Operation:        o.ID,
+		Method:           r.Method,
+		Target:           r.URL.RequestURI(),
+		Body:             body.content,
+		From:             caller.From.String(),
+		RequesterRepeats: o.RequesterRepeats,
+	}
+	// If this call has been approved, use up the approval. Otherwise file a request for it.
+	number, agreed, err := ro.Core.Requests.ClaimOrRequest(ctx.Context(), caller.Session.Account.Number, call)
 	if err == nil && !agreed {
-		err = Problemf(CodeSecondPerson, "a security administrator agrees or declines within a day", "request %d waits for approval", number)
+		err = Problemf(CodeApprovalPending, "wait for a security administrator to approve or decline within a day",
+			"request %d waits for approval", number)
 	}
 	if err != nil {
-		Refuse(w, s.Problem(ctx.Context(), o.ID, personal(err)))
+		Refuse(w, ro.Problem(ctx.Context(), o.ID, accountProblem(err)))
 		return
 	}
-	if p := outcome(ctx, next); p != nil {
-		if err := s.Core.Requests.Move(ctx.Context(), number, approval.Failed, p.Message); err != nil {
-			s.Log.WarnContext(ctx.Context(), "a request stands as done though its call has failed", "request", number, "error", err)
+	if p := callAndCaptureProblem(ctx, next); p != nil {
+		if err := ro.Core.Requests.Transition(ctx.Context(), number, approval.Failed, p.Message); err != nil {
+			ro.Log.WarnContext(ctx.Context(), "a request is still marked as done although its call failed",
+				"request", number,
+				"error", err)
 		}
 	}
 }
 
-// outcome goes on with a call, and returns the problem that it was answered with.
-func outcome(ctx huma.Context, next func(huma.Context)) *Problem {
+// callAndCaptureProblem runs next and returns the problem that it responded with, or nil.
+func callAndCaptureProblem(ctx huma.Context, next func(huma.Context)) *Problem {
 	r, w := humago.Unwrap(ctx)
-	seen := &watched{ResponseWriter: w}
-	next(humago.NewContext(ctx.Operation(), r.WithContext(ctx.Context()), seen))
-	return seen.problem()
+	recorder := &problemRecorder{ResponseWriter: w}
+	next(humago.NewContext(ctx.Operation(), r.WithContext(ctx.Context()), recorder))
+	return recorder.problem()
 }
 
-// watched keeps the beginning of an answer that is a refusal.
-type watched struct {
+// problemRecorder passes a response through, and keeps the beginning of it if it is an error.
+type problemRecorder struct {
 	http.ResponseWriter
 	status  int
 	refusal []byte
@@ -89,149 +105,197 @@ type watched struct {
 const refusalBytesMax = 2 << 10
 
 // WriteHeader implements http.ResponseWriter.
-func (w *watched) WriteHeader(status int) {
-	w.status = status
-	w.ResponseWriter.WriteHeader(status)
+func (r *problemRecorder) WriteHeader(status int) {
+	r.status = status
+	r.ResponseWriter.WriteHeader(status)
 }
 
 // Write implements http.ResponseWriter.
-func (w *watched) Write(b []byte) (int, error) {
-	if w.status >= http.StatusBadRequest {
-		w.refusal = append(w.refusal, b[:min(len(b), refusalBytesMax-len(w.refusal))]...)
+func (r *problemRecorder) Write(b []byte) (int, error) {
+	if r.status >= http.StatusBadRequest {
+		r.refusal = append(r.refusal, b[:min(len(b), refusalBytesMax-len(r.refusal))]...)
 	}
-	return w.ResponseWriter.Write(b)
+	return r.ResponseWriter.Write(b)
 }
 
 // Unwrap lets http.ResponseController reach the connection.
-func (w *watched) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+func (r *problemRecorder) Unwrap() http.ResponseWriter { return r.ResponseWriter }
 
-func (w *watched) problem() *Problem {
-	if w.status < http.StatusBadRequest {
+func (r *problemRecorder) problem() *Problem {
+	if r.status < http.StatusBadRequest {
 		return nil
 	}
 	p := &Problem{}
-	if json.Unmarshal(w.refusal, p) != nil {
-		p = Problemf(CodeRefused, "", "%s", strings.ToLower(http.StatusText(w.status)))
+	if json.Unmarshal(r.refusal, p) != nil {
+		p = Problemf(CodeRefused, "", "%s", strings.ToLower(http.StatusText(r.status)))
 	}
 	return p
 }
 
-type carriedKey struct{}
+type approvedCallKey struct{}
 
-func carried(ctx context.Context) bool { return ctx.Value(carriedKey{}) != nil }
+func isApprovedCall(ctx context.Context) bool { return ctx.Value(approvedCallKey{}) != nil }
 
-// carryOut makes an agreed call in the name of who asked for it, by the way that every call takes: rights that they have lost since are lost.
-func (s *Router) carryOut(ctx context.Context, r *Request) error {
-	session, err := s.Core.People.OnBehalf(r.Asked.Number, r.Call.From)
+// executeApproved makes an approved call on behalf of its requester. The call passes through the normal middleware, so
+// rights that the requester has since lost no longer apply.
+func (ro *Router) executeApproved(ctx context.Context, r *Request) error {
+	session, err := ro.Core.Users.OnBehalf(r.Requested.Number, r.Call.From)
 	if err != nil {
 		return err
 	}
-	from, _ := netip.ParseAddr(r.Call.From) // none is none
-	ctx = context.WithValue(context.WithoutCancel(ctx), carriedKey{}, true)
-	ctx = s.Core.Recorder.Person(WithCaller(ctx, &Caller{Session: session, From: from}), session)
+	from, _ := netip.ParseAddr(r.Call.From) // a missing address gives the zero Addr
+	ctx = context.WithValue(context.WithoutCancel(ctx), approvedCallKey{}, true)
+	ctx = ro.Core.Recorder.WithUserActor(WithCaller(ctx, &Caller{Session: session, From: from}), session)
 	call, err := http.NewRequestWithContext(ctx, r.Call.Method, r.Call.Target, bytes.NewReader(r.Call.Body))
 	if err != nil {
 		return fmt.Errorf("carry out request %d: %w", r.Number, err)
 	}
 	call.Header.Set("Content-Type", "application/json")
-	w := &watched{ResponseWriter: newRecording()}
-	s.Huma.Adapter().ServeHTTP(w, call)
+	w := &problemRecorder{ResponseWriter: newRecording()}
+	ro.Huma.Adapter().ServeHTTP(w, call)
 	if p := w.problem(); p != nil {
-		return Problemf(CodeRefused, p.Hint, "request %d is agreed to, and could not be carried out: %s", r.Number, p.Message)
+		return Problemf(CodeRefused, p.Hint, "request %d was approved, but could not be carried out: %s", r.Number,
+			p.Message)
 	}
 	return nil
 }
 
-func requestRoutes(s *Router) {
+func requestRoutes(router *Router) {
 	const tag = "requests"
-	Handle(s, tag, Operation{Method: "GET", Path: RouteRequests, ID: "requests", Whole: true, Summary: "Calls that take a second person: one's own, and all for who decides or audits"}, func(ctx context.Context, _ *NoInput) ([]Request, error) {
-		all, err := s.Core.Requests.Requests()
+	Handle(router, tag, Operation{
+		Method:         "GET",
+		Path:           RouteRequests,
+		ID:             "requests",
+		NeedsSetupDone: true,
+		Summary:        "Calls that take a second person: one's own, and all for who decides or audits",
+	}, func(ctx context.Context, _ *NoInput) ([]Request, error) {
+		all, err := router.Core.Requests.Requests()
 		out := []Request{}
 		for _, r := range all {
-			if maySee(CallerOf(ctx), r) {
-				out = append(out, s.requestOf(r))
+			if canSeeRequest(CallerOf(ctx), r) {
+				out = append(out, router.requestOf(r))
 			}
 		}
 		return out, err
 	})
-	type which struct {
+	type pathNumber struct {
 		Number uint32 `path:"number"`
 	}
-	Handle(s, tag, Operation{Method: "GET", Path: RouteRequest, ID: "request", Whole: true, Summary: "One of them, with the call itself"}, func(ctx context.Context, in *which) (Request, error) {
-		return s.request(ctx, in.Number)
+	Handle(router, tag, Operation{
+		Method:         "GET",
+		Path:           RouteRequest,
+		ID:             "request",
+		NeedsSetupDone: true,
+		Summary:        "One of them, with the call itself",
+	}, func(ctx context.Context, in *pathNumber) (Request, error) {
+		return router.loadRequest(ctx, in.Number)
 	})
-	type step struct {
+	type transitionInput struct {
 		Number uint32 `path:"number"`
 		Body   Remark
 	}
-	for _, x := range []struct {
+	// Register one route for each state transition. "explain" only adds the requester's reason, so the request keeps
+	// waiting.
+	for _, transition := range []struct {
 		verb string
 		to   approval.State
 		o    Operation
 	}{
-		{"agree", approval.Agreed, Operation{Need: user.RightRoles, Recent: true, Summary: "Be the second person; the call is made at once unless who asked has to fetch its answer"}},
+		{
+			"agree",
+			approval.Agreed,
+			Operation{
+				Need:            user.RightRoles,
+				NeedsRecentAuth: true,
+				Summary:         "Be the second person; the call is made at once unless who asked has to fetch its answer",
+			},
+		},
 		{"decline", approval.Declined, Operation{Need: user.RightRoles, Summary: "Turn a request down"}},
-		{"explain", approval.Waiting, Operation{Person: true, Whole: true, Summary: "Tell the second person why"}},
-		{"withdraw", approval.Withdrawn, Operation{Person: true, Whole: true, Summary: "Take one's own request back"}},
+		{
+			"explain",
+			approval.Waiting,
+			Operation{OwnAccount: true, NeedsSetupDone: true, Summary: "Tell the second person why"},
+		},
+		{
+			"withdraw",
+			approval.Withdrawn,
+			Operation{OwnAccount: true, NeedsSetupDone: true, Summary: "Take one's own request back"},
+		},
 	} {
-		x.o.Method, x.o.Path, x.o.ID = "POST", RouteRequest+"/"+x.verb, x.verb+"-request"
-		Handle(s, tag, x.o, func(ctx context.Context, in *step) (Request, error) {
-			if who := CallerOf(ctx).Session; x.to == approval.Agreed && who != nil && who.Token != "" {
+		transition.o.Method = "POST"
+		transition.o.Path = RouteRequest + "/" + transition.verb
+		transition.o.ID = transition.verb + "-request"
+		Handle(router, tag, transition.o, func(ctx context.Context, in *transitionInput) (Request, error) {
+			if caller := CallerOf(ctx).Session; transition.to == approval.Agreed && caller != nil &&
+				caller.TokenName != "" {
 				return Request{}, Problemf(CodeRefused, "log in to the console", "a program cannot approve a request")
 			}
-			r, err := s.request(ctx, in.Number)
+			r, err := router.loadRequest(ctx, in.Number)
 			if err == nil {
-				err = s.Core.Requests.Move(ctx, in.Number, x.to, in.Body.Text)
+				err = router.Core.Requests.Transition(ctx, in.Number, transition.to, in.Body.Text)
 			}
-			if err == nil && x.to == approval.Agreed && r.Call.Automatic() {
-				err = s.carryOut(ctx, &r)
+			// The node makes the call now, unless the requester has to repeat it.
+			if err == nil && transition.to == approval.Agreed && r.Call.Automatic() {
+				err = router.executeApproved(ctx, &r)
 			}
 			if err != nil {
-				return Request{}, personal(err)
+				return Request{}, accountProblem(err)
 			}
-			return s.request(ctx, in.Number)
+			return router.loadRequest(ctx, in.Number)
 		})
 	}
 }
 
-func maySee(who *Caller, r approval.Request) bool {
-	return who.May(user.RightRoles) || who.May(user.RightAudit) || who.Session.Account.Number == r.Asker
+// canSeeRequest reports whether the caller is an approver, an auditor or the requester.
+func canSeeRequest(caller *Caller, r approval.Request) bool {
+	return caller.HasRight(user.RightRoles) || caller.HasRight(user.RightAudit) ||
+		caller.Session.Account.Number == r.Requester
 }
 
-func (s *Router) request(ctx context.Context, number uint32) (Request, error) {
-	r, err := s.Core.Requests.Request(number)
-	if err != nil || !maySee(CallerOf(ctx), r) {
-		return Request{}, personal(cmp.Or(err, approval.ErrUnknown))
+func (ro *Router) loadRequest(ctx context.Context, number uint32) (Request, error) {
+	r, err := ro.Core.Requests.Request(number)
+	if err != nil || !canSeeRequest(CallerOf(ctx), r) {
+		return Request{}, accountProblem(cmp.Or(err, approval.ErrUnknown))
 	}
-	out := s.requestOf(r)
-	call, err := s.Core.Requests.Call(number)
-	out.Call, out.Whom = &call, s.Core.People.Whom()(strings.Replace(call.Target, RouteUsers+"/", "user ", 1))
-	return out, personal(err)
+	out := ro.requestOf(r)
+	call, err := ro.Core.Requests.Call(number)
+	// If the call concerns an account, turn its path into the audit form "user NUMBER" and resolve that to a name.
+	out.Call, out.AccountName = &call, ro.Core.Users.AuditNameResolver()(strings.Replace(call.Target, RouteUsers+"/",
+		"user ", 1))
+	return out, accountProblem(err)
 }
 
-func (s *Router) requestOf(r approval.Request) Request {
-	signed := func(number uint32, at time.Time) *Signature {
-		a, _ := s.Core.People.Account(number) // the operator has none
-		return &Signature{Number: number, Name: cmp.Or(a.Full, a.Name, "operator"), Roles: a.Roles, At: at}
+func (ro *Router) requestOf(r approval.Request) Request {
+	signatureOf := func(number uint32, at time.Time) *Signature {
+		a, _ := ro.Core.Users.Account(number) // the operator has no account
+		return &Signature{Number: number, Name: cmp.Or(a.FullName, a.Name, "operator"), Roles: a.Roles, At: at}
 	}
-	out := Request{Number: r.Number, Operation: r.Operation, State: r.State, Asked: *signed(r.Asker, r.Asked), Until: r.Until, Why: r.Why, Remark: r.Remark}
+	out := Request{
+		Number:    r.Number,
+		Operation: r.Operation,
+		State:     r.State,
+		Requested: *signatureOf(r.Requester, r.Asked),
+		Until:     r.Expires,
+		Reason:    r.Justification,
+		Remark:    r.Remark,
+	}
 	if !r.Decided.IsZero() {
-		out.Decided = signed(r.Decider, r.Decided)
+		out.Decided = signatureOf(r.Decider, r.Decided)
 	}
 	return out
 }
 
-// Requests lists the calls that take an approver, the newest first.
+// Requests lists the calls that need an approver, newest first.
 func (c *Client) Requests(ctx context.Context) ([]Request, error) {
 	return Get[[]Request](ctx, c, RouteRequests, nil)
 }
 
-// Request returns one of them with the call itself.
+// Request returns one approval request, including its call.
 func (c *Client) Request(ctx context.Context, number string) (Request, error) {
-	return Get[Request](ctx, c, Fill(RouteRequest, number), nil)
+	return Get[Request](ctx, c, FillRoute(RouteRequest, number), nil)
 }
 
-// DecideRequest does what the verb says: agree, or decline.
+// DecideRequest decides on a request. verb is "agree" or "decline".
 func (c *Client) DecideRequest(ctx context.Context, number, verb, remark string) (Request, error) {
-	return Post[Request](ctx, c, Fill(RouteRequest, number)+"/"+verb, Remark{remark})
+	return Post[Request](ctx, c, FillRoute(RouteRequest, number)+"/"+verb, Remark{remark})
 }

@@ -22,10 +22,10 @@ import (
 	"fengsui/node/storage/idempotency"
 )
 
-// Prefix stands before every route of version 1.
+// Prefix is the path prefix of every route of version 1.
 const Prefix = "/api/v1"
 
-// Router is the API as it is described and served, whichever door a call came through.
+// Router describes and serves the API for all listeners.
 type Router struct {
 	Huma huma.API
 	Core Core
@@ -41,23 +41,33 @@ type Router struct {
 
 // Document returns the OpenAPI 3.1 document, as JSON.
 func Document(routes ...func(*Router)) ([]byte, error) {
-	return build(http.NewServeMux(), Core{}, slog.New(slog.DiscardHandler), routes).Huma.OpenAPI().MarshalJSON()
+	return newRouter(http.NewServeMux(), Core{}, slog.New(slog.DiscardHandler), routes).Huma.OpenAPI().MarshalJSON()
 }
 
-// build declares the router's own routes, and those of the modules.
-func build(mux *http.ServeMux, core Core, log *slog.Logger, routes []func(*Router)) *Router {
-	exactNames()
-	s := &Router{Huma: humago.New(mux, description()), Mux: mux, Core: core, Log: log, attempts: attempts{byKey: map[string]*attempt{}}}
-	s.Huma.UseMiddleware(s.audited, s.allowed, s.confirmed, wellFormed, s.checkFields, s.recheckRights, tagged, s.idempotent, s.within, s.seconded)
-	for _, group := range append([]func(*Router){nodeRoutes, languageRoutes, loginRoutes, selfRoutes, userRoutes}, routes...) {
-		group(s)
+// newRouter creates a router with its own routes and those of the modules.
+func newRouter(mux *http.ServeMux, core Core, log *slog.Logger, routes []func(*Router)) *Router {
+	enableStrictCasing()
+	router := &Router{
+		Huma:     humago.New(mux, humaConfig()),
+		Mux:      mux,
+		Core:     core,
+		Log:      log,
+		attempts: attempts{byKey: map[string]*attempt{}},
 	}
-	doc := s.Huma.OpenAPI()
+	router.Huma.UseMiddleware(router.auditCalls, router.authorize, router.requireRecentAuth, requireWellFormed,
+		router.checkFields,
+		router.recheckRights, etag, router.idempotent, router.limitDuration, router.requireApproval)
+	for _, group := range append([]func(*Router){nodeRoutes, languageRoutes, loginRoutes, selfRoutes, userRoutes},
+		routes...) {
+		group(router)
+	}
+	doc := router.Huma.OpenAPI()
 	schemas := doc.Components.Schemas
-	*schemas.Map()["ErrorModel"] = *huma.SchemaFromType(schemas, reflect.TypeFor[document]()) // refusals are ours, not huma's
+	// errors use this package's format, not huma's
+	*schemas.Map()["ErrorModel"] = *huma.SchemaFromType(schemas, reflect.TypeFor[problemDocument]())
 	delete(schemas.Map(), "ErrorDetail")
 	for _, schema := range doc.Components.Schemas.Map() {
-		neverNull(schema)
+		makeArraysNonNullable(schema)
 	}
 	for _, path := range doc.Paths {
 		for _, o := range []*huma.Operation{path.Get, path.Post, path.Put, path.Patch, path.Delete} {
@@ -67,35 +77,38 @@ func build(mux *http.ServeMux, core Core, log *slog.Logger, routes []func(*Route
 			describeHeaders(o)
 			for _, r := range o.Responses {
 				for _, m := range r.Content {
-					neverNull(m.Schema)
+					makeArraysNonNullable(m.Schema)
 				}
 			}
 		}
 	}
-	return s
+	return router
 }
 
-// neverNull says of lists that they may be empty, not absent: clients need not ask twice.
-func neverNull(s *huma.Schema) {
+// makeArraysNonNullable marks every array in a schema as never null, so that clients need to check only for an empty
+// list.
+func makeArraysNonNullable(s *huma.Schema) {
 	if s == nil {
 		return
 	}
 	s.Nullable = s.Nullable && s.Type != huma.TypeArray
 	for _, p := range s.Properties {
-		neverNull(p)
+		makeArraysNonNullable(p)
 	}
 	if more, ok := s.AdditionalProperties.(*huma.Schema); ok {
-		neverNull(more)
+		makeArraysNonNullable(more)
 	}
-	neverNull(s.Items)
+	makeArraysNonNullable(s.Items)
 }
 
-// Handler serves the API. Whoever hands it a request has put the caller into its context (WithCaller); without one nothing is served.
+// Handler returns the handler of the API. The listener must put the caller into each request's context with WithCaller;
+// a request without one is refused.
 func Handler(core Core, log *slog.Logger, routes ...func(*Router)) http.Handler {
 	mux := http.NewServeMux()
-	s := build(mux, core, log, routes)
-	mux.Handle("GET "+RouteMetrics, s.metrics())
-	mux.Handle("GET "+RouteDocument, s.document())
+	router := newRouter(mux, core, log, routes)
+	mux.Handle("GET "+RouteMetrics, router.metricsHandler())
+	mux.Handle("GET "+RouteDocument, router.documentHandler())
+	// No route matched. Try the other methods to distinguish a wrong method from an unknown path.
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
 		for _, method := range []string{"GET", "POST", "PUT", "PATCH", "DELETE"} {
 			other := r.Clone(r.Context())
@@ -110,14 +123,17 @@ func Handler(core Core, log *slog.Logger, routes ...func(*Router)) http.Handler 
 	return mux
 }
 
-// description is the head of the OpenAPI document.
-func description() huma.Config {
+// humaConfig returns huma's configuration, including the header of the OpenAPI document.
+func humaConfig() huma.Config {
 	c := huma.DefaultConfig("Fengsui", "1")
 	c.Info.Description = "What the console and the command line use. Refusals are problem details (RFC 9457) with a code that never changes."
-	c.CreateHooks = nil                                   // its links to schemas name the host a caller asked for
-	c.DocsPath, c.SchemasPath, c.OpenAPIPath = "", "", "" // huma would serve them to everybody
+	c.CreateHooks = nil // their schema links would contain the host name that the caller sent
+	// huma would serve them without authentication
+	c.DocsPath = ""
+	c.SchemasPath = ""
+	c.OpenAPIPath = ""
 	c.RejectUnknownQueryParameters = true
-	c.Transformers = []huma.Transformer{inOurWords, translateAudit}
+	c.Transformers = []huma.Transformer{convertHumaError, translateAudit}
 	c.Components.Schemas = huma.NewMapRegistry("#/components/schemas/", schemaName)
 	c.Components.SecuritySchemes = map[string]*huma.SecurityScheme{
 		"session": {Type: "apiKey", In: "cookie", Name: Cookie},
@@ -128,44 +144,60 @@ func description() huma.Config {
 	return c
 }
 
-// Operation describes a call.
+// Operation describes an API call and its access rules.
 type Operation struct {
 	Method, Path string
-	ID           string             // names it in the document, and in the clients made from that
-	Need         user.Right         // "": whoever is logged in
-	OrNeed       user.Right         // a right that will do instead of Need
-	Open         bool               // also who has not logged in
-	Platform     bool               // for foreign platforms, and nobody else
-	Person       bool               // is about the caller's own account
-	Whole        bool               // takes a password of one's own and a second factor, though no right
-	Asleep       bool               // also while the session waits for a factor
-	Recent       bool               // takes a proof of the last minutes: an older session locks first
-	Approval     user.ApprovalClass // waits for an approver, where the site's rules name this
-	Fetch        bool               // … and its answer is for who asked alone, who makes it again once it is agreed to
-	Audited      bool               // has a line in the audit though it leaves no command
-	Summary      string
-	Text         string // more of it, for who builds on it
-	Waits        bool   // as long as the caller stays: replays run for hours when paced, a first backup copies all history
-	Reads        bool   // changes nothing though it is no GET: it takes no Idempotency-Key, and ends when its caller goes
-	Streams      bool   // reads its body itself, while it arrives: it cannot be sent again under an Idempotency-Key
-	AnyNames     bool   // takes names with control characters, such as that of a malware sample
-	BodyMax      int64  // most bytes; 0 = 1 MiB
-	Status       int    // of success; 0 = 200
+	ID           string     // operation id in the OpenAPI document and in generated clients
+	Need         user.Right // required right; "": any logged-in user
+	OrNeed       user.Right // a right that is accepted instead of Need
+	Public       bool       // public: needs no login
+	Platform     bool       // only for third-party platforms
+	OwnAccount   bool       // concerns the caller's own account
+	// requires a fully set-up account (self-chosen password and second factor), even without Need
+	NeedsSetupDone bool
+	AllowLocked    bool // allowed while the session is locked
+	// requires authentication within the last few minutes; an older session is locked first
+	NeedsRecentAuth  bool
+	Approval         user.ApprovalClass // waits for an approver if the site's rules list this class
+	RequesterRepeats bool               // the response is only for the requester, who repeats the call after approval
+	Audited          bool               // gets an audit entry although it leaves no ledger command
+	Summary          string
+	Description      string // longer description, for API users
+	// long-running, for as long as the caller stays connected: paced replays take hours, and a first backup copies all
+	// history
+	LongRunning bool
+	// changes nothing although it is not a GET: it takes no Idempotency-Key, and ends when the caller disconnects
+	ReadOnly    bool
+	StreamsBody bool  // reads its own body as it arrives, so it cannot be repeated under an Idempotency-Key
+	AnyNames    bool  // accepts names with control characters, such as that of a malware sample
+	BodyMax     int64 // maximum body size in bytes; 0 = 1 MiB
+	Status      int   // HTTP status on success; 0 = 200
 }
 
-// MetaOperation is where middleware finds an operation.
+// MetaOperation is the key of the *Operation in a huma operation's metadata.
 const MetaOperation = "operation"
 
+// Describe converts o to a huma operation, listed under tag in the OpenAPI document.
 func (o Operation) Describe(tag string) huma.Operation {
 	out := huma.Operation{
-		Method: o.Method, Path: o.Path, OperationID: o.ID, Summary: o.Summary, Description: o.Text, Tags: []string{tag}, DefaultStatus: o.Status,
-		MaxBodyBytes: cmp.Or(o.BodyMax, BodyDefault), BodyReadTimeout: -1, // wellFormed reads the body
-		Metadata: map[string]any{MetaOperation: &o},
-		Errors:   []int{http.StatusBadRequest, http.StatusUnauthorized, http.StatusForbidden, http.StatusServiceUnavailable},
+		Method:          o.Method,
+		Path:            o.Path,
+		OperationID:     o.ID,
+		Summary:         o.Summary,
+		Description:     o.Description,
+		Tags:            []string{tag},
+		DefaultStatus:   o.Status,
+		MaxBodyBytes:    cmp.Or(o.BodyMax, DefaultBodyBytesMax),
+		BodyReadTimeout: -1, // requireWellFormed reads the body
+		Metadata:        map[string]any{MetaOperation: &o},
+		Errors: []int{
+			http.StatusBadRequest, http.StatusUnauthorized, http.StatusForbidden, http.StatusServiceUnavailable,
+		},
 		Security: []map[string][]string{{"session": {}}, {"token": {}}},
 	}
-	if o.Open {
-		out.Security, out.MaxBodyBytes = nil, cmp.Or(o.BodyMax, openBodyDefault)
+	if o.Public {
+		out.Security = nil
+		out.MaxBodyBytes = cmp.Or(o.BodyMax, publicBodyBytesMax)
 	}
 	if o.Platform {
 		out.Security = []map[string][]string{{"platform": {}}}
@@ -182,7 +214,7 @@ func (o Operation) Describe(tag string) huma.Operation {
 	return out
 }
 
-// Response is a body that goes out as it is.
+// Response wraps a value that is sent unchanged as the response body.
 type Response[T any] struct{ Body T }
 
 // NoInput is the input of a call that takes none.
@@ -191,33 +223,36 @@ type NoInput struct{}
 // Body is the input of a call that takes one JSON value.
 type Body[T any] struct{ Body T }
 
-// Handle adds a call that answers one value.
-func Handle[I, O any](s *Router, tag string, o Operation, f func(ctx context.Context, in *I) (O, error)) {
-	huma.Register(s.Huma, o.Describe(tag), func(ctx context.Context, in *I) (*Response[O], error) {
+// Handle registers an operation that responds with one value.
+func Handle[I, O any](r *Router, tag string, o Operation, f func(ctx context.Context, in *I) (O, error)) {
+	huma.Register(r.Huma, o.Describe(tag), func(ctx context.Context, in *I) (*Response[O], error) {
 		v, err := f(ctx, in)
 		if err != nil {
-			return nil, s.Problem(ctx, o.ID, err)
+			return nil, r.Problem(ctx, o.ID, err)
 		}
 		return &Response[O]{v}, nil
 	})
 }
 
-// Problem makes of any error one that a caller can act on.
-func (s *Router) Problem(ctx context.Context, call string, err error) *Problem {
+// Problem converts any error into a problem that the caller can act on.
+func (ro *Router) Problem(ctx context.Context, call string, err error) *Problem {
 	var p *Problem
 	var refusal *ledger.Refusal
 	var readOnly *ledger.ReadOnly
 	switch {
 	case errors.As(err, &p):
 		return p
-	case errors.Is(err, user.ErrKeySealed):
-		return Problemf(CodeFactorNeeded, "wake the session with a code or a passkey, then ask again", "%v", err)
+	case errors.Is(err, user.ErrKeyLocked):
+		return Problemf(CodeFactorNeeded, "unlock the session with a one-time code or a passkey, then try again", "%v",
+			err)
 	case errors.Is(err, user.ErrNotEntitled):
 		return Problemf(CodeNotAllowed, "sign in the console", "%v", err)
 	case errors.Is(err, idempotency.ErrDone):
-		return Problemf(CodeDone, "look at what is there now", "%v", idempotency.ErrDone)
-	case errors.Is(err, idempotency.ErrUnsure):
-		return Problemf(CodeNoQuorum, "it may have been done: look, or send it again with the same "+HeaderKey, "%v", idempotency.ErrUnsure)
+		return Problemf(CodeDone, "check the current state", "%v", idempotency.ErrDone)
+	case errors.Is(err, idempotency.ErrOutcomeUnknown):
+		return Problemf(CodeNoQuorum,
+			"it may have been done: look, or send it again with the same "+HeaderIdempotencyKey, "%v",
+			idempotency.ErrOutcomeUnknown)
 	case errors.As(err, &readOnly), errors.Is(err, cluster.ErrNoLeader), errors.Is(err, cluster.ErrClosed):
 		return Problemf(CodeNoQuorum, readOnlyHint(readOnly, "wait, or look at: fengsui node status"), "%v", err)
 	case errors.As(err, &refusal) && refusal.Code != ledger.CodePanic:
@@ -228,16 +263,18 @@ func (s *Router) Problem(ctx context.Context, call string, err error) *Problem {
 		return Problemf(CodeUnavailable, "", "the call was cut off")
 	}
 	reference := rand.Text()[:8]
-	s.Log.ErrorContext(ctx, "an API call broke", "call", call, "reference", reference, "error", err)
-	if !CallerOf(ctx).Local() { // nobody has looked at what this error gives away
-		return Problemf(CodeInternal, "the node's log says why, under "+reference, "the call broke inside the node")
+	ro.Log.ErrorContext(ctx, "an API call failed with an internal error", "call", call, "reference", reference,
+		"error", err)
+	if !CallerOf(ctx).Local() { // an unknown error may reveal internal details
+		return Problemf(CodeInternal, "the node's log says why, under "+reference, "internal error in the node")
 	}
 	return Problemf(CodeInternal, "", "%v", err)
 }
 
-// within limits how long a call may take. The limit covers the longest thing a call may wait for, except those that say so.
-func (s *Router) within(ctx huma.Context, next func(huma.Context)) {
-	if OperationOf(ctx).Waits {
+// limitDuration is middleware that applies callTimeout to every call that is not marked LongRunning. The timeout covers
+// the longest wait of such calls.
+func (ro *Router) limitDuration(ctx huma.Context, next func(huma.Context)) {
+	if OperationOf(ctx).LongRunning {
 		next(ctx)
 		return
 	}
@@ -255,10 +292,10 @@ func OperationOf(ctx huma.Context) *Operation {
 	return o
 }
 
-// allowed lets nobody make a call who may not.
-func (s *Router) allowed(ctx huma.Context, next func(huma.Context)) {
+// authorize is middleware that refuses a caller who may not perform the operation.
+func (ro *Router) authorize(ctx huma.Context, next func(huma.Context)) {
 	if OperationOf(ctx).Platform {
-		s.AdmitPlatform(ctx, next)
+		ro.AdmitPlatform(ctx, next)
 		return
 	}
 	if p := CallerOf(ctx.Context()).Refusal(OperationOf(ctx)); p != nil {
@@ -269,47 +306,47 @@ func (s *Router) allowed(ctx huma.Context, next func(huma.Context)) {
 	next(ctx)
 }
 
-func (s *Router) metrics() http.Handler {
+func (ro *Router) metricsHandler() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if p := CallerOf(r.Context()).Refusal(&Operation{Need: user.RightLook}); p != nil {
+		if p := CallerOf(r.Context()).Refusal(&Operation{Need: user.RightViewSite}); p != nil {
 			Refuse(w, p)
 			return
 		}
-		s.Core.Metrics.ServeHTTP(w, r)
+		ro.Core.Metrics.ServeHTTP(w, r)
 	})
 }
 
-func (s *Router) document() http.Handler {
-	text := sync.OnceValues(s.Huma.OpenAPI().MarshalJSON)
+func (ro *Router) documentHandler() http.Handler {
+	text := sync.OnceValues(ro.Huma.OpenAPI().MarshalJSON)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if who := CallerOf(r.Context()); who == nil || who.Nobody {
+		if who := CallerOf(r.Context()); who == nil || who.Anonymous {
 			Refuse(w, who.Refusal(&Operation{}))
 			return
 		}
 		b, err := text()
 		if err != nil {
-			Refuse(w, s.Problem(r.Context(), "openapi", err))
+			Refuse(w, ro.Problem(r.Context(), "openapi", err))
 			return
 		}
 		w.Header().Set("Content-Type", "application/openapi+json")
-		_, _ = w.Write(b) // the caller has gone: nobody to tell
+		_, _ = w.Write(b) // fails only if the caller has disconnected
 	})
 }
 
-// Refuse answers with a problem outside of the API's own calls.
+// Refuse writes a problem as the response. It is for middleware and handlers outside huma.
 func Refuse(w http.ResponseWriter, p *Problem) {
 	b, err := p.MarshalJSON()
-	if err != nil { // a Problem is texts and a number
+	if err != nil { // cannot happen: a Problem holds only strings and a number
 		b = []byte(`{"code":"internal","detail":"the refusal has no text"}`)
 	}
 	w.Header().Set("Content-Type", problemType)
 	w.WriteHeader(p.GetStatus())
-	_, _ = w.Write(append(b, '\n')) // the caller has gone: nobody to tell
+	_, _ = w.Write(append(b, '\n')) // fails only if the caller has disconnected
 }
 
-// Stream writes a body of unknown length, and behind it whether it is whole.
-func Stream(w http.ResponseWriter, kind string, write func() error) {
-	w.Header().Set("Content-Type", kind)
+// Stream writes a body of unknown length, followed by a trailer that reports whether the body is complete.
+func Stream(w http.ResponseWriter, contentType string, write func() error) {
+	w.Header().Set("Content-Type", contentType)
 	w.Header().Set("Cache-Control", "no-store")
 	w.Header().Set("Trailer", trailerEnd)
 	w.WriteHeader(http.StatusOK)
@@ -320,10 +357,10 @@ func Stream(w http.ResponseWriter, kind string, write func() error) {
 	w.Header().Set(trailerEnd, end)
 }
 
-// trailerEnd says behind a stream why it ended before its end; nothing: it is whole.
+// trailerEnd is the HTTP trailer that gives the reason why a stream ended early. It is empty for a complete stream.
 const trailerEnd = "Fengsui-End"
 
-// EndedEarly tells of an answer that has been written whether its body lacks its end.
+// EndedEarly reports whether a response that has been written is incomplete.
 func EndedEarly(w http.ResponseWriter) bool { return w.Header().Get(trailerEnd) != "" }
 
 // PathID is the input of a route with a document's id in its path.
@@ -331,36 +368,37 @@ type PathID struct {
 	ID string `path:"id" maxLength:"64"`
 }
 
-// HandleStored is Handle for a route that reads or changes the document store, whose errors it turns into problems.
-func HandleStored[I, O any](s *Router, tag string, o Operation, f func(context.Context, *I) (O, error)) {
-	Handle(s, tag, o, func(ctx context.Context, in *I) (O, error) {
+// HandleStored is like Handle, for a route that reads or changes the document store. It converts the store's errors
+// into problems.
+func HandleStored[I, O any](r *Router, tag string, o Operation, f func(context.Context, *I) (O, error)) {
+	Handle(r, tag, o, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, in)
 		return out, StoreProblem(err)
 	})
 }
 
-// PathName is the same for a name, which may be longer.
+// PathName is like PathID, for a name, which may be longer.
 type PathName struct {
 	ID string `path:"id" maxLength:"128"`
 }
 
-// Core is what the router's own routes and middleware use: login, accounts, approvals and the node's status.
-// Errors that are *Problem travel as they are; any other becomes CodeInternal and is logged.
+// Core holds the dependencies of the router's own routes and middleware: login, accounts, approvals and the node's
+// status. An error that is a *Problem is sent unchanged. Any other becomes CodeInternal and is logged.
 type Core struct {
-	Node        Node
-	Site        string // as people call it
-	People      *user.Service
-	Requests    *approval.Service
-	Recorder    RecorderPort
-	Rescued     func(*user.Account)    // is told when the node's operator has reset an account
-	Root        func() ([]byte, error) // PEM by which browsers trust the site
-	SM2         SM2Port
-	Metrics     http.Handler // Prometheus text
-	Reload      func() (config.Reloaded, error)
-	Directories []string // on the node's machine: where callers from the network may name paths
+	Node            Node
+	Site            string // display name
+	Users           *user.Service
+	Requests        *approval.Service
+	Recorder        RecorderPort
+	OnOperatorReset func(*user.Account)    // called when the node's operator has reset an account
+	Root            func() ([]byte, error) // root certificate for browsers, as PEM
+	SM2             SM2Port
+	Metrics         http.Handler // Prometheus text
+	Reload          func() (config.Reloaded, error)
+	Directories     []string // directories on the node's machine in which network callers may name paths
 }
 
-// Node tells about the node and its surroundings.
+// Node reports the node's status and health.
 type Node interface {
 	Status(ctx context.Context) (Status, error)
 	Health(ctx context.Context) (Health, error)

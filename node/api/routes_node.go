@@ -8,44 +8,63 @@ import (
 	"fengsui/node/config"
 )
 
-func nodeRoutes(s *Router) {
+func nodeRoutes(r *Router) {
 	const tag = "node"
-	machineRoutes(s, tag)
-	Handle(s, tag, Operation{Method: "GET", Path: RouteStatus, ID: "status", Need: user.RightLook, Summary: "What the node says about itself"}, func(ctx context.Context, _ *NoInput) (Status, error) {
-		return s.Core.Node.Status(ctx)
+	reloadRoutes(r, tag)
+	Handle(r, tag, Operation{
+		Method:  "GET",
+		Path:    RouteStatus,
+		ID:      "status",
+		Need:    user.RightViewSite,
+		Summary: "What the node says about itself",
+	}, func(ctx context.Context, _ *NoInput) (Status, error) {
+		return r.Core.Node.Status(ctx)
 	})
-	Handle(s, tag, Operation{Method: "GET", Path: RouteHealth, ID: "health", Need: user.RightLook, Summary: "The node's checks, and the worst of them"}, func(ctx context.Context, _ *NoInput) (Health, error) {
-		return s.Core.Node.Health(ctx)
+	Handle(r, tag, Operation{
+		Method:  "GET",
+		Path:    RouteHealth,
+		ID:      "health",
+		Need:    user.RightViewSite,
+		Summary: "The node's checks, and the worst of them",
+	}, func(ctx context.Context, _ *NoInput) (Health, error) {
+		return r.Core.Node.Health(ctx)
 	})
-	Handle(s, tag, Operation{Method: "GET", Path: RouteSiteRoot, ID: "site-root", Open: true, Summary: "The root by which browsers and senders of logs believe this site"}, func(context.Context, *NoInput) (SiteRoot, error) {
-		pem, err := s.Core.Root()
+	Handle(r, tag, Operation{
+		Method:  "GET",
+		Path:    RouteSiteRoot,
+		ID:      "site-root",
+		Public:  true,
+		Summary: "The root by which browsers and senders of logs believe this site",
+	}, func(context.Context, *NoInput) (SiteRoot, error) {
+		pem, err := r.Core.Root()
 		if err != nil {
 			return SiteRoot{}, err
 		}
-		sm2, err := s.Core.SM2.SM2Root()
+		sm2, err := r.Core.SM2.SM2Root()
 		return SiteRoot{PEM: string(pem), SM2: string(sm2)}, err
 	})
 }
 
-// InputStatus tells what one input of logs has taken.
+// InputStatus reports the state and counters of one log input.
 type InputStatus struct {
-	Name      string         `json:"name"`
-	Type      string         `json:"type"`
-	State     string         `json:"state"` // waiting, running, failed (tried again soon), done
-	Listens   []string       `json:"listens,omitempty"`
-	Error     string         `json:"error,omitempty"`
-	Lines     uint64         `json:"lines"`
-	Bytes     uint64         `json:"bytes"`
-	Shed      uint64         `json:"shed"`      // found no room
-	Cut       uint64         `json:"cut"`       // were longer than 64 KiB
-	Unread    uint64         `json:"unread"`    // no mapping pack knew them
-	Malformed uint64         `json:"malformed"` // could not be taken for a log
-	Count     int            `json:"senders_count"`
-	Senders   []SenderStatus `json:"senders"` // those who sent most, at most 100
+	Name        string         `json:"name"`
+	Type        string         `json:"type"`
+	State       string         `json:"state"` // waiting, running, failed (retried soon), done
+	Listens     []string       `json:"listens,omitempty"`
+	Error       string         `json:"error,omitempty"`
+	Lines       uint64         `json:"lines"`
+	Bytes       uint64         `json:"bytes"`
+	Shed        uint64         `json:"shed"`      // dropped for lack of capacity
+	Cut         uint64         `json:"cut"`       // longer than 64 KiB
+	Unparsed    uint64         `json:"unread"`    // not recognized by any mapping pack
+	Malformed   uint64         `json:"malformed"` // not valid as a log
+	SenderCount int            `json:"senders_count"`
+	Senders     []SenderStatus `json:"senders"` // the busiest senders, at most 100
 
-	Silent []SenderStatus `json:"silent,omitempty"` // those who have paused far longer than is their habit
+	Silent []SenderStatus `json:"silent,omitempty"` // senders that have been silent far longer than usual
 
-	ClockOffsets []SenderClockOffset `json:"clock_offsets,omitempty"` // senders whose times are off by whole hours, at most 100
+	// senders whose times are off by whole hours, at most 100
+	ClockOffsets []SenderClockOffset `json:"clock_offsets,omitempty"`
 
 	UnreadableCount int              `json:"unreadable_files_count,omitempty"`
 	UnreadableFiles []UnreadableFile `json:"unreadable_files,omitempty"` // at present, at most 100
@@ -57,14 +76,15 @@ type UnreadableFile struct {
 	Reason string `json:"reason"`
 }
 
-// SenderClockOffset tells that the times in a sender's logs are off by whole hours.
+// SenderClockOffset reports that the times in a sender's logs are off by whole hours.
 type SenderClockOffset struct {
-	Sender   string `json:"sender"`
-	Hours    int    `json:"hours"`               // ahead of the node's clock; below 0: behind
-	TimeZone string `json:"time_zone,omitempty"` // the input's time_zone that would correct it; absent when the logs name a zone
+	Sender string `json:"sender"`
+	Hours  int    `json:"hours"` // ahead of the node's clock; below 0: behind
+	// the input's time_zone that would correct it; absent when the logs name a zone
+	TimeZone string `json:"time_zone,omitempty"`
 }
 
-// SenderStatus tells what came from one sender.
+// SenderStatus holds the counters of one log sender.
 type SenderStatus struct {
 	Name      string      `json:"name"`
 	Lines     uint64      `json:"lines"`
@@ -78,22 +98,27 @@ type SenderStatus struct {
 type Malformed struct {
 	Kind   string    `json:"kind"`
 	Count  uint64    `json:"count"`
-	Sample string    `json:"sample"` // of the hour that began then
+	Sample string    `json:"sample"` // a sample from the hour that began at At
 	At     time.Time `json:"at"`
 }
 
-// RouteReload has the node read its configuration again.
+// RouteReload makes the node reload its configuration.
 const RouteReload = Prefix + "/reload"
 
-func machineRoutes(s *Router, tag string) {
-	Handle(s, tag, Operation{
-		Method: "POST", Path: RouteReload, ID: "reload", Audited: true, Need: user.RightSystem, Summary: "Read the configuration file again",
+func reloadRoutes(r *Router, tag string) {
+	Handle(r, tag, Operation{
+		Method:  "POST",
+		Path:    RouteReload,
+		ID:      "reload",
+		Audited: true,
+		Need:    user.RightSystem,
+		Summary: "Read the configuration file again",
 	}, func(context.Context, *NoInput) (config.Reloaded, error) {
-		return s.Core.Reload()
+		return r.Core.Reload()
 	})
 }
 
-// Reload has the node read its configuration again.
+// Reload makes the node reload its configuration.
 func (c *Client) Reload(ctx context.Context) (config.Reloaded, error) {
 	return Post[config.Reloaded](ctx, c, RouteReload, nil)
 }

@@ -13,62 +13,78 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// Cookie is what a browser shows for a session. The prefix has it refuse one that came over anything but TLS.
+// Cookie is the name of the session cookie. Its __Host- prefix makes browsers accept it only over TLS.
 const Cookie = "__Host-fengsui"
 
-// entered is an answer that begins, renews or ends a browser's session.
-type entered[T any] struct {
+// sessionResponse is a response that begins, renews or ends a browser's session.
+type sessionResponse[T any] struct {
 	SetCookie http.Cookie `header:"Set-Cookie"`
 	Body      T
 }
 
-func cookie(token string) http.Cookie {
-	c := http.Cookie{Name: Cookie, Value: token, Path: "/", Secure: true, HttpOnly: true, SameSite: http.SameSiteStrictMode}
+// sessionCookie returns the cookie for a session token. An empty token deletes the cookie.
+func sessionCookie(token string) http.Cookie {
+	c := http.Cookie{
+		Name:     Cookie,
+		Value:    token,
+		Path:     "/",
+		Secure:   true,
+		HttpOnly: true,
+		SameSite: http.SameSiteStrictMode,
+	}
 	if token == "" {
 		c.MaxAge = -1
 	}
 	return c
 }
 
-// enters adds a call that begins, renews or ends a session.
-func enters[I, O any](s *Router, o Operation, f func(ctx context.Context, in *I, who *Caller) (token string, out O, err error)) {
+// handleSessionChange registers an operation that begins, renews or ends a session.
+func handleSessionChange[I, O any](
+	r *Router,
+	o Operation,
+	f func(ctx context.Context, in *I, caller *Caller) (token string, out O, err error),
+) {
 	const tag = "login"
-	huma.Register(s.Huma, o.Describe(tag), func(ctx context.Context, in *I) (*entered[O], error) {
+	huma.Register(r.Huma, o.Describe(tag), func(ctx context.Context, in *I) (*sessionResponse[O], error) {
 		token, v, err := f(ctx, in, CallerOf(ctx))
 		if err != nil {
-			return nil, s.Problem(ctx, o.ID, personal(err))
+			return nil, r.Problem(ctx, o.ID, accountProblem(err))
 		}
-		if who := CallerOf(ctx); o.Open && who.Session != nil && who.Session.Token == "" { // its cookie is overwritten, and nobody could log out of it
-			if err := s.Core.People.Logout(ctx, who.Secret); err != nil {
-				s.Log.WarnContext(ctx, "the session that a login replaces goes on until it locks", "error", err)
+		// A login overwrites the cookie of any existing session. End that session now, because it could not be logged
+		// out later.
+		if caller := CallerOf(ctx); o.Public && caller.Session != nil && caller.Session.TokenName == "" {
+			if err := r.Core.Users.Logout(ctx, caller.Secret); err != nil {
+				r.Log.WarnContext(ctx, "the session replaced by a login was not ended and stays active until it locks",
+					"error", err)
 			}
 		}
-		return &entered[O]{SetCookie: cookie(token), Body: v}, nil
+		return &sessionResponse[O]{SetCookie: sessionCookie(token), Body: v}, nil
 	})
 }
 
-// personal says in the API's words why somebody was not let in or an account not changed.
-func personal(err error) error {
-	var no *user.Denied
-	var weak *user.Weak
+// accountProblem converts an error from a login or an account change into a problem.
+func accountProblem(err error) error {
+	var denied *user.DeniedError
+	var weak *user.WeakPasswordError
 	var refusal *ledger.Refusal
-	var invalid *user.Invalid
+	var invalid *user.InvalidError
 	var readOnly *ledger.ReadOnly
 	switch {
 	case errors.As(err, &invalid):
 		return Problemf(CodeBadRequest, "", "%v", invalid)
 	case errors.As(err, &readOnly):
-		return Problemf(CodeNoQuorum, readOnlyHint(readOnly, "changes wait until the ledger takes them again"), "%v", readOnly)
+		return Problemf(CodeNoQuorum, readOnlyHint(readOnly, "changes wait until the ledger takes them again"), "%v",
+			readOnly)
 	case errors.Is(err, approval.ErrTooLong):
 		return Problemf(CodeTooLarge, "", "%v", err)
 	case errors.Is(err, user.ErrBusy):
 		return Problemf(CodeBusy, "", "%v", err)
 	case errors.Is(err, user.ErrNoProvider):
 		return Problemf(CodeConflict, "log in with an account of this site", "%v", err)
-	case errors.As(err, &no) && !no.Until.IsZero():
-		return Problemf(CodeBusy, "wait, or ask an administrator to open the account", "%v", no)
-	case errors.As(err, &no):
-		return Problemf(CodeDenied, no.What, "%v", no)
+	case errors.As(err, &denied) && !denied.Until.IsZero():
+		return Problemf(CodeBusy, "wait, or ask an administrator to open the account", "%v", denied)
+	case errors.As(err, &denied):
+		return Problemf(CodeDenied, denied.Step, "%v", denied)
 	case errors.As(err, &weak):
 		return Problemf(CodeRefused, "", "%v", weak)
 	case errors.Is(err, user.ErrNoSession):
@@ -81,123 +97,254 @@ func personal(err error) error {
 	return err
 }
 
-func loginRoutes(s *Router) {
-	passkeyRoutes(s)
-	certificateRoutes(s)
-	vouchedRoutes(s)
-	people := s.Core.People
-	Handle(s, "login", Operation{Method: "GET", Path: RouteLoginPicture, ID: "login-picture", Open: true, Summary: "Letters to be read before logging in"}, func(ctx context.Context, _ *NoInput) (Picture, error) {
-		id, png, err := people.Picture(CallerOf(ctx).From)
+func loginRoutes(r *Router) {
+	passkeyRoutes(r)
+	certificateRoutes(r)
+	externalLoginRoutes(r)
+	users := r.Core.Users
+	Handle(r, "login", Operation{
+		Method:  "GET",
+		Path:    RouteLoginCaptcha,
+		ID:      "login-picture",
+		Public:  true,
+		Summary: "Letters to be read before logging in",
+	}, func(ctx context.Context, _ *NoInput) (Captcha, error) {
+		id, png, err := users.NewCaptcha(CallerOf(ctx).From)
 		if err != nil {
-			return Picture{}, Problemf(CodeBusy, "", "%v", err)
+			return Captcha{}, Problemf(CodeBusy, "", "%v", err)
 		}
-		return Picture{ID: id, PNG: png}, nil
+		return Captcha{ID: id, PNG: png}, nil
 	})
-	enters(s, Operation{Method: "POST", Path: RouteLogin, ID: "login", Open: true, Summary: "Log in: name and password"}, func(ctx context.Context, in *Body[Login], who *Caller) (string, LoginStep, error) {
-		w, err := people.Login(ctx, in.Body.Name, in.Body.Password, in.Body.Picture, in.Body.Letters, who.From)
-		return w.Token, step(w), err
+	handleSessionChange(r, Operation{
+		Method:  "POST",
+		Path:    RouteLogin,
+		ID:      "login",
+		Public:  true,
+		Summary: "Log in: name and password",
+	}, func(ctx context.Context, in *Body[Login], caller *Caller) (string, LoginStep, error) {
+		result, err := users.Login(ctx, in.Body.Name, in.Body.Password, in.Body.CaptchaID, in.Body.CaptchaAnswer,
+			caller.From)
+		return result.Token, nextLoginStep(result), err
 	})
-	enters(s, Operation{Method: "POST", Path: RouteLoginCode, ID: "login-code", Open: true, Summary: "Log in: the second factor"}, func(ctx context.Context, in *Body[LoginCode], who *Caller) (string, LoginStep, error) {
-		w, err := people.Answer(ctx, in.Body.Ticket, in.Body.Code, who.From)
-		return w.Token, step(w), err
+	handleSessionChange(r, Operation{
+		Method:  "POST",
+		Path:    RouteLoginCode,
+		ID:      "login-code",
+		Public:  true,
+		Summary: "Log in: the second factor",
+	}, func(ctx context.Context, in *Body[LoginCode], caller *Caller) (string, LoginStep, error) {
+		result, err := users.LoginWithCode(ctx, in.Body.Ticket, in.Body.Code, caller.From)
+		return result.Token, nextLoginStep(result), err
 	})
-	enters(s, Operation{Method: "POST", Path: RouteLoginLink, ID: "login-link", Open: true, Summary: "Open a new account by a link that is good once"}, func(ctx context.Context, in *Body[LoginLink], who *Caller) (string, LoginStep, error) {
-		w, err := people.Enter(ctx, in.Body.Link, who.From)
-		return w.Token, step(w), err
+	handleSessionChange(r, Operation{
+		Method:  "POST",
+		Path:    RouteLoginLink,
+		ID:      "login-link",
+		Public:  true,
+		Summary: "Open a new account by a link that is good once",
+	}, func(ctx context.Context, in *Body[LoginLink], caller *Caller) (string, LoginStep, error) {
+		result, err := users.LoginWithLink(ctx, in.Body.Link, caller.From)
+		return result.Token, nextLoginStep(result), err
 	})
-	enters(s, Operation{Method: "POST", Path: RouteLogout, ID: "logout", Person: true, Asleep: true, Summary: "Log out"}, func(ctx context.Context, _ *NoInput, who *Caller) (string, struct{}, error) {
-		return "", struct{}{}, people.Logout(ctx, who.Secret)
+	handleSessionChange(r, Operation{
+		Method:      "POST",
+		Path:        RouteLogout,
+		ID:          "logout",
+		OwnAccount:  true,
+		AllowLocked: true,
+		Summary:     "Log out",
+	}, func(ctx context.Context, _ *NoInput, caller *Caller) (string, struct{}, error) {
+		return "", struct{}{}, users.Logout(ctx, caller.Secret)
 	})
-	enters(s, Operation{Method: "PUT", Path: RouteMyPassword, ID: "set-password", Person: true, Summary: "Change one's own password; all other sessions end"}, func(ctx context.Context, in *Body[NewPassword], who *Caller) (string, struct{}, error) {
-		token, err := people.SetPassword(ctx, who.Session, in.Body.Old, in.Body.New)
+	handleSessionChange(r, Operation{
+		Method:     "PUT",
+		Path:       RouteMyPassword,
+		ID:         "set-password",
+		OwnAccount: true,
+		Summary:    "Change one's own password; all other sessions end",
+	}, func(ctx context.Context, in *Body[NewPassword], caller *Caller) (string, struct{}, error) {
+		token, err := users.SetPassword(ctx, caller.Session, in.Body.Old, in.Body.New)
 		return token, struct{}{}, err
 	})
 }
 
-func step(w user.Welcome) LoginStep {
-	if w.Token != "" {
-		return LoginStep{Next: "in", Name: w.Full}
+func nextLoginStep(result user.LoginResult) LoginStep {
+	if result.Token != "" {
+		return LoginStep{Next: "in", Name: result.FullName}
 	}
-	return LoginStep{Next: "code", Ticket: w.Ticket, Kinds: w.Kinds, Name: w.Full, Seen: w.Seen, From: w.From}
+	return LoginStep{
+		Next:          "code",
+		Ticket:        result.Ticket,
+		Kinds:         result.Kinds,
+		Name:          result.FullName,
+		LastLogin:     result.LastLogin,
+		LastLoginFrom: result.From,
+	}
 }
 
-func selfRoutes(s *Router) {
-	deskRoutes(s)
+// selfRoutes registers the routes with which users manage their own sessions, second factors and API tokens. To "wake"
+// a session is to unlock it.
+func selfRoutes(r *Router) {
+	lockAndRecoveryRoutes(r)
 	const tag = "me"
-	people := s.Core.People
-	Handle(s, tag, Operation{Method: "GET", Path: RouteMe, ID: "me", Person: true, Asleep: true, Summary: "Who is logged in, and what they may do"}, func(ctx context.Context, _ *NoInput) (Me, error) {
-		return s.me(CallerOf(ctx).Session), nil
+	users := r.Core.Users
+	Handle(r, tag, Operation{
+		Method:      "GET",
+		Path:        RouteMe,
+		ID:          "me",
+		OwnAccount:  true,
+		AllowLocked: true,
+		Summary:     "Who is logged in, and what they may do",
+	}, func(ctx context.Context, _ *NoInput) (Me, error) {
+		return r.me(CallerOf(ctx).Session), nil
 	})
 	type proof struct {
 		Proof string `json:"proof" maxLength:"16384" doc:"the password, a one-time code, or a visitor's new pass"`
 	}
-	Handle(s, tag, Operation{Method: "POST", Path: RouteWake, ID: "wake", Person: true, Asleep: true, Summary: "Go on with a session that was quiet for too long"}, func(ctx context.Context, in *Body[proof]) (struct{}, error) {
-		who := CallerOf(ctx)
-		return struct{}{}, personal(people.Wake(ctx, who.Secret, in.Body.Proof, who.From))
+	Handle(r, tag, Operation{
+		Method:      "POST",
+		Path:        RouteWake,
+		ID:          "wake",
+		OwnAccount:  true,
+		AllowLocked: true,
+		Summary:     "Go on with a session that was quiet for too long",
+	}, func(ctx context.Context, in *Body[proof]) (struct{}, error) {
+		caller := CallerOf(ctx)
+		return struct{}{}, accountProblem(users.UnlockSession(ctx, caller.Secret, in.Body.Proof, caller.From))
 	})
-	Handle(s, tag, Operation{Method: "POST", Path: RouteFactorOffer, ID: "offer-factor", Person: true, Summary: "Draw the secret of a second factor"}, func(ctx context.Context, in *Body[FactorOffer]) (FactorOffer, error) {
-		o, err := people.OfferFactor(CallerOf(ctx).Session, in.Body.Kind)
-		return FactorOffer{Kind: o.Kind, URL: o.URL, Secret: o.Secret}, personal(err)
+	Handle(r, tag, Operation{
+		Method:     "POST",
+		Path:       RouteFactorOffer,
+		ID:         "offer-factor",
+		OwnAccount: true,
+		Summary:    "Draw the secret of a second factor",
+	}, func(ctx context.Context, in *Body[FactorOffer]) (FactorOffer, error) {
+		o, err := users.OfferFactor(CallerOf(ctx).Session, in.Body.Kind)
+		return FactorOffer{Kind: o.Kind, URL: o.URL, Secret: o.Secret}, accountProblem(err)
 	})
-	Handle(s, tag, Operation{Method: "POST", Path: RouteFactors, ID: "bind-factor", Recent: true, Person: true, Summary: "Bind a second factor with its first code"}, func(ctx context.Context, in *Body[FactorOffer]) (RecoveryCodes, error) {
-		codes, err := people.Bind(ctx, CallerOf(ctx).Session, user.Offer{Kind: in.Body.Kind, Secret: in.Body.Secret}, in.Body.Name, in.Body.Code)
+	Handle(r, tag, Operation{
+		Method:          "POST",
+		Path:            RouteFactors,
+		ID:              "bind-factor",
+		NeedsRecentAuth: true,
+		OwnAccount:      true,
+		Summary:         "Bind a second factor with its first code",
+	}, func(ctx context.Context, in *Body[FactorOffer]) (RecoveryCodes, error) {
+		codes, err := users.BindFactor(ctx, CallerOf(ctx).Session,
+			user.Offer{Kind: in.Body.Kind, Secret: in.Body.Secret},
+			in.Body.Name, in.Body.Code)
 		if codes == nil {
 			codes = []string{}
 		}
-		return RecoveryCodes{codes}, personal(err)
+		return RecoveryCodes{codes}, accountProblem(err)
 	})
-	type one struct {
+	type pathID struct {
 		ID string `path:"id"`
 	}
-	Handle(s, tag, Operation{Method: "DELETE", Path: RouteFactor, ID: "unbind-factor", Recent: true, Person: true, Summary: "Take a second factor away"}, func(ctx context.Context, in *one) (struct{}, error) {
-		return struct{}{}, personal(people.Unbind(ctx, CallerOf(ctx).Session, in.ID))
+	Handle(r, tag, Operation{
+		Method:          "DELETE",
+		Path:            RouteFactor,
+		ID:              "unbind-factor",
+		NeedsRecentAuth: true,
+		OwnAccount:      true,
+		Summary:         "Take a second factor away",
+	}, func(ctx context.Context, in *pathID) (struct{}, error) {
+		return struct{}{}, accountProblem(users.UnbindFactor(ctx, CallerOf(ctx).Session, in.ID))
 	})
-	Handle(s, tag, Operation{Method: "GET", Path: RouteMySessions, ID: "my-sessions", Person: true, Summary: "Where one is logged in"}, func(ctx context.Context, _ *NoInput) ([]Session, error) {
-		who := CallerOf(ctx).Session
-		list, err := people.Sessions(who.Account.Number)
-		return sessionsOf(list, who.ID), personal(err)
+	Handle(r, tag, Operation{
+		Method:     "GET",
+		Path:       RouteMySessions,
+		ID:         "my-sessions",
+		OwnAccount: true,
+		Summary:    "Where one is logged in",
+	}, func(ctx context.Context, _ *NoInput) ([]Session, error) {
+		caller := CallerOf(ctx).Session
+		list, err := users.Sessions(caller.Account.Number)
+		return sessionsOf(list, caller.ID), accountProblem(err)
 	})
-	Handle(s, tag, Operation{Method: "DELETE", Path: RouteMySession, ID: "end-my-session", Recent: true, Person: true, Summary: "End one of them"}, func(ctx context.Context, in *one) (struct{}, error) {
-		return struct{}{}, personal(people.End(ctx, CallerOf(ctx).Session.Account.Number, in.ID))
+	Handle(r, tag, Operation{
+		Method:          "DELETE",
+		Path:            RouteMySession,
+		ID:              "end-my-session",
+		NeedsRecentAuth: true,
+		OwnAccount:      true,
+		Summary:         "End one of them",
+	}, func(ctx context.Context, in *pathID) (struct{}, error) {
+		return struct{}{}, accountProblem(users.EndSession(ctx, CallerOf(ctx).Session.Account.Number, in.ID))
 	})
-	Handle(s, tag, Operation{Method: "GET", Path: RouteTokens, ID: "my-tokens", Person: true, Whole: true, Summary: "The tokens by which programs act for oneself"}, func(ctx context.Context, _ *NoInput) ([]TokenLine, error) {
-		list, err := people.Tokens(CallerOf(ctx).Session.Account.Number)
+	Handle(r, tag, Operation{
+		Method:         "GET",
+		Path:           RouteTokens,
+		ID:             "my-tokens",
+		OwnAccount:     true,
+		NeedsSetupDone: true,
+		Summary:        "The tokens by which programs act for oneself",
+	}, func(ctx context.Context, _ *NoInput) ([]TokenLine, error) {
+		list, err := users.Tokens(CallerOf(ctx).Session.Account.Number)
 		out := []TokenLine{}
 		for _, x := range list {
-			out = append(out, TokenLine{ID: x.ID, Name: x.Token, Rights: x.Only, Made: x.Began, Until: x.Until, Certificate: x.Factors == user.FactorCertificate})
+			out = append(out, TokenLine{
+				ID:          x.ID,
+				Name:        x.TokenName,
+				Rights:      x.TokenRights,
+				Created:     x.Began,
+				Until:       x.Until,
+				Certificate: x.Factors == user.FactorCertificate,
+			})
 		}
-		return out, personal(err)
+		return out, accountProblem(err)
 	})
-	Handle(s, tag, Operation{Method: "DELETE", Path: RouteToken, ID: "end-token", Person: true, Whole: true, Summary: "End one of them"}, func(ctx context.Context, in *one) (struct{}, error) {
-		return struct{}{}, personal(people.EndToken(ctx, CallerOf(ctx).Session.Account.Number, in.ID))
+	Handle(r, tag, Operation{
+		Method:         "DELETE",
+		Path:           RouteToken,
+		ID:             "end-token",
+		OwnAccount:     true,
+		NeedsSetupDone: true,
+		Summary:        "End one of them",
+	}, func(ctx context.Context, in *pathID) (struct{}, error) {
+		return struct{}{}, accountProblem(users.EndToken(ctx, CallerOf(ctx).Session.Account.Number, in.ID))
 	})
-	Handle(s, tag, Operation{Method: "POST", Path: RouteTokens, ID: "make-token", Recent: true, Person: true, Whole: true, Summary: "Let a program act for oneself, within some rights, for a time"}, func(ctx context.Context, in *Body[TokenRequest]) (Token, error) {
+	Handle(r, tag, Operation{
+		Method:          "POST",
+		Path:            RouteTokens,
+		ID:              "make-token",
+		NeedsRecentAuth: true,
+		OwnAccount:      true,
+		NeedsSetupDone:  true,
+		Summary:         "Let a program act for oneself, within some rights, for a time",
+	}, func(ctx context.Context, in *Body[TokenRequest]) (Token, error) {
 		if in.Body.Request != "" {
-			return s.certify(ctx, in.Body)
+			return r.issueClientCertificate(ctx, in.Body)
 		}
-		token, err := people.MakeToken(ctx, CallerOf(ctx).Session.Account.Number, in.Body.Name, in.Body.Rights, Days(in.Body.Days))
-		return Token{Token: token}, personal(err)
+		token, err := users.MakeToken(ctx, CallerOf(ctx).Session.Account.Number, in.Body.Name, in.Body.Rights,
+			Days(in.Body.Days))
+		return Token{Token: token}, accountProblem(err)
 	})
 }
 
-func (s *Router) me(who *user.Session) Me {
-	a, rules := &who.Account, s.Core.People.Rules()
+// me describes the user of a session. In the account, Seen and From are the time and address of the last login,
+// Recovery counts the unused recovery codes, and Fresh means that the password must be changed first.
+func (ro *Router) me(session *user.Session) Me {
+	a, rules := &session.Account, ro.Core.Users.Rules()
 	out := Me{
-		Number: a.Number, Name: a.Name, Full: a.Full, Unit: a.Unit, Roles: a.Roles, Rights: []user.Right{}, Todo: who.Todo, Locked: who.Locked, Idle: rules.Idle,
-		Until: who.Until, Factors: factors(a), Codes: a.Recovery, Before: a.Seen, From: a.From, Site: s.Core.Site, Source: a.Source, ByLink: who.ByLink() && a.Fresh, Rules: rules,
+		Number: a.Number, Name: a.Name, FullName: a.FullName, Unit: a.Unit,
+		Roles: a.Roles, Rights: []user.Right{},
+		Todo: session.Todo, Locked: session.Locked, IdleMinutes: rules.IdleMinutes,
+		Until: session.Until, Factors: factorsOf(a), RecoveryCodesLeft: a.Recovery, LastLogin: a.Seen,
+		LastLoginFrom: a.From, Site: ro.Core.Site, Source: a.Source, ByLink: session.ByLink() && a.Fresh, Rules: rules,
 	}
 	if out.Todo == nil {
 		out.Todo = []string{}
 	}
 	for _, r := range user.Rights() {
-		if a.May(r) {
+		if a.HasRight(r) {
 			out.Rights = append(out.Rights, r)
 		}
 	}
 	return out
 }
 
-func factors(a *user.Account) []Factor {
+func factorsOf(a *user.Account) []Factor {
 	out := []Factor{}
 	for _, f := range a.Factors {
 		out = append(out, Factor{ID: f.ID, Kind: f.Kind, Name: f.Name, Added: f.Added})
@@ -205,96 +352,198 @@ func factors(a *user.Account) []Factor {
 	return out
 }
 
-func sessionsOf(list []user.Session, this string) []Session {
+func sessionsOf(list []user.Session, currentID string) []Session {
 	out := []Session{}
 	for _, x := range list {
-		out = append(out, Session{ID: x.ID, Began: x.Began, Until: x.Until, From: x.From, Factors: x.Factors, This: x.ID == this})
+		out = append(out, Session{
+			ID:      x.ID,
+			Began:   x.Began,
+			Until:   x.Until,
+			From:    x.From,
+			Factors: x.Factors,
+			Current: x.ID == currentID,
+		})
 	}
 	return out
 }
 
-// confirmed locks a session whose last proof is too old for a call, so that whoever sits at the desk shows a factor first.
-func (s *Router) confirmed(ctx huma.Context, next func(huma.Context)) {
-	if who := CallerOf(ctx.Context()); OperationOf(ctx).Recent && who.Session != nil && who.Session.Stale {
-		s.Core.People.Lock(who.Session)
+// requireRecentAuth is middleware that locks a session whose last authentication is too old for the call, so that the
+// person at the keyboard must authenticate again.
+func (ro *Router) requireRecentAuth(ctx huma.Context, next func(huma.Context)) {
+	if caller := CallerOf(ctx.Context()); OperationOf(ctx).NeedsRecentAuth && caller.Session != nil &&
+		caller.Session.AuthStale {
+		ro.Core.Users.Lock(caller.Session)
 		_, w := humago.Unwrap(ctx)
-		Refuse(w, Problemf(CodeLocked, "show the password or a code, and do it again", "this takes a recent proof"))
+		Refuse(w, Problemf(CodeLocked, "enter the password or a one-time code, and try again",
+			"this requires recent authentication"))
 		return
 	}
 	next(ctx)
 }
 
-func passkeyRoutes(s *Router) {
-	people := s.Core.People
-	type page struct {
+func passkeyRoutes(r *Router) {
+	users := r.Core.Users
+	type originInput struct {
 		Origin string `header:"Origin" maxLength:"256" doc:"a browser sets it"`
 	}
-	type ticketed struct {
+	type ticketInput struct {
 		Origin string `header:"Origin" maxLength:"256" doc:"a browser sets it"`
 		Body   Ticket
 	}
-	challenged := func(c user.Challenge, err error) (Challenge, error) { return Challenge(c), personal(err) }
-	Handle(s, "login", Operation{Method: "POST", Path: RouteLoginChallenge, ID: "login-challenge", Open: true, Summary: "Log in: something for a passkey to sign"}, func(_ context.Context, in *ticketed) (Challenge, error) {
-		return challenged(people.ChallengeTicket(in.Body.Ticket, in.Origin))
+	challengeResponse := func(c user.Challenge, err error) (Challenge, error) {
+		return Challenge(c), accountProblem(err)
+	}
+	Handle(r, "login", Operation{
+		Method:  "POST",
+		Path:    RouteLoginChallenge,
+		ID:      "login-challenge",
+		Public:  true,
+		Summary: "Log in: something for a passkey to sign",
+	}, func(_ context.Context, in *ticketInput) (Challenge, error) {
+		return challengeResponse(users.ChallengeTicket(in.Body.Ticket, in.Origin))
 	})
-	enters(s, Operation{Method: "POST", Path: RouteLoginPasskey, ID: "login-passkey", Open: true, Summary: "Log in: a passkey as the second factor"}, func(ctx context.Context, in *Body[PasskeyAnswer], who *Caller) (string, LoginStep, error) {
-		w, err := people.AnswerPasskey(ctx, in.Body.Ticket, in.Body.Challenge, []byte(in.Body.Credential), who.From)
-		return w.Token, step(w), err
+	handleSessionChange(r, Operation{
+		Method:  "POST",
+		Path:    RouteLoginPasskey,
+		ID:      "login-passkey",
+		Public:  true,
+		Summary: "Log in: a passkey as the second factor",
+	}, func(ctx context.Context, in *Body[PasskeyAnswer], caller *Caller) (string, LoginStep, error) {
+		result, err := users.AnswerPasskey(ctx, in.Body.Ticket, in.Body.Challenge, []byte(in.Body.Credential),
+			caller.From)
+		return result.Token, nextLoginStep(result), err
 	})
-	Handle(s, "me", Operation{Method: "POST", Path: RouteWakeChallenge, ID: "wake-challenge", Person: true, Asleep: true, Summary: "Something for a passkey to sign, to open a locked session"}, func(ctx context.Context, in *page) (Challenge, error) {
-		return challenged(people.ChallengeSession(CallerOf(ctx).Session, in.Origin))
+	Handle(r, "me", Operation{
+		Method:      "POST",
+		Path:        RouteWakeChallenge,
+		ID:          "wake-challenge",
+		OwnAccount:  true,
+		AllowLocked: true,
+		Summary:     "Something for a passkey to sign, to open a locked session",
+	}, func(ctx context.Context, in *originInput) (Challenge, error) {
+		return challengeResponse(users.ChallengeSession(CallerOf(ctx).Session, in.Origin))
 	})
-	Handle(s, "me", Operation{Method: "POST", Path: RouteWakePasskey, ID: "wake-passkey", Person: true, Asleep: true, Summary: "Open a locked session with a passkey"}, func(ctx context.Context, in *Body[PasskeyAnswer]) (struct{}, error) {
-		who := CallerOf(ctx)
-		return struct{}{}, personal(people.WakePasskey(ctx, who.Secret, in.Body.Challenge, []byte(in.Body.Credential), who.From))
+	Handle(r, "me", Operation{
+		Method:      "POST",
+		Path:        RouteWakePasskey,
+		ID:          "wake-passkey",
+		OwnAccount:  true,
+		AllowLocked: true,
+		Summary:     "Open a locked session with a passkey",
+	}, func(ctx context.Context, in *Body[PasskeyAnswer]) (struct{}, error) {
+		caller := CallerOf(ctx)
+		return struct{}{}, accountProblem(users.UnlockWithPasskey(ctx, caller.Secret, in.Body.Challenge,
+			[]byte(in.Body.Credential), caller.From))
 	})
-	Handle(s, "me", Operation{Method: "POST", Path: RoutePasskeyOffer, ID: "offer-passkey", Person: true, Recent: true, Summary: "Ask a device for a new passkey"}, func(ctx context.Context, in *page) (Challenge, error) {
-		return challenged(people.OfferPasskey(CallerOf(ctx).Session, in.Origin))
+	Handle(r, "me", Operation{
+		Method:          "POST",
+		Path:            RoutePasskeyOffer,
+		ID:              "offer-passkey",
+		OwnAccount:      true,
+		NeedsRecentAuth: true,
+		Summary:         "Ask a device for a new passkey",
+	}, func(ctx context.Context, in *originInput) (Challenge, error) {
+		return challengeResponse(users.OfferPasskey(CallerOf(ctx).Session, in.Origin))
 	})
-	Handle(s, "me", Operation{Method: "POST", Path: RoutePasskeys, ID: "bind-passkey", Person: true, Summary: "Bind the passkey that it has made"}, func(ctx context.Context, in *Body[PasskeyAnswer]) (RecoveryCodes, error) {
-		codes, err := people.BindPasskey(ctx, CallerOf(ctx).Session, in.Body.Challenge, in.Body.Name, []byte(in.Body.Credential))
-		return RecoveryCodes{append([]string{}, codes...)}, personal(err)
+	Handle(r, "me", Operation{
+		Method:     "POST",
+		Path:       RoutePasskeys,
+		ID:         "bind-passkey",
+		OwnAccount: true,
+		Summary:    "Bind the passkey that it has made",
+	}, func(ctx context.Context, in *Body[PasskeyAnswer]) (RecoveryCodes, error) {
+		codes, err := users.BindPasskey(ctx, CallerOf(ctx).Session, in.Body.Challenge, in.Body.Name,
+			[]byte(in.Body.Credential))
+		return RecoveryCodes{append([]string{}, codes...)}, accountProblem(err)
 	})
 }
 
-// vouchedRoutes are the ways in for those whom others vouch for.
-func vouchedRoutes(s *Router) {
-	people := s.Core.People
-	Handle(s, "login", Operation{Method: "GET", Path: RouteLoginWays, ID: "login-ways", Open: true, Summary: "What the login page has to know"}, func(context.Context, *NoInput) (LoginWays, error) {
-		rules := people.Rules()
-		ways := LoginWays{Site: s.Core.Site, Failures: rules.Failures, Locked: rules.Locked}
-		d, err := people.Directories()
+// externalLoginRoutes registers the logins of users who are authenticated elsewhere: by an OpenID provider or by a site
+// above.
+func externalLoginRoutes(r *Router) {
+	users := r.Core.Users
+	Handle(r, "login", Operation{
+		Method:  "GET",
+		Path:    RouteLoginOptions,
+		ID:      "login-ways",
+		Public:  true,
+		Summary: "What the login page has to know",
+	}, func(context.Context, *NoInput) (LoginWays, error) {
+		rules := users.Rules()
+		ways := LoginWays{Site: r.Core.Site, MaxFailures: rules.Failures, LockoutMinutes: rules.LockoutMinutes}
+		d, err := users.Directories()
 		if d.OIDC != nil {
 			ways.Provider = d.OIDC.Title
 		}
 		return ways, err
 	})
-	Handle(s, "login", Operation{Method: "POST", Path: RouteLoginProvider, ID: "login-provider", Open: true, Summary: "Log in: where the OpenID provider waits"}, func(ctx context.Context, _ *NoInput) (Ticket, error) {
-		url, ticket, err := people.BeginOIDC(ctx, CallerOf(ctx).From)
-		return Ticket{Ticket: ticket, URL: url}, personal(err)
+	Handle(r, "login", Operation{
+		Method:  "POST",
+		Path:    RouteLoginProvider,
+		ID:      "login-provider",
+		Public:  true,
+		Summary: "Log in: where the OpenID provider waits",
+	}, func(ctx context.Context, _ *NoInput) (Ticket, error) {
+		url, ticket, err := users.BeginOIDC(ctx, CallerOf(ctx).From)
+		return Ticket{Ticket: ticket, URL: url}, accountProblem(err)
 	})
-	enters(s, Operation{Method: "POST", Path: RouteLoginReturn, ID: "login-return", Open: true, Summary: "Log in: back from the OpenID provider"}, func(ctx context.Context, in *Body[ProviderReturn], who *Caller) (string, LoginStep, error) {
-		w, err := people.FinishOIDC(ctx, in.Body.Ticket, in.Body.State, in.Body.Code, who.From)
-		return w.Token, step(w), err
+	handleSessionChange(r, Operation{
+		Method:  "POST",
+		Path:    RouteLoginReturn,
+		ID:      "login-return",
+		Public:  true,
+		Summary: "Log in: back from the OpenID provider",
+	}, func(ctx context.Context, in *Body[ProviderReturn], caller *Caller) (string, LoginStep, error) {
+		result, err := users.FinishOIDC(ctx, in.Body.Ticket, in.Body.State, in.Body.Code, caller.From)
+		return result.Token, nextLoginStep(result), err
 	})
-	enters(s, Operation{Method: "POST", Path: RouteLoginPass, ID: "login-pass", Open: true, Summary: "Log in with a pass of a site above"}, func(ctx context.Context, in *Body[Pass], who *Caller) (string, LoginStep, error) {
-		w, err := people.Visit(ctx, in.Body.Pass, who.From)
-		return w.Token, step(w), err
+	handleSessionChange(r, Operation{
+		Method:  "POST",
+		Path:    RouteLoginPass,
+		ID:      "login-pass",
+		Public:  true,
+		Summary: "Log in with a pass of a site above",
+	}, func(ctx context.Context, in *Body[Pass], caller *Caller) (string, LoginStep, error) {
+		result, err := users.LoginVisitor(ctx, in.Body.Pass, caller.From)
+		return result.Token, nextLoginStep(result), err
 	})
-	Handle(s, "me", Operation{Method: "POST", Path: RoutePasses, ID: "make-pass", Person: true, Whole: true, Recent: true, Summary: "A pass for a site below: good once, for five minutes"}, func(ctx context.Context, in *Body[PassRequest]) (Pass, error) {
-		pass, err := people.Pass(ctx, CallerOf(ctx).Session, in.Body.Site)
-		return Pass{pass}, personal(err)
+	Handle(r, "me", Operation{
+		Method:          "POST",
+		Path:            RoutePasses,
+		ID:              "make-pass",
+		OwnAccount:      true,
+		NeedsSetupDone:  true,
+		NeedsRecentAuth: true,
+		Summary:         "A pass for a site below: good once, for five minutes",
+	}, func(ctx context.Context, in *Body[PassRequest]) (Pass, error) {
+		pass, err := users.IssuePass(ctx, CallerOf(ctx).Session, in.Body.Site)
+		return Pass{pass}, accountProblem(err)
 	})
 }
 
-func deskRoutes(s *Router) {
+func lockAndRecoveryRoutes(r *Router) {
 	const tag = "me"
-	Handle(s, tag, Operation{Method: "POST", Path: RouteMyLock, ID: "lock", Person: true, Asleep: true, Summary: "Lock the session now"}, func(ctx context.Context, _ *NoInput) (struct{}, error) {
-		s.Core.People.Lock(CallerOf(ctx).Session)
+	Handle(r, tag, Operation{
+		Method:      "POST",
+		Path:        RouteMyLock,
+		ID:          "lock",
+		OwnAccount:  true,
+		AllowLocked: true,
+		Summary:     "Lock the session now",
+	}, func(ctx context.Context, _ *NoInput) (struct{}, error) {
+		r.Core.Users.Lock(CallerOf(ctx).Session)
 		return struct{}{}, nil
 	})
-	Handle(s, tag, Operation{Method: "POST", Path: RouteRecovery, ID: "renew-recovery", Person: true, Whole: true, Recent: true, Summary: "Replace one's recovery codes"}, func(ctx context.Context, _ *NoInput) (RecoveryCodes, error) {
-		codes, err := s.Core.People.RenewRecovery(ctx, CallerOf(ctx).Session)
-		return RecoveryCodes{codes}, personal(err)
+	Handle(r, tag, Operation{
+		Method:          "POST",
+		Path:            RouteRecovery,
+		ID:              "renew-recovery",
+		OwnAccount:      true,
+		NeedsSetupDone:  true,
+		NeedsRecentAuth: true,
+		Summary:         "Replace one's recovery codes",
+	}, func(ctx context.Context, _ *NoInput) (RecoveryCodes, error) {
+		codes, err := r.Core.Users.RenewRecovery(ctx, CallerOf(ctx).Session)
+		return RecoveryCodes{codes}, accountProblem(err)
 	})
 }

@@ -12,174 +12,311 @@ import (
 // Days returns n days as a duration.
 func Days(n int) time.Duration { return time.Duration(n) * 24 * time.Hour }
 
-func userRoutes(s *Router) {
-	accessRoutes(s)
-	requestRoutes(s)
-	roleRoutes(s)
+func userRoutes(r *Router) {
+	accessRoutes(r)
+	requestRoutes(r)
+	roleRoutes(r)
 	const tag = "users"
-	people := s.Core.People
-	Handle(s, tag, Operation{Method: "GET", Path: RouteUsers, ID: "users", Need: user.RightPeople, Summary: "Everybody who has an account here"}, func(context.Context, *NoInput) ([]User, error) {
-		list, err := people.Accounts()
+	users := r.Core.Users
+	Handle(r, tag, Operation{
+		Method:  "GET",
+		Path:    RouteUsers,
+		ID:      "users",
+		Need:    user.RightListUsers,
+		Summary: "Everybody who has an account here",
+	}, func(context.Context, *NoInput) ([]User, error) {
+		list, err := users.Accounts()
 		out := []User{}
 		for i := range list {
 			out = append(out, userOf(&list[i]))
 		}
 		return out, err
 	})
-	Handle(s, tag, Operation{Method: "POST", Path: RouteUsers, ID: "add-user", Approval: user.ApproveUsers, Fetch: true, Need: user.RightUsers, Status: 201, Summary: "Make an account; its first password is shown once"}, func(ctx context.Context, in *Body[NewUser]) (FirstPassword, error) {
+	Handle(r, tag, Operation{
+		Method:           "POST",
+		Path:             RouteUsers,
+		ID:               "add-user",
+		Approval:         user.ApproveUsers,
+		RequesterRepeats: true,
+		Need:             user.RightUsers,
+		Status:           201,
+		Summary:          "Make an account; its first password is shown once",
+	}, func(ctx context.Context, in *Body[NewUser]) (FirstPassword, error) {
 		u := in.Body
-		if err := mayName(CallerOf(ctx), u.Roles); err != nil {
+		if err := checkCanAssignRoles(CallerOf(ctx), u.Roles); err != nil {
 			return FirstPassword{}, err
 		}
-		add := people.Add
-		if u.Sole {
+		add := users.Add
+		// The only officer of a site combines administrator roles that are otherwise separated, so only the node's
+		// operator may create that account.
+		if u.SoleOfficer {
 			if !CallerOf(ctx).Local() {
-				return FirstPassword{}, Problemf(CodeNotAllowed, "ask the node's operator: fengsui user add --sole", "an account with two offices cannot be made from the console")
+				return FirstPassword{}, Problemf(CodeNotAllowed, "ask the node's operator: fengsui user add --sole",
+					"an account with two separated administrator roles cannot be created from the console")
 			}
-			add = people.AddSole
+			add = users.AddSoleOfficer
 		}
-		a, first, err := add(ctx, user.Profile{Name: u.Name, Full: u.Full, Unit: u.Unit, Phone: u.Phone}, u.Roles, u.Until, u.Groups...)
+		a, password, err := add(ctx, user.Profile{Name: u.Name, FullName: u.FullName, Unit: u.Unit, Phone: u.Phone},
+			u.Roles,
+			u.Until, u.Groups...)
 		if err != nil {
-			return FirstPassword{}, personal(err)
+			return FirstPassword{}, accountProblem(err)
 		}
-		return FirstPassword{userOf(&a), first}, nil
+		return FirstPassword{userOf(&a), password}, nil
 	})
 	type change struct {
 		Number uint32 `path:"number"`
 		Body   UserChange
 	}
-	Handle(s, tag, Operation{Method: "PATCH", Path: RouteUser, ID: "change-user", Approval: user.ApproveUsers, Need: user.RightUsers, Summary: "Change or stop an account"}, func(ctx context.Context, in *change) (User, error) {
-		if err := mayTouch(ctx, people, in.Number, in.Body.Roles); err != nil {
+	Handle(r, tag, Operation{
+		Method:   "PATCH",
+		Path:     RouteUser,
+		ID:       "change-user",
+		Approval: user.ApproveUsers,
+		Need:     user.RightUsers,
+		Summary:  "Change or stop an account",
+	}, func(ctx context.Context, in *change) (User, error) {
+		if err := checkCanManageAccount(ctx, users, in.Number, in.Body.Roles); err != nil {
 			return User{}, err
 		}
-		if who := CallerOf(ctx).Session; who != nil && who.Account.Number == in.Number && (in.Body.Roles != nil || in.Body.Groups != nil || in.Body.Until != nil) {
-			return User{}, ownRights()
+		// Users may not change their own roles, groups or expiry time.
+		if who := CallerOf(ctx).Session; who != nil && who.Account.Number == in.Number &&
+			(in.Body.Roles != nil || in.Body.Groups != nil || in.Body.Until != nil) {
+			return User{}, ownRightsProblem()
 		}
-		c, err := alteration(people, in.Number, &in.Body)
+		c, err := buildUserChange(users, in.Number, &in.Body)
 		if err != nil {
-			return User{}, personal(err)
+			return User{}, accountProblem(err)
 		}
-		a, err := people.Alter(ctx, in.Number, c)
-		return userOf(&a), personal(err)
+		a, err := users.Update(ctx, in.Number, c)
+		return userOf(&a), accountProblem(err)
 	})
-	type which struct {
-		Number uint32 `path:"number"`
-	}
-	Handle(s, tag, Operation{Method: "POST", Path: RouteUserReset, ID: "reset-user", Approval: user.ApproveUsers, Fetch: true, Need: user.RightUsers, Summary: "Give a new first password and take the second factors away"}, func(ctx context.Context, in *which) (FirstPassword, error) {
-		if err := mayTouch(ctx, people, in.Number, nil); err != nil {
+	Handle(r, tag, Operation{
+		Method:           "POST",
+		Path:             RouteUserReset,
+		ID:               "reset-user",
+		Approval:         user.ApproveUsers,
+		RequesterRepeats: true,
+		Need:             user.RightUsers,
+		Summary:          "Give a new first password and take the second factors away",
+	}, func(ctx context.Context, in *userNumberInput) (FirstPassword, error) {
+		if err := checkCanManageAccount(ctx, users, in.Number, nil); err != nil {
 			return FirstPassword{}, err
 		}
-		first, err := people.Reset(ctx, in.Number)
+		password, err := users.Reset(ctx, in.Number)
 		if err != nil {
-			return FirstPassword{}, personal(err)
+			return FirstPassword{}, accountProblem(err)
 		}
-		a, err := people.Account(in.Number)
+		a, err := users.Account(in.Number)
 		if CallerOf(ctx).Session == nil {
-			s.Core.Rescued(&a)
+			r.Core.OnOperatorReset(&a)
 		}
-		return FirstPassword{userOf(&a), first}, personal(err)
+		return FirstPassword{userOf(&a), password}, accountProblem(err)
 	})
-	Handle(s, tag, Operation{Method: "POST", Path: RouteUserLink, ID: "link-user", Approval: user.ApproveUsers, Fetch: true, Audited: true, Need: user.RightUsers, Summary: "Make a link that opens a new account once, at this node"}, func(ctx context.Context, in *which) (LoginLink, error) {
-		if err := mayTouch(ctx, people, in.Number, nil); err != nil {
+	Handle(r, tag, Operation{
+		Method:           "POST",
+		Path:             RouteUserLink,
+		ID:               "link-user",
+		Approval:         user.ApproveUsers,
+		RequesterRepeats: true,
+		Audited:          true,
+		Need:             user.RightUsers,
+		Summary:          "Make a link that opens a new account once, at this node",
+	}, func(ctx context.Context, in *userNumberInput) (LoginLink, error) {
+		if err := checkCanManageAccount(ctx, users, in.Number, nil); err != nil {
 			return LoginLink{}, err
 		}
-		link, err := people.Link(in.Number)
+		link, err := users.NewLoginLink(in.Number)
 		if err != nil {
 			return LoginLink{}, Problemf(CodeConflict, "", "%v", err)
 		}
 		return LoginLink{link}, nil
 	})
-	Handle(s, tag, Operation{Method: "POST", Path: RouteUserUnlock, ID: "unlock-user", Need: user.RightUsers, Summary: "Open an account that was locked by failures, or because it was not used"}, func(ctx context.Context, in *which) (struct{}, error) {
-		if err := mayTouch(ctx, people, in.Number, nil); err != nil {
+	userSessionRoutes(r)
+}
+
+// userSessionRoutes registers the routes that unlock an account, and list and end its sessions.
+func userSessionRoutes(r *Router) {
+	const tag = "users"
+	users := r.Core.Users
+	Handle(r, tag, Operation{
+		Method:  "POST",
+		Path:    RouteUserUnlock,
+		ID:      "unlock-user",
+		Need:    user.RightUsers,
+		Summary: "Open an account that was locked by failures, or because it was not used",
+	}, func(ctx context.Context, in *userNumberInput) (struct{}, error) {
+		if err := checkCanManageAccount(ctx, users, in.Number, nil); err != nil {
 			return struct{}{}, err
 		}
-		return struct{}{}, personal(people.Unlock(ctx, in.Number))
+		return struct{}{}, accountProblem(users.Unlock(ctx, in.Number))
 	})
-	Handle(s, tag, Operation{Method: "GET", Path: RouteUserSessions, ID: "user-sessions", Need: user.RightPeople, Summary: "Where somebody is logged in"}, func(_ context.Context, in *which) ([]Session, error) {
-		list, err := people.Sessions(in.Number)
-		return sessionsOf(list, ""), personal(err)
+	Handle(r, tag, Operation{
+		Method:  "GET",
+		Path:    RouteUserSessions,
+		ID:      "user-sessions",
+		Need:    user.RightListUsers,
+		Summary: "Where somebody is logged in",
+	}, func(_ context.Context, in *userNumberInput) ([]Session, error) {
+		list, err := users.Sessions(in.Number)
+		return sessionsOf(list, ""), accountProblem(err)
 	})
-	Handle(s, tag, Operation{Method: "DELETE", Path: RouteUserSessions, ID: "end-user-sessions", Need: user.RightUsers, Summary: "Log somebody out everywhere"}, func(ctx context.Context, in *which) (struct{}, error) {
-		if err := mayTouch(ctx, people, in.Number, nil); err != nil {
+	Handle(r, tag, Operation{
+		Method:  "DELETE",
+		Path:    RouteUserSessions,
+		ID:      "end-user-sessions",
+		Need:    user.RightUsers,
+		Summary: "Log somebody out everywhere",
+	}, func(ctx context.Context, in *userNumberInput) (struct{}, error) {
+		if err := checkCanManageAccount(ctx, users, in.Number, nil); err != nil {
 			return struct{}{}, err
 		}
-		return struct{}{}, personal(people.EndAll(ctx, in.Number))
+		return struct{}{}, accountProblem(users.EndAllSessions(ctx, in.Number))
 	})
 }
 
-func (c *Caller) visiting() bool {
+// isVisitor reports whether the caller is a user of a site above who has been admitted to this site for a limited time.
+func (c *Caller) isVisitor() bool {
 	return c.Session != nil && c.Session.Account.Source == user.SourceAbove
 }
 
-func ownRights() error {
-	return Problemf(CodeRefused, "ask another administrator", "nobody changes their own rights")
+func ownRightsProblem() error {
+	return Problemf(CodeRefused, "ask another administrator", "you cannot change your own permissions")
 }
 
-// accessRoutes are about who may come in, beyond single accounts.
-func accessRoutes(s *Router) {
+// accessRoutes registers the access settings that go beyond single accounts: login rules, groups, admissions (temporary
+// access for users of a site above) and external user directories.
+func accessRoutes(r *Router) {
 	const tag = "users"
-	people := s.Core.People
-	Handle(s, tag, Operation{Method: "PUT", Path: RouteLoginRules, ID: "set-login-rules", Need: user.RightRoles, Approval: user.ApproveRules, Recent: true, Summary: "Change what is asked of passwords and logins"}, func(ctx context.Context, in *Body[user.Rules]) (struct{}, error) {
-		return struct{}{}, personal(people.SetRules(ctx, in.Body))
+	users := r.Core.Users
+	Handle(r, tag, Operation{
+		Method:          "PUT",
+		Path:            RouteLoginRules,
+		ID:              "set-login-rules",
+		Need:            user.RightRoles,
+		Approval:        user.ApproveRules,
+		NeedsRecentAuth: true,
+		Summary:         "Change what is asked of passwords and logins",
+	}, func(ctx context.Context, in *Body[user.Rules]) (struct{}, error) {
+		return struct{}{}, accountProblem(users.SetRules(ctx, in.Body))
 	})
-	Handle(s, tag, Operation{Method: "GET", Path: RouteUserGroups, ID: "groups", Need: user.RightPeople, Summary: "The groups of people"}, func(context.Context, *NoInput) ([]user.Group, error) {
-		return people.Groups()
+	Handle(r, tag, Operation{
+		Method:  "GET",
+		Path:    RouteUserGroups,
+		ID:      "groups",
+		Need:    user.RightListUsers,
+		Summary: "The groups of people",
+	}, func(context.Context, *NoInput) ([]user.Group, error) {
+		return users.Groups()
 	})
-	Handle(s, tag, Operation{Method: "POST", Path: RouteUserGroups, ID: "set-group", Need: user.RightUsers, Approval: user.ApproveUsers, Summary: "Make a group or replace it"}, func(ctx context.Context, in *Body[user.Group]) (struct{}, error) {
+	Handle(r, tag, Operation{
+		Method:   "POST",
+		Path:     RouteUserGroups,
+		ID:       "set-group",
+		Need:     user.RightUsers,
+		Approval: user.ApproveUsers,
+		Summary:  "Make a group or replace it",
+	}, func(ctx context.Context, in *Body[user.Group]) (struct{}, error) {
+		// Changing a group to which the caller belongs would change the caller's own rights.
 		if who := CallerOf(ctx).Session; who != nil && slices.Contains(who.Account.Groups, in.Body.Name) {
-			return struct{}{}, ownRights()
+			return struct{}{}, ownRightsProblem()
 		}
-		return struct{}{}, personal(people.SetGroup(ctx, in.Body))
+		return struct{}{}, accountProblem(users.SetGroup(ctx, in.Body))
 	})
 	type group struct {
 		Name string `path:"name"`
 	}
-	Handle(s, tag, Operation{Method: "DELETE", Path: RouteUserGroup, ID: "remove-group", Need: user.RightUsers, Approval: user.ApproveUsers, Summary: "Remove a group"}, func(ctx context.Context, in *group) (struct{}, error) {
-		return struct{}{}, personal(people.RemoveGroup(ctx, in.Name))
+	Handle(r, tag, Operation{
+		Method:   "DELETE",
+		Path:     RouteUserGroup,
+		ID:       "remove-group",
+		Need:     user.RightUsers,
+		Approval: user.ApproveUsers,
+		Summary:  "Remove a group",
+	}, func(ctx context.Context, in *group) (struct{}, error) {
+		return struct{}{}, accountProblem(users.RemoveGroup(ctx, in.Name))
 	})
-	Handle(s, tag, Operation{Method: "GET", Path: RouteAdmissions, ID: "admissions", Need: user.RightPeople, Summary: "Who of the sites above may come in"}, func(context.Context, *NoInput) ([]user.Admission, error) {
-		return people.Admissions()
+	Handle(r, tag, Operation{
+		Method:  "GET",
+		Path:    RouteAdmissions,
+		ID:      "admissions",
+		Need:    user.RightListUsers,
+		Summary: "Who of the sites above may come in",
+	}, func(context.Context, *NoInput) ([]user.Admission, error) {
+		return users.Admissions()
 	})
-	Handle(s, tag, Operation{Method: "POST", Path: RouteAdmissions, ID: "admit", Need: user.RightUsers, Approval: user.ApproveUsers, Summary: "Let somebody of a site above in, or delegate roles to it, for a time"}, func(ctx context.Context, in *Body[user.Admission]) (user.Admission, error) {
+	Handle(r, tag, Operation{
+		Method:   "POST",
+		Path:     RouteAdmissions,
+		ID:       "admit",
+		Need:     user.RightUsers,
+		Approval: user.ApproveUsers,
+		Summary:  "Let somebody of a site above in, or delegate roles to it, for a time",
+	}, func(ctx context.Context, in *Body[user.Admission]) (user.Admission, error) {
 		who := CallerOf(ctx)
-		if who.visiting() {
-			return user.Admission{}, Problemf(CodeRefused, "ask somebody of this site", "a visitor lets nobody in")
+		if who.isVisitor() {
+			return user.Admission{}, Problemf(CodeRefused, "ask somebody of this site", "a visitor cannot admit others")
 		}
-		if err := mayName(who, in.Body.Roles); err != nil {
+		if err := checkCanAssignRoles(who, in.Body.Roles); err != nil {
 			return user.Admission{}, err
 		}
-		a, err := people.Admit(ctx, in.Body)
-		return a, personal(err)
+		a, err := users.Admit(ctx, in.Body)
+		return a, accountProblem(err)
 	})
 	type admission struct {
 		ID string `path:"id" maxLength:"16"`
 	}
-	Handle(s, tag, Operation{Method: "DELETE", Path: RouteAdmission, ID: "end-admission", Need: user.RightUsers, Summary: "End that before its time"}, func(ctx context.Context, in *admission) (struct{}, error) {
-		return struct{}{}, personal(people.EndAdmission(ctx, in.ID))
+	Handle(r, tag, Operation{
+		Method:  "DELETE",
+		Path:    RouteAdmission,
+		ID:      "end-admission",
+		Need:    user.RightUsers,
+		Summary: "End that before its time",
+	}, func(ctx context.Context, in *admission) (struct{}, error) {
+		return struct{}{}, accountProblem(users.EndAdmission(ctx, in.ID))
 	})
-	Handle(s, tag, Operation{Method: "GET", Path: RouteDirectories, ID: "directories", Need: user.RightPeople, Summary: "The LDAP server and the OpenID provider that people may come from"}, func(context.Context, *NoInput) (idp.Directories, error) {
-		return people.Directories()
+	Handle(r, tag, Operation{
+		Method:  "GET",
+		Path:    RouteDirectories,
+		ID:      "directories",
+		Need:    user.RightListUsers,
+		Summary: "The LDAP server and the OpenID provider that people may come from",
+	}, func(context.Context, *NoInput) (idp.Directories, error) {
+		return users.Directories()
 	})
-	Handle(s, tag, Operation{Method: "PUT", Path: RouteDirectories, ID: "set-directories", Need: user.RightRoles, Summary: "Replace them, at the local socket only; a secret that is left out stays"}, func(ctx context.Context, in *Body[idp.Directories]) (struct{}, error) {
+	Handle(r, tag, Operation{
+		Method:  "PUT",
+		Path:    RouteDirectories,
+		ID:      "set-directories",
+		Need:    user.RightRoles,
+		Summary: "Replace them, at the local socket only; a secret that is left out stays",
+	}, func(ctx context.Context, in *Body[idp.Directories]) (struct{}, error) {
 		if CallerOf(ctx).Session != nil {
-			return struct{}{}, Problemf(CodeRefused, "ask the node's operator: fengsui user directories", "whoever names a directory can come in as anybody in it")
+			return struct{}{}, Problemf(CodeRefused, "ask the node's operator: fengsui user directories",
+				"whoever configures a directory can log in as any user in it")
 		}
-		return struct{}{}, personal(people.SetDirectories(ctx, in.Body))
+		return struct{}{}, accountProblem(users.SetDirectories(ctx, in.Body))
 	})
 }
 
-// alteration joins what is to change with what stays.
-func alteration(people *user.Service, number uint32, u *UserChange) (user.Change, error) {
-	c := user.Change{If: u.Revision, Roles: u.Roles, Groups: u.Groups, Until: u.Until, Stopped: u.Stopped}
-	if u.Full == nil && u.Unit == nil && u.Phone == nil {
+// buildUserChange merges the requested changes with the account's unchanged profile fields.
+func buildUserChange(users *user.Service, number uint32, u *UserChange) (user.Change, error) {
+	c := user.Change{
+		IfRevision:     u.Revision,
+		Roles:          u.Roles,
+		Groups:         u.Groups,
+		Until:          u.Until,
+		DisabledReason: u.DisabledReason,
+	}
+	if u.FullName == nil && u.Unit == nil && u.Phone == nil {
 		return c, nil
 	}
-	a, err := people.Account(number)
+	a, err := users.Account(number)
 	if err != nil {
 		return c, err
 	}
 	p := a.Profile
-	for _, x := range []struct{ to, from *string }{{&p.Full, u.Full}, {&p.Unit, u.Unit}, {&p.Phone, u.Phone}} {
+	for _, x := range []struct{ to, from *string }{{&p.FullName, u.FullName}, {&p.Unit, u.Unit}, {&p.Phone, u.Phone}} {
 		if x.from != nil {
 			*x.to = *x.from
 		}
@@ -190,34 +327,58 @@ func alteration(people *user.Service, number uint32, u *UserChange) (user.Change
 
 func userOf(a *user.Account) User {
 	return User{
-		Number: a.Number, Revision: a.Revision, Name: a.Name, Full: a.Full, Unit: a.Unit, Phone: a.Phone, Roles: a.Roles, Made: a.Made, Until: a.Until, Stopped: a.Stopped,
-		Locked: a.Locked, Fresh: a.Fresh, Factors: factors(a), Seen: a.Seen, From: a.From, Sessions: a.Sessions,
-		Own: append([]user.Role{}, a.Own...), Groups: append([]string{}, a.Groups...), Source: a.Source, Unused: a.Unused,
+		Number:              a.Number,
+		Revision:            a.Revision,
+		Name:                a.Name,
+		FullName:            a.FullName,
+		Unit:                a.Unit,
+		Phone:               a.Phone,
+		Roles:               a.Roles,
+		Created:             a.Made,
+		Until:               a.Until,
+		DisabledReason:      a.Stopped,
+		LockedUntil:         a.Locked,
+		MustChangePassword:  a.Fresh,
+		Factors:             factorsOf(a),
+		LastLogin:           a.Seen,
+		LastLoginFrom:       a.From,
+		Sessions:            a.Sessions,
+		DirectRoles:         append([]user.Role{}, a.Own...),
+		Groups:              append([]string{}, a.Groups...),
+		Source:              a.Source,
+		LockedForInactivity: a.Unused,
 	}
 }
 
-// mayName refuses that somebody makes, or takes over, an account of an office that is there to watch theirs: the three offices (三员) are filled by
-// the node's operator, and a system administrator names the others.
-func mayName(who *Caller, roles []user.Role) error {
+// checkCanAssignRoles stops a caller from creating or taking over an account whose role supervises the caller's own.
+// The node's operator appoints the three administrators (三员), and a system administrator assigns the other roles.
+func checkCanAssignRoles(who *Caller, roles []user.Role) error {
 	if who.Session == nil {
 		return nil
 	}
 	for _, r := range roles {
-		if r.IsOffice() && who.visiting() {
-			return Problemf(CodeNotAllowed, "ask somebody of this site", "an account of the role %s is beyond a visitor: it would outlast the admission", r)
+		if r.IsAdministrative() && who.isVisitor() {
+			return Problemf(CodeNotAllowed, "ask somebody of this site",
+				"a visitor cannot manage an account of the role %s: it would outlast the admission", r)
 		}
-		if (r == user.RoleSecurity || r == user.RoleAuditor) && !who.Session.Account.May(user.RightRoles) {
-			return Problemf(CodeNotAllowed, "ask the node's operator: fengsui user", "an account of the role %s is beyond you: that office watches yours", r)
+		if (r == user.RoleSecurity || r == user.RoleAuditor) && !who.Session.Account.HasRight(user.RightRoles) {
+			return Problemf(CodeNotAllowed, "ask the node's operator: fengsui user",
+				"you cannot manage an account of the role %s: that role supervises yours", r)
 		}
 	}
 	return nil
 }
 
-// mayTouch is mayName for an account that is there.
-func mayTouch(ctx context.Context, people *user.Service, number uint32, roles []user.Role) error {
-	a, err := people.Account(number)
+// checkCanManageAccount is like checkCanAssignRoles for an existing account, and also considers its current roles.
+func checkCanManageAccount(ctx context.Context, users *user.Service, number uint32, roles []user.Role) error {
+	a, err := users.Account(number)
 	if err != nil {
-		return personal(err)
+		return accountProblem(err)
 	}
-	return mayName(CallerOf(ctx), append(a.Roles, roles...))
+	return checkCanAssignRoles(CallerOf(ctx), append(a.Roles, roles...))
+}
+
+// userNumberInput is the input of a route that concerns one account.
+type userNumberInput struct {
+	Number uint32 `path:"number"`
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 )
 
-// schemaNamesText pins the name of each Go type in the OpenAPI document. Clients are generated from these names, so they
-// must stay when a type is renamed or moved.
+// schemaNamesText pins the name of each Go type in the OpenAPI document. Clients are generated from these names, so
+// they must stay when a type is renamed or moved.
 //
 //go:embed schema_names.txt
 var schemaNamesText string
@@ -20,13 +20,16 @@ var schemaNamesText string
 // schemaTable is schema_names.txt.
 type schemaTable struct {
 	names    map[string]string // by Go type
-	prefixes map[string]string // by Go package: what most of its names begin with
+	prefixes map[string]string // by Go package: the most common prefix of its schema names
 }
 
 var pinnedNames = sync.OnceValue(func() schemaTable { return readSchemaTable(schemaNamesText) })
 
+// readSchemaTable parses lines of the form "SchemaName import/path.TypeName". If a schema name ends in the type's name,
+// the part before it counts as a prefix of that package.
 func readSchemaTable(text string) schemaTable {
-	table, votes := schemaTable{map[string]string{}, map[string]string{}}, map[[2]string]int{}
+	table := schemaTable{map[string]string{}, map[string]string{}}
+	prefixCounts := map[[2]string]int{}
 	for line := range strings.Lines(text) {
 		name, goType, ok := strings.Cut(strings.TrimSpace(line), " ")
 		if !ok || name == "#" {
@@ -36,8 +39,8 @@ func readSchemaTable(text string) schemaTable {
 		dot := strings.LastIndex(goType, ".")
 		if prefix, ok := strings.CutSuffix(name, goType[dot+1:]); ok && dot > 0 {
 			pkg := goType[:dot]
-			votes[[2]string{pkg, prefix}]++
-			if votes[[2]string{pkg, prefix}] > votes[[2]string{pkg, table.prefixes[pkg]}] {
+			prefixCounts[[2]string{pkg, prefix}]++
+			if prefixCounts[[2]string{pkg, prefix}] > prefixCounts[[2]string{pkg, table.prefixes[pkg]}] {
 				table.prefixes[pkg] = prefix
 			}
 		}
@@ -69,7 +72,8 @@ func goTypeName(t reflect.Type) string { return t.PkgPath() + "." + t.Name() }
 // SchemaTypes returns the Go type behind each schema of the OpenAPI document, as schema_names.txt writes it.
 // Anonymous types are left out: they are named after their operation or field.
 func SchemaTypes(routes ...func(*Router)) map[string]string {
-	schemas := build(http.NewServeMux(), Core{}, slog.New(slog.DiscardHandler), routes).Huma.OpenAPI().Components.Schemas
+	schemas := newRouter(http.NewServeMux(), Core{}, slog.New(slog.DiscardHandler),
+		routes).Huma.OpenAPI().Components.Schemas
 	types := map[string]string{}
 	for name := range schemas.Map() {
 		t := schemas.TypeFromRef("#/components/schemas/" + name)

@@ -7,51 +7,61 @@ import (
 	"fengsui/federation/topology"
 )
 
-// TopologySite is one site and everything below it. RouteTopology answers with the own site as root.
+// TopologySite is one site and all sites below it. RouteTopology returns the answering site as the root.
 type TopologySite struct {
-	Site     string            `json:"site"`
-	Name     string            `json:"name"`
-	Parent   string            `json:"parent,omitempty" doc:"where it holds its line"`
-	Link     string            `json:"link" doc:"online, offline, never; unknown behind a site that is not online; self for the answering site"`
-	Since    time.Time         `json:"since"`
-	Nodes    []TopologyNode    `json:"nodes"`
-	Counts   map[string]uint64 `json:"counts,omitempty"` // records by class, as the site last told
-	Children []TopologySite    `json:"children"`
-	Foreign  bool              `json:"foreign,omitempty"` // a platform of another maker
-	Version  string            `json:"version,omitempty"` // of its program
-	TooOld   bool              `json:"too_old,omitempty" doc:"its release cannot deliver records: upgrade it"`
-	Alerts   uint64            `json:"alerts" doc:"all its alerts: counts.alert and counts.alarm, which has those of the two worst levels"`
+	Site string `json:"site"`
+	Name string `json:"name"`
+	// Parent is the site to which this site's uplink is connected.
+	Parent     string            `json:"parent,omitempty" doc:"where it holds its line"`
+	Link       string            `json:"link" doc:"online, offline, never; unknown behind a site that is not online; self for the answering site"`
+	Since      time.Time         `json:"since"`
+	Nodes      []TopologyNode    `json:"nodes"`
+	Counts     map[string]uint64 `json:"counts,omitempty"` // records by class, as last reported by the site
+	Children   []TopologySite    `json:"children"`
+	ThirdParty bool              `json:"foreign,omitempty"` // a third-party platform
+	Version    string            `json:"version,omitempty"` // version of its program
+	TooOld     bool              `json:"too_old,omitempty" doc:"its release cannot deliver records: upgrade it"`
+	Alerts     uint64            `json:"alerts" doc:"all its alerts: counts.alert and counts.alarm, which has those of the two worst levels"`
 
 	Health SiteHealth `json:"health"`
 
-	Probe    bool           `json:"probe,omitempty"`
-	Key      string         `json:"key,omitempty" doc:"fingerprint of the site's key"`
-	Offset   *time.Duration `json:"offset_ns,omitempty" doc:"its clock minus its parent's"`
-	ClockOff bool           `json:"clock_off,omitempty" doc:"that is too much"`
-	Backlog  uint64         `json:"backlog,omitempty" doc:"records that its parent lacks, as it last told"`
+	// Probe marks a site that only monitors; its users and cases are at its parent.
+	Probe       bool           `json:"probe,omitempty"`
+	Key         string         `json:"key,omitempty" doc:"fingerprint of the site's key"`
+	ClockOffset *time.Duration `json:"offset_ns,omitempty" doc:"its clock minus its parent's"`
+	// ClockSkewed is set if ClockOffset is too large.
+	ClockSkewed bool `json:"clock_off,omitempty" doc:"that is too much"`
+	// Backlog counts the records that the site has yet to deliver to its parent, as last reported.
+	Backlog uint64 `json:"backlog,omitempty" doc:"records that its parent lacks, as it last told"`
 
-	Chart   uint64          `json:"chart,omitempty" doc:"version of the chart that it goes by"`
-	Place   *topology.Place `json:"place,omitempty" doc:"what was ordered about it"`
-	Role    topology.Role   `json:"role,omitempty" doc:"with a place, what the site at which it holds its line is to it: parent, next, backup or direct"`
-	Trouble string          `json:"trouble,omitempty" doc:"why it has not gone to its next parent"`
+	// TopologyVersion is the version of the topology document that the site follows.
+	TopologyVersion uint64 `json:"chart,omitempty" doc:"version of the chart that it goes by"`
+	// Place is the site's entry in the topology document.
+	Place *topology.Place `json:"place,omitempty" doc:"what was ordered about it"`
+	// Role is the relation of Parent to this site. It is set only with Place.
+	Role topology.Role `json:"role,omitempty" doc:"with a place, what the site at which it holds its line is to it: parent, next, backup or direct"`
+	// MoveError is the reason why the site has not moved to its newly assigned parent.
+	MoveError string `json:"trouble,omitempty" doc:"why it has not gone to its next parent"`
 }
 
 // States of a site's health. All but SiteOK are also levels of its problems.
 const (
-	SiteStuck    = "stuck"    // its alerts do not get into its ledger, or are not let up
+	SiteStuck    = "stuck"    // its alerts do not reach its ledger, or are not accepted by its parent
 	SiteBlind    = "blind"    // attacks go unnoticed there
 	SiteDegraded = "degraded" // a health check fails there
-	SiteUnknown  = "unknown"  // it reports nothing, or cannot be heard now
+	SiteUnknown  = "unknown"  // it reports no health, or is unreachable
 	SiteOK       = "ok"
 
-	SiteWarning = "warning" // the level of a problem that leaves the state alone
+	SiteWarning = "warning" // the level of a problem that does not change the state
 )
 
-// SiteHealth is how a site works, over all its nodes.
+// SiteHealth is the health of a site, over all its nodes.
 type SiteHealth struct {
-	State       string        `json:"state" enum:"stuck,blind,degraded,unknown,ok"`
-	Reported    bool          `json:"reported" doc:"false: the site tells no figures, as older releases and third-party platforms do"`
-	Stale       bool          `json:"stale,omitempty" doc:"the site is not online, and this is its last report"`
+	State string `json:"state" enum:"stuck,blind,degraded,unknown,ok"`
+	// Reported is false if the site sends no health data.
+	Reported bool `json:"reported" doc:"false: the site tells no figures, as older releases and third-party platforms do"`
+	Stale    bool `json:"stale,omitempty" doc:"the site is not online, and this is its last report"`
+	// Waiting counts the records that have not reached the site's ledger yet.
 	Waiting     uint64        `json:"waiting" doc:"records outside its ledger"`
 	Captures    int           `json:"captures" doc:"capture sources that run"`
 	Inputs      int           `json:"inputs" doc:"log inputs that run"`
@@ -62,7 +72,7 @@ type SiteHealth struct {
 	Problems    []SiteProblem `json:"problems" doc:"the worst first"`
 }
 
-// SiteProblem is one thing that is wrong at a site.
+// SiteProblem is one problem at a site.
 type SiteProblem struct {
 	ID     string  `json:"id" doc:"of a health check or a blind spot"`
 	Level  string  `json:"level" enum:"stuck,blind,degraded,unknown,warning"`
@@ -71,7 +81,7 @@ type SiteProblem struct {
 	Detail string  `json:"detail,omitempty"`
 }
 
-// TopologyNode is one node of a site, as the site last told.
+// TopologyNode is one node of a site, as last reported by the site.
 type TopologyNode struct {
 	Name    string `json:"name"`
 	Addr    string `json:"addr"`
@@ -80,10 +90,10 @@ type TopologyNode struct {
 	Version string `json:"version,omitempty"`
 }
 
-// Reached tells whether what is said of the site is of now.
-func (s TopologySite) Reached() bool { return s.Link == "online" || s.Link == "self" }
+// IsReachable reports whether the site is online or is the answering site, so that its data is current.
+func (s TopologySite) IsReachable() bool { return s.Link == "online" || s.Link == "self" }
 
-// All goes through the site and those below it, parents first.
+// All iterates over the site and the sites below it, parents first.
 func (s TopologySite) All() iter.Seq[TopologySite] {
 	return func(yield func(TopologySite) bool) {
 		for queue := []TopologySite{s}; len(queue) > 0 && yield(queue[0]); {
@@ -92,7 +102,7 @@ func (s TopologySite) All() iter.Seq[TopologySite] {
 	}
 }
 
-// Find returns a site of the tree; an empty one when there is none of that code.
+// Find returns the site with the given code, or the zero value if the tree has none.
 func (s TopologySite) Find(code string) TopologySite {
 	for site := range s.All() {
 		if site.Site == code {
@@ -102,13 +112,13 @@ func (s TopologySite) Find(code string) TopologySite {
 	return TopologySite{}
 }
 
-// SignedChart is a chart as text that proves itself.
-type SignedChart struct {
+// SignedTopology is a signed topology document as PEM text.
+type SignedTopology struct {
 	PEM string `json:"pem" maxLength:"900000"`
 }
 
-// Complete puts in what was left out, and refuses what does not go together.
-func (r *InviteRequest) Complete() error {
+// Normalize fills in the defaults and rejects inconsistent fields.
+func (r *InviteRequest) Normalize() error {
 	switch {
 	case r.Purpose == "site" && r.Site == "":
 		return Problemf(CodeBadRequest, "", "an invite for a site needs the site's code")
@@ -116,10 +126,11 @@ func (r *InviteRequest) Complete() error {
 		return Problemf(CodeBadRequest, "", "an invite for a node takes neither site nor approve")
 	}
 	if r.TTL == 0 {
-		r.TTL = inviteDefault
+		r.TTL = defaultInviteTTL
 	}
-	if r.TTL < time.Minute || r.TTL > inviteMax {
-		return Problemf(CodeBadRequest, "", "an invite lasts between a minute and %d days, not %v", int(inviteMax.Hours()/24), r.TTL)
+	if r.TTL < time.Minute || r.TTL > maxInviteTTL {
+		return Problemf(CodeBadRequest, "", "an invite lasts between a minute and %d days, not %v",
+			int(maxInviteTTL.Hours()/24), r.TTL)
 	}
 	return nil
 }

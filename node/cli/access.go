@@ -14,8 +14,9 @@ import (
 	"fengsui/node/module/command"
 )
 
-// chosen converts a list of the command line: nil when the flag was not given, empty for "none".
-func chosen[T ~string](l command.List) []T {
+// parseListFlag converts the value of a list flag. It returns nil if the flag was not given, and an empty slice for
+// "none".
+func parseListFlag[T ~string](l command.List) []T {
 	if l == nil {
 		return nil
 	}
@@ -28,11 +29,11 @@ func chosen[T ~string](l command.List) []T {
 	return out
 }
 
-// userWords lists users' own words.
-func userWords(items []string) string { return cmp.Or(strings.Join(items, ", "), "-") }
+// joinUntranslated joins user-supplied strings with commas, or returns "-" if there are none.
+func joinUntranslated(items []string) string { return cmp.Or(strings.Join(items, ", "), "-") }
 
-// commas lists words of the program, translated.
-func commas[T ~string](f *command.Flags, items []T) string {
+// joinTranslated translates built-in terms and joins them with commas, or returns "-" if there are none.
+func joinTranslated[T ~string](f *command.Flags, items []T) string {
 	words := make([]string, len(items))
 	for i, item := range items {
 		words[i] = f.T(string(item))
@@ -40,9 +41,13 @@ func commas[T ~string](f *command.Flags, items []T) string {
 	return cmp.Or(strings.Join(words, f.T(", ")), "-")
 }
 
+// userChangeCommand returns the command "user change". As in the other commands of this file, the second argument of
+// AtNode describes the command's positional argument, or is "" if it takes none.
 func userChangeCommand() command.Command {
 	return command.AtNode(command.Command{
-		Name: "user change", Args: "NAME [--role ROLES|none] [--group GROUPS|none] [--resume]", Summary: "change a user's roles or groups, or re-enable a disabled account",
+		Name:    "user change",
+		Args:    "NAME [--role ROLES|none] [--group GROUPS|none] [--resume]",
+		Summary: "change a user's roles or groups, or re-enable a disabled account",
 		Help: `Sessions and tokens end when the roles change.
 
     fengsui user change chen --role analyst --group night-shift`,
@@ -52,13 +57,14 @@ func userChangeCommand() command.Command {
 		f.Var(&groups, "group", "its groups from now on")
 		resume := f.Bool("resume", false, "let a stopped account go on")
 		return func(ctx context.Context, c *api.Client) error {
-			change := api.UserChange{Roles: chosen[user.Role](roles), Groups: chosen[string](groups)}
+			change := api.UserChange{Roles: parseListFlag[user.Role](roles), Groups: parseListFlag[string](groups)}
 			if *resume {
-				change.Stopped = new("")
+				// An empty reason enables the account again.
+				change.DisabledReason = new("")
 			} else if roles == nil && groups == nil {
 				return command.Usagef("want --role, --group or --resume")
 			}
-			u, err := named(ctx, c, f.Args[0])
+			u, err := findUserByName(ctx, c, f.Args[0])
 			if err == nil {
 				_, err = c.ChangeUser(ctx, u.Number, change)
 			}
@@ -69,18 +75,23 @@ func userChangeCommand() command.Command {
 
 func userRulesCommand() command.Command {
 	return command.AtNode(command.Command{
-		Name: "user rules", Args: "[--RULE N]… [--second MATTERS|none] [--json]", Summary: "show or change the password and login rules",
+		Name:    "user rules",
+		Args:    "[--RULE N]… [--second MATTERS|none] [--json]",
+		Summary: "show or change the password and login rules",
 		Help: `Passwords: --length, --classes of characters, --past passwords that cannot be reused, --days until expiry. Logins: --failures before a lockout,
 minutes --locked, --idle minutes, --hours of a session, days --unused. No value can be weaker than compliance allows.
 --second names the actions that need two-person approval: policies, sites, system, users, raw.
 
     fengsui user rules --length 14 --second policies,sites`,
 	}, "", func(f *command.Flags) command.Action {
-		var second command.List
-		f.Var(&second, "second", "what takes a second person")
-		wanted := map[string]*int{}
-		for _, b := range new(user.Rules).Bounds() {
-			wanted[b.Name] = f.Int(b.Name, 0, fmt.Sprintf("%d to %d", b.Least, b.Most))
+		var approvalClasses command.List
+		// --second lists the classes of action that need the approval of a second person.
+		f.Var(&approvalClasses, "second", "what takes a second person")
+		// Each numeric rule gets a flag of the same name. Bounds lists the rules with their ranges and pointers to
+		// their values.
+		flagValues := map[string]*int{}
+		for _, rule := range new(user.Rules).Bounds() {
+			flagValues[rule.Name] = f.Int(rule.Name, 0, fmt.Sprintf("%d to %d", rule.Min, rule.Max))
 		}
 		return func(ctx context.Context, c *api.Client) error {
 			roles, err := c.Roles(ctx)
@@ -89,16 +100,19 @@ minutes --locked, --idle minutes, --hours of a session, days --unused. No value 
 			}
 			given := map[string]bool{}
 			f.Visit(func(x *flag.Flag) { given[x.Name] = true })
-			rules, changed := roles.Rules, second != nil
+			rules := roles.Rules
+			changed := approvalClasses != nil
 			if changed {
-				rules.Second = chosen[user.ApprovalClass](second)
+				rules.RequireApproval = parseListFlag[user.ApprovalClass](approvalClasses)
 			}
 			var shown []any
-			for _, b := range rules.Bounds() {
-				if given[b.Name] {
-					*b.Value, changed = *wanted[b.Name], true
+			for _, rule := range rules.Bounds() {
+				if given[rule.Name] {
+					*rule.Value = *flagValues[rule.Name]
+					changed = true
 				}
-				shown = append(shown, ruleName(f, b.Name), f.Sprintf("%d (%d to %d)", *b.Value, b.Least, b.Most))
+				shown = append(shown, ruleName(f, rule.Name),
+					f.Sprintf("%d (%d to %d)", *rule.Value, rule.Min, rule.Max))
 			}
 			if changed {
 				if err := c.SetLoginRules(ctx, rules); err != nil {
@@ -108,12 +122,13 @@ minutes --locked, --idle minutes, --hours of a session, days --unused. No value 
 			if *f.JSON {
 				return command.PrintJSON(f.Env.Stdout, rules)
 			}
-			return command.Pairs(f.Env.Stdout, append(shown, ruleName(f, "second"), commas(f, rules.Second))...)
+			return command.PrintPairs(f.Env.Stdout,
+				append(shown, ruleName(f, "second"), joinTranslated(f, rules.RequireApproval))...)
 		}
 	})
 }
 
-// ruleName keeps the flag's name beside its translation.
+// ruleName returns the label of a login rule. In Chinese, the flag's name follows the translation.
 func ruleName(f *command.Flags, name string) string {
 	if f.Env.Lang() == "en" {
 		return name
@@ -123,7 +138,9 @@ func ruleName(f *command.Flags, name string) string {
 
 func userDirectoriesCommand() command.Command {
 	return command.AtNode(command.Command{
-		Name: "user directories", Args: "[--set FILE] [--yes]", Summary: "show or set the LDAP server and the OpenID provider for logins",
+		Name:    "user directories",
+		Args:    "[--set FILE] [--yes]",
+		Summary: "show or set the LDAP server and the OpenID provider for logins",
 		Help: `The file is JSON, as this command prints it; {} trusts no provider. Secrets are never printed. An external user can log in only as a member of a group
 with --external, and sets up a second factor here.
 
@@ -146,7 +163,8 @@ with --external, and sets up a second factor here.
 			if err := command.DecodeJSON(raw, &d); err != nil {
 				return fmt.Errorf("read %s: %w", *file, err)
 			}
-			if err := f.Confirm("The login providers will be replaced by those of %s. Users of a provider that it does not name can no longer log in.", *file); err != nil {
+			if err := f.Confirm("The login providers will be replaced by those of %s. Users of a provider that it does not name can no longer log in.",
+				*file); err != nil {
 				return err
 			}
 			return c.SetDirectories(ctx, d)
@@ -156,44 +174,66 @@ with --external, and sets up a second factor here.
 
 func groupSetCommand() command.Command {
 	return command.AtNode(command.Command{
-		Name: "group set", Args: "NAME --role ROLES [--external NAME] [--network CIDRS]", Summary: "create or replace a user group",
+		Name:    "group set",
+		Args:    "NAME --role ROLES [--external NAME] [--network CIDRS]",
+		Summary: "create or replace a user group",
 		Help: `Members have the group's roles: duty, analyst, leader, unit or custom ones. Members with the role unit see only the alerts about the group's networks.
 
     fengsui group set health-office --role unit --network 10.101.8.0/24`,
 	}, "the name of one group", func(f *command.Flags) command.Action {
 		var roles, networks command.List
 		f.Var(&roles, "role", "what its members may do")
+		// The members of the group see the alerts of these networks as their own.
 		f.Var(&networks, "network", "whose alerts are their own")
-		external := f.String("external", "", "the group in LDAP (its DN) or at the OpenID provider whose members are members")
+		external := f.String("external",
+			"", "the group in LDAP (its DN) or at the OpenID provider whose members are members")
 		return func(ctx context.Context, c *api.Client) error {
 			if roles == nil {
 				return command.Usagef("want --role")
 			}
-			return c.SetGroup(ctx, user.Group{Name: f.Args[0], Roles: chosen[user.Role](roles), External: *external, Networks: networks})
-		}
-	})
-}
-
-func groupListCommand() command.Command {
-	return command.AtNode(command.Command{Name: "group list", Args: "[--json]", Summary: "list user groups", Help: `For their members, run fengsui user list.
-
-    fengsui group list`}, "", func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			groups, err := c.UserGroups(ctx)
-			if err != nil {
-				return err
-			}
-			return command.PrintAll(f, groups, []string{"name", "roles", "networks", "external"}, func(g user.Group) []any {
-				return []any{g.Name, roleNames(f, g.Roles...), userWords(g.Networks), cmp.Or(g.External, "-")}
+			return c.SetGroup(ctx, user.Group{
+				Name:     f.Args[0],
+				Roles:    parseListFlag[user.Role](roles),
+				External: *external,
+				Networks: networks,
 			})
 		}
 	})
 }
 
-func groupRemoveCommand() command.Command {
-	return command.AtNode(command.Command{Name: "group remove", Args: "NAME [--yes]", Summary: "remove a user group", Help: `Its members lose its roles and keep their accounts.
+func groupListCommand() command.Command {
+	return command.AtNode(command.Command{
+		Name:    "group list",
+		Args:    "[--json]",
+		Summary: "list user groups",
+		Help: `For their members, run fengsui user list.
 
-    fengsui group remove health-office`}, "the name of one group", func(f *command.Flags) command.Action {
+    fengsui group list`,
+	}, "", func(f *command.Flags) command.Action {
+		return func(ctx context.Context, c *api.Client) error {
+			groups, err := c.UserGroups(ctx)
+			if err != nil {
+				return err
+			}
+			return command.PrintAll(f, groups, []string{"name", "roles", "networks", "external"},
+				func(g user.Group) []any {
+					return []any{
+						g.Name, roleNames(f, g.Roles...), joinUntranslated(g.Networks), cmp.Or(g.External, "-"),
+					}
+				})
+		}
+	})
+}
+
+func groupRemoveCommand() command.Command {
+	return command.AtNode(command.Command{
+		Name:    "group remove",
+		Args:    "NAME [--yes]",
+		Summary: "remove a user group",
+		Help: `Its members lose its roles and keep their accounts.
+
+    fengsui group remove health-office`,
+	}, "the name of one group", func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
 			if err := f.Confirm("Group %s will be removed, and its members lose its roles.", f.Args[0]); err != nil {
 				return err
@@ -203,9 +243,13 @@ func groupRemoveCommand() command.Command {
 	})
 }
 
+// visitorAdmitCommand returns the command that creates an admission: a temporary grant of roles at this site to users
+// of a site above, which the CLI calls visitors.
 func visitorAdmitCommand() command.Command {
 	return command.AtNode(command.Command{
-		Name: "visitor admit", Args: "SITE --role ROLES --duration TIME [--name NAME]", Summary: "give users of a site above temporary access",
+		Name:    "visitor admit",
+		Args:    "SITE --role ROLES --duration TIME [--name NAME]",
+		Summary: "give users of a site above temporary access",
 		Help: `With --name, that user gets these roles. Without it the roles are delegated: anyone who has one of them at that site has it here. Visitors get a pass
 in their own console and present it at this one. Prints the admission's id.
 
@@ -213,13 +257,20 @@ in their own console and present it at this one. Prints the admission's id.
 	}, "the code of one site above", func(f *command.Flags) command.Action {
 		var roles command.List
 		f.Var(&roles, "role", "what they may do here")
-		name, valid := f.String("name", "", "by which they log in at home"), f.Duration("for", 0, "how long, up to a year")
+		// --name is the visitor's login name at the site above.
+		name := f.String("name", "", "by which they log in at home")
+		duration := f.Duration("for", 0, "how long, up to a year")
 		f.Alias("duration", "for")
 		return func(ctx context.Context, c *api.Client) error {
-			if roles == nil || *valid == 0 {
+			if roles == nil || *duration == 0 {
 				return command.Usagef("want --role and --duration")
 			}
-			a, err := c.Admit(ctx, user.Admission{Site: f.Args[0], Name: *name, Roles: chosen[user.Role](roles), Until: time.Now().Add(*valid)})
+			a, err := c.Admit(ctx, user.Admission{
+				Site:  f.Args[0],
+				Name:  *name,
+				Roles: parseListFlag[user.Role](roles),
+				Until: time.Now().Add(*duration),
+			})
 			if err == nil {
 				_, err = fmt.Fprintln(f.Env.Stdout, a.ID)
 			}
@@ -229,27 +280,45 @@ in their own console and present it at this one. Prints the admission's id.
 }
 
 func visitorListCommand() command.Command {
-	return command.AtNode(command.Command{Name: "visitor list", Args: "[--json]", Summary: "list the admissions of visitors from the sites above", Help: `Visitors who have logged in appear in fengsui user list as NAME@SITE.
+	return command.AtNode(command.Command{
+		Name:    "visitor list",
+		Args:    "[--json]",
+		Summary: "list the admissions of visitors from the sites above",
+		Help: `Visitors who have logged in appear in fengsui user list as NAME@SITE.
 
-    fengsui visitor list`}, "", func(f *command.Flags) command.Action {
+    fengsui visitor list`,
+	}, "", func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
 			all, err := c.Admissions(ctx)
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, all, []string{"id", "site", "who", "roles", "until"}, func(a user.Admission) []any {
-				return []any{a.ID, a.Site, cmp.Or(a.Name, f.T("whoever holds the role")), commas(f, a.Roles), command.When(a.Until)}
-			})
+			return command.PrintAll(f, all, []string{"id", "site", "who", "roles", "until"},
+				func(a user.Admission) []any {
+					return []any{
+						a.ID,
+						a.Site,
+						cmp.Or(a.Name, f.T("whoever holds the role")),
+						joinTranslated(f, a.Roles),
+						command.FormatTime(a.Until),
+					}
+				})
 		}
 	})
 }
 
 func visitorEndCommand() command.Command {
-	return command.AtNode(command.Command{Name: "visitor end", Args: "ID [--yes]", Summary: "end a visitor's admission early", Help: `Everyone who logged in with it is logged out.
+	return command.AtNode(command.Command{
+		Name:    "visitor end",
+		Args:    "ID [--yes]",
+		Summary: "end a visitor's admission early",
+		Help: `Everyone who logged in with it is logged out.
 
-    fengsui visitor end k5t2mq7a`}, "the id of one admission", func(f *command.Flags) command.Action {
+    fengsui visitor end k5t2mq7a`,
+	}, "the id of one admission", func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
-			if err := f.Confirm("Admission %s will end, and everyone who logged in with it is logged out.", f.Args[0]); err != nil {
+			if err := f.Confirm("Admission %s will end, and everyone who logged in with it is logged out.",
+				f.Args[0]); err != nil {
 				return err
 			}
 			return c.EndAdmission(ctx, f.Args[0])
@@ -258,15 +327,29 @@ func visitorEndCommand() command.Command {
 }
 
 func printRequests(f *command.Flags, all ...api.Request) error {
-	return command.PrintAll(f, all, []string{"number", "asked", "by", "call", "state", "approver", "why"}, func(r api.Request) []any {
-		return []any{r.Number, command.When(r.Asked.At), r.Asked.Name, r.Operation, command.Word(r.State), cmp.Or(r.Decided, &api.Signature{Name: "-"}).Name, cmp.Or(r.Remark, r.Why)}
-	})
+	return command.PrintAll(f, all, []string{"number", "asked", "by", "call", "state", "approver", "why"},
+		func(r api.Request) []any {
+			return []any{
+				r.Number,
+				command.FormatTime(r.Requested.At),
+				r.Requested.Name,
+				r.Operation,
+				command.Word(r.State),
+				cmp.Or(r.Decided, &api.Signature{Name: "-"}).Name,
+				cmp.Or(r.Remark, r.Reason),
+			}
+		})
 }
 
 func requestListCommand() command.Command {
-	return command.AtNode(command.Command{Name: "request list", Args: "[--json]", Summary: "list pending and past requests for two-person approval", Help: `To see which actions need approval, run fengsui user rules.
+	return command.AtNode(command.Command{
+		Name:    "request list",
+		Args:    "[--json]",
+		Summary: "list pending and past requests for two-person approval",
+		Help: `To see which actions need approval, run fengsui user rules.
 
-    fengsui request list`}, "", func(f *command.Flags) command.Action {
+    fengsui request list`,
+	}, "", func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
 			all, err := c.Requests(ctx)
 			if err != nil {
@@ -278,9 +361,14 @@ func requestListCommand() command.Command {
 }
 
 func requestShowCommand() command.Command {
-	return command.AtNode(command.Command{Name: "request show", Args: "NUMBER [--json]", Summary: "show the details of an approval request", Help: `Only the beginning of a long request body is kept.
+	return command.AtNode(command.Command{
+		Name:    "request show",
+		Args:    "NUMBER [--json]",
+		Summary: "show the details of an approval request",
+		Help: `Only the beginning of a long request body is kept.
 
-    fengsui request show 7`}, "the number of one request", func(f *command.Flags) command.Action {
+    fengsui request show 7`,
+	}, "the number of one request", func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
 			r, err := c.Request(ctx, f.Args[0])
 			if err != nil {
@@ -289,19 +377,28 @@ func requestShowCommand() command.Command {
 			if *f.JSON {
 				return command.PrintJSON(f.Env.Stdout, r)
 			}
-			return command.Pairs(f.Env.Stdout, "by", r.Asked.Name, "why", r.Why, "state", command.Word(r.State), "call", r.Call.Method+" "+r.Call.Target, "sm3", r.Call.Digest, "body", string(r.Call.Body))
+			return command.PrintPairs(f.Env.Stdout, "by", r.Requested.Name, "why", r.Reason,
+				"state", command.Word(r.State), "call", r.Call.Method+" "+r.Call.Target, "sm3", r.Call.Digest,
+				"body", string(r.Call.Body))
 		}
 	})
 }
 
-func requestDecideCommand(verb, summary string) command.Command {
-	return command.AtNode(command.Command{Name: "request " + verb, Args: "NUMBER [--reason TEXT] [--json]", Summary: summary, Help: `Use it when the site's security administrator is away. The audit log names the node's operator.
+// requestDecideCommand returns the command "request VERB". action is the API's name for the same decision.
+func requestDecideCommand(verb, action, summary string) command.Command {
+	return command.AtNode(command.Command{
+		Name:    "request " + verb,
+		Args:    "NUMBER [--reason TEXT] [--json]",
+		Summary: summary,
+		Help: `Use it when the site's security administrator is away. The audit log names the node's operator.
 
-    fengsui request ` + verb + ` 7`}, "the number of one request", func(f *command.Flags) command.Action {
+    fengsui request ` + verb + ` 7`,
+	}, "the number of one request", func(f *command.Flags) command.Action {
+		// The reason is shown to the requester.
 		why := f.String("why", "", "for who asked")
 		f.Alias("reason", "why")
 		return func(ctx context.Context, c *api.Client) error {
-			r, err := c.DecideRequest(ctx, f.Args[0], verb, *why)
+			r, err := c.DecideRequest(ctx, f.Args[0], action, *why)
 			if err != nil {
 				return err
 			}

@@ -2,11 +2,11 @@ package cli
 
 import (
 	"cmp"
-	"regexp"
 	"strings"
 )
 
-// listedNames maps the names of earlier releases, which keep working, to those that help lists. A key is a noun, or a verb behind its listed noun.
+// listedNames maps old command names, which keep working, to the names that help lists. A key is a noun, or a listed
+// noun followed by an old verb.
 var listedNames = map[string]string{
 	"decoy":            "honeypot",
 	"linkage":          "response",
@@ -22,10 +22,11 @@ var listedNames = map[string]string{
 	"website judge":    "analyse",
 }
 
-// listedName is the name that help lists for a noun or a command, however it is spelt.
+// listedName returns the name that help lists for a noun or a command, given any of its spellings.
 func listedName(name string) string {
-	noun, verb, two := strings.Cut(name, " ")
-	if noun = cmp.Or(listedNames[noun], noun); !two {
+	noun, verb, hasVerb := strings.Cut(name, " ")
+	noun = cmp.Or(listedNames[noun], noun)
+	if !hasVerb {
 		return noun
 	}
 	return noun + " " + cmp.Or(listedNames[noun+" "+verb], verb)
@@ -43,9 +44,9 @@ func olderWordsFor(listed string) (words []string) {
 
 // spellings returns every name by which a command can be called.
 func spellings(listed string) (names []string) {
-	noun, verb, two := strings.Cut(listed, " ")
+	noun, verb, hasVerb := strings.Cut(listed, " ")
 	for _, n := range append(olderWordsFor(noun), noun) {
-		if !two {
+		if !hasVerb {
 			names = append(names, n)
 			continue
 		}
@@ -54,14 +55,4 @@ func spellings(listed string) (names []string) {
 		}
 	}
 	return names
-}
-
-var commandInText = regexp.MustCompile(`(fengsui (?:help )?)([a-z-]+(?: [a-z-]+)?)`)
-
-// withListedNames rewrites the commands that a help text quotes.
-func withListedNames(text string) string {
-	return commandInText.ReplaceAllStringFunc(text, func(found string) string {
-		m := commandInText.FindStringSubmatch(found)
-		return m[1] + listedName(m[2])
-	})
 }

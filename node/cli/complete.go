@@ -35,7 +35,7 @@ policy names and case numbers. The packages install all three.
 			}
 			switch root := (&cobra.Command{Use: "fengsui"}); strings.Join(f.Args, "") {
 			case "", "bash":
-				return errors.Join(root.GenBashCompletionV2(e.Stdout, true), printText(e, bashAlone))
+				return errors.Join(root.GenBashCompletionV2(e.Stdout, true), printText(e, bashCompletionFallback))
 			case "zsh":
 				return root.GenZshCompletion(e.Stdout)
 			case "fish":
@@ -46,8 +46,9 @@ policy names and case numbers. The packages install all three.
 	}
 }
 
-// bashAlone replaces the one function of cobra's script that needs the package bash-completion, which minimal servers lack.
-const bashAlone = `
+// bashCompletionFallback replaces the one function of cobra's script that needs the bash-completion package, which
+// minimal servers lack.
+const bashCompletionFallback = `
 __fengsui_init_completion()
 {
     local line=${COMP_LINE:0:COMP_POINT}
@@ -58,19 +59,21 @@ __fengsui_init_completion()
 }
 `
 
-// complete answers a shell's script. The last of args is the word that is being typed.
+// complete handles a request from a shell's completion script. The last of args is the word being typed.
 func (t commandTree) complete(ctx context.Context, e command.Env, args []string) int {
 	if len(args) < 2 {
 		return command.ExitUsage
 	}
 	word := args[len(args)-1]
 	leading, before := leadingFlags(args[1 : len(args)-1])
-	e.Terminal = true // the shell shows what it is sent, so the locale counts
+	e.Terminal = true // the shell displays the output, so use the locale's language
 	e = e.Begin(ctx, "")
 	_, _ = command.CommonFlags(e, slices.Concat(leading, before), false) // for --lang
-	t.describe(e.Lang())
-	for node, c := range t.of {
-		node.ValidArgsFunction = func(_ *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
+	t.setSummaries(e.Lang())
+	for node, c := range t.commandOf {
+		node.ValidArgsFunction = func(
+			_ *cobra.Command, args []string, word string,
+		) ([]string, cobra.ShellCompDirective) {
 			if c.Name == "help" {
 				return t.helpTopics(args, word), cobra.ShellCompDirectiveNoFileComp
 			}
@@ -84,7 +87,8 @@ func (t commandTree) complete(ctx context.Context, e command.Env, args []string)
 		if len(args) == 0 && !strings.HasPrefix(word, "-") {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
-		return completeCommand(ctx, e, command.ForNode("", "", 0, 0, "", "", func(*command.Flags) command.Action { return nil }), args, word)
+		return completeCommand(ctx, e,
+			command.ForNode("", "", 0, 0, "", "", func(*command.Flags) command.Action { return nil }), args, word)
 	}
 	t.root.SetArgs(slices.Concat(args[:1], before, []string{word}))
 	t.root.SetOut(terminal.Unwrap(e.Stdout))
@@ -95,92 +99,103 @@ func (t commandTree) complete(ctx context.Context, e command.Env, args []string)
 	return command.ExitDone
 }
 
-// describe gives every noun and verb its summary.
-func (t commandTree) describe(lang string) {
+// setSummaries sets the summary of every noun and verb, in the given language.
+func (t commandTree) setSummaries(lang string) {
 	for _, node := range t.root.Commands() {
 		node.Short = nounSummary(node.Name(), lang)
 	}
-	for node, c := range t.of {
+	for node, c := range t.commandOf {
 		node.Short = summaryIn(*c, lang)
 	}
 }
 
-func (t commandTree) helpTopics(args []string, word string) (offers []string) {
+func (t commandTree) helpTopics(args []string, word string) (candidates []string) {
 	node, _, rest := t.find(args)
 	if len(args) == 0 {
-		offers = []string{"--all", "exit-codes", "output", "remote"}
+		candidates = []string{"--all", "exit-codes", "output", "remote"}
 	}
 	for _, sub := range node.Commands() {
 		if !sub.Hidden && len(rest) == 0 {
-			offers = append(offers, sub.Name()+"\t"+sub.Short)
+			candidates = append(candidates, sub.Name()+"\t"+sub.Short)
 		}
 	}
-	return fitting(offers, word)
+	return filterCompletions(candidates, word)
 }
 
 var (
 	flagInHelp = regexp.MustCompile(`--[a-z][a-z0-9-]*`)
 	// flagInArgs matches a flag of a synopsis, and its placeholder if it has one.
-	flagInArgs = regexp.MustCompile(`--([a-z][a-z0-9-]*)(?: ([^\s\]\[()|-][^\s\])]*))?`)
-	plainWord  = regexp.MustCompile(`^[\pL\pN_.,:/@+=-]+$`)
+	flagInArgs    = regexp.MustCompile(`--([a-z][a-z0-9-]*)(?: ([^\s\]\[()|-][^\s\])]*))?`)
+	shellSafeWord = regexp.MustCompile(`^[\pL\pN_.,:/@+=-]+$`)
 )
 
-// completeCommand offers a command's flags, or the values of the flag or argument that is being typed.
-func completeCommand(ctx context.Context, e command.Env, c command.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
+// completeCommand returns completions for a command's flags, or for the value of the flag or argument being typed.
+func completeCommand(
+	ctx context.Context, e command.Env, c command.Command, args []string, word string,
+) ([]string, cobra.ShellCompDirective) {
 	f := declaredFlags(ctx, c, e.Environ)
-	if f == nil { // another package reads them
+	if f == nil { // another package parses this command's flags
 		if !strings.HasPrefix(word, "-") {
 			return nil, cobra.ShellCompDirectiveDefault
 		}
-		offers := flagInHelp.FindAllString(c.Args+" "+c.Help+" --help --lang --output", -1)
-		return fitting(slices.Compact(slices.Sorted(slices.Values(offers))), word), cobra.ShellCompDirectiveNoFileComp
+		candidates := flagInHelp.FindAllString(c.Args+" "+c.Help+" --help --lang --output", -1)
+		return filterCompletions(slices.Compact(slices.Sorted(slices.Values(candidates))),
+			word), cobra.ShellCompDirectiveNoFileComp
 	}
-	positional, open := readTyped(f, args)
-	if name, value, hasValue := command.FlagOf(word); open == "" && hasValue {
-		open, word = name, value
-	} else if open == "" && strings.HasPrefix(word, "-") {
-		offers := []string{"--help"}
+	positional, pendingFlag := parseTypedArgs(f, args)
+	if name, value, hasValue := command.SplitFlag(word); pendingFlag == "" && hasValue {
+		pendingFlag, word = name, value
+	} else if pendingFlag == "" && strings.HasPrefix(word, "-") {
+		candidates := []string{"--help"}
 		f.VisitAll(func(known *flag.Flag) {
-			if !f.Hidden(known.Name) && known.Name != "o" && (known.Name != "yes" || strings.Contains(c.Args, "--yes")) {
-				offers = append(offers, "--"+known.Name)
+			// Do not offer hidden flags or the short form -o. Offer --yes only if the synopsis lists it.
+			if !f.Hidden(known.Name) && known.Name != "o" &&
+				(known.Name != "yes" || strings.Contains(c.Args, "--yes")) {
+				candidates = append(candidates, "--"+known.Name)
 			}
 		})
-		return fitting(offers, word), cobra.ShellCompDirectiveNoFileComp
+		return filterCompletions(candidates, word), cobra.ShellCompDirectiveNoFileComp
 	}
-	var offers []string
+	var completions []string
 	known := false
-	for _, what := range wanted(c, f, open, len(positional)) {
-		values, ok := valuesOf(ctx, c, f, what, positional)
-		offers, known = append(offers, values...), known || ok
+	for _, placeholder := range expectedValues(c, f, pendingFlag, len(positional)) {
+		values, ok := valuesOf(ctx, c, f, placeholder, positional)
+		completions = append(completions, values...)
+		known = known || ok
 	}
 	if !known {
-		return nil, cobra.ShellCompDirectiveDefault // files
+		return nil, cobra.ShellCompDirectiveDefault // let the shell complete file names
 	}
-	return fitting(offers, word), cobra.ShellCompDirectiveNoFileComp
+	return filterCompletions(completions, word), cobra.ShellCompDirectiveNoFileComp
 }
 
-// readTyped returns the arguments, and the flag that still lacks its value. It sets the flags that choose the node, and no others.
-func readTyped(f *command.Flags, args []string) (positional []string, open string) {
+// parseTypedArgs returns the positional arguments, and the flag that still needs a value. It sets only the flags that
+// select the node.
+func parseTypedArgs(f *command.Flags, args []string) (positional []string, pendingFlag string) {
 	for _, arg := range args {
-		name, value, hasValue := command.FlagOf(arg)
+		name, value, hasValue := command.SplitFlag(arg)
 		switch {
-		case open != "":
-			name, value, open = open, arg, ""
+		case pendingFlag != "":
+			name = pendingFlag
+			value = arg
+			pendingFlag = ""
 		case name == "":
 			positional = append(positional, arg)
-		case !hasValue && f.Lookup(name) != nil && !command.IsSwitch(f.Lookup(name)) && name != "wait":
-			open = name
+		// The next argument is this flag's value. --wait is excluded because its value is optional.
+		case !hasValue && f.Lookup(name) != nil && !command.IsBoolFlag(f.Lookup(name)) && name != "wait":
+			pendingFlag = name
 			continue
 		}
 		if name == "data" || name == "config" || name == "server" {
-			_ = f.Set(name, value) // where the command has none, nothing is asked
+			_ = f.Set(name, value) // if the command lacks this flag, it contacts no node
 		}
 	}
-	return positional, open
+	return positional, pendingFlag
 }
 
-// wanted reads in the synopsis what a flag, or else the argument at an index, may be: placeholders such as SITE, and literal words.
-func wanted(c command.Command, f *command.Flags, flagName string, index int) []string {
+// expectedValues looks up in the synopsis which values a flag accepts or, if flagName is empty, the argument at index.
+// The results are placeholders such as SITE, or literal words.
+func expectedValues(c command.Command, f *command.Flags, flagName string, index int) []string {
 	switch {
 	case f.Completer("--"+flagName) != nil:
 		return []string{"--" + flagName}
@@ -189,12 +204,15 @@ func wanted(c command.Command, f *command.Flags, flagName string, index int) []s
 	case flagName == "o" || flagName == "output":
 		return command.Formats
 	}
+	// For a positional argument, remove the flags and brackets from the synopsis, so that one word remains for each
+	// argument. A last word that ends in … also covers all later arguments.
 	placeholder := ""
 	if flagName == "" {
-		places := strings.Fields(strings.NewReplacer("[", " ", "]", " ", "(", " ", ")", " ", " | ", "|").Replace(flagInArgs.ReplaceAllString(c.Args, "")))
-		places = slices.DeleteFunc(places, func(p string) bool { return strings.Trim(p, "|…") == "" })
-		if last := len(places) - 1; index <= last || last >= 0 && strings.HasSuffix(places[last], "…") {
-			placeholder = places[min(index, last)]
+		positionals := strings.Fields(strings.NewReplacer("[", " ", "]", " ", "(", " ", ")", " ", " | ",
+			"|").Replace(flagInArgs.ReplaceAllString(c.Args, "")))
+		positionals = slices.DeleteFunc(positionals, func(p string) bool { return strings.Trim(p, "|…") == "" })
+		if last := len(positionals) - 1; index <= last || last >= 0 && strings.HasSuffix(positionals[last], "…") {
+			placeholder = positionals[min(index, last)]
 		}
 	}
 	for _, m := range flagInArgs.FindAllStringSubmatch(c.Args, -1) {
@@ -206,31 +224,36 @@ func wanted(c command.Command, f *command.Flags, flagName string, index int) []s
 	switch {
 	case placeholder == "" && slices.Contains([]string{"site", "scope", "origin", "issuer"}, flagName):
 		return []string{"SITE"}
-	case len(choices) == 1 && choices[0] != strings.ToUpper(choices[0]) && f.Completer(choices[0]) == nil: // an example, such as 2m
+	case len(choices) == 1 && choices[0] != strings.ToUpper(choices[0]) && f.Completer(choices[0]) == nil:
+		// an example, such as 2m
 		return nil
 	}
 	return choices
 }
 
-const completionPatience = time.Second
+const completionTimeout = time.Second
 
-// valuesOf lists what may stand for a placeholder. It is silent where no node answers in time.
-func valuesOf(ctx context.Context, c command.Command, f *command.Flags, what string, args []string) (values []string, known bool) {
+// valuesOf returns the completions for a placeholder. It returns none, without an error, if the node does not respond
+// in time. known is false if the placeholder has no completer, or the command contacts no node.
+func valuesOf(
+	ctx context.Context, c command.Command, f *command.Flags, placeholder string, args []string,
+) (values []string, known bool) {
 	noun, _, _ := strings.Cut(c.Name, " ")
-	completer := f.Completer(what)
+	completer := f.Completer(placeholder)
 	switch {
 	case completer != nil:
-	case what != strings.ToUpper(what):
-		return []string{what}, true
-	case noun == "policy" && what == "KIND":
+	case placeholder != strings.ToUpper(placeholder):
+		// A word with lower-case letters is a literal choice rather than a placeholder.
+		return []string{placeholder}, true
+	case noun == "policy" && placeholder == "KIND":
 		return policy.Kinds(), true
 	default:
-		completer = commonCompleter(noun, what)
+		completer = commonCompleter(noun, placeholder)
 	}
-	if completer == nil || !f.AsksNode() {
+	if completer == nil || !f.TargetsNode() {
 		return nil, false
 	}
-	ctx, cancel := context.WithTimeout(ctx, completionPatience)
+	ctx, cancel := context.WithTimeout(ctx, completionTimeout)
 	defer cancel()
 	if client, err := f.Client(); err == nil {
 		values, _ = completer(ctx, client, args)
@@ -256,7 +279,7 @@ func commonCompleter(noun, placeholder string) command.Completer {
 	return nil
 }
 
-// childSites includes those that wait for approval.
+// childSites returns the child sites, including those that await approval.
 func childSites(ctx context.Context, c *api.Client, _ []string) (values []string, err error) {
 	sites, err := c.Sites(ctx)
 	for _, s := range sites {
@@ -267,8 +290,10 @@ func childSites(ctx context.Context, c *api.Client, _ []string) (values []string
 
 func subtreeSites(ctx context.Context, c *api.Client, _ []string) (values []string, err error) {
 	top, err := c.Topology(ctx)
-	for left := []api.TopologySite{top}; err == nil && len(left) > 0; left = append(left[1:], left[0].Children...) {
-		values = append(values, left[0].Site+"\t"+left[0].Name)
+	// Walk the tree breadth first.
+	for queue := []api.TopologySite{top}; err == nil &&
+		len(queue) > 0; queue = append(queue[1:], queue[0].Children...) {
+		values = append(values, queue[0].Site+"\t"+queue[0].Name)
 	}
 	return values, err
 }
@@ -294,13 +319,15 @@ func caseNumbers(kind cases.Kind) command.Completer {
 	}
 }
 
-// fitting keeps the offers that begin with a word. Names come from other people, so only those pass that mean nothing to a shell.
-func fitting(offers []string, word string) (kept []string) {
-	for _, offer := range offers {
-		value, description, _ := strings.Cut(offer, "\t")
-		if strings.HasPrefix(value, word) && plainWord.MatchString(value) {
-			kept = append(kept, strings.TrimSuffix(value+"\t"+terminal.Cut(terminal.Clean(description), 80), "\t"))
+// filterCompletions returns the candidates that start with word. Names come from other users, so candidates with shell
+// metacharacters are dropped.
+func filterCompletions(candidates []string, word string) (matches []string) {
+	for _, candidate := range candidates {
+		value, description, _ := strings.Cut(candidate, "\t")
+		if strings.HasPrefix(value, word) && shellSafeWord.MatchString(value) {
+			matches = append(matches,
+				strings.TrimSuffix(value+"\t"+terminal.Cut(terminal.Clean(description), 80), "\t"))
 		}
 	}
-	return kept
+	return matches
 }

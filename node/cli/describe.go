@@ -15,23 +15,23 @@ import (
 	"fengsui/node/module/command"
 )
 
-// Description is what scripts can rely on of one command.
+// Description is the part of a command's interface that scripts can rely on.
 type Description struct {
-	Name      string       // as its source has it
-	Spellings []string     // every name that calls it
-	Flags     []*flag.Flag // none where another package reads them
-	File      string       // where the function that runs it begins
+	Name      string       // as help lists it
+	Spellings []string     // every name that invokes it
+	Flags     []*flag.Flag // nil if another package parses the flags
+	File      string       // source file of its Run function
 	Line      int
 }
 
-// Describe lists the commands with the flags that they really take, hidden aliases included.
+// Describe lists the commands with the flags that they actually accept, including hidden aliases.
 func Describe(ctx context.Context) []Description {
 	var all []Description
 	for _, c := range allCommands() {
 		if c.Hidden {
 			continue
 		}
-		d := Description{Name: c.Name, Spellings: spellings(listedName(c.Name))}
+		d := Description{Name: c.Name, Spellings: spellings(c.Name)}
 		run := runtime.FuncForPC(reflect.ValueOf(c.Run).Pointer())
 		d.File, d.Line = run.FileLine(run.Entry())
 		if f := declaredFlags(ctx, c, nil); f != nil {
@@ -42,35 +42,47 @@ func Describe(ctx context.Context) []Description {
 	return all
 }
 
-// declaredFlags asks a command for its help, which stops it once it has declared its flags. It returns nil where another package reads them.
+// declaredFlags returns a command's flags by running it with --help, which stops it once it has declared them. It
+// returns nil if another package parses the flags.
 func declaredFlags(ctx context.Context, c command.Command, environ []string) *command.Flags {
-	var asked command.HelpAsked
-	if errors.As(c.Run(ctx, command.Env{Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: io.Discard, Environ: environ}, []string{"--help"}), &asked) {
-		return asked.Flags
+	var helpRequest command.HelpRequest
+	if errors.As(c.Run(ctx, command.Env{
+		Stdin:   strings.NewReader(""),
+		Stdout:  io.Discard,
+		Stderr:  io.Discard,
+		Environ: environ,
+	}, []string{"--help"}),
+		&helpRequest) {
+		return helpRequest.Flags
 	}
 	return nil
 }
 
-// HelpSection is a task, a first word, a command or a topic of the help.
+// HelpSection is a part of the help: a task, a noun (the first word of commands), a command or a topic.
 type HelpSection struct {
 	Title, Summary string
-	Text           string // as `fengsui help` lays it out
+	Text           string // formatted as by `fengsui help`
 	Sections       []HelpSection
 }
 
-// Help returns the whole help in one language: the tasks with their first words and commands, and the topics that all commands share.
+// Help returns the complete help in one language: the tasks with their nouns and commands, and the topics that all
+// commands share.
 func Help(ctx context.Context, lang string) (tasks, shared []HelpSection) {
 	all := commands()
 	for _, g := range nounGroups {
 		task := HelpSection{Title: g.title.In(lang)}
 		for _, n := range g.nouns {
-			word := HelpSection{Title: n.name, Summary: n.in(lang)}
+			nounSection := HelpSection{Title: n.name, Summary: n.in(lang)}
 			for _, c := range all {
 				if strings.HasPrefix(c.Name+" ", n.name+" ") {
-					word.Sections = append(word.Sections, HelpSection{Title: c.Name, Summary: summaryIn(c, lang), Text: fullHelp(ctx, c, lang)})
+					nounSection.Sections = append(nounSection.Sections, HelpSection{
+						Title:   c.Name,
+						Summary: summaryIn(c, lang),
+						Text:    fullHelp(ctx, c, lang),
+					})
 				}
 			}
-			task.Sections = append(task.Sections, word)
+			task.Sections = append(task.Sections, nounSection)
 		}
 		tasks = append(tasks, task)
 	}
@@ -80,13 +92,18 @@ func Help(ctx context.Context, lang string) (tasks, shared []HelpSection) {
 	return tasks, shared
 }
 
-// fullHelp is what a command prints for --help, without the first line, which is its summary.
+// fullHelp returns a command's --help output without the first line, which is its summary.
 func fullHelp(ctx context.Context, c command.Command, lang string) string {
-	e := command.Env{Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: io.Discard, Environ: []string{config.EnvLanguage + "=" + lang}}.Begin(ctx, c.Name)
+	e := command.Env{
+		Stdin:   strings.NewReader(""),
+		Stdout:  io.Discard,
+		Stderr:  io.Discard,
+		Environ: []string{config.EnvLanguage + "=" + lang},
+	}.Begin(ctx, c.Name)
 	_, text, _ := strings.Cut(commandHelp(e, c), "\n\n")
-	var asked command.HelpAsked
-	if errors.As(c.Run(ctx, e, []string{"--help"}), &asked) && asked.More != "" {
-		text += "\n" + asked.More
+	var helpRequest command.HelpRequest
+	if errors.As(c.Run(ctx, e, []string{"--help"}), &helpRequest) && helpRequest.More != "" {
+		text += "\n" + helpRequest.More
 	}
 	return text
 }

@@ -11,67 +11,79 @@ import (
 	"fengsui/node/module/command"
 )
 
-// commandTree holds the commands as cobra's nouns and verbs. Each command reads its own flags, because cobra's reader would refuse -data and take
-// it for -d -a -t -a.
+// commandTree holds the commands as a cobra tree of nouns and verbs. Each command parses its own flags, because cobra
+// would read -data as -d -a -t -a and refuse it.
 type commandTree struct {
-	root *cobra.Command
-	of   map[*cobra.Command]*command.Command // none for a noun that is no command
+	root      *cobra.Command
+	commandOf map[*cobra.Command]*command.Command // no entry for a noun that is not itself a command
 }
 
 func newCommandTree() commandTree {
-	t := commandTree{of: map[*cobra.Command]*command.Command{}, root: &cobra.Command{
-		Use: "fengsui", Args: cobra.ArbitraryArgs, SuggestionsMinimumDistance: 2, DisableFlagParsing: true, SilenceErrors: true, SilenceUsage: true,
-		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
+	t := commandTree{commandOf: map[*cobra.Command]*command.Command{}, root: &cobra.Command{
+		Use:                        "fengsui",
+		Args:                       cobra.ArbitraryArgs,
+		SuggestionsMinimumDistance: 2,
+		DisableFlagParsing:         true,
+		SilenceErrors:              true,
+		SilenceUsage:               true,
+		CompletionOptions:          cobra.CompletionOptions{DisableDefaultCmd: true},
 	}}
-	known := map[string]*cobra.Command{}
-	child := func(parent *cobra.Command, name, word string) *cobra.Command {
-		if known[name] == nil {
-			known[name] = &cobra.Command{Use: word, Aliases: olderWordsFor(name), SuggestionsMinimumDistance: 2, DisableFlagParsing: true}
-			parent.AddCommand(known[name])
+	byName := map[string]*cobra.Command{}
+	findOrAddChild := func(parent *cobra.Command, name, word string) *cobra.Command {
+		if byName[name] == nil {
+			byName[name] = &cobra.Command{
+				Use:                        word,
+				Aliases:                    olderWordsFor(name),
+				SuggestionsMinimumDistance: 2,
+				DisableFlagParsing:         true,
+			}
+			parent.AddCommand(byName[name])
 		}
-		return known[name]
+		return byName[name]
 	}
 	for _, c := range allCommands() {
-		c.Name = listedName(c.Name)
-		noun, verb, two := strings.Cut(c.Name, " ")
-		node := child(t.root, noun, noun)
-		if two {
-			node = child(node, c.Name, verb)
+		noun, verb, hasVerb := strings.Cut(c.Name, " ")
+		node := findOrAddChild(t.root, noun, noun)
+		if hasVerb {
+			node = findOrAddChild(node, c.Name, verb)
 		}
-		node.Hidden, t.of[node] = c.Hidden, &c
-		node.Run = func(*cobra.Command, []string) {} // cobra offers only what has one
+		// Hide the tree node if its command is hidden, and remember which command it stands for.
+		node.Hidden, t.commandOf[node] = c.Hidden, &c
+		node.Run = func(*cobra.Command, []string) {} // cobra completes only runnable commands
 	}
-	t.root.SetHelpCommand(known["help"])
+	t.root.SetHelpCommand(byName["help"])
 	return t
 }
 
-// find returns the noun or command that args begin with, the words that named it, and the rest. A verb counts only directly behind its noun.
+// find returns the noun or command that args begin with, the words that named it, and the remaining arguments. A verb
+// must directly follow its noun.
 func (t commandTree) find(args []string) (node *cobra.Command, typed string, rest []string) {
 	if len(args) > 0 && strings.Count(args[0], " ") == 1 { // both words in one argument
 		args = append(strings.Split(args[0], " "), args[1:]...)
 	}
-	for node, c := range t.of {
-		if c.Hidden && len(args) > 0 && args[0] == c.Name { // it may look like a flag
+	for node, c := range t.commandOf {
+		if c.Hidden && len(args) > 0 && args[0] == c.Name { // a hidden command's name may look like a flag
 			return node, c.Name, args[1:]
 		}
 	}
+	// At most the first two arguments name the command, up to the first flag.
 	n := 0
 	for n < min(2, len(args)) && args[n] != "" && args[n][0] != '-' {
 		n++
 	}
-	node, left, _ := t.root.Find(slices.Clone(args[:n])) // no error: the root takes any arguments
-	n -= len(left)
+	node, unmatched, _ := t.root.Find(slices.Clone(args[:n])) // cannot fail, because the root accepts any arguments
+	n -= len(unmatched)
 	return node, strings.Join(args[:n], " "), args[n:]
 }
 
-// unknown says that a word is no command below a noun, or below the root.
-func (t commandTree) unknown(node *cobra.Command, word string) error {
-	near := node.SuggestionsFor(word)
-	slices.Sort(near)
-	meant := strings.Join(near[:min(len(near), 4)], ", ")
+// unknownCommandError returns the usage error for an unknown word after a noun, or at the root.
+func (t commandTree) unknownCommandError(node *cobra.Command, word string) error {
+	suggestions := node.SuggestionsFor(word)
+	slices.Sort(suggestions)
+	suggestionList := strings.Join(suggestions[:min(len(suggestions), 4)], ", ")
 	switch {
-	case word != "" && meant != "":
-		return command.Usagef("unknown command %q; did you mean %s?", word, meant)
+	case word != "" && suggestionList != "":
+		return command.Usagef("unknown command %q; did you mean %s?", word, suggestionList)
 	case node == t.root:
 		return command.Usagef("unknown command %q; `fengsui help` lists the commands", word)
 	}
@@ -82,36 +94,39 @@ func (t commandTree) unknown(node *cobra.Command, word string) error {
 	return command.Usagef("unknown command %q; commands here are %s", word, strings.Join(verbs, ", "))
 }
 
-// leadingFlags splits off the flags that may stand before a command.
+// leadingFlags splits off the flags that may precede a command.
 func leadingFlags(args []string) (leading, rest []string) {
 	for len(args) > 0 {
-		name, _, hasValue := command.FlagOf(args[0])
+		name, _, hasValue := command.SplitFlag(args[0])
 		n := 2
 		if hasValue || name == "json" {
 			n = 1
 		}
-		if n > len(args) || !slices.Contains([]string{"data", "config", "server", "lang", "o", "output", "json"}, name) {
+		if n > len(args) ||
+			!slices.Contains([]string{"data", "config", "server", "lang", "o", "output", "json"}, name) {
 			break
 		}
-		leading, args = append(leading, args[:n]...), args[n:]
+		leading = append(leading, args[:n]...)
+		args = args[n:]
 	}
 	return leading, args
 }
 
-// withoutNode drops the flags that choose a node, so that an alias such as "fengsui --data DIR" serves the commands about the program too.
-func withoutNode(leading []string) (kept []string) {
+// withoutNodeFlags drops the flags that select the server to contact, so that a shell alias such as "fengsui --data
+// DIR" also works for commands such as help and version.
+func withoutNodeFlags(leading []string) (remaining []string) {
 	for len(leading) > 0 {
-		name, _, hasValue := command.FlagOf(leading[0])
+		name, _, hasValue := command.SplitFlag(leading[0])
 		n := 2
 		if hasValue || name == "json" {
 			n = 1
 		}
 		if name != "data" && name != "config" && name != "server" {
-			kept = append(kept, leading[:n]...)
+			remaining = append(remaining, leading[:n]...)
 		}
 		leading = leading[n:]
 	}
-	return kept
+	return remaining
 }
 
 func isHelpFlag(arg string) bool { return arg == "-h" || arg == "-help" || arg == "--help" }
@@ -126,25 +141,26 @@ func run(ctx context.Context, args []string, e command.Env) int {
 		args = []string{"version"}
 	}
 	node, typed, rest := t.find(args)
-	c := t.of[node]
+	c := t.commandOf[node]
 	switch {
 	case c == nil:
-		return t.runNoun(e.Begin(ctx, node.Name()), node, typed, slices.Concat(withoutNode(leading), rest))
-	case c.Hidden: // a child process of the node
+		return t.runNoun(e.Begin(ctx, node.Name()), node, typed, slices.Concat(withoutNodeFlags(leading), rest))
+	case c.Hidden: // an internal command, which the server runs as a child process
 		return report(e, typed, c.Run(ctx, e, rest))
 	case slices.Contains([]string{"help", "version", "completion", "man", "api"}, c.Name):
-		leading = withoutNode(leading)
+		leading = withoutNodeFlags(leading)
 	}
 	e = e.Begin(ctx, c.Name)
 	err := c.Run(ctx, e, slices.Concat(leading, rest))
-	if asked := (command.HelpAsked{}); errors.As(err, &asked) {
-		err = printCommandHelp(e, *c, asked.More)
+	if helpRequest := (command.HelpRequest{}); errors.As(err, &helpRequest) {
+		err = printCommandHelp(e, *c, helpRequest.More)
 	}
 	return report(e, typed, e.End(err))
 }
 
-// runNoun answers a line that names no command with the page of its noun, or with a suggestion.
+// runNoun handles a command line that names no command. It prints the noun's help page, or a suggestion.
 func (t commandTree) runNoun(e command.Env, node *cobra.Command, typed string, args []string) int {
+	// The last argument says that the output is not an endless stream.
 	args, err := command.CommonFlags(e, args, false)
 	args = slices.DeleteFunc(args, func(a string) bool { return a == "--json" })
 	page := rootHelp(e)
@@ -152,17 +168,19 @@ func (t commandTree) runNoun(e command.Env, node *cobra.Command, typed string, a
 		page = nounHelp(e, node.Name())
 	}
 	switch {
+	// The error is printed below.
 	case err != nil:
 	case len(args) > 0 && isHelpFlag(args[0]):
 		return report(e, typed, e.End(printText(e, page)))
 	case len(args) > 0 && (node == t.root || !strings.HasPrefix(args[0], "-")):
-		err = t.unknown(node, args[0])
+		err = t.unknownCommandError(node, args[0])
 	case e.Format() != "":
 		err = command.Usagef("want a command")
 	default:
 		e.Notef("%s", page)
 		return command.ExitUsage
 	}
+	// The last argument leaves out the pointer to the help page.
 	printError(e, typed, err, false)
 	return command.ExitUsage
 }

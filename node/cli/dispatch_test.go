@@ -13,7 +13,8 @@ import (
 	"fengsui/node/module/command"
 )
 
-// typeLine runs a line on a data directory without a node. In the line, @ is that directory and a pair of apostrophes an empty word.
+// typeLine runs a line on a data directory without a node. In the line, @ is that directory and a pair of apostrophes
+// an empty word.
 func typeLine(t *testing.T, line string) (code int, stdout, stderr string) {
 	var out, errs bytes.Buffer
 	dir := t.TempDir()
@@ -21,7 +22,12 @@ func typeLine(t *testing.T, line string) (code int, stdout, stderr string) {
 	for i := range args {
 		args[i] = strings.TrimSuffix(args[i], "''")
 	}
-	code = run(t.Context(), args, command.Env{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &errs, Environ: []string{"FENGSUI_DATA=" + dir}})
+	code = run(t.Context(), args, command.Env{
+		Stdin:   strings.NewReader(""),
+		Stdout:  &out,
+		Stderr:  &errs,
+		Environ: []string{"FENGSUI_DATA=" + dir},
+	})
 	return code, out.String(), strings.ReplaceAll(errs.String(), dir, "@")
 }
 
@@ -35,7 +41,8 @@ func TestHelpFitsAScreenAndHasEveryNoun(t *testing.T) {
 			t.Errorf("more than 60 lines of 80 columns:\n%s", page)
 		}
 		for _, c := range commands() {
-			if noun, _, _ := strings.Cut(c.Name, " "); !strings.Contains(page, "  "+noun+" ") || !strings.Contains(all, "  "+c.Name+"  ") {
+			if noun, _, _ := strings.Cut(c.Name, " "); !strings.Contains(page, "  "+noun+" ") ||
+				!strings.Contains(all, "  "+c.Name+"  ") {
 				t.Errorf("%s is not listed in %s: see nouns.go", c.Name, lang)
 			}
 		}
@@ -88,7 +95,8 @@ func TestLinesAreDispatched(t *testing.T) {
 		{"completion tcsh", 2, "", "want bash, zsh or fish"},
 	} {
 		code, out, errs := typeLine(t, c.line)
-		if code != c.code || !strings.Contains(out, c.stdout) || !strings.Contains(errs, c.stderr) || c.stdout == "" && out != "" || c.stderr == "" && errs != "" {
+		if code != c.code || !strings.Contains(out, c.stdout) || !strings.Contains(errs, c.stderr) ||
+			c.stdout == "" && out != "" || c.stderr == "" && errs != "" {
 			t.Errorf("%s: exit code %d\n%s\n%s", c.line, code, out, errs)
 		}
 	}
@@ -99,7 +107,7 @@ func TestEarlierNamesCallTheSameCommand(t *testing.T) {
 	tree, used := newCommandTree(), map[string]bool{}
 	for _, c := range commands() {
 		for _, name := range spellings(c.Name) {
-			if node, _, rest := tree.find(strings.Fields(name)); len(rest) > 0 || tree.of[node].Name != c.Name {
+			if node, _, rest := tree.find(strings.Fields(name)); len(rest) > 0 || tree.commandOf[node].Name != c.Name {
 				t.Errorf("%s does not call %s", name, c.Name)
 			}
 			used[name], used[strings.Fields(name)[0]] = true, true
@@ -115,13 +123,18 @@ func TestEarlierNamesCallTheSameCommand(t *testing.T) {
 func TestErrorsAreJSONForPrograms(t *testing.T) {
 	t.Parallel()
 	for line, want := range map[string]string{
-		"site list": "not_running", "site list --what": "usage", "sight": "usage", "site": "usage", "certificate request @/absent/key": "failed",
+		"site list":                        "not_running",
+		"site list --what":                 "usage",
+		"sight":                            "usage",
+		"site":                             "usage",
+		"certificate request @/absent/key": "failed",
 	} {
 		wantCode, _, _ := typeLine(t, line)
 		for _, format := range []string{"json", "jsonl"} {
 			code, out, errs := typeLine(t, line+" --lang zh -o "+format)
 			var got struct{ Error failure }
-			if err := json.Unmarshal([]byte(errs), &got); err != nil || code != wantCode || out != "" || string(got.Error.Code) != want || hanLetter.MatchString(errs) {
+			if err := json.Unmarshal([]byte(errs), &got); err != nil || code != wantCode || out != "" ||
+				string(got.Error.Code) != want || hanLetter.MatchString(errs) {
 				t.Errorf("%s -o %s: exit code %d, %q %q", line, format, code, out, errs)
 			}
 		}
@@ -131,16 +144,30 @@ func TestErrorsAreJSONForPrograms(t *testing.T) {
 func TestCompletionWithoutANode(t *testing.T) {
 	t.Parallel()
 	for line, want := range map[string]string{
-		"ho": "honeypot host :4", "decoy c": "connections :4", "help honeypot re": "remove report :4", "--data @ node sta": "status :4", "--la": "--lang :4",
-		"version -o j": "json jsonl :4", "honeypot set x --service=s": "ssh smb :4", "honeypot set --off --l": "--lang --listen :4", "completion ''": "bash zsh fish :4",
-		"policy show --json rules": "ruleset :4", "policy show ruleset ''": ":4", "site show ''": ":4", "incident show ''": ":4",
-		"policy issue ruleset a ''": ":0", "node status --config ''": ":0", "rules check --keyw": "--keywords :4",
+		"ho":                         "honeypot host :4",
+		"decoy c":                    "connections :4",
+		"help honeypot re":           "remove report :4",
+		"--data @ node sta":          "status :4",
+		"--la":                       "--lang :4",
+		"version -o j":               "json jsonl :4",
+		"honeypot set x --service=s": "ssh smb :4",
+		"honeypot set --off --l":     "--lang --listen :4",
+		"completion ''":              "bash zsh fish :4",
+		"policy show --json rules":   "ruleset :4",
+		"policy show ruleset ''":     ":4",
+		"site show ''":               ":4",
+		"incident show ''":           ":4",
+		"policy issue ruleset a ''":  ":0",
+		"node status --config ''":    ":0",
+		"rules check --keyw":         "--keywords :4",
 	} {
-		if code, out, errs := typeLine(t, "__completeNoDesc "+line); code != 0 || errs != "" || strings.Join(strings.Fields(out), " ") != want {
+		if code, out, errs := typeLine(t,
+			"__completeNoDesc "+line); code != 0 || errs != "" || strings.Join(strings.Fields(out), " ") != want {
 			t.Errorf("%s: exit code %d, %q, want %q; %s", line, code, out, want, errs)
 		}
 	}
-	if got := fitting([]string{"a$(id)", "a b", "a1\tx\n\x1b[2J", "b"}, "a"); !slices.Equal(got, []string{"a1\tx  [2J"}) {
+	if got := filterCompletions([]string{"a$(id)", "a b", "a1\tx\n\x1b[2J", "b"},
+		"a"); !slices.Equal(got, []string{"a1\tx  [2J"}) {
 		t.Errorf("%q", got)
 	}
 }
@@ -152,11 +179,13 @@ func TestManPagesKeepTheirText(t *testing.T) {
 		t.Fatal(errs)
 	}
 	squeeze := func(text string) string { return strings.Join(strings.Fields(text), "") }
-	plain := strings.NewReplacer(`\\`, `\`, `\-`, "-", `\(ga`, "`", `\(aq`, "'", `\&`, "", `\fB`, "", `\fP`, "", "\n.PP", "", "\n.EX", "", "\n.EE", "")
+	plain := strings.NewReplacer(`\\`, `\`, `\-`, "-", `\(ga`, "`", `\(aq`, "'", `\&`, "", `\fB`, "", `\fP`, "",
+		"\n.PP", "", "\n.EX", "", "\n.EE", "")
 	for lang, folder := range map[string]string{"en": "man1", "zh": "zh_CN/man1"} {
 		for _, c := range commands() {
 			page, err := os.ReadFile(filepath.Join(dir, folder, "fengsui-"+strings.ReplaceAll(c.Name, " ", "-")+".1"))
-			if text := squeeze(plain.Replace(string(page))); err != nil || !strings.Contains(text, squeeze(bodyIn(c, lang))) || !strings.Contains(text, squeeze(c.Args)) {
+			if text := squeeze(plain.Replace(string(page))); err != nil ||
+				!strings.Contains(text, squeeze(bodyIn(c, lang))) || !strings.Contains(text, squeeze(c.Args)) {
 				t.Errorf("%s, %s: %v\n%s", c.Name, lang, err, page)
 			}
 		}
@@ -168,7 +197,8 @@ func TestEveryCommandIsFoundByItsName(t *testing.T) {
 	tree := newCommandTree()
 	for _, c := range allCommands() {
 		node, _, rest := tree.find(append(strings.Fields(c.Name), "--json"))
-		if found := tree.of[node]; found == nil || found.Name != listedName(c.Name) || !slices.Equal(rest, []string{"--json"}) {
+		if found := tree.commandOf[node]; found == nil || found.Name != c.Name || c.Name != listedName(c.Name) ||
+			!slices.Equal(rest, []string{"--json"}) {
 			t.Errorf("%s: found %s, then %q", c.Name, node.Name(), rest)
 		}
 	}

@@ -17,7 +17,9 @@ import (
 
 func helpCommand() command.Command {
 	return command.Command{
-		Name: "help", Args: "[NOUN | COMMAND | config | remote | output | exit-codes] [--all]", Summary: "list the commands, explain one, or show the configuration file",
+		Name:    "help",
+		Args:    "[NOUN | COMMAND | config | remote | output | exit-codes] [--all]",
+		Summary: "list the commands, explain one, or show the configuration file",
 		Help: `Without an argument it lists the kinds of commands by task, and with --all every command. With a first word it lists that word's commands; with a
 command it shows what that does, its flags, and an example. "config" prints the whole configuration file with comments and defaults, "remote" explains
 how to reach a node on another machine, "output" the formats and languages, and "exit-codes" the exit codes.
@@ -67,13 +69,13 @@ func runHelp(_ context.Context, e command.Env, args []string) error {
 	t := newCommandTree()
 	switch node, _, rest := t.find(f.Args); {
 	case len(rest) > 0 && node.HasSubCommands():
-		return t.unknown(node, rest[0])
+		return t.unknownCommandError(node, rest[0])
 	case len(rest) > 0:
 		return command.Usagef("unexpected argument %q", rest[0])
-	case t.of[node] == nil:
+	case t.commandOf[node] == nil:
 		return printText(e, nounHelp(e, node.Name()))
 	default:
-		return printCommandHelp(e, *t.of[node], "")
+		return printCommandHelp(e, *t.commandOf[node], "")
 	}
 }
 
@@ -89,7 +91,7 @@ func printText(e command.Env, text string) error {
 	return err
 }
 
-// rootHelp lists the nouns by task, two in a line of 80 columns.
+// rootHelp lists the nouns by task, two per 80-column line.
 func rootHelp(e command.Env) string {
 	var b strings.Builder
 	b.WriteString(e.T("Fengsui 烽燧: security monitoring for government networks.\n\nusage: fengsui [--data DIR | --server URL] [--lang zh|en] [-o FORMAT] COMMAND …\n\n"))
@@ -103,7 +105,8 @@ func rootHelp(e command.Env) string {
 			b.WriteString(strings.TrimRight(line, " ") + "\n")
 		}
 	}
-	b.WriteString(e.T("\nStart with `fengsui setup`, or see `fengsui demo`.\n`fengsui help node` lists the commands of one kind, `fengsui help --all` all.\nMore topics: fengsui help config, remote, output, exit-codes.\n"))
+	b.WriteString(e.T("\nStart with `fengsui setup`, or see `fengsui demo`.\n`fengsui help node` lists the commands of " +
+		"one kind, `fengsui help --all` all.\nMore topics: fengsui help config, remote, output, exit-codes.\n"))
 	return b.String()
 }
 
@@ -125,10 +128,12 @@ func commandList(lang string, list []command.Command) string {
 }
 
 func nounHelp(e command.Env, noun string) string {
-	return e.Sprintf("%s: %s\n\nusage: fengsui %s\n\n%s\n", noun, nounSummary(noun, e.Lang()), noun+" COMMAND …", commandList(e.Lang(), commandsOf(noun))) +
+	return e.Sprintf("%s: %s\n\nusage: fengsui %s\n\n%s\n", noun, nounSummary(noun, e.Lang()), noun+" COMMAND …",
+		commandList(e.Lang(), commandsOf(noun))) +
 		e.Sprintf("`fengsui help %s COMMAND` explains one.\n", noun) + olderNamesNote(e, noun)
 }
 
+// olderNamesNote returns a note that names the former spelling of a renamed command or noun, or "" if there is none.
 func olderNamesNote(e command.Env, listed string) string {
 	if older := spellings(listed)[0]; older != listed {
 		return e.Sprintf("\nThe earlier name `%s` works too.\n", older)
@@ -151,18 +156,20 @@ func summaryIn(c command.Command, lang string) string {
 func bodyIn(c command.Command, lang string) string {
 	body := strings.TrimSpace(c.Help)
 	if lang == "zh" && chineseHelp(c).Body != "" {
-		if body = chineseHelp(c).Body; strings.Contains(c.Help, command.NodeFlagsHelp) {
+		body = chineseHelp(c).Body
+		if strings.Contains(c.Help, command.NodeFlagsHelp) {
 			body += "\n\n" + helpzh.Of("help")["node flags"].Body
 		}
 	}
-	return withListedNames(body)
+	return body
 }
 
 func commandHelp(e command.Env, c command.Command) string {
-	return e.Sprintf("%s: %s\n\nusage: fengsui %s\n\n%s\n", c.Name, summaryIn(c, e.Lang()), strings.TrimSpace(c.Name+" "+c.Args), bodyIn(c, e.Lang()))
+	return e.Sprintf("%s: %s\n\nusage: fengsui %s\n\n%s\n", c.Name, summaryIn(c, e.Lang()),
+		strings.TrimSpace(c.Name+" "+c.Args), bodyIn(c, e.Lang()))
 }
 
-// printCommandHelp explains one command, and lists the others of a word that is a noun too.
+// printCommandHelp prints the help of one command. If its name is also a noun, it lists that noun's commands.
 func printCommandHelp(e command.Env, c command.Command, more string) error {
 	text := commandHelp(e, c)
 	if others := commandsOf(c.Name); len(others) > 0 {
@@ -173,12 +180,15 @@ func printCommandHelp(e command.Env, c command.Command, more string) error {
 
 func printConfigHelp(e command.Env) error {
 	chinese := e.Lang() == "zh"
-	text, t := config.Example()+"\n# Variables\n#\n", terminal.NewTable("# variable", "overrides", "meaning")
+	text := config.Example() + "\n# Variables\n#\n"
+	t := terminal.NewTable("# variable", "overrides", "meaning")
 	if chinese {
-		text, t = helpzh.Example()+"\n# 环境变量\n#\n", terminal.NewTable("# 变量", "对应的配置项")
+		text = helpzh.Example() + "\n# 环境变量\n#\n"
+		t = terminal.NewTable("# 变量", "对应的配置项")
 	}
 	for _, k := range config.Keys() {
 		switch {
+		// No environment variable overrides this key.
 		case k.Env == "":
 		case chinese:
 			t.Row("# "+k.Env, k.Path)
@@ -215,7 +225,11 @@ func versionCommand() command.Command {
 			build := thisBuild()
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, versionInfo{
-					Arch: runtime.GOARCH, Go: runtime.Version(), OS: runtime.GOOS, Version: build.Version, Commit: build.Commit,
+					Arch:    runtime.GOARCH,
+					Go:      runtime.Version(),
+					OS:      runtime.GOOS,
+					Version: build.Version,
+					Commit:  build.Commit,
 				})
 			}
 			line := fmt.Sprintf("fengsui %s %s %s/%s", build.Version, runtime.Version(), runtime.GOOS, runtime.GOARCH)

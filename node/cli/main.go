@@ -23,7 +23,7 @@ func thisBuild() release.Build {
 	return release.Build{Version: cmp.Or(version, build.Version), Commit: cmp.Or(commit, build.Commit)}
 }
 
-// Main runs one command and returns its exit code. args is without the program's name.
+// Main runs one command and returns its exit code. args excludes the program's name.
 func Main(args []string, e command.Env) int {
 	sandbox.Enter()
 	for _, s := range node.Specs() {
@@ -37,22 +37,27 @@ func Main(args []string, e command.Env) int {
 	return run(ctx, args, e)
 }
 
-// ownCommands are those that set a node up, run it and manage its accounts. All others belong to modules.
+// ownCommands returns the commands that set up a node, run it and manage its accounts. All others belong to modules.
 func ownCommands() []command.Command {
 	return slices.Concat(
-		command.At(10, setupCommand(), demoCommand(), nodeInitCommand(), nodeRunCommand(), nodeStatusCommand()),
-		command.At(40, nodeReloadCommand(), configCheckCommand()),
-		command.At(70, nodeRestoreCommand(), nodeRecoverCommand()),
-		command.At(90, siteRootCommand(), certificateRequestCommand(), userAddCommand(), userListCommand(), userResetCommand(), userUnlockCommand(),
-			userStopCommand(), userChangeCommand(), userRulesCommand(), userDirectoriesCommand(), groupSetCommand(), groupListCommand(),
+		command.WithOrder(10, setupCommand(), demoCommand(), nodeInitCommand(), nodeRunCommand(), nodeStatusCommand()),
+		command.WithOrder(40, nodeReloadCommand(), configCheckCommand()),
+		command.WithOrder(70, nodeRestoreCommand(), nodeRecoverCommand()),
+		command.WithOrder(90, siteRootCommand(), certificateRequestCommand(), userAddCommand(), userListCommand(),
+			userResetCommand(), userUnlockCommand(),
+			userDisableCommand(), userChangeCommand(), userRulesCommand(), userDirectoriesCommand(), groupSetCommand(),
+			groupListCommand(),
 			groupRemoveCommand(), roleSetCommand(), roleListCommand(), roleRemoveCommand(),
-			visitorAdmitCommand(), visitorListCommand(), visitorEndCommand(), requestListCommand(), requestShowCommand(),
-			requestDecideCommand("agree", "approve a request (two-person approval)"), requestDecideCommand("decline", "reject an approval request")),
-		command.At(490, benchLedgerCommand(), benchStoreCommand(), apiCommand(), versionCommand(), completionCommand(), manCommand(), helpCommand()),
+			visitorAdmitCommand(), visitorListCommand(), visitorEndCommand(), requestListCommand(),
+			requestShowCommand(),
+			requestDecideCommand("approve", "agree", "approve a request (two-person approval)"),
+			requestDecideCommand("reject", "decline", "reject an approval request")),
+		command.WithOrder(490, benchLedgerCommand(), benchStoreCommand(), apiCommand(), versionCommand(),
+			completionCommand(), manCommand(), helpCommand()),
 	)
 }
 
-// allCommands is the dispatch table, in the order of help.
+// allCommands returns the dispatch table, in the order in which help lists it.
 func allCommands() []command.Command {
 	all := ownCommands()
 	for _, s := range node.Specs() {
@@ -64,13 +69,9 @@ func allCommands() []command.Command {
 	return all
 }
 
-// commands are those that people call, under their listed names.
+// commands returns the commands that are not hidden.
 func commands() []command.Command {
-	all := slices.DeleteFunc(allCommands(), func(c command.Command) bool { return c.Hidden })
-	for i := range all {
-		all[i].Name = listedName(all[i].Name)
-	}
-	return all
+	return slices.DeleteFunc(allCommands(), func(c command.Command) bool { return c.Hidden })
 }
 
 // SystemEnv is the environment of this process.

@@ -30,16 +30,23 @@ const tokenBytesMax = 64 << 10
 
 func nodeInitCommand() command.Command {
 	return command.Command{
-		Name: "node init", Args: "[--data DIR] [--site CODE --node NAME …] [--invite FILE] [--timeout 10m] [--json]", Summary: "create a node's configuration and keys, and enrol it",
+		Name:    "node init",
+		Args:    "[--data DIR] [--site CODE --node NAME …] [--invite FILE] [--timeout 10m] [--json]",
+		Summary: "create a node's configuration and keys, and enrol it",
 		Help: `Writes DIR/fengsui.yaml from the flags (and the invite) where there is none, makes the keys, and enrols. Without --invite the node is the first of
-a new root site (a province). With the token of ` + "`fengsui site invite`" + ` it becomes the first node of a site below; with that of
-` + "`fengsui node invite`" + ` a further node of the same site. FILE "-" is standard input. Waits until the site is approved
+a new root site (a province). With the token of ` +
+			"`fengsui site invite`" + ` it becomes the first node of a site below; with that of
+` +
+			"`fengsui node invite`" +
+			` a further node of the same site. FILE "-" is standard input. Waits until the site is approved
 (--timeout sets a limit). It is safe to run again at any point. DIR is $FENGSUI_DATA by default, or else /var/lib/fengsui.
 
 An existing site joins the inviting parent and keeps its data: stop each of its nodes, run this with the token, and start it.
 
-The first node of a site shows the site's recovery key once. It decrypts the site's backups (` + "`fengsui help node backup`" + `).
-A new site has built-in detection on; --builtin=false leaves it to be switched on later (` + "`fengsui builtin on`" + `).
+The first node of a site shows the site's recovery key once. It decrypts the site's backups (` +
+			"`fengsui help node backup`" + `).
+A new site has built-in detection on; --builtin=false leaves it to be switched on later (` +
+			"`fengsui builtin on`" + `).
 
 Flags of a new configuration: --site, --name, --node, --listen, --advertise, --enforce off|nftables, --probe, and --set KEY=VALUE for any
 other key (` + "`fengsui help config`" + `).
@@ -51,23 +58,24 @@ other key (` + "`fengsui help config`" + `).
 
 func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
-	data := f.String("data", cmp.Or(e.Getenv("FENGSUI_DATA"), command.DataDefault), "data directory")
+	data := f.String("data", cmp.Or(e.Getenv("FENGSUI_DATA"), command.DefaultDataDir), "data directory")
 	invite := f.String("invite", "", "file with the token")
+	// The wait is unlimited unless --wait or --timeout gives a duration.
 	wait := f.WaitFor(0, 0)
 	builtin := f.Bool("builtin", true, "a new site has built-in detection on")
-	s := command.ConfigFlags{Values: map[string]string{}}
-	s.Declare(f)
+	configFlags := command.ConfigFlags{Values: map[string]string{}}
+	configFlags.Declare(f)
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
 	if *data == "" {
 		return command.Usagef("want --data DIR")
 	}
-	token, known, err := readToken(e, *invite)
+	token, defaults, err := readToken(e, *invite)
 	if err != nil {
 		return err
 	}
-	cfg, err := initConfig(e, *data, s.Values, known)
+	cfg, err := initConfig(e, *data, configFlags.Values, defaults)
 	if err != nil {
 		return err
 	}
@@ -75,40 +83,58 @@ func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	began, last, recovery := time.Now(), "", ""
-	waiting, cancel := ctx, func() {}
+	began := time.Now()
+	lastStep := ""
+	recoveryKey := ""
+	waitCtx, cancel := ctx, func() {}
 	if *wait > 0 {
-		waiting, cancel = context.WithTimeout(ctx, *wait)
+		waitCtx, cancel = context.WithTimeout(ctx, *wait)
 	}
 	defer cancel()
-	err = node.Init(waiting, *cfg, node.InitOptions{Token: token, Version: thisBuild().Version, NoBuiltin: !*builtin, Logger: logger, Progress: func(step string) {
-		if last != step { // a step may be tried many times
-			fmt.Fprintln(e.Stderr, terminal.Clean(localize.Message(e.Stderr, step)))
-		}
-		last = step
-	}, Recovery: func(key string) { recovery = key }})
-	if err != nil && ctx.Err() == nil && waiting.Err() != nil {
-		return fmt.Errorf("not enrolled within %s (%s); run the same command again to go on", *wait, last)
+	err = node.Init(waitCtx, *cfg,
+		node.InitOptions{
+			Token:     token,
+			Version:   thisBuild().Version,
+			NoBuiltin: !*builtin,
+			Logger:    logger,
+			Progress: func(step string) {
+				if lastStep != step { // a step may be tried many times
+					fmt.Fprintln(e.Stderr, terminal.Clean(localize.Message(e.Stderr, step)))
+				}
+				lastStep = step
+			},
+			Recovery: func(key string) { recoveryKey = key },
+		})
+	if err != nil && ctx.Err() == nil && waitCtx.Err() != nil {
+		return fmt.Errorf("not enrolled within %s (%s); run the same command again to go on", *wait, lastStep)
 	}
 	if err != nil {
 		return err
 	}
 	if *f.JSON {
-		out := map[string]any{"site": cfg.Site, "node": cfg.Node, "data": cfg.Data, "config": cfg.Path, "ms": time.Since(began).Milliseconds()}
-		if recovery != "" {
-			out["recovery_key"] = recovery
+		out := map[string]any{
+			"site":   cfg.Site,
+			"node":   cfg.Node,
+			"data":   cfg.Data,
+			"config": cfg.Path,
+			"ms":     time.Since(began).Milliseconds(),
+		}
+		if recoveryKey != "" {
+			out["recovery_key"] = recoveryKey
 		}
 		return command.PrintJSON(e.Stdout, out)
 	}
-	if recovery != "" {
-		e.Printf("recovery key: %s\n  It opens the backups of %s and is shown only now. Write it down and keep it away from this machine.\n", recovery, cfg.Site)
+	if recoveryKey != "" {
+		e.Printf("recovery key: %s\n  It opens the backups of %s and is shown only now. Write it down and keep it away from this machine.\n",
+			recoveryKey, cfg.Site)
 	}
 	e.Printf("%s/%s is ready; start it with `fengsui node run --data %s`\n", cfg.Site, cfg.Node, cfg.Data)
 	return nil
 }
 
-// readToken reads an invite and what it says about the node to be made, so that nobody has to type it again.
-func readToken(e command.Env, path string) (token string, known map[string]string, err error) {
+// readToken reads an invitation. It also returns the settings that the invitation implies for the new node, so that the
+// user need not enter them.
+func readToken(e command.Env, path string) (token string, defaults map[string]string, err error) {
 	if path == "" {
 		return "", nil, nil
 	}
@@ -120,26 +146,27 @@ func readToken(e command.Env, path string) (token string, known map[string]strin
 	if err != nil {
 		return "", nil, err
 	}
-	known = map[string]string{"site": t.GetSite(), "node": cmp.Or(t.GetNode(), "n1")}
+	defaults = map[string]string{"site": t.GetSite(), "node": cmp.Or(t.GetNode(), "n1")}
 	if t.GetPurpose() == wire.PurposeNode && t.GetNode() == "" {
-		delete(known, "node") // n1 is there already: a person must choose
+		delete(defaults, "node") // the site already has an n1, so the user must choose a name
 	}
 	if t.GetName() != "" {
-		known["name"] = t.GetName()
+		defaults["name"] = t.GetName()
 	}
-	return strings.TrimSpace(string(b)), known, nil
+	return strings.TrimSpace(string(b)), defaults, nil
 }
 
-// initConfig loads the configuration in dir, after writing it where there is none: from the given values, and for the rest from what is known.
-// Where there is one, the values must agree with it: settings given twice and differently are a mistake somebody should see.
-func initConfig(e command.Env, dir string, values, known map[string]string) (*config.Config, error) {
+// initConfig loads the configuration in dir. If there is none, it first writes one from values, with defaults for the
+// remaining keys. If there is one, values must agree with it, because conflicting settings are a mistake that the user
+// should see.
+func initConfig(e command.Env, dir string, values, defaults map[string]string) (*config.Config, error) {
 	values, err := withAbsoluteNames(values)
 	if err != nil {
 		return nil, err
 	}
 	path := filepath.Join(dir, config.FileName)
 	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
-		all := maps.Clone(known)
+		all := maps.Clone(defaults)
 		if all == nil {
 			all = map[string]string{}
 		}
@@ -151,29 +178,32 @@ func initConfig(e command.Env, dir string, values, known map[string]string) (*co
 		return nil, fmt.Errorf("look for a configuration: %w", err)
 	}
 	overrides := config.Overrides{Environ: command.ConfigEnviron(e)}
-	plain, err := config.Load(path, overrides)
+	fromFile, err := config.Load(path, overrides)
 	if err != nil {
 		return nil, err
 	}
 	overrides.Flags = values
-	with, err := config.Load(path, overrides)
+	withFlags, err := config.Load(path, overrides)
 	if err != nil {
 		return nil, err
 	}
-	var a, b bytes.Buffer
-	if err := errors.Join(plain.Dump(&a), with.Dump(&b)); err != nil {
+	// Compare the settings with and without the flags, ignoring the comments that tell where each value came from.
+	var fileDump, b bytes.Buffer
+	if err := errors.Join(fromFile.Dump(&fileDump), withFlags.Dump(&b)); err != nil {
 		return nil, err
 	}
-	unmarked := func(b *bytes.Buffer) string {
+	withoutComments := func(b *bytes.Buffer) string {
 		return strings.NewReplacer(" # given", "", " # default", "").Replace(b.String())
 	}
-	if unmarked(&a) != unmarked(&b) {
-		return nil, command.Usagef("%s is there already and says otherwise; edit it, or leave the settings out", path)
+	if withoutComments(&fileDump) != withoutComments(&b) {
+		return nil, command.Usagef("%s already exists with different settings; edit it, or leave the settings out",
+			path)
 	}
-	return plain, nil
+	return fromFile, nil
 }
 
-// withAbsoluteNames keeps the meaning of file names: on a command line they start at the working directory, in the configuration at its own.
+// withAbsoluteNames makes the file names in values absolute. On the command line they are relative to the working
+// directory, but in the configuration they would be relative to its directory.
 func withAbsoluteNames(values map[string]string) (map[string]string, error) {
 	values = maps.Clone(values)
 	for key, name := range values {
@@ -189,24 +219,24 @@ func withAbsoluteNames(values map[string]string) (map[string]string, error) {
 	return values, nil
 }
 
-// writeConfig makes the first configuration of a node.
+// writeConfig writes the initial configuration of a node.
 func writeConfig(e command.Env, dir, path string, values map[string]string) error {
 	var b strings.Builder
 	b.WriteString("# Written by `fengsui node init`. `fengsui help config` shows every key with its meaning and default.\n")
-	given := map[string]string{"data": "."}
+	unwritten := map[string]string{"data": "."}
 	for k, v := range values {
-		given[k] = v
+		unwritten[k] = v
 	}
-	if _, ok := given["capture.external_net"]; !ok {
+	if _, ok := unwritten["capture.external_net"]; !ok {
 		b.WriteString(config.NewSiteDefaults)
 	}
 	section := ""
 	for _, k := range config.Keys() {
-		v, ok := given[k.Path]
+		v, ok := unwritten[k.Path]
 		if !ok {
 			continue
 		}
-		delete(given, k.Path)
+		delete(unwritten, k.Path)
 		name := k.Path
 		if s, rest, nested := strings.Cut(k.Path, "."); nested {
 			if s != section {
@@ -220,12 +250,14 @@ func writeConfig(e command.Env, dir, path string, values map[string]string) erro
 				items = append(items, strconv.Quote(strings.TrimSpace(item)))
 			}
 			v = "[" + strings.Join(items, ", ") + "]"
+			// Quote everything except whole numbers and booleans.
 		} else if strings.Trim(v, "0123456789") != "" && v != "true" && v != "false" {
 			v = strconv.Quote(v)
 		}
 		fmt.Fprintf(&b, "%s: %s\n", name, v)
 	}
-	for k := range given {
+	// Any key that is still left is unknown.
+	for k := range unwritten {
 		return command.Usagef("unknown key %q; `fengsui help config` lists the keys", k)
 	}
 	abs, err := filepath.Abs(dir)
@@ -235,8 +267,10 @@ func writeConfig(e command.Env, dir, path string, values map[string]string) erro
 	if _, err := config.Parse("settings", abs, []byte(b.String())); err != nil {
 		var problems config.Problems
 		if errors.As(err, &problems) {
-			for i := range problems { // the file does not exist: only the keys mean something to the reader
-				problems[i].File, problems[i].Line, problems[i].Column = "settings", 0, 0
+			for i := range problems { // the file does not exist yet, so positions in it would mean nothing
+				problems[i].File = "settings"
+				problems[i].Line = 0
+				problems[i].Column = 0
 			}
 		}
 		return err
@@ -253,9 +287,12 @@ func writeConfig(e command.Env, dir, path string, values map[string]string) erro
 
 func nodeRunCommand() command.Command {
 	return command.Command{
-		Name: "node run", Args: "--data DIR | --config FILE [--set KEY=VALUE …]", Summary: "run a node in the foreground",
+		Name:    "node run",
+		Args:    "--data DIR | --config FILE [--set KEY=VALUE …]",
+		Summary: "run a node in the foreground",
 		Help: `Logs to standard error. SIGTERM or Ctrl-C stops it gracefully. --set overrides one key of the file for this
-run, and FENGSUI_* variables do so too (` + "`fengsui help config`" + `). Only one process may use a data directory. SIGHUP reloads.
+run, and FENGSUI_* variables do so too (` +
+			"`fengsui help config`" + `). Only one process may use a data directory. SIGHUP reloads.
 After an upgrade from a bundle, the program of that bundle runs as a child of this one.
 
     fengsui node run --data /var/lib/fengsui --set log.level=debug`,

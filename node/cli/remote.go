@@ -13,7 +13,7 @@ import (
 	"fengsui/node/module/command"
 )
 
-// remoteHelp is `fengsui help remote`.
+// remoteHelp is the text of `fengsui help remote`.
 const remoteHelp = `Commands that talk to a node can reach one on another machine, at its console port, with the permissions of an account.
 
   --server URL, FENGSUI_SERVER    https://host:port
@@ -31,7 +31,9 @@ const remoteHelp = `Commands that talk to a node can reach one on another machin
 
 func certificateRequestCommand() command.Command {
 	return command.Command{
-		Name: "certificate request", Args: "KEY-FILE", Summary: "create an SM2 key and a certificate request for remote access",
+		Name:    "certificate request",
+		Args:    "KEY-FILE",
+		Summary: "create an SM2 key and a certificate request for remote access",
 		Help: `Prints a certificate request for the key in KEY-FILE, which is created if missing (encrypted, if FENGSUI_CLIENT_PASSPHRASE_FILE is set). Paste the
 request into the console where you create tokens. You get a certificate with the token's permissions and expiry, which is revoked in the same place.
 Unlike a token, the key never leaves this machine. Then see "fengsui help remote".
@@ -42,7 +44,7 @@ Unlike a token, the key never leaves this machine. Then see "fengsui help remote
 			if err := f.ParseArgs(args, 1, 1, "the file of the key"); err != nil {
 				return err
 			}
-			key, err := clientKey(e, f.Args[0])
+			key, err := loadOrCreateClientKey(e, f.Args[0])
 			if err != nil {
 				return err
 			}
@@ -59,9 +61,8 @@ Unlike a token, the key never leaves this machine. Then see "fengsui help remote
 	}
 }
 
-// clientKey reads a key file, or makes it.
-func clientKey(e command.Env, path string) (*gmcrypto.PrivateKey, error) {
-	passphrase, err := command.SecretIn(e, "FENGSUI_CLIENT_PASSPHRASE_FILE")
+func loadOrCreateClientKey(e command.Env, path string) (*gmcrypto.PrivateKey, error) {
+	passphrase, err := command.ReadSecretFile(e, "FENGSUI_CLIENT_PASSPHRASE_FILE")
 	if err != nil {
 		return nil, err
 	}
@@ -69,7 +70,8 @@ func clientKey(e command.Env, path string) (*gmcrypto.PrivateKey, error) {
 	if !errors.Is(err, os.ErrNotExist) {
 		return key, err
 	}
-	if key, err = gmcrypto.GenerateKey(); err != nil {
+	key, err = gmcrypto.GenerateKey()
+	if err != nil {
 		return nil, err
 	}
 	return key, gmcrypto.SaveKey(path, key, passphrase)

@@ -11,7 +11,7 @@ import (
 	"fengsui/node/module/command"
 )
 
-// report says how a command ended and returns the exit code. name is the command as it was typed.
+// report prints a command's error, if any, and returns the exit code. name is the command as it was typed.
 func report(e command.Env, name string, err error) int {
 	var exit command.Exit
 	switch {
@@ -21,7 +21,8 @@ func report(e command.Env, name string, err error) int {
 		return int(exit)
 	}
 	printError(e, name, err, true)
-	if errors.As(err, new(config.Problems)) || errors.As(err, new(*command.UsageError)) || api.CodeOf(err) == api.CodeBadRequest {
+	if errors.As(err, new(config.Problems)) || errors.As(err, new(*command.UsageError)) ||
+		api.CodeOf(err) == api.CodeBadRequest {
 		return command.ExitUsage
 	}
 	return command.ExitFailed
@@ -35,7 +36,8 @@ func printError(e command.Env, name string, err error, pointToHelp bool) {
 	var text string
 	switch {
 	case e.Format() == command.FormatJSON || e.Format() == command.FormatJSONL:
-		_ = command.PrintJSON(e.Stderr, map[string]failure{"error": failureOf(name, err, pointToHelp)}) // nobody to tell
+		// a failed write to stderr cannot be reported
+		_ = command.PrintJSON(e.Stderr, map[string]failure{"error": failureOf(name, err, pointToHelp)})
 		return
 	case errors.As(err, &problems):
 		for _, p := range problems {
@@ -43,7 +45,8 @@ func printError(e command.Env, name string, err error, pointToHelp bool) {
 		}
 		return
 	case errors.As(err, &usage):
-		if text = e.Message(command.OneLine(usage.Text)); pointToHelp && !strings.HasSuffix(usage.Text, "?") { // a suggestion is enough
+		text = e.Message(command.OneLine(usage.Text))
+		if pointToHelp && !strings.HasSuffix(usage.Text, "?") { // a suggestion is enough
 			text = e.Sprintf("%s; see `fengsui help %s`", text, name)
 		}
 	case errors.As(err, &problem) && problem.Hint != "" && e.Lang() == "zh":
@@ -57,7 +60,8 @@ func printError(e command.Env, name string, err error, pointToHelp bool) {
 	fmt.Fprintf(e.Stderr, "fengsui: %s\n", text)
 }
 
-// failure is an error for -o json and jsonl. Its code is one of the API's, or else usage, configuration, declined or failed.
+// failure is the form of an error for -o json and jsonl. Its code is an API error code, or one of "usage",
+// "configuration", "declined" and "failed".
 type failure struct {
 	Code    api.Code `json:"code"`
 	Message string   `json:"message"`

@@ -31,18 +31,22 @@ import (
 	"fengsui/node/siem/collector/collectormod"
 )
 
-// trialSite is the code of a site whose operator has given none. No division of GB/T 2260 has it.
+// trialSite is the site code used when the operator gives none. No division in GB/T 2260 has this code.
 const trialSite = "999999"
 
 func setupCommand() command.Command {
 	return command.Command{
-		Name: "setup", Args: "[--site CODE --name NAME | --invite FILE] [--data DIR] [--console IP:PORT] [--interface NAME] [--foreground] [--yes] [--json]",
+		Name:    "setup",
+		Args:    "[--site CODE --name NAME | --invite FILE] [--data DIR] [--console IP:PORT] [--interface NAME] [--foreground] [--yes] [--json]",
 		Summary: "create a site, start it, and print a link to its console",
-		Help: `Does what ` + "`node init`, `node run` and `user add --link`" + ` do. At a terminal it asks for what the flags leave open; with --yes, or without a terminal,
+		Help: `Does what ` + "`node init`, `node run` and `user add --link`" +
+			` do. At a terminal it asks for what the flags leave open; with --yes, or without a terminal,
 it uses the defaults. A second run changes nothing that exists: it starts a stopped node, and prints a new link while the first is unused.
 
-  --site, --name     the site's GB/T 2260 code and its name. The code cannot be changed later. Default: ` + trialSite + `, for a trial
-  --invite FILE      join the site that made this token (` + "`fengsui site invite`" + `); "-" is standard input. --timeout gives up after a time.
+  --site, --name     the site's GB/T 2260 code and its name. The code cannot be changed later. Default: ` + trialSite +
+			`, for a trial
+  --invite FILE      join the site that made this token (` +
+			"`fengsui site invite`" + `); "-" is standard input. --timeout gives up after a time.
                      An existing site joins with its data: stop its node first
   --data DIR         default: /var/lib/fengsui for root, else ~/.local/share/fengsui
   --console IP:PORT  default: all addresses, the first free port from 8443
@@ -52,43 +56,45 @@ it uses the defaults. A second run changes nothing that exists: it starts a stop
   --foreground       run the node in this process. Otherwise: by systemd where the package is installed, else in the background
   --lang zh|en       default: English when LANG says so, else Chinese
 
---node, --listen, --advertise, --enforce, --probe, --builtin and --set KEY=VALUE are those of ` + "`fengsui node init`" + `.
+--node, --listen, --advertise, --enforce, --probe, --builtin and --set KEY=VALUE are those of ` +
+			"`fengsui node init`" + `.
 
     fengsui setup --site 440106 --name 天河区 --interface eth1`,
 		Run: runSetup,
 	}
 }
 
-// setup is one run of the command.
+// setup holds the state of one run of the setup command.
 type setup struct {
 	e       command.Env
 	f       *command.Flags
-	values  map[string]string // of the configuration, by key path
+	values  map[string]string // configuration values, by key path
 	english bool
-	answers *bufio.Reader // nil: nobody is asked
+	input   *bufio.Reader // the terminal; nil if setup is not interactive
 
-	data, invite, user, home  string
-	interfaces                command.List
-	wait                      *time.Duration
-	foreground, separate, yes bool
-	builtin                   bool
+	data, invite, user, homeNetworks string
+	interfaces                       command.List
+	timeout                          *time.Duration
+	foreground, separateDuties, yes  bool
+	builtin                          bool
 
-	token  string
-	known  map[string]string // what the token says
-	result setupResult
+	token         string
+	tokenDefaults map[string]string // configuration values implied by the invitation
+	result        setupResult
 }
 
-// setupResult is what --json prints.
+// setupResult is the output for --json.
 type setupResult struct {
-	Site        string         `json:"site"`
-	Node        string         `json:"node"`
-	Data        string         `json:"data"`
-	RecoveryKey string         `json:"recovery_key,omitempty"`
-	Started     string         `json:"started"` // before, systemd, background, foreground
-	PID         int            `json:"pid"`
-	Stop        string         `json:"stop"`
-	Console     string         `json:"console,omitempty"`
-	Accounts    []setupAccount `json:"accounts,omitempty"`
+	Site        string `json:"site"`
+	Node        string `json:"node"`
+	Data        string `json:"data"`
+	RecoveryKey string `json:"recovery_key,omitempty"`
+	// how the node was started: "before" (already running), "systemd", "background" or "foreground"
+	Started  string         `json:"started"`
+	PID      int            `json:"pid"`
+	Stop     string         `json:"stop"`
+	Console  string         `json:"console,omitempty"`
+	Accounts []setupAccount `json:"accounts,omitempty"`
 }
 
 type setupAccount struct {
@@ -103,10 +109,10 @@ func runSetup(ctx context.Context, e command.Env, args []string) error {
 		return err
 	}
 	client := api.NewClient(filepath.Join(s.data, api.SocketName))
-	defer func() { _ = client.Close() }() // only idle connections
+	defer func() { _ = client.Close() }() // closes only idle connections
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	node, err := s.bringUp(ctx, client)
+	node, err := s.initAndStart(ctx, client)
 	if err == nil {
 		err = s.finish(ctx, client)
 	}
@@ -128,12 +134,14 @@ func (s *setup) parse(args []string) error {
 	f.Func("console", "sets console.listen", func(v string) error { s.values["console.listen"] = v; return nil })
 	f.StringVar(&s.data, "data", s.e.Getenv("FENGSUI_DATA"), "data directory")
 	f.StringVar(&s.invite, "invite", "", "file with the token")
-	s.wait = f.WaitFor(0, 0)
+	// The wait is unlimited unless --wait or --timeout gives a duration.
+	s.timeout = f.WaitFor(0, 0)
+	// With --foreground, the command prints until it is interrupted.
 	f.Stream("foreground")
 	f.StringVar(&s.user, "user", "admin", "name of the first account")
-	f.BoolVar(&s.separate, "separate-duties", false, "three accounts")
+	f.BoolVar(&s.separateDuties, "separate-duties", false, "three accounts")
 	f.Var(&s.interfaces, "interface", "to capture")
-	f.StringVar(&s.home, "home", "", "home networks")
+	f.StringVar(&s.homeNetworks, "home", "", "home networks")
 	f.BoolVar(&s.foreground, "foreground", false, "run the node in this process")
 	f.BoolVar(&s.builtin, "builtin", true, "a new site has built-in detection on")
 	f.BoolVar(&s.yes, "yes", false, "ask nothing")
@@ -144,52 +152,56 @@ func (s *setup) parse(args []string) error {
 	if *lang != "" && *lang != "zh" && *lang != "en" {
 		return command.Usagef("--lang %s: want zh or en", *lang)
 	}
-	if s.separate && (s.user == "security" || s.user == "auditor") {
+	if s.separateDuties && (s.user == "security" || s.user == "auditor") {
 		return command.Usagef("--user %s: with --separate-duties that is the name of another account", s.user)
 	}
-	s.english = strings.HasPrefix(cmp.Or(*lang, s.e.Getenv(config.EnvLanguage), s.e.Getenv("LC_ALL"), s.e.Getenv("LC_MESSAGES"), s.e.Getenv("LANG")), "en")
+	s.english = strings.HasPrefix(cmp.Or(*lang, s.e.Getenv(config.EnvLanguage), s.e.Getenv("LC_ALL"),
+		s.e.Getenv("LC_MESSAGES"), s.e.Getenv("LANG")), "en")
 	if in, ok := s.e.Stdin.(*os.File); ok && term.IsTerminal(int(in.Fd())) && !s.yes && !*f.JSON {
-		s.answers = bufio.NewReader(in)
+		s.input = bufio.NewReader(in)
 	}
 	if s.data == "" && os.Geteuid() == 0 {
-		s.data = command.DataDefault
+		s.data = command.DefaultDataDir
 	}
 	if home := s.e.Getenv("HOME"); s.data == "" && home != "" {
 		s.data = filepath.Join(cmp.Or(s.e.Getenv("XDG_DATA_HOME"), filepath.Join(home, ".local", "share")), "fengsui")
 	}
 	var err error
-	if s.data, err = filepath.Abs(cmp.Or(s.data, "fengsui-data")); err != nil {
+	s.data, err = filepath.Abs(cmp.Or(s.data, "fengsui-data"))
+	if err != nil {
 		return fmt.Errorf("find the data directory: %w", err)
 	}
-	s.token, s.known, err = readToken(s.e, s.invite)
+	s.token, s.tokenDefaults, err = readToken(s.e, s.invite)
 	return err
 }
 
-func (s *setup) words(zh, en string) string {
+func (s *setup) localized(zh, en string) string {
 	if s.english {
 		return en
 	}
 	return zh
 }
 
-// message translates a message of the node.
-func (s *setup) message(text string) string {
-	return s.words(i18n.Printer{Language: i18n.Chinese}.Message(text), text)
+// translate translates a message from the node into setup's language.
+func (s *setup) translate(text string) string {
+	return s.localized(i18n.Printer{Language: i18n.Chinese}.Message(text), text)
 }
 
-// say tells the person a line; with --json nothing is said.
-func (s *setup) say(zh, en string, args ...any) {
+// printLine prints a line in setup's language. With --json it prints nothing.
+func (s *setup) printLine(zh, en string, args ...any) {
 	if !*s.f.JSON {
-		fmt.Fprintln(s.e.Stdout, fmt.Sprintf(s.words(zh, en), args...))
+		fmt.Fprintln(s.e.Stdout, fmt.Sprintf(s.localized(zh, en), args...))
 	}
 }
 
-// bringUp makes the node where there is none, and starts it where it does not run. It returns the node that runs in this process, if one does.
-func (s *setup) bringUp(ctx context.Context, client *api.Client) (*started, error) {
+// initAndStart creates the node if it does not exist, and starts it if it is not running. It returns the node if that
+// runs in this process, and nil otherwise.
+func (s *setup) initAndStart(ctx context.Context, client *api.Client) (*startedNode, error) {
 	_, err := os.Stat(filepath.Join(s.data, config.FileName))
-	fresh := errors.Is(err, fs.ErrNotExist)
+	isNewNode := errors.Is(err, fs.ErrNotExist)
 	if errors.Is(err, fs.ErrPermission) {
-		return nil, fmt.Errorf("%s belongs to another user: run this with sudo, or choose another directory with --data", s.data)
+		return nil, fmt.Errorf(
+			"%s belongs to another user: run this with sudo, or choose another directory with --data", s.data)
 	}
 	if st, err := client.Status(ctx); err == nil {
 		s.result.Started = "before"
@@ -198,9 +210,9 @@ func (s *setup) bringUp(ctx context.Context, client *api.Client) (*started, erro
 	if err := s.checkOwner(); err != nil {
 		return nil, err
 	}
-	if fresh {
-		_ = os.Remove(filepath.Join(s.data, joiningName)) // of a run that ended before it wrote anything
-		if err := s.interview(ctx); err != nil {
+	if isNewNode {
+		_ = os.Remove(filepath.Join(s.data, joiningName)) // left by a run that ended before it wrote the configuration
+		if err := s.promptForSettings(ctx); err != nil {
 			return nil, err
 		}
 		if err := s.fillDefaults(); err != nil {
@@ -215,17 +227,18 @@ func (s *setup) bringUp(ctx context.Context, client *api.Client) (*started, erro
 	return s.start(ctx, client)
 }
 
-// checkRunning refuses flags that the node which runs here does not agree with.
+// checkRunning refuses flags that conflict with the node that is already running.
 func (s *setup) checkRunning(st api.Status) error {
 	if s.token != "" && !enrol.UsedToken(s.data, s.token) {
 		advice := "choose another directory with --data"
-		if s.known["site"] == st.Site {
+		if s.tokenDefaults["site"] == st.Site {
 			advice = fmt.Sprintf("to join a parent with it, stop the node (process %d) and run this again", st.PID)
 		}
 		return fmt.Errorf("%s holds %s/%s, which was not made by this invitation: %s", s.data, st.Site, st.Node, advice)
 	}
 	if s.foreground {
-		return fmt.Errorf("%s/%s runs already, as process %d: stop it first, or leave out --foreground", st.Site, st.Node, st.PID)
+		return fmt.Errorf("%s/%s runs already, as process %d: stop it first, or leave out --foreground", st.Site,
+			st.Node, st.PID)
 	}
 	if len(s.values) == 0 {
 		return nil
@@ -234,64 +247,75 @@ func (s *setup) checkRunning(st api.Status) error {
 	return err
 }
 
-// interview asks for what the flags leave open.
-func (s *setup) interview(ctx context.Context) error {
-	if s.answers == nil || s.token != "" || s.values["site"] != "" {
+// promptForSettings asks interactively for the settings that the flags did not give.
+func (s *setup) promptForSettings(ctx context.Context) error {
+	if s.input == nil || s.token != "" || s.values["site"] != "" {
 		return nil
 	}
-	s.say("烽燧初始化。直接回车即采用方括号中的默认值。\n", "Fengsui setup. Enter takes the default in brackets.\n")
-	_, err := s.ask(ctx, "上级站点发来的邀请文件（独立部署请直接回车）", "Invitation file from the parent site (none for a standalone site)", "", func(path string) (err error) {
-		if path == "-" {
-			return errors.New(s.words("请输入文件路径", "give the path of a file"))
-		}
-		s.token, s.known, err = readToken(s.e, path)
-		return err
-	})
+	s.printLine("烽燧初始化。直接回车即采用方括号中的默认值。\n", "Fengsui setup. Enter takes the default in brackets.\n")
+	_, err := s.prompt(ctx, "上级站点发来的邀请文件（独立部署请直接回车）",
+		"Invitation file from the parent site (none for a standalone site)", "", func(path string) (err error) {
+			if path == "-" {
+				return errors.New(s.localized("请输入文件路径", "give the path of a file"))
+			}
+			s.token, s.tokenDefaults, err = readToken(s.e, path)
+			return err
+		})
 	if err == nil && s.token == "" {
-		s.values["site"], err = s.ask(ctx, "行政区划代码（6 位，如 440106；以后不能修改）", "Division code (6 digits, such as 440106; it cannot be changed later)", trialSite, s.valid("site",
-			s.words("应为 6 位数字，如 440106", "want 6 digits, such as 440106")))
+		s.values["site"], err = s.prompt(ctx, "行政区划代码（6 位，如 440106；以后不能修改）",
+			"Division code (6 digits, such as 440106; it cannot be changed later)", trialSite, s.configValidator("site",
+				s.localized("应为 6 位数字，如 440106", "want 6 digits, such as 440106")))
 	}
 	if err == nil && s.token == "" && s.values["name"] == "" {
-		s.values["name"], err = s.ask(ctx, "站点名称", "Name of the site", s.defaultName(), s.valid("name", s.words("最多 64 个字", "want at most 64 characters")))
+		s.values["name"], err = s.prompt(ctx, "站点名称", "Name of the site", s.defaultName(),
+			s.configValidator("name", s.localized("最多 64 个字", "want at most 64 characters")))
 	}
-	if err == nil && !s.separate {
-		var one string
-		one, err = s.ask(ctx, "是否只有一名安全员（y：一个账号；n：三员分立，三个账号）", "Is there one security officer only (y: one account; n: three, with duties separated)", "y", func(a string) error {
-			if !slices.Contains([]string{"y", "yes", "是", "n", "no", "否"}, strings.ToLower(a)) {
-				return errors.New(s.words("请输入 y 或 n", "answer y or n"))
-			}
-			return nil
-		})
-		s.separate = slices.Contains([]string{"n", "no", "否"}, strings.ToLower(one))
+	if err == nil && !s.separateDuties {
+		var singleOfficer string
+		singleOfficer, err = s.prompt(ctx, "是否只有一名安全员（y：一个账号；n：三员分立，三个账号）",
+			"Is there one security officer only (y: one account; n: three, with duties separated)",
+			"y", func(a string) error {
+				if !slices.Contains([]string{"y", "yes", "是", "n", "no", "否"}, strings.ToLower(a)) {
+					return errors.New(s.localized("请输入 y 或 n", "answer y or n"))
+				}
+				return nil
+			})
+		s.separateDuties = slices.Contains([]string{"n", "no", "否"}, strings.ToLower(singleOfficer))
 	}
-	s.say("", "")
+	s.printLine("", "")
 	return err
 }
 
-// valid checks an answer as the configuration will.
-func (s *setup) valid(key, complaint string) func(string) error {
+// configValidator returns a function that checks a value for key by parsing it as configuration.
+func (s *setup) configValidator(key, errorText string) func(string) error {
 	return func(answer string) error {
-		values := map[string]string{"site": trialSite, "node": "n1", "data": ".", "listen": "127.0.0.1:7400", key: answer}
+		values := map[string]string{
+			"site":   trialSite,
+			"node":   "n1",
+			"data":   ".",
+			"listen": "127.0.0.1:7400",
+			key:      answer,
+		}
 		text, err := json.Marshal(values)
 		if err == nil {
 			_, err = config.Parse("answer", s.data, text)
 		}
 		if err != nil {
-			return errors.New(complaint)
+			return errors.New(errorText)
 		}
 		return nil
 	}
 }
 
-// ask puts a question until check takes the answer.
-func (s *setup) ask(ctx context.Context, zh, en, preset string, check func(string) error) (string, error) {
+// prompt asks for a value until check accepts the answer.
+func (s *setup) prompt(ctx context.Context, zh, en, defaultAnswer string, check func(string) error) (string, error) {
 	for {
-		fmt.Fprintf(s.e.Stdout, "%s: ", strings.TrimSuffix(s.words(zh, en)+" ["+preset+"]", " []"))
+		fmt.Fprintf(s.e.Stdout, "%s: ", strings.TrimSuffix(s.localized(zh, en)+" ["+defaultAnswer+"]", " []"))
 		var line string
 		read := make(chan error, 1)
-		go func() { // a terminal cannot be interrupted; the program ends when ctx does
+		go func() { // a terminal read cannot be interrupted; the program exits when ctx ends
 			var err error
-			line, err = s.answers.ReadString('\n')
+			line, err = s.input.ReadString('\n')
 			read <- err
 		}()
 		select {
@@ -302,62 +326,78 @@ func (s *setup) ask(ctx context.Context, zh, en, preset string, check func(strin
 				return "", errors.New("the question was not answered, and nothing was made; --yes takes the defaults")
 			}
 		}
-		answer := cmp.Or(strings.TrimSpace(line), preset)
-		if narrow := width.Fold.String(answer); strings.Trim(narrow, "0123456789yYnN") == "" { // typed with a Chinese input method
+		answer := cmp.Or(strings.TrimSpace(line), defaultAnswer)
+		// full-width characters from a Chinese input method
+		if narrow := width.Fold.String(answer); strings.Trim(narrow, "0123456789yYnN") == "" {
 			answer = narrow
 		}
 		err := check(answer)
 		if err == nil {
 			return answer, nil
 		}
-		fmt.Fprintf(s.e.Stdout, "  %s\n", terminal.Clean(s.message(err.Error())))
+		fmt.Fprintf(s.e.Stdout, "  %s\n", terminal.Clean(s.translate(err.Error())))
 	}
 }
 
 func (s *setup) defaultName() string {
 	if s.values["site"] == trialSite {
-		return s.words("试用站点", "Trial site")
+		return s.localized("试用站点", "Trial site")
 	}
 	return s.values["site"]
 }
 
-// initNode is `fengsui node init`.
+// initNode runs `fengsui node init`.
 func (s *setup) initNode(ctx context.Context) error {
 	var out bytes.Buffer
-	joining := filepath.Join(s.data, joiningName)
+	joiningMarker := filepath.Join(s.data, joiningName)
 	e := command.Env{Stdin: strings.NewReader(s.token), Stdout: &out, Stderr: io.Discard, Environ: s.e.Environ}
-	args := []string{"--json", "--data", s.data, "--timeout", s.wait.String(), "--builtin=" + strconv.FormatBool(s.builtin)}
+	args := []string{
+		"--json",
+		"--data",
+		s.data,
+		"--timeout",
+		s.timeout.String(),
+		"--builtin=" + strconv.FormatBool(s.builtin),
+	}
 	for _, key := range slices.Sorted(maps.Keys(s.values)) {
 		args = append(args, "--set", key+"="+s.values[key])
 	}
 	if s.token != "" {
-		s.say("正在加入。若邀请需要审批，请上级执行 fengsui site approve %s。", "Joining. If the invitation needs approval, the parent runs: fengsui site approve %s", s.known["site"])
-		args, e.Stderr = append(args, "--invite", "-"), s.e.Stderr
-		if !*s.f.JSON { // the steps come in setup's language, although `node init` runs with --json
-			e.Stderr = command.Env{Stderr: s.e.Stderr, Environ: []string{config.EnvLanguage + "=" + s.words("zh", "en")}}.Begin(ctx, "node init").Stderr
+		s.printLine("正在加入。若邀请需要审批，请上级执行 fengsui site approve %s。",
+			"Joining. If the invitation needs approval, the parent runs: fengsui site approve %s",
+			s.tokenDefaults["site"])
+		args = append(args, "--invite", "-")
+		e.Stderr = s.e.Stderr
+		if !*s.f.JSON { // print progress in setup's language, although `node init` runs with --json
+			e.Stderr = command.Env{
+				Stderr:  s.e.Stderr,
+				Environ: []string{config.EnvLanguage + "=" + s.localized("zh", "en")},
+			}.Begin(ctx, "node init").Stderr
 		}
-		if err := errors.Join(os.MkdirAll(s.data, 0o700), os.WriteFile(joining, nil, 0o600)); err != nil {
+		if err := errors.Join(os.MkdirAll(s.data, 0o700), os.WriteFile(joiningMarker, nil, 0o600)); err != nil {
 			return fmt.Errorf("make the data directory: %w", err)
 		}
-	} else if _, err := os.Stat(joining); err == nil && !enrolled(s.data) {
+		// An earlier run began to join a parent. Going on without its invitation would create a separate site.
+	} else if _, err := os.Stat(joiningMarker); err == nil && !isEnrolled(s.data) {
 		return fmt.Errorf("%s is waiting to join its parent: run this again with the same --invite", s.data)
 	}
 	if err := runNodeInit(ctx, e, args); err != nil {
 		return err
 	}
 	if err := json.Unmarshal(out.Bytes(), &s.result); err != nil {
-		return fmt.Errorf("read what node init says: %w", err)
+		return fmt.Errorf("read the output of node init: %w", err)
 	}
-	_ = os.Remove(joining) // it means nothing once the node is enrolled
+	_ = os.Remove(joiningMarker) // the marker is ignored once the node is enrolled
 	if key := s.result.RecoveryKey; key != "" {
-		s.say("已创建站点 %s，数据目录 %s\n", "Made the site %s in %s\n", s.result.Site, s.data)
-		s.say("恢复密钥：%s\n  用于解密本站点的备份，只显示这一次。请抄写下来，不要保存在这台机器上。\n",
-			"Recovery key: %s\n  It opens the site's backups and is shown only now. Write it down and keep it away from this machine.\n", key)
+		s.printLine("已创建站点 %s，数据目录 %s\n", "Made the site %s in %s\n", s.result.Site, s.data)
+		s.printLine("恢复密钥：%s\n  用于解密本站点的备份，只显示这一次。请抄写下来，不要保存在这台机器上。\n",
+			"Recovery key: %s\n  It opens the site's backups and is shown only now. Write it down and keep it away from this machine.\n",
+			key)
 	}
 	return nil
 }
 
-// finish sets what the flags ask for in the running node, makes the first accounts, and says how to go on.
+// finish applies the flags to the running node, creates the first accounts, and prints the next steps.
 func (s *setup) finish(ctx context.Context, client *api.Client) error {
 	st, err := client.Status(ctx)
 	if err != nil {
@@ -365,42 +405,47 @@ func (s *setup) finish(ctx context.Context, client *api.Client) error {
 	}
 	r := &s.result
 	r.Site, r.Node, r.Data, r.PID, r.Console = st.Site, st.Node, s.data, st.PID, s.consoleURL(st)
-	s.tellStarted()
-	refused := s.collect(ctx, client) // the link is worth having all the same
+	s.printStarted()
+	captureErr := s.configureCapture(ctx, client) // print the login link even if this fails
 	if r.Console != "" {
-		if err := s.accounts(ctx, client, st); err != nil {
+		if err := s.createAccounts(ctx, client, st); err != nil {
 			return err
 		}
 	}
-	s.tellConsole(st)
+	s.printConsoleAccess(st)
 	if *s.f.JSON {
-		return errors.Join(command.PrintJSON(s.e.Stdout, r), refused)
+		return errors.Join(command.PrintJSON(s.e.Stdout, r), captureErr)
 	}
-	return refused
+	return captureErr
 }
 
-func (s *setup) collect(ctx context.Context, client *api.Client) error {
-	var faults []error
-	if s.home != "" {
-		_, err := collectormod.SetHomeNetworks(ctx, client, []string{s.home})
-		faults = append(faults, err)
+func (s *setup) configureCapture(ctx context.Context, client *api.Client) error {
+	var errs []error
+	if s.homeNetworks != "" {
+		_, err := collectormod.SetHomeNetworks(ctx, client, []string{s.homeNetworks})
+		errs = append(errs, err)
 	}
 	for _, name := range s.interfaces {
-		now, err := collectormod.Settings(ctx, client)
-		if err == nil && !slices.ContainsFunc(now.Sources, func(c api.Collected) bool { return c.Settings.Text("interface") == name }) {
-			if _, err = collectormod.PutCollected(ctx, client, collectormod.RouteSources, "", api.CollectRequest{Settings: config.Values{"interface": name}}); err == nil {
-				s.say("已开始采集网卡 %s。", "Capturing %s.", name)
+		settings, err := collectormod.Settings(ctx, client)
+		if err == nil &&
+			!slices.ContainsFunc(settings.Sources, func(c api.CollectorItem) bool {
+				return c.Settings.Text("interface") == name
+			}) {
+			if _, err = collectormod.PutCollected(ctx, client, collectormod.RouteSources,
+				"", api.CollectRequest{Settings: config.Values{"interface": name}}); err == nil {
+				s.printLine("已开始采集网卡 %s。", "Capturing %s.", name)
 			}
 		}
-		faults = append(faults, err)
+		errs = append(errs, err)
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
-// accounts makes the first accounts of a site, and a link for each administrator or auditor who has no password of their own yet.
-func (s *setup) accounts(ctx context.Context, client *api.Client, st api.Status) error {
-	wanted := []api.NewUser{{Name: s.user, Sole: true}}
-	if s.separate {
+// createAccounts creates the first accounts of a site, and a login link for each administrator or auditor who has not
+// set a password yet.
+func (s *setup) createAccounts(ctx context.Context, client *api.Client, st api.Status) error {
+	wanted := []api.NewUser{{Name: s.user, SoleOfficer: true}}
+	if s.separateDuties {
 		wanted = []api.NewUser{
 			{Name: s.user, Roles: []user.Role{user.RoleSystem}},
 			{Name: "security", Roles: []user.Role{user.RoleSecurity, user.RoleDuty, user.RoleAnalyst}},
@@ -411,60 +456,69 @@ func (s *setup) accounts(ctx context.Context, client *api.Client, st api.Status)
 	if err != nil {
 		return err
 	}
-	if len(users) == 0 && st.Cluster.IsLeader && len(st.Cluster.Nodes) == 1 { // a further node may not have heard of its site's accounts yet
+	// an additional node may not have received its site's accounts yet
+	if len(users) == 0 && st.Cluster.IsLeader && len(st.Cluster.Nodes) == 1 {
 		for _, u := range wanted {
-			made, err := client.AddUser(ctx, u)
+			created, err := client.AddUser(ctx, u)
 			if err != nil {
 				return err
 			}
-			users = append(users, made.User)
+			users = append(users, created.User)
 		}
 	}
 	for _, u := range users {
-		if !u.Fresh || len(u.Factors) > 0 || u.Stopped != "" || !slices.ContainsFunc(u.Roles, user.Role.IsOffice) {
+		// Only an enabled administrator or auditor who still has the initial password and no second factor gets a link.
+		if !u.MustChangePassword || len(u.Factors) > 0 || u.DisabledReason != "" ||
+			!slices.ContainsFunc(u.Roles, user.Role.IsAdministrative) {
 			continue
 		}
 		l, err := client.LinkUser(ctx, u.Number)
 		if err != nil {
 			return err
 		}
-		s.result.Accounts = append(s.result.Accounts, setupAccount{u.Name, u.Roles, s.result.Console + "/welcome#" + l.Link})
+		s.result.Accounts = append(s.result.Accounts, setupAccount{
+			u.Name, u.Roles, s.result.Console + "/welcome#" + l.Link,
+		})
 	}
 	return nil
 }
 
-func (s *setup) tellConsole(st api.Status) {
-	r, flag := &s.result, ""
-	if s.data != command.DataDefault {
-		flag = " --data " + shellWord(s.data)
+func (s *setup) printConsoleAccess(st api.Status) {
+	r, dataFlag := &s.result, ""
+	if s.data != command.DefaultDataDir {
+		dataFlag = " --data " + shellQuote(s.data)
 	}
 	if st.ConsoleNote != "" {
-		s.say("\n警告：本程序编译时未包含控制台，下面的地址打不开页面。请用 make build 重新编译。",
+		s.printLine("\n警告：本程序编译时未包含控制台，下面的地址打不开页面。请用 make build 重新编译。",
 			"\nWarning: this program was built without the console, so the address below opens no page. Build it with make build.")
 	}
 	switch {
 	case r.Console == "" && config.Peek(filepath.Join(s.data, config.FileName), config.Overrides{}).Probe:
-		s.say("\n本节点是探针，没有控制台。添加采集网卡：fengsui capture add 网卡名%s", "\nThis node is a probe and has no console. To capture: fengsui capture add INTERFACE%s", flag)
+		s.printLine("\n本节点是探针，没有控制台。添加采集网卡：fengsui capture add 网卡名%s",
+			"\nThis node is a probe and has no console. To capture: fengsui capture add INTERFACE%s", dataFlag)
 		return
 	case r.Console == "":
-		s.say("\n本节点没有开启控制台。请先停止节点，再运行一次本命令。", "\nThis node has no console. Stop it, and run this command again.")
+		s.printLine("\n本节点没有开启控制台。请先停止节点，再运行一次本命令。", "\nThis node has no console. Stop it, and run this command again.")
 		return
 	case len(r.Accounts) == 0:
-		s.say("\n控制台：%s\n  忘记口令时：fengsui user reset 账号%s", "\nConsole: %s\n  For a lost password: fengsui user reset NAME%s", r.Console, flag)
+		s.printLine("\n控制台：%s\n  忘记口令时：fengsui user reset 账号%s",
+			"\nConsole: %s\n  For a lost password: fengsui user reset NAME%s", r.Console, dataFlag)
 		return
 	}
-	s.say("\n请在浏览器中打开下面的链接，设置口令并完成初始设置。链接一小时内有效，只能使用一次。", "\nOpen this link in a browser to set a password and finish the setup. It works once, within the hour.")
+	s.printLine("\n请在浏览器中打开下面的链接，设置口令并完成初始设置。链接一小时内有效，只能使用一次。",
+		"\nOpen this link in a browser to set a password and finish the setup. It works once, within the hour.")
 	for _, a := range r.Accounts {
-		s.say("\n  账号 %s：\n  %s", "\n  Account %s:\n  %s", terminal.Clean(a.Name), a.Link)
+		s.printLine("\n  账号 %s：\n  %s", "\n  Account %s:\n  %s", terminal.Clean(a.Name), a.Link)
 	}
 	if strings.HasPrefix(st.Console, "https:") {
-		s.say("\n浏览器会提示证书不受信任，因为证书由本站点自己签发。导入根证书后不再提示：fengsui site root%s",
-			"\nThe browser will warn of the certificate, which this site has made itself. Install its root to end that: fengsui site root%s", flag)
+		s.printLine("\n浏览器会提示证书不受信任，因为证书由本站点自己签发。导入根证书后不再提示：fengsui site root%s",
+			"\nThe browser will warn of the certificate, which this site has made itself. Install its root to end that: fengsui site root%s",
+			dataFlag)
 	}
 }
 
-// shellWord quotes a text for a command that is to be copied.
-func shellWord(s string) string {
+// shellQuote quotes s, if necessary, for use in a shell command that the user will copy.
+func shellQuote(s string) string {
 	if !strings.ContainsAny(s, " \t\n\"'\\$`&;|<>()*?[]#~!{}") {
 		return s
 	}

@@ -25,15 +25,15 @@ import (
 )
 
 const (
-	meshPort    = 7400
-	consolePort = 8443
-	portsTried  = 100
-	logName     = "fengsui.log" // of a node in the background; that of the run before is kept beside it
-	startWait   = 15 * time.Minute
-	quorumWait  = time.Minute
+	meshPort        = 7400
+	consolePort     = 8443
+	maxPortAttempts = 100
+	logName         = "fengsui.log" // log of a node in the background; the previous run's log is kept beside it
+	startTimeout    = 15 * time.Minute
+	quorumTimeout   = time.Minute
 )
 
-// fillDefaults gives a new configuration what nobody has chosen.
+// fillDefaults sets defaults for the values of a new configuration that the user has not given.
 func (s *setup) fillDefaults() (err error) {
 	v := s.values
 	if s.token == "" {
@@ -41,7 +41,8 @@ func (s *setup) fillDefaults() (err error) {
 		v["name"] = cmp.Or(v["name"], s.defaultName())
 	}
 	if v["listen"] == "" {
-		if v["listen"], err = freeAddress("udp", meshPort); err != nil {
+		v["listen"], err = freeAddress("udp", meshPort)
+		if err != nil {
 			return err
 		}
 	}
@@ -54,9 +55,9 @@ func (s *setup) fillDefaults() (err error) {
 	return err
 }
 
-// freeAddress is all addresses of this machine with the first free port from one on.
+// freeAddress returns the wildcard address with the first free port, starting at from.
 func freeAddress(network string, from int) (string, error) {
-	for port := from; port < from+portsTried; port++ {
+	for port := from; port < from+maxPortAttempts; port++ {
 		address := "0.0.0.0:" + strconv.Itoa(port)
 		var socket io.Closer
 		var err error
@@ -69,10 +70,12 @@ func freeAddress(network string, from int) (string, error) {
 			return address, socket.Close()
 		}
 	}
-	return "", fmt.Errorf("no %s port from %d to %d is free: give --listen and --console", network, from, from+portsTried-1)
+	return "", fmt.Errorf("no %s port from %d to %d is free: give --listen and --console", network, from,
+		from+maxPortAttempts-1)
 }
 
-// ownAddress is where others most likely reach this machine: at the interface of the default route, else at the first that has an address.
+// ownAddress returns the address at which other machines most likely reach this one: that of the default route's
+// interface, or else of the first interface that has one.
 func ownAddress() netip.Addr {
 	routes, _ := os.ReadFile("/proc/self/net/route")
 	list, _ := net.Interfaces()
@@ -84,6 +87,7 @@ func ownAddress() netip.Addr {
 			if err != nil || i.Flags&net.FlagUp == 0 || !p.Addr().Is4() || !p.Addr().IsGlobalUnicast() {
 				continue
 			}
+			// In the kernel's route table, the destination 00000000 is the default route.
 			if bytes.Contains(routes, []byte("\n"+i.Name+"\t00000000\t")) {
 				return p.Addr()
 			}
@@ -95,10 +99,10 @@ func ownAddress() netip.Addr {
 	return best
 }
 
-// consoleURL is the console as a browser on another machine finds it.
+// consoleURL returns the console's URL for a browser on another machine.
 func (s *setup) consoleURL(st api.Status) string {
 	u, err := url.Parse(st.Console)
-	if err != nil || u.Hostname() != "localhost" { // which stands for all addresses
+	if err != nil || u.Hostname() != "localhost" { // localhost here means that the console listens on all addresses
 		return st.Console
 	}
 	host := ownAddress().String()
@@ -109,16 +113,17 @@ func (s *setup) consoleURL(st api.Status) string {
 	return u.String()
 }
 
-// addConsole gives a console to a node that `node init` has made without one.
+// addConsole adds a console to the configuration of a node that `node init` created without one.
 func (s *setup) addConsole() error {
 	path := filepath.Join(s.data, config.FileName)
 	cfg, err := config.Load(path, config.Overrides{Environ: command.ConfigEnviron(s.e)})
-	if err != nil || cfg.Probe || cfg.Given("console.listen") {
+	if err != nil || cfg.Probe || cfg.IsSet("console.listen") {
 		return err
 	}
 	address := s.values["console.listen"]
 	if address == "" {
-		if address, err = freeAddress("tcp", consolePort); err != nil {
+		address, err = freeAddress("tcp", consolePort)
+		if err != nil {
 			return err
 		}
 	}
@@ -126,67 +131,78 @@ func (s *setup) addConsole() error {
 	if err != nil {
 		return err
 	}
-	more := fmt.Sprintf("\nconsole:\n  listen: %q\n", address)
-	if _, err := config.Parse(path, s.data, append(old, more...)); err != nil {
-		return fmt.Errorf("%s has no console, and one cannot be added to it: write `listen: %s` under console, and run this again", path, address)
+	consoleSection := fmt.Sprintf("\nconsole:\n  listen: %q\n", address)
+	if _, err := config.Parse(path, s.data, append(old, consoleSection...)); err != nil {
+		return fmt.Errorf("%s has no console, and one cannot be added to it: write `listen: %s` under console, and run this again",
+			path, address)
 	}
-	file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0) // in place: the file keeps its owner
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0) // append in place, so that the file keeps its owner
 	if err != nil {
 		return err
 	}
-	_, err = file.WriteString(more)
+	_, err = file.WriteString(consoleSection)
 	return errors.Join(err, file.Close())
 }
 
-// unitFor names the systemd unit that runs the node of a data directory, "" where the package is not installed under root or has none for it.
+// unitFor returns the systemd unit that runs the node of a data directory. It returns "" if the package is not
+// installed under the directory root, or has no unit for that data directory.
 func unitFor(root, data string) string {
-	there := func(path string) bool {
+	exists := func(path string) bool {
 		_, err := os.Stat(filepath.Join(root, path))
 		return err == nil
 	}
 	unit, file := "fengsui", "fengsui.service"
-	if name, ok := strings.CutPrefix(data, command.DataDefault+"-"); ok && name != "" && !strings.Contains(name, "/") {
-		unit, file = "fengsui@"+name, "fengsui@.service"
-	} else if data != command.DataDefault {
+	if name, ok := strings.CutPrefix(data,
+		command.DefaultDataDir+"-"); ok && name != "" && !strings.Contains(name, "/") {
+		unit = "fengsui@" + name
+		file = "fengsui@.service"
+	} else if data != command.DefaultDataDir {
 		return ""
 	}
-	installed := slices.ContainsFunc([]string{"etc", "usr/lib", "lib"}, func(dir string) bool { return there(dir + "/systemd/system/" + file) })
-	if !installed || !there("run/systemd/system") {
+	installed := slices.ContainsFunc([]string{"etc", "usr/lib", "lib"}, func(dir string) bool {
+		return exists(dir + "/systemd/system/" + file)
+	})
+	if !installed || !exists("run/systemd/system") {
 		return ""
 	}
 	return unit
 }
 
-// checkOwner keeps root from running the node of another user: that user could not open the files afterwards.
+// checkOwner prevents root from running another user's node, because that user could not open the files afterwards.
 func (s *setup) checkOwner() error {
 	var st syscall.Stat_t
-	if syscall.Stat(filepath.Join(s.data, config.FileName), &st) != nil || int(st.Uid) == os.Geteuid() || !s.foreground && unitFor("/", s.data) != "" {
+	// There is no conflict if the node does not exist yet, the current user owns it, or systemd will run it.
+	if syscall.Stat(filepath.Join(s.data, config.FileName), &st) != nil || int(st.Uid) == os.Geteuid() ||
+		!s.foreground && unitFor("/", s.data) != "" {
 		return nil
 	}
 	return fmt.Errorf("the node in %s belongs to the user with id %d: run this as that user", s.data, st.Uid)
 }
 
-// checkNotPackaged keeps root from running the node of the package's service by hand: the service could not open the files afterwards.
+// checkNotPackaged prevents root from manually running the node of the packaged service, because the service could not
+// open the files afterwards.
 func checkNotPackaged(root, data string) error {
 	data, err := filepath.Abs(data)
 	if err != nil {
 		return fmt.Errorf("find the data directory: %w", err)
 	}
 	var st syscall.Stat_t
-	if unit := unitFor(root, data); unit != "" && os.Geteuid() == 0 && syscall.Stat(filepath.Join(root, data), &st) == nil && st.Uid != 0 {
-		return fmt.Errorf("the node in %s belongs to a service, which could not read what root writes there: start it with: systemctl start %s", data, unit)
+	if unit := unitFor(root, data); unit != "" && os.Geteuid() == 0 &&
+		syscall.Stat(filepath.Join(root, data), &st) == nil && st.Uid != 0 {
+		return fmt.Errorf("the node in %s belongs to a service, which could not read what root writes there: start it with: systemctl start %s",
+			data, unit)
 	}
 	return nil
 }
 
-// started is a node that this command has started.
-type started struct {
+// startedNode is a node that this command has started.
+type startedNode struct {
 	ended chan struct{}
 	err   error
 }
 
-func begin(run func() error) *started {
-	n := &started{ended: make(chan struct{})}
+func runInGoroutine(run func() error) *startedNode {
+	n := &startedNode{ended: make(chan struct{})}
 	go func() {
 		defer close(n.ended)
 		n.err = run()
@@ -194,34 +210,35 @@ func begin(run func() error) *started {
 	return n
 }
 
-func (n *started) wait() error {
+func (n *startedNode) wait() error {
 	<-n.ended
 	return n.err
 }
 
-// start starts the node and waits until it takes changes. It returns the node if that runs in this process.
-func (s *setup) start(ctx context.Context, client *api.Client) (*started, error) {
+// start starts the node and waits until it accepts changes. It returns the node if that runs in this process.
+func (s *setup) start(ctx context.Context, client *api.Client) (*startedNode, error) {
 	if s.foreground {
 		s.result.Started = "foreground"
-		node := begin(func() error { return runNodeRun(ctx, s.e, []string{"--data", s.data}) })
-		if err := ready(ctx, client, node.ended); !errors.Is(err, errEnded) {
+		node := runInGoroutine(func() error { return runNodeRun(ctx, s.e, []string{"--data", s.data}) })
+		if err := waitUntilReady(ctx, client, node.ended); !errors.Is(err, errNodeExited) {
 			return node, err
 		}
-		return nil, cmp.Or(node.wait(), ctx.Err(), errEnded)
+		return nil, cmp.Or(node.wait(), ctx.Err(), errNodeExited)
 	}
 	if unit := unitFor("/", s.data); unit != "" {
 		s.result.Started = "systemd"
 		if out, err := exec.CommandContext(ctx, "systemctl", "enable", "--now", unit).CombinedOutput(); err != nil {
-			return nil, fmt.Errorf("systemctl enable --now %s: %w: %s; see: journalctl -u %s", unit, err, bytes.TrimSpace(out), unit)
+			return nil, fmt.Errorf("systemctl enable --now %s: %w: %s; see: journalctl -u %s", unit, err,
+				bytes.TrimSpace(out), unit)
 		}
-		return nil, ready(ctx, client, nil)
+		return nil, waitUntilReady(ctx, client, nil)
 	}
 	s.result.Started = "background"
 	node, err := s.detach()
 	if err != nil {
 		return nil, err
 	}
-	if err = ready(ctx, client, node.ended); errors.Is(err, errEnded) {
+	if err = waitUntilReady(ctx, client, node.ended); errors.Is(err, errNodeExited) {
 		log, _ := os.ReadFile(filepath.Join(s.data, logName))
 		lines := strings.Split(strings.TrimSpace(string(log)), "\n")
 		return nil, fmt.Errorf("%w: %s", err, strings.TrimPrefix(lines[len(lines)-1], "fengsui: node run: "))
@@ -230,7 +247,7 @@ func (s *setup) start(ctx context.Context, client *api.Client) (*started, error)
 }
 
 // detach runs the node in a session of its own, which outlives this command and its terminal.
-func (s *setup) detach() (*started, error) {
+func (s *setup) detach() (*startedNode, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return nil, fmt.Errorf("find this program: %w", err)
@@ -243,64 +260,74 @@ func (s *setup) detach() (*started, error) {
 	}
 	defer func() { _ = log.Close() }() // the node has its own copy
 	cmd := exec.Command(self, "node", "run", "--data", s.data)
-	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = s.data, s.e.Environ, log, log, &syscall.SysProcAttr{Setsid: true}
+	cmd.Dir = s.data
+	cmd.Env = s.e.Environ
+	cmd.Stdout = log
+	cmd.Stderr = log
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	if err := cmd.Start(); err != nil {
 		return nil, fmt.Errorf("start the node: %w", err)
 	}
-	return begin(cmd.Wait), nil
+	return runInGoroutine(cmd.Wait), nil
 }
 
-var errEnded = errors.New("the node did not start")
+var errNodeExited = errors.New("the node did not start")
 
-// ready waits until the node answers and its site has a leader.
-func ready(ctx context.Context, client *api.Client, ended <-chan struct{}) error {
+// waitUntilReady waits until the node responds and its site has a leader.
+func waitUntilReady(ctx context.Context, client *api.Client, ended <-chan struct{}) error {
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
-	for end := time.Now().Add(startWait); time.Now().Before(end); {
+	for end := time.Now().Add(startTimeout); time.Now().Before(end); {
 		st, err := client.Status(ctx)
 		switch {
 		case err == nil && st.State == "running":
 			return nil
-		case err == nil && time.Since(st.Started) > quorumWait:
-			return fmt.Errorf("the node runs as process %d, and takes no changes (%s): see `fengsui node status`", st.PID, cmp.Or(st.ReadOnly, "its site has no leader"))
+		case err == nil && time.Since(st.Started) > quorumTimeout:
+			return fmt.Errorf("the node runs as process %d, but accepts no changes (%s): see `fengsui node status`",
+				st.PID, cmp.Or(st.ReadOnly, "its site has no leader"))
 		}
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-ended:
-			return errEnded
+			return errNodeExited
 		case <-tick.C:
 		}
 	}
-	return fmt.Errorf("the node has not answered within %v", startWait)
+	return fmt.Errorf("the node has not answered within %v", startTimeout)
 }
 
-// tellStarted says how the node runs and how to stop it.
-func (s *setup) tellStarted() {
+// printStarted prints how the node is running and how to stop it.
+func (s *setup) printStarted() {
 	r := &s.result
 	r.Stop = "kill " + strconv.Itoa(r.PID)
 	unit := unitFor("/", s.data)
-	if groups, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", r.PID)); unit != "" && (r.Started == "systemd" || bytes.Contains(groups, []byte("/"+unit+".service"))) {
+	// Recommend systemctl if setup started the unit, or if the process belongs to the unit's cgroup.
+	if groups, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", r.PID)); unit != "" &&
+		(r.Started == "systemd" || bytes.Contains(groups, []byte("/"+unit+".service"))) {
 		r.Stop = "systemctl stop " + unit
 	}
 	switch r.Started {
 	case "before":
-		s.say("节点 %s/%s 已在运行。停止：%s", "The node %s/%s runs already. To stop it: %s", r.Site, r.Node, r.Stop)
+		s.printLine("节点 %s/%s 已在运行。停止：%s", "The node %s/%s runs already. To stop it: %s", r.Site, r.Node, r.Stop)
 	case "systemd":
-		s.say("节点已由 systemd 启动，并已设为开机自启。停止：%s", "systemd runs the node, also after a reboot. To stop it: %s", r.Stop)
+		s.printLine("节点已由 systemd 启动，并已设为开机自启。停止：%s", "systemd runs the node, also after a reboot. To stop it: %s",
+			r.Stop)
 	case "foreground":
-		s.say("节点在前台运行。按 Ctrl-C 停止。", "The node runs in the foreground. Ctrl-C stops it.")
+		s.printLine("节点在前台运行。按 Ctrl-C 停止。", "The node runs in the foreground. Ctrl-C stops it.")
 	default:
-		s.say("节点已在后台运行，日志在 %s。\n  停止：%s\n  停止或重启机器后，再运行一次本命令即可启动。",
-			"The node runs in the background, and logs to %s.\n  To stop it: %s\n  After that, or after a reboot, this command starts it again.", filepath.Join(s.data, logName), r.Stop)
+		s.printLine("节点已在后台运行，日志在 %s。\n  停止：%s\n  停止或重启机器后，再运行一次本命令即可启动。",
+			"The node runs in the background, and logs to %s.\n  To stop it: %s\n  After that, or after a reboot, this command starts it again.",
+			filepath.Join(s.data, logName), r.Stop)
 	}
 }
 
-// joiningName marks a data directory whose invitation has not been granted yet. Without it a second run could make a root of trust there.
+// joiningName is the file that marks a data directory whose invitation has not been approved yet. Without it, a second
+// run could create a root of trust there.
 const joiningName = "joining"
 
-// enrolled tells whether a node has its certificate.
-func enrolled(data string) bool {
+// isEnrolled reports whether a node has its certificate.
+func isEnrolled(data string) bool {
 	_, err := os.Stat(filepath.Join(data, "node.crt"))
 	return err == nil
 }

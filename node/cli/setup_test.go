@@ -19,8 +19,9 @@ func TestSetupAsksUntilItUnderstands(t *testing.T) {
 	var out bytes.Buffer
 	e := command.Env{Stdout: &out}
 	s := &setup{e: e, f: command.NewFlags(e), data: t.TempDir(), values: map[string]string{}}
-	s.answers = bufio.NewReader(strings.NewReader("/no/such/token\n\n4401\n４４０１０６\r\n天河区\n也许\n否\n"))
-	if err := s.interview(t.Context()); err != nil || s.values["site"] != "440106" || s.values["name"] != "天河区" || !s.separate {
+	s.input = bufio.NewReader(strings.NewReader("/no/such/token\n\n4401\n４４０１０６\r\n天河区\n也许\n否\n"))
+	if err := s.promptForSettings(t.Context()); err != nil || s.values["site"] != "440106" ||
+		s.values["name"] != "天河区" || !s.separateDuties {
 		t.Fatalf("%v: %v, %s", err, s.values, &out)
 	}
 	for _, want := range []string{"文件或目录不存在", "应为 6 位数字", "请输入 y 或 n"} {
@@ -28,8 +29,8 @@ func TestSetupAsksUntilItUnderstands(t *testing.T) {
 			t.Errorf("%q is not in %s", want, &out)
 		}
 	}
-	s.values, s.answers = map[string]string{}, bufio.NewReader(strings.NewReader("\n"))
-	if err := s.interview(t.Context()); err == nil {
+	s.values, s.input = map[string]string{}, bufio.NewReader(strings.NewReader("\n"))
+	if err := s.promptForSettings(t.Context()); err == nil {
 		t.Error("the end of input was taken for an answer")
 	}
 }
@@ -37,16 +38,22 @@ func TestSetupAsksUntilItUnderstands(t *testing.T) {
 func TestSetupUsesTheUnitOnlyWhereItRuns(t *testing.T) {
 	root := t.TempDir()
 	units := filepath.Join(root, "lib/systemd/system")
-	if err := errors.Join(os.MkdirAll(units, 0o700), os.WriteFile(units+"/fengsui.service", nil, 0o600), os.WriteFile(units+"/fengsui@.service", nil, 0o600)); err != nil {
+	if err := errors.Join(os.MkdirAll(units, 0o700), os.WriteFile(units+"/fengsui.service", nil, 0o600),
+		os.WriteFile(units+"/fengsui@.service", nil, 0o600)); err != nil {
 		t.Fatal(err)
 	}
-	if unit := unitFor(root, command.DataDefault); unit != "" {
+	if unit := unitFor(root, command.DefaultDataDir); unit != "" {
 		t.Errorf("%s without systemd", unit)
 	}
 	if err := os.MkdirAll(filepath.Join(root, "run/systemd/system"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	for data, want := range map[string]string{command.DataDefault: "fengsui", command.DataDefault + "-county": "fengsui@county", command.DataDefault + "-a/b": "", "/srv/fengsui": ""} {
+	for data, want := range map[string]string{
+		command.DefaultDataDir:             "fengsui",
+		command.DefaultDataDir + "-county": "fengsui@county",
+		command.DefaultDataDir + "-a/b":    "",
+		"/srv/fengsui":                     "",
+	} {
 		if unit := unitFor(root, data); unit != want {
 			t.Errorf("%s: %q, want %q", data, unit, want)
 		}
@@ -58,18 +65,25 @@ const serviceUser = 997
 func TestRootIsSentToTheServiceThatOwnsTheNode(t *testing.T) {
 	testenv.Root(t)
 	root := t.TempDir()
-	for _, dir := range []string{"lib/systemd/system/fengsui.service", "run/systemd/system", command.DataDefault, "srv/fengsui"} {
+	for _, dir := range []string{
+		"lib/systemd/system/fengsui.service",
+		"run/systemd/system",
+		command.DefaultDataDir,
+		"srv/fengsui",
+	} {
 		if err := os.MkdirAll(filepath.Join(root, dir), 0o700); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if err := checkNotPackaged(root, command.DataDefault); err != nil {
+	if err := checkNotPackaged(root, command.DefaultDataDir); err != nil {
 		t.Errorf("root's own directory: %v", err)
 	}
-	if err := errors.Join(os.Chown(root+command.DataDefault, serviceUser, serviceUser), os.Chown(root+"/srv/fengsui", serviceUser, serviceUser)); err != nil {
+	if err := errors.Join(os.Chown(root+command.DefaultDataDir, serviceUser, serviceUser),
+		os.Chown(root+"/srv/fengsui", serviceUser, serviceUser)); err != nil {
 		t.Fatal(err)
 	}
-	if err := checkNotPackaged(root, command.DataDefault+"/"); err == nil || !strings.HasSuffix(err.Error(), "systemctl start fengsui") {
+	if err := checkNotPackaged(root,
+		command.DefaultDataDir+"/"); err == nil || !strings.HasSuffix(err.Error(), "systemctl start fengsui") {
 		t.Errorf("the service's directory: %v", err)
 	}
 	if err := checkNotPackaged(root, "/srv/fengsui"); err != nil {
@@ -84,8 +98,14 @@ func TestInitByRootLeavesTheFilesToTheirOwner(t *testing.T) {
 	initThen := func(each func(path string, owner uint32) error) {
 		t.Helper()
 		var out bytes.Buffer
-		args := []string{"node", "init", "--data", data, "--site", "440106", "--node", "n1", "--listen", "127.0.0.1:7400"}
-		if code := run(t.Context(), args, command.Env{Stdout: &out, Stderr: &out}); code != command.ExitDone || !strings.Contains(out.String(), "recovery key: ") {
+		args := []string{
+			"node", "init", "--data", data, "--site", "440106", "--node", "n1", "--listen", "127.0.0.1:7400",
+		}
+		if code := run(t.Context(), args,
+			command.Env{
+				Stdout: &out,
+				Stderr: &out,
+			}); code != command.ExitDone || !strings.Contains(out.String(), "recovery key: ") {
 			t.Fatalf("exit code %d: %s", code, &out)
 		}
 		if err := filepath.WalkDir(data, func(path string, _ fs.DirEntry, err error) error {

@@ -63,7 +63,12 @@ func (n *scriptedNode) answer(route string, with func(*http.Request) any) {
 // typed runs a command line on a terminal at which somebody types the reply.
 func (n *scriptedNode) typed(t *testing.T, line, reply string) (code int, stdout, stderr string, changes []string) {
 	var out, errs bytes.Buffer
-	code = run(t.Context(), append(strings.Fields(line), "--data", n.dir), command.Env{Stdin: strings.NewReader(reply), Stdout: &out, Stderr: &errs, Terminal: true})
+	code = run(t.Context(), append(strings.Fields(line), "--data", n.dir), command.Env{
+		Stdin:    strings.NewReader(reply),
+		Stdout:   &out,
+		Stderr:   &errs,
+		Terminal: true,
+	})
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	changes, n.changes = n.changes, nil
@@ -80,8 +85,16 @@ func TestOperationsCommandsAskBeforeHarm(t *testing.T) {
 	for _, c := range []struct{ line, says, sends string }{
 		{"triage act block g", "Site 440106 will block all traffic of 203.0.113.9 for 24 hours.", `"verb":"block"`},
 		{"triage act block g --duration 48h --lang zh", "站点 440106 将封禁 203.0.113.9 的全部流量，时长 48 小时。", `"hours":48`},
-		{"triage act isolate g --confirm 10.0.0.7 --hours 2", "cut the host 10.0.0.7 (门户) off the network for 2 hours", `"hours":2`},
-		{"triage act false g --reason scanner --suppress source", "for the same source for 720 hours", `"text":"scanner"`},
+		{
+			"triage act isolate g --confirm 10.0.0.7 --hours 2",
+			"cut the host 10.0.0.7 (门户) off the network for 2 hours",
+			`"hours":2`,
+		},
+		{
+			"triage act false g --reason scanner --suppress source",
+			"for the same source for 720 hours",
+			`"text":"scanner"`,
+		},
 		{"capture remove mirror", "stop capturing mirror", "mirror"},
 		{"input remove devices --lang zh", "日志接入 devices", "devices"},
 		{"channel remove mail", "The channel mail will be removed", "mail"},
@@ -93,17 +106,20 @@ func TestOperationsCommandsAskBeforeHarm(t *testing.T) {
 		{"builtin off all", "no more alerts at this site: all", `"all"`},
 		{"report act 440106-2026-12 discard", "The draft 440106-2026-12 will be deleted", "discard"},
 	} {
-		if code, _, stderr, changes := n.typed(t, c.line, "n\n"); code != command.ExitFailed || !strings.Contains(stderr, c.says) || changes != nil {
+		if code, _, stderr, changes := n.typed(t, c.line, "n\n"); code != command.ExitFailed ||
+			!strings.Contains(stderr, c.says) || changes != nil {
 			t.Errorf("%s, declined: exit code %d, sent %q, said %s", c.line, code, changes, stderr)
 		}
 		for line, reply := range map[string]string{c.line: "y\n", c.line + " --yes": ""} {
 			code, _, stderr, changes := n.typed(t, line, reply)
-			if code != command.ExitDone || len(changes) != 1 || !strings.Contains(changes[0], c.sends) || strings.Contains(stderr, c.says) != (reply != "") {
+			if code != command.ExitDone || len(changes) != 1 || !strings.Contains(changes[0], c.sends) ||
+				strings.Contains(stderr, c.says) != (reply != "") {
 				t.Errorf("%s: exit code %d, sent %q, said %s", line, code, changes, stderr)
 			}
 		}
 	}
-	if code, _, stderr, changes := n.typed(t, "triage act block g --duration 90m", "y\n"); code != command.ExitUsage || changes != nil {
+	if code, _, stderr, changes := n.typed(t, "triage act block g --duration 90m",
+		"y\n"); code != command.ExitUsage || changes != nil {
 		t.Errorf("a duration of 90m: exit code %d, sent %q, said %s", code, changes, stderr)
 	}
 }
@@ -112,14 +128,25 @@ func TestAlertListSaysWhatItLeavesOut(t *testing.T) {
 	t.Parallel()
 	n, stored := newScriptedNode(t), make([]api.Alert, 1500)
 	for i := range stored {
-		stored[i] = api.Alert{ID: strconv.Itoa(i), Origin: "440106", Msg: "SQL injection", Severity: 1, Level: 2, Metadata: map[string][]string{"title_zh": {"SQL 注入"}}}
+		stored[i] = api.Alert{
+			ID:       strconv.Itoa(i),
+			Origin:   "440106",
+			Msg:      "SQL injection",
+			Severity: 1,
+			Level:    2,
+			Metadata: map[string][]string{"title_zh": {"SQL 注入"}},
+		}
 	}
 	stored[0].Origin, stored[1].Origin = "440111", "440111"
 	n.answer("GET "+api.RouteAlerts, func(r *http.Request) any {
 		q := r.URL.Query()
 		limit, _ := strconv.Atoi(q.Get("limit"))
 		from, _ := strconv.Atoi(q.Get("after"))
-		page := api.AlertPage{Alerts: slices.DeleteFunc(slices.Clone(stored[from:]), func(a api.Alert) bool { return q.Has("origin") && a.Origin != q.Get("origin") })}
+		page := api.AlertPage{
+			Alerts: slices.DeleteFunc(slices.Clone(stored[from:]), func(a api.Alert) bool {
+				return q.Has("origin") && a.Origin != q.Get("origin")
+			}),
+		}
 		if q.Has("newest") {
 			slices.Reverse(page.Alerts)
 		}
@@ -132,14 +159,22 @@ func TestAlertListSaysWhatItLeavesOut(t *testing.T) {
 		flags   string
 		rows    int
 		leftOut bool
-	}{{"--limit 1000", 1000, true}, {"--oldest", 100, true}, {"--all", 1500, false}, {"--site 440111 --limit 2", 2, false}, {"--origin 440111 --limit 1", 1, true}} {
+	}{
+		{"--limit 1000", 1000, true},
+		{"--oldest", 100, true},
+		{"--all", 1500, false},
+		{"--site 440111 --limit 2", 2, false},
+		{"--origin 440111 --limit 1", 1, true},
+	} {
 		_, stdout, stderr, _ := n.typed(t, "alert list --json "+c.flags, "")
-		if rows := strings.Count(stdout, "\n"); rows != c.rows || strings.Contains(stderr, "--all prints the rest") != c.leftOut {
+		if rows := strings.Count(stdout,
+			"\n"); rows != c.rows || strings.Contains(stderr, "--all prints the rest") != c.leftOut {
 			t.Errorf("%s: %d rows, and %q", c.flags, rows, stderr)
 		}
 	}
 	for language, want := range map[string]string{"zh": "高危 - - 0 - - - SQL 注入", "en": " 1 - - 0 - - - SQL injection"} {
-		if _, stdout, _, _ := n.typed(t, "alert list --limit 1 --lang "+language, ""); !strings.HasSuffix(strings.Join(strings.Fields(stdout), " "), want) {
+		if _, stdout, _, _ := n.typed(t, "alert list --limit 1 --lang "+language,
+			""); !strings.HasSuffix(strings.Join(strings.Fields(stdout), " "), want) {
 			t.Errorf("%s:\n%s", language, stdout)
 		}
 	}
@@ -163,11 +198,17 @@ func TestReplayCountsAndSaysWhyItWaits(t *testing.T) {
 	freed := sync.OnceFunc(func() { close(asked) })
 	n.answer("GET "+api.RouteHealth, func(*http.Request) any {
 		defer freed()
-		return api.Health{Checks: []api.HealthCheck{{Name: "clock", Status: "ok"}, {Name: "disk", Status: "failing", Detail: "3 MiB free"}}}
+		return api.Health{
+			Checks: []api.HealthCheck{
+				{Name: "clock", Status: "ok"}, {Name: "disk", Status: "failing", Detail: "3 MiB free"},
+			},
+		}
 	})
 	code, stdout, stderr, _ := n.typed(t, "capture replay a.pcap --wait", "")
-	if code != command.ExitDone || !strings.Contains(stdout, "7 alerts, 7 committed") || !strings.Contains(stderr, "replaying: 90 packets, 7 alerts, 0 committed") ||
-		strings.Count(stderr, "7 alerts wait to be committed; the health check disk fails: 3 MiB free\n") != 1 || strings.Contains(stderr, "clock") {
+	if code != command.ExitDone || !strings.Contains(stdout, "7 alerts, 7 committed") ||
+		!strings.Contains(stderr, "replaying: 90 packets, 7 alerts, 0 committed") ||
+		strings.Count(stderr, "7 alerts wait to be committed; the health check disk fails: 3 MiB free\n") != 1 ||
+		strings.Contains(stderr, "clock") {
 		t.Errorf("exit code %d\n%s\n%q", code, stdout, stderr)
 	}
 }
@@ -176,13 +217,26 @@ func TestTimesAreBeijingTimeAndSaySoElsewhere(t *testing.T) {
 	t.Parallel()
 	n, beijing := newScriptedNode(t), time.FixedZone("", 8*60*60)
 	n.answer("GET "+triagemod.RouteAlertGroups, func(r *http.Request) any {
-		group := map[string]any{"id": "g", "level": 2, "state": "open", "msg": "Port scan", "title_zh": "端口扫描", "last": r.URL.Query().Get("attack")}
+		group := map[string]any{
+			"id":       "g",
+			"level":    2,
+			"state":    "open",
+			"msg":      "Port scan",
+			"title_zh": "端口扫描",
+			"last":     r.URL.Query().Get("attack"),
+		}
 		return map[string]any{"total": 1, "groups": []any{group}}
 	})
 	_, here := time.Now().Zone()
-	for _, last := range []time.Time{time.Date(2026, 12, 26, 0, 1, 0, 0, beijing), time.Date(2026, 12, 26, 12, 0, 0, 0, beijing), time.Date(2026, 12, 26, 23, 59, 0, 0, beijing)} {
-		_, stdout, stderr, _ := n.typed(t, "triage list --lang zh --attack "+last.UTC().Format(time.RFC3339), "") // the mock takes the group's time from --attack
-		if !regexp.MustCompile(`高危 .*待处置 +端口扫描`).MatchString(stdout) || !strings.Contains(stdout, last.Format("01-02 15:04")) ||
+	for _, last := range []time.Time{
+		time.Date(2026, 12, 26, 0, 1, 0, 0, beijing),
+		time.Date(2026, 12, 26, 12, 0, 0, 0, beijing),
+		time.Date(2026, 12, 26, 23, 59, 0, 0, beijing),
+	} {
+		// the mock takes the group's time from --attack
+		_, stdout, stderr, _ := n.typed(t, "triage list --lang zh --attack "+last.UTC().Format(time.RFC3339), "")
+		if !regexp.MustCompile(`高危 .*待处置 +端口扫描`).MatchString(stdout) ||
+			!strings.Contains(stdout, last.Format("01-02 15:04")) ||
 			strings.Contains(stderr, "北京时间") != (here != 8*60*60) {
 			t.Errorf("%s:\n%s%s", last, stdout, stderr)
 		}

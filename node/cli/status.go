@@ -50,49 +50,56 @@ func runNodeStatus(ctx context.Context, e command.Env, args []string) error {
 	return show(e.Stdout)
 }
 
-// alertsLine counts the alerts. They also wait on disk when the site has a leader, as when its disk is full.
+// alertsLine formats the alert counters. Alerts can be spooled to disk even when the site has a leader, for example if
+// its disk is full.
 func alertsLine(e command.Env, s api.Status) string {
-	p, disk := s.Pipeline, e.T("on disk without quorum")
+	p := s.Pipeline
+	disk := e.T("on disk without quorum")
 	if s.Cluster.Leader != "" && (p.Spooled > 0 || s.ReadOnly != "") {
 		disk = e.T("on disk")
 	}
-	return e.Sprintf("%d raised, %d folded, %d committed, %d waiting, %d %s, %d shed", p.Alerts, p.Folded, p.Committed, p.Queued, p.Spooled, disk, p.Shed)
+	return e.Sprintf("%d raised, %d folded, %d committed, %d waiting, %d %s, %d shed", p.Alerts, p.Aggregated,
+		p.Committed,
+		p.Queued, p.Spooled, disk, p.Shed)
 }
 
 func printStatus(e command.Env, w io.Writer, s api.Status) error {
 	leader := cmp.Or(s.Cluster.Leader, e.T("none"))
 	lines := []any{
 		"node", e.Sprintf("%s/%s %s, version %s, process %d", s.Site, s.Node, s.SiteName, s.Version, s.PID),
-		"state", e.Sprintf("%s, started %s", command.Word(s.State), command.When(s.Started)),
+		"state", e.Sprintf("%s, started %s", command.Word(s.State), command.FormatTime(s.Started)),
 		"address", e.Sprintf("%s (others use %s)", s.Listen, s.Advertise),
 		"site", e.Sprintf("leader %s, applied index %d in term %d", leader, s.Cluster.Index, s.Cluster.Term),
 		"parent", parentLine(e, s.Parent, s.Node),
 		"detection", e.Sprintf("%d signatures, %d Sigma rules, %d indicators, %d blocked, %d scenarios",
-			s.Detection.Signatures, s.Detection.Sigma, s.Detection.Indicators, s.Detection.Blocked, s.Detection.Scenarios),
+			s.Detection.Signatures, s.Detection.Sigma, s.Detection.Indicators, s.Detection.Blocked,
+			s.Detection.Scenarios),
 		"built-in", command.Word(detectionmod.BuiltinState(s.Detection.Builtin)),
 		"alerts", alertsLine(e, s),
-		"key", e.Sprintf("%s, certificate until %s", s.Certificate.Fingerprint, command.When(s.Certificate.NotAfter)),
+		"key", e.Sprintf("%s, certificate until %s", s.Certificate.Fingerprint,
+			command.FormatTime(s.Certificate.NotAfter)),
 	}
 	for i, r := range s.Roots {
 		name := "root"
 		if i > 0 {
 			name = "old root"
 		}
-		lines = append(lines, name, e.Sprintf("%s, trusted until %s", r.Fingerprint, command.When(r.Until)))
+		lines = append(lines, name, e.Sprintf("%s, trusted until %s", r.Fingerprint, command.FormatTime(r.Until)))
 	}
 	if s.ConsoleNote != "" {
-		lines = append(lines, "console", e.Sprintf("no pages, only the API at %s; %s", s.Console, e.Message(s.ConsoleNote)))
+		lines = append(lines,
+			"console", e.Sprintf("no pages, only the API at %s; %s", s.Console, e.Message(s.ConsoleNote)))
 	} else if s.Console != "" {
 		lines = append(lines, "console", s.Console)
 	}
 	if s.ReadOnly != "" {
 		lines = append(lines, "ledger", e.Sprintf("%s; alerts wait on this node", e.Message(s.ReadOnly)))
 	}
-	if s.Keys != "" {
-		lines = append(lines, "site keys", e.Message(s.Keys))
+	if s.KeyProblem != "" {
+		lines = append(lines, "site keys", e.Message(s.KeyProblem))
 	}
-	if s.Clock != "" {
-		lines = append(lines, "clock", e.Message(s.Clock))
+	if s.ClockProblem != "" {
+		lines = append(lines, "clock", e.Message(s.ClockProblem))
 	}
 	if s.Revoked != "" {
 		lines = append(lines, "revoked", e.Message(s.Revoked))
@@ -101,24 +108,30 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 		if s.Parent.Advice != nil {
 			lines = append(lines, "to do", s.Parent.Advice.In(e.Lang()))
 		}
-		for _, why := range s.Parent.Waits {
-			lines = append(lines, "waits", e.Message(why))
+		for _, reason := range s.Parent.BlockedClasses {
+			lines = append(lines, "waits", e.Message(reason))
 		}
 	}
 	for _, p := range s.Restarts {
-		lines = append(lines, "panicked", e.Sprintf("%s, %d times: %s; it goes on. Report it with this node's log", p.Part, p.Times, p.Why))
+		lines = append(lines,
+			"panicked",
+			e.Sprintf("%s, %d times: %s; it goes on. Report it with this node's log", p.Service, p.Times, p.Reason))
 	}
-	for _, l := range s.Halted {
-		lines = append(lines, "halted", e.Sprintf("%s: its records were changed on the way here (fengsui help ledger resume)", l))
+	for _, l := range s.HaltedStreams {
+		lines = append(lines,
+			"halted", e.Sprintf("%s: its records were changed on the way here (fengsui help ledger resume)", l))
 	}
 	lines = append(lines, damagemod.StatusLines(e, s.Damage)...)
 	lines = append(lines, "history", historyLine(e, s.History))
 	lines = append(lines, eventLines(e, s.Events)...)
 	lines = append(lines, limitLines(e, s.Limits)...)
 	for _, t := range s.Share {
-		lines = append(lines, "shared", e.Sprintf("%s (%s): %d sent, %d refused, %d missed", t.Name, t.Type, t.Sent, t.Refused, t.Missed)+andWhy(e, t.Error))
+		lines = append(lines,
+			"shared",
+			e.Sprintf("%s (%s): %d sent, %d refused, %d missed", t.Name, t.Type, t.Sent, t.Refused, t.Missed)+
+				messageSuffix(e, t.Error))
 	}
-	if err := command.Pairs(w, append(lines, loadLines(e, s)...)...); err != nil {
+	if err := command.PrintPairs(w, append(lines, loadLines(e, s)...)...); err != nil {
 		return err
 	}
 	t := terminal.NewTable("", "member", "address", "votes", "alive", "leads")
@@ -130,10 +143,12 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 		if s.Outages > 0 {
 			lost += e.Sprintf(", away %d times", s.Outages)
 		}
-		t.Row(" ", s.Name, command.Word(s.Kind), command.Word(s.State), e.Sprintf("%d packets", s.Packets), strings.TrimSpace(lost+" "+e.Message(s.Error)))
+		t.Row(" ", s.Name, command.Word(s.Kind), command.Word(s.State), e.Sprintf("%d packets", s.Packets),
+			strings.TrimSpace(lost+" "+e.Message(s.Error)))
 	}
 	for _, in := range s.Inputs {
-		t.Row(" ", in.Name, strings.Join(append([]string{in.Type}, in.Listens...), " "), command.Word(in.State), e.Sprintf("%d lines", in.Lines), inputNotes(e, in))
+		t.Row(" ", in.Name, strings.Join(append([]string{in.Type}, in.Listens...), " "), command.Word(in.State),
+			e.Sprintf("%d lines", in.Lines), inputNotes(e, in))
 	}
 	err := t.Print(w)
 	printRefused(w, s.Inputs)
@@ -147,22 +162,23 @@ func parentLine(e command.Env, p *api.ParentStatus, node string) string {
 	case p == nil:
 		return e.T("none: this is the top of the tree")
 	case p.Connected:
-		return e.Sprintf("%s, connected to %s for %s", p.Site, p.Addr, command.Since(p.Since))
+		return e.Sprintf("%s, connected to %s for %s", p.Site, p.Addr, command.FormatAge(p.Since))
+	// Holder is the node of this site that maintains the link to the parent.
 	case p.Holder != "" && p.Holder != node:
 		return e.Sprintf("%s, link runs on node %s", p.Site, p.Holder)
 	case p.Since.IsZero() || p.Holder == "":
 		return e.Sprintf("%s, not connected: %s", p.Site, e.Message(p.Error))
 	}
-	return e.Sprintf("%s, not connected for %s: %s", p.Site, command.Since(p.Since), e.Message(p.Error))
+	return e.Sprintf("%s, not connected for %s: %s", p.Site, command.FormatAge(p.Since), e.Message(p.Error))
 }
 
-// inputNotes says what an operator should look at.
+// inputNotes summarises an input's senders, losses and errors.
 func inputNotes(e command.Env, in api.InputStatus) string {
-	notes := []string{e.Sprintf("%d senders", in.Count)}
+	notes := []string{e.Sprintf("%d senders", in.SenderCount)}
 	for _, n := range []struct {
 		count uint64
 		what  string
-	}{{in.Shed, "dropped"}, {in.Cut, "cut"}, {in.Malformed, "malformed"}, {in.Unread, "not understood"}} {
+	}{{in.Shed, "dropped"}, {in.Cut, "cut"}, {in.Malformed, "malformed"}, {in.Unparsed, "not understood"}} {
 		if n.count > 0 {
 			notes = append(notes, e.Sprintf("%d %s", n.count, command.Word(n.what)))
 		}
@@ -173,7 +189,7 @@ func inputNotes(e command.Env, in api.InputStatus) string {
 	return strings.Join(notes, e.T(", "))
 }
 
-// historyLine says how much there is and how long it fits.
+// historyLine formats the size of the archived history, and how many days fit in its quota.
 func historyLine(e command.Env, h api.HistoryStatus) string {
 	line := e.Sprintf("%d segments, %d of %d MB", h.Segments, h.Bytes>>20, h.Quota>>20)
 	if h.Days >= 0 {
@@ -183,75 +199,91 @@ func historyLine(e command.Env, h api.HistoryStatus) string {
 		line += e.Sprintf(", %d still to be fetched", h.Missing)
 	}
 	for _, p := range h.Parts {
+		// This site's part of the history is over its share of the quota, so the site was told to wait.
 		if p.Waits {
-			line += e.Sprintf("; %s has %d MB of it, its share is %d MB: it was told to wait", p.Site, p.Bytes>>20, p.Share>>20)
+			line += e.Sprintf("; %s has %d MB of it, its share is %d MB: it was told to wait", p.Site, p.Bytes>>20,
+				p.Share>>20)
 		}
 	}
-	return line + andWhy(e, h.Alarm) + andWhy(e, h.Error)
+	return line + messageSuffix(e, h.Alarm) + messageSuffix(e, h.Error)
 }
 
-// andWhy adds a message of the node to a line, if there is one.
-func andWhy(e command.Env, message string) string {
+// messageSuffix returns a translated message of the node, to be appended to a line, or "" if message is empty.
+func messageSuffix(e command.Env, message string) string {
 	if message == "" {
 		return ""
 	}
 	return e.T("; ") + e.Message(message)
 }
 
-// eventLines count the events.
+// eventLines formats the event counters.
 func eventLines(e command.Env, s api.EventsStatus) (out []any) {
 	var waiting, shed uint64
-	for _, a := range s.Classes {
-		waiting += a.Waiting
+	for _, class := range s.Classes {
+		waiting += class.Waiting
 	}
-	line := e.Sprintf("%d taken, %d wait for the store; their journal files take %d of %d MB", s.Taken, waiting, s.Bytes>>20, s.BytesMost>>20)
+	line := e.Sprintf("%d taken, %d wait for the store; their journal files take %d of %d MB", s.Taken, waiting,
+		s.Bytes>>20, s.BytesMax>>20)
 	for _, n := range s.Shed {
 		shed += n
 	}
 	if shed > 0 {
 		line += e.Sprintf(", %d shed", shed)
 	}
-	out = append(out, "events", line+andWhy(e, s.Error))
-	for _, a := range s.Classes {
-		line := e.Sprintf("%s: %d taken = %d stored + %d waiting + %d refused + %d missed, kept for %d days", a.Class, a.Taken, a.Stored, a.Waiting, a.Refused, a.Missed, a.Days)
-		if a.Lost > 0 {
-			line = e.Sprintf("%s: %d taken = %d stored + %d waiting + %d refused + %d missed + %d lost, kept for %d days",
-				a.Class, a.Taken, a.Stored, a.Waiting, a.Refused, a.Missed, a.Lost, a.Days)
+	out = append(out, "events", line+messageSuffix(e, s.Error))
+	for _, class := range s.Classes {
+		line := e.Sprintf("%s: %d taken = %d stored + %d waiting + %d refused + %d missed, kept for %d days",
+			class.Class,
+			class.Taken, class.Stored, class.Waiting, class.Refused, class.Missed, class.Days)
+		if class.Lost > 0 {
+			line = e.Sprintf(
+				"%s: %d taken = %d stored + %d waiting + %d refused + %d missed + %d lost, kept for %d days",
+				class.Class, class.Taken, class.Stored, class.Waiting, class.Refused, class.Missed, class.Lost,
+				class.Days)
 		}
-		out = append(out, "stored", line+andWhy(e, a.Error)+andWhy(e, a.Loss))
+		out = append(out, "stored", line+messageSuffix(e, class.Error)+messageSuffix(e, class.Loss))
 	}
 	if c := s.Copies; c != nil {
-		line := e.Sprintf("%d logs wait for a second node, %d were never copied, %d MB here", c.Waiting, c.Uncopied, c.Bytes>>20)
-		out = append(out, "copies", line+andWhy(e, c.Error))
+		line := e.Sprintf("%d logs wait for a second node, %d were never copied, %d MB here", c.Waiting, c.Uncopied,
+			c.Bytes>>20)
+		out = append(out, "copies", line+messageSuffix(e, c.Error))
 	}
 	return out
 }
 
-// loadLines tell about limits and evidence, where there are any.
+// loadLines formats the load, memory and evidence status, where there is any to report.
 func loadLines(e command.Env, s api.Status) (out []any) {
 	if l := s.Load; l.CPULimit > 0 || l.MemoryLimit > 0 || l.Level > 0 {
-		share := func(v, limit float64) string {
+		percent := func(v, limit float64) string {
 			if limit == 0 {
 				return e.Sprintf("%.1f %%", v)
 			}
 			return e.Sprintf("%.1f %% (limit %g %%)", v, limit)
 		}
 		out = append(out, "load", e.Sprintf("level %d, processors %s, memory %s, shed %d bytes of payload and %d flows",
-			l.Level, share(l.CPU, l.CPULimit), share(l.Memory, l.MemoryLimit), l.CutBytes, l.Flows))
+			l.Level, percent(l.CPU, l.CPULimit), percent(l.Memory, l.MemoryLimit), l.ShedPayloadBytes, l.ShedFlows))
 	}
-	if l := s.Load; l.GaveWay > 0 {
-		out = append(out, "memory", e.Sprintf("%d of %d MB held for traffic; it was full: flows gave way %d times, with %d MB", l.Held>>20, l.HeldMost>>20, l.GaveWay, l.GaveBytes>>20))
+	if l := s.Load; l.Evictions > 0 {
+		out = append(out,
+			"memory", e.Sprintf("%d of %d MB held for traffic; it was full: flows gave way %d times, with %d MB",
+				l.TrafficMemory>>20, l.TrafficMemoryMax>>20, l.Evictions, l.EvictedBytes>>20))
 	}
 	if ev := s.Evidence; ev != nil {
-		out = append(out, "evidence", strings.TrimSpace(e.Sprintf("%d files, %d of %d MiB, the oldest of %s, %d not kept %s",
-			ev.Files, ev.Bytes>>20, ev.BytesMax>>20, command.When(ev.Oldest), ev.NotKept, e.Message(ev.Error))))
+		out = append(out,
+			"evidence", strings.TrimSpace(e.Sprintf("%d files, %d of %d MiB, the oldest of %s, %d not kept %s",
+				ev.Files, ev.Bytes>>20, ev.BytesMax>>20, command.FormatTime(ev.Oldest), ev.NotKept,
+				e.Message(ev.Error))))
 		for _, l := range ev.Levels {
 			if !l.RemovedUpTo.IsZero() {
-				out = append(out, "", e.Sprintf("%s: %d files, none deleted after %s", command.Word(l.Level), l.Files, command.When(l.RemovedUpTo)))
+				out = append(out,
+					"", e.Sprintf("%s: %d files, none deleted after %s", command.Word(l.Level), l.Files,
+						command.FormatTime(l.RemovedUpTo)))
 			}
 		}
 		if ev.Displaced > 0 {
-			out = append(out, "", e.Sprintf("%d files of open alert groups or incidents were deleted: raise evidence.bytes, or suppress noisy rules", ev.Displaced))
+			out = append(out,
+				"", e.Sprintf("%d files of open alert groups or incidents were deleted: raise evidence.bytes, or suppress noisy rules",
+					ev.Displaced))
 		}
 	}
 	return out

@@ -8,13 +8,15 @@ import (
 	"fengsui/node/module/command"
 )
 
-// limitLines show the size of the observation store, and other limits once they are nearly reached or have cost something. A cache is full by design.
+// limitLines formats the size of the observation store, and other limits once they are nearly reached or have caused
+// losses. Caches are skipped, because they are full by design.
 func limitLines(e command.Env, list []api.LimitStatus) (out []any) {
 	settable := limits.Settable()
 	for _, l := range list {
 		if slices.ContainsFunc(settable[:], func(row limits.Limit) bool { return row.Key == l.Key && row.Cache }) {
 			continue
 		}
+		// The observation store's limit for this site is always shown, and that for the sites below once it is in use.
 		name := "limit"
 		if l.Key == settable[limits.Observations].Key || l.Key == settable[limits.ObservationsBelow].Key && l.Used > 0 {
 			name = "observed"

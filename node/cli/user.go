@@ -14,7 +14,9 @@ import (
 
 func userAddCommand() command.Command {
 	return command.Command{
-		Name: "user add", Args: "NAME --role ROLE[,ROLE…] | --sole [--group GROUPS] [--full NAME] [--unit UNIT] [--phone NUMBER] [--until 2027-01-31] [--link] [--json]", Summary: "create a console account",
+		Name:    "user add",
+		Args:    "NAME --role ROLE[,ROLE…] | --sole [--group GROUPS] [--full NAME] [--unit UNIT] [--phone NUMBER] [--until 2027-01-31] [--link] [--json]",
+		Summary: "create a console account",
 		Help: `Prints the initial password. At the first login the user must change it and set up a second factor. With --link it prints a one-time login link
 instead, valid for an hour at this node.
 Roles: system, security, auditor (nobody holds two of these three), duty, analyst, leader, unit. --sole is for a site with one
@@ -26,22 +28,34 @@ officer: system, security, duty and analyst in one account, which the compliance
 			var roles, groups command.List
 			f.Var(&groups, "group", "groups whose roles it has too")
 			f.Var(&roles, "role", "what the account may do; more than one, separated by commas")
-			full, unit, phone := f.String("full", "", "what people call them"), f.String("unit", "", "where they work"), f.String("phone", "", "where they can be reached")
+			// --full is the user's full name.
+			full := f.String("full", "", "what people call them")
+			unit := f.String("unit", "", "where they work")
+			phone := f.String("phone", "", "where they can be reached")
 			until := f.String("until", "", "last day of the account")
 			sole := f.Bool("sole", false, "the site's only officer")
 			link := f.Bool("link", false, "print an address that opens the account once")
 			if err := f.ParseArgs(args, 1, 1, "one name to log in with"); err != nil {
 				return err
 			}
-			r := api.NewUser{Name: f.Args[0], Full: *full, Unit: *unit, Phone: *phone, Roles: chosen[user.Role](roles), Groups: groups, Sole: *sole}
-			if len(r.Roles)+len(r.Groups) == 0 && !r.Sole {
+			r := api.NewUser{
+				Name:        f.Args[0],
+				FullName:    *full,
+				Unit:        *unit,
+				Phone:       *phone,
+				Roles:       parseListFlag[user.Role](roles),
+				Groups:      groups,
+				SoleOfficer: *sole,
+			}
+			if len(r.Roles)+len(r.Groups) == 0 && !r.SoleOfficer {
 				return command.Usagef("want --role or --group")
 			}
 			if *until != "" {
 				day, err := time.ParseInLocation(time.DateOnly, *until, beijing.Zone())
 				if err != nil {
-					return command.Usagef("--until %s is no day: write 2027-01-31", *until)
+					return command.Usagef("--until %s is not a date: write 2027-01-31", *until)
 				}
+				// The account expires at the end of the given day.
 				r.Until = day.AddDate(0, 0, 1)
 			}
 			c, err := f.Client()
@@ -51,11 +65,11 @@ officer: system, security, duty and analyst in one account, which the compliance
 			if *link {
 				return addWithLink(ctx, f, c, r)
 			}
-			made, err := c.AddUser(ctx, r)
+			created, err := c.AddUser(ctx, r)
 			if err != nil {
 				return err
 			}
-			return printPassword(f, made)
+			return printPassword(f, created)
 		},
 	}
 }
@@ -73,20 +87,25 @@ func printPassword(f *command.Flags, p api.FirstPassword) error {
 	return err
 }
 
-// addWithLink makes no account whose link would lead nowhere. A program gets the link's secret alone, and knows where to bring it.
-func addWithLink(ctx context.Context, f *command.Flags, c *api.Client, r api.NewUser) error {
+// addWithLink creates an account and prints its login link. Without a console the link would not work, so no account is
+// created. The exception is --json, where the calling program gets only the link's secret and builds the URL itself.
+func addWithLink(ctx context.Context, f *command.Flags, c *api.Client, user api.NewUser) error {
 	st, err := c.Status(ctx)
 	if err != nil {
 		return err
 	}
 	if st.Console == "" && !*f.JSON {
-		return &api.Problem{Code: api.CodeUnavailable, Message: "there is no console at this node, and no account was made", Hint: "set console.listen and start it again, or leave out --link"}
+		return &api.Problem{
+			Code:    api.CodeUnavailable,
+			Message: "there is no console at this node, and no account was made",
+			Hint:    "set console.listen and start it again, or leave out --link",
+		}
 	}
-	made, err := c.AddUser(ctx, r)
+	created, err := c.AddUser(ctx, user)
 	if err != nil {
 		return err
 	}
-	l, err := c.LinkUser(ctx, made.User.Number)
+	l, err := c.LinkUser(ctx, created.User.Number)
 	if err != nil {
 		return err
 	}
@@ -117,33 +136,44 @@ func userListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, users, []string{"number", "name", "who", "roles", "groups", "second factor", "last login", "state"}, func(u api.User) []any {
+			return command.PrintAll(f, users, []string{
+				"number", "name", "who", "roles", "groups", "second factor", "last login", "state",
+			}, func(u api.User) []any {
 				factors := make([]string, len(u.Factors))
 				for i, x := range u.Factors {
 					factors[i] = x.Kind
 				}
-				return []any{u.Number, u.Name, strings.TrimSpace(u.Full + " " + u.Unit), roleNames(f, u.Roles...), userWords(u.Groups), commas(f, factors), command.When(u.Seen), userState(f, &u)}
+				return []any{
+					u.Number,
+					u.Name,
+					strings.TrimSpace(u.FullName + " " + u.Unit),
+					roleNames(f, u.Roles...),
+					joinUntranslated(u.Groups),
+					joinTranslated(f, factors),
+					command.FormatTime(u.LastLogin),
+					userState(f, &u),
+				}
 			})
 		},
 	}
 }
 
-// stoppedHere is the reason that `user disable` stores.
-const stoppedHere = "stopped at the command line"
+// cliDisableReason is the reason that `user disable` stores.
+const cliDisableReason = "stopped at the command line"
 
 func userState(f *command.Flags, u *api.User) string {
 	switch now := time.Now(); {
-	case u.Stopped == stoppedHere: // any other reason is a user's text
-		return f.Sprintf("stopped: %s", f.T(stoppedHere))
-	case u.Stopped != "":
-		return f.Sprintf("stopped: %s", u.Stopped)
+	case u.DisabledReason == cliDisableReason: // any other reason was entered by a user, and is not translated
+		return f.Sprintf("stopped: %s", f.T(cliDisableReason))
+	case u.DisabledReason != "":
+		return f.Sprintf("stopped: %s", u.DisabledReason)
 	case !u.Until.IsZero() && u.Until.Before(now):
 		return f.Sprintf("ended %s", beijing.Format(u.Until, time.DateOnly))
-	case u.Locked.After(now):
-		return f.Sprintf("locked until %s", beijing.Format(u.Locked, time.TimeOnly))
-	case u.Unused:
+	case u.LockedUntil.After(now):
+		return f.Sprintf("locked until %s", beijing.Format(u.LockedUntil, time.TimeOnly))
+	case u.LockedForInactivity:
 		return f.T("locked: not used for too long")
-	case u.Fresh:
+	case u.MustChangePassword:
 		return f.T("first password not changed yet")
 	case u.Sessions > 0:
 		return f.T("logged in")
@@ -151,8 +181,8 @@ func userState(f *command.Flags, u *api.User) string {
 	return "-"
 }
 
-// named finds an account by the name that was given.
-func named(ctx context.Context, c *api.Client, name string) (*api.User, error) {
+// findUserByName returns the account with the given name, ignoring case.
+func findUserByName(ctx context.Context, c *api.Client, name string) (*api.User, error) {
 	users, err := c.Users(ctx)
 	if err != nil {
 		return nil, err
@@ -165,61 +195,78 @@ func named(ctx context.Context, c *api.Client, name string) (*api.User, error) {
 	return nil, api.Problemf(api.CodeNotFound, "see: fengsui user list", "there is no account %s", name)
 }
 
-// onUser is a command about one account.
-func onUser(name, args, summary, help string, do func(ctx context.Context, f *command.Flags, c *api.Client, u *api.User) error) command.Command {
-	return command.Command{Name: name, Args: args, Summary: summary, Help: help + command.NodeFlagsHelp, Run: func(ctx context.Context, e command.Env, args []string) error {
-		f := command.NewFlags(e).ForNode()
-		c, err := f.ParseAndDial(args, 1, 1, "the name of one account")
-		if err != nil {
-			return err
-		}
-		u, err := named(ctx, c, f.Args[0])
-		if err != nil {
-			return err
-		}
-		return do(ctx, f, c, u)
-	}}
+// singleUserCommand returns a command that acts on the account named by its argument.
+func singleUserCommand(
+	name, args, summary, help string,
+	do func(ctx context.Context, f *command.Flags, c *api.Client, u *api.User) error,
+) command.Command {
+	return command.Command{
+		Name:    name,
+		Args:    args,
+		Summary: summary,
+		Help:    help + command.NodeFlagsHelp,
+		Run: func(ctx context.Context, e command.Env, args []string) error {
+			f := command.NewFlags(e).ForNode()
+			c, err := f.ParseAndDial(args, 1, 1, "the name of one account")
+			if err != nil {
+				return err
+			}
+			u, err := findUserByName(ctx, c, f.Args[0])
+			if err != nil {
+				return err
+			}
+			return do(ctx, f, c, u)
+		},
+	}
 }
 
 func userResetCommand() command.Command {
-	return onUser("user reset", "NAME [--yes] [--json]", "reset a user's password and second factors", `Prints a new initial password and removes the second factors. The audit log records who did it, and an alert goes to the sites above.
+	return singleUserCommand("user reset", "NAME [--yes] [--json]", "reset a user's password and second factors",
+		`Prints a new initial password and removes the second factors. The audit log records who did it, and an alert goes to the sites above.
 
     fengsui user reset chen`, func(ctx context.Context, f *command.Flags, c *api.Client, u *api.User) error {
-		if err := f.Confirm("The password of %s will be replaced and the second factors removed. An alert goes to the sites above.", u.Name); err != nil {
-			return err
-		}
-		p, err := c.ResetUser(ctx, u.Number)
-		if err != nil {
-			return err
-		}
-		return printPassword(f, p)
-	})
+			if err := f.Confirm(
+				"The password of %s will be replaced and the second factors removed. An alert goes to the sites above.",
+				u.Name); err != nil {
+				return err
+			}
+			p, err := c.ResetUser(ctx, u.Number)
+			if err != nil {
+				return err
+			}
+			return printPassword(f, p)
+		})
 }
 
 func userUnlockCommand() command.Command {
-	return onUser("user unlock", "NAME", "unlock an account that failed logins have locked", `A lockout after failed logins also ends by itself. A lockout for inactivity does not.
+	return singleUserCommand("user unlock", "NAME", "unlock an account that failed logins have locked",
+		`A lockout after failed logins also ends by itself. A lockout for inactivity does not.
 
     fengsui user unlock chen`, func(ctx context.Context, _ *command.Flags, c *api.Client, u *api.User) error {
-		return c.UnlockUser(ctx, u.Number)
-	})
+			return c.UnlockUser(ctx, u.Number)
+		})
 }
 
-func userStopCommand() command.Command {
-	return onUser("user stop", "NAME [--yes]", "disable an account", `The user's sessions end at once. Past actions stay in the audit log under the user's name.
+func userDisableCommand() command.Command {
+	return singleUserCommand("user disable", "NAME [--yes]",
+		"disable an account",
+		`The user's sessions end at once. Past actions stay in the audit log under the user's name.
 
     fengsui user disable chen`, func(ctx context.Context, f *command.Flags, c *api.Client, u *api.User) error {
-		if err := f.Confirm("Account %s will be disabled, and its sessions end at once.", u.Name); err != nil {
+			if err := f.Confirm("Account %s will be disabled, and its sessions end at once.", u.Name); err != nil {
+				return err
+			}
+			reason := cliDisableReason
+			_, err := c.ChangeUser(ctx, u.Number, api.UserChange{DisabledReason: &reason})
 			return err
-		}
-		why := stoppedHere
-		_, err := c.ChangeUser(ctx, u.Number, api.UserChange{Stopped: &why})
-		return err
-	})
+		})
 }
 
 func siteRootCommand() command.Command {
 	return command.Command{
-		Name: "site root", Args: "[--sm2] [--json]", Summary: "print the root certificate with which browsers and log senders verify this site",
+		Name:    "site root",
+		Args:    "[--sm2] [--json]",
+		Summary: "print the root certificate with which browsers and log senders verify this site",
 		Help: `Install it once in browsers and log senders. They do not accept the SM2 certificates that sites use with each other.
 --sm2 prints the root for browsers and programs that speak TLCP instead of TLS.
 

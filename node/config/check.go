@@ -17,13 +17,15 @@ import (
 )
 
 const (
-	siteDigitsMax = 24  // six tiers below the county are more than any map has
+	siteDigitsMax = 24  // allows more tiers below the county than any real hierarchy has
 	nameRunesMax  = 64  // fits a console column
-	nodeBytesMax  = 32  // goes into certificates and file names
+	nodeBytesMax  = 32  // the name is used in certificates and file names
 	ifaceBytesMax = 15  // IFNAMSIZ - 1
 	hostBytesMax  = 253 // RFC 1035
 )
 
+// checkNotEmpty rejects a blank value. Like every check function in this file, it returns "" for a valid value, and
+// otherwise a description of the problem that reads on from the quoted value.
 func checkNotEmpty(s string) string {
 	if strings.TrimSpace(s) == "" {
 		return "is empty; give a value or remove the key"
@@ -38,7 +40,8 @@ func checkSite(s string) string {
 		}
 	}
 	if len(s) < 6 || len(s)%2 != 0 || len(s) > siteDigitsMax {
-		return "has " + strconv.Itoa(len(s)) + " digits; a site is its GB/T 2260 code of 6 digits, or 8, 10, … below the county, such as 440106"
+		return "has " + strconv.Itoa(len(s)) +
+			" digits; a site is its GB/T 2260 code of 6 digits, or 8, 10, … below the county, such as 440106"
 	}
 	if strings.HasPrefix(s, "00") {
 		return "starts with 00; a site is its GB/T 2260 code, such as 440106"
@@ -59,13 +62,14 @@ func checkName(s string) string {
 }
 
 func checkNode(s string) string {
-	good := s != "" && len(s) <= nodeBytesMax
+	valid := s != "" && len(s) <= nodeBytesMax
 	for i, r := range s {
-		letter := r >= 'a' && r <= 'z' || r >= '0' && r <= '9'
-		good = good && (letter || r == '-' && i > 0)
+		alphanumeric := r >= 'a' && r <= 'z' || r >= '0' && r <= '9'
+		valid = valid && (alphanumeric || r == '-' && i > 0)
 	}
-	if !good {
-		return "is not a node name; use up to " + strconv.Itoa(nodeBytesMax) + " lower-case letters, digits and dashes, such as n1"
+	if !valid {
+		return "is not a node name; use up to " + strconv.Itoa(nodeBytesMax) +
+			" lower-case letters, digits and dashes, such as n1"
 	}
 	return ""
 }
@@ -89,11 +93,12 @@ func checkFilter(s string) string {
 	return checkNotEmpty(s)
 }
 
-// checkMember accepts a network, vlan:N or vni:N.
-func checkMember(s string) string {
+// checkZoneMember accepts a network, vlan:N or vni:N.
+func checkZoneMember(s string) string {
 	var z zone.Zone
-	if why := z.Member(s); why != "" {
-		return "is no member of a zone: " + why
+	// AddMember parses s and adds it to the zone, or returns the reason why it cannot.
+	if reason := z.AddMember(s); reason != "" {
+		return "is no member of a zone: " + reason
 	}
 	return ""
 }
@@ -118,20 +123,21 @@ func checkListen(s string) string {
 	return ""
 }
 
-// checkMetrics accepts IP:port, and nothing at all, which means not served.
-func checkMetrics(s string) string {
+// checkOptionalListen accepts IP:port, or an empty string, which disables the listener.
+func checkOptionalListen(s string) string {
 	if s == "" {
 		return ""
 	}
 	host, port, err := net.SplitHostPort(s)
-	if err != nil || !goodPort(port, true) || host != "" && net.ParseIP(host) == nil && host != "localhost" {
+	// Port 0 is allowed. The host must be empty, an IP address or localhost.
+	if err != nil || !isValidPort(port, true) || host != "" && net.ParseIP(host) == nil && host != "localhost" {
 		return "is not an address to listen at; write IP:port, such as 127.0.0.1:9440"
 	}
 	return ""
 }
 
-// checkStore accepts the address of a store, without the path of a single request.
-func checkStore(s string) string {
+// checkStoreURL accepts the base URL of an event store.
+func checkStoreURL(s string) string {
 	u, err := url.Parse(s)
 	if s != "" && (err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.RawQuery != "") {
 		return "is not the address of a store; write such as http://10.20.0.30:9428"
@@ -153,7 +159,8 @@ func checkNetwork(s string) string {
 // checkReachable accepts host:port that another machine could send to.
 func checkReachable(s string) string {
 	host, port, err := net.SplitHostPort(s)
-	if err != nil || host == "" || len(host) > hostBytesMax || strings.ContainsAny(host, " /\t\n") || !goodPort(port, false) {
+	if err != nil || host == "" || len(host) > hostBytesMax || strings.ContainsAny(host, " /\t\n") ||
+		!isValidPort(port, false) {
 		return "is not an address to send to; write host:port, such as 10.20.0.11:7400"
 	}
 	if ip, err := netip.ParseAddr(host); err == nil && ip.IsUnspecified() {
@@ -162,14 +169,16 @@ func checkReachable(s string) string {
 	return ""
 }
 
+// checkStorageNode is like checkReachable, but also rejects URL and list punctuation.
 func checkStorageNode(s string) string {
 	if strings.ContainsAny(s, ",=?#@") {
+		// The empty address always fails, which yields the usual message.
 		return checkReachable("")
 	}
 	return checkReachable(s)
 }
 
-func checkOther(s string) string {
+func checkSiteAddress(s string) string {
 	site, addr, _ := strings.Cut(s, "=")
 	if checkSite(site) != "" {
 		return "does not begin with a site's code; write SITE=host:port, such as 440300=10.20.0.11:7400"
@@ -177,9 +186,9 @@ func checkOther(s string) string {
 	return checkReachable(addr)
 }
 
-func goodPort(s string, zero bool) bool {
+func isValidPort(s string, allowZero bool) bool {
 	n, err := strconv.ParseUint(s, 10, 16)
-	return err == nil && (n > 0 || zero)
+	return err == nil && (n > 0 || allowZero)
 }
 
 func checkFingerprint(s string) string {

@@ -8,15 +8,17 @@ import (
 	"time"
 )
 
-// masked stands for what a dump does not show.
+// masked replaces a value that Dump hides.
 const masked = "(set, not shown)"
 
-// Dump writes the settings in force as YAML, each marked with where it came from: given or default. What points at a secret is
-// masked, so that a dump can be sent to whoever helps.
+// Dump writes the effective settings as YAML, each marked as given or default. The name of the node's passphrase file
+// is masked, so that a dump can be sent to support.
 func (c *Config) Dump(w io.Writer) error {
 	var b strings.Builder
 	section := ""
 	for _, k := range keys() {
+		// This is the first key of the capture section. The list of sources is not in the key table, so write it here,
+		// together with the section's heading.
 		if k.path == "capture.home_net" {
 			c.dumpSources(&b)
 			section = "capture"
@@ -31,7 +33,7 @@ func (c *Config) Dump(w io.Writer) error {
 			section = ""
 		}
 		origin := "default"
-		if slices.Contains(c.given, k.path) {
+		if slices.Contains(c.explicitKeys, k.path) {
 			origin = "given"
 		}
 		value := dumpValue(k.ptr(c))
@@ -82,9 +84,11 @@ func (c *Config) dumpSources(b *strings.Builder) {
 	for _, s := range c.Capture {
 		if s.Interface != "" {
 			fmt.Fprintf(b, "    - name: %q\n      interface: %q\n", s.Name, s.Interface)
-			fmt.Fprintf(b, "      workers: %d\n      snaplen: %d\n      ring: %s\n      promiscuous: %t\n", s.Workers, s.SnapLen, formatSize(s.RingBytes), s.Promiscuous)
+			fmt.Fprintf(b, "      workers: %d\n      snaplen: %d\n      ring: %s\n      promiscuous: %t\n", s.Workers,
+				s.SnapLen, formatSize(s.RingBytes), s.Promiscuous)
 		} else {
-			fmt.Fprintf(b, "    - name: %q\n      pcap: %q\n      speed: %g\n      repeat: %d\n", s.Name, s.Pcap, s.Speed, s.Repeat)
+			fmt.Fprintf(b, "    - name: %q\n      pcap: %q\n      speed: %g\n      repeat: %d\n", s.Name, s.Pcap,
+				s.Speed, s.Repeat)
 		}
 		if s.Filter != "" {
 			fmt.Fprintf(b, "      filter: %q\n", s.Filter)

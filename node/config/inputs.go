@@ -25,26 +25,26 @@ import (
 	"fengsui/capture/logs/zeek"
 )
 
-// Input is one way in for logs.
+// Input is one configured source of logs.
 type Input struct {
-	Name string     // what it is called; its type when not given
-	Type string     // which transport
+	Name string     // defaults to Type
+	Type string     // name of the transport
 	Unit string     // organization its senders belong to; "" = not known
-	Pack string     // mapping pack of its lines; "" = found by each line
-	Zone string     // time zone of times that name none; "" = +08:00
-	Run  logs.Input // with its own settings
+	Pack string     // mapping pack (log format definition) for its lines; "" = detected per line
+	Zone string     // time zone for timestamps without one; "" = +08:00
+	Run  logs.Input // the transport's implementation and its settings
 
-	Encoding string // of its lines; "" = found from them
-	Failover bool   // of the nodes that have an input of this name, one runs it
+	Encoding string // character encoding of its lines; "" = detected
+	Failover bool   // only one of the nodes that have an input of this name runs it
 }
 
 // transport is one type of input.
 type transport struct {
-	name string
-	open func() logs.Input // with its defaults
+	name     string
+	newInput func() logs.Input // returns an input with default settings
 }
 
-// transports are all ways in, in the order of the example.
+// transports returns all input types, in the order of the example file.
 func transports() []transport {
 	return []transport{
 		{"syslog", func() logs.Input { return syslog.New() }},
@@ -65,35 +65,67 @@ func transports() []transport {
 	}
 }
 
-// inputsPath is the list of inputs.
+// inputsPath is the key of the list of inputs.
 const inputsPath = "inputs"
 
-// inputKeys are what every input may say; its transport adds its own.
+// inputKeys returns the keys common to all inputs. Each transport adds its own.
 func inputKeys() []key[Input] {
 	return []key[Input]{
-		{path: "type", doc: "how logs arrive: " + strings.Join(transportNames(), ", "), ptr: func(i *Input) any { return &i.Type }, check: oneOf(transportNames()...)},
+		{
+			path:  "type",
+			doc:   "how logs arrive: " + strings.Join(transportNames(), ", "),
+			ptr:   func(i *Input) any { return &i.Type },
+			check: oneOf(transportNames()...),
+		},
 		{path: "name", doc: "what the input is called", ptr: func(i *Input) any { return &i.Name }, check: checkName},
-		{path: "unit", doc: "organization its senders belong to", ptr: func(i *Input) any { return &i.Unit }, check: checkName},
-		{path: "pack", doc: "mapping pack of its lines; left out: found by each line", ptr: func(i *Input) any { return &i.Pack }, check: checkNotEmpty},
-		{path: "time_zone", doc: "of times that name none", ptr: func(i *Input) any { return &i.Zone }, check: checkZone},
-		{path: "encoding", doc: "of its lines: utf-8, gb18030, gbk, big5, latin1, utf-16; left out: found from them", ptr: func(i *Input) any { return &i.Encoding }, check: checkEncoding},
+		{
+			path:  "unit",
+			doc:   "organization its senders belong to",
+			ptr:   func(i *Input) any { return &i.Unit },
+			check: checkName,
+		},
+		{
+			path:  "pack",
+			doc:   "mapping pack of its lines; left out: found by each line",
+			ptr:   func(i *Input) any { return &i.Pack },
+			check: checkNotEmpty,
+		},
+		{
+			path:  "time_zone",
+			doc:   "of times that name none",
+			ptr:   func(i *Input) any { return &i.Zone },
+			check: checkTimeZone,
+		},
+		{
+			path:  "encoding",
+			doc:   "of its lines: utf-8, gb18030, gbk, big5, latin1, utf-16; left out: found from them",
+			ptr:   func(i *Input) any { return &i.Encoding },
+			check: checkEncoding,
+		},
 	}
 }
 
-// keys are all that an input may say.
+// keys returns all keys that are valid for this input.
 func (in *Input) keys() []key[Input] {
 	keys := inputKeys()
+	// Run is the transport's implementation. It is nil until the input's type is known.
 	switch in.Run.(type) {
 	case nil:
 		return keys
-	case *sftp.Config, *smb.Config, *sqltable.Config, *snmp.Poll: // a Kafka group shares its topics by itself
+	case *sftp.Config, *smb.Config, *sqltable.Config, *snmp.Poll:
+		// Inputs that pull from a remote source support failover. Kafka needs none, because its consumer groups already
+		// share topics among nodes.
 		keys = append(keys, failoverKey())
 	}
 	return append(keys, settingKeys(in.Run.Settings())...)
 }
 
 func failoverKey() key[Input] {
-	return key[Input]{path: "failover", doc: "of the site's nodes that have this input, one runs it, and another when that one fails", ptr: func(i *Input) any { return &i.Failover }}
+	return key[Input]{
+		path: "failover",
+		doc:  "of the site's nodes that have this input, one runs it, and another when that one fails",
+		ptr:  func(i *Input) any { return &i.Failover },
+	}
 }
 
 func transportNames() (out []string) {
@@ -103,20 +135,26 @@ func transportNames() (out []string) {
 	return out
 }
 
-// settingKeys are the keys of one transport.
+// settingKeys converts a transport's settings to keys.
 func settingKeys(settings []logs.Setting) (out []key[Input]) {
 	for _, s := range settings {
 		check := s.Check
 		if check == nil {
 			check = checkNotEmpty
 		}
-		out = append(out, key[Input]{path: s.Name, doc: s.Doc, ptr: func(*Input) any { return s.To }, check: check, file: s.File})
+		out = append(out, key[Input]{
+			path:  s.Name,
+			doc:   s.Doc,
+			ptr:   func(*Input) any { return s.To },
+			check: check,
+			file:  s.File,
+		})
 	}
 	return out
 }
 
-// inputs reads the list of inputs.
-func (r *reader) inputs(n ast.Node) {
+// readInputs reads the list of inputs.
+func (r *reader) readInputs(n ast.Node) {
 	if n == nil || n.Type() == ast.NullType {
 		return
 	}
@@ -126,26 +164,29 @@ func (r *reader) inputs(n ast.Node) {
 		return
 	}
 	for i, item := range list.Values {
-		if in, ok := r.input(item, fmt.Sprintf("%s[%d]", inputsPath, i)); ok {
-			if slices.ContainsFunc(r.config.Inputs, func(o Input) bool { return o.Name == in.Name }) {
-				r.add(item, fmt.Sprintf("%s[%d]", inputsPath, i), "another input is called "+quote(in.Name)+" too", "give each a name")
+		if in, ok := r.readInput(item, fmt.Sprintf("%s[%d]", inputsPath, i)); ok {
+			if slices.ContainsFunc(r.config.Inputs, func(input Input) bool { return input.Name == in.Name }) {
+				r.add(item, fmt.Sprintf("%s[%d]", inputsPath, i), "another input is called "+quote(in.Name)+" too",
+					"give each a name")
 			}
 			r.config.Inputs = append(r.config.Inputs, in)
 		}
 	}
 }
 
-func (r *reader) input(item ast.Node, path string) (in Input, ok bool) {
+// readInput reads one entry of the list of inputs, and adds its problems to r. ok is false if the entry has an invalid
+// key or no type.
+func (r *reader) readInput(item ast.Node, path string) (in Input, ok bool) {
 	values, ok := r.mapping(item, path)
 	if !ok {
 		return in, false
 	}
-	before := len(r.problems)
-	for _, t := range transports() { // the type decides which keys there are, wherever it stands
+	problemsBefore := len(r.problems)
+	for _, t := range transports() { // find the type first, because it determines the valid keys
 		for _, v := range values {
 			if k, isText := v.Key.(*ast.StringNode); isText && k.Value == "type" {
 				if text, _ := scalar(v.Value); text == t.name {
-					in.Run = t.open()
+					in.Run = t.newInput()
 				}
 			}
 		}
@@ -160,19 +201,20 @@ func (r *reader) input(item ast.Node, path string) (in Input, ok bool) {
 		switch {
 		case j >= 0:
 			setField(r, fields[j], path+"."+name, &in, v.Value)
+		// Without a valid type, the transport's keys are unknown, so none is reported.
 		case in.Run != nil:
-			r.unknown(v.Key, path+"."+name, names(fields))
+			r.addUnknownKey(v.Key, path+"."+name, keyPaths(fields))
 		}
 	}
-	if len(r.problems) > before {
+	if len(r.problems) > problemsBefore {
 		return in, false
 	}
 	if in.Run == nil {
 		r.add(item, path, "type is not given", "add one of "+strings.Join(transportNames(), ", "))
 		return in, false
 	}
-	if why := in.Run.Check(); why != "" {
-		r.add(item, path, why, "")
+	if reason := in.Run.Check(); reason != "" {
+		r.add(item, path, reason, "")
 	}
 	if in.Name == "" {
 		in.Name = in.Type
@@ -205,15 +247,15 @@ func checkEncoding(s string) string {
 	return ""
 }
 
-// checkZone accepts an offset or a name of the time zone database.
-func checkZone(s string) string {
+// checkTimeZone accepts a UTC offset or a name from the time zone database.
+func checkTimeZone(s string) string {
 	if _, err := ParseZone(s); err != nil {
 		return "is no time zone; write such as +08:00 or Asia/Urumqi"
 	}
 	return ""
 }
 
-// ParseZone reads what time_zone says.
+// ParseZone parses the value of time_zone.
 func ParseZone(s string) (*time.Location, error) {
 	if at, err := time.Parse("-07:00", s); err == nil {
 		_, offset := at.Zone()

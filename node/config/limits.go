@@ -9,23 +9,30 @@ import (
 	"fengsui/node/infra/limits"
 )
 
-// limitValue is the value of one of limits.Settable.
+// limitValue is a configurable resource limit: its definition in package limits, and a pointer to its value in a
+// Config.
 type limitValue struct {
 	limit limits.Limit
 	value *int64
 }
 
+// limitKeys returns one key for each configurable limit.
 func limitKeys() (list []key[Config]) {
 	for id, l := range limits.Settable() {
-		doc := l.What.EN + "; 0 = by the machine"
+		doc := l.Description.EN + "; 0 = by the machine"
 		if l.Constant {
-			doc = l.What.EN + "; 0 = " + limitValue{limit: l}.format(l.Value)
+			doc = l.Description.EN + "; 0 = " + limitValue{limit: l}.format(l.Value)
 		}
-		list = append(list, key[Config]{path: l.Key, doc: doc, ptr: func(c *Config) any { return limitValue{l, &c.Limits.Settable[id]} }})
+		list = append(list, key[Config]{
+			path: l.Key,
+			doc:  doc,
+			ptr:  func(c *Config) any { return limitValue{l, &c.Limits.Settable[id]} },
+		})
 	}
 	return list
 }
 
+// keys returns all settings of a Config, except for the lists of entries.
 func keys() []key[Config] { return slices.Concat(namedKeys(), limitKeys()) }
 
 func (v limitValue) format(n int64) string {
@@ -37,7 +44,7 @@ func (v limitValue) format(n int64) string {
 
 func (v limitValue) String() string { return v.format(*v.value) }
 
-func (v limitValue) set(text string) (complaint string) {
+func (v limitValue) set(text string) (problem string) {
 	n, ok := parseSize(text)
 	switch {
 	case v.limit.Bytes && !ok:

@@ -11,8 +11,8 @@ import (
 	"fengsui/capture/zone"
 )
 
-// names lists the keys a section of a list may hold.
-func names[T any](fields []key[T]) []string {
+// keyPaths returns the paths of the given keys.
+func keyPaths[T any](fields []key[T]) []string {
 	out := make([]string, len(fields))
 	for i, k := range fields {
 		out[i] = k.path
@@ -20,14 +20,15 @@ func names[T any](fields []key[T]) []string {
 	return out
 }
 
-// sources reads the list of capture sources.
-func (r *reader) sources(n ast.Node) {
+// readSources reads the list of capture sources.
+func (r *reader) readSources(n ast.Node) {
 	if n == nil || n.Type() == ast.NullType {
 		return
 	}
 	list, ok := n.(*ast.SequenceNode)
 	if !ok {
-		r.add(n, sourcesPath, "is "+kindOf(n)+", want a list", "start each source with a dash, such as `- interface: eth1`")
+		r.add(n, sourcesPath, "is "+kindOf(n)+", want a list",
+			"start each source with a dash, such as `- interface: eth1`")
 		return
 	}
 	fields := sourceKeys()
@@ -45,23 +46,27 @@ func (r *reader) sources(n ast.Node) {
 			}
 			j := slices.IndexFunc(fields, func(k key[Capture]) bool { return k.path == name })
 			if j < 0 {
-				r.unknown(v.Key, path+"."+name, names(fields))
+				r.addUnknownKey(v.Key, path+"."+name, keyPaths(fields))
 				continue
 			}
 			setField(r, fields[j], path+"."+name, &s, v.Value)
 		}
-		_, pcap := r.seen[path+".pcap"]
-		_, iface := r.seen[path+".interface"]
-		if pcap == iface {
+		_, hasPcap := r.seen[path+".pcap"]
+		_, hasInterface := r.seen[path+".interface"]
+		if hasPcap == hasInterface {
 			r.add(item, path, "wants exactly one of pcap and interface", "")
 		}
-		only, of, not := []string{"workers", "snaplen", "ring", "promiscuous"}, "interface", "pcap"
-		if iface {
-			only, of, not = []string{"speed", "repeat"}, "pcap", "interface"
+		invalidKeys := []string{"workers", "snaplen", "ring", "promiscuous"}
+		otherKind := "interface"
+		thisKind := "pcap"
+		if hasInterface {
+			invalidKeys = []string{"speed", "repeat"}
+			otherKind = "pcap"
+			thisKind = "interface"
 		}
-		for _, name := range only {
-			if _, given := r.seen[path+"."+name]; given && pcap != iface {
-				r.add(item, path+"."+name, "belongs to "+of+", not to "+not, "remove it")
+		for _, name := range invalidKeys {
+			if _, given := r.seen[path+"."+name]; given && hasPcap != hasInterface {
+				r.add(item, path+"."+name, "belongs to "+otherKind+", not to "+thisKind, "remove it")
 			}
 		}
 		if s.Name == "" {
@@ -71,8 +76,8 @@ func (r *reader) sources(n ast.Node) {
 	}
 }
 
-// zones reads the list of zones.
-func (r *reader) zones(n ast.Node) {
+// readZones reads the list of zones.
+func (r *reader) readZones(n ast.Node) {
 	if n == nil || n.Type() == ast.NullType {
 		return
 	}
@@ -82,7 +87,7 @@ func (r *reader) zones(n ast.Node) {
 		return
 	}
 	fields := zoneKeys()
-	before := len(r.problems)
+	problemsBefore := len(r.problems)
 	var zones []zone.Zone
 	for i, item := range list.Values {
 		path := fmt.Sprintf("%s[%d]", zonesPath, i)
@@ -98,7 +103,7 @@ func (r *reader) zones(n ast.Node) {
 			}
 			j := slices.IndexFunc(fields, func(k key[zoneEntry]) bool { return k.path == name })
 			if j < 0 {
-				r.unknown(v.Key, path+"."+name, names(fields))
+				r.addUnknownKey(v.Key, path+"."+name, keyPaths(fields))
 				continue
 			}
 			setField(r, fields[j], path+"."+name, &e, v.Value)
@@ -109,13 +114,14 @@ func (r *reader) zones(n ast.Node) {
 			}
 		}
 		z := zone.Zone{Name: e.name}
-		z.Kind, _ = zone.ParseKind(e.kind) // a wrong kind was reported
+		z.Kind, _ = zone.ParseKind(e.kind) // an invalid kind was already reported
 		for _, m := range e.members {
-			z.Member(m) // and so was a wrong member
+			z.AddMember(m) // an invalid member was already reported
 		}
 		zones = append(zones, z)
-		// Each zone is tried with those before it, so that a conflict is reported where it begins.
-		if len(r.problems) == before {
+		// Each zone is checked together with the earlier ones, so that a conflict is reported at the zone that
+		// introduces it.
+		if len(r.problems) == problemsBefore {
 			if _, err := zone.New(zones); err != nil {
 				r.add(item, path, err.Error(), "")
 			}

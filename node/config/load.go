@@ -16,8 +16,8 @@ import (
 	"fengsui/capture/yamltext"
 )
 
-// fileBytesMax bounds a configuration file. All that `fengsui help config` prints must fit, with the operator's zones and inputs added.
-// What would make the parser slow is refused by yamltext, whatever the size.
+// fileBytesMax bounds a configuration file. The output of `fengsui help config` must fit, plus the operator's zones and
+// inputs. yamltext rejects input that would make the parser slow, regardless of size.
 const fileBytesMax = 256 << 10
 
 // Overrides are the settings that come from outside the file.
@@ -26,8 +26,8 @@ type Overrides struct {
 	Flags   map[string]string // key path to text; wins over everything
 }
 
-// Load reads the file at path, applies the overrides and checks the whole. The error is a Problems holding everything that is
-// wrong, or, when the file cannot be read at all, an error that says so.
+// Load reads the file at path, applies the overrides and validates the result. The error is a Problems that lists every
+// problem, unless the file cannot be read at all.
 func Load(path string, o Overrides) (*Config, error) {
 	c, err := load(path, o)
 	if err != nil {
@@ -36,7 +36,7 @@ func Load(path string, o Overrides) (*Config, error) {
 	return c, nil
 }
 
-// Peek returns the settings that can be read, whatever is wrong with others: the file may be meant for a newer version.
+// Peek returns the valid settings and ignores any problems, because the file may be meant for a newer release.
 func Peek(path string, o Overrides) *Config {
 	if c, _ := load(path, o); c != nil {
 		return c
@@ -44,6 +44,7 @@ func Peek(path string, o Overrides) *Config {
 	return Default()
 }
 
+// load is like Load, but also returns the partly valid Config when the error is a Problems.
 func load(path string, o Overrides) (*Config, error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -60,37 +61,38 @@ func load(path string, o Overrides) (*Config, error) {
 	}
 	c, problems := parse(path, filepath.Dir(abs), text)
 	c.Path = abs
-	problems = append(problems, override(c, o)...)
+	problems = append(problems, applyOverrides(c, o)...)
 	if len(problems) == 0 {
-		problems = append(problems, relate(c, path)...)
+		problems = append(problems, crossCheck(c, path)...)
 	} else {
-		// Relations are only told about what is well formed, so that one mistake is not reported twice.
-		problems = append(problems, required(c, path, problems)...)
+		// Cross-checks need well-formed values. Skip them, so that one mistake is not reported twice.
+		problems = append(problems, checkRequired(c, path, problems)...)
 	}
 	if len(problems) > 0 {
 		return c, Problems(problems)
 	}
-	complete(c)
+	fillDerived(c)
 	return c, nil
 }
 
-// Parse reads a configuration from text alone; relative file names are taken relative to dir. name stands for the file in problems.
+// Parse reads a configuration from text, without overrides. Relative file names are resolved against dir. Problems use
+// name as the file name.
 func Parse(name, dir string, text []byte) (*Config, error) {
 	c, problems := parse(name, dir, text)
 	if len(problems) == 0 {
-		problems = append(problems, relate(c, name)...)
+		problems = append(problems, crossCheck(c, name)...)
 	} else {
-		problems = append(problems, required(c, name, problems)...)
+		problems = append(problems, checkRequired(c, name, problems)...)
 	}
 	if len(problems) > 0 {
 		return nil, Problems(problems)
 	}
-	complete(c)
+	fillDerived(c)
 	return c, nil
 }
 
-// complete fills what follows from other settings.
-func complete(c *Config) {
+// fillDerived sets the defaults that depend on other settings.
+func fillDerived(c *Config) {
 	if c.Name == "" {
 		c.Name = c.Site
 	}
@@ -108,28 +110,31 @@ type reader struct {
 func parse(name, dir string, text []byte) (*Config, []Problem) {
 	r := &reader{name: name, dir: dir, config: Default(), seen: map[string]int{}}
 	if len(text) > fileBytesMax {
-		r.add(nil, "", fmt.Sprintf("is larger than %d KiB", fileBytesMax>>10), "a configuration is a short text; is this the right file?")
+		r.add(nil, "", fmt.Sprintf("is larger than %d KiB", fileBytesMax>>10),
+			"a configuration is a short text; is this the right file?")
 		return r.config, r.problems
 	}
-	if text = document.PlainText(text); slices.Contains(text, 0) {
+	text = document.PlainText(text)
+	if slices.Contains(text, 0) {
 		r.add(nil, "", "is not text", "is this the right file?")
 		return r.config, r.problems
 	}
 	file, err := yamltext.Parse(text, parser.AllowDuplicateMapKey())
 	if err != nil {
-		r.syntax(err)
-		return r.config, explain(name, text, r.problems)
+		r.addSyntaxError(err)
+		return r.config, addEncodingHints(name, text, r.problems)
 	}
 	docs := 0
 	for _, d := range file.Docs {
 		if d.Body == nil {
 			continue
 		}
-		if docs++; docs > 1 {
+		docs++
+		if docs > 1 {
 			r.add(d.Body, "", "a second document starts here", "keep one document in the file")
 			break
 		}
-		r.section(d.Body, "")
+		r.readSection(d.Body, "")
 	}
 	slices.SortStableFunc(r.problems, func(a, b Problem) int {
 		if a.Line != b.Line {
@@ -137,25 +142,27 @@ func parse(name, dir string, text []byte) (*Config, []Problem) {
 		}
 		return a.Column - b.Column
 	})
-	return r.config, explain(name, text, r.problems)
+	return r.config, addEncodingHints(name, text, r.problems)
 }
 
+// add records a problem with the given key, at the position of n if n is not nil.
 func (r *reader) add(n ast.Node, key, text, hint string) {
 	p := Problem{File: r.name, Key: key, Text: text, Hint: hint}
 	if n != nil {
-		p.Line, p.Column = position(start(n))
+		p.Line, p.Column = position(firstToken(n))
 	}
 	r.problems = append(r.problems, p)
 }
 
-// start is the token a person would point at: a block of keys starts at its first key, which the parser does not say.
-func start(n ast.Node) *token.Token {
+// firstToken returns the token at which to report a problem with n. For a block mapping that is its first key, not the
+// token that the parser gives.
+func firstToken(n ast.Node) *token.Token {
 	switch m := n.(type) {
 	case *ast.MappingValueNode:
-		return start(m.Key)
+		return firstToken(m.Key)
 	case *ast.MappingNode:
 		if !m.IsFlowStyle && len(m.Values) > 0 {
-			return start(m.Values[0])
+			return firstToken(m.Values[0])
 		}
 	}
 	return n.GetToken()
@@ -168,13 +175,19 @@ func position(t *token.Token) (line, column int) {
 	return max(t.Position.Line, 1), max(t.Position.Column, 1)
 }
 
-// syntax reports text that is not YAML. Only the first such place is known to the parser.
-func (r *reader) syntax(err *yamltext.Error) {
-	p := Problem{File: r.name, Line: max(err.Line, 1), Column: max(err.Column, 1), Text: "not YAML: " + oneLine(err.Reason), Hint: "check indentation, colons and quotes there"}
+// addSyntaxError reports invalid YAML. The parser finds only the first such error.
+func (r *reader) addSyntaxError(err *yamltext.Error) {
+	p := Problem{
+		File:   r.name,
+		Line:   max(err.Line, 1),
+		Column: max(err.Column, 1),
+		Text:   "not YAML: " + oneLine(err.Reason),
+		Hint:   "check indentation, colons and quotes there",
+	}
 	r.problems = append(r.problems, p)
 }
 
-// oneLine keeps a message from another library to one bounded line.
+// oneLine shortens a library's error message to one line of bounded length.
 func oneLine(s string) string {
 	s, _, _ = strings.Cut(s, "\n")
 	if len(s) > 160 {
@@ -183,8 +196,8 @@ func oneLine(s string) string {
 	return s
 }
 
-// section walks one mapping whose keys all start with prefix.
-func (r *reader) section(n ast.Node, prefix string) {
+// readSection reads one mapping whose key paths all start with prefix.
+func (r *reader) readSection(n ast.Node, prefix string) {
 	values, ok := r.mapping(n, strings.TrimSuffix(prefix, "."))
 	if !ok {
 		return
@@ -196,23 +209,25 @@ func (r *reader) section(n ast.Node, prefix string) {
 			continue
 		}
 		path := prefix + name
+		// New files have the top-level dotted key capture.external_net. The same setting inside the capture section
+		// takes precedence, so skip the dotted key if that has been read.
 		if _, nested := r.seen[path]; nested && name == externalNetPath {
 			continue
 		}
 		if path == sourcesPath {
-			r.sources(v.Value)
+			r.readSources(v.Value)
 			continue
 		}
 		if path == zonesPath {
-			r.zones(v.Value)
+			r.readZones(v.Value)
 			continue
 		}
 		if path == inputsPath {
-			r.inputs(v.Value)
+			r.readInputs(v.Value)
 			continue
 		}
 		if path == sharePath {
-			r.shares(v.Value)
+			r.readShares(v.Value)
 			continue
 		}
 		if i := slices.IndexFunc(fields, func(k key[Config]) bool { return k.path == path }); i >= 0 {
@@ -221,11 +236,11 @@ func (r *reader) section(n ast.Node, prefix string) {
 		}
 		if slices.ContainsFunc(fields, func(k key[Config]) bool { return strings.HasPrefix(k.path, path+".") }) {
 			if v.Value != nil && v.Value.Type() != ast.NullType { // an empty section means its defaults
-				r.section(v.Value, path+".")
+				r.readSection(v.Value, path+".")
 			}
 			continue
 		}
-		r.unknown(v.Key, path, siblings(prefix))
+		r.addUnknownKey(v.Key, path, keysUnder(prefix))
 	}
 }
 
@@ -242,7 +257,8 @@ func (r *reader) mapping(n ast.Node, path string) ([]*ast.MappingValueNode, bool
 	return nil, false
 }
 
-// keyName returns the name of one entry, or reports why it has none, or that it was given before.
+// keyName returns the name of an entry. It adds a problem and returns false if the key is not a string or is a
+// duplicate.
 func (r *reader) keyName(v *ast.MappingValueNode, prefix string) (string, bool) {
 	s, ok := v.Key.(*ast.StringNode)
 	if !ok {
@@ -251,7 +267,8 @@ func (r *reader) keyName(v *ast.MappingValueNode, prefix string) (string, bool) 
 	}
 	path := prefix + s.Value
 	if s.Value == externalNetPath {
-		path += " (in one line)" // see NewSiteDefaults
+		// a separate entry in seen, so that the dotted key and the nested key are not duplicates
+		path += " (in one line)"
 	}
 	if line, again := r.seen[path]; again {
 		r.add(v.Key, path, fmt.Sprintf("given twice, first on line %d", line), "keep one of them")
@@ -261,10 +278,11 @@ func (r *reader) keyName(v *ast.MappingValueNode, prefix string) (string, bool) 
 	return s.Value, true
 }
 
-func (r *reader) unknown(n ast.Node, path string, known []string) {
+func (r *reader) addUnknownKey(n ast.Node, path string, known []string) {
 	last := path[strings.LastIndexByte(path, '.')+1:]
 	if slices.Contains(known, last+"_file") {
-		r.add(n, path, "secrets are not written into this file", "put it into a file of mode 0600 and use "+last+"_file")
+		r.add(n, path, "secrets are not written into this file",
+			"put it into a file of mode 0600 and use "+last+"_file")
 		return
 	}
 	if instead, ok := secretKeys[last]; ok {
@@ -278,8 +296,8 @@ func (r *reader) unknown(n ast.Node, path string, known []string) {
 	r.add(n, path, "unknown key", hint)
 }
 
-// siblings lists the names that may stand directly under prefix.
-func siblings(prefix string) []string {
+// keysUnder lists the names that are valid directly under prefix.
+func keysUnder(prefix string) []string {
 	paths := []string{sourcesPath, zonesPath, inputsPath, sharePath}
 	for _, k := range keys() {
 		paths = append(paths, k.path)

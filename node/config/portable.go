@@ -8,20 +8,20 @@ import (
 	"strings"
 )
 
-// Setting is a key with its value as YAML. Backups hold it as JSON: fields are only ever added.
+// Setting is a key with its value as YAML. Backups store it as JSON, so fields may only be added.
 type Setting struct {
 	Key   string `json:"key"`
 	Value string `json:"value"`
 	File  bool   `json:"file,omitempty"` // the value names a file or a directory
 }
 
-// Text returns the value if it is a text, else "".
+// Text returns the value if it is a string, or else "".
 func (s Setting) Text() string {
 	text, _ := strconv.Unquote(s.Value)
 	return text
 }
 
-// Portable is a configuration that can be edited and written as a file again, wherever its values came from.
+// Portable is a configuration that can be edited and written back to a file, regardless of where its values came from.
 type Portable struct {
 	Keys  []Setting              `json:"keys,omitempty"`
 	Lists map[string][][]Setting `json:"lists,omitempty"` // capture.sources, inputs, share
@@ -30,10 +30,12 @@ type Portable struct {
 
 // Portable returns the settings that were given or differ from their defaults.
 func (c *Config) Portable() Portable {
-	p, plain := Portable{Lists: map[string][][]Setting{}}, Default()
-	plain.Name = c.Site
+	p := Portable{Lists: map[string][][]Setting{}}
+	defaults := Default()
+	defaults.Name = c.Site
 	for _, k := range keys() {
-		if value := dumpValue(k.ptr(c)); value != `""` && (c.Given(k.path) || value != dumpValue(k.ptr(plain))) {
+		if value := dumpValue(k.ptr(c)); value != `""` && (c.IsSet(k.path) || value != dumpValue(k.ptr(defaults))) {
+			// The key "plan" holds either an ID or an absolute path, and names a file only in the second case.
 			p.Keys = append(p.Keys, Setting{k.path, value, k.file || k.path == "plan" && filepath.IsAbs(c.Plan)})
 		}
 	}
@@ -69,6 +71,7 @@ func settingsOf[T any](fields []key[T], of *T) (list []Setting) {
 func (p Portable) YAML() string {
 	var order []string
 	sections := map[string]string{}
+	// add appends a key to the text of its top-level section, indenting it if it is nested.
 	add := func(path, value string) {
 		section, name, nested := strings.Cut(path, ".")
 		if _, known := sections[section]; !known {

@@ -10,9 +10,10 @@ type Problem struct {
 	File   string // file name as given, or "environment", "flags"
 	Line   int    // from 1; 0 when the problem has no place in a file
 	Column int    // from 1, in characters
-	Key    string // key path such as capture.sources[0].speed, or the variable or flag; "" when the text is not YAML at all
-	Text   string // what is wrong
-	Hint   string // what to do; "" when Text says it
+	// key path such as capture.sources[0].speed, or the variable or flag; "" when the text is not YAML at all
+	Key  string
+	Text string // description of the problem
+	Hint string // how to fix it; "" if Text already says so
 }
 
 // String renders the problem in one line: file:line:column: key: text; hint.
@@ -32,7 +33,8 @@ func (p Problem) String() string {
 	return b.String()
 }
 
-// Problems is the error Load returns: everything that is wrong, in the order of the file, then the environment, then flags.
+// Problems is the error Load returns: everything that is wrong, in the order of the file, then the environment, then
+// flags.
 type Problems []Problem
 
 // Error renders one problem a line.
@@ -44,7 +46,7 @@ func (ps Problems) Error() string {
 	return strings.Join(lines, "\n")
 }
 
-// Nearest returns the candidate most like name, or "" when none is alike enough to be what was meant.
+// Nearest returns the candidate most similar to name, or "" if none is close enough for name to be a typo of it.
 func Nearest(name string, candidates []string) string {
 	best, bestDistance := "", 1+len(name)/3
 	for _, c := range candidates {
@@ -55,12 +57,15 @@ func Nearest(name string, candidates []string) string {
 	return best
 }
 
-// editDistance counts the insertions, deletions, replacements and swaps of neighbours between two short names. Long names
-// are cut: they are nobody's typing error.
+// editDistance counts the insertions, deletions, substitutions and adjacent transpositions between two names. Long
+// names are truncated, because they are not typos.
 func editDistance(a, b string) int {
 	const longest = 64
-	a, b = a[:min(len(a), longest)], b[:min(len(b), longest)]
-	before, prev, row := make([]int, len(b)+1), make([]int, len(b)+1), make([]int, len(b)+1)
+	a = a[:min(len(a), longest)]
+	b = b[:min(len(b), longest)]
+	prevPrev := make([]int, len(b)+1)
+	prev := make([]int, len(b)+1)
+	row := make([]int, len(b)+1)
 	for j := range prev {
 		prev[j] = j
 	}
@@ -73,10 +78,10 @@ func editDistance(a, b string) int {
 			}
 			row[j] = min(prev[j]+1, row[j-1]+1, prev[j-1]+cost)
 			if i > 1 && j > 1 && a[i-1] == b[j-2] && a[i-2] == b[j-1] {
-				row[j] = min(row[j], before[j-2]+1)
+				row[j] = min(row[j], prevPrev[j-2]+1)
 			}
 		}
-		before, prev, row = prev, row, before
+		prevPrev, prev, row = prev, row, prevPrev
 	}
 	return prev[len(b)]
 }

@@ -8,15 +8,17 @@ import (
 	"time"
 )
 
-// live lists the keys that a running node takes over.
-var live = []string{
-	"parent.via", "parent.others", "governor.link", "governor.upward", "backup.every", "backup.dir", "backup.parent", "backup.quota", "upgrade.keys", "log.level",
+// reloadableKeys lists the keys that take effect without a restart.
+var reloadableKeys = []string{
+	"parent.via", "parent.others", "governor.link", "governor.upward", "backup.every",
+	"backup.dir", "backup.parent", "backup.quota", "upgrade.keys", "log.level",
 	"capture.home_net", "console.log_directories", "store.nodes", "store.mirror_nodes",
 }
 
-func isLive(path string) bool { return slices.Contains(live, path) }
+func isReloadable(path string) bool { return slices.Contains(reloadableKeys, path) }
 
-// changesCopies reports whether next has another number of copies on storage nodes, or moves a storage node from one copy to the other.
+// changesCopies reports whether next has another number of copies on storage nodes, or moves a storage node from one
+// copy to the other.
 func (s Store) changesCopies(next Store) bool {
 	if (len(s.Nodes) == 0) != (len(next.Nodes) == 0) || (len(s.MirrorNodes) == 0) != (len(next.MirrorNodes) == 0) {
 		return true
@@ -28,47 +30,55 @@ func sharesAddress(a, b []string) bool {
 	return slices.ContainsFunc(a, func(address string) bool { return slices.Contains(b, address) })
 }
 
-// Reloaded tells what became of the keys that have changed.
+// Reloaded lists the changed keys by the outcome of a reload.
 type Reloaded struct {
 	Applied []string `json:"applied"`
 	Restart []string `json:"restart" doc:"in force only after a restart"`
 	Failed  []string `json:"failed,omitempty" doc:"sources and inputs that could not be opened, with the cause; they are tried again"`
 }
 
-// Reload returns the configuration of a node that has run with c since started, once it has taken from next what it can. A key also counts as changed when the
-// file that it names was written since.
+// Reload returns c with the reloadable settings of next applied. started is when the node began to run with c. A key
+// also counts as changed if the file that it names was modified since then.
 func (c *Config) Reload(next *Config, started time.Time) (*Config, Reloaded) {
-	merged, r := *c, Reloaded{Applied: []string{}, Restart: []string{}}
+	merged := *c
+	r := Reloaded{Applied: []string{}, Restart: []string{}}
 	for _, k := range keys() {
 		same := dumpValue(k.ptr(c)) == dumpValue(k.ptr(next))
 		switch {
 		case !same && (k.path == "store.nodes" || k.path == "store.mirror_nodes") && c.Store.changesCopies(next.Store):
 			r.Restart = append(r.Restart, k.path)
-		case !same && isLive(k.path):
+		case !same && isReloadable(k.path):
 			reflect.ValueOf(k.ptr(&merged)).Elem().Set(reflect.ValueOf(k.ptr(next)).Elem())
 			r.Applied = append(r.Applied, k.path)
 		case !same, k.file && writtenSince(k.ptr(c), started):
 			r.Restart = append(r.Restart, k.path)
 		}
 	}
-	fixed := len(r.Applied)
+	listsStart := len(r.Applied)
+	// Compare the lists by their dumped text. Changes to sources and inputs apply at once; the others need a restart.
 	for path, dump := range map[string]func(*Config, *strings.Builder){
-		sourcesPath: (*Config).dumpSources, zonesPath: (*Config).dumpZones, inputsPath: (*Config).dumpInputs, sharePath: (*Config).dumpShares,
+		sourcesPath: (*Config).dumpSources,
+		zonesPath:   (*Config).dumpZones,
+		inputsPath:  (*Config).dumpInputs,
+		sharePath:   (*Config).dumpShares,
 	} {
-		var was, is strings.Builder
-		dump(c, &was)
-		dump(next, &is)
+		var oldText, newText strings.Builder
+		dump(c, &oldText)
+		dump(next, &newText)
 		switch {
-		case was.String() == is.String():
+		case oldText.String() == newText.String():
 		case path == sourcesPath || path == inputsPath:
 			r.Applied = append(r.Applied, path)
 		default:
 			r.Restart = append(r.Restart, path)
 		}
 	}
-	merged.Capture, merged.Inputs = next.Capture, next.Inputs
-	merged.given = slices.Concat(slices.DeleteFunc(slices.Clone(c.given), isLive), slices.DeleteFunc(slices.Clone(next.given), func(k string) bool { return !isLive(k) }))
-	slices.Sort(r.Applied[fixed:])
+	merged.Capture = next.Capture
+	merged.Inputs = next.Inputs
+	// Whether a key was set explicitly comes from next for reloadable keys, and from c for the others.
+	merged.explicitKeys = slices.Concat(slices.DeleteFunc(slices.Clone(c.explicitKeys), isReloadable),
+		slices.DeleteFunc(slices.Clone(next.explicitKeys), func(k string) bool { return !isReloadable(k) }))
+	slices.Sort(r.Applied[listsStart:])
 	slices.Sort(r.Restart)
 	return &merged, r
 }
@@ -82,20 +92,27 @@ func writtenSince(value any, since time.Time) bool {
 	return err == nil && !info.IsDir() && info.ModTime().After(since)
 }
 
-// Missing reports the files that a node would read at its start and that are not there. Directories that it writes to it makes itself.
-func (c *Config) Missing() (out Problems) {
-	look := func(key, name string) {
+// MissingFiles reports missing files that the node would read at startup. It skips the directories that the node writes
+// to, which the node creates itself.
+func (c *Config) MissingFiles() (out Problems) {
+	check := func(key, name string) {
 		if _, err := os.Stat(name); name != "" && err != nil {
-			out = append(out, Problem{File: c.Path, Key: key, Text: err.Error(), Hint: "put it there, or remove the key"})
+			out = append(out, Problem{
+				File: c.Path,
+				Key:  key,
+				Text: err.Error(),
+				Hint: "put it there, or remove the key",
+			})
 		}
 	}
 	for _, k := range keys() {
-		if name, ok := k.ptr(c).(*string); ok && k.file && !slices.Contains([]string{"data", "files.store", "evidence.dir", "backup.dir"}, k.path) {
-			look(k.path, *name)
+		if name, ok := k.ptr(c).(*string); ok && k.file &&
+			!slices.Contains([]string{"data", "files.store", "evidence.dir", "backup.dir"}, k.path) {
+			check(k.path, *name)
 		}
 	}
 	for _, s := range c.Capture {
-		look(sourcesPath, s.Pcap)
+		check(sourcesPath, s.Pcap)
 	}
 	return out
 }

@@ -12,39 +12,87 @@ import (
 	"fengsui/capture/event"
 )
 
-// Share is a system of others that is told of alerts and events.
+// Share is an external system to which alerts and events are forwarded.
 type Share struct {
 	Name        string
 	Type        string   // syslog, webhook or kafka
 	To          string   // host:port of syslog, URL of a webhook
-	Brokers     []string // of Kafka
-	Topic       string   // of Kafka
+	Brokers     []string // Kafka only
+	Topic       string   // Kafka only
 	What        []string // alerts, third-party, logs, events; empty = alerts
-	Filter      string   // in the language of searches; "" = everything
+	Filter      string   // in the search query language; "" = everything
 	Format      string   // json or cef
-	Hide, Mask  []string // fields
-	TLS         bool     // for syslog and Kafka; a URL says it itself
-	Authorities string   // PEM file; "" = those of the system
-	TokenFile   string   // of a webhook
+	Hide, Mask  []string // fields to omit, and fields to mask
+	TLS         bool     // for syslog and Kafka; a webhook's URL scheme selects TLS
+	Authorities string   // PEM file of trusted CAs; "" = the system's
+	TokenFile   string   // webhook only
 }
 
 const sharePath = "share"
 
 func shareKeys() []key[Share] {
 	return []key[Share]{
-		{path: "type", doc: "syslog, webhook or kafka", ptr: func(s *Share) any { return &s.Type }, check: oneOf("syslog", "webhook", "kafka")},
+		{
+			path:  "type",
+			doc:   "syslog, webhook or kafka",
+			ptr:   func(s *Share) any { return &s.Type },
+			check: oneOf("syslog", "webhook", "kafka"),
+		},
 		{path: "name", doc: "what the target is called", ptr: func(s *Share) any { return &s.Name }, check: checkName},
-		{path: "to", doc: "host:port of syslog, or the URL of a webhook", ptr: func(s *Share) any { return &s.To }, check: checkNotEmpty},
-		{path: "brokers", doc: "of Kafka, each host:port", ptr: func(s *Share) any { return &s.Brokers }, check: checkNotEmpty},
+		{
+			path:  "to",
+			doc:   "host:port of syslog, or the URL of a webhook",
+			ptr:   func(s *Share) any { return &s.To },
+			check: checkNotEmpty,
+		},
+		{
+			path:  "brokers",
+			doc:   "of Kafka, each host:port",
+			ptr:   func(s *Share) any { return &s.Brokers },
+			check: checkNotEmpty,
+		},
 		{path: "topic", doc: "of Kafka", ptr: func(s *Share) any { return &s.Topic }, check: checkNotEmpty},
-		{path: "what", doc: "alerts (of the site and those below), third-party (alerts of others' devices), logs, events", ptr: func(s *Share) any { return &s.What }, check: oneOf("alerts", "third-party", "logs", "events")},
-		{path: "filter", doc: "only what a search for this would find", ptr: func(s *Share) any { return &s.Filter }, check: checkNotEmpty},
+		{
+			path:  "what",
+			doc:   "alerts (of the site and those below), third-party (alerts of others' devices), logs, events",
+			ptr:   func(s *Share) any { return &s.What },
+			check: oneOf("alerts", "third-party", "logs", "events"),
+		},
+		{
+			path:  "filter",
+			doc:   "only what a search for this would find",
+			ptr:   func(s *Share) any { return &s.Filter },
+			check: checkNotEmpty,
+		},
 		{path: "format", doc: "json or cef", ptr: func(s *Share) any { return &s.Format }, check: oneOf("json", "cef")},
-		{path: "hide", doc: "fields that do not leave the site", ptr: func(s *Share) any { return &s.Hide }, check: checkField},
-		{path: "mask", doc: "fields of which only the first letter does", ptr: func(s *Share) any { return &s.Mask }, check: checkField},
+		{
+			path:  "hide",
+			doc:   "fields that do not leave the site",
+			ptr:   func(s *Share) any { return &s.Hide },
+			check: checkField,
+		},
+		{
+			// Only the first letter of a masked field leaves the site.
+			path:  "mask",
+			doc:   "fields of which only the first letter does",
+			ptr:   func(s *Share) any { return &s.Mask },
+			check: checkField,
+		},
 		{path: "tls", doc: "for syslog and Kafka", ptr: func(s *Share) any { return &s.TLS }},
-		{path: "authorities", doc: "PEM file with who may have signed the target's certificate; left out: the system's", ptr: func(s *Share) any { return &s.Authorities }, check: checkNotEmpty, file: true},
-		{path: "token_file", doc: "file with the token a webhook wants", ptr: func(s *Share) any { return &s.TokenFile }, check: checkNotEmpty, file: true},
+		{
+			path:  "authorities",
+			doc:   "PEM file with who may have signed the target's certificate; left out: the system's",
+			ptr:   func(s *Share) any { return &s.Authorities },
+			check: checkNotEmpty,
+			file:  true,
+		},
+		{
+			path:  "token_file",
+			doc:   "file with the token a webhook wants",
+			ptr:   func(s *Share) any { return &s.TokenFile },
+			check: checkNotEmpty,
+			file:  true,
+		},
 	}
 }
 
@@ -55,8 +103,8 @@ func checkField(s string) string {
 	return ""
 }
 
-// shares reads the list of targets.
-func (r *reader) shares(n ast.Node) {
+// readShares reads the list of forwarding targets.
+func (r *reader) readShares(n ast.Node) {
 	if n == nil || n.Type() == ast.NullType {
 		return
 	}
@@ -81,7 +129,7 @@ func (r *reader) shares(n ast.Node) {
 			}
 			j := slices.IndexFunc(fields, func(k key[Share]) bool { return k.path == name })
 			if j < 0 {
-				r.unknown(v.Key, path+"."+name, names(fields))
+				r.addUnknownKey(v.Key, path+"."+name, keyPaths(fields))
 				continue
 			}
 			setField(r, fields[j], path+"."+name, &s, v.Value)
@@ -92,18 +140,18 @@ func (r *reader) shares(n ast.Node) {
 		if len(r.problems) > before {
 			continue
 		}
-		if why := s.wrong(); why != "" {
-			r.add(item, path, why, "")
+		if problem := s.validate(); problem != "" {
+			r.add(item, path, problem, "")
 		}
-		if slices.ContainsFunc(r.config.Share, func(o Share) bool { return o.Name == s.Name }) {
+		if slices.ContainsFunc(r.config.Share, func(share Share) bool { return share.Name == s.Name }) {
 			r.add(item, path, "another target is called "+quote(s.Name)+" too", "give each a name")
 		}
 		r.config.Share = append(r.config.Share, s)
 	}
 }
 
-// wrong says what does not go together.
-func (s *Share) wrong() string {
+// validate describes the first missing or conflicting setting, or returns "".
+func (s *Share) validate() string {
 	switch {
 	case s.Type == "":
 		return "type is not given; add one of syslog, webhook, kafka"
@@ -119,18 +167,18 @@ func (s *Share) wrong() string {
 		}
 		return ""
 	case s.Type == "syslog":
-		return checkPlace(s.To)
+		return checkHostPort(s.To)
 	}
 	for _, b := range s.Brokers {
-		if why := checkPlace(b); why != "" {
-			return why
+		if problem := checkHostPort(b); problem != "" {
+			return problem
 		}
 	}
 	return ""
 }
 
-func checkPlace(s string) string {
-	if host, port, err := net.SplitHostPort(s); err != nil || host == "" || !goodPort(port, false) {
+func checkHostPort(s string) string {
+	if host, port, err := net.SplitHostPort(s); err != nil || host == "" || !isValidPort(port, false) {
 		return quote(s) + " is no address; write such as 10.20.0.9:6514"
 	}
 	return ""

@@ -11,7 +11,7 @@ import (
 	"github.com/goccy/go-yaml/ast"
 )
 
-// kindOf names the form of a node the way a person would.
+// kindOf describes a YAML node's type for an error message.
 func kindOf(n ast.Node) string {
 	if n == nil {
 		return "nothing"
@@ -35,7 +35,8 @@ func kindOf(n ast.Node) string {
 	return "something else"
 }
 
-// scalar returns the text of a node that may stand for text or number. Numbers keep the digits as written: a site code is text.
+// scalar returns the text of a string or number node. Numbers keep their digits as written, because a site code is
+// text.
 func scalar(n ast.Node) (string, bool) {
 	switch v := n.(type) {
 	case *ast.StringNode:
@@ -50,9 +51,9 @@ func scalar(n ast.Node) (string, bool) {
 	return "", false
 }
 
-// setField converts one node into the place its key points to, or reports why not.
+// setField stores a YAML node's value in the key's field, or adds a problem.
 func setField[T any](r *reader, k key[T], path string, into *T, n ast.Node) {
-	wrong := func(want string) { r.add(n, path, "is "+kindOf(n)+", want "+want, "") }
+	addTypeError := func(want string) { r.add(n, path, "is "+kindOf(n)+", want "+want, "") }
 	if n == nil || n.Type() == ast.NullType {
 		r.add(n, path, "has no value", "give one or remove the key")
 		return
@@ -61,38 +62,42 @@ func setField[T any](r *reader, k key[T], path string, into *T, n ast.Node) {
 	case *bool:
 		b, ok := n.(*ast.BoolNode)
 		if !ok {
-			wrong("true or false")
+			addTypeError("true or false")
 			return
 		}
 		*p = b.Value
 	case *[]string:
-		r.list(n, path, k.check, p)
+		r.readList(n, path, k.check, p)
 	case *map[string]string:
-		r.variables(n, path, k.check, p)
+		r.readVariables(n, path, k.check, p)
 	default:
 		text, ok := scalar(n)
-		if list, isList := n.(*ast.SequenceNode); !ok && isList && (k.path == "capture.home_net" || k.path == "capture.external_net") {
-			text, ok = ruleList(list) // [a,b] is a list to YAML and one value to rules
+		// These two settings are strings, but also accept a YAML list.
+		if list, isList := n.(*ast.SequenceNode); !ok && isList &&
+			(k.path == "capture.home_net" || k.path == "capture.external_net") {
+			text, ok = ruleList(list) // YAML parses [a,b] as a list, but the rule language treats it as one value
 		}
+		// An autoBool is parsed from text, but YAML has already parsed true and false as booleans.
 		if _, auto := p.(autoBool); auto && n.Type() == ast.BoolType {
-			text, ok = n.GetToken().Value, true
+			text = n.GetToken().Value
+			ok = true
 		}
 		if !ok {
-			wrong(wanted(p))
+			addTypeError(describeType(p))
 			return
 		}
-		if complaint := setText(k, into, r.dir, text); complaint != "" {
-			r.add(n, path, quote(text)+" "+complaint, "")
+		if problem := setText(k, into, r.dir, text); problem != "" {
+			r.add(n, path, quote(text)+" "+problem, "")
 		}
 	}
-	r.config.given = append(r.config.given, path)
+	r.config.explicitKeys = append(r.config.explicitKeys, path)
 }
 
-func wanted(p any) string {
+func describeType(p any) string {
 	switch p := p.(type) {
 	case limitValue:
 		if p.limit.Bytes {
-			return wanted(p.value)
+			return describeType(p.value)
 		}
 		return "a number"
 	case autoBool:
@@ -107,15 +112,15 @@ func wanted(p any) string {
 	return "text (put it in quotes)"
 }
 
-// setText converts text into the place its key points to and checks it. It returns "" or the complaint.
+// setText parses and validates text and stores it in the key's field. It returns "" or a description of the problem.
 func setText[T any](k key[T], into *T, dir, text string) string {
-	limit, bounded := bounds(k.path)
+	limit, bounded := boundsOf(k.path)
 	outside := func(v float64) bool { return bounded && !(v >= limit.min && v <= limit.max) }
 	switch p := k.ptr(into).(type) {
 	case *string:
 		if k.check != nil {
-			if complaint := k.check(text); complaint != "" {
-				return complaint
+			if problem := k.check(text); problem != "" {
+				return problem
 			}
 		}
 		if k.file && !filepath.IsAbs(text) {
@@ -172,8 +177,8 @@ func setText[T any](k key[T], into *T, dir, text string) string {
 		var list []string
 		for _, item := range strings.Split(text, ",") {
 			item = strings.TrimSpace(item)
-			if complaint := k.check(item); complaint != "" {
-				return complaint
+			if problem := k.check(item); problem != "" {
+				return problem
 			}
 			list = append(list, item)
 		}
@@ -184,7 +189,7 @@ func setText[T any](k key[T], into *T, dir, text string) string {
 	return ""
 }
 
-func (r *reader) list(n ast.Node, path string, check func(string) string, p *[]string) {
+func (r *reader) readList(n ast.Node, path string, check func(string) string, p *[]string) {
 	seq, ok := n.(*ast.SequenceNode)
 	if !ok {
 		r.add(n, path, "is "+kindOf(n)+", want a list", "write [a, b] or one dash a line")
@@ -198,8 +203,8 @@ func (r *reader) list(n ast.Node, path string, check func(string) string, p *[]s
 			r.add(item, at, "is "+kindOf(item)+", want text", "")
 			continue
 		}
-		if complaint := check(text); complaint != "" {
-			r.add(item, at, quote(text)+" "+complaint, "")
+		if problem := check(text); problem != "" {
+			r.add(item, at, quote(text)+" "+problem, "")
 			continue
 		}
 		out = append(out, text)
@@ -207,8 +212,8 @@ func (r *reader) list(n ast.Node, path string, check func(string) string, p *[]s
 	*p = out
 }
 
-// variables reads rule variables: upper-case names with rule-language values.
-func (r *reader) variables(n ast.Node, path string, check func(string) string, p *map[string]string) {
+// readVariables reads rule variables, which have upper-case names and values in the rule language.
+func (r *reader) readVariables(n ast.Node, path string, check func(string) string, p *map[string]string) {
 	values, ok := r.mapping(n, path)
 	if !ok {
 		return
@@ -219,8 +224,9 @@ func (r *reader) variables(n ast.Node, path string, check func(string) string, p
 		if !ok {
 			continue
 		}
-		if !variableName(name) {
-			r.add(v.Key, path+"."+quote(name), "is not a variable name", "use capitals, digits and underscores, such as HTTP_SERVERS")
+		if !isVariableName(name) {
+			r.add(v.Key, path+"."+quote(name), "is not a variable name",
+				"use capitals, digits and underscores, such as HTTP_SERVERS")
 			continue
 		}
 		text, ok := scalar(v.Value)
@@ -231,8 +237,8 @@ func (r *reader) variables(n ast.Node, path string, check func(string) string, p
 			r.add(v.Value, path+"."+name, "is "+kindOf(v.Value)+", want text or a list", "")
 			continue
 		}
-		if complaint := check(text); complaint != "" {
-			r.add(v.Value, path+"."+name, quote(text)+" "+complaint, "")
+		if problem := check(text); problem != "" {
+			r.add(v.Value, path+"."+name, quote(text)+" "+problem, "")
 			continue
 		}
 		out[name] = text
@@ -240,7 +246,7 @@ func (r *reader) variables(n ast.Node, path string, check func(string) string, p
 	*p = out
 }
 
-func variableName(s string) bool {
+func isVariableName(s string) bool {
 	for i, r := range s {
 		if !(r >= 'A' && r <= 'Z' || r == '_' || i > 0 && r >= '0' && r <= '9') {
 			return false
@@ -249,7 +255,7 @@ func variableName(s string) bool {
 	return s != "" && len(s) <= 64
 }
 
-// ruleList writes a YAML list of texts, nested lists included, as the rule language writes it.
+// ruleList converts a YAML list of strings, including nested lists, to the rule language's list syntax.
 func ruleList(seq *ast.SequenceNode) (string, bool) {
 	items := make([]string, 0, len(seq.Values))
 	for _, v := range seq.Values {
@@ -274,7 +280,8 @@ func parseSize(s string) (int64, bool) {
 	unit := int64(1)
 	for _, u := range sizeUnits {
 		if head, ok := strings.CutSuffix(s, u.suffix); ok {
-			s, unit = strings.TrimSpace(head), u.bytes
+			s = strings.TrimSpace(head)
+			unit = u.bytes
 			break
 		}
 	}
@@ -294,7 +301,7 @@ func formatSize(n int64) string {
 	return "0B"
 }
 
-// quote shows a value from outside in a message, bounded and printable.
+// quote quotes and truncates an untrusted value for an error message.
 func quote(s string) string {
 	const longest = 60
 	if len(s) > longest {

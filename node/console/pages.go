@@ -15,18 +15,20 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// pages serves the console: files as they are, and its first page for every other address, which the page itself then reads.
+// pages serves the console's single-page application: static files by name, and index.html for every other path, which
+// the application then routes itself.
 type pages map[string]func() (*file, error)
 
-// file is read and packed when it is first asked for.
+// file is a static file, read and compressed on first request.
 type file struct {
-	plain, packed []byte
-	tag           string
+	plain, gzipped []byte
+	etag           string
 }
 
 func newPages(console fs.FS) pages {
 	p := pages{}
-	_ = fs.WalkDir(console, ".", func(name string, d fs.DirEntry, err error) error { // what cannot be listed is not served
+	// files that cannot be listed are not served
+	_ = fs.WalkDir(console, ".", func(name string, d fs.DirEntry, err error) error {
 		if err == nil && !d.IsDir() && !strings.Contains("/"+name, "/.") {
 			p[name] = sync.OnceValues(func() (*file, error) { return readFile(console, name) })
 		}
@@ -40,15 +42,16 @@ func readFile(console fs.FS, name string) (*file, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &file{plain: plain, tag: fmt.Sprintf(`W/"%.12x"`, gmcrypto.SM3(plain))} // weak: packed or not, it is the same
+	// weak ETag: the same with and without gzip
+	f := &file{plain: plain, etag: fmt.Sprintf(`W/"%.12x"`, gmcrypto.SM3(plain))}
 	if !slices.Contains([]string{".html", ".js", ".css", ".json", ".svg"}, path.Ext(name)) {
 		return f, nil
 	}
-	var packed bytes.Buffer
-	z := gzip.NewWriter(&packed)
-	_, _ = z.Write(plain) // Close tells
+	var gzipped bytes.Buffer
+	z := gzip.NewWriter(&gzipped)
+	_, _ = z.Write(plain) // Close reports any error
 	err = z.Close()
-	f.packed = packed.Bytes()
+	f.gzipped = gzipped.Bytes()
 	return f, err
 }
 
@@ -62,11 +65,13 @@ func (p pages) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	name := strings.TrimPrefix(path.Clean(r.URL.Path), "/")
 	if p[name] == nil {
-		if path.Ext(name) != "" && r.Header.Get("Sec-Fetch-Dest") != "document" { // a file that is not there, not an address of a page
+		// a missing file, not a route of the application
+		if path.Ext(name) != "" && r.Header.Get("Sec-Fetch-Dest") != "document" {
 			http.NotFound(w, r)
 			return
 		}
-		if name = "index.html"; p[name] == nil {
+		name = "index.html"
+		if p[name] == nil {
 			http.Error(w, NotBuilt, http.StatusNotFound)
 			return
 		}
@@ -76,16 +81,16 @@ func (p pages) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "the page cannot be read", http.StatusInternalServerError)
 		return
 	}
-	h.Set("ETag", f.tag)
+	h.Set("ETag", f.etag)
 	h.Set("Vary", "Accept-Encoding")
 	h.Set("Cache-Control", "no-cache")
-	if strings.HasPrefix(name, "assets/") { // their names change with what is in them
+	if strings.HasPrefix(name, "assets/") { // their names include a hash of their content
 		h.Set("Cache-Control", "public, max-age=31536000, immutable")
 	}
 	content := f.plain
-	if f.packed != nil && strings.Contains(r.Header.Get("Accept-Encoding"), "gzip") {
+	if f.gzipped != nil && strings.Contains(r.Header.Get("Accept-Encoding"), "gzip") {
 		h.Set("Content-Encoding", "gzip")
-		content = f.packed
+		content = f.gzipped
 	}
 	http.ServeContent(w, r, name, time.Time{}, bytes.NewReader(content))
 }

@@ -25,14 +25,24 @@ func TestTheCommandLineFromAnotherMachine(t *testing.T) {
 	fengsui := func(line string, code int, words string, environ ...string) string {
 		t.Helper()
 		var out bytes.Buffer
-		got := cli.Main(strings.Fields(line), command.Env{Stdin: http.NoBody, Stdout: &out, Stderr: &out, Environ: append(environ, "FENGSUI_SERVER="+d.url)})
+		got := cli.Main(strings.Fields(line), command.Env{
+			Stdin:   http.NoBody,
+			Stdout:  &out,
+			Stderr:  &out,
+			Environ: append(environ, "FENGSUI_SERVER="+d.url),
+		})
 		if got != code || !strings.Contains(out.String(), words) {
 			t.Errorf("fengsui %s: exit code %d, %s", line, got, &out)
 		}
 		return out.String()
 	}
 	grant := func(request string) (granted api.Token) {
-		if code, why := d.call("POST", api.RouteTokens, api.TokenRequest{Name: "laptop", Rights: []user.Right{user.RightUsers}, Days: 1, Request: request}, &granted); code != 200 {
+		if code, why := d.call("POST", api.RouteTokens, api.TokenRequest{
+			Name:    "laptop",
+			Rights:  []user.Right{user.RightUsers},
+			Days:    1,
+			Request: request,
+		}, &granted); code != 200 {
 			t.Fatalf("grant: %d %s", code, why)
 		}
 		return granted
@@ -51,7 +61,7 @@ func TestTheCommandLineFromAnotherMachine(t *testing.T) {
 	issued := grant(fengsui("certificate request "+keyFile, 0, "REQUEST"))
 	certificate, key := "FENGSUI_CLIENT_CERTIFICATE="+file("me.pem", issued.Certificate), "FENGSUI_CLIENT_KEY="+keyFile
 	fengsui("user list", 0, "chen", sm2, certificate, key)
-	fengsui("site list", 1, "was not made for this", sm2, certificate, key)
+	fengsui("site list", 1, "does not have this permission", sm2, certificate, key)
 	fengsui("user list", 2, "--sm2", root, certificate, key)
 
 	var granted []api.TokenLine

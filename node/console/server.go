@@ -19,91 +19,102 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// Limits of the door.
+// Server limits.
 const (
-	headerBytesMax = 32 << 10
-	bodyBytesMax   = 48 << 20 // a rule set of 32 MiB as base64 fits
-	sendTimeout    = 30 * time.Second
-	idleTimeout    = 2 * time.Minute
-	shutdownBudget = 3 * time.Second
-	connsMax       = 4096
-	connsOfOne     = 256 // of one address: an office behind a translated one, not a flood
-	callsMax       = 1024
-	callsOfOne     = 128 // of one account, its streams included
-	strangersMax   = 1024
-	strangersOfOne = 32
+	headerBytesMax              = 32 << 10
+	bodyBytesMax                = 48 << 20 // a rule set of 32 MiB as base64 fits
+	sendTimeout                 = 30 * time.Second
+	idleTimeout                 = 2 * time.Minute
+	shutdownTimeout             = 3 * time.Second
+	connsMax                    = 4096
+	connsPerAddressMax          = 256 // enough for an office behind NAT, but not for a flood
+	callsMax                    = 1024
+	callsPerAccountMax          = 128 // including the account's streams
+	anonymousCallsMax           = 1024
+	anonymousCallsPerAddressMax = 32
 
-	callsOfPlatform = 16
-	rateDefault     = 500
+	callsPerPlatformMax = 16
+	rateDefault         = 500
 )
 
-// Config says where people are let in, and to what.
+// Config configures a Server.
 type Config struct {
 	Listen  string                         // TCP address
-	Clients []netip.Prefix                 // who may connect; none = everybody
-	TLS     *tls.Config                    // nil: plain HTTP, on loopback alone
-	TLCP    func() (*tlcp.Identity, error) // proves the node to clients of TLCP, on the same port; nil: TLS alone
+	Clients []netip.Prefix                 // allowed client networks; empty = all
+	TLS     *tls.Config                    // nil: plain HTTP, on loopback only
+	TLCP    func() (*tlcp.Identity, error) // the node's identity for TLCP clients, on the same port; nil: TLS only
 
-	SkipClientCertificates bool                // TLCP asks for none
-	ClientAuthorities      []*tlcp.Certificate // named when it asks
+	SkipClientCertificates bool                // do not request certificates from TLCP clients
+	ClientAuthorities      []*tlcp.Certificate // CAs named in the certificate request
 
-	Rate   int // calls a second of one account, and connections of one address; strangers have a tenth of the calls. 0 = 500
-	API    http.Handler
-	People *user.Service
-	// Platform names the foreign platform whose token a secret is, "" when there is none. It may be nil.
-	Platform func(secret string) string
-	// Acting names somebody to whatever is done in a call's context.
-	Acting  func(ctx context.Context, s *user.Session) context.Context
-	Console fs.FS // the pages; nil: the API alone
-	Logger  *slog.Logger
+	// calls per second per account, and connections per second per address; unauthenticated clients get a tenth of the
+	// calls; 0 = 500
+	Rate  int
+	API   http.Handler
+	Users *user.Service
+	// PlatformForToken returns the third-party platform that has secret as its token, or "" if there is none. It may be
+	// nil.
+	PlatformForToken func(secret string) string
+	// WithActor returns a context that attributes a call's actions to the session's user.
+	WithActor func(ctx context.Context, s *user.Session) context.Context
+	Console   fs.FS // the pages; nil: serve only the API
+	Logger    *slog.Logger
 }
 
-// Server is the door.
+// Server serves the console's pages and the API.
 type Server struct {
-	cfg  Config
-	ln   net.Listener
-	http *http.Server
-	base context.Context
-	stop context.CancelCauseFunc
+	cfg     Config
+	ln      net.Listener
+	http    *http.Server
+	baseCtx context.Context
+	stop    context.CancelCauseFunc
 
-	connections, known, strangers *limiter // who has not logged in cannot take the place of who has
-	platforms                     *limiter // nor can a platform, or anybody a platform's
-	refusals                      refusals
+	// separate, so that unauthenticated clients cannot use up logged-in users' slots
+	connections, authenticated, anonymous *limiter
+	platforms                             *limiter // likewise separate, for third-party platforms
+	refusals                              refusalCounter
 }
 
-// Open takes the address. Nothing is served before Run.
+// Open binds the listen address. Nothing is served before Run.
 func Open(cfg Config) (*Server, error) {
 	ln, err := net.Listen("tcp", cfg.Listen)
 	if err != nil {
 		return nil, fmt.Errorf("listen for the console: %w; change console.listen or free the port", err)
 	}
 	if a, ok := ln.Addr().(*net.TCPAddr); cfg.TLS == nil && (!ok || !a.IP.IsLoopback()) {
-		return nil, errors.Join(fmt.Errorf("the console would be served without TLS on %s: only loopback may be", ln.Addr()), ln.Close())
+		return nil, errors.Join(fmt.Errorf("the console would be served without TLS on %s: only loopback may be",
+			ln.Addr()), ln.Close())
 	}
 	if cfg.TLS != nil {
 		cfg.TLS = cfg.TLS.Clone()
-		cfg.TLS.MinVersion, cfg.TLS.NextProtos = tls.VersionTLS13, []string{"h2", "http/1.1"}
+		cfg.TLS.MinVersion = tls.VersionTLS13
+		cfg.TLS.NextProtos = []string{"h2", "http/1.1"}
 	}
 	rate := cmp.Or(cfg.Rate, rateDefault)
 	s := &Server{
-		cfg: cfg, ln: ln, refusals: refusals{log: cfg.Logger, counts: map[string]uint64{}, logged: map[string]time.Time{}},
-		connections: newLimiter(rate, connsOfOne, connsMax), known: newLimiter(rate, callsOfOne, callsMax), strangers: newLimiter(rate/10, strangersOfOne, strangersMax),
-		platforms: newLimiter(rate, callsOfPlatform, math.MaxInt), // a site has few
+		cfg:           cfg,
+		ln:            ln,
+		refusals:      refusalCounter{log: cfg.Logger, counts: map[string]uint64{}, logged: map[string]time.Time{}},
+		connections:   newLimiter(rate, connsPerAddressMax, connsMax),
+		authenticated: newLimiter(rate, callsPerAccountMax, callsMax),
+		anonymous:     newLimiter(rate/10, anonymousCallsPerAddressMax, anonymousCallsMax),
+		// no total limit, because a site has few platforms
+		platforms: newLimiter(rate, callsPerPlatformMax, math.MaxInt),
 	}
-	s.base, s.stop = context.WithCancelCause(context.Background())
+	s.baseCtx, s.stop = context.WithCancelCause(context.Background())
 	s.http = &http.Server{
 		Handler: s.handler(), ReadHeaderTimeout: sendTimeout, IdleTimeout: idleTimeout, MaxHeaderBytes: headerBytesMax,
-		BaseContext: func(net.Listener) context.Context { return s.base },
+		BaseContext: func(net.Listener) context.Context { return s.baseCtx },
 		ConnContext: withCertificate,
 		ErrorLog:    slog.NewLogLogger(cfg.Logger.Handler(), slog.LevelDebug),
 	}
 	return s, nil
 }
 
-// Addr is the address taken.
+// Addr returns the bound address.
 func (s *Server) Addr() net.Addr { return s.ln.Addr() }
 
-// URL is what people write into a browser on this machine.
+// URL returns the console's address for a browser on this machine.
 func (s *Server) URL() string {
 	scheme := "https"
 	if s.cfg.TLS == nil {
@@ -116,13 +127,14 @@ func (s *Server) URL() string {
 	return scheme + "://" + a.String()
 }
 
-// Run serves until ctx ends, then lets running calls finish for a moment.
+// Run serves until ctx ends, and then gives running calls up to shutdownTimeout to finish.
 func (s *Server) Run(ctx context.Context) error {
-	var both sync.WaitGroup
-	defer both.Wait()
-	ln, served := &listener{Listener: s.ln, s: s, ready: make(chan net.Conn)}, make(chan error, 1)
-	both.Go(func() { ln.run(s.base) })
-	both.Go(func() { served <- s.http.Serve(ln) })
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	ln := &listener{Listener: s.ln, s: s, ready: make(chan net.Conn)}
+	served := make(chan error, 1)
+	wg.Go(func() { ln.run(s.baseCtx) })
+	wg.Go(func() { served <- s.http.Serve(ln) })
 	select {
 	case err := <-served:
 		return errors.Join(fmt.Errorf("serve the console: %w", err), s.Close())
@@ -135,10 +147,10 @@ func (s *Server) Run(ctx context.Context) error {
 	return err
 }
 
-// Close ends what is open. A second call returns nil.
+// Close shuts down the listener and all connections. A second call returns nil.
 func (s *Server) Close() error {
 	s.stop(http.ErrServerClosed)
-	ctx, cancel := context.WithTimeout(context.Background(), shutdownBudget)
+	ctx, cancel := context.WithTimeout(context.Background(), shutdownTimeout)
 	defer cancel()
 	err := s.http.Shutdown(ctx)
 	if errors.Is(err, context.DeadlineExceeded) {

@@ -1,8 +1,8 @@
 // Package module is the contract between a node and its features.
 //
-// A feature's service package holds its logic. Its sub-package <name>mod has a constructor that takes the modules it depends on, and a Spec with its
-// tables, routes and commands. node/modules.go lists them all. A module never imports a later one: where it needs something from it, it exports a
-// field that the later module's constructor sets.
+// A feature's service package holds its logic. Its sub-package <name>mod has a constructor that takes the modules it
+// depends on, and a Spec with its tables, routes and commands. node/modules.go lists them all. A module never imports a
+// later one: where it needs something from it, it has a field in its Hooks struct, which the later module sets.
 package module
 
 import (
@@ -22,31 +22,36 @@ type Module interface {
 	Spec() Spec
 }
 
-// Spec says what a module adds to a node. Everything but Open and Ready is also used without a running node: for help, the OpenAPI document and
-// restores. All fields but Name are optional.
+// Spec declares a module's contributions to a node. All fields except Open and Ready are also used without a running
+// node: for help, the OpenAPI document and restores. Only Name is required.
 type Spec struct {
-	Name     string // what errors call it
+	Name     string // used in error messages
 	Tables   []Table
 	Routes   func(*api.Router)
 	Commands func() []command.Command
+	// Hooks points to the struct of dependencies that later modules provide; see [CheckHooks].
+	Hooks any
 
-	// Enter is called first thing in every process. It does not return if the process is a sandboxed child of this module.
+	// Enter is called at the very start of every process. It does not return if the process is a sandboxed child of
+	// this module.
 	Enter func()
-	// Open makes the services and adds them to the host's lifecycle. Modules open in list order. Nothing is accepted or sent yet.
+	// Open makes the services and adds them to the host's lifecycle. Modules open in list order. Nothing is accepted or
+	// sent yet.
 	Open func(*Host) error
 	// Ready is called, in the same order, when all modules are open and before any service starts.
 	Ready func() error
 }
 
-// Table is a table of the site's replicated state. Its name and its command numbers are a file format, listed in package state.
+// Table is a table of the site's replicated state. Its name and its command numbers are part of the on-disk format, and
+// are listed in package schema.
 type Table struct {
 	Name  string
 	Kinds []uint16
 	Table fsm.Table
-	Audit map[uint16]audit.Subject // by kind, for those that package audit cannot describe itself
+	Audit map[uint16]audit.Subject // by command kind, for kinds that package audit cannot describe itself
 }
 
-// Tables joins the tables of all modules. The journal keeps the audit trail of them all.
+// Tables collects the tables of all modules. The journal table stores the audit trail for all of them.
 func Tables(site identity.Site, specs []Spec) []fsm.Spec {
 	var all []fsm.Spec
 	subjects := map[uint16]audit.Subject{}

@@ -12,25 +12,28 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// Enrolment is the site's record of the parent at which it enrolled; nil at the root. Before the ledger holds it, the enrolment does.
+// Enrolment returns the parent at which this site enrolled, or nil at the top site. Until the ledger has that record,
+// it is taken from the node's enrolment credentials.
 func (h *Host) Enrolment() *wire.Parent {
 	var p *wire.Parent
 	_ = h.Table(schema.TableRegister).View(func(b *bbolt.Bucket) (err error) {
 		p, err = register.ParentOf(b)
 		return err
 	})
-	first := h.Cred.Member.Parent
-	if p != nil && (h.Cred.Member.Joined == nil || p.Site == first.Site.String()) { // else the ledger names the parent that the site has left
+	enrolled := h.Cred.Member.Parent
+	// Joined is set if the site joined a parent later. The ledger may then still name a parent that the site has left,
+	// so its record counts only if it agrees with the credentials.
+	if p != nil && (h.Cred.Member.Joined == nil || p.Site == enrolled.Site.String()) {
 		return p
 	}
-	if first == nil {
+	if enrolled == nil {
 		return nil
 	}
-	p = &wire.Parent{Site: first.Site.String(), Since: time.Now().UnixNano()}
-	for i, a := range first.Addrs {
+	p = &wire.Parent{Site: enrolled.Site.String(), Since: time.Now().UnixNano()}
+	for i, a := range enrolled.Addrs {
 		p.Nodes = append(p.Nodes, &wire.NodeAddress{Node: fmt.Sprintf("address-%d", i+1), Address: a})
 	}
-	if f, err := gmcrypto.ParseFingerprint(first.RootFingerprint); err == nil {
+	if f, err := gmcrypto.ParseFingerprint(enrolled.RootFingerprint); err == nil {
 		p.RootFingerprint = f[:]
 	}
 	return p

@@ -28,7 +28,9 @@ func compile(t testing.TB, rules string) *signature.Set {
 // alerts runs the traffic through the set and returns the alerts by sid.
 func alerts(t *testing.T, set *signature.Set, steps string) map[string]alert.Alert {
 	found := map[string]alert.Alert{}
-	worker := signature.NewWorker(set, &signature.Shared{}, func(a *alert.Alert) { found[strconv.Itoa(int(a.SID))] = *a })
+	worker := signature.NewWorker(set, &signature.Shared{}, func(a *alert.Alert) {
+		found[strconv.Itoa(int(a.SID))] = *a
+	})
 	pipe := pipeline.New(pipeline.Config{}, []pipeline.Inspector{worker}, nil)
 	defer pipe.Close()
 	frames := traffic(t, steps)
@@ -44,10 +46,13 @@ func lines(t *testing.T, name string) []string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return slices.DeleteFunc(strings.Split(string(text), "\n"), func(line string) bool { return line == "" || line[0] == '#' })
+	return slices.DeleteFunc(strings.Split(string(text), "\n"), func(line string) bool {
+		return line == "" || line[0] == '#'
+	})
 }
 
-// A case is a line "SID match TRAFFIC", "SID miss TRAFFIC" or "SID miss OLD ==> NEW": the match before it with a part replaced.
+// A case is a line "SID match TRAFFIC", "SID miss TRAFFIC" or "SID miss OLD ==> NEW": the match before it with a part
+// replaced.
 func TestEveryDetectionMatchesAndMisses(t *testing.T) {
 	set := compile(t, Rules(nil))
 	cases := map[string][]string{}
@@ -82,8 +87,10 @@ func runCases(t *testing.T, set *signature.Set, d builtin.Detection, cases []str
 				t.Errorf("%s: no alert on %s", d.Title.EN, steps)
 				continue
 			}
-			if a.Msg != d.Title.EN || a.Level() != d.Level || !slices.Equal(a.Metadata["title_zh"], []string{d.Title.ZH}) ||
-				!slices.Equal(a.Metadata[correlate.LabelTechnique], d.Techniques) || correlate.StageOf("", a.Metadata) == "" {
+			if a.Msg != d.Title.EN || a.Level() != d.Level ||
+				!slices.Equal(a.Metadata["title_zh"], []string{d.Title.ZH}) ||
+				!slices.Equal(a.Metadata[correlate.LabelTechnique], d.Techniques) ||
+				correlate.StageOf("", a.Metadata) == "" {
 				t.Errorf("the alert %+v does not agree with %+v", a, d)
 			}
 		case "miss":
@@ -158,7 +165,7 @@ func TestRulesLeavesOutWhatIsOff(t *testing.T) {
 		only := Rules(func(id string) bool { return id != e.ID })
 		want := 1
 		for _, h := range pack() {
-			if h.helper && strings.Contains(e.options, ","+h.bit+";") {
+			if h.helper && strings.Contains(e.options, ","+h.flowbit+";") {
 				want++
 			}
 		}
@@ -196,7 +203,7 @@ rule tcp: wide:"a\b"; nocase;
 `
 
 func TestSourceBecomesARule(t *testing.T) {
-	entries, err := read("test", sample)
+	entries, err := parseCategory("test", sample)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -218,7 +225,7 @@ func TestFaultsInTheSourceAreNamed(t *testing.T) {
 		{"标题 | ", "", ":5: a text is"},
 		{"标题", "标,题", ":4: sid 9100001: the title has"},
 		{"nocase;", "nocase", ":7: a rule is"},
-		{"nocase;", "flowbits:set,fengsui.a;", "only they"},
+		{"nocase;", "flowbits:set,fengsui.a;", "other rules must not"},
 		{" T1059", "", "technique"},
 		{"advice", "# advice", "advice is missing"},
 		{"nocase;\n", "nocase;\n" + sample[strings.Index(sample, "9100001"):], "used twice"},
@@ -233,7 +240,7 @@ func TestFaultsInTheSourceAreNamed(t *testing.T) {
 func FuzzRead(f *testing.F) {
 	f.Add(sample)
 	f.Fuzz(func(t *testing.T, text string) {
-		entries, _ := read("test", text)
+		entries, _ := parseCategory("test", text)
 		for _, e := range entries {
 			var b strings.Builder
 			if e.write(&b); strings.Count(b.String(), "\n") != 1 {

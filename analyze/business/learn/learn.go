@@ -13,65 +13,71 @@ import (
 )
 
 const (
-	keysMax  = business.ListMax // of each table
+	keysMax  = business.ListMax // entries per map
 	daysMax  = 62
 	rolesMax = 40
-	usedMax  = 200 // resources of one account
+	usedMax  = 200 // resources per account
 )
 
-// marks are fields that may tell whose a line is, the best first.
-var marks = []string{"service.name", "app", "application", "system", "fengsui.db.name", "url.domain", "fengsui.collector", "process.name", "host.name"}
-
-// Learner gathers what a description is made from.
-type Learner struct {
-	Events, Acts int
-	Crowded      int // acts of which something found no room
-
-	reader    *business.System
-	acts      []business.Act
-	days      map[string]bool
-	marks     map[[2]string]int // field and value; empty for lines without any
-	servers   map[netip.AddrPort]*presence
-	serving   map[netip.Addr]bool
-	networks  map[netip.Prefix]*presence
-	accounts  map[string]*account
-	resources map[resourceKey]*resource
-	guessed   map[[2]string]int // key and heading
-
-	timers timers
-	second bool   // the events come for the second time
-	polls  []Poll // found the first time
+// sourceFields are the fields that may identify the system of a log line, in order of preference.
+var sourceFields = []string{
+	"service.name", "app", "application", "system",
+	"fengsui.db.name", "url.domain", "fengsui.collector", "process.name", "host.name",
 }
 
-// presence is the days on which something was seen.
-type presence map[string]bool
+// Learner collects the statistics from which the description of a business system is proposed. It counts events and the
+// acts in them: an act is one request, application action or database statement.
+type Learner struct {
+	Events, Acts int
+	Crowded      int // times that a value was dropped because of a size limit
 
-func (p *presence) add(day string) {
-	if *p == nil {
-		*p = presence{}
+	system       *business.System
+	acts         []business.Act
+	days         map[string]bool
+	sourceCounts map[[2]string]int // lines by field and value; the zero key for lines without a source field
+	servers      map[netip.AddrPort]*daySet
+	servingHosts map[netip.Addr]bool
+	networks     map[netip.Prefix]*daySet
+	accounts     map[string]*account
+	resources    map[resourceKey]*resource
+	guessed      map[[2]string]int // lines by field key and recognised heading
+
+	pollDetector pollDetector
+	secondPass   bool   // the events are being fed for the second time
+	polls        []Poll // found in the first pass
+}
+
+// daySet is the set of days on which something was seen.
+type daySet map[string]bool
+
+func (s *daySet) add(day string) {
+	if *s == nil {
+		*s = daySet{}
 	}
-	(*p)[day] = true
+	(*s)[day] = true
 }
 
 type account struct {
 	name, role       string
 	acts, statements int
-	hours            [24]presence
+	hours            [24]daySet
 	used             map[string]int
 	days             map[string]*peaks
 }
 
-// peaks are the most that one account did on one day.
+// peaks holds the maximum rates of one account on one day.
 type peaks struct{ calls, exported, bytes, changed, read peak }
 
-type peak struct{ period, sum, most int64 }
+// peak tracks the highest sum reached in any one period. Periods are numbered by the caller.
+type peak struct{ period, sum, highest int64 }
 
 func (p *peak) add(period, amount int64) {
 	if period != p.period {
-		p.period, p.sum = period, 0
+		p.period = period
+		p.sum = 0
 	}
 	p.sum += amount
-	p.most = max(p.most, p.sum)
+	p.highest = max(p.highest, p.sum)
 }
 
 type resourceKey struct {
@@ -84,23 +90,32 @@ type resource struct {
 	verbs map[business.Verb]int
 }
 
-// New returns a learner that has seen nothing.
+// New returns an empty Learner.
 func New() *Learner {
 	return &Learner{
-		reader: business.NewSystem(), days: map[string]bool{}, marks: map[[2]string]int{}, servers: map[netip.AddrPort]*presence{}, serving: map[netip.Addr]bool{},
-		networks: map[netip.Prefix]*presence{}, accounts: map[string]*account{}, resources: map[resourceKey]*resource{},
-		guessed: map[[2]string]int{}, timers: timers{shapes: map[shapeKey]*shape{}},
+		system:       business.NewSystem(),
+		days:         map[string]bool{},
+		sourceCounts: map[[2]string]int{},
+		servers:      map[netip.AddrPort]*daySet{},
+		servingHosts: map[netip.Addr]bool{},
+		networks:     map[netip.Prefix]*daySet{},
+		accounts:     map[string]*account{},
+		resources:    map[resourceKey]*resource{},
+		guessed:      map[[2]string]int{},
+		pollDetector: pollDetector{shapes: map[shapeKey]*shape{}},
 	}
 }
 
-// System is what the events are read with. Fields that are set on it before the first event become part of the proposal.
-func (l *Learner) System() *business.System { return l.reader }
+// System returns the description that is used to read events. Fields that are set on it before the first event become
+// part of the proposal.
+func (l *Learner) System() *business.System { return l.system }
 
-// slot returns the value of a key; in a full table, one that is thrown away.
-func slot[K comparable, V any](l *Learner, table map[K]*V, key K) *V {
+// getOrAdd returns the value of key, adding it if needed. If the map is full, it returns a value that is not stored.
+func getOrAdd[K comparable, V any](l *Learner, table map[K]*V, key K) *V {
 	v := table[key]
 	if v == nil {
-		if v = new(V); len(table) < keysMax {
+		v = new(V)
+		if len(table) < keysMax {
 			table[key] = v
 		} else {
 			l.Crowded++
@@ -109,34 +124,38 @@ func slot[K comparable, V any](l *Learner, table map[K]*V, key K) *V {
 	return v
 }
 
-// Event takes one event of the system.
+// Event adds one event of the system.
 func (l *Learner) Event(e *event.Event) {
 	l.Events++
-	day, server := business.Beijing(e.When()).Format(time.DateOnly), business.Server(e)
+	day := business.Beijing(e.When()).Format(time.DateOnly)
+	server := business.ServerOf(e)
 	if !l.days[day] && len(l.days) >= daysMax {
 		l.Crowded++
 		return
 	}
-	l.acts = l.reader.Acts(l.acts[:0], e)
-	if server.IsValid() && business.Answered(e) {
-		slot(l, l.servers, server).add(day)
-		if l.days[day] = true; len(l.acts) > 0 && l.servers[server] != nil {
-			l.serving[server.Addr()] = true
+	l.acts = l.system.Acts(l.acts[:0], e)
+	if server.IsValid() && business.PortAnswered(e) {
+		getOrAdd(l, l.servers, server).add(day)
+		l.days[day] = true
+		if len(l.acts) > 0 && l.servers[server] != nil {
+			l.servingHosts[server.Addr()] = true
 		}
 	}
 	for i := range l.acts {
 		if a := &l.acts[i]; !a.Refused && !slices.ContainsFunc(l.polls, func(p Poll) bool { return p.covers(a) }) {
 			l.days[day] = true
-			l.act(a, day)
+			l.addAct(a, day)
 		}
 	}
 	if len(l.acts) > 0 && e.Class == event.ClassLog {
-		var mark [2]string
-		if i := slices.IndexFunc(marks, func(field string) bool { return e.TextOf(field) != "" }); i >= 0 && len(l.marks) < keysMax {
-			mark = [2]string{marks[i], e.TextOf(marks[i])}
+		var source [2]string
+		if i := slices.IndexFunc(sourceFields, func(field string) bool {
+			return e.TextOf(field) != ""
+		}); i >= 0 && len(l.sourceCounts) < keysMax {
+			source = [2]string{sourceFields[i], e.TextOf(sourceFields[i])}
 		}
-		l.marks[mark]++
-		for key, heading := range l.reader.GuessedFields(e) {
+		l.sourceCounts[source]++
+		for key, heading := range l.system.GuessedFields(e) {
 			if len(l.guessed) < keysMax {
 				l.guessed[[2]string{key, heading}]++
 			}
@@ -144,32 +163,40 @@ func (l *Learner) Event(e *event.Event) {
 	}
 }
 
-func (l *Learner) act(a *business.Act, day string) {
+func (l *Learner) addAct(a *business.Act, day string) {
 	l.Acts++
-	r := slot(l, l.resources, resourceKey{a.Resource, a.Database})
-	if r.acts++; r.verbs == nil {
+	r := getOrAdd(l, l.resources, resourceKey{a.Resource, a.Database})
+	r.acts++
+	if r.verbs == nil {
 		r.verbs = map[business.Verb]int{}
 	}
 	r.verbs[a.Verb]++
-	if !l.second {
-		l.timers.add(a, day)
+	if !l.secondPass {
+		l.pollDetector.add(a, day)
 	}
 	if a.Address.IsValid() {
-		slot(l, l.networks, netip.PrefixFrom(a.Address, min(a.Address.BitLen()*3/4, 56)).Masked()).add(day)
+		// Addresses are grouped by /24 for IPv4 and by /56 for IPv6.
+		getOrAdd(l, l.networks, netip.PrefixFrom(a.Address, min(a.Address.BitLen()*3/4, 56)).Masked()).add(day)
 	}
 	if a.Account == "" {
 		return
 	}
-	who := slot(l, l.accounts, a.Account)
-	if who.acts++; who.used == nil {
-		who.name, who.used, who.days = a.Account, map[string]int{}, map[string]*peaks{}
+	who := getOrAdd(l, l.accounts, a.Account)
+	who.acts++
+	if who.used == nil {
+		who.name = a.Account
+		who.used = map[string]int{}
+		who.days = map[string]*peaks{}
 	}
 	who.role = cmp.Or(a.Role, who.role)
 	who.hours[business.Beijing(a.At).Hour()].add(day)
 	if a.Verb != business.Login && a.Verb != business.Logout && (len(who.used) < usedMax || who.used[a.Resource] > 0) {
 		who.used[a.Resource]++
 	}
-	p, hour, alone := slot(l, who.days, day), a.At.Unix()/3600, int64(l.Acts)
+	p := getOrAdd(l, who.days, day)
+	hour := a.At.Unix() / 3600
+	// Each act gets a period of its own, so these peaks hold the largest single act.
+	uniquePeriod := int64(l.Acts)
 	if a.Database {
 		who.statements++
 	} else {
@@ -177,34 +204,39 @@ func (l *Learner) act(a *business.Act, day string) {
 	}
 	switch a.Verb {
 	case business.Export:
-		p.exported.add(hour, a.Records())
+		p.exported.add(hour, a.RowsOrOne())
 		p.bytes.add(hour, a.Bytes)
 	case business.Change:
-		p.changed.add(alone, a.Records())
+		p.changed.add(uniquePeriod, a.RowsOrOne())
 	case business.View:
-		p.read.add(alone, a.Records())
+		p.read.add(uniquePeriod, a.RowsOrOne())
 	}
 }
 
-// usual tells that something was seen on more than one day, where there were enough of them to tell.
-func (l *Learner) usual(p presence) bool { return len(p) > 1 || len(p) == 1 && len(l.days) < 3 }
+// isUsual reports whether set has more than one day. One day is enough if the sample has fewer than three.
+func (l *Learner) isUsual(set daySet) bool { return len(set) > 1 || len(set) == 1 && len(l.days) < 3 }
 
-// role is accounts that seem to do the same work.
+// role is a group of accounts that seem to do the same work.
 type role struct {
 	name    string
-	logged  bool // the log names it
+	fromLog bool // the name comes from the log
 	program bool
 	members []*account
 }
 
-// roles takes those that the log names. Other accounts are put together by what they use; a program stands alone.
-func (l *Learner) roles() (list []*role) {
-	busiest := slices.SortedFunc(maps.Values(l.accounts), func(a, b *account) int { return cmp.Or(b.acts-a.acts, cmp.Compare(a.name, b.name)) })
+// inferRoles groups accounts by the role that the log names, and the others by the resources that they use. Each
+// program gets its own role.
+func (l *Learner) inferRoles() (list []*role) {
+	busiest := slices.SortedFunc(maps.Values(l.accounts), func(a, b *account) int {
+		return cmp.Or(b.acts-a.acts, cmp.Compare(a.name, b.name))
+	})
 	for _, who := range busiest {
-		program := l.program(who)
+		program := l.isProgram(who)
 		i := slices.IndexFunc(list, func(r *role) bool {
-			if program || r.program || who.role != "" || r.logged {
-				return !program && r.logged && r.name == who.role
+			// Roles from the log are matched by name, and programs are never grouped. Other accounts join a group if
+			// they share 60% of their resource use with its busiest member.
+			if program || r.program || who.role != "" || r.fromLog {
+				return !program && r.fromLog && r.name == who.role
 			}
 			return overlap(who, r.members[0]) >= 0.6
 		})
@@ -213,9 +245,11 @@ func (l *Learner) roles() (list []*role) {
 			if program {
 				r.name = fmt.Sprintf("program-%d", len(list)+1)
 			} else if who.role != "" {
-				r.name, r.logged = who.role, true
+				r.name = who.role
+				r.fromLog = true
 			}
-			i, list = len(list), append(list, r)
+			i = len(list)
+			list = append(list, r)
 		}
 		if i >= 0 {
 			list[i].members = append(list[i].members, who)
@@ -224,16 +258,16 @@ func (l *Learner) roles() (list []*role) {
 	return list
 }
 
-// program tells an account that never sleeps, or only speaks to the database.
-func (l *Learner) program(who *account) bool {
-	awake := 0
+// isProgram reports whether an account is active at least 18 hours a day, or mostly sends database statements.
+func (l *Learner) isProgram(who *account) bool {
+	activeHours := 0
 	for _, days := range who.hours {
-		awake += len(days)
+		activeHours += len(days)
 	}
-	return awake >= 18*len(who.days) || who.statements*2 > who.acts
+	return activeHours >= 18*len(who.days) || who.statements*2 > who.acts
 }
 
-// overlap is the share of their work that two accounts have in common.
+// overlap returns the share of resource use that two accounts have in common, from 0 to 1.
 func overlap(a, b *account) (share float64) {
 	total := func(who *account) (sum float64) {
 		for _, n := range who.used {
@@ -248,33 +282,38 @@ func overlap(a, b *account) (share float64) {
 	return share
 }
 
-// hours leaves out the longest time in which a role does not work, but for an hour at each end. It never forbids the day: a week does not show all overtime.
-func (l *Learner) hours(r *role, day business.Hours) business.Hours {
-	var open [24]bool
-	for hour := range open {
-		days := presence{}
+// proposeHours returns working hours that exclude the role's longest idle period, less a margin of one hour at each
+// end. The hours in defaultHours are always allowed, because one week does not show all overtime.
+func (l *Learner) proposeHours(r *role, defaultHours business.Hours) business.Hours {
+	var allowed [24]bool
+	for hour := range allowed {
+		days := daySet{}
 		for _, who := range r.members {
 			maps.Copy(days, who.hours[hour])
 		}
-		if l.usual(days) {
-			open[(hour+23)%24], open[hour], open[(hour+1)%24] = true, true, true
+		if l.isUsual(days) {
+			allowed[(hour+23)%24], allowed[hour], allowed[(hour+1)%24] = true, true, true
 		}
-		open[hour] = open[hour] || hour*60 >= day.From && hour*60 < day.To
+		allowed[hour] = allowed[hour] || hour*60 >= defaultHours.From && hour*60 < defaultHours.To
 	}
 	var best business.Hours
+	// Go around the clock twice, to find an idle period that spans midnight.
 	for hour, run, longest := 0, 0, 0; hour < 48; hour++ {
-		if run++; open[hour%24] {
+		run++
+		if allowed[hour%24] {
 			run = 0
 		}
 		if run > longest {
-			longest, best = run, business.Hours{From: (hour + 1) % 24 * 60, To: (hour + 1 - run) % 24 * 60}
+			longest = run
+			best = business.Hours{From: (hour + 1) % 24 * 60, To: (hour + 1 - run) % 24 * 60}
 		}
 	}
 	return best
 }
 
-// limit is three times the median of a role's daily peaks; 0 if there are too few of them to be a habit.
-func (r *role) limit(of func(*peaks) int64) int64 {
+// proposeLimit returns three times the median of a role's daily peaks, rounded up to a multiple of ten. It returns 0 if
+// there are fewer than three peaks.
+func (r *role) proposeLimit(of func(*peaks) int64) int64 {
 	var all []int64
 	for _, who := range r.members {
 		for _, p := range who.days {

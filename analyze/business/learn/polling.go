@@ -14,78 +14,88 @@ import (
 )
 
 const (
-	windowGaps    = 24 // between the requests that are judged together
-	windowsMin    = 3  // regular ones, of all clients of a request
+	windowGaps    = 24 // gaps between requests that are evaluated together
+	windowsMin    = 3  // regular windows needed, summed over all clients of a request
 	clientsMax    = 50_000
 	parametersMax = 12
 )
 
-// tolerances are how far the time to the next request, the second next and so on may differ from its median. With two tabs open, every second request is
-// regular. Sums of gaps are more even by chance alone, so they get less.
+// tolerances are the allowed relative deviations from the median for the time to the next request, the second next, and
+// so on. With two tabs open, only every second request is regular. Sums of gaps vary less by chance alone, so their
+// tolerances are tighter.
 var tolerances = []float64{0.3, 0.15, 0.1, 0.08}
 
 var (
-	cacheBuster = regexp.MustCompile(`^(_+[a-z]*|t|ts|r|rn|rnd|rand|random|nonce|stamp|timestamp|nocache|cachebust(er)?)$`)
-	fraction    = regexp.MustCompile(`^0\.\d{6,}$`)
-	word        = regexp.MustCompile(`^[a-z/][a-z_./-]{0,47}$`)
-	parameter   = regexp.MustCompile(`^[a-z0-9_.-]{1,32}=[a-z0-9_./-]{1,48}$`) // that a description can name
+	cacheBuster = regexp.MustCompile(
+		`^(_+[a-z]*|t|ts|r|rn|rnd|rand|random|nonce|stamp|timestamp|nocache|cachebust(er)?)$`)
+	fraction  = regexp.MustCompile(`^0\.\d{6,}$`)
+	wordValue = regexp.MustCompile(`^[a-z/][a-z_./-]{0,47}$`)
+	// a name=value pair that a description can express
+	describableParameter = regexp.MustCompile(`^[a-z0-9_.-]{1,32}=[a-z0-9_./-]{1,48}$`)
 )
 
-// Poll is a request that clients repeat by a timer.
+// Poll is a request that clients repeat on a timer.
 type Poll struct {
 	Resource  string // a path or an action
 	Parameter string // such as op=unread, where the path serves other requests too
 	Period    time.Duration
 	Clients   int
 	Acts      int
-	Counted   bool // it may give out data, or cannot be told from other requests: a person has to decide
+	// Counted means that the requests stay in the statistics. They may return data or look like other requests, so a
+	// person must decide.
+	Counted bool
 }
 
-// Pattern is the request as a description names it.
+// Pattern returns the request in the syntax of a description.
 func (p Poll) Pattern() string { return strings.TrimSuffix(p.Resource+"?"+p.Parameter, "?") }
 
+// covers reports whether a is one of the poll's requests and can be left out of the statistics.
 func (p Poll) covers(a *business.Act) bool {
-	return !p.Counted && !a.Database && a.Resource == p.Resource && (p.Parameter == "" || strings.Contains("&"+a.Query+"&", "&"+p.Parameter+"&"))
+	return !p.Counted && !a.Database && a.Resource == p.Resource &&
+		(p.Parameter == "" || strings.Contains("&"+a.Query+"&", "&"+p.Parameter+"&"))
 }
 
-// shapeKey is a resource with the names of its parameters, and the values that are words.
+// shapeKey identifies a kind of request: a resource, its parameter names, and those parameter values that are words.
 type shapeKey struct{ resource, parameters string }
 
-// shape is the requests of one shapeKey.
+// shape holds the statistics of the requests with one shapeKey.
 type shape struct {
 	acts     int
 	exports  bool
-	days     presence
-	constant []string // parameters that all of them have, with their values
+	days     daySet
+	constant []string // name=value pairs common to all requests
 	clients  map[string]*client
 }
 
 // client is one account at one address.
 type client struct {
-	times            []time.Time // of the open window
-	windows, regular int
-	period           time.Duration
-	targets          [2]string // the last two that differ, the latest first
-	acts             int
-	changes, returns int // of the target; to the one before
+	times               []time.Time // request times in the current window
+	windows, regular    int
+	period              time.Duration
+	targets             [2]string // the last two distinct targets, the latest first
+	acts                int
+	changes, reversions int // changes of the target, and those back to the previous target
 }
 
-// timers finds polling among acts.
-type timers struct {
+// pollDetector finds polling among acts. An act is one request, application action or database statement.
+type pollDetector struct {
 	shapes  map[shapeKey]*shape
 	clients int
 }
 
-// parameters returns those of a query that say what is asked for, sorted.
-func parameters(a *business.Act) (list []string) {
+// significantParameters returns the sorted query parameters that select data, without cache busters and the account
+// name.
+func significantParameters(a *business.Act) (list []string) {
 	for p := range strings.SplitSeq(a.Query, "&") {
 		name, value, paired := strings.Cut(p, "=")
 		if !paired {
 			value = name
 		}
-		n, _ := strconv.ParseInt(value, 10, 64) // no number is no time
-		now := time.Unix(n, 0).Sub(a.At).Abs() < 24*time.Hour || time.UnixMilli(n).Sub(a.At).Abs() < 24*time.Hour
-		buster := now || fraction.MatchString(value) || cacheBuster.MatchString(name) && !word.MatchString(value)
+		n, _ := strconv.ParseInt(value, 10, 64) // a non-number gives 0, which is not a current timestamp
+		isCurrentTime := time.Unix(n, 0).Sub(a.At).Abs() < 24*time.Hour ||
+			time.UnixMilli(n).Sub(a.At).Abs() < 24*time.Hour
+		buster := isCurrentTime || fraction.MatchString(value) ||
+			cacheBuster.MatchString(name) && !wordValue.MatchString(value)
 		if p != "" && !buster && value != a.Account && len(list) < parametersMax {
 			list = append(list, strings.Clone(p[:min(len(p), 100)]))
 		}
@@ -94,35 +104,36 @@ func parameters(a *business.Act) (list []string) {
 	return list
 }
 
-func (t *timers) add(a *business.Act, day string) {
+func (d *pollDetector) add(a *business.Act, day string) {
 	if a.Database || a.Verb == business.Login || a.Verb == business.Logout {
 		return
 	}
-	list, key := parameters(a), shapeKey{resource: a.Resource}
+	list := significantParameters(a)
+	key := shapeKey{resource: a.Resource}
 	for _, p := range list {
-		if name, value, paired := strings.Cut(p, "="); paired && !word.MatchString(value) {
+		if name, value, paired := strings.Cut(p, "="); paired && !wordValue.MatchString(value) {
 			p = name + "="
-		} else if !paired && !word.MatchString(p) {
+		} else if !paired && !wordValue.MatchString(p) {
 			p = "="
 		}
 		key.parameters += "&" + p
 	}
-	s := t.shapes[key]
+	s := d.shapes[key]
 	if s == nil {
-		if len(t.shapes) >= keysMax { // polls notices that acts of the resource are missing
+		if len(d.shapes) >= keysMax { // pollsOf detects the missing acts
 			return
 		}
 		s = &shape{constant: slices.Clone(list), clients: map[string]*client{}}
-		t.shapes[key] = s
+		d.shapes[key] = s
 	}
 	s.acts++
 	s.days.add(day)
 	s.exports = s.exports || a.Verb == business.Export
 	s.constant = slices.DeleteFunc(s.constant, func(p string) bool { return !slices.Contains(list, p) })
 	who := a.Account + "@" + a.Address.String()
-	if s.clients[who] == nil && t.clients < clientsMax {
+	if s.clients[who] == nil && d.clients < clientsMax {
 		s.clients[who] = &client{}
-		t.clients++
+		d.clients++
 	}
 	if c := s.clients[who]; c != nil {
 		target := a.Target + "?" + strings.Join(list, "&")
@@ -130,25 +141,30 @@ func (t *timers) add(a *business.Act, day string) {
 	}
 }
 
+// add records a request. When a window of requests is full, it checks the window for a regular period and starts a new
+// one.
 func (c *client) add(at time.Time, target string) {
-	if c.acts++; target != c.targets[0] {
+	c.acts++
+	if target != c.targets[0] {
 		if target == c.targets[1] {
-			c.returns++
+			c.reversions++
 		}
 		c.changes++
 		c.targets = [2]string{target, c.targets[0]}
 	}
-	if c.times = append(c.times, at); len(c.times) <= windowGaps {
+	c.times = append(c.times, at)
+	if len(c.times) <= windowGaps {
 		return
 	}
 	c.windows++
 	if period := periodOf(c.times); period > 0 {
-		c.regular, c.period = c.regular+1, period
+		c.regular = c.regular + 1
+		c.period = period
 	}
 	c.times = c.times[:0]
 }
 
-// periodOf is 0 unless two thirds of the gaps are about the same.
+// periodOf returns the period of the requests, or 0 unless two thirds of the gaps are about equal.
 func periodOf(times []time.Time) time.Duration {
 	slices.SortFunc(times, time.Time.Compare)
 	for i, tolerance := range tolerances {
@@ -156,9 +172,11 @@ func periodOf(times []time.Time) time.Duration {
 		for j := i + 1; j < len(times); j++ {
 			gaps = append(gaps, int64(times[j].Sub(times[j-i-1])))
 		}
-		median, near := time.Duration(business.Median(gaps)), 0
+		median := time.Duration(business.Median(gaps))
+		near := 0
 		for _, gap := range gaps {
-			if (time.Duration(gap) - median).Abs() <= max(time.Second, time.Duration(tolerance*float64(median))) { // many logs have whole seconds
+			// many logs have a resolution of one second
+			if (time.Duration(gap) - median).Abs() <= max(time.Second, time.Duration(tolerance*float64(median))) {
 				near++
 			}
 		}
@@ -169,38 +187,54 @@ func periodOf(times []time.Time) time.Duration {
 	return 0
 }
 
-// polled judges one shape. Somebody's script is regular too, but it asks for another record each time, and his colleagues' requests are not regular.
-func (l *Learner) polled(s *shape) (p Poll, ok bool) {
+// detectPoll reports whether the requests of a shape are polling. A scraping script is regular too, but it requests a
+// different record each time, and the other clients are not regular.
+func (l *Learner) detectPoll(s *shape) (p Poll, ok bool) {
 	var periods []int64
-	var judged, windows, acts, changes, returns int
+	var evaluatedClients, windows, acts, changes, reversions int
 	for _, c := range s.clients {
 		if c.windows > 0 {
-			judged++
+			evaluatedClients++
 		}
 		if c.regular > 0 && 2*c.regular >= c.windows {
-			periods, windows = append(periods, int64(c.period)), windows+c.regular
-			acts, changes, returns = acts+c.acts, changes+c.changes, returns+c.returns
+			periods = append(periods, int64(c.period))
+			windows = windows + c.regular
+			acts = acts + c.acts
+			changes = changes + c.changes
+			reversions = reversions + c.reversions
 		}
 	}
-	varied := 2*changes > acts && 2*returns < changes
-	if windows < windowsMin || 2*len(periods) <= judged || 4*len(periods) < len(s.clients) || !l.usual(s.days) || varied && len(periods) < 3 {
+	// The targets are varied if most requests change the target and few return to the previous one.
+	varied := 2*changes > acts && 2*reversions < changes
+	// Polling needs enough regular windows, on more than one day unless the sample is short. The regular clients must
+	// be a majority of those with a full window, and at least a quarter of all clients. Varied targets also need three
+	// regular clients.
+	if windows < windowsMin || 2*len(periods) <= evaluatedClients || 4*len(periods) < len(s.clients) ||
+		!l.isUsual(s.days) ||
+		varied && len(periods) < 3 {
 		return p, false
 	}
-	mixed := returns >= 3 && 4*returns < acts // now and then it is asked for something else
+	mixed := reversions >= 3 && 4*reversions < acts // the request is occasionally used for something else
 	period := time.Duration(business.Median(periods))
-	return Poll{Period: max(period.Round(time.Second), time.Second), Clients: len(periods), Acts: s.acts, Counted: s.exports || mixed || varied && !s.bustersOnly()}, true
+	return Poll{
+		Period:  max(period.Round(time.Second), time.Second),
+		Clients: len(periods),
+		Acts:    s.acts,
+		Counted: s.exports || mixed || varied && !s.variesOnlyInCacheBusters(),
+	}, true
 }
 
-// bustersOnly tells that what varies in a regular request is not in its path, and not in a parameter that is named like a record's key.
-func (s *shape) bustersOnly() bool {
+// variesOnlyInCacheBusters reports whether the requests vary neither in their path nor in a parameter that is named
+// like a record key.
+func (s *shape) variesOnlyInCacheBusters() bool {
 	for _, c := range s.clients {
-		now, query, _ := strings.Cut(c.targets[0], "?")
-		before, earlier, _ := strings.Cut(c.targets[1], "?")
-		if c.changes > 1 && now != before {
+		lastPath, query, _ := strings.Cut(c.targets[0], "?")
+		earlierPath, earlierQuery, _ := strings.Cut(c.targets[1], "?")
+		if c.changes > 1 && lastPath != earlierPath {
 			return false
 		}
 		for p := range strings.SplitSeq(query, "&") {
-			if c.changes > 1 && recordKey.MatchString(p) && !slices.Contains(strings.Split(earlier, "&"), p) {
+			if c.changes > 1 && recordKey.MatchString(p) && !slices.Contains(strings.Split(earlierQuery, "&"), p) {
 				return false
 			}
 		}
@@ -208,20 +242,23 @@ func (s *shape) bustersOnly() bool {
 	return true
 }
 
+// recordKey matches a query parameter whose name suggests that it selects records, such as userid= or page=.
 var recordKey = regexp.MustCompile(`^([^=]*(id|no|num|number|code|key|card|page|offset)|sfzh?|q)=`)
 
 // Polls lists the polling found so far, the most frequent first.
 func (l *Learner) Polls() []Poll {
-	if l.second {
+	if l.secondPass {
 		return l.polls
 	}
 	byResource := map[string][]shapeKey{}
-	for _, key := range slices.SortedFunc(maps.Keys(l.timers.shapes), func(a, b shapeKey) int { return cmp.Compare(a.parameters, b.parameters) }) {
+	for _, key := range slices.SortedFunc(maps.Keys(l.pollDetector.shapes), func(a, b shapeKey) int {
+		return cmp.Compare(a.parameters, b.parameters)
+	}) {
 		byResource[key.resource] = append(byResource[key.resource], key)
 	}
 	var all []Poll
 	for name, keys := range byResource {
-		if l.resources[resourceKey{name: name}] != nil && describable(name) {
+		if l.resources[resourceKey{name: name}] != nil && isDescribable(name) {
 			all = append(all, l.pollsOf(name, keys)...)
 		}
 	}
@@ -229,12 +266,15 @@ func (l *Learner) Polls() []Poll {
 	return all[:min(len(all), shownMax)]
 }
 
-// pollsOf names the polling of one resource so that no other request to it is covered.
+// pollsOf returns the polls of one resource, with patterns that match no other request to it.
 func (l *Learner) pollsOf(name string, keys []shapeKey) (list []Poll) {
-	found, others, missing := map[shapeKey]Poll{}, []shapeKey{}, l.resources[resourceKey{name: name}].acts
+	found := map[shapeKey]Poll{}
+	// others are the shapes that stay in the statistics, so a poll's pattern must not match them.
+	others := []shapeKey{}
+	untrackedActs := l.resources[resourceKey{name: name}].acts
 	for _, key := range keys {
-		missing -= l.timers.shapes[key].acts
-		p, ok := l.polled(l.timers.shapes[key])
+		untrackedActs -= l.pollDetector.shapes[key].acts
+		p, ok := l.detectPoll(l.pollDetector.shapes[key])
 		if ok {
 			found[key] = p
 		}
@@ -244,7 +284,7 @@ func (l *Learner) pollsOf(name string, keys []shapeKey) (list []Poll) {
 	}
 	others = slices.DeleteFunc(others, func(other shapeKey) bool {
 		for key, p := range found {
-			if !p.Counted && l.timers.spellsAWord(other, key) {
+			if !p.Counted && l.pollDetector.isAccidentalWordVariant(other, key) {
 				return true
 			}
 		}
@@ -255,13 +295,18 @@ func (l *Learner) pollsOf(name string, keys []shapeKey) (list []Poll) {
 		if !ok {
 			continue
 		}
-		if p.Resource = name; len(others) > 0 || missing > 0 {
-			p.Parameter = l.timers.distinguishing(key, others)
-			p.Counted = p.Counted || p.Parameter == "" || missing > 0
+		p.Resource = name
+		if len(others) > 0 || untrackedActs > 0 {
+			p.Parameter = l.pollDetector.distinguishingParameter(key, others)
+			p.Counted = p.Counted || p.Parameter == "" || untrackedActs > 0
 		}
-		p.Counted = p.Counted || sensitive.MatchString(path.Base(name)+" "+p.Parameter) || l.hidesOthers(name)
-		if i := slices.IndexFunc(list, func(o Poll) bool { return o.Parameter == p.Parameter && o.Counted == p.Counted }); i >= 0 {
-			list[i].Acts, list[i].Clients = list[i].Acts+p.Acts, max(list[i].Clients, p.Clients)
+		p.Counted = p.Counted || sensitiveName.MatchString(path.Base(name)+" "+p.Parameter) ||
+			l.matchesOtherResource(name)
+		if i := slices.IndexFunc(list, func(poll Poll) bool {
+			return poll.Parameter == p.Parameter && poll.Counted == p.Counted
+		}); i >= 0 {
+			list[i].Acts = list[i].Acts + p.Acts
+			list[i].Clients = max(list[i].Clients, p.Clients)
 		} else {
 			list = append(list, p)
 		}
@@ -269,32 +314,40 @@ func (l *Learner) pollsOf(name string, keys []shapeKey) (list []Poll) {
 	return list
 }
 
-// spellsAWord tells that other is a request of key whose random parameter happened to have no digit.
-func (t *timers) spellsAWord(other, key shapeKey) bool {
-	return t.shapes[other].acts == 1 && slices.EqualFunc(strings.Split(other.parameters, "&"), strings.Split(key.parameters, "&"), func(got, want string) bool {
-		constant := slices.ContainsFunc(t.shapes[key].constant, func(p string) bool { return strings.HasPrefix(p, want) })
-		return got == want || strings.HasSuffix(want, "=") && strings.HasPrefix(got, want) && !constant
-	})
+// isAccidentalWordVariant reports whether other is really a request of key whose random parameter happened to contain
+// no digit.
+func (d *pollDetector) isAccidentalWordVariant(other, key shapeKey) bool {
+	return d.shapes[other].acts == 1 &&
+		slices.EqualFunc(strings.Split(other.parameters, "&"), strings.Split(key.parameters, "&"),
+			func(got, want string) bool {
+				constant := slices.ContainsFunc(d.shapes[key].constant, func(p string) bool {
+					return strings.HasPrefix(p, want)
+				})
+				return got == want || strings.HasSuffix(want, "=") && strings.HasPrefix(got, want) && !constant
+			})
 }
 
-// distinguishing returns a parameter that all requests of key have and none of the others can have; "" if there is none.
-func (t *timers) distinguishing(key shapeKey, others []shapeKey) string {
-	for _, p := range t.shapes[key].constant {
+// distinguishingParameter returns a parameter that all requests of key have and none of the others can have, or "".
+func (d *pollDetector) distinguishingParameter(key shapeKey, others []shapeKey) string {
+	for _, p := range d.shapes[key].constant {
 		name, _, _ := strings.Cut(p, "=")
+		// Another shape may have p if it has a parameter of that name, unless its value there is constant and
+		// different.
 		shared := func(other shapeKey) bool {
-			constant := t.shapes[other].constant
-			differs := !slices.Contains(constant, p) && slices.ContainsFunc(constant, func(q string) bool { return strings.HasPrefix(q, name+"=") })
+			constant := d.shapes[other].constant
+			differs := !slices.Contains(constant, p) &&
+				slices.ContainsFunc(constant, func(q string) bool { return strings.HasPrefix(q, name+"=") })
 			return strings.Contains(other.parameters, "&"+name+"=") && !differs
 		}
-		if parameter.MatchString(p) && !slices.ContainsFunc(others, shared) {
+		if describableParameter.MatchString(p) && !slices.ContainsFunc(others, shared) {
 			return p
 		}
 	}
 	return ""
 }
 
-// hidesOthers tells that a pattern with * also matches another resource.
-func (l *Learner) hidesOthers(pattern string) bool {
+// matchesOtherResource reports whether a pattern with * also matches another resource.
+func (l *Learner) matchesOtherResource(pattern string) bool {
 	for key := range l.resources {
 		if ok, _ := path.Match(pattern, key.name); ok && key.name != pattern && !key.table {
 			return true
@@ -303,9 +356,10 @@ func (l *Learner) hidesOthers(pattern string) bool {
 	return false
 }
 
-// Again tells whether polling was found. Then the learner has forgotten all else, and wants the same events once more: polling makes roles look alike, and a
-// browser that is left open makes a clerk look like a program.
-func (l *Learner) Again() bool {
+// StartSecondPass reports whether a second pass is needed because polling was found. If so, it resets everything but
+// the polls, and the caller must feed the same events again. Polling makes roles look alike, and a browser that is left
+// open makes a clerk look like a program.
+func (l *Learner) StartSecondPass() bool {
 	polls := l.Polls()
 	polled := 0
 	for _, p := range polls {
@@ -313,11 +367,13 @@ func (l *Learner) Again() bool {
 			polled += p.Acts
 		}
 	}
-	if l.second || polled == 0 || polled >= l.Acts {
+	if l.secondPass || polled == 0 || polled >= l.Acts {
 		return false
 	}
-	reader := l.reader
+	reader := l.system
 	*l = *New()
-	l.reader, l.polls, l.second = reader, polls, true
+	l.system = reader
+	l.polls = polls
+	l.secondPass = true
 	return true
 }

@@ -19,29 +19,36 @@ import (
 const shownMax = 60
 
 var (
-	bare      = regexp.MustCompile(`^[\pL/][\pL\pN/*._-]*$`)
-	sensitive = regexp.MustCompile(`admin|export|citizen|person|resident|patient|customer|idcard|salary|bank|导出|人口|身份`)
-	polling   = regexp.MustCompile(`/(healthz?|heartbeat|ping|poll|keepalive|metrics)$`)
+	plainScalar   = regexp.MustCompile(`^[\pL/][\pL\pN/*._-]*$`)
+	sensitiveName = regexp.MustCompile(
+		`admin|export|citizen|person|resident|patient|customer|idcard|salary|bank|导出|人口|身份`)
+	pollingPath = regexp.MustCompile(`/(healthz?|heartbeat|ping|poll|keepalive|metrics)$`)
 )
 
-// Propose writes the description, with comments on what a person should look at.
+// Propose returns the proposed description of the business system as YAML, with comments on the points that a person
+// should review.
 func (l *Learner) Propose(name string) ([]byte, error) {
 	if l.Acts == 0 {
-		return nil, fmt.Errorf("none of %d events is a request, an action or a statement: see how the lines are read with `fengsui normalize test auto`", l.Events)
+		return nil, fmt.Errorf("none of %d events is a request, an action or a statement: see how the lines are read with `fengsui normalize test auto`",
+			l.Events)
 	}
 	var b bytes.Buffer
-	fmt.Fprintf(&b, "# Proposed from %d acts of %d accounts on %d days. Correct it, then try it: fengsui business check FILE LOG…\n", l.Acts, len(l.accounts), len(l.days))
+	fmt.Fprintf(&b,
+		"# Proposed from %d acts of %d accounts on %d days. Correct it, then try it: fengsui business check FILE LOG…\n",
+		l.Acts, len(l.accounts), len(l.days))
 	if len(l.days) < 5 {
 		b.WriteString("# That is less than a week: hours, networks and limits are guesses.\n")
 	}
+	// Crowded counts the values that were dropped because of a size limit.
 	if l.Crowded > 0 {
-		fmt.Fprintf(&b, "# %d times a day, account, network or path found no room. Are these the logs of one system?\n", l.Crowded)
+		fmt.Fprintf(&b,
+			"# %d times a day, account, network or path found no room. Are these the logs of one system?\n", l.Crowded)
 	}
 	fmt.Fprintf(&b, "system: %s\ntitle: %[1]s\n", quote(name))
 	l.writeSources(&b, name)
 	l.writeFields(&b)
 	l.writeNetworks(&b)
-	fmt.Fprintf(&b, "hours: %s\ndays: all  # or: working\n", l.reader.Hours)
+	fmt.Fprintf(&b, "hours: %s\ndays: all  # or: working\n", l.system.Hours)
 	l.writeRoles(&b)
 	l.writeResources(&b)
 	if _, err := business.Read("the proposal", b.Bytes()); err != nil {
@@ -50,20 +57,25 @@ func (l *Learner) Propose(name string) ([]byte, error) {
 	return b.Bytes(), nil
 }
 
+// writeSources writes the log selectors and the servers that identify the system's events.
 func (l *Learner) writeSources(b *bytes.Buffer, name string) {
 	var logs, servers []string
-	for mark, lines := range l.marks {
-		if mark[0] == "" || strings.Contains(mark[1], "*") || len(mark[1]) > 200 {
-			logs = append(logs, fmt.Sprintf("  - {fengsui.collector: %s}  # write the name of the input that takes these lines\n", quote(name)))
-		} else if lines*100 >= l.Acts || len(l.marks) < 10 {
-			logs = append(logs, fmt.Sprintf("  - {%s: %s}\n", mark[0], quote(mark[1])))
+	for source, lines := range l.sourceCounts {
+		// source holds a field name and its value. If they cannot be used as a selector, write a placeholder. Among ten
+		// or more sources, those with fewer lines than 1% of the acts are left out.
+		if source[0] == "" || strings.Contains(source[1], "*") || len(source[1]) > 200 {
+			logs = append(logs, fmt.Sprintf(
+				"  - {fengsui.collector: %s}  # write the name of the input that takes these lines\n", quote(name)))
+		} else if lines*100 >= l.Acts || len(l.sourceCounts) < 10 {
+			logs = append(logs, fmt.Sprintf("  - {%s: %s}\n", source[0], quote(source[1])))
 		}
 	}
-	if slices.Sort(logs); len(logs) > 0 {
+	slices.Sort(logs)
+	if len(logs) > 0 {
 		b.WriteString("logs:\n" + strings.Join(slices.Compact(logs), ""))
 	}
 	for _, server := range slices.SortedFunc(maps.Keys(l.servers), netip.AddrPort.Compare) {
-		if l.serving[server.Addr()] && l.usual(*l.servers[server]) && len(servers) < shownMax {
+		if l.servingHosts[server.Addr()] && l.isUsual(*l.servers[server]) && len(servers) < shownMax {
 			servers = append(servers, server.String())
 		}
 	}
@@ -71,17 +83,22 @@ func (l *Learner) writeSources(b *bytes.Buffer, name string) {
 		b.WriteString("# servers: [10.0.0.5:443]  # every port that may answer; with them traffic is watched too\n")
 		return
 	}
-	fmt.Fprintf(b, "servers: %s\n", list(servers))
+	fmt.Fprintf(b, "servers: %s\n", yamlList(servers))
 }
 
-// writeFields names the fields that were given or recognised: a person can correct them, and a trace searches by them.
+// writeFields writes the fields that were given or recognised, so that a person can correct them and a trace can search
+// by them.
 func (l *Learner) writeFields(b *bytes.Buffer) {
-	named, parts := l.reader.NamedFields(), []string{}
+	named := l.system.NamedFields()
+	parts := []string{}
 	for _, key := range business.FieldKeys() {
-		heading, most := named[key], 0
+		// A heading that was given wins. Otherwise use the most frequent guess, and the alphabetically first on a tie.
+		heading, bestCount := named[key], 0
 		for guess, n := range l.guessed {
-			if named[key] == "" && guess[0] == key && key != "date" && key != "time" && cmp.Or(n-most, cmp.Compare(heading, guess[1])) > 0 {
-				heading, most = guess[1], n
+			if named[key] == "" && guess[0] == key && key != "date" && key != "time" &&
+				cmp.Or(n-bestCount, cmp.Compare(heading, guess[1])) > 0 {
+				heading = guess[1]
+				bestCount = n
 			}
 		}
 		if heading != "" {
@@ -96,7 +113,7 @@ func (l *Learner) writeFields(b *bytes.Buffer) {
 func (l *Learner) writeNetworks(b *bytes.Buffer) {
 	var usual, rare []string
 	for _, network := range slices.SortedFunc(maps.Keys(l.networks), netip.Prefix.Compare) {
-		if l.usual(*l.networks[network]) {
+		if l.isUsual(*l.networks[network]) {
 			usual = append(usual, network.String())
 		} else {
 			rare = append(rare, network.String())
@@ -106,58 +123,60 @@ func (l *Learner) writeNetworks(b *bytes.Buffer) {
 		fmt.Fprintf(b, "# networks: []  # %d were seen: the system is taken to be open to all\n", len(l.networks))
 		return
 	}
-	if fmt.Fprintf(b, "networks: %s\n", list(usual)); len(rare) > 0 {
+	fmt.Fprintf(b, "networks: %s\n", yamlList(usual))
+	if len(rare) > 0 {
 		fmt.Fprintf(b, "# seen on one day only, and left out: %s\n", strings.Join(rare, ", "))
 	}
 }
 
 func (l *Learner) writeRoles(b *bytes.Buffer) {
-	for i, r := range l.roles() {
+	for i, r := range l.inferRoles() {
 		if i == 0 {
 			b.WriteString("roles:\n")
 		}
 		var parts, names []string
 		for _, who := range r.members {
-			if !r.logged && !strings.Contains(who.name, "*") {
+			if !r.fromLog && !strings.Contains(who.name, "*") {
 				names = append(names, who.name)
 			}
 		}
-		if slices.Sort(names); len(names) > 0 {
-			parts = append(parts, "accounts: "+list(names))
+		slices.Sort(names)
+		if len(names) > 0 {
+			parts = append(parts, "accounts: "+yamlList(names))
 		}
 		if r.program {
 			parts = append(parts, "program: true")
-		} else if hours := l.hours(r, l.reader.Hours); hours != l.reader.Hours {
+		} else if hours := l.proposeHours(r, l.system.Hours); hours != l.system.Hours {
 			parts = append(parts, "hours: "+quote(hours.String()))
 		}
-		if limits := l.limits(r); len(limits) > 0 {
+		if limits := l.raisedLimits(r); len(limits) > 0 {
 			parts = append(parts, "limits: {"+strings.Join(limits, ", ")+"}")
 		}
 		fmt.Fprintf(b, "  %s: {%s}  # %d seen\n", quote(r.name), strings.Join(parts, ", "), len(r.members))
 	}
 }
 
-// limits lists those that a role's ordinary days come too near.
-func (l *Learner) limits(r *role) (raised []string) {
+// raisedLimits returns the limits that must be raised because the role's ordinary days come too close to the defaults.
+func (l *Learner) raisedLimits(r *role) (raised []string) {
 	raise := func(name string, standard int64, of func(*peaks) int64) {
-		if n := r.limit(of); n > standard {
+		if n := r.proposeLimit(of); n > standard {
 			raised = append(raised, fmt.Sprintf("%s: %d", name, n))
 		}
 	}
-	standard := l.reader.Limits
+	standard := l.system.Limits
 	if !r.program {
-		raise("repeats", standard.Repeats, func(p *peaks) int64 { return p.calls.most })
+		raise("repeats", standard.Repeats, func(p *peaks) int64 { return p.calls.highest })
 	}
-	raise("calls", standard.Calls, func(p *peaks) int64 { return p.calls.most })
-	raise("exported", standard.Exported, func(p *peaks) int64 { return p.exported.most })
-	raise("megabytes", standard.Megabytes, func(p *peaks) int64 { return p.bytes.most >> 20 })
-	raise("changed", standard.Changed, func(p *peaks) int64 { return p.changed.most })
-	raise("read", standard.Read, func(p *peaks) int64 { return p.read.most })
+	raise("calls", standard.Calls, func(p *peaks) int64 { return p.calls.highest })
+	raise("exported", standard.Exported, func(p *peaks) int64 { return p.exported.highest })
+	raise("megabytes", standard.Megabytes, func(p *peaks) int64 { return p.bytes.highest >> 20 })
+	raise("changed", standard.Changed, func(p *peaks) int64 { return p.changed.highest })
+	raise("read", standard.Read, func(p *peaks) int64 { return p.read.highest })
 	return raised
 }
 
-// describable tells that a resource's name is a pattern for it alone.
-func describable(name string) bool {
+// isDescribable reports whether a resource's name can be used as a pattern that matches only that resource.
+func isDescribable(name string) bool {
 	return strings.Trim(name, "/*") != "" && !strings.ContainsAny(name, `[\?`)
 }
 
@@ -168,14 +187,18 @@ func kindOf(name string) string {
 	return "action"
 }
 
-// writePolls comes before the other resources, because the first that fits counts.
+// writePolls writes the polls. They must precede the other resources, because the first match wins.
 func writePolls(b *bytes.Buffer, polls []Poll) {
 	for _, p := range polls {
+		// A poll that is Counted stays in the statistics, so it is only mentioned in a comment.
 		if p.Counted {
-			fmt.Fprintf(b, "  # %s is polled every %s and still counts: if it gives out no data, describe it with `does: nothing`\n", quote(p.Pattern()), p.Period)
+			fmt.Fprintf(b,
+				"  # %s is polled every %s and still counts: if it gives out no data, describe it with `does: nothing`\n",
+				quote(p.Pattern()), p.Period)
 			continue
 		}
-		fmt.Fprintf(b, "  %s: {%s: %[1]s, does: nothing}  # %[3]d acts, polled every %s by %d clients\n", quote(p.Pattern()), kindOf(p.Resource), p.Acts, p.Period, p.Clients)
+		fmt.Fprintf(b, "  %s: {%s: %[1]s, does: nothing}  # %[3]d acts, polled every %s by %d clients\n",
+			quote(p.Pattern()), kindOf(p.Resource), p.Acts, p.Period, p.Clients)
 	}
 }
 
@@ -185,42 +208,48 @@ func (l *Learner) writeResources(b *bytes.Buffer) {
 		return cmp.Or(l.resources[y].acts-l.resources[x].acts, cmp.Compare(x.name, y.name))
 	})
 	keys = slices.DeleteFunc(keys, func(k resourceKey) bool {
-		return !describable(k.name) || !k.table && slices.ContainsFunc(polls, func(p Poll) bool { return !p.Counted && p.Pattern() == k.name })
+		return !isDescribable(k.name) ||
+			!k.table && slices.ContainsFunc(polls, func(p Poll) bool { return !p.Counted && p.Pattern() == k.name })
 	})
 	keys = keys[:min(len(keys), shownMax)]
-	slices.SortStableFunc(keys, func(x, y resourceKey) int { return strings.Count(x.name, "*") - strings.Count(y.name, "*") }) // the first that fits counts
+	// The first matching pattern wins, so patterns with fewer wildcards go first.
+	slices.SortStableFunc(keys, func(x, y resourceKey) int {
+		return strings.Count(x.name, "*") - strings.Count(y.name, "*")
+	})
 	if len(keys)+len(polls) > 0 {
 		b.WriteString("resources:  # give them the names that people use; `roles: [a]` keeps one for a role\n")
 	}
 	writePolls(b, polls)
 	for _, k := range keys {
-		r, name, kind, more := l.resources[k], k.name, kindOf(k.name), ""
+		r, name, kind, extraKeys := l.resources[k], k.name, kindOf(k.name), ""
 		if k.table {
-			if kind = "table"; l.resources[resourceKey{name: name}] != nil {
+			kind = "table"
+			if l.resources[resourceKey{name: name}] != nil {
 				name += " (table)"
 			}
 		}
-		if verbs := slices.Collect(maps.Keys(r.verbs)); polling.MatchString(name) {
-			more = ", does: nothing"
-		} else if len(verbs) == 1 && !k.table && verbs[0] != business.View && verbs[0] != business.Change { // those two follow the method
-			more = ", does: " + string(verbs[0])
+		if verbs := slices.Collect(maps.Keys(r.verbs)); pollingPath.MatchString(name) {
+			extraKeys = ", does: nothing"
+		} else if len(verbs) == 1 && !k.table && verbs[0] != business.View && verbs[0] != business.Change {
+			// View and Change are inferred from the method
+			extraKeys = ", does: " + string(verbs[0])
 		}
-		if sensitive.MatchString(name) {
-			more += ", sensitive: true"
+		if sensitiveName.MatchString(name) {
+			extraKeys += ", sensitive: true"
 		}
-		fmt.Fprintf(b, "  %s: {%s: %s%s}  # %d acts\n", quote(name), kind, quote(k.name), more, r.acts)
+		fmt.Fprintf(b, "  %s: {%s: %s%s}  # %d acts\n", quote(name), kind, quote(k.name), extraKeys, r.acts)
 	}
 }
 
-// quote keeps what a log says from being read as YAML.
+// quote quotes text where needed, so that log content is not interpreted as YAML.
 func quote(text string) string {
-	if bare.MatchString(text) && !strings.EqualFold(text, "null") {
+	if plainScalar.MatchString(text) && !strings.EqualFold(text, "null") {
 		return text
 	}
 	return strconv.Quote(text)
 }
 
-func list(items []string) string {
+func yamlList(items []string) string {
 	for i := range items {
 		items[i] = quote(items[i])
 	}

@@ -1,5 +1,6 @@
-// Command train makes the model of generated names: `make model`. Features are measured by the code that will judge; only the boosting is left to XGBoost.
-// It never looks at the test part of the corpus, nor at the families that are left out.
+// Command train builds the model of generated names; run it with `make model`. Features are computed by the same code
+// that later scores names, and only the boosting is left to XGBoost. Training never uses the test partition of the
+// corpus or the families that are left out.
 package main
 
 import (
@@ -27,16 +28,19 @@ var script string
 
 const (
 	folds = 8
-	// familyWeight is how many names a family counts for at most: a prolific one teaches no more than another.
-	familyWeight = 400
-	madeNames    = 1500 // of each way to make them
-	// Shares of false alarms that thresholds are set for. They lie below the promised 0.5 %, which must hold on other names too.
-	falseNames, falseBatches = 0.0035, 0.001
+	// familyWeight caps the weight of a family, in names, so that a large family does not dominate.
+	familyWeight   = 400
+	syntheticNames = 1500 // per generation method
+	// The thresholds are calibrated for these false-positive rates. They are below the promised 0.5 %, which must also
+	// hold for other names.
+	nameFalsePositiveRate, batchFalsePositiveRate = 0.0035, 0.001
 )
 
 func main() {
-	names, words := flag.String("names", "", "labelled names, see ../corpus/README.md"), flag.String("words", "/usr/share/dict/american-english", "one a line")
-	python, out := flag.String("python", "/usr/bin/python3", "one that has XGBoost"), flag.String("out", "names.json.gz", "the model")
+	names := flag.String("names", "", "labelled names, see ../corpus/README.md")
+	words := flag.String("words", "/usr/share/dict/american-english", "one a line")
+	python := flag.String("python", "/usr/bin/python3", "one that has XGBoost")
+	out := flag.String("out", "names.json.gz", "the model")
 	flag.Parse()
 	if err := train(*names, *words, *python, *out); err != nil {
 		fmt.Fprintln(os.Stderr, "train:", err)
@@ -56,18 +60,23 @@ func train(namesFile, wordsFile, python, out string) error {
 	if err != nil {
 		return err
 	}
-	ordinary := distinct(c.Train.All())
-	families := made(slices.Concat(ordinary, distinct(c.Trained.All())))
+	// Train and Calibrate are partitions of the benign names. Trained holds the malware families that are used for
+	// training.
+	benign := distinct(c.Train.All())
+	families := syntheticFamilies(slices.Concat(benign, distinct(c.Trained.All())))
 	for _, family := range c.Trained.Sources() {
 		families = append(families, distinct(c.Trained[family]))
 	}
-	m := &dnswatch.Model{Spelling: dnswatch.Learn(slices.Concat(ordinary, words))}
-	if m.Forest, err = boost(python, measure(ordinary, words, families)); err != nil {
+	m := &dnswatch.Model{Spelling: dnswatch.Learn(slices.Concat(benign, words))}
+	m.Forest, err = boost(python, trainingRows(benign, words, families))
+	if err != nil {
 		return err
 	}
-	m.NameAbove = corpus.Threshold(corpus.Scores(c.Calibrate.All(), m.Judge), falseNames)
-	m.BatchAbove = corpus.Threshold(c.Calibrate.Batches(m.Judge), falseBatches)
-	fmt.Printf("%d ordinary labels, %d families; generated above %.2f, a batch above %.2f\n", len(ordinary), len(c.Trained), m.NameAbove, m.BatchAbove)
+	// NameAbove and BatchAbove are the scores above which one name, or a batch of names, counts as generated.
+	m.NameAbove = corpus.Threshold(corpus.Scores(c.Calibrate.All(), m.ScoreName), nameFalsePositiveRate)
+	m.BatchAbove = corpus.Threshold(c.Calibrate.Batches(m.ScoreName), batchFalsePositiveRate)
+	fmt.Printf("%d ordinary labels, %d families; generated above %.2f, a batch above %.2f\n", len(benign),
+		len(c.Trained), m.NameAbove, m.BatchAbove)
 	var packed bytes.Buffer
 	w := gzip.NewWriter(&packed)
 	if err := errors.Join(json.NewEncoder(w).Encode(m), w.Close()); err != nil {
@@ -76,7 +85,8 @@ func train(namesFile, wordsFile, python, out string) error {
 	return os.WriteFile(out, packed.Bytes(), 0o600)
 }
 
-// readWords takes every third word, so that English does not drown pinyin. Neighbours in a dictionary are mostly forms of one word.
+// readWords reads every third word, so that English does not outweigh pinyin. Adjacent dictionary entries are mostly
+// forms of one word.
 func readWords(path string) (words []dnswatch.Name, err error) {
 	text, err := os.ReadFile(path)
 	for i, word := range strings.Fields(strings.ToLower(string(text))) {
@@ -87,41 +97,45 @@ func readWords(path string) (words []dnswatch.Name, err error) {
 	return words, err
 }
 
-// distinct keeps one name of each label, by lot: the first would always have the same suffix.
+// distinct keeps one name for each label. It chooses at random, because the first would always have the same suffix.
 func distinct(names []string) (list []dnswatch.Name) {
 	seen := map[string]bool{}
 	for _, i := range rand.New(rand.NewPCG(1, 1)).Perm(len(names)) {
-		if n := dnswatch.Split(names[i]); n.Spelt() && !seen[n.Label] {
+		if n := dnswatch.Split(names[i]); n.IsScorable() && !seen[n.Label] {
 			seen[n.Label], list = true, append(list, n)
 		}
 	}
 	return list
 }
 
-// made are families of the plain ways to draw a name, at all lengths and with the suffixes of others. Real ones leave gaps that trees would take for harmless.
-func made(others []dnswatch.Name) (families [][]dnswatch.Name) {
+// syntheticFamilies generates families with simple random methods, at all lengths and with the suffixes of others. Real
+// families leave gaps that the trees would learn as harmless.
+func syntheticFamilies(others []dnswatch.Name) (families [][]dnswatch.Name) {
 	const vowels, consonants, digits = "aeiouy", "bcdfghjklmnpqrstvwxz", "0123456789"
-	lots := rand.New(rand.NewPCG(1, 1))
-	for _, alphabets := range [][]string{{vowels + consonants}, {vowels + consonants + digits}, {"abcdef" + digits}, {consonants, vowels}} {
-		family := make([]dnswatch.Name, madeNames)
+	rng := rand.New(rand.NewPCG(1, 1))
+	for _, alphabets := range [][]string{
+		{vowels + consonants}, {vowels + consonants + digits}, {"abcdef" + digits}, {consonants, vowels},
+	} {
+		family := make([]dnswatch.Name, syntheticNames)
 		for i := range family {
-			label := make([]byte, 7+lots.IntN(1+lots.IntN(26)))
+			label := make([]byte, 7+rng.IntN(1+rng.IntN(26)))
 			for k := range label {
 				from := alphabets[(i+k)%len(alphabets)]
-				label[k] = from[lots.IntN(len(from))]
+				label[k] = from[rng.IntN(len(from))]
 			}
-			family[i] = dnswatch.Name{Label: string(label), Suffix: others[lots.IntN(len(others))].Suffix}
+			family[i] = dnswatch.Name{Label: string(label), Suffix: others[rng.IntN(len(others))].Suffix}
 		}
-		families = slices.AppendSeq(families, slices.Chunk(family, madeNames/2))
+		families = slices.AppendSeq(families, slices.Chunk(family, syntheticNames/2))
 	}
 	return families
 }
 
-// measure returns rows of label, weight and features. Each name is measured by a spelling that was learnt without it, as a new one will be.
-func measure(ordinary, words []dnswatch.Name, families [][]dnswatch.Name) (rows [][]float32) {
+// trainingRows returns rows of label, weight and features. Each name is measured with a Spelling that was learnt
+// without it, as an unseen name will be.
+func trainingRows(benign, words []dnswatch.Name, families [][]dnswatch.Name) (rows [][]float32) {
 	for fold := range folds {
 		rest := slices.Clone(words)
-		for i, n := range ordinary {
+		for i, n := range benign {
 			if i%folds != fold {
 				rest = append(rest, n)
 			}
@@ -133,7 +147,8 @@ func measure(ordinary, words []dnswatch.Name, families [][]dnswatch.Name) (rows 
 				rows = append(rows, append([]float32{label, weight}, x[:]...))
 			}
 		}
-		add(ordinary, 0, 1)
+		// The label is 0 for a benign name and 1 for a generated one.
+		add(benign, 0, 1)
 		for _, family := range families {
 			add(family, 1, min(1, familyWeight/float32(len(family))))
 		}
@@ -141,9 +156,9 @@ func measure(ordinary, words []dnswatch.Name, families [][]dnswatch.Name) (rows 
 	return rows
 }
 
-// boost has XGBoost grow the trees, and checks that package ml gets the same scores from them.
+// boost trains the trees with XGBoost, and checks that package ml computes the same scores from them.
 func boost(python string, rows [][]float32) (ml.Forest, error) {
-	var grown struct {
+	var result struct {
 		ml.Forest
 		Scores []float64
 	}
@@ -152,21 +167,22 @@ func boost(python string, rows [][]float32) (ml.Forest, error) {
 		return ml.Forest{}, err
 	}
 	cmd := exec.Command(python, "-c", script)
-	cmd.Stdin, cmd.Stderr = bytes.NewReader(in), os.Stderr
+	cmd.Stdin = bytes.NewReader(in)
+	cmd.Stderr = os.Stderr
 	out, err := cmd.Output()
 	if err != nil {
 		return ml.Forest{}, fmt.Errorf("run XGBoost (Debian: python3-xgboost): %w", err)
 	}
 	for _, f := range dnswatch.Features {
-		grown.Features = append(grown.Features, f.Name)
+		result.Features = append(result.Features, f.Name)
 	}
-	if err := errors.Join(json.Unmarshal(out, &grown), grown.Check()); err != nil {
+	if err := errors.Join(json.Unmarshal(out, &result), result.Check()); err != nil {
 		return ml.Forest{}, err
 	}
-	for i, theirs := range grown.Scores {
-		if ours := grown.Score(rows[i][2:]); math.Abs(ours-theirs) > 1e-3 {
+	for i, theirs := range result.Scores {
+		if ours := result.Score(rows[i][2:]); math.Abs(ours-theirs) > 1e-3 {
 			return ml.Forest{}, fmt.Errorf("row %d scores %g here and %g in XGBoost", i, ours, theirs)
 		}
 	}
-	return grown.Forest, nil
+	return result.Forest, nil
 }

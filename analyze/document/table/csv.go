@@ -9,19 +9,19 @@ import (
 var separators = []string{",", "\t", ";", "，", "|"}
 
 const (
-	cellsMax   = 100_000 // of a line
-	retriesMax = 1000    // stray quotes after which no cell is read on across lines; each try may read to the end of the file
+	cellsMax   = 100_000 // per line
+	retriesMax = 1000    // after this many stray quotes, no retry spans lines; each may read to the end of the file
 )
 
-// QuoteFault is the Fault of a row with a quote that is not closed, or that closes too early.
+// QuoteFault is the Row.Fault, the reason to distrust a row, for a quote that is not closed or that closes too early.
 const QuoteFault = "a quote is out of place, so cells or rows may have run together"
 
-// csvReader differs from encoding/csv in that a stray quote costs one row and not those behind it.
+// csvReader differs from encoding/csv in that a stray quote spoils only one row, not the following ones.
 type csvReader struct {
 	rest      string
 	separator string
 	comments  bool // a line that begins with # is a comment, whatever quotes it has
-	width     int  // of the headings, once they are known
+	width     int  // number of headings, once they are known
 	number    int
 	retries   int
 	err       error
@@ -37,26 +37,27 @@ func (c *csvReader) next() (record, bool) {
 		c.err = fmt.Errorf("%w: row %d has more than %d fields", ErrTooLarge, c.number, cellsMax)
 		return record{}, false
 	}
-	r := record{number: c.number, unended: !ended}
+	r := record{number: c.number, unterminated: !ended}
 	switch {
 	case c.comments && strings.HasPrefix(line, "#") && !IsErrorValue(strings.SplitN(line, c.separator, 2)[0]):
 		r.comment = true
 		r.cells, _, _ = c.split(strings.TrimLeft(line, "# "), true)
+		// A comment near the top that is followed by rows may hold their headings.
 		r.aboveRows = c.number <= titlesMax && c.beginsWithRow(after)
 	case !strings.Contains(line, `"`):
 		r.cells = strings.Split(line, c.separator)
 	default:
-		r.cells, after, r.fault = c.quoted(line, after)
-		r.unended = after == "" && !strings.HasSuffix(c.rest, "\n")
+		r.cells, after, r.fault = c.readQuoted(line, after)
+		r.unterminated = after == "" && !strings.HasSuffix(c.rest, "\n")
 	}
 	c.rest = after
 	for i, cell := range r.cells {
-		r.cells[i] = tidy(cell)
+		r.cells[i] = normalizeCell(cell)
 	}
 	return r, true
 }
 
-// beginsWithRow reports that the first line which is no comment has several cells.
+// beginsWithRow reports whether the first line that is not a comment has several cells.
 func (c *csvReader) beginsWithRow(s string) bool {
 	for line := range strings.Lines(s[:min(len(s), cellsMax)]) {
 		if strings.TrimSpace(line) != "" && line[0] != '#' {
@@ -66,17 +67,24 @@ func (c *csvReader) beginsWithRow(s string) bool {
 	return false
 }
 
-// quoted reads a record that has quotes. line is its first line, and after what follows that.
-func (c *csvReader) quoted(line, after string) (cells []string, rest, fault string) {
+// readQuoted reads a record that contains quotes. line is its first line, and after is the text that follows that line.
+// It tries four readings in order: strict quoting, lazy quoting within the line, lazy quoting across lines, and
+// splitting at every separator. The last two report QuoteFault.
+func (c *csvReader) readQuoted(line, after string) (cells []string, rest, fault string) {
 	cells, rest, ok := c.split(c.rest, false)
-	if ok && (len(rest) == len(after) || !c.twoRows(line, after)) {
+	// Accept the strict reading if it stays within the line, or if the lines that it spans do not look like separate
+	// rows.
+	if ok && (len(rest) == len(after) || !c.looksLikeTwoRows(line, after)) {
 		return cells, rest, ""
 	}
-	if cells, _, ok = c.split(line, true); ok && len(cells) == c.width { // "a "b" c": only one reading fits the headings
+	cells, _, ok = c.split(line, true)
+	if ok && len(cells) == c.width { // "a "b" c": only one reading fits the headings
 		return cells, after, ""
 	}
-	if c.retries++; c.retries <= retriesMax && !c.twoRows(line, after) {
-		if cells, rest, ok = c.split(c.rest[:min(len(c.rest), 8*CellBytesMax)], true); ok && len(cells) == c.width && len(c.rest) <= 8*CellBytesMax {
+	c.retries++
+	if c.retries <= retriesMax && !c.looksLikeTwoRows(line, after) {
+		cells, rest, ok = c.split(c.rest[:min(len(c.rest), 8*CellBytesMax)], true)
+		if ok && len(cells) == c.width && len(c.rest) <= 8*CellBytesMax {
 			return cells, rest, QuoteFault
 		}
 	}
@@ -87,10 +95,12 @@ func (c *csvReader) quoted(line, after string) (cells []string, rest, fault stri
 	return cells, after, QuoteFault
 }
 
-// twoRows reports that a line and the next each look like a whole row, so that a cell across them is the work of stray quotes.
-func (c *csvReader) twoRows(line, after string) bool {
+// looksLikeTwoRows reports whether line and the next line each look like a complete row, which means that a cell
+// spanning them is caused by stray quotes.
+func (c *csvReader) looksLikeTwoRows(line, after string) bool {
 	second, _, _ := strings.Cut(after, "\n")
-	return c.width >= 3 && strings.Count(line, c.separator) == c.width-1 && strings.Count(second, c.separator) == c.width-1 &&
+	return c.width >= 3 && strings.Count(line, c.separator) == c.width-1 &&
+		strings.Count(second, c.separator) == c.width-1 &&
 		strings.Count(line, `"`) == 1
 }
 
@@ -99,7 +109,8 @@ func (c *csvReader) split(s string, lazy bool) (cells []string, rest string, ok 
 	for len(cells) <= cellsMax {
 		var cell string
 		if open, isQuoted := strings.CutPrefix(strings.TrimLeft(s, " "), `"`); isQuoted {
-			if cell, s, ok = c.untilQuote(open, lazy); !ok {
+			cell, s, ok = c.untilQuote(open, lazy)
+			if !ok {
 				return cells, "", false
 			}
 		} else {
@@ -107,16 +118,20 @@ func (c *csvReader) split(s string, lazy bool) (cells []string, rest string, ok 
 			if end < 0 {
 				end = len(s)
 			}
-			cell, s = s[:end], s[end:]
+			cell = s[:end]
+			s = s[end:]
 		}
 		cells = append(cells, cell)
-		if s, ok = strings.CutPrefix(s, c.separator); !ok {
+		s, ok = strings.CutPrefix(s, c.separator)
+		if !ok {
 			return cells, strings.TrimPrefix(s, "\n"), true
 		}
 	}
 	return cells, "", false
 }
 
+// untilQuote reads a quoted cell from s, which starts after the opening quote. The closing quote must be followed by a
+// separator or the end of the record.
 func (c *csvReader) untilQuote(s string, lazy bool) (cell, rest string, ok bool) {
 	for at := 0; ; at++ {
 		i := strings.IndexByte(s[at:], '"')
@@ -124,7 +139,8 @@ func (c *csvReader) untilQuote(s string, lazy bool) (cell, rest string, ok bool)
 			return "", "", false
 		}
 		at += i
-		switch rest = strings.TrimLeft(s[at+1:], " "); {
+		rest = strings.TrimLeft(s[at+1:], " ")
+		switch {
 		case strings.HasPrefix(s[at+1:], `"`):
 			at++
 		case rest == "" || rest[0] == '\n' || strings.HasPrefix(rest, c.separator):
@@ -135,11 +151,12 @@ func (c *csvReader) untilQuote(s string, lazy bool) (cell, rest string, ok bool)
 	}
 }
 
-// tidy removes outer spaces, and what exporters put around digits to keep a spreadsheet from making a number of them: ="020" or '020.
-func tidy(cell string) string {
+// normalizeCell removes outer spaces, and the wrappers with which exporters keep a spreadsheet from converting digits
+// to a number: ="020" or '020.
+func normalizeCell(cell string) string {
 	cell = strings.TrimSpace(cell)
 	if cell != "" && cell[0] >= 0x80 {
-		cell = strings.TrimLeft(cell, "\ufeff\u200b") // the mark of a second file that was joined to this one
+		cell = strings.TrimLeft(cell, "\ufeff\u200b") // byte order mark of a second file that was appended to this one
 	}
 	inner, wrapped := strings.CutPrefix(cell, "'")
 	if len(cell) > 3 && strings.HasPrefix(cell, `="`) {
@@ -151,10 +168,11 @@ func tidy(cell string) string {
 	return cell
 }
 
-// IsErrorValue reports a cell that holds the error of a formula, such as #N/A.
+// IsErrorValue reports whether a cell holds a formula error, such as #N/A.
 func IsErrorValue(cell string) bool {
 	switch cell {
-	case "#N/A", "#REF!", "#VALUE!", "#DIV/0!", "#NAME?", "#NUM!", "#NULL!", "#SPILL!", "#CALC!", "#GETTING_DATA", notCalculated:
+	case "#N/A", "#REF!", "#VALUE!", "#DIV/0!", "#NAME?", "#NUM!", "#NULL!", "#SPILL!", "#CALC!",
+		"#GETTING_DATA", notCalculated:
 		return true
 	}
 	return false

@@ -11,14 +11,16 @@ import (
 
 const headingBytesMax = 200
 
-// match is the field that a heading stands for. The lower its doubt, the more certain that is.
+// match is the field to which a heading maps. A lower penalty means a more certain match.
 type match struct {
-	field string
-	doubt int
+	field   string
+	penalty int
 }
 
 // vocabulary finds fields by their headings.
 type vocabulary struct {
+	// known maps the normalized names and aliases of fields to their matches, and mapped holds the user's explicit
+	// mapping by normalized heading.
 	known  map[string]match
 	mapped map[string]string
 }
@@ -29,9 +31,12 @@ func newVocabulary(o Options) (*vocabulary, error) {
 	for _, f := range o.Fields {
 		names = append(names, f.Name)
 		for i, heading := range slices.Concat([]string{f.Name, f.ZH}, f.Aliases) {
-			key, doubt := text.Heading(heading), max(i, 1)
-			if old, taken := v.known[key]; key != "" && (!taken || doubt < old.doubt) {
-				v.known[key] = match{f.Name, doubt}
+			key := text.Heading(heading)
+			// The name and the Chinese heading are equally certain, and each alias is less so than the one before. Only
+			// an explicit mapping has penalty 0.
+			penalty := max(i, 1)
+			if old, taken := v.known[key]; key != "" && (!taken || penalty < old.penalty) {
+				v.known[key] = match{f.Name, penalty}
 			}
 		}
 	}
@@ -43,14 +48,16 @@ func newVocabulary(o Options) (*vocabulary, error) {
 		if m, ok := v.known[text.Heading(field)]; ok {
 			field = m.field
 		} else if field != "" && names != nil {
-			return nil, fmt.Errorf("column %.60q is mapped to %.60q, which is none of %s", heading, field, strings.Join(names, ", "))
+			return nil, fmt.Errorf("column %.60q is mapped to %.60q, which is none of %s", heading, field,
+				strings.Join(names, ", "))
 		}
 		v.mapped[text.Heading(heading)] = field
 	}
 	return v, nil
 }
 
-// find returns an empty match for an unknown heading. A remark in brackets is ignored if the heading is unknown with it.
+// find returns the match for a heading, or an empty match if it is unknown. If a heading with a remark in brackets is
+// unknown, it is looked up without the remark.
 func (v *vocabulary) find(heading string) match {
 	if len(heading) > headingBytesMax {
 		return match{}
@@ -64,12 +71,13 @@ func (v *vocabulary) find(heading string) match {
 	}
 	if at := strings.IndexAny(key, "(【["); at > 0 {
 		m := v.known[key[:at]]
-		return match{m.field, m.doubt + 1000}
+		// The added penalty ranks this match below every exact one.
+		return match{m.field, m.penalty + 1000}
 	}
 	return match{}
 }
 
-// score counts the different fields that cells name.
+// score counts the distinct fields that the cells name.
 func (v *vocabulary) score(cells []string) int {
 	fields := map[string]bool{}
 	for _, cell := range cells[:min(len(cells), ColumnsMax)] {
@@ -80,9 +88,10 @@ func (v *vocabulary) score(cells []string) int {
 	return len(fields)
 }
 
-// join makes one row of headings from two, as where 联系人 stands above 姓名 and 电话.
+// join merges two rows of headings into one, as when 联系人 spans 姓名 and 电话 in the row below.
 func (v *vocabulary) join(upper, lower []string) []string {
-	joined, group := make([]string, max(len(upper), len(lower))), ""
+	joined := make([]string, max(len(upper), len(lower)))
+	group := ""
 	copy(joined, upper)
 	for i, above := range joined {
 		if above != "" {
@@ -91,38 +100,42 @@ func (v *vocabulary) join(upper, lower []string) []string {
 		if i >= len(lower) || lower[i] == "" {
 			continue
 		}
-		if joined[i] = lower[i]; group != lower[i] && v.find(group+lower[i]).field != "" {
+		joined[i] = lower[i]
+		if group != lower[i] && v.find(group+lower[i]).field != "" {
 			joined[i] = group + lower[i]
 		}
 	}
 	return joined
 }
 
-// places gives each field the column whose heading is the most certain. Two that are equally certain are an error, which comes with the first's place.
-func (v *vocabulary) places(headings []string) (places map[string]int, err error) {
-	places = map[string]int{}
+// assignColumns maps each field to the column whose heading matches best. A tie is an error, and the map then has the
+// first of the tied columns.
+func (v *vocabulary) assignColumns(headings []string) (columns map[string]int, err error) {
+	columns = map[string]int{}
 	ties := map[string]int{}
 	for i, heading := range headings {
 		m := v.find(heading)
 		if m.field == "" {
 			continue
 		}
-		at, taken := places[m.field]
-		if doubt := v.find(headings[at]).doubt; !taken || m.doubt < doubt {
-			places[m.field] = i
+		at, taken := columns[m.field]
+		if penalty := v.find(headings[at]).penalty; !taken || m.penalty < penalty {
+			columns[m.field] = i
 			delete(ties, m.field)
-		} else if m.doubt == doubt {
+		} else if m.penalty == penalty {
 			ties[m.field] = i
 		}
 	}
 	for _, field := range slices.Sorted(maps.Keys(ties)) {
-		a, b := places[field], ties[field]
+		a, b := columns[field], ties[field]
 		if headings[a] == headings[b] {
-			err = fmt.Errorf("columns %s and %s are both headed %q: rename one, or put tables that stand side by side below each other", columnName(a), columnName(b), headings[a])
+			err = fmt.Errorf("columns %s and %s are both headed %q: rename one, or put tables that stand side by side below each other",
+				columnName(a), columnName(b), headings[a])
 			continue
 		}
-		err = fmt.Errorf("columns %s (%q) and %s (%q) both stand for %s: rename one, or leave one out with --column HEADING=",
+		err = fmt.Errorf(
+			"columns %s (%q) and %s (%q) both stand for %s: rename one, or leave one out with --column HEADING=",
 			columnName(a), headings[a], columnName(b), headings[b], field)
 	}
-	return places, err
+	return columns, err
 }

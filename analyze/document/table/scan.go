@@ -12,20 +12,20 @@ import (
 	"fengsui/analyze/document/internal/text"
 )
 
-// titlesMax is how many rows may stand above the headings.
+// titlesMax is the maximum number of rows above the headings.
 const titlesMax = 100
 
-// record is a row of the file, whatever it holds.
+// record is a raw row of the file, of any kind.
 type record struct {
-	number    int
-	cells     []string
-	fault     string
-	comment   bool
-	aboveRows bool // a comment that rows follow, so it may have their headings
-	unended   bool // it is the last, and has no line end
+	number       int
+	cells        []string
+	fault        string
+	comment      bool
+	aboveRows    bool // a comment that is followed by rows, so it may hold their headings
+	unterminated bool // the last row, without a line end
 }
 
-func (r record) filled() (n int) {
+func (r record) nonEmptyCells() (n int) {
 	for _, cell := range r.cells {
 		if cell != "" {
 			n++
@@ -40,16 +40,17 @@ type sheet struct {
 	records []record // none is blank
 }
 
-// Source is a file that is decoded or unpacked, and not yet read as a table.
+// Source is a file that has been decoded or unpacked, but not yet read as a table.
 type Source struct {
 	encoding string
 	text     []byte
 	sheets   []sheet // not nil for a workbook; none is empty
 }
 
-// IsWorkbook reports that a file looks like XLSX.
+// IsWorkbook reports whether a file looks like XLSX.
 func IsWorkbook(data []byte) bool {
-	return bytes.HasPrefix(data, []byte("PK\x03\x04")) && (bytes.Contains(data, []byte("xl/workbook.xml")) || bytes.Contains(data, []byte(`xl\workbook.xml`)))
+	return bytes.HasPrefix(data, []byte("PK\x03\x04")) &&
+		(bytes.Contains(data, []byte("xl/workbook.xml")) || bytes.Contains(data, []byte(`xl\workbook.xml`)))
 }
 
 // Open decodes a text, or unpacks a workbook of about rowsMax rows at most.
@@ -62,7 +63,7 @@ func Open(data []byte, rowsMax int) (*Source, error) {
 	return OpenText(decoded, encoding), err
 }
 
-// OpenText takes a text that is UTF-8 with LF already. encoding is what the Summary says of it.
+// OpenText wraps a text that is already UTF-8 with LF. encoding is the original encoding, which the Summary reports.
 func OpenText(decoded []byte, encoding string) *Source {
 	return &Source{encoding: encoding, text: decoded}
 }
@@ -85,17 +86,20 @@ func (s *Source) Text() []byte {
 	return b.Bytes()
 }
 
-// Scanner says how Scan finds the headings.
+// Scanner configures how Scan finds the headings.
 type Scanner struct {
-	Options // RowsMax 0 is no limit
+	Options // a RowsMax of 0 means no limit
 
-	// IsHeader, if set, is for the output of programs: the first row that it accepts has the headings, which may stand in a comment, and other lines that begin
-	// with # are comments. Headings are renamed by Mapping, and Fields only describe them. If nil, the headings are the row that names most Fields.
+	// IsHeader is set for tables that a program exported. The first row that it accepts holds the headings, which may
+	// be in a comment, and other lines that begin with # are comments. Headings are renamed by Mapping, and Fields only
+	// describe them. If IsHeader is nil, the headings are the row that names the most Fields.
 	IsHeader func(headings []string) bool
 }
 
-// start is where the rows of a sheet begin.
-type start struct {
+// sheetStart describes the headings of a sheet and where its rows begin. score is the number of known fields that the
+// headings name (1 if IsHeader accepted them), and 0 if none were found. titles are the rows above the headings, and
+// next yields the rows below.
+type sheetStart struct {
 	score    int
 	titles   []record
 	headings []string
@@ -106,88 +110,100 @@ type start struct {
 
 type scan struct {
 	Scanner
-	words   *vocabulary
+	vocab   *vocabulary
 	summary Summary
 	row     func(Row) error
 }
 
-// Scan hands over the rows of every sheet, and keeps none.
-func (s *Source) Scan(o Scanner, row func(Row) error) (Summary, error) {
-	words, err := newVocabulary(o.Options)
+// Scan calls row for each row of every sheet, and retains none.
+func (s *Source) Scan(scanner Scanner, row func(Row) error) (Summary, error) {
+	vocab, err := newVocabulary(scanner.Options)
 	if err != nil {
 		return Summary{}, err
 	}
-	c := &scan{Scanner: o, words: words, row: row}
-	c.summary = Summary{Format: "csv", Encoding: s.encoding, Fields: append([]Field{}, o.Fields...), Columns: []Column{}}
+	sc := &scan{Scanner: scanner, vocab: vocab, row: row}
+	sc.summary = Summary{
+		Format:   "csv",
+		Encoding: s.encoding,
+		Fields:   append([]Field{}, scanner.Fields...),
+		Columns:  []Column{},
+	}
 	if s.sheets == nil {
-		err = c.text(string(s.text))
+		err = sc.readCSV(string(s.text))
 	} else {
-		c.summary.Format = "xlsx"
-		err = c.workbook(s.sheets)
+		sc.summary.Format = "xlsx"
+		err = sc.readSheets(s.sheets)
 	}
 	if err == nil {
-		err = c.checkMapping()
+		err = sc.checkMapping()
 	}
-	return c.summary, err
+	return sc.summary, err
 }
 
-func (c *scan) text(all string) error {
-	var best start
+func (sc *scan) readCSV(all string) error {
+	var best sheetStart
 	for _, separator := range separators {
-		in := &csvReader{rest: all, separator: separator, comments: c.IsHeader != nil}
-		found := c.findHeadings(in.next)
+		in := &csvReader{rest: all, separator: separator, comments: sc.IsHeader != nil}
+		found := sc.findHeadings(in.next)
 		if in.err != nil {
 			return in.err
 		}
-		if found.csv = in; found.score > best.score || found.score == best.score && found.outranks(best) {
+		found.csv = in
+		if found.score > best.score || found.score == best.score && found.outranks(best) {
 			best = found
 		}
 	}
 	if best.score == 0 {
-		return c.noHeader(best)
+		return sc.noHeaderError(best)
 	}
-	in := &csvReader{rest: all, separator: best.csv.separator, comments: best.csv.comments} // again, because the width of a row tells stray quotes
+	// read again, because the row width helps to detect stray quotes
+	in := &csvReader{rest: all, separator: best.csv.separator, comments: best.csv.comments}
 	for range best.last {
 		in.next()
 	}
-	in.width, best.next, best.csv = len(best.headings), in.next, in
-	if err := c.body("", best); err != nil {
+	in.width = len(best.headings)
+	best.next = in.next
+	best.csv = in
+	if err := sc.readBody("", best); err != nil {
 		return err
 	}
 	return in.err
 }
 
-// outranks chooses between separators whose headings name as many fields: the one that finds them first, or else makes more columns of them.
-func (s start) outranks(other start) bool {
+// outranks breaks a tie between separators whose headings name equally many fields. It prefers the one that finds the
+// headings earlier, and then the one with more columns.
+func (s sheetStart) outranks(other sheetStart) bool {
 	if s.score > 0 && len(s.titles) != len(other.titles) {
 		return len(s.titles) < len(other.titles)
 	}
 	return len(s.headings) > len(other.headings)
 }
 
-func (c *scan) workbook(sheets []sheet) error {
-	starts, best := make([]start, len(sheets)), start{}
+func (sc *scan) readSheets(sheets []sheet) error {
+	starts := make([]sheetStart, len(sheets))
+	best := sheetStart{}
 	for i, sh := range sheets {
 		if !sh.hidden {
-			if starts[i] = c.findHeadings(over(sh.records, nil)); starts[i].score > best.score || best.headings == nil {
+			starts[i] = sc.findHeadings(replayRecords(sh.records, nil))
+			if starts[i].score > best.score || best.headings == nil {
 				best = starts[i]
 			}
 		}
 	}
 	if best.score == 0 {
-		return c.noHeader(best)
+		return sc.noHeaderError(best)
 	}
 	for i, sh := range sheets {
 		switch name := sh.name; {
 		case sh.hidden:
-			c.summary.skip(name, record{}, SkipHidden)
-		case starts[i].score == 0 || !c.alike(starts[i], best):
-			c.summary.skip(name, record{cells: sh.records[0].cells}, SkipSheet)
+			sc.summary.recordSkip(name, record{}, SkipHidden)
+		case starts[i].score == 0 || !sc.isSameTable(starts[i], best):
+			sc.summary.recordSkip(name, record{cells: sh.records[0].cells}, SkipSheet)
 		default:
 			if len(sheets) == 1 {
 				name = ""
 			}
-			if err := c.body(name, starts[i]); err != nil {
+			if err := sc.readBody(name, starts[i]); err != nil {
 				return err
 			}
 		}
@@ -195,15 +211,16 @@ func (c *scan) workbook(sheets []sheet) error {
 	return nil
 }
 
-// alike tells a sheet of the same table from one of instructions or of choices for a drop-down list, which names a field or two as well.
-func (c *scan) alike(s, best start) bool {
-	if c.IsHeader != nil {
+// isSameTable reports whether a sheet belongs to the same table as best. A sheet of instructions or of drop-down
+// choices does not, though it may also name a field or two.
+func (sc *scan) isSameTable(s, best sheetStart) bool {
+	if sc.IsHeader != nil {
 		return true
 	}
-	has, _ := c.words.places(s.headings) // ties are refused when the rows are read
-	wanted, _ := c.words.places(best.headings)
+	has, _ := sc.vocab.assignColumns(s.headings) // ties are refused when the rows are read
+	wanted, _ := sc.vocab.assignColumns(best.headings)
 	required := 0
-	for _, f := range c.Fields {
+	for _, f := range sc.Fields {
 		if _, ok := wanted[f.Name]; ok && f.Required {
 			if _, ok := has[f.Name]; !ok {
 				return false
@@ -211,14 +228,17 @@ func (c *scan) alike(s, best start) bool {
 			required++
 		}
 	}
+	// The sheet has all the required columns of best. It must have two of them, or name at least half as many fields as
+	// best.
 	return required > 1 || 2*s.score >= best.score
 }
 
-// over gives records, and then those of next if there is one.
-func over(records []record, next func() (record, bool)) func() (record, bool) {
+// replayRecords returns an iterator that yields records, and then those of next if it is not nil.
+func replayRecords(records []record, next func() (record, bool)) func() (record, bool) {
 	return func() (r record, ok bool) {
 		if len(records) > 0 {
-			r, records = records[0], records[1:]
+			r = records[0]
+			records = records[1:]
 			return r, true
 		}
 		if next == nil {
@@ -228,59 +248,74 @@ func over(records []record, next func() (record, bool)) func() (record, bool) {
 	}
 }
 
-// findHeadings reads as far as it must. With a score of 0 the headings are only those of the widest row.
-func (c *scan) findHeadings(next func() (record, bool)) start {
+// findHeadings finds the row that scores best as headings, and reads only as far as needed. If the score is 0, the
+// headings are merely the cells of the widest row.
+func (sc *scan) findHeadings(next func() (record, bool)) sheetStart {
 	var head []record
-	var best start
-	at, widest := 0, 0
+	var best sheetStart
+	bodyStart, widest := 0, 0
 	for len(head) <= titlesMax {
 		r, ok := next()
 		if !ok {
 			break
 		}
-		if r.filled() == 0 {
+		if r.nonEmptyCells() == 0 {
 			continue
 		}
 		head = append(head, r)
-		score, headings, rows := c.rate(head)
+		score, headings, rows := sc.scoreHeadings(head)
 		if score > best.score {
-			best, at = start{score: score, titles: head[:len(head)-rows], headings: headings, last: r.number}, len(head)
-		} else if best.score == 0 && r.filled() > widest && !r.comment {
-			best.headings, widest = r.cells, r.filled()
+			best = sheetStart{score: score, titles: head[:len(head)-rows], headings: headings, last: r.number}
+			bodyStart = len(head)
+		} else if best.score == 0 && r.nonEmptyCells() > widest && !r.comment {
+			best.headings = r.cells
+			widest = r.nonEmptyCells()
 		}
-		// A row that is mostly headings and has data below it ends the search: a later, wider one begins a second table.
-		if best.score > 0 && (c.IsHeader != nil || len(head) > at && score == 0 && 2*best.score > (record{cells: best.headings}).filled() && best.score > 2) {
+		// The search ends at the first row that IsHeader accepts. Without IsHeader, it ends once the best row names
+		// more than two fields, consists mostly of them, and has a data row below it. A later, wider row would begin a
+		// second table.
+		if best.score > 0 &&
+			(sc.IsHeader != nil ||
+				len(head) > bodyStart && score == 0 && 2*best.score > (record{cells: best.headings}).nonEmptyCells() &&
+					best.score > 2) {
 			break
 		}
 	}
-	best.next = over(head[at:], next)
+	best.next = replayRecords(head[bodyStart:], next)
 	return best
 }
 
-// rate scores the last record as headings, alone or together with the one before, and says how many rows they take.
-func (c *scan) rate(head []record) (score int, headings []string, rows int) {
+// scoreHeadings scores the last record as headings, alone or joined with the one before, and returns how many rows the
+// headings span.
+func (sc *scan) scoreHeadings(head []record) (score int, headings []string, rows int) {
 	r := head[len(head)-1]
-	if c.IsHeader != nil {
-		alone := len(r.cells) == 1 && (r.comment || strings.ContainsAny(r.cells[0], ",;\t|，"))
-		if r.fault != "" || alone || r.comment && !r.aboveRows || !c.IsHeader(c.rename(r.cells)) {
+	if sc.IsHeader != nil {
+		// A single cell is not a heading row if it is a comment, or if it contains a separator and so was split with
+		// the wrong one.
+		singleCell := len(r.cells) == 1 && (r.comment || strings.ContainsAny(r.cells[0], ",;\t|，"))
+		if r.fault != "" || singleCell || r.comment && !r.aboveRows || !sc.IsHeader(sc.rename(r.cells)) {
 			return 0, nil, 0
 		}
 		return 1, r.cells, 1
 	}
-	if score = c.words.score(r.cells); score == 0 || len(head) == 1 {
+	score = sc.vocab.score(r.cells)
+	if score == 0 || len(head) == 1 {
 		return score, r.cells, 1
 	}
-	if upper := head[len(head)-2]; upper.number == r.number-1 && upper.filled() > 1 && 2*score >= r.filled() {
-		joined := c.words.join(upper.cells, r.cells)
-		if both := c.words.score(joined); both > score && c.words.score(upper.cells) > 0 {
+	// Try two rows of headings if the row directly above has several cells, and at least half of this row's cells name
+	// fields.
+	if upper := head[len(head)-2]; upper.number == r.number-1 && upper.nonEmptyCells() > 1 &&
+		2*score >= r.nonEmptyCells() {
+		joined := sc.vocab.join(upper.cells, r.cells)
+		if both := sc.vocab.score(joined); both > score && sc.vocab.score(upper.cells) > 0 {
 			return both, joined, 2
 		}
 	}
 	return score, r.cells, 1
 }
 
-// rename returns headings as IsHeader and the rows show them. A column that is left out keeps no heading.
-func (c *scan) rename(headings []string) []string {
+// rename returns the headings as IsHeader and the rows see them. A column that is left out gets the heading LeftOut.
+func (sc *scan) rename(headings []string) []string {
 	renamed := make([]string, len(headings))
 	for i, heading := range headings {
 		renamed[i] = heading
@@ -288,7 +323,7 @@ func (c *scan) rename(headings []string) []string {
 			continue
 		}
 		renamed[i] = text.Label(heading)
-		if field, ok := c.words.mapped[text.Heading(heading)]; ok && c.IsHeader != nil {
+		if field, ok := sc.vocab.mapped[text.Heading(heading)]; ok && sc.IsHeader != nil {
 			renamed[i] = cmp.Or(field, LeftOut)
 		}
 	}
@@ -298,32 +333,35 @@ func (c *scan) rename(headings []string) []string {
 // LeftOut is the heading that IsHeader and the rows show for a column which the Mapping leaves out.
 const LeftOut = "(left out)"
 
-func (c *scan) noHeader(guess start) error {
+func (sc *scan) noHeaderError(guess sheetStart) error {
 	if guess.headings == nil {
 		return fmt.Errorf("%w: the file is empty", ErrNoHeader)
 	}
 	if strings.HasPrefix(guess.headings[0], "<") {
-		return fmt.Errorf("%w: this is HTML or XML, as some systems export under the name .xls; open it in a spreadsheet and save it as XLSX", ErrNoHeader)
+		return fmt.Errorf("%w: this is HTML or XML, as some systems export under the name .xls; open it in a spreadsheet and save it as XLSX",
+			ErrNoHeader)
 	}
 	var found, wanted []string
 	for _, heading := range guess.headings {
-		if heading != "" && c.summary.column(short(heading), "") >= 0 && len(found) < 8 {
+		if heading != "" && sc.summary.addColumn(truncateCell(heading), "") >= 0 && len(found) < 8 {
 			found = append(found, fmt.Sprintf("%.30q", heading))
 		}
 	}
-	for _, f := range c.Fields[:min(len(c.Fields), 4)] {
+	for _, f := range sc.Fields[:min(len(sc.Fields), 4)] {
 		wanted = append(wanted, strings.TrimSpace(f.ZH+" "+f.Name))
 	}
 	return fmt.Errorf("%w: the file has %s, and none is like %s; begin with the template, or name the columns with --column HEADING=FIELD",
 		ErrNoHeader, strings.Join(found, ", "), strings.Join(wanted, ", "))
 }
 
-// checkMapping refuses a mapping of a column that the file does not have: it is a typing error.
-func (c *scan) checkMapping() error {
+// checkMapping rejects a mapping for a column that the file does not have, because that is a typo.
+func (sc *scan) checkMapping() error {
 	var errs []error
-	for heading := range c.Mapping {
+	for heading := range sc.Mapping {
 		key := text.Heading(heading)
-		if !slices.ContainsFunc(c.summary.Columns, func(o Column) bool { return text.Heading(o.Heading) == key }) {
+		if !slices.ContainsFunc(sc.summary.Columns, func(column Column) bool {
+			return text.Heading(column.Heading) == key
+		}) {
 			errs = append(errs, fmt.Errorf("the mapping names the column %.60q, which the file does not have", heading))
 		}
 	}

@@ -11,17 +11,17 @@ const (
 	examplesMax = 3
 )
 
-// Codes of what is left out.
+// Values of Skip.Code.
 const (
 	SkipTitle   = "title"   // above the headings
-	SkipHeading = "heading" // the headings again
+	SkipHeading = "heading" // repeated headings
 	SkipFooter  = "footer"  // a total, a note or a signature
 	SkipSheet   = "sheet"   // a sheet with rows but without known headings
 	SkipHidden  = "hidden"  // a hidden sheet with rows
 	SkipMore    = "more"    // further titles, headings and footers, which are not listed
 )
 
-// Summary says how a file was read.
+// Summary describes how a file was read.
 type Summary struct {
 	Format   string   `json:"format" enum:"csv,xlsx"`
 	Encoding string   `json:"encoding,omitempty"`
@@ -46,12 +46,12 @@ type Skip struct {
 	Text  string `json:"text,omitempty" doc:"how it begins"`
 }
 
-// Whole reports that no sheet with rows was left out.
+// Whole reports whether no sheet with rows was left out.
 func (s Summary) Whole() bool {
 	return !slices.ContainsFunc(s.Skipped, func(k Skip) bool { return k.Code == SkipSheet || k.Code == SkipHidden })
 }
 
-// Ignored lists the columns that were taken for no field.
+// Ignored lists the columns that map to no field.
 func (s Summary) Ignored() (headings []string) {
 	for _, c := range s.Columns {
 		if c.Field == "" {
@@ -61,7 +61,7 @@ func (s Summary) Ignored() (headings []string) {
 	return headings
 }
 
-// Notes says in a line each what rows and sheets were left out.
+// Notes returns one line for each row or sheet that was left out.
 func (s Summary) Notes() (lines []string) {
 	for _, k := range s.Skipped {
 		switch k.Code {
@@ -72,32 +72,42 @@ func (s Summary) Notes() (lines []string) {
 		case SkipMore:
 			lines = append(lines, "further titles, headings and notes were skipped")
 		default:
-			why := map[string]string{SkipTitle: "it stands above the headings", SkipHeading: "it has headings", SkipFooter: "it is a total or a note"}[k.Code]
-			lines = append(lines, fmt.Sprintf("%s was skipped: %s (%q)", Place(k.Sheet, k.Row), why, k.Text))
+			reason := map[string]string{
+				SkipTitle:   "it stands above the headings",
+				SkipHeading: "it has headings",
+				SkipFooter:  "it is a total or a note",
+			}[k.Code]
+			lines = append(lines, fmt.Sprintf("%s was skipped: %s (%q)", Place(k.Sheet, k.Row), reason, k.Text))
 		}
 	}
 	return lines
 }
 
-// skip lists every sheet, and the first rows.
-func (s *Summary) skip(sheet string, r record, code string) {
+// recordSkip lists every skipped sheet, but only the first skipped rows.
+func (s *Summary) recordSkip(sheet string, r record, code string) {
 	switch {
 	case code == SkipSheet || code == SkipHidden || len(s.Skipped) < skipsMax:
-		cells := slices.DeleteFunc(slices.Clone(r.cells[:min(len(r.cells), ColumnsMax)]), func(c string) bool { return c == "" })
-		s.Skipped = append(s.Skipped, Skip{sheet, r.number, code, short(strings.Join(cells[:min(len(cells), examplesMax)], " "))})
+		cells := slices.DeleteFunc(slices.Clone(r.cells[:min(len(r.cells), ColumnsMax)]), func(c string) bool {
+			return c == ""
+		})
+		s.Skipped = append(s.Skipped, Skip{
+			sheet, r.number, code, truncateCell(strings.Join(cells[:min(len(cells), examplesMax)], " ")),
+		})
 	case s.Skipped[len(s.Skipped)-1].Code != SkipMore:
 		s.Skipped = append(s.Skipped, Skip{Code: SkipMore})
 	}
 }
 
-// column returns the place of a heading among the columns, -1 if there is no room for it.
-func (s *Summary) column(heading, field string) int {
+// addColumn adds a column unless it is already listed, and returns its index. It returns -1 if the list is full.
+func (s *Summary) addColumn(heading, field string) int {
 	c := Column{Heading: heading, Field: field}
-	at := slices.IndexFunc(s.Columns, func(o Column) bool { return o.Heading == c.Heading && o.Field == c.Field })
+	at := slices.IndexFunc(s.Columns, func(column Column) bool {
+		return column.Heading == c.Heading && column.Field == c.Field
+	})
 	if at < 0 && len(s.Columns) < ColumnsMax {
 		at, s.Columns = len(s.Columns), append(s.Columns, c)
 	}
 	return at
 }
 
-func short(s string) string { return fmt.Sprintf("%.60s", s) }
+func truncateCell(s string) string { return fmt.Sprintf("%.60s", s) }

@@ -1,7 +1,8 @@
-// Package table reads the tables that offices save: CSV with any usual separator and encoding, and XLSX.
+// Package table reads tables as office software saves them: CSV with any common separator and encoding, and XLSX.
 //
-// It finds the headings below titles on every sheet, fills merged cells, and passes over repeated headings, totals and notes. Whatever it leaves out is named
-// in the Summary, and a row that may be misread carries a Fault. What the cells mean is left to the caller. No file's name is trusted.
+// It finds the headings below titles on every sheet, fills merged cells, and skips repeated headings, totals and notes.
+// Everything that it leaves out is listed in the Summary, and a row that may be misread carries a Fault. Interpreting
+// the cells is left to the caller. File names are not trusted to indicate the format.
 //
 // Concurrency: there is no shared state.
 package table
@@ -23,7 +24,7 @@ const (
 	RowsDefault  = 100_000
 )
 
-// Errors that callers tell apart.
+// Errors that callers can test for.
 var (
 	ErrNoHeader = errors.New("no row of headings was found")
 	ErrTooLarge = errors.New("too large")
@@ -31,14 +32,15 @@ var (
 
 // Field is a column that an importer knows.
 type Field struct {
-	Name     string   `json:"name"`
-	ZH       string   `json:"zh" doc:"its usual Chinese heading"`
-	Aliases  []string `json:"-"` // other headings, the most certain first: of two columns for one field the more certain is taken
+	Name string `json:"name"`
+	ZH   string `json:"zh" doc:"its usual Chinese heading"`
+	// other headings, most certain first; if two columns match one field, the more certain wins
+	Aliases  []string `json:"-"`
 	Required bool     `json:"required,omitempty"`
 	Example  string   `json:"example,omitempty"`
 }
 
-// Mapping says which field a heading of the file stands for. An empty field leaves the column out.
+// Mapping maps headings of the file to fields. An empty field leaves the column out.
 type Mapping map[string]string
 
 // String implements flag.Value.
@@ -57,14 +59,14 @@ func (m *Mapping) Set(s string) error {
 	return nil
 }
 
-// Options say what Read looks for.
+// Options configure Read.
 type Options struct {
 	Fields  []Field
 	Mapping Mapping
-	RowsMax int // 0 is 100 000
+	RowsMax int // 0 means 100 000
 }
 
-// Table is what a file holds below its headings.
+// Table holds the rows below a file's headings.
 type Table struct {
 	Rows    []Row
 	Summary Summary
@@ -73,35 +75,35 @@ type Table struct {
 // Row is one row that is not blank.
 type Row struct {
 	Sheet  string // "" unless the workbook has several sheets with rows
-	Number int    // as a spreadsheet counts
+	Number int    // as numbered in a spreadsheet
 	Fault  string // why its cells cannot be trusted; "" if they can
 
-	Headings []string // without "*" and the like; shared by the rows below them
-	Cells    []string // without outer spaces; there may be fewer or more than headings
-	places   map[string]int
+	Headings     []string // without "*" and the like; shared by the rows below them
+	Cells        []string // without outer spaces; there may be fewer or more than headings
+	fieldColumns map[string]int
 }
 
 // Cell returns the text of a field, and whether the row's sheet has a column for it.
 func (r Row) Cell(field string) (cell string, hasColumn bool) {
-	place, ok := r.places[field]
-	if !ok || place >= len(r.Cells) {
+	column, ok := r.fieldColumns[field]
+	if !ok || column >= len(r.Cells) {
 		return "", ok
 	}
-	return r.Cells[place], true
+	return r.Cells[column], true
 }
 
 // Heading returns the heading that the file has for a field, "" if it has none.
 func (r Row) Heading(field string) string {
-	if place, ok := r.places[field]; ok {
-		return r.Headings[place]
+	if column, ok := r.fieldColumns[field]; ok {
+		return r.Headings[column]
 	}
 	return ""
 }
 
-// Place names the row for a message.
+// Place describes the row's location for a message.
 func (r Row) Place() string { return Place(r.Sheet, r.Number) }
 
-// Place names a row for a message.
+// Place describes a row's location for a message.
 func Place(sheet string, row int) string {
 	if sheet == "" {
 		return fmt.Sprintf("row %d", row)
@@ -109,8 +111,9 @@ func Place(sheet string, row int) string {
 	return fmt.Sprintf("sheet %s, row %d", sheet, row)
 }
 
-// Read reads a table by its fields. A missing Required column is left to the caller, so that a preview can show the columns for mapping.
-// With ErrNoHeader it also returns a Table without rows, whose Summary has the columns of the likeliest row.
+// Read reads a table by its fields. A missing Required column is left to the caller, so that a preview can show the
+// columns for mapping. With ErrNoHeader it also returns a Table without rows, whose Summary has the columns of the
+// likeliest row.
 func Read(data []byte, o Options) (*Table, error) {
 	if len(data) > BytesMax {
 		return nil, fmt.Errorf("%w: the file has more than %d MiB; split it", ErrTooLarge, BytesMax>>20)
@@ -126,7 +129,8 @@ func Read(data []byte, o Options) (*Table, error) {
 	t.Summary, err = source.Scan(Scanner{Options: o}, func(r Row) error {
 		for i, cell := range r.Cells {
 			if len(cell) > CellBytesMax {
-				return fmt.Errorf("%w: %s, column %s has more than %d KiB", ErrTooLarge, r.Place(), columnName(i), CellBytesMax>>10)
+				return fmt.Errorf("%w: %s, column %s has more than %d KiB", ErrTooLarge, r.Place(), columnName(i),
+					CellBytesMax>>10)
 			}
 			if source.sheets == nil {
 				r.Cells[i] = text.UnescapeFormula(cell)
@@ -152,17 +156,18 @@ func Template(fields []Field, zh bool) [][]string {
 		if f.Required {
 			heading += "*"
 		}
-		headings, examples = append(headings, heading), append(examples, f.Example)
+		headings = append(headings, heading)
+		examples = append(examples, f.Example)
 	}
-	if !slices.ContainsFunc(examples, filled) {
+	if !slices.ContainsFunc(examples, isNonEmpty) {
 		return [][]string{headings}
 	}
 	return [][]string{headings, examples}
 }
 
-func filled(cell string) bool { return cell != "" }
+func isNonEmpty(cell string) bool { return cell != "" }
 
-// columnName is A for 0, and AA for 26.
+// columnName returns the spreadsheet name of a column: A for 0, and AA for 26.
 func columnName(i int) string {
 	if i < 0 {
 		return ""

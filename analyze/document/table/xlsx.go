@@ -17,7 +17,7 @@ import (
 const (
 	UnpackedMax  = 64 << 20 // all parts together, and the text of all cells
 	SheetsMax    = 200
-	partBytesMax = 4 << 20 // of the parts that excelize turns into structures whole, such as styles
+	partBytesMax = 4 << 20 // of each part that excelize decodes entirely into memory, such as styles
 	tagsMax      = 4_000_000
 )
 
@@ -25,7 +25,7 @@ var errDamaged = errors.New("the workbook is damaged: open it in a spreadsheet a
 
 func readWorkbook(data []byte, rowsMax int) (sheets []sheet, err error) {
 	defer func() {
-		if recover() != nil { // excelize indexes by what the file says
+		if recover() != nil { // excelize uses unchecked indexes from the file
 			sheets, err = nil, errDamaged
 		}
 	}()
@@ -33,12 +33,16 @@ func readWorkbook(data []byte, rowsMax int) (sheets []sheet, err error) {
 		return nil, err
 	}
 	// With equal limits nothing is written to temporary files.
-	f, err := excelize.OpenReader(bytes.NewReader(data), excelize.Options{RawCellValue: true, UnzipSizeLimit: UnpackedMax, UnzipXMLSizeLimit: UnpackedMax})
+	f, err := excelize.OpenReader(bytes.NewReader(data), excelize.Options{
+		RawCellValue:      true,
+		UnzipSizeLimit:    UnpackedMax,
+		UnzipXMLSizeLimit: UnpackedMax,
+	})
 	if err != nil {
 		return nil, errDamaged
 	}
-	defer func() { _ = f.Close() }() // it has no files
-	b := &workbook{file: f, formats: map[int]numberFormat{}, rows: rowsMax, room: UnpackedMax}
+	defer func() { _ = f.Close() }() // there are no temporary files to clean up
+	b := &workbook{file: f, formats: map[int]numberFormat{}, maxRows: rowsMax, bytesLeft: UnpackedMax}
 	parts, err := b.sheetParts()
 	if err == nil {
 		err = b.checkSize(parts)
@@ -48,7 +52,7 @@ func readWorkbook(data []byte, rowsMax int) (sheets []sheet, err error) {
 	}
 	sheets = []sheet{}
 	for i, listed := range f.WorkBook.Sheets.Sheet {
-		if parts[i] == nil { // a chart
+		if parts[i] == nil { // a chart sheet
 			continue
 		}
 		records, err := b.readSheet(listed.Name, parts[i])
@@ -56,13 +60,17 @@ func readWorkbook(data []byte, rowsMax int) (sheets []sheet, err error) {
 			return nil, fmt.Errorf("sheet %.40q: %w", listed.Name, err)
 		}
 		if records != nil {
-			sheets = append(sheets, sheet{name: listed.Name, hidden: strings.HasSuffix(strings.ToLower(listed.State), "hidden"), records: records})
+			sheets = append(sheets, sheet{
+				name:    listed.Name,
+				hidden:  strings.HasSuffix(strings.ToLower(listed.State), "hidden"),
+				records: records,
+			})
 		}
 	}
 	return sheets, nil
 }
 
-// checkParts refuses by the sizes in the archive's directory, to which package zip holds the parts.
+// checkParts checks the sizes in the archive's directory, which package zip enforces when it reads the parts.
 func checkParts(data []byte) error {
 	files, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
 	if err != nil {
@@ -71,12 +79,17 @@ func checkParts(data []byte) error {
 	var total uint64
 	for _, f := range files.File {
 		name := strings.ToLower(strings.ReplaceAll(f.Name, `\`, "/"))
-		if total += min(f.UncompressedSize64, UnpackedMax+1); total > UnpackedMax {
-			return fmt.Errorf("%w: unpacked, the workbook has more than %d MiB; split it, remove its pictures, or save it as CSV", ErrTooLarge, UnpackedMax>>20)
+		total += min(f.UncompressedSize64, UnpackedMax+1)
+		if total > UnpackedMax {
+			return fmt.Errorf(
+				"%w: unpacked, the workbook has more than %d MiB; split it, remove its pictures, or save it as CSV",
+				ErrTooLarge, UnpackedMax>>20)
 		}
-		cells := path.Dir(name) == "xl/worksheets" || strings.HasPrefix(name, "xl/sheet") || name == sharedStrings
-		if markup := strings.HasSuffix(name, ".xml") || strings.HasSuffix(name, ".rels"); markup && !cells && f.UncompressedSize64 > partBytesMax {
-			return fmt.Errorf("%w: part %.60q of the workbook has more than %d MiB; save it as CSV", ErrTooLarge, f.Name, partBytesMax>>20)
+		holdsCells := path.Dir(name) == "xl/worksheets" || strings.HasPrefix(name, "xl/sheet") || name == sharedStrings
+		if markup := strings.HasSuffix(name, ".xml") ||
+			strings.HasSuffix(name, ".rels"); markup && !holdsCells && f.UncompressedSize64 > partBytesMax {
+			return fmt.Errorf("%w: part %.60q of the workbook has more than %d MiB; save it as CSV", ErrTooLarge,
+				f.Name, partBytesMax>>20)
 		}
 	}
 	return nil
@@ -85,21 +98,21 @@ func checkParts(data []byte) error {
 const sharedStrings = "xl/sharedstrings.xml"
 
 type workbook struct {
-	file    *excelize.File
-	formats map[int]numberFormat // by style
-	texts   int                  // shared ones
-	rows    int                  // the limit
-	room    int                  // bytes that cells may still take
+	file              *excelize.File
+	formats           map[int]numberFormat // by style
+	sharedStringCount int
+	maxRows           int
+	bytesLeft         int // remaining budget for cell text
 }
 
-func (b *workbook) part(name string) []byte {
-	content, _ := b.file.Pkg.Load(name)
+func (w *workbook) part(name string) []byte {
+	content, _ := w.file.Pkg.Load(name)
 	data, _ := content.([]byte) // nil if there is none
 	return data
 }
 
 // sheetParts returns the XML of each sheet that the workbook lists.
-func (b *workbook) sheetParts() ([][]byte, error) {
+func (w *workbook) sheetParts() ([][]byte, error) {
 	var relations struct {
 		All []struct {
 			ID     string `xml:"Id,attr"`
@@ -107,25 +120,28 @@ func (b *workbook) sheetParts() ([][]byte, error) {
 			Target string `xml:",attr"`
 		} `xml:"Relationship"`
 	}
-	listed := b.file.WorkBook.Sheets.Sheet
-	if xml.Unmarshal(b.part("xl/_rels/workbook.xml.rels"), &relations) != nil || len(listed) == 0 {
+	listed := w.file.WorkBook.Sheets.Sheet
+	if xml.Unmarshal(w.part("xl/_rels/workbook.xml.rels"), &relations) != nil || len(listed) == 0 {
 		return nil, errDamaged
 	}
 	if len(listed) > SheetsMax {
 		return nil, fmt.Errorf("%w: the workbook has more than %d sheets; split it", ErrTooLarge, SheetsMax)
 	}
-	parts, used := make([][]byte, len(listed)), map[string]bool{}
+	parts := make([][]byte, len(listed))
+	used := map[string]bool{}
 	for i, s := range listed {
 		kind, name := "", ""
 		for _, r := range relations.All {
 			if r.ID == s.ID {
-				kind, name = path.Base(r.Type), path.Join("xl", strings.TrimPrefix(strings.ReplaceAll(r.Target, `\`, "/"), "/xl/"))
+				kind = path.Base(r.Type)
+				name = path.Join("xl", strings.TrimPrefix(strings.ReplaceAll(r.Target, `\`, "/"), "/xl/"))
 			}
 		}
 		if kind != "" && kind != "worksheet" {
 			continue
 		}
-		if parts[i] = b.part(name); parts[i] == nil || used[name] {
+		parts[i] = w.part(name)
+		if parts[i] == nil || used[name] {
 			return nil, errDamaged
 		}
 		used[name] = true
@@ -133,60 +149,64 @@ func (b *workbook) sheetParts() ([][]byte, error) {
 	return parts, nil
 }
 
-// checkSize refuses by counting bytes, which is many times quicker than parsing.
-func (b *workbook) checkSize(parts [][]byte) (err error) {
+// checkSize checks the limits by counting byte patterns, which is many times faster than parsing.
+func (w *workbook) checkSize(parts [][]byte) (err error) {
 	rows := 0
 	for _, part := range parts {
-		own := 0
+		sheetRows := 0
 		for row := range bytes.SplitSeq(part, []byte("</row>")) {
 			if bytes.Contains(row, []byte("</v>")) || bytes.Contains(row, []byte("</is>")) {
-				own++
+				sheetRows++
 			}
 		}
-		rows += max(own-1, 0) // without the headings; titles count
+		rows += max(sheetRows-1, 0) // without the headings; titles count
 	}
-	if rows > b.rows {
-		return tooManyRows(b.rows)
+	if rows > w.maxRows {
+		return tooManyRows(w.maxRows)
 	}
-	shared := b.part("xl/sharedStrings.xml")
+	shared := w.part("xl/sharedStrings.xml")
 	if bytes.Count(shared, []byte("<")) > tagsMax {
 		return fmt.Errorf("%w: the workbook has more than a million different texts; split it", ErrTooLarge)
 	}
-	b.texts, err = countTexts(shared)
+	w.sharedStringCount, err = countSharedStrings(shared)
 	return err
 }
 
-func (b *workbook) readSheet(name string, part []byte) ([]record, error) {
-	found, err := b.survey(part)
+func (w *workbook) readSheet(name string, part []byte) ([]record, error) {
+	// A first pass over the XML validates the sheet, and finds its merged cells and the cells whose displayed text
+	// differs from the raw value.
+	found, err := w.survey(part)
 	if err != nil {
 		return nil, err
 	}
-	rows, err := b.file.Rows(name)
+	rows, err := w.file.Rows(name)
 	if err != nil {
 		return nil, errDamaged
 	}
 	var records []record
-	var merging []merged
+	var merging []mergedCell
 	for number := 1; rows.Next(); number++ {
 		cells, err := rows.Columns(excelize.Options{RawCellValue: true})
 		if err != nil {
 			return nil, errDamaged
 		}
 		for i, cell := range cells {
-			if shown, ok := found.shown[position{number, i}]; ok {
-				cell = shown
+			if displayed, ok := found.displayed[position{number, i}]; ok {
+				cell = displayed
 			}
-			cells[i] = tidy(strings.ReplaceAll(cell, "\r\n", "\n"))
+			cells[i] = normalizeCell(strings.ReplaceAll(cell, "\r\n", "\n"))
 		}
-		own := slices.ContainsFunc(cells, filled) // a row of nothing but merged cells repeats the one above
-		if cells, merging = fillMerged(cells, number, append(merging, found.merged[number]...)); !own {
+		hasOwnCells := slices.ContainsFunc(cells, isNonEmpty) // a row with only merged cells repeats the one above
+		cells, merging = fillMerged(cells, number, append(merging, found.merged[number]...))
+		if !hasOwnCells {
 			continue
 		}
 		for _, cell := range cells {
-			b.room -= len(cell) + 1
+			w.bytesLeft -= len(cell) + 1
 		}
-		if b.room < 0 {
-			return nil, fmt.Errorf("%w: the cells have more than %d MiB; split the workbook", ErrTooLarge, UnpackedMax>>20)
+		if w.bytesLeft < 0 {
+			return nil, fmt.Errorf("%w: the cells have more than %d MiB; split the workbook", ErrTooLarge,
+				UnpackedMax>>20)
 		}
 		records = append(records, record{number: number, cells: cells})
 	}
@@ -196,14 +216,15 @@ func (b *workbook) readSheet(name string, part []byte) ([]record, error) {
 	return records, nil
 }
 
-// merged is a cell that spans rows. Across columns nothing is filled: there a merged cell is a title or a note.
-type merged struct {
+// mergedCell is a cell that spans the rows from first to last. Merges across columns are not filled, because they are
+// titles or notes.
+type mergedCell struct {
 	column, first, last int
 	text                string
 }
 
-// fillMerged copies merged cells into a row, and returns those that go on below it.
-func fillMerged(cells []string, number int, merging []merged) ([]string, []merged) {
+// fillMerged copies merged cells into a row, and returns those that continue below it.
+func fillMerged(cells []string, number int, merging []mergedCell) ([]string, []mergedCell) {
 	for i, m := range merging {
 		switch {
 		case m.first == number && m.column < len(cells):
@@ -213,6 +234,6 @@ func fillMerged(cells []string, number int, merging []merged) ([]string, []merge
 			cells[m.column] = m.text
 		}
 	}
-	merging = slices.DeleteFunc(merging, func(m merged) bool { return m.last <= number })
+	merging = slices.DeleteFunc(merging, func(m mergedCell) bool { return m.last <= number })
 	return cells, merging[:min(len(merging), ColumnsMax)] // more would overlap
 }

@@ -15,29 +15,30 @@ import (
 	"github.com/xuri/excelize/v2"
 )
 
-// excelize's stream of rows ends silently at damaged XML, gives an empty cell for a missing text, and tells neither styles nor merged cells; its other reader
-// holds a whole sheet as structures. So each sheet is first surveyed here, in one pass that keeps little.
+// The row stream of excelize ends silently at damaged XML, returns an empty cell for a missing shared string, and
+// reports neither styles nor merged cells. Its other reader holds a whole sheet in memory. So each sheet is first
+// surveyed here, in one pass that keeps little state.
 
-// notCalculated stands for the value of a formula that no spreadsheet has calculated, as in files that scripts write.
+// notCalculated is the placeholder for a formula that no spreadsheet has calculated, as in files that scripts write.
 const notCalculated = "#FORMULA!"
 
-// textBytesMax is what Excel's limit of 32 767 characters in a cell can take.
+// textBytesMax is enough for Excel's limit of 32 767 characters in a cell.
 const textBytesMax = 128 << 10
 
-type position struct{ row, column int } // from 1 and from 0
+type position struct{ row, column int } // row from 1, column from 0
 
 type survey struct {
-	shown  map[position]string // cells whose raw value is not what a person sees
-	merged map[int][]merged    // by their first row
+	displayed map[position]string  // cells whose displayed text differs from the raw value
+	merged    map[int][]mergedCell // by their first row
 }
 
-// cell is the one being surveyed.
+// cell is the state of the cell being surveyed.
 type cell struct {
-	at              position
-	kind            string
-	style           int
-	value           []byte
-	formula, valued bool
+	at                position
+	kind              string
+	style             int
+	value             []byte
+	formula, hasValue bool
 }
 
 func attribute(e xml.StartElement, name string) string {
@@ -49,10 +50,11 @@ func attribute(e xml.StartElement, name string) string {
 	return ""
 }
 
-// walk hands over the tokens of a part, which must be well-formed.
+// walk calls each for every token of a part, which must be well-formed XML.
 func walk(part []byte, each func(xml.Token) error) error {
 	const depthMax = 32
-	in, depth := xml.NewDecoder(bytes.NewReader(part)), 0
+	in := xml.NewDecoder(bytes.NewReader(part))
+	depth := 0
 	for {
 		token, err := in.Token()
 		if errors.Is(err, io.EOF) {
@@ -75,13 +77,14 @@ func walk(part []byte, each func(xml.Token) error) error {
 
 var errLongCell = fmt.Errorf("%w: a cell has more than %d KiB", ErrTooLarge, textBytesMax>>10)
 
-func countTexts(part []byte) (count int, err error) {
+func countSharedStrings(part []byte) (count int, err error) {
 	size := 0
 	err = walk(part, func(token xml.Token) error {
 		if e, ok := token.(xml.StartElement); ok && e.Name.Local == "si" {
 			count, size = count+1, 0
 		} else if chars, ok := token.(xml.CharData); ok {
-			if size += len(chars); size > textBytesMax {
+			size += len(chars)
+			if size > textBytesMax {
 				return errLongCell
 			}
 		}
@@ -90,22 +93,23 @@ func countTexts(part []byte) (count int, err error) {
 	return count, err
 }
 
-func (b *workbook) survey(part []byte) (survey, error) {
-	s := survey{shown: map[position]string{}, merged: map[int][]merged{}}
+func (w *workbook) survey(part []byte) (survey, error) {
+	s := survey{displayed: map[position]string{}, merged: map[int][]mergedCell{}}
 	var c cell
 	inValue := false
 	err := walk(part, func(token xml.Token) error {
 		switch t := token.(type) {
 		case xml.StartElement:
 			inValue = t.Name.Local == "v" || t.Name.Local == "t"
-			return s.begin(t, &c)
+			return s.startElement(t, &c)
 		case xml.CharData:
 			if inValue {
 				c.value = append(c.value, t...)
 			}
 		case xml.EndElement:
-			if inValue = false; t.Name.Local == "c" {
-				return b.end(&s, &c)
+			inValue = false
+			if t.Name.Local == "c" {
+				return w.endCell(&s, &c)
 			}
 		}
 		return nil
@@ -113,13 +117,13 @@ func (b *workbook) survey(part []byte) (survey, error) {
 	return s, err
 }
 
-// begin notes an element. Rows and cells that do not say where they are follow the one before.
-func (s *survey) begin(e xml.StartElement, c *cell) error {
+// startElement handles a start tag. A row or cell without an explicit position follows the previous one.
+func (s *survey) startElement(e xml.StartElement, c *cell) error {
 	switch e.Name.Local {
 	case "row":
 		number := c.at.row + 1
-		if said := attribute(e, "r"); said != "" {
-			number, _ = strconv.Atoi(said) // 0 is refused below
+		if ref := attribute(e, "r"); ref != "" {
+			number, _ = strconv.Atoi(ref) // 0 is refused below
 		}
 		if number <= c.at.row {
 			return errDamaged
@@ -127,8 +131,8 @@ func (s *survey) begin(e xml.StartElement, c *cell) error {
 		c.at = position{number, -1}
 	case "c":
 		at := position{c.at.row, c.at.column + 1}
-		if said := attribute(e, "r"); said != "" {
-			column, _, err := excelize.CellNameToCoordinates(said)
+		if ref := attribute(e, "r"); ref != "" {
+			column, _, err := excelize.CellNameToCoordinates(ref)
 			if err != nil || column-1 < at.column {
 				return errDamaged
 			}
@@ -139,75 +143,82 @@ func (s *survey) begin(e xml.StartElement, c *cell) error {
 	case "f":
 		c.formula = true
 	case "v", "is":
-		c.valued = true
+		c.hasValue = true
 	case "mergeCell":
 		from, to, _ := strings.Cut(attribute(e, "ref"), ":")
 		column, first, err := excelize.CellNameToCoordinates(from)
 		_, last, errTo := excelize.CellNameToCoordinates(to)
 		if err == nil && errTo == nil && last > first && column <= ColumnsMax && len(s.merged[first]) < ColumnsMax {
-			s.merged[first] = append(s.merged[first], merged{column: column - 1, first: first, last: last})
+			s.merged[first] = append(s.merged[first], mergedCell{column: column - 1, first: first, last: last})
 		}
 	}
 	return nil
 }
 
-func (b *workbook) end(s *survey, c *cell) error {
+// endCell validates a finished cell, and records its displayed text if that differs from the raw value. The cell kinds
+// are "s" (shared string), "b" (boolean), "n" or empty (number), and "str" (text result of a formula).
+func (w *workbook) endCell(s *survey, c *cell) error {
 	switch {
 	case len(c.value) == 0 && !c.formula:
 	case c.at.column >= ColumnsMax:
 		return fmt.Errorf("%w: row %d has more than %d columns", ErrTooLarge, c.at.row, ColumnsMax)
 	case len(c.value) > textBytesMax:
 		return errLongCell
-	case c.formula && (!c.valued || len(c.value) == 0 && c.kind != "str"):
-		s.shown[c.at] = notCalculated
+	case c.formula && (!c.hasValue || len(c.value) == 0 && c.kind != "str"):
+		s.displayed[c.at] = notCalculated
 	case c.kind == "s":
-		if i, err := strconv.Atoi(strings.TrimSpace(string(c.value))); err != nil || i < 0 || i >= b.texts {
+		if i, err := strconv.Atoi(strings.TrimSpace(string(c.value))); err != nil || i < 0 || i >= w.sharedStringCount {
 			return errDamaged
 		}
 	case c.kind == "b":
-		s.shown[c.at] = strconv.FormatBool(string(c.value) == "1")
+		s.displayed[c.at] = strconv.FormatBool(string(c.value) == "1")
 	case c.kind == "" || c.kind == "n":
 		if n, err := strconv.ParseFloat(string(c.value), 64); err == nil && math.Abs(n) < 1e30 {
-			if shown := b.number(n, c.style); shown != string(c.value) {
-				s.shown[c.at] = shown
+			if displayed := w.formatNumber(n, c.style); displayed != string(c.value) {
+				s.displayed[c.at] = displayed
 			}
 		}
 	}
 	return nil
 }
 
-// numberFormat is what matters of a cell's format. excelize's own formatting would drop a date's year where the format hides it.
+// numberFormat is the relevant part of a cell's format. The formatting of excelize is not used, because it drops a
+// date's year if the format hides it.
 type numberFormat struct {
 	date   bool
 	digits int // of a format like 000000, which shows leading zeros
 }
 
-// literal matches what stands for itself in the format of a number.
+// literal matches the literal text in a number format.
 var literal = regexp.MustCompile(`"[^"]*"|\[[^\]]*\]|\\.|(?i:general)|G/通用格式`)
 
-func (b *workbook) format(style int) numberFormat {
-	f, known := b.formats[style]
-	styles := b.file.Styles
-	if known || styles == nil || styles.CellXfs == nil || style < 0 || style >= len(styles.CellXfs.Xf) || styles.CellXfs.Xf[style].NumFmtID == nil {
+// format returns the number format of a cell style, and caches it. An unknown style has the zero format.
+func (w *workbook) format(style int) numberFormat {
+	f, known := w.formats[style]
+	styles := w.file.Styles
+	if known || styles == nil || styles.CellXfs == nil || style < 0 || style >= len(styles.CellXfs.Xf) ||
+		styles.CellXfs.Xf[style].NumFmtID == nil {
 		return f
 	}
 	id := *styles.CellXfs.Xf[style].NumFmtID
-	f.date = 14 <= id && id <= 22 || 27 <= id && id <= 36 || 50 <= id && id <= 58 // ECMA-376 part 1, 18.8.30
+	// built-in date formats, from ECMA-376 part 1, 18.8.30
+	f.date = 14 <= id && id <= 22 || 27 <= id && id <= 36 || 50 <= id && id <= 58
 	for i := 0; styles.NumFmts != nil && i < len(styles.NumFmts.NumFmt); i++ {
-		if own := styles.NumFmts.NumFmt[i]; own.NumFmtID == id {
-			code := literal.ReplaceAllString(own.FormatCode, "")
-			if f.date = strings.ContainsAny(code, "ydhYDH"); strings.Trim(code, "0") == "" {
+		if custom := styles.NumFmts.NumFmt[i]; custom.NumFmtID == id {
+			code := literal.ReplaceAllString(custom.FormatCode, "")
+			f.date = strings.ContainsAny(code, "ydhYDH")
+			if strings.Trim(code, "0") == "" {
 				f.digits = min(len(code), 32)
 			}
 		}
 	}
-	b.formats[style] = f
+	w.formats[style] = f
 	return f
 }
 
-// number writes a value as a person would type it.
-func (b *workbook) number(n float64, style int) string {
-	f := b.format(style)
+// formatNumber formats a value as a person would type it.
+func (w *workbook) formatNumber(n float64, style int) string {
+	f := w.format(style)
 	if !f.date || n < 0 || n >= 3_000_000 {
 		if n != math.Trunc(n) {
 			n, _ = strconv.ParseFloat(strconv.FormatFloat(n, 'g', 15, 64), 64) // a spreadsheet shows 15 digits
@@ -215,11 +226,12 @@ func (b *workbook) number(n float64, style int) string {
 		digits := strconv.FormatFloat(n, 'f', -1, 64)
 		return strings.Repeat("0", max(0, f.digits-len(digits))) + digits
 	}
-	days, part := math.Modf(n)
-	if settings := b.file.WorkBook.WorkbookPr; settings != nil && settings.Date1904 {
+	// A date is a number of days since 1899-12-30. The 1904 date system starts 1462 days later.
+	days, dayFraction := math.Modf(n)
+	if settings := w.file.WorkBook.WorkbookPr; settings != nil && settings.Date1904 {
 		days += 1462
 	}
-	at := time.Date(1899, 12, 30+int(days), 0, 0, int(math.Round(part*86400)), 0, time.UTC)
+	at := time.Date(1899, 12, 30+int(days), 0, 0, int(math.Round(dayFraction*86400)), 0, time.UTC)
 	if n < 1 {
 		return strings.TrimSuffix(at.Format(time.TimeOnly), ":00")
 	}

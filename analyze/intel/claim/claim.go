@@ -11,7 +11,7 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// Profile is what is said of a value. Many values share one.
+// Profile holds the attributes that a source gives a value. Many values share one profile.
 type Profile struct {
 	Kind        string   `json:"kind,omitempty" maxLength:"32" doc:"ip, cidr, ip:port, domain, domain:port, url, md5, sha1, sha256, sha512, sm3, ja3, ja4, hassh, email or pattern"`
 	Name        string   `json:"name,omitempty" maxLength:"200"`
@@ -23,30 +23,36 @@ type Profile struct {
 	Description string   `json:"description,omitempty" maxLength:"500"`
 	Tags        []string `json:"tags,omitempty" maxItems:"16"`
 	TLP         string   `json:"tlp,omitempty" enum:",tlp:clear,tlp:white,tlp:green,tlp:amber,tlp:amber+strict,tlp:red"`
-	Confidence  int      `json:"confidence,omitempty" minimum:"0" maximum:"100" doc:"0: it only adds words to what others say"`
-	Severity    int      `json:"severity,omitempty" minimum:"0" maximum:"4" doc:"1 is the worst"`
-	Benign      bool     `json:"benign,omitempty" doc:"the value is said to be harmless"`
-	Revoked     bool     `json:"revoked,omitempty" doc:"the source takes back what it has said"`
+	// A Confidence of 0 contributes only descriptive fields, and does not affect the combined confidence.
+	Confidence int  `json:"confidence,omitempty" minimum:"0" maximum:"100" doc:"0: it only adds words to what others say"`
+	Severity   int  `json:"severity,omitempty" minimum:"0" maximum:"4" doc:"1 is the worst"`
+	Benign     bool `json:"benign,omitempty" doc:"the value is said to be harmless"`
+	Revoked    bool `json:"revoked,omitempty" doc:"the source takes back what it has said"`
 }
 
-// Claim is what one source says of one value.
+// Claim is one source's statement about one value.
 type Claim struct {
 	Value string `json:"value" maxLength:"4096"`
 	Profile
-	Seen  time.Time `json:"seen,omitzero" doc:"when the source last stood for it"`
+	// Seen is the time at which the source last asserted the claim.
+	Seen time.Time `json:"seen,omitzero" doc:"when the source last stood for it"`
+	// Until is the expiry time. If it is zero, the default lifetime of the kind applies; see Expires.
 	Until time.Time `json:"until,omitzero" doc:"none: as long as values of its kind live"`
 }
 
-// KindPattern is the kind whose value is a pattern of STIX.
+// KindPattern is the kind whose value is a STIX pattern.
 const KindPattern = "pattern"
 
-// Parse begins a claim with a value as people write it. Without a kind, its looks decide.
+// Parse returns a claim for a value entered by a user. If kind is empty, it is inferred from the value.
 func Parse(kind, value string) (Claim, error) {
 	if x, ok := threat.ParseObservable(kind, value); ok {
-		return of(x, Profile{}), nil
+		return newClaim(x, Profile{}), nil
 	}
+	// The value can only be a pattern now. Accept it if kind says so, or if kind is empty and the value begins with
+	// "[".
 	if kind != KindPattern && (kind != "" || !strings.HasPrefix(strings.TrimLeft(value, "( "), "[")) {
-		return Claim{}, fmt.Errorf("%.100q is no address, network, domain, URL, digest, fingerprint or pattern", strings.TrimSpace(kind+" "+value))
+		return Claim{}, fmt.Errorf("%.100q is not an address, network, domain, URL, digest, fingerprint or pattern",
+			strings.TrimSpace(kind+" "+value))
 	}
 	e, err := pattern.Parse(value)
 	if err == nil {
@@ -56,14 +62,14 @@ func Parse(kind, value string) (Claim, error) {
 		return Claim{}, fmt.Errorf("the pattern cannot be evaluated: %w", err)
 	}
 	if values, exact := threat.Alternatives(e); exact && len(values) == 1 {
-		return of(values[0], Profile{}), nil
+		return newClaim(values[0], Profile{}), nil
 	}
-	return of(threat.Observable{Kind: KindPattern, Value: e.String()}, Profile{}), nil
+	return newClaim(threat.Observable{Kind: KindPattern, Value: e.String()}, Profile{}), nil
 }
 
-func of(x threat.Observable, p Profile) Claim {
-	p.Kind = x.Kind
-	return Claim{Value: x.Value, Profile: p}
+func newClaim(observable threat.Observable, p Profile) Claim {
+	p.Kind = observable.Kind
+	return Claim{Value: observable.Value, Profile: p}
 }
 
 // Observable is the value with its kind.
@@ -71,8 +77,9 @@ func (c *Claim) Observable() threat.Observable {
 	return threat.Observable{Kind: c.Kind, Value: c.Value}
 }
 
-// Sought is the value as an intel.Seeker asks for it: of a URL, what a request shows.
-func (c *Claim) Sought() string {
+// LookupValue returns the value in the form that an intel.Seeker looks up. For a URL, that is the host and the request
+// URI.
+func (c *Claim) LookupValue() string {
 	if c.Kind != threat.URL {
 		return c.Value
 	}
@@ -83,12 +90,13 @@ func (c *Claim) Sought() string {
 	return u.Host + u.RequestURI()
 }
 
-// Key names what a claim is about, as alerts do. Claims with the same key are one entry.
-func (c *Claim) Key() string { return c.Kind + ":" + c.Sought() }
+// Key identifies the subject of a claim, in the same form as alerts do. Claims with the same key form one entry.
+func (c *Claim) Key() string { return c.Kind + ":" + c.LookupValue() }
 
-// OfKey begins the claim that has a key.
-func OfKey(key string) Claim {
+// FromKey returns a claim with the kind and value of a key.
+func FromKey(key string) Claim {
 	kind, value, _ := strings.Cut(key, ":")
+	// The kinds ip:port and domain:port contain a colon themselves.
 	if rest, ok := strings.CutPrefix(value, "port:"); ok {
 		kind, value = kind+":port", rest
 	}
@@ -98,10 +106,11 @@ func OfKey(key string) Claim {
 	return Claim{Value: value, Profile: Profile{Kind: kind}}
 }
 
-// Day is what lives are counted in.
+// Day is the unit of the lifetimes of claims.
 const Day = 24 * time.Hour
 
-// Expires is zero for a claim that never does. Addresses change hands soon, names later; a file stays what it is.
+// Expires returns when the claim expires, or zero for never. The default lifetime depends on the kind: addresses change
+// owner soon, names later, and a file digest never changes.
 func (c *Claim) Expires() time.Time {
 	if !c.Until.IsZero() || c.Benign {
 		return c.Until

@@ -14,37 +14,55 @@ import (
 )
 
 const (
-	unstated  = 75 // the confidence of a source that gives none
-	tagsMax   = 16
-	aroundMax = 16 // objects that lend an indicator their names
-	lastSeen  = "x_last_seen"
+	defaultConfidence = 75 // for a source that gives none
+	tagsMax           = 16
+	maxRelated        = 16 // related objects from which an indicator takes names
+	lastSeen          = "x_last_seen"
 )
 
-// own are the fields for which an indicator of STIX has no property.
-func (p *Profile) own() map[string]*string {
-	return map[string]*string{"x_library_type": &p.Type, "x_stage": &p.Stage, "x_family": &p.Family, "x_actor": &p.Actor, "x_platform": &p.Platform}
+// customProperties returns the fields that a STIX indicator has no property for, by custom property name.
+func (p *Profile) customProperties() map[string]*string {
+	return map[string]*string{
+		"x_library_type": &p.Type,
+		"x_stage":        &p.Stage,
+		"x_family":       &p.Family,
+		"x_actor":        &p.Actor,
+		"x_platform":     &p.Platform,
+	}
 }
 
-// Object is the claim as an indicator of STIX, in the version of a moment. Its id is the same for one source and key.
+// Object returns the claim as a STIX indicator, with version as its modification time. The id depends only on the
+// source and the key.
 func (c *Claim) Object(source string, version time.Time) threat.Object {
 	o := threat.New("indicator", source+" "+c.Key())
-	o["spec_version"], o["pattern_type"], o["pattern"] = "2.1", "stix", c.Value
+	o["spec_version"] = "2.1"
+	o["pattern_type"] = "stix"
+	o["pattern"] = c.Value
 	if c.Kind != KindPattern {
 		o["pattern"] = threat.AnyOf(c.Observable())
 	}
-	since := slices.MinFunc([]time.Time{c.Seen, version, cmp.Or(c.Until, version.Add(time.Second)).Add(-time.Second)}, time.Time.Compare)
-	for key, at := range map[string]time.Time{"created": since, "valid_from": since, "modified": version, "valid_until": c.Until, lastSeen: c.Seen} {
+	// The start of validity must not be after version, and must be before Until.
+	since := slices.MinFunc([]time.Time{
+		c.Seen, version, cmp.Or(c.Until, version.Add(time.Second)).Add(-time.Second),
+	}, time.Time.Compare)
+	for key, at := range map[string]time.Time{
+		"created":     since,
+		"valid_from":  since,
+		"modified":    version,
+		"valid_until": c.Until,
+		lastSeen:      c.Seen,
+	} {
 		o.SetTime(key, at)
 	}
 	o.Set("name", c.Name)
 	o.Set("description", c.Description)
 	o.Set(threat.Source, source)
 	o.SetInt("confidence", c.Confidence)
-	for key, field := range c.own() {
+	for key, field := range c.customProperties() {
 		o.Set(key, *field)
 	}
 	o.Append("labels", c.Tags...)
-	o.Label(c.Light())
+	o.Label(c.EffectiveTLP())
 	if c.Severity != 0 {
 		o.SetInt(threat.Severity, c.Severity)
 	}
@@ -57,10 +75,10 @@ func (c *Claim) Object(source string, version time.Time) threat.Object {
 	return o
 }
 
-// Read makes claims of the indicators in a collection. Seen is zero where the source gives no time.
+// Read converts the indicators in a collection to claims. Seen is zero if the source gives no time.
 func Read(c *threat.Collection, losses *document.Losses) (all []Claim) {
-	r := reader{Collection: c, losses: losses, around: map[string][]threat.Object{}, types: map[[3]string]string{}}
-	r.relate()
+	r := reader{Collection: c, losses: losses, related: map[string][]threat.Object{}, types: map[[3]string]string{}}
+	r.indexRelations()
 	for _, o := range c.Objects {
 		switch {
 		case o.Type() != "indicator":
@@ -72,23 +90,31 @@ func Read(c *threat.Collection, losses *document.Losses) (all []Claim) {
 		case c.TLP(o) == Red:
 			losses.Add("indicator", "held back: TLP:RED must not be passed on", o.ID())
 		case len(all) >= threat.ObjectsMax: // one pattern can list a hundred thousand
-			c.Skip(losses, "indicator", fmt.Sprintf("comes after %d values: take the file in parts", threat.ObjectsMax), o.ID())
+			c.Skip(losses,
+				"indicator", fmt.Sprintf("comes after %d values: take the file in parts", threat.ObjectsMax), o.ID())
 		default:
-			one := Claim{Profile: r.profile(o), Seen: cmp.Or(o.Time(lastSeen), o.Time("modified")), Until: o.Time("valid_until")}
-			if one.Seen.Equal(c.Now) || one.Seen.After(c.Now.Add(Day)) {
-				one.Seen = time.Time{}
+			claim := Claim{
+				Profile: r.profile(o),
+				Seen:    cmp.Or(o.Time(lastSeen), o.Time("modified")),
+				Until:   o.Time("valid_until"),
 			}
-			e, _ := pattern.Parse(o.Text("pattern")) // the collection has checked it
+			// Treat the time as unknown if it is just the time of reading, or more than a day in the future.
+			if claim.Seen.Equal(c.Now) || claim.Seen.After(c.Now.Add(Day)) {
+				claim.Seen = time.Time{}
+			}
+			e, _ := pattern.Parse(o.Text("pattern")) // the collection has validated it
 			for _, x := range r.split(e) {
-				one.Kind, one.Value = x.Kind, x.Value
-				all = append(all, one)
+				claim.Kind = x.Kind
+				claim.Value = x.Value
+				all = append(all, claim)
 			}
 		}
 	}
 	return all
 }
 
-// Withheld gives a revoked claim for each value that Read holds back as TLP:RED: what the source has said of it without the mark must go.
+// Withheld returns a revoked claim for each value that Read withholds as TLP:RED, so that the source's earlier,
+// unmarked claims about it are removed.
 func Withheld(c *threat.Collection) (all []Claim) {
 	for _, o := range c.Objects {
 		if o.Type() != "indicator" || c.TLP(o) != Red {
@@ -96,7 +122,7 @@ func Withheld(c *threat.Collection) (all []Claim) {
 		}
 		values, _ := o.Observables()
 		for _, x := range values {
-			all = append(all, of(x, Profile{Revoked: true}))
+			all = append(all, newClaim(x, Profile{Revoked: true}))
 		}
 	}
 	return all
@@ -104,21 +130,21 @@ func Withheld(c *threat.Collection) (all []Claim) {
 
 type reader struct {
 	*threat.Collection
-	losses *document.Losses
-	around map[string][]threat.Object // by id: what says something of that object, the nearest first
-	types  map[[3]string]string       // a feed says the same a million times
+	losses  *document.Losses
+	related map[string][]threat.Object // by id: the objects that describe it, nearest first
+	types   map[[3]string]string       // cache for Classify, since a feed repeats the same texts
 }
 
-// split takes a pattern apart at its ORs: values are found by one look-up, and only the rest has to be evaluated.
+// split splits a pattern at its ORs, because plain values need only one lookup, and only the rest has to be evaluated.
 func (r *reader) split(e pattern.Expr) (all []threat.Observable) {
-	either, _ := e.(pattern.Join)
-	brackets, inside := e.(pattern.Observation)
-	if inside {
-		either, _ = brackets.Of.(pattern.Join)
+	join, _ := e.(pattern.Join)
+	brackets, isBracketed := e.(pattern.Observation)
+	if isBracketed {
+		join, _ = brackets.Of.(pattern.Join)
 	}
-	if either.Op == "OR" {
-		for _, term := range either.Terms {
-			if inside {
+	if join.Op == "OR" {
+		for _, term := range join.Terms {
+			if isBracketed {
 				term = pattern.Observation{Of: term}
 			}
 			all = append(all, r.split(term)...)
@@ -145,14 +171,18 @@ func isActor(o threat.Object) bool {
 func isFamily(o threat.Object) bool { return o.Type() == "malware" || o.Type() == "tool" }
 
 func (r *reader) link(id string, to threat.Object) {
-	if to != nil && to.Type() != "indicator" && len(r.around[id]) < aroundMax {
-		r.around[id] = append(r.around[id], to)
+	if to != nil && to.Type() != "indicator" && len(r.related[id]) < maxRelated {
+		r.related[id] = append(r.related[id], to)
 	}
 }
 
-func (r *reader) relate() {
+// indexRelations fills r.related from relationships and from objects that list members, such as reports.
+func (r *reader) indexRelations() {
 	for _, o := range r.Objects {
-		source, target := r.Get(o.Text("source_ref")), r.Get(o.Text("target_ref"))
+		source := r.Get(o.Text("source_ref"))
+		target := r.Get(o.Text("target_ref"))
+		// Link an indicator to its target, anything to an actor or to software, and a malware family back to the actor
+		// that uses it.
 		if source.Type() == "indicator" || isActor(target) || target.Type() == "software" {
 			r.link(source.ID(), target)
 		} else if isActor(source) && isFamily(target) {
@@ -161,69 +191,81 @@ func (r *reader) relate() {
 	}
 	for _, o := range r.Objects {
 		members := o.Texts("object_refs")
-		lent := []threat.Object{o}
-		for _, is := range []func(threat.Object) bool{isActor, isFamily} { // of two in a report, nobody can say which one is meant
-			if named := slices.DeleteFunc(slices.Clone(members), func(id string) bool { return !is(r.Get(id)) }); len(named) == 1 {
-				lent = append(lent, r.Get(named[0]))
+		linkTargets := []threat.Object{o}
+		// The members of a report are linked to the report, and to its actor and its malware family. If it names two
+		// actors or two families, it is unclear which is meant, so neither is linked.
+		for _, hasRole := range []func(threat.Object) bool{isActor, isFamily} {
+			if named := slices.DeleteFunc(slices.Clone(members), func(id string) bool {
+				return !hasRole(r.Get(id))
+			}); len(named) == 1 {
+				linkTargets = append(linkTargets, r.Get(named[0]))
 			}
 		}
 		for _, id := range members {
-			for _, to := range lent {
+			for _, to := range linkTargets {
 				r.link(id, to)
 			}
 		}
 	}
 }
 
-// profile goes two steps from an indicator, as to a malware and on to who uses it, and so never round a cycle.
+// profile builds an indicator's profile from the objects up to two relations away, such as a malware and the actor that
+// uses it. The limit also rules out cycles.
 func (r *reader) profile(o threat.Object) Profile {
 	p := Profile{
-		Name: r.cut("name", o.Text("name"), 200), Description: r.cut("description", o.Text("description"), 500), TLP: r.TLP(o), Confidence: unstated,
-		Benign: slices.Contains(o.Texts("indicator_types"), "benign"), Revoked: o.Bool("revoked"),
+		Name:        r.truncate("name", o.Text("name"), 200),
+		Description: r.truncate("description", o.Text("description"), 500),
+		TLP:         r.TLP(o),
+		Confidence:  defaultConfidence,
+		Benign:      slices.Contains(o.Texts("indicator_types"), "benign"),
+		Revoked:     o.Bool("revoked"),
 	}
-	for key, field := range p.own() {
-		*field = r.cut(key, o.Text(key), 200)
+	for key, field := range p.customProperties() {
+		*field = r.truncate(key, o.Text(key), 200)
 	}
 	if n, ok := threat.ParseConfidence(o.Text("confidence")); ok {
 		p.Confidence = n
 	}
 	if o[threat.Severity] != nil {
-		p.Severity, _ = threat.ParseSeverity(o.Text(threat.Severity)) // 0 leaves it to others
+		p.Severity, _ = threat.ParseSeverity(o.Text(threat.Severity)) // 0 lets other sources decide
 	}
 	for i, label := range o.Texts("labels") {
 		if i == tagsMax {
 			r.losses.Add("indicator.labels", fmt.Sprintf("only %d are kept", tagsMax), o.ID())
 			break
 		}
-		p.Tags = append(p.Tags, r.cut("labels", label, 100))
+		p.Tags = append(p.Tags, r.truncate("labels", label, 100))
 	}
 	for key := range o {
-		if !slices.Contains(carried, key) {
+		if !slices.Contains(handledProperties, key) {
 			r.losses.Add("indicator."+key, "the library has no field for it", o.ID())
 		}
 	}
-	near := append([]threat.Object{o}, r.around[o.ID()]...)
-	for _, n := range r.around[o.ID()] {
-		near = append(near, r.around[n.ID()]...)
+	near := append([]threat.Object{o}, r.related[o.ID()]...)
+	for _, n := range r.related[o.ID()] {
+		near = append(near, r.related[n.ID()]...)
 	}
-	hints := p.borrow(near)
-	if signs := [3]string{p.Type + " " + p.Family + " " + strings.Join(p.Tags, " "), hints, p.Name + " " + p.Description}; !slices.Contains(Types(), p.Type) {
-		if r.types[signs] == "" {
-			r.types[signs] = Classify(signs[:]...)
+	hints := p.fillFrom(near)
+	// If the threat type is not a known one, infer it from these texts, and cache the result.
+	if texts := [3]string{
+		p.Type + " " + p.Family + " " + strings.Join(p.Tags, " "), hints, p.Name + " " + p.Description,
+	}; !slices.Contains(Types(), p.Type) {
+		if r.types[texts] == "" {
+			r.types[texts] = Classify(texts[:]...)
 		}
-		p.Type = r.types[signs]
+		p.Type = r.types[texts]
 	}
 	return p
 }
 
-// carried are the properties that a claim holds, acts on, or that only frame an indicator.
-var carried = strings.Fields(`type id spec_version created modified created_by_ref pattern pattern_type pattern_version valid_from valid_until revoked name
+// handledProperties are the properties that a claim stores or acts on, or that are only STIX boilerplate.
+var handledProperties = strings.Fields(`type id spec_version created modified created_by_ref pattern pattern_type pattern_version valid_from valid_until revoked name
 description confidence labels indicator_types kill_chain_phases object_marking_refs granular_markings x_mitre_platforms x_severity x_source x_last_seen
 x_library_type x_stage x_family x_actor x_platform`)
 
-// borrow fills empty fields from objects, and returns what they say of the type.
-func (p *Profile) borrow(objects []threat.Object) (hints string) {
-	event := ""
+// fillFrom fills empty fields from related objects, and returns their hints about the threat type.
+func (p *Profile) fillFrom(objects []threat.Object) (hints string) {
+	reportName := ""
 	for _, o := range objects {
 		name := threat.Brief(o.Text("name"))
 		switch {
@@ -234,26 +276,27 @@ func (p *Profile) borrow(objects []threat.Object) (hints string) {
 		case o.Type() == "software":
 			p.Platform = cmp.Or(p.Platform, name)
 		case o.Type() == "report":
-			event = cmp.Or(event, name)
+			reportName = cmp.Or(reportName, name)
 		}
 		if phases, _ := o["kill_chain_phases"].([]any); len(phases) > 0 {
 			phase, _ := phases[0].(map[string]any)
 			p.Stage = cmp.Or(p.Stage, threat.Brief(threat.Object(phase).Text("phase_name")))
 		}
-		p.Platform = cmp.Or(p.Platform, firstOf(o, "x_mitre_platforms"))
+		p.Platform = cmp.Or(p.Platform, joinFirstFew(o, "x_mitre_platforms"))
 		if o.Type() == "tool" {
 			hints += " hacktool"
 		}
 		if len(hints) < 1000 {
-			hints += " " + firstOf(o, "malware_types") + " " + firstOf(o, "threat_actor_types")
+			hints += " " + joinFirstFew(o, "malware_types") + " " + joinFirstFew(o, "threat_actor_types")
 		}
 	}
-	p.Actor = cmp.Or(p.Actor, event)
+	p.Actor = cmp.Or(p.Actor, reportName)
 	return hints + " " + p.Actor
 }
 
-// firstOf joins the beginning of a list: one long list may be lent to every indicator of a file.
-func firstOf(o threat.Object, key string) string {
+// joinFirstFew joins only the first few entries of a list, because one long list may apply to every indicator of a
+// file.
+func joinFirstFew(o threat.Object, key string) string {
 	list, _ := o[key].([]any)
 	var texts []string
 	for _, member := range list[:min(len(list), 4)] {
@@ -264,13 +307,13 @@ func firstOf(o threat.Object, key string) string {
 	return strings.Join(texts, ", ")
 }
 
-func (r *reader) cut(property, text string, most int) string {
-	if len(text) <= most {
+func (r *reader) truncate(property, text string, limit int) string {
+	if len(text) <= limit {
 		return text
 	}
-	short := fmt.Sprintf("%.*s", most, text)
+	short := fmt.Sprintf("%.*s", limit, text)
 	if short != text {
-		r.losses.Add("indicator."+property, fmt.Sprintf("cut to %d characters", most), short)
+		r.losses.Add("indicator."+property, fmt.Sprintf("cut to %d characters", limit), short)
 	}
 	return short
 }

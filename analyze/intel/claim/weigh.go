@@ -9,11 +9,12 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// Hand is the source of what people have entered themselves.
-const Hand = "hand"
+// ManualSource is the source name of claims that users entered manually.
+const ManualSource = "hand"
 
-// Voice is a claim with who makes it.
-type Voice struct {
+// WeightedClaim is one source's claim about a value, together with the trust in that source and the resulting weight.
+// Site is the site at which the source is configured. Trust and Weight range from 0 to 100.
+type WeightedClaim struct {
 	Claim
 	Site   string `json:"site" doc:"that has the source"`
 	Source string `json:"source"`
@@ -25,18 +26,18 @@ type Voice struct {
 const (
 	Active    = "active"    // a hit raises an alert
 	Watched   = "watched"   // a hit is only counted
-	Held      = "held"      // by a guard
-	Dismissed = "dismissed" // as harmless
+	Held      = "held"      // suppressed by a guard against false positives
+	Dismissed = "dismissed" // considered harmless
 	Expired   = "expired"
 )
 
-// Confidence from which a value has a grade. Below Medium it is only watched.
+// Minimum confidence for each grade. Below Medium, a value is only watched.
 const (
 	Medium = 40
 	High   = 75
 )
 
-// Standing is what follows from all voices.
+// Standing is the state of a value, derived from all claims about it.
 type Standing struct {
 	State    string    `json:"state" enum:"active,watched,held,dismissed,expired"`
 	Grade    string    `json:"grade" enum:"low,medium,high"`
@@ -44,89 +45,110 @@ type Standing struct {
 	Disputed bool      `json:"disputed,omitempty" doc:"one source calls it harmless, another does not"`
 }
 
-// InForce tells whether the value is looked for.
+// InForce reports whether the value is matched against traffic and logs.
 func (s Standing) InForce() bool { return s.State == Active || s.State == Watched }
 
-// Weigh gives each voice its weight and sorts the heaviest first. The confidence is the chance that one who accuses the value is right and all who
-// clear it are wrong. Sources count as independent, except those of one name: a city and its province may well take the same feed.
-func Weigh(voices []Voice, now time.Time) (confidence int, s Standing) {
-	for i := range voices {
-		v := &voices[i]
+// Weigh sets the weight of each claim and sorts them, heaviest first. The confidence is the probability that at least
+// one source calling the value malicious is right, and all calling it benign are wrong. Sources count as independent
+// unless they have the same name, since a city and its province may use the same feed.
+func Weigh(claims []WeightedClaim, now time.Time) (confidence int, s Standing) {
+	for i := range claims {
+		v := &claims[i]
 		v.Weight = int(math.Round(float64(v.Confidence*v.Trust) * v.Freshness(now) / 100))
 	}
-	slices.SortStableFunc(voices, func(a, b Voice) int { return b.Weight - a.Weight })
-	accusersWrong, clearersWrong, forEver := 1.0, 1.0, false
-	for i := range voices {
-		v := &voices[i]
+	slices.SortStableFunc(claims, func(a, b WeightedClaim) int { return b.Weight - a.Weight })
+	pMaliciousFalse := 1.0
+	pBenignFalse := 1.0
+	neverExpires := false
+	for i := range claims {
+		v := &claims[i]
 		if !v.Benign && v.Confidence > 0 {
 			end := v.Expires()
-			if forEver = forEver || end.IsZero(); end.After(s.Expires) {
+			neverExpires = neverExpires || end.IsZero()
+			if end.After(s.Expires) {
 				s.Expires = end
 			}
 		}
-		switch wrong := 1 - float64(v.Weight)/100; {
-		case v.Source != Hand && slices.ContainsFunc(voices[:i], func(o Voice) bool { return o.Source == v.Source }):
-		case v.Benign && v.Source == Hand && v.Weight > 0:
-			clearersWrong = 0
+		switch pFalse := 1 - float64(v.Weight)/100; {
+		// Only the heaviest claim of each source counts, but all manual claims do.
+		case v.Source != ManualSource &&
+			slices.ContainsFunc(claims[:i], func(earlier WeightedClaim) bool { return earlier.Source == v.Source }):
+		// A user's statement that the value is benign overrides all other sources.
+		case v.Benign && v.Source == ManualSource && v.Weight > 0:
+			pBenignFalse = 0
 		case v.Benign:
-			clearersWrong *= wrong
+			pBenignFalse *= pFalse
 		default:
-			accusersWrong *= wrong
+			pMaliciousFalse *= pFalse
 		}
 	}
-	if forEver {
+	if neverExpires {
 		s.Expires = time.Time{}
 	}
-	confidence = int(math.Round(100 * (1 - accusersWrong) * clearersWrong))
-	s.State, s.Grade, s.Disputed = Expired, "low", accusersWrong < 1 && clearersWrong < 1
+	confidence = int(math.Round(100 * (1 - pMaliciousFalse) * pBenignFalse))
+	s.State = Expired
+	s.Grade = "low"
+	s.Disputed = pMaliciousFalse < 1 && pBenignFalse < 1
 	switch {
 	case confidence >= High:
-		s.State, s.Grade = Active, "high"
+		s.State = Active
+		s.Grade = "high"
 	case confidence >= Medium:
-		s.State, s.Grade = Active, "medium"
+		s.State = Active
+		s.Grade = "medium"
 	case confidence > 0:
 		s.State = Watched
-	case clearersWrong < 1:
+	case pBenignFalse < 1:
 		s.State = Dismissed
 	}
 	return confidence, s
 }
 
-// Join makes one profile of weighed voices: each field from the heaviest that has it, and the tags of all.
-func Join(voices []Voice) (p Profile) {
-	for i := range voices {
-		v := &voices[i]
-		p.Kind, p.Name, p.Stage, p.Family = v.Kind, cmp.Or(p.Name, v.Name), cmp.Or(p.Stage, v.Stage), cmp.Or(p.Family, v.Family)
-		p.Actor, p.Platform, p.Description = cmp.Or(p.Actor, v.Actor), cmp.Or(p.Platform, v.Platform), cmp.Or(p.Description, v.Description)
-		p.Severity, p.Tags = cmp.Or(p.Severity, v.Severity), append(p.Tags, v.Tags...)
-		p.TLP = threat.Stricter(p.TLP, v.Light())
+// Join merges claims sorted by Weigh into one profile. Each field comes from the heaviest claim that has it, and the
+// tags come from all.
+func Join(claims []WeightedClaim) (p Profile) {
+	for i := range claims {
+		v := &claims[i]
+		p.Kind = v.Kind
+		p.Name = cmp.Or(p.Name, v.Name)
+		p.Stage = cmp.Or(p.Stage, v.Stage)
+		p.Family = cmp.Or(p.Family, v.Family)
+		p.Actor = cmp.Or(p.Actor, v.Actor)
+		p.Platform = cmp.Or(p.Platform, v.Platform)
+		p.Description = cmp.Or(p.Description, v.Description)
+		p.Severity = cmp.Or(p.Severity, v.Severity)
+		p.Tags = append(p.Tags, v.Tags...)
+		p.TLP = threat.Stricter(p.TLP, v.EffectiveTLP())
 	}
 	slices.Sort(p.Tags)
-	p.Type, p.Severity, p.Tags = TypeOf(voices), cmp.Or(p.Severity, 2), slices.Compact(p.Tags)
+	p.Type = TypeOf(claims)
+	p.Severity = cmp.Or(p.Severity, 2)
+	p.Tags = slices.Compact(p.Tags)
 	return p
 }
 
-// TypeOf is the type that the heaviest voice gives which knows more than that it is malware.
-func TypeOf(voices []Voice) string {
-	for i := range voices {
-		if t := voices[i].Type; t != "" && t != Other {
+// TypeOf returns the type given by the heaviest claim that is more specific than Other.
+func TypeOf(claims []WeightedClaim) string {
+	for i := range claims {
+		if t := claims[i].Type; t != "" && t != Other {
 			return t
 		}
 	}
 	return Other
 }
 
-// Lights that keep a claim from going further.
+// TLP levels that restrict the forwarding of a claim.
 const (
-	Strict = "tlp:amber+strict" // stays in the tree
+	Strict = "tlp:amber+strict" // stays within the tree of sites
 	Red    = "tlp:red"          // stays at the site
 )
 
-// Light is the stricter of TLP and the sharing marks among the tags, where people put them and where stored claims may have them.
-func (p *Profile) Light() string {
-	light := p.TLP
+// EffectiveTLP returns the strictest of TLP and the sharing marks among the tags. Users put marks in tags, and stored
+// claims may have them there.
+func (p *Profile) EffectiveTLP() string {
+	tlp := p.TLP
 	for _, tag := range p.Tags {
-		light = threat.Stricter(light, threat.MarkOfTag(tag))
+		tlp = threat.Stricter(tlp, threat.MarkOfTag(tag))
 	}
-	return light
+	return tlp
 }

@@ -27,7 +27,8 @@ const (
 	List     = "list"
 )
 
-// ReadFolder adds the events that the manifest of a MISP feed lists. An event that is missing or broken is a loss and does not stop the others.
+// ReadFolder adds the events that the manifest of a MISP feed lists. An event that is missing or broken is a loss and
+// does not stop the others.
 func ReadFolder(folder fs.FS, c *threat.Collection) (Reading, error) {
 	readFile := func(name string) (Reading, error) {
 		f, err := folder.Open(name)
@@ -37,14 +38,14 @@ func ReadFolder(folder fs.FS, c *threat.Collection) (Reading, error) {
 		reading, err := read(f, c, nil)
 		return reading, errors.Join(err, f.Close())
 	}
-	unread := c.Unread()
-	whole, err := readFile("manifest.json")
+	unread := c.Skipped()
+	total, err := readFile("manifest.json")
 	if err != nil {
 		return Reading{}, fmt.Errorf("reading the folder as a MISP feed: %w", err)
 	}
 	var losses document.Losses
-	losses.Merge(whole.Losses)
-	for _, id := range slices.Compact(slices.Sorted(slices.Values(whole.events))) {
+	losses.Merge(total.Losses)
+	for _, id := range slices.Compact(slices.Sorted(slices.Values(total.events))) {
 		event, err := readFile(id + ".json")
 		if c.Err() != nil {
 			return Reading{}, c.Err()
@@ -52,20 +53,22 @@ func ReadFolder(folder fs.FS, c *threat.Collection) (Reading, error) {
 		if err != nil {
 			c.Skip(&losses, "event", "is in the manifest and cannot be read", id+": "+err.Error())
 		}
-		whole.Objects += event.Objects
+		total.Objects += event.Objects
 		losses.Merge(event.Losses)
 	}
-	whole.Losses, whole.Incomplete = losses.List(), c.Unread() > unread
-	return whole, nil
+	total.Losses = losses.List()
+	total.Incomplete = c.Skipped() > unread
+	return total, nil
 }
 
-// Write gives c in a format, and what that could not carry. The guard is for List alone: the other formats pass on what a source said.
+// Write encodes c in a format, and returns the data that the format could not carry as losses. The guard applies only
+// to List; the other formats pass on the source's data unfiltered.
 func Write(format string, c *threat.Collection, g *guard.Guard) ([]byte, []document.Loss, error) {
-	var out output
+	var out limitedBuffer
 	var losses document.Losses
 	var err error
 	switch format {
-	case STIX: // it is the model
+	case STIX: // STIX is the model, so nothing is lost
 		err = out.encode(stix.Write(c))
 	case List:
 		_, err = flat.WriteList(&out, c, g, &losses)
@@ -89,7 +92,7 @@ func Write(format string, c *threat.Collection, g *guard.Guard) ([]byte, []docum
 	return out, losses.List(), nil
 }
 
-// WriteFolder gives the files of a MISP feed by name, and what they could not carry.
+// WriteFolder returns the files of a MISP feed by name, and the data that they could not carry as losses.
 func WriteFolder(c *threat.Collection) (map[string][]byte, []document.Loss, error) {
 	_, losses, err := Write(MISP, c, nil)
 	if err != nil {
@@ -97,7 +100,7 @@ func WriteFolder(c *threat.Collection) (map[string][]byte, []document.Loss, erro
 	}
 	files := map[string][]byte{}
 	for name, content := range misp.Feed(c) {
-		var out output
+		var out limitedBuffer
 		if err := out.encode(content); err != nil {
 			return nil, nil, err
 		}
@@ -106,20 +109,20 @@ func WriteFolder(c *threat.Collection) (map[string][]byte, []document.Loss, erro
 	return files, losses, nil
 }
 
-// output takes no more than could be read again.
-type output []byte
+// limitedBuffer is a buffer that rejects more data than Read would accept.
+type limitedBuffer []byte
 
-func (o *output) Write(p []byte) (int, error) {
-	if most := document.Foreign().Bytes; int64(len(*o)+len(p)) > most {
-		return 0, fmt.Errorf("%w: more than %d MiB; convert it in parts", document.ErrTooLarge, most>>20)
+func (b *limitedBuffer) Write(p []byte) (int, error) {
+	if limit := document.UntrustedLimits().Bytes; int64(len(*b)+len(p)) > limit {
+		return 0, fmt.Errorf("%w: more than %d MiB; convert it in parts", document.ErrTooLarge, limit>>20)
 	}
-	*o = append(*o, p...)
+	*b = append(*b, p...)
 	return len(p), nil
 }
 
-// encode does not indent: that would multiply what is deeply nested.
-func (o *output) encode(v any) error {
-	enc := json.NewEncoder(o)
+// encode writes v as JSON without indentation, which would multiply the size of deeply nested values.
+func (b *limitedBuffer) encode(v any) error {
+	enc := json.NewEncoder(b)
 	enc.SetEscapeHTML(false)
 	return enc.Encode(v)
 }

@@ -17,31 +17,32 @@ import (
 )
 
 // ErrUnknown is the error for a file in none of the formats.
-var ErrUnknown = errors.New("not STIX 2, MISP or GB/T 36643 in JSON, nor a table with a known header, nor a list of values")
+var ErrUnknown = errors.New(
+	"not STIX 2, MISP or GB/T 36643 in JSON, nor a table with a known header, nor a list of values")
 
 // ErrNothingRead is the error of ReadFile for a file of which no row or object could be read.
 var ErrNothingRead = errors.New("no indicator could be read")
 
-// Reading is what became of one file.
+// Reading is the result of reading one file.
 type Reading struct {
 	File     string          `json:"file"`
 	Format   string          `json:"format"`
 	Encoding string          `json:"encoding"`
-	Objects  int             `json:"objects"` // that were not there before
+	Objects  int             `json:"objects"` // newly added to the collection
 	Losses   []document.Loss `json:"losses"`
 	flat.Account
 	Incomplete bool           `json:"incomplete,omitempty"` // a part that may hold indicators was not read
 	Table      *table.Summary `json:"table,omitempty"`
 
-	taken  int      // values of a table or a list
-	events []string // that a manifest lists
+	taken  int      // values accepted from a table or a list
+	events []string // event ids listed in a manifest
 }
 
 // Read adds a file to c.
 func Read(r io.Reader, c *threat.Collection) (Reading, error) { return readOne(r, c, nil) }
 
-// ReadFile is Read for a file that a person brings: columns maps the headings of a table to flat.Fields, and reading nothing of it is an error.
-// With an error the Reading may still have a Table, whose columns can be mapped.
+// ReadFile is Read for a file supplied by a user. columns maps the headings of a table to flat.Fields. It is an error
+// if nothing in the file could be read. Even with an error, the Reading may have a Table whose columns can be mapped.
 func ReadFile(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, error) {
 	reading, err := readOne(r, c, columns)
 	if err == nil && reading.Objects+reading.taken == 0 && (reading.Incomplete || reading.Skipped > 0) {
@@ -50,7 +51,7 @@ func ReadFile(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading
 	return reading, err
 }
 
-// FirstFault names something that was not read, for a message.
+// FirstFault describes one item that was not read, for an error message.
 func (r *Reading) FirstFault() string {
 	if len(r.Faults) > 0 {
 		f := r.Faults[0]
@@ -59,7 +60,10 @@ func (r *Reading) FirstFault() string {
 	if len(r.Losses) == 0 {
 		return ""
 	}
-	l := r.Losses[max(0, slices.IndexFunc(r.Losses, func(l document.Loss) bool { return l.Example != "" && l.Why != document.NotRead }))]
+	// Prefer a loss that has an example and a specific reason. Otherwise use the first.
+	l := r.Losses[max(0, slices.IndexFunc(r.Losses, func(l document.Loss) bool {
+		return l.Example != "" && l.Why != document.NotRead
+	}))]
 	return fmt.Sprintf("%s: %s (%.80q)", l.What, l.Why, l.Example)
 }
 
@@ -72,7 +76,7 @@ func readOne(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading,
 }
 
 func read(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, error) {
-	file, err := document.ReadText(r, document.Foreign())
+	file, err := document.ReadText(r, document.UntrustedLimits())
 	if err == nil {
 		err = checkSize(file.Text)
 	}
@@ -82,12 +86,13 @@ func read(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, er
 	if err != nil {
 		return Reading{}, err
 	}
-	reading, before, unread := Reading{Encoding: file.Encoding}, len(c.Objects), c.Unread()
-	switch file.Mapping = columns; {
+	reading, objectsBefore, skippedBefore := Reading{Encoding: file.Encoding}, len(c.Objects), c.Skipped()
+	file.Mapping = columns
+	switch {
 	case file.Syntax == document.Lines:
 		err = reading.readLines(file, c)
 	case len(columns) > 0:
-		err = errors.New("it is no table, so it has no columns to map")
+		err = errors.New("it is not a table, so it has no columns to map")
 	case file.Syntax == document.JSON:
 		err = reading.readJSON(file, c)
 	default:
@@ -97,23 +102,28 @@ func read(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, er
 		return Reading{Table: reading.Table}, err
 	}
 	if !file.Complete() {
-		c.Miss() // the file's losses name the cause
+		c.CountSkipped() // the file's losses name the cause
 	}
-	c.SettleMarks(c.Objects[before:], &file.Losses)
-	reading.Objects, reading.Losses, reading.Incomplete = len(c.Objects)-before, file.Losses.List(), c.Unread() > unread
+	c.AddStandardMarks(c.Objects[objectsBefore:], &file.Losses)
+	reading.Objects, reading.Losses, reading.Incomplete = len(c.Objects)-objectsBefore, file.Losses.List(),
+		c.Skipped() > skippedBefore
 	return reading, c.Err()
 }
 
-// checkSize counts before anything is built: a tree or a collection takes many times the memory of its text.
+// checkSize rejects an oversized file before parsing, because a syntax tree or a collection takes many times the memory
+// of its text.
 func checkSize(text []byte) error {
 	start := bytes.TrimSpace(text)
-	if isJSON := bytes.HasPrefix(start, []byte("{")) || bytes.HasPrefix(start, []byte("[")) && bytes.Contains(start[:min(len(start), 256)], []byte("{")); !isJSON {
+	// Text is JSON if it begins with "{", or with "[" and has a "{" soon after. Anything else is a table or a list.
+	if isJSON := bytes.HasPrefix(start, []byte("{")) ||
+		bytes.HasPrefix(start, []byte("[")) && bytes.Contains(start[:min(len(start), 256)], []byte("{")); !isJSON {
 		if flat.TooLong(text) {
-			return fmt.Errorf("%w: more than %d rows or values; take them in parts", document.ErrTooLarge, threat.ObjectsMax)
+			return fmt.Errorf("%w: more than %d rows or values; import them in parts", document.ErrTooLarge,
+				threat.ObjectsMax)
 		}
 		return nil
 	}
-	commas, quoted := 0, false
+	values, quoted := 0, false
 	depth, members := 0, 0 // the objects of a bundle
 	for i := 0; i < len(text); i++ {
 		switch c := text[i]; {
@@ -122,10 +132,11 @@ func checkSize(text []byte) error {
 		case c == '"':
 			quoted = !quoted
 		case quoted:
-		case c == ',': // each stands for a value, as a brace does
-			commas++
+		case c == ',': // each comma or opening brace counts as a value
+			values++
 		case c == '{':
-			if commas, depth = commas+1, depth+1; depth == 1 {
+			values, depth = values+1, depth+1
+			if depth == 1 {
 				members = 0
 			} else if depth == 2 {
 				members++
@@ -137,10 +148,12 @@ func checkSize(text []byte) error {
 			depth--
 		}
 	}
-	if most := document.Foreign().Values; commas > most {
-		return fmt.Errorf("%w: more than %d values; export it in parts", document.ErrTooLarge, most)
+	if limit := document.UntrustedLimits().Values; values > limit {
+		return fmt.Errorf("%w: more than %d values; export it in parts", document.ErrTooLarge, limit)
 	}
-	if len(text) > 30*threat.ObjectsMax && max(bytes.Count(text, []byte(`"pattern"`)), bytes.Count(text, []byte(`"to_ids"`))) > threat.ObjectsMax {
+	// Also count nested indicators, by a key that each has: "pattern" in STIX and "to_ids" in MISP.
+	if len(text) > 30*threat.ObjectsMax &&
+		max(bytes.Count(text, []byte(`"pattern"`)), bytes.Count(text, []byte(`"to_ids"`))) > threat.ObjectsMax {
 		return threat.ErrTooMany
 	}
 	return nil
@@ -153,21 +166,24 @@ func (r *Reading) readLines(file *document.File, c *threat.Collection) error {
 	case err != nil:
 		return err
 	case isTable:
-		r.Format, r.Table = CSV, file.Summary
-		file.Losses.Unread(file.Root)
-	case len(file.Mapping) == 0 && rows.Headless(file.Text):
 		r.Format = CSV
-	case len(file.Mapping) == 0 && rows.List(string(file.Text)):
+		r.Table = file.Summary
+		file.Losses.AddUnread(file.Root)
+	case len(file.Mapping) == 0 && rows.ReadWithoutHeader(file.Text):
+		r.Format = CSV
+	case len(file.Mapping) == 0 && rows.ReadList(string(file.Text)):
 		r.Format = List
 	case file.Summary != nil && (len(file.Summary.Columns) > 1 || len(file.Mapping) > 0):
 		r.Table = file.Summary
 		return fmt.Errorf("%w; if it is a table, name the column of indicators with --column HEADING=value", ErrUnknown)
 	case len(rows.Faults) > 0:
-		return fmt.Errorf("%w: %s: %.80q: %s", ErrUnknown, rows.Faults[0].Place, rows.Faults[0].Value, rows.Faults[0].Text)
+		return fmt.Errorf("%w: %s: %.80q: %s", ErrUnknown, rows.Faults[0].Place, rows.Faults[0].Value,
+			rows.Faults[0].Text)
 	default:
 		return ErrUnknown
 	}
-	r.Account, r.taken = rows.Account, rows.Taken
+	r.Account = rows.Account
+	r.taken = rows.Taken
 	return rows.Err()
 }
 
@@ -175,11 +191,14 @@ func (r *Reading) readJSON(file *document.File, c *threat.Collection) error {
 	var readTree func(*document.Node, *threat.Collection, *document.Losses)
 	switch {
 	case stix.Is(file.Root):
-		r.Format, readTree = STIX, stix.Read
+		r.Format = STIX
+		readTree = stix.Read
 	case misp.Is(file.Root):
-		r.Format, readTree = MISP, misp.Read
+		r.Format = MISP
+		readTree = misp.Read
 	case gbt.Is(file.Root):
-		r.Format, readTree = GBT, gbt.Read
+		r.Format = GBT
+		readTree = gbt.Read
 	case misp.Manifest(file.Root) != nil:
 		r.Format, r.events = MISPFeed, misp.Manifest(file.Root)
 		return nil
@@ -187,6 +206,6 @@ func (r *Reading) readJSON(file *document.File, c *threat.Collection) error {
 		return ErrUnknown
 	}
 	readTree(file.Root, c, &file.Losses)
-	file.Losses.Unread(file.Root)
+	file.Losses.AddUnread(file.Root)
 	return nil
 }

@@ -7,19 +7,19 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// faultsMax bounds the rows that an account names; Losses counts them all.
+// faultsMax bounds the faults listed in an Account. Losses counts them all.
 const faultsMax = 100
 
 const notValid = "not a valid value of a known type"
 
-// Fault is a row or a line of which something was not taken.
+// Fault is a row or a line that was not fully read.
 type Fault struct {
 	Place string `json:"place" doc:"such as: line 7; sheet 域名, row 7"`
 	Value string `json:"value"`
 	Text  string `json:"text"`
 }
 
-// Account is what became of the rows of a table or the lines of a list.
+// Account summarizes how the rows of a table or the lines of a list were read.
 type Account struct {
 	Rows    int     `json:"rows,omitempty" doc:"of a table or a list, without headings and comments"`
 	Skipped int     `json:"skipped,omitempty" doc:"rows that were not read, or only in part"`
@@ -29,87 +29,98 @@ type Account struct {
 // Reader adds the indicators of one table or list to a collection.
 type Reader struct {
 	Account
-	Taken int // values
+	Taken int // number of values accepted
 
-	into           *threat.Collection
+	collection     *threat.Collection
 	losses         *document.Losses
-	labels         labels
-	plans          []*plan
-	sheets         map[string]*plan // of the last row
+	labels         labelCache
+	plans          []*columnPlan
+	sheets         map[string]*columnPlan // by sheet: the plan of its last row
 	markColumns    map[string]bool
 	verdictColumns map[string]bool
-	subjects       map[string]subject // by sheet
+	sheetSubjects  map[string]subject // by sheet: whether it lists threats, victims or harmless values
 	place          func() string
-	faulty         bool // the row is counted in Skipped
-	light          string
-	by             string // the text that states light
+	rowSkipped     bool // the current row is already counted in Skipped
+	tlp            string
+	tlpText        string // the text that states tlp
 }
 
 // NewReader returns a reader for one file.
 func NewReader(c *threat.Collection, losses *document.Losses) *Reader {
 	return &Reader{
-		into: c, losses: losses, labels: labels{}, sheets: map[string]*plan{},
-		markColumns: map[string]bool{}, verdictColumns: map[string]bool{}, subjects: map[string]subject{},
+		collection: c, losses: losses, labels: labelCache{}, sheets: map[string]*columnPlan{},
+		markColumns: map[string]bool{}, verdictColumns: map[string]bool{}, sheetSubjects: map[string]subject{},
 	}
 }
 
-// Title looks for a sharing mark in a line outside the rows, such as a title. It holds for the whole file, so call it before reading the rows.
-func (r *Reader) Title(text string) {
-	light := threat.MarkInText(text)
-	if light == "" && len(text) < 40 && !isASCII(text) {
-		light = threat.MarkOfTag(text)
+// ReadTitle looks for a sharing mark (a TLP level or a Chinese equivalent) in a line outside the rows, such as a title.
+// The mark applies to the whole file, so call ReadTitle before reading the rows.
+func (r *Reader) ReadTitle(text string) {
+	tlp := threat.MarkInText(text)
+	if tlp == "" && len(text) < 40 && !isASCII(text) {
+		tlp = threat.MarkOfTag(text)
 	}
-	if threat.Stricter(r.light, light) != r.light {
-		r.light, r.by = light, strings.TrimSpace(text)
+	if threat.Stricter(r.tlp, tlp) != r.tlp {
+		r.tlp = tlp
+		r.tlpText = strings.TrimSpace(text)
 	}
 }
 
-// Err says whether the file has too many values.
+// Err returns an error if the file has too many values.
 func (r *Reader) Err() error {
 	if r.Taken > threat.ObjectsMax {
 		return threat.ErrTooMany
 	}
-	return r.into.Err()
+	return r.collection.Err()
 }
 
-func (r *Reader) begin(place func() string) { r.Rows, r.place, r.faulty = r.Rows+1, place, false }
-
-// skip reports what may be an indicator and was not read, which makes the reading incomplete.
-func (r *Reader) skip(what, why, value string) {
-	r.into.Skip(r.losses, what, why, r.note(why, value))
+func (r *Reader) beginRow(place func() string) {
+	r.Rows = r.Rows + 1
+	r.place = place
+	r.rowSkipped = false
 }
 
-// leave reports what was understood, and is no indicator.
-func (r *Reader) leave(what, why, value string) { r.losses.Add(what, why, r.note(why, value)) }
+// skip records a possible indicator that was not read, which marks the result as incomplete.
+func (r *Reader) skip(what, reason, value string) {
+	r.collection.Skip(r.losses, what, reason, r.addFault(reason, value))
+}
 
-func (r *Reader) note(why, value string) (example string) {
-	if !r.faulty {
-		r.Skipped, r.faulty = r.Skipped+1, true
+// omit records a value that was understood, but is not an indicator.
+func (r *Reader) omit(what, reason, value string) {
+	r.losses.Add(what, reason, r.addFault(reason, value))
+}
+
+func (r *Reader) addFault(reason, value string) (example string) {
+	if !r.rowSkipped {
+		r.Skipped = r.Skipped + 1
+		r.rowSkipped = true
 	}
 	if len(r.Faults) < faultsMax {
-		r.Faults = append(r.Faults, Fault{r.place(), threat.Brief(value), why})
+		r.Faults = append(r.Faults, Fault{r.place(), threat.Brief(value), reason})
 	}
 	return r.place() + ": " + value
 }
 
-// report tells what a phrase holds beside its values.
-func (r *Reader) report(what string, p phrase) {
+// reportPhrase records the parts of a phrase (a parsed line or cell) that were not accepted as values.
+func (r *Reader) reportPhrase(what string, p phrase) {
+	// Broken values are malformed, unsure ones are not marked as hostile, and bystanders belong to a victim or a
+	// contact.
 	for _, text := range p.broken {
 		r.skip(what, notValid, text)
 	}
 	for _, text := range p.unsure {
 		r.skip("value", "nothing says that it is hostile; put it on a line of its own if it is", text)
 	}
-	for _, text := range p.others {
-		r.leave("value", "left out: a victim's or a contact's", text)
+	for _, text := range p.bystanders {
+		r.omit("value", "left out: a victim's or a contact's", text)
 	}
 	if p.values != nil && p.remarks != nil {
 		r.losses.Add("words behind a value", document.NotRead, strings.Join(p.remarks, " "))
 	}
 }
 
-// mark is a light with the text that states it.
-type mark struct{ light, text string }
+// mark is a TLP level with the text that states it.
+type mark struct{ tlp, text string }
 
 // marksBeside finds the sharing marks in the words of a line or a cell.
 func marksBeside(text string, p phrase) []mark {
@@ -125,9 +136,9 @@ func marksBeside(text string, p phrase) []mark {
 	return marks
 }
 
-func (r *Reader) mark(o threat.Object, marks []mark) {
+func (r *Reader) applyMarks(o threat.Object, marks []mark) {
 	for _, m := range marks {
-		o.Mark(m.light, m.text, r.losses)
+		o.Mark(m.tlp, m.text, r.losses)
 	}
 }
 
@@ -135,12 +146,12 @@ func (r *Reader) add(o threat.Object, values ...threat.Observable) {
 	if len(values) > 0 {
 		o["pattern"] = threat.AnyOf(values...)
 	}
-	o.Mark(r.light, r.by, r.losses)
+	o.Mark(r.tlp, r.tlpText, r.losses)
 	r.Taken += max(1, len(values))
-	if old := r.into.Get(o.ID()); old != nil { // of two rows with one value, the stricter mark stays
-		light := threat.Stricter(r.into.TLP(old), r.into.TLP(o))
-		old.Mark(light, light, r.losses)
-		o.Mark(light, light, r.losses)
+	if old := r.collection.Get(o.ID()); old != nil { // of two rows with the same value, the stricter mark wins
+		tlp := threat.Stricter(r.collection.TLP(old), r.collection.TLP(o))
+		old.Mark(tlp, tlp, r.losses)
+		o.Mark(tlp, tlp, r.losses)
 	}
-	r.into.Add(o, r.losses)
+	r.collection.Add(o, r.losses)
 }

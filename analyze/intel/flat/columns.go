@@ -10,7 +10,7 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// The headings of the columns, with the name of the field first.
+// The accepted headings of each column, with the name of the field first.
 const (
 	valueColumns       = "value|ioc|iocs|ioc_value|indicator_value|observable|indicator|artifact|data|值|指标|指标值|情报值|情报|情报内容|ioc值|ioc内容|威胁指标|失陷指标"
 	typeColumns        = "type|indicator_type|ioc_type|类型|情报类型|指标类型|ioc类型|类别"
@@ -31,90 +31,108 @@ const (
 	utcColumns = "first_seen_utc|dateadded|listing_date"
 )
 
-// Fields are what a column can be mapped to. Those with an example are the columns of the template.
+// Fields returns the fields that a column can be mapped to. Those with an example are the columns of the template.
 func Fields() []table.Field {
 	field := func(names, zh, example string) table.Field {
 		all := strings.Split(names, "|")
 		return table.Field{Name: all[0], ZH: zh, Aliases: all[1:], Required: names == valueColumns, Example: example}
 	}
 	return []table.Field{
-		field(valueColumns, "情报值", "bad.example"), field(typeColumns, "类型", "domain"), field(nameColumns, "名称", "C2"), field(descriptionColumns, "备注", ""),
-		field(severityColumns, "威胁等级", "high"), field(confidenceColumns, "置信度", "80"), field(sourceColumns, "来源", ""), field(tagColumns, "标签", ""),
+		field(valueColumns, "情报值", "bad.example"),
+		field(typeColumns, "类型", "domain"),
+		field(nameColumns, "名称", "C2"),
+		field(descriptionColumns, "备注", ""),
+		field(severityColumns, "威胁等级", "high"),
+		field(confidenceColumns, "置信度", "80"),
+		field(sourceColumns, "来源", ""),
+		field(tagColumns, "标签", ""),
 		field(markColumns, "共享范围", "TLP:GREEN"), field(fromColumns, "发现时间", ""), field(untilColumns, "失效时间", ""),
 	}
 }
 
-func named(heading, names string) bool {
-	return document.Named(heading, names) || !isASCII(heading) && document.Named(document.Heading(heading), names)
+func matchesHeading(heading, names string) bool {
+	return document.NameMatches(heading, names) ||
+		!isASCII(heading) && document.NameMatches(document.Heading(heading), names)
 }
 
-func has(h document.Header, names string) bool {
-	return slices.ContainsFunc(h, func(heading string) bool { return named(heading, names) })
+func hasHeading(h document.Header, names string) bool {
+	return slices.ContainsFunc(h, func(heading string) bool { return matchesHeading(heading, names) })
 }
 
 var (
-	mistyped  = regexp.MustCompile(`\d\.\d{1,3}\.\d|[0-9A-Fa-f]{12}|://|\[\.\]`)
-	titleEnd  = regexp.MustCompile(`(?:清单|列表|名单|如下)[:：]?$`)
-	placeName = regexp.MustCompile(`(?:地址|链接|网站|address|^攻击源|^c2|^attacker)$`)
+	mistyped       = regexp.MustCompile(`\d\.\d{1,3}\.\d|[0-9A-Fa-f]{12}|://|\[\.\]`)
+	titleSuffix    = regexp.MustCompile(`(?:清单|列表|名单|如下)[:：]?$`)
+	addressHeading = regexp.MustCompile(`(?:地址|链接|网站|address|^攻击源|^c2|^attacker)$`)
 )
 
-// headingLabel is labelOf for a heading, which is short and names a value.
+// headingLabel returns the label of a heading, which is short and names a value. A label is a kind of value and a role:
+// neutral if the words name only the kind, hostile for the attacker's, and bystander for a victim's or a contact's.
 func headingLabel(heading string) label {
 	const longest = 40
 	if threat.IsKind(heading) {
 		return label{neutral, heading}
 	}
-	if heading = document.Heading(heading); len(heading) > longest || titleEnd.MatchString(heading) {
+	heading = document.Heading(heading)
+	if len(heading) > longest || titleSuffix.MatchString(heading) {
 		return label{}
 	}
-	if l := labelOf(heading); l.kind != "" || placeName.MatchString(heading) {
+	if l := labelOf(heading); l.kind != "" || addressHeading.MatchString(heading) {
 		return l
 	}
 	return label{}
 }
 
-// IsHeader tells whether a line of CSV names a column of values, and holds no value itself, not even a mistyped one.
+// IsHeader reports whether a CSV line names a column of values, and holds no value itself, not even a mistyped one.
 func IsHeader(h document.Header) bool {
 	return len(h) <= table.ColumnsMax && !slices.ContainsFunc(h, func(cell string) bool {
 		_, ok := threat.ParseObservable("", cell)
-		return ok && isASCII(cell) || mistyped.MatchString(cell) || strings.HasSuffix(cell, "如下") || strings.HasSuffix(cell, "。")
+		return ok && isASCII(cell) || mistyped.MatchString(cell) || strings.HasSuffix(cell, "如下") ||
+			strings.HasSuffix(cell, "。")
 	}) && len(planOf(h).values) > 0
 }
 
-// plan says which columns of a table hold indicators. It is made of the header and not of a row: an empty cell must not let the victim's column in.
-type plan struct {
+// columnPlan lists the columns of a table that hold indicators. It is derived from the header rather than from each
+// row, so that an empty cell cannot cause the victim's column to be read.
+type columnPlan struct {
 	header document.Header
 	values []valueSource
-	typed  bool // the column of types speaks of the values
+	typed  bool // the type column applies to the values
 }
 
 type valueSource struct {
 	heading string
 	label
-	spare bool // counts only where the columns before it are empty
+	fallback bool // used only if the columns before it are empty
 }
 
-func planOf(h document.Header) *plan {
-	p := &plan{header: h}
+// planOf selects the value columns of a header. It prefers a column named "value", then the other generic headings,
+// whose kind comes from a type column. Without any, it selects columns by the kind that they name.
+func planOf(h document.Header) *columnPlan {
+	p := &columnPlan{header: h}
 	for _, names := range []string{"value", strings.Replace(valueColumns, "|data", "", 1)} {
 		for _, heading := range h {
-			if named(heading, names) && !p.reads(heading) {
-				p.values, p.typed = append(p.values, valueSource{heading: heading, spare: names != "value"}), true
+			if matchesHeading(heading, names) && !p.hasColumn(heading) {
+				p.values = append(p.values, valueSource{heading: heading, fallback: names != "value"})
+				p.typed = true
 			}
 		}
 	}
 	for _, heading := range h {
-		if named(heading, "data|content|内容") && (p.typed || has(h, typeColumns)) && !slices.ContainsFunc(h, isHostileHost) {
-			p.values, p.typed = append(p.values, valueSource{heading: heading, spare: true}), true
+		// A generic data column is a fallback, but only in a table that has a value or type column and no column for
+		// the attacker.
+		if matchesHeading(heading, "data|content|内容") && (p.typed || hasHeading(h, typeColumns)) &&
+			!slices.ContainsFunc(h, isHostileHost) {
+			p.values = append(p.values, valueSource{heading: heading, fallback: true})
+			p.typed = true
 		}
 	}
 	if !p.typed {
-		p.byKind()
+		p.selectByKind()
 	}
 	return p
 }
 
-func (p *plan) reads(heading string) bool {
+func (p *columnPlan) hasColumn(heading string) bool {
 	return slices.ContainsFunc(p.values, func(v valueSource) bool { return v.heading == heading })
 }
 
@@ -123,37 +141,44 @@ func isHostileHost(heading string) bool {
 	return l.role == hostile && !isDigest(l.kind)
 }
 
-// byKind takes the columns that name the attacker or a file. One that is merely named after a kind counts only where none names the attacker,
-// and only as the first: an address beside a URL is where it is hosted. A mail address beside other values is a contact's.
-func (p *plan) byKind() {
+// selectByKind selects the columns that name the attacker or a file. A column that is only named after a kind counts
+// only if no column names the attacker, and then only the first filled one, because an address next to a URL is the
+// URL's host. A mail address next to other values belongs to a contact.
+func (p *columnPlan) selectByKind() {
 	h := p.header
-	ranged := has(h, startColumns) && has(h, endColumns+"|"+maskColumns)
-	attacker := ranged || slices.ContainsFunc(h, isHostileHost)
-	bothEnds := has(h, "src_ip|ip-src") && has(h, "dst_ip|ip-dst") // either may be the victim
+	hasRange := hasHeading(h, startColumns) && hasHeading(h, endColumns+"|"+maskColumns)
+	hasAttacker := hasRange || slices.ContainsFunc(h, isHostileHost)
+	hasBothEnds := hasHeading(h, "src_ip|ip-src") && hasHeading(h, "dst_ip|ip-dst") // either may be the victim
 	var mail []valueSource
 	for _, heading := range h {
 		switch l := headingLabel(heading); {
-		case p.reads(heading):
-		case ranged && named(heading, startColumns):
+		case p.hasColumn(heading):
+		case hasRange && matchesHeading(heading, startColumns):
 			p.values = append(p.values, valueSource{heading: heading})
-		case l.role == hostile, l.role == neutral && isDigest(l.kind) && !fingerprint.MatchString(l.kind):
+		// Always read a column that names the attacker, or a file digest. Fingerprints such as JA3 do not count as file
+		// digests.
+		case l.role == hostile, l.role == neutral && isDigest(l.kind) && !fingerprintKind.MatchString(l.kind):
 			p.values = append(p.values, valueSource{heading: heading, label: l})
-		case l.role != neutral, attacker, bothEnds:
+		// Skip a column that is not neutral, and every neutral one if the attacker is named elsewhere or is ambiguous.
+		case l.role != neutral, hasAttacker, hasBothEnds:
 		case isMail(l.kind):
 			mail = append(mail, valueSource{heading, l, true})
 		default:
 			p.values = append(p.values, valueSource{heading, l, true})
 		}
 	}
-	if p.values == nil && mail != nil && !slices.ContainsFunc(h[:slices.Index(h, mail[0].heading)], func(heading string) bool {
-		return heading != "" && !named(heading, "序号|编号|no|id|"+fromColumns)
-	}) {
+	// With no other values, use the first mail column if only row numbers, IDs and dates precede it.
+	if p.values == nil && mail != nil &&
+		!slices.ContainsFunc(h[:slices.Index(h, mail[0].heading)], func(heading string) bool {
+			return heading != "" && !matchesHeading(heading, "序号|编号|no|id|"+fromColumns)
+		}) {
 		p.values = mail[:1]
 	}
 }
 
-var fingerprint = regexp.MustCompile(`(?i)ja3|hassh`)
+var fingerprintKind = regexp.MustCompile(`(?i)ja3|hassh`)
 
+// isMail reports whether kind names mail addresses, by parsing a sample address as that kind.
 func isMail(kind string) bool {
 	x, _ := threat.ParseObservable(kind, "a@b.example")
 	return x.Kind == "email"
@@ -162,16 +187,17 @@ func isMail(kind string) bool {
 var (
 	markHeading = regexp.MustCompile(`tlp|traffic.?light|交通灯|密级|涉密$|(?:共享|分享|分发|发布|公开|知悉|保密|敏感)(?:范围|级别|等级|属性|程度|要求|标[记识]|限制|类型)$|` +
 		`(?:否|允许|禁止).*(?:共享|分享|外传|外发|公开|保密)$`)
-	// asksSecret is a heading below which 是 forbids sharing, and asksOpen one below which it allows it.
-	asksSecret = regexp.MustCompile(`涉密|否.*保密|禁止|不[得可予宜]`)
-	asksOpen   = regexp.MustCompile(`否|允许`)
+	// yesForbidsSharing matches a heading under which 是 (yes) forbids sharing, and yesAllowsSharing one under which it
+	// allows it.
+	yesForbidsSharing = regexp.MustCompile(`涉密|否.*保密|禁止|不[得可予宜]`)
+	yesAllowsSharing  = regexp.MustCompile(`否|允许`)
 )
 
 func isMarkColumn(heading string) bool {
-	return named(heading, markColumns) || markHeading.MatchString(document.Heading(heading))
+	return matchesHeading(heading, markColumns) || markHeading.MatchString(document.Heading(heading))
 }
 
-// fieldOf names the field that a column was taken for; "" for none.
+// fieldOf returns the field that a column was mapped to, or "" for none.
 func (r *Reader) fieldOf(column table.Column, mapping table.Mapping) string {
 	heading := document.Heading(column.Heading)
 	for mapped := range mapping {
@@ -191,7 +217,7 @@ func (r *Reader) fieldOf(column table.Column, mapping table.Mapping) string {
 		return "tlp"
 	}
 	for _, f := range Fields()[1:] {
-		if named(heading, strings.Join(append(f.Aliases, f.Name), "|")) {
+		if matchesHeading(heading, strings.Join(append(f.Aliases, f.Name), "|")) {
 			return f.Name
 		}
 	}

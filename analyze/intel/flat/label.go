@@ -9,17 +9,17 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// role is whose value a heading, a label or a type word announces.
+// role is the party that a value belongs to, according to a heading, a label or a type word.
 type role int
 
 const (
-	unnamed   role = iota // it names no kind of value
-	neutral               // "IP地址"
-	hostile               // "攻击源IP"
-	bystander             // "受害IP", "联系邮箱"
+	unnamed   role = iota // names no kind of value
+	neutral               // names only a kind: "IP地址" (IP address)
+	hostile               // the attacker's: "攻击源IP" (attack source IP)
+	bystander             // a victim's or a contact's: "受害IP" (victim IP), "联系邮箱" (contact mail)
 )
 
-// label is what the words before a value say of it. The kind is "" where the value's looks decide.
+// label is the role and kind given by the words before a value. kind is "" if it must be inferred from the value.
 type label struct {
 	role role
 	kind string
@@ -27,24 +27,25 @@ type label struct {
 
 const (
 	hostileNouns = `攻击来?[源者方]|封禁|封堵|拉黑|阻断|黑名单|矿池|[暗黑]链|回连|外联|c2|c&c|cc|iocs?|失陷指标|威胁指标|attackers?|block(?:ed|list)?|blacklist`
-	hostileWords = hostileNouns + `|恶意|攻击|钓鱼|诈骗|涉诈|博彩|木马|远控|样本|可疑|高危|威胁|仿冒|挖矿|放马|扫描源?|控制端|僵尸网络|关联|malicious|malware|phishing|suspicious`
-	digestWords  = `(?:文件|file.?)?(md5|sha-?(?:1|256|512)|sm3)(?:值|.?hash|哈希值?)?`
+	hostileWords = hostileNouns +
+		`|恶意|攻击|钓鱼|诈骗|涉诈|博彩|木马|远控|样本|可疑|高危|威胁|仿冒|挖矿|放马|扫描源?|控制端|僵尸网络|关联|malicious|malware|phishing|suspicious`
+	digestWords = `(?:文件|file.?)?(md5|sha-?(?:1|256|512)|sm3)(?:值|.?hash|哈希值?)?`
 )
 
 var (
 	bystanderWords = regexp.MustCompile(`受害|[被遭受]攻击|[被受]控|被?感染主机|受影响|失陷[主资终i]|目标|目的|资产|本单位|联系|反馈|参考|详[情见]|官网|补丁|白名单|误报|` +
 		`(?:被植入|被挂|存在|含有?)[暗黑]链|[暗黑]链(?:网站|页面|所在)|被篡改|被仿冒|` +
 		`victim|target|destination|contact|reference|whitelist|allowlist`)
-	hostileEnd  = regexp.MustCompile(`(?:` + hostileWords + `)(?:的|以下|下列|如下|主机|服务器|网站|程序|软件|文件|下载|源)*$`)
-	hostileNoun = regexp.MustCompile(`(?:` + hostileNouns + `)(?:主机|服务器|以下|下列)?$`)
-	digestName  = regexp.MustCompile(`^` + digestWords + `$`)
-	labelTail   = regexp.MustCompile(`(?:如下|列表|清单|名单|信息|分别|包括|为|是|有|:)+$`)
-	aside       = regexp.MustCompile(`\([^)]*\)`)
+	hostileEnd    = regexp.MustCompile(`(?:` + hostileWords + `)(?:的|以下|下列|如下|主机|服务器|网站|程序|软件|文件|下载|源)*$`)
+	hostileNoun   = regexp.MustCompile(`(?:` + hostileNouns + `)(?:主机|服务器|以下|下列)?$`)
+	digestName    = regexp.MustCompile(`^` + digestWords + `$`)
+	labelTail     = regexp.MustCompile(`(?:如下|列表|清单|名单|信息|分别|包括|为|是|有|:)+$`)
+	parenthetical = regexp.MustCompile(`\([^)]*\)`)
 )
 
 // labelOf reads a heading, a type word, or the words before a value.
 func labelOf(text string) label {
-	const longest = 96 // of a sentence, only the end says what follows
+	const longest = 96 // only the end of a sentence describes the value after it
 	if threat.IsKind(text) {
 		return label{neutral, text}
 	}
@@ -52,18 +53,20 @@ func labelOf(text string) label {
 	if hostileNoun.MatchString(text) && !bystanderWords.MatchString(text) {
 		return label{role: hostile}
 	}
-	whole := text
-	text = labelTail.ReplaceAllString(aside.ReplaceAllString(text, ""), "")
+	original := text
+	text = labelTail.ReplaceAllString(parenthetical.ReplaceAllString(text, ""), "")
 	before, kind, named := cutKind(text)
-	against := hostileNoun.FindStringIndex(before)
+	hostileMatch := hostileNoun.FindStringIndex(before)
 	if named {
-		against = hostileEnd.FindStringIndex(strings.TrimRight(before, "_-"))
+		hostileMatch = hostileEnd.FindStringIndex(strings.TrimRight(before, "_-"))
 	}
-	others := bystanderWords.FindAllStringIndex(whole, -1)
+	bystanderMatches := bystanderWords.FindAllStringIndex(original, -1)
 	switch {
-	case others != nil && (against == nil || others[len(others)-1][1] > against[0]):
+	// If both kinds of word occur, the later one, which is nearer the value, decides.
+	case bystanderMatches != nil &&
+		(hostileMatch == nil || bystanderMatches[len(bystanderMatches)-1][1] > hostileMatch[0]):
 		return label{bystander, kind}
-	case against != nil:
+	case hostileMatch != nil:
 		return label{hostile, kind}
 	case kind != "" && before == "":
 		return label{neutral, kind}
@@ -71,7 +74,8 @@ func labelOf(text string) label {
 	return label{unnamed, kind}
 }
 
-// cutKind takes the longest name of a kind from the end of a text. 地址 and 链接 name a value, but not its kind.
+// cutKind removes the longest name of a kind from the end of text. Words such as 地址 (address) and 链接 (link) announce a
+// value but not its kind, so for them named is true and kind is empty.
 func cutKind(text string) (before, kind string, named bool) {
 	for at := max(0, len(text)-24); at < len(text); at++ {
 		if !utf8.RuneStart(text[at]) || text[at] < '0' || text[at] == '_' {
@@ -81,7 +85,9 @@ func cutKind(text string) (before, kind string, named bool) {
 		if m := digestName.FindStringSubmatch(end); m != nil {
 			return text[:at], m[1], true
 		}
-		for _, name := range []string{end, strings.TrimSuffix(end, "值"), strings.TrimSuffix(end, "s"), strings.TrimSuffix(end, "地址")} {
+		for _, name := range []string{
+			end, strings.TrimSuffix(end, "值"), strings.TrimSuffix(end, "s"), strings.TrimSuffix(end, "地址"),
+		} {
 			if name != "" && threat.IsKind(name) {
 				return text[:at], name, true
 			}
@@ -95,22 +101,24 @@ func cutKind(text string) (before, kind string, named bool) {
 	return text, "", false
 }
 
-// labels remembers labelOf, for a table repeats its type words in every row.
-type labels map[string]label
+// labelCache caches labelOf, because a table repeats its type words in every row.
+type labelCache map[string]label
 
-func (known labels) of(text string) label {
-	const most = 4096
-	l, ok := known[text]
+func (c labelCache) of(text string) label {
+	const maxEntries = 4096
+	l, ok := c[text]
 	if !ok {
-		if l = labelOf(text); len(known) < most {
-			known[text] = l
+		l = labelOf(text)
+		if len(c) < maxEntries {
+			c[text] = l
 		}
 	}
 	return l
 }
 
-// isDigest tells the kinds that name a file or a program, which is never the victim.
+// isDigest reports whether a kind identifies a file or a program, which is never the victim.
 func isDigest(kind string) bool {
+	// A kind is a digest if it accepts a hexadecimal string of one of the usual lengths.
 	for _, digits := range []int{32, 40, 64, 128} {
 		if _, ok := threat.ParseObservable(kind, strings.Repeat("0", digits)); ok && kind != "" {
 			return true

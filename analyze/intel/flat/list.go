@@ -16,24 +16,30 @@ const (
 	preambleMax  = 100 // lines above the first value
 )
 
-// ReadList adds an indicator for each value of a sensor's list, a hosts file, a list of bare values or a notice. It tells whether the text is such a list.
+// ReadList adds an indicator for each value in a sensor's list, a hosts file, a list of bare values or a notice. It
+// reports whether the text is such a list.
 func ReadList(text string, c *threat.Collection, losses *document.Losses) bool {
-	return NewReader(c, losses).List(text)
+	return NewReader(c, losses).ReadList(text)
 }
 
-// TooLong tells, before anything is built, whether a text has more rows or listed values than a collection has room for. Lines above the first value do not count.
+// TooLong reports, without parsing, whether a text has more rows or listed values than a collection can hold. Lines
+// above the first value do not count.
 func TooLong(text []byte) bool {
-	if bytes.Count(text, []byte("\n"))+joints(text) < threat.ObjectsMax {
+	if bytes.Count(text, []byte("\n"))+countSeparators(text) < threat.ObjectsMax {
 		return false
 	}
-	known, rows, above := labels{}, 0, 0
+	labels := labelCache{}
+	rows := 0
+	preambleLines := 0
 	for line := range bytes.Lines(text) {
-		switch line = bytes.Trim(line, " \t\r\n,"); {
+		line = bytes.Trim(line, " \t\r\n,")
+		switch {
 		case len(line) == 0 || isComment(line[0]):
-		case rows == 0 && above < preambleMax && !known.holdsValue(string(line[:min(len(line), lineBytesMax)])):
-			above++
-		case joints(line) > 0 && bytes.IndexFunc(line, outsideList) < 0:
-			rows += 1 + joints(bytes.TrimRight(line, listSigns))
+		case rows == 0 && preambleLines < preambleMax &&
+			!labels.holdsValue(string(line[:min(len(line), lineBytesMax)])):
+			preambleLines++
+		case countSeparators(line) > 0 && bytes.IndexFunc(line, outsideList) < 0:
+			rows += 1 + countSeparators(bytes.TrimRight(line, listSeparators))
 		default:
 			rows++
 		}
@@ -41,122 +47,138 @@ func TooLong(text []byte) bool {
 	return rows > threat.ObjectsMax
 }
 
-// listSigns join the values of one line.
-const listSigns = "、，；"
+// listSeparators separate the values on one line.
+const listSeparators = "、，；"
 
-func joints(text []byte) (n int) {
-	for _, sign := range listSigns {
+func countSeparators(text []byte) (n int) {
+	for _, sign := range listSeparators {
 		n += bytes.Count(text, []byte(string(sign)))
 	}
 	return n
 }
 
-func outsideList(r rune) bool { return !inValue(r) && !strings.ContainsRune(listSigns, r) }
+func outsideList(r rune) bool { return !inValue(r) && !strings.ContainsRune(listSeparators, r) }
 
 func isComment(first byte) bool { return first == '#' || first == ';' || first == '!' }
 
-func (known labels) holdsValue(text string) bool {
-	p := known.readPhrase(text, label{})
-	return len(p.values)+len(p.unsure)+len(p.others)+len(p.broken) > 0
+func (c labelCache) holdsValue(text string) bool {
+	p := c.readPhrase(text, label{})
+	return len(p.values)+len(p.unsure)+len(p.bystanders)+len(p.broken) > 0
 }
 
-// List is ReadList with an account.
-func (r *Reader) List(text string) bool {
+// ReadList is like the function ReadList, and also fills r's Account.
+func (r *Reader) ReadList(text string) bool {
 	if r.labels.unknownTable(text) {
 		return false
 	}
-	r.Titles(text)
+	r.ReadTitles(text)
 	l := listReader{Reader: r}
 	number := 0
 	place := func() string { return "line " + strconv.Itoa(number) }
+	// Give up if the first 1000 rows yield no value.
 	for rest := text; rest != "" && r.Err() == nil && (r.Taken > 0 || r.Rows <= 1000); {
 		var line string
 		line, rest, _ = strings.Cut(rest, "\n")
-		if number, line = number+1, strings.TrimSpace(line); line != "" && !isComment(line[0]) {
-			r.begin(place)
-			l.line(line, rest)
+		number = number + 1
+		line = strings.TrimSpace(line)
+		if line != "" && !isComment(line[0]) {
+			r.beginRow(place)
+			l.readLine(line, rest)
 		}
 	}
-	return r.Taken > 0 || r.Rows == 0 && l.prose == 0
+	// A text with nothing but comments counts as an empty list.
+	return r.Taken > 0 || r.Rows == 0 && l.proseLines == 0
 }
 
-// unknownTable tells whether the first value stands in a row below a row of headings. Which column holds the attacker is then for a person to say.
-func (known labels) unknownTable(text string) bool {
+// unknownTable reports whether the first value is in a row below a row of headings. The user must then choose the
+// column that holds the attacker.
+func (c labelCache) unknownTable(text string) bool {
 	above, lines := "", 0
 	for line := range strings.Lines(text) {
-		if line = strings.TrimSpace(line[:min(len(line), lineBytesMax)]); line == "" || isComment(line[0]) {
+		line = strings.TrimSpace(line[:min(len(line), lineBytesMax)])
+		if line == "" || isComment(line[0]) {
 			continue
 		}
-		if lines++; lines <= preambleMax && !known.holdsValue(line) {
+		lines++
+		if lines <= preambleMax && !c.holdsValue(line) {
 			above = line
 			continue
 		}
 		return slices.ContainsFunc([]string{",", "\t", ";"}, func(separator string) bool {
-			return strings.Contains(strings.Trim(above, separator), separator) && strings.Contains(line, separator) && !strings.HasSuffix(above, ":")
+			return strings.Contains(strings.Trim(above, separator), separator) && strings.Contains(line, separator) &&
+				!strings.HasSuffix(above, ":")
 		})
 	}
 	return false
 }
 
-// Titles calls Title for the comments of a text and its lines without a value.
-func (r *Reader) Titles(text string) {
+// ReadTitles calls ReadTitle for the comments of a text and its lines without a value.
+func (r *Reader) ReadTitles(text string) {
 	for line := range strings.Lines(text) {
-		if line = strings.TrimSpace(line); line != "" && len(line) <= lineBytesMax && mayMark(line) && (isComment(line[0]) || !r.labels.holdsValue(line)) {
-			r.Title(line)
+		line = strings.TrimSpace(line)
+		if line != "" && len(line) <= lineBytesMax && mayHoldSharingMark(line) &&
+			(isComment(line[0]) || !r.labels.holdsValue(line)) {
+			r.ReadTitle(line)
 		}
 	}
 }
 
-func mayMark(line string) bool {
+func mayHoldSharingMark(line string) bool {
 	return !isASCII(line) || strings.Contains(strings.ToLower(line), "tlp")
 }
 
+// listReader reads a list line by line. section is the label of the last heading, which gives the lines below it a kind
+// and a role: neutral (only a kind), hostile (the attacker's) or bystander (a victim's or a contact's).
 type listReader struct {
 	*Reader
-	section label
-	number  int  // that the line before had in front
-	listing bool // the line before had a value
-	prose   int
-	files   bool // the last heading announced the names of files
+	section      label
+	prevNumber   int // list number of the previous line
+	prevHadValue bool
+	proseLines   int
+	inFileList   bool // the last heading announced the names of files
 }
 
 var (
 	word = regexp.MustCompile(`(?:"[^"]*"|\S)+`)
-	// tableRow is a row of a table whose header is not known: a rank and a name, or an address and its owner.
+	// tableRow matches a row of a table with an unknown header: a rank and a name, or an address and its owner.
 	tableRow = regexp.MustCompile(`^\d+,|^[^,\s/]+,[^,.:\d]+(?:,|$)`)
-	// framing lines of hosts files and Adblock lists name no indicator.
-	framing     = regexp.MustCompile(`^(?:\[Adblock|[\d.:a-f]+(?:%\w+)?\s+(?:localhost|local|broadcasthost|ip6-|0\.0\.0\.0$))`)
+	// boilerplateLine matches the lines of hosts files and Adblock lists that name no indicator.
+	boilerplateLine = regexp.MustCompile(
+		`^(?:\[Adblock|[\d.:a-f]+(?:%\w+)?\s+(?:localhost|local|broadcasthost|ip6-|0\.0\.0\.0$))`)
 	numbered    = regexp.MustCompile(`^(\d{1,4})[.．]([^.．]+[.．].+)$`)
 	fileHeading = regexp.MustCompile(`(?i)(?:(?:文件|样本|附件|进程)名称?|(?:样本|恶意|木马|释放)文件|file ?names?)(?:如下)?[:：]?$`)
-	// fileName has the endings of files, some of which are top-level domains too.
+	// fileName matches file extensions, some of which are also top-level domains.
 	fileName  = regexp.MustCompile(`(?i)^[^/:]*\.(?:zip|mov|sh|py|pl|so|7z|` + strings.Join(fileEndings, "|") + `)$`)
 	anyNumber = regexp.MustCompile(`^\d{1,4}[.．]`)
 )
 
-func (l *listReader) line(line, rest string) {
+func (l *listReader) readLine(line, rest string) {
 	if len(line) > lineBytesMax {
 		l.skip("line", "longer than 8 KiB", line)
 		return
 	}
-	text, fields, comment := splitLine(l.unnumber(line, rest))
+	text, fields, comment := splitLine(l.stripNumber(line, rest))
 	section := l.section
-	if !isDigest(section.kind) { // only digests of one length need a name to tell them apart
+	if !isDigest(section.kind) { // only digests of equal length need a kind to distinguish them
 		section.kind = ""
 	}
 	switch host, names, _ := strings.Cut(strings.Replace(text, "\t", " ", 1), " "); {
-	case names != "" && framing.MatchString(text):
+	case names != "" && boilerplateLine.MatchString(text):
 		l.Rows--
 		return
-	case l.files && fileName.MatchString(text) && !strings.Contains(text, " "):
-		l.leave("line", "left out: the name of a file", line)
+	case l.inFileList && fileName.MatchString(text) && !strings.Contains(text, " "):
+		l.omit("line", "left out: the name of a file", line)
 		return
+	// An Adblock rule for a whole domain is read. Exceptions and other rules are not.
 	case strings.HasPrefix(text, "||") && strings.HasSuffix(text, "^"):
 		text = strings.Trim(text, "|^")
 	case strings.HasPrefix(text, "@@"), strings.HasPrefix(text, "||"):
-		l.leave("line", notValid, line)
+		l.omit("line", notValid, line)
 		return
+	// This is a line of a hosts file.
 	case names != "" && (host == "0.0.0.0" || host == "127.0.0.1"):
-		text, section.kind = strings.TrimSpace(names), threat.Domain
+		text = strings.TrimSpace(names)
+		section.kind = threat.Domain
 	case strings.Contains(text, ",") && tableRow.MatchString(text) && l.labels.holdsValue(text):
 		l.skip("line", notValid, line)
 		return
@@ -165,13 +187,14 @@ func (l *listReader) line(line, rest string) {
 	if p.values == nil && section.kind != "" && section.kind != threat.Domain {
 		p = l.labels.readPhrase(text, label{role: section.role})
 	}
-	l.listing = p.values != nil
-	if len(p.values)+len(p.broken)+len(p.unsure)+len(p.others) == 0 {
-		l.heading(line, p)
+	l.prevHadValue = p.values != nil
+	if len(p.values)+len(p.broken)+len(p.unsure)+len(p.bystanders) == 0 {
+		l.readHeading(line, p)
 		return
 	}
-	l.report("line", p)
-	if p.opens.role == hostile && l.section.role == bystander {
+	l.reportPhrase("line", p)
+	// A line that names the attacker ends a section of victims.
+	if p.sectionLabel.role == hostile && l.section.role == bystander {
 		l.section = label{}
 	}
 	marks := marksBeside(text, p)
@@ -180,42 +203,54 @@ func (l *listReader) line(line, rest string) {
 	}
 	for _, x := range p.values {
 		o := threat.New("indicator", threat.AnyOf(x))
-		l.mark(o, marks)
+		l.applyMarks(o, marks)
 		l.readFields(o, fields)
 		l.add(o, x)
 	}
 }
 
-// heading takes a line without a value. Sentences and headings are a notice's own text; anything else may be a damaged value.
-func (l *listReader) heading(line string, p phrase) {
-	name, detail, _ := strings.Cut(narrow(line), ":")
+// readHeading handles a line without a value. Sentences and headings are a notice's own text; anything else may be a
+// damaged value.
+func (l *listReader) readHeading(line string, p phrase) {
+	name, detail, _ := strings.Cut(normalizeWidth(line), ":")
 	const longest = 60
-	own, words := l.labels.of(name), strings.Fields(line)
-	l.files = fileHeading.MatchString(line)
-	switch announces := own.role == neutral || own.role == hostile; {
-	case announces && strings.ContainsAny(detail, "0123456789.") && !strings.Contains(detail, "个"), !announces && len(words) > 1 && threat.IsKind(words[0]) && isASCII(words[1]):
+	lineLabel := l.labels.of(name)
+	words := strings.Fields(line)
+	l.inFileList = fileHeading.MatchString(line)
+	switch announces := lineLabel.role == neutral || lineLabel.role == hostile; {
+	// A label or a kind is followed by something that did not parse, so it is a damaged value. Text with 个 is a count
+	// instead.
+	case announces && strings.ContainsAny(detail, "0123456789.") && !strings.Contains(detail, "个"),
+		!announces && len(words) > 1 && threat.IsKind(words[0]) && isASCII(words[1]):
 		l.skip("line", notValid, line)
 		return
-	case own.role == bystander && len(name) <= longest:
-		l.section = own
-	case p.opens.role == hostile, p.opens.role == neutral && l.section.role != bystander:
-		l.section = p.opens
-	case p.opens.role != unnamed, named(line, valueColumns), threat.MarkInText(line) != "":
-	case isASCII(line) && !strings.Contains(line, " ") && strings.Trim(line, "-=*_,") != "" && !strings.HasSuffix(line, ":"), damaged.MatchString(line):
+	case lineLabel.role == bystander && len(name) <= longest:
+		l.section = lineLabel
+	case p.sectionLabel.role == hostile, p.sectionLabel.role == neutral && l.section.role != bystander:
+		l.section = p.sectionLabel
+	// Other labels, column headings and sharing marks leave the section unchanged.
+	case p.sectionLabel.role != unnamed, matchesHeading(line, valueColumns), threat.MarkInText(line) != "":
+	// A single ASCII word that is neither a rule nor a heading, or a line that begins like a name or an address, is a
+	// damaged value.
+	case isASCII(line) && !strings.Contains(line, " ") && strings.Trim(line, "-=*_,") != "" &&
+		!strings.HasSuffix(line, ":"),
+		damaged.MatchString(line):
 		l.skip("line", notValid, line)
 		return
 	}
-	l.Rows, l.prose = l.Rows-1, l.prose+1
+	l.Rows = l.Rows - 1
+	l.proseLines = l.proseLines + 1
 	l.losses.Add("lines without a value", document.NotRead, line)
 }
 
-// damaged is a line that begins like a name or an address.
+// damaged matches a line that begins like a name or an address.
 var damaged = regexp.MustCompile(`^(?:[A-Za-z][\w-]*[.,，。][A-Za-z]|\d{1,3}[.,，。]\d{1,3}[.,，。]\d)`)
 
-// unnumber takes "2." from "2.bad.example". That is a name too, so the lines around it must count along.
-func (l *listReader) unnumber(line, rest string) string {
-	before := l.number
-	l.number = 0
+// stripNumber removes a list number, such as "2." from "2.bad.example". That is also a valid name, so the number must
+// be in sequence with the adjacent lines.
+func (l *listReader) stripNumber(line, rest string) string {
+	prevNumber := l.prevNumber
+	l.prevNumber = 0
 	if line[0] < '0' || line[0] > '9' {
 		return line
 	}
@@ -225,30 +260,32 @@ func (l *listReader) unnumber(line, rest string) string {
 	n, _ := strconv.Atoi(line[:runLength(line, func(r rune) bool { return r >= '0' && r <= '9' })])
 	m := numbered.FindStringSubmatch(line)
 	if m == nil || strings.HasPrefix(m[2], " ") {
-		l.number = n
+		l.prevNumber = n
 		return line
 	}
-	if address := leadingAddress.FindString(narrow(line)); address != "" { // four numbers are an address, and five a numbered one
-		if strings.Count(address, ".") != 4 || n != before+1 {
+	// four numbers are an address, and five a numbered one
+	if address := leadingAddress.FindString(normalizeWidth(line)); address != "" {
+		if strings.Count(address, ".") != 4 || n != prevNumber+1 {
 			return line
 		}
-		l.number = n
+		l.prevNumber = n
 		return m[2]
 	}
 	next, _, _ := strings.Cut(strings.TrimSpace(rest[:min(len(rest), lineBytesMax)]), "\n")
 	following := numbered.FindStringSubmatch(strings.TrimSpace(next))
-	starts := n == 1 && !l.listing && following != nil && following[1] == "2" && following[2] != m[2]
-	if !starts && (before == 0 || n != before+1) {
+	// A numbered list starts with 1 if the next line has 2 and a different value.
+	starts := n == 1 && !l.prevHadValue && following != nil && following[1] == "2" && following[2] != m[2]
+	if !starts && (prevNumber == 0 || n != prevNumber+1) {
 		return line
 	}
-	l.number = n
+	l.prevNumber = n
 	l.losses.Add("number before a value", "taken as the number of the line", line)
 	return m[2]
 }
 
 var leadingAddress = regexp.MustCompile(`^\d+(?:\.\d+){3,}`)
 
-// splitLine cuts off a comment, and takes out the fields of a sensor's list.
+// splitLine separates a line's text from its comment and from the key=value fields of a sensor's list.
 func splitLine(line string) (text string, fields []string, comment string) {
 	if !strings.ContainsAny(line, " \t") {
 		return line, nil, ""
@@ -258,7 +295,8 @@ func splitLine(line string) (text string, fields []string, comment string) {
 		if isComment(line[w[0]]) {
 			return text, fields, line[w[0]:]
 		}
-		if key, _, ok := strings.Cut(line[w[0]:w[1]], "="); ok && slices.Contains([]string{"name", "source", "severity", "confidence", "tlp"}, key) {
+		if key, _, ok := strings.Cut(line[w[0]:w[1]], "="); ok &&
+			slices.Contains([]string{"name", "source", "severity", "confidence", "tlp"}, key) {
 			fields = append(fields, line[w[0]:w[1]])
 		} else {
 			text += line[at:w[1]]
@@ -279,8 +317,8 @@ func (r *Reader) readFields(o threat.Object, fields []string) {
 		case key == "source":
 			o.Set(threat.Source, value)
 		case key == "tlp":
-			light, _ := threat.ParseMark(value)
-			o.Mark(light, value, r.losses)
+			tlp, _ := threat.ParseMark(value)
+			o.Mark(tlp, value, r.losses)
 		case key == "severity" && isSeverity:
 			o.SetInt(threat.Severity, severity)
 		case key == "confidence" && isConfidence:

@@ -9,37 +9,40 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// phrase is what a line of a list or a cell of a table holds.
+// phrase is the parsed content of a line of a list or a cell of a table.
 type phrase struct {
-	values  []threat.Observable
-	others  []string // values of victims and contacts
-	unsure  []string // values of which nothing says that they are hostile
-	broken  []string // meant as values, and none
-	remarks []string // the words behind the first value
-	opens   label    // of a line without values: what it says of the lines below
+	values       []threat.Observable
+	bystanders   []string // values of victims and contacts
+	unsure       []string // values that nothing marks as hostile
+	broken       []string // malformed values
+	remarks      []string // the words after the first value
+	sectionLabel label    // for a line without values: the label of the lines below
 }
 
-// phraseReader takes a value only where it stands first, follows a label such as 恶意域名, or continues a list: any other may be the victim's.
+// phraseReader accepts a value only if it comes first, follows a label such as 恶意域名 (malicious domain), or continues a
+// list. Any other value may be the victim's.
 type phraseReader struct {
 	phrase
-	labels  labels
-	section label  // what holds where the text has no label
-	words   string // since the last value or separator
-	run     *[]string
-	taking  bool // the last value was taken, and no word has followed
-	kind    string
-	last    threat.Observable
-	joined  bool // a separator has followed the last value
-	depth   int
-	seen    bool
+	labels     labelCache
+	section    label  // default for text without a label
+	labelWords string // since the last value or separator
+	// rejected is the list, bystanders or unsure, that took the last value. It is nil if that value was accepted or a
+	// word has followed it.
+	rejected       *[]string
+	accepting      bool // the last value was accepted, and no word has followed
+	kind           string
+	last           threat.Observable
+	afterSeparator bool // a separator has followed the last value
+	bracketDepth   int
+	seenValue      bool
 }
 
-// cellBytesMax is more than a spreadsheet puts into a cell.
+// cellBytesMax exceeds the largest cell that a spreadsheet can hold.
 const cellBytesMax = 64 << 10
 
 var numbering = regexp.MustCompile(`^(?:[\d.:/*+-]*|[一二三四五六七八九十]+)$`)
 
-func (known labels) readPhrase(text string, section label) phrase {
+func (c labelCache) readPhrase(text string, section label) phrase {
 	if isBare(text) && section.role != bystander {
 		if values := parseValue(section.kind, text); values != nil {
 			return phrase{values: values}
@@ -48,33 +51,37 @@ func (known labels) readPhrase(text string, section label) phrase {
 	if len(text) > cellBytesMax {
 		return phrase{broken: []string{threat.Brief(text)}}
 	}
-	r := phraseReader{labels: known, section: section}
+	r := phraseReader{labels: c, section: section}
 	for _, t := range tokens(text) {
 		switch t.kind {
 		case plain:
-			r.word(t.text)
+			r.readWord(t.text)
 		case separator:
-			r.words, r.joined = "", true
+			r.labelWords = ""
+			r.afterSeparator = true
 		case column:
-			r.taking, r.run = false, nil
+			r.accepting = false
+			r.rejected = nil
 		case opening:
-			r.depth++
+			r.bracketDepth++
 		case closing:
-			r.depth = max(0, r.depth-1)
+			r.bracketDepth = max(0, r.bracketDepth-1)
 		}
 	}
 	return r.phrase
 }
 
-var disowns = regexp.MustCompile(`^(?:受害|[被遭受]攻击|白名单|误报|victim)`)
+var notHostile = regexp.MustCompile(`^(?:受害|[被遭受]攻击|白名单|误报|victim)`)
 
-func (r *phraseReader) word(text string) {
-	if r.taking && r.joined && r.depth == 0 && isNumber(text) && strings.HasSuffix(r.last.Kind, ":port") {
+func (r *phraseReader) readWord(text string) {
+	// A bare number after host:port is a further port of that host.
+	if r.accepting && r.afterSeparator && r.bracketDepth == 0 && isNumber(text) &&
+		strings.HasSuffix(r.last.Kind, ":port") {
 		text = net.JoinHostPort(r.last.Host(), text)
 	}
-	own := r.labels.of(r.words)
-	kind := own.kind
-	if r.words == "" {
+	valueLabel := r.labels.of(r.labelWords)
+	kind := valueLabel.kind
+	if r.labelWords == "" {
 		kind = cmp.Or(r.kind, r.section.kind)
 	}
 	values := parseValue(kind, text)
@@ -82,52 +89,76 @@ func (r *phraseReader) word(text string) {
 		values = parseValue(kind, strings.TrimRight(text, "."))
 	}
 	switch {
-	case values != nil && (delegated(values[0]) || own.role == neutral):
-		r.value(text, values, own)
+	// A name with an unknown top-level domain is a value only after a label that names its kind.
+	case values != nil && (hasKnownTLD(values[0]) || valueLabel.role == neutral):
+		r.readValue(text, values, valueLabel)
 		return
-	case attempt.MatchString(text) && r.depth == 0, r.taking && r.joined && r.depth == 0 && strings.Contains(strings.Trim(text, "."), ".") && !numbering.MatchString(text):
+	// Outside brackets, a word is a broken value if it looks like one, or if it has a dot inside and continues a list
+	// of accepted values.
+	case malformedValue.MatchString(text) && r.bracketDepth == 0,
+		r.accepting && r.afterSeparator && r.bracketDepth == 0 && strings.Contains(strings.Trim(text, "."), ".") &&
+			!numbering.MatchString(text):
 		r.broken = append(r.broken, text)
 		return
-	case r.taking && disowns.MatchString(strings.ToLower(text)) && r.depth > 0:
-		r.values, r.others = r.values[:max(0, len(r.values)-1)], append(r.others, r.last.Value)
+	// A remark in brackets, such as "(victim)", withdraws the value before it.
+	case r.accepting && notHostile.MatchString(strings.ToLower(text)) && r.bracketDepth > 0:
+		r.values, r.bystanders = r.values[:max(0, len(r.values)-1)], append(r.bystanders, r.last.Value)
 	}
-	if r.seen {
+	if r.seenValue {
 		r.remarks = append(r.remarks, text)
 	}
-	if r.depth == 0 && !numbering.MatchString(text) {
-		r.words, r.taking, r.run = r.words+text, false, nil
-		if l := r.labels.of(r.words); !r.seen && (l.role != unnamed || l.kind != "") {
-			r.opens = l
+	if r.bracketDepth == 0 && !numbering.MatchString(text) {
+		r.labelWords = r.labelWords + text
+		r.accepting = false
+		r.rejected = nil
+		if l := r.labels.of(r.labelWords); !r.seenValue && (l.role != unnamed || l.kind != "") {
+			r.sectionLabel = l
 		}
 	}
 }
 
-func (r *phraseReader) value(text string, values []threat.Observable, own label) {
-	first, continues := !r.seen, r.words == "" && r.depth == 0 && (r.joined || sameFamily(r.last, values[0]))
+// readValue sorts a value into the accepted, bystander or unsure list, according to its label and the value before it.
+func (r *phraseReader) readValue(text string, values []threat.Observable, valueLabel label) {
+	isFirst, continuesList := !r.seenValue, r.labelWords == "" && r.bracketDepth == 0 &&
+		(r.afterSeparator || sameFamily(r.last, values[0]))
 	switch {
-	case own.role == bystander, first && own.role != hostile && (r.section.role == bystander || r.opens.role == bystander):
-		r.taking, r.run = false, &r.others
-	case own.role == hostile, own.role == neutral && r.run != &r.others, first && (r.words == "" && r.opens.role != bystander || own.kind != ""), r.taking && continues:
-		r.taking, r.run = true, nil
-	case r.run != nil && continues:
-	case r.depth > 0: // a remark does not end a list
+	// The value is a victim's or a contact's if its label says so, or if it is the first under such a heading and its
+	// label does not name the attacker.
+	case valueLabel.role == bystander,
+		isFirst && valueLabel.role != hostile && (r.section.role == bystander || r.sectionLabel.role == bystander):
+		r.accepting = false
+		r.rejected = &r.bystanders
+	// Accept the value if its label names the attacker, or names a kind outside a list of victims. Also accept a first
+	// value that has no words before it or a label with a kind, and one that continues an accepted list.
+	case valueLabel.role == hostile, valueLabel.role == neutral && r.rejected != &r.bystanders,
+		isFirst && (r.labelWords == "" && r.sectionLabel.role != bystander || valueLabel.kind != ""),
+		r.accepting && continuesList:
+		r.accepting = true
+		r.rejected = nil
+	// A value that continues a rejected list goes to the same list.
+	case r.rejected != nil && continuesList:
+	case r.bracketDepth > 0: // a remark does not end a list
 		r.unsure = append(r.unsure, text)
 		return
 	default:
-		r.taking, r.run = false, &r.unsure
+		r.accepting = false
+		r.rejected = &r.unsure
 	}
-	if r.taking {
+	if r.accepting {
 		r.values = append(r.values, values...)
 	} else {
-		*r.run = append(*r.run, text)
+		*r.rejected = append(*r.rejected, text)
 	}
-	if r.words != "" {
-		r.kind, r.remarks = own.kind, dropLabel(r.remarks, r.words)
+	if r.labelWords != "" {
+		r.kind, r.remarks = valueLabel.kind, dropLabel(r.remarks, r.labelWords)
 	}
-	r.words, r.last, r.joined, r.seen = "", values[0], false, true
+	r.labelWords = ""
+	r.last = values[0]
+	r.afterSeparator = false
+	r.seenValue = true
 }
 
-// dropLabel takes the words of a label from the end of the remarks.
+// dropLabel removes the words of a label from the end of the remarks.
 func dropLabel(remarks []string, words string) []string {
 	for len(remarks) > 0 && strings.HasSuffix(words, remarks[len(remarks)-1]) {
 		remarks, words = remarks[:len(remarks)-1], strings.TrimSuffix(words, remarks[len(remarks)-1])
@@ -135,7 +166,8 @@ func dropLabel(remarks []string, words string) []string {
 	return remarks
 }
 
-// sameFamily tells whether two values with only a space between them are a list. A name behind an address or a digest describes it.
+// sameFamily reports whether two values separated only by a space form a list. A name after an address or a digest is a
+// description instead.
 func sameFamily(a, b threat.Observable) bool {
 	family := strings.NewReplacer(":port", "", threat.Network, threat.IP)
 	return family.Replace(a.Kind) == family.Replace(b.Kind)

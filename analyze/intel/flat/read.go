@@ -17,10 +17,11 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// certificatesMax keeps one list from crowding out the patterns of all other sources: each certificate needs one, and a node evaluates only so many.
+// certificatesMax keeps one list from displacing the patterns of all other sources. Each certificate needs a pattern,
+// and a node evaluates a limited number of them.
 const certificatesMax = intel.PatternsMax / 5
 
-// ReadCSV adds an indicator for each row. Rows that follow each other with the same id are one.
+// ReadCSV adds an indicator for each row. Consecutive rows with the same id form one indicator.
 func ReadCSV(root *document.Node, c *threat.Collection, losses *document.Losses) {
 	var header document.Header
 	for _, row := range root.All(".") {
@@ -29,23 +30,25 @@ func ReadCSV(root *document.Node, c *threat.Collection, losses *document.Losses)
 			if i := slices.Index(header, n.Name); i >= 0 {
 				at = i + 1
 			} else {
-				header, at = slices.Insert(header, at, n.Name), at+1
+				header = slices.Insert(header, at, n.Name)
+				at = at + 1
 			}
 		}
 	}
 	r := NewReader(c, losses)
-	r.expect(header)
-	r.table(root)
+	r.addHeader(header)
+	r.readTable(root)
 }
 
-// File reads a file as a table, and tells whether it has a header. A text of one column is left to List, for further headings may follow.
+// File reads a file as a table, and reports whether it has a header. A text with a single column is left to ReadList,
+// because further headings may follow.
 func (r *Reader) File(f *document.File) (bool, error) {
 	f.Fields = Fields()
 	found, err := f.Table(func(h document.Header) bool {
 		if len(h) == 1 && f.Encoding != "XLSX" && len(f.Mapping) == 0 || !IsHeader(h) {
 			return false
 		}
-		r.expect(h)
+		r.addHeader(h)
 		return true
 	})
 	if err != nil || !found {
@@ -54,13 +57,13 @@ func (r *Reader) File(f *document.File) (bool, error) {
 	for i, column := range f.Summary.Columns {
 		f.Summary.Columns[i].Field = r.fieldOf(column, f.Mapping)
 	}
-	r.outside(f)
-	r.table(f.Root)
+	r.readOutsideTable(f)
+	r.readTable(f.Root)
 	return true, r.Err()
 }
 
-func (r *Reader) expect(h document.Header) {
-	if !slices.ContainsFunc(r.plans, func(p *plan) bool { return slices.Equal(p.header, h) }) {
+func (r *Reader) addHeader(h document.Header) {
+	if !slices.ContainsFunc(r.plans, func(p *columnPlan) bool { return slices.Equal(p.header, h) }) {
 		r.plans = append(r.plans, planOf(slices.Clone(h)))
 	}
 	for _, heading := range h {
@@ -69,39 +72,44 @@ func (r *Reader) expect(h document.Header) {
 	}
 }
 
-// outside looks for sharing marks and for values in the titles and notes around a table.
-func (r *Reader) outside(f *document.File) {
-	var starts []string
+// readOutsideTable looks for sharing marks and for values in the titles and notes around a table.
+func (r *Reader) readOutsideTable(f *document.File) {
+	var titleFirstWords []string
 	for _, skip := range f.Summary.Skipped {
 		if skip.Code != table.SkipTitle && skip.Code != table.SkipFooter {
 			continue
 		}
-		r.Title(skip.Text)
+		r.ReadTitle(skip.Text)
 		if skip.Code == table.SkipTitle && listTitle.MatchString(skip.Text) {
-			r.subjects[skip.Sheet] = max(r.subjectOf(skip.Sheet), subjectIn(skip.Text))
+			r.sheetSubjects[skip.Sheet] = max(r.subjectOf(skip.Sheet), subjectIn(skip.Text))
 		}
 		start, _, _ := strings.Cut(skip.Text, " ")
-		if starts = append(starts, start); r.labels.readPhrase(skip.Text, label{}).values != nil {
-			r.into.Skip(r.losses, "value", "stands outside the table", table.Place(skip.Sheet, skip.Row)+": "+skip.Text)
+		titleFirstWords = append(titleFirstWords, start)
+		if r.labels.readPhrase(skip.Text, label{}).values != nil {
+			r.collection.Skip(r.losses, "value", "stands outside the table",
+				table.Place(skip.Sheet, skip.Row)+": "+skip.Text)
 		}
 	}
 	for raw := range bytes.Lines(f.Text) {
 		line := strings.Trim(string(raw[:min(len(raw), lineBytesMax)]), " \t\n,;")
-		if line == "" || !mayMark(line) {
+		if line == "" || !mayHoldSharingMark(line) {
 			continue
 		}
+		// Look for a sharing mark in a line that has neither separators nor a value, in a comment, and in a line that
+		// begins like one of the skipped titles.
 		alone := !strings.ContainsAny(line, ",;\t|\"") && !r.labels.holdsValue(line)
-		if alone || line[0] == '#' || slices.ContainsFunc(starts, func(start string) bool {
+		if alone || line[0] == '#' || slices.ContainsFunc(titleFirstWords, func(start string) bool {
 			return len(start) > 4 && strings.HasPrefix(strings.TrimPrefix(line, `"`), start)
 		}) {
-			r.Title(line)
+			r.ReadTitle(line)
 		}
 	}
 }
 
-// planFor finds the header of a row among those of a workbook's sheets: the one that has most of its cells, and of equal ones that of the row before.
-func (r *Reader) planFor(row *document.Node) *plan {
-	best, most := r.plans[0], -1
+// planFor selects the plan for a row from those of a workbook's sheets. It picks the header that covers the most cells
+// of the row, and in a tie that of the previous row.
+func (r *Reader) planFor(row *document.Node) *columnPlan {
+	best, bestCount := r.plans[0], -1
 	if len(r.plans) == 1 {
 		return best
 	}
@@ -112,15 +120,15 @@ func (r *Reader) planFor(row *document.Node) *plan {
 				n++
 			}
 		}
-		if n > most || n == most && p == r.sheets[row.Name] {
-			best, most = p, n
+		if n > bestCount || n == bestCount && p == r.sheets[row.Name] {
+			best, bestCount = p, n
 		}
 	}
 	r.sheets[row.Name] = best
 	return best
 }
 
-func (r *Reader) table(root *document.Node) {
+func (r *Reader) readTable(root *document.Node) {
 	var last threat.Object
 	var values []threat.Observable
 	certificates := 0
@@ -133,36 +141,40 @@ func (r *Reader) table(root *document.Node) {
 		if r.Err() != nil {
 			return
 		}
-		r.begin(row.Place)
+		r.beginRow(row.Place)
 		found, marks := r.rowValues(row, r.planFor(row))
 		if found == nil {
 			row.Skip(".")
 			continue
 		}
-		seed := threat.AnyOf(found...)
-		certificate := row.Has("Listingdate") && len(found) == 1 && found[0].Kind == "sha1" // only by this column does SSLBL tell certificates from files
+		patternText := threat.AnyOf(found...)
+		// only this column distinguishes SSLBL's certificates from files
+		certificate := row.Has("Listingdate") && len(found) == 1 && found[0].Kind == "sha1"
 		if certificate {
-			if certificates++; certificates > certificatesMax {
+			certificates++
+			if certificates > certificatesMax {
 				r.losses.Add("certificate", fmt.Sprintf("only the first %d are kept", certificatesMax), found[0].Value)
 				row.Skip(".")
 				continue
 			}
-			seed = "[x509-certificate:hashes.'SHA-1' = '" + found[0].Value + "']"
+			patternText = "[x509-certificate:hashes.'SHA-1' = '" + found[0].Value + "']"
 		}
-		o := r.readRow(row, seed)
+		o := r.readRow(row, patternText)
 		if o == nil {
 			continue
 		}
-		r.mark(o, marks)
+		r.applyMarks(o, marks)
 		if certificate {
-			o["pattern"] = seed
+			o["pattern"] = patternText
 			r.add(o)
 			continue
 		}
+		// Consecutive rows that describe the same indicator are merged into one with several values.
 		if !reflect.DeepEqual(o, last) {
 			flush()
 			last, values = o, nil
 		}
+		// Do not add the values again if the row repeats the previous one.
 		if len(values) == 0 || !slices.Equal(found, values[max(0, len(values)-len(found)):]) {
 			values = append(values, found...)
 		}
@@ -170,47 +182,54 @@ func (r *Reader) table(root *document.Node) {
 	flush()
 }
 
-// cell takes a text without the apostrophe that keeps a spreadsheet from running it.
+// cell returns the text of a cell, without the apostrophe that escapes a spreadsheet formula.
 func cell(row *document.Node, names string) string {
 	return document.UnescapeFormula(row.Text(names))
 }
 
-// rowValues also gives the sharing marks that stand beside the values in their cells.
-func (r *Reader) rowValues(row *document.Node, p *plan) (found []threat.Observable, marks []mark) {
+// rowValues returns the values of a row, and the sharing marks next to them in their cells.
+func (r *Reader) rowValues(row *document.Node, p *columnPlan) (found []threat.Observable, marks []mark) {
+	// to_ids is MISP's flag for values that are meant for detection.
 	if row.Has("to_ids") && !row.Bool("to_ids") {
 		r.losses.Add("row", "not meant for detection", row.Peek(valueColumns))
 		return nil, nil
 	}
 	subject := r.subjectOf(row.Name)
 	if subject == harmless || r.isCleared(row) {
-		r.leave("row", "left out: it is listed as harmless or withdrawn", rowText(row))
+		r.omit("row", "left out: it is listed as harmless or withdrawn", rowText(row))
 		return nil, nil
 	}
-	word, filled := "", false
+	typeWord, filled := "", false
 	if p.typed {
-		word = row.Text(typeColumns)
+		typeWord = row.Text(typeColumns)
 	}
 	for _, source := range p.values {
 		for _, n := range row.Children() {
-			if n.Name != source.heading || source.spare && filled || isBlank(n.Peek(".")) {
+			// Skip other columns, blank cells, and a fallback column once the row has a value. The path "." is the node
+			// itself. Peek reads it without marking it as read.
+			if n.Name != source.heading || source.fallback && filled || isBlank(n.Peek(".")) {
 				continue
 			}
 			text, l := cell(n, "."), source.label
-			if p.typed && word == "" && len(p.values) > 1 && r.isTypeWord(text) {
-				word = text // vendors head the column of types "Indicator"
+			if p.typed && typeWord == "" && len(p.values) > 1 && r.isTypeWord(text) {
+				typeWord = text // some vendors name the type column "Indicator"
 				continue
 			}
-			if filled = true; p.typed {
+			filled = true
+			if p.typed {
 				var ok bool
-				if l, text, ok = r.typed(word, text); !ok {
+				l, text, ok = r.parseTypeWord(typeWord, text)
+				if !ok {
 					continue
 				}
 			}
+			// On a sheet that lists victims, a column is a victim's unless it names the attacker or a digest.
 			if subject == victims && !p.typed && l.role != hostile && !isDigest(l.kind) {
 				l.role = bystander
 			}
 			ph := r.cellPhrase(row, n.Name, text, l)
-			found, marks = append(found, ph.values...), append(marks, marksBeside(text, ph)...)
+			found = append(found, ph.values...)
+			marks = append(marks, marksBeside(text, ph)...)
 		}
 	}
 	if !filled {
@@ -220,19 +239,22 @@ func (r *Reader) rowValues(row *document.Node, p *plan) (found []threat.Observab
 }
 
 func (r *Reader) isTypeWord(text string) bool {
-	return threat.IsKind(text) && len(text) < 24 || !strings.ContainsAny(text, ".:") && !isHex(text) && r.labels.of(text).role != unnamed
+	return threat.IsKind(text) && len(text) < 24 ||
+		!strings.ContainsAny(text, ".:") && !isHex(text) && r.labels.of(text).role != unnamed
 }
 
 func isBlank(text string) bool {
-	return strings.Trim(text, " -/—－") == "" || document.Named(text, "无|暂无|n/a|none|null")
+	return strings.Trim(text, " -/—－") == "" || document.NameMatches(text, "无|暂无|n/a|none|null")
 }
 
-// emptyRow reports a row without a value. If it has one in another column, its cells may have slipped.
+// emptyRow reports a row without a value. If another column has one, the cells may have shifted.
 func (r *Reader) emptyRow(row *document.Node) {
 	text := rowText(row)
-	alone := len(row.Children()) == 1 && !r.labels.holdsValue(text) && !attempt.MatchString(text) // a signature, or a number in advance
-	if alone || strings.Trim(text, "-:=/—, ") == "" {                                             // or a rule, as below the headings of Markdown
-		r.leave("row", "has no value", text)
+	// a signature, or a pre-filled row number
+	alone := len(row.Children()) == 1 && !r.labels.holdsValue(text) && !malformedValue.MatchString(text)
+	// or a horizontal rule, as under a Markdown header
+	if alone || strings.Trim(text, "-:=/—, ") == "" {
+		r.omit("row", "has no value", text)
 		return
 	}
 	r.skip("row", "has no value", text)
@@ -246,50 +268,58 @@ func rowText(row *document.Node) string {
 	return strings.Join(cells, ", ")
 }
 
-// typed reads the word in the column of types. One in Chinese that names no kind, such as 木马, leaves the kind to the value's looks.
-func (r *Reader) typed(word, text string) (l label, value string, ok bool) {
+// parseTypeWord interprets the word in the type column. If it is a Chinese word that names no kind, such as 木马
+// (trojan), the kind is inferred from the value.
+func (r *Reader) parseTypeWord(word, text string) (l label, value string, ok bool) {
 	if digest, ok := strings.CutPrefix(word, "filename|"); ok {
 		r.losses.Add("file name beside a digest", document.NotRead, text)
-		word, text = digest, text[1+strings.LastIndexByte(text, '|'):]
+		word = digest
+		text = text[1+strings.LastIndexByte(text, '|'):]
 	}
-	switch l = r.labels.of(word); {
+	l = r.labels.of(word)
+	switch {
 	case word == "", l.role == neutral, l.role == hostile, l.role == bystander:
-	case isASCII(word), strings.ContainsAny(word, "名径表号") && l.kind == "": // 文件名, 路径, 注册表, 漏洞编号
+	case isASCII(word), strings.ContainsAny(word, "名径表号") && l.kind == "":
+		// unsupported kinds: file name (文件名), path (路径), registry (注册表), vulnerability ID (漏洞编号)
 		r.skip("value", notValid, word+" "+text)
 		return l, "", false
 	}
 	return l, text, true
 }
 
+// cellPhrase parses a cell, after joining it with the row's range end or network mask if there is one.
 func (r *Reader) cellPhrase(row *document.Node, heading, text string, l label) phrase {
-	if named(heading, startColumns) {
+	if matchesHeading(heading, startColumns) {
 		if end := row.Text(endColumns); end != "" {
 			text += "-" + end
 			row.Skip(maskColumns)
 		} else if mask := row.Text(maskColumns); mask != "" {
 			text += "/" + strings.TrimPrefix(mask, "/")
 		}
-	} else if mask := row.Peek(maskColumns); mask != "" && parseValue(threat.Network, text+"/"+strings.TrimPrefix(mask, "/")) != nil {
+	} else if mask := row.Peek(maskColumns); mask != "" &&
+		parseValue(threat.Network, text+"/"+strings.TrimPrefix(mask, "/")) != nil {
 		text += "/" + strings.TrimPrefix(row.Text(maskColumns), "/")
 	}
 	p := r.labels.readPhrase(text, l)
-	if len(p.values)+len(p.broken)+len(p.unsure)+len(p.others) == 0 {
+	if len(p.values)+len(p.broken)+len(p.unsure)+len(p.bystanders) == 0 {
 		p.broken = []string{strings.TrimSpace(l.kind + " " + text)}
 	}
-	r.report("value", p)
+	r.reportPhrase("value", p)
 	return p
 }
 
-// readRow is nil for a row whose expiry cannot be read: it would be live again.
-func (r *Reader) readRow(row *document.Node, seed string) threat.Object {
-	o := threat.New("indicator", seed)
+// readRow builds the indicator of a row. It returns nil if the expiry cannot be parsed, because an expired value would
+// otherwise become active again.
+func (r *Reader) readRow(row *document.Node, idSeed string) threat.Object {
+	o := threat.New("indicator", idSeed)
 	if id, ok := document.Take(row, "id|uuid", func(s string) (string, bool) {
 		return threat.UUID(s), len(s) >= 36 && uuid.Validate(threat.UUID(s)) == nil
 	}); ok {
 		o["id"] = "indicator--" + id
 	}
 	until := timeIn(row, untilColumns, threat.China)
-	if text := row.Text(untilColumns); until.IsZero() && !isBlank(text) && !document.Named(text, "永久|永久有效|长期|长期有效|never|permanent|0") {
+	if text := row.Text(untilColumns); until.IsZero() && !isBlank(text) &&
+		!document.NameMatches(text, "永久|永久有效|长期|长期有效|never|permanent|0") {
 		r.skip("expiry", "not a date such as 2026-01-05", text)
 		row.Skip(".")
 		return nil
@@ -308,7 +338,9 @@ func (r *Reader) readRow(row *document.Node, seed string) threat.Object {
 		o.SetInt(threat.Severity, n)
 	}
 	for _, tags := range row.Texts(tagColumns) {
-		for tag := range strings.FieldsFuncSeq(document.UnescapeFormula(tags), func(r rune) bool { return strings.ContainsRune(",;，；、\n", r) }) {
+		for tag := range strings.FieldsFuncSeq(document.UnescapeFormula(tags), func(r rune) bool {
+			return strings.ContainsRune(",;，；、\n", r)
+		}) {
 			o.Label(strings.TrimSpace(tag))
 		}
 	}
@@ -328,26 +360,30 @@ func timeIn(row *document.Node, names string, zone *time.Location) time.Time {
 	return t
 }
 
-// readMarks looks in every cell, for people write a mark into the remarks as well.
+// readMarks looks for sharing marks in every cell, because users also write them in the remarks.
 func (r *Reader) readMarks(row *document.Node, o threat.Object) {
 	for _, n := range row.Children() {
 		text := n.Peek(".")
 		switch {
 		case r.markColumns[n.Name]:
 			n.Skip(".")
-			yes, no := document.Named(text, "是|可|可以"), document.Named(text, "否")
-			if secret := asksSecret.MatchString(n.Name); yes && !secret && asksOpen.MatchString(n.Name) || no && secret {
+			yes := document.NameMatches(text, "是|可|可以")
+			no := document.NameMatches(text, "否")
+			// A yes or no that allows sharing adds no mark.
+			if yesForbids := yesForbidsSharing.MatchString(n.Name); yes && !yesForbids &&
+				yesAllowsSharing.MatchString(n.Name) || no && yesForbids {
 				continue
 			}
-			light, _ := threat.ParseMark(text)
-			o.Mark(light, text, r.losses)
-		case document.Named(n.Name, tagColumns):
+			tlp, _ := threat.ParseMark(text)
+			o.Mark(tlp, text, r.losses)
+		case document.NameMatches(n.Name, tagColumns):
 			for tag := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune(" 　|/", r) }) {
-				if !isASCII(tag) && !strings.Contains(strings.ToLower(document.Fold(tag)), "tlp") && !slices.Contains(o.Texts("labels"), tag) {
+				if !isASCII(tag) && !strings.Contains(strings.ToLower(document.Fold(tag)), "tlp") &&
+					!slices.Contains(o.Texts("labels"), tag) {
 					o.Mark(threat.MarkOfTag(tag), tag, r.losses)
 				}
 			}
-		case document.Named(n.Name, descriptionColumns) && !isASCII(text):
+		case document.NameMatches(n.Name, descriptionColumns) && !isASCII(text):
 			o.Mark(threat.MarkOfTag(text), text, r.losses)
 		default:
 			o.Mark(threat.MarkInText(text), text, r.losses)

@@ -12,24 +12,24 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// ReadRows adds an indicator for each row of CSV without a header. It tells whether the text is such a table.
-// Only one column is read: nothing says whether another holds the victim, or a link to the report.
+// ReadRows adds an indicator for each row of a CSV without a header, and reports whether the text is such a table. Only
+// one column is read, because another may hold the victim or a link to the report.
 func ReadRows(text []byte, c *threat.Collection, losses *document.Losses) bool {
-	return NewReader(c, losses).Headless(text)
+	return NewReader(c, losses).ReadWithoutHeader(text)
 }
 
-// Headless is ReadRows with an account.
-func (r *Reader) Headless(text []byte) bool {
+// ReadWithoutHeader is like ReadRows, and also fills r's Account.
+func (r *Reader) ReadWithoutHeader(text []byte) bool {
 	column := r.valueColumn(text)
 	if column < 0 {
 		return false
 	}
-	r.Titles(string(text))
+	r.ReadTitles(string(text))
 	for line := range rows(text) {
 		if r.Err() != nil {
 			break
 		}
-		r.begin(func() string { return "line " + strconv.Itoa(line.number) })
+		r.beginRow(func() string { return "line " + strconv.Itoa(line.number) })
 		values := r.valueAt(line.cells, column)
 		if values == nil {
 			r.skip("row", notValid, line.text)
@@ -49,40 +49,50 @@ func (r *Reader) Headless(text []byte) bool {
 	return true
 }
 
-// valueColumn is where the first row has its value, else -1. A first row without one may be a header that we do not know, so nothing is guessed below it.
+// valueColumn returns the column of the first row's value, or -1. A first row without a value may be an unknown header,
+// so the rows below it are not used to guess.
 func (r *Reader) valueColumn(text []byte) int {
 	const sample = 20
 	var first []string
-	count, ragged, uneven := 0, false, false
+	count := 0
+	hasSingleCell := false
+	uneven := false
 	for line := range rows(text) {
-		if count++; count == 1 {
+		count++
+		if count == 1 {
 			first = line.cells
 		}
 		uneven = uneven || len(line.cells) != len(first)
-		if ragged = len(line.cells) < 2; ragged || count == sample {
+		hasSingleCell = len(line.cells) < 2
+		if hasSingleCell || count == sample {
 			break
 		}
 	}
 	if len(first) < 2 {
 		return -1
 	}
+	// Prefer a value that follows a cell with its kind.
 	for column := 1; column < len(first); column++ {
 		if r.valueAt(first, column) != nil {
 			return column
 		}
 	}
 	values := r.valueAt(first, 0)
-	listed := !slices.ContainsFunc(first, func(cell string) bool { return cell != "" && parseValue("", strings.TrimSpace(cell)) == nil })
+	allValues := !slices.ContainsFunc(first, func(cell string) bool {
+		return cell != "" && parseValue("", strings.TrimSpace(cell)) == nil
+	})
 	switch {
-	case values == nil, values[0].Kind == threat.URL && (ragged || count == 1): // a URL may have commas of its own
+	case values == nil, values[0].Kind == threat.URL && (hasSingleCell || count == 1):
+		// a URL may have commas of its own
 		return -1
-	case listed && (uneven || count == 1 || len(first) > 2), strings.HasSuffix(values[0].Kind, ":port") && isNumber(first[1]) && (uneven || count == 1):
+	case allValues && (uneven || count == 1 || len(first) > 2),
+		strings.HasSuffix(values[0].Kind, ":port") && isNumber(first[1]) && (uneven || count == 1):
 		return -1 // the commas join values or ports, not columns
 	}
 	return 0
 }
 
-// valueAt reads the first cell by its looks, and any other by the type in the cell before it.
+// valueAt parses a cell. The kind is inferred for the first column, and otherwise taken from the preceding cell.
 func (r *Reader) valueAt(cells []string, column int) []threat.Observable {
 	if column >= len(cells) || strings.ContainsAny(strings.TrimSpace(cells[column]), " \t") {
 		return nil
@@ -100,16 +110,18 @@ func (r *Reader) valueAt(cells []string, column int) []threat.Observable {
 type row struct {
 	number int
 	text   string
-	cells  []string // none for a broken line
+	cells  []string // nil for a malformed line
 }
 
-// rows gives each line that is no comment.
+// rows yields each line that is not a comment.
 func rows(text []byte) iter.Seq[row] {
 	return func(yield func(row) bool) {
 		number := 0
 		for line := range bytes.Lines(text) {
 			number++
-			if line = bytes.TrimSpace(line); len(bytes.Trim(line, ",")) > 0 && !isComment(line[0]) && !yield(row{number, string(line), cellsOf(line)}) {
+			line = bytes.TrimSpace(line)
+			if len(bytes.Trim(line, ",")) > 0 && !isComment(line[0]) &&
+				!yield(row{number, string(line), cellsOf(line)}) {
 				return
 			}
 		}
@@ -120,7 +132,7 @@ func cellsOf(line []byte) []string {
 	if len(line) > lineBytesMax {
 		return nil
 	}
-	if bytes.IndexByte(line, '"') < 0 { // spares most lines a reader and its buffer
+	if bytes.IndexByte(line, '"') < 0 { // avoids allocating a CSV reader for most lines
 		return strings.Split(string(line), ",")
 	}
 	r := csv.NewReader(bytes.NewReader(line))

@@ -7,13 +7,13 @@ import (
 	"fengsui/analyze/document"
 )
 
-// subject is what the name or the title of a sheet says that its rows list.
+// subject is the kind of entries in a sheet, according to its name or title.
 type subject int
 
 const (
-	threats  subject = iota // also where it says nothing
+	threats  subject = iota // the default
 	victims                 // only a column that names the attacker holds indicators
-	harmless                // no column does
+	harmless                // no column holds indicators
 )
 
 var (
@@ -26,7 +26,9 @@ var (
 )
 
 func subjectIn(title string) subject {
-	switch title = strings.ToLower(document.Fold(title)); {
+	title = strings.ToLower(document.Fold(title))
+	switch {
+	// A word for threats takes precedence over the others.
 	case threatWords.MatchString(title):
 	case harmlessWords.MatchString(title):
 		return harmless
@@ -37,30 +39,34 @@ func subjectIn(title string) subject {
 }
 
 func (r *Reader) subjectOf(sheet string) subject {
-	s, known := r.subjects[sheet]
+	s, known := r.sheetSubjects[sheet]
 	if !known {
 		s = subjectIn(sheet)
-		r.subjects[sheet] = s
+		r.sheetSubjects[sheet] = s
 	}
 	return s
 }
 
-// isCleared tells a row whose verdict is that its value is no threat, or has ceased to be one.
+// isCleared reports whether a row's verdict marks its value as harmless or withdrawn.
 func (r *Reader) isCleared(row *document.Node) bool {
 	for _, n := range row.Children() {
 		if !r.verdictColumns[n.Name] {
 			continue
 		}
+		// These verdicts mean false positive, allowlisted, harmless, unblocked, expired or withdrawn. The two special
+		// headings ask "false positive?" and "malicious?".
 		words := "误报|确认误报|白名单|已加白|非恶意|无害|良性|正常业务|业务正常|已解封|已失效|已过期|已撤销|benign|false positive|whitelisted"
 		switch heading := document.Heading(n.Name); {
 		case heading == "是否误报":
 			words = "是|误报"
 		case heading == "是否恶意":
 			words = "否|非恶意"
-		case strings.Contains(heading, "判"), strings.HasSuffix(heading, "结论"): // as a state, 正常 may say that the entry is in force
+		case strings.Contains(heading, "判"), strings.HasSuffix(heading, "结论"):
+			// 正常 (normal) and 安全 (safe) count only in a verdict column. In a status column, 正常 may mean that the entry
+			// is active.
 			words += "|正常|安全"
 		}
-		if document.Named(document.Fold(n.Peek(".")), words) {
+		if document.NameMatches(document.Fold(n.Peek(".")), words) {
 			return true
 		}
 	}

@@ -13,8 +13,8 @@ type tokenKind int
 
 const (
 	plain     tokenKind = iota // a word or a value
-	separator                  // stands between the members of a list
-	column                     // a tab, or an arrow: what follows is something else
+	separator                  // separates the members of a list
+	column                     // a tab or an arrow, which starts an unrelated field
 	opening
 	closing
 )
@@ -29,16 +29,18 @@ const ipv4 = `\d{1,3}(?:\.\d{1,3}){3}`
 var (
 	spacedRange = regexp.MustCompile(`(` + ipv4 + `)(?: *[-~—–至]+ *(` + ipv4 + `)|[~—–至]+(\d{1,3})\b)`)
 	spacedMask  = regexp.MustCompile(`(` + ipv4 + `) +(?:/ *)?(255\.\d{1,3}\.\d{1,3}\.\d{1,3})`)
-	urlStart    = regexp.MustCompile(`^(?:[A-Za-z]+://|(?:[\w-]+\.)+[A-Za-z][\w-]*(?::\d*)?/|` + ipv4 + `(?::\d*)?/[^\d\s])`)
-	nextURL     = regexp.MustCompile(`^[^?]*?([,;|])[A-Za-z]+://`)
-	urlRemark   = regexp.MustCompile(`(?:（|\([^)]*\p{Han})`)
-	fileEnding  = regexp.MustCompile(`[）)][\w-]*\.\w{1,5}$`)
-	proseBehind = regexp.MustCompile(`\.[A-Za-z0-9]{1,5}(\p{Han}[^/.]*)$`)
-	asciiLabel  = regexp.MustCompile(`^(\d{1,4}\.)?([A-Za-z][\w&-]*)?:?`)
+	urlStart    = regexp.MustCompile(`^(?:[A-Za-z]+://|(?:[\w-]+\.)+[A-Za-z][\w-]*(?::\d*)?/|` + ipv4 +
+		`(?::\d*)?/[^\d\s])`)
+	nextURL       = regexp.MustCompile(`^[^?]*?([,;|])[A-Za-z]+://`)
+	urlRemark     = regexp.MustCompile(`(?:（|\([^)]*\p{Han})`)
+	fileEnding    = regexp.MustCompile(`[）)][\w-]*\.\w{1,5}$`)
+	trailingProse = regexp.MustCompile(`\.[A-Za-z0-9]{1,5}(\p{Han}[^/.]*)$`)
+	asciiLabel    = regexp.MustCompile(`^(\d{1,4}\.)?([A-Za-z][\w&-]*)?:?`)
 )
 
-// narrow folds full-width and invisible characters, but keeps the Chinese brackets and commas, which end a URL where ASCII ones do not.
-func narrow(text string) string {
+// normalizeWidth folds full-width and invisible characters. It keeps the Chinese brackets and commas, which end a URL
+// where ASCII ones do not.
+func normalizeWidth(text string) string {
 	dotless := !strings.ContainsAny(text, ".．")
 	text = threat.Refang(strings.Map(func(r rune) rune {
 		switch {
@@ -50,7 +52,7 @@ func narrow(text string) string {
 			return '.'
 		case unicode.Is(unicode.Cf, r):
 			return -1
-		case unicode.IsSpace(r), unicode.Is(unicode.No, r): // No: the numbers in circles
+		case unicode.IsSpace(r), unicode.Is(unicode.No, r): // category No includes circled numbers
 			return ' '
 		}
 		return r
@@ -59,29 +61,32 @@ func narrow(text string) string {
 }
 
 func inValue(r rune) bool {
-	return r < utf8.RuneSelf && strings.IndexByte("._:/@*|~%+=&^$-", byte(r)) >= 0 || unicode.IsDigit(r) || unicode.IsLetter(r) && !unicode.Is(unicode.Han, r)
+	return r < utf8.RuneSelf && strings.IndexByte("._:/@*|~%+=&^$-", byte(r)) >= 0 || unicode.IsDigit(r) ||
+		unicode.IsLetter(r) && !unicode.Is(unicode.Han, r)
 }
 
-// tokens cuts a line of a notice, or a cell, into words, values and punctuation.
+// tokens splits a line of a notice, or a cell, into words, values and punctuation.
 func tokens(text string) (all []token) {
-	for text = narrow(text); text != ""; {
+	for text = normalizeWidth(text); text != ""; {
 		r, size := utf8.DecodeRuneInString(text)
 		switch {
 		case strings.HasPrefix(text, "->"), strings.HasPrefix(text, "=>"), r == '\t', r == '→', r == '>':
 			all = append(all, token{column, ""})
 		case strings.ContainsRune(",;，；、。\n|和及或与", r):
 			all = append(all, token{separator, string(r)})
-		case strings.HasPrefix(text, "[") && socket6.MatchString(text):
-			size = len(socket6.FindString(text))
+		case strings.HasPrefix(text, "[") && ipv6WithPort.MatchString(text):
+			size = len(ipv6WithPort.FindString(text))
 			all = append(all, token{plain, text[:size]})
 		case strings.ContainsRune("(（[【〔{", r):
 			all = append(all, token{opening, ""})
 		case strings.ContainsRune(")）]】〕}", r):
 			all = append(all, token{closing, ""})
+		// A colon is dropped, unless it begins an IPv6 address.
 		case r == ':' && !strings.HasPrefix(text, "::"):
 		case unicode.Is(unicode.Han, r):
 			size = runLength(text, func(r rune) bool { return unicode.Is(unicode.Han, r) })
-			if strings.HasPrefix(text[size:], ".") && len(text) > size+1 && unicode.IsLetter(rune(text[size+1])) && text[size+1] < utf8.RuneSelf {
+			if strings.HasPrefix(text[size:], ".") && len(text) > size+1 && unicode.IsLetter(rune(text[size+1])) &&
+				text[size+1] < utf8.RuneSelf {
 				size += runLength(text[size:], inValue) // a name in Chinese
 			}
 			all = append(all, token{plain, text[:size]})
@@ -94,7 +99,7 @@ func tokens(text string) (all []token) {
 	return all
 }
 
-var socket6 = regexp.MustCompile(`^\[[0-9A-Fa-f]*:[0-9A-Fa-f:]+\]:\d+`)
+var ipv6WithPort = regexp.MustCompile(`^\[[0-9A-Fa-f]*:[0-9A-Fa-f:]+\]:\d+`)
 
 func runLength(text string, within func(rune) bool) int {
 	if n := strings.IndexFunc(text, func(r rune) bool { return !within(r) }); n >= 0 {
@@ -103,9 +108,13 @@ func runLength(text string, within func(rune) bool) int {
 	return len(text)
 }
 
-// valueLength is the length of the word or value with which text begins. A number or a label that sticks to a value is a word of its own.
+// valueLength returns the length of the word or value at the start of text. A list number or a label attached to a
+// value is a separate word.
 func valueLength(text string) int {
+	// m[1] is a list number such as "2.", and m[2] a label such as "domain". Both are optional.
 	m := asciiLabel.FindStringSubmatch(text)
+	// Split off a list number before a URL or a kind, a label that ends in a colon (unless it is a URL scheme or part
+	// of an IPv6 address), and the label "c2:".
 	switch rest := text[len(m[0]):]; {
 	case m[1] != "" && (strings.HasPrefix(rest, "//") || threat.IsKind(m[2]) && !strings.HasPrefix(rest, ".")):
 		return len(m[1])
@@ -117,7 +126,7 @@ func valueLength(text string) int {
 		return urlLength(text)
 	}
 	n := runLength(text, inValue)
-	if bar := strings.IndexByte(text[:n], '|'); bar > 0 && !isNumber(text[bar+1:n]) { // MISP writes a port behind a bar
+	if bar := strings.IndexByte(text[:n], '|'); bar > 0 && !isNumber(text[bar+1:n]) { // MISP writes a port after a bar
 		return bar
 	}
 	if strings.HasPrefix(text[n-1:], "->") && n > 1 {
@@ -126,6 +135,8 @@ func valueLength(text string) int {
 	return n
 }
 
+// urlLength returns the length of the URL at the start of text, without a following URL, remark, closing bracket or
+// Chinese prose.
 func urlLength(text string) int {
 	url := text[:runLength(text, func(r rune) bool {
 		return !unicode.IsSpace(r) && !strings.ContainsRune("，；、。\"<>【】“”‘’《》「」", r)
@@ -136,12 +147,12 @@ func urlLength(text string) int {
 	if at := urlRemark.FindStringIndex(url); at != nil && !fileEnding.MatchString(url) {
 		url = url[:at[0]]
 	}
-	for _, pair := range [][2]string{{"（", "）"}, {"(", ")"}, {"[", "]"}} { // the URL stands in brackets
+	for _, pair := range [][2]string{{"（", "）"}, {"(", ")"}, {"[", "]"}} { // the URL is enclosed in brackets
 		if at := strings.Index(url, pair[1]); at >= 0 && !strings.Contains(url[:at], pair[0]) {
 			url = url[:at]
 		}
 	}
-	if m := proseBehind.FindStringSubmatchIndex(url); m != nil {
+	if m := trailingProse.FindStringSubmatchIndex(url); m != nil {
 		url = url[:m[2]]
 	}
 	return max(1, len(strings.TrimRight(url, ",;")))

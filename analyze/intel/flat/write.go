@@ -19,7 +19,8 @@ import (
 	"fengsui/internal/chinatime"
 )
 
-// WriteCSV writes a row for each value of each indicator, behind the mark by which spreadsheets know UTF-8.
+// WriteCSV writes a row for each value of each indicator. It starts with a byte order mark, so that spreadsheets detect
+// UTF-8.
 func WriteCSV(to io.Writer, c *threat.Collection) error {
 	w := csv.NewWriter(to)
 	header := "\ufefftype,value,name,description,severity,confidence,source,tags,tlp,valid_from,valid_until,revoked,created,modified,id"
@@ -32,8 +33,19 @@ func WriteCSV(to io.Writer, c *threat.Collection) error {
 		}
 		values, _ := o.Observables()
 		rest := []string{
-			o.Text("name"), o.Text("description"), o.Text(threat.Severity), o.Text("confidence"), c.SourceOf(o), strings.Join(o.Texts("labels"), ";"), c.TLP(o),
-			localTime(o, "valid_from"), localTime(o, "valid_until"), strconv.FormatBool(o.Bool("revoked")), localTime(o, "created"), localTime(o, "modified"), o.ID(),
+			o.Text("name"),
+			o.Text("description"),
+			o.Text(threat.Severity),
+			o.Text("confidence"),
+			c.SourceOf(o),
+			strings.Join(o.Texts("labels"), ";"),
+			c.TLP(o),
+			localTime(o, "valid_from"),
+			localTime(o, "valid_until"),
+			strconv.FormatBool(o.Bool("revoked")),
+			localTime(o, "created"),
+			localTime(o, "modified"),
+			o.ID(),
 		}
 		for _, x := range values {
 			row := append([]string{x.Kind, x.Value}, rest...)
@@ -52,16 +64,18 @@ func WriteCSV(to io.Writer, c *threat.Collection) error {
 // localTime writes a time of an object as RFC 3339 in Beijing time, so that people read the right day.
 func localTime(o threat.Object, key string) string {
 	t, err := time.Parse(time.RFC3339, o.Text(key))
-	if t = t.In(chinatime.Zone()); err != nil || t.Year() > 9999 { // "never" is often the last second of 9999
+	t = t.In(chinatime.Zone())
+	if err != nil || t.Year() > 9999 { // "never" is often the last second of 9999
 		return o.Text(key)
 	}
 	return t.Format(time.RFC3339Nano)
 }
 
-// WriteList writes the list that sensors take: each value once that is in force now, may be passed on, and that the guard lets pass.
-// It returns how many there are of each kind.
+// WriteList writes the list format that sensors use. It includes, once, each value that is currently valid, may be
+// shared, and passes the guard. It returns the count of each kind.
 func WriteList(w io.Writer, c *threat.Collection, g *guard.Guard, losses *document.Losses) (map[string]int, error) {
-	counts, listed := map[string]int{}, map[threat.Observable]bool{}
+	counts := map[string]int{}
+	listed := map[threat.Observable]bool{}
 	for _, o := range c.Objects {
 		values := valuesInForce(c, o, losses)
 		if values == nil {
@@ -73,12 +87,13 @@ func WriteList(w io.Writer, c *threat.Collection, g *guard.Guard, losses *docume
 				continue
 			}
 			listed[x] = true
-			if why := g.Check(x); why != "" {
-				losses.Add(x.Kind, "held back: "+why, x.Value)
+			if reason := g.Check(x); reason != "" {
+				losses.Add(x.Kind, "held back: "+reason, x.Value)
 				continue
 			}
 			line := x.Kind + " " + strings.ReplaceAll(x.Value, `"`, "%22") + fields + "\n"
-			if _, problems := intel.Parse("", line); problems != nil { // one such line, and the whole list would be refused
+			// one invalid line would get the whole list rejected
+			if _, problems := intel.Parse("", line); problems != nil {
 				losses.Add(x.Kind, "does not fit a list; a node's library keeps it", x.Value)
 				continue
 			}
@@ -96,26 +111,26 @@ func WriteList(w io.Writer, c *threat.Collection, g *guard.Guard, losses *docume
 
 func valuesInForce(c *threat.Collection, o threat.Object, losses *document.Losses) []threat.Observable {
 	values, exact := o.Observables()
-	why := ""
+	reason := ""
 	switch {
 	case o.Type() != "indicator":
 		losses.Add(o.Type(), "not an indicator", "")
 		return nil
 	case o.Bool("revoked"):
-		why = "revoked"
+		reason = "revoked"
 	case o["valid_until"] != nil && !o.Time("valid_until").After(c.Now):
-		why = "expired"
+		reason = "expired"
 	case o.Time("valid_from").After(c.Now.Add(24 * time.Hour)): // a time without a zone may be that far ahead
-		why = "not valid yet"
+		reason = "not valid yet"
 	case slices.Contains(o.Texts("indicator_types"), "benign"):
-		why = "names something benign"
+		reason = "names something benign"
 	case c.TLP(o) == "tlp:red":
-		why = "held back: TLP:RED must not be passed on"
+		reason = "held back: TLP:RED must not be passed on"
 	case values == nil:
-		why = "has no value that a sensor could look for alone"
+		reason = "has no value that a sensor could look for alone"
 	}
-	if why != "" {
-		losses.Add("indicator", why, o.Text("pattern"))
+	if reason != "" {
+		losses.Add("indicator", reason, o.Text("pattern"))
 		return nil
 	}
 	if !exact {
@@ -124,11 +139,11 @@ func valuesInForce(c *threat.Collection, o threat.Object, losses *document.Losse
 	if o["valid_until"] != nil {
 		losses.Add("indicator.valid_until", "a list does not expire: convert and issue it anew", o.Text("valid_until"))
 	}
-	if light := c.TLP(o); strings.HasPrefix(light, "tlp:amber") {
-		losses.Add(light, "a list has no markings: mind to whom it is issued", "")
+	if tlp := c.TLP(o); strings.HasPrefix(tlp, "tlp:amber") {
+		losses.Add(tlp, "a list has no markings: mind to whom it is issued", "")
 	}
 	for key := range o {
-		if !slices.Contains(accounted, key) {
+		if !slices.Contains(handledProperties, key) {
 			losses.Add("context of an indicator", "a list has only name, severity, confidence and source", "")
 			break
 		}
@@ -136,9 +151,10 @@ func valuesInForce(c *threat.Collection, o threat.Object, losses *document.Losse
 	return values
 }
 
-// accounted are the properties that a list carries, acts on, or that only frame an indicator.
-var accounted = []string{
-	"name", threat.Severity, "confidence", threat.Source, "created_by_ref", "pattern", "pattern_type", "valid_from", "valid_until", "revoked",
+// handledProperties are the properties that a list carries or acts on, or that are only STIX boilerplate.
+var handledProperties = []string{
+	"name", threat.Severity, "confidence", threat.Source, "created_by_ref",
+	"pattern", "pattern_type", "valid_from", "valid_until", "revoked",
 	"type", "id", "spec_version", "created", "modified",
 }
 
@@ -150,9 +166,13 @@ func listFields(c *threat.Collection, o threat.Object) string {
 	if n, ok := threat.ParseConfidence(o.Text("confidence")); ok {
 		fmt.Fprintf(&b, " confidence=%d", n)
 	}
-	for _, field := range [][2]string{{"name", cmp.Or(o.Text("name"), o.Text("description"))}, {"source", c.SourceOf(o)}} {
-		// The list has no escapes, and a line break in a name would be a line that no guard has seen.
-		words := strings.FieldsFunc(threat.Brief(field[1]), func(r rune) bool { return r == '"' || r == ' ' || !unicode.IsPrint(r) })
+	for _, field := range [][2]string{
+		{"name", cmp.Or(o.Text("name"), o.Text("description"))}, {"source", c.SourceOf(o)},
+	} {
+		// The list format has no escapes, so a line break in a name would inject a line that bypasses the guard.
+		words := strings.FieldsFunc(threat.Brief(field[1]), func(r rune) bool {
+			return r == '"' || r == ' ' || !unicode.IsPrint(r)
+		})
 		if len(words) > 0 {
 			b.WriteString(" " + field[0] + `="` + strings.Join(words, " ") + `"`)
 		}

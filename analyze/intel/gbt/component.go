@@ -9,12 +9,12 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// component is one of the standard's eight.
+// component is one of the eight components of the standard.
 type component struct {
-	name    string   // begins its ids
-	list    string   // where it stands in the envelope
-	aliases string   // what else others call either
-	types   []string // of the model; the first, where a file does not say
+	name    string   // prefix of its ids
+	list    string   // its key in the envelope
+	aliases string   // other names for name and list
+	types   []string // types in the model; the first is the default
 }
 
 var components = []component{
@@ -22,7 +22,12 @@ var components = []component{
 	{"indicator", "indicators", "攻击指标", []string{"indicator"}},
 	{"incident", "incidents", "安全事件", []string{"incident"}},
 	{"campaign", "campaigns", "攻击活动", []string{"campaign"}},
-	{"ttp", "ttps", "attack method|attack methods|攻击方法", []string{"attack-pattern", "malware", "tool", "infrastructure"}},
+	{
+		"ttp",
+		"ttps",
+		"attack method|attack methods|攻击方法",
+		[]string{"attack-pattern", "malware", "tool", "infrastructure"},
+	},
 	{"coa", "courses_of_action", "course of action|coas|应对措施", []string{"course-of-action"}},
 	{"threatactor", "threat_actors", "威胁主体", []string{"threat-actor", "intrusion-set"}},
 	{"exploittarget", "exploit_targets", "attack target|攻击目标", []string{"vulnerability"}},
@@ -30,7 +35,8 @@ var components = []component{
 
 func componentNamed(name string) *component {
 	for i, c := range components {
-		if document.Named(name, c.name) || document.Named(name, c.list) || document.Named(name, c.aliases) {
+		if document.NameMatches(name, c.name) || document.NameMatches(name, c.list) ||
+			document.NameMatches(name, c.aliases) {
 			return &components[i]
 		}
 	}
@@ -39,55 +45,57 @@ func componentNamed(name string) *component {
 
 func componentOf(o threat.Object) *component {
 	for i, c := range components {
-		if slices.Contains(c.types, o.Type()) || o.IsFact() {
+		if slices.Contains(c.types, o.Type()) || o.IsCyberObservable() {
 			return &components[i]
 		}
 	}
 	return nil
 }
 
-type shape int
+type fieldType int
 
 const (
-	text shape = iota
+	text fieldType = iota
 	texts
-	moment
+	timestamp
 	percent
 )
 
-// fields are those that the standard and the model share. The first name is the one written; %s is the type of the object.
+// fields are those that the standard and the model share. The first name is the one written; %s is the type of the
+// object.
 var fields = []struct {
 	names, property string
-	shape           shape
+	shape           fieldType
 }{
 	{"title|name|名称|标题", "name", text},
 	{"description|描述", "description", text},
-	{"short_description|简要描述", own + "short_description", text},
+	{"short_description|简要描述", customPrefix + "short_description", text},
 	{"information_source|source|信息来源", threat.Source, text},
-	{"timestamp|时间戳", "modified", moment},
-	{"valid_from|生效时间", "valid_from", moment},
-	{"valid_to|valid_until|失效时间", "valid_until", moment},
+	{"timestamp|时间戳", "modified", timestamp},
+	{"valid_from|生效时间", "valid_from", timestamp},
+	{"valid_to|valid_until|失效时间", "valid_until", timestamp},
 	{"type|类型", "%s_types", texts},
 	{"aliases|别名", "aliases", texts},
 	{"tags|labels|标签", "labels", texts},
 	{"confidence|可信度|置信度", "confidence", percent},
 }
 
-// typed are the types of the model that have a list of sorts. The others keep the standard's "type" as a field of its own.
-var typed = []string{"indicator", "malware", "tool", "infrastructure", "threat-actor"}
+// typesWithSubtypes are the model's types that have a list of subtypes. The others keep the standard's "type" in a
+// custom property.
+var typesWithSubtypes = []string{"indicator", "malware", "tool", "infrastructure", "threat-actor"}
 
 func propertyOf(o threat.Object, property string) string {
 	switch {
 	case !strings.Contains(property, "%s"):
 		return property
-	case slices.Contains(typed, o.Type()):
+	case slices.Contains(typesWithSubtypes, o.Type()):
 		return fmt.Sprintf(property, strings.ReplaceAll(o.Type(), "-", "_"))
 	}
-	return own + "types"
+	return customPrefix + "types"
 }
 
 const (
-	standard   = "GB/T 36643-2018"
-	own        = "x_gbt_" // begins the properties that only this format has
-	expression = "composite_indicator_expression"
+	standard     = "GB/T 36643-2018"
+	customPrefix = "x_gbt_" // prefix of the properties that only this format has
+	expression   = "composite_indicator_expression"
 )

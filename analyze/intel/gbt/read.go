@@ -12,6 +12,8 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
+// node is a parsed JSON value. Its methods take paths, in which "|" separates alternatives, "/" descends, "*" matches
+// any name and "." is the node itself. Text and Skip mark a value as read, and Peek does not.
 type node = document.Node
 
 const (
@@ -19,14 +21,15 @@ const (
 	markPaths = "handling|handling/*|tlp|密级|共享范围"
 )
 
-// Is tells whether a JSON document says that it is of this standard, or holds a component with an id.
+// Is reports whether a JSON document is in the GB/T 36643 format: it declares that standard, or holds a component with
+// an id or an indicator expression.
 func Is(root *node) bool {
 	found := strings.Contains(root.Peek("standard"), "36643")
 	walk(root, nil, func(n *node, _ *component, _ *node) { found = found || n.Has(idPaths+"|"+expression) })
 	return found
 }
 
-// walk visits the components at and below n. One is known by its id or by the name under which it stands.
+// walk visits the components at and below n. A component is recognized by its id or by its key.
 func walk(n, parent *node, visit func(n *node, c *component, parent *node)) {
 	for _, member := range n.All(".") {
 		inner := parent
@@ -35,13 +38,14 @@ func walk(n, parent *node, visit func(n *node, c *component, parent *node)) {
 			inner = member
 		}
 		for _, child := range member.Children() {
-			if len(child.Children()) > 0 && !document.Named(child.Name, "extension|extensions|relations|object") {
+			if len(child.Children()) > 0 && !document.NameMatches(child.Name, "extension|extensions|relations|object") {
 				walk(child, inner, visit)
 			}
 		}
 	}
 }
 
+// idPrefix captures the component name in an id such as "indicator-0a1b2c" or "example:indicator-0a1b2c".
 var idPrefix = regexp.MustCompile(`^(?:[\w.-]+:)?([A-Za-z_-]+?)-+[0-9a-fA-F-]+$`)
 
 func recognize(n *node) *component {
@@ -57,7 +61,7 @@ func recognize(n *node) *component {
 	return nil
 }
 
-// entry is a component on its way into the model.
+// entry is a component that is being converted to the model.
 type entry struct {
 	node        *node
 	object      threat.Object
@@ -69,17 +73,20 @@ type entry struct {
 func Read(root *node, c *threat.Collection, losses *document.Losses) {
 	root.Skip("standard|version")
 	var entries []*entry
-	byID, byNode := map[string]*entry{}, map[*node]*entry{}
+	byID := map[string]*entry{}
+	byNode := map[*node]*entry{}
 	walk(root, nil, func(n *node, kind *component, parent *node) {
 		e := readComponent(n, kind, c, losses)
 		id := cmp.Or(n.Text(idPaths), e.object.ID())
-		entries, byID[id], byNode[n] = append(entries, e), e, e
+		entries = append(entries, e)
+		byID[id] = e
+		byNode[n] = e
 		if parent != nil {
 			byNode[parent].mentions = append(byNode[parent].mentions, id)
 		}
 	})
 	for _, e := range entries {
-		e.add(byID, c, losses)
+		e.addTo(byID, c, losses)
 	}
 	resolve := func(id string) string {
 		if e := byID[id]; e != nil {
@@ -89,15 +96,16 @@ func Read(root *node, c *threat.Collection, losses *document.Losses) {
 	}
 	for _, n := range root.All("relations") {
 		o := threat.Relate("", resolve(n.Text("source_idref")), n.Text("relationship"), resolve(n.Text("target_idref")))
-		maps.Copy(o, whole(n.First("extension")))
+		maps.Copy(o, embeddedObject(n.First("extension")))
 		c.Add(o, losses)
 	}
 	for _, n := range root.All("extensions") {
-		c.Add(whole(n), losses)
+		c.Add(embeddedObject(n), losses)
 	}
 }
 
-func whole(n *node) threat.Object {
+// embeddedObject returns the STIX-like object that n holds, or nil if n has no id.
+func embeddedObject(n *node) threat.Object {
 	if !n.Has("id") {
 		return nil
 	}
@@ -107,12 +115,16 @@ func whole(n *node) threat.Object {
 
 func readComponent(n *node, kind *component, c *threat.Collection, losses *document.Losses) *entry {
 	e := &entry{node: n}
-	extension, id := whole(n.First("extension")), n.Text(idPaths)
+	// Write stores the properties that the standard cannot express in an extension. If there is one, it is
+	// authoritative and overrides the standard's fields.
+	extension := embeddedObject(n.First("extension"))
+	id := n.Text(idPaths)
 	e.readObservables(kind, c, losses)
-	e.object = threat.New(kind.types[0], cmp.Or(id, n.Peek("title|名称")+n.Peek("description|描述")+threat.AnyOf(e.observables...)))
+	e.object = threat.New(kind.types[0],
+		cmp.Or(id, n.Peek("title|名称")+n.Peek("description|描述")+threat.AnyOf(e.observables...)))
 	o := e.object
 	if extension == nil {
-		o.Set(own+"id", id)
+		o.Set(customPrefix+"id", id)
 	}
 	o.Set("type", extension.Type())
 	for _, f := range fields {
@@ -121,8 +133,10 @@ func readComponent(n *node, kind *component, c *threat.Collection, losses *docum
 			o.Set(property, n.Text(f.names))
 		case texts:
 			o.Append(property, n.Texts(f.names)...)
-		case moment:
-			t, _ := document.Take(n, f.names, func(s string) (time.Time, bool) { return threat.ParseTime(s, threat.China) })
+		case timestamp:
+			t, _ := document.Take(n, f.names, func(s string) (time.Time, bool) {
+				return threat.ParseTime(s, threat.China)
+			})
 			o.SetTime(property, t)
 		case percent:
 			if value, ok := document.Take(n, f.names, threat.ParseConfidence); ok {
@@ -135,44 +149,47 @@ func readComponent(n *node, kind *component, c *threat.Collection, losses *docum
 	}
 	if extension == nil {
 		for _, mark := range n.Texts(markPaths) {
-			light, _ := threat.ParseMark(mark)
-			o.Mark(light, mark, losses)
+			tlp, _ := threat.ParseMark(mark)
+			o.Mark(tlp, mark, losses)
 		}
 		if kind.name != "indicator" && kind.name != "observation" {
-			o["name"] = cmp.Or(o.Text("name"), id) // the model demands one
+			o["name"] = cmp.Or(o.Text("name"), id) // the model requires a name
 		}
-		e.keepTheRest()
+		e.keepUnknownFields()
 	} else {
-		n.Skip("handling|version|object") // all made from the extension
+		n.Skip("handling|version|object") // all derived from the extension
 	}
 	maps.Copy(o, extension)
 	return e
 }
 
-// keepTheRest keeps the fields that the model has no word for.
-func (e *entry) keepTheRest() {
+// keepUnknownFields preserves the fields that the model has no property for.
+func (e *entry) keepUnknownFields() {
 	known := idPaths + "|revoked|" + expression
 	for _, f := range fields {
 		known += "|" + f.names
 	}
 	rest := map[string]any{}
 	for _, child := range e.node.Children() {
-		nests := false
-		walk(child, nil, func(*node, *component, *node) { nests = true })
-		if !nests && !document.Named(child.Name, known) {
+		holdsComponent := false
+		walk(child, nil, func(*node, *component, *node) { holdsComponent = true })
+		if !holdsComponent && !document.NameMatches(child.Name, known) {
 			rest[child.Name] = child.Value()
 			e.mentions = append(e.mentions, child.Texts(".|idref|id|value")...)
 		}
 	}
 	if len(rest) > 0 {
-		e.object[own+"fields"] = rest
+		e.object[customPrefix+"fields"] = rest
 	}
 }
 
+// readObservables collects the values of which any one is a match. An indicator has typed values in its expression or
+// in itself, and an observation has equality tests in a single object. Values combined with AND are ignored.
 func (e *entry) readObservables(kind *component, c *threat.Collection, losses *document.Losses) {
-	if kind.name == "indicator" && !document.Named(e.node.Peek("operator|"+expression+"/operator"), "and") {
+	if kind.name == "indicator" && !document.NameMatches(e.node.Peek("operator|"+expression+"/operator"), "and") {
 		for _, n := range e.node.All(expression + "|.") {
-			name, value := n.Text("type|类型"), n.Text("value|值")
+			name := n.Text("type|类型")
+			value := n.Text("value|值")
 			if x, ok := threat.ParseObservable(name, value); ok {
 				e.observables = append(e.observables, x)
 			} else if value != "" {
@@ -185,27 +202,31 @@ func (e *entry) readObservables(kind *component, c *threat.Collection, losses *d
 		return
 	}
 	values := groups[0].All("value")
-	if len(values) > 1 && !document.Named(groups[0].Peek("relationship"), "or") {
+	if len(values) > 1 && !document.NameMatches(groups[0].Peek("relationship"), "or") {
 		return
 	}
 	for _, n := range values {
-		if !document.Named(cmp.Or(n.Peek("constraint"), "equal"), "equal") {
+		if !document.NameMatches(cmp.Or(n.Peek("constraint"), "equal"), "equal") {
 			continue
 		}
-		aliases := map[string]string{"value": n.Peek("object_type"), "record": threat.IP}
+		// A field's name is its kind, except that "value" has the kind in object_type, and "record" holds an IP
+		// address.
+		kindOfField := map[string]string{"value": n.Peek("object_type"), "record": threat.IP}
 		for _, field := range n.All("*") {
-			if x, ok := threat.ParseObservable(cmp.Or(aliases[field.Name], field.Name), field.Peek(".")); ok {
+			if x, ok := threat.ParseObservable(cmp.Or(kindOfField[field.Name], field.Name), field.Peek(".")); ok {
 				e.observables = append(e.observables, x)
 			}
 		}
 	}
 }
 
-// borrowedMax bounds what an indicator takes from observations, of which many indicators may name the same.
-const borrowedMax = 100
+// maxInheritedValues bounds the values that an indicator takes from observations, since many indicators may refer to
+// the same observation.
+const maxInheritedValues = 100
 
-// add puts the component into c, related to those that it mentions. An indicator without values has those of its observations.
-func (e *entry) add(byID map[string]*entry, c *threat.Collection, losses *document.Losses) {
+// addTo adds the component to c, with relations to those that it mentions. An indicator without values takes those of
+// its observations.
+func (e *entry) addTo(byID map[string]*entry, c *threat.Collection, losses *document.Losses) {
 	o, values := e.object, e.observables
 	var others []threat.Object
 	for _, id := range slices.Compact(slices.Sorted(slices.Values(e.mentions))) {
@@ -215,8 +236,9 @@ func (e *entry) add(byID map[string]*entry, c *threat.Collection, losses *docume
 		}
 		others = append(others, other.object)
 		switch {
+		// Only an indicator without values of its own inherits, and never from another indicator.
 		case o.Type() != "indicator" || e.observables != nil || other.object.Type() == "indicator":
-		case len(values)+len(other.observables) > borrowedMax:
+		case len(values)+len(other.observables) > maxInheritedValues:
 			losses.Add("observation", "has too many values to become an indicator", id)
 		default:
 			values = append(values, other.observables...)

@@ -14,15 +14,22 @@ func Write(c *threat.Collection) any {
 	lists := map[string][]threat.Object{}
 	for _, o := range c.Objects {
 		list, out := "extensions", o
-		source, target := c.Get(o.Text("source_ref")), c.Get(o.Text("target_ref"))
+		source := c.Get(o.Text("source_ref"))
+		target := c.Get(o.Text("target_ref"))
 		if kind := componentOf(o); kind != nil {
 			list, out = kind.list, writeComponent(o)
 			out.Set("handling", c.TLP(o))
 		} else if o.Type() == "relationship" && componentOf(source) != nil && componentOf(target) != nil {
-			rest := maps.Clone(o)
-			delete(rest, "source_ref")
-			delete(rest, "target_ref")
-			list, out = "relations", threat.Object{"source_idref": idOf(source), "target_idref": idOf(target), "relationship": o.Text("relationship_type"), "extension": rest}
+			extension := maps.Clone(o)
+			delete(extension, "source_ref")
+			delete(extension, "target_ref")
+			list = "relations"
+			out = threat.Object{
+				"source_idref": idOf(source),
+				"target_idref": idOf(target),
+				"relationship": o.Text("relationship_type"),
+				"extension":    extension,
+			}
 		}
 		lists[list] = append(lists[list], out)
 	}
@@ -37,11 +44,12 @@ func idOf(o threat.Object) string {
 	return componentOf(o).name + "-" + strings.ToLower(strings.ReplaceAll(threat.UUID(o.ID()), "-", ""))
 }
 
-// writeComponent leaves in the extension whatever the standard's fields do not give back exactly.
+// writeComponent converts an object to a component. Properties that the standard's fields cannot reproduce exactly stay
+// in the extension.
 func writeComponent(o threat.Object) threat.Object {
-	rest := maps.Clone(o)
-	delete(rest, "spec_version")
-	out := threat.Object{"id": idOf(o), "version": "1.0", "extension": rest}
+	extension := maps.Clone(o)
+	delete(extension, "spec_version")
+	out := threat.Object{"id": idOf(o), "version": "1.0", "extension": extension}
 	for _, f := range fields {
 		name, _, _ := strings.Cut(f.names, "|")
 		property := propertyOf(o, f.property)
@@ -49,8 +57,10 @@ func writeComponent(o threat.Object) threat.Object {
 		case text:
 			out.Set(name, strings.TrimSpace(o.Text(property)))
 		case texts:
-			out.Append(name, slices.DeleteFunc(o.Texts(property), func(s string) bool { return s == "" || s != strings.TrimSpace(s) })...)
-		case moment:
+			out.Append(name, slices.DeleteFunc(o.Texts(property), func(s string) bool {
+				return s == "" || s != strings.TrimSpace(s)
+			})...)
+		case timestamp:
 			out.SetTime(name, o.Time(property))
 		case percent:
 			if n, ok := threat.ParseConfidence(o.Text(property)); ok {
@@ -58,7 +68,7 @@ func writeComponent(o threat.Object) threat.Object {
 			}
 		}
 		if out[name] != nil && reflect.DeepEqual(out[name], o[property]) {
-			delete(rest, property)
+			delete(extension, property)
 		}
 	}
 	if o.Bool("revoked") {
@@ -67,12 +77,17 @@ func writeComponent(o threat.Object) threat.Object {
 	if all, _ := o.Observables(); all != nil {
 		out[expression] = all
 		if threat.AnyOf(all...) == o.Text("pattern") {
-			delete(rest, "pattern")
+			delete(extension, "pattern")
 		}
 	}
 	if x, ok := threat.ParseObservable(o.Type(), o.Text("value")); ok {
-		out["object"] = []threat.Object{{"relationship": "or", "value": []threat.Object{{"constraint": "equal", "object_type": x.Kind, "value": x.Value}}}}
-	} else if kept, ok := o[own+"fields"].(map[string]any); ok {
+		out["object"] = []threat.Object{
+			{
+				"relationship": "or",
+				"value":        []threat.Object{{"constraint": "equal", "object_type": x.Kind, "value": x.Value}},
+			},
+		}
+	} else if kept, ok := o[customPrefix+"fields"].(map[string]any); ok {
 		if object, ok := kept["object"].([]any); ok {
 			out["object"] = object
 		}

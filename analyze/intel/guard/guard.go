@@ -14,96 +14,117 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// Guard holds the lists. The zero value knows only what is never an indicator.
+// Guard holds the warning lists and the site's own addresses and names. The zero value rejects only values that can
+// never be indicators.
 type Guard struct {
-	Private bool // let private addresses pass: inside a government network, an attacker has one
+	Private bool // allow private addresses, which attackers inside a government network have
 
-	own      list
-	ownAbove map[string]bool // the domains above our names
-	lists    []*list
+	own          list
+	ownAncestors map[string]bool // the site's own names and their parent domains
+	lists        []*list
 }
 
-// The widest networks that pass. The largest blocks that are known to be hijacked are about this size.
+// These are the widest networks allowed. The largest blocks that are known to be hijacked are about this size.
 const (
 	bitsMin4 = 10
 	bitsMin6 = 24
 )
 
 var (
-	reserved = mustNetworks("0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "224.0.0.0/3", "::/64", "fe80::/10", "ff00::/8")
-	private  = mustNetworks("10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7")
+	reserved = mustNetworks("0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "224.0.0.0/3", "::/64", "fe80::/10",
+		"ff00::/8")
+	private = mustNetworks("10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7")
 )
 
-// emptyFile is its MD5, SHA-1, SHA-256 and SM3, which sandboxes put into feeds when a download fails.
-var emptyFile = []string{
+// emptyFileDigests are the MD5, SHA-1, SHA-256 and SM3 of an empty file, which sandboxes put into feeds when a download
+// fails.
+var emptyFileDigests = []string{
 	"d41d8cd98f00b204e9800998ecf8427e", "da39a3ee5e6b4b0d3255bfef95601890afd80709",
-	"e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855", "1ab21d8355cfa17f8e61194831e81a8f22bec8c728fefb747ed035eb5082aa2b",
+	"e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855",
+	"1ab21d8355cfa17f8e61194831e81a8f22bec8c728fefb747ed035eb5082aa2b",
 }
 
-// Own protects an address, a network, or a domain with all below it.
-func (g *Guard) Own(value string) error {
+// Protect marks an address, a network, or a domain with all its subdomains as the site's own, so that it is never an
+// indicator.
+func (g *Guard) Protect(value string) error {
 	x, _ := threat.ParseObservable("", value)
 	if x.Host() == "" {
 		return fmt.Errorf("%q is not an address, a network or a domain", value)
 	}
-	if g.ownAbove == nil {
-		g.own.values, g.ownAbove = map[string]bool{}, map[string]bool{}
+	if g.ownAncestors == nil {
+		g.own.values = map[string]bool{}
+		g.ownAncestors = map[string]bool{}
 	}
-	if p, numeric := parseNetwork(x.Host()); numeric {
+	if p, isNetwork := parseNetwork(x.Host()); isNetwork {
 		g.own.networks = g.own.networks.with(p)
 		return nil
 	}
 	g.own.add(x.Host())
-	for name := x.Host(); name != ""; name = parent(name) {
-		g.ownAbove[name] = true
+	for name := x.Host(); name != ""; name = parentDomain(name) {
+		g.ownAncestors[name] = true
 	}
 	return nil
 }
 
-// OwnHost is Own for what others report: it takes one address or name, and passes over a network or a public suffix, which would shield strangers.
-func (g *Guard) OwnHost(value string) {
+// ProtectHost is like Protect, for values that others report. It accepts a single address or name, and ignores a
+// network or a public suffix, which would also protect third parties.
+func (g *Guard) ProtectHost(value string) {
 	x, _ := threat.ParseObservable("", value)
-	if _, numeric := parseNetwork(x.Host()); x.Kind != threat.Network && (numeric || suffix(x.Host()) != x.Host()) {
-		_ = g.Own(value) // it has a host
+	if _, isNetwork := parseNetwork(x.Host()); x.Kind != threat.Network &&
+		(isNetwork || publicSuffix(x.Host()) != x.Host()) {
+		_ = g.Protect(value) // the only error is a missing host, which is excluded above
 	}
 }
 
-func parent(name string) string {
+func parentDomain(name string) string {
 	_, above, _ := strings.Cut(name, ".")
 	return above
 }
 
-// Check says why a value must be held back; "" lets it pass.
-func (g *Guard) Check(x threat.Observable) string {
-	host := x.Host()
-	p, numeric := parseNetwork(host)
-	domain := x.Kind == threat.Domain || x.Kind == threat.DomainPort
+// Check returns the reason why a value must be suppressed, or "" if it is allowed.
+func (g *Guard) Check(observable threat.Observable) string {
+	host := observable.Host()
+	p, isNetwork := parseNetwork(host)
+	domain := observable.Kind == threat.Domain || observable.Kind == threat.DomainPort
 	switch {
-	case slices.Contains(emptyFile, x.Value):
+	case slices.Contains(emptyFileDigests, observable.Value):
 		return "the digest of an empty file"
-	case numeric && (p.Bits() < bitsMin4 || p.Addr().Is6() && p.Bits() < bitsMin6):
+	case isNetwork && (p.Bits() < bitsMin4 || p.Addr().Is6() && p.Bits() < bitsMin6):
 		return "too wide a network"
-	case numeric && reserved.overlap(p):
+	case isNetwork && reserved.overlaps(p):
 		return "a reserved address"
-	case numeric && g.own.networks.overlap(p):
+	case isNetwork && g.own.networks.overlaps(p):
 		return "our own address"
-	case numeric && !g.Private && private.overlap(p):
+	case isNetwork && !g.Private && private.overlaps(p):
 		return "a private address"
-	case g.own.hasName(host, ""), domain && g.ownAbove[host]: // a sensor matches all below a domain
+	case g.own.hasName(host, ""), domain && g.ownAncestors[host]: // a sensor matches all subdomains of a domain
 		return "our own name"
-	case domain && suffix(host) == host:
+	case domain && publicSuffix(host) == host:
 		return "a suffix under which anybody has names"
 	}
 	for _, l := range g.lists {
-		if l.has(x) {
-			return "on the warning list " + strconv.Quote(l.name)
+		if l.has(observable) {
+			return describeList(l.name)
 		}
 	}
 	return ""
 }
 
-// CheckPattern says why a pattern must be held back: values that Check refuses are enough to fulfil it.
-func (g *Guard) CheckPattern(e pattern.Expr) (why string) {
+func describeList(name string) string { return "on the warning list " + strconv.Quote(name) }
+
+// FindList returns the name of the warning list for which Check or CheckPattern gave this reason.
+func (g *Guard) FindList(reason string) (name string, ok bool) {
+	for _, l := range g.lists {
+		if reason == describeList(l.name) {
+			return l.name, true
+		}
+	}
+	return "", false
+}
+
+// CheckPattern returns the reason why a pattern must be suppressed, which is when values that Check rejects are enough
+// to match it.
+func (g *Guard) CheckPattern(e pattern.Expr) (reason string) {
 	switch e := e.(type) {
 	case pattern.Observation:
 		return g.CheckPattern(e.Of)
@@ -111,27 +132,28 @@ func (g *Guard) CheckPattern(e pattern.Expr) (why string) {
 		return g.CheckPattern(e.Of)
 	case pattern.Join:
 		for _, term := range e.Terms {
-			one := g.CheckPattern(term)
-			if one == "" && e.Op != "OR" {
+			termReason := g.CheckPattern(term)
+			// A conjunction is safe if any term is. A disjunction is suppressed if any term is.
+			if termReason == "" && e.Op != "OR" {
 				return ""
 			}
-			why = cmp.Or(why, one)
+			reason = cmp.Or(reason, termReason)
 		}
 	case pattern.Comparison:
 		values, _ := threat.Alternatives(e)
 		for _, x := range values {
-			why = cmp.Or(why, g.Check(x))
+			reason = cmp.Or(reason, g.Check(x))
 		}
 	}
-	return why
+	return reason
 }
 
-func suffix(name string) string {
+func publicSuffix(name string) string {
 	public, _ := publicsuffix.PublicSuffix(name)
 	return public
 }
 
-// networks are sorted, and none lies in another.
+// networks is a sorted list in which no network contains another.
 type networks []netip.Prefix
 
 func mustNetworks(texts ...string) (all networks) {
@@ -161,10 +183,10 @@ func (n networks) sorted() (outer networks) {
 	return outer
 }
 
-// with sorts anew only where it must: a site may own a hundred thousand addresses.
+// with returns n with p added. It sorts again only when necessary, because a site may own a hundred thousand addresses.
 func (n networks) with(p netip.Prefix) networks {
 	switch i, _ := slices.BinarySearchFunc(n, p, byAddress); {
-	case !n.overlap(p):
+	case !n.overlaps(p):
 		return slices.Insert(n, i, p)
 	case p.IsSingleIP():
 		return n
@@ -172,7 +194,7 @@ func (n networks) with(p netip.Prefix) networks {
 	return append(n, p).sorted()
 }
 
-func (n networks) overlap(p netip.Prefix) bool {
+func (n networks) overlaps(p netip.Prefix) bool {
 	i, _ := slices.BinarySearchFunc(n, p, byAddress)
 	return i < len(n) && n[i].Overlaps(p) || i > 0 && n[i-1].Overlaps(p)
 }

@@ -17,30 +17,31 @@ import (
 
 // list is one warning list.
 type list struct {
-	name        string
-	below       bool // a name stands for those below it too
-	values      map[string]bool
-	networks    networks
-	parts       []string
-	expressions []*regexp.Regexp
+	name            string
+	matchSubdomains bool // a name also matches its subdomains
+	values          map[string]bool
+	networks        networks
+	substrings      []string
+	expressions     []*regexp.Regexp
 }
 
 // Substrings and expressions are tried one by one on every value.
 const (
-	partsMax           = 10_000
+	substringsMax      = 10_000
 	expressionsMax     = 1000
 	expressionBytesMax = 256
 	instructionsMax    = 1000
 )
 
-// Read adds a warning list: MISP's JSON, or a text with a value on each line. A list that cannot be used whole is refused, for it would guard less
-// than its user believes.
+// Read adds a warning list: MISP's JSON, or a text with one value per line. A list that is only partly usable is
+// rejected, because it would protect less than its user expects.
 func (g *Guard) Read(name string, r io.Reader) error {
-	file, err := document.Read(r, document.Foreign())
+	file, err := document.Read(r, document.UntrustedLimits())
 	if err != nil {
 		return err
 	}
-	kind, entries := cmp.Or(file.Root.Text("type"), "string"), file.Root.Texts("list")
+	kind := cmp.Or(file.Root.Text("type"), "string")
+	entries := file.Root.Texts("list")
 	if file.Syntax == document.Lines {
 		kind = "hostname"
 		for line := range strings.Lines(string(file.Text)) {
@@ -50,13 +51,17 @@ func (g *Guard) Read(name string, r io.Reader) error {
 	} else if !file.Root.Has("list") {
 		return errors.New(`not a warning list: it has no "list"`)
 	}
-	l := &list{name: cmp.Or(file.Root.Text("name"), name), below: kind == "hostname", values: map[string]bool{}}
+	l := &list{
+		name:            cmp.Or(file.Root.Text("name"), name),
+		matchSubdomains: kind == "hostname",
+		values:          map[string]bool{},
+	}
 	for _, entry := range entries {
 		switch kind {
 		case "string", "hostname", "cidr":
 			l.add(entry)
 		case "substring":
-			l.parts = append(l.parts, strings.ToLower(entry))
+			l.substrings = append(l.substrings, strings.ToLower(entry))
 		case "regex":
 			if err := l.addExpression(entry); err != nil {
 				return err
@@ -64,8 +69,9 @@ func (g *Guard) Read(name string, r io.Reader) error {
 		default:
 			return fmt.Errorf("the type %q is not string, hostname, cidr, substring or regex", kind)
 		}
-		if len(l.parts) > partsMax || len(l.expressions) > expressionsMax {
-			return fmt.Errorf("%w: more than %d substrings or %d expressions", document.ErrTooLarge, partsMax, expressionsMax)
+		if len(l.substrings) > substringsMax || len(l.expressions) > expressionsMax {
+			return fmt.Errorf("%w: more than %d substrings or %d expressions", document.ErrTooLarge, substringsMax,
+				expressionsMax)
 		}
 	}
 	l.networks = l.networks.sorted()
@@ -81,12 +87,12 @@ func (l *list) add(entry string) {
 		l.networks = append(l.networks, p)
 		return
 	}
-	value, _ := threat.NormalDomain(strings.TrimSuffix(entry, "/")) // anything else is brought to lower case
+	value, _ := threat.NormalDomain(strings.TrimSuffix(entry, "/")) // a value that is not a domain is still lower-cased
 	l.values[value] = true
-	l.below = l.below || strings.HasPrefix(entry, ".")
+	l.matchSubdomains = l.matchSubdomains || strings.HasPrefix(entry, ".")
 }
 
-// delimited is how PHP writes an expression.
+// delimited matches a regular expression with PHP-style delimiters.
 var delimited = regexp.MustCompile(`^/(.*)/[a-z]*$`)
 
 func (l *list) addExpression(entry string) error {
@@ -101,9 +107,9 @@ func (l *list) addExpression(entry string) error {
 	return nil
 }
 
-// hasName looks for a name and for the domains above it, short of stop.
+// hasName reports whether the list has name or one of its parent domains, up to but excluding stop.
 func (l *list) hasName(name, stop string) bool {
-	for ; name != "" && name != stop; name = parent(name) {
+	for ; name != "" && name != stop; name = parentDomain(name) {
 		if l.values[name] {
 			return true
 		}
@@ -111,20 +117,22 @@ func (l *list) hasName(name, stop string) bool {
 	return false
 }
 
-func (l *list) has(x threat.Observable) bool {
-	value := strings.ToLower(strings.TrimSuffix(x.Value, "/"))
-	if l.values[value] || slices.ContainsFunc(l.parts, func(part string) bool { return strings.Contains(value, part) }) ||
-		slices.ContainsFunc(l.expressions, func(e *regexp.Regexp) bool { return e.MatchString(x.Value) }) {
+func (l *list) has(observable threat.Observable) bool {
+	value := strings.ToLower(strings.TrimSuffix(observable.Value, "/"))
+	if l.values[value] ||
+		slices.ContainsFunc(l.substrings, func(part string) bool { return strings.Contains(value, part) }) ||
+		slices.ContainsFunc(l.expressions, func(e *regexp.Regexp) bool { return e.MatchString(observable.Value) }) {
 		return true
 	}
-	if x.Kind == threat.URL { // one file on a popular host can well be malware
-		if u, err := url.Parse(x.Value); err == nil && u.RequestURI() != "/" {
+	if observable.Kind == threat.URL { // a single file on a popular host may be malware
+		if u, err := url.Parse(observable.Value); err == nil && u.RequestURI() != "/" {
 			return false
 		}
 	}
-	host := x.Host()
+	host := observable.Host()
 	if p, ok := parseNetwork(host); ok {
-		return l.networks.overlap(p)
+		return l.networks.overlaps(p)
 	}
-	return host != "" && (l.values[host] || l.below && l.hasName(host, suffix(host))) // that duckdns.org is popular says nothing of its customers
+	// stop at the public suffix: listing duckdns.org does not cover its customers
+	return host != "" && (l.values[host] || l.matchSubdomains && l.hasName(host, publicSuffix(host)))
 }

@@ -13,19 +13,20 @@ import (
 )
 
 type row struct {
-	hash                 [2]uint32 // in halves, or the row would be padded to 24 bytes
+	hash                 [2]uint32 // in two halves, or the row would be padded to 24 bytes
 	profile, seen, until uint32
 }
 
 func hashOf(seed maphash.Seed, k intel.Kind, value []byte) [2]uint32 {
 	if k == intel.IP {
-		a, _ := netip.ParseAddr(string(value)) // what is none is never asked for
+		a, _ := netip.ParseAddr(string(value)) // an invalid address is never looked up
 		return hashOfAddr(seed, a)
 	}
 	return halves(maphash.Bytes(seed, value) + uint64(k))
 }
 
-// hashOfAddr spares the packet path writing addresses as text, which costs more than all the rest.
+// hashOfAddr hashes the binary address, because formatting it as text would cost the packet path more than the rest of
+// the lookup.
 func hashOfAddr(seed maphash.Seed, a netip.Addr) [2]uint32 {
 	raw := a.As16()
 	return halves(maphash.Bytes(seed, raw[:]))
@@ -33,7 +34,8 @@ func hashOfAddr(seed maphash.Seed, a netip.Addr) [2]uint32 {
 
 func halves(h uint64) [2]uint32 { return [2]uint32{uint32(h >> 32), uint32(h)} }
 
-// Table is a part in memory.
+// Table is a part in memory. A part is one compressed block of a source's claims, which are its statements about
+// indicator values.
 type Table struct {
 	rows     []row
 	profiles []profile
@@ -41,34 +43,40 @@ type Table struct {
 	counts   [intel.Kinds]int
 
 	Patterns  []string // the only values that a table keeps
-	Platforms []string // that its claims say are affected
-	Bytes     int      // of memory, with its share of an index
+	Platforms []string // the platforms that its claims name as affected
+	Bytes     int      // memory use, including its share of an index
 }
 
-// Load reads a part. The tables of an index have its seed.
+// Load decodes a part. All tables of an index must use the seed of that index.
 func Load(seed maphash.Seed, part []byte) (t *Table, err error) {
 	t = &Table{}
 	t.profiles, err = unpack(part, func(p *profile, value []byte, r row) {
 		switch p.kind {
 		case intel.URL:
 			c := claim.Claim{Value: string(value), Profile: p.Profile}
-			value = []byte(c.Sought())
+			value = []byte(c.LookupValue())
 		case intel.CIDR:
-			if network, err := netip.ParsePrefix(string(value)); err == nil && network.Bits() >= 8 { // no guard lets a wider one pass
+			// package guard rejects wider networks
+			if network, err := netip.ParsePrefix(string(value)); err == nil && network.Bits() >= 8 {
 				t.networks, t.Bytes = append(t.networks, network.Masked()), t.Bytes+int(unsafe.Sizeof(network))
 			}
 		case intel.Pattern:
-			t.Patterns, t.Bytes = append(t.Patterns, string(value)), t.Bytes+len(value)
+			t.Patterns = append(t.Patterns, string(value))
+			t.Bytes = t.Bytes + len(value)
 		}
 		r.hash = hashOf(seed, p.kind, value)
 		t.rows = append(t.rows, r)
 		t.counts[p.kind]++
 	})
-	t.rows, t.profiles = slices.Clone(t.rows), slices.Clone(t.profiles) // without the room that append has left
+	// drop the spare capacity left by append
+	t.rows = slices.Clone(t.rows)
+	t.profiles = slices.Clone(t.profiles)
+	// The index takes about 7 more bytes per row.
 	t.Bytes += len(t.rows) * (int(unsafe.Sizeof(row{})) + 7)
 	for _, p := range t.profiles {
 		t.Bytes += int(unsafe.Sizeof(p))
-		for _, text := range append([]string{p.Name, p.Stage, p.Family, p.Actor, p.Platform, p.Description}, p.Tags...) {
+		for _, text := range append([]string{p.Name, p.Stage, p.Family, p.Actor, p.Platform, p.Description},
+			p.Tags...) {
 			t.Bytes += len(text) + 8
 		}
 		if p.Platform != "" && !p.Benign && !p.Revoked {
@@ -83,20 +91,25 @@ func Load(seed maphash.Seed, part []byte) (t *Table, err error) {
 // Len is the number of claims.
 func (t *Table) Len() int { return len(t.rows) }
 
-// Claim is that of a row, without its value.
+// Claim returns the claim in row i, without its value.
 func (t *Table) Claim(i int) claim.Claim {
 	r := &t.rows[i]
-	return claim.Claim{Profile: t.profiles[r.profile].Profile, Seen: moment(r.seen), Until: moment(r.until)}
+	return claim.Claim{
+		Profile: t.profiles[r.profile].Profile,
+		Seen:    timeFromSeconds(r.seen),
+		Until:   timeFromSeconds(r.until),
+	}
 }
 
-// A slot is the number of a row, counted from 1 through all tables, below a few bits of its hash. Those spare most looks at the row itself.
+// A slot holds a row number, counted from 1 across all tables, in its low bits and a few bits of the row's hash in its
+// high bits. The hash bits avoid most reads of the row itself.
 const (
 	numberBits = 25
 	// ClaimsMax is how many rows the tables of an index may have together.
 	ClaimsMax = 1<<numberBits - 1
 )
 
-// Place is where a claim stands.
+// Place is the location of a claim.
 type Place struct{ Source, Part, Row int }
 
 // Index finds the claims of several sources.
@@ -106,12 +119,14 @@ type Index struct {
 	filters [intel.Kinds]filter
 	slots   []uint32
 	starts  []int   // the number of each table's first row
-	places  []Place // … and its place
-	first   []int   // by source: where its tables begin in those two
+	places  []Place // the place of each table's first row
+	first   []int   // by source: the index of its first table in starts and places
 
-	overruled, shared bitset // by number
-	counts            [intel.Kinds]int
-	lengths           map[uint32][]uint8 // of the networks in a block, the longest first
+	// These are indexed by row number. superseded is set if the row's source has a later claim about its value, and
+	// shared if another source has a claim about it.
+	superseded, shared bitset
+	counts             [intel.Kinds]int
+	lengths            map[uint32][]uint8 // by address block: the prefix lengths of its networks, longest first
 }
 
 type bitset []uint64
@@ -119,7 +134,7 @@ type bitset []uint64
 func (b bitset) set(i int)      { b[i/64] |= 1 << (i % 64) }
 func (b bitset) has(i int) bool { return b[i/64]&(1<<(i%64)) != 0 }
 
-// New indexes the tables of each source, the oldest first. The caller keeps them within ClaimsMax.
+// New indexes the tables of each source, which are ordered oldest first. The caller keeps the total within ClaimsMax.
 func New(seed maphash.Seed, sources [][]*Table) *Index {
 	x := &Index{seed: seed, sources: sources, lengths: map[uint32][]uint8{}}
 	next := 1
@@ -135,7 +150,9 @@ func New(seed maphash.Seed, sources [][]*Table) *Index {
 			}
 		}
 	}
-	x.slots, x.overruled, x.shared = scattered[uint32](next*4/3+1), make(bitset, next/64+1), make(bitset, next/64+1)
+	x.slots = scattered[uint32](next*4/3 + 1)
+	x.superseded = make(bitset, next/64+1)
+	x.shared = make(bitset, next/64+1)
 	for k, n := range x.counts {
 		x.filters[k] = newFilter(n)
 	}
@@ -151,96 +168,102 @@ func New(seed maphash.Seed, sources [][]*Table) *Index {
 	return x
 }
 
-// Of tells whether the index is that of these very tables.
-func (x *Index) Of(sources [][]*Table) bool {
-	return slices.EqualFunc(x.sources, sources, slices.Equal)
+// BuiltFrom reports whether the index was built from exactly these tables.
+func (in *Index) BuiltFrom(sources [][]*Table) bool {
+	return slices.EqualFunc(in.sources, sources, slices.Equal)
 }
 
-func (x *Index) insert(source, number int, hash [2]uint32) {
-	i := x.home(hash)
-	for ; x.slots[i] != 0; i = x.after(i) {
-		at, same := x.holds(i, hash)
-		if same && at.Source == source { // sources are inserted one after the other, so all others have been passed
-			x.overruled.set(x.number(at))
+func (in *Index) insert(source, number int, hash [2]uint32) {
+	i := in.homeSlot(hash)
+	for ; in.slots[i] != 0; i = in.nextSlot(i) {
+		at, same := in.matchSlot(i, hash)
+		// sources are inserted in order, so the slots of all other sources came earlier
+		if same && at.Source == source {
+			in.superseded.set(in.number(at))
 			break
 		}
 		if same {
-			x.shared.set(x.number(at))
-			x.shared.set(number)
+			in.shared.set(in.number(at))
+			in.shared.set(number)
 		}
 	}
-	x.slots[i] = hash[1]<<numberBits | uint32(number)
+	in.slots[i] = hash[1]<<numberBits | uint32(number)
 }
 
-func (x *Index) home(hash [2]uint32) int {
-	i, _ := bits.Mul32(hash[0], uint32(len(x.slots)))
+func (in *Index) homeSlot(hash [2]uint32) int {
+	// The high half of the product maps the hash to a slot without a division.
+	i, _ := bits.Mul32(hash[0], uint32(len(in.slots)))
 	return int(i)
 }
 
-func (x *Index) after(i int) int {
-	if i++; i == len(x.slots) {
+func (in *Index) nextSlot(i int) int {
+	i++
+	if i == len(in.slots) {
 		return 0
 	}
 	return i
 }
 
-// holds tells whether a slot is that of a hash, and where its row stands.
-func (x *Index) holds(slot int, hash [2]uint32) (at Place, same bool) {
-	if x.slots[slot]&^ClaimsMax != hash[1]<<numberBits {
+// matchSlot reports whether a slot belongs to a hash, and returns the place of its row.
+func (in *Index) matchSlot(slot int, hash [2]uint32) (at Place, same bool) {
+	if in.slots[slot]&^ClaimsMax != hash[1]<<numberBits {
 		return at, false
 	}
-	number := int(x.slots[slot] & ClaimsMax)
-	behind, _ := slices.BinarySearch(x.starts, number+1)
-	at = x.places[behind-1]
-	at.Row = number - x.starts[behind-1]
-	return at, x.hashAt(at) == hash
+	number := int(in.slots[slot] & ClaimsMax)
+	next, _ := slices.BinarySearch(in.starts, number+1)
+	at = in.places[next-1]
+	at.Row = number - in.starts[next-1]
+	return at, in.hashAt(at) == hash
 }
 
-func (x *Index) number(at Place) int { return x.starts[x.first[at.Source]+at.Part] + at.Row }
+func (in *Index) number(at Place) int { return in.starts[in.first[at.Source]+at.Part] + at.Row }
 
-func (x *Index) hashAt(at Place) [2]uint32 { return x.sources[at.Source][at.Part].rows[at.Row].hash }
+func (in *Index) hashAt(at Place) [2]uint32 { return in.sources[at.Source][at.Part].rows[at.Row].hash }
 
-// Count is the number of rows of a kind, in force or not.
-func (x *Index) Count(k intel.Kind) int { return x.counts[k] }
+// Count returns the number of rows of a kind, including those that are not in force.
+func (in *Index) Count(k intel.Kind) int { return in.counts[k] }
 
-// Find appends where the last word of each source on a value stands, in the order of the sources.
-func (x *Index) Find(to []Place, k intel.Kind, value []byte) []Place {
-	if hash := hashOf(x.seed, k, value); x.filters[k].mayHave(hash) {
-		return x.find(to, hash)
+// Find appends the place of each source's latest claim about a value, in the order of the sources.
+func (in *Index) Find(to []Place, k intel.Kind, value []byte) []Place {
+	if hash := hashOf(in.seed, k, value); in.filters[k].mayHave(hash) {
+		return in.find(to, hash)
 	}
 	return to
 }
 
-// HasAddr tells whether Find would find an address.
-func (x *Index) HasAddr(a netip.Addr) bool {
-	hash := hashOfAddr(x.seed, a)
-	return x.filters[intel.IP].mayHave(hash) && x.find(nil, hash) != nil
+// HasAddr reports whether Find would find an address.
+func (in *Index) HasAddr(a netip.Addr) bool {
+	hash := hashOfAddr(in.seed, a)
+	return in.filters[intel.IP].mayHave(hash) && in.find(nil, hash) != nil
 }
 
-func (x *Index) find(to []Place, hash [2]uint32) []Place {
-	for i := x.home(hash); x.slots[i] != 0; i = x.after(i) {
-		if at, same := x.holds(i, hash); same {
+func (in *Index) find(to []Place, hash [2]uint32) []Place {
+	for i := in.homeSlot(hash); in.slots[i] != 0; i = in.nextSlot(i) {
+		if at, same := in.matchSlot(i, hash); same {
 			to = append(to, at)
 		}
 	}
 	return to
 }
 
-// Overruled tells that the source has spoken of the value again since.
-func (x *Index) Overruled(at Place) bool { return x.overruled.has(x.number(at)) }
+// Superseded reports whether the source has a later claim about the same value.
+func (in *Index) Superseded(at Place) bool { return in.superseded.has(in.number(at)) }
 
-// All shows what Find would say, for each value once: by sources, and within one the newest first. The slice is used again.
-func (x *Index) All() iter.Seq[[]Place] {
+// All yields the result of Find once for each value, ordered by source and newest first within a source. The slice is
+// reused.
+func (in *Index) All() iter.Seq[[]Place] {
 	return func(yield func([]Place) bool) {
 		var places []Place
-		for s, tables := range x.sources {
+		for s, tables := range in.sources {
 			for p, t := range slices.Backward(tables) {
 				for r := t.Len() - 1; r >= 0; r-- {
 					at := Place{s, p, r}
-					if places = append(places[:0], at); x.shared.has(x.number(at)) {
-						places = x.find(places[:0], x.hashAt(at))
+					places = append(places[:0], at)
+					if in.shared.has(in.number(at)) {
+						places = in.find(places[:0], in.hashAt(at))
 					}
-					if !x.Overruled(at) && places[0] == at && !yield(places) {
+					// A value that several sources share is yielded only at its first source.
+					if !in.Superseded(at) && places[0] == at && !yield(places) {
 						return
 					}
 				}
@@ -249,8 +272,8 @@ func (x *Index) All() iter.Seq[[]Place] {
 	}
 }
 
-// block numbers the first 16 bits of an address, the two families apart.
-func block(a netip.Addr) uint32 {
+// addressBlock returns the first 16 bits of an address, with an extra bit that separates IPv6 from IPv4.
+func addressBlock(a netip.Addr) uint32 {
 	b := a.As16()
 	if a.Is4() {
 		return uint32(b[12])<<8 | uint32(b[13])
@@ -258,14 +281,17 @@ func block(a netip.Addr) uint32 {
 	return 1<<16 | uint32(b[0])<<8 | uint32(b[1])
 }
 
-func (x *Index) addNetwork(p netip.Prefix) {
+func (in *Index) addNetwork(p netip.Prefix) {
+	// A network wider than /16 spans several address blocks.
 	for i := range uint32(1) << max(0, 16-p.Bits()) {
-		b := block(p.Addr()) + i
-		if at, there := slices.BinarySearchFunc(x.lengths[b], p.Bits(), func(have uint8, want int) int { return want - int(have) }); !there {
-			x.lengths[b] = slices.Insert(x.lengths[b], at, uint8(p.Bits()))
+		b := addressBlock(p.Addr()) + i
+		if at, found := slices.BinarySearchFunc(in.lengths[b], p.Bits(), func(have uint8, want int) int {
+			return want - int(have)
+		}); !found {
+			in.lengths[b] = slices.Insert(in.lengths[b], at, uint8(p.Bits()))
 		}
 	}
 }
 
-// Lengths are those of the networks that may lie around an address, the longest first.
-func (x *Index) Lengths(a netip.Addr) []uint8 { return x.lengths[block(a)] }
+// PrefixLengths returns the prefix lengths of the networks that may contain an address, longest first.
+func (in *Index) PrefixLengths(a netip.Addr) []uint8 { return in.lengths[addressBlock(a)] }

@@ -13,15 +13,19 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
+// node is a parsed JSON value. Its methods take paths, in which "|" separates alternatives, "/" descends, "*" matches
+// any name and "." is the node itself. Text and Skip mark a value as read, and Peek does not.
 type node = document.Node
 
-// Is tells whether a JSON document is MISP's.
+// Is reports whether a JSON document is in MISP's format.
 func Is(root *node) bool {
-	return root.Has("Event|Attribute|Orgc|threat_level_id") || root.Has("info") && root.Has("uuid|Object") || root.First("Object").Has("Attribute") ||
-		root.Has("response") && (root.First("response") == nil || root.First("response").Has("Event|Attribute|Object|info"))
+	return root.Has("Event|Attribute|Orgc|threat_level_id") || root.Has("info") && root.Has("uuid|Object") ||
+		root.First("Object").Has("Attribute") ||
+		root.Has("response") &&
+			(root.First("response") == nil || root.First("response").Has("Event|Attribute|Object|info"))
 }
 
-// Manifest gives the UUIDs of the events that a feed lists; nil for a document that is no manifest.
+// Manifest returns the UUIDs of the events that a feed lists, or nil if the document is not a manifest.
 func Manifest(root *node) []string {
 	var ids []string
 	for _, n := range root.All("*") {
@@ -48,22 +52,23 @@ type reader struct {
 	into   *threat.Collection
 	losses *document.Losses
 	event  threat.Object
-	light  string            // the event's, which holds for all in it
+	tlp    string            // the event's TLP label, which applies to all its members
 	ids    map[string]string // of its members, by UUID
 }
 
 func (r *reader) read(n *node) {
-	e := r.begin("report", n, n.Peek("info")+n.Peek("date"), eventFields)
+	e := r.readCommon("report", n, n.Peek("info")+n.Peek("date"), eventFields)
 	e.Set("name", n.Text("info"))
-	e.Set(own+"analysis", cmp.Or(e.Text(own+"analysis"), "0")) // by this the writer knows a report that was an event
+	// marks the report as a former event for the writer
+	e.Set(mispPropertyPrefix+"analysis", cmp.Or(e.Text(mispPropertyPrefix+"analysis"), "0"))
 	e.SetTime("published", n.Time("publish_timestamp"))
 	if name := n.Text("Orgc/name"); name != "" {
 		org := threat.New("identity", cmp.Or(n.Text("Orgc/uuid"), name))
 		org["name"], org["identity_class"], e["created_by_ref"] = name, "organization", org.ID()
 		org.SetTime("modified", e.Time("modified"))
-		defer r.addOnce(org) // last, for the event may hold it in full
+		defer r.addOnce(org) // last, because the event may contain the full object
 	}
-	r.event, r.light = e, r.into.TLP(e)
+	r.event, r.tlp = e, r.into.TLP(e)
 	for _, a := range n.All("Attribute") {
 		r.attribute(a, nil)
 	}
@@ -71,7 +76,8 @@ func (r *reader) read(n *node) {
 	sources := make([]string, len(objects))
 	for i, object := range objects {
 		sources[i] = r.object(object)
-		if id := object.Peek("uuid"); id != "" && r.into.Get(sources[i]) != nil { // one that STIX does not allow has been replaced
+		// a UUID that STIX does not allow has been replaced
+		if id := object.Peek("uuid"); id != "" && r.into.Get(sources[i]) != nil {
 			r.ids[id] = sources[i]
 		}
 	}
@@ -80,7 +86,7 @@ func (r *reader) read(n *node) {
 	}
 	r.galaxies(n)
 	for _, report := range n.All("EventReport") {
-		note := r.begin("note", report, report.Peek("content"), nil)
+		note := r.readCommon("note", report, report.Peek("content"), nil)
 		note["content"] = report.Text("content")
 		note.Set("abstract", report.Text("name"))
 		note.Append("object_refs", e.ID())
@@ -89,14 +95,15 @@ func (r *reader) read(n *node) {
 	if e["object_refs"] == nil { // a report must refer to something
 		e.Append("object_refs", cmp.Or(e.Text("created_by_ref"), e.ID()))
 	}
-	if e["name"] != nil || n.Has("uuid") { // the answer to a search has no event around it
+	if e["name"] != nil || n.Has("uuid") { // a search response has no enclosing event
 		e["name"] = e.Text("name")
 		r.into.Add(e, r.losses)
 	}
 }
 
-// begin reads what all things in MISP have. The seed stands in for a missing UUID.
-func (r *reader) begin(kind string, n *node, seed string, fields []string) threat.Object {
+// readCommon creates an object from the fields that all MISP records have. If the UUID is missing, the ID is derived
+// from seed.
+func (r *reader) readCommon(kind string, n *node, seed string, fields []string) threat.Object {
 	o := threat.New(kind, cmp.Or(n.Text("uuid"), r.event.ID()+seed))
 	o.SetTime("modified", cmp.Or(n.Time("timestamp"), r.event.Time("modified")))
 	o.Set("description", n.Text("comment"))
@@ -110,15 +117,16 @@ func (r *reader) begin(kind string, n *node, seed string, fields []string) threa
 		}
 	}
 	for _, name := range n.Texts("Tag/name") {
-		tag(o, name)
+		applyTag(o, name)
 	}
-	if o["object_marking_refs"] == nil || r.light == threat.Red && r.into.TLP(o) != threat.Red {
-		o.Label(r.light)
+	// A member inherits the event's TLP label if it has none, and always if that label is red.
+	if o["object_marking_refs"] == nil || r.tlp == threat.Red && r.into.TLP(o) != threat.Red {
+		o.Label(r.tlp)
 	}
 	return o
 }
 
-func tag(o threat.Object, name string) {
+func applyTag(o threat.Object, name string) {
 	key, value, _ := strings.Cut(name, "=")
 	value = strings.Trim(value, `"`)
 	switch key {
@@ -154,38 +162,45 @@ func (r *reader) addOnce(o threat.Object) {
 	}
 }
 
-// severities are ours for MISP's high, medium and low.
+// severities maps MISP's threat levels high, medium and low to alert levels.
 var severities = map[string]int{"1": 2, "2": 3, "3": 4}
 
+// attribute reads one attribute of an event, or of the MISP object parent. It becomes an indicator only if it is meant
+// for detection (to_ids) and a pattern can express it.
 func (r *reader) attribute(n *node, parent threat.Object) {
-	kind, value, detect := n.Text("type"), n.Text("value"), n.Bool("to_ids")
+	kind := n.Text("type")
+	value := n.Text("value")
+	forDetection := n.Bool("to_ids")
 	if kind == "" || value == "" {
 		r.into.Skip(r.losses, "attribute", "has no type or no value", n.Peek("uuid"))
 		return
 	}
 	seed := parent.ID() + kind + value
 	var o threat.Object
-	switch text := patternOf(kind, value); {
-	case detect && text != "":
-		o = r.begin("indicator", n, seed, attributeFields)
-		o["pattern"], o["pattern_type"] = text, cmp.Or(languages[kind], "stix")
+	switch pattern := patternOf(kind, value); {
+	case forDetection && pattern != "":
+		o = r.readCommon("indicator", n, seed, attributeFields)
+		o["pattern"], o["pattern_type"] = pattern, cmp.Or(patternTypes[kind], "stix")
 		o.Set("name", threat.Brief(r.event.Text("name")))
 		o.SetTime("valid_from", n.Time("first_seen"))
-		if severity, ok := severities[r.event.Text(own+"threat_level_id")]; ok && o[threat.Severity] == nil {
+		if severity, ok := severities[r.event.Text(mispPropertyPrefix+
+			"threat_level_id")]; ok && o[threat.Severity] == nil {
 			o.SetInt(threat.Severity, severity)
 		}
 	case kind == "vulnerability":
-		o = r.begin("vulnerability", n, seed, attributeFields)
+		o = r.readCommon("vulnerability", n, seed, attributeFields)
 		o["name"] = value
 	default:
-		o = r.begin("x-misp-attribute", n, seed, attributeFields)
-		if detect && threat.IsKind(kind) {
+		o = r.readCommon("x-misp-attribute", n, seed, attributeFields)
+		if forDetection && threat.IsKind(kind) {
 			r.into.Skip(r.losses, "attribute "+kind, "kept, but not as an indicator: no pattern says it", value)
-		} else if detect {
+		} else if forDetection {
 			r.losses.Add("attribute "+kind, "kept, but not as an indicator: no pattern says it", value)
 		}
 	}
-	o[own+"type"], o[own+"value"], o[own+"to_ids"] = kind, value, detect
+	o[mispPropertyPrefix+"type"] = kind
+	o[mispPropertyPrefix+"value"] = value
+	o[mispPropertyPrefix+"to_ids"] = forDetection
 	if parent.Bool("revoked") {
 		o["revoked"] = true
 	}
@@ -205,13 +220,13 @@ func (r *reader) attribute(n *node, parent threat.Object) {
 	}
 }
 
-func (r *reader) sighting(n *node, of string) {
+func (r *reader) sighting(n *node, sightedID string) {
 	kind := "sighting"
 	if cmp.Or(n.Peek("type"), "0") != "0" { // a false positive or an expiry must not count as seen
 		kind = "x-misp-sighting"
 	}
-	o := r.begin(kind, n, of+n.Peek("date_sighting")+n.Peek("id"), []string{"type", "source"})
-	o["sighting_of_ref"] = of
+	o := r.readCommon(kind, n, sightedID+n.Peek("date_sighting")+n.Peek("id"), []string{"type", "source"})
+	o["sighting_of_ref"] = sightedID
 	o.SetTime("first_seen", n.Time("date_sighting"))
 	o.Set(threat.Source, n.Text("Organisation/name"))
 	r.add(o)
@@ -219,10 +234,10 @@ func (r *reader) sighting(n *node, of string) {
 
 func (r *reader) object(n *node) (id string) {
 	name := n.Text("name")
-	if kind, ok := strings.CutPrefix(name, foreign); ok && n.Peek("template_uuid") == template(kind) {
-		return r.foreignObject(kind, n)
+	if kind, ok := strings.CutPrefix(name, stixObjectPrefix); ok && n.Peek("template_uuid") == templateUUID(kind) {
+		return r.readSTIXObject(kind, n)
 	}
-	o := r.begin("x-misp-object", n, name+strconv.Itoa(len(r.ids)), objectFields)
+	o := r.readCommon("x-misp-object", n, name+strconv.Itoa(len(r.ids)), objectFields)
 	o.Set("name", name)
 	for _, a := range n.All("Attribute") {
 		r.attribute(a, o)
@@ -231,7 +246,8 @@ func (r *reader) object(n *node) (id string) {
 	return o.ID()
 }
 
-func (r *reader) foreignObject(kind string, n *node) (id string) {
+// readSTIXObject restores a STIX object that the writer wrapped in a MISP object, with one attribute for each property.
+func (r *reader) readSTIXObject(kind string, n *node) (id string) {
 	o := threat.Object{"type": kind, "id": kind + "--" + n.Text("uuid")}
 	for _, a := range n.All("Attribute") {
 		var value any = a.Text("value")
@@ -251,7 +267,7 @@ func (r *reader) foreignObject(kind string, n *node) (id string) {
 		o["revoked"] = true
 	}
 	if r.into.TLP(o) == "" {
-		o.Label(r.light)
+		o.Label(r.tlp)
 	}
 	r.add(o)
 	return o.ID()
@@ -265,29 +281,47 @@ func (r *reader) references(source string, object *node) {
 			continue
 		}
 		n.Skip("referenced_uuid|object_uuid|source_uuid")
-		o := r.begin("relationship", n, source+n.Peek("relationship_type")+target, nil)
+		o := r.readCommon("relationship", n, source+n.Peek("relationship_type")+target, nil)
 		maps.Copy(o, threat.Relate(threat.UUID(o.ID()), source, n.Text("relationship_type"), target))
 		r.add(o)
 	}
 }
 
-// clusterTypes are the types of STIX by how the type of a cluster ends.
+// clusterTypes maps the suffix of a galaxy cluster's type to a STIX type.
 var clusterTypes = map[string]string{
-	"threat-actor": "threat-actor", "activity-group": "threat-actor", "intrusion-set": "intrusion-set", "attack-pattern": "attack-pattern",
-	"course-of-action": "course-of-action", "tool": "tool", "exploit-kit": "tool", "malware": "malware", "ransomware": "malware", "rat": "malware",
-	"malpedia": "malware", "stealer": "malware", "banker": "malware", "backdoor": "malware", "botnet": "malware", "android": "malware",
+	"threat-actor":     "threat-actor",
+	"activity-group":   "threat-actor",
+	"intrusion-set":    "intrusion-set",
+	"attack-pattern":   "attack-pattern",
+	"course-of-action": "course-of-action",
+	"tool":             "tool",
+	"exploit-kit":      "tool",
+	"malware":          "malware",
+	"ransomware":       "malware",
+	"rat":              "malware",
+	"malpedia":         "malware",
+	"stealer":          "malware",
+	"banker":           "malware",
+	"backdoor":         "malware",
+	"botnet":           "malware",
+	"android":          "malware",
 }
 
+// galaxies reads the galaxy clusters of an event or an attribute, which name actors, malware and techniques, and
+// returns their IDs.
 func (r *reader) galaxies(parent *node) (ids []string) {
 	for _, n := range parent.All("Galaxy/GalaxyCluster") {
-		galaxy, name, kind := n.Text("type"), n.Text("value"), "x-misp-galaxy-cluster"
+		galaxy := n.Text("type")
+		name := n.Text("value")
+		kind := "x-misp-galaxy-cluster"
 		for ending, known := range clusterTypes {
 			if strings.HasSuffix("-"+galaxy, "-"+ending) {
 				kind = known
 			}
 		}
 		o := threat.New(kind, galaxy+"="+name) // older MISPs give all clusters of a galaxy one UUID
-		o["name"], o[own+"galaxy"] = name, galaxy
+		o["name"] = name
+		o[mispPropertyPrefix+"galaxy"] = galaxy
 		o.Set("description", n.Text("description"))
 		o.SetTime("modified", r.event.Time("modified"))
 		o.Append("labels", n.Texts("tag_name")...)
@@ -297,11 +331,11 @@ func (r *reader) galaxies(parent *node) (ids []string) {
 		if kind == "malware" {
 			o["is_family"] = true
 		}
-		o.Set(own+"uuid", n.Text("uuid"))
+		o.Set(mispPropertyPrefix+"uuid", n.Text("uuid"))
 		o.Set(threat.Source, n.Text("source"))
-		o.Append(own+"authors", n.Texts("authors")...)
+		o.Append(mispPropertyPrefix+"authors", n.Texts("authors")...)
 		if meta := n.First("meta"); meta != nil {
-			o[own+"meta"] = meta.Value()
+			o[mispPropertyPrefix+"meta"] = meta.Value()
 		}
 		r.add(o)
 		ids = append(ids, o.ID())

@@ -14,75 +14,97 @@ import (
 	"time"
 )
 
-// instructionsMax bounds a regular expression: "(.*){1000}" is short, and costs a thousand steps a byte.
+// instructionsMax limits the size of a regular expression: "(.*){1000}" is short, but costs a thousand steps per byte.
 const instructionsMax = 500
 
-// test makes the function that tells whether one value fulfils the comparison, but for its NOT.
-func (c Comparison) test() (func(string) bool, error) {
-	flags, fold := "(?s)", func(s string) string { return s }
-	if caseless(c.Path) {
-		flags, fold = "(?is)", strings.ToLower
+// predicate returns a function that reports whether one value satisfies the comparison, ignoring its NOT.
+func (c Comparison) predicate() (func(string) bool, error) {
+	flags := "(?s)"
+	fold := func(s string) string { return s }
+	if isCaseInsensitive(c.Path) {
+		flags = "(?is)"
+		fold = strings.ToLower
 	}
 	switch c.Op {
 	case "LIKE":
-		return matches(flags + "^" + strings.NewReplacer("%", ".*", "_", ".").Replace(regexp.QuoteMeta(c.Values[0].Text)) + "$")
+		return regexpPredicate(flags +
+			"^" + strings.NewReplacer("%", ".*", "_", ".").Replace(regexp.QuoteMeta(c.Values[0].Text)) + "$")
 	case "MATCHES":
-		return matches(flags + c.Values[0].Text)
+		return regexpPredicate(flags + c.Values[0].Text)
 	case "ISSUBSET":
-		outer := network(c.Values[0].Text)
-		return func(v string) bool { return holds(outer, network(v)) }, nil
+		outer := parseNetwork(c.Values[0].Text)
+		return func(v string) bool { return containsNetwork(outer, parseNetwork(v)) }, nil
 	case "ISSUPERSET":
-		inner := network(c.Values[0].Text)
-		return func(v string) bool { return holds(network(v), inner) }, nil
+		inner := parseNetwork(c.Values[0].Text)
+		return func(v string) bool { return containsNetwork(parseNetwork(v), inner) }, nil
 	}
-	signs := map[string][]int{"=": {0}, "IN": {0}, "!=": {-1, 1, unlike}, "<": {-1}, "<=": {-1, 0}, ">": {1}, ">=": {0, 1}}[c.Op]
-	var orders []func(string) int
+	// acceptedResults lists the results of a three-way comparison that satisfy the operator.
+	acceptedResults := map[string][]int{
+		"=":  {0},
+		"IN": {0},
+		"!=": {-1, 1, incomparable},
+		"<":  {-1},
+		"<=": {-1, 0},
+		">":  {1},
+		">=": {0, 1},
+	}[c.Op]
+	var comparators []func(string) int
 	for _, l := range c.Values {
-		orders = append(orders, l.order(fold))
+		comparators = append(comparators, l.comparator(fold))
 	}
 	return func(v string) bool {
-		return slices.ContainsFunc(orders, func(order func(string) int) bool { return slices.Contains(signs, order(v)) })
+		return slices.ContainsFunc(comparators, func(compare func(string) int) bool {
+			return slices.Contains(acceptedResults, compare(v))
+		})
 	}, nil
 }
 
-// caseless tells the properties that mean the same in either case.
-func caseless(path string) bool {
-	return slices.ContainsFunc([]string{"hashes.", "domain-name:", "_ref.value", "-addr:", "request_method", "protocols", "serial_number", "registry-key:key"},
+// isCaseInsensitive reports whether the property at path is compared without regard to case.
+func isCaseInsensitive(path string) bool {
+	return slices.ContainsFunc([]string{
+		"hashes.", "domain-name:", "_ref.value", "-addr:",
+		"request_method", "protocols", "serial_number", "registry-key:key",
+	},
 		func(part string) bool { return strings.Contains(path, part) })
 }
 
-// unlike is the order of values of different types.
-const unlike = 2
+// incomparable is the comparison result for values of different types.
+const incomparable = 2
 
-// order makes the function that compares a value with the literal.
-func (l Literal) order(fold func(string) string) func(string) int {
+// comparator returns a function that compares a value with the literal.
+func (l Literal) comparator(fold func(string) string) func(string) int {
 	raw := []byte(l.Text)
 	switch l.Kind {
 	case Int, Float:
-		return orderAs(l.Text, func(s string) (float64, error) { return strconv.ParseFloat(s, 64) }, cmp.Compare)
+		return parsingComparator(l.Text, func(s string) (float64, error) { return strconv.ParseFloat(s, 64) },
+			cmp.Compare)
 	case Time:
-		return orderAs(l.Text, parseTime, time.Time.Compare)
+		return parsingComparator(l.Text, parseTime, time.Time.Compare)
 	case Hex:
 		raw, _ = hex.DecodeString(l.Text) // the lexer has checked it
 	case Binary:
 		raw, _ = base64.StdEncoding.DecodeString(l.Text) // likewise
 	}
 	text := fold(string(raw))
-	block, _ := netip.ParsePrefix(text) // feeds write = '198.51.100.0/24' and mean its addresses
+	network, _ := netip.ParsePrefix(text) // feeds write = '198.51.100.0/24' to mean any address in that network
 	return func(v string) int {
-		if block.IsValid() && holds(block, network(v)) {
+		if network.IsValid() && containsNetwork(network, parseNetwork(v)) {
 			return 0
 		}
 		return strings.Compare(fold(v), text)
 	}
 }
 
-func orderAs[T any](literal string, parse func(string) (T, error), compare func(a, b T) int) func(string) int {
-	want, bad := parse(literal)
+// parsingComparator returns a function that parses a value and compares it with literal. Its result is incomparable if
+// either does not parse.
+func parsingComparator[T any](
+	literal string, parse func(string) (T, error), compare func(a, b T) int,
+) func(string) int {
+	want, literalErr := parse(literal)
 	return func(v string) int {
 		got, err := parse(v)
-		if err != nil || bad != nil {
-			return unlike
+		if err != nil || literalErr != nil {
+			return incomparable
 		}
 		return compare(got, want)
 	}
@@ -90,27 +112,29 @@ func orderAs[T any](literal string, parse func(string) (T, error), compare func(
 
 func parseTime(s string) (time.Time, error) { return time.Parse(time.RFC3339Nano, s) }
 
-func matches(expression string) (func(string) bool, error) {
+func regexpPredicate(expression string) (func(string) bool, error) {
 	e, err := Regexp(expression, instructionsMax)
 	return e.MatchString, err
 }
 
-// Regexp compiles a stranger's regular expression, unless it comes to more than about so many instructions.
-func Regexp(expression string, most int) (*regexp.Regexp, error) {
+// Regexp compiles an untrusted regular expression. It fails if the program would have more than about maxInstructions
+// instructions.
+func Regexp(expression string, maxInstructions int) (*regexp.Regexp, error) {
 	tree, err := syntax.Parse(expression, syntax.Perl)
 	if err != nil {
-		return nil, errors.New("its regular expression is wrong, or needs backtracking")
+		return nil, errors.New("its regular expression is invalid or needs backtracking")
 	}
-	if instructions(tree) > most {
+	if countInstructions(tree) > maxInstructions {
 		return nil, errors.New("its regular expression is too costly")
 	}
 	return regexp.Compile(expression)
 }
 
-// instructions counts without multiplying out, which for one line can take a hundred megabytes.
-func instructions(e *syntax.Regexp) (n int) {
+// countInstructions estimates the program size without expanding repeats, which for a single line can take a hundred
+// megabytes.
+func countInstructions(e *syntax.Regexp) (n int) {
 	for _, sub := range e.Sub {
-		n += instructions(sub)
+		n += countInstructions(sub)
 	}
 	switch e.Op {
 	case syntax.OpLiteral:
@@ -124,8 +148,8 @@ func instructions(e *syntax.Regexp) (n int) {
 	}
 }
 
-// network is not valid for what is neither an address nor a network.
-func network(s string) netip.Prefix {
+// parseNetwork parses an address or a network. For any other text, it returns an invalid prefix.
+func parseNetwork(s string) netip.Prefix {
 	if a, err := netip.ParseAddr(s); err == nil {
 		return netip.PrefixFrom(a, a.BitLen())
 	}
@@ -133,6 +157,6 @@ func network(s string) netip.Prefix {
 	return p
 }
 
-func holds(outer, inner netip.Prefix) bool {
+func containsNetwork(outer, inner netip.Prefix) bool {
 	return outer.Bits() <= inner.Bits() && outer.Contains(inner.Addr())
 }

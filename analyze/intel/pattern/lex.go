@@ -11,10 +11,11 @@ import (
 	"unicode"
 )
 
-// lexer cuts a pattern into tokens. A word or a sign is a Literal without a Kind; the end is the zero Literal.
+// lexer splits a pattern into tokens. A word or a symbol is a Literal without a Kind, and the end of input is the zero
+// Literal.
 type lexer struct {
 	text       string
-	start, end int // of the token
+	start, end int // offsets of the current token in text
 	token      Literal
 	err        error
 }
@@ -23,7 +24,8 @@ func (l *lexer) fail(reason string) {
 	if l.err == nil {
 		l.err = fmt.Errorf("column %d: %s", l.start+1, reason)
 	}
-	l.token, l.end = Literal{}, len(l.text)
+	l.token = Literal{}
+	l.end = len(l.text)
 }
 
 func (l *lexer) next() {
@@ -37,17 +39,21 @@ func (l *lexer) next() {
 	case two == "t'", two == "h'", two == "b'":
 		l.quoted(Kind(rest[0]), l.start+2)
 	case isLetter(rune(rest[0])):
-		l.emit(0, len(rest)-len(strings.TrimLeftFunc(rest, func(r rune) bool { return isLetter(r) || r == '-' || r >= '0' && r <= '9' })))
+		l.emit(0,
+			len(rest)-len(strings.TrimLeftFunc(rest, func(r rune) bool {
+				return isLetter(r) || r == '-' || r >= '0' && r <= '9'
+			})))
 		if l.token.Text == "true" || l.token.Text == "false" {
 			l.token.Kind = Bool
 		}
 	case slices.Contains([]string{"==", "!=", "<>", "<=", ">="}, two):
 		l.emit(0, 2)
 	default:
-		l.numberOrSign(rest)
+		l.numberOrSymbol(rest)
 	}
 }
 
+// emit makes the next size bytes the current token. kind is 0 for a word, a symbol or the end of input.
 func (l *lexer) emit(kind Kind, size int) {
 	l.end = l.start + size
 	l.token = Literal{kind, l.text[l.start:l.end]}
@@ -55,7 +61,7 @@ func (l *lexer) emit(kind Kind, size int) {
 
 var number = regexp.MustCompile(`^[+-]?(\d*\.\d+|0|[1-9]\d*)`)
 
-func (l *lexer) numberOrSign(rest string) {
+func (l *lexer) numberOrSymbol(rest string) {
 	switch n := number.FindString(rest[:len(rest)-len(strings.TrimLeft(rest, "+-.0123456789"))]); {
 	case n == "":
 		l.emit(0, 1)
@@ -71,7 +77,8 @@ func isLetter(r rune) bool { return r == '_' || r >= 'a' && r <= 'z' || r >= 'A'
 // skipBlank skips space and comments.
 func skipBlank(s string) string {
 	for {
-		switch s = strings.TrimLeftFunc(s, unicode.IsSpace); {
+		s = strings.TrimLeftFunc(s, unicode.IsSpace)
+		switch {
 		case strings.HasPrefix(s, "//"):
 			_, s, _ = strings.Cut(s, "\n")
 		case strings.HasPrefix(s, "/*") && strings.Contains(s[2:], "*/"):
@@ -82,17 +89,21 @@ func skipBlank(s string) string {
 	}
 }
 
+// quoted reads a quoted literal. from is the offset just after the opening quote.
 func (l *lexer) quoted(kind Kind, from int) {
 	var text []byte
 	for i := from; i < len(l.text); i++ {
 		switch l.text[i] {
 		case '\'':
-			if l.token, l.end = (Literal{kind, string(text)}), i+1; !l.token.valid() {
+			l.token = (Literal{kind, string(text)})
+			l.end = i + 1
+			if !l.token.valid() {
 				l.fail("the value is not what its prefix says")
 			}
 			return
 		case '\\':
-			if i++; i == len(l.text) || l.text[i] != '\\' && l.text[i] != '\'' {
+			i++
+			if i == len(l.text) || l.text[i] != '\\' && l.text[i] != '\'' {
 				l.fail("a backslash must be doubled")
 				return
 			}

@@ -10,43 +10,47 @@ import (
 )
 
 const (
-	trailMax = 64 // a set of observations is the bits of a word
-	stepsMax = 10_000
-	memory   = 24 * time.Hour // of a pattern, unless its WITHIN is longer
+	trailMax      = 64 // a set of observations is a 64-bit mask
+	stepsMax      = 10_000
+	defaultWindow = 24 * time.Hour // how long observations are kept, unless the pattern's WITHIN is longer
 )
 
-// Observed is one thing that was seen.
+// Observed is one observed event.
 type Observed interface {
-	// Values are those of a property, by the number that Compile was given for its path.
+	// Values returns the values of a property, identified by the number that Compile got for its path.
 	Values(property int) []string
 }
 
-// Fits has a bit for each pair of square brackets that an observation fulfils.
+// Fits is a bit mask with one bit for each pair of square brackets in the pattern. A bit is set if the observation
+// satisfies the comparisons in those brackets.
 type Fits uint64
 
-// Matcher is a compiled pattern. It is immutable.
+// Matcher is a compiled STIX pattern. It is immutable.
 type Matcher struct {
-	brackets []func(Observed) bool
-	whole    binder
-	memory   float64 // seconds
+	brackets      []func(Observed) bool
+	root          binder
+	windowSeconds float64
 }
 
-// Trail is the latest observations that fit some part of a pattern, by time. The zero value is empty.
+// Trail holds the latest observations that match some part of a pattern, in time order. The zero value is empty.
 type Trail struct {
-	seen  []sight
-	steps int // that the present search has left
+	seen      []sighting
+	stepsLeft int // remaining budget of the current search
 }
 
-type sight struct {
+type sighting struct {
 	at   time.Time
 	fits Fits
 }
 
-// set is some observations of a trail.
+// set is a bit mask of observations: bit i stands for Trail.seen[i]. Loops over a set use s&-s for its lowest bit and s
+// &= s-1 to clear that bit.
 type set = uint64
 
-// binder shows then each set within free that fulfils an expression, until then says true; and tells whether it did.
-type binder func(t *Trail, free set, then func(set) bool) bool
+// binder is a compiled observation expression, evaluated by backtracking. The second argument holds the observations
+// that are still unused. The binder calls then for each subset of them that satisfies the expression, until then
+// returns true, and reports whether that happened.
+type binder func(t *Trail, unused set, then func(set) bool) bool
 
 type compiler struct {
 	Matcher
@@ -54,10 +58,12 @@ type compiler struct {
 	err      error
 }
 
-// Compile prepares a pattern. property numbers a path; it is negative for one that is never observed, which refuses the pattern.
+// Compile prepares a pattern for matching. property maps a path to a number. A negative number means that the path is
+// never observed, and the pattern is rejected.
 func Compile(e Expr, property func(path string) int) (*Matcher, error) {
-	c := &compiler{Matcher: Matcher{memory: memory.Seconds()}, property: property}
-	if c.whole = c.observations(e); len(c.brackets) > 64 {
+	c := &compiler{Matcher: Matcher{windowSeconds: defaultWindow.Seconds()}, property: property}
+	c.root = c.observations(e)
+	if len(c.brackets) > 64 {
 		c.fail("it has more than 64 observations")
 	}
 	return &c.Matcher, c.err
@@ -67,7 +73,7 @@ func (c *compiler) fail(format string, args ...any) {
 	c.err = cmp.Or(c.err, fmt.Errorf(format, args...))
 }
 
-// Fits is 0 for an observation that does not concern the pattern.
+// Fits returns the parts of the pattern that an observation matches, or 0 if it is irrelevant to the pattern.
 func (m *Matcher) Fits(o Observed) (fits Fits) {
 	for i, holds := range m.brackets {
 		if holds(o) {
@@ -77,31 +83,39 @@ func (m *Matcher) Fits(o Observed) (fits Fits) {
 	return fits
 }
 
-// Step adds an observation to a trail, and tells whether the pattern is fulfilled now.
+// Step adds an observation to a trail, and reports whether the pattern is satisfied.
 func (m *Matcher) Step(t *Trail, at time.Time, fits Fits) bool {
-	t.seen = slices.DeleteFunc(t.seen, func(s sight) bool { return at.Sub(s.at).Seconds() > m.memory })
+	t.seen = slices.DeleteFunc(t.seen, func(s sighting) bool { return at.Sub(s.at).Seconds() > m.windowSeconds })
 	if len(t.seen) == trailMax {
-		t.makeRoom()
+		t.evictOne()
 	}
-	t.seen, t.steps = append(t.seen, sight{at, fits}), stepsMax
-	slices.SortStableFunc(t.seen, func(a, b sight) int { return a.at.Compare(b.at) })
-	return m.whole(t, 1<<len(t.seen)-1, func(set) bool { return true })
+	t.seen = append(t.seen, sighting{at, fits})
+	t.stepsLeft = stepsMax
+	slices.SortStableFunc(t.seen, func(a, b sighting) int { return a.at.Compare(b.at) })
+	// Search with all observations unused, and accept the first match.
+	return m.root(t, 1<<len(t.seen)-1, func(set) bool { return true })
 }
 
-// makeRoom drops the oldest of the most frequent sort, which thereby cannot push out what is rare.
-func (t *Trail) makeRoom() {
-	counts, oldest, most := map[Fits]int{}, 0, 0
+// evictOne drops the oldest observation of the most frequent kind, so that frequent observations cannot push out rare
+// ones.
+func (t *Trail) evictOne() {
+	counts := map[Fits]int{}
+	oldest := 0
+	maxCount := 0
 	for i, s := range slices.Backward(t.seen) {
-		if counts[s.fits]++; counts[s.fits] >= most {
-			oldest, most = i, counts[s.fits]
+		counts[s.fits]++
+		if counts[s.fits] >= maxCount {
+			oldest = i
+			maxCount = counts[s.fits]
 		}
 	}
 	t.seen = slices.Delete(t.seen, oldest, oldest+1)
 }
 
-// where picks among observations. It finds none once the steps are used up, which ends every search.
-func (t *Trail) where(among set, wanted func(sight) bool) (found set) {
-	for t.steps--; among != 0 && t.steps > 0; among &= among - 1 {
+// filter returns the observations in among for which wanted is true. It returns none once the step budget is used up,
+// which ends every search.
+func (t *Trail) filter(among set, wanted func(sighting) bool) (found set) {
+	for t.stepsLeft--; among != 0 && t.stepsLeft > 0; among &= among - 1 {
 		if i := bits.TrailingZeros64(among); wanted(t.seen[i]) {
 			found |= 1 << i
 		}
@@ -109,32 +123,38 @@ func (t *Trail) where(among set, wanted func(sight) bool) (found set) {
 	return found
 }
 
+// comparisons compiles the expression within one pair of square brackets.
 func (c *compiler) comparisons(e Expr) func(Observed) bool {
 	if j, ok := e.(Join); ok {
 		var terms []func(Observed) bool
 		for _, term := range j.Terms {
 			terms = append(terms, c.comparisons(term))
 		}
+		// One true term decides an OR, and one false term decides an AND. Without such a term, the result is the
+		// opposite.
 		decisive := j.Op == "OR"
 		return func(o Observed) bool {
-			return slices.ContainsFunc(terms, func(holds func(Observed) bool) bool { return holds(o) == decisive }) == decisive
+			return slices.ContainsFunc(terms, func(holds func(Observed) bool) bool {
+				return holds(o) == decisive
+			}) == decisive
 		}
 	}
-	one, _ := e.(Comparison)
-	property := c.property(one.Path)
+	comparison, _ := e.(Comparison)
+	property := c.property(comparison.Path)
 	if property < 0 {
-		c.fail("no event has %s", one.Path)
+		c.fail("no event has %s", comparison.Path)
 	}
-	if one.Op == "EXISTS" {
-		return func(o Observed) bool { return len(o.Values(property)) > 0 != one.Negated }
+	if comparison.Op == "EXISTS" {
+		return func(o Observed) bool { return len(o.Values(property)) > 0 != comparison.Negated }
 	}
-	test, err := one.test()
+	test, err := comparison.predicate()
 	c.err = cmp.Or(c.err, err)
 	return func(o Observed) bool {
-		return slices.ContainsFunc(o.Values(property), func(v string) bool { return test(v) != one.Negated })
+		return slices.ContainsFunc(o.Values(property), func(v string) bool { return test(v) != comparison.Negated })
 	}
 }
 
+// observations compiles an expression that combines bracketed observations.
 func (c *compiler) observations(e Expr) binder {
 	switch e := e.(type) {
 	case Qualified:
@@ -146,12 +166,14 @@ func (c *compiler) observations(e Expr) binder {
 		}
 		return joined
 	}
-	one, _ := e.(Observation)
+	observation, _ := e.(Observation)
 	bit := Fits(1) << len(c.brackets)
-	c.brackets = append(c.brackets, c.comparisons(one.Of))
-	return func(t *Trail, free set, then func(set) bool) bool {
-		for left := t.where(free, func(s sight) bool { return s.fits&bit != 0 }); left != 0; left &= left - 1 {
-			if then(left & -left) {
+	c.brackets = append(c.brackets, c.comparisons(observation.Of))
+	return func(t *Trail, unused set, then func(set) bool) bool {
+		for candidates := t.filter(unused, func(s sighting) bool {
+			return s.fits&bit != 0
+		}); candidates != 0; candidates &= candidates - 1 {
+			if then(candidates & -candidates) {
 				return true
 			}
 		}
@@ -159,63 +181,72 @@ func (c *compiler) observations(e Expr) binder {
 	}
 }
 
-// join lets no observation serve both sides.
+// join combines two binders with op. No observation is used by both sides.
 func join(op string, left, right binder) binder {
-	return func(t *Trail, free set, then func(set) bool) bool {
+	return func(t *Trail, unused set, then func(set) bool) bool {
 		if op == "OR" {
-			return left(t, free, then) || right(t, free, then)
+			return left(t, unused, then) || right(t, unused, then)
 		}
-		return left(t, free, func(first set) bool {
-			rest := free &^ first
+		return left(t, unused, func(first set) bool {
+			rest := unused &^ first
 			if op == "FOLLOWEDBY" {
+				// The right side may use only observations from the time of the left side's newest one on.
 				last := t.seen[bits.Len64(first)-1].at
-				rest = t.where(rest, func(s sight) bool { return !s.at.Before(last) })
+				rest = t.filter(rest, func(s sighting) bool { return !s.at.Before(last) })
 			}
 			return right(t, rest, func(second set) bool { return then(first | second) })
 		})
 	}
 }
 
+// qualified compiles an expression with a REPEATS, WITHIN or START ... STOP qualifier.
 func (c *compiler) qualified(q Qualified) binder {
-	before := len(c.brackets)
-	of := c.observations(q.Of)
-	inside := Fits(1)<<len(c.brackets) - Fits(1)<<before
-	number, _ := strconv.ParseFloat(q.Args[0].Text, 64) // START has none
+	firstBracket := len(c.brackets)
+	operand := c.observations(q.Of)
+	// operandBits has the bits of the brackets that compiling the operand has just added.
+	operandBits := Fits(1)<<len(c.brackets) - Fits(1)<<firstBracket
+	number, _ := strconv.ParseFloat(q.Args[0].Text, 64) // START has no number, and does not use this
 	switch q.Op {
 	case "REPEATS":
 		if number < 1 || number > trailMax {
 			c.fail("it repeats other than 1 to %d times", trailMax)
 		}
-		return func(t *Trail, free set, then func(set) bool) bool {
-			return repeat(t, of, int(number), t.where(free, func(s sight) bool { return s.fits&inside != 0 }), then)
+		return func(t *Trail, unused set, then func(set) bool) bool {
+			return repeat(t, operand, int(number),
+				t.filter(unused, func(s sighting) bool { return s.fits&operandBits != 0 }), then)
 		}
 	case "WITHIN":
-		c.memory = max(c.memory, number)
-		return func(t *Trail, free set, then func(set) bool) bool {
-			for ; free != 0; free &= free - 1 {
-				from := t.seen[bits.TrailingZeros64(free)].at
-				if of(t, t.where(free, func(s sight) bool { return s.at.Sub(from).Seconds() <= number }), then) {
+		c.windowSeconds = max(c.windowSeconds, number)
+		return func(t *Trail, unused set, then func(set) bool) bool {
+			// Try each observation as the start of the time window.
+			for ; unused != 0; unused &= unused - 1 {
+				from := t.seen[bits.TrailingZeros64(unused)].at
+				if operand(t, t.filter(unused, func(s sighting) bool { return s.at.Sub(from).Seconds() <= number }),
+					then) {
 					return true
 				}
 			}
 			return false
 		}
 	}
-	start, badStart := parseTime(q.Args[0].Text)
-	stop, badStop := parseTime(q.Args[1].Text)
-	c.err = cmp.Or(c.err, badStart, badStop)
-	return func(t *Trail, free set, then func(set) bool) bool {
-		return of(t, t.where(free, func(s sight) bool { return !s.at.Before(start) && s.at.Before(stop) }), then)
+	// The remaining qualifier is START ... STOP.
+	start, errStart := parseTime(q.Args[0].Text)
+	stop, errStop := parseTime(q.Args[1].Text)
+	c.err = cmp.Or(c.err, errStart, errStop)
+	return func(t *Trail, unused set, then func(set) bool) bool {
+		return operand(t, t.filter(unused, func(s sighting) bool { return !s.at.Before(start) && s.at.Before(stop) }),
+			then)
 	}
 }
 
-// repeat takes the repetitions in the order in which they begin, so that each choice of them is tried once.
-func repeat(t *Trail, of binder, times int, free set, then func(set) bool) bool {
+// repeat binds the repetitions in the order in which they begin, so that each combination is tried once.
+func repeat(t *Trail, operand binder, times int, unused set, then func(set) bool) bool {
 	if times == 0 {
 		return then(0)
 	}
-	return bits.OnesCount64(free) >= times && of(t, free, func(first set) bool {
+	return bits.OnesCount64(unused) >= times && operand(t, unused, func(first set) bool {
+		// earlier holds all observations before the oldest one in first.
 		earlier := first&-first - 1
-		return repeat(t, of, times-1, free&^(first|earlier), func(rest set) bool { return then(first | rest) })
+		return repeat(t, operand, times-1, unused&^(first|earlier), func(rest set) bool { return then(first | rest) })
 	})
 }

@@ -13,22 +13,32 @@ const (
 	depthMax = 32
 )
 
-// joins are in the order of binding, the loosest first. FOLLOWEDBY joins observations only.
-var joins = []string{"FOLLOWEDBY", "OR", "AND"}
+// joinOperators are ordered by precedence, lowest first. FOLLOWEDBY joins observations only.
+var joinOperators = []string{"FOLLOWEDBY", "OR", "AND"}
 
 var (
-	ordered = []Kind{String, Int, Float, Time, Hex, Binary}
-	anyKind = []Kind{String, Int, Float, Time, Hex, Binary, Bool}
+	orderedKinds = []Kind{String, Int, Float, Time, Hex, Binary}
+	anyKind      = []Kind{String, Int, Float, Time, Hex, Binary, Bool}
 )
 
-// operators says what may stand to the right of each.
+// operators maps each operator to the kinds of literal allowed on its right.
 var operators = map[string][]Kind{
-	"=": anyKind, "!=": anyKind, "IN": anyKind, "<": ordered, "<=": ordered, ">": ordered, ">=": ordered,
-	"LIKE": {String}, "MATCHES": {String}, "ISSUBSET": {String}, "ISSUPERSET": {String},
+	"=":          anyKind,
+	"!=":         anyKind,
+	"IN":         anyKind,
+	"<":          orderedKinds,
+	"<=":         orderedKinds,
+	">":          orderedKinds,
+	">=":         orderedKinds,
+	"LIKE":       {String},
+	"MATCHES":    {String},
+	"ISSUBSET":   {String},
+	"ISSUPERSET": {String},
 }
 
-var spellings = map[string]string{"==": "=", "<>": "!="}
+var operatorAliases = map[string]string{"==": "=", "<>": "!="}
 
+// qualifiers maps each qualifier to the kinds of literal that it takes, and to the keyword that follows the literal.
 var qualifiers = map[string]struct {
 	takes []Kind
 	then  string
@@ -41,7 +51,8 @@ func Parse(text string) (Expr, error) {
 	}
 	p := &parser{lexer: lexer{text: text}}
 	p.next()
-	e := p.join(joins, p.observation)
+	e := p.join(joinOperators, p.observation)
+	// The zero Literal marks the end of the text.
 	if p.token != (Literal{}) {
 		p.fail("want the end")
 	}
@@ -51,12 +62,13 @@ func Parse(text string) (Expr, error) {
 	return e, nil
 }
 
-// parser descends by the grammar. After an error there are no more tokens, so every loop ends.
+// parser is a recursive descent parser. After an error the lexer returns no more tokens, so every loop ends.
 type parser struct {
 	lexer
 	depth int
 }
 
+// accept consumes the current token if it is the given keyword or symbol, and reports whether it was.
 func (p *parser) accept(word string) bool {
 	if p.token != (Literal{Text: word}) {
 		return false
@@ -71,6 +83,7 @@ func (p *parser) expect(word string) {
 	}
 }
 
+// join parses terms joined by the operators in ops, which are ordered by precedence, lowest first.
 func (p *parser) join(ops []string, term func() Expr) Expr {
 	if len(ops) == 0 {
 		return term()
@@ -85,9 +98,10 @@ func (p *parser) join(ops []string, term func() Expr) Expr {
 	return Join{ops[0], terms}
 }
 
-// group reads on behind an opening bracket.
+// group parses the rest of a bracketed expression, after the opening bracket.
 func (p *parser) group(ops []string, term func() Expr, end string) Expr {
-	if p.depth++; p.depth > depthMax {
+	p.depth++
+	if p.depth > depthMax {
 		p.fail(fmt.Sprintf("nested deeper than %d levels", depthMax))
 	}
 	e := p.join(ops, term)
@@ -96,13 +110,14 @@ func (p *parser) group(ops []string, term func() Expr, end string) Expr {
 	return e
 }
 
+// observation parses a bracketed observation or a parenthesized group of them, followed by any qualifiers.
 func (p *parser) observation() Expr {
 	var e Expr
 	if p.accept("(") {
-		e = p.group(joins, p.observation, ")")
+		e = p.group(joinOperators, p.observation, ")")
 	} else {
 		p.expect("[")
-		e = Observation{p.group(joins[1:], p.comparison, "]")}
+		e = Observation{p.group(joinOperators[1:], p.comparison, "]")}
 	}
 	for {
 		op := p.token.Text
@@ -110,6 +125,7 @@ func (p *parser) observation() Expr {
 		if !ok || !p.accept(op) {
 			return e
 		}
+		// Reject a qualifier that the expression already has.
 		for inner, ok := e.(Qualified); ok; inner, ok = inner.Of.(Qualified) {
 			if inner.Op == op {
 				p.fail(op + " stands twice")
@@ -129,7 +145,7 @@ func (p *parser) observation() Expr {
 
 func (p *parser) comparison() Expr {
 	if p.accept("(") {
-		return p.group(joins[1:], p.comparison, ")")
+		return p.group(joinOperators[1:], p.comparison, ")")
 	}
 	negated := p.accept("NOT")
 	if p.accept("EXISTS") {
@@ -139,7 +155,7 @@ func (p *parser) comparison() Expr {
 		p.fail("want EXISTS")
 	}
 	c := Comparison{Path: p.path(), Negated: p.accept("NOT")}
-	c.Op = cmp.Or(spellings[p.token.Text], p.token.Text)
+	c.Op = cmp.Or(operatorAliases[p.token.Text], p.token.Text)
 	takes := operators[c.Op]
 	if takes == nil || !p.accept(p.token.Text) {
 		p.fail("want an operator")
@@ -182,7 +198,7 @@ func (p *parser) path() string {
 
 var plainKey = regexp.MustCompile(`^[A-Za-z_]\w*$`)
 
-// key lets hashes.SHA-256 pass without the quotes that it needs: feeds often leave them out.
+// key parses a path key. It accepts hashes.SHA-256 without the required quotes, because feeds often omit them.
 func (p *parser) key() string {
 	key := p.token.Text
 	if p.token.Kind == String {

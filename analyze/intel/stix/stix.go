@@ -8,16 +8,19 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// Is tells whether a JSON document is STIX.
+// Is reports whether a JSON document is STIX.
 func Is(root *document.Node) bool {
-	return root.Has("objects") || root.Peek("type") == "bundle" || strings.HasPrefix(root.Peek("id"), root.Peek("type")+"--")
+	return root.Has("objects") || root.Peek("type") == "bundle" ||
+		strings.HasPrefix(root.Peek("id"), root.Peek("type")+"--")
 }
 
-// Read adds a document's objects to c.
+// Read adds a document's objects to c, and records in losses the data that it cannot import.
 func Read(root *document.Node, c *threat.Collection, losses *document.Losses) {
+	// The path "." selects the root itself or, if it is a list, its elements.
 	for _, top := range root.All(".") {
 		objects := []*document.Node{top}
 		if kind := top.Peek("type"); kind == "bundle" || kind == "" && top.Has("objects") {
+			// Ignore these three members without reporting them as lost.
 			top.Skip("type|id|spec_version")
 			if top.Bool("more") {
 				c.Skip(losses, "objects", "the server has more than this page", "")
@@ -25,16 +28,18 @@ func Read(root *document.Node, c *threat.Collection, losses *document.Losses) {
 			objects = top.All("objects")
 		}
 		for _, n := range objects {
-			o, _ := n.Value().(map[string]any) // anything else has no id, and is counted for that
-			keepBenign(o)
+			o, _ := n.Value().(map[string]any) // any other value has no id, which Add records as a loss
+			upgradeBenignLabel(o)
 			c.Add(o, losses)
 		}
 	}
 }
 
-// keepBenign says as STIX 2.1 does what 2.0 says by a label, lest a harmless value raise alerts. Objects of 2.0 name no version.
-func keepBenign(o threat.Object) {
-	if o.Type() == "indicator" && o.Text("spec_version") != "2.1" && o["indicator_types"] == nil && slices.Contains(o.Texts("labels"), "benign") {
+// upgradeBenignLabel converts the STIX 2.0 label "benign" to the indicator type of 2.1, so that a harmless value raises
+// no alerts. Objects of 2.0 have no spec_version.
+func upgradeBenignLabel(o threat.Object) {
+	if o.Type() == "indicator" && o.Text("spec_version") != "2.1" && o["indicator_types"] == nil &&
+		slices.Contains(o.Texts("labels"), "benign") {
 		o.Append("indicator_types", "benign")
 	}
 }

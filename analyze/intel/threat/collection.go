@@ -14,64 +14,69 @@ import (
 	"fengsui/analyze/intel/pattern"
 )
 
-// ObjectsMax bounds a collection.
+// ObjectsMax is the maximum number of objects in a collection.
 const ObjectsMax = 1_000_000
 
 // ErrTooMany is the error for more than ObjectsMax. It wraps document.ErrTooLarge.
-var ErrTooMany = fmt.Errorf("%w: more than %d objects; take them in parts", document.ErrTooLarge, ObjectsMax)
+var ErrTooMany = fmt.Errorf("%w: more than %d objects; import them in parts", document.ErrTooLarge, ObjectsMax)
 
-// Collection is objects in the order in which they came, each id once.
+// Collection holds STIX objects in insertion order, with unique ids.
 type Collection struct {
 	Objects []Object
-	Now     time.Time // stands in for a time that a source does not give, and says what has expired
+	Now     time.Time // the default for a time that a source omits, and the reference for expiry
 
-	places map[string]int
-	err    error
-	unread int
+	indexByID map[string]int
+	err       error
+	skipped   int
 }
 
 // NewCollection returns an empty collection.
 func NewCollection(now time.Time) *Collection {
-	return &Collection{Objects: []Object{}, Now: now.UTC().Truncate(time.Second), places: map[string]int{}}
+	return &Collection{Objects: []Object{}, Now: now.UTC().Truncate(time.Second), indexByID: map[string]int{}}
 }
 
-// Get is nil for an id that is not there.
+// Get returns the object with the given id, or nil.
 func (c *Collection) Get(id string) Object {
-	if i, ok := c.places[id]; ok {
+	if i, ok := c.indexByID[id]; ok {
 		return c.Objects[i]
 	}
 	return nil
 }
 
-// Err says whether objects found no room.
+// Err returns ErrTooMany if objects were dropped because the collection was full.
 func (c *Collection) Err() error { return c.err }
 
-// Skip reports a part of a file that may hold an indicator and could not be read.
-func (c *Collection) Skip(losses *document.Losses, what, why, example string) {
-	c.Miss()
-	losses.Add(what, why, example)
+// Skip records that a part of a file could not be read and may hold an indicator. It counts the part in Skipped and
+// adds it to losses, the report of data that a conversion dropped.
+func (c *Collection) Skip(losses *document.Losses, what, reason, example string) {
+	c.CountSkipped()
+	losses.Add(what, reason, example)
 }
 
-// Miss is Skip for a part that is reported already.
-func (c *Collection) Miss() { c.unread++ }
+// CountSkipped is like Skip, for a part whose loss is already recorded.
+func (c *Collection) CountSkipped() { c.skipped++ }
 
-// Unread counts those parts. While there is one, a value that is missing here may still stand in its source.
-func (c *Collection) Unread() int { return c.unread }
+// Skipped returns the number of parts passed to Skip or CountSkipped. If it is not zero, a value that is missing here
+// may still be in the source.
+func (c *Collection) Skipped() int { return c.skipped }
 
-// SourceOf is the name of who said it, short enough to be repeated on every line of a list.
+// SourceOf returns the name of an object's source, short enough to be repeated on every line of a list.
 func (c *Collection) SourceOf(o Object) string {
 	return Brief(cmp.Or(o.Text(Source), c.Get(o.Text("created_by_ref")).Text("name")))
 }
 
-// Brief cuts a text that many objects are to repeat, lest a small file grow huge.
+// Brief truncates a text that many objects will repeat, so that a small file cannot expand hugely.
 func Brief(text string) string { return fmt.Sprintf("%.200s", text) }
 
+// isID reports whether s has the form type--UUID, with a valid STIX type name.
 func isID(s string) bool {
 	kind, ok := strings.CutSuffix(s, "--"+UUID(s))
-	return ok && kind != "" && len(kind) <= 250 && strings.Trim(kind, "abcdefghijklmnopqrstuvwxyz0123456789-_") == "" && uuid.Validate(UUID(s)) == nil
+	return ok && kind != "" && len(kind) <= 250 && strings.Trim(kind, "abcdefghijklmnopqrstuvwxyz0123456789-_") == "" &&
+		uuid.Validate(UUID(s)) == nil
 }
 
-// Add checks an object and completes what STIX 2.1 demands of it. Of two versions the later stays. It tells whether the id is now there.
+// Add validates an object and fills in the properties that STIX 2.1 requires. Of two versions, the later is kept. Add
+// reports whether the collection has the id afterwards.
 func (c *Collection) Add(o Object, losses *document.Losses) bool {
 	if !isID(o.ID()) || o.ID() != o.Type()+"--"+UUID(o.ID()) {
 		c.Skip(losses, "object", "has no id of the form type--UUID", o.ID())
@@ -81,7 +86,7 @@ func (c *Collection) Add(o Object, losses *document.Losses) bool {
 		losses.Add("relationship", "does not name both its ends", o.ID())
 		return false
 	}
-	c.complete(o)
+	c.fillDefaults(o)
 	if err := o.checkPattern(); err != nil {
 		c.Skip(losses, "indicator", "its pattern cannot be read", o.ID()+": "+err.Error())
 		return false
@@ -91,12 +96,12 @@ func (c *Collection) Add(o Object, losses *document.Losses) bool {
 		c.err = ErrTooMany
 		return false
 	case old == nil:
-		c.places[o.ID()] = len(c.Objects)
+		c.indexByID[o.ID()] = len(c.Objects)
 		c.Objects = append(c.Objects, o)
 	case !reflect.DeepEqual(old, o):
 		losses.Add(o.Type(), "stands more than once; the latest version is kept", o.ID())
 		if !o.Time("modified").Before(old.Time("modified")) {
-			c.Objects[c.places[o.ID()]] = o
+			c.Objects[c.indexByID[o.ID()]] = o
 		}
 	}
 	return true
@@ -109,51 +114,54 @@ func (o Object) checkPattern() (err error) {
 	return err
 }
 
-var facts = strings.Fields(`artifact autonomous-system directory domain-name email-addr email-message file ipv4-addr ipv6-addr mac-addr mutex
+var observableTypes = strings.Fields(`artifact autonomous-system directory domain-name email-addr email-message file ipv4-addr ipv6-addr mac-addr mutex
 	network-traffic process software url user-account windows-registry-key x509-certificate`)
 
-// IsFact tells whether the object is a thing seen, which has no versions, and not somebody's statement.
-func (o Object) IsFact() bool { return slices.Contains(facts, o.Type()) }
+// IsCyberObservable reports whether the object is a STIX cyber-observable, which has no versions, rather than an
+// assertion by an author.
+func (o Object) IsCyberObservable() bool { return slices.Contains(observableTypes, o.Type()) }
 
-func (c *Collection) complete(o Object) {
-	lacking := func(key string, value any) {
+func (c *Collection) fillDefaults(o Object) {
+	setDefault := func(key string, value any) {
 		if o[key] == nil {
 			o[key] = value
 		}
 	}
 	o["spec_version"] = "2.1"
-	if o.IsFact() || o.Type() == "marking-definition" {
+	if o.IsCyberObservable() || o.Type() == "marking-definition" {
 		return
 	}
 	if o["created"] == nil {
 		o.SetTime("created", cmp.Or(o.Time("modified"), c.Now))
 	}
-	lacking("modified", o["created"])
+	setDefault("modified", o["created"])
 	switch o.Type() {
 	case "indicator":
-		if until := o.Time("valid_until"); o["valid_from"] == nil && !until.IsZero() && !until.After(o.Time("created")) {
+		if until := o.Time("valid_until"); o["valid_from"] == nil && !until.IsZero() &&
+			!until.After(o.Time("created")) {
 			o.SetTime("valid_from", until.Add(-time.Second)) // it must begin before it ends
 		}
-		lacking("valid_from", o["created"])
-		lacking("pattern_type", "stix")
+		setDefault("valid_from", o["created"])
+		setDefault("pattern_type", "stix")
 	case "malware":
-		lacking("is_family", false)
+		setDefault("is_family", false)
 	case "report":
-		lacking("published", o["created"])
+		setDefault("published", o["created"])
 	}
 }
 
-// Compare counts what of c is missing or different in back, which is c as it came back from a format.
-func (c *Collection) Compare(back *Collection, losses *document.Losses) {
+// Compare records as losses the data of c that is missing or different in roundTripped, which is c after a round trip
+// through a format.
+func (c *Collection) Compare(roundTripped *Collection, losses *document.Losses) {
 	for _, o := range c.Objects {
-		other := back.Get(o.ID())
+		other := roundTripped.Get(o.ID())
 		if other == nil {
 			losses.Add(o.Type(), "not carried", o.ID())
 			continue
 		}
 		for key, value := range o {
 			switch {
-			case o.agrees(other, key):
+			case o.propertyEquals(other, key):
 			case other[key] == nil && value != nil:
 				losses.Add(o.Type()+"."+key, "not carried", o.ID())
 			default:
@@ -163,8 +171,9 @@ func (c *Collection) Compare(back *Collection, losses *document.Losses) {
 	}
 }
 
-// agrees overlooks how a time or a pattern is spelt, and the order of references.
-func (o Object) agrees(other Object, key string) bool {
+// propertyEquals compares one property of two objects, ignoring the formatting of times and patterns and the order of
+// references.
+func (o Object) propertyEquals(other Object, key string) bool {
 	switch {
 	case reflect.DeepEqual(o[key], other[key]):
 		return true

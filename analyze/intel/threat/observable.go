@@ -21,7 +21,7 @@ type Observable struct {
 	Value string `json:"value"`
 }
 
-// The kinds that name a place in a network. The others are in the table below.
+// These are the kinds of observable that identify a network location. The others are listed only in kinds.
 const (
 	IP         = "ip"
 	Network    = "cidr"
@@ -31,27 +31,32 @@ const (
 	DomainPort = "domain:port"
 )
 
+// kind describes one kind of observable. aliases holds the names that feeds use for it, separated by "|". normalize
+// returns the normal form of a value, and reports whether the value is of this kind.
 type kind struct {
-	name    string
-	aliases string
-	path    string // in a pattern
-	normal  func(string) (string, bool)
+	name      string
+	aliases   string
+	path      string // the property path in a STIX pattern
+	normalize func(string) (string, bool)
 }
 
 // kinds are in the order in which a value without a type is tried.
 var kinds = []kind{
 	{IP, addressAliases, "ipv4-addr:value", normalIP},
 	{Network, addressAliases + "|ip|network|subnet|网段|IP段|地址段|IP地址段", "ipv4-addr:value", normalNetwork},
-	{IPPort, "ip-dst port|ip-src port|IP端口", "", normalSocket(normalIP)},
-	{DomainPort, "hostname port|域名端口|域名port", "", normalSocket(NormalDomain)},
+	{IPPort, "ip-dst port|ip-src port|IP端口", "", normalHostPort(normalIP)},
+	{DomainPort, "hostname port|域名端口|域名port", "", normalHostPort(NormalDomain)},
 	{"md5", hashAliases + "|FileHash-MD5|md5_hash", "file:hashes.MD5", normalHex(32)},
 	{"sha1", hashAliases + "|FileHash-SHA1|sha1_hash", "file:hashes.'SHA-1'", normalHex(40)},
 	{"sha256", hashAliases + "|FileHash-SHA256|sha256_hash", "file:hashes.'SHA-256'", normalHex(64)},
 	{"sha512", hashAliases, "file:hashes.'SHA-512'", normalHex(128)},
 	{Domain, "domain-name|hostname|fqdn|域名", "domain-name:value", NormalDomain},
-	{"email", "email-addr|email-src|email-dst|邮箱|邮箱地址|邮件地址|电子邮箱", "email-addr:value", normalBy(`^[^\s@/:]+@[^\s@/:,;()，；、（）【】]+$`)},
+	{
+		"email", "email-addr|email-src|email-dst|邮箱|邮箱地址|邮件地址|电子邮箱",
+		"email-addr:value", normalMatching(`^[^\s@/:]+@[^\s@/:,;()，；、（）【】]+$`),
+	},
 	{URL, "uri|ip:uri|ip:port/uri|domain:port/uri|域名:port/uri|网址|URL地址", "url:value", normalURL},
-	{"ja4", "ja4-fingerprint", "network-traffic:x_ja4", normalBy(`^[a-z0-9]{10}_[0-9a-f]{12}_[0-9a-f]{12}$`)},
+	{"ja4", "ja4-fingerprint", "network-traffic:x_ja4", normalMatching(`^[a-z0-9]{10}_[0-9a-f]{12}_[0-9a-f]{12}$`)},
 	{"ja3", "ja3-fingerprint-md5|ja3_md5", "network-traffic:x_ja3", normalHex(32)},
 	{"hassh", "hassh-md5|hasshserver-md5", "network-traffic:x_hassh", normalHex(32)},
 	{"sm3", "sm3_hash", "file:hashes.SM3", normalHex(64)},
@@ -63,26 +68,30 @@ const (
 	valueBytesMax  = 4096
 )
 
-func (k kind) called(name string) bool {
-	return document.Named(name, k.name) || document.Named(name, k.aliases)
+func (k kind) hasName(name string) bool {
+	return document.NameMatches(name, k.name) || document.NameMatches(name, k.aliases)
 }
 
-// IsKind tells whether feeds call a kind so.
+// IsKind reports whether name is the name of a kind, or one of the aliases that feeds use.
 func IsKind(name string) bool {
-	return slices.ContainsFunc(kinds, func(k kind) bool { return k.called(name) })
+	return slices.ContainsFunc(kinds, func(k kind) bool { return k.hasName(name) })
 }
 
-// ParseObservable reads a value of a kind under any of its names. Without a name, the value's looks decide.
+// ParseObservable parses a value of the kind with the given name or alias. If name is empty, the kind is inferred from
+// the value.
 func ParseObservable(name, value string) (Observable, bool) {
 	if len(value) > 2*valueBytesMax {
 		return Observable{}, false
 	}
-	if value = Repair(value); len(value) > valueBytesMax {
+	// Repair undoes defanging and similar changes to how a value is written.
+	value = Repair(value)
+	if len(value) > valueBytesMax {
 		return Observable{}, false
 	}
 	for _, k := range kinds {
-		if name == "" && (k.name != URL || strings.Contains(value, "/")) || name != "" && k.called(name) {
-			if normal, ok := k.normal(value); ok {
+		// Without a name, every kind is tried, but a URL must contain a slash.
+		if name == "" && (k.name != URL || strings.Contains(value, "/")) || name != "" && k.hasName(name) {
+			if normal, ok := k.normalize(value); ok {
 				return Observable{k.name, normal}, true
 			}
 		}
@@ -90,16 +99,16 @@ func ParseObservable(name, value string) (Observable, bool) {
 	return Observable{}, false
 }
 
-// Host is the address, network or domain in the value; "" for a kind that has none.
-func (x Observable) Host() string {
-	switch x.Kind {
+// Host returns the address, network or domain in the value, or "" for a kind that has none.
+func (o Observable) Host() string {
+	switch o.Kind {
 	case IP, Network, Domain:
-		return x.Value
+		return o.Value
 	case IPPort, DomainPort:
-		host, _, _ := net.SplitHostPort(x.Value)
+		host, _, _ := net.SplitHostPort(o.Value)
 		return host
 	case URL:
-		if u, err := url.Parse(x.Value); err == nil {
+		if u, err := url.Parse(o.Value); err == nil {
 			return u.Hostname()
 		}
 	}
@@ -124,11 +133,12 @@ func normalNetwork(s string) (string, bool) {
 
 var domainName = regexp.MustCompile(`^([a-z0-9_-]+\.)+[a-z][a-z0-9-]+$`)
 
-// NormalDomain gives a name of two labels or more as it is on the wire: in lower case and punycode.
+// NormalDomain returns a name of two or more labels as it is on the wire: in lower case and punycode.
 func NormalDomain(s string) (string, bool) {
 	s = strings.ToLower(strings.Trim(strings.TrimPrefix(s, "*."), "."))
 	if len(s) <= valueBytesMax && strings.ContainsFunc(s, func(r rune) bool { return r > unicode.MaxASCII }) {
-		if strings.ContainsFunc(s, isPunctuation) { // IDNA would encode it, and no resolver is ever asked for the result
+		// IDNA would encode punctuation, producing a name that no client ever looks up.
+		if strings.ContainsFunc(s, isPunctuation) {
 			return s, false
 		}
 		if ascii, err := idna.Lookup.ToASCII(s); err == nil {
@@ -138,11 +148,11 @@ func NormalDomain(s string) (string, bool) {
 	return s, len(s) <= 253 && domainName.MatchString(s)
 }
 
-func normalSocket(normalHost func(string) (string, bool)) func(string) (string, bool) {
+func normalHostPort(normalHost func(string) (string, bool)) func(string) (string, bool) {
 	return func(s string) (string, bool) {
 		host, port, ok := strings.Cut(s, "|")
 		if !ok {
-			host, port, _ = net.SplitHostPort(s) // both are empty where it fails
+			host, port, _ = net.SplitHostPort(s) // both are empty on failure
 		}
 		number, err := strconv.ParseUint(port, 10, 16)
 		if err != nil {
@@ -160,8 +170,10 @@ var (
 
 // normalURL also takes the forms without a scheme: IP:URI, IP:Port/URI and domain:Port/URI.
 func normalURL(s string) (string, bool) {
+	// Add a missing scheme, unless s looks like a network such as 10.0.0.0/8.
 	if !scheme.MatchString(s) && !likeNetwork.MatchString(s) {
-		if at := strings.Index(s, "://"); at >= 0 && !strings.Contains(s[:at], "/") { // something sticks to the scheme
+		// Reject a URL that has extra text before its scheme.
+		if at := strings.Index(s, "://"); at >= 0 && !strings.Contains(s[:at], "/") {
 			return "", false
 		}
 		s = "http://" + s
@@ -174,7 +186,8 @@ func normalURL(s string) (string, bool) {
 	if !ok {
 		host, ok = NormalDomain(u.Hostname())
 	}
-	u.Scheme, u.Host = strings.Replace(u.Scheme, "hxxp", "http", 1), strings.TrimSuffix(net.JoinHostPort(host, u.Port()), ":")
+	u.Scheme, u.Host = strings.Replace(u.Scheme, "hxxp", "http", 1),
+		strings.TrimSuffix(net.JoinHostPort(host, u.Port()), ":")
 	u.RawQuery = strings.ReplaceAll(u.RawQuery, " ", "%20")
 	return u.String(), ok
 }
@@ -186,7 +199,7 @@ func normalHex(digits int) func(string) (string, bool) {
 	}
 }
 
-func normalBy(expression string) func(string) (string, bool) {
+func normalMatching(expression string) func(string) (string, bool) {
 	form := regexp.MustCompile(expression)
 	return func(s string) (string, bool) {
 		s = strings.ToLower(s)

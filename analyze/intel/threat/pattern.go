@@ -11,25 +11,26 @@ import (
 )
 
 const (
-	destination     = "network-traffic:dst_ref.value"
-	destinationType = "network-traffic:dst_ref.type"
-	destinationPort = "network-traffic:dst_port"
+	destinationPath     = "network-traffic:dst_ref.value"
+	destinationTypePath = "network-traffic:dst_ref.type"
+	destinationPortPath = "network-traffic:dst_port"
 )
 
-// Comparison is the observable as it stands between the brackets of a pattern.
-func (x Observable) Comparison() string {
-	path := kinds[slices.IndexFunc(kinds, func(k kind) bool { return k.name == x.Kind })].path
+// Comparison returns the observable as a comparison, for use between the brackets of a pattern.
+func (o Observable) Comparison() string {
+	path := kinds[slices.IndexFunc(kinds, func(k kind) bool { return k.name == o.Kind })].path
+	// Only the kinds with a host and a port have no single path.
 	if path == "" {
-		host, port, _ := net.SplitHostPort(x.Value)
-		return fmt.Sprintf("%s = %s AND %s = %s", destination, pattern.Quote(host), destinationPort, port)
+		host, port, _ := net.SplitHostPort(o.Value)
+		return fmt.Sprintf("%s = %s AND %s = %s", destinationPath, pattern.Quote(host), destinationPortPath, port)
 	}
-	if strings.Contains(x.Value, ":") {
+	if strings.Contains(o.Value, ":") {
 		path = strings.Replace(path, "ipv4", "ipv6", 1)
 	}
-	return path + " = " + pattern.Quote(x.Value)
+	return path + " = " + pattern.Quote(o.Value)
 }
 
-// AnyOf is the pattern that each of the observables fulfils.
+// AnyOf returns a pattern that matches any of the observables.
 func AnyOf(all ...Observable) string {
 	terms := make([]string, len(all))
 	for i, x := range all {
@@ -38,8 +39,9 @@ func AnyOf(all ...Observable) string {
 	return strings.Join(terms, " OR ")
 }
 
-// Observables are the values of an indicator of which each alone is a hit; exact tells whether they say all that its pattern says.
-// A value that counts only together with another, or in some order or number, is not among them: it would raise alerts that the author did not mean.
+// Observables returns the values of an indicator that each match its pattern alone. exact reports whether they express
+// the whole pattern. A value that counts only together with another, or in some order or number, is excluded, because
+// it would raise alerts that the author did not intend.
 func (o Object) Observables() (all []Observable, exact bool) {
 	if o.Type() != "indicator" || o.Text("pattern_type") != "stix" {
 		return nil, false
@@ -51,39 +53,47 @@ func (o Object) Observables() (all []Observable, exact bool) {
 	return Alternatives(e)
 }
 
-// Alternatives is Observables for a pattern, or a part of one.
+// Alternatives is like Object.Observables, for a pattern or a part of one.
 func Alternatives(e pattern.Expr) (all []Observable, exact bool) {
 	switch e := e.(type) {
 	case pattern.Observation:
 		return Alternatives(e.Of)
 	case pattern.Comparison:
-		return compared(e)
+		return observablesOfComparison(e)
 	case pattern.Join:
 		if e.Op != "OR" {
-			return together(e.Terms)
+			return observablesOfConjunction(e.Terms)
 		}
 		exact = true
 		for _, term := range e.Terms {
-			some, whole := Alternatives(term)
-			all, exact = append(all, some...), exact && whole
+			some, termExact := Alternatives(term)
+			all = append(all, some...)
+			exact = exact && termExact
 		}
 	}
 	return all, exact
 }
 
-// ends are the paths that say more than an observable does: on which side of a connection or a mail it stands.
-var ends = map[string][]string{
-	destination: {IP, Domain}, "network-traffic:src_ref.value": {IP}, "email-message:from_ref.value": {"email"},
-	"hostname:value": {Domain}, "x-opencti-hostname:value": {Domain}, // OpenCTI: that a name is a machine's
+// endpointPaths are the paths that are more specific than an observable, because they name one side of a connection or
+// a mail.
+var endpointPaths = map[string][]string{
+	destinationPath: {IP, Domain}, "network-traffic:src_ref.value": {IP}, "email-message:from_ref.value": {"email"},
+	"hostname:value": {Domain}, "x-opencti-hostname:value": {Domain}, // OpenCTI's type for the name of a machine
 }
 
-func compared(c pattern.Comparison) (all []Observable, exact bool) {
+// observablesOfComparison returns the values that a comparison tests for. The result is not exact if the path is one of
+// endpointPaths, or if a value does not parse.
+func observablesOfComparison(c pattern.Comparison) (all []Observable, exact bool) {
 	if c.Negated || c.Op != "=" && c.Op != "IN" && c.Op != "ISSUBSET" {
 		return nil, false
 	}
-	names, path := ends[c.Path], strings.Replace(c.Path, "ipv6", "ipv4", 1)
-	if i := slices.IndexFunc(kinds, func(k kind) bool { return k.path != "" && document.Named(path, k.path) }); i >= 0 {
-		names, exact = []string{kinds[i].name}, true
+	names := endpointPaths[c.Path]
+	path := strings.Replace(c.Path, "ipv6", "ipv4", 1)
+	if i := slices.IndexFunc(kinds, func(k kind) bool {
+		return k.path != "" && document.NameMatches(path, k.path)
+	}); i >= 0 {
+		names = []string{kinds[i].name}
+		exact = true
 	}
 	for _, v := range c.Values {
 		for _, name := range names {
@@ -96,42 +106,49 @@ func compared(c pattern.Comparison) (all []Observable, exact bool) {
 	return all, exact && len(all) == len(c.Values) && len(all) > 0
 }
 
-// together knows the two conjunctions that come down to single values: a file, which its digest names whatever else is said of it, and an end of a
-// connection with its type or port.
-func together(terms []pattern.Expr) (all []Observable, exact bool) {
+// observablesOfConjunction handles the two conjunctions that reduce to single values: a file, which its digest
+// identifies regardless of the other terms, and a connection endpoint with its type or port.
+func observablesOfConjunction(terms []pattern.Expr) (all []Observable, exact bool) {
 	var digests, hosts []Observable
 	var ports []string
-	others, toward := 0, false
+	otherTerms, isDestination := 0, false
 	for _, term := range flatten(terms) {
 		c, _ := term.(pattern.Comparison)
 		equal := c.Op == "=" && !c.Negated
 		switch {
-		case aboutFile(term):
+		case isAboutFile(term):
 			some, _ := Alternatives(term)
-			digests, others = append(digests, some...), others+1
-		case equal && ends[c.Path] != nil && hosts == nil:
-			if hosts, _ = compared(c); hosts == nil {
-				others++
+			digests = append(digests, some...)
+			otherTerms = otherTerms + 1
+		case equal && endpointPaths[c.Path] != nil && hosts == nil:
+			hosts, _ = observablesOfComparison(c)
+			if hosts == nil {
+				otherTerms++
 			}
-			toward = c.Path == destination
-		case equal && c.Path == destinationPort:
+			isDestination = c.Path == destinationPath
+		case equal && c.Path == destinationPortPath:
 			ports = append(ports, c.Values[0].Text)
-		case !equal || c.Path != destinationType && c.Path != "network-traffic:src_ref.type":
-			others++
+		// An equality on an endpoint's type is ignored. Any other term makes the pattern narrower than the endpoint
+		// alone.
+		case !equal || c.Path != destinationTypePath && c.Path != "network-traffic:src_ref.type":
+			otherTerms++
 		}
 	}
 	switch {
-	case others > 0 || hosts == nil:
+	// An endpoint cannot be used alone if there are other terms, but a file's digests still can.
+	case otherTerms > 0 || hosts == nil:
 		return digests, false
 	case ports == nil:
 		return hosts, false
 	}
-	if x, ok := ParseObservable(hosts[0].Kind+":port", hosts[0].Value+"|"+ports[0]); ok && toward && len(ports) == 1 {
+	if x, ok := ParseObservable(hosts[0].Kind+":port",
+		hosts[0].Value+"|"+ports[0]); ok && isDestination && len(ports) == 1 {
 		return []Observable{x}, true
 	}
 	return nil, false
 }
 
+// flatten replaces nested ANDs by their terms.
 func flatten(terms []pattern.Expr) (all []pattern.Expr) {
 	for _, term := range terms {
 		if j, ok := term.(pattern.Join); ok && j.Op == "AND" {
@@ -143,9 +160,9 @@ func flatten(terms []pattern.Expr) (all []pattern.Expr) {
 	return all
 }
 
-func aboutFile(e pattern.Expr) bool {
+func isAboutFile(e pattern.Expr) bool {
 	if j, ok := e.(pattern.Join); ok {
-		return !slices.ContainsFunc(j.Terms, func(term pattern.Expr) bool { return !aboutFile(term) })
+		return !slices.ContainsFunc(j.Terms, func(term pattern.Expr) bool { return !isAboutFile(term) })
 	}
 	c, _ := e.(pattern.Comparison)
 	return strings.HasPrefix(c.Path, "file:")

@@ -8,119 +8,136 @@ import (
 
 const (
 	valuesMax = 32
-	// reportedDays is on how many days a new value is reported before it is usual.
+	// reportedDays is the number of days on which a new value is reported before it becomes usual.
 	reportedDays = 2
-	// driftTimes is how far the last days may lie above those of learning.
-	driftTimes = 2
+	// driftFactor is the factor by which recent days may exceed the learning period.
+	driftFactor = 2
 )
 
-// hourOf counts the hours since 1970 in Beijing.
+// hourOf returns the hours since 1970 in Beijing time.
 func hourOf(t time.Time) int64 { return t.Unix()/3600 + 8 }
 
 // Hour is the hour of the day in Beijing.
 func Hour(t time.Time) int { return int(hourOf(t)%24+24) % 24 }
 
-// Habit is the values that somebody usually shows.
+// Habit is the set of values that are usual for a person or host.
 type Habit struct {
+	// Days is the number of days with activity so far.
 	Days   int     `json:"days"`
-	Day    int64   `json:"day"` // the last of them
+	Day    int64   `json:"day"` // the latest active day, in days since 1970
 	Values []value `json:"values"`
 }
 
 type value struct {
 	Text string `json:"text"`
 	Day  int64  `json:"day"`            // when it was last seen
-	Owed int    `json:"owed,omitempty"` // reports before it is usual
+	Owed int    `json:"owed,omitempty"` // remaining reports before it becomes usual
 }
 
-// Add tells whether a value is unusual, once a day. One that has a usual value near it passes, but is not learnt: a habit cannot be moved in small steps.
+// Add records the value text and reports whether it is unusual, at most once a day. Nothing is unusual during the first
+// learnDays active days. near lists values that are similar to text. If one of them is usual, a new text is accepted
+// but not learnt, so that a habit cannot be shifted in small steps.
 func (h *Habit) Add(at time.Time, learnDays int, text string, near ...string) (unusual bool) {
 	day := hourOf(at) / 24
 	if day > h.Day {
-		h.Days, h.Day = h.Days+1, day
+		h.Days = h.Days + 1
+		h.Day = day
 	}
 	if i := slices.IndexFunc(h.Values, func(v value) bool { return v.Text == text }); i >= 0 {
 		v := &h.Values[i]
-		if unusual = v.Owed > 0 && day > v.Day; unusual {
+		unusual = v.Owed > 0 && day > v.Day
+		if unusual {
 			v.Owed--
 		}
 		v.Day = max(v.Day, day)
 		return unusual
 	}
-	fresh := value{Text: text, Day: day}
-	if unusual = h.Days > learnDays; unusual {
+	newValue := value{Text: text, Day: day}
+	unusual = h.Days > learnDays
+	if unusual {
 		if slices.ContainsFunc(h.Values, func(v value) bool { return v.Owed == 0 && slices.Contains(near, v.Text) }) {
 			return false
 		}
-		fresh.Owed = reportedDays - 1
+		// Today's report is the first.
+		newValue.Owed = reportedDays - 1
 	}
-	if len(h.Values) >= valuesMax { // a flood of new values pushes out its own kind first
-		slices.SortFunc(h.Values, func(a, b value) int { return cmp.Or(cmp.Compare(a.Owed, b.Owed), cmp.Compare(b.Day, a.Day)) })
+	if len(h.Values) >= valuesMax { // a flood of new values evicts other new values first
+		slices.SortFunc(h.Values, func(a, b value) int {
+			return cmp.Or(cmp.Compare(a.Owed, b.Owed), cmp.Compare(b.Day, a.Day))
+		})
 		h.Values = h.Values[:valuesMax-1]
 	}
-	h.Values = append(h.Values, fresh)
+	h.Values = append(h.Values, newValue)
 	return unusual
 }
 
-// Volume is how much somebody does in the busiest hour of a day.
+// Volume tracks the activity of a person or host in the busiest hour of each day.
 type Volume struct {
-	Usual float64   `json:"usual"` // the median over the days of learning; 0 until they are over
-	Peaks []float64 `json:"peaks"` // of the last days
-	Peak  float64   `json:"peak"`  // of today
+	Usual float64   `json:"usual"` // the median daily peak of the learning period; 0 until it is over
+	Peaks []float64 `json:"peaks"` // the daily peaks of the last days
+	Peak  float64   `json:"peak"`  // today's highest hourly total
 	Hour  int64     `json:"hour"`
-	Sum   float64   `json:"sum"` // of that hour
+	Sum   float64   `json:"sum"` // the total of Hour, the current hour
 
-	// A second hour stays open, or one event from a clock that is ahead would make all true ones late.
+	// A second hour stays open, because otherwise one event from a clock that is ahead would make all correct events
+	// late.
 	OtherHour int64   `json:"other_hour,omitempty"`
 	OtherSum  float64 `json:"other_sum,omitempty"`
 }
 
-// Limits say what is too much.
+// Limits are the thresholds for a Volume.
 type Limits struct {
 	LearnDays int
-	Times     float64 // the usual
-	Floor     float64 // less in an hour is no surge
+	Times     float64 // factor over the usual volume that is a surge
+	Floor     float64 // a smaller hourly amount is never a surge
 }
 
-// Verdict is what a Volume finds.
+// Verdict is the result of Volume.Add.
 type Verdict uint8
 
 // Verdicts.
 const (
 	Ordinary Verdict = iota
-	Surge            // this hour
-	Drift            // the last days; told when a day begins
+	Surge            // in this hour
+	Drift            // over the last days; reported when a day begins
 )
 
-// Add counts an amount. Unless all is ordinary, it returns how much an hour was found.
+// Add counts an amount. Unless the verdict is Ordinary, it also returns the hourly amount that caused it.
 func (v *Volume) Add(at time.Time, amount float64, l Limits) (Verdict, float64) {
-	sum, lately := &v.Sum, 0.0
+	sum, recentMedian := &v.Sum, 0.0
 	switch hour := hourOf(at); {
 	case hour == v.Hour:
 	case hour == v.OtherHour:
 		sum = &v.OtherSum
-	case hour < v.Hour && hour >= v.Hour-24: // late; further back, a clock was set
+	case hour < v.Hour && hour >= v.Hour-24: // a late event; a larger step back means that a clock was changed
 		v.OtherHour, v.OtherSum, sum = hour, 0, &v.OtherSum
 	default:
+		// A new day closes the previous one, unless the other open hour already lies in the new day.
 		if hour/24 > v.Hour/24 && hour/24 != v.OtherHour/24 && v.Peak > 0 {
-			lately = v.closeDay(l.LearnDays)
+			recentMedian = v.closeDay(l.LearnDays)
 		}
-		v.OtherHour, v.OtherSum, v.Hour, v.Sum = v.Hour, v.Sum, hour, 0
+		v.OtherHour = v.Hour
+		v.OtherSum = v.Sum
+		v.Hour = hour
+		v.Sum = 0
 	}
 	*sum += amount
 	v.Peak = max(v.Peak, *sum)
 	switch {
 	case v.Usual > 0 && *sum > max(l.Times*v.Usual, l.Floor):
 		return Surge, *sum
-	case lately > driftTimes*max(v.Usual, l.Floor/l.Times):
-		return Drift, lately
+	// Floor/Times is the lowest usual volume that is assumed, so that very small volumes do not drift.
+	case recentMedian > driftFactor*max(v.Usual, l.Floor/l.Times):
+		return Drift, recentMedian
 	}
 	return Ordinary, 0
 }
 
-// closeDay returns the median of the last days, 0 while they are too few.
+// closeDay records the day's peak and returns the median of the last days, or 0 if there are too few.
 func (v *Volume) closeDay(days int) float64 {
-	if v.Peaks, v.Peak = append(v.Peaks, v.Peak), 0; len(v.Peaks) < days {
+	v.Peaks = append(v.Peaks, v.Peak)
+	v.Peak = 0
+	if len(v.Peaks) < days {
 		return 0
 	}
 	v.Peaks = slices.Delete(v.Peaks, 0, len(v.Peaks)-days)

@@ -12,21 +12,21 @@ import (
 const (
 	groupsMax = 1 << 16
 	hitsMax   = 1 << 20
-	stepsMax  = 256 // hits a group that are kept of an ordered correlation
+	stepsMax  = 256 // hits kept per group of an ordered correlation
 	lateness  = int64(time.Minute)
 )
 
-// never is long ago, with room to subtract from.
+// never is a time far in the past, from which spans can be subtracted without overflow.
 const never = math.MinInt64 / 2
 
-// Hit is an event that met one of the rules.
+// Hit is an event that matched one of the rules.
 type Hit struct {
 	Time     int64  // ns
 	Group    string // the values of the group-by fields
 	Rule     int    // which of the correlation's rules
 	Value    uint64 // value_count: a hash of the value
 	Number   float64
-	Event    uint64 // tells events apart
+	Event    uint64 // distinguishes events
 	Sequence uint64 // of the event in the store, 0 when it has none
 }
 
@@ -36,93 +36,105 @@ const EventsMax = 16
 // Match is a group that met the condition.
 type Match struct {
 	Group       string
-	Count       float64 // what was compared
+	Count       float64 // the value compared with the condition
 	First, Last int64
-	Events      []uint64 // sequences of the last of them
+	Events      []uint64 // sequence numbers of the latest events
 }
 
-// group is what is known of one group.
+// group is the state of one group.
 type group struct {
-	key   string
-	hits  []Hit // by time
-	begun int64 // its window, for conditions known at the end
-	quiet int64 // until then nothing fires
-	added int64 // the window's latest time when the last hit came
-	gone  bool
+	key         string
+	hits        []Hit // by time
+	windowStart int64 // for conditions evaluated at the end
+	// After a match, the group ignores hits up to quietUntil.
+	quietUntil int64
+	added      int64 // the window's latest time when the last hit came
+	deleted    bool
 }
 
 // Window counts for one rule.
 type Window struct {
-	rule   *rule.Correlation
-	span   int64
-	need   int // hits that must fall into the span; 0: the condition is known at the end
-	latest int64
-	groups map[string]*group
-	order  []*group // as they came: the oldest first
-	held   int
+	rule      *rule.Correlation
+	span      int64
+	threshold int // hits required within the span; 0 if the condition is evaluated at the end
+	latest    int64
+	groups    map[string]*group
+	order     []*group // oldest first
+	hitCount  int
 
 	groupsMax, hitsMax int
 
-	Evicted uint64 // groups that made room for others
+	Evicted uint64 // groups dropped for lack of space
 }
 
 // New makes the window of a correlation.
 func New(c *rule.Correlation) *Window {
-	return &Window{rule: c, span: int64(c.Timespan), need: min(c.Reached(), hitsMax), groups: map[string]*group{}, groupsMax: groupsMax, hitsMax: hitsMax}
+	return &Window{
+		rule:      c,
+		span:      int64(c.Timespan),
+		threshold: min(c.TriggerCount(), hitsMax),
+		groups:    map[string]*group{},
+		groupsMax: groupsMax,
+		hitsMax:   hitsMax,
+	}
 }
 
-// Limit sets how many groups the window holds. The number of hits follows, but always lets one group reach the rule's count.
+// Limit sets how many groups the window holds. The number of hits follows, but always lets one group reach the rule's
+// count.
 func (w *Window) Limit(groups int) {
-	w.groupsMax, w.hitsMax = groups, max(groups*(hitsMax/groupsMax), w.need)
+	w.groupsMax = groups
+	w.hitsMax = max(groups*(hitsMax/groupsMax), w.threshold)
 }
 
 // Groups is how many groups the window holds.
 func (w *Window) Groups() int { return len(w.groups) }
 
-// Add counts a hit and calls match for each group that this brings to an end: its own, or others whose time is over.
+// Add counts a hit, and calls match for each group that matches as a result: the hit's own, or others whose window has
+// ended.
 func (w *Window) Add(h Hit, match func(Match)) {
 	w.latest = max(w.latest, h.Time)
-	w.close(w.latest-lateness, match)
+	w.closeExpired(w.latest-lateness, match)
 	g := w.groups[h.Group]
-	if g != nil && w.need == 0 && h.Time > g.begun+w.span {
-		w.end(g, match)
-		w.forget(g)
+	// The group's fixed window has ended before this hit, so evaluate it and start a new one.
+	if g != nil && w.threshold == 0 && h.Time > g.windowStart+w.span {
+		w.evaluateAtEnd(g, match)
+		w.deleteGroup(g)
 		g = nil
 	}
 	if g == nil {
-		g = &group{key: h.Group, begun: h.Time, quiet: never}
+		g = &group{key: h.Group, windowStart: h.Time, quietUntil: never}
 		w.groups[h.Group] = g
 		w.order = append(w.order, g)
 	}
 	g.added = w.latest
-	if h.Time <= g.quiet {
+	if h.Time <= g.quietUntil {
 		return
 	}
 	if len(g.hits) == 0 {
-		g.begun = h.Time
+		g.windowStart = h.Time
 	}
-	g.begun = min(g.begun, h.Time)
+	g.windowStart = min(g.windowStart, h.Time)
 	at := w.insert(g, h)
-	if w.need > 0 {
-		if first, last, ok := w.full(g, at); ok {
-			w.fire(g, first, last, float64(w.need), match)
+	if w.threshold > 0 {
+		if first, last, ok := w.findFullSpan(g, at); ok {
+			w.fire(g, first, last, float64(w.threshold), match)
 		}
 	}
-	for len(w.groups) > w.groupsMax || w.held > w.hitsMax {
+	for len(w.groups) > w.groupsMax || w.hitCount > w.hitsMax {
 		w.evict()
 	}
 }
 
-// repeatsMax is how many hits one event gives to a window that is judged at its end.
+// repeatsMax limits the hits that one event adds to a window that is evaluated at its end.
 const repeatsMax = 1024
 
 // AddTimes is Add for an event that stands for n equal ones. Correlations of different values or rules take it once.
 func (w *Window) AddTimes(h Hit, n int, match func(Match)) {
 	switch {
-	case w.once() || w.rule.Type == rule.TemporalOrdered:
+	case w.countsDistinct() || w.rule.Type == rule.TemporalOrdered:
 		n = 1
-	case w.need > 0:
-		n = min(n, w.need) // the group is quiet once it has fired
+	case w.threshold > 0:
+		n = min(n, w.threshold) // the group is quiet once it has fired
 	default:
 		n = min(n, repeatsMax)
 	}
@@ -131,19 +143,21 @@ func (w *Window) AddTimes(h Hit, n int, match func(Match)) {
 	}
 }
 
-// insert files a hit by its time and forgets what no window can hold any more. It returns the hit's place. What is old goes by the group's own time:
-// the clock of another group's device may be ahead.
+// insert adds a hit in time order, drops the hits that no window can hold any more, and returns the new hit's index.
+// Age is measured by the group's own time, because the clock of another group's device may be ahead.
 func (w *Window) insert(g *group, h Hit) int {
-	if w.need > 0 {
+	if w.threshold > 0 {
 		newest := h.Time
 		if n := len(g.hits); n > 0 {
 			newest = max(newest, g.hits[n-1].Time)
 		}
-		old, _ := slices.BinarySearchFunc(g.hits, newest-lateness-w.span, func(h Hit, t int64) int { return compareTime(h.Time, t) })
+		old, _ := slices.BinarySearchFunc(g.hits, newest-lateness-w.span, func(h Hit, t int64) int {
+			return compareTime(h.Time, t)
+		})
 		w.drop(g, 0, old)
 	}
-	if w.once() {
-		if i := slices.IndexFunc(g.hits, func(o Hit) bool { return o.same(&h, w.rule.Type) }); i >= 0 {
+	if w.countsDistinct() {
+		if i := slices.IndexFunc(g.hits, func(hit Hit) bool { return hit.sameDistinctKey(&h, w.rule.Type) }); i >= 0 {
 			if g.hits[i].Time > h.Time {
 				return i
 			}
@@ -151,14 +165,14 @@ func (w *Window) insert(g *group, h Hit) int {
 		}
 	}
 	if w.rule.Type == rule.TemporalOrdered && len(g.hits) >= stepsMax {
-		w.drop(g, 0, 1) // later beginnings are better ones
+		w.drop(g, 0, 1) // a later start is more likely to fit the span
 	}
 	at := len(g.hits)
 	for at > 0 && g.hits[at-1].Time > h.Time {
 		at--
 	}
 	g.hits = slices.Insert(g.hits, at, h)
-	w.held++
+	w.hitCount++
 	return at
 }
 
@@ -172,48 +186,55 @@ func compareTime(a, b int64) int {
 	return 0
 }
 
-// once tells that only the latest hit of each value, or of each rule, counts.
-func (w *Window) once() bool { return w.rule.Type == rule.ValueCount || w.rule.Type == rule.Temporal }
+// countsDistinct reports whether only the latest hit of each value, or of each rule, counts.
+func (w *Window) countsDistinct() bool {
+	return w.rule.Type == rule.ValueCount || w.rule.Type == rule.Temporal
+}
 
-func (h *Hit) same(o *Hit, t rule.CorrelationType) bool {
+func (h *Hit) sameDistinctKey(hit *Hit, t rule.CorrelationType) bool {
 	if t == rule.Temporal {
-		return h.Rule == o.Rule
+		return h.Rule == hit.Rule
 	}
-	return h.Value == o.Value
+	return h.Value == hit.Value
 }
 
 func (w *Window) drop(g *group, from, to int) {
-	w.held -= to - from
+	w.hitCount -= to - from
 	g.hits = slices.Delete(g.hits, from, to)
 }
 
-// full finds a span with enough hits in it, the new one among them.
-func (w *Window) full(g *group, at int) (first, last int, ok bool) {
+// findFullSpan finds a span with enough hits that includes the new hit.
+func (w *Window) findFullSpan(g *group, at int) (first, last int, ok bool) {
 	if w.rule.Type == rule.TemporalOrdered {
-		return w.steps(g)
+		return w.findOrderedSpan(g)
 	}
-	for first := max(0, at-w.need+1); first <= at && first+w.need <= len(g.hits); first++ {
-		if last := first + w.need - 1; g.hits[last].Time-g.hits[first].Time <= w.span {
+	for first := max(0, at-w.threshold+1); first <= at && first+w.threshold <= len(g.hits); first++ {
+		if last := first + w.threshold - 1; g.hits[last].Time-g.hits[first].Time <= w.span {
 			return first, last, true
 		}
 	}
 	return 0, 0, false
 }
 
-// steps finds the rules in their order within the span. For each step it knows the latest beginning of a chain that got there.
-func (w *Window) steps(g *group) (first, last int, ok bool) {
-	begins := make([]int, w.need) // place of the first hit, +1
-	events := make([]uint64, w.need)
+// findOrderedSpan finds hits of the rules in their order within the span. For each step, it tracks the latest start of
+// a chain that reached it.
+func (w *Window) findOrderedSpan(g *group) (first, last int, ok bool) {
+	// by step: index of the chain's first hit plus 1, or 0 if no chain has reached it
+	begins := make([]int, w.threshold)
+	events := make([]uint64, w.threshold)
 	for i := range g.hits {
 		h := &g.hits[i]
-		switch r := h.Rule; {
-		case r >= w.need:
-		case r == 0:
-			begins[0], events[0] = i+1, h.Event
-		case begins[r-1] > 0 && events[r-1] != h.Event:
-			begins[r], events[r] = begins[r-1], h.Event
+		switch step := h.Rule; {
+		case step >= w.threshold:
+		case step == 0:
+			begins[0] = i + 1
+			events[0] = h.Event
+		// A chain advances only by an event other than the one that matched the previous step.
+		case begins[step-1] > 0 && events[step-1] != h.Event:
+			begins[step] = begins[step-1]
+			events[step] = h.Event
 		}
-		if b := begins[w.need-1]; b > 0 && h.Rule == w.need-1 && h.Time-g.hits[b-1].Time <= w.span {
+		if b := begins[w.threshold-1]; b > 0 && h.Rule == w.threshold-1 && h.Time-g.hits[b-1].Time <= w.span {
 			return b - 1, i, true
 		}
 	}
@@ -224,31 +245,35 @@ func (w *Window) steps(g *group) (first, last int, ok bool) {
 func (w *Window) fire(g *group, first, last int, count float64, match func(Match)) {
 	m := Match{Group: g.key, Count: count, First: g.hits[first].Time, Last: g.hits[last].Time}
 	for _, h := range g.hits[max(first, last+1-EventsMax) : last+1] {
-		if n := len(m.Events); n == 0 || h.Sequence == 0 || m.Events[n-1] != h.Sequence { // a repeated message is named once
+		// a repeated message is named once
+		if n := len(m.Events); n == 0 || h.Sequence == 0 || m.Events[n-1] != h.Sequence {
 			m.Events = append(m.Events, h.Sequence)
 		}
 	}
-	g.quiet = m.First + w.span
+	g.quietUntil = m.First + w.span
 	w.drop(g, 0, len(g.hits))
 	match(m)
 }
 
-// close ends the windows that are over at a time, and forgets their groups. Groups that still move go to the end of the row, two with each hit.
-func (w *Window) close(now int64, match func(Match)) {
+// closeExpired ends the windows that are over at the time now, and deletes their groups. Each call moves up to two
+// active groups to the end of the queue.
+func (w *Window) closeExpired(now int64, match func(Match)) {
 	for moved := 0; len(w.order) > 0 && moved < 2; {
 		g := w.order[0]
-		last := max(g.begun, g.quiet-w.span)
-		if w.need > 0 {
-			last = g.added
+		// A group expires one span after the start of its window, or, in a sliding window, after its last hit.
+		reference := max(g.windowStart, g.quietUntil-w.span)
+		if w.threshold > 0 {
+			reference = g.added
 		}
 		switch {
-		case g.gone:
+		case g.deleted:
 			w.order = w.order[1:]
-		case last < now-w.span:
+		case reference < now-w.span:
 			w.order = w.order[1:]
-			w.end(g, match)
-			w.forget(g)
-		case w.need == 0:
+			w.evaluateAtEnd(g, match)
+			w.deleteGroup(g)
+		// Fixed windows are queued in the order in which they began, so stop at the first open one.
+		case w.threshold == 0:
 			return
 		default:
 			w.order = append(w.order[1:], g)
@@ -258,11 +283,11 @@ func (w *Window) close(now int64, match func(Match)) {
 }
 
 // End ends all windows: no more hits will come.
-func (w *Window) End(match func(Match)) { w.close(math.MaxInt64, match) }
+func (w *Window) End(match func(Match)) { w.closeExpired(math.MaxInt64, match) }
 
-// end judges a window that is over.
-func (w *Window) end(g *group, match func(Match)) {
-	if w.need > 0 || len(g.hits) == 0 {
+// evaluateAtEnd evaluates a group whose window has ended.
+func (w *Window) evaluateAtEnd(g *group, match func(Match)) {
+	if w.threshold > 0 || len(g.hits) == 0 {
 		return
 	}
 	count := w.measure(g.hits)
@@ -275,7 +300,7 @@ func (w *Window) end(g *group, match func(Match)) {
 	w.fire(g, 0, len(g.hits)-1, count, match)
 }
 
-// measure is what the conditions of a window that is over compare.
+// measure returns the aggregate that the conditions of an ended window are compared with.
 func (w *Window) measure(hits []Hit) float64 {
 	switch w.rule.Type {
 	case rule.EventCount, rule.ValueCount, rule.Temporal, rule.TemporalOrdered:
@@ -302,9 +327,9 @@ func (w *Window) measure(hits []Hit) float64 {
 	return sum
 }
 
-func (w *Window) forget(g *group) {
+func (w *Window) deleteGroup(g *group) {
 	w.drop(g, 0, len(g.hits))
-	g.gone = true
+	g.deleted = true
 	delete(w.groups, g.key)
 }
 
@@ -312,9 +337,9 @@ func (w *Window) evict() {
 	for len(w.order) > 0 {
 		g := w.order[0]
 		w.order = w.order[1:]
-		if !g.gone {
+		if !g.deleted {
 			w.Evicted++
-			w.forget(g)
+			w.deleteGroup(g)
 			return
 		}
 	}

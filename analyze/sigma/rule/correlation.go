@@ -7,13 +7,17 @@ import (
 	"time"
 )
 
-var types = []CorrelationType{EventCount, ValueCount, Temporal, TemporalOrdered, ValueSum, ValueAverage, ValuePercentile, ValueMedian}
+var correlationTypes = []CorrelationType{
+	EventCount, ValueCount, Temporal, TemporalOrdered, ValueSum, ValueAverage, ValuePercentile, ValueMedian,
+}
 
 // correlationKeys are the members a correlation may have.
-var correlationKeys = []string{"type", "rules", "aliases", "alias", "group-by", "timespan", "timeframe", "condition", "generate"}
+var correlationKeys = []string{
+	"type", "rules", "aliases", "alias", "group-by", "timespan", "timeframe", "condition", "generate",
+}
 
 func (r *reader) correlation(doc, n *node) (*Correlation, error) {
-	if n.kind != isMap {
+	if n.kind != kindMap {
 		return nil, n.errorf("correlation has members: type, rules, timespan, condition")
 	}
 	for _, e := range n.keys {
@@ -21,63 +25,67 @@ func (r *reader) correlation(doc, n *node) (*Correlation, error) {
 			return nil, e.at.errorf("correlation: %q is not known", e.key)
 		}
 	}
-	w := &Correlation{}
+	co := &Correlation{}
 	t := n.get("type")
-	if t == nil || !slices.Contains(types, CorrelationType(t.text)) {
-		return nil, first(t, n).errorf("correlation type is one of %v", types)
+	if t == nil || !slices.Contains(correlationTypes, CorrelationType(t.text)) {
+		return nil, firstNonNil(t, n).errorf("correlation type is one of %v", correlationTypes)
 	}
-	w.Type = CorrelationType(t.text)
+	co.Type = CorrelationType(t.text)
 	var err error
-	if w.Rules, err = texts(n.get("rules")); err != nil {
+	co.Rules, err = parseStrings(n.get("rules"))
+	if err != nil {
 		return nil, err
 	}
-	if len(w.Rules) == 0 {
+	if len(co.Rules) == 0 {
 		return nil, n.errorf("correlation names no rules")
 	}
-	if w.GroupBy, err = texts(n.get("group-by")); err != nil {
+	co.GroupBy, err = parseStrings(n.get("group-by"))
+	if err != nil {
 		return nil, err
 	}
-	if w.Aliases, err = aliases(first(n.get("aliases"), n.get("alias"))); err != nil {
+	co.Aliases, err = parseAliases(firstNonNil(n.get("aliases"), n.get("alias")))
+	if err != nil {
 		return nil, err
 	}
-	span := first(n.get("timespan"), n.get("timeframe"))
+	span := firstNonNil(n.get("timespan"), n.get("timeframe"))
 	if span == nil {
 		return nil, n.errorf("correlation has no timespan")
 	}
-	if w.Timespan, err = timespan(span); err != nil {
+	co.Timespan, err = parseTimespan(span)
+	if err != nil {
 		return nil, err
 	}
-	if g := first(n.get("generate"), doc.get("generate")); g != nil {
-		if g.kind != isBool {
+	if g := firstNonNil(n.get("generate"), doc.get("generate")); g != nil {
+		if g.kind != kindBool {
 			return nil, g.errorf("generate is true or false")
 		}
-		w.Generate = g.text == "true"
+		co.Generate = g.text == "true"
 	}
-	return w, w.condition(n)
+	return co, co.parseCondition(n)
 }
 
-func first(a, b *node) *node {
+func firstNonNil(a, b *node) *node {
 	if a != nil {
 		return a
 	}
 	return b
 }
 
-func aliases(n *node) (map[string]map[string]string, error) {
+func parseAliases(n *node) (map[string]map[string]string, error) {
 	if n == nil {
 		return nil, nil
 	}
-	if n.kind != isMap {
+	if n.kind != kindMap {
 		return nil, n.errorf("aliases are names, each with a field for a rule")
 	}
 	all := map[string]map[string]string{}
 	for _, alias := range n.keys {
-		if alias.value.kind != isMap {
+		if alias.value.kind != kindMap {
 			return nil, alias.value.errorf("alias %s names a field for each rule", alias.key)
 		}
 		fields := map[string]string{}
 		for _, e := range alias.value.keys {
-			if e.value.kind != isText {
+			if e.value.kind != kindText {
 				return nil, e.value.errorf("a field is text")
 			}
 			fields[e.key] = e.value.text
@@ -87,14 +95,20 @@ func aliases(n *node) (map[string]map[string]string, error) {
 	return all, nil
 }
 
-var units = map[byte]time.Duration{
-	's': time.Second, 'm': time.Minute, 'h': time.Hour, 'd': 24 * time.Hour, 'w': 7 * 24 * time.Hour, 'M': 30 * 24 * time.Hour, 'y': 365 * 24 * time.Hour,
+var timespanUnits = map[byte]time.Duration{
+	's': time.Second,
+	'm': time.Minute,
+	'h': time.Hour,
+	'd': 24 * time.Hour,
+	'w': 7 * 24 * time.Hour,
+	'M': 30 * 24 * time.Hour,
+	'y': 365 * 24 * time.Hour,
 }
 
-// timespan reads "15m".
-func timespan(n *node) (time.Duration, error) {
+// parseTimespan parses a duration such as "15m".
+func parseTimespan(n *node) (time.Duration, error) {
 	if len(n.text) >= 2 {
-		unit := units[n.text[len(n.text)-1]]
+		unit := timespanUnits[n.text[len(n.text)-1]]
 		count, err := strconv.Atoi(n.text[:len(n.text)-1])
 		if unit > 0 && err == nil && count > 0 && count <= int(10*365*24*time.Hour/unit) {
 			return time.Duration(count) * unit, nil
@@ -103,36 +117,45 @@ func timespan(n *node) (time.Duration, error) {
 	return 0, n.errorf("%q is no timespan: write a number and s, m, h, d, w, M or y", n.text)
 }
 
-var bounds = map[string]Order{"lt": Less, "lte": LessEqual, "gt": Greater, "gte": GreaterEqual, "eq": Equal, "neq": Unequal}
+var boundOperators = map[string]Order{
+	"lt":  Less,
+	"lte": LessEqual,
+	"gt":  Greater,
+	"gte": GreaterEqual,
+	"eq":  Equal,
+	"neq": Unequal,
+}
 
-func (w *Correlation) condition(n *node) error {
-	c := n.get("condition")
-	temporal := w.Type == Temporal || w.Type == TemporalOrdered
-	if c == nil {
+func (co *Correlation) parseCondition(n *node) error {
+	condition := n.get("condition")
+	temporal := co.Type == Temporal || co.Type == TemporalOrdered
+	if condition == nil {
 		if temporal {
 			return nil
 		}
 		return n.errorf("correlation has no condition")
 	}
-	if c.kind != isMap {
-		return c.errorf("correlation: a condition over the rules' names is not known here; %s wants numbers: gte, gt, …", w.Type)
+	if condition.kind != kindMap {
+		return condition.errorf(
+			"correlation: a condition over the rules' names is not known here; %s wants numbers: gte, gt, …", co.Type)
 	}
-	for _, e := range c.keys {
-		order, isBound := bounds[e.key]
+	for _, e := range condition.keys {
+		order, isBound := boundOperators[e.key]
 		switch {
 		case isBound || e.key == "percentile":
 			v, err := strconv.ParseFloat(e.value.text, 64)
 			if err != nil {
-				return e.value.errorf("%q is no number", e.value.text)
+				return e.value.errorf("%q is not a number", e.value.text)
 			}
 			if isBound {
-				w.Bounds = append(w.Bounds, Bound{order, v})
-			} else if w.Percentile = v; v <= 0 || v > 100 {
+				co.Bounds = append(co.Bounds, Bound{order, v})
+			} else if co.Percentile = v; v <= 0 || v > 100 {
 				return e.value.errorf("a percentile lies above 0 and up to 100")
 			}
 		case e.key == "field":
 			var err error
-			if w.Fields, err = texts(e.value); err != nil {
+			co.Fields, err = parseStrings(e.value)
+			if err != nil {
 				return err
 			}
 		default:
@@ -141,31 +164,32 @@ func (w *Correlation) condition(n *node) error {
 	}
 	atLeast := func(b Bound) bool { return b.Order == Greater || b.Order == GreaterEqual }
 	switch {
-	case w.Type == TemporalOrdered && slices.ContainsFunc(w.Bounds, func(b Bound) bool { return !atLeast(b) }):
-		return c.errorf("temporal_ordered can only ask for gt or gte")
-	case len(w.Bounds) == 0:
-		return c.errorf("correlation: the condition names no number: write gte, gt, lte, lt, eq or neq")
-	case w.Type == ValuePercentile && w.Percentile == 0:
-		return c.errorf("value_percentile needs a percentile")
-	case len(w.Fields) == 0 && w.Type != EventCount && !temporal:
-		return c.errorf("%s needs a field", w.Type)
+	case co.Type == TemporalOrdered && slices.ContainsFunc(co.Bounds, func(b Bound) bool { return !atLeast(b) }):
+		return condition.errorf("temporal_ordered can only ask for gt or gte")
+	case len(co.Bounds) == 0:
+		return condition.errorf("correlation: the condition names no number: write gte, gt, lte, lt, eq or neq")
+	case co.Type == ValuePercentile && co.Percentile == 0:
+		return condition.errorf("value_percentile needs a percentile")
+	case len(co.Fields) == 0 && co.Type != EventCount && !temporal:
+		return condition.errorf("%s needs a field", co.Type)
 	}
 	return nil
 }
 
-// Reached gives the count at which the condition comes true and stays so, 0 when there is none.
-func (w *Correlation) Reached() int {
-	switch w.Type {
+// TriggerCount returns the count at which the condition becomes true and stays true, or 0 if there is no such count.
+func (co *Correlation) TriggerCount() int {
+	switch co.Type {
 	case EventCount, ValueCount:
 	case Temporal, TemporalOrdered:
-		if len(w.Bounds) == 0 {
-			return len(w.Rules)
+		if len(co.Bounds) == 0 {
+			return len(co.Rules)
 		}
 	default:
 		return 0
 	}
+	// Only lower bounds stay true as the count grows. Find the smallest count that meets all of them.
 	need := 1.0
-	for _, b := range w.Bounds {
+	for _, b := range co.Bounds {
 		switch b.Order {
 		case GreaterEqual:
 			need = max(need, math.Ceil(b.Value))

@@ -2,12 +2,12 @@ package rule
 
 import "strings"
 
-// detection reads selections and the condition over them.
+// detection parses the selections and the condition over them.
 func (r *reader) detection(d *node) (*Expr, *Correlation, error) {
-	if d.kind != isMap {
+	if d.kind != kindMap {
 		return nil, nil, d.errorf("detection has members: selections and a condition")
 	}
-	c := conditions{selections: map[string]*Expr{}}
+	c := conditionParser{selections: map[string]*Expr{}}
 	for _, e := range d.keys {
 		if e.key == "condition" || e.key == "timeframe" {
 			continue
@@ -24,40 +24,42 @@ func (r *reader) detection(d *node) (*Expr, *Correlation, error) {
 		return nil, nil, d.errorf("there is no condition")
 	}
 	list := []*node{n}
-	if n.kind == isList {
+	if n.kind == kindList {
 		list = n.list
 	}
 	var all []*Expr
-	var window *Correlation
+	var correlation *Correlation
 	for _, one := range list {
-		if one.kind == isList || one.kind == isMap || one.text == "" {
+		if one.kind == kindList || one.kind == kindMap || one.text == "" {
 			return nil, nil, one.errorf("a condition is text")
 		}
-		x, w, err := c.parse(one, d.get("timeframe"))
+		x, aggregation, err := c.parse(one, d.get("timeframe"))
 		if err != nil {
 			return nil, nil, err
 		}
-		if w != nil && len(list) > 1 {
+		if aggregation != nil && len(list) > 1 {
 			return nil, nil, one.errorf("a condition that counts must stand alone")
 		}
-		all, window = append(all, x), w
+		all = append(all, x)
+		correlation = aggregation
 	}
 	if len(all) == 0 {
 		return nil, nil, n.errorf("there is no condition")
 	}
-	return join(Or, all), window, nil
+	return join(Or, all), correlation, nil
 }
 
-// selection reads one search identifier: a map (all of it), a list of maps or keywords (one of them), or a single keyword.
+// selection parses one search identifier: a map (all entries must match), a list of maps or keywords (any must match),
+// or a single keyword.
 func (r *reader) selection(n *node) (*Expr, error) {
 	switch n.kind {
-	case isMap:
+	case kindMap:
 		return r.fields(n)
-	case isList:
+	case kindList:
 		var all []*Expr
 		for _, item := range n.list {
 			x, err := r.selection(item)
-			if item.kind == isList {
+			if item.kind == kindList {
 				err = item.errorf("a list within a list has no meaning")
 			}
 			if err != nil {
@@ -70,11 +72,11 @@ func (r *reader) selection(n *node) (*Expr, error) {
 		}
 		return join(Or, all), nil
 	}
-	forms, err := r.value(&modifiers{}, n)
+	alternatives, err := r.value(&modifiers{}, n)
 	if err != nil {
 		return nil, err
 	}
-	return join(Or, forms), nil
+	return join(Or, alternatives), nil
 }
 
 func (r *reader) fields(n *node) (*Expr, error) {
@@ -97,38 +99,41 @@ func (r *reader) fields(n *node) (*Expr, error) {
 }
 
 // values reads the value or values under one key.
-func (r *reader) values(m *modifiers, v *node) (*Expr, error) {
-	list := []*node{v}
-	if v.kind == isList {
-		list = v.list
+func (r *reader) values(m *modifiers, n *node) (*Expr, error) {
+	list := []*node{n}
+	if n.kind == kindList {
+		list = n.list
 	}
 	if len(list) == 0 {
-		return nil, v.errorf("%s has no values", m.name())
+		return nil, n.errorf("%s has no values", m.name())
 	}
 	var all []*Expr
 	for _, one := range list {
-		forms, err := r.value(m, one)
+		alternatives, err := r.value(m, one)
 		if err != nil {
 			return nil, err
 		}
-		if m.set&gAll != 0 {
-			forms = []*Expr{join(Or, forms)}
+		if m.groups&groupAll != 0 {
+			// With the "all" modifier every value must match, but any one of a value's expansions is enough.
+			alternatives = []*Expr{join(Or, alternatives)}
 		}
-		all = append(all, forms...)
+		all = append(all, alternatives...)
 	}
 	op := Or
-	if m.set&gAll != 0 {
+	if m.groups&groupAll != 0 {
 		op = And
 	}
 	x := join(op, all)
-	if m.set&gNeq != 0 {
+	// The "neq" modifier negates the whole test.
+	if m.groups&groupNeq != 0 {
 		x = not(x)
 	}
 	return x, nil
 }
 
-// matches tells whether a name fits a pattern with "*". Names that begin with "_" are only meant by patterns that do as well.
-func matches(pattern, name string) bool {
+// matchesSelectionName reports whether a name matches a pattern with "*" wildcards. A name that begins with "_" matches
+// only patterns that also do.
+func matchesSelectionName(pattern, name string) bool {
 	if strings.HasPrefix(name, "_") && !strings.HasPrefix(pattern, "_") {
 		return false
 	}

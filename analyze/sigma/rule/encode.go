@@ -8,31 +8,32 @@ import (
 	"unicode/utf8"
 )
 
-// dash are the characters that Windows programs take for the beginning of an option.
-const dash = "-/–—―"
+// dashChars are the characters that Windows programs accept at the start of an option.
+const dashChars = "-/–—―"
 
-// dashes writes every beginning of an option (a dash before a word, with none before it) in all five ways.
-func dashes(p Pattern) ([]Pattern, bool) {
+// expandDashes implements the windash modifier. It writes every option prefix (a dash before a word, with no word
+// before it) in all five ways, and returns false if that gives too many patterns.
+func expandDashes(p Pattern) ([]Pattern, bool) {
 	all := []Pattern{{}}
 	for _, piece := range p {
-		forms := []string{""}
+		pieceVariants := []string{""}
 		before := ' '
 		for i := 0; i < len(piece); {
 			c, size := utf8.DecodeRuneInString(piece[i:])
 			after, _ := utf8.DecodeRuneInString(piece[i+size:])
-			ways := []string{piece[i : i+size]}
-			if strings.ContainsRune(dash, c) && !word(before) && word(after) {
-				ways = strings.Split(dash, "")
+			spellings := []string{piece[i : i+size]}
+			if strings.ContainsRune(dashChars, c) && !isWordChar(before) && isWordChar(after) {
+				spellings = strings.Split(dashChars, "")
 			}
-			if len(all)*len(forms)*len(ways) > formsMax {
+			if len(all)*len(pieceVariants)*len(spellings) > formsMax {
 				return nil, false
 			}
-			forms = cross(forms, ways)
+			pieceVariants = crossProduct(pieceVariants, spellings)
 			before, i = c, i+size
 		}
-		next := make([]Pattern, 0, len(all)*len(forms))
+		next := make([]Pattern, 0, len(all)*len(pieceVariants))
 		for _, a := range all {
-			for _, f := range forms {
+			for _, f := range pieceVariants {
 				next = append(next, append(a[:len(a):len(a)], f))
 			}
 		}
@@ -41,9 +42,9 @@ func dashes(p Pattern) ([]Pattern, bool) {
 	return all, true
 }
 
-func word(c rune) bool { return c == '_' || unicode.IsLetter(c) || unicode.IsDigit(c) }
+func isWordChar(c rune) bool { return c == '_' || unicode.IsLetter(c) || unicode.IsDigit(c) }
 
-func cross(a, b []string) []string {
+func crossProduct(a, b []string) []string {
 	if len(b) == 1 {
 		for i := range a {
 			a[i] += b[0]
@@ -59,28 +60,28 @@ func cross(a, b []string) []string {
 	return out
 }
 
-// encoded applies the encoding modifiers in the order written.
-func (m *modifiers) encoded(v *node, all []Pattern) ([]Pattern, error) {
+// applyEncodings applies the encoding modifiers in the order written.
+func (m *modifiers) applyEncodings(n *node, all []Pattern) ([]Pattern, error) {
 	var out []Pattern
 	for _, p := range all {
 		text, plain := p.Plain()
 		if !plain {
-			return nil, v.errorf("%s of a value with wildcards has no meaning: escape them", m.encode[0])
+			return nil, n.errorf("%s of a value with wildcards has no meaning: escape them", m.encode[0])
 		}
 		texts := []string{text}
-		for _, how := range m.encode {
+		for _, encoding := range m.encode {
 			var next []string
 			for _, t := range texts {
-				if how == "base64offset" && len(t) < 2 {
-					return nil, v.errorf("base64offset needs at least two bytes")
+				if encoding == "base64offset" && len(t) < 2 {
+					return nil, n.errorf("base64offset needs at least two bytes")
 				}
-				next = append(next, encode(t, how)...)
+				next = append(next, encode(t, encoding)...)
 			}
 			texts = next
 		}
 		for _, t := range texts {
 			if strings.IndexByte(t, AnyOne) >= 0 {
-				return nil, v.errorf("%s of %q cannot be looked for: add base64offset", m.encode[0], text)
+				return nil, n.errorf("%s of %q cannot be looked for: add base64offset", m.encode[0], text)
 			}
 			out = append(out, Pattern{t})
 		}
@@ -88,31 +89,33 @@ func (m *modifiers) encoded(v *node, all []Pattern) ([]Pattern, error) {
 	return out, nil
 }
 
-func encode(text, how string) []string {
-	switch how {
+func encode(text, encoding string) []string {
+	switch encoding {
 	case "base64":
 		return []string{base64.StdEncoding.EncodeToString([]byte(text))}
 	case "base64offset":
-		return []string{shifted(text, 0), shifted(text, 1), shifted(text, 2)}
+		return []string{base64AtOffset(text, 0), base64AtOffset(text, 1), base64AtOffset(text, 2)}
 	}
-	return []string{utf16Text(text, how)}
+	return []string{utf16Text(text, encoding)}
 }
 
-// shifted is what stays the same of text in base64 when so many bytes stand before it.
-func shifted(text string, shift int) string {
+// base64AtOffset returns the part of the base64 encoding of text that does not depend on the surrounding bytes, when
+// shift bytes precede it.
+func base64AtOffset(text string, shift int) string {
 	coded := base64.StdEncoding.EncodeToString(append(make([]byte, shift), text...))
+	// Drop the characters at each end that share bits with the neighbouring bytes, and the padding.
 	from := [3]int{0, 2, 3}[shift]
 	to := len(coded) - [3]int{0, 3, 2}[(len(text)+shift)%3]
 	return coded[from:to]
 }
 
-func utf16Text(text, how string) string {
+func utf16Text(text, encoding string) string {
 	var b []byte
-	if how == "utf16" {
+	if encoding == "utf16" {
 		b = append(b, 0xff, 0xfe)
 	}
 	for _, u := range utf16.Encode([]rune(text)) {
-		if how == "utf16be" {
+		if encoding == "utf16be" {
 			b = append(b, byte(u>>8), byte(u))
 		} else {
 			b = append(b, byte(u), byte(u>>8))

@@ -4,56 +4,58 @@ import (
 	"strings"
 )
 
-// group sorts modifiers by what they may stand beside.
-type group uint16
+// modifierGroup is a bit set that classifies modifiers by which others they can be combined with.
+type modifierGroup uint16
 
 const (
-	gAll group = 1 << iota
-	gNeq
-	gCased
-	gAround // contains, startswith, endswith
-	gRegex
-	gFlag // i, m, s of re
-	gNetwork
-	gExists
-	gOrder
-	gMoment
-	gOther // fieldref
-	gDash
-	gEncode
-	gExpand
+	groupAll modifierGroup = 1 << iota
+	groupNeq
+	groupCased
+	groupSubstring // contains, startswith, endswith
+	groupRegex
+	groupFlag // i, m, s of re
+	groupNetwork
+	groupExists
+	groupOrder
+	groupTimePart
+	groupFieldRef // fieldref
+	groupDash
+	groupEncode
+	groupExpand
 )
 
-// known are the modifiers of the specification.
-var known = map[string]group{
-	"all": gAll, "neq": gNeq, "cased": gCased, "contains": gAround, "startswith": gAround, "endswith": gAround,
-	"re": gRegex, "i": gFlag, "m": gFlag, "s": gFlag, "cidr": gNetwork, "exists": gExists,
-	"lt": gOrder, "lte": gOrder, "gt": gOrder, "gte": gOrder,
-	"minute": gMoment, "hour": gMoment, "day": gMoment, "week": gMoment, "month": gMoment, "year": gMoment,
-	"fieldref": gOther, "windash": gDash, "base64": gEncode, "base64offset": gEncode,
-	"wide": gEncode, "utf16": gEncode, "utf16le": gEncode, "utf16be": gEncode, "expand": gExpand,
+// modifierGroups maps each modifier of the specification to its group.
+var modifierGroups = map[string]modifierGroup{
+	"all": groupAll, "neq": groupNeq, "cased": groupCased,
+	"contains": groupSubstring, "startswith": groupSubstring, "endswith": groupSubstring,
+	"re": groupRegex, "i": groupFlag, "m": groupFlag, "s": groupFlag, "cidr": groupNetwork, "exists": groupExists,
+	"lt": groupOrder, "lte": groupOrder, "gt": groupOrder, "gte": groupOrder,
+	"minute": groupTimePart, "hour": groupTimePart, "day": groupTimePart,
+	"week": groupTimePart, "month": groupTimePart, "year": groupTimePart,
+	"fieldref": groupFieldRef, "windash": groupDash, "base64": groupEncode, "base64offset": groupEncode,
+	"wide": groupEncode, "utf16": groupEncode, "utf16le": groupEncode, "utf16be": groupEncode, "expand": groupExpand,
 }
 
-// beside says what may stand beside a modifier that changes the kind of the comparison.
-var beside = []struct{ one, others group }{
-	{gRegex, gFlag | gAll | gNeq | gCased | gAround | gExpand},
-	{gFlag, gRegex | gFlag | gAll | gNeq | gCased | gAround | gExpand},
-	{gNetwork, gAll | gNeq | gExpand},
-	{gExists, gNeq},
-	{gOther, gAll | gNeq | gCased | gAround | gOrder},
-	{gMoment, gAll | gNeq | gOrder},
-	{gOrder, gAll | gNeq | gOther | gMoment},
+// compatibleGroups lists, for each group that changes the kind of comparison, the groups that it can be combined with.
+var compatibleGroups = []struct{ one, others modifierGroup }{
+	{groupRegex, groupFlag | groupAll | groupNeq | groupCased | groupSubstring | groupExpand},
+	{groupFlag, groupRegex | groupFlag | groupAll | groupNeq | groupCased | groupSubstring | groupExpand},
+	{groupNetwork, groupAll | groupNeq | groupExpand},
+	{groupExists, groupNeq},
+	{groupFieldRef, groupAll | groupNeq | groupCased | groupSubstring | groupOrder},
+	{groupTimePart, groupAll | groupNeq | groupOrder},
+	{groupOrder, groupAll | groupNeq | groupFieldRef | groupTimePart},
 }
 
 var orders = map[string]Order{"lt": Less, "lte": LessEqual, "gt": Greater, "gte": GreaterEqual}
 
-var parts = map[string]Part{"minute": Minute, "hour": Hour, "day": Day, "week": Week, "month": Month, "year": Year}
+var timeParts = map[string]Part{"minute": Minute, "hour": Hour, "day": Day, "week": Week, "month": Month, "year": Year}
 
-// modifiers are those of one key.
+// modifiers holds the field and the modifiers of one key.
 type modifiers struct {
 	field         string
-	set           group
-	before, after bool // more text is allowed there
+	groups        modifierGroup
+	before, after bool // extra text is allowed before or after the value
 	flags         string
 	order         Order
 	part          Part
@@ -65,47 +67,48 @@ func parseKey(at *node, key string) (*modifiers, error) {
 	words := strings.Split(key, "|")
 	m := &modifiers{field: words[0]}
 	for i, word := range words[1:] {
-		g, ok := known[word]
+		g, ok := modifierGroups[word]
 		switch {
 		case !ok:
 			return nil, at.errorf("modifier %q is not known", word)
-		case m.set&g != 0 && g&(gAround|gFlag|gEncode) == 0:
+		// Only substring, flag and encoding modifiers may occur more than once in a key.
+		case m.groups&g != 0 && g&(groupSubstring|groupFlag|groupEncode) == 0:
 			return nil, at.errorf("%q cannot follow %q", word, words[i])
 		}
-		m.set |= g
-		m.note(word, g)
+		m.groups |= g
+		m.add(word, g)
 	}
-	for _, b := range beside {
-		if m.set&b.one == 0 {
+	for _, b := range compatibleGroups {
+		if m.groups&b.one == 0 {
 			continue
 		}
 		for _, word := range words[1:] {
-			if g := known[word]; g != b.one && g&b.others == 0 {
+			if g := modifierGroups[word]; g != b.one && g&b.others == 0 {
 				return nil, at.errorf("modifiers %s cannot be combined", strings.Join(words[1:], ", "))
 			}
 		}
 	}
-	if m.set&gFlag != 0 && m.set&gRegex == 0 {
+	if m.groups&groupFlag != 0 && m.groups&groupRegex == 0 {
 		return nil, at.errorf("the modifiers i, m and s belong to re")
 	}
-	if m.field == "" && m.set&(gNetwork|gExists|gOrder|gMoment|gOther) != 0 {
+	if m.field == "" && m.groups&(groupNetwork|groupExists|groupOrder|groupTimePart|groupFieldRef) != 0 {
 		return nil, at.errorf("modifiers %s need a field", strings.Join(words[1:], ", "))
 	}
 	return m, nil
 }
 
-func (m *modifiers) note(word string, g group) {
+func (m *modifiers) add(word string, g modifierGroup) {
 	switch g {
-	case gAround:
+	case groupSubstring:
 		m.before = m.before || word != "startswith"
 		m.after = m.after || word != "endswith"
-	case gFlag:
+	case groupFlag:
 		m.flags += word
-	case gOrder:
+	case groupOrder:
 		m.order = orders[word]
-	case gMoment:
-		m.part = parts[word]
-	case gEncode:
+	case groupTimePart:
+		m.part = timeParts[word]
+	case groupEncode:
 		m.encode = append(m.encode, word)
 	}
 }

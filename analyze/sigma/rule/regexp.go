@@ -8,34 +8,38 @@ import (
 	"fengsui/analyze/signature/pcre"
 )
 
-// Regexp is a regular expression over one value, with the meaning of Go's package regexp. Values of ASCII, which nearly all are, are given to the engine of
-// the packet rules: it reads each byte once. That one also takes what Go's cannot express (look-around, back references), within its budget of steps.
+// Regexp is a regular expression over one value, with the semantics of Go's package regexp. ASCII values, which are
+// nearly all values, are matched by the engine of the packet rules (package pcre), which reads each byte once. That
+// engine also handles expressions that Go's cannot (look-around, back references), within its step budget.
 type Regexp struct {
-	Text    string         // with its flags
-	Literal string         // text that every match holds, "" when there is none that is sure
-	linear  *regexp.Regexp // nil: only perl can
-	perl    *pcre.Regex    // nil: only linear can
+	Text       string         // with its flags
+	Literal    string         // text that every match contains; "" if none is certain
+	goRegexp   *regexp.Regexp // nil if only package pcre supports the expression
+	pcreRegexp *pcre.Regex    // nil if only package regexp supports the expression
 }
 
 // Scratch is the working memory for regular expressions, one for each goroutine.
 type Scratch = pcre.Scratch
 
-// compileRegexp takes the flags i, m and s.
+// compileRegexp compiles an expression with any of the flags i, m and s.
 func compileRegexp(text, flags string) (*Regexp, error) {
 	r := &Regexp{Text: text}
 	if flags != "" {
 		r.Text = "(?" + flags + ")" + text
 	}
 	var perlErr error
-	r.perl, perlErr = pcre.Compile(text, pcre.Options{
-		Caseless: strings.Contains(flags, "i"), Multiline: strings.Contains(flags, "m"), DotAll: strings.Contains(flags, "s"), DollarEnd: true,
+	r.pcreRegexp, perlErr = pcre.Compile(text, pcre.Options{
+		Caseless:  strings.Contains(flags, "i"),
+		Multiline: strings.Contains(flags, "m"),
+		DotAll:    strings.Contains(flags, "s"),
+		DollarEnd: true,
 	})
 	linear, err := regexp.Compile(r.Text)
 	switch {
 	case err == nil:
-		r.linear = linear
+		r.goRegexp = linear
 		if parsed, err := syntax.Parse(r.Text, syntax.Perl); err == nil {
-			r.Literal = literal(parsed.Simplify())
+			r.Literal = requiredLiteral(parsed.Simplify())
 		}
 	case perlErr != nil:
 		return nil, perlErr
@@ -43,16 +47,16 @@ func compileRegexp(text, flags string) (*Regexp, error) {
 	return r, nil
 }
 
-// Match tells whether there is a match anywhere in v.
+// Match reports whether there is a match anywhere in v.
 func (r *Regexp) Match(s *Scratch, v []byte) bool {
-	if r.linear != nil && (r.perl == nil || !ascii(v)) {
-		return r.linear.Match(v)
+	if r.goRegexp != nil && (r.pcreRegexp == nil || !isASCII(v)) {
+		return r.goRegexp.Match(v)
 	}
 	s.Reset(len(v))
-	return r.perl.Match(s, v)
+	return r.pcreRegexp.Match(s, v)
 }
 
-func ascii(v []byte) bool {
+func isASCII(v []byte) bool {
 	for _, c := range v {
 		if c >= 0x80 {
 			return false
@@ -61,21 +65,21 @@ func ascii(v []byte) bool {
 	return true
 }
 
-// literal finds the longest text that stands in every match.
-func literal(re *syntax.Regexp) string {
+// requiredLiteral returns the longest text that occurs in every match.
+func requiredLiteral(re *syntax.Regexp) string {
 	switch re.Op {
 	case syntax.OpLiteral:
 		return string(re.Rune)
 	case syntax.OpCapture, syntax.OpPlus:
-		return literal(re.Sub[0])
+		return requiredLiteral(re.Sub[0])
 	case syntax.OpRepeat:
 		if re.Min > 0 {
-			return literal(re.Sub[0])
+			return requiredLiteral(re.Sub[0])
 		}
 	case syntax.OpConcat:
 		best := ""
 		for _, sub := range re.Sub {
-			if l := literal(sub); len(l) > len(best) {
+			if l := requiredLiteral(sub); len(l) > len(best) {
 				best = l
 			}
 		}

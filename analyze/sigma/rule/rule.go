@@ -9,26 +9,26 @@ import (
 	"fengsui/analyze/document"
 )
 
-// Rule is one document: a detection, a correlation of others, or a filter for others.
+// Rule is one YAML document: a detection, a correlation of other rules, or a filter for other rules.
 type Rule struct {
 	File       string
 	Line       int // where its document begins
 	ID, Name   string
 	Title      string
-	TitleZH    string // of the custom attribute title_zh
+	TitleZH    string // from the custom attribute title_zh
 	Status     string
 	Level      string // informational, low, medium, high, critical, or ""
 	Tags       []string
-	Fields     []string // those its author wants to be shown
+	Fields     []string // fields that its author wants to be shown
 	Source     Source
-	Condition  *Expr        // of a detection; of a filter what must hold as well
-	Window     *Correlation // of a correlation, and of a detection with the old "| count() …"
-	Filters    []string     // of a filter: the rules it narrows, by id or name; "any" for all
+	Condition  *Expr        // a detection's condition, or the condition that a filter adds
+	Window     *Correlation // set for a correlation, and for a detection with the old "| count() …"
+	Filters    []string     // for a filter, the rules it narrows, by id or name; "any" for all
 	IsFilter   bool
 	Correlates bool // the document is a correlation and has no condition of its own
 }
 
-// Key names a rule for people and machines: its id, else its name, else its title.
+// Key identifies a rule: its id, or else its name, or else its title.
 func (r *Rule) Key() string {
 	switch {
 	case r.ID != "":
@@ -39,7 +39,7 @@ func (r *Rule) Key() string {
 	return r.Title
 }
 
-// Techniques are the ATT&CK techniques among the tags: T1059.001.
+// Techniques returns the ATT&CK techniques among the tags, such as T1059.001.
 func (r *Rule) Techniques() []string {
 	var all []string
 	for _, tag := range r.Tags {
@@ -51,7 +51,7 @@ func (r *Rule) Techniques() []string {
 	return all
 }
 
-// Source is where a rule wants to look; an empty part is any.
+// Source is a rule's logsource. An empty field matches anything.
 type Source struct{ Product, Category, Service string }
 
 // CorrelationType is how events are correlated.
@@ -75,56 +75,60 @@ type Bound struct {
 	Value float64
 }
 
-// Correlation joins the hits of rules within a time.
+// Correlation combines the matches of rules within a time window.
 type Correlation struct {
 	Type       CorrelationType
 	Rules      []string                     // by id or name; none for the old "| count()": the rule itself
 	Aliases    map[string]map[string]string // name in GroupBy or Fields → rule → that rule's field
 	GroupBy    []string
-	Fields     []string // whose values are counted or summed
+	Fields     []string // the fields whose values are counted or summed
 	Percentile float64
 	Timespan   time.Duration
 	Bounds     []Bound // all must hold
 	Generate   bool    // the rules it names alert on their own as well
 }
 
-// Options are what a site adds to the rules.
+// Options are the site-specific inputs for parsing rules.
 type Options struct {
-	Values map[string][]string // of placeholders: Administrators → their names
-	Check  bool                // only see whether rules can be read: placeholders may lack a value, which each site gives for itself
+	Values map[string][]string // placeholder values, such as Administrators → their names
+	// Check only validates the rules. Placeholders may then lack a value, because each site supplies its own.
+	Check bool
 }
 
-// Read reads the documents of one file. What is refused comes as *Error, one for each document; the others are read all the same. YAML that has nothing of a
-// rule is passed over.
+// Read parses the documents of one file. It returns an *Error for each rejected document and still parses the others.
+// YAML that has none of a rule's keys is skipped.
 func Read(file string, text []byte, options Options) ([]*Rule, []*Error) {
-	docs, err := documents(document.PlainText(text))
+	docs, err := parseDocuments(document.PlainText(text))
 	if err != nil {
-		return nil, []*Error{refusal(file, err)}
+		return nil, []*Error{fileError(file, err)}
 	}
 	var rules []*Rule
 	var refused []*Error
 	r := reader{options: options}
-	for _, doc := range r.actions(docs) {
-		if doc.foreign() {
+	for _, doc := range r.applyActions(docs) {
+		if doc.isUnrelatedYAML() {
 			continue
 		}
 		one, err := r.rule(doc)
 		if err != nil {
-			refused = append(refused, refusal(file, err))
+			refused = append(refused, fileError(file, err))
 			continue
 		}
-		one.File, one.Line = file, doc.line
+		one.File = file
+		one.Line = doc.line
 		rules = append(rules, one)
 	}
 	return rules, refused
 }
 
-// foreign tells a document that is no rule at all: folders of rules hold other YAML, too.
-func (n *node) foreign() bool {
-	return n.kind == isMap && !slices.ContainsFunc([]string{"title", "logsource", "detection", "correlation", "filter", "action"}, func(key string) bool { return n.get(key) != nil })
+// isUnrelatedYAML reports whether a document is not a rule at all. Folders of rules also hold other YAML.
+func (n *node) isUnrelatedYAML() bool {
+	return n.kind == kindMap &&
+		!slices.ContainsFunc([]string{"title", "logsource", "detection", "correlation", "filter", "action"},
+			func(key string) bool { return n.get(key) != nil })
 }
 
-func refusal(file string, err error) *Error {
+func fileError(file string, err error) *Error {
 	var e *Error
 	if !errors.As(err, &e) {
 		e = &Error{Line: 1, Column: 1, Reason: err.Error()}
@@ -135,8 +139,9 @@ func refusal(file string, err error) *Error {
 
 type reader struct{ options Options }
 
-// actions applies the old way of writing variants: a document with "action: global" gives its members to those that follow.
-func (r *reader) actions(docs []*node) []*node {
+// applyActions expands the legacy syntax for rule variants, in which a document with "action: global" passes its
+// members to those that follow.
+func (r *reader) applyActions(docs []*node) []*node {
 	var global, last *node
 	var all []*node
 	for _, doc := range docs {
@@ -161,12 +166,12 @@ func (r *reader) actions(docs []*node) []*node {
 	return all
 }
 
-// merge lays the members of b over those of a.
+// merge returns a with the members of b merged over it.
 func merge(a, b *node) *node {
-	if a == nil || a.kind != isMap || b.kind != isMap {
+	if a == nil || a.kind != kindMap || b.kind != kindMap {
 		return b
 	}
-	out := &node{kind: isMap, line: b.line, column: b.column}
+	out := &node{kind: kindMap, line: b.line, column: b.column}
 	for _, e := range a.keys {
 		if over := b.get(e.key); over != nil {
 			e.value = merge(e.value, over)
@@ -186,16 +191,23 @@ func merge(a, b *node) *node {
 var levels = []string{"", "informational", "low", "medium", "high", "critical"}
 
 func (r *reader) rule(doc *node) (*Rule, error) {
-	if doc.kind != isMap {
+	if doc.kind != kindMap {
 		return nil, doc.errorf("a rule begins with its title, not with a list or a value")
 	}
 	out := &Rule{}
 	for _, f := range []struct {
 		key string
 		to  *string
-	}{{"title", &out.Title}, {"title_zh", &out.TitleZH}, {"id", &out.ID}, {"name", &out.Name}, {"status", &out.Status}, {"level", &out.Level}} {
+	}{
+		{"title", &out.Title},
+		{"title_zh", &out.TitleZH},
+		{"id", &out.ID},
+		{"name", &out.Name},
+		{"status", &out.Status},
+		{"level", &out.Level},
+	} {
 		if v := doc.get(f.key); v != nil {
-			if v.kind == isList || v.kind == isMap {
+			if v.kind == kindList || v.kind == kindMap {
 				return nil, v.errorf("%s is text", f.key)
 			}
 			*f.to = v.text
@@ -203,13 +215,16 @@ func (r *reader) rule(doc *node) (*Rule, error) {
 	}
 	out.Level = strings.ToLower(out.Level)
 	if !slices.Contains(levels, out.Level) {
-		return nil, doc.get("level").errorf("level %q is not known: write informational, low, medium, high or critical", out.Level)
+		return nil, doc.get("level").errorf(
+			"level %q is not known: write informational, low, medium, high or critical", out.Level)
 	}
 	var err error
-	if out.Tags, err = texts(doc.get("tags")); err != nil {
+	out.Tags, err = parseStrings(doc.get("tags"))
+	if err != nil {
 		return nil, err
 	}
-	if out.Fields, err = texts(doc.get("fields")); err != nil {
+	out.Fields, err = parseStrings(doc.get("fields"))
+	if err != nil {
 		return nil, err
 	}
 	switch action := doc.get("action"); {
@@ -222,7 +237,8 @@ func (r *reader) rule(doc *node) (*Rule, error) {
 		out.Window, err = r.correlation(doc, doc.get("correlation"))
 		return out, err
 	}
-	if out.Source, err = source(doc); err != nil {
+	out.Source, err = parseLogSource(doc)
+	if err != nil {
 		return nil, err
 	}
 	if f := doc.get("filter"); f != nil {
@@ -236,19 +252,19 @@ func (r *reader) rule(doc *node) (*Rule, error) {
 	return out, err
 }
 
-// texts reads a text or a list of them.
-func texts(n *node) ([]string, error) {
+// parseStrings parses a string or a list of strings.
+func parseStrings(n *node) ([]string, error) {
 	switch {
-	case n == nil || n.kind == isNull:
+	case n == nil || n.kind == kindNull:
 		return nil, nil
-	case n.kind == isMap:
+	case n.kind == kindMap:
 		return nil, n.errorf("a list of texts is wanted")
-	case n.kind != isList:
+	case n.kind != kindList:
 		return []string{n.text}, nil
 	}
 	var all []string
 	for _, item := range n.list {
-		if item.kind == isList || item.kind == isMap {
+		if item.kind == kindList || item.kind == kindMap {
 			return nil, item.errorf("a text is wanted")
 		}
 		all = append(all, item.text)
@@ -256,9 +272,9 @@ func texts(n *node) ([]string, error) {
 	return all, nil
 }
 
-func source(doc *node) (s Source, err error) {
+func parseLogSource(doc *node) (s Source, err error) {
 	n := doc.get("logsource")
-	if n == nil || n.kind != isMap {
+	if n == nil || n.kind != kindMap {
 		return s, doc.errorf("there is no logsource")
 	}
 	for _, f := range []struct {
@@ -266,7 +282,7 @@ func source(doc *node) (s Source, err error) {
 		to  *string
 	}{{"product", &s.Product}, {"category", &s.Category}, {"service", &s.Service}} {
 		if v := n.get(f.key); v != nil {
-			if v.kind == isList || v.kind == isMap {
+			if v.kind == kindList || v.kind == kindMap {
 				return s, v.errorf("%s is text", f.key)
 			}
 			*f.to = strings.ToLower(v.text)
@@ -278,24 +294,25 @@ func source(doc *node) (s Source, err error) {
 	return s, nil
 }
 
-func (r *reader) filter(out *Rule, f *node) error {
-	if f.kind != isMap {
-		return f.errorf("filter has members: rules, selections and a condition")
+func (r *reader) filter(out *Rule, n *node) error {
+	if n.kind != kindMap {
+		return n.errorf("filter has members: rules, selections and a condition")
 	}
 	out.IsFilter = true
-	rules := f.get("rules")
+	rules := n.get("rules")
 	if rules == nil {
-		return f.errorf("the filter names no rules")
+		return n.errorf("the filter names no rules")
 	}
 	var err error
-	if out.Filters, err = texts(rules); err != nil {
+	out.Filters, err = parseStrings(rules)
+	if err != nil {
 		return err
 	}
 	if len(out.Filters) == 0 {
 		return rules.errorf("the filter names no rules")
 	}
-	rest := &node{kind: isMap, line: f.line, column: f.column}
-	for _, e := range f.keys {
+	rest := &node{kind: kindMap, line: n.line, column: n.column}
+	for _, e := range n.keys {
 		if e.key != "rules" {
 			rest.keys = append(rest.keys, e)
 		}
@@ -303,7 +320,7 @@ func (r *reader) filter(out *Rule, f *node) error {
 	var window *Correlation
 	out.Condition, window, err = r.detection(rest)
 	if err == nil && window != nil {
-		return f.errorf("a filter cannot count")
+		return n.errorf("a filter cannot count")
 	}
 	return err
 }

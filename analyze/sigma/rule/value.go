@@ -6,60 +6,73 @@ import (
 	"strings"
 )
 
-// formsMax is the most comparisons that one value may become by windash, base64offset and expand.
+// formsMax is the maximum number of comparisons to which windash, base64offset and expand may expand one value.
 const formsMax = 3125
 
-// value turns one value under a key into comparisons, of which one must hold.
+// value converts one value under a key to comparisons, of which any must hold.
 func (r *reader) value(m *modifiers, v *node) ([]*Expr, error) {
 	switch {
-	case v.kind == isList || v.kind == isMap:
+	case v.kind == kindList || v.kind == kindMap:
 		return nil, v.errorf("%s wants a value, not more fields", m.name())
-	case v.kind == isNull:
-		if m.set&^(gAll|gNeq) != 0 {
+	case v.kind == kindNull:
+		// m.groups has a bit for each kind of modifier on the key. Only "all" and "neq" may go with null.
+		if m.groups&^(groupAll|groupNeq) != 0 {
 			return nil, v.errorf("null takes no modifier")
 		}
 		if m.field == "" {
 			return nil, v.errorf("a keyword cannot be null")
 		}
-		return []*Expr{is(Test{Field: m.field, Kind: Empty})}, nil
-	case m.set&gExists != 0:
+		return []*Expr{testExpr(Test{Field: m.field, Kind: Empty})}, nil
+	case m.groups&groupExists != 0:
 		return m.exists(v)
-	case m.set&gOther != 0:
-		return []*Expr{is(Test{
-			Field: m.field, Kind: Other, With: v.text, Cased: m.set&gCased != 0, Before: m.before, After: m.after, ByNumber: m.set&gOrder != 0, Order: m.order,
+	// The value names another field to compare with. before and after allow extra text on that side, as the contains,
+	// endswith and startswith modifiers do.
+	case m.groups&groupFieldRef != 0:
+		return []*Expr{testExpr(Test{
+			Field:    m.field,
+			Kind:     Other,
+			With:     v.text,
+			Cased:    m.groups&groupCased != 0,
+			Before:   m.before,
+			After:    m.after,
+			ByNumber: m.groups&groupOrder != 0,
+			Order:    m.order,
 		})}, nil
-	case m.set&(gOrder|gMoment) != 0:
+	case m.groups&(groupOrder|groupTimePart) != 0:
 		text := v.text
-		if v.other != "" {
-			text = v.other
+		if v.decimal != "" {
+			text = v.decimal
 		}
 		n, ok := ParseExact(text)
 		if !ok {
-			return nil, v.errorf("%q is no number", v.text)
+			return nil, v.errorf("%q is not a number", v.text)
 		}
 		t := Test{Field: m.field, Kind: Number, Order: m.order, Value: n}
-		if m.set&gMoment != 0 {
-			t.Kind, t.Part = Moment, m.part
+		if m.groups&groupTimePart != 0 {
+			t.Kind = TimePart
+			t.Part = m.part
 		}
-		return []*Expr{is(t)}, nil
+		return []*Expr{testExpr(t)}, nil
 	}
 	texts := []string{v.text}
-	if v.other != "" { // 0x10 is also 16
-		texts = append(texts, v.other)
+	if v.decimal != "" { // 0x10 is also 16
+		texts = append(texts, v.decimal)
 	}
-	if m.set&gExpand != 0 {
+	if m.groups&groupExpand != 0 {
 		var err error
-		if texts, err = r.expand(m, v); err != nil {
+		texts, err = r.expand(m, v)
+		if err != nil {
 			return nil, err
 		}
 	}
 	var all []*Expr
 	for _, text := range texts {
-		forms, err := m.forms(v, text)
+		forms, err := m.comparisons(v, text)
 		if err != nil {
 			return nil, err
 		}
-		if all = append(all, forms...); len(all) > formsMax {
+		all = append(all, forms...)
+		if len(all) > formsMax {
 			return nil, v.errorf("this value stands for more than %d others", formsMax)
 		}
 	}
@@ -73,65 +86,73 @@ func (m *modifiers) name() string {
 	return m.field
 }
 
-func (m *modifiers) exists(v *node) ([]*Expr, error) {
-	x := is(Test{Field: m.field, Kind: Exists})
-	switch strings.ToLower(v.text) {
-	case "true", "yes": // the older YAML took yes and no for truths
+func (m *modifiers) exists(n *node) ([]*Expr, error) {
+	x := testExpr(Test{Field: m.field, Kind: Exists})
+	switch strings.ToLower(n.text) {
+	case "true", "yes": // YAML 1.1 treats yes and no as booleans
 		return []*Expr{x}, nil
 	case "false", "no":
 		return []*Expr{not(x)}, nil
 	}
-	return nil, v.errorf("exists wants true or false, not %q", v.text)
+	return nil, n.errorf("exists wants true or false, not %q", n.text)
 }
 
-// forms compares with one text, after placeholders are gone.
-func (m *modifiers) forms(v *node, text string) ([]*Expr, error) {
+// comparisons returns the comparisons for one text whose placeholders are already expanded.
+func (m *modifiers) comparisons(n *node, text string) ([]*Expr, error) {
 	switch {
-	case m.set&gRegex != 0:
-		if m.before != m.after { // contains is what a regular expression does anyway
+	case m.groups&groupRegex != 0:
+		if m.before != m.after { // contains needs no anchor, because a regular expression matches anywhere
+			// Anchor the expression at its start for startswith, and at its end for endswith.
 			text = map[bool]string{true: `^(?:` + text + `)`, false: `(?:` + text + `)$`}[m.after]
 		}
 		re, err := compileRegexp(text, m.flags)
 		if err != nil {
-			return nil, v.errorf("regular expression: %v", err)
+			return nil, n.errorf("regular expression: %v", err)
 		}
-		return []*Expr{is(Test{Field: m.field, Kind: Regex, Regex: re, Cased: true})}, nil
-	case m.set&gNetwork != 0:
+		return []*Expr{testExpr(Test{Field: m.field, Kind: Regex, Regex: re, Cased: true})}, nil
+	case m.groups&groupNetwork != 0:
 		p, err := netip.ParsePrefix(text)
 		if err != nil {
 			a, addrErr := netip.ParseAddr(text)
 			if addrErr != nil {
-				return nil, v.errorf("%q is no network", text)
+				return nil, n.errorf("%q is no network", text)
 			}
 			p = netip.PrefixFrom(a, a.BitLen())
 		}
-		return []*Expr{is(Test{Field: m.field, Kind: Network, Network: p.Masked()})}, nil
+		return []*Expr{testExpr(Test{Field: m.field, Kind: Network, Network: p.Masked()})}, nil
 	}
 	all := []Pattern{parsePattern(text)}
-	if m.set&gDash != 0 {
+	if m.groups&groupDash != 0 {
 		var ok bool
-		if all, ok = dashes(all[0]); !ok {
-			return nil, v.errorf("windash makes more than %d values of this one", formsMax)
+		all, ok = expandDashes(all[0])
+		if !ok {
+			return nil, n.errorf("windash makes more than %d values of this one", formsMax)
 		}
 	}
-	cased := m.set&gCased != 0
+	cased := m.groups&groupCased != 0
 	if len(m.encode) > 0 {
 		var err error
-		if all, err = m.encoded(v, all); err != nil {
+		all, err = m.applyEncodings(n, all)
+		if err != nil {
 			return nil, err
 		}
 		cased = cased || strings.HasPrefix(m.encode[len(m.encode)-1], "base64")
 	}
 	out := make([]*Expr, len(all))
 	for i, p := range all {
-		out[i] = is(m.like(p, cased))
+		out[i] = testExpr(m.patternTest(p, cased))
 	}
 	return out, nil
 }
 
-// like compares with a pattern; "" and "*" ask whether there is a value at all.
-func (m *modifiers) like(p Pattern, cased bool) Test {
-	t := Test{Field: m.field, Kind: Like, Cased: cased, Pattern: p.anywhere(m.before || m.field == "", m.after || m.field == "")}
+// patternTest returns the test for a pattern. The patterns "" and "*" test whether there is a value at all.
+func (m *modifiers) patternTest(p Pattern, cased bool) Test {
+	t := Test{
+		Field:   m.field,
+		Kind:    Like,
+		Cased:   cased,
+		Pattern: p.withStars(m.before || m.field == "", m.after || m.field == ""),
+	}
 	switch {
 	case len(t.Pattern) == 1 && t.Pattern[0] == "":
 		return Test{Field: m.field, Kind: Empty}
@@ -143,9 +164,10 @@ func (m *modifiers) like(p Pattern, cased bool) Test {
 
 var placeholder = regexp.MustCompile(`\\%|%\w+%`)
 
-// expand replaces %name% by the values the site gives to that name.
-func (r *reader) expand(m *modifiers, v *node) ([]string, error) {
+// expand replaces %name% with the values that the site defines for that name.
+func (r *reader) expand(m *modifiers, n *node) ([]string, error) {
 	texts := []string{""}
+	// add appends each of more to each text so far. It returns false if that would give too many texts.
 	add := func(more ...string) bool {
 		if len(texts)*len(more) > formsMax {
 			return false
@@ -160,9 +182,9 @@ func (r *reader) expand(m *modifiers, v *node) ([]string, error) {
 		return true
 	}
 	at := 0
-	for _, found := range placeholder.FindAllStringIndex(v.text, -1) {
-		add(v.text[at:found[0]])
-		name := v.text[found[0]:found[1]]
+	for _, found := range placeholder.FindAllStringIndex(n.text, -1) {
+		add(n.text[at:found[0]])
+		name := n.text[found[0]:found[1]]
 		at = found[1]
 		if name == `\%` {
 			add("%")
@@ -170,12 +192,12 @@ func (r *reader) expand(m *modifiers, v *node) ([]string, error) {
 		}
 		values := r.options.Values[strings.Trim(name, "%")]
 		if len(values) == 0 && r.options.Check {
-			values = []string{"0.0.0.0"} // of every kind that may be wanted
+			values = []string{"0.0.0.0"} // valid for every kind of comparison
 		}
 		if len(values) == 0 {
-			return nil, v.errorf("the site gives no value to %s", name)
+			return nil, n.errorf("the site gives no value to %s", name)
 		}
-		if m.set&gRegex != 0 {
+		if m.groups&groupRegex != 0 {
 			quoted := make([]string, len(values))
 			for i, s := range values {
 				quoted[i] = regexp.QuoteMeta(s)
@@ -183,9 +205,9 @@ func (r *reader) expand(m *modifiers, v *node) ([]string, error) {
 			values = quoted
 		}
 		if !add(values...) {
-			return nil, v.errorf("this value stands for more than %d others", formsMax)
+			return nil, n.errorf("this value stands for more than %d others", formsMax)
 		}
 	}
-	add(v.text[at:])
+	add(n.text[at:])
 	return texts, nil
 }

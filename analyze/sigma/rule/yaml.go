@@ -12,11 +12,11 @@ import (
 // Limits of one file.
 const (
 	fileMax  = 1 << 20 // bytes
-	depthMax = 32      // of YAML within YAML
+	depthMax = 32      // nesting depth
 	nodesMax = 1 << 17 // after anchors have been followed
 )
 
-// Error is a refusal: where in the file, and why.
+// Error gives the position and the reason for which a rule was rejected.
 type Error struct {
 	File         string
 	Line, Column int
@@ -27,24 +27,24 @@ func (e *Error) Error() string {
 	return fmt.Sprintf("%s:%d:%d: %s", e.File, e.Line, e.Column, e.Reason)
 }
 
-// kind is what a piece of YAML is.
+// kind is the type of a YAML node.
 type kind uint8
 
 const (
-	isNull kind = iota
-	isText
-	isNumber
-	isBool
-	isList
-	isMap
+	kindNull kind = iota
+	kindText
+	kindNumber
+	kindBool
+	kindList
+	kindMap
 )
 
-// node is a piece of YAML with its place.
+// node is a YAML value with its position.
 type node struct {
 	kind         kind
 	line, column int
 	text         string // of a scalar, as written
-	other        string // of a number written unusually (0x10): its decimal digits
+	decimal      string // the decimal form of a number that is written differently, such as 0x10
 	list         []*node
 	keys         []entry
 }
@@ -52,7 +52,7 @@ type node struct {
 // entry is a member of a map, in the order of the file.
 type entry struct {
 	key   string
-	at    *node // the key's place
+	at    *node // the key's position
 	value *node
 }
 
@@ -71,25 +71,29 @@ func (n *node) errorf(format string, args ...any) error {
 	return &Error{Line: n.line, Column: n.column, Reason: fmt.Sprintf(format, args...)}
 }
 
-// tree turns the library's syntax tree into nodes.
+// tree converts the YAML library's syntax tree to nodes.
 type tree struct {
-	anchors map[string]ast.Node
-	budget  int
+	anchors   map[string]ast.Node
+	nodesLeft int
 }
 
-// documents reads the documents of a YAML text.
-func documents(text []byte) ([]*node, error) {
+// parseDocuments parses the documents of a YAML text.
+func parseDocuments(text []byte) ([]*node, error) {
 	if len(text) > fileMax {
-		return nil, &Error{Line: 1, Column: 1, Reason: fmt.Sprintf("the file has %d bytes; %d are allowed", len(text), fileMax)}
+		return nil, &Error{
+			Line:   1,
+			Column: 1,
+			Reason: fmt.Sprintf("the file has %d bytes; %d are allowed", len(text), fileMax),
+		}
 	}
 	if !utf8.Valid(text) {
 		return nil, &Error{Line: 1, Column: 1, Reason: "the file is not UTF-8"}
 	}
-	file, wrong := yamltext.Parse(text)
-	if wrong != nil {
-		return nil, &Error{Line: wrong.Line, Column: wrong.Column, Reason: wrong.Reason}
+	file, parseErr := yamltext.Parse(text)
+	if parseErr != nil {
+		return nil, &Error{Line: parseErr.Line, Column: parseErr.Column, Reason: parseErr.Reason}
 	}
-	t := tree{anchors: map[string]ast.Node{}, budget: nodesMax}
+	t := tree{anchors: map[string]ast.Node{}, nodesLeft: nodesMax}
 	var all []*node
 	for _, doc := range file.Docs {
 		if doc.Body == nil {
@@ -99,7 +103,7 @@ func documents(text []byte) ([]*node, error) {
 		if err != nil {
 			return nil, err
 		}
-		if n.kind != isNull {
+		if n.kind != kindNull {
 			all = append(all, n)
 		}
 	}
@@ -109,9 +113,11 @@ func documents(text []byte) ([]*node, error) {
 func (t *tree) node(from ast.Node, depth int) (*node, error) {
 	n := &node{line: 1, column: 1}
 	if token := from.GetToken(); token != nil && token.Position != nil {
-		n.line, n.column = token.Position.Line, token.Position.Column
+		n.line = token.Position.Line
+		n.column = token.Position.Column
 	}
-	if t.budget--; t.budget < 0 || depth > depthMax {
+	t.nodesLeft--
+	if t.nodesLeft < 0 || depth > depthMax {
 		return nil, n.errorf("too much YAML: %d levels and %d values are allowed", depthMax, nodesMax)
 	}
 	switch v := from.(type) {
@@ -120,7 +126,7 @@ func (t *tree) node(from ast.Node, depth int) (*node, error) {
 	case *ast.MappingValueNode:
 		return n, t.members(n, []*ast.MappingValueNode{v}, depth)
 	case *ast.SequenceNode:
-		n.kind = isList
+		n.kind = kindList
 		for _, item := range v.Values {
 			sub, err := t.node(item, depth+1)
 			if err != nil {
@@ -140,7 +146,8 @@ func (t *tree) node(from ast.Node, depth int) (*node, error) {
 	case *ast.TagNode:
 		sub, err := t.node(v.Value, depth+1)
 		if err == nil && v.Start.Value == "!!str" {
-			sub.kind, sub.other = isText, ""
+			sub.kind = kindText
+			sub.decimal = ""
 		}
 		return sub, err
 	default:
@@ -150,13 +157,13 @@ func (t *tree) node(from ast.Node, depth int) (*node, error) {
 }
 
 func (t *tree) members(n *node, values []*ast.MappingValueNode, depth int) error {
-	n.kind = isMap
+	n.kind = kindMap
 	for _, m := range values {
 		key, err := t.node(m.Key, depth+1)
 		if err != nil {
 			return err
 		}
-		if key.kind == isList || key.kind == isMap {
+		if key.kind == kindList || key.kind == kindMap {
 			return key.errorf("a key is text")
 		}
 		if n.get(key.text) != nil {
@@ -166,8 +173,10 @@ func (t *tree) members(n *node, values []*ast.MappingValueNode, depth int) error
 		if err != nil {
 			return err
 		}
-		if value.kind == isNull && value.line == 1 && value.column == 1 { // nothing stands there, so it has no place
-			value.line, value.column = key.line, key.column
+		// an omitted value has no position, so use the key's
+		if value.kind == kindNull && value.line == 1 && value.column == 1 {
+			value.line = key.line
+			value.column = key.column
 		}
 		n.keys = append(n.keys, entry{key.text, key, value})
 	}
@@ -179,23 +188,28 @@ func (n *node) scalar(from ast.Node) error {
 	switch v := from.(type) {
 	case *ast.NullNode:
 	case *ast.StringNode:
-		n.kind, n.text = isText, v.Value
+		n.kind = kindText
+		n.text = v.Value
 	case *ast.LiteralNode:
-		n.kind, n.text = isText, v.Value.Value
+		n.kind = kindText
+		n.text = v.Value.Value
 	case *ast.BoolNode:
-		n.kind, n.text = isBool, fmt.Sprint(v.Value)
+		n.kind, n.text = kindBool, fmt.Sprint(v.Value)
 	case *ast.IntegerNode:
-		n.kind, n.text = isNumber, written
+		n.kind = kindNumber
+		n.text = written
 		if digits := fmt.Sprint(v.Value); digits != written {
-			n.other = digits
+			n.decimal = digits
 		}
 	case *ast.FloatNode:
-		n.kind, n.text = isNumber, written
+		n.kind = kindNumber
+		n.text = written
 		if digits := fmt.Sprint(v.Value); digits != written {
-			n.other = digits
+			n.decimal = digits
 		}
 	case *ast.InfinityNode, *ast.NanNode:
-		n.kind, n.text = isText, written
+		n.kind = kindText
+		n.text = written
 	case *ast.MergeKeyNode:
 		return n.errorf("merge keys (<<) are not of Sigma: write the values out")
 	default:

@@ -18,11 +18,11 @@ type Ports struct {
 // AnyPort is the set of all ports.
 func AnyPort() *Ports { return &Ports{any: true} }
 
-// IsAny tells whether every port is in p.
+// IsAny reports whether every port is in p.
 func (p *Ports) IsAny() bool { return p.any }
 
-// Edges calls visit where membership changes: for the first port of each span of p, and the first behind it when there is
-// one.
+// Edges calls visit at each port where membership changes: the first port of each range of p, and the first port after
+// the range, if there is one.
 func (p *Ports) Edges(visit func(port int)) {
 	for _, s := range p.spans {
 		visit(int(s.lo))
@@ -45,7 +45,7 @@ func (p *Ports) Each(visit func(port uint16)) {
 	}
 }
 
-// Contains tells whether port is in p.
+// Contains reports whether port is in p.
 func (p *Ports) Contains(port uint16) bool {
 	if p.any {
 		return true
@@ -63,8 +63,9 @@ func (p *Ports) Contains(port uint16) bool {
 
 // ParsePorts reads a port expression: any, 80, 1024:, :1023, 80:90, groups, negation, variables. Errors are *Error.
 func ParsePorts(text string, vars Vars) (*Ports, error) {
-	var in, out []portSpan
+	var included, excluded []portSpan
 	all, negatedOnly := false, true
+	// Visit each member of the expression, starting without negation at depth 0.
 	err := walk(text, vars, false, 0, func(member string, negated bool) error {
 		if strings.EqualFold(member, "any") {
 			if negated {
@@ -78,23 +79,24 @@ func ParsePorts(text string, vars Vars) (*Ports, error) {
 			return err
 		}
 		if negated {
-			out = append(out, s)
+			excluded = append(excluded, s)
 			return nil
 		}
 		negatedOnly = false
-		in = append(in, s)
+		included = append(included, s)
 		return nil
 	})
 	if err != nil {
 		return nil, err
 	}
+	// With "any", or with only negated members, start from all ports.
 	if all || negatedOnly {
-		if len(out) == 0 {
+		if len(excluded) == 0 {
 			return AnyPort(), nil
 		}
-		in = []portSpan{{0, 65535}}
+		included = []portSpan{{0, 65535}}
 	}
-	p := &Ports{spans: subtractPorts(in, out)}
+	p := &Ports{spans: subtractPorts(included, excluded)}
 	if len(p.spans) == 0 {
 		return nil, failAt(0, "%s matches no port", strings.TrimSpace(text))
 	}
@@ -108,13 +110,17 @@ func parsePortSpan(text string) (portSpan, error) {
 	}
 	s := portSpan{0, 65535}
 	var err error
-	if low = strings.TrimSpace(low); low != "" || !ranged {
-		if s.lo, err = parsePort(low); err != nil {
+	low = strings.TrimSpace(low)
+	if low != "" || !ranged {
+		s.lo, err = parsePort(low)
+		if err != nil {
 			return s, err
 		}
 	}
-	if high = strings.TrimSpace(high); high != "" || !ranged {
-		if s.hi, err = parsePort(high); err != nil {
+	high = strings.TrimSpace(high)
+	if high != "" || !ranged {
+		s.hi, err = parsePort(high)
+		if err != nil {
 			return s, err
 		}
 	}
@@ -132,27 +138,27 @@ func parsePort(text string) (uint16, error) {
 	return uint16(n), nil
 }
 
-// subtractPorts goes over the ports one by one: there are only 65536.
-func subtractPorts(in, out []portSpan) []portSpan {
-	slices.SortFunc(in, func(a, b portSpan) int { return int(a.lo) - int(b.lo) })
+// subtractPorts returns the included ports that are not excluded. It uses a bitmap, since there are only 65536 ports.
+func subtractPorts(included, excluded []portSpan) []portSpan {
+	slices.SortFunc(included, func(a, b portSpan) int { return int(a.lo) - int(b.lo) })
 	var spans []portSpan
-	var have [65536 / 64]uint64
-	for _, s := range in {
+	var bitmap [65536 / 64]uint64
+	for _, s := range included {
 		for p := int(s.lo); p <= int(s.hi); p++ {
-			have[p>>6] |= 1 << (p & 63)
+			bitmap[p>>6] |= 1 << (p & 63)
 		}
 	}
-	for _, s := range out {
+	for _, s := range excluded {
 		for p := int(s.lo); p <= int(s.hi); p++ {
-			have[p>>6] &^= 1 << (p & 63)
+			bitmap[p>>6] &^= 1 << (p & 63)
 		}
 	}
 	for p := 0; p < 65536; p++ {
-		if have[p>>6]&(1<<(p&63)) == 0 {
+		if bitmap[p>>6]&(1<<(p&63)) == 0 {
 			continue
 		}
 		lo := p
-		for p+1 < 65536 && have[(p+1)>>6]&(1<<((p+1)&63)) != 0 {
+		for p+1 < 65536 && bitmap[(p+1)>>6]&(1<<((p+1)&63)) != 0 {
 			p++
 		}
 		spans = append(spans, portSpan{uint16(lo), uint16(p)})

@@ -20,13 +20,13 @@ type Set struct {
 // Any is the set of all addresses.
 func Any() *Set { return &Set{any: true} }
 
-// Negated tells whether the expression took something away.
+// Negated reports whether the expression has a negated member.
 func (s *Set) Negated() bool { return s.negated }
 
-// IsAny tells whether every address is in s.
+// IsAny reports whether every address is in s.
 func (s *Set) IsAny() bool { return s.any }
 
-// Contains tells whether a is in s.
+// Contains reports whether a is in s.
 func (s *Set) Contains(a netip.Addr) bool {
 	if s.any {
 		return true
@@ -48,8 +48,9 @@ func (s *Set) Contains(a netip.Addr) bool {
 
 // Parse reads an address expression. Errors are *Error.
 func Parse(text string, vars Vars) (*Set, error) {
-	var in, out []span
+	var included, excluded []span
 	all, negatedOnly := false, true
+	// Visit each member of the expression, starting without negation at depth 0.
 	err := walk(text, vars, false, 0, func(member string, negated bool) error {
 		spans, err := parseMember(member)
 		if err != nil {
@@ -59,24 +60,25 @@ func Parse(text string, vars Vars) (*Set, error) {
 			if spans == nil {
 				return fmt.Errorf("!any matches nothing")
 			}
-			out = append(out, spans...)
+			excluded = append(excluded, spans...)
 			return nil
 		}
 		negatedOnly = false
 		all = all || spans == nil
-		in = append(in, spans...)
+		included = append(included, spans...)
 		return nil
 	})
 	if err != nil {
 		return nil, err
 	}
+	// With "any", or with only negated members, start from all addresses.
 	if all || negatedOnly {
-		if len(out) == 0 {
+		if len(excluded) == 0 {
 			return Any(), nil
 		}
-		in = everything()
+		included = everything()
 	}
-	set := &Set{negated: len(out) > 0, spans: subtract(merge(in), merge(out))}
+	set := &Set{negated: len(excluded) > 0, spans: subtract(merge(included), merge(excluded))}
 	if len(set.spans) == 0 {
 		return nil, failAt(0, "%s matches no address", strings.TrimSpace(text))
 	}
@@ -135,14 +137,14 @@ func parseAddr(text string) (netip.Addr, error) {
 func parseNetwork(text, base, mask string) ([]span, error) {
 	if m, err := netip.ParseAddr(mask); err == nil && m.Is4() {
 		b := m.As4()
-		bits, open := 0, true
+		bits, onlyOnesSoFar := 0, true
 		for _, octet := range b {
 			for i := 7; i >= 0; i-- {
 				set := octet>>i&1 == 1
-				if set && !open {
+				if set && !onlyOnesSoFar {
 					return nil, fmt.Errorf("%q is not a network mask", mask)
 				}
-				open = open && set
+				onlyOnesSoFar = onlyOnesSoFar && set
 				if set {
 					bits++
 				}
@@ -155,10 +157,10 @@ func parseNetwork(text, base, mask string) ([]span, error) {
 		return nil, fmt.Errorf("%q is not a network", text)
 	}
 	p = p.Masked()
-	return []span{{p.Addr(), lastOf(p)}}, nil
+	return []span{{p.Addr(), lastAddr(p)}}, nil
 }
 
-func lastOf(p netip.Prefix) netip.Addr {
+func lastAddr(p netip.Prefix) netip.Addr {
 	b := p.Addr().AsSlice()
 	for i := p.Bits(); i < len(b)*8; i++ {
 		b[i/8] |= 0x80 >> (i % 8)
@@ -167,7 +169,7 @@ func lastOf(p netip.Prefix) netip.Addr {
 	return a
 }
 
-// merge sorts spans and joins those that touch.
+// merge sorts spans and joins those that overlap or are adjacent.
 func merge(spans []span) []span {
 	slices.SortFunc(spans, func(a, b span) int { return a.lo.Compare(b.lo) })
 	var out []span
@@ -186,27 +188,27 @@ func merge(spans []span) []span {
 	return out
 }
 
-// subtract takes the merged spans of out away from those of in.
-func subtract(in, out []span) []span {
-	var left []span
-	for _, s := range in {
-		rest, gone := s, false
-		for _, o := range out {
-			if o.lo.Is4() != rest.lo.Is4() || o.hi.Less(rest.lo) || rest.hi.Less(o.lo) {
+// subtract removes the excluded spans from the included ones. Both lists must be merged.
+func subtract(included, excluded []span) []span {
+	var remaining []span
+	for _, s := range included {
+		rest, covered := s, false
+		for _, hole := range excluded {
+			if hole.lo.Is4() != rest.lo.Is4() || hole.hi.Less(rest.lo) || rest.hi.Less(hole.lo) {
 				continue
 			}
-			if rest.lo.Less(o.lo) {
-				left = append(left, span{rest.lo, o.lo.Prev()})
+			if rest.lo.Less(hole.lo) {
+				remaining = append(remaining, span{rest.lo, hole.lo.Prev()})
 			}
-			if !o.hi.Less(rest.hi) {
-				gone = true
+			if !hole.hi.Less(rest.hi) {
+				covered = true
 				break
 			}
-			rest.lo = o.hi.Next()
+			rest.lo = hole.hi.Next()
 		}
-		if !gone {
-			left = append(left, rest)
+		if !covered {
+			remaining = append(remaining, rest)
 		}
 	}
-	return left
+	return remaining
 }

@@ -12,7 +12,8 @@ import (
 	"strings"
 )
 
-// Load reads one value a line: base64 for strings, hexadecimal for digests, text for addresses; then, if scored, a comma and a number.
+// Load reads one value a line: base64 for strings, hexadecimal for digests, text for addresses; then, if scored, a
+// comma and a number.
 func (s *Set) Load(text string, scored bool) error {
 	line := 0
 	for row := range strings.Lines(text) {
@@ -31,8 +32,9 @@ func (s *Set) Load(text string, scored bool) error {
 			if !hasScore {
 				return fmt.Errorf("line %d: no score", line)
 			}
-			if reputation, err = strconv.ParseUint(strings.TrimSpace(score), 10, 16); err != nil {
-				return fmt.Errorf("line %d: score %q is no number", line, score)
+			reputation, err = strconv.ParseUint(strings.TrimSpace(score), 10, 16)
+			if err != nil {
+				return fmt.Errorf("line %d: score %q is not a number", line, score)
 			}
 		}
 		s.put(string(raw), uint16(reputation))
@@ -43,49 +45,49 @@ func (s *Set) Load(text string, scored bool) error {
 func (s *Set) decode(text string) ([]byte, error) {
 	switch s.Kind {
 	case MD5, SHA256:
-		return s.digest(text)
+		return s.decodeDigest(text)
 	case IPv4, IP:
-		return s.address(text)
+		return s.decodeAddress(text)
 	}
 	return base64.StdEncoding.DecodeString(text)
 }
 
-func (s *Set) digest(text string) ([]byte, error) {
+func (s *Set) decodeDigest(text string) ([]byte, error) {
 	raw, err := hex.DecodeString(text)
-	if err == nil && !s.Takes(raw) {
-		err = fmt.Errorf("%d bytes are no %s", len(raw), s.Kind)
+	if err == nil && !s.IsValidValue(raw) {
+		err = fmt.Errorf("%d bytes are not a valid %s", len(raw), s.Kind)
 	}
 	return raw, err
 }
 
-func (s *Set) address(text string) ([]byte, error) {
+func (s *Set) decodeAddress(text string) ([]byte, error) {
 	addr, err := netip.ParseAddr(text)
 	if err != nil {
 		return nil, err
 	}
 	addr = addr.Unmap()
 	if s.Kind == IPv4 && !addr.Is4() {
-		return nil, fmt.Errorf("%s is no IPv4 address", text)
+		return nil, fmt.Errorf("%s is not an IPv4 address", text)
 	}
 	return addr.AsSlice(), nil
 }
 
-// plain reads a value as JSON documents have it: strings are not encoded there.
-func (s *Set) plain(text string) ([]byte, error) {
+// decodeJSONValue parses a value from a JSON document, in which strings are not base64-encoded.
+func (s *Set) decodeJSONValue(text string) ([]byte, error) {
 	switch s.Kind {
 	case MD5, SHA256:
-		return s.digest(text)
+		return s.decodeDigest(text)
 	case IPv4, IP:
-		return s.address(text)
+		return s.decodeAddress(text)
 	}
 	return []byte(text), nil
 }
 
-// errNoValue says that a file holds no value under the key that was asked for.
+// errNoValue means that a file has no value under the requested key.
 var errNoValue = errors.New("no element has the value key")
 
-// LoadJSON reads a document: an array, or the array that arrayKey (names joined by dots) leads to, of objects with the value under valueKey. With lines
-// every line is one object.
+// LoadJSON reads an array of objects that have their value under valueKey. The array is the document itself, or is
+// found at arrayKey, a path with dots. If lines is set, each line is one object instead.
 func (s *Set) LoadJSON(text, valueKey, arrayKey string, lines bool) error {
 	if lines {
 		return s.loadLines(text, valueKey)
@@ -102,15 +104,15 @@ func (s *Set) LoadJSON(text, valueKey, arrayKey string, lines bool) error {
 	}
 	list, ok := doc.([]any)
 	if !ok {
-		return fmt.Errorf("%q leads to no array", arrayKey)
+		return fmt.Errorf("%q does not point to an array", arrayKey)
 	}
 	found := false
 	for i, element := range list {
-		had, err := s.element(element, valueKey)
+		hasValue, err := s.addElement(element, valueKey)
 		if err != nil {
 			return fmt.Errorf("element %d: %w", i, err)
 		}
-		found = found || had
+		found = found || hasValue
 	}
 	if !found {
 		return errNoValue
@@ -131,14 +133,14 @@ func (s *Set) loadLines(text, valueKey string) error {
 		}
 		var element any
 		err := json.Unmarshal(scan.Bytes(), &element)
-		had := false
+		hasValue := false
 		if err == nil {
-			had, err = s.element(element, valueKey)
+			hasValue, err = s.addElement(element, valueKey)
 		}
 		if err != nil {
 			return fmt.Errorf("line %d: %w", line, err)
 		}
-		found = found || had
+		found = found || hasValue
 	}
 	if err := scan.Err(); err != nil {
 		return err
@@ -149,8 +151,8 @@ func (s *Set) loadLines(text, valueKey string) error {
 	return nil
 }
 
-// element takes the value of one object, or a bare string; had tells whether it has one.
-func (s *Set) element(element any, valueKey string) (had bool, err error) {
+// addElement adds the value of one object, or a bare string. hasValue reports whether the element had a value.
+func (s *Set) addElement(element any, valueKey string) (hasValue bool, err error) {
 	if object, ok := element.(map[string]any); ok {
 		element = any(object)
 		for _, key := range strings.Split(valueKey, ".") {
@@ -162,7 +164,7 @@ func (s *Set) element(element any, valueKey string) (had bool, err error) {
 	if !ok {
 		return false, nil
 	}
-	raw, err := s.plain(text)
+	raw, err := s.decodeJSONValue(text)
 	if err != nil {
 		return false, err
 	}

@@ -10,13 +10,14 @@ import (
 	"fengsui/capture/proto/dcerpc"
 )
 
-// rpcCarrier is a transaction that may hold a call: those of packages dcerpc and smb, whose progress constants are alike.
+// rpcCarrier is a transaction that may hold an RPC call. The transactions of packages dcerpc and smb implement it, and
+// share their progress constants.
 type rpcCarrier interface {
 	RPC() *dcerpc.Call // nil when there is none
 }
 
-// call returns the operation call of a transaction, nil when it is none (a bind, a file).
-func call(v *View) *dcerpc.Call {
+// rpcCall returns the operation call of a transaction, or nil if it is something else, such as a bind or a file.
+func rpcCall(v *View) *dcerpc.Call {
 	t, ok := v.Tx.(rpcCarrier)
 	if !ok {
 		return nil
@@ -28,8 +29,8 @@ func call(v *View) *dcerpc.Call {
 	return c
 }
 
-// DCEOrder tells whether the side of v sends its numbers in little-endian order, as byte_test and byte_jump with the
-// option dce want to know; known is false when the transaction is no DCE/RPC.
+// DCEOrder reports whether the side of v sends its numbers in little-endian order, which byte_test and byte_jump need
+// for the option dce. known is false if the transaction is not DCE/RPC.
 func DCEOrder(v *View) (little, known bool) {
 	t, ok := v.Tx.(rpcCarrier)
 	if !ok {
@@ -42,12 +43,12 @@ func DCEOrder(v *View) (little, known bool) {
 	return c.Sides[v.Dir].Little, true
 }
 
-// rpcBuffers are the buffers of calls, for dcerpc and smb.
+// rpcBuffers returns the buffer keywords for RPC calls, which the dcerpc and smb tables share.
 func rpcBuffers() []Buffer {
 	return []Buffer{{
 		Names: []string{"dcerpc.stub_data", "dce_stub_data"}, Dirs: Both, Need: After(dcerpc.Done),
 		Get: func(v *View, _ int, _ []byte) ([]byte, bool) {
-			c := call(v)
+			c := rpcCall(v)
 			if c == nil || !c.Sides[v.Dir].Seen {
 				return nil, false
 			}
@@ -56,12 +57,18 @@ func rpcBuffers() []Buffer {
 	}}
 }
 
-// rpcTests are the other keywords of calls, for dcerpc and smb.
+// rpcTests returns the other keywords for RPC calls, which the dcerpc and smb tables share.
 func rpcTests() []Test {
-	asked := Need{flow.ToServer: dcerpc.Begun} // the answering side is judged by what was asked
+	need := Need{flow.ToServer: dcerpc.Begun} // a response is matched by the values of its request
 	return []Test{
-		{Names: []string{"dcerpc.iface", "dce_iface"}, Dirs: Both, Need: asked, Value: ValueNeeded, Parse: parseInterface},
-		{Names: []string{"dcerpc.opnum", "dce_opnum"}, Dirs: Both, Need: asked, Value: ValueNeeded, Parse: parseOpnum},
+		{
+			Names: []string{"dcerpc.iface", "dce_iface"},
+			Dirs:  Both,
+			Need:  need,
+			Value: ValueNeeded,
+			Parse: parseInterface,
+		},
+		{Names: []string{"dcerpc.opnum", "dce_opnum"}, Dirs: Both, Need: need, Value: ValueNeeded, Parse: parseOpnum},
 	}
 }
 
@@ -70,9 +77,11 @@ func parseInterface(value string) (func(v *View) bool, error) {
 	parts := strings.Split(value, ",")
 	uuid, ok := dcerpc.ParseUUID(strings.TrimSpace(parts[0]))
 	if !ok {
-		return nil, fmt.Errorf("%q is no interface UUID", strings.TrimSpace(parts[0]))
+		return nil, fmt.Errorf("%q is not an interface UUID", strings.TrimSpace(parts[0]))
 	}
-	anyFragment, compare, version := false, byte(0), uint16(0)
+	anyFragment := false
+	compare := byte(0)
+	version := uint16(0)
 	for i, p := range parts[1:] {
 		p = strings.TrimSpace(p)
 		switch {
@@ -81,15 +90,16 @@ func parseInterface(value string) (func(v *View) bool, error) {
 		case i == 0 && len(p) > 1 && strings.IndexByte("<>!=", p[0]) >= 0:
 			n, err := strconv.ParseUint(strings.TrimSpace(p[1:]), 10, 16)
 			if err != nil {
-				return nil, fmt.Errorf("interface version %q is no number of 16 bits", p[1:])
+				return nil, fmt.Errorf("interface version %q is not a 16-bit number", p[1:])
 			}
-			compare, version = p[0], uint16(n)
+			compare = p[0]
+			version = uint16(n)
 		default:
 			return nil, fmt.Errorf("%q is neither a version with operator nor any_frag", p)
 		}
 	}
 	return func(v *View) bool {
-		c := call(v)
+		c := rpcCall(v)
 		if c == nil {
 			return false
 		}
@@ -97,6 +107,7 @@ func parseInterface(value string) (func(v *View) bool, error) {
 		if !side.Seen {
 			side = &c.Sides[flow.ToServer]
 		}
+		// Without any_frag, only the first fragment of a call matches.
 		if !side.Seen || !anyFragment && !side.First {
 			return false
 		}
@@ -131,11 +142,12 @@ func parseOpnum(value string) (func(v *View) bool, error) {
 		low, high, ranged := strings.Cut(strings.TrimSpace(p), "-")
 		from, err := strconv.ParseUint(strings.TrimSpace(low), 10, 16)
 		if err != nil {
-			return nil, fmt.Errorf("operation %q is no number of 16 bits", p)
+			return nil, fmt.Errorf("operation %q is not a 16-bit number", p)
 		}
 		to := from
 		if ranged {
-			if to, err = strconv.ParseUint(strings.TrimSpace(high), 10, 16); err != nil {
+			to, err = strconv.ParseUint(strings.TrimSpace(high), 10, 16)
+			if err != nil {
 				return nil, fmt.Errorf("operation range %q does not end with a number of 16 bits", p)
 			}
 			if to <= from {
@@ -145,7 +157,7 @@ func parseOpnum(value string) (func(v *View) bool, error) {
 		list = append(list, span{uint16(from), uint16(to)})
 	}
 	return func(v *View) bool {
-		c := call(v)
+		c := rpcCall(v)
 		if c == nil || !c.Sides[flow.ToServer].Seen {
 			return false
 		}
@@ -158,7 +170,13 @@ func parseOpnum(value string) (func(v *View) bool, error) {
 	}, nil
 }
 
-// dceRPC is the table of DCE/RPC over TCP and UDP.
+// dceRPC returns the rule keywords of DCE/RPC over TCP and UDP.
 func dceRPC() Protocol {
-	return Protocol{App: flow.AppDCERPC, Buffers: rpcBuffers(), Tests: rpcTests(), Events: dcerpc.Anomalies, Frames: dcerpc.Frames}
+	return Protocol{
+		App:     flow.AppDCERPC,
+		Buffers: rpcBuffers(),
+		Tests:   rpcTests(),
+		Events:  dcerpc.Anomalies,
+		Frames:  dcerpc.Frames,
+	}
 }

@@ -9,7 +9,7 @@ import (
 	dnp3proto "fengsui/capture/proto/dnp3"
 )
 
-// dnp3Side is the fragment of the side looked at.
+// dnp3Side returns the fragment of the view's side.
 func dnp3Side(v *View) *dnp3proto.Fragment { return &v.Tx.(*dnp3proto.Transaction).Side[v.Dir] }
 
 // parseDNP3Indications reads dnp3_ind:name[,name…]: any of these internal indications.
@@ -18,7 +18,7 @@ func parseDNP3Indications(value string) (func(v *View) bool, error) {
 	for _, name := range strings.Split(value, ",") {
 		bit, ok := dnp3proto.Indication(strings.TrimSpace(name))
 		if !ok {
-			return nil, fmt.Errorf("%q is no internal indication", strings.TrimSpace(name))
+			return nil, fmt.Errorf("%q is not an internal indication flag", strings.TrimSpace(name))
 		}
 		want |= bit
 	}
@@ -62,8 +62,20 @@ func dnp3() Protocol {
 			Get: func(v *View, i int) (uint64, bool) { f := dnp3Side(v); return uint64(f.Function), i == 0 && f.Seen },
 		}},
 		Tests: []Test{
-			{Names: []string{"dnp3_ind", "dnp3.ind"}, Dirs: ToClient, Need: need, Value: ValueNeeded, Parse: parseDNP3Indications},
-			{Names: []string{"dnp3_obj", "dnp3.obj"}, Dirs: Both, Need: need, Value: ValueNeeded, Parse: parseDNP3Object},
+			{
+				Names: []string{"dnp3_ind", "dnp3.ind"},
+				Dirs:  ToClient,
+				Need:  need,
+				Value: ValueNeeded,
+				Parse: parseDNP3Indications,
+			},
+			{
+				Names: []string{"dnp3_obj", "dnp3.obj"},
+				Dirs:  Both,
+				Need:  need,
+				Value: ValueNeeded,
+				Parse: parseDNP3Object,
+			},
 		},
 		Events: dnp3proto.Anomalies,
 	}

@@ -7,6 +7,8 @@ import (
 
 func dnsOf(v *View) *dnsproto.Transaction { return v.Tx.(*dnsproto.Transaction) }
 
+// dnsBuffer defines a buffer keyword whose values become available once the message is parsed. get returns value i, or
+// false if there is none.
 func dnsBuffer(dirs Dirs, get func(m *dnsproto.Message, i int) ([]byte, bool), names ...string) Buffer {
 	return Buffer{
 		Names: names, Dirs: dirs, Need: After(dnsproto.Done), Multi: true,
@@ -14,7 +16,7 @@ func dnsBuffer(dirs Dirs, get func(m *dnsproto.Message, i int) ([]byte, bool), n
 	}
 }
 
-// The root, which has an empty name, counts as none: the pseudo record of EDNS has it.
+// questionName returns the i-th non-empty name of the question section. An empty name is the DNS root.
 func questionName(m *dnsproto.Message, i int) ([]byte, bool) {
 	for k := range m.Questions {
 		if name := m.Questions[k].Name; len(name) > 0 {
@@ -27,7 +29,8 @@ func questionName(m *dnsproto.Message, i int) ([]byte, bool) {
 	return nil, false
 }
 
-// queryName gives the names a client asks for. An answer may travel to_server when its question was not captured: it is none.
+// queryName returns the names that a client queries. It skips responses, which may have the direction to_server if
+// their query was not captured.
 func queryName(m *dnsproto.Message, i int) ([]byte, bool) {
 	if m.Response {
 		return nil, false
@@ -35,6 +38,7 @@ func queryName(m *dnsproto.Message, i int) ([]byte, bool) {
 	return questionName(m, i)
 }
 
+// recordName returns a getter for the i-th non-empty record name in one section of a message.
 func recordName(section func(m *dnsproto.Message) []dnsproto.Record) func(m *dnsproto.Message, i int) ([]byte, bool) {
 	return func(m *dnsproto.Message, i int) ([]byte, bool) {
 		records := section(m)
@@ -54,7 +58,8 @@ func answers(m *dnsproto.Message) []dnsproto.Record     { return m.Answers }
 func authorities(m *dnsproto.Message) []dnsproto.Record { return m.Authorities }
 func additionals(m *dnsproto.Message) []dnsproto.Record { return m.Additionals }
 
-// responseName walks the names of all sections of an answer.
+// responseName returns the i-th name of a response. The questions come first, then two values for each record: its name
+// and its data.
 func responseName(m *dnsproto.Message, i int) ([]byte, bool) {
 	if !m.Response {
 		return nil, false
@@ -69,14 +74,14 @@ func responseName(m *dnsproto.Message, i int) ([]byte, bool) {
 			if i%2 == 0 {
 				return r.Name, true
 			}
-			return r.Data, true // names in the data count too; other data never look like one
+			return r.Data, true // names in the data count too; other data never looks like a name
 		}
 		i -= 2 * len(section)
 	}
 	return nil, false
 }
 
-// dnsNames are the buffers of names that DNS and multicast DNS share.
+// dnsNames returns the name buffers that DNS and multicast DNS share.
 func dnsNames(prefix string) []Buffer {
 	return []Buffer{
 		dnsBuffer(Both, questionName, prefix+"queries.rrname"),
@@ -86,29 +91,42 @@ func dnsNames(prefix string) []Buffer {
 	}
 }
 
-func dnsNumber(name string, limit uint64, words map[string]uint64, get func(m *dnsproto.Message, i int) (uint64, bool)) Number {
+// dnsNumber defines a numeric keyword with values up to limit. words gives names that a rule may use in place of
+// numbers.
+func dnsNumber(
+	name string,
+	limit uint64,
+	words map[string]uint64,
+	get func(m *dnsproto.Message, i int) (uint64, bool),
+) Number {
 	return Number{
 		Names: []string{name}, Dirs: Both, Need: After(dnsproto.Done), Max: limit, Words: words,
 		Get: func(v *View, i int) (uint64, bool) { return get(&dnsOf(v).Message, i) },
 	}
 }
 
-// dnsCodes name response codes (IANA DNS RCODEs). Never written.
+// dnsCodes are the response codes by name (IANA DNS RCODEs). It is read-only.
 var dnsCodes = map[string]uint64{
-	"noerror": 0, "formerr": 1, "servfail": 2, "nxdomain": 3, "notimp": 4, "refused": 5, "yxdomain": 6, "yxrrset": 7, "nxrrset": 8, "notauth": 9,
-	"notzone": 10, "badvers": 16, "badsig": 16, "badkey": 17, "badtime": 18, "badmode": 19, "badname": 20, "badalg": 21, "badtrunc": 22,
+	"noerror": 0, "formerr": 1, "servfail": 2, "nxdomain": 3, "notimp": 4,
+	"refused": 5, "yxdomain": 6, "yxrrset": 7, "nxrrset": 8, "notauth": 9,
+	"notzone": 10, "badvers": 16, "badsig": 16, "badkey": 17,
+	"badtime": 18, "badmode": 19, "badname": 20, "badalg": 21, "badtrunc": 22,
 }
 
-// dnsTypes name record types (IANA RR TYPEs). Never written.
+// dnsTypes are the record types by name (IANA RR TYPEs). It is read-only.
 var dnsTypes = map[string]uint64{
-	"a": 1, "ns": 2, "md": 3, "mf": 4, "cname": 5, "soa": 6, "mb": 7, "mg": 8, "mr": 9, "null": 10, "wks": 11, "ptr": 12, "hinfo": 13, "minfo": 14,
-	"mx": 15, "txt": 16, "rp": 17, "afsdb": 18, "x25": 19, "isdn": 20, "rt": 21, "nsap": 22, "nsapptr": 23, "sig": 24, "key": 25, "px": 26, "gpos": 27,
-	"aaaa": 28, "loc": 29, "nxt": 30, "srv": 33, "atma": 34, "naptr": 35, "kx": 36, "cert": 37, "a6": 38, "dname": 39, "opt": 41, "apl": 42, "ds": 43,
-	"sshfp": 44, "ipseckey": 45, "rrsig": 46, "nsec": 47, "dnskey": 48, "dhcid": 49, "nsec3": 50, "nsec3param": 51, "tlsa": 52, "hip": 55, "cds": 59,
+	"a": 1, "ns": 2, "md": 3, "mf": 4, "cname": 5, "soa": 6, "mb": 7,
+	"mg": 8, "mr": 9, "null": 10, "wks": 11, "ptr": 12, "hinfo": 13, "minfo": 14,
+	"mx": 15, "txt": 16, "rp": 17, "afsdb": 18, "x25": 19, "isdn": 20,
+	"rt": 21, "nsap": 22, "nsapptr": 23, "sig": 24, "key": 25, "px": 26, "gpos": 27,
+	"aaaa": 28, "loc": 29, "nxt": 30, "srv": 33, "atma": 34, "naptr": 35,
+	"kx": 36, "cert": 37, "a6": 38, "dname": 39, "opt": 41, "apl": 42, "ds": 43,
+	"sshfp": 44, "ipseckey": 45, "rrsig": 46, "nsec": 47, "dnskey": 48,
+	"dhcid": 49, "nsec3": 50, "nsec3param": 51, "tlsa": 52, "hip": 55, "cds": 59,
 	"cdnskey": 60, "svcb": 64, "https": 65, "spf": 99, "tkey": 249, "tsig": 250, "maila": 254, "any": 255, "uri": 256,
 }
 
-// recordType gives the types asked for, or answered with.
+// recordType returns the i-th question type of a query, or answer type of a response.
 func recordType(m *dnsproto.Message, i int) (uint64, bool) {
 	switch {
 	case m.Response && i < len(m.Answers):
@@ -130,8 +148,12 @@ func dns() Protocol {
 			dnsBuffer(ToClient, responseName, "dns.response.rrname"),
 		),
 		Numbers: []Number{
-			dnsNumber("dns.opcode", 255, nil, func(m *dnsproto.Message, i int) (uint64, bool) { return uint64(m.Opcode), i == 0 }),
-			dnsNumber("dns.rcode", 65535, dnsCodes, func(m *dnsproto.Message, i int) (uint64, bool) { return uint64(m.RCode), i == 0 }),
+			dnsNumber("dns.opcode", 255, nil, func(m *dnsproto.Message, i int) (uint64, bool) {
+				return uint64(m.Opcode), i == 0
+			}),
+			dnsNumber("dns.rcode", 65535, dnsCodes, func(m *dnsproto.Message, i int) (uint64, bool) {
+				return uint64(m.RCode), i == 0
+			}),
 			dnsNumber("dns.rrtype", 65535, dnsTypes, recordType),
 		},
 		Frames: dnsproto.Frames,

@@ -2,7 +2,7 @@ package field
 
 import "fengsui/capture/proto/mime"
 
-// carriedMails are the mails of a transaction whose values keywords ask for: one, or several that come one after the other.
+// carriedMails returns the mails that a transaction carries, in order.
 type carriedMails func(v *View) []*mime.Mail
 
 // oneMail makes a list of at most one mail.
@@ -13,7 +13,7 @@ func oneMail(m *mime.Mail) []*mime.Mail {
 	return []*mime.Mail{m}
 }
 
-// values goes through the values that get yields of each mail whose header is complete, and returns value i of all.
+// values returns value i of the concatenated values that get yields for each mail with a complete header.
 func (mails carriedMails) values(v *View, i int, get func(m *mime.Mail, k int) ([]byte, bool)) ([]byte, bool) {
 	for _, m := range mails(v) {
 		if !m.HeaderDone {
@@ -33,22 +33,31 @@ func (mails carriedMails) values(v *View, i int, get func(m *mime.Mail, k int) (
 	return nil, false
 }
 
-// emailBuffers are the keywords that look at mails, whatever carries them. A header's values are final at header, what
-// comes of the body at done; several mails make them lists that grow.
-func emailBuffers(dirs Dirs, header, done Need, several bool, mails carriedMails) []Buffer {
+// emailBuffers returns the email keywords, for any protocol that carries mail. headerNeed and bodyNeed are the parser
+// progress at which values from the header and from the body are final. multiple means that a transaction may carry
+// several mails, so that the buffers are lists that grow with each mail.
+func emailBuffers(dirs Dirs, headerNeed, bodyNeed Need, multiple bool, mails carriedMails) []Buffer {
 	var ended func(*View, int) bool
-	if several {
-		ended = atOnce
+	if multiple {
+		ended = alwaysEnded
 	}
 	field := func(name, field string) Buffer {
-		return Buffer{Names: []string{name}, Dirs: dirs, Need: header, Multi: several, Grows: several, Ended: ended, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-			return mails.values(v, i, func(m *mime.Mail, k int) ([]byte, bool) {
-				if k > 0 {
-					return nil, false
-				}
-				return m.Value(field)
-			})
-		}}
+		return Buffer{
+			Names: []string{name},
+			Dirs:  dirs,
+			Need:  headerNeed,
+			Multi: multiple,
+			Grows: multiple,
+			Ended: ended,
+			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+				return mails.values(v, i, func(m *mime.Mail, k int) ([]byte, bool) {
+					if k > 0 {
+						return nil, false
+					}
+					return m.Value(field)
+				})
+			},
+		}
 	}
 	return []Buffer{
 		field("email.from", "from"),
@@ -58,19 +67,45 @@ func emailBuffers(dirs Dirs, header, done Need, several bool, mails carriedMails
 		field("email.date", "date"),
 		field("email.message_id", "message-id"),
 		field("email.x_mailer", "x-mailer"),
-		{Names: []string{"email.received"}, Dirs: dirs, Need: header, Multi: true, Grows: several, Ended: ended, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-			return mails.values(v, i, func(m *mime.Mail, k int) ([]byte, bool) { return m.Nth("received", k) })
-		}},
-		{Names: []string{"email.url"}, Dirs: dirs, Need: header, Multi: true, Grows: true, Ended: atOnce, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-			return mails.values(v, i, func(m *mime.Mail, k int) ([]byte, bool) {
-				if k >= len(m.URLs) {
-					return nil, false
-				}
-				return m.URLs[k], true
-			})
-		}},
-		{Names: []string{"email.body_md5"}, Dirs: dirs, Need: done, Multi: several, Grows: several, Ended: ended, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-			return mails.values(v, i, func(m *mime.Mail, k int) ([]byte, bool) { return m.BodyMD5, k == 0 && m.BodyMD5 != nil })
-		}},
+		{
+			Names: []string{"email.received"},
+			Dirs:  dirs,
+			Need:  headerNeed,
+			Multi: true,
+			Grows: multiple,
+			Ended: ended,
+			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+				return mails.values(v, i, func(m *mime.Mail, k int) ([]byte, bool) { return m.Nth("received", k) })
+			},
+		},
+		{
+			Names: []string{"email.url"},
+			Dirs:  dirs,
+			Need:  headerNeed,
+			Multi: true,
+			Grows: true,
+			Ended: alwaysEnded,
+			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+				return mails.values(v, i, func(m *mime.Mail, k int) ([]byte, bool) {
+					if k >= len(m.URLs) {
+						return nil, false
+					}
+					return m.URLs[k], true
+				})
+			},
+		},
+		{
+			Names: []string{"email.body_md5"},
+			Dirs:  dirs,
+			Need:  bodyNeed,
+			Multi: multiple,
+			Grows: multiple,
+			Ended: ended,
+			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+				return mails.values(v, i, func(m *mime.Mail, k int) ([]byte, bool) {
+					return m.BodyMD5, k == 0 && m.BodyMD5 != nil
+				})
+			},
+		},
 	}
 }

@@ -8,30 +8,38 @@ import (
 	"strings"
 
 	"fengsui/capture/flow"
-	n "fengsui/capture/proto/enip"
+	enipproto "fengsui/capture/proto/enip"
 )
 
-// enipPDU is the message of the view's side.
-func enipPDU(v *View) *n.PDU {
-	if t, ok := v.Tx.(*n.Transaction); ok {
+// enipPDU returns the EtherNet/IP message sent by the view's side, or nil.
+func enipPDU(v *View) *enipproto.PDU {
+	if t, ok := v.Tx.(*enipproto.Transaction); ok {
 		return t.PDUs[v.Dir]
 	}
 	return nil
 }
 
-func enipNumber(names string, limit uint64, words map[string]uint64, get func(p *n.PDU) (uint64, bool)) Number {
-	return Number{Names: strings.Fields(names), Dirs: Both, Need: After(n.Done), Max: limit, Words: words, Get: func(v *View, i int) (uint64, bool) {
-		p := enipPDU(v)
-		if p == nil || i > 0 {
-			return 0, false
-		}
-		return get(p)
-	}}
+// enipNumber defines a numeric keyword with one value per message. names lists its spellings, separated by spaces.
+func enipNumber(names string, limit uint64, words map[string]uint64, get func(p *enipproto.PDU) (uint64, bool)) Number {
+	return Number{
+		Names: strings.Fields(names),
+		Dirs:  Both,
+		Need:  After(enipproto.Done),
+		Max:   limit,
+		Words: words,
+		Get: func(v *View, i int) (uint64, bool) {
+			p := enipPDU(v)
+			if p == nil || i > 0 {
+				return 0, false
+			}
+			return get(p)
+		},
+	}
 }
 
-// enipIdentity is a number of the identity a message carries.
-func enipIdentity(name string, limit uint64, get func(d *n.Identity) uint64) Number {
-	return enipNumber(name, limit, nil, func(p *n.PDU) (uint64, bool) {
+// enipIdentity defines a number taken from the identity in a message.
+func enipIdentity(name string, limit uint64, get func(identity *enipproto.Identity) uint64) Number {
+	return enipNumber(name, limit, nil, func(p *enipproto.PDU) (uint64, bool) {
 		if p.Identity == nil {
 			return 0, false
 		}
@@ -39,48 +47,60 @@ func enipIdentity(name string, limit uint64, get func(d *n.Identity) uint64) Num
 	})
 }
 
-// enipCIP is a number that CIP messages have several of.
-func enipCIP(name string, limit uint64, get func(m *n.CIP) []uint32) Number {
-	return Number{Names: []string{name}, Dirs: Both, Need: After(n.Done), Max: limit, Get: func(v *View, i int) (uint64, bool) {
-		p := enipPDU(v)
-		if p == nil {
-			return 0, false
-		}
-		for k := range p.CIP {
-			list := get(&p.CIP[k])
-			if i < len(list) {
-				return uint64(list[i]), true
+// enipCIP defines a number that occurs several times in CIP messages.
+func enipCIP(name string, limit uint64, get func(m *enipproto.CIP) []uint32) Number {
+	return Number{
+		Names: []string{name},
+		Dirs:  Both,
+		Need:  After(enipproto.Done),
+		Max:   limit,
+		Get: func(v *View, i int) (uint64, bool) {
+			p := enipPDU(v)
+			if p == nil {
+				return 0, false
 			}
-			i -= len(list)
-		}
-		return 0, false
-	}}
+			for k := range p.CIP {
+				list := get(&p.CIP[k])
+				if i < len(list) {
+					return uint64(list[i]), true
+				}
+				i -= len(list)
+			}
+			return 0, false
+		},
+	}
 }
 
-// enipBytes is a text a message may carry.
-func enipBytes(name string, get func(p *n.PDU) []byte) Buffer {
-	return Buffer{Names: []string{name}, Dirs: Both, Need: After(n.Done), Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-		p := enipPDU(v)
-		if p == nil || i > 0 {
-			return nil, false
-		}
-		b := get(p)
-		return b, b != nil
-	}}
+// enipBytes defines a buffer for an optional text of a message.
+func enipBytes(name string, get func(p *enipproto.PDU) []byte) Buffer {
+	return Buffer{
+		Names: []string{name},
+		Dirs:  Both,
+		Need:  After(enipproto.Done),
+		Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+			p := enipPDU(v)
+			if p == nil || i > 0 {
+				return nil, false
+			}
+			b := get(p)
+			return b, b != nil
+		},
+	}
 }
 
-// cipService reads service[,class[,attribute]]. A service alone is found in requests and in their answers.
-func cipService(value string) (func(v *View) bool, error) {
+// parseCIPService parses service[,class[,attribute]]. A service without a class matches both requests and responses.
+func parseCIPService(value string) (func(v *View) bool, error) {
 	parts := strings.Split(value, ",")
 	if len(parts) > 3 {
 		return nil, fmt.Errorf("want service, class and attribute at most, not %q", value)
 	}
+	// A service code has seven bits; the eighth marks a response.
 	limits := [...]uint64{math.MaxUint8 >> 1, math.MaxUint16, math.MaxUint16}
 	var want []uint32
 	for i, s := range parts {
 		x, err := strconv.ParseUint(strings.TrimSpace(s), 10, 32)
 		if err != nil || x > limits[i] {
-			return nil, fmt.Errorf("%q is no number up to %d", strings.TrimSpace(s), limits[i])
+			return nil, fmt.Errorf("%q is not a number up to %d", strings.TrimSpace(s), limits[i])
 		}
 		want = append(want, uint32(x))
 	}
@@ -91,10 +111,11 @@ func cipService(value string) (func(v *View) bool, error) {
 		}
 		for i := range p.CIP {
 			m := &p.CIP[i]
-			if uint32(m.Service) != want[0] || m.Answer && len(want) > 1 { // answers have no path
+			if uint32(m.Service) != want[0] || m.Answer && len(want) > 1 { // responses have no path
 				continue
 			}
-			if (len(want) < 2 || slices.Contains(m.Classes, want[1])) && (len(want) < 3 || slices.Contains(m.Attributes, want[2])) {
+			if (len(want) < 2 || slices.Contains(m.Classes, want[1])) &&
+				(len(want) < 3 || slices.Contains(m.Attributes, want[2])) {
 				return true
 			}
 		}
@@ -103,46 +124,69 @@ func cipService(value string) (func(v *View) bool, error) {
 }
 
 func enip() Protocol {
-	commands, statuses := map[string]uint64{}, map[string]uint64{}
-	for k, w := range n.CommandNames {
+	commands := map[string]uint64{}
+	statuses := map[string]uint64{}
+	for k, w := range enipproto.CommandNames {
 		commands[w] = uint64(k)
 	}
-	for k, w := range n.StatusNames {
+	for k, w := range enipproto.StatusNames {
 		statuses[w] = uint64(k)
 	}
 	return Protocol{
 		App: flow.AppENIP,
 		Buffers: []Buffer{
-			enipBytes("enip.product_name", func(p *n.PDU) []byte {
+			enipBytes("enip.product_name", func(p *enipproto.PDU) []byte {
 				if p.Identity == nil {
 					return nil
 				}
 				return p.Identity.Name
 			}),
-			enipBytes("enip.service_name", func(p *n.PDU) []byte { return p.ServiceName }),
+			enipBytes("enip.service_name", func(p *enipproto.PDU) []byte { return p.ServiceName }),
 		},
 		Numbers: []Number{
-			enipNumber("enip_command enip.command", math.MaxUint16, commands, func(p *n.PDU) (uint64, bool) { return uint64(p.Command), true }),
-			enipNumber("enip.status", math.MaxUint32, statuses, func(p *n.PDU) (uint64, bool) { return uint64(p.Status), true }),
-			enipNumber("enip.protocol_version", math.MaxUint16, nil, func(p *n.PDU) (uint64, bool) { return uint64(p.Version), p.HasVersion }),
-			enipNumber("enip.capabilities", math.MaxUint16, nil, func(p *n.PDU) (uint64, bool) { return uint64(p.Capabilities), p.HasService }),
-			enipIdentity("enip.revision", math.MaxUint16, func(d *n.Identity) uint64 { return uint64(d.Revision) }),
-			enipIdentity("enip.identity_status", math.MaxUint16, func(d *n.Identity) uint64 { return uint64(d.Status) }),
-			enipIdentity("enip.state", math.MaxUint8, func(d *n.Identity) uint64 { return uint64(d.State) }),
-			enipIdentity("enip.serial", math.MaxUint32, func(d *n.Identity) uint64 { return uint64(d.Serial) }),
-			enipIdentity("enip.product_code", math.MaxUint16, func(d *n.Identity) uint64 { return uint64(d.ProductCode) }),
-			enipIdentity("enip.device_type", math.MaxUint16, func(d *n.Identity) uint64 { return uint64(d.DeviceType) }),
-			enipIdentity("enip.vendor_id", math.MaxUint16, func(d *n.Identity) uint64 { return uint64(d.Vendor) }),
-			enipCIP("enip.cip_attribute", math.MaxUint32, func(m *n.CIP) []uint32 { return m.Attributes }),
-			enipCIP("enip.cip_instance", math.MaxUint32, func(m *n.CIP) []uint32 { return m.Instances }),
-			enipCIP("enip.cip_class", math.MaxUint32, func(m *n.CIP) []uint32 { return m.Classes }),
-			enipCIP("enip.cip_status", math.MaxUint8, func(m *n.CIP) []uint32 {
+			enipNumber("enip_command enip.command", math.MaxUint16, commands, func(p *enipproto.PDU) (uint64, bool) {
+				return uint64(p.Command), true
+			}),
+			enipNumber("enip.status", math.MaxUint32, statuses, func(p *enipproto.PDU) (uint64, bool) {
+				return uint64(p.Status), true
+			}),
+			enipNumber("enip.protocol_version", math.MaxUint16, nil, func(p *enipproto.PDU) (uint64, bool) {
+				return uint64(p.Version), p.HasVersion
+			}),
+			enipNumber("enip.capabilities", math.MaxUint16, nil, func(p *enipproto.PDU) (uint64, bool) {
+				return uint64(p.Capabilities), p.HasService
+			}),
+			enipIdentity("enip.revision", math.MaxUint16, func(identity *enipproto.Identity) uint64 {
+				return uint64(identity.Revision)
+			}),
+			enipIdentity("enip.identity_status", math.MaxUint16, func(identity *enipproto.Identity) uint64 {
+				return uint64(identity.Status)
+			}),
+			enipIdentity("enip.state", math.MaxUint8, func(identity *enipproto.Identity) uint64 {
+				return uint64(identity.State)
+			}),
+			enipIdentity("enip.serial", math.MaxUint32, func(identity *enipproto.Identity) uint64 {
+				return uint64(identity.Serial)
+			}),
+			enipIdentity("enip.product_code", math.MaxUint16, func(identity *enipproto.Identity) uint64 {
+				return uint64(identity.ProductCode)
+			}),
+			enipIdentity("enip.device_type", math.MaxUint16, func(identity *enipproto.Identity) uint64 {
+				return uint64(identity.DeviceType)
+			}),
+			enipIdentity("enip.vendor_id", math.MaxUint16, func(identity *enipproto.Identity) uint64 {
+				return uint64(identity.Vendor)
+			}),
+			enipCIP("enip.cip_attribute", math.MaxUint32, func(m *enipproto.CIP) []uint32 { return m.Attributes }),
+			enipCIP("enip.cip_instance", math.MaxUint32, func(m *enipproto.CIP) []uint32 { return m.Instances }),
+			enipCIP("enip.cip_class", math.MaxUint32, func(m *enipproto.CIP) []uint32 { return m.Classes }),
+			enipCIP("enip.cip_status", math.MaxUint8, func(m *enipproto.CIP) []uint32 {
 				if !m.Answer {
 					return nil
 				}
 				return []uint32{uint32(m.Status)}
 			}),
-			enipCIP("enip.cip_extendedstatus", math.MaxUint16, func(m *n.CIP) []uint32 {
+			enipCIP("enip.cip_extendedstatus", math.MaxUint16, func(m *enipproto.CIP) []uint32 {
 				list := make([]uint32, len(m.Extended))
 				for i, x := range m.Extended {
 					list[i] = uint32(x)
@@ -150,7 +194,15 @@ func enip() Protocol {
 				return list
 			}),
 		},
-		Tests:  []Test{{Names: []string{"cip_service", "enip.cip_service"}, Dirs: Both, Need: After(n.Done), Value: ValueNeeded, Parse: cipService}},
-		Events: n.Anomalies,
+		Tests: []Test{
+			{
+				Names: []string{"cip_service", "enip.cip_service"},
+				Dirs:  Both,
+				Need:  After(enipproto.Done),
+				Value: ValueNeeded,
+				Parse: parseCIPService,
+			},
+		},
+		Events: enipproto.Anomalies,
 	}
 }

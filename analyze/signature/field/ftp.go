@@ -12,36 +12,48 @@ func ftpOf(v *View) *ftpproto.Transaction { return v.Tx.(*ftpproto.Transaction) 
 
 // ftpCommand makes a buffer out of the command line.
 func ftpCommand(name string, get func(t *ftpproto.Transaction) []byte) Buffer {
-	return Buffer{Names: []string{name}, Dirs: ToServer, Need: Need{ftpproto.Commanded, 0}, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-		if i > 0 {
-			return nil, false
-		}
-		data := get(ftpOf(v))
-		return data, data != nil
-	}}
-}
-
-// ftpReplies makes a buffer out of the reply lines that have what is asked for.
-func ftpReplies(name string, get func(r *ftpproto.Reply) []byte) Buffer {
-	return Buffer{Names: []string{name}, Dirs: ToClient, Multi: true, Grows: true, Ended: atOnce, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-		if ftpOf(v).Command == nil {
-			return nil, false // a greeting replies to nothing
-		}
-		replies := ftpOf(v).Replies
-		for k := range replies {
-			if data := get(&replies[k]); data != nil {
-				if i == 0 {
-					return data, true
-				}
-				i--
+	return Buffer{
+		Names: []string{name},
+		Dirs:  ToServer,
+		Need:  Need{ftpproto.Commanded, 0},
+		Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+			if i > 0 {
+				return nil, false
 			}
-		}
-		return nil, false
-	}}
+			data := get(ftpOf(v))
+			return data, data != nil
+		},
+	}
 }
 
-// ftpMode reads the value of ftp.mode.
-func ftpMode(value string) (func(v *View) bool, error) {
+// ftpReplies defines a buffer over the reply lines for which get returns a value.
+func ftpReplies(name string, get func(r *ftpproto.Reply) []byte) Buffer {
+	return Buffer{
+		Names: []string{name},
+		Dirs:  ToClient,
+		Multi: true,
+		Grows: true,
+		Ended: alwaysEnded,
+		Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+			if ftpOf(v).Command == nil {
+				return nil, false // a greeting is not a reply to a command
+			}
+			replies := ftpOf(v).Replies
+			for k := range replies {
+				if data := get(&replies[k]); data != nil {
+					if i == 0 {
+						return data, true
+					}
+					i--
+				}
+			}
+			return nil, false
+		},
+	}
+}
+
+// parseFTPMode parses the value of ftp.mode.
+func parseFTPMode(value string) (func(v *View) bool, error) {
 	var want ftpproto.Mode
 	switch strings.ToLower(value) {
 	case "active":
@@ -54,8 +66,8 @@ func ftpMode(value string) (func(v *View) bool, error) {
 	return func(v *View) bool { return ftpOf(v).Mode == want }, nil
 }
 
-// ftpReplied reads the value of ftp.reply_received. It is asked of commands only, not of the greeting.
-func ftpReplied(value string) (func(v *View) bool, error) {
+// parseFTPReplyReceived parses the value of ftp.reply_received. It matches only commands, not the greeting.
+func parseFTPReplyReceived(value string) (func(v *View) bool, error) {
 	var want bool
 	switch strings.ToLower(value) {
 	case "yes", "on", "true", "1":
@@ -88,11 +100,23 @@ func ftp() Protocol {
 			},
 		}},
 		Tests: []Test{
-			{Names: []string{"ftp.mode"}, Dirs: Both, Need: done, Value: ValueNeeded, Parse: ftpMode},
-			{Names: []string{"ftp.reply_received"}, Dirs: ToClient, Need: done, Value: ValueNeeded, Parse: ftpReplied},
-			{Names: []string{"ftpbounce"}, Dirs: ToServer, Need: Need{ftpproto.Commanded, 0}, Value: ValueNone, Parse: func(string) (func(v *View) bool, error) {
-				return func(v *View) bool { return ftpOf(v).Bounce }, nil
-			}},
+			{Names: []string{"ftp.mode"}, Dirs: Both, Need: done, Value: ValueNeeded, Parse: parseFTPMode},
+			{
+				Names: []string{"ftp.reply_received"},
+				Dirs:  ToClient,
+				Need:  done,
+				Value: ValueNeeded,
+				Parse: parseFTPReplyReceived,
+			},
+			{
+				Names: []string{"ftpbounce"},
+				Dirs:  ToServer,
+				Need:  Need{ftpproto.Commanded, 0},
+				Value: ValueNone,
+				Parse: func(string) (func(v *View) bool, error) {
+					return func(v *View) bool { return ftpOf(v).Bounce }, nil
+				},
+			},
 		},
 		Frames: ftpproto.Frames,
 		Events: ftpproto.Anomalies,

@@ -8,7 +8,7 @@ import (
 	http2proto "fengsui/capture/proto/http2"
 )
 
-// httpOf gives the exchange, over HTTP/1 or a stream of HTTP/2.
+// httpOf returns the view's request and response, for HTTP/1 or for one stream of HTTP/2.
 func httpOf(v *View) *httpproto.Transaction {
 	if x, ok := v.Tx.(*httpproto.Transaction); ok {
 		return x
@@ -16,7 +16,8 @@ func httpOf(v *View) *httpproto.Transaction {
 	return &v.Tx.(*http2proto.Transaction).Transaction
 }
 
-// httpSide makes a buffer out of the message of the side looked at.
+// httpSide defines a single-valued buffer over the message of the view's side. need is the parser progress at which the
+// value is final.
 func httpSide(name string, dirs Dirs, need int, get func(m *httpproto.Message) []byte) Buffer {
 	return Buffer{
 		Names: []string{name}, Dirs: dirs, Need: After(need),
@@ -30,21 +31,22 @@ func httpSide(name string, dirs Dirs, need int, get func(m *httpproto.Message) [
 	}
 }
 
-// httpHeader makes a buffer out of the value of one header. A header without value is an empty buffer, not an absent one. Names
-// are compared without case, but in HTTP/2, where they are lower case (RFC 9113 8.2).
+// httpHeader defines a buffer for the value of one header. A header without a value is an empty buffer, not an absent
+// one. Names are case-insensitive, except in HTTP/2, where they must be lower case (RFC 9113 8.2).
 func httpHeader(name, header string, dirs Dirs) Buffer {
-	exact := []byte(header)
+	wantName := []byte(header)
 	return Buffer{
 		Names: []string{name}, Dirs: dirs, Need: After(httpproto.InBody),
 		Get: func(v *View, i int, _ []byte) ([]byte, bool) {
 			if i > 0 {
 				return nil, false
 			}
-			_, framed := v.Tx.(*http2proto.Transaction)
+			_, isHTTP2 := v.Tx.(*http2proto.Transaction)
 			headers := httpOf(v).Side(v.Dir).Headers
 			for i := range headers {
 				have := headers[i].Name
-				if len(have) != len(exact) || framed && !bytes.Equal(have, exact) || !framed && !bytes.EqualFold(have, exact) {
+				if len(have) != len(wantName) || isHTTP2 && !bytes.Equal(have, wantName) ||
+					!isHTTP2 && !bytes.EqualFold(have, wantName) {
 					continue
 				}
 				if value := headers[i].Value; value != nil {
@@ -57,6 +59,8 @@ func httpHeader(name, header string, dirs Dirs) Buffer {
 	}
 }
 
+// httpRequest defines a single-valued buffer over the request. Need holds the required parser progress for the request
+// and for the response, in that order.
 func httpRequest(name string, need int, get func(r *httpproto.Request) []byte) Buffer {
 	return Buffer{
 		Names: []string{name}, Dirs: ToServer, Need: Need{need, 0},
@@ -83,7 +87,8 @@ func httpResponse(name string, get func(r *httpproto.Response) []byte) Buffer {
 	}
 }
 
-// httpHost gives the name without the dot that may end it, and then as it was sent. An empty one is none.
+// httpHost returns the host name without a trailing dot, and as a second value with the dot if it was sent with one. An
+// empty name counts as absent.
 func httpHost(v *View, i int, scratch []byte) ([]byte, bool) {
 	r := &httpOf(v).Request
 	switch {
@@ -99,18 +104,19 @@ func httpHost(v *View, i int, scratch []byte) ([]byte, bool) {
 	return append(append(scratch, r.Host...), '.'), true
 }
 
-// httpResponseLine gives the status line with its end, unlike the request line, as Suricata does.
+// httpResponseLine returns the status line with its line ending, unlike the request line, as Suricata does.
 func httpResponseLine(v *View, i int, scratch []byte) ([]byte, bool) {
 	line := httpOf(v).Response.Line
 	if i > 0 || line == nil {
 		return nil, false
 	}
-	if bytes.HasSuffix(line, []byte{'\n'}) { // put together for HTTP/2
+	if bytes.HasSuffix(line, []byte{'\n'}) { // synthesized for HTTP/2
 		return line, true
 	}
 	return append(append(scratch, line...), "\r\n"...), true
 }
 
+// httpBody defines a buffer for a message body, which grows as more of it arrives.
 func httpBody(name string, dirs Dirs) Buffer {
 	b := httpSide(name, dirs, httpproto.InBody, func(m *httpproto.Message) []byte {
 		if len(m.Body.Data) == 0 {
@@ -138,8 +144,8 @@ func httpFileEnded(v *View, i int) bool {
 	return httpOf(v).Side(v.Dir).Body.Done
 }
 
-// httpFields makes a buffer of "Name: value" lines.
-func httpFields(name string, dirs Dirs) Buffer {
+// httpHeaderLines defines a buffer with one "Name: value" line for each header.
+func httpHeaderLines(name string, dirs Dirs) Buffer {
 	return Buffer{
 		Names: []string{name}, Dirs: dirs, Need: After(httpproto.InBody), Multi: true,
 		Get: func(v *View, i int, scratch []byte) ([]byte, bool) {
@@ -154,14 +160,23 @@ func httpFields(name string, dirs Dirs) Buffer {
 	}
 }
 
-// httpNames gives the older spellings of the sticky buffers of HTTP. Never written. (The modifiers of contents, http_uri and its like, are the
-// engine's: they work backwards.)
-var httpNames = map[string]string{
-	"http.header_names": "http_header_names", "http.protocol": "http_protocol", "http.request_line": "http_request_line",
-	"http.response_line": "http_response_line", "http.accept": "http_accept", "http.accept_enc": "http_accept_enc",
-	"http.accept_lang": "http_accept_lang", "http.referer": "http_referer", "http.connection": "http_connection",
-	"http.content_type": "http_content_type", "http.content_len": "http_content_len", "http.start": "http_start",
-	"http.location": "http_location", "http.server": "http_server",
+// httpLegacyNames gives the older spellings of the HTTP sticky buffers. It is read-only. The engine handles content
+// modifiers such as http_uri, because they apply to the preceding content.
+var httpLegacyNames = map[string]string{
+	"http.header_names":  "http_header_names",
+	"http.protocol":      "http_protocol",
+	"http.request_line":  "http_request_line",
+	"http.response_line": "http_response_line",
+	"http.accept":        "http_accept",
+	"http.accept_enc":    "http_accept_enc",
+	"http.accept_lang":   "http_accept_lang",
+	"http.referer":       "http_referer",
+	"http.connection":    "http_connection",
+	"http.content_type":  "http_content_type",
+	"http.content_len":   "http_content_len",
+	"http.start":         "http_start",
+	"http.location":      "http_location",
+	"http.server":        "http_server",
 }
 
 func http() Protocol {
@@ -184,22 +199,37 @@ func http() Protocol {
 		httpHeader("http.location", "location", ToClient),
 		httpResponse("http.stat_code", func(r *httpproto.Response) []byte { return r.StatCode }),
 		httpResponse("http.stat_msg", func(r *httpproto.Response) []byte { return r.StatMsg }),
-		{Names: []string{"http.response_line"}, Dirs: ToClient, Need: Need{0, httpproto.InHeaders}, Get: httpResponseLine},
+		{
+			Names: []string{"http.response_line"},
+			Dirs:  ToClient,
+			Need:  Need{0, httpproto.InHeaders},
+			Get:   httpResponseLine,
+		},
 		httpSide("http.protocol", Both, httpproto.InHeaders, func(m *httpproto.Message) []byte { return m.Protocol }),
 		httpSide("http.header", Both, httpproto.InBody, func(m *httpproto.Message) []byte { return m.NormHeaders }),
 		httpSide("http.header.raw", Both, httpproto.InBody, func(m *httpproto.Message) []byte { return m.RawHeaders }),
-		httpSide("http.header_names", Both, httpproto.InBody, func(m *httpproto.Message) []byte { return m.HeaderNames }),
+		httpSide("http.header_names", Both, httpproto.InBody, func(m *httpproto.Message) []byte {
+			return m.HeaderNames
+		}),
 		httpSide("http.start", Both, httpproto.InBody, func(m *httpproto.Message) []byte { return m.Start }),
 		httpSide("http.cookie", Both, httpproto.InBody, func(m *httpproto.Message) []byte { return m.Cookie }),
-		httpFields("http.request_header", ToServer),
-		httpFields("http.response_header", ToClient),
+		httpHeaderLines("http.request_header", ToServer),
+		httpHeaderLines("http.response_header", ToClient),
 		httpBody("http.request_body", ToServer),
 		httpBody("http.response_body", ToClient),
-		{Names: []string{"file.data", "file_data"}, Dirs: Both, Need: After(httpproto.InBody), Multi: true, Grows: true, Get: httpFileData, Ended: httpFileEnded},
+		{
+			Names: []string{"file.data", "file_data"},
+			Dirs:  Both,
+			Need:  After(httpproto.InBody),
+			Multi: true,
+			Grows: true,
+			Get:   httpFileData,
+			Ended: httpFileEnded,
+		},
 	}, Frames: httpproto.Frames, Stages: httpStages(), Silent: httpSilent}
 	for i := range p.Buffers {
 		b := &p.Buffers[i]
-		if old, ok := httpNames[b.Names[0]]; ok {
+		if old, ok := httpLegacyNames[b.Names[0]]; ok {
 			b.Names = append(b.Names, old)
 		}
 	}

@@ -12,8 +12,8 @@ import (
 	http2proto "fengsui/capture/proto/http2"
 )
 
-// http2Frames gives what the frames of the side looked at told: the client's, and the server's of the connection itself. Those of its answers are not shown to
-// rules, as in Suricata.
+// http2Frames returns the frame data of the view's side: all of the client's, but only the server's connection-level
+// frames. As in Suricata, rules do not see the frames of responses.
 func http2Frames(v *View) *http2proto.Frames {
 	t := v.Tx.(*http2proto.Transaction)
 	if v.Dir == flow.ToClient && t.Stream != 0 {
@@ -22,15 +22,20 @@ func http2Frames(v *View) *http2proto.Frames {
 	return &t.Frames[v.Dir]
 }
 
-// http2Number makes a condition on the values of one kind of frame.
-func http2Number(name string, most uint64, words map[string]uint64, get func(f *http2proto.Frames, i int) (uint64, bool)) Number {
+// http2Number defines a numeric keyword over the values of one kind of frame.
+func http2Number(
+	name string,
+	limit uint64,
+	words map[string]uint64,
+	get func(f *http2proto.Frames, i int) (uint64, bool),
+) Number {
 	return Number{
-		Names: []string{name}, Dirs: Both, Max: most, Words: words,
+		Names: []string{name}, Dirs: Both, Max: limit, Words: words,
 		Get: func(v *View, i int) (uint64, bool) { return get(http2Frames(v), i) },
 	}
 }
 
-// numberAt returns one of a list.
+// numberAt returns element i of list, if there is one.
 func numberAt[T uint8 | uint32 | uint64](list []T, i int) (uint64, bool) {
 	if i >= len(list) {
 		return 0, false
@@ -38,12 +43,16 @@ func numberAt[T uint8 | uint32 | uint64](list []T, i int) (uint64, bool) {
 	return uint64(list[i]), true
 }
 
-// http2 is the table of HTTP/2: that of HTTP, whose buffers a stream fills as well, and its own frames.
+// http2 returns the table of HTTP/2: the HTTP keywords, which also apply to a stream, and those for its own frames.
 func http2() Protocol {
 	p := http()
-	p.App, p.Events, p.EventPrefix, p.Frames = flow.AppHTTP2, http2proto.Anomalies, "", http2proto.FrameNames
-	p.Stages, p.Silent = Stages{}, nil
-	p.Buffers = slices.DeleteFunc(p.Buffers, func(b Buffer) bool { // what only messages in text have
+	p.App = flow.AppHTTP2
+	p.Events = http2proto.Anomalies
+	p.EventPrefix = ""
+	p.Frames = http2proto.FrameNames
+	p.Stages = Stages{}
+	p.Silent = nil
+	p.Buffers = slices.DeleteFunc(p.Buffers, func(b Buffer) bool { // these exist only in HTTP/1
 		return b.Names[0] == "http.start" || b.Names[0] == "http.response_header"
 	})
 	p.Buffers = append(p.Buffers, Buffer{
@@ -57,20 +66,36 @@ func http2() Protocol {
 		},
 	})
 	p.Numbers = append(p.Numbers,
-		http2Number("http2.frametype", 255, http2proto.FrameTypes, func(f *http2proto.Frames, i int) (uint64, bool) { return numberAt(f.Types, i) }),
-		http2Number("http2.errorcode", 1<<32-1, http2proto.ErrorCodes, func(f *http2proto.Frames, i int) (uint64, bool) { return numberAt(f.ErrorCodes, i) }),
-		http2Number("http2.priority", 255, nil, func(f *http2proto.Frames, i int) (uint64, bool) { return numberAt(f.Priorities, i) }),
-		http2Number("http2.window", 1<<32-1, nil, func(f *http2proto.Frames, i int) (uint64, bool) { return numberAt(f.Windows, i) }),
-		http2Number("http2.size_update", 1<<63, nil, func(f *http2proto.Frames, i int) (uint64, bool) { return numberAt(f.SizeUpdates, i) }),
+		http2Number("http2.frametype", 255, http2proto.FrameTypes, func(f *http2proto.Frames, i int) (uint64, bool) {
+			return numberAt(f.Types, i)
+		}),
+		http2Number("http2.errorcode", 1<<32-1, http2proto.ErrorCodes,
+			func(f *http2proto.Frames, i int) (uint64, bool) { return numberAt(f.ErrorCodes, i) }),
+		http2Number("http2.priority", 255, nil, func(f *http2proto.Frames, i int) (uint64, bool) {
+			return numberAt(f.Priorities, i)
+		}),
+		http2Number("http2.window", 1<<32-1, nil, func(f *http2proto.Frames, i int) (uint64, bool) {
+			return numberAt(f.Windows, i)
+		}),
+		http2Number("http2.size_update", 1<<63, nil, func(f *http2proto.Frames, i int) (uint64, bool) {
+			return numberAt(f.SizeUpdates, i)
+		}),
 	)
-	p.Tests = append(p.Tests, Test{Names: []string{"http2.settings"}, Dirs: Both, Value: ValueNeeded, Late: true, Parse: parseHTTP2Settings})
+	p.Tests = append(p.Tests, Test{
+		Names: []string{"http2.settings"},
+		Dirs:  Both,
+		Value: ValueNeeded,
+		// Settings may arrive later, so the test is repeated until the side is complete.
+		Late:  true,
+		Parse: parseHTTP2Settings,
+	})
 	withDNS(&p)
 	return p
 }
 
-// withDNS adds the keywords of DNS, for rules that ask about a stream and the message it carries (RFC 8484).
+// withDNS adds the DNS keywords, for rules that match a stream and the DNS message that it carries (RFC 8484).
 func withDNS(p *Protocol) {
-	carried := func(v *View) *View {
+	dnsView := func(v *View) *View {
 		if t := v.Tx.(*http2proto.Transaction).DNS[v.Dir]; t != nil {
 			return &View{Tx: t, Dir: v.Dir, Now: v.Now}
 		}
@@ -79,8 +104,10 @@ func withDNS(p *Protocol) {
 	inner := dns()
 	for _, b := range inner.Buffers {
 		get := b.Get
-		b.Need, b.Get = After(httpproto.Done), func(v *View, i int, scratch []byte) ([]byte, bool) {
-			if v = carried(v); v == nil {
+		b.Need = After(httpproto.Done)
+		b.Get = func(v *View, i int, scratch []byte) ([]byte, bool) {
+			v = dnsView(v)
+			if v == nil {
 				return nil, false
 			}
 			return get(v, i, scratch)
@@ -89,8 +116,10 @@ func withDNS(p *Protocol) {
 	}
 	for _, n := range inner.Numbers {
 		get := n.Get
-		n.Need, n.Get = After(httpproto.Done), func(v *View, i int) (uint64, bool) {
-			if v = carried(v); v == nil {
+		n.Need = After(httpproto.Done)
+		n.Get = func(v *View, i int) (uint64, bool) {
+			v = dnsView(v)
+			if v == nil {
 				return 0, false
 			}
 			return get(v, i)
@@ -99,17 +128,19 @@ func withDNS(p *Protocol) {
 	}
 }
 
-// parseHTTP2Settings reads NAME, which a condition on its value may follow.
+// parseHTTP2Settings parses a setting name, optionally followed by a condition on its value.
 func parseHTTP2Settings(value string) (func(v *View) bool, error) {
 	text := strings.Trim(value, `" `)
 	at := strings.IndexAny(text, " =<>!")
+	// A name without a condition matches any value.
 	if at < 0 && text != "" {
 		text, at = text+">=0", len(text)
 	}
 	if at <= 0 {
 		return nil, fmt.Errorf("%q is not a setting with a condition like SETTINGS_ENABLE_PUSH=0", text)
 	}
-	name, condition := strings.ToUpper(text[:at]), text[at:]
+	name := strings.ToUpper(text[:at])
+	condition := text[at:]
 	id, ok := http2proto.SettingNames[name]
 	if !ok {
 		n, err := strconv.ParseUint(name, 0, 16)

@@ -10,7 +10,7 @@ import (
 	krb5proto "fengsui/capture/proto/krb5"
 )
 
-// krb5Name makes a sticky buffer of the parts of a name. As in Suricata they are looked at in what the server sends.
+// krb5Name defines a sticky buffer for the parts of a name. As in Suricata, it matches only messages from the server.
 func krb5Name(get func(t *krb5proto.Transaction) [][]byte, names ...string) Buffer {
 	return Buffer{
 		Names: names, Dirs: ToClient, Need: After(krb5proto.Done), Multi: true,
@@ -28,7 +28,7 @@ func krb5Name(get func(t *krb5proto.Transaction) [][]byte, names ...string) Buff
 	}
 }
 
-// krb5 is the table of Kerberos.
+// krb5 returns the rule keywords of Kerberos.
 func krb5() Protocol {
 	return Protocol{
 		App: flow.AppKRB5,
@@ -38,7 +38,10 @@ func krb5() Protocol {
 		},
 		Numbers: []Number{
 			{
-				Names: []string{"krb5_msg_type", "krb5.msg_type"}, Dirs: Both, Need: After(krb5proto.Done), Max: 1<<32 - 1,
+				Names: []string{"krb5_msg_type", "krb5.msg_type"},
+				Dirs:  Both,
+				Need:  After(krb5proto.Done),
+				Max:   1<<32 - 1,
 				Get: func(v *View, i int) (uint64, bool) {
 					t, ok := v.Tx.(*krb5proto.Transaction)
 					if !ok || i > 0 || t.Type == 0 {
@@ -48,7 +51,10 @@ func krb5() Protocol {
 				},
 			},
 			{
-				Names: []string{"krb5_err_code", "krb5.err_code"}, Dirs: Both, Need: After(krb5proto.Done), Max: 1<<31 - 1,
+				Names: []string{"krb5_err_code", "krb5.err_code"},
+				Dirs:  Both,
+				Need:  After(krb5proto.Done),
+				Max:   1<<31 - 1,
 				Get: func(v *View, i int) (uint64, bool) {
 					t, ok := v.Tx.(*krb5proto.Transaction)
 					if !ok || i > 0 || !t.HasError {
@@ -80,7 +86,7 @@ func parseTicketEncryption(value string) (func(v *View) bool, error) {
 			} else if n, ok := krb5proto.EncryptionByName(p); ok {
 				list = append(list, n)
 			} else {
-				return nil, fmt.Errorf("%q is no encryption type", p)
+				return nil, fmt.Errorf("%q is not an encryption type", p)
 			}
 		}
 		if len(list) == 0 {

@@ -34,8 +34,10 @@ func ldapPerResponse(name string, get func(r *ldapproto.Response) []byte) Buffer
 	}
 }
 
-// ldapPlace finds item i of the lists that responses hold, each of a length.
-func ldapPlace(list []ldapproto.Response, i int, size func(r *ldapproto.Response) int) (r *ldapproto.Response, at int) {
+// ldapLocate finds item i in the concatenated lists of the responses. size gives the length of one response's list.
+func ldapLocate(
+	list []ldapproto.Response, i int, size func(r *ldapproto.Response) int,
+) (r *ldapproto.Response, at int) {
 	for k := range list {
 		n := size(&list[k])
 		if i < n {
@@ -46,8 +48,8 @@ func ldapPlace(list []ldapproto.Response, i int, size func(r *ldapproto.Response
 	return nil, 0
 }
 
-// joined writes "type=value".
-func joined(scratch []byte, a *ldapproto.Attribute) []byte {
+// appendAttribute appends "type=value".
+func appendAttribute(scratch []byte, a *ldapproto.Attribute) []byte {
 	return append(append(append(scratch, a.Type...), '='), a.Value...)
 }
 
@@ -56,31 +58,31 @@ func ldapBuffers() []Buffer {
 		{
 			Names: []string{"ldap.request.dn"}, Dirs: ToServer, Need: After(ldapproto.Done),
 			Get: func(v *View, _ int, _ []byte) ([]byte, bool) {
-				q := ldapRequest(v)
-				if q == nil || !q.HasDN {
+				request := ldapRequest(v)
+				if request == nil || !request.HasDN {
 					return nil, false
 				}
-				return q.DN, true
+				return request.DN, true
 			},
 		},
 		{
 			Names: []string{"ldap.request.attribute_type"}, Dirs: ToServer, Need: After(ldapproto.Done), Multi: true,
 			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-				q := ldapRequest(v)
-				if q == nil || i >= len(q.Types) {
+				request := ldapRequest(v)
+				if request == nil || i >= len(request.Types) {
 					return nil, false
 				}
-				return q.Types[i], true
+				return request.Types[i], true
 			},
 		},
 		{
 			Names: []string{"ldap.request.attributes"}, Dirs: ToServer, Need: After(ldapproto.Done), Multi: true,
 			Get: func(v *View, i int, scratch []byte) ([]byte, bool) {
-				q := ldapRequest(v)
-				if q == nil || i >= len(q.Attributes) {
+				request := ldapRequest(v)
+				if request == nil || i >= len(request.Attributes) {
 					return nil, false
 				}
-				return joined(scratch, &q.Attributes[i]), true
+				return appendAttribute(scratch, &request.Attributes[i]), true
 			},
 		},
 		ldapPerResponse("ldap.responses.dn", func(r *ldapproto.Response) []byte { return r.DN }),
@@ -88,7 +90,7 @@ func ldapBuffers() []Buffer {
 		{
 			Names: []string{"ldap.responses.attribute_type"}, Dirs: ToClient, Need: After(ldapproto.Done), Multi: true,
 			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-				r, at := ldapPlace(ldapResponses(v), i, func(r *ldapproto.Response) int { return len(r.Types) })
+				r, at := ldapLocate(ldapResponses(v), i, func(r *ldapproto.Response) int { return len(r.Types) })
 				if r == nil {
 					return nil, false
 				}
@@ -98,33 +100,41 @@ func ldapBuffers() []Buffer {
 		{
 			Names: []string{"ldap.responses.attributes"}, Dirs: ToClient, Need: After(ldapproto.Done), Multi: true,
 			Get: func(v *View, i int, scratch []byte) ([]byte, bool) {
-				r, at := ldapPlace(ldapResponses(v), i, func(r *ldapproto.Response) int { return len(r.Attributes) })
+				r, at := ldapLocate(ldapResponses(v), i, func(r *ldapproto.Response) int { return len(r.Attributes) })
 				if r == nil {
 					return nil, false
 				}
-				return joined(scratch, &r.Attributes[at]), true
+				return appendAttribute(scratch, &r.Attributes[at]), true
 			},
 		},
 	}
 }
 
-// ldap is the table of LDAP.
+// ldap returns the rule keywords of LDAP.
 func ldap() Protocol {
 	return Protocol{
 		App: flow.AppLDAP, Buffers: ldapBuffers(), Events: ldapproto.Anomalies, Frames: ldapproto.Frames,
 		Numbers: []Number{
 			{
-				Names: []string{"ldap.request.operation"}, Dirs: ToServer, Need: After(ldapproto.Done), Max: 255, Words: ldapproto.Operations,
+				Names: []string{"ldap.request.operation"},
+				Dirs:  ToServer,
+				Need:  After(ldapproto.Done),
+				Max:   255,
+				Words: ldapproto.Operations,
 				Get: func(v *View, i int) (uint64, bool) {
-					q := ldapRequest(v)
-					if q == nil || i > 0 {
+					request := ldapRequest(v)
+					if request == nil || i > 0 {
 						return 0, false
 					}
-					return uint64(q.Op), true
+					return uint64(request.Op), true
 				},
 			},
 			{
-				Names: []string{"ldap.responses.operation"}, Dirs: ToClient, Need: After(ldapproto.Done), Max: 255, Words: ldapproto.Operations,
+				Names: []string{"ldap.responses.operation"},
+				Dirs:  ToClient,
+				Need:  After(ldapproto.Done),
+				Max:   255,
+				Words: ldapproto.Operations,
 				Get: func(v *View, i int) (uint64, bool) {
 					list := ldapResponses(v)
 					if i >= len(list) {
@@ -144,9 +154,13 @@ func ldap() Protocol {
 				},
 			},
 			{
-				Names: []string{"ldap.responses.result_code"}, Dirs: ToClient, Need: After(ldapproto.Done), Max: 1<<32 - 1, Words: ldapproto.Results,
-				Get: func(v *View, i int) (uint64, bool) { // places are those among the responses that have a result
-					r, _ := ldapPlace(ldapResponses(v), i, func(r *ldapproto.Response) int {
+				Names: []string{"ldap.responses.result_code"},
+				Dirs:  ToClient,
+				Need:  After(ldapproto.Done),
+				Max:   1<<32 - 1,
+				Words: ldapproto.Results,
+				Get: func(v *View, i int) (uint64, bool) { // i counts only the responses that have a result
+					r, _ := ldapLocate(ldapResponses(v), i, func(r *ldapproto.Response) int {
 						if r.HasResult {
 							return 1
 						}

@@ -10,24 +10,30 @@ import (
 	modbusproto "fengsui/capture/proto/modbus"
 )
 
-// modbusCategories are the words of modbus:function. Never written.
+// modbusCategories are the names that modbus:function accepts. It is read-only.
 var modbusCategories = map[string]modbusproto.Category{
-	"assigned": modbusproto.Assigned, "unassigned": modbusproto.Unassigned, "public": modbusproto.Assigned | modbusproto.Unassigned,
-	"user": modbusproto.User, "reserved": modbusproto.Reserved,
-	"all": modbusproto.Assigned | modbusproto.Unassigned | modbusproto.User | modbusproto.Reserved,
+	"assigned":   modbusproto.Assigned,
+	"unassigned": modbusproto.Unassigned,
+	"public":     modbusproto.Assigned | modbusproto.Unassigned,
+	"user":       modbusproto.User,
+	"reserved":   modbusproto.Reserved,
+	"all":        modbusproto.Assigned | modbusproto.Unassigned | modbusproto.User | modbusproto.Reserved,
 }
 
-// modbusTypes are what modbus:access may name. Never written.
+// modbusTypes are the data types that modbus:access accepts. It is read-only.
 var modbusTypes = map[string]modbusproto.Access{
-	"discretes": modbusproto.Discretes, "coils": modbusproto.Coils, "input": modbusproto.Input, "holding": modbusproto.Holding,
+	"discretes": modbusproto.Discretes,
+	"coils":     modbusproto.Coils,
+	"input":     modbusproto.Input,
+	"holding":   modbusproto.Holding,
 }
 
-// modbusRule is one modbus keyword, read. Nil conditions hold always.
+// modbusRule is a parsed modbus keyword. Nil conditions always hold.
 type modbusRule struct {
-	unit, code, sub, address, value *number.Condition
-	category                        modbusproto.Category // 0: any
-	notCategory                     bool
-	access                          modbusproto.Access // all of these bits
+	unit, function, subfunction, address, value *number.Condition
+	category                                    modbusproto.Category // 0 means any category
+	categoryNegated                             bool
+	access                                      modbusproto.Access // the function must have all of these bits
 }
 
 // parseModbus reads the value of modbus: "unit 1-10, function 8, subfunction 4", "function !public",
@@ -37,14 +43,14 @@ func parseModbus(value string) (func(v *View) bool, error) {
 	for _, part := range strings.Split(value, ",") {
 		words := strings.Fields(part)
 		if len(words) < 2 {
-			return nil, fmt.Errorf("%q is not a word and what it asks", strings.TrimSpace(part))
+			return nil, fmt.Errorf("%q is not a keyword followed by a value", strings.TrimSpace(part))
 		}
-		if err := r.part(words[0], strings.Join(words[1:], " ")); err != nil {
+		if err := r.parsePart(words[0], strings.Join(words[1:], " ")); err != nil {
 			return nil, err
 		}
 	}
 	switch {
-	case r.sub != nil && r.code == nil:
+	case r.subfunction != nil && r.function == nil:
 		return nil, fmt.Errorf("subfunction without function")
 	case (r.address != nil || r.value != nil) && r.access == 0:
 		return nil, fmt.Errorf("address and value belong to access")
@@ -57,8 +63,8 @@ func parseModbus(value string) (func(v *View) bool, error) {
 	}, nil
 }
 
-func (r *modbusRule) part(word, text string) error {
-	condition := func(to **number.Condition, limit uint64) error {
+func (r *modbusRule) parsePart(word, text string) error {
+	parseInto := func(to **number.Condition, limit uint64) error {
 		c, err := number.Parse(text, limit)
 		if err != nil {
 			return fmt.Errorf("%s: %w", word, err)
@@ -68,23 +74,25 @@ func (r *modbusRule) part(word, text string) error {
 	}
 	switch word {
 	case "unit":
-		return condition(&r.unit, 255)
+		return parseInto(&r.unit, 255)
 	case "subfunction":
-		return condition(&r.sub, 65535)
+		return parseInto(&r.subfunction, 65535)
 	case "address":
-		return condition(&r.address, 65535)
+		return parseInto(&r.address, 65535)
 	case "value":
-		return condition(&r.value, 65535)
+		return parseInto(&r.value, 65535)
 	case "function":
 		if _, err := strconv.ParseUint(text, 0, 8); err == nil {
-			return condition(&r.code, 255)
+			return parseInto(&r.function, 255)
 		}
 		name, negated := strings.CutPrefix(text, "!")
 		c, ok := modbusCategories[strings.TrimSpace(name)]
 		if !ok {
-			return fmt.Errorf("function %q is neither a number nor assigned, unassigned, public, user, reserved or all", text)
+			return fmt.Errorf(
+				"function %q is neither a number nor assigned, unassigned, public, user, reserved or all", text)
 		}
-		r.category, r.notCategory = c, negated
+		r.category = c
+		r.categoryNegated = negated
 		return nil
 	case "access":
 		return r.parseAccess(text)
@@ -93,14 +101,14 @@ func (r *modbusRule) part(word, text string) error {
 }
 
 func (r *modbusRule) parseAccess(text string) error {
-	way, kind, hasKind := strings.Cut(text, " ")
-	switch way {
+	operation, kind, hasKind := strings.Cut(text, " ")
+	switch operation {
 	case "read":
 		r.access = modbusproto.Read
 	case "write":
 		r.access = modbusproto.Write
 	default:
-		return fmt.Errorf("access %q is not read or write", way)
+		return fmt.Errorf("access %q is not read or write", operation)
 	}
 	if !hasKind {
 		return nil
@@ -109,7 +117,7 @@ func (r *modbusRule) parseAccess(text string) error {
 	if !ok {
 		return fmt.Errorf("%q is not discretes, coils, input or holding", kind)
 	}
-	if way == "write" && (bit == modbusproto.Discretes || bit == modbusproto.Input) {
+	if operation == "write" && (bit == modbusproto.Discretes || bit == modbusproto.Input) {
 		return fmt.Errorf("%s cannot be written", kind)
 	}
 	r.access |= bit
@@ -117,32 +125,35 @@ func (r *modbusRule) parseAccess(text string) error {
 }
 
 func (r *modbusRule) match(t *modbusproto.Transaction) bool {
-	q := &t.Request
+	request := &t.Request
 	holds := func(c *number.Condition, n uint64) bool { return c == nil || c.Match(n) }
-	if !holds(r.unit, uint64(t.Unit)) || !holds(r.code, uint64(q.Function)) || r.sub != nil && (!q.HasSub || !r.sub.Match(uint64(q.Subfunction))) {
+	if !holds(r.unit, uint64(t.Unit)) || !holds(r.function, uint64(request.Function)) ||
+		r.subfunction != nil && (!request.HasSub || !r.subfunction.Match(uint64(request.Subfunction))) {
 		return false
 	}
-	if r.category != 0 && (r.category&modbusproto.CategoryOf(q.Function) != 0) == r.notCategory {
+	// The function must be in the category or, if the category is negated, outside it.
+	if r.category != 0 && (r.category&modbusproto.CategoryOf(request.Function) != 0) == r.categoryNegated {
 		return false
 	}
 	if r.access == 0 {
 		return true
 	}
-	if modbusproto.AccessOf(q.Function)&r.access != r.access {
+	if modbusproto.AccessOf(request.Function)&r.access != r.access {
 		return false
 	}
 	if r.address == nil {
 		return true
 	}
-	span := q.Read
+	// One of the accessed addresses must match, together with the value written to it if the rule has one.
+	span := request.Read
 	if r.access&modbusproto.Write != 0 {
-		span = q.Write
+		span = request.Write
 	}
 	for i := range int(span.Quantity) {
 		if !r.address.Match(uint64(int(span.Address) + i)) {
 			continue
 		}
-		if r.value == nil || i < len(q.Values) && r.value.Match(uint64(q.Values[i])) {
+		if r.value == nil || i < len(request.Values) && r.value.Match(uint64(request.Values[i])) {
 			return true
 		}
 	}
@@ -151,8 +162,16 @@ func (r *modbusRule) match(t *modbusproto.Transaction) bool {
 
 func modbus() Protocol {
 	return Protocol{
-		App:    flow.AppModbus,
-		Tests:  []Test{{Names: []string{"modbus"}, Dirs: ToServer, Need: After(modbusproto.Done), Value: ValueNeeded, Parse: parseModbus}},
+		App: flow.AppModbus,
+		Tests: []Test{
+			{
+				Names: []string{"modbus"},
+				Dirs:  ToServer,
+				Need:  After(modbusproto.Done),
+				Value: ValueNeeded,
+				Parse: parseModbus,
+			},
+		},
 		Events: modbusproto.Anomalies,
 	}
 }

@@ -2,20 +2,25 @@ package field
 
 import (
 	"fengsui/capture/flow"
-	m "fengsui/capture/proto/mongodb"
+	mongodbproto "fengsui/capture/proto/mongodb"
 )
 
-// mongodb's keywords are ours: the rule language has none for this protocol.
+// mongodb returns the table of MongoDB. Its keywords are extensions, since Suricata has none for this protocol.
 func mongodb() Protocol {
 	return Protocol{
 		App: flow.AppMongoDB,
-		Buffers: []Buffer{{Names: []string{"mongodb.command"}, Dirs: ToServer, Need: After(m.Done), Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-			t, ok := v.Tx.(*m.Transaction)
-			if !ok || i > 0 || len(t.Statement) == 0 {
-				return nil, false
-			}
-			return t.Statement, true
-		}}},
-		Events: m.Anomalies,
+		Buffers: []Buffer{{
+			Names: []string{"mongodb.command"},
+			Dirs:  ToServer,
+			Need:  After(mongodbproto.Done),
+			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+				t, ok := v.Tx.(*mongodbproto.Transaction)
+				if !ok || i > 0 || len(t.Statement) == 0 {
+					return nil, false
+				}
+				return t.Statement, true
+			},
+		}},
+		Events: mongodbproto.Anomalies,
 	}
 }

@@ -6,63 +6,81 @@ import (
 	"strings"
 
 	"fengsui/capture/flow"
-	m "fengsui/capture/proto/mqtt"
+	mqttproto "fengsui/capture/proto/mqtt"
 )
 
-// mqttTx returns the exchange when the view is from the side it belongs to, nil otherwise.
-func mqttTx(v *View) *m.Transaction {
-	if t, ok := v.Tx.(*m.Transaction); ok && v.Dir == t.Only {
+// mqttTx returns the transaction if it belongs to the view's direction, and nil otherwise.
+func mqttTx(v *View) *mqttproto.Transaction {
+	if t, ok := v.Tx.(*mqttproto.Transaction); ok && v.Dir == t.Only {
 		return t
 	}
 	return nil
 }
 
-// mqttBytes is a buffer of one value in the first message of a type.
-func mqttBytes(name string, kind uint8, get func(x *m.Message) []byte) Buffer {
-	return Buffer{Names: []string{name}, Dirs: Both, Need: After(m.Begun), Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-		t := mqttTx(v)
-		if t == nil || i > 0 {
-			return nil, false
-		}
-		x := t.First(kind)
-		if x == nil || kind == m.Connect && x.Connect == nil {
-			return nil, false
-		}
-		b := get(x)
-		return b, b != nil
-	}}
+// mqttBytes defines a buffer for one field of the transaction's first message of a type.
+func mqttBytes(name string, kind uint8, get func(msg *mqttproto.Message) []byte) Buffer {
+	return Buffer{
+		Names: []string{name},
+		Dirs:  Both,
+		Need:  After(mqttproto.Begun),
+		Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+			t := mqttTx(v)
+			if t == nil || i > 0 {
+				return nil, false
+			}
+			msg := t.First(kind)
+			if msg == nil || kind == mqttproto.Connect && msg.Connect == nil {
+				return nil, false
+			}
+			b := get(msg)
+			return b, b != nil
+		},
+	}
 }
 
-// mqttTopics is a buffer of all topics of a message type.
+// mqttTopics defines a buffer for the topics of the transaction's first message of a type.
 func mqttTopics(name string, kind uint8) Buffer {
-	return Buffer{Names: []string{name}, Dirs: Both, Need: After(m.Begun), Multi: true, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-		t := mqttTx(v)
-		if t == nil {
+	return Buffer{
+		Names: []string{name},
+		Dirs:  Both,
+		Need:  After(mqttproto.Begun),
+		Multi: true,
+		Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+			t := mqttTx(v)
+			if t == nil {
+				return nil, false
+			}
+			if msg := t.First(kind); msg != nil && i < len(msg.Topics) {
+				return msg.Topics[i], true
+			}
 			return nil, false
-		}
-		if x := t.First(kind); x != nil && i < len(x.Topics) {
-			return x.Topics[i], true
-		}
-		return nil, false
-	}}
+		},
+	}
 }
 
-// mqttNumber is a number that each message of the exchange has.
-func mqttNumber(name string, words map[string]uint64, get func(x *m.Message) uint64) Number {
-	return Number{Names: []string{name}, Dirs: Both, Need: After(m.Done), Max: 255, Words: words, Get: func(v *View, i int) (uint64, bool) {
-		t := mqttTx(v)
-		if t == nil || i >= len(t.Messages) {
-			return 0, false
-		}
-		return get(&t.Messages[i]), true
-	}}
+// mqttNumber defines a numeric keyword with one value for each message of the transaction.
+func mqttNumber(name string, words map[string]uint64, get func(msg *mqttproto.Message) uint64) Number {
+	return Number{
+		Names: []string{name},
+		Dirs:  Both,
+		Need:  After(mqttproto.Done),
+		Max:   255,
+		Words: words,
+		Get: func(v *View, i int) (uint64, bool) {
+			t := mqttTx(v)
+			if t == nil || i >= len(t.Messages) {
+				return 0, false
+			}
+			return get(&t.Messages[i]), true
+		},
+	}
 }
 
-// flagList reads "a,!b" or an integer mask condition over named bits: all must be as said.
-func flagList(value string, bits map[string]uint64) (func(n uint64) bool, error) {
+// parseFlagList parses a list of named bits such as "a,!b", all of which must match, or an integer mask condition.
+func parseFlagList(value string, bits map[string]uint64) (func(n uint64) bool, error) {
 	var set, unset uint64
 	if mask, ok := strings.CutPrefix(strings.TrimSpace(value), "&"); ok {
-		return maskTest(mask)
+		return parseMaskCondition(mask)
 	}
 	if n, err := strconv.ParseUint(strings.TrimSpace(value), 0, 64); err == nil {
 		return func(have uint64) bool { return have == n }, nil
@@ -86,8 +104,8 @@ func flagList(value string, bits map[string]uint64) (func(n uint64) bool, error)
 	return func(have uint64) bool { return have&set == set && have&unset == 0 }, nil
 }
 
-// maskTest reads mask=value and mask!=value.
-func maskTest(text string) (func(n uint64) bool, error) {
+// parseMaskCondition parses mask=value and mask!=value.
+func parseMaskCondition(text string) (func(n uint64) bool, error) {
 	maskText, valueText, found := strings.Cut(text, "=")
 	maskText, differs := strings.CutSuffix(maskText, "!")
 	mask, err := strconv.ParseUint(strings.TrimSpace(maskText), 0, 64)
@@ -96,7 +114,7 @@ func maskTest(text string) (func(n uint64) bool, error) {
 	}
 	want, err := strconv.ParseUint(strings.TrimSpace(valueText), 0, 64)
 	if err != nil {
-		return nil, fmt.Errorf("%q is no number", valueText)
+		return nil, fmt.Errorf("%q is not a number", valueText)
 	}
 	if want&^mask != 0 {
 		return nil, fmt.Errorf("value %#x has bits outside of the mask %#x", want, mask)
@@ -104,78 +122,113 @@ func maskTest(text string) (func(n uint64) bool, error) {
 	return func(n uint64) bool { return (n&mask == want) != differs }, nil
 }
 
-func mqttFlags(name string, bits map[string]uint64, get func(x *m.Message) (uint64, bool)) Test {
-	return Test{Names: []string{name}, Dirs: Both, Need: After(m.Done), Value: ValueNeeded, Parse: func(value string) (func(v *View) bool, error) {
-		match, err := flagList(value, bits)
-		if err != nil {
-			return nil, err
-		}
-		return func(v *View) bool {
-			t := mqttTx(v)
-			if t == nil {
-				return false
+// mqttFlags defines a keyword that matches if the flags of any message of the transaction meet the rule's list; see
+// parseFlagList.
+func mqttFlags(name string, bits map[string]uint64, get func(msg *mqttproto.Message) (uint64, bool)) Test {
+	return Test{
+		Names: []string{name},
+		Dirs:  Both,
+		Need:  After(mqttproto.Done),
+		Value: ValueNeeded,
+		Parse: func(value string) (func(v *View) bool, error) {
+			match, err := parseFlagList(value, bits)
+			if err != nil {
+				return nil, err
 			}
-			for i := range t.Messages {
-				if n, ok := get(&t.Messages[i]); ok && match(n) {
-					return true
+			return func(v *View) bool {
+				t := mqttTx(v)
+				if t == nil {
+					return false
 				}
-			}
-			return false
-		}, nil
-	}}
+				for i := range t.Messages {
+					if n, ok := get(&t.Messages[i]); ok && match(n) {
+						return true
+					}
+				}
+				return false
+			}, nil
+		},
+	}
 }
 
 func mqtt() Protocol {
 	types := map[string]uint64{}
 	for i := range uint8(16) {
-		types[strings.ToLower(m.TypeName(i))] = uint64(i)
+		types[strings.ToLower(mqttproto.TypeName(i))] = uint64(i)
 	}
-	opening := func(name string, get func(c *m.Opening) []byte) Buffer {
-		return mqttBytes(name, m.Connect, func(x *m.Message) []byte { return get(x.Connect) })
+	connectBuffer := func(name string, get func(c *mqttproto.Opening) []byte) Buffer {
+		return mqttBytes(name, mqttproto.Connect, func(msg *mqttproto.Message) []byte { return get(msg.Connect) })
 	}
 	return Protocol{
 		App: flow.AppMQTT,
 		Buffers: []Buffer{
-			opening("mqtt.connect.clientid", func(c *m.Opening) []byte { return c.ClientID }),
-			opening("mqtt.connect.username", func(c *m.Opening) []byte { return c.Username }),
-			opening("mqtt.connect.password", func(c *m.Opening) []byte { return c.Password }),
-			opening("mqtt.connect.willtopic", func(c *m.Opening) []byte { return c.WillTopic }),
-			opening("mqtt.connect.willmessage", func(c *m.Opening) []byte { return c.WillMessage }),
-			opening("mqtt.connect.protocol_string", func(c *m.Opening) []byte { return c.Protocol }),
-			mqttBytes("mqtt.publish.message", m.Publish, func(x *m.Message) []byte { return x.Payload }),
-			mqttTopics("mqtt.publish.topic", m.Publish),
-			mqttTopics("mqtt.subscribe.topic", m.Subscribe),
-			mqttTopics("mqtt.unsubscribe.topic", m.Unsubscribe),
+			connectBuffer("mqtt.connect.clientid", func(c *mqttproto.Opening) []byte { return c.ClientID }),
+			connectBuffer("mqtt.connect.username", func(c *mqttproto.Opening) []byte { return c.Username }),
+			connectBuffer("mqtt.connect.password", func(c *mqttproto.Opening) []byte { return c.Password }),
+			connectBuffer("mqtt.connect.willtopic", func(c *mqttproto.Opening) []byte { return c.WillTopic }),
+			connectBuffer("mqtt.connect.willmessage", func(c *mqttproto.Opening) []byte { return c.WillMessage }),
+			connectBuffer("mqtt.connect.protocol_string", func(c *mqttproto.Opening) []byte { return c.Protocol }),
+			mqttBytes("mqtt.publish.message", mqttproto.Publish, func(msg *mqttproto.Message) []byte {
+				return msg.Payload
+			}),
+			mqttTopics("mqtt.publish.topic", mqttproto.Publish),
+			mqttTopics("mqtt.subscribe.topic", mqttproto.Subscribe),
+			mqttTopics("mqtt.unsubscribe.topic", mqttproto.Unsubscribe),
 		},
 		Numbers: []Number{
-			{Names: []string{"mqtt.protocol_version"}, Dirs: Both, Need: After(m.Begun), Max: 255, Get: func(v *View, i int) (uint64, bool) {
-				t := mqttTx(v)
-				if t == nil || i > 0 || t.Version == 0 {
-					return 0, false
-				}
-				return uint64(t.Version), true
-			}},
-			mqttNumber("mqtt.type", types, func(x *m.Message) uint64 { return uint64(x.Type) }),
-			mqttNumber("mqtt.qos", nil, func(x *m.Message) uint64 { return uint64(x.QoS()) }),
-			{Names: []string{"mqtt.reason_code", "mqtt.connack.return_code"}, Dirs: Both, Need: After(m.Done), Max: 255, Get: mqttReason},
+			{
+				Names: []string{"mqtt.protocol_version"},
+				Dirs:  Both,
+				Need:  After(mqttproto.Begun),
+				Max:   255,
+				Get: func(v *View, i int) (uint64, bool) {
+					t := mqttTx(v)
+					if t == nil || i > 0 || t.Version == 0 {
+						return 0, false
+					}
+					return uint64(t.Version), true
+				},
+			},
+			mqttNumber("mqtt.type", types, func(msg *mqttproto.Message) uint64 { return uint64(msg.Type) }),
+			mqttNumber("mqtt.qos", nil, func(msg *mqttproto.Message) uint64 { return uint64(msg.QoS()) }),
+			{
+				Names: []string{"mqtt.reason_code", "mqtt.connack.return_code"},
+				Dirs:  Both,
+				Need:  After(mqttproto.Done),
+				Max:   255,
+				Get:   mqttReason,
+			},
 		},
 		Tests: []Test{
-			mqttFlags("mqtt.flags", map[string]uint64{"dup": 8, "retain": 1}, func(x *m.Message) (uint64, bool) { return uint64(x.Flags), true }),
+			mqttFlags("mqtt.flags", map[string]uint64{"dup": 8, "retain": 1},
+				func(msg *mqttproto.Message) (uint64, bool) {
+					return uint64(msg.Flags), true
+				}),
 			mqttFlags("mqtt.connect.flags", map[string]uint64{
-				"username": m.FlagUsername, "password": m.FlagPassword, "will": m.FlagWill, "will_retain": m.FlagWillRetain, "clean_session": m.FlagCleanSession,
-			}, func(x *m.Message) (uint64, bool) {
-				if x.Connect == nil {
+				"username":      mqttproto.FlagUsername,
+				"password":      mqttproto.FlagPassword,
+				"will":          mqttproto.FlagWill,
+				"will_retain":   mqttproto.FlagWillRetain,
+				"clean_session": mqttproto.FlagCleanSession,
+			}, func(msg *mqttproto.Message) (uint64, bool) {
+				if msg.Connect == nil {
 					return 0, false
 				}
-				return uint64(x.Connect.Flags), true
+				return uint64(msg.Connect.Flags), true
 			}),
-			{Names: []string{"mqtt.connack.session_present"}, Dirs: Both, Need: After(m.Done), Value: ValueNeeded, Parse: mqttSession},
+			{
+				Names: []string{"mqtt.connack.session_present"},
+				Dirs:  Both,
+				Need:  After(mqttproto.Done),
+				Value: ValueNeeded,
+				Parse: parseMQTTSessionPresent,
+			},
 		},
-		Events: m.Anomalies, Frames: m.Frames,
+		Events: mqttproto.Anomalies, Frames: mqttproto.Frames,
 	}
 }
 
-// mqttReason gives the reason codes of all messages of the exchange, one after another.
+// mqttReason returns the i-th reason code, counting through all messages of the transaction.
 func mqttReason(v *View, i int) (uint64, bool) {
 	t := mqttTx(v)
 	if t == nil {
@@ -191,7 +244,7 @@ func mqttReason(v *View, i int) (uint64, bool) {
 	return 0, false
 }
 
-func mqttSession(value string) (func(v *View) bool, error) {
+func parseMQTTSessionPresent(value string) (func(v *View) bool, error) {
 	var want bool
 	switch strings.ToLower(strings.TrimSpace(value)) {
 	case "yes", "true":
@@ -205,7 +258,7 @@ func mqttSession(value string) (func(v *View) bool, error) {
 		if t == nil {
 			return false
 		}
-		x := t.First(m.Connack)
-		return x != nil && x.SessionPresent == want
+		msg := t.First(mqttproto.Connack)
+		return msg != nil && msg.SessionPresent == want
 	}, nil
 }

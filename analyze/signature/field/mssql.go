@@ -3,20 +3,25 @@ package field
 import (
 	"fengsui/capture/flow"
 	"fengsui/capture/proto/database"
-	m "fengsui/capture/proto/mssql"
+	mssqlproto "fengsui/capture/proto/mssql"
 )
 
-// mssql's keywords are ours: the rule language has none for this protocol.
+// mssql returns the table of SQL Server. Its keywords are extensions, since Suricata has none for this protocol.
 func mssql() Protocol {
 	return Protocol{
 		App: flow.AppMSSQL,
-		Buffers: []Buffer{{Names: []string{"mssql.query"}, Dirs: ToServer, Need: After(database.Done), Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-			t, ok := v.Tx.(*m.Transaction)
-			if !ok || i > 0 || len(t.Text) == 0 {
-				return nil, false
-			}
-			return t.Text, true
-		}}},
-		Events: m.Anomalies,
+		Buffers: []Buffer{{
+			Names: []string{"mssql.query"},
+			Dirs:  ToServer,
+			Need:  After(database.Done),
+			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+				t, ok := v.Tx.(*mssqlproto.Transaction)
+				if !ok || i > 0 || len(t.Text) == 0 {
+					return nil, false
+				}
+				return t.Text, true
+			},
+		}},
+		Events: mssqlproto.Anomalies,
 	}
 }

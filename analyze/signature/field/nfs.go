@@ -8,7 +8,7 @@ import (
 	nfsproto "fengsui/capture/proto/nfs"
 )
 
-// nfs is the table of NFS.
+// nfs returns the rule keywords of NFS.
 func nfs() Protocol {
 	return Protocol{
 		App: flow.AppNFS, Files: Both, Events: nfsproto.Anomalies, Frames: nfsproto.Frames,
@@ -23,20 +23,24 @@ func nfs() Protocol {
 			},
 		}},
 		Tests: []Test{{
-			Names: []string{"nfs_procedure", "nfs.procedure"}, Dirs: Both, Need: After(nfsproto.Begun), Value: ValueNeeded, Parse: parseNFSProcedure,
+			Names: []string{"nfs_procedure", "nfs.procedure"},
+			Dirs:  Both,
+			Need:  After(nfsproto.Begun),
+			Value: ValueNeeded,
+			Parse: parseNFSProcedure,
 		}},
 	}
 }
 
-// parseNFSProcedure reads a name, or a condition on the number. Unlike elsewhere, the ends of a range belong to it.
+// parseNFSProcedure parses a name, or a condition on the number. Unlike in other keywords, a range includes its bounds.
 func parseNFSProcedure(value string) (func(v *View) bool, error) {
 	value = strings.ToLower(strings.TrimSpace(value))
-	if old, four, hasOld, hasFour := nfsproto.Procedure(value); hasOld || hasFour {
-		return eachProcedure(func(version, n uint32) bool {
+	if preV4, v4, hasPreV4, hasV4 := nfsproto.Procedure(value); hasPreV4 || hasV4 {
+		return anyProcedure(func(version, n uint32) bool {
 			if version >= 4 {
-				return hasFour && n == four
+				return hasV4 && n == v4
 			}
-			return hasOld && n == old
+			return hasPreV4 && n == preV4
 		}), nil
 	}
 	c, err := number.Parse(value, 1<<32-1)
@@ -44,11 +48,11 @@ func parseNFSProcedure(value string) (func(v *View) bool, error) {
 		return nil, err
 	}
 	c = c.Inclusive()
-	return eachProcedure(func(_, n uint32) bool { return c.Match(uint64(n)) }), nil
+	return anyProcedure(func(_, n uint32) bool { return c.Match(uint64(n)) }), nil
 }
 
-// eachProcedure holds when one of a transaction's procedures does.
-func eachProcedure(holds func(version, n uint32) bool) func(v *View) bool {
+// anyProcedure returns a test that holds if holds is true for any procedure of a transaction.
+func anyProcedure(holds func(version, n uint32) bool) func(v *View) bool {
 	return func(v *View) bool {
 		t, ok := v.Tx.(*nfsproto.Transaction)
 		if !ok {

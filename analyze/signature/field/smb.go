@@ -10,7 +10,7 @@ import (
 	smbproto "fengsui/capture/proto/smb"
 )
 
-// smbText makes a sticky buffer of what requests say.
+// smbText defines a sticky buffer for a field of requests.
 func smbText(get func(t *smbproto.Transaction) []byte, names ...string) Buffer {
 	return Buffer{
 		Names: names, Dirs: ToServer, Need: After(smbproto.Done),
@@ -25,7 +25,7 @@ func smbText(get func(t *smbproto.Transaction) []byte, names ...string) Buffer {
 	}
 }
 
-// smb is the table of SMB: its own keywords and those of the calls in its pipes.
+// smb returns the rule keywords of SMB, including those of the DCE/RPC calls in its named pipes.
 func smb() Protocol {
 	p := Protocol{App: flow.AppSMB, Files: Both, Events: smbproto.Anomalies, Frames: smbproto.Frames}
 	p.Buffers = append(rpcBuffers(),
@@ -55,8 +55,20 @@ func smb() Protocol {
 		}, "smb.ntlmssp_domain"),
 	)
 	p.Tests = append(rpcTests(),
-		Test{Names: []string{"smb.version"}, Dirs: Both, Need: After(smbproto.Begun), Value: ValueNeeded, Parse: parseSMBVersion},
-		Test{Names: []string{"smb.cmd"}, Dirs: Both, Need: After(smbproto.Begun), Value: ValueNeeded, Parse: parseSMBCommand},
+		Test{
+			Names: []string{"smb.version"},
+			Dirs:  Both,
+			Need:  After(smbproto.Begun),
+			Value: ValueNeeded,
+			Parse: parseSMBVersion,
+		},
+		Test{
+			Names: []string{"smb.cmd"},
+			Dirs:  Both,
+			Need:  After(smbproto.Begun),
+			Value: ValueNeeded,
+			Parse: parseSMBCommand,
+		},
 	)
 	return p
 }
@@ -75,23 +87,23 @@ func parseSMBVersion(value string) (func(v *View) bool, error) {
 
 // parseSMBCommand reads a list of command numbers (of either version) and names.
 func parseSMBCommand(value string) (func(v *View) bool, error) {
-	var one, two [256]bool
+	var wantV1, wantV2 [256]bool
 	for _, p := range strings.Split(value, ",") {
 		p = strings.ToLower(strings.TrimSpace(p))
 		if n, err := strconv.ParseUint(p, 0, 8); err == nil {
-			one[n], two[n] = true, true
+			wantV1[n], wantV2[n] = true, true
 			continue
 		}
-		first, ok1 := smbproto.Command1(p)
-		second, ok2 := smbproto.Command2(p)
+		codeV1, ok1 := smbproto.Command1(p)
+		codeV2, ok2 := smbproto.Command2(p)
 		if !ok1 && !ok2 {
-			return nil, fmt.Errorf("%q is no command of SMB", p)
+			return nil, fmt.Errorf("%q is not an SMB command", p)
 		}
 		if ok1 {
-			one[first] = true
+			wantV1[codeV1] = true
 		}
 		if ok2 {
-			two[second] = true
+			wantV2[codeV2] = true
 		}
 	}
 	return func(v *View) bool {
@@ -100,8 +112,8 @@ func parseSMBCommand(value string) (func(v *View) bool, error) {
 			return false
 		}
 		if t.Version == 2 {
-			return two[t.Command]
+			return wantV2[t.Command]
 		}
-		return one[t.Command]
+		return wantV1[t.Command]
 	}, nil
 }

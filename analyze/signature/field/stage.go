@@ -8,15 +8,17 @@ import (
 	tlsproto "fengsui/capture/proto/tls"
 )
 
-// Stage is a point that one side of a transaction passes between its start and its end, as hooks and app-layer-state name it.
+// Stage is a point that one side of a transaction passes between its start and its end. Rules refer to stages by name,
+// in hooks and in app-layer-state.
 type Stage struct {
 	Name string
 	Need int // the progress at which it is reached
-	// Passed tells a side that came by here from one whose progress has leapt to the end because its flow is over. May be nil.
+	// Passed reports whether a side really reached this stage, rather than skipping to the end because its flow is
+	// over. It may be nil.
 	Passed func(v *View) bool
 }
 
-// Stages are those of each direction, in their order.
+// Stages lists the stages of each direction, in order.
 type Stages [2][]Stage
 
 // bothSides gives requests and responses the same stages.
@@ -37,7 +39,7 @@ func httpStages() Stages {
 	)
 }
 
-// httpSilent tells that a request got no answer.
+// httpSilent reports whether a request got no response.
 func httpSilent(v *View) bool { return v.Dir == flow.ToClient && !httpOf(v).ResponseSeen }
 
 func smtpStages() Stages {
@@ -45,37 +47,41 @@ func smtpStages() Stages {
 }
 
 func sshStages() Stages {
-	named := func(v *View) bool { return sshOf(v).Ident[v.Dir].Proto != nil }
+	sentBanner := func(v *View) bool { return sshOf(v).Ident[v.Dir].Proto != nil }
 	return bothSides(
-		Stage{Name: "in_progress"}, Stage{"banner_wait_eol", sshproto.BannerDone, named}, Stage{"banner_done", sshproto.BannerDone, named},
+		Stage{Name: "in_progress"}, Stage{"banner_wait_eol", sshproto.BannerDone, sentBanner},
+		Stage{"banner_done", sshproto.BannerDone, sentBanner},
 		Stage{"finished", sshproto.Done, func(v *View) bool { return sshOf(v).Encrypted[v.Dir] }},
 	)
 }
 
 func tlsStages() Stages {
-	hello := func(v *View) bool { return !tlsSilent(v) }
+	sentHello := func(v *View) bool { return !tlsSilent(v) }
 	encrypted := func(v *View) bool { return tlsOf(v).Encrypted[v.Dir] }
-	certified := func(v *View) bool { return !v.Tx.Complete(v.Dir) || len(tlsOf(v).Chain[v.Dir]) > 0 || encrypted(v) }
+	// A side that is already complete passed the certificate stage only if it sent a chain or began to encrypt.
+	passedCertificate := func(v *View) bool {
+		return !v.Tx.Complete(v.Dir) || len(tlsOf(v).Chain[v.Dir]) > 0 || encrypted(v)
+	}
 	return Stages{
 		flow.ToServer: {
 			{Name: "client_in_progress"},
-			{"client_hello_done", tlsproto.HelloDone, hello},
-			{"client_cert_done", tlsproto.CertDone, certified},
+			{"client_hello_done", tlsproto.HelloDone, sentHello},
+			{"client_cert_done", tlsproto.CertDone, passedCertificate},
 			{"client_handshake_done", tlsproto.EncryptedPhase, encrypted},
 			{"client_finished", tlsproto.EncryptedPhase, encrypted},
 		},
 		flow.ToClient: {
 			{Name: "server_in_progress"},
-			{"server_hello", tlsproto.HelloDone, hello},
-			{"server_cert_done", tlsproto.CertDone, certified},
-			{"server_hello_done", tlsproto.HandshakeDone, certified},
+			{"server_hello", tlsproto.HelloDone, sentHello},
+			{"server_cert_done", tlsproto.CertDone, passedCertificate},
+			{"server_hello_done", tlsproto.HandshakeDone, passedCertificate},
 			{"server_handshake_done", tlsproto.EncryptedPhase, encrypted},
 			{"server_finished", tlsproto.EncryptedPhase, encrypted},
 		},
 	}
 }
 
-// tlsSilent tells that a side has said no hello.
+// tlsSilent reports whether the view's side has sent no hello.
 func tlsSilent(v *View) bool {
 	if v.Dir == flow.ToServer {
 		return !tlsOf(v).Client.Seen

@@ -5,11 +5,15 @@ import (
 	tlsproto "fengsui/capture/proto/tls"
 )
 
-// tlcp is the table of TLCP: that of TLS, whose transactions it has, and the certificate of the encryption key.
+// tlcp returns the rule keywords of TLCP, the Chinese variant of TLS. TLCP shares the transactions and keywords of TLS,
+// and adds keywords for its separate encryption certificate and its cipher suite. These have a single value, so Get
+// fails for an index i above 0.
 func tlcp() Protocol {
 	p := tls()
-	p.App, p.EventPrefix = flow.AppTLCP, ""
-	text := func(name string, get func(c *tlsproto.Certificate) string) Buffer {
+	// With an empty prefix, events are named after the protocol.
+	p.App = flow.AppTLCP
+	p.EventPrefix = ""
+	encCertBuffer := func(name string, get func(c *tlsproto.Certificate) string) Buffer {
 		return Buffer{
 			Names: []string{name}, Dirs: Both, Need: After(tlsproto.CertDone),
 			Get: func(v *View, i int, scratch []byte) ([]byte, bool) {
@@ -23,8 +27,8 @@ func tlcp() Protocol {
 		}
 	}
 	p.Buffers = append(p.Buffers,
-		text("tlcp.enc_cert_subject", func(c *tlsproto.Certificate) string { return c.Subject }),
-		text("tlcp.enc_cert_serial", func(c *tlsproto.Certificate) string { return c.Serial }),
+		encCertBuffer("tlcp.enc_cert_subject", func(c *tlsproto.Certificate) string { return c.Subject }),
+		encCertBuffer("tlcp.enc_cert_serial", func(c *tlsproto.Certificate) string { return c.Serial }),
 		Buffer{
 			Names: []string{"tlcp.cipher"}, Dirs: ToClient, Need: After(tlsproto.HelloDone),
 			Get: func(v *View, i int, scratch []byte) ([]byte, bool) {

@@ -12,13 +12,20 @@ import (
 
 func tlsOf(v *View) *tlsproto.Transaction { return v.Tx.(*tlsproto.Transaction) }
 
-func tlsBuffer(name string, dirs Dirs, need int, get func(t *tlsproto.Transaction, dir flow.Direction, i int) ([]byte, bool)) Buffer {
+func tlsBuffer(
+	name string,
+	dirs Dirs,
+	need int,
+	get func(t *tlsproto.Transaction, dir flow.Direction, i int) ([]byte, bool),
+) Buffer {
 	return Buffer{
 		Names: []string{name}, Dirs: dirs, Need: After(need),
 		Get: func(v *View, i int, _ []byte) ([]byte, bool) { return get(tlsOf(v), v.Dir, i) },
 	}
 }
 
+// tlsText defines a single-valued buffer for a text that is derived from a hello message. An empty text counts as
+// absent.
 func tlsText(dirs Dirs, get func(t *tlsproto.Transaction) string, names ...string) Buffer {
 	return Buffer{
 		Names: names, Dirs: dirs, Need: After(tlsproto.HelloDone),
@@ -29,8 +36,8 @@ func tlsText(dirs Dirs, get func(t *tlsproto.Transaction) string, names ...strin
 	}
 }
 
-// leaf is the certificate the side looked at has shown for itself.
-func leaf(v *View) (*tlsproto.Certificate, bool) {
+// leafCertificate returns the certificate that the view's side presented for itself.
+func leafCertificate(v *View) (*tlsproto.Certificate, bool) {
 	chain := tlsOf(v).Chain[v.Dir]
 	if len(chain) == 0 {
 		return nil, false
@@ -38,12 +45,12 @@ func leaf(v *View) (*tlsproto.Certificate, bool) {
 	return &chain[0], true
 }
 
-// tlsCert makes a buffer out of a text of the leaf certificate.
+// tlsCert defines a buffer for a text field of the leaf certificate.
 func tlsCert(get func(c *tlsproto.Certificate) string, names ...string) Buffer {
 	return Buffer{
 		Names: names, Dirs: Both, Need: After(tlsproto.CertDone),
 		Get: func(v *View, i int, scratch []byte) ([]byte, bool) {
-			c, ok := leaf(v)
+			c, ok := leafCertificate(v)
 			if !ok || i > 0 {
 				return nil, false
 			}
@@ -53,7 +60,7 @@ func tlsCert(get func(c *tlsproto.Certificate) string, names ...string) Buffer {
 	}
 }
 
-func several(b Buffer) Buffer {
+func multiValued(b Buffer) Buffer {
 	b.Multi = true
 	return b
 }
@@ -75,6 +82,7 @@ func tlsChainDER(t *tlsproto.Transaction, dir flow.Direction, i int) ([]byte, bo
 	return t.Chain[dir][i].DER, true
 }
 
+// tlsRandom returns a getter for bytes [from, to) of the 32-byte random value in a side's hello message.
 func tlsRandom(from, to int) func(t *tlsproto.Transaction, dir flow.Direction, i int) ([]byte, bool) {
 	return func(t *tlsproto.Transaction, dir flow.Direction, i int) ([]byte, bool) {
 		random := t.Client.Random
@@ -92,7 +100,7 @@ func tlsAltNames() Buffer {
 	return Buffer{
 		Names: []string{"tls.subjectaltname"}, Dirs: Both, Need: After(tlsproto.CertDone), Multi: true,
 		Get: func(v *View, i int, scratch []byte) ([]byte, bool) {
-			c, ok := leaf(v)
+			c, ok := leafCertificate(v)
 			if !ok || i >= len(c.AltNames) {
 				return nil, false
 			}
@@ -108,10 +116,11 @@ func tls() Protocol {
 		Stages: tlsStages(),
 		Silent: tlsSilent,
 		Buffers: []Buffer{
-			withNames(tlsBuffer("tls.sni", ToServer, tlsproto.HelloDone, func(t *tlsproto.Transaction, _ flow.Direction, i int) ([]byte, bool) {
-				return t.Client.SNI, i == 0 && t.Client.SNI != nil
-			}), "tls_sni"),
-			several(tlsBuffer("tls.alpn", Both, tlsproto.HelloDone, tlsALPN)),
+			withNames(tlsBuffer("tls.sni", ToServer, tlsproto.HelloDone,
+				func(t *tlsproto.Transaction, _ flow.Direction, i int) ([]byte, bool) {
+					return t.Client.SNI, i == 0 && t.Client.SNI != nil
+				}), "tls_sni"),
+			multiValued(tlsBuffer("tls.alpn", Both, tlsproto.HelloDone, tlsALPN)),
 			tlsBuffer("tls.random", Both, tlsproto.HelloDone, tlsRandom(0, 32)),
 			tlsBuffer("tls.random_time", Both, tlsproto.HelloDone, tlsRandom(0, 4)),
 			tlsBuffer("tls.random_bytes", Both, tlsproto.HelloDone, tlsRandom(4, 32)),
@@ -123,8 +132,9 @@ func tls() Protocol {
 			tlsCert(func(c *tlsproto.Certificate) string { return c.Subject }, "tls.cert_subject", "tls_cert_subject"),
 			tlsCert(func(c *tlsproto.Certificate) string { return c.Issuer }, "tls.cert_issuer", "tls_cert_issuer"),
 			tlsCert(func(c *tlsproto.Certificate) string { return c.Serial }, "tls.cert_serial", "tls_cert_serial"),
-			tlsCert(func(c *tlsproto.Certificate) string { return c.Fingerprint }, "tls.cert_fingerprint", "tls_cert_fingerprint"),
-			several(tlsBuffer("tls.certs", Both, tlsproto.CertDone, tlsChainDER)),
+			tlsCert(func(c *tlsproto.Certificate) string { return c.Fingerprint }, "tls.cert_fingerprint",
+				"tls_cert_fingerprint"),
+			multiValued(tlsBuffer("tls.certs", Both, tlsproto.CertDone, tlsChainDER)),
 			tlsAltNames(),
 		},
 		Numbers: []Number{{
@@ -135,10 +145,32 @@ func tls() Protocol {
 			},
 		}},
 		Tests: []Test{
-			{Names: []string{"tls.version"}, Dirs: Both, Need: After(tlsproto.HelloDone), Value: ValueNeeded, Parse: parseTLSVersion},
-			{Names: []string{"ssl_version"}, Dirs: Both, Need: After(tlsproto.HelloDone), Value: ValueNeeded, Parse: parseSSLVersion},
-			{Names: []string{"ssl_state"}, Dirs: Both, Value: ValueNeeded, Late: true, Until: tlsproto.HelloDone, Parse: parseSSLState},
-			tlsCertTest("tls_cert_expired", func(c *tlsproto.Certificate, now time.Time) bool { return now.After(c.NotAfter) }),
+			{
+				Names: []string{"tls.version"},
+				Dirs:  Both,
+				Need:  After(tlsproto.HelloDone),
+				Value: ValueNeeded,
+				Parse: parseTLSVersion,
+			},
+			{
+				Names: []string{"ssl_version"},
+				Dirs:  Both,
+				Need:  After(tlsproto.HelloDone),
+				Value: ValueNeeded,
+				Parse: parseSSLVersion,
+			},
+			{
+				Names: []string{"ssl_state"},
+				Dirs:  Both,
+				Value: ValueNeeded,
+				// The test is repeated as messages arrive, until the hello is done.
+				Late:  true,
+				Until: tlsproto.HelloDone,
+				Parse: parseSSLState,
+			},
+			tlsCertTest("tls_cert_expired", func(c *tlsproto.Certificate, now time.Time) bool {
+				return now.After(c.NotAfter)
+			}),
 			tlsCertTest("tls_cert_valid", func(c *tlsproto.Certificate, now time.Time) bool {
 				return !now.After(c.NotAfter) && !now.Before(c.NotBefore)
 			}),
@@ -147,27 +179,35 @@ func tls() Protocol {
 			tlsCertWord("tls.subject", func(c *tlsproto.Certificate) string { return c.Subject }),
 			tlsCertWord("tls.issuerdn", func(c *tlsproto.Certificate) string { return c.Issuer }),
 			tlsCertWord("tls.fingerprint", func(c *tlsproto.Certificate) string { return c.Fingerprint }),
-			// The certificate is part of the evidence anyway: storing it asks for nothing more.
-			{Names: []string{"tls.store", "tls_store"}, Dirs: Both, Need: After(tlsproto.CertDone), Value: ValueNone, Parse: always},
+			// The certificate is part of the evidence anyway, so tls.store has nothing to do.
+			{
+				Names: []string{"tls.store", "tls_store"},
+				Dirs:  Both,
+				Need:  After(tlsproto.CertDone),
+				Value: ValueNone,
+				Parse: parseAlwaysTrue,
+			},
 		},
 	}
 }
 
-// always is the condition of keywords that ask for something to be done, not for something to be so.
-func always(string) (func(v *View) bool, error) { return func(*View) bool { return true }, nil }
+// parseAlwaysTrue is the parser of keywords that request an action rather than test a condition.
+func parseAlwaysTrue(string) (func(v *View) bool, error) {
+	return func(*View) bool { return true }, nil
+}
 
 func withNames(b Buffer, more ...string) Buffer {
 	b.Names = append(b.Names, more...)
 	return b
 }
 
-// tlsVersions are version words with the number on the wire. Never written.
+// tlsVersions maps version names to their numbers on the wire. It is read-only.
 var tlsVersions = map[string]uint16{
 	"1.0": 0x0301, "1.1": 0x0302, "1.2": 0x0303, "1.3": 0x0304,
 	"sslv2": 0x0002, "sslv3": 0x0300, "tls1.0": 0x0301, "tls1.1": 0x0302, "tls1.2": 0x0303, "tls1.3": 0x0304,
 }
 
-// sideVersion is the version the side looked at speaks, 0 when it has said no hello.
+// sideVersion returns the TLS version of the view's side, or 0 if it has sent no hello.
 func sideVersion(v *View) uint16 {
 	t := tlsOf(v)
 	if v.Dir == flow.ToServer && t.Client.Seen {
@@ -195,8 +235,8 @@ func parseTLSVersion(value string) (func(v *View) bool, error) {
 	return func(v *View) bool { return sideVersion(v) == want }, nil
 }
 
-// words cuts a list at commas, without quotes and blanks.
-func words(value string) []string {
+// splitList splits a list at commas, and removes quotes and blanks.
+func splitList(value string) []string {
 	list := strings.Split(strings.Trim(value, `" `), ",")
 	for i := range list {
 		list[i] = strings.TrimSpace(list[i])
@@ -208,11 +248,13 @@ func words(value string) []string {
 func parseSSLVersion(value string) (func(v *View) bool, error) {
 	negated := false
 	var want []uint16
-	for _, word := range words(value) {
+	for _, word := range splitList(value) {
 		if rest, ok := strings.CutPrefix(word, "!"); ok {
-			negated, word = true, strings.TrimSpace(rest)
+			negated = true
+			word = strings.TrimSpace(rest)
 		}
 		v, ok := tlsVersions[strings.ToLower(word)]
+		// The bare forms such as "1.2" are valid only for tls.version.
 		if !ok || word[0] >= '0' && word[0] <= '9' {
 			return nil, fmt.Errorf("version %q is not sslv2, sslv3 or tls1.0 to tls1.3", word)
 		}
@@ -229,25 +271,26 @@ func parseSSLVersion(value string) (func(v *View) bool, error) {
 	}, nil
 }
 
-// sslStates are the messages that ssl_state names; nothing is ever "unknown". Never written.
+// sslStates are the messages that ssl_state names; "unknown" never matches. It is read-only.
 var sslStates = map[string]tlsproto.Stage{
 	"client_hello": tlsproto.ClientHelloStage, "server_hello": tlsproto.ServerHelloStage,
 	"client_keyx": tlsproto.ClientKeyStage, "server_keyx": tlsproto.ServerKeyStage, "unknown": 0xff,
 }
 
-// parseSSLState reads states separated by "|" or a comma, each negated by "!" or not. As in Suricata it asks what the handshake message that came last was, not how far the
-// handshake has got; one of the states must be so.
+// parseSSLState parses states separated by "|" or a comma, each optionally negated by "!". One of them must hold. As in
+// Suricata, it tests the last handshake message, not the progress of the handshake.
 func parseSSLState(value string) (func(v *View) bool, error) {
 	type state struct {
 		stage tlsproto.Stage
 		want  bool
 	}
 	var states []state
-	for _, word := range words(strings.ReplaceAll(value, "|", ",")) {
+	for _, word := range splitList(strings.ReplaceAll(value, "|", ",")) {
 		name, negated := strings.CutPrefix(word, "!")
 		stage, ok := sslStates[strings.TrimSpace(name)]
 		if !ok {
-			return nil, fmt.Errorf("state %q is not client_hello, server_hello, client_keyx, server_keyx or unknown", name)
+			return nil, fmt.Errorf("state %q is not client_hello, server_hello, client_keyx, server_keyx or unknown",
+				name)
 		}
 		states = append(states, state{stage, !negated})
 	}
@@ -266,14 +309,14 @@ func tlsCertTest(name string, test func(c *tlsproto.Certificate, now time.Time) 
 		Names: []string{name}, Dirs: Both, Need: After(tlsproto.CertDone), Value: ValueNone,
 		Parse: func(string) (func(v *View) bool, error) {
 			return func(v *View) bool {
-				c, ok := leaf(v)
+				c, ok := leafCertificate(v)
 				return ok && test(c, v.Now)
 			}, nil
 		},
 	}
 }
 
-// tlsCertWord makes the older keywords that take the text they look for as their value.
+// tlsCertWord defines one of the older keywords that take the search text as their value.
 func tlsCertWord(name string, get func(c *tlsproto.Certificate) string) Test {
 	return Test{
 		Names: []string{name}, Dirs: Both, Need: After(tlsproto.CertDone), Value: ValueNeeded,
@@ -287,15 +330,18 @@ func tlsCertWord(name string, get func(c *tlsproto.Certificate) string) Test {
 				text = strings.ToLower(text)
 			}
 			return func(v *View) bool {
-				c, ok := leaf(v)
+				c, ok := leafCertificate(v)
 				return ok && strings.Contains(get(c), text) != negated
 			}, nil
 		},
 	}
 }
 
-// dateLayouts are the precisions a date may be written in. Never written.
-var dateLayouts = []string{"2006", "2006-01", "2006-01-02", "2006-01-02 15", "2006-01-02T15", "2006-01-02 15:04", "2006-01-02T15:04", "2006-01-02 15:04:05", "2006-01-02T15:04:05"}
+// dateLayouts are the precisions in which a date may be written. It is read-only.
+var dateLayouts = []string{
+	"2006", "2006-01", "2006-01-02", "2006-01-02 15",
+	"2006-01-02T15", "2006-01-02 15:04", "2006-01-02T15:04", "2006-01-02 15:04:05", "2006-01-02T15:04:05",
+}
 
 func parseDate(text string) (time.Time, error) {
 	text = strings.TrimSpace(text)
@@ -307,7 +353,7 @@ func parseDate(text string) (time.Time, error) {
 			return t, nil
 		}
 	}
-	return time.Time{}, fmt.Errorf("%q is no date like 2015-10-22 23:59:59", text)
+	return time.Time{}, fmt.Errorf("%q is not a date like 2015-10-22 23:59:59", text)
 }
 
 // tlsCertDate reads date, <date, >date and date<>date, in UTC.
@@ -321,7 +367,8 @@ func tlsCertDate(name string, get func(c *tlsproto.Certificate) time.Time) Test 
 			var err error
 			switch from, to, ranged := strings.Cut(text, "<>"); {
 			case ranged:
-				if low, err = parseDate(from); err == nil {
+				low, err = parseDate(from)
+				if err == nil {
 					high, err = parseDate(to)
 				}
 				if err == nil && !low.Before(high) {
@@ -342,7 +389,7 @@ func tlsCertDate(name string, get func(c *tlsproto.Certificate) time.Time) Test 
 				return nil, err
 			}
 			return func(v *View) bool {
-				c, ok := leaf(v)
+				c, ok := leafCertificate(v)
 				return ok && test(get(c))
 			}, nil
 		},

@@ -17,9 +17,11 @@ func wsFrame(v *View) *ws.Transaction {
 }
 
 func webSocket() Protocol {
-	number := func(name string, most uint64, words map[string]uint64, get func(t *ws.Transaction) (uint64, bool)) Number {
+	number := func(
+		name string, limit uint64, words map[string]uint64, get func(t *ws.Transaction) (uint64, bool),
+	) Number {
 		return Number{
-			Names: []string{name}, Dirs: Both, Need: After(ws.Done), Max: most, Words: words,
+			Names: []string{name}, Dirs: Both, Need: After(ws.Done), Max: limit, Words: words,
 			Get: func(v *View, i int) (uint64, bool) {
 				t := wsFrame(v)
 				if t == nil || i > 0 {
@@ -42,17 +44,30 @@ func webSocket() Protocol {
 			},
 		}},
 		Numbers: []Number{
-			number("websocket.mask", 1<<32-1, nil, func(t *ws.Transaction) (uint64, bool) { return uint64(t.Mask), t.Masked }),
-			number("websocket.opcode", 15, ws.Opcodes, func(t *ws.Transaction) (uint64, bool) { return uint64(t.Opcode), true }),
+			number("websocket.mask", 1<<32-1, nil, func(t *ws.Transaction) (uint64, bool) {
+				return uint64(t.Mask), t.Masked
+			}),
+			number("websocket.opcode", 15, ws.Opcodes, func(t *ws.Transaction) (uint64, bool) {
+				return uint64(t.Opcode), true
+			}),
 		},
-		Tests: []Test{{Names: []string{"websocket.flags"}, Dirs: Both, Need: After(ws.Done), Value: ValueNeeded, Parse: parseWebSocketFlags}},
+		Tests: []Test{
+			{
+				Names: []string{"websocket.flags"},
+				Dirs:  Both,
+				Need:  After(ws.Done),
+				Value: ValueNeeded,
+				Parse: parseWebSocketFlags,
+			},
+		},
 	}
 }
 
-// webSocketBits are the names of the flags. Never written.
+// webSocketBits are the names of the flags. It is read-only.
 var webSocketBits = map[string]uint64{"fin": ws.FlagFin, "comp": ws.FlagCompressed}
 
-// parseWebSocketFlags reads a list of fin and comp, each negated by "!" or not; a condition on the number; or a bare &mask, of which any bit is set.
+// parseWebSocketFlags parses a list of fin and comp, each optionally negated by "!"; a condition on the number; or a
+// bare &mask, which matches if any of its bits is set.
 func parseWebSocketFlags(value string) (func(v *View) bool, error) {
 	text := strings.ReplaceAll(strings.Trim(value, `" `), " ", "")
 	if strings.HasPrefix(text, "&") && !strings.Contains(text, "=") {
@@ -61,7 +76,8 @@ func parseWebSocketFlags(value string) (func(v *View) bool, error) {
 	c, ok := number.ParseBits(text, webSocketBits)
 	if !ok {
 		var err error
-		if c, err = number.Parse(text, 0xff); err != nil {
+		c, err = number.Parse(text, 0xff)
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -1,19 +1,21 @@
 package inspect
 
-// At is a keyword with a test of its own on the bytes from some place on: the start of the buffer, or where the last match ended. It moves nothing.
+// At is a keyword with a custom test of the bytes from an offset: the start of the buffer, or the end of the last
+// match. It does not move the match position.
 type At struct {
 	Relative bool
 	Test     func(data []byte, offset int) bool
 }
 
-func (a *At) match(p *Program, at int, s *Scratch, b *Buffer) bool {
+func (a *At) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	offset := 0
 	if a.Relative {
 		offset = s.offset
 	}
 	if !a.Test(b.Data, offset) {
+		// Backtracking cannot change the result of an absolute test, so end the search.
 		s.stop = s.stop || !a.Relative
 		return false
 	}
-	return p.next(at+1, s, b)
+	return p.next(index+1, s, b)
 }

@@ -1,6 +1,6 @@
 package inspect
 
-// Base64Mode says what a decoder does with bytes outside the alphabet.
+// Base64Mode selects how a decoder treats bytes outside the alphabet.
 type Base64Mode uint8
 
 // The modes, named as the rule language names them.
@@ -15,43 +15,43 @@ type Base64 struct {
 	Bytes    int // 0 for all
 	Offset   int
 	Relative bool
-	Then     *Program // nil when the rule only asks that something decodes
+	Then     *Program // nil if the rule only requires that something decodes
 }
 
-func (d *Base64) match(p *Program, at int, s *Scratch, b *Buffer) bool {
+func (ba *Base64) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	data := b.Data
-	if d.Relative {
+	if ba.Relative {
 		data = data[min(s.offset, len(data)):]
 	}
-	if d.Offset > 0 {
-		if d.Offset >= len(data) {
+	if ba.Offset > 0 {
+		if ba.Offset >= len(data) {
 			return false
 		}
-		data = data[d.Offset:]
+		data = data[ba.Offset:]
 	}
-	if d.Bytes > 0 && d.Bytes < len(data) {
-		data = data[:d.Bytes]
+	if ba.Bytes > 0 && ba.Bytes < len(data) {
+		data = data[:ba.Bytes]
 	}
 	s.decoded = AppendBase64(s.decoded[:0], data, Base64RFC4648)
 	if len(s.decoded) == 0 {
 		return false
 	}
-	if d.Then != nil {
+	if ba.Then != nil {
 		saved := s.offset
 		s.offset = 0
 		s.inner = Buffer{Data: s.decoded}
-		ok := d.Then.run(s, &s.inner)
+		ok := ba.Then.run(s, &s.inner)
 		s.offset = saved
 		if !ok {
-			// What failed inside says nothing about another position outside.
-			s.stop = s.cut
+			// A failure in the decoded data must not stop backtracking in the outer buffer.
+			s.stop = s.overBudget
 			return false
 		}
 	}
-	return p.next(at+1, s, b)
+	return p.next(index+1, s, b)
 }
 
-// AppendBase64 appends what data decodes to. An incomplete last group gives the bytes it holds, except in strict mode.
+// AppendBase64 appends the decoded data. An incomplete last group is decoded as far as possible, except in strict mode.
 func AppendBase64(dst, data []byte, mode Base64Mode) []byte {
 	start := len(dst)
 	var group uint32
@@ -76,7 +76,8 @@ func AppendBase64(dst, data []byte, mode Base64Mode) []byte {
 			break
 		}
 		group = group<<6 | v
-		if n++; n == 4 {
+		n++
+		if n == 4 {
 			dst = append(dst, byte(group>>16), byte(group>>8), byte(group))
 			group, n = 0, 0
 		}

@@ -2,16 +2,19 @@ package inspect
 
 import "math"
 
-// unbounded is the end of an area without end.
+// unbounded is the end of a range that has no limit.
 const unbounded = math.MaxInt32
 
-// Placed tells whether some keyword says where in the buffer something is, so that it matters where the buffer begins. What is relative to nothing counts from there too.
-func (p *Program) Placed() bool {
+// UsesAbsoluteOffsets reports whether any keyword depends on an absolute position, so that it matters where the buffer
+// begins. A relative keyword with no predecessor counts as absolute.
+func (p *Program) UsesAbsoluteOffsets() bool {
 	for i, step := range p.steps {
 		var relative bool
 		switch t := step.(type) {
 		case *Content:
-			if relative = !t.HasDepth && !t.HasOffset; relative && !t.Relative() {
+			// A content without any position modifier may match anywhere, so it is skipped.
+			relative = !t.HasDepth && !t.HasOffset
+			if relative && !t.Relative() {
 				continue
 			}
 		case *DataAt:
@@ -34,10 +37,11 @@ func (p *Program) Placed() bool {
 	return false
 }
 
-// Bounds tells where in the buffer a content that is not negated must lie for the program to match: wholly within the bytes from … to-1. ok is false when nothing
-// is known about its end. It follows offset and depth, and distance and within back to a content with known bounds.
+// Bounds returns the range [from, to) that must contain a non-negated content for the program to match. ok is false if
+// the range has no known end. It follows offset and depth, and traces distance and within back to a content with known
+// bounds.
 func (p *Program) Bounds(c *Content) (from, to int, ok bool) {
-	low, high := int64(0), int64(0) // where the last match may have ended
+	low, high := int64(0), int64(0) // range in which the last match may have ended
 	for _, step := range p.steps {
 		switch t := step.(type) {
 		case *Content:
@@ -48,7 +52,9 @@ func (p *Program) Bounds(c *Content) (from, to int, ok bool) {
 			if t == c {
 				return int(min(lo, unbounded)), int(min(hi, unbounded)), hi < unbounded
 			}
-			low, high = lo+int64(len(t.Pattern)), hi
+			low = lo + int64(len(t.Pattern))
+			high = hi
+		// These keywords do not move the match position.
 		case *DataAt, *ByteTest, *Check:
 		case *Regex:
 			if !t.Negated {
@@ -61,7 +67,7 @@ func (p *Program) Bounds(c *Content) (from, to int, ok bool) {
 	return 0, unbounded, false
 }
 
-// area is where the content may lie when the match before it ended between low and high.
+// area returns the range that may contain the content, if the previous match ended between low and high.
 func (c *Content) area(low, high int64) (from, to int64) {
 	to = unbounded
 	for _, n := range []Number{c.Offset, c.Depth, c.Distance, c.Within} {
@@ -83,7 +89,8 @@ func (c *Content) area(low, high int64) (from, to int64) {
 		distance = c.Distance.Plain
 	}
 	from = max(low+distance, 0)
-	if c.HasWithin && high < unbounded && low+c.Within.Plain+distance >= 0 { // else see window: there may be no end
+	// If the end could be negative, there is no upper bound: Content.window treats such an end as no limit.
+	if c.HasWithin && high < unbounded && low+c.Within.Plain+distance >= 0 {
 		to = high + c.Within.Plain + distance
 	}
 	return from, to

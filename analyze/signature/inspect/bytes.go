@@ -8,40 +8,40 @@ import (
 // textBytesMax is the longest number in text form.
 const textBytesMax = 23
 
-// Source says where byte_test and its family read a number.
+// Source specifies where and how byte_test and related keywords read a number.
 type Source struct {
 	Bytes    Number
 	Offset   Number
 	Relative bool
 	Little   bool
-	DCE      bool // the byte order is that of Scratch.Little
-	Text     bool // digits, in Base; 0 means by prefix as strtoull does
+	DCE      bool // use the DCE/RPC call's byte order, from Scratch.Little
+	Text     bool // the number is written as digits in Base; base 0 is detected from the prefix, as in strtoull
 	Base     int
 }
 
-// read extracts the number. at is where it stood, used how many bytes it took.
-func (r *Source) read(s *Scratch, b *Buffer) (value uint64, at, used int, ok bool) {
-	n := r.Bytes.value(s)
-	start := r.Offset.value(s)
-	if r.Relative {
+// read extracts the number, and returns its offset and its length in bytes.
+func (so *Source) read(s *Scratch, b *Buffer) (value uint64, at, used int, ok bool) {
+	n := so.Bytes.value(s)
+	start := so.Offset.value(s)
+	if so.Relative {
 		start += int64(s.offset)
 	}
 	if start < 0 || n < 0 || n > textBytesMax || start+n > int64(len(b.Data)) {
 		return 0, 0, 0, false
 	}
-	if n == 0 && r.Text { // as many digits as there are
+	if n == 0 && so.Text { // Zero bytes means as many digits as there are.
 		n = min(textBytesMax, int64(len(b.Data))-start)
 	}
 	data := b.Data[start : start+n]
-	if r.Text {
-		value, used = parseText(data, r.Base)
+	if so.Text {
+		value, used = parseText(data, so.Base)
 		return value, int(start), used, used > 0
 	}
 	if n > 8 {
 		return 0, 0, 0, false
 	}
 	var raw [8]byte
-	if r.Little || r.DCE && s.Little {
+	if so.Little || so.DCE && s.Little {
 		copy(raw[:], data)
 		value = binary.LittleEndian.Uint64(raw[:])
 	} else {
@@ -64,7 +64,7 @@ func parseText(data []byte, base int) (value uint64, used int) {
 	}
 	prefixed := i+1 < len(data) && data[i] == '0' && data[i+1]|0x20 == 'x'
 	switch {
-	case (base == 0 || base == 16) && prefixed && i+2 < len(data) && digit(data[i+2]) < 16:
+	case (base == 0 || base == 16) && prefixed && i+2 < len(data) && digitValue(data[i+2]) < 16:
 		base = 16
 		i += 2
 	case base == 0 && i < len(data) && data[i] == '0':
@@ -73,10 +73,11 @@ func parseText(data []byte, base int) (value uint64, used int) {
 		base = 10
 	}
 	start := i
-	for i < len(data) && digit(data[i]) < base {
+	for i < len(data) && digitValue(data[i]) < base {
 		high, low := bits.Mul64(value, uint64(base))
-		sum, carry := bits.Add64(low, uint64(digit(data[i])), 0)
+		sum, carry := bits.Add64(low, uint64(digitValue(data[i])), 0)
 		if high != 0 || carry != 0 {
+			// Saturate on overflow.
 			sum = ^uint64(0)
 		}
 		value = sum
@@ -91,7 +92,8 @@ func parseText(data []byte, base int) (value uint64, used int) {
 	return value, i
 }
 
-func digit(c byte) int {
+// digitValue returns the value of a digit in bases up to 36, or 99, which exceeds every base, for any other byte.
+func digitValue(c byte) int {
 	switch {
 	case c >= '0' && c <= '9':
 		return int(c - '0')
@@ -131,7 +133,7 @@ const (
 	ShiftRight
 )
 
-// ByteTest is byte_test.
+// ByteTest is the keyword byte_test. It reads a number from the buffer and compares it with Value.
 type ByteTest struct {
 	Source  Source
 	Op      Operator
@@ -140,7 +142,7 @@ type ByteTest struct {
 	Mask    uint64
 }
 
-func (t *ByteTest) match(p *Program, at int, s *Scratch, b *Buffer) bool {
+func (t *ByteTest) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	value, _, _, ok := t.Source.read(s, b)
 	if !ok {
 		return false
@@ -163,10 +165,11 @@ func (t *ByteTest) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 	default:
 		ok = value == want
 	}
-	return ok != t.Negated && p.next(at+1, s, b)
+	return ok != t.Negated && p.next(index+1, s, b)
 }
 
-// ByteJump is byte_jump.
+// ByteJump is the keyword byte_jump. It reads a number and moves the position of later relative keywords by that many
+// bytes.
 type ByteJump struct {
 	Source     Source
 	Multiplier uint64
@@ -177,7 +180,7 @@ type ByteJump struct {
 	Mask       uint64
 }
 
-func (j *ByteJump) match(p *Program, at int, s *Scratch, b *Buffer) bool {
+func (j *ByteJump) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	value, start, used, ok := j.Source.read(s, b)
 	if !ok {
 		return false
@@ -188,21 +191,24 @@ func (j *ByteJump) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 	}
 	to := int64(value) + j.PostOffset.value(s)
 	switch {
+	// The target is already relative to the start of the buffer.
 	case j.FromStart:
 	case j.FromEnd:
 		to += int64(len(b.Data))
 	default:
 		to += int64(start) + int64(used)
 	}
-	// A jump to before the buffer ends at its start. It may go to the very end, where nothing is left to read; one further is no match.
-	if to = max(to, 0); to > int64(len(b.Data)) {
+	// A jump to before the buffer is clamped to its start. A jump to the very end is allowed, and one beyond it does
+	// not match.
+	to = max(to, 0)
+	if to > int64(len(b.Data)) {
 		return false
 	}
 	s.offset = int(to)
-	return p.next(at+1, s, b)
+	return p.next(index+1, s, b)
 }
 
-// ByteExtract is byte_extract.
+// ByteExtract is the keyword byte_extract. It reads a number into a variable for later keywords.
 type ByteExtract struct {
 	Source     Source
 	Into       Var
@@ -210,7 +216,7 @@ type ByteExtract struct {
 	Align      uint64 // 0, 2 or 4
 }
 
-func (e *ByteExtract) match(p *Program, at int, s *Scratch, b *Buffer) bool {
+func (e *ByteExtract) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	value, start, used, ok := e.Source.read(s, b)
 	if !ok {
 		return false
@@ -221,10 +227,10 @@ func (e *ByteExtract) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 	}
 	s.Values[e.Into] = value
 	s.offset = start + used
-	return p.next(at+1, s, b)
+	return p.next(index+1, s, b)
 }
 
-// ByteMath is byte_math.
+// ByteMath is the keyword byte_math. It reads a number, applies Op with Right, and stores the result in a variable.
 type ByteMath struct {
 	Source Source
 	Op     Operator
@@ -233,7 +239,7 @@ type ByteMath struct {
 	Into   Var
 }
 
-func (m *ByteMath) match(p *Program, at int, s *Scratch, b *Buffer) bool {
+func (m *ByteMath) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	value, start, used, ok := m.Source.read(s, b)
 	if !ok {
 		return false
@@ -258,5 +264,5 @@ func (m *ByteMath) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 	}
 	s.Values[m.Into] = mask(value, m.Mask)
 	s.offset = start + used
-	return p.next(at+1, s, b)
+	return p.next(index+1, s, b)
 }

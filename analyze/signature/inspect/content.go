@@ -13,17 +13,20 @@ type Content struct {
 	HasOffset, HasDepth, HasDistance, HasWithin bool
 	Offset, Depth, Distance, Within             Number
 
-	leaned bool
+	// hasDependent is set if a later relative keyword depends on this match, so that other occurrences are worth
+	// trying.
+	hasDependent bool
 }
 
-// Relative tells whether the content starts where the last match ended.
+// Relative reports whether the content starts where the last match ended.
 func (c *Content) Relative() bool { return c.HasDistance || c.HasWithin }
 
-// window gives the part of the buffer the pattern must lie in. ok is false when nothing can lie there.
+// window returns the range of the buffer that must contain the pattern. base is where the previous match ended. ok is
+// false if the range is empty.
 func (c *Content) window(s *Scratch, b *Buffer, base int) (from, to int64, ok bool) {
 	size := int64(len(b.Data))
 	to = size
-	start := int64(min(b.Start, 1<<40))
+	streamStart := int64(min(b.Start, 1<<40))
 	if c.Relative() {
 		from = int64(base)
 		var distance int64
@@ -32,7 +35,7 @@ func (c *Content) window(s *Scratch, b *Buffer, base int) (from, to int64, ok bo
 			from = max(from+distance, 0)
 		}
 		if c.HasWithin {
-			// An end before the buffer's start is none, as in Suricata.
+			// As in Suricata, an end before the buffer's start means no limit.
 			if end := int64(base) + c.Within.value(s) + distance; end >= 0 {
 				to = min(to, end)
 			}
@@ -46,18 +49,20 @@ func (c *Content) window(s *Scratch, b *Buffer, base int) (from, to int64, ok bo
 	} else {
 		if c.HasDepth {
 			to = c.Depth.value(s)
-			if start > 0 {
-				if to <= start {
+			// Depth counts from the start of the stream, which lies before this buffer.
+			if streamStart > 0 {
+				if to <= streamStart {
 					return 0, 0, false
 				}
-				to -= start
+				to -= streamStart
 			}
 		}
 		if c.HasOffset {
 			from = c.Offset.value(s)
 		}
 	}
-	// A depth counts from the offset when one of them is a variable: Suricata stores plain ones summed up, variables not.
+	// Depth counts from the offset. For constants the sum is already stored, as in Suricata; for variables it is
+	// computed here.
 	if c.HasOffset && c.Offset.Var != NoVar || c.HasDepth && c.Depth.Var != NoVar {
 		to += from
 	}
@@ -65,24 +70,26 @@ func (c *Content) window(s *Scratch, b *Buffer, base int) (from, to int64, ok bo
 	return from, to, from <= to && to > 0
 }
 
-func (c *Content) match(p *Program, at int, s *Scratch, b *Buffer) bool {
+// match tries each occurrence of the pattern in its window until the rest of the program matches. Setting s.stop ends
+// the whole search, because backtracking cannot help an absolute keyword that has failed.
+func (c *Content) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	base := s.offset
 	from, to, ok := c.window(s, b, base)
 	if c.EndsWith && to < int64(len(b.Data)) {
 		ok = false
 	}
 	if !ok {
-		return c.missed(p, at, s, b)
+		return c.onNotFound(p, index, s, b)
 	}
 	first := true
 	for {
 		found := c.find(b.Data[from:to])
-		if !s.spend(c.looked(found, int(to-from)) / scanShare) {
+		if !s.spend(c.bytesScanned(found, int(to-from)) / bytesPerStep) {
 			return false
 		}
 		if found < 0 {
 			if first {
-				return c.missed(p, at, s, b)
+				return c.onNotFound(p, index, s, b)
 			}
 			return false
 		}
@@ -93,10 +100,11 @@ func (c *Content) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 		first = false
 		start := from + int64(found)
 		s.offset = int(start) + len(c.Pattern)
-		if p.next(at+1, s, b) {
+		if p.next(index+1, s, b) {
 			return true
 		}
-		if s.stop || !c.leaned || c.EndsWith || p.decides(at+1) {
+		// Try a later occurrence only if it could change the result of the following keywords.
+		if s.stop || !c.hasDependent || c.EndsWith || p.failsFromLaterStarts(index+1) {
 			return false
 		}
 		from = start + 1
@@ -106,8 +114,8 @@ func (c *Content) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 	}
 }
 
-// looked is how many bytes a search took that found the pattern at found.
-func (c *Content) looked(found, size int) int {
+// bytesScanned returns how many bytes a search of size bytes examined, given its result found.
+func (c *Content) bytesScanned(found, size int) int {
 	switch {
 	case c.EndsWith:
 		return 0
@@ -117,10 +125,10 @@ func (c *Content) looked(found, size int) int {
 	return found
 }
 
-// missed is what follows when the pattern is not there.
-func (c *Content) missed(p *Program, at int, s *Scratch, b *Buffer) bool {
+// onNotFound continues or fails the program when the pattern is absent.
+func (c *Content) onNotFound(p *Program, index int, s *Scratch, b *Buffer) bool {
 	if c.Negated {
-		return p.next(at+1, s, b)
+		return p.next(index+1, s, b)
 	}
 	s.stop = s.stop || !c.Relative()
 	return false
@@ -172,7 +180,7 @@ func IndexFold(data, lower []byte) int {
 	return -1
 }
 
-// EqualFold tells whether data is lower, which is in lower case, without regard to ASCII case.
+// EqualFold reports whether data equals lower, which must be in lower case, ignoring ASCII case.
 func EqualFold(data []byte, lower string) bool {
 	if len(data) != len(lower) {
 		return false

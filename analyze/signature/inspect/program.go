@@ -7,22 +7,23 @@ import (
 )
 
 const (
-	// stepsMax bounds the work on one buffer, with a step more for each of its bytes: a rule that needs more does not match. Trying a keyword is a step.
+	// stepsMax bounds the work on one buffer, plus one step for each of its bytes. A rule that needs more does not
+	// match. Trying a keyword is one step.
 	stepsMax = 30000
-	// scanShare is how many bytes searched for a content cost a step.
-	scanShare = 16
+	// bytesPerStep is how many bytes of a content search cost one step.
+	bytesPerStep = 16
 )
 
 // VarsMax is how many byte_extract and byte_math results one rule may name.
 const VarsMax = 32
 
-// Var is the slot of such a result; NoVar means the keyword states a plain number.
+// Var is the index of a byte_extract or byte_math result. NoVar means that the keyword has a constant.
 type Var int8
 
-// NoVar says that a number is plain.
+// NoVar marks a Number as a constant.
 const NoVar Var = -1
 
-// Number is a plain number or a variable.
+// Number is a constant or a variable.
 type Number struct {
 	Plain int64
 	Var   Var
@@ -38,31 +39,34 @@ func (n Number) value(s *Scratch) int64 {
 	return int64(s.Values[n.Var])
 }
 
-// Scratch is the working memory of one goroutine. Values are the variables of the rule being evaluated; they live from buffer to buffer of the
-// same rule and are cleared by StartRule.
+// Scratch is the working memory of one goroutine. Values are the variables of the rule being evaluated. They persist
+// across the buffers of one rule, and StartRule clears them.
 type Scratch struct {
 	Regex    pcre.Scratch
 	Values   [VarsMax]uint64
 	Exceeds  uint64            // searches cut off at stepsMax
 	Spent    uint64            // steps of programs, without those of Regex
-	Little   bool              // byte order of the DCE/RPC call looked at
+	Little   bool              // byte order of the current DCE/RPC call
 	Captured map[uint32][]byte // by Group.Name; cleared by StartRule
 	decoded  []byte
-	inner    Buffer // of decoded
+	inner    Buffer // wraps decoded
 
-	offset int // where relative keywords start
-	steps  int
-	limit  int  // of steps
-	stop   bool // an independent keyword failed
-	cut    bool // it took too many
-	lost   lost
-	length int // of the outer buffer
+	offset     int // where relative keywords start
+	steps      int
+	limit      int  // maximum value of steps for the current buffer
+	stop       bool // ends the search, because backtracking cannot help
+	overBudget bool // the step limit was exceeded
+	memo       failureMemo
+	length     int // of the outer buffer
 }
 
-// StartRule clears what one rule leaves behind.
-func (s *Scratch) StartRule() { s.Values, s.Captured = [VarsMax]uint64{}, nil }
+// StartRule clears the variables and captures of the previous rule.
+func (s *Scratch) StartRule() {
+	s.Values = [VarsMax]uint64{}
+	s.Captured = nil
+}
 
-// Buffer is what a program is tried on.
+// Buffer is the input of a program.
 type Buffer struct {
 	Data []byte
 	// Start is the position of Data[0] in its stream: depth counts from the start of the stream.
@@ -72,36 +76,36 @@ type Buffer struct {
 // Step is one keyword of a program.
 type Step interface {
 	// match tries the keyword at s.offset and then the rest of the program.
-	match(p *Program, at int, s *Scratch, b *Buffer) bool
+	match(p *Program, index int, s *Scratch, b *Buffer) bool
 }
 
 // Program is a list of keywords, ready to be tried.
 type Program struct {
-	steps  []Step
-	memory []memory // by keyword
+	steps     []Step
+	memoKinds []memoKind // by keyword
 }
 
-// NewProgram joins steps; it tells each content and pcre whether a relative keyword leans on it.
+// NewProgram returns a program of the steps. It marks each content and pcre that a relative keyword depends on.
 func NewProgram(steps []Step) *Program {
 	for i, step := range steps {
-		if !relative(step) {
+		if !isRelative(step) {
 			continue
 		}
 		for _, earlier := range steps[:i] {
 			if r, ok := earlier.(*Regex); ok {
-				r.followed = true
+				r.positionMatters = true
 			}
 		}
 		for j := i - 1; j >= 0; j-- {
-			if leanOn(steps[j]) {
+			if markDependent(steps[j]) {
 				break
 			}
 		}
 	}
-	return &Program{steps: steps, memory: memories(steps)}
+	return &Program{steps: steps, memoKinds: memoKinds(steps)}
 }
 
-func relative(step Step) bool {
+func isRelative(step Step) bool {
 	switch t := step.(type) {
 	case *Content:
 		return t.HasDistance || t.HasWithin
@@ -125,19 +129,21 @@ func relative(step Step) bool {
 	return false
 }
 
-func leanOn(step Step) bool {
+// markDependent marks a content or pcre step as one that a later relative keyword depends on, and reports whether the
+// step is of such a type.
+func markDependent(step Step) bool {
 	switch t := step.(type) {
 	case *Content:
-		t.leaned = true
+		t.hasDependent = true
 		return true
 	case *Regex:
-		t.leaned = true
+		t.hasDependent = true
 		return true
 	}
 	return false
 }
 
-// Empty tells whether the program has no keyword.
+// Empty reports whether the program has no keyword.
 func (p *Program) Empty() bool { return p == nil || len(p.steps) == 0 }
 
 // Steps lists the keywords.
@@ -146,8 +152,12 @@ func (p *Program) Steps() []Step { return p.steps }
 // Match tries the program on a buffer.
 func (p *Program) Match(s *Scratch, b *Buffer) bool {
 	s.Regex.Reset(len(b.Data))
-	s.offset, s.steps, s.stop, s.length = 0, 0, false, len(b.Data)
-	s.limit, s.cut = stepsMax+len(b.Data), false
+	s.offset = 0
+	s.steps = 0
+	s.stop = false
+	s.length = len(b.Data)
+	s.limit = stepsMax + len(b.Data)
+	s.overBudget = false
 	ok := p.run(s, b)
 	s.Spent += uint64(s.steps)
 	return ok
@@ -155,68 +165,69 @@ func (p *Program) Match(s *Scratch, b *Buffer) bool {
 
 // run tries the program from s.offset on.
 func (p *Program) run(s *Scratch, b *Buffer) bool {
-	run, base := s.lost.begin(len(p.steps))
+	run, base := s.memo.begin(len(p.steps))
 	ok := p.next(0, s, b)
-	s.lost.end(run, base)
+	s.memo.end(run, base)
 	return ok
 }
 
-// next goes on with the keyword at at.
-func (p *Program) next(at int, s *Scratch, b *Buffer) bool {
-	if at == len(p.steps) {
+// next runs the program from the keyword at index, and skips an attempt that is known to fail.
+func (p *Program) next(index int, s *Scratch, b *Buffer) bool {
+	if index == len(p.steps) {
 		return true
 	}
 	if !s.spend(1) {
 		return false
 	}
-	m, offset := p.memory[at], s.offset
-	if m == forgets {
-		return p.steps[at].match(p, at, s, b)
+	m, offset := p.memoKinds[index], s.offset
+	if m == memoNone {
+		return p.steps[index].match(p, index, s, b)
 	}
-	if s.hopeless(m, at) {
+	if s.isKnownFailure(m, index) {
 		return false
 	}
-	if p.steps[at].match(p, at, s, b) {
+	if p.steps[index].match(p, index, s, b) {
 		return true
 	}
-	s.learn(m, at, offset)
+	s.recordFailure(m, index, offset)
 	return false
 }
 
 // spend counts steps; false means that the search has taken too many and is over.
 func (s *Scratch) spend(steps int) bool {
-	if s.steps += steps; s.steps <= s.limit {
+	s.steps += steps
+	if s.steps <= s.limit {
 		return true
 	}
-	if !s.cut {
-		s.cut = true
+	if !s.overBudget {
+		s.overBudget = true
 		s.Exceeds++
 	}
 	s.stop = true
 	return false
 }
 
-// Check is a keyword that looks at the buffer as a whole: bsize, dataset, entropy. It gets the outer buffer's bytes.
+// Check is a keyword that tests the buffer as a whole: bsize, dataset or entropy. It gets the outer buffer's bytes.
 type Check struct {
 	Test func(data []byte) bool
 }
 
-func (c *Check) match(p *Program, at int, s *Scratch, b *Buffer) bool {
+func (c *Check) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	if !c.Test(b.Data) {
 		s.stop = true
 		return false
 	}
-	return p.next(at+1, s, b)
+	return p.next(index+1, s, b)
 }
 
-// DataAt is isdataat.
+// DataAt is the keyword isdataat, which tests whether the buffer extends to an offset.
 type DataAt struct {
 	Offset   Number
 	Relative bool
 	Negated  bool
 }
 
-func (d *DataAt) match(p *Program, at int, s *Scratch, b *Buffer) bool {
+func (d *DataAt) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	offset := d.Offset.value(s)
 	var has bool
 	if d.Relative {
@@ -228,20 +239,20 @@ func (d *DataAt) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 		s.stop = s.stop || !d.Relative
 		return false
 	}
-	return p.next(at+1, s, b)
+	return p.next(index+1, s, b)
 }
 
-// Regex is pcre.
+// Regex is the pcre keyword.
 type Regex struct {
-	Expr     *pcre.Regex
-	Relative bool // starts where the last match ended
-	Negated  bool
-	Groups   []Group
-	leaned   bool
-	followed bool // a relative keyword comes later, so where it matched matters
+	Expr            *pcre.Regex
+	Relative        bool // starts where the last match ended
+	Negated         bool
+	Groups          []Group
+	hasDependent    bool
+	positionMatters bool // a relative keyword comes later, so the match position matters
 }
 
-func (r *Regex) match(p *Program, at int, s *Scratch, b *Buffer) bool {
+func (r *Regex) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	base := 0
 	if r.Relative {
 		base = s.offset
@@ -250,12 +261,13 @@ func (r *Regex) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 		return false
 	}
 	subject := b.Data[base:]
-	if r.Negated || !r.followed && r.Groups == nil {
+	// The position of the match is not needed, so the cheaper Match is enough.
+	if r.Negated || !r.positionMatters && r.Groups == nil {
 		if r.Expr.Match(&s.Regex, subject) == r.Negated {
 			s.stop = s.stop || !r.Relative && !r.Negated
 			return false
 		}
-		return p.next(at+1, s, b)
+		return p.next(index+1, s, b)
 	}
 	for from := 0; ; {
 		start, end, ok := r.Expr.Find(&s.Regex, subject, from)
@@ -264,18 +276,18 @@ func (r *Regex) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 			return false
 		}
 		s.offset = base + end
-		if p.next(at+1, s, b) {
+		if p.next(index+1, s, b) {
 			r.capture(s, subject, start)
 			return true
 		}
-		if s.stop || !r.leaned {
+		if s.stop || !r.hasDependent {
 			return false
 		}
 		from = start + 1
 	}
 }
 
-// Group is a group of an expression whose text is wanted.
+// Group is a capture group whose text is stored.
 type Group struct {
 	Expr *pcre.Capture
 	Name uint32

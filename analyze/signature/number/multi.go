@@ -6,33 +6,33 @@ import (
 	"strings"
 )
 
-// which says which values of several a condition speaks of.
-type which uint8
+// selector selects the values of a list to which a condition applies.
+type selector uint8
 
 const (
-	anyOf        which = iota
-	allOf              // all, and there is one
-	allOrAbsent        // all, or there is none
-	anyOrAbsent        // any, or there is none
-	countOf            // so many meet it
-	placeOf            // the one at a place
-	placeOrOut         // the one at a place, or there is no such place
-	countOfThere       // so many are there, whatever they are
+	anyOf           selector = iota
+	allOf                    // all match, and there is at least one
+	allOrAbsent              // all match, or there are none
+	anyOrAbsent              // any matches, or there are none
+	matchCount               // the number of matching values
+	atIndex                  // the value at an index
+	atIndexOrAbsent          // the value at an index, or the index is out of range
+	totalCount               // the number of values
 )
 
 // Multi is a condition on a list of numbers.
 type Multi struct {
-	value Condition
-	which which
-	count Condition // countOf
-	place int       // placeOf; negative ones count from the end
+	value    Condition
+	selector selector
+	count    Condition // for matchCount and totalCount
+	position int       // for atIndex; a negative one counts from the end
 
-	sliced   bool // only the values from low up to high are looked at; negative ones count from the end
-	low, top int
+	sliced    bool // only the values from low up to high count; negative bounds count from the end
+	low, high int
 }
 
-// ParseMulti reads value[,index[,from:to]] or "count" and a condition. bitNames may be nil: names of bits, of which a list may stand in place of the
-// value.
+// ParseMulti parses value[,index[,from:to]], or "count" and a condition. bitNames may be nil; if not, a list of those
+// names may replace the value.
 func ParseMulti(text string, limit uint64, names, bitNames map[string]uint64) (m Multi, err error) {
 	text = strings.TrimSpace(text)
 	if len(bitNames) > 0 {
@@ -41,7 +41,7 @@ func ParseMulti(text string, limit uint64, names, bitNames map[string]uint64) (m
 		}
 	}
 	if rest, ok := strings.CutPrefix(text, "count"); ok {
-		m.which = countOfThere
+		m.selector = totalCount
 		m.count, err = Parse(rest, 1<<32-1)
 		return m, err
 	}
@@ -49,58 +49,61 @@ func ParseMulti(text string, limit uint64, names, bitNames map[string]uint64) (m
 	if len(parts) > 3 {
 		return m, fmt.Errorf("%q is more than a value, an index and a range", text)
 	}
-	if m.value, err = ParseNamed(parts[0], limit, names); err != nil {
+	m.value, err = ParseNamed(parts[0], limit, names)
+	if err != nil {
 		return m, err
 	}
 	if len(parts) > 1 {
-		if err = m.index(strings.TrimSpace(parts[1])); err != nil {
+		if err = m.parseSelector(strings.TrimSpace(parts[1])); err != nil {
 			return m, err
 		}
 	}
 	if len(parts) > 2 {
-		err = m.slice(strings.TrimSpace(parts[2]))
+		err = m.parseSlice(strings.TrimSpace(parts[2]))
 	}
 	return m, err
 }
 
-func (m *Multi) index(word string) (err error) {
+func (m *Multi) parseSelector(word string) (err error) {
 	switch word {
 	case "any":
 		return nil
 	case "all", "all1":
-		m.which = allOf
+		m.selector = allOf
 		return nil
 	case "all_or_absent":
-		m.which = allOrAbsent
+		m.selector = allOrAbsent
 		return nil
 	case "or_absent":
-		m.which = anyOrAbsent
+		m.selector = anyOrAbsent
 		return nil
 	}
 	if rest, ok := strings.CutPrefix(word, "nb"); ok {
-		m.which = countOf
+		m.selector = matchCount
 		m.count, err = Parse(rest, 1<<32-1)
 		return err
 	}
-	m.which = placeOf
+	m.selector = atIndex
 	for _, prefix := range []string{"oob_or ", "or_out_of_bounds "} {
 		if rest, ok := strings.CutPrefix(word, prefix); ok {
-			m.which, word = placeOrOut, strings.TrimSpace(rest)
+			m.selector = atIndexOrAbsent
+			word = strings.TrimSpace(rest)
 		}
 	}
-	if m.place, err = strconv.Atoi(word); err != nil {
+	m.position, err = strconv.Atoi(word)
+	if err != nil {
 		return fmt.Errorf("index %q is not any, all, all_or_absent, or_absent, nb with a condition, or a place", word)
 	}
 	return nil
 }
 
-func (m *Multi) slice(text string) (err error) {
+func (m *Multi) parseSlice(text string) (err error) {
 	from, to, ok := strings.Cut(text, ":")
 	if ok {
 		m.low, err = strconv.Atoi(from)
 	}
 	if ok && err == nil {
-		m.top, err = strconv.Atoi(to)
+		m.high, err = strconv.Atoi(to)
 	}
 	if !ok || err != nil {
 		return fmt.Errorf("range %q is not from:to", text)
@@ -109,23 +112,24 @@ func (m *Multi) slice(text string) (err error) {
 	return nil
 }
 
-// Waits tells that the condition can only be judged when all values are there.
-func (m *Multi) Waits() bool { return m.which != anyOf || m.sliced }
+// NeedsAllValues reports whether the condition can only be evaluated when all values are known.
+func (m *Multi) NeedsAllValues() bool { return m.selector != anyOf || m.sliced }
 
-// Value is the condition on each value; it alone decides unless Waits.
+// Value returns the condition on each value. It alone decides, unless NeedsAllValues is true.
 func (m *Multi) Value() Condition { return m.value }
 
-// Absent tells that the condition may hold of a list that is empty.
-func (m *Multi) Absent() bool {
-	return m.which == allOrAbsent || m.which == anyOrAbsent || m.which == placeOrOut || m.which >= countOf && m.count.Match(0)
+// MatchesEmpty reports whether the condition may hold for an empty list.
+func (m *Multi) MatchesEmpty() bool {
+	return m.selector == allOrAbsent || m.selector == anyOrAbsent || m.selector == atIndexOrAbsent ||
+		m.selector >= matchCount && m.count.Match(0)
 }
 
 // valuesMax bounds the values looked at.
 const valuesMax = 1 << 16
 
-// Match judges the values that get yields for 0, 1, … until it says false.
+// Match evaluates the values that get returns for 0, 1, … until it returns false.
 func (m *Multi) Match(get func(i int) (uint64, bool)) bool {
-	if !m.Waits() {
+	if !m.NeedsAllValues() {
 		for i := range valuesMax {
 			n, ok := get(i)
 			if !ok {
@@ -145,15 +149,16 @@ func (m *Multi) Match(get func(i int) (uint64, bool)) bool {
 		total++
 	}
 	from, to := m.bounds(total)
-	return m.among(get, from, to)
+	return m.matchRange(get, from, to)
 }
 
-// bounds gives the values that are looked at; none when the range lies outside.
+// bounds returns the range of values to evaluate, which is empty if the slice is out of range.
 func (m *Multi) bounds(total int) (from, to int) {
 	if !m.sliced {
 		return 0, total
 	}
-	from, to = m.low, m.top
+	from = m.low
+	to = m.high
 	if from < 0 {
 		from += total
 	}
@@ -166,36 +171,36 @@ func (m *Multi) bounds(total int) (from, to int) {
 	return from, to
 }
 
-func (m *Multi) among(get func(i int) (uint64, bool), from, to int) bool {
-	switch m.which {
-	case countOfThere:
+func (m *Multi) matchRange(get func(i int) (uint64, bool), from, to int) bool {
+	switch m.selector {
+	case totalCount:
 		return m.count.Match(uint64(to - from))
-	case placeOf, placeOrOut:
-		at := from + m.place
-		if m.place < 0 {
-			at = to + m.place
+	case atIndex, atIndexOrAbsent:
+		at := from + m.position
+		if m.position < 0 {
+			at = to + m.position
 		}
 		if at < from || at >= to {
-			return m.which == placeOrOut
+			return m.selector == atIndexOrAbsent
 		}
 		n, _ := get(at)
 		return m.value.Match(n)
 	}
-	met := 0
+	matched := 0
 	for i := from; i < to; i++ {
 		if n, ok := get(i); ok && m.value.Match(n) {
-			met++
+			matched++
 		}
 	}
-	switch m.which {
+	switch m.selector {
 	case allOf:
-		return to > from && met == to-from
+		return to > from && matched == to-from
 	case allOrAbsent:
-		return met == to-from
+		return matched == to-from
 	case anyOrAbsent:
-		return met > 0 || to == from
-	case countOf:
-		return m.count.Match(uint64(met))
+		return matched > 0 || to == from
+	case matchCount:
+		return m.count.Match(uint64(matched))
 	}
-	return met > 0
+	return matched > 0
 }

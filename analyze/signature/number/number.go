@@ -1,5 +1,6 @@
-// Package number holds the numeric conditions of rule options: "80", "<70", ">=4", "!0", "10-20", "10<>20", "&0xc0=0x80", hexadecimal too, with the
-// units kb, mb and gb; and those of keywords that have several values, which say behind a comma which of them is meant.
+// Package number parses the numeric conditions of rule options: "80", "<70", ">=4", "!0", "10-20", "10<>20" and
+// "&0xc0=0x80", in decimal or hexadecimal, with the units kb, mb and gb. For keywords with several values, a selector
+// after a comma chooses among them.
 //
 // Both range forms exclude their ends, as Suricata's do. Everything is immutable and safe for concurrent use.
 package number
@@ -28,15 +29,16 @@ const (
 
 // Condition is one test of an unsigned number.
 type Condition struct {
-	mode   mode
-	lo, hi uint64 // masked: the value and the mask
-	closed uint64 // 1 when the ends of a range belong to it
+	mode mode
+	// the operand in lo, or the ends of a range; for masked and notMasked, lo is the value and hi the mask
+	lo, hi uint64
+	closed uint64 // 1 if a range includes its ends
 }
 
-// Equal is the condition of being n.
+// Equal returns the condition that a number equals n.
 func Equal(n uint64) Condition { return Condition{lo: n} }
 
-// prefixes are tried in order: the longer ones first. Never written.
+// prefixes are tried in order, the longer ones first. The list is read-only.
 var prefixes = []struct {
 	text string
 	mode mode
@@ -70,13 +72,15 @@ func ParseNamed(text string, limit uint64, names map[string]uint64) (Condition, 
 		low, high, ranged = strings.Cut(text, "-")
 	}
 	var err error
-	if c.lo, err = parseNumber(low, limit); err != nil {
+	c.lo, err = parseNumber(low, limit)
+	if err != nil {
 		return c, err
 	}
 	if !ranged {
 		return c, nil
 	}
-	if c.hi, err = parseNumber(high, limit); err != nil {
+	c.hi, err = parseNumber(high, limit)
+	if err != nil {
 		return c, err
 	}
 	switch c.mode {
@@ -101,21 +105,24 @@ func parseMask(text string, limit uint64) (c Condition, err error) {
 	}
 	c.mode = masked
 	if rest, negated := strings.CutSuffix(mask, "!"); negated {
-		c.mode, mask = notMasked, rest
+		c.mode = notMasked
+		mask = rest
 	}
-	if c.hi, err = parseNumber(mask, limit); err != nil {
+	c.hi, err = parseNumber(mask, limit)
+	if err != nil {
 		return c, err
 	}
-	if c.lo, err = parseNumber(value, limit); err != nil {
+	c.lo, err = parseNumber(value, limit)
+	if err != nil {
 		return c, err
 	}
 	if c.lo&^c.hi != 0 {
-		return c, fmt.Errorf("value %d has bits that the mask %d takes away", c.lo, c.hi)
+		return c, fmt.Errorf("value %d has bits outside the mask %d", c.lo, c.hi)
 	}
 	return c, nil
 }
 
-// ParseBits reads a list of bit names, each with an optional ! in front: all of them must be so.
+// ParseBits parses a list of bit names. Each bit must be set, or clear if it has a ! in front.
 func ParseBits(text string, names map[string]uint64) (c Condition, ok bool) {
 	c.mode = masked
 	for _, word := range strings.Split(text, ",") {
@@ -132,7 +139,7 @@ func ParseBits(text string, names map[string]uint64) (c Condition, ok bool) {
 	return c, true
 }
 
-// units are the suffixes a number may have. Never written.
+// units are the suffixes that a number may have. The list is read-only.
 var units = []struct {
 	text string
 	size uint64
@@ -147,7 +154,8 @@ func parseNumber(text string, limit uint64) (uint64, error) {
 	} else {
 		for _, u := range units {
 			if rest, ok := strings.CutSuffix(word, u.text); ok {
-				word, unit = strings.TrimSpace(rest), u.size
+				word = strings.TrimSpace(rest)
+				unit = u.size
 				break
 			}
 		}
@@ -160,7 +168,7 @@ func parseNumber(text string, limit uint64) (uint64, error) {
 	return n, nil
 }
 
-// Match tells whether n meets the condition.
+// Match reports whether n meets the condition.
 func (c Condition) Match(n uint64) bool {
 	switch c.mode {
 	case notEqual:
@@ -185,7 +193,7 @@ func (c Condition) Match(n uint64) bool {
 	return n == c.lo
 }
 
-// Inclusive is the same condition, to whose range both ends belong.
+// Inclusive returns the same condition, with a range that includes both ends.
 func (c Condition) Inclusive() Condition {
 	if c.mode == between || c.mode == notBetween {
 		c.closed = 1
@@ -193,10 +201,10 @@ func (c Condition) Inclusive() Condition {
 	return c
 }
 
-// Unlike tells that the condition is not to be a number.
-func (c Condition) Unlike() bool { return c.mode == notEqual }
+// IsNotEqual reports whether the condition is an inequality (!=).
+func (c Condition) IsNotEqual() bool { return c.mode == notEqual }
 
-// Number is the value that is compared with.
+// Number returns the operand of the comparison.
 func (c Condition) Number() uint64 { return c.lo }
 
 // Max is a bound that no number which meets the condition exceeds; ok is false when there is none.
@@ -210,5 +218,5 @@ func (c Condition) Max() (n uint64, ok bool) {
 	return 0, false
 }
 
-// Rising tells that a number which meets the condition still does when it has grown.
-func (c Condition) Rising() bool { return c.mode == greater || c.mode == greaterEqual }
+// IsLowerBound reports whether a number that meets the condition still does when it grows.
+func (c Condition) IsLowerBound() bool { return c.mode == greater || c.mode == greaterEqual }

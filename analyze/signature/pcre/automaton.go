@@ -5,9 +5,10 @@ import (
 	"slices"
 )
 
-// A deterministic automaton is made of a program while subjects are read: a state is the set of instructions the program may be at, and what the byte before was.
-// It says whether an expression can match anywhere, one step a byte, and most subjects are refused here. Memory is bounded; what has too many states
-// is left to the search.
+// A DFA is built lazily from a program while subjects are read. A state is the set of instructions that the program may
+// be at, plus the kind of the previous byte. The DFA decides in one step per byte whether an expression can match
+// anywhere, and rejects most subjects. Its memory is bounded: an expression with too many states is left to the
+// backtracking search.
 
 const (
 	// Kinds of the byte before a state.
@@ -16,41 +17,47 @@ const (
 	beforeLF
 	beforeOther
 
-	statesMax = 2000 // of one automaton, before it begins anew
+	statesMax = 2000 // per automaton, before it is reset
 	// cellsMax bounds the tables of all automata of a Scratch: 4 bytes each.
 	cellsMax = 4 << 20
-	// restartsMax is how often an automaton begins anew before it is given up, unless it earned it.
-	restartsMax = 4
-	// bytesPerState is how much must have been read for each state made for it to have been worth it.
+	// wastedResetsMax is how many unprofitable resets an automaton may have before it is abandoned.
+	wastedResetsMax = 4
+	// bytesPerState is how many bytes must be read for each state built, for a reset to count as profitable.
 	bytesPerState = 16
 
+	// Table cells that name no state: not computed yet, no match is possible, and a match was found.
 	cellUnknown = -1
 	cellDead    = -2
 	cellMatch   = -3
 )
 
+// automaton is a lazily built DFA. Each state has a row of stride cells in table, one per byte class and one for the
+// end of the subject, and is identified by the offset of that row. sets and before hold each state's instructions and
+// the kind of its previous byte.
 type automaton struct {
-	prog     *program
-	stride   int
-	table    []int32 // state*stride + class: the next state times stride, or one of the above
-	sets     [][]uint16
-	before   []uint8
-	byKey    map[string]int32
-	first    [4]int32 // start state by what stands before, plus one; 0 when not made yet
-	read     int      // bytes since the tables were last emptied
-	age      int      // how often they were
-	restarts int
-	closure  []uint16
-	mark     []uint32
-	round    uint32
-	key      []byte
+	prog         *program
+	stride       int
+	table        []int32 // at state*stride + class: the next state times stride, or one of the cell constants
+	sets         [][]uint16
+	before       []uint8
+	byKey        map[string]int32
+	startStates  [4]int32 // start state plus one, by kind of previous byte; 0 if not built yet
+	read         int      // bytes read since the last reset
+	resets       int
+	wastedResets int
+	// closure, mark and round are scratch space for epsilonClosure. An instruction has been seen if its mark equals
+	// round.
+	closure []uint16
+	mark    []uint32
+	round   uint32
+	key     []byte
 }
 
 func newAutomaton(p *program) *automaton {
-	return &automaton{prog: p, stride: p.count + 1, byKey: map[string]int32{}, mark: make([]uint32, len(p.code))}
+	return &automaton{prog: p, stride: p.classCount + 1, byKey: map[string]int32{}, mark: make([]uint32, len(p.code))}
 }
 
-// verdict of an automaton.
+// verdict is the result of running an automaton.
 type verdict uint8
 
 const (
@@ -59,7 +66,8 @@ const (
 	unknown
 )
 
-// run reads subject from an offset and tells how many bytes that took. Assertions see what stands before it.
+// run scans subject from an offset, and returns the verdict and the number of bytes read. Assertions can see the bytes
+// before the offset.
 func (a *automaton) run(s *Scratch, subject []byte, from int) (v verdict, read int) {
 	at, ok := a.begin(s, subject, from)
 	if !ok {
@@ -82,9 +90,9 @@ func (a *automaton) run(s *Scratch, subject []byte, from int) (v verdict, read i
 		}
 		at = next
 	}
-	end := table[int(at)+a.prog.count]
+	end := table[int(at)+a.prog.classCount]
 	if end == cellUnknown {
-		end = a.step(s, at, a.prog.count, 0)
+		end = a.step(s, at, a.prog.classCount, 0)
 	}
 	return verdictOf(end), len(rest)
 }
@@ -99,28 +107,30 @@ func verdictOf(cell int32) verdict {
 	return unknown
 }
 
+// begin returns the start state for a scan from the given offset, or false if the automaton has been abandoned.
 func (a *automaton) begin(s *Scratch, subject []byte, from int) (int32, bool) {
 	before := beforeNothing
 	if from > 0 {
 		before = a.kindOf(subject[from-1])
 	}
-	if at := a.first[before]; at > 0 {
+	if at := a.startStates[before]; at > 0 {
 		return at - 1, true
 	}
 	at := a.state(s, []uint16{a.prog.start}, before)
 	if at < 0 {
 		return 0, false
 	}
-	a.first[before] = at + 1
+	a.startStates[before] = at + 1
 	return at, true
 }
 
-// kindOf tells what a byte is to the assertions the program has.
+// kindOf classifies a byte for the assertions that the program has.
 func (a *automaton) kindOf(c byte) uint8 {
 	switch {
-	case a.prog.lines && c == '\n':
+	// lines is set if the program has multi-line ^ or $, and words if it has \b or \B.
+	case a.prog.hasLineAssertions && c == '\n':
 		return beforeLF
-	case a.prog.words && isWord(c):
+	case a.prog.hasWordAssertions && isWord(c):
 		return beforeWord
 	}
 	return beforeOther
@@ -130,16 +140,17 @@ func isWord(c byte) bool {
 	return c == '_' || c >= '0' && c <= '9' || c|0x20 >= 'a' && c|0x20 <= 'z'
 }
 
-// step makes the transition of a state on a class, of which c is a byte. It returns the filled cell, or cellUnknown when the automaton has been given up.
-func (a *automaton) step(s *Scratch, at int32, class int, c byte) int32 {
-	number := int(at) / a.stride
-	end := class == a.prog.count
-	if a.close(a.sets[number], a.before[number], end, c) {
-		a.table[int(at)+class] = cellMatch
+// step computes the transition of a state on a class, of which c is a member. It returns the new cell, or cellUnknown
+// if the automaton has been abandoned.
+func (a *automaton) step(s *Scratch, current int32, class int, c byte) int32 {
+	number := int(current) / a.stride
+	end := class == a.prog.classCount
+	if a.epsilonClosure(a.sets[number], a.before[number], end, c) {
+		a.table[int(current)+class] = cellMatch
 		return cellMatch
 	}
 	if end {
-		a.table[int(at)+class] = cellDead
+		a.table[int(current)+class] = cellDead
 		return cellDead
 	}
 	var next []uint16
@@ -148,22 +159,23 @@ func (a *automaton) step(s *Scratch, at int32, class int, c byte) int32 {
 			next = append(next, i.x)
 		}
 	}
+	// An unanchored match may also begin at the next byte.
 	if !slices.Contains(next, a.prog.start) && !a.onlyAtStart() {
 		next = append(next, a.prog.start)
 	}
 	if len(next) == 0 {
-		a.table[int(at)+class] = cellDead
+		a.table[int(current)+class] = cellDead
 		return cellDead
 	}
-	age := a.age
+	resetsBefore := a.resets
 	to := a.state(s, next, a.kindOf(c))
-	if to >= 0 && a.age == age { // the tables were not emptied in between
-		a.table[int(at)+class] = to
+	if to >= 0 && a.resets == resetsBefore { // the tables were not reset in between
+		a.table[int(current)+class] = to
 	}
 	return to
 }
 
-// onlyAtStart tells whether a match can only begin where the search or the subject does.
+// onlyAtStart reports whether a match can begin only at the start of the search or of the subject.
 func (a *automaton) onlyAtStart() bool {
 	if a.prog.anchored {
 		return true
@@ -172,8 +184,9 @@ func (a *automaton) onlyAtStart() bool {
 	return i.op == opAssert && i.assert == kindBegin
 }
 
-// close gathers the instructions that can be reached from set without taking a byte. It tells whether a match is among them.
-func (a *automaton) close(set []uint16, before uint8, end bool, c byte) bool {
+// epsilonClosure collects the instructions reachable from set without consuming a byte, and reports whether a match is
+// among them.
+func (a *automaton) epsilonClosure(set []uint16, before uint8, end bool, c byte) bool {
 	a.round++
 	a.closure = append(a.closure[:0], set...)
 	matched := false
@@ -194,7 +207,7 @@ func (a *automaton) close(set []uint16, before uint8, end bool, c byte) bool {
 			push(i.x)
 			push(i.y)
 		case opAssert:
-			if holds(i.assert, before, end, c) {
+			if assertionHolds(i.assert, before, end, c) {
 				push(i.x)
 			}
 		}
@@ -202,7 +215,7 @@ func (a *automaton) close(set []uint16, before uint8, end bool, c byte) bool {
 	return matched
 }
 
-func holds(assert kind, before uint8, end bool, c byte) bool {
+func assertionHolds(assert kind, before uint8, end bool, c byte) bool {
 	switch assert {
 	case kindBegin:
 		return before == beforeNothing
@@ -213,11 +226,12 @@ func holds(assert kind, before uint8, end bool, c byte) bool {
 	case kindEndLine:
 		return end || c == '\n'
 	}
+	// Only \b and \B remain.
 	boundary := (before == beforeWord) != (!end && isWord(c))
 	return boundary == (assert == kindWord)
 }
 
-// state finds or makes the state of a set; -1 when the automaton has been given up.
+// state finds or creates the state for a set. It returns -1 if the automaton has been abandoned.
 func (a *automaton) state(s *Scratch, set []uint16, before uint8) int32 {
 	slices.Sort(set)
 	a.key = append(a.key[:0], before)
@@ -228,7 +242,7 @@ func (a *automaton) state(s *Scratch, set []uint16, before uint8) int32 {
 		return at
 	}
 	if len(a.sets) >= statesMax || s.cells+a.stride > cellsMax {
-		if !a.empty(s) {
+		if !a.resetStates(s) {
 			return cellUnknown
 		}
 	}
@@ -243,14 +257,18 @@ func (a *automaton) state(s *Scratch, set []uint16, before uint8) int32 {
 	return at
 }
 
-// empty drops all states; false when the automaton makes too many of them to be worth its memory.
-func (a *automaton) empty(s *Scratch) bool {
+// resetStates drops all states. It returns false if the automaton builds too many to be worth its memory.
+func (a *automaton) resetStates(s *Scratch) bool {
 	if a.read < bytesPerState*len(a.sets) {
-		a.restarts++
+		a.wastedResets++
 	}
-	a.age++
+	a.resets++
 	s.cells -= len(a.table)
-	a.table, a.sets, a.before, a.first, a.read = a.table[:0], a.sets[:0], a.before[:0], [4]int32{}, 0
+	a.table = a.table[:0]
+	a.sets = a.sets[:0]
+	a.before = a.before[:0]
+	a.startStates = [4]int32{}
+	a.read = 0
 	clear(a.byKey)
-	return a.restarts <= restartsMax && s.cells+a.stride <= cellsMax
+	return a.wastedResets <= wastedResetsMax && s.cells+a.stride <= cellsMax
 }

@@ -2,11 +2,11 @@ package pcre
 
 import "sync"
 
-// Capture is an expression of which one group's text is wanted.
+// Capture is an expression compiled to extract the text of one group.
 type Capture struct {
-	code     *code
-	anchored bool
-	spare    sync.Pool // of *Scratch: captures are called without one
+	code        *code
+	anchored    bool
+	scratchPool sync.Pool // of *Scratch: captures are called without one
 }
 
 // CompileCapture compiles an expression for First.
@@ -40,7 +40,7 @@ func CompileGroup(pattern string, opt Options, group int) (*Capture, error) {
 	return &Capture{code: c, anchored: opt.Anchored}, nil
 }
 
-// First gives what the first group matched, or the whole match when the expression has no group.
+// First returns the text of the first group, or the whole match if the expression has no group.
 func (c *Capture) First(subject []byte) ([]byte, bool) {
 	text, _, ok := c.find(subject, 0)
 	return text, ok
@@ -52,19 +52,21 @@ func (c *Capture) Group(subject []byte, start int) (text []byte, ok bool) {
 	return text, ok
 }
 
+// find returns the group's text in the first match from start on. If the group took no part in the match, grouped is
+// false and text is the whole match.
 func (c *Capture) find(subject []byte, start int) (text []byte, grouped, ok bool) {
-	s, _ := c.spare.Get().(*Scratch)
+	s, _ := c.scratchPool.Get().(*Scratch)
 	if s == nil {
 		s = new(Scratch)
 	}
-	defer c.spare.Put(s)
+	defer c.scratchPool.Put(s)
 	s.Reset(len(subject))
 	start, end, ok := s.search.find(c.code, subject, start, c.anchored)
 	if !ok {
 		return nil, false, false
 	}
 	group := s.search.registers[c.code.wanted:]
-	if from, to := group[groupBegin], group[groupEnd]; to != nowhere {
+	if from, to := group[groupBegin], group[groupEnd]; to != noPos {
 		return subject[from:to], true, true
 	}
 	return subject[start:end], false, true

@@ -7,13 +7,14 @@ import (
 
 // class parses a bracket expression after its opening bracket.
 func (p *parser) class() (*node, error) {
-	negated := p.take("^")
+	negated := p.consume("^")
 	var s byteSet
 	first := true
 	for {
 		if !p.more() {
 			return nil, p.fail("missing ]")
 		}
+		// A ] in the first position is a literal.
 		if p.text[p.at] == ']' && !first {
 			p.at++
 			break
@@ -28,7 +29,7 @@ func (p *parser) class() (*node, error) {
 				continue
 			}
 		}
-		if p.take(`\E`) || p.take(`\Q`) {
+		if p.consume(`\E`) || p.consume(`\Q`) {
 			continue
 		}
 		if err := p.classItem(&s); err != nil {
@@ -76,6 +77,7 @@ func (p *parser) classItem(s *byteSet) error {
 	return nil
 }
 
+// classAtom parses one element of a class. It returns a byte or, for an escape such as \d, a set.
 func (p *parser) classAtom() (byte, *byteSet, error) {
 	c := p.text[p.at]
 	p.at++
@@ -152,7 +154,7 @@ func (p *parser) charEscape(c byte) (byte, error) {
 }
 
 func (p *parser) hexEscape() (byte, error) {
-	if p.take("{") {
+	if p.consume("{") {
 		name, err := p.until('}')
 		if err != nil {
 			return 0, err
@@ -182,10 +184,10 @@ func isHex(c byte) bool {
 	return c >= '0' && c <= '9' || c >= 'a' && c <= 'f' || c >= 'A' && c <= 'F'
 }
 
-// posix parses [:name:]; ok is false when it is no such class and the bracket stands for itself.
+// posix parses [:name:]. ok is false if the text is not such a class, so that the bracket is a literal.
 func (p *parser) posix(s *byteSet) (ok bool, err error) {
 	end := strings.Index(p.text[p.at:], ":]")
-	if end < 0 {
+	if end < 2 { // in "[:]" one colon would both open and close the name
 		return false, nil
 	}
 	name := p.text[p.at+2 : p.at+end]
@@ -212,7 +214,9 @@ func (p *parser) posix(s *byteSet) (ok bool, err error) {
 }
 
 func posixHas(name string, c byte) (in, known bool) {
-	lower, upper, digit := c >= 'a' && c <= 'z', c >= 'A' && c <= 'Z', c >= '0' && c <= '9'
+	lower := c >= 'a' && c <= 'z'
+	upper := c >= 'A' && c <= 'Z'
+	digit := c >= '0' && c <= '9'
 	graph := c > 0x20 && c < 0x7f
 	switch name {
 	case "alpha":

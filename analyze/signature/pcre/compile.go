@@ -3,57 +3,64 @@ package pcre
 import "slices"
 
 const (
-	// commandsMax is how large an expression may become when its counted repeats are written out. PCRE's own limit is about the same.
+	// commandsMax bounds the size of an expression after its counted repeats are expanded. PCRE's own limit is about
+	// the same.
 	commandsMax = 1 << 16
 	// behindMax is how many bytes a look-behind may look back.
 	behindMax = 255
 )
 
-// compiler writes a tree as code, from the end to the beginning: each part is told where to go on.
+// compiler translates a syntax tree into code for the backtracking search, from the end to the beginning, passing each
+// part its successor. In a command, do is the operation, x and y are the successors, and n, low and high are operands.
 type compiler struct {
 	code
-	groups map[int]int32 // first register of each group that somebody asks for; the others are plain brackets
+	groups map[int]int32 // first register of each referenced group; other groups do not capture
 	err    error
 }
 
-// compile writes root as code. group is one the caller wants to read, 0 for none.
+// compile translates root into code. group is the group to capture, or 0 for none.
 func compile(root *node, group int) (*code, error) {
 	c := &compiler{code: code{registers: 1}, groups: map[int]int32{}}
-	c.least, _ = root.width()
-	c.asked(root)
+	c.minLen, _ = root.width()
+	c.allocReferencedGroups(root)
 	if group > 0 {
 		c.wanted = c.group(group)
 	}
-	c.start = c.build(root, c.add(command{do: doAccept, x: nowhere, y: nowhere}))
+	c.start = c.build(root, c.add(command{do: doAccept, x: noPos, y: noPos}))
 	if c.err != nil {
 		return nil, c.err
 	}
 	c.link()
-	c.list, c.spans = slices.Clone(c.list), slices.Clone(c.spans) // without the room they grew into
+	// drops the spare capacity
+	c.list = slices.Clone(c.list)
+	c.spans = slices.Clone(c.spans)
 	return &c.code, nil
 }
 
-// group gives the registers of a group.
+// group returns the first register of a group, allocating its registers if necessary.
 func (c *compiler) group(index int) int32 {
 	at, ok := c.groups[index]
 	if !ok {
 		at = int32(c.registers)
 		c.groups[index] = at
+		// A group has three registers: the start and the end of its last capture, and the start of the capture in
+		// progress.
 		c.registers += 3
 	}
 	return at
 }
 
-// asked finds the groups that the expression itself asks for.
-func (c *compiler) asked(n *node) {
-	if n.kind == kindBackref || n.kind == kindWhether && n.index > 0 {
+// allocReferencedGroups allocates registers for the groups that the expression itself refers to.
+func (c *compiler) allocReferencedGroups(n *node) {
+	if n.kind == kindBackref || n.kind == kindConditional && n.index > 0 {
 		if _, ok := c.groups[n.index]; !ok {
 			at := c.group(n.index)
+			// context lists the registers on which the outcome of a command may depend.
 			c.context = append(c.context, at, at+1, at+2)
 		}
 	}
 	for _, sub := range n.subs {
-		c.asked(sub)
+		c.allocReferencedGroups(sub)
 	}
 }
 
@@ -64,32 +71,33 @@ func (c *compiler) fail(reason string) int32 {
 	return 0
 }
 
-func (c *compiler) add(o command) int32 {
+func (c *compiler) add(cmd command) int32 {
 	if len(c.list) >= commandsMax {
 		return c.fail("counted repeats make the expression too large")
 	}
-	c.list = append(c.list, o)
+	c.list = append(c.list, cmd)
 	return int32(len(c.list) - 1)
 }
 
-// plain adds a command with one way on.
-func (c *compiler) plain(o command, next int32) int32 {
-	o.x, o.y = next, nowhere
-	return c.add(o)
+// addLinear adds a command with a single successor.
+func (c *compiler) addLinear(cmd command, next int32) int32 {
+	cmd.x = next
+	cmd.y = noPos
+	return c.add(cmd)
 }
 
 func (c *compiler) fork(x, y int32) int32 { return c.add(command{do: doFork, x: x, y: y}) }
 
-// build adds the commands of n, which go on at next, and returns where they begin.
+// build adds the commands of n, which continue at next, and returns their entry point.
 func (c *compiler) build(n *node, next int32) int32 {
 	if c.err != nil {
 		return 0
 	}
 	if s := c.asSet(n); s != nil {
 		if b, ok := s.single(); ok {
-			return c.plain(command{do: doByte, low: b}, next)
+			return c.addLinear(command{do: doByte, low: b}, next)
 		}
-		return c.plain(command{do: doSet, set: s}, next)
+		return c.addLinear(command{do: doSet, set: s}, next)
 	}
 	switch n.kind {
 	case kindConcat:
@@ -106,33 +114,36 @@ func (c *compiler) build(n *node, next int32) int32 {
 		if !ok {
 			return c.build(n.subs[0], next)
 		}
-		end := c.plain(command{do: doClose, n: at}, next)
-		return c.plain(command{do: doNote, n: at + groupOpen}, c.build(n.subs[0], end))
+		end := c.addLinear(command{do: doClose, n: at}, next)
+		return c.addLinear(command{do: doSave, n: at + groupOpen}, c.build(n.subs[0], end))
 	case kindAtomic:
-		return c.plain(command{do: doAtomic, n: c.alone(n.subs[0], doAccept)}, next)
+		return c.addLinear(command{do: doAtomic, n: c.buildSubSearch(n.subs[0], doAccept)}, next)
 	case kindLook:
-		return c.look(n, next, nowhere)
+		return c.look(n, next, noPos)
 	case kindBackref:
-		o := command{do: doBackref, n: c.group(n.index)}
+		cmd := command{do: doBackref, n: c.group(n.index)}
 		if n.fold {
-			o.low = 1
+			// For a back reference, low = 1 means that case is ignored.
+			cmd.low = 1
 		}
-		return c.plain(o, next)
-	case kindWhether:
-		yes, no := c.build(n.subs[0], next), c.build(n.subs[1], next)
+		return c.addLinear(cmd, next)
+	case kindConditional:
+		yes := c.build(n.subs[0], next)
+		no := c.build(n.subs[1], next)
 		if n.index == 0 {
 			return c.look(n.subs[2], yes, no)
 		}
-		return c.add(command{do: doWhether, n: c.group(n.index), x: yes, y: no})
+		return c.add(command{do: doIfGroup, n: c.group(n.index), x: yes, y: no})
 	case kindKeep:
-		return c.plain(command{do: doNote, n: keepAt}, next)
+		return c.addLinear(command{do: doSave, n: keepAt}, next)
 	case kindEmpty:
 		return next
 	}
-	return c.plain(command{do: doAssert, low: byte(n.kind)}, next)
+	return c.addLinear(command{do: doAssert, low: byte(n.kind)}, next)
 }
 
-// alternate writes branches as a tree of forks: the next byte leads through it without trying each branch.
+// alternate compiles branches as a binary tree of forks, so that the next byte selects a path without trying each
+// branch.
 func (c *compiler) alternate(branches []*node, next int32) int32 {
 	if len(branches) == 1 {
 		return c.build(branches[0], next)
@@ -142,7 +153,7 @@ func (c *compiler) alternate(branches []*node, next int32) int32 {
 	return c.fork(c.alternate(branches[:half], next), later)
 }
 
-// asSet gives the set of a node that takes exactly one byte and leaves no trace, nil for others.
+// asSet returns the set of a node that consumes exactly one byte and captures nothing, or nil for other nodes.
 func (c *compiler) asSet(n *node) *byteSet {
 	switch n.kind {
 	case kindSet:
@@ -169,47 +180,60 @@ func (c *compiler) asSet(n *node) *byteSet {
 	return nil
 }
 
-// alone writes a part that is searched on its own.
-func (c *compiler) alone(n *node, end action) int32 {
-	return c.build(n, c.plain(command{do: end}, nowhere))
+// buildSubSearch compiles a part that is run as a separate search.
+func (c *compiler) buildSubSearch(n *node, end action) int32 {
+	return c.build(n, c.addLinear(command{do: end}, noPos))
 }
 
-// look writes a look-around that goes on at yes when it holds, at no when it does not.
+// look compiles a look-around that continues at yes if it holds, and otherwise at no.
 func (c *compiler) look(n *node, yes, no int32) int32 {
 	if n.negated {
 		yes, no = no, yes
 	}
 	if !n.behind {
-		return c.add(command{do: doAhead, n: c.alone(n.subs[0], doAccept), x: yes, y: no})
+		return c.add(command{do: doLookAhead, n: c.buildSubSearch(n.subs[0], doAccept), x: yes, y: no})
 	}
 	low, high := n.subs[0].width()
 	if high > behindMax {
 		return c.fail("look-behind without a limit of 255 bytes")
 	}
-	return c.add(command{do: doBehind, n: c.alone(n.subs[0], doArrived), x: yes, y: no, low: byte(low), high: byte(high)})
+	return c.add(command{
+		do:   doLookBehind,
+		n:    c.buildSubSearch(n.subs[0], doBehindEnd),
+		x:    yes,
+		y:    no,
+		low:  byte(low),
+		high: byte(high),
+	})
 }
 
+// repeat compiles a quantified node. A repeat of one byte set becomes a single span. Any other is unrolled into its
+// required copies, followed by a loop or by its optional copies.
 func (c *compiler) repeat(n *node, next int32) int32 {
-	sub, low, high := n.subs[0], n.min, n.max
+	sub := n.subs[0]
+	low := n.min
+	high := n.max
 	if high == noMax {
 		high = spanMax
 	}
 	if s := c.asSet(sub); s != nil {
 		c.spans = append(c.spans, span{set: s, min: int32(low), max: int32(high), form: n.form, stop: stopOf(s)})
-		return c.plain(command{do: doSpan, n: int32(len(c.spans) - 1)}, next)
+		return c.addLinear(command{do: doSpan, n: int32(len(c.spans) - 1)}, next)
 	}
 	if n.form == possessive {
-		whole := *n
-		whole.form = greedy
-		return c.plain(command{do: doAtomic, n: c.alone(&whole, doAccept)}, next)
+		greedyNode := *n
+		greedyNode.form = greedy
+		return c.addLinear(command{do: doAtomic, n: c.buildSubSearch(&greedyNode, doAccept)}, next)
 	}
-	least, most := sub.width()
-	if most == 0 { // the second time all groups are known, and a third says nothing new
-		low, high = min(low, 2), min(high, 2)
+	minWidth, maxWidth := sub.width()
+	if maxWidth == 0 { // after two empty iterations all groups are set, so a third changes nothing
+		low = min(low, 2)
+		high = min(high, 2)
 	}
 	at := next
 	if high == spanMax {
-		if at = c.loop(n, next, least == 0, low > 0); low > 0 {
+		at = c.loop(n, next, minWidth == 0, low > 0)
+		if low > 0 {
 			low--
 		}
 	} else {
@@ -221,48 +245,52 @@ func (c *compiler) repeat(n *node, next int32) int32 {
 		}
 	}
 	for range low {
-		if at = c.build(sub, at); c.err != nil {
+		at = c.build(sub, at)
+		if c.err != nil {
 			return 0
 		}
 	}
 	return at
 }
 
-// choice tries another round first, or the way out when the repeat is lazy.
-func (c *compiler) choice(form repeatForm, round, out int32) int32 {
+// choice adds a fork that prefers another iteration, or the exit if the repeat is lazy.
+func (c *compiler) choice(form repeatForm, iteration, out int32) int32 {
 	if form == lazy {
-		return c.fork(out, round)
+		return c.fork(out, iteration)
 	}
-	return c.fork(round, out)
+	return c.fork(iteration, out)
 }
 
-// loop writes an open repeat. once tells that it begins with a round instead of the choice.
-func (c *compiler) loop(n *node, next int32, empty, once bool) int32 {
-	choice := c.choice(n.form, nowhere, next)
-	back, register := choice, int32(c.registers)
-	if empty { // PCRE goes on behind the loop after a round that took nothing
+// loop compiles an unbounded repeat. mayBeEmpty means that an iteration can consume nothing. If atLeastOnce is set, the
+// loop begins with an iteration instead of the choice.
+func (c *compiler) loop(n *node, next int32, mayBeEmpty, atLeastOnce bool) int32 {
+	choice := c.choice(n.form, noPos, next)
+	back := choice
+	register := int32(c.registers)
+	if mayBeEmpty { // PCRE leaves the loop after an empty iteration
 		c.registers++
-		c.rounds = append(c.rounds, register)
-		back = c.add(command{do: doAgain, n: register, x: choice, y: next})
+		c.loopRegisters = append(c.loopRegisters, register)
+		back = c.add(command{do: doLoopCheck, n: register, x: choice, y: next})
 	}
-	round := c.build(n.subs[0], back)
-	if empty {
-		round = c.plain(command{do: doNote, n: register}, round)
+	iteration := c.build(n.subs[0], back)
+	if mayBeEmpty {
+		iteration = c.addLinear(command{do: doSave, n: register}, iteration)
 	}
 	if c.err != nil {
 		return 0
 	}
 	if n.form == lazy {
-		c.list[choice].y = round
+		c.list[choice].y = iteration
 	} else {
-		c.list[choice].x = round
+		c.list[choice].x = iteration
 	}
-	if once {
-		return round
+	if atLeastOnce {
+		return iteration
 	}
 	return choice
 }
 
+// stopOf returns the only byte that is not in s, stopNever if s has all bytes, or stopMany if it lacks several.
 func stopOf(s *byteSet) int16 {
 	out := *s
 	out.negate()

@@ -5,40 +5,40 @@ import (
 	"strings"
 )
 
-// group parses what follows an opening parenthesis.
+// group parses a group, after its opening parenthesis.
 func (p *parser) group() (*node, error) {
 	if p.has("*") {
 		return nil, p.fail("backtracking verbs are not supported")
 	}
-	if !p.take("?") {
+	if !p.consume("?") {
 		p.captures++
 		return p.closeGroup(&node{kind: kindGroup, index: p.captures})
 	}
 	switch {
-	case p.take("#"):
+	case p.consume("#"):
 		end := strings.IndexByte(p.text[p.at:], ')')
 		if end < 0 {
 			return nil, p.fail("comment without end")
 		}
 		p.at += end + 1
 		return nil, nil
-	case p.take(":"):
+	case p.consume(":"):
 		return p.closeGroup(&node{kind: kindGroup})
-	case p.take(">"):
+	case p.consume(">"):
 		return p.closeGroup(&node{kind: kindAtomic})
-	case p.take("="):
-		return p.look(&node{kind: kindLook})
-	case p.take("!"):
-		return p.look(&node{kind: kindLook, negated: true})
-	case p.take("<="):
-		return p.look(&node{kind: kindLook, behind: true})
-	case p.take("<!"):
-		return p.look(&node{kind: kindLook, behind: true, negated: true})
-	case p.take("P<"), p.take("<"):
+	case p.consume("="):
+		return p.lookAround(&node{kind: kindLook})
+	case p.consume("!"):
+		return p.lookAround(&node{kind: kindLook, negated: true})
+	case p.consume("<="):
+		return p.lookAround(&node{kind: kindLook, behind: true})
+	case p.consume("<!"):
+		return p.lookAround(&node{kind: kindLook, behind: true, negated: true})
+	case p.consume("P<"), p.consume("<"):
 		return p.named('>')
-	case p.take("'"):
+	case p.consume("'"):
 		return p.named('\'')
-	case p.take("P="):
+	case p.consume("P="):
 		name, err := p.until(')')
 		if err != nil {
 			return nil, err
@@ -46,7 +46,7 @@ func (p *parser) group() (*node, error) {
 		return p.backrefName(name)
 	case p.has("|"):
 		return nil, p.fail("branch reset groups are not supported")
-	case p.take("("):
+	case p.consume("("):
 		return p.conditional()
 	case p.has("R"), p.has("P>"), p.has("&"), p.has("C"), p.more() && p.text[p.at] >= '0' && p.text[p.at] <= '9':
 		return nil, p.fail("recursion and callouts are not supported")
@@ -54,28 +54,28 @@ func (p *parser) group() (*node, error) {
 	return p.flagGroup()
 }
 
-func (p *parser) closeGroup(g *node) (*node, error) {
+func (p *parser) closeGroup(n *node) (*node, error) {
 	sub, err := p.alternation()
 	if err != nil {
 		return nil, err
 	}
-	if !p.take(")") {
+	if !p.consume(")") {
 		return nil, p.fail("missing )")
 	}
-	g.subs = []*node{sub}
-	return g, nil
+	n.subs = []*node{sub}
+	return n, nil
 }
 
-func (p *parser) look(g *node) (*node, error) {
+func (p *parser) lookAround(n *node) (*node, error) {
 	p.looks++
 	defer func() { p.looks-- }()
-	return p.closeGroup(g)
+	return p.closeGroup(n)
 }
 
-// conditional parses what follows (?( : a group's number or name, or a look-around, then one or two branches.
+// conditional parses the text after "(?(": a group's number or name, or a look-around, then one or two branches.
 func (p *parser) conditional() (*node, error) {
-	out := &node{kind: kindWhether}
-	var ask *node
+	out := &node{kind: kindConditional}
+	var condition *node
 	if p.has("?") {
 		look, err := p.group()
 		if err != nil {
@@ -84,13 +84,14 @@ func (p *parser) conditional() (*node, error) {
 		if look == nil || look.kind != kindLook {
 			return nil, p.fail("condition is neither a group nor a look-around")
 		}
-		ask = look
+		condition = look
 	} else {
 		name, err := p.until(')')
 		if err != nil {
 			return nil, err
 		}
-		if out.index, err = p.groupNumber(strings.Trim(name, "<>'")); err != nil {
+		out.index, err = p.groupNumber(strings.Trim(name, "<>'"))
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -98,7 +99,7 @@ func (p *parser) conditional() (*node, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !p.take(")") {
+	if !p.consume(")") {
 		return nil, p.fail("missing )")
 	}
 	switch {
@@ -109,13 +110,13 @@ func (p *parser) conditional() (*node, error) {
 	default:
 		return nil, p.fail("conditional group has more than two branches")
 	}
-	if ask != nil {
-		out.subs = append(out.subs, ask)
+	if condition != nil {
+		out.subs = append(out.subs, condition)
 	}
 	return out, nil
 }
 
-// groupNumber reads a group's number, counted from here when it has a sign, or its name.
+// groupNumber resolves a group's name or number. A negative number is relative to the current position.
 func (p *parser) groupNumber(name string) (int, error) {
 	n, err := strconv.Atoi(name)
 	if err != nil {
@@ -134,6 +135,7 @@ func (p *parser) groupNumber(name string) (int, error) {
 	return n, nil
 }
 
+// until consumes and returns the non-empty text before the byte stop, and skips that byte.
 func (p *parser) until(stop byte) (string, error) {
 	end := strings.IndexByte(p.text[p.at:], stop)
 	if end <= 0 {
@@ -164,7 +166,7 @@ func (p *parser) backrefName(name string) (*node, error) {
 
 // flagGroup parses (?i) and (?i-s:...). Settings last to the end of the enclosing group.
 func (p *parser) flagGroup() (*node, error) {
-	on, set := true, p.opt
+	on, opt := true, p.opt
 	for p.more() {
 		c := p.text[p.at]
 		p.at++
@@ -172,21 +174,21 @@ func (p *parser) flagGroup() (*node, error) {
 		case '-':
 			on = false
 		case 'i':
-			set.Caseless = on
+			opt.Caseless = on
 		case 'm':
-			set.Multiline = on
+			opt.Multiline = on
 		case 's':
-			set.DotAll = on
+			opt.DotAll = on
 		case 'x':
-			set.Extended = on
+			opt.Extended = on
 		case 'U':
-			set.Ungreedy = on
+			opt.Ungreedy = on
 		case ')':
-			p.opt = set
+			p.opt = opt
 			return nil, nil
 		case ':':
 			saved := p.opt
-			p.opt = set
+			p.opt = opt
 			n, err := p.closeGroup(&node{kind: kindGroup})
 			p.opt = saved
 			return n, err
@@ -198,7 +200,7 @@ func (p *parser) flagGroup() (*node, error) {
 	return nil, p.fail("missing )")
 }
 
-// escape parses what follows a backslash outside a class.
+// escape parses an escape sequence outside a class, after its backslash.
 func (p *parser) escape() (*node, error) {
 	if !p.more() {
 		return nil, p.fail("backslash at the end")
@@ -255,13 +257,16 @@ func (p *parser) escape() (*node, error) {
 	return p.literal(value), nil
 }
 
-// lineBreak is \R: CRLF or any vertical space, taken whole.
+// lineBreak returns the node for \R: CRLF or any vertical space, matched atomically.
 func lineBreak() *node {
 	var cr, lf byteSet
 	cr.add('\r')
 	lf.add('\n')
 	pair := &node{kind: kindConcat, subs: []*node{{kind: kindSet, set: &cr}, {kind: kindSet, set: &lf}}}
-	return &node{kind: kindAtomic, subs: []*node{{kind: kindAlternate, subs: []*node{pair, {kind: kindSet, set: vertical()}}}}}
+	return &node{
+		kind: kindAtomic,
+		subs: []*node{{kind: kindAlternate, subs: []*node{pair, {kind: kindSet, set: verticalSpaces()}}}},
+	}
 }
 
 // backrefDigits reads \1 … \99; numbers beyond the groups seen so far are octal, as PCRE says.
@@ -278,9 +283,10 @@ func (p *parser) backrefDigits() (*node, bool) {
 	return &node{kind: kindBackref, index: n, fold: p.opt.Caseless}, true
 }
 
+// backrefK parses a back reference by name after \k: <name>, {name} or 'name'.
 func (p *parser) backrefK() (*node, error) {
 	for _, pair := range []string{"<>", "{}", "''"} {
-		if p.take(pair[:1]) {
+		if p.consume(pair[:1]) {
 			name, err := p.until(pair[1])
 			if err != nil {
 				return nil, err
@@ -291,11 +297,13 @@ func (p *parser) backrefK() (*node, error) {
 	return nil, p.fail(`\k without a name`)
 }
 
+// backrefG parses a back reference after \g: a number, or a name or number in braces.
 func (p *parser) backrefG() (*node, error) {
 	var name string
-	if p.take("{") {
+	if p.consume("{") {
 		var err error
-		if name, err = p.until('}'); err != nil {
+		name, err = p.until('}')
+		if err != nil {
 			return nil, err
 		}
 	} else {

@@ -1,110 +1,122 @@
 package pcre
 
-// ahead is what a search going on at a command needs to find: a byte of first, unless it can also come to its end without taking any.
-type ahead struct {
-	first byteSet
-	open  bool
+// firstSet holds the bytes with which a match from a command can begin. If nullable is set, the match can also be
+// empty.
+type firstSet struct {
+	first    byteSet
+	nullable bool
 }
 
-// link finds out what each place asks of the next byte, where several ways meet, and what depends on what groups took.
+// link analyses the code. It computes the first set of each command, and marks the joins (commands with several
+// predecessors) and the contextual commands (those whose outcome depends on captured groups or on a look-behind's
+// position).
 func (c *compiler) link() {
 	for i := range c.list {
-		o := &c.list[i]
-		o.bound = o.do == doBackref || o.do == doWhether || o.do == doArrived
-		c.lead(o.x)
-		c.lead(o.y)
-		if o.do == doSpan || o.do == doAtomic { // from many places
-			c.lead(o.x)
+		cmd := &c.list[i]
+		cmd.contextual = cmd.do == doBackref || cmd.do == doIfGroup || cmd.do == doBehindEnd
+		c.addEdge(cmd.x)
+		c.addEdge(cmd.y)
+		// These reach their successor from many positions, so a second edge makes it a join.
+		if cmd.do == doSpan || cmd.do == doAtomic {
+			c.addEdge(cmd.x)
 		}
 	}
-	look := make([]ahead, len(c.list))
-	for changed := true; changed; { // code is written from its end: only loops need a second round
+	firstSets := make([]firstSet, len(c.list))
+	// Iterate to a fixed point. Code is emitted back to front, so only loops need another pass.
+	for changed := true; changed; {
 		changed = false
 		for i := range c.list {
-			o := &c.list[i]
-			if now := c.ahead(look, o); now != look[i] {
-				look[i], changed = now, true
+			cmd := &c.list[i]
+			if now := c.firstSetOf(firstSets, cmd); now != firstSets[i] {
+				firstSets[i] = now
+				changed = true
 			}
-			inside := (o.do == doAtomic || o.do == doAhead) && c.list[o.n].bound
-			if !o.bound && (inside || o.x != nowhere && c.list[o.x].bound || o.y != nowhere && c.list[o.y].bound) {
-				o.bound, changed = true, true
+			subSearchContextual := (cmd.do == doAtomic || cmd.do == doLookAhead) && c.list[cmd.n].contextual
+			if !cmd.contextual &&
+				(subSearchContextual || cmd.x != noPos && c.list[cmd.x].contextual ||
+					cmd.y != noPos && c.list[cmd.y].contextual) {
+				cmd.contextual = true
+				changed = true
 			}
 		}
 	}
 	shared := map[byteSet]*byteSet{}
-	c.first = look[c.start].asked(shared)
+	c.first = firstSets[c.start].requiredBytes(shared)
 	for i := range c.list {
-		switch o := &c.list[i]; o.do {
+		switch cmd := &c.list[i]; cmd.do {
 		case doSet:
-			o.set = share(*o.set, shared)
+			cmd.set = internSet(*cmd.set, shared)
 		case doFork:
-			o.set, o.other = look[o.x].asked(shared), look[o.y].asked(shared)
+			cmd.set, cmd.other = firstSets[cmd.x].requiredBytes(shared), firstSets[cmd.y].requiredBytes(shared)
 		case doSpan:
-			// Where what follows is nothing the span itself takes, only its full length can lead on.
-			s := &c.spans[o.n]
-			s.set = share(*s.set, shared)
-			if s.follow = look[o.x].asked(shared); s.follow != nil && !s.follow.meets(s.set) {
+			// If no byte that may follow the span is in its set, only the longest run can match.
+			s := &c.spans[cmd.n]
+			s.set = internSet(*s.set, shared)
+			s.follow = firstSets[cmd.x].requiredBytes(shared)
+			if s.follow != nil && !s.follow.intersects(s.set) {
 				s.form = possessive
 			}
 		}
 	}
 }
 
-// lead notes a way to a command.
-func (c *compiler) lead(to int32) {
-	if to != nowhere {
-		o := &c.list[to]
-		o.join, o.reached = o.reached, true
+// addEdge records a predecessor of a command. The second one makes it a join.
+func (c *compiler) addEdge(to int32) {
+	if to != noPos {
+		cmd := &c.list[to]
+		cmd.join = cmd.reached
+		cmd.reached = true
 	}
 }
 
-// ahead gives what o needs to find, as far as that of its successors is known.
-func (c *compiler) ahead(look []ahead, o *command) (a ahead) {
+// firstSetOf computes the first set of cmd from those known so far for its successors.
+func (c *compiler) firstSetOf(firstSets []firstSet, cmd *command) (result firstSet) {
 	follow := func(pc int32) {
-		if pc != nowhere {
-			a.first.addSet(&look[pc].first)
-			a.open = a.open || look[pc].open
+		if pc != noPos {
+			result.first.addSet(&firstSets[pc].first)
+			result.nullable = result.nullable || firstSets[pc].nullable
 		}
 	}
-	switch o.do {
-	case doAccept, doArrived:
-		a.open = true
+	switch cmd.do {
+	case doAccept, doBehindEnd:
+		result.nullable = true
 	case doByte:
-		a.first.add(o.low)
+		result.first.add(cmd.low)
 	case doSet:
-		a.first = *o.set
+		result.first = *cmd.set
 	case doSpan:
-		if s := &c.spans[o.n]; s.max > 0 {
-			a.first = *s.set
+		if s := &c.spans[cmd.n]; s.max > 0 {
+			result.first = *s.set
 		}
-		if c.spans[o.n].min == 0 {
-			follow(o.x)
+		if c.spans[cmd.n].min == 0 {
+			follow(cmd.x)
 		}
 	case doAtomic:
-		if a = look[o.n]; a.open {
-			a.open = false
-			follow(o.x)
+		result = firstSets[cmd.n]
+		if result.nullable {
+			result.nullable = false
+			follow(cmd.x)
 		}
 	case doBackref:
-		follow(o.x)
-		a.first = everything()
+		follow(cmd.x)
+		result.first = everything()
 	default:
-		follow(o.x)
-		follow(o.y)
+		follow(cmd.x)
+		follow(cmd.y)
 	}
-	return a
+	return result
 }
 
-// asked gives the bytes of which one must come, nil when the search may do without.
-func (a *ahead) asked(shared map[byteSet]*byteSet) *byteSet {
-	if a.open || a.first == everything() {
+// requiredBytes returns the bytes of which one must come next, or nil if there is no such restriction.
+func (s *firstSet) requiredBytes(shared map[byteSet]*byteSet) *byteSet {
+	if s.nullable || s.first == everything() {
 		return nil
 	}
-	return share(a.first, shared)
+	return internSet(s.first, shared)
 }
 
-// share keeps one copy of equal sets.
-func share(set byteSet, shared map[byteSet]*byteSet) *byteSet {
+// internSet returns a shared copy of a set.
+func internSet(set byteSet, shared map[byteSet]*byteSet) *byteSet {
 	s, ok := shared[set]
 	if !ok {
 		s = &set

@@ -1,6 +1,6 @@
 package pcre
 
-// kind tells the forms of a node apart.
+// kind is the type of a syntax tree node.
 type kind uint8
 
 const (
@@ -13,19 +13,19 @@ const (
 	kindAtomic
 	kindLook // look-around: ahead or behind, negated or not
 	kindBackref
-	kindBegin     // \A, or ^ without m
-	kindBeginLine // ^ with m
-	kindEnd       // \z, or $ with the end-only flag
-	kindEndLF     // \Z, or $ without m: at the end, or before a last line feed
-	kindEndLine   // $ with m
-	kindWord      // \b
-	kindNotWord   // \B
-	kindStart     // \G
-	kindKeep      // \K
-	kindWhether   // subs[0] when group index has matched, else subs[1]; with index 0 the look-around subs[2] decides
+	kindBegin       // \A, or ^ without m
+	kindBeginLine   // ^ with m
+	kindEnd         // \z, or $ with the end-only flag
+	kindEndLF       // \Z, or $ without m: at the end, or before a last line feed
+	kindEndLine     // $ with m
+	kindWord        // \b
+	kindNotWord     // \B
+	kindStart       // \G
+	kindKeep        // \K
+	kindConditional // subs[0] when group index has matched, else subs[1]; with index 0 the look-around subs[2] decides
 )
 
-// repeatForm is how a repeat gives back what it took.
+// repeatForm is the backtracking behaviour of a repeat.
 type repeatForm uint8
 
 const (
@@ -34,7 +34,7 @@ const (
 	possessive
 )
 
-// noMax is the upper bound of an open repeat.
+// noMax is the upper bound of an unbounded repeat.
 const noMax = -1
 
 type node struct {
@@ -52,7 +52,7 @@ type node struct {
 // widthMax stands for a width without limit.
 const widthMax = 1 << 20
 
-// width is how many bytes n takes, at least and at most.
+// width returns the minimum and maximum number of bytes that n consumes.
 func (n *node) width() (low, high int) {
 	switch n.kind {
 	case kindSet:
@@ -66,17 +66,19 @@ func (n *node) width() (low, high int) {
 		low = widthMax
 		for _, sub := range n.subs {
 			l, h := sub.width()
-			low, high = min(low, l), max(high, h)
+			low = min(low, l)
+			high = max(high, h)
 		}
 	case kindGroup, kindAtomic:
 		return n.subs[0].width()
 	case kindRepeat:
 		l, h := n.subs[0].width()
 		low = l * n.min
-		if high = h * n.max; n.max == noMax && h > 0 {
+		high = h * n.max
+		if n.max == noMax && h > 0 {
 			high = widthMax
 		}
-	case kindBackref, kindWhether:
+	case kindBackref, kindConditional:
 		high = widthMax
 	}
 	return min(low, widthMax), min(high, widthMax)
@@ -95,15 +97,15 @@ func (s *byteSet) addRange(lo, hi byte) {
 	}
 }
 
-func (s *byteSet) addSet(o *byteSet) {
+func (s *byteSet) addSet(set *byteSet) {
 	for i := range s {
-		s[i] |= o[i]
+		s[i] |= set[i]
 	}
 }
 
-// meets tells whether a byte is in both.
-func (s *byteSet) meets(o *byteSet) bool {
-	return s[0]&o[0]|s[1]&o[1]|s[2]&o[2]|s[3]&o[3] != 0
+// intersects reports whether the sets have a byte in common.
+func (s *byteSet) intersects(set *byteSet) bool {
+	return s[0]&set[0]|s[1]&set[1]|s[2]&set[2]|s[3]&set[3] != 0
 }
 
 func (s *byteSet) negate() {
@@ -124,13 +126,14 @@ func (s *byteSet) fold() {
 
 func everything() byteSet { return byteSet{^uint64(0), ^uint64(0), ^uint64(0), ^uint64(0)} }
 
-// single tells whether s holds exactly one byte.
+// single returns the byte of s, and reports whether it is the only one.
 func (s *byteSet) single() (byte, bool) {
 	found, n := byte(0), 0
 	for c := 0; c < 256; c++ {
 		if s.has(byte(c)) {
 			found = byte(c)
-			if n++; n > 1 {
+			n++
+			if n > 1 {
 				return 0, false
 			}
 		}
@@ -159,7 +162,7 @@ func spaces() *byteSet {
 	return &s
 }
 
-func horizontal() *byteSet {
+func horizontalSpaces() *byteSet {
 	var s byteSet
 	s.add('\t')
 	s.add(' ')
@@ -167,7 +170,7 @@ func horizontal() *byteSet {
 	return &s
 }
 
-func vertical() *byteSet {
+func verticalSpaces() *byteSet {
 	var s byteSet
 	s.addRange('\n', '\r')
 	s.add(0x85)
@@ -185,12 +188,13 @@ func classLetter(c byte) (*byteSet, bool) {
 	case 's':
 		s = spaces()
 	case 'h':
-		s = horizontal()
+		s = horizontalSpaces()
 	case 'v':
-		s = vertical()
+		s = verticalSpaces()
 	default:
 		return nil, false
 	}
+	// An upper-case letter negates the class.
 	if c < 'a' {
 		s.negate()
 	}

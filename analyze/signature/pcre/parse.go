@@ -30,7 +30,7 @@ type SyntaxError struct {
 	Reason string
 }
 
-// Error is the reason with its place.
+// Error returns the reason with its offset.
 func (e *SyntaxError) Error() string {
 	return fmt.Sprintf("%s at byte %d of the expression", e.Reason, e.Offset)
 }
@@ -41,7 +41,7 @@ type parser struct {
 	opt      Options
 	depth    int
 	captures int
-	looks    int // look-arounds we are in
+	looks    int // depth of nested look-arounds
 	names    map[string]int
 }
 
@@ -68,7 +68,7 @@ func (p *parser) more() bool { return p.at < len(p.text) }
 
 func (p *parser) has(prefix string) bool { return strings.HasPrefix(p.text[p.at:], prefix) }
 
-func (p *parser) take(prefix string) bool {
+func (p *parser) consume(prefix string) bool {
 	if p.has(prefix) {
 		p.at += len(prefix)
 		return true
@@ -77,7 +77,8 @@ func (p *parser) take(prefix string) bool {
 }
 
 func (p *parser) alternation() (*node, error) {
-	if p.depth++; p.depth > nestingMax {
+	p.depth++
+	if p.depth > nestingMax {
 		return nil, p.fail("groups nest deeper than 100")
 	}
 	saved := p.opt
@@ -89,7 +90,7 @@ func (p *parser) alternation() (*node, error) {
 			return nil, err
 		}
 		branches = append(branches, branch)
-		if !p.take("|") {
+		if !p.consume("|") {
 			break
 		}
 	}
@@ -105,13 +106,13 @@ func (p *parser) concat() (*node, error) {
 		if p.opt.Extended && p.skipExtended() {
 			continue
 		}
-		if p.take(`\Q`) {
+		if p.consume(`\Q`) {
 			if err := p.quoted(out); err != nil {
 				return nil, err
 			}
 			continue
 		}
-		if p.take(`\E`) {
+		if p.consume(`\E`) {
 			continue
 		}
 		n, err := p.atom()
@@ -121,7 +122,8 @@ func (p *parser) concat() (*node, error) {
 		if n == nil {
 			continue
 		}
-		if n, err = p.repeats(n); err != nil {
+		n, err = p.repeats(n)
+		if err != nil {
 			return nil, err
 		}
 		out.subs = append(out.subs, n)
@@ -145,7 +147,7 @@ func (p *parser) skipExtended() bool {
 	return true
 }
 
-// quoted takes everything up to \E as it stands; a repeat after it belongs to its last byte.
+// quoted parses literal text up to \E. A repeat after it applies to its last byte.
 func (p *parser) quoted(out *node) error {
 	end := strings.Index(p.text[p.at:], `\E`)
 	stop := len(p.text)
@@ -180,7 +182,7 @@ func (p *parser) setNode(s *byteSet) *node {
 	return &node{kind: kindSet, set: s}
 }
 
-// atom parses one unit. It returns nil for what leaves no node behind (comments, flag settings).
+// atom parses one unit. It returns nil for comments and flag settings, which produce no node.
 func (p *parser) atom() (*node, error) {
 	c := p.text[p.at]
 	p.at++
@@ -238,9 +240,10 @@ func (p *parser) repeats(n *node) (*node, error) {
 		if p.opt.Ungreedy {
 			form = lazy
 		}
-		if p.take("+") {
+		if p.consume("+") {
 			form = possessive
-		} else if p.take("?") {
+		} else if p.consume("?") {
+			// A trailing ? swaps greedy (0) and lazy (1).
 			form = lazy - form
 		}
 		n = &node{kind: kindRepeat, subs: []*node{n}, min: minimum, max: maximum, form: form}
@@ -250,11 +253,11 @@ func (p *parser) repeats(n *node) (*node, error) {
 
 func (p *parser) quantifier() (minimum, maximum int, ok bool) {
 	switch {
-	case p.take("*"):
+	case p.consume("*"):
 		return 0, noMax, true
-	case p.take("+"):
+	case p.consume("+"):
 		return 1, noMax, true
-	case p.take("?"):
+	case p.consume("?"):
 		return 0, 1, true
 	case !p.has("{"):
 		return 0, 0, false
@@ -269,7 +272,7 @@ func (p *parser) quantifier() (minimum, maximum int, ok bool) {
 	}
 	minimum, err := number(low)
 	if err != nil {
-		return 0, 0, false // PCRE takes { as itself then
+		return 0, 0, false // PCRE then treats { as a literal
 	}
 	switch {
 	case !ranged:
@@ -277,7 +280,8 @@ func (p *parser) quantifier() (minimum, maximum int, ok bool) {
 	case high == "":
 		maximum = noMax
 	default:
-		if maximum, err = number(high); err != nil {
+		maximum, err = number(high)
+		if err != nil {
 			return 0, 0, false
 		}
 	}

@@ -1,13 +1,13 @@
 package pcre
 
-// opcode says what an instruction of a program does.
+// opcode is the operation of an NFA instruction.
 type opcode uint8
 
 const (
 	opMatch  opcode = iota
-	opSet           // takes a byte out of set, goes on at x
-	opSplit         // goes on at x and y
-	opAssert        // goes on at x where the assertion holds
+	opSet           // consumes a byte in set, and continues at x
+	opSplit         // continues at both x and y
+	opAssert        // continues at x if the assertion holds
 )
 
 type instruction struct {
@@ -19,22 +19,24 @@ type instruction struct {
 
 const (
 	programMax = 2000 // instructions
-	// repeatsMax is how often a counted repeat is written out. What asks for more is taken to be open from there on: such a program accepts more than the
-	// expression.
+	// repeatsMax is the most copies to which a counted repeat is expanded. A larger count is treated as unbounded, so
+	// that the program accepts more than the expression.
 	repeatsMax = 64
 )
 
-// program is an expression as a nondeterministic automaton that says whether there is a match. It accepts whatever the expression does; when it is exact, nothing else.
+// program is an expression as an NFA that decides whether there is a match. It accepts every subject that the
+// expression does and, if exact is set, no others.
 type program struct {
-	code     []instruction
-	start    uint16
-	exact    bool
-	anchored bool // a match begins where the search does
-	words    bool // has \b or \B
-	lines    bool // has ^ or $ of lines
-	classes  [256]uint8
-	count    int // of classes; the class of the end of the subject is count
-	tooLarge bool
+	code              []instruction
+	start             uint16
+	exact             bool
+	anchored          bool // a match begins where the search does
+	hasWordAssertions bool // has \b or \B
+	hasLineAssertions bool // has ^ or $ of lines
+	// classes maps each byte to its class; see classify.
+	classes    [256]uint8
+	classCount int // number of byte classes; the end of the subject has the class classCount
+	tooLarge   bool
 }
 
 // newProgram builds the automaton of an expression, nil when it would be too large to be of use.
@@ -58,7 +60,7 @@ func (p *program) add(i instruction) uint16 {
 	return uint16(len(p.code) - 1)
 }
 
-// build adds the instructions of n, which go on at next, and returns where they begin.
+// build adds the instructions of n, which continue at next, and returns their entry point.
 func (p *program) build(n *node, next uint16) uint16 {
 	if p.tooLarge {
 		return 0
@@ -82,10 +84,10 @@ func (p *program) build(n *node, next uint16) uint16 {
 		return p.repeat(n, next)
 	case kindGroup:
 		return p.build(n.subs[0], next)
-	case kindAtomic: // takes less than the group inside it
+	case kindAtomic: // accepts a subset of the group inside it
 		p.exact = false
 		return p.build(n.subs[0], next)
-	case kindBackref: // what it repeats could be anything
+	case kindBackref: // the referenced text could be anything
 		p.exact = false
 		var any byteSet
 		any.negate()
@@ -94,27 +96,29 @@ func (p *program) build(n *node, next uint16) uint16 {
 			p.code[loop].x = p.add(instruction{op: opSet, set: &any, x: loop})
 		}
 		return loop
-	case kindLook, kindStart: // only restrict
+	case kindLook, kindStart: // these only restrict matches
 		p.exact = false
 		return next
 	case kindEndLF:
-		if next != 0 { // something comes behind it: any line feed may be the last
-			p.exact, p.lines = false, true
+		// Instruction 0 is the match. Anything else means that more follows, so any line feed may be the last.
+		if next != 0 {
+			p.exact = false
+			p.hasLineAssertions = true
 			return p.add(instruction{op: opAssert, assert: kindEndLine, x: next})
 		}
 		var lf byteSet
 		lf.add('\n')
 		end := p.add(instruction{op: opAssert, assert: kindEnd, x: next})
 		return p.add(instruction{op: opSplit, x: p.add(instruction{op: opSet, set: &lf, x: end}), y: end})
-	case kindWhether: // takes less than either way without the question
+	case kindConditional: // accepts a subset of its two branches
 		p.exact = false
 		yes := p.build(n.subs[0], next)
 		return p.add(instruction{op: opSplit, x: yes, y: p.build(n.subs[1], next)})
 	case kindWord, kindNotWord:
-		p.words = true
+		p.hasWordAssertions = true
 		return p.add(instruction{op: opAssert, assert: n.kind, x: next})
 	case kindBeginLine, kindEndLine:
-		p.lines = true
+		p.hasLineAssertions = true
 		return p.add(instruction{op: opAssert, assert: n.kind, x: next})
 	case kindBegin, kindEnd:
 		return p.add(instruction{op: opAssert, assert: n.kind, x: next})
@@ -123,10 +127,13 @@ func (p *program) build(n *node, next uint16) uint16 {
 }
 
 func (p *program) repeat(n *node, next uint16) uint16 {
-	sub, low, high := n.subs[0], n.min, n.max
+	sub := n.subs[0]
+	low := n.min
+	high := n.max
 	if low > repeatsMax || high > repeatsMax {
 		p.exact = false
-		low, high = min(low, repeatsMax), noMax
+		low = min(low, repeatsMax)
+		high = noMax
 	}
 	at := next
 	if high == noMax {
@@ -148,7 +155,7 @@ func (p *program) repeat(n *node, next uint16) uint16 {
 	return at
 }
 
-// classify parts the bytes into classes that no instruction tells apart.
+// classify partitions the bytes into classes that no instruction distinguishes.
 func (p *program) classify() {
 	var sets []*byteSet
 	for i := range p.code {
@@ -156,17 +163,17 @@ func (p *program) classify() {
 			sets = append(sets, p.code[i].set)
 		}
 	}
-	if p.words {
+	if p.hasWordAssertions {
 		sets = append(sets, wordBytes())
 	}
-	if p.lines {
+	if p.hasLineAssertions {
 		var lf byteSet
 		lf.add('\n')
 		sets = append(sets, &lf)
 	}
-	p.count = 1
+	p.classCount = 1
 	for _, s := range sets {
-		// Bytes of one class of which only some are in s part.
+		// Split each class of which only some bytes are in s.
 		var inside, outside [256]bool
 		for c := range 256 {
 			if s.has(byte(c)) {
@@ -182,8 +189,8 @@ func (p *program) classify() {
 				continue
 			}
 			if moved[k] == 0 {
-				moved[k] = uint8(p.count)
-				p.count++
+				moved[k] = uint8(p.classCount)
+				p.classCount++
 			}
 			p.classes[c] = moved[k]
 		}

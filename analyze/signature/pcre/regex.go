@@ -2,22 +2,22 @@ package pcre
 
 // Regex is a compiled expression.
 type Regex struct {
-	code     *code
-	floats   bool // see Floats
-	anchored bool // can only match at the start of the subject
-	text     string
-	opt      Options
+	code              *code
+	prefixIndependent bool // see IsPrefixIndependent
+	anchored          bool // can only match at the start of the subject
+	text              string
+	opt               Options
 }
 
 // Scratch holds one goroutine's working memory.
 type Scratch struct {
-	GivenUp  uint64                // searches that ended because the steps were used up, as no match
-	Spent    uint64                // steps of all subjects before the present one
-	automata map[*Regex]*automaton // nil for an expression without
-	cells    int                   // in their tables
-	search   search
-	budget   int  // of the present subject
-	out      bool // it is used up
+	GivenUp   uint64                // searches that ran out of steps, and so reported no match
+	Spent     uint64                // steps of all subjects before the present one
+	automata  map[*Regex]*automaton // nil for an expression that has none
+	cells     int                   // total size of their tables
+	search    search
+	budget    int // of the present subject
+	exhausted bool
 }
 
 const (
@@ -26,11 +26,13 @@ const (
 	stepsPerByte = 4
 )
 
-// Reset gives the budget for a subject of so many bytes, and for all that is done with it until the next Reset.
+// Reset sets the step budget for a subject of the given size. It covers all searches until the next Reset.
 func (s *Scratch) Reset(size int) {
 	s.Spent += uint64(s.budget - max(s.search.steps, 0))
-	s.budget, s.out = stepsBase+stepsPerByte*size, false
-	s.search.steps, s.search.short = s.budget, shortSearch
+	s.budget = stepsBase + stepsPerByte*size
+	s.exhausted = false
+	s.search.steps = s.budget
+	s.search.memoAfter = shortSearch
 }
 
 // Compile compiles an expression. Errors are *SyntaxError.
@@ -43,10 +45,16 @@ func Compile(pattern string, opt Options) (*Regex, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Regex{code: c, floats: !opt.Anchored && !looksLeft(root), anchored: startsAnchored(root), text: pattern, opt: opt}, nil
+	return &Regex{
+		code:              c,
+		prefixIndependent: !opt.Anchored && !dependsOnPrefix(root),
+		anchored:          startsAnchored(root),
+		text:              pattern,
+		opt:               opt,
+	}, nil
 }
 
-// startsAnchored tells whether every way through n begins with the start of the subject.
+// startsAnchored reports whether every alternative of n is anchored at the start of the subject.
 func startsAnchored(n *node) bool {
 	switch n.kind {
 	case kindBegin:
@@ -64,8 +72,8 @@ func startsAnchored(n *node) bool {
 	return false
 }
 
-// looksLeft tells whether something in n depends on what stands before the match.
-func looksLeft(n *node) bool {
+// dependsOnPrefix reports whether any part of n depends on the text before the match.
+func dependsOnPrefix(n *node) bool {
 	switch n.kind {
 	case kindBegin, kindBeginLine, kindWord, kindNotWord, kindStart:
 		return true
@@ -75,22 +83,23 @@ func looksLeft(n *node) bool {
 		}
 	}
 	for _, sub := range n.subs {
-		if looksLeft(sub) {
+		if dependsOnPrefix(sub) {
 			return true
 		}
 	}
 	return false
 }
 
-// Floats tells whether a match depends only on what stands from its beginning on: where there is none in a subject, there is none in any end of it.
-func (r *Regex) Floats() bool { return r.floats }
+// IsPrefixIndependent reports whether a match depends only on the text from its start on. If so, a subject without a
+// match has none in any of its suffixes.
+func (r *Regex) IsPrefixIndependent() bool { return r.prefixIndependent }
 
-// Match tells whether there is a match in subject. It is cheaper than Find.
+// Match reports whether there is a match in subject. It is cheaper than Find.
 func (r *Regex) Match(s *Scratch, subject []byte) bool {
-	if s.spent() {
+	if s.checkExhausted() {
 		return false
 	}
-	switch v, exact := r.look(s, subject, 0); {
+	switch v, exact := r.runAutomaton(s, subject, 0); {
 	case v == cannotMatch:
 		return false
 	case v == canMatch && exact:
@@ -102,42 +111,43 @@ func (r *Regex) Match(s *Scratch, subject []byte) bool {
 
 // Find returns the first match in subject that starts at from or later. Assertions see the whole subject.
 func (r *Regex) Find(s *Scratch, subject []byte, from int) (start, end int, ok bool) {
-	if from > len(subject) || from > 0 && r.anchored || s.spent() {
+	if from > len(subject) || from > 0 && r.anchored || s.checkExhausted() {
 		return 0, 0, false
 	}
-	if v, _ := r.look(s, subject, from); v == cannotMatch {
+	if v, _ := r.runAutomaton(s, subject, from); v == cannotMatch {
 		return 0, 0, false
 	}
 	return r.find(s, subject, from)
 }
 
 func (r *Regex) find(s *Scratch, subject []byte, from int) (start, end int, ok bool) {
-	if s.spent() {
+	if s.checkExhausted() {
 		return 0, 0, false
 	}
-	if start, end, ok = s.search.find(r.code, subject, from, r.anchored || r.opt.Anchored); !ok {
-		s.spent()
+	start, end, ok = s.search.find(r.code, subject, from, r.anchored || r.opt.Anchored)
+	if !ok {
+		s.checkExhausted()
 	}
 	return start, end, ok
 }
 
-// spent tells whether the steps are used up, and counts it the first time.
-func (s *Scratch) spent() bool {
+// checkExhausted reports whether the step budget is used up, and counts that the first time.
+func (s *Scratch) checkExhausted() bool {
 	if s.search.steps > 0 {
 		return false
 	}
-	if !s.out {
-		s.out = true
+	if !s.exhausted {
+		s.exhausted = true
 		s.GivenUp++
 	}
 	return true
 }
 
-// automataMax bounds the expressions of which a Scratch holds automata; they are made anew when there are more.
+// automataMax bounds the automata that a Scratch holds. Beyond it, all are dropped and rebuilt on demand.
 const automataMax = 4096
 
-// look asks the automaton of the expression, made on first use; exact tells that canMatch means a match.
-func (r *Regex) look(s *Scratch, subject []byte, from int) (v verdict, exact bool) {
+// runAutomaton runs the expression's DFA, building it on first use. exact reports that canMatch is a definite match.
+func (r *Regex) runAutomaton(s *Scratch, subject []byte, from int) (v verdict, exact bool) {
 	a, ok := s.automata[r]
 	if !ok {
 		if len(s.automata) >= automataMax || s.cells >= cellsMax {
@@ -158,9 +168,10 @@ func (r *Regex) look(s *Scratch, subject []byte, from int) (v verdict, exact boo
 		return unknown, false
 	}
 	v, read := a.run(s, subject, from)
-	if s.search.steps -= read / scanShare; v == unknown {
+	s.search.steps -= read / bytesPerStep
+	if v == unknown {
 		s.cells -= len(a.table)
-		s.automata[r] = nil // too many states: from now on the search alone
+		s.automata[r] = nil // too many states: use only the backtracking search from here on
 	}
 	return v, a.prog.exact
 }

@@ -2,75 +2,84 @@ package pcre
 
 import "slices"
 
-// The search tries the ways through a code in order and goes back where one fails, as PCRE does, so it finds the same match. What keeps it from taking the
-// time of PCRE's worst cases: a place in the code that failed at a position fails there again, however it is reached. Spans remember a stretch of such
-// positions each, joins share a table that is used once a search has become long (memory.go). What is left is held by a budget of steps.
+// The search tries the alternatives of a compiled expression in order and backtracks on failure, as PCRE does, so it
+// finds the same match. It avoids PCRE's worst cases by memoization: a command that failed at a position fails there
+// again, however it is reached. Each span (a repeat of one byte set) caches a range of such positions. Joins (commands
+// that are reached in several ways) share a table that is used once a search has become long (memo.go). A budget of
+// steps bounds the remaining cases.
+//
+// In a command, do is the operation, x and y are the successors, and n, low and high are operands.
 
-// frame is what to do when the way being tried fails.
+// frame is an entry of the backtracking stack.
 type frame struct {
-	what recourse
+	kind frameKind
 	pc   int32
 	at   int32
 	to   int32
 }
 
-type recourse uint8
+type frameKind uint8
 
 const (
-	tryOther  recourse = iota // go on at pc
-	putBack                   // register pc held at
-	giveBack                  // the span at pc leads nowhere when it ends at at: end it sooner, down to to
-	takeMore                  // end it later, up to to
-	noteFault                 // nothing leads on from pc at at
+	tryOther        frameKind = iota // continue at pc
+	restoreRegister                  // set register pc back to at
+	shortenSpan                      // the span at pc failed with its end at at; try earlier ends, down to to
+	lengthenSpan                     // try later ends, up to to
+	memoizeFailure                   // record that pc fails at at
 )
 
 const (
-	// framesMax bounds the ways that wait to be tried; beyond it the search is given up.
+	// framesMax bounds the backtracking stack. Beyond it, the search is abandoned.
 	framesMax = 1 << 18
-	// framesKept is how many a Scratch keeps from one search to the next.
-	framesKept = 1 << 14
-	// shortSearch is how many steps a search may take before joins are remembered.
+	// maxRetainedFrames is the stack capacity that a Scratch keeps between searches.
+	maxRetainedFrames = 1 << 14
+	// shortSearch is how many steps a search may take before failures at joins are memoized.
 	shortSearch = 2000
-	// scanShare is how many bytes that are only run over cost one step.
-	scanShare = 16
+	// bytesPerStep is how many scanned bytes cost one step.
+	bytesPerStep = 16
 )
 
 // search is the state of one search.
 type search struct {
 	*code
 	data      []byte
-	from      int32 // where the caller asked to begin
-	origin    int32 // where the innermost look-behind was asked
-	steps     int   // left
-	short     int   // steps a search may take before joins are remembered
-	patience  int   // steps left when that begins
+	from      int32 // the caller's start offset
+	origin    int32 // position of the innermost look-behind
+	steps     int   // remaining
+	memoAfter int   // steps before failures at joins are memoized
+	memoBelow int   // remaining steps at which that begins
 	frames    []frame
 	registers []int32
-	runs      []run
-	faults    faults
+	runs      []spanState
+	failures  failureTable
 }
 
 // find looks for the first match that begins at from or later.
 func (s *search) find(c *code, data []byte, from int, anchored bool) (start, end int, ok bool) {
-	s.code, s.data, s.from = c, data, int32(from)
-	s.patience = s.steps - s.short
+	s.code = c
+	s.data = data
+	s.from = int32(from)
+	s.memoBelow = s.steps - s.memoAfter
 	s.frames = s.frames[:0]
-	s.registers = fill(s.registers, c.registers, nowhere)
-	s.runs = fill(s.runs, len(c.spans), run{from: nowhere, faultFrom: 1})
-	s.faults.begin()
-	for at := from; at <= len(data)-c.least; at++ {
+	s.registers = fill(s.registers, c.registers, noPos)
+	s.runs = fill(s.runs, len(c.spans), spanState{from: noPos, failFrom: 1})
+	s.failures.begin()
+	for at := from; at <= len(data)-c.minLen; at++ {
+		// Skip the bytes with which no match can begin.
 		if c.first != nil {
 			skipped := at
 			for at < len(data) && !c.first.has(data[at]) {
 				at++
 			}
-			if s.steps -= (at - skipped) / scanShare; at == len(data) || anchored && at > from {
+			s.steps -= (at - skipped) / bytesPerStep
+			if at == len(data) || anchored && at > from {
 				break
 			}
 		}
 		if end, ok := s.run(c.start, int32(at)); ok {
 			start = at
-			if kept := s.registers[keepAt]; kept != nowhere {
+			// \K moves the reported start of the match.
+			if kept := s.registers[keepAt]; kept != noPos {
 				start = int(kept)
 			}
 			return start, int(end), true
@@ -79,13 +88,13 @@ func (s *search) find(c *code, data []byte, from int, anchored bool) (start, end
 			break
 		}
 	}
-	if cap(s.frames) > framesKept {
+	if cap(s.frames) > maxRetainedFrames {
 		s.frames = nil
 	}
 	return 0, 0, false
 }
 
-// fill gives list n elements of value.
+// fill returns list resized to n copies of value.
 func fill[T any](list []T, n int, value T) []T {
 	list = slices.Grow(list[:0], n)[:n]
 	for i := range list {
@@ -94,64 +103,72 @@ func fill[T any](list []T, n int, value T) []T {
 	return list
 }
 
-// run goes through the code from pc on until it accepts. Frames it leaves behind then belong to the caller: they undo what registers hold and try other ways.
+// run executes the code from pc until it accepts. The frames that it leaves on the stack then belong to the caller,
+// which may use them to restore registers and try other alternatives.
 func (s *search) run(pc, at int32) (end int32, ok bool) {
 	base, data := len(s.frames), s.data
 	for {
-		if s.steps--; s.steps <= 0 {
+		s.steps--
+		if s.steps <= 0 {
 			return 0, false
 		}
-		o := &s.list[pc]
-		next := int32(nowhere)
-		if o.join && s.steps < s.patience && !s.remember(o, pc, at) {
-			if pc, at, ok = s.back(base); !ok {
+		cmd := &s.list[pc]
+		next := int32(noPos)
+		if cmd.join && s.steps < s.memoBelow && !s.shouldTry(cmd, pc, at) {
+			pc, at, ok = s.backtrack(base)
+			if !ok {
 				return 0, false
 			}
 			continue
 		}
-		switch o.do {
+		switch cmd.do {
 		case doAccept:
 			return at, true
 		case doByte:
-			if int(at) < len(data) && data[at] == o.low {
-				next = o.x
+			if int(at) < len(data) && data[at] == cmd.low {
+				next = cmd.x
 				at++
 			}
 		case doSet:
-			if int(at) < len(data) && o.set.has(data[at]) {
-				next = o.x
+			if int(at) < len(data) && cmd.set.has(data[at]) {
+				next = cmd.x
 				at++
 			}
 		case doSpan:
-			if to, ok := s.span(o, pc, at); ok {
-				next, at = o.x, to
+			if to, ok := s.span(cmd, pc, at); ok {
+				next = cmd.x
+				at = to
 			}
 		case doFork:
-			if o.set == nil || int(at) < len(data) && o.set.has(data[at]) {
-				next = o.x
+			// set and other, if not nil, hold the bytes with which the branches x and y can begin. If both are
+			// possible, x is tried first.
+			if cmd.set == nil || int(at) < len(data) && cmd.set.has(data[at]) {
+				next = cmd.x
 			}
-			if o.other == nil || int(at) < len(data) && o.other.has(data[at]) {
-				if next != nowhere {
-					s.push(frame{tryOther, o.y, at, 0})
+			if cmd.other == nil || int(at) < len(data) && cmd.other.has(data[at]) {
+				if next != noPos {
+					s.push(frame{tryOther, cmd.y, at, 0})
 				} else {
-					next = o.y
+					next = cmd.y
 				}
 			}
-		case doArrived:
+		case doBehindEnd:
 			if at == s.origin {
 				return at, true
 			}
 		default:
 			var to int32
-			if to, next = s.rare(o, at); next != nowhere {
+			to, next = s.runRareCommand(cmd, at)
+			if next != noPos {
 				at = to
 			}
 		}
-		if next != nowhere {
+		if next != noPos {
 			pc = next
 			continue
 		}
-		if pc, at, ok = s.back(base); !ok {
+		pc, at, ok = s.backtrack(base)
+		if !ok {
 			return 0, false
 		}
 	}
@@ -165,29 +182,29 @@ func (s *search) push(f frame) {
 	s.frames = append(s.frames, f)
 }
 
-// put writes a register; going back undoes it.
-func (s *search) put(register, value int32) {
-	s.push(frame{putBack, register, s.registers[register], 0})
+// setRegister writes a register. Backtracking restores it.
+func (s *search) setRegister(register, value int32) {
+	s.push(frame{restoreRegister, register, s.registers[register], 0})
 	s.registers[register] = value
 }
 
-// back takes up the last way that was left open since base.
-func (s *search) back(base int) (pc, at int32, ok bool) {
+// backtrack resumes the most recent alternative pushed since base.
+func (s *search) backtrack(base int) (pc, at int32, ok bool) {
 	for len(s.frames) > base {
 		top := len(s.frames) - 1
 		f := s.frames[top]
 		s.frames = s.frames[:top]
-		switch f.what {
+		switch f.kind {
 		case tryOther:
 			return f.pc, f.at, true
-		case putBack:
+		case restoreRegister:
 			s.registers[f.pc] = f.at
-		case noteFault:
+		case memoizeFailure:
 			if s.steps > 0 {
-				s.faults.add(s.place(&s.list[f.pc], f.pc, f.at))
+				s.failures.add(s.stateKey(&s.list[f.pc], f.pc, f.at))
 			}
 		default:
-			if at, ok := s.again(f); ok {
+			if at, ok := s.retrySpan(f); ok {
 				return s.list[f.pc].x, at, true
 			}
 		}
@@ -195,100 +212,105 @@ func (s *search) back(base int) (pc, at int32, ok bool) {
 	return 0, 0, false
 }
 
-// rare runs the commands that few expressions have. It returns where to go on, nowhere when the way fails.
-func (s *search) rare(o *command, at int32) (to int32, next int32) {
-	next = o.x
-	switch o.do {
+// runRareCommand runs the commands that few expressions have. It returns the new position and the next command, which
+// is noPos on failure.
+func (s *search) runRareCommand(cmd *command, at int32) (to int32, next int32) {
+	next = cmd.x
+	switch cmd.do {
 	case doAssert:
-		if !s.holds(kind(o.low), at) {
-			return at, nowhere
+		if !s.holds(kind(cmd.low), at) {
+			return at, noPos
 		}
-	case doNote:
-		s.put(o.n, at)
+	case doSave:
+		s.setRegister(cmd.n, at)
 	case doClose:
-		s.put(o.n+groupBegin, s.registers[o.n+groupOpen])
-		s.put(o.n+groupEnd, at)
-	case doAgain:
-		if s.registers[o.n] == at {
-			next = o.y
+		s.setRegister(cmd.n+groupBegin, s.registers[cmd.n+groupOpen])
+		s.setRegister(cmd.n+groupEnd, at)
+	case doLoopCheck:
+		if s.registers[cmd.n] == at {
+			next = cmd.y
 		}
 	case doBackref:
-		return s.backref(o, at)
-	case doWhether:
-		if s.registers[o.n+groupEnd] == nowhere {
-			next = o.y
+		return s.backref(cmd, at)
+	case doIfGroup:
+		if s.registers[cmd.n+groupEnd] == noPos {
+			next = cmd.y
 		}
 	case doAtomic:
 		base := len(s.frames)
-		end, ok := s.run(o.n, at)
+		end, ok := s.run(cmd.n, at)
 		if !ok {
-			return at, nowhere
+			return at, noPos
 		}
-		s.decide(base)
+		s.commit(base)
 		return end, next
-	case doAhead:
+	case doLookAhead:
 		base := len(s.frames)
-		if _, ok := s.run(o.n, at); !ok {
-			return at, o.y
+		if _, ok := s.run(cmd.n, at); !ok {
+			return at, cmd.y
 		}
-		s.decide(base)
-	case doBehind:
-		if !s.behind(o, at) {
-			next = o.y
+		s.commit(base)
+	case doLookBehind:
+		if !s.matchBehind(cmd, at) {
+			next = cmd.y
 		}
 	}
 	return at, next
 }
 
-// behind tells whether a look-behind matches what ends at at.
-func (s *search) behind(o *command, at int32) bool {
-	outer, base, found := s.origin, len(s.frames), false
+// matchBehind reports whether a look-behind matches text that ends at at.
+func (s *search) matchBehind(cmd *command, at int32) bool {
+	outer := s.origin
+	base := len(s.frames)
+	found := false
 	s.origin = at
-	for width := int32(o.low); width <= min(int32(o.high), at) && !found; width++ {
-		_, found = s.run(o.n, at-width)
+	for width := int32(cmd.low); width <= min(int32(cmd.high), at) && !found; width++ {
+		_, found = s.run(cmd.n, at-width)
 	}
 	s.origin = outer
 	if found {
-		s.decide(base)
+		s.commit(base)
 	}
 	return found
 }
 
-// decide drops the ways left open since base; what registers held stays known.
-func (s *search) decide(base int) {
+// commit drops the alternatives pushed since base, but keeps the frames that restore registers.
+func (s *search) commit(base int) {
 	kept := s.frames[:base]
 	for _, f := range s.frames[base:] {
-		if f.what == putBack {
+		if f.kind == restoreRegister {
 			kept = append(kept, f)
 		}
 	}
 	s.frames = kept
 }
 
-func (s *search) backref(o *command, at int32) (to int32, next int32) {
-	from, end := s.registers[o.n+groupBegin], s.registers[o.n+groupEnd]
-	if end == nowhere || int(at+end-from) > len(s.data) {
-		return at, nowhere
+func (s *search) backref(cmd *command, at int32) (to int32, next int32) {
+	from := s.registers[cmd.n+groupBegin]
+	end := s.registers[cmd.n+groupEnd]
+	if end == noPos || int(at+end-from) > len(s.data) {
+		return at, noPos
 	}
-	s.steps -= int(end-from) / scanShare
+	s.steps -= int(end-from) / bytesPerStep
 	for i, c := range s.data[from:end] {
 		d := s.data[int(at)+i]
-		if c != d && (o.low == 0 || !isLetter(c) || c|0x20 != d|0x20) {
-			return at, nowhere
+		// A non-zero cmd.low means that case is ignored.
+		if c != d && (cmd.low == 0 || !isLetter(c) || c|0x20 != d|0x20) {
+			return at, noPos
 		}
 	}
-	return at + end - from, o.x
+	return at + end - from, cmd.x
 }
 
 func isLetter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' }
 
-// holds tells whether an assertion holds at a position.
+// holds reports whether an assertion holds at a position.
 func (s *search) holds(assert kind, at int32) bool {
 	data, size := s.data, int32(len(s.data))
 	switch assert {
 	case kindBegin:
 		return at == 0
-	case kindBeginLine: // not behind a line feed that ends the subject
+	case kindBeginLine: // not after a line feed that ends the subject
 		return at == 0 || at < size && data[at-1] == '\n'
 	case kindEnd:
 		return at == size

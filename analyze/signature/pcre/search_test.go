@@ -12,7 +12,14 @@ import (
 
 func options(flags string) Options {
 	has := func(flag string) bool { return strings.Contains(flags, flag) }
-	return Options{Caseless: has("i"), Multiline: has("m"), DotAll: has("s"), Anchored: has("A"), DollarEnd: has("E"), Ungreedy: has("G")}
+	return Options{
+		Caseless:  has("i"),
+		Multiline: has("m"),
+		DotAll:    has("s"),
+		Anchored:  has("A"),
+		DollarEnd: has("E"),
+		Ungreedy:  has("G"),
+	}
 }
 
 // TestPCRE2 compares with what PCRE2 itself found.
@@ -60,7 +67,8 @@ func TestPCRE2(t *testing.T) {
 func draw(rng *rand.Rand, depth int) string {
 	atom := func() string {
 		list := []string{
-			"a", "b", "ab", ".", "[ab]", "[^a]", `\w`, `\W`, `\s`, `\n`, `\xff`, `^`, `$`, `\b`, `\B`, `\A`, `\z`, `\Z`, `\G`, `\R`, "",
+			"a", "b", "ab", ".", "[ab]", "[^a]", `\w`, `\W`, `\s`, `\n`,
+			`\xff`, `^`, `$`, `\b`, `\B`, `\A`, `\z`, `\Z`, `\G`, `\R`, "",
 			`(?=a)`, `(?!b)`, `(?<=b)`, `(?<!a)`, `(?=.*b)`, "a*", "b+?", "[ab]{1,2}", ".*", `\w++`, "[^b]*?",
 		}
 		return list[rng.IntN(len(list))]
@@ -96,12 +104,13 @@ func drawSubject(rng *rand.Rand, size int) []byte {
 	return subject
 }
 
-// compare holds the automaton and a search that remembers everything against one that remembers nothing. It tells whether the automaton was certain.
+// compare holds the automaton and a search that remembers everything against one that remembers nothing. It tells
+// whether the automaton was certain.
 func compare(t *testing.T, r *Regex, s *Scratch, subject []byte, from int) (exact bool) {
 	t.Helper()
 	search := func(short int) (start, end int, ok bool) {
 		s.Reset(len(subject))
-		s.search.short = short
+		s.search.memoAfter = short
 		return r.find(s, subject, from)
 	}
 	given := s.GivenUp
@@ -110,9 +119,10 @@ func compare(t *testing.T, r *Regex, s *Scratch, subject []byte, from int) (exac
 		return false
 	}
 	if start2, end2, ok := search(0); ok != want || start2 != start || end2 != end {
-		t.Fatalf("%q %+v on %q from %d: %d-%d %v, when it remembers all that failed %d-%d %v", r.text, r.opt, subject, from, start, end, want, start2, end2, ok)
+		t.Fatalf("%q %+v on %q from %d: %d-%d %v, when it remembers all that failed %d-%d %v", r.text, r.opt, subject,
+			from, start, end, want, start2, end2, ok)
 	}
-	switch v, exact := r.look(s, subject, from); {
+	switch v, exact := r.runAutomaton(s, subject, from); {
 	case v == cannotMatch && want:
 		t.Fatalf("%q %+v on %q from %d: refused by the automaton, but it matches", r.text, r.opt, subject, from)
 	case v == canMatch && exact && !want:
@@ -128,7 +138,13 @@ func TestDrawn(t *testing.T) {
 	exact := 0
 	var s Scratch
 	for range 5000 {
-		opt := Options{Multiline: rng.IntN(2) == 0, DotAll: rng.IntN(2) == 0, Caseless: rng.IntN(3) == 0, Anchored: rng.IntN(8) == 0, DollarEnd: rng.IntN(4) == 0}
+		opt := Options{
+			Multiline: rng.IntN(2) == 0,
+			DotAll:    rng.IntN(2) == 0,
+			Caseless:  rng.IntN(3) == 0,
+			Anchored:  rng.IntN(8) == 0,
+			DollarEnd: rng.IntN(4) == 0,
+		}
 		r, err := Compile(draw(rng, 3), opt)
 		if err != nil {
 			continue
@@ -187,7 +203,8 @@ func TestCost(t *testing.T) {
 	f(`(a+)=\1;`, "a", 10)
 }
 
-// TestBudget checks that a search that would take too long ends as no match, is counted, and ends at the same place each time.
+// TestBudget checks that a search that would take too long ends as no match, is counted, and ends at the same place
+// each time.
 func TestBudget(t *testing.T) {
 	r, err := Compile(`(\w+)\w*(\w+)\w*\2\w*\1!`, Options{})
 	if err != nil {
@@ -209,7 +226,8 @@ func TestBudget(t *testing.T) {
 	}
 }
 
-// TestAutomatonGivesUp has a subject on which the automaton needs a new state nearly every byte: it must fall back, not grow or err.
+// TestAutomatonGivesUp has a subject on which the automaton needs a new state nearly every byte: it must fall back, not
+// grow or err.
 func TestAutomatonGivesUp(t *testing.T) {
 	r, err := Compile(`a[ab]{60}c`, Options{})
 	if err != nil {
@@ -264,7 +282,15 @@ func FuzzCompare(f *testing.F) {
 	f.Add(`(?>(a*)\1(?:\G|\w))(ab)+`, []byte("b_baba_"), byte(0), byte(1))
 	f.Add(`((?:a?b??)*|c)+?(?(1)\1|d)`, []byte("abcabd"), byte(1), byte(0))
 	f.Fuzz(func(t *testing.T, pattern string, subject []byte, flags, from byte) {
-		opt := Options{Caseless: flags&1 != 0, Multiline: flags&2 != 0, DotAll: flags&4 != 0, Extended: flags&8 != 0, Anchored: flags&16 != 0, DollarEnd: flags&32 != 0, Ungreedy: flags&64 != 0}
+		opt := Options{
+			Caseless:  flags&1 != 0,
+			Multiline: flags&2 != 0,
+			DotAll:    flags&4 != 0,
+			Extended:  flags&8 != 0,
+			Anchored:  flags&16 != 0,
+			DollarEnd: flags&32 != 0,
+			Ungreedy:  flags&64 != 0,
+		}
 		r, err := Compile(pattern, opt)
 		if err != nil || len(subject) > 4096 {
 			return
@@ -281,7 +307,12 @@ func FuzzCompare(f *testing.F) {
 
 func BenchmarkMatch(b *testing.B) {
 	subject := []byte(strings.Repeat("GET /index.html?q=alpha&lang=en HTTP/1.1\r\nHost: www.example.com\r\n", 20))
-	for _, pattern := range []string{`=.+?(?:on(?:focus|blur)|s(?:cript|tyle=))`, `(?:x|y)z[0-9]{4}`, `[a-z]+\d{3}[a-z]+q`, `(\w)=\1\1`} {
+	for _, pattern := range []string{
+		`=.+?(?:on(?:focus|blur)|s(?:cript|tyle=))`,
+		`(?:x|y)z[0-9]{4}`,
+		`[a-z]+\d{3}[a-z]+q`,
+		`(\w)=\1\1`,
+	} {
 		r, err := Compile(pattern, Options{Caseless: true})
 		if err != nil {
 			b.Fatal(err)

@@ -4,23 +4,25 @@ import "fengsui/analyze/signature/prefilter/vector"
 
 // Hits collects the identifiers a scan finds, each once.
 type Hits struct {
-	IDs    []uint32
-	Tried  uint64 // patterns compared, in all scans
-	stamp  []uint32
-	round  uint32
-	done   [16]exhausted
-	blocks [vector.BlocksMax]uint16 // hits of the blocks being scanned
-	space  *workspace               //nolint:unused // of accelerators, which builds with the tag hyperscan have
+	IDs   []uint32
+	Tried uint64 // patterns compared, in all scans
+	// stamp[id] equals round if id has been added. Reset increments round, so it need not clear stamp.
+	stamp     []uint32
+	round     uint32
+	exhausted [16]exhaustedWindow
+	blocks    [vector.BlocksMax]uint16 // hits of the blocks being scanned
+	space     *workspace               //nolint:unused // of accelerators, which builds with the tag hyperscan have
 }
 
-// exhausted is a window all of whose patterns have been found: hostile bytes repeat one that hundreds of rules share.
-type exhausted struct {
+// exhaustedWindow records a window whose patterns have all been found, so that it can be skipped. Hostile input may
+// repeat a window that hundreds of rules share.
+type exhaustedWindow struct {
 	first *window
 	round uint32
 }
 
-// worthNoting is how many patterns a window must have for that.
-const worthNoting = 4
+// minPatternsToMemoize is the number of patterns from which a window is recorded as exhausted.
+const minPatternsToMemoize = 4
 
 // Reset empties h for identifiers below n.
 func (h *Hits) Reset(n int) {
@@ -28,11 +30,12 @@ func (h *Hits) Reset(n int) {
 	if len(h.stamp) < n {
 		h.stamp = make([]uint32, n)
 		h.round = 0
-		clear(h.done[:])
+		clear(h.exhausted[:])
 	}
-	if h.round++; h.round == 0 {
+	h.round++
+	if h.round == 0 {
 		clear(h.stamp)
-		clear(h.done[:])
+		clear(h.exhausted[:])
 		h.round = 1
 	}
 }
@@ -45,5 +48,5 @@ func (h *Hits) Add(id uint32) {
 	}
 }
 
-// Has tells whether id has been added since Reset.
+// Has reports whether id has been added since Reset.
 func (h *Hits) Has(id uint32) bool { return h.stamp[id] == h.round }

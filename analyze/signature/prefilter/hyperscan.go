@@ -51,28 +51,31 @@ import (
 	"unsafe"
 )
 
-// Parted tells that fewer patterns are found faster, so that it pays to make tables for parts of them. Here it does not: compiling a database takes some 20 ms, and a search hardly
-// depends on how many patterns it has.
+// Parted reports whether smaller tables are faster, so that it pays to build tables for subsets of the patterns. With
+// Hyperscan it does not: compiling a database takes about 20 ms, and search time hardly depends on the number of
+// patterns.
 const Parted = false
 
-// accelerator is a Hyperscan (or Vectorscan) database of the patterns of a zone. It finds what the tables find.
+// accelerator is a Hyperscan (or Vectorscan) database of the patterns of a zone. It finds the same matches as the
+// tables.
 type accelerator struct {
 	db       *C.hs_database_t
 	patterns *C.bounds
 	count    int
 }
 
-// workspace is what the accelerators of one goroutine's scans need.
+// workspace is the scratch memory for the accelerator scans of one goroutine.
 type workspace struct {
-	scratch  **C.hs_scratch_t // in C memory: the library puts a larger one in its place
+	scratch  **C.hs_scratch_t // in C memory, because the library replaces it with a larger one
 	searches map[*accelerator]*C.search
 	padded   []byte
 }
 
-// overread is the widest vector. Hyperscan 5.4.0 reads past the end of some buffers, which is a crash where the next page is not mapped.
+// overread is the size of the widest vector. Hyperscan 5.4.0 reads past the end of some buffers, which crashes if the
+// next page is not mapped.
 const overread = 64
 
-// readable returns data, or a copy with room behind it if data ends near the end of a page.
+// readable returns data, or a padded copy if data ends near the end of a page.
 func (w *workspace) readable(data []byte) []byte {
 	const smallestPage = 4096
 	end := uintptr(unsafe.Pointer(unsafe.SliceData(data))) + uintptr(len(data))
@@ -83,10 +86,10 @@ func (w *workspace) readable(data []byte) []byte {
 	return w.padded
 }
 
-// acceleratedMin is how short a buffer may be before a call into C costs more than it saves.
+// acceleratedMin is the buffer size below which a call into C costs more than it saves.
 const acceleratedMin = 64
 
-// newAccelerator compiles a database; nil when the library refuses (the tables do the work then).
+// newAccelerator compiles a database. It returns nil if the library fails, and the tables are then used instead.
 func newAccelerator(patterns []pattern) *accelerator {
 	n := len(patterns)
 	texts := make([]*C.char, n)
@@ -99,16 +102,22 @@ func newAccelerator(patterns []pattern) *accelerator {
 	for i, p := range patterns {
 		texts[i] = (*C.char)(C.CBytes([]byte(p.lower)))
 		lengths[i], flags[i], ids[i] = C.size_t(len(p.lower)), C.HS_FLAG_CASELESS, C.uint(i)
-		bounds[i] = C.bounds{id: C.uint(p.id), length: C.uint(len(p.lower)), from: C.longlong(p.from), to: C.longlong(p.to)}
+		bounds[i] = C.bounds{
+			id:     C.uint(p.id),
+			length: C.uint(len(p.lower)),
+			from:   C.longlong(p.from),
+			to:     C.longlong(p.to),
+		}
 		if p.to == noBound {
 			bounds[i].to = -1
 		}
 	}
-	// The list of texts lives in C memory: C may not be handed Go memory that holds pointers to more.
+	// The list of texts is in C memory, because C must not be passed Go memory that contains pointers.
 	list := C.calloc(C.size_t(n), C.size_t(unsafe.Sizeof(texts[0])))
 	copy(unsafe.Slice((**C.char)(list), n), texts)
 	var problem *C.hs_compile_error_t
-	code := C.hs_compile_lit_multi((**C.char)(list), &flags[0], &ids[0], &lengths[0], C.uint(n), C.HS_MODE_BLOCK, nil, &a.db, &problem)
+	code := C.hs_compile_lit_multi((**C.char)(list), &flags[0], &ids[0], &lengths[0], C.uint(n), C.HS_MODE_BLOCK, nil,
+		&a.db, &problem)
 	for _, t := range texts {
 		C.free(unsafe.Pointer(t))
 	}
@@ -121,7 +130,7 @@ func newAccelerator(patterns []pattern) *accelerator {
 	return a
 }
 
-// scan is zone.scan; false leaves it to the tables.
+// scan implements zone.scan. It returns false if the tables must be used instead.
 func (a *accelerator) scan(data []byte, anchor, seen int, h *Hits) bool {
 	if len(data) < acceleratedMin {
 		return false
@@ -136,7 +145,8 @@ func (a *accelerator) scan(data []byte, anchor, seen int, h *Hits) bool {
 		}
 	}
 	data = h.space.readable(data)
-	code := C.run(a.db, (*C.char)(unsafe.Pointer(unsafe.SliceData(data))), C.uint(len(data)), *h.space.scratch, s, C.longlong(anchor), C.longlong(seen))
+	code := C.run(a.db, (*C.char)(unsafe.Pointer(unsafe.SliceData(data))), C.uint(len(data)), *h.space.scratch, s,
+		C.longlong(anchor), C.longlong(seen))
 	runtime.KeepAlive(a)
 	if code != C.HS_SUCCESS {
 		return false
@@ -149,7 +159,10 @@ func (a *accelerator) scan(data []byte, anchor, seen int, h *Hits) bool {
 
 func newWorkspace() *workspace {
 	var none *C.hs_scratch_t
-	w := &workspace{scratch: (**C.hs_scratch_t)(C.calloc(1, C.size_t(unsafe.Sizeof(none)))), searches: map[*accelerator]*C.search{}}
+	w := &workspace{
+		scratch:  (**C.hs_scratch_t)(C.calloc(1, C.size_t(unsafe.Sizeof(none)))),
+		searches: map[*accelerator]*C.search{},
+	}
 	runtime.AddCleanup(w, func(cell **C.hs_scratch_t) {
 		C.hs_free_scratch(*cell)
 		C.free(unsafe.Pointer(cell))
@@ -157,7 +170,7 @@ func newWorkspace() *workspace {
 	return w
 }
 
-// add makes room for the scans of a database; nil when there is none.
+// add allocates the state for scanning with a database. It returns nil if that fails.
 func (w *workspace) add(a *accelerator) *C.search {
 	if C.hs_alloc_scratch(a.db, w.scratch) != C.HS_SUCCESS {
 		return nil

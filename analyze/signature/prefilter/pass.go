@@ -6,27 +6,32 @@ import (
 	"slices"
 )
 
-// pass finds the patterns of one step. It holds no pointers but to its parts: there are hundreds of tables, and whoever collects garbage goes by them.
+// pass is one sweep over a buffer, which finds the patterns of one step of the plan. It hashes a window of two to four
+// bytes at every stride-th position, and tests the hash against a bit table. It holds no pointers except to its own
+// slices, because there are hundreds of tables and the garbage collector scans every pointer.
 type pass struct {
-	window, stride int
-	reach          int      // bytes that must be there for a look at a position
-	before, after  bool     // some windows begin a byte before their pattern, or end a byte after it
-	mask           uint32   // of the window's bytes in a little-endian load
-	shift          uint     // see place
-	bits           []uint32 // two for each window
-	marks          []uint64 // a bit for each window, marksPerSlot times as many as slots: small enough to stay in the cache
-	markShift      uint
-	slots          []slot // open addressing by folded window
-	slotMask       uint32
-	windows        []window // grouped by slot
+	window, stride              int
+	reach                       int      // bytes needed to examine a position
+	wildcardFirst, wildcardLast bool     // some windows begin a byte before their pattern, or end a byte after it
+	mask                        uint32   // selects the window's bytes in a little-endian load
+	shift                       uint     // see bitPositions
+	bits                        []uint32 // the bit table, with two bits set for each window
+	// marks is a second filter, with one bit set for each window. It has marksPerSlot bits per slot, which is small
+	// enough to stay in the cache.
+	marks     []uint64
+	markShift uint
+	slots     []slot // open addressing by folded window
+	slotMask  uint32
+	windows   []window // grouped by slot
 	literals
 }
 
-// literals are the needles that windows belong to.
+// literals holds the needles to which windows belong. A needle is a pattern's text and bounds; equal patterns share
+// one.
 type literals struct {
-	needles []packed
-	text    string   // of all of them
-	ids     []uint32 // of the patterns that ask for each
+	needles []packedNeedle
+	text    string   // all needles, concatenated
+	ids     []uint32 // of the patterns that use each needle
 }
 
 type slot struct {
@@ -34,31 +39,33 @@ type slot struct {
 	start uint32 // first window, plus one; 0 for an empty slot
 }
 
-// window is a place in a needle, -1 for one that begins a byte before it.
+// window is a position in a needle. Its offset is -1 if it begins one byte before the needle.
 type window struct {
-	needle uint32 // its number, with lastWindow at the last of a slot
+	needle uint32 // index, with lastWindow set in the last window of a slot
 	offset int32
-	// Four other bytes of the needle, folded, and how far from the window they lie: they end most comparisons before the needle is fetched. 0: it is too short.
+	// witness holds four other folded bytes of the needle, and witnessAt their distance from the window. They end most
+	// comparisons before the needle is fetched. witness is 0 if the needle is too short.
 	witness   uint32
 	witnessAt int32
 }
 
 const lastWindow = 1 << 31
 
-// newWindow takes for witness the end of the needle that is farther from the window.
+// newWindow uses as witness the end of the needle that is farther from the window.
 func newWindow(needle uint32, lower string, offset int) window {
 	w := window{needle: needle, offset: int32(offset)}
 	if at := len(lower) - 4; at >= 0 {
 		if 2*offset > at {
 			at = 0
 		}
-		w.witness, w.witnessAt = key(lower, at, 4), int32(at-offset)
+		w.witness = key(lower, at, 4)
+		w.witnessAt = int32(at - offset)
 	}
 	return w
 }
 
-// packed is a needle as literals keep it.
-type packed struct {
+// packedNeedle is a needle as stored in literals.
+type packedNeedle struct {
 	text, size uint32 // in literals.text
 	from, to   int32
 	ids, count uint32 // in literals.ids
@@ -67,13 +74,14 @@ type packed struct {
 func buildPass(s step) pass {
 	p := pass{window: s.window, stride: s.stride, reach: s.window, mask: uint32(uint64(1)<<(8*s.window) - 1)}
 	needles := p.merge(s.patterns)
-	used := newTally(s.stride * len(needles))
+	used := newWindowCounter(s.stride * len(needles))
 	windows := make([]window, 0, s.stride*len(needles))
-	order := make([]uint64, 0, s.stride*len(needles)) // folded window, number in windows
+	// the folded window in the upper 32 bits, its index in windows in the lower
+	order := make([]uint64, 0, s.stride*len(needles))
 	// Long patterns have the most freedom: place the short ones first, so that the others can avoid their windows.
 	for _, n := range byLength(needles) {
 		lower := needles[n].lower
-		at, _ := p.rarest(lower, used)
+		at, _ := p.rarestWindows(lower, used)
 		for i := at; i < at+s.stride; i++ {
 			key := key(lower, i, p.window)
 			used.add(key)
@@ -97,43 +105,43 @@ func buildPass(s step) pass {
 	return p
 }
 
-// merge fills needles, text and ids: patterns that ask for the same become one.
-func (p *literals) merge(patterns []pattern) (needles []needle) {
-	number := make(map[needle]uint32, len(patterns))
-	of := make([]uint32, len(patterns))
+// merge fills needles, text and ids. Patterns with the same needle share one entry.
+func (l *literals) merge(patterns []pattern) (needles []needle) {
+	indexByNeedle := make(map[needle]uint32, len(patterns))
+	needleOfPattern := make([]uint32, len(patterns))
 	needles = make([]needle, 0, len(patterns))
 	size := 0
 	for i := range patterns {
-		n, ok := number[patterns[i].needle]
+		n, ok := indexByNeedle[patterns[i].needle]
 		if !ok {
 			n = uint32(len(needles))
-			number[patterns[i].needle] = n
+			indexByNeedle[patterns[i].needle] = n
 			needles = append(needles, patterns[i].needle)
 			size += len(patterns[i].lower)
 		}
-		of[i] = n
+		needleOfPattern[i] = n
 	}
-	p.needles = make([]packed, len(needles))
+	l.needles = make([]packedNeedle, len(needles))
 	text := make([]byte, 0, size)
 	for i, n := range needles {
-		p.needles[i] = packed{text: uint32(len(text)), size: uint32(len(n.lower)), from: n.from, to: n.to}
+		l.needles[i] = packedNeedle{text: uint32(len(text)), size: uint32(len(n.lower)), from: n.from, to: n.to}
 		text = append(text, n.lower...)
 	}
-	p.text = string(text)
-	for _, n := range of {
-		p.needles[n].count++
+	l.text = string(text)
+	for _, n := range needleOfPattern {
+		l.needles[n].count++
 	}
 	at := uint32(0)
-	for i := range p.needles {
-		p.needles[i].ids = at
-		at += p.needles[i].count
-		p.needles[i].count = 0
+	for i := range l.needles {
+		l.needles[i].ids = at
+		at += l.needles[i].count
+		l.needles[i].count = 0
 	}
-	p.ids = make([]uint32, len(patterns))
-	for i, n := range of {
-		h := &p.needles[n]
-		p.ids[h.ids+h.count] = patterns[i].id
-		h.count++
+	l.ids = make([]uint32, len(patterns))
+	for i, n := range needleOfPattern {
+		packed := &l.needles[n]
+		l.ids[packed.ids+packed.count] = patterns[i].id
+		packed.count++
 	}
 	return needles
 }
@@ -152,17 +160,17 @@ func byLength(needles []needle) []uint32 {
 	return list
 }
 
-// makeTables makes the tables as large as the windows in use ask for.
-func (p *pass) makeTables(used *tally) {
-	windows, n := 0, 0 // n: keys whose bits will be set
+// makeTables sizes the tables for the windows in use.
+func (p *pass) makeTables(used *windowCounter) {
+	windows, bitKeys := 0, 0 // bitKeys counts a window with a wildcard byte once for each value of that byte
 	for _, u := range used.uses {
 		if u.count == 0 {
 			continue
 		}
 		windows++
-		n++
-		if p.open(u.key) {
-			n += anyByte - 1
+		bitKeys++
+		if p.hasWildcard(u.key) {
+			bitKeys += foldedByteValues - 1
 		}
 	}
 	slots := 1 << bits.Len(uint(2*windows))
@@ -170,52 +178,57 @@ func (p *pass) makeTables(used *tally) {
 	p.slots = make([]slot, slots)
 	p.marks = make([]uint64, max(slots*marksPerSlot/64, 1))
 	p.markShift = uint(32 - bits.TrailingZeros(uint(64*len(p.marks))))
-	order := tableOrder(n)
-	p.shift, p.bits = 32-5-order, make([]uint32, 1<<order/32)
+	order := tableOrder(bitKeys)
+	p.shift = 32 - 5 - order
+	p.bits = make([]uint32, 1<<order/32)
 }
 
-// home is the slot where the search for a key begins. It comes from the upper bits of the product: the lower ones know only the key's first bytes.
-func (p *pass) home(key uint32) uint32 {
+// homeSlot returns the slot where the search for a key begins. It uses the upper bits of the product, because the lower
+// ones depend only on the key's first bytes.
+func (p *pass) homeSlot(key uint32) uint32 {
 	return uint32(uint64(key*hashFactor) * uint64(len(p.slots)) >> 32)
 }
 
-// put notes a key and where its windows start.
+// put records a key and the start of its windows.
 func (p *pass) put(key, start uint32) {
 	mark := key * markFactor >> p.markShift
 	p.marks[mark>>6] |= 1 << (mark & 63)
-	p.mark(key)
-	at := p.home(key)
+	p.setBits(key)
+	at := p.homeSlot(key)
 	for p.slots[at].start != 0 {
 		at = (at + 1) & p.slotMask
 	}
 	p.slots[at] = slot{key, start}
 }
 
-// mark sets the bits of a key: two, or two for each value of a byte that may be any.
-func (p *pass) mark(key uint32) {
-	free := 0
+// setBits sets the bits of a key: two, or two for each value of a wildcard byte.
+func (p *pass) setBits(key uint32) {
+	// wildcardUnit is the place value of the wildcard byte within the key, or 0 if there is none.
+	wildcardUnit := 0
 	switch {
 	case key&0xff == 0:
-		p.before = true
-		free = 1
-	case p.open(key):
-		p.after = true
+		p.wildcardFirst = true
+		wildcardUnit = 1
+	case p.hasWildcard(key):
+		p.wildcardLast = true
 		p.reach = p.window - 1
-		free = 1 << (8 * (p.window - 1))
+		wildcardUnit = 1 << (8 * (p.window - 1))
 	}
 	for v := range 256 {
-		if v&0x20 == 0 && free != 0 {
+		// A folded byte always has bit 0x20 set, so other values cannot occur.
+		if v&0x20 == 0 && wildcardUnit != 0 {
 			continue
 		}
-		word, a, b := place(key|uint32(v*free), p.shift)
+		word, a, b := bitPositions(key|uint32(v*wildcardUnit), p.shift)
 		p.bits[word] |= 1<<a | 1<<b
-		if free == 0 {
+		if wildcardUnit == 0 {
 			return
 		}
 	}
 }
 
-// key is the folded window that begins at an offset of a pattern. Folded bytes are never 0: a zero stands for one outside the pattern, which may be any.
+// key returns the folded window that begins at an offset of a pattern. Folded bytes are never 0, so a zero marks a
+// wildcard byte outside the pattern.
 func key(lower string, offset, size int) uint32 {
 	var four [4]byte
 	for i := range size {
@@ -226,28 +239,31 @@ func key(lower string, offset, size int) uint32 {
 	return binary.LittleEndian.Uint32(four[:])
 }
 
-// open tells whether a key has a byte that may be any.
-func (p *pass) open(key uint32) bool { return key&0xff == 0 || key>>(8*(p.window-1)) == 0 }
+// hasWildcard reports whether a key has a wildcard byte.
+func (p *pass) hasWildcard(key uint32) bool { return key&0xff == 0 || key>>(8*(p.window-1)) == 0 }
 
 const (
-	// sharedCost is what each pattern that uses a window already adds to its estimated share of positions: a hit there compares them all.
+	// sharedCost is added to a window's estimated frequency for each pattern that already uses it, because a hit there
+	// compares them all.
 	sharedCost = 1e-7
-	// openCost is what the many bits of a window with a free byte cost.
-	openCost = 3e-4
+	// wildcardCost is the cost of the many bits that a window with a wildcard byte sets.
+	wildcardCost = 3e-4
 )
 
-// rarest picks where to take stride windows in a row: those that traffic shows least often and other patterns use least. The first may begin a byte before
-// the pattern, the last end a byte behind it; short patterns have no other choice, and some that are mostly zeros do well to take it.
-func (p *pass) rarest(lower string, used *tally) (at int, best float64) {
+// rarestWindows picks the offset of the stride consecutive windows that are rarest in traffic and least used by other
+// patterns. The first may begin one byte before the pattern, and the last may end one byte after it. Short patterns
+// have no other choice, and some that are mostly zeros benefit from it.
+func (p *pass) rarestWindows(lower string, used *windowCounter) (at int, best float64) {
 	best = -1
 	var costs [4]float64 // of the latest windows
 	for j := -1; j+p.window <= len(lower)+1; j++ {
 		key := key(lower, j, p.window)
 		others := used.count(key)
-		cost := share(key) + sharedCost*float64(others)
-		if others == 0 && p.open(key) {
-			cost += openCost
+		cost := windowFrequency(key) + sharedCost*float64(others)
+		if others == 0 && p.hasWildcard(key) {
+			cost += wildcardCost
 		}
+		// costs is a ring buffer of the last stride windows.
 		costs[(j+1)&(p.stride-1)] = cost
 		first := j - p.stride + 1
 		if first < -1 {
@@ -264,37 +280,38 @@ func (p *pass) rarest(lower string, used *tally) (at int, best float64) {
 	return at, best
 }
 
-// tally counts the uses of windows: open addressing, with room for all that will come. nil counts none.
-type tally struct {
+// windowCounter counts the uses of windows, in an open-addressed table that is sized for all of them in advance. A nil
+// counter has all counts at zero.
+type windowCounter struct {
 	uses []use
 	mask uint32
 }
 
 type use struct{ key, count uint32 }
 
-func newTally(n int) *tally {
+func newWindowCounter(n int) *windowCounter {
 	size := 1 << bits.Len(uint(2*n))
-	return &tally{uses: make([]use, size), mask: uint32(size - 1)}
+	return &windowCounter{uses: make([]use, size), mask: uint32(size - 1)}
 }
 
-// find gives the place of a key, or the empty one it would take.
-func (t *tally) find(key uint32) *use {
+// find returns the entry of a key, or the empty entry that it would use.
+func (c *windowCounter) find(key uint32) *use {
 	for i := key * hashFactor >> 7; ; i++ {
-		if u := &t.uses[i&t.mask]; u.key == key || u.count == 0 {
+		if u := &c.uses[i&c.mask]; u.key == key || u.count == 0 {
 			return u
 		}
 	}
 }
 
-func (t *tally) count(key uint32) uint32 {
-	if t == nil {
+func (c *windowCounter) count(key uint32) uint32 {
+	if c == nil {
 		return 0
 	}
-	return t.find(key).count
+	return c.find(key).count
 }
 
-func (t *tally) add(key uint32) {
-	u := t.find(key)
+func (c *windowCounter) add(key uint32) {
+	u := c.find(key)
 	u.key = key
 	u.count++
 }

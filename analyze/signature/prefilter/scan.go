@@ -8,37 +8,43 @@ import (
 )
 
 const (
-	// blockSize is how many bytes are looked at in one go.
+	// blockSize is the number of bytes that are examined at once.
 	blockSize = 32
-	// blockMore is how many bytes behind the last block are read.
-	blockMore = 2
+	// blockOverread is the number of bytes that are read past the last block.
+	blockOverread = 2
 )
 
-// scan looks at every stride-th position of data, by blocks. If the last block cannot be read where it is, it is looked at in a copy.
+// scan examines every stride-th position of data, block by block, and adds the patterns found to h. Their bounds count
+// from the offset anchor, and matches that end within the first seen bytes are ignored. If the last block cannot be
+// read in place, it is copied first.
 func (p *pass) scan(data []byte, anchor, seen int, h *Hits) {
 	if len(data) < p.reach {
 		return
 	}
 	blocks := (len(data)-p.reach)/blockSize + 1
-	if vector.There && vector.Readable(data, blocks*blockSize+blockMore) {
+	// vector.There is true if the processor has the SIMD instructions.
+	if vector.There && vector.Readable(data, blocks*blockSize+blockOverread) {
 		p.scanBlocks(data, 0, blocks, data, anchor, seen, h)
 		return
 	}
-	whole := max(len(data)-blockMore, 0) / blockSize
-	p.scanBlocks(data, 0, whole, data, anchor, seen, h)
-	var tail [2*blockSize + blockMore]byte
-	copy(tail[:], data[whole*blockSize:])
-	p.scanBlocks(tail[:], whole*blockSize, blocks-whole, data, anchor, seen, h)
+	fullBlocks := max(len(data)-blockOverread, 0) / blockSize
+	p.scanBlocks(data, 0, fullBlocks, data, anchor, seen, h)
+	var tail [2*blockSize + blockOverread]byte
+	copy(tail[:], data[fullBlocks*blockSize:])
+	p.scanBlocks(tail[:], fullBlocks*blockSize, blocks-fullBlocks, data, anchor, seen, h)
 }
 
-// scanBlocks looks at blocks of view, which shows data from at on. What view has beyond the end of data changes nothing.
+// scanBlocks examines blocks of view, which holds data from offset at. Bytes of view beyond the end of data do not
+// affect the result.
 func (p *pass) scanBlocks(view []byte, at, blocks int, data []byte, anchor, seen int, h *Hits) {
 	for done := 0; done < blocks; done += vector.BlocksMax {
-		for some := p.lookAll(view[done*blockSize:], min(blocks-done, vector.BlocksMax), &h.blocks); some != 0; {
-			block := bits.LeadingZeros64(some) & 63
-			some &^= 1 << (63 - block)
+		for hitBlocks := p.lookAll(view[done*blockSize:], min(blocks-done, vector.BlocksMax),
+			&h.blocks); hitBlocks != 0; {
+			block := bits.LeadingZeros64(hitBlocks) & 63
+			hitBlocks &^= 1 << (63 - block)
 			for hits := uint32(h.blocks[block]); hits != 0; hits &= hits - 1 {
 				bit := bits.TrailingZeros32(hits)
+				// Convert the bit to a position; see lookPlain for the layout.
 				from := at + (done+block)*blockSize + bit%8*4 + bit/8*2
 				if from+4 <= len(data) {
 					p.verify(data, from, anchor, seen, (binary.LittleEndian.Uint32(data[from:])|foldBits)&p.mask, h)
@@ -62,42 +68,47 @@ func (p *pass) verifyEnd(data []byte, at, anchor, seen int, h *Hits) {
 	}
 }
 
-// lookAll is lookPlain by many windows at once, where the processor can.
-func (p *pass) lookAll(data []byte, blocks int, hits *[vector.BlocksMax]uint16) (some uint64) {
+// lookAll is lookPlain with SIMD, if the processor supports it.
+func (p *pass) lookAll(data []byte, blocks int, hits *[vector.BlocksMax]uint16) (hitBlocks uint64) {
 	if !vector.There {
 		return p.lookPlain(data, blocks, hits)
 	}
 	return vector.Look(data, blocks, p.bits, p.mask, uint32(p.shift), p.stride, hits)
 }
 
-// lookPlain sets a bit of some for each block that has windows whose bits are set, the highest for the first block. The block's hits have a bit for each such
-// window: the lower eight for the positions that are multiples of four, the next eight for those two bytes behind. The vectors are tested against it.
-func (p *pass) lookPlain(data []byte, blocks int, hits *[vector.BlocksMax]uint16) (some uint64) {
+// lookPlain sets a bit of hitBlocks for each block with a window that passes the bit table; the highest bit is for the
+// first block. The block's entry in hits has a bit for each such window: the lower eight for the positions that are
+// multiples of four, and the next eight for those two bytes later. The SIMD versions are tested against it.
+func (p *pass) lookPlain(data []byte, blocks int, hits *[vector.BlocksMax]uint16) (hitBlocks uint64) {
 	for i := range blocks {
 		block := data[i*blockSize:]
 		found := p.look((*[blockSize]byte)(block))
 		if p.stride == 2 {
 			found |= p.look((*[blockSize]byte)(block[2:])) << 8
 		}
-		if hits[i] = uint16(found); found != 0 {
-			some |= 1 << (63 - i)
+		hits[i] = uint16(found)
+		if found != 0 {
+			hitBlocks |= 1 << (63 - i)
 		}
 	}
-	return some
+	return hitBlocks
 }
 
-// look gives a bit for each of the eight windows of a block.
+// look returns a bit for each of the eight windows of a block.
 func (p *pass) look(block *[blockSize]byte) (hits uint32) {
-	table, mask, shift := p.bits, p.mask, p.shift
+	table := p.bits
+	mask := p.mask
+	shift := p.shift
 	for at := blockSize - 4; at >= 0; at -= 4 {
-		word, a, b := place((binary.LittleEndian.Uint32(block[at:at+4])|foldBits)&mask, shift)
+		word, a, b := bitPositions((binary.LittleEndian.Uint32(block[at:at+4])|foldBits)&mask, shift)
 		hits = hits<<1 | (table[word]>>a)&(table[word]>>b)&1
 	}
 	return hits
 }
 
-// place gives the word of a bit table and the two bits in it that stand for a key. One fetch has both, and far fewer windows find two set by chance than one.
-func place(key uint32, shift uint) (word, a, b uint32) {
+// bitPositions returns the word of a bit table and the two bits in it that represent a key. One load fetches both, and
+// two bits give far fewer false positives than one.
+func bitPositions(key uint32, shift uint) (word, a, b uint32) {
 	h := key * hashFactor >> (shift & 31)
 	return h >> 10, h >> 5 & 31, h & 31
 }
@@ -105,19 +116,20 @@ func place(key uint32, shift uint) (word, a, b uint32) {
 // verify looks the window at data[at] up and compares its patterns.
 func (p *pass) verify(data []byte, at, anchor, seen int, key uint32, h *Hits) {
 	p.compare(data, at, anchor, seen, key, h)
-	if p.before {
+	if p.wildcardFirst {
 		p.compare(data, at, anchor, seen, key&^0xff, h)
 	}
-	if p.after {
+	if p.wildcardLast {
 		p.compare(data, at, anchor, seen, key&(p.mask>>8), h)
 	}
 }
 
+// compare looks key up in the slots, and compares the needle of each of its windows with the data around data[at].
 func (p *pass) compare(data []byte, at, anchor, seen int, key uint32, h *Hits) {
 	if mark := key * markFactor >> p.markShift; p.marks[mark>>6]>>(mark&63)&1 == 0 {
-		return // most windows that set a bit of the first table by chance end here, without a look at slots
+		return // most false positives of the first table end here, without touching slots
 	}
-	i := p.home(key)
+	i := p.homeSlot(key)
 	for p.slots[i].start != 0 && p.slots[i].key != key {
 		i = (i + 1) & p.slotMask
 	}
@@ -126,40 +138,43 @@ func (p *pass) compare(data []byte, at, anchor, seen int, key uint32, h *Hits) {
 		return
 	}
 	first := &p.windows[start-1]
-	done := &h.done[start%uint32(len(h.done))]
-	if done.first == first && done.round == h.round {
+	// Skip a window whose patterns have all been found in the current round.
+	memo := &h.exhausted[start%uint32(len(h.exhausted))]
+	if memo.first == first && memo.round == h.round {
 		return
 	}
-	all, begun := true, h.Tried
+	// Tried counts the comparisons made.
+	allFound, triedBefore := true, h.Tried
 	for i := start - 1; ; i++ {
 		w := &p.windows[i]
 		h.Tried++
-		if w.refuted(data, at) || !p.try(w, data, at, anchor, seen, h) {
-			all = false
+		if w.witnessMissing(data, at) || !p.matchNeedle(w, data, at, anchor, seen, h) {
+			allFound = false
 		}
 		if w.needle&lastWindow != 0 {
 			break
 		}
 	}
-	if all && h.Tried-begun >= worthNoting {
-		*done = exhausted{first, h.round}
+	if allFound && h.Tried-triedBefore >= minPatternsToMemoize {
+		*memo = exhaustedWindow{first, h.round}
 	}
 }
 
-// refuted tells that the witness of a window at data[at] is not there, and so neither is its needle.
-func (w *window) refuted(data []byte, at int) bool {
+// witnessMissing reports whether the witness of a window at data[at] is absent, which rules out its needle.
+func (w *window) witnessMissing(data []byte, at int) bool {
 	at += int(w.witnessAt)
 	return w.witness != 0 && (at < 0 || at+4 > len(data) || binary.LittleEndian.Uint32(data[at:])|foldBits != w.witness)
 }
 
-// try compares the needle of a window at data[at], and tells whether its patterns are among the hits now.
-func (p *literals) try(w *window, data []byte, at, anchor, seen int, h *Hits) bool {
-	n := &p.needles[w.needle&^lastWindow]
-	ids := p.ids[n.ids : n.ids+n.count]
+// matchNeedle compares the needle of a window at data[at], and reports whether its patterns are among the hits
+// afterwards.
+func (l *literals) matchNeedle(w *window, data []byte, at, anchor, seen int, h *Hits) bool {
+	n := &l.needles[w.needle&^lastWindow]
+	ids := l.ids[n.ids : n.ids+n.count]
 	if len(ids) == 1 && h.Has(ids[0]) {
 		return true
 	}
-	if !p.in(n, data, at-int(w.offset), anchor, seen) {
+	if !l.occursAt(n, data, at-int(w.offset), anchor, seen) {
 		return false
 	}
 	for _, id := range ids {
@@ -169,13 +184,15 @@ func (p *literals) try(w *window, data []byte, at, anchor, seen int, h *Hits) bo
 	return true
 }
 
-// in tells whether a needle lies at from.
-func (p *literals) in(n *packed, data []byte, from, anchor, seen int) bool {
+// occursAt reports whether a needle occurs at from, within its bounds.
+func (l *literals) occursAt(n *packedNeedle, data []byte, from, anchor, seen int) bool {
 	to := from + int(n.size)
-	if from < 0 || to > len(data) || to <= seen || from-anchor < int(n.from) && (n.from > 0 || n.to != noBound) || to-anchor > int(n.to) {
+	// Only a needle without any bounds may begin before anchor.
+	if from < 0 || to > len(data) || to <= seen || from-anchor < int(n.from) && (n.from > 0 || n.to != noBound) ||
+		to-anchor > int(n.to) {
 		return false
 	}
-	return equalLower(data[from:to], p.text[n.text:n.text+n.size])
+	return equalLower(data[from:to], l.text[n.text:n.text+n.size])
 }
 
 func equalLower(data []byte, lower string) bool {

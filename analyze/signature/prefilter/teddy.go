@@ -7,8 +7,9 @@ import (
 	"fengsui/analyze/signature/prefilter/vector"
 )
 
-// teddy finds a few patterns by Hyperscan's Teddy method: shuffles look the nibbles of four bytes up in registers, at 32 positions at once. The needles
-// share eight buckets, and a bucket admits any mix of its needles' nibbles, so the method fails as the needles grow in number.
+// teddy finds a few patterns by Hyperscan's Teddy method: shuffles look up the nibbles of four bytes in registers, at
+// 32 positions at once. The needles share eight buckets, and a bucket admits any mix of its needles' nibbles, so the
+// method degrades as the number of needles grows.
 type teddy struct {
 	masks   vector.Masks
 	members [teddyBuckets]uint64 // a bit for each needle
@@ -19,16 +20,16 @@ type teddy struct {
 const (
 	teddyBuckets = 8
 	teddyWindow  = 4
-	// teddyMax is how many patterns are worth a try; at most 64.
+	// teddyMax is the largest number of patterns for which Teddy is tried. It must not exceed 64.
 	teddyMax = 48
-	// teddyShareMax is the estimated share of positions admitted beyond which hashed windows are faster.
-	teddyShareMax = 2e-3
+	// maxTeddyFrequency is the estimated fraction of admitted positions above which hashed windows are faster.
+	maxTeddyFrequency = 2e-3
 )
 
-// nibbles are the values that a bucket admits of each byte's low and high nibble, a bit each.
+// nibbles holds, as bit sets, the values that a bucket admits for each byte's low and high nibble.
 type nibbles [teddyWindow]struct{ low, high uint16 }
 
-// with adds a needle's window. Behind a short needle any byte is admitted.
+// with returns n with a needle's window added. Past the end of a short needle, any byte is admitted.
 func (n nibbles) with(window string) nibbles {
 	for i := range n {
 		if i >= len(window) {
@@ -45,40 +46,42 @@ func (n nibbles) with(window string) nibbles {
 	return n
 }
 
-// runShare is what it costs to admit a run of zeros, which traffic has far more of than the rarity of single bytes says.
-const runShare = 1e-3
+// zeroRunFrequency is the cost of admitting a run of zeros, which is far more common in traffic than the rarity of
+// single bytes suggests.
+const zeroRunFrequency = 1e-3
 
-// share estimates the share of positions that are admitted.
-func (n *nibbles) share() float64 {
-	all, zeros := 1.0, uint16(1)
+// frequency estimates the fraction of positions that are admitted.
+func (n *nibbles) frequency() float64 {
+	// admitsZeros stays 1 only if every position admits the zero byte, which is bit 0 of both nibble sets.
+	fraction, admitsZeros := 1.0, uint16(1)
 	for _, b := range n {
-		zeros &= b.low & b.high
+		admitsZeros &= b.low & b.high
 		if b.low&b.high == 0xffff {
 			continue
 		}
 		sum := 0.0
 		for high := b.high; high != 0; high &= high - 1 {
 			for low := b.low; low != 0; low &= low - 1 {
-				sum += shares[rarity[byte(bits.TrailingZeros16(high)<<4|bits.TrailingZeros16(low))]]
+				sum += frequencies[rarity[byte(bits.TrailingZeros16(high)<<4|bits.TrailingZeros16(low))]]
 			}
 		}
-		all *= min(sum, 1)
+		fraction *= min(sum, 1)
 	}
-	return all + float64(zeros)*runShare
+	return fraction + float64(admitsZeros)*zeroRunFrequency
 }
 
-// rarestWindow is where the four bytes of a needle begin that traffic shows least.
+// rarestWindow returns the offset of the four bytes of a needle that are rarest in traffic.
 func rarestWindow(lower string) (at int) {
 	best := 2.0
 	for i := 0; i+teddyWindow <= len(lower); i++ {
-		if s := share(key(lower, i, teddyWindow)); s < best {
+		if s := windowFrequency(key(lower, i, teddyWindow)); s < best {
 			best, at = s, i
 		}
 	}
 	return at
 }
 
-// newTeddy returns nil if the patterns are none, too many or too common.
+// newTeddy returns nil if there are no patterns, or if they are too many or too common.
 func newTeddy(patterns []pattern) *teddy {
 	if len(patterns) == 0 || len(patterns) > teddyMax {
 		return nil
@@ -93,16 +96,18 @@ func newTeddy(patterns []pattern) *teddy {
 		lower := needles[n].lower
 		at := rarestWindow(lower)
 		t.windows[n] = newWindow(n, lower, at)
+		// Put the needle in the bucket whose admitted fraction grows the least.
 		var added [teddyBuckets]float64
 		for b := range buckets {
 			joined := buckets[b].with(lower[at:])
-			added[b] = joined.share() - admitted[b]
+			added[b] = joined.frequency() - admitted[b]
 		}
 		b := slices.Index(added[:], slices.Min(added[:]))
 		buckets[b] = buckets[b].with(lower[at:])
 		admitted[b] += added[b]
 		t.members[b] |= 1 << n
-		if total += added[b]; total > teddyShareMax {
+		total += added[b]
+		if total > maxTeddyFrequency {
 			return nil
 		}
 	}
@@ -117,25 +122,26 @@ func newTeddy(patterns []pattern) *teddy {
 	return t
 }
 
-// scan looks at every position of data. If the last block cannot be read where it is, it is looked at in a copy.
+// scan examines every position of data. If the last block cannot be read in place, it is copied first.
 func (t *teddy) scan(data []byte, anchor, seen int, h *Hits) {
 	if len(data) == 0 {
 		return
 	}
-	const more = teddyWindow - 1
+	const overread = teddyWindow - 1
 	blocks := (len(data)-1)/blockSize + 1
-	if vector.FastTeddy && vector.Readable(data, blocks*blockSize+more) {
+	if vector.FastTeddy && vector.Readable(data, blocks*blockSize+overread) {
 		t.scanBlocks(data, 0, blocks, data, anchor, seen, 0, h)
 		return
 	}
-	whole := max(len(data)-more, 0) / blockSize
-	found := t.scanBlocks(data, 0, whole, data, anchor, seen, 0, h)
-	var tail [2*blockSize + more]byte
-	copy(tail[:], data[whole*blockSize:])
-	t.scanBlocks(tail[:], whole*blockSize, blocks-whole, data, anchor, seen, found, h)
+	fullBlocks := max(len(data)-overread, 0) / blockSize
+	found := t.scanBlocks(data, 0, fullBlocks, data, anchor, seen, 0, h)
+	var tail [2*blockSize + overread]byte
+	copy(tail[:], data[fullBlocks*blockSize:])
+	t.scanBlocks(tail[:], fullBlocks*blockSize, blocks-fullBlocks, data, anchor, seen, found, h)
 }
 
-// scanBlocks looks at blocks of view, which shows data from at on. found has a bit for each needle that need not be compared again.
+// scanBlocks examines blocks of view, which holds data from offset at. found has a bit for each needle that need not be
+// compared again.
 func (t *teddy) scanBlocks(view []byte, at, blocks int, data []byte, anchor, seen int, found uint64, h *Hits) uint64 {
 	var buckets [blockSize]byte
 	for block := 0; block < blocks; block++ {
@@ -149,10 +155,10 @@ func (t *teddy) scanBlocks(view []byte, at, blocks int, data []byte, anchor, see
 			}
 			for needles &^= found; needles != 0; needles &= needles - 1 {
 				n := bits.TrailingZeros64(needles)
-				if from+teddyWindow <= len(data) { // what lies beyond data must not change the count
+				if from+teddyWindow <= len(data) { // bytes beyond data must not affect the count
 					h.Tried++
 				}
-				if w := &t.windows[n]; !w.refuted(data, from) && t.try(w, data, from, anchor, seen, h) {
+				if w := &t.windows[n]; !w.witnessMissing(data, from) && t.matchNeedle(w, data, from, anchor, seen, h) {
 					found |= 1 << n
 				}
 			}

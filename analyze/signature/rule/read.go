@@ -4,26 +4,27 @@ import (
 	"strings"
 )
 
-// ruleBytesMax is the longest logical line read; Suricata's own limit is 8192, rule sets in the field stay below 6000.
+// ruleBytesMax is the longest logical line that is read. Suricata's own limit is 8192, and real-world rules stay below
+// 6000.
 const ruleBytesMax = 64 << 10
 
 // optionsMax bounds the options of one rule.
 const optionsMax = 1024
 
-// Read calls rule for every rule in text and problem for every line that is none, in order of lines.
-func Read(file, text string, rule func(*Rule), problem func(*Problem)) {
+// Read calls onRule for every rule in text and onProblem for every line that is not a valid rule, in line order.
+func Read(file, text string, onRule func(*Rule), onProblem func(*Problem)) {
 	r := &reader{file: file, text: text}
 	for r.next() {
 		parsed, bad := r.parse()
 		if bad != nil {
-			problem(bad)
+			onProblem(bad)
 			continue
 		}
-		rule(parsed)
+		onRule(parsed)
 	}
 }
 
-// piece is where a part of the logical line came from.
+// piece records the file position of a part of the logical line.
 type piece struct {
 	at     int // offset in the logical line
 	line   int
@@ -46,7 +47,7 @@ func (r *reader) next() bool {
 		for {
 			var line string
 			line, r.text, _ = strings.Cut(r.text, "\n")
-			line = strings.TrimPrefix(line, "\ufeff") // also where files were joined
+			line = strings.TrimPrefix(line, "\ufeff") // also in the middle, where files were concatenated
 			r.line++
 			r.pieces = append(r.pieces, piece{at: joined.Len(), line: r.line, column: 1})
 			line = strings.TrimRight(line, " \t\r\f\v")
@@ -106,14 +107,20 @@ func (r *reader) parse() (*Rule, *Problem) {
 	for i := range words {
 		start, end, ok := headerWord(r.joined, at)
 		if !ok {
-			return nil, r.problem(start, "", "header is incomplete: want action, protocol, source, ports, direction, destination, ports")
+			return nil, r.problem(start,
+				"", "header is incomplete: want action, protocol, source, ports, direction, destination, ports")
 		}
 		words[i] = Word{Text: r.joined[start:end], Pos: r.pos(start)}
 		at = end
 	}
 	out.Pos = words[0].Pos
 	words[0].Text, words[1].Text = strings.ToLower(words[0].Text), strings.ToLower(words[1].Text)
-	out.Action, out.Proto, out.Src, out.SrcPorts, out.Dst, out.DstPorts = words[0], words[1], words[2], words[3], words[5], words[6]
+	out.Action = words[0]
+	out.Proto = words[1]
+	out.Src = words[2]
+	out.SrcPorts = words[3]
+	out.Dst = words[5]
+	out.DstPorts = words[6]
 	switch words[4].Text {
 	case "->":
 		out.Direction = OneWay
@@ -122,7 +129,11 @@ func (r *reader) parse() (*Rule, *Problem) {
 	case "=>":
 		out.Direction = BothInTransaction
 	default:
-		return nil, &Problem{Pos: words[4].Pos, SID: guessSID(r.joined), Reason: "direction is " + words[4].Text + ", want ->, <> or =>"}
+		return nil, &Problem{
+			Pos:    words[4].Pos,
+			SID:    guessSID(r.joined),
+			Reason: "direction is " + words[4].Text + ", want ->, <> or =>",
+		}
 	}
 	open := skipBlanks(r.joined, at)
 	if open == len(r.joined) || r.joined[open] != '(' {
@@ -132,13 +143,13 @@ func (r *reader) parse() (*Rule, *Problem) {
 	if closing < open || strings.TrimSpace(r.joined[closing+1:]) != "" {
 		return nil, r.problem(len(r.joined), "", "options must end with )")
 	}
-	if bad := r.options(out, open+1, closing); bad != nil {
-		return nil, bad
+	if problem := r.options(out, open+1, closing); problem != nil {
+		return nil, problem
 	}
 	return out, nil
 }
 
-// headerWord finds the next word; blanks inside brackets belong to the word, and an opening parenthesis ends it.
+// headerWord finds the next word. Blanks inside brackets belong to the word, and an opening parenthesis ends it.
 func headerWord(s string, at int) (start, end int, ok bool) {
 	start = skipBlanks(s, at)
 	depth := 0
@@ -177,16 +188,16 @@ func (r *reader) options(out *Rule, at, end int) *Problem {
 		if stop < 0 {
 			return r.problem(at, "", "option has no ; at its end")
 		}
-		option, bad := r.option(at, stop)
-		if bad != nil {
-			return bad
+		option, problem := r.option(at, stop)
+		if problem != nil {
+			return problem
 		}
 		out.Options = append(out.Options, option)
 		at = stop + 1
 	}
 }
 
-// optionEnd finds the semicolon that ends the option at at.
+// optionEnd returns the index of the semicolon that ends the option starting at s[at], or -1.
 func optionEnd(s string, at int) int {
 	for i := at; i < len(s); i++ {
 		if s[i] == ';' && (i == at || s[i-1] != '\\') {
@@ -204,7 +215,7 @@ func (r *reader) option(at, stop int) (Option, *Problem) {
 		return option, r.problem(at, "", "option without a name")
 	}
 	for i := 0; i < len(option.Name); i++ {
-		if !nameByte(option.Name[i]) {
+		if !isNameByte(option.Name[i]) {
 			return option, r.problem(at+i, option.Name, "option name has a character that no keyword has")
 		}
 	}
@@ -217,6 +228,6 @@ func (r *reader) option(at, stop int) (Option, *Problem) {
 	return option, nil
 }
 
-func nameByte(c byte) bool {
+func isNameByte(c byte) bool {
 	return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '_' || c == '-' || c == '.'
 }

@@ -9,7 +9,9 @@ import (
 // Kind is the type of a threshold.
 type Kind uint8
 
-// Threshold types; Filter is detection_filter.
+// These are the threshold types. Within a window, Limit alerts on the first Count matches, Threshold on every Count-th
+// match, and Both only on match number Count. Filter is detection_filter, which alerts on all matches after the first
+// Count. Backoff alerts at growing intervals.
 const (
 	Limit Kind = iota
 	Threshold
@@ -18,10 +20,10 @@ const (
 	Backoff
 )
 
-// By is what a threshold counts per.
+// By selects the key by which a threshold counts.
 type By uint8
 
-// What is counted separately.
+// Values of By.
 const (
 	BySource By = iota
 	ByDestination
@@ -39,12 +41,13 @@ type Spec struct {
 	Multiplier uint32 // backoff
 }
 
-// Key is whom a count belongs to.
+// Key identifies one counter.
 type Key struct {
 	GID, SID uint32
 	Index    uint8 // a rule may have several thresholds
-	A, B     netip.Addr
-	Flow     uint64
+	// A and B are the addresses by which matches are counted. B is set only for ByBoth.
+	A, B netip.Addr
+	Flow uint64
 }
 
 // MakeKey fills a key for a match.
@@ -55,10 +58,12 @@ func MakeKey(gid, sid uint32, index uint8, by By, src, dst netip.Addr, flow uint
 		k.A = src
 	case ByDestination:
 		k.A = dst
-	case ByBoth: // either way round
-		k.A, k.B = src, dst
+	case ByBoth: // in either order
+		k.A = src
+		k.B = dst
 		if dst.Less(src) {
-			k.A, k.B = dst, src
+			k.A = dst
+			k.B = src
 		}
 	case ByFlow:
 		k.Flow = flow
@@ -73,27 +78,28 @@ type count struct {
 	next  uint32 // backoff: the count that alerts next
 }
 
-func (c count) over(now time.Time) bool { return now.After(c.end) || setBack(c.start, now) }
+func (c count) expired(now time.Time) bool { return now.After(c.end) || clockWasSetBack(c.start, now) }
 
-// setBackMin is how far time must have gone back to be a clock that was set: packets of one capture may change places.
+// setBackMin is how far time must go back to count as a clock change. Smaller steps occur because the packets of a
+// capture may be reordered.
 const setBackMin = 10 * time.Second
 
-func setBack(start, now time.Time) bool { return start.Sub(now) > setBackMin }
+func clockWasSetBack(start, now time.Time) bool { return start.Sub(now) > setBackMin }
 
-// Thresholds counts matches. The zero value is ready.
+// Thresholds counts matches. The zero value is ready to use.
 type Thresholds struct {
 	mu     sync.Mutex
 	counts table[Key, count]
 }
 
-// Lost is how many counts were forgotten before their time because there were too many.
+// Lost returns how many counts were evicted before they expired.
 func (t *Thresholds) Lost() uint64 {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.counts.lost
 }
 
-// Pass counts one match and tells whether it may alert.
+// Pass counts one match and reports whether it may alert.
 func (t *Thresholds) Pass(spec *Spec, key Key, now time.Time) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -101,7 +107,7 @@ func (t *Thresholds) Pass(spec *Spec, key Key, now time.Time) bool {
 	if spec.Kind == Backoff {
 		return t.backoff(spec, key, c, now)
 	}
-	if !ok || c.over(now) {
+	if !ok || c.expired(now) {
 		c = count{start: now, end: now.Add(spec.Window)}
 	}
 	c.n++
@@ -123,16 +129,18 @@ func (t *Thresholds) Pass(spec *Spec, key Key, now time.Time) bool {
 	return pass
 }
 
-// certainFor is how long a window must still last for its outcome to be settled: packets may change places a little.
-const certainFor = time.Second
+// minSettledRemaining is how long a window must still last for its outcome to count as settled, because packets may be
+// slightly reordered.
+const minSettledRemaining = time.Second
 
-// Settled tells the outcome of Pass where counting this match, or matches before it that are still to come, cannot change it or any later one in the window: a
-// limit that has been reached, a filter that has been passed. ok is false where it could.
+// Settled returns the outcome of Pass if counting this match cannot change it or any later outcome in the window, even
+// if reordered packets deliver earlier matches afterwards. That is the case for a limit that has been reached and for a
+// filter that has been passed. Otherwise ok is false.
 func (t *Thresholds) Settled(spec *Spec, key Key, now time.Time) (pass, ok bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	c, known := t.counts.get(key)
-	if !known || c.over(now) || c.end.Sub(now) < certainFor {
+	if !known || c.expired(now) || c.end.Sub(now) < minSettledRemaining {
 		return false, false
 	}
 	switch spec.Kind {
@@ -144,10 +152,13 @@ func (t *Thresholds) Settled(spec *Spec, key Key, now time.Time) (pass, ok bool)
 	return false, false
 }
 
+// backoff alerts on match number spec.Count, and then each time the count has grown by the factor spec.Multiplier.
 func (t *Thresholds) backoff(spec *Spec, key Key, c count, now time.Time) bool {
 	if c.next == 0 {
 		c.next = spec.Count
-		c.start, c.end = now, now.Add(24*time.Hour)
+		c.start = now
+		// A backoff has no window. end only determines whether evicting the entry counts as a loss.
+		c.end = now.Add(24 * time.Hour)
 	}
 	c.n++
 	pass := c.n == c.next
@@ -158,7 +169,7 @@ func (t *Thresholds) backoff(spec *Spec, key Key, c count, now time.Time) bool {
 	return pass
 }
 
-// Rate counts for rate_filter and tells whether its new action is in force.
+// Rate counts matches for rate_filter and determines whether its new action is in force.
 type Rate struct {
 	mu     sync.Mutex
 	counts table[Key, rateCount]
@@ -169,23 +180,24 @@ type rateCount struct {
 	n                 uint32
 }
 
-func (c rateCount) over(now time.Time) bool {
-	return now.After(c.end) && now.After(c.until) || setBack(c.start, now)
+func (c rateCount) expired(now time.Time) bool {
+	return now.After(c.end) && now.After(c.until) || clockWasSetBack(c.start, now)
 }
 
-// Lost is how many counts were forgotten before their time because there were too many.
+// Lost returns how many counts were evicted before they expired.
 func (r *Rate) Lost() uint64 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.counts.lost
 }
 
-// Over counts one match and tells whether the rate has been exceeded, now or less than timeout ago.
-func (r *Rate) Over(spec *Spec, timeout time.Duration, key Key, now time.Time) bool {
+// Exceeded counts one match and reports whether the rate has been exceeded, now or less than timeout ago. A timeout of
+// 0 means a year.
+func (r *Rate) Exceeded(spec *Spec, timeout time.Duration, key Key, now time.Time) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	c, ok := r.counts.get(key)
-	if ok && setBack(c.start, now) {
+	if ok && clockWasSetBack(c.start, now) {
 		c = rateCount{}
 	}
 	if !c.until.IsZero() && !now.After(c.until) {

@@ -1,6 +1,8 @@
-// Package transform holds the transforms a rule puts between a sticky buffer and its content: dotprefix, strip_whitespace, to_md5 and the rest.
+// Package transform holds the transforms a rule puts between a sticky buffer and its content: dotprefix,
+// strip_whitespace, to_md5 and the rest.
 //
-// A Func appends the transformed bytes to dst and returns it; it never writes to its input. Funcs are pure and safe for concurrent use.
+// A Func appends the transformed bytes to dst and returns it; it never writes to its input. Funcs are pure and safe for
+// concurrent use.
 package transform
 
 import (
@@ -19,8 +21,8 @@ import (
 // Func transforms in.
 type Func func(dst, in []byte) []byte
 
-// plain are the transforms without argument. Never written.
-var plain = map[string]Func{
+// withoutArgument holds the transforms that take no argument. It is read-only.
+var withoutArgument = map[string]Func{
 	"dotprefix":            dotPrefix,
 	"strip_whitespace":     stripWhitespace,
 	"compress_whitespace":  compressWhitespace,
@@ -36,16 +38,18 @@ var plain = map[string]Func{
 	"tld":                  tld,
 }
 
-// withArgument are the transforms that take an argument. Never written.
+// withArgument lists the transforms that take an argument. It is read-only.
 var withArgument = []string{"from_base64", "gunzip", "pcrexform", "xor", "zlib_deflate"}
 
-// Known tells whether name is a transform.
-func Known(name string) bool { return slices.Contains(withArgument, name) || plain[name] != nil }
+// Known reports whether name is a transform.
+func Known(name string) bool {
+	return slices.Contains(withArgument, name) || withoutArgument[name] != nil
+}
 
 // Names lists the transforms.
 func Names() []string {
 	names := slices.Clone(withArgument)
-	for name := range plain {
+	for name := range withoutArgument {
 		names = append(names, name)
 	}
 	return names
@@ -65,7 +69,7 @@ func Parse(name, argument string, hasArgument bool) (Func, error) {
 	case "zlib_deflate":
 		return parseInflate(argument, openZlib)
 	}
-	f := plain[name]
+	f := withoutArgument[name]
 	if f == nil {
 		return nil, fmt.Errorf("%q is not a transform", name)
 	}
@@ -207,7 +211,8 @@ func parseXor(argument string) (Func, error) {
 	}, nil
 }
 
-// parsePcre gives the transform to what the first group of an expression captures (the whole match when it has none).
+// parsePcre returns a transform that outputs the first capture group of an expression, or the whole match if it has no
+// group.
 func parsePcre(argument string) (Func, error) {
 	argument = strings.TrimSpace(argument)
 	if len(argument) >= 2 && argument[0] == '"' && argument[len(argument)-1] == '"' {
@@ -227,7 +232,9 @@ func parsePcre(argument string) (Func, error) {
 }
 
 func parseBase64(argument string) (Func, error) {
-	bytesMax, offset, mode := 0, 0, inspect.Base64RFC4648
+	bytesMax := 0
+	offset := 0
+	mode := inspect.Base64RFC4648
 	for _, part := range strings.Split(argument, ",") {
 		fields := strings.Fields(part)
 		if len(fields) == 0 {
@@ -269,25 +276,28 @@ func parseBase64(argument string) (Func, error) {
 			if bytesMax > 0 {
 				data = data[:bytesMax]
 			}
-			if data = wholeBase64(data, mode); len(data) > 0 {
+			data = decodableBase64Prefix(data, mode)
+			if len(data) > 0 {
 				dst = inspect.AppendBase64(dst, data, mode)
 			}
 		}
-		if len(dst) == start { // what does not decode stays as it is, and what is not as long as asked
+		if len(dst) == start { // input that does not decode, or is too short for the requested range, is left unchanged
 			return append(dst, in...)
 		}
 		return dst
 	}, nil
 }
 
-// wholeBase64 gives what of data decodes: nothing when one character is left over; in the mode of mail, which passes over others, only groups of four.
-func wholeBase64(data []byte, mode inspect.Base64Mode) []byte {
-	n, whole := 0, 0
+// decodableBase64Prefix returns the part of data that decodes. That is nothing if one character is left over. In RFC
+// 2045 mode, which skips other characters, it is the complete groups of four.
+func decodableBase64Prefix(data []byte, mode inspect.Base64Mode) []byte {
+	n, groupsEnd := 0, 0
 	for i, c := range data {
 		switch {
 		case c >= 'A' && c <= 'Z', c >= 'a' && c <= 'z', c >= '0' && c <= '9', c == '+', c == '/', c == '=' && n > 0:
-			if n++; n%4 == 0 {
-				whole = i + 1
+			n++
+			if n%4 == 0 {
+				groupsEnd = i + 1
 			}
 		case mode == inspect.Base64RFC4648 || c == '=':
 			data = data[:i]
@@ -297,7 +307,7 @@ func wholeBase64(data []byte, mode inspect.Base64Mode) []byte {
 		}
 	}
 	if mode == inspect.Base64RFC2045 {
-		return data[:min(whole, len(data))]
+		return data[:min(groupsEnd, len(data))]
 	}
 	if n%4 == 1 {
 		return nil

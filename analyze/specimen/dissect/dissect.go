@@ -1,8 +1,10 @@
-// Package dissect takes a file apart: archives into members, mail into attachments, documents into macros and what they embed, scripts into what they have
-// encoded. Of each part it tells facts of its build. What they mean is for analyze/specimen to say.
+// Package dissect splits a file into parts: archives into members, mail into attachments, documents into macros and
+// embedded objects, and scripts into their encoded content. It reports structural facts about each part, which
+// analyze/specimen interprets.
 //
-// It goes by bytes, not by names, and runs nothing. What is unpacked is bounded over the whole file, and a part that was not read to its end says why.
-// The libraries behind it can still be made to loop or to ask for gigabytes: call it in a process that may be killed.
+// It identifies formats by content rather than by name, and executes nothing. The amount unpacked is limited over the
+// whole file, and a part that was not read completely gives the reason. The underlying libraries can still be made to
+// loop or to allocate gigabytes, so call it in a process that may be killed.
 package dissect
 
 import (
@@ -16,7 +18,7 @@ import (
 	"fengsui/capture/file"
 )
 
-// Bounds over one file.
+// Limits for one file.
 const (
 	BytesMax    = 32 << 20 // of the file, and of each part
 	unpackedMax = 128 << 20
@@ -24,7 +26,7 @@ const (
 	depthMax    = 10
 )
 
-// Why a part was not read to its end.
+// Reasons why a part was not read completely.
 const (
 	Encrypted = "encrypted"
 	Damaged   = "damaged"
@@ -33,14 +35,16 @@ const (
 	NoReader  = "no-reader"
 )
 
-// Part is a file, or something found in one.
+// Part is a file, or an item nested in one.
 type Part struct {
-	Name   string
-	Kind   string // one of Kinds
-	Type   string // in the words of file(1)
-	Data   []byte
-	Text   []byte // where words are to be looked for
-	Facts  []string
+	Name string
+	Kind string // one of Kinds
+	Type string // as file(1) describes it
+	Data []byte
+	Text []byte // the text in which to search for words
+	// Facts holds the names of the structural properties that were found; see the function Facts.
+	Facts []string
+	// Unread is the reason why the part was not read completely, or "".
 	Unread string
 	Depth  int
 
@@ -48,12 +52,12 @@ type Part struct {
 }
 
 type job struct {
-	size        int // of the file
-	room, parts int // that are left
-	visit       func(*Part)
+	fileSize             int // in bytes
+	bytesLeft, partsLeft int
+	onPart               func(*Part)
 }
 
-// format is a kind of part, the beginnings of the descriptions that tell it, and its reader.
+// format holds a kind of part, the prefixes of the type descriptions that identify it, and its reader.
 type format struct {
 	kind, types string
 	read        func(*Part) error
@@ -71,23 +75,27 @@ func formats() []format {
 		{"archive", "POSIX tar|tar archive", readTar},
 		{"archive", "ISO 9660", readISO},
 		{"archive", "gzip|bzip2|XZ|Zstandard", readCompressed},
-		{"archive", "Microsoft Cabinet|ARJ|ACE|LHa|MS Windows HtmlHelp|RPM|Debian binary", func(p *Part) error { p.Unread = NoReader; return nil }},
+		{
+			"archive",
+			"Microsoft Cabinet|ARJ|ACE|LHa|MS Windows HtmlHelp|RPM|Debian binary",
+			func(p *Part) error { p.Unread = NoReader; return nil },
+		},
 		{"shortcut", "MS Windows shortcut", readText},
 	}
 }
 
-// Kinds lists what a part can be.
+// Kinds lists the kinds of parts.
 func Kinds() []string {
 	return strings.Fields("pe elf document macro pdf archive mail shortcut text data")
 }
 
-// Facts lists what can be told of a part.
+// Facts lists the facts that can be reported about a part.
 func Facts() []string {
 	return strings.Fields(`false-name double-ending runnable escapes bomb encrypted carries-program
 		packed writable-code odd-entry no-sections macros old-macros remote-object dde equation script starts-itself launches hidden-names`)
 }
 
-// Walk shows every part of a file to visit, each after those that it holds.
+// Walk calls visit for every part of a file, in post-order.
 func Walk(name string, data []byte, visit func(*Part)) {
 	(&Part{Name: name, Data: data, job: &job{len(data), unpackedMax, partsMax, visit}}).open()
 }
@@ -96,35 +104,39 @@ func (p *Part) open() {
 	read := p.identify()
 	func() {
 		defer func() {
-			if recover() != nil { // how some libraries refuse
-				p.giveUp(Damaged)
+			if recover() != nil { // some libraries panic on invalid input
+				p.markUnread(Damaged)
 			}
 		}()
 		if read(p) != nil {
-			p.giveUp(Damaged)
+			p.markUnread(Damaged)
 		}
 	}()
 	p.readAsScript()
-	p.readName()
-	p.job.visit(p)
+	p.checkName()
+	p.job.onPart(p)
 }
 
-// readAsScript reads a container once more as text, if its name or its beginning is a script's: an interpreter passes over the marks of a PDF or an archive.
+// readAsScript reads a container again as text if its name or its first bytes are those of a script, because an
+// interpreter ignores the markers of a PDF or an archive.
 func (p *Part) readAsScript() {
 	if slices.Contains([]string{"pdf", "document", "archive", "mail"}, p.Kind) &&
-		(ends(p.Name, interpreted) || slices.Contains([]string{"#!", "<?", "<%"}, string(slice(p.Data, 0, 2)))) {
-		p.holds(Part{Name: "as a script", Kind: "text", Type: "text", Data: p.Data})
+		(hasExtension(p.Name, scriptExtensions) ||
+			slices.Contains([]string{"#!", "<?", "<%"}, string(clampedSlice(p.Data, 0, 2)))) {
+		p.addChild(Part{Name: "as a script", Kind: "text", Type: "text", Data: p.Data})
 	}
 }
 
-// identify says what the part is, and how it is read.
+// identify sets the part's kind and type, and returns its reader.
 func (p *Part) identify() (read func(*Part) error) {
-	if p.Kind != "" { // its holder knows
+	if p.Kind != "" { // set by its container
 		return readText
 	}
 	p.Type = file.Identify(p.Data).Description
 	for _, f := range formats() {
-		if slices.ContainsFunc(strings.Split(f.types, "|"), func(t string) bool { return strings.HasPrefix(p.Type, t) }) {
+		if slices.ContainsFunc(strings.Split(f.types, "|"), func(t string) bool {
+			return strings.HasPrefix(p.Type, t)
+		}) {
 			p.Kind = f.kind
 			return f.read
 		}
@@ -132,99 +144,118 @@ func (p *Part) identify() (read func(*Part) error) {
 	head := p.Data[:min(len(p.Data), 1024)]
 	switch {
 	case bytes.HasPrefix(head, []byte("PK\x03\x04")):
-		p.Kind, read = "archive", readZip
-	case bytes.HasPrefix(head, []byte(`{\rt`)): // Word asks for no more
-		p.Kind, read = "document", readRTF
+		p.Kind = "archive"
+		read = readZip
+	case bytes.HasPrefix(head, []byte(`{\rt`)): // Word checks only this prefix
+		p.Kind = "document"
+		read = readRTF
 	case bytes.Contains(head, []byte("%PDF-")) && bytes.Contains(p.Data, []byte("endobj")):
-		p.Kind, read = "pdf", readPDF
+		p.Kind = "pdf"
+		read = readPDF
 	case isMail(p.Data):
-		p.Kind, read = "mail", readMail
+		p.Kind = "mail"
+		read = readMail
 	case strings.Contains(p.Type, "text") || strings.Contains(p.Type, "SVG"):
-		p.Kind, read = "text", readText
+		p.Kind = "text"
+		read = readText
 	default:
+		// carve opens any program or archive that is embedded in the data.
 		p.Kind, read = "data", func(p *Part) error { p.Text = p.Data; p.carve(p.Data); return nil }
 	}
 	return read
 }
 
-// Worth says by its name and first bytes whether a file can carry code. Pictures, pages and styles, most of all traffic, are left alone.
+// Worth reports, from its name and first bytes, whether a file can carry code and is worth analyzing. Images, pages and
+// styles, which are most traffic, are skipped.
 func Worth(name string, head []byte) bool {
 	p := Part{Data: head}
 	p.identify()
-	return p.Kind != "text" && p.Kind != "data" || ends(name, runnable) && !ends(name, ".js") ||
-		bytes.HasPrefix(head, []byte("#!")) || bytes.Contains(head, []byte("<?php")) || bytes.HasPrefix(head, []byte("<%"))
+	return p.Kind != "text" && p.Kind != "data" ||
+		hasExtension(name, runnableExtensions) && !hasExtension(name, ".js") ||
+		bytes.HasPrefix(head, []byte("#!")) || bytes.Contains(head, []byte("<?php")) ||
+		bytes.HasPrefix(head, []byte("<%"))
 }
 
-func (p *Part) note(fact string, holds bool) {
-	if holds && !slices.Contains(p.Facts, fact) {
+func (p *Part) addFactIf(fact string, condition bool) {
+	if condition && !slices.Contains(p.Facts, fact) {
 		p.Facts = append(p.Facts, fact)
 	}
 }
 
-func (p *Part) giveUp(why string) {
-	if p.note("encrypted", why == Encrypted); p.Unread == "" {
-		p.Unread = why
+func (p *Part) markUnread(reason string) {
+	p.addFactIf("encrypted", reason == Encrypted)
+	if p.Unread == "" {
+		p.Unread = reason
 	}
 }
 
-// more says whether the bounds leave room for another part inside this one.
-func (p *Part) more() bool {
+// canAddPart reports whether the limits allow another part inside this one. If not, it marks the part as unread.
+func (p *Part) canAddPart() bool {
 	switch {
 	case p.Depth >= depthMax:
-		p.giveUp(TooDeep)
-		p.note("bomb", true)
-	case p.job.room <= 0 || p.job.parts <= 0:
-		p.giveUp(TooLarge)
+		p.markUnread(TooDeep)
+		p.addFactIf("bomb", true)
+	case p.job.bytesLeft <= 0 || p.job.partsLeft <= 0:
+		p.markUnread(TooLarge)
 	default:
 		return true
 	}
 	return false
 }
 
-// unpack reads as much as the bounds allow. What came before an error is kept: programs open damaged files, too.
+// unpack reads as much as the limits allow. It keeps the data read before an error, because programs open damaged files
+// too.
 func (p *Part) unpack(r io.Reader) []byte {
-	most := max(0, min(BytesMax, p.job.room))
-	data, err := io.ReadAll(io.LimitReader(r, int64(most)+1))
-	if p.job.room -= len(data); len(data) > most {
-		p.giveUp(TooLarge)
-		if (unpackedMax-p.job.room)/200 > p.job.size && len(data) > 1<<20 {
-			p.note("bomb", true)
-			return data[:1<<20] // the rest is filling
+	limit := max(0, min(BytesMax, p.job.bytesLeft))
+	data, err := io.ReadAll(io.LimitReader(r, int64(limit)+1))
+	p.job.bytesLeft -= len(data)
+	if len(data) > limit {
+		p.markUnread(TooLarge)
+		// A file that has unpacked to over 200 times its size is a decompression bomb.
+		if (unpackedMax-p.job.bytesLeft)/200 > p.job.fileSize && len(data) > 1<<20 {
+			p.addFactIf("bomb", true)
+			return data[:1<<20] // the rest is padding
 		}
 	} else if err != nil {
-		p.giveUp(reasonOf(err))
+		p.markUnread(unreadReason(err))
 	}
 	return data
 }
 
-// holds opens something found in this part.
-func (p *Part) holds(inner Part) {
-	if len(inner.Data) == 0 || !p.more() {
+// addChild reads a part that was found inside this one.
+func (p *Part) addChild(child Part) {
+	if len(child.Data) == 0 || !p.canAddPart() {
 		return
 	}
-	p.job.parts--
-	inner.Depth, inner.job = p.Depth+1, p.job
-	inner.open()
-	p.note("carries-program", inner.Kind == "pe" || inner.Kind == "elf" || slices.Contains(inner.Facts, "runnable") ||
-		slices.Contains(inner.Facts, "carries-program") && inner.Kind == "archive")
+	p.job.partsLeft--
+	child.Depth = p.Depth + 1
+	child.job = p.job
+	child.open()
+	p.addFactIf("carries-program",
+		child.Kind == "pe" || child.Kind == "elf" || slices.Contains(child.Facts, "runnable") ||
+			slices.Contains(child.Facts, "carries-program") && child.Kind == "archive")
 }
 
 var errDamaged = errors.New("damaged")
 
-// Endings that a double click runs, those that an interpreter does, and those that promise something to read.
+// File extensions that a double click runs, that an interpreter runs, and that suggest a harmless document.
 const (
-	runnable    = ".exe .scr .com .pif .cpl .msi .bat .cmd .ps1 .vbs .vbe .js .jse .wsf .hta .lnk .chm"
-	interpreted = ".php .phtml .jsp .jspx .asp .aspx .ashx .sh .py .pl .bat .cmd .ps1 .vbs .js .wsf .hta"
-	harmless    = ".pdf .doc .docx .xls .xlsx .ppt .pptx .wps .et .ofd .txt .jpg .jpeg .png .gif .bmp .mp4"
+	runnableExtensions = ".exe .scr .com .pif .cpl .msi .bat .cmd .ps1 .vbs .vbe .js .jse .wsf .hta .lnk .chm"
+	scriptExtensions   = ".php .phtml .jsp .jspx .asp .aspx .ashx .sh .py .pl .bat .cmd .ps1 .vbs .js .wsf .hta"
+	documentExtensions = ".pdf .doc .docx .xls .xlsx .ppt .pptx .wps .et .ofd .txt .jpg .jpeg .png .gif .bmp .mp4"
 )
 
-func ends(name, endings string) bool {
-	return slices.Contains(strings.Fields(endings), strings.ToLower(path.Ext(strings.TrimRight(name, " ._"))))
+func hasExtension(name, extensions string) bool {
+	return slices.Contains(strings.Fields(extensions), strings.ToLower(path.Ext(strings.TrimRight(name, " ._"))))
 }
 
-func (p *Part) readName() {
-	runs := ends(p.Name, runnable)
-	p.note("runnable", runs)
-	p.note("false-name", strings.ContainsRune(p.Name, '\u202e') || (p.Kind == "pe" || p.Kind == "elf") && ends(p.Name, harmless))
-	p.note("double-ending", runs && ends(strings.TrimSuffix(p.Name, path.Ext(p.Name)), harmless))
+// checkName adds the facts that follow from the part's name. A name is false if it has a right-to-left override
+// (U+202E), or gives a program the extension of a document.
+func (p *Part) checkName() {
+	runs := hasExtension(p.Name, runnableExtensions)
+	p.addFactIf("runnable", runs)
+	p.addFactIf("false-name",
+		strings.ContainsRune(p.Name, '\u202e') ||
+			(p.Kind == "pe" || p.Kind == "elf") && hasExtension(p.Name, documentExtensions))
+	p.addFactIf("double-ending", runs && hasExtension(strings.TrimSuffix(p.Name, path.Ext(p.Name)), documentExtensions))
 }

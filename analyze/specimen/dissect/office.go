@@ -17,82 +17,95 @@ import (
 func readOLE(p *Part) error {
 	f, err := oleparse.NewOLEFile(p.Data)
 	if err != nil {
+		// The file cannot be parsed, so search its bytes for an embedded program or archive.
 		p.carve(p.Data)
 		return err
 	}
+	// This class ID of the root entry marks a Windows Installer (MSI) package.
 	if len(f.Directory) > 0 && bytes.HasPrefix(f.Directory[0].Header.ClsId[:], []byte{0x84, 0x10, 0x0c, 0}) {
-		p.Kind, p.Unread = "archive", NoReader // an installer: programs are its purpose, and most lie in cabinets
+		// an installer is meant to carry programs, most of them in cabinet files
+		p.Kind = "archive"
+		p.Unread = NoReader
 	}
 	var macros []byte
 	for _, d := range f.Directory {
 		const stream = 2
-		if d.Header.Mse != stream || !p.more() {
+		// Mse is the type of the directory entry. Only streams hold data.
+		if d.Header.Mse != stream || !p.canAddPart() {
 			continue
 		}
 		data := f.GetStream(d.Index)
-		p.job.room -= len(data)
+		p.job.bytesLeft -= len(data)
 		switch name := strings.ToLower(d.Name); {
 		case name == "encryptedpackage":
-			p.giveUp(Encrypted)
+			p.markUnread(Encrypted)
 		case name == "equation native":
-			p.note("equation", true)
+			p.addFactIf("equation", true)
 		case name == "\x01ole10native":
-			p.readPackage(slice(data, 4, math.MaxInt))
-		case name == "package", name == "contents", strings.HasPrefix(name, "__substg1.0_37010102"): // an embedded document; Outlook's attachment
-			p.holds(Part{Name: d.Name, Data: data})
+			p.readPackage(clampedSlice(data, 4, math.MaxInt))
+		case name == "package", name == "contents", strings.HasPrefix(name, "__substg1.0_37010102"):
+			// These streams hold an embedded document or an Outlook attachment.
+			p.addChild(Part{Name: d.Name, Data: data})
 		case name == "workbook", name == "book":
 			p.readWorkbook(data)
 		default:
-			// A module is found by how its compressed source begins, not by the project's directory, which attackers falsify.
+			// A VBA module is found by how its compressed source begins, not by the project's directory, which
+			// attackers falsify. The compressed stream starts three bytes before the match.
 			if at := bytes.LastIndex(data, []byte("\x00Attribut\x00e ")); at >= 3 {
-				macros = append(macros, p.unpack(bytes.NewReader(oleparse.DecompressStream(slice(data, uint64(at-3), 256<<10))))...)
+				macros = append(macros,
+					p.unpack(bytes.NewReader(oleparse.DecompressStream(clampedSlice(data, uint64(at-3), 256<<10))))...)
 			}
-			p.note("dde", bytes.Contains(data, []byte("\x13 DDEAUTO")) || bytes.Contains(data, []byte("\x13DDEAUTO")))
+			p.addFactIf("dde",
+				bytes.Contains(data, []byte("\x13 DDEAUTO")) || bytes.Contains(data, []byte("\x13DDEAUTO")))
 			p.carve(data)
 		}
 	}
-	p.note("macros", len(macros) > 0)
-	p.holds(Part{Name: "VBA", Kind: "macro", Type: "VBA source", Data: macros})
+	p.addFactIf("macros", len(macros) > 0)
+	p.addChild(Part{Name: "VBA", Kind: "macro", Type: "VBA source", Data: macros})
 	return nil
 }
 
-// readPackage opens a file that was dropped into a document: two bytes, label, path, eight bytes, another path, length, content.
+// readPackage opens a file that is embedded in a document. Its layout is: two bytes, label, path, eight bytes, another
+// path, length, content.
 func (p *Part) readPackage(b []byte) {
-	label, rest, _ := bytes.Cut(slice(b, 2, math.MaxInt), []byte{0})
+	label, rest, _ := bytes.Cut(clampedSlice(b, 2, math.MaxInt), []byte{0})
 	_, rest, _ = bytes.Cut(rest, []byte{0})
-	_, rest, _ = bytes.Cut(slice(rest, 8, math.MaxInt), []byte{0})
+	_, rest, _ = bytes.Cut(clampedSlice(rest, 8, math.MaxInt), []byte{0})
 	if len(rest) < 4 || int(binary.LittleEndian.Uint32(rest)) > len(rest) {
 		p.carve(b)
 		return
 	}
-	p.holds(Part{Name: string(label), Data: slice(rest, 4, uint64(binary.LittleEndian.Uint32(rest)))})
+	p.addChild(Part{Name: string(label), Data: clampedSlice(rest, 4, uint64(binary.LittleEndian.Uint32(rest)))})
 }
 
 // readWorkbook looks through the records of [MS-XLS] for sheets of Excel 4 macros, and for a password.
 func (p *Part) readWorkbook(b []byte) {
 	const filePass, boundSheet = 0x2f, 0x85
-	for ; len(b) >= 10; b = slice(b, 4+uint64(binary.LittleEndian.Uint16(b[2:])), math.MaxInt) {
+	// Each record has a two-byte type and a two-byte length, followed by its data.
+	for ; len(b) >= 10; b = clampedSlice(b, 4+uint64(binary.LittleEndian.Uint16(b[2:])), math.MaxInt) {
 		switch binary.LittleEndian.Uint16(b) {
 		case filePass:
-			p.giveUp(Encrypted)
+			p.markUnread(Encrypted)
 			return
 		case boundSheet:
-			p.note("old-macros", b[9] == 1)
+			// Sheet type 1 is an Excel 4 macro sheet.
+			p.addFactIf("old-macros", b[9] == 1)
 		}
 	}
 }
 
-// readOfficeXML takes the facts from a member that is a newer document's own markup, and says whether it was. Its prose is no code, whatever it tells of.
+// readOfficeXML extracts facts from a member that is the markup of an XML-based document, and reports whether it was.
+// The document's prose is not treated as code, whatever it mentions.
 func (p *Part) readOfficeXML(name string, data []byte) bool {
-	p.note("old-macros", strings.Contains(name, "macrosheets/"))
-	if !ends(name, ".xml .rels") || !bytes.HasPrefix(bytes.TrimLeft(data, "\ufeff \r\n"), []byte("<")) {
+	p.addFactIf("old-macros", strings.Contains(name, "macrosheets/"))
+	if !hasExtension(name, ".xml .rels") || !bytes.HasPrefix(bytes.TrimLeft(data, "\ufeff \r\n"), []byte("<")) {
 		return false
 	}
-	p.note("dde", bytes.Contains(data, []byte("ddeLink ")))
-	if !ends(name, ".rels") && !bytes.Contains(data, []byte("instr")) {
+	p.addFactIf("dde", bytes.Contains(data, []byte("ddeLink ")))
+	if !hasExtension(name, ".rels") && !bytes.Contains(data, []byte("instr")) {
 		return true
 	}
-	var fields strings.Builder // their instructions may be cut into any number of runs
+	var fields strings.Builder // field instructions may be split over any number of runs
 	for d, inField := xml.NewDecoder(bytes.NewReader(data)), false; ; {
 		token, err := d.RawToken()
 		if err != nil {
@@ -104,12 +117,19 @@ func (p *Part) readOfficeXML(name string, data []byte) bool {
 			for _, a := range t.Attr {
 				attr[a.Name.Local] = strings.ToLower(a.Value)
 			}
-			if inField = t.Name.Local == "instrText"; strings.HasPrefix(t.Name.Local, "fld") {
+			inField = t.Name.Local == "instrText"
+			if strings.HasPrefix(t.Name.Local, "fld") {
 				fields.WriteString(" " + attr["instr"])
 			}
 			if target := attr["Target"]; attr["TargetMode"] == "external" {
-				loaded := slices.Contains([]string{"attachedtemplate", "oleobject", "frame", "subdocument"}, path.Base(attr["Type"]))
-				p.note("remote-object", loaded && (strings.Contains(target, `\\`) || strings.Contains(target, "://") && !strings.HasPrefix(target, "file:///")))
+				// These relationships make the document load their target. It is remote if it is a UNC path, or a URL
+				// that is not a local file.
+				loaded := slices.Contains([]string{"attachedtemplate", "oleobject", "frame", "subdocument"},
+					path.Base(attr["Type"]))
+				p.addFactIf("remote-object",
+					loaded &&
+						(strings.Contains(target, `\\`) ||
+							strings.Contains(target, "://") && !strings.HasPrefix(target, "file:///")))
 				p.Text = append(p.Text, target...)
 			}
 		case xml.CharData:
@@ -118,53 +138,64 @@ func (p *Part) readOfficeXML(name string, data []byte) bool {
 			}
 		}
 	}
-	p.note("dde", slices.ContainsFunc(strings.Fields(fields.String()), func(w string) bool { return w == "dde" || w == "ddeauto" }))
+	p.addFactIf("dde", slices.ContainsFunc(strings.Fields(fields.String()), func(w string) bool {
+		return w == "dde" || w == "ddeauto"
+	}))
 	p.Text = append(p.Text, fields.String()...)
 	return true
 }
 
-// readRTF opens the objects of a rich text: each is a header that names its class ([MS-OLEDS] §2.2.4), then its data.
+// readRTF opens the objects of an RTF document. Each is a header that names its class ([MS-OLEDS] §2.2.4), followed by
+// its data.
 func readRTF(p *Part) error {
-	p.note("starts-itself", bytes.Contains(p.Data, []byte(`\objupdate`)))
-	p.note("dde", bytes.Contains(p.Data, []byte("DDEAUTO")))
-	p.note("remote-object", bytes.Contains(p.Data, []byte(`\template http`)))
+	p.addFactIf("starts-itself", bytes.Contains(p.Data, []byte(`\objupdate`)))
+	p.addFactIf("dde", bytes.Contains(p.Data, []byte("DDEAUTO")))
+	p.addFactIf("remote-object", bytes.Contains(p.Data, []byte(`\template http`)))
 	for i, text := range bytes.SplitN(p.Data, []byte(`\objdata`), partsMax)[1:] {
 		var fields [4][]byte // class, topic, item, data
-		rest := slice(unhex(text), 8, math.MaxInt)
+		rest := clampedSlice(unhex(text), 8, math.MaxInt)
 		for f := 0; f < len(fields) && len(rest) >= 4; f++ {
-			fields[f] = slice(rest, 4, uint64(binary.LittleEndian.Uint32(rest)))
+			fields[f] = clampedSlice(rest, 4, uint64(binary.LittleEndian.Uint32(rest)))
 			rest = rest[4+len(fields[f]):]
 		}
 		class := strings.ToLower(string(fields[0]))
-		p.note("equation", strings.HasPrefix(class, "equation."))
-		p.note("remote-object", strings.HasPrefix(class, "ole2link"))
+		p.addFactIf("equation", strings.HasPrefix(class, "equation."))
+		p.addFactIf("remote-object", strings.HasPrefix(class, "ole2link"))
 		if strings.HasPrefix(class, "package") {
 			p.readPackage(fields[3])
 		} else {
-			p.holds(Part{Name: fmt.Sprint("object ", i+1), Data: fields[3]})
+			p.addChild(Part{Name: fmt.Sprint("object ", i+1), Data: fields[3]})
 		}
 	}
 	return nil
 }
 
-// unhex reads hexadecimal digits to the end of their group, past the control words and inner groups that are strewn in to mislead.
+// unhex decodes hexadecimal digits up to the end of their group, skipping the control words and inner groups that are
+// inserted for obfuscation.
 func unhex(text []byte) (out []byte) {
-	depth, half, inWord := 0, false, false
+	depth := 0
+	lowNibbleNext := false
+	inControlWord := false
 	for _, c := range text {
-		letter := c|0x20 >= 'a' && c|0x20 <= 'z' || c >= '0' && c <= '9'
-		inWord = c == '\\' || inWord && letter
+		// Setting bit 0x20 converts an ASCII letter to lower case.
+		alphanumeric := c|0x20 >= 'a' && c|0x20 <= 'z' || c >= '0' && c <= '9'
+		inControlWord = c == '\\' || inControlWord && alphanumeric
 		switch digit := strings.IndexByte("0123456789abcdef", c|0x20); {
 		case c == '{':
 			depth++
 		case c == '}':
-			if depth--; depth < 0 {
+			depth--
+			if depth < 0 {
 				return out
 			}
-		case inWord || depth > 0 || !letter || digit < 0:
-		case half:
-			out[len(out)-1], half = out[len(out)-1]|byte(digit), false
+		// Skip everything that is not a hexadecimal digit of the data itself.
+		case inControlWord || depth > 0 || !alphanumeric || digit < 0:
+		case lowNibbleNext:
+			out[len(out)-1] = out[len(out)-1] | byte(digit)
+			lowNibbleNext = false
 		default:
-			out, half = append(out, byte(digit)<<4), true
+			out = append(out, byte(digit)<<4)
+			lowNibbleNext = true
 		}
 	}
 	return out

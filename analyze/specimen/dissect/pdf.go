@@ -12,58 +12,64 @@ import (
 	"github.com/klauspost/compress/flate"
 )
 
-// readPDF goes through a PDF from first byte to last, not by its cross-references: viewers mend those, so attackers break them.
+// readPDF reads a PDF sequentially rather than by its cross-references, because viewers repair those and so attackers
+// break them.
 func readPDF(p *Part) error {
 	var text []byte
-	for rest, n := p.Data, 1; len(rest) > 0 && p.more(); n++ {
+	for rest, n := p.Data, 1; len(rest) > 0 && p.canAddPart(); n++ {
 		var before, data []byte
 		before, data, rest = nextStream(rest)
 		p.pdfNames(before)
 		text = append(text, before...)
 		names := p.pdfNames(before[max(0, bytes.LastIndex(before, []byte(" obj"))):])
-		drawn := slices.Contains(names, "Image") && slices.Contains(names, "Width") || slices.Contains(names, "Length1") // pictures and fonts
-		if drawn && !slices.Contains(names, "ObjStm") && !slices.Contains(names, "EmbeddedFile") {
+		isImageOrFont := slices.Contains(names, "Image") && slices.Contains(names, "Width") ||
+			slices.Contains(names, "Length1")
+		if isImageOrFont && !slices.Contains(names, "ObjStm") && !slices.Contains(names, "EmbeddedFile") {
 			continue
 		}
 		if !slices.Contains(names, "Filter") {
 			data = bytes.TrimSuffix(bytes.TrimSuffix(data, []byte("\n")), []byte("\r"))
 		}
-		switch data = p.pdfFilters(names, data); {
+		data = p.pdfFilters(names, data)
+		switch {
 		case slices.Contains(names, "ObjStm"):
 			p.pdfNames(data)
 		case slices.Contains(names, "EmbeddedFile") || Worth("", data[:min(len(data), 1024)]):
-			p.holds(Part{Name: fmt.Sprint("stream ", n), Data: data})
+			p.addChild(Part{Name: fmt.Sprint("stream ", n), Data: data})
 			continue
 		}
 		text = append(text, data[:min(len(data), max(0, BytesMax-len(text)))]...)
 	}
-	if slices.Contains(p.Facts, "script") || slices.Contains(p.Facts, "launches") { // else it is prose
+	if slices.Contains(p.Facts, "script") || slices.Contains(p.Facts, "launches") { // otherwise the text is only prose
 		p.Text = text
 	}
 	return nil
 }
 
-// nextStream cuts at the keyword that follows a dictionary; the word may stand in a title, too.
+// nextStream splits b at a stream keyword that follows a dictionary. The word may also occur elsewhere, such as in a
+// title.
 func nextStream(b []byte) (before, data, rest []byte) {
 	for from := 0; ; from += len("stream") {
 		at := bytes.Index(b[from:], []byte("stream"))
 		if at < 0 {
 			return b, nil, nil
 		}
-		if from += at; bytes.HasSuffix(bytes.TrimRight(b[:from], " \t\r\n"), []byte(">>")) {
+		from += at
+		if bytes.HasSuffix(bytes.TrimRight(b[:from], " \t\r\n"), []byte(">>")) {
 			data, rest, _ = bytes.Cut(bytes.TrimLeft(b[from+len("stream"):], "\r\n"), []byte("endstream"))
 			return b[:from], data, rest
 		}
 	}
 }
 
-// pdfNames notes what the names in b stand for, and returns the first of them.
+// pdfNames records the facts that the PDF names in b indicate, and returns up to the first 1000 names.
 func (p *Part) pdfNames(b []byte) (names []string) {
 	_, b, _ = bytes.Cut(b, []byte("/"))
 	for written := range bytes.SplitSeq(b, []byte("/")) {
 		if end := bytes.IndexAny(written, " \t\r\n\f\x00()<>[]{}%"); end >= 0 {
 			written = written[:end]
 		}
+		// Decode #xx escapes, which can disguise a name such as /J#53.
 		pieces := strings.Split(string(written[:min(len(written), 64)]), "#")
 		name := pieces[0]
 		for _, piece := range pieces[1:] {
@@ -75,18 +81,19 @@ func (p *Part) pdfNames(b []byte) (names []string) {
 		}
 		switch name {
 		case "JS":
-			p.note("script", true)
+			p.addFactIf("script", true)
 		case "OpenAction", "AA":
-			p.note("starts-itself", true)
+			p.addFactIf("starts-itself", true)
 		case "Launch":
-			p.note("launches", true)
+			p.addFactIf("launches", true)
 		case "Encrypt":
-			p.Unread = Encrypted // which is why its streams seemed damaged
+			p.Unread = Encrypted // overrides Damaged, since encrypted streams look damaged
 		case "JavaScript", "EmbeddedFile":
 		default:
 			continue
 		}
-		p.note("hidden-names", len(pieces) > 1)
+		// One of the names above was written with escapes.
+		p.addFactIf("hidden-names", len(pieces) > 1)
 	}
 	return names
 }
@@ -96,7 +103,8 @@ func (p *Part) pdfFilters(names []string, data []byte) []byte {
 		switch name {
 		case "FlateDecode", "Fl":
 			if len(data) > 2 {
-				data = p.unpack(flate.NewReader(bytes.NewReader(slice(data, 2, math.MaxInt)))) // without zlib's header and sum, which no viewer checks
+				// skip zlib's header and checksum, which no viewer checks
+				data = p.unpack(flate.NewReader(bytes.NewReader(clampedSlice(data, 2, math.MaxInt))))
 			}
 		case "ASCIIHexDecode", "AHx":
 			data = unhex(data)
@@ -104,7 +112,7 @@ func (p *Part) pdfFilters(names []string, data []byte) []byte {
 			data, _, _ = bytes.Cut(data, []byte("~>"))
 			data = p.unpack(ascii85.NewDecoder(bytes.NewReader(data)))
 		case "LZWDecode", "RunLengthDecode":
-			p.giveUp(NoReader)
+			p.markUnread(NoReader)
 		}
 	}
 	return data

@@ -9,8 +9,9 @@ import (
 	"math"
 )
 
-// random says whether bytes are as evenly spread as only compression or a cipher makes them. Machine code has some 6.5 bits a byte.
-func random(b []byte) bool {
+// hasHighEntropy reports whether bytes are as evenly distributed as only compression or encryption makes them. Machine
+// code has about 6.5 bits per byte.
+func hasHighEntropy(b []byte) bool {
 	var counts [256]int
 	for _, c := range b {
 		counts[c]++
@@ -24,18 +25,20 @@ func random(b []byte) bool {
 	return bits > 7.3
 }
 
-// peHeader is what follows the signature of a Windows program; nil if b begins none.
+// peHeader returns the bytes after the PE signature of a Windows program, or nil if b does not begin one.
 func peHeader(b []byte) []byte {
 	if len(b) < 64 {
 		return nil
 	}
-	if rest, ok := bytes.CutPrefix(slice(b, uint64(binary.LittleEndian.Uint32(b[60:])), math.MaxInt), []byte("PE\x00\x00")); ok {
+	if rest, ok := bytes.CutPrefix(clampedSlice(b, uint64(binary.LittleEndian.Uint32(b[60:])), math.MaxInt),
+		[]byte("PE\x00\x00")); ok {
 		return rest
 	}
 	return nil
 }
 
-// readPE reads the headers alone, and as leniently as Windows: packers fill in what debug/pe would refuse. Imports are words of the text.
+// readPE reads only the headers, and as leniently as Windows, because packers write values that debug/pe rejects.
+// Imports are matched as words of the text.
 func readPE(p *Part) error {
 	p.Text = p.Data
 	var h struct {
@@ -48,20 +51,25 @@ func readPE(p *Part) error {
 		return err
 	}
 	sections := make([]pe.SectionHeader32, min(h.NumberOfSections, 96))
-	if _, err := binary.Decode(slice(head, 20+uint64(h.SizeOfOptionalHeader), math.MaxInt), binary.LittleEndian, sections); err != nil {
+	if _, err := binary.Decode(clampedSlice(head, 20+uint64(h.SizeOfOptionalHeader), math.MaxInt), binary.LittleEndian,
+		sections); err != nil {
 		return err
 	}
-	entered := h.Entry == 0 // a library of resources
+	entryInCode := h.Entry == 0 // a resource-only library has no entry point
 	for _, s := range sections {
-		code, written := s.Characteristics&pe.IMAGE_SCN_MEM_EXECUTE != 0, s.Characteristics&pe.IMAGE_SCN_MEM_WRITE != 0
-		p.note("writable-code", code && written)
-		p.note("packed", code && written && s.SizeOfRawData == 0 && s.VirtualSize > 0) // room for what will be unpacked
+		executable := s.Characteristics&pe.IMAGE_SCN_MEM_EXECUTE != 0
+		writable := s.Characteristics&pe.IMAGE_SCN_MEM_WRITE != 0
+		p.addFactIf("writable-code", executable && writable)
+		// An empty section that is writable and executable is space for unpacked code.
+		p.addFactIf("packed", executable && writable && s.SizeOfRawData == 0 && s.VirtualSize > 0)
 		if h.Entry >= s.VirtualAddress && h.Entry-s.VirtualAddress < max(s.VirtualSize, s.SizeOfRawData) {
-			entered = code
-			p.note("packed", written || random(slice(p.Data, uint64(s.PointerToRawData), uint64(s.SizeOfRawData))))
+			entryInCode = executable
+			p.addFactIf("packed",
+				writable || hasHighEntropy(clampedSlice(p.Data, uint64(s.PointerToRawData), uint64(s.SizeOfRawData))))
 		}
 	}
-	p.note("odd-entry", !entered)
+	p.addFactIf("odd-entry", !entryInCode)
+	// Skip this program's own "MZ", and look for another file embedded in it.
 	p.carve(p.Data[2:])
 	return nil
 }
@@ -72,19 +80,22 @@ func readELF(p *Part) error {
 	if err != nil {
 		return err
 	}
-	p.note("no-sections", len(f.Sections) == 0 && f.Type != elf.ET_CORE)
+	p.addFactIf("no-sections", len(f.Sections) == 0 && f.Type != elf.ET_CORE)
 	for _, s := range f.Progs[:min(len(f.Progs), 32)] {
 		if s.Type == elf.PT_LOAD && s.Flags&elf.PF_X != 0 {
-			p.note("writable-code", s.Flags&elf.PF_W != 0)
-			p.note("packed", random(slice(p.Data, s.Off, s.Filesz)))
+			p.addFactIf("writable-code", s.Flags&elf.PF_W != 0)
+			p.addFactIf("packed", hasHighEntropy(clampedSlice(p.Data, s.Off, s.Filesz)))
 		}
 	}
 	return nil
 }
 
-// carve opens the first program or archive that lies somewhere in b: in resources, behind a picture, in an installer's tail. Those behind it are its parts.
+// carve opens the first program or archive that is embedded anywhere in b: in resources, after an image, or in an
+// installer's tail. Later ones become its parts.
 func (p *Part) carve(b []byte) {
-	if p.Depth >= depthMax/2 { // a long row of them is no bomb; its words were all in the text of the first
+	// Stop before a long chain of embedded files counts as a bomb. The text of the outermost one already holds their
+	// words.
+	if p.Depth >= depthMax/2 {
 		return
 	}
 	for at := range b {
@@ -93,15 +104,17 @@ func (p *Part) carve(b []byte) {
 		case 'M':
 			found = bytes.HasPrefix(rest, []byte("MZ")) && peHeader(rest) != nil
 		case 'R':
-			found = bytes.HasPrefix(rest, []byte("Rar!\x1a\x07\x00\xcf")) || bytes.HasPrefix(rest, []byte("Rar!\x1a\x07\x01\x00"))
+			found = bytes.HasPrefix(rest, []byte("Rar!\x1a\x07\x00\xcf")) ||
+				bytes.HasPrefix(rest, []byte("Rar!\x1a\x07\x01\x00"))
 		case '7':
 			found = bytes.HasPrefix(rest, []byte("7z\xbc\xaf\x27\x1c\x00\x04"))
 		case 'P':
-			found = bytes.HasPrefix(rest, []byte("PK\x03\x04")) && bytes.Contains(rest[max(0, len(rest)-256):], []byte("PK\x05\x06"))
+			found = bytes.HasPrefix(rest, []byte("PK\x03\x04")) &&
+				bytes.Contains(rest[max(0, len(rest)-256):], []byte("PK\x05\x06"))
 		}
 		if found {
-			p.job.room -= len(rest)
-			p.holds(Part{Name: fmt.Sprintf("last %d bytes", len(rest)), Data: rest})
+			p.job.bytesLeft -= len(rest)
+			p.addChild(Part{Name: fmt.Sprintf("last %d bytes", len(rest)), Data: rest})
 			return
 		}
 	}

@@ -21,51 +21,60 @@ import (
 // encodedMin is the shortest run of base64 that is decoded: enough for a web shell of one line.
 const encodedMin = 24
 
-// readText opens what a script has encoded: files each as a part, and all pieces of text as one.
+// readText decodes the encoded content of a script. Each encoded file becomes a part, and all encoded text together
+// becomes one more.
 func readText(p *Part) error {
-	p.Text = narrow(p.Data)
+	p.Text = stripNULs(p.Data)
 	var decoded []byte
 	for at := 0; at < len(p.Text); at++ {
 		run := base64Run(p.Text[at:])
-		if at += len(run); len(run) < encodedMin {
+		at += len(run)
+		if len(run) < encodedMin {
 			continue
 		}
-		data, _ := base64.RawStdEncoding.AppendDecode(nil, run) // a last digit too many spoils nothing before it
+		// an extra final digit does not spoil the data before it
+		data, _ := base64.RawStdEncoding.AppendDecode(nil, run)
+		// A run of only hexadecimal digits is decoded as hexadecimal instead.
 		if len(bytes.TrimLeft(run, "0123456789abcdefABCDEF\r\n")) == 0 {
 			data = unhex(run)
 		}
+		// Inflate the data if the preceding code calls PHP's gzinflate or .NET's DeflateStream.
 		if before := bytes.ToLower(p.Text[max(0, at-len(run)-120) : at-len(run)]); bytes.Contains(before, []byte("gzinflate")) || bytes.Contains(before, []byte("deflatestream")) {
 			data = p.unpack(flate.NewReader(bytes.NewReader(data)))
 		}
-		if text := narrow(data); printable(text) {
+		if text := stripNULs(data); isPrintable(text) {
 			decoded = append(append(decoded, text...), ';')
-		} else if len(data) > 64 && packedOrProgram(data) {
-			p.holds(Part{Name: fmt.Sprint("encoded at ", at-len(run)), Data: data})
+		} else if len(data) > 64 && isContainerOrProgram(data) {
+			p.addChild(Part{Name: fmt.Sprint("encoded at ", at-len(run)), Data: data})
 		}
 	}
-	p.holds(Part{Name: "decoded", Data: decoded})
+	p.addChild(Part{Name: "decoded", Data: decoded})
 	return nil
 }
 
-func packedOrProgram(b []byte) bool {
-	for _, magic := range []string{"\x7fELF", "PK\x03\x04", "\x1f\x8b\x08", "Rar!", "7z\xbc\xaf", "\xd0\xcf\x11\xe0", "%PDF"} {
+func isContainerOrProgram(b []byte) bool {
+	for _, magic := range []string{
+		"\x7fELF", "PK\x03\x04", "\x1f\x8b\x08", "Rar!", "7z\xbc\xaf", "\xd0\xcf\x11\xe0", "%PDF",
+	} {
 		if bytes.HasPrefix(b, []byte(magic)) {
 			return true
 		}
 	}
-	return b[0] == 'M' && peHeader(b) != nil || string(slice(b, 0x8001, 5)) == "CD001"
+	// The remaining formats are a Windows program and an ISO 9660 image.
+	return b[0] == 'M' && peHeader(b) != nil || string(clampedSlice(b, 0x8001, 5)) == "CD001"
 }
 
-// base64Run is the digits with which b begins, over the ends of lines that are full.
+// base64Run returns the run of base64 digits at the start of b, continuing across the ends of full lines.
 func base64Run(b []byte) []byte {
-	line := 0
+	lineLen := 0
 	for i, c := range b {
 		switch {
+		// Setting bit 0x20 converts a letter to lower case, and '/' directly precedes '0' in ASCII.
 		case c|0x20 >= 'a' && c|0x20 <= 'z', c >= '/' && c <= '9', c == '+':
-			line++
-		case c == '\r' && line >= 60:
-		case c == '\n' && line >= 60 && line%4 == 0:
-			line = 0
+			lineLen++
+		case c == '\r' && lineLen >= 60:
+		case c == '\n' && lineLen >= 60 && lineLen%4 == 0:
+			lineLen = 0
 		default:
 			return b[:i]
 		}
@@ -73,26 +82,27 @@ func base64Run(b []byte) []byte {
 	return b
 }
 
-// narrow makes ASCII of what UTF-16 has of it.
-func narrow(b []byte) []byte {
+// stripNULs removes zero bytes, which converts the ASCII characters of UTF-16 text to ASCII.
+func stripNULs(b []byte) []byte {
 	if bytes.IndexByte(b, 0) < 0 {
 		return b
 	}
 	return bytes.ReplaceAll(b, []byte{0}, nil)
 }
 
-func printable(b []byte) bool {
-	odd := 0
+// isPrintable reports whether b has at least 8 bytes, of which at most 5% are not printable ASCII.
+func isPrintable(b []byte) bool {
+	unprintable := 0
 	for _, c := range b {
 		if c >= 0x7f || c < ' ' && c != '\n' && c != '\r' && c != '\t' {
-			odd++
+			unprintable++
 		}
 	}
-	return len(b) >= 8 && odd <= len(b)/20
+	return len(b) >= 8 && unprintable <= len(b)/20
 }
 
 func openMail(b []byte) (*mail.Message, error) {
-	if bytes.HasPrefix(b, []byte("From ")) { // of a mailbox
+	if bytes.HasPrefix(b, []byte("From ")) { // mbox format
 		_, b, _ = bytes.Cut(b, []byte("\n"))
 	}
 	return mail.ReadMessage(bytes.NewReader(b))
@@ -112,9 +122,10 @@ func readMail(p *Part) error {
 }
 
 func (p *Part) readEntity(h textproto.MIMEHeader, body io.Reader, depth int) error {
-	media, params, _ := mime.ParseMediaType(h.Get("Content-Type")) // what has no type is judged by its bytes like all else
+	// an entity without a type is identified by its bytes, like any other
+	media, params, _ := mime.ParseMediaType(h.Get("Content-Type"))
 	if strings.HasPrefix(media, "multipart/") && depth < depthMax {
-		for parts := multipart.NewReader(body, params["boundary"]); p.more(); {
+		for parts := multipart.NewReader(body, params["boundary"]); p.canAddPart(); {
 			part, err := parts.NextRawPart()
 			if errors.Is(err, io.EOF) {
 				break
@@ -136,7 +147,7 @@ func (p *Part) readEntity(h textproto.MIMEHeader, body io.Reader, depth int) err
 	}
 	_, disposition, _ := mime.ParseMediaType(h.Get("Content-Disposition"))
 	name := cmp.Or(disposition["filename"], params["name"], media)
-	words, _ := (&mime.WordDecoder{CharsetReader: charset.NewReaderLabel}).DecodeHeader(name)
-	p.member(cmp.Or(words, name), body)
+	decodedName, _ := (&mime.WordDecoder{CharsetReader: charset.NewReaderLabel}).DecodeHeader(name)
+	p.readMember(cmp.Or(decodedName, name), body)
 	return nil
 }

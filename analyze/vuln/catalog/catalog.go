@@ -17,7 +17,7 @@ import (
 	"fengsui/analyze/vuln"
 )
 
-// Entry is what is known of one flaw.
+// Entry holds the data on one vulnerability.
 type Entry struct {
 	ID            string        `json:"id"`
 	Alias         string        `json:"alias,omitempty" doc:"the national number of a CVE"`
@@ -32,10 +32,13 @@ type Entry struct {
 	Exploited     bool          `json:"exploited,omitempty"`
 	EPSS          float64       `json:"epss,omitempty"`
 	Affects       []Range       `json:"affects,omitempty"`
-	Modified      time.Time     `json:"modified,omitzero" doc:"of two entries with this the later replaces the earlier; those without add to it"`
+	// Of two entries with the same ID and a Modified time, the later replaces the earlier. Entries without one are
+	// merged on top of it.
+	Modified time.Time `json:"modified,omitzero" doc:"of two entries with this the later replaces the earlier; those without add to it"`
 }
 
-// Range says which versions of a product have a flaw: all, if it names none.
+// Range gives the affected versions of a product. From and UpTo are inclusive bounds, and After and Before are
+// exclusive. Without bounds, all versions are affected.
 type Range struct {
 	Product     string `json:"product" doc:"a CPE, or a name"`
 	From        string `json:"from,omitempty"`
@@ -45,22 +48,25 @@ type Range struct {
 	Conditional bool   `json:"conditional,omitempty" doc:"only together with another product, which is not checked"`
 }
 
-// Package is our own file of flaws. With a title it is the package of a warning (预警包), which also says how attacks on them are known.
+// Package is this program's own file format for vulnerabilities. With a title it is a warning package (预警包), which also
+// lists the rules and indicators that detect attacks on them.
 type Package struct {
 	Title      string   `json:"title,omitempty"`
 	Warning    string   `json:"warning,omitempty" doc:"the number of the warning"`
 	Rules      []string `json:"rules,omitempty" doc:"IDs of the rules that see attacks"`
 	Indicators []string `json:"indicators,omitempty"`
-	Flaws      []Entry  `json:"flaws"`
+	// Flaws lists the vulnerabilities.
+	Flaws []Entry `json:"flaws"`
 }
 
-// Catalog is the sum of the files read into it.
+// Catalog holds the merged contents of the files read into it.
 type Catalog struct {
-	Packages []Package // of warnings, in the order read
+	Packages []Package // warning packages, in the order read
 
+	// dated and undated hold the entries with and without a Modified time, by ID.
 	dated, undated map[string]*Entry
 	aliases        map[string]string
-	rules          func() map[string][]rule // by the name of the product
+	rules          func() map[string][]rule // by product name
 }
 
 // New returns an empty catalog.
@@ -70,18 +76,18 @@ func New() *Catalog {
 	return c
 }
 
-// Canonical returns the CVE of a national number if it has one, and any other number as it is.
+// Canonical returns the CVE ID for a national ID that has one, and any other ID unchanged.
 func (c *Catalog) Canonical(id string) string { return cmp.Or(c.aliases[id], id) }
 
-// Entry is zero for a number that no file named.
+// Entry returns the merged data for an ID, or the zero Entry if no file named it.
 func (c *Catalog) Entry(id string) (e Entry) {
 	id = c.Canonical(id)
-	e.add(c.dated[id])
-	e.add(c.undated[id])
+	e.merge(c.dated[id])
+	e.merge(c.undated[id])
 	return e
 }
 
-// Len counts the flaws.
+// Len returns the number of vulnerabilities.
 func (c *Catalog) Len() int {
 	n := len(c.dated)
 	for id := range c.undated {
@@ -92,17 +98,23 @@ func (c *Catalog) Len() int {
 	return n
 }
 
-// add lets what more says stand over what e said.
-func (e *Entry) add(more *Entry) {
+// merge merges more into e. Its non-empty fields take precedence.
+func (e *Entry) merge(more *Entry) {
 	if more == nil {
 		return
 	}
-	e.ID, e.Alias = more.ID, cmp.Or(more.Alias, e.Alias)
-	e.Title, e.TitleZH = cmp.Or(more.Title, e.Title), cmp.Or(more.TitleZH, e.TitleZH)
-	e.Description, e.DescriptionZH = cmp.Or(more.Description, e.Description), cmp.Or(more.DescriptionZH, e.DescriptionZH)
-	e.Solution, e.Vector = cmp.Or(more.Solution, e.Solution), cmp.Or(more.Vector, e.Vector)
-	e.Score, e.EPSS = cmp.Or(more.Score, e.Score), cmp.Or(more.EPSS, e.EPSS)
-	e.Severity, e.Exploited = max(e.Severity, more.Severity, vuln.SeverityOf(more.Score)), e.Exploited || more.Exploited
+	e.ID = more.ID
+	e.Alias = cmp.Or(more.Alias, e.Alias)
+	e.Title = cmp.Or(more.Title, e.Title)
+	e.TitleZH = cmp.Or(more.TitleZH, e.TitleZH)
+	e.Description = cmp.Or(more.Description, e.Description)
+	e.DescriptionZH = cmp.Or(more.DescriptionZH, e.DescriptionZH)
+	e.Solution = cmp.Or(more.Solution, e.Solution)
+	e.Vector = cmp.Or(more.Vector, e.Vector)
+	e.Score = cmp.Or(more.Score, e.Score)
+	e.EPSS = cmp.Or(more.EPSS, e.EPSS)
+	e.Severity = max(e.Severity, more.Severity, vuln.SeverityOf(more.Score))
+	e.Exploited = e.Exploited || more.Exploited
 	if e.Affects == nil {
 		e.Affects = slices.Clip(more.Affects)
 	} else {
@@ -122,11 +134,11 @@ func (c *Catalog) put(e Entry) {
 	case c.undated[e.ID] == nil:
 		c.undated[e.ID] = &e
 	default:
-		c.undated[e.ID].add(&e)
+		c.undated[e.ID].merge(&e)
 	}
 }
 
-// entries yields them as they were put, in an order that is always the same.
+// entries yields the stored entries, without merging them, in a deterministic order.
 func (c *Catalog) entries(yield func(*Entry) bool) {
 	for _, part := range []map[string]*Entry{c.dated, c.undated} {
 		for _, id := range slices.Sorted(maps.Keys(part)) {
@@ -137,29 +149,31 @@ func (c *Catalog) entries(yield func(*Entry) bool) {
 	}
 }
 
-// Write writes what was read as one Package, a flaw a line, without all that is not used of the files.
+// Write writes the catalog as one Package, with one vulnerability per line. Unused data of the source files is left
+// out.
 func (c *Catalog) Write(w io.Writer) error {
-	before := "{\"flaws\":[\n"
+	separator := "{\"flaws\":[\n"
 	for e := range c.entries {
 		line, err := json.Marshal(e)
 		if err == nil {
-			_, err = fmt.Fprintf(w, "%s%s", before, line)
+			_, err = fmt.Fprintf(w, "%s%s", separator, line)
 		}
 		if err != nil {
 			return fmt.Errorf("write %s: %w", e.ID, err)
 		}
-		before = ",\n"
+		separator = ",\n"
 	}
 	_, err := io.WriteString(w, "\n]}\n")
 	return err
 }
 
-// namedMax bounds the flaws, rules and indicators of a warning.
-const namedMax = 1000
+// maxWarningItems bounds the vulnerabilities, rules and indicators of a warning together.
+const maxWarningItems = 1000
 
-var flawNumber = regexp.MustCompile(`^[A-Z][A-Z0-9-]{2,39}$`)
+var vulnIDPattern = regexp.MustCompile(`^[A-Z][A-Z0-9-]{2,39}$`)
 
-// readPackage is strict: people write these files, and a misspelt bound would make every version a weak one.
+// readPackage rejects unknown fields, because these files are written by hand, and a misspelt bound would mark every
+// version as vulnerable.
 func (c *Catalog) readPackage(text []byte) error {
 	var p Package
 	in := json.NewDecoder(bytes.NewReader(text))
@@ -168,17 +182,20 @@ func (c *Catalog) readPackage(text []byte) error {
 	case err != nil:
 		return fmt.Errorf("read the package: %w", err)
 	case in.More():
-		return errors.New("something follows the package: give each file a document of its own")
+		return errors.New("unexpected data after the package: give each file a document of its own")
 	case len(p.Flaws) == 0:
-		return errors.New("the package names no flaw")
-	case p.Title != "" && len(p.Flaws)+len(p.Rules)+len(p.Indicators) > namedMax:
-		return fmt.Errorf("a warning names at most %d flaws, rules and indicators", namedMax)
+		return errors.New("the package lists no vulnerabilities")
+	case p.Title != "" && len(p.Flaws)+len(p.Rules)+len(p.Indicators) > maxWarningItems:
+		return fmt.Errorf("a warning lists at most %d vulnerabilities, rules and indicators", maxWarningItems)
 	}
 	for i := range p.Flaws {
 		e := &p.Flaws[i]
-		switch e.ID = strings.ToUpper(e.ID); {
-		case !flawNumber.MatchString(e.ID):
-			return fmt.Errorf("flaw %d: %.50q is no number such as CVE-2021-44228; make one up for a flaw that has none", i+1, e.ID)
+		e.ID = strings.ToUpper(e.ID)
+		switch {
+		case !vulnIDPattern.MatchString(e.ID):
+			return fmt.Errorf(
+				"vulnerability %d: %.50q is not an ID such as CVE-2021-44228; assign your own if it has none", i+1,
+				e.ID)
 		case e.EPSS < 0 || e.EPSS > 1 || e.Score < 0 || e.Score > 10:
 			return fmt.Errorf("%s: epss lies between 0 and 1, cvss between 0 and 10", e.ID)
 		case slices.ContainsFunc(e.Affects, func(r Range) bool { return identify(r.Product).name == "" }):

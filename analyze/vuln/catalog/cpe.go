@@ -11,7 +11,7 @@ import (
 
 type product struct{ part, vendor, name string }
 
-// cpe is the part of such a name that scanners can see. "" is any version, or any update.
+// cpe holds the parts of a CPE name that scanners can observe. An empty version or update means any.
 type cpe struct {
 	product
 	version, update string
@@ -30,14 +30,16 @@ func parseCPE(text string) (cpe, bool) {
 		if plain, err := url.PathUnescape(field); err == nil {
 			field = plain
 		}
-		if f[i] = strings.ReplaceAll(field, `\`, ""); field == "*" {
+		f[i] = strings.ReplaceAll(field, `\`, "")
+		if field == "*" {
 			f[i] = ""
 		}
 	}
+	// The fields are part, vendor, product, version and update. Field 8 is target_sw, the software that hosts a plugin.
 	return cpe{product{f[0], f[1], f[2]}, f[3], f[4], f[8] != "" && f[8] != "-"}, ok && f[2] != ""
 }
 
-// release is version and update in one, as banners have them: 7.4p1.
+// release returns the version and update together, as banners have them: 7.4p1.
 func (c cpe) release() string { return strings.TrimRight(c.version+" "+c.update, " -") }
 
 // rule is a Range, ready to be matched.
@@ -47,50 +49,55 @@ type rule struct {
 	id string
 }
 
-// portable is OpenSSH's mark, which scanners count to the version and NVD to the update.
-var portable = regexp.MustCompile(`^([\d.]+)(p\d+)$`)
+// opensshPortable matches OpenSSH's suffix, such as p1, which scanners put in the version and NVD in the update.
+var opensshPortable = regexp.MustCompile(`^([\d.]+)(p\d+)$`)
 
-func (r rule) match(seen cpe) (why string, ok bool) {
+// match reports whether the rule affects the version of seen, and explains why. In a CPE, the version "-" means not
+// applicable.
+func (r rule) match(seen cpe) (reason string, ok bool) {
 	if seen.version == "-" && r.version != "-" {
 		return "", false
 	}
-	version := portable.ReplaceAllString(seen.version, "$1")
+	version := opensshPortable.ReplaceAllString(seen.version, "$1")
 	var reasons []string
 	if r.version != "" {
-		anyUpdate := r.update == "" && compareVersions(version, r.version) == 0
-		if !anyUpdate && compareVersions(seen.release(), r.release()) != 0 {
+		matchesAnyUpdate := r.update == "" && compareVersions(version, r.version) == 0
+		if !matchesAnyUpdate && compareVersions(seen.release(), r.release()) != 0 {
 			return "", false
 		}
 		reasons = append(reasons, "listed as "+r.release())
 	}
+	// Each bound holds if compareVersions(version, limit) is between minOrder and maxOrder.
 	for _, b := range []struct {
-		sign, limit string
-		least, most int
+		sign, limit        string
+		minOrder, maxOrder int
 	}{{"≥", r.From, 0, 1}, {">", r.After, 1, 1}, {"≤", r.UpTo, -1, 0}, {"<", r.Before, -1, -1}} {
 		if b.limit == "" {
 			continue
 		}
 		order := compareVersions(version, b.limit)
-		if portable.MatchString(b.limit) {
+		if opensshPortable.MatchString(b.limit) {
 			order = compareVersions(seen.release(), b.limit)
 		}
-		if order < b.least || order > b.most {
+		if order < b.minOrder || order > b.maxOrder {
 			return "", false
 		}
 		reasons = append(reasons, b.sign+" "+b.limit)
 	}
-	why = fmt.Sprintf("%s %s %s is %s", seen.vendor, seen.name, seen.release(), cmp.Or(strings.Join(reasons, " and "), "affected like all its versions"))
+	reason = fmt.Sprintf("%s %s %s is %s", seen.vendor, seen.name, seen.release(),
+		cmp.Or(strings.Join(reasons, " and "), "affected like all its versions"))
 	if r.Conditional {
-		why += ", on certain platforms only"
+		reason += ", on certain platforms only"
 	}
-	return strings.TrimSpace(why), true
+	return strings.TrimSpace(reason), true
 }
 
 var versionParts = regexp.MustCompile(`\d+|[a-z]+`)
 
 // compareVersions orders 1.0rc1 < 1.0 = 1.0.0 < 1.0a < 1.0.1 < 1.0.10.
 func compareVersions(a, b string) int {
-	x, y := versionParts.FindAllString(strings.ToLower(a), 32), versionParts.FindAllString(strings.ToLower(b), 32)
+	x := versionParts.FindAllString(strings.ToLower(a), 32)
+	y := versionParts.FindAllString(strings.ToLower(b), 32)
 	for i := range max(len(x), len(y)) {
 		p, pRank := versionPart(x, i)
 		q, qRank := versionPart(y, i)
@@ -103,7 +110,8 @@ func compareVersions(a, b string) int {
 
 var prereleases = []string{"dev", "alpha", "beta", "milestone", "pre", "rc"}
 
-// versionPart ranks a part so that those of equal rank compare as text: prereleases, nothing or zero, letters, numbers by their length.
+// versionPart returns part i with a rank, so that parts of equal rank compare as text. The ranks are, in order:
+// prereleases, absent or zero, letters, and numbers by their length.
 func versionPart(parts []string, i int) (part string, rank int) {
 	if i < len(parts) {
 		part = strings.TrimLeft(parts[i], "0")

@@ -12,11 +12,11 @@ import (
 	"fengsui/analyze/vuln"
 )
 
-// Tool is that of the findings that are concluded from a version.
+// Tool is the tool name of findings that are inferred from a version.
 const Tool = "cpe"
 
-// otherNames gives NVD's vendor and name for what banners, packages and older CPEs call otherwise.
-var otherNames = invert(map[string]string{
+// productAliases maps the names used by banners, packages and older CPEs to NVD's vendor and product.
+var productAliases = invert(map[string]string{
 	"apache:http_server":                "apache apache2 httpd apache_httpd apache_http_server",
 	"apache:log4j":                      "log4j log4j2 log4j-core liblog4j2-java",
 	"apache:shiro":                      "shiro shiro-core",
@@ -39,9 +39,10 @@ var otherNames = invert(map[string]string{
 
 func invert(names map[string]string) map[string]product {
 	products := map[string]product{}
-	for proper, others := range names {
-		vendor, name, _ := strings.Cut(proper, ":")
+	for canonical, others := range names {
+		vendor, name, _ := strings.Cut(canonical, ":")
 		for other := range strings.FieldsSeq(others) {
+			// "a" is the CPE part for applications.
 			products[other] = product{"a", vendor, name}
 		}
 	}
@@ -51,15 +52,16 @@ func invert(names map[string]string) map[string]product {
 // identify reads a CPE or a bare name, whose vendor may stay unknown.
 func identify(text string) cpe {
 	c, _ := parseCPE(text)
-	called := c.vendor + ":" + c.name
+	key := c.vendor + ":" + c.name
 	if !strings.HasPrefix(text, "cpe:") {
-		called = strings.Join(strings.Fields(strings.ToLower(text)), "_")
-		c = cpe{product: product{name: called}}
+		key = strings.Join(strings.Fields(strings.ToLower(text)), "_")
+		c = cpe{product: product{name: key}}
 	}
-	c.product = cmp.Or(otherNames[called], c.product)
+	c.product = cmp.Or(productAliases[key], c.product)
 	return c
 }
 
+// compile indexes the affected version ranges, one rule each, by product name.
 func (c *Catalog) compile() map[string][]rule {
 	rules := map[string][]rule{}
 	for e := range c.entries {
@@ -71,7 +73,8 @@ func (c *Catalog) compile() map[string][]rule {
 	return rules
 }
 
-// Edition changes when products would match otherwise or findings merge otherwise; a new day of EPSS leaves it as it is.
+// Edition returns a hash that changes when product matching or the merging of findings would change. A daily EPSS
+// update does not change it.
 func (c *Catalog) Edition() uint64 {
 	sum := fnv.New64a()
 	for e := range c.entries {
@@ -82,54 +85,72 @@ func (c *Catalog) Edition() uint64 {
 	return sum.Sum64()
 }
 
-// packaged takes a version apart: epoch, the maker's version, and what a distribution has added.
-var packaged = regexp.MustCompile(`^(?:\d+:|[vV])?(\d.*?)((?:-\d|\+|[.~]dfsg|-r\d| ).*)?$`)
+// packageVersion skips an epoch or a leading "v", and captures the upstream version (1) and the distribution's suffix
+// (2).
+var packageVersion = regexp.MustCompile(`^(?:\d+:|[vV])?(\d.*?)((?:-\d|\+|[.~]dfsg|-r\d| ).*)?$`)
 
-// Affecting concludes findings from a product's version. They are only potential: distributions mend without changing it.
+// Affecting infers findings from a product's version. They are only potential, because distributions backport fixes
+// without changing the version.
 func (c *Catalog) Affecting(p vuln.Product) (findings []vuln.Finding) {
-	seen, doubt := identify(cmp.Or(p.CPE, p.Name)), ""
-	rules := c.rules()[seen.name]
+	installed := identify(cmp.Or(p.CPE, p.Name))
+	caveat := ""
+	rules := c.rules()[installed.name]
 	if len(rules) == 0 {
 		return nil
 	}
-	if parts := packaged.FindStringSubmatch(p.Version); parts != nil {
-		if seen.version = cmp.Or(seen.version, strings.ToLower(parts[1])); parts[2] != "" {
-			doubt = "; its distribution may have mended it"
+	if parts := packageVersion.FindStringSubmatch(p.Version); parts != nil {
+		installed.version = cmp.Or(installed.version, strings.ToLower(parts[1]))
+		if parts[2] != "" {
+			caveat = "; its distribution may have mended it"
 		}
 	}
-	if seen.version == "" {
+	if installed.version == "" {
 		return nil
 	}
-	if seen.vendor == "" {
-		seen.vendor = vendorOf(rules)
+	if installed.vendor == "" {
+		installed.vendor = vendorOf(rules)
 	}
 	done := map[string]bool{}
 	for _, r := range rules {
-		if done[r.id] || r.vendor != "" && r.vendor != seen.vendor {
+		if done[r.id] || r.vendor != "" && r.vendor != installed.vendor {
 			continue
 		}
-		why, ok := r.match(seen)
+		reason, ok := r.match(installed)
 		if !ok {
 			continue
 		}
 		e := c.Entry(r.id)
 		done[r.id] = true
 		findings = append(findings, vuln.Finding{
-			Tool: Tool, Title: why, Status: vuln.Potential, Severity: e.Severity, Score: e.Score, Vector: e.Vector, IDs: []string{r.id},
-			Host: p.Host, Port: p.Port, Protocol: p.Protocol, Component: seen.name, Version: seen.version, FixedIn: r.Before,
-			Description: e.Description, Evidence: why + doubt,
+			Tool:        Tool,
+			Title:       reason,
+			Status:      vuln.Potential,
+			Severity:    e.Severity,
+			Score:       e.Score,
+			Vector:      e.Vector,
+			IDs:         []string{r.id},
+			Host:        p.Host,
+			Port:        p.Port,
+			Protocol:    p.Protocol,
+			Component:   installed.name,
+			Version:     installed.version,
+			FixedIn:     r.Before,
+			Description: e.Description,
+			Evidence:    reason + caveat,
 		})
 	}
 	return findings
 }
 
-// vendorOf says whose product a bare name means: that of the vendor who is called after it, else of the only one. Plug-ins are never meant.
+// vendorOf picks the vendor for a bare product name: GNU or a vendor named after the product, or else the only one.
+// Plug-ins are never chosen.
 func vendorOf(rules []rule) string {
 	var vendors []string
 	for _, r := range rules {
 		switch {
 		case r.plugin || r.vendor == "":
-		case r.vendor == "gnu" || r.vendor == r.name || strings.HasPrefix(r.vendor, r.name+"_") || strings.HasPrefix(r.vendor, r.name+"-"):
+		case r.vendor == "gnu" || r.vendor == r.name || strings.HasPrefix(r.vendor, r.name+"_") ||
+			strings.HasPrefix(r.vendor, r.name+"-"):
 			return r.vendor
 		case len(vendors) < 2 && !slices.Contains(vendors, r.vendor):
 			vendors = append(vendors, r.vendor)
@@ -155,12 +176,14 @@ func (c *Catalog) Match(findings []vuln.Finding) ([]vuln.Finding, error) {
 		for _, p := range f.Products() {
 			for _, m := range c.Affecting(p) {
 				if at := (place{f.Host.String(), f.Protocol, m.IDs[0], f.Port}); !done[at] {
-					m.Evidence, m.Seen = f.Tool+" saw "+p.CPE, f.Seen
+					m.Evidence = f.Tool + " saw " + p.CPE
+					m.Seen = f.Seen
 					done[at], matches = true, append(matches, m)
 				}
 			}
 			if len(matches) > matchesMax {
-				return nil, fmt.Errorf("%w: more than %d matches of products; take fewer reports at a time", document.ErrTooLarge, matchesMax)
+				return nil, fmt.Errorf("%w: more than %d product matches; import fewer reports at a time",
+					document.ErrTooLarge, matchesMax)
 			}
 		}
 	}

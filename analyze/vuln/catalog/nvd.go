@@ -13,7 +13,8 @@ import (
 	"fengsui/analyze/document"
 )
 
-// A year of NVD is too large to hold, so it is read a record at a time. These bound the file, one record, and what is kept of all.
+// A year of NVD data is too large to hold in memory, so it is read one record at a time. These bound the file, one
+// record, and the total data kept.
 const (
 	nvdBytesMax  = 4 << 30
 	nvdRecordMax = 32 << 20
@@ -21,13 +22,14 @@ const (
 )
 
 var (
-	// opensNVD knows NVD's feeds and API, and the mirrors that list bare records under cve_items.
-	opensNVD    = regexp.MustCompile(`(?s)^\s*\{.*("format"\s*:\s*"NVD_CVE"|"cve_items"\s*:|"vulnerabilities"\s*:\s*\[\s*\{\s*"cve"\s*:\s*\{)`)
-	opensOldNVD = regexp.MustCompile(`^\s*\{\s*"CVE_data_type"`)
-	errOldNVD   = errors.New("this is NVD's retired JSON 1.1: fetch the feed in JSON 2.0 (nvdcve-2.0-YEAR.json.gz)")
+	// nvdPrefix matches the start of NVD's feeds and API responses, and of the mirrors that list bare records under
+	// cve_items.
+	nvdPrefix    = regexp.MustCompile(`(?s)^\s*\{.*("format"\s*:\s*"NVD_CVE"|"cve_items"\s*:|"vulnerabilities"\s*:\s*\[\s*\{\s*"cve"\s*:\s*\{)`)
+	oldNVDPrefix = regexp.MustCompile(`^\s*\{\s*"CVE_data_type"`)
+	errOldNVD    = errors.New("this is NVD's retired JSON 1.1: fetch the feed in JSON 2.0 (nvdcve-2.0-YEAR.json.gz)")
 )
 
-// nvdRecord is what is used of a CVE in JSON 2.0.
+// nvdRecord holds the fields of a JSON 2.0 CVE record that are used.
 type nvdRecord struct {
 	ID, LastModified, CISAExploitAdd string
 
@@ -59,30 +61,34 @@ type nvdNode struct {
 	}
 }
 
-// metric chooses the primary score, else NVD's own, else any; among equals in the order CVSS 3.1, 3.0, 4.0, 2. The order in the file means nothing.
+// metric chooses the primary score, else NVD's own, else any. Ties go to CVSS 3.1, 3.0, 4.0 and 2, in that order. The
+// order in the file is irrelevant.
 func (r *nvdRecord) metric() (best nvdMetric) {
 	rank := 0
-	for _, m := range slices.Concat(r.Metrics.CVSSMetricV31, r.Metrics.CVSSMetricV30, r.Metrics.CVSSMetricV40, r.Metrics.CVSSMetricV2) {
-		its := 1
+	for _, m := range slices.Concat(r.Metrics.CVSSMetricV31, r.Metrics.CVSSMetricV30, r.Metrics.CVSSMetricV40,
+		r.Metrics.CVSSMetricV2) {
+		priority := 1
 		switch {
 		case m.CVSSData.BaseScore < 0 || m.CVSSData.BaseScore > 10:
 			continue
 		case m.Type == "Primary":
-			its = 3
+			priority = 3
 		case m.Source == "nvd@nist.gov":
-			its = 2
+			priority = 2
 		}
-		if its > rank {
-			best, rank = m, its
+		if priority > rank {
+			best, rank = m, priority
 		}
 	}
 	return best
 }
 
+// entry converts the record to an Entry, and adds the parts that it cannot use to losses.
 func (r *nvdRecord) entry(losses *document.Losses) Entry {
 	m := r.metric().CVSSData
 	e := Entry{ID: strings.ToUpper(r.ID), Exploited: r.CISAExploitAdd != "", Score: m.BaseScore, Vector: m.VectorString}
 	e.Modified, _ = document.ParseTime(r.LastModified)
+	// Prefer the first English description.
 	for _, d := range slices.Backward(r.Descriptions) {
 		if e.Description == "" || cmp.Or(d.Lang, "en") == "en" {
 			e.Description = strings.TrimSpace(d.Value)
@@ -93,7 +99,8 @@ func (r *nvdRecord) entry(losses *document.Losses) Entry {
 			losses.Add("configuration", "says what is not affected", e.ID)
 			continue
 		}
-		conditional := c.Operator == "AND" || slices.ContainsFunc(c.Nodes, func(n nvdNode) bool { return n.Operator == "AND" })
+		conditional := c.Operator == "AND" ||
+			slices.ContainsFunc(c.Nodes, func(n nvdNode) bool { return n.Operator == "AND" })
 		for _, n := range c.Nodes {
 			for _, m := range n.CPEMatch {
 				name := strings.TrimRight(m.Criteria, ":*")
@@ -101,8 +108,12 @@ func (r *nvdRecord) entry(losses *document.Losses) Entry {
 					losses.Add("product", "not a CPE", e.ID)
 				} else if m.Vulnerable {
 					e.Affects = append(e.Affects, Range{
-						Product: name, Conditional: conditional,
-						From: m.VersionStartIncluding, After: m.VersionStartExcluding, UpTo: m.VersionEndIncluding, Before: m.VersionEndExcluding,
+						Product:     name,
+						Conditional: conditional,
+						From:        m.VersionStartIncluding,
+						After:       m.VersionStartExcluding,
+						UpTo:        m.VersionEndIncluding,
+						Before:      m.VersionEndExcluding,
 					})
 				}
 			}
@@ -111,7 +122,8 @@ func (r *nvdRecord) entry(losses *document.Losses) Entry {
 	return e
 }
 
-// nvdEntry reads a record that is part of a tree: one that was saved alone, or in another encoding than UTF-8.
+// nvdEntry converts a record from a parsed tree. That applies to a record saved on its own, or in an encoding other
+// than UTF-8.
 func nvdEntry(n *document.Node, losses *document.Losses) (Entry, error) {
 	var record nvdRecord
 	text, err := json.Marshal(n.Value())
@@ -125,48 +137,49 @@ func nvdEntry(n *document.Node, losses *document.Losses) (Entry, error) {
 type nvdStream struct {
 	catalog *Catalog
 	losses  document.Losses
-	from    io.Reader
-	in      *json.Decoder
+	source  io.Reader
+	decoder *json.Decoder
 
-	read, sinceRecord int64
-	records, kept     int
-	found             bool
+	bytesRead, sinceRecord int64
+	records, keptBytes     int
+	found                  bool
 }
 
-// Read keeps the decoder, which buffers a whole value, within the limits.
+// Read enforces the size limits on the decoder, which buffers a whole value.
 func (s *nvdStream) Read(p []byte) (int, error) {
 	switch {
-	case s.read > nvdBytesMax:
-		return 0, fmt.Errorf("%w: more than %d GiB; take a year at a time", document.ErrTooLarge, nvdBytesMax>>30)
+	case s.bytesRead > nvdBytesMax:
+		return 0, fmt.Errorf("%w: more than %d GiB; import one year at a time", document.ErrTooLarge, nvdBytesMax>>30)
 	case s.sinceRecord >= nvdRecordMax:
 		return 0, fmt.Errorf("%w: a record of more than %d MiB", document.ErrTooLarge, nvdRecordMax>>20)
 	}
 	p = p[:min(int64(len(p)), nvdRecordMax-s.sinceRecord)]
 	var n int
 	var err error
-	for n < len(p) && err == nil { // after each short read the decoder would scan pending white space anew
+	for n < len(p) && err == nil { // fill p, since the decoder rescans pending white space after each short read
 		var more int
-		more, err = s.from.Read(p[n:])
+		more, err = s.source.Read(p[n:])
 		n += more
 	}
-	s.read, s.sinceRecord = s.read+int64(n), s.sinceRecord+int64(n)
+	s.bytesRead = s.bytesRead + int64(n)
+	s.sinceRecord = s.sinceRecord + int64(n)
 	return n, err
 }
 
 func (c *Catalog) readNVD(from io.Reader) ([]document.Loss, error) {
-	s := &nvdStream{catalog: c, from: from}
-	s.in = json.NewDecoder(s)
+	s := &nvdStream{catalog: c, source: from}
+	s.decoder = json.NewDecoder(s)
 	for {
-		token, err := s.in.Token()
+		token, err := s.decoder.Token()
 		switch {
 		case errors.Is(err, io.EOF) && !s.found:
-			return s.losses.List(), errNone
+			return s.losses.List(), errNoEntries
 		case errors.Is(err, io.EOF):
 			return s.losses.List(), nil
 		case err == nil && token != json.Delim('{'):
-			err = errors.New("something follows the feed")
+			err = errors.New("unexpected data after the feed")
 		case err == nil:
-			err = s.page()
+			err = s.readPage()
 		}
 		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 			err = errors.New("the file breaks off: fetch it again")
@@ -177,58 +190,63 @@ func (c *Catalog) readNVD(from io.Reader) ([]document.Loss, error) {
 	}
 }
 
-// page reads the members of an object and its end.
-func (s *nvdStream) page() error {
-	for s.in.More() {
-		key, err := s.in.Token()
+// readPage reads the members of an object and its end.
+func (s *nvdStream) readPage() error {
+	for s.decoder.More() {
+		key, err := s.decoder.Token()
 		switch {
 		case err != nil:
 		case key == "vulnerabilities" || key == "cve_items":
-			err = s.list()
+			err = s.readRecords()
 		default:
-			err = s.in.Decode(&json.RawMessage{})
+			err = s.decoder.Decode(&json.RawMessage{})
 		}
 		if err != nil {
 			return err
 		}
 	}
-	_, err := s.in.Token()
+	_, err := s.decoder.Token()
 	return err
 }
 
-func (s *nvdStream) list() error {
-	if token, err := s.in.Token(); err != nil || token != json.Delim('[') {
-		return cmp.Or(err, errors.New("its vulnerabilities are no list"))
+func (s *nvdStream) readRecords() error {
+	if token, err := s.decoder.Token(); err != nil || token != json.Delim('[') {
+		return cmp.Or(err, errors.New("its vulnerabilities field is not a list"))
 	}
-	for s.in.More() {
+	for s.decoder.More() {
 		var item struct {
 			nvdRecord
 			CVE *nvdRecord
 		}
-		err := s.in.Decode(&item)
-		bad, misshapen := errors.AsType[*json.UnmarshalTypeError](err)
-		if err != nil && !misshapen {
+		err := s.decoder.Decode(&item)
+		bad, malformed := errors.AsType[*json.UnmarshalTypeError](err)
+		if err != nil && !malformed {
 			return err
 		}
-		s.records, s.sinceRecord = s.records+1, 0
+		s.records = s.records + 1
+		s.sinceRecord = 0
 		switch e := cmp.Or(item.CVE, &item.nvdRecord).entry(&s.losses); {
-		case misshapen:
-			s.losses.Add("record", "is not in the form of JSON 2.0", fmt.Sprintf("record %d %s: %s", s.records, e.ID, bad.Field))
+		case malformed:
+			s.losses.Add("record", "is not in the form of JSON 2.0",
+				fmt.Sprintf("record %d %s: %s", s.records, e.ID, bad.Field))
 		case !isCVE(e.ID):
 			s.losses.Add("record", "has no CVE number", fmt.Sprint("record ", s.records))
 		default:
-			if s.kept += e.size(); s.kept > nvdKeptMax {
-				return fmt.Errorf("%w: more than %d MiB after condensing; take a year at a time", document.ErrTooLarge, nvdKeptMax>>20)
+			s.keptBytes += e.size()
+			if s.keptBytes > nvdKeptMax {
+				return fmt.Errorf("%w: more than %d MiB after condensing; import one year at a time",
+					document.ErrTooLarge,
+					nvdKeptMax>>20)
 			}
 			s.catalog.put(e)
 			s.found = true
 		}
 	}
-	_, err := s.in.Token()
+	_, err := s.decoder.Token()
 	return err
 }
 
-// size is about the memory that an entry of NVD takes.
+// size estimates the memory that an NVD entry takes.
 func (e *Entry) size() int {
 	n := 256 + len(e.Description) + len(e.Vector)
 	for _, r := range e.Affects {

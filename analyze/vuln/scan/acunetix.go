@@ -10,22 +10,40 @@ import (
 
 var acunetixTimes = []string{"2/1/2006, 15:04:05", "2/1/2006 03:04 PM", "2/1/2006 15:04", "1/2/2006 3:04:05 PM -07:00"}
 
+// acunetixItem gives the path of each field of a finding in the XML report. In a path, "/" descends and "|" separates
+// alternatives.
 var acunetixItem = layout{
-	path: "Affects", component: "Parameter", check: "ModuleName", title: "Name", severity: "Severity", levels: fromZero,
-	ids: "CVEList/CVE|CVEList/CVE/Id", cwes: "CWEList/CWE|CWEList/CWE/id|CWE",
-	score: "CVSS3/Score|CVSS4/Score|CVSS/Score", vector: "CVSS3/Descriptor|CVSS4/Descriptor|CVSS/Descriptor",
-	description: "Description|Impact|DetailedInformation", solution: "Recommendation", evidence: "Details", references: "References/Reference/URL", tags: "Type",
+	path:        "Affects",
+	component:   "Parameter",
+	check:       "ModuleName",
+	title:       "Name",
+	severity:    "Severity",
+	levels:      levelsFromZero,
+	ids:         "CVEList/CVE|CVEList/CVE/Id",
+	cwes:        "CWEList/CWE|CWEList/CWE/id|CWE",
+	score:       "CVSS3/Score|CVSS4/Score|CVSS/Score",
+	vector:      "CVSS3/Descriptor|CVSS4/Descriptor|CVSS/Descriptor",
+	description: "Description|Impact|DetailedInformation",
+	solution:    "Recommendation",
+	evidence:    "Details",
+	references:  "References/Reference/URL",
+	tags:        "Type",
 }
 
 func acunetixXML(r *reader, top *node) {
 	for _, run := range top.All("ScanGroup/Scan") {
-		site := r.fill(vuln.Finding{}, run, layout{host: "StartURL|Crawler/StartUrl", os: "Os", seen: "FinishTime|StartTime", times: acunetixTimes})
+		site := r.fill(vuln.Finding{}, run, layout{
+			host:  "StartURL|Crawler/StartUrl",
+			os:    "Os",
+			seen:  "FinishTime|StartTime",
+			times: acunetixTimes,
+		})
 		r.addHost(site.Host)
 		if run.Bool("Aborted") {
-			r.failed("aborted")
+			r.markFailed("aborted")
 		}
 		if strings.EqualFold(run.Text("Responsive"), "false") {
-			r.failed("the site did not answer")
+			r.markFailed("the site did not answer")
 		}
 		for _, item := range run.All("ReportItems/ReportItem") {
 			f := r.fill(site, item, acunetixItem)
@@ -38,15 +56,26 @@ func acunetixXML(r *reader, top *node) {
 }
 
 var acunetix360Item = layout{
-	url: "Url", check: "Type", title: "Name", severity: "Severity", status: "State", ids: "KnownVulnerabilities/*", cwes: "Classification/Cwe",
+	url:         "Url",
+	check:       "Type",
+	title:       "Name",
+	severity:    "Severity",
+	status:      "State",
+	ids:         "KnownVulnerabilities/*",
+	cwes:        "Classification/Cwe",
 	score:       "Classification/Cvss31/BaseScore/Value|Classification/Cvss/BaseScore/Value|Classification/Cvss31/Score/Value|Classification/Cvss/Score/Value",
 	vector:      "Classification/Cvss31/Vector|Classification/Cvss/Vector",
-	description: "Description|Impact|ExploitationSkills|KnownVulnerabilities/Title", solution: "RemedialProcedure|RemedialActions",
-	evidence: "ExtraInformation|ProofOfConcept", references: "ExternalReferences|RemedyReferences", tags: "Tags",
-	firstSeen: "FirstSeenDate", seen: "LastSeenDate", times: acunetixTimes,
+	description: "Description|Impact|ExploitationSkills|KnownVulnerabilities/Title",
+	solution:    "RemedialProcedure|RemedialActions",
+	evidence:    "ExtraInformation|ProofOfConcept",
+	references:  "ExternalReferences|RemedyReferences",
+	tags:        "Tags",
+	firstSeen:   "FirstSeenDate",
+	seen:        "LastSeenDate",
+	times:       acunetixTimes,
 }
 
-// acunetix360 reads JSON, and XML, in which each list has an element around it.
+// acunetix360 reads both JSON and XML. In XML, each list has an enclosing element.
 func acunetix360(r *reader, top *node) {
 	roots := top.All("acunetix-360")
 	for _, root := range roots {
@@ -64,7 +93,7 @@ func acunetix360Scan(r *reader, top *node, items []*node) {
 		f := r.fill(vuln.Finding{}, item, acunetix360Item)
 		f.Host = cmp.Or(f.Host, site.Host)
 		for _, parameter := range item.All("HttpRequest/Parameters|HttpRequest/Parameters/Parameter") {
-			if document.Named(parameter.Text("Vulnerable"), "true|vulnerable") {
+			if document.NameMatches(parameter.Text("Vulnerable"), "true|vulnerable") {
 				f.Component = parameter.Text("Name")
 			}
 		}
@@ -73,8 +102,18 @@ func acunetix360Scan(r *reader, top *node, items []*node) {
 }
 
 var acunetixType = layout{
-	check: "vt_id", title: "name", severity: "severity", levels: fromZero, ids: "tags", cwes: "tags", score: "cvss_score", vector: "cvss3|cvss2",
-	description: "description|impact|long_description", solution: "recommendation", references: "refs/url", tags: "tags",
+	check:       "vt_id",
+	title:       "name",
+	severity:    "severity",
+	levels:      levelsFromZero,
+	ids:         "tags",
+	cwes:        "tags",
+	score:       "cvss_score",
+	vector:      "cvss3|cvss2",
+	description: "description|impact|long_description",
+	solution:    "recommendation",
+	references:  "refs/url",
+	tags:        "tags",
 }
 
 func acunetixExport(r *reader, top *node) {
@@ -82,12 +121,22 @@ func acunetixExport(r *reader, top *node) {
 		r.err = ErrUnknown
 	}
 	for _, run := range top.All("export/scans") {
-		site := r.fill(vuln.Finding{}, run, layout{host: "info/start_url|info/host", seen: "info/end_date|info/start_date"})
+		site := r.fill(vuln.Finding{}, run, layout{
+			host: "info/start_url|info/host",
+			seen: "info/end_date|info/start_date",
+		})
 		r.addHost(site.Host)
+		// The export describes each type of vulnerability once. Each result starts from the type that its vt_id names.
 		types := r.definitions(run.All("vulnerability_types"), acunetixType)
 		for _, n := range run.All("vulnerabilities/info") {
-			r.add(r.fill(placed(types[strings.ToLower(n.Peek("vt_id"))], site), n, layout{
-				check: "vt_id", title: "name", status: "status", url: "url", path: "loc_url", component: "loc_detail", evidence: "details",
+			r.add(r.fill(withLocation(types[strings.ToLower(n.Peek("vt_id"))], site), n, layout{
+				check:     "vt_id",
+				title:     "name",
+				status:    "status",
+				url:       "url",
+				path:      "loc_url",
+				component: "loc_detail",
+				evidence:  "details",
 			}))
 		}
 	}

@@ -26,33 +26,38 @@ var (
 	schemePorts = map[string]uint16{"http": 80, "https": 443}
 	noValue     = []string{"", "-", "--", "—", "——", "/", "n/a", "null", "none", "unknown", "无", "暂无", "未知"}
 
-	brokenAddress = regexp.MustCompile(`^(\d+\.){3}[^.]*$|^[\d.]+[-~][\d.]+$`)
-	addressInText = regexp.MustCompile(`\d+\.\d+\.\d+`)
-	addressRange  = regexp.MustCompile(`^((?:\d+\.){3})(\d+)[-~]((?:\d+\.){3})?(\d+)$`)
-	rangeSign     = regexp.MustCompile(`(\d) *(?:[-~–—至到]|——) *(\d)`)
-	remark        = regexp.MustCompile(`[(【][^()【】]*[)】]|\[[^\[\]:]*\]`)
-	listSign      = regexp.MustCompile(`[,;、|\n]|和|以?及`)
-	slashedList   = regexp.MustCompile(`^((\d+\.){3}\d+ ?/ ?)+(\d+\.){3}\d+$`)
-	secondURL     = regexp.MustCompile(`[\s,;、，；]https?://`)
-	network       = regexp.MustCompile(`^((\d+\.){3}\d+|[\da-fA-F]*:[\da-fA-F]*:[\da-fA-F:]*)/[\d.]+$`)
+	// brokenAddress matches a malformed IPv4 address or a range, which must not be taken for a host name.
+	brokenAddress   = regexp.MustCompile(`^(\d+\.){3}[^.]*$|^[\d.]+[-~][\d.]+$`)
+	addressInText   = regexp.MustCompile(`\d+\.\d+\.\d+`)
+	addressRange    = regexp.MustCompile(`^((?:\d+\.){3})(\d+)[-~]((?:\d+\.){3})?(\d+)$`)
+	rangeSeparator  = regexp.MustCompile(`(\d) *(?:[-~–—至到]|——) *(\d)`)
+	bracketedRemark = regexp.MustCompile(`[(【][^()【】]*[)】]|\[[^\[\]:]*\]`)
+	listSeparator   = regexp.MustCompile(`[,;、|\n]|和|以?及`)
+	slashedList     = regexp.MustCompile(`^((\d+\.){3}\d+ ?/ ?)+(\d+\.){3}\d+$`)
+	secondURL       = regexp.MustCompile(`[\s,;、，；]https?://`)
+	networkPattern  = regexp.MustCompile(`^((\d+\.){3}\d+|[\da-fA-F]*:[\da-fA-F]*:[\da-fA-F:]*)/[\d.]+$`)
 )
 
-func isEmpty(s string) bool { return len(s) < 8 && slices.Contains(noValue, strings.ToLower(s)) }
+func isPlaceholder(s string) bool { return len(s) < 8 && slices.Contains(noValue, strings.ToLower(s)) }
 
-// isHostName tells whether an asset or a website could be called so. Chinese is taken in a domain only: alone it is a description.
+// isHostName reports whether s can be the name of an asset or a website. Chinese is accepted only in a domain name; on
+// its own it is a description.
 func isHostName(s string) bool {
-	last := s[strings.LastIndexByte(s, '.')+1:]
-	if len(s) > 253 || !strings.ContainsFunc(last, unicode.IsLetter) || s[0] == '.' || strings.Contains(s, "..") || brokenAddress.MatchString(s) {
+	lastLabel := s[strings.LastIndexByte(s, '.')+1:]
+	if len(s) > 253 || !strings.ContainsFunc(lastLabel, unicode.IsLetter) || s[0] == '.' || strings.Contains(s, "..") ||
+		brokenAddress.MatchString(s) {
 		return false
 	}
 	for _, c := range s {
 		switch {
 		case c >= 'a' && c <= 'z', c >= '0' && c <= '9', c == '-', c == '_', c == '.':
-		case !unicode.Is(unicode.Han, c) || last == s || addressInText.MatchString(s):
+		// Any other character must be Chinese, in a dotted name that contains no address.
+		case !unicode.Is(unicode.Han, c) || lastLabel == s || addressInText.MatchString(s):
 			return false
 		}
 	}
-	return !strings.ContainsFunc(last, isASCII) || !strings.ContainsFunc(last, isHan) // a.gov.cn门户
+	// reject a mixed last label, as in a.gov.cn门户
+	return !strings.ContainsFunc(lastLabel, isASCII) || !strings.ContainsFunc(lastLabel, isHan)
 }
 
 func isASCII(c rune) bool { return c <= unicode.MaxASCII }
@@ -62,14 +67,14 @@ func isHan(c rune) bool   { return unicode.Is(unicode.Han, c) }
 func parseTarget(text string) (t target, ok bool) {
 	host := text
 	if _, err := netip.ParseAddr(text); err != nil {
-		if p, err := netip.ParsePrefix(text); network.MatchString(text) && (err != nil || !p.IsSingleIP()) {
+		if p, err := netip.ParsePrefix(text); networkPattern.MatchString(text) && (err != nil || !p.IsSingleIP()) {
 			return t, false
 		}
 		scheme, rest, ok := strings.Cut(text, "://")
 		if !ok {
 			scheme, rest = "", text
 		}
-		if end := strings.IndexAny(rest, "/?#"); end >= 0 { // what follows is often an attack, and no valid URL
+		if end := strings.IndexAny(rest, "/?#"); end >= 0 { // the rest is often an attack payload, and not a valid URL
 			rest = rest[:end]
 		}
 		host = rest[strings.LastIndexByte(rest, '@')+1:]
@@ -89,25 +94,31 @@ func parseTarget(text string) (t target, ok bool) {
 	return t, isHostName(host)
 }
 
-// locateURL fills in what is still unknown of host and port from a single target. It tells whether the host is now that one.
+// locateURL fills in the missing host and port of f from a single target. It reports whether f's host is now that
+// target.
 func locateURL(f *vuln.Finding, text string) bool {
 	t, ok := parseTarget(text)
 	if !ok {
 		return false
 	}
-	f.Port, f.Host.Address, f.Host.Name = cmp.Or(f.Port, t.port), cmp.Or(f.Host.Address, t.Address), cmp.Or(f.Host.Name, t.Name)
+	f.Port = cmp.Or(f.Port, t.port)
+	f.Host.Address = cmp.Or(f.Host.Address, t.Address)
+	f.Host.Name = cmp.Or(f.Host.Name, t.Name)
 	return t.Address != "" && t.Address == f.Host.Address || t.Name != "" && t.Name == f.Host.Name
 }
 
-// locate is locateURL for a field that people may have written. What is not one plain target waits in Host.Name for reader.targets.
+// locate is locateURL for a field that may be handwritten. Text that is not one plain target is kept in Host.Name for
+// reader.targets to parse.
 func locate(f *vuln.Finding, text string) bool {
-	if isEmpty(text) {
+	if isPlaceholder(text) {
 		return false
 	}
-	several := secondURL.MatchString(text) || !strings.Contains(text, "://") && (strings.ContainsAny(text, " \n,;、，；") || slashedList.MatchString(text))
+	several := secondURL.MatchString(text) ||
+		!strings.Contains(text, "://") && (strings.ContainsAny(text, " \n,;、，；") || slashedList.MatchString(text))
 	if _, ok := parseTarget(text); ok && !several {
-		if name := f.Host.Name; name != "" && !strings.ContainsFunc(name, isASCII) && !isHostName(name) && parseTargets(name) == nil {
-			f.Host.Name = "" // a description, such as 门户网站, gives way to a name
+		if name := f.Host.Name; name != "" && !strings.ContainsFunc(name, isASCII) && !isHostName(name) &&
+			parseTargets(name) == nil {
+			f.Host.Name = "" // a real name replaces a description such as 门户网站
 		}
 		return locateURL(f, text)
 	}
@@ -118,36 +129,43 @@ func locate(f *vuln.Finding, text string) bool {
 	return true
 }
 
-// parseTargets reads a list of hosts with remarks, ranges and full-width characters. It gives nothing unless all of the text has one meaning.
+// parseTargets parses a list of hosts with remarks, ranges and full-width characters. It returns nil unless the whole
+// text is unambiguous.
 func parseTargets(text string) (all []target) {
 	text = document.Fold(strings.NewReplacer("\n", ",", "。", ".").Replace(text))
-	if slashedList.MatchString(text) && !strings.Contains(text, "255.255.") && !strings.HasSuffix(text, "255.0.0.0") { // these are masks
+	// Slashes separate addresses, unless the text looks like an address with a netmask.
+	if slashedList.MatchString(text) && !strings.Contains(text, "255.255.") && !strings.HasSuffix(text, "255.0.0.0") {
 		text = strings.ReplaceAll(text, "/", ",")
 	}
-	text = remark.ReplaceAllStringFunc(text, func(s string) string { return listSign.ReplaceAllString(s, " ") })
-	short := 0
-	for _, item := range listSign.Split(text, -1) {
-		if item = strings.TrimSpace(item); item == "" {
+	text = bracketedRemark.ReplaceAllStringFunc(text, func(s string) string {
+		return listSeparator.ReplaceAllString(s, " ")
+	})
+	bareNames := 0
+	for _, item := range listSeparator.Split(text, -1) {
+		item = strings.TrimSpace(item)
+		if item == "" {
 			continue
 		}
 		targets := parseItem(item)
-		if all = append(all, targets...); targets == nil || len(all) > hostsPerCellMax {
+		all = append(all, targets...)
+		if targets == nil || len(all) > hostsPerCellMax {
 			return nil
 		}
 		if targets[0].Address == "" && !strings.Contains(targets[0].Name, ".") {
-			short++
+			bareNames++
 		}
 	}
-	if short > 0 && short < len(all) { // a word among addresses may be a host or a remark
+	if bareNames > 0 && bareNames < len(all) { // a word among addresses may be a host or a remark
 		return nil
 	}
 	return all
 }
 
-// parseItem reads one member of a list. Its brackets hold a remark, or the host of which the rest is a name or a description.
+// parseItem parses one member of a list. Its brackets hold either a remark, or the host that the rest names or
+// describes.
 func parseItem(item string) []target {
 	var inner []target
-	for _, s := range remark.FindAllString(item, -1) {
+	for _, s := range bracketedRemark.FindAllString(item, -1) {
 		s = strings.Trim(s, "()[]【】 ")
 		if t, ok := parseTarget(s); ok && (t.Address != "" || strings.Contains(t.Name, ".")) {
 			inner = append(inner, t)
@@ -155,7 +173,7 @@ func parseItem(item string) []target {
 			return nil
 		}
 	}
-	outer, ok := parseWords(strings.Fields(remark.ReplaceAllString(item, " ")))
+	outer, ok := parseWords(strings.Fields(bracketedRemark.ReplaceAllString(item, " ")))
 	switch {
 	case !ok || len(inner) > 1:
 		return nil
@@ -163,6 +181,7 @@ func parseItem(item string) []target {
 		return outer
 	case outer == nil:
 		return inner
+	// The bracketed and outer parts combine only if one is an address and the other a name.
 	case len(outer) > 1 || (outer[0].Address == "") == (inner[0].Address == ""):
 		return nil
 	}
@@ -170,9 +189,10 @@ func parseItem(item string) []target {
 	return []target{{vuln.Host{Address: a.Address + b.Address, Name: a.Name + b.Name}, cmp.Or(a.port, b.port)}}
 }
 
-// parseWords reads hosts that spaces separate. Chinese words between them are remarks, unless they say that there are more hosts (等).
+// parseWords parses hosts separated by spaces. Chinese words between them are remarks, unless they imply further hosts
+// (等).
 func parseWords(words []string) (all []target, ok bool) {
-	if joined := rangeSign.ReplaceAllString(strings.Join(words, " "), "$1-$2"); addressRange.MatchString(joined) {
+	if joined := rangeSeparator.ReplaceAllString(strings.Join(words, " "), "$1-$2"); addressRange.MatchString(joined) {
 		words = []string{joined}
 	}
 	for _, word := range words {
@@ -185,7 +205,8 @@ func parseWords(words []string) (all []target, ok bool) {
 			for a := from; a.IsValid() && !to.Less(a) && len(all) <= hostsPerCellMax; a = a.Next() {
 				all = append(all, target{Host: vuln.Host{Address: a.String()}})
 			}
-		} else if t, ok := parseTarget(word); ok && (len(words) == 1 || t.Address != "" || strings.Contains(t.Name, ".")) {
+		} else if t, ok := parseTarget(word); ok &&
+			(len(words) == 1 || t.Address != "" || strings.Contains(t.Name, ".")) {
 			all = append(all, t)
 		} else if strings.ContainsFunc(word, isASCII) || strings.ContainsAny(word, "等至到…—–") {
 			return nil, false
@@ -194,8 +215,8 @@ func parseWords(words []string) (all []target, ok bool) {
 	return all, true
 }
 
-// ParseHosts reads hosts as people write them: lists, ranges of addresses, remarks in brackets, full-width characters. It gives nothing for a text that is
-// not wholly understood.
+// ParseHosts parses handwritten hosts: lists, address ranges, remarks in brackets and full-width characters. It returns
+// nil unless it understands the whole text.
 func ParseHosts(text string) (hosts []vuln.Host) {
 	for _, t := range parseTargets(text) {
 		hosts = append(hosts, t.Host)
@@ -203,8 +224,10 @@ func ParseHosts(text string) (hosts []vuln.Host) {
 	return hosts
 }
 
-// targets gives the hosts that h stands for: none if it can match no asset.
+// targets returns the hosts that h stands for, or nil if it cannot match any asset.
 func (r *reader) targets(h vuln.Host) []target {
+	// The name needs no parsing if it is empty or valid, or if it is from a Trivy report, whose hosts are images with
+	// names of any form.
 	if h.Name == "" || r.Tool == ToolTrivy && r.Table == nil || isHostName(h.Name) {
 		if h.String() == "" {
 			return nil
@@ -214,10 +237,14 @@ func (r *reader) targets(h vuln.Host) []target {
 	all := parseTargets(h.Name)
 	switch {
 	case h.Address == "" && len(all) == 1:
-		all[0].MAC, all[0].OS = h.MAC, h.OS
+		all[0].MAC = h.MAC
+		all[0].OS = h.OS
+	// The name field lists all the hosts.
 	case h.Address == "":
+	// The name field holds addresses that cannot be parsed, so the result is nil.
 	case all == nil && addressInText.MatchString(h.Name):
-	case !slices.ContainsFunc(all, func(t target) bool { return t.Address != "" }): // the address decides, and the name is only shown
+	case !slices.ContainsFunc(all, func(t target) bool { return t.Address != "" }):
+		// the address identifies the host; the name is only for display
 		if all != nil {
 			h.Name = all[0].Name
 		}

@@ -13,7 +13,9 @@ import (
 	"fengsui/internal/chinatime"
 )
 
-// layout says at which paths the parts of a finding stand. Of single values the first that is understood wins; lists and prose take all.
+// layout gives the paths of the fields of a finding. In a path, "/" descends, "|" separates alternatives, "*" is any
+// child, and "." is the node itself. For a single value, the first alternative that parses wins; lists and prose take
+// all.
 type layout struct {
 	host, mac, os, port, protocol, service            string
 	url, path, component, version, fixedIn, cpes      string
@@ -22,72 +24,77 @@ type layout struct {
 	description, solution, evidence, references, tags string
 	firstSeen, seen                                   string
 
-	levels []vuln.Severity // what severities mean that are numbers, from 0
-	times  []string        // the tool's own ways to write a time
-	utc    bool            // times without a zone are in UTC; otherwise they are the scanner's local time, which is taken to be China's
+	levels []vuln.Severity // meaning of numeric severities, from 0
+	times  []string        // the tool's own time layouts
+	// times without a zone are in UTC; otherwise they are the scanner's local time, which is taken to be China's
+	utc bool
 }
 
-// fill adds what n says to a copy of f.
+// fill returns a copy of f with the fields from n added.
 func (r *reader) fill(f vuln.Finding, n *node, l layout) vuln.Finding {
-	if !r.spend(16 * (len(f.IDs) + len(f.CWEs) + len(f.CPEs) + len(f.References) + len(f.Tags))) { // these are copied
+	// these are copied
+	if !r.chargeBudget(16 * (len(f.IDs) + len(f.CWEs) + len(f.CPEs) + len(f.References) + len(f.Tags))) {
 		return vuln.Finding{}
 	}
-	l.fillPlace(&f, n)
-	set(&f.Check, n.Text(l.check))
-	set(&f.Title, n.Text(l.title))
-	set(&f.FixedIn, n.Text(l.fixedIn))
-	take(&f.Severity, n, l.severity, l.parseSeverity)
-	take(&f.Status, n, l.status, parseStatus)
-	take(&f.Score, n, l.score, parseScore)
-	take(&f.Vector, n, l.vector, parseVector)
-	take(&f.FirstSeen, n, l.firstSeen, l.parseTime)
-	take(&f.Seen, n, l.seen, l.parseTime)
+	l.fillLocation(&f, n)
+	setIfNonZero(&f.Check, n.Text(l.check))
+	setIfNonZero(&f.Title, n.Text(l.title))
+	setIfNonZero(&f.FixedIn, n.Text(l.fixedIn))
+	setParsed(&f.Severity, n, l.severity, l.parseSeverity)
+	setParsed(&f.Status, n, l.status, parseStatus)
+	setParsed(&f.Score, n, l.score, parseScore)
+	setParsed(&f.Vector, n, l.vector, parseVector)
+	setParsed(&f.FirstSeen, n, l.firstSeen, l.parseTime)
+	setParsed(&f.Seen, n, l.seen, l.parseTime)
 	f.Exploit = n.Bool(l.exploit) || f.Exploit
-	set(&f.Description, n.Prose(l.description))
-	set(&f.Solution, n.Prose(l.solution))
-	set(&f.Evidence, n.Prose(l.evidence))
+	setIfNonZero(&f.Description, n.Prose(l.description))
+	setIfNonZero(&f.Solution, n.Prose(l.solution))
+	setIfNonZero(&f.Evidence, n.Prose(l.evidence))
 	f.IDs = slices.Concat(f.IDs, extract(n, l.ids, publicIDs))
 	f.CWEs = slices.Concat(f.CWEs, extract(n, l.cwes, cwes))
-	f.CPEs = slices.Concat(f.CPEs, extract(n, l.cpes, func(s string) []string { return cpePattern.FindAllString(s, -1) }))
-	f.References = slices.Concat(f.References, extract(n, l.references, references))
+	f.CPEs = slices.Concat(f.CPEs,
+		extract(n, l.cpes, func(s string) []string { return cpePattern.FindAllString(s, -1) }))
+	f.References = slices.Concat(f.References, extract(n, l.references, parseReferences))
 	f.Tags = slices.Concat(f.Tags, n.Texts(l.tags))
 	return f
 }
 
-func (l *layout) fillPlace(f *vuln.Finding, n *node) {
+func (l *layout) fillLocation(f *vuln.Finding, n *node) {
 	for _, host := range n.All(l.host) {
+		// Take marks a text as read if the function accepts it. Unread texts are later reported as losses.
 		document.Take(host, ".", func(s string) (string, bool) { return s, locate(f, s) })
 	}
 	if urls := n.Texts(l.url); len(urls) > 0 {
 		locateURL(f, urls[0])
 		f.URLs = urls
 	}
-	take(&f.Port, n, l.port, func(s string) (uint16, bool) {
+	setParsed(&f.Port, n, l.port, func(s string) (uint16, bool) {
 		m := portPattern.FindStringSubmatch(s)
 		if m == nil {
+			// A port such as "general/tcp" means the host as a whole.
 			return 0, strings.HasPrefix(s, "general/")
 		}
-		set(&f.Protocol, m[2])
+		setIfNonZero(&f.Protocol, m[2])
 		return parsePort(m[1])
 	})
-	set(&f.Protocol, n.Text(l.protocol))
-	set(&f.Service, n.Text(l.service))
-	set(&f.Host.MAC, n.Text(l.mac))
-	set(&f.Host.OS, n.Text(l.os))
-	set(&f.Path, n.Text(l.path))
-	set(&f.Component, n.Text(l.component))
-	set(&f.Version, n.Text(l.version))
+	setIfNonZero(&f.Protocol, n.Text(l.protocol))
+	setIfNonZero(&f.Service, n.Text(l.service))
+	setIfNonZero(&f.Host.MAC, n.Text(l.mac))
+	setIfNonZero(&f.Host.OS, n.Text(l.os))
+	setIfNonZero(&f.Path, n.Text(l.path))
+	setIfNonZero(&f.Component, n.Text(l.component))
+	setIfNonZero(&f.Version, n.Text(l.version))
 }
 
-// set overwrites a field unless there is nothing to write.
-func set[T comparable](field *T, value T) { *field = cmp.Or(value, *field) }
+// setIfNonZero overwrites a field unless value is zero.
+func setIfNonZero[T comparable](field *T, value T) { *field = cmp.Or(value, *field) }
 
-func take[T comparable](field *T, n *node, paths string, parse func(string) (T, bool)) {
+func setParsed[T comparable](field *T, n *node, paths string, parse func(string) (T, bool)) {
 	value, _ := document.Take(n, paths, parse)
-	set(field, value)
+	setIfNonZero(field, value)
 }
 
-// extract gathers what find finds in the texts at a path. A text in which it finds nothing stays unread.
+// extract collects the results of find on the texts at a path. A text without results is not marked as read.
 func extract(n *node, paths string, find func(string) []string) []string {
 	var all []string
 	for _, c := range n.All(paths) {
@@ -104,23 +111,27 @@ func extract(n *node, paths string, find func(string) []string) []string {
 func (r *reader) definitions(nodes []*node, l layout) map[string]vuln.Finding {
 	byCheck := map[string]vuln.Finding{}
 	for _, n := range nodes {
-		if f := r.fill(vuln.Finding{}, n, l); r.spend(size(f)) {
+		if f := r.fill(vuln.Finding{}, n, l); r.chargeBudget(findingSize(f)) {
 			byCheck[strings.ToLower(f.Check)] = f
 		}
 	}
 	return byCheck
 }
 
-// placed is f at the place and time of another finding.
-func placed(f, at vuln.Finding) vuln.Finding {
-	f.Host, f.Port, f.Protocol, f.Service, f.Seen = at.Host, at.Port, at.Protocol, at.Service, at.Seen
+// withLocation returns f with the host, port, service and time of another finding.
+func withLocation(f, at vuln.Finding) vuln.Finding {
+	f.Host = at.Host
+	f.Port = at.Port
+	f.Protocol = at.Protocol
+	f.Service = at.Service
+	f.Seen = at.Seen
 	return f
 }
 
 // nameByKey turns <tag name="os">…</tag> into <os>…</os>, so that paths and the loss report can name it.
 func nameByKey(nodes []*node, key string) {
 	for _, n := range nodes {
-		set(&n.Name, n.Text(key))
+		setIfNonZero(&n.Name, n.Text(key))
 	}
 }
 
@@ -149,9 +160,9 @@ func publicIDs(s string) []string {
 	return idPattern.FindAllString(strings.ToUpper(s), -1)
 }
 
-func cwes(s string) []string {
+func cwes(text string) []string {
 	var all []string
-	for _, m := range cwePattern.FindAllStringSubmatch(s, -1) {
+	for _, m := range cwePattern.FindAllStringSubmatch(text, -1) {
 		for number := range strings.FieldsSeq(strings.ReplaceAll(m[1]+m[2], ",", " ")) {
 			all = append(all, "CWE-"+number)
 		}
@@ -159,14 +170,15 @@ func cwes(s string) []string {
 	return all
 }
 
-// references are the links of a piece of HTML, else the lines of a text.
-func references(s string) []string {
+// parseReferences returns the links in a piece of HTML, or else the lines of a text.
+func parseReferences(s string) []string {
 	if strings.HasPrefix(s, "<") {
 		return linkPattern.FindAllString(s, -1)
 	}
 	var all []string
 	for line := range strings.Lines(s) {
-		if line = strings.TrimPrefix(strings.TrimSpace(line), "- "); line != "" {
+		line = strings.TrimPrefix(strings.TrimSpace(line), "- ")
+		if line != "" {
 			all = append(all, line)
 		}
 	}
@@ -193,13 +205,13 @@ var severityWords = [...]string{
 	vuln.Critical: "critical|严重|危急|超危|紧急|极高|极危",
 }
 
-var fromZero = []vuln.Severity{vuln.Info, vuln.Low, vuln.Medium, vuln.High, vuln.Critical}
+var levelsFromZero = []vuln.Severity{vuln.Info, vuln.Low, vuln.Medium, vuln.High, vuln.Critical}
 
 func (l *layout) parseSeverity(s string) (vuln.Severity, bool) {
 	if n, err := strconv.Atoi(s); err == nil && n >= 0 && n < len(l.levels) {
 		return l.levels[n], true
 	}
-	i := slices.IndexFunc(severityWords[:], func(words string) bool { return document.Named(s, words) })
+	i := slices.IndexFunc(severityWords[:], func(words string) bool { return document.NameMatches(s, words) })
 	return vuln.Severity(i), i >= 0
 }
 
@@ -214,7 +226,7 @@ var statusWords = map[vuln.Status]string{
 // parseStatus reads a word, or the last of a list such as "Present, FalsePositive".
 func parseStatus(s string) (vuln.Status, bool) {
 	for status, words := range statusWords {
-		if document.Named(s[strings.LastIndexByte(s, ',')+1:], words) {
+		if document.NameMatches(s[strings.LastIndexByte(s, ',')+1:], words) {
 			return status, true
 		}
 	}
@@ -222,15 +234,16 @@ func parseStatus(s string) (vuln.Status, bool) {
 }
 
 func (l *layout) parseTime(s string) (time.Time, bool) {
-	if len(s) == len("20060102T150405000") && s[8] == 'T' { // Nexpose's milliseconds, for which package time has no layout
+	// Nexpose appends milliseconds without a separator, which package time cannot parse, so insert a dot.
+	if len(s) == len("20060102T150405000") && s[8] == 'T' {
 		s = s[:15] + "." + s[15:]
 	}
 	zone := chinatime.Zone()
 	if l.utc {
 		zone = time.UTC
 	}
-	for _, own := range l.times {
-		if t, err := time.ParseInLocation(own, s, zone); err == nil {
+	for _, format := range l.times {
+		if t, err := time.ParseInLocation(format, s, zone); err == nil {
 			return t.UTC(), true
 		}
 	}

@@ -29,54 +29,58 @@ const grepable = `Host: (\S+) \((\S*)\)\s+(?:Status: (\w+)|Ports: ([^\t]*))(.*)`
 
 var (
 	colourCode = regexp.MustCompile(`\x1b\[[\d;?]*[A-Za-z]`)
-	// chatter is what tools print around their findings: nuclei's logo and log, masscan's progress, Nikto's version.
-	chatter = regexp.MustCompile(`^([ _/\\,()]+(v[\d.]+\S*)?$|projectdiscovery\.io$|\[(INF|WRN|VER|DBG)\] |"Nikto - v[^"]*",*$|` +
+	// toolOutputNoise matches the lines that tools print around their findings: nuclei's logo and log, masscan's
+	// progress, Nikto's version.
+	toolOutputNoise = regexp.MustCompile(`^([ _/\\,()]+(v[\d.]+\S*)?$|projectdiscovery\.io$|\[(INF|WRN|VER|DBG)\] |"Nikto - v[^"]*",*$|` +
 		`Starting masscan|Initiating SYN|Scanning \d+ hosts|rate: .*found=\d+$)`)
 	nucleiFailure = regexp.MustCompile(`^\[(ERR|FTL)\] |^\[(INF|WRN)\] .*(CTRL\+C|resume file|unresponsive)`)
-	// These tools put a comment before and behind their lines.
+	// These tools write a comment before and after their results.
 	openingComment = regexp.MustCompile(`^# ?(masscan$|Masscan .*initiated|Nmap .*initiated)`)
 	closingComment = regexp.MustCompile(`^# (end$|Masscan done|Nmap done)`)
 )
 
-// lines reads a report in the format of the first line that has one, which must be near the top.
+// lines reads a line-based report. The first line with a known format, which must be near the top, determines the tool.
 func (r *reader) lines(text string) {
-	if strings.HasPrefix(text, "#masscan") { // all there is when it found nothing
+	if strings.HasPrefix(text, "#masscan") { // the only output if it found nothing
 		r.Tool = "masscan"
 	}
-	number, running := 0, false
+	number, awaitingClosingComment := 0, false
 	for line := range strings.Lines(text) {
-		if number++; r.err != nil || r.Tool == "" && number > 50 {
+		number++
+		if r.err != nil || r.Tool == "" && number > 50 {
 			break
 		}
 		r.place = fmt.Sprint("line ", number)
-		switch line = strings.TrimSpace(line); {
+		line = strings.TrimSpace(line)
+		switch {
 		case openingComment.MatchString(line):
-			if running {
-				r.breaksOff()
+			if awaitingClosingComment {
+				r.markTruncated()
 			}
-			running = true
+			awaitingClosingComment = true
 		case closingComment.MatchString(line):
-			running = false
+			awaitingClosingComment = false
 		case nucleiFailure.MatchString(line):
-			r.failed(line)
+			r.markFailed(line)
 		case strings.HasPrefix(line, "[INF] Current nuclei version"):
 			r.Tool = cmp.Or(r.Tool, "nuclei")
-		case line == "" || line[0] == '#' || r.line(line) || chatter.MatchString(line):
+		// The line is blank, a comment, noise, or a result that readLine has just recorded.
+		case line == "" || line[0] == '#' || r.readLine(line) || toolOutputNoise.MatchString(line):
 		default:
-			r.lose("line", "not understood", "")
+			r.addUnreadable("line", "not understood", "")
 		}
 	}
 	switch {
 	case r.Tool == "":
 		r.err = ErrUnknown
-	case running:
-		r.breaksOff()
+	case awaitingClosingComment:
+		r.markTruncated()
 	case !strings.HasSuffix(text, "\n") && !closingComment.MatchString(text[strings.LastIndexByte(text, '\n')+1:]):
-		r.unended()
+		r.noteMissingNewline()
 	}
 }
 
-func (r *reader) line(line string) bool {
+func (r *reader) readLine(line string) bool {
 	for _, f := range lineFormats {
 		if parts := f.line.FindStringSubmatch(line); parts != nil && cmp.Or(r.Tool, f.tool) == f.tool {
 			r.Tool = f.tool
@@ -87,8 +91,8 @@ func (r *reader) line(line string) bool {
 	return false
 }
 
-// seenAt begins a finding.
-func seenAt(when, port string, hosts ...string) (f vuln.Finding) {
+// newFinding returns a finding with the given time, port and host.
+func newFinding(when, port string, hosts ...string) (f vuln.Finding) {
 	f.Seen, _ = document.ParseTimeIn(when, chinatime.Zone()) // nuclei prints local time, masscan Unix time
 	f.Port, _ = parsePort(port)
 	for _, host := range hosts {
@@ -99,14 +103,16 @@ func seenAt(when, port string, hosts ...string) (f vuln.Finding) {
 
 // masscanLine reads state, protocol, port, address, time, service and banner.
 func masscanLine(r *reader, parts []string) {
-	f := seenAt(parts[4], parts[2], parts[3])
-	f.Protocol, f.Service, f.Evidence = parts[1], parts[5], parts[6]
+	f := newFinding(parts[4], parts[2], parts[3])
+	f.Protocol = parts[1]
+	f.Service = parts[5]
+	f.Evidence = parts[6]
 	r.addPort(f, strings.Replace(parts[0], "banner", "open", 1))
 }
 
 // discoveredLine reads port, protocol and address.
 func discoveredLine(r *reader, parts []string) {
-	f := seenAt("", parts[0], parts[2])
+	f := newFinding("", parts[0], parts[2])
 	f.Protocol = parts[1]
 	r.addPort(f, "open")
 }
@@ -115,10 +121,10 @@ var grepablePort = regexp.MustCompile(`(\d+)/([^/]*)/([^/]*)/[^/]*/([^/]*)/[^/]*
 
 // grepableLine reads time, address, name, status, ports and the rest.
 func grepableLine(r *reader, parts []string) {
-	f := seenAt(parts[0], "", parts[1], parts[2])
+	f := newFinding(parts[0], "", parts[1], parts[2])
 	switch {
 	case parts[3] == "Timeout" || strings.Contains(parts[5], "Status: Timeout"):
-		r.failed("host timeout: " + parts[1])
+		r.markFailed("host timeout: " + parts[1])
 	case parts[3] != "" && parts[3] != "Up":
 		r.losses.Add("host", "did not answer", parts[1])
 		return
@@ -127,10 +133,12 @@ func grepableLine(r *reader, parts []string) {
 	for entry := range strings.SplitSeq(parts[4], "/, ") {
 		if m := grepablePort.FindStringSubmatch(entry); m != nil {
 			f.Port, _ = parsePort(m[1])
-			f.Protocol, f.Service, f.Component = m[3], m[4], m[5]
+			f.Protocol = m[3]
+			f.Service = m[4]
+			f.Component = m[5]
 			r.addPort(f, m[2])
 		} else if entry != "" {
-			r.lose("port", "not understood", entry)
+			r.addUnreadable("port", "not understood", entry)
 		}
 	}
 	if parts[5] != "" {
@@ -138,25 +146,33 @@ func grepableLine(r *reader, parts []string) {
 	}
 }
 
-// nucleiLine reads time, template, kind, severity, target and what was extracted.
+// nucleiLine reads time, template, kind, severity, target and extracted values.
 func nucleiLine(r *reader, parts []string) {
-	f := seenAt(parts[0], "")
+	f := newFinding(parts[0], "")
 	locateURL(&f, parts[4])
-	f.Check, f.Service, f.URLs, f.Evidence = parts[1], parts[2], parts[4:5], parts[5]
+	f.Check = parts[1]
+	f.Service = parts[2]
+	f.URLs = parts[4:5]
+	f.Evidence = parts[5]
 	if severity, ok := nucleiResult.parseSeverity(parts[3]); ok {
 		f.Severity = severity
 	}
 	r.add(f)
 }
 
-// niktoLine reads name, address, port, references, method, path and message. The line without a method holds the server's banner.
+// niktoLine reads name, address, port, references, method, path and message. The line without a method holds the
+// server's banner.
 func niktoLine(r *reader, parts []string) {
-	f := seenAt("", parts[2], parts[0], parts[1])
+	f := newFinding("", parts[2], parts[0], parts[1])
 	if parts[4] == "" {
 		f.Evidence = parts[6]
 		r.addPort(f, "open")
 		return
 	}
-	f.References, f.IDs, f.Evidence, f.Path, f.Title = references(parts[3]), publicIDs(parts[3]), parts[4], parts[5], parts[6]
+	f.References = parseReferences(parts[3])
+	f.IDs = publicIDs(parts[3])
+	f.Evidence = parts[4]
+	f.Path = parts[5]
+	f.Title = parts[6]
 	r.add(f)
 }

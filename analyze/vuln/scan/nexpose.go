@@ -7,62 +7,101 @@ import (
 	"fengsui/analyze/vuln"
 )
 
-var nexposeLevels = []vuln.Severity{vuln.Info, vuln.Low, vuln.Low, vuln.Low, vuln.Medium, vuln.Medium, vuln.Medium, vuln.High, vuln.High, vuln.Critical, vuln.Critical}
+// nexposeLevels maps Nexpose's severities, 0 to 10, to ours.
+var nexposeLevels = []vuln.Severity{
+	vuln.Info, vuln.Low, vuln.Low, vuln.Low, vuln.Medium,
+	vuln.Medium, vuln.Medium, vuln.High, vuln.High, vuln.Critical, vuln.Critical,
+}
 
+// nexposeDefinition gives the path of each field in the definition of a vulnerability. In a path, "/" descends and "|"
+// separates alternatives.
 var nexposeDefinition = layout{
-	check: "id", title: "title", severity: "severity", levels: nexposeLevels, ids: "references/reference", score: "cvssScore", vector: "cvssVector",
-	description: "description", solution: "solution", references: "references/reference|exploits/exploit/link", tags: "tags/tag",
+	check:       "id",
+	title:       "title",
+	severity:    "severity",
+	levels:      nexposeLevels,
+	ids:         "references/reference",
+	score:       "cvssScore",
+	vector:      "cvssVector",
+	description: "description",
+	solution:    "solution",
+	references:  "references/reference|exploits/exploit/link",
+	tags:        "tags/tag",
 }
 
 // nexposeTimes are in UTC, as Rapid7's own client library reads them.
 var nexposeTimes = []string{"20060102T150405"}
 
-var nexposeTest = layout{check: "id", status: "status", component: "key", evidence: ".", firstSeen: "vulnerable-since", times: nexposeTimes, utc: true}
+var nexposeTest = layout{
+	check:     "id",
+	status:    "status",
+	component: "key",
+	evidence:  ".",
+	firstSeen: "vulnerable-since",
+	times:     nexposeTimes,
+	utc:       true,
+}
 
 func nexposeXML(r *reader, top *node) {
 	nodes := top.All("*/VulnerabilityDefinitions/vulnerability")
-	defined, exploitable := r.definitions(nodes, nexposeDefinition), map[string]bool{}
+	defined := r.definitions(nodes, nexposeDefinition)
+	exploitable := map[string]bool{}
 	for _, n := range nodes {
 		exploitable[strings.ToLower(n.Peek("id"))] = n.First("exploits/exploit") != nil
 	}
-	tests := func(at vuln.Finding, all []*node) {
+	addTests := func(at vuln.Finding, all []*node) {
 		for _, test := range all {
 			id := strings.ToLower(test.Peek("id"))
 			if _, ok := parseStatus(test.Peek("status")); !ok {
-				if status := test.Peek("status"); strings.HasPrefix(status, "skipped") || document.Named(status, "superseded|overridden-vulnerable-version") {
+				if status := test.Peek("status"); strings.HasPrefix(status, "skipped") ||
+					document.NameMatches(status, "superseded|overridden-vulnerable-version") {
 					r.losses.Add("test", "has no result: "+status, id)
 				} else {
-					r.lose("test", "failed, or has an unknown result", id+" "+status)
+					r.addUnreadable("test", "failed, or has an unknown result", id+" "+status)
 				}
 				continue
 			}
-			f := r.fill(placed(defined[id], at), test, nexposeTest)
+			f := r.fill(withLocation(defined[id], at), test, nexposeTest)
 			f.Exploit = exploitable[id]
 			r.add(f)
 		}
 	}
 	for _, state := range top.Texts("*/scans/scan/status") {
-		r.ended(state, "finished")
+		r.checkFinished(state, "finished")
 	}
 	run := r.fill(vuln.Finding{}, top, layout{seen: "*/scans/scan/endTime", times: nexposeTimes, utc: true})
 	for _, n := range top.All("*/nodes/node") {
 		host := r.fill(run, n, layout{host: "address|names/name", mac: "hardware-address"})
 		host.Host.OS = strings.Join(n.First("fingerprints/os").Texts("product|version"), " ")
 		r.addHost(host.Host)
-		tests(host, n.All("tests/test"))
+		addTests(host, n.All("tests/test"))
 		for _, e := range n.All("endpoints/endpoint") {
 			port := r.fill(host, e, layout{port: "port", protocol: "protocol", service: "services/service/name"})
-			r.addPort(r.fill(port, e.First("services/service/fingerprints/fingerprint"), layout{component: "product", version: "version"}), e.Text("status"))
-			tests(port, e.All("services/service/tests/test"))
+			r.addPort(r.fill(port, e.First("services/service/fingerprints/fingerprint"),
+				layout{component: "product", version: "version"}),
+				e.Text("status"))
+			addTests(port, e.All("services/service/tests/test"))
 		}
 	}
 }
 
 var nexposeRow = layout{
-	host: "Asset IP Address|Asset Names", os: "Asset OS Name", port: "Service Port", protocol: "Service Protocol", service: "Service Name",
-	check: "Vulnerability ID", title: "Vulnerability Title", severity: "Vulnerability Severity Level", levels: nexposeLevels, ids: "Vulnerability CVE IDs",
-	score: "Vulnerability CVSSv3 Score|Vulnerability CVSS Score", vector: "Vulnerability CVSSv3 Vector|Vulnerability CVSS Vector",
-	description: "Vulnerability Description", solution: "Vulnerability Solution", evidence: "Vulnerability Proof", seen: "Vulnerability Test Date",
+	host:        "Asset IP Address|Asset Names",
+	os:          "Asset OS Name",
+	port:        "Service Port",
+	protocol:    "Service Protocol",
+	service:     "Service Name",
+	check:       "Vulnerability ID",
+	title:       "Vulnerability Title",
+	severity:    "Vulnerability Severity Level",
+	levels:      nexposeLevels,
+	ids:         "Vulnerability CVE IDs",
+	score:       "Vulnerability CVSSv3 Score|Vulnerability CVSS Score",
+	vector:      "Vulnerability CVSSv3 Vector|Vulnerability CVSS Vector",
+	description: "Vulnerability Description",
+	solution:    "Vulnerability Solution",
+	evidence:    "Vulnerability Proof",
+	seen:        "Vulnerability Test Date",
 }
 
 func nexposeCSV(r *reader, row *node) {
@@ -71,7 +110,7 @@ func nexposeCSV(r *reader, row *node) {
 
 // nexposeSimple reads the short export, which has neither titles nor ratings.
 func nexposeSimple(r *reader, top *node) {
-	tests := func(at vuln.Finding, parent *node) {
+	addTests := func(at vuln.Finding, parent *node) {
 		for _, n := range parent.All("vulnerabilities/vulnerability") {
 			nexposeCoded(r, r.fill(at, n, layout{check: "id", ids: "id"}), n.Text("resultCode"))
 		}
@@ -80,27 +119,31 @@ func nexposeSimple(r *reader, top *node) {
 	for _, device := range top.All("*/devices/device") {
 		host := r.fill(run, device, layout{host: "address", os: "fingerprint/description"})
 		r.addHost(host.Host)
-		tests(host, device)
+		addTests(host, device)
 		for _, service := range device.All("services/service") {
 			port := r.fill(host, service, layout{port: "port", protocol: "protocol", service: "name"})
-			r.addPort(r.fill(port, service, layout{component: "fingerprint/product", version: "fingerprint/version"}), "open")
-			tests(port, service)
+			r.addPort(r.fill(port, service, layout{component: "fingerprint/product", version: "fingerprint/version"}),
+				"open")
+			addTests(port, service)
 		}
 	}
 }
 
-// nexposeCoded keeps a finding by the two letters that stand for its result. One with an unknown code stays open.
+// nexposeCoded adds a finding according to its two-letter result code. One with an unknown code stays open.
 func nexposeCoded(r *reader, f vuln.Finding, code string) {
 	switch strings.ToLower(code) {
+	// The host is vulnerable, so the finding stays open.
 	case "", "ve", "vv":
 	case "vp":
 		f.Status = vuln.Potential
+	// The host is not vulnerable.
 	case "nv", "np":
 		f.Status = vuln.Passed
+	// An exception was granted for the vulnerability.
 	case "ee", "ev", "ep":
 		f.Status = vuln.Dismissed
 	case "er", "uk":
-		r.lose("test", "failed, or has an unknown result", f.Check+" "+code)
+		r.addUnreadable("test", "failed, or has an unknown result", f.Check+" "+code)
 		return
 	case "ds", "nt", "ov", "sd", "sv":
 		r.losses.Add("test", "has no result: "+code, f.Check)

@@ -10,10 +10,21 @@ import (
 )
 
 var openvasResult = layout{
-	host: "host|host/hostname", port: "port", cpes: "detection/result/details/detail/value",
-	check: "nvt/oid", title: "nvt/name|name", severity: "threat", status: "threat",
-	ids: "nvt/cve|nvt/refs/ref/id", score: "severity|nvt/cvss_base", vector: "nvt/severities/severity/value|nvt/tags",
-	solution: "nvt/solution", evidence: "description", references: "nvt/refs/ref/id|nvt/xref", tags: "nvt/family", seen: "creation_time",
+	host:       "host|host/hostname",
+	port:       "port",
+	cpes:       "detection/result/details/detail/value",
+	check:      "nvt/oid",
+	title:      "nvt/name|name",
+	severity:   "threat",
+	status:     "threat",
+	ids:        "nvt/cve|nvt/refs/ref/id",
+	score:      "severity|nvt/cvss_base",
+	vector:     "nvt/severities/severity/value|nvt/tags",
+	solution:   "nvt/solution",
+	evidence:   "description",
+	references: "nvt/refs/ref/id|nvt/xref",
+	tags:       "nvt/family",
+	seen:       "creation_time",
 }
 
 func openvasXML(r *reader, top *node) {
@@ -22,10 +33,10 @@ func openvasXML(r *reader, top *node) {
 		r.err = ErrUnknown // many programs call their root "report"
 	}
 	for _, report := range reports {
-		r.ended(report.Text("scan_run_status"), "Done")
+		r.checkFinished(report.Text("scan_run_status"), "Done")
 		results := report.All("results/result|result")
 		if all, err := strconv.Atoi(report.Peek("result_count/filtered")); err == nil && all > len(results) {
-			r.failed(fmt.Sprintf("the report holds %d of %d results; export it with rows=-1", len(results), all))
+			r.markFailed(fmt.Sprintf("the report holds %d of %d results; export it with rows=-1", len(results), all))
 		}
 		for _, result := range results {
 			f := r.fill(vuln.Finding{}, result, openvasResult)
@@ -46,22 +57,35 @@ func openvasXML(r *reader, top *node) {
 		for _, h := range report.All("host") {
 			r.addHost(r.fill(vuln.Finding{}, h, layout{host: "ip"}).Host)
 		}
-		r.failed(report.Prose("errors/error/description"))
+		r.markFailed(report.Prose("errors/error/description"))
 	}
 }
 
 var openvasRow = layout{
-	host: "IP|Hostname", port: "Port", protocol: "Port Protocol", cpes: "Product Detection Result",
-	check: "NVT OID", title: "NVT Name", severity: "Severity", status: "Severity", ids: "CVEs", score: "CVSS",
-	description: "Summary|Vulnerability Insight|Impact|Affected Software OS", solution: "Solution",
-	evidence: "Specific Result|Vulnerability Detection Method|Product Detection Result", references: "CERTs|Other References", tags: "Solution Type", seen: "Timestamp",
+	host:        "IP|Hostname",
+	port:        "Port",
+	protocol:    "Port Protocol",
+	cpes:        "Product Detection Result",
+	check:       "NVT OID",
+	title:       "NVT Name",
+	severity:    "Severity",
+	status:      "Severity",
+	ids:         "CVEs",
+	score:       "CVSS",
+	description: "Summary|Vulnerability Insight|Impact|Affected Software OS",
+	solution:    "Solution",
+	evidence:    "Specific Result|Vulnerability Detection Method|Product Detection Result",
+	references:  "CERTs|Other References",
+	tags:        "Solution Type",
+	seen:        "Timestamp",
 }
 
 func openvasCSV(r *reader, row *node) {
 	r.add(openvasRated(r.fill(vuln.Finding{}, row, openvasRow), row.Text("QoD")))
 }
 
-// openvasRated marks as potential what lies below the quality of detection that OpenVAS itself shows by default.
+// openvasRated marks a finding as potential if its quality of detection is below the threshold at which OpenVAS shows
+// it by default.
 func openvasRated(f vuln.Finding, quality string) vuln.Finding {
 	if q, err := strconv.Atoi(quality); err == nil && q < 70 && f.Status == "" {
 		f.Status = vuln.Potential

@@ -21,27 +21,38 @@ const ToolTable = "table"
 
 const portsPerCellMax = 100
 
-// vagueTitles head the names of assets and of much else too.
+// vagueTitles are headings that may also mean the name of an asset or of much else.
 const vagueTitles = "名称|标题|问题|name|title|issue"
 
-// fixedQuestions head a status that is 是 or 否.
-const fixedQuestions = "是否修复|是否已修复|是否整改|是否已整改|是否完成整改|是否整改完成"
+// isFixedHeadings are headings of a status column whose values are 是 or 否.
+const isFixedHeadings = "是否修复|是否已修复|是否整改|是否已整改|是否完成整改|是否整改完成"
 
 // noteSheets are the sheets of a form that hold no findings.
 const noteSheets = "填表说明|填写说明|填报说明|封面|目录|instructions"
 
-// TableFields are the columns of a plain table of vulnerabilities. hostname or url may stand in for host, and a number for title.
+// TableFields returns the columns of a plain table of vulnerabilities. hostname or url may replace host, and a
+// vulnerability ID may replace title.
 func TableFields() []table.Field {
 	field := func(name, zh, example, aliases string) table.Field {
-		return table.Field{Name: name, ZH: zh, Example: example, Aliases: strings.Split(aliases, "|"), Required: name == "host" || name == "title"}
+		return table.Field{
+			Name:     name,
+			ZH:       zh,
+			Example:  example,
+			Aliases:  strings.Split(aliases, "|"),
+			Required: name == "host" || name == "title",
+		}
 	}
 	return []table.Field{
-		field("host", "IP地址", "192.0.2.10", "IP|IP address|主机IP|资产IP|目标IP|服务器IP|内网IP|主机地址|资产地址|IP/域名|IP或域名|IP/URL|IP:端口|host IP|asset IP|主机|"+
-			"受影响主机|影响主机|受影响IP|影响IP|受影响资产|影响资产|涉及IP|涉及资产|扫描目标|目标地址|目标|affected host|affected hosts|hosts|target|地址|address"),
-		field("title", "漏洞名称", "Apache Log4j 远程代码执行漏洞", "漏洞标题|漏洞名|漏洞|弱点名称|脆弱性名称|风险名称|隐患名称|问题名称|vulnerability name|vulnerability title|"+
-			"vulnerability|vuln name|finding|安全问题|漏洞类型|"+vagueTitles),
-		field("severity", "风险等级", "高危", "漏洞等级|危险等级|危害等级|威胁等级|风险级别|漏洞级别|危险级别|危害级别|严重程度|危险程度|严重等级|严重性|risk level|risk|risk factor|"+
-			"隐患级别|隐患等级|问题等级|问题级别|危害程度|风险程度|威胁级别|漏洞危害等级|漏洞风险等级|漏洞危险等级|漏洞风险级别|severity level|等级|级别|level"),
+		field("host", "IP地址",
+			"192.0.2.10",
+			"IP|IP address|主机IP|资产IP|目标IP|服务器IP|内网IP|主机地址|资产地址|IP/域名|IP或域名|IP/URL|IP:端口|host IP|asset IP|主机|"+
+				"受影响主机|影响主机|受影响IP|影响IP|受影响资产|影响资产|涉及IP|涉及资产|扫描目标|目标地址|目标|affected host|affected hosts|hosts|target|地址|address"),
+		field("title", "漏洞名称", "Apache Log4j 远程代码执行漏洞",
+			"漏洞标题|漏洞名|漏洞|弱点名称|脆弱性名称|风险名称|隐患名称|问题名称|vulnerability name|vulnerability title|"+
+				"vulnerability|vuln name|finding|安全问题|漏洞类型|"+vagueTitles),
+		field("severity", "风险等级",
+			"高危", "漏洞等级|危险等级|危害等级|威胁等级|风险级别|漏洞级别|危险级别|危害级别|严重程度|危险程度|严重等级|严重性|risk level|risk|risk factor|"+
+				"隐患级别|隐患等级|问题等级|问题级别|危害程度|风险程度|威胁级别|漏洞危害等级|漏洞风险等级|漏洞危险等级|漏洞风险级别|severity level|等级|级别|level"),
 		field("cve", "CVE编号", "CVE-2021-44228", "CVE ID|CVEs|CVE号|CVE漏洞编号"),
 		field("port", "端口", "443", "端口号|服务端口|漏洞端口|端口/协议|协议/端口|ports"),
 		field("protocol", "协议", "tcp", "传输协议"),
@@ -54,7 +65,7 @@ func TableFields() []table.Field {
 		field("cvss", "CVSS评分", "", "CVSS分值|CVSS分数|CVSS score|CVSS base score|漏洞评分|漏洞风险值|score"),
 		field("component", "组件", "", "影响组件|受影响组件|软件名称|product"),
 		field("version", "版本", "", "当前版本|组件版本"),
-		field("status", "状态", "未修复", "漏洞状态|修复状态|整改状态|整改情况|修复情况|处置状态|复测结果|复测情况|复测结论|state|"+fixedQuestions),
+		field("status", "状态", "未修复", "漏洞状态|修复状态|整改状态|整改情况|修复情况|处置状态|复测结果|复测情况|复测结论|state|"+isFixedHeadings),
 		field("description", "漏洞描述", "", "详细描述|问题描述|漏洞详情|漏洞简介|描述|synopsis|summary"),
 		field("solution", "修复建议", "升级到 2.17.1 或更高版本", "整改建议|加固建议|解决方案|解决办法|修复方案|处置建议|remediation|recommendation"),
 		field("evidence", "验证信息", "", "返回信息|漏洞证明|证据|proof"),
@@ -63,11 +74,12 @@ func TableFields() []table.Field {
 	}
 }
 
-// plainTable reads a table that no scanner's format fits. After an error it has kept nothing but the Summary.
+// plainTable reads a table that matches no scanner's format. After an error, only the Summary is kept.
 func (r *reader) plainTable(data []byte, o Options) error {
 	t, err := table.Read(data, table.Options{Fields: TableFields(), Mapping: o.Columns})
 	if t != nil {
-		r.Table, t.Summary.Encoding = &t.Summary, r.Encoding
+		r.Table = &t.Summary
+		t.Summary.Encoding = r.Encoding
 	}
 	if errors.Is(err, table.ErrNoHeader) {
 		return fmt.Errorf("%w. As a table of vulnerabilities: %w", ErrUnknown, err)
@@ -75,15 +87,21 @@ func (r *reader) plainTable(data []byte, o Options) error {
 		return err
 	}
 	if missing := missingColumn(t, o.Columns); missing != "" {
-		return fmt.Errorf("%w. As a table of vulnerabilities it lacks a column for %s; name it with --column HEADING=FIELD", ErrUnknown, missing)
+		return fmt.Errorf(
+			"%w. As a table of vulnerabilities it lacks a column for %s; name it with --column HEADING=FIELD",
+			ErrUnknown, missing)
 	}
-	r.Tool, r.Syntax = cmp.Or(strings.ToLower(o.Tool), ToolTable), t.Summary.Format
+	r.Tool = cmp.Or(strings.ToLower(o.Tool), ToolTable)
+	r.Syntax = t.Summary.Format
 	for _, row := range t.Rows {
-		if r.place = row.Place(); r.err != nil {
+		r.place = row.Place()
+		if r.err != nil {
 			break
 		}
-		if r.checkWidth(row); row.Fault != "" {
-			r.lose("row", "cannot be read", row.Fault)
+		// A row with too few cells suggests that the file is truncated.
+		r.checkWidth(row)
+		if row.Fault != "" {
+			r.addUnreadable("row", "cannot be read", row.Fault)
 		} else {
 			r.plainRow(row)
 		}
@@ -95,43 +113,47 @@ func (r *reader) plainTable(data []byte, o Options) error {
 	}
 	for _, skip := range t.Summary.Skipped {
 		switch {
+		// Only skipped sheets matter here.
 		case skip.Code != table.SkipSheet && skip.Code != table.SkipHidden:
-		case document.Named(skip.Sheet, noteSheets) && !findingInText.MatchString(skip.Text):
+		case document.NameMatches(skip.Sheet, noteSheets) && !findingInText.MatchString(skip.Text):
 			r.losses.Add("sheet of notes", document.NotRead, skip.Sheet)
 		default:
-			r.gap("sheet", "was left out", skip.Sheet)
+			r.addGap("sheet", "was left out", skip.Sheet)
 		}
 	}
 	return nil
 }
 
-// missingColumn names what keeps a table from being one of vulnerabilities.
+// missingColumn returns the required column that a table lacks, or "".
 func missingColumn(t *table.Table, mapped table.Mapping) string {
-	var host, title bool
+	var hasHost, hasTitle bool
 	for _, c := range t.Summary.Columns {
 		switch c.Field {
 		case "host", "hostname", "url":
-			host = true
+			hasHost = true
 		case "cve", "cnvd", "cnnvd":
-			title = true
+			hasTitle = true
 		case "title":
-			title = title || !document.Named(c.Heading, vagueTitles) || len(mapped) > 0 || len(t.Rows) == 0 || slices.ContainsFunc(t.Rows, isRated)
+			// A vague heading counts only if the user mapped columns, the table is empty, or some row has a severity.
+			hasTitle = hasTitle || !document.NameMatches(c.Heading, vagueTitles) || len(mapped) > 0 ||
+				len(t.Rows) == 0 ||
+				slices.ContainsFunc(t.Rows, isRated)
 		case "id":
-			title = title || slices.ContainsFunc(t.Rows, func(row table.Row) bool { return rowIDs(row) != nil })
+			hasTitle = hasTitle || slices.ContainsFunc(t.Rows, func(row table.Row) bool { return rowIDs(row) != nil })
 		}
 	}
 	switch {
-	case !host:
+	case !hasHost:
 		return "host (IP地址)"
-	case !title:
+	case !hasTitle:
 		return "title (漏洞名称)"
 	}
 	return ""
 }
 
-// cell is a field's text, without the marks that people put into an empty cell.
+// cell returns a field's text, or "" if it is a placeholder for an empty cell.
 func cell(row table.Row, field string) string {
-	if text, _ := row.Cell(field); !isEmpty(document.Fold(text)) {
+	if text, _ := row.Cell(field); !isPlaceholder(document.Fold(text)) {
 		return text
 	}
 	return ""
@@ -139,7 +161,8 @@ func cell(row table.Row, field string) string {
 
 func rowIDs(row table.Row) (ids []string) {
 	for _, field := range []string{"cve", "cnvd", "cnnvd", "id"} {
-		if text := document.Fold(cell(row, field)); field == "cve" || !bareCVE.MatchString(text) { // 2026-0001 is also a running number
+		// 2026-0001 may also be a serial number
+		if text := document.Fold(cell(row, field)); field == "cve" || !bareCVE.MatchString(text) {
 			ids = append(ids, publicIDs(text)...)
 		}
 	}
@@ -153,7 +176,8 @@ func isRated(row table.Row) bool {
 
 func plainSeverity(s string) (vuln.Severity, bool) {
 	s, _, _ = strings.Cut(strings.Trim(document.FoldName(document.Fold(s)), "[]【】"), "(")
-	if s = strings.TrimSuffix(s, "漏洞"); s == "未定级" {
+	s = strings.TrimSuffix(s, "漏洞")
+	if s == "未定级" {
 		return vuln.Unrated, true
 	}
 	return (&layout{}).parseSeverity(s)
@@ -168,16 +192,16 @@ var statusWordsZH = map[vuln.Status]string{
 
 func plainStatus(s string) (vuln.Status, bool) {
 	for status, words := range statusWordsZH {
-		if document.Named(document.FoldName(s), words) {
+		if document.NameMatches(document.FoldName(s), words) {
 			return status, true
 		}
 	}
 	return parseStatus(s)
 }
 
-// rowStatus also reads the answer to a heading such as 是否修复.
+// rowStatus parses a row's status, including a yes or no under a heading such as 是否修复.
 func (r *reader) rowStatus(row table.Row) vuln.Status {
-	if document.Named(document.Heading(row.Heading("status")), fixedQuestions) {
+	if document.NameMatches(document.Heading(row.Heading("status")), isFixedHeadings) {
 		switch document.Fold(cell(row, "status")) {
 		case "是":
 			return vuln.Fixed
@@ -190,7 +214,8 @@ func (r *reader) rowStatus(row table.Row) vuln.Status {
 
 var spaceAtHan = regexp.MustCompile(`(\p{Han}) +| +(\p{Han})`)
 
-// plainTitle evens out how a title was typed. Without a number the title is all that tells a retest that "SQL 注入" is still "SQL注入".
+// plainTitle normalizes the spacing and width of a title. Without an ID, a retest matches findings only by title, so
+// "SQL 注入" must equal "SQL注入".
 func plainTitle(s string) string {
 	return spaceAtHan.ReplaceAllString(document.Fold(s), "$1$2")
 }
@@ -200,7 +225,7 @@ func plainTime(s string) (time.Time, bool) {
 	return d.UTC(), err == nil
 }
 
-// plainValue reads a cell that a finding can do without, and reports one that is not understood.
+// plainValue parses an optional cell, and records a loss if it is invalid.
 func plainValue[T any](r *reader, row table.Row, field string, parse func(string) (T, bool)) (value T) {
 	if text := document.Fold(cell(row, field)); text != "" {
 		if parsed, ok := parse(text); ok {
@@ -212,26 +237,39 @@ func plainValue[T any](r *reader, row table.Row, field string, parse func(string
 }
 
 var (
-	cleanHost = regexp.MustCompile(`(?i)^(无|none|(无|暂无|未发现)(安全)?(漏洞|风险|问题)?|no (vulnerabilities|findings)( found)?)$`)
-	plainPort = regexp.MustCompile(`(?i)^(?:(tcp|udp)[/:]?)?(\d+)(?:\.0+)?(?:/?(tcp|udp))?$`)
-	portSign  = regexp.MustCompile(`[,;、|\s]+|端口`)
-	portSlash = regexp.MustCompile(`(\d)/(\d)`)
+	noFindingsTitle = regexp.MustCompile(
+		`(?i)^(无|none|(无|暂无|未发现)(安全)?(漏洞|风险|问题)?|no (vulnerabilities|findings)( found)?)$`)
+	plainPort     = regexp.MustCompile(`(?i)^(?:(tcp|udp)[/:]?)?(\d+)(?:\.0+)?(?:/?(tcp|udp))?$`)
+	portSeparator = regexp.MustCompile(`[,;、|\s]+|端口`)
+	portSlash     = regexp.MustCompile(`(\d)/(\d)`)
 )
 
 func (r *reader) plainRow(row table.Row) {
 	f := vuln.Finding{
-		Title: cell(row, "title"), IDs: rowIDs(row), Service: cell(row, "service"), Component: cell(row, "component"), Version: cell(row, "version"),
-		Description: cell(row, "description"), Solution: cell(row, "solution"), Evidence: cell(row, "evidence"),
-		Severity: plainValue(r, row, "severity", plainSeverity), Status: r.rowStatus(row), Score: plainValue(r, row, "cvss", parseScore),
-		FirstSeen: plainValue(r, row, "first_seen", plainTime), Seen: plainValue(r, row, "seen", plainTime),
+		Title:       cell(row, "title"),
+		IDs:         rowIDs(row),
+		Service:     cell(row, "service"),
+		Component:   cell(row, "component"),
+		Version:     cell(row, "version"),
+		Description: cell(row, "description"),
+		Solution:    cell(row, "solution"),
+		Evidence:    cell(row, "evidence"),
+		Severity:    plainValue(r, row, "severity", plainSeverity),
+		Status:      r.rowStatus(row),
+		Score:       plainValue(r, row, "cvss", parseScore),
+		FirstSeen:   plainValue(r, row, "first_seen", plainTime),
+		Seen:        plainValue(r, row, "seen", plainTime),
 	}
-	if protocol := strings.ToLower(document.Fold(cell(row, "protocol"))); protocol == "tcp" || protocol == "udp" || protocol == "sctp" {
+	if protocol := strings.ToLower(document.Fold(cell(row, "protocol"))); protocol == "tcp" || protocol == "udp" ||
+		protocol == "sctp" {
 		f.Protocol = protocol
 	} else {
 		f.Service = cmp.Or(f.Service, protocol) // people write http or ssh here
 	}
 	locate(&f, cell(row, "host"))
 	locate(&f, cell(row, "hostname"))
+	// The URL column holds a path or a full URL. A full URL supplies the host if there is none yet, and otherwise a
+	// missing port.
 	if link := document.Fold(cell(row, "url")); strings.HasPrefix(link, "/") {
 		f.Path = link
 	} else if f.URLs = strings.Fields(link); f.Host.String() == "" {
@@ -239,7 +277,8 @@ func (r *reader) plainRow(row table.Row) {
 	} else if t, ok := parseTarget(link); ok && cell(row, "port") == "" {
 		f.Port = cmp.Or(f.Port, t.port)
 	}
-	if title, _ := row.Cell("title"); f.IDs == nil && cleanHost.MatchString(document.Fold(title)) {
+	// A title such as "no vulnerabilities found" means that the host was scanned and is clean.
+	if title, _ := row.Cell("title"); f.IDs == nil && noFindingsTitle.MatchString(document.Fold(title)) {
 		r.addHost(f.Host)
 		return
 	}
@@ -250,28 +289,29 @@ func (r *reader) plainRow(row table.Row) {
 	}
 	ports, ok := plainPorts(cell(row, "port"))
 	if !ok {
-		r.lose("port", "not understood", cell(row, "port"))
+		r.addUnreadable("port", "not understood", cell(row, "port"))
 	}
 	if ports == nil {
 		r.add(f)
 	}
-	r.multiply(len(ports))
+	r.countExpansion(len(ports))
 	for _, p := range ports {
 		at := f
-		at.Port, at.Protocol = cmp.Or(p.number, f.Port), cmp.Or(p.protocol, f.Protocol)
+		at.Port = cmp.Or(p.number, f.Port)
+		at.Protocol = cmp.Or(p.protocol, f.Protocol)
 		r.add(at)
 	}
 }
 
-type port struct {
+type portSpec struct {
 	number   uint16
 	protocol string
 }
 
-// plainPorts reads such as 443, 53/udp, TCP/80 and 80、443（https）.
-func plainPorts(text string) (ports []port, ok bool) {
-	text = remark.ReplaceAllString(document.Fold(strings.ReplaceAll(text, "\n", ",")), "")
-	for _, item := range portSign.Split(portSlash.ReplaceAllString(text, "$1,$2"), -1) {
+// plainPorts parses port lists such as 443, 53/udp, TCP/80 and 80、443（https）.
+func plainPorts(text string) (ports []portSpec, ok bool) {
+	text = bracketedRemark.ReplaceAllString(document.Fold(strings.ReplaceAll(text, "\n", ",")), "")
+	for _, item := range portSeparator.Split(portSlash.ReplaceAllString(text, "$1,$2"), -1) {
 		if item == "" {
 			continue
 		}
@@ -283,7 +323,7 @@ func plainPorts(text string) (ports []port, ok bool) {
 		if err != nil {
 			return nil, false
 		}
-		ports = append(ports, port{uint16(number), cmp.Or(m[1], m[3])})
+		ports = append(ports, portSpec{uint16(number), cmp.Or(m[1], m[3])})
 	}
 	return ports, true
 }

@@ -8,8 +8,13 @@ import (
 )
 
 var nmapPort = layout{
-	port: "portid", protocol: "protocol", service: "service/name", component: "service/product", version: "service/version", cpes: "service/cpe",
-	evidence: "service/extrainfo|service/banner",
+	port:      "portid",
+	protocol:  "protocol",
+	service:   "service/name",
+	component: "service/product",
+	version:   "service/version",
+	cpes:      "service/cpe",
+	evidence:  "service/extrainfo|service/banner",
 }
 
 // nmapXML reads masscan's XML too, which imitates it.
@@ -17,7 +22,7 @@ func nmapXML(r *reader, top *node) {
 	if top.Text("nmaprun/scanner") == "masscan" {
 		r.Tool = "masscan"
 	}
-	r.failed(top.Text("nmaprun/runstats/finished/errormsg"))
+	r.markFailed(top.Text("nmaprun/runstats/finished/errormsg"))
 	run := r.fill(vuln.Finding{}, top, layout{seen: "nmaprun/start"})
 	for _, h := range top.All("nmaprun/host") {
 		if h.Text("status/state") == "down" {
@@ -25,10 +30,15 @@ func nmapXML(r *reader, top *node) {
 			continue
 		}
 		if h.Bool("timedout") {
-			r.failed("host timeout: " + h.Peek("address/addr"))
+			r.markFailed("host timeout: " + h.Peek("address/addr"))
 		}
 		nameByKey(h.All("address"), "addrtype")
-		host := r.fill(run, h, layout{host: "ipv4/addr|ipv6/addr|address/addr|hostnames/hostname/name", mac: "mac/addr", os: "os/osmatch/name", seen: "endtime"})
+		host := r.fill(run, h, layout{
+			host: "ipv4/addr|ipv6/addr|address/addr|hostnames/hostname/name",
+			mac:  "mac/addr",
+			os:   "os/osmatch/name",
+			seen: "endtime",
+		})
 		r.addHost(host.Host)
 		for _, p := range h.All("ports/port") {
 			port := r.fill(host, p, nmapPort)
@@ -43,7 +53,8 @@ func nmapXML(r *reader, top *node) {
 	}
 }
 
-// nmapScript reads the tables of the script vulners and of the library vulns; of any other script it keeps what it printed.
+// nmapScript reads the tables of the script vulners and of the library vulns. For any other script, it keeps the output
+// as evidence.
 func nmapScript(r *reader, at vuln.Finding, script *node) {
 	at.Check = script.Text("id")
 	before := len(r.Findings)
@@ -60,8 +71,14 @@ func nmapScript(r *reader, at vuln.Finding, script *node) {
 		nameByKey(table.All("elem|table"), "key")
 		if strings.Contains(table.Peek("state"), "VULNERABLE") {
 			r.add(r.fill(at, table, layout{
-				title: "title", status: "state", severity: "risk_factor", ids: "key|ids/elem", score: "scores/elem",
-				description: "description", evidence: "state|check_results|exploit_results|extra_info", references: "refs/elem",
+				title:       "title",
+				status:      "state",
+				severity:    "risk_factor",
+				ids:         "key|ids/elem",
+				score:       "scores/elem",
+				description: "description",
+				evidence:    "state|check_results|exploit_results|extra_info",
+				references:  "refs/elem",
 			}))
 		}
 	}
@@ -72,17 +89,26 @@ func nmapScript(r *reader, at vuln.Finding, script *node) {
 }
 
 func nmapOutput(r *reader, at vuln.Finding, output string) {
-	at.Evidence, at.Severity = output, vuln.Info
+	at.Evidence = output
+	at.Severity = vuln.Info
 	if at.Check == "vulners" || at.Check == "vulscan" || strings.Contains(at.Evidence, "State: VULNERABLE") {
-		at.IDs, at.Severity, at.Status = publicIDs(at.Evidence), vuln.Unrated, vuln.Potential
+		at.IDs = publicIDs(at.Evidence)
+		at.Severity = vuln.Unrated
+		at.Status = vuln.Potential
 	}
 	r.add(at)
 }
 
-var masscanPort = layout{port: "port", protocol: "proto", service: "service/name|data/service_name", evidence: "service/banner|data/banner"}
+var masscanPort = layout{
+	port:     "port",
+	protocol: "proto",
+	service:  "service/name|data/service_name",
+	evidence: "service/banner|data/banner",
+}
 
 func masscanJSON(r *reader, record *node) {
-	host, ports := r.fill(vuln.Finding{}, record, layout{host: "ip", seen: "timestamp"}), record.All("ports")
+	host := r.fill(vuln.Finding{}, record, layout{host: "ip", seen: "timestamp"})
+	ports := record.All("ports")
 	r.addHost(host.Host)
 	if record.Text("rec_type") != "" {
 		ports = []*node{record}

@@ -9,12 +9,13 @@ import (
 	"fengsui/analyze/vuln"
 )
 
-// In what tools print for people, a line belongs to the host and port above it.
+// In human-readable output, a line belongs to the host and port above it.
 var (
-	nmapHostLine   = regexp.MustCompile(`^Nmap scan report for (\S+)(?: \((\S+)\))?( \[host down)?`)
-	nmapPortLine   = regexp.MustCompile(`^(\d+)/(tcp|udp|sctp) +(\S+) +(\S+) *(?:(?:syn-ack|\w+-response)(?: ttl \d+)? *)?(.*)`)
+	nmapHostLine = regexp.MustCompile(`^Nmap scan report for (\S+)(?: \((\S+)\))?( \[host down)?`)
+	nmapPortLine = regexp.MustCompile(
+		`^(\d+)/(tcp|udp|sctp) +(\S+) +(\S+) *(?:(?:syn-ack|\w+-response)(?: ttl \d+)? *)?(.*)`)
 	nmapScriptLine = regexp.MustCompile(`^\|[ _]([a-z][\w.-]+):(.*)`)
-	// nmapProse is the rest of what nmap prints. None of it is a finding, which an unknown line may have been.
+	// nmapProse matches nmap's other known lines. None of them is a finding, whereas an unknown line may be one.
 	nmapProse = regexp.MustCompile(`^(Starting Nmap|Host is up|Not shown|PORT |All \d+ scanned|Some closed|MAC Address|Service (Info|detection)|OS|Device type|Running|` +
 		`Aggressive OS|No (exact )?OS|Too many fingerprints|Network Distance|TRACEROUTE|HOP |\d+ +(\.\.\.|[\d.]+ ms|-- )|- +Hops? |Uptime guess|TCP|IP ID|rDNS|` +
 		`Read data files|Other addresses|Warning|WARNING|Note|Scanned at|SF|\d+ services? unrecognized|=====|Nmap done|NSE|Initiating|Completed|Scanning|` +
@@ -23,30 +24,36 @@ var (
 	niktoItemLine = regexp.MustCompile(`^\+ (?:(\S+): )?([A-Z]+) (?:(/\S*): )?(.+)`)
 )
 
-// nmapText reads what -oN writes.
+// nmapText reads the output of nmap -oN. The lines of a script's output begin with "|", and its last line with "|_".
+// at.Check holds the script's name while its output is being collected.
 func nmapText(r *reader, text string) {
 	r.Tool = "nmap"
 	var at vuln.Finding
 	var output strings.Builder
-	number, aboutRun := 0, false
+	number, sawScanWideScripts := 0, false
 	for line := range strings.SplitSeq(text+"\n", "\n") {
-		if number++; r.err != nil {
+		number++
+		if r.err != nil {
 			return
 		}
-		line, r.place = strings.TrimSpace(line), fmt.Sprint("line ", number)
+		line = strings.TrimSpace(line)
+		r.place = fmt.Sprint("line ", number)
 		if at.Check != "" && !strings.HasPrefix(line, "|") {
-			r.lose("script", "its output breaks off", at.Check)
+			r.addUnreadable("script", "its output breaks off", at.Check)
 			at.Check = ""
 		}
 		if m := nmapHostLine.FindStringSubmatch(line); m != nil {
-			if at = seenAt("", "", m[1], m[2]); m[3] == "" {
+			at = newFinding("", "", m[1], m[2])
+			if m[3] == "" {
 				r.addHost(at.Host)
 			} else {
 				r.losses.Add("host", "did not answer", m[1])
 			}
 		} else if m := nmapPortLine.FindStringSubmatch(line); m != nil {
 			at.Port, _ = parsePort(m[1])
-			at.Protocol, at.Service, at.Component = m[2], m[4], m[5]
+			at.Protocol = m[2]
+			at.Service = m[4]
+			at.Component = m[5]
 			r.addPort(at, m[3])
 		} else if at.Check != "" {
 			output.WriteString("\n" + strings.TrimLeft(line, "|_"))
@@ -57,16 +64,17 @@ func nmapText(r *reader, text string) {
 		} else if line == "Host script results:" {
 			at = vuln.Finding{Host: at.Host}
 		} else if line == "Pre-scan script results:" || line == "Post-scan script results:" {
-			at, aboutRun = vuln.Finding{}, true
+			at = vuln.Finding{}
+			sawScanWideScripts = true
 		} else if strings.HasPrefix(line, "Skipping host ") {
-			r.failed(line)
+			r.markFailed(line)
 		} else if nmapProse.MatchString(line) {
 			r.losses.Add("line", document.NotRead, "")
 		} else if line != "" && line[0] != '#' {
-			r.lose("line", "not understood", "")
+			r.addUnreadable("line", "not understood", "")
 		}
 		if at.Check != "" && strings.HasPrefix(line, "|_") {
-			if aboutRun && at.Host.String() == "" {
+			if sawScanWideScripts && at.Host.String() == "" {
 				r.losses.Add("script of the whole scan", document.NotRead, "")
 			} else {
 				nmapOutput(r, at, strings.TrimSpace(output.String()))
@@ -76,35 +84,41 @@ func nmapText(r *reader, text string) {
 	}
 	if strings.LastIndex(text, "Nmap done") < strings.LastIndex(text, "Nmap scan report for ") ||
 		strings.Count(text, "Nmap done") < len(nmapStart.FindAllStringIndex(text, -1)) {
-		r.breaksOff()
+		r.markTruncated()
 	}
 }
 
-// niktoText reads what -Format txt writes.
+// niktoText reads the output of nikto -Format txt.
 func niktoText(r *reader, text string) {
 	r.Tool = "nikto"
 	var at vuln.Finding
 	number := 0
 	for line := range strings.Lines(text) {
-		if number++; r.err != nil {
+		number++
+		if r.err != nil {
 			return
 		}
-		line, r.place = strings.TrimSpace(line), fmt.Sprint("line ", number)
+		line = strings.TrimSpace(line)
+		r.place = fmt.Sprint("line ", number)
 		if host, ok := strings.CutPrefix(line, "+ Target Host: "); ok {
-			at = seenAt("", "", host)
+			at = newFinding("", "", host)
 			r.addHost(at.Host)
 		} else if port, ok := strings.CutPrefix(line, "+ Target Port: "); ok {
 			at.Port, _ = parsePort(port)
 		} else if m := niktoItemLine.FindStringSubmatch(line); m != nil {
 			f := at
 			title, see, _ := strings.Cut(m[4], " See: ")
-			f.References, f.IDs, f.Evidence, f.Path, f.Title = references(m[1]+"\n"+strings.TrimSuffix(see, ":")), publicIDs(line), m[2], m[3], title
+			f.References = parseReferences(m[1] + "\n" + strings.TrimSuffix(see, ":"))
+			f.IDs = publicIDs(line)
+			f.Evidence = m[2]
+			f.Path = m[3]
+			f.Title = title
 			r.add(f)
 		} else if line != "" && !strings.HasPrefix(line, "- Nikto") {
-			r.lose("line", "not understood", "")
+			r.addUnreadable("line", "not understood", "")
 		}
 	}
 	if !strings.HasSuffix(text, "\n") {
-		r.unended()
+		r.noteMissingNewline()
 	}
 }

@@ -12,14 +12,28 @@ var qualysHost = layout{host: "IP|IPV6|value|DNS|FQDN|HOSTNAME|name|NETBIOS", os
 
 // qualysEntry serves rows, results and the glossary: Qualys uses nearly the same names in all of them.
 var qualysEntry = layout{
-	port: "PORT", protocol: "PROTOCOL", service: "SERVICE", url: "URL", component: "PARAM",
-	check: "QID|number", title: "TITLE|VULN TITLE", status: "VULN_STATUS|STATUS",
-	severity: "SEVERITY", levels: []vuln.Severity{vuln.Info, vuln.Info, vuln.Low, vuln.Medium, vuln.High, vuln.Critical},
-	ids: "CVE ID|CVE_ID_LIST/CVE_ID/ID|CVE_LIST/CVE/ID", cwes: "CWE", score: qualysScores, vector: qualysScores,
-	description: "THREAT|DIAGNOSIS|DESCRIPTION|IMPACT|CONSEQUENCE", solution: "SOLUTION", evidence: "RESULT|RESULTS|PAYLOADS/PAYLOAD/PAYLOAD",
-	references: "Vendor Reference|VENDOR_REFERENCE_LIST/*/URL|BUGTRAQ_ID_LIST/*/URL", tags: "CATEGORY|Associated Tags",
-	firstSeen: "First Detected|FIRST_FOUND|FIRST_FOUND_DATETIME", seen: "Last Detected|LAST_FOUND|LAST_FOUND_DATETIME",
-	times: []string{"1/2/2006 15:04:05", "1/2/2006 15:04"},
+	port:        "PORT",
+	protocol:    "PROTOCOL",
+	service:     "SERVICE",
+	url:         "URL",
+	component:   "PARAM",
+	check:       "QID|number",
+	title:       "TITLE|VULN TITLE",
+	status:      "VULN_STATUS|STATUS",
+	severity:    "SEVERITY",
+	levels:      []vuln.Severity{vuln.Info, vuln.Info, vuln.Low, vuln.Medium, vuln.High, vuln.Critical},
+	ids:         "CVE ID|CVE_ID_LIST/CVE_ID/ID|CVE_LIST/CVE/ID",
+	cwes:        "CWE",
+	score:       qualysScores,
+	vector:      qualysScores,
+	description: "THREAT|DIAGNOSIS|DESCRIPTION|IMPACT|CONSEQUENCE",
+	solution:    "SOLUTION",
+	evidence:    "RESULT|RESULTS|PAYLOADS/PAYLOAD/PAYLOAD",
+	references:  "Vendor Reference|VENDOR_REFERENCE_LIST/*/URL|BUGTRAQ_ID_LIST/*/URL",
+	tags:        "CATEGORY|Associated Tags",
+	firstSeen:   "First Detected|FIRST_FOUND|FIRST_FOUND_DATETIME",
+	seen:        "Last Detected|LAST_FOUND|LAST_FOUND_DATETIME",
+	times:       []string{"1/2/2006 15:04:05", "1/2/2006 15:04"},
 }
 
 const qualysScores = "CVSS3.1 Base|CVSS3 Base|CVSS3_SCORE/CVSS3_BASE|CVSS_V3/BASE|CVSS Base|CVSS_SCORE/CVSS_BASE"
@@ -42,12 +56,12 @@ func qualysCSV(r *reader, row *node) {
 	state := strings.ToLower(row.Text("IP Status"))
 	clean := strings.HasPrefix(state, "no vulnerabilities") || strings.HasPrefix(state, "host scanned")
 	for address := range strings.FieldsSeq(strings.ReplaceAll(row.Text("IP"), ",", " ")) {
-		switch host := seenAt("", "", address).Host; {
+		switch host := newFinding("", "", address).Host; {
 		case !clean:
 			r.losses.Add("host", state, address)
 		case host.Address == "":
 			r.losses.Add("range of hosts", "has no findings, and does not count as scanned", address)
-		case r.spend(size(vuln.Finding{})):
+		case r.chargeBudget(findingSize(vuln.Finding{})):
 			r.addHost(host)
 		}
 	}
@@ -58,13 +72,13 @@ func qualysXML(r *reader, top *node) {
 		r.err = ErrUnknown
 	}
 	nameByKey(top.All("SCAN/HEADER/KEY"), "value")
-	r.ended(top.Text("SCAN/HEADER/STATUS"), "FINISHED")
+	r.checkFinished(top.Text("SCAN/HEADER/STATUS"), "FINISHED")
 	glossary := r.definitions(top.All("*/GLOSSARY/VULN_DETAILS_LIST/VULN_DETAILS"), qualysEntry)
 	for _, h := range top.All("*/HOST_LIST/HOST|*/RESPONSE/HOST_LIST/HOST|SCAN/IP") {
 		host := qualysPlace(r, h)
 		r.addHost(host.Host)
 		for _, n := range h.All("VULN_INFO_LIST/VULN_INFO|DETECTION_LIST/DETECTION") {
-			qualysResult(r, placed(glossary[n.Peek("QID")], host), n)
+			qualysResult(r, withLocation(glossary[n.Peek("QID")], host), n)
 		}
 		for _, category := range h.All("*/CAT") {
 			at := r.fill(host, category, layout{port: "port", protocol: "protocol", tags: "value"})
@@ -86,7 +100,7 @@ func qualysWeb(r *reader, top *node) {
 			qualysResult(r, glossary[n.Peek("QID")], n)
 		}
 		for _, n := range results.All("INFORMATION_GATHERED_LIST/INFORMATION_GATHERED") {
-			qualysResult(r, placed(glossary[n.Peek("QID")], site), n)
+			qualysResult(r, withLocation(glossary[n.Peek("QID")], site), n)
 		}
 	}
 }
@@ -97,9 +111,9 @@ func qualysResult(r *reader, f vuln.Finding, n *node) {
 	switch kind := cmp.Or(n.Text("TYPE"), n.Name); {
 	case n.Bool("IGNORED|IS_IGNORED"):
 		f.Status = vuln.Dismissed
-	case document.Named(kind, "Practice|Potential") && cmp.Or(f.Status, vuln.Open) == vuln.Open:
+	case document.NameMatches(kind, "Practice|Potential") && cmp.Or(f.Status, vuln.Open) == vuln.Open:
 		f.Status = vuln.Potential
-	case document.Named(kind, "Ig|Info|Service|Information Gathered"): // their levels are another scale
+	case document.NameMatches(kind, "Ig|Info|Service|Information Gathered"): // their levels use a different scale
 		f.Severity = vuln.Info
 	}
 	r.add(f)

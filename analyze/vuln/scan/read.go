@@ -16,9 +16,9 @@ import (
 	"fengsui/analyze/vuln"
 )
 
-// Options say how a plain table is read.
+// Options control how a plain table is read.
 type Options struct {
-	Columns table.Mapping // headings to TableFields; with any, a scanner's CSV is read as a plain table too
+	Columns table.Mapping // maps headings to TableFields; if set, a scanner's CSV is also read as a plain table
 	Tool    string        // its source; "" is ToolTable
 }
 
@@ -31,46 +31,44 @@ func Read(from io.Reader) (*Report, error) {
 	return report, err
 }
 
-// ReadWith reads one report. For a table whose columns are not understood it returns a Report with only its Table, so that they can be mapped;
-// Usable then gives the error.
+// ReadWith reads one report. For a table whose columns are not understood it returns a Report with only its Table, so
+// that they can be mapped; Usable then gives the error.
 func ReadWith(from io.Reader, o Options) (*Report, error) {
 	file, workbook, err := open(from)
 	if err != nil {
 		return nil, err
 	}
-	r := &reader{losses: &file.Losses, hosts: map[vuln.Host]bool{}, room: bytesMax}
+	r := &reader{losses: &file.Losses, hosts: map[vuln.Host]bool{}, bytesLeft: bytesMax}
 	r.Report = Report{Syntax: string(file.Syntax), Encoding: file.Encoding, Hosts: []vuln.Host{}}
 	switch text := bytes.TrimSpace(file.Text); {
+	// The report is empty.
 	case len(text) == 0, string(text) == "null":
 	case file.Syntax == document.Lines:
-		r.text(file, workbook, o)
+		r.readText(file, workbook, o)
 	case len(o.Columns) > 0:
 		r.err = fmt.Errorf("columns can be named only in a table, and this is %s", strings.ToUpper(r.Syntax))
 	default:
-		r.tree(file)
+		r.readTree(file)
 	}
 	if r.err != nil {
 		return nil, r.err
 	}
-	var known []document.Loss // these are in the file's losses already
-	for _, l := range file.Losses.List() {
-		if !file.Complete() && (l.What == "rows" || l.What == "sheet" || strings.HasPrefix(l.Why, "not valid ")) {
-			known = append(known, l)
-		}
+	unreadParts := file.UnreadParts() // these are in the file's losses already
+	if !file.Complete() && len(unreadParts) == 0 {
+		r.addGap("file", "a part of it could not be read", "")
 	}
-	if !file.Complete() && known == nil {
-		r.gap("file", "a part of it could not be read", "")
-	}
+	// Losses are the parts of the file that were not read. Gaps are the losses that may hide a finding.
 	file.Losses.Merge(r.Gaps)
-	r.Losses, r.Gaps = file.Losses.List(), slices.Concat(known, r.Gaps, r.doubts)
+	r.Losses, r.Gaps = file.Losses.List(), slices.Concat(unreadParts, r.Gaps, r.truncationHints)
 	return &r.Report, nil
 }
 
-// open also returns the bytes of a workbook, which the File does not give back.
+// open reads and parses the input. It also returns the bytes of a workbook, which the File does not keep.
 func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 	in := bufio.NewReader(from)
-	if magic, _ := in.Peek(2); string(magic) == "\x1f\x8b" { // an error comes again with the next read
-		if from, err = gzip.NewReader(in); err != nil {
+	if magic, _ := in.Peek(2); string(magic) == "\x1f\x8b" { // the next read repeats any error
+		from, err = gzip.NewReader(in)
+		if err != nil {
 			return nil, nil, fmt.Errorf("unpacking: %w", err)
 		}
 		in = bufio.NewReader(from)
@@ -78,20 +76,23 @@ func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 	source := from
 	from = in
 	if magic, _ := in.Peek(4); string(magic) == "PK\x03\x04" {
-		if workbook, err = io.ReadAll(io.LimitReader(in, table.BytesMax+1)); err != nil {
+		workbook, err = io.ReadAll(io.LimitReader(in, table.BytesMax+1))
+		if err != nil {
 			return nil, nil, err
 		} else if len(workbook) > table.BytesMax {
-			return nil, nil, fmt.Errorf("%w: a workbook of more than %d MiB; split it", document.ErrTooLarge, table.BytesMax>>20)
+			return nil, nil, fmt.Errorf("%w: a workbook of more than %d MiB; split it", document.ErrTooLarge,
+				table.BytesMax>>20)
 		}
 		from = bytes.NewReader(workbook)
-	} else if s, ok := source.(io.Seeker); ok { // a file tells its size, which a buffer hides
+	} else if s, ok := source.(io.Seeker); ok { // read a file directly, since a buffer hides its size
 		if _, err := s.Seek(-int64(in.Buffered()), io.SeekCurrent); err == nil {
 			from = source
 		}
 	}
-	limits := document.Foreign()
+	limits := document.UntrustedLimits()
 	limits.Rows = table.RowsDefault
-	if file, err = document.ReadText(from, limits); err != nil {
+	file, err = document.ReadText(from, limits)
+	if err != nil {
 		return nil, nil, err
 	}
 	if err := checkSize(file.Text, limits.Values); err != nil {
@@ -100,11 +101,12 @@ func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 	return file, workbook, file.Parse()
 }
 
-// tree reads JSON or XML. Files may have been joined, so each value at the top must be the same tool's.
-func (r *reader) tree(file *document.File) {
+// readTree reads JSON or XML. Files may have been concatenated, so each top-level value must come from the same tool.
+func (r *reader) readTree(file *document.File) {
 	f, known := recognize(file.Syntax, file.Root.Has)
 	if !known {
-		if file.Syntax != document.JSON || file.Root.First("*") != nil || file.Root.Peek(".") != "" { // several tools write [] or {} when they found nothing
+		// several tools write [] or {} when they found nothing
+		if file.Syntax != document.JSON || file.Root.First("*") != nil || file.Root.Peek(".") != "" {
 			r.err = ErrUnknown
 		}
 		return
@@ -118,22 +120,23 @@ func (r *reader) tree(file *document.File) {
 		switch {
 		case file.Syntax == document.XML:
 			for _, root := range top.Children() {
-				if !document.Named(root.Name, f.marks) {
-					r.lose("part", "is of another report", root.Name)
+				if !document.NameMatches(root.Name, f.signature) {
+					r.addUnreadable("part", "is of another report", root.Name)
 				}
 			}
 			f.read(r, top)
 		case f.fits(top.Has):
 			f.read(r, top)
-		case top.Peek("finished") == "" && (top.First("*") != nil || top.Peek(".") != ""): // masscan ends with {"finished": 1}
-			r.lose("entry", "is not in the form of the others", "")
+		case top.Peek("finished") == "" && (top.First("*") != nil || top.Peek(".") != ""):
+			// masscan ends with {"finished": 1}
+			r.addUnreadable("entry", "is not in the form of the others", "")
 		}
 	}
-	file.Losses.Unread(file.Root)
+	file.Losses.AddUnread(file.Root)
 }
 
-// text reads what has no tree: a scanner's table, its printed output, or a plain table.
-func (r *reader) text(file *document.File, workbook []byte, o Options) {
+// readText reads a file that is not JSON or XML: a scanner's table, its printed output, or a plain table.
+func (r *reader) readText(file *document.File, workbook []byte, o Options) {
 	if bytes.IndexByte(file.Text, '\x1b') >= 0 {
 		file.Text = colourCode.ReplaceAll(file.Text, nil)
 	}
@@ -142,7 +145,8 @@ func (r *reader) text(file *document.File, workbook []byte, o Options) {
 		data = workbook
 	}
 	switch {
-	case len(o.Columns) == 0 && r.scannerTable(file):
+	// If readScannerTable returns true, it has already read the file.
+	case len(o.Columns) == 0 && r.readScannerTable(file):
 	case workbook == nil && hasLine(file.Text, "Nmap scan report for "):
 		nmapText(r, string(file.Text))
 		return
@@ -151,42 +155,50 @@ func (r *reader) text(file *document.File, workbook []byte, o Options) {
 		return
 	default:
 		if err := r.plainTable(data, o); err != nil {
-			r.noTable(file, err)
+			r.tryLineFormats(file, err)
 			return
 		}
 	}
 	if r.err != nil {
 		return
 	}
-	if workbook == nil && !bytes.HasSuffix(bytes.TrimRight(file.Text, " "), []byte("\n")) && !endsQuoted.Match(file.Text[max(0, len(file.Text)-3):]) {
-		r.unended()
+	if workbook == nil && !bytes.HasSuffix(bytes.TrimRight(file.Text, " "), []byte("\n")) &&
+		!endsQuoted.Match(file.Text[max(0, len(file.Text)-3):]) {
+		r.noteMissingNewline()
 	}
 	for _, skip := range r.Table.Skipped {
-		if skip.Code == table.SkipTitle && r.Tool != "qualys" && findingInText.MatchString(skip.Text) { // Qualys lists its targets there
-			r.gap("row", "stands above the headings, and may be a finding", table.Place(skip.Sheet, skip.Row))
+		// A skipped title row that looks like a finding is a gap, except for Qualys, which lists its scan targets
+		// there.
+		if skip.Code == table.SkipTitle && r.Tool != "qualys" && findingInText.MatchString(skip.Text) {
+			r.addGap("row", "stands above the headings, and may be a finding", table.Place(skip.Sheet, skip.Row))
 		}
 	}
 }
 
 var (
-	// endsQuoted is a last cell that is closed, and so was not cut.
+	// endsQuoted matches a last cell with a closing quote, which shows that it was not truncated.
 	endsQuoted    = regexp.MustCompile(`([^,;\t"]"|[,;\t]"")$`)
 	findingInText = regexp.MustCompile(`(?i)CVE-\d{4}-\d|(\d+\.){3}\d+( |$)`)
 )
 
-// noTable tries the formats that have a finding in each line. why is what is wrong with the file as a table.
-func (r *reader) noTable(file *document.File, why error) {
+// tryLineFormats tries the formats that have a finding on each line. tableErr is the reason why the file is not a
+// table.
+func (r *reader) tryLineFormats(file *document.File, tableErr error) {
 	asTable := r.Report
 	r.Table = nil
-	if r.lines(string(file.Text)); !errors.Is(r.err, ErrUnknown) {
+	r.lines(string(file.Text))
+	if !errors.Is(r.err, ErrUnknown) {
 		return
 	}
 	switch {
+	// The file looks like a table with unknown columns. Keep its summary, so that the user can map them.
 	case asTable.Table != nil && len(asTable.Table.Columns) > 1:
-		r.Report, r.err, r.doubts = asTable, nil, nil
-		r.refusal = why
-	case !errors.Is(why, ErrUnknown):
-		r.err = why
+		r.Report = asTable
+		r.err = nil
+		r.truncationHints = nil
+		r.refusal = tableErr
+	case !errors.Is(tableErr, ErrUnknown):
+		r.err = tableErr
 	}
 }
 
@@ -194,8 +206,8 @@ func hasLine(text []byte, beginning string) bool {
 	return bytes.HasPrefix(text, []byte(beginning)) || bytes.Contains(text, []byte("\n"+beginning))
 }
 
-// scannerTable reads a scanner's CSV, or a workbook made of it. It tells whether the file is one.
-func (r *reader) scannerTable(file *document.File) bool {
+// readScannerTable reads a scanner's CSV, or a workbook made from it, and reports whether the file is one.
+func (r *reader) readScannerTable(file *document.File) bool {
 	var first format
 	isHeader := func(h document.Header) bool {
 		f, known := recognize(document.Lines, h.Has)
@@ -207,15 +219,18 @@ func (r *reader) scannerTable(file *document.File) bool {
 		return known
 	}
 	found, err := file.Table(isHeader)
-	if r.Table = file.Summary; err != nil || r.err != nil {
+	r.Table = file.Summary
+	if err != nil || r.err != nil {
 		r.err = errors.Join(r.err, err)
 		return true
 	} else if !found {
 		return false
 	}
-	r.Tool, r.Syntax = first.tool, file.Summary.Format
+	r.Tool = first.tool
+	r.Syntax = file.Summary.Format
 	for _, row := range file.Root.All(".") {
-		if r.place = row.Place(); r.err != nil {
+		r.place = row.Place()
+		if r.err != nil {
 			return true
 		}
 		if startsAnotherReport(row) {
@@ -224,9 +239,11 @@ func (r *reader) scannerTable(file *document.File) bool {
 		}
 		first.read(r, row)
 	}
-	file.Losses.Unread(file.Root)
-	if file.Summary.Format == "csv" { // the tree does not tell a missing cell from an empty one
-		_, r.err = table.OpenText(file.Text, file.Encoding).Scan(table.Scanner{IsHeader: func(h []string) bool { return isHeader(h) }}, func(row table.Row) error {
+	file.Losses.AddUnread(file.Root)
+	if file.Summary.Format == "csv" { // the tree does not distinguish a missing cell from an empty one
+		_, r.err = table.OpenText(file.Text, file.Encoding).Scan(table.Scanner{
+			IsHeader: func(h []string) bool { return isHeader(h) },
+		}, func(row table.Row) error {
 			r.checkWidth(row)
 			return r.err
 		})
@@ -247,13 +264,18 @@ func startsAnotherReport(row *node) bool {
 	return known
 }
 
-// checkWidth notes a row of CSV that ends early. Scanners and spreadsheets write every cell.
+// checkWidth records a truncation hint for a CSV row that ends early, because scanners and spreadsheets write every
+// cell. Missing cells of unnamed columns, whose headings look like "(F)", are ignored.
 func (r *reader) checkWidth(row table.Row) {
-	if r.Syntax != "csv" || !slices.ContainsFunc(row.Headings[min(len(row.Cells), len(row.Headings)):], func(h string) bool { return !strings.HasPrefix(h, "(") }) {
+	if r.Syntax != "csv" ||
+		!slices.ContainsFunc(row.Headings[min(len(row.Cells), len(row.Headings)):], func(h string) bool {
+			return !strings.HasPrefix(h, "(")
+		}) {
 		return
 	}
-	if r.Tool == "qualys" && slices.Index(row.Headings, "IP Status") == len(row.Cells)-1 { // its last rows list the hosts without findings
+	// The last rows of a Qualys report list the hosts without findings, and end at the IP Status column.
+	if r.Tool == "qualys" && slices.Index(row.Headings, "IP Status") == len(row.Cells)-1 {
 		return
 	}
-	r.doubt("row", "has fewer cells than the headings, so it may be cut off", row.Place())
+	r.addTruncationHint("row", "has fewer cells than the headings, so it may be cut off", row.Place())
 }

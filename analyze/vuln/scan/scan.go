@@ -12,36 +12,39 @@ import (
 	"fengsui/analyze/vuln"
 )
 
-// Report is what one file said.
+// Report is the parsed content of one file.
 type Report struct {
-	Tool     string          `json:"tool"`   // "" for an empty report, which several tools write alike
-	Syntax   string          `json:"syntax"` // xml, json, csv, xlsx or text
-	Encoding string          `json:"encoding"`
-	Hosts    []vuln.Host     `json:"hosts"` // also those without findings
-	Findings []vuln.Finding  `json:"-"`
-	Losses   []document.Loss `json:"losses"`
-	Failed   bool            `json:"failed,omitempty"` // the scanner did not finish
-	Gaps     []document.Loss `json:"gaps,omitempty"`   // why a finding that is missing may still stand; see Complete
-	Table    *table.Summary  `json:"table,omitempty"`
+	Tool     string         `json:"tool"`   // "" for an empty report, which looks the same for several tools
+	Syntax   string         `json:"syntax"` // xml, json, csv, xlsx or text
+	Encoding string         `json:"encoding"`
+	Hosts    []vuln.Host    `json:"hosts"` // also those without findings
+	Findings []vuln.Finding `json:"-"`
+	// Losses lists the parts of the file that were not read or not understood.
+	Losses []document.Loss `json:"losses"`
+	Failed bool            `json:"failed,omitempty"` // the scanner did not finish
+	Gaps   []document.Loss `json:"gaps,omitempty"`   // reasons why an absent finding may still exist; see Complete
+	Table  *table.Summary  `json:"table,omitempty"`
 
-	unread  bool  // an entry could not be read
-	refusal error // see ReadWith
+	hasUnreadable bool  // an entry could not be read
+	refusal       error // why the table's columns were not understood; see ReadWith
 }
 
 // ToolTrivy is the one tool whose hosts are images and repositories, with names of any form.
 const ToolTrivy = "trivy"
 
-// ErrUnknown is the error for a file that no reader knows.
+// ErrUnknown is the error for a file in an unknown format.
 var ErrUnknown = errors.New("not a report of Acunetix, masscan, Nessus, Nexpose, Nikto, nmap, nuclei, OpenVAS, Qualys, SSLyze, testssl, Trivy, WPScan or ZAP; " +
 	"export it as XML, JSON or CSV")
 
 type node = document.Node
 
-// format is one way in which a tool writes.
+// format is one output format of a tool.
 type format struct {
-	tool  string
-	marks string // names at the top, or columns, that give it away: all that spaces separate, one of those that "|" joins
-	read  func(*reader, *node)
+	tool string
+	// signature lists the top-level names or columns that identify the format. All space-separated items must be
+	// present, and "|" separates the alternatives of an item.
+	signature string
+	read      func(*reader, *node)
 }
 
 var formats = map[document.Syntax][]format{
@@ -78,14 +81,18 @@ var formats = map[document.Syntax][]format{
 	document.Lines: {
 		{"openvas", "NVTName|NVTOID", openvasCSV},
 		{"qualys", "QID IP|Title", qualysCSV},
-		{"nessus", "Plugin|PluginID|PluginName|Synopsis|definition.name Risk|Severity|RiskFactor|Host|IPAddress|asset.name", nessusCSV},
+		{
+			"nessus",
+			"Plugin|PluginID|PluginName|Synopsis|definition.name Risk|Severity|RiskFactor|Host|IPAddress|asset.name",
+			nessusCSV,
+		},
 		{"nexpose", "AssetIPAddress VulnerabilityTitle", nexposeCSV},
 		{"testssl", "id severity finding", testssl},
 	},
 }
 
 func (f format) fits(has func(names string) bool) bool {
-	return !slices.ContainsFunc(strings.Fields(f.marks), func(names string) bool { return !has(names) })
+	return !slices.ContainsFunc(strings.Fields(f.signature), func(names string) bool { return !has(names) })
 }
 
 func recognize(syntax document.Syntax, has func(names string) bool) (format, bool) {
@@ -97,44 +104,50 @@ func recognize(syntax document.Syntax, has func(names string) bool) (format, boo
 	return format{}, false
 }
 
-// bytesMax bounds the findings of one report as they would be written out. Reports define a text once and refer to it, so a small one can mean much.
+// bytesMax bounds the expanded size of a report's findings. Reports define a text once and refer to it, so a small file
+// can expand greatly.
 const bytesMax = 1 << 30
 
-// reader gathers a report. After an error it takes nothing more.
+// reader builds a report. After an error it accepts nothing more.
 type reader struct {
 	Report
-	losses *document.Losses
-	hosts  map[vuln.Host]bool
-	room   int
-	err    error
+	losses    *document.Losses
+	hosts     map[vuln.Host]bool
+	bytesLeft int
+	err       error
 
-	place  string          // the row, line or entry that is being read
-	doubts []document.Loss // gaps at which nothing is known to be lost
-	copies int             // findings and hosts that lists have added
+	place           string          // the row, line or entry that is being read
+	truncationHints []document.Loss // gaps at which nothing is known to be lost
+	expanded        int             // extra findings and hosts from expanding lists
 }
 
-// copiesMax bounds what the lists of hosts and ports in one report add to it.
-const copiesMax = 100_000
+// maxExpanded bounds the extra entries that the lists of hosts and ports in one report expand to.
+const maxExpanded = 100_000
 
-// multiply counts a list of n hosts or ports.
-func (r *reader) multiply(n int) {
-	if r.copies += max(n-1, 0); r.copies > copiesMax && r.err == nil {
-		r.err = fmt.Errorf("%w: its lists of hosts and ports come to more than %d entries; split it", document.ErrTooLarge, copiesMax)
+// countExpansion accounts for a list of n hosts or ports.
+func (r *reader) countExpansion(n int) {
+	r.expanded += max(n-1, 0)
+	if r.expanded > maxExpanded && r.err == nil {
+		r.err = fmt.Errorf("%w: its lists of hosts and ports come to more than %d entries; split it",
+			document.ErrTooLarge, maxExpanded)
 	}
 }
 
-// spend tells whether there is room for more.
-func (r *reader) spend(size int) bool {
-	if r.room -= size; r.room < 0 && r.err == nil {
-		r.err = fmt.Errorf("%w: its findings come to more than %d MiB; export it in parts", document.ErrTooLarge, bytesMax>>20)
+// chargeBudget deducts size from the memory budget, and reports whether reading can continue.
+func (r *reader) chargeBudget(size int) bool {
+	r.bytesLeft -= size
+	if r.bytesLeft < 0 && r.err == nil {
+		r.err = fmt.Errorf("%w: its findings come to more than %d MiB; export it in parts", document.ErrTooLarge,
+			bytesMax>>20)
 	}
 	return r.err == nil
 }
 
-func size(f vuln.Finding) int {
+func findingSize(f vuln.Finding) int {
 	n := 1024
 	texts := []string{
-		f.Check, f.Title, f.Host.Name, f.Host.MAC, f.Host.OS, f.Protocol, f.Service, f.Path, f.Component, f.Version, f.FixedIn, f.Vector,
+		f.Check, f.Title, f.Host.Name, f.Host.MAC, f.Host.OS, f.Protocol,
+		f.Service, f.Path, f.Component, f.Version, f.FixedIn, f.Vector,
 		f.Description, f.Solution, f.Evidence,
 	}
 	for _, list := range [][]string{texts, f.URLs, f.CPEs, f.IDs, f.CWEs, f.References, f.Tags} {
@@ -142,17 +155,18 @@ func size(f vuln.Finding) int {
 			n += 16 + len(s)
 		}
 	}
-	return n + 256*len(f.IDs) // each becomes a weakness
+	return n + 256*len(f.IDs) // each ID becomes a vulnerability
 }
 
-// addHost keeps that a host was scanned.
+// addHost records that a host was scanned.
 func (r *reader) addHost(h vuln.Host) {
 	if r.err != nil || h.String() == "" {
 		return
 	}
 	targets := r.targets(h)
-	if r.multiply(len(targets)); targets == nil {
-		r.loseHost(h, "")
+	r.countExpansion(len(targets))
+	if targets == nil {
+		r.addBadHost(h, "")
 	}
 	for _, t := range targets {
 		r.keepHost(t.Host)
@@ -168,20 +182,21 @@ func (r *reader) keepHost(h vuln.Host) {
 
 // add completes a finding and keeps it.
 func (r *reader) add(f vuln.Finding) {
-	if r.err != nil || !r.spend(size(f)) {
+	if r.err != nil || !r.chargeBudget(findingSize(f)) {
 		return
 	}
 	targets := r.targets(f.Host)
-	r.multiply(len(targets))
+	r.countExpansion(len(targets))
 	for _, t := range targets {
 		r.keepHost(t.Host)
 	}
-	if f.Title = strings.Join(strings.Fields(cmp.Or(f.Title, f.Check)), " "); f.Title == "" {
-		r.lose("entry", "names neither a test nor a finding", f.Host.String())
+	f.Title = strings.Join(strings.Fields(cmp.Or(f.Title, f.Check)), " ")
+	if f.Title == "" {
+		r.addUnreadable("entry", "names neither a test nor a finding", f.Host.String())
 		return
 	}
-	if targets == nil { // it is kept for those who only list findings
-		r.loseHost(f.Host, f.Title)
+	if targets == nil { // kept for callers that only list findings
+		r.addBadHost(f.Host, f.Title)
 		targets = []target{{}}
 	}
 	f.Tool, f.Status, f.Severity = r.Tool, cmp.Or(f.Status, vuln.Open), cmp.Or(f.Severity, vuln.SeverityOf(f.Score))
@@ -192,11 +207,13 @@ func (r *reader) add(f vuln.Finding) {
 		*list = slices.Compact(slices.Sorted(slices.Values(*list)))
 	}
 	for i, t := range targets {
-		if i > 0 && !r.spend(size(f)) {
+		if i > 0 && !r.chargeBudget(findingSize(f)) {
 			return
 		}
 		at := f
-		at.Host, at.Port, at.Protocol = t.Host, cmp.Or(f.Port, t.port), cmp.Or(strings.ToLower(f.Protocol), "tcp")
+		at.Host = t.Host
+		at.Port = cmp.Or(f.Port, t.port)
+		at.Protocol = cmp.Or(strings.ToLower(f.Protocol), "tcp")
 		if at.Port == 0 {
 			at.Protocol = ""
 		}
@@ -204,7 +221,7 @@ func (r *reader) add(f vuln.Finding) {
 	}
 }
 
-// addPort keeps that a port is open, and counts one in another state.
+// addPort records an open port as a finding, and a port in another state as a loss.
 func (r *reader) addPort(f vuln.Finding, state string) {
 	if state == "open|filtered" {
 		f.Status = vuln.Potential
@@ -213,21 +230,25 @@ func (r *reader) addPort(f vuln.Finding, state string) {
 		r.losses.Add("port", "not open but "+state, fmt.Sprint(f.Port))
 		return
 	}
-	f.Check, f.Title, f.Severity = vuln.OpenPort, fmt.Sprintf("Open port %d/%s", f.Port, cmp.Or(f.Protocol, "tcp")), vuln.Info
+	f.Check = vuln.OpenPort
+	f.Title = fmt.Sprintf("Open port %d/%s", f.Port, cmp.Or(f.Protocol, "tcp"))
+	f.Severity = vuln.Info
 	r.add(f)
 }
 
-// failed reports that the scanner did not finish: then no finding does not mean no weakness.
-func (r *reader) failed(message string) {
+// markFailed records that the scanner did not finish, so that the absence of a finding proves nothing. It ignores an
+// empty message.
+func (r *reader) markFailed(message string) {
 	if message != "" {
 		r.Failed = true
-		r.gap("scan", "the scanner reports that a part of it failed", message)
+		r.addGap("scan", "the scanner reports that a part of it failed", message)
 	}
 }
 
-// ended takes the state of a scan, where the report has one. Any but the tool's word for a finished scan is a failure.
-func (r *reader) ended(state, finished string) {
-	if state != "" && !document.Named(state, finished) {
-		r.failed("its state is " + state)
+// checkFinished checks the state of a scan, if the report has one. Any state but the tool's word for finished is a
+// failure.
+func (r *reader) checkFinished(state, finished string) {
+	if state != "" && !document.NameMatches(state, finished) {
+		r.markFailed("its state is " + state)
 	}
 }

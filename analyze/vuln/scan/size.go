@@ -7,31 +7,36 @@ import (
 	"fengsui/analyze/document"
 )
 
-// checkSize counts values before a tree is built, which takes many times the memory of its text. The parsers count again, exactly.
-func checkSize(text []byte, most int) error {
-	if len(text) <= most {
+// checkSize counts values before a tree is built, which takes many times the memory of its text. The parsers count
+// again, exactly.
+func checkSize(text []byte, limit int) error {
+	if len(text) <= limit {
 		return nil
 	}
 	count := countCells
 	switch start := bytes.TrimSpace(text); {
 	case bytes.HasPrefix(start, []byte("<")):
 		count = countXML
-	case bytes.HasPrefix(start, []byte("{")), bytes.HasPrefix(start, []byte("[")) && bytes.HasPrefix(bytes.TrimSpace(start[1:]), []byte("{")):
+	case bytes.HasPrefix(start, []byte("{")),
+		bytes.HasPrefix(start, []byte("[")) && bytes.HasPrefix(bytes.TrimSpace(start[1:]), []byte("{")):
 		count = countJSON
 	}
-	if count(text) > most {
-		return fmt.Errorf("%w: more than %d values; export it in parts", document.ErrTooLarge, most)
+	if count(text) > limit {
+		return fmt.Errorf("%w: more than %d values; export it in parts", document.ErrTooLarge, limit)
 	}
 	return nil
 }
 
 // countJSON counts the values at the top, and the members of objects and lists.
 func countJSON(text []byte) (n int) {
-	depth, quoted, opened := 0, false, false
+	depth := 0
+	quoted := false
+	justOpened := false
 	for i := 0; i < len(text); i++ {
 		c := text[i]
-		if opened && c > ' ' {
-			if opened = false; c != '}' && c != ']' {
+		if justOpened && c > ' ' {
+			justOpened = false
+			if c != '}' && c != ']' {
 				n++
 			}
 		}
@@ -47,7 +52,7 @@ func countJSON(text []byte) (n int) {
 			if depth == 0 {
 				n++
 			}
-			depth, opened = depth+1, true
+			depth, justOpened = depth+1, true
 		case c == '}', c == ']':
 			depth--
 		}
@@ -66,7 +71,8 @@ func countXML(text []byte) (n int) {
 			_, text, found = bytes.Cut(text, []byte("-->"))
 		default:
 			var tag []byte
-			if tag, text, found = bytes.Cut(text, []byte(">")); len(tag) > 0 && tag[0] >= 'A' {
+			tag, text, found = bytes.Cut(text, []byte(">"))
+			if len(tag) > 0 && tag[0] >= 'A' {
 				n += 1 + bytes.Count(tag, []byte(`"`))/2
 			}
 		}
@@ -74,23 +80,26 @@ func countXML(text []byte) (n int) {
 	return n
 }
 
-// countCells counts the rows and filled cells of CSV. A line without a comma, as printed output has them, counts nothing.
+// countCells counts the rows and non-empty cells of CSV. A line without a comma, as in a tool's printed output, is not
+// counted.
 func countCells(text []byte) (n int) {
-	quoted, filled, row := false, false, false
+	quoted := false
+	cellFilled := false
+	inRow := false
 	for _, c := range text {
 		switch {
 		case c == '"':
 			quoted = !quoted
 		case !quoted && (c == ',' || c == '\n'):
-			if filled && (c == ',' || row) {
+			if cellFilled && (c == ',' || inRow) {
 				n++
 			}
-			if c == '\n' && row {
+			if c == '\n' && inRow {
 				n++ // the row is a value too
 			}
-			filled, row = false, c == ',' && (row || filled)
+			cellFilled, inRow = false, c == ',' && (inRow || cellFilled)
 		case c > ' ':
-			filled = true
+			cellFilled = true
 		}
 	}
 	return n

@@ -6,19 +6,34 @@ import (
 	"fengsui/analyze/vuln"
 )
 
+// nucleiResult gives the path of each field of a finding in nuclei's JSON. In a path, "/" descends and "|" separates
+// alternatives.
 var nucleiResult = layout{
-	host: "ip|host|url", port: "port", service: "scheme|type", url: "matched-at|matched", cpes: "info/classification/cpe",
-	check: "template-id", title: "info/name|name", severity: "info/severity|severity",
-	ids: "info/classification/cve-id", cwes: "info/classification/cwe-id", score: "info/classification/cvss-score", vector: "info/classification/cvss-metrics",
-	description: "info/description|info/impact", solution: "info/remediation", evidence: "extracted-results",
-	references: "info/reference|template-url", tags: "info/tags", seen: "timestamp",
+	host:        "ip|host|url",
+	port:        "port",
+	service:     "scheme|type",
+	url:         "matched-at|matched",
+	cpes:        "info/classification/cpe",
+	check:       "template-id",
+	title:       "info/name|name",
+	severity:    "info/severity|severity",
+	ids:         "info/classification/cve-id",
+	cwes:        "info/classification/cwe-id",
+	score:       "info/classification/cvss-score",
+	vector:      "info/classification/cvss-metrics",
+	description: "info/description|info/impact",
+	solution:    "info/remediation",
+	evidence:    "extracted-results",
+	references:  "info/reference|template-url",
+	tags:        "info/tags",
+	seen:        "timestamp",
 }
 
 func nuclei(r *reader, result *node) {
 	f := r.fill(vuln.Finding{}, result, nucleiResult)
 	var matched vuln.Finding // a template may go to another port than the one it was given
 	locateURL(&matched, result.Peek(nucleiResult.url))
-	set(&f.Port, matched.Port)
+	setIfNonZero(&f.Port, matched.Port)
 	if matcher := result.Text("matcher-name|extractor-name"); matcher != "" {
 		f.Title += ": " + matcher
 	}
@@ -29,14 +44,23 @@ func nuclei(r *reader, result *node) {
 }
 
 var niktoItem = layout{
-	url: "namelink", path: "uri|url", check: "id", title: "description|msg", ids: "references|description|msg", evidence: "method", references: "references|osvdblink",
+	url:        "namelink",
+	path:       "uri|url",
+	check:      "id",
+	title:      "description|msg",
+	ids:        "references|description|msg",
+	evidence:   "method",
+	references: "references|osvdblink",
 }
 
-// nikto reads XML and JSON. Nikto rates nothing.
+// nikto reads XML and JSON. Nikto gives no severities.
 func nikto(r *reader, top *node) {
 	for _, site := range top.All(".|*/scandetails|*/niktoscan/scandetails") {
 		host := r.fill(vuln.Finding{}, site, layout{
-			host: "targetip|ip|targethostname|host", port: "targetport|port", component: "targetbanner|banner|server_banner", seen: "starttime",
+			host:      "targetip|ip|targethostname|host",
+			port:      "targetport|port",
+			component: "targetbanner|banner|server_banner",
+			seen:      "starttime",
 		})
 		r.addHost(host.Host)
 		for _, item := range site.All("item|vulnerabilities") {
@@ -46,8 +70,16 @@ func nikto(r *reader, top *node) {
 }
 
 var zapAlert = layout{
-	url: "uri|instances/uri|instances/instance/uri", check: "alertRef|pluginid", title: "alert|name", severity: "riskcode", levels: fromZero,
-	ids: "otherinfo|tags/tag/tag|tags/tag", cwes: "cweid", description: "desc|otherinfo", solution: "solution", references: "reference",
+	url:         "uri|instances/uri|instances/instance/uri",
+	check:       "alertRef|pluginid",
+	title:       "alert|name",
+	severity:    "riskcode",
+	levels:      levelsFromZero,
+	ids:         "otherinfo|tags/tag/tag|tags/tag",
+	cwes:        "cweid",
+	description: "desc|otherinfo",
+	solution:    "solution",
+	references:  "reference",
 }
 
 // zap reads XML and JSON. An alert is one finding with all its pages.
@@ -63,7 +95,7 @@ func zap(r *reader, top *node) {
 		host := r.fill(run, site, layout{host: "host|name", port: "port"})
 		r.addHost(host.Host)
 		for _, alert := range site.All("alerts/alertitem|alerts") {
-			if !alert.Has("pluginid|alert|name") { // in XML, "alerts" is what holds them
+			if !alert.Has("pluginid|alert|name") { // in XML, "alerts" is the enclosing element
 				continue
 			}
 			f := r.fill(host, alert, zapAlert)
@@ -74,6 +106,7 @@ func zap(r *reader, top *node) {
 				}
 			}
 			f.Evidence = strings.Join(evidence, "\n")
+			// ZAP's confidence 0 means a false positive.
 			if alert.Peek("confidence") == "0" {
 				f.Status = vuln.Dismissed
 			}
@@ -88,7 +121,11 @@ func zapAPI(r *reader, top *node) {
 		r.err = ErrUnknown
 	}
 	fields := zapAlert
-	fields.host, fields.url, fields.severity, fields.description, fields.evidence = "url", "url", "risk", "description|other", "method|param|attack|evidence"
+	fields.host = "url"
+	fields.url = "url"
+	fields.severity = "risk"
+	fields.description = "description|other"
+	fields.evidence = "method|param|attack|evidence"
 	for _, alert := range top.All("alerts") {
 		f := r.fill(vuln.Finding{}, alert, fields)
 		if alert.Peek("confidence") == "False Positive" {
@@ -99,11 +136,18 @@ func zapAPI(r *reader, top *node) {
 }
 
 var wpscanEntry = layout{
-	url: "url", fixedIn: "fixed_in", check: "references/wpvulndb|type", title: "title|to_s", ids: "references/cve", score: "cvss/score", vector: "cvss/vector",
-	evidence: "found_by|interesting_entries", references: "references/url|references/metasploit",
+	url:        "url",
+	fixedIn:    "fixed_in",
+	check:      "references/wpvulndb|type",
+	title:      "title|to_s",
+	ids:        "references/cve",
+	score:      "cvss/score",
+	vector:     "cvss/vector",
+	evidence:   "found_by|interesting_entries",
+	references: "references/url|references/metasploit",
 }
 
-// wpscanLists are what WPScan lists by URL or by name, without a title or a rating of its own.
+// wpscanLists are the results that WPScan lists by URL or by name, without a title or a severity.
 var wpscanLists = []struct {
 	path, title string
 	severity    vuln.Severity
@@ -115,30 +159,33 @@ var wpscanLists = []struct {
 }
 
 func wpscan(r *reader, top *node) {
-	site := r.fill(vuln.Finding{}, top, layout{host: "target_ip|target_url|effective_url", seen: "stop_time|start_time"})
+	site := r.fill(vuln.Finding{}, top, layout{
+		host: "target_ip|target_url|effective_url",
+		seen: "stop_time|start_time",
+	})
 	r.addHost(site.Host)
-	r.failed(top.Text("scan_aborted|not_fully_configured"))
-	r.failed(top.Text("vuln_api/error"))
+	r.markFailed(top.Text("scan_aborted|not_fully_configured"))
+	r.markFailed(top.Text("vuln_api/error"))
 	for _, n := range top.All("interesting_findings") {
 		f := r.fill(site, n, wpscanEntry)
 		f.Severity = vuln.Info
 		r.add(f)
 	}
 	for _, n := range top.All("version|main_theme|main_theme/parents|plugins/*|themes/*|themes/*/parents|timthumbs/*") {
-		part := r.fill(site, n, layout{component: "slug", version: "number|version/number", url: "location"})
+		component := r.fill(site, n, layout{component: "slug", version: "number|version/number", url: "location"})
 		if n.Name == "version" {
-			part.Component = "WordPress"
+			component.Component = "WordPress"
 		}
-		if part.Version == "" { // then WPScan lists the flaws of all versions
-			part.Status = vuln.Potential
+		if component.Version == "" { // WPScan then lists the vulnerabilities of all versions
+			component.Status = vuln.Potential
 		}
 		for _, v := range n.All("vulnerabilities|version/vulnerabilities") {
-			r.add(r.fill(part, v, wpscanEntry))
+			r.add(r.fill(component, v, wpscanEntry))
 		}
 	}
 	for _, list := range wpscanLists {
 		for _, n := range top.All(list.path) {
-			r.add(placed(vuln.Finding{Title: list.title, Severity: list.severity, Component: n.Name}, site))
+			r.add(withLocation(vuln.Finding{Title: list.title, Severity: list.severity, Component: n.Name}, site))
 		}
 	}
 }

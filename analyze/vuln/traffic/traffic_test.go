@@ -45,12 +45,17 @@ func TestOnlyWhatAServerAcceptsIsAWeakness(t *testing.T) {
 		{"10.0.0.1:6379", "|*2\r\n$4\r\nAUTH\r\n$1\r\nx\r\n|+OK\r\n", "plain-password"},
 		{"10.0.0.1:22", "SSH-1.99-Cisco\r\n|SSH-2.0-x\r\n", "ssh1"},
 		{"10.0.0.1:22", "SSH-2.0-x\r\n|SSH-1.5-x\r\n", ""},
-		{"10.0.0.1:443", "|" + hello("\x01", "\x00\x02\x00\x2f\x01\x00") + "|" + hello("\x02", "\x00\x2f\x00"), "tls1.0"},
+		{
+			"10.0.0.1:443",
+			"|" + hello("\x01", "\x00\x02\x00\x2f\x01\x00") + "|" + hello("\x02", "\x00\x2f\x00"),
+			"tls1.0",
+		},
 		{"10.0.0.1:443", "|" + hello("\x01", "\x00\x02\x00\x2f\x01\x00") + "|\x15\x03\x01\x00\x02\x02\x46", ""},
 	} {
 		capture := packettest.NewCapture()
 		for port := range uint16(2) { // twice is told once
-			talk := capture.TCP(netip.AddrPortFrom(packettest.Client.Addr(), 40000+port), netip.MustParseAddrPort(c.server)).Handshake()
+			talk := capture.TCP(netip.AddrPortFrom(packettest.Client.Addr(), 40000+port),
+				netip.MustParseAddrPort(c.server)).Handshake()
 			for i, turn := range strings.Split(c.talk, "|") {
 				talk.Send([]packet.Direction{packet.ToClient, packet.ToServer}[i%2], []byte(turn))
 			}
@@ -89,7 +94,7 @@ func TestVulnerabilitiesBeyondTheLimitWaitForTheNextHour(t *testing.T) {
 		w := New(netip.Addr.IsPrivate, func() {})
 		w.Limit(2)
 		see := func(port uint16) {
-			w.note(sighting{netip.AddrPortFrom(packettest.Server.Addr(), port), &checks[0]}, &event.Event{})
+			w.record(sighting{netip.AddrPortFrom(packettest.Server.Addr(), port), &checks[0]}, &event.Event{})
 		}
 		for port := range uint16(3) {
 			see(port)
@@ -98,7 +103,7 @@ func TestVulnerabilitiesBeyondTheLimitWaitForTheNextHour(t *testing.T) {
 		if used, missed := w.Held(); found != 2 || used != 2 || missed != 1 {
 			t.Errorf("%d found, %d held, %d missed", found, used, missed)
 		}
-		<-time.After(again + time.Second)
+		<-time.After(reportInterval + time.Second)
 		if used, _ := w.Held(); used != 0 {
 			t.Errorf("%d are held after the hour", used)
 		}

@@ -13,28 +13,28 @@ import (
 	"fengsui/capture/event"
 )
 
-// Source names the surveys of a Watch.
+// Source is the source name of the surveys (sets of findings) that a Watch returns.
 const Source = "traffic"
 
 const (
-	// again is how often the same weakness is told while it goes on.
-	again   = time.Hour
-	toldMax = 20_000 // by default
+	// reportInterval is how often the same vulnerability is reported while it persists.
+	reportInterval = time.Hour
+	defaultLimit   = 20_000 // findings per reportInterval
 )
 
-// Watch gathers what events show about the servers inside.
+// Watch collects the findings that events reveal about the site's servers.
 type Watch struct {
-	Missed atomic.Uint64 // sightings for which there was no room
+	Missed atomic.Uint64 // findings dropped because of the limit
 
-	inside func(netip.Addr) bool
-	found  func()
-	byKind map[string][]*check
+	isSiteAddress func(netip.Addr) bool
+	onFinding     func()
+	byKind        map[string][]*check
 
-	mu       sync.Mutex
-	most     int
-	told     map[sighting]bool
-	since    time.Time
-	findings []vuln.Finding
+	mu            sync.Mutex
+	limit         int
+	reported      map[sighting]bool
+	intervalStart time.Time
+	findings      []vuln.Finding
 }
 
 type sighting struct {
@@ -42,9 +42,9 @@ type sighting struct {
 	check  *check
 }
 
-// New returns a Watch that calls found, which must not wait, when there is something to Collect.
+// New returns a Watch that calls found, which must not block, when there is something to Collect.
 func New(inside func(netip.Addr) bool, found func()) *Watch {
-	w := &Watch{inside: inside, found: found, most: toldMax, byKind: map[string][]*check{}}
+	w := &Watch{isSiteAddress: inside, onFinding: found, limit: defaultLimit, byKind: map[string][]*check{}}
 	for i := range checks {
 		for kind := range strings.FieldsSeq(checks[i].kinds) {
 			w.byKind[kind] = append(w.byKind[kind], &checks[i])
@@ -53,59 +53,71 @@ func New(inside func(netip.Addr) bool, found func()) *Watch {
 	return w
 }
 
-// Limit sets how many vulnerabilities are told in an hour; 0 is the default.
+// Limit sets how many vulnerabilities are reported per hour; 0 selects the default.
 func (w *Watch) Limit(n int) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.most = cmp.Or(n, toldMax)
+	w.limit = cmp.Or(n, defaultLimit)
 }
 
-// Held tells how much of the limit is used, and how many sightings found no room.
+// Held returns how much of the limit is used, and how many findings were dropped.
 func (w *Watch) Held() (used int64, missed uint64) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	n := len(w.findings)
-	if time.Since(w.since) <= again {
-		n = max(n, len(w.told))
+	if time.Since(w.intervalStart) <= reportInterval {
+		n = max(n, len(w.reported))
 	}
 	return int64(n), w.Missed.Load()
 }
 
-// Event looks at one, and keeps nothing of it.
+// Event checks one event, and retains none of its memory.
 func (w *Watch) Event(e *event.Event) {
 	for _, c := range w.byKind[e.Kind] {
-		if !c.shows(e) {
+		if !c.matches(e) {
 			continue
 		}
-		if to := e.Find(event.DestinationIP); to != nil && w.inside(e.Address(to)) {
-			w.note(sighting{netip.AddrPortFrom(e.Address(to), uint16(number(e, event.DestinationPort))), c}, e)
+		if to := e.Find(event.DestinationIP); to != nil && w.isSiteAddress(e.Address(to)) {
+			w.record(sighting{netip.AddrPortFrom(e.Address(to), uint16(number(e, event.DestinationPort))), c}, e)
 		}
 	}
 }
 
-func (w *Watch) note(s sighting, e *event.Event) {
+func (w *Watch) record(s sighting, e *event.Event) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if now := time.Now(); now.Sub(w.since) > again {
-		w.told, w.since = map[sighting]bool{}, now
+	if now := time.Now(); now.Sub(w.intervalStart) > reportInterval {
+		w.reported = map[sighting]bool{}
+		w.intervalStart = now
 	}
-	if w.told[s] {
+	if w.reported[s] {
 		return
 	}
-	if max(len(w.told), len(w.findings)) >= w.most {
+	if max(len(w.reported), len(w.findings)) >= w.limit {
 		w.Missed.Add(1)
 		return
 	}
-	w.told[s] = true
+	w.reported[s] = true
 	w.findings = append(w.findings, vuln.Finding{
-		Tool: Source, Check: s.check.name, Title: s.check.en, TitleZH: s.check.zh, Severity: s.check.severity, Status: vuln.Open, Tags: []string{s.check.tag},
-		Host: vuln.Host{Address: s.server.Addr().String()}, Port: s.server.Port(), Protocol: strings.Clone(e.Text(event.NetworkTransport)),
-		Solution: s.check.solution, Evidence: fmt.Sprintf("%s %s → %s", e.Kind, e.Text(event.SourceIP), s.server), Seen: e.When(),
+		Tool:     Source,
+		Check:    s.check.name,
+		Title:    s.check.titleEN,
+		TitleZH:  s.check.titleZH,
+		Severity: s.check.severity,
+		Status:   vuln.Open,
+		Tags:     []string{s.check.tag},
+		Host:     vuln.Host{Address: s.server.Addr().String()},
+		Port:     s.server.Port(),
+		Protocol: strings.Clone(e.Text(event.NetworkTransport)),
+		Solution: s.check.solution,
+		Evidence: fmt.Sprintf("%s %s → %s", e.Kind, e.Text(event.SourceIP), s.server),
+		Seen:     e.When(),
 	})
-	w.found()
+	w.onFinding()
 }
 
-// Collect hands over what was found since the last call. It covers no host: that nobody logs in shows nothing about a password.
+// Collect returns the findings since the last call. The survey lists no host as covered, because the absence of logins
+// proves nothing about a password.
 func (w *Watch) Collect() vuln.Survey {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -1,9 +1,11 @@
-// Package syntax tells whether one decoded value of an HTTP request is an attack.
+// Package syntax detects attacks in a single decoded value of an HTTP request.
 //
-// Each check reads the value as the attacked interpreter would (SQL, HTML, a shell, a path, a template) and asks whether it leaves the place of data and does
-// something there. A value that only quotes such text, as an article about SQL does, gives a doubtful hit: see prose.go.
+// Each check parses the value as the targeted interpreter would (SQL, HTML, a shell, a path, a template), and tests
+// whether the value breaks out of its data context and performs an action. A value that only quotes such text, such as
+// an article about SQL, gives a doubtful hit; see prose.go.
 //
-// The package knows nothing of HTTP or of encodings. A Checker belongs to one goroutine; its work is linear in the length of a value.
+// The package does not deal with HTTP or encodings. A Checker is not safe for concurrent use. Its running time is
+// linear in the length of a value.
 package syntax
 
 import (
@@ -15,7 +17,7 @@ import (
 // Class is a kind of attack.
 type Class uint8
 
-// The classes.
+// These are the attack classes.
 const (
 	SQL Class = iota
 	XSS
@@ -28,7 +30,7 @@ const (
 	XXE
 	Upload
 	Smuggling
-	Classes // how many there are
+	Classes // number of classes
 )
 
 // Set is a set of classes.
@@ -37,16 +39,16 @@ type Set uint16
 // All holds every class.
 const All Set = 1<<Classes - 1
 
-// Set returns the set of this class alone.
+// Set returns the set that contains only c.
 func (c Class) Set() Set { return 1 << c }
 
-// Has tells whether c is in the set.
+// Has reports whether c is in the set.
 func (s Set) Has(c Class) bool { return s&c.Set() != 0 }
 
-// Place is where in a request a value stands.
+// Place is the part of a request that a value comes from.
 type Place uint8
 
-// The places.
+// These are the places that a value can come from.
 const (
 	Path Place = iota
 	Query
@@ -56,32 +58,34 @@ const (
 	Markup // a whole XML document, in which tags are expected
 )
 
-// Form names the construct that was found.
+// Form describes the detected construct in English and Chinese.
 type Form struct{ EN, ZH string }
 
 // Hit is an attack in a value.
 type Hit struct {
 	Class Class
 	Form  Form
-	At    int // where it begins
-	// Doubtful says that innocent requests look the same: it counts only if the response shows that it worked.
+	At    int // offset at which the attack begins
+	// Doubtful is true if harmless requests look the same. Such a hit counts only if the response shows that the attack
+	// succeeded.
 	Doubtful bool
-	Expect   string        // what a server that ran it would print, if that is known
-	Delay    time.Duration // how long a server that ran it would wait
+	Expect   string        // output of a server that ran the payload, if known
+	Delay    time.Duration // how long a server that ran the payload would wait
 }
 
 func (h Hit) found() bool { return h.Form.EN != "" }
 
-// Marks are the kinds of bytes in a value. A check runs only if the bytes that it needs are there.
+// Marks is a bit set of the character classes in a value. A check runs only if the value has the characters that the
+// check needs.
 type Marks uint32
 
-// The marks.
+// These are the character classes.
 const (
 	Quote Marks = 1 << iota
 	Angle
 	Paren
 	Brace
-	Separator // of shell commands
+	Separator // a separator of shell commands
 	Space
 	Slash
 	Backslash
@@ -97,7 +101,7 @@ const (
 	Other // ASCII punctuation that no check needs
 )
 
-var marksOf = func() (t [256]Marks) {
+var byteMarks = func() (t [256]Marks) {
 	for c := range t {
 		switch {
 		case c >= 0x80:
@@ -107,8 +111,22 @@ var marksOf = func() (t [256]Marks) {
 		}
 	}
 	for mark, set := range map[Marks]string{
-		Quote: "'\"`", Angle: "<", Paren: "(", Brace: "{", Separator: ";|&`\n", Space: " \t\n\r", Slash: "/", Backslash: `\`, Percent: "%", Ampersand: "&",
-		Plus: "+", Colon: ":", Dot: ".", Equals: "=", Sigil: "@#$!*", Other: ")>[]}?,^~",
+		Quote:     "'\"`",
+		Angle:     "<",
+		Paren:     "(",
+		Brace:     "{",
+		Separator: ";|&`\n",
+		Space:     " \t\n\r",
+		Slash:     "/",
+		Backslash: `\`,
+		Percent:   "%",
+		Ampersand: "&",
+		Plus:      "+",
+		Colon:     ":",
+		Dot:       ".",
+		Equals:    "=",
+		Sigil:     "@#$!*",
+		Other:     ")>[]}?,^~",
 	} {
 		for _, c := range []byte(set) {
 			t[c] |= mark
@@ -117,66 +135,73 @@ var marksOf = func() (t [256]Marks) {
 	return t
 }()
 
-// MarksOf returns the kinds of bytes in text; none for letters, digits, hyphens and underscores.
+// MarksOf returns the character classes in text. Letters, digits, hyphens and underscores have no class.
 func MarksOf(text string) (m Marks) {
 	for i := range len(text) {
-		m |= marksOf[text[i]]
+		m |= byteMarks[text[i]]
 	}
 	return m
 }
 
-// Value is what is judged.
+// Value is a decoded value to be checked.
 type Value struct {
 	Text  string
-	Name  string // of the parameter
+	Name  string // name of the parameter
 	Place Place
-	Marks Marks // of Text
+	Marks Marks // MarksOf(Text)
 }
 
-// Checker holds the buffers of the checks. The zero value is ready.
+// Checker holds the buffers of the checks. The zero value is ready to use.
 type Checker struct {
-	lowered, scratch, masked []byte
-	hits                     []Hit
+	lowerBuf, scratch, masked []byte
+	hits                      []Hit
 
 	Value
-	low string // Text with ASCII in lower case
+	lower string // Text with ASCII in lower case
 }
 
 var checks = [...]struct {
 	class Class
-	needs Marks // one of these
+	needs Marks // the check runs if the value has any of these
 	run   func(*Checker) Hit
 }{
-	{JNDI, Brace, (*Checker).jndi},
-	{SQL, Quote | Paren | Space | Separator | Sigil, (*Checker).sql},
-	{XSS, Angle | Paren | Quote | Colon, (*Checker).xss},
-	{Traversal, Slash | Backslash | Colon, (*Checker).traversal},
-	{Command, ^Marks(0), (*Checker).command},
-	{Expression, Brace | Paren | Angle | Sigil | Dot, (*Checker).expression},
-	{Code, ^Marks(0), (*Checker).code},
-	{Deserialization, Control | Brace | Angle | Sigil | Separator, (*Checker).serialized},
-	{XXE, Angle, (*Checker).xxe},
+	{JNDI, Brace, (*Checker).checkJNDI},
+	{SQL, Quote | Paren | Space | Separator | Sigil, (*Checker).checkSQL},
+	{XSS, Angle | Paren | Quote | Colon, (*Checker).checkXSS},
+	{Traversal, Slash | Backslash | Colon, (*Checker).checkTraversal},
+	{Command, ^Marks(0), (*Checker).checkCommand},
+	{Expression, Brace | Paren | Angle | Sigil | Dot, (*Checker).checkExpression},
+	{Code, ^Marks(0), (*Checker).checkCode},
+	{Deserialization, Control | Brace | Angle | Sigil | Separator, (*Checker).checkDeserialization},
+	{XXE, Angle, (*Checker).checkXXE},
 }
 
 // Check returns at most one hit for each class in want. The result is valid until the next call.
 func (c *Checker) Check(v Value, want Set) []Hit {
 	c.hits = c.hits[:0]
-	if v.Marks&^(Dot|High|Other|Equals|Plus|Percent) == 0 && !takesCommand(v.Name) && (v.Marks&(Dot|Other) == 0 || !hasAny(v.Text, "lass", "proto")) {
+	// Skip plain values, which have no character that an attack needs. The exceptions are command parameters, and
+	// property paths through "class" (in either case) or "proto".
+	if v.Marks&^(Dot|High|Other|Equals|Plus|Percent) == 0 && !isCommandParam(v.Name) &&
+		(v.Marks&(Dot|Other) == 0 || !containsAny(v.Text, "lass", "proto")) {
 		return nil
 	}
-	c.begin(v)
+	c.reset(v)
 	for i := range checks {
-		k := &checks[i]
-		if !want.Has(k.class) || v.Marks&k.needs == 0 && k.class != Command {
+		check := &checks[i]
+		// The command check also runs on a value without marks, because a bare word such as whoami is a command.
+		if !want.Has(check.class) || v.Marks&check.needs == 0 && check.class != Command {
 			continue
 		}
-		h := k.run(c)
+		h := check.run(c)
 		if !h.found() {
 			continue
 		}
-		if h.Class = k.class; c.discussed(h) {
-			if h.Doubtful = true; h.Class == XSS {
-				if h = c.xssInText(h); !h.found() {
+		h.Class = check.class
+		if c.isQuotedInProse(h) {
+			h.Doubtful = true
+			if h.Class == XSS {
+				h = c.checkXSSInProse(h)
+				if !h.found() {
 					continue
 				}
 			}
@@ -186,26 +211,26 @@ func (c *Checker) Check(v Value, want Set) []Hit {
 	return c.hits
 }
 
-func (c *Checker) begin(v Value) {
-	c.lowered = append(c.lowered[:0], v.Text...)
-	for i, b := range c.lowered {
+func (c *Checker) reset(v Value) {
+	c.lowerBuf = append(c.lowerBuf[:0], v.Text...)
+	for i, b := range c.lowerBuf {
 		if b-'A' < 26 {
-			c.lowered[i] = b | 0x20
+			c.lowerBuf[i] = b | 0x20
 		}
 	}
-	c.Value, c.low = v, view(c.lowered)
+	c.Value, c.lower = v, unsafeString(c.lowerBuf)
 }
 
-// view reads b as a string for as long as b is not changed.
-func view(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
+// unsafeString returns b as a string without copying. The string is valid only while b is unchanged.
+func unsafeString(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
-func letter(c byte) bool   { return c|0x20 >= 'a' && c|0x20 <= 'z' }
-func digit(c byte) bool    { return c-'0' < 10 }
-func wordByte(c byte) bool { return letter(c) || digit(c) || c == '_' }
-func blank(c byte) bool    { return c <= ' ' }
+func isLetter(c byte) bool   { return c|0x20 >= 'a' && c|0x20 <= 'z' }
+func isDigit(c byte) bool    { return c-'0' < 10 }
+func isWordByte(c byte) bool { return isLetter(c) || isDigit(c) || c == '_' }
+func isBlank(c byte) bool    { return c <= ' ' }
 
-// at returns s[i], or 0 outside s.
-func at(s string, i int) byte {
+// byteAt returns s[i], or 0 if i is out of range.
+func byteAt(s string, i int) byte {
 	if i < 0 || i >= len(s) {
 		return 0
 	}
@@ -214,20 +239,20 @@ func at(s string, i int) byte {
 
 func oneOf(c byte, set string) bool { return strings.IndexByte(set, c) >= 0 }
 
-// skip returns the position of the first byte from i on that is not of the kind.
-func skip(s string, i int, kind func(byte) bool) int {
-	for i < len(s) && kind(s[i]) {
+// skipWhile returns the index of the first byte at or after i that does not satisfy match.
+func skipWhile(s string, i int, match func(byte) bool) int {
+	for i < len(s) && match(s[i]) {
 		i++
 	}
 	return i
 }
 
-func allOf(s string, kind func(byte) bool) bool { return s != "" && skip(s, 0, kind) == len(s) }
+func allOf(s string, match func(byte) bool) bool { return s != "" && skipWhile(s, 0, match) == len(s) }
 
-// window returns at most n bytes of s from i on.
+// window returns at most n bytes of s, starting at i.
 func window(s string, i, n int) string { return s[min(i, len(s)):min(i+n, len(s))] }
 
-// indexAny returns where the first of the needles that occurs in s stands, or -1.
+// indexAny returns the index in s of the first needle, in list order, that s contains, or -1.
 func indexAny(s string, needles []string) int {
 	for _, n := range needles {
 		if i := strings.Index(s, n); i >= 0 {
@@ -237,9 +262,9 @@ func indexAny(s string, needles []string) int {
 	return -1
 }
 
-func hasAny(s string, needles ...string) bool { return indexAny(s, needles) >= 0 }
+func containsAny(s string, needles ...string) bool { return indexAny(s, needles) >= 0 }
 
-func startsAny(s string, prefixes ...string) bool {
+func hasAnyPrefix(s string, prefixes ...string) bool {
 	for _, p := range prefixes {
 		if strings.HasPrefix(s, p) {
 			return true
@@ -248,7 +273,7 @@ func startsAny(s string, prefixes ...string) bool {
 	return false
 }
 
-func words(list string) map[string]bool {
+func wordSet(list string) map[string]bool {
 	set := map[string]bool{}
 	for w := range strings.FieldsSeq(list) {
 		set[w] = true
@@ -256,14 +281,15 @@ func words(list string) map[string]bool {
 	return set
 }
 
-// named tells whether a parameter's name is in a set of names in lower case.
-func named(name string, set map[string]bool) bool {
+// isNameIn reports whether the lower-case form of name is in set.
+func isNameIn(name string, set map[string]bool) bool {
 	var low [16]byte
 	if len(name) > len(low) {
 		return false
 	}
 	for i := range len(name) {
-		if low[i] = name[i]; letter(name[i]) {
+		low[i] = name[i]
+		if isLetter(name[i]) {
 			low[i] |= 0x20
 		}
 	}

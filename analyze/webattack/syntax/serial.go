@@ -10,35 +10,54 @@ var (
 	formNETObject  = Form{"a serialized .NET object with a class that exploits use", "含利用链类的 .NET 序列化对象"}
 	formPHPObject  = Form{"a serialized PHP object", "PHP 序列化对象"}
 	formXMLObject  = Form{"XML that builds objects which run code", "可构造代码执行对象的 XML"}
-	formScripted   = Form{"serialized data that calls a function when it is read", "读取时即调用函数的序列化数据"}
+	formCallOnLoad = Form{"serialized data that calls a function when it is read", "读取时即调用函数的序列化数据"}
 	formAutoType   = Form{"a JSON type hint that names a class which exploits use", "指向利用链类的 JSON 类型标记（autoType）"}
 )
 
 var (
-	// gadgets are parts of the names of classes whose reading has effects. Applications that exchange objects have no reason to send them.
+	// gadgets are name fragments of classes whose deserialization has side effects. Applications that exchange objects
+	// have no reason to send them.
 	gadgets = []string{
-		"functors.", "collections.map.lazymap", "collections4.map.lazymap", "tiedmapentry", "transformingcomparator", "beancomparator", "templatesimpl", "jdbcrowsetimpl",
-		"badattributevalueexpexception", "annotationinvocationhandler", "unicastref", "remoteobjectinvocationhandler", "methodclosure", "convertedclosure", "bsh.xthis",
-		"org.python.core", "mchange.v2", "syndication.feed", "rometools", "javassist.", "mozilla.javascript", "tangosol.", "jtatransactionmanager", "methodinvoketypeprovider",
-		"diskfileitem", "pojonode", "signedobject", "java.lang.runtime", "processbuilder", "scriptenginemanager", "urlclassloader", "javax.naming.", "com.sun.jndi",
-		"xmlapplicationcontext", "bcel.", "hibernate.engine.spi.typedvalue", "clojure.", "aspectj.weaver", "swinglazyvalue", "beanfactorypointcutadvisor", "xbean.",
+		"functors.", "collections.map.lazymap", "collections4.map.lazymap", "tiedmapentry",
+		"transformingcomparator", "beancomparator", "templatesimpl", "jdbcrowsetimpl",
+		"badattributevalueexpexception", "annotationinvocationhandler", "unicastref",
+		"remoteobjectinvocationhandler", "methodclosure", "convertedclosure", "bsh.xthis",
+		"org.python.core", "mchange.v2", "syndication.feed", "rometools",
+		"javassist.", "mozilla.javascript", "tangosol.", "jtatransactionmanager", "methodinvoketypeprovider",
+		"diskfileitem", "pojonode", "signedobject", "java.lang.runtime",
+		"processbuilder", "scriptenginemanager", "urlclassloader", "javax.naming.", "com.sun.jndi",
+		"xmlapplicationcontext",
+		"bcel.",
+		"hibernate.engine.spi.typedvalue",
+		"clojure.",
+		"aspectj.weaver",
+		"swinglazyvalue",
+		"beanfactorypointcutadvisor",
+		"xbean.",
 	}
 	netGadgets = []string{
-		"objectdataprovider", "textformattingrunproperties", "system.diagnostics.process", "delegateserializationholder", "activitysurrogateselector", "windowsidentity",
+		"objectdataprovider", "textformattingrunproperties", "system.diagnostics.process",
+		"delegateserializationholder", "activitysurrogateselector", "windowsidentity",
 		"assemblyinstaller", "psobject", "claimsidentity", "axhost+state", "sessionsecuritytoken", "xamlreader",
 	}
 	// typeHints count in JSON only, where they make the server resolve a name, open a connection or skip its own check.
 	typeHints = []string{
-		"java.net.", "java.lang.class", "java.lang.autocloseable", "java.lang.exception", "java.io.", "datasource", "jndi", "com.sun.", "sun.rmi", "javax.", "ch.qos.logback",
-		"hikariconfig", "org.apache.", "com.mysql.", "org.h2.", "oracle.jdbc", "ehcache", "groovy", "jodd.", "br.com.anteros",
+		"java.net.", "java.lang.class", "java.lang.autocloseable", "java.lang.exception", "java.io.",
+		"datasource", "jndi", "com.sun.", "sun.rmi", "javax.", "ch.qos.logback",
+		"hikariconfig", "org.apache.", "com.mysql.", "org.h2.",
+		"oracle.jdbc", "ehcache", "groovy", "jodd.", "br.com.anteros",
 	}
 	xmlGadgets = []string{
-		"java.beans.xmldecoder", "java.lang.processbuilder", "java.lang.runtime", "java.beans.eventhandler", "jdk.nashorn", "templatesimpl", "jdbcrowsetimpl", "imageio$containsfilter",
-		"unitofworkchangeset", "xmlapplicationcontext", "objectdataprovider", "system.diagnostics.process", "java.io.printwriter", "sun.rmi.", "javax.naming.ldap",
+		"java.beans.xmldecoder", "java.lang.processbuilder", "java.lang.runtime", "java.beans.eventhandler",
+		"jdk.nashorn", "templatesimpl", "jdbcrowsetimpl", "imageio$containsfilter",
+		"unitofworkchangeset", "xmlapplicationcontext", "objectdataprovider",
+		"system.diagnostics.process", "java.io.printwriter", "sun.rmi.", "javax.naming.ldap",
 	}
-	scripted = []string{
-		"!!python/object/apply", "!!python/object/new", "!!javax.script", "!!com.sun.", "!!java.net.url", "!!org.springframework", "!ruby/object:gem::", "_$$nd_func$$_",
-		"cos\nsystem\n", "cposix\nsystem\n", "cnt\nsystem\n", "cos\npopen\n", "csubprocess\n", "c__builtin__\neval\n", "cbuiltins\neval\n", "cbuiltins\nexec\n", "c__builtin__\nexec\n",
+	callOnLoadMarkers = []string{
+		"!!python/object/apply", "!!python/object/new", "!!javax.script", "!!com.sun.",
+		"!!java.net.url", "!!org.springframework", "!ruby/object:gem::", "_$$nd_func$$_",
+		"cos\nsystem\n", "cposix\nsystem\n", "cnt\nsystem\n", "cos\npopen\n",
+		"csubprocess\n", "c__builtin__\neval\n", "cbuiltins\neval\n", "cbuiltins\nexec\n", "c__builtin__\nexec\n",
 	}
 )
 
@@ -47,100 +66,114 @@ const (
 	netMagic  = "\x00\x01\x00\x00\x00\xff\xff\xff\xff"
 )
 
-// IsObject tells whether bytes begin like a serialized object of Java, Hessian, .NET or Python.
-func IsObject(b string) bool {
-	return startsAny(b, javaMagic, netMagic, "\xff\x01", "\x80\x02", "\x80\x03", "\x80\x04", "\x80\x05", "c\x02\x00", "c\x01\x00", "H\x02\x00")
+// IsSerializedObject reports whether b begins like a serialized Java, Hessian, .NET or Python object.
+func IsSerializedObject(b string) bool {
+	return hasAnyPrefix(b, javaMagic, netMagic, "\xff\x01", "\x80\x02", "\x80\x03", "\x80\x04", "\x80\x05",
+		"c\x02\x00", "c\x01\x00", "H\x02\x00")
 }
 
-// Binary judges bytes that are no text.
-func (c *Checker) Binary(b string) (h Hit, found bool) {
-	if !IsObject(b) && !strings.Contains(b, javaMagic) {
+// CheckBinary checks binary data for a deserialization attack.
+func (c *Checker) CheckBinary(b string) (h Hit, found bool) {
+	if !IsSerializedObject(b) && !strings.Contains(b, javaMagic) {
 		return Hit{}, false
 	}
-	c.begin(Value{Text: b})
-	h = c.object()
+	c.reset(Value{Text: b})
+	h = c.checkBinaryObject()
 	h.Class = Deserialization
 	return h, h.found()
 }
 
-func (c *Checker) object() Hit {
-	s := c.low
+// checkBinaryObject looks for exploit classes in a serialized .NET, Python or Java object.
+func (c *Checker) checkBinaryObject() Hit {
+	s := c.lower
 	switch {
 	case strings.Contains(s, netMagic) || strings.HasPrefix(s, "\xff\x01"):
 		if i := indexAny(s, netGadgets); i >= 0 {
 			return Hit{Form: formNETObject, At: i}
 		}
-	case at(s, 0) == 0x80:
-		if i := indexAny(s, []string{"system", "popen", "subprocess", "eval", "exec"}); i >= 0 && i < 64 && hasAny(s[:i+4], "posix", "os", "nt", "builtin", "subp") {
-			return Hit{Form: formScripted, At: i}
+	// A Python pickle begins with 0x80.
+	case byteAt(s, 0) == 0x80:
+		if i := indexAny(s, []string{
+			"system", "popen", "subprocess", "eval", "exec",
+		}); i >= 0 && i < 64 && containsAny(s[:i+4], "posix", "os", "nt", "builtin", "subp") {
+			return Hit{Form: formCallOnLoad, At: i}
 		}
-	case strings.Contains(s, javaMagic) || IsObject(c.Text):
+	case strings.Contains(s, javaMagic) || IsSerializedObject(c.Text):
 		if i := indexAny(s, gadgets); i >= 0 {
 			return Hit{Form: formJavaObject, At: i}
 		}
-		// A URL as the key of a map is resolved when it is read.
-		if i := strings.Index(s, "\x0cjava.net.url"); i >= 0 && i < 160 && strings.Contains(s[:i], "java.util.hashmap") {
+		// A URL used as a map key triggers a DNS lookup when it is deserialized.
+		if i := strings.Index(s,
+			"\x0cjava.net.url"); i >= 0 && i < 160 && strings.Contains(s[:i], "java.util.hashmap") {
 			return Hit{Form: formJavaObject, At: i + 1}
 		}
 	}
 	return Hit{}
 }
 
-func (c *Checker) serialized() Hit {
-	s := c.low
+// checkDeserialization detects dangerous serialized objects in binary, PHP, XML, YAML and pickle form.
+func (c *Checker) checkDeserialization() Hit {
+	s := c.lower
 	if c.Marks&Control != 0 {
-		if h := c.object(); h.found() {
+		if h := c.checkBinaryObject(); h.found() {
 			return h
 		}
 	}
 	if c.Marks&Brace != 0 && c.Marks&Colon != 0 {
-		if i := phpObject(s); i >= 0 {
+		if i := indexPHPObject(s); i >= 0 {
 			return Hit{Form: formPHPObject, At: i}
 		}
 	}
-	if c.Marks&Angle != 0 && hasAny(s, "java", "sun.", "jdk.", "system.", "provider", "oracle.", "springframework") {
-		if i := indexAny(s, xmlGadgets); i >= 0 && strings.LastIndexByte(s[:i], '<') > strings.LastIndexByte(s[:i], '>') {
+	if c.Marks&Angle != 0 &&
+		containsAny(s, "java", "sun.", "jdk.", "system.", "provider", "oracle.", "springframework") {
+		// The class counts only inside a tag.
+		if i := indexAny(s, xmlGadgets); i >= 0 &&
+			strings.LastIndexByte(s[:i], '<') > strings.LastIndexByte(s[:i], '>') {
 			return Hit{Form: formXMLObject, At: strings.LastIndexByte(s[:i], '<')}
 		}
 	}
-	if hasAny(s, "!!", "!ruby", "_$$") || s[0] == 'c' && strings.Contains(window(s, 0, 16), "\n") {
-		if i := indexAny(s, scripted); i >= 0 {
-			return Hit{Form: formScripted, At: i}
+	// These are cheap tests for a YAML tag, a node-serialize function and a text pickle.
+	if containsAny(s, "!!", "!ruby", "_$$") || s[0] == 'c' && strings.Contains(window(s, 0, 16), "\n") {
+		if i := indexAny(s, callOnLoadMarkers); i >= 0 {
+			return Hit{Form: formCallOnLoad, At: i}
 		}
 	}
 	return Hit{}
 }
 
-// phpObject finds O:4:"Name":1:{ with a length that fits. Plain stdClass has no methods that could run.
-func phpObject(s string) int {
+// indexPHPObject returns the index of an object such as O:4:"Name":1:{ whose name has the stated length, or -1. It
+// ignores stdClass, which has no methods that could run.
+func indexPHPObject(s string) int {
 	for i := 0; i+8 < len(s); i++ {
-		if s[i+1] != ':' || s[i] != 'o' && s[i] != 'c' || wordByte(at(s, i-1)) {
+		if s[i+1] != ':' || s[i] != 'o' && s[i] != 'c' || isWordByte(byteAt(s, i-1)) {
 			continue
 		}
 		from := i + 2
 		if s[from] == '+' || s[from] == ' ' {
 			from++
 		}
-		end := skip(s, from, digit)
+		end := skipWhile(s, from, isDigit)
 		if end == from || end-from > 3 || window(s, end, 2) != `:"` {
 			continue
 		}
-		n, _ := strconv.Atoi(s[from:end]) // digits
-		if rest := window(s, end+2+n, 10); strings.HasPrefix(rest, `":`) && strings.Contains(rest, ":{") && window(s, end+2, n) != "stdclass" {
+		n, _ := strconv.Atoi(s[from:end]) // only digits, so it cannot fail
+		if rest := window(s, end+2+n, 10); strings.HasPrefix(rest, `":`) && strings.Contains(rest, ":{") &&
+			window(s, end+2, n) != "stdclass" {
 			return i
 		}
 	}
 	return -1
 }
 
-// TypeHint judges the class that a JSON document names for one of its objects. hinted says that a key such as @type names it, and not a place in an array.
-func (c *Checker) TypeHint(class string, hinted bool) (h Hit, found bool) {
+// CheckTypeHint checks the class that a JSON document names for one of its objects. hinted is true if a key such as
+// @type names the class, and false if an array element does.
+func (c *Checker) CheckTypeHint(class string, hinted bool) (h Hit, found bool) {
 	if len(class) > 512 || !strings.Contains(class, ".") || strings.Contains(class, "/") {
 		return Hit{}, false
 	}
-	c.begin(Value{Text: class})
-	s := c.low
+	c.reset(Value{Text: class})
+	s := c.lower
 	found = indexAny(s, gadgets) >= 0 || indexAny(s, netGadgets) >= 0 || hinted && indexAny(s, typeHints) >= 0 ||
-		strings.Count(s, ".") > 1 && hasAny(s, "jndi", "connectionsource", "hikariconfig", "managerlookup")
+		strings.Count(s, ".") > 1 && containsAny(s, "jndi", "connectionsource", "hikariconfig", "managerlookup")
 	return Hit{Class: Deserialization, Form: formAutoType}, found
 }

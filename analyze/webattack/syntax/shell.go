@@ -9,29 +9,31 @@ var (
 	formShellshock   = Form{"a Bash function definition followed by a command (Shellshock)", "Bash 函数定义后跟命令（破壳漏洞）"}
 )
 
-// program says what makes the name of a program a command, and not a word.
-type program uint8
+// programTraits is a bit set of the conditions under which a program's name counts as a command rather than an ordinary
+// word.
+type programTraits uint8
 
 const (
-	alone    program = 1 << iota // it needs no argument
-	telling                      // it is no word of any language
-	onFiles                      // a file's name is argument enough
-	onHosts                      // and so is a host's
-	onNumber                     //
-	onWords                      // and anything
-	known                        // it needs an option, a path or a URL
+	needsNoArgument   programTraits = 1 << iota // counts without an argument
+	distinctiveName                             // the name is not a word in any language
+	takesFile                                   // counts with a file name as its argument
+	takesHost                                   // counts with a host name as its argument
+	takesNumber                                 //
+	takesAnyWord                                // counts with any argument
+	needsOptionOrPath                           // counts only with an option, a path or a URL
 )
 
-var programs = func() map[string]program {
-	all := map[string]program{}
-	for kind, names := range map[program]string{
-		alone | telling: "whoami ifconfig ipconfig netstat systeminfo tasklist uname printenv",
-		alone:           "id ls pwd dir hostname ps env sh bash reboot calc who",
-		onFiles:         "cat tac nl head tail more less type rm touch cp mv chmod sh bash python python3 python2 perl php ruby del base64 xxd od strings ls base32 zcat gunzip",
-		onHosts:         "ping curl wget nslookup dig host nc ncat netcat telnet tftp ftp ssh socat traceroute tracert",
-		onNumber:        "sleep timeout chmod expr",
-		onWords:         "echo printf",
-		known: "cmd powershell pwsh certutil bitsadmin mshta regsvr32 rundll32 wmic cscript wscript reg schtasks net net1 sc taskkill zsh dash ksh csh busybox " +
+var programs = func() map[string]programTraits {
+	all := map[string]programTraits{}
+	for kind, names := range map[programTraits]string{
+		needsNoArgument | distinctiveName: "whoami ifconfig ipconfig netstat systeminfo tasklist uname printenv",
+		needsNoArgument:                   "id ls pwd dir hostname ps env sh bash reboot calc who",
+		takesFile: "cat tac nl head tail more less type rm touch cp mv chmod sh bash python python3 python2 perl php " +
+			"ruby del base64 xxd od strings ls base32 zcat gunzip",
+		takesHost:    "ping curl wget nslookup dig host nc ncat netcat telnet tftp ftp ssh socat traceroute tracert",
+		takesNumber:  "sleep timeout chmod expr",
+		takesAnyWord: "echo printf",
+		needsOptionOrPath: "cmd powershell pwsh certutil bitsadmin mshta regsvr32 rundll32 wmic cscript wscript reg schtasks net net1 sc taskkill zsh dash ksh csh busybox " +
 			"awk sed grep find xargs tar dd kill killall pkill mkfifo mknod mkdir chown crontab useradd passwd sudo su nohup openssl node lua java cd ip " +
 			"iptables systemctl tee which eval exec set rev sort scp shutdown start df " +
 			"time strace flock gcc gdb regedit iwr iex irm invoke-webrequest invoke-expression invoke-restmethod get-content start-process start-sleep",
@@ -44,42 +46,46 @@ var programs = func() map[string]program {
 }()
 
 var (
-	commandNames = words("cmd command exec execute shell cmdline commandline syscmd")
-	// hostileArguments make a command an attack wherever it stands.
+	commandParamNames = wordSet("cmd command exec execute shell cmdline commandline syscmd")
+	// hostileArguments make a command an attack in any part of a request.
 	hostileArguments = []string{
-		"/etc/passwd", "/etc/shadow", "/dev/tcp/", "/dev/udp/", "|sh", "| sh", "|bash", "| bash", "-e /bin/", "-e cmd", "-urlcache", " -enc ", " -encodedcommand ",
+		"/etc/passwd", "/etc/shadow", "/dev/tcp/", "/dev/udp/", "|sh", "| sh",
+		"|bash", "| bash", "-e /bin/", "-e cmd", "-urlcache", " -enc ", " -encodedcommand ",
 		"downloadstring", "win.ini", " /add", "whoami", "${ifs}", "$ifs",
 	}
 )
 
-func takesCommand(name string) bool {
-	return len(name) >= 3 && oneOf(name[0]|0x20, "ces") && named(name, commandNames)
+func isCommandParam(name string) bool {
+	return len(name) >= 3 && oneOf(name[0]|0x20, "ces") && isNameIn(name, commandParamNames)
 }
 
-// call is a command as a shell reads it.
-type call struct {
-	kind      program
-	disguised bool   // written with quotes, variables or wildcards that a shell removes, or by its whole path
-	argued    bool   // it has arguments that only a command has
-	rest      string // what follows the name
-	name      string // as it was written
+// shellCall is a command as a shell would parse it.
+type shellCall struct {
+	traits         programTraits
+	disguised      bool   // written with quotes, variables or wildcards that a shell removes, or with its full path
+	hasCommandArgs bool   // has arguments that only a command would have
+	rest           string // the text after the name
+	name           string // as written
 }
 
-func (c *Checker) command() Hit {
-	s := c.low
+// checkCommand detects shell command injection: a value that is a command, or one that appends a command after a
+// separator.
+func (c *Checker) checkCommand() Hit {
+	s := c.lower
 	if c.Marks&Brace != 0 && strings.HasPrefix(s, "() {") && strings.Contains(s, "}") {
 		return Hit{Form: formShellshock}
 	}
 	if i := strings.Index(s, "<!--#exec"); i >= 0 && strings.Contains(window(s, i, 24), "=") {
 		return Hit{Form: formWholeCommand, At: i}
 	}
-	// The last are options that make git, ssh and tar run a command.
-	if startsAny(s, "$shell -c", "${shell} -c", "$0 -c", "--upload-pack=", "-oproxycommand=", "--checkpoint-action=exec", "--open-files-in-pager=", "ext::sh ") {
-		return Hit{Form: formWholeCommand, Doubtful: named(c.Name, freeText)}
+	// The later prefixes are options that make git, ssh and tar run a command.
+	if hasAnyPrefix(s, "$shell -c", "${shell} -c", "$0 -c", "--upload-pack=",
+		"-oproxycommand=", "--checkpoint-action=exec", "--open-files-in-pager=", "ext::sh ") {
+		return Hit{Form: formWholeCommand, Doubtful: isNameIn(c.Name, freeTextParams)}
 	}
 	if c.Place != Path {
-		if k := readCall(s); k.kind != 0 {
-			if h, decided := c.wholeCommand(k); decided {
+		if call := parseShellCall(s); call.traits != 0 {
+			if h, decided := c.checkWholeCommand(call); decided {
 				return h
 			}
 		}
@@ -87,29 +93,41 @@ func (c *Checker) command() Hit {
 	if c.Marks&(Separator|Paren) == 0 {
 		return Hit{}
 	}
+	return c.findChainedCommand()
+}
+
+// findChainedCommand looks for a command after a shell separator or inside a substitution. A sure hit wins over a
+// doubtful one.
+func (c *Checker) findChainedCommand() Hit {
+	s := c.lower
 	var doubtful Hit
 	for i := 0; i < len(s); i++ {
 		from := i
 		switch b := s[i]; {
-		case (b == '$' || b == '<') && at(s, i+1) == '(', (b == '|' || b == '&') && at(s, i+1) == b:
+		case (b == '$' || b == '<') && byteAt(s, i+1) == '(', (b == '|' || b == '&') && byteAt(s, i+1) == b:
 			i++
 		case b == ';' && endsEntity(s, i):
 			continue
 		case b == ';' || b == '|' || b == '&' || b == '`':
+		// Any other byte is no separator. A line feed is one only early in the value, with no space before it.
 		case b != '\n' || i > 64 || strings.Contains(s[:i], " "):
 			continue
 		}
-		if s[i] == ';' && c.Place != Cookie && spliced(window(s, i+1, 32)) && strings.Contains(window(s, max(0, i-32), min(i, 32)), "=") {
+		if s[i] == ';' && c.Place != Cookie && isSplicedFromVariables(window(s, i+1, 32)) &&
+			strings.Contains(window(s, max(0, i-32), min(i, 32)), "=") {
 			return Hit{Form: formChained, At: from}
 		}
-		k := readCall(window(s, i+1, 256))
-		if k.kind == 0 {
-			if k.name != "" && gap(k.rest) > 0 && hasAny(window(k.rest, 0, 32), " /etc/passwd", " /etc/shadow", "}/etc/", " /bin/sh", " /bin/bash") { // any program will do
+		call := parseShellCall(window(s, i+1, 256))
+		if call.traits == 0 {
+			// these arguments are hostile with any program
+			if call.name != "" && shellSpaceLen(call.rest) > 0 &&
+				containsAny(window(call.rest, 0, 32), " /etc/passwd", " /etc/shadow", "}/etc/", " /bin/sh",
+					" /bin/bash") {
 				return Hit{Form: formChained, At: from}
 			}
 			continue
 		}
-		if h := c.chained(k, from, s[from:i+1]); h.found() && !h.Doubtful {
+		if h := c.checkChainedCommand(call, from, s[from:i+1]); h.found() && !h.Doubtful {
 			return h
 		} else if h.found() {
 			doubtful = h
@@ -118,84 +136,112 @@ func (c *Checker) command() Hit {
 	return doubtful
 }
 
-// spliced tells whether a command is put together from variables: a=who;b=ami;$a$b
-func spliced(s string) bool {
-	end := skip(s, 1, letter)
-	return at(s, 0) == '$' && end > 1 && at(s, end) == '$' && letter(at(s, end+1))
+// isSplicedFromVariables reports whether a command is assembled from variables, as in a=who;b=ami;$a$b.
+func isSplicedFromVariables(s string) bool {
+	end := skipWhile(s, 1, isLetter)
+	return byteAt(s, 0) == '$' && end > 1 && byteAt(s, end) == '$' && isLetter(byteAt(s, end+1))
 }
 
+// endsEntity reports whether the semicolon at the given index ends an HTML entity, such as &amp;.
 func endsEntity(s string, semicolon int) bool {
-	lead := s[max(0, semicolon-7):semicolon]
-	i := strings.LastIndexByte(lead, '&')
-	return i >= 0 && allOf(strings.TrimPrefix(lead[i+1:], "#"), wordByte)
+	prefix := s[max(0, semicolon-7):semicolon]
+	i := strings.LastIndexByte(prefix, '&')
+	return i >= 0 && allOf(strings.TrimPrefix(prefix[i+1:], "#"), isWordByte)
 }
 
-// wholeCommand judges a value that is a command line from its start. Tools for operators send those, and people search for them.
-func (c *Checker) wholeCommand(k call) (h Hit, decided bool) {
-	h = Hit{Form: formWholeCommand, Doubtful: named(c.Name, freeText)}
-	bare := strings.TrimSpace(k.rest) == ""
+// checkWholeCommand checks a value that is a command line from its first byte. Operations tools send such values, and
+// users search for them, so it counts only in a command parameter, with hostile arguments, in disguise, or if it runs
+// an interpreter. decided is false if the caller should still look for chained commands.
+func (c *Checker) checkWholeCommand(call shellCall) (h Hit, decided bool) {
+	h = Hit{Form: formWholeCommand, Doubtful: isNameIn(c.Name, freeTextParams)}
+	bare := strings.TrimSpace(call.rest) == ""
 	switch {
-	case takesCommand(c.Name) && (k.argued || bare && (k.kind&telling != 0 || k.disguised || k.name == "id")):
-	case k.argued && indexAny(c.low, hostileArguments) >= 0:
-	case k.argued && (k.disguised && !strings.HasPrefix(k.name, "/") || strings.HasPrefix(k.rest, " /c ") || k.interprets()):
+	// Each empty case is a hit.
+	case isCommandParam(c.Name) &&
+		(call.hasCommandArgs || bare && (call.traits&distinctiveName != 0 || call.disguised || call.name == "id")):
+	case call.hasCommandArgs && indexAny(c.lower, hostileArguments) >= 0:
+	case call.hasCommandArgs &&
+		(call.disguised && !strings.HasPrefix(call.name, "/") || strings.HasPrefix(call.rest, " /c ") ||
+			call.runsInterpreter()):
 	default:
-		return Hit{}, k.argued && named(c.Name, freeText)
+		return Hit{}, call.hasCommandArgs && isNameIn(c.Name, freeTextParams)
 	}
 	return h, true
 }
 
-// interprets tells whether a command hands script to an interpreter, or is PowerShell's way to fetch some.
-func (k *call) interprets() bool {
-	name := k.name[strings.LastIndexByte(k.name, '/')+1:]
-	return startsAny(name, "iex", "invoke-") || (strings.HasSuffix(name, "sh") || startsAny(name, "python", "perl", "php", "ruby")) && startsAny(k.rest, " -c ", " -i", " -e ", " -r ")
+// runsInterpreter reports whether a command passes a script to an interpreter, or is a PowerShell command that fetches
+// one.
+func (s *shellCall) runsInterpreter() bool {
+	name := s.name[strings.LastIndexByte(s.name, '/')+1:]
+	return hasAnyPrefix(name, "iex", "invoke-") ||
+		(strings.HasSuffix(name, "sh") || hasAnyPrefix(name, "python", "perl", "php", "ruby")) &&
+			hasAnyPrefix(s.rest, " -c ", " -i", " -e ", " -r ")
 }
 
-// chained judges a command behind the separator at from.
-func (c *Checker) chained(k call, from int, separator string) Hit {
-	h, lead := Hit{Form: formChained, At: from}, c.low[:from]
-	rest := strings.TrimLeft(k.rest, " ")
-	ends := strings.Trim(rest, " ;|&#'\"\r\n\x00/") == "" || rest[0] == '#' && len(rest) < 16
+// checkChainedCommand checks a command that follows the separator at index from. It counts if it has typical arguments,
+// if it needs none and ends there, or if it echoes a scanner's marker.
+func (c *Checker) checkChainedCommand(call shellCall, from int, separator string) Hit {
+	h := Hit{Form: formChained, At: from}
+	prefix := c.lower[:from]
+	rest := strings.TrimLeft(call.rest, " ")
+	commandEnds := strings.Trim(rest, " ;|&#'\"\r\n\x00/") == "" || rest[0] == '#' && len(rest) < 16
 	if separator == "`" || separator[len(separator)-1] == '(' {
 		closer := ")"
 		if separator == "`" {
 			closer = separator
 		}
-		// SQL quotes names in the same way: `id`.
-		if h.Form = formSubstitution; !strings.Contains(k.rest, closer) || separator == "`" && !k.argued && hasAny(c.low, "`,", "`=", "` =", "`.", ".`", "select ", " by ") {
+		// SQL also quotes names with backquotes, as in `id`.
+		h.Form = formSubstitution
+		if !strings.Contains(call.rest, closer) ||
+			separator == "`" && !call.hasCommandArgs &&
+				containsAny(c.lower, "`,", "`=", "` =", "`.", ".`", "select ", " by ") {
 			return Hit{}
 		}
-		ends = strings.HasPrefix(rest, closer)
-		if ends && (k.kind&alone != 0 || k.disguised) || separator == "$(" && letter(at(k.name, 0)) && gap(k.rest) > 0 && oneOf(at(rest, 0), `'"`) {
+		commandEnds = strings.HasPrefix(rest, closer)
+		if commandEnds && (call.traits&needsNoArgument != 0 || call.disguised) ||
+			separator == "$(" && isLetter(byteAt(call.name, 0)) && shellSpaceLen(call.rest) > 0 &&
+				oneOf(byteAt(rest, 0), `'"`) {
 			return h
 		}
 	}
 	switch {
-	case k.argued:
-		if k.name == "sleep" {
-			h.Delay = seconds(rest[:skip(rest, 0, digit)])
+	case call.hasCommandArgs:
+		if call.name == "sleep" {
+			h.Delay = parseSeconds(rest[:skipWhile(rest, 0, isDigit)])
 		}
-	case k.kind&telling != 0 && (ends || separator != "|" && oneOf(rest[0], ";|&>")), k.disguised && k.kind&alone != 0 && ends:
-	case k.kind&alone != 0 && (ends || separator != "|" && separator != "\n" && len(rest) > 1 && oneOf(rest[0], ";|&") && readCall(strings.TrimLeft(rest, ";|&")).kind != 0):
-		// Lists of fields look the same: name|id.
-		last := lead[strings.LastIndexAny(lead, ";|&,=")+1:]
-		listed := allOf(last, func(c byte) bool { return letter(c) || c == '_' }) && len(separator) == 1 && at(c.low, from+1) != ' ' && k.name != "ls"
-		h.Doubtful = listed || strings.Count(lead, separator) > 1 || separator == "&" && strings.Contains(lead, "=") || c.Place == Header && k.name == "id" && strings.Contains(lead, " ")
-	case k.kind&onWords != 0 && len(rest) < len(k.rest) && len(lead) < 40 && !strings.Contains(strings.TrimSpace(lead), " ") && separator != "\n" && echoed(rest):
+	// The name is no ordinary word, or is disguised, and the command ends here. This is a sure hit.
+	case call.traits&distinctiveName != 0 && (commandEnds || separator != "|" && oneOf(rest[0], ";|&>")),
+		call.disguised && call.traits&needsNoArgument != 0 && commandEnds:
+	// The name is also an ordinary word, such as id. It must end the value or be followed by another command.
+	case call.traits&needsNoArgument != 0 &&
+		(commandEnds ||
+			separator != "|" && separator != "\n" && len(rest) > 1 && oneOf(rest[0], ";|&") &&
+				parseShellCall(strings.TrimLeft(rest, ";|&")).traits != 0):
+		// Field lists such as name|id look the same.
+		previousField := prefix[strings.LastIndexAny(prefix, ";|&,=")+1:]
+		listed := allOf(previousField, func(c byte) bool { return isLetter(c) || c == '_' }) && len(separator) == 1 &&
+			byteAt(c.lower, from+1) != ' ' && call.name != "ls"
+		h.Doubtful = listed || strings.Count(prefix, separator) > 1 ||
+			separator == "&" && strings.Contains(prefix, "=") ||
+			c.Place == Header && call.name == "id" && strings.Contains(prefix, " ")
+	// echo or printf prints a scanner's marker after a short value without spaces.
+	case call.traits&takesAnyWord != 0 && len(rest) < len(call.rest) && len(prefix) < 40 &&
+		!strings.Contains(strings.TrimSpace(prefix), " ") && separator != "\n" && isEchoMarker(rest):
 	default:
 		return Hit{}
 	}
 	return h
 }
 
-// echoed tells whether the argument of echo is one word, as the marker of a scanner is.
-func echoed(argument string) bool {
-	n := skip(argument, 0, wordByte)
+// isEchoMarker reports whether the argument of echo is a single word, like the markers that scanners print.
+func isEchoMarker(argument string) bool {
+	n := skipWhile(argument, 0, isWordByte)
 	rest := strings.TrimLeft(argument[n:], " ")
 	return n >= 3 && (rest == "" || oneOf(rest[0], ";|&#>$`)"))
 }
 
-// gap returns the length of what a shell takes for white space at the start of s.
-func gap(s string) int {
+// shellSpaceLen returns the length of the prefix of s that a shell treats as white space.
+func shellSpaceLen(s string) int {
 	for i := 0; ; {
 		switch rest := s[i:]; {
 		case rest == "":
@@ -208,7 +254,8 @@ func gap(s string) int {
 			i += max(5, strings.IndexByte(window(rest, 0, 12), '}')+1)
 		case strings.HasPrefix(rest, "$ifs"):
 			i += 4
-		case i > 0 && digit(at(rest, 1)) && s[i-1] != ' ':
+		// This is the empty $9 in $IFS$9.
+		case i > 0 && isDigit(byteAt(rest, 1)) && s[i-1] != ' ':
 			i += 2
 		default:
 			return i
@@ -216,104 +263,142 @@ func gap(s string) int {
 	}
 }
 
-// readCall reads the name of a program at the start of s, without what a shell removes from it.
-func readCall(s string) (k call) {
-	i := gap(s)
-	braces := at(s, i) == '{'
-	if braces || at(s, i) == '(' {
-		i += 1 + gap(s[i+1:])
+// parseShellCall parses the program name at the start of s, ignoring the characters that a shell removes from it.
+func parseShellCall(s string) (call shellCall) {
+	i := shellSpaceLen(s)
+	braces := byteAt(s, i) == '{'
+	if braces || byteAt(s, i) == '(' {
+		i += 1 + shellSpaceLen(s[i+1:])
 	}
 	var name [48]byte
 	begin, n := i, 0
 scan:
 	for ; i < len(s); i++ {
 		switch b := s[i]; {
+		// A shell removes quotes and escapes. Inside a name, as in wh'o'ami, they are a disguise.
 		case oneOf(b, `'"\^`):
-			k.disguised = k.disguised || n > 0 && letter(at(s, skip(s, i, func(c byte) bool { return oneOf(c, `'"\^`) })))
-		case b == '$' && gap(s[i:]) == 0 && (oneOf(at(s, i+1), "@*") || digit(at(s, i+1))):
-			i, k.disguised = i+1, true
-		case b == '$' && gap(s[i:]) == 0 && oneOf(at(s, i+1), "{(") && strings.ContainsAny(window(s, i, 8), "})"):
-			i, k.disguised = i+strings.IndexAny(s[i:], "})"), true
-		case blank(b) || oneOf(b, "$<>;|&)`#") || b == ',' && braces:
+			call.disguised = call.disguised ||
+				n > 0 && isLetter(byteAt(s, skipWhile(s, i, func(c byte) bool { return oneOf(c, `'"\^`) })))
+		case b == '$' && isPositionalParameter(s, i):
+			i = i + 1
+			call.disguised = true
+		// Skip a short expansion inside the name, such as ${x} or $().
+		case b == '$' && shellSpaceLen(s[i:]) == 0 && oneOf(byteAt(s, i+1), "{(") &&
+			strings.ContainsAny(window(s, i, 8), "})"):
+			i = i + strings.IndexAny(s[i:], "})")
+			call.disguised = true
+		case isBlank(b) || oneOf(b, "$<>;|&)`#") || b == ',' && braces:
 			break scan
-		case n == len(name) || !wordByte(b) && !oneOf(b, "/.?*:[]-"):
-			return call{}
+		case n == len(name) || !isWordByte(b) && !oneOf(b, "/.?*:[]-"):
+			return shellCall{}
 		default:
 			name[n] = b
 			n++
 		}
 	}
-	k.name, k.rest = s[begin:i], s[i:]
+	call.name = s[begin:i]
+	call.rest = s[i:]
 	base := name[:n]
-	if whole := view(base); n > 0 && name[0] == '/' {
-		cut := strings.LastIndexByte(whole, '/')
-		if cut > 1 && strings.ContainsAny(whole[:cut], "?*") && allOf(whole, func(c byte) bool { return letter(c) || oneOf(c, "/?*") }) && at(k.rest, gap(k.rest)) == '/' {
-			k.kind = known
-		} else if !strings.HasSuffix(whole[:cut], "bin") {
-			return call{}
+	// Strip the directory. It must end in "bin", contain "system32", or use wildcards as in /???/c?t /etc/passwd.
+	if path := unsafeString(base); n > 0 && name[0] == '/' {
+		cut := strings.LastIndexByte(path, '/')
+		if cut > 1 && strings.ContainsAny(path[:cut], "?*") &&
+			allOf(path, func(c byte) bool { return isLetter(c) || oneOf(c, "/?*") }) &&
+			byteAt(call.rest, shellSpaceLen(call.rest)) == '/' {
+			call.traits = needsOptionOrPath
+		} else if !strings.HasSuffix(path[:cut], "bin") {
+			return shellCall{}
 		}
-		base, k.disguised = base[cut+1:], true
-	} else if cut := strings.Index(whole, "system32"); cut >= 0 {
-		base, k.disguised = base[cut+8:], true
+		base = base[cut+1:]
+		call.disguised = true
+	} else if cut := strings.Index(path, "system32"); cut >= 0 {
+		base = base[cut+8:]
+		call.disguised = true
 	}
-	if k.kind |= programs[strings.TrimSuffix(strings.TrimPrefix(view(base), "/"), ".exe")]; k.kind != 0 {
-		k.argued = k.arguments(braces)
+	call.traits |= programs[strings.TrimSuffix(strings.TrimPrefix(unsafeString(base), "/"), ".exe")]
+	if call.traits != 0 {
+		call.hasCommandArgs = call.looksLikeCommandArgs(braces)
 	}
-	return k
+	return call
 }
 
-// arguments tells whether the first argument is one that a command has and a sentence has not.
-func (k *call) arguments(braces bool) bool {
-	n := gap(k.rest)
-	if braces && at(k.rest, 0) == ',' {
+// isPositionalParameter reports whether the dollar sign at i begins $1, $@ or $*, which expand to nothing inside a
+// name.
+func isPositionalParameter(s string, i int) bool {
+	next := byteAt(s, i+1)
+	return shellSpaceLen(s[i:]) == 0 && (oneOf(next, "@*") || isDigit(next))
+}
+
+// looksLikeCommandArgs reports whether the first argument is typical of a command rather than of a sentence.
+func (s *shellCall) looksLikeCommandArgs(braces bool) bool {
+	n := shellSpaceLen(s.rest)
+	if braces && byteAt(s.rest, 0) == ',' {
 		n = 1
 	}
-	a := k.rest[n:]
-	if oneOf(at(a, 0), "<>") {
-		if strings.HasPrefix(a, "<<<") {
+	args := s.rest[n:]
+	// A redirection counts if it is a here-string or names an absolute path.
+	if oneOf(byteAt(args, 0), "<>") {
+		if strings.HasPrefix(args, "<<<") {
 			return true
 		}
-		a = strings.TrimLeft(a, "<>& ")
-		return at(a, 0) == '/' && strings.Count(window(a, 0, 12), "/") > 1
+		args = strings.TrimLeft(args, "<>& ")
+		return byteAt(args, 0) == '/' && strings.Count(window(args, 0, 12), "/") > 1
 	}
-	if n == 0 || a == "" {
+	if n == 0 || args == "" {
 		return false
 	}
-	if strings.Contains(k.rest[:n], "$") || k.disguised && k.name[0] == '/' && letter(a[0]) && programs[a[:skip(a, 0, letter)]] != 0 {
-		k.disguised = true
+	// Either $IFS replaces the space, or a program given by its full path runs another known program.
+	if strings.Contains(s.rest[:n], "$") ||
+		s.disguised && s.name[0] == '/' && isLetter(args[0]) && programs[args[:skipWhile(args, 0, isLetter)]] != 0 {
+		s.disguised = true
 		return true
 	}
-	quoted := oneOf(a[0], `'"`)
-	a = strings.TrimLeft(a, `'"`)
-	end := skip(a, 0, func(c byte) bool { return !blank(c) && !oneOf(c, ";|&`)'\"}#>") })
-	word, after := a[:end], strings.TrimLeft(a[end:], " ")
-	last := after == "" || !letter(after[0]) && after[0] < 0x80
-	if k.kind&onHosts != 0 {
+	quoted := oneOf(args[0], `'"`)
+	args = strings.TrimLeft(args, `'"`)
+	end := skipWhile(args, 0, func(c byte) bool { return !isBlank(c) && !oneOf(c, ";|&`)'\"}#>") })
+	word := args[:end]
+	after := strings.TrimLeft(args[end:], " ")
+	noWordFollows := after == "" || !isLetter(after[0]) && after[0] < 0x80
+	if s.traits&takesHost != 0 {
 		word, _, _ = strings.Cut(word, "/")
 	}
 	dot := strings.LastIndexByte(word, '.')
-	dotted := dot >= 0 && len(word)-dot > 2 && len(word)-dot < 9 && allOf(word[dot+1:], letter)
+	// dotted means that the word ends like a file name or a domain.
+	dotted := dot >= 0 && len(word)-dot > 2 && len(word)-dot < 9 && allOf(word[dot+1:], isLetter)
 	switch {
-	case at(a, 0) == '-':
-		return letter(at(a, 1)) || digit(at(a, 1)) && k.kind&onFiles != 0 || at(a, 1) == '-' && letter(at(a, 2))
-	case at(a, 0) == '/':
+	// Options, paths and URLs are typical of any command. The later cases depend on the kind of argument that the
+	// program takes.
+	case byteAt(args, 0) == '-':
+		return isLetter(byteAt(args, 1)) || isDigit(byteAt(args, 1)) && s.traits&takesFile != 0 ||
+			byteAt(args, 1) == '-' && isLetter(byteAt(args, 2))
+	case byteAt(args, 0) == '/':
 		return end > 1 || after == ""
-	case startsAny(a, "./", "../", "~/", "$(", "`", `c:\`, "c:/", `\\`, `..\`, "%temp%", "%windir%", "%systemroot%", "http://", "https://", "ftp://"):
-		return k.kind != onWords || a[0] != 'h'
-	case programs[word]&telling != 0 && last, programs[word] != 0 && (k.name == "busybox" || k.name == "sudo" || k.name == "nohup"), k.name == "iex" && at(a, 0) == '(':
+	case hasAnyPrefix(args, "./", "../", "~/", "$(", "`", `c:\`, "c:/", `\\`, `..\`, "%temp%", "%windir%",
+		"%systemroot%",
+		"http://", "https://", "ftp://"):
+		return s.traits != takesAnyWord || args[0] != 'h'
+	case programs[word]&distinctiveName != 0 && noWordFollows,
+		programs[word] != 0 && (s.name == "busybox" || s.name == "sudo" || s.name == "nohup"),
+		s.name == "iex" && byteAt(args, 0) == '(':
 		return true
-	case k.kind&onHosts != 0:
-		return dotted && last || strings.Count(word, ".") == 3 && digit(word[0]) || word == "localhost" || strings.Contains(word, "$(") || dot > 0 && at(a, end) == '`'
-	case k.kind&onNumber != 0 && allOf(word, digit):
-		return last
-	case k.kind&onWords != 0:
-		return hasAny(window(a, 0, 200), ">/", "> /") || hasAny(window(a, 0, 200), ">", "|base64", "| base64", "|sh", "|md5sum", "$((") && (quoted || last) || a != "" && a[0] == '$' && letter(at(a, 1))
-	case strings.HasPrefix(k.name, "net"):
-		return last && (word == "user" || word == "localgroup" || word == "view") || strings.Contains(after, "/add")
-	case k.name == "ps" || k.name == "ip" || k.name == "reg" || k.name == "wmic":
-		return word == "aux" || word == "addr" && last || word == "query" && strings.HasPrefix(after, "hk") || k.name == "wmic"
-	case strings.HasPrefix(k.name, "powershell"):
+	case s.traits&takesHost != 0:
+		return dotted && noWordFollows || strings.Count(word, ".") == 3 && isDigit(word[0]) || word == "localhost" ||
+			strings.Contains(word, "$(") || dot > 0 && byteAt(args, end) == '`'
+	case s.traits&takesNumber != 0 && allOf(word, isDigit):
+		return noWordFollows
+	case s.traits&takesAnyWord != 0:
+		return containsAny(window(args, 0, 200), ">/", "> /") ||
+			containsAny(window(args, 0, 200), ">", "|base64", "| base64", "|sh", "|md5sum", "$((") &&
+				(quoted || noWordFollows) ||
+			args != "" && args[0] == '$' && isLetter(byteAt(args, 1))
+	case strings.HasPrefix(s.name, "net"):
+		return noWordFollows && (word == "user" || word == "localgroup" || word == "view") ||
+			strings.Contains(after, "/add")
+	case s.name == "ps" || s.name == "ip" || s.name == "reg" || s.name == "wmic":
+		return word == "aux" || word == "addr" && noWordFollows || word == "query" && strings.HasPrefix(after, "hk") ||
+			s.name == "wmic"
+	case strings.HasPrefix(s.name, "powershell"):
 		return word == "iex" || strings.Contains(word, "-") || strings.Contains(word, "(")
 	}
-	return k.kind&onFiles != 0 && dotted && last
+	return s.traits&takesFile != 0 && dotted && noWordFollows
 }

@@ -1,4 +1,4 @@
-// Command generate makes of dictionary.yaml the names of fields as constants, and docs/fields.md.
+// Command generate reads dictionary.yaml and writes the field name constants and docs/fields.md.
 package main
 
 import (
@@ -22,26 +22,26 @@ type field struct {
 
 func main() {
 	if err := run(); err != nil {
-		panic(err) // go generate shows it and stops
+		panic(err) // go generate prints it and stops
 	}
 }
 
 func run() error {
-	list, err := read("dictionary.yaml")
+	list, err := readDictionary("dictionary.yaml")
 	if err != nil {
 		return err
 	}
-	code, err := constants(list)
+	code, err := generateCode(list)
 	if err != nil {
 		return err
 	}
 	if err := os.WriteFile("names_gen.go", code, 0o644); err != nil {
 		return err
 	}
-	return os.WriteFile("../../docs/fields.md", []byte(page(list)), 0o644)
+	return os.WriteFile("../../docs/fields.md", []byte(generateDocs(list)), 0o644)
 }
 
-func read(path string) ([]field, error) {
+func readDictionary(path string) ([]field, error) {
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return nil, err
@@ -69,21 +69,35 @@ func read(path string) ([]field, error) {
 	return list, nil
 }
 
-// typeNames are the constants of package event by the dictionary's types. Never written.
+// typeNames maps the dictionary's types to constants of package event. Read-only.
 var typeNames = map[string]string{
-	"text": "TypeText", "int": "TypeInt", "uint": "TypeUint", "float": "TypeFloat", "bool": "TypeBool", "time": "TypeTime", "ip": "TypeIP", "mac": "TypeMAC",
+	"text":  "TypeText",
+	"int":   "TypeInt",
+	"uint":  "TypeUint",
+	"float": "TypeFloat",
+	"bool":  "TypeBool",
+	"time":  "TypeTime",
+	"ip":    "TypeIP",
+	"mac":   "TypeMAC",
 }
 
-// secretNames are the same of secrets. Never written.
-var secretNames = map[string]string{"credential": "SecretCredential", "person": "SecretPerson", "account": "SecretAccount", "excerpt": "SecretExcerpt"}
+// secretNames maps the dictionary's secret categories to constants of package event. Read-only.
+var secretNames = map[string]string{
+	"credential": "SecretCredential",
+	"person":     "SecretPerson",
+	"account":    "SecretAccount",
+	"excerpt":    "SecretExcerpt",
+}
 
-// constants writes one constant a field, and the tables that find them.
-func constants(list []field) ([]byte, error) {
+// generateCode returns Go source with one constant per field, and the lookup tables.
+func generateCode(list []field) ([]byte, error) {
 	var code, names, kinds, secrets, aliases strings.Builder
-	code.WriteString("// Code generated from dictionary.yaml by generate; DO NOT EDIT.\n\npackage event\n\n// Names of fields; docs/fields.md says what they mean.\nconst (\n\t_ Name = iota\n")
+	code.WriteString("// Code generated from dictionary.yaml by generate; DO NOT EDIT.\n\npackage event\n\n// Names of " +
+		"fields; docs/fields.md says what they mean.\nconst (\n\t_ Name = iota\n")
 	seen := map[string]string{}
 	for _, f := range list {
-		c := constant(f.name)
+		c := constantName(f.name)
+		// Both the constant name and the alias, if there is one, must be unique.
 		for _, key := range []string{c, "alias " + f.Alias} {
 			if other, ok := seen[key]; ok && key != "alias " {
 				return nil, fmt.Errorf("%s and %s would both be %s", other, f.name, key)
@@ -102,15 +116,23 @@ func constants(list []field) ([]byte, error) {
 			fmt.Fprintf(&aliases, "\t%q: %s,\n", f.Alias, c)
 		}
 	}
-	fmt.Fprintf(&code, ")\n\n// names are the texts by number. Never written.\nvar names = [...]string{\n%s}\n\n// kinds are the types of values by number, where they are not one text. Never written.\nvar kinds = [len(names)]kind{\n%s}\n\n// secrets are what fields tell of people, by number. Never written.\nvar secrets = [len(names)]Secret{\n%s}\n\n// aliases are the numbers by what Windows and Sigma rules call a field. Never written.\nvar aliases = map[string]Name{\n%s}\n", &names, &kinds, &secrets, &aliases)
+	fmt.Fprintf(&code,
+		")\n\n// names are the texts by number. Never written.\nvar names = [...]string{\n%s}\n\n// kinds "+
+			"are the types of values by number, where they are not one text. Never written.\nvar kinds = "+
+			"[len(names)]kind{\n%s}\n\n// secrets are what fields tell of people, by number. Never written.\n"+
+			"var secrets = [len(names)]Secret{\n%s}\n\n// aliases are the numbers by what Windows and Sigma "+
+			"rules call a field. Never written.\nvar aliases = map[string]Name{\n%s}\n",
+		&names, &kinds, &secrets, &aliases)
 	return format.Source([]byte(code.String()))
 }
 
-// constant is the name of a field in Go: source.ip is SourceIP, fengsui.db.user is DBUser.
-func constant(name string) string {
+// constantName returns the Go name of a field: source.ip is SourceIP, and fengsui.db.user is DBUser.
+func constantName(name string) string {
 	var b strings.Builder
-	for _, word := range strings.FieldsFunc(strings.TrimPrefix(name, "fengsui."), func(r rune) bool { return r == '.' || r == '_' }) {
-		if known, ok := spelling[word]; ok {
+	for _, word := range strings.FieldsFunc(strings.TrimPrefix(name, "fengsui."), func(r rune) bool {
+		return r == '.' || r == '_'
+	}) {
+		if known, ok := initialisms[word]; ok {
 			b.WriteString(known)
 		} else {
 			b.WriteString(strings.ToUpper(word[:1]) + word[1:])
@@ -119,8 +141,8 @@ func constant(name string) string {
 	return b.String()
 }
 
-// spelling has the words that are not just begun with a capital. Never written.
-var spelling = func() map[string]string {
+// initialisms holds the words that need more than an initial capital. Read-only.
+var initialisms = func() map[string]string {
 	m := map[string]string{"ttls": "TTLs", "ids": "IDs", "websocket": "WebSocket"}
 	for _, w := range strings.Fields(`ack alpn as asn cve cyu db dcerpc dhcp dht dnp3 dns enip ftp guid hassh http http2 iana icmp icmpv6 id ike imap
 		ip irc ja3 ja3s ja4 krb5 ldap mac md5 mime mqtt nat nfs ntlm ntp os pdu pop3 prf qos quic rdp rfb rpc sha1 sha256 sid sip sm2 sm3 smb smtp
@@ -130,31 +152,35 @@ var spelling = func() map[string]string {
 	return m
 }()
 
-// page is what a person reads.
-func page(list []field) string {
+// generateDocs returns the Markdown reference of the fields.
+func generateDocs(list []field) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, `# Fields
 
-Every event, whether a flow, a transaction, a line of a log or an alert, has these names: those of the Elastic Common Schema 8.17 where it has the field, and names under `+"`fengsui.`"+` for the rest. Bytes and nanoseconds are the units.
-This page is made from [dictionary.yaml](../capture/event/dictionary.yaml) by `+"`make generate`"+`. An event can have other names as well: those of its sender.
+Every event, whether a flow, a transaction, a line of a log or an alert, has these names: those of the Elastic Common Schema 8.17 where it has the field, and names under `+
+		"`fengsui.`"+` for the rest. Bytes and nanoseconds are the units.
+This page is made from [dictionary.yaml](../capture/event/dictionary.yaml) by `+
+		"`make generate`"+`. An event can have other names as well: those of its sender.
 
-Each event also has `+"`@timestamp`"+` (when it happened), `+"`event.dataset`"+` (what it is: flow, http, dns, …), `+"`event.sequence`"+` (its number on the node that took it), `+"`event.severity`"+` (0 none, 1 低危, 2 中危, 3 高危, 4 危急) and, when it was not seen live, `+"`event.ingested`"+`.
+Each event also has `+"`@timestamp`"+` (when it happened), `+"`event.dataset`"+` (what it is: flow, http, dns, …), `+
+		"`event.sequence`"+` (its number on the node that took it), `+
+		"`event.severity`"+` (0 none, 1 低危, 2 中危, 3 高危, 4 危急) and, when it was not seen live, `+"`event.ingested`"+`.
 
 | name | type | what |
 |---|---|---|
 `)
 	for _, f := range list {
-		kind, means := f.Type, f.Means
+		kind, description := f.Type, f.Means
 		if f.List {
 			kind += ", list"
 		}
 		if f.Secret != "" {
-			means = strings.TrimSpace(means + " (secret: " + f.Secret + ")")
+			description = strings.TrimSpace(description + " (secret: " + f.Secret + ")")
 		}
 		if f.Alias != "" {
-			means = strings.TrimSpace(means + " (Windows and Sigma: " + f.Alias + ")")
+			description = strings.TrimSpace(description + " (Windows and Sigma: " + f.Alias + ")")
 		}
-		fmt.Fprintf(&b, "| %s | %s | %s |\n", f.name, kind, strings.ReplaceAll(means, "|", "\\|"))
+		fmt.Fprintf(&b, "| %s | %s | %s |\n", f.name, kind, strings.ReplaceAll(description, "|", "\\|"))
 	}
 	return b.String()
 }

@@ -18,22 +18,25 @@ import (
 // Config is the input for agents. There is one at most.
 type Config struct {
 	Tokens string // file with a token a line, and the name of its host; "" = enrolled hosts only
-	// Streams hands every stream that an agent opens to handle, until ctx ends. Whoever owns the secure port sets it.
+	// Streams calls handle for every stream that an agent opens, until ctx ends. It is set by the owner of the secure
+	// port.
 	Streams func(ctx context.Context, handle Handler) error
 
 	mu      sync.RWMutex
 	running logs.Intake
 }
 
-// Handler serves one stream. proved is called when the agent has shown its token.
-type Handler func(ctx context.Context, conn net.Conn, proved func()) error
+// Handler serves one stream. It calls its last argument once the agent has presented a valid token.
+type Handler func(ctx context.Context, conn net.Conn, onAuthenticated func()) error
 
 // New returns the default.
 func New() *Config { return &Config{} }
 
 // Settings implements logs.Input.
 func (c *Config) Settings() []logs.Setting {
-	return []logs.Setting{{Name: "tokens_file", Doc: "who may send: a token and the name of its host a line", To: &c.Tokens, File: true}}
+	return []logs.Setting{
+		{Name: "tokens_file", Doc: "who may send: a token and the name of its host a line", To: &c.Tokens, File: true},
+	}
 }
 
 // Check implements logs.Input.
@@ -42,20 +45,20 @@ func (c *Config) Check() string { return "" }
 // Run implements logs.Input.
 func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	if c.Streams == nil {
-		return errors.New("agents come through the secure port of a node, and this is none")
+		return errors.New("agents connect through a node's secure port, and there is none here")
 	}
-	known, err := hosts(c.Tokens)
+	known, err := loadTokens(c.Tokens)
 	if err != nil {
 		return err
 	}
 	c.setRunning(in)
 	defer c.setRunning(nil)
-	return c.Streams(ctx, func(ctx context.Context, conn net.Conn, proved func()) error {
+	return c.Streams(ctx, func(ctx context.Context, conn net.Conn, onAuthenticated func()) error {
 		return serve(ctx, in, conn, func(token []byte) (string, bool) {
 			sum := sha256.Sum256(token)
 			for digest, name := range known {
 				if subtle.ConstantTimeCompare(digest[:], sum[:]) == 1 {
-					proved()
+					onAuthenticated()
 					return name, true
 				}
 			}
@@ -64,8 +67,8 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	})
 }
 
-// hosts maps the digests of tokens to the names of their hosts.
-func hosts(path string) (map[[32]byte]string, error) {
+// loadTokens reads the token file and maps the digest of each token to its host name.
+func loadTokens(path string) (map[[32]byte]string, error) {
 	if path == "" {
 		return nil, nil
 	}
@@ -81,8 +84,9 @@ func hosts(path string) (map[[32]byte]string, error) {
 		if token == "" || token[0] == '#' {
 			continue
 		}
-		if name = strings.TrimSpace(name); name == "" {
-			return nil, fmt.Errorf("%s: a token has no host: write its name behind it", path)
+		name = strings.TrimSpace(name)
+		if name == "" {
+			return nil, fmt.Errorf("%s: a token has no host: write the host name after it", path)
 		}
 		out[sha256.Sum256([]byte(token))] = name
 	}

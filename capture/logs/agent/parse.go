@@ -12,14 +12,14 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Bounds of what an agent may send at once.
+// Size limits of an agent's token and of one batch.
 const (
-	tokenMax  = 256
-	packedMax = 16 << 20
-	textMax   = 64 << 20
+	tokenMax             = 256
+	maxCompressedBytes   = 16 << 20
+	maxDecompressedBytes = 64 << 20
 )
 
-// AppendToken appends how an agent begins.
+// AppendToken appends the token message with which an agent's stream begins.
 func AppendToken(dst []byte, token string) []byte {
 	return append(binary.BigEndian.AppendUint16(dst, uint16(len(token))), token...)
 }
@@ -31,7 +31,7 @@ func readToken(r io.Reader) ([]byte, error) {
 	}
 	n := binary.BigEndian.Uint16(head[:])
 	if n == 0 || n > tokenMax {
-		return nil, errors.New("an agent's token has no possible length")
+		return nil, errors.New("an agent's token has an invalid length")
 	}
 	token := make([]byte, n)
 	_, err := io.ReadFull(r, token)
@@ -39,7 +39,7 @@ func readToken(r io.Reader) ([]byte, error) {
 }
 
 // AppendEvents appends a batch as agents send it. text is working memory, returned for the next call.
-func AppendEvents(dst, text []byte, b *event.Batch) (out, again []byte) {
+func AppendEvents(dst, text []byte, b *event.Batch) (out, scratch []byte) {
 	text = text[:0]
 	var e event.Event
 	for i := range b.Len() {
@@ -59,14 +59,14 @@ func readEvents(r io.Reader) ([]byte, error) {
 		return nil, err
 	}
 	n := binary.BigEndian.Uint32(head[:])
-	if n > packedMax {
+	if n > maxCompressedBytes {
 		return nil, fmt.Errorf("%d packed bytes are too many", n)
 	}
 	packed, err := io.ReadAll(io.LimitReader(r, int64(n)))
 	if err != nil || len(packed) < int(n) {
 		return nil, errors.Join(io.ErrUnexpectedEOF, err)
 	}
-	if size, err := s2.DecodedLen(packed); err != nil || size > textMax {
+	if size, err := s2.DecodedLen(packed); err != nil || size > maxDecompressedBytes {
 		return nil, errors.New("the events cannot be unpacked")
 	}
 	text, err := s2.Decode(nil, packed)
@@ -76,18 +76,24 @@ func readEvents(r io.Reader) ([]byte, error) {
 	return text, nil
 }
 
-// read makes an event of a line. Its sender is a file or journal of the agent's host; what else only a node may say is taken away.
-func read(r *event.Reader, e *event.Event, line []byte, from *logs.Sender) error {
+// parseEvent parses a line into e. It keeps the sender field, which names a file or journal on the agent's host, and
+// the raw bytes, and removes the other fields that only a node may set.
+func parseEvent(r *event.Reader, e *event.Event, line []byte, from *logs.Sender) error {
 	if err := r.Object(e, line); err != nil {
 		return err
 	}
-	e.Kind, e.Class, e.Severity, e.Sequence, e.Ingest = from.Kind, event.ClassLog, event.SeverityNone, 0, 0
-	file, raw := e.Text(event.Sender), e.Text(event.Raw)
-	e.Disown()
+	e.Kind = from.Kind
+	e.Class = event.ClassLog
+	e.Severity = event.SeverityNone
+	e.Sequence = 0
+	e.Ingest = 0
+	file := e.Text(event.Sender)
+	raw := e.Text(event.Raw)
+	e.RemoveReservedFields()
 	e.Str(event.Sender, file)
 	e.Str(event.Raw, raw)
-	e.Remove(event.HostName) // a host speaks only for itself
+	e.Remove(event.HostName) // an agent may not claim another host's name
 	e.Str(event.HostName, from.Name)
-	nameSource(e)
+	setSigmaLogsource(e)
 	return nil
 }

@@ -14,21 +14,22 @@ import (
 	"fengsui/capture/logs"
 )
 
-// ErrToken is what an agent hears whose token is not known: nothing, and the end of the stream.
+// ErrToken means that an agent's token is unknown. The agent gets no reply, only the end of the stream.
 var ErrToken = errors.New("the agent's token is not known")
 
-// serve takes what one agent sends.
-func serve(ctx context.Context, in logs.Intake, conn net.Conn, who func(token []byte) (string, bool)) error {
+// serve authenticates one agent and stores the batches that it sends.
+func serve(ctx context.Context, in logs.Intake, conn net.Conn, authenticate func(token []byte) (string, bool)) error {
 	token, err := readToken(conn)
 	if err != nil {
 		return err
 	}
-	host, known := who(token)
+	host, known := authenticate(token)
 	if !known {
 		in.Sender("(unknown)", netip.Addr{}).Malformed("token", nil, time.Now())
 		return ErrToken
 	}
-	from, out := in.Sender(host, netip.Addr{}), in.Open(logs.Wait)
+	from := in.Sender(host, netip.Addr{})
+	out := in.Open(logs.Wait)
 	var r event.Reader
 	for {
 		text, err := readEvents(conn)
@@ -39,7 +40,7 @@ func serve(ctx context.Context, in logs.Intake, conn net.Conn, who func(token []
 			from.Malformed("events", []byte(err.Error()), time.Now())
 			return err
 		}
-		if err := store(&r, out, from, text); err != nil {
+		if err := storeBatch(&r, out, from, text); err != nil {
 			return err
 		}
 		if err := out.Commit(ctx); err != nil {
@@ -51,18 +52,18 @@ func serve(ctx context.Context, in logs.Intake, conn net.Conn, who func(token []
 	}
 }
 
-// store takes the lines of one batch.
-func store(r *event.Reader, out logs.Out, from *logs.Sender, text []byte) error {
+// storeBatch passes the events of one batch to out.
+func storeBatch(r *event.Reader, out logs.Out, from *logs.Sender, text []byte) error {
 	for line := range bytes.SplitSeq(text, []byte("\n")) {
 		if len(line) == 0 {
 			continue
 		}
-		var wrong error
+		var parseErr error
 		err := out.Event(from, func(e *event.Event) error {
-			wrong = read(r, e, line, from)
-			return wrong
+			parseErr = parseEvent(r, e, line, from)
+			return parseErr
 		})
-		if wrong != nil {
+		if parseErr != nil {
 			from.Malformed("event", line, time.Now())
 		} else if err != nil {
 			return err

@@ -11,7 +11,7 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Config is an input of one journal.
+// Config is an input that reads one systemd journal.
 type Config struct {
 	Directory string   // "" = this machine's
 	Units     []string // none = all
@@ -25,24 +25,34 @@ func New() *Config { return &Config{Start: "beginning", program: "journalctl"} }
 // Settings implements logs.Input.
 func (c *Config) Settings() []logs.Setting {
 	return []logs.Setting{
-		{Name: "directory", Doc: "of the journal; left out: this machine's", To: &c.Directory, Check: func(s string) string {
-			if !filepath.IsAbs(s) {
-				return "is no whole path; begin with /"
-			}
-			return ""
-		}},
+		{
+			Name: "directory",
+			Doc:  "of the journal; left out: this machine's",
+			To:   &c.Directory,
+			Check: func(s string) string {
+				if !filepath.IsAbs(s) {
+					return "is no whole path; begin with /"
+				}
+				return ""
+			},
+		},
 		{Name: "units", Doc: "services to read; left out: all", To: &c.Units, Check: func(s string) string {
 			if s == "" || s[0] == '-' {
 				return "is no service; write such as sshd.service"
 			}
 			return ""
 		}},
-		{Name: "start", Doc: "beginning or end: where reading begins when the input is new", To: &c.Start, Check: func(s string) string {
-			if s != "beginning" && s != "end" {
-				return "is not one of beginning, end"
-			}
-			return ""
-		}},
+		{
+			Name: "start",
+			Doc:  "beginning or end: where reading begins when the input is new",
+			To:   &c.Start,
+			Check: func(s string) string {
+				if s != "beginning" && s != "end" {
+					return "is not one of beginning, end"
+				}
+				return ""
+			},
+		},
 	}
 }
 
@@ -51,7 +61,7 @@ func (c *Config) Check() string { return "" }
 
 const positionKey = "cursor"
 
-// arguments say where to begin.
+// arguments returns the journalctl arguments, resuming after cursor if it is set.
 func (c *Config) arguments(cursor string) []string {
 	args := []string{"--output=json", "--follow", "--quiet", "--all"}
 	if c.Directory != "" {
@@ -82,16 +92,16 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	if err != nil {
 		return fmt.Errorf("read the journal: %w", err)
 	}
-	var said tailBuffer
-	cmd.Stderr = &said
+	var stderr tailBuffer
+	cmd.Stderr = &stderr
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("read the journal: %w; is systemd installed?", err)
 	}
-	err = entries(ctx, in, out)
+	err = readEntries(ctx, in, out)
 	ended := ctx.Err() != nil
 	cancel()
 	if wait := cmd.Wait(); !ended && errors.Is(err, io.EOF) {
-		return fmt.Errorf("journalctl has ended: %w: %s", wait, said)
+		return fmt.Errorf("journalctl has ended: %w: %s", wait, stderr)
 	}
 	if ended {
 		return nil
@@ -99,7 +109,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	return err
 }
 
-// tailBuffer keeps the end of what a program said.
+// tailBuffer keeps the last 512 bytes written to it.
 type tailBuffer []byte
 
 func (b *tailBuffer) Write(p []byte) (int, error) {

@@ -14,7 +14,7 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Config is an input of topics.
+// Config is an input that reads Kafka topics.
 type Config struct {
 	Brokers  []string
 	Topics   []string
@@ -22,13 +22,14 @@ type Config struct {
 	Start    string // beginning or end, where the group has no position
 	TLS      bool
 	User     string
-	Password string // file
+	Password string // path of the password file
 	Login    string // plain, scram-sha-256, scram-sha-512
 }
 
 // New returns the default.
 func New() *Config { return &Config{Group: "fengsui", Start: "beginning", Login: "scram-sha-512"} }
 
+// notEmpty checks a setting. Like all such checks, it returns the problem, or "" if the value is valid.
 func notEmpty(s string) string {
 	if strings.TrimSpace(s) == "" {
 		return "is empty; give a value or remove the key"
@@ -52,12 +53,27 @@ func (c *Config) Settings() []logs.Setting {
 	return []logs.Setting{
 		{Name: "brokers", Doc: "some of the cluster's servers, host:port", To: &c.Brokers, Check: logs.CheckReach},
 		{Name: "topics", Doc: "what to read", To: &c.Topics, Check: notEmpty},
-		{Name: "group", Doc: "consumer group; the nodes of a site share topics if they have one", To: &c.Group, Check: notEmpty},
-		{Name: "start", Doc: "beginning or end: where a new group begins", To: &c.Start, Check: oneOf("beginning", "end")},
+		{
+			Name:  "group",
+			Doc:   "consumer group; the nodes of a site share topics if they have one",
+			To:    &c.Group,
+			Check: notEmpty,
+		},
+		{
+			Name:  "start",
+			Doc:   "beginning or end: where a new group begins",
+			To:    &c.Start,
+			Check: oneOf("beginning", "end"),
+		},
 		{Name: "tls", Doc: "the cluster speaks TLS", To: &c.TLS},
 		{Name: "user", Doc: "to log in as; left out: no login", To: &c.User, Check: notEmpty},
 		{Name: "password_file", Doc: "of that user", To: &c.Password, File: true},
-		{Name: "login", Doc: "plain, scram-sha-256 or scram-sha-512", To: &c.Login, Check: oneOf("plain", "scram-sha-256", "scram-sha-512")},
+		{
+			Name:  "login",
+			Doc:   "plain, scram-sha-256 or scram-sha-512",
+			To:    &c.Login,
+			Check: oneOf("plain", "scram-sha-256", "scram-sha-512"),
+		},
 	}
 }
 
@@ -74,7 +90,7 @@ func (c *Config) Check() string {
 	return ""
 }
 
-// options are the settings in the library's words.
+// options converts the settings to options of the Kafka client.
 func (c *Config) options() ([]kgo.Opt, error) {
 	start := kgo.NewOffset().AtStart()
 	if c.Start == "end" {
@@ -82,7 +98,8 @@ func (c *Config) options() ([]kgo.Opt, error) {
 	}
 	out := []kgo.Opt{
 		kgo.SeedBrokers(c.Brokers...), kgo.ConsumeTopics(c.Topics...), kgo.ConsumerGroup(c.Group),
-		kgo.ConsumeStartOffset(start), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), // after an expired position, all that is left
+		// if the offset has expired, read all remaining records
+		kgo.ConsumeStartOffset(start), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
 		kgo.DisableAutoCommit(), kgo.BlockRebalanceOnPoll(), kgo.FetchMaxBytes(fetchBytes), kgo.ClientID("fengsui"),
 	}
 	if c.TLS {

@@ -19,14 +19,15 @@ import (
 	"github.com/ulikunitz/xz"
 )
 
-// Limits of unpacking.
+// These are the limits on unpacking.
 const (
-	depthMax  = 4         // archives and compressions inside each other
-	memoryMax = 128 << 20 // a zstd window, or a zip file that comes as a stream
+	depthMax  = 4         // nesting depth of archives and compression formats
+	memoryMax = 128 << 20 // bytes for a zstd window, or for a zip file that is read from a stream
 )
 
-// Packing names the compression or archive format of a file that begins with head; "" is none. It needs 512 bytes, if the file has them.
-func Packing(head []byte) string {
+// ArchiveFormat returns the name of the compression or archive format of a file that begins with head, or "" if there
+// is none. head must hold the first 512 bytes, or all of a shorter file.
+func ArchiveFormat(head []byte) string {
 	has := func(at int, magic string) bool { return len(head) >= at && bytes.HasPrefix(head[at:], []byte(magic)) }
 	switch {
 	case has(0, "\x1f\x8b"):
@@ -35,6 +36,7 @@ func Packing(head []byte) string {
 		return "bzip2"
 	case has(0, "\xfd7zXZ"):
 		return "xz"
+	// The second form is a skippable frame, with which a zstd stream may begin.
 	case has(0, "\x28\xb5\x2f\xfd"), has(1, "\x2a\x4d\x18") && head[0]&0xf0 == 0x50:
 		return "zstd"
 	case has(0, "\x04\x22\x4d\x18"), has(0, "\x02\x21\x4c\x18"):
@@ -47,30 +49,32 @@ func Packing(head []byte) string {
 	return ""
 }
 
-// Archive yields the decompressed files in a stream. A stream that is no archive is one file without a name.
+// Archive iterates over the decompressed files in a stream. A stream that is not an archive yields one file without a
+// name.
 type Archive struct {
-	levels []level
+	levels []archiveLevel
 }
 
-// level yields the members of one open archive.
-type level struct {
+// archiveLevel iterates over the members of one open archive.
+type archiveLevel struct {
 	depth int
 	next  func() (string, io.Reader, error)
 }
 
-// NewArchive reads nothing yet.
+// NewArchive returns an Archive for r. It does not read from r until the first call of Next.
 func NewArchive(r io.Reader) *Archive {
-	given := false
-	return &Archive{[]level{{next: func() (string, io.Reader, error) {
-		if given {
+	returned := false
+	return &Archive{[]archiveLevel{{next: func() (string, io.Reader, error) {
+		if returned {
 			return "", nil, io.EOF
 		}
-		given = true
+		returned = true
 		return "", r, nil
 	}}}}
 }
 
-// Next returns the next file, which can be read until the next call, and io.EOF after the last.
+// Next returns the name and content of the next file, or io.EOF after the last one. The content can be read until the
+// next call.
 func (a *Archive) Next() (string, io.Reader, error) {
 	for len(a.levels) > 0 {
 		top := a.levels[len(a.levels)-1]
@@ -83,7 +87,7 @@ func (a *Archive) Next() (string, io.Reader, error) {
 			r, err = a.unwrap(r, top.depth)
 		}
 		if err != nil {
-			return "", nil, named(name, err)
+			return "", nil, wrapMemberError(name, err)
 		}
 		if r != nil {
 			return name, r, nil
@@ -92,7 +96,7 @@ func (a *Archive) Next() (string, io.Reader, error) {
 	return "", nil, io.EOF
 }
 
-// unwrap decompresses r. If that gives an archive, it opens a level and returns nil.
+// unwrap decompresses r. If the result is an archive, it pushes an archiveLevel and returns a nil reader.
 func (a *Archive) unwrap(r io.Reader, depth int) (io.Reader, error) {
 	for ; ; depth++ {
 		b := bufio.NewReaderSize(r, readBytes)
@@ -100,7 +104,7 @@ func (a *Archive) unwrap(r io.Reader, depth int) (io.Reader, error) {
 		if err != nil && !errors.Is(err, io.EOF) {
 			return nil, err
 		}
-		format := Packing(head)
+		format := ArchiveFormat(head)
 		if format == "" {
 			return b, nil
 		}
@@ -118,10 +122,10 @@ func (a *Archive) unwrap(r io.Reader, depth int) (io.Reader, error) {
 			r, err = decompress(format, b)
 		}
 		if err != nil {
-			return nil, damaged(format, err)
+			return nil, wrapDamaged(format, err)
 		}
 		if next != nil {
-			a.levels = append(a.levels, level{depth + 1, next})
+			a.levels = append(a.levels, archiveLevel{depth + 1, next})
 			return nil, nil
 		}
 	}
@@ -143,29 +147,31 @@ func decompress(format string, src io.Reader) (r io.Reader, err error) {
 	if err != nil {
 		return nil, err
 	}
-	return &checked{r: r, format: format}, nil
+	return &stickyErrorReader{r: r, format: format}, nil
 }
 
-// checked names the format in the errors of a decompressor, and repeats the last: bufio.Reader.Peek hands an error out only once.
-type checked struct {
+// stickyErrorReader adds the format name to the errors of a decompressor. It returns the last error on every later
+// read, because bufio.Reader.Peek returns an error only once.
+type stickyErrorReader struct {
 	r      io.Reader
 	format string
 	err    error
 }
 
-func (c *checked) Read(p []byte) (n int, err error) {
-	if c.err == nil {
-		if n, c.err = c.r.Read(p); c.err != nil && !errors.Is(c.err, io.EOF) {
-			c.err = damaged(c.format, c.err)
+func (r *stickyErrorReader) Read(p []byte) (n int, err error) {
+	if r.err == nil {
+		n, r.err = r.r.Read(p)
+		if r.err != nil && !errors.Is(r.err, io.EOF) {
+			r.err = wrapDamaged(r.format, r.err)
 		}
 	}
-	return n, c.err
+	return n, r.err
 }
 
 // ErrDamaged marks an archive that is incomplete or damaged.
 var ErrDamaged = errors.New("incomplete or damaged")
 
-func damaged(format string, err error) error {
+func wrapDamaged(format string, err error) error {
 	if errors.Is(err, ErrDamaged) || errors.Is(err, ErrUnreadable) {
 		return err
 	}
@@ -175,8 +181,8 @@ func damaged(format string, err error) error {
 	return fmt.Errorf("the %s file is %w: %w", format, ErrDamaged, err)
 }
 
-// resourceFork tells the metadata that macOS adds to archives.
-func resourceFork(name string) bool { return strings.HasPrefix(path.Base(name), "._") }
+// isResourceFork reports whether name is a metadata file that macOS adds to archives.
+func isResourceFork(name string) bool { return strings.HasPrefix(path.Base(name), "._") }
 
 func tarMembers(src io.Reader) func() (string, io.Reader, error) {
 	t := tar.NewReader(src)
@@ -184,60 +190,65 @@ func tarMembers(src io.Reader) func() (string, io.Reader, error) {
 		for {
 			h, err := t.Next()
 			if errors.Is(err, io.EOF) {
-				if _, err = io.Copy(io.Discard, src); err == nil { // the checksum of a compression comes last
+				// read to the end, where a compressed stream has its checksum
+				if _, err = io.Copy(io.Discard, src); err == nil {
 					return "", nil, io.EOF
 				}
 			}
 			if err != nil {
-				return "", nil, damaged("tar", err)
+				return "", nil, wrapDamaged("tar", err)
 			}
-			if h.FileInfo().Mode().IsRegular() && h.Size > 0 && !resourceFork(h.Name) {
-				return h.Name, &checked{r: t, format: "tar"}, nil
+			if h.FileInfo().Mode().IsRegular() && h.Size > 0 && !isResourceFork(h.Name) {
+				return h.Name, &stickyErrorReader{r: t, format: "tar"}, nil
 			}
 		}
 	}
 }
 
-// zipMembers reads in place if the source allows it: the directory of a zip file is at its end.
+// zipMembers returns an iterator over the files of a zip archive. The zip directory is at the end, so it reads in place
+// if the source allows random access, and loads the archive into memory otherwise.
 func zipMembers(source, buffered io.Reader) (func() (string, io.Reader, error), error) {
-	whole, _ := source.(interface {
+	randomAccess, _ := source.(interface {
 		io.ReaderAt
 		Size() int64
 	})
 	if f, ok := source.(*os.File); ok {
 		if info, err := f.Stat(); err == nil && info.Mode().IsRegular() {
-			whole = io.NewSectionReader(f, 0, info.Size())
+			randomAccess = io.NewSectionReader(f, 0, info.Size())
 		}
 	}
-	if whole == nil {
+	if randomAccess == nil {
 		b, err := io.ReadAll(io.LimitReader(buffered, memoryMax+1))
 		if err != nil {
 			return nil, err
 		}
 		if len(b) > memoryMax {
-			return nil, fmt.Errorf("%w: it is a zip file of more than %d MiB in a stream; unpack it first", ErrUnreadable, memoryMax>>20)
+			return nil, fmt.Errorf("%w: it is a zip file of more than %d MiB in a stream; unpack it first",
+				ErrUnreadable, memoryMax>>20)
 		}
-		whole = bytes.NewReader(b)
+		randomAccess = bytes.NewReader(b)
 	}
-	z, err := zip.NewReader(whole, whole.Size())
+	z, err := zip.NewReader(randomAccess, randomAccess.Size())
 	if err != nil {
-		return nil, damaged("zip", err)
+		return nil, wrapDamaged("zip", err)
 	}
 	files := z.File
 	return func() (string, io.Reader, error) {
 		for len(files) > 0 {
 			f := files[0]
-			if files = files[1:]; !f.Mode().IsRegular() || resourceFork(f.Name) {
+			files = files[1:]
+			if !f.Mode().IsRegular() || isResourceFork(f.Name) {
 				continue
 			}
+			// Bit 0 marks an encrypted member.
 			if f.Flags&1 != 0 {
 				return f.Name, nil, fmt.Errorf("%w: it is encrypted; unpack it first", ErrUnreadable)
 			}
 			r, err := f.Open()
 			if err != nil {
-				return f.Name, nil, damaged("zip", err)
+				return f.Name, nil, wrapDamaged("zip", err)
 			}
-			return f.Name, &checked{r: r, format: "zip"}, nil
+			return f.Name, &stickyErrorReader{r: r, format: "zip"}, nil
 		}
 		return "", nil, io.EOF
 	}, nil

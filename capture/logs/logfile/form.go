@@ -13,7 +13,7 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// HeadBytes is how much of a file's beginning Detect wants.
+// HeadBytes is the number of leading bytes of a file that Detect needs.
 const HeadBytes = 1024
 
 // ErrUnreadable marks a file that is not text.
@@ -21,15 +21,16 @@ var ErrUnreadable = errors.New("not a text log")
 
 var errEVTX = fmt.Errorf("%w: it is a Windows EVTX file; export it as XML", ErrUnreadable)
 
-// Form is how a file is written. The zero value is lines of UTF-8, or of another encoding that includes ASCII.
+// Form is the encoding and record format of a file. The zero value means lines in UTF-8 or another ASCII-compatible
+// encoding.
 type Form struct {
-	wide, big bool // UTF-16, and its byte order
-	xml       bool // Windows events
-	cr        bool // a carriage return alone ends a line; in a file with line feeds it is part of the line
+	isUTF16, bigEndian bool // encoding and byte order
+	xml                bool // Windows events exported as XML
+	bareCR             bool // a carriage return alone ends a line; in a file with line feeds it is part of the line
 }
 
 var (
-	binaries = []struct{ magic, what string }{
+	binaryFormats = []struct{ magic, what string }{
 		{"7z\xbc\xaf\x27\x1c", "a 7z archive; unpack it first"},
 		{"Rar!\x1a\x07", "a RAR archive; unpack it first"},
 		{"\x1f\x9d", "packed with compress (.Z); unpack it first"},
@@ -45,15 +46,16 @@ var (
 	windowsXML = regexp.MustCompile(`^[\s\x00\x{feff}]*(?:<\?xml[^>]*>\s*$|(?:<\?xml[^>]*>\s*|<!--(?s:.*?)-->\s*)*(?:<\w+>\s*)?<Events?[\s>/])`)
 )
 
-// Hole returns how many NUL bytes b begins with, rounded down so that UTF-16 stays aligned.
-func Hole(b []byte) int { return (len(b) - len(bytes.TrimLeft(b, "\x00"))) &^ 1 }
+// LeadingNULs returns the number of leading NUL bytes in b, rounded down to an even number so that UTF-16 stays
+// aligned.
+func LeadingNULs(b []byte) int { return (len(b) - len(bytes.TrimLeft(b, "\x00"))) &^ 1 }
 
-// Detect finds the form of a file from its first HeadBytes after any Hole.
+// Detect determines the Form of a file from its first HeadBytes bytes after any leading NUL bytes.
 func Detect(head []byte) (Form, error) {
 	if bytes.HasPrefix(head, []byte("ElfFile\x00")) {
 		return Form{}, errEVTX
 	}
-	for _, b := range binaries {
+	for _, b := range binaryFormats {
 		if bytes.HasPrefix(head, []byte(b.magic)) {
 			return Form{}, fmt.Errorf("%w: it is %s", ErrUnreadable, b.what)
 		}
@@ -63,36 +65,42 @@ func Detect(head []byte) (Form, error) {
 	if isBinary(text) {
 		return Form{}, fmt.Errorf("%w: it holds binary data", ErrUnreadable)
 	}
-	f.xml, f.cr = windowsXML.Match(text), bytes.IndexByte(bytes.TrimLeft(text, "\n"), '\n') < 0
+	f.xml = windowsXML.Match(text)
+	f.bareCR = bytes.IndexByte(bytes.TrimLeft(text, "\n"), '\n') < 0
 	return f, nil
 }
 
-// encodingOf knows UTF-16 without a byte order mark by two ASCII characters in a row, which every time stamp and CRLF has.
+// encodingOf detects UTF-16. Without a byte order mark, it looks for two consecutive ASCII characters, which every
+// timestamp and CRLF has.
 func encodingOf(head []byte) Form {
 	if bytes.HasPrefix(head, []byte("\xff\xfe")) || bytes.HasPrefix(head, []byte("\xfe\xff")) {
-		return Form{wide: true, big: head[0] == 0xfe}
+		return Form{isUTF16: true, bigEndian: head[0] == 0xfe}
 	}
-	ascii := func(low, high byte) bool {
+	isASCIIUnit := func(low, high byte) bool {
 		return high == 0 && (low >= ' ' && low < 0x7f || low == '\r' || low == '\n')
 	}
 	little, big := 0, 0
 	for b := head; len(b) >= 4; b = b[2:] {
-		if ascii(b[0], b[1]) && ascii(b[2], b[3]) {
+		if isASCIIUnit(b[0], b[1]) && isASCIIUnit(b[2], b[3]) {
 			little++
 		}
-		if ascii(b[1], b[0]) && ascii(b[3], b[2]) {
+		if isASCIIUnit(b[1], b[0]) && isASCIIUnit(b[3], b[2]) {
 			big++
 		}
 	}
+	// UTF-16 requires more than one such pair per 64 bytes.
 	if max(little, big)*64 <= len(bytes.TrimRight(head, "\x00")) {
 		return Form{}
 	}
-	return Form{wide: true, big: big > little}
+	return Form{isUTF16: true, bigEndian: big > little}
 }
 
-// isBinary tells data by its control characters, or by short fields between NUL bytes, as in wtmp. Separators and terminal colours are text.
+// isBinary reports whether text is binary data: it has many control characters, or short fields between NUL bytes, as
+// in wtmp. Separators and terminal colour codes count as text.
 func isBinary(text []byte) bool {
-	controls, fields, filled := 0, 0, 0
+	controls := 0
+	fields := 0
+	nonNUL := 0
 	for i, c := range text {
 		if c == 0 {
 			if i > 0 && text[i-1] != 0 && text[i-1] != '\n' {
@@ -100,40 +108,43 @@ func isBinary(text []byte) bool {
 			}
 			continue
 		}
-		if filled++; c > 1 && c < 7 || c > '\r' && c < 0x1b {
+		nonNUL++
+		if c > 1 && c < 7 || c > '\r' && c < 0x1b {
 			controls++
 		}
 	}
-	return controls >= 4 && controls*32 > filled || fields >= 4 && filled < fields*12 && bytes.Contains(text, []byte{0, 0})
+	return controls >= 4 && controls*32 > nonNUL ||
+		fields >= 4 && nonNUL < fields*12 && bytes.Contains(text, []byte{0, 0})
 }
 
-func (f Form) width() int {
-	if f.wide {
+func (f Form) unitSize() int {
+	if f.isUTF16 {
 		return 2
 	}
 	return 1
 }
 
-// unit returns the byte or the UTF-16 unit at b[i].
-func (f Form) unit(b []byte, i int) rune {
+// codeUnitAt returns the byte or the UTF-16 code unit at b[i].
+func (f Form) codeUnitAt(b []byte, i int) rune {
 	switch {
-	case !f.wide:
+	case !f.isUTF16:
 		return rune(b[i])
-	case f.big:
+	case f.bigEndian:
 		return rune(b[i])<<8 | rune(b[i+1])
 	}
 	return rune(b[i+1])<<8 | rune(b[i])
 }
 
-// decode appends b to dst, UTF-16 as UTF-8.
+// decode appends b to dst, converting UTF-16 to UTF-8.
 func (f Form) decode(dst, b []byte) []byte {
-	if !f.wide {
+	if !f.isUTF16 {
 		return append(dst, b...)
 	}
 	for i := 0; i+1 < len(b); i += 2 {
-		r := f.unit(b, i)
+		r := f.codeUnitAt(b, i)
 		if utf16.IsSurrogate(r) && i+3 < len(b) {
-			if r = utf16.DecodeRune(r, f.unit(b, i+2)); r != utf8.RuneError {
+			r = utf16.DecodeRune(r, f.codeUnitAt(b, i+2))
+			if r != utf8.RuneError {
 				i += 2
 			}
 		}
@@ -142,14 +153,14 @@ func (f Form) decode(dst, b []byte) []byte {
 	return dst
 }
 
-// text is decode for a stream; it drops the byte order mark.
-func (f Form) text(r io.Reader) io.Reader {
+// newTextReader is the streaming form of decode. It also drops the byte order mark.
+func (f Form) newTextReader(r io.Reader) io.Reader {
 	var plain transform.Transformer = transform.Nop
-	if f.wide {
-		plain = unicode.UTF16(unicode.Endianness(!f.big), unicode.IgnoreBOM).NewDecoder()
+	if f.isUTF16 {
+		plain = unicode.UTF16(unicode.Endianness(!f.bigEndian), unicode.IgnoreBOM).NewDecoder()
 	}
 	return transform.NewReader(r, unicode.BOMOverride(plain))
 }
 
-// Align rounds an offset up to the beginning of a UTF-16 unit.
-func (f Form) Align(offset int64) int64 { return offset + offset%int64(f.width()) }
+// Align rounds an offset up to a code unit boundary.
+func (f Form) Align(offset int64) int64 { return offset + offset%int64(f.unitSize()) }

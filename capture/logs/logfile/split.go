@@ -9,16 +9,18 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Splitter finds records in the bytes of a file. It counts in those bytes, whatever the encoding, so reading can resume behind any record.
+// Splitter splits the bytes of a file into records. It counts the file's raw bytes, whatever the encoding, so reading
+// can resume after any record.
 type Splitter struct {
 	Form Form
-	// First matches the first line of a record that has several; nil makes each line a record.
+	// First matches the first line of a multi-line record. If it is nil, each line is a record.
 	First *regexp.Regexp
-	// Quiet says that the writer has paused: a record of several lines is complete without the first line of the next.
+	// Quiet is set when the writer has paused. A multi-line record is then complete without the first line of the next
+	// record.
 	Quiet bool
-	// Max is the length at which records are cut; 0 is logs.FrameMax.
+	// Max is the length at which records are truncated; 0 means logs.FrameMax.
 	Max int
-	// Skip is set while the rest of a cut record is dropped. It belongs to the position.
+	// Skip is set while the rest of a truncated record is being dropped. It is part of the read position.
 	Skip bool
 
 	text, line []byte
@@ -30,108 +32,120 @@ const (
 	tagMax   = 1024
 )
 
-// Split returns how many bytes of data it has used, and the record in them, if any, which is good until the next call. 0 asks for more data. ended
-// says that there is none.
-func (s *Splitter) Split(data []byte, ended bool) (n int, record []byte, cut bool) {
-	w := s.Form.width()
-	if len(data) < w && ended {
+// Split returns the number of bytes of data that it consumed, the record in them, if any, and whether the record was
+// truncated. The record is valid until the next call. If n is 0, Split needs more data. atEOF is true if no more data
+// will follow.
+func (s *Splitter) Split(data []byte, atEOF bool) (n int, record []byte, cut bool) {
+	unitSize := s.Form.unitSize()
+	if len(data) < unitSize && atEOF {
 		return len(data), nil, false
 	}
-	if data = data[:len(data)/w*w]; len(data) == 0 {
+	data = data[:len(data)/unitSize*unitSize]
+	if len(data) == 0 {
 		return 0, nil, false
 	}
 	if s.Skip {
-		return s.skip(data, ended), nil, false
+		return s.skipRest(data, atEOF), nil, false
 	}
-	if n = s.blank(data); n > 0 {
+	n = s.separatorLen(data)
+	if n > 0 {
 		return n, nil, false
 	}
-	most := cmp.Or(s.Max, logs.FrameMax)
-	var whole, element bool
+	maxLen := cmp.Or(s.Max, logs.FrameMax)
+	var complete, isEvent bool
 	if s.Form.xml {
-		if n = s.wrapper(data); n > 0 {
+		n = s.wrapperLen(data)
+		if n > 0 {
 			return n, nil, false
 		}
-		element = s.opens(data, "<Event")
+		isEvent = s.startsWithTag(data, "<Event")
 	}
-	if element {
-		n, whole = s.element(data)
-	} else if n, whole = s.lineEnd(data); whole && s.First != nil && !s.Form.xml {
-		n, whole = s.together(data, n, most*w, ended)
+	if isEvent {
+		n, complete = s.elementEnd(data)
+	} else if n, complete = s.lineEnd(data); complete && s.First != nil && !s.Form.xml {
+		n, complete = s.multilineEnd(data, n, maxLen*unitSize, atEOF)
 	}
-	if whole = whole || ended; !whole && n <= (most+len(eventEnd))*w {
+	complete = complete || atEOF
+	// Wait for more data, unless the unfinished record is already too long. In that case it is returned truncated, and
+	// Skip drops the rest.
+	if !complete && n <= (maxLen+len(eventEnd))*unitSize {
 		return 0, nil, false
 	}
 	record = data[:n]
-	if s.Form.wide || element {
+	if s.Form.isUTF16 || isEvent {
 		s.text = s.Form.decode(s.text[:0], record)
 		record = s.text
 	}
-	if element {
-		s.line = oneLine(s.line[:0], record)
+	if isEvent {
+		s.line = appendAsOneLine(s.line[:0], record)
 		record = s.line
 	}
-	if s.Skip = !whole; s.Skip && element {
-		n -= len(eventEnd) * w // the end tag may have begun
+	s.Skip = !complete
+	if s.Skip && isEvent {
+		n -= len(eventEnd) * unitSize // the data may end inside the end tag
 	}
-	record, cut = limit(bytes.TrimRight(record, "\r\n\x00"), most)
+	record, cut = truncateRecord(bytes.TrimRight(record, "\r\n\x00"), maxLen)
 	return n, record, cut || s.Skip
 }
 
-// limit cuts a record, but not inside a character of UTF-8.
-func limit(record []byte, most int) ([]byte, bool) {
-	if len(record) <= most {
+// truncateRecord cuts record to at most maxLen bytes without splitting a UTF-8 character, and reports whether it was
+// cut.
+func truncateRecord(record []byte, maxLen int) ([]byte, bool) {
+	if len(record) <= maxLen {
 		return record, false
 	}
-	for n := most; n > max(0, most-utf8.UTFMax); n-- {
+	for n := maxLen; n > max(0, maxLen-utf8.UTFMax); n-- {
 		if utf8.RuneStart(record[n]) && utf8.Valid(record[:n]) {
 			return record[:n], true
 		}
 	}
-	return record[:most], true
+	return record[:maxLen], true
 }
 
-// blank returns the length of what stands between records.
-func (s *Splitter) blank(data []byte) (n int) {
-	if !s.Form.wide && bytes.HasPrefix(data, []byte(bom)) {
+// separatorLen returns the length of the record separators at the start of data.
+func (s *Splitter) separatorLen(data []byte) (n int) {
+	if !s.Form.isUTF16 && bytes.HasPrefix(data, []byte(bom)) {
 		return len(bom)
 	}
-	for ; n < len(data); n += s.Form.width() {
-		c := s.Form.unit(data, n)
-		if between := c == 0 || c == '\n' || c == '\r' || c == 0xfeff || s.Form.xml && (c == ' ' || c == '\t'); !between {
+	for ; n < len(data); n += s.Form.unitSize() {
+		c := s.Form.codeUnitAt(data, n)
+		if isSeparator := c == 0 || c == '\n' || c == '\r' || c == 0xfeff ||
+			s.Form.xml && (c == ' ' || c == '\t'); !isSeparator {
 			break
 		}
 	}
 	return n
 }
 
-// lineEnd returns the length of the first line with its end, and whether it has one.
+// lineEnd returns the length of the first line including its terminator, and whether the line is terminated.
 func (s *Splitter) lineEnd(data []byte) (int, bool) {
 	f := s.Form
-	if !f.wide && !f.cr {
+	if !f.isUTF16 && !f.bareCR {
 		n := bytes.IndexByte(data, '\n') + 1
 		if nul := bytes.IndexByte(data[:cmp.Or(n, len(data))], 0); nul >= 0 {
 			n = nul + 1
 		}
 		return cmp.Or(n, len(data)), n > 0
 	}
-	for i, w := 0, f.width(); i < len(data); i += w {
-		if c := f.unit(data, i); c == '\n' || c == 0 || c == '\r' && f.cr && (i+w == len(data) || f.unit(data, i+w) != '\n') {
-			return i + w, true
+	for i, unitSize := 0, f.unitSize(); i < len(data); i += unitSize {
+		if c := f.codeUnitAt(data, i); c == '\n' || c == 0 ||
+			c == '\r' && f.bareCR && (i+unitSize == len(data) || f.codeUnitAt(data, i+unitSize) != '\n') {
+			return i + unitSize, true
 		}
 	}
 	return len(data), false
 }
 
-// together returns the length of the record whose first line has n bytes, and whether it is complete.
-func (s *Splitter) together(data []byte, n, most int, ended bool) (int, bool) {
+// multilineEnd returns the length of the multi-line record whose first line has n bytes, and whether the record is
+// complete.
+func (s *Splitter) multilineEnd(data []byte, n, maxLen int, atEOF bool) (int, bool) {
 	for n < len(data) {
-		if n > most || s.Form.unit(data, n) == 0 {
+		if n > maxLen || s.Form.codeUnitAt(data, n) == 0 {
 			return n, true
 		}
-		next, whole := s.lineEnd(data[n:])
-		if !whole && !ended {
-			return n, s.Quiet || next > most
+		next, complete := s.lineEnd(data[n:])
+		if !complete && !atEOF {
+			return n, s.Quiet || next > maxLen
 		}
 		s.text = s.Form.decode(s.text[:0], data[n:n+next])
 		if s.First.Match(s.text) {
@@ -139,111 +153,121 @@ func (s *Splitter) together(data []byte, n, most int, ended bool) (int, bool) {
 		}
 		n += next
 	}
-	return n, s.Quiet || n > most
+	return n, s.Quiet || n > maxLen
 }
 
-func (s *Splitter) skip(data []byte, ended bool) int {
+// skipRest returns the number of bytes to drop from the rest of a truncated record. It clears Skip when it reaches the
+// record's end.
+func (s *Splitter) skipRest(data []byte, atEOF bool) int {
 	if !s.Form.xml {
-		n, whole := s.lineEnd(data)
-		s.Skip = !whole
+		n, complete := s.lineEnd(data)
+		s.Skip = !complete
 		return n
 	}
 	if at := s.index(data, eventEnd); at >= 0 {
 		s.Skip = false
-		return at + len(eventEnd)*s.Form.width()
+		return at + len(eventEnd)*s.Form.unitSize()
 	}
-	if ended {
+	if atEOF {
 		return len(data)
 	}
-	return max(0, len(data)-len(eventEnd)*s.Form.width())
+	return max(0, len(data)-len(eventEnd)*s.Form.unitSize())
 }
 
-// has tells whether data begins with an ASCII text.
-func (s *Splitter) has(data []byte, text string) bool {
-	w := s.Form.width()
+// hasPrefix reports whether data begins with the ASCII string text, in the file's encoding.
+func (s *Splitter) hasPrefix(data []byte, text string) bool {
+	unitSize := s.Form.unitSize()
 	for i := range len(text) {
-		if (i+1)*w > len(data) || s.Form.unit(data, i*w) != rune(text[i]) {
+		if (i+1)*unitSize > len(data) || s.Form.codeUnitAt(data, i*unitSize) != rune(text[i]) {
 			return false
 		}
 	}
 	return true
 }
 
+// index is like bytes.Index for an ASCII string in the file's encoding.
 func (s *Splitter) index(data []byte, text string) int {
-	if !s.Form.wide {
+	if !s.Form.isUTF16 {
 		return bytes.Index(data, []byte(text))
 	}
 	for i := 0; i < len(data); i += 2 {
-		if s.has(data[i:], text) {
+		if s.hasPrefix(data[i:], text) {
 			return i
 		}
 	}
 	return -1
 }
 
-// opens tells whether data begins with that tag, and not with one of a longer name.
-func (s *Splitter) opens(data []byte, tag string) bool {
-	at := len(tag) * s.Form.width()
-	if at >= len(data) || !s.has(data, tag) {
+// startsWithTag reports whether data begins with the given tag, and not with a tag that has a longer name.
+func (s *Splitter) startsWithTag(data []byte, tag string) bool {
+	at := len(tag) * s.Form.unitSize()
+	if at >= len(data) || !s.hasPrefix(data, tag) {
 		return false
 	}
-	c := s.Form.unit(data, at)
+	c := s.Form.codeUnitAt(data, at)
 	return c <= ' ' || c == '>'
 }
 
 var rootTag = regexp.MustCompile(`^<(?:\?xml[^>]*|/?Events\b[^>]*|/?\w+)>$`)
 
-// wrapper returns the length of the declaration, comment or root tag that data begins with. wevtutil lets its user name the root.
-func (s *Splitter) wrapper(data []byte) int {
-	w := s.Form.width()
-	if !s.has(data, "<") || s.opens(data, "<Event") {
+// wrapperLen returns the length of the XML declaration, comment or root tag at the start of data. wevtutil lets the
+// user choose the root's name.
+func (s *Splitter) wrapperLen(data []byte) int {
+	unitSize := s.Form.unitSize()
+	if !s.hasPrefix(data, "<") || s.startsWithTag(data, "<Event") {
 		return 0
 	}
-	data = data[:min(len(data), tagMax*w)]
-	if s.has(data, "<!--") {
+	data = data[:min(len(data), tagMax*unitSize)]
+	if s.hasPrefix(data, "<!--") {
 		if at := s.index(data, "-->"); at >= 0 {
-			return at + 3*w
+			return at + 3*unitSize
 		}
 		return 0
 	}
 	at := s.index(data, ">")
-	if at < 0 || !rootTag.Match(s.Form.decode(nil, data[:at+w])) {
+	if at < 0 || !rootTag.Match(s.Form.decode(nil, data[:at+unitSize])) {
 		return 0
 	}
-	return at + w
+	return at + unitSize
 }
 
-// element returns the length of the event that data begins with. One that lacks its end tag ends where the next begins.
-func (s *Splitter) element(data []byte) (int, bool) {
-	w := s.Form.width()
-	for at := w; ; at += w {
+// elementEnd returns the length of the Event element at the start of data, and whether it is complete. An event without
+// an end tag ends where the next one begins.
+func (s *Splitter) elementEnd(data []byte) (int, bool) {
+	unitSize := s.Form.unitSize()
+	for at := unitSize; ; at += unitSize {
 		next := s.index(data[at:], "<")
 		if next < 0 {
 			return len(data), false
 		}
-		switch at += next; {
-		case s.has(data[at:], eventEnd):
-			return at + len(eventEnd)*w, true
-		case s.opens(data[at:], "<Event") && s.has(data[at+len("<Event ")*w:], "xmlns"):
+		at += next
+		switch {
+		case s.hasPrefix(data[at:], eventEnd):
+			return at + len(eventEnd)*unitSize, true
+		case s.startsWithTag(data[at:], "<Event") && s.hasPrefix(data[at+len("<Event ")*unitSize:], "xmlns"):
 			return at, true
 		}
 	}
 }
 
-// oneLine drops the indentation between tags, and writes the line ends in values as character references.
-func oneLine(dst, text []byte) []byte {
+// appendAsOneLine appends XML text to dst without the indentation between tags, and with the line ends in values
+// written as character references.
+func appendAsOneLine(dst, text []byte) []byte {
 	inTag := false
 	for i := 0; i < len(text); i++ {
 		switch c := text[i]; {
 		case c == 0:
 		case c == '>':
-			dst, inTag = append(dst, c), false
+			dst = append(dst, c)
+			inTag = false
 			rest := bytes.TrimLeft(text[i+1:], " \t\r\n")
-			if gap := text[i+1 : len(text)-len(rest)]; len(rest) > 0 && rest[0] == '<' && bytes.ContainsAny(gap, "\r\n") {
+			if gap := text[i+1 : len(text)-len(rest)]; len(rest) > 0 && rest[0] == '<' &&
+				bytes.ContainsAny(gap, "\r\n") {
 				i += len(gap)
 			}
 		case c != '\r' && c != '\n':
-			dst, inTag = append(dst, c), inTag || c == '<'
+			dst = append(dst, c)
+			inTag = inTag || c == '<'
 		case inTag:
 			dst = append(dst, ' ')
 		case c == '\r':

@@ -1,4 +1,5 @@
-// Package logstest stands in for the rest of the node where a transport is tested: it remembers what it was given, and what was committed.
+// Package logstest provides an in-memory logs.Intake for testing log inputs without a node. It records the lines and
+// events that it receives, and how many were committed.
 package logstest
 
 import (
@@ -21,7 +22,7 @@ import (
 // Intake implements logs.Intake in memory.
 type Intake struct {
 	t       testing.TB
-	Secured *tls.Config // what TLS returns
+	Secured *tls.Config // returned by TLS
 
 	mu        sync.Mutex
 	changed   chan struct{} // closed and replaced with every change
@@ -29,7 +30,7 @@ type Intake struct {
 	committed int
 	senders   map[string]*logs.Sender
 	positions map[string][]byte
-	at        []string
+	addrs     []string
 	full      bool
 	stop      context.CancelFunc
 	done      chan error
@@ -37,23 +38,29 @@ type Intake struct {
 
 // New returns an empty intake.
 func New(t testing.TB) *Intake {
-	return &Intake{t: t, changed: make(chan struct{}), senders: map[string]*logs.Sender{}, positions: map[string][]byte{}}
+	return &Intake{
+		t:         t,
+		changed:   make(chan struct{}),
+		senders:   map[string]*logs.Sender{},
+		positions: map[string][]byte{},
+	}
 }
 
-// Start runs an input until the test ends, or Stop.
+// Start runs an input until the test ends or Stop is called.
 func (in *Intake) Start(input logs.Input) {
 	in.t.Helper()
-	if why := input.Check(); why != "" {
-		in.t.Fatalf("settings: %s", why)
+	if problem := input.Check(); problem != "" {
+		in.t.Fatalf("settings: %s", problem)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	in.stop, in.done = cancel, make(chan error, 1)
-	in.at = nil
+	in.stop = cancel
+	in.done = make(chan error, 1)
+	in.addrs = nil
 	go func() { in.done <- input.Run(ctx, in) }()
 	in.t.Cleanup(in.Stop)
 }
 
-// Stop ends the input and fails the test if it ended badly.
+// Stop stops the input, and fails the test if the input returned an error.
 func (in *Intake) Stop() {
 	if in.stop == nil {
 		return
@@ -65,13 +72,13 @@ func (in *Intake) Stop() {
 	}
 }
 
-// patience is how long something may take that happens at once.
-const patience = 20 * time.Second
+// waitTimeout bounds the wait for a condition that should become true almost at once.
+const waitTimeout = 20 * time.Second
 
-// wait returns when ready does, which is called with mu held.
-func (in *Intake) wait(what string, ready func() bool) {
+// wait blocks until ready returns true. It calls ready with mu held.
+func (in *Intake) wait(description string, ready func() bool) {
 	in.t.Helper()
-	limit := time.After(patience)
+	timeout := time.After(waitTimeout)
 	for {
 		in.mu.Lock()
 		ok, changed := ready(), in.changed
@@ -83,26 +90,27 @@ func (in *Intake) wait(what string, ready func() bool) {
 		case <-changed:
 		case err := <-in.done:
 			in.done <- err
-			in.t.Fatalf("the input ended while waiting for %s: %v", what, err)
-		case <-limit:
-			in.t.Fatalf("no %s in %v; lines: %q", what, patience, in.lines)
+			in.t.Fatalf("the input ended while waiting for %s: %v", description, err)
+		case <-timeout:
+			in.t.Fatalf("no %s in %v; lines: %q", description, waitTimeout, in.lines)
 		}
 	}
 }
 
-// At returns the address the input listens at.
-func (in *Intake) At() (addr string) {
+// WaitForAddr waits until the input is listening, and returns its address.
+func (in *Intake) WaitForAddr() (addr string) {
 	in.t.Helper()
 	in.wait("address", func() bool {
-		if len(in.at) > 0 {
-			addr = in.at[0]
+		if len(in.addrs) > 0 {
+			addr = in.addrs[0]
 		}
-		return len(in.at) > 0
+		return len(in.addrs) > 0
 	})
 	return addr
 }
 
-// Lines returns what was taken, as soon as it is n lines or more: "sender|line", and events as JSON.
+// Lines waits until at least n lines have been received, and returns all of them as "sender|line". Events are written
+// as JSON.
 func (in *Intake) Lines(n int) (out []string) {
 	in.t.Helper()
 	in.wait(fmt.Sprintf("%d lines", n), func() bool {
@@ -112,27 +120,27 @@ func (in *Intake) Lines(n int) (out []string) {
 	return out
 }
 
-// Committed returns when n lines were committed.
+// Committed waits until at least n lines have been committed.
 func (in *Intake) Committed(n int) {
 	in.t.Helper()
 	in.wait(fmt.Sprintf("commit of %d lines", n), func() bool { return in.committed >= n })
 }
 
-// SetFull makes what refuses refuse.
+// SetFull simulates a full store. While full is true, outputs opened with logs.Refuse return logs.ErrFull.
 func (in *Intake) SetFull(full bool) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	in.full = full
 }
 
-// Positions returns what was kept.
+// Positions returns the positions that were saved with Keep.
 func (in *Intake) Positions() map[string][]byte {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	return maps.Clone(in.positions)
 }
 
-// Faults returns the malformed input of all senders: "sender: kind count".
+// Faults returns the counts of malformed input for all senders, as "sender: kind count".
 func (in *Intake) Faults() (out []string) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -145,7 +153,7 @@ func (in *Intake) Faults() (out []string) {
 	return out
 }
 
-func (in *Intake) change(f func()) {
+func (in *Intake) update(f func()) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	f()
@@ -154,7 +162,7 @@ func (in *Intake) change(f func()) {
 }
 
 // Open implements logs.Intake.
-func (in *Intake) Open(when logs.Full) logs.Out { return &out{in: in, when: when} }
+func (in *Intake) Open(whenFull logs.Full) logs.Out { return &out{in: in, whenFull: whenFull} }
 
 // Sender implements logs.Intake.
 func (in *Intake) Sender(name string, addr netip.Addr) *logs.Sender {
@@ -171,12 +179,14 @@ func (in *Intake) Position(key string) ([]byte, error) { return in.Positions()[k
 
 // Keep implements logs.Intake.
 func (in *Intake) Keep(key string, position []byte) error {
-	in.change(func() { in.positions[key] = slices.Clone(position) })
+	in.update(func() { in.positions[key] = slices.Clone(position) })
 	return nil
 }
 
 // Listening implements logs.Intake.
-func (in *Intake) Listening(at net.Addr) { in.change(func() { in.at = append(in.at, at.String()) }) }
+func (in *Intake) Listening(at net.Addr) {
+	in.update(func() { in.addrs = append(in.addrs, at.String()) })
+}
 
 // TLS implements logs.Intake.
 func (in *Intake) TLS() (*tls.Config, error) { return in.Secured, nil }
@@ -185,21 +195,21 @@ func (in *Intake) TLS() (*tls.Config, error) { return in.Secured, nil }
 func (in *Intake) Log() *slog.Logger { return slog.New(slog.NewTextHandler(in.t.Output(), nil)) }
 
 type out struct {
-	in    *Intake
-	when  logs.Full
-	given int
+	in          *Intake
+	whenFull    logs.Full
+	uncommitted int
 }
 
 func (o *out) add(from *logs.Sender, text string) error {
 	o.in.mu.Lock()
 	full := o.in.full
 	o.in.mu.Unlock()
-	if full && o.when == logs.Refuse {
+	if full && o.whenFull == logs.Refuse {
 		return logs.ErrFull
 	}
-	from.Took(len(text), time.Now().UnixNano())
-	o.in.change(func() { o.in.lines = append(o.in.lines, from.Name+"|"+text) })
-	o.given++
+	from.CountLine(len(text), time.Now().UnixNano())
+	o.in.update(func() { o.in.lines = append(o.in.lines, from.Name+"|"+text) })
+	o.uncommitted++
 	return nil
 }
 
@@ -222,10 +232,10 @@ func (o *out) Commit(context.Context) error {
 	o.in.mu.Lock()
 	full := o.in.full
 	o.in.mu.Unlock()
-	if full && o.when == logs.Refuse {
+	if full && o.whenFull == logs.Refuse {
 		return logs.ErrFull
 	}
-	o.in.change(func() { o.in.committed += o.given })
-	o.given = 0
+	o.in.update(func() { o.in.committed += o.uncommitted })
+	o.uncommitted = 0
 	return nil
 }

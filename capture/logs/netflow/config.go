@@ -6,10 +6,10 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Config is an input of flow records.
+// Config configures an input that receives flow records.
 type Config struct{ Listen string }
 
-// New returns the default.
+// New returns the default configuration.
 func New() *Config { return &Config{Listen: "0.0.0.0:2055"} }
 
 // Settings implements logs.Input.
@@ -22,5 +22,7 @@ func (c *Config) Check() string { return "" }
 
 // Run implements logs.Input.
 func (c *Config) Run(ctx context.Context, in logs.Intake) error {
-	return logs.Datagrams(ctx, in, c.Listen, func(out logs.Out) logs.Taker { return (&decoder{out: out, exporters: map[string]*templates{}}).take })
+	return logs.Datagrams(ctx, in, c.Listen, func(out logs.Out) logs.DatagramHandler {
+		return (&decoder{out: out, exporters: map[string]*exporterState{}}).handleDatagram
+	})
 }

@@ -9,23 +9,25 @@ import (
 	"fengsui/capture/packet"
 )
 
-// words reads a datagram of sFlow, which is made of 32 bit words. After the end all are 0 and short is set.
-type words struct {
-	b     []byte
-	short bool
+// wordReader reads an sFlow datagram, which consists of 32-bit words. Past the end, it returns zeros and sets
+// truncated.
+type wordReader struct {
+	b         []byte
+	truncated bool
 }
 
-func (w *words) next() uint32 {
-	b := w.take(4)
+func (w *wordReader) next() uint32 {
+	b := w.readBytes(4)
 	if b == nil {
 		return 0
 	}
 	return binary.BigEndian.Uint32(b)
 }
 
-func (w *words) take(n uint32) []byte {
+func (w *wordReader) readBytes(n uint32) []byte {
 	if uint64(n) > uint64(len(w.b)) {
-		w.b, w.short = nil, true
+		w.b = nil
+		w.truncated = true
 		return nil
 	}
 	b := w.b[:n]
@@ -33,10 +35,10 @@ func (w *words) take(n uint32) []byte {
 	return b
 }
 
-// skip passes over n words.
-func (w *words) skip(n uint32) { w.take(4 * n) }
+// skip discards n words.
+func (w *wordReader) skip(n uint32) { w.readBytes(4 * n) }
 
-// What a datagram holds. Counters of interfaces are left out.
+// These are the sample, record and header types that are decoded. Interface counters are ignored.
 const (
 	flowSample         = 1
 	flowSampleExpanded = 3
@@ -44,49 +46,55 @@ const (
 	rawEthernet        = 1
 )
 
-// sflow gives the packets that were sampled. Each stands for as many as the device says it passed over.
-func (d *decoder) sflow(b []byte, add func(func(*event.Event))) error {
-	w := words{b: b}
+// decodeSFlow adds a flow for each sampled packet, scaled by the sampling rate that the device reports.
+func (d *decoder) decodeSFlow(b []byte, add func(func(*event.Event))) error {
+	w := wordReader{b: b}
+	// Skip the version.
 	w.skip(1)
 	if w.next() == 2 { // the device has an IPv6 address
 		w.skip(3)
 	}
-	w.skip(4) // address, part, number, uptime
-	for n := w.next(); n > 0 && !w.short; n-- {
+	w.skip(4) // address, sub-agent ID, sequence number, uptime
+	for n := w.next(); n > 0 && !w.truncated; n-- {
 		kind := w.next()
-		s := words{b: w.take(w.next())}
+		sample := wordReader{b: w.readBytes(w.next())}
 		switch kind {
 		case flowSample:
-			s.skip(2)
-			rate := s.next()
-			s.skip(4)
-			d.samples(&s, rate, add)
+			// Skip the sequence number and the source ID.
+			sample.skip(2)
+			rate := sample.next()
+			// Skip the sample pool, the drop count, and the input and output interfaces.
+			sample.skip(4)
+			d.decodeFlowSample(&sample, rate, add)
 		case flowSampleExpanded:
-			s.skip(3)
-			rate := s.next()
-			s.skip(6)
-			d.samples(&s, rate, add)
+			// The expanded form has the same fields, but uses two words for the source ID and for each interface.
+			sample.skip(3)
+			rate := sample.next()
+			sample.skip(6)
+			d.decodeFlowSample(&sample, rate, add)
 		}
 	}
-	if w.short {
+	if w.truncated {
 		return errors.New("sFlow: the datagram ends inside a sample")
 	}
 	return nil
 }
 
-func (d *decoder) samples(s *words, rate uint32, add func(func(*event.Event))) {
-	for n := s.next(); n > 0 && !s.short; n-- {
-		kind := s.next()
-		r := words{b: s.take(s.next())}
-		if kind != rawHeader || r.next() != rawEthernet {
+func (d *decoder) decodeFlowSample(sample *wordReader, rate uint32, add func(func(*event.Event))) {
+	for n := sample.next(); n > 0 && !sample.truncated; n-- {
+		kind := sample.next()
+		record := wordReader{b: sample.readBytes(sample.next())}
+		if kind != rawHeader || record.next() != rawEthernet {
 			continue
 		}
-		length := r.next()
-		r.skip(1)
-		head := r.take(r.next())
+		frameLen := record.next()
+		// Skip the count of bytes that were stripped from the frame.
+		record.skip(1)
+		head := record.readBytes(record.next())
 		p := &d.packet
 		*p = packet.Packet{}
-		if p.Decode(time.Time{}, head, int(length), packet.LinkEthernet); !p.Src.IsValid() {
+		p.Decode(time.Time{}, head, int(frameLen), packet.LinkEthernet)
+		if !p.Src.IsValid() {
 			continue
 		}
 		add(func(e *event.Event) {
@@ -94,10 +102,10 @@ func (d *decoder) samples(s *words, rate uint32, add func(func(*event.Event))) {
 			e.Addr(event.DestinationIP, p.Dst)
 			e.Uint(event.SourcePort, uint64(p.SrcPort))
 			e.Uint(event.DestinationPort, uint64(p.DstPort))
-			protocol(e, uint8(p.Proto))
-			sampled(e, uint64(rate))
+			setProtocol(e, uint8(p.Proto))
+			setSamplingRate(e, uint64(rate))
 			e.Uint(event.SourcePackets, uint64(rate))
-			e.Uint(event.SourceBytes, uint64(rate)*uint64(length))
+			e.Uint(event.SourceBytes, uint64(rate)*uint64(frameLen))
 		})
 	}
 }

@@ -15,15 +15,15 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Config is one HTTP input.
+// Config configures an input that receives logs over HTTP.
 type Config struct {
 	Listen  string // IP:port
 	TLS     bool
-	Clients string // PEM file: senders must have a certificate of one of these; "" = any
-	Tokens  string // file with a token a line, and a name for it; "" = everybody may send
+	Clients string // PEM file with the CAs that must have issued a sender's certificate; "" = any sender
+	Tokens  string // file with one token and its name per line; "" = no token is required
 }
 
-// New returns the default.
+// New returns the default configuration.
 func New() *Config { return &Config{Listen: "0.0.0.0:9200", TLS: true} }
 
 // Settings implements logs.Input.
@@ -31,7 +31,12 @@ func (c *Config) Settings() []logs.Setting {
 	return []logs.Setting{
 		{Name: "listen", Doc: "address senders reach", To: &c.Listen, Check: logs.CheckListen},
 		{Name: "tls", Doc: "senders must speak TLS", To: &c.TLS},
-		{Name: "clients", Doc: "PEM file with the authorities of senders' own certificates", To: &c.Clients, File: true},
+		{
+			Name: "clients",
+			Doc:  "PEM file with the authorities of senders' own certificates",
+			To:   &c.Clients,
+			File: true,
+		},
 		{Name: "tokens_file", Doc: "who may send: a token and a name a line", To: &c.Tokens, File: true},
 	}
 }
@@ -44,7 +49,7 @@ func (c *Config) Check() string {
 	return ""
 }
 
-// tokens maps the digests of tokens to the names of those who have them.
+// tokens maps the SHA-256 digest of each token to the name of its sender.
 type tokens map[[32]byte]string
 
 func readTokens(path string) (tokens, error) {
@@ -64,27 +69,29 @@ func readTokens(path string) (tokens, error) {
 		}
 	}
 	if len(out) == 0 {
-		return nil, fmt.Errorf("%s holds no token: write one a line, and a name behind it", path)
+		return nil, fmt.Errorf("%s contains no token: write one per line, followed by a name", path)
 	}
 	return out, nil
 }
 
-// who returns the name of the token a request carries, in any of the ways in which senders do.
-func (t tokens) who(r *http.Request) (name string, ok bool) {
+// authenticate returns the name of the token in a request's Authorization header, whichever scheme the sender uses.
+func (t tokens) authenticate(r *http.Request) (name string, ok bool) {
 	if t == nil {
 		return "", true
 	}
-	kind, value, _ := strings.Cut(r.Header.Get("Authorization"), " ")
+	scheme, value, _ := strings.Cut(r.Header.Get("Authorization"), " ")
 	value = strings.TrimSpace(value)
-	forms := []string{value}
-	if kind = strings.ToLower(kind); kind == "basic" || kind == "apikey" { // the password, the second half of the key, or all of it
+	candidates := []string{value}
+	scheme = strings.ToLower(scheme)
+	// the token is the password, the second half of the key, or the whole value
+	if scheme == "basic" || scheme == "apikey" {
 		if b, err := base64.StdEncoding.DecodeString(value); err == nil {
 			_, second, _ := strings.Cut(string(b), ":")
-			forms = append(forms, second, strings.TrimSuffix(string(b), ":"))
+			candidates = append(candidates, second, strings.TrimSuffix(string(b), ":"))
 		}
 	}
-	for _, form := range forms {
-		sum := sha256.Sum256([]byte(strings.TrimSpace(form)))
+	for _, candidate := range candidates {
+		sum := sha256.Sum256([]byte(strings.TrimSpace(candidate)))
 		for known, name := range t {
 			if subtle.ConstantTimeCompare(known[:], sum[:]) == 1 {
 				return name, true
@@ -102,7 +109,8 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	}
 	s := newServer(in, t)
 	if c.TLS {
-		if s.http.TLSConfig, err = logs.ServerTLS(in, c.Clients); err != nil {
+		s.http.TLSConfig, err = logs.ServerTLS(in, c.Clients)
+		if err != nil {
 			return err
 		}
 	}

@@ -7,25 +7,27 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 )
 
-// workMax bounds the labels that are sent once and gone through for every line: they cost the sender next to nothing.
-const workMax = 1 << 30
+// sharedLabelBytesMax limits the total size of labels that are sent once but processed for every line, because they
+// cost the sender almost nothing.
+const sharedLabelBytesMax = 1 << 30
 
-// What decoders take in memory, about.
+// These are estimates of the memory that decoders use, and the limit on nesting.
 const (
-	nodeCost    = 192 // a message of protobuf, a value of fastjson
-	itemCost    = 32  // a text in a list
-	messagesMax = 100 // within each other
+	nodeCost        = 192 // bytes per protobuf message or fastjson value
+	itemCost        = 32  // bytes per string in a list
+	messageDepthMax = 100 // nesting depth of protobuf messages
 )
 
-// spend counts the bytes of shared labels.
-func (q *request) spend(bytes int) error {
-	if q.spent += int64(bytes); q.spent > workMax {
+// chargeSharedLabels counts bytes of shared labels against sharedLabelBytesMax.
+func (re *request) chargeSharedLabels(bytes int) error {
+	re.sharedLabelBytes += int64(bytes)
+	if re.sharedLabelBytes > sharedLabelBytesMax {
 		return fmt.Errorf("%w: too many logs with too many labels; send smaller batches", errTooLarge)
 	}
 	return nil
 }
 
-// countJSON counts the objects of a text, and its other values from above.
+// countJSON returns the number of objects in a JSON text, and an upper bound on the number of its other values.
 func countJSON(text []byte) (objects, others int) {
 	quoted := false
 	for i := 0; i < len(text); i++ {
@@ -45,15 +47,16 @@ func countJSON(text []byte) (objects, others int) {
 	return objects, others
 }
 
-// messageCost is the memory that a decoded message takes beside its texts.
-func messageCost(b []byte, of protoreflect.MessageDescriptor, depth int) (int, error) {
-	if depth > messagesMax {
-		return 0, fmt.Errorf("%w: protobuf is nested deeper than %d", errMalformed, messagesMax)
+// messageCost estimates the memory that a decoded message needs in addition to its strings.
+func messageCost(b []byte, desc protoreflect.MessageDescriptor, depth int) (int, error) {
+	if depth > messageDepthMax {
+		return 0, fmt.Errorf("%w: protobuf is nested deeper than %d", errMalformed, messageDepthMax)
 	}
 	cost := nodeCost
-	err := fields(b, func(n protowire.Number, text []byte, _ uint64) error {
-		switch f := of.Fields().ByNumber(n); {
-		case f == nil, cost > memoryOfOne:
+	err := forEachProtoField(b, func(n protowire.Number, text []byte, _ uint64) error {
+		switch f := desc.Fields().ByNumber(n); {
+		// Skip unknown fields, and stop counting once the cost is over the limit anyway.
+		case f == nil, cost > memoryPerAddrMax:
 		case f.Message() != nil:
 			inner, err := messageCost(text, f.Message(), depth+1)
 			cost += inner

@@ -11,21 +11,22 @@ import (
 	"fengsui/capture/logs"
 )
 
-// takeLines reads JSON objects, or text where the sender says that it is text.
-func takeLines(q *request) error {
-	if strings.HasPrefix(q.Header.Get("Content-Type"), "text/") {
-		return takeText(q)
+// readJSONLines reads JSON objects, or plain text if the Content-Type is text.
+func readJSONLines(req *request) error {
+	if strings.HasPrefix(req.Header.Get("Content-Type"), "text/") {
+		return readTextLines(req)
 	}
-	if strings.Contains(q.Header.Get("Content-Type"), "msgpack") {
-		return fmt.Errorf("%w: MessagePack is not read; in Fluent Bit's http output, set format json_lines", errMalformed)
+	if strings.Contains(req.Header.Get("Content-Type"), "msgpack") {
+		return fmt.Errorf("%w: MessagePack is not read; in Fluent Bit's http output, set format json_lines",
+			errMalformed)
 	}
 	for {
-		doc, err := q.value()
+		doc, err := req.nextDocument()
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
 		if err == nil {
-			_, err = q.document(doc)
+			_, err = req.stageDocument(doc)
 		}
 		if err != nil {
 			return err
@@ -33,29 +34,30 @@ func takeLines(q *request) error {
 	}
 }
 
-// takeText reads a log a line.
-func takeText(q *request) error {
+// readTextLines reads one log per line.
+func readTextLines(req *request) error {
 	for {
-		line, err := q.body.line()
+		line, err := req.body.readLine()
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
-		if errors.Is(err, errLong) {
-			q.cut++
+		if errors.Is(err, errDocumentTooLong) {
+			req.truncated++
 		} else if err != nil {
 			return err
 		}
 		if len(line) == 0 {
 			continue
 		}
-		if err := q.line(line); err != nil {
+		if err := req.stageLine(line); err != nil {
 			return err
 		}
 	}
 }
 
-// foreign is the place of a name that a sender chose. Those by which the node tells events apart are moved aside.
-func foreign(e *event.Event, name string) event.Name {
+// senderFieldName returns the event field for a name that a sender chose. Names that the node reserves for identifying
+// events are mapped to other fields.
+func senderFieldName(e *event.Event, name string) event.Name {
 	switch name {
 	case "event.dataset":
 		return event.EventProvider
@@ -67,19 +69,22 @@ func foreign(e *event.Event, name string) event.Name {
 	return e.Name(name)
 }
 
-// disown takes from a sender's event what only the node may say.
-func disown(e *event.Event, kind string) {
-	e.Disown()
-	if e.Kind != kind { // kinds are few: a sender's own become a field
+// stripReservedFields removes from a sender's event the fields that only the node may set.
+func stripReservedFields(e *event.Event, kind string) {
+	// RemoveReservedFields removes the fields under "fengsui.".
+	e.RemoveReservedFields()
+	if e.Kind != kind { // the set of kinds stays small, so a sender's own kind becomes a field
 		e.Str(event.EventProvider, e.Kind)
 		e.Kind = kind
 	}
-	if e.Severity != event.SeverityNone { // on whose scale?
+	if e.Severity != event.SeverityNone { // the sender's severity scale is unknown
 		e.Str(event.EventSeverityName, strconv.Itoa(int(e.Severity)))
 		e.Severity = event.SeverityNone
 	}
-	e.Sequence, e.Ingest = 0, 0
+	e.Sequence = 0
+	e.Ingest = 0
 }
 
-// settle makes a log of a foreign document: which of its members is the line, and when it was.
-func settle(e *event.Event, doc []byte) { logs.Settle(e, doc) }
+// setLineAndTime turns a sender's document into a log event by choosing the members that hold the log line and the
+// time.
+func setLineAndTime(e *event.Event, doc []byte) { logs.AddTimeAndOriginal(e, doc) }

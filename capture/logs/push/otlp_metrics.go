@@ -16,7 +16,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// DatasetMetric is the event.dataset of telemetry: one event for each data point. The store keeps every dataset in streams of its own.
+// DatasetMetric is the event.dataset of telemetry: one event for each data point. The store keeps every dataset in
+// streams of its own.
 const DatasetMetric = "metric"
 
 var (
@@ -24,78 +25,83 @@ var (
 	errNoValue = errors.New("the data point has no finite value")
 )
 
-// dataPoint is what the points of all kinds of metrics have.
+// dataPoint has the methods that the data points of all metric types share.
 type dataPoint interface {
 	GetAttributes() []*common.KeyValue
 	GetTimeUnixNano() uint64
 	GetFlags() uint32
 }
 
-// distribution is a point of a histogram or a summary. Its buckets and quantiles are not kept.
+// distribution is a data point of a histogram or a summary. Its buckets and quantiles are not stored.
 type distribution interface {
 	GetCount() uint64
 	GetSum() float64
 }
 
-func sentAsJSON(q *request) bool {
-	return strings.HasPrefix(q.Header.Get("Content-Type"), "application/json")
+func isJSONRequest(req *request) bool {
+	return strings.HasPrefix(req.Header.Get("Content-Type"), "application/json")
 }
 
-// takeMetrics reads an OTLP export request, which has the form of MetricsData. A bad data point costs only itself.
-func takeMetrics(q *request) error {
+// readOTLPMetrics reads an OTLP export request, which has the same layout as MetricsData. An invalid data point does
+// not affect the others.
+func readOTLPMetrics(req *request) error {
 	var data metrics.MetricsData
-	if err := q.decodeMetrics(&data); err != nil {
+	if err := req.decodeMetrics(&data); err != nil {
 		return err
 	}
-	var first error
+	var firstErr error
 	for i, resource := range data.GetResourceMetrics() {
-		shared := proto.Size(resource.GetResource())
+		sharedBytes := proto.Size(resource.GetResource())
 		for j, scope := range resource.GetScopeMetrics() {
 			for k, m := range scope.GetMetrics() {
 				for n, p := range pointsOf(m) {
-					if p.GetFlags()&uint32(metrics.DataPointFlags_DATA_POINT_FLAGS_NO_RECORDED_VALUE_MASK) != 0 { // marks the end of a series
+					// This flag marks the end of a series, and the point has no value.
+					if p.GetFlags()&uint32(metrics.DataPointFlags_DATA_POINT_FLAGS_NO_RECORDED_VALUE_MASK) != 0 {
 						continue
 					}
-					if err := q.spend(shared + len(m.GetName()) + len(m.GetUnit())); err != nil {
+					if err := req.chargeSharedLabels(sharedBytes + len(m.GetName()) + len(m.GetUnit())); err != nil {
 						return err
 					}
-					wrong := fillReading(&q.staged.scratch, m, p, resource.GetResource().GetAttributes())
-					if wrong == nil {
-						if err := q.stageReading(); err != nil {
+					pointErr := fillDataPoint(&req.staged.scratch, m, p, resource.GetResource().GetAttributes())
+					if pointErr == nil {
+						if err := req.stageDataPoint(); err != nil {
 							return err
 						}
 						continue
 					}
-					if q.bad++; first == nil {
-						first = fmt.Errorf("resourceMetrics[%d].scopeMetrics[%d].metrics[%d].dataPoints[%d]: %w", i, j, k, n, wrong)
+					req.rejected++
+					if firstErr == nil {
+						firstErr = fmt.Errorf("resourceMetrics[%d].scopeMetrics[%d].metrics[%d].dataPoints[%d]: %w", i,
+							j, k, n, pointErr)
 					}
-					q.from.Malformed("metric", []byte(first.Error()), time.Now())
+					req.from.Malformed("metric", []byte(firstErr.Error()), time.Now())
 				}
 			}
 		}
 	}
-	if q.taken == 0 && first != nil {
-		return fmt.Errorf("%w: %w", errMalformed, first)
+	if req.accepted == 0 && firstErr != nil {
+		return fmt.Errorf("%w: %w", errMalformed, firstErr)
 	}
 	return nil
 }
 
-// decodeMetrics reserves the memory that the decoder will take before it runs.
-func (q *request) decodeMetrics(data *metrics.MetricsData) error {
-	text, err := q.body.whole()
+// decodeMetrics decodes the body into data. It first reserves the memory that the decoder will need.
+func (re *request) decodeMetrics(data *metrics.MetricsData) error {
+	text, err := re.body.readAll()
 	if err != nil {
 		return err
 	}
 	decode, cost := proto.Unmarshal, 0
-	if sentAsJSON(q) {
+	if isJSONRequest(re) {
 		objects, others := countJSON(text)
-		decode, cost = protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal, objects*nodeCost+others*itemCost
+		decode = protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal
+		cost = objects*nodeCost + others*itemCost
 	} else if cost, err = messageCost(text, data.ProtoReflect().Descriptor(), 0); err != nil {
 		return err
 	} else {
 		cost += 8 * len(text) // a packed bucket count of one byte becomes eight
 	}
-	if err := q.seat.hold(len(text) + cost); err != nil {
+	if err := re.reservation.reserveMemory(len(text) + cost); err != nil {
 		return err
 	}
 	if err := decode(text, data); err != nil {
@@ -119,8 +125,8 @@ func appendPoints[P dataPoint](list []dataPoint, points []P) []dataPoint {
 	return list
 }
 
-// fillReading makes e the event of a data point.
-func fillReading(e *event.Event, m *metrics.Metric, p dataPoint, resource []*common.KeyValue) error {
+// fillDataPoint resets e and fills it from a data point.
+func fillDataPoint(e *event.Event, m *metrics.Metric, p dataPoint, resource []*common.KeyValue) error {
 	if m.GetName() == "" {
 		return errNoName
 	}
@@ -132,15 +138,18 @@ func fillReading(e *event.Event, m *metrics.Metric, p dataPoint, resource []*com
 	if err := addValue(e, p); err != nil {
 		return err
 	}
-	attributes(e, "labels.", p.GetAttributes(), 0)
+	addAttributes(e, "labels.", p.GetAttributes(), 0)
 	for i, a := range resource {
 		path := ""
-		if family, _, _ := strings.Cut(a.GetKey(), "."); family == "metric" || family == "event" { // must not pass for the reading's own fields
+		// A resource attribute named metric.* or event.* gets a prefix, so that it is not mistaken for one of the data
+		// point's own fields.
+		if family, _, _ := strings.Cut(a.GetKey(), "."); family == "metric" || family == "event" {
 			path = "labels."
 		}
-		attributes(e, path, resource[i:i+1], 0)
+		addAttributes(e, path, resource[i:i+1], 0)
 	}
-	e.Disown()
+	// Remove the fields under "fengsui.", which only the node may set.
+	e.RemoveReservedFields()
 	return nil
 }
 
@@ -164,20 +173,22 @@ func addValue(e *event.Event, p dataPoint) error {
 	return errNoValue
 }
 
-// stageReading stages the scratch event. Unlike a log, it keeps its own dataset.
-func (q *request) stageReading() error {
-	before := q.staged.events.Size()
-	q.staged.events.Add(&q.staged.scratch)
-	q.taken++
-	return q.seat.hold(logCost + q.staged.events.Size() - before)
+// stageDataPoint stages the scratch event. Unlike a log, a data point keeps its own dataset.
+func (re *request) stageDataPoint() error {
+	before := re.staged.events.Size()
+	re.staged.events.Add(&re.staged.scratch)
+	re.accepted++
+	return re.reservation.reserveMemory(logCost + re.staged.events.Size() - before)
 }
 
-// answerMetrics differs from the answer to logs only in a name that JSON has.
-func answerMetrics(w http.ResponseWriter, q *request) {
-	if q.bad == 0 || !sentAsJSON(q) {
-		answerOTLP(w, q)
+// respondOTLPMetrics is like respondOTLP, except for one field name in the JSON response.
+func respondOTLPMetrics(w http.ResponseWriter, req *request) {
+	if req.rejected == 0 || !isJSONRequest(req) {
+		respondOTLP(w, req)
 		return
 	}
 	w.Header().Set("Content-Type", "application/json")
-	fmt.Fprintf(w, `{"partialSuccess":{"rejectedDataPoints":"%d","errorMessage":"data points without a name or a finite value"}}`, q.bad)
+	fmt.Fprintf(w,
+		`{"partialSuccess":{"rejectedDataPoints":"%d","errorMessage":"data points without a name or a finite value"}}`,
+		req.rejected)
 }

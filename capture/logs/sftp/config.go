@@ -15,18 +15,18 @@ import (
 	"fengsui/capture/logs/tail"
 )
 
-// Config is an input of files on another machine.
+// Config configures an input that follows files on another machine.
 type Config struct {
 	Address  string // host:port
 	User     string
-	Password string // file
-	Key      string // file with a private key
-	Hosts    string // file in the form of known_hosts
+	Password string // path of a file with the password
+	Key      string // path of a file with a private key
+	Hosts    string // path of a known_hosts file
 	Paths    []string
 	tail.Rules
 }
 
-// New returns the default.
+// New returns the default configuration.
 func New() *Config {
 	c := &Config{Rules: tail.DefaultRules()}
 	c.Every = time.Minute
@@ -52,7 +52,12 @@ func (c *Config) Settings() []logs.Setting {
 
 // Check implements logs.Input.
 func (c *Config) Check() string {
-	for name, v := range map[string]string{"address": c.Address, "user": c.User, "known_hosts": c.Hosts, "paths": strings.Join(c.Paths, "")} {
+	for name, v := range map[string]string{
+		"address":     c.Address,
+		"user":        c.User,
+		"known_hosts": c.Hosts,
+		"paths":       strings.Join(c.Paths, ""),
+	} {
 		if v == "" {
 			return name + " is not given"
 		}
@@ -77,12 +82,12 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	return nil
 }
 
-// login is what the user proves himself with.
-func (c *Config) login() (ssh.AuthMethod, error) {
-	name := c.Password + c.Key // one of them is given
+// authMethod reads the user's password or private key.
+func (c *Config) authMethod() (ssh.AuthMethod, error) {
+	name := c.Password + c.Key // exactly one of them is set
 	text, err := os.ReadFile(name)
 	if err != nil {
-		return nil, fmt.Errorf("read what to log in with: %w", err)
+		return nil, fmt.Errorf("read login credentials: %w", err)
 	}
 	if c.Key == "" {
 		return ssh.Password(strings.TrimRight(string(text), "\r\n")), nil
@@ -94,14 +99,19 @@ func (c *Config) login() (ssh.AuthMethod, error) {
 	return ssh.PublicKeys(key), nil
 }
 
-func (c *Config) settings() (*ssh.ClientConfig, error) {
+func (c *Config) clientConfig() (*ssh.ClientConfig, error) {
 	known, err := knownhosts.New(c.Hosts)
 	if err != nil {
 		return nil, fmt.Errorf("read known_hosts: %w", err)
 	}
-	login, err := c.login()
+	login, err := c.authMethod()
 	if err != nil {
 		return nil, err
 	}
-	return &ssh.ClientConfig{User: c.User, Auth: []ssh.AuthMethod{login}, HostKeyCallback: known, Timeout: dialTime}, nil
+	return &ssh.ClientConfig{
+		User:            c.User,
+		Auth:            []ssh.AuthMethod{login},
+		HostKeyCallback: known,
+		Timeout:         dialTimeout,
+	}, nil
 }

@@ -10,7 +10,8 @@ import (
 	"time"
 )
 
-// Packets of the session service. Each begins with its type and a length of three bytes.
+// These constants describe the packets of the NetBIOS session service. Each packet begins with its type and a
+// three-byte length.
 const (
 	typeRequest   = 0x81
 	typePositive  = 0x82
@@ -29,7 +30,7 @@ func checkName(s string) string {
 	return ""
 }
 
-// appendName writes each half of a byte as a letter from A on.
+// appendName appends an encoded NetBIOS name, in which each nibble is a letter counted from A.
 func appendName(b []byte, name string, suffix byte) []byte {
 	b = append(b, 2*(nameBytes+1))
 	for _, c := range append(fmt.Appendf(nil, "%-*s", nameBytes, strings.ToUpper(name)), suffix) {
@@ -38,13 +39,14 @@ func appendName(b []byte, name string, suffix byte) []byte {
 	return append(b, 0)
 }
 
-// openSession asks for a session with the server of that name. Afterwards the packets are those of SMB over TCP, and keep-alives.
+// openSession requests a session with the named server. Afterwards the packets are those of SMB over TCP, plus
+// keep-alives.
 func openSession(conn io.ReadWriter, name string) error {
 	names := appendName(appendName(nil, name, suffixServer), "FENGSUI", suffixMachine)
 	if _, err := conn.Write(append([]byte{typeRequest, 0, 0, byte(len(names))}, names...)); err != nil {
 		return err
 	}
-	head, err := readHead(conn)
+	head, err := readHeader(conn)
 	switch {
 	case err != nil:
 		return err
@@ -53,10 +55,10 @@ func openSession(conn io.ReadWriter, name string) error {
 	case head[0] == typeNegative:
 		return fmt.Errorf("it refuses a session for the name %s: `nmblookup -A` lists its names", name)
 	}
-	return errors.New("it is no NetBIOS session service: remove netbios_name, or use port 139")
+	return errors.New("it is not a NetBIOS session service: remove netbios_name, or use port 139")
 }
 
-func readHead(r io.Reader) (head [4]byte, err error) {
+func readHeader(r io.Reader) (head [4]byte, err error) {
 	for {
 		if _, err = io.ReadFull(r, head[:]); err != nil || head != [4]byte{typeKeepAlive} {
 			return head, err
@@ -64,30 +66,30 @@ func readHead(r io.Reader) (head [4]byte, err error) {
 	}
 }
 
-// transport leaves out keep-alives, which the SMB library takes for an error, and gives up on a server that does not answer.
+// transport drops keep-alives, which the SMB library treats as an error, and times out if the server does not answer.
 type transport struct {
 	net.Conn
-	head    []byte // what is left of the packet's first bytes
-	left    int    // and of the rest
-	timeout time.Duration
+	header    []byte // unread bytes of the current packet's header
+	remaining int    // unread bytes of the current packet's payload
+	timeout   time.Duration
 }
 
 // Read implements net.Conn.
 func (t *transport) Read(p []byte) (n int, err error) {
-	if len(t.head) == 0 && t.left == 0 {
-		head, err := readHead(t.Conn)
+	if len(t.header) == 0 && t.remaining == 0 {
+		head, err := readHeader(t.Conn)
 		if err != nil {
 			return 0, err
 		}
-		t.head, t.left = head[:], int(binary.BigEndian.Uint32(head[:])&(1<<24-1))
+		t.header, t.remaining = head[:], int(binary.BigEndian.Uint32(head[:])&(1<<24-1))
 	}
-	if len(t.head) > 0 {
-		n = copy(p, t.head)
-		t.head = t.head[n:]
+	if len(t.header) > 0 {
+		n = copy(p, t.header)
+		t.header = t.header[n:]
 		return n, nil
 	}
-	n, err = t.Conn.Read(p[:min(len(p), t.left)])
-	t.left -= n
+	n, err = t.Conn.Read(p[:min(len(p), t.remaining)])
+	t.remaining -= n
 	return n, err
 }
 

@@ -16,9 +16,9 @@ import (
 	"fengsui/capture/logs/tail"
 )
 
-const dialTime = 20 * time.Second
+const dialTimeout = 20 * time.Second
 
-// share implements tail.Place.
+// share lists and opens the files of an SMB share. It implements tail.Place.
 type share struct {
 	conn  net.Conn
 	files *smb2.Share
@@ -28,9 +28,9 @@ type share struct {
 func (c *Config) connect(ctx context.Context) (*share, error) {
 	password, err := os.ReadFile(c.Password)
 	if err != nil {
-		return nil, fmt.Errorf("read what to log in with: %w", err)
+		return nil, fmt.Errorf("read login credentials: %w", err)
 	}
-	conn, err := (&net.Dialer{Timeout: dialTime}).DialContext(ctx, "tcp", c.Address)
+	conn, err := (&net.Dialer{Timeout: dialTimeout}).DialContext(ctx, "tcp", c.Address)
 	if err != nil {
 		return nil, fmt.Errorf("reach %s: %w", c.Address, err)
 	}
@@ -45,17 +45,19 @@ func (c *Config) connect(ctx context.Context) (*share, error) {
 
 func (c *Config) mount(ctx context.Context, conn net.Conn, password string) (*smb2.Share, error) {
 	if c.NetBIOS != "" {
-		_ = conn.SetDeadline(time.Now().Add(dialTime))
+		_ = conn.SetDeadline(time.Now().Add(dialTimeout))
 		if err := openSession(conn, c.NetBIOS); err != nil {
 			return nil, err
 		}
 	}
 	login := &smb2.NTLMInitiator{User: c.User, Password: password}
 	if domain, user, ok := strings.Cut(c.User, `\`); ok {
-		login.Domain, login.User = domain, user
+		login.Domain = domain
+		login.User = user
 	}
 	dialer := smb2.Dialer{Initiator: login, Negotiator: smb2.Negotiator{RequireMessageSigning: true}}
-	session, err := dialer.DialConn(ctx, &transport{Conn: conn, timeout: c.Every + time.Minute}, c.Address) // the library reads between two looks, too
+	// The timeout must outlast the poll interval (c.Every), because the library also reads between polls.
+	session, err := dialer.DialConn(ctx, &transport{Conn: conn, timeout: c.Every + time.Minute}, c.Address)
 	if err != nil {
 		return nil, err
 	}
@@ -66,13 +68,14 @@ func (c *Config) mount(ctx context.Context, conn net.Conn, password string) (*sm
 	return files.WithContext(ctx), nil
 }
 
-// List implements tail.Place. Each file is asked for its size: the directory's is out of date while Windows writes it.
+// List implements tail.Place. It stats each file, because the size in the directory entry is stale while Windows writes
+// the file.
 func (s *share) List() (out []tail.Entry, err error) {
-	if _, err := s.files.Stat(""); err != nil { // Glob takes a broken connection for an empty directory
+	if _, err := s.files.Stat(""); err != nil { // Glob treats a broken connection as an empty directory
 		return nil, fmt.Errorf("list files: %w", err)
 	}
 	for _, pattern := range s.paths {
-		names, err := fs.Glob(directories{s.files}, tail.Around(pattern))
+		names, err := fs.Glob(globFS{s.files}, tail.WidenGlob(pattern))
 		if err != nil {
 			return nil, fmt.Errorf("find %s: %w", pattern, err)
 		}
@@ -86,29 +89,37 @@ func (s *share) List() (out []tail.Entry, err error) {
 			case err != nil:
 				out = append(out, tail.Entry{Path: name, Rotated: rotated, Err: err})
 			case info.Mode().IsRegular():
-				out = append(out, tail.Entry{Path: name, ID: name, Size: info.Size(), Modified: info.ModTime(), Rotated: rotated})
+				out = append(out, tail.Entry{
+					Path:     name,
+					ID:       name,
+					Size:     info.Size(),
+					Modified: info.ModTime(),
+					Rotated:  rotated,
+				})
 			}
 		}
 	}
 	return out, nil
 }
 
-// directories lets fs.Glob match as tail.Match does; the library's own Glob leaves that to the server.
-type directories struct{ files *smb2.Share }
+// globFS adapts a share for fs.Glob, which matches names as tail.Match does. The library's own Glob leaves matching to
+// the server.
+type globFS struct{ files *smb2.Share }
 
 // Open implements fs.FS.
-func (d directories) Open(name string) (fs.File, error) { return d.files.DirFS("").Open(name) }
+func (f globFS) Open(name string) (fs.File, error) { return f.files.DirFS("").Open(name) }
 
 // Open implements tail.Place.
 func (s *share) Open(name string) (tail.File, error) { return file{s.files, name}, nil }
 
-// file is open only during a read: Windows cannot rename or delete a file that the library holds open. tail checks after each read that it is the same file.
+// file opens the remote file only for the duration of each read, because Windows cannot rename or delete a file that
+// the library holds open. Package tail checks after each read that it is still the same file.
 type file struct {
 	files *smb2.Share
 	name  string
 }
 
-// ReadAt implements io.ReaderAt. A file that is gone is empty.
+// ReadAt implements io.ReaderAt. A deleted file reads as empty.
 func (f file) ReadAt(p []byte, at int64) (int, error) {
 	open, err := f.files.Open(f.name)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -116,7 +127,7 @@ func (f file) ReadAt(p []byte, at int64) (int, error) {
 	} else if err != nil {
 		return 0, err
 	}
-	defer func() { _ = open.Close() }() // only read
+	defer func() { _ = open.Close() }() // the file was only read
 	n, err := open.ReadAt(p, at)
 	if err == nil && n < len(p) {
 		err = io.EOF

@@ -20,30 +20,32 @@ type Traps struct {
 	Secrets string // file with communities and users; "" = any community, no v3
 }
 
-// NewTraps returns the default.
+// NewTraps returns the default configuration.
 func NewTraps() *Traps { return &Traps{Listen: "0.0.0.0:162"} }
 
 // Settings implements logs.Input.
-func (c *Traps) Settings() []logs.Setting {
+func (t *Traps) Settings() []logs.Setting {
 	return []logs.Setting{
-		{Name: "listen", Doc: "address devices send to", To: &c.Listen, Check: logs.CheckListen},
-		{Name: "secrets_file", Doc: "communities and users, one a line", To: &c.Secrets, File: true},
+		{Name: "listen", Doc: "address devices send to", To: &t.Listen, Check: logs.CheckListen},
+		{Name: "secrets_file", Doc: "communities and users, one a line", To: &t.Secrets, File: true},
 	}
 }
 
 // Check implements logs.Input.
-func (c *Traps) Check() string { return "" }
+func (t *Traps) Check() string { return "" }
 
 // Run implements logs.Input.
-func (c *Traps) Run(ctx context.Context, in logs.Intake) error {
-	s, err := readSecrets(c.Secrets)
+func (t *Traps) Run(ctx context.Context, in logs.Intake) error {
+	s, err := readSecrets(t.Secrets)
 	if err != nil {
 		return err
 	}
-	return logs.Datagrams(ctx, in, c.Listen, func(out logs.Out) logs.Taker { return newReceiver(s).taker(out) })
+	return logs.Datagrams(ctx, in, t.Listen, func(out logs.Out) logs.DatagramHandler {
+		return newReceiver(s).datagramHandler(out)
+	})
 }
 
-// Poll is an input that asks devices.
+// Poll is an input that polls devices.
 type Poll struct {
 	Targets []string
 	Objects []string
@@ -51,43 +53,53 @@ type Poll struct {
 	Secrets string
 }
 
-// NewPoll returns the default: who the device is, its interfaces, its processors and disks.
+// NewPoll returns the default configuration, which reads a device's identity, interfaces, processors and disks.
 func NewPoll() *Poll {
-	return &Poll{Every: 5 * time.Minute, Objects: []string{"1.3.6.1.2.1.1", "1.3.6.1.2.1.2.2", "1.3.6.1.2.1.31.1.1", "1.3.6.1.2.1.25.2.3", "1.3.6.1.2.1.25.3.3"}}
+	return &Poll{
+		Every: 5 * time.Minute,
+		Objects: []string{
+			"1.3.6.1.2.1.1", "1.3.6.1.2.1.2.2", "1.3.6.1.2.1.31.1.1", "1.3.6.1.2.1.25.2.3", "1.3.6.1.2.1.25.3.3",
+		},
+	}
 }
 
 // Settings implements logs.Input.
-func (c *Poll) Settings() []logs.Setting {
+func (p *Poll) Settings() []logs.Setting {
 	return []logs.Setting{
-		{Name: "targets", Doc: "devices, host:port", To: &c.Targets, Check: logs.CheckReach},
-		{Name: "objects", Doc: "subtrees to read, by number", To: &c.Objects, Check: func(s string) string {
+		{Name: "targets", Doc: "devices, host:port", To: &p.Targets, Check: logs.CheckReach},
+		{Name: "objects", Doc: "subtrees to read, by number", To: &p.Objects, Check: func(s string) string {
 			if strings.Trim(s, ".0123456789") != "" || s == "" {
 				return "is no object; write such as 1.3.6.1.2.1.1"
 			}
 			return ""
 		}},
-		{Name: "every", Doc: "how often", To: &c.Every},
-		{Name: "secrets_file", Doc: "the community or user to ask with", To: &c.Secrets, File: true},
+		{Name: "every", Doc: "how often", To: &p.Every},
+		{Name: "secrets_file", Doc: "the community or user to ask with", To: &p.Secrets, File: true},
 	}
 }
 
 // Check implements logs.Input.
-func (c *Poll) Check() string {
+func (p *Poll) Check() string {
 	switch {
-	case len(c.Targets) == 0:
+	case len(p.Targets) == 0:
 		return "targets is not given"
-	case c.Secrets == "":
+	case p.Secrets == "":
 		return "secrets_file is not given"
-	case c.Every < time.Second:
+	case p.Every < time.Second:
 		return "every must be at least 1s"
 	}
 	return ""
 }
 
-// secrets are what devices and we prove ourselves with.
+// secrets holds the communities and SNMPv3 users that authenticate traps and polls.
 type secrets struct {
 	communities map[string]bool
 	users       []*gosnmp.UsmSecurityParameters
+}
+
+// acceptsCommunity reports whether a version 1 or 2c trap may use the community. Any may if nothing is listed.
+func (s *secrets) acceptsCommunity(community string) bool {
+	return s.communities[community] || len(s.communities)+len(s.users) == 0
 }
 
 // readSecrets reads lines "community TEXT" and "user NAME [AUTHENTICATION PASSPHRASE [PRIVACY PASSPHRASE]]".
@@ -115,7 +127,8 @@ func readSecrets(path string) (*secrets, error) {
 			}
 			s.users = append(s.users, u)
 		default:
-			return nil, fmt.Errorf("%s:%d: write `community TEXT` or `user NAME SHA256 PASSPHRASE AES PASSPHRASE`", path, n)
+			return nil, fmt.Errorf("%s:%d: write `community TEXT` or `user NAME SHA256 PASSPHRASE AES PASSPHRASE`",
+				path, n)
 		}
 	}
 	if len(s.communities) == 0 && len(s.users) == 0 {
@@ -125,33 +138,51 @@ func readSecrets(path string) (*secrets, error) {
 }
 
 func newUser(words []string) (*gosnmp.UsmSecurityParameters, error) {
-	u := &gosnmp.UsmSecurityParameters{UserName: words[0], AuthenticationProtocol: gosnmp.NoAuth, PrivacyProtocol: gosnmp.NoPriv}
+	u := &gosnmp.UsmSecurityParameters{
+		UserName:               words[0],
+		AuthenticationProtocol: gosnmp.NoAuth,
+		PrivacyProtocol:        gosnmp.NoPriv,
+	}
 	if len(words) > 2 {
 		known := map[string]gosnmp.SnmpV3AuthProtocol{
-			"MD5": gosnmp.MD5, "SHA": gosnmp.SHA, "SHA224": gosnmp.SHA224, "SHA256": gosnmp.SHA256, "SHA384": gosnmp.SHA384, "SHA512": gosnmp.SHA512,
+			"MD5":    gosnmp.MD5,
+			"SHA":    gosnmp.SHA,
+			"SHA224": gosnmp.SHA224,
+			"SHA256": gosnmp.SHA256,
+			"SHA384": gosnmp.SHA384,
+			"SHA512": gosnmp.SHA512,
 		}
-		p, ok := known[algorithm(words[1])]
+		p, ok := known[normalizeAlgorithm(words[1])]
 		if !ok {
 			return nil, errors.New("the authentication is one of MD5, SHA, SHA224, SHA256, SHA384, SHA512")
 		}
-		u.AuthenticationProtocol, u.AuthenticationPassphrase = p, words[2]
+		u.AuthenticationProtocol = p
+		u.AuthenticationPassphrase = words[2]
 	}
 	if len(words) > 4 {
-		known := map[string]gosnmp.SnmpV3PrivProtocol{"DES": gosnmp.DES, "AES": gosnmp.AES, "AES192": gosnmp.AES192, "AES256": gosnmp.AES256}
-		p, ok := known[algorithm(words[3])]
+		known := map[string]gosnmp.SnmpV3PrivProtocol{
+			"DES":    gosnmp.DES,
+			"AES":    gosnmp.AES,
+			"AES192": gosnmp.AES192,
+			"AES256": gosnmp.AES256,
+		}
+		p, ok := known[normalizeAlgorithm(words[3])]
 		if !ok {
 			return nil, errors.New("the privacy is one of DES, AES, AES192, AES256")
 		}
-		u.PrivacyProtocol, u.PrivacyPassphrase = p, words[4]
+		u.PrivacyProtocol = p
+		u.PrivacyPassphrase = words[4]
 	}
 	return u, nil
 }
 
-// algorithm takes SHA-256 for SHA256, as others write it.
-func algorithm(word string) string { return strings.ReplaceAll(strings.ToUpper(word), "-", "") }
+// normalizeAlgorithm converts a name such as SHA-256, as other products write it, to SHA256.
+func normalizeAlgorithm(word string) string {
+	return strings.ReplaceAll(strings.ToUpper(word), "-", "")
+}
 
-// flags say how a user's messages are protected.
-func flags(u *gosnmp.UsmSecurityParameters) gosnmp.SnmpV3MsgFlags {
+// securityFlags returns the security level of a user's messages.
+func securityFlags(u *gosnmp.UsmSecurityParameters) gosnmp.SnmpV3MsgFlags {
 	switch {
 	case u.PrivacyProtocol != gosnmp.NoPriv:
 		return gosnmp.AuthPriv

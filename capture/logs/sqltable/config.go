@@ -17,20 +17,20 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Config is an input of one table.
+// Config configures an input that reads one table.
 type Config struct {
 	Driver   string
-	Address  string // host:port; of SQLite the file
+	Address  string // host:port, or the file's path for SQLite
 	Database string
 	User     string
-	Password string // file
+	Password string // path of a file with the password
 	TLS      bool
 	Table    string
-	Column   string // grows from row to row
+	Column   string // a column that increases from row to row
 	Every    time.Duration
 }
 
-// Databases.
+// These are the values of Config.Driver.
 const (
 	PostgreSQL = "postgresql"
 	MySQL      = "mysql"
@@ -38,18 +38,23 @@ const (
 	SQLite     = "sqlite"
 )
 
-// New returns the default.
+// New returns the default configuration.
 func New() *Config { return &Config{Every: 10 * time.Second} }
 
 // Settings implements logs.Input.
 func (c *Config) Settings() []logs.Setting {
 	return []logs.Setting{
-		{Name: "driver", Doc: "postgresql, mysql (also MariaDB), sqlserver or sqlite", To: &c.Driver, Check: func(s string) string {
-			if s != PostgreSQL && s != MySQL && s != SQLServer && s != SQLite {
-				return "is not one of postgresql, mysql, sqlserver, sqlite"
-			}
-			return ""
-		}},
+		{
+			Name: "driver",
+			Doc:  "postgresql, mysql (also MariaDB), sqlserver or sqlite",
+			To:   &c.Driver,
+			Check: func(s string) string {
+				if s != PostgreSQL && s != MySQL && s != SQLServer && s != SQLite {
+					return "is not one of postgresql, mysql, sqlserver, sqlite"
+				}
+				return ""
+			},
+		},
 		{Name: "address", Doc: "host:port of the server, or the file of sqlite", To: &c.Address},
 		{Name: "database", Doc: "database on the server", To: &c.Database},
 		{Name: "user", Doc: "to log in as; it needs to read the table and nothing else", To: &c.User},
@@ -85,7 +90,7 @@ func (c *Config) Check() string {
 	return ""
 }
 
-// open connects to the database when it is first asked.
+// open reads the password file and opens the database. The connection is made on first use.
 func (c *Config) open(zone *time.Location) (*sql.DB, error) {
 	password := ""
 	if c.Password != "" {
@@ -98,7 +103,7 @@ func (c *Config) open(zone *time.Location) (*sql.DB, error) {
 	return c.Connect(password, zone)
 }
 
-// Connect opens the database with a password that is at hand. zone is that of times which name none.
+// Connect opens the database with the given password. zone applies to times that have no time zone.
 func (c *Config) Connect(password string, zone *time.Location) (*sql.DB, error) {
 	u := url.URL{Host: c.Address, User: url.UserPassword(c.User, password)}
 	switch c.Driver {
@@ -107,7 +112,13 @@ func (c *Config) Connect(password string, zone *time.Location) (*sql.DB, error) 
 		return sql.Open("sqlite", file.String())
 	case MySQL:
 		m := mysql.NewConfig()
-		m.Net, m.Addr, m.DBName, m.User, m.Passwd, m.ParseTime, m.Loc = "tcp", c.Address, c.Database, c.User, password, true, zone
+		m.Net = "tcp"
+		m.Addr = c.Address
+		m.DBName = c.Database
+		m.User = c.User
+		m.Passwd = password
+		m.ParseTime = true
+		m.Loc = zone
 		if c.TLS {
 			m.TLSConfig = "true"
 		}
@@ -128,25 +139,33 @@ func (c *Config) Connect(password string, zone *time.Location) (*sql.DB, error) 
 	return sql.Open("pgx", u.String())
 }
 
-// question is the statement for the next rows, from a value on if there is one.
-func (c *Config) question(from bool) string {
-	open, end, mark := `"`, `"`, "?"
+// selectQuery returns the SQL statement that reads the next rows. If hasLowerBound is true, the statement takes the
+// lowest column value as a parameter.
+func (c *Config) selectQuery(hasLowerBound bool) string {
+	openQuote := `"`
+	closeQuote := `"`
+	placeholder := "?"
 	switch c.Driver {
 	case MySQL:
-		open, end = "`", "`"
+		openQuote, closeQuote = "`", "`"
 	case SQLServer:
-		open, end, mark = "[", "]", "@p1"
+		openQuote = "["
+		closeQuote = "]"
+		placeholder = "@p1"
 	case PostgreSQL:
-		mark = "$1"
+		placeholder = "$1"
 	}
-	quoted := func(name string) string { return open + strings.ReplaceAll(name, ".", end+"."+open) + end }
-	column, most := quoted(c.Column), fmt.Sprint(rowsMost)
+	quoted := func(name string) string {
+		return openQuote + strings.ReplaceAll(name, ".", closeQuote+"."+openQuote) + closeQuote
+	}
+	column := quoted(c.Column)
+	limit := fmt.Sprint(maxRowsPerQuery)
 	where := ""
-	if from {
-		where = " WHERE " + column + " >= " + mark
+	if hasLowerBound {
+		where = " WHERE " + column + " >= " + placeholder
 	}
 	if c.Driver == SQLServer {
-		return "SELECT TOP (" + most + ") * FROM " + quoted(c.Table) + where + " ORDER BY " + column
+		return "SELECT TOP (" + limit + ") * FROM " + quoted(c.Table) + where + " ORDER BY " + column
 	}
-	return "SELECT * FROM " + quoted(c.Table) + where + " ORDER BY " + column + " LIMIT " + most
+	return "SELECT * FROM " + quoted(c.Table) + where + " ORDER BY " + column + " LIMIT " + limit
 }

@@ -16,52 +16,54 @@ import (
 )
 
 const (
-	rowsMost  = 5000 // of one question
-	seenMost  = 8192 // rows remembered, so that the next question may begin before them
-	overlap   = 1000 // how far before the last value it begins: numbers …
-	overtime  = time.Minute
-	answerMax = time.Minute
+	maxRowsPerQuery = 5000
+	maxSeenRows     = 8192 // row digests kept, so that consecutive queries can overlap
+	numberOverlap   = 1000 // how far below the last value a query starts, in a numeric column
+	timeOverlap     = time.Minute
+	queryTimeout    = time.Minute
 )
 
-// place is how far a table was read.
-type place struct {
-	Last value    `json:"last"`
-	Seen []uint64 `json:"seen"` // digests of the newest rows, the oldest first
+// position records how far a table has been read.
+type position struct {
+	Last watermark `json:"last"`
+	Seen []uint64  `json:"seen"` // digests of the newest rows, the oldest first
 }
 
 const positionKey = "row"
 
-// Run implements logs.Input.
+// Run implements logs.Input. It polls the table, and saves the read position (Intake.Keep) only after the new rows have
+// been committed.
 func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	from := in.Sender(c.Table, netip.Addr{})
 	db, err := c.open(cmp.Or(from.Zone, logs.China()))
 	if err != nil {
 		return fmt.Errorf("open %s: %w", c.Address, err)
 	}
-	defer func() { _ = db.Close() }() // only read
+	defer func() { _ = db.Close() }() // the database was only read
 	db.SetMaxOpenConns(1)
-	var p place
+	var p position
 	text, err := in.Position(positionKey)
 	if err == nil && text != nil {
 		err = json.Unmarshal(text, &p)
 	}
 	if err != nil {
-		return fmt.Errorf("read where the table was left: %w", err)
+		return fmt.Errorf("load the table's read position: %w", err)
 	}
-	reach, cancel := context.WithTimeout(ctx, answerMax)
+	pingCtx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
-	if err := db.PingContext(reach); err != nil && ctx.Err() == nil {
+	if err := db.PingContext(pingCtx); err != nil && ctx.Err() == nil {
 		return fmt.Errorf("cannot reach %s: %w", c.Address, err)
 	}
 	out := in.Open(logs.Wait)
 	for {
-		rows, fresh, err := c.round(ctx, db, &p, from, out)
+		rows, newRows, err := c.pollOnce(ctx, db, &p, from, out)
 		if ctx.Err() != nil {
 			return nil
 		}
-		if err == nil && fresh > 0 {
+		if err == nil && newRows > 0 {
 			if err = out.Commit(ctx); err == nil {
-				if text, err = json.Marshal(&p); err == nil {
+				text, err = json.Marshal(&p)
+				if err == nil {
 					err = in.Keep(positionKey, text)
 				}
 			}
@@ -69,9 +71,12 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 		if err != nil {
 			return err
 		}
-		if rows == rowsMost {
-			if fresh == 0 {
-				return fmt.Errorf("more than %d rows of %s have nearly the same %s: choose a column that grows faster", rowsMost, c.Table, c.Column)
+		// A full result means that more rows may be waiting, so poll again at once. If none of them was new, the
+		// overlap fills the whole query and reading can never advance.
+		if rows == maxRowsPerQuery {
+			if newRows == 0 {
+				return fmt.Errorf("more than %d rows of %s have nearly the same %s: choose a column that grows faster",
+					maxRowsPerQuery, c.Table, c.Column)
 			}
 			continue
 		}
@@ -83,20 +88,22 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	}
 }
 
-// round reads the next rows and returns how many there were, and how many were new.
-func (c *Config) round(ctx context.Context, db *sql.DB, p *place, from *logs.Sender, out logs.Out) (rows, fresh int, err error) {
-	ctx, cancel := context.WithTimeout(ctx, answerMax)
+// pollOnce reads the next rows, and returns how many there were and how many of them were new.
+func (c *Config) pollOnce(
+	ctx context.Context, db *sql.DB, p *position, from *logs.Sender, out logs.Out,
+) (rows, newRows int, err error) {
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	var args []any
-	if p.Last.set() {
-		args = append(args, p.Last.before())
+	if p.Last.isSet() {
+		args = append(args, p.Last.lowerBound())
 	}
-	list, err := db.QueryContext(ctx, c.question(p.Last.set()), args...)
+	result, err := db.QueryContext(ctx, c.selectQuery(p.Last.isSet()), args...)
 	if err != nil {
 		return 0, 0, fmt.Errorf("read %s: %w", c.Table, err)
 	}
-	defer func() { _ = list.Close() }() // its error is that of list.Err
-	names, err := list.Columns()
+	defer func() { _ = result.Close() }() // result.Err reports the same error
+	names, err := result.Columns()
 	if err != nil {
 		return 0, 0, fmt.Errorf("read the columns of %s: %w", c.Table, err)
 	}
@@ -113,31 +120,35 @@ func (c *Config) round(ctx context.Context, db *sql.DB, p *place, from *logs.Sen
 	for _, d := range p.Seen {
 		seen[d] = true
 	}
-	values, into := make([]any, len(names)), make([]any, len(names))
-	for i := range into {
-		into[i] = &values[i]
+	values := make([]any, len(names))
+	scanTargets := make([]any, len(names))
+	for i := range scanTargets {
+		scanTargets[i] = &values[i]
 	}
-	for list.Next() {
-		if err := list.Scan(into...); err != nil {
-			return rows, fresh, fmt.Errorf("read a row of %s: %w", c.Table, err)
+	for result.Next() {
+		if err := result.Scan(scanTargets...); err != nil {
+			return rows, newRows, fmt.Errorf("read a row of %s: %w", c.Table, err)
 		}
 		rows++
-		line := object(names, values)
+		line := rowToJSON(names, values)
 		d := digest(line)
 		if seen[d] {
 			continue
 		}
-		if err := out.Event(from, func(e *event.Event) error { row(e, names, values, column, line); return nil }); err != nil {
-			return rows, fresh, err
+		if err := out.Event(from, func(e *event.Event) error {
+			fillRow(e, names, values, column, line)
+			return nil
+		}); err != nil {
+			return rows, newRows, err
 		}
-		fresh++
+		newRows++
 		seen[d] = true
 		p.Seen = append(p.Seen, d)
-		p.Last.grow(values[column])
+		p.Last.advance(values[column])
 	}
-	p.Seen = p.Seen[max(0, len(p.Seen)-seenMost):]
-	if err := list.Err(); err != nil {
-		return rows, fresh, fmt.Errorf("read %s: %w", c.Table, err)
+	p.Seen = p.Seen[max(0, len(p.Seen)-maxSeenRows):]
+	if err := result.Err(); err != nil {
+		return rows, newRows, fmt.Errorf("read %s: %w", c.Table, err)
 	}
-	return rows, fresh, nil
+	return rows, newRows, nil
 }

@@ -36,7 +36,12 @@ func TestRowsThatAppearLate(t *testing.T) {
 	do("INSERT INTO trail VALUES (4, 'after', '')")
 	in.Start(c)
 	got := in.Lines(4)
-	for i, want := range []string{`"sql.who":"张伟"`, `"sql.id":3`, `"sql.who":"late"`, `"event.original":"{\"id\":4,\"who\":\"after\",\"note\":\"\"}"`} {
+	for i, want := range []string{
+		`"sql.who":"张伟"`,
+		`"sql.id":3`,
+		`"sql.who":"late"`,
+		`"event.original":"{\"id\":4,\"who\":\"after\",\"note\":\"\"}"`,
+	} {
 		if !strings.Contains(got[i], want) {
 			t.Errorf("row %d lacks %s: %s", i, want, got[i])
 		}
@@ -52,7 +57,7 @@ func TestQuestions(t *testing.T) {
 		MySQL:      "SELECT * FROM `a`.`b` WHERE `c` >= ? ORDER BY `c` LIMIT 5000",
 		SQLServer:  `SELECT TOP (5000) * FROM [a].[b] WHERE [c] >= @p1 ORDER BY [c]`,
 	} {
-		if got := (&Config{Driver: driver, Table: "a.b", Column: "c"}).question(true); got != want {
+		if got := (&Config{Driver: driver, Table: "a.b", Column: "c"}).selectQuery(true); got != want {
 			t.Errorf("%s asks %s", driver, got)
 		}
 	}

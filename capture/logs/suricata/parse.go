@@ -11,34 +11,64 @@ import (
 	"fengsui/capture/logs"
 )
 
-// names are the places of EVE's members.
-var names = logs.Names{
-	"src_ip": event.SourceIP, "src_port": event.SourcePort, "dest_ip": event.DestinationIP, "dest_port": event.DestinationPort,
-	"proto": event.NetworkTransport, "app_proto": event.NetworkProtocol, "community_id": event.NetworkCommunityID, "vlan": event.NetworkVLANID,
-	"host": event.ObserverName, "in_iface": event.ObserverIngressInterfaceName,
+// fieldNames maps EVE members to event fields.
+var fieldNames = logs.Names{
+	"src_ip":       event.SourceIP,
+	"src_port":     event.SourcePort,
+	"dest_ip":      event.DestinationIP,
+	"dest_port":    event.DestinationPort,
+	"proto":        event.NetworkTransport,
+	"app_proto":    event.NetworkProtocol,
+	"community_id": event.NetworkCommunityID,
+	"vlan":         event.NetworkVLANID,
+	"host":         event.ObserverName, "in_iface": event.ObserverIngressInterfaceName,
 
-	"alert.signature": event.RuleName, "alert.signature_id": event.RuleID, "alert.rev": event.RuleVersion, "alert.category": event.RuleCategory,
-	"alert.action": event.EventAction,
+	"alert.signature":    event.RuleName,
+	"alert.signature_id": event.RuleID,
+	"alert.rev":          event.RuleVersion,
+	"alert.category":     event.RuleCategory,
+	"alert.action":       event.EventAction,
 
-	"flow.bytes_toserver": event.SourceBytes, "flow.bytes_toclient": event.DestinationBytes, "flow.pkts_toserver": event.SourcePackets,
-	"flow.pkts_toclient": event.DestinationPackets, "flow.start": event.EventStart, "flow.end": event.EventEnd, "flow.state": event.FlowState,
-	"flow.reason": event.FlowEndReason,
+	"flow.bytes_toserver": event.SourceBytes,
+	"flow.bytes_toclient": event.DestinationBytes,
+	"flow.pkts_toserver":  event.SourcePackets,
+	"flow.pkts_toclient":  event.DestinationPackets,
+	"flow.start":          event.EventStart,
+	"flow.end":            event.EventEnd,
+	"flow.state":          event.FlowState,
+	"flow.reason":         event.FlowEndReason,
 
-	"dns.rrname": event.DNSQuestionName, "dns.rrtype": event.DNSQuestionType, "dns.type": event.DNSType, "dns.rcode": event.DNSResponseCode,
-	"dns.id":  event.DNSID,
-	"tls.sni": event.TLSClientServerName, "tls.subject": event.TLSServerSubject, "tls.issuerdn": event.TLSServerIssuer, "tls.version": event.TLSVersion,
-	"tls.ja3.hash": event.TLSClientJA3, "tls.ja3s.hash": event.TLSServerJA3S, "tls.fingerprint": event.TLSServerHashSHA1,
+	"dns.rrname":      event.DNSQuestionName,
+	"dns.rrtype":      event.DNSQuestionType,
+	"dns.type":        event.DNSType,
+	"dns.rcode":       event.DNSResponseCode,
+	"dns.id":          event.DNSID,
+	"tls.sni":         event.TLSClientServerName,
+	"tls.subject":     event.TLSServerSubject,
+	"tls.issuerdn":    event.TLSServerIssuer,
+	"tls.version":     event.TLSVersion,
+	"tls.ja3.hash":    event.TLSClientJA3,
+	"tls.ja3s.hash":   event.TLSServerJA3S,
+	"tls.fingerprint": event.TLSServerHashSHA1,
 
-	"http.hostname": event.URLDomain, "http.url": event.URLOriginal, "http.http_method": event.HTTPRequestMethod, "http.status": event.HTTPResponseStatusCode,
-	"http.http_user_agent": event.UserAgentOriginal, "http.http_refer": event.HTTPRequestReferrer, "http.length": event.HTTPResponseBodyBytes,
+	"http.hostname":        event.URLDomain,
+	"http.url":             event.URLOriginal,
+	"http.http_method":     event.HTTPRequestMethod,
+	"http.status":          event.HTTPResponseStatusCode,
+	"http.http_user_agent": event.UserAgentOriginal,
+	"http.http_refer":      event.HTTPRequestReferrer,
+	"http.length":          event.HTTPResponseBodyBytes,
 
-	"fileinfo.filename": event.FileName, "fileinfo.size": event.FileSize, "fileinfo.md5": event.FileHashMD5, "fileinfo.sha1": event.FileHashSHA1,
-	"fileinfo.sha256": event.FileHashSHA256,
+	"fileinfo.filename": event.FileName,
+	"fileinfo.size":     event.FileSize,
+	"fileinfo.md5":      event.FileHashMD5,
+	"fileinfo.sha1":     event.FileHashSHA1,
+	"fileinfo.sha256":   event.FileHashSHA256,
 }
 
 type reader struct{ parser fastjson.Parser }
 
-// read makes an event of a line of EVE.
+// read parses one EVE line into e.
 func (r *reader) read(line []byte, e *event.Event) error {
 	v, err := r.parser.ParseBytes(line)
 	if err != nil {
@@ -48,7 +78,8 @@ func (r *reader) read(line []byte, e *event.Event) error {
 	if kind == "" {
 		return fmt.Errorf("read EVE: it has no event_type")
 	}
-	e.Kind, e.Class = kindOf(kind), event.ClassTraffic
+	e.Kind = kindOf(kind)
+	e.Class = event.ClassTraffic
 	if at, _, n := logs.ReadTime(v.GetStringBytes("timestamp"), time.Now(), time.UTC); n > 0 {
 		e.Time = at.UnixNano()
 	}
@@ -69,11 +100,12 @@ func (r *reader) read(line []byte, e *event.Event) error {
 	}
 	o.Del("event_type")
 	o.Del("timestamp")
-	names.Members(e, "suricata.", o)
+	// Add the remaining members. Those in fieldNames go to their mapped fields, and the others get the prefix.
+	fieldNames.Members(e, "suricata.", o)
 	return nil
 }
 
-// kindOf keeps the number of kinds small: a foreign record must not invent any.
+// kindOf maps an EVE event type to a fixed set of kinds, so that external input cannot create new ones.
 func kindOf(kind string) string {
 	switch kind {
 	case event.KindFlow, event.KindDNS, event.KindHTTP, event.KindTLS, event.KindFile:
@@ -82,7 +114,8 @@ func kindOf(kind string) string {
 	return "suricata"
 }
 
-// severity is that of the rule's author where he says it, else the priority of the rule's class.
+// severity returns the severity from the rule's metadata if present, and otherwise from the priority of the rule's
+// class.
 func severity(v *fastjson.Value) event.Severity {
 	switch string(v.GetStringBytes("alert", "metadata", "signature_severity", "0")) {
 	case "Critical":

@@ -40,7 +40,12 @@ func startTLS(t *testing.T, in *logstest.Intake) *tls.Config {
 	roots := x509.NewCertPool()
 	roots.AddCert(leaf)
 	// With a cache, Go asks for session tickets as OpenSSL always does.
-	return &tls.Config{ServerName: "node", RootCAs: roots, MinVersion: tls.VersionTLS13, ClientSessionCache: tls.NewLRUClientSessionCache(1)}
+	return &tls.Config{
+		ServerName:         "node",
+		RootCAs:            roots,
+		MinVersion:         tls.VersionTLS13,
+		ClientSessionCache: tls.NewLRUClientSessionCache(1),
+	}
 }
 
 // exactReader leaves in the socket what the handshake does not need, as OpenSSL does.
@@ -53,7 +58,7 @@ func TestASenderThatWritesAndClosesAtOnceLosesNothing(t *testing.T) {
 	in := logstest.New(t)
 	config := startTLS(t, in)
 	for i := range connections {
-		raw := dial(t, "tcp", in.At()).(*net.TCPConn)
+		raw := dial(t, "tcp", in.WaitForAddr()).(*net.TCPConn)
 		if err := raw.SetNoDelay(false); err != nil { // the default of other languages: lines wait in the socket
 			t.Fatal(err)
 		}
@@ -85,7 +90,7 @@ func TestAResetLosesNothingThatHadArrived(t *testing.T) {
 	} {
 		in := logstest.New(t)
 		conn := resetAfter(t, c.sent)
-		if err := lines(t.Context(), in, conn, in.Sender("sender", logs.Peer(conn.RemoteAddr()))); err == nil {
+		if err := serveTCP(t.Context(), in, conn, in.Sender("sender", logs.Peer(conn.RemoteAddr()))); err == nil {
 			t.Errorf("%q: the reset is not reported", c.sent)
 		}
 		got, faults := in.Lines(len(c.want)), strings.Join(in.Faults(), ",")

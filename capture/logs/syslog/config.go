@@ -9,12 +9,12 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Config is one syslog input.
+// Config configures one syslog input.
 type Config struct {
 	Listen   string // IP:port
 	Protocol string // udp, tcp or relp
-	TLS      bool   // of tcp and relp
-	Clients  string // PEM file: senders must have a certificate of one of these; "" = any sender
+	TLS      bool   // for tcp and relp only
+	Clients  string // PEM file of the CAs that must have issued a sender's certificate; "" = any sender
 }
 
 // Protocols.
@@ -24,7 +24,7 @@ const (
 	RELP = "relp"
 )
 
-// New returns the default: UDP on the port that RFC 5426 names.
+// New returns the default configuration: UDP on the port of RFC 5426.
 func New() *Config { return &Config{Listen: "0.0.0.0:514", Protocol: UDP} }
 
 // Settings implements logs.Input.
@@ -38,7 +38,12 @@ func (c *Config) Settings() []logs.Setting {
 			return ""
 		}},
 		{Name: "tls", Doc: "senders must speak TLS", To: &c.TLS},
-		{Name: "clients", Doc: "PEM file with the authorities of senders' own certificates", To: &c.Clients, File: true},
+		{
+			Name: "clients",
+			Doc:  "PEM file with the authorities of senders' own certificates",
+			To:   &c.Clients,
+			File: true,
+		},
 	}
 }
 
@@ -56,7 +61,7 @@ func (c *Config) Check() string {
 // Run implements logs.Input.
 func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	if c.Protocol == UDP {
-		return logs.Datagrams(ctx, in, c.Listen, func(out logs.Out) logs.Taker {
+		return logs.Datagrams(ctx, in, c.Listen, func(out logs.Out) logs.DatagramHandler {
 			return func(from *logs.Sender, d *logs.Datagram) error {
 				line := bytes.TrimRight(d.Bytes, "\r\n\x00")
 				if len(line) == 0 {
@@ -66,9 +71,9 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 			}
 		})
 	}
-	handle := lines
+	handle := serveTCP
 	if c.Protocol == RELP {
-		handle = session
+		handle = serveRELP
 	}
 	var l net.Listener
 	l, err := (&net.ListenConfig{}).Listen(ctx, "tcp", c.Listen)
@@ -76,7 +81,9 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 		return fmt.Errorf("listen for syslog: %w", err)
 	}
 	if !c.TLS {
-		return logs.Serve(ctx, in, l, func(ctx context.Context, conn net.Conn, from *logs.Sender) error { return handle(ctx, in, conn, from) })
+		return logs.Serve(ctx, in, l, func(ctx context.Context, conn net.Conn, from *logs.Sender) error {
+			return handle(ctx, in, conn, from)
+		})
 	}
 	config, err := logs.ServerTLS(in, c.Clients)
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Config is an input of files on this machine.
+// Config configures an input that follows local files.
 type Config struct {
 	Paths []string
 	Rules
@@ -22,47 +22,60 @@ type Config struct {
 	scope *Scope // nil: any file
 }
 
-// Rules say how files are read, wherever they lie.
+// Rules holds the read settings shared by local and remote files. Every is the poll interval.
 type Rules struct {
 	Exclude []string
 	Start   string // end or beginning
-	First   string // regular expression of a first line; "" = each line is a log
+	First   string // regular expression for the first line of a multi-line record; "" = each line is a record
 	Every   time.Duration
 }
 
-// Where reading begins in files that were there before the input.
+// Values of Rules.Start: where reading begins in files that existed before the input.
 const (
 	Beginning = "beginning"
 	End       = "end"
 )
 
-// DefaultRules are those of an empty configuration.
+// DefaultRules returns the rules of an empty configuration.
 func DefaultRules() Rules { return Rules{Start: Beginning, Every: time.Second} }
 
-// New returns the default.
+// New returns the default configuration.
 func New() *Config { return &Config{Rules: DefaultRules()} }
 
 // Settings implements logs.Input.
 func (c *Config) Settings() []logs.Setting {
-	return append([]logs.Setting{{Name: "paths", Doc: "files, with * and ? as in a shell", To: &c.Paths, Check: checkPath}}, c.Rules.Settings()...)
+	return append([]logs.Setting{
+		{Name: "paths", Doc: "files, with * and ? as in a shell", To: &c.Paths, Check: checkPath},
+	},
+		c.Rules.Settings()...)
 }
 
-// Settings lists what can be set for files anywhere.
+// Settings returns the settings shared by local and remote files.
 func (r *Rules) Settings() []logs.Setting {
 	return []logs.Setting{
 		{Name: "exclude", Doc: "names to leave out, such as *.tmp", To: &r.Exclude, Check: checkPattern},
-		{Name: "start", Doc: "beginning or end: where reading begins in files that are there already", To: &r.Start, Check: func(s string) string {
-			if s != Beginning && s != End {
-				return "is not one of beginning, end"
-			}
-			return ""
-		}},
-		{Name: "first_line", Doc: "regular expression of the first line of a log that has several", To: &r.First, Check: func(s string) string {
-			if _, err := regexp.Compile(s); err != nil {
-				return "is no regular expression: " + err.Error()
-			}
-			return ""
-		}},
+		{
+			Name: "start",
+			Doc:  "beginning or end: where reading begins in files that are there already",
+			To:   &r.Start,
+			Check: func(s string) string {
+				if s != Beginning && s != End {
+					return "is not one of beginning, end"
+				}
+				return ""
+			},
+		},
+		{
+			Name: "first_line",
+			Doc:  "regular expression of the first line of a log that has several",
+			To:   &r.First,
+			Check: func(s string) string {
+				if _, err := regexp.Compile(s); err != nil {
+					return "is no regular expression: " + err.Error()
+				}
+				return ""
+			},
+		},
 		{Name: "every", Doc: "how often to look for news", To: &r.Every},
 	}
 }
@@ -89,7 +102,7 @@ func (c *Config) Check() string {
 	return c.Rules.Check()
 }
 
-// Check says what is wrong with the rules.
+// Check returns a message if the rules are invalid, and "" otherwise.
 func (r *Rules) Check() string {
 	if r.Every <= 0 {
 		return "every must be more than 0"
@@ -100,25 +113,26 @@ func (r *Rules) Check() string {
 // Run implements logs.Input.
 func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	if c.scope != nil {
-		return Follow(ctx, in, confined{local(c.Paths), c.scope}, c.Rules)
+		return Follow(ctx, in, confinedFiles{localFiles(c.Paths), c.scope}, c.Rules)
 	}
-	return Follow(ctx, in, local(c.Paths), c.Rules)
+	return Follow(ctx, in, localFiles(c.Paths), c.Rules)
 }
 
-// local is this machine's files.
-type local []string
+// localFiles is the Place of the local files that match a list of glob patterns.
+type localFiles []string
 
 // List implements Place.
-func (l local) List() (out []Entry, err error) {
+func (l localFiles) List() (out []Entry, err error) {
 	for _, pattern := range l {
-		names, err := filepath.Glob(Around(pattern))
+		names, err := filepath.Glob(WidenGlob(pattern))
 		if err != nil {
 			return nil, fmt.Errorf("find %s: %w", pattern, err)
 		}
-		if _, err := os.Lstat(pattern); len(names) == 0 && err == nil { // its directory may not be listed
+		// the file exists, but its directory cannot be listed
+		if _, err := os.Lstat(pattern); len(names) == 0 && err == nil {
 			names = []string{filepath.Clean(pattern)}
 		} else if len(names) == 0 {
-			if err := unlisted(pattern); err != nil {
+			if err := listingError(pattern); err != nil {
 				out = append(out, Entry{Path: pattern, Err: err})
 			}
 		}
@@ -128,38 +142,45 @@ func (l local) List() (out []Entry, err error) {
 				continue
 			}
 			info, err := os.Stat(name)
-			if denied(err) {
+			if isAccessError(err) {
 				out = append(out, Entry{Path: name, Rotated: rotated, Err: err})
 			}
 			if err != nil || !info.Mode().IsRegular() {
-				continue // gone meanwhile, or a directory
+				continue // deleted meanwhile, or a directory
 			}
-			out = append(out, Entry{Path: name, ID: identity(name, info), Size: info.Size(), Modified: info.ModTime(), Rotated: rotated})
+			out = append(out, Entry{
+				Path:     name,
+				ID:       fileID(name, info),
+				Size:     info.Size(),
+				Modified: info.ModTime(),
+				Rotated:  rotated,
+			})
 		}
 	}
 	return out, nil
 }
 
-// denied tells an error from the absence of a file.
-func denied(err error) bool {
+// isAccessError reports whether err is an error other than the absence of a file.
+func isAccessError(err error) bool {
 	return err != nil && !errors.Is(err, os.ErrNotExist) && !errors.Is(err, syscall.ENOTDIR)
 }
 
-// unlisted says why a pattern can find nothing: Glob takes a directory that may not be read for an empty one.
-func unlisted(pattern string) error {
+// listingError returns the error that keeps a pattern from matching, if any. Glob treats an unreadable directory as
+// empty.
+func listingError(pattern string) error {
 	var err error
 	if wild := strings.IndexAny(pattern, "*?["); wild < 0 {
 		_, err = os.Lstat(pattern)
 	} else {
 		_, err = os.ReadDir(filepath.Dir(pattern[:wild+1]))
 	}
-	if denied(err) {
+	if isAccessError(err) {
 		return err
 	}
 	return nil
 }
 
-func identity(path string, info os.FileInfo) string {
+func fileID(path string, info os.FileInfo) string {
 	if st, ok := info.Sys().(*syscall.Stat_t); ok {
 		return fmt.Sprintf("%d:%d", st.Dev, st.Ino)
 	}
@@ -167,4 +188,4 @@ func identity(path string, info os.FileInfo) string {
 }
 
 // Open implements Place.
-func (l local) Open(path string) (File, error) { return os.Open(path) }
+func (l localFiles) Open(path string) (File, error) { return os.Open(path) }

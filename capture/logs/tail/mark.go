@@ -13,37 +13,42 @@ import (
 	"time"
 )
 
-// Mark is what is remembered of a file. Offsets count its decompressed bytes. Earlier releases wrote, and read, only the first five fields.
+// Mark is the stored read state of a file. Offsets count decompressed bytes. Older releases write and read only the
+// first five fields.
 type Mark struct {
 	Path   string `json:"path"`
 	ID     string `json:"id"`
 	Offset int64  `json:"offset"` // everything before it was committed
-	Head   uint64 `json:"head"`   // digest of Length bytes from Lead on
+	Head   uint64 `json:"head"`   // digest of the Length bytes that start at Lead
 	Length int    `json:"length"`
 
-	Lead     int64  `json:"lead,omitempty"`     // NUL bytes at the beginning
-	Tail     uint64 `json:"tail,omitempty"`     // digest of the bytes before Offset
-	Skip     bool   `json:"skip,omitempty"`     // Offset is inside a record that was cut
-	Fields   string `json:"fields,omitempty"`   // the last W3C #Fields line
-	Checks   string `json:"checks,omitempty"`   // digests at the checkpoints before Offset, to know a copy that ends earlier
-	Modified int64  `json:"modified,omitempty"` // the file's time when it was last read, in nanoseconds
-	Packed   int64  `json:"packed,omitempty"`   // size of the archive that it is in
-	Done     bool   `json:"done,omitempty"`     // packed, and read to its end
+	Lead   int64  `json:"lead,omitempty"`   // number of leading NUL bytes
+	Tail   uint64 `json:"tail,omitempty"`   // digest of the bytes before Offset
+	Skip   bool   `json:"skip,omitempty"`   // Offset is inside a truncated record
+	Fields string `json:"fields,omitempty"` // the last W3C #Fields line
+	// checksums at the checkpoints before Offset, to recognise a shorter copy
+	Checks   string `json:"checks,omitempty"`
+	Modified int64  `json:"modified,omitempty"` // the file's modification time at the last read, in nanoseconds
+	Packed   int64  `json:"packed,omitempty"`   // size of the containing archive
+	Done     bool   `json:"done,omitempty"`     // in an archive, and completely read
 }
 
-// saved is an element of the position. One has no mark, and holds what belongs to the whole input.
-type saved struct {
+// positionEntry is an element of the stored position. One element has an empty Mark and holds the state of the whole
+// input.
+type positionEntry struct {
 	Mark
+	// Since maps each unrotated path to the modification time that its file had when it was first seen.
 	Since map[string]int64 `json:"since,omitempty"`
-	From  uint64           `json:"from,omitempty"`  // lines behind the marks may be in the journal from this point on
-	Given []uint64         `json:"given,omitempty"` // tags of lines behind the marks that are stored
+	// From is a point in the node's event journal. From there on, the journal may hold lines that follow the marks.
+	From  uint64   `json:"from,omitempty"`
+	Given []uint64 `json:"given,omitempty"` // tags (see recordTag) of the lines after the marks that are already stored
 }
 
 const (
-	positionKey = "files"
-	tailBytes   = 256
-	checkDigits = 8
-	givenFor    = time.Hour // after which a stored line is not expected in any file
+	positionKey  = "files"
+	tailBytes    = 256
+	checkDigits  = 8
+	storedTagTTL = time.Hour // after this, an already stored line is not expected in any file
 )
 
 func digest(b []byte) uint64 {
@@ -52,15 +57,17 @@ func digest(b []byte) uint64 {
 	return h.Sum64()
 }
 
-// tag names a record by its place and content, which rotation does not change. It fits a number in JavaScript.
-func tag(offset int64, record []byte) uint64 {
+// recordTag identifies a record by its offset and content, which rotation does not change. The tag fits in a JavaScript
+// number.
+func recordTag(offset int64, record []byte) uint64 {
 	return uint64(offset%(1<<20)+1)<<32 | uint64(crc32.ChecksumIEEE(record))
 }
 
-// checkpoint returns the offset of the i-th check.
+// checkpoint returns the offset of the i-th checksum in Checks. Counted from Lead, the offsets double from 16 bytes up
+// to 4 KiB, and quadruple after that.
 func (m *Mark) checkpoint(i int) int64 { return m.Lead + 16<<(i+max(0, i-8)) }
 
-func check(b []byte) string { return fmt.Sprintf("%08x", crc32.ChecksumIEEE(b)) }
+func checksum(b []byte) string { return fmt.Sprintf("%08x", crc32.ChecksumIEEE(b)) }
 
 // readAt returns up to n bytes; fewer only at the end of the file.
 func readAt(r io.ReaderAt, at int64, n int) ([]byte, error) {
@@ -72,118 +79,126 @@ func readAt(r io.ReaderAt, at int64, n int) ([]byte, error) {
 	return b[:n], err
 }
 
-// before returns the bytes that a digest at this offset is made of.
-func before(r io.ReaderAt, offset int64) ([]byte, error) {
+// bytesBefore returns up to tailBytes bytes before offset. Tail digests and checkpoint checksums are computed from
+// them.
+func bytesBefore(r io.ReaderAt, offset int64) ([]byte, error) {
 	return readAt(r, max(0, offset-tailBytes), int(min(offset, tailBytes)))
 }
 
-// advance moves the mark. r need only have the bytes from tailBytes before the last checkpoint that is passed.
+// advance moves the mark to offset. r need only hold the bytes from tailBytes before the checkpoints that are passed.
 func (m *Mark) advance(r io.ReaderAt, offset int64) error {
 	for i := len(m.Checks) / checkDigits; m.checkpoint(i) <= offset; i++ {
-		b, err := before(r, m.checkpoint(i))
+		b, err := bytesBefore(r, m.checkpoint(i))
 		if err != nil {
 			return err
 		}
-		m.Checks += check(b)
+		m.Checks += checksum(b)
 	}
-	b, err := before(r, offset)
+	b, err := bytesBefore(r, offset)
 	if err == nil {
 		m.Offset, m.Tail = offset, digest(b)
 	}
 	return err
 }
 
-// ends tells whether r has the bytes that stood before the mark's offset.
-func (m *Mark) ends(r io.ReaderAt) (bool, error) {
+// matchesTail reports whether r has the expected bytes before the mark's offset.
+func (m *Mark) matchesTail(r io.ReaderAt) (bool, error) {
 	if m.Offset == 0 {
 		return true, nil
 	}
-	b, err := before(r, m.Offset)
+	b, err := bytesBefore(r, m.Offset)
 	return int64(len(b)) == min(m.Offset, tailBytes) && (m.Tail == 0 || digest(b) == m.Tail), err
 }
 
-// fits tells whether r is the content that the mark was made of.
-func (m *Mark) fits(r io.ReaderAt) (bool, error) {
+// matches reports whether r has the content from which the mark was made.
+func (m *Mark) matches(r io.ReaderAt) (bool, error) {
 	head, err := readAt(r, m.Lead, m.Length)
 	if err != nil || m.Length > 0 && digest(head) != m.Head {
 		return false, err
 	}
-	return m.ends(r)
+	return m.matchesTail(r)
 }
 
-// load reads the position, and finds the lines that were stored after it was written.
-func (f *follower) load() error {
+// loadPosition reads the stored position, and finds the lines that were stored after it was written.
+func (f *follower) loadPosition() error {
 	text, err := f.in.Position(positionKey)
-	if f.fresh = text == nil; err != nil || f.fresh {
+	f.firstRun = text == nil
+	if err != nil || f.firstRun {
 		return err
 	}
-	var all []saved
+	var all []positionEntry
 	if err := json.Unmarshal(text, &all); err != nil {
-		return fmt.Errorf("read where files were left: %w", err)
+		return fmt.Errorf("load file read positions: %w", err)
 	}
-	for _, s := range all {
-		if s.Length > 0 {
-			f.gone = append(f.gone, s.Mark)
+	for _, entry := range all {
+		if entry.Length > 0 {
+			f.retired = append(f.retired, entry.Mark)
 		}
-		maps.Copy(f.since, s.Since)
-		if s.From != 0 && f.receipts != nil {
-			tags, err := f.receipts.Since(s.From)
+		maps.Copy(f.firstSeenModTime, entry.Since)
+		if entry.From != 0 && f.receipts != nil {
+			tags, err := f.receipts.Since(entry.From)
 			if err != nil {
 				return fmt.Errorf("find the lines that were stored last: %w", err)
 			}
-			s.Given, f.armed = append(s.Given, tags...), true
+			entry.Given = append(entry.Given, tags...)
+			f.journalPointSaved = true
 		}
-		for _, t := range s.Given {
-			f.given[t]++
+		for _, tag := range entry.Given {
+			f.storedTags[tag]++
 		}
 	}
-	f.loaded, f.met = time.Now(), true
+	f.loaded = time.Now()
+	f.hasUnsavedFile = true
 	return nil
 }
 
-// arm is called before lines are given: a restart must know their files, and where to look for them in the journal.
-func (f *follower) arm() error {
-	if f.receipts == nil || f.armed && !f.met {
+// prepareToEmit saves the position if needed before lines are emitted: a restart must know their files, and where to
+// look for them in the journal.
+func (f *follower) prepareToEmit() error {
+	if f.receipts == nil || f.journalPointSaved && !f.hasUnsavedFile {
 		return nil
 	}
-	return f.keep(true)
+	return f.savePosition(true)
 }
 
-// keep stores how far everything was read, as soon as that is on disk. more says that lines may be given before the next call.
-func (f *follower) keep(more bool) error {
+// savePosition waits until the emitted lines are on disk, and then stores the marks. mayEmitMore means that lines may
+// be emitted before the next call.
+func (f *follower) savePosition(mayEmitMore bool) error {
 	if err := f.out.Commit(context.Background()); err != nil {
 		return err
 	}
-	var all []saved
-	for _, m := range f.gone {
-		all = append(all, saved{Mark: m})
+	var all []positionEntry
+	for _, m := range f.retired {
+		all = append(all, positionEntry{Mark: m})
 	}
 	for _, s := range f.sources() {
-		for _, k := range s.parts {
-			all = append(all, saved{Mark: k.Mark})
+		for _, part := range s.parts {
+			all = append(all, positionEntry{Mark: part.Mark})
 		}
 	}
-	if len(f.since) > 2*(filesMax+goneMax) {
+	if len(f.firstSeenModTime) > 2*(filesMax+maxRetiredMarks) {
 		used := map[string]bool{}
 		for _, s := range all {
-			used[family(s.Path)] = true
+			used[unrotatedPath(s.Path)] = true
 		}
-		maps.DeleteFunc(f.since, func(name string, _ int64) bool { return !used[name] })
+		maps.DeleteFunc(f.firstSeenModTime, func(name string, _ int64) bool { return !used[name] })
 	}
-	state := saved{Since: f.since}
-	if more && f.receipts != nil {
+	state := positionEntry{Since: f.firstSeenModTime}
+	if mayEmitMore && f.receipts != nil {
 		state.From = f.receipts.Next()
 	}
-	if time.Since(f.loaded) > givenFor {
-		clear(f.given)
+	if time.Since(f.loaded) > storedTagTTL {
+		clear(f.storedTags)
 	}
-	for t, n := range f.given {
-		state.Given = append(state.Given, slices.Repeat([]uint64{t}, n)...)
+	for tag, n := range f.storedTags {
+		state.Given = append(state.Given, slices.Repeat([]uint64{tag}, n)...)
 	}
 	text, err := json.Marshal(append(all, state))
 	if err != nil {
-		return fmt.Errorf("write where files were left: %w", err)
+		return fmt.Errorf("save file read positions: %w", err)
 	}
-	f.change, f.met, f.armed = false, false, state.From != 0
+	f.dirty = false
+	f.hasUnsavedFile = false
+	f.journalPointSaved = state.From != 0
 	return f.in.Keep(positionKey, text)
 }

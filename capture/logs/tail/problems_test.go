@@ -16,7 +16,7 @@ import (
 
 // guarded refuses to open a file; root could open any.
 type guarded struct {
-	local
+	localFiles
 	locked string
 }
 
@@ -24,7 +24,7 @@ func (g *guarded) Open(path string) (File, error) {
 	if filepath.Base(path) == g.locked {
 		return nil, &os.PathError{Op: "open", Path: path, Err: os.ErrPermission}
 	}
-	return g.local.Open(path)
+	return g.localFiles.Open(path)
 }
 
 func TestUnreadableFilesAreNamedWhileTheyAre(t *testing.T) {
@@ -37,10 +37,17 @@ func TestUnreadableFilesAreNamedWhileTheyAre(t *testing.T) {
 	if err == nil {
 		_, err = io.WriteString(member, rar)
 	}
-	if err := errors.Join(err, z.Close(), os.Symlink("loop.log", at("loop.log")), os.Symlink("dir", at("dir")), os.Symlink("absent", at("dangling.log"))); err != nil {
+	if err := errors.Join(err, z.Close(), os.Symlink("loop.log", at("loop.log")), os.Symlink("dir", at("dir")),
+		os.Symlink("absent", at("dangling.log"))); err != nil {
 		t.Fatal(err)
 	}
-	for name, text := range map[string]string{"good.log": "a\n", "locked.log": "b\n", "rar.log": rar, "zip.log": packed.String(), "excluded.log": rar} {
+	for name, text := range map[string]string{
+		"good.log":     "a\n",
+		"locked.log":   "b\n",
+		"rar.log":      rar,
+		"zip.log":      packed.String(),
+		"excluded.log": rar,
+	} {
 		f.add(name, text)
 	}
 	var told []string
@@ -50,14 +57,16 @@ func TestUnreadableFilesAreNamedWhileTheyAre(t *testing.T) {
 			told = append(told, file.Path[len(f.dir)+1:])
 		}
 	})
-	rules, place := DefaultRules(), &guarded{local{at("*.log"), at("dir/*.txt"), at("absent/*.txt"), at("absent.txt")}, "locked.log"}
+	rules, place := DefaultRules(), &guarded{
+		localFiles{at("*.log"), at("dir/*.txt"), at("absent/*.txt"), at("absent.txt")}, "locked.log",
+	}
 	rules.Exclude = []string{"excluded.*"}
 	follow := newFollower(ctx, in, place, rules)
 	defer follow.close()
 	wants := func(want ...string) {
 		t.Helper()
 		for range 5 {
-			if _, err := follow.look(); err != nil {
+			if _, err := follow.poll(); err != nil {
 				t.Fatal(err)
 			}
 			if !slices.Equal(told, want) {
@@ -67,13 +76,15 @@ func TestUnreadableFilesAreNamedWhileTheyAre(t *testing.T) {
 	}
 	wants("dir/*.txt", "locked.log", "loop.log", "rar.log", "zip.log/inner")
 	place.locked = ""
-	if err := errors.Join(os.Remove(at("loop.log")), os.Remove(at("dir")), os.WriteFile(at("rar.log"), []byte("c\n"), 0o600)); err != nil {
+	if err := errors.Join(os.Remove(at("loop.log")), os.Remove(at("dir")),
+		os.WriteFile(at("rar.log"), []byte("c\n"), 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	wants("zip.log/inner")
 	f.move("zip.log", "elsewhere")
 	wants()
-	if got := texts(in.Lines(0)); len(got) != 3 || !slices.Contains(in.Faults(), at("locked.log")+": unreadable file 1") {
+	if got := texts(in.Lines(0)); len(got) != 3 ||
+		!slices.Contains(in.Faults(), at("locked.log")+": unreadable file 1") {
 		t.Errorf("%q, %q", got, in.Faults())
 	}
 }

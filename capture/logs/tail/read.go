@@ -12,42 +12,45 @@ import (
 )
 
 const (
-	readBytes  = 512 << 10 // holds the longest record, also in UTF-16
-	idleMost   = 2         // looks after which a log of several lines is complete
-	endAfter   = time.Minute
-	fieldsLine = "#Fields:"
+	readBytes          = 512 << 10 // fits the longest record, even in UTF-16
+	maxIdlePolls       = 2         // idle polls after which a multi-line record is complete
+	rotatedIdleTimeout = time.Minute
+	fieldsLine         = "#Fields:"
 )
 
-// followed is a file that is read, or one file of an archive.
-type followed struct {
+// filePart is the read state of a plain file, or of one member of an archive. In its Mark, Offset is how far it has
+// been read, Lead is the number of leading NUL bytes, and Head is the digest of the Length bytes after them, by which
+// the file is recognized. Length is not the file's length.
+type filePart struct {
 	Mark
-	form logfile.Form
-	from *logs.Sender
+	form   logfile.Form
+	sender *logs.Sender
 
-	size     int64 // when it was met
+	size     int64 // size at discovery
 	member   string
 	index    int
-	partial  bool // its archive ends too early
+	partial  bool // its archive is truncated
 	unpacked io.ReaderAt
 }
 
-func (k *followed) name() string {
-	if k.member == "" {
-		return k.Path
+func (p *filePart) name() string {
+	if p.member == "" {
+		return p.Path
 	}
-	return k.Path + "/" + k.member
+	return p.Path + "/" + p.member
 }
 
-// stopped wraps an error of the node, which ends the input; an error of a file does not.
-type stopped struct{ error }
+// fatalError wraps an error of the node, which stops the input. An error of a file does not.
+type fatalError struct{ error }
 
-// window is the part of a file that was read last.
+// window is the most recently read range of a file.
 type window struct {
 	b     []byte
 	start int64
 }
 
-// ReadAt implements io.ReaderAt. What lies before the window and was not passed with a record is a hole.
+// ReadAt implements io.ReaderAt. Bytes before the window read as NUL. This is correct because the only earlier bytes
+// that are requested lie in a run of NUL bytes that reading has skipped.
 func (w window) ReadAt(p []byte, at int64) (int, error) {
 	hole := min(max(0, w.start-at), int64(len(p)))
 	clear(p[:hole])
@@ -55,125 +58,146 @@ func (w window) ReadAt(p []byte, at int64) (int, error) {
 	return int(hole) + n, err
 }
 
-// read gives the new records of a file to the node, about as many as fit a turn, and returns whether there are more. last means that there will be no
-// other turn: all is read, and a line without end is one unless the file is continued elsewhere.
-func (f *follower) read(s *source, k *followed, last bool) (more bool, err error) {
-	r := s.content(k)
-	if err := f.refresh(s, k); err != nil {
+// read emits about turnBytes of a file's new records, and reports whether there are more. lastRead means that the file
+// will not be read again: everything is read, and an unterminated line is emitted unless the file continues under
+// another name.
+func (f *follower) read(s *source, part *filePart, lastRead bool) (more bool, err error) {
+	r := s.content(part)
+	if err := f.refreshHead(s, part); err != nil {
 		return false, err
 	}
-	// A rotated file gets no more lines after a while.
-	final := last && !s.continued || s.packed && !k.partial || s.Path != s.family && s.moved && time.Duration(s.idle)*f.rules.Every >= endAfter
-	split := logfile.Splitter{Form: k.form, First: f.first, Skip: k.Skip}
-	first := k.Offset
-	for at := max(k.Offset, k.Lead); last || k.Offset-first < turnBytes; {
+	// final means that the file will not grow. There are three cases: this is the last read and the file does not
+	// continue under another name; the file is in an archive that is not truncated; or it was rotated and has been idle
+	// for a while.
+	final := lastRead && !s.continued || s.isArchive && !part.partial ||
+		s.Path != s.unrotatedPath && s.wasRotated && time.Duration(s.idlePolls)*f.rules.Every >= rotatedIdleTimeout
+	split := logfile.Splitter{Form: part.form, First: f.firstLine, Skip: part.Skip}
+	startOffset := part.Offset
+	for at := max(part.Offset, part.Lead); lastRead || part.Offset-startOffset < turnBytes; {
+		// Also read the bytes before at, from which the mark's checksums are computed.
 		start := max(0, at-tailBytes)
 		n, err := r.ReadAt(f.buf, start)
 		if err != nil && !errors.Is(err, io.EOF) {
 			return false, err
 		}
-		if !s.packed { // after the read: the file may have been truncated during it
+		if !s.isArchive { // verify after the read: the file may have been truncated during it
 			modified := stat(s.file, s.Entry).Modified.UnixNano()
-			if err := k.verify(r); err != nil {
+			if err := part.verify(r); err != nil {
 				return false, err
 			}
-			k.Modified = modified
+			part.Modified = modified
 		}
-		end := n < len(f.buf)
+		atEOF := n < len(f.buf)
 		if int64(n) <= at-start {
 			return false, nil
 		}
-		split.Quiet = end && s.idle >= idleMost
-		if at, err = f.giveAll(k, &split, window{f.buf[:n], start}, at, end && final); err != nil || end {
+		// Once the file has been idle for long enough, a pending multi-line record counts as complete.
+		split.Quiet = atEOF && s.idlePolls >= maxIdlePolls
+		at, err = f.emitRecords(part, &split, window{f.buf[:n], start}, at, atEOF && final)
+		if err != nil || atEOF {
 			return false, err
 		}
 	}
 	return true, nil
 }
 
-func (k *followed) verify(r io.ReaderAt) error {
-	ok, err := k.fits(r)
+func (p *filePart) verify(r io.ReaderAt) error {
+	ok, err := p.matches(r)
 	if err == nil && !ok {
 		return errReplaced
 	}
 	return err
 }
 
-// refresh reads more of a short file's beginning.
-func (f *follower) refresh(s *source, k *followed) error {
-	if s.packed || k.Length >= headBytes-1 {
+// refreshHead extends the head digest of a file that was shorter than headBytes.
+func (f *follower) refreshHead(s *source, part *filePart) error {
+	if s.isArchive || part.Length >= headBytes-1 {
 		return nil
 	}
-	now := followed{Mark: Mark{Lead: k.Lead}}
-	head, err := now.begin(s.file)
-	if changed := k.verify(s.file); changed != nil {
-		return changed
+	current := filePart{Mark: Mark{Lead: part.Lead}}
+	head, err := current.readHead(s.file)
+	if verifyErr := part.verify(s.file); verifyErr != nil {
+		return verifyErr
 	}
-	if k.Length == 0 && now.Length > 0 && !s.draining || k.Length > 0 && err == nil && !k.begins(&now, head) {
-		return errReplaced // an empty file can become anything, such as a copy
+	if part.Length == 0 && current.Length > 0 && !s.draining ||
+		part.Length > 0 && err == nil && !part.matchesHead(&current, head) {
+		// The head no longer matches, or an empty file now has content. That content may be a copy of another file, so
+		// the file must be discovered and checked again, unless this is its last read.
+		return errReplaced
 	}
-	if err != nil && k.Offset == 0 {
+	if err != nil && part.Offset == 0 {
 		return err
 	}
 	if err == nil {
-		k.form, k.Lead, k.Length, k.Head = now.form, now.Lead, now.Length, now.Head
+		part.form = current.form
+		part.Lead = current.Lead
+		part.Length = current.Length
+		part.Head = current.Head
 	}
 	return nil
 }
 
-// giveAll gives the records of a window from at on, and returns where it stopped. The mark stays behind the last record: what follows may be overwritten.
-func (f *follower) giveAll(k *followed, split *logfile.Splitter, w window, at int64, ended bool) (int64, error) {
-	done := k.Offset
+// emitRecords emits the records of w from offset at, and returns where it stopped. The mark advances only to the end of
+// the last record, because the bytes after it may be overwritten.
+func (f *follower) emitRecords(part *filePart, split *logfile.Splitter, w window, at int64, ended bool) (int64, error) {
+	recordEnd := part.Offset
 	for {
+		// Skip is set while the rest of a truncated record is being dropped.
 		skipping := split.Skip
-		n, record, cut := split.Split(w.b[at-w.start:], ended)
+		n, record, truncated := split.Split(w.b[at-w.start:], ended)
 		if n == 0 {
 			break
 		}
 		if len(record) > 0 {
-			if err := f.give(k, at, record, cut); err != nil {
-				return at, stopped{err}
+			if err := f.emitRecord(part, at, record, truncated); err != nil {
+				return at, fatalError{err}
 			}
 		}
-		if at += int64(n); len(record) > 0 || skipping {
-			done = at
+		at += int64(n)
+		if len(record) > 0 || skipping {
+			recordEnd = at
 		}
 	}
-	if done == k.Offset {
+	if recordEnd == part.Offset {
 		return at, nil
 	}
-	k.Skip, f.change = split.Skip, true
-	return at, k.advance(w, done)
+	part.Skip = split.Skip
+	f.dirty = true
+	return at, part.advance(w, recordEnd)
 }
 
-func (f *follower) give(k *followed, at int64, record []byte, cut bool) error {
-	if err := f.arm(); err != nil {
+func (f *follower) emitRecord(part *filePart, at int64, record []byte, truncated bool) error {
+	if err := f.prepareToEmit(); err != nil {
 		return err
 	}
-	f.gave = true
+	f.emitted = true
 	if bytes.HasPrefix(record, []byte(fieldsLine)) {
-		k.Fields = string(record)
+		part.Fields = string(record)
 	}
-	if k.from == nil || k.from.Left() {
-		k.from = f.in.Sender(k.name(), netip.Addr{})
-		k.from.Ends()
-		if k.Fields != "" && k.Fields != string(record) { // this sender has not seen the columns
-			if err := f.out.Line(k.from, []byte(k.Fields)); err != nil {
+	if part.sender == nil || part.sender.IsEvicted() {
+		part.sender = f.in.Sender(part.name(), netip.Addr{})
+		// A file is finite, so the sender's silence must not be reported.
+		part.sender.MarkFinite()
+		if part.Fields != "" && part.Fields != string(record) { // the new sender has not seen the #Fields line
+			if err := f.out.Line(part.sender, []byte(part.Fields)); err != nil {
 				return err
 			}
 		}
 	}
 	if f.receipts != nil {
-		t := tag(at, record)
-		if f.given[t] > 0 && k.Fields != string(record) {
-			f.given[t]--
+		// Skip a record that was already stored before a crash. The #Fields line is always passed on, because later
+		// lines need it.
+		tag := recordTag(at, record)
+		if f.storedTags[tag] > 0 && part.Fields != string(record) {
+			f.storedTags[tag]--
 			return nil
 		}
-		k.from.SetTag(t)
-		defer k.from.SetTag(0)
+		part.sender.SetTag(tag)
+		defer part.sender.SetTag(0)
 	}
-	if cut {
-		k.from.Cut()
+	if truncated {
+		// Cut counts a truncated line.
+		part.sender.Cut()
 	}
-	return f.out.Line(k.from, record)
+	return f.out.Line(part.sender, record)
 }

@@ -44,7 +44,8 @@ func (m *mortal) step() error {
 	if m.steps--; m.steps != 0 {
 		return nil
 	}
-	m.stored, m.batch = append(m.stored, slices.DeleteFunc(m.batch, func(tagged) bool { return m.rand.IntN(3) == 0 })...), nil
+	m.stored, m.batch = append(m.stored,
+		slices.DeleteFunc(m.batch, func(tagged) bool { return m.rand.IntN(3) == 0 })...), nil
 	return errKilled
 }
 
@@ -74,10 +75,10 @@ func (m *mortal) Since(point uint64) (tags []uint64, err error) {
 }
 
 // byPath is a place that knows no inodes, like SFTP.
-type byPath struct{ local }
+type byPath struct{ localFiles }
 
 func (p byPath) List() ([]Entry, error) {
-	list, err := p.local.List()
+	list, err := p.localFiles.List()
 	for i := range list {
 		list[i].ID = list[i].Path
 	}
@@ -192,11 +193,17 @@ func TestEveryLineOnceThroughRotationsAndKills(t *testing.T) {
 
 func rotateAndKill(t *testing.T, seed int) {
 	random := rand.New(rand.NewPCG(uint64(seed), 24))
-	r := &rotator{folder: folder{t, t.TempDir()}, rand: random, clock: time.Unix(1e9, 0), wide: random.IntN(4) == 0, dated: random.IntN(2) == 0}
+	r := &rotator{
+		folder: folder{t, t.TempDir()},
+		rand:   random,
+		clock:  time.Unix(1e9, 0),
+		wide:   random.IntN(4) == 0,
+		dated:  random.IntN(2) == 0,
+	}
 	r.header = []string{"", "# header\n", strings.Repeat("# header\n", 150)}[random.IntN(3)]
-	var place Place = local{r.path([]string{"a.log", "a.log*"}[seed%2])}
+	var place Place = localFiles{r.path([]string{"a.log", "a.log*"}[seed%2])}
 	if seed%4 >= 2 {
-		place = byPath{place.(local)}
+		place = byPath{place.(localFiles)}
 	}
 	node := &mortal{Intake: logstest.New(t), rand: random}
 	var f *follower
@@ -205,9 +212,9 @@ func rotateAndKill(t *testing.T, seed int) {
 			var err error
 			if f == nil {
 				f = newFollower(logs.WithReceipts(t.Context(), node), node, place, DefaultRules())
-				r.must(f.load())
+				r.must(f.loadPosition())
 			}
-			if more, err = f.look(); errors.Is(err, errKilled) {
+			if more, err = f.poll(); errors.Is(err, errKilled) {
 				f.close()
 				f = nil
 			} else {
@@ -250,6 +257,7 @@ func rotateAndKill(t *testing.T, seed int) {
 		}
 	}
 	if i := slices.IndexFunc(count[1:], func(n int) bool { return n != 1 }); i >= 0 {
-		t.Errorf("line %d is stored %d times; all: %v (header %d, wide %v, dated %v, rarely %d)", i+1, count[i+1], count[1:], len(r.header), r.wide, r.dated, rarely)
+		t.Errorf("line %d is stored %d times; all: %v (header %d, wide %v, dated %v, rarely %d)", i+1, count[i+1],
+			count[1:], len(r.header), r.wide, r.dated, rarely)
 	}
 }

@@ -22,16 +22,20 @@ type Place interface {
 	Open(path string) (File, error)
 }
 
-// Entry is a file of a place. ID stays with it when it is renamed, if the place knows such a thing; else it is the path.
+// Entry is a file listed by a Place. ID is stable across renames if the place supports that; otherwise it is the path.
 type Entry struct {
 	Path, ID string
 	Size     int64
 	Modified time.Time
-	Rotated  bool  // only its former name matches a pattern: it is read if it was written since that name is followed
-	Err      error // why the path, which may be a pattern, cannot be looked at; it is not read then
+	// Rotated means that only the file's name before rotation matches a pattern. Such a file is read if it was modified
+	// since that name was first seen.
+	Rotated bool
+	Err     error // why the path, which may be a pattern, cannot be examined; if set, the entry is not read
 }
 
-func (e Entry) same(o Entry) bool { return e.Size == o.Size && e.Modified.Equal(o.Modified) }
+func (e Entry) sameSizeAndTime(entry Entry) bool {
+	return e.Size == entry.Size && e.Modified.Equal(entry.Modified)
+}
 
 // File is an open file.
 type File interface {
@@ -39,18 +43,19 @@ type File interface {
 	io.Closer
 }
 
-// stat returns e with the size and time that its open file has now.
+// stat returns e with the current size and modification time of its open file.
 func stat(file File, e Entry) Entry {
 	if info := infoOf(file); info != nil {
-		e.Size, e.Modified = info.Size(), info.ModTime()
+		e.Size = info.Size()
+		e.Modified = info.ModTime()
 	}
 	return e
 }
 
-// sameFile tells that no other file took the path between listing and opening.
+// sameFile reports whether file is the listed one, and was not replaced between listing and opening.
 func sameFile(file File, e Entry) bool {
 	info := infoOf(file)
-	return info == nil || e.ID == e.Path || identity(e.Path, info) == e.ID
+	return info == nil || e.ID == e.Path || fileID(e.Path, info) == e.ID
 }
 
 func infoOf(file File) fs.FileInfo {
@@ -62,25 +67,25 @@ func infoOf(file File) fs.FileInfo {
 	return nil
 }
 
-// Bounds.
+// Limits of one input.
 const (
-	filesMax  = 1024 // open at once
-	goneMax   = 1024 // remembered by their content
-	headBytes = logfile.HeadBytes
-	turnBytes = 4 << 20
+	filesMax        = 1024 // files open at once
+	maxRetiredMarks = 1024 // marks retained for files that have disappeared
+	headBytes       = logfile.HeadBytes
+	turnBytes       = 4 << 20
 )
 
-// source is a file of the place that is followed.
+// source is a followed file.
 type source struct {
 	Entry
-	family    string
-	file      File // of an archive only while it is read
-	packed    bool
-	parts     []*followed // one, unless it is an archive
-	idle      int         // looks since it changed
-	continued bool        // it may live on under a rotated name, where its last line can still be completed
-	draining  bool        // it is gone, and read for the last time
-	moved     bool        // it was rotated, and is not just named after a date
+	unrotatedPath string
+	file          File // an archive is open only while it is read
+	isArchive     bool
+	parts         []*filePart // one, unless it is an archive
+	idlePolls     int         // polls since the file changed
+	continued     bool        // it may continue under a rotated name, where its last line can still be completed
+	draining      bool        // it has disappeared, and is being read for the last time
+	wasRotated    bool        // it was rotated, rather than just named after a date
 }
 
 func (s *source) close() {
@@ -90,45 +95,59 @@ func (s *source) close() {
 	s.file = nil
 }
 
-// waiting is a file that is not followed. One that is parked is not opened again until it changes or another file goes.
-type waiting struct {
+// waitingFile is a listed file that is not followed. A parked one is not opened again until it changes or another file
+// disappears.
+type waitingFile struct {
 	Entry
 	parked bool
 }
 
-// follower reads the files of one place.
+// follower reads the files of one place. A Mark is the read state of one file, and the position is the stored form of
+// all marks.
 type follower struct {
-	in       logs.Intake
-	out      logs.Out
-	receipts logs.Receipts
-	tell     func([]logs.UnreadableFile)
-	place    Place
-	rules    Rules
-	first    *regexp.Regexp
-	buf      []byte
+	in  logs.Intake
+	out logs.Out
+	// receipts reports which lines the node has already stored, to avoid duplicates after a crash. It may be nil.
+	receipts         logs.Receipts
+	reportUnreadable func([]logs.UnreadableFile)
+	place            Place
+	rules            Rules
+	firstLine        *regexp.Regexp
+	buf              []byte
 
-	known    map[string]*source // by ID
-	waiting  map[string]waiting // by ID
-	problems map[string]problem // by name
-	gone     []Mark
-	since    map[string]int64 // by family: the time that its file had when it was first seen
-	given    map[uint64]int   // tags of lines that were stored before a crash
-	loaded   time.Time
+	known    map[string]*source     // by ID
+	waiting  map[string]waitingFile // by ID
+	problems map[string]problem     // by name
+	// retired holds the marks of files that are not followed now, in case their content reappears.
+	retired          []Mark
+	firstSeenModTime map[string]int64 // by unrotated path: the file's modification time when it was first seen
+	storedTags       map[uint64]int   // tags of lines that were stored before a crash
+	loaded           time.Time
 
-	fresh  bool // nothing was ever read: start says where to begin
-	change bool // since the position was stored
-	met    bool // a file is not in the stored position
-	armed  bool // the stored position names a point in the journal
-	gave   bool // in this look
+	firstRun          bool // no position is stored: Rules.Start decides where to begin
+	dirty             bool // the marks have changed since the position was stored
+	hasUnsavedFile    bool // a followed file is missing from the stored position
+	journalPointSaved bool // the stored position records a point in the journal
+	emitted           bool // a record was emitted in the current poll
 }
 
 func newFollower(ctx context.Context, in logs.Intake, place Place, rules Rules) *follower {
 	f := &follower{
-		in: in, out: in.Open(logs.Wait), receipts: logs.ReceiptsOf(ctx), tell: logs.UnreadableOf(ctx), place: place, rules: rules, buf: make([]byte, readBytes),
-		known: map[string]*source{}, waiting: map[string]waiting{}, problems: map[string]problem{}, since: map[string]int64{}, given: map[uint64]int{},
+		in:               in,
+		out:              in.Open(logs.Wait),
+		receipts:         logs.ReceiptsOf(ctx),
+		reportUnreadable: logs.UnreadableOf(ctx),
+		place:            place,
+		rules:            rules,
+		buf:              make([]byte, readBytes),
+		known:            map[string]*source{},
+		waiting:          map[string]waitingFile{},
+		problems:         map[string]problem{},
+		firstSeenModTime: map[string]int64{},
+		storedTags:       map[uint64]int{},
 	}
 	if rules.First != "" {
-		f.first = regexp.MustCompile(rules.First)
+		f.firstLine = regexp.MustCompile(rules.First)
 	}
 	return f
 }
@@ -143,11 +162,11 @@ func (f *follower) close() {
 func Follow(ctx context.Context, in logs.Intake, place Place, rules Rules) error {
 	f := newFollower(ctx, in, place, rules)
 	defer f.close()
-	if err := f.load(); err != nil {
+	if err := f.loadPosition(); err != nil {
 		return err
 	}
 	for {
-		more, err := f.look()
+		more, err := f.poll()
 		if err != nil {
 			return err
 		}
@@ -158,8 +177,8 @@ func Follow(ctx context.Context, in logs.Intake, place Place, rules Rules) error
 			}
 		}
 		if ctx.Err() != nil {
-			if f.armed {
-				return f.keep(false)
+			if f.journalPointSaved {
+				return f.savePosition(false)
 			}
 			return nil
 		}
@@ -173,57 +192,63 @@ func (f *follower) sources() []*source {
 	})
 }
 
-// look lists the place and reads what is new. It returns whether there is more to read at once.
-func (f *follower) look() (more bool, err error) {
+// poll lists the place and reads new data. It reports whether more data is ready.
+func (f *follower) poll() (more bool, err error) {
 	list, err := f.place.List()
 	if err != nil {
 		return false, err
 	}
-	here, paths := map[string]Entry{}, map[string]bool{}
-	defer f.tellProblems(paths)
+	listed := map[string]Entry{}
+	paths := map[string]bool{}
+	defer f.publishProblems(paths)
 	for _, e := range list {
 		if e.Err != nil {
-			if !e.Rotated && !f.excluded(e.Path) {
+			if !e.Rotated && !f.isExcluded(e.Path) {
 				f.report(e.Path, e.Err)
 			}
 			continue
 		}
-		if had, ok := here[e.ID]; (!ok || had.Rotated && !e.Rotated) && (f.known[e.ID] != nil || !f.excluded(e.Path)) {
-			here[e.ID], paths[e.Path] = e, true
+		// If one file is listed under several names, prefer a name that matches a pattern directly.
+		if previous, ok := listed[e.ID]; (!ok || previous.Rotated && !e.Rotated) &&
+			(f.known[e.ID] != nil || !f.isExcluded(e.Path)) {
+			listed[e.ID] = e
+			paths[e.Path] = true
 		}
 	}
-	maps.DeleteFunc(f.waiting, func(id string, _ waiting) bool { return here[id].ID == "" })
-	f.gave = false
-	for _, s := range f.sources() { // before new ones are met: they may be these
-		if err := f.settle(s, f.update(s, here)); err != nil {
+	maps.DeleteFunc(f.waiting, func(id string, _ waitingFile) bool { return listed[id].ID == "" })
+	f.emitted = false
+	for _, s := range f.sources() { // before following new files, which may be renamed known ones
+		if err := f.handleError(s, f.update(s, listed)); err != nil {
 			return false, err
 		}
 	}
-	f.meetAll(here)
-	f.change, f.fresh = f.change || f.fresh, false
-	unpacking := false // one archive at a time, for the memory it takes
+	f.followNewFiles(listed)
+	f.dirty = f.dirty || f.firstRun
+	f.firstRun = false
+	unpacking := false // one archive at a time, to limit memory use
 	for _, s := range f.sources() {
-		if s.packed && unpacking {
+		if s.isArchive && unpacking {
 			continue
 		}
-		rest, err := f.turn(s)
-		if err := f.settle(s, err); err != nil {
+		hasMore, err := f.readBatch(s)
+		if err := f.handleError(s, err); err != nil {
 			return false, err
 		}
-		more, unpacking = more || rest, unpacking || rest && s.packed
+		more = more || hasMore
+		unpacking = unpacking || hasMore && s.isArchive
 	}
-	if f.change || f.armed {
-		return more, f.keep(f.gave)
+	if f.dirty || f.journalPointSaved {
+		return more, f.savePosition(f.emitted)
 	}
 	return more, nil
 }
 
-// settle deals with the error of a file, and returns one of the node.
-func (f *follower) settle(s *source, err error) error {
-	var stop stopped
+// handleError handles an error from reading s. It returns only errors of the node, which stop the input.
+func (f *follower) handleError(s *source, err error) error {
+	var fatal fatalError
 	switch {
-	case errors.As(err, &stop):
-		return stop.error
+	case errors.As(err, &fatal):
+		return fatal.error
 	case errors.Is(err, errReplaced), errors.Is(err, logfile.ErrUnreadable):
 		f.forget(s)
 	case err != nil:
@@ -232,67 +257,76 @@ func (f *follower) settle(s *source, err error) error {
 	return nil
 }
 
-// update takes a file's entry in the list, and returns errReplaced if the file or its content is no longer there.
-func (f *follower) update(s *source, here map[string]Entry) error {
-	e := here[s.ID]
-	changed := !s.same(e)
-	if s.idle++; changed {
-		s.idle = 0
+// update refreshes s from the listing. It returns errReplaced if the file or its content has disappeared.
+func (f *follower) update(s *source, listed map[string]Entry) error {
+	e := listed[s.ID]
+	changed := !s.sameSizeAndTime(e)
+	s.idlePolls++
+	if changed {
+		s.idlePolls = 0
 	}
-	if s.packed && (changed || e.ID == "") {
+	if s.isArchive && (changed || e.ID == "") {
 		return errReplaced
 	}
+	// The file is no longer listed.
 	if e.ID == "" {
-		return f.drain(s, here)
+		return f.drain(s, listed)
 	}
 	if e.Path != s.Path {
-		s.family, s.moved, f.change = family(e.Path), true, true
-		for _, k := range s.parts {
-			k.Path, k.from = e.Path, nil
+		s.unrotatedPath = unrotatedPath(e.Path)
+		s.wasRotated = true
+		f.dirty = true
+		for _, part := range s.parts {
+			part.Path = e.Path
+			part.sender = nil
 		}
 	}
-	if s.Entry = e; s.packed {
+	s.Entry = e
+	if s.isArchive {
 		return nil
 	}
-	k := s.parts[0]
+	firstPart := s.parts[0]
 	if e.ID == e.Path { // the open file may no longer be the one at this path
-		if s.idle > idleMost {
+		if s.idlePolls > maxIdlePolls {
 			return nil
 		}
 		file, err := f.place.Open(e.Path)
 		if err != nil {
 			return err
 		}
-		if err := k.verify(file); err != nil {
+		if err := firstPart.verify(file); err != nil {
 			_ = file.Close()
 			if errors.Is(err, errReplaced) {
-				return f.drain(s, here)
+				return f.drain(s, listed)
 			}
 			return err
 		}
 		s.close()
 		s.file = file
 	}
-	if err := k.verify(s.file); err != nil || k.Length > 0 || !changed {
+	// Length is the size of the head by which the file is recognized, and is 0 for an empty file.
+	if err := firstPart.verify(s.file); err != nil || firstPart.Length > 0 || !changed {
 		return err
 	}
-	return errReplaced // it was empty, and is met anew in this look
+	return errReplaced // it was empty; rediscover it in this poll
 }
 
-// drain reads what is left of a file that can only be reached while it is open.
-func (f *follower) drain(s *source, here map[string]Entry) error {
-	k := s.parts[0]
-	if k.Length == 0 && s.Path != s.family { // an empty copy has become a whole one
+// drain reads the rest of a file that is reachable only through its open handle.
+func (f *follower) drain(s *source, listed map[string]Entry) error {
+	part := s.parts[0]
+	if part.Length == 0 && s.Path != s.unrotatedPath { // an empty copy was replaced by the complete one
 		return errReplaced
 	}
-	for id, e := range here {
-		if o := f.known[id]; id != s.ID && (o == nil || !o.same(e) || o.idle == 0) && e.Path != s.family && family(e.Path) == s.family && !e.Modified.Before(s.Modified) {
+	for id, e := range listed {
+		// The file may continue in a rotated file of the same log that is new or has just changed.
+		if o := f.known[id]; id != s.ID && (o == nil || !o.sameSizeAndTime(e) || o.idlePolls == 0) &&
+			e.Path != s.unrotatedPath && unrotatedPath(e.Path) == s.unrotatedPath && !e.Modified.Before(s.Modified) {
 			s.continued = true
 		}
 	}
 	s.draining = true
-	_, err := f.read(s, k, true)
-	if errors.As(err, new(stopped)) {
+	_, err := f.read(s, part, true)
+	if errors.As(err, new(fatalError)) {
 		return err
 	}
 	if err != nil && !errors.Is(err, errReplaced) {
@@ -301,54 +335,59 @@ func (f *follower) drain(s *source, here map[string]Entry) error {
 	return errReplaced
 }
 
-// meetAll meets originals before their copies: a file under its own name first, archives last, and longer before shorter.
-func (f *follower) meetAll(here map[string]Entry) {
+// followNewFiles starts following the new files, originals before their copies: unrotated names first, archives last,
+// and longer files before shorter ones.
+func (f *follower) followNewFiles(listed map[string]Entry) {
 	var ranks [3][]Entry
-	for id, e := range here {
-		if w := f.waiting[id]; f.known[id] != nil || w.parked && w.same(e) && w.Path == e.Path {
+	for id, e := range listed {
+		if w := f.waiting[id]; f.known[id] != nil || w.parked && w.sameSizeAndTime(e) && w.Path == e.Path {
 			continue
 		}
-		rank, name := 1, family(e.Path)
+		rank, name := 1, unrotatedPath(e.Path)
 		if name == e.Path {
 			rank = 0
 		} else if packedSuffix.MatchString(e.Path) {
 			rank = 2
 		}
-		if _, ok := f.since[name]; !ok && !e.Rotated {
-			f.since[name] = e.Modified.UnixNano()
+		if _, ok := f.firstSeenModTime[name]; !ok && !e.Rotated {
+			f.firstSeenModTime[name] = e.Modified.UnixNano()
 		}
 		ranks[rank] = append(ranks[rank], e)
 	}
-	open := 0
+	openFiles := 0
 	for _, s := range f.known {
-		if !s.packed {
-			open++
+		if !s.isArchive {
+			openFiles++
 		}
 	}
 	for _, entries := range ranks {
-		slices.SortFunc(entries, func(a, b Entry) int { return cmp.Or(cmp.Compare(b.Size, a.Size), cmp.Compare(a.Path, b.Path)) })
+		slices.SortFunc(entries, func(a, b Entry) int {
+			return cmp.Or(cmp.Compare(b.Size, a.Size), cmp.Compare(a.Path, b.Path))
+		})
 		for _, e := range entries {
-			if since, ok := f.since[family(e.Path)]; e.Rotated && (!ok || e.Modified.UnixNano() < since) {
-				f.waiting[e.ID] = waiting{e, true}
+			// Park the rotated files that are older than the time when their log was first seen.
+			if since, ok := f.firstSeenModTime[unrotatedPath(e.Path)]; e.Rotated &&
+				(!ok || e.Modified.UnixNano() < since) {
+				f.waiting[e.ID] = waitingFile{e, true}
 				continue
 			}
-			if open >= filesMax || len(f.known) >= filesMax+goneMax {
-				f.report(others, errTooMany)
+			if openFiles >= filesMax || len(f.known) >= filesMax+maxRetiredMarks {
+				f.report(otherFilesName, errTooMany)
 				return
 			}
-			f.retry(e.Path)
-			switch err := f.meet(e); {
-			case err == nil && !f.known[e.ID].packed:
-				open++
+			f.resetProblems(e.Path)
+			switch err := f.startFollowing(e); {
+			case err == nil && !f.known[e.ID].isArchive:
+				openFiles++
 			case err == nil, errors.Is(err, errReplaced), errors.Is(err, fs.ErrNotExist):
-			case errors.Is(err, errLater):
-				f.waiting[e.ID] = waiting{e, true}
+			case errors.Is(err, errDeferred):
+				f.waiting[e.ID] = waitingFile{e, true}
 			case errors.Is(err, logfile.ErrUnreadable):
 				f.reportContent(e.Path, e.Path, err)
-				f.waiting[e.ID] = waiting{e, true}
+				f.waiting[e.ID] = waitingFile{e, true}
 			default:
 				f.report(e.Path, err)
-				f.waiting[e.ID] = waiting{Entry: e}
+				f.waiting[e.ID] = waitingFile{Entry: e}
 			}
 		}
 	}
@@ -356,60 +395,65 @@ func (f *follower) meetAll(here map[string]Entry) {
 
 var errTooMany = errors.New("there are more files than the 1024 that an input follows: some are not read")
 
-// turn reads a file, or the first unfinished part of an archive.
-func (f *follower) turn(s *source) (more bool, err error) {
-	if !s.packed {
-		k := s.parts[0]
-		if s.idle > idleMost && s.Size == k.Offset {
+// readBatch reads the next batch from a file, or from the first unfinished part of an archive.
+func (f *follower) readBatch(s *source) (more bool, err error) {
+	if !s.isArchive {
+		part := s.parts[0]
+		if s.idlePolls > maxIdlePolls && s.Size == part.Offset {
 			return false, nil
 		}
-		return f.read(s, k, false)
+		return f.read(s, part, false)
 	}
-	i := slices.IndexFunc(s.parts, func(k *followed) bool { return !k.Done })
+	i := slices.IndexFunc(s.parts, func(part *filePart) bool { return !part.Done })
 	if i < 0 {
 		s.close()
 		return false, nil
 	}
 	if s.file == nil {
 		file, err := f.place.Open(s.Path)
-		if errors.Is(err, fs.ErrNotExist) { // renamed since the list was made
+		if errors.Is(err, fs.ErrNotExist) { // renamed since the listing
 			return false, nil
 		} else if err != nil {
 			return false, err
 		}
-		if s.file = file; !sameFile(file, s.Entry) || !s.same(stat(file, s.Entry)) {
+		s.file = file
+		if !sameFile(file, s.Entry) || !s.sameSizeAndTime(stat(file, s.Entry)) {
 			return false, errReplaced
 		}
 	}
-	k := s.parts[i]
-	if k.Offset < k.size {
-		if more, err = f.read(s, k, false); err != nil {
-			k.unpacked = nil
+	current := s.parts[i]
+	if current.Offset < current.size {
+		more, err = f.read(s, current, false)
+		if err != nil {
+			current.unpacked = nil
 			return false, err
 		}
 	}
 	if !more {
-		k.Done, k.unpacked, f.change = true, nil, true
+		current.Done = true
+		current.unpacked = nil
+		f.dirty = true
 	}
 	return true, nil
 }
 
-func (f *follower) excluded(name string) bool {
+func (f *follower) isExcluded(name string) bool {
 	return slices.ContainsFunc(f.rules.Exclude, func(p string) bool {
-		ok, _ := path.Match(p, path.Base(name)) // checked when it was configured
+		ok, _ := path.Match(p, path.Base(name)) // validated with the configuration
 		return ok
 	})
 }
 
-// forget stops following a file and remembers its marks.
+// forget stops following a file and retains its marks.
 func (f *follower) forget(s *source) {
 	s.close()
 	delete(f.known, s.ID)
-	for _, k := range s.parts {
-		if k.Length > 0 {
-			f.gone = append(f.gone, k.Mark)
+	for _, part := range s.parts {
+		if part.Length > 0 {
+			f.retired = append(f.retired, part.Mark)
 		}
 	}
-	f.gone, f.change = f.gone[max(0, len(f.gone)-goneMax):], true
-	maps.DeleteFunc(f.waiting, func(_ string, w waiting) bool { return w.parked })
+	f.retired = f.retired[max(0, len(f.retired)-maxRetiredMarks):]
+	f.dirty = true
+	maps.DeleteFunc(f.waiting, func(_ string, w waitingFile) bool { return w.parked })
 }

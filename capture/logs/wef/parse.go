@@ -10,16 +10,16 @@ import (
 	"golang.org/x/text/encoding/unicode"
 )
 
-// Actions of the messages that are answered.
+// WS-Management actions that the collector handles or sends.
 const (
-	enumerate = "http://schemas.xmlsoap.org/ws/2004/09/enumeration/Enumerate"
-	events    = "http://schemas.dmtf.org/wbem/wsman/1/wsman/Events"
-	heartbeat = "http://schemas.dmtf.org/wbem/wsman/1/wsman/Heartbeat"
-	dropped   = "http://schemas.dmtf.org/wbem/wsman/1/wsman/DroppedEvents"
-	ack       = "http://schemas.dmtf.org/wbem/wsman/1/wsman/Ack"
+	actionEnumerate     = "http://schemas.xmlsoap.org/ws/2004/09/enumeration/Enumerate"
+	actionEvents        = "http://schemas.dmtf.org/wbem/wsman/1/wsman/Events"
+	actionHeartbeat     = "http://schemas.dmtf.org/wbem/wsman/1/wsman/Heartbeat"
+	actionDroppedEvents = "http://schemas.dmtf.org/wbem/wsman/1/wsman/DroppedEvents"
+	actionAck           = "http://schemas.dmtf.org/wbem/wsman/1/wsman/Ack"
 )
 
-// envelope is what is read of a host's message.
+// envelope holds the parts of a host's SOAP message that the collector uses.
 type envelope struct {
 	Action    string `xml:"Header>Action"`
 	Message   string `xml:"Header>MessageID"`
@@ -33,11 +33,12 @@ type envelope struct {
 // parse reads a message in UTF-16, as Windows writes it, or in UTF-8.
 func parse(body []byte) (e envelope, err error) {
 	if bytes.HasPrefix(body, []byte("\xff\xfe")) || bytes.HasPrefix(body, []byte("<\x00")) {
-		if body, err = unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewDecoder().Bytes(body); err != nil {
+		body, err = unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewDecoder().Bytes(body)
+		if err != nil {
 			return e, err
 		}
 	}
-	// Events carry signs that XML forbids. To refuse them would have the host send the same batch for ever.
+	// Events may contain characters that XML forbids. Rejecting them would make the host resend the same batch forever.
 	d := xml.NewDecoder(bytes.NewReader(bytes.Map(func(r rune) rune {
 		if r < ' ' && r != '\t' && r != '\n' && r != '\r' || r == 0xfffe || r == 0xffff {
 			return '\ufffd'
@@ -52,11 +53,12 @@ func parse(body []byte) (e envelope, err error) {
 	return e, err
 }
 
-// isOf tells whether an event names that host as its computer. Either may be without its domain.
-func isOf(event, host string) bool {
+// isFromHost reports whether an event names host as its computer. Either name may lack its domain.
+func isFromHost(event, host string) bool {
 	system, _, _ := strings.Cut(event, "</System>")
 	_, rest, _ := strings.Cut(system, "<Computer>")
 	computer, _, _ := strings.Cut(strings.ToLower(rest), "</computer>")
 	short := func(name string) string { return strings.SplitN(name, ".", 2)[0] }
-	return strings.Count(system, "<Computer") == 1 && (computer == host || computer == short(host) || short(computer) == host)
+	return strings.Count(system, "<Computer") == 1 &&
+		(computer == host || computer == short(host) || short(computer) == host)
 }

@@ -20,15 +20,15 @@ import (
 )
 
 const (
-	bodyMax     = 2 * envelopeBytes
-	bookmarkMax = 16 << 10
-	readersMax  = 32 // messages in memory at once
-	patience    = 30 * time.Second
+	bodyMax        = 2 * envelopeBytes
+	bookmarkMax    = 16 << 10
+	readersMax     = 32 // messages in memory at once
+	requestTimeout = 30 * time.Second
 )
 
 // Run implements logs.Input.
 func (c *Config) Run(ctx context.Context, in logs.Intake) error {
-	secure, err := logs.ServerTLS(in, c.Clients)
+	tlsConfig, err := logs.ServerTLS(in, c.Clients)
 	if err != nil {
 		return err
 	}
@@ -39,11 +39,15 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	in.Listening(l.Addr())
 	handler := &collector{in: in, channels: c.Channels, readers: make(chan struct{}, readersMax)}
 	server := &http.Server{
-		Handler: handler, BaseContext: func(net.Listener) context.Context { return ctx },
-		ReadTimeout: patience, WriteTimeout: 2 * patience, MaxHeaderBytes: 16 << 10, ErrorLog: slog.NewLogLogger(in.Log().Handler(), slog.LevelDebug),
+		Handler:        handler,
+		BaseContext:    func(net.Listener) context.Context { return ctx },
+		ReadTimeout:    requestTimeout,
+		WriteTimeout:   2 * requestTimeout,
+		MaxHeaderBytes: 16 << 10,
+		ErrorLog:       slog.NewLogLogger(in.Log().Handler(), slog.LevelDebug),
 	}
 	defer context.AfterFunc(ctx, func() { _ = l.Close() })()
-	err = server.Serve(tls.NewListener(logs.Guard(in, l), secure))
+	err = server.Serve(tls.NewListener(logs.LimitConnections(in, l), tlsConfig))
 	handler.requests.Stop(ctx, server)
 	if ctx.Err() != nil {
 		return nil
@@ -52,11 +56,11 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 }
 
 type collector struct {
-	in       logs.Intake
-	channels []string
-	readers  chan struct{}
-	requests logs.Requests
-	reading  sync.Map // hosts that hold a place among those, or wait for one
+	in          logs.Intake
+	channels    []string
+	readers     chan struct{}
+	requests    logs.Requests
+	activeHosts sync.Map // hosts that hold or wait for a slot in readers
 }
 
 func (c *collector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -65,11 +69,11 @@ func (c *collector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if len(leaf.DNSNames) > 0 {
 		host = leaf.DNSNames[0]
 	}
-	if _, twice := c.reading.LoadOrStore(host, true); twice {
+	if _, busy := c.activeHosts.LoadOrStore(host, true); busy {
 		http.Error(w, "one message at a time", http.StatusServiceUnavailable)
 		return
 	}
-	defer c.reading.Delete(host)
+	defer c.activeHosts.Delete(host)
 	select {
 	case c.readers <- struct{}{}:
 		defer func() { <-c.readers }()
@@ -78,10 +82,10 @@ func (c *collector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	host = strings.ToLower(host)
-	at, _ := netip.ParseAddrPort(r.RemoteAddr) // it is TCP
-	from := c.in.Sender(host, at.Addr().Unmap())
+	remote, _ := netip.ParseAddrPort(r.RemoteAddr) // a TCP address always parses
+	from := c.in.Sender(host, remote.Addr().Unmap())
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, bodyMax))
-	if err == nil && len(body) == 0 { // Windows first tries whether it is let in
+	if err == nil && len(body) == 0 { // Windows first probes authentication with an empty request
 		return
 	}
 	var e envelope
@@ -93,46 +97,52 @@ func (c *collector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "that is no message of WS-Management", http.StatusBadRequest)
 		return
 	}
-	switch answer, err := c.answer(r, host, from, e); {
+	switch response, err := c.handleMessage(r, host, from, e); {
 	case err != nil:
 		http.Error(w, "the events cannot be stored now", http.StatusServiceUnavailable)
-	case answer == "":
+	case response == "":
 		w.WriteHeader(http.StatusNoContent)
 	default:
-		wide, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(answer) // every text has one
+		// encoding to UTF-16 cannot fail
+		wide, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(response)
 		w.Header().Set("Content-Type", "application/soap+xml;charset=UTF-16")
-		_, _ = io.WriteString(w, wide) // who has no answer sends again
+		_, _ = io.WriteString(w, wide) // a host that gets no response resends
 	}
 }
 
-func (c *collector) answer(r *http.Request, host string, from *logs.Sender, e envelope) (string, error) {
+func (c *collector) handleMessage(r *http.Request, host string, from *logs.Sender, e envelope) (string, error) {
 	switch e.Action {
-	case enumerate:
+	case actionEnumerate:
 		chain := r.TLS.VerifiedChains[0]
+		// Load the host's bookmark, which store saved with Keep. The issuer passed below is the second certificate of
+		// the chain, or the only one.
 		bookmark, err := c.in.Position(host)
-		return reply(e, enumerate+"Response", subscriptions(r.Host, chain[min(1, len(chain)-1)], c.channels, string(bookmark))), err
-	case events:
-		return reply(e, ack, ""), c.requests.Store(func() error { return c.store(r.Context(), host, from, e) })
-	case heartbeat:
-		from.Heard(time.Now())
-	case dropped:
-		from.Dropped(1)
-	default: // the end of a talk, or of the subscription
+		return reply(e, actionEnumerate+"Response",
+			enumerateResponse(r.Host, chain[min(1, len(chain)-1)], c.channels, string(bookmark))), err
+	case actionEvents:
+		return reply(e, actionAck, ""), c.requests.Store(func() error { return c.store(r.Context(), host, from, e) })
+	case actionHeartbeat:
+		from.RecordLookup(time.Now())
+	case actionDroppedEvents:
+		from.CountDropped(1)
+	default: // End or SubscriptionEnd
 		return "", nil
 	}
-	return reply(e, ack, ""), nil
+	return reply(e, actionAck, ""), nil
 }
 
-// store refuses only before the first event: the host would send all of them again.
+// store writes the events and the bookmark of a message. It refuses for backpressure only before the first event,
+// because the host would resend all of them.
 func (c *collector) store(ctx context.Context, host string, from *logs.Sender, e envelope) error {
+	// An empty commit probes for backpressure without writing anything.
 	if err := cmp.Or(ctx.Err(), c.in.Open(logs.Refuse).Commit(ctx)); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*patience)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*requestTimeout)
 	defer cancel()
 	out := c.in.Open(logs.Wait)
 	for _, text := range e.Events {
-		if !isOf(text, host) {
+		if !isFromHost(text, host) {
 			from.Malformed("computer", []byte(text), time.Now())
 		} else if err := out.Line(from, []byte(strings.TrimSpace(text))); err != nil {
 			return err

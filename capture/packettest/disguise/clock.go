@@ -5,13 +5,15 @@ import (
 	"time"
 )
 
-// stamps are sessions with TCP time stamps.
-func stamps() []script {
+// timestampScripts returns evasion cases with TCP timestamps. Each seg is one TCP segment, whose ts is an offset from
+// the session's timestamp clock. Attack is the request that must be detected, and Harmless is an innocent request of
+// the same length.
+func timestampScripts() []script {
 	var list []script
 	add := func(name string, order ...seg) {
-		list = append(list, script{"ts-" + name, func(p *play) {
-			p.stamps = true
-			request("", func(p *play) { p.send(toServer, order...) }).run(p)
+		list = append(list, script{"ts-" + name, func(sb *sessionBuilder) {
+			sb.useTimestamps = true
+			requestScript("", func(sb *sessionBuilder) { sb.send(toServer, order...) }).run(sb)
 		}})
 	}
 	attack := seg{data: Attack}
@@ -24,85 +26,103 @@ func stamps() []script {
 	add("future-decoy", seg{data: Harmless, ts: 1 << 30}, attack)
 	add("future-ack", seg{ts: 1 << 30}, attack)
 	add("future-ack-lost", seg{ts: 1 << 30, ttl: 2}, attack)
-	add("future-keepalive", seg{at: -1, ts: 1 << 30}, attack)
-	add("future-out-of-order", seg{at: 40, data: Attack[40:], ts: 1 << 30}, part(0, 40))
+	add("future-keepalive", seg{offset: -1, ts: 1 << 30}, attack)
+	add("future-out-of-order", seg{offset: 40, data: Attack[40:], ts: 1 << 30}, attackPart(0, 40))
 	add("ack-old", seg{ts: -50_000}, attack)
 	add("rst-old", seg{flags: rst, ts: -50_000}, attack)
 	add("fin-old", seg{flags: fin | ack, ts: -50_000}, attack)
-	add("missing-some", part(0, 10), seg{at: 10, data: Attack[10:30], noTS: true}, part(30, len(Attack)))
+	add("missing-some", attackPart(0, 10), seg{offset: 10, data: Attack[10:30], noTS: true},
+		attackPart(30, len(Attack)))
 	add("missing-decoy", seg{data: Harmless, noTS: true}, attack)
 	add("missing-all", seg{data: Attack, noTS: true})
 	add("wrong-checksum-future", seg{ts: 1 << 30, badSum: true}, attack)
-	stamp := func(v byte) []byte { return []byte{1, 1, 8, 10, v, 0, 0, 9, 0, 0, 0, 0} }
-	list = append(list, sent("ts-not-negotiated-once", seg{data: Attack[:9], opts: stamp(9)}, part(9, len(Attack))),
-		sent("ts-not-negotiated-falls", seg{data: Attack[:9], opts: stamp(9)}, seg{at: 9, data: Attack[9:], opts: stamp(1)}),
-		sent("ts-not-negotiated-falls-decoy", seg{opts: stamp(9)}, seg{data: Harmless, opts: stamp(1)}, attack),
-		script{"ts-twice", func(p *play) {
-			p.stamps = true
-			request("", func(p *play) { p.send(toServer, seg{data: Attack, opts: stamp(0)}) }).run(p)
+	// tsOption returns two NOPs and a timestamp option whose value has v as its top byte.
+	tsOption := func(v byte) []byte { return []byte{1, 1, 8, 10, v, 0, 0, 9, 0, 0, 0, 0} }
+	list = append(list, segmentScript("ts-not-negotiated-once", seg{data: Attack[:9], opts: tsOption(9)},
+		attackPart(9, len(Attack))),
+		segmentScript("ts-not-negotiated-falls", seg{data: Attack[:9], opts: tsOption(9)},
+			seg{offset: 9, data: Attack[9:], opts: tsOption(1)}),
+		segmentScript("ts-not-negotiated-falls-decoy", seg{opts: tsOption(9)}, seg{data: Harmless, opts: tsOption(1)},
+			attack),
+		script{"ts-twice", func(sb *sessionBuilder) {
+			sb.useTimestamps = true
+			requestScript("", func(sb *sessionBuilder) {
+				sb.send(toServer, seg{data: Attack, opts: tsOption(0)})
+			}).run(sb)
 		}})
-	for _, at := range []uint32{0xffffffff - 2, 0xffffffff - 4, 0x7ffffffd, 0} {
-		list = append(list, script{fmt.Sprintf("ts-from-%x", at), func(p *play) { p.stamps, p.clock = true, at; p.whole(Attack) }})
+	for _, startClock := range []uint32{0xffffffff - 2, 0xffffffff - 4, 0x7ffffffd, 0} {
+		list = append(list, script{
+			fmt.Sprintf("ts-from-%x", startClock),
+			func(sb *sessionBuilder) {
+				sb.useTimestamps = true
+				sb.clock = startClock
+				sb.exchange(Attack)
+			},
+		})
 	}
 	return list
 }
 
-// clocks are captures whose time is not even.
-func clocks() []script {
+// clockJumpScripts returns captures in which time jumps backward or forward.
+func clockJumpScripts() []script {
 	var list []script
-	jump := func(name string, d time.Duration) {
-		for _, s := range []bool{false, true} {
+	addJump := func(name string, d time.Duration) {
+		for _, timestamps := range []bool{false, true} {
 			suffix := ""
-			if s {
+			if timestamps {
 				suffix = "-ts"
 			}
 			list = append(list,
-				script{"clock-" + name + "-mid" + suffix, func(p *play) {
-					p.stamps = s
-					request("", func(p *play) { p.send(toServer, part(0, 9)); p.wait(d); p.send(toServer, part(9, len(Attack))) }).run(p)
+				script{"clock-" + name + "-mid" + suffix, func(sb *sessionBuilder) {
+					sb.useTimestamps = timestamps
+					requestScript("", func(sb *sessionBuilder) {
+						sb.send(toServer, attackPart(0, 9))
+						sb.wait(d)
+						sb.send(toServer, attackPart(9, len(Attack)))
+					}).run(sb)
 				}},
-				script{"clock-" + name + "-request" + suffix, func(p *play) {
-					p.stamps = s
-					p.open()
-					p.wait(d)
-					p.ask(Attack)
-					p.answer()
-					p.close()
+				script{"clock-" + name + "-request" + suffix, func(sb *sessionBuilder) {
+					sb.useTimestamps = timestamps
+					sb.handshake()
+					sb.wait(d)
+					sb.sendRequest(Attack)
+					sb.sendResponse()
+					sb.close()
 				}},
-				script{"clock-" + name + "-answer" + suffix, func(p *play) {
-					p.stamps = s
-					p.open()
-					p.ask(Attack)
-					p.wait(d)
-					p.answer()
-					p.close()
+				script{"clock-" + name + "-answer" + suffix, func(sb *sessionBuilder) {
+					sb.useTimestamps = timestamps
+					sb.handshake()
+					sb.sendRequest(Attack)
+					sb.wait(d)
+					sb.sendResponse()
+					sb.close()
 				}},
-				script{"clock-" + name + "-handshake" + suffix, func(p *play) {
-					p.stamps = s
-					p.syn()
-					p.wait(d)
-					p.synAck()
-					p.send(toServer, seg{})
-					p.ask(Attack)
-					p.answer()
-					p.close()
+				script{"clock-" + name + "-handshake" + suffix, func(sb *sessionBuilder) {
+					sb.useTimestamps = timestamps
+					sb.syn()
+					sb.wait(d)
+					sb.synAck()
+					sb.send(toServer, seg{})
+					sb.sendRequest(Attack)
+					sb.sendResponse()
+					sb.close()
 				}},
-				script{"clock-" + name + "-between" + suffix, func(p *play) {
-					p.stamps = s
-					p.whole(Harmless)
-					p.wait(d)
-					p.again(900_000)
-					p.whole(Attack)
+				script{"clock-" + name + "-between" + suffix, func(sb *sessionBuilder) {
+					sb.useTimestamps = timestamps
+					sb.exchange(Harmless)
+					sb.wait(d)
+					sb.reconnect(900_000)
+					sb.exchange(Attack)
 				}},
-				script{"clock-" + name + "-there-and-back" + suffix, func(p *play) {
-					p.stamps = s
-					request("", func(p *play) {
-						p.send(toServer, part(0, 9))
-						p.wait(d)
-						p.send(toServer, part(9, 12))
-						p.wait(-d)
-						p.send(toServer, part(12, len(Attack)))
-					}).run(p)
+				script{"clock-" + name + "-there-and-back" + suffix, func(sb *sessionBuilder) {
+					sb.useTimestamps = timestamps
+					requestScript("", func(sb *sessionBuilder) {
+						sb.send(toServer, attackPart(0, 9))
+						sb.wait(d)
+						sb.send(toServer, attackPart(9, 12))
+						sb.wait(-d)
+						sb.send(toServer, attackPart(12, len(Attack)))
+					}).run(sb)
 				}},
 			)
 		}
@@ -120,7 +140,7 @@ func clocks() []script {
 		{"pause-4000s", 4000 * time.Second},
 		{"pause-5y", 5 * 365 * 24 * time.Hour},
 	} {
-		jump(d.name, d.d)
+		addJump(d.name, d.d)
 	}
 	return list
 }

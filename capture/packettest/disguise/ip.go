@@ -11,150 +11,186 @@ import (
 
 // frag is one fragment of an IP packet: the bytes [from, to) of its payload.
 type frag struct {
-	from, to int
-	junk     byte // repeated instead of the true bytes
-	ttl      uint8
-	more     int8 // -1: says it is the last, 1: says it is not
-	other    bool // of another protocol
-	options  bool
-	wait     time.Duration // before it
+	from, to   int
+	junk       byte // repeated instead of the true bytes
+	ttl        uint8
+	more       int8 // overrides the more-fragments flag: -1 clears it, 1 sets it
+	otherProto bool // labelled as UDP instead of TCP
+	options    bool
+	wait       time.Duration // delay before the fragment
 }
 
-func (p *play) fragments(ip []byte, id uint16, list ...frag) {
+// sendFragments sends the listed fragments of an IPv4 or IPv6 packet, all with the identification id.
+func (sb *sessionBuilder) sendFragments(ip []byte, id uint16, list ...frag) {
 	v6 := ip[0]>>4 == 6
-	header := 20
+	headerLen := 20
 	if v6 {
-		header = 40
+		headerLen = 40
 	}
-	body := ip[header:]
+	body := ip[headerLen:]
 	for _, f := range list {
-		p.wait(f.wait)
+		sb.wait(f.wait)
 		b := bytes.Clone(body[min(f.from, len(body)):min(f.to, len(body))])
 		if f.junk != 0 {
 			b = bytes.Repeat([]byte{f.junk}, f.to-f.from)
 		}
 		more := f.to < len(body) && f.more == 0 || f.more > 0
 		proto := uint8(6)
-		if f.other {
+		if f.otherProto {
 			proto = 17
 		}
 		if v6 {
 			off := uint16(f.from)
 			if more {
+				// Set the more-fragments flag. The header that follows is the IPv6 fragment header, protocol 44.
 				off |= 1
 			}
 			h := binary.BigEndian.AppendUint16([]byte{proto, 0}, off)
 			h = binary.BigEndian.AppendUint32(h, uint32(id))
-			q := packettest.IP6(p.addr[0].Addr(), p.addr[1].Addr(), 44, append(h, b...))
+			pkt := packettest.IP6(sb.addr[0].Addr(), sb.addr[1].Addr(), 44, append(h, b...))
 			if f.ttl != 0 {
-				q[7] = f.ttl
+				pkt[7] = f.ttl
 			}
-			p.c.Add(p.frame(q))
+			sb.capture.Add(sb.frame(pkt))
 			continue
 		}
 		off := uint16(f.from / 8)
 		if more {
+			// Set the more-fragments flag.
 			off |= 0x2000
 		}
-		h := packettest.IP4{Src: p.addr[0].Addr(), Dst: p.addr[1].Addr(), Proto: proto, ID: id, Frag: off, TTL: f.ttl}
+		h := packettest.IP4{Src: sb.addr[0].Addr(), Dst: sb.addr[1].Addr(), Proto: proto, ID: id, Frag: off, TTL: f.ttl}
 		if f.options {
 			h.Options = []byte{1, 1, 1, 1}
 		}
-		p.c.Add(p.frame(h.Packet(b)))
+		sb.capture.Add(sb.frame(h.Packet(b)))
 	}
 }
 
-// pieces is the attack's packet in fragments. The middle one holds what gives it away.
-func pieces(name string, list ...frag) script {
-	return request(name, func(p *play) { p.fragments(p.ip(toServer, seg{data: Attack}), 99, list...) })
+// fragmentScript sends the attack's packet in the given fragments, with the arbitrary IP identification 99. The middle
+// fragment holds the attack marker.
+func fragmentScript(name string, list ...frag) script {
+	return requestScript(name, func(sb *sessionBuilder) {
+		sb.sendFragments(sb.ipPacket(toServer, seg{data: Attack}), 99, list...)
+	})
 }
 
-const packetEnd = 20 + len(Attack) // of the IP payload that carries the attack
+const packetEnd = 20 + len(Attack) // length of the IP payload that carries the attack
 
-// fragmented are the tricks that IPv4 and IPv6 share.
-func fragmented(v string) []script {
-	three := [3]frag{{from: 0, to: 24}, {from: 24, to: 40}, {from: 40, to: packetEnd}}
+// commonFragmentScripts returns the fragmentation cases that IPv4 and IPv6 share. Their names begin with prefix.
+func commonFragmentScripts(prefix string) []script {
+	thirds := [3]frag{{from: 0, to: 24}, {from: 24, to: 40}, {from: 40, to: packetEnd}}
 	var list []script
 	for _, o := range [][3]int{{0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}} {
-		list = append(list, pieces(fmt.Sprintf("%s-order-%d%d%d", v, o[0], o[1], o[2]), three[o[0]], three[o[1]], three[o[2]]))
+		list = append(list, fragmentScript(fmt.Sprintf("%s-order-%d%d%d", prefix, o[0], o[1], o[2]), thirds[o[0]],
+			thirds[o[1]], thirds[o[2]]))
 	}
 	for _, o := range []struct {
 		name     string
 		from, to int
-	}{{"same", 24, 40}, {"before", 16, 32}, {"after", 32, 48}, {"inside", 32, 40}, {"start", 24, 32}, {"cover", 16, 48}, {"longer", 24, 48}, {"earlier", 16, 40}} {
-		bad, equal := frag{from: o.from, to: o.to, junk: 'x', more: 1}, frag{from: o.from, to: o.to}
-		name := v + "-overlap-" + o.name
+	}{
+		{"same", 24, 40},
+		{"before", 16, 32},
+		{"after", 32, 48},
+		{"inside", 32, 40},
+		{"start", 24, 32},
+		{"cover", 16, 48},
+		{"longer", 24, 48},
+		{"earlier", 16, 40},
+	} {
+		bad := frag{from: o.from, to: o.to, junk: 'x', more: 1}
+		equal := frag{from: o.from, to: o.to}
+		name := prefix + "-overlap-" + o.name
 		list = append(list,
-			pieces(name+"-decoy-first", three[0], bad, three[1], three[2]), pieces(name+"-decoy-last", three[0], three[1], bad, three[2]),
-			pieces(name+"-equal", three[0], equal, three[1], three[2]), pieces(name+"-decoy-before-all", bad, three[0], three[1], three[2]),
-			pieces(name+"-decoy-after-last", three[2], three[1], bad, three[0]),
+			fragmentScript(name+"-decoy-first", thirds[0], bad, thirds[1], thirds[2]),
+			fragmentScript(name+"-decoy-last", thirds[0], thirds[1], bad, thirds[2]),
+			fragmentScript(name+"-equal", thirds[0], equal, thirds[1], thirds[2]),
+			fragmentScript(name+"-decoy-before-all", bad, thirds[0], thirds[1], thirds[2]),
+			fragmentScript(name+"-decoy-after-last", thirds[2], thirds[1], bad, thirds[0]),
 		)
 	}
-	decoy := frag{from: 24, to: 40, junk: 'x', more: 1}
-	ttl, other, late := decoy, decoy, three[1]
-	ttl.ttl, other.other = 2, true
+	junkMiddle := frag{from: 24, to: 40, junk: 'x', more: 1}
+	lowTTL := junkMiddle
+	otherProto := junkMiddle
+	late := thirds[1]
+	lowTTL.ttl = 2
+	otherProto.otherProto = true
 	late.wait = 20 * time.Second
-	later := three[1]
+	later := thirds[1]
 	later.wait = 65 * time.Second
 	return append(list,
-		pieces(v+"-ttl-decoy-first", three[0], ttl, three[1], three[2]), pieces(v+"-ttl-decoy-last", three[0], three[1], ttl, three[2]),
-		pieces(v+"-other-protocol", three[0], other, three[1], three[2]), pieces(v+"-late-20s", three[0], late, three[2]), pieces(v+"-late-65s", three[0], later, three[2]),
-		pieces(v+"-twice", three[0], three[0], three[1], three[1], three[2], three[2]), pieces(v+"-missing-first", three[1], three[2]),
-		pieces(v+"-missing-last", three[0], three[1]), pieces(v+"-last-twice-longer", three[0], frag{from: 40, to: packetEnd + 8, junk: 'x', more: -1}, three[1], three[2]),
-		pieces(v+"-last-twice-shorter", three[0], frag{from: 40, to: 48, junk: 'x', more: -1}, three[1], three[2]),
-		pieces(v+"-last-decoy", three[0], three[1], three[2], frag{from: 40, to: packetEnd, junk: 'x', more: -1}),
-		pieces(v+"-far-fragment", frag{from: 65_000, to: 65_008, junk: 'x', more: 1}, three[0], three[1], three[2]),
-		pieces(v+"-too-far-fragment", frag{from: 65_528, to: 65_600, junk: 'x', more: -1}, three[0], three[1], three[2]),
-		pieces(v+"-empty-last", three[0], three[1], frag{from: packetEnd, to: packetEnd, more: -1}, three[2]),
-		pieces(v+"-empty-first", frag{from: 0, to: 0, more: 1}, three[0], three[1], three[2]),
-		pieces(v+"-odd-length", frag{from: 0, to: 24}, frag{from: 24, to: 45}, frag{from: 40, to: packetEnd}),
-		pieces(v+"-tiny-first", frag{from: 0, to: 8}, frag{from: 8, to: packetEnd}),
-		request(v+"-tiny", func(p *play) {
+		fragmentScript(prefix+"-ttl-decoy-first", thirds[0], lowTTL, thirds[1], thirds[2]),
+		fragmentScript(prefix+"-ttl-decoy-last", thirds[0], thirds[1], lowTTL, thirds[2]),
+		fragmentScript(prefix+"-other-protocol", thirds[0], otherProto, thirds[1], thirds[2]),
+		fragmentScript(prefix+"-late-20s", thirds[0], late, thirds[2]),
+		fragmentScript(prefix+"-late-65s", thirds[0], later, thirds[2]),
+		fragmentScript(prefix+"-twice", thirds[0], thirds[0], thirds[1], thirds[1], thirds[2], thirds[2]),
+		fragmentScript(prefix+"-missing-first", thirds[1], thirds[2]),
+		fragmentScript(prefix+"-missing-last", thirds[0], thirds[1]),
+		fragmentScript(prefix+"-last-twice-longer", thirds[0],
+			frag{from: 40, to: packetEnd + 8, junk: 'x', more: -1}, thirds[1], thirds[2]),
+		fragmentScript(prefix+"-last-twice-shorter", thirds[0], frag{from: 40, to: 48, junk: 'x', more: -1}, thirds[1],
+			thirds[2]),
+		fragmentScript(prefix+"-last-decoy", thirds[0], thirds[1], thirds[2],
+			frag{from: 40, to: packetEnd, junk: 'x', more: -1}),
+		fragmentScript(prefix+"-far-fragment", frag{from: 65_000, to: 65_008, junk: 'x', more: 1}, thirds[0], thirds[1],
+			thirds[2]),
+		fragmentScript(prefix+"-too-far-fragment", frag{from: 65_528, to: 65_600, junk: 'x', more: -1}, thirds[0],
+			thirds[1],
+			thirds[2]),
+		fragmentScript(prefix+"-empty-last", thirds[0], thirds[1], frag{from: packetEnd, to: packetEnd, more: -1},
+			thirds[2]),
+		fragmentScript(prefix+"-empty-first", frag{from: 0, to: 0, more: 1}, thirds[0], thirds[1], thirds[2]),
+		fragmentScript(prefix+"-odd-length", frag{from: 0, to: 24}, frag{from: 24, to: 45},
+			frag{from: 40, to: packetEnd}),
+		fragmentScript(prefix+"-tiny-first", frag{from: 0, to: 8}, frag{from: 8, to: packetEnd}),
+		requestScript(prefix+"-tiny", func(sb *sessionBuilder) {
 			var list []frag
 			for at := 0; at < packetEnd; at += 8 {
 				list = append(list, frag{from: at, to: min(at+8, packetEnd)})
 			}
-			p.fragments(p.ip(toServer, seg{data: Attack}), 99, list...)
+			sb.sendFragments(sb.ipPacket(toServer, seg{data: Attack}), 99, list...)
 		}),
-		request(v+"-unfinished-then-whole", func(p *play) {
-			p.fragments(p.ip(toServer, seg{data: Harmless}), 99, three[0], three[1])
-			p.send(toServer, seg{data: Attack})
+		requestScript(prefix+"-unfinished-then-whole", func(sb *sessionBuilder) {
+			sb.sendFragments(sb.ipPacket(toServer, seg{data: Harmless}), 99, thirds[0], thirds[1])
+			sb.send(toServer, seg{data: Attack})
 		}),
-		request(v+"-id-again", func(p *play) {
-			p.fragments(p.ip(toServer, seg{data: Harmless}), 99, three[0], three[2])
-			p.fragments(p.ip(toServer, seg{data: Attack}), 99, three[:]...)
+		requestScript(prefix+"-id-again", func(sb *sessionBuilder) {
+			sb.sendFragments(sb.ipPacket(toServer, seg{data: Harmless}), 99, thirds[0], thirds[2])
+			sb.sendFragments(sb.ipPacket(toServer, seg{data: Attack}), 99, thirds[:]...)
 		}),
-		request(v+"-id-again-after-65s", func(p *play) {
-			p.fragments(p.ip(toServer, seg{data: Harmless}), 99, three[0], three[2])
-			p.wait(65 * time.Second)
-			p.fragments(p.ip(toServer, seg{data: Attack}), 99, three[:]...)
+		requestScript(prefix+"-id-again-after-65s", func(sb *sessionBuilder) {
+			sb.sendFragments(sb.ipPacket(toServer, seg{data: Harmless}), 99, thirds[0], thirds[2])
+			sb.wait(65 * time.Second)
+			sb.sendFragments(sb.ipPacket(toServer, seg{data: Attack}), 99, thirds[:]...)
 		}),
-		request(v+"-whole-of-same-id-between", func(p *play) {
-			q := p.ip(toServer, seg{data: Attack})
-			p.fragments(q, 99, three[0])
-			p.send(toServer, seg{at: 5000, id: 99})
-			p.fragments(q, 99, three[1], three[2])
+		requestScript(prefix+"-whole-of-same-id-between", func(sb *sessionBuilder) {
+			pkt := sb.ipPacket(toServer, seg{data: Attack})
+			sb.sendFragments(pkt, 99, thirds[0])
+			sb.send(toServer, seg{offset: 5000, id: 99})
+			sb.sendFragments(pkt, 99, thirds[1], thirds[2])
 		}),
-		script{v + "-syn", func(p *play) {
-			q := p.ip(toServer, seg{at: -1, flags: syn, opts: synOptions[:]})
-			p.fragments(q, 98, frag{from: 0, to: 16}, frag{from: 16, to: 28})
-			p.synAck()
-			p.send(toServer, seg{})
-			p.ask(Attack)
-			p.answer()
-			p.close()
+		script{prefix + "-syn", func(sb *sessionBuilder) {
+			pkt := sb.ipPacket(toServer, seg{offset: -1, flags: syn, opts: synOptions[:]})
+			sb.sendFragments(pkt, 98, frag{from: 0, to: 16}, frag{from: 16, to: 28})
+			sb.synAck()
+			sb.send(toServer, seg{})
+			sb.sendRequest(Attack)
+			sb.sendResponse()
+			sb.close()
 		}},
 	)
 }
 
-func fragments4() []script {
-	return append(fragmented("frag4"),
-		pieces("frag4-options-differ", frag{from: 0, to: 24}, frag{from: 24, to: 40, options: true}, frag{from: 40, to: packetEnd, options: true}),
-		pieces("frag4-options-first", frag{from: 0, to: 24, options: true}, frag{from: 24, to: packetEnd}))
+func ipv4FragmentScripts() []script {
+	return append(commonFragmentScripts("frag4"),
+		fragmentScript("frag4-options-differ", frag{from: 0, to: 24}, frag{from: 24, to: 40, options: true},
+			frag{from: 40, to: packetEnd, options: true}),
+		fragmentScript("frag4-options-first", frag{from: 0, to: 24, options: true}, frag{from: 24, to: packetEnd}))
 }
 
-// options4 are IPv4 headers out of the ordinary.
-func options4() []script {
+// ipv4HeaderScripts returns cases with unusual IPv4 options and header fields.
+func ipv4HeaderScripts() []script {
 	var list []script
 	for _, o := range []struct {
 		name string
@@ -182,21 +218,24 @@ func options4() []script {
 		{"cipso", []byte{134, 10, 0, 0, 0, 1, 1, 4, 0, 0, 0, 0}},
 		{"forty", bytes.Repeat([]byte{1}, 40)},
 	} {
-		list = append(list, sent("ip4-option-"+o.name, seg{data: Attack, ipOpts: o.b}), sent("ip4-option-decoy-"+o.name, seg{data: Harmless, ipOpts: o.b}, seg{data: Attack}))
+		list = append(list, segmentScript("ip4-option-"+o.name, seg{data: Attack, ipOpts: o.b}),
+			segmentScript("ip4-option-decoy-"+o.name, seg{data: Harmless, ipOpts: o.b}, seg{data: Attack}))
 	}
+	// change adds two cases in which f alters the IP packet and the header checksum is then recomputed. In one the
+	// altered packet carries the attack. In the other it is harmless, and an ordinary attack packet follows.
 	change := func(name string, f func(ip []byte) []byte) {
-		run := func(name string, text string, then bool) {
-			list = append(list, request("ip4-"+name, func(p *play) {
-				q := f(p.ip(toServer, seg{data: text}))
-				binary.BigEndian.PutUint16(q[10:], 0)
+		run := func(name string, text string, thenAttack bool) {
+			list = append(list, requestScript("ip4-"+name, func(sb *sessionBuilder) {
+				pkt := f(sb.ipPacket(toServer, seg{data: text}))
+				binary.BigEndian.PutUint16(pkt[10:], 0)
 				var sum uint32
 				for i := 0; i < 20; i += 2 {
-					sum += uint32(binary.BigEndian.Uint16(q[i:]))
+					sum += uint32(binary.BigEndian.Uint16(pkt[i:]))
 				}
-				binary.BigEndian.PutUint16(q[10:], ^uint16(sum&0xffff+sum>>16))
-				p.c.Add(p.frame(q))
-				if then {
-					p.send(toServer, seg{data: Attack})
+				binary.BigEndian.PutUint16(pkt[10:], ^uint16(sum&0xffff+sum>>16))
+				sb.capture.Add(sb.frame(pkt))
+				if thenAttack {
+					sb.send(toServer, seg{data: Attack})
 				}
 			}))
 		}
@@ -214,18 +253,20 @@ func options4() []script {
 	return list
 }
 
-// extensions6 are IPv6 extension headers and fragments.
-func extensions6() []script {
-	list := append(fragmented("frag6"), request("frag6-atomic", func(p *play) {
-		p.fragments(p.ip(toServer, seg{data: Attack}), 99, frag{from: 0, to: packetEnd})
-	}), request("frag6-atomic-decoy-between", func(p *play) {
-		q := p.ip(toServer, seg{data: Attack})
-		p.fragments(q, 99, frag{from: 0, to: 24})
-		p.fragments(p.ip(toServer, seg{at: 9000, data: Harmless}), 99, frag{from: 0, to: packetEnd})
-		p.fragments(q, 99, frag{from: 24, to: packetEnd})
+// ipv6ExtensionScripts returns cases with IPv6 extension headers and fragments.
+func ipv6ExtensionScripts() []script {
+	list := append(commonFragmentScripts("frag6"), requestScript("frag6-atomic", func(sb *sessionBuilder) {
+		sb.sendFragments(sb.ipPacket(toServer, seg{data: Attack}), 99, frag{from: 0, to: packetEnd})
+	}), requestScript("frag6-atomic-decoy-between", func(sb *sessionBuilder) {
+		pkt := sb.ipPacket(toServer, seg{data: Attack})
+		sb.sendFragments(pkt, 99, frag{from: 0, to: 24})
+		sb.sendFragments(sb.ipPacket(toServer, seg{offset: 9000, data: Harmless}), 99, frag{from: 0, to: packetEnd})
+		sb.sendFragments(pkt, 99, frag{from: 24, to: packetEnd})
 	}))
 	padN := []byte{1, 4, 0, 0, 0, 0}
-	head := func(next byte, body []byte) []byte { return append([]byte{next, byte((len(body) - 6) / 8)}, body...) }
+	extHeader := func(next byte, body []byte) []byte { return append([]byte{next, byte((len(body) - 6) / 8)}, body...) }
+	// ext is an extension header. kind is its protocol number, such as 0 for hop-by-hop options, 43 for routing and 60
+	// for destination options. body follows the next-header and length bytes.
 	type ext struct {
 		kind byte
 		body []byte
@@ -238,8 +279,35 @@ func extensions6() []script {
 		{"destination", []ext{{60, padN}}},
 		{"hop-by-hop-late", []ext{{60, padN}, {0, padN}}},
 		{"destination-long", []ext{{60, append([]byte{1, 252}, make([]byte, 252)...)}}},
-		{"destination-many", []ext{{60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}}},
-		{"destination-20", []ext{{60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}}},
+		{
+			"destination-many",
+			[]ext{{60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}},
+		},
+		{
+			"destination-20",
+			[]ext{
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+			},
+		},
 		{"hop-by-hop-twice", []ext{{0, padN}, {0, padN}}},
 		{"routing-0", []ext{{43, make([]byte, 6)}}},
 		{"routing-0-left", []ext{{43, append([]byte{0, 1, 0, 0, 0, 0}, make([]byte, 16)...)}}},
@@ -265,9 +333,11 @@ func extensions6() []script {
 		{"authentication", []ext{{51, append([]byte{0, 0, 0, 0, 0, 1, 0, 0, 0, 1}, make([]byte, 12)...)}}},
 		{"no-next", []ext{{59, nil}}},
 	} {
-		wrap := func(p *play, text string) {
-			q := p.ip(toServer, seg{data: text})
-			next, body := byte(6), q[40:]
+		wrap := func(sb *sessionBuilder, text string) {
+			pkt := sb.ipPacket(toServer, seg{data: text})
+			// Prepend the headers to the TCP segment, last one first. Kind 59 (no next header) adds no bytes, and kind
+			// 51 (authentication) counts its length in other units.
+			next, body := byte(6), pkt[40:]
 			for i := len(o.exts) - 1; i >= 0; i-- {
 				e := o.exts[i]
 				switch e.kind {
@@ -275,14 +345,17 @@ func extensions6() []script {
 				case 51:
 					body = append(append([]byte{next, 4}, e.body...), body...)
 				default:
-					body = append(head(next, e.body), body...)
+					body = append(extHeader(next, e.body), body...)
 				}
 				next = e.kind
 			}
-			p.c.Add(p.frame(packettest.IP6(p.addr[0].Addr(), p.addr[1].Addr(), next, body)))
+			sb.capture.Add(sb.frame(packettest.IP6(sb.addr[0].Addr(), sb.addr[1].Addr(), next, body)))
 		}
-		list = append(list, request("ext6-"+o.name, func(p *play) { wrap(p, Attack) }),
-			request("ext6-decoy-"+o.name, func(p *play) { wrap(p, Harmless); p.send(toServer, seg{data: Attack}) }))
+		list = append(list, requestScript("ext6-"+o.name, func(sb *sessionBuilder) { wrap(sb, Attack) }),
+			requestScript("ext6-decoy-"+o.name, func(sb *sessionBuilder) {
+				wrap(sb, Harmless)
+				sb.send(toServer, seg{data: Attack})
+			}))
 	}
 	return list
 }

@@ -14,245 +14,271 @@ const (
 	rst = packet.RST
 )
 
-// resets are FINs and RSTs that do not count, and some that do.
-func resets() []script {
+// teardownScripts returns cases with FINs and RSTs that hosts ignore, and some that they accept.
+func teardownScripts() []script {
 	var list []script
-	both := func(name string, s seg) {
-		list = append(list, sent(name, s, seg{data: Attack}))
+	// addBeforeAndMid adds two cases: one sends s before the request, and the other in the middle of it.
+	addBeforeAndMid := func(name string, s seg) {
+		list = append(list, segmentScript(name, s, seg{data: Attack}))
 		mid := s
-		mid.at += 10
-		list = append(list, sent(name+"-mid", part(0, 10), mid, part(10, len(Attack))))
+		mid.offset += 10
+		list = append(list, segmentScript(name+"-mid", attackPart(0, 10), mid, attackPart(10, len(Attack))))
 	}
 	for _, f := range []struct {
 		name  string
 		flags uint8
 	}{{"rst", rst}, {"rst-ack", rst | ack}, {"fin", fin | ack}} {
-		both(f.name+"-exact", seg{flags: f.flags})
-		both(f.name+"-in-window", seg{at: 5000, flags: f.flags})
-		both(f.name+"-in-window-little", seg{at: 1, flags: f.flags})
-		both(f.name+"-after-window", seg{at: 1 << 30, flags: f.flags})
-		both(f.name+"-before-window", seg{at: -1, flags: f.flags})
-		both(f.name+"-far-before", seg{at: -100_000, flags: f.flags})
-		both(f.name+"-bad-checksum", seg{flags: f.flags, badSum: true})
-		both(f.name+"-bad-ip-checksum", seg{flags: f.flags, badIP: true})
-		both(f.name+"-lost", seg{flags: f.flags, ttl: 2})
-		both(f.name+"-md5", seg{flags: f.flags, opts: append([]byte{19, 18}, "mmmmmmmmmmmmmmmm\x01\x01"...)})
-		both(f.name+"-ack-ahead", seg{flags: f.flags, ack: 100_000})
-		list = append(list, request(f.name+"-server-exact", func(p *play) {
-			p.send(toClient, seg{flags: f.flags})
-			p.send(toServer, seg{data: Attack})
-		}), request(f.name+"-server-in-window", func(p *play) {
-			p.send(toClient, seg{at: 5000, flags: f.flags})
-			p.send(toServer, seg{data: Attack})
-		}), script{f.name + "-before-synack", func(p *play) {
-			p.syn()
-			p.send(toServer, seg{flags: f.flags, at: 7})
-			p.synAck()
-			p.send(toServer, seg{})
-			p.ask(Attack)
-			p.answer()
-			p.close()
-		}}, script{f.name + "-before-synack-exact", func(p *play) {
-			p.syn()
-			p.send(toServer, seg{flags: f.flags})
-			p.synAck()
-			p.send(toServer, seg{})
-			p.ask(Attack)
-			p.answer()
-			p.close()
-		}}, script{f.name + "-after-synack", func(p *play) {
-			p.syn()
-			p.synAck()
-			p.send(toServer, seg{flags: f.flags, at: 100})
-			p.send(toServer, seg{})
-			p.ask(Attack)
-			p.answer()
-			p.close()
-		}}, script{f.name + "-server-before-synack", func(p *play) {
-			p.syn()
-			p.send(toClient, seg{flags: f.flags, at: 5})
-			p.synAck()
-			p.send(toServer, seg{})
-			p.ask(Attack)
-			p.answer()
-			p.close()
+		addBeforeAndMid(f.name+"-exact", seg{flags: f.flags})
+		addBeforeAndMid(f.name+"-in-window", seg{offset: 5000, flags: f.flags})
+		addBeforeAndMid(f.name+"-in-window-little", seg{offset: 1, flags: f.flags})
+		addBeforeAndMid(f.name+"-after-window", seg{offset: 1 << 30, flags: f.flags})
+		addBeforeAndMid(f.name+"-before-window", seg{offset: -1, flags: f.flags})
+		addBeforeAndMid(f.name+"-far-before", seg{offset: -100_000, flags: f.flags})
+		addBeforeAndMid(f.name+"-bad-checksum", seg{flags: f.flags, badSum: true})
+		addBeforeAndMid(f.name+"-bad-ip-checksum", seg{flags: f.flags, badIP: true})
+		addBeforeAndMid(f.name+"-lost", seg{flags: f.flags, ttl: 2})
+		addBeforeAndMid(f.name+"-md5", seg{flags: f.flags, opts: append([]byte{19, 18}, "mmmmmmmmmmmmmmmm\x01\x01"...)})
+		addBeforeAndMid(f.name+"-ack-ahead", seg{flags: f.flags, ack: 100_000})
+		list = append(list, requestScript(f.name+"-server-exact", func(sb *sessionBuilder) {
+			sb.send(toClient, seg{flags: f.flags})
+			sb.send(toServer, seg{data: Attack})
+		}), requestScript(f.name+"-server-in-window", func(sb *sessionBuilder) {
+			sb.send(toClient, seg{offset: 5000, flags: f.flags})
+			sb.send(toServer, seg{data: Attack})
+		}), script{f.name + "-before-synack", func(sb *sessionBuilder) {
+			sb.syn()
+			sb.send(toServer, seg{flags: f.flags, offset: 7})
+			sb.synAck()
+			sb.send(toServer, seg{})
+			sb.sendRequest(Attack)
+			sb.sendResponse()
+			sb.close()
+		}}, script{f.name + "-before-synack-exact", func(sb *sessionBuilder) {
+			sb.syn()
+			sb.send(toServer, seg{flags: f.flags})
+			sb.synAck()
+			sb.send(toServer, seg{})
+			sb.sendRequest(Attack)
+			sb.sendResponse()
+			sb.close()
+		}}, script{f.name + "-after-synack", func(sb *sessionBuilder) {
+			sb.syn()
+			sb.synAck()
+			sb.send(toServer, seg{flags: f.flags, offset: 100})
+			sb.send(toServer, seg{})
+			sb.sendRequest(Attack)
+			sb.sendResponse()
+			sb.close()
+		}}, script{f.name + "-server-before-synack", func(sb *sessionBuilder) {
+			sb.syn()
+			sb.send(toClient, seg{flags: f.flags, offset: 5})
+			sb.synAck()
+			sb.send(toServer, seg{})
+			sb.sendRequest(Attack)
+			sb.sendResponse()
+			sb.close()
 		}})
 	}
 	return append(list,
-		sent("fin-with-request", seg{data: Attack, flags: fin | ack}),
-		sent("fin-christmas", seg{data: Attack, flags: fin | ack | packet.PSH | packet.URG}),
-		sent("fin-no-ack", seg{flags: fin, noAck: true}, seg{data: Attack}),
-		sent("fin-before-data", part(20, len(Attack)), seg{at: len(Attack), flags: fin | ack}, part(0, 20)),
-		request("fin-then-data-next", func(p *play) {
-			p.send(toServer, seg{flags: fin | ack}, seg{at: 1, data: Attack})
-			p.took(1)
+		segmentScript("fin-with-request", seg{data: Attack, flags: fin | ack}),
+		segmentScript("fin-christmas", seg{data: Attack, flags: fin | ack | packet.PSH | packet.URG}),
+		segmentScript("fin-no-ack", seg{flags: fin, noAck: true}, seg{data: Attack}),
+		segmentScript("fin-before-data", attackPart(20, len(Attack)), seg{offset: len(Attack), flags: fin | ack},
+			attackPart(0, 20)),
+		requestScript("fin-then-data-next", func(sb *sessionBuilder) {
+			sb.send(toServer, seg{flags: fin | ack}, seg{offset: 1, data: Attack})
+			sb.markReceived(1)
 		}),
-		sent("fin-early-data", part(0, 10), seg{at: 10, flags: fin | ack}, part(10, len(Attack))),
+		segmentScript("fin-early-data", attackPart(0, 10), seg{offset: 10, flags: fin | ack},
+			attackPart(10, len(Attack))),
 	)
 }
 
-// in is a script in which only the handshake is special.
-func in(name string, run func(p *play)) script {
-	return script{name, func(p *play) { run(p); p.ask(Attack); p.answer(); p.close() }}
+// handshakeScript returns a script in which only the handshake is special.
+func handshakeScript(name string, run func(sb *sessionBuilder)) script {
+	return script{name, func(sb *sessionBuilder) { run(sb); sb.sendRequest(Attack); sb.sendResponse(); sb.close() }}
 }
 
-// openings are handshakes out of the ordinary.
-func openings() []script {
+func unusualHandshakeScripts() []script {
 	return []script{
-		in("plain", func(p *play) { p.open() }),
-		in("open-ecn", func(p *play) {
-			p.send(toServer, seg{at: -1, flags: syn | 0xc0, opts: synOptions[:]})
-			p.send(toClient, seg{at: -1, flags: syn | ack | 0x40, opts: synOptions[:]})
-			p.send(toServer, seg{})
+		handshakeScript("plain", func(sb *sessionBuilder) { sb.handshake() }),
+		handshakeScript("open-ecn", func(sb *sessionBuilder) {
+			// 0x80 is the CWR flag and 0x40 is ECE.
+			sb.send(toServer, seg{offset: -1, flags: syn | 0xc0, opts: synOptions[:]})
+			sb.send(toClient, seg{offset: -1, flags: syn | ack | 0x40, opts: synOptions[:]})
+			sb.send(toServer, seg{})
 		}),
-		in("open-syn-push-urg", func(p *play) {
-			p.send(toServer, seg{at: -1, flags: syn | packet.PSH | packet.URG, opts: synOptions[:]})
-			p.synAck()
-			p.send(toServer, seg{})
+		handshakeScript("open-syn-push-urg", func(sb *sessionBuilder) {
+			sb.send(toServer, seg{offset: -1, flags: syn | packet.PSH | packet.URG, opts: synOptions[:]})
+			sb.synAck()
+			sb.send(toServer, seg{})
 		}),
-		in("open-syn-fin", func(p *play) {
-			p.send(toServer, seg{at: -1, flags: syn | fin, opts: synOptions[:]})
-			p.synAck()
-			p.send(toServer, seg{})
+		handshakeScript("open-syn-fin", func(sb *sessionBuilder) {
+			sb.send(toServer, seg{offset: -1, flags: syn | fin, opts: synOptions[:]})
+			sb.synAck()
+			sb.send(toServer, seg{})
 		}),
-		in("open-syn-rst", func(p *play) {
-			p.send(toServer, seg{at: -1, flags: syn | rst, opts: synOptions[:]})
-			p.synAck()
-			p.send(toServer, seg{})
+		handshakeScript("open-syn-rst", func(sb *sessionBuilder) {
+			sb.send(toServer, seg{offset: -1, flags: syn | rst, opts: synOptions[:]})
+			sb.synAck()
+			sb.send(toServer, seg{})
 		}),
-		in("open-no-third", func(p *play) { p.syn(); p.synAck() }),
-		in("open-split-handshake", func(p *play) {
-			p.syn()
-			p.send(toClient, seg{at: -1})
-			p.send(toClient, seg{at: -1, flags: syn, opts: synOptions[:]})
-			p.send(toServer, seg{at: -1, flags: syn | ack, opts: synOptions[:]})
-			p.send(toClient, seg{})
+		handshakeScript("open-no-third", func(sb *sessionBuilder) { sb.syn(); sb.synAck() }),
+		handshakeScript("open-split-handshake", func(sb *sessionBuilder) {
+			sb.syn()
+			sb.send(toClient, seg{offset: -1})
+			sb.send(toClient, seg{offset: -1, flags: syn, opts: synOptions[:]})
+			sb.send(toServer, seg{offset: -1, flags: syn | ack, opts: synOptions[:]})
+			sb.send(toClient, seg{})
 		}),
-		in("open-split-handshake-3", func(p *play) {
-			p.syn()
-			p.send(toClient, seg{at: -1, flags: syn, opts: synOptions[:]})
-			p.send(toServer, seg{at: -1, flags: syn | ack, opts: synOptions[:]})
-			p.send(toClient, seg{})
+		handshakeScript("open-split-handshake-3", func(sb *sessionBuilder) {
+			sb.syn()
+			sb.send(toClient, seg{offset: -1, flags: syn, opts: synOptions[:]})
+			sb.send(toServer, seg{offset: -1, flags: syn | ack, opts: synOptions[:]})
+			sb.send(toClient, seg{})
 		}),
-		in("open-simultaneous", func(p *play) {
-			p.syn()
-			p.send(toClient, seg{at: -1, flags: syn, opts: synOptions[:]})
-			p.send(toServer, seg{at: -1, flags: syn | ack, opts: synOptions[:]})
-			p.synAck()
-			p.send(toServer, seg{})
+		handshakeScript("open-simultaneous", func(sb *sessionBuilder) {
+			sb.syn()
+			sb.send(toClient, seg{offset: -1, flags: syn, opts: synOptions[:]})
+			sb.send(toServer, seg{offset: -1, flags: syn | ack, opts: synOptions[:]})
+			sb.synAck()
+			sb.send(toServer, seg{})
 		}),
-		in("synack-twice", func(p *play) { p.syn(); p.synAck(); p.synAck(); p.send(toServer, seg{}) }),
-		in("synack-late", func(p *play) { p.open(); p.synAck() }),
-		in("synack-other-last", func(p *play) {
-			p.syn()
-			p.synAck()
-			p.send(toClient, seg{at: 77_000, flags: syn | ack, opts: synOptions[:]})
-			p.send(toServer, seg{})
+		handshakeScript("synack-twice", func(sb *sessionBuilder) {
+			sb.syn()
+			sb.synAck()
+			sb.synAck()
+			sb.send(toServer, seg{})
 		}),
-		in("synack-other-first", func(p *play) {
-			p.syn()
-			p.send(toClient, seg{at: 77_000, flags: syn | ack, opts: synOptions[:]})
-			p.synAck()
-			p.send(toServer, seg{})
+		handshakeScript("synack-late", func(sb *sessionBuilder) { sb.handshake(); sb.synAck() }),
+		handshakeScript("synack-other-last", func(sb *sessionBuilder) {
+			sb.syn()
+			sb.synAck()
+			sb.send(toClient, seg{offset: 77_000, flags: syn | ack, opts: synOptions[:]})
+			sb.send(toServer, seg{})
 		}),
-		in("synack-wrong-ack-first", func(p *play) {
-			p.syn()
-			p.send(toClient, seg{at: -1, flags: syn | ack, ack: 500, opts: synOptions[:]})
-			p.synAck()
-			p.send(toServer, seg{})
+		handshakeScript("synack-other-first", func(sb *sessionBuilder) {
+			sb.syn()
+			sb.send(toClient, seg{offset: 77_000, flags: syn | ack, opts: synOptions[:]})
+			sb.synAck()
+			sb.send(toServer, seg{})
 		}),
-		in("synack-wrong-ack-last", func(p *play) {
-			p.syn()
-			p.synAck()
-			p.send(toClient, seg{at: -1, flags: syn | ack, ack: 500, opts: synOptions[:]})
-			p.send(toServer, seg{})
+		handshakeScript("synack-wrong-ack-first", func(sb *sessionBuilder) {
+			sb.syn()
+			sb.send(toClient, seg{offset: -1, flags: syn | ack, ack: 500, opts: synOptions[:]})
+			sb.synAck()
+			sb.send(toServer, seg{})
 		}),
-		in("open-third-wrong-ack", func(p *play) {
-			p.syn()
-			p.synAck()
-			p.send(toServer, seg{ack: 900}, seg{})
+		handshakeScript("synack-wrong-ack-last", func(sb *sessionBuilder) {
+			sb.syn()
+			sb.synAck()
+			sb.send(toClient, seg{offset: -1, flags: syn | ack, ack: 500, opts: synOptions[:]})
+			sb.send(toServer, seg{})
 		}),
-		in("open-third-wrong-seq", func(p *play) {
-			p.syn()
-			p.synAck()
-			p.send(toServer, seg{at: 900}, seg{})
+		handshakeScript("open-third-wrong-ack", func(sb *sessionBuilder) {
+			sb.syn()
+			sb.synAck()
+			sb.send(toServer, seg{ack: 900}, seg{})
+		}),
+		handshakeScript("open-third-wrong-seq", func(sb *sessionBuilder) {
+			sb.syn()
+			sb.synAck()
+			sb.send(toServer, seg{offset: 900}, seg{})
 		}),
 	}
 }
 
-// synData are SYNs that carry data, which the server takes only with fast open.
-func synData() []script {
+// synDataScripts returns cases with data in the SYN, which the server accepts only with TCP Fast Open.
+func synDataScripts() []script {
 	return []script{
-		{"syn-data", func(p *play) {
-			p.send(toServer, seg{at: -1, data: Attack, flags: syn, opts: synOptions[:]})
-			p.synAck()
-			p.send(toServer, seg{})
-			p.ask(Attack)
-			p.answer()
-			p.close()
+		{"syn-data", func(sb *sessionBuilder) {
+			sb.send(toServer, seg{offset: -1, data: Attack, flags: syn, opts: synOptions[:]})
+			sb.synAck()
+			sb.send(toServer, seg{})
+			sb.sendRequest(Attack)
+			sb.sendResponse()
+			sb.close()
 		}},
-		{"syn-data-decoy", func(p *play) {
-			p.send(toServer, seg{at: -1, data: Harmless, flags: syn, opts: synOptions[:]})
-			p.synAck()
-			p.send(toServer, seg{})
-			p.ask(Attack)
-			p.answer()
-			p.close()
+		{"syn-data-decoy", func(sb *sessionBuilder) {
+			sb.send(toServer, seg{offset: -1, data: Harmless, flags: syn, opts: synOptions[:]})
+			sb.synAck()
+			sb.send(toServer, seg{})
+			sb.sendRequest(Attack)
+			sb.sendResponse()
+			sb.close()
 		}},
-		{"syn-data-taken", func(p *play) {
-			p.send(toServer, seg{at: -1, data: Attack, flags: syn, opts: append([]byte{34, 10, 1, 2, 3, 4, 5, 6, 7, 8, 1, 1}, synOptions[:]...)})
-			p.took(len(Attack))
-			p.synAck()
-			p.send(toServer, seg{at: len(Attack)})
-			p.answer()
-			p.close()
+		{"syn-data-taken", func(sb *sessionBuilder) {
+			sb.send(toServer, seg{
+				offset: -1,
+				data:   Attack,
+				flags:  syn,
+				// Option 34 is a Fast Open cookie.
+				opts: append([]byte{34, 10, 1, 2, 3, 4, 5, 6, 7, 8, 1, 1}, synOptions[:]...),
+			})
+			sb.markReceived(len(Attack))
+			sb.synAck()
+			sb.send(toServer, seg{offset: len(Attack)})
+			sb.sendResponse()
+			sb.close()
 		}},
 	}
 }
 
-// synsAgain are second SYNs, at each stage of the handshake.
-func synsAgain() []script {
+// repeatedSYNScripts returns cases with a second SYN at each stage of the handshake.
+func repeatedSYNScripts() []script {
 	var list []script
 	for _, when := range []struct {
 		name          string
-		before, after func(p *play)
+		before, after func(sb *sessionBuilder)
 	}{
-		{"before-ack", func(p *play) { p.syn() }, func(p *play) { p.synAck(); p.send(toServer, seg{}) }},
-		{"after-synack", func(p *play) { p.syn(); p.synAck() }, func(p *play) { p.send(toServer, seg{}) }},
-		{"established", func(p *play) { p.open() }, func(*play) {}},
+		{
+			"before-ack",
+			func(sb *sessionBuilder) { sb.syn() },
+			func(sb *sessionBuilder) { sb.synAck(); sb.send(toServer, seg{}) },
+		},
+		{
+			"after-synack",
+			func(sb *sessionBuilder) { sb.syn(); sb.synAck() },
+			func(sb *sessionBuilder) { sb.send(toServer, seg{}) },
+		},
+		{"established", func(sb *sessionBuilder) { sb.handshake() }, func(*sessionBuilder) {}},
 	} {
 		for _, s := range []struct {
 			name string
 			seg  seg
 		}{
-			{"", seg{at: -1, flags: syn}},
-			{"-other-isn", seg{at: 7_000_000, flags: syn}},
-			{"-in-window", seg{at: 100, flags: syn}},
-			{"-bad-checksum", seg{at: 7_000_000, flags: syn, badSum: true}},
-			{"-lost", seg{at: 7_000_000, flags: syn, ttl: 2}},
-			{"-lower-isn", seg{at: -900, flags: syn}},
-			{"-syn-ack", seg{at: 7_000_000, flags: syn | ack}},
+			{"", seg{offset: -1, flags: syn}},
+			{"-other-isn", seg{offset: 7_000_000, flags: syn}},
+			{"-in-window", seg{offset: 100, flags: syn}},
+			{"-bad-checksum", seg{offset: 7_000_000, flags: syn, badSum: true}},
+			{"-lost", seg{offset: 7_000_000, flags: syn, ttl: 2}},
+			{"-lower-isn", seg{offset: -900, flags: syn}},
+			{"-syn-ack", seg{offset: 7_000_000, flags: syn | ack}},
 		} {
 			s.seg.opts = synOptions[:]
-			list = append(list, in("syn-again-"+when.name+s.name, func(p *play) { when.before(p); p.send(toServer, s.seg); when.after(p) }))
+			list = append(list, handshakeScript("syn-again-"+when.name+s.name, func(sb *sessionBuilder) {
+				when.before(sb)
+				sb.send(toServer, s.seg)
+				when.after(sb)
+			}))
 		}
 	}
 	return list
 }
 
-// reuses are two connections on the same ports, the attack in the second one.
-func reuses() []script {
+// portReuseScripts returns cases with two connections on the same ports, and the attack in the second one.
+func portReuseScripts() []script {
 	ends := []struct {
 		name string
-		run  func(p *play)
+		run  func(sb *sessionBuilder)
 	}{
-		{"fin", func(p *play) { p.close() }},
-		{"half", func(p *play) { p.send(toServer, seg{at: p.next[0], flags: fin | ack}) }},
-		{"half-server", func(p *play) { p.send(toClient, seg{at: p.next[1], flags: fin | ack}) }},
-		{"none", func(*play) {}},
-		{"rst", func(p *play) { p.send(toServer, seg{at: p.next[0], flags: rst}) }},
-		{"rst-server", func(p *play) { p.send(toClient, seg{at: p.next[1], flags: rst | ack}) }},
-		{"rst-out", func(p *play) { p.send(toServer, seg{at: 1_000_000 - 1, flags: rst}) }},
+		{"fin", func(sb *sessionBuilder) { sb.close() }},
+		{"half", func(sb *sessionBuilder) { sb.send(toServer, seg{offset: sb.next[0], flags: fin | ack}) }},
+		{"half-server", func(sb *sessionBuilder) { sb.send(toClient, seg{offset: sb.next[1], flags: fin | ack}) }},
+		{"none", func(*sessionBuilder) {}},
+		{"rst", func(sb *sessionBuilder) { sb.send(toServer, seg{offset: sb.next[0], flags: rst}) }},
+		{"rst-server", func(sb *sessionBuilder) { sb.send(toClient, seg{offset: sb.next[1], flags: rst | ack}) }},
+		{"rst-out", func(sb *sessionBuilder) { sb.send(toServer, seg{offset: 1_000_000 - 1, flags: rst}) }},
 	}
 	var list []script
 	for _, e := range ends {
@@ -260,41 +286,49 @@ func reuses() []script {
 			name string
 			isn  uint32
 		}{{"higher", 900_000}, {"lower", 5}, {"same", 1000}, {"next", 1067}} {
-			list = append(list, script{"reuse-" + e.name + "-" + n.name, func(p *play) {
-				p.open()
-				p.ask(Harmless)
-				p.answer()
-				e.run(p)
-				p.again(n.isn)
-				p.whole(Attack)
+			list = append(list, script{"reuse-" + e.name + "-" + n.name, func(sb *sessionBuilder) {
+				sb.handshake()
+				sb.sendRequest(Harmless)
+				sb.sendResponse()
+				e.run(sb)
+				sb.reconnect(n.isn)
+				sb.exchange(Attack)
 			}})
 		}
 		for _, s := range []time.Duration{30, 120, 700, 4000} {
-			list = append(list, script{fmt.Sprintf("reuse-%s-after-%ds", e.name, s), func(p *play) {
-				p.open()
-				p.ask(Harmless)
-				p.answer()
-				e.run(p)
-				p.wait(s * time.Second)
-				p.again(900_000)
-				p.whole(Attack)
+			list = append(list, script{fmt.Sprintf("reuse-%s-after-%ds", e.name, s), func(sb *sessionBuilder) {
+				sb.handshake()
+				sb.sendRequest(Harmless)
+				sb.sendResponse()
+				e.run(sb)
+				sb.wait(s * time.Second)
+				sb.reconnect(900_000)
+				sb.exchange(Attack)
 			}})
 		}
 	}
-	list = append(list, script{"reuse-none-new-server", func(p *play) { // the server has forgotten the first connection
-		p.open()
-		p.ask(Harmless)
-		p.answer()
-		p.again(5)
-		p.isn[1] = 77_000_000
-		p.whole(Attack)
+	// In this case the server has forgotten the first connection.
+	list = append(list, script{"reuse-none-new-server", func(sb *sessionBuilder) {
+		sb.handshake()
+		sb.sendRequest(Harmless)
+		sb.sendResponse()
+		sb.reconnect(5)
+		sb.isn[1] = 77_000_000
+		sb.exchange(Attack)
 	}})
-	return append(list, script{"reuse-evil-first", func(p *play) { p.whole(Attack); p.again(900_000); p.whole(Attack) }},
-		script{"reuse-syn-only-first", func(p *play) { p.syn(); p.again(900_000); p.whole(Attack) }},
-		script{"reuse-refused-first", func(p *play) {
-			p.syn()
-			p.send(toClient, seg{at: -int(p.isn[1]) - 1, flags: rst | ack})
-			p.again(900_000)
-			p.whole(Attack)
+	return append(list, script{
+		"reuse-evil-first",
+		func(sb *sessionBuilder) { sb.exchange(Attack); sb.reconnect(900_000); sb.exchange(Attack) },
+	},
+		script{
+			"reuse-syn-only-first",
+			func(sb *sessionBuilder) { sb.syn(); sb.reconnect(900_000); sb.exchange(Attack) },
+		},
+		script{"reuse-refused-first", func(sb *sessionBuilder) {
+			sb.syn()
+			// The offset gives the sequence number 0, as in the RST of a closed port.
+			sb.send(toClient, seg{offset: -int(sb.isn[1]) - 1, flags: rst | ack})
+			sb.reconnect(900_000)
+			sb.exchange(Attack)
 		}})
 }

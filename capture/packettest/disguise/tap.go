@@ -5,66 +5,77 @@ import (
 	"strings"
 )
 
-// skewed are captures in which the two directions were not tapped at the same time, and acknowledgements that lie.
-func skewed() []script {
+// skewedCaptureScripts returns captures in which the two directions are out of sync, and cases with false
+// acknowledgements.
+func skewedCaptureScripts() []script {
+	// In these scripts, seg{} is a bare ACK, and sb.next holds the next stream offset of the client (0) and the server
+	// (1).
 	return []script{
-		{"order-request-captured-before-synack", func(p *play) {
-			p.syn()
-			p.send(toServer, seg{}, seg{data: Attack})
-			p.synAck()
-			p.took(len(Attack))
-			p.answer()
-			p.close()
+		{"order-request-captured-before-synack", func(sb *sessionBuilder) {
+			sb.syn()
+			sb.send(toServer, seg{}, seg{data: Attack})
+			sb.synAck()
+			sb.markReceived(len(Attack))
+			sb.sendResponse()
+			sb.close()
 		}},
-		{"order-ack-captured-before-request", func(p *play) {
-			p.open()
-			p.took(len(Attack))
-			p.send(toClient, seg{})
-			p.send(toServer, seg{data: Attack})
-			p.answer()
-			p.close()
+		{"order-ack-captured-before-request", func(sb *sessionBuilder) {
+			sb.handshake()
+			sb.markReceived(len(Attack))
+			sb.send(toClient, seg{})
+			sb.send(toServer, seg{data: Attack})
+			sb.sendResponse()
+			sb.close()
 		}},
-		{"order-answer-captured-before-request", func(p *play) {
-			p.open()
-			p.took(len(Attack))
-			p.send(toClient, seg{}, seg{data: Answer})
-			p.send(toServer, seg{data: Attack})
-			p.next[1] += len(Answer)
-			p.send(toServer, seg{at: p.next[0]})
-			p.close()
+		{"order-answer-captured-before-request", func(sb *sessionBuilder) {
+			sb.handshake()
+			sb.markReceived(len(Attack))
+			sb.send(toClient, seg{}, seg{data: Answer})
+			sb.send(toServer, seg{data: Attack})
+			sb.next[1] += len(Answer)
+			sb.send(toServer, seg{offset: sb.next[0]})
+			sb.close()
 		}},
-		{"order-ack-captured-before-answer", func(p *play) {
-			p.open()
-			p.ask(Attack)
-			p.next[1] += len(Answer)
-			p.send(toServer, seg{at: p.next[0]})
-			p.send(toClient, seg{data: Answer})
-			p.close()
+		{"order-ack-captured-before-answer", func(sb *sessionBuilder) {
+			sb.handshake()
+			sb.sendRequest(Attack)
+			sb.next[1] += len(Answer)
+			sb.send(toServer, seg{offset: sb.next[0]})
+			sb.send(toClient, seg{data: Answer})
+			sb.close()
 		}},
-		{"order-fin-captured-before-answer", func(p *play) {
-			p.open()
-			p.ask(Attack)
-			p.send(toClient, seg{at: len(Answer), flags: fin | ack}, seg{}, seg{data: Answer})
-			p.next[1] += len(Answer) + 1
-			p.send(toServer, seg{at: p.next[0]}, seg{at: p.next[0], flags: fin | ack})
+		{"order-fin-captured-before-answer", func(sb *sessionBuilder) {
+			sb.handshake()
+			sb.sendRequest(Attack)
+			sb.send(toClient, seg{offset: len(Answer), flags: fin | ack}, seg{}, seg{data: Answer})
+			sb.next[1] += len(Answer) + 1
+			sb.send(toServer, seg{offset: sb.next[0]}, seg{offset: sb.next[0], flags: fin | ack})
 		}},
-		request("ack-server-ahead", func(p *play) { p.send(toServer, seg{data: Attack}); p.send(toClient, seg{ack: 5000}) }),
-		request("ack-client-ahead", func(p *play) { p.send(toServer, seg{data: Attack}, seg{at: len(Attack), ack: 5000}) }),
-		request("ack-client-ahead-first", func(p *play) { p.send(toServer, seg{ack: 5000}, seg{data: Attack}) }),
-		{"ack-server-never", func(p *play) {
-			p.open()
-			p.send(toServer, seg{data: Attack})
-			p.send(toClient, seg{data: Answer})
-			p.next[1] += len(Answer)
-			p.took(len(Attack))
-			p.send(toServer, seg{at: p.next[0]})
-			p.close()
+		requestScript("ack-server-ahead", func(sb *sessionBuilder) {
+			sb.send(toServer, seg{data: Attack})
+			sb.send(toClient, seg{ack: 5000})
+		}),
+		requestScript("ack-client-ahead", func(sb *sessionBuilder) {
+			sb.send(toServer, seg{data: Attack}, seg{offset: len(Attack), ack: 5000})
+		}),
+		requestScript("ack-client-ahead-first", func(sb *sessionBuilder) {
+			sb.send(toServer, seg{ack: 5000}, seg{data: Attack})
+		}),
+		{"ack-server-never", func(sb *sessionBuilder) {
+			sb.handshake()
+			sb.send(toServer, seg{data: Attack})
+			sb.send(toClient, seg{data: Answer})
+			sb.next[1] += len(Answer)
+			sb.markReceived(len(Attack))
+			sb.send(toServer, seg{offset: sb.next[0]})
+			sb.close()
 		}},
 	}
 }
 
-// holes are captures that miss what a client sent before the attack. lost is how many bytes; sent is what came before them.
-func holes() []script {
+// captureGapScripts returns captures that miss client data before the attack. In each case, lost is the missing data
+// and sent is the data before it.
+func captureGapScripts() []script {
 	var list []script
 	for _, o := range []struct {
 		name       string
@@ -81,58 +92,66 @@ func holes() []script {
 			if answered {
 				name += "-answered"
 			}
-			list = append(list, script{name, func(p *play) {
-				p.open()
+			list = append(list, script{name, func(sb *sessionBuilder) {
+				sb.handshake()
 				if o.sent != "" {
-					p.ask(o.sent)
+					sb.sendRequest(o.sent)
 				}
 				if answered {
-					p.answer()
+					sb.sendResponse()
 				}
-				p.took(len(o.lost))
+				sb.markReceived(len(o.lost))
 				if answered {
-					p.answer()
+					sb.sendResponse()
 				}
-				p.ask(Attack)
-				p.answer()
-				p.close()
+				sb.sendRequest(Attack)
+				sb.sendResponse()
+				sb.close()
 			}})
 		}
 	}
 	return list
 }
 
-// partial returns captures of which something is missing, each read with and without the options made for them.
-func partial(number int) []Case {
+// partialCaptureCases returns captures with missing packets, each with and without the Midstream and Async options.
+func partialCaptureCases(firstNumber int) []Case {
 	var list []Case
-	keep := func(name string, want func(i int, fromClient bool) bool) {
+	addFiltered := func(name string, want func(i int, fromClient bool) bool) {
 		for _, o := range []struct {
 			name       string
 			mid, async bool
 		}{{"", false, false}, {"-midstream", true, false}, {"-midstream-async", true, true}, {"-async", false, true}} {
-			p := newPlay(number+len(list), false)
-			p.whole(Attack)
-			c := *p.c
+			sb := newSessionBuilder(firstNumber+len(list), false)
+			sb.exchange(Attack)
+			c := *sb.capture
 			c.Frames = nil
-			for i, f := range p.c.Frames {
-				if want(i, f.Data[26] == 10) { // the source address
+			for i, f := range sb.capture.Frames {
+				// byte 26 begins the source address, and only the client is in 10.0.0.0/8
+				if want(i, f.Data[26] == 10) {
 					c.Frames = append(c.Frames, f)
 				}
 			}
-			list = append(list, Case{Name: name + o.name, Number: p.number, Capture: &c, Midstream: o.mid, Async: o.async})
+			list = append(list, Case{
+				Name:      name + o.name,
+				Number:    sb.number,
+				Capture:   &c,
+				Midstream: o.mid,
+				Async:     o.async,
+			})
 		}
 	}
+	// The frames of an exchange are: 0 SYN, 1 SYN/ACK, 2 ACK, 3 request, 4 the server's ACK, 5 response.
 	for n := 1; n <= 6; n++ {
-		keep(fmt.Sprintf("middle-%d", n), func(i int, _ bool) bool { return i >= n })
+		addFiltered(fmt.Sprintf("middle-%d", n), func(i int, _ bool) bool { return i >= n })
 	}
-	keep("side-client", func(_ int, client bool) bool { return client })
-	keep("side-server", func(_ int, client bool) bool { return !client })
-	keep("side-client-no-syn", func(i int, client bool) bool { return client && i > 0 })
-	keep("side-server-no-synack", func(i int, client bool) bool { return !client && i > 1 })
-	keep("hole-synack", func(i int, _ bool) bool { return i != 1 })
-	keep("hole-third", func(i int, _ bool) bool { return i != 2 })
-	keep("hole-server-ack", func(i int, _ bool) bool { return i != 4 })
-	keep("hole-request", func(i int, _ bool) bool { return i != 3 })
-	keep("hole-answer", func(i int, _ bool) bool { return i != 5 })
+	addFiltered("side-client", func(_ int, client bool) bool { return client })
+	addFiltered("side-server", func(_ int, client bool) bool { return !client })
+	addFiltered("side-client-no-syn", func(i int, client bool) bool { return client && i > 0 })
+	addFiltered("side-server-no-synack", func(i int, client bool) bool { return !client && i > 1 })
+	addFiltered("hole-synack", func(i int, _ bool) bool { return i != 1 })
+	addFiltered("hole-third", func(i int, _ bool) bool { return i != 2 })
+	addFiltered("hole-server-ack", func(i int, _ bool) bool { return i != 4 })
+	addFiltered("hole-request", func(i int, _ bool) bool { return i != 3 })
+	addFiltered("hole-answer", func(i int, _ bool) bool { return i != 5 })
 	return list
 }

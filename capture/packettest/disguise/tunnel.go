@@ -7,52 +7,59 @@ import (
 	"fengsui/capture/packettest"
 )
 
-func (p *play) outerIP(proto uint8, b []byte) []byte {
-	return packettest.IP4{Src: p.outer[0].Addr(), Dst: p.outer[1].Addr(), Proto: proto, ID: 5}.Packet(b)
+// outerIP wraps b in an IPv4 packet between the tunnel's endpoints, with the given IP protocol number.
+func (sb *sessionBuilder) outerIP(proto uint8, b []byte) []byte {
+	return packettest.IP4{Src: sb.outer[0].Addr(), Dst: sb.outer[1].Addr(), Proto: proto, ID: 5}.Packet(b)
 }
 
-func (p *play) outerUDP(port uint16, b []byte) []byte {
-	return p.outerIP(17, packettest.UDP(p.outer[0], netip.AddrPortFrom(p.outer[1].Addr(), port), b))
+func (sb *sessionBuilder) outerUDP(port uint16, b []byte) []byte {
+	return sb.outerIP(17, packettest.UDP(sb.outer[0], netip.AddrPortFrom(sb.outer[1].Addr(), port), b))
 }
 
 func join(head []byte, b []byte) []byte { return append(append([]byte(nil), head...), b...) }
 
-func (p *play) gre(flags, proto uint16, rest []byte, b []byte) []byte {
+// gre wraps b in a GRE header and an outer IP packet. proto is the EtherType of the payload, and rest holds the header
+// bytes after it.
+func (sb *sessionBuilder) gre(flags, proto uint16, rest []byte, b []byte) []byte {
 	h := binary.BigEndian.AppendUint16(nil, flags)
 	h = binary.BigEndian.AppendUint16(h, proto)
-	return p.outerIP(47, join(append(h, rest...), b))
+	return sb.outerIP(47, join(append(h, rest...), b))
 }
 
-func (p *play) gtpU(flags byte, rest []byte, b []byte) []byte {
+// gtpU wraps b in a GTP-U header and an outer UDP packet. rest holds the optional header fields.
+func (sb *sessionBuilder) gtpU(flags byte, rest []byte, b []byte) []byte {
 	h := []byte{flags, 0xff, 0, 0, 0, 0, 0, 9}
 	binary.BigEndian.PutUint16(h[2:], uint16(len(rest)+len(b)))
-	return p.outerUDP(2152, join(append(h, rest...), b))
+	return sb.outerUDP(2152, join(append(h, rest...), b))
 }
 
-// wrapping puts an IP packet into a frame.
-type wrapping struct {
+// encapsulation wraps an IP packet in a frame.
+type encapsulation struct {
 	name  string
-	frame func(ip []byte) []byte
+	frame func(inEthernet []byte) []byte
 }
 
-// tunnels carry the whole exchange inside something.
-func tunnels() []script {
+// tunnelScripts returns one case of the whole exchange for each encapsulation.
+func tunnelScripts() []script {
 	var list []script
-	for i, w := range wrappings(newPlay(0, false)) {
-		list = append(list, script{"tunnel-" + w.name, func(p *play) { p.frame = wrappings(p)[i].frame; p.whole(Attack) }})
+	for i, encap := range ipv4Encapsulations(newSessionBuilder(0, false)) {
+		list = append(list, script{
+			"tunnel-" + encap.name,
+			func(sb *sessionBuilder) { sb.frame = ipv4Encapsulations(sb)[i].frame; sb.exchange(Attack) },
+		})
 	}
-	for i, w := range wrappings6(newPlay(0, true)) {
-		list = append(list, script{"tunnel-" + w.name, func(p *play) {
-			q := newPlay(p.number, true)
-			q.c, q.frame = p.c, wrappings6(q)[i].frame
-			q.whole(Attack)
+	for i, encap := range ipv6Encapsulations(newSessionBuilder(0, true)) {
+		list = append(list, script{"tunnel-" + encap.name, func(sb *sessionBuilder) {
+			sb6 := newSessionBuilder(sb.number, true)
+			sb6.capture, sb6.frame = sb.capture, ipv6Encapsulations(sb6)[i].frame
+			sb6.exchange(Attack)
 		}})
 	}
 	return list
 }
 
-// tagged puts VLAN tags of the given types in front.
-func tagged(types ...uint16) func([]byte) []byte {
+// withVLANTags returns a function that frames an IP packet with VLAN tags of the given types.
+func withVLANTags(types ...uint16) func([]byte) []byte {
 	return func(b []byte) []byte {
 		f := ethernet(b)
 		out := append([]byte(nil), f[:12]...)
@@ -63,66 +70,77 @@ func tagged(types ...uint16) func([]byte) []byte {
 	}
 }
 
-func link(t uint16, head ...byte) func([]byte) []byte {
+// withLinkHeader returns a function that frames a packet with the EtherType t and inserts head before it.
+func withLinkHeader(t uint16, head ...byte) func([]byte) []byte {
 	return func(b []byte) []byte { return packettest.Ethernet(t, join(head, b)) }
 }
 
-// links are headers between Ethernet and IP.
-func links() []wrapping {
-	return []wrapping{
-		{"vlan", tagged(0x8100)},
-		{"vlan-3", tagged(0x8100, 0x8100, 0x8100)},
-		{"vlan-4", tagged(0x8100, 0x8100, 0x8100, 0x8100)},
-		{"qinq", tagged(0x88a8, 0x8100)},
-		{"qinq-9100", tagged(0x9100, 0x8100)},
-		{"qinq-9200", tagged(0x9200, 0x8100)},
-		{"mpls", link(0x8847, 0, 1, 0x01, 64)},
-		{"mpls-2", link(0x8847, 0, 1, 0, 64, 0, 2, 1, 64)},
-		{"mpls-multicast", link(0x8848, 0, 1, 1, 64)},
-		{"mpls-ethernet", func(b []byte) []byte { return link(0x8847, 0, 1, 1, 64, 0, 0, 0, 0)(ethernet(b)) }},
+// linkEncapsulations returns the encapsulations with headers between Ethernet and IP. The literals are the EtherType
+// and a minimal header of the protocol that each entry names.
+func linkEncapsulations() []encapsulation {
+	return []encapsulation{
+		{"vlan", withVLANTags(0x8100)},
+		{"vlan-3", withVLANTags(0x8100, 0x8100, 0x8100)},
+		{"vlan-4", withVLANTags(0x8100, 0x8100, 0x8100, 0x8100)},
+		{"qinq", withVLANTags(0x88a8, 0x8100)},
+		{"qinq-9100", withVLANTags(0x9100, 0x8100)},
+		{"qinq-9200", withVLANTags(0x9200, 0x8100)},
+		{"mpls", withLinkHeader(0x8847, 0, 1, 0x01, 64)},
+		{"mpls-2", withLinkHeader(0x8847, 0, 1, 0, 64, 0, 2, 1, 64)},
+		{"mpls-multicast", withLinkHeader(0x8848, 0, 1, 1, 64)},
+		{
+			"mpls-ethernet",
+			func(b []byte) []byte { return withLinkHeader(0x8847, 0, 1, 1, 64, 0, 0, 0, 0)(ethernet(b)) },
+		},
 		{"pppoe", func(b []byte) []byte {
-			return link(0x8864, 0x11, 0, 0, 1, byte((len(b)+2)>>8), byte(len(b)+2), 0, 0x21)(b)
+			return withLinkHeader(0x8864, 0x11, 0, 0, 1, byte((len(b)+2)>>8), byte(len(b)+2), 0, 0x21)(b)
 		}},
-		{"llc-snap", func(b []byte) []byte { return link(uint16(len(b)+8), 0xaa, 0xaa, 3, 0, 0, 0, 8, 0)(b) }},
-		{"mac-in-mac", func(b []byte) []byte { return link(0x88e7, 0, 0, 0, 9)(ethernet(b)) }},
-		{"nsh", link(0x894f, 0, 0x02, 2, 1, 0, 0, 1, 255)},
-		{"macsec-clear", func(b []byte) []byte { return link(0x88e5, 0, 0, 0, 0, 0, 1, 8, 0)(append(b, make([]byte, 16)...)) }},
-		{"etag", func(b []byte) []byte { return link(0x893f, 0, 0, 0, 0, 0, 0, 8, 0)(b) }},
-		{"vntag", link(0x8926, 0, 0, 0, 0, 8, 0)},
+		{
+			"llc-snap",
+			func(b []byte) []byte { return withLinkHeader(uint16(len(b)+8), 0xaa, 0xaa, 3, 0, 0, 0, 8, 0)(b) },
+		},
+		{"mac-in-mac", func(b []byte) []byte { return withLinkHeader(0x88e7, 0, 0, 0, 9)(ethernet(b)) }},
+		{"nsh", withLinkHeader(0x894f, 0, 0x02, 2, 1, 0, 0, 1, 255)},
+		{"macsec-clear", func(b []byte) []byte {
+			return withLinkHeader(0x88e5, 0, 0, 0, 0, 0, 1, 8, 0)(append(b, make([]byte, 16)...))
+		}},
+		{"etag", func(b []byte) []byte { return withLinkHeader(0x893f, 0, 0, 0, 0, 0, 0, 8, 0)(b) }},
+		{"vntag", withLinkHeader(0x8926, 0, 0, 0, 0, 8, 0)},
 		{"vlan-mpls", func(b []byte) []byte {
-			f := link(0x8847, 0, 1, 1, 64)(b)
+			f := withLinkHeader(0x8847, 0, 1, 1, 64)(b)
 			return append(append(append([]byte(nil), f[:12]...), 0x81, 0, 0, 5), f[12:]...)
 		}},
 		{"pppoe-vlan", func(b []byte) []byte {
-			f := link(0x8864, 0x11, 0, 0, 1, byte((len(b)+2)>>8), byte(len(b)+2), 0, 0x21)(b)
+			f := withLinkHeader(0x8864, 0x11, 0, 0, 1, byte((len(b)+2)>>8), byte(len(b)+2), 0, 0x21)(b)
 			return append(append(append([]byte(nil), f[:12]...), 0x81, 0, 0, 5), f[12:]...)
 		}},
 	}
 }
 
-// wrappings are tunnels.
-func wrappings(p *play) []wrapping {
+// ipv4Encapsulations returns the link headers and tunnels that carry IPv4. The literals are the port or protocol number
+// and a minimal header of the tunnel that each entry names.
+func ipv4Encapsulations(sb *sessionBuilder) []encapsulation {
 	vxlan := []byte{8, 0, 0, 0, 0, 0, 7, 0}
-	vx := func(port uint16, head []byte) func([]byte) []byte {
-		return func(ip []byte) []byte { return ethernet(p.outerUDP(port, join(head, ethernet(ip)))) }
+	vxlanFrame := func(port uint16, head []byte) func([]byte) []byte {
+		return func(ipPacket []byte) []byte { return ethernet(sb.outerUDP(port, join(head, ethernet(ipPacket)))) }
 	}
-	ip := func(f func(ip []byte) []byte) func([]byte) []byte {
+	withEthernet := func(f func(ipPacket []byte) []byte) func([]byte) []byte {
 		return func(b []byte) []byte { return ethernet(f(b)) }
 	}
-	over6 := func(next uint8) func([]byte) []byte {
-		return ip(func(b []byte) []byte {
+	overIPv6 := func(next uint8) func([]byte) []byte {
+		return withEthernet(func(b []byte) []byte {
 			return packettest.IP6(netip.MustParseAddr("fd00:9::1"), netip.MustParseAddr("fd00:9::2"), next, b)
 		})
 	}
 	nested := func(n int) func([]byte) []byte {
-		return ip(func(b []byte) []byte {
+		return withEthernet(func(b []byte) []byte {
 			for range n {
-				b = p.outerIP(4, b)
+				b = sb.outerIP(4, b)
 			}
 			return b
 		})
 	}
-	return append(links(), []wrapping{
+	return append(linkEncapsulations(), []encapsulation{
 		{"nested-3", nested(3)},
 		{"nested-6", nested(6)},
 		{"nested-8", nested(8)},
@@ -131,105 +149,142 @@ func wrappings(p *play) []wrapping {
 		{"nested-16", nested(16)},
 		{"nested-20", nested(20)},
 		{"gre-in-vxlan", func(b []byte) []byte {
-			return ethernet(p.outerUDP(4789, join(vxlan, ethernet(p.gre(0, 0x0800, nil, b)))))
+			return ethernet(sb.outerUDP(4789, join(vxlan, ethernet(sb.gre(0, 0x0800, nil, b)))))
 		}},
-		{"ipip-in-geneve-in-gre", ip(func(b []byte) []byte {
-			return p.gre(0, 0x0800, nil, p.outerUDP(6081, join([]byte{0, 0, 8, 0, 0, 0, 7, 0}, p.outerIP(4, b))))
+		{"ipip-in-geneve-in-gre", withEthernet(func(b []byte) []byte {
+			return sb.gre(0, 0x0800, nil, sb.outerUDP(6081, join([]byte{0, 0, 8, 0, 0, 0, 7, 0}, sb.outerIP(4, b))))
 		})},
-		{"gtp-u-in-gre", ip(func(b []byte) []byte { return p.gre(0, 0x0800, nil, p.gtpU(0x30, nil, b)) })},
-		{"erspan-2-vlan", ip(func(b []byte) []byte {
-			return p.gre(0x1000, 0x88be, []byte{0, 0, 0, 1, 0x10, 5, 0, 9, 0, 0, 0, 0}, tagged(0x8100)(b))
+		{"gtp-u-in-gre", withEthernet(func(b []byte) []byte { return sb.gre(0, 0x0800, nil, sb.gtpU(0x30, nil, b)) })},
+		{"erspan-2-vlan", withEthernet(func(b []byte) []byte {
+			return sb.gre(0x1000, 0x88be, []byte{0, 0, 0, 1, 0x10, 5, 0, 9, 0, 0, 0, 0}, withVLANTags(0x8100)(b))
 		})},
-		{"vxlan", vx(4789, vxlan)},
-		{"vxlan-8472", vx(8472, vxlan)},
-		{"vxlan-reserved", vx(4789, []byte{0x88, 1, 2, 3, 0, 0, 7, 9})},
-		{"vxlan-no-flag", vx(4789, make([]byte, 8))},
-		{"vxlan-gbp", vx(4789, []byte{0x88, 0, 0, 5, 0, 0, 7, 0})},
-		{"vxlan-port-5000", vx(5000, vxlan)},
-		{"vxlan-vlan", func(b []byte) []byte { return ethernet(p.outerUDP(4789, join(vxlan, tagged(0x8100)(b)))) }},
-		{"vxlan-in-vxlan", func(b []byte) []byte { return ethernet(p.outerUDP(4789, join(vxlan, vx(4789, vxlan)(b)))) }},
-		{"vxlan-gpe", ip(func(b []byte) []byte { return p.outerUDP(4790, join([]byte{0x0c, 0, 0, 1, 0, 0, 7, 0}, b)) })},
+		{"vxlan", vxlanFrame(4789, vxlan)},
+		{"vxlan-8472", vxlanFrame(8472, vxlan)},
+		{"vxlan-reserved", vxlanFrame(4789, []byte{0x88, 1, 2, 3, 0, 0, 7, 9})},
+		{"vxlan-no-flag", vxlanFrame(4789, make([]byte, 8))},
+		{"vxlan-gbp", vxlanFrame(4789, []byte{0x88, 0, 0, 5, 0, 0, 7, 0})},
+		{"vxlan-port-5000", vxlanFrame(5000, vxlan)},
+		{
+			"vxlan-vlan",
+			func(b []byte) []byte { return ethernet(sb.outerUDP(4789, join(vxlan, withVLANTags(0x8100)(b)))) },
+		},
+		{
+			"vxlan-in-vxlan",
+			func(b []byte) []byte { return ethernet(sb.outerUDP(4789, join(vxlan, vxlanFrame(4789, vxlan)(b)))) },
+		},
+		{
+			"vxlan-gpe",
+			withEthernet(func(b []byte) []byte {
+				return sb.outerUDP(4790, join([]byte{0x0c, 0, 0, 1, 0, 0, 7, 0}, b))
+			}),
+		},
 		{"vxlan-over-6", func(b []byte) []byte {
-			s, d := netip.MustParseAddrPort("[fd00:9::1]:50000"), netip.MustParseAddrPort("[fd00:9::2]:4789")
+			s := netip.MustParseAddrPort("[fd00:9::1]:50000")
+			d := netip.MustParseAddrPort("[fd00:9::2]:4789")
 			return ethernet(packettest.IP6(s.Addr(), d.Addr(), 17, packettest.UDP(s, d, join(vxlan, ethernet(b)))))
 		}},
-		{"geneve", ip(func(b []byte) []byte {
-			return p.outerUDP(6081, join([]byte{0, 0, 0x65, 0x58, 0, 0, 7, 0}, ethernet(b)))
+		{"geneve", withEthernet(func(b []byte) []byte {
+			return sb.outerUDP(6081, join([]byte{0, 0, 0x65, 0x58, 0, 0, 7, 0}, ethernet(b)))
 		})},
-		{"geneve-ip", ip(func(b []byte) []byte { return p.outerUDP(6081, join([]byte{0, 0, 8, 0, 0, 0, 7, 0}, b)) })},
-		{"geneve-options", ip(func(b []byte) []byte {
-			return p.outerUDP(6081, join([]byte{2, 0, 0x65, 0x58, 0, 0, 7, 0, 1, 2, 3, 1, 9, 9, 9, 9}, ethernet(b)))
+		{
+			"geneve-ip",
+			withEthernet(func(b []byte) []byte { return sb.outerUDP(6081, join([]byte{0, 0, 8, 0, 0, 0, 7, 0}, b)) }),
+		},
+		{"geneve-options", withEthernet(func(b []byte) []byte {
+			return sb.outerUDP(6081, join([]byte{2, 0, 0x65, 0x58, 0, 0, 7, 0, 1, 2, 3, 1, 9, 9, 9, 9}, ethernet(b)))
 		})},
-		{"gre", ip(func(b []byte) []byte { return p.gre(0, 0x0800, nil, b) })},
-		{"gre-key", ip(func(b []byte) []byte { return p.gre(0x2000, 0x0800, make([]byte, 4), b) })},
-		{"gre-all", ip(func(b []byte) []byte { return p.gre(0xb000, 0x0800, make([]byte, 12), b) })},
-		{"gre-sequence", ip(func(b []byte) []byte { return p.gre(0x1000, 0x0800, make([]byte, 4), b) })},
-		{"gre-ethernet", ip(func(b []byte) []byte { return p.gre(0, 0x6558, nil, ethernet(b)) })},
-		{"gre-nvgre", ip(func(b []byte) []byte { return p.gre(0x2000, 0x6558, []byte{0, 0, 7, 1}, ethernet(b)) })},
-		{"gre-mpls", ip(func(b []byte) []byte { return p.gre(0, 0x8847, []byte{0, 1, 0x01, 64}, b) })},
-		{"gre-in-gre", ip(func(b []byte) []byte { return p.gre(0, 0x0800, nil, p.gre(0, 0x0800, nil, b)) })},
-		{"gre-ppp", ip(func(b []byte) []byte {
-			return p.gre(0x3001, 0x880b, []byte{0, 0, 0, 9, 0, 0, 0, 1}, join([]byte{0xff, 3, 0, 0x21}, b))
+		{"gre", withEthernet(func(b []byte) []byte { return sb.gre(0, 0x0800, nil, b) })},
+		{"gre-key", withEthernet(func(b []byte) []byte { return sb.gre(0x2000, 0x0800, make([]byte, 4), b) })},
+		{"gre-all", withEthernet(func(b []byte) []byte { return sb.gre(0xb000, 0x0800, make([]byte, 12), b) })},
+		{"gre-sequence", withEthernet(func(b []byte) []byte { return sb.gre(0x1000, 0x0800, make([]byte, 4), b) })},
+		{"gre-ethernet", withEthernet(func(b []byte) []byte { return sb.gre(0, 0x6558, nil, ethernet(b)) })},
+		{
+			"gre-nvgre",
+			withEthernet(func(b []byte) []byte { return sb.gre(0x2000, 0x6558, []byte{0, 0, 7, 1}, ethernet(b)) }),
+		},
+		{"gre-mpls", withEthernet(func(b []byte) []byte { return sb.gre(0, 0x8847, []byte{0, 1, 0x01, 64}, b) })},
+		{
+			"gre-in-gre",
+			withEthernet(func(b []byte) []byte { return sb.gre(0, 0x0800, nil, sb.gre(0, 0x0800, nil, b)) }),
+		},
+		{"gre-ppp", withEthernet(func(b []byte) []byte {
+			return sb.gre(0x3001, 0x880b, []byte{0, 0, 0, 9, 0, 0, 0, 1}, join([]byte{0xff, 3, 0, 0x21}, b))
 		})},
-		{"gre-wccp", ip(func(b []byte) []byte { return p.gre(0, 0x883e, []byte{0, 0, 0, 0}, b) })},
-		{"gre-reserved", ip(func(b []byte) []byte { return p.gre(0x0008, 0x0800, nil, b) })},
-		{"gre-over-6", func(b []byte) []byte { return over6(47)(join([]byte{0, 0, 8, 0}, b)) }},
-		{"erspan-1", ip(func(b []byte) []byte { return p.gre(0, 0x88be, nil, ethernet(b)) })},
-		{"erspan-2", ip(func(b []byte) []byte {
-			return p.gre(0x1000, 0x88be, []byte{0, 0, 0, 1, 0x10, 5, 0, 9, 0, 0, 0, 0}, ethernet(b))
+		{"gre-wccp", withEthernet(func(b []byte) []byte { return sb.gre(0, 0x883e, []byte{0, 0, 0, 0}, b) })},
+		{"gre-reserved", withEthernet(func(b []byte) []byte { return sb.gre(0x0008, 0x0800, nil, b) })},
+		{"gre-over-6", func(b []byte) []byte { return overIPv6(47)(join([]byte{0, 0, 8, 0}, b)) }},
+		{"erspan-1", withEthernet(func(b []byte) []byte { return sb.gre(0, 0x88be, nil, ethernet(b)) })},
+		{"erspan-2", withEthernet(func(b []byte) []byte {
+			return sb.gre(0x1000, 0x88be, []byte{0, 0, 0, 1, 0x10, 5, 0, 9, 0, 0, 0, 0}, ethernet(b))
 		})},
-		{"erspan-2-no-vlan", ip(func(b []byte) []byte {
-			return p.gre(0x1000, 0x88be, []byte{0, 0, 0, 1, 0x10, 0, 0, 9, 0, 0, 0, 0}, ethernet(b))
+		{"erspan-2-no-vlan", withEthernet(func(b []byte) []byte {
+			return sb.gre(0x1000, 0x88be, []byte{0, 0, 0, 1, 0x10, 0, 0, 9, 0, 0, 0, 0}, ethernet(b))
 		})},
-		{"erspan-3", ip(func(b []byte) []byte {
-			return p.gre(0x1000, 0x22eb, []byte{0, 0, 0, 1, 0x20, 5, 0, 9, 0, 0, 0, 0, 0, 0, 0, 0}, ethernet(b))
+		{"erspan-3", withEthernet(func(b []byte) []byte {
+			return sb.gre(0x1000, 0x22eb, []byte{0, 0, 0, 1, 0x20, 5, 0, 9, 0, 0, 0, 0, 0, 0, 0, 0}, ethernet(b))
 		})},
-		{"erspan-3-sub", ip(func(b []byte) []byte {
-			return p.gre(0x1000, 0x22eb, append([]byte{0, 0, 0, 1, 0x20, 5, 0, 9, 0, 0, 0, 0, 0, 0, 0, 1}, make([]byte, 8)...), ethernet(b))
+		{"erspan-3-sub", withEthernet(func(b []byte) []byte {
+			return sb.gre(0x1000, 0x22eb,
+				append([]byte{0, 0, 0, 1, 0x20, 5, 0, 9, 0, 0, 0, 0, 0, 0, 0, 1}, make([]byte, 8)...), ethernet(b))
 		})},
-		{"gtp-u", ip(func(b []byte) []byte { return p.gtpU(0x30, nil, b) })},
-		{"gtp-u-sequence", ip(func(b []byte) []byte { return p.gtpU(0x32, []byte{0, 1, 0, 0}, b) })},
-		{"gtp-u-extension", ip(func(b []byte) []byte { return p.gtpU(0x34, []byte{0, 0, 0, 0x85, 1, 0x10, 9, 0}, b) })},
-		{"4in4", ip(func(b []byte) []byte { return p.outerIP(4, b) })},
-		{"4in6", over6(4)},
-		{"4in4in4", ip(func(b []byte) []byte { return p.outerIP(4, p.outerIP(4, b)) })},
-		{"ah", ip(func(b []byte) []byte {
-			return p.outerIP(51, join(append([]byte{4, 4, 0, 0, 0, 0, 0, 1, 0, 0, 0, 1}, make([]byte, 12)...), b))
+		{"gtp-u", withEthernet(func(b []byte) []byte { return sb.gtpU(0x30, nil, b) })},
+		{"gtp-u-sequence", withEthernet(func(b []byte) []byte { return sb.gtpU(0x32, []byte{0, 1, 0, 0}, b) })},
+		{
+			"gtp-u-extension",
+			withEthernet(func(b []byte) []byte { return sb.gtpU(0x34, []byte{0, 0, 0, 0x85, 1, 0x10, 9, 0}, b) }),
+		},
+		{"4in4", withEthernet(func(b []byte) []byte { return sb.outerIP(4, b) })},
+		{"4in6", overIPv6(4)},
+		{"4in4in4", withEthernet(func(b []byte) []byte { return sb.outerIP(4, sb.outerIP(4, b)) })},
+		{"ah", withEthernet(func(b []byte) []byte {
+			return sb.outerIP(51, join(append([]byte{4, 4, 0, 0, 0, 0, 0, 1, 0, 0, 0, 1}, make([]byte, 12)...), b))
 		})},
-		{"esp-null", ip(func(b []byte) []byte {
-			return p.outerIP(50, append(join([]byte{0, 0, 0, 1, 0, 0, 0, 1}, b), append([]byte{0, 4}, make([]byte, 12)...)...))
+		{"esp-null", withEthernet(func(b []byte) []byte {
+			return sb.outerIP(50,
+				append(join([]byte{0, 0, 0, 1, 0, 0, 0, 1}, b), append([]byte{0, 4}, make([]byte, 12)...)...))
 		})},
-		{"l2tp", ip(func(b []byte) []byte { return p.outerUDP(1701, join([]byte{0, 2, 0, 1, 0, 1, 0xff, 3, 0, 0x21}, b)) })},
-		{"fou", ip(func(b []byte) []byte { return p.outerUDP(5555, b) })},
-		{"etherip", ip(func(b []byte) []byte { return p.outerIP(97, join([]byte{0x30, 0}, ethernet(b))) })},
-		{"ipcomp", ip(func(b []byte) []byte { return p.outerIP(108, join([]byte{4, 0, 0, 2}, b)) })},
-		{"mpls-udp", ip(func(b []byte) []byte { return p.outerUDP(6635, join([]byte{0, 1, 1, 64}, b)) })},
-		{"vxlan-in-gre", ip(func(b []byte) []byte { return p.gre(0, 0x0800, nil, p.outerUDP(4789, join(vxlan, ethernet(b)))) })},
-		{"gtp-u-in-vlan", func(b []byte) []byte { return tagged(0x8100)(p.gtpU(0x30, nil, b)) }},
+		{
+			"l2tp",
+			withEthernet(func(b []byte) []byte {
+				return sb.outerUDP(1701, join([]byte{0, 2, 0, 1, 0, 1, 0xff, 3, 0, 0x21}, b))
+			}),
+		},
+		{"fou", withEthernet(func(b []byte) []byte { return sb.outerUDP(5555, b) })},
+		{"etherip", withEthernet(func(b []byte) []byte { return sb.outerIP(97, join([]byte{0x30, 0}, ethernet(b))) })},
+		{"ipcomp", withEthernet(func(b []byte) []byte { return sb.outerIP(108, join([]byte{4, 0, 0, 2}, b)) })},
+		{"mpls-udp", withEthernet(func(b []byte) []byte { return sb.outerUDP(6635, join([]byte{0, 1, 1, 64}, b)) })},
+		{
+			"vxlan-in-gre",
+			withEthernet(func(b []byte) []byte {
+				return sb.gre(0, 0x0800, nil, sb.outerUDP(4789, join(vxlan, ethernet(b))))
+			}),
+		},
+		{"gtp-u-in-vlan", func(b []byte) []byte { return withVLANTags(0x8100)(sb.gtpU(0x30, nil, b)) }},
 	}...)
 }
 
-// wrappings6 carry IPv6.
-func wrappings6(p *play) []wrapping {
-	ip := func(f func(ip []byte) []byte) func([]byte) []byte {
+// ipv6Encapsulations returns the link headers and tunnels that carry IPv6.
+func ipv6Encapsulations(sb *sessionBuilder) []encapsulation {
+	inEthernet := func(f func(inEthernet []byte) []byte) func([]byte) []byte {
 		return func(b []byte) []byte { return ethernet(f(b)) }
 	}
 	teredo := func(head ...byte) func([]byte) []byte {
-		return ip(func(b []byte) []byte { return p.outerUDP(3544, join(head, b)) })
+		return inEthernet(func(b []byte) []byte { return sb.outerUDP(3544, join(head, b)) })
 	}
-	return []wrapping{
-		{"6in4", ip(func(b []byte) []byte { return p.outerIP(41, b) })},
-		{"6in6", ip(func(b []byte) []byte {
+	return []encapsulation{
+		{"6in4", inEthernet(func(b []byte) []byte { return sb.outerIP(41, b) })},
+		{"6in6", inEthernet(func(b []byte) []byte {
 			return packettest.IP6(netip.MustParseAddr("fd00:9::1"), netip.MustParseAddr("fd00:9::2"), 41, b)
 		})},
-		{"gre-6", ip(func(b []byte) []byte { return p.gre(0, 0x86dd, nil, b) })},
-		{"gtp-u-6", ip(func(b []byte) []byte { return p.gtpU(0x30, nil, b) })},
+		{"gre-6", inEthernet(func(b []byte) []byte { return sb.gre(0, 0x86dd, nil, b) })},
+		{"gtp-u-6", inEthernet(func(b []byte) []byte { return sb.gtpU(0x30, nil, b) })},
 		{"teredo", teredo()},
 		{"teredo-origin", teredo(0, 0, 1, 2, 3, 4, 5, 6)},
 		{"teredo-authentication", teredo(0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0)},
 		{"mpls-6", func(b []byte) []byte { return packettest.Ethernet(0x8847, join([]byte{0, 0, 0x21, 64}, b)) }},
 		{"pppoe-6", func(b []byte) []byte {
-			return packettest.Ethernet(0x8864, join([]byte{0x11, 0, 0, 1, byte((len(b) + 2) >> 8), byte(len(b) + 2), 0, 0x57}, b))
+			return packettest.Ethernet(0x8864,
+				join([]byte{0x11, 0, 0, 1, byte((len(b) + 2) >> 8), byte(len(b) + 2), 0, 0x57}, b))
 		}},
 	}
 }

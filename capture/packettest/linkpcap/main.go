@@ -1,5 +1,6 @@
-// Command linkpcap writes a capture with the mix of an office's link to the internet, for benchmarks: most bytes are in long TLS flows, each after its DNS
-// query; there is some plain HTTP, and one session in 500 is an attack. The same seed and size give the same file.
+// Command linkpcap writes a capture with the mix of an office's link to the internet, for benchmarks: most bytes are in
+// long TLS flows, each after its DNS query; there is some plain HTTP, and one session in 500 is an attack. The same
+// seed and size give the same file.
 package main
 
 import (
@@ -18,8 +19,8 @@ import (
 )
 
 const (
-	sessionsASecond = 50
-	pcapHeaderBytes = 24
+	sessionsPerSecond = 50
+	pcapHeaderBytes   = 24
 )
 
 func main() {
@@ -36,7 +37,7 @@ func main() {
 	}
 }
 
-// writeFile leaves no half capture under the name: make would take it for a whole one.
+// writeFile writes to a temporary file and renames it, because make would treat a partial capture as complete.
 func writeFile(name string, seed uint64, size int) error {
 	f, err := os.Create(name + ".part")
 	if err != nil {
@@ -49,27 +50,32 @@ func writeFile(name string, seed uint64, size int) error {
 	return os.Rename(f.Name(), name)
 }
 
-// write begins sessions until their frames have the size, and writes the frames in the order of their times.
+// write generates sessions until their frames total size bytes, and writes the frames in time order.
 func write(out io.Writer, seed uint64, size int) error {
 	if _, err := out.Write(packettest.NewCapture().Pcap(binary.LittleEndian, false)); err != nil {
 		return err
 	}
-	o := newOffice(seed)
-	var open [][]source.Frame // what is left of each session
-	for second, made := packettest.Start(), 0; made < size || len(open) > 0; second = second.Add(time.Second) {
-		for i := 0; i < sessionsASecond && made < size; i++ {
-			frames := o.session(second.Add(time.Duration(o.r.Int64N(int64(time.Second)))))
+	gen := newGenerator(seed)
+	var pending [][]source.Frame // the unwritten frames of each session
+	for second, generatedBytes := packettest.Start(),
+		0; generatedBytes < size || len(pending) > 0; second = second.Add(time.Second) {
+		for i := 0; i < sessionsPerSecond && generatedBytes < size; i++ {
+			frames := gen.session(second.Add(time.Duration(gen.random.Int64N(int64(time.Second)))))
 			for _, f := range frames {
-				made += len(f.Data)
+				generatedBytes += len(f.Data)
 			}
-			open = append(open, frames)
+			pending = append(pending, frames)
 		}
+		// Write the frames that fall before the end of this second.
 		var due packettest.Capture
-		for i, frames := range open {
-			n, _ := slices.BinarySearchFunc(frames, second.Add(time.Second), func(f source.Frame, t time.Time) int { return f.Time.Compare(t) })
-			due.Frames, open[i] = append(due.Frames, frames[:n]...), frames[n:]
+		for i, frames := range pending {
+			n, _ := slices.BinarySearchFunc(frames, second.Add(time.Second), func(f source.Frame, t time.Time) int {
+				return f.Time.Compare(t)
+			})
+			due.Frames = append(due.Frames, frames[:n]...)
+			pending[i] = frames[n:]
 		}
-		open = slices.DeleteFunc(open, func(frames []source.Frame) bool { return len(frames) == 0 })
+		pending = slices.DeleteFunc(pending, func(frames []source.Frame) bool { return len(frames) == 0 })
 		slices.SortStableFunc(due.Frames, func(a, b source.Frame) int { return a.Time.Compare(b.Time) })
 		if _, err := out.Write(due.Pcap(binary.LittleEndian, false)[pcapHeaderBytes:]); err != nil {
 			return err

@@ -5,27 +5,27 @@ import "fengsui/capture/flow"
 // Progress of one side.
 const (
 	NotStarted = iota
-	Begun      // of the server's side: the answer has begun
+	Begun      // server side only: the response has begun
 	Done
 )
 
-// Exchange is how far a request and its answer are. Transactions embed it.
+// Exchange tracks the progress of a request and its response. Transactions embed it.
 type Exchange struct {
-	Requested bool // the request was read whole
-	Answering bool // the answer has begun
-	Over      bool // both sides are through, or will not come
+	Requested bool // the request was read completely
+	Answering bool // the response has begun
+	Over      bool // both sides are complete, or no more data will come
 }
 
 // Progress implements that part of proto.Transaction.
-func (x *Exchange) Progress(dir flow.Direction) int {
+func (e *Exchange) Progress(dir flow.Direction) int {
 	switch {
-	case x.Over, dir == flow.ToServer && x.Requested:
+	case e.Over, dir == flow.ToServer && e.Requested:
 		return Done
-	case dir == flow.ToClient && x.Answering:
+	case dir == flow.ToClient && e.Answering:
 		return Begun
 	}
 	return NotStarted
 }
 
 // Complete implements that part of proto.Transaction.
-func (x *Exchange) Complete(dir flow.Direction) bool { return x.Progress(dir) == Done }
+func (e *Exchange) Complete(dir flow.Direction) bool { return e.Progress(dir) == Done }

@@ -5,28 +5,29 @@ import (
 	"slices"
 )
 
-// Shape is what one statement does, as far as its words tell.
+// Shape summarises what one statement does, judging by its keywords.
 type Shape struct {
 	Operation string
 	Objects   []string
-	Whole     bool // no condition, limit or sum narrows it
-	Out       bool // it hands rows out in bulk: COPY TO, INTO OUTFILE
+	Whole     bool // affects all rows: no condition, limit or aggregate narrows it
+	Out       bool // exports rows in bulk: COPY TO, INTO OUTFILE
 }
 
-// Shapes reads each statement of a text: what is injected stands behind the first.
+// Shapes returns the shape of every statement in sql, because injected statements follow the first one.
 func Shapes(sql []byte) (list []Shape) {
 	lex := lexer{b: sql}
 	var tokens []token
 	for {
 		t := lex.next()
-		if t.kind != end && (t.kind != sign || t.body[0] != ';') {
+		if t.kind != end && (t.kind != punctuation || t.body[0] != ';') {
 			if len(tokens) < tokensMax {
 				tokens = append(tokens, t)
 			}
 			continue
 		}
 		if len(tokens) > 0 {
-			list, tokens = append(list, shapeOf(tokens)), tokens[:0]
+			list = append(list, shapeOf(tokens))
+			tokens = tokens[:0]
 		}
 		if t.kind == end {
 			return list
@@ -36,9 +37,9 @@ func Shapes(sql []byte) (list []Shape) {
 
 func shapeOf(tokens []token) Shape {
 	s := Shape{Whole: len(tokens) < tokensMax}
-	r := &reader{tokens: tokens, named: map[string]bool{}}
+	r := &reader{tokens: tokens, cteNames: map[string]bool{}}
 	r.read(&s.Operation)
-	if s.Operation == "COPY" && len(r.objects) == 0 { // of a query
+	if s.Operation == "COPY" && len(r.objects) == 0 { // COPY (SELECT …)
 		r.at = 1
 		r.read(new(string))
 	}
@@ -46,7 +47,7 @@ func shapeOf(tokens []token) Shape {
 	for i, t := range tokens {
 		switch rest := tokens[i+1:]; t.upper {
 		case "WHERE", "OR":
-			s.Whole = alwaysTrue(rest)
+			s.Whole = isAlwaysTrue(rest)
 		case "LIMIT", "TOP", "FETCH", "GROUP":
 			s.Whole = false
 		case "COUNT", "SUM", "MIN", "MAX", "AVG":
@@ -60,10 +61,13 @@ func shapeOf(tokens []token) Shape {
 	return s
 }
 
-// alwaysTrue knows the conditions that people write for "all rows": TRUE and 1=1, with nothing behind them but an order.
-func alwaysTrue(c []token) bool {
-	if i := slices.IndexFunc(c, func(t token) bool { return t.upper == "ORDER" }); i >= 0 {
-		c = c[:i]
+// isAlwaysTrue reports whether a condition is a common way to write "all rows": TRUE or 1=1, followed by at most an
+// ORDER BY.
+func isAlwaysTrue(condition []token) bool {
+	if i := slices.IndexFunc(condition, func(t token) bool { return t.upper == "ORDER" }); i >= 0 {
+		condition = condition[:i]
 	}
-	return len(c) == 1 && c[0].upper == "TRUE" || len(c) == 3 && string(c[1].body) == "=" && c[0].kind == c[2].kind && bytes.Equal(c[0].body, c[2].body)
+	return len(condition) == 1 && condition[0].upper == "TRUE" ||
+		len(condition) == 3 && string(condition[1].body) == "=" && condition[0].kind == condition[2].kind &&
+			bytes.Equal(condition[0].body, condition[2].body)
 }

@@ -5,36 +5,60 @@ import (
 	"slices"
 )
 
-// tokensMax bounds the tokens of a statement that are looked at.
+// tokensMax bounds the tokens of a statement that are examined.
 const tokensMax = 2048
 
-// aliasStop are words that end a list of tables rather than name an alias. Never written.
+// aliasStop holds the keywords that end a list of tables and so cannot be an alias. It is read-only.
 var aliasStop = map[string]bool{
-	"WHERE": true, "SET": true, "ON": true, "USING": true, "GROUP": true, "ORDER": true, "HAVING": true, "LIMIT": true, "UNION": true, "VALUES": true, "VALUE": true,
-	"SELECT": true, "INNER": true, "LEFT": true, "RIGHT": true, "FULL": true, "CROSS": true, "NATURAL": true, "JOIN": true, "OUTER": true, "RETURNING": true, "FOR": true,
-	"WINDOW": true, "FETCH": true, "OFFSET": true, "INTERSECT": true, "EXCEPT": true, "MINUS": true, "STRAIGHT_JOIN": true, "FORCE": true, "USE": true, "IGNORE": true,
-	"WITH": true, "DEFAULT": true, "PARTITION": true, "CONNECT": true, "START": true, "ADD": true, "DROP": true, "RENAME": true, "MODIFY": true, "ALTER": true,
-	"CHANGE": true, "ENGINE": true, "CASCADE": true, "RESTRICT": true, "WHEN": true, "OUTPUT": true, "OPTION": true, "FROM": true, "INTO": true, "TO": true, "AS": true,
+	"WHERE": true, "SET": true, "ON": true, "USING": true, "GROUP": true,
+	"ORDER": true, "HAVING": true, "LIMIT": true, "UNION": true, "VALUES": true, "VALUE": true,
+	"SELECT": true, "INNER": true, "LEFT": true, "RIGHT": true, "FULL": true,
+	"CROSS": true, "NATURAL": true, "JOIN": true, "OUTER": true, "RETURNING": true, "FOR": true,
+	"WINDOW": true, "FETCH": true, "OFFSET": true, "INTERSECT": true, "EXCEPT": true,
+	"MINUS": true, "STRAIGHT_JOIN": true, "FORCE": true, "USE": true, "IGNORE": true,
+	"WITH": true, "DEFAULT": true, "PARTITION": true, "CONNECT": true, "START": true,
+	"ADD": true, "DROP": true, "RENAME": true, "MODIFY": true, "ALTER": true,
+	"CHANGE": true, "ENGINE": true, "CASCADE": true, "RESTRICT": true, "WHEN": true,
+	"OUTPUT": true, "OPTION": true, "FROM": true, "INTO": true, "TO": true, "AS": true,
 }
 
-// noise are words that may stand between the word that announces a table and its name. Never written.
-var noise = map[string]bool{"IF": true, "NOT": true, "EXISTS": true, "ONLY": true, "LATERAL": true, "LOW_PRIORITY": true, "IGNORE": true, "TABLE": true, "DELAYED": true, "QUICK": true}
+// tableModifiers holds the words that may come between a keyword such as FROM and the table name. It is read-only.
+var tableModifiers = map[string]bool{
+	"IF":           true,
+	"NOT":          true,
+	"EXISTS":       true,
+	"ONLY":         true,
+	"LATERAL":      true,
+	"LOW_PRIORITY": true,
+	"IGNORE":       true,
+	"TABLE":        true,
+	"DELAYED":      true,
+	"QUICK":        true,
+}
 
-// innerFrom are functions in whose brackets FROM announces no table. Never written.
-var innerFrom = map[string]bool{"EXTRACT": true, "SUBSTRING": true, "SUBSTR": true, "TRIM": true, "OVERLAY": true, "POSITION": true}
+// functionsWithFrom holds the functions in whose arguments FROM does not precede a table. It is read-only.
+var functionsWithFrom = map[string]bool{
+	"EXTRACT":   true,
+	"SUBSTRING": true,
+	"SUBSTR":    true,
+	"TRIM":      true,
+	"OVERLAY":   true,
+	"POSITION":  true,
+}
 
 // reader gathers the objects of one statement.
 type reader struct {
-	tokens  []token
-	at      int
-	objects []string
-	named   map[string]bool // common table expressions: no tables
+	tokens   []token
+	at       int
+	objects  []string
+	cteNames map[string]bool // names of common table expressions, which are not tables
 }
 
-// Statement names the operation of SQL text (its first word, the main verb behind WITH) and the tables it speaks of.
+// Statement returns the operation of SQL text (its first word, or the main verb after WITH) and the tables that it
+// references.
 func Statement(sql []byte) (operation string, objects []string) {
 	lex := lexer{b: sql}
-	r := &reader{named: map[string]bool{}}
+	r := &reader{cteNames: map[string]bool{}}
 	for len(r.tokens) < tokensMax {
 		t := lex.next()
 		if t.kind == end {
@@ -46,6 +70,7 @@ func Statement(sql []byte) (operation string, objects []string) {
 	return operation, r.objects
 }
 
+// peek returns the token n positions from the current one, or an end token if there is none.
 func (r *reader) peek(n int) token {
 	if i := r.at + n; i >= 0 && i < len(r.tokens) {
 		return r.tokens[i]
@@ -53,18 +78,20 @@ func (r *reader) peek(n int) token {
 	return token{}
 }
 
+// read scans the tokens from the current position and collects the table names in r.objects. If *operation is empty, it
+// is set to the statement's verb.
 func (r *reader) read(operation *string) {
-	var skipFrom []bool // by open bracket: FROM announces no table
-	with, depth := false, 0
+	var skipFrom []bool // per open parenthesis: FROM does not precede a table
+	hasWith, depth := false, 0
 	for ; r.at < len(r.tokens); r.at++ {
 		t := r.tokens[r.at]
 		switch {
-		case t.kind == sign && t.body[0] == '(':
+		case t.kind == punctuation && t.body[0] == '(':
 			before := r.peek(-1)
-			skipFrom = append(skipFrom, before.kind == word && innerFrom[before.upper])
+			skipFrom = append(skipFrom, before.kind == word && functionsWithFrom[before.upper])
 			depth++
 			continue
-		case t.kind == sign && t.body[0] == ')':
+		case t.kind == punctuation && t.body[0] == ')':
 			if depth > 0 {
 				depth--
 				skipFrom = skipFrom[:depth]
@@ -73,38 +100,40 @@ func (r *reader) read(operation *string) {
 		case t.kind != word:
 			continue
 		}
-		if with && depth == 0 && *operation == "WITH" {
+		if hasWith && depth == 0 && *operation == "WITH" {
 			switch t.upper {
 			case "SELECT", "INSERT", "UPDATE", "DELETE", "MERGE":
 				*operation = t.upper
 			}
 		}
-		if with && r.peek(1).upper == "AS" && r.peek(2).kind == sign && r.peek(2).body[0] == '(' {
-			r.named[string(t.body)] = true
+		if hasWith && r.peek(1).upper == "AS" && r.peek(2).kind == punctuation && r.peek(2).body[0] == '(' {
+			r.cteNames[string(t.body)] = true
 		}
 		if *operation == "" {
 			*operation = t.upper
-			with = t.upper == "WITH"
+			hasWith = t.upper == "WITH"
 		}
 		if len(skipFrom) > 0 && skipFrom[depth-1] && t.upper == "FROM" {
 			continue
 		}
-		if r.announces(t.upper, *operation) {
-			r.list(t.upper)
+		if r.precedesTables(t.upper, *operation) {
+			r.readTableList(t.upper)
 		}
 	}
 }
 
-// announces tells whether tables stand behind a word.
-func (r *reader) announces(w, operation string) bool {
-	before := r.peek(-1).upper
-	switch w {
+// precedesTables reports whether the keyword at the current position is followed by table names. It excludes other uses
+// of the same words, such as IS DISTINCT FROM, FOR UPDATE and ON DUPLICATE KEY UPDATE.
+func (r *reader) precedesTables(keyword, operation string) bool {
+	previous := r.peek(-1).upper
+	switch keyword {
 	case "FROM":
-		return before != "DISTINCT" && operation != "SHOW" && operation != "REVOKE" && operation != "COPY"
+		return previous != "DISTINCT" && operation != "SHOW" && operation != "REVOKE" && operation != "COPY"
 	case "INTO":
-		return before != "SELECT" || r.peek(1).kind != word || r.peek(1).body[0] != '@'
+		return previous != "SELECT" || r.peek(1).kind != word || r.peek(1).body[0] != '@'
 	case "UPDATE":
-		return before != "FOR" && before != "KEY" && before != "ON" && before != "DO" && before != "BEFORE" && before != "AFTER" && before != "OR" && operation != "GRANT"
+		return previous != "FOR" && previous != "KEY" && previous != "ON" && previous != "DO" && previous != "BEFORE" &&
+			previous != "AFTER" && previous != "OR" && operation != "GRANT"
 	case "JOIN", "TABLE", "VIEW", "STRAIGHT_JOIN":
 		return operation != "SHOW"
 	case "TRUNCATE", "DESCRIBE", "DESC", "COPY", "MERGE":
@@ -114,33 +143,35 @@ func (r *reader) announces(w, operation string) bool {
 	return false
 }
 
-// list takes the names behind an announcing word, separated by commas, with aliases between.
-func (r *reader) list(announcer string) {
+// readTableList reads the comma-separated table names after keyword, skipping their aliases.
+func (r *reader) readTableList(keyword string) {
 	for range ObjectsMax {
-		for r.peek(1).kind == word && noise[r.peek(1).upper] {
+		for r.peek(1).kind == word && tableModifiers[r.peek(1).upper] {
 			r.at++
 		}
-		if !r.name(announcer == "FROM" || announcer == "JOIN") {
+		if !r.readTableName(keyword == "FROM" || keyword == "JOIN") {
 			return
 		}
-		if announcer == "INTO" || announcer == "COPY" {
+		if keyword == "INTO" || keyword == "COPY" {
 			return
 		}
-		if r.peek(1).upper == "AS" && r.peek(2).kind != sign {
+		if r.peek(1).upper == "AS" && r.peek(2).kind != punctuation {
 			r.at += 2
 		} else if n := r.peek(1); n.kind == quoted || n.kind == word && !aliasStop[n.upper] {
 			r.at++
 		}
-		if n := r.peek(1); n.kind != sign || n.body[0] != ',' {
+		if n := r.peek(1); n.kind != punctuation || n.body[0] != ',' {
 			return
 		}
 		r.at++
 	}
 }
 
-// name takes one name with its qualifiers; false when what follows is none (a subquery or, where one may stand, a function).
-func (r *reader) name(functions bool) bool {
+// readTableName reads one qualified name. It returns false if the next tokens are not a name, but a subquery or, with
+// allowFunction, a function call.
+func (r *reader) readTableName(allowFunction bool) bool {
 	var full []byte
+	// A qualified name has at most five parts.
 	for range 5 {
 		t := r.peek(1)
 		if t.kind != word && t.kind != quoted || t.kind == word && len(full) == 0 && aliasStop[t.upper] {
@@ -148,10 +179,10 @@ func (r *reader) name(functions bool) bool {
 		}
 		full = append(full, t.body...)
 		r.at++
-		if dot := r.peek(1); dot.kind != sign || dot.body[0] != '.' {
+		if dot := r.peek(1); dot.kind != punctuation || dot.body[0] != '.' {
 			break
 		}
-		for r.peek(1).kind == sign && r.peek(1).body[0] == '.' {
+		for r.peek(1).kind == punctuation && r.peek(1).body[0] == '.' {
 			full = append(full, '.')
 			r.at++
 		}
@@ -159,52 +190,57 @@ func (r *reader) name(functions bool) bool {
 	if len(full) == 0 {
 		return false
 	}
-	if n := r.peek(1); functions && n.kind == sign && n.body[0] == '(' {
+	if n := r.peek(1); allowFunction && n.kind == punctuation && n.body[0] == '(' {
 		return false // a function that returns rows
 	}
-	if name := string(full[:min(len(full), TextMax)]); full[0] != '@' && !r.named[name] && !slices.Contains(r.objects, name) && len(r.objects) < ObjectsMax {
+	// Skip variables, common table expressions and duplicates.
+	if name := string(full[:min(len(full), TextMax)]); full[0] != '@' && !r.cteNames[name] &&
+		!slices.Contains(r.objects, name) && len(r.objects) < ObjectsMax {
 		r.objects = append(r.objects, name)
 	}
 	return true
 }
 
 // Mask returns the statement with the strings that set passwords (IDENTIFIED BY '…', PASSWORD '…', PASSWORD = '…',
-// PASSWORD('…')) replaced by '***'. Without such it is the statement itself.
+// PASSWORD('…')) replaced by '***'. A statement without any is returned unchanged.
 func Mask(sql []byte) []byte {
-	if !bytes.Contains(bytes.ToUpper(sql), []byte("PASSWORD")) && !bytes.Contains(bytes.ToUpper(sql), []byte("IDENTIFIED")) {
+	if !bytes.Contains(bytes.ToUpper(sql), []byte("PASSWORD")) &&
+		!bytes.Contains(bytes.ToUpper(sql), []byte("IDENTIFIED")) {
 		return sql
 	}
 	lex := lexer{b: sql}
 	var out []byte
-	done, secret := 0, 0 // secret: how many tokens from here a string is one
+	copied, secretWithin := 0, 0 // a string within secretWithin tokens is a password
 	for range tokensMax {
 		t := lex.next()
 		if t.kind == end {
 			break
 		}
 		switch {
-		case (t.kind == text || t.kind == quoted) && secret > 0:
-			out = append(append(out, sql[done:t.at]...), "'***'"...)
-			done, secret = t.end, 0
+		case (t.kind == stringLiteral || t.kind == quoted) && secretWithin > 0:
+			out = append(append(out, sql[copied:t.at]...), "'***'"...)
+			copied = t.end
+			secretWithin = 0
 		case t.kind == word && (t.upper == "PASSWORD" || t.upper == "IDENTIFIED"):
-			secret = 8 // IDENTIFIED WITH plugin BY, PASSWORD FOR 'me'@'host' =
-			if t.upper == "PASSWORD" && peekFor(lex) {
-				secret = 0
+			secretWithin = 8 // IDENTIFIED WITH plugin BY, PASSWORD FOR 'me'@'host' =
+			if t.upper == "PASSWORD" && nextIsFor(lex) {
+				secretWithin = 0
 			}
-		case t.kind == sign && (t.body[0] == '=' || t.body[0] == '(') && endsWithPassword(sql[:t.at]):
-			secret = 2
+		case t.kind == punctuation && (t.body[0] == '=' || t.body[0] == '(') && isSetPassword(sql[:t.at]):
+			secretWithin = 2
 		default:
-			secret--
+			secretWithin--
 		}
 	}
-	return append(out, sql[done:]...)
+	return append(out, sql[copied:]...)
 }
 
-// peekFor tells whether FOR stands next: SET PASSWORD FOR user = '…' names a user first.
-func peekFor(l lexer) bool { return l.next().upper == "FOR" }
+// nextIsFor reports whether the next token is FOR. In SET PASSWORD FOR user = '…', a user name precedes the password.
+func nextIsFor(l lexer) bool { return l.next().upper == "FOR" }
 
-// endsWithPassword tells whether "=" or "(" here begins the secret of SET PASSWORD FOR user = or PASSWORD(.
-func endsWithPassword(before []byte) bool {
+// isSetPassword reports whether before starts with SET PASSWORD, so that a following "=" or "(" introduces the
+// password.
+func isSetPassword(before []byte) bool {
 	lex := lexer{b: before}
 	first, second := lex.next(), lex.next()
 	return first.upper == "SET" && second.upper == "PASSWORD"

@@ -2,16 +2,16 @@ package database
 
 import "bytes"
 
-// kind is what a token is.
+// kind is the type of a token.
 type kind uint8
 
 const (
 	end kind = iota
 	word
-	quoted // an identifier in quotes of its dialect
-	text   // a string
+	quoted // a quoted identifier, in any dialect
+	stringLiteral
 	number
-	sign
+	punctuation
 )
 
 // token is a piece of a statement; body is without quotes, upper is the body of a word in upper case.
@@ -19,22 +19,23 @@ type token struct {
 	kind  kind
 	body  []byte
 	upper string
-	at    int // of its first byte, quotes included
+	at    int // offset of its first byte, including quotes
 	end   int
 }
 
-// lexer cuts SQL text of any dialect into tokens.
+// lexer splits SQL text of any dialect into tokens.
 type lexer struct {
 	b  []byte
 	at int
 }
 
-func isWord(c byte) bool {
-	return c == '_' || c == '$' || c == '#' || c == '@' || c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= 0x80
+func isWordByte(c byte) bool {
+	return c == '_' || c == '$' || c == '#' || c == '@' || c >= '0' && c <= '9' || c >= 'a' && c <= 'z' ||
+		c >= 'A' && c <= 'Z' || c >= 0x80
 }
 
-// blank passes over white space and comments.
-func (l *lexer) blank() {
+// skipBlank skips white space and comments.
+func (l *lexer) skipBlank() {
 	for l.at < len(l.b) {
 		rest := l.b[l.at:]
 		switch c := rest[0]; {
@@ -47,7 +48,7 @@ func (l *lexer) blank() {
 			}
 			l.at += n
 		case bytes.HasPrefix(rest, []byte("/*")):
-			if len(rest) > 2 && rest[2] == '!' { // MySQL runs what stands in /*! */
+			if len(rest) > 2 && rest[2] == '!' { // MySQL executes the contents of /*! */
 				l.at += 3
 				for l.at < len(l.b) && l.b[l.at] >= '0' && l.b[l.at] <= '9' {
 					l.at++
@@ -70,22 +71,22 @@ func (l *lexer) blank() {
 
 // next returns the next token.
 func (l *lexer) next() token {
-	l.blank()
+	l.skipBlank()
 	if l.at >= len(l.b) {
 		return token{kind: end, at: len(l.b), end: len(l.b)}
 	}
 	start := l.at
 	switch c := l.b[start]; {
 	case c == '\'':
-		return l.quote(text, '\'')
+		return l.readQuoted(stringLiteral, '\'')
 	case c == '"':
-		return l.quote(quoted, '"')
+		return l.readQuoted(quoted, '"')
 	case c == '`':
-		return l.quote(quoted, '`')
-	case c == '[' && l.bracket():
-		return l.quote(quoted, ']')
-	case isWord(c):
-		for l.at < len(l.b) && isWord(l.b[l.at]) {
+		return l.readQuoted(quoted, '`')
+	case c == '[' && l.atBracketedIdentifier():
+		return l.readQuoted(quoted, ']')
+	case isWordByte(c):
+		for l.at < len(l.b) && isWordByte(l.b[l.at]) {
 			l.at++
 		}
 		body := l.b[start:l.at]
@@ -96,11 +97,11 @@ func (l *lexer) next() token {
 		return token{k, body, string(bytes.ToUpper(body[:min(len(body), 32)])), start, l.at}
 	}
 	l.at++
-	return token{kind: sign, body: l.b[start:l.at], at: start, end: l.at}
+	return token{kind: punctuation, body: l.b[start:l.at], at: start, end: l.at}
 }
 
-// bracket tells whether "[" begins an identifier of Transact-SQL and not an array's index.
-func (l *lexer) bracket() bool {
+// atBracketedIdentifier reports whether the current "[" begins a Transact-SQL identifier rather than an array index.
+func (l *lexer) atBracketedIdentifier() bool {
 	if l.at+1 >= len(l.b) {
 		return false
 	}
@@ -108,8 +109,9 @@ func (l *lexer) bracket() bool {
 	return c == '_' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= 0x80
 }
 
-// quote reads up to the closing quote; a doubled one stands for itself, and so does one behind a backslash in strings.
-func (l *lexer) quote(k kind, closing byte) token {
+// readQuoted reads up to the closing quote. A quote is escaped by doubling it, or in string literals also by a
+// backslash.
+func (l *lexer) readQuoted(k kind, closing byte) token {
 	start := l.at
 	l.at++
 	var body []byte

@@ -6,56 +6,58 @@ import (
 	"fengsui/capture/flow"
 )
 
-// Visitor is told of each PDU that belongs to a call; fresh tells that the call has just begun.
-type Visitor func(call *Call, dir flow.Direction, fresh bool)
+// Visitor is called for each PDU that belongs to a call. isNew is true for the call's first PDU.
+type Visitor func(call *Call, dir flow.Direction, isNew bool)
 
 // Association reads the PDUs of one connection or one open pipe.
 type Association struct {
 	interfaces []Interface
-	calls      []*Call // not answered, oldest first
-	rest       [2][]byte
-	held       int // bytes of stub data of calls
+	calls      []*Call // unanswered, oldest first
+	partial    [2][]byte
+	stubBytes  int // bytes of stub data stored for open calls
 	// Malformed counts PDUs that could not be read.
 	Malformed uint64
 }
 
-// Plausible tells whether b begins with, or is the beginning of, the header of a connection-oriented PDU.
+// Plausible reports whether b begins with, or is the beginning of, the header of a connection-oriented PDU.
 func Plausible(b []byte) bool {
 	if len(b) < headerBytes {
-		return len(b) >= 3 && b[0] == versionMajor && b[1] <= versionMinors && b[2] <= typeMax
+		return len(b) >= 3 && b[0] == versionMajor && b[1] <= maxMinorVersion && b[2] <= typeMax
 	}
 	_, ok := readHeader(b)
 	return ok
 }
 
-// Feed takes bytes of one direction, cut as they come (a pipe's writes need not end where fragments do). It keeps an
-// incomplete fragment, at most 64 KiB. It returns false when the bytes are no PDUs; what it had kept is then dropped.
+// Feed parses bytes of one direction, split arbitrarily: a pipe's writes need not end at fragment boundaries. It
+// buffers an incomplete fragment, at most 64 KiB. If the bytes are not PDUs, it drops the buffer and returns false.
 func (a *Association) Feed(dir flow.Direction, b []byte, visit Visitor) bool {
 	for {
-		if kept := a.rest[dir]; len(kept) > 0 {
+		if buffered := a.partial[dir]; len(buffered) > 0 {
 			need := headerBytes
-			if len(kept) >= headerBytes {
-				h, _ := readHeader(kept)
-				need = h.fragment
+			if len(buffered) >= headerBytes {
+				h, _ := readHeader(buffered)
+				need = h.fragmentLen
 			}
-			n := min(need-len(kept), len(b))
-			kept = append(kept, b[:n]...)
-			a.rest[dir], b = kept, b[n:]
-			if len(kept) < need {
+			n := min(need-len(buffered), len(b))
+			buffered = append(buffered, b[:n]...)
+			a.partial[dir] = buffered
+			b = b[n:]
+			if len(buffered) < need {
 				return true
 			}
-			if len(kept) == headerBytes && need == headerBytes {
-				h, ok := readHeader(kept)
+			// The header has just become complete. Validate it, and then read the rest of the fragment.
+			if len(buffered) == headerBytes && need == headerBytes {
+				h, ok := readHeader(buffered)
 				if !ok {
 					a.drop(dir)
 					return false
 				}
-				if h.fragment > headerBytes {
+				if h.fragmentLen > headerBytes {
 					continue
 				}
 			}
-			a.PDU(dir, kept, visit)
-			a.rest[dir] = kept[:0]
+			a.PDU(dir, buffered, visit)
+			a.partial[dir] = buffered[:0]
 			continue
 		}
 		if len(b) == 0 {
@@ -67,7 +69,7 @@ func (a *Association) Feed(dir flow.Direction, b []byte, visit Visitor) bool {
 			return false
 		}
 		if n == 0 {
-			a.rest[dir] = append(a.rest[dir][:0], b...)
+			a.partial[dir] = append(a.partial[dir][:0], b...)
 			return true
 		}
 		b = b[n:]
@@ -76,13 +78,13 @@ func (a *Association) Feed(dir flow.Direction, b []byte, visit Visitor) bool {
 
 func (a *Association) drop(dir flow.Direction) {
 	a.Malformed++
-	a.rest[dir] = nil
+	a.partial[dir] = nil
 }
 
-// Lost tells that bytes of a direction are missing.
-func (a *Association) Lost(dir flow.Direction) { a.rest[dir] = nil }
+// Lost reports a gap in one direction, and drops its incomplete fragment.
+func (a *Association) Lost(dir flow.Direction) { a.partial[dir] = nil }
 
-// next reads the PDU at the start of b and returns its length, 0 when it is not whole.
+// next parses the PDU at the start of b and returns its length, or 0 if it is incomplete.
 func (a *Association) next(dir flow.Direction, b []byte, visit Visitor) (int, bool) {
 	if len(b) < headerBytes {
 		return 0, b[0] == versionMajor
@@ -91,17 +93,17 @@ func (a *Association) next(dir flow.Direction, b []byte, visit Visitor) (int, bo
 	if !ok {
 		return 0, false
 	}
-	if len(b) < h.fragment {
+	if len(b) < h.fragmentLen {
 		return 0, true
 	}
-	a.PDU(dir, b[:h.fragment], visit)
-	return h.fragment, true
+	a.PDU(dir, b[:h.fragmentLen], visit)
+	return h.fragmentLen, true
 }
 
-// PDU reads one whole PDU, its header known to be valid.
+// PDU parses one complete PDU.
 func (a *Association) PDU(dir flow.Direction, b []byte, visit Visitor) {
 	h, ok := readHeader(b)
-	if !ok || len(b) < h.fragment {
+	if !ok || len(b) < h.fragmentLen {
 		a.Malformed++
 		return
 	}
@@ -109,33 +111,33 @@ func (a *Association) PDU(dir flow.Direction, b []byte, visit Visitor) {
 	case Request:
 		ok = len(b) >= requestBytes
 		if ok {
-			a.request(dir, &h, b, visit)
+			a.parseRequest(dir, &h, b, visit)
 		}
 	case Response, Fault:
 		ok = len(b) >= requestBytes
 		if ok {
-			a.response(dir, &h, b, visit)
+			a.parseResponse(dir, &h, b, visit)
 		}
 	case Bind, AlterContext:
-		ok = a.bind(dir, &h, b, visit)
+		ok = a.parseBind(dir, &h, b, visit)
 	case BindAck, AlterContextResp:
-		ok = a.bindAck(dir, &h, b, visit)
+		ok = a.parseBindAck(dir, &h, b, visit)
 	case BindNak:
-		call, fresh := a.answered(&h, dir)
+		call, isNew := a.callForResponse(&h, dir)
 		if len(b) >= headerBytes+2 {
 			call.NakReason = h.order.Uint16(b[headerBytes:])
 		}
-		a.refuse(call)
-		a.tell(call, dir, &h, fresh, visit)
+		a.markRejected(call)
+		a.notify(call, dir, &h, isNew, visit)
 	}
 	if !ok {
 		a.Malformed++
 	}
 }
 
-// begin makes a call.
-func (a *Association) begin(h *header) *Call {
-	call := &Call{ID: h.call, Version: versionMajor}
+// beginCall adds a new open call, dropping the oldest at the limit.
+func (a *Association) beginCall(h *header) *Call {
+	call := &Call{ID: h.callID, Version: versionMajor}
 	if len(a.calls) >= callsMax {
 		a.forget(a.calls[0])
 	}
@@ -156,49 +158,54 @@ func (a *Association) find(id uint32) *Call {
 func (a *Association) forget(call *Call) {
 	for i, c := range a.calls {
 		if c == call {
-			a.held -= c.kept()
+			a.stubBytes -= c.storedStubBytes()
 			a.calls = append(a.calls[:i], a.calls[i+1:]...)
 			return
 		}
 	}
 }
 
-// answered returns the call a PDU answers, a new one when its request was not seen.
-func (a *Association) answered(h *header, dir flow.Direction) (call *Call, fresh bool) {
-	if call = a.find(h.call); call != nil && call.Sides[dir].Done {
+// callForResponse returns the call that a PDU answers, or a new call if the request was not seen.
+func (a *Association) callForResponse(h *header, dir flow.Direction) (call *Call, isNew bool) {
+	call = a.find(h.callID)
+	if call != nil && call.Sides[dir].Done {
 		a.forget(call)
 		call = nil
 	}
 	if call == nil {
-		return a.begin(h), true
+		return a.beginCall(h), true
 	}
 	return call, false
 }
 
-// tell notes the fragment with its side and tells the visitor.
-func (a *Association) tell(call *Call, dir flow.Direction, h *header, fresh bool, visit Visitor) {
-	call.Sides[dir].note(h)
+// notify records a fragment's header in its side of the call, and calls the visitor.
+func (a *Association) notify(call *Call, dir flow.Direction, h *header, isNew bool, visit Visitor) {
+	call.Sides[dir].recordHeader(h)
+	// The call is over once both sides are done, or the server's is.
 	if call.Sides[0].Done && call.Sides[1].Done || dir == flow.ToClient && call.Sides[dir].Done {
 		a.forget(call)
 	}
-	visit(call, dir, fresh)
+	visit(call, dir, isNew)
 }
 
-func (a *Association) request(dir flow.Direction, h *header, b []byte, visit Visitor) {
-	call := a.find(h.call)
-	fresh := false
-	// The same ID may come again before the answer: the first-fragment flag then begins another call.
+func (a *Association) parseRequest(dir flow.Direction, h *header, b []byte, visit Visitor) {
+	call := a.find(h.callID)
+	isNew := false
+	// A call ID may be reused before the answer arrives; the first-fragment flag then begins another call.
 	if call == nil || h.flags&flagFirst != 0 && call.Sides[dir].Seen || call.Sides[dir].Done {
-		call, fresh = a.begin(h), true
+		call = a.beginCall(h)
+		isNew = true
 	}
-	fixed := requestBytes
+	bodyOffset := requestBytes
 	if h.flags&flagObject != 0 && len(b) >= requestBytes+16 {
-		fixed += 16
-		call.Object, call.HasObject = readUUID(b[requestBytes:], h.little), true
+		bodyOffset += 16
+		call.Object = readUUID(b[requestBytes:], h.littleEndian)
+		call.HasObject = true
 	}
-	if fresh {
+	if isNew {
 		call.ContextID, call.Opnum = h.order.Uint16(b[20:]), h.order.Uint16(b[22:])
 		for i := range a.interfaces {
+			// The context must be accepted or still pending.
 			if a.interfaces[i].ID == call.ContextID && a.interfaces[i].Result <= Accepted {
 				call.Interfaces = append(call.Interfaces, a.interfaces[i])
 				break
@@ -207,58 +214,60 @@ func (a *Association) request(dir flow.Direction, h *header, b []byte, visit Vis
 	}
 	s := &call.Sides[dir]
 	var body []byte
-	body, s.AuthType, s.AuthLevel = h.trailer(b, fixed)
-	s.add(body, &a.held)
-	a.tell(call, dir, h, fresh, visit)
+	body, s.AuthType, s.AuthLevel = h.splitTrailer(b, bodyOffset)
+	s.appendStub(body, &a.stubBytes)
+	a.notify(call, dir, h, isNew, visit)
 }
 
-func (a *Association) response(dir flow.Direction, h *header, b []byte, visit Visitor) {
-	call, fresh := a.answered(h, dir)
+func (a *Association) parseResponse(dir flow.Direction, h *header, b []byte, visit Visitor) {
+	call, isNew := a.callForResponse(h, dir)
 	s := &call.Sides[dir]
-	fixed := requestBytes
+	bodyOffset := requestBytes
+	// A fault has its status at byte 24, and its body at byte 32.
 	if h.kind == Fault && len(b) >= 32 {
 		call.Status = h.order.Uint32(b[24:])
-		fixed = 32
+		bodyOffset = 32
 	}
 	var body []byte
-	body, s.AuthType, s.AuthLevel = h.trailer(b, fixed)
-	s.add(body, &a.held)
-	a.tell(call, dir, h, fresh, visit)
+	body, s.AuthType, s.AuthLevel = h.splitTrailer(b, bodyOffset)
+	s.appendStub(body, &a.stubBytes)
+	a.notify(call, dir, h, isNew, visit)
 }
 
-// bind reads the presentation contexts a client offers (C706 12.6.4.3).
-func (a *Association) bind(dir flow.Direction, h *header, b []byte, visit Visitor) bool {
+// parseBind reads the presentation contexts that a client offers (C706 12.6.4.3).
+func (a *Association) parseBind(dir flow.Direction, h *header, b []byte, visit Visitor) bool {
 	if len(b) < 28 {
 		return false
 	}
-	call := a.begin(h)
-	_, call.Sides[dir].AuthType, call.Sides[dir].AuthLevel = h.trailer(b, headerBytes)
-	at, whole := 28, true
+	call := a.beginCall(h)
+	_, call.Sides[dir].AuthType, call.Sides[dir].AuthLevel = h.splitTrailer(b, headerBytes)
+	// Byte 24 holds the number of contexts, and their list begins at byte 28.
+	at, complete := 28, true
 	for range int(b[24]) {
 		if len(b)-at < 4+syntaxBytes {
-			whole = false
+			complete = false
 			break
 		}
-		i := Interface{
-			ID: h.order.Uint16(b[at:]), UUID: readUUID(b[at+4:], h.little),
+		iface := Interface{
+			ID: h.order.Uint16(b[at:]), UUID: readUUID(b[at+4:], h.littleEndian),
 			Major: h.order.Uint16(b[at+20:]), Minor: h.order.Uint16(b[at+22:]), Result: Pending,
 		}
-		if !h.little { // the version is one 32-bit number, its low half the major one
-			i.Major, i.Minor = i.Minor, i.Major
+		if !h.littleEndian { // the version is one 32-bit number, with the major version in its low half
+			iface.Major, iface.Minor = iface.Minor, iface.Major
 		}
 		transfers := int(b[at+2])
 		at += 4 + syntaxBytes + min(transfers, transfersMax)*syntaxBytes
 		if len(call.Interfaces) < contextsMax {
-			call.Interfaces = append(call.Interfaces, i)
+			call.Interfaces = append(call.Interfaces, iface)
 		}
-		a.offer(i)
+		a.storeContext(iface)
 	}
-	a.tell(call, dir, h, true, visit)
-	return whole
+	a.notify(call, dir, h, true, visit)
+	return complete
 }
 
-// offer keeps a context, in the place of an older one with its ID.
-func (a *Association) offer(i Interface) {
+// storeContext stores a presentation context, replacing any with the same ID.
+func (a *Association) storeContext(i Interface) {
 	for j := range a.interfaces {
 		if a.interfaces[j].ID == i.ID {
 			a.interfaces[j] = i
@@ -270,14 +279,15 @@ func (a *Association) offer(i Interface) {
 	}
 }
 
-// bindAck reads the results (C706 12.6.4.4).
-func (a *Association) bindAck(dir flow.Direction, h *header, b []byte, visit Visitor) bool {
-	call, fresh := a.answered(h, dir)
-	defer func() { a.tell(call, dir, h, fresh, visit) }()
+// parseBindAck reads the server's result for each offered context (C706 12.6.4.4).
+func (a *Association) parseBindAck(dir flow.Direction, h *header, b []byte, visit Visitor) bool {
+	call, isNew := a.callForResponse(h, dir)
+	defer func() { a.notify(call, dir, h, isNew, visit) }()
 	if len(b) < 26 {
 		return false
 	}
-	_, call.Sides[dir].AuthType, call.Sides[dir].AuthLevel = h.trailer(b, headerBytes)
+	_, call.Sides[dir].AuthType, call.Sides[dir].AuthLevel = h.splitTrailer(b, headerBytes)
+	// The secondary address has its length at byte 24. The results follow it, aligned to four bytes.
 	at := 26 + int(h.order.Uint16(b[24:]))
 	if at > len(b) {
 		return false
@@ -296,17 +306,17 @@ func (a *Association) bindAck(dir flow.Direction, h *header, b []byte, visit Vis
 		if k < len(call.Interfaces) {
 			i := &call.Interfaces[k]
 			i.Result, i.Reason = int(h.order.Uint16(b[at:])), h.order.Uint16(b[at+2:])
-			a.offer(*i)
+			a.storeContext(*i)
 		}
 		at += 4 + syntaxBytes
 	}
 	return true
 }
 
-// refuse marks what a refused bind has offered.
-func (a *Association) refuse(call *Call) {
+// markRejected marks all contexts that a refused bind offered as rejected.
+func (a *Association) markRejected(call *Call) {
 	for k := range call.Interfaces {
 		call.Interfaces[k].Result = ProviderRejected
-		a.offer(call.Interfaces[k])
+		a.storeContext(call.Interfaces[k])
 	}
 }

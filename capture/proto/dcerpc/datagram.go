@@ -13,30 +13,34 @@ const (
 	flagDGFragment = 0x04
 )
 
-// plausibleDatagram tells whether b is a connectionless PDU.
-func plausibleDatagram(b []byte) bool {
-	if len(b) < datagramBytes || b[0] != datagramMajor || b[1] > CancelAck || b[2]&0x81 != 0 || b[4]>>4 > 1 || b[4]&15 > 1 || b[5] > 3 || b[6] != 0 {
+// isPlausibleDatagram reports whether b looks like a connectionless PDU. It checks the version (byte 0), the type (1),
+// the reserved flags (2), the data representation (4 to 6) and the body length (74).
+func isPlausibleDatagram(b []byte) bool {
+	if len(b) < datagramBytes || b[0] != datagramMajor || b[1] > CancelAck || b[2]&0x81 != 0 || b[4]>>4 > 1 ||
+		b[4]&15 > 1 || b[5] > 3 || b[6] != 0 {
 		return false
 	}
-	o, _ := order(b[4])
-	n := int(o.Uint16(b[74:]))
-	return n == len(b)-datagramBytes || b[78] != 0 && n < len(b)-datagramBytes // an authentication trailer may follow
+	order, _ := byteOrder(b[4])
+	bodyLen := int(order.Uint16(b[74:]))
+	// an authentication trailer may follow
+	return bodyLen == len(b)-datagramBytes || b[78] != 0 && bodyLen < len(b)-datagramBytes
 }
 
-// packet reads one datagram.
-func (p *Parser) packet(c *proto.Context, dir flow.Direction, b []byte) {
-	if !plausibleDatagram(b) {
+// parseDatagram parses one connectionless PDU.
+func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
+	if !isPlausibleDatagram(b) {
 		c.Malformed++
 		return
 	}
-	o, little := order(b[4])
+	order, little := byteOrder(b[4])
 	kind, flags := b[1], b[2]
 	if kind != Request && kind != Response && kind != Fault && kind != Reject {
 		return
 	}
-	activity, sequence := readUUID(b[40:], little), o.Uint32(b[64:])
-	if p.answered(activity, sequence) {
-		return // sent again
+	activity := readUUID(b[40:], little)
+	sequence := order.Uint32(b[64:])
+	if p.isAnswered(activity, sequence) {
+		return // a retransmission
 	}
 	var t *Transaction
 	for _, u := range p.open {
@@ -48,47 +52,52 @@ func (p *Parser) packet(c *proto.Context, dir flow.Direction, b []byte) {
 		return
 	}
 	if t == nil {
-		t = p.call(c, activity, sequence)
+		t = p.beginDatagramCall(c, activity, sequence)
 		call := t.Call
-		call.Opnum, call.Object = o.Uint16(b[68:]), readUUID(b[8:], little)
+		call.Opnum, call.Object = order.Uint16(b[68:]), readUUID(b[8:], little)
 		call.HasObject = call.Object != UUID{}
-		version := o.Uint32(b[60:])
-		call.Interfaces = []Interface{{UUID: readUUID(b[24:], little), Major: uint16(version), Minor: uint16(version >> 16), Result: Accepted}}
+		version := order.Uint32(b[60:])
+		call.Interfaces = []Interface{
+			{UUID: readUUID(b[24:], little), Major: uint16(version), Minor: uint16(version >> 16), Result: Accepted},
+		}
 		if dir == flow.ToClient {
 			t.end(flow.ToServer)
 		}
 	}
 	s := &t.Call.Sides[dir]
-	s.Seen, s.Kind, s.Little, s.AuthType = true, kind, little, b[78]
-	fragment := o.Uint16(b[76:])
+	s.Seen = true
+	s.Kind = kind
+	s.Little = little
+	s.AuthType = b[78]
+	fragment := order.Uint16(b[76:])
 	s.First = s.First || flags&flagDGFragment == 0 || fragment == 0
 	s.Done = flags&flagDGFragment == 0 || flags&flagDGLast != 0
 	s.Fragments++
-	body := b[datagramBytes : datagramBytes+int(o.Uint16(b[74:]))]
+	body := b[datagramBytes : datagramBytes+int(order.Uint16(b[74:]))]
 	if (kind == Fault || kind == Reject) && len(body) >= 4 {
-		t.Call.Status = o.Uint32(body)
+		t.Call.Status = order.Uint32(body)
 	}
-	s.add(body, &p.a.held)
+	s.appendStub(body, &p.association.stubBytes)
 	t.Touch(dir)
 	if dir == flow.ToClient && s.Done {
 		t.end(flow.ToServer)
-		p.a.held -= t.Call.kept()
-		p.release(t)
+		p.association.stubBytes -= t.Call.storedStubBytes()
+		p.removeOpen(t)
 		if len(p.done) >= callsMax {
 			p.done = append(p.done[:0], p.done[1:]...)
 		}
-		p.done = append(p.done, exchange{activity, sequence})
+		p.done = append(p.done, datagramCallKey{activity, sequence})
 	}
 }
 
-// exchange names a connectionless call.
-type exchange struct {
+// datagramCallKey identifies a connectionless call.
+type datagramCallKey struct {
 	activity UUID
 	sequence uint32
 }
 
-// answered tells whether a call was answered in full.
-func (p *Parser) answered(activity UUID, sequence uint32) bool {
+// isAnswered reports whether a recent call was answered completely.
+func (p *Parser) isAnswered(activity UUID, sequence uint32) bool {
 	for _, x := range p.done {
 		if x.activity == activity && x.sequence == sequence {
 			return true
@@ -97,10 +106,13 @@ func (p *Parser) answered(activity UUID, sequence uint32) bool {
 	return false
 }
 
-// call begins a connectionless call and remembers it; the oldest beyond the limit is not waited for any more.
-func (p *Parser) call(c *proto.Context, activity UUID, sequence uint32) *Transaction {
-	t := &Transaction{Call: &Call{ID: sequence, Version: datagramMajor, Activity: activity, Sequence: sequence}, UDP: true}
+// beginDatagramCall begins a connectionless call and adds it to the open transactions.
+func (p *Parser) beginDatagramCall(c *proto.Context, activity UUID, sequence uint32) *Transaction {
+	t := &Transaction{
+		Call: &Call{ID: sequence, Version: datagramMajor, Activity: activity, Sequence: sequence},
+		UDP:  true,
+	}
 	c.Begin(t)
-	p.hold(t)
+	p.addOpen(t)
 	return t
 }

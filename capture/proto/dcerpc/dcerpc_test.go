@@ -95,15 +95,19 @@ func TestCalls(t *testing.T) {
 		if len(d.Live.List) != 3 {
 			t.Fatalf("%v: %d transactions", o, len(d.Live.List))
 		}
-		b, r, u := d.Live.List[0].(*Transaction).Call, d.Live.List[1].(*Transaction).Call, d.Live.List[2].(*Transaction).Call
-		if b.IsRequest() || len(b.Interfaces) != 2 || b.Interfaces[0].Result != Accepted || b.Interfaces[1].Result != ProviderRejected || string(b.Endpoint) != "135" {
+		b, r, u := d.Live.List[0].(*Transaction).Call, d.Live.List[1].(*Transaction).Call,
+			d.Live.List[2].(*Transaction).Call
+		if b.IsRequest() || len(b.Interfaces) != 2 || b.Interfaces[0].Result != Accepted ||
+			b.Interfaces[1].Result != ProviderRejected || string(b.Endpoint) != "135" {
 			t.Errorf("%v: bind %+v", o, b)
 		}
-		if !r.IsRequest() || r.Opnum != 15 || string(r.Sides[0].Stub) != "first second" || string(r.Sides[1].Stub) != "answer" ||
+		if !r.IsRequest() || r.Opnum != 15 || string(r.Sides[0].Stub) != "first second" ||
+			string(r.Sides[1].Stub) != "answer" ||
 			r.Sides[0].Little != (o.String() == "LittleEndian") || r.Sides[0].Fragments != 2 {
 			t.Errorf("%v: request %+v", o, r)
 		}
-		if len(r.Interfaces) != 1 || r.Interfaces[0].UUID.String() != svcctl || r.Interfaces[0].Major != 2 || r.Interfaces[0].Minor != 0 {
+		if len(r.Interfaces) != 1 || r.Interfaces[0].UUID.String() != svcctl || r.Interfaces[0].Major != 2 ||
+			r.Interfaces[0].Minor != 0 {
 			t.Errorf("%v: interface %+v", o, r.Interfaces)
 		}
 		if u.Opnum != 16 || len(u.Interfaces) != 0 || u.Sides[1].Seen || !d.Live.List[2].Complete(flow.ToClient) {
@@ -148,8 +152,8 @@ func TestBounds(t *testing.T) {
 		d.Feed(flow.ToServer, request(o, 3, i+2, 0, 1, "x"))
 	}
 	p := d.Parser.(*Parser)
-	if len(p.open) > callsMax || len(p.a.calls) > callsMax {
-		t.Errorf("%d and %d calls held", len(p.open), len(p.a.calls))
+	if len(p.open) > callsMax || len(p.association.calls) > callsMax {
+		t.Errorf("%d and %d calls held", len(p.open), len(p.association.calls))
 	}
 	long := strings.Repeat("A", 4000)
 	d.Feed(flow.ToServer, request(o, 1, 900, 0, 1, long))
@@ -172,15 +176,15 @@ func TestHeld(t *testing.T) {
 	for i := range uint32(100) {
 		a.Feed(flow.ToServer, request(o, 1, i, 0, 1, long), visit)
 		a.Feed(flow.ToServer, request(o, 2, i, 0, 1, long), visit)
-		if a.held > heldMax {
-			t.Fatalf("%d bytes held", a.held)
+		if a.stubBytes > maxTotalStubBytes {
+			t.Fatalf("%d bytes held", a.stubBytes)
 		}
 	}
 	for i := range uint32(100) {
 		a.Feed(flow.ToClient, response(o, i, "x"), visit)
 	}
-	if len(calls) < 100 || a.held != 0 || len(a.calls) != 0 {
-		t.Errorf("%d calls seen, %d bytes and %d calls held at the end", len(calls), a.held, len(a.calls))
+	if len(calls) < 100 || a.stubBytes != 0 || len(a.calls) != 0 {
+		t.Errorf("%d calls seen, %d bytes and %d calls held at the end", len(calls), a.stubBytes, len(a.calls))
 	}
 }
 
@@ -222,7 +226,11 @@ func TestDatagrams(t *testing.T) {
 	if m := Recognise(&proto.Probe{Data: one, Datagram: true}); m != proto.Yes {
 		t.Errorf("recognised as %d", m)
 	}
-	for _, b := range [][]byte{one, datagram(Request, flagDGFragment|flagDGLast, 1, "cd"), datagram(Request, flagDGFragment|flagDGLast, 1, "cd")} {
+	for _, b := range [][]byte{
+		one,
+		datagram(Request, flagDGFragment|flagDGLast, 1, "cd"),
+		datagram(Request, flagDGFragment|flagDGLast, 1, "cd"),
+	} {
 		d.Feed(flow.ToServer, b)
 	}
 	d.Feed(flow.ToClient, datagram(Response, 0, 0, "ok"))
@@ -230,7 +238,8 @@ func TestDatagrams(t *testing.T) {
 		t.Fatalf("%d transactions", len(d.Live.List))
 	}
 	c := d.Live.List[0].(*Transaction).Call
-	if string(c.Sides[0].Stub) != "abcd" || string(c.Sides[1].Stub) != "ok" || c.Opnum != 31 || c.Interfaces[0].UUID.String() != svcctl ||
+	if string(c.Sides[0].Stub) != "abcd" || string(c.Sides[1].Stub) != "ok" || c.Opnum != 31 ||
+		c.Interfaces[0].UUID.String() != svcctl ||
 		c.Interfaces[0].Major != 2 || c.Interfaces[0].Minor != 1 {
 		t.Errorf("%+v", c)
 	}
@@ -286,8 +295,8 @@ func FuzzParser(f *testing.F) {
 		var a Association
 		for _, piece := range bytes.SplitAfter(b, []byte{0x10}) {
 			a.Feed(flow.ToServer, piece, func(*Call, flow.Direction, bool) {})
-			if len(a.rest[0]) > 65535 || len(a.interfaces) > contextsMax || len(a.calls) > callsMax {
-				t.Fatalf("%d bytes, %d interfaces, %d calls held", len(a.rest[0]), len(a.interfaces), len(a.calls))
+			if len(a.partial[0]) > 65535 || len(a.interfaces) > contextsMax || len(a.calls) > callsMax {
+				t.Fatalf("%d bytes, %d interfaces, %d calls held", len(a.partial[0]), len(a.interfaces), len(a.calls))
 			}
 		}
 	})

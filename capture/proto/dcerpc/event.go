@@ -15,15 +15,16 @@ func (t *Transaction) Event(e *event.Event) {
 		version = "4.0"
 	}
 	e.Str(event.DCERPCRPCVersion, version)
-	t.Call.Event(e, direct())
+	t.Call.Event(e, directFields())
 	if t.Call.IsRequest() && t.Call.Sides[flow.ToServer].Seen {
-		e.Uint(event.DCERPCReqOpnum, uint64(t.Call.Opnum)) // where EVE logs have it, outside SMB
+		e.Uint(event.DCERPCReqOpnum, uint64(t.Call.Opnum)) // the field that EVE logs use outside SMB
 	}
 }
 
-// Event adds the call's fields under the names that names gives them.
+// Event adds the call's fields to e, under the given names.
 func (c *Call) Event(e *event.Event, names *Fields) {
-	request, response := &c.Sides[flow.ToServer], &c.Sides[flow.ToClient]
+	request := &c.Sides[flow.ToServer]
+	response := &c.Sides[flow.ToClient]
 	if request.Seen {
 		e.Str(names.Request, TypeName(request.Kind))
 	} else {
@@ -50,7 +51,9 @@ func (c *Call) Event(e *event.Event, names *Fields) {
 		e.Str(names.Object, c.Object.String())
 	}
 	if len(c.Interfaces) > 0 {
-		uuids, versions, results := make([]string, 0, len(c.Interfaces)), make([]string, 0, len(c.Interfaces)), make([]int64, 0, len(c.Interfaces))
+		uuids := make([]string, 0, len(c.Interfaces))
+		versions := make([]string, 0, len(c.Interfaces))
+		results := make([]int64, 0, len(c.Interfaces))
 		for i := range c.Interfaces {
 			f := &c.Interfaces[i]
 			uuids = append(uuids, f.UUID.String())

@@ -5,16 +5,16 @@ import (
 	"fengsui/capture/proto"
 )
 
-// Anomalies are the names Transaction.Anomalies can hold, those of app-layer-event:dcerpc. Never written.
+// Anomalies lists the names that Transaction.Anomalies can hold, as used by app-layer-event:dcerpc. It is read-only.
 var Anomalies = []string{"malformed_data"}
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	datagram bool
-	a        Association
-	open     []*Transaction // a side is missing
-	done     []exchange     // answered, connectionless
-	lost     [2]bool
+	datagram    bool
+	association Association
+	open        []*Transaction    // transactions that still lack a side
+	done        []datagramCallKey // recently answered connectionless calls
+	lost        [2]bool
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -22,13 +22,13 @@ var _ proto.Parser = (*Parser)(nil)
 // New makes a parser.
 func New(datagram bool) proto.Parser { return &Parser{datagram: datagram} }
 
-// Frames are the names of the frames that the parser marks. Never written.
+// Frames lists the names of the frames that the parser marks. It is read-only.
 var Frames = []string{"pdu", "hdr", "data"}
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	if p.datagram {
-		p.packet(c, dir, b)
+		p.parseDatagram(c, dir, b)
 		return len(b), proto.Continue
 	}
 	if p.lost[dir] {
@@ -37,13 +37,14 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		}
 		p.lost[dir] = false
 	}
-	visit := func(call *Call, dir flow.Direction, fresh bool) { p.visit(c, call, dir, fresh) }
-	done, bad := 0, p.a.Malformed
+	visit := func(call *Call, dir flow.Direction, isNew bool) { p.visit(c, call, dir, isNew) }
+	done := 0
+	malformedBefore := p.association.Malformed
 	for len(b) > done {
-		n, ok := p.a.next(dir, b[done:], visit)
+		n, ok := p.association.next(dir, b[done:], visit)
 		if !ok {
 			c.Malformed++
-			p.lost[dir] = true // another segment may begin with a header
+			p.lost[dir] = true // a later segment may begin with a header
 			if len(p.open) > 0 {
 				t := p.open[len(p.open)-1]
 				t.Anomaly("malformed_data")
@@ -57,41 +58,41 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		c.Frames.Record("pdu", "hdr", "data", b[done:], headerBytes, n)
 		done += n
 	}
-	c.Malformed += p.a.Malformed - bad
+	c.Malformed += p.association.Malformed - malformedBefore
 	return done, proto.Continue
 }
 
-func (p *Parser) visit(c *proto.Context, call *Call, dir flow.Direction, fresh bool) {
+func (p *Parser) visit(c *proto.Context, call *Call, dir flow.Direction, isNew bool) {
 	t, _ := call.Owner.(*Transaction)
-	if fresh || t == nil {
+	if isNew || t == nil {
 		t = &Transaction{Call: call}
 		call.Owner = t
 		c.Begin(t)
 		if dir == flow.ToClient { // the request was not seen and will not come
 			t.end(flow.ToServer)
 		}
-		p.hold(t)
+		p.addOpen(t)
 	}
 	if call.Sides[dir].Done {
 		c.Flush[dir] = true
 		if dir == flow.ToClient {
 			t.end(flow.ToServer)
-			p.release(t)
+			p.removeOpen(t)
 		}
 	}
 	t.Touch(dir)
 	if dir == flow.ToServer {
-		t.Touch(flow.ToClient) // what is asked for is known to both sides
+		t.Touch(flow.ToClient) // the requested interface and operation also apply to the response side
 	}
 }
 
-// hold remembers a transaction that is not answered; the oldest beyond the limit is not waited for any more.
-func (p *Parser) hold(t *Transaction) {
+// addOpen tracks an unanswered transaction. At the limit, it ends the oldest one.
+func (p *Parser) addOpen(t *Transaction) {
 	if len(p.open) >= callsMax {
 		old := p.open[0]
 		p.open = append(p.open[:0], p.open[1:]...)
 		if old.UDP {
-			p.a.held -= old.Call.kept()
+			p.association.stubBytes -= old.Call.storedStubBytes()
 		}
 		old.end(flow.ToServer)
 		old.end(flow.ToClient)
@@ -99,7 +100,7 @@ func (p *Parser) hold(t *Transaction) {
 	p.open = append(p.open, t)
 }
 
-func (p *Parser) release(t *Transaction) {
+func (p *Parser) removeOpen(t *Transaction) {
 	for i, o := range p.open {
 		if o == t {
 			p.open = append(p.open[:i], p.open[i+1:]...)

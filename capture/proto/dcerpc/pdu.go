@@ -28,7 +28,7 @@ const (
 	typeMax = Orphaned
 )
 
-// typeNames is indexed by PDU type and never written.
+// typeNames is indexed by PDU type. It is read-only.
 var typeNames = [...]string{
 	"REQUEST", "PING", "RESPONSE", "FAULT", "WORKING", "NOCALL", "REJECT", "ACK", "CL_CANCEL", "FACK", "CANCEL_ACK",
 	"BIND", "BINDACK", "BINDNAK", "ALTER_CONTEXT", "ALTER_CONTEXT_RESP", "AUTH3", "SHUTDOWN", "CO_CANCEL", "ORPHANED",
@@ -43,16 +43,16 @@ func TypeName(t uint8) string {
 }
 
 const (
-	headerBytes   = 16
-	requestBytes  = 24
-	trailerBytes  = 8 // of the authentication verifier before its token
-	contextsMax   = 64
-	callsMax      = 64
-	transfersMax  = 255
-	syntaxBytes   = 20
-	fragBytesMin  = headerBytes
-	versionMajor  = 5
-	versionMinors = 1
+	headerBytes     = 16
+	requestBytes    = 24
+	trailerBytes    = 8 // size of the authentication verifier without its token
+	contextsMax     = 64
+	callsMax        = 64
+	transfersMax    = 255
+	syntaxBytes     = 20
+	fragBytesMin    = headerBytes
+	versionMajor    = 5
+	maxMinorVersion = 1
 )
 
 // Flags of connection-oriented PDUs (C706 12.6.3.1).
@@ -62,16 +62,16 @@ const (
 	flagObject = 0x80
 )
 
-// StubMax is how many bytes of stub data are kept for a direction of a call.
+// StubMax is the number of bytes of stub data that are stored for each direction of a call.
 const StubMax = 128 << 10
 
-// heldMax is how many bytes of stub data all open calls of an association keep.
-const heldMax = 1 << 20
+// maxTotalStubBytes bounds the stub data stored for all open calls of an association.
+const maxTotalStubBytes = 1 << 20
 
 // UUID is an interface or object identifier in the order it is written as text.
 type UUID [16]byte
 
-// AppendText appends the usual form, lower case with hyphens.
+// AppendText appends the canonical form: lower case, with hyphens.
 func (u UUID) AppendText(dst []byte) ([]byte, error) {
 	const digits = "0123456789abcdef"
 	for i, c := range u {
@@ -88,7 +88,7 @@ func (u UUID) String() string {
 	return string(b)
 }
 
-// ParseUUID reads the usual form.
+// ParseUUID parses the canonical form.
 func ParseUUID(s string) (u UUID, ok bool) {
 	if len(s) != 36 {
 		return u, false
@@ -130,39 +130,44 @@ func readUUID(b []byte, little bool) (u UUID) {
 
 // header is the common header of connection-oriented PDUs.
 type header struct {
-	kind, flags uint8
-	little      bool
-	order       binary.ByteOrder
-	fragment    int // length of the fragment, header included
-	auth        int // length of the authentication token
-	call        uint32
+	kind, flags  uint8
+	littleEndian bool
+	order        binary.ByteOrder
+	fragmentLen  int // length of the fragment, header included
+	authLen      int // length of the authentication token
+	callID       uint32
 }
 
-// order returns the byte order of a data representation (C706 14.1).
-func order(drep byte) (binary.ByteOrder, bool) {
+// byteOrder returns the byte order of a data representation (C706 14.1), and whether it is little-endian.
+func byteOrder(drep byte) (binary.ByteOrder, bool) {
 	if drep>>4 == 0 {
 		return binary.BigEndian, false
 	}
 	return binary.LittleEndian, true
 }
 
-// readHeader reads the common header; ok is false when these bytes, at least 16, are none.
+// readHeader parses the common header. b must have at least 16 bytes; ok is false if they are not a valid header.
 func readHeader(b []byte) (h header, ok bool) {
-	if b[0] != versionMajor || b[1] > versionMinors || b[2] > typeMax || b[4]>>4 > 1 || b[4]&15 > 1 || b[5] > 3 {
+	// Bytes 4 and 5 are the data representation: byte order, character set and floating-point format.
+	if b[0] != versionMajor || b[1] > maxMinorVersion || b[2] > typeMax || b[4]>>4 > 1 || b[4]&15 > 1 || b[5] > 3 {
 		return h, false
 	}
-	h.kind, h.flags = b[2], b[3]
-	h.order, h.little = order(b[4])
-	h.fragment, h.auth, h.call = int(h.order.Uint16(b[8:])), int(h.order.Uint16(b[10:])), h.order.Uint32(b[12:])
-	return h, h.fragment >= fragBytesMin
+	h.kind = b[2]
+	h.flags = b[3]
+	h.order, h.littleEndian = byteOrder(b[4])
+	h.fragmentLen = int(h.order.Uint16(b[8:]))
+	h.authLen = int(h.order.Uint16(b[10:]))
+	h.callID = h.order.Uint32(b[12:])
+	return h, h.fragmentLen >= fragBytesMin
 }
 
-// trailer returns the body of a fragment without authentication padding and verifier, and the verifier's type and level.
-func (h *header) trailer(pdu []byte, fixed int) (body []byte, kind, level uint8) {
-	if h.auth == 0 || h.auth+trailerBytes > len(pdu)-fixed {
-		return pdu[fixed:], 0, 0
+// splitTrailer returns the body of a fragment without authentication padding and verifier, and the verifier's type and
+// level.
+func (h *header) splitTrailer(pdu []byte, bodyOffset int) (body []byte, kind, level uint8) {
+	if h.authLen == 0 || h.authLen+trailerBytes > len(pdu)-bodyOffset {
+		return pdu[bodyOffset:], 0, 0
 	}
-	at := len(pdu) - h.auth - trailerBytes
-	pad := min(int(pdu[at+2]), at-fixed)
-	return pdu[fixed : at-pad], pdu[at], pdu[at+1]
+	at := len(pdu) - h.authLen - trailerBytes
+	pad := min(int(pdu[at+2]), at-bodyOffset)
+	return pdu[bodyOffset : at-pad], pdu[at], pdu[at+1]
 }

@@ -9,22 +9,23 @@ import (
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if p.Datagram {
-		if plausibleDatagram(b) {
+		if isPlausibleDatagram(b) {
 			return proto.Yes
 		}
 		return proto.No
 	}
-	if len(b) > 0 && b[0] != versionMajor || len(b) > 1 && b[1] > versionMinors || len(b) > 2 && b[2] > typeMax {
+	if len(b) > 0 && b[0] != versionMajor || len(b) > 1 && b[1] > maxMinorVersion || len(b) > 2 && b[2] > typeMax {
 		return proto.No
 	}
 	if len(b) < headerBytes {
+		// Check as much of the data representation, bytes 4 to 7, as has arrived.
 		if len(b) > 4 && b[4]&0xee != 0 || len(b) > 5 && b[5] > 3 || len(b) > 7 && b[6]|b[7] != 0 {
 			return proto.No
 		}
 		return proto.Maybe
 	}
 	h, ok := readHeader(b)
-	if !ok || b[6] != 0 || b[7] != 0 || h.auth+trailerBytes > h.fragment && h.auth > 0 {
+	if !ok || b[6] != 0 || b[7] != 0 || h.authLen+trailerBytes > h.fragmentLen && h.authLen > 0 {
 		return proto.No
 	}
 	switch h.kind {
@@ -36,6 +37,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		if p.Dir == flow.ToServer {
 			return proto.Reversed
 		}
+	// These are accepted in either direction.
 	case Shutdown, COCancel, Orphaned:
 	default:
 		return proto.No // connectionless types

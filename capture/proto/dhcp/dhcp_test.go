@@ -22,15 +22,26 @@ func message(options string) []byte {
 	return slices.Concat(b, []byte(options))
 }
 
-const ack = "\x35\x01\x05\x33\x04\x00\x00\x0e\x10\x3a\x04\x00\x00\x07\x08\x3b\x04\x00\x00\x0c\x4e\x01\x04\xff\xff\xff\x00\x03\x08\x0a\x00\x00\x01\x0a\x00\x00\x02\x0c\x02pc\x37\x02\x01\x03\x3d\x07\x01\x00\x01\x02\x03\x04\x05"
+const ack = "\x35\x01\x05\x33\x04\x00\x00\x0e\x10\x3a\x04\x00\x00\x07\x08\x3b\x04\x00\x00\x0c\x4e\x01" +
+	"\x04\xff\xff\xff\x00\x03\x08\x0a\x00\x00\x01\x0a\x00\x00\x02\x0c\x02pc\x37\x02\x01\x03\x3d" +
+	"\x07\x01\x00\x01\x02\x03\x04\x05"
 
 func TestAck(t *testing.T) {
 	d := prototest.New(New(true))
 	d.Feed(flow.ToClient, message(ack+"\x00\xff"))
 	got := d.JSON()
 	for _, want := range []string{
-		`"fengsui.dhcp.type":"reply"`, `"fengsui.dhcp.id":43981`, `client_mac":"00:01:02:03:04:05"`, `assigned_ip":"10.0.0.9"`, `dhcp_type":"ack"`,
-		`lease_time":3600`, `renewal_time":1800`, `rebinding_time":3150`, `subnet_mask":"255.255.255.0"`, `routers":["10.0.0.1","10.0.0.2"]`, `hostname":"pc"`,
+		`"fengsui.dhcp.type":"reply"`,
+		`"fengsui.dhcp.id":43981`,
+		`client_mac":"00:01:02:03:04:05"`,
+		`assigned_ip":"10.0.0.9"`,
+		`dhcp_type":"ack"`,
+		`lease_time":3600`,
+		`renewal_time":1800`,
+		`rebinding_time":3150`,
+		`subnet_mask":"255.255.255.0"`,
+		`routers":["10.0.0.1","10.0.0.2"]`,
+		`hostname":"pc"`,
 		`params":[1,3]`, `client_id":"00:01:02:03:04:05"`,
 	} {
 		if !strings.Contains(got, want) {

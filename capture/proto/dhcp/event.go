@@ -10,10 +10,12 @@ import (
 	"fengsui/capture/event"
 )
 
-// messageTypes is indexed by the message type option (RFC 2132 9.6, 3203, 4388, 6926, 7724) and never written.
+// messageTypes is indexed by the message type option (RFC 2132 9.6, 3203, 4388, 6926, 7724). It is read-only.
 var messageTypes = [...]string{
-	"", "discover", "offer", "request", "decline", "ack", "nak", "release", "inform", "force_renew", "lease_query", "lease_unassigned",
-	"lease_unknown", "lease_active", "bulk_lease_query", "lease_query_done", "active_lease_query", "lease_query_status", "tls",
+	"", "discover", "offer", "request", "decline", "ack",
+	"nak", "release", "inform", "force_renew", "lease_query", "lease_unassigned",
+	"lease_unknown", "lease_active", "bulk_lease_query",
+	"lease_query_done", "active_lease_query", "lease_query_status", "tls",
 }
 
 // MessageType returns the name of the message's type, "" when it has none.
@@ -55,9 +57,16 @@ func (t *Transaction) Event(e *event.Event) {
 	for _, o := range [...]struct {
 		code uint8
 		name event.Name
-	}{{OptHostname, event.DHCPHostname}, {OptDomain, event.DHCPDomain}, {OptVendorClass, event.DHCPVendorClassIdentifier}, {OptMessage, event.DHCPMessage}, {OptBootFile, event.DHCPBootFile}} {
+	}{
+		{OptHostname, event.DHCPHostname},
+		{OptDomain, event.DHCPDomain},
+		{OptVendorClass, event.DHCPVendorClassIdentifier},
+		{OptMessage, event.DHCPMessage},
+		{OptBootFile, event.DHCPBootFile},
+	} {
 		e.Bytes(o.name, bytes.TrimRight(t.Option(o.code), "\x00"))
 	}
+	// A client ID of hardware type 1 (Ethernet) is a MAC address.
 	if id := t.Option(OptClientID); len(id) == 7 && id[0] == 1 {
 		e.Str(event.DHCPClientID, net.HardwareAddr(id[1:]).String())
 	} else {
@@ -66,7 +75,11 @@ func (t *Transaction) Event(e *event.Event) {
 	for _, o := range [...]struct {
 		code uint8
 		name event.Name
-	}{{OptRequestedIP, event.DHCPRequestedIP}, {OptServerID, event.DHCPServerID}, {OptSubnetMask, event.DHCPSubnetMask}} {
+	}{
+		{OptRequestedIP, event.DHCPRequestedIP},
+		{OptServerID, event.DHCPServerID},
+		{OptSubnetMask, event.DHCPSubnetMask},
+	} {
 		if list := addresses(t.Option(o.code)); len(list) > 0 {
 			e.Str(o.name, list[0])
 		}
@@ -76,15 +89,19 @@ func (t *Transaction) Event(e *event.Event) {
 	for _, o := range [...]struct {
 		code uint8
 		name event.Name
-	}{{OptLeaseTime, event.DHCPLeaseTime}, {OptRenewal, event.DHCPRenewalTime}, {OptRebinding, event.DHCPRebindingTime}} {
+	}{
+		{OptLeaseTime, event.DHCPLeaseTime},
+		{OptRenewal, event.DHCPRenewalTime},
+		{OptRebinding, event.DHCPRebindingTime},
+	} {
 		if n, ok := t.Number(o.code); ok {
 			e.Uint(o.name, uint64(n))
 		}
 	}
 	params := t.Option(OptParams)
-	asked := make([]int64, 0, len(params))
+	requested := make([]int64, 0, len(params))
 	for _, p := range params {
-		asked = append(asked, int64(p))
+		requested = append(requested, int64(p))
 	}
-	e.Ints(event.DHCPParams, asked)
+	e.Ints(event.DHCPParams, requested)
 }

@@ -10,39 +10,39 @@ import (
 
 // Options this package names (RFC 2132).
 const (
-	OptSubnetMask   = 1
-	OptRouters      = 3
-	OptDNS          = 6
-	OptHostname     = 12
-	OptDomain       = 15
-	OptRequestedIP  = 50
-	OptLeaseTime    = 51
-	OptOverload     = 52
-	OptMessageType  = 53
-	OptServerID     = 54
-	OptParams       = 55
-	OptMessage      = 56
-	OptRenewal      = 58
-	OptRebinding    = 59
-	OptVendorClass  = 60
-	OptClientID     = 61
-	OptBootFile     = 67
-	optPad          = 0
-	optEnd          = 255
-	fixedBytes      = 240 // with the cookie
-	cookie          = 0x63825363
-	optionsMax      = 128
-	optionBytesMax  = 4 << 10
-	hardwareMax     = 16
-	overloadFile    = 1
-	overloadName    = 2
-	nameAt, fileAt  = 44, 108
-	fileEnd         = 236
-	addressBytes    = 4
-	opRequest       = 1
-	opReply         = 2
-	cookieAt        = 236
-	hardwareAddress = 28
+	OptSubnetMask     = 1
+	OptRouters        = 3
+	OptDNS            = 6
+	OptHostname       = 12
+	OptDomain         = 15
+	OptRequestedIP    = 50
+	OptLeaseTime      = 51
+	OptOverload       = 52
+	OptMessageType    = 53
+	OptServerID       = 54
+	OptParams         = 55
+	OptMessage        = 56
+	OptRenewal        = 58
+	OptRebinding      = 59
+	OptVendorClass    = 60
+	OptClientID       = 61
+	OptBootFile       = 67
+	optPad            = 0
+	optEnd            = 255
+	fixedBytes        = 240 // including the magic cookie
+	cookie            = 0x63825363
+	optionsMax        = 128
+	optionBytesMax    = 4 << 10
+	hardwareMax       = 16
+	overloadFile      = 1
+	overloadName      = 2
+	nameAt, fileAt    = 44, 108
+	fileEnd           = 236
+	addressBytes      = 4
+	opRequest         = 1
+	opReply           = 2
+	cookieAt          = 236
+	hardwareAddressAt = 28
 )
 
 // Progress of a message.
@@ -51,7 +51,7 @@ const (
 	Done
 )
 
-// Anomalies lists the app-layer events the parser raises. Never written.
+// Anomalies lists the app-layer events that the parser raises. It is read-only.
 var Anomalies = []string{"malformed_options", "truncated_options"}
 
 // Option is one option, its parts joined.
@@ -67,7 +67,7 @@ type Transaction struct {
 	XID          uint32
 	HardwareType uint8
 	Hardware     []byte     // client hardware address
-	ClientIP     netip.Addr // zero address: invalid
+	ClientIP     netip.Addr // the zero Addr if the field is 0.0.0.0
 	AssignedIP   netip.Addr
 	NextServer   netip.Addr
 	RelayIP      netip.Addr
@@ -111,34 +111,37 @@ func address(b []byte) netip.Addr {
 	return netip.AddrFrom4([4]byte(b))
 }
 
-// plausible judges the fixed part.
-func plausible(b []byte) bool {
-	return len(b) >= fixedBytes && (b[0] == opRequest || b[0] == opReply) && b[2] <= hardwareMax && binary.BigEndian.Uint32(b[cookieAt:]) == cookie
+// isPlausible reports whether b starts with a valid fixed part.
+func isPlausible(b []byte) bool {
+	return len(b) >= fixedBytes && (b[0] == opRequest || b[0] == opReply) && b[2] <= hardwareMax &&
+		binary.BigEndian.Uint32(b[cookieAt:]) == cookie
 }
 
-// parse reads a message; false when it is none.
+// parse parses a message. It returns false if b is not DHCP.
 func (t *Transaction) parse(b []byte) bool {
-	if !plausible(b) {
+	if !isPlausible(b) {
 		return false
 	}
 	t.Reply = b[0] == opReply
 	t.HardwareType = b[1]
 	t.XID = binary.BigEndian.Uint32(b[4:])
-	t.ClientIP, t.AssignedIP, t.NextServer, t.RelayIP = address(b[12:]), address(b[16:]), address(b[20:]), address(b[24:])
-	t.Hardware = append([]byte(nil), b[hardwareAddress:hardwareAddress+int(b[2])]...)
-	t.options(b[fixedBytes:])
+	t.ClientIP, t.AssignedIP, t.NextServer, t.RelayIP = address(b[12:]), address(b[16:]), address(b[20:]),
+		address(b[24:])
+	t.Hardware = append([]byte(nil), b[hardwareAddressAt:hardwareAddressAt+int(b[2])]...)
+	t.parseOptions(b[fixedBytes:])
+	// The overload option says that the file and server name fields hold further options.
 	if o := t.Option(OptOverload); len(o) == 1 {
 		if o[0]&overloadFile != 0 {
-			t.options(b[fileAt:fileEnd])
+			t.parseOptions(b[fileAt:fileEnd])
 		}
 		if o[0]&overloadName != 0 {
-			t.options(b[nameAt:fileAt])
+			t.parseOptions(b[nameAt:fileAt])
 		}
 	}
 	return true
 }
 
-func (t *Transaction) options(b []byte) {
+func (t *Transaction) parseOptions(b []byte) {
 	for len(b) > 0 {
 		switch b[0] {
 		case optPad:
@@ -151,14 +154,14 @@ func (t *Transaction) options(b []byte) {
 			t.Anomaly("malformed_options")
 			return
 		}
-		t.option(b[0], b[2:2+int(b[1])])
+		t.addOption(b[0], b[2:2+int(b[1])])
 		b = b[2+int(b[1]):]
 	}
 	t.Anomaly("truncated_options")
 }
 
-// option adds an option or joins a further part to it (RFC 3396 7).
-func (t *Transaction) option(code uint8, data []byte) {
+// addOption adds an option, or appends a further part to it (RFC 3396 7).
+func (t *Transaction) addOption(code uint8, data []byte) {
 	for i := range t.Options {
 		if o := &t.Options[i]; o.Code == code {
 			o.Data = append(o.Data, data[:min(len(data), max(0, optionBytesMax-len(o.Data)))]...)
@@ -172,7 +175,7 @@ func (t *Transaction) option(code uint8, data []byte) {
 
 // Recognise is the proto.Recogniser.
 func Recognise(p *proto.Probe) proto.Match {
-	if p.Datagram && plausible(p.Data) {
+	if p.Datagram && isPlausible(p.Data) {
 		return proto.Yes
 	}
 	return proto.No
@@ -189,7 +192,9 @@ func New(bool) proto.Parser { return Parser{} }
 // Data implements proto.Parser.
 func (Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	t := &Transaction{}
-	t.OneSide, t.Only = true, dir
+	// Each message is a transaction of its own, with data only in direction dir.
+	t.OneSide = true
+	t.Only = dir
 	if !t.parse(b) {
 		c.Malformed++
 		return len(b), proto.Continue

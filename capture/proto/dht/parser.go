@@ -17,7 +17,7 @@ const (
 	Done
 )
 
-// Anomalies lists the app-layer events the parser raises. Never written.
+// Anomalies lists the app-layer events that the parser raises. It is read-only.
 var Anomalies = []string{"malformed_packet"}
 
 // Transaction is one message.
@@ -77,11 +77,14 @@ func Recognise(p *proto.Probe) proto.Match {
 	if !p.Datagram || len(b) < 12 || b[0] != 'd' || b[len(b)-1] != 'e' || b[1] < '1' || b[1] > '9' {
 		return proto.No
 	}
-	if !bytes.Contains(b, []byte("1:y1:q")) && !bytes.Contains(b, []byte("1:y1:r")) && !bytes.Contains(b, []byte("1:y1:e")) {
+	// The bencoded key "y" holds the message type: query, response or error.
+	if !bytes.Contains(b, []byte("1:y1:q")) && !bytes.Contains(b, []byte("1:y1:r")) &&
+		!bytes.Contains(b, []byte("1:y1:e")) {
 		return proto.No
 	}
-	kind := false
-	if each(b, 0, func(key, _ []byte) { kind = kind || string(key) == "y" }) && kind || bytes.HasPrefix(b, []byte("d1:")) {
+	hasType := false
+	if forEachEntry(b, 0, func(key, _ []byte) { hasType = hasType || string(key) == "y" }) && hasType ||
+		bytes.HasPrefix(b, []byte("d1:")) {
 		return proto.Yes
 	}
 	return proto.No
@@ -98,7 +101,8 @@ func New(bool) proto.Parser { return Parser{} }
 // Data implements proto.Parser.
 func (Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	t := &Transaction{}
-	t.OneSide, t.Only = true, dir
+	t.OneSide = true
+	t.Only = dir
 	if !t.parse(b) {
 		c.Malformed++
 		t.Anomaly("malformed_packet")

@@ -18,21 +18,21 @@ const (
 	appSequence    = 0x0f
 )
 
-// half is one direction's reassembly.
-type half struct {
-	lost     bool   // bytes are passed over until a frame begins
-	open     bool   // a fragment has begun
-	next     uint8  // sequence number of the next segment
-	fragment []byte // gathered so far
-	cut      bool
-	bad      bool // a checksum in it is wrong
+// directionState is the reassembly state of one direction.
+type directionState struct {
+	lost      bool   // bytes are skipped until a frame begins
+	open      bool   // a fragment has begun
+	next      uint8  // sequence number of the next segment
+	fragment  []byte // the bytes reassembled so far
+	truncated bool
+	badCRC    bool // a checksum in the fragment is wrong
 }
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	half    [2]half
-	data    []byte         // of one frame, without checksums
-	waiting []*Transaction // for their response, oldest first
+	dirs    [2]directionState
+	data    []byte         // user data of the current frame, without checksums
+	waiting []*Transaction // requests without a response, oldest first
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -40,7 +40,7 @@ var _ proto.Parser = (*Parser)(nil)
 // New makes a parser.
 func New(bool) proto.Parser { return &Parser{} }
 
-// Recognise is the proto.Recogniser: a link frame whose head has the right checksum.
+// Recognise is the proto.Recogniser. It accepts a link frame with a valid header checksum.
 func Recognise(p *proto.Probe) proto.Match {
 	switch n := frameSize(p.Data); {
 	case n < 0:
@@ -48,9 +48,10 @@ func Recognise(p *proto.Probe) proto.Match {
 	case n == 0:
 		return proto.Maybe
 	}
-	if !headRight(p.Data) {
+	if !hasValidHeaderCRC(p.Data) {
 		return proto.No
 	}
+	// The master is taken to be the client, unless the server already has DNP3's port, 20000.
 	if fromClient := p.Data[3]&fromMaster != 0; fromClient != (p.Dir == flow.ToServer) && p.ServerPort != 20000 {
 		return proto.Reversed
 	}
@@ -59,14 +60,15 @@ func Recognise(p *proto.Probe) proto.Match {
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.half[dir]
+	state := &p.dirs[dir]
 	done := 0
 	for done < len(b) {
 		rest := b[done:]
-		if h.lost {
-			n := start(rest)
+		if state.lost {
+			n := findFrameStart(rest)
 			done += n
-			if h.lost = n == len(rest) || len(b)-done < linkHead; h.lost {
+			state.lost = n == len(rest) || len(b)-done < linkHead
+			if state.lost {
 				return done, proto.Continue
 			}
 			continue
@@ -75,103 +77,112 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		switch {
 		case n < 0:
 			c.Malformed++
-			p.note(c, dir, "len_too_small")
-			h.lost = true
-			done++ // whatever this is, it is no frame
+			p.raiseAnomaly(c, dir, "len_too_small")
+			state.lost = true
+			done++ // not a frame: skip a byte and resynchronize
 			continue
 		case n == 0 || n > len(rest):
 			return done, proto.Continue
 		}
-		p.frame(c, dir, rest[:n])
+		p.parseFrame(c, dir, rest[:n])
 		done += n
 	}
 	return done, proto.Continue
 }
 
-// start finds where the next frame can begin.
-func start(b []byte) int {
+// findFrameStart returns the first offset at which a frame can begin, or len(b).
+func findFrameStart(b []byte) int {
 	for i := 0; i < len(b); i++ {
 		n := bytes.IndexByte(b[i:], start0)
 		if n < 0 {
 			return len(b)
 		}
 		i += n
-		if rest := b[i:]; len(rest) < linkHead && frameSize(rest) == 0 || headRight(rest) {
+		// Accept a header with a valid checksum, or one that is incomplete but valid so far.
+		if rest := b[i:]; len(rest) < linkHead && frameSize(rest) == 0 || hasValidHeaderCRC(rest) {
 			return i
 		}
 	}
 	return len(b)
 }
 
-// frame reads one whole link frame.
-func (p *Parser) frame(c *proto.Context, dir flow.Direction, b []byte) {
-	h := &p.half[dir]
-	data, right := user(b, p.data[:0])
+// parseFrame parses one complete link frame.
+func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) {
+	state := &p.dirs[dir]
+	data, valid := appendUserData(b, p.data[:0])
 	p.data = data
-	if !right {
+	if !valid {
 		c.Malformed++
 		name := "bad_transport_crc"
-		if !headRight(b) {
+		if !hasValidHeaderCRC(b) {
 			name = "bad_link_crc"
 		}
-		p.note(c, dir, name)
-		h.bad = true
+		p.raiseAnomaly(c, dir, name)
+		state.badCRC = true
 	}
 	if len(data) == 0 {
-		return // a frame of the link layer's own
+		return // a link-layer frame without user data
 	}
-	head := data[0]
-	if head&transportFirst != 0 {
-		*h = half{open: true, fragment: h.fragment[:0], bad: !right}
-	} else if !h.open || head&transportSeq != h.next {
-		h.open = false
-		return // its beginning is missing
+	transportHeader := data[0]
+	if transportHeader&transportFirst != 0 {
+		*state = directionState{open: true, fragment: state.fragment[:0], badCRC: !valid}
+	} else if !state.open || transportHeader&transportSeq != state.next {
+		state.open = false
+		return // the start of the fragment is missing
 	}
-	h.next = (head + 1) & transportSeq
-	room := fragmentMax - len(h.fragment)
-	h.cut = h.cut || len(data)-1 > room
-	h.fragment = append(h.fragment, data[1:1+min(room, len(data)-1)]...)
-	if head&transportFinal != 0 {
-		h.open = false
-		p.fragment(c, dir, binary.LittleEndian.Uint16(b[6:]), binary.LittleEndian.Uint16(b[4:]))
+	state.next = (transportHeader + 1) & transportSeq
+	free := fragmentMax - len(state.fragment)
+	state.truncated = state.truncated || len(data)-1 > free
+	state.fragment = append(state.fragment, data[1:1+min(free, len(data)-1)]...)
+	if transportHeader&transportFinal != 0 {
+		state.open = false
+		// The link header has the source address at byte 6, and the destination at byte 4.
+		p.parseFragment(c, dir, binary.LittleEndian.Uint16(b[6:]), binary.LittleEndian.Uint16(b[4:]))
 		c.Flush[dir] = true
 	}
 }
 
-// note makes a transaction that only says what is wrong.
-func (p *Parser) note(c *proto.Context, dir flow.Direction, anomaly string) {
+// raiseAnomaly creates a transaction that only carries an anomaly.
+func (p *Parser) raiseAnomaly(c *proto.Context, dir flow.Direction, anomaly string) {
 	t := &Transaction{}
-	t.OneSide, t.Only = true, dir
+	t.OneSide = true
+	t.Only = dir
 	c.Begin(t)
 	t.Anomaly(anomaly)
 	t.finish(dir)
 }
 
-// fragment reads a whole application fragment.
-func (p *Parser) fragment(c *proto.Context, dir flow.Direction, from, to uint16) {
-	h := &p.half[dir]
-	f := Fragment{Seen: true, Cut: h.cut}
-	if len(h.fragment) < 2 {
+// parseFragment parses a complete application fragment.
+func (p *Parser) parseFragment(c *proto.Context, dir flow.Direction, source, destination uint16) {
+	state := &p.dirs[dir]
+	// Cut means that the fragment exceeded fragmentMax and was truncated.
+	f := Fragment{Seen: true, Cut: state.truncated}
+	if len(state.fragment) < 2 {
 		c.Malformed++
-		p.note(c, dir, "len_too_small")
+		p.raiseAnomaly(c, dir, "len_too_small")
 		return
 	}
-	f.Data = append([]byte(nil), h.fragment...)
-	f.Sequence, f.Function = f.Data[0]&appSequence, f.Data[1]
+	f.Data = append([]byte(nil), state.fragment...)
+	f.Sequence = f.Data[0] & appSequence
+	f.Function = f.Data[1]
 	body := f.Data[2:]
 	short := false
 	if dir == flow.ToClient {
-		if short = len(body) < 2; !short {
-			f.Indications, body = binary.LittleEndian.Uint16(body), body[2:]
+		short = len(body) < 2
+		if !short {
+			f.Indications = binary.LittleEndian.Uint16(body)
+			body = body[2:]
 		}
 	}
 	var end outcome
-	f.Objects, end = objects(body, carries(f.Function))
-	t := p.place(c, dir, &f)
+	f.Objects, end = parseObjects(body, carriesData(f.Function))
+	t := p.assignFragment(c, dir, &f)
 	if dir == flow.ToServer {
-		t.Master, t.Outstation = from, to
+		t.Master = source
+		t.Outstation = destination
 	} else {
-		t.Master, t.Outstation = to, from
+		t.Master = destination
+		t.Outstation = source
 	}
 	switch {
 	case short, end == objectsShort && !f.Cut:
@@ -181,13 +192,13 @@ func (p *Parser) fragment(c *proto.Context, dir flow.Direction, from, to uint16)
 		t.Anomaly("unknown_object")
 	}
 	if dir == flow.ToClient && t.Side[flow.ToServer].Seen && f.Function != funcUnsolicited {
-		p.answered(t)
+		p.removeWaiting(t)
 	}
 	t.finish(dir)
 }
 
-// place puts a fragment into the transaction it belongs to.
-func (p *Parser) place(c *proto.Context, dir flow.Direction, f *Fragment) *Transaction {
+// assignFragment stores a fragment in its transaction, which it creates if needed.
+func (p *Parser) assignFragment(c *proto.Context, dir flow.Direction, f *Fragment) *Transaction {
 	if dir == flow.ToClient && f.Function != funcUnsolicited {
 		for _, t := range p.waiting {
 			if t.Side[flow.ToServer].Sequence == f.Sequence && !t.done[dir] {
@@ -200,8 +211,12 @@ func (p *Parser) place(c *proto.Context, dir flow.Direction, f *Fragment) *Trans
 	t.Side[dir] = *f
 	c.Begin(t)
 	switch {
-	case dir == flow.ToClient || f.Function == funcConfirm || f.Function == funcDirectNoAck || f.Function == 8 || f.Function == 10 || f.Function == 12:
-		t.OneSide, t.Only = true, dir // nothing answers it
+	// Functions 8, 10 and 12 are the freeze requests that take no response.
+	case dir == flow.ToClient || f.Function == funcConfirm || f.Function == funcDirectNoAck || f.Function == 8 ||
+		f.Function == 10 || f.Function == 12:
+		// no response is expected
+		t.OneSide = true
+		t.Only = dir
 	default:
 		if len(p.waiting) >= waitingMax {
 			p.waiting[0].Anomaly("flooded")
@@ -213,9 +228,9 @@ func (p *Parser) place(c *proto.Context, dir flow.Direction, f *Fragment) *Trans
 	return t
 }
 
-// answered stops waiting for a response. A response of several fragments repeats the sequence number with another FIR
-// bit; the first says what the transaction needs.
-func (p *Parser) answered(t *Transaction) {
+// removeWaiting stops waiting for a response to t. A multi-fragment response repeats the sequence number with a
+// different FIR bit; the transaction needs only the first fragment.
+func (p *Parser) removeWaiting(t *Transaction) {
 	for i, w := range p.waiting {
 		if w == t {
 			p.waiting = append(p.waiting[:i], p.waiting[i+1:]...)
@@ -226,7 +241,7 @@ func (p *Parser) answered(t *Transaction) {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, _ int64) proto.Verdict {
-	p.half[dir] = half{lost: true}
+	p.dirs[dir] = directionState{lost: true}
 	return proto.Continue
 }
 

@@ -83,9 +83,10 @@ func TypeName(t uint16) string {
 	return "TYPE" + strconv.Itoa(int(t))
 }
 
-// rcodes is indexed by response code (IANA dns-parameters) and never written.
+// rcodes is indexed by response code (IANA dns-parameters). It is read-only.
 var rcodes = [...]string{
-	"NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED", "YXDOMAIN", "YXRRSET", "NXRRSET", "NOTAUTH", "NOTZONE",
+	"NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP",
+	"REFUSED", "YXDOMAIN", "YXRRSET", "NXRRSET", "NOTAUTH", "NOTZONE",
 }
 
 // RCodeName returns the name of a response code, its number when it has none here.
@@ -145,7 +146,10 @@ func (t *Transaction) Event(e *event.Event) {
 	if n == 0 {
 		return
 	}
-	names, types, data, ttls := make([]string, n), make([]string, n), make([]string, n), make([]int64, n)
+	names := make([]string, n)
+	types := make([]string, n)
+	data := make([]string, n)
+	ttls := make([]int64, n)
 	var ips []string
 	for i := range t.Answers {
 		r := &t.Answers[i]

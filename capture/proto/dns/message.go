@@ -12,14 +12,14 @@ const (
 	headerBytes   = 12
 	nameBytesMax  = 1024
 	jumpsMax      = 128
-	recordsMax    = 1024 // records of a section that are kept
+	recordsMax    = 1024 // records stored per section
 	questionsMax  = 64
-	textBytesMax  = 4096      // of the text form of record data
-	arenaBytesMax = 256 << 10 // names and texts kept of one message
+	textBytesMax  = 4096      // size of the text form of record data
+	arenaBytesMax = 256 << 10 // names and texts stored per message
 	classInternet = 1
 )
 
-// Record types we give text to or name.
+// Record types that the parser decodes or names.
 const (
 	TypeA     = 1
 	TypeNS    = 2
@@ -47,15 +47,15 @@ var (
 // parser walks one message.
 type parser struct {
 	msg   []byte
-	arena []byte // names and texts
-	// flags noted on the way
-	loop, long, labels bool
-	flaws              flaws
-	broken             string // the anomaly of the section that could not be read
+	arena []byte // backing storage of names and texts
+	// Anomalies found while parsing.
+	pointerLoop, nameTooLong, tooManyLabels bool
+	malformations                           malformations
+	sectionAnomaly                          string // the anomaly of the section that could not be read
 }
 
-// Parse reads a message. It keeps no reference to b beyond m.Raw fields of records, which are parts of b. anomalies are
-// app-layer-event names. An error means that not even header and questions could be read.
+// Parse parses a message. Only the Raw fields of records, and Data where it is the raw bytes, alias b. anomalies are
+// app-layer-event names. An error means that the header or the questions could not be parsed.
 func (m *Message) Parse(b []byte) (anomalies []string, err error) {
 	if len(b) < headerBytes {
 		return nil, fmt.Errorf("reading header: %w: %d bytes", ErrShort, len(b))
@@ -74,8 +74,9 @@ func (m *Message) Parse(b []byte) (anomalies []string, err error) {
 	sections := [3]*[]Record{&m.Answers, &m.Authorities, &m.Additionals}
 	for i, s := range sections {
 		n := int(binary.BigEndian.Uint16(b[6+2*i:]))
-		if off, err = p.records(s, off, n); err != nil {
-			p.broken = [3]string{"malformed_data", "invalid_authorities", "invalid_additionals"}[i]
+		off, err = p.records(s, off, n)
+		if err != nil {
+			p.sectionAnomaly = [3]string{"malformed_data", "invalid_authorities", "invalid_additionals"}[i]
 			break
 		}
 	}
@@ -84,28 +85,29 @@ func (m *Message) Parse(b []byte) (anomalies []string, err error) {
 			m.RCode |= uint16(r.TTL>>24) << 4 // RFC 6891 6.1.3
 		}
 	}
-	m.flaws = p.flawsOf(m)
+	m.malformations = p.malformationsOf(m)
 	return p.anomalies(m), nil
 }
 
 func (p *parser) anomalies(m *Message) []string {
 	var list []string
-	if p.labels {
+	if p.tooManyLabels {
 		list = append(list, "too_many_labels")
 	}
-	if p.broken != "" {
-		list = append(list, p.broken)
+	if p.sectionAnomaly != "" {
+		list = append(list, p.sectionAnomaly)
 	}
+	// This is the reserved Z bit.
 	if m.Flags&0x0040 != 0 {
 		list = append(list, "z_flag_set")
 	}
 	if m.Opcode >= 7 {
 		list = append(list, "invalid_opcode")
 	}
-	if p.loop {
+	if p.pointerLoop {
 		list = append(list, "infinite_loop")
 	}
-	if p.long {
+	if p.nameTooLong {
 		list = append(list, "name_too_long")
 	}
 	return list
@@ -151,7 +153,7 @@ func (p *parser) records(to *[]Record, off, n int) (int, error) {
 		}
 		r.Raw = p.msg[next : next+size]
 		if len(*to) < recordsMax && len(p.arena) < arenaBytesMax {
-			r.Data = p.data(&r, next)
+			r.Data = p.recordText(&r, next)
 			p.checkRecord(&r, next)
 			*to = append(*to, r)
 		}
@@ -160,10 +162,12 @@ func (p *parser) records(to *[]Record, off, n int) (int, error) {
 	return off, nil
 }
 
-// name reads a name at off and returns where it ends in the message.
+// name reads the name at off, following compression pointers. It returns the name, the offset after it in the message,
+// and whether it could be read. A length byte with both high bits set begins a pointer, and one with only one of them
+// set is invalid.
 func (p *parser) name(off int) ([]byte, int, bool) {
-	at := len(p.arena)
-	next := -1
+	start := len(p.arena)
+	end := -1
 	jumps := 0
 	for {
 		if off >= len(p.msg) {
@@ -172,26 +176,29 @@ func (p *parser) name(off int) ([]byte, int, bool) {
 		c := int(p.msg[off])
 		switch {
 		case c == 0:
-			if next < 0 {
-				next = off + 1
+			if end < 0 {
+				end = off + 1
 			}
-			if len(p.arena)-at > nameTextMax {
-				p.flaws |= flawName
+			if len(p.arena)-start > nameTextMax {
+				p.malformations |= malformedName
 			}
-			return p.arena[at:len(p.arena):len(p.arena)], next, true
+			return p.arena[start:len(p.arena):len(p.arena)], end, true
 		case c&0xc0 == 0xc0:
 			if off+1 >= len(p.msg) {
 				return nil, 0, false
 			}
-			if next < 0 {
-				next = off + 2
+			if end < 0 {
+				end = off + 2
 			}
-			if jumps++; jumps > jumpsMax {
-				p.loop, p.labels = true, p.labels || len(p.arena) > at
-				return p.arena[at:len(p.arena):len(p.arena)], next, true
+			jumps++
+			if jumps > jumpsMax {
+				p.pointerLoop = true
+				p.tooManyLabels = p.tooManyLabels || len(p.arena) > start
+				return p.arena[start:len(p.arena):len(p.arena)], end, true
 			}
-			if off = c&0x3f<<8 | int(p.msg[off+1]); off < headerBytes {
-				p.flaws |= flawPointer
+			off = c&0x3f<<8 | int(p.msg[off+1])
+			if off < headerBytes {
+				p.malformations |= malformedPointer
 			}
 		case c&0xc0 != 0:
 			return nil, 0, false
@@ -199,14 +206,14 @@ func (p *parser) name(off int) ([]byte, int, bool) {
 			if off+1+c > len(p.msg) {
 				return nil, 0, false
 			}
-			if len(p.arena)-at+c+1 > nameBytesMax {
-				p.long = true
-				if next < 0 {
-					next = p.skipName(off)
+			if len(p.arena)-start+c+1 > nameBytesMax {
+				p.nameTooLong = true
+				if end < 0 {
+					end = p.skipName(off)
 				}
-				return p.arena[at:len(p.arena):len(p.arena)], next, next > 0
+				return p.arena[start:len(p.arena):len(p.arena)], end, end > 0
 			}
-			if len(p.arena) > at {
+			if len(p.arena) > start {
 				p.arena = append(p.arena, '.')
 			}
 			p.arena = append(p.arena, p.msg[off+1:off+1+c]...)
@@ -215,7 +222,7 @@ func (p *parser) name(off int) ([]byte, int, bool) {
 	}
 }
 
-// skipName finds the end of a name that is too long to keep; -1 when it has none.
+// skipName returns the end of the name at off without storing it, or -1 if the name does not end.
 func (p *parser) skipName(off int) int {
 	for off < len(p.msg) {
 		c := int(p.msg[off])
@@ -232,18 +239,18 @@ func (p *parser) skipName(off int) int {
 	return -1
 }
 
-// data returns the text form of record data at off.
-func (p *parser) data(r *Record, off int) []byte {
-	at := len(p.arena)
-	cut := func() []byte { return p.arena[at:len(p.arena):len(p.arena)] }
-	num := func(n uint64) { p.arena = strconv.AppendUint(p.arena, n, 10) }
+// recordText returns the text form of the record data at off.
+func (p *parser) recordText(r *Record, off int) []byte {
+	start := len(p.arena)
+	result := func() []byte { return p.arena[start:len(p.arena):len(p.arena)] }
+	appendNumber := func(n uint64) { p.arena = strconv.AppendUint(p.arena, n, 10) }
 	switch {
 	case r.Type == TypeA && len(r.Raw) == 4:
 		p.arena = netip.AddrFrom4([4]byte(r.Raw)).AppendTo(p.arena)
-		return cut()
+		return result()
 	case r.Type == TypeAAAA && len(r.Raw) == 16:
 		p.arena = netip.AddrFrom16([16]byte(r.Raw)).AppendTo(p.arena)
-		return cut()
+		return result()
 	case r.Type == TypeNS || r.Type == TypeCNAME || r.Type == TypePTR || r.Type == TypeDNAME:
 		if n, _, ok := p.name(off); ok {
 			return n
@@ -253,28 +260,28 @@ func (p *parser) data(r *Record, off int) []byte {
 			return n
 		}
 	case r.Type == TypeSRV && len(r.Raw) > 6:
-		num(uint64(binary.BigEndian.Uint16(r.Raw)))
+		appendNumber(uint64(binary.BigEndian.Uint16(r.Raw)))
 		p.arena = append(p.arena, ' ')
-		num(uint64(binary.BigEndian.Uint16(r.Raw[2:])))
+		appendNumber(uint64(binary.BigEndian.Uint16(r.Raw[2:])))
 		p.arena = append(p.arena, ' ')
-		num(uint64(binary.BigEndian.Uint16(r.Raw[4:])))
+		appendNumber(uint64(binary.BigEndian.Uint16(r.Raw[4:])))
 		p.arena = append(p.arena, ' ')
 		if _, _, ok := p.name(off + 6); ok {
-			return cut()
+			return result()
 		}
 	case r.Type == TypeSOA:
 		if text, ok := p.soa(off); ok {
 			return text
 		}
 	case r.Type == TypeTXT:
-		for b := r.Raw; len(b) > 0 && len(p.arena)-at < textBytesMax; {
+		for b := r.Raw; len(b) > 0 && len(p.arena)-start < textBytesMax; {
 			n := min(int(b[0]), len(b)-1)
 			p.arena = append(p.arena, b[1:1+n]...)
 			b = b[1+n:]
 		}
-		return cut()
+		return result()
 	}
-	p.arena = p.arena[:at]
+	p.arena = p.arena[:start]
 	return r.Raw
 }
 
@@ -286,7 +293,8 @@ func (p *parser) soa(off int) ([]byte, bool) {
 		return nil, false
 	}
 	p.arena = append(p.arena, ' ')
-	if _, next, ok = p.name(next); !ok || next+20 > len(p.msg) {
+	_, next, ok = p.name(next)
+	if !ok || next+20 > len(p.msg) {
 		return nil, false
 	}
 	for i := range 5 {
@@ -296,31 +304,36 @@ func (p *parser) soa(off int) ([]byte, bool) {
 	return p.arena[at:len(p.arena):len(p.arena)], true
 }
 
-// plausible judges a message by its shape. strict is for bytes that come from any port.
-func plausible(b []byte, strict bool) bool {
+// isPlausible reports whether b looks like a DNS message. strict is for traffic on ports other than the standard one.
+func isPlausible(b []byte, strict bool) bool {
 	if len(b) < headerBytes {
 		return false
 	}
 	flags := binary.BigEndian.Uint16(b[2:])
-	qd, an := int(binary.BigEndian.Uint16(b[4:])), int(binary.BigEndian.Uint16(b[6:]))
-	ns, ar := int(binary.BigEndian.Uint16(b[8:])), int(binary.BigEndian.Uint16(b[10:]))
-	promised := an + ns + ar
-	if !strict && qd == 1 && promised == 1 { // lenient servers answer a question whose one further record is missing
-		promised = 0
+	questions := int(binary.BigEndian.Uint16(b[4:]))
+	answers := int(binary.BigEndian.Uint16(b[6:]))
+	authorities := int(binary.BigEndian.Uint16(b[8:]))
+	additionals := int(binary.BigEndian.Uint16(b[10:]))
+	declared := answers + authorities + additionals
+	// lenient servers answer a query whose single extra record is missing
+	if !strict && questions == 1 && declared == 1 {
+		declared = 0
 	}
-	if 5*qd+11*promised > len(b)-headerBytes {
+	// A question takes at least 5 bytes, and a record at least 11.
+	if 5*questions+11*declared > len(b)-headerBytes {
 		return false
 	}
 	p := parser{msg: b}
 	var m Message
-	off, err := p.questions(&m, min(qd, questionsMax))
-	if err != nil || p.loop || p.long {
+	off, err := p.questions(&m, min(questions, questionsMax))
+	if err != nil || p.pointerLoop || p.nameTooLong {
 		return false
 	}
 	if !strict {
-		return qd+an+ns+ar > 0
+		return questions+answers+authorities+additionals > 0
 	}
-	if qd != 1 || flags&0x0040 != 0 || flags>>11&15 > 5 || flags&0x8000 == 0 && (an > 0 || flags&15 != 0) {
+	// Require one question, a clear Z bit and an opcode up to UPDATE. A query must have no answers and no error code.
+	if questions != 1 || flags&0x0040 != 0 || flags>>11&15 > 5 || flags&0x8000 == 0 && (answers > 0 || flags&15 != 0) {
 		return false
 	}
 	q := m.Questions[0]
@@ -328,7 +341,7 @@ func plausible(b []byte, strict bool) bool {
 		return false
 	}
 	var list []Record
-	off, err = p.records(&list, off, an+ns+ar)
+	off, err = p.records(&list, off, answers+authorities+additionals)
 	return err == nil && off == len(b)
 }
 

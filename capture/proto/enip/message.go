@@ -21,7 +21,7 @@ const (
 	CommandCancel            = 0x73
 )
 
-// Items of the common packet format and CIP services that are looked into.
+// Items of the common packet format and CIP services whose contents are parsed.
 const (
 	itemIdentity    = 0x0c
 	itemConnected   = 0xb1
@@ -33,7 +33,7 @@ const (
 	serviceMultiple    = 0x0a
 	serviceUnconnected = 0x52
 	classConnections   = 0x06
-	answerBit          = 0x80
+	responseBit        = 0x80
 )
 
 const (
@@ -46,19 +46,19 @@ const (
 	textMax       = 128
 )
 
-// CIP is one explicit message.
+// CIP is one explicit message of the Common Industrial Protocol. Answer is set for a response.
 type CIP struct {
-	Service    uint8 // without the answer's bit
+	Service    uint8 // without the response bit
 	Answer     bool
-	Classes    []uint32 // of the path
+	Classes    []uint32 // from the request path
 	Instances  []uint32
-	Attributes []uint32 // of the path, and those a list service names
+	Attributes []uint32 // from the request path, and those that a list service names
 	Symbols    []string
-	Status     uint8 // of answers, as the next
+	Status     uint8 // responses only, like Extended
 	Extended   []uint16
 }
 
-// Identity is what a device says of itself.
+// Identity is a device's description of itself, from a ListIdentity response.
 type Identity struct {
 	Vendor, DeviceType, ProductCode, Revision, Status uint16
 	Serial                                            uint32
@@ -72,7 +72,7 @@ type PDU struct {
 	Session      uint32
 	Status       uint32
 	Context      uint64
-	Version      uint16 // of sessions, identities and services
+	Version      uint16 // protocol version, in session, identity and service messages
 	HasVersion   bool
 	Identity     *Identity
 	ServiceName  []byte
@@ -81,28 +81,32 @@ type PDU struct {
 	CIP          []CIP
 }
 
-// known tells whether a command exists.
-func known(c uint16) bool {
+func isKnownCommand(c uint16) bool {
 	switch c {
-	case CommandNOP, CommandListServices, CommandListIdentity, CommandListInterfaces, CommandRegisterSession, CommandUnregisterSession,
+	case CommandNOP, CommandListServices, CommandListIdentity, CommandListInterfaces, CommandRegisterSession,
+		CommandUnregisterSession,
 		CommandSendRRData, CommandSendUnitData, CommandIndicateStatus, CommandCancel:
 		return true
 	}
 	return false
 }
 
-// plausible judges a header.
-func plausible(b []byte) bool {
-	return len(b) >= headerBytes && known(binary.LittleEndian.Uint16(b)) && binary.LittleEndian.Uint16(b[2:]) <= dataMax &&
+// isPlausibleHeader reports whether b starts with a valid encapsulation header.
+func isPlausibleHeader(b []byte) bool {
+	// The header has the command at offset 0, the length at 2, the status at 8, and the options, which must be zero, at
+	// 20.
+	return len(b) >= headerBytes && isKnownCommand(binary.LittleEndian.Uint16(b)) &&
+		binary.LittleEndian.Uint16(b[2:]) <= dataMax &&
 		binary.LittleEndian.Uint32(b[8:]) <= 0xffff && binary.LittleEndian.Uint32(b[20:]) == 0
 }
 
-// parse reads a whole message; false when what it carries breaks off.
+// parse parses a complete message. It returns false if the payload is truncated.
 func (p *PDU) parse(b []byte) bool {
 	r := wire.NewReader(b)
 	p.Command = r.LE16()
 	n := int(r.LE16())
 	p.Session, p.Status, p.Context = r.LE32(), r.LE32(), r.LE64()
+	// Skip the options.
 	r.Skip(4)
 	if r.Short() || r.Len() < n {
 		return false
@@ -113,19 +117,21 @@ func (p *PDU) parse(b []byte) bool {
 	}
 	switch p.Command {
 	case CommandRegisterSession:
-		p.Version, p.HasVersion = in.LE16(), true
+		p.Version = in.LE16()
+		p.HasVersion = true
 		in.Skip(2)
 	case CommandListIdentity, CommandListServices, CommandListInterfaces:
-		return p.items(&in)
+		return p.parseItems(&in)
 	case CommandSendRRData, CommandSendUnitData:
+		// Skip the interface handle and the timeout.
 		in.Skip(6)
-		return p.items(&in)
+		return p.parseItems(&in)
 	}
 	return !in.Short()
 }
 
-// items reads the common packet format.
-func (p *PDU) items(r *wire.Reader) bool {
+// parseItems parses the common packet format.
+func (p *PDU) parseItems(r *wire.Reader) bool {
 	n := int(r.LE16())
 	for range min(n, itemsMax) {
 		kind := r.LE16()
@@ -136,18 +142,20 @@ func (p *PDU) items(r *wire.Reader) bool {
 		ok := true
 		switch kind {
 		case itemIdentity:
-			ok = p.identity(&in)
+			ok = p.parseIdentity(&in)
 		case itemServices:
-			p.Version, p.HasVersion = in.LE16(), true
-			p.Capabilities, p.HasService = in.LE16(), true
+			p.Version = in.LE16()
+			p.HasVersion = true
+			p.Capabilities = in.LE16()
+			p.HasService = true
 			name, _, _ := bytes.Cut(in.Rest(), []byte{0})
 			p.ServiceName, _ = wire.Keep(name, textMax)
 			ok = !in.Short()
 		case itemConnected:
 			in.Skip(2)
-			ok = !in.Short() && p.cip(in.Rest(), 0)
+			ok = !in.Short() && p.parseCIP(in.Rest(), 0)
 		case itemUnconnected:
-			ok = p.cip(in.Rest(), 0)
+			ok = p.parseCIP(in.Rest(), 0)
 		}
 		if !ok {
 			return false
@@ -156,10 +164,18 @@ func (p *PDU) items(r *wire.Reader) bool {
 	return !r.Short()
 }
 
-func (p *PDU) identity(r *wire.Reader) bool {
-	p.Version, p.HasVersion = r.LE16(), true
+func (p *PDU) parseIdentity(r *wire.Reader) bool {
+	p.Version = r.LE16()
+	p.HasVersion = true
 	r.Skip(16) // socket address
-	d := &Identity{Vendor: r.LE16(), DeviceType: r.LE16(), ProductCode: r.LE16(), Revision: r.LE16(), Status: r.LE16(), Serial: r.LE32()}
+	d := &Identity{
+		Vendor:      r.LE16(),
+		DeviceType:  r.LE16(),
+		ProductCode: r.LE16(),
+		Revision:    r.LE16(),
+		Status:      r.LE16(),
+		Serial:      r.LE32(),
+	}
 	d.Name, _ = wire.Keep(r.Bytes(int(r.U8())), textMax)
 	d.State = r.U8()
 	if r.Short() {
@@ -169,31 +185,33 @@ func (p *PDU) identity(r *wire.Reader) bool {
 	return true
 }
 
-// cip reads an explicit message and those wrapped in it.
-func (p *PDU) cip(b []byte, depth int) bool {
+// parseCIP parses an explicit message and those wrapped in it.
+func (p *PDU) parseCIP(b []byte, depth int) bool {
 	if len(b) == 0 || len(p.CIP) >= cipMax || depth >= wrapMax {
 		return true
 	}
 	r := wire.NewReader(b)
 	m := CIP{Service: r.U8()}
-	if m.Service&answerBit != 0 {
-		m.Service, m.Answer = m.Service&^answerBit, true
+	if m.Service&responseBit != 0 {
+		m.Service = m.Service &^ responseBit
+		m.Answer = true
 		r.Skip(1)
 		m.Status = r.U8()
 		for range min(int(r.U8()), attributesMax) {
 			m.Extended = append(m.Extended, r.LE16())
 		}
 	} else {
-		m.path(r.Bytes(2 * int(r.U8())))
+		m.parsePath(r.Bytes(2 * int(r.U8())))
 	}
 	if r.Short() {
 		return false
 	}
 	if !m.Answer && (m.Service == serviceGetList || m.Service == serviceSetList) {
+		// Read the attribute list from a copy of the reader, so that r keeps its position.
 		list := r
 		count := list.LE16()
 		if m.Service == serviceSetList {
-			count = min(count, 1) // the values between have lengths of their own
+			count = min(count, 1) // values of unknown length separate the later attributes
 		}
 		for range min(int(count), attributesMax) {
 			if a := list.LE16(); !list.Short() {
@@ -204,44 +222,47 @@ func (p *PDU) cip(b []byte, depth int) bool {
 	p.CIP = append(p.CIP, m)
 	switch {
 	case m.Service == serviceMultiple:
-		return p.multiple(r.Rest(), depth)
+		return p.parseMultipleService(r.Rest(), depth)
+	// An Unconnected Send request to the connection manager wraps another message.
 	case m.Service == serviceUnconnected && !m.Answer && len(m.Classes) > 0 && m.Classes[0] == classConnections:
 		r.Skip(2)
 		inner := r.Bytes(int(r.LE16()))
-		return !r.Short() && p.cip(inner, depth+1)
+		return !r.Short() && p.parseCIP(inner, depth+1)
 	}
 	return true
 }
 
-// multiple reads the messages of a multiple service packet: their number, where each begins, and they.
-func (p *PDU) multiple(b []byte, depth int) bool {
+// parseMultipleService parses a multiple service packet: a count, the offsets, and the embedded messages.
+func (p *PDU) parseMultipleService(b []byte, depth int) bool {
 	r := wire.NewReader(b)
 	n := int(r.LE16())
-	at := make([]int, 0, min(n, cipMax)+1)
+	offsets := make([]int, 0, min(n, cipMax)+1)
 	for range min(n, cipMax) {
-		at = append(at, int(r.LE16()))
+		offsets = append(offsets, int(r.LE16()))
 	}
 	if r.Short() {
 		return false
 	}
-	at = append(at, len(b))
-	for i := 0; i+1 < len(at); i++ {
-		if at[i] > at[i+1] || at[i+1] > len(b) || !p.cip(b[at[i]:at[i+1]], depth+1) {
+	offsets = append(offsets, len(b))
+	for i := 0; i+1 < len(offsets); i++ {
+		if offsets[i] > offsets[i+1] || offsets[i+1] > len(b) || !p.parseCIP(b[offsets[i]:offsets[i+1]], depth+1) {
 			return false
 		}
 	}
 	return true
 }
 
-// path reads the segments of a request path (volume 1, appendix C).
-func (m *CIP) path(b []byte) {
+// parsePath parses the segments of a request path (volume 1, appendix C).
+func (c *CIP) parsePath(b []byte) {
 	r := wire.NewReader(b)
 	for r.Len() > 0 && !r.Short() {
-		s := r.U8()
+		segment := r.U8()
 		switch {
-		case s&0xe0 == 0x20: // logical
+		// The top three bits give the segment type. In a logical segment, bits 2 to 4 say what the value identifies,
+		// and the low two bits give its size.
+		case segment&0xe0 == 0x20: // logical
 			v := uint32(0)
-			switch s & 3 {
+			switch segment & 3 {
 			case 0:
 				v = uint32(r.U8())
 			case 1:
@@ -253,22 +274,22 @@ func (m *CIP) path(b []byte) {
 			default:
 				return
 			}
-			m.logical(s>>2&7, v)
-		case s == 0x91: // symbol
+			c.addLogicalSegment(segment>>2&7, v)
+		case segment == 0x91: // symbol
 			n := int(r.U8())
 			name := r.Bytes(n)
 			r.Skip(n & 1)
-			if len(m.Symbols) < attributesMax && name != nil {
-				m.Symbols = append(m.Symbols, string(name[:min(n, textMax)]))
+			if len(c.Symbols) < attributesMax && name != nil {
+				c.Symbols = append(c.Symbols, string(name[:min(n, textMax)]))
 			}
-		case s&0xe0 == 0: // port
-			if s&0x10 != 0 {
+		case segment&0xe0 == 0: // port
+			if segment&0x10 != 0 {
 				n := int(r.U8())
 				r.Skip(n + n&1)
 			} else {
 				r.Skip(1)
 			}
-		case s == 0x80: // data
+		case segment == 0x80: // data
 			r.Skip(2 * int(r.U8()))
 		default:
 			return
@@ -276,19 +297,19 @@ func (m *CIP) path(b []byte) {
 	}
 }
 
-func (m *CIP) logical(kind uint8, v uint32) {
-	to := (*[]uint32)(nil)
+func (c *CIP) addLogicalSegment(kind uint8, v uint32) {
+	list := (*[]uint32)(nil)
 	switch kind {
 	case 0:
-		to = &m.Classes
+		list = &c.Classes
 	case 1:
-		to = &m.Instances
+		list = &c.Instances
 	case 4:
-		to = &m.Attributes
+		list = &c.Attributes
 	default:
 		return
 	}
-	if len(*to) < attributesMax {
-		*to = append(*to, v)
+	if len(*list) < attributesMax {
+		*list = append(*list, v)
 	}
 }

@@ -22,14 +22,14 @@ const (
 	waitingMax = 64
 )
 
-// Anomalies lists the app-layer events the parser raises. Never written.
+// Anomalies lists the app-layer events that the parser raises. It is read-only.
 var Anomalies = []string{"too_many_transactions", "invalid_pdu"}
 
-// Transaction is a message with the other side's next one of the same command.
+// Transaction is a message and the other side's next message with the same command.
 type Transaction struct {
 	proto.State
-	PDUs [2]*PDU // by direction, nil: none
-	over bool
+	PDUs     [2]*PDU // by direction; nil if that side sent no message
+	finished bool
 }
 
 var _ proto.Transaction = (*Transaction)(nil)
@@ -39,7 +39,7 @@ func (t *Transaction) Protocol() string { return "enip" }
 
 // Progress implements proto.Transaction.
 func (t *Transaction) Progress(dir flow.Direction) int {
-	if t.over || t.PDUs[dir] != nil {
+	if t.finished || t.PDUs[dir] != nil {
 		return Done
 	}
 	return NotStarted
@@ -48,17 +48,31 @@ func (t *Transaction) Progress(dir flow.Direction) int {
 // Complete implements proto.Transaction.
 func (t *Transaction) Complete(dir flow.Direction) bool { return t.Progress(dir) == Done }
 
-// CommandNames maps commands to the rule language's words. Never written.
+// CommandNames maps commands to their names in the rule language. It is read-only.
 var CommandNames = map[uint16]string{
-	CommandNOP: "nop", CommandListServices: "list_services", CommandListIdentity: "list_identity", CommandListInterfaces: "list_interfaces",
-	CommandRegisterSession: "register_session", CommandUnregisterSession: "unregister_session", CommandSendRRData: "send_rr_data",
-	CommandSendUnitData: "send_unit_data", CommandIndicateStatus: "indicate_status", CommandCancel: "cancel",
+	CommandNOP:               "nop",
+	CommandListServices:      "list_services",
+	CommandListIdentity:      "list_identity",
+	CommandListInterfaces:    "list_interfaces",
+	CommandRegisterSession:   "register_session",
+	CommandUnregisterSession: "unregister_session",
+	CommandSendRRData:        "send_rr_data",
+	CommandSendUnitData:      "send_unit_data",
+	CommandIndicateStatus:    "indicate_status",
+	CommandCancel:            "cancel",
 }
 
-// StatusNames maps status codes of the encapsulation (volume 2, table 2-3.3) to the rule language's words. Never written.
+// StatusNames maps encapsulation status codes (volume 2, table 2-3.3) to their names in the rule language. It is
+// read-only.
 var StatusNames = map[uint32]string{
-	0: "success", 1: "invalid_cmd", 2: "no_resources", 3: "incorrect_data", 0x64: "invalid_session", 0x65: "invalid_length",
-	0x69: "unsupported_protocol_rev", 0x6a: "encap_header_error",
+	0:    "success",
+	1:    "invalid_cmd",
+	2:    "no_resources",
+	3:    "incorrect_data",
+	0x64: "invalid_session",
+	0x65: "invalid_length",
+	0x69: "unsupported_protocol_rev",
+	0x6a: "encap_header_error",
 }
 
 // Event implements proto.Transaction.
@@ -87,7 +101,9 @@ func (t *Transaction) Event(e *event.Event) {
 				continue
 			}
 			services = append(services, int64(m.Service))
-			classes, instances, attributes = widen(classes, m.Classes), widen(instances, m.Instances), widen(attributes, m.Attributes)
+			classes = appendInt64s(classes, m.Classes)
+			instances = appendInt64s(instances, m.Instances)
+			attributes = appendInt64s(attributes, m.Attributes)
 			symbols = append(symbols, m.Symbols...)
 		}
 	}
@@ -99,7 +115,7 @@ func (t *Transaction) Event(e *event.Event) {
 	e.Ints(event.ENIPCipStatus, statuses)
 }
 
-func widen(to []int64, from []uint32) []int64 {
+func appendInt64s(to []int64, from []uint32) []int64 {
 	for _, n := range from {
 		to = append(to, int64(n))
 	}
@@ -135,7 +151,7 @@ func (p *PDU) event(e *event.Event) {
 // Recognise is the proto.Recogniser.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
-	if len(b) >= 2 && !known(binary.LittleEndian.Uint16(b)) {
+	if len(b) >= 2 && !isKnownCommand(binary.LittleEndian.Uint16(b)) {
 		return proto.No
 	}
 	if len(b) < headerBytes {
@@ -144,7 +160,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		}
 		return proto.No
 	}
-	if !plausible(b) {
+	if !isPlausibleHeader(b) {
 		return proto.No
 	}
 	le := binary.LittleEndian
@@ -155,7 +171,9 @@ func Recognise(p *proto.Probe) proto.Match {
 	if p.Port(port) {
 		return proto.Yes
 	}
-	if le.Uint16(b) == CommandRegisterSession && n == 4 && len(b) == headerBytes+4 && le.Uint32(b[4:]) == 0 && le.Uint32(b[8:]) == 0 && le.Uint32(b[24:]) == 1 {
+	// On other ports, accept only a register session request with session 0, status 0 and protocol version 1.
+	if le.Uint16(b) == CommandRegisterSession && n == 4 && len(b) == headerBytes+4 && le.Uint32(b[4:]) == 0 &&
+		le.Uint32(b[8:]) == 0 && le.Uint32(b[24:]) == 1 {
 		return proto.Yes
 	}
 	return proto.No
@@ -172,17 +190,22 @@ var _ proto.Parser = (*Parser)(nil)
 
 // New makes a parser.
 func New(datagram bool) proto.Parser {
-	return &Parser{datagram: datagram, frames: wire.Frames{Max: headerBytes + dataMax, Size: size, Sync: func(_ flow.Direction, b []byte) bool {
-		return plausible(b)
-	}}}
+	return &Parser{
+		datagram: datagram,
+		frames: wire.Frames{Max: headerBytes + dataMax, Size: messageSize, Sync: func(_ flow.Direction, b []byte) bool {
+			return isPlausibleHeader(b)
+		}},
+	}
 }
 
-func size(_ flow.Direction, b []byte) int64 {
+// messageSize returns the size of the message that begins with b. It returns 0 if more bytes are needed, and -1 if the
+// header is invalid.
+func messageSize(_ flow.Direction, b []byte) int64 {
 	if len(b) < 4 {
 		return 0
 	}
 	n := int64(binary.LittleEndian.Uint16(b[2:]))
-	if n > dataMax || !known(binary.LittleEndian.Uint16(b)) {
+	if n > dataMax || !isKnownCommand(binary.LittleEndian.Uint16(b)) {
 		return -1
 	}
 	return headerBytes + n
@@ -191,7 +214,7 @@ func size(_ flow.Direction, b []byte) int64 {
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	if p.datagram {
-		p.message(c, dir, b)
+		p.parseMessage(c, dir, b)
 		return len(b), proto.Continue
 	}
 	done := 0
@@ -199,32 +222,36 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		f, ok := p.frames.Next(dir, b[done:])
 		done += f.Taken
 		if !ok {
-			p.broken(c, dir, &PDU{})
+			p.raiseInvalidPDU(c, dir, &PDU{})
 			return len(b), proto.Fail
 		}
 		if f.Bytes == nil {
 			return done, proto.Continue
 		}
-		p.message(c, dir, f.Bytes)
+		p.parseMessage(c, dir, f.Bytes)
 		c.Flush[dir] = true
 	}
 }
 
-// broken makes a transaction of what cannot be read.
-func (p *Parser) broken(c *proto.Context, dir flow.Direction, m *PDU) {
+// raiseInvalidPDU creates a transaction with the invalid_pdu anomaly for a message that cannot be parsed.
+func (p *Parser) raiseInvalidPDU(c *proto.Context, dir flow.Direction, pdu *PDU) {
 	c.Malformed++
-	t := &Transaction{over: true}
-	t.PDUs[dir] = m
-	t.OneSide, t.Only = true, dir
+	t := &Transaction{finished: true}
+	t.PDUs[dir] = pdu
+	// The transaction has data only in direction dir.
+	t.OneSide = true
+	t.Only = dir
 	t.Anomaly("invalid_pdu")
 	c.Begin(t)
 	t.Touch(dir)
 }
 
-func (p *Parser) message(c *proto.Context, dir flow.Direction, b []byte) {
+// parseMessage adds a message to the waiting transaction with the same command and sender context from the other side,
+// or else begins a new transaction.
+func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
 	m := &PDU{}
 	if !m.parse(b) {
-		p.broken(c, dir, m)
+		p.raiseInvalidPDU(c, dir, m)
 		return
 	}
 	for i, t := range p.waiting {
@@ -240,7 +267,7 @@ func (p *Parser) message(c *proto.Context, dir flow.Direction, b []byte) {
 	c.Begin(t)
 	t.Touch(dir)
 	if m.Command == CommandNOP || m.Command == CommandUnregisterSession || m.Status != 0 {
-		p.finish(t) // these have no answer
+		p.finish(t) // no response is expected
 		return
 	}
 	if len(p.waiting) >= waitingMax {
@@ -252,7 +279,7 @@ func (p *Parser) message(c *proto.Context, dir flow.Direction, b []byte) {
 }
 
 func (p *Parser) finish(t *Transaction) {
-	t.over = true
+	t.finished = true
 	t.Touch(flow.ToServer)
 	t.Touch(flow.ToClient)
 }

@@ -10,19 +10,19 @@ import (
 
 const (
 	listingMax = 4096
-	// patience is how many bytes of a data connection wait for the command that explains them: the control connection's
-	// bytes are read when they are acknowledged, which may be later.
-	patience = 64 << 10
+	// maxBytesBeforeCommand is how many bytes of a data connection are held back until its command is known. The
+	// control connection's bytes are parsed when they are acknowledged, which may be later.
+	maxBytesBeforeCommand = 64 << 10
 )
 
-// Transfer is what the control connection knows of a data connection.
+// Transfer is the command that the control connection gave for a data connection.
 type Transfer struct {
 	Command string // RETR, STOR, STOU, APPE, LIST, NLST, MLSD; "" while none was given
 	Name    []byte // its argument
 }
 
-// upload tells whether the client sends a file.
-func (t *Transfer) upload() bool {
+// isUpload reports whether the client sends a file.
+func (t *Transfer) isUpload() bool {
 	return t.Command == "STOR" || t.Command == "STOU" || t.Command == "APPE"
 }
 
@@ -32,7 +32,7 @@ type DataTransaction struct {
 	Command string
 	Name    []byte
 	Listing []byte // the beginning of a directory listing
-	Bytes   uint64 // of the transfer, gaps included
+	Bytes   uint64 // size of the transfer, including gaps
 
 	files    [2][]*file.File
 	progress int
@@ -46,7 +46,8 @@ var (
 // Protocol implements proto.Transaction.
 func (t *DataTransaction) Protocol() string { return "ftp-data" }
 
-// Progress implements proto.Transaction: Commanded from the first byte on, Done at the end, on both sides.
+// Progress implements proto.Transaction. On both sides it is Commanded (the transfer has begun) from the first byte on,
+// and Done at the end.
 func (t *DataTransaction) Progress(flow.Direction) int { return t.progress }
 
 // Complete implements proto.Transaction.
@@ -67,55 +68,56 @@ func (t *DataTransaction) Event(e *event.Event) {
 	e.Bytes(event.FTPDataListing, t.Listing)
 }
 
-// touch tells inspectors of both sides.
-func (t *DataTransaction) touch() {
+// touchBothSides marks both directions for inspection.
+func (t *DataTransaction) touchBothSides() {
 	t.Touch(flow.ToServer)
 	t.Touch(flow.ToClient)
 }
 
 // DataParser reads one data connection. It implements proto.Parser.
 type DataParser struct {
-	about *Transfer
-	tx    *DataTransaction
-	ended [2]bool
+	transfer *Transfer
+	tx       *DataTransaction
+	ended    [2]bool
 }
 
 var _ proto.Parser = (*DataParser)(nil)
 
 // NewData makes a parser of a data connection that a control connection has announced; data is its *Transfer.
 func NewData(data any) proto.Parser {
-	about, _ := data.(*Transfer)
-	if about == nil {
-		about = &Transfer{}
+	transfer, _ := data.(*Transfer)
+	if transfer == nil {
+		transfer = &Transfer{}
 	}
-	return &DataParser{about: about}
+	return &DataParser{transfer: transfer}
 }
 
-// RecogniseData is the proto.Recogniser of data connections: nothing in them says what they are.
+// RecogniseData is the proto.Recogniser of data connections. It never matches, because their content does not identify
+// them.
 func RecogniseData(*proto.Probe) proto.Match { return proto.No }
 
 // Data implements proto.Parser.
 func (p *DataParser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	if p.tx == nil && dir == flow.ToServer && !p.about.upload() && http.GoesOn(b) {
-		return 0, proto.Restart // a request to a web server at the announced port
+	if p.tx == nil && dir == flow.ToServer && !p.transfer.isUpload() && http.GoesOn(b) {
+		return 0, proto.Restart // an HTTP request that happens to use the announced port
 	}
-	if p.tx == nil && p.about.Command == "" && len(b) < patience {
+	if p.tx == nil && p.transfer.Command == "" && len(b) < maxBytesBeforeCommand {
 		return 0, proto.Continue
 	}
 	p.write(c, dir, b)
 	return len(b), proto.Continue
 }
 
-// begin begins the transaction.
+// begin returns the transaction, creating it on the first call.
 func (p *DataParser) begin(c *proto.Context) *DataTransaction {
 	if p.tx == nil {
-		p.tx = &DataTransaction{Command: p.about.Command, Name: p.about.Name, progress: Commanded}
+		p.tx = &DataTransaction{Command: p.transfer.Command, Name: p.transfer.Name, progress: Commanded}
 		c.Begin(p.tx)
 	}
 	return p.tx
 }
 
-// file returns the file of a direction.
+// file returns the file of a direction, creating it if needed. It returns nil for a listing.
 func (p *DataParser) file(c *proto.Context, dir flow.Direction) *file.File {
 	t := p.tx
 	switch t.Command {
@@ -136,7 +138,7 @@ func (p *DataParser) write(c *proto.Context, dir flow.Direction, b []byte) {
 	} else {
 		t.Listing = append(t.Listing, b[:min(len(b), listingMax-len(t.Listing))]...)
 	}
-	t.touch()
+	t.touchBothSides()
 }
 
 // Gap implements proto.Parser.
@@ -149,7 +151,7 @@ func (p *DataParser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n in
 	if f := p.file(c, dir); f != nil {
 		f.Gap(n)
 	}
-	t.touch()
+	t.touchBothSides()
 	return proto.Continue
 }
 
@@ -168,5 +170,5 @@ func (p *DataParser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 	if p.ended[0] && p.ended[1] {
 		p.tx.progress = Done
 	}
-	p.tx.touch()
+	p.tx.touchBothSides()
 }

@@ -10,38 +10,40 @@ import (
 
 const greetingBytesMax = 512
 
-// Recognise is the proto.Recogniser of control connections: a greeting that names the protocol or comes from its port, or
-// a first command that no other protocol has. USER and PASS begin POP3 and IRC sessions too: USER must have one argument,
-// PASS needs the port.
+// Recognise is the proto.Recogniser of control connections. It accepts a greeting that names the protocol or comes from
+// its port, or a first command that no other protocol has. USER and PASS also begin POP3 and IRC sessions, so USER must
+// have exactly one argument, and PASS counts only on the FTP port.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if p.Dir == flow.ToClient {
-		m := begins(b, "220 ", "220-")
+		m := matchPrefix(b, "220 ", "220-")
 		if m != proto.Yes {
 			return m
 		}
-		first, whole := firstLine(b)
+		first, complete := firstLine(b)
 		switch {
 		case bytes.Contains(bytes.ToLower(first), []byte("ftp")), p.Port(21):
 			return proto.Yes
-		case !whole:
+		case !complete:
 			return proto.Maybe
 		}
 		return proto.No
 	}
+	// These are the ports of POP3 and IMAP. Port 6667, below, is that of IRC.
 	if p.Port(110) || p.Port(143) {
 		return proto.No
 	}
-	if m := begins(b, "AUTH TLS", "AUTH SSL", "EPSV", "EPRT |", "PASV\r\n"); m == proto.Yes {
+	if m := matchPrefix(b, "AUTH TLS", "AUTH SSL", "EPSV", "EPRT |", "PASV\r\n"); m == proto.Yes {
 		return m
 	}
 	if p.Port(21) {
-		if m := begins(b, "USER ", "PASS ", "PORT ", "AUTH ", "EPRT ", "EPSV", "PASV", "FEAT", "SYST", "OPTS ", "QUIT", "HELP", "HOST "); m != proto.No {
+		if m := matchPrefix(b, "USER ", "PASS ", "PORT ", "AUTH ", "EPRT ", "EPSV", "PASV", "FEAT", "SYST", "OPTS ",
+			"QUIT", "HELP", "HOST "); m != proto.No {
 			return m
 		}
 		return proto.No
 	}
-	m := begins(b, "USER ", "EPRT |", "AUTH TLS", "AUTH SSL", "PASV\r\n")
+	m := matchPrefix(b, "USER ", "EPRT |", "AUTH TLS", "AUTH SSL", "PASV\r\n")
 	if m != proto.Yes {
 		return m
 	}
@@ -56,14 +58,14 @@ func Recognise(p *proto.Probe) proto.Match {
 	return proto.Yes
 }
 
-// firstLine returns the first line and whether it is whole, or as long as it will be looked at.
-func firstLine(b []byte) (first []byte, whole bool) {
-	first, _, whole = bytes.Cut(b[:min(len(b), greetingBytesMax)], []byte{'\n'})
-	return first, whole || len(b) >= greetingBytesMax
+// firstLine returns the first line of b. complete is true if the line has ended or has reached greetingBytesMax.
+func firstLine(b []byte) (first []byte, complete bool) {
+	first, _, complete = bytes.Cut(b[:min(len(b), greetingBytesMax)], []byte{'\n'})
+	return first, complete || len(b) >= greetingBytesMax
 }
 
-// begins tells whether b begins with one of the words, in either case.
-func begins(b []byte, words ...string) proto.Match {
+// matchPrefix returns Yes if b begins with one of the words, ignoring case, and Maybe if b is a prefix of one.
+func matchPrefix(b []byte, words ...string) proto.Match {
 	best := proto.No
 	for _, w := range words {
 		n := min(len(b), len(w))

@@ -13,7 +13,7 @@ func (t *Transaction) Files(dir flow.Direction) []*file.File { return t.files[di
 
 var _ proto.FileCarrier = (*Transaction)(nil)
 
-// carriesFile tells whether the body of a side is a file by itself.
+// carriesFile reports whether the body in a direction is itself a file.
 func (t *Transaction) carriesFile(dir flow.Direction) bool {
 	if dir == flow.ToClient {
 		return true
@@ -27,11 +27,12 @@ func (t *Transaction) openFile(c *proto.Context, dir flow.Direction) *file.File 
 	f := c.NewFile(dir, t.bodyName(dir))
 	if dir == flow.ToClient && t.Response.Status == 206 || dir == flow.ToServer {
 		if v := t.Side(dir).Get("content-range"); v != nil {
-			first, whole, ok := ContentRange(v)
+			first, total, ok := ContentRange(v)
 			if !ok {
 				t.Anomaly("range_invalid")
 			}
-			f.Start, f.Whole = first, whole
+			f.Start = first
+			f.Whole = total
 		}
 	}
 	f.Expect(t.Side(dir).ContentLength)
@@ -43,7 +44,7 @@ func (t *Transaction) addFile(dir flow.Direction, f *file.File) {
 	t.files[dir] = append(t.files[dir], f)
 }
 
-// bodyName is what Content-Disposition calls the body, else the path that was asked for.
+// bodyName returns the file name from Content-Disposition, or else the request path.
 func (t *Transaction) bodyName(dir flow.Direction) []byte {
 	if dir == flow.ToClient {
 		if name := DispositionName(t.Response.Get("content-disposition")); len(name) > 0 {
@@ -61,8 +62,8 @@ func (t *Transaction) checkName(name []byte) []byte {
 	return name
 }
 
-// DispositionName finds the file name of a Content-Disposition value (RFC 6266): filename* before filename, nil when there
-// is neither.
+// DispositionName finds the file name of a Content-Disposition value (RFC 6266): filename* before filename, nil when
+// there is neither.
 func DispositionName(v []byte) []byte {
 	var plain []byte
 	for len(v) > 0 {
@@ -72,7 +73,8 @@ func DispositionName(v []byte) []byte {
 		if !ok {
 			continue
 		}
-		key, value = bytes.TrimSpace(key), bytes.TrimSpace(value)
+		key = bytes.TrimSpace(key)
+		value = bytes.TrimSpace(value)
 		switch {
 		case equalFold(key, "filename*"):
 			// charset'language'percent-encoded (RFC 8187)
@@ -108,8 +110,8 @@ func nextParameter(v []byte) (item, rest []byte) {
 	return bytes.TrimSpace(v), nil
 }
 
-// unquote takes the quotes off; a missing end quote is forgiven. A backslash only hides a quote: clients send the paths of
-// Windows unescaped.
+// unquote removes the quotes, tolerating a missing closing quote. A backslash escapes only a quote, because clients
+// send Windows paths unescaped.
 func unquote(v []byte) []byte {
 	if len(v) == 0 || v[0] != '"' {
 		return v
@@ -129,8 +131,8 @@ func unquote(v []byte) []byte {
 	return out
 }
 
-// ContentRange reads "bytes first-last/size" (RFC 9110 14.4). whole is 0 when the size is not known.
-func ContentRange(v []byte) (first, whole uint64, ok bool) {
+// ContentRange parses "bytes first-last/size" (RFC 9110 14.4). total is 0 if the size is unknown.
+func ContentRange(v []byte) (first, total uint64, ok bool) {
 	v = bytes.TrimSpace(v)
 	if len(v) < 6 || !equalFold(v[:5], "bytes") || v[5] != ' ' {
 		return 0, 0, false
@@ -140,22 +142,22 @@ func ContentRange(v []byte) (first, whole uint64, ok bool) {
 	if !found || !ranged {
 		return 0, 0, false
 	}
-	first, ok1 := number(from)
-	last, ok2 := number(to)
+	first, ok1 := parseRangeNumber(from)
+	last, ok2 := parseRangeNumber(to)
 	if !ok1 || !ok2 || last < first {
 		return 0, 0, false
 	}
 	if string(size) == "*" {
 		return first, 0, true
 	}
-	whole, ok = number(size)
-	if !ok || last >= whole {
+	total, ok = parseRangeNumber(size)
+	if !ok || last >= total {
 		return 0, 0, false
 	}
-	return first, whole, true
+	return first, total, true
 }
 
-func number(b []byte) (uint64, bool) {
+func parseRangeNumber(b []byte) (uint64, bool) {
 	b = bytes.TrimSpace(b)
 	if len(b) == 0 || len(b) > 18 {
 		return 0, false

@@ -7,12 +7,12 @@ import (
 	"fengsui/capture/flow"
 )
 
-// formStage is where a form stands.
+// formStage is the state of the multipart parser.
 type formStage uint8
 
 const (
 	inPreamble formStage = iota
-	atBoundary           // behind a boundary, before the end of its line
+	atBoundary           // after a boundary, before the end of its line
 	inPartHead
 	inPart
 	inEpilogue
@@ -24,23 +24,25 @@ const (
 	partsMax    = 1024 // files taken out of one form
 )
 
-// form takes a multipart body apart as it comes (RFC 7578): parts with a file name become files. Servers read forms of any multipart type.
+// form parses a multipart body incrementally (RFC 7578). Parts with a file name become files. Any multipart type is
+// accepted, as servers do.
 type form struct {
-	g        *body
-	boundary []byte // with the leading "--"
-	stage    formStage
-	carry    []byte // bytes that may belong to a boundary or header that goes on
-	file     *file.File
-	claimed  bool // the part has a file name but no byte yet
-	begun    bool // bytes of this part, or before the first, were passed
+	body         *body
+	boundary     []byte // with the leading "--"
+	stage        formStage
+	carry        []byte // bytes that may belong to an incomplete boundary or header
+	file         *file.File
+	awaitingData bool // the part has a file name but no byte yet
+	begun        bool // bytes of this part, or of the preamble, have been consumed
 }
 
 const multipart = "multipart/"
 
 // newForm returns nil for other content types and for those without boundary.
-func newForm(g *body, contentType []byte) *form {
+func newForm(parent *body, contentType []byte) *form {
 	kind, rest := nextParameter(contentType)
-	if len(kind) < len(multipart) || !equalFold(kind[:len(multipart)], multipart) || equalFold(kind, "multipart/byteranges") {
+	if len(kind) < len(multipart) || !equalFold(kind[:len(multipart)], multipart) ||
+		equalFold(kind, "multipart/byteranges") {
 		return nil
 	}
 	for len(rest) > 0 {
@@ -54,14 +56,14 @@ func newForm(g *body, contentType []byte) *form {
 		if len(b) == 0 || len(b) > boundaryMax {
 			break
 		}
-		return &form{g: g, boundary: append([]byte("--"), b...)}
+		return &form{body: parent, boundary: append([]byte("--"), b...)}
 	}
-	g.tx.Anomaly("multipart_generic_error")
+	parent.tx.Anomaly("multipart_generic_error")
 	return nil
 }
 
-// write takes the next bytes. Each byte is looked at a bounded number of times: what is carried over is less than a
-// boundary, or a header within its limit.
+// write consumes the next bytes. Each byte is scanned a bounded number of times, because the carried-over data is
+// shorter than a boundary, or is a header within its limit.
 func (f *form) write(b []byte) {
 	if len(f.carry) > 0 {
 		b = append(f.carry, b...)
@@ -77,19 +79,19 @@ func (f *form) write(b []byte) {
 	}
 }
 
-// step takes what one stage reads: zero means that more is needed.
+// step consumes the bytes of the current stage and returns their number. Zero means that more input is needed.
 func (f *form) step(b []byte) int {
 	switch f.stage {
 	case inPreamble, inPart:
-		i := f.find(b)
+		i := f.findBoundary(b)
 		if i < 0 {
-			n := max(0, len(b)-len(f.boundary)-1) // a boundary with the line end before it may go on
+			n := max(0, len(b)-len(f.boundary)-1) // hold back a possible partial boundary and its line end
 			f.begun = f.begun || n > 0
-			f.data(b[:n])
+			f.writePartData(b[:n])
 			return n
 		}
 		f.begun = false
-		f.data(trimLineEnd(b[:i]))
+		f.writePartData(trimLineEnd(b[:i]))
 		f.endPart()
 		f.stage = atBoundary
 		return i + len(f.boundary)
@@ -104,7 +106,7 @@ func (f *form) step(b []byte) int {
 		i := bytes.IndexByte(b, '\n')
 		if i < 0 {
 			if len(b) > boundaryMax {
-				f.g.tx.Anomaly("multipart_generic_error")
+				f.body.tx.Anomaly("multipart_generic_error")
 				f.stage = inPreamble
 				return len(b)
 			}
@@ -116,7 +118,7 @@ func (f *form) step(b []byte) int {
 		n := headersEnd(b, 0)
 		if n < 0 {
 			if len(b) > partHeadMax {
-				f.g.tx.Anomaly("multipart_invalid_header")
+				f.body.tx.Anomaly("multipart_invalid_header")
 				f.stage = inPart
 				return len(b)
 			}
@@ -129,14 +131,15 @@ func (f *form) step(b []byte) int {
 	return len(b) // epilogue
 }
 
-// find looks for a boundary at the beginning of a line.
-func (f *form) find(b []byte) int {
+// findBoundary looks for a boundary at the beginning of a line.
+func (f *form) findBoundary(b []byte) int {
 	for at := 0; ; {
 		i := bytes.Index(b[at:], f.boundary)
 		if i < 0 {
 			return -1
 		}
-		if i += at; i == 0 && !f.begun || i > 0 && b[i-1] == '\n' {
+		i += at
+		if i == 0 && !f.begun || i > 0 && b[i-1] == '\n' {
 			return i
 		}
 		at = i + 1
@@ -159,27 +162,27 @@ func (f *form) beginPart(head []byte) {
 		}
 		name, value, ok := bytes.Cut(line, []byte{':'})
 		if !ok {
-			f.g.tx.Anomaly("multipart_invalid_header")
+			f.body.tx.Anomaly("multipart_invalid_header")
 			continue
 		}
 		if !equalFold(bytes.TrimSpace(name), "content-disposition") {
 			continue
 		}
 		found = true
-		if file := DispositionName(value); len(file) > 0 && len(f.g.tx.files[flow.ToServer]) < partsMax {
-			f.file = f.g.c.NewFile(f.g.dir, f.g.tx.checkName(file))
-			f.g.tx.addFile(f.g.dir, f.file)
-			f.claimed = true
+		if file := DispositionName(value); len(file) > 0 && len(f.body.tx.files[flow.ToServer]) < partsMax {
+			f.file = f.body.c.NewFile(f.body.dir, f.body.tx.checkName(file))
+			f.body.tx.addFile(f.body.dir, f.file)
+			f.awaitingData = true
 		}
 	}
 	if !found {
-		f.g.tx.Anomaly("multipart_invalid_header")
+		f.body.tx.Anomaly("multipart_invalid_header")
 	}
 }
 
-func (f *form) data(b []byte) {
+func (f *form) writePartData(b []byte) {
 	if f.stage == inPart && f.file != nil && len(b) > 0 {
-		f.claimed = false
+		f.awaitingData = false
 		f.file.Write(b)
 	}
 }
@@ -188,17 +191,18 @@ func (f *form) endPart() {
 	if f.file == nil {
 		return
 	}
-	if f.claimed {
-		f.g.tx.Anomaly("multipart_no_filedata")
+	if f.awaitingData {
+		f.body.tx.Anomaly("multipart_no_filedata")
 	}
 	f.file.Close()
-	f.file, f.claimed = nil, false
+	f.file = nil
+	f.awaitingData = false
 }
 
-// gap loses bytes: the part it is in is cut, and what was carried is given to it.
+// gap records n missing bytes. The current part receives the carried-over bytes and then the gap.
 func (f *form) gap(n int64) {
 	if f.stage == inPart {
-		f.data(f.carry)
+		f.writePartData(f.carry)
 		if f.file != nil {
 			f.file.Gap(n)
 		}
@@ -208,14 +212,14 @@ func (f *form) gap(n int64) {
 	f.carry = nil
 }
 
-// end ends the form.
-func (f *form) end(whole bool) {
+// end finishes the form. complete is true if the whole body has arrived.
+func (f *form) end(complete bool) {
 	if f.stage == inPart {
-		f.data(f.carry)
+		f.writePartData(f.carry)
 	}
 	f.carry = nil
-	if f.stage != inEpilogue && whole {
-		f.g.tx.Anomaly("multipart_generic_error")
+	if f.stage != inEpilogue && complete {
+		f.body.tx.Anomaly("multipart_generic_error")
 	}
 	if f.file != nil {
 		f.file.Abort()

@@ -6,8 +6,8 @@ import (
 	"fengsui/capture/flow"
 )
 
-// headersEnd finds the end of a header block: the offset behind its blank line, or -1. from is where an earlier look
-// ended, so that bytes are looked at once.
+// headersEnd returns the offset after the blank line that ends a header block, or -1. from is where an earlier search
+// ended, so that bytes are scanned only once.
 func headersEnd(b []byte, from int) int {
 	if hasPrefix(b, "\r\n") {
 		return 2
@@ -31,7 +31,7 @@ func headersEnd(b []byte, from int) int {
 	}
 }
 
-// isSpace tells what surrounds names and values without belonging to them; NUL counts, as it does for servers.
+// isSpace reports whether c is white space around names and values. That includes NUL, as it does for servers.
 func isSpace(c byte) bool { return c == ' ' || c >= '\t' && c <= '\r' || c == 0 }
 
 // trim takes white space off both ends. The result is never nil, also when nothing is left.
@@ -49,7 +49,7 @@ func trim(b []byte) []byte {
 	return b
 }
 
-// parseHeaders reads a header block (with or without its blank line) into m. block is kept.
+// parseHeaders parses a header block, with or without its blank line, into the message of dir. block is retained.
 func (t *Transaction) parseHeaders(dir flow.Direction, block []byte, l *Limits) {
 	m := t.Side(dir)
 	m.RawHeaders = block
@@ -57,12 +57,13 @@ func (t *Transaction) parseHeaders(dir flow.Direction, block []byte, l *Limits) 
 	t.buildViews(dir, m)
 }
 
-// addTrailers reads the fields behind a chunked body. Rules see them among the headers.
+// addTrailers parses the fields after a chunked body. Rules see them among the headers.
 func (t *Transaction) addTrailers(dir flow.Direction, block []byte, l *Limits) {
 	t.SetTrailers(dir, t.readFields(dir, block, l))
 }
 
-// SetTrailers adds the fields behind a body to the headers of its message, once.
+// SetTrailers adds the fields that follow a body to the headers of its message. It does nothing if the message already
+// has trailers.
 func (t *Transaction) SetTrailers(dir flow.Direction, fields []Header) {
 	if m := t.Side(dir); len(fields) > 0 && m.Trailers == nil {
 		m.Trailers, t.Revised[dir] = fields, true
@@ -71,7 +72,7 @@ func (t *Transaction) SetTrailers(dir flow.Direction, fields []Header) {
 	}
 }
 
-// readFields splits a block into fields, unfolds and joins.
+// readFields splits a header block into fields, unfolds continuation lines, and joins repeated fields.
 func (t *Transaction) readFields(dir flow.Direction, block []byte, l *Limits) []Header {
 	side := sideName(dir)
 	list := make([]Header, 0, bytes.Count(block, []byte{'\n'}))
@@ -85,12 +86,13 @@ func (t *Transaction) readFields(dir flow.Direction, block []byte, l *Limits) []
 			}
 			continue
 		}
-		if total++; total > l.HeadersMax {
+		total++
+		if total > l.HeadersMax {
 			t.Anomaly(side + "_too_many_headers")
 			break
 		}
 		// obs-fold (RFC 9112 5.2): a line that begins with white space continues the one before.
-		own := false
+		cloned := false
 		for len(block) > 0 && (block[0] == ' ' || block[0] == '\t' || block[0] == 0) {
 			var more []byte
 			more, block = nextLine(block)
@@ -98,8 +100,9 @@ func (t *Transaction) readFields(dir flow.Direction, block []byte, l *Limits) []
 			if len(more) == 0 {
 				break
 			}
-			if !own {
-				line, own = bytes.Clone(line), true
+			if !cloned {
+				line = bytes.Clone(line)
+				cloned = true
 			}
 			line = append(append(line, ' '), more...)
 		}
@@ -109,10 +112,11 @@ func (t *Transaction) readFields(dir flow.Direction, block []byte, l *Limits) []
 			name, value = nil, line
 		}
 		value = trim(value)
-		if len(name) > 0 && isSpace(name[0]) { // it would continue a line that is not there
+		if len(name) > 0 && isSpace(name[0]) { // a continuation without a preceding line
 			t.Anomaly("invalid_" + side + "_field_folding")
 		}
-		if name = trim(name); dir == flow.ToServer && !isToken(name) {
+		name = trim(name)
+		if dir == flow.ToServer && !isToken(name) {
 			t.Anomaly("request_header_invalid")
 		}
 		list = t.addField(list, name, value, side)
@@ -120,7 +124,7 @@ func (t *Transaction) readFields(dir flow.Direction, block []byte, l *Limits) []
 	return list
 }
 
-// isToken tells whether a name has only the characters a field's name may have (RFC 9110 5.6.2).
+// isToken reports whether b has only characters that are valid in a field name (RFC 9110 5.6.2).
 func isToken(b []byte) bool {
 	for _, c := range b {
 		if c <= ' ' || c >= 0x7f || bytes.IndexByte([]byte(`()<>@,;:\"/[]?={}`), c) >= 0 {
@@ -130,7 +134,7 @@ func isToken(b []byte) bool {
 	return true
 }
 
-// sideName is the word anomalies have for a side.
+// sideName returns the word for a direction in anomaly names.
 func sideName(dir flow.Direction) string {
 	if dir == flow.ToClient {
 		return "response"
@@ -146,8 +150,8 @@ func (t *Transaction) addField(list []Header, name, value []byte, side string) [
 		}
 		t.Anomaly(side + "_header_repetition")
 		if equalFold(name, "content-length") {
-			have, _ := contentLength(list[i].Value)
-			if more, _ := contentLength(value); have < 0 || have != more {
+			firstLength, _ := contentLength(list[i].Value)
+			if laterLength, _ := contentLength(value); firstLength < 0 || firstLength != laterLength {
 				t.Anomaly("duplicate_content_length_field_in_" + side)
 			}
 			return list
@@ -161,7 +165,7 @@ func (t *Transaction) addField(list []Header, name, value []byte, side string) [
 	return append(list, Header{Name: name, Value: value})
 }
 
-// nextLine returns a line without its end and what follows it.
+// nextLine splits b into its first line, without the line end, and the rest.
 func nextLine(b []byte) (line, rest []byte) {
 	i := bytes.IndexByte(b, '\n')
 	if i < 0 {
@@ -170,12 +174,13 @@ func nextLine(b []byte) (line, rest []byte) {
 	return bytes.TrimRight(b[:i], "\r"), b[i+1:]
 }
 
-// buildViews makes the buffers rules look at.
+// buildViews builds the buffers that rules inspect.
 func (t *Transaction) buildViews(dir flow.Direction, m *Message) {
 	size := 2*len(m.RawHeaders) + len(m.Line) + 8*len(m.Headers) + 8
 	arena := make([]byte, 0, size)
 	at := 0
-	cut := func() []byte {
+	// takeView returns the bytes that were appended to arena since its last call.
+	takeView := func() []byte {
 		v := arena[at:len(arena):len(arena)]
 		at = len(arena)
 		return v
@@ -183,7 +188,7 @@ func (t *Transaction) buildViews(dir flow.Direction, m *Message) {
 	arena = append(arena, m.Line...)
 	arena = append(arena, "\r\n"...)
 	arena = append(arena, m.RawHeaders...)
-	m.Start = cut()
+	m.Start = takeView()
 	for i := range m.Headers {
 		h := &m.Headers[i]
 		if isCookie(dir, h.Name) {
@@ -195,7 +200,7 @@ func (t *Transaction) buildViews(dir flow.Direction, m *Message) {
 		arena = append(arena, h.Value...)
 		arena = append(arena, "\r\n"...)
 	}
-	m.NormHeaders = cut()
+	m.NormHeaders = takeView()
 	if len(m.Headers) == 0 {
 		return
 	}
@@ -205,7 +210,7 @@ func (t *Transaction) buildViews(dir flow.Direction, m *Message) {
 		arena = append(arena, "\r\n"...)
 	}
 	arena = append(arena, "\r\n"...)
-	m.HeaderNames = cut()
+	m.HeaderNames = takeView()
 }
 
 func isCookie(dir flow.Direction, name []byte) bool {
@@ -215,8 +220,8 @@ func isCookie(dir flow.Direction, name []byte) bool {
 	return equalFold(name, "set-cookie")
 }
 
-// framing reads Content-Length and Transfer-Encoding.
-func (t *Transaction) framing(dir flow.Direction, m *Message) {
+// parseFraming reads Content-Length and Transfer-Encoding.
+func (t *Transaction) parseFraming(dir flow.Direction, m *Message) {
 	side := sideName(dir)
 	m.ContentLength = -1
 	if te := m.Get("transfer-encoding"); te != nil {
@@ -238,16 +243,18 @@ func (t *Transaction) framing(dir flow.Direction, m *Message) {
 	}
 }
 
-// contentLength reads the first number of the field, as servers do; -1 when there is none.
+// contentLength returns the first number in the field, as servers do, or -1 if there is none. The second result reports
+// whether the field holds nothing but that number.
 func contentLength(b []byte) (int64, bool) {
 	i := 0
 	for i < len(b) && (b[i] < '0' || b[i] > '9') {
 		i++
 	}
-	clean := i == 0
+	startsWithDigit := i == 0
 	n, digits := int64(0), 0
 	for ; i < len(b) && b[i] >= '0' && b[i] <= '9'; i++ {
-		if digits++; digits > 18 {
+		digits++
+		if digits > 18 {
 			return -1, false
 		}
 		n = n*10 + int64(b[i]-'0')
@@ -255,5 +262,5 @@ func contentLength(b []byte) (int64, bool) {
 	if digits == 0 {
 		return -1, false
 	}
-	return n, clean && i == len(b)
+	return n, startsWithDigit && i == len(b)
 }

@@ -7,206 +7,212 @@ import (
 	"fengsui/capture/proto"
 )
 
-// stage is where one direction stands inside a message.
+// stage is the parser's state within a message, for one direction.
 type stage uint8
 
 const (
-	atStart    stage = iota // before a start line
-	atHeaders               // before the end of the header block
-	atLength                // in a body of known length
-	atClose                 // in a body that ends with the connection
-	atChunk                 // before a chunk-size line
-	atData                  // in a chunk
-	atDataEnd               // before the line end behind a chunk
-	atTrailer               // before the end of the trailer
-	atLost                  // behind a hole: looking for a start line
-	atProtocol              // behind a request line without protocol: what follows tells whether headers come
-	atAfter                 // behind the end of a message, in the same bytes: the next one, or more body than was announced
-	atLoose                 // in a body that came without a head, until something like a response comes
+	atStart        stage = iota // before a start line
+	atHeaders                   // before the end of the header block
+	atLength                    // in a body of known length
+	atClose                     // in a body that ends with the connection
+	atChunk                     // before a chunk-size line
+	atData                      // in a chunk
+	atDataEnd                   // before the line end that follows a chunk
+	atTrailer                   // before the end of the trailer
+	atLost                      // after a gap, searching for a start line
+	atProtocol                  // after a request line without a protocol; the next bytes decide whether headers follow
+	atTrailing                  // directly after a message: the next message, or more body than was declared
+	atHeadlessBody              // in a body without a header, until something resembling a response arrives
 )
 
-// half is one direction of the parser.
-type half struct {
-	stage   stage
-	tx      *Transaction
-	left    int64 // bytes left of the body or chunk
-	scanned int   // of the unconsumed bytes, how many were searched for the end of the line or block
-	body    body
-	cut     bool // the message ends before its end
-	glued   bool // the next bytes go on in a line that is no request
-	refused bool // the answer has come before the body, which may therefore not come
+// directionState is the parser's state for one direction.
+type directionState struct {
+	stage          stage
+	tx             *Transaction
+	left           int64 // bytes left of the body or chunk
+	scanned        int   // of the unconsumed bytes, how many were searched for the end of the line or block
+	body           body
+	truncated      bool // the message ended prematurely
+	midLine        bool // the next bytes continue a line that is not a request
+	expectRejected bool // the response came before the body, so the body may never arrive
 }
 
-// pending is a request that waits for its response.
-type pending struct {
-	tx     *Transaction // nil when it had to be let go
-	method string       // then all that is left of it: the response is read by it
+// pendingRequest is a request that awaits its response.
+type pendingRequest struct {
+	tx     *Transaction // nil if the transaction was evicted
+	method string       // kept after eviction, because it determines how the response is parsed
 }
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	limits  *Limits
-	kit     *kit
-	half    [2]half
-	waiting []pending // requests without a response yet, oldest first
-	hold    bool      // the last request asked for another protocol: what the client sends waits for the answer
-	asked   bool      // a request has been read
-	tunnel  bool      // the server accepted CONNECT or an upgrade
+	limits     *Limits
+	shared     *workerState
+	sides      [2]directionState
+	waiting    []pendingRequest // requests without a response yet, oldest first
+	holdClient bool             // the last request asked for a protocol switch, so client bytes wait for the response
+	sawRequest bool             // a request has been read
+	tunnel     bool             // the server accepted CONNECT or an upgrade
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New returns a maker of parsers with these limits. The parsers of one maker belong to one worker.
+// New returns a parser factory with these limits. All parsers from one factory belong to one worker.
 func New(l Limits) func(datagram bool) proto.Parser {
-	l.fill()
-	k := &kit{limits: l}
-	return func(bool) proto.Parser { return &Parser{limits: &k.limits, kit: k} }
+	l.setDefaults()
+	shared := &workerState{limits: l}
+	return func(bool) proto.Parser { return &Parser{limits: &shared.limits, shared: shared} }
 }
 
-// Frames are the names of the frames that the parser marks. Never written.
+// Frames lists the names of the frames that the parser marks. It must not be modified.
 var Frames = []string{"request", "response"}
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	done, h := 0, &p.half[dir]
-	for done < len(b) && !p.waits(dir, b[done:]) {
-		at, before := h.stage, h.tx
+	done, side := 0, &p.sides[dir]
+	for done < len(b) && !p.mustHold(dir, b[done:]) {
+		prevStage, prevTx := side.stage, side.tx
 		n, v := p.step(c, dir, b[done:])
-		if c.Frames != nil && h.tx != before {
-			h.mark(c.Frames, Frames[dir], b[done:], n)
+		if c.Frames != nil && side.tx != prevTx {
+			side.markFrame(c.Frames, Frames[dir], b[done:], n)
 		}
 		done += n
 		if v != proto.Continue {
 			return done, v
 		}
-		if n == 0 && h.stage == at {
+		if n == 0 && side.stage == prevStage {
 			break
 		}
 	}
-	if done == len(b) && (h.stage == atAfter || h.stage == atProtocol) { // HTTP/0.9: the request is its line
+	// The input ends with the message, so complete it. An HTTP/0.9 request consists of its line alone.
+	if done == len(b) && (side.stage == atTrailing || side.stage == atProtocol) {
 		c.Frames.Close(Frames[dir], b, done)
 		return done, p.complete(c, dir)
 	}
 	return done, proto.Continue
 }
 
-// mark notes that a message has begun or ended with the first n bytes of b.
-func (h *half) mark(frames *proto.Framer, name string, b []byte, n int) {
-	if h.tx == nil {
+// markFrame records that a message has begun or ended within the first n bytes of b.
+func (s *directionState) markFrame(frames *proto.Framer, name string, b []byte, n int) {
+	if s.tx == nil {
 		frames.Close(name, b, n)
 		return
 	}
-	frames.Close(name, b, 0) // one whose end was lost
+	frames.Close(name, b, 0) // close a frame whose end was lost
 	frames.Open(name, b, 0)
 }
 
-// waits tells whether bytes of the client wait for the answer to its wish for another protocol. Those that begin a request
-// do not: it goes on in HTTP, and where only this side is captured no answer would ever come.
-func (p *Parser) waits(dir flow.Direction, b []byte) bool {
-	if dir == flow.ToServer && p.hold {
-		p.hold = requestLike(b) != proto.Yes
-		return p.hold
+// mustHold reports whether client bytes must wait for the response to a requested protocol switch. Bytes that start a
+// request do not wait: the client is continuing in HTTP, and if only its side is captured no response would ever
+// arrive.
+func (p *Parser) mustHold(dir flow.Direction, b []byte) bool {
+	if dir == flow.ToServer && p.holdClient {
+		p.holdClient = requestLike(b) != proto.Yes
+		return p.holdClient
 	}
 	return false
 }
 
-// step reads as much as one stage takes: zero means that more bytes are needed. Only a change of stage may come without
-// consuming, and then the next stage consumes.
+// step consumes the bytes of the current stage and returns their number. Zero means that more input is needed, unless
+// the stage changed, in which case the next stage consumes.
 func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.half[dir]
-	switch h.stage {
+	side := &p.sides[dir]
+	switch side.stage {
 	case atStart, atLost:
 		return p.startLine(c, dir, b)
 	case atHeaders, atTrailer:
 		return p.headers(c, dir, b)
-	case atAfter, atLoose:
-		return p.behind(c, dir, b)
+	case atTrailing, atHeadlessBody:
+		return p.readTrailing(c, dir, b)
 	case atLength, atData:
-		if h.refused && p.withdrawn(b) {
+		if side.expectRejected && p.isBodySkipped(b) {
 			return 0, p.complete(c, dir)
 		}
-		n := int(min(int64(len(b)), h.left))
-		h.body.write(c, b[:n])
-		h.left -= int64(n)
-		h.tx.Touch(dir)
-		if h.left == 0 {
-			if h.stage == atData {
-				h.stage = atDataEnd
+		n := int(min(int64(len(b)), side.left))
+		side.body.write(c, b[:n])
+		side.left -= int64(n)
+		side.tx.Touch(dir)
+		if side.left == 0 {
+			if side.stage == atData {
+				side.stage = atDataEnd
 			} else {
-				h.stage = atAfter
+				side.stage = atTrailing
 			}
 		}
 		return n, proto.Continue
 	case atClose:
-		h.body.write(c, b)
-		h.tx.Touch(dir)
+		side.body.write(c, b)
+		side.tx.Touch(dir)
 		return len(b), proto.Continue
 	case atDataEnd:
 		return p.chunkEnd(dir, b)
 	case atProtocol:
-		return p.protocolMissing(c, b)
+		return p.handleMissingProtocol(c, b)
 	}
 	return p.chunkSize(c, dir, b)
 }
 
 // startLine reads a request or status line.
 func (p *Parser) startLine(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.half[dir]
-	if h.scanned == 0 {
+	side := &p.sides[dir]
+	if side.scanned == 0 {
 		if n := emptyLines(b); n > 0 {
 			return n, proto.Continue
 		}
 	}
-	i := bytes.IndexByte(b[min(h.scanned, len(b)):], '\n')
+	i := bytes.IndexByte(b[min(side.scanned, len(b)):], '\n')
 	if i < 0 {
-		h.scanned = len(b)
-		if len(b) <= p.limits.HeaderBytesMax && (h.stage == atLost || dir == flow.ToServer || answers(b)) {
+		side.scanned = len(b)
+		// Wait for the rest of the line, unless it is too long or is server data that cannot be a status line.
+		if len(b) <= p.limits.HeaderBytesMax && (side.stage == atLost || dir == flow.ToServer || startsResponse(b)) {
 			return 0, proto.Continue
 		}
-		if h.stage == atLost || dir == flow.ToClient {
-			h.scanned = 0
-			return len(b), p.noStart(c, dir, b)
+		if side.stage == atLost || dir == flow.ToClient {
+			side.scanned = 0
+			return len(b), p.handleNonResponse(c, dir, b)
 		}
 		p.begin(c, dir).Anomaly("request_field_too_long")
 		return 0, proto.Fail
 	}
-	n := h.scanned + i + 1
-	h.scanned = 0
+	n := side.scanned + i + 1
+	side.scanned = 0
 	line := bytes.TrimRight(b[:n-1], "\r")
-	if h.stage == atLost {
-		if dir == flow.ToServer && (h.glued || requestLike(line) == proto.No) || dir == flow.ToClient && responseLike(line) != proto.Yes {
-			h.glued = false
+	if side.stage == atLost {
+		// After a gap, skip lines until one looks like a start line.
+		if dir == flow.ToServer && (side.midLine || requestLike(line) == proto.No) ||
+			dir == flow.ToClient && responseLike(line) != proto.Yes {
+			side.midLine = false
 			return n, proto.Continue
 		}
 	}
 	if dir == flow.ToServer {
-		return n, p.request(c, bytes.Clone(line))
+		return n, p.parseRequestLine(c, bytes.Clone(line))
 	}
-	if !answers(line) {
-		if len(line) <= 2 || n < len(b) && b[n] == 'H' { // clients pass over one odd line in front
+	if !startsResponse(line) {
+		if len(line) <= 2 || n < len(b) && b[n] == 'H' { // clients skip one stray line before the response
 			return n, proto.Continue
 		}
-		return len(b), p.noStart(c, dir, b)
+		return len(b), p.handleNonResponse(c, dir, b)
 	}
-	return n, p.response(c, bytes.Clone(line))
+	return n, p.parseStatusLine(c, bytes.Clone(line))
 }
 
-// protocolMissing looks at what follows a request line that names no protocol: another request, or headers.
-func (p *Parser) protocolMissing(c *proto.Context, b []byte) (int, proto.Verdict) {
-	h := &p.half[flow.ToServer]
+// handleMissingProtocol inspects the bytes after a request line without a protocol, which are either another request or
+// headers.
+func (p *Parser) handleMissingProtocol(c *proto.Context, b []byte) (int, proto.Verdict) {
+	side := &p.sides[flow.ToServer]
 	if n := emptyLines(b); n > 0 {
 		p.complete(c, flow.ToServer)
 		return n, proto.Continue
 	}
-	h.tx.Anomaly("request_line_missing_protocol")
-	h.stage = atHeaders
+	side.tx.Anomaly("request_line_missing_protocol")
+	side.stage = atHeaders
 	return p.headers(c, flow.ToServer, b)
 }
 
-// noStart handles bytes of the server that begin no response: the body of an HTTP/0.9 response, or noise.
-func (p *Parser) noStart(c *proto.Context, dir flow.Direction, b []byte) proto.Verdict {
-	h := &p.half[dir]
-	if h.stage == atLost || dir == flow.ToServer {
+// handleNonResponse handles server bytes that do not start a response: the body of an HTTP/0.9 response, or noise.
+func (p *Parser) handleNonResponse(c *proto.Context, dir flow.Direction, b []byte) proto.Verdict {
+	side := &p.sides[dir]
+	if side.stage == atLost || dir == flow.ToServer {
 		return proto.Continue
 	}
 	t := p.begin(c, dir)
@@ -215,11 +221,11 @@ func (p *Parser) noStart(c *proto.Context, dir flow.Direction, b []byte) proto.V
 		t.Anomaly("response_invalid_protocol")
 	}
 	t.advance(dir, InBody)
-	h.body.start(t, dir, p.kit)
-	h.body.write(c, b)
-	h.stage = atLoose
+	side.body.start(t, dir, p.shared)
+	side.body.write(c, b)
+	side.stage = atHeadlessBody
 	if t.RequestSeen && t.Request.Protocol == nil {
-		h.stage = atClose
+		side.stage = atClose
 	}
 	return proto.Continue
 }
@@ -242,33 +248,37 @@ func emptyLines(b []byte) int {
 
 // begin starts the message of a direction: a new transaction for a request, the oldest waiting one for a response.
 func (p *Parser) begin(c *proto.Context, dir flow.Direction) *Transaction {
-	h := &p.half[dir]
+	side := &p.sides[dir]
 	if dir == flow.ToClient && len(p.waiting) > 0 {
 		w := &p.waiting[0]
 		if w.tx == nil {
+			// The request's transaction was evicted, so create a new one from its method.
 			w.tx = &Transaction{RequestSeen: true, progress: [2]int{Done, NotStarted}}
-			w.tx.Request.Method, w.tx.Request.ContentLength = []byte(w.method), -1
+			w.tx.Request.Method = []byte(w.method)
+			w.tx.Request.ContentLength = -1
 			c.Begin(w.tx)
 		}
-		h.tx = w.tx
-		h.tx.ResponseSeen = true
-		return h.tx
+		side.tx = w.tx
+		side.tx.ResponseSeen = true
+		return side.tx
 	}
 	t := &Transaction{}
-	t.Request.ContentLength, t.Response.ContentLength = -1, -1
+	t.Request.ContentLength = -1
+	t.Response.ContentLength = -1
 	c.Begin(t)
-	h.tx = t
+	side.tx = t
 	if dir == flow.ToServer {
-		t.RequestSeen, p.asked = true, true
+		t.RequestSeen = true
+		p.sawRequest = true
 		if len(p.waiting) >= waitingMax {
 			p.waiting = append(p.waiting[:0], p.waiting[1:]...)
 		}
-		p.waiting = append(p.waiting, pending{tx: t})
+		p.waiting = append(p.waiting, pendingRequest{tx: t})
 		return t
 	}
 	t.ResponseSeen = true
 	t.Anomaly("unable_to_match_response_to_request")
-	p.waiting = append(p.waiting, pending{tx: t}) // complete takes it out
+	p.waiting = append(p.waiting, pendingRequest{tx: t}) // complete removes it
 	t.progress[flow.ToServer] = Done
 	t.Touch(flow.ToServer)
 	return t
@@ -276,24 +286,24 @@ func (p *Parser) begin(c *proto.Context, dir flow.Direction) *Transaction {
 
 // headers reads a header block or a trailer once it is whole.
 func (p *Parser) headers(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.half[dir]
-	n := headersEnd(b, h.scanned)
+	side := &p.sides[dir]
+	n := headersEnd(b, side.scanned)
 	if n < 0 {
-		h.scanned = len(b)
+		side.scanned = len(b)
 		if len(b) <= p.limits.HeaderBytesMax {
 			return 0, proto.Continue
 		}
-		h.tx.Anomaly(sideName(dir) + "_field_too_long")
-		h.tx.Touch(dir)
+		side.tx.Anomaly(sideName(dir) + "_field_too_long")
+		side.tx.Touch(dir)
 		return 0, proto.Fail
 	}
-	h.scanned = 0
-	if h.stage == atTrailer {
-		h.tx.addTrailers(dir, bytes.Clone(b[:n]), p.limits)
-		h.stage = atAfter
+	side.scanned = 0
+	if side.stage == atTrailer {
+		side.tx.addTrailers(dir, bytes.Clone(b[:n]), p.limits)
+		side.stage = atTrailing
 		return n, proto.Continue
 	}
-	h.tx.parseHeaders(dir, bytes.Clone(b[:n]), p.limits)
+	side.tx.parseHeaders(dir, bytes.Clone(b[:n]), p.limits)
 	if dir == flow.ToServer {
 		return n, p.requestHeaders(c)
 	}
@@ -302,27 +312,31 @@ func (p *Parser) headers(c *proto.Context, dir flow.Direction, b []byte) (int, p
 
 // complete ends the current message of a direction.
 func (p *Parser) complete(c *proto.Context, dir flow.Direction) proto.Verdict {
-	h := &p.half[dir]
-	t := h.tx
-	h.body.finish(c, !h.cut)
-	if dir == flow.ToServer && !h.cut {
-		for _, name := range t.hostNotes {
+	side := &p.sides[dir]
+	t := side.tx
+	side.body.finish(c, !side.truncated)
+	// Host anomalies are raised only for a complete request.
+	if dir == flow.ToServer && !side.truncated {
+		for _, name := range t.hostAnomalies {
 			t.Anomaly(name)
 		}
 	}
-	h.cut, h.refused = false, false
-	h.stage, h.tx, h.scanned = atStart, nil, 0
-	if h.glued {
-		h.stage = atLost
+	side.truncated = false
+	side.expectRejected = false
+	side.stage = atStart
+	side.tx = nil
+	side.scanned = 0
+	if side.midLine {
+		side.stage = atLost
 	}
 	t.Side(dir).Body.Done = true
 	t.advance(dir, Done)
 	c.Flush[dir] = true
 	if dir == flow.ToServer {
-		p.hold = t.asksSwitch()
+		p.holdClient = t.requestsSwitch()
 		return proto.Continue
 	}
-	p.hold = false
+	p.holdClient = false
 	for i, w := range p.waiting {
 		if w.tx == t {
 			p.waiting = append(p.waiting[:i], p.waiting[i+1:]...)
@@ -330,21 +344,22 @@ func (p *Parser) complete(c *proto.Context, dir flow.Direction) proto.Verdict {
 		}
 	}
 	if p.tunnel {
-		t.announce(c)
+		t.setNextProtocol(c)
 		return proto.Restart
 	}
 	return proto.Continue
 }
 
-// Forget implements proto.Forgetter: of a request that waits for its answer only the method stays, which the answer is read by.
+// Forget implements proto.Forgetter. For a request that awaits its response only the method is kept, which is needed to
+// parse the response.
 func (p *Parser) Forget(tx proto.Transaction) bool {
 	t, ok := tx.(*Transaction)
-	if !ok || t == p.half[flow.ToServer].tx || t == p.half[flow.ToClient].tx {
+	if !ok || t == p.sides[flow.ToServer].tx || t == p.sides[flow.ToClient].tx {
 		return false
 	}
 	for i, w := range p.waiting {
 		if w.tx == t {
-			p.waiting[i] = pending{method: methodName(t.Request.Method)}
+			p.waiting[i] = pendingRequest{method: methodName(t.Request.Method)}
 		}
 	}
 	return true
@@ -360,7 +375,7 @@ func methodName(b []byte) string {
 	return "GET"
 }
 
-// advance moves a side forward and tells inspectors.
+// advance raises the progress of a direction and marks it for inspection.
 func (t *Transaction) advance(dir flow.Direction, to int) {
 	if t.progress[dir] < to {
 		t.progress[dir] = to
@@ -370,59 +385,60 @@ func (t *Transaction) advance(dir flow.Direction, to int) {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
-	h := &p.half[dir]
-	if h.tx == nil {
-		h.stage, h.scanned = atLost, 0
+	side := &p.sides[dir]
+	if side.tx == nil {
+		side.stage = atLost
+		side.scanned = 0
 		return proto.Continue
 	}
-	m := h.tx.Side(dir)
+	m := side.tx.Side(dir)
 	m.Gap = true
 	switch {
-	case h.stage == atClose:
-		h.body.gap(n)
-	case h.stage == atLength && n < h.left, h.stage == atData && n < h.left:
-		h.left -= n
-		h.body.gap(n)
-	case h.stage == atLength && n == h.left:
-		h.body.gap(n)
+	case side.stage == atClose:
+		side.body.gap(n)
+	case side.stage == atLength && n < side.left, side.stage == atData && n < side.left:
+		side.left -= n
+		side.body.gap(n)
+	case side.stage == atLength && n == side.left:
+		side.body.gap(n)
 		return p.complete(c, dir)
 	default:
 		p.abandon(c, dir, rest)
-		h.stage = atLost
+		side.stage = atLost
 	}
 	return proto.Continue
 }
 
-// abandon ends a message that will not be completed, with what there is of it.
+// abandon ends a message that will not be completed, keeping the part received so far.
 func (p *Parser) abandon(c *proto.Context, dir flow.Direction, rest []byte) {
-	h := &p.half[dir]
-	t := h.tx
+	side := &p.sides[dir]
+	t := side.tx
 	if t == nil {
 		return
 	}
-	if h.stage == atHeaders && len(rest) > 0 {
+	if side.stage == atHeaders && len(rest) > 0 {
 		t.parseHeaders(dir, bytes.Clone(rest), p.limits)
-		t.hosts(dir, c.Flow.Server.Port())
+		t.resolveHost(dir, c.Flow.Server.Port())
 	}
-	if h.stage == atChunk && len(rest) > 0 {
-		h.body.write(c, rest) // a size that never ended: the body is not in chunks
+	if side.stage == atChunk && len(rest) > 0 {
+		side.body.write(c, rest) // an unterminated size line: the body is not really chunked
 	}
-	h.cut = h.stage != atClose && h.stage != atLoose
-	t.Side(dir).Body.Truncated = t.Side(dir).Body.Truncated || h.cut && h.stage != atHeaders
+	side.truncated = side.stage != atClose && side.stage != atHeadlessBody
+	t.Side(dir).Body.Truncated = t.Side(dir).Body.Truncated || side.truncated && side.stage != atHeaders
 	p.complete(c, dir)
 }
 
 // End implements proto.Parser.
 func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
-	h := &p.half[dir]
+	side := &p.sides[dir]
 	switch {
-	case h.tx != nil:
+	case side.tx != nil:
 		p.abandon(c, dir, rest)
-	case h.stage == atStart && len(rest) > 0:
+	case side.stage == atStart && len(rest) > 0:
 		p.lastLine(c, dir, rest)
 	}
 	if dir == flow.ToClient {
-		// Nothing will answer what still waits.
+		// The pending requests will never get a response.
 		for _, w := range p.waiting {
 			if t := w.tx; t != nil && t.progress[flow.ToClient] == NotStarted {
 				t.advance(flow.ToClient, Done)
@@ -436,18 +452,19 @@ func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 func (p *Parser) lastLine(c *proto.Context, dir flow.Direction, rest []byte) {
 	line := bytes.Clone(bytes.TrimRight(rest, "\r"))
 	if dir == flow.ToServer {
-		if p.asked && requestLike(line) == proto.No { // but what is all that the client sent is what the server answered
+		// Ignore leftover bytes that do not look like a request, unless they are all that the client sent.
+		if p.sawRequest && requestLike(line) == proto.No {
 			return
 		}
-		p.request(c, line)
-		if t := p.half[dir].tx; t != nil {
+		p.parseRequestLine(c, line)
+		if t := p.sides[dir].tx; t != nil {
 			t.Anomaly("request_line_incomplete")
 		}
 	} else {
-		if !answers(line) {
-			p.noStart(c, dir, rest)
+		if !startsResponse(line) {
+			p.handleNonResponse(c, dir, rest)
 		} else {
-			p.response(c, line)
+			p.parseStatusLine(c, line)
 		}
 	}
 	p.abandon(c, dir, nil)

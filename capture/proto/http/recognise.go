@@ -8,17 +8,21 @@ import (
 	"fengsui/capture/proto"
 )
 
-// methods that a stream may begin with: HTTP, WebDAV and its versioning (RFC 9110, 4918, 3253, 5789). Never written.
+// methods lists the methods that a stream may begin with: HTTP, WebDAV and its versioning (RFC 9110, 4918, 3253, 5789).
+// It is read-only.
 var methods = []string{
-	"GET", "POST", "HEAD", "PUT", "OPTIONS", "CONNECT", "DELETE", "TRACE", "PATCH", "PROPFIND", "PROPPATCH", "MKCOL", "COPY",
+	"GET", "POST", "HEAD", "PUT", "OPTIONS", "CONNECT",
+	"DELETE", "TRACE", "PATCH", "PROPFIND", "PROPPATCH", "MKCOL", "COPY",
 	"MOVE", "LOCK", "UNLOCK", "REPORT", "SEARCH", "CHECKOUT", "CHECKIN", "UNCHECKOUT", "UPDATE", "LABEL", "MKWORKSPACE",
-	"MKACTIVITY", "MERGE", "INVALID", "VERSION-CONTROL", "BASELINE-CONTROL", "BIND", "SUBSCRIBE", "UNSUBSCRIBE", "NOTIFY",
-	"M-SEARCH", "BDELETE", "BPROPPATCH", "BCOPY", "BMOVE", "BPROPFIND", "POLL", "RPC_CONNECT", "RPC_IN_DATA", "RPC_OUT_DATA",
+	"MKACTIVITY", "MERGE", "INVALID", "VERSION-CONTROL",
+	"BASELINE-CONTROL", "BIND", "SUBSCRIBE", "UNSUBSCRIBE", "NOTIFY",
+	"M-SEARCH", "BDELETE", "BPROPPATCH", "BCOPY", "BMOVE",
+	"BPROPFIND", "POLL", "RPC_CONNECT", "RPC_IN_DATA", "RPC_OUT_DATA",
 	"BITS_POST", "CCM_POST", "SMS_POST",
 }
 
-// shared are the methods that other text protocols have as well: SIP, RTSP. Never written.
-var shared = []string{"OPTIONS", "SUBSCRIBE", "NOTIFY", "UPDATE", "INVALID"}
+// sharedMethods lists the methods that SIP or RTSP have as well. It is read-only.
+var sharedMethods = []string{"OPTIONS", "SUBSCRIBE", "NOTIFY", "UPDATE", "INVALID"}
 
 // Recognise is the proto.Recogniser of HTTP/1.
 func Recognise(p *proto.Probe) proto.Match {
@@ -42,6 +46,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	return m
 }
 
+// responseLike returns Yes if b begins like an HTTP/0 or HTTP/1 status line, and Maybe if it is too short to decide.
 func responseLike(b []byte) proto.Match {
 	const start = "HTTP/"
 	if len(b) <= len(start) {
@@ -56,6 +61,7 @@ func responseLike(b []byte) proto.Match {
 	return proto.Yes
 }
 
+// requestLike returns Yes if b begins with a known method and white space, and Maybe if it is too short to decide.
 func requestLike(b []byte) proto.Match {
 	if bytes.HasPrefix(b, []byte("PRI * HTTP/2")) {
 		return proto.No
@@ -68,20 +74,20 @@ func requestLike(b []byte) proto.Match {
 			continue
 		}
 		if string(b[:len(m)]) == m && (b[len(m)] == ' ' || b[len(m)] == '\t') {
-			if !slices.Contains(shared, m) {
+			if !slices.Contains(sharedMethods, m) {
 				return proto.Yes
 			}
-			return plausibleLine(b[len(m):])
+			return matchHTTPRequestLine(b[len(m):])
 		}
 	}
 	return proto.No
 }
 
-// plausibleLine tells requests from other text protocols that share a word with HTTP (SIP's OPTIONS, RTSP, FTP-like
-// dialects): what follows the URI, where it is there, must be HTTP.
-func plausibleLine(b []byte) proto.Match {
-	line, _, whole := bytes.Cut(b, []byte{'\n'})
-	if !whole {
+// matchHTTPRequestLine distinguishes HTTP requests from other text protocols that share a method name, such as SIP's
+// OPTIONS or RTSP. It rejects a line that ends with the name of such a protocol.
+func matchHTTPRequestLine(b []byte) proto.Match {
+	line, _, complete := bytes.Cut(b, []byte{'\n'})
+	if !complete {
 		if len(b) > 64 {
 			return proto.Yes
 		}

@@ -7,10 +7,10 @@ import (
 	"fengsui/capture/proto"
 )
 
-// request reads a request line: method, target, protocol, separated by white space as loosely as servers read it. line
-// is kept.
-func (p *Parser) request(c *proto.Context, line []byte) proto.Verdict {
-	h := &p.half[flow.ToServer]
+// parseRequestLine parses a request line: method, target and protocol, separated by white space as leniently as servers
+// accept. line is retained.
+func (p *Parser) parseRequestLine(c *proto.Context, line []byte) proto.Verdict {
+	side := &p.sides[flow.ToServer]
 	t := p.begin(c, flow.ToServer)
 	r := &t.Request
 	r.Line = line
@@ -30,29 +30,32 @@ func (p *Parser) request(c *proto.Context, line []byte) proto.Verdict {
 		}
 		t.splitTarget(rest)
 	}
-	t.normalise()
-	bare := r.Protocol == nil
-	if !bare && !validProtocol(r.Protocol) {
+	t.normaliseTarget()
+	noProtocol := r.Protocol == nil
+	if !noProtocol && !validProtocol(r.Protocol) {
 		t.Anomaly("request_invalid_protocol")
 	}
 	t.advance(flow.ToServer, InHeaders)
-	if bare && bytes.Equal(r.Method, []byte("GET")) {
-		h.stage = atProtocol
+	// A GET without a protocol may be HTTP/0.9, which has no headers.
+	if noProtocol && bytes.Equal(r.Method, []byte("GET")) {
+		side.stage = atProtocol
 		return proto.Continue
 	}
-	if bare {
+	if noProtocol {
 		t.Anomaly("request_line_missing_protocol")
 	}
-	h.stage = atHeaders
+	side.stage = atHeaders
 	return proto.Continue
 }
 
-// splitTarget reads "target protocol". The target ends at the first space; white space inside it is the client's fault.
+// splitTarget parses "target protocol". The target ends at the first space, except that spaces before a final protocol
+// word belong to the target.
 func (t *Transaction) splitTarget(rest []byte) {
 	r := &t.Request
 	i := bytes.IndexByte(rest, ' ')
 	if i < 0 {
-		if i = bytes.IndexAny(rest, "\t\v\f\r"); i >= 0 {
+		i = bytes.IndexAny(rest, "\t\v\f\r")
+		if i >= 0 {
 			t.Anomaly("uri_delim_non_compliant")
 		}
 	}
@@ -72,11 +75,12 @@ func (t *Transaction) splitTarget(rest []byte) {
 }
 
 func validProtocol(b []byte) bool {
-	return len(b) == 8 && hasPrefix(b, "HTTP/") && b[5] >= '0' && b[5] <= '9' && b[6] == '.' && b[7] >= '0' && b[7] <= '9'
+	return len(b) == 8 && hasPrefix(b, "HTTP/") && b[5] >= '0' && b[5] <= '9' && b[6] == '.' && b[7] >= '0' &&
+		b[7] <= '9'
 }
 
-// normalise makes the normalised URI and the host the target names.
-func (t *Transaction) normalise() {
+// normaliseTarget sets the normalised URI, and the host if the target names one.
+func (t *Transaction) normaliseTarget() {
 	r := &t.Request
 	connect := bytes.Equal(r.Method, []byte("CONNECT"))
 	authority, path, query, fragment := splitURI(r.RawURI, connect)
@@ -90,15 +94,16 @@ func (t *Transaction) normalise() {
 		if !valid {
 			t.Anomaly("request_uri_host_invalid")
 		}
-		if badPort(authority, port) {
+		if hasInvalidPort(authority, port) {
 			t.Anomaly("invalid_authority_port")
 		}
-		r.HostRaw, r.Host = authority, host
+		r.HostRaw = authority
+		r.Host = host
 	}
 }
 
-// hosts takes the host from the Host header unless the target named one.
-func (t *Transaction) hosts(dir flow.Direction, serverPort uint16) {
+// resolveHost takes the host from the Host header unless the target named one.
+func (t *Transaction) resolveHost(dir flow.Direction, serverPort uint16) {
 	if dir == flow.ToClient {
 		return
 	}
@@ -106,30 +111,31 @@ func (t *Transaction) hosts(dir flow.Direction, serverPort uint16) {
 	v := r.Get("host")
 	if v == nil {
 		if hasPrefix(r.Protocol, "HTTP/1.1") && r.Host == nil {
-			t.hostNote("missing_host_header")
+			t.deferHostAnomaly("missing_host_header")
 		}
 		return
 	}
 	host, port, valid := hostName(v)
 	if !valid {
-		t.hostNote("request_header_host_invalid")
+		t.deferHostAnomaly("request_header_host_invalid")
 	}
 	if port >= 0 && serverPort != 0 && port != int(serverPort) {
-		t.hostNote("request_server_port_tcp_port_mismatch")
+		t.deferHostAnomaly("request_server_port_tcp_port_mismatch")
 	}
 	if r.Host == nil {
-		r.Host, r.HostRaw = host, v
+		r.Host = host
+		r.HostRaw = v
 	} else if !bytes.Equal(r.Host, host) {
-		t.hostNote("host_header_ambiguous")
+		t.deferHostAnomaly("host_header_ambiguous")
 	}
 }
 
-// hostNote keeps an oddity of the host until the request is whole: a request that is cut is not blamed for it, as Suricata
-// does not.
-func (t *Transaction) hostNote(name string) { t.hostNotes = append(t.hostNotes, name) }
+// deferHostAnomaly holds a host anomaly until the request is complete. As in Suricata, it is not raised for a truncated
+// request.
+func (t *Transaction) deferHostAnomaly(name string) { t.hostAnomalies = append(t.hostAnomalies, name) }
 
-// authorization notes schemes that servers do not know.
-func (t *Transaction) authorization(v []byte) {
+// checkAuthScheme records an anomaly for an unknown authorization scheme.
+func (t *Transaction) checkAuthScheme(v []byte) {
 	scheme, _, _ := bytes.Cut(v, []byte{' '})
 	switch {
 	case v == nil, equalFold(scheme, "basic"), equalFold(scheme, "digest"), equalFold(scheme, "bearer"):
@@ -139,35 +145,37 @@ func (t *Transaction) authorization(v []byte) {
 	}
 }
 
-// requestHeaders decides what follows a request's header block.
+// requestHeaders chooses the stage that follows a request's header block.
 func (p *Parser) requestHeaders(c *proto.Context) proto.Verdict {
-	h := &p.half[flow.ToServer]
-	t := h.tx
+	side := &p.sides[flow.ToServer]
+	t := side.tx
 	r := &t.Request
-	t.hosts(flow.ToServer, c.Flow.Server.Port())
-	t.framing(flow.ToServer, &r.Message)
-	t.authorization(r.Get("authorization"))
+	t.resolveHost(flow.ToServer, c.Flow.Server.Port())
+	t.parseFraming(flow.ToServer, &r.Message)
+	t.checkAuthScheme(r.Get("authorization"))
 	t.advance(flow.ToServer, InBody)
 	switch {
 	case r.Chunked:
-		h.stage = atChunk
+		side.stage = atChunk
 	case r.ContentLength > 0:
-		h.stage, h.left = atLength, r.ContentLength
+		side.stage = atLength
+		side.left = r.ContentLength
 	default:
+		// The body of a PUT without a length, in a protocol other than HTTP/1.x, lasts until the connection closes.
 		if bytes.Equal(r.Method, []byte("PUT")) && r.ContentLength < 0 && !hasPrefix(r.Protocol, "HTTP/1") {
-			h.stage = atClose
+			side.stage = atClose
 			break
 		}
-		if t.asksSwitch() {
+		if t.requestsSwitch() {
 			return p.complete(c, flow.ToServer)
 		}
-		h.stage = atAfter
+		side.stage = atTrailing
 		return proto.Continue
 	}
-	p.startBody(t, h, flow.ToServer)
+	p.startBody(t, side, flow.ToServer)
 	return proto.Continue
 }
 
-func (p *Parser) startBody(t *Transaction, h *half, dir flow.Direction) {
-	h.body.start(t, dir, p.kit)
+func (p *Parser) startBody(t *Transaction, side *directionState, dir flow.Direction) {
+	side.body.start(t, dir, p.shared)
 }

@@ -7,12 +7,12 @@ import (
 	"fengsui/capture/proto"
 )
 
-// response reads a status line. line is kept.
-func (p *Parser) response(c *proto.Context, line []byte) proto.Verdict {
-	h := &p.half[flow.ToClient]
+// parseStatusLine parses a status line. line is retained.
+func (p *Parser) parseStatusLine(c *proto.Context, line []byte) proto.Verdict {
+	h := &p.sides[flow.ToClient]
 	t := p.begin(c, flow.ToClient)
 	r := &t.Response
-	*r = Response{Message: Message{Line: line, ContentLength: -1}} // what 100 Continue left is replaced
+	*r = Response{Message: Message{Line: line, ContentLength: -1}} // replaces any earlier 100 Continue
 	for len(line) > 0 && isSpace(line[0]) {
 		line = line[1:]
 	}
@@ -23,7 +23,8 @@ func (p *Parser) response(c *proto.Context, line []byte) proto.Verdict {
 		r.Protocol = line[:i]
 		rest := bytes.TrimLeft(line[i:], " \t")
 		if j := bytes.IndexAny(rest, " \t"); j >= 0 {
-			r.StatCode, r.StatMsg = rest[:j], bytes.TrimSpace(rest[j:])
+			r.StatCode = rest[:j]
+			r.StatMsg = bytes.TrimSpace(rest[j:])
 		} else {
 			r.StatCode = rest
 		}
@@ -31,7 +32,7 @@ func (p *Parser) response(c *proto.Context, line []byte) proto.Verdict {
 	if !validProtocol(r.Protocol) {
 		t.Anomaly("response_invalid_protocol")
 	}
-	if n, ok := decimal(r.StatCode); ok && n >= 100 && n <= 999 {
+	if n, ok := parseUint16(r.StatCode); ok && n >= 100 && n <= 999 {
 		r.Status = n
 	} else {
 		t.Anomaly("response_invalid_status")
@@ -41,16 +42,17 @@ func (p *Parser) response(c *proto.Context, line []byte) proto.Verdict {
 	return proto.Continue
 }
 
-// responseHeaders decides what follows a response's header block (RFC 9112 6.3).
+// responseHeaders chooses the stage that follows a response's header block (RFC 9112 6.3).
 func (p *Parser) responseHeaders(c *proto.Context) proto.Verdict {
-	h := &p.half[flow.ToClient]
+	h := &p.sides[flow.ToClient]
 	t := h.tx
 	r := &t.Response
-	t.framing(flow.ToClient, &r.Message)
+	t.parseFraming(flow.ToClient, &r.Message)
 	method := t.Request.Method
 	switch {
 	case r.Status/100 == 1 && (r.Chunked || r.ContentLength > 0):
-		// Neither interim nor a switch: it has a body.
+		// A 1xx response that declares a body is neither interim nor a protocol switch. It is parsed below like any
+		// other.
 	case r.Status/100 == 1 && r.Status != 101 && t.RequestSeen:
 		// Interim (RFC 9110 15.2): the final response comes under the same request.
 		t.advance(flow.ToClient, InHeaders)
@@ -58,7 +60,8 @@ func (p *Parser) responseHeaders(c *proto.Context) proto.Verdict {
 			t.Anomaly("100_continue_already_seen")
 		}
 		t.continued = true
-		h.stage, h.tx = atStart, nil
+		h.stage = atStart
+		h.tx = nil
 		return proto.Continue
 	case r.Status == 101:
 		p.tunnel = t.RequestSeen && len(p.waiting) > 0
@@ -70,10 +73,10 @@ func (p *Parser) responseHeaders(c *proto.Context) proto.Verdict {
 		return p.complete(c, flow.ToClient)
 	case r.Status/100 == 1, r.Status == 204, r.Status == 304, bytes.Equal(method, []byte("HEAD")):
 		t.advance(flow.ToClient, InBody)
-		h.stage = atAfter // whatever the length says; a body that comes all the same is read
+		h.stage = atTrailing // ignore the declared length, but parse a body if one arrives anyway
 		return proto.Continue
 	}
-	p.refuse(t)
+	p.recordExpectRejection(t)
 	if r.Chunked && hasPrefix(r.Protocol, "HTTP/1.0") {
 		t.Anomaly("response_chunked_old_proto")
 	}
@@ -86,9 +89,10 @@ func (p *Parser) responseHeaders(c *proto.Context) proto.Verdict {
 	case r.Chunked:
 		h.stage = atChunk
 	case r.ContentLength > 0:
-		h.stage, h.left = atLength, r.ContentLength
+		h.stage = atLength
+		h.left = r.ContentLength
 	case r.ContentLength == 0:
-		h.stage = atAfter
+		h.stage = atTrailing
 	default:
 		h.stage = atClose
 	}

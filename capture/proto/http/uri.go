@@ -13,7 +13,7 @@ func splitURI(raw []byte, connect bool) (authority, path, query, fragment []byte
 		return raw, nil, nil, nil
 	}
 	if len(rest) > 0 && rest[0] != '/' {
-		// What stands before a colon is the scheme, whatever it looks like: servers that take such a target take the rest for the path.
+		// Any text before a colon is the scheme, because servers that accept such a target treat the rest as the path.
 		if i := bytes.IndexByte(rest, ':'); i >= 0 {
 			rest = rest[i+1:]
 			if len(rest) > 2 && rest[0] == '/' && rest[1] == '/' {
@@ -22,7 +22,8 @@ func splitURI(raw []byte, connect bool) (authority, path, query, fragment []byte
 				if end < 0 {
 					end = len(rest)
 				}
-				authority, rest = rest[:end], rest[end:]
+				authority = rest[:end]
+				rest = rest[end:]
 			}
 		}
 	}
@@ -39,9 +40,9 @@ func splitURI(raw []byte, connect bool) (authority, path, query, fragment []byte
 }
 
 // normalURI appends the normalised URI: path decoded and cleaned, query decoded, fragment.
-func normalURI(dst, path, query, fragment []byte, note func(string)) []byte {
+func normalURI(dst, path, query, fragment []byte, anomaly func(string)) []byte {
 	at := len(dst)
-	dst = decodePath(dst, path, note)
+	dst = decodePath(dst, path, anomaly)
 	dst = dst[:at+cleanPath(dst[at:])]
 	if query != nil {
 		dst = append(dst, '?')
@@ -54,13 +55,13 @@ func normalURI(dst, path, query, fragment []byte, note func(string)) []byte {
 	return dst
 }
 
-// decodePath appends the path with escapes undone once and separators made plain.
-func decodePath(dst, b []byte, note func(string)) []byte {
+// decodePath appends the path, percent-decoded once and with its separators normalised.
+func decodePath(dst, b []byte, anomaly func(string)) []byte {
 	at := len(dst)
 	put := func(c byte) {
 		dst = append(dst, c)
 	}
-	doubled := false
+	doubleEncoded := false
 	for i := 0; i < len(b); i++ {
 		if b[i] != '%' {
 			put(b[i])
@@ -71,7 +72,7 @@ func decodePath(dst, b []byte, note func(string)) []byte {
 			i += 2
 			if c == '%' {
 				if _, again := hexByte(b, i+1); again {
-					doubled = true
+					doubleEncoded = true
 				}
 			}
 			continue
@@ -88,18 +89,19 @@ func decodePath(dst, b []byte, note func(string)) []byte {
 		}
 		put('%')
 	}
-	if doubled {
-		note("double_encoded_uri")
+	if doubleEncoded {
+		anomaly("double_encoded_uri")
 	}
-	return dst[:at+plainUTF8(dst[at:])]
+	return dst[:at+foldPathChars(dst[at:])]
 }
 
-// plainUTF8 makes one byte of each character that has one, as servers on Windows do, turns backslashes into slashes and joins repeated slashes, in place.
-// Other characters stay as they are, so that rules can name them. It returns the new length.
-func plainUTF8(b []byte) int {
+// foldPathChars works in place and returns the new length. It replaces each character that has a best-fit byte with
+// that byte, as Windows servers do, turns backslashes into slashes, and collapses repeated slashes. Other characters
+// are unchanged, so that rules can match them.
+func foldPathChars(b []byte) int {
 	n := 0
 	for i := 0; i < len(b); {
-		r, size := looseRune(b[i:])
+		r, size := decodeRuneLenient(b[i:])
 		c, ok := bestFit(r)
 		if !ok {
 			n += copy(b[n:], b[i:i+size])
@@ -119,7 +121,7 @@ func plainUTF8(b []byte) int {
 	return n
 }
 
-// decodePercent appends b with escapes undone once; what is no escape stays.
+// decodePercent appends b, percent-decoded once. Invalid escapes are kept.
 func decodePercent(dst, b []byte) []byte {
 	for i := 0; i < len(b); i++ {
 		if b[i] == '%' {
@@ -134,6 +136,7 @@ func decodePercent(dst, b []byte) []byte {
 	return dst
 }
 
+// hexByte decodes the two hexadecimal digits at b[i:].
 func hexByte(b []byte, i int) (byte, bool) {
 	if i+1 >= len(b) {
 		return 0, false
@@ -193,8 +196,8 @@ func cleanPath(b []byte) int {
 
 func hasPrefix(b []byte, s string) bool { return len(b) >= len(s) && string(b[:len(s)]) == s }
 
-// hostName returns the host of an authority or Host value: without user, port and surrounding space, in lower case. valid is
-// false when it is no host name or its port is no number. port is -1 when there is none.
+// hostName returns the host of an authority or Host value, in lower case and without user, port and surrounding space.
+// valid is false if the host name is invalid or the port is not a number. port is -1 if there is none.
 func hostName(b []byte) (host []byte, port int, valid bool) {
 	b = bytes.TrimSpace(b)
 	if i := bytes.LastIndexByte(b, '@'); i >= 0 {
@@ -202,14 +205,14 @@ func hostName(b []byte) (host []byte, port int, valid bool) {
 	}
 	port, valid = -1, true
 	if i := bytes.LastIndexByte(b, ':'); i >= 0 && bytes.IndexByte(b[i:], ']') < 0 {
-		port, valid = decimal(b[i+1:])
+		port, valid = parseUint16(b[i+1:])
 		b = b[:i]
 	}
 	host = bytes.TrimRight(bytes.ToLower(b), ".")
 	return host, port, valid && validHost(host)
 }
 
-// validHost tells whether a name has the form of one (RFC 1123 2.1) or of an IPv6 address in brackets.
+// validHost reports whether b is a valid host name (RFC 1123 2.1) or an IPv6 address in brackets.
 func validHost(b []byte) bool {
 	if len(b) == 0 || len(b) > 255 {
 		return false
@@ -221,33 +224,34 @@ func validHost(b []byte) bool {
 		_, err := netip.ParseAddr(string(b[1 : len(b)-1]))
 		return err == nil
 	}
-	label := 0
+	labelLen := 0
 	for _, c := range b {
 		switch {
 		case c == '.':
-			if label == 0 {
+			if labelLen == 0 {
 				return false
 			}
-			label = 0
+			labelLen = 0
 			continue
 		case c >= '0' && c <= '9', c|0x20 >= 'a' && c|0x20 <= 'z', c == '-', c == '_', c >= 0xa0:
 		default:
 			return false
 		}
-		if label++; label > 63 {
+		labelLen++
+		if labelLen > 63 {
 			return false
 		}
 	}
 	return true
 }
 
-// badPort tells whether an authority names a port that is none.
-func badPort(authority []byte, port int) bool {
+// hasInvalidPort reports whether an authority has a port that is not valid.
+func hasInvalidPort(authority []byte, port int) bool {
 	i := bytes.LastIndexByte(authority, ':')
 	return i >= 0 && bytes.IndexByte(authority[i:], ']') < 0 && (port <= 0 || port > 65535)
 }
 
-func decimal(b []byte) (int, bool) {
+func parseUint16(b []byte) (int, bool) {
 	if len(b) == 0 || len(b) > 5 {
 		return -1, false
 	}

@@ -9,16 +9,17 @@ import (
 	"fengsui/capture/proto/dns"
 )
 
-// question is a DNS message that a side of a stream carries (RFC 8484).
-type question struct {
-	b    []byte
-	over bool // longer than a message can be
+// dohMessage is a DNS message carried by one side of a stream (RFC 8484).
+type dohMessage struct {
+	b         []byte
+	discarded bool // too long for a DNS message, or already finished
 }
 
 const dnsBytesMax = 65535
 
-// newQuestion looks whether a side carries DNS: by its type, or in the query of the target.
-func newQuestion(t *Transaction, dir flow.Direction) *question {
+// newDoHMessage returns a dohMessage if a side carries DNS, according to its content type or the query of its target.
+// Otherwise it returns nil.
+func newDoHMessage(t *Transaction, dir flow.Direction) *dohMessage {
 	if dir == flow.ToServer && string(t.Request.Method) == "GET" {
 		_, query, _ := bytes.Cut(t.Request.RawURI, []byte{'?'})
 		for len(query) > 0 {
@@ -30,36 +31,38 @@ func newQuestion(t *Transaction, dir flow.Direction) *question {
 			}
 			value = bytes.TrimRight(value, "=")
 			b := make([]byte, base64.RawURLEncoding.DecodedLen(len(value)))
+			// A DNS message is longer than its 12-byte header.
 			if n, err := base64.RawURLEncoding.Decode(b, value); err == nil && n > 12 {
-				return &question{b: b[:n]}
+				return &dohMessage{b: b[:n]}
 			}
 		}
 	}
 	kind, _, _ := bytes.Cut(t.Side(dir).Get("content-type"), []byte{';'})
 	if string(bytes.ToLower(bytes.TrimSpace(kind))) == "application/dns-message" {
-		return &question{}
+		return &dohMessage{}
 	}
 	return nil
 }
 
 // write adds to the message; false means that it has become too long.
-func (q *question) write(b []byte) bool {
-	if len(q.b)+len(b) > dnsBytesMax {
-		q.over = true
+func (m *dohMessage) write(b []byte) bool {
+	if len(m.b)+len(b) > dnsBytesMax {
+		m.discarded = true
 		return false
 	}
-	q.b = append(q.b, b...)
+	m.b = append(m.b, b...)
 	return true
 }
 
-// done begins the transaction of the message, if it is one.
-func (q *question) done(c *proto.Context, dir flow.Direction) *dns.Transaction {
-	if q.over || len(q.b) == 0 {
+// finish begins the DNS transaction for the message, or returns nil if there is no valid message.
+func (m *dohMessage) finish(c *proto.Context, dir flow.Direction) *dns.Transaction {
+	if m.discarded || len(m.b) == 0 {
 		return nil
 	}
-	c.Flow.App = flow.AppDoH2 // rules tell such connections from others
-	t := dns.Carried(c, dir, q.b)
-	q.b, q.over = nil, true
+	c.Flow.App = flow.AppDoH2 // lets rules distinguish DoH connections
+	t := dns.Carried(c, dir, m.b)
+	m.b = nil
+	m.discarded = true
 	return t
 }
 

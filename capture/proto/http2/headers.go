@@ -11,18 +11,19 @@ import (
 	"fengsui/capture/proto/http"
 )
 
-// newTable starts the header table of a direction anew.
-func (p *Parser) newTable(dir flow.Direction) {
+// resetTable creates an empty HPACK table for a direction.
+func (p *Parser) resetTable(dir flow.Direction) {
 	h := &p.half[dir]
-	h.table = hpack.NewDecoder(4096, func(f hpack.HeaderField) { h.field(f) })
+	h.table = hpack.NewDecoder(4096, func(f hpack.HeaderField) { h.addField(f) })
 	h.table.SetAllowedMaxDynamicTableSize(tableBytesMax)
 	h.table.SetMaxStringLength(stringBytesMax)
 }
 
-// field takes one field of the block being read.
-func (h *half) field(f hpack.HeaderField) {
-	h.size += len(f.Name) + len(f.Value) + 32
-	if h.size > blockBytesMax || len(h.fields) >= fieldsMax {
+// addField takes one field of the block being read.
+func (h *halfState) addField(f hpack.HeaderField) {
+	// HPACK counts 32 bytes of overhead for each field (RFC 7541 4.1).
+	h.blockSize += len(f.Name) + len(f.Value) + 32
+	if h.blockSize > blockBytesMax || len(h.fields) >= fieldsMax {
 		return
 	}
 	h.fields = append(h.fields, http.Header{Name: []byte(f.Name), Value: []byte(f.Value)})
@@ -40,13 +41,16 @@ func (p *Parser) headers(c *proto.Context, dir flow.Direction, s *stream, kind, 
 		}
 		b = b[1 : len(b)-int(b[0])]
 	}
-	h.block, h.pushed, h.over = s, false, flags&flagEnd != 0
+	h.blockStream = s
+	h.pushed = false
+	h.headersEndStream = flags&flagEndStream != 0
 	switch {
 	case kind == FramePush:
 		if len(b) < 4 {
 			t.Anomaly("invalid_frame_length")
 			return
 		}
+		// The top bit of a stream ID is reserved.
 		promised := be32(b) &^ (1 << 31)
 		b = b[4:]
 		if promised == 0 || dir == flow.ToServer {
@@ -54,58 +58,66 @@ func (p *Parser) headers(c *proto.Context, dir flow.Direction, s *stream, kind, 
 			promised = t.Stream
 		}
 		t.Touch(dir)
-		h.block, h.pushed, h.over = p.stream(c, dir, promised), true, true
-		h.block.tx.Frames[dir].noteType(kind)
+		h.blockStream = p.stream(c, dir, promised)
+		h.pushed = true
+		h.headersEndStream = true
+		h.blockStream.tx.Frames[dir].recordType(kind)
 	case flags&flagPriority != 0:
 		if len(b) < 5 {
 			t.Anomaly("invalid_frame_length")
 			return
 		}
-		t.Frames[dir].Priorities = noteValue(t.Frames[dir].Priorities, b[4])
+		t.Frames[dir].Priorities = appendBounded(t.Frames[dir].Priorities, b[4])
 		b = b[5:]
 	}
-	h.open, h.failed, h.first, h.fields, h.size = true, false, true, nil, 0
-	p.fragment(c, dir, flags, b)
+	h.blockOpen = true
+	h.blockFailed = false
+	h.atBlockStart = true
+	h.fields = nil
+	h.blockSize = 0
+	p.decodeFragment(c, dir, flags, b)
 }
 
-// fragment decodes a piece of a header block.
-func (p *Parser) fragment(c *proto.Context, dir flow.Direction, flags byte, b []byte) {
+// decodeFragment decodes a piece of a header block.
+func (p *Parser) decodeFragment(c *proto.Context, dir flow.Direction, flags byte, b []byte) {
 	h := &p.half[dir]
-	t := h.block.tx
-	if h.first && len(b) > 0 {
-		h.first = false
-		t.Frames[dir].sizeUpdates(b)
+	t := h.blockStream.tx
+	if h.atBlockStart && len(b) > 0 {
+		h.atBlockStart = false
+		t.Frames[dir].recordSizeUpdates(b)
 	}
-	if !h.failed {
+	if !h.blockFailed {
 		if _, err := h.table.Write(b); err != nil {
-			p.badBlock(dir, err)
+			p.failBlock(dir, err)
 		}
 	}
-	if h.size > blockBytesMax || len(h.fields) >= fieldsMax {
+	if h.blockSize > blockBytesMax || len(h.fields) >= fieldsMax {
 		t.Anomaly("request_too_many_headers")
 	}
-	if flags&flagHeaders != 0 {
+	if flags&flagEndHeaders != 0 {
 		p.endBlock(c, dir)
 		return
 	}
 	t.Touch(dir)
 }
 
-// badBlock notes a block that cannot be read.
-func (p *Parser) badBlock(dir flow.Direction, err error) {
+// failBlock records that a header block cannot be decoded, and resets the table.
+func (p *Parser) failBlock(dir flow.Direction, err error) {
 	h := &p.half[dir]
-	h.failed = true
+	h.blockFailed = true
 	name := "invalid_header"
-	if strings.Contains(err.Error(), "varint") { // the library has no value for it
+	if strings.Contains(err.Error(), "varint") { // the library exports no error value for this
 		name = "header_integer_overflow"
 	}
-	h.block.tx.Anomaly(name)
-	p.newTable(dir)
+	h.blockStream.tx.Anomaly(name)
+	p.resetTable(dir)
 }
 
-// sizeUpdates reads the changes of the table size a block begins with (RFC 7541 6.3): the library applies them in silence.
-func (f *Frames) sizeUpdates(b []byte) {
+// recordSizeUpdates records the table size updates at the start of a block (RFC 7541 6.3), which the library applies
+// without reporting them.
+func (f *Frames) recordSizeUpdates(b []byte) {
 	for len(b) > 0 && b[0]&0xe0 == 0x20 {
+		// An update is the bits 001 followed by an integer with a 5-bit prefix (RFC 7541 5.1).
 		n, shift := uint64(b[0]&0x1f), 0
 		b = b[1:]
 		if n == 0x1f {
@@ -122,29 +134,34 @@ func (f *Frames) sizeUpdates(b []byte) {
 				}
 			}
 		}
-		f.SizeUpdates = noteValue(f.SizeUpdates, n)
+		f.SizeUpdates = appendBounded(f.SizeUpdates, n)
 	}
 }
 
-// endBlock gives a side its fields.
+// endBlock finishes a header block and stores its fields in the transaction.
 func (p *Parser) endBlock(c *proto.Context, dir flow.Direction) {
 	h := &p.half[dir]
-	s, fields := h.block, h.fields
-	if !h.failed {
+	s, fields := h.blockStream, h.fields
+	if !h.blockFailed {
 		if err := h.table.Close(); err != nil {
-			p.badBlock(dir, err)
+			p.failBlock(dir, err)
 		}
 	}
-	over, pushed := h.over, h.pushed
-	h.open, h.block, h.fields = false, nil, nil
+	endsStream := h.headersEndStream
+	pushed := h.pushed
+	h.blockOpen = false
+	h.blockStream = nil
+	h.fields = nil
 	side := dir
 	if pushed {
 		side = flow.ToServer // a promise is the request the client would have sent
 	}
 	t := s.tx
 	switch {
+	// The side has already ended, so the block is ignored.
 	case t.Progress(side) >= http.Done:
-	case s.sent[side] && (s.body[side].Started() || over):
+	// A second header block holds trailers if it follows the body or ends the stream.
+	case s.headersSeen[side] && (s.body[side].Started() || endsStream):
 		t.SetTrailers(side, fields)
 		t.Advance(side, http.InTrailer)
 	default:
@@ -152,22 +169,22 @@ func (p *Parser) endBlock(c *proto.Context, dir flow.Direction) {
 	}
 	c.Flush[dir] = true
 	t.Touch(dir)
-	if over {
+	if endsStream {
 		p.endSide(c, side, s, true)
 	}
 }
 
-func (p *Parser) setFields(s *stream, side flow.Direction, fields []http.Header) {
-	t := s.tx
-	if side == flow.ToServer && twoHosts(fields) {
+func (p *Parser) setFields(st *stream, side flow.Direction, fields []http.Header) {
+	t := st.tx
+	if side == flow.ToServer && hasHostMismatch(fields) {
 		t.Anomaly("authority_host_mismatch")
 	}
 	t.SetFields(side, fields, protocolName)
-	s.sent[side] = true
-	s.dns[side] = nil
+	st.headersSeen[side] = true
+	st.dns[side] = nil
 	switch {
 	case side == flow.ToClient && t.Response.Status >= 100 && t.Response.Status < 200:
-		s.sent[side] = false // the final response comes under the same stream
+		st.headersSeen[side] = false // the final response comes under the same stream
 		t.Advance(side, http.InHeaders)
 		return
 	case side == flow.ToServer:
@@ -176,12 +193,13 @@ func (p *Parser) setFields(s *stream, side flow.Direction, fields []http.Header)
 			t.Anomaly("userinfo_in_uri")
 		}
 	}
-	s.dns[side] = newQuestion(t, side)
+	st.dns[side] = newDoHMessage(t, side)
 	t.Advance(side, http.InBody)
 }
 
-// twoHosts tells whether :authority and host disagree, so that a proxy and its server may each take another (RFC 9113 8.3.1).
-func twoHosts(fields []http.Header) bool {
+// hasHostMismatch reports whether :authority and host differ, in which case a proxy and its server may each use a
+// different one (RFC 9113 8.3.1).
+func hasHostMismatch(fields []http.Header) bool {
 	var authority, host []byte
 	for _, f := range fields {
 		if string(f.Name) == ":authority" {

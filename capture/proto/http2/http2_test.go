@@ -54,14 +54,23 @@ func (s *side) take() []byte {
 }
 
 func get(path string) []string {
-	return []string{":method", "GET", ":scheme", "http", ":path", path, ":authority", "WWW.Example.com:80", "user-agent", "curl/8", "cookie", "a=1", "cookie", "b=2"}
+	return []string{
+		":method", "GET", ":scheme", "http", ":path", path, ":authority",
+		"WWW.Example.com:80", "user-agent", "curl/8", "cookie", "a=1", "cookie", "b=2",
+	}
 }
 
 func exchange(t testing.TB) (client, server []byte) {
 	c, s := newSide(), newSide()
 	c.out.WriteString(preface)
 	c.WriteSettings(xhttp2.Setting{ID: xhttp2.SettingEnablePush, Val: 0})
-	c.WriteHeaders(xhttp2.HeadersFrameParam{StreamID: 1, BlockFragment: c.block(get("/a/../b?q=1")...), EndStream: true, EndHeaders: true, Priority: xhttp2.PriorityParam{Weight: 200}})
+	c.WriteHeaders(xhttp2.HeadersFrameParam{
+		StreamID:      1,
+		BlockFragment: c.block(get("/a/../b?q=1")...),
+		EndStream:     true,
+		EndHeaders:    true,
+		Priority:      xhttp2.PriorityParam{Weight: 200},
+	})
 	post := c.block(":method", "POST", ":path", "/up", ":authority", "h", "content-type", "text/plain")
 	c.WriteHeaders(xhttp2.HeadersFrameParam{StreamID: 3, BlockFragment: post[:5]})
 	c.WriteContinuation(3, true, post[5:])
@@ -73,9 +82,18 @@ func exchange(t testing.TB) (client, server []byte) {
 	z.Write([]byte("zipped answer"))
 	z.Close()
 	s.WriteSettings()
-	s.WriteHeaders(xhttp2.HeadersFrameParam{StreamID: 1, BlockFragment: s.block(":status", "200", "content-encoding", "gzip", "server", "x"), EndHeaders: true})
+	s.WriteHeaders(xhttp2.HeadersFrameParam{
+		StreamID:      1,
+		BlockFragment: s.block(":status", "200", "content-encoding", "gzip", "server", "x"),
+		EndHeaders:    true,
+	})
 	s.WriteData(1, false, gz.Bytes()[:10])
-	s.WriteHeaders(xhttp2.HeadersFrameParam{StreamID: 3, BlockFragment: s.block(":status", "404"), EndHeaders: true, EndStream: true})
+	s.WriteHeaders(xhttp2.HeadersFrameParam{
+		StreamID:      3,
+		BlockFragment: s.block(":status", "404"),
+		EndHeaders:    true,
+		EndStream:     true,
+	})
 	s.WriteData(1, true, gz.Bytes()[10:])
 	s.WriteRSTStream(5, xhttp2.ErrCodeCancel)
 	s.WriteGoAway(3, xhttp2.ErrCodeInadequateSecurity, nil)
@@ -111,27 +129,31 @@ func TestStreams(t *testing.T) {
 		if x == nil {
 			t.Fatal("no stream 1")
 		}
-		if string(x.Request.URI) != "/b?q=1" || string(x.Request.Host) != "www.example.com" || string(x.Request.HostRaw) != "WWW.Example.com:80" ||
+		if string(x.Request.URI) != "/b?q=1" || string(x.Request.Host) != "www.example.com" ||
+			string(x.Request.HostRaw) != "WWW.Example.com:80" ||
 			string(x.Request.Line) != "GET /a/../b?q=1 HTTP/2\r\n" || string(x.Request.Cookie) != "a=1; b=2" {
 			t.Errorf("request %q %q %q %q", x.Request.URI, x.Request.Host, x.Request.Line, x.Request.Cookie)
 		}
 		if want := "\r\n:method\r\n:scheme\r\n:path\r\n:authority\r\nuser-agent\r\ncookie\r\n\r\n"; string(x.Request.HeaderNames) != want {
 			t.Errorf("names %q", x.Request.HeaderNames)
 		}
-		if string(x.Response.Body.Data) != "zipped answer" || string(x.Response.Line) != "HTTP/2 200\r\n" || len(x.Files(tc)) != 1 || x.Files(tc)[0].State != 1 {
+		if string(x.Response.Body.Data) != "zipped answer" || string(x.Response.Line) != "HTTP/2 200\r\n" ||
+			len(x.Files(tc)) != 1 || x.Files(tc)[0].State != 1 {
 			t.Errorf("response %q, line %q, files %v", x.Response.Body.Data, x.Response.Line, x.Files(tc))
 		}
 		if !slices.Equal(x.Frames[ts].Priorities, []uint8{200}) {
 			t.Errorf("priorities %v", x.Frames[ts].Priorities)
 		}
 		x = streams(d)[3]
-		if string(x.Request.Body.Data) != "first second" || x.Response.Status != 404 || !x.Complete(ts) || !x.Complete(tc) {
+		if string(x.Request.Body.Data) != "first second" || x.Response.Status != 404 || !x.Complete(ts) ||
+			!x.Complete(tc) {
 			t.Errorf("stream 3: %q, status %d", x.Request.Body.Data, x.Response.Status)
 		}
 		if x = streams(d)[5]; x == nil || !slices.Equal(x.Frames[tc].ErrorCodes, []uint32{8}) {
 			t.Errorf("stream 5: %+v", x)
 		}
-		if js := d.JSON(); !strings.Contains(js, "SETTINGS_ENABLE_PUSH=0") || !strings.Contains(js, `"fengsui.http2.error_code":12`) {
+		if js := d.JSON(); !strings.Contains(js, "SETTINGS_ENABLE_PUSH=0") ||
+			!strings.Contains(js, `"fengsui.http2.error_code":12`) {
 			t.Errorf("events:\n%s", js)
 		}
 	}
@@ -139,17 +161,29 @@ func TestStreams(t *testing.T) {
 
 func TestUpgraded(t *testing.T) {
 	from := &http.Transaction{}
-	from.SetFields(ts, []http.Header{{Name: []byte(":method"), Value: []byte("GET")}, {Name: []byte(":path"), Value: []byte("/x")}, {Name: []byte("Host"), Value: []byte("h")}, {Name: []byte("HTTP2-Settings"), Value: []byte("AAMAAABkAAQAAP__")}}, "HTTP/1.1")
+	from.SetFields(ts, []http.Header{
+		{Name: []byte(":method"), Value: []byte("GET")},
+		{Name: []byte(":path"), Value: []byte("/x")},
+		{Name: []byte("Host"), Value: []byte("h")},
+		{Name: []byte("HTTP2-Settings"), Value: []byte("AAMAAABkAAQAAP__")},
+	}, "HTTP/1.1")
 	d := prototest.New(NewExpected(http.Limits{})(http.Switched{Tx: from}))
 	s := newSide()
 	s.WriteSettings()
-	s.WriteHeaders(xhttp2.HeadersFrameParam{StreamID: 1, BlockFragment: s.block(":status", "200"), EndHeaders: true, EndStream: true})
+	s.WriteHeaders(xhttp2.HeadersFrameParam{
+		StreamID:      1,
+		BlockFragment: s.block(":status", "200"),
+		EndHeaders:    true,
+		EndStream:     true,
+	})
 	d.Feed(tc, s.take())
 	d.Feed(ts, []byte(preface))
-	if x := streams(d)[1]; x == nil || string(x.Request.URI) != "/x" || string(x.Request.Host) != "h" || x.Response.Status != 200 {
+	if x := streams(d)[1]; x == nil || string(x.Request.URI) != "/x" || string(x.Request.Host) != "h" ||
+		x.Response.Status != 200 {
 		t.Errorf("stream 1: %+v", x)
 	}
-	if x, ok := d.Live.List[0].(*Transaction); !ok || len(x.Frames[ts].Settings) != 2 || x.Frames[ts].Settings[0] != (Setting{3, 100}) {
+	if x, ok := d.Live.List[0].(*Transaction); !ok || len(x.Frames[ts].Settings) != 2 ||
+		x.Frames[ts].Settings[0] != (Setting{3, 100}) {
 		t.Errorf("settings: %+v", x.Frames[ts])
 	}
 }
@@ -176,11 +210,11 @@ func TestAnomalies(t *testing.T) {
 	s := newSide()
 	s.WriteRawFrame(FrameSettings, 0, 0, []byte{1, 2, 3})
 	f("invalid_frame_length", ts, s.take())
-	s.WriteRawFrame(FrameHeaders, flagHeaders, 1, []byte{0xff, 0xff, 0xff, 0xff, 0xff})
+	s.WriteRawFrame(FrameHeaders, flagEndHeaders, 1, []byte{0xff, 0xff, 0xff, 0xff, 0xff})
 	f("invalid_header", ts, s.take())
-	s.WriteRawFrame(FrameHeaders, flagHeaders, 1, append([]byte{0xff}, bytes.Repeat([]byte{0xff}, 12)...))
+	s.WriteRawFrame(FrameHeaders, flagEndHeaders, 1, append([]byte{0xff}, bytes.Repeat([]byte{0xff}, 12)...))
 	f("header_integer_overflow", ts, s.take())
-	s.WriteRawFrame(FrameContinuation, flagHeaders, 1, nil)
+	s.WriteRawFrame(FrameContinuation, flagEndHeaders, 1, nil)
 	f("continuation_without_headers", ts, s.take())
 	s.WriteRawFrame(FrameData, flagPadded, 1, []byte{9, 1})
 	f("invalid_frame_data", ts, s.take())
@@ -188,15 +222,34 @@ func TestAnomalies(t *testing.T) {
 	f("long_frame_data", ts, s.take())
 	f("invalid_client_magic", ts, []byte("GET / HTTP/1.1\r\n\r\n")[1:])
 	s = newSide()
-	s.WriteHeaders(xhttp2.HeadersFrameParam{StreamID: 3, BlockFragment: s.block(get("/")...), EndHeaders: true, EndStream: true})
-	s.WriteHeaders(xhttp2.HeadersFrameParam{StreamID: 1, BlockFragment: s.block(get("/")...), EndHeaders: true, EndStream: true})
+	s.WriteHeaders(xhttp2.HeadersFrameParam{
+		StreamID:      3,
+		BlockFragment: s.block(get("/")...),
+		EndHeaders:    true,
+		EndStream:     true,
+	})
+	s.WriteHeaders(xhttp2.HeadersFrameParam{
+		StreamID:      1,
+		BlockFragment: s.block(get("/")...),
+		EndHeaders:    true,
+		EndStream:     true,
+	})
 	f("stream_id_reuse", ts, s.take())
 	s = newSide()
-	s.WriteHeaders(xhttp2.HeadersFrameParam{StreamID: 3, BlockFragment: s.block(":method", "GET", ":authority", "user@host"), EndHeaders: true, EndStream: true})
+	s.WriteHeaders(xhttp2.HeadersFrameParam{
+		StreamID:      3,
+		BlockFragment: s.block(":method", "GET", ":authority", "user@host"),
+		EndHeaders:    true,
+		EndStream:     true,
+	})
 	f("userinfo_in_uri", ts, s.take())
 	s = newSide()
 	for i := range streamsMax + 1 {
-		s.WriteHeaders(xhttp2.HeadersFrameParam{StreamID: uint32(2*i + 1), BlockFragment: s.block(":method", "POST"), EndHeaders: true})
+		s.WriteHeaders(xhttp2.HeadersFrameParam{
+			StreamID:      uint32(2*i + 1),
+			BlockFragment: s.block(":method", "POST"),
+			EndHeaders:    true,
+		})
 	}
 	f("too_many_streams", ts, s.take())
 }
@@ -207,7 +260,12 @@ func TestHoles(t *testing.T) {
 	d.Feed(ts, client[:60])
 	d.Gap(ts, 20)
 	s := newSide()
-	s.WriteHeaders(xhttp2.HeadersFrameParam{StreamID: 7, BlockFragment: s.block(get("/behind")...), EndHeaders: true, EndStream: true})
+	s.WriteHeaders(xhttp2.HeadersFrameParam{
+		StreamID:      7,
+		BlockFragment: s.block(get("/behind")...),
+		EndHeaders:    true,
+		EndStream:     true,
+	})
 	d.Feed(ts, append([]byte("rest of something"), s.take()...))
 	d.End()
 	if x := streams(d)[7]; x == nil || string(x.Request.URI) != "/behind" {
@@ -219,8 +277,17 @@ func TestDNSOverHTTP(t *testing.T) {
 	message := []byte("\x00\x00\x01\x00\x00\x01\x00\x00\x00\x00\x00\x00\x03www\x07example\x03com\x00\x00\x01\x00\x01")
 	s := newSide()
 	s.out.WriteString(preface)
-	s.WriteHeaders(xhttp2.HeadersFrameParam{StreamID: 1, BlockFragment: s.block(get("/dns-query?dns=" + base64.RawURLEncoding.EncodeToString(message))...), EndHeaders: true, EndStream: true})
-	s.WriteHeaders(xhttp2.HeadersFrameParam{StreamID: 3, BlockFragment: s.block(":method", "POST", ":path", "/", "content-type", "application/dns-message"), EndHeaders: true})
+	s.WriteHeaders(xhttp2.HeadersFrameParam{
+		StreamID:      1,
+		BlockFragment: s.block(get("/dns-query?dns=" + base64.RawURLEncoding.EncodeToString(message))...),
+		EndHeaders:    true,
+		EndStream:     true,
+	})
+	s.WriteHeaders(xhttp2.HeadersFrameParam{
+		StreamID:      3,
+		BlockFragment: s.block(":method", "POST", ":path", "/", "content-type", "application/dns-message"),
+		EndHeaders:    true,
+	})
 	s.WriteData(3, true, message)
 	d := prototest.New(New(http.Limits{})(false))
 	d.Feed(ts, s.take())

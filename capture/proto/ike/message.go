@@ -20,7 +20,7 @@ const (
 	protoESP      = 3
 )
 
-// Payload types of version 1 (RFC 2408 3.1) and 2 (RFC 7296 3.2), by what they carry.
+// Payload types of version 1 (RFC 2408 3.1) and version 2 (RFC 7296 3.2), paired by content.
 const (
 	v1SA, v2SA         = 1, 33
 	v1Key, v2Key       = 4, 34
@@ -35,16 +35,16 @@ const (
 
 // Kinds of transform attributes: those of version 1 by attribute number (RFC 2409 A), of version 2 by transform type.
 const (
-	attrEncryption   = 1
-	attrHash         = 2
-	attrAuth         = 3
-	attrGroup        = 4
-	attrGroupType    = 5
-	attrLifeType     = 11
-	attrLifeDuration = 12
-	attrPRF          = 13
-	attrKeyLength    = 14
-	attrFieldSize    = 15
+	attrEncryption       = 1
+	attrHash             = 2
+	attrAuth             = 3
+	attrGroup            = 4
+	attrGroupType        = 5
+	attrLifetimeType     = 11
+	attrLifetimeDuration = 12
+	attrPRF              = 13
+	attrKeyLength        = 14
+	attrFieldSize        = 15
 
 	typeEncryption = 1
 	typePRF        = 2
@@ -64,43 +64,55 @@ type Proposal struct {
 	Transforms       [][]Attribute
 }
 
-// Message is what a datagram says.
+// Message is a parsed IKE message.
 type Message struct {
-	Major      uint8
-	Exchange   uint8
-	Flags      uint8
-	InitSPI    uint64
-	RespSPI    uint64
-	MessageID  uint32
-	Encrypted  bool
-	Payloads   []uint8
-	Proposals  []Proposal
-	Key        []byte // nil: none
-	KeyBytes   int
-	Nonce      []byte
-	NonceBytes int
-	Identity   []byte
-	Vendors    [][]byte
-	Notify     []uint16
-	known      bool // every proposal's protocol is one we know
-	valid      bool // every proposal has transforms
-	transforms int
+	Major          uint8
+	Exchange       uint8
+	Flags          uint8
+	InitSPI        uint64
+	RespSPI        uint64
+	MessageID      uint32
+	Encrypted      bool
+	Payloads       []uint8
+	Proposals      []Proposal
+	Key            []byte // nil: none
+	KeyBytes       int
+	Nonce          []byte
+	NonceBytes     int
+	Identity       []byte
+	Vendors        [][]byte
+	Notify         []uint16
+	protocolsKnown bool // every proposal's protocol is one we know
+	proposalsValid bool // every proposal has transforms
+	numTransforms  int
 }
 
-// v1Names maps attributes of version 1 to the rule language's names. Never written.
+// v1Names maps version 1 attributes to their names in the rule language. It is read-only.
 var v1Names = map[uint16]string{
-	attrEncryption: "alg_enc", attrHash: "alg_hash", attrAuth: "alg_auth", attrGroup: "alg_dh", attrGroupType: "sa_group_type", attrLifeType: "sa_life_type",
-	attrLifeDuration: "sa_life_duration", attrPRF: "alg_prf", attrKeyLength: "sa_key_length", attrFieldSize: "sa_field_size",
+	attrEncryption:       "alg_enc",
+	attrHash:             "alg_hash",
+	attrAuth:             "alg_auth",
+	attrGroup:            "alg_dh",
+	attrGroupType:        "sa_group_type",
+	attrLifetimeType:     "sa_life_type",
+	attrLifetimeDuration: "sa_life_duration",
+	attrPRF:              "alg_prf",
+	attrKeyLength:        "sa_key_length",
+	attrFieldSize:        "sa_field_size",
 }
 
-// v2Names is indexed by transform type of version 2. Never written.
+// v2Names is indexed by version 2 transform type. It is read-only.
 var v2Names = [...]string{typeEncryption: "alg_enc", typePRF: "alg_prf", typeIntegrity: "alg_auth", typeDH: "alg_dh"}
 
-// plausible judges a header.
-func plausible(b []byte) bool {
-	if len(b) < headerBytes || binary.BigEndian.Uint64(b) == 0 || uint64(binary.BigEndian.Uint32(b[24:])) != uint64(len(b)) {
+// isPlausibleHeader reports whether b has a plausible IKE header.
+func isPlausibleHeader(b []byte) bool {
+	// The initiator's SPI must not be zero, and the length field must equal the size of the datagram.
+	if len(b) < headerBytes || binary.BigEndian.Uint64(b) == 0 ||
+		uint64(binary.BigEndian.Uint32(b[24:])) != uint64(len(b)) {
 		return false
 	}
+	// The type of the first payload and the exchange type must be in the ranges of the major version, which is the
+	// upper half of byte 17.
 	next, exchange := b[16], b[18]
 	switch b[17] >> 4 {
 	case 1:
@@ -111,7 +123,7 @@ func plausible(b []byte) bool {
 	return false
 }
 
-// parse reads a datagram; false when its payloads break off.
+// parse parses a datagram. It returns false if the datagram is truncated or malformed.
 func (m *Message) parse(b []byte) bool {
 	r := wire.NewReader(b)
 	m.InitSPI, m.RespSPI = r.BE64(), r.BE64()
@@ -122,7 +134,8 @@ func (m *Message) parse(b []byte) bool {
 	if r.Short() || int64(size) != int64(len(b)) {
 		return false
 	}
-	m.known, m.valid = true, true
+	m.protocolsKnown = true
+	m.proposalsValid = true
 	if m.Major == 1 && m.Flags&flagV1Encrypt != 0 {
 		m.Encrypted = true
 		return true
@@ -136,55 +149,58 @@ func (m *Message) parse(b []byte) bool {
 		}
 		next = r.U8()
 		r.Skip(1)
+		// The length includes the 4-byte generic payload header.
 		body := r.Bytes(int(r.BE16()) - 4)
 		if r.Short() {
 			return false
 		}
-		if !m.payload(kind, body) {
+		if !m.parsePayload(kind, body) {
 			return false
 		}
 	}
 	return true
 }
 
-func (m *Message) payload(kind uint8, b []byte) bool {
-	two := m.Major == 2
+// parsePayload reads the body of one payload, and reports whether it is well formed. wire.Keep returns a copy of
+// limited length.
+func (m *Message) parsePayload(kind uint8, b []byte) bool {
+	isV2 := m.Major == 2
 	switch {
-	case !two && kind == v1SA:
+	case !isV2 && kind == v1SA:
 		if len(b) < 8 {
 			return false
 		}
-		return m.proposals(b[8:]) // behind the domain of interpretation and the situation
-	case two && kind == v2SA:
-		return m.proposals(b)
-	case !two && kind == v1Key:
+		return m.parseProposals(b[8:]) // skip the domain of interpretation and the situation
+	case isV2 && kind == v2SA:
+		return m.parseProposals(b)
+	case !isV2 && kind == v1Key:
 		m.Key, _ = wire.Keep(b, keyMax)
 		m.KeyBytes = len(b)
-	case two && kind == v2Key:
+	case isV2 && kind == v2Key:
 		if len(b) < 4 {
 			return false
 		}
 		m.Key, _ = wire.Keep(b[4:], keyMax)
 		m.KeyBytes = len(b) - 4
-	case !two && kind == v1Nonce, two && kind == v2Nonce:
+	case !isV2 && kind == v1Nonce, isV2 && kind == v2Nonce:
 		m.Nonce, _ = wire.Keep(b, nonceMax)
 		m.NonceBytes = len(b)
-	case !two && kind == v1Identity, two && (kind == v2IDi || kind == v2IDr):
+	case !isV2 && kind == v1Identity, isV2 && (kind == v2IDi || kind == v2IDr):
 		if len(b) < 4 {
 			return false
 		}
 		m.Identity, _ = wire.Keep(b[4:], nonceMax)
-	case !two && kind == v1Vendor, two && kind == v2Vendor:
+	case !isV2 && kind == v1Vendor, isV2 && kind == v2Vendor:
 		if len(m.Vendors) < vendorsMax {
 			v, _ := wire.Keep(b, nonceMax)
 			m.Vendors = append(m.Vendors, v)
 		}
-	case !two && kind == v1Notify:
+	case !isV2 && kind == v1Notify:
 		if len(b) < 8 {
 			return false
 		}
 		m.Notify = append(m.Notify, binary.BigEndian.Uint16(b[6:]))
-	case two && kind == v2Notify:
+	case isV2 && kind == v2Notify:
 		if len(b) < 4 {
 			return false
 		}
@@ -193,40 +209,41 @@ func (m *Message) payload(kind uint8, b []byte) bool {
 	return true
 }
 
-// proposals reads the proposal substructures of a security association payload.
-func (m *Message) proposals(b []byte) bool {
+// parseProposals reads the proposal substructures of a security association payload.
+func (m *Message) parseProposals(b []byte) bool {
 	r := wire.NewReader(b)
 	for r.Len() > 0 && len(m.Proposals) < proposalsMax {
 		r.Skip(2)
 		in := wire.NewReader(r.Bytes(int(r.BE16()) - 4))
 		p := Proposal{Number: in.U8(), Protocol: in.U8()}
-		spi, count := in.U8(), in.U8()
-		in.Skip(int(spi))
+		spiSize, count := in.U8(), in.U8()
+		in.Skip(int(spiSize))
 		if r.Short() || in.Short() {
 			return false
 		}
-		for in.Len() > 0 && m.transforms < transformsMax {
+		for in.Len() > 0 && m.numTransforms < transformsMax {
 			in.Skip(2)
 			body := in.Bytes(int(in.BE16()) - 4)
 			if in.Short() {
 				return false
 			}
-			t, ok := m.transform(body)
+			t, ok := m.parseTransform(body)
 			if !ok {
 				return false
 			}
 			p.Transforms = append(p.Transforms, t)
-			m.transforms++
+			m.numTransforms++
 		}
-		m.known = m.known && p.Protocol >= protoISAKMP && p.Protocol <= 4
-		m.valid = m.valid && count > 0 && int(count) == len(p.Transforms)
+		// The known protocols are ISAKMP, AH, ESP and IPComp (4).
+		m.protocolsKnown = m.protocolsKnown && p.Protocol >= protoISAKMP && p.Protocol <= 4
+		m.proposalsValid = m.proposalsValid && count > 0 && int(count) == len(p.Transforms)
 		m.Proposals = append(m.Proposals, p)
 	}
 	return true
 }
 
-// transform reads one transform behind its generic header.
-func (m *Message) transform(b []byte) (list []Attribute, ok bool) {
+// parseTransform parses the part of a transform that follows its generic header.
+func (m *Message) parseTransform(b []byte) (list []Attribute, ok bool) {
 	r := wire.NewReader(b)
 	if m.Major == 2 {
 		kind := r.U8()
@@ -241,6 +258,7 @@ func (m *Message) transform(b []byte) (list []Attribute, ok bool) {
 	for r.Len() > 0 && !r.Short() {
 		kind := r.BE16()
 		var value uint32
+		// The top bit marks a two-byte value. Without it, a length and a value of that length follow.
 		if kind&0x8000 != 0 {
 			value = uint32(r.BE16())
 		} else {

@@ -15,9 +15,10 @@ const (
 
 const portNAT = 4500
 
-// Anomalies lists the app-layer events the parser raises. Never written.
+// Anomalies lists the app-layer events that the parser raises. It must not be modified.
 var Anomalies = []string{
-	"malformed_data", "weak_crypto_enc", "weak_crypto_prf", "weak_crypto_dh", "weak_crypto_auth", "weak_crypto_nodh", "weak_crypto_noauth",
+	"malformed_data", "weak_crypto_enc", "weak_crypto_prf",
+	"weak_crypto_dh", "weak_crypto_auth", "weak_crypto_nodh", "weak_crypto_noauth",
 	"no_encryption", "invalid_proposal", "unknown_proposal", "multiple_server_proposal",
 }
 
@@ -38,8 +39,10 @@ func (t *Transaction) Progress(flow.Direction) int { return Done }
 // Complete implements proto.Transaction.
 func (t *Transaction) Complete(flow.Direction) bool { return true }
 
-// Chosen returns the attributes of the responder's choice, nil when the message carries none.
+// Chosen returns the attributes of the proposal that the responder chose. It returns nil if the message is from the
+// initiator or has no proposal.
 func (t *Transaction) Chosen() []Attribute {
+	// Only is the direction in which the message was sent.
 	if t.Only != flow.ToClient || len(t.Proposals) == 0 {
 		return nil
 	}
@@ -50,56 +53,57 @@ func (t *Transaction) Chosen() []Attribute {
 	return all
 }
 
-// judge raises what is wrong with the proposals of either side.
-func (t *Transaction) judge() {
+// checkProposals raises anomalies for the proposals of either side.
+func (t *Transaction) checkProposals() {
 	if len(t.Proposals) == 0 {
 		return
 	}
-	if !t.valid {
+	if !t.proposalsValid {
 		t.Anomaly("invalid_proposal")
 	}
-	if !t.known {
+	if !t.protocolsKnown {
 		t.Anomaly("unknown_proposal")
 	}
-	answer := t.Only == flow.ToClient
-	if answer && len(t.Proposals) > 1 {
+	fromResponder := t.Only == flow.ToClient
+	if fromResponder && len(t.Proposals) > 1 {
 		t.Anomaly("multiple_server_proposal")
 	}
 	for _, p := range t.Proposals {
-		if p.Protocol == protoAH && (answer || t.Major == 2) {
+		if p.Protocol == protoAH && (fromResponder || t.Major == 2) {
 			t.Anomaly("no_encryption")
 		}
-		if t.Major == 2 && len(p.Transforms) > 0 { // the events speak of version 2, as those of the reference engine do
-			t.judgeProposal(p)
+		if t.Major == 2 && len(p.Transforms) > 0 { // as in the reference engine, these events apply only to version 2
+			t.checkProposal(p)
 		}
 	}
 }
 
-// judgeProposal judges an offer or a choice of IKEv2: what is in it, and what it lacks.
-func (t *Transaction) judgeProposal(p Proposal) {
-	var group, integrity bool
+// checkProposal checks an offered or chosen IKEv2 proposal for weak and missing transforms.
+func (t *Transaction) checkProposal(p Proposal) {
+	var hasGroup, hasIntegrity bool
 	for _, list := range p.Transforms {
 		for _, a := range list {
-			t.judgeTransform(a)
-			group = group || a.Name == "alg_dh"
-			integrity = integrity || a.Name == "alg_auth" && a.Value != 0 || a.Name == "alg_enc" && authenticates(a.Value)
+			t.checkTransform(a)
+			hasGroup = hasGroup || a.Name == "alg_dh"
+			hasIntegrity = hasIntegrity || a.Name == "alg_auth" && a.Value != 0 ||
+				a.Name == "alg_enc" && isAEAD(a.Value)
 		}
 	}
-	if !group {
+	if !hasGroup {
 		t.Anomaly("weak_crypto_nodh")
 	}
-	if !integrity {
+	if !hasIntegrity {
 		t.Anomaly("weak_crypto_noauth")
 	}
 }
 
-// authenticates tells the ciphers that need no integrity algorithm: CCM, GCM and ChaCha20-Poly1305.
-func authenticates(cipher uint32) bool {
+// isAEAD reports whether a cipher needs no integrity algorithm: CCM, GCM and ChaCha20-Poly1305.
+func isAEAD(cipher uint32) bool {
 	return cipher >= 14 && cipher <= 16 || cipher >= 18 && cipher <= 20 || cipher >= 25 && cipher <= 31
 }
 
-// judgeTransform judges a transform of IKEv2 (IANA ikev2-parameters; RFC 8247).
-func (t *Transaction) judgeTransform(a Attribute) {
+// checkTransform raises an anomaly for a weak IKEv2 transform (IANA ikev2-parameters; RFC 8247).
+func (t *Transaction) checkTransform(a Attribute) {
 	switch a.Name {
 	case "alg_enc":
 		if a.Value >= 1 && a.Value <= 9 || a.Value == 11 { // 64-bit blocks, NULL
@@ -114,12 +118,12 @@ func (t *Transaction) judgeTransform(a Attribute) {
 			t.Anomaly("weak_crypto_auth")
 		}
 	case "alg_dh":
-		t.group(a.Value)
+		t.checkDHGroup(a.Value)
 	}
 }
 
-// group judges a Diffie-Hellman group.
-func (t *Transaction) group(n uint32) {
+// checkDHGroup raises an anomaly for a missing or weak Diffie-Hellman group.
+func (t *Transaction) checkDHGroup(n uint32) {
 	switch n {
 	case 0:
 		t.Anomaly("weak_crypto_nodh")
@@ -128,8 +132,8 @@ func (t *Transaction) group(n uint32) {
 	}
 }
 
-// strip takes the non-ESP marker away.
-func strip(b []byte) []byte {
+// stripNonESPMarker removes the four zero bytes that precede an IKE message on port 4500.
+func stripNonESPMarker(b []byte) []byte {
 	if len(b) > 4 && binary.BigEndian.Uint32(b) == 0 {
 		return b[4:]
 	}
@@ -138,7 +142,7 @@ func strip(b []byte) []byte {
 
 // Recognise is the proto.Recogniser.
 func Recognise(p *proto.Probe) proto.Match {
-	if p.Datagram && plausible(strip(p.Data)) {
+	if p.Datagram && isPlausibleHeader(stripNonESPMarker(p.Data)) {
 		return proto.Yes
 	}
 	return proto.No
@@ -155,17 +159,18 @@ func New(bool) proto.Parser { return Parser{} }
 // Data implements proto.Parser.
 func (Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	n := len(b)
-	marked := strip(b)
-	if len(marked) == len(b) && (c.Flow.Server.Port() == portNAT || c.Flow.Client.Port() == portNAT) {
-		return n, proto.Continue // ESP, a keep-alive
+	message := stripNonESPMarker(b)
+	if len(message) == len(b) && (c.Flow.Server.Port() == portNAT || c.Flow.Client.Port() == portNAT) {
+		return n, proto.Continue // without the marker, a datagram on port 4500 is ESP or a keep-alive
 	}
 	t := &Transaction{}
-	t.OneSide, t.Only = true, dir
-	if !t.parse(marked) {
+	t.OneSide = true
+	t.Only = dir
+	if !t.parse(message) {
 		c.Malformed++
 		t.Anomaly("malformed_data")
 	}
-	t.judge()
+	t.checkProposals()
 	c.Begin(t)
 	t.Touch(dir)
 	return n, proto.Continue

@@ -13,48 +13,48 @@ import (
 )
 
 const (
-	lineBytesMax  = 8 << 10
-	lineKeptMax   = 1024
-	requestsMax   = 64
-	responsesMax  = 256
-	waitingMax    = 128
-	mailsMax      = 32
-	filesMax      = 100
-	bodyKeptMax   = 16 << 10
-	tagBytesMax   = 64
-	userNameMax   = 256
-	mailboxMax    = 512
-	shortLiteral  = 512 // kept as part of a command
-	commandMax    = 32
-	sizeDigitsMax = 10
+	lineBytesMax    = 8 << 10
+	lineKeptMax     = 1024
+	requestsMax     = 64
+	responsesMax    = 256
+	waitingMax      = 128
+	mailsMax        = 32
+	filesMax        = 100
+	bodyKeptMax     = 16 << 10
+	tagBytesMax     = 64
+	userNameMax     = 256
+	mailboxMax      = 512
+	shortLiteralMax = 512 // literals up to this size are kept as part of the command
+	commandMax      = 32
+	sizeDigitsMax   = 10
 )
 
-// half is one direction of the parser.
-type half struct {
-	lines  line.Cutter
-	left   int64        // bytes of the literal
-	mail   *mime.Reader // when it is a mail
-	text   []byte       // of a command's short literal, and the line before it
-	within bool         // the next line goes on behind a literal
+// directionState is the parser's state for one direction.
+type directionState struct {
+	lines        line.Cutter
+	literalLeft  int64        // bytes remaining in the current literal
+	mail         *mime.Reader // set if the literal is a mail
+	text         []byte       // the command so far, including its short literals
+	afterLiteral bool         // the next line continues the one that announced a literal
 }
 
-// Parser reads one flow. It implements proto.Parser.
+// Parser parses one flow. It implements proto.Parser.
 type Parser struct {
-	c       *proto.Context
-	half    [2]half
-	tx      *Transaction   // whose command is being read
-	waiting []*Transaction // without their tagged response, oldest first
-	fetch   *Transaction   // whose response is being read
-	user    []byte
-	asked   bool // the client has sent something
+	ctx             *proto.Context
+	dirs            [2]directionState
+	currentCommand  *Transaction   // transaction whose command is being read
+	waiting         []*Transaction // transactions that await their tagged response, oldest first
+	currentResponse *Transaction   // transaction whose response is being read
+	user            []byte
+	clientSeen      bool // the client has sent something
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser.
 func New(bool) proto.Parser { return &Parser{} }
 
-// Recognise is the proto.Recogniser of IMAP: its greeting, or on its port a tagged command.
+// Recognise is the proto.Recogniser of IMAP. It matches the server's greeting, or a tagged command on port 143.
 func Recognise(p *proto.Probe) proto.Match {
 	if p.Dir == flow.ToClient {
 		best := proto.No
@@ -73,8 +73,8 @@ func Recognise(p *proto.Probe) proto.Match {
 	if !p.Port(143) {
 		return proto.No
 	}
-	first, _, whole := bytes.Cut(p.Data, []byte{'\n'})
-	if !whole {
+	first, _, complete := bytes.Cut(p.Data, []byte{'\n'})
+	if !complete {
 		if len(p.Data) > tagBytesMax+commandMax {
 			return proto.No
 		}
@@ -89,40 +89,42 @@ func Recognise(p *proto.Probe) proto.Match {
 	return proto.No
 }
 
-// Frames are the names of the frames that the parser marks. Never written.
+// Frames lists the names of the frames that the parser marks. Read-only.
 var Frames = []string{"pdu"}
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	p.c = c
-	h := &p.half[dir]
+	p.ctx = c
+	state := &p.dirs[dir]
 	done := 0
 	for done < len(b) {
-		if h.left > 0 {
-			n := int(min(h.left, int64(len(b)-done)))
-			p.literal(dir, b[done:done+n])
+		if state.literalLeft > 0 {
+			n := int(min(state.literalLeft, int64(len(b)-done)))
+			p.consumeLiteral(dir, b[done:done+n])
 			done += n
 			continue
 		}
-		l, n := h.lines.Next(b[done:], lineBytesMax)
+		l, n := state.lines.Next(b[done:], lineBytesMax)
 		if n == 0 {
 			break
 		}
 		done += n
+		// This is the remainder of an overlong line.
 		if l.Rest {
 			continue
 		}
 		c.Frames.Mark("pdu", l.Text, 0, len(l.Text))
 		if dir == flow.ToServer {
-			p.request(l.Text)
-		} else if v := p.response(l.Text); v != proto.Continue {
+			p.parseRequest(l.Text)
+		} else if v := p.parseResponse(l.Text); v != proto.Continue {
 			return done, v
 		}
 	}
 	return done, proto.Continue
 }
 
-// literalSize reads {123}, {123+} or ~{123} at the end of a line and returns the line before it, -1 when there is none.
+// literalSize parses {123}, {123+} or ~{123} at the end of a line, and returns the text before it and the size. n is -1
+// if the line announces no literal.
 func literalSize(b []byte) (before []byte, n int64) {
 	if len(b) < 3 || b[len(b)-1] != '}' {
 		return b, -1
@@ -139,47 +141,50 @@ func literalSize(b []byte) (before []byte, n int64) {
 	return bytes.TrimSuffix(b[:i], []byte{'~'}), int64(v)
 }
 
-// request reads a line of the client.
-func (p *Parser) request(b []byte) {
-	h := &p.half[flow.ToServer]
-	p.asked = true
+// parseRequest parses a line from the client.
+func (p *Parser) parseRequest(b []byte) {
+	state := &p.dirs[flow.ToServer]
+	p.clientSeen = true
 	before, n := literalSize(b)
-	switch t := p.tx; {
-	case h.within && t != nil: // goes on behind a literal
-		h.text = append(h.text, b[:min(len(b), lineKeptMax)]...)
+	switch t := p.currentCommand; {
+	case state.afterLiteral && t != nil: // continues the command after a literal
+		state.text = append(state.text, b[:min(len(b), lineKeptMax)]...)
+	// The line answers a SASL challenge of the AUTHENTICATE command in progress.
 	case t != nil && t.sasl && !t.Complete(flow.ToClient):
 		t.keepRequest(b)
-		p.answer(t, b)
-		t.begin(flow.ToServer)
+		p.parseSASLResponse(t, b)
+		t.markBegun(flow.ToServer)
 		return
 	case t != nil && string(t.Command) == "IDLE" && bytes.EqualFold(b, []byte("DONE")):
 		t.keepRequest(b)
-		t.begin(flow.ToServer)
+		t.markBegun(flow.ToServer)
 		return
 	case len(b) == 0:
 		return
 	default:
-		h.text = append(h.text[:0], b[:min(len(b), lineKeptMax)]...)
-		p.command(b)
+		state.text = append(state.text[:0], b[:min(len(b), lineKeptMax)]...)
+		p.beginCommand(b)
 	}
-	t := p.tx
-	h.within = n >= 0
+	t := p.currentCommand
+	state.afterLiteral = n >= 0
 	if n > 0 {
-		h.left = n
+		state.literalLeft = n
 		if string(t.Command) == "APPEND" {
-			h.mail = p.newMail(t, flow.ToServer)
-		} else if len(before) < len(b) && len(h.text) >= len(b)-len(before) && n <= shortLiteral {
-			h.text = append(h.text[:len(h.text)-(len(b)-len(before))], '"')
+			state.mail = p.newMail(t, flow.ToServer)
+		} else if len(before) < len(b) && len(state.text) >= len(b)-len(before) && n <= shortLiteralMax {
+			// Replace the {n} marker with an opening quote. consumeLiteral adds the content and the closing quote, so
+			// the literal reads as a quoted string.
+			state.text = append(state.text[:len(state.text)-(len(b)-len(before))], '"')
 		}
 	}
-	if !h.within {
-		t.keepRequest(h.text)
-		p.arguments(t, h.text)
+	if !state.afterLiteral {
+		t.keepRequest(state.text)
+		p.parseArguments(t, state.text)
 	}
-	t.begin(flow.ToServer)
+	t.markBegun(flow.ToServer)
 }
 
-// keepRequest keeps a line of the client.
+// keepRequest stores a line from the client.
 func (t *Transaction) keepRequest(b []byte) {
 	if len(t.Requests) < requestsMax {
 		b, _ = line.Clip(b, lineKeptMax)
@@ -187,8 +192,8 @@ func (t *Transaction) keepRequest(b []byte) {
 	}
 }
 
-// command begins the transaction of a command line.
-func (p *Parser) command(b []byte) {
+// beginCommand starts the transaction for a command line.
+func (p *Parser) beginCommand(b []byte) {
 	t := &Transaction{User: p.user}
 	tag, rest := line.Word(b)
 	word, rest := line.Word(rest)
@@ -198,13 +203,13 @@ func (p *Parser) command(b []byte) {
 		word, _ = line.Word(rest)
 		t.Command = append(append(t.Command, ' '), line.Fold(word, commandMax)...)
 	}
-	p.c.Begin(t)
+	p.ctx.Begin(t)
 	if len(t.Command) == 0 || len(tag) == 0 {
 		t.Anomaly("invalid_data")
-		p.c.Malformed++
+		p.ctx.Malformed++
 	}
 	t.sasl = string(t.Command) == "AUTHENTICATE"
-	p.tx = t
+	p.currentCommand = t
 	if len(p.waiting) >= waitingMax {
 		t.Anomaly("too_many_transactions")
 		p.waiting[0].finish()
@@ -213,8 +218,8 @@ func (p *Parser) command(b []byte) {
 	p.waiting = append(p.waiting, t)
 }
 
-// astring takes an atom or a quoted string off the front of b.
-func astring(b []byte) (s, rest []byte) {
+// cutAString splits an atom or a quoted string from the front of b.
+func cutAString(b []byte) (s, rest []byte) {
 	b = bytes.TrimLeft(b, " ")
 	if len(b) == 0 || b[0] != '"' {
 		return line.Word(b)
@@ -235,28 +240,29 @@ func astring(b []byte) (s, rest []byte) {
 	return s, nil
 }
 
-// arguments looks at a whole command line.
-func (p *Parser) arguments(t *Transaction, b []byte) {
+// parseArguments extracts the user name or mailbox from a complete command line.
+func (p *Parser) parseArguments(t *Transaction, b []byte) {
 	_, rest := line.Word(b)
 	_, rest = line.Word(rest)
 	switch string(t.Command) {
 	case "LOGIN":
-		user, _ := astring(rest)
+		user, _ := cutAString(rest)
 		p.user, _ = line.Clip(user, userNameMax)
 		t.User = p.user
 	case "AUTHENTICATE":
 		if _, initial := line.Word(rest); len(initial) > 0 {
-			p.answer(t, initial)
+			p.parseSASLResponse(t, initial)
 		}
 	case "SELECT", "EXAMINE", "APPEND":
-		box, _ := astring(rest)
+		box, _ := cutAString(rest)
 		t.Mailbox, _ = line.Clip(box, mailboxMax)
 	}
 }
 
-// answer looks for the user's name in an answer to a challenge.
-func (p *Parser) answer(t *Transaction, b []byte) {
+// parseSASLResponse extracts the user name from the client's response to a SASL challenge.
+func (p *Parser) parseSASLResponse(t *Transaction, b []byte) {
 	plain, err := base64.StdEncoding.DecodeString(string(b[:min(len(b), lineBytesMax)]))
+	// Once the user is known, ignore the client's further responses, which may hold the password.
 	if err != nil || len(t.Requests) > 2 && len(t.User) > 0 {
 		return
 	}
@@ -290,7 +296,7 @@ func (p *Parser) answer(t *Transaction, b []byte) {
 	}
 }
 
-// newMail begins a mail, nil when the transaction carries too many.
+// newMail starts a mail. It returns nil if the transaction already has too many.
 func (p *Parser) newMail(t *Transaction, dir flow.Direction) *mime.Reader {
 	if len(t.Mails[dir]) >= mailsMax {
 		return nil
@@ -301,7 +307,7 @@ func (p *Parser) newMail(t *Transaction, dir flow.Direction) *mime.Reader {
 				return nil
 			}
 			t.files++
-			return p.c.NewFile(dir, name)
+			return p.ctx.NewFile(dir, name)
 		},
 		Anomaly: func(name string) {
 			t.Anomaly(name)
@@ -315,26 +321,26 @@ func (p *Parser) newMail(t *Transaction, dir flow.Direction) *mime.Reader {
 	return r
 }
 
-// literal takes bytes of a literal.
-func (p *Parser) literal(dir flow.Direction, b []byte) {
-	h := &p.half[dir]
-	h.left -= int64(len(b))
-	t := p.tx
+// consumeLiteral processes the next bytes of a literal.
+func (p *Parser) consumeLiteral(dir flow.Direction, b []byte) {
+	state := &p.dirs[dir]
+	state.literalLeft -= int64(len(b))
+	t := p.currentCommand
 	if dir == flow.ToClient {
-		t = p.fetch
+		t = p.currentResponse
 	}
 	switch {
-	case h.mail != nil:
-		h.mail.Write(b)
-		if h.left == 0 {
-			h.mail.Close()
-			h.mail = nil
+	case state.mail != nil:
+		state.mail.Write(b)
+		if state.literalLeft == 0 {
+			state.mail.Close()
+			state.mail = nil
 		}
 	case dir == flow.ToServer:
-		if len(h.text) < lineKeptMax {
-			h.text = append(h.text, bytes.ReplaceAll(b, []byte{'"'}, []byte{'\''})...)
-			if h.left == 0 {
-				h.text = append(h.text, '"')
+		if len(state.text) < lineKeptMax {
+			state.text = append(state.text, bytes.ReplaceAll(b, []byte{'"'}, []byte{'\''})...)
+			if state.literalLeft == 0 {
+				state.text = append(state.text, '"')
 			}
 		}
 	}
@@ -345,49 +351,51 @@ func (p *Parser) literal(dir flow.Direction, b []byte) {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(c *proto.Context, dir flow.Direction, _ []byte, n int64) proto.Verdict {
-	p.c = c
-	h := &p.half[dir]
-	if n <= h.left && h.left > 0 {
-		h.left -= n
-		if h.mail != nil {
-			h.mail.Gap(n)
-			if h.left == 0 {
-				h.mail.Close()
-				h.mail = nil
+	p.ctx = c
+	state := &p.dirs[dir]
+	if n <= state.literalLeft && state.literalLeft > 0 {
+		state.literalLeft -= n
+		if state.mail != nil {
+			state.mail.Gap(n)
+			if state.literalLeft == 0 {
+				state.mail.Close()
+				state.mail = nil
 			}
 		}
 		return proto.Continue
 	}
-	p.closeMail(dir)
-	h.left, h.within = 0, false
-	h.lines.Lose()
+	p.abortMail(dir)
+	state.literalLeft = 0
+	state.afterLiteral = false
+	state.lines.Lose()
 	return proto.Continue
 }
 
-// closeMail ends a mail whose end will not come.
-func (p *Parser) closeMail(dir flow.Direction) {
-	if h := &p.half[dir]; h.mail != nil {
-		h.mail.Abort()
-		h.mail = nil
+// abortMail ends a mail whose remaining bytes will not arrive.
+func (p *Parser) abortMail(dir flow.Direction) {
+	if state := &p.dirs[dir]; state.mail != nil {
+		state.mail.Abort()
+		state.mail = nil
 	}
 }
 
 // End implements proto.Parser.
 func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
-	p.c = c
-	h := &p.half[dir]
-	if dir == flow.ToServer && len(rest) > 0 && h.left == 0 && !h.lines.Pending() {
-		p.request(rest)
+	p.ctx = c
+	state := &p.dirs[dir]
+	if dir == flow.ToServer && len(rest) > 0 && state.literalLeft == 0 && !state.lines.Pending() {
+		p.parseRequest(rest)
 	}
-	p.closeMail(dir)
-	h.left = 0
+	p.abortMail(dir)
+	state.literalLeft = 0
 	if dir == flow.ToClient {
 		for _, t := range p.waiting {
 			t.finish()
 		}
-		if p.fetch != nil {
-			p.fetch.finish()
+		if p.currentResponse != nil {
+			p.currentResponse.finish()
 		}
-		p.waiting, p.fetch = nil, nil
+		p.waiting = nil
+		p.currentResponse = nil
 	}
 }

@@ -23,15 +23,15 @@ type DCC struct {
 	Size uint64
 }
 
-// Message is one line.
+// Message is one parsed IRC line.
 type Message struct {
 	Line    []byte // as sent, without line end
-	Prefix  []byte // who sent it, without the colon
+	Prefix  []byte // the sender, without the colon
 	Command string // in upper case, or three digits
 	Params  [][]byte
 }
 
-// parse reads a line. It reports whether it is a message.
+// parse parses a line and reports whether it is a valid message.
 func (m *Message) parse(b []byte) bool {
 	m.Line, _ = line.Clip(b, lineBytesMax)
 	b = bytes.TrimLeft(m.Line, " ")
@@ -74,7 +74,7 @@ func (m *Message) Nick() []byte {
 	return nick
 }
 
-// Channel returns the channel a message is about, nil when it is about none.
+// Channel returns the channel that a message refers to, or nil.
 func (m *Message) Channel() []byte {
 	for _, p := range m.Params {
 		if len(p) > 1 && (p[0] == '#' || p[0] == '&' || p[0] == '+' && m.Command == "JOIN" || p[0] == '!') {
@@ -88,7 +88,7 @@ func (m *Message) Channel() []byte {
 	return nil
 }
 
-// ctcp returns the request within a PRIVMSG or NOTICE, nil when it is none.
+// ctcp returns the CTCP request in a PRIVMSG or NOTICE, or nil.
 func (m *Message) ctcp() []byte {
 	if m.Command != "PRIVMSG" && m.Command != "NOTICE" {
 		return nil
@@ -100,8 +100,8 @@ func (m *Message) ctcp() []byte {
 	return bytes.TrimSuffix(text[1:], []byte{1})
 }
 
-// dcc reads "DCC SEND name address port size"; nil when it is none.
-func (m *Message) dcc() *DCC {
+// parseDCC parses "DCC SEND name address port size". It returns nil if the message is not a DCC offer.
+func (m *Message) parseDCC() *DCC {
 	word, rest := line.Word(m.ctcp())
 	if string(line.Fold(word, 8)) != "DCC" {
 		return nil
@@ -110,7 +110,8 @@ func (m *Message) dcc() *DCC {
 	d := &DCC{Kind: string(line.Fold(kind, 16))}
 	if len(rest) > 0 && rest[0] == '"' {
 		if name, after, ok := bytes.Cut(rest[1:], []byte{'"'}); ok {
-			d.File, rest = name, bytes.TrimLeft(after, " ")
+			d.File = name
+			rest = bytes.TrimLeft(after, " ")
 		}
 	}
 	if d.File == nil {
@@ -125,15 +126,16 @@ func (m *Message) dcc() *DCC {
 		return d
 	}
 	if v, err := strconv.ParseUint(string(addr), 10, 32); err == nil {
-		d.Addr = netip.AddrPortFrom(netip.AddrFrom4([4]byte{byte(v >> 24), byte(v >> 16), byte(v >> 8), byte(v)}), uint16(n))
+		d.Addr = netip.AddrPortFrom(netip.AddrFrom4([4]byte{byte(v >> 24), byte(v >> 16), byte(v >> 8), byte(v)}),
+			uint16(n))
 	} else if a, err := netip.ParseAddr(string(addr[:min(len(addr), 64)])); err == nil {
 		d.Addr = netip.AddrPortFrom(a, uint16(n))
 	}
 	return d
 }
 
-// secret tells whether the parameters from i on are a secret.
-func (m *Message) secret() (from int, ok bool) {
+// secretParams reports whether the message has secret parameters, and returns the index at which they start.
+func (m *Message) secretParams() (from int, ok bool) {
 	switch m.Command {
 	case "PASS", "AUTHENTICATE":
 		return 0, true

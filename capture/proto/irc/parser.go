@@ -8,7 +8,7 @@ import (
 	"fengsui/capture/proto/line"
 )
 
-// Parser reads one flow. It implements proto.Parser.
+// Parser parses one flow. It implements proto.Parser.
 type Parser struct {
 	lines [2]line.Cutter
 	nick  []byte
@@ -16,20 +16,21 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser.
 func New(bool) proto.Parser { return &Parser{} }
 
-// Recognise is the proto.Recogniser of IRC: the client's registration (RFC 2812 3.1), with commands FTP has too only when
-// they have IRC's form, or the server's first notices.
+// Recognise is the proto.Recogniser of IRC. It matches the client's registration (RFC 2812 3.1) or the server's first
+// notices. Commands that FTP also has match only in their IRC form.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if p.Dir == flow.ToClient {
-		return serverFirst(b)
+		return recogniseServer(b)
 	}
-	first, rest, whole := bytes.Cut(b, []byte{'\n'})
+	first, rest, complete := bytes.Cut(b, []byte{'\n'})
 	word, args := line.Word(bytes.TrimRight(first, "\r"))
 	command := string(line.Fold(word, 8))
-	if !whole {
+	if !complete {
+		// The line is incomplete. It may be IRC if its first word is a registration command, or the beginning of one.
 		if len(b) < 512 && (len(args) > 0 || len(word) < 6) {
 			for _, w := range [...]string{"NICK", "USER", "PASS", "CAP"} {
 				if n := min(len(word), len(w)); command == w || command == w[:n] && n == len(word) {
@@ -52,7 +53,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		if words := bytes.Fields(args); len(words) >= 4 {
 			return proto.Yes
 		}
-	case "PASS": // registration goes on with another of these
+	case "PASS": // the next line must be another registration command
 		next, _, _ := bytes.Cut(rest, []byte{'\n'})
 		switch word, _ := line.Word(bytes.TrimRight(next, "\r")); string(line.Fold(word, 8)) {
 		case "NICK", "CAP":
@@ -68,8 +69,8 @@ func Recognise(p *proto.Probe) proto.Match {
 	return proto.No
 }
 
-// serverFirst judges the first line of a server.
-func serverFirst(b []byte) proto.Match {
+// recogniseServer checks whether the first line from a server is IRC.
+func recogniseServer(b []byte) proto.Match {
 	best := proto.No
 	for _, w := range [...]string{"NOTICE AUTH :", "NOTICE * :"} {
 		n := min(len(b), len(w))
@@ -84,20 +85,20 @@ func serverFirst(b []byte) proto.Match {
 	if len(b) == 0 || b[0] != ':' {
 		return best
 	}
-	first, _, whole := bytes.Cut(b[:min(len(b), 512)], []byte{'\n'})
+	first, _, complete := bytes.Cut(b[:min(len(b), 512)], []byte{'\n'})
 	_, rest := line.Word(first)
 	for _, w := range [...]string{"NOTICE ", "001 ", "020 ", "CAP "} {
 		if bytes.HasPrefix(rest, []byte(w)) {
 			return proto.Yes
 		}
 	}
-	if !whole && len(b) < 512 {
+	if !complete && len(b) < 512 {
 		return proto.Maybe
 	}
 	return proto.No
 }
 
-// Frames are the names of the frames that the parser marks. Never written.
+// Frames lists the names of the frames that the parser marks. Read-only.
 var Frames = []string{"pdu"}
 
 // Data implements proto.Parser.
@@ -109,21 +110,23 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			break
 		}
 		done += n
+		// Skip the remainder of an overlong line, and empty lines.
 		if l.Rest || len(l.Text) == 0 {
 			continue
 		}
 		c.Frames.Mark("pdu", l.Text, 0, len(l.Text))
-		if v := p.message(c, dir, l); v != proto.Continue {
+		if v := p.parseMessage(c, dir, l); v != proto.Continue {
 			return done, v
 		}
 	}
 	return done, proto.Continue
 }
 
-// message reads one line.
-func (p *Parser) message(c *proto.Context, dir flow.Direction, l line.Line) proto.Verdict {
+// parseMessage parses one line.
+func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, l line.Line) proto.Verdict {
 	t := &Transaction{}
-	t.OneSide, t.Only = true, dir
+	t.OneSide = true
+	t.Only = dir
 	ok := t.parse(l.Text)
 	if !ok {
 		c.Malformed++
@@ -133,16 +136,18 @@ func (p *Parser) message(c *proto.Context, dir flow.Direction, l line.Line) prot
 		t.Anomaly("line_too_long")
 	}
 	switch {
+	// Track the client's nickname: the one that it asks for, the one in the server's welcome (001), or a change that
+	// the server confirms.
 	case dir == flow.ToServer && t.Command == "NICK" && len(t.Params) > 0,
 		dir == flow.ToClient && t.Command == "001" && len(t.Params) > 0,
 		dir == flow.ToClient && t.Command == "NICK" && len(t.Params) > 0 && bytes.Equal(t.Nick(), p.nick):
 		p.nick, _ = line.Clip(t.Params[0], nameBytesMax)
 	}
-	if ok && !l.Cut && quiet(t.Command, dir) {
+	if ok && !l.Cut && isIgnored(t.Command, dir) {
 		return proto.Continue
 	}
 	t.User = p.nick
-	t.DCC = t.dcc()
+	t.DCC = t.parseDCC()
 	c.Begin(t)
 	t.Touch(dir)
 	if dir == flow.ToClient && t.Command == "670" { // STARTTLS
@@ -153,8 +158,8 @@ func (p *Parser) message(c *proto.Context, dir flow.Direction, l line.Line) prot
 	return proto.Continue
 }
 
-// quiet tells whether a message says nothing worth an event.
-func quiet(command string, dir flow.Direction) bool {
+// isIgnored reports whether a message is routine and needs no event.
+func isIgnored(command string, dir flow.Direction) bool {
 	if command == "PING" || command == "PONG" {
 		return true
 	}
@@ -165,7 +170,7 @@ func quiet(command string, dir flow.Direction) bool {
 	case "001", "332", "670", "691": // welcome, topic, STARTTLS
 		return false
 	}
-	return command < "400" // errors are told
+	return command < "400" // error replies are logged
 }
 
 // Gap implements proto.Parser.
@@ -177,6 +182,6 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, _ int64) pr
 // End implements proto.Parser.
 func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 	if len(rest) > 0 && !p.lines[dir].Pending() {
-		p.message(c, dir, line.Line{Text: rest})
+		p.parseMessage(c, dir, line.Line{Text: rest})
 	}
 }

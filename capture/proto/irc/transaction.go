@@ -12,7 +12,7 @@ const (
 	Done
 )
 
-// Anomalies are the names Transaction.Anomalies can hold. Never written.
+// Anomalies lists the names that Transaction.Anomalies can hold. Read-only.
 var Anomalies = []string{"invalid_message", "line_too_long"}
 
 // Transaction is one message.
@@ -20,7 +20,7 @@ type Transaction struct {
 	proto.State
 	Message
 	DCC  *DCC
-	User []byte // the client's nickname by then
+	User []byte // the client's nickname at the time of the message
 }
 
 var _ proto.Transaction = (*Transaction)(nil)
@@ -34,18 +34,19 @@ func (t *Transaction) Progress(flow.Direction) int { return Done }
 // Complete implements proto.Transaction.
 func (t *Transaction) Complete(flow.Direction) bool { return true }
 
-// masked is what stands in an event in the place of a secret.
+// masked replaces a secret in an event.
 const masked = "********"
 
 // Event implements proto.Transaction.
 func (t *Transaction) Event(e *event.Event) {
 	e.Str(event.EventCategory, "network")
+	// Only is the direction in which the message was sent.
 	e.Str(event.IRCDirection, [2]string{"to_server", "to_client"}[t.Only])
 	e.Str(event.IRCCommand, t.Command)
 	e.Bytes(event.IRCNick, t.Nick())
 	e.Bytes(event.IRCChannel, t.Channel())
 	params := make([]string, 0, len(t.Params))
-	from, secret := t.secret()
+	from, secret := t.secretParams()
 	for i, p := range t.Params {
 		if secret && i >= from {
 			params = append(params, masked)

@@ -7,52 +7,57 @@ import (
 	"fengsui/capture/proto"
 )
 
-// Parser reads one flow. It implements proto.Parser.
+// Parser parses one flow. It implements proto.Parser.
 type Parser struct {
-	datagram bool
-	last     uint32 // type of the last request
-	lost     [2]bool
-	skip     [2]int
+	datagram    bool
+	lastRequest uint32 // type of the last request
+	// lost is set for a direction whose message boundary is unknown, as after a gap.
+	lost        [2]bool
+	bytesToSkip [2]int
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser.
 func New(datagram bool) proto.Parser { return &Parser{datagram: datagram} }
 
-// Recognise is the proto.Recogniser of Kerberos: application tag, version and message type must agree.
+// Recognise is the proto.Recogniser of Kerberos. The application tag, version and message type must be consistent.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if !p.Datagram {
+		// Over TCP, a 4-byte length comes first. Reject one that is far above messageMax.
 		if len(b) > 0 && b[0] != 0 || len(b) > 1 && b[1] > messageMax>>16 {
 			return proto.No
 		}
-		if len(b) < markBytes+1 {
+		if len(b) < lengthPrefixBytes+1 {
 			if p.Port(88) {
 				return proto.Maybe
 			}
 			return proto.No
 		}
-		b = b[markBytes:]
+		b = b[lengthPrefixBytes:]
 	}
-	kind, ok, more := head(b)
+	kind, ok, needMore := parseHeader(b)
 	switch {
-	case more && p.Port(88) && !p.Datagram:
+	case needMore && p.Port(88) && !p.Datagram:
 		return proto.Maybe
 	case !ok:
 		return proto.No
 	}
+	// A request to the client, or a reply to the server, means that the flow's sides are swapped.
 	if request := kind == ASRequest || kind == TGSRequest || kind == APRequest; request == (p.Dir == flow.ToClient) {
 		return proto.Reversed
 	}
 	return proto.Yes
 }
 
-// head reads the beginning of a message: application tag, sequence, version 5, type equal to the tag.
-func head(b []byte) (kind byte, ok, more bool) {
+// parseHeader checks the start of a message: an application tag, a sequence, version 5, and a type equal to the tag.
+// needMore is true if b is too short to decide.
+func parseHeader(b []byte) (kind byte, ok, needMore bool) {
 	if len(b) == 0 {
 		return 0, false, true
 	}
+	// 0x60 marks a constructed application tag, whose number is the message type.
 	kind = b[0] &^ 0x60
 	switch kind {
 	case ASRequest, ASReply, TGSRequest, TGSReply, APRequest, APReply, Error:
@@ -63,12 +68,13 @@ func head(b []byte) (kind byte, ok, more bool) {
 		return 0, false, false
 	}
 	at := 1
-	for _, want := range [...]byte{0x30, 0} { // length of the whole, then tag and length of the sequence
+	for _, want := range [...]byte{0x30, 0} { // the message's length, then the sequence's tag and length
 		if at >= len(b) {
 			return 0, false, true
 		}
 		n := b[at]
 		at++
+		// In the long form of a length, the low bits give the number of bytes that follow.
 		if n >= 0x80 {
 			if n == 0x80 || n > 0x84 {
 				return 0, false, false
@@ -93,72 +99,77 @@ func head(b []byte) (kind byte, ok, more bool) {
 	if kind == ASRequest || kind == TGSRequest {
 		tag = 0xa1
 	}
-	ok = v[0] == tag && v[1] == 3 && v[2] == 2 && v[3] == 1 && v[4] == 5 && v[5] == tag+1 && v[6] == 3 && v[7] == 2 && v[8] == 1 && v[9] == kind
+	// Expect two tagged one-byte integers: the version 5, then the message type. Their tags are [1] and [2] in a KDC
+	// request, and [0] and [1] otherwise.
+	ok = v[0] == tag && v[1] == 3 && v[2] == 2 && v[3] == 1 && v[4] == 5 && v[5] == tag+1 && v[6] == 3 && v[7] == 2 &&
+		v[8] == 1 && v[9] == kind
 	return kind, ok, false
 }
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	if p.datagram {
-		p.message(c, dir, b)
+		p.parseMessage(c, dir, b)
 		return len(b), proto.Continue
 	}
 	done := 0
 	for done < len(b) {
 		rest := b[done:]
-		if p.skip[dir] > 0 {
-			n := min(p.skip[dir], len(rest))
-			p.skip[dir] -= n
+		if p.bytesToSkip[dir] > 0 {
+			n := min(p.bytesToSkip[dir], len(rest))
+			p.bytesToSkip[dir] -= n
 			done += n
 			continue
 		}
-		if len(rest) < markBytes {
+		if len(rest) < lengthPrefixBytes {
 			break
 		}
 		n := int64(binary.BigEndian.Uint32(rest))
 		if p.lost[dir] {
-			if _, ok, _ := head(rest[markBytes:]); !ok || n > messageMax {
+			if _, ok, _ := parseHeader(rest[lengthPrefixBytes:]); !ok || n > messageMax {
 				return len(b), proto.Continue
 			}
 			p.lost[dir] = false
 		}
-		if n > messageMax { // the top bit is reserved; other lengths as large are nonsense or hostile
+		if n > messageMax { // the top bit is reserved; other lengths this large are corrupt or hostile
 			c.Malformed++
-			p.malformed(c, dir)
+			p.reportMalformed(c, dir)
 			if n >= 1<<31 {
 				p.lost[dir] = true
 				return len(b), proto.Continue
 			}
-			p.skip[dir] = int(n)
-			done += markBytes
+			p.bytesToSkip[dir] = int(n)
+			done += lengthPrefixBytes
 			continue
 		}
-		if int64(len(rest)-markBytes) < n {
+		if int64(len(rest)-lengthPrefixBytes) < n {
 			break
 		}
-		p.message(c, dir, rest[markBytes:markBytes+int(n)])
+		p.parseMessage(c, dir, rest[lengthPrefixBytes:lengthPrefixBytes+int(n)])
 		c.Flush[dir] = true
-		done += markBytes + int(n)
+		done += lengthPrefixBytes + int(n)
 	}
 	return done, proto.Continue
 }
 
-// message makes a transaction of one message.
-func (p *Parser) message(c *proto.Context, dir flow.Direction, b []byte) {
+// parseMessage parses one message and creates its transaction.
+func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
 	t := &Transaction{}
-	t.OneSide, t.Only = true, dir
+	t.OneSide = true
+	t.Only = dir
 	if err := t.Parse(b); err != nil {
 		c.Malformed++
-		p.malformed(c, dir)
+		p.reportMalformed(c, dir)
 		return
 	}
 	switch t.Type {
 	case APRequest, APReply:
 		return
 	case ASRequest, TGSRequest:
-		p.last = t.Type
+		p.lastRequest = t.Type
 	case Error:
-		t.Failed = p.last
+		// Failed is the type of the request that caused the error.
+		t.Failed = p.lastRequest
 	}
 	if t.HasEncrypted && Weak(t.Encryption) {
 		t.Anomaly("weak_encryption")
@@ -167,10 +178,11 @@ func (p *Parser) message(c *proto.Context, dir flow.Direction, b []byte) {
 	t.Touch(dir)
 }
 
-// malformed makes a transaction that only says that something could not be read.
-func (p *Parser) malformed(c *proto.Context, dir flow.Direction) {
+// reportMalformed creates a transaction that carries only the malformed_data anomaly.
+func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) {
 	t := &Transaction{}
-	t.OneSide, t.Only = true, dir
+	t.OneSide = true
+	t.Only = dir
 	t.Anomaly("malformed_data")
 	c.Begin(t)
 	t.Touch(dir)
@@ -178,17 +190,19 @@ func (p *Parser) malformed(c *proto.Context, dir flow.Direction) {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
-	if p.skip[dir] == 0 && len(rest) >= markBytes {
+	// If the gap falls within a message of known length, skip the rest of that message. Otherwise the message boundary
+	// is lost.
+	if p.bytesToSkip[dir] == 0 && len(rest) >= lengthPrefixBytes {
 		if size := int64(binary.BigEndian.Uint32(rest)); size <= messageMax {
-			p.skip[dir] = int(size)
-			n += int64(len(rest) - markBytes)
+			p.bytesToSkip[dir] = int(size)
+			n += int64(len(rest) - lengthPrefixBytes)
 		}
 	}
-	if n <= int64(p.skip[dir]) {
-		p.skip[dir] -= int(n)
+	if n <= int64(p.bytesToSkip[dir]) {
+		p.bytesToSkip[dir] -= int(n)
 		return proto.Continue
 	}
-	p.skip[dir], p.lost[dir] = 0, true
+	p.bytesToSkip[dir], p.lost[dir] = 0, true
 	return proto.Continue
 }
 

@@ -8,38 +8,41 @@ import (
 	"fengsui/capture/proto/ber"
 )
 
-// Parser reads one flow. It implements proto.Parser.
+// Parser parses one flow. It implements proto.Parser.
 type Parser struct {
-	datagram bool
-	pending  []*Transaction
-	pool     pool
-	skip     [2]int
-	lost     [2]bool
-	sealed   bool // a SASL security layer hides what follows
+	datagram    bool
+	pending     []*Transaction
+	usage       flowUsage
+	bytesToSkip [2]int
+	// lost is set for a direction whose message boundary is unknown, as after a gap.
+	lost      [2]bool
+	encrypted bool // a SASL security layer encrypts the rest of the flow
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser.
 func New(datagram bool) proto.Parser { return &Parser{datagram: datagram} }
 
-// Recognise is the proto.Recogniser of LDAP: a sequence of message ID and known operation whose lengths agree.
+// Recognise is the proto.Recogniser of LDAP. It matches a sequence of a message ID and a known operation, with
+// consistent lengths.
 func Recognise(p *proto.Probe) proto.Match {
-	op, ok, more := head(p.Data)
+	op, ok, needMore := parseHeader(p.Data)
 	switch {
-	case more && !p.Datagram && (p.Port(389) || p.Port(3268)):
+	case needMore && !p.Datagram && (p.Port(389) || p.Port(3268)):
 		return proto.Maybe
 	case !ok:
 		return proto.No
 	}
+	// A request to the client, or a response to the server, means that the flow's sides are swapped.
 	if request, _ := isRequest(op); request == (p.Dir == flow.ToClient) {
 		return proto.Reversed
 	}
 	return proto.Yes
 }
 
-// head reads the beginning of a message.
-func head(b []byte) (op uint32, ok, more bool) {
+// parseHeader checks the start of a message and returns its operation. needMore is true if b is too short to decide.
+func parseHeader(b []byte) (op uint32, ok, needMore bool) {
 	e, size, err := ber.Head(b)
 	if err != nil {
 		return 0, false, errors.Is(err, ber.ErrShort) && (len(b) == 0 || b[0] == ber.Sequence)
@@ -52,6 +55,7 @@ func head(b []byte) (op uint32, ok, more bool) {
 	if err != nil {
 		return 0, false, errors.Is(err, ber.ErrShort)
 	}
+	// The message ID is an integer of 3 to 7 bytes, including its tag and length.
 	if id.ID != ber.Integer || size < 3 || size > 7 || at+size > total {
 		return 0, false, false
 	}
@@ -59,22 +63,25 @@ func head(b []byte) (op uint32, ok, more bool) {
 	if at >= len(b) {
 		return 0, false, true
 	}
-	o, size, err := ber.Head(b[at:])
+	operation, size, err := ber.Head(b[at:])
 	if err != nil {
 		return 0, false, errors.Is(err, ber.ErrShort)
 	}
-	_, known := isRequest(o.Tag)
-	primitive := o.Tag == UnbindRequest || o.Tag == DelRequest || o.Tag == AbandonRequest
-	if !known || o.ID&0xc0 != 0x40 || o.Constructed() == primitive || size < 0 || at+size > total {
+	_, known := isRequest(operation.Tag)
+	primitive := operation.Tag == UnbindRequest || operation.Tag == DelRequest || operation.Tag == AbandonRequest
+	// The operation must have an application tag, be primitive or constructed as its type requires, and fit in the
+	// message.
+	if !known || operation.ID&0xc0 != 0x40 || operation.Constructed() == primitive || size < 0 || at+size > total {
 		return 0, false, false
 	}
-	if at += size; at < len(b) && at < total && b[at] != ber.Explicit(0) { // controls may follow, nothing else
+	at += size
+	if at < len(b) && at < total && b[at] != ber.Explicit(0) { // only controls may follow
 		return 0, false, false
 	}
-	return o.Tag, true, false
+	return operation.Tag, true, false
 }
 
-// Frames are the names of the frames that the parser marks. Never written.
+// Frames lists the names of the frames that the parser marks. Read-only.
 var Frames = []string{"pdu"}
 
 // Data implements proto.Parser.
@@ -82,24 +89,24 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	done := 0
 	for done < len(b) {
 		rest := b[done:]
-		if p.skip[dir] > 0 {
-			n := min(p.skip[dir], len(rest))
-			p.skip[dir] -= n
+		if p.bytesToSkip[dir] > 0 {
+			n := min(p.bytesToSkip[dir], len(rest))
+			p.bytesToSkip[dir] -= n
 			done += n
 			continue
 		}
 		if p.lost[dir] {
-			if _, ok, _ := head(rest); !ok {
-				if _, ok, _ := saslHead(rest); !ok {
+			if _, ok, _ := parseHeader(rest); !ok {
+				if _, ok, _ := parseSASLHeader(rest); !ok {
 					return len(b), proto.Continue
 				}
 			}
 			p.lost[dir] = false
 		}
 		if rest[0] != ber.Sequence {
-			n, v, ok := p.protected(c, dir, rest)
+			n, v, ok := p.parseSASLBuffer(c, dir, rest)
 			if !ok || p.datagram {
-				p.invalid(c, dir, "invalid_data")
+				p.reportInvalid(c, dir, "invalid_data")
 				p.lost[dir] = true
 				return len(b), proto.Continue
 			}
@@ -114,21 +121,21 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		case errors.Is(err, ber.ErrShort) && !p.datagram && len(rest) < messageMax:
 			return done, proto.Continue
 		case err != nil:
-			p.invalid(c, dir, "invalid_data")
+			p.reportInvalid(c, dir, "invalid_data")
 			p.lost[dir] = true
 			return len(b), proto.Continue
 		case size > messageMax:
-			p.invalid(c, dir, "invalid_data")
-			p.skip[dir] = size
+			p.reportInvalid(c, dir, "invalid_data")
+			p.bytesToSkip[dir] = size
 			continue
 		case size > len(rest):
 			if p.datagram {
-				p.invalid(c, dir, "incomplete_data")
+				p.reportInvalid(c, dir, "incomplete_data")
 				return len(b), proto.Continue
 			}
 			return done, proto.Continue
 		}
-		v := p.message(c, dir, rest[:size])
+		v := p.parseMessage(c, dir, rest[:size])
 		done += size
 		if v != proto.Continue {
 			return done, v
@@ -137,109 +144,112 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return done, proto.Continue
 }
 
-// invalid makes a transaction that only says that something could not be read.
-func (p *Parser) invalid(c *proto.Context, dir flow.Direction, anomaly string) {
+// reportInvalid creates a transaction that carries only the given anomaly.
+func (p *Parser) reportInvalid(c *proto.Context, dir flow.Direction, anomaly string) {
 	c.Malformed++
 	t := &Transaction{done: [2]bool{true, true}}
-	t.OneSide, t.Only = true, dir
+	t.OneSide = true
+	t.Only = dir
 	t.Anomaly(anomaly)
 	c.Begin(t)
 	t.Touch(dir)
 }
 
-// message reads one message.
-func (p *Parser) message(c *proto.Context, dir flow.Direction, b []byte) proto.Verdict {
+func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) proto.Verdict {
 	c.Frames.Mark("pdu", b, 0, len(b))
-	id, op, err := open(b)
+	id, op, err := parseEnvelope(b)
 	if err != nil {
-		p.invalid(c, dir, "invalid_data")
+		p.reportInvalid(c, dir, "invalid_data")
 		return proto.Continue
 	}
 	if request, _ := isRequest(op.Tag); request {
-		p.request(c, dir, id, &op)
+		p.handleRequest(c, dir, id, &op)
 		return proto.Continue
 	}
-	return p.response(c, dir, id, &op)
+	return p.handleResponse(c, dir, id, &op)
 }
 
-func (p *Parser) request(c *proto.Context, dir flow.Direction, id uint64, op *ber.Element) {
-	t := &Transaction{Request: &Request{ID: id}, kept: budget{pool: &p.pool}}
-	if !t.Request.parse(op, &t.kept) {
+func (p *Parser) handleRequest(c *proto.Context, dir flow.Direction, id uint64, op *ber.Element) {
+	t := &Transaction{Request: &Request{ID: id}, budget: budget{flow: &p.usage}}
+	if !t.Request.parse(op, &t.budget) {
 		c.Malformed++
 		t.Anomaly("invalid_data")
 	}
 	c.Begin(t)
 	t.done[dir] = true
 	t.Touch(dir)
-	if t.Request.Op == UnbindRequest || t.Request.Op == AbandonRequest { // not answered
+	if t.Request.Op == UnbindRequest || t.Request.Op == AbandonRequest { // these have no response
 		t.done[dir.Other()] = true
 		t.Touch(dir.Other())
-		p.free(t)
+		p.releaseUsage(t)
 		return
 	}
 	if len(p.pending) >= pendingMax {
 		old := p.pending[0]
 		p.pending = append(p.pending[:0], p.pending[1:]...)
 		old.Anomaly("too_many_transactions")
-		old.end()
-		p.free(old)
+		old.finish()
+		p.releaseUsage(old)
 	}
 	p.pending = append(p.pending, t)
 }
 
-func (p *Parser) response(c *proto.Context, dir flow.Direction, id uint64, op *ber.Element) proto.Verdict {
+func (p *Parser) handleResponse(c *proto.Context, dir flow.Direction, id uint64, op *ber.Element) proto.Verdict {
 	var t *Transaction
 	at := -1
-	for i, o := range p.pending {
-		if o.Request.ID == id {
-			t, at = o, i
+	for i, pending := range p.pending {
+		if pending.Request.ID == id {
+			t, at = pending, i
 		}
 	}
 	if t == nil {
-		t = &Transaction{kept: budget{pool: &p.pool}}
-		t.OneSide, t.Only = true, dir
+		t = &Transaction{budget: budget{flow: &p.usage}}
+		t.OneSide = true
+		t.Only = dir
 		t.done[dir.Other()] = true
-		if id != 0 && op.Tag != ExtendedAnswer { // unsolicited notifications (RFC 4511 4.4)
+		if id != 0 && op.Tag != ExtendedResponse { // unsolicited notifications (RFC 4511 4.4)
 			t.Anomaly("request_not_found")
 		}
 		c.Begin(t)
 	}
 	var r Response
 	r.ID = id
-	if !r.parse(op, &t.kept) {
+	if !r.parse(op, &t.budget) {
 		c.Malformed++
 		t.Anomaly("invalid_data")
 	}
 	t.Count++
-	if len(t.Responses) < responsesMax && p.pool.responses < poolResponses {
+	if len(t.Responses) < responsesMax && p.usage.responses < flowResponsesMax {
 		t.Responses = append(t.Responses, r)
-		p.pool.responses++
+		p.usage.responses++
 	}
 	verdict := proto.Continue
+	// Any response other than these three ends its transaction, as does any response without a request.
 	if r.Op != SearchEntry && r.Op != SearchReference && r.Op != Intermediate || t.Request == nil {
 		t.done[dir] = true
-		p.free(t)
+		p.releaseUsage(t)
 		if at >= 0 {
 			p.pending = append(p.pending[:at], p.pending[at+1:]...)
 		}
-		verdict = p.finished(c, t, &r)
+		verdict = p.checkStartTLS(c, t, &r)
 	}
 	t.Touch(dir)
 	return verdict
 }
 
-// free takes a finished transaction out of the pool.
-func (p *Parser) free(t *Transaction) {
-	p.pool.bytes -= t.kept.bytes
-	p.pool.responses -= len(t.Responses)
+// releaseUsage subtracts a finished transaction from the flow's usage.
+func (p *Parser) releaseUsage(t *Transaction) {
+	p.usage.bytes -= t.budget.bytes
+	p.usage.responses -= len(t.Responses)
 }
 
-// finished looks at what a final response changes for the flow.
-func (p *Parser) finished(c *proto.Context, t *Transaction, r *Response) proto.Verdict {
+// checkStartTLS switches the flow to TLS if the final response r accepts a StartTLS request.
+func (p *Parser) checkStartTLS(c *proto.Context, t *Transaction, r *Response) proto.Verdict {
 	if t.Request == nil || r.Result != 0 {
 		return proto.Continue
 	}
-	if t.Request.Op == ExtendedRequest && string(t.Request.Name) == startTLS && r.Op == ExtendedAnswer && !p.datagram {
+	if t.Request.Op == ExtendedRequest && string(t.Request.Name) == startTLSOID && r.Op == ExtendedResponse &&
+		!p.datagram {
 		t.StartTLS = true
 		c.Next = flow.AppTLS
 		return proto.Restart
@@ -249,24 +259,26 @@ func (p *Parser) finished(c *proto.Context, t *Transaction, r *Response) proto.V
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
-	if p.skip[dir] == 0 && len(rest) > 0 {
+	// If the gap falls within a message of known length, skip the rest of that message. Otherwise the message boundary
+	// is lost.
+	if p.bytesToSkip[dir] == 0 && len(rest) > 0 {
 		if _, size, err := ber.Head(rest); err == nil && size > 0 && size <= messageMax {
-			p.skip[dir] = size
+			p.bytesToSkip[dir] = size
 			n += int64(len(rest))
 		}
 	}
-	if n <= int64(p.skip[dir]) {
-		p.skip[dir] -= int(n)
+	if n <= int64(p.bytesToSkip[dir]) {
+		p.bytesToSkip[dir] -= int(n)
 		return proto.Continue
 	}
-	p.skip[dir], p.lost[dir] = 0, true
+	p.bytesToSkip[dir], p.lost[dir] = 0, true
 	return proto.Continue
 }
 
 // End implements proto.Parser.
 func (p *Parser) End(_ *proto.Context, _ flow.Direction, _ []byte) {
 	for _, t := range p.pending {
-		t.end()
+		t.finish()
 	}
 	p.pending = nil
 }

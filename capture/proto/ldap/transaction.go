@@ -19,10 +19,10 @@ const (
 type Transaction struct {
 	proto.State
 	Request   *Request   // nil when it was not seen
-	Responses []Response // the first of them
-	Count     uint64     // all of them
-	StartTLS  bool       // what follows is TLS
-	kept      budget
+	Responses []Response // the first responses, up to the limits
+	Count     uint64     // total number of responses
+	StartTLS  bool       // the flow continues as TLS
+	budget    budget
 	done      [2]bool
 }
 
@@ -45,8 +45,8 @@ func (t *Transaction) Progress(dir flow.Direction) int {
 // Complete implements proto.Transaction.
 func (t *Transaction) Complete(dir flow.Direction) bool { return t.done[dir] }
 
-// end says that no more responses will come.
-func (t *Transaction) end() {
+// finish completes both sides, because no more responses will arrive.
+func (t *Transaction) finish() {
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
 		if !t.done[dir] {
 			t.done[dir] = true
@@ -58,22 +58,23 @@ func (t *Transaction) end() {
 // Event implements proto.Transaction.
 func (t *Transaction) Event(e *event.Event) {
 	e.Str(event.EventCategory, "network")
-	if q := t.Request; q != nil {
-		e.Uint(event.LDAPRequestMessageID, q.ID)
-		e.Str(event.LDAPRequestOperation, OperationName(q.Op))
-		q.event(e)
+	if request := t.Request; request != nil {
+		e.Uint(event.LDAPRequestMessageID, request.ID)
+		e.Str(event.LDAPRequestOperation, OperationName(request.Op))
+		request.addToEvent(e)
 	}
 	if t.Count == 0 {
 		return
 	}
 	e.Uint(event.LDAPResponseCount, t.Count)
-	ops, dns := make([]string, 0, len(t.Responses)), make([]string, 0, len(t.Responses))
+	ops := make([]string, 0, len(t.Responses))
+	distinguishedNames := make([]string, 0, len(t.Responses))
 	for i := range t.Responses {
 		ops = append(ops, OperationName(t.Responses[i].Op))
-		dns = append(dns, string(t.Responses[i].DN))
+		distinguishedNames = append(distinguishedNames, string(t.Responses[i].DN))
 	}
 	e.Strs(event.LDAPResponsesOperation, ops)
-	e.Strs(event.LDAPResponsesDn, dns)
+	e.Strs(event.LDAPResponsesDn, distinguishedNames)
 	if len(t.Responses) == 0 {
 		return
 	}
@@ -81,6 +82,7 @@ func (t *Transaction) Event(e *event.Event) {
 	if last.HasResult {
 		e.Str(event.LDAPResponsesResultCode, ResultName(last.Result))
 		e.Bytes(event.LDAPResponsesMessage, last.Message)
+		// 0 is success, and 14 is a SASL bind in progress.
 		if last.Result == 0 || last.Result == 14 {
 			e.Str(event.EventOutcome, "success")
 		} else {
@@ -93,49 +95,49 @@ func (t *Transaction) Event(e *event.Event) {
 	}
 }
 
-func (q *Request) event(e *event.Event) {
-	switch q.Op {
+func (re *Request) addToEvent(e *event.Event) {
+	switch re.Op {
 	case BindRequest:
-		e.Uint(event.LDAPRequestBindRequestVersion, uint64(q.Version))
-		e.Bytes(event.LDAPRequestBindRequestName, q.DN)
-		e.Bytes(event.LDAPRequestBindRequestSaslMechanism, q.Mechanism)
-		if q.Simple {
-			e.Bool(event.LDAPRequestBindRequestPasswordSent, q.Password)
+		e.Uint(event.LDAPRequestBindRequestVersion, uint64(re.Version))
+		e.Bytes(event.LDAPRequestBindRequestName, re.DN)
+		e.Bytes(event.LDAPRequestBindRequestSaslMechanism, re.Mechanism)
+		if re.Simple {
+			e.Bool(event.LDAPRequestBindRequestPasswordSent, re.Password)
 		}
-		e.Bytes(event.UserName, q.DN)
+		e.Bytes(event.UserName, re.DN)
 	case SearchRequest:
-		e.Bytes(event.LDAPRequestSearchRequestBaseObject, q.DN)
-		e.Uint(event.LDAPRequestSearchRequestScope, uint64(q.Scope))
-		e.Uint(event.LDAPRequestSearchRequestDerefAlias, uint64(q.Deref))
-		e.Uint(event.LDAPRequestSearchRequestSizeLimit, q.SizeLimit)
-		e.Uint(event.LDAPRequestSearchRequestTimeLimit, q.TimeLimit)
-		e.Bool(event.LDAPRequestSearchRequestTypesOnly, q.TypesOnly)
-		e.Bytes(event.LDAPRequestSearchRequestFilter, q.Filter)
-		e.Strs(event.LDAPRequestSearchRequestAttributes, texts(q.Types))
+		e.Bytes(event.LDAPRequestSearchRequestBaseObject, re.DN)
+		e.Uint(event.LDAPRequestSearchRequestScope, uint64(re.Scope))
+		e.Uint(event.LDAPRequestSearchRequestDerefAlias, uint64(re.Deref))
+		e.Uint(event.LDAPRequestSearchRequestSizeLimit, re.SizeLimit)
+		e.Uint(event.LDAPRequestSearchRequestTimeLimit, re.TimeLimit)
+		e.Bool(event.LDAPRequestSearchRequestTypesOnly, re.TypesOnly)
+		e.Bytes(event.LDAPRequestSearchRequestFilter, re.Filter)
+		e.Strs(event.LDAPRequestSearchRequestAttributes, toStrings(re.Types))
 	case ModifyRequest:
-		e.Bytes(event.LDAPRequestModifyRequestObject, q.DN)
-		e.Strs(event.LDAPRequestModifyRequestAttributes, texts(q.Types))
+		e.Bytes(event.LDAPRequestModifyRequestObject, re.DN)
+		e.Strs(event.LDAPRequestModifyRequestAttributes, toStrings(re.Types))
 	case AddRequest:
-		e.Bytes(event.LDAPRequestAddRequestEntry, q.DN)
-		e.Strs(event.LDAPRequestAddRequestAttributes, texts(q.Types))
+		e.Bytes(event.LDAPRequestAddRequestEntry, re.DN)
+		e.Strs(event.LDAPRequestAddRequestAttributes, toStrings(re.Types))
 	case DelRequest:
-		e.Bytes(event.LDAPRequestDelRequestDn, q.DN)
+		e.Bytes(event.LDAPRequestDelRequestDn, re.DN)
 	case ModDNRequest:
-		e.Bytes(event.LDAPRequestModDnRequestEntry, q.DN)
-		e.Bytes(event.LDAPRequestModDnRequestNewRdn, q.NewRDN)
-		e.Bool(event.LDAPRequestModDnRequestDeleteOldRdn, q.DeleteOld)
-		e.Bytes(event.LDAPRequestModDnRequestNewSuperior, q.NewSuperior)
+		e.Bytes(event.LDAPRequestModDnRequestEntry, re.DN)
+		e.Bytes(event.LDAPRequestModDnRequestNewRdn, re.NewRDN)
+		e.Bool(event.LDAPRequestModDnRequestDeleteOldRdn, re.DeleteOld)
+		e.Bytes(event.LDAPRequestModDnRequestNewSuperior, re.NewSuperior)
 	case CompareRequest:
-		e.Bytes(event.LDAPRequestCompareRequestEntry, q.DN)
-		e.Strs(event.LDAPRequestCompareRequestAttribute, texts(q.Types))
+		e.Bytes(event.LDAPRequestCompareRequestEntry, re.DN)
+		e.Strs(event.LDAPRequestCompareRequestAttribute, toStrings(re.Types))
 	case ExtendedRequest:
-		e.Bytes(event.LDAPRequestExtendedRequestName, q.Name)
+		e.Bytes(event.LDAPRequestExtendedRequestName, re.Name)
 	case AbandonRequest:
-		e.Uint(event.LDAPRequestAbandonRequestMessageID, q.Abandoned)
+		e.Uint(event.LDAPRequestAbandonRequestMessageID, re.Abandoned)
 	}
 }
 
-func texts(list [][]byte) []string {
+func toStrings(list [][]byte) []string {
 	out := make([]string, 0, len(list))
 	for _, b := range list {
 		out = append(out, string(b))
@@ -143,7 +145,7 @@ func texts(list [][]byte) []string {
 	return out
 }
 
-// OperationName names an operation as rules and EVE logs do.
+// OperationName returns the name of an operation in rules and EVE logs.
 func OperationName(op uint8) string {
 	for name, n := range Operations {
 		if n == uint64(op) {
@@ -153,7 +155,7 @@ func OperationName(op uint8) string {
 	return strconv.Itoa(int(op))
 }
 
-// ResultName names a result code as rules and EVE logs do.
+// ResultName returns the name of a result code in rules and EVE logs.
 func ResultName(n uint32) string {
 	for name, m := range Results {
 		if m == uint64(n) {

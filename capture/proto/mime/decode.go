@@ -2,14 +2,14 @@ package mime
 
 import "bytes"
 
-// unBase64 decodes a base64 stream that comes in pieces.
-type unBase64 struct {
+// base64Decoder decodes a base64 stream incrementally.
+type base64Decoder struct {
 	acc uint32
 	n   int  // characters in acc
 	pad bool // one more "=" may follow
 }
 
-// base64Value maps a byte to its value, 64 for padding, 0xff for anything else. Never written.
+// base64Value maps a byte to its base64 value, to 64 for padding, and to 0xff otherwise. Read-only.
 var base64Value = func() (t [256]byte) {
 	for i := range t {
 		t[i] = 0xff
@@ -21,8 +21,8 @@ var base64Value = func() (t [256]byte) {
 	return t
 }()
 
-// write appends the decoded bytes to dst. ok is false when something was no base64.
-func (d *unBase64) write(dst, b []byte) (out []byte, ok bool) {
+// write appends the decoded bytes to dst. ok is false if b contains invalid base64.
+func (d *base64Decoder) write(dst, b []byte) (out []byte, ok bool) {
 	ok = true
 	for _, c := range b {
 		v := base64Value[c]
@@ -30,11 +30,14 @@ func (d *unBase64) write(dst, b []byte) (out []byte, ok bool) {
 		case v < 64:
 			d.pad = false
 			d.acc = d.acc<<6 | uint32(v)
-			if d.n++; d.n == 4 {
+			d.n++
+			if d.n == 4 {
 				dst = append(dst, byte(d.acc>>16), byte(d.acc>>8), byte(d.acc))
-				d.acc, d.n = 0, 0
+				d.acc = 0
+				d.n = 0
 			}
 		case v == 64:
+			// Padding is valid after two or three characters of a group. After two, a second "=" may follow.
 			ok = ok && (d.n >= 2 || d.pad)
 			d.pad = d.n == 2
 			dst = d.flush(dst)
@@ -45,33 +48,34 @@ func (d *unBase64) write(dst, b []byte) (out []byte, ok bool) {
 	return dst, ok
 }
 
-// flush appends what an unfinished group holds.
-func (d *unBase64) flush(dst []byte) []byte {
+// flush appends the bytes of an incomplete group.
+func (d *base64Decoder) flush(dst []byte) []byte {
 	switch d.n {
 	case 2:
 		dst = append(dst, byte(d.acc>>4))
 	case 3:
 		dst = append(dst, byte(d.acc>>10), byte(d.acc>>2))
 	}
-	d.acc, d.n = 0, 0
+	d.acc = 0
+	d.n = 0
 	return dst
 }
 
-// unQuoted decodes quoted-printable, a line in pieces.
-type unQuoted struct {
-	held []byte // "=" or "=X" at the end of a piece
+// quotedPrintableDecoder decodes quoted-printable lines, which may arrive in pieces.
+type quotedPrintableDecoder struct {
+	partial []byte // "=" or "=X" at the end of a piece
 }
 
-// write appends the decoded bytes of a piece of a line to dst; end is the line's end, nil within it. ok is false when "="
-// begins nothing.
-func (d *unQuoted) write(dst, b, end []byte) (out []byte, ok bool) {
+// write decodes a piece of a line and appends it to dst. end is the line ending, or nil if the line continues. ok is
+// false if b contains an invalid escape.
+func (d *quotedPrintableDecoder) write(dst, b, end []byte) (out []byte, ok bool) {
 	ok = true
-	if len(d.held) > 0 {
-		b = append(d.held, b...)
-		d.held = nil
+	if len(d.partial) > 0 {
+		b = append(d.partial, b...)
+		d.partial = nil
 	}
 	if end != nil {
-		b = bytes.TrimRight(b, " \t") // added on the way (RFC 2045 6.7)
+		b = bytes.TrimRight(b, " \t") // trailing white space may be added in transit (RFC 2045 6.7)
 	}
 	for i := 0; i < len(b); i++ {
 		if b[i] != '=' {
@@ -79,15 +83,15 @@ func (d *unQuoted) write(dst, b, end []byte) (out []byte, ok bool) {
 			continue
 		}
 		if i+2 >= len(b) && end == nil {
-			d.held = bytes.Clone(b[i:])
+			d.partial = bytes.Clone(b[i:])
 			return dst, ok
 		}
-		if i+1 == len(b) { // soft line end
+		if i+1 == len(b) { // soft line break
 			return dst, ok
 		}
 		if i+2 < len(b) {
 			if hi, lo := unhex(b[i+1]), unhex(b[i+2]); hi < 16 && lo < 16 {
-				ok = ok && b[i+1] < 'a' && b[i+2] < 'a' // RFC 2045 6.7: capital letters
+				ok = ok && b[i+1] < 'a' && b[i+2] < 'a' // RFC 2045 6.7 requires upper case
 				dst = append(dst, hi<<4|lo)
 				i += 2
 				continue
@@ -111,8 +115,9 @@ func unhex(c byte) byte {
 	return 0xff
 }
 
-// uuName returns the file name of a line "begin 644 name" that starts a uuencoded file, nil for other lines.
-func uuName(b []byte) []byte {
+// parseUUBegin returns the file name in a line "begin 644 name", which starts a uuencoded file. It returns nil for
+// other lines.
+func parseUUBegin(b []byte) []byte {
 	rest, ok := bytes.CutPrefix(b, []byte("begin "))
 	if !ok || len(rest) < 5 {
 		return nil
@@ -121,20 +126,22 @@ func uuName(b []byte) []byte {
 	for i < len(rest) && i < 4 && rest[i] >= '0' && rest[i] <= '7' {
 		i++
 	}
+	// The file mode has three or four octal digits.
 	if i < 3 || i >= len(rest) || rest[i] != ' ' {
 		return nil
 	}
 	return bytes.TrimSpace(rest[i:])
 }
 
-// uuLine appends the decoded bytes of a line to dst. ok is false when the line is no uuencoded one.
-func uuLine(dst, b []byte) (out []byte, ok bool) {
+// decodeUULine appends the decoded bytes of a line to dst. ok is false if the line is not uuencoded.
+func decodeUULine(dst, b []byte) (out []byte, ok bool) {
 	if len(b) == 0 || b[0] < ' ' || b[0] > '`' {
 		return dst, false
 	}
+	// The first character gives the number of decoded bytes. Each further character holds six bits.
 	n := int(b[0]-' ') & 0x3f
 	b = b[1:]
-	if len(b) < (n*8+5)/6 || len(b) > n/3*4+8 { // some encoders leave out trailing spaces, none adds more than a group
+	if len(b) < (n*8+5)/6 || len(b) > n/3*4+8 { // some encoders omit trailing spaces; none adds more than one group
 		return dst, false
 	}
 	at := len(dst)

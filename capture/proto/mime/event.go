@@ -7,23 +7,23 @@ import (
 	"fengsui/capture/event"
 )
 
-// Event adds what is known of the mail to an event.
+// Event adds the mail's fields to an event.
 func (m *Mail) Event(e *event.Event) {
 	e.Strs(event.EmailFromAddress, m.addresses("from"))
 	e.Strs(event.EmailToAddress, m.addresses("to"))
 	e.Strs(event.EmailCcAddress, m.addresses("cc"))
 	e.Strs(event.EmailReplyToAddress, m.addresses("reply-to"))
-	e.Str(event.EmailSubject, m.text("subject"))
-	e.Str(event.EmailMessageID, m.text("message-id"))
-	e.Str(event.EmailXMailer, m.text("x-mailer"))
-	if date := m.text("date"); date != "" {
+	e.Str(event.EmailSubject, m.fieldText("subject"))
+	e.Str(event.EmailMessageID, m.fieldText("message-id"))
+	e.Str(event.EmailXMailer, m.fieldText("x-mailer"))
+	if date := m.fieldText("date"); date != "" {
 		e.Str(event.EmailDate, date)
 		if at, err := mail.ParseDate(date); err == nil {
 			e.At(event.EmailOriginationTimestamp, at)
 		}
 	}
-	e.Strs(event.EmailAttachmentsFileName, texts(m.Attachments))
-	e.Strs(event.EmailURL, texts(m.URLs))
+	e.Strs(event.EmailAttachmentsFileName, toStrings(m.Attachments))
+	e.Strs(event.EmailURL, toStrings(m.URLs))
 	e.Bytes(event.EmailBodyMD5, m.BodyMD5)
 	e.Uint(event.EmailBytes, m.Size)
 	switch {
@@ -36,18 +36,20 @@ func (m *Mail) Event(e *event.Event) {
 	}
 }
 
-func (m *Mail) text(name string) string {
+func (m *Mail) fieldText(name string) string {
 	if f := m.Field(name); f != nil {
 		return f.Text()
 	}
 	return ""
 }
 
-// addresses splits a field into addresses, at commas outside quotes, brackets and comments.
+// addresses splits a field into addresses, at commas outside quotes and parenthesized comments.
 func (m *Mail) addresses(name string) []string {
 	var list []string
-	s := m.text(name)
-	quoted, comment, from := false, 0, 0
+	s := m.fieldText(name)
+	quoted := false
+	commentDepth := 0
+	from := 0
 	for i := 0; i < len(s); i++ {
 		switch c := s[i]; {
 		case c == '\\':
@@ -56,25 +58,26 @@ func (m *Mail) addresses(name string) []string {
 			quoted = !quoted
 		case quoted:
 		case c == '(':
-			comment++
-		case c == ')' && comment > 0:
-			comment--
-		case c == ',' && comment == 0:
-			list = add(list, s[from:i])
+			commentDepth++
+		case c == ')' && commentDepth > 0:
+			commentDepth--
+		case c == ',' && commentDepth == 0:
+			list = appendTrimmed(list, s[from:i])
 			from = i + 1
 		}
 	}
-	return add(list, s[from:])
+	return appendTrimmed(list, s[from:])
 }
 
-func add(list []string, s string) []string {
-	if s = strings.TrimSpace(s); s != "" {
+func appendTrimmed(list []string, s string) []string {
+	s = strings.TrimSpace(s)
+	if s != "" {
 		list = append(list, s)
 	}
 	return list
 }
 
-func texts(list [][]byte) []string {
+func toStrings(list [][]byte) []string {
 	out := make([]string, len(list))
 	for i, b := range list {
 		out[i] = string(b)

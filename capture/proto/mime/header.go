@@ -8,18 +8,22 @@ import (
 	"strings"
 )
 
-// header gathers the fields of one header block.
+// header collects the fields of one header block.
 type header struct {
-	fields   []Field
-	bytes    int
-	open     bool // the last field may be continued
-	admitted [len(vitalFields)]bool
+	fields      []Field
+	bytes       int
+	canContinue bool // the last field may be continued
+	admitted    [len(vitalFields)]bool
 }
 
-// vitalFields say what a part holds and whom a mail is from. Never written.
-var vitalFields = [...]string{"content-type", "content-transfer-encoding", "content-disposition", "from", "to", "cc", "subject", "message-id", "x-mailer"}
+// vitalFields lists the fields that describe a part's content or identify a mail. Read-only.
+var vitalFields = [...]string{
+	"content-type", "content-transfer-encoding", "content-disposition", "from",
+	"to", "cc", "subject", "message-id", "x-mailer",
+}
 
-// admit lets each vital field into a full header once, so that padding hides no attachment.
+// admit reports whether a field is accepted although the header is full. Each vital field is accepted once, so that
+// padding the header cannot hide an attachment.
 func (h *header) admit(name []byte) bool {
 	name = bytes.TrimRight(name, " \t")
 	for i, vital := range vitalFields {
@@ -31,17 +35,17 @@ func (h *header) admit(name []byte) bool {
 	return false
 }
 
-// line takes one line of the block, cut to a piece of it when it is long. It reports anomalies.
-func (h *header) line(b []byte, anomaly func(string)) {
+// addLine parses one line of the block, or the first piece of a long line. It reports anomalies through the callback.
+func (h *header) addLine(b []byte, anomaly func(string)) {
 	h.bytes += len(b)
 	if len(b) > 0 && (b[0] == ' ' || b[0] == '\t') {
-		if h.open {
-			h.fields[len(h.fields)-1].fold(b, anomaly)
+		if h.canContinue {
+			h.fields[len(h.fields)-1].appendContinuation(b, anomaly)
 		}
 		return
 	}
 	name, value, ok := bytes.Cut(b, []byte{':'})
-	h.open = false
+	h.canContinue = false
 	if !ok {
 		return
 	}
@@ -60,18 +64,21 @@ func (h *header) line(b []byte, anomaly func(string)) {
 	if len(value) > fieldValueMax {
 		anomaly("mime_long_header_value")
 	}
-	h.fields = append(h.fields, Field{Name: bytes.Clone(name), Value: append([]byte{}, value[:min(len(value), fieldBytesMax)]...)})
-	h.open = true
+	h.fields = append(h.fields, Field{
+		Name:  bytes.Clone(name),
+		Value: append([]byte{}, value[:min(len(value), fieldBytesMax)]...),
+	})
+	h.canContinue = true
 }
 
-// fold joins a continuation line to a field.
-func (f *Field) fold(b []byte, anomaly func(string)) {
-	if f.full == nil {
-		f.full = bytes.Clone(f.Value)
+// appendContinuation joins a continuation line to a field.
+func (f *Field) appendContinuation(b []byte, anomaly func(string)) {
+	if f.unfolded == nil {
+		f.unfolded = bytes.Clone(f.Value)
 	}
-	f.full = append(f.full, ' ')
+	f.unfolded = append(f.unfolded, ' ')
 	more := bytes.TrimLeft(b, " \t")
-	f.full = append(f.full, more[:min(len(more), max(fieldBytesMax-len(f.full), 0))]...)
+	f.unfolded = append(f.unfolded, more[:min(len(more), max(fieldBytesMax-len(f.unfolded), 0))]...)
 	b = b[1:]
 	f.Value = append(f.Value, b[:min(len(b), max(fieldBytesMax-len(f.Value), 0))]...)
 	if len(f.Value) > fieldValueMax {
@@ -79,12 +86,13 @@ func (f *Field) fold(b []byte, anomaly func(string)) {
 	}
 }
 
-// get returns the value of the first field of that name, for reading parameters: unfolded by the book.
+// get returns the value of the first field with the given name, with each fold replaced by a space, for parsing
+// parameters.
 func (h *header) get(name string) []byte {
 	for i := range h.fields {
 		if f := &h.fields[i]; equalFold(f.Name, name) {
-			if f.full != nil {
-				return f.full
+			if f.unfolded != nil {
+				return f.unfolded
 			}
 			return f.Value
 		}
@@ -92,15 +100,15 @@ func (h *header) get(name string) []byte {
 	return nil
 }
 
-// kind returns what stands before the parameters, in lower case.
-func kind(value []byte) string {
+// mainValue returns the part of a field value before its parameters, in lower case.
+func mainValue(value []byte) string {
 	value, _, _ = bytes.Cut(value, []byte{';'})
 	value = bytes.TrimSpace(value)
 	return strings.ToLower(string(value[:min(len(value), nameBytesMax)]))
 }
 
-// parameter returns a parameter of a structured field, nil when it is not there. Parts numbered by RFC 2231 are joined,
-// percent-encoding and encoded words undone.
+// parameter returns a parameter of a structured field, or nil if it is absent. It joins RFC 2231 continuations, and
+// decodes percent-encoding and encoded words.
 func parameter(value []byte, name string) []byte {
 	var joined []byte
 	sections, encoded := 0, false
@@ -111,17 +119,19 @@ func parameter(value []byte, name string) []byte {
 		if len(key) < len(name) || !equalFold(key[:len(name)], name) {
 			continue
 		}
+		// RFC 2231 marks an encoded value as name*, and the numbered sections of a long one as name*0 or, if encoded,
+		// name*0*.
 		switch suffix := string(key[len(name):]); {
 		case suffix == "":
 			return []byte(decodeWords(string(val)))
 		case suffix == "*":
-			return percent(val, true)
+			return decodeExtendedValue(val, true)
 		case suffix == "*"+strconv.Itoa(sections):
 			joined = append(joined, val...)
 			sections++
 		case suffix == "*"+strconv.Itoa(sections)+"*":
 			encoded = true
-			joined = append(joined, percent(val, sections == 0)...)
+			joined = append(joined, decodeExtendedValue(val, sections == 0)...)
 			sections++
 		}
 	}
@@ -134,7 +144,7 @@ func parameter(value []byte, name string) []byte {
 	return joined
 }
 
-// nextParameter takes one "key=value" off b.
+// nextParameter splits one "key=value" from the front of b.
 func nextParameter(b []byte) (key, value, rest []byte) {
 	i := bytes.IndexAny(b, "=;")
 	if i < 0 {
@@ -163,12 +173,13 @@ func nextParameter(b []byte) (key, value, rest []byte) {
 	return key, bytes.TrimSpace(value), rest
 }
 
-// percent undoes RFC 2231's encoding; the first section begins with charset'language'.
-func percent(b []byte, first bool) []byte {
+// decodeExtendedValue decodes the percent-encoding of RFC 2231. The first section begins with charset'language'.
+func decodeExtendedValue(b []byte, first bool) []byte {
 	charset := ""
 	if first {
 		if parts := bytes.SplitN(b, []byte{'\''}, 3); len(parts) == 3 {
-			charset, b = string(parts[0]), parts[2]
+			charset = string(parts[0])
+			b = parts[2]
 		}
 	}
 	out := make([]byte, 0, len(b))
@@ -191,7 +202,7 @@ func percent(b []byte, first bool) []byte {
 	return out
 }
 
-// decodeWords decodes encoded words (RFC 2047); what cannot be decoded stays as it is.
+// decodeWords decodes encoded words (RFC 2047). It returns s unchanged if decoding fails.
 func decodeWords(s string) string {
 	if !strings.Contains(s, "=?") {
 		return s

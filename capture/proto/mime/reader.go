@@ -9,22 +9,23 @@ import (
 	"fengsui/capture/file"
 )
 
-// Options say what a Reader makes of a mail.
+// Options configures a Reader.
 type Options struct {
-	// File begins a file of that name; nil means that none is wanted.
+	// File starts a file with the given name. It returns nil if the file is not wanted. If File is nil, no files are
+	// extracted.
 	File func(name []byte) *file.File
-	// Anomaly takes the names of oddities, those of Suricata's smtp events; nil means that nobody listens.
+	// Anomaly is called with the name of each anomaly, as in Suricata's smtp events. It may be nil.
 	Anomaly  func(name string)
 	KeepBody int // bytes of the body to keep in Mail.Body
 }
 
-// place is where a Reader stands.
-type place uint8
+// readerState identifies the section of the mail that a Reader is in.
+type readerState uint8
 
 const (
-	inHeader   place = iota // before the blank line of a header
-	inBody                  // in the content of a part
-	inPreamble              // before the first delimiter, or behind the last
+	inHeader   readerState = iota // before the blank line of a header
+	inBody                        // in the content of a part
+	inPreamble                    // before the first delimiter or after the last
 )
 
 // coding is a content transfer encoding.
@@ -39,37 +40,37 @@ const (
 
 // Reader reads one mail.
 type Reader struct {
-	mail *Mail
-	opts *Options
-	top  bool // the mail itself, not one within it
-	deep int  // mails around this one
+	mail     *Mail
+	opts     *Options
+	topLevel bool // the outermost mail, not a nested one
+	depth    int  // number of enclosing mails
 
-	at         place
+	state      readerState
 	head       header
 	boundaries [][]byte // with their two hyphens, outermost first
 	parts      int
 
-	// The part at hand.
-	coding coding
-	text   bool
-	file   *file.File
-	inner  *Reader // the part is a mail
-	begun  bool    // that mail has had a line
-	b64    unBase64
-	quoted unQuoted
-	links  links
-	uu     *file.File // of a uuencoded file within a text
-	uuName []byte     // what the part's header calls its uuencoded file
-	eol    []byte     // a line end held back: it may belong to a delimiter
+	// State of the current part.
+	coding       coding
+	isText       bool
+	file         *file.File
+	inner        *Reader // set if the part is a nested mail
+	innerStarted bool    // the nested mail has had a line
+	b64          base64Decoder
+	quoted       quotedPrintableDecoder
+	links        linkScanner
+	uu           *file.File // uuencoded file within a text part
+	uuName       []byte     // name of the uuencoded file according to the part's header
+	eol          []byte     // line ending that is held back because it may belong to a delimiter
 
-	start bool // the next piece begins a line
-	long  int  // bytes of the line so far
-	piece []byte
-	buf   []byte
-	sum   hash.Hash
+	atLineStart bool // the next piece begins a line
+	lineLen     int  // bytes of the line so far
+	piece       []byte
+	buf         []byte
+	bodyHash    hash.Hash
 }
 
-// NewReader begins a mail.
+// NewReader returns a Reader for one mail.
 func NewReader(o Options) *Reader {
 	if o.File == nil {
 		o.File = func([]byte) *file.File { return nil }
@@ -77,13 +78,13 @@ func NewReader(o Options) *Reader {
 	if o.Anomaly == nil {
 		o.Anomaly = func(string) {}
 	}
-	return &Reader{mail: &Mail{}, opts: &o, top: true, start: true, sum: md5.New()}
+	return &Reader{mail: &Mail{}, opts: &o, topLevel: true, atLineStart: true, bodyHash: md5.New()}
 }
 
-// Mail is what has been read so far.
+// Mail returns the data read so far.
 func (r *Reader) Mail() *Mail { return r.mail }
 
-// Write takes bytes of the mail as they come.
+// Write parses the next bytes of the mail.
 func (r *Reader) Write(b []byte) {
 	for len(b) > 0 {
 		i := bytes.IndexByte(b, '\n')
@@ -95,88 +96,90 @@ func (r *Reader) Write(b []byte) {
 			}
 			return
 		}
-		l := b[:i+1]
+		line := b[:i+1]
 		if len(r.piece) > 0 {
-			r.piece = append(r.piece, l...)
-			l = r.piece
+			r.piece = append(r.piece, line...)
+			line = r.piece
 		}
-		n := len(l) - 1
-		if n > 0 && l[n-1] == '\r' {
+		n := len(line) - 1
+		if n > 0 && line[n-1] == '\r' {
 			n--
 		}
-		r.Line(l[:n], l[n:])
+		r.Line(line[:n], line[n:])
 		r.piece = r.piece[:0]
 		b = b[i+1:]
 	}
 }
 
-// Line takes one line, or a piece of a long one: end is its line end, nil when the line goes on.
-func (r *Reader) Line(b, end []byte) {
-	first := r.start
-	r.start = end != nil
-	if first {
-		r.long = 0
+// Line parses one line, or a piece of a long one. lineEnding is nil if the line continues.
+func (r *Reader) Line(b, lineEnding []byte) {
+	startsLine := r.atLineStart
+	r.atLineStart = lineEnding != nil
+	if startsLine {
+		r.lineLen = 0
 	}
-	r.long += len(b)
-	if r.top {
-		r.count(b, end)
-		if r.long > lineBytesMax {
+	r.lineLen += len(b)
+	if r.topLevel {
+		r.updateTotals(b, lineEnding)
+		if r.lineLen > lineBytesMax {
 			r.opts.Anomaly("mime_long_line")
 		}
 	}
 	switch {
-	case r.at == inHeader && first:
-		r.headerLine(b)
-	case r.at == inHeader: // the rest of a long field
-		if r.head.open && len(b) > 0 {
+	case r.state == inHeader && startsLine:
+		r.readHeaderLine(b)
+	case r.state == inHeader: // the rest of a long field
+		if r.head.canContinue && len(b) > 0 {
 			f := &r.head.fields[len(r.head.fields)-1]
 			f.Value = append(f.Value, b[:min(len(b), max(fieldBytesMax-len(f.Value), 0))]...)
 		}
-	case first && len(b) > 2 && b[0] == '-' && b[1] == '-' && r.delimiter(b):
-	case r.at == inBody:
-		r.content(b, end, first)
+	// If the line is a delimiter, handleDelimiter has consumed it.
+	case startsLine && len(b) > 2 && b[0] == '-' && b[1] == '-' && r.handleDelimiter(b):
+	case r.state == inBody:
+		r.readContent(b, lineEnding, startsLine)
 	}
 }
 
-// count keeps what concerns the mail as a whole.
-func (r *Reader) count(b, end []byte) {
+// updateTotals updates the size, digest and retained body of the whole mail.
+func (r *Reader) updateTotals(b, lineEnding []byte) {
 	m := r.mail
-	m.Size += uint64(len(b) + len(end))
+	m.Size += uint64(len(b) + len(lineEnding))
 	if !m.HeaderDone {
 		return
 	}
-	r.sum.Write(b)   //nolint:errcheck // hash.Hash never fails
-	r.sum.Write(end) //nolint:errcheck // the same
-	m.Body = keep(keep(m.Body, b, r.opts.KeepBody), end, r.opts.KeepBody)
+	r.bodyHash.Write(b)          //nolint:errcheck // hash.Hash never fails
+	r.bodyHash.Write(lineEnding) //nolint:errcheck // the same
+	m.Body = appendLimited(appendLimited(m.Body, b, r.opts.KeepBody), lineEnding, r.opts.KeepBody)
 }
 
-// keep appends as much of b as leaves dst at most limit bytes long.
-func keep(dst, b []byte, limit int) []byte {
+// appendLimited appends b to dst, up to a total length of limit.
+func appendLimited(dst, b []byte, limit int) []byte {
 	return append(dst, b[:min(len(b), max(limit-len(dst), 0))]...)
 }
 
-// headerLine takes a line of a header; an empty one ends it.
-func (r *Reader) headerLine(b []byte) {
+// readHeaderLine parses a header line. An empty line ends the header.
+func (r *Reader) readHeaderLine(b []byte) {
 	if len(b) == 0 {
-		r.headerEnd()
+		r.finishHeader()
 		return
 	}
-	if len(r.boundaries) > 0 && len(b) > 2 && b[0] == '-' && b[1] == '-' && r.delimiter(b) {
-		return // a part that is nothing but header
+	if len(r.boundaries) > 0 && len(b) > 2 && b[0] == '-' && b[1] == '-' && r.handleDelimiter(b) {
+		return // a part with only a header
 	}
-	r.head.line(b, r.opts.Anomaly)
+	r.head.addLine(b, r.opts.Anomaly)
 }
 
-// headerEnd looks at the header of the mail or a part and prepares for its content.
-func (r *Reader) headerEnd() {
-	if r.top && !r.mail.HeaderDone {
+// finishHeader evaluates the header of the mail or of a part, and prepares to read its content.
+func (r *Reader) finishHeader() {
+	if r.topLevel && !r.mail.HeaderDone {
 		r.mail.HeaderDone = true
 		r.mail.Fields = r.head.fields
 	}
-	r.at = inBody
-	contentType, disposition := r.head.get("content-type"), r.head.get("content-disposition")
-	what := kind(contentType)
-	switch kind(r.head.get("content-transfer-encoding")) {
+	r.state = inBody
+	contentType := r.head.get("content-type")
+	disposition := r.head.get("content-disposition")
+	mediaType := mainValue(contentType)
+	switch mainValue(r.head.get("content-transfer-encoding")) {
 	case "base64":
 		r.coding = base64
 	case "quoted-printable":
@@ -186,9 +189,9 @@ func (r *Reader) headerEnd() {
 	default:
 		r.coding = plain
 	}
-	r.text = what == "" || len(what) > 5 && what[:5] == "text/"
-	if len(what) > 10 && what[:10] == "multipart/" && r.multipart(contentType) {
-		r.at = inPreamble
+	r.isText = mediaType == "" || len(mediaType) > 5 && mediaType[:5] == "text/"
+	if len(mediaType) > 10 && mediaType[:10] == "multipart/" && r.pushBoundary(contentType) {
+		r.state = inPreamble
 		return
 	}
 	name := r.fileName(disposition, contentType)
@@ -196,20 +199,23 @@ func (r *Reader) headerEnd() {
 	if r.coding == uuencoded {
 		r.uuName = bytes.Clone(name)
 	}
-	isMail := what == "message/rfc822" || what == "message/global"
-	if (len(name) > 0 || kind(disposition) == "attachment" || r.coding == base64 && !r.text && !isMail) && r.coding != uuencoded {
-		r.file = r.open(name)
+	isMail := mediaType == "message/rfc822" || mediaType == "message/global"
+	// A part is a file if it has a name, is marked as an attachment, or is base64 data other than text or a mail.
+	// Uuencoded files are opened by readUULine instead.
+	if (len(name) > 0 || mainValue(disposition) == "attachment" || r.coding == base64 && !r.isText && !isMail) &&
+		r.coding != uuencoded {
+		r.file = r.openFile(name)
 	}
-	if isMail && r.deep < depthMax {
-		r.begun = false
-		r.inner = &Reader{mail: r.mail, opts: r.opts, deep: r.deep + 1, start: true}
+	if isMail && r.depth < depthMax {
+		r.innerStarted = false
+		r.inner = &Reader{mail: r.mail, opts: r.opts, depth: r.depth + 1, atLineStart: true}
 	}
 }
 
-// multipart notes the boundary of what a header announces. It reports whether there is one.
-func (r *Reader) multipart(contentType []byte) bool {
+// pushBoundary records the boundary of a multipart Content-Type, and reports whether it did so.
+func (r *Reader) pushBoundary(contentType []byte) bool {
 	b := parameter(contentType, "boundary")
-	if len(b) == 0 || len(r.boundaries)+r.deep >= depthMax {
+	if len(b) == 0 || len(r.boundaries)+r.depth >= depthMax {
 		r.opts.Anomaly("mime_malformed_msg")
 		return false
 	}
@@ -221,7 +227,7 @@ func (r *Reader) multipart(contentType []byte) bool {
 	return true
 }
 
-// fileName returns the name a part gives itself.
+// fileName returns the file name in a part's header.
 func (r *Reader) fileName(disposition, contentType []byte) []byte {
 	name := parameter(disposition, "filename")
 	if len(name) == 0 {
@@ -234,8 +240,8 @@ func (r *Reader) fileName(disposition, contentType []byte) []byte {
 	return name
 }
 
-// open begins a file, nil when there are too many or none is wanted.
-func (r *Reader) open(name []byte) *file.File {
+// openFile starts a file. It returns nil if there are too many, or if the file is not wanted.
+func (r *Reader) openFile(name []byte) *file.File {
 	m := r.mail
 	if len(m.Files) >= filesMax {
 		r.opts.Anomaly("mime_malformed_msg")
@@ -252,10 +258,11 @@ func (r *Reader) open(name []byte) *file.File {
 	return f
 }
 
-// delimiter tells whether a line is one, and if so goes on to the next part.
-func (r *Reader) delimiter(b []byte) bool {
+// handleDelimiter reports whether a line is a boundary delimiter, and if so advances to the next part.
+func (r *Reader) handleDelimiter(b []byte) bool {
 	found := -1
 	for i, d := range r.boundaries {
+		// Choose the longest matching boundary, and the innermost of equally long ones.
 		if bytes.HasPrefix(b, d) && (found < 0 || len(d) >= len(r.boundaries[found])) {
 			found = i
 		}
@@ -267,24 +274,28 @@ func (r *Reader) delimiter(b []byte) bool {
 	d := r.boundaries[found]
 	r.boundaries = r.boundaries[:found+1]
 	r.head = header{}
-	r.at = inHeader
+	r.state = inHeader
+	// Two more hyphens mark the last delimiter of a multipart.
 	if bytes.HasPrefix(b[len(d):], []byte("--")) {
 		r.boundaries = r.boundaries[:found]
-		r.at = inPreamble
+		r.state = inPreamble
 		return true
 	}
-	if r.parts++; r.parts > partsMax {
+	r.parts++
+	if r.parts > partsMax {
 		r.opts.Anomaly("mime_malformed_msg")
-		r.at = inPreamble
+		r.state = inPreamble
 	}
 	return true
 }
 
-// content takes a piece of a line of a part.
-func (r *Reader) content(b, end []byte, first bool) {
-	if r.coding == base64 && r.inner != nil && !r.begun && len(b) > 0 {
-		// RFC 2046 5.2.1 allows no base64 for a mail within a mail, so programs also open one that claims it and is plain. A header line has a colon.
-		if r.begun = true; bytes.IndexByte(b, ':') > 0 {
+// readContent decodes a line, or a piece of one, in the body of a part.
+func (r *Reader) readContent(b, lineEnding []byte, startsLine bool) {
+	if r.coding == base64 && r.inner != nil && !r.innerStarted && len(b) > 0 {
+		// RFC 2046 5.2.1 forbids base64 for a nested mail, so mail clients also open one that declares base64 but is
+		// plain text. A colon identifies a plain header line.
+		r.innerStarted = true
+		if bytes.IndexByte(b, ':') > 0 {
 			r.coding = plain
 		}
 	}
@@ -292,35 +303,39 @@ func (r *Reader) content(b, end []byte, first bool) {
 	var ok bool
 	switch r.coding {
 	case base64:
-		if r.long > encodedLineMax {
+		if r.lineLen > encodedLineMax {
 			r.opts.Anomaly("mime_long_enc_line")
 		}
-		if out, ok = r.b64.write(out, b); !ok {
+		out, ok = r.b64.write(out, b)
+		if !ok {
 			r.opts.Anomaly("mime_invalid_base64")
 		}
 	case quotedPrintable:
-		if r.long > encodedLineMax {
+		if r.lineLen > encodedLineMax {
 			r.opts.Anomaly("mime_long_enc_line")
 		}
 		out = append(out, r.eol...)
-		if out, ok = r.quoted.write(out, b, end); !ok {
+		out, ok = r.quoted.write(out, b, lineEnding)
+		if !ok {
 			r.opts.Anomaly("mime_invalid_qp")
 		}
 		r.eol = r.eol[:0]
-		if len(end) > 0 && bytes.HasSuffix(out, end) { // unless the line end was a soft one
-			r.eol = append(r.eol, end...)
-			out = out[:len(out)-len(end)]
+		if len(lineEnding) > 0 && bytes.HasSuffix(out, lineEnding) { // unless it was a soft line break
+			r.eol = append(r.eol, lineEnding...)
+			out = out[:len(out)-len(lineEnding)]
 		}
 	default:
-		out = append(append(append(out, r.eol...), b...), end...)
-		r.eol = append(r.eol[:0], end...)
-		if first {
-			r.uuencoded(b)
+		// The file gets the previous line's ending and this line without its own, which is held back in case a
+		// delimiter follows. A nested mail or the link scanner gets this line with its ending.
+		out = append(append(append(out, r.eol...), b...), lineEnding...)
+		r.eol = append(r.eol[:0], lineEnding...)
+		if startsLine {
+			r.readUULine(b)
 		}
 		if r.file != nil {
-			r.file.Write(out[:len(out)-len(end)])
+			r.file.Write(out[:len(out)-len(lineEnding)])
 		}
-		out = out[len(out)-len(end)-len(b):]
+		out = out[len(out)-len(lineEnding)-len(b):]
 	}
 	r.buf = out[:0]
 	if r.coding == base64 || r.coding == quotedPrintable {
@@ -331,19 +346,20 @@ func (r *Reader) content(b, end []byte, first bool) {
 	switch {
 	case r.inner != nil:
 		r.inner.Write(out)
-	case r.text || r.file != nil:
+	case r.isText || r.file != nil:
 		r.links.write(r.mail, out)
 	}
 }
 
-// uuencoded reads a line that may belong to a uuencoded file.
-func (r *Reader) uuencoded(b []byte) {
+// readUULine processes a line that may belong to a uuencoded file.
+func (r *Reader) readUULine(b []byte) {
 	if r.uu == nil {
-		if name := uuName(b); name != nil && (r.text || r.coding == uuencoded) {
-			if len(r.uuName) > 0 { // mail programs save it under this one
-				name, r.uuName = r.uuName, nil
+		if name := parseUUBegin(b); name != nil && (r.isText || r.coding == uuencoded) {
+			if len(r.uuName) > 0 { // mail clients save the file under the header's name
+				name = r.uuName
+				r.uuName = nil
 			}
-			r.uu = r.open(name[:min(len(name), nameBytesMax)])
+			r.uu = r.openFile(name[:min(len(name), nameBytesMax)])
 		}
 		return
 	}
@@ -353,7 +369,7 @@ func (r *Reader) uuencoded(b []byte) {
 		return
 	}
 	var buf [64]byte
-	out, ok := uuLine(buf[:0], b)
+	out, ok := decodeUULine(buf[:0], b)
 	if !ok {
 		r.uu.Abort()
 		r.uu = nil
@@ -362,7 +378,7 @@ func (r *Reader) uuencoded(b []byte) {
 	r.uu.Write(out)
 }
 
-// closePart ends the part at hand.
+// closePart ends the current part.
 func (r *Reader) closePart() {
 	switch r.coding {
 	case base64:
@@ -376,9 +392,9 @@ func (r *Reader) closePart() {
 		}
 	case uuencoded, plain, quotedPrintable:
 	}
-	r.links.end(r.mail)
+	r.links.flush(r.mail)
 	if r.inner != nil {
-		r.inner.end()
+		r.inner.finish()
 	}
 	if r.file != nil {
 		r.file.Close()
@@ -386,37 +402,44 @@ func (r *Reader) closePart() {
 	if r.uu != nil {
 		r.uu.Abort()
 	}
-	r.file, r.uu, r.inner, r.eol, r.quoted, r.coding, r.text = nil, nil, nil, r.eol[:0], unQuoted{}, plain, false
+	r.file = nil
+	r.uu = nil
+	r.inner = nil
+	r.eol = r.eol[:0]
+	r.quoted = quotedPrintableDecoder{}
+	r.coding = plain
+	r.isText = false
 }
 
-// end reads what is left and closes what is open.
-func (r *Reader) end() {
+// finish parses the buffered bytes and closes the current part.
+func (r *Reader) finish() {
 	if len(r.piece) > 0 {
 		r.Line(r.piece, nil)
 		r.piece = nil
 	}
-	if r.at == inHeader && len(r.head.fields) > 0 {
-		r.headerEnd()
+	if r.state == inHeader && len(r.head.fields) > 0 {
+		r.finishHeader()
 	}
 	r.closePart()
 }
 
-// Close ends the mail: all of it was written, but for gaps.
+// Close ends a mail that was written to its end, possibly with gaps.
 func (r *Reader) Close() {
 	if r.mail.Over {
 		return
 	}
-	if len(r.boundaries) > 0 && r.at != inPreamble {
+	if len(r.boundaries) > 0 && r.state != inPreamble {
 		r.opts.Anomaly("mime_malformed_msg") // the last delimiter is missing
 	}
-	r.end()
+	r.finish()
 	r.mail.Over = true
+	// Lost means that bytes are missing, so the digest would be wrong.
 	if r.mail.HeaderDone && !r.mail.Lost {
-		r.mail.BodyMD5 = hex.AppendEncode(nil, r.sum.Sum(nil))
+		r.mail.BodyMD5 = hex.AppendEncode(nil, r.bodyHash.Sum(nil))
 	}
 }
 
-// Abort ends the mail before its end.
+// Abort ends an incomplete mail.
 func (r *Reader) Abort() {
 	if r.mail.Over {
 		return
@@ -425,18 +448,18 @@ func (r *Reader) Abort() {
 	for _, f := range r.mail.Files {
 		f.Abort()
 	}
-	r.end()
+	r.finish()
 	r.mail.Over = true
 }
 
-// Gap tells that n bytes are missing. What follows is read as if it began a line.
+// Gap records that n bytes are missing. The next bytes are treated as the start of a line.
 func (r *Reader) Gap(n int64) {
 	r.mail.Lost = true
 	if len(r.piece) > 0 {
 		r.Line(r.piece, nil)
 		r.piece = r.piece[:0]
 	}
-	r.start = true
+	r.atLineStart = true
 	if r.file != nil {
 		r.file.Gap(n)
 	}

@@ -2,28 +2,28 @@ package mime
 
 import "bytes"
 
-// links gathers text and finds links in it, line by line.
-type links struct {
+// linkScanner buffers text and finds links in it, line by line.
+type linkScanner struct {
 	line []byte
 }
 
-// schemes are what a link may begin with. Never written.
+// schemes lists the recognized link prefixes. Read-only.
 var schemes = [...]string{"http://", "https://", "ftp://"}
 
-// write takes decoded text.
-func (l *links) write(m *Mail, b []byte) {
+// write scans decoded text.
+func (l *linkScanner) write(m *Mail, b []byte) {
 	for len(b) > 0 {
 		i := bytes.IndexByte(b, '\n')
 		switch {
 		case i >= 0 && len(l.line) == 0:
-			m.find(b[:i])
+			m.extractURLs(b[:i])
 		case i >= 0:
 			l.line = append(l.line, b[:i]...)
-			m.find(l.line)
+			m.extractURLs(l.line)
 			l.line = l.line[:0]
 		case len(l.line)+len(b) > pieceBytesMax:
 			l.line = append(l.line, b...)
-			m.find(l.line)
+			m.extractURLs(l.line)
 			l.line = l.line[:0]
 			return
 		default:
@@ -34,14 +34,14 @@ func (l *links) write(m *Mail, b []byte) {
 	}
 }
 
-// end looks at a last line without end.
-func (l *links) end(m *Mail) {
-	m.find(l.line)
+// flush scans a final line that has no line ending.
+func (l *linkScanner) flush(m *Mail) {
+	m.extractURLs(l.line)
 	l.line = nil
 }
 
-// find adds the links of a line.
-func (m *Mail) find(b []byte) {
+// extractURLs adds the links in a line to m.URLs.
+func (m *Mail) extractURLs(b []byte) {
 	for len(m.URLs) < urlsMax {
 		i := bytes.Index(b, []byte("://"))
 		if i < 0 {
@@ -50,8 +50,8 @@ func (m *Mail) find(b []byte) {
 		after := b[i+3:]
 		known := false
 		for _, s := range schemes {
-			word := len(s) - 3
-			known = known || i >= word && bytes.EqualFold(b[i-word:i], []byte(s[:word]))
+			schemeLen := len(s) - 3
+			known = known || i >= schemeLen && bytes.EqualFold(b[i-schemeLen:i], []byte(s[:schemeLen]))
 		}
 		b = after
 		if !known {

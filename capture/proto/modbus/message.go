@@ -26,7 +26,7 @@ const (
 	exceptionBit       = 0x80
 )
 
-// Access says what a request does, as bits.
+// Access is a set of bits that describes what a request reads or writes.
 type Access uint8
 
 // Access bits.
@@ -41,10 +41,10 @@ const (
 	Multiple
 )
 
-// Category is where a function code comes from (Application Protocol 5.1).
+// Category classifies a function code by how it is allocated (Application Protocol 5.1).
 type Category uint8
 
-// Categories, as bits: a rule may ask for several.
+// Categories are bits, so that a rule can match several.
 const (
 	Assigned Category = 1 << iota // public and defined
 	Unassigned
@@ -52,26 +52,27 @@ const (
 	Reserved
 )
 
-// CategoryOf tells a function code's category.
+// CategoryOf returns the category of a function code.
 func CategoryOf(code uint8) Category {
 	switch {
 	case functions[code].name != "":
 		return Assigned
 	case code >= 65 && code <= 72 || code >= 100 && code <= 110:
 		return User
-	case code == 9 || code == 10 || code == 13 || code == 14 || code == 41 || code == 42 || code == 90 || code == 91 || code >= 125:
+	case code == 9 || code == 10 || code == 13 || code == 14 || code == 41 || code == 42 || code == 90 || code == 91 ||
+		code >= 125:
 		return Reserved
 	}
 	return Unassigned
 }
 
-// function is what is known of a code.
+// function holds the name and access bits of a function code.
 type function struct {
 	name   string
 	access Access
 }
 
-// functions is indexed by code and never written.
+// functions is indexed by function code. Read-only.
 var functions = [256]function{
 	ReadCoils:          {"read_coils", Read | Coils},
 	ReadDiscretes:      {"read_discrete_inputs", Read | Discretes},
@@ -94,31 +95,31 @@ var functions = [256]function{
 	Encapsulated:       {"encapsulated_interface_transport", 0},
 }
 
-// AccessOf tells what a function does.
+// AccessOf returns the access bits of a function code.
 func AccessOf(code uint8) Access { return functions[code].access }
 
-// Range is a run of addresses.
+// Range is a contiguous range of addresses.
 type Range struct {
 	Seen     bool
 	Address  uint16
 	Quantity uint16
 }
 
-// Holds tells whether an address lies in the range.
+// Holds reports whether the range contains an address.
 func (r Range) Holds(address int) bool {
 	return r.Seen && address >= int(r.Address) && address < int(r.Address)+int(r.Quantity)
 }
 
-// Request is what a client asks.
+// Request holds the parsed fields of a Modbus request.
 type Request struct {
 	Function    uint8
 	Subfunction uint16
 	HasSub      bool
 	Read, Write Range
-	Values      []uint16 // written, from Write.Address on: registers as they are, coils 0 or 1
+	Values      []uint16 // written values, starting at Write.Address; coils are 0 or 1
 }
 
-// Quantities a request may ask for (Application Protocol 6).
+// Maximum quantities in a request (Application Protocol 6).
 const (
 	coilsReadMax      = 2000
 	coilsWrittenMax   = 1968
@@ -127,46 +128,51 @@ const (
 	registersBothMax  = 121
 )
 
-// parse reads a request behind the function code. It returns the anomaly's name, "" when there is none.
-func (q *Request) parse(b []byte) string {
+// parse parses the part of a request after the function code. It returns the name of an anomaly, or "".
+func (re *Request) parse(b []byte) string {
 	r := wire.NewReader(b)
-	good := true
-	limit := func(x Range, highest uint16) { good = good && x.Quantity > 0 && x.Quantity <= highest }
-	switch q.Function {
+	valid := true
+	checkQuantity := func(r Range, highest uint16) { valid = valid && r.Quantity > 0 && r.Quantity <= highest }
+	switch re.Function {
 	case ReadCoils, ReadDiscretes, ReadHolding, ReadInput:
-		q.Read = Range{true, r.BE16(), r.BE16()}
-		if q.Function <= ReadDiscretes {
-			limit(q.Read, coilsReadMax)
+		re.Read = Range{true, r.BE16(), r.BE16()}
+		if re.Function <= ReadDiscretes {
+			checkQuantity(re.Read, coilsReadMax)
 		} else {
-			limit(q.Read, registersReadMax)
+			checkQuantity(re.Read, registersReadMax)
 		}
 	case WriteCoil:
-		q.Write = Range{true, r.BE16(), 1}
+		re.Write = Range{true, r.BE16(), 1}
 		value := r.BE16()
-		good = value == 0 || value == 0xff00
-		q.Values = []uint16{value >> 15}
+		// A coil is switched on by 0xff00 and off by 0.
+		valid = value == 0 || value == 0xff00
+		re.Values = []uint16{value >> 15}
 	case WriteRegister:
-		q.Write = Range{true, r.BE16(), 1}
-		q.Values = []uint16{r.BE16()}
+		re.Write = Range{true, r.BE16(), 1}
+		re.Values = []uint16{r.BE16()}
 	case MaskWriteRegister:
-		q.Write = Range{true, r.BE16(), 1}
+		re.Write = Range{true, r.BE16(), 1}
+		// Skip the AND and OR masks.
 		r.Skip(4)
 	case WriteCoils, WriteRegisters:
-		q.Write = Range{true, r.BE16(), r.BE16()}
-		good = q.written(&r)
+		re.Write = Range{true, r.BE16(), r.BE16()}
+		valid = re.parseWriteValues(&r)
 	case ReadWriteRegisters:
-		q.Read = Range{true, r.BE16(), r.BE16()}
-		q.Write = Range{true, r.BE16(), r.BE16()}
-		limit(q.Read, registersReadMax)
-		limit(q.Write, registersBothMax)
-		good = q.written(&r) && good
+		re.Read = Range{true, r.BE16(), r.BE16()}
+		re.Write = Range{true, r.BE16(), r.BE16()}
+		checkQuantity(re.Read, registersReadMax)
+		checkQuantity(re.Write, registersBothMax)
+		valid = re.parseWriteValues(&r) && valid
 	case ReadFIFO:
-		q.Read = Range{true, r.BE16(), 1}
+		// The request names only the address of the queue.
+		re.Read = Range{true, r.BE16(), 1}
 	case Diagnostics:
-		q.Subfunction, q.HasSub = r.BE16(), true
+		re.Subfunction = r.BE16()
+		re.HasSub = true
 		r.Skip(2)
 	case Encapsulated:
-		q.Subfunction, q.HasSub = uint16(r.U8()), true
+		re.Subfunction = uint16(r.U8())
+		re.HasSub = true
 		r.Skip(r.Len())
 	case ReadFile, WriteFile:
 		r.Skip(int(r.U8()))
@@ -174,25 +180,26 @@ func (q *Request) parse(b []byte) string {
 		r.Skip(r.Len())
 	}
 	switch {
+	// A read went past the end, or bytes are left over.
 	case r.Short() || r.Len() > 0:
 		return "invalid_length"
-	case !good:
+	case !valid:
 		return "invalid_value"
 	}
 	return ""
 }
 
-// written reads the values of a request that writes several.
-func (q *Request) written(r *wire.Reader) bool {
+// parseWriteValues parses the values of a request that writes multiple coils or registers.
+func (re *Request) parseWriteValues(r *wire.Reader) bool {
 	size := int(r.U8())
 	b := r.Bytes(size)
-	n := int(q.Write.Quantity)
-	if q.Function == WriteCoils {
+	n := int(re.Write.Quantity)
+	if re.Function == WriteCoils {
 		if n == 0 || n > coilsWrittenMax || size != (n+7)/8 || r.Short() {
 			return false
 		}
 		for i := range n {
-			q.Values = append(q.Values, uint16(b[i/8]>>(i%8)&1))
+			re.Values = append(re.Values, uint16(b[i/8]>>(i%8)&1))
 		}
 		return true
 	}
@@ -200,7 +207,7 @@ func (q *Request) written(r *wire.Reader) bool {
 		return false
 	}
 	for i := range n {
-		q.Values = append(q.Values, uint16(b[2*i])<<8|uint16(b[2*i+1]))
+		re.Values = append(re.Values, uint16(b[2*i])<<8|uint16(b[2*i+1]))
 	}
 	return true
 }

@@ -9,57 +9,64 @@ import (
 )
 
 const (
-	headBytes   = 7 // transaction, protocol, length, unit
-	messageMax  = 260
-	waitingMax  = 512
-	lengthStart = 6 // the length field counts from here
+	headBytes        = 7 // transaction, protocol, length, unit
+	messageMax       = 260
+	waitingMax       = 512
+	lengthCountsFrom = 6 // the length field counts from here
 )
 
-// key names an exchange.
-type key struct {
+// exchangeKey matches a response to its request.
+type exchangeKey struct {
 	number uint16
 	unit   uint8
 }
 
-// Parser reads one flow. It implements proto.Parser.
+// Parser parses one flow. It implements proto.Parser.
 type Parser struct {
 	frames  wire.Frames
-	waiting map[key]*Transaction
-	order   []*Transaction // oldest first; those answered are let go when they come to the front
+	waiting map[exchangeKey]*Transaction
+	order   []*Transaction // oldest first; answered ones are removed when they reach the front
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser.
 func New(bool) proto.Parser {
-	return &Parser{waiting: map[key]*Transaction{}, frames: wire.Frames{Max: messageMax, Size: size, Sync: sync}}
+	return &Parser{
+		waiting: map[exchangeKey]*Transaction{},
+		frames:  wire.Frames{Max: messageMax, Size: messageSize, Sync: isMessageStart},
+	}
 }
 
-// size reads the length of a message; negative when no message begins so.
-func size(_ flow.Direction, b []byte) int64 {
+// messageSize returns the length of the message at the start of b. It returns 0 if b is too short, and -1 if the header
+// is invalid.
+func messageSize(_ flow.Direction, b []byte) int64 {
 	if len(b) < headBytes {
 		return 0
 	}
 	n := int64(binary.BigEndian.Uint16(b[4:]))
-	if n < 2 || n > messageMax-lengthStart {
+	if n < 2 || n > messageMax-lengthCountsFrom {
 		return -1
 	}
-	return lengthStart + n
+	return lengthCountsFrom + n
 }
 
-func sync(dir flow.Direction, b []byte) bool {
-	n := size(dir, b)
-	return n > 0 && n <= int64(len(b)) && binary.BigEndian.Uint16(b[2:]) == 0 && CategoryOf(b[headBytes]&^exceptionBit) == Assigned
+func isMessageStart(dir flow.Direction, b []byte) bool {
+	n := messageSize(dir, b)
+	return n > 0 && n <= int64(len(b)) && binary.BigEndian.Uint16(b[2:]) == 0 &&
+		CategoryOf(b[headBytes]&^exceptionBit) == Assigned
 }
 
-// Recognise is the proto.Recogniser: one whole message with a defined function, or several.
+// Recognise is the proto.Recogniser of Modbus. It matches one or more complete messages with a defined function.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
+	// The protocol identifier (bytes 2 and 3) and the high byte of the length must be zero.
 	if len(b) > 2 && b[2] != 0 || len(b) > 3 && b[3] != 0 || len(b) > 4 && b[4] != 0 {
 		return proto.No
 	}
-	n := size(p.Dir, b)
+	n := messageSize(p.Dir, b)
 	switch {
+	// Wait for the rest of an incomplete message only on the Modbus port.
 	case n < 0 || !p.Port(502) && n > 0 && n > int64(len(b)):
 		return proto.No
 	case n == 0 || n > int64(len(b)):
@@ -71,8 +78,9 @@ func Recognise(p *proto.Probe) proto.Match {
 	if p.Dir == flow.ToServer && b[headBytes]&exceptionBit != 0 || CategoryOf(b[headBytes]&^exceptionBit) != Assigned {
 		return proto.No
 	}
+	// Any further messages must have valid headers too.
 	for rest := b[n:]; len(rest) > 0; {
-		m := size(p.Dir, rest)
+		m := messageSize(p.Dir, rest)
 		if m < 0 || m > 0 && binary.BigEndian.Uint16(rest[2:]) != 0 {
 			return proto.No
 		}
@@ -81,10 +89,10 @@ func Recognise(p *proto.Probe) proto.Match {
 		}
 		rest = rest[m:]
 	}
-	var q Request
-	q.Function = b[headBytes]
-	if !p.Port(502) && (p.Dir == flow.ToClient || q.parse(b[headBytes+1:n]) != "") {
-		return proto.No // on another port only a request that is right in every byte: LDAP's long lengths look like a header
+	var request Request
+	request.Function = b[headBytes]
+	if !p.Port(502) && (p.Dir == flow.ToClient || request.parse(b[headBytes+1:n]) != "") {
+		return proto.No // on other ports, require a fully valid request, because LDAP's long lengths look like a header
 	}
 	return proto.Yes
 }
@@ -99,33 +107,37 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			c.Malformed++
 			t := p.begin(c, binary.BigEndian.Uint16(b[done:]), b[done+6])
 			t.Anomaly("invalid_length")
-			p.alone(t, dir)
+			p.finishOneSided(t, dir)
 			return len(b), proto.Fail
 		}
 		if f.Bytes == nil {
 			return done, proto.Continue
 		}
-		p.message(c, dir, f.Bytes)
+		p.parseMessage(c, dir, f.Bytes)
+		// The message is complete, so ask for pattern matching of the stream up to here.
 		c.Flush[dir] = true
 	}
 }
 
-// message reads one whole message.
-func (p *Parser) message(c *proto.Context, dir flow.Direction, b []byte) {
-	number, unit, code, body := binary.BigEndian.Uint16(b), b[6], b[headBytes], b[headBytes+1:]
+// parseMessage parses one complete message.
+func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
+	number := binary.BigEndian.Uint16(b)
+	unit := b[6]
+	code := b[headBytes]
+	body := b[headBytes+1:]
 	if binary.BigEndian.Uint16(b[2:]) != 0 {
 		c.Malformed++
 		t := p.begin(c, number, unit)
 		t.Request.Function = code
 		t.Anomaly("invalid_protocol_id")
-		p.alone(t, dir)
+		p.finishOneSided(t, dir)
 		return
 	}
 	if dir == flow.ToServer {
-		p.request(c, number, unit, code, body)
+		p.handleRequest(c, number, unit, code, body)
 		return
 	}
-	p.response(c, number, unit, code, body)
+	p.handleResponse(c, number, unit, code, body)
 }
 
 func (p *Parser) begin(c *proto.Context, number uint16, unit uint8) *Transaction {
@@ -134,18 +146,22 @@ func (p *Parser) begin(c *proto.Context, number uint16, unit uint8) *Transaction
 	return t
 }
 
-// alone ends a transaction that has but one message.
-func (p *Parser) alone(t *Transaction, dir flow.Direction) {
-	t.OneSide, t.Only = true, dir
+// finishOneSided ends a transaction that has only one message.
+func (p *Parser) finishOneSided(t *Transaction, dir flow.Direction) {
+	// The transaction exists only in the direction dir.
+	t.OneSide = true
+	t.Only = dir
 	t.finish(dir)
 }
 
-func (p *Parser) request(c *proto.Context, number uint16, unit, code uint8, body []byte) {
+func (p *Parser) handleRequest(c *proto.Context, number uint16, unit, code uint8, body []byte) {
 	t := p.begin(c, number, unit)
-	t.RequestSeen, t.Request.Function = true, code
+	t.RequestSeen = true
+	t.Request.Function = code
 	if code == 0 || code&exceptionBit != 0 {
 		t.Anomaly("invalid_function_code")
 	}
+	// Units 248 to 254 are reserved.
 	if unit > 247 && unit < 255 {
 		t.Anomaly("invalid_unit_identifier")
 	}
@@ -154,24 +170,25 @@ func (p *Parser) request(c *proto.Context, number uint16, unit, code uint8, body
 		t.Anomaly(anomaly)
 	}
 	t.finish(flow.ToServer)
-	k := key{number, unit}
+	k := exchangeKey{number, unit}
 	if old := p.waiting[k]; old != nil {
-		p.drop(old)
+		p.stopWaiting(old)
 	}
+	// Drop answered requests from the front of the queue, and the oldest unanswered one if the queue is full.
 	for len(p.order) > 0 && (len(p.order) >= waitingMax || p.order[0].done[flow.ToClient]) {
 		if !p.order[0].done[flow.ToClient] {
 			t.Anomaly("flooded")
 		}
-		p.drop(p.order[0])
+		p.stopWaiting(p.order[0])
 		p.order = p.order[1:]
 	}
 	p.waiting[k] = t
 	p.order = append(p.order, t)
 }
 
-// drop gives up waiting for an answer.
-func (p *Parser) drop(t *Transaction) {
-	if k := (key{t.Number, t.Unit}); p.waiting[k] == t {
+// stopWaiting removes a transaction from the waiting set and completes its response side.
+func (p *Parser) stopWaiting(t *Transaction) {
+	if k := (exchangeKey{t.Number, t.Unit}); p.waiting[k] == t {
 		delete(p.waiting, k)
 	}
 	if !t.done[flow.ToClient] {
@@ -179,27 +196,28 @@ func (p *Parser) drop(t *Transaction) {
 	}
 }
 
-func (p *Parser) response(c *proto.Context, number uint16, unit, code uint8, body []byte) {
-	t := p.waiting[key{number, unit}]
+func (p *Parser) handleResponse(c *proto.Context, number uint16, unit, code uint8, body []byte) {
+	t := p.waiting[exchangeKey{number, unit}]
 	if t == nil {
 		t = p.begin(c, number, unit)
 		t.Request.Function = code &^ exceptionBit
 		t.Anomaly("unsolicited_response")
-		t.answer(code, body)
-		p.alone(t, flow.ToClient)
+		t.parseResponse(code, body)
+		p.finishOneSided(t, flow.ToClient)
 		return
 	}
 	if code&^exceptionBit != t.Request.Function {
 		t.Anomaly("invalid_function_code")
 	}
-	t.answer(code, body)
-	p.drop(t)
+	t.parseResponse(code, body)
+	p.stopWaiting(t)
 }
 
-// answer reads what a response says.
-func (t *Transaction) answer(code uint8, body []byte) {
+// parseResponse validates a response and records its exception code.
+func (t *Transaction) parseResponse(code uint8, body []byte) {
 	t.Answered = true
 	if code&exceptionBit != 0 {
+		// The defined exception codes are 1 to 8, 10 and 11. A missing or zero code is recorded as 255.
 		if len(body) != 1 || body[0] == 0 || body[0] == 9 || body[0] > 11 {
 			t.Anomaly("invalid_exception_code")
 		}
@@ -212,23 +230,23 @@ func (t *Transaction) answer(code uint8, body []byte) {
 	if !t.RequestSeen {
 		return
 	}
-	q := &t.Request
-	switch q.Function {
+	request := &t.Request
+	switch request.Function {
 	case ReadCoils, ReadDiscretes:
-		t.counted(body, (int(q.Read.Quantity)+7)/8)
+		t.checkByteCount(body, (int(request.Read.Quantity)+7)/8)
 	case ReadHolding, ReadInput, ReadWriteRegisters:
-		t.counted(body, 2*int(q.Read.Quantity))
+		t.checkByteCount(body, 2*int(request.Read.Quantity))
 	case WriteCoil, WriteRegister, WriteCoils, WriteRegisters:
 		if len(body) != 4 {
 			t.Anomaly("invalid_length")
-		} else if binary.BigEndian.Uint16(body) != q.Write.Address {
+		} else if binary.BigEndian.Uint16(body) != request.Write.Address {
 			t.Anomaly("value_mismatch")
 		}
 	}
 }
 
-// counted checks a response that begins with the number of its bytes.
-func (t *Transaction) counted(body []byte, want int) {
+// checkByteCount validates a response that begins with a byte count.
+func (t *Transaction) checkByteCount(body []byte, want int) {
 	switch {
 	case len(body) == 0 || len(body)-1 != int(body[0]):
 		t.Anomaly("invalid_length")
@@ -247,7 +265,7 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) {
 	if dir == flow.ToClient {
 		for _, t := range p.order {
-			p.drop(t)
+			p.stopWaiting(t)
 		}
 		p.order = nil
 	}

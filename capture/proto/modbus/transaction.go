@@ -12,21 +12,22 @@ const (
 	Done       // its message was read, or will not come
 )
 
-// Anomalies are the names Transaction.Anomalies can hold, those of app-layer-event:modbus. Never written.
+// Anomalies lists the names that Transaction.Anomalies can hold, those of app-layer-event:modbus. Read-only.
 var Anomalies = []string{
-	"invalid_protocol_id", "unsolicited_response", "invalid_length", "invalid_unit_identifier", "invalid_function_code", "invalid_value",
+	"invalid_protocol_id", "unsolicited_response", "invalid_length",
+	"invalid_unit_identifier", "invalid_function_code", "invalid_value",
 	"invalid_exception_code", "value_mismatch", "flooded",
 }
 
 // Transaction is a request with its response. It implements proto.Transaction.
 type Transaction struct {
 	proto.State
-	Number      uint16 // of the exchange, chosen by the client
+	Number      uint16 // transaction identifier, chosen by the client
 	Unit        uint8
 	Request     Request
 	RequestSeen bool
 	Answered    bool
-	Exception   uint8 // code; 0 is none
+	Exception   uint8 // exception code; 0 for none
 
 	done [2]bool
 }
@@ -52,31 +53,31 @@ func (t *Transaction) finish(dir flow.Direction) {
 	t.Touch(dir)
 }
 
-// valuesShown is how many written values an event lists.
-const valuesShown = 16
+// eventValuesMax is the maximum number of written values in an event.
+const eventValuesMax = 16
 
 // Event implements proto.Transaction.
 func (t *Transaction) Event(e *event.Event) {
 	e.Str(event.EventCategory, "network")
-	q := &t.Request
+	request := &t.Request
 	e.Uint(event.ModbusTransactionID, uint64(t.Number))
 	e.Uint(event.ModbusUnitID, uint64(t.Unit))
-	e.Uint(event.ModbusFunctionCode, uint64(q.Function))
-	e.Str(event.ModbusFunction, functions[q.Function].name)
-	e.Str(event.ModbusCategory, categoryName(CategoryOf(q.Function)))
-	e.Strs(event.ModbusAccessType, accessNames(AccessOf(q.Function)))
-	if q.HasSub {
-		e.Uint(event.ModbusSubfunction, uint64(q.Subfunction))
+	e.Uint(event.ModbusFunctionCode, uint64(request.Function))
+	e.Str(event.ModbusFunction, functions[request.Function].name)
+	e.Str(event.ModbusCategory, categoryName(CategoryOf(request.Function)))
+	e.Strs(event.ModbusAccessType, accessNames(AccessOf(request.Function)))
+	if request.HasSub {
+		e.Uint(event.ModbusSubfunction, uint64(request.Subfunction))
 	}
-	if q.Read.Seen {
-		e.Uint(event.ModbusReadAddress, uint64(q.Read.Address))
-		e.Uint(event.ModbusReadQuantity, uint64(q.Read.Quantity))
+	if request.Read.Seen {
+		e.Uint(event.ModbusReadAddress, uint64(request.Read.Address))
+		e.Uint(event.ModbusReadQuantity, uint64(request.Read.Quantity))
 	}
-	if q.Write.Seen {
-		e.Uint(event.ModbusWriteAddress, uint64(q.Write.Address))
-		e.Uint(event.ModbusWriteQuantity, uint64(q.Write.Quantity))
+	if request.Write.Seen {
+		e.Uint(event.ModbusWriteAddress, uint64(request.Write.Address))
+		e.Uint(event.ModbusWriteQuantity, uint64(request.Write.Quantity))
 		var values []int64
-		for _, v := range q.Values[:min(len(q.Values), valuesShown)] {
+		for _, v := range request.Values[:min(len(request.Values), eventValuesMax)] {
 			values = append(values, int64(v))
 		}
 		e.Ints(event.ModbusWriteValues, values)
@@ -102,6 +103,7 @@ func categoryName(c Category) string {
 	return "unassigned"
 }
 
+// accessNames returns the names of the bits that are set in a. The list follows the order of the Access constants.
 func accessNames(a Access) (names []string) {
 	for i, name := range [...]string{"read", "write", "discretes", "coils", "input", "holding", "single", "multiple"} {
 		if a&(1<<i) != 0 {

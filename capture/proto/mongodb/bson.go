@@ -41,31 +41,33 @@ const depthMax = 16
 type element struct {
 	kind uint8
 	name string
-	body []byte // of strings without length and NUL, of binaries without subtype
+	body []byte // excludes the length and NUL of a string, and the subtype of a binary
 }
 
-// document reads the fields of a document in turn.
-type document struct{ r wire.Reader }
+// documentReader iterates over the fields of a BSON document.
+type documentReader struct{ r wire.Reader }
 
-// newDocument reads b, which begins with a document's length; a document cut short is read as far as it goes.
-func newDocument(b []byte) document {
+// newDocumentReader returns a reader for b, which begins with the document's length. A truncated document is read as
+// far as it goes.
+func newDocumentReader(b []byte) documentReader {
 	if len(b) < 5 {
-		return document{}
+		return documentReader{}
 	}
 	n := binary.LittleEndian.Uint32(b)
 	if n < 5 {
-		return document{}
+		return documentReader{}
 	}
-	return document{wire.NewReader(b[4:min(uint64(len(b)), uint64(n))])}
+	return documentReader{wire.NewReader(b[4:min(uint64(len(b)), uint64(n))])}
 }
 
 // next returns the next field; ok is false at the end.
-func (d *document) next() (e element, ok bool) {
+func (d *documentReader) next() (e element, ok bool) {
 	r := &d.r
 	e.kind = r.U8()
 	if e.kind == 0 {
 		return e, false
 	}
+	// Text reads a NUL-terminated string.
 	e.name = string(r.Text())
 	switch e.kind {
 	case bsonDouble, bsonDate, bsonTimestamp, bsonInt64:
@@ -85,7 +87,7 @@ func (d *document) next() (e element, ok bool) {
 			e.body = e.body[:len(e.body)-1]
 		}
 	case bsonDocument, bsonArray:
-		e.body = d.nested()
+		e.body = d.readEmbedded()
 	case bsonBinary:
 		n := int(int32(r.LE32()))
 		r.Skip(1)
@@ -102,19 +104,21 @@ func (d *document) next() (e element, ok bool) {
 	default:
 		return e, false
 	}
+	// Short reports whether a read went past the end.
 	return e, !r.Short()
 }
 
-// nested takes an embedded document, as far as it is there.
-func (d *document) nested() []byte {
+// readEmbedded returns an embedded document, or as much of it as is present.
+func (d *documentReader) readEmbedded() []byte {
 	p := d.r.Peek()
 	if len(p) < 4 {
+		// A negative count puts the reader into its error state.
 		d.r.Skip(-1)
 		return nil
 	}
 	n := binary.LittleEndian.Uint32(p)
 	if uint64(n) > uint64(len(p)) {
-		return d.r.Rest() // the message was cut inside
+		return d.r.Rest() // the message is truncated inside the document
 	}
 	return d.r.Bytes(int(n))
 }
@@ -137,9 +141,9 @@ func (e *element) number() (int64, bool) {
 	return 0, false
 }
 
-// count returns how many fields a document has.
-func count(b []byte) (n uint64) {
-	d := newDocument(b)
+// countFields returns how many fields a document has.
+func countFields(b []byte) (n uint64) {
+	d := newDocumentReader(b)
 	for {
 		if _, ok := d.next(); !ok {
 			return n
@@ -148,8 +152,8 @@ func count(b []byte) (n uint64) {
 	}
 }
 
-// secret tells whether a field's value must not be shown.
-func secret(name string) bool {
+// isSecret reports whether a field's value must be masked.
+func isSecret(name string) bool {
 	switch name {
 	case "payload", "pwd", "key", "passwd", "password", "digestPassword", "nonce":
 		return true
@@ -157,21 +161,24 @@ func secret(name string) bool {
 	return false
 }
 
-// render appends a document as JSON until dst has limit bytes; outermost fields that every command carries are left out.
+// render appends a document as JSON until dst has limit bytes. It omits the top-level fields that every command
+// carries.
 func render(dst, b []byte, limit, depth int, array bool) []byte {
 	open, closing := byte('{'), byte('}')
 	if array {
-		open, closing = '[', ']'
+		open = '['
+		closing = ']'
 	}
 	dst = append(dst, open)
-	d := newDocument(b)
+	d := newDocumentReader(b)
 	first := true
 	for len(dst) < limit {
 		e, ok := d.next()
 		if !ok {
 			break
 		}
-		if depth == 0 && (e.name == "lsid" || e.name == "$clusterTime" || e.name == "$db" || e.name == "$readPreference") {
+		if depth == 0 &&
+			(e.name == "lsid" || e.name == "$clusterTime" || e.name == "$db" || e.name == "$readPreference") {
 			continue
 		}
 		if !first {
@@ -182,7 +189,7 @@ func render(dst, b []byte, limit, depth int, array bool) []byte {
 			dst = strconv.AppendQuote(dst, e.name)
 			dst = append(dst, ':')
 		}
-		if secret(e.name) && e.kind != bsonInt32 && e.kind != bsonDocument {
+		if isSecret(e.name) && e.kind != bsonInt32 && e.kind != bsonDocument {
 			dst = append(dst, `"***"`...)
 			continue
 		}

@@ -22,18 +22,18 @@ const (
 	opCompressed = 2012
 	opMsg        = 2013
 
-	headerBytes  = 16
-	messageMax   = 64 << 10
-	messageHuge  = 48<<20 + 16<<10 // the protocol's own limit
-	flagMore     = 0x02            // OP_MSG: more messages follow, no reply comes
-	flagChecksum = 0x01
-	zlibID       = 2
+	headerBytes        = 16
+	messageMax         = 64 << 10
+	protocolMessageMax = 48<<20 + 16<<10 // the protocol's own limit
+	flagMore           = 0x02            // OP_MSG: more messages follow, and this one gets no reply
+	flagChecksum       = 0x01
+	zlibID             = 2
 )
 
 // header is the message header.
 type header struct {
-	size, id, to uint32
-	op           uint32
+	size, id, responseTo uint32
+	op                   uint32
 }
 
 func parseHeader(b []byte) header {
@@ -41,8 +41,8 @@ func parseHeader(b []byte) header {
 	return header{le.Uint32(b), le.Uint32(b[4:]), le.Uint32(b[8:]), le.Uint32(b[12:])}
 }
 
-func (h header) plausible() bool {
-	if h.size < headerBytes || h.size > messageHuge {
+func (h header) isPlausible() bool {
+	if h.size < headerBytes || h.size > protocolMessageMax {
 		return false
 	}
 	switch h.op {
@@ -52,14 +52,17 @@ func (h header) plausible() bool {
 	return false
 }
 
-// unpack undoes OP_COMPRESSED with no compression or zlib; name is the compression, ok tells whether it was undone.
-func unpack(b []byte) (op uint32, body []byte, name string, ok bool) {
+// decompress unwraps OP_COMPRESSED. name is the compressor, and ok reports whether the body was recovered, which
+// requires zlib or no compression.
+func decompress(b []byte) (op uint32, body []byte, name string, ok bool) {
 	r := wire.NewReader(b)
 	op = r.LE32()
 	r.Skip(4)
+	// The four bytes skipped above are the uncompressed size.
 	kind := r.U8()
 	switch kind {
 	case 0:
+		// Short reports whether a read went past the end.
 		return op, r.Rest(), "none", !r.Short()
 	case 1:
 		return op, nil, "snappy", false
@@ -76,19 +79,20 @@ func unpack(b []byte) (op uint32, body []byte, name string, ok bool) {
 	return op, nil, "unknown", false
 }
 
-// request is what a command's document says.
+// request holds the parsed fields of a command.
 type request struct {
 	name, collection, database string
-	text                       []byte // rendered
-	user                       string // that authenticates
+	text                       []byte // the command as JSON
+	user                       string // the user who is authenticating
 	mechanism                  string
-	documents                  uint64 // in sections beside the body
+	documents                  uint64 // number of documents in sections other than the body
 	noReply                    bool
 }
 
-// commandDocument reads a command's document: its first field names the command, whose value often is the collection.
-func (q *request) commandDocument(b []byte) bool {
-	d := newDocument(b)
+// parseCommand parses a command document. Its first field names the command, and that field's value is often the
+// collection.
+func (re *request) parseCommand(b []byte) bool {
+	d := newDocumentReader(b)
 	for first := true; ; first = false {
 		e, ok := d.next()
 		if !ok {
@@ -96,40 +100,41 @@ func (q *request) commandDocument(b []byte) bool {
 		}
 		switch {
 		case first:
-			q.name = e.name[:min(len(e.name), 64)]
+			re.name = e.name[:min(len(e.name), 64)]
 			if e.kind == bsonString {
-				q.collection = string(e.body[:min(len(e.body), 256)])
+				re.collection = string(e.body[:min(len(e.body), 256)])
 			}
 			if (e.name == "$query" || e.name == "query") && e.kind == bsonDocument {
-				return q.commandDocument(e.body)
+				return re.parseCommand(e.body)
 			}
-		case e.name == "collection" && e.kind == bsonString && q.name == "getMore":
-			q.collection = string(e.body[:min(len(e.body), 256)])
+		case e.name == "collection" && e.kind == bsonString && re.name == "getMore":
+			re.collection = string(e.body[:min(len(e.body), 256)])
 		case e.name == "$db" && e.kind == bsonString:
-			q.database = string(e.body[:min(len(e.body), 128)])
+			re.database = string(e.body[:min(len(e.body), 128)])
 		case e.name == "speculativeAuthenticate" && e.kind == bsonDocument:
 			inner := request{}
-			inner.commandDocument(e.body)
-			q.user, q.mechanism = inner.user, inner.mechanism
+			inner.parseCommand(e.body)
+			re.user = inner.user
+			re.mechanism = inner.mechanism
 		default:
-			q.credential(&e)
+			re.parseCredential(&e)
 		}
 	}
 }
 
-// credential takes the user's name out of an authentication.
-func (q *request) credential(e *element) {
+// parseCredential extracts the mechanism or user name from a field of an authentication command.
+func (re *request) parseCredential(e *element) {
 	switch {
 	case e.name == "mechanism" && e.kind == bsonString:
-		q.mechanism = string(e.body[:min(len(e.body), 64)])
-	case e.name == "user" && e.kind == bsonString && q.name == "authenticate":
-		q.user = string(e.body[:min(len(e.body), 256)])
-	case e.name == "payload" && q.name == "saslStart":
-		q.user = saslUser(q.mechanism, e.body)
+		re.mechanism = string(e.body[:min(len(e.body), 64)])
+	case e.name == "user" && e.kind == bsonString && re.name == "authenticate":
+		re.user = string(e.body[:min(len(e.body), 256)])
+	case e.name == "payload" && re.name == "saslStart":
+		re.user = saslUser(re.mechanism, e.body)
 	}
 }
 
-// saslUser reads the name in a first SASL message: SCRAM (RFC 5802 7) or PLAIN (RFC 4616).
+// saslUser returns the user name in the first SASL message of SCRAM (RFC 5802 7) or PLAIN (RFC 4616).
 func saslUser(mechanism string, payload []byte) string {
 	if mechanism == "PLAIN" {
 		parts := bytes.SplitN(payload, []byte{0}, 3)
@@ -150,67 +155,77 @@ func saslUser(mechanism string, payload []byte) string {
 	return ""
 }
 
-// parseRequest reads a client's message behind its header.
-func parseRequest(op uint32, b []byte, limit int) (q request, ok bool) {
+// parseRequest parses the body of a client's message.
+func parseRequest(op uint32, b []byte, limit int) (req request, ok bool) {
 	r := wire.NewReader(b)
 	switch op {
 	case opMsg:
 		flags := r.LE32()
-		q.noReply = flags&flagMore != 0
+		req.noReply = flags&flagMore != 0
 		for r.Len() > 0 {
 			if flags&flagChecksum != 0 && r.Len() == 4 {
 				break
 			}
-			if !q.section(&r, limit) {
+			if !req.parseSection(&r, limit) {
 				break
 			}
 		}
-		return q, q.name != ""
+		return req, req.name != ""
+	// The legacy operations begin with four bytes of flags or padding and the name "database.collection". OP_QUERY
+	// continues with two counts, and OP_UPDATE and OP_DELETE with their flags.
 	case opQuery:
 		r.Skip(4)
-		full := string(r.Text())
+		namespace := string(r.Text())
 		r.Skip(8)
 		if r.Short() {
-			return q, false
+			return req, false
 		}
 		var collection string
-		q.database, collection, _ = strings.Cut(full[:min(len(full), 256)], ".")
-		q.text = render(nil, r.Peek(), limit, 0, false)
+		req.database, collection, _ = strings.Cut(namespace[:min(len(namespace), 256)], ".")
+		req.text = render(nil, r.Peek(), limit, 0, false)
 		if collection == "$cmd" {
-			return q, q.commandDocument(r.Rest())
+			return req, req.parseCommand(r.Rest())
 		}
-		q.name, q.collection = "find", collection
-		return q, true
+		req.name = "find"
+		req.collection = collection
+		return req, true
 	case opInsert, opUpdate, opDelete, opGetMore:
 		r.Skip(4)
-		full := string(r.Text())
-		q.database, q.collection, _ = strings.Cut(full[:min(len(full), 256)], ".")
-		q.name = map[uint32]string{opInsert: "insert", opUpdate: "update", opDelete: "delete", opGetMore: "getMore"}[op]
-		q.noReply = op != opGetMore
+		namespace := string(r.Text())
+		req.database, req.collection, _ = strings.Cut(namespace[:min(len(namespace), 256)], ".")
+		req.name = map[uint32]string{
+			opInsert:  "insert",
+			opUpdate:  "update",
+			opDelete:  "delete",
+			opGetMore: "getMore",
+		}[op]
+		req.noReply = op != opGetMore
 		if op == opUpdate || op == opDelete {
 			r.Skip(4)
 		}
 		if op != opGetMore {
-			q.text = render(nil, r.Rest(), limit, 0, false)
+			req.text = render(nil, r.Rest(), limit, 0, false)
 		}
-		return q, !r.Short()
+		return req, !r.Short()
 	case opKill:
-		q.name, q.noReply = "killCursors", true
-		return q, true
+		req.name = "killCursors"
+		req.noReply = true
+		return req, true
 	}
-	return q, false
+	return req, false
 }
 
-// section reads one section of OP_MSG.
-func (q *request) section(r *wire.Reader, limit int) bool {
+// parseSection parses one section of OP_MSG. Kind 0 is the command document. Kind 1 is a sequence of documents,
+// preceded by its size and name.
+func (re *request) parseSection(r *wire.Reader, limit int) bool {
 	switch r.U8() {
 	case 0:
 		p := r.Peek()
 		if len(p) < 5 {
 			return false
 		}
-		q.text = render(q.text, p, limit, 0, false)
-		if !q.commandDocument(p) {
+		re.text = render(re.text, p, limit, 0, false)
+		if !re.parseCommand(p) {
 			return false
 		}
 		n := binary.LittleEndian.Uint32(p)
@@ -220,23 +235,23 @@ func (q *request) section(r *wire.Reader, limit int) bool {
 		r.Skip(int(n))
 	case 1:
 		n := int(int32(r.LE32()))
-		in := wire.NewReader(r.Peek()[:max(0, min(r.Len(), n-4))])
-		name := in.Text()
-		if in.Short() {
+		sequence := wire.NewReader(r.Peek()[:max(0, min(r.Len(), n-4))])
+		name := sequence.Text()
+		if sequence.Short() {
 			return false
 		}
-		for in.Len() >= 5 {
-			p := in.Peek()
+		for sequence.Len() >= 5 {
+			p := sequence.Peek()
 			size := binary.LittleEndian.Uint32(p)
-			if len(q.text) < limit {
-				q.text = append(append(append(q.text, ' '), name...), ' ')
-				q.text = render(q.text, p, limit, 0, false)
+			if len(re.text) < limit {
+				re.text = append(append(append(re.text, ' '), name...), ' ')
+				re.text = render(re.text, p, limit, 0, false)
 			}
-			q.documents++
+			re.documents++
 			if size < 5 || uint64(size) > uint64(len(p)) {
 				break
 			}
-			in.Skip(int(size))
+			sequence.Skip(int(size))
 		}
 		if n-4 > r.Len() {
 			return false
@@ -248,46 +263,47 @@ func (q *request) section(r *wire.Reader, limit int) bool {
 	return !r.Short()
 }
 
-// answer is what a reply says.
-type answer struct {
-	failed  bool
-	code    int64
-	text    string
-	rows    uint64
-	hasRows bool
-	done    bool // a SASL exchange has come to its end
-	more    bool
+// reply holds the parsed fields of a server's reply.
+type reply struct {
+	failed    bool
+	code      int64
+	errorText string
+	rows      uint64
+	hasRows   bool
+	saslDone  bool // the SASL exchange is complete
+	more      bool
 }
 
-// parseAnswer reads a server's message behind its header.
-func parseAnswer(op uint32, b []byte) (a answer, ok bool) {
+// parseReply parses the body of a server's message.
+func parseReply(op uint32, b []byte) (result reply, ok bool) {
 	r := wire.NewReader(b)
 	switch op {
 	case opMsg:
-		a.more = r.LE32()&flagMore != 0
+		result.more = r.LE32()&flagMore != 0
 		if r.U8() != 0 {
-			return a, false
+			return result, false
 		}
-		a.read(r.Rest())
-		return a, !r.Short()
+		result.parseDocument(r.Rest())
+		return result, !r.Short()
 	case opReply:
+		// Skip the flags, the cursor ID and the starting position. The number of documents follows.
 		r.Skip(16)
 		n := r.LE32()
 		if r.Short() {
-			return a, false
+			return result, false
 		}
-		a.rows, a.hasRows = uint64(n), true
+		result.rows = uint64(n)
+		result.hasRows = true
 		if n == 1 {
-			a.read(r.Rest())
+			result.parseDocument(r.Rest())
 		}
-		return a, true
+		return result, true
 	}
-	return a, false
+	return result, false
 }
 
-// read reads a reply's document.
-func (a *answer) read(b []byte) {
-	d := newDocument(b)
+func (r *reply) parseDocument(b []byte) {
+	d := newDocumentReader(b)
 	for {
 		e, ok := d.next()
 		if !ok {
@@ -296,41 +312,43 @@ func (a *answer) read(b []byte) {
 		n, numeric := e.number()
 		switch {
 		case e.name == "ok" && numeric:
-			a.failed = a.failed || n == 0
+			r.failed = r.failed || n == 0
 		case e.name == "code" && numeric:
-			a.code = n
+			r.code = n
 		case (e.name == "errmsg" || e.name == "$err") && e.kind == bsonString:
-			a.text = string(e.body[:min(len(e.body), 512)])
-			a.failed = a.failed || e.name == "$err"
+			r.errorText = string(e.body[:min(len(e.body), 512)])
+			r.failed = r.failed || e.name == "$err"
 		case e.name == "n" && numeric && n >= 0:
-			a.rows, a.hasRows = uint64(n), true
+			r.rows = uint64(n)
+			r.hasRows = true
 		case e.name == "cursor" && e.kind == bsonDocument:
-			a.cursor(e.body)
+			r.parseCursor(e.body)
 		case e.name == "writeErrors" && e.kind == bsonArray:
-			in := newDocument(e.body)
+			in := newDocumentReader(e.body)
 			if first, ok := in.next(); ok {
-				a.failed = true
-				a.read(first.body)
+				r.failed = true
+				r.parseDocument(first.body)
 			}
 		case e.name == "done" && numeric:
-			a.done = n != 0
+			r.saslDone = n != 0
 		case e.name == "speculativeAuthenticate" && e.kind == bsonDocument:
-			var inner answer
-			inner.read(e.body)
-			a.done = inner.done
+			var inner reply
+			inner.parseDocument(e.body)
+			r.saslDone = inner.saslDone
 		}
 	}
 }
 
-func (a *answer) cursor(b []byte) {
-	d := newDocument(b)
+func (r *reply) parseCursor(b []byte) {
+	d := newDocumentReader(b)
 	for {
 		e, ok := d.next()
 		if !ok {
 			return
 		}
 		if (e.name == "firstBatch" || e.name == "nextBatch") && e.kind == bsonArray {
-			a.rows, a.hasRows = count(e.body), true
+			r.rows = countFields(e.body)
+			r.hasRows = true
 		}
 	}
 }

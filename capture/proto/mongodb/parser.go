@@ -23,15 +23,15 @@ const waitingMax = 256
 type Transaction struct {
 	proto.State
 	database.Access
-	Mechanism  string // of an authentication
-	Compressed string // how the command was compressed, "" not at all
-	login      string // the user that authenticates
-	over       bool
+	Mechanism  string // authentication mechanism
+	Compressed string // the command's compressor; empty if uncompressed
+	login      string // the user who is authenticating
+	done       bool
 }
 
 var _ proto.Transaction = (*Transaction)(nil)
 
-// Anomalies lists the app-layer events the parser raises. Never written.
+// Anomalies lists the app-layer events that the parser raises. Read-only.
 var Anomalies = []string{"malformed_request", "malformed_response", "too_many_transactions"}
 
 // Protocol implements proto.Transaction.
@@ -39,14 +39,14 @@ func (t *Transaction) Protocol() string { return "mongodb" }
 
 // Progress implements proto.Transaction.
 func (t *Transaction) Progress(dir flow.Direction) int {
-	if dir == flow.ToServer || t.over {
+	if dir == flow.ToServer || t.done {
 		return Done
 	}
 	return NotStarted
 }
 
 // Complete implements proto.Transaction.
-func (t *Transaction) Complete(dir flow.Direction) bool { return dir == flow.ToServer || t.over }
+func (t *Transaction) Complete(dir flow.Direction) bool { return dir == flow.ToServer || t.done }
 
 // Event implements proto.Transaction.
 func (t *Transaction) Event(e *event.Event) {
@@ -57,37 +57,41 @@ func (t *Transaction) Event(e *event.Event) {
 	}
 }
 
-// Parser reads one flow. It implements proto.Parser.
+// Parser parses one flow. It implements proto.Parser.
 type Parser struct {
-	frames  wire.Frames
-	user    string
-	pending string // the user of a SASL exchange that is under way
-	waiting map[uint32]*Transaction
+	frames      wire.Frames
+	user        string
+	pendingUser string // user of the SASL exchange in progress
+	waiting     map[uint32]*Transaction
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser.
 func New(bool) proto.Parser {
-	return &Parser{waiting: map[uint32]*Transaction{}, frames: wire.Frames{Max: messageMax, Size: size, Sync: func(_ flow.Direction, b []byte) bool {
-		return len(b) >= headerBytes && parseHeader(b).plausible()
-	}}}
+	return &Parser{
+		waiting: map[uint32]*Transaction{},
+		frames: wire.Frames{Max: messageMax, Size: messageSize, Sync: func(_ flow.Direction, b []byte) bool {
+			return len(b) >= headerBytes && parseHeader(b).isPlausible()
+		}},
+	}
 }
 
-func size(_ flow.Direction, b []byte) int64 {
+func messageSize(_ flow.Direction, b []byte) int64 {
 	if len(b) < headerBytes {
 		return 0
 	}
 	h := parseHeader(b)
-	if !h.plausible() {
+	if !h.isPlausible() {
 		return -1
 	}
 	return int64(h.size)
 }
 
-// Recognise is the proto.Recogniser: the header of a client's message that a session may begin with.
+// Recognise is the proto.Recogniser of MongoDB. It matches the header of a client message that can start a session.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
+	// b[3] is the high byte of the message size, which is at most about 48 MiB.
 	if p.Dir == flow.ToClient || len(b) > 3 && b[3] > 3 {
 		return proto.No
 	}
@@ -98,7 +102,8 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.No
 	}
 	h := parseHeader(b)
-	if h.size < 26 || !h.plausible() || h.to != 0 && h.to != 1<<32-1 || h.op == opReply {
+	// The shortest OP_MSG has 26 bytes. In a request, responseTo is 0 or -1.
+	if h.size < 26 || !h.isPlausible() || h.responseTo != 0 && h.responseTo != 1<<32-1 || h.op == opReply {
 		return proto.No
 	}
 	return proto.Yes
@@ -117,45 +122,49 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		if f.Bytes == nil {
 			return done, proto.Continue
 		}
-		p.message(c, dir, f)
+		p.parseMessage(c, dir, f)
+		// The message is complete, so ask for pattern matching of the stream up to here.
 		c.Flush[dir] = true
 	}
 }
 
-func (p *Parser) message(c *proto.Context, dir flow.Direction, f wire.Frame) {
-	h, body, compression := parseHeader(f.Bytes), f.Bytes[headerBytes:], ""
+func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, f wire.Frame) {
+	h := parseHeader(f.Bytes)
+	body := f.Bytes[headerBytes:]
+	compression := ""
 	readable := true
 	if h.op == opCompressed {
-		h.op, body, compression, readable = unpack(body)
+		h.op, body, compression, readable = decompress(body)
 	}
 	if dir == flow.ToServer {
-		p.request(c, h, body, compression, readable, f.Cut())
+		// Cut reports whether the message was truncated to messageMax.
+		p.handleRequest(c, h, body, compression, readable, f.Cut())
 		return
 	}
-	t := p.waiting[h.to]
+	t := p.waiting[h.responseTo]
 	if t == nil {
 		return
 	}
 	t.Touch(flow.ToClient)
-	a, ok := parseAnswer(h.op, body)
+	result, ok := parseReply(h.op, body)
 	switch {
 	case !readable:
 	case !ok:
 		c.Malformed++
 		t.Anomaly("malformed_response")
 	default:
-		p.answer(t, &a)
+		p.applyReply(t, &result)
 	}
-	if !a.more {
-		delete(p.waiting, h.to)
+	if !result.more {
+		delete(p.waiting, h.responseTo)
 		p.finish(t)
 	}
 }
 
-func (p *Parser) request(c *proto.Context, h header, body []byte, compression string, readable, cut bool) {
+func (p *Parser) handleRequest(c *proto.Context, h header, body []byte, compression string, readable, truncated bool) {
 	t := &Transaction{Compressed: compression}
 	t.User = p.user
-	q, ok := parseRequest(h.op, body, database.StatementMax)
+	req, ok := parseRequest(h.op, body, database.StatementMax)
 	switch {
 	case !readable:
 		t.Operation = "compressed with " + compression
@@ -163,21 +172,25 @@ func (p *Parser) request(c *proto.Context, h header, body []byte, compression st
 		c.Malformed++
 		t.Anomaly("malformed_request")
 	default:
-		t.Database, t.Mechanism, t.login = q.database, q.mechanism, q.user
-		t.SetCommand(q.name, q.text)
-		t.Cut = t.Cut || cut
-		if q.collection != "" {
-			t.Objects = []string{q.collection}
+		t.Database = req.database
+		t.Mechanism = req.mechanism
+		t.login = req.user
+		t.SetCommand(req.name, req.text)
+		t.Cut = t.Cut || truncated
+		if req.collection != "" {
+			t.Objects = []string{req.collection}
 		}
-		if q.user != "" {
-			p.pending, t.User = q.user, q.user
-		} else if strings.EqualFold(q.name, "saslContinue") {
-			t.User, t.login = p.pending, p.pending
+		if req.user != "" {
+			p.pendingUser = req.user
+			t.User = req.user
+		} else if strings.EqualFold(req.name, "saslContinue") {
+			t.User = p.pendingUser
+			t.login = p.pendingUser
 		}
 	}
 	c.Begin(t)
 	t.Touch(flow.ToServer)
-	if q.noReply {
+	if req.noReply {
 		p.finish(t)
 		return
 	}
@@ -191,26 +204,26 @@ func (p *Parser) request(c *proto.Context, h header, body []byte, compression st
 	p.waiting[h.id] = t
 }
 
-func (p *Parser) answer(t *Transaction, a *answer) {
-	if a.hasRows {
-		t.AddRows(a.rows)
+func (p *Parser) applyReply(t *Transaction, result *reply) {
+	if result.hasRows {
+		t.AddRows(result.rows)
 	}
-	if a.failed {
+	if result.failed {
 		code := ""
-		if a.code != 0 {
-			code = strconv.FormatInt(a.code, 10)
+		if result.code != 0 {
+			code = strconv.FormatInt(result.code, 10)
 		}
-		t.Fail(code, []byte(a.text))
+		t.Fail(code, []byte(result.errorText))
 		return
 	}
 	t.Succeed()
-	if t.login != "" && (a.done || t.Operation == "authenticate") {
+	if t.login != "" && (result.saslDone || t.Operation == "authenticate") {
 		p.user = t.login
 	}
 }
 
 func (p *Parser) finish(t *Transaction) {
-	t.over = true
+	t.done = true
 	t.Touch(flow.ToClient)
 }
 

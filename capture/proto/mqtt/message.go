@@ -25,7 +25,7 @@ const (
 	Auth
 )
 
-// Limits of what a packet or a transaction keeps.
+// These limit how much of a packet or a transaction is kept.
 const (
 	packetMax     = 128 << 10
 	topicsMax     = 256
@@ -42,7 +42,8 @@ const (
 	FlagUsername     = 0x80
 )
 
-// Property is one property of version 5: numbers in Num, text and bytes in Data, a pair in Name and Data.
+// Property is an MQTT 5 property. A number is in Num, a string or binary data in Data, and a name-value pair in Name
+// and Data.
 type Property struct {
 	ID   uint8
 	Num  uint32
@@ -50,7 +51,7 @@ type Property struct {
 	Data []byte
 }
 
-// Identifiers of properties that events show (mqtt-v5.0-os 2.2.2.2).
+// Identifiers of the properties that events include (mqtt-v5.0-os 2.2.2.2).
 const (
 	PropAuthMethod      = 0x15
 	PropServerReference = 0x1c
@@ -58,7 +59,7 @@ const (
 	PropUser            = 0x26
 )
 
-// Opening is what CONNECT says.
+// Opening holds the fields of a CONNECT packet.
 type Opening struct {
 	Protocol    []byte // "MQTT", "MQIsdp"
 	Flags       uint8
@@ -73,30 +74,31 @@ type Opening struct {
 // Message is one packet.
 type Message struct {
 	Type    uint8
-	Flags   uint8 // low half of the first byte
+	Flags   uint8 // low four bits of the first byte
 	Dir     flow.Direction
 	ID      uint16 // packet identifier, 0 when it has none
 	Reasons []uint8
 	Props   []Property
 
-	Connect        *Opening // of CONNECT
-	SessionPresent bool     // of CONNACK
-	Topics         [][]byte // of SUBSCRIBE, UNSUBSCRIBE; one of PUBLISH
-	Payload        []byte   // of PUBLISH
-	PayloadBytes   int64    // of PUBLISH, as sent
+	Connect        *Opening // CONNECT only
+	SessionPresent bool     // CONNACK only
+	Topics         [][]byte // SUBSCRIBE and UNSUBSCRIBE, or the single topic of PUBLISH
+	Payload        []byte   // PUBLISH only; may be truncated
+	PayloadBytes   int64    // PUBLISH only; size of the payload as sent
 }
 
-// QoS is the quality of service in the fixed header.
+// QoS returns the quality of service from the fixed header.
 func (m *Message) QoS() uint8 { return m.Flags >> 1 & 3 }
 
-// Dup tells whether the packet says it was sent before.
+// Dup reports whether the DUP flag is set, which marks a retransmission.
 func (m *Message) Dup() bool { return m.Flags&8 != 0 }
 
-// Retain tells whether the packet asks to be retained.
+// Retain reports whether the RETAIN flag is set.
 func (m *Message) Retain() bool { return m.Flags&1 != 0 }
 
-// size reads the fixed header: total size of the packet, 0 when more is needed, -1 when the length has more than four bytes.
-func size(b []byte) int64 {
+// packetSize returns the total size of a packet from its fixed header. It returns 0 if more bytes are needed, and -1 if
+// the length field has more than four bytes.
+func packetSize(b []byte) int64 {
 	n := int64(0)
 	for i := 1; i < headerMax; i++ {
 		if i >= len(b) {
@@ -110,11 +112,11 @@ func size(b []byte) int64 {
 	return -1
 }
 
-// reader reads the parts packets are made of.
+// reader reads MQTT's data types.
 type reader struct{ wire.Reader }
 
-// text reads a field with its length in two bytes.
-func (r *reader) text() []byte {
+// readPrefixed reads and copies a field with a two-byte length prefix.
+func (r *reader) readPrefixed() []byte {
 	return append([]byte(nil), r.Bytes(int(r.BE16()))...)
 }
 
@@ -127,12 +129,13 @@ func (r *reader) varint() (n uint32) {
 			return n
 		}
 	}
-	r.Skip(-1) // longer than allowed: what follows cannot be read
+	r.Skip(-1) // too long, so put the reader into its error state
 	return 0
 }
 
 // properties reads the properties of version 5; ok is false when they are malformed.
 func (r *reader) properties(list []Property) (all []Property, ok bool) {
+	// The properties have a length prefix. Short reports whether a read went past the end.
 	b := r.Bytes(int(r.varint()))
 	if r.Short() {
 		return list, false
@@ -140,6 +143,7 @@ func (r *reader) properties(list []Property) (all []Property, ok bool) {
 	in := reader{wire.NewReader(b)}
 	for in.Len() > 0 {
 		p := Property{ID: in.U8()}
+		// The identifier determines the type of the value (mqtt-v5.0-os 2.2.2.2).
 		switch p.ID {
 		case 0x01, 0x17, 0x19, 0x24, 0x25, 0x28, 0x29, 0x2a:
 			p.Num = uint32(in.U8())
@@ -150,9 +154,10 @@ func (r *reader) properties(list []Property) (all []Property, ok bool) {
 		case 0x0b:
 			p.Num = in.varint()
 		case 0x03, 0x08, 0x09, 0x12, PropAuthMethod, 0x16, 0x1a, PropServerReference, PropReasonString:
-			p.Data = in.text()
+			p.Data = in.readPrefixed()
 		case PropUser:
-			p.Name, p.Data = in.text(), in.text()
+			p.Name = in.readPrefixed()
+			p.Data = in.readPrefixed()
 		default:
 			return list, false
 		}
@@ -166,42 +171,45 @@ func (r *reader) properties(list []Property) (all []Property, ok bool) {
 	return list, true
 }
 
-// parse reads one packet behind its fixed header. version is the session's protocol level, cut tells that bytes are
-// missing at its end, payload bounds what is kept of a publication. It returns false when the packet is malformed.
-func (m *Message) parse(b []byte, cut bool, missing int64, version *uint8, payload int) bool {
+// parse parses the part of a packet after its fixed header, and returns false if it is malformed. version is the
+// session's protocol level, which CONNECT sets. truncated is true if bytes are missing at the end, and missing is their
+// number. payloadLimit bounds how much of a published payload is kept.
+func (m *Message) parse(b []byte, truncated bool, missing int64, version *uint8, payloadLimit int) bool {
 	r := reader{wire.NewReader(b)}
 	ok := true
-	props := func() {
+	readProperties := func() {
 		if *version >= 5 && ok {
 			m.Props, ok = r.properties(m.Props)
 		}
 	}
 	switch m.Type {
 	case Connect:
-		ok = m.connect(&r, version)
+		ok = m.parseConnect(&r, version)
 	case Connack:
 		m.SessionPresent = r.U8()&1 != 0
 		m.Reasons = []uint8{r.U8()}
 		if r.Len() > 0 { // the version is unknown when CONNECT was not seen
-			props()
+			readProperties()
 		}
 	case Publish:
-		m.Topics = [][]byte{r.text()}
+		m.Topics = [][]byte{r.readPrefixed()}
 		if m.QoS() > 0 {
 			m.ID = r.BE16()
 		}
-		props()
+		readProperties()
 		m.PayloadBytes = int64(r.Len()) + missing
-		m.Payload, _ = wire.Keep(r.Rest(), payload)
+		// Keep copies at most payloadLimit bytes.
+		m.Payload, _ = wire.Keep(r.Rest(), payloadLimit)
 	case Puback, Pubrec, Pubrel, Pubcomp:
 		m.ID = r.BE16()
-		m.reason(&r, *version, props)
+		m.parseReason(&r, *version, readProperties)
 	case Subscribe, Unsubscribe:
 		m.ID = r.BE16()
-		props()
-		for ok && r.Len() > 0 && !(cut && r.Short()) {
-			topic := r.text()
+		readProperties()
+		for ok && r.Len() > 0 && !(truncated && r.Short()) {
+			topic := r.readPrefixed()
 			if m.Type == Subscribe {
+				// Skip the subscription options.
 				r.Skip(1)
 			}
 			if len(m.Topics) < topicsMax && !r.Short() {
@@ -210,16 +218,16 @@ func (m *Message) parse(b []byte, cut bool, missing int64, version *uint8, paylo
 		}
 	case Suback, Unsuback:
 		m.ID = r.BE16()
-		props()
+		readProperties()
 		m.Reasons, _ = wire.Keep(r.Rest(), topicsMax)
 	case Disconnect, Auth:
-		m.reason(&r, *version, props)
+		m.parseReason(&r, *version, readProperties)
 	}
-	return ok && (cut || !r.Short())
+	return ok && (truncated || !r.Short())
 }
 
-// reason reads the reason code that version 5 may leave out (0 then) with its properties, which may be left out as well.
-func (m *Message) reason(r *reader, version uint8, props func()) {
+// parseReason parses the reason code and properties of MQTT 5. Both are optional, and the reason code defaults to 0.
+func (m *Message) parseReason(r *reader, version uint8, readProperties func()) {
 	if version < 5 {
 		return
 	}
@@ -227,14 +235,14 @@ func (m *Message) reason(r *reader, version uint8, props func()) {
 	if r.Len() > 0 {
 		m.Reasons[0] = r.U8()
 		if r.Len() > 0 {
-			props()
+			readProperties()
 		}
 	}
 }
 
-// connect reads CONNECT (3.1 of all versions).
-func (m *Message) connect(r *reader, version *uint8) bool {
-	c := &Opening{Protocol: r.text()}
+// parseConnect parses a CONNECT packet (section 3.1 of all specifications).
+func (m *Message) parseConnect(r *reader, version *uint8) bool {
+	c := &Opening{Protocol: r.readPrefixed()}
 	*version = r.U8() & 0x7f // the top bit marks a bridge
 	c.Flags = r.U8()
 	c.KeepAlive = r.BE16()
@@ -242,19 +250,19 @@ func (m *Message) connect(r *reader, version *uint8) bool {
 	if *version >= 5 {
 		m.Props, ok = r.properties(nil)
 	}
-	c.ClientID = r.text()
+	c.ClientID = r.readPrefixed()
 	if c.Flags&FlagWill != 0 {
 		if *version >= 5 && ok {
 			m.Props, ok = r.properties(m.Props)
 		}
-		c.WillTopic, c.WillMessage = r.text(), r.text()
+		c.WillTopic, c.WillMessage = r.readPrefixed(), r.readPrefixed()
 	}
-	// Version 3.1 lets a client announce a name or password and leave it out.
+	// MQTT 3.1 lets a client set the user name or password flag and omit the field.
 	if c.Flags&FlagUsername != 0 && (*version > 3 || r.Len() > 0) {
-		c.Username = r.text()
+		c.Username = r.readPrefixed()
 	}
 	if c.Flags&FlagPassword != 0 && (*version > 3 || r.Len() > 0) {
-		c.Password = r.text()
+		c.Password = r.readPrefixed()
 	}
 	m.Connect = c
 	return ok

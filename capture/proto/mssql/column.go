@@ -36,80 +36,87 @@ const (
 	null64       = 0xffffffffffffffff
 )
 
-// encoding is how values of a column are written.
+// encoding is the wire format of a column's values.
 type encoding uint8
 
 const (
-	fixed     encoding = iota // as many bytes as the type has
-	length8                   // a byte of length in front
-	length16                  // two
-	length32                  // four
-	pieces                    // partially length-prefixed
-	textPoint                 // text pointer, time stamp, length
+	fixedLength   encoding = iota // the type determines the length
+	length8                       // one-byte length prefix
+	length16                      // two-byte length prefix
+	length32                      // four-byte length prefix
+	partialLength                 // partially length-prefixed
+	textPointer                   // text pointer, time stamp, length
 )
 
 // column is one column or parameter.
 type column struct {
 	kind     uint8
 	encoding encoding
-	size     int // of a fixed one
+	size     int // bytes of a fixed-length value
 }
 
-// fixedSizes maps types of fixed length to their bytes. Never written.
+// fixedSizes maps fixed-length types to their size in bytes. It is never modified.
 var fixedSizes = map[uint8]int{
 	0x1f: 0, 0x30: 1, 0x32: 1, 0x34: 2, 0x38: 4, 0x3a: 4, 0x3b: 4, 0x3c: 8, 0x3d: 8, 0x3e: 8, 0x7a: 4, 0x7f: 8,
 }
 
-// typeInfo reads a TYPE_INFO; table names of text columns follow it in column definitions only.
-func typeInfo(r *wire.Reader) (c column, ok bool) {
+// readTypeInfo reads a TYPE_INFO. It does not read the table name of a text column, which follows only in column
+// definitions.
+func readTypeInfo(r *wire.Reader) (c column, ok bool) {
 	c.kind = r.U8()
 	if n, isFixed := fixedSizes[c.kind]; isFixed {
 		c.size = n
 		return c, !r.Short()
 	}
 	switch c.kind {
-	case 0x24, 0x26, 0x68, 0x6d, 0x6e, 0x6f, typeVarBin8, typeVarChar8, typeBin8, typeChar8, typeTime, typeDateTime, typeOffset:
+	// The unnamed types are GUID and the nullable integer, bit, float, money and datetime. One byte of length or scale
+	// follows.
+	case 0x24, 0x26, 0x68, 0x6d, 0x6e, 0x6f, typeVarBin8, typeVarChar8, typeBin8, typeChar8, typeTime, typeDateTime,
+		typeOffset:
 		r.Skip(1)
 		c.encoding = length8
 	case typeDate:
 		c.encoding = length8
 	case typeDecimal, typeNumeric, typeDecimalN, typeNumericN:
+		// Skip the length, precision and scale.
 		r.Skip(3)
 		c.encoding = length8
 	case typeBigVarB, typeBigBin, typeBigVarC, typeBigChar, typeNVarChar, typeNChar:
 		c.encoding = length16
 		if r.LE16() == null16 {
-			c.encoding = pieces
+			c.encoding = partialLength
 		}
 		if c.kind != typeBigVarB && c.kind != typeBigBin {
 			r.Skip(5) // collation
 		}
 	case typeText, typeNText:
+		// Skip the maximum length and the collation.
 		r.Skip(4 + 5)
-		c.encoding = textPoint
+		c.encoding = textPointer
 	case typeImage:
 		r.Skip(4)
-		c.encoding = textPoint
+		c.encoding = textPointer
 	case typeVariant:
 		r.Skip(4)
 		c.encoding = length32
 	case typeXML:
+		// If there is a schema, skip the names of its database, owner and collection.
 		if r.U8() != 0 {
 			r.Skip(2 * int(r.U8()))
 			r.Skip(2 * int(r.U8()))
 			r.Skip(2 * int(r.LE16()))
 		}
-		c.encoding = pieces
+		c.encoding = partialLength
 	default:
 		return c, false
 	}
 	return c, !r.Short()
 }
 
-// value reads a value. parameter tells that a text type is a parameter: length and bytes only.
-func (c column) value(r *wire.Reader, parameter bool) []byte {
+// readValue reads one value. If isParameter is true, a text type has only a length and bytes, without a text pointer.
+func (c column) readValue(r *wire.Reader, isParameter bool) []byte {
 	switch c.encoding {
-	case fixed:
+	case fixedLength:
 		return r.Bytes(c.size)
 	case length8:
 		return r.Bytes(int(r.U8()))
@@ -121,8 +128,8 @@ func (c column) value(r *wire.Reader, parameter bool) []byte {
 		return r.Bytes(int(n))
 	case length32:
 		return r.Bytes(int(int32(r.LE32())))
-	case textPoint:
-		if !parameter {
+	case textPointer:
+		if !isParameter {
 			n := r.U8()
 			if n == 0 {
 				return nil
@@ -135,6 +142,8 @@ func (c column) value(r *wire.Reader, parameter bool) []byte {
 		}
 		return r.Bytes(int(int32(n)))
 	}
+	// The remaining encoding is partialLength: a total length, then chunks with a length prefix, ended by an empty
+	// chunk.
 	if r.LE64() == null64 {
 		return nil
 	}
@@ -154,18 +163,19 @@ func (c column) value(r *wire.Reader, parameter bool) []byte {
 	return all
 }
 
-// wide tells whether values are UTF-16.
-func (c column) wide() bool {
+// isUTF16 reports whether the column's values are UTF-16 text.
+func (c column) isUTF16() bool {
 	return c.kind == typeNVarChar || c.kind == typeNChar || c.kind == typeNText
 }
 
-// narrow tells whether values are text of a code page.
-func (c column) narrow() bool {
-	return c.kind == typeBigVarC || c.kind == typeBigChar || c.kind == typeText || c.kind == typeVarChar8 || c.kind == typeChar8
+// isCodePageText reports whether the column's values are text in a code page.
+func (c column) isCodePageText() bool {
+	return c.kind == typeBigVarC || c.kind == typeBigChar || c.kind == typeText || c.kind == typeVarChar8 ||
+		c.kind == typeChar8
 }
 
-// unwide turns UTF-16 into UTF-8.
-func unwide(b []byte) []byte {
+// utf16ToUTF8 converts little-endian UTF-16 to UTF-8.
+func utf16ToUTF8(b []byte) []byte {
 	units := make([]uint16, len(b)/2)
 	for i := range units {
 		units[i] = uint16(b[2*i]) | uint16(b[2*i+1])<<8

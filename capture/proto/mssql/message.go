@@ -21,16 +21,16 @@ const (
 	msgSSPI      = 0x11
 	msgPrelogin  = 0x12
 
-	headerBytes = 8
-	statusEOM   = 1
-	packetMax   = 32 << 10
-	messageMax  = 64 << 10
-	doneBytes   = 13
-	doneOld     = 9 // before 7.2
-	textMax     = 256
+	headerBytes    = 8
+	statusEOM      = 1
+	packetMax      = 32 << 10
+	messageMax     = 64 << 10
+	doneBytes      = 13
+	doneBytesPre72 = 9 // size of a DONE token before 7.2
+	textMax        = 256
 )
 
-// Encryption answers of the pre-login ([MS-TDS] 2.2.6.5).
+// Values of the pre-login encryption option ([MS-TDS] 2.2.6.5).
 const (
 	encryptOff = iota
 	encryptOn
@@ -38,18 +38,41 @@ const (
 	encryptRequired
 )
 
-// procedures are the well-known procedures by number ([MS-TDS] 2.2.6.6). Never written.
+// procedures maps IDs to the names of the well-known procedures ([MS-TDS] 2.2.6.6). It is never modified.
 var procedures = map[uint16]string{
-	1: "sp_cursor", 2: "sp_cursoropen", 3: "sp_cursorprepare", 4: "sp_cursorexecute", 5: "sp_cursorprepexec", 6: "sp_cursorunprepare", 7: "sp_cursorfetch",
-	8: "sp_cursoroption", 9: "sp_cursorclose", 10: "sp_executesql", 11: "sp_prepare", 12: "sp_execute", 13: "sp_prepexec", 14: "sp_prepexecrpc", 15: "sp_unprepare",
+	1:  "sp_cursor",
+	2:  "sp_cursoropen",
+	3:  "sp_cursorprepare",
+	4:  "sp_cursorexecute",
+	5:  "sp_cursorprepexec",
+	6:  "sp_cursorunprepare",
+	7:  "sp_cursorfetch",
+	8:  "sp_cursoroption",
+	9:  "sp_cursorclose",
+	10: "sp_executesql",
+	11: "sp_prepare",
+	12: "sp_execute",
+	13: "sp_prepexec",
+	14: "sp_prepexecrpc",
+	15: "sp_unprepare",
 }
 
-// statementAt maps procedures to which of their text parameters is the statement. Never written.
-var statementAt = map[string]int{"sp_executesql": 0, "sp_cursoropen": 0, "sp_prepare": 1, "sp_prepexec": 1, "sp_cursorprepare": 1, "sp_cursorprepexec": 1}
+// statementParamIndex maps a procedure to the index of the SQL statement among its text parameters. It is never
+// modified.
+var statementParamIndex = map[string]int{
+	"sp_executesql":     0,
+	"sp_cursoropen":     0,
+	"sp_prepare":        1,
+	"sp_prepexec":       1,
+	"sp_cursorprepare":  1,
+	"sp_cursorprepexec": 1,
+}
 
-// prelogin reads the options of a pre-login: version and encryption.
-func prelogin(b []byte) (version string, encryption uint8, ok bool) {
+// parsePrelogin parses the version and encryption options of a pre-login message.
+func parsePrelogin(b []byte) (version string, encryption uint8, ok bool) {
 	encryption = encryptNone
+	// Each option has five bytes: its type (0 version, 1 encryption), and the offset and length of its value. The type
+	// 0xff ends the list.
 	for at := 0; at < len(b) && b[at] != 0xff; at += 5 {
 		if at+5 > len(b) {
 			return "", 0, false
@@ -61,7 +84,8 @@ func prelogin(b []byte) (version string, encryption uint8, ok bool) {
 		}
 		switch v := b[from : from+n]; {
 		case b[at] == 0 && n >= 4:
-			version = strconv.Itoa(int(v[0])) + "." + strconv.Itoa(int(v[1])) + "." + strconv.Itoa(int(binary.BigEndian.Uint16(v[2:])))
+			version = strconv.Itoa(int(v[0])) + "." + strconv.Itoa(int(v[1])) +
+				"." + strconv.Itoa(int(binary.BigEndian.Uint16(v[2:])))
 		case b[at] == 1 && n >= 1:
 			encryption = v[0] & 3
 		}
@@ -70,85 +94,101 @@ func prelogin(b []byte) (version string, encryption uint8, ok bool) {
 	return version, encryption, ok
 }
 
-// login7 is what a client says of itself ([MS-TDS] 2.2.6.4).
+// login7 holds the fields of a client's LOGIN7 message ([MS-TDS] 2.2.6.4).
 type login7 struct {
 	host, user, program, server, database string
 	integrated                            bool
-	modern                                bool // 7.2 or later
+	tds72                                 bool // 7.2 or later
 }
 
+// parseLogin parses a LOGIN7 message. Its fixed part has at least 86 bytes: the TDS version at offset 4, the flag for
+// integrated security at 25, and for each text an offset and a length in UTF-16 characters.
 func parseLogin(b []byte) (l login7, ok bool) {
 	if len(b) < 86 {
 		return l, false
 	}
-	l.modern = binary.LittleEndian.Uint32(b[4:]) >= 0x72000000 || binary.LittleEndian.Uint32(b[4:])>>24 == 0x72
+	l.tds72 = binary.LittleEndian.Uint32(b[4:]) >= 0x72000000 || binary.LittleEndian.Uint32(b[4:])>>24 == 0x72
 	l.integrated = b[25]&0x80 != 0
 	ok = true
 	field := func(at int) string {
-		from, n := int(binary.LittleEndian.Uint16(b[at:])), 2*int(binary.LittleEndian.Uint16(b[at+2:]))
+		from := int(binary.LittleEndian.Uint16(b[at:]))
+		n := 2 * int(binary.LittleEndian.Uint16(b[at+2:]))
 		if from+n > len(b) {
 			ok = false
 			return ""
 		}
-		return string(unwide(b[from : from+min(n, 2*textMax)]))
+		return string(utf16ToUTF8(b[from : from+min(n, 2*textMax)]))
 	}
-	l.host, l.user, l.program, l.server, l.database = field(36), field(40), field(48), field(52), field(68)
+	// Each number is the position of that text's offset and length in the fixed part.
+	l.host = field(36)
+	l.user = field(40)
+	l.program = field(48)
+	l.server = field(52)
+	l.database = field(68)
 	return l, ok
 }
 
-// headers passes over ALL_HEADERS; has tells whether they are there.
-func headers(b []byte) (rest []byte, has bool) {
+// skipHeaders returns the data after ALL_HEADERS, and whether the headers are present.
+func skipHeaders(b []byte) (rest []byte, has bool) {
 	if len(b) < 10 {
 		return b, false
 	}
-	total, first := binary.LittleEndian.Uint32(b), binary.LittleEndian.Uint32(b[4:])
+	total := binary.LittleEndian.Uint32(b)
+	firstHeaderSize := binary.LittleEndian.Uint32(b[4:])
 	kind := binary.LittleEndian.Uint16(b[8:])
-	if total < 10 || total > 4096 || uint64(total) > uint64(len(b)) || first < 6 || first+4 > total || kind < 1 || kind > 3 {
+	// No flag announces the headers, so check that the total size and the first header's size and type are plausible.
+	if total < 10 || total > 4096 || uint64(total) > uint64(len(b)) || firstHeaderSize < 6 ||
+		firstHeaderSize+4 > total || kind < 1 ||
+		kind > 3 {
 		return b, false
 	}
 	return b[total:], true
 }
 
-// call reads an RPC request: the procedure and the statement it carries, if it does.
-func call(b []byte) (procedure string, statement []byte, ok bool) {
+// parseRPC parses an RPC request, and returns the procedure's name and its SQL statement, if any.
+func parseRPC(b []byte) (procedure string, statement []byte, ok bool) {
 	r := wire.NewReader(b)
+	// A name length of 0xffff means that the ID of a well-known procedure follows.
 	if n := r.LE16(); n == null16 {
 		id := r.LE16()
-		if procedure = procedures[id]; procedure == "" {
+		procedure = procedures[id]
+		if procedure == "" {
 			procedure = "procedure " + strconv.Itoa(int(id))
 		}
 	} else {
-		procedure = string(unwide(r.Bytes(2 * int(n))))
+		procedure = string(utf16ToUTF8(r.Bytes(2 * int(n))))
 	}
 	r.Skip(2)
 	if r.Short() || len(procedure) > 2*textMax {
 		return "", nil, false
 	}
-	want, has := statementAt[procedure]
+	textParamsToSkip, has := statementParamIndex[procedure]
 	if !has {
 		return procedure, nil, true
 	}
 	for r.Len() > 0 && !r.Short() {
+		// Skip the parameter's name and status flags.
 		r.Skip(2 * int(r.U8()))
 		r.Skip(1)
-		c, known := typeInfo(&r)
+		c, known := readTypeInfo(&r)
 		if !known {
 			break
 		}
 		rest := r.Peek()
-		v := c.value(&r, true)
-		if v == nil && r.Short() && (c.wide() || c.narrow()) && len(rest) > 12 {
-			v = rest[8:] // a statement longer than what we keep
-			if c.encoding == pieces {
+		v := c.readValue(&r, true)
+		if v == nil && r.Short() && (c.isUTF16() || c.isCodePageText()) && len(rest) > 12 {
+			v = rest[8:] // the statement is truncated, so use the part that was kept
+			if c.encoding == partialLength {
 				v = rest[12:]
 			}
 		}
-		if !c.wide() && !c.narrow() {
+		if !c.isUTF16() && !c.isCodePageText() {
 			continue
 		}
-		if want--; want < 0 {
-			if c.wide() {
-				v = unwide(v)
+		textParamsToSkip--
+		if textParamsToSkip < 0 {
+			if c.isUTF16() {
+				v = utf16ToUTF8(v)
 			}
 			return procedure, v, true
 		}
@@ -156,8 +196,7 @@ func call(b []byte) (procedure string, statement []byte, ok bool) {
 	return procedure, nil, true
 }
 
-// isTLS tells whether a pre-login message carries TLS.
+// isTLS reports whether b begins with a TLS record, as a pre-login message does during the handshake.
 func isTLS(b []byte) bool { return len(b) > 2 && b[0] >= 0x14 && b[0] <= 0x17 && b[1] == 3 }
 
-// trim takes NULs off the end.
-func trim(b []byte) []byte { return bytes.TrimRight(b, "\x00") }
+func trimNULs(b []byte) []byte { return bytes.TrimRight(b, "\x00") }

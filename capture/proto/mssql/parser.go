@@ -9,40 +9,45 @@ import (
 	"fengsui/capture/proto/wire"
 )
 
-// side gathers one direction's message.
-type side struct {
-	kind uint8
-	body []byte
-	tail []byte // the last bytes of a message longer than what is kept
-	more bool   // its end has not come
-	cut  bool
+// messageBuffer reassembles the current message of one direction.
+type messageBuffer struct {
+	kind       uint8
+	body       []byte
+	tail       []byte // the last bytes of a truncated message
+	incomplete bool   // the last packet has not arrived yet
+	truncated  bool
 }
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
 	frames    wire.Frames
-	sides     [2]side
+	buffers   [2]messageBuffer
 	user      string
 	database  string
-	modern    bool
+	tds72     bool
 	current   *Transaction
 	prelogin  bool // the client's last message was a pre-login
-	encrypted bool // the session stays encrypted behind the handshake
+	encrypted bool // the session stays encrypted after the handshake
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser for one flow.
 func New(bool) proto.Parser {
-	return &Parser{modern: true, frames: wire.Frames{Max: packetMax, Size: size, Sync: func(dir flow.Direction, b []byte) bool {
-		n := size(dir, b)
-		return n > headerBytes && n <= int64(len(b)) && !isTLS(b) && b[6] <= 1
-	}}}
+	return &Parser{
+		tds72: true,
+		frames: wire.Frames{Max: packetMax, Size: packetSize, Sync: func(dir flow.Direction, b []byte) bool {
+			n := packetSize(dir, b)
+			// After a gap, resume only at a complete TDS packet that begins a message. b[6] is the packet number.
+			return n > headerBytes && n <= int64(len(b)) && !isTLS(b) && b[6] <= 1
+		}},
+	}
 }
 
-// size reads the header of a packet, of a TLS record between packets, or of a multiplexed session's.
-func size(dir flow.Direction, b []byte) int64 {
-	if b[0] >= 0x14 && b[0] <= 0x17 { // TLS outside of packets
+// packetSize returns the size of the TDS packet, TLS record or SMP packet at the start of b. It returns 0 if more bytes
+// are needed, and -1 if the header is invalid.
+func packetSize(dir flow.Direction, b []byte) int64 {
+	if b[0] >= 0x14 && b[0] <= 0x17 { // a TLS record outside a TDS packet
 		if len(b) < 5 {
 			return 0
 		}
@@ -62,13 +67,14 @@ func size(dir flow.Direction, b []byte) int64 {
 		return n
 	}
 	n := int64(binary.BigEndian.Uint16(b[2:]))
-	if n < headerBytes || n > packetMax || !known(dir, b[0]) {
+	if n < headerBytes || n > packetMax || !isKnownType(dir, b[0]) {
 		return -1
 	}
 	return n
 }
 
-func known(dir flow.Direction, kind uint8) bool {
+// isKnownType reports whether kind is a message type of this direction. Type 2 is the login before TDS 7.
+func isKnownType(dir flow.Direction, kind uint8) bool {
 	if dir == flow.ToClient {
 		return kind == msgResult || kind == msgPrelogin
 	}
@@ -79,10 +85,13 @@ func known(dir flow.Direction, kind uint8) bool {
 	return false
 }
 
-// Recognise is the proto.Recogniser: a pre-login or a batch with headers anywhere, other requests on the protocol's port.
+// Recognise implements proto.Recogniser. It matches a pre-login or a request with headers on any port, and other
+// messages on port 1433.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
-	if len(b) > 0 && !known(p.Dir, b[0]) || len(b) > 1 && b[1] > 9 {
+	// A packet header holds the type (byte 0), status (1), length (2-3), process ID (4-5), packet number (6) and an
+	// unused zero byte (7).
+	if len(b) > 0 && !isKnownType(p.Dir, b[0]) || len(b) > 1 && b[1] > 9 {
 		return proto.No
 	}
 	onPort := p.Port(1433)
@@ -102,10 +111,12 @@ func Recognise(p *proto.Probe) proto.Match {
 			return proto.Yes
 		}
 		return proto.No
+	// The first pre-login option is the version, and its offset lies within the packet.
 	case b[0] == msgPrelogin && b[8] == 0 && n <= 1024 && int(binary.BigEndian.Uint16(b[9:])) < n:
 		return proto.Yes
 	case b[0] == msgBatch, b[0] == msgRPC, b[0] == msgTransact:
-		if _, has := headers(b[headerBytes:]); has && b[6] <= 1 && b[1] <= 1 && b[8] == 22 {
+		// 22 is the size of ALL_HEADERS with only a transaction descriptor.
+		if _, has := skipHeaders(b[headerBytes:]); has && b[6] <= 1 && b[1] <= 1 && b[8] == 22 {
 			return proto.Yes
 		}
 	}
@@ -132,18 +143,20 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		if f.Bytes == nil {
 			return done, proto.Continue
 		}
-		if v := p.packet(c, dir, f.Bytes); v != proto.Continue {
+		if v := p.handlePacket(c, dir, f.Bytes); v != proto.Continue {
 			return done, v
 		}
 	}
 }
 
-// packet adds a packet to its message.
-func (p *Parser) packet(c *proto.Context, dir flow.Direction, b []byte) proto.Verdict {
+// handlePacket appends a packet to its message, and handles the message once it is complete.
+func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, b []byte) proto.Verdict {
 	if isTLS(b) {
 		if p.current != nil && p.current.Login {
-			p.current.Encrypted, p.current.Requested = true, true
+			p.current.Encrypted = true
+			p.current.Requested = true
 		}
+		// 0x17 is TLS application data, so the handshake is over.
 		if p.encrypted && b[0] == 0x17 {
 			p.finish()
 			return proto.Stop
@@ -153,33 +166,34 @@ func (p *Parser) packet(c *proto.Context, dir flow.Direction, b []byte) proto.Ve
 	if b[0] == 'S' {
 		return proto.Continue
 	}
-	s := &p.sides[dir]
-	if !s.more {
-		*s = side{kind: b[0], body: s.body[:0]}
+	msg := &p.buffers[dir]
+	if !msg.incomplete {
+		*msg = messageBuffer{kind: b[0], body: msg.body[:0]}
 	}
 	body := b[headerBytes:]
-	if room := messageMax - len(s.body); len(body) > room {
-		s.cut = true
-		s.body = append(s.body, body[:room]...)
+	if free := messageMax - len(msg.body); len(body) > free {
+		msg.truncated = true
+		msg.body = append(msg.body, body[:free]...)
 	} else {
-		s.body = append(s.body, body...)
+		msg.body = append(msg.body, body...)
 	}
-	if s.cut {
-		s.tail = append(s.tail, body...)
-		s.tail = s.tail[max(0, len(s.tail)-doneBytes):]
+	if msg.truncated {
+		// Keep the last bytes, because the final DONE token holds the row count.
+		msg.tail = append(msg.tail, body...)
+		msg.tail = msg.tail[max(0, len(msg.tail)-doneBytes):]
 	}
-	s.more = b[1]&statusEOM == 0
-	if s.more {
+	msg.incomplete = b[1]&statusEOM == 0
+	if msg.incomplete {
 		return proto.Continue
 	}
 	c.Flush[dir] = true
 	if dir == flow.ToServer {
-		p.client(c, s)
+		p.handleClientMessage(c, msg)
 	} else {
-		p.server(c, s)
+		p.handleServerMessage(c, msg)
 	}
-	if cap(s.body) > packetMax {
-		s.body = nil
+	if cap(msg.body) > packetMax {
+		msg.body = nil
 	}
 	return proto.Continue
 }
@@ -187,7 +201,8 @@ func (p *Parser) packet(c *proto.Context, dir flow.Direction, b []byte) proto.Ve
 func (p *Parser) begin(c *proto.Context) *Transaction {
 	p.finish()
 	t := &Transaction{Exchange: database.Exchange{Requested: true}}
-	t.User, t.Database = p.user, p.database
+	t.User = p.user
+	t.Database = p.database
 	c.Begin(t)
 	t.Touch(flow.ToServer)
 	p.current = t
@@ -196,38 +211,42 @@ func (p *Parser) begin(c *proto.Context) *Transaction {
 
 func (p *Parser) finish() {
 	if t := p.current; t != nil {
-		t.Over, p.current = true, nil
+		// Over marks both sides as complete. Touch has the inspectors look at a side again.
+		t.Over = true
+		p.current = nil
 		t.Touch(flow.ToServer)
 		t.Touch(flow.ToClient)
 	}
 }
 
-// client reads a whole message of the client.
-func (p *Parser) client(c *proto.Context, s *side) {
-	p.prelogin = s.kind == msgPrelogin && !isTLS(s.body)
-	switch s.kind {
+// handleClientMessage handles a complete message from the client.
+func (p *Parser) handleClientMessage(c *proto.Context, msg *messageBuffer) {
+	p.prelogin = msg.kind == msgPrelogin && !isTLS(msg.body)
+	switch msg.kind {
 	case msgPrelogin:
 		if p.prelogin {
 			t := p.begin(c)
-			t.Login, t.Requested, t.Operation = true, false, "LOGIN"
+			t.Login = true
+			t.Requested = false
+			t.Operation = "LOGIN"
 		} else if t := p.current; t != nil {
 			t.Encrypted = true
 		}
 	case msgLogin:
-		p.login(c, s)
+		p.handleLogin(c, msg)
 	case msgSSPI, msgFedAuth:
-		// the login goes on
+		// These messages continue the login.
 	case msgBatch:
-		rest, has := headers(s.body)
-		p.modern = has
+		rest, hasHeaders := skipHeaders(msg.body)
+		p.tds72 = hasHeaders
 		t := p.begin(c)
-		t.Text = unwide(rest)
+		t.Text = utf16ToUTF8(rest)
 		t.SetStatement(t.Text)
-		t.Cut = t.Cut || s.cut
+		t.Cut = t.Cut || msg.truncated
 	case msgRPC:
-		rest, has := headers(s.body)
-		p.modern = has
-		p.call(c, s, rest)
+		rest, hasHeaders := skipHeaders(msg.body)
+		p.tds72 = hasHeaders
+		p.handleRPC(c, msg, rest)
 	case msgAttention:
 		if p.current == nil {
 			p.begin(c).Operation = "ATTENTION"
@@ -239,9 +258,9 @@ func (p *Parser) client(c *proto.Context, s *side) {
 	}
 }
 
-func (p *Parser) call(c *proto.Context, s *side, rest []byte) {
+func (p *Parser) handleRPC(c *proto.Context, msg *messageBuffer, rest []byte) {
 	t := p.begin(c)
-	name, statement, ok := call(rest)
+	name, statement, ok := parseRPC(rest)
 	if !ok {
 		c.Malformed++
 		t.Anomaly("malformed_request")
@@ -255,22 +274,29 @@ func (p *Parser) call(c *proto.Context, s *side, rest []byte) {
 	}
 	t.Text, _ = wire.Keep(statement, messageMax)
 	t.SetStatement(t.Text)
-	t.Cut = t.Cut || s.cut
+	t.Cut = t.Cut || msg.truncated
 }
 
-func (p *Parser) login(c *proto.Context, s *side) {
+func (p *Parser) handleLogin(c *proto.Context, msg *messageBuffer) {
 	t := p.current
 	if t == nil || !t.Login {
 		t = p.begin(c)
-		t.Login, t.Operation = true, "LOGIN"
+		t.Login = true
+		t.Operation = "LOGIN"
 	}
-	l, ok := parseLogin(s.body)
+	l, ok := parseLogin(msg.body)
 	if !ok {
 		c.Malformed++
 		t.Anomaly("malformed_request")
 	}
-	p.user, p.database, p.modern = l.user, l.database, l.modern
-	t.User, t.Database, t.Host, t.Program, t.Target = l.user, l.database, l.host, l.program, l.server
+	p.user = l.user
+	p.database = l.database
+	p.tds72 = l.tds72
+	t.User = l.user
+	t.Database = l.database
+	t.Host = l.host
+	t.Program = l.program
+	t.Target = l.server
 	t.Auth = "sql"
 	if l.integrated {
 		t.Auth = "integrated"
@@ -279,46 +305,47 @@ func (p *Parser) login(c *proto.Context, s *side) {
 	t.Touch(flow.ToServer)
 }
 
-// server reads a whole message of the server.
-func (p *Parser) server(c *proto.Context, s *side) {
+// handleServerMessage handles a complete message from the server.
+func (p *Parser) handleServerMessage(c *proto.Context, msg *messageBuffer) {
 	t := p.current
 	if t == nil {
 		return
 	}
 	t.Answering = true
 	t.Touch(flow.ToClient)
-	if t.Login && (p.prelogin || s.kind == msgPrelogin) {
+	if t.Login && (p.prelogin || msg.kind == msgPrelogin) {
 		p.prelogin = false
-		if version, encryption, ok := prelogin(s.body); ok && !isTLS(s.body) {
+		if version, encryption, ok := parsePrelogin(msg.body); ok && !isTLS(msg.body) {
 			t.Server = version
 			p.encrypted = encryption == encryptOn || encryption == encryptRequired
 		}
 		return
 	}
-	r := result{modern: p.modern}
-	r.walk(s.body)
-	if r.accepted {
-		p.modern = r.modern
+	r := result{tds72: p.tds72}
+	r.parseTokens(msg.body)
+	if r.loginAccepted {
+		p.tds72 = r.tds72
 	}
-	if s.cut {
-		r.tail(s.tail)
-	} else if !r.ended {
-		r.tail(s.body)
+	if msg.truncated {
+		r.parseFinalDone(msg.tail)
+	} else if !r.reachedEnd {
+		r.parseFinalDone(msg.body)
 	}
 	if r.database != "" {
 		p.database = r.database
 	}
-	if t.Login && !r.accepted && !r.failed {
-		return // the exchange of an authentication goes on
+	if t.Login && !r.loginAccepted && !r.failed {
+		return // the authentication exchange continues
 	}
-	t.take(&r)
+	t.applyResult(&r)
 	p.finish()
 }
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
 	p.frames.Gap(dir, rest, n)
-	p.sides[dir] = side{}
+	p.buffers[dir] = messageBuffer{}
+	// Drop input until the start of a message is found.
 	p.frames.Lose(dir)
 	p.finish()
 	return proto.Continue

@@ -8,47 +8,48 @@ import (
 	"fengsui/capture/proto/wire"
 )
 
-// stage is where an answer is.
-type stage uint8
+// responseStage is the part of a response that comes next.
+type responseStage uint8
 
 const (
-	atHead    stage = iota
-	atColumns       // definitions, as many as left
+	atHead    responseStage = iota
+	atColumns               // reading column definitions
 	atRows
 )
 
-// answer is the state of one command's answer.
-type answer struct {
-	stage   stage
-	left    uint64 // packets of definitions to come, with their end marks
-	columns uint64
-	last    bool // the definitions end the answer (PREPARE)
+// responseState tracks the parsing of one command's response.
+type responseState struct {
+	stage            responseStage
+	remaining        uint64 // definition packets still to come, including their EOF markers
+	columns          uint64
+	endsAfterColumns bool // the response ends with the definitions (PREPARE)
 }
 
-// server reads what the server sends.
-func (p *Parser) server(c *proto.Context, f wire.Frame) proto.Verdict {
+// handleServerPacket handles one packet from the server.
+func (p *Parser) handleServerPacket(c *proto.Context, f wire.Frame) proto.Verdict {
 	body := f.Bytes[headerBytes:]
 	switch p.phase {
 	case expectGreeting:
-		return p.greeting(c, body)
+		return p.handleGreeting(c, body)
+	// expectResponse is the phase that waits for the client's handshake response.
 	case expectResponse, authenticating:
-		return p.authentication(body)
+		return p.handleAuthResult(body)
 	}
 	if len(p.waiting) == 0 {
-		return proto.Continue // nobody asked: the command was lost
+		return proto.Continue // no command is waiting, so it was lost
 	}
 	t := p.waiting[0]
 	t.Answering = true
-	over := p.answer(c, t, body, f.Cut())
+	finished := p.handleResponsePacket(c, t, body, f.Cut())
 	t.Touch(flow.ToClient)
-	if over {
+	if finished {
 		p.waiting = append(p.waiting[:0], p.waiting[1:]...)
 		p.finish(t)
 	}
 	return proto.Continue
 }
 
-func (p *Parser) greeting(c *proto.Context, body []byte) proto.Verdict {
+func (p *Parser) handleGreeting(c *proto.Context, body []byte) proto.Verdict {
 	t := p.begin(c, commandLogin)
 	t.Operation = "LOGIN"
 	p.login = t
@@ -66,13 +67,14 @@ func (p *Parser) greeting(c *proto.Context, body []byte) proto.Verdict {
 		p.finish(t)
 		return proto.Fail
 	}
-	t.Server, t.Auth = bounded(g.version), bounded(g.plugin)
-	p.caps, p.phase = g.caps, expectResponse
+	t.Server, t.Auth = truncateName(g.version), truncateName(g.plugin)
+	p.caps = g.caps
+	p.phase = expectResponse
 	return proto.Continue
 }
 
-// authentication reads the end of the login: OK, ERR, or a change of method.
-func (p *Parser) authentication(body []byte) proto.Verdict {
+// handleAuthResult handles the server's reply during the login: OK, ERR, or a switch of the authentication method.
+func (p *Parser) handleAuthResult(body []byte) proto.Verdict {
 	t := p.login
 	if len(body) == 0 {
 		return proto.Continue
@@ -81,7 +83,7 @@ func (p *Parser) authentication(body []byte) proto.Verdict {
 	case markOK:
 		t.Succeed()
 		p.finish(t)
-		p.phase = commands
+		p.phase = commandPhase
 		if t.Compressed {
 			return proto.Stop
 		}
@@ -94,67 +96,70 @@ func (p *Parser) authentication(body []byte) proto.Verdict {
 	case markEOF:
 		r := wire.NewReader(body[1:])
 		if name := r.Text(); len(name) > 0 {
-			t.Auth = bounded(string(name))
+			t.Auth = truncateName(string(name))
 		}
 	}
 	return proto.Continue
 }
 
-// answer reads one packet of a command's answer and tells whether it was the last.
-func (p *Parser) answer(c *proto.Context, t *Transaction, body []byte, cut bool) bool {
+// handleResponsePacket handles one packet of a command's response, and reports whether it was the last.
+func (p *Parser) handleResponsePacket(c *proto.Context, t *Transaction, body []byte, truncated bool) bool {
 	if len(body) == 0 {
 		return false
 	}
-	a := &t.answer
-	if body[0] == markError && a.stage != atColumns && len(body) >= 3 {
+	state := &t.response
+	if body[0] == markError && state.stage != atColumns && len(body) >= 3 {
 		t.Fail(parseError(body))
 		return true
 	}
-	switch a.stage {
+	switch state.stage {
 	case atHead:
-		return p.head(c, t, body)
+		return p.handleResultHeader(c, t, body)
 	case atColumns:
-		if a.left--; a.left > 0 {
+		state.remaining--
+		if state.remaining > 0 {
 			return false
 		}
-		if a.last {
+		if state.endsAfterColumns {
 			t.Succeed()
 			return true
 		}
-		a.stage = atRows
+		state.stage = atRows
 		return false
 	}
-	if body[0] == markEOF && (len(body) < 9 || p.caps&capDeprecateEOF != 0 && !cut) {
+	// A row with a very long first value also begins with 0xfe, so only a short packet is an EOF. With capDeprecateEOF,
+	// the rows end with an OK packet that has this marker and may be longer.
+	if body[0] == markEOF && (len(body) < 9 || p.caps&capDeprecateEOF != 0 && !truncated) {
 		status := uint16(0)
 		if p.caps&capDeprecateEOF != 0 {
 			_, status = parseOK(body)
 		} else if len(body) >= 5 {
 			status = binary.LittleEndian.Uint16(body[3:])
 		}
-		return p.resultEnd(t, status)
+		return p.endResultSet(t, status)
 	}
 	t.AddRows(1)
 	if t.Command == comQuery {
-		if line, ok := row(body, a.columns); ok {
-			t.line(line)
+		if line, ok := formatRow(body, state.columns); ok {
+			t.addRow(line)
 		}
 	}
 	return false
 }
 
-// resultEnd ends a result set; another may follow.
-func (p *Parser) resultEnd(t *Transaction, status uint16) bool {
+// endResultSet ends a result set, and reports whether it was the last one of the response.
+func (p *Parser) endResultSet(t *Transaction, status uint16) bool {
 	t.Succeed()
-	t.answer = answer{}
+	t.response = responseState{}
 	return status&statusMoreResults == 0
 }
 
-// head reads the first packet of a result.
-func (p *Parser) head(c *proto.Context, t *Transaction, body []byte) bool {
-	a := &t.answer
-	endMarks := uint64(1)
+// handleResultHeader handles the first packet of a result, and reports whether the response is complete.
+func (p *Parser) handleResultHeader(c *proto.Context, t *Transaction, body []byte) bool {
+	state := &t.response
+	eofPackets := uint64(1)
 	if p.caps&capDeprecateEOF != 0 {
-		endMarks = 0
+		eofPackets = 0
 	}
 	switch t.Command {
 	case comStatistics:
@@ -168,17 +173,18 @@ func (p *Parser) head(c *proto.Context, t *Transaction, body []byte) bool {
 		return false
 	case comBinlogDump, comBinlogDumpGTID:
 		t.Succeed()
-		return false // a stream without end
+		return false // an endless stream
 	case comStmtPrepare:
-		return p.prepare(c, t, body, endMarks)
+		return p.handlePrepareResponse(c, t, body, eofPackets)
 	case comChangeUser:
 		if body[0] != markOK {
-			return false // the method's exchange
+			return false // part of the authentication exchange
 		}
-		p.user, p.database = t.User, t.Database
+		p.user = t.User
+		p.database = t.Database
 	case comStmtFetch:
-		a.stage = atRows
-		return p.answer(c, t, body, false)
+		state.stage = atRows
+		return p.handleResponsePacket(c, t, body, false)
 	}
 	switch body[0] {
 	case markOK:
@@ -189,9 +195,9 @@ func (p *Parser) head(c *proto.Context, t *Transaction, body []byte) bool {
 		if t.Command == comInitDB {
 			p.database = t.Database
 		} else if t.Operation == "USE" && len(t.Statement) > 0 {
-			p.use(t)
+			p.applyUse(t)
 		}
-		return p.resultEnd(t, status)
+		return p.endResultSet(t, status)
 	case markEOF:
 		t.Succeed()
 		return true
@@ -199,20 +205,22 @@ func (p *Parser) head(c *proto.Context, t *Transaction, body []byte) bool {
 		return false // the client sends the file, then OK comes
 	}
 	r := wire.NewReader(body)
-	a.columns = number(&r)
-	if r.Short() || a.columns == 0 || a.columns > 4096 {
+	state.columns = readLenencInt(&r)
+	if r.Short() || state.columns == 0 || state.columns > 4096 {
 		c.Malformed++
 		t.Anomaly("malformed_response")
 		return true
 	}
-	a.stage, a.left = atColumns, a.columns+endMarks
+	state.stage = atColumns
+	state.remaining = state.columns + eofPackets
 	t.AddRows(0)
 	return false
 }
 
-// use takes the database of a USE statement.
-func (p *Parser) use(t *Transaction) {
+// applyUse sets the current database from a USE statement.
+func (p *Parser) applyUse(t *Transaction) {
 	name := make([]byte, 0, 64)
+	// Skip the word USE, and drop spaces, backquotes and semicolons.
 	for _, c := range t.Statement[3:] {
 		if c > ' ' && c != '`' && c != ';' && len(name) < 64 {
 			name = append(name, c)
@@ -222,8 +230,8 @@ func (p *Parser) use(t *Transaction) {
 	t.Database = p.database
 }
 
-// prepare reads the answer to STMT_PREPARE and remembers the statement.
-func (p *Parser) prepare(c *proto.Context, t *Transaction, body []byte, endMarks uint64) bool {
+// handlePrepareResponse handles the response to STMT_PREPARE and stores the statement.
+func (p *Parser) handlePrepareResponse(c *proto.Context, t *Transaction, body []byte, eofPackets uint64) bool {
 	r := wire.NewReader(body[1:])
 	id := r.LE32()
 	columns, params := uint64(r.LE16()), uint64(r.LE16())
@@ -237,13 +245,14 @@ func (p *Parser) prepare(c *proto.Context, t *Transaction, body []byte, endMarks
 	}
 	for _, n := range [...]uint64{params, columns} {
 		if n > 0 {
-			t.answer.left += n + endMarks
+			t.response.remaining += n + eofPackets
 		}
 	}
-	if t.answer.left == 0 {
+	if t.response.remaining == 0 {
 		t.Succeed()
 		return true
 	}
-	t.answer.stage, t.answer.last = atColumns, true
+	t.response.stage = atColumns
+	t.response.endsAfterColumns = true
 	return false
 }

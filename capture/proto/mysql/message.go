@@ -24,14 +24,17 @@ const (
 	comStmtFetch      = 28
 	comBinlogDumpGTID = 30
 	comLast           = 32
-	commandLogin      = 255 // ours: the login
+	commandLogin      = 255 // not in the protocol: marks the login transaction
 )
 
 // commandNames is indexed by command and never written.
 var commandNames = [...]string{
-	"SLEEP", "QUIT", "INIT_DB", "QUERY", "FIELD_LIST", "CREATE_DB", "DROP_DB", "REFRESH", "SHUTDOWN", "STATISTICS", "PROCESS_INFO", "CONNECT", "PROCESS_KILL",
-	"DEBUG", "PING", "TIME", "DELAYED_INSERT", "CHANGE_USER", "BINLOG_DUMP", "TABLE_DUMP", "CONNECT_OUT", "REGISTER_SLAVE", "STMT_PREPARE", "STMT_EXECUTE",
-	"STMT_SEND_LONG_DATA", "STMT_CLOSE", "STMT_RESET", "SET_OPTION", "STMT_FETCH", "DAEMON", "BINLOG_DUMP_GTID", "RESET_CONNECTION", "CLONE",
+	"SLEEP", "QUIT", "INIT_DB", "QUERY", "FIELD_LIST", "CREATE_DB",
+	"DROP_DB", "REFRESH", "SHUTDOWN", "STATISTICS", "PROCESS_INFO", "CONNECT", "PROCESS_KILL",
+	"DEBUG", "PING", "TIME", "DELAYED_INSERT", "CHANGE_USER",
+	"BINLOG_DUMP", "TABLE_DUMP", "CONNECT_OUT", "REGISTER_SLAVE", "STMT_PREPARE", "STMT_EXECUTE",
+	"STMT_SEND_LONG_DATA", "STMT_CLOSE", "STMT_RESET", "SET_OPTION",
+	"STMT_FETCH", "DAEMON", "BINLOG_DUMP_GTID", "RESET_CONNECTION", "CLONE",
 }
 
 // Capability flags.
@@ -53,7 +56,7 @@ const (
 const (
 	headerBytes     = 4
 	packetMax       = 64 << 10
-	packetWhole     = 0xffffff
+	payloadLenMax   = 0xffffff
 	protocolVersion = 10
 	markOK          = 0x00
 	markMore        = 0x01
@@ -62,7 +65,7 @@ const (
 	markError       = 0xff
 )
 
-// greeting is what the server says first.
+// greeting is the server's initial handshake packet.
 type greeting struct {
 	version string
 	caps    uint32
@@ -75,6 +78,7 @@ func parseGreeting(b []byte) (g greeting, ok bool) {
 		return g, false
 	}
 	g.version = string(r.Text())
+	// Skip the connection ID, the first part of the salt and a filler byte.
 	r.Skip(4 + 8 + 1)
 	g.caps = uint32(r.LE16())
 	if r.Short() {
@@ -83,16 +87,18 @@ func parseGreeting(b []byte) (g greeting, ok bool) {
 	if r.Len() == 0 {
 		return g, true
 	}
+	// Skip the character set and the status flags.
 	r.Skip(1 + 2)
 	g.caps |= uint32(r.LE16()) << 16
-	salt := int(r.U8())
-	r.Skip(10 + max(13, salt-8))
+	saltLen := int(r.U8())
+	// Skip the reserved bytes and the rest of the salt.
+	r.Skip(10 + max(13, saltLen-8))
 	g.plugin = string(bytes.TrimRight(r.Rest(), "\x00"))
 	return g, true
 }
 
-// response is the client's answer to the greeting.
-type response struct {
+// handshakeResponse is the client's reply to the greeting.
+type handshakeResponse struct {
 	caps     uint32
 	user     string
 	database string
@@ -100,7 +106,7 @@ type response struct {
 	program  string
 }
 
-func parseResponse(b []byte) (p response, ok bool) {
+func parseHandshakeResponse(b []byte) (p handshakeResponse, ok bool) {
 	r := wire.NewReader(b)
 	p.caps = uint32(r.LE16())
 	if p.caps&capProtocol41 == 0 { // before 4.1
@@ -113,14 +119,16 @@ func parseResponse(b []byte) (p response, ok bool) {
 		return p, !r.Short()
 	}
 	p.caps |= uint32(r.LE16()) << 16
+	// Skip the maximum packet size, the character set and the filler. An SSL request ends here.
 	r.Skip(4 + 1 + 23)
 	if r.Len() == 0 && p.caps&capSSL != 0 {
 		return p, !r.Short()
 	}
 	p.user = string(r.Text())
 	switch {
+	// Each case skips the authentication data in one of its three encodings.
 	case p.caps&capLenencAuth != 0:
-		lenenc(&r)
+		readLenencString(&r)
 	case p.caps&capSecureConnection != 0:
 		r.Skip(int(r.U8()))
 	default:
@@ -134,9 +142,10 @@ func parseResponse(b []byte) (p response, ok bool) {
 		p.plugin = string(r.Text())
 	}
 	if p.caps&capConnectAttrs != 0 && r.Len() > 0 {
-		in := wire.NewReader(lenenc(&r))
+		in := wire.NewReader(readLenencString(&r))
 		for range 64 {
-			name, value := lenenc(&in), lenenc(&in)
+			name := readLenencString(&in)
+			value := readLenencString(&in)
 			if in.Short() {
 				break
 			}
@@ -151,8 +160,8 @@ func parseResponse(b []byte) (p response, ok bool) {
 	return p, ok
 }
 
-// number reads a length-encoded integer.
-func number(r *wire.Reader) uint64 {
+// readLenencInt reads a length-encoded integer.
+func readLenencInt(r *wire.Reader) uint64 {
 	switch c := r.U8(); c {
 	case 0xfc:
 		return uint64(r.LE16())
@@ -165,9 +174,9 @@ func number(r *wire.Reader) uint64 {
 	}
 }
 
-// lenenc reads a length-encoded string.
-func lenenc(r *wire.Reader) []byte {
-	n := number(r)
+// readLenencString reads a length-encoded string.
+func readLenencString(r *wire.Reader) []byte {
+	n := readLenencInt(r)
 	if n > uint64(r.Len()) {
 		r.Skip(-1)
 		return nil
@@ -175,11 +184,11 @@ func lenenc(r *wire.Reader) []byte {
 	return r.Bytes(int(n))
 }
 
-// ok reads an OK packet.
+// parseOK parses an OK packet.
 func parseOK(b []byte) (rows uint64, status uint16) {
 	r := wire.NewReader(b[1:])
-	rows = number(&r)
-	number(&r)
+	rows = readLenencInt(&r)
+	readLenencInt(&r)
 	return rows, r.LE16()
 }
 
@@ -187,25 +196,27 @@ func parseOK(b []byte) (rows uint64, status uint16) {
 func parseError(b []byte) (code string, text []byte) {
 	r := wire.NewReader(b[1:])
 	code = strconv.Itoa(int(r.LE16()))
+	// Skip the SQL state: "#" and five characters.
 	if p := r.Peek(); len(p) >= 6 && p[0] == '#' {
 		r.Skip(6)
 	}
 	return code, r.Rest()
 }
 
-// row writes a text row as values with commas between, NULL for a missing one.
-func row(b []byte, columns uint64) (line []byte, ok bool) {
+// formatRow formats a text row as comma-separated values, with NULL for a missing value.
+func formatRow(b []byte, columns uint64) (line []byte, ok bool) {
 	r := wire.NewReader(b)
 	for i := range columns {
 		if i > 0 {
 			line = append(line, ',')
 		}
+		// In a row, this byte (0xfb) means NULL.
 		if p := r.Peek(); len(p) > 0 && p[0] == markLocalFile {
 			r.Skip(1)
 			line = append(line, "NULL"...)
 			continue
 		}
-		line = append(line, lenenc(&r)...)
+		line = append(line, readLenencString(&r)...)
 		if r.Short() {
 			return line, false
 		}
@@ -213,20 +224,21 @@ func row(b []byte, columns uint64) (line []byte, ok bool) {
 	return line, true
 }
 
-// statementText takes the text of COM_QUERY behind query attributes (MySQL 8.0.23), which are passed over.
+// statementText returns the SQL text of COM_QUERY, skipping any query attributes (MySQL 8.0.23).
 func statementText(b []byte, attributes bool) []byte {
 	if !attributes {
 		return b
 	}
 	r := wire.NewReader(b)
-	n := number(&r)
-	number(&r) // how many sets: one
+	n := readLenencInt(&r)
+	readLenencInt(&r) // number of parameter sets, always one
 	if r.Short() || n > uint64(r.Len()) {
 		return b
 	}
 	if n == 0 {
 		return r.Rest()
 	}
+	// The attributes are a null bitmap, a flag that must be 1, the type and name of each, and then the values.
 	nulls := r.Bytes(int(n+7) / 8)
 	if r.U8() != 1 {
 		return b
@@ -235,7 +247,7 @@ func statementText(b []byte, attributes bool) []byte {
 	for i := range types {
 		types[i] = r.U8()
 		r.Skip(1)
-		lenenc(&r)
+		readLenencString(&r)
 	}
 	for i, t := range types {
 		if r.Short() {
@@ -256,7 +268,7 @@ func statementText(b []byte, attributes bool) []byte {
 		case 7, 10, 11, 12: // TIMESTAMP, DATE, TIME, DATETIME
 			r.Skip(int(r.U8()))
 		default:
-			lenenc(&r)
+			readLenencString(&r)
 		}
 	}
 	if r.Short() {

@@ -22,11 +22,14 @@ func pkt(seq byte, body string) string {
 func le(n uint32) string { return string(binary.LittleEndian.AppendUint32(nil, n)) }
 
 func hello(caps uint32) string {
-	return pkt(0, "\x0a8.0.30\x00"+le(5)+"saltsalt\x00"+le(caps)[:2]+"\x21\x02\x00"+le(caps)[2:]+"\x15"+strings.Repeat("\x00", 10)+"saltsaltsalt\x00mysql_native_password\x00")
+	return pkt(0,
+		"\x0a8.0.30\x00"+le(5)+"saltsalt\x00"+le(caps)[:2]+"\x21\x02\x00"+le(caps)[2:]+
+			"\x15"+strings.Repeat("\x00", 10)+"saltsaltsalt\x00mysql_native_password\x00")
 }
 
 func login(caps uint32) string {
-	s := le(caps) + le(1<<24) + "\x21" + strings.Repeat("\x00", 23) + "root\x00\x04hash" + "shop\x00" + "caching_sha2_password\x00"
+	s := le(caps) + le(1<<24) + "\x21" + strings.Repeat("\x00", 23) + "root\x00\x04hash" +
+		"shop\x00" + "caching_sha2_password\x00"
 	if caps&capConnectAttrs != 0 {
 		s += "\x13\x0cprogram_name\x05mysql"
 	}
@@ -58,7 +61,8 @@ func has(t *testing.T, got string, wants ...string) {
 
 func TestLogin(t *testing.T) {
 	d := session(baseCaps)
-	has(t, lines(d)[0], `db.user":"root"`, `db.name":"shop"`, `db.operation":"LOGIN"`, `db.outcome":"success"`, `server_version":"8.0.30"`, `"caching_sha2_password"`, `db.client":"mysql"`)
+	has(t, lines(d)[0], `db.user":"root"`, `db.name":"shop"`, `db.operation":"LOGIN"`,
+		`db.outcome":"success"`, `server_version":"8.0.30"`, `"caching_sha2_password"`, `db.client":"mysql"`)
 	d = prototest.New(New(false))
 	d.Feed(tc, []byte(pkt(0, "\xff\x6a\x04Host not allowed")))
 	has(t, d.JSON(), `error_code":"1130"`, `failure`, `Host not allowed`)
@@ -92,12 +96,14 @@ func TestQuery(t *testing.T) {
 		if caps&capDeprecateEOF != 0 {
 			eof, last = "", pkt(7, "\xfe\x00\x00\x02\x00\x00\x00")
 		}
-		d.Feed(tc, []byte(pkt(1, "\x02")+pkt(2, "def a")+pkt(3, "def b")+eof+pkt(5, "\x011\x03foo")+pkt(6, "\xfb\x03bar")+last))
+		d.Feed(tc, []byte(pkt(1, "\x02")+pkt(2, "def a")+pkt(3, "def b")+eof+pkt(5, "\x011\x03foo")+
+			pkt(6, "\xfb\x03bar")+last))
 		tx := d.Live.List[1].(*Transaction)
 		if !tx.Over || tx.Rows != 2 || string(tx.Lines[0]) != "1,foo" || string(tx.Lines[1]) != "NULL,bar" {
 			t.Errorf("%+v", tx)
 		}
-		has(t, lines(d)[1], `db.statement":"select a,b from t"`, `db.object":["t"]`, `db.rows":2`, `db.operation":"SELECT"`, `db.user":"root"`, `success`)
+		has(t, lines(d)[1], `db.statement":"select a,b from t"`, `db.object":["t"]`,
+			`db.rows":2`, `db.operation":"SELECT"`, `db.user":"root"`, `success`)
 	}
 }
 
@@ -108,9 +114,11 @@ func TestCommands(t *testing.T) {
 	d.Feed(ts, []byte(pkt(0, "\x03update x set a=1")))
 	d.Feed(tc, []byte(pkt(1, "\x00\x05\x00\x0a\x00\x00\x00"+"")+pkt(2, "\x00\x02\x00\x02\x00\x00\x00"))) // two results
 	d.Feed(ts, []byte(pkt(0, "\x16select ?")))
-	d.Feed(tc, []byte(pkt(1, "\x00\x09\x00\x00\x00\x01\x00\x01\x00\x00\x00\x00")+pkt(2, "param")+pkt(3, "\xfe\x00\x00\x02\x00")+pkt(4, "column")+pkt(5, "\xfe\x00\x00\x02\x00")))
+	d.Feed(tc, []byte(pkt(1, "\x00\x09\x00\x00\x00\x01\x00\x01\x00\x00\x00\x00")+pkt(2, "param")+
+		pkt(3, "\xfe\x00\x00\x02\x00")+pkt(4, "column")+pkt(5, "\xfe\x00\x00\x02\x00")))
 	d.Feed(ts, []byte(pkt(0, "\x17\x09\x00\x00\x00\x00\x01\x00\x00\x00")))
-	d.Feed(tc, []byte(pkt(1, "\x01")+pkt(2, "def")+pkt(3, "\xfe\x00\x00\x02\x00")+pkt(4, "\x00\x00\x01\x00")+pkt(5, "\xfe\x00\x00\x02\x00")))
+	d.Feed(tc, []byte(pkt(1, "\x01")+pkt(2, "def")+pkt(3, "\xfe\x00\x00\x02\x00")+pkt(4, "\x00\x00\x01\x00")+
+		pkt(5, "\xfe\x00\x00\x02\x00")))
 	d.Feed(ts, []byte(pkt(0, "\x03selec")))
 	d.Feed(tc, []byte(pkt(1, "\xff\x28\x04#42000You have an error")))
 	d.Feed(ts, []byte(pkt(0, "\x19\x09\x00\x00\x00")+pkt(0, "\x01")))
@@ -162,7 +170,12 @@ func TestGap(t *testing.T) {
 func TestRecognise(t *testing.T) {
 	f := func(dir flow.Direction, port uint16, data string, want proto.Match) {
 		t.Helper()
-		if got := Recognise(&proto.Probe{Dir: dir, ServerPort: port, ClientPort: 50000, Data: []byte(data)}); got != want {
+		if got := Recognise(&proto.Probe{
+			Dir:        dir,
+			ServerPort: port,
+			ClientPort: 50000,
+			Data:       []byte(data),
+		}); got != want {
 			t.Errorf("%q: %v, want %v", data, got, want)
 		}
 	}
@@ -176,9 +189,14 @@ func TestRecognise(t *testing.T) {
 }
 
 func FuzzParser(f *testing.F) {
-	start := append(prototest.Pack(tc, hello(baseCaps)), append(prototest.Pack(ts, login(baseCaps)), prototest.Pack(tc, pkt(2, okPacket))...)...)
-	f.Add(append(start[:len(start):len(start)], append(prototest.Pack(ts, pkt(0, "\x03select a from t")), prototest.Pack(tc, pkt(1, "\x01")+pkt(2, "def")+pkt(3, "\xfe\x00\x00\x02\x00")+pkt(4, "\x01x")+pkt(5, "\xfe\x00\x00\x02\x00"))...)...))
-	f.Add(append(start[:len(start):len(start)], append(prototest.Pack(ts, pkt(0, "\x16select ?")+pkt(0, "\x17\x09\x00\x00\x00")), prototest.Pack(tc, pkt(1, "\x00\x09\x00\x00\x00\x00\x00\x00\x00\x00\x00"))...)...))
+	start := append(prototest.Pack(tc, hello(baseCaps)),
+		append(prototest.Pack(ts, login(baseCaps)), prototest.Pack(tc, pkt(2, okPacket))...)...)
+	f.Add(append(start[:len(start):len(start)], append(prototest.Pack(ts, pkt(0, "\x03select a from t")),
+		prototest.Pack(tc, pkt(1, "\x01")+pkt(2, "def")+pkt(3, "\xfe\x00\x00\x02\x00")+
+			pkt(4, "\x01x")+pkt(5, "\xfe\x00\x00\x02\x00"))...)...))
+	f.Add(append(start[:len(start):len(start)], append(prototest.Pack(ts,
+		pkt(0, "\x16select ?")+pkt(0, "\x17\x09\x00\x00\x00")),
+		prototest.Pack(tc, pkt(1, "\x00\x09\x00\x00\x00\x00\x00\x00\x00\x00\x00"))...)...))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		d := prototest.New(New(false))
 		d.Script(b)

@@ -13,37 +13,39 @@ const (
 	waitingMax  = 64
 )
 
-// phase is where a connection is.
+// phase is the protocol phase of a connection.
 type phase uint8
 
 const (
 	expectGreeting phase = iota
 	expectResponse
 	authenticating
-	commands
+	commandPhase
 )
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	frames   wire.Frames
-	phase    phase
-	caps     uint32
-	user     string
-	database string
-	login    *Transaction
-	waiting  []*Transaction
-	prepared map[uint32][]byte
-	more     [2]bool // the packet before said it goes on in the next
+	frames    wire.Frames
+	phase     phase
+	caps      uint32
+	user      string
+	database  string
+	login     *Transaction
+	waiting   []*Transaction
+	prepared  map[uint32][]byte
+	continued [2]bool // the previous packet continues in the next one
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser for one flow.
 func New(bool) proto.Parser {
 	p := &Parser{prepared: map[uint32][]byte{}}
-	p.frames = wire.Frames{Max: packetMax, Size: size, Sync: func(dir flow.Direction, b []byte) bool {
-		n := size(dir, b)
-		if n <= headerBytes || n > int64(len(b)) || p.phase != commands {
+	p.frames = wire.Frames{Max: packetMax, Size: packetSize, Sync: func(dir flow.Direction, b []byte) bool {
+		n := packetSize(dir, b)
+		// After a gap, resume only at the start of a command or response. b[3] is the sequence number, which is 0 for a
+		// command and 1 for the first packet of its response. b[4] is the command code.
+		if n <= headerBytes || n > int64(len(b)) || p.phase != commandPhase {
 			return false
 		}
 		if dir == flow.ToServer {
@@ -54,16 +56,17 @@ func New(bool) proto.Parser {
 	return p
 }
 
-func size(_ flow.Direction, b []byte) int64 {
+func packetSize(_ flow.Direction, b []byte) int64 {
 	if len(b) < headerBytes {
 		return 0
 	}
 	return int64(b[0]) | int64(b[1])<<8 | int64(b[2])<<16 + headerBytes
 }
 
-// greets tells whether b begins with a server's greeting, or its refusal on the protocol's port.
-func greets(p *proto.Probe) proto.Match {
+// matchGreeting checks whether the probe begins with a server's greeting or, on port 3306, with a refusal.
+func matchGreeting(p *proto.Probe) proto.Match {
 	b := p.Data
+	// A header is three bytes of length and a sequence number, which is 0 for the greeting.
 	if len(b) > 3 && b[3] != 0 || len(b) > 4 && b[4] != protocolVersion && b[4] != markError {
 		return proto.No
 	}
@@ -99,9 +102,9 @@ func greets(p *proto.Probe) proto.Match {
 	return proto.Yes
 }
 
-// Recognise is the proto.Recogniser: the server speaks first.
+// Recognise implements proto.Recogniser. In this protocol the server sends first.
 func Recognise(p *proto.Probe) proto.Match {
-	m := greets(p)
+	m := matchGreeting(p)
 	if m == proto.Yes && p.Dir == flow.ToServer {
 		return proto.Reversed
 	}
@@ -123,16 +126,16 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		if f.Bytes == nil {
 			return done, proto.Continue
 		}
-		going := p.more[dir]
-		p.more[dir] = f.Size == packetWhole+headerBytes
-		if going { // the rest of a packet of more than 16 MiB
+		isContinuation := p.continued[dir]
+		p.continued[dir] = f.Size == payloadLenMax+headerBytes
+		if isContinuation { // the rest of a packet of more than 16 MiB
 			continue
 		}
 		var v proto.Verdict
 		if dir == flow.ToServer {
-			v = p.client(c, f)
+			v = p.handleClientPacket(c, f)
 		} else {
-			v = p.server(c, f)
+			v = p.handleServerPacket(c, f)
 		}
 		c.Flush[dir] = true
 		if v != proto.Continue {
@@ -143,39 +146,42 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 
 func (p *Parser) begin(c *proto.Context, command uint8) *Transaction {
 	t := &Transaction{Command: command}
-	t.User, t.Database = p.user, p.database
+	t.User = p.user
+	t.Database = p.database
 	c.Begin(t)
 	return t
 }
 
 func (p *Parser) finish(t *Transaction) {
-	t.Requested, t.Over = true, true
+	t.Requested = true
+	// Over marks both sides as complete. Touch has the inspectors look at a side again.
+	t.Over = true
 	t.Touch(flow.ToServer)
 	t.Touch(flow.ToClient)
 }
 
-// client reads what the client sends.
-func (p *Parser) client(c *proto.Context, f wire.Frame) proto.Verdict {
+// handleClientPacket handles one packet from the client.
+func (p *Parser) handleClientPacket(c *proto.Context, f wire.Frame) proto.Verdict {
 	body := f.Bytes[headerBytes:]
 	switch p.phase {
 	case expectGreeting:
 		c.Malformed++
 		return proto.Fail
 	case expectResponse:
-		return p.response(c, body)
+		return p.handleHandshakeResponse(c, body)
 	case authenticating:
-		return proto.Continue // secrets
+		return proto.Continue // credentials, which are not parsed
 	}
 	if len(body) == 0 || f.Bytes[3] != 0 {
 		return proto.Continue // the contents of a local file
 	}
-	p.command(c, body[0], body[1:])
+	p.handleCommand(c, body[0], body[1:])
 	return proto.Continue
 }
 
-func (p *Parser) response(c *proto.Context, body []byte) proto.Verdict {
+func (p *Parser) handleHandshakeResponse(c *proto.Context, body []byte) proto.Verdict {
 	t := p.login
-	r, ok := parseResponse(body)
+	r, ok := parseHandshakeResponse(body)
 	if !ok {
 		c.Malformed++
 		t.Anomaly("malformed_request")
@@ -189,10 +195,12 @@ func (p *Parser) response(c *proto.Context, body []byte) proto.Verdict {
 		c.Next = flow.AppTLS
 		return proto.Restart
 	}
-	p.user, p.database = bounded(r.user), bounded(r.database)
-	t.User, t.Database, t.Program = p.user, p.database, r.program
+	p.user, p.database = truncateName(r.user), truncateName(r.database)
+	t.User = p.user
+	t.Database = p.database
+	t.Program = r.program
 	if r.plugin != "" {
-		t.Auth = bounded(r.plugin)
+		t.Auth = truncateName(r.plugin)
 	}
 	t.Compressed = p.caps&(capCompress|capZstd) != 0
 	t.Requested = true
@@ -201,15 +209,16 @@ func (p *Parser) response(c *proto.Context, body []byte) proto.Verdict {
 	return proto.Continue
 }
 
-func bounded(s string) string { return s[:min(len(s), 512)] }
+func truncateName(s string) string { return s[:min(len(s), 512)] }
 
-// command begins the transaction of a command.
-func (p *Parser) command(c *proto.Context, code uint8, rest []byte) {
+// handleCommand begins the transaction for a command.
+func (p *Parser) handleCommand(c *proto.Context, code uint8, rest []byte) {
 	t := p.begin(c, code)
 	t.Operation = commandName(code)
 	t.Requested = true
 	switch code {
 	case comQuery:
+		// Keep copies at most packetMax bytes.
 		t.Text, _ = wire.Keep(statementText(rest, p.caps&capQueryAttributes != 0), packetMax)
 		t.SetStatement(t.Text)
 	case comStmtPrepare:
@@ -235,12 +244,13 @@ func (p *Parser) command(c *proto.Context, code uint8, rest []byte) {
 		t.SetCommand("FIELD_LIST", nil, string(t.Text))
 	case comChangeUser:
 		r := wire.NewReader(rest)
-		t.User = bounded(string(r.Text()))
+		t.User = truncateName(string(r.Text()))
 		r.Skip(int(r.U8()))
-		t.Database = bounded(string(r.Text()))
+		t.Database = truncateName(string(r.Text()))
 	}
 	t.Touch(flow.ToServer)
 	switch code {
+	// The server does not answer these commands.
 	case comQuit, comStmtClose, comStmtLongData:
 		p.finish(t)
 		return
@@ -255,11 +265,12 @@ func (p *Parser) command(c *proto.Context, code uint8, rest []byte) {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
-	if p.phase != commands {
+	if p.phase != commandPhase {
 		return proto.Fail
 	}
+	// frames.Gap reports whether the start of the next message is still known. Lose drops input until one is found.
 	if !p.frames.Gap(dir, rest, n) || dir == flow.ToClient {
-		for _, t := range p.waiting { // their answers cannot be told apart any more
+		for _, t := range p.waiting { // responses can no longer be matched to commands
 			p.finish(t)
 		}
 		p.waiting = p.waiting[:0]

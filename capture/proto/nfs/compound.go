@@ -52,21 +52,22 @@ const (
 	opDestroyID    = 57
 	opReclaimDone  = 58
 
-	stateBytes = 16
+	stateIDBytes = 16
 )
 
-// compound reads the operations of a call (RFC 7530 15.2). It ends at one whose arguments it does not know.
-func (p *Parser) compound(c *proto.Context, k *call, r *reader) {
+// parseCompoundCall parses the operations of a COMPOUND call (RFC 7530 15.2), which follow its tag and minor version.
+// It stops at an operation whose arguments it does not know.
+func (p *Parser) parseCompoundCall(c *proto.Context, rpc *call, r *reader) {
 	r.opaque(nameMax)
 	r.skip(4)
-	n := r.u32()
-	var current []byte
+	opCount := r.u32()
+	var currentHandle []byte
 	var ops []uint32
-	t := &Transaction{} // what the operations say, until it is clear that they are no read or write
-	bulk := false
-	for i := uint32(0); i < n && !r.bad; i++ {
+	t := &Transaction{} // collects fields until it is clear that the call has no read or write
+	hasFileData := false
+	for i := uint32(0); i < opCount && !r.failed; i++ {
 		op := r.u32()
-		if r.bad {
+		if r.failed {
 			break
 		}
 		if len(ops) < opsMax {
@@ -74,61 +75,67 @@ func (p *Parser) compound(c *proto.Context, k *call, r *reader) {
 		}
 		switch op {
 		case opPutFH:
-			current = r.opaque(handleMax)
+			currentHandle = r.opaque(handleMax)
 		case opPutRoot, opPutPublic, opLookupParent, opRestoreFH:
-			current = nil
+			currentHandle = nil
 		case opRead:
-			r.skip(stateBytes)
-			if offset := r.u64(); len(k.reads) < opsMax {
-				k.reads = append(k.reads, place{bytes.Clone(current), offset})
+			r.skip(stateIDBytes)
+			if offset := r.u64(); len(rpc.reads) < opsMax {
+				rpc.reads = append(rpc.reads, readPosition{bytes.Clone(currentHandle), offset})
 			}
 			r.skip(4)
-			bulk = true
+			hasFileData = true
 		case opWrite:
-			r.skip(stateBytes)
+			r.skip(stateIDBytes)
 			offset := r.u64()
 			r.skip(4)
-			at, size := r.data()
-			if r.bad {
+			at, size := r.locateData()
+			if r.failed {
 				break
 			}
-			bulk = true
-			if !p.carry(flow.ToServer, p.content(c, k, flow.ToServer, current, opWrite), r, offset, at, size) {
-				n = 0 // what follows the data is passed over
+			hasFileData = true
+			if !p.writeFileData(flow.ToServer, p.transferFor(c, rpc, flow.ToServer, currentHandle, opWrite), r, offset,
+				at,
+				size) {
+				opCount = 0 // skip the operations after the data
 			}
 		case opClose:
-			r.skip(4 + stateBytes)
-			p.closed(current, flow.ToServer)
-			p.closed(current, flow.ToClient)
-			t.Name = p.name(current)
+			r.skip(4 + stateIDBytes)
+			p.closeTransfer(currentHandle, flow.ToServer)
+			p.closeTransfer(currentHandle, flow.ToClient)
+			t.Name = p.nameOf(currentHandle)
 		default:
-			if !r.argument(op, t, k) {
-				n = 0
+			if !r.readOpArgs(op, t, rpc) {
+				opCount = 0
 			}
 		}
-		if t.Handle == nil && current != nil {
-			t.Handle = bytes.Clone(current)
+		if t.Handle == nil && currentHandle != nil {
+			t.Handle = bytes.Clone(currentHandle)
 		}
 	}
-	if bulk {
+	if hasFileData {
 		return
 	}
-	k.tx = p.begin(c, k)
-	k.tx.Operations, k.tx.Name, k.tx.NewName, k.tx.Handle = ops, t.Name, t.NewName, t.Handle
-	if k.tx.Name == nil {
-		k.tx.Name = p.name(t.Handle)
+	rpc.tx = p.begin(c, rpc)
+	rpc.tx.Operations = ops
+	rpc.tx.Name = t.Name
+	rpc.tx.NewName = t.NewName
+	rpc.tx.Handle = t.Handle
+	if rpc.tx.Name == nil {
+		rpc.tx.Name = p.nameOf(t.Handle)
 	}
 }
 
-// give notes a name that an operation gives to the current file.
-func (k *call) give(name []byte) {
-	if len(k.names) < opsMax {
-		k.names = append(k.names, name)
+// addName records a name that an operation gives to the current file.
+func (c *call) addName(name []byte) {
+	if len(c.names) < opsMax {
+		c.names = append(c.names, name)
 	}
 }
 
-// argument reads the arguments of an operation that carries no data; false when they are not known.
-func (r *reader) argument(op uint32, t *Transaction, k *call) bool {
+// readOpArgs reads the arguments of an operation that carries no file data. It keeps only file names, and skips the
+// other fields by their XDR sizes (RFC 7530 16, RFC 8881 18). It returns false for an unknown operation.
+func (r *reader) readOpArgs(op uint32, t *Transaction, rpc *call) bool {
 	switch op {
 	case opGetFH, opReadLink, opSaveFH:
 	case opAccess, opOpenAttr, opSecNoName, opReclaimDone:
@@ -138,58 +145,58 @@ func (r *reader) argument(op uint32, t *Transaction, k *call) bool {
 	case opRenew, opDestroyID:
 		r.skip(8)
 	case opDelegReturn, opDestroySess, opFreeState, opConfirmID:
-		r.skip(stateBytes)
+		r.skip(stateIDBytes)
 	case opOpenConfirm:
-		r.skip(stateBytes + 4)
+		r.skip(stateIDBytes + 4)
 	case opDowngrade:
-		r.skip(stateBytes + 12)
+		r.skip(stateIDBytes + 12)
 	case opSequence:
-		r.skip(stateBytes + 16)
+		r.skip(stateIDBytes + 16)
 	case opGetAttr:
-		r.bitmap()
+		r.skipBitmap()
 	case opVerify, opNotVerify:
-		r.attributes()
+		r.skipAttributes()
 	case opSetAttr:
-		r.skip(stateBytes)
-		r.attributes()
+		r.skip(stateIDBytes)
+		r.skipAttributes()
 	case opLookup:
-		t.Name = r.text()
-		k.give(t.Name)
+		t.Name = r.readName()
+		rpc.addName(t.Name)
 	case opRemove, opSecInfo:
-		t.Name = r.text()
+		t.Name = r.readName()
 	case opLink:
-		t.NewName = r.text()
+		t.NewName = r.readName()
 	case opRename:
-		t.Name, t.NewName = r.text(), r.text()
+		t.Name, t.NewName = r.readName(), r.readName()
 	case opCreate:
 		switch r.u32() {
 		case 3, 4: // devices
 			r.skip(8)
 		case 5: // symbolic link
-			r.opaque(wholeMax)
+			r.opaque(bufferedMax)
 		}
-		t.Name = r.text()
-		k.give(t.Name)
-		r.attributes()
+		t.Name = r.readName()
+		rpc.addName(t.Name)
+		r.skipAttributes()
 	case opOpen:
-		t.Name = r.open()
-		k.give(t.Name)
+		t.Name = r.readOpenArgs()
+		rpc.addName(t.Name)
 	case opReadDir:
 		r.skip(24)
-		r.bitmap()
+		r.skipBitmap()
 	case opLock:
 		r.skip(24)
 		if r.u32() == 1 {
-			r.skip(4 + stateBytes + 4 + 8)
+			r.skip(4 + stateIDBytes + 4 + 8)
 			r.opaque(nameMax)
 		} else {
-			r.skip(stateBytes + 4)
+			r.skip(stateIDBytes + 4)
 		}
 	case opLockTest:
 		r.skip(28)
 		r.opaque(nameMax)
 	case opUnlock:
-		r.skip(8 + stateBytes + 16)
+		r.skip(8 + stateIDBytes + 16)
 	case opSetClientID:
 		r.skip(8)
 		r.opaque(nameMax)
@@ -206,47 +213,50 @@ func (r *reader) argument(op uint32, t *Transaction, k *call) bool {
 	return true
 }
 
-// open reads the arguments of OPEN (RFC 7530 16.16.1) and returns the name, nil when it is given by a handle.
-func (r *reader) open() []byte {
+// readOpenArgs reads the arguments of OPEN (RFC 7530 16.16.1) and returns the file name, or nil if the file is given by
+// a handle. The arguments are the sequence number, share modes and owner; the open type, followed by a create mode if
+// the type is 1; and the claim, of which types 0, 2 and 3 carry a name.
+func (r *reader) readOpenArgs() []byte {
 	r.skip(12 + 8)
 	r.opaque(nameMax)
 	if r.u32() == 1 {
 		switch r.u32() {
 		case 0, 1:
-			r.attributes()
+			r.skipAttributes()
 		case 2:
 			r.skip(8)
 		case 3:
 			r.skip(8)
-			r.attributes()
+			r.skipAttributes()
 		}
 	}
 	switch r.u32() {
 	case 0, 3:
-		return r.text()
+		return r.readName()
 	case 1:
 		r.skip(4)
 	case 2:
-		r.skip(stateBytes)
-		return r.text()
+		r.skip(stateIDBytes)
+		return r.readName()
 	case 5:
-		r.skip(stateBytes)
+		r.skip(stateIDBytes)
 	}
 	return nil
 }
 
-// compounded reads the results of a call. It ends at one whose form it does not know.
-func (p *Parser) compounded(c *proto.Context, k *call, r *reader) {
+// parseCompoundReply parses the results of a COMPOUND call. It stops at a result whose layout it does not know.
+func (p *Parser) parseCompoundReply(c *proto.Context, rpc *call, r *reader) {
 	r.opaque(nameMax)
 	n := r.u32()
-	names, reads := k.names, k.reads
+	names, reads := rpc.names, rpc.reads
 	var name []byte
-	for i := uint32(0); i < n && !r.bad; i++ {
+	for i := uint32(0); i < n && !r.failed; i++ {
 		op, status := r.u32(), r.u32()
 		switch op {
 		case opLookup, opOpen, opCreate:
 			if len(names) > 0 {
-				name, names = names[0], names[1:]
+				name = names[0]
+				names = names[1:]
 			}
 		}
 		if status != 0 {
@@ -254,73 +264,75 @@ func (p *Parser) compounded(c *proto.Context, k *call, r *reader) {
 		}
 		switch op {
 		case opGetFH:
-			if h := r.opaque(handleMax); !r.bad {
+			if h := r.opaque(handleMax); !r.failed {
 				p.setName(h, name)
 			}
 		case opRead:
-			end := r.u32() != 0
-			if len(reads) == 0 || !p.answer(c, k, r, reads[0], opRead, end) {
+			eof := r.u32() != 0
+			if len(reads) == 0 || !p.handleReadData(c, rpc, r, reads[0], opRead, eof) {
 				return
 			}
 			reads = reads[1:]
 		default:
-			if !r.result(op) {
+			if !r.skipOpResult(op) {
 				return
 			}
 		}
 	}
 }
 
-// result passes over the result of an operation; false when its form is not known.
-func (r *reader) result(op uint32) bool {
-	const change = 20
+// skipOpResult skips the result of an operation. It returns false if the layout is unknown.
+func (r *reader) skipOpResult(op uint32) bool {
+	const changeInfoBytes = 20
 	switch op {
-	case opPutFH, opPutRoot, opPutPublic, opLookup, opLookupParent, opRestoreFH, opSaveFH, opDelegReturn, opRenew, opVerify, opNotVerify,
+	case opPutFH, opPutRoot, opPutPublic, opLookup, opLookupParent, opRestoreFH, opSaveFH, opDelegReturn, opRenew,
+		opVerify, opNotVerify,
 		opOpenAttr, opReleaseOwner, opDestroySess, opDestroyID, opReclaimDone, opConfirmID:
 	case opAccess, opCommit:
 		r.skip(8)
 	case opClose, opOpenConfirm, opDowngrade, opLock, opUnlock, opSetClientID:
-		r.skip(stateBytes)
+		r.skip(stateIDBytes)
 	case opCreate:
-		r.skip(change)
-		r.bitmap()
+		r.skip(changeInfoBytes)
+		r.skipBitmap()
 	case opGetAttr:
-		r.attributes()
+		r.skipAttributes()
 	case opLink, opRemove:
-		r.skip(change)
+		r.skip(changeInfoBytes)
 	case opRename:
-		r.skip(2 * change)
+		r.skip(2 * changeInfoBytes)
 	case opSetAttr:
-		r.bitmap()
+		r.skipBitmap()
 	case opReadLink:
-		r.opaque(wholeMax)
+		r.opaque(bufferedMax)
 	case opWrite:
-		r.skip(stateBytes)
+		r.skip(stateIDBytes)
 	case opSequence:
-		r.skip(stateBytes + 20)
+		r.skip(stateIDBytes + 20)
 	case opFreeState:
 		r.skip(4)
 	case opOpen:
-		r.skip(stateBytes + change + 4)
-		r.bitmap()
-		r.delegation()
+		r.skip(stateIDBytes + changeInfoBytes + 4)
+		r.skipBitmap()
+		r.skipDelegation()
 	default:
 		return false
 	}
 	return true
 }
 
-// delegation passes over what an OPEN delegates (RFC 7530 16.16.2, RFC 8881 18.16.2).
-func (r *reader) delegation() {
+// skipDelegation skips the delegation in the result of OPEN (RFC 7530 16.16.2, RFC 8881 18.16.2). Its type is 1 for a
+// read delegation, 2 for a write delegation, and 3 for none with a reason.
+func (r *reader) skipDelegation() {
 	switch r.u32() {
 	case 1:
-		r.skip(stateBytes + 4 + 12)
+		r.skip(stateIDBytes + 4 + 12)
 		r.opaque(nameMax)
 	case 2:
-		r.skip(stateBytes + 4 + 12 + 12)
+		r.skip(stateIDBytes + 4 + 12 + 12)
 		r.opaque(nameMax)
 	case 3:
-		if why := r.u32(); why == 1 || why == 2 {
+		if reason := r.u32(); reason == 1 || reason == 2 {
 			r.skip(4)
 		}
 	}

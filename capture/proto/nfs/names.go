@@ -32,42 +32,48 @@ const (
 	v2Rmdir   = 15
 )
 
-// names3 are the procedures of version 3, by number. Never written.
-var names3 = [...]string{
-	"null", "getattr", "setattr", "lookup", "access", "readlink", "read", "write", "create", "mkdir", "symlink", "mknod", "remove",
+// v3ProcedureNames is indexed by procedure number and never modified.
+var v3ProcedureNames = [...]string{
+	"null", "getattr", "setattr", "lookup", "access", "readlink",
+	"read", "write", "create", "mkdir", "symlink", "mknod", "remove",
 	"rmdir", "rename", "link", "readdir", "readdirplus", "fsstat", "fsinfo", "pathconf", "commit",
 }
 
-// names2 are the procedures of version 2, by number. Never written.
-var names2 = [...]string{
-	"null", "getattr", "setattr", "root", "lookup", "readlink", "read", "writecache", "write", "create", "remove", "rename", "link",
+// v2ProcedureNames is indexed by procedure number and never modified.
+var v2ProcedureNames = [...]string{
+	"null", "getattr", "setattr", "root", "lookup", "readlink",
+	"read", "writecache", "write", "create", "remove", "rename", "link",
 	"symlink", "mkdir", "rmdir", "readdir", "statfs",
 }
 
-// names4 are the operations of version 4 from number 3 on (RFC 7530 16, RFC 8881 18). Never written.
-var names4 = [...]string{
-	"access", "close", "commit", "create", "delegpurge", "delegreturn", "getattr", "getfh", "link", "lock", "lockt", "locku", "lookup",
-	"lookupp", "nverify", "open", "openattr", "open_confirm", "open_downgrade", "putfh", "putpubfh", "putrootfh", "read", "readdir",
-	"readlink", "remove", "rename", "renew", "restorefh", "savefh", "secinfo", "setattr", "setclientid", "setclientid_confirm", "verify",
-	"write", "release_lockowner", "backchannel_ctl", "bind_conn_to_session", "exchange_id", "create_session", "destroy_session",
+// v4OperationNames lists the operations from number 3 on (RFC 7530 16, RFC 8881 18). It is never modified.
+var v4OperationNames = [...]string{
+	"access", "close", "commit", "create", "delegpurge", "delegreturn",
+	"getattr", "getfh", "link", "lock", "lockt", "locku", "lookup",
+	"lookupp", "nverify", "open", "openattr", "open_confirm",
+	"open_downgrade", "putfh", "putpubfh", "putrootfh", "read", "readdir",
+	"readlink", "remove", "rename", "renew", "restorefh",
+	"savefh", "secinfo", "setattr", "setclientid", "setclientid_confirm", "verify",
+	"write", "release_lockowner", "backchannel_ctl",
+	"bind_conn_to_session", "exchange_id", "create_session", "destroy_session",
 	"free_stateid", "get_dir_delegation", "getdeviceinfo", "getdevicelist", "layoutcommit", "layoutget", "layoutreturn",
 	"secinfo_no_name", "sequence", "set_ssv", "test_stateid", "want_delegation", "destroy_clientid", "reclaim_complete",
 }
 
-const first4 = 3
+const firstV4Operation = 3
 
-// ProcedureName names a procedure, or of version 4 an operation.
+// ProcedureName returns the name of a procedure or, in version 4, of an operation.
 func ProcedureName(version, n uint32) string {
-	list := names3[:]
+	list := v3ProcedureNames[:]
 	switch {
 	case version == 2:
-		list = names2[:]
+		list = v2ProcedureNames[:]
 	case version >= 4:
 		if n == 0 {
 			return "null"
 		}
-		list = names4[:]
-		n -= first4
+		list = v4OperationNames[:]
+		n -= firstV4Operation
 	}
 	if n < uint32(len(list)) {
 		return list[n]
@@ -75,32 +81,36 @@ func ProcedureName(version, n uint32) string {
 	return strconv.Itoa(int(n))
 }
 
-// Procedure finds a procedure by name: its number in versions 2 and 3 (which rules do not tell apart) and in version 4.
-func Procedure(name string) (old, four uint32, hasOld, hasFour bool) {
-	for i, s := range names3 {
+// Procedure looks up a procedure by name. It returns its number in versions 2 and 3, which rules do not distinguish,
+// and its number in version 4.
+func Procedure(name string) (v2or3, v4 uint32, inV2or3, inV4 bool) {
+	for i, s := range v3ProcedureNames {
 		if s == name {
-			old, hasOld = uint32(i), true
+			v2or3 = uint32(i)
+			inV2or3 = true
 		}
 	}
-	if !hasOld {
-		for i, s := range names2 {
+	if !inV2or3 {
+		for i, s := range v2ProcedureNames {
 			if s == name {
-				old, hasOld = uint32(i), true
+				v2or3 = uint32(i)
+				inV2or3 = true
 			}
 		}
 	}
-	for i, s := range names4 {
+	for i, s := range v4OperationNames {
 		if s == name {
-			four, hasFour = uint32(i)+first4, true
+			v4 = uint32(i) + firstV4Operation
+			inV4 = true
 		}
 	}
 	if name == "null" {
-		four, hasFour = 0, true
+		v4, inV4 = 0, true
 	}
-	return old, four, hasOld, hasFour
+	return v2or3, v4, inV2or3, inV4
 }
 
-// StatusName names a status (RFC 1813 2.6, RFC 7530 13.1), its number when it is seldom seen.
+// StatusName returns the name of a status (RFC 1813 2.6, RFC 7530 13.1), or its number if it is uncommon.
 func StatusName(n uint32) string {
 	switch n {
 	case 0:

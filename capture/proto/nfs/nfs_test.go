@@ -24,13 +24,13 @@ func opaque(s string) string { return u32(uint32(len(s))) + s + strings.Repeat("
 
 func callOf(xid, version, procedure uint32, args string) string {
 	creds := u32(7) + opaque("desk1") + u32(1000, 100, 0)
-	return u32(xid, rpcCall, rpcVersion, program, version, procedure, authSys) + opaque(creds) + u32(0, 0) + args
+	return u32(xid, rpcCall, rpcVersion, nfsProgram, version, procedure, authSys) + opaque(creds) + u32(0, 0) + args
 }
 
 func replyOf(xid uint32, results string) string { return u32(xid, rpcReply, 0, 0, 0, 0) + results }
 
 // tcp puts the record mark in front.
-func tcp(m string) []byte { return []byte(u32(lastMark|uint32(len(m))) + m) }
+func tcp(m string) []byte { return []byte(u32(lastFragmentBit|uint32(len(m))) + m) }
 
 func handle(s string) string { return opaque(s + strings.Repeat(".", 28)) }
 
@@ -83,17 +83,20 @@ func TestVersion3(t *testing.T) {
 	}
 	feed(d, callOf(4, 3, v3Commit, handle("file")+u32(0, 0, 0)), "<"+replyOf(4, u32(0)))
 	feed(d, callOf(5, 3, v3Read, handle("file")+u32(0, 0, 9000)), "<"+replyOf(5, read3(data[:9000], 1)))
-	feed(d, callOf(6, 3, v3Rename, handle("dir")+opaque("a.txt")+handle("dir")+opaque("b.txt")), "<"+replyOf(6, u32(13)))
+	feed(d, callOf(6, 3, v3Rename, handle("dir")+opaque("a.txt")+handle("dir")+opaque("b.txt")),
+		"<"+replyOf(6, u32(13)))
 	d.End()
 	list := files(d)
-	if len(list) != 2 || string(list[0].Data) != data || list[0].State != file.Closed || string(list[0].Name) != "a.txt" {
+	if len(list) != 2 || string(list[0].Data) != data || list[0].State != file.Closed ||
+		string(list[0].Name) != "a.txt" {
 		t.Fatalf("%d files\n%s", len(list), d.JSON())
 	}
 	if string(list[1].Data) != data[:9000] || list[1].State != file.Closed || list[1].Dir != flow.ToClient {
 		t.Errorf("read %d bytes, %v", len(list[1].Data), list[1].State)
 	}
 	last := d.Live.List[len(d.Live.List)-1].(*Transaction)
-	if string(last.Name) != "a.txt" || string(last.NewName) != "b.txt" || last.Status != 13 || last.UID != 1000 || string(last.Machine) != "desk1" {
+	if string(last.Name) != "a.txt" || string(last.NewName) != "b.txt" || last.Status != 13 || last.UID != 1000 ||
+		string(last.Machine) != "desk1" {
 		t.Errorf("%+v", last)
 	}
 	for _, tx := range d.Live.List {
@@ -116,17 +119,24 @@ func TestVersion4(t *testing.T) {
 	d := prototest.New(New(false))
 	open := u32(opOpen, 0, 2, 0, 0, 5) + opaque("owner") + u32(1, 0, 0) + opaque("") + u32(0) + opaque("f.dat")
 	feed(d, callOf(1, 4, 1, compound(4, seq+u32(opPutFH)+handle("dir")+open+u32(opGetFH))),
-		"<"+replyOf(1, u32(0)+compoundReply(4, seqDone+u32(opPutFH, 0, opOpen, 0)+state+strings.Repeat("\x00", 20)+u32(0, 0, 0)+u32(opGetFH, 0)+handle("file"))),
+		"<"+
+			replyOf(1,
+				u32(0)+
+					compoundReply(4,
+						seqDone+u32(opPutFH, 0, opOpen, 0)+state+strings.Repeat("\x00", 20)+u32(0, 0, 0)+
+							u32(opGetFH, 0)+handle("file"))),
 		callOf(2, 4, 1, compound(3, seq+u32(opPutFH)+handle("file")+u32(opWrite)+state+u32(0, 0, 2)+opaque(data))),
 		"<"+replyOf(2, u32(0)+compoundReply(3, seqDone+u32(opPutFH, 0, opWrite, 0, 70000, 2, 0, 0))),
 		callOf(3, 4, 1, compound(3, seq+u32(opPutFH)+handle("file")+u32(opRead)+state+u32(0, 0, 70000))),
 		"<"+replyOf(3, u32(0)+compoundReply(3, seqDone+u32(opPutFH, 0, opRead, 0, 1)+opaque(data))),
 		callOf(4, 4, 1, compound(3, seq+u32(opPutFH)+handle("file")+u32(opClose, 0)+state)))
 	list := files(d)
-	if len(list) != 2 || string(list[0].Data) != data || string(list[1].Data) != data || string(list[1].Name) != "f.dat" || list[0].State != file.Closed || list[1].State != file.Closed {
+	if len(list) != 2 || string(list[0].Data) != data || string(list[1].Data) != data ||
+		string(list[1].Name) != "f.dat" || list[0].State != file.Closed || list[1].State != file.Closed {
 		t.Fatalf("%d files\n%s", len(list), d.JSON())
 	}
-	if o := d.Live.List[0].(*Transaction); string(o.Name) != "f.dat" || len(o.Operations) != 4 || o.Operations[2] != opOpen {
+	if o := d.Live.List[0].(*Transaction); string(o.Name) != "f.dat" || len(o.Operations) != 4 ||
+		o.Operations[2] != opOpen {
 		t.Errorf("%+v", o)
 	}
 }
@@ -160,7 +170,7 @@ func TestGapAndFragments(t *testing.T) {
 	feed(d, callOf(3, 3, v3Lookup, handle("d")+opaque("x")))
 	split := callOf(4, 3, v3Remove, handle("d")+opaque("split"))
 	d.Feed(flow.ToServer, []byte(u32(40)+split[:40]))
-	d.Feed(flow.ToServer, []byte(u32(lastMark|uint32(len(split)-40))+split[40:]))
+	d.Feed(flow.ToServer, []byte(u32(lastFragmentBit|uint32(len(split)-40))+split[40:]))
 	if n := len(d.Live.List); n != 4 || string(d.Live.List[3].(*Transaction).Name) != "split" {
 		t.Errorf("%d transactions\n%s", n, d.JSON())
 	}
@@ -176,7 +186,8 @@ func TestBounds(t *testing.T) {
 		feed(d, write3(i+1000, u32(i), 5, "early"))
 	}
 	p := d.Parser.(*Parser)
-	if len(p.pending) > pendingMax || len(p.handles) > handlesMax || len(p.files) > filesMax || !strings.Contains(d.JSON(), "too_many_transactions") {
+	if len(p.pending) > pendingMax || len(p.handles) > handlesMax || len(p.files) > filesMax ||
+		!strings.Contains(d.JSON(), "too_many_transactions") {
 		t.Errorf("%d calls, %d handles, %d files", len(p.pending), len(p.handles), len(p.files))
 	}
 	d.End()
@@ -198,22 +209,30 @@ func TestRecognise(t *testing.T) {
 	f(tcp(m)[:20], flow.ToServer, false, 2049, proto.Maybe)
 	f([]byte(m), flow.ToServer, true, 2049, proto.Yes)
 	f([]byte(callOf(1, 9, 0, "")), flow.ToServer, true, 2049, proto.No)
-	f([]byte(strings.Replace(m, u32(program), u32(100000), 1)), flow.ToServer, true, 2049, proto.No) // the port mapper
+	// the port mapper
+	f([]byte(strings.Replace(m, u32(nfsProgram), u32(100000), 1)), flow.ToServer, true, 2049, proto.No)
 	f(tcp(replyOf(1, u32(0))), flow.ToClient, false, 2049, proto.Yes)
 	f([]byte("\x16\x03\x01\x00\x30"), flow.ToServer, false, 2049, proto.No)
 }
 
 func FuzzParser(f *testing.F) {
-	f.Add(append(prototest.Pack(0, string(tcp(callOf(1, 3, v3Read, handle("file")+u32(0, 0, 9000))))), prototest.Pack(1, string(tcp(replyOf(1, read3("abc", 1)))))...), false)
+	f.Add(append(prototest.Pack(0, string(tcp(callOf(1, 3, v3Read, handle("file")+u32(0, 0, 9000))))),
+		prototest.Pack(1, string(tcp(replyOf(1, read3("abc", 1)))))...),
+		false)
 	f.Add(prototest.Pack(0, string(tcp(write3(2, "file", 8, "data")))), false)
-	f.Add(prototest.Pack(0, string(tcp(callOf(2, 4, 1, opaque("")+u32(1, 2, opPutFH)+handle("file")+u32(opWrite)+"ssssssssssssssss"+u32(0, 0, 2)+opaque("abcd"))))), false)
+	f.Add(prototest.Pack(
+		0, string(tcp(callOf(2, 4, 1,
+			opaque("")+u32(1, 2, opPutFH)+handle("file")+u32(opWrite)+"ssssssssssssssss"+u32(0, 0, 2)+
+				opaque("abcd"))))),
+		false)
 	f.Add(prototest.Pack(0, callOf(1, 2, v2Lookup, strings.Repeat("h", 32)+opaque("old"))), true)
 	f.Fuzz(func(t *testing.T, b []byte, udp bool) {
 		d := prototest.New(New(udp))
 		d.Script(b)
 		p := d.Parser.(*Parser)
 		if len(p.pending) > pendingMax || len(p.handles) > handlesMax || len(p.files) > 0 || p.pool.Used != 0 {
-			t.Errorf("%d calls, %d handles, %d files, %d bytes held at the end", len(p.pending), len(p.handles), len(p.files), p.pool.Used)
+			t.Errorf("%d calls, %d handles, %d files, %d bytes held at the end", len(p.pending), len(p.handles),
+				len(p.files), p.pool.Used)
 		}
 		d.JSON()
 		Recognise(&proto.Probe{Data: b, Datagram: udp, ServerPort: 2049})

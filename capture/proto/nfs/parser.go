@@ -10,38 +10,38 @@ import (
 
 // RPC message types, reply states and credentials (RFC 5531 9).
 const (
-	rpcCall     = 0
-	rpcReply    = 1
-	rpcVersion  = 2
-	authSys     = 1
-	lastMark    = 1 << 31
-	callBytes   = 40 // of a call with empty credentials
-	credsMax    = 400
-	machineMax  = 255
-	replyDenied = 1
+	rpcCall         = 0
+	rpcReply        = 1
+	rpcVersion      = 2
+	authSys         = 1
+	lastFragmentBit = 1 << 31
+	callBytes       = 40 // size of a call with empty credentials
+	credsMax        = 400
+	machineMax      = 255
+	replyDenied     = 1
 )
 
-// half is one direction of the framing.
-type half struct {
-	left    int // bytes of the record's fragment still to come
-	skip    int // of them, those that are passed over
-	data    int // of them, those that belong to content
-	content *content
-	kept    []byte // earlier fragments of the record
-	more    bool   // the fragment is not the record's last
-	lost    bool
+// directionState is the record framing state of one direction.
+type directionState struct {
+	remaining     int // bytes of the current fragment still to come
+	skip          int // how many of the remaining bytes to skip
+	data          int // how many of the remaining bytes are file data for transfer
+	transfer      *transfer
+	fragments     []byte // earlier fragments of the record
+	moreFragments bool   // the fragment is not the record's last
+	outOfSync     bool
 }
 
-// call waits for its reply.
+// call is an RPC call that awaits its reply.
 type call struct {
 	xid, version, procedure uint32
 	tx                      *Transaction
-	names                   [][]byte // given by what is looked up, created or opened, in order
-	reads                   []place
+	names                   [][]byte // names from lookups, creates and opens, in order
+	reads                   []readPosition
 }
 
-// place is where a read begins.
-type place struct {
+// readPosition is the file and offset at which a read begins.
+type readPosition struct {
 	handle []byte
 	offset uint64
 }
@@ -49,10 +49,10 @@ type place struct {
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
 	datagram bool
-	half     [2]half
+	dirs     [2]directionState
 	pending  []*call
-	handles  []named
-	files    []*content
+	handles  []namedHandle
+	files    []*transfer
 	pool     pieces.Pool
 	creds    credentials
 }
@@ -65,13 +65,14 @@ type credentials struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser for one flow.
 func New(datagram bool) proto.Parser { return &Parser{datagram: datagram} }
 
-// Recognise is the proto.Recogniser of NFS: an RPC call to its program, or on its port a reply.
+// Recognise implements proto.Recogniser. It matches an RPC call to the NFS program, or an RPC reply on port 2049.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if !p.Datagram {
+		// Over TCP, a message starts with a record mark: the last-fragment bit, which must be set here, and the length.
 		if len(b) >= 1 && b[0]&0x80 == 0 {
 			return proto.No
 		}
@@ -81,7 +82,7 @@ func Recognise(p *proto.Probe) proto.Match {
 			}
 			return proto.No
 		}
-		if n := binary.BigEndian.Uint32(b) &^ lastMark; n < 24 || n > recordMax {
+		if n := binary.BigEndian.Uint32(b) &^ lastFragmentBit; n < 24 || n > recordMax {
 			return proto.No
 		}
 		b = b[markBytes:]
@@ -105,23 +106,25 @@ func Recognise(p *proto.Probe) proto.Match {
 	return proto.No
 }
 
-// isCall tells whether b begins with a call of NFS.
+// isCall reports whether b begins with an NFS call. A call starts with six 32-bit words (24 bytes): transaction ID,
+// message type, RPC version, program, program version and procedure.
 func isCall(b []byte) bool {
 	if len(b) < 24 {
 		return false
 	}
 	version := binary.BigEndian.Uint32(b[16:])
-	return binary.BigEndian.Uint32(b[4:]) == rpcCall && binary.BigEndian.Uint32(b[8:]) == rpcVersion && binary.BigEndian.Uint32(b[12:]) == program &&
+	return binary.BigEndian.Uint32(b[4:]) == rpcCall && binary.BigEndian.Uint32(b[8:]) == rpcVersion &&
+		binary.BigEndian.Uint32(b[12:]) == nfsProgram &&
 		version >= 2 && version <= 4
 }
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.half[dir]
+	state := &p.dirs[dir]
 	if p.datagram {
 		markRPC(c, dir == flow.ToClient, b, 0, len(b))
-		p.message(c, dir, b)
-		p.cut(h)
+		p.handleMessage(c, dir, b)
+		p.truncateData(state)
 		return len(b), proto.Continue
 	}
 	done := 0
@@ -135,138 +138,149 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return done, proto.Continue
 }
 
-// step takes the next bytes of a direction; 0 means that more are needed.
+// step consumes the next bytes of a direction and returns their number, or 0 if it needs more.
 func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) int {
-	h := &p.half[dir]
+	state := &p.dirs[dir]
 	switch {
-	case h.data > 0:
-		n := min(h.data, len(b))
-		h.content.write(b[:n])
-		h.data, h.left = h.data-n, h.left-n
-		if h.data == 0 {
-			p.finish(h)
+	case state.data > 0:
+		n := min(state.data, len(b))
+		state.transfer.write(b[:n])
+		state.data = state.data - n
+		state.remaining = state.remaining - n
+		if state.data == 0 {
+			p.finishPiece(state)
 		}
 		return n
-	case h.skip > 0:
-		n := min(h.skip, len(b))
-		h.skip, h.left = h.skip-n, h.left-n
+	case state.skip > 0:
+		n := min(state.skip, len(b))
+		state.skip = state.skip - n
+		state.remaining = state.remaining - n
 		return n
-	case h.lost:
-		return p.resync(h, dir, b)
-	case h.left > 0:
-		whole := min(h.left, wholeMax)
-		if len(b) < whole {
+	case state.outOfSync:
+		return p.resync(state, dir, b)
+	case state.remaining > 0:
+		buffered := min(state.remaining, bufferedMax)
+		if len(b) < buffered {
 			return 0
 		}
-		p.record(c, dir, b[:whole])
-		h.left -= whole
-		if h.data > h.left { // more data than the record has
+		p.handleFragment(c, dir, b[:buffered])
+		state.remaining -= buffered
+		if state.data > state.remaining { // more data than the record has
 			c.Malformed++
-			h.data = h.left
+			state.data = state.remaining
 		}
-		if h.data == 0 {
-			p.finish(h)
+		if state.data == 0 {
+			p.finishPiece(state)
 		}
-		return whole
+		return buffered
 	}
 	if len(b) < markBytes {
 		return 0
 	}
 	mark := binary.BigEndian.Uint32(b)
-	n := mark &^ lastMark
-	if n > recordMax || n == 0 && mark&lastMark == 0 {
+	n := mark &^ lastFragmentBit
+	if n > recordMax || n == 0 && mark&lastFragmentBit == 0 {
 		c.Malformed++
-		p.malformed(c, dir)
-		h.lost = true
+		p.reportMalformed(c, dir)
+		state.outOfSync = true
 		return markBytes
 	}
 	markRPC(c, dir == flow.ToClient, b, markBytes, int(n))
-	h.left, h.more = int(n), mark&lastMark == 0
+	state.remaining = int(n)
+	state.moreFragments = mark&lastFragmentBit == 0
 	return markBytes
 }
 
-// record takes one fragment of a record, or its beginning.
-func (p *Parser) record(c *proto.Context, dir flow.Direction, b []byte) {
-	h := &p.half[dir]
-	if !h.more && len(h.kept) == 0 {
-		p.message(c, dir, b)
+// handleFragment handles one fragment of a record, or the beginning of one.
+func (p *Parser) handleFragment(c *proto.Context, dir flow.Direction, b []byte) {
+	state := &p.dirs[dir]
+	if !state.moreFragments && len(state.fragments) == 0 {
+		p.handleMessage(c, dir, b)
 		return
 	}
-	if room := wholeMax - len(h.kept); len(b) > room {
-		b = b[:room]
+	if free := bufferedMax - len(state.fragments); len(b) > free {
+		b = b[:free]
 	}
-	h.kept = append(h.kept, b...)
-	if !h.more {
-		p.message(c, dir, h.kept)
-		p.cut(h)
-		h.kept = nil
+	state.fragments = append(state.fragments, b...)
+	if !state.moreFragments {
+		p.handleMessage(c, dir, state.fragments)
+		p.truncateData(state)
+		state.fragments = nil
 	}
 }
 
-// finish ends the piece of a file being received; what is left of the record is passed over.
-func (p *Parser) finish(h *half) {
-	if h.content != nil {
-		h.content.finish()
+// finishPiece ends the file piece that is being received, and skips the rest of the record.
+func (p *Parser) finishPiece(state *directionState) {
+	if state.transfer != nil {
+		state.transfer.finish()
 	}
-	h.content, h.skip = nil, h.left
+	state.transfer = nil
+	state.skip = state.remaining
 }
 
-// cut ends the data of a message of which nothing more will come.
-func (p *Parser) cut(h *half) {
-	if h.data > 0 {
-		h.content.lost(h.data)
-		h.content.finish()
-		h.data, h.content = 0, nil
+// truncateData marks the outstanding file data of a message as lost, because no more of it will arrive.
+func (p *Parser) truncateData(state *directionState) {
+	if state.data > 0 {
+		state.transfer.lost(state.data)
+		state.transfer.finish()
+		state.data = 0
+		state.transfer = nil
 	}
 }
 
 // resync looks for the beginning of a record and returns how many bytes come before it.
-func (p *Parser) resync(h *half, dir flow.Direction, b []byte) int {
+func (p *Parser) resync(state *directionState, dir flow.Direction, b []byte) int {
 	for at := 0; at+markBytes+24 <= len(b); at++ {
 		m := b[at+markBytes:]
-		if b[at]&0x80 == 0 || binary.BigEndian.Uint32(b[at:])&^lastMark > recordMax {
+		if b[at]&0x80 == 0 || binary.BigEndian.Uint32(b[at:])&^lastFragmentBit > recordMax {
 			continue
 		}
-		if isCall(m) || dir == flow.ToClient && binary.BigEndian.Uint32(m[4:]) == rpcReply && p.find(binary.BigEndian.Uint32(m)) != nil {
-			h.lost = false
+		// Resume at an NFS call, or at a reply to a pending call.
+		if isCall(m) ||
+			dir == flow.ToClient && binary.BigEndian.Uint32(m[4:]) == rpcReply &&
+				p.findCall(binary.BigEndian.Uint32(m)) != nil {
+			state.outOfSync = false
 			if at == 0 {
-				return p.markAt(h, b)
+				return p.startRecord(state, b)
 			}
 			return at
 		}
 	}
+	// Keep the last bytes, which are too few to test but may begin a record.
 	return max(0, len(b)-(markBytes+23))
 }
 
-// markAt begins the record at the start of b.
-func (p *Parser) markAt(h *half, b []byte) int {
+// startRecord begins the record whose mark is at the start of b.
+func (p *Parser) startRecord(state *directionState, b []byte) int {
 	mark := binary.BigEndian.Uint32(b)
-	h.left, h.more = int(mark&^lastMark), false
+	state.remaining = int(mark &^ lastFragmentBit)
+	state.moreFragments = false
 	return markBytes
 }
 
-// message reads one message, or the beginning of one.
-func (p *Parser) message(c *proto.Context, dir flow.Direction, b []byte) {
+// handleMessage parses one RPC message, or the beginning of one.
+func (p *Parser) handleMessage(c *proto.Context, dir flow.Direction, b []byte) {
 	r := &reader{b: b}
 	xid, kind := r.u32(), r.u32()
 	switch {
-	case r.bad, kind > rpcReply:
+	case r.failed, kind > rpcReply:
 		c.Malformed++
-		p.malformed(c, dir)
+		p.reportMalformed(c, dir)
 	case kind == rpcCall && dir == flow.ToServer:
-		p.call(c, r, xid)
+		p.parseCall(c, r, xid)
 	case kind == rpcReply && dir == flow.ToClient:
-		p.reply(c, r, xid)
+		p.parseReply(c, r, xid)
 	}
 	if !p.datagram {
 		c.Flush[dir] = true
 	}
 }
 
-// malformed makes a transaction that only says that something could not be read.
-func (p *Parser) malformed(c *proto.Context, dir flow.Direction) {
+// reportMalformed creates a transaction that has only the anomaly malformed_data.
+func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) {
 	t := &Transaction{}
-	t.OneSide, t.Only = true, dir
+	t.OneSide = true
+	t.Only = dir
 	t.Anomaly("malformed_data")
 	c.Begin(t)
 	t.progress[dir.Other()] = Done
@@ -275,45 +289,48 @@ func (p *Parser) malformed(c *proto.Context, dir flow.Direction) {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
-	h := &p.half[dir]
-	if h.left == 0 && !h.lost && len(rest) >= markBytes {
+	state := &p.dirs[dir]
+	// If the unconsumed input begins with a record mark, the gap may lie within that record.
+	if state.remaining == 0 && !state.outOfSync && len(rest) >= markBytes {
 		mark := binary.BigEndian.Uint32(rest)
-		h.left, h.more, rest = int(mark&^lastMark), false, rest[markBytes:]
+		state.remaining = int(mark &^ lastFragmentBit)
+		state.moreFragments = false
+		rest = rest[markBytes:]
 	}
-	miss := n + int64(len(rest))
-	h.kept = nil
-	if miss > int64(h.left) || h.left > recordMax {
-		p.cut(h)
-		*h = half{lost: true}
+	missing := n + int64(len(rest))
+	state.fragments = nil
+	if missing > int64(state.remaining) || state.remaining > recordMax {
+		p.truncateData(state)
+		*state = directionState{outOfSync: true}
 		return proto.Continue
 	}
-	if h.data > 0 {
-		k := min(h.data, int(miss))
-		h.content.lost(k)
-		h.data -= k
+	if state.data > 0 {
+		lostData := min(state.data, int(missing))
+		state.transfer.lost(lostData)
+		state.data -= lostData
 	}
-	h.left -= int(miss)
-	if h.data == 0 {
-		p.finish(h)
+	state.remaining -= int(missing)
+	if state.data == 0 {
+		p.finishPiece(state)
 	}
 	return proto.Continue
 }
 
 // End implements proto.Parser.
 func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) {
-	p.cut(&p.half[dir])
-	for _, k := range p.pending {
-		if k.tx != nil {
-			k.tx.end(dir)
+	p.truncateData(&p.dirs[dir])
+	for _, rpc := range p.pending {
+		if rpc.tx != nil {
+			rpc.tx.end(dir)
 		}
 	}
-	kept := p.files[:0]
-	for _, w := range p.files {
-		if w.dir == dir {
-			w.close(false)
+	open := p.files[:0]
+	for _, xfer := range p.files {
+		if xfer.dir == dir {
+			xfer.close(false)
 			continue
 		}
-		kept = append(kept, w)
+		open = append(open, xfer)
 	}
-	p.files = kept
+	p.files = open
 }

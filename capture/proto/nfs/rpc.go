@@ -8,14 +8,22 @@ import (
 )
 
 // begin starts a transaction for a call.
-func (p *Parser) begin(c *proto.Context, k *call) *Transaction {
-	t := &Transaction{XID: k.xid, Version: k.version, Procedure: k.procedure, HasUser: p.creds.known, UID: p.creds.uid, GID: p.creds.gid, Machine: p.creds.machine}
+func (p *Parser) begin(c *proto.Context, rpc *call) *Transaction {
+	t := &Transaction{
+		XID:       rpc.xid,
+		Version:   rpc.version,
+		Procedure: rpc.procedure,
+		HasUser:   p.creds.known,
+		UID:       p.creds.uid,
+		GID:       p.creds.gid,
+		Machine:   p.creds.machine,
+	}
 	c.Begin(t)
 	return t
 }
 
-// find returns the call of a transaction ID.
-func (p *Parser) find(xid uint32) *call {
+// findCall returns the pending call with the given transaction ID, or nil.
+func (p *Parser) findCall(xid uint32) *call {
 	for i := len(p.pending) - 1; i >= 0; i-- {
 		if p.pending[i].xid == xid {
 			return p.pending[i]
@@ -24,8 +32,8 @@ func (p *Parser) find(xid uint32) *call {
 	return nil
 }
 
-// wait remembers a call; the oldest is given up beyond the limit.
-func (p *Parser) wait(k *call) {
+// addPending stores a call until its reply arrives. At the limit, it abandons the oldest call.
+func (p *Parser) addPending(rpc *call) {
 	if len(p.pending) >= pendingMax {
 		if t := p.pending[0].tx; t != nil {
 			t.Anomaly("too_many_transactions")
@@ -34,53 +42,55 @@ func (p *Parser) wait(k *call) {
 		}
 		p.pending = append(p.pending[:0], p.pending[1:]...)
 	}
-	p.pending = append(p.pending, k)
+	p.pending = append(p.pending, rpc)
 }
 
-// call reads a call behind its type.
-func (p *Parser) call(c *proto.Context, r *reader, xid uint32) {
-	if v, prog := r.u32(), r.u32(); r.bad || v != rpcVersion || prog != program {
+// parseCall parses a call, starting after its message type.
+func (p *Parser) parseCall(c *proto.Context, r *reader, xid uint32) {
+	if v, prog := r.u32(), r.u32(); r.failed || v != rpcVersion || prog != nfsProgram {
 		return
 	}
-	k := &call{xid: xid, version: r.u32(), procedure: r.u32()}
-	creds := r.at
-	p.credentials(r)
-	c.Frames.Mark("rpc.creds", r.b, creds, r.at-creds)
+	rpc := &call{xid: xid, version: r.u32(), procedure: r.u32()}
+	credsStart := r.pos
+	p.parseCredentials(r)
+	c.Frames.Mark("rpc.creds", r.b, credsStart, r.pos-credsStart)
 	r.skip(4) // flavour of the verifier
 	r.opaque(credsMax)
-	if r.bad || k.version < 2 || k.version > 4 || p.find(xid) != nil {
-		if r.bad {
+	// Ignore an unknown version and a retransmitted call, and report a malformed one.
+	if r.failed || rpc.version < 2 || rpc.version > 4 || p.findCall(xid) != nil {
+		if r.failed {
 			c.Malformed++
-			p.malformed(c, flow.ToServer)
+			p.reportMalformed(c, flow.ToServer)
 		}
 		return
 	}
-	markNFS(c, false, k.version, r, p.half[flow.ToServer].left)
-	p.wait(k)
+	markNFS(c, false, rpc.version, r, p.dirs[flow.ToServer].remaining)
+	p.addPending(rpc)
 	switch {
-	case k.version == 4 && k.procedure == 1:
-		p.compound(c, k, r)
-	case k.version == 4:
-		k.tx = p.begin(c, k)
-		k.tx.Operations = []uint32{0}
-	case k.version == 3:
-		p.call3(c, k, r)
+	// Version 4 has two procedures: NULL (0) and COMPOUND (1).
+	case rpc.version == 4 && rpc.procedure == 1:
+		p.parseCompoundCall(c, rpc, r)
+	case rpc.version == 4:
+		rpc.tx = p.begin(c, rpc)
+		rpc.tx.Operations = []uint32{0}
+	case rpc.version == 3:
+		p.parseCallV3(c, rpc, r)
 	default:
-		p.call2(c, k, r)
+		p.parseCallV2(c, rpc, r)
 	}
-	if k.tx != nil {
-		if r.bad {
-			k.tx.Anomaly("malformed_data")
+	if rpc.tx != nil {
+		if r.failed {
+			rpc.tx.Anomaly("malformed_data")
 		}
-		k.tx.advance(flow.ToServer, Done)
+		rpc.tx.advance(flow.ToServer, Done)
 	}
 }
 
-// credentials reads who calls (RFC 5531 14).
-func (p *Parser) credentials(r *reader) {
+// parseCredentials parses the caller's credentials (RFC 5531 14).
+func (p *Parser) parseCredentials(r *reader) {
 	flavour := r.u32()
 	b := r.opaque(credsMax)
-	if flavour != authSys || r.bad {
+	if flavour != authSys || r.failed {
 		p.creds.known = false
 		return
 	}
@@ -88,121 +98,126 @@ func (p *Parser) credentials(r *reader) {
 	in.skip(4)
 	machine := in.opaque(machineMax)
 	uid, gid := in.u32(), in.u32()
-	if in.bad {
+	if in.failed {
 		return
 	}
 	if !bytes.Equal(machine, p.creds.machine) {
 		p.creds.machine = bytes.Clone(machine)
 	}
-	p.creds.known, p.creds.uid, p.creds.gid = true, uid, gid
+	p.creds.known = true
+	p.creds.uid = uid
+	p.creds.gid = gid
 }
 
-// generic begins the transaction of a call that is about names or nothing in particular.
-func (p *Parser) generic(c *proto.Context, k *call, handle []byte) *Transaction {
-	k.tx = p.begin(c, k)
-	k.tx.Operations = []uint32{k.procedure}
-	k.tx.Handle = bytes.Clone(handle)
-	return k.tx
+// beginWithHandle begins the transaction of a call that carries no file data.
+func (p *Parser) beginWithHandle(c *proto.Context, rpc *call, handle []byte) *Transaction {
+	rpc.tx = p.begin(c, rpc)
+	rpc.tx.Operations = []uint32{rpc.procedure}
+	rpc.tx.Handle = bytes.Clone(handle)
+	return rpc.tx
 }
 
-// text reads a name.
-func (r *reader) text() []byte { return bytes.Clone(r.opaque(nameMax)) }
+// readName reads and copies a file name.
+func (r *reader) readName() []byte { return bytes.Clone(r.opaque(nameMax)) }
 
-// call3 reads the arguments of version 3.
-func (p *Parser) call3(c *proto.Context, k *call, r *reader) {
-	if k.procedure == 0 {
-		p.generic(c, k, nil)
+// parseCallV3 parses the arguments of a version 3 call.
+func (p *Parser) parseCallV3(c *proto.Context, rpc *call, r *reader) {
+	if rpc.procedure == 0 {
+		p.beginWithHandle(c, rpc, nil)
 		return
 	}
 	handle := r.opaque(handleMax)
-	switch k.procedure {
+	switch rpc.procedure {
 	case v3Read:
-		k.reads = []place{{bytes.Clone(handle), r.u64()}}
+		rpc.reads = []readPosition{{bytes.Clone(handle), r.u64()}}
 		return
 	case v3Write:
 		offset := r.u64()
 		r.skip(8)
-		if at, n := r.data(); !r.bad {
-			p.carry(flow.ToServer, p.content(c, k, flow.ToServer, handle, v3Write), r, offset, at, n)
+		if at, n := r.locateData(); !r.failed {
+			p.writeFileData(flow.ToServer, p.transferFor(c, rpc, flow.ToServer, handle, v3Write), r, offset, at, n)
 			return
 		}
 	}
-	t := p.generic(c, k, handle)
-	switch k.procedure {
+	t := p.beginWithHandle(c, rpc, handle)
+	switch rpc.procedure {
 	case v3Lookup, v3Create, v3Mkdir, v3Symlink, v3Mknod, v3Remove, v3Rmdir:
-		t.Name = r.text()
-		if k.procedure <= v3Mknod {
-			k.names = [][]byte{t.Name}
+		t.Name = r.readName()
+		// The replies to lookups and creates return a handle for this name.
+		if rpc.procedure <= v3Mknod {
+			rpc.names = [][]byte{t.Name}
 		}
 	case v3Rename:
-		t.Name = r.text()
+		t.Name = r.readName()
 		r.opaque(handleMax)
-		t.NewName = r.text()
+		t.NewName = r.readName()
 	case v3Link:
-		t.Name = p.name(handle)
+		t.Name = p.nameOf(handle)
 		r.opaque(handleMax)
-		t.NewName = r.text()
+		t.NewName = r.readName()
 	case v3Commit:
-		t.Name = p.name(handle)
-		p.closed(handle, flow.ToServer)
+		t.Name = p.nameOf(handle)
+		p.closeTransfer(handle, flow.ToServer)
 	default:
-		t.Name = p.name(handle)
+		t.Name = p.nameOf(handle)
 	}
 }
 
-// call2 reads the arguments of version 2, whose handles have 32 octets.
-func (p *Parser) call2(c *proto.Context, k *call, r *reader) {
-	const size = 32
-	if k.procedure == 0 || k.procedure == 3 || k.procedure == 7 {
-		p.generic(c, k, nil)
+// parseCallV2 parses the arguments of a version 2 call, whose handles have 32 octets.
+func (p *Parser) parseCallV2(c *proto.Context, rpc *call, r *reader) {
+	const handleBytes = 32
+	// NULL, ROOT and WRITECACHE take no handle.
+	if rpc.procedure == 0 || rpc.procedure == 3 || rpc.procedure == 7 {
+		p.beginWithHandle(c, rpc, nil)
 		return
 	}
-	handle := r.take(size)
-	switch k.procedure {
+	handle := r.readBytes(handleBytes)
+	switch rpc.procedure {
 	case v2Read:
-		k.reads = []place{{bytes.Clone(handle), uint64(r.u32())}}
+		rpc.reads = []readPosition{{bytes.Clone(handle), uint64(r.u32())}}
 		return
 	case v2Write:
 		r.skip(4)
 		offset := uint64(r.u32())
 		r.skip(4)
-		if at, n := r.data(); !r.bad {
-			p.carry(flow.ToServer, p.content(c, k, flow.ToServer, handle, v2Write), r, offset, at, n)
+		if at, n := r.locateData(); !r.failed {
+			p.writeFileData(flow.ToServer, p.transferFor(c, rpc, flow.ToServer, handle, v2Write), r, offset, at, n)
 			return
 		}
 	}
-	t := p.generic(c, k, handle)
-	switch k.procedure {
+	t := p.beginWithHandle(c, rpc, handle)
+	switch rpc.procedure {
 	case v2Lookup, v2Create, v2Mkdir, v2Symlink, v2Remove, v2Rmdir:
-		t.Name = r.text()
-		if k.procedure == v2Lookup || k.procedure == v2Create || k.procedure == v2Mkdir {
-			k.names = [][]byte{t.Name}
+		t.Name = r.readName()
+		if rpc.procedure == v2Lookup || rpc.procedure == v2Create || rpc.procedure == v2Mkdir {
+			rpc.names = [][]byte{t.Name}
 		}
 	case v2Rename:
-		t.Name = r.text()
-		r.skip(size)
-		t.NewName = r.text()
+		t.Name = r.readName()
+		r.skip(handleBytes)
+		t.NewName = r.readName()
 	case v2Link:
-		t.Name = p.name(handle)
-		r.skip(size)
-		t.NewName = r.text()
+		t.Name = p.nameOf(handle)
+		r.skip(handleBytes)
+		t.NewName = r.readName()
 	default:
-		t.Name = p.name(handle)
+		t.Name = p.nameOf(handle)
 	}
 }
 
-// reply reads a reply behind its type.
-func (p *Parser) reply(c *proto.Context, r *reader, xid uint32) {
-	k := p.find(xid)
-	if k == nil {
-		return // another program's, or its call was not seen
+// parseReply parses a reply, starting after its message type.
+func (p *Parser) parseReply(c *proto.Context, r *reader, xid uint32) {
+	rpc := p.findCall(xid)
+	if rpc == nil {
+		return // a reply of another RPC program, or to a call that was not seen
 	}
 	for i, o := range p.pending {
-		if o == k {
+		if o == rpc {
 			p.pending = append(p.pending[:i], p.pending[i+1:]...)
 			break
 		}
 	}
+	// An accepted reply has a verifier before its RPC status. The NFS status follows later.
 	denied := r.u32() != 0
 	status := uint32(0)
 	if !denied {
@@ -211,90 +226,97 @@ func (p *Parser) reply(c *proto.Context, r *reader, xid uint32) {
 	}
 	status = r.u32()
 	if denied || status != 0 {
-		if k.tx != nil {
-			k.tx.Answered, k.tx.Rejected, k.tx.Status = true, true, status
-			k.tx.advance(flow.ToClient, Done)
+		if rpc.tx != nil {
+			rpc.tx.Answered = true
+			rpc.tx.Rejected = true
+			rpc.tx.Status = status
+			rpc.tx.advance(flow.ToClient, Done)
 		}
 		return
 	}
-	if k.procedure != 0 {
-		markNFS(c, true, k.version, r, p.half[flow.ToClient].left)
+	if rpc.procedure != 0 {
+		markNFS(c, true, rpc.version, r, p.dirs[flow.ToClient].remaining)
 		status = r.u32()
-		switch k.version {
+		switch rpc.version {
 		case 4:
-			p.compounded(c, k, r)
+			p.parseCompoundReply(c, rpc, r)
 		case 3:
-			p.reply3(c, k, r, status)
+			p.parseReplyV3(c, rpc, r, status)
 		default:
-			p.reply2(c, k, r, status)
+			p.parseReplyV2(c, rpc, r, status)
 		}
 	}
-	if k.tx != nil {
-		k.tx.Answered, k.tx.Status = true, status
-		k.tx.advance(flow.ToClient, Done)
+	if rpc.tx != nil {
+		rpc.tx.Answered = true
+		rpc.tx.Status = status
+		rpc.tx.advance(flow.ToClient, Done)
 	}
 }
 
-// reply3 reads the results of version 3 that tell handles or carry data.
-func (p *Parser) reply3(c *proto.Context, k *call, r *reader, status uint32) {
-	switch k.procedure {
+// parseReplyV3 parses the version 3 results that return handles or file data.
+func (p *Parser) parseReplyV3(c *proto.Context, rpc *call, r *reader, status uint32) {
+	switch rpc.procedure {
 	case v3Lookup:
 		if status == 0 {
-			p.setName(r.opaque(handleMax), k.names[0])
+			p.setName(r.opaque(handleMax), rpc.names[0])
 		}
 	case v3Create, v3Mkdir, v3Symlink, v3Mknod:
 		if status == 0 && r.u32() == 1 {
-			p.setName(r.opaque(handleMax), k.names[0])
+			p.setName(r.opaque(handleMax), rpc.names[0])
 		}
 	case v3Read:
 		const attributes = 84
 		if r.u32() == 1 {
 			r.skip(attributes)
 		}
-		if status != 0 || len(k.reads) == 0 {
+		if status != 0 || len(rpc.reads) == 0 {
 			return
 		}
 		r.skip(4)
-		end := r.u32() != 0
-		p.answer(c, k, r, k.reads[0], v3Read, end)
+		eof := r.u32() != 0
+		p.handleReadData(c, rpc, r, rpc.reads[0], v3Read, eof)
 	}
 }
 
-// answer takes the data of a read.
-func (p *Parser) answer(c *proto.Context, k *call, r *reader, from place, operation uint32, end bool) bool {
-	at, n := r.data()
-	if r.bad {
+// handleReadData writes the data of a read reply to its file. It returns false if parsing cannot continue after the
+// data.
+func (p *Parser) handleReadData(
+	c *proto.Context, rpc *call, r *reader, from readPosition, operation uint32, eof bool,
+) bool {
+	at, n := r.locateData()
+	if r.failed {
 		return false
 	}
 	if n == 0 {
-		if end {
-			p.closed(from.handle, flow.ToClient)
+		if eof {
+			p.closeTransfer(from.handle, flow.ToClient)
 		}
 		return true
 	}
-	w := p.content(c, k, flow.ToClient, from.handle, operation)
-	whole := p.carry(flow.ToClient, w, r, from.offset, at, n)
-	if end && whole && w.p.Next >= from.offset+uint64(n) {
-		p.closed(from.handle, flow.ToClient)
+	xfer := p.transferFor(c, rpc, flow.ToClient, from.handle, operation)
+	complete := p.writeFileData(flow.ToClient, xfer, r, from.offset, at, n)
+	// Close the file at its end, once every byte up to there has arrived.
+	if eof && complete && xfer.assembler.Next >= from.offset+uint64(n) {
+		p.closeTransfer(from.handle, flow.ToClient)
 	}
-	return whole
+	return complete
 }
 
-// reply2 reads the results of version 2.
-func (p *Parser) reply2(c *proto.Context, k *call, r *reader, status uint32) {
+// parseReplyV2 parses the results of a version 2 call.
+func (p *Parser) parseReplyV2(c *proto.Context, rpc *call, r *reader, status uint32) {
 	if status != 0 {
 		return
 	}
-	switch k.procedure {
+	switch rpc.procedure {
 	case v2Lookup, v2Create, v2Mkdir:
-		if h := r.take(32); h != nil {
-			p.setName(h, k.names[0])
+		if h := r.readBytes(32); h != nil {
+			p.setName(h, rpc.names[0])
 		}
 	case v2Read:
 		const attributes = 68
 		r.skip(attributes)
-		if len(k.reads) > 0 {
-			p.answer(c, k, r, k.reads[0], v2Read, false)
+		if len(rpc.reads) > 0 {
+			p.handleReadData(c, rpc, r, rpc.reads[0], v2Read, false)
 		}
 	}
 }

@@ -9,16 +9,22 @@ import (
 )
 
 // modeNames is indexed by mode and never written.
-var modeNames = [8]string{"reserved", "symmetric_active", "symmetric_passive", "client", "server", "broadcast", "control", "private"}
+var modeNames = [8]string{
+	"reserved", "symmetric_active", "symmetric_passive", "client", "server", "broadcast", "control", "private",
+}
 
-// ModeName returns the rule language's name of a mode.
+// ModeName returns the name of a mode in the rule language.
 func ModeName(mode uint8) string { return modeNames[mode&7] }
 
 // opNames is indexed by a control message's operation (RFC 9327 2) and never written.
-var opNames = [...]string{"unspecified", "read_status", "read_variables", "write_variables", "read_clock_variables", "write_clock_variables", "set_trap", "trap_response", "configure", "export_configuration", "read_mru", "read_ordered_list", "request_nonce"}
+var opNames = [...]string{
+	"unspecified", "read_status", "read_variables", "write_variables", "read_clock_variables", "write_clock_variables",
+	"set_trap", "trap_response", "configure", "export_configuration", "read_mru", "read_ordered_list", "request_nonce",
+}
 
-// reference writes the reference identifier: text of a clock (stratum 0 and 1), else an address or hash.
-func (t *Transaction) reference() string {
+// formatReferenceID formats the reference identifier: a clock's name for stratum 0 and 1, and otherwise an address or
+// hash.
+func (t *Transaction) formatReferenceID() string {
 	if t.Stratum <= 1 {
 		s := strings.TrimRight(string(t.ReferenceID), "\x00 ")
 		for i := range len(s) {
@@ -56,7 +62,7 @@ func (t *Transaction) Event(e *event.Event) {
 		e.Uint(event.NTPStratum, uint64(t.Stratum))
 		e.Int(event.NTPPoll, int64(t.Poll))
 		e.Int(event.NTPPrecision, int64(t.Precision))
-		e.Str(event.NTPReferenceID, t.reference())
+		e.Str(event.NTPReferenceID, t.formatReferenceID())
 		e.At(event.NTPTransmitTime, t.TransmitTime())
 		if t.KeyID != 0 {
 			e.Uint(event.NTPKeyID, uint64(t.KeyID))

@@ -8,7 +8,7 @@ import (
 	"fengsui/capture/proto"
 )
 
-// Modes (RFC 5905 figure 10).
+// These are the association modes of RFC 5905, figure 10.
 const (
 	ModeReserved = iota
 	ModeSymmetricActive
@@ -21,11 +21,11 @@ const (
 )
 
 const (
-	headerBytes  = 48
-	controlBytes = 12
-	privateBytes = 8
-	dataMax      = 1 << 10
-	eraSeconds   = 2208988800 // from 1900 to 1970
+	headerBytes     = 48
+	controlBytes    = 12
+	privateBytes    = 8
+	dataMax         = 1 << 10
+	unixEpochOffset = 2208988800 // seconds from 1900 to 1970
 )
 
 // Progress of a message.
@@ -34,26 +34,26 @@ const (
 	Done
 )
 
-// Anomalies lists the app-layer events the parser raises. Never written.
+// Anomalies lists the app-layer events that the parser raises. It must not be modified.
 var Anomalies = []string{"malformed_data"}
 
 // Transaction is one message.
 type Transaction struct {
 	proto.State
-	Readable    bool // false: nothing below was read
+	Readable    bool // if false, the message is malformed and the fields below are unset
 	Version     uint8
 	Mode        uint8
 	Leap        uint8
-	Stratum     uint8  // of time messages, as the next
+	Stratum     uint8  // time messages only, like the fields through KeyID
 	Poll        int8   // log2 of seconds
 	Precision   int8   // log2 of seconds
 	ReferenceID []byte // 4 bytes
 	Transmit    uint64 // 32.32 fixed point seconds since 1900
 	KeyID       uint32 // 0: none
-	Response    bool   // of control and private messages
-	OpCode      uint8  // of control messages
-	Request     uint8  // of private messages
-	Data        []byte // of control messages
+	Response    bool   // control and private messages only
+	OpCode      uint8  // control messages only
+	Request     uint8  // private messages only
+	Data        []byte // control messages only
 }
 
 var _ proto.Transaction = (*Transaction)(nil)
@@ -67,11 +67,11 @@ func (t *Transaction) Progress(flow.Direction) int { return Done }
 // Complete implements proto.Transaction.
 func (t *Transaction) Complete(flow.Direction) bool { return true }
 
-// Timed tells whether the message carries time: stratum, reference and timestamps.
+// Timed reports whether the message is a time message, with stratum, reference and timestamps.
 func (t *Transaction) Timed() bool { return t.Readable && t.Mode < ModeControl }
 
-// TransmitTime is when the sender says it sent the message, zero when it does not say. Times wrap in 2036; a value below
-// the middle of the era is taken to lie behind the wrap.
+// TransmitTime returns the sender's transmit timestamp, or the zero time if it is unset. NTP time wraps in 2036, so a
+// value in the first half of the era is treated as after the wrap.
 func (t *Transaction) TransmitTime() time.Time {
 	if t.Transmit == 0 {
 		return time.Time{}
@@ -80,11 +80,11 @@ func (t *Transaction) TransmitTime() time.Time {
 	if seconds < 1<<31 {
 		seconds += 1 << 32
 	}
-	return time.Unix(seconds-eraSeconds, int64(t.Transmit&0xffffffff*1e9>>32)).UTC()
+	return time.Unix(seconds-unixEpochOffset, int64(t.Transmit&0xffffffff*1e9>>32)).UTC()
 }
 
-// plausible judges the first byte and the size that its mode asks for.
-func plausible(b []byte) bool {
+// isPlausible reports whether b has a valid version and mode, and the minimum size for that mode.
+func isPlausible(b []byte) bool {
 	if len(b) == 0 {
 		return false
 	}
@@ -102,29 +102,36 @@ func plausible(b []byte) bool {
 }
 
 func (t *Transaction) parse(b []byte) bool {
-	if !plausible(b) {
+	if !isPlausible(b) {
 		return false
 	}
 	t.Readable = true
-	t.Version, t.Mode = b[0]>>3&7, b[0]&7
+	t.Version = b[0] >> 3 & 7
+	t.Mode = b[0] & 7
 	switch t.Mode {
 	case ModeControl:
-		t.Response, t.OpCode = b[1]&0x80 != 0, b[1]&0x1f
+		t.Response = b[1]&0x80 != 0
+		t.OpCode = b[1] & 0x1f
 		n := int(binary.BigEndian.Uint16(b[10:]))
 		t.Data = append([]byte(nil), b[controlBytes:min(len(b), controlBytes+min(n, dataMax))]...)
 	case ModePrivate:
-		t.Response, t.Request = b[0]&0x80 != 0, b[3]
+		t.Response = b[0]&0x80 != 0
+		t.Request = b[3]
 	default:
-		t.Leap, t.Stratum, t.Poll, t.Precision = b[0]>>6, b[1], int8(b[2]), int8(b[3])
+		t.Leap = b[0] >> 6
+		t.Stratum = b[1]
+		t.Poll = int8(b[2])
+		t.Precision = int8(b[3])
 		t.ReferenceID = append([]byte(nil), b[12:16]...)
 		t.Transmit = binary.BigEndian.Uint64(b[40:])
-		t.authenticator(b[headerBytes:])
+		t.parseKeyID(b[headerBytes:])
 	}
 	return true
 }
 
-// authenticator finds the key identifier behind the extension fields (RFC 7822 7.5): what is 4, 20 or 24 bytes long.
-func (t *Transaction) authenticator(b []byte) {
+// parseKeyID reads the key identifier from the authenticator after the extension fields. An authenticator is a
+// remainder of 4, 20 or 24 bytes (RFC 7822 7.5).
+func (t *Transaction) parseKeyID(b []byte) {
 	for len(b) > 24 {
 		n := int(binary.BigEndian.Uint16(b[2:]))
 		if n < 16 || n > len(b) {
@@ -137,17 +144,21 @@ func (t *Transaction) authenticator(b []byte) {
 	}
 }
 
-// Recognise is the proto.Recogniser.
+// Recognise implements proto.Recogniser.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
-	if !p.Datagram || !plausible(b) {
+	if !p.Datagram || !isPlausible(b) {
 		return proto.No
 	}
 	if p.Port(123) {
 		return proto.Yes
 	}
-	if mode := b[0] & 7; len(b) == headerBytes && (mode == ModeClient || mode == ModeServer) && b[0]>>3&7 >= 3 && b[1] <= 16 &&
-		int8(b[2]) >= 3 && int8(b[2]) <= 17 && int8(b[3]) <= -6 && int8(b[3]) >= -32 && binary.BigEndian.Uint64(b[40:]) != 0 {
+	// On other ports, require a client or server message of version 3 or later, with a realistic stratum (byte 1), poll
+	// (byte 2) and precision (byte 3), and a transmit timestamp.
+	if mode := b[0] & 7; len(b) == headerBytes && (mode == ModeClient || mode == ModeServer) && b[0]>>3&7 >= 3 &&
+		b[1] <= 16 &&
+		int8(b[2]) >= 3 && int8(b[2]) <= 17 && int8(b[3]) <= -6 && int8(b[3]) >= -32 &&
+		binary.BigEndian.Uint64(b[40:]) != 0 {
 		return proto.Yes
 	}
 	return proto.No
@@ -158,13 +169,15 @@ type Parser struct{}
 
 var _ proto.Parser = Parser{}
 
-// New makes a parser.
+// New returns a parser for one flow. It ignores its argument, which is true if the flow uses datagrams.
 func New(bool) proto.Parser { return Parser{} }
 
 // Data implements proto.Parser.
 func (Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	t := &Transaction{}
-	t.OneSide, t.Only = true, dir
+	// The transaction exists only in the direction dir.
+	t.OneSide = true
+	t.Only = dir
 	if !t.parse(b) {
 		c.Malformed++
 		t.Anomaly("malformed_data")

@@ -10,11 +10,11 @@ import (
 )
 
 const (
-	messageMax  = 64 << 10
-	messageHuge = 1 << 30 // the server's own limit
-	preparedMax = 256
-	waitingMax  = 128
-	nameMax     = 256
+	messageMax       = 64 << 10
+	serverMessageMax = 1 << 30 // the server's own limit
+	preparedMax      = 256
+	waitingMax       = 128
+	nameMax          = 256
 
 	codeVersion3 = 3 << 16
 	codeCancel   = 80877102
@@ -22,10 +22,10 @@ const (
 	codeGSS      = 80877104
 )
 
-// entry is what an answer is awaited for; a Sync has no transaction.
-type entry struct {
+// pendingRequest is a request that awaits its response. A Sync has no transaction.
+type pendingRequest struct {
 	tx   *Transaction
-	kind byte // the message: Q, E, F, P (a preparation), S
+	kind byte // message type: Q, E, F, P (a Parse without Execute) or S
 }
 
 // Parser reads one flow. It implements proto.Parser.
@@ -33,22 +33,24 @@ type Parser struct {
 	frames     wire.Frames
 	user       string
 	database   string
-	encryption *Transaction // waits for its byte
+	encryption *Transaction // encryption request that awaits its one-byte response
 	login      *Transaction
-	waiting    []entry
+	waiting    []pendingRequest
 	prepared   map[string][]byte
 	portals    map[string][]byte
-	parsed     []byte // the last Parse of this batch that nothing has executed yet
+	parsed     []byte // text of this batch's last Parse, until it is executed
 	hasParsed  bool
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser for one flow.
 func New(bool) proto.Parser {
 	p := &Parser{prepared: map[string][]byte{}, portals: map[string][]byte{}}
-	p.frames = wire.Frames{Max: messageMax, Size: p.size, Sync: func(dir flow.Direction, b []byte) bool {
-		n := p.size(dir, b)
+	// After a gap, Sync resumes at a Query or Parse from the client, or at a RowDescription, CommandComplete,
+	// ParseComplete or ReadyForQuery from the server.
+	p.frames = wire.Frames{Max: messageMax, Size: p.messageSize, Sync: func(dir flow.Direction, b []byte) bool {
+		n := p.messageSize(dir, b)
 		if n <= 0 || n > int64(len(b)) {
 			return false
 		}
@@ -60,29 +62,30 @@ func New(bool) proto.Parser {
 	return p
 }
 
-// size tells a message's length: start-up messages have no type, the answer to an encryption request is one byte.
-func (p *Parser) size(dir flow.Direction, b []byte) int64 {
+// messageSize returns the length of the message at the start of b, 0 if more bytes are needed, or -1 if it is invalid.
+// Start-up messages have no type byte, and the response to an encryption request is a single byte.
+func (p *Parser) messageSize(dir flow.Direction, b []byte) int64 {
 	if dir == flow.ToClient && p.encryption != nil && b[0] != 'E' {
 		return 1
 	}
-	at := 1
+	lengthOffset := 1
 	if dir == flow.ToServer && b[0] == 0 {
-		at = 0
-	} else if !known(dir, b[0]) {
+		lengthOffset = 0
+	} else if !isKnownType(dir, b[0]) {
 		return -1
 	}
-	if len(b) < at+4 {
+	if len(b) < lengthOffset+4 {
 		return 0
 	}
-	n := int64(binary.BigEndian.Uint32(b[at:]))
-	if n < 4 || n > messageHuge || at == 0 && (n < 8 || n > 10000) {
+	n := int64(binary.BigEndian.Uint32(b[lengthOffset:]))
+	if n < 4 || n > serverMessageMax || lengthOffset == 0 && (n < 8 || n > 10000) {
 		return -1
 	}
-	return n + int64(at)
+	return n + int64(lengthOffset)
 }
 
-// known tells whether a message type exists.
-func known(dir flow.Direction, c byte) bool {
+// isKnownType reports whether c is a valid message type in the given direction.
+func isKnownType(dir flow.Direction, c byte) bool {
 	if dir == flow.ToServer {
 		switch c {
 		case 'B', 'C', 'D', 'E', 'F', 'H', 'P', 'Q', 'S', 'X', 'c', 'd', 'f', 'p':
@@ -91,13 +94,14 @@ func known(dir flow.Direction, c byte) bool {
 		return false
 	}
 	switch c {
-	case '1', '2', '3', 'A', 'C', 'D', 'E', 'G', 'H', 'I', 'K', 'N', 'R', 'S', 'T', 'V', 'W', 'Z', 'c', 'd', 'n', 's', 't', 'v':
+	case '1', '2', '3', 'A', 'C', 'D', 'E', 'G', 'H', 'I', 'K', 'N', 'R', 'S', 'T', 'V', 'W', 'Z', 'c', 'd', 'n', 's',
+		't', 'v':
 		return true
 	}
 	return false
 }
 
-// Recognise is the proto.Recogniser: the first message of a client.
+// Recognise implements proto.Recogniser. It matches the first message of a client.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if len(b) > 0 && b[0] != 0 || len(b) > 1 && b[1] != 0 {
@@ -109,7 +113,10 @@ func Recognise(p *proto.Probe) proto.Match {
 		}
 		return proto.No
 	}
-	n, code := binary.BigEndian.Uint32(b), binary.BigEndian.Uint32(b[4:])
+	n := binary.BigEndian.Uint32(b)
+	code := binary.BigEndian.Uint32(b[4:])
+	// Accept an encryption request, a cancellation, or a version 3 start-up message whose first parameter looks like a
+	// name.
 	found := n == 8 && (code == codeSSL || code == codeGSS) || n == 16 && code == codeCancel ||
 		code>>16 == 3 && n >= 9 && n <= 10000 && len(b) > 8 && (b[8] >= 'a' && b[8] <= 'z' || b[8] == '_')
 	switch {
@@ -129,7 +136,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		done += f.Taken
 		if !ok {
 			c.Malformed++
-			p.broken(c, dir, "invalid_length")
+			p.reportAnomaly(c, dir, "invalid_length")
 			return len(b), proto.Fail
 		}
 		if f.Bytes == nil {
@@ -137,9 +144,9 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		}
 		var v proto.Verdict
 		if dir == flow.ToServer {
-			v = p.client(c, f)
+			v = p.handleClientMessage(c, f)
 		} else {
-			v = p.server(c, f)
+			v = p.handleServerMessage(c, f)
 		}
 		c.Flush[dir] = true
 		if v != proto.Continue {
@@ -150,7 +157,9 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 
 func (p *Parser) begin(c *proto.Context, kind Kind, operation string) *Transaction {
 	t := &Transaction{Kind: kind, Exchange: database.Exchange{Requested: true}}
-	t.User, t.Database, t.Operation = p.user, p.database, operation
+	t.User = p.user
+	t.Database = p.database
+	t.Operation = operation
 	c.Begin(t)
 	t.Touch(flow.ToServer)
 	return t
@@ -163,100 +172,110 @@ func (p *Parser) finish(t *Transaction) {
 	if t.DataRows > 0 && !t.HasRows {
 		t.AddRows(t.DataRows)
 	}
+	// Over marks both sides as complete. Touch has the inspectors look at a side again.
 	t.Over = true
 	t.Touch(flow.ToServer)
 	t.Touch(flow.ToClient)
 }
 
-// broken makes a transaction of a message that cannot be read.
-func (p *Parser) broken(c *proto.Context, dir flow.Direction, anomaly string) {
+// reportAnomaly creates a transaction for a message that cannot be parsed.
+func (p *Parser) reportAnomaly(c *proto.Context, dir flow.Direction, anomaly string) {
 	t := &Transaction{Kind: Broken}
-	t.User, t.Database = p.user, p.database
-	t.OneSide, t.Only = true, dir
+	t.User = p.user
+	t.Database = p.database
+	t.OneSide = true
+	t.Only = dir
 	t.Anomaly(anomaly)
 	c.Begin(t)
 	p.finish(t)
 }
 
-// client reads a message of the client.
-func (p *Parser) client(c *proto.Context, f wire.Frame) proto.Verdict {
+// handleClientMessage handles one message from the client. The message types are Query ('Q'), Parse ('P'), Bind ('B'),
+// Execute ('E'), Close ('C'), Sync ('S'), FunctionCall ('F') and Terminate ('X'). A start-up message has no type, so it
+// begins with the zero high byte of its length.
+func (p *Parser) handleClientMessage(c *proto.Context, f wire.Frame) proto.Verdict {
 	b := f.Bytes
 	if b[0] == 0 {
-		return p.startup(c, b)
+		return p.handleStartup(c, b)
 	}
 	r := wire.NewReader(b[5:])
 	switch b[0] {
 	case 'Q':
 		t := p.begin(c, Query, "")
+		// Keep copies at most messageMax bytes.
 		t.Text, _ = wire.Keep(cutNUL(r.Rest()), messageMax)
 		t.SetStatement(t.Text)
-		p.await(entry{t, 'Q'})
+		p.addPending(pendingRequest{t, 'Q'})
 	case 'P':
-		name := key(r.Text())
-		text, _ := wire.Keep(textOf(&r), messageMax)
+		name := boundedString(r.Text())
+		text, _ := wire.Keep(readText(&r), messageMax)
 		if r.Short() && !f.Cut() {
-			return p.malformed(c, flow.ToServer)
+			return p.reportMalformed(c, flow.ToServer)
 		}
 		if _, have := p.prepared[name]; have || len(p.prepared) < preparedMax {
 			p.prepared[name] = text
 		}
-		p.parsed, p.hasParsed = text, true
+		p.parsed = text
+		p.hasParsed = true
 	case 'B':
-		portal, name := key(r.Text()), key(r.Text())
+		portal := boundedString(r.Text())
+		name := boundedString(r.Text())
 		if r.Short() && !f.Cut() {
-			return p.malformed(c, flow.ToServer)
+			return p.reportMalformed(c, flow.ToServer)
 		}
 		if _, have := p.portals[portal]; have || len(p.portals) < preparedMax {
 			p.portals[portal] = p.prepared[name]
 		}
 	case 'E':
 		t := p.begin(c, Execution, "")
-		t.Text = p.portals[key(r.Text())]
+		t.Text = p.portals[boundedString(r.Text())]
 		t.SetStatement(t.Text)
-		p.parsed, p.hasParsed = nil, false
-		p.await(entry{t, 'E'})
+		p.parsed = nil
+		p.hasParsed = false
+		p.addPending(pendingRequest{t, 'E'})
 	case 'C':
 		if kind := r.U8(); kind == 'S' {
-			delete(p.prepared, key(r.Text()))
+			delete(p.prepared, boundedString(r.Text()))
 		} else {
-			delete(p.portals, key(r.Text()))
+			delete(p.portals, boundedString(r.Text()))
 		}
 	case 'S':
-		p.sync(c)
+		p.handleSync(c)
 	case 'F':
 		t := p.begin(c, Function, "FUNCTION_CALL")
-		p.await(entry{t, 'F'})
+		p.addPending(pendingRequest{t, 'F'})
 	case 'X':
 		p.finishAll()
 	}
 	return proto.Continue
 }
 
-// sync ends a batch; what was only parsed in it is a preparation.
-func (p *Parser) sync(c *proto.Context) {
+// handleSync ends a batch. A statement that was parsed but not executed in the batch becomes a Preparation transaction.
+func (p *Parser) handleSync(c *proto.Context) {
 	if p.hasParsed {
 		t := p.begin(c, Preparation, "")
 		t.Text = p.parsed
 		t.SetStatement(t.Text)
 		t.Operation = "PREPARE"
-		p.parsed, p.hasParsed = nil, false
-		p.await(entry{t, 'P'})
+		p.parsed = nil
+		p.hasParsed = false
+		p.addPending(pendingRequest{t, 'P'})
 	}
-	p.await(entry{nil, 'S'})
+	p.addPending(pendingRequest{nil, 'S'})
 }
 
-func (p *Parser) malformed(c *proto.Context, dir flow.Direction) proto.Verdict {
+func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) proto.Verdict {
 	c.Malformed++
 	name := "malformed_request"
 	if dir == flow.ToClient {
 		name = "malformed_response"
 	}
-	p.broken(c, dir, name)
+	p.reportAnomaly(c, dir, name)
 	return proto.Continue
 }
 
-// await remembers what an answer will come for.
-func (p *Parser) await(e entry) {
+// addPending queues a request until its response arrives.
+func (p *Parser) addPending(request pendingRequest) {
 	if len(p.waiting) >= 2*waitingMax {
 		if t := p.waiting[0].tx; t != nil {
 			t.Anomaly("too_many_transactions")
@@ -264,7 +283,7 @@ func (p *Parser) await(e entry) {
 		}
 		p.waiting = append(p.waiting[:0], p.waiting[1:]...)
 	}
-	p.waiting = append(p.waiting, e)
+	p.waiting = append(p.waiting, request)
 }
 
 func (p *Parser) finishAll() {
@@ -274,10 +293,10 @@ func (p *Parser) finishAll() {
 	p.waiting = p.waiting[:0]
 }
 
-func key(b []byte) string { return string(b[:min(len(b), nameMax)]) }
+func boundedString(b []byte) string { return string(b[:min(len(b), nameMax)]) }
 
-// textOf reads up to a NUL, or all when the message was cut before it.
-func textOf(r *wire.Reader) []byte {
+// readText reads up to a NUL, or to the end if the message was truncated before it.
+func readText(r *wire.Reader) []byte {
 	if b := cutNUL(r.Peek()); len(b) < r.Len() {
 		return r.Text()
 	}
@@ -293,8 +312,8 @@ func cutNUL(b []byte) []byte {
 	return b
 }
 
-// startup reads the messages without a type.
-func (p *Parser) startup(c *proto.Context, b []byte) proto.Verdict {
+// handleStartup handles the client messages that have no type byte.
+func (p *Parser) handleStartup(c *proto.Context, b []byte) proto.Verdict {
 	r := wire.NewReader(b[4:])
 	switch code := r.BE32(); {
 	case code == codeSSL, code == codeGSS:
@@ -313,7 +332,7 @@ func (p *Parser) startup(c *proto.Context, b []byte) proto.Verdict {
 			if r.Short() || len(name) == 0 {
 				break
 			}
-			value := key(r.Text())
+			value := boundedString(r.Text())
 			switch string(name) {
 			case "user":
 				p.user = value
@@ -324,23 +343,26 @@ func (p *Parser) startup(c *proto.Context, b []byte) proto.Verdict {
 			}
 		}
 		if p.database == "" {
-			p.database = p.user // what the server takes
+			p.database = p.user // the server's default
 		}
-		t.User, t.Database = p.user, p.database
+		t.User = p.user
+		t.Database = p.database
 		p.finish(p.login)
 		p.login = t
 	default:
-		return p.malformed(c, flow.ToServer)
+		return p.reportMalformed(c, flow.ToServer)
 	}
 	return proto.Continue
 }
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
+	// If the start of the next message is lost, responses can no longer be matched to requests.
 	if !p.frames.Gap(dir, rest, n) {
 		p.finish(p.login)
 		p.finish(p.encryption)
-		p.login, p.encryption = nil, nil
+		p.login = nil
+		p.encryption = nil
 		p.finishAll()
 	}
 	return proto.Continue

@@ -1,177 +1,189 @@
-// Package pieces puts the bytes of a file in order that a file-sharing protocol (SMB, NFS) carries in reads and writes at
-// any offset. A piece may come in parts; what comes before its turn waits, what comes twice is dropped, what never comes is
-// a gap. Of what waits only those bytes are held that the file keeps or hashes: a program that reads a large file here and there costs nothing.
+// Package pieces reassembles a file that a file-sharing protocol (SMB, NFS) transfers in reads and writes at arbitrary
+// offsets. A piece may arrive in parts. Out-of-order pieces are queued, duplicate bytes are dropped, and bytes that
+// never arrive become a gap. The queue holds only the bytes that the file stores or hashes, so random access to a large
+// file costs no buffer memory.
 //
-// Limits: QueueMax pieces and QueueBytes wait for one file, FlowBytes for all files of a flow (their Pool); beyond that
-// the missing bytes become a gap.
+// Limits: each file queues at most QueueMax pieces and QueueBytes bytes, and all files of a flow (their Pool) at most
+// FlowBytes. Beyond that, the missing bytes become a gap.
 //
-// Concurrency: a File belongs to the worker of its flow.
+// A File is used only by the worker that owns its flow.
 package pieces
 
 import "fengsui/capture/file"
 
-// Limits.
+// These limit the queued out-of-order data.
 const (
 	QueueMax   = 64
 	QueueBytes = 4 << 20
 	FlowBytes  = 16 << 20
 
-	offsetMax = 1 << 40 // an offset beyond is nonsense, or stands for the end of the file
+	offsetMax = 1 << 40 // a larger offset is invalid, or means the end of the file
 )
 
-// Note tells what is odd about a piece.
+// Note describes an anomaly of a piece.
 type Note uint8
 
-// Notes.
+// These are the values of Note.
 const (
 	Fine     Note = iota
-	Overlap       // some of its bytes were there before
-	TooMany       // too many pieces wait
-	TooLarge      // too many bytes wait
+	Overlap       // some of the piece's bytes were already received
+	TooMany       // too many pieces are queued
+	TooLarge      // too many bytes are queued
 )
 
-// Pool counts the bytes that wait for all files of a flow.
+// Pool counts the queued bytes of all files of a flow.
 type Pool struct{ Used int }
 
-// piece waits for its turn.
+// piece is a queued out-of-order piece.
 type piece struct {
 	offset uint64
-	size   int    // bytes that have come
-	data   []byte // as many of them as the file wants
+	size   int    // bytes received
+	data   []byte // the prefix of those bytes that the file needs
 }
 
 // File writes pieces to a file in order.
 type File struct {
 	F      *file.File
-	Next   uint64 // offset of the byte that comes next
+	Next   uint64 // offset of the next expected byte
 	pool   *Pool
 	queue  []piece
 	queued int
-	// the piece being received
-	early   bool
-	overlap uint64 // bytes of it that are not wanted
+	// These fields describe the piece that is being received.
+	outOfOrder bool
+	overlap    uint64 // bytes of the piece to drop
 }
 
-// New begins a file.
+// New returns a File that writes to f and counts its queued bytes in pool.
 func New(f *file.File, pool *Pool) *File { return &File{F: f, pool: pool} }
 
-// Fresh tells whether nothing has come yet.
-func (w *File) Fresh() bool { return w.F.Size == 0 && w.Next == 0 && len(w.queue) == 0 }
+// IsEmpty reports whether no data has arrived yet.
+func (f *File) IsEmpty() bool { return f.F.Size == 0 && f.Next == 0 && len(f.queue) == 0 }
 
-// Begin says that a piece of n bytes at an offset follows through Write and Lost, up to Finish.
-func (w *File) Begin(offset uint64, n int) (note Note) {
+// Begin starts a piece of n bytes at offset. The caller passes its bytes with Write and Lost, and then calls Finish.
+func (f *File) Begin(offset uint64, n int) (note Note) {
 	if offset > offsetMax {
-		offset = w.Next
+		offset = f.Next
 	}
-	w.early, w.overlap = false, 0
-	if offset < w.Next {
-		w.overlap = w.Next - offset
+	f.outOfOrder = false
+	f.overlap = 0
+	if offset < f.Next {
+		f.overlap = f.Next - offset
 		return Overlap
 	}
-	if offset == w.Next {
+	if offset == f.Next {
 		return Fine
 	}
 	switch {
-	case len(w.queue) >= QueueMax:
+	case len(f.queue) >= QueueMax:
 		note = TooMany
-	case w.queued+n > QueueBytes || w.pool.Used+n > FlowBytes:
+	case f.queued+n > QueueBytes || f.pool.Used+n > FlowBytes:
 		note = TooLarge
 	default:
-		w.early = true
-		w.queue = append(w.queue, piece{offset: offset})
+		f.outOfOrder = true
+		f.queue = append(f.queue, piece{offset: offset})
 		return Fine
 	}
-	w.settle(offset)
-	if offset > w.Next {
-		w.F.Gap(int64(offset - w.Next))
-		w.Next = offset
+	// The queue is full, so give up on the missing bytes before this piece, and treat the piece as in order.
+	f.flushQueue(offset)
+	if offset > f.Next {
+		f.F.Gap(int64(offset - f.Next))
+		f.Next = offset
 	} else {
-		w.overlap = w.Next - offset
+		f.overlap = f.Next - offset
 	}
 	return note
 }
 
-// Write takes the next bytes of the piece begun and tells whether the file has grown.
-func (w *File) Write(b []byte) bool {
-	if w.early {
-		last := &w.queue[len(w.queue)-1]
-		if w.queued+len(b) <= QueueBytes && w.pool.Used+len(b) <= FlowBytes {
-			if at := w.F.Size + (last.offset - w.Next) + uint64(last.size); last.size == len(last.data) {
-				last.data = append(last.data, b[:w.F.Wants(at, len(b))]...)
+// Write adds the next bytes of the current piece, and reports whether the file has grown.
+func (f *File) Write(b []byte) bool {
+	if f.outOfOrder {
+		last := &f.queue[len(f.queue)-1]
+		if f.queued+len(b) <= QueueBytes && f.pool.Used+len(b) <= FlowBytes {
+			// Buffer only the bytes that the file stores or hashes, and only while they form a prefix of the piece.
+			if at := f.F.Size + (last.offset - f.Next) + uint64(last.size); last.size == len(last.data) {
+				last.data = append(last.data, b[:f.F.Wants(at, len(b))]...)
 			}
 			last.size += len(b)
-			w.queued += len(b)
-			w.pool.Used += len(b)
+			f.queued += len(b)
+			f.pool.Used += len(b)
 		}
 		return false
 	}
-	skip := min(w.overlap, uint64(len(b)))
-	w.overlap -= skip
+	skip := min(f.overlap, uint64(len(b)))
+	f.overlap -= skip
 	b = b[skip:]
 	if len(b) > 0 {
-		w.F.Write(b)
-		w.Next += uint64(len(b))
+		f.F.Write(b)
+		f.Next += uint64(len(b))
 	}
 	return len(b) > 0
 }
 
-// Lost tells that n bytes of the piece begun are missing.
-func (w *File) Lost(n int) {
-	if w.early {
-		w.early, w.overlap = false, 1<<63 // the rest of the piece has no place any more
+// Lost records that the next n bytes of the current piece are missing.
+func (f *File) Lost(n int) {
+	if f.outOfOrder {
+		// drop the rest of the piece
+		f.outOfOrder = false
+		f.overlap = 1 << 63
 		return
 	}
-	skip := min(w.overlap, uint64(n))
-	w.overlap -= skip
-	if n -= int(skip); n > 0 {
-		w.F.Gap(int64(n))
-		w.Next += uint64(n)
+	skip := min(f.overlap, uint64(n))
+	f.overlap -= skip
+	n -= int(skip)
+	if n > 0 {
+		f.F.Gap(int64(n))
+		f.Next += uint64(n)
 	}
 }
 
-// Finish ends the piece begun, writes what had waited for it, and tells whether the file has grown by that.
-func (w *File) Finish() bool {
-	w.early, w.overlap = false, 0
-	return w.settle(w.Next)
+// Finish ends the current piece, writes the queued pieces that follow it directly, and reports whether that made the
+// file grow.
+func (f *File) Finish() bool {
+	f.outOfOrder = false
+	f.overlap = 0
+	return f.flushQueue(f.Next)
 }
 
-// settle writes what is queued below an offset, and what joins to it, in order, with gaps where bytes are missing.
-func (w *File) settle(below uint64) (grown bool) {
-	for len(w.queue) > 0 {
+// flushQueue writes, in order, the queued pieces that start below the given offset and those contiguous with them. It
+// records gaps for missing bytes.
+func (f *File) flushQueue(below uint64) (grown bool) {
+	for len(f.queue) > 0 {
 		first := 0
-		for i := range w.queue {
-			if w.queue[i].offset < w.queue[first].offset {
+		for i := range f.queue {
+			if f.queue[i].offset < f.queue[first].offset {
 				first = i
 			}
 		}
-		p := w.queue[first]
-		if p.offset > w.Next && p.offset >= below {
+		p := f.queue[first]
+		if p.offset > f.Next && p.offset >= below {
 			break
 		}
-		if p.offset > w.Next {
-			w.F.Gap(int64(p.offset - w.Next))
-			w.Next = p.offset
+		if p.offset > f.Next {
+			f.F.Gap(int64(p.offset - f.Next))
+			f.Next = p.offset
 		}
-		w.queue = append(w.queue[:first], w.queue[first+1:]...)
-		w.queued -= p.size
-		w.pool.Used -= p.size
-		if old := w.Next - p.offset; old < uint64(p.size) {
-			had := max(uint64(len(p.data)), old)
-			w.F.Write(p.data[min(old, uint64(len(p.data))):])
-			w.F.Pass(p.size - int(had))
-			w.Next += uint64(p.size) - old
+		f.queue = append(f.queue[:first], f.queue[first+1:]...)
+		f.queued -= p.size
+		f.pool.Used -= p.size
+		// Skip the bytes that were already written, write the rest of the buffered prefix, and account for the bytes
+		// that were not buffered.
+		if duplicate := f.Next - p.offset; duplicate < uint64(p.size) {
+			handled := max(uint64(len(p.data)), duplicate)
+			f.F.Write(p.data[min(duplicate, uint64(len(p.data))):])
+			f.F.Skip(p.size - int(handled))
+			f.Next += uint64(p.size) - duplicate
 			grown = true
 		}
 	}
 	return grown
 }
 
-// Close writes what still waits and ends the file; whole is false when its end was not seen.
-func (w *File) Close(whole bool) {
-	w.settle(1 << 63)
-	if whole {
-		w.F.Close()
+// Close writes all queued pieces and ends the file. complete is false if the end of the file was not seen.
+func (f *File) Close(complete bool) {
+	f.flushQueue(1 << 63)
+	if complete {
+		f.F.Close()
 	} else {
-		w.F.Abort()
+		f.F.Abort()
 	}
 }

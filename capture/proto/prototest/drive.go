@@ -1,5 +1,5 @@
-// Package prototest drives one protocol parser in tests the way the pipeline does: bytes not consumed come again, gaps
-// and ends are told, transactions gather.
+// Package prototest drives a protocol parser in tests as the pipeline does: it resubmits unconsumed bytes, reports gaps
+// and the ends of directions, and collects the transactions.
 package prototest
 
 import (
@@ -15,12 +15,12 @@ import (
 
 // Driver feeds one parser.
 type Driver struct {
-	Parser  proto.Parser
-	Flow    flow.Flow
-	Live    proto.Live
-	Verdict proto.Verdict
-	rest    [2][]byte
-	ctx     proto.Context
+	Parser     proto.Parser
+	Flow       flow.Flow
+	Live       proto.Live
+	Verdict    proto.Verdict
+	unconsumed [2][]byte
+	ctx        proto.Context
 }
 
 // New returns a driver of a parser.
@@ -30,43 +30,43 @@ func New(p proto.Parser) *Driver {
 	return d
 }
 
-// Feed gives bytes of one direction.
+// Feed passes bytes of one direction to the parser.
 func (d *Driver) Feed(dir flow.Direction, b []byte) {
 	if d.Verdict != proto.Continue {
 		return
 	}
-	d.rest[dir] = append(d.rest[dir], b...)
-	if len(d.rest[dir]) == 0 {
+	d.unconsumed[dir] = append(d.unconsumed[dir], b...)
+	if len(d.unconsumed[dir]) == 0 {
 		return
 	}
-	n, v := d.Parser.Data(&d.ctx, dir, d.rest[dir])
-	if n < 0 || n > len(d.rest[dir]) {
-		panic(fmt.Sprintf("parser consumed %d of %d bytes", n, len(d.rest[dir])))
+	n, v := d.Parser.Data(&d.ctx, dir, d.unconsumed[dir])
+	if n < 0 || n > len(d.unconsumed[dir]) {
+		panic(fmt.Sprintf("parser consumed %d of %d bytes", n, len(d.unconsumed[dir])))
 	}
-	d.rest[dir] = append([]byte(nil), d.rest[dir][n:]...)
+	d.unconsumed[dir] = append([]byte(nil), d.unconsumed[dir][n:]...)
 	d.Verdict = v
 }
 
-// Gap loses n bytes of one direction.
+// Gap reports n missing bytes of one direction to the parser.
 func (d *Driver) Gap(dir flow.Direction, n int64) {
 	if d.Verdict == proto.Continue {
-		d.Verdict = d.Parser.Gap(&d.ctx, dir, d.rest[dir], n)
-		d.rest[dir] = nil
+		d.Verdict = d.Parser.Gap(&d.ctx, dir, d.unconsumed[dir], n)
+		d.unconsumed[dir] = nil
 	}
 }
 
 // End ends both directions, the client's first.
 func (d *Driver) End() {
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
-		d.Parser.End(&d.ctx, dir, d.rest[dir])
-		d.rest[dir] = nil
+		d.Parser.End(&d.ctx, dir, d.unconsumed[dir])
+		d.unconsumed[dir] = nil
 	}
 }
 
-// Rest is what the parser has not consumed of one direction.
-func (d *Driver) Rest(dir flow.Direction) []byte { return d.rest[dir] }
+// Rest returns the bytes of one direction that the parser has not consumed.
+func (d *Driver) Rest(dir flow.Direction) []byte { return d.unconsumed[dir] }
 
-// JSON returns the events of all transactions, one a line, without time and ID.
+// JSON returns the events of all transactions, one per line, without time and ID.
 func (d *Driver) JSON() string {
 	out := ""
 	for _, tx := range d.Live.List {
@@ -79,7 +79,9 @@ func (d *Driver) JSON() string {
 	return out
 }
 
-// Script cuts fuzz input into calls: each piece begins with a byte that says what is done and how much of the rest it takes.
+// Script interprets fuzz input as a sequence of Feed and Gap calls, and then calls End. Each step has a two-byte
+// header. In the first byte, bit 0 is the direction, bits 1 to 4 select a gap if all are set, and bits 5 and 6 give a
+// left shift for the length in the second byte.
 func (d *Driver) Script(b []byte) {
 	for len(b) > 2 {
 		op, n := b[0], int(b[1])<<(b[0]>>5&3)
@@ -96,7 +98,7 @@ func (d *Driver) Script(b []byte) {
 	d.End()
 }
 
-// Pack writes one piece for Script.
+// Pack encodes data as Script input that feeds it in the given direction.
 func Pack(dir flow.Direction, data string) []byte {
 	var out []byte
 	for len(data) > 0 {
@@ -108,8 +110,8 @@ func Pack(dir flow.Direction, data string) []byte {
 	return out
 }
 
-// Check feeds a parser a script and holds it to what must be true of every one: its events can be written, its oddities are published, and where it
-// read to the end nothing stays open.
+// Check runs a script on a parser and verifies the invariants of all parsers: its events can be encoded, all anomalies
+// that it raises are listed in anomalies, and all transactions are complete if it parsed to the end.
 func Check(t testing.TB, p proto.Parser, script []byte, anomalies []string) {
 	t.Helper()
 	d := New(p)
@@ -127,7 +129,8 @@ func Check(t testing.TB, p proto.Parser, script []byte, anomalies []string) {
 	}
 }
 
-// Recognise returns a function that asks a recogniser about the first bytes of one side of a flow to a port.
+// Recognise returns a function that checks a recogniser's result for the first bytes of one direction of a flow to the
+// given port.
 func Recognise(t testing.TB, r proto.Recogniser) func(dir flow.Direction, port uint16, data string, want proto.Match) {
 	return func(dir flow.Direction, port uint16, data string, want proto.Match) {
 		t.Helper()

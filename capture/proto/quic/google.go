@@ -11,13 +11,13 @@ import (
 )
 
 const (
-	tagsMax    = 64
-	chloWithin = 64 // bytes of frame headers in front of a CHLO
+	tagsMax         = 64
+	chloSearchBytes = 64 // allows for the frame headers before a CHLO
 )
 
-// publicHeader reads the public header of Google's QUIC up to Q043: flags, connection ID, version (packet numbers and what
-// follows are in rest).
-func publicHeader(b []byte) (version [4]byte, rest []byte, ok bool) {
+// readPublicHeader parses the public header of Google QUIC up to Q043: flags, connection ID and version. rest starts at
+// the packet number.
+func readPublicHeader(b []byte) (version [4]byte, rest []byte, ok bool) {
 	if len(b) < 14 || b[0]&0xc9 != 0x09 { // version and 8-byte connection ID, no reserved bit
 		return version, nil, false
 	}
@@ -25,29 +25,31 @@ func publicHeader(b []byte) (version [4]byte, rest []byte, ok bool) {
 	return version, b[13:], version[0] == 'Q' && version[1] == '0'
 }
 
-// shortLengths reads the long header of Q044 to Q048, where one byte holds the lengths of both connection IDs: each 0, or 3 less than it is.
-func shortLengths(version uint32, b []byte) (header, bool) {
+// readPackedLengthHeader parses the long header of Q044 to Q048, in which one byte holds the lengths of both connection
+// IDs. Each nibble is 0, or the length minus 3.
+func readPackedLengthHeader(version uint32, b []byte) (header, bool) {
 	size := func(n byte) int {
 		if n == 0 {
 			return 0
 		}
 		return int(n) + 3
 	}
-	id := 6 + size(b[5]>>4)
-	at := id + size(b[5]&15)
+	idEnd := 6 + size(b[5]>>4)
+	at := idEnd + size(b[5]&15)
 	if at > len(b) {
 		return header{version: version}, false
 	}
-	return header{version: version, id: b[6:id], at: at}, true
+	return header{version: version, destID: b[6:idEnd], pnOffset: at}, true
 }
 
-// google reads the CHLO of a packet: a table of tags, each with the end of its value. A client sends another after the server's REJ.
-func (p *Parser) google(c *proto.Context, dir flow.Direction, version uint32, b []byte) {
+// parseGoogleQUIC parses the client hello (CHLO) in a packet: a table of four-byte tags, each with the end offset of
+// its value. A client sends another CHLO after the server's rejection (REJ).
+func (p *Parser) parseGoogleQUIC(c *proto.Context, dir flow.Direction, version uint32, b []byte) {
 	t := p.begin(c, dir, version)
 	if dir == flow.ToClient {
 		return
 	}
-	i := bytes.Index(b[:min(len(b), chloWithin)], []byte("CHLO"))
+	i := bytes.Index(b[:min(len(b), chloSearchBytes)], []byte("CHLO"))
 	if i < 0 {
 		return
 	}
@@ -89,7 +91,7 @@ func (p *Parser) google(c *proto.Context, dir flow.Direction, version uint32, b 
 	}
 }
 
-// cyuVersion is how the fingerprint writes a version; "" when it is not made.
+// cyuVersion returns the version as it appears in the CYU fingerprint, or "" if the version has no fingerprint.
 func cyuVersion(version uint32) string {
 	switch version {
 	case 0x51303433: // Q043

@@ -9,17 +9,17 @@ import (
 )
 
 const (
-	headerBytesMax = 64 << 10
-	fieldsMax      = 200
-	fieldBytesMax  = 8 << 10
-	bodyKeptMax    = 16 << 10
-	methodBytesMax = 32
-	codeDigits     = 3
+	headerBytesMax     = 64 << 10
+	fieldsMax          = 200
+	fieldBytesMax      = 8 << 10
+	storedBodyBytesMax = 16 << 10
+	methodBytesMax     = 32
+	codeDigits         = 3
 )
 
 // Field is one header field.
 type Field struct {
-	Name  string // in lower case, compact forms spelled out; "" when it is longer than any we know
+	Name  string // lower case, with compact forms expanded; "" if longer than any known name
 	Value []byte // unfolded, without surrounding white space
 }
 
@@ -27,47 +27,52 @@ type Field struct {
 type Message struct {
 	Request   bool
 	Line      []byte // start line without line end
-	Method    []byte // of a request
+	Method    []byte // requests only
 	URI       []byte
-	Code      []byte // of a response: three digits
+	Code      []byte // responses only; three digits
 	Reason    []byte
 	Version   []byte // "SIP/2.0"
 	Fields    []Field
-	Body      []byte // its first bytes
-	BodyBytes uint64 // seen
+	Body      []byte // the first bytes of the body
+	BodyBytes uint64 // total body bytes seen
 	SDP       *SDP   // nil when there is none
 }
 
-// startLine reads the first line. It reports whether it is one of SIP.
-func (m *Message) startLine(b []byte) bool {
+// parseStartLine parses the first line, and reports whether it is a valid SIP start line.
+func (m *Message) parseStartLine(b []byte) bool {
 	m.Line = bytes.Clone(b)
 	b = m.Line
 	if line.HasFold(b, "SIP/") {
 		version, rest, ok := bytes.Cut(b, []byte{' '})
 		code, reason, _ := bytes.Cut(rest, []byte{' '})
-		m.Version, m.Code, m.Reason = version, code, reason
+		m.Version = version
+		m.Code = code
+		m.Reason = reason
 		_, err := strconv.ParseUint(string(code), 10, 16)
 		return ok && err == nil && len(code) == codeDigits
 	}
 	m.Request = true
 	method, rest, ok := bytes.Cut(b, []byte{' '})
 	uri, version, ok2 := bytes.Cut(rest, []byte{' '})
-	m.Method, m.URI, m.Version = method, uri, bytes.TrimSpace(version)
-	return ok && ok2 && token(method) && len(uri) > 0 && line.HasFold(m.Version, "SIP/")
+	m.Method = method
+	m.URI = uri
+	m.Version = bytes.TrimSpace(version)
+	return ok && ok2 && isMethodToken(method) && len(uri) > 0 && line.HasFold(m.Version, "SIP/")
 }
 
-// token tells whether b can be a method.
-func token(b []byte) bool {
+// isMethodToken reports whether b is a valid method name.
+func isMethodToken(b []byte) bool {
 	for _, c := range b {
-		if (c < 'A' || c > 'Z') && (c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '-' && c != '_' && c != '.' && c != '!' {
+		if (c < 'A' || c > 'Z') && (c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '-' && c != '_' && c != '.' &&
+			c != '!' {
 			return false
 		}
 	}
 	return len(b) > 0 && len(b) <= methodBytesMax
 }
 
-// headers reads the fields of a block that ends with an empty line, or at its end.
-func (m *Message) headers(b []byte) {
+// parseHeaders parses header fields up to an empty line or the end of b.
+func (m *Message) parseHeaders(b []byte) {
 	for len(b) > 0 {
 		var l []byte
 		l, b, _ = bytes.Cut(b, []byte{'\n'})
@@ -75,9 +80,11 @@ func (m *Message) headers(b []byte) {
 		if len(l) == 0 {
 			return
 		}
+		// A line that begins with white space continues the previous field.
 		if (l[0] == ' ' || l[0] == '\t') && len(m.Fields) > 0 {
 			f := &m.Fields[len(m.Fields)-1]
-			if l = bytes.TrimSpace(l); len(l) > 0 && len(f.Value)+len(l) < fieldBytesMax {
+			l = bytes.TrimSpace(l)
+			if len(l) > 0 && len(f.Value)+len(l) < fieldBytesMax {
 				f.Value = append(append(f.Value[:len(f.Value):len(f.Value)], ' '), l...)
 			}
 			continue
@@ -86,17 +93,18 @@ func (m *Message) headers(b []byte) {
 		if !ok {
 			continue
 		}
-		long := longName(bytes.TrimRight(name, " \t"))
-		if len(m.Fields) >= fieldsMax && !m.admits(long) {
+		canonical := canonicalName(bytes.TrimRight(name, " \t"))
+		if len(m.Fields) >= fieldsMax && !m.canExceedFieldLimit(canonical) {
 			continue
 		}
 		value, _ = line.Clip(bytes.TrimSpace(value), fieldBytesMax)
-		m.Fields = append(m.Fields, Field{long, value})
+		m.Fields = append(m.Fields, Field{canonical, value})
 	}
 }
 
-// admits lets each field that rules or framing depend on into a full header once, so that padding hides none.
-func (m *Message) admits(name string) bool {
+// canExceedFieldLimit reports whether a field may be added although fieldsMax is reached. Each field that rules or
+// framing depend on may be added once, so that padding cannot hide it.
+func (m *Message) canExceedFieldLimit(name string) bool {
 	switch name {
 	case "from", "to", "via", "user-agent", "content-type", "content-length":
 		return !slices.ContainsFunc(m.Fields[fieldsMax:], func(f Field) bool { return f.Name == name })
@@ -104,8 +112,9 @@ func (m *Message) admits(name string) bool {
 	return false
 }
 
-// longName returns a field's name in lower case, spelled out (RFC 3261 7.3.3 and later registrations).
-func longName(b []byte) string {
+// canonicalName returns a field name in lower case, with compact forms expanded (RFC 3261 7.3.3 and later
+// registrations).
+func canonicalName(b []byte) string {
 	if len(b) > 64 {
 		return ""
 	}
@@ -152,7 +161,7 @@ func longName(b []byte) string {
 	return string(bytes.ToLower(b))
 }
 
-// Nth returns the value of field i among those of a (long, lower-case) name.
+// Nth returns the value of the i-th field with the given name, which must be in long, lower-case form.
 func (m *Message) Nth(name string, i int) ([]byte, bool) {
 	for k := range m.Fields {
 		if m.Fields[k].Name == name {
@@ -171,7 +180,7 @@ func (m *Message) Get(name string) []byte {
 	return v
 }
 
-// contentLength returns the declared length of the body, -1 when there is none that can be read.
+// contentLength returns the declared length of the body, or -1 if it is missing or invalid.
 func (m *Message) contentLength() int64 {
 	v, ok := m.Nth("content-length", 0)
 	if !ok {
@@ -184,7 +193,7 @@ func (m *Message) contentLength() int64 {
 	return int64(n)
 }
 
-// user returns the name a message logs in with (RFC 3261 22).
+// user returns the user name from the message's authorization header (RFC 3261 22).
 func (m *Message) user() []byte {
 	prefix := []byte(`username="`)
 	for _, name := range [...]string{"authorization", "proxy-authorization"} {
@@ -200,11 +209,12 @@ func (m *Message) user() []byte {
 	return nil
 }
 
-// describe looks for a session description in the body.
-func (m *Message) describe() {
+// extractSDP sets m.SDP if the body contains a session description.
+func (m *Message) extractSDP() {
 	contentType := m.Get("content-type")
 	kind, _, _ := bytes.Cut(bytes.ToLower(contentType), []byte{';'})
-	switch kind = bytes.TrimSpace(kind); {
+	kind = bytes.TrimSpace(kind)
+	switch {
 	case string(kind) == "application/sdp":
 		m.SDP = parseSDP(m.Body)
 	case bytes.HasPrefix(kind, []byte("multipart/")):
@@ -214,6 +224,7 @@ func (m *Message) describe() {
 		if !ok || len(boundary) == 0 {
 			return
 		}
+		// Use the first part whose content type is SDP.
 		for rest := m.Body; ; {
 			_, after, found := bytes.Cut(rest, append([]byte("--"), boundary...))
 			if !found {
@@ -222,9 +233,10 @@ func (m *Message) describe() {
 			part, _, _ := bytes.Cut(after, append([]byte("--"), boundary...))
 			var inner Message
 			if at := bytes.IndexByte(part, '\n'); at >= 0 {
-				inner.headers(part[at+1:])
+				inner.parseHeaders(part[at+1:])
 			}
-			if end := emptyLine(part, 0); end >= 0 && bytes.Contains(bytes.ToLower(inner.Get("content-type")), []byte("application/sdp")) {
+			if end := findBodyStart(part, 0); end >= 0 &&
+				bytes.Contains(bytes.ToLower(inner.Get("content-type")), []byte("application/sdp")) {
 				m.SDP = parseSDP(part[end:])
 				return
 			}
@@ -233,9 +245,9 @@ func (m *Message) describe() {
 	}
 }
 
-// emptyLine returns where the content behind an empty line begins, -1 when there is no empty line; from is how much was
-// searched before.
-func emptyLine(b []byte, from int) int {
+// findBodyStart returns the offset after the first empty line, or -1 if there is none. from is the number of bytes
+// already searched.
+func findBodyStart(b []byte, from int) int {
 	for i := max(from-3, 0); i < len(b); i++ {
 		k := bytes.IndexByte(b[i:], '\n')
 		if k < 0 {

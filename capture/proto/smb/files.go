@@ -6,76 +6,82 @@ import (
 	"fengsui/capture/proto/pieces"
 )
 
-// content is what one handle carries in one direction.
-type content struct {
-	tx  *Transaction
-	p   *pieces.File
-	dir flow.Direction
+// fileTransfer is the file data that one handle transfers in one direction. The data arrives in pieces, one for each
+// read or write, possibly out of order.
+type fileTransfer struct {
+	tx   *Transaction
+	file *pieces.File
+	dir  flow.Direction
 }
 
-// begin says that n bytes of a given offset follow through write. A write at the end of the file has the largest offset.
-func (w *content) begin(offset uint64, n int) {
+// beginPiece announces n bytes at the given offset, which write then receives. An append to the file has the largest
+// offset.
+func (t *fileTransfer) beginPiece(offset uint64, n int) {
 	name := "write"
-	if w.dir == flow.ToClient {
+	if t.dir == flow.ToClient {
 		name = "read"
 	}
-	switch w.p.Begin(offset, n) {
+	switch t.file.Begin(offset, n) {
 	case pieces.Overlap:
-		w.tx.Anomaly("file_overlap")
+		t.tx.Anomaly("file_overlap")
 	case pieces.TooMany:
-		w.tx.Anomaly(name + "_queue_cnt_exceeded")
+		t.tx.Anomaly(name + "_queue_cnt_exceeded")
 	case pieces.TooLarge:
-		w.tx.Anomaly(name + "_queue_size_exceeded")
+		t.tx.Anomaly(name + "_queue_size_exceeded")
 	}
 }
 
-// write takes the next bytes of the piece begun.
-func (w *content) write(b []byte) {
-	if w.p.Write(b) {
-		w.tx.advance(w.dir, Begun)
+// write receives the next bytes of the current piece.
+func (t *fileTransfer) write(b []byte) {
+	if t.file.Write(b) {
+		t.tx.advance(t.dir, Begun)
 	}
 }
 
-// lost tells that n bytes of the piece begun are missing.
-func (w *content) lost(n int) { w.p.Lost(n) }
+// markLost records that n bytes of the current piece are missing.
+func (t *fileTransfer) markLost(n int) { t.file.Lost(n) }
 
-// finish ends the piece begun and writes what had waited for it.
-func (w *content) finish() {
-	if w.p.Finish() {
-		w.tx.advance(w.dir, Begun)
+// finishPiece ends the current piece, and writes the buffered pieces that were waiting for it.
+func (t *fileTransfer) finishPiece() {
+	if t.file.Finish() {
+		t.tx.advance(t.dir, Begun)
 	}
 }
 
 // close ends the file.
-func (w *content) close(whole bool) {
-	w.p.Close(whole)
-	w.tx.end(w.dir)
-	w.tx.end(w.dir.Other())
+func (t *fileTransfer) close(complete bool) {
+	t.file.Close(complete)
+	t.tx.end(t.dir)
+	t.tx.end(t.dir.Other())
 }
 
-// content returns what a handle carries in a direction, begun when this is its first byte.
-func (p *Parser) content(c *proto.Context, h *handle, dir flow.Direction, r *request, offset uint64) *content {
-	w := h.content[dir]
-	if w == nil {
+// transferFor returns a handle's file transfer in a direction, and creates it at the first byte.
+func (p *Parser) transferFor(c *proto.Context, h *handle, dir flow.Direction, r *request, offset uint64) *fileTransfer {
+	transfer := h.transfers[dir]
+	if transfer == nil {
 		t := p.begin(c, r)
-		t.Name, t.share, t.Pipe = h.name, h.share, h.pipe
-		t.Handle, t.HasHandle, t.Size = h.id, h.known, h.size
-		w = &content{tx: t, p: pieces.New(c.NewFile(dir, h.name), &p.pool), dir: dir}
-		t.files[dir] = append(t.files[dir], w.p.F)
+		t.Name = h.name
+		t.treeShare = h.share
+		t.Pipe = h.pipe
+		t.Handle = h.id
+		t.HasHandle = h.hasID
+		t.Size = h.size
+		transfer = &fileTransfer{tx: t, file: pieces.New(c.NewFile(dir, h.name), &p.pool), dir: dir}
+		t.files[dir] = append(t.files[dir], transfer.file.F)
 		if dir == flow.ToServer && offset == h.size && h.size > 0 {
-			w.p.Next = offset // written behind what the file had: that piece is the file we see
+			transfer.file.Next = offset // an append: only the appended data is seen as the file
 		}
-		h.content[dir] = w
+		h.transfers[dir] = transfer
 	}
-	return w
+	return transfer
 }
 
-// close ends what a handle carries.
-func (h *handle) close(whole bool) {
-	for _, w := range h.content {
-		if w != nil {
-			w.close(whole)
+// close ends the handle's file transfers.
+func (h *handle) close(complete bool) {
+	for _, transfer := range h.transfers {
+		if transfer != nil {
+			transfer.close(complete)
 		}
 	}
-	h.content = [2]*content{}
+	h.transfers = [2]*fileTransfer{}
 }

@@ -5,74 +5,86 @@ import (
 	"fengsui/capture/proto"
 )
 
-// NT status codes that matter here ([MS-ERREF] 2.3).
+// NT status codes that the parser uses ([MS-ERREF] 2.3).
 const (
 	statusMoreProcessing = 0xc0000016
 	statusBufferOverflow = 0x80000005
 )
 
-// succeeded tells whether a status is a success or a warning that carries data.
-func succeeded(status uint32) bool { return status>>30 == 0 || status == statusBufferOverflow }
+// isSuccess reports whether a status is a success, or a warning that carries data.
+func isSuccess(status uint32) bool { return status>>30 == 0 || status == statusBufferOverflow }
 
-// response2 reads a response of SMB 2.
-func (p *Parser) response2(c *proto.Context, m *header2, b []byte) {
-	if m.status == statusPending && m.flags&flag2Async != 0 {
-		if r := p.answered(2, m.id, m.command, true); r != nil && r.tx != nil && !r.tx.Answered {
-			r.tx.Status, r.tx.Answered = m.status, true
+// parseResponse2 parses an SMB 2 response. Field offsets in this file are those of the response structures in [MS-SMB2]
+// 2.2.
+func (p *Parser) parseResponse2(c *proto.Context, hdr *header2, b []byte) {
+	// An interim response leaves its request in the pending list, which is what the last argument of findPending
+	// selects.
+	if hdr.status == statusPending && hdr.flags&flag2Async != 0 {
+		if r := p.findPending(2, hdr.id, hdr.command, true); r != nil && r.tx != nil && !r.tx.Answered {
+			r.tx.Status = hdr.status
+			r.tx.Answered = true
 		}
-		return // the real one follows
+		return // the final response follows
 	}
-	r := p.answered(2, m.id, m.command, false)
-	if r == nil && m.command == cmd2Negotiate {
-		r = p.negotiating() // it began with SMB 1
+	r := p.findPending(2, hdr.id, hdr.command, false)
+	if r == nil && hdr.command == cmd2Negotiate {
+		r = p.takeNegotiate1() // the negotiation began with SMB 1
 	}
 	if r == nil {
-		p.unasked(c, m, b)
+		p.parseOrphanResponse2(c, hdr, b)
 		return
 	}
 	body := b[header2Bytes:]
 	t := r.tx
 	if t != nil {
-		t.Status, t.Answered = m.status, true
-		if m.session != 0 {
-			t.Session = m.session
-		}
-		if m.tree != 0 && m.flags&flag2Async == 0 && m.tree != 0xffffffff {
-			t.Tree = m.tree
-		}
+		recordResponse2(t, hdr)
 	}
-	switch m.command {
+	switch hdr.command {
 	case cmd2Negotiate:
-		p.negotiated2(t, body, b)
+		p.parseNegotiateResponse2(t, body, b)
 	case cmd2SessionSetup:
 		if len(body) >= 8 {
-			p.token(t, part(b, int(le.Uint16(body[4:])), int(le.Uint16(body[6:]))), flow.ToClient)
+			p.parseSecurityToken(t, clampedSlice(b, int(le.Uint16(body[4:])), int(le.Uint16(body[6:]))), flow.ToClient)
 		}
 	case cmd2TreeConnect:
-		if succeeded(m.status) && len(body) >= 4 {
+		if isSuccess(hdr.status) && len(body) >= 4 {
 			t.ShareType = shareType(body[2])
-			p.connect(m.session, m.tree, r.share, body[2] == 2 || t.Pipe)
+			p.addTree(hdr.session, hdr.tree, r.share, body[2] == 2 || t.Pipe)
 		}
 	case cmd2Create:
-		p.created2(r, m, body)
+		p.parseCreateResponse2(r, hdr, body)
 	case cmd2Close:
-		p.closed2(r)
+		p.parseCloseResponse2(r)
 	case cmd2Read:
-		p.read2(c, r, m, b)
+		p.parseReadResponse2(c, r, hdr, b)
 	case cmd2Ioctl:
-		if r.h != nil && r.h.rpc != nil && succeeded(m.status) && len(body) >= 40 {
-			p.rpc(c, r.h, flow.ToClient, r, part(b, int(le.Uint32(body[32:])&0xffffff), int(le.Uint32(body[36:])&0xffffff)))
+		if r.handle != nil && r.handle.rpc != nil && isSuccess(hdr.status) && len(body) >= 40 {
+			p.feedRPC(c, r.handle, flow.ToClient, r,
+				clampedSlice(b, int(le.Uint32(body[32:])&0xffffff), int(le.Uint32(body[36:])&0xffffff)))
 		}
 	case cmd2SetInfo:
-		if t != nil && t.NewName != nil && r.h != nil && succeeded(m.status) {
-			r.h.name = t.NewName
+		if t != nil && t.NewName != nil && r.handle != nil && isSuccess(hdr.status) {
+			r.handle.name = t.NewName
 		}
 	}
-	p.answer(r, m.status)
+	p.completeResponse(r, hdr.status)
 }
 
-// answer ends the response side of a request's transaction where that is what the transaction is about.
-func (p *Parser) answer(r *request, status uint32) {
+// recordResponse2 copies the status, session and tree of an SMB 2 response into its transaction.
+func recordResponse2(t *Transaction, hdr *header2) {
+	t.Status = hdr.status
+	t.Answered = true
+	if hdr.session != 0 {
+		t.Session = hdr.session
+	}
+	if hdr.tree != 0 && hdr.flags&flag2Async == 0 && hdr.tree != 0xffffffff {
+		t.Tree = hdr.tree
+	}
+}
+
+// completeResponse ends the response side of a request's transaction. File transfers stay open, and so do pipe calls
+// unless the command failed.
+func (p *Parser) completeResponse(r *request, status uint32) {
 	t := r.tx
 	if t == nil || t.files[0] != nil || t.files[1] != nil {
 		return
@@ -81,41 +93,53 @@ func (p *Parser) answer(r *request, status uint32) {
 		t.advance(flow.ToClient, Done)
 		return
 	}
-	if !succeeded(status) { // the pipe will not answer
+	if !isSuccess(status) { // the pipe will not answer
 		t.end(flow.ToServer)
 		t.end(flow.ToClient)
-		p.release(t)
+		p.removeCall(t)
 	}
 }
 
-// unasked handles a response whose request was not seen.
-func (p *Parser) unasked(c *proto.Context, m *header2, b []byte) {
-	if m.command != cmd2Negotiate && m.command != cmd2SessionSetup && m.command != cmd2TreeConnect {
+// parseOrphanResponse2 handles a response whose request was not seen.
+func (p *Parser) parseOrphanResponse2(c *proto.Context, hdr *header2, b []byte) {
+	if hdr.command != cmd2Negotiate && hdr.command != cmd2SessionSetup && hdr.command != cmd2TreeConnect {
 		return
 	}
-	t := &Transaction{Version: 2, Command: m.command, MessageID: m.id, Session: m.session, Tree: m.tree, Dialect: p.dialect, Status: m.status, Answered: true}
+	t := &Transaction{
+		Version:   2,
+		Command:   hdr.command,
+		MessageID: hdr.id,
+		Session:   hdr.session,
+		Tree:      hdr.tree,
+		Dialect:   p.dialect,
+		Status:    hdr.status,
+		Answered:  true,
+	}
 	c.Begin(t)
-	if m.command == cmd2Negotiate {
-		p.negotiated2(t, b[header2Bytes:], b)
+	if hdr.command == cmd2Negotiate {
+		p.parseNegotiateResponse2(t, b[header2Bytes:], b)
 	}
 	t.progress[flow.ToServer] = Done
 	t.advance(flow.ToClient, Done)
 }
 
-// negotiated2 reads the answer of a negotiation ([MS-SMB2] 2.2.4).
-func (p *Parser) negotiated2(t *Transaction, body, b []byte) {
+// parseNegotiateResponse2 parses a negotiate response ([MS-SMB2] 2.2.4).
+func (p *Parser) parseNegotiateResponse2(t *Transaction, body, b []byte) {
 	if len(body) < 64 {
 		return // an error response
 	}
-	p.dialect = dialect2(le.Uint16(body[4:]))
+	p.dialect = dialectName2(le.Uint16(body[4:]))
 	t.Dialect = p.dialect
-	t.ServerGUID, t.HasServer = guid(body[8:24]), true
-	t.MaxRead, t.MaxWrite = le.Uint32(body[32:]), le.Uint32(body[36:])
-	p.maxRead, p.maxWrite = t.MaxRead, t.MaxWrite
-	if t.MaxRead > sizeLimit {
+	t.ServerGUID = canonicalGUID(body[8:24])
+	t.HasServer = true
+	t.MaxRead = le.Uint32(body[32:])
+	t.MaxWrite = le.Uint32(body[36:])
+	p.maxRead = t.MaxRead
+	p.maxWrite = t.MaxWrite
+	if t.MaxRead > maxIOBytes {
 		t.Anomaly("negotiate_max_read_size_too_large")
 	}
-	if t.MaxWrite > sizeLimit {
+	if t.MaxWrite > maxIOBytes {
 		t.Anomaly("negotiate_max_write_size_too_large")
 	}
 }
@@ -133,13 +157,13 @@ func shareType(n byte) string {
 	return ""
 }
 
-// created2 reads the answer of a create ([MS-SMB2] 2.2.14).
-func (p *Parser) created2(r *request, m *header2, body []byte) {
-	if r.h == nil {
+// parseCreateResponse2 parses a create response ([MS-SMB2] 2.2.14).
+func (p *Parser) parseCreateResponse2(r *request, hdr *header2, body []byte) {
+	if r.handle == nil {
 		return
 	}
-	if !succeeded(m.status) || len(body) < 80 {
-		r.h.close(false)
+	if !isSuccess(hdr.status) || len(body) < 80 {
+		r.handle.close(false)
 		return
 	}
 	t := r.tx
@@ -148,44 +172,47 @@ func (p *Parser) created2(r *request, m *header2, body []byte) {
 		Modified: unixTime(le.Uint64(body[24:])), Changed: unixTime(le.Uint64(body[32:])),
 	}
 	t.Size = le.Uint64(body[48:])
-	t.Handle, t.HasHandle = [16]byte(body[64:80]), true
-	r.h.size = t.Size
-	p.opened(r.h, t.Handle)
+	t.Handle = [16]byte(body[64:80])
+	t.HasHandle = true
+	r.handle.size = t.Size
+	p.registerHandle(r.handle, t.Handle)
 }
 
-// closed2 ends a handle's files.
-func (p *Parser) closed2(r *request) {
-	if r.h != nil && r.h.known {
-		p.closed(r.h.id)
-	} else if r.h != nil {
-		r.h.close(true)
+// parseCloseResponse2 ends a handle's files.
+func (p *Parser) parseCloseResponse2(r *request) {
+	if r.handle != nil && r.handle.hasID {
+		p.closeHandle(r.handle.id)
+	} else if r.handle != nil {
+		r.handle.close(true)
 	}
 }
 
-// read2 takes the data of a read that is small, or comes from a pipe.
-func (p *Parser) read2(c *proto.Context, r *request, m *header2, b []byte) {
+// parseReadResponse2 parses a read response that is small or comes from a pipe.
+func (p *Parser) parseReadResponse2(c *proto.Context, r *request, hdr *header2, b []byte) {
 	body := b[header2Bytes:]
-	if !succeeded(m.status) || len(body) < 16 || r.h == nil {
+	if !isSuccess(hdr.status) || len(body) < 16 || r.handle == nil {
 		return
 	}
-	place, n := int(body[2]), int(min(le.Uint32(body[4:]), 1<<30))
-	data := part(b, place, n)
-	if r.h.rpc != nil {
-		if t, ok := p.rpc(c, r.h, flow.ToClient, r, data); ok && t != nil && !t.Answered {
-			t.Status, t.Answered = m.status, true
+	dataOffset := int(body[2])
+	n := int(min(le.Uint32(body[4:]), 1<<30))
+	data := clampedSlice(b, dataOffset, n)
+	if r.handle.rpc != nil {
+		if t, ok := p.feedRPC(c, r.handle, flow.ToClient, r, data); ok && t != nil && !t.Answered {
+			t.Status = hdr.status
+			t.Answered = true
 		}
 		return
 	}
 	if n == 0 {
 		return
 	}
-	w := p.readFrom(c, r, n, m.status)
-	w.write(data)
+	transfer := p.beginRead(c, r, n, hdr.status)
+	transfer.write(data)
 	if len(data) < n {
-		w.lost(n - len(data))
-		w.tx.Anomaly("negotiate_max_read_size_too_large")
+		transfer.markLost(n - len(data))
+		transfer.tx.Anomaly("negotiate_max_read_size_too_large")
 	}
-	w.finish()
+	transfer.finishPiece()
 }
 
 // unixTime turns a Windows time (100 ns since 1601) into seconds since 1970, 0 for none.

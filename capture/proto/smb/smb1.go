@@ -9,37 +9,37 @@ import (
 
 // Commands of SMB 1 ([MS-CIFS] 2.2.2.1).
 const (
-	cmd1Open           = 0x02
-	cmd1Create         = 0x03
-	cmd1Close          = 0x04
-	cmd1Delete         = 0x06
-	cmd1Rename         = 0x07
-	cmd1Read           = 0x0a
-	cmd1Write          = 0x0b
-	cmd1CreateNew      = 0x0f
-	cmd1LockingAndX    = 0x24
-	cmd1Transaction    = 0x25
-	cmd1Transaction2ry = 0x26
-	cmd1Echo           = 0x2b
-	cmd1WriteClose     = 0x2c
-	cmd1OpenAndX       = 0x2d
-	cmd1ReadAndX       = 0x2e
-	cmd1WriteAndX      = 0x2f
-	cmd1Trans2         = 0x32
-	cmd1Trans2ry       = 0x33
-	cmd1TreeConnect    = 0x70
-	cmd1TreeDisconnect = 0x71
-	cmd1Negotiate      = 0x72
-	cmd1SessionSetup   = 0x73
-	cmd1Logoff         = 0x74
-	cmd1TreeAndX       = 0x75
-	cmd1NTTransact     = 0xa0
-	cmd1NTTransact2ry  = 0xa1
-	cmd1NTCreate       = 0xa2
-	cmd1NTCancel       = 0xa4
-	cmd1NTRename       = 0xa5
-	noAndX             = 0xff
-	noTree             = 0xffff
+	cmd1Open                 = 0x02
+	cmd1Create               = 0x03
+	cmd1Close                = 0x04
+	cmd1Delete               = 0x06
+	cmd1Rename               = 0x07
+	cmd1Read                 = 0x0a
+	cmd1Write                = 0x0b
+	cmd1CreateNew            = 0x0f
+	cmd1LockingAndX          = 0x24
+	cmd1Transaction          = 0x25
+	cmd1TransactionSecondary = 0x26
+	cmd1Echo                 = 0x2b
+	cmd1WriteClose           = 0x2c
+	cmd1OpenAndX             = 0x2d
+	cmd1ReadAndX             = 0x2e
+	cmd1WriteAndX            = 0x2f
+	cmd1Trans2               = 0x32
+	cmd1Trans2Secondary      = 0x33
+	cmd1TreeConnect          = 0x70
+	cmd1TreeDisconnect       = 0x71
+	cmd1Negotiate            = 0x72
+	cmd1SessionSetup         = 0x73
+	cmd1Logoff               = 0x74
+	cmd1TreeAndX             = 0x75
+	cmd1NTTransact           = 0xa0
+	cmd1NTTransactSecondary  = 0xa1
+	cmd1NTCreate             = 0xa2
+	cmd1NTCancel             = 0xa4
+	cmd1NTRename             = 0xa5
+	noAndX                   = 0xff
+	noTree                   = 0xffff
 )
 
 const (
@@ -47,186 +47,205 @@ const (
 	chainMax     = 16 // commands of an AndX chain
 
 	flag1Response   = 0x80
-	flag1Unicode    = 0x8000 // of the second flags
+	flag1Unicode    = 0x8000 // in flags2
 	flag1NTStatus   = 0x4000
 	flag1Extended   = 0x0800
-	dosStatusErrors = 0
+	dosClassSuccess = 0
 )
 
 // header1 is the header of a message of SMB 1 ([MS-CIFS] 2.2.3.1).
 type header1 struct {
-	command        uint8
-	status         uint32
-	dos            bool
-	flags          uint8
-	flags2         uint16
-	tree, user     uint16
-	process, multi uint16
+	command              uint8
+	status               uint32
+	isDOSStatus          bool
+	flags                uint8
+	flags2               uint16
+	tree, user           uint16
+	process, multiplexID uint16
 }
 
 func readHeader1(b []byte) header1 {
 	h := header1{
 		command: b[4], status: le.Uint32(b[5:]), flags: b[9], flags2: le.Uint16(b[10:]),
-		tree: le.Uint16(b[24:]), process: le.Uint16(b[26:]), user: le.Uint16(b[28:]), multi: le.Uint16(b[30:]),
+		tree: le.Uint16(b[24:]), process: le.Uint16(b[26:]), user: le.Uint16(b[28:]), multiplexID: le.Uint16(b[30:]),
 	}
-	h.dos = h.flags2&flag1NTStatus == 0
+	h.isDOSStatus = h.flags2&flag1NTStatus == 0
 	return h
 }
 
-func (h *header1) id() uint64 { return uint64(h.process)<<16 | uint64(h.multi) }
+func (h *header1) id() uint64 { return uint64(h.process)<<16 | uint64(h.multiplexID) }
 
-func (h *header1) wide() bool { return h.flags2&flag1Unicode != 0 }
+func (h *header1) isUnicode() bool { return h.flags2&flag1Unicode != 0 }
 
-// ok tells whether a response's status is a success or carries data nevertheless.
+// ok reports whether a response's status is a success, or carries data anyway.
 func (h *header1) ok() bool {
-	if h.dos {
-		return h.status&0xff == dosStatusErrors || h.status == 0x00ea0001 // ERRDOS, more data
+	if h.isDOSStatus {
+		return h.status&0xff == dosClassSuccess || h.status == 0x00ea0001 // ERRDOS, more data
 	}
-	return succeeded(h.status)
+	return isSuccess(h.status)
 }
 
 // block is one command of a message: its parameter words and bytes.
 type block struct {
-	command uint8
-	words   []byte
-	bytes   []byte
-	at      int // place of bytes in the message
+	command     uint8
+	words       []byte
+	bytes       []byte
+	bytesOffset int // offset of bytes in the message
 }
 
-// blockAt reads the parameters and bytes at a place of a message.
-func blockAt(msg []byte, at int, command uint8) (k block, ok bool) {
+// blockAt parses the parameter words and bytes at an offset of a message.
+func blockAt(msg []byte, at int, command uint8) (blk block, ok bool) {
 	if at >= len(msg) {
-		return k, false
+		return blk, false
 	}
 	n := 2 * int(msg[at])
 	if at+1+n+2 > len(msg) {
-		return k, false
+		return blk, false
 	}
-	k = block{command: command, words: msg[at+1 : at+1+n], at: at + 1 + n + 2}
+	blk = block{command: command, words: msg[at+1 : at+1+n], bytesOffset: at + 1 + n + 2}
 	count := int(le.Uint16(msg[at+1+n:]))
-	k.bytes = msg[k.at:min(len(msg), k.at+count)]
-	return k, true
+	blk.bytes = msg[blk.bytesOffset:min(len(msg), blk.bytesOffset+count)]
+	return blk, true
 }
 
-// andX tells whether a command's first words name the next one.
-func andX(command uint8) bool {
+// isAndX reports whether a command is an AndX command, whose first words name the next command chained in the same
+// message.
+func isAndX(command uint8) bool {
 	switch command {
-	case cmd1LockingAndX, cmd1OpenAndX, cmd1ReadAndX, cmd1WriteAndX, cmd1SessionSetup, cmd1Logoff, cmd1TreeAndX, cmd1NTCreate:
+	case cmd1LockingAndX, cmd1OpenAndX, cmd1ReadAndX, cmd1WriteAndX, cmd1SessionSetup, cmd1Logoff, cmd1TreeAndX,
+		cmd1NTCreate:
 		return true
 	}
 	return false
 }
 
-// message1 reads one message of SMB 1, with its chain.
-func (p *Parser) message1(c *proto.Context, dir flow.Direction, b []byte) int {
-	h := &p.half[dir]
-	size := h.left
-	whole := min(size, wholeMax)
-	if len(b) < whole {
+// parseMessage1 reads one message of SMB 1, with its chain.
+func (p *Parser) parseMessage1(c *proto.Context, dir flow.Direction, b []byte) int {
+	side := &p.sides[dir]
+	size := side.left
+	buffered := min(size, maxBufferedBytes)
+	if len(b) < buffered {
 		return 0
 	}
-	msg := b[:whole]
-	if whole < header1Bytes {
+	msg := b[:buffered]
+	if buffered < header1Bytes {
 		c.Malformed++
-		p.malformed(c, dir)
+		p.reportMalformed(c, dir)
 	} else {
-		m := readHeader1(msg)
-		response := m.flags&flag1Response != 0
+		hdr := readHeader1(msg)
+		response := hdr.flags&flag1Response != 0
 		switch {
 		case !response && dir == flow.ToClient || response && dir == flow.ToServer:
-			if !(dir == flow.ToClient && m.command == cmd1LockingAndX) { // the server asks to give up an opportunistic lock
-				p.wrongWay(c, dir, 1, uint16(m.command), m.id())
+			// a LOCKING_ANDX request from the server is legitimate: it breaks an opportunistic lock
+			if !(dir == flow.ToClient && hdr.command == cmd1LockingAndX) {
+				p.reportWrongDirection(c, dir, 1, uint16(hdr.command), hdr.id())
 			}
 		case response:
-			p.response1(c, &m, msg)
+			p.parseResponses1(c, &hdr, msg)
 		default:
-			p.request1(c, &m, msg)
+			p.parseRequests1(c, &hdr, msg)
 		}
 	}
-	if whole < size {
-		h.left -= whole
-		h.first = false
-		h.inBulk, h.pad, h.data, h.tail, h.content = true, 0, 0, size-whole, nil
-		return whole
+	// Skip the part of the message that was too long to buffer.
+	if buffered < size {
+		side.left -= buffered
+		side.atFirstMessage = false
+		side.inBulk = true
+		side.pad = 0
+		side.data = 0
+		side.tail = size - buffered
+		side.transfer = nil
+		return buffered
 	}
-	return h.take(size)
+	return side.consume(size)
 }
 
-// chain calls visit for each command of a message until it says false.
-func chain(msg []byte, first uint8, visit func(k block) bool) bool {
+// walkChain calls visit for each command of a message until visit returns false. It returns false if a command is
+// truncated.
+func walkChain(msg []byte, first uint8, visit func(blk block) bool) bool {
 	at, command := header1Bytes, first
 	for range chainMax {
-		k, ok := blockAt(msg, at, command)
+		blk, ok := blockAt(msg, at, command)
 		if !ok {
 			return false
 		}
-		if !visit(k) || !andX(command) || len(k.words) < 4 || k.words[0] == noAndX {
+		if !visit(blk) || !isAndX(command) || len(blk.words) < 4 || blk.words[0] == noAndX {
 			return true
 		}
-		next := int(le.Uint16(k.words[2:]))
+		next := int(le.Uint16(blk.words[2:]))
 		if next <= at { // a chain only goes forward
 			return true
 		}
-		at, command = next, k.words[0]
+		at = next
+		command = blk.words[0]
 	}
 	return true
 }
 
-// request1 reads the requests of a message.
-func (p *Parser) request1(c *proto.Context, m *header1, msg []byte) {
+// parseRequests1 reads the requests of a message.
+func (p *Parser) parseRequests1(c *proto.Context, hdr *header1, msg []byte) {
 	var opened *handle // by an earlier command of the chain
-	whole := chain(msg, m.command, func(k block) bool {
-		r := &request{version: 1, command: uint16(k.command), id: m.id(), messageID: uint64(m.multi), session: uint64(m.user)}
-		if m.tree != noTree {
-			r.tree = uint32(m.tree)
+	complete := walkChain(msg, hdr.command, func(blk block) bool {
+		r := &request{
+			version:   1,
+			command:   uint16(blk.command),
+			id:        hdr.id(),
+			messageID: uint64(hdr.multiplexID),
+			session:   uint64(hdr.user),
 		}
-		r.h = opened
-		switch k.command {
+		if hdr.tree != noTree {
+			r.tree = uint32(hdr.tree)
+		}
+		r.handle = opened
+		switch blk.command {
 		case cmd1WriteAndX, cmd1Write, cmd1WriteClose:
-			p.write1(c, r, k, msg)
+			p.parseWrite1(c, r, blk, msg)
 		case cmd1ReadAndX, cmd1Read:
-			p.readAsked1(r, k)
+			p.parseReadRequest1(r, blk)
 		case cmd1Transaction:
-			p.transact1(c, r, k, msg)
+			p.parsePipeRequest1(c, r, blk, msg)
 		case cmd1Trans2:
-			p.trans2(c, r, m, k, msg)
-		case cmd1NTCancel, cmd1Transaction2ry:
+			p.parseTrans2(c, r, hdr, blk, msg)
+		case cmd1NTCancel, cmd1TransactionSecondary:
 			return false
 		case cmd1LockingAndX:
-			p.wait(r)
+			p.addPending(r)
 		default:
 			r.tx = p.begin(c, r)
-			p.describe1(r, m, k, msg)
+			p.parseRequestFields1(r, hdr, blk, msg)
 			r.tx.advance(flow.ToServer, Done)
-			if k.command == cmd1Trans2ry || k.command == cmd1NTTransact2ry { // has no response of its own
+			// has no response of its own
+			if blk.command == cmd1Trans2Secondary || blk.command == cmd1NTTransactSecondary {
 				r.tx.end(flow.ToClient)
 				return false
 			}
-			p.wait(r)
-			if r.h != nil {
-				opened = r.h
+			p.addPending(r)
+			if r.handle != nil {
+				opened = r.handle
 			}
 		}
 		return true
 	})
-	if !whole {
+	if !complete {
 		c.Malformed++
-		p.malformed(c, flow.ToServer)
+		p.reportMalformed(c, flow.ToServer)
 	}
 }
 
-// describe1 reads what a request says into its transaction.
-func (p *Parser) describe1(r *request, m *header1, k block, msg []byte) {
+// parseRequestFields1 copies the fields of an SMB 1 request into its transaction. Offsets into the parameter words are
+// those of [MS-CIFS] 2.2.4. In the older commands, a format byte precedes each string.
+func (p *Parser) parseRequestFields1(r *request, hdr *header1, blk block, msg []byte) {
 	t := r.tx
-	if tr := p.tree(0, r.tree); tr != nil {
-		t.share = tr.name
+	if tr := p.findTree(0, r.tree); tr != nil {
+		t.treeShare = tr.name
 	}
-	switch k.command {
+	switch blk.command {
 	case cmd1Negotiate:
-		p.negotiation(t, 1)
+		p.recordNegotiation(t, 1)
 		p.dialects = nil
-		for b := k.bytes; len(b) > 0 && len(p.dialects) < dialectsMax; {
-			s, next := zeroText(b, 1, false)
+		for b := blk.bytes; len(b) > 0 && len(p.dialects) < dialectsMax; {
+			s, next := readCString(b, 1, false)
+			// Each dialect is the format byte 2 and a NUL-terminated string.
 			if b[0] != 2 || next == len(b) && b[len(b)-1] != 0 {
 				t.Anomaly("negotiate_malformed_dialects")
 				break
@@ -236,171 +255,184 @@ func (p *Parser) describe1(r *request, m *header1, k block, msg []byte) {
 		}
 		t.Dialects = p.dialects
 	case cmd1SessionSetup:
-		p.sessionSetup1(t, m, k, msg)
+		p.parseSessionSetup1(t, hdr, blk, msg)
 	case cmd1TreeAndX:
-		if len(k.words) < 8 {
+		if len(blk.words) < 8 {
 			return
 		}
-		at := k.at + int(le.Uint16(k.words[6:])) // behind the password
+		at := blk.bytesOffset + int(le.Uint16(blk.words[6:])) // after the password
 		if at > len(msg) {
 			t.Anomaly("malformed_data")
 			return
 		}
-		t.Share, at = zeroText(msg, at, m.wide())
-		t.Service[flow.ToServer], _ = zeroText(msg, at, false)
+		t.Share, at = readCString(msg, at, hdr.isUnicode())
+		t.Service[flow.ToServer], _ = readCString(msg, at, false)
 		t.Pipe = isIPC(t.Share)
 		r.share = t.Share
 	case cmd1TreeConnect:
-		s, next := zeroText(msg, k.at+1, m.wide())
-		_, next = zeroText(msg, next+1, m.wide())
+		s, next := readCString(msg, blk.bytesOffset+1, hdr.isUnicode())
+		_, next = readCString(msg, next+1, hdr.isUnicode())
 		t.Share, r.share, t.Pipe = s, s, isIPC(s)
-		t.Service[flow.ToServer], _ = zeroText(msg, next+1, m.wide())
+		t.Service[flow.ToServer], _ = readCString(msg, next+1, hdr.isUnicode())
 	case cmd1NTCreate:
-		if len(k.words) < 48 {
+		if len(blk.words) < 48 {
 			return
 		}
-		at, n := k.at, int(le.Uint16(k.words[5:]))
-		if m.wide() {
+		at := blk.bytesOffset
+		n := int(le.Uint16(blk.words[5:]))
+		if hdr.isUnicode() {
 			at += at & 1
 		}
-		t.Name = text(part(msg, at, n), m.wide())
-		t.Disposition, t.Access = le.Uint32(k.words[35:]), le.Uint32(k.words[39:])
-		t.Delete, t.Directory = t.Access&optionDeleteOnClose != 0, t.Access&optionDirectory != 0
-		p.asked1(r)
+		t.Name = decodeString(clampedSlice(msg, at, n), hdr.isUnicode())
+		t.Disposition = le.Uint32(blk.words[35:])
+		t.Access = le.Uint32(blk.words[39:])
+		t.Delete = t.Access&optionDeleteOnClose != 0
+		t.Directory = t.Access&optionDirectory != 0
+		p.newHandle1(r)
 	case cmd1OpenAndX:
-		t.Name, _ = zeroText(msg, k.at, m.wide())
-		p.asked1(r)
+		t.Name, _ = readCString(msg, blk.bytesOffset, hdr.isUnicode())
+		p.newHandle1(r)
 	case cmd1Open, cmd1Create, cmd1CreateNew:
-		t.Name, _ = zeroText(msg, k.at+1, m.wide())
-		p.asked1(r)
+		t.Name, _ = readCString(msg, blk.bytesOffset+1, hdr.isUnicode())
+		p.newHandle1(r)
 	case cmd1Close:
-		if len(k.words) >= 2 && r.h == nil {
-			r.h = p.known(fid(k.words))
+		if len(blk.words) >= 2 && r.handle == nil {
+			r.handle = p.findHandle(handleID1(blk.words))
 		}
-		p.named(t, r.h)
+		p.copyHandleInfo(t, r.handle)
 	case cmd1Delete:
-		t.Name, _ = zeroText(msg, k.at+1, m.wide())
+		t.Name, _ = readCString(msg, blk.bytesOffset+1, hdr.isUnicode())
 		t.Delete = true
 	case cmd1Rename, cmd1NTRename:
 		var next int
-		t.Name, next = zeroText(msg, k.at+1, m.wide())
-		t.NewName, _ = zeroText(msg, next+1, m.wide())
+		t.Name, next = readCString(msg, blk.bytesOffset+1, hdr.isUnicode())
+		t.NewName, _ = readCString(msg, next+1, hdr.isUnicode())
 	case cmd1NTTransact:
-		if len(k.words) >= 38 {
-			t.Function, t.HasFunction = uint32(le.Uint16(k.words[36:])), true
+		if len(blk.words) >= 38 {
+			t.Function = uint32(le.Uint16(blk.words[36:]))
+			t.HasFunction = true
 		}
 	}
 }
 
-// asked1 makes the handle of an open that is asked for.
-func (p *Parser) asked1(r *request) {
-	r.h = &handle{name: r.tx.Name}
-	if tr := p.tree(0, r.tree); tr != nil {
-		r.h.share, r.h.pipe = tr.name, tr.pipe
+// newHandle1 creates the handle for an open request.
+func (p *Parser) newHandle1(r *request) {
+	r.handle = &handle{name: r.tx.Name}
+	if tr := p.findTree(0, r.tree); tr != nil {
+		r.handle.share = tr.name
+		r.handle.pipe = tr.pipe
 		r.tx.Pipe = tr.pipe
 	}
 }
 
-// fid is the handle a file ID of SMB 1 stands for.
-func fid(words []byte) (id [16]byte) {
+// handleID1 converts an SMB 1 file ID to a 16-byte handle ID.
+func handleID1(words []byte) (id [16]byte) {
+	// The 2-byte file ID goes first, and the last byte is set to 1.
 	id[0], id[1], id[15] = words[0], words[1], 1
 	return id
 }
 
-// sessionSetup1 reads both forms of a session setup ([MS-CIFS] 2.2.4.53, [MS-SMB] 2.2.4.6).
-func (p *Parser) sessionSetup1(t *Transaction, m *header1, k block, msg []byte) {
+// parseSessionSetup1 reads both forms of a session setup ([MS-CIFS] 2.2.4.53, [MS-SMB] 2.2.4.6).
+func (p *Parser) parseSessionSetup1(t *Transaction, hdr *header1, blk block, msg []byte) {
 	var at int
-	switch len(k.words) {
+	switch len(blk.words) {
 	case 24: // extended security
-		n := int(le.Uint16(k.words[14:]))
-		p.token(t, part(msg, k.at, n), flow.ToServer)
-		at = k.at + n
+		n := int(le.Uint16(blk.words[14:]))
+		p.parseSecurityToken(t, clampedSlice(msg, blk.bytesOffset, n), flow.ToServer)
+		at = blk.bytesOffset + n
 	case 26:
-		at = k.at + int(le.Uint16(k.words[14:])) + int(le.Uint16(k.words[16:]))
+		// Without extended security, the names follow two password fields.
+		at = blk.bytesOffset + int(le.Uint16(blk.words[14:])) + int(le.Uint16(blk.words[16:]))
 		n := &NTLM{}
-		n.User, at = zeroText(msg, at, m.wide())
-		n.Domain, at = zeroText(msg, at, m.wide())
+		n.User, at = readCString(msg, at, hdr.isUnicode())
+		n.Domain, at = readCString(msg, at, hdr.isUnicode())
 		if len(n.User) > 0 || len(n.Domain) > 0 {
 			t.NTLM = n
 		}
 	default:
 		return
 	}
-	t.System[flow.ToServer], at = zeroText(msg, at, m.wide())
-	t.Manager[flow.ToServer], _ = zeroText(msg, at, m.wide())
+	t.System[flow.ToServer], at = readCString(msg, at, hdr.isUnicode())
+	t.Manager[flow.ToServer], _ = readCString(msg, at, hdr.isUnicode())
 }
 
-// write1 reads the three kinds of writes.
-func (p *Parser) write1(c *proto.Context, r *request, k block, msg []byte) {
+// parseWrite1 reads the three kinds of writes.
+func (p *Parser) parseWrite1(c *proto.Context, r *request, blk block, msg []byte) {
 	var offset uint64
-	var place, n int
-	w := k.words
+	var dataOffset, n int
+	words := blk.words
 	switch {
-	case k.command == cmd1WriteAndX && len(w) >= 24:
-		offset = uint64(le.Uint32(w[6:]))
-		n = int(le.Uint16(w[20:])) | int(le.Uint16(w[18:]))<<16
-		place = int(le.Uint16(w[22:]))
-		if len(w) >= 28 {
-			offset |= uint64(le.Uint32(w[24:])) << 32
+	case blk.command == cmd1WriteAndX && len(words) >= 24:
+		offset = uint64(le.Uint32(words[6:]))
+		n = int(le.Uint16(words[20:])) | int(le.Uint16(words[18:]))<<16
+		dataOffset = int(le.Uint16(words[22:]))
+		if len(words) >= 28 {
+			offset |= uint64(le.Uint32(words[24:])) << 32
 		}
-		w = w[4:]
-	case k.command == cmd1Write && len(w) >= 10:
-		n, offset, place = int(le.Uint16(w[2:])), uint64(le.Uint32(w[4:])), k.at+3
-	case k.command == cmd1WriteClose && len(w) >= 12:
-		n, offset, place = int(le.Uint16(w[2:])), uint64(le.Uint32(w[4:])), k.at+1
+		words = words[4:]
+	case blk.command == cmd1Write && len(words) >= 10:
+		n = int(le.Uint16(words[2:]))
+		offset = uint64(le.Uint32(words[4:]))
+		dataOffset = blk.bytesOffset + 3
+	case blk.command == cmd1WriteClose && len(words) >= 12:
+		n = int(le.Uint16(words[2:]))
+		offset = uint64(le.Uint32(words[4:]))
+		dataOffset = blk.bytesOffset + 1
 	default:
 		return
 	}
-	if r.h == nil {
-		r.h = p.handle(r, fid(w))
+	if r.handle == nil {
+		r.handle = p.findOrAddHandle(r, handleID1(words))
 	}
-	data := part(msg, place, n)
-	if r.h.pipe || r.h.name == nil && r.h.share == nil {
-		if t, ok := p.rpc(c, r.h, flow.ToServer, r, data); ok {
-			r.h.pipe, r.tx = true, t
-			p.wait(r)
+	data := clampedSlice(msg, dataOffset, n)
+	// A handle whose open was not seen may be a pipe too.
+	if r.handle.pipe || r.handle.name == nil && r.handle.share == nil {
+		if t, ok := p.feedRPC(c, r.handle, flow.ToServer, r, data); ok {
+			r.handle.pipe = true
+			r.tx = t
+			p.addPending(r)
 			return
 		}
 	}
 	if n > 0 {
-		to := p.writeTo(c, r, r.h, offset, n)
-		to.write(data)
+		transfer := p.beginWrite(c, r, r.handle, offset, n)
+		transfer.write(data)
 		if len(data) < n {
-			to.lost(n - len(data))
-			to.tx.Anomaly("malformed_data")
+			transfer.markLost(n - len(data))
+			transfer.tx.Anomaly("malformed_data")
 		}
-		to.finish()
+		transfer.finishPiece()
 	}
-	p.wait(r)
-	if k.command == cmd1WriteClose && r.h.known {
-		p.closed(r.h.id)
+	p.addPending(r)
+	if blk.command == cmd1WriteClose && r.handle.hasID {
+		p.closeHandle(r.handle.id)
 	}
 }
 
-// readAsked1 notes what a read wants.
-func (p *Parser) readAsked1(r *request, k block) {
-	w := k.words
+// parseReadRequest1 records the handle and offset of a read request.
+func (p *Parser) parseReadRequest1(r *request, blk block) {
+	words := blk.words
 	switch {
-	case k.command == cmd1ReadAndX && len(w) >= 20:
-		r.offset = uint64(le.Uint32(w[6:]))
-		if len(w) >= 24 {
-			r.offset |= uint64(le.Uint32(w[20:])) << 32
+	case blk.command == cmd1ReadAndX && len(words) >= 20:
+		r.offset = uint64(le.Uint32(words[6:]))
+		if len(words) >= 24 {
+			r.offset |= uint64(le.Uint32(words[20:])) << 32
 		}
-		w = w[4:]
-	case k.command == cmd1Read && len(w) >= 10:
-		r.offset = uint64(le.Uint32(w[4:]))
+		words = words[4:]
+	case blk.command == cmd1Read && len(words) >= 10:
+		r.offset = uint64(le.Uint32(words[4:]))
 	default:
 		return
 	}
-	if r.h == nil {
-		r.h = p.handle(r, fid(w))
+	if r.handle == nil {
+		r.handle = p.findOrAddHandle(r, handleID1(words))
 	}
-	p.wait(r)
+	p.addPending(r)
 }
 
-// bigEndianGUID is the identifier of a server in its answer.
+// bigEndianGUID returns the server GUID from a negotiate response.
 func bigEndianGUID(b []byte) (g [16]byte) {
 	binary.BigEndian.PutUint64(g[:], binary.BigEndian.Uint64(b))
 	copy(g[8:], b[8:16])
-	return guid(g[:])
+	return canonicalGUID(g[:])
 }

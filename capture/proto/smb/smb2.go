@@ -23,7 +23,7 @@ const (
 	cmd2SetInfo        = 17
 	cmd2OplockBreak    = 18
 
-	cmdHidden = 0xfd // ours: stands for encrypted messages
+	cmdTransform = 0xfd // internal code for encrypted or compressed messages
 )
 
 const (
@@ -38,7 +38,8 @@ const (
 	statusPending = 0x00000103
 )
 
-// relatedHandle is the file ID of a compound's later command that means the create before it. Never written.
+// relatedHandle is the file ID with which a later command of a compound refers to the preceding create. It is
+// read-only.
 var relatedHandle = [16]byte{255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255}
 
 // header2 is the header of a message of SMB 2 ([MS-SMB2] 2.2.1).
@@ -61,77 +62,84 @@ func readHeader2(b []byte) header2 {
 	return h
 }
 
-// message2 reads one message of SMB 2.
-func (p *Parser) message2(c *proto.Context, dir flow.Direction, b []byte) int {
-	h := &p.half[dir]
-	if h.left < header2Bytes {
-		if h.first {
+// parseMessage2 reads one message of SMB 2.
+func (p *Parser) parseMessage2(c *proto.Context, dir flow.Direction, b []byte) int {
+	side := &p.sides[dir]
+	if side.left < header2Bytes {
+		if side.atFirstMessage {
 			c.Malformed++
-			p.malformed(c, dir)
+			p.reportMalformed(c, dir)
 		}
-		h.skip(h.left)
-		return h.bulk(b)
+		side.skip(side.left)
+		return side.consumeBulk(b)
 	}
 	if len(b) < header2Bytes {
 		return 0
 	}
-	m := readHeader2(b)
-	size := h.left
-	if m.next >= header2Bytes && int64(m.next) <= int64(h.left) {
-		size = int(m.next)
-	} else if m.next != 0 && len(b) >= min(size, wholeMax) {
-		p.odd(c, dir, "record_overflow")
+	hdr := readHeader2(b)
+	size := side.left
+	// In a compound, several messages share one record, and next is the offset of the following one.
+	if hdr.next >= header2Bytes && int64(hdr.next) <= int64(side.left) {
+		size = int(hdr.next)
+	} else if hdr.next != 0 && len(b) >= min(size, maxBufferedBytes) {
+		p.reportAnomaly(c, dir, "record_overflow")
 	}
 	c.Frames.Record("smb2.pdu", "smb2.hdr", "smb2.data", b, header2Bytes, size)
-	response := m.flags&flag2Response != 0
+	response := hdr.flags&flag2Response != 0
 	switch {
-	case dir == flow.ToServer && !response && m.command == cmd2Write && size >= write2Bytes+streamedMin:
+	case dir == flow.ToServer && !response && hdr.command == cmd2Write && size >= write2Bytes+minStreamedBytes:
 		if len(b) < write2Bytes {
 			return 0
 		}
-		if n := p.streamWrite(c, h, &m, b, size); n > 0 {
+		if n := p.streamWrite(c, side, &hdr, b, size); n > 0 {
 			return n
 		}
-	case dir == flow.ToClient && response && m.command == cmd2Read && size >= read2Bytes+streamedMin:
+	case dir == flow.ToClient && response && hdr.command == cmd2Read && size >= read2Bytes+minStreamedBytes:
 		if len(b) < read2Bytes {
 			return 0
 		}
-		if n := p.streamRead(c, h, &m, b, size); n > 0 {
+		if n := p.streamRead(c, side, &hdr, b, size); n > 0 {
 			return n
 		}
 	}
-	whole := min(size, wholeMax)
-	if len(b) < whole {
+	buffered := min(size, maxBufferedBytes)
+	if len(b) < buffered {
 		return 0
 	}
-	if h.first {
+	if side.atFirstMessage {
 		p.last = nil
 	}
-	msg := b[:whole]
+	msg := b[:buffered]
 	switch {
 	case !response && dir == flow.ToServer:
-		p.request2(c, &m, msg)
+		p.parseRequest2(c, &hdr, msg)
 	case response && dir == flow.ToClient:
-		p.response2(c, &m, msg)
+		p.parseResponse2(c, &hdr, msg)
 	default:
-		p.wrongWay(c, dir, 2, m.command, m.id)
+		p.reportWrongDirection(c, dir, 2, hdr.command, hdr.id)
 	}
-	if whole < size {
-		h.left -= whole
-		h.first = false
-		h.inBulk, h.pad, h.data, h.tail, h.content = true, 0, 0, size-whole, nil
-		return whole
+	// Skip the part of the message that was too long to buffer.
+	if buffered < size {
+		side.left -= buffered
+		side.atFirstMessage = false
+		side.inBulk = true
+		side.pad = 0
+		side.data = 0
+		side.tail = size - buffered
+		side.transfer = nil
+		return buffered
 	}
-	return h.take(size)
+	return side.consume(size)
 }
 
-// wrongWay notes a message whose direction flag does not fit.
-func (p *Parser) wrongWay(c *proto.Context, dir flow.Direction, version uint8, command uint16, id uint64) {
+// reportWrongDirection raises an anomaly for a message whose response flag contradicts its direction.
+func (p *Parser) reportWrongDirection(c *proto.Context, dir flow.Direction, version uint8, command uint16, id uint64) {
 	if version == 2 && command == cmd2OplockBreak {
 		return
 	}
 	t := &Transaction{Version: version, Command: command, MessageID: id, Dialect: p.dialect}
-	t.OneSide, t.Only = true, dir
+	t.OneSide = true
+	t.Only = dir
 	if dir == flow.ToServer {
 		t.Anomaly("response_to_server")
 	} else {
@@ -142,100 +150,112 @@ func (p *Parser) wrongWay(c *proto.Context, dir flow.Direction, version uint8, c
 	t.progress[dir.Other()] = Done
 }
 
-// streamWrite begins to receive the data of a write as it comes; 0 when the message has to be read as a whole.
-func (p *Parser) streamWrite(c *proto.Context, h *half, m *header2, b []byte, size int) int {
-	place, n, offset := int(le.Uint16(b[66:])), int64(le.Uint32(b[68:])), le.Uint64(b[72:])
-	if place < write2Bytes || int64(place)+n > int64(size) {
+// streamWrite starts streaming the data of a write. It returns 0 if the message must be buffered instead.
+func (p *Parser) streamWrite(c *proto.Context, side *sideState, hdr *header2, b []byte, size int) int {
+	dataOffset := int(le.Uint16(b[66:]))
+	n := int64(le.Uint32(b[68:]))
+	offset := le.Uint64(b[72:])
+	if dataOffset < write2Bytes || int64(dataOffset)+n > int64(size) {
 		return 0
 	}
-	r := p.newRequest2(m)
-	o := p.target(r, m, b[80:96])
-	if o == nil || o.pipe && (o.rpc != nil || int(n) <= blobMax) {
+	r := p.newRequest2(hdr)
+	file := p.requestHandle(r, hdr, b[80:96])
+	// Buffer a write to a pipe if the pipe carries DCE/RPC, or if the write is small enough to begin it.
+	if file == nil || file.pipe && (file.rpc != nil || int(n) <= maxTokenBytes) {
 		return 0
 	}
-	w := p.writeTo(c, r, o, offset, int(n))
-	p.wait(r)
-	h.stream(w, place-write2Bytes, int(n), size-place-int(n))
-	h.take(write2Bytes)
+	transfer := p.beginWrite(c, r, file, offset, int(n))
+	p.addPending(r)
+	side.beginBulk(transfer, dataOffset-write2Bytes, int(n), size-dataOffset-int(n))
+	side.consume(write2Bytes)
 	return write2Bytes
 }
 
-// streamRead begins to receive the data of a read's response as it comes; 0 when the message has to be read as a whole.
-func (p *Parser) streamRead(c *proto.Context, h *half, m *header2, b []byte, size int) int {
-	place, n := int(b[66]), int64(le.Uint32(b[68:]))
-	if place < read2Bytes || int64(place)+n > int64(size) {
+// streamRead starts streaming the data of a read response. It returns 0 if the message must be buffered instead.
+func (p *Parser) streamRead(c *proto.Context, side *sideState, hdr *header2, b []byte, size int) int {
+	dataOffset := int(b[66])
+	n := int64(le.Uint32(b[68:]))
+	if dataOffset < read2Bytes || int64(dataOffset)+n > int64(size) {
 		return 0
 	}
-	r := p.answered(2, m.id, cmd2Read, true)
-	if r == nil || r.h == nil || r.h.pipe && (r.h.rpc != nil || int(n) <= blobMax) {
+	// Leave the request pending until it is certain that the response is streamed.
+	r := p.findPending(2, hdr.id, cmd2Read, true)
+	if r == nil || r.handle == nil || r.handle.pipe && (r.handle.rpc != nil || int(n) <= maxTokenBytes) {
 		return 0
 	}
-	p.answered(2, m.id, cmd2Read, false)
-	w := p.readFrom(c, r, int(n), m.status)
-	h.stream(w, place-read2Bytes, int(n), size-place-int(n))
-	h.take(read2Bytes)
+	p.findPending(2, hdr.id, cmd2Read, false)
+	transfer := p.beginRead(c, r, int(n), hdr.status)
+	side.beginBulk(transfer, dataOffset-read2Bytes, int(n), size-dataOffset-int(n))
+	side.consume(read2Bytes)
 	return read2Bytes
 }
 
-// stream sets what is done with the rest of a message.
-func (h *half) stream(w *content, pad, data, tail int) {
-	h.inBulk, h.pad, h.data, h.tail, h.content = true, pad, data, tail, w
-	h.dataEnd()
+// beginBulk sets up the rest of a message: pad bytes to skip, data bytes for transfer, and tail bytes to skip.
+func (s *sideState) beginBulk(transfer *fileTransfer, pad, data, tail int) {
+	s.inBulk = true
+	s.pad = pad
+	s.data = data
+	s.tail = tail
+	s.transfer = transfer
+	s.finishPieceIfDone()
 }
 
-// writeTo prepares a handle's file for n bytes.
-func (p *Parser) writeTo(c *proto.Context, r *request, o *handle, offset uint64, n int) *content {
-	w := p.content(c, o, flow.ToServer, r, offset)
-	r.tx, r.h = w.tx, o
-	if p.maxWrite > 0 && n > int(p.maxWrite) || n > sizeLimit {
-		w.tx.Anomaly("write_request_too_large")
+// beginWrite prepares a handle's file for n bytes.
+func (p *Parser) beginWrite(c *proto.Context, r *request, file *handle, offset uint64, n int) *fileTransfer {
+	transfer := p.transferFor(c, file, flow.ToServer, r, offset)
+	r.tx = transfer.tx
+	r.handle = file
+	if p.maxWrite > 0 && n > int(p.maxWrite) || n > maxIOBytes {
+		transfer.tx.Anomaly("write_request_too_large")
 	}
-	w.begin(offset, n)
-	return w
+	transfer.beginPiece(offset, n)
+	return transfer
 }
 
-// readFrom prepares a handle's file for n bytes of a response.
-func (p *Parser) readFrom(c *proto.Context, r *request, n int, status uint32) *content {
-	w := p.content(c, r.h, flow.ToClient, r, r.offset)
-	w.tx.Status, w.tx.Answered = status, true
-	if p.maxRead > 0 && n > int(p.maxRead) || n > sizeLimit {
-		w.tx.Anomaly("read_response_too_large")
+// beginRead prepares a handle's file for n bytes of a response.
+func (p *Parser) beginRead(c *proto.Context, r *request, n int, status uint32) *fileTransfer {
+	transfer := p.transferFor(c, r.handle, flow.ToClient, r, r.offset)
+	transfer.tx.Status = status
+	transfer.tx.Answered = true
+	if p.maxRead > 0 && n > int(p.maxRead) || n > maxIOBytes {
+		transfer.tx.Anomaly("read_response_too_large")
 	}
-	if w.p.Fresh() {
-		w.tx.progress[flow.ToServer] = Done // the requests say no more than the first
+	if transfer.file.IsEmpty() {
+		transfer.tx.progress[flow.ToServer] = Done // later requests add nothing to the first
 	}
-	w.begin(r.offset, n)
-	return w
+	transfer.beginPiece(r.offset, n)
+	return transfer
 }
 
-// newRequest2 begins the record of a request.
-func (p *Parser) newRequest2(m *header2) *request {
-	r := &request{version: 2, command: m.command, id: m.id, messageID: m.id, session: m.session, tree: m.tree}
-	if m.flags&flag2Related != 0 && p.last != nil {
+// newRequest2 creates the state for an SMB 2 request.
+func (p *Parser) newRequest2(hdr *header2) *request {
+	r := &request{version: 2, command: hdr.command, id: hdr.id, messageID: hdr.id, session: hdr.session, tree: hdr.tree}
+	// In a related request, an ID of all ones means that of the previous request.
+	if hdr.flags&flag2Related != 0 && p.last != nil {
 		r.related = p.last
-		if m.tree == 0xffffffff {
+		if hdr.tree == 0xffffffff {
 			r.tree = p.last.tree
 		}
-		if m.session == 1<<64-1 {
+		if hdr.session == 1<<64-1 {
 			r.session = p.last.session
 		}
 	}
 	return r
 }
 
-// target finds the handle a request names.
-func (p *Parser) target(r *request, m *header2, id []byte) *handle {
+// requestHandle finds the handle a request names.
+func (p *Parser) requestHandle(r *request, hdr *header2, id []byte) *handle {
 	if [16]byte(id) == relatedHandle {
-		if r.related == nil || m.flags&flag2Related == 0 {
+		if r.related == nil || hdr.flags&flag2Related == 0 {
 			return nil
 		}
-		return r.related.h
+		return r.related.handle
 	}
-	return p.handle(r, [16]byte(id))
+	return p.findOrAddHandle(r, [16]byte(id))
 }
 
-// guid turns an identifier into the order it is written in.
-func guid(b []byte) (g [16]byte) {
+// canonicalGUID converts a GUID from wire byte order to the order of its text form.
+func canonicalGUID(b []byte) (g [16]byte) {
 	copy(g[:], b)
 	binary.BigEndian.PutUint32(g[:], le.Uint32(b))
 	binary.BigEndian.PutUint16(g[4:], le.Uint16(b[4:]))

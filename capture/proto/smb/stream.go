@@ -20,43 +20,45 @@ const (
 // transformBytes is the header of an encrypted message (MS-SMB2 2.2.41).
 const transformBytes = 52
 
-// half is one direction of the framing.
-type half struct {
+// sideState is the framing state of one direction. A record is one NetBIOS session packet, which holds one or more SMB
+// messages.
+type sideState struct {
 	left int // bytes of the record still to come
-	// bulk is file data being received: pad bytes, then data bytes for content (nil: passed over), then tail bytes; all
-	// are part of left.
+	// inBulk is set while file data is received: pad bytes, then data bytes for transfer (skipped if it is nil), then
+	// tail bytes. All are counted in left.
 	inBulk          bool
 	pad, data, tail int
-	content         *content
-	lost            bool // the next record has to be searched for
-	first           bool // the record's first message was read
+	transfer        *fileTransfer
+	needsResync     bool // the next record has to be searched for
+	atFirstMessage  bool // the record's first message has not been consumed yet
 }
 
-// Frames are the names of the frames that the parser marks. Never written.
+// Frames lists the names of the frames that the parser marks. It is read-only.
 var Frames = []string{
-	"nbss.pdu", "nbss.hdr", "nbss.data", "smb1.pdu", "smb1.hdr", "smb1.data", "smb2.pdu", "smb2.hdr", "smb2.data", "smb3.pdu", "smb3.hdr", "smb3.data",
+	"nbss.pdu", "nbss.hdr", "nbss.data", "smb1.pdu", "smb1.hdr", "smb1.data",
+	"smb2.pdu", "smb2.hdr", "smb2.data", "smb3.pdu", "smb3.hdr", "smb3.data",
 }
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.half[dir]
+	side := &p.sides[dir]
 	done := 0
 	for done < len(b) {
 		n := 0
 		switch rest := b[done:]; {
-		case h.inBulk:
-			n = h.bulk(rest)
-		case h.left > 0:
-			n = p.message(c, dir, rest)
-		case h.lost:
-			n = h.resync(rest)
-			if n == 0 && h.lost {
+		case side.inBulk:
+			n = side.consumeBulk(rest)
+		case side.left > 0:
+			n = p.parseMessage(c, dir, rest)
+		case side.needsResync:
+			n = side.resync(rest)
+			if n == 0 && side.needsResync {
 				return done, proto.Continue
 			}
 			done += n
 			continue
 		default:
-			n = p.record(c, h, rest)
+			n = p.parseSessionHeader(c, side, rest)
 		}
 		if n == 0 {
 			break
@@ -66,8 +68,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return done, proto.Continue
 }
 
-// record reads the session header.
-func (p *Parser) record(c *proto.Context, h *half, b []byte) int {
+// parseSessionHeader reads the session header.
+func (p *Parser) parseSessionHeader(c *proto.Context, side *sideState, b []byte) int {
 	if len(b) < nbssBytes {
 		return 0
 	}
@@ -76,26 +78,32 @@ func (p *Parser) record(c *proto.Context, h *half, b []byte) int {
 	case nbssMessage, nbssRequest, nbssPositive, nbssNegative, nbssRetarget, nbssKeepAlive:
 	default:
 		c.Malformed++
-		h.lost = true
+		side.needsResync = true
 		return 1
 	}
 	c.Frames.Record("nbss.pdu", "nbss.hdr", "nbss.data", b, nbssBytes, nbssBytes+n)
-	h.left, h.first = n, true
+	side.left = n
+	side.atFirstMessage = true
 	if b[0] != nbssMessage {
-		h.skip(n)
+		side.skip(n)
 	}
 	return nbssBytes
 }
 
-// skip passes over what is left of the record.
-func (h *half) skip(n int) {
+// skip discards the remaining n bytes of the record.
+func (s *sideState) skip(n int) {
 	if n > 0 {
-		h.inBulk, h.pad, h.data, h.tail, h.content = true, 0, 0, n, nil
+		s.inBulk = true
+		s.pad = 0
+		s.data = 0
+		s.tail = n
+		s.transfer = nil
 	}
 }
 
-// resync looks for a record and returns how many bytes come before it. 0 with lost still set: more bytes are needed.
-func (h *half) resync(b []byte) int {
+// resync searches for a record and returns the number of bytes before it. A result of 0 with needsResync still set
+// means that more bytes are needed.
+func (s *sideState) resync(b []byte) int {
 	for at := 0; ; at++ {
 		i := bytes.Index(b[at:], []byte("SMB"))
 		if i < 0 {
@@ -103,160 +111,173 @@ func (h *half) resync(b []byte) int {
 		}
 		at += i
 		start := at - 1 - nbssBytes
+		// Accept a valid protocol byte that follows a session message header with a length of at least 32.
 		if start >= 0 && (b[at-1] == 0xff || b[at-1] == 0xfe || b[at-1] == 0xfd || b[at-1] == 0xfc) && b[start] == 0 &&
 			(b[start+1] != 0 || b[start+2] != 0 || b[start+3] >= 32) {
-			h.lost = false
+			s.needsResync = false
 			return start
 		}
 	}
 }
 
-// message reads one message of the record; 0 means that more bytes are needed.
-func (p *Parser) message(c *proto.Context, dir flow.Direction, b []byte) int {
-	h := &p.half[dir]
-	if len(b) < min(4, h.left) {
+// parseMessage reads one message of the record; 0 means that more bytes are needed.
+func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) int {
+	side := &p.sides[dir]
+	if len(b) < min(4, side.left) {
 		return 0
 	}
-	if h.left < 4 || b[1] != 'S' || b[2] != 'M' || b[3] != 'B' {
-		if h.first { // between messages of a compound there may be anything
+	if side.left < 4 || b[1] != 'S' || b[2] != 'M' || b[3] != 'B' {
+		if side.atFirstMessage { // between messages of a compound there may be anything
 			c.Malformed++
-			p.malformed(c, dir)
+			p.reportMalformed(c, dir)
 		}
-		h.skip(h.left)
-		return h.bulk(b)
+		side.skip(side.left)
+		return side.consumeBulk(b)
 	}
 	switch b[0] {
+	// The first byte selects the protocol: 0xfe is SMB 2, and 0xff is SMB 1.
 	case 0xfe:
-		return p.message2(c, dir, b)
+		return p.parseMessage2(c, dir, b)
 	case 0xff:
-		c.Frames.Record("smb1.pdu", "smb1.hdr", "smb1.data", b, header1Bytes, h.left)
-		return p.message1(c, dir, b)
+		c.Frames.Record("smb1.pdu", "smb1.hdr", "smb1.data", b, header1Bytes, side.left)
+		return p.parseMessage1(c, dir, b)
+	// An encrypted message. 0xfc is a compressed one.
 	case 0xfd:
-		c.Frames.Record("smb3.pdu", "smb3.hdr", "smb3.data", b, transformBytes, h.left)
-		p.hidden(c, dir, true)
+		c.Frames.Record("smb3.pdu", "smb3.hdr", "smb3.data", b, transformBytes, side.left)
+		p.reportOpaque(c, dir, true)
 	case 0xfc:
-		p.hidden(c, dir, false)
+		p.reportOpaque(c, dir, false)
 	default:
 		c.Malformed++
-		p.malformed(c, dir)
+		p.reportMalformed(c, dir)
 	}
-	h.skip(h.left)
-	return h.bulk(b)
+	side.skip(side.left)
+	return side.consumeBulk(b)
 }
 
-// take ends a message of n bytes.
-func (h *half) take(n int) int {
-	h.left -= n
-	h.first = false
+// consume ends a message of n bytes, and returns n.
+func (s *sideState) consume(n int) int {
+	s.left -= n
+	s.atFirstMessage = false
 	return n
 }
 
-// malformed notes that a record could not be read, with a transaction of its own.
-func (p *Parser) malformed(c *proto.Context, dir flow.Direction) { p.odd(c, dir, "malformed_data") }
+// reportMalformed creates a transaction for a record that could not be parsed.
+func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) {
+	p.reportAnomaly(c, dir, "malformed_data")
+}
 
-// odd makes a transaction that only carries an anomaly.
-func (p *Parser) odd(c *proto.Context, dir flow.Direction, anomaly string) {
+// reportAnomaly makes a transaction that only carries an anomaly.
+func (p *Parser) reportAnomaly(c *proto.Context, dir flow.Direction, anomaly string) {
 	t := &Transaction{Version: 1, Dialect: p.dialect}
+	// Only an SMB 2 negotiation sets maxRead.
 	if p.maxRead > 0 {
 		t.Version = 2
 	}
-	t.OneSide, t.Only = true, dir
+	t.OneSide = true
+	t.Only = dir
 	t.Anomaly(anomaly)
 	c.Begin(t)
 	t.advance(dir, Done)
 	t.progress[dir.Other()] = Done
 }
 
-// hidden notes, once, that messages are encrypted (or compressed).
-func (p *Parser) hidden(c *proto.Context, dir flow.Direction, encrypted bool) {
-	if p.encrypted != nil {
-		p.encrypted.Encrypted = p.encrypted.Encrypted || encrypted
+// reportOpaque records, once per flow, that messages are encrypted or compressed.
+func (p *Parser) reportOpaque(c *proto.Context, dir flow.Direction, encrypted bool) {
+	if p.opaqueTx != nil {
+		p.opaqueTx.Encrypted = p.opaqueTx.Encrypted || encrypted
 		return
 	}
-	t := &Transaction{Version: 2, Command: cmdHidden, Dialect: p.dialect, Encrypted: encrypted}
-	p.encrypted = t
+	t := &Transaction{Version: 2, Command: cmdTransform, Dialect: p.dialect, Encrypted: encrypted}
+	p.opaqueTx = t
 	c.Begin(t)
 	t.advance(dir, Done)
 	t.progress[dir.Other()] = Done
 }
 
-// bulk takes bytes of file data, or passes over them, and returns how many.
-func (h *half) bulk(b []byte) int {
+// consumeBulk writes or skips bytes of file data, and returns their number.
+func (s *sideState) consumeBulk(b []byte) int {
 	done := 0
-	for len(b) > done && h.inBulk {
+	for len(b) > done && s.inBulk {
 		rest := b[done:]
 		n := 0
 		switch {
-		case h.pad > 0:
-			n = min(h.pad, len(rest))
-			h.pad -= n
-		case h.data > 0:
-			n = min(h.data, len(rest))
-			if h.content != nil {
-				h.content.write(rest[:n])
+		case s.pad > 0:
+			n = min(s.pad, len(rest))
+			s.pad -= n
+		case s.data > 0:
+			n = min(s.data, len(rest))
+			if s.transfer != nil {
+				s.transfer.write(rest[:n])
 			}
-			h.data -= n
-			h.dataEnd()
-		case h.tail > 0:
-			n = min(h.tail, len(rest))
-			h.tail -= n
+			s.data -= n
+			s.finishPieceIfDone()
+		case s.tail > 0:
+			n = min(s.tail, len(rest))
+			s.tail -= n
 		}
-		h.left -= n
+		s.left -= n
 		done += n
-		h.inBulk = h.pad+h.data+h.tail > 0
+		s.inBulk = s.pad+s.data+s.tail > 0
 	}
 	return done
 }
 
-// dataEnd ends the piece of a file when all of it has come.
-func (h *half) dataEnd() {
-	if h.data > 0 || h.content == nil {
+// finishPieceIfDone ends the current piece of a file once all its bytes have arrived.
+func (s *sideState) finishPieceIfDone() {
+	if s.data > 0 || s.transfer == nil {
 		return
 	}
-	h.content.finish()
-	h.content = nil
+	s.transfer.finishPiece()
+	s.transfer = nil
 }
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
-	h := &p.half[dir]
-	if !h.inBulk && h.left == 0 && !h.lost && len(rest) >= nbssBytes {
-		p.record(c, h, rest)
+	side := &p.sides[dir]
+	if !side.inBulk && side.left == 0 && !side.needsResync && len(rest) >= nbssBytes {
+		p.parseSessionHeader(c, side, rest)
 		rest = rest[nbssBytes:]
 	}
-	miss := int64(len(rest)) + n
-	if h.left == 0 || miss > int64(h.left) { // what comes next begins somewhere in a record
-		if h.inBulk && h.content != nil {
-			h.content.lost(h.data)
-			h.content.finish()
+	missing := int64(len(rest)) + n
+	if side.left == 0 || missing > int64(side.left) { // the next bytes start in the middle of a record
+		if side.inBulk && side.transfer != nil {
+			side.transfer.markLost(side.data)
+			side.transfer.finishPiece()
 		}
-		*h = half{lost: true}
-		p.forget(dir)
+		*side = sideState{needsResync: true}
+		p.dropRPCFragments(dir)
 		return proto.Continue
 	}
-	left := int(miss)
-	if !h.inBulk {
-		h.skip(h.left)
+	// The gap lies inside the current record. Deduct it from the padding, the data and the tail, in that order.
+	toSkip := int(missing)
+	if !side.inBulk {
+		side.skip(side.left)
 	}
-	k := min(h.pad, left)
-	h.pad, left, h.left = h.pad-k, left-k, h.left-k
-	k = min(h.data, left)
+	k := min(side.pad, toSkip)
+	side.pad = side.pad - k
+	toSkip = toSkip - k
+	side.left = side.left - k
+	k = min(side.data, toSkip)
 	if k > 0 {
-		if h.content != nil {
-			h.content.lost(k)
+		if side.transfer != nil {
+			side.transfer.markLost(k)
 		}
-		h.data, left, h.left = h.data-k, left-k, h.left-k
-		h.dataEnd()
+		side.data = side.data - k
+		toSkip = toSkip - k
+		side.left = side.left - k
+		side.finishPieceIfDone()
 	}
-	k = min(h.tail, left)
-	h.tail, h.left = h.tail-k, h.left-k
-	h.inBulk = h.pad+h.data+h.tail > 0
-	p.forget(dir)
+	k = min(side.tail, toSkip)
+	side.tail = side.tail - k
+	side.left = side.left - k
+	side.inBulk = side.pad+side.data+side.tail > 0
+	p.dropRPCFragments(dir)
 	return proto.Continue
 }
 
-// forget drops the unfinished fragments of pipes in a direction.
-func (p *Parser) forget(dir flow.Direction) {
+// dropRPCFragments drops the unfinished fragments of pipes in a direction.
+func (p *Parser) dropRPCFragments(dir flow.Direction) {
 	for _, h := range p.handles {
 		if h.rpc != nil {
 			h.rpc.Lost(dir)
@@ -266,24 +287,24 @@ func (p *Parser) forget(dir flow.Direction) {
 
 // End implements proto.Parser.
 func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) {
-	h := &p.half[dir]
-	if h.inBulk && h.content != nil {
-		h.content.lost(h.data)
-		h.content.finish()
-		h.content = nil
+	side := &p.sides[dir]
+	if side.inBulk && side.transfer != nil {
+		side.transfer.markLost(side.data)
+		side.transfer.finishPiece()
+		side.transfer = nil
 	}
 	for _, r := range p.pending {
-		if r.h != nil && !r.h.known {
-			r.h.close(false)
+		if r.handle != nil && !r.handle.hasID {
+			r.handle.close(false)
 		}
 		if r.tx != nil && r.tx.files[0] == nil && r.tx.files[1] == nil {
 			r.tx.end(dir)
 		}
 	}
 	for _, o := range p.handles {
-		if w := o.content[dir]; w != nil {
-			w.close(false)
-			o.content[dir] = nil
+		if transfer := o.transfers[dir]; transfer != nil {
+			transfer.close(false)
+			o.transfers[dir] = nil
 		}
 	}
 	for _, t := range p.calls {

@@ -5,79 +5,84 @@ import (
 	"fengsui/capture/proto"
 )
 
-// Pipe functions of a transaction ([MS-CIFS] 2.2.5) and subcommands of a second-kind one (2.2.6).
+// Pipe functions of a transaction ([MS-CIFS] 2.2.5) and subcommands of TRANSACTION2 (2.2.6).
 const (
-	pipeWriteRaw   = 0x31
-	pipeTransact   = 0x26
-	trans2SetPath  = 0x06
-	trans2SetFile  = 0x08
-	levelDispose   = 0x0102
-	levelDispose2  = 1000 + classDisposition // pass-through levels are information classes and 1000
-	levelRename    = 1000 + classRename
-	transFixed     = 28 // bytes of words before the setup words
-	transRespFixed = 20
+	pipeWriteRaw            = 0x31
+	pipeTransact            = 0x26
+	trans2SetPath           = 0x06
+	trans2SetFile           = 0x08
+	levelDispose            = 0x0102
+	levelDisposePassthrough = 1000 + classDisposition // a pass-through level is an information class plus 1000
+	levelRename             = 1000 + classRename
+	transFixed              = 28 // bytes of words before the setup words
+	transRespFixed          = 20
 )
 
-// transact1 reads a transaction on a pipe.
-func (p *Parser) transact1(c *proto.Context, r *request, k block, msg []byte) {
-	p.wait(r)
-	w := k.words
-	if len(w) < transFixed+4 || w[26] < 2 {
+// parsePipeRequest1 parses an SMB 1 transaction request on a pipe.
+func (p *Parser) parsePipeRequest1(c *proto.Context, r *request, blk block, msg []byte) {
+	p.addPending(r)
+	words := blk.words
+	// Byte 26 is the number of setup words. For a pipe they are the function and the file ID.
+	if len(words) < transFixed+4 || words[26] < 2 {
 		return
 	}
-	function := le.Uint16(w[28:])
+	function := le.Uint16(words[28:])
 	if function != pipeTransact && function != pipeWriteRaw {
 		return
 	}
-	r.h = p.handle(r, fid(w[30:]))
-	data := part(msg, int(le.Uint16(w[24:])), int(le.Uint16(w[22:])))
-	if t, ok := p.rpc(c, r.h, flow.ToServer, r, data); ok {
-		r.h.pipe, r.tx = true, t
+	r.handle = p.findOrAddHandle(r, handleID1(words[30:]))
+	data := clampedSlice(msg, int(le.Uint16(words[24:])), int(le.Uint16(words[22:])))
+	if t, ok := p.feedRPC(c, r.handle, flow.ToServer, r, data); ok {
+		r.handle.pipe = true
+		r.tx = t
 	}
 }
 
-// transacted1 reads the answer of a transaction on a pipe.
-func (p *Parser) transacted1(c *proto.Context, r *request, k block, msg []byte) {
-	w := k.words
-	if r.h == nil || r.h.rpc == nil || len(w) < transRespFixed {
+// parsePipeResponse1 parses an SMB 1 transaction response on a pipe.
+func (p *Parser) parsePipeResponse1(c *proto.Context, r *request, blk block, msg []byte) {
+	words := blk.words
+	if r.handle == nil || r.handle.rpc == nil || len(words) < transRespFixed {
 		return
 	}
-	p.rpc(c, r.h, flow.ToClient, r, part(msg, int(le.Uint16(w[14:])), int(le.Uint16(w[12:]))))
+	p.feedRPC(c, r.handle, flow.ToClient, r, clampedSlice(msg, int(le.Uint16(words[14:])), int(le.Uint16(words[12:]))))
 }
 
-// trans2 reads renames and deletions through set-path-info and set-file-info.
-func (p *Parser) trans2(c *proto.Context, r *request, m *header1, k block, msg []byte) {
-	defer p.wait(r)
-	w := k.words
-	if len(w) < transFixed+2 || w[26] < 1 {
+// parseTrans2 reads renames and deletions through set-path-info and set-file-info.
+func (p *Parser) parseTrans2(c *proto.Context, r *request, hdr *header1, blk block, msg []byte) {
+	defer p.addPending(r)
+	words := blk.words
+	if len(words) < transFixed+2 || words[26] < 1 {
 		return
 	}
-	subcommand := le.Uint16(w[28:])
-	params := part(msg, int(le.Uint16(w[20:])), int(le.Uint16(w[18:])))
-	data := part(msg, int(le.Uint16(w[24:])), int(le.Uint16(w[22:])))
+	subcommand := le.Uint16(words[28:])
+	// The parameter and data sections are each given by a count and an offset ([MS-CIFS] 2.2.4.46.1).
+	params := clampedSlice(msg, int(le.Uint16(words[20:])), int(le.Uint16(words[18:])))
+	data := clampedSlice(msg, int(le.Uint16(words[24:])), int(le.Uint16(words[22:])))
 	var level uint16
 	var name []byte
 	switch {
 	case subcommand == trans2SetPath && len(params) >= 6:
 		level = le.Uint16(params)
-		name, _ = zeroText(params, 6, m.wide())
+		name, _ = readCString(params, 6, hdr.isUnicode())
 	case subcommand == trans2SetFile && len(params) >= 4:
 		level = le.Uint16(params[2:])
-		r.h = p.known(fid(params))
+		r.handle = p.findHandle(handleID1(params))
 	default:
 		return
 	}
 	switch {
-	case (level == levelDispose || level == levelDispose2) && len(data) >= 1 && data[0]&1 != 0:
+	case (level == levelDispose || level == levelDisposePassthrough) && len(data) >= 1 && data[0]&1 != 0:
 		r.tx = p.begin(c, r)
 		r.tx.Delete = true
 	case level == levelRename && len(data) >= 12:
 		r.tx = p.begin(c, r)
-		r.tx.NewName = text(part(data, 12, int(le.Uint32(data[8:])&0xffffff)), m.wide())
+		r.tx.NewName = decodeString(clampedSlice(data, 12, int(le.Uint32(data[8:])&0xffffff)), hdr.isUnicode())
 	default:
 		return
 	}
-	r.tx.Name, r.tx.Function, r.tx.HasFunction = name, uint32(subcommand), true
-	p.named(r.tx, r.h)
+	r.tx.Name = name
+	r.tx.Function = uint32(subcommand)
+	r.tx.HasFunction = true
+	p.copyHandleInfo(r.tx, r.handle)
 	r.tx.advance(flow.ToServer, Done)
 }

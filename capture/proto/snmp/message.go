@@ -50,7 +50,7 @@ const (
 // Binding is one variable with its value as text.
 type Binding struct{ OID, Value string }
 
-// Message is what a datagram says.
+// Message is a parsed SNMP datagram.
 type Message struct {
 	Version   uint8  // 1, 2 (2c), 3
 	Community []byte // versions 1 and 2c
@@ -62,7 +62,7 @@ type Message struct {
 	HasPDU    bool
 	PDU       uint8
 	RequestID int64
-	Error     int64 // error-status, of answers
+	Error     int64 // error-status of a response
 	ErrorAt   int64
 	TrapType  int64 // generic-trap of version 1
 	TrapOID   string
@@ -71,8 +71,8 @@ type Message struct {
 	Cut       bool // there were more bindings
 }
 
-// head reads the outer sequence and the version; ok is false when this is no message.
-func head(b []byte) (r ber.Reader, version int64, ok bool) {
+// parseHeader parses the outer sequence and the version. ok is false if b is not an SNMP message.
+func parseHeader(b []byte) (r ber.Reader, version int64, ok bool) {
 	e, size, err := ber.Head(b)
 	if err != nil || e.ID != ber.Sequence || size != len(b) {
 		return r, 0, false
@@ -88,31 +88,33 @@ func head(b []byte) (r ber.Reader, version int64, ok bool) {
 
 // parse reads a datagram.
 func (m *Message) parse(b []byte) bool {
-	r, version, ok := head(b)
+	r, version, ok := parseHeader(b)
 	if !ok {
 		return false
 	}
 	if version == versionThree {
 		m.Version = 3
-		return m.three(&r)
+		return m.parseV3(&r)
 	}
 	m.Version = uint8(version) + 1
 	c, err := r.Expect(ber.OctetString)
 	if err != nil {
 		return false
 	}
+	// Keep returns a copy that is truncated to the limit.
 	m.Community, _ = wire.Keep(c.Body, nameMax)
-	return m.pdu(&r)
+	return m.parsePDU(&r)
 }
 
-// three reads the rest of a message of version 3 (RFC 3412 6).
-func (m *Message) three(r *ber.Reader) bool {
+// parseV3 reads the rest of a message of version 3 (RFC 3412 6).
+func (m *Message) parseV3(r *ber.Reader) bool {
 	global, err := r.Expect(ber.Sequence)
 	if err != nil {
 		return false
 	}
 	in := global.Inside()
 	var flags ber.Element
+	// The header fields are msgID, msgMaxSize, msgFlags and msgSecurityModel.
 	for i := range 4 {
 		e, err := in.Next()
 		if err != nil {
@@ -130,7 +132,7 @@ func (m *Message) three(r *ber.Reader) bool {
 	if err != nil {
 		return false
 	}
-	if m.Model == modelUSM && !m.usm(security.Body) {
+	if m.Model == modelUSM && !m.parseUSM(security.Body) {
 		return false
 	}
 	if m.Encrypted || r.Peek() == ber.OctetString {
@@ -154,11 +156,11 @@ func (m *Message) three(r *ber.Reader) bool {
 		return false
 	}
 	m.Context, _ = wire.Keep(name.Body, nameMax)
-	return m.pdu(&in)
+	return m.parsePDU(&in)
 }
 
-// usm reads the security parameters of the user-based model (RFC 3414 2.4).
-func (m *Message) usm(b []byte) bool {
+// parseUSM reads the security parameters of the user-based model (RFC 3414 2.4).
+func (m *Message) parseUSM(b []byte) bool {
 	r := ber.NewReader(b)
 	s, err := r.Expect(ber.Sequence)
 	if err != nil {
@@ -183,8 +185,8 @@ func (m *Message) usm(b []byte) bool {
 	return true
 }
 
-// pdu reads one of the PDUs.
-func (m *Message) pdu(r *ber.Reader) bool {
+// parsePDU reads one of the PDUs.
+func (m *Message) parsePDU(r *ber.Reader) bool {
 	e, err := r.Next()
 	if err != nil || e.ID < ber.Explicit(0) || e.ID >= ber.Explicit(pduCount) {
 		return false
@@ -192,7 +194,7 @@ func (m *Message) pdu(r *ber.Reader) bool {
 	m.HasPDU, m.PDU = true, e.ID-ber.Explicit(0)
 	in := e.Inside()
 	if m.PDU == TrapV1 {
-		return m.trap(&in)
+		return m.parseTrapV1(&in)
 	}
 	for i, p := range [...]*int64{&m.RequestID, &m.Error, &m.ErrorAt} {
 		x, err := in.Expect(ber.Integer)
@@ -200,15 +202,16 @@ func (m *Message) pdu(r *ber.Reader) bool {
 			return false
 		}
 		n, _ := x.Int()
-		if i == 0 || m.PDU != GetBulkRequest { // non-repeaters and max-repetitions take the others' places
+		// GetBulk has non-repeaters and max-repetitions in place of the error fields
+		if i == 0 || m.PDU != GetBulkRequest {
 			*p = n
 		}
 	}
-	return m.bindings(&in)
+	return m.parseBindings(&in)
 }
 
-// trap reads the trap of version 1 (RFC 1157 4.1.6).
-func (m *Message) trap(r *ber.Reader) bool {
+// parseTrapV1 reads the trap of version 1 (RFC 1157 4.1.6).
+func (m *Message) parseTrapV1(r *ber.Reader) bool {
 	oid, err := r.Expect(ber.OID)
 	if err != nil {
 		return false
@@ -229,10 +232,10 @@ func (m *Message) trap(r *ber.Reader) bool {
 			return false
 		}
 	}
-	return m.bindings(r)
+	return m.parseBindings(r)
 }
 
-func (m *Message) bindings(r *ber.Reader) bool {
+func (m *Message) parseBindings(r *ber.Reader) bool {
 	list, err := r.Expect(ber.Sequence)
 	if err != nil {
 		return false
@@ -247,22 +250,22 @@ func (m *Message) bindings(r *ber.Reader) bool {
 			m.Cut = true
 			return true
 		}
-		of := pair.Inside()
-		name, err := of.Expect(ber.OID)
+		fields := pair.Inside()
+		name, err := fields.Expect(ber.OID)
 		if err != nil {
 			return false
 		}
-		value, err := of.Next()
+		value, err := fields.Next()
 		if err != nil {
 			return false
 		}
-		m.Bindings = append(m.Bindings, Binding{name.OID(), text(&value)})
+		m.Bindings = append(m.Bindings, Binding{name.OID(), formatValue(&value)})
 	}
 	return true
 }
 
-// text writes a value for people.
-func text(e *ber.Element) string {
+// formatValue returns a value in human-readable form.
+func formatValue(e *ber.Element) string {
 	switch e.ID {
 	case ber.Integer:
 		n, _ := e.Int()

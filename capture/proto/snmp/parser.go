@@ -16,14 +16,14 @@ const (
 	Done
 )
 
-// Anomalies lists the app-layer events the parser raises. Never written.
+// Anomalies lists the app-layer events that the parser raises. It is read-only.
 var Anomalies = []string{"malformed_data", "unknown_security_model", "version_mismatch"}
 
 // Transaction is one message.
 type Transaction struct {
 	proto.State
 	Message
-	Readable bool // false: it could not be read to its end
+	Readable bool // the message was parsed completely
 }
 
 var _ proto.Transaction = (*Transaction)(nil)
@@ -39,17 +39,22 @@ func (t *Transaction) Complete(flow.Direction) bool { return true }
 
 // pduNames is indexed by PDU type and never written.
 var pduNames = [pduCount]string{
-	"get_request", "get_next_request", "response", "set_request", "trap_v1", "get_bulk_request", "inform_request", "trap_v2", "report",
+	"get_request", "get_next_request", "response", "set_request",
+	"trap_v1", "get_bulk_request", "inform_request", "trap_v2", "report",
 }
 
 // errorNames is indexed by error-status (RFC 3416 3) and never written.
 var errorNames = [...]string{
-	"noError", "tooBig", "noSuchName", "badValue", "readOnly", "genErr", "noAccess", "wrongType", "wrongLength", "wrongEncoding", "wrongValue",
-	"noCreation", "inconsistentValue", "resourceUnavailable", "commitFailed", "undoFailed", "authorizationError", "notWritable", "inconsistentName",
+	"noError", "tooBig", "noSuchName", "badValue", "readOnly",
+	"genErr", "noAccess", "wrongType", "wrongLength", "wrongEncoding", "wrongValue",
+	"noCreation", "inconsistentValue", "resourceUnavailable", "commitFailed",
+	"undoFailed", "authorizationError", "notWritable", "inconsistentName",
 }
 
 // trapNames is indexed by generic-trap (RFC 1157 4.1.6) and never written.
-var trapNames = [...]string{"coldStart", "warmStart", "linkDown", "linkUp", "authenticationFailure", "egpNeighborLoss", "enterpriseSpecific"}
+var trapNames = [...]string{
+	"coldStart", "warmStart", "linkDown", "linkUp", "authenticationFailure", "egpNeighborLoss", "enterpriseSpecific",
+}
 
 // nameOf returns the name of a number, the number itself when it has none.
 func nameOf(list []string, n int64) string {
@@ -93,13 +98,16 @@ func (t *Transaction) Event(e *event.Event) {
 		}
 		e.Str(event.EventOutcome, outcome)
 	}
-	names, values, any := make([]string, len(t.Bindings)), make([]string, len(t.Bindings)), false
+	names := make([]string, len(t.Bindings))
+	values := make([]string, len(t.Bindings))
+	hasValues := false
 	for i, b := range t.Bindings {
-		names[i], values[i] = b.OID, b.Value
-		any = any || b.Value != ""
+		names[i] = b.OID
+		values[i] = b.Value
+		hasValues = hasValues || b.Value != ""
 	}
 	e.Strs(event.SNMPVars, names)
-	if any {
+	if hasValues {
 		e.Strs(event.SNMPValues, values)
 	}
 }
@@ -109,19 +117,20 @@ func Recognise(p *proto.Probe) proto.Match {
 	if !p.Datagram || len(p.Data) == 0 || p.Data[0] != ber.Sequence {
 		return proto.No
 	}
-	r, version, ok := head(p.Data)
+	r, version, ok := parseHeader(p.Data)
 	if !ok {
 		return proto.No
 	}
 	id := r.Peek()
-	if version == versionThree && id == ber.Sequence || version != versionThree && id == ber.OctetString && community(r) {
+	if version == versionThree && id == ber.Sequence ||
+		version != versionThree && id == ber.OctetString && hasCommunityAndPDU(r) {
 		return proto.Yes
 	}
 	return proto.No
 }
 
-// community tells whether a community and a PDU follow.
-func community(r ber.Reader) bool {
+// hasCommunityAndPDU reports whether r continues with a community and a PDU.
+func hasCommunityAndPDU(r ber.Reader) bool {
 	if _, err := r.Next(); err != nil {
 		return false
 	}
@@ -139,8 +148,11 @@ func New(bool) proto.Parser { return &Parser{} }
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	t := &Transaction{}
-	t.OneSide, t.Only = true, dir
-	if t.Readable = t.parse(b); !t.Readable {
+	// Each message is its own transaction, which has only the direction dir.
+	t.OneSide = true
+	t.Only = dir
+	t.Readable = t.parse(b)
+	if !t.Readable {
 		c.Malformed++
 		t.Anomaly("malformed_data")
 	}

@@ -11,10 +11,11 @@ const (
 	NotStarted = iota
 	BannerDone // identification read
 	KexDone    // key exchange offer read
-	Done       // encrypted, lost or over
+	Done       // encrypted, lost or ended
 )
 
-// Anomalies are the names Transaction.Anomalies can hold, those of the rule keyword app-layer-event:ssh. Never written.
+// Anomalies lists the names that Transaction.Anomalies can hold, as in the rule keyword app-layer-event:ssh. It is
+// read-only.
 var Anomalies = []string{"invalid_banner", "invalid_record", "long_banner", "long_kex_record"}
 
 // Transaction is the one SSH session of a flow. Its arrays are by flow.Direction: the client's side, the server's.
@@ -41,7 +42,8 @@ func (t *Transaction) Complete(dir flow.Direction) bool { return t.progress[dir]
 // Event implements proto.Transaction.
 func (t *Transaction) Event(e *event.Event) {
 	e.Str(event.EventCategory, "network")
-	c, s := &t.Ident[flow.ToServer], &t.Ident[flow.ToClient]
+	c := &t.Ident[flow.ToServer]
+	s := &t.Ident[flow.ToClient]
 	e.Bytes(event.SSHClientProtoVersion, c.Proto)
 	e.Bytes(event.SSHClientSoftwareVersion, c.Software)
 	e.Bytes(event.SSHClientComments, c.Comments)

@@ -17,21 +17,22 @@ const (
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
 	c         *proto.Context
-	cmds      [2]commands
+	filters   [2]commandFilter
 	buf       []byte
-	tx        *Transaction // whose output is coming
+	tx        *Transaction // the transaction that receives output
 	typed     []byte       // the line so far
-	cut       bool
-	prompt    []byte // when its first byte was typed
+	truncated bool
+	prompt    []byte // the server's line when typing began
 	typing    bool
-	escape    int    // bytes into an escape sequence of the client
-	unended   []byte // the server's unfinished line
-	afterCR   bool   // the client's last byte was CR
-	user      []byte
-	terminal  []byte
-	environ   []Variable
-	tooLong   bool
-	encrypted bool
+	// state within an escape sequence from the client: 0 outside one, 1 after ESC, 2 in its parameters
+	escape     int
+	serverLine []byte // the server's unfinished line
+	afterCR    bool   // the client's last byte was CR
+	user       []byte
+	terminal   []byte
+	environ    []Variable
+	tooLong    bool
+	encrypted  bool
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -39,18 +40,18 @@ var _ proto.Parser = (*Parser)(nil)
 // New makes a parser.
 func New(bool) proto.Parser {
 	p := &Parser{}
-	for dir := range p.cmds {
-		p.cmds[dir].tooLong = func() { p.tooLong = true }
+	for dir := range p.filters {
+		p.filters[dir].onTooLong = func() { p.tooLong = true }
 	}
-	p.cmds[flow.ToClient].content = func(option byte, b []byte) {
+	p.filters[flow.ToClient].onSubnegotiation = func(option byte, b []byte) {
 		p.encrypted = p.encrypted || option == optEncrypt && len(b) > 0 && b[0] == encryptStart
 	}
-	p.cmds[flow.ToServer].content = func(option byte, b []byte) {
+	p.filters[flow.ToServer].onSubnegotiation = func(option byte, b []byte) {
 		switch option {
 		case optTerminal:
-			p.terminal = terminal(b)
+			p.terminal = parseTerminalType(b)
 		case optEnviron:
-			p.environ = environ(b)
+			p.environ = parseEnviron(b)
 		case optEncrypt:
 			p.encrypted = p.encrypted || len(b) > 0 && b[0] == encryptStart
 		}
@@ -58,10 +59,11 @@ func New(bool) proto.Parser {
 	return p
 }
 
-// Recognise is the proto.Recogniser of Telnet: two negotiations one after the other, or on its port one, or a log-in
-// prompt.
+// Recognise is the proto.Recogniser of Telnet. It matches two consecutive negotiations or, on port 23, one negotiation
+// or a login prompt.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
+	// A negotiation is IAC with WILL, WONT, DO or DONT and a plausible option number, or the start of a subnegotiation.
 	negotiates := func(b []byte) bool {
 		return len(b) >= 3 && b[0] == iac && (b[1] >= will && b[1] <= dont && b[2] <= 50 || b[1] == sb)
 	}
@@ -70,6 +72,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		if negotiates(b) && (p.Port(23) || len(b) >= 6 && b[1] != sb && negotiates(b[3:])) {
 			return proto.Yes
 		}
+		// There are too few bytes to decide.
 		if len(b) < 6 && (len(b) < 3 || negotiates(b)) {
 			return proto.Maybe
 		}
@@ -77,10 +80,12 @@ func Recognise(p *proto.Probe) proto.Match {
 	case !p.Port(23) || p.Dir == flow.ToServer:
 		return proto.No
 	}
-	if low := bytes.ToLower(b); bytes.Contains(low, []byte("login:")) || bytes.Contains(low, []byte("username:")) || bytes.Contains(low, []byte("password:")) {
+	if low := bytes.ToLower(b); bytes.Contains(low, []byte("login:")) || bytes.Contains(low, []byte("username:")) ||
+		bytes.Contains(low, []byte("password:")) {
 		return proto.Yes
 	}
 	for _, c := range b {
+		// Text that a terminal could display may still be followed by a prompt. Any other byte rules Telnet out.
 		if (c < ' ' || c > '~') && c != '\r' && c != '\n' && c != '\t' && c != 0x1b && c != 0 && c != '\a' {
 			return proto.No
 		}
@@ -88,52 +93,53 @@ func Recognise(p *proto.Probe) proto.Match {
 	return proto.Maybe
 }
 
-// Frames are the names of the frames that the parser marks. Never written.
+// Frames lists the names of the frames that the parser marks. It is read-only.
 var Frames = []string{"pdu", "ctl", "data"}
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	p.c = c
 	if c.Frames == nil {
-		p.buf = p.cmds[dir].text(p.buf[:0], b)
+		p.buf = p.filters[dir].appendText(p.buf[:0], b)
 	} else {
-		p.buf = p.cmds[dir].framedText(c.Frames, p.buf[:0], b)
+		p.buf = p.filters[dir].appendFramedText(c.Frames, p.buf[:0], b)
 	}
 	if dir == flow.ToClient {
-		p.printed(p.buf)
+		p.handleOutput(p.buf)
 	} else {
 		for _, k := range p.buf {
-			p.key(k)
+			p.handleKey(k)
 		}
 	}
 	if p.tooLong {
 		p.tooLong = false
 		c.Malformed++
-		p.current().Anomaly("subnegotiation_too_long")
+		p.currentTx().Anomaly("subnegotiation_too_long")
 		p.tx.Touch(dir)
 	}
 	if p.encrypted {
-		p.finish()
+		p.finishOutput()
 		return len(b), proto.Stop
 	}
 	return len(b), proto.Continue
 }
 
-// framedText is text that also marks each command, and each line of text as far as no command interrupts it.
-func (o *commands) framedText(frames *proto.Framer, dst, b []byte) []byte {
+// appendFramedText is like appendText, but also marks a frame for each command, and for each line of text up to the
+// next command.
+func (f *commandFilter) appendFramedText(frames *proto.Framer, dst, b []byte) []byte {
 	for i, c := range b {
 		name := "data"
-		if o.at != inText || c == iac {
+		if f.state != inText || c == iac {
 			name = "ctl"
 		}
-		if o.at == inText && c == iac {
+		if f.state == inText && c == iac {
 			frames.Close("pdu", b, i)
 			frames.Close("data", b, i)
 		}
 		frames.Open("pdu", b, i)
 		frames.Open(name, b, i)
-		dst = o.text(dst, b[i:i+1])
-		if o.at == inText && (name == "ctl" || c == '\n') {
+		dst = f.appendText(dst, b[i:i+1])
+		if f.state == inText && (name == "ctl" || c == '\n') {
 			frames.Close("pdu", b, i+1)
 			frames.Close(name, b, i+1)
 		}
@@ -141,8 +147,8 @@ func (o *commands) framedText(frames *proto.Framer, dst, b []byte) []byte {
 	return dst
 }
 
-// current returns the transaction whose output is coming, the banner's at first.
-func (p *Parser) current() *Transaction {
+// currentTx returns the transaction that receives output. Initially that is the banner.
+func (p *Parser) currentTx() *Transaction {
 	if p.tx == nil {
 		p.tx = &Transaction{Kind: Banner}
 		p.tx.progress[flow.ToServer] = Done
@@ -151,20 +157,22 @@ func (p *Parser) current() *Transaction {
 	return p.tx
 }
 
-// printed takes what the server prints.
-func (p *Parser) printed(b []byte) {
+// handleOutput processes the server's output.
+func (p *Parser) handleOutput(b []byte) {
 	if len(b) == 0 {
 		return
 	}
+	// Keep the end of the server's unfinished line, which may be a prompt.
 	if i := bytes.LastIndexAny(b, "\r\n"); i >= 0 {
-		p.unended = append(p.unended[:0], b[max(i+1, len(b)-promptBytesMax):]...)
-	} else if p.unended = append(p.unended, b[max(len(b)-promptBytesMax, 0):]...); len(p.unended) > promptBytesMax {
-		p.unended = p.unended[:copy(p.unended, p.unended[len(p.unended)-promptBytesMax:])]
+		p.serverLine = append(p.serverLine[:0], b[max(i+1, len(b)-promptBytesMax):]...)
+	} else if p.serverLine = append(p.serverLine,
+		b[max(len(b)-promptBytesMax, 0):]...); len(p.serverLine) > promptBytesMax {
+		p.serverLine = p.serverLine[:copy(p.serverLine, p.serverLine[len(p.serverLine)-promptBytesMax:])]
 	}
 	if p.typing && bytes.IndexByte(b, '\n') < 0 {
-		return // echo
+		return // The server is echoing what the user types.
 	}
-	t := p.current()
+	t := p.currentTx()
 	for _, k := range b {
 		if len(t.Output) < outputBytesMax && k != 0 {
 			t.Output = append(t.Output, k)
@@ -173,12 +181,12 @@ func (p *Parser) printed(b []byte) {
 	t.advance(flow.ToClient, Begun)
 }
 
-// key takes one byte the user types.
-func (p *Parser) key(k byte) {
+// handleKey processes one byte that the user typed.
+func (p *Parser) handleKey(k byte) {
 	cr := p.afterCR
 	p.afterCR = k == '\r'
 	switch {
-	case p.escape == 1: // the byte behind ESC
+	case p.escape == 1: // the byte after ESC
 		p.escape = 0
 		if k == '[' || k == 'O' {
 			p.escape = 2
@@ -191,60 +199,66 @@ func (p *Parser) key(k byte) {
 		p.escape = 1
 	case cr && (k == '\n' || k == 0): // belongs to the CR
 	case k == '\r' || k == '\n':
-		p.entered()
+		p.finishLine()
 	case k == 0x7f || k == '\b':
 		p.typed = p.typed[:max(len(p.typed)-1, 0)]
-	case k == 0x15 || k == 0x03: // kill, interrupt
+	case k == 0x15 || k == 0x03: // ^U and ^C discard the line.
 		p.typed = p.typed[:0]
 	case k >= ' ' || k == '\t':
 		if !p.typing {
 			p.typing = true
-			p.prompt = append(p.prompt[:0], p.unended...)
+			p.prompt = append(p.prompt[:0], p.serverLine...)
 		}
 		if len(p.typed) < lineBytesMax {
 			p.typed = append(p.typed, k)
 		} else {
-			p.cut = true
+			p.truncated = true
 		}
 	}
 }
 
-// entered ends a line.
-func (p *Parser) entered() {
+// finishLine ends a line.
+func (p *Parser) finishLine() {
 	if !p.typing {
-		p.prompt = append(p.prompt[:0], p.unended...)
+		p.prompt = append(p.prompt[:0], p.serverLine...)
 	}
-	t := &Transaction{Kind: kindOf(p.prompt), Terminal: p.terminal, Environ: p.environ, Cut: p.cut}
+	t := &Transaction{Kind: kindOf(p.prompt), Terminal: p.terminal, Environ: p.environ, Cut: p.truncated}
 	t.Line, _ = line.Clip(p.typed, lineBytesMax)
 	t.Prompt, _ = line.Clip(p.prompt, promptBytesMax)
-	p.typed, p.typing, p.cut, p.unended = p.typed[:0], false, false, p.unended[:0]
+	p.typed = p.typed[:0]
+	p.typing = false
+	p.truncated = false
+	p.serverLine = p.serverLine[:0]
 	if t.Kind == User {
 		p.user = t.Line
 	}
 	t.User = p.user
-	p.finish()
+	p.finishOutput()
 	p.tx = t
 	p.c.Begin(t)
 	p.c.Flush[flow.ToServer] = true
 	t.advance(flow.ToServer, Done)
 }
 
-// kindOf tells from the prompt what a line is.
+// kindOf classifies a line by its prompt.
 func kindOf(prompt []byte) Kind {
 	b := bytes.ToLower(bytes.TrimRight(prompt, " \t\x00"))
 	switch {
-	case bytes.HasSuffix(b, []byte("login:")), bytes.HasSuffix(b, []byte("username:")), bytes.HasSuffix(b, []byte("user:")),
-		bytes.HasSuffix(b, []byte("user name:")), bytes.HasSuffix(b, []byte("login name:")), bytes.HasSuffix(b, []byte("account:")):
+	case bytes.HasSuffix(b, []byte("login:")), bytes.HasSuffix(b, []byte("username:")),
+		bytes.HasSuffix(b, []byte("user:")),
+		bytes.HasSuffix(b, []byte("user name:")), bytes.HasSuffix(b, []byte("login name:")),
+		bytes.HasSuffix(b, []byte("account:")):
 		return User
-	case bytes.Contains(b, []byte("password")) && bytes.HasSuffix(b, []byte(":")), bytes.HasSuffix(b, []byte("passwd:")),
+	case bytes.Contains(b, []byte("password")) && bytes.HasSuffix(b, []byte(":")),
+		bytes.HasSuffix(b, []byte("passwd:")),
 		bytes.HasSuffix(b, []byte("passcode:")), bytes.HasSuffix(b, []byte("enable secret:")):
 		return Password
 	}
 	return Command
 }
 
-// finish ends the output of the last line.
-func (p *Parser) finish() {
+// finishOutput ends the output of the last line.
+func (p *Parser) finishOutput() {
 	if p.tx != nil {
 		p.tx.advance(flow.ToClient, Done)
 	}
@@ -252,11 +266,12 @@ func (p *Parser) finish() {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, _ int64) proto.Verdict {
-	p.cmds[dir].at = inText
+	p.filters[dir].state = inText
 	if dir == flow.ToServer {
-		p.escape, p.cut = 0, true
+		p.escape = 0
+		p.truncated = true
 	} else {
-		p.unended = p.unended[:0]
+		p.serverLine = p.serverLine[:0]
 	}
 	return proto.Continue
 }
@@ -266,9 +281,9 @@ func (p *Parser) End(c *proto.Context, dir flow.Direction, _ []byte) {
 	p.c = c
 	if dir == flow.ToServer {
 		if len(p.typed) > 0 {
-			p.entered()
+			p.finishLine()
 		}
 		return
 	}
-	p.finish()
+	p.finishOutput()
 }

@@ -16,7 +16,7 @@ import (
 func parseChain(b []byte) []Certificate {
 	r := reader{b, true}
 	list := reader{r.bytes(r.u24()), r.ok}
-	if !list.ok { // the length lies: read what is there
+	if !list.ok { // the declared length is too large: parse the available bytes
 		list = reader{b[min(3, len(b)):], true}
 	}
 	var chain []Certificate
@@ -28,7 +28,7 @@ func parseChain(b []byte) []Certificate {
 		if chain == nil {
 			chain = make([]Certificate, 0, 3)
 		}
-		if len(chain) < chainRead {
+		if len(chain) < maxParsedCertificates {
 			chain = append(chain, *parsedCertificate(der))
 		} else {
 			chain = append(chain, Certificate{DER: bytes.Clone(der)})
@@ -43,8 +43,8 @@ type element struct {
 	body []byte
 }
 
-// next takes one element off b. Only definite lengths of up to four bytes and one-byte tags are read.
-func next(b []byte) (e element, rest []byte, ok bool) {
+// cutElement splits the first element from b. It supports only one-byte tags and definite lengths of up to four bytes.
+func cutElement(b []byte) (e element, rest []byte, ok bool) {
 	if len(b) < 2 || b[0]&0x1f == 0x1f {
 		return e, nil, false
 	}
@@ -66,136 +66,147 @@ func next(b []byte) (e element, rest []byte, ok bool) {
 	return element{b[0], b[at : at+n]}, b[at+n:], true
 }
 
-// parse reads the fields of c.DER that it understands, leaves the others empty and notes what kept it from reading on.
+// parse fills in the fields that it can read from c.DER, and records any problems in c.anomalies. It descends into the
+// TBSCertificate (RFC 5280 4.1) and reads its fields in order: the optional version (tag 0xa0), serial number (0x02,
+// INTEGER), signature algorithm, issuer, validity, subject, public key and extensions (0xa3).
 func (c *Certificate) parse() {
 	sum := sha1.Sum(c.DER)
-	c.Fingerprint = colons(sum[:], false)
+	c.Fingerprint = colonHex(sum[:], false)
 	var e element
 	b, ok := c.DER, true
-	// take reads the next element of b.
-	take := func() bool {
+	// readNext reads the next element of b into e.
+	readNext := func() bool {
 		if len(b) == 0 {
-			c.faults = append(c.faults, "certificate_missing_element", "invalid_certificate")
+			c.anomalies = append(c.anomalies, "certificate_missing_element", "invalid_certificate")
 			return false
 		}
-		if e, b, ok = next(b); !ok {
-			c.faults = append(c.faults, "certificate_invalid_length", "invalid_certificate")
+		e, b, ok = cutElement(b)
+		if !ok {
+			c.anomalies = append(c.anomalies, "certificate_invalid_length", "invalid_certificate")
 		}
 		return ok
 	}
-	// sequence reads one that should be a SEQUENCE; another is read as if it were.
-	sequence := func() bool {
-		ok := take()
+	// readSequence reads an element that should be a SEQUENCE. Another tag raises an anomaly, but is parsed all the
+	// same.
+	readSequence := func() bool {
+		ok := readNext()
 		c.expect(!ok || e.tag == 0x30, "certificate_invalid_der")
 		return ok
 	}
-	if !take() {
+	if !readNext() {
 		return
 	}
 	if e.tag != 0x30 {
-		c.faults = append(c.faults, "certificate_unknown_element", "certificate_invalid_der")
-		return
-	}
-	if b = e.body; !take() {
+		c.anomalies = append(c.anomalies, "certificate_unknown_element", "certificate_invalid_der")
 		return
 	}
 	b = e.body
-	if !take() {
+	if !readNext() {
+		return
+	}
+	b = e.body
+	if !readNext() {
 		return
 	}
 	if e.tag == 0xa0 {
-		version, _, _ := next(e.body)
+		version, _, _ := cutElement(e.body)
 		c.expect(version.tag == 0x02, "certificate_invalid_version")
-		if !take() {
+		if !readNext() {
 			return
 		}
 	}
 	if e.tag != 0x02 {
-		c.faults = append(c.faults, "certificate_unknown_element", "certificate_invalid_serial")
+		c.anomalies = append(c.anomalies, "certificate_unknown_element", "certificate_invalid_serial")
 		return
 	}
-	c.Serial = colons(e.body, true)
-	if !sequence() {
+	// The serial number is written in upper case, unlike the fingerprint.
+	c.Serial = colonHex(e.body, true)
+	if !readSequence() {
 		return
 	}
-	if id, _, ok := next(e.body); ok && id.tag == 0x06 {
-		c.Signature = dotted(id.body)
+	if id, _, ok := cutElement(e.body); ok && id.tag == 0x06 {
+		c.Signature = formatOID(id.body)
 	}
-	if !sequence() {
+	if !readSequence() {
 		return
 	}
 	c.Issuer = distinguishedName(e.body)
-	if !sequence() {
+	if !readSequence() {
 		return
 	}
-	if from, rest, ok := next(e.body); ok {
+	if from, rest, ok := cutElement(e.body); ok {
 		c.NotBefore = derTime(from)
-		if to, _, ok := next(rest); ok {
+		if to, _, ok := cutElement(rest); ok {
 			c.NotAfter = derTime(to)
 		}
 		c.expect(!c.NotBefore.IsZero() && !c.NotAfter.IsZero(), "certificate_invalid_date")
 	}
-	if !sequence() {
+	if !readSequence() {
 		return
 	}
 	c.Subject = distinguishedName(e.body)
-	if !sequence() {
+	if !readSequence() {
 		return
 	}
 	c.SM2 = bytes.Contains(e.body[:min(len(e.body), 32)], []byte(oidSM2Curve))
-	for len(b) > 0 && take() {
+	for len(b) > 0 && readNext() {
 		if e.tag == 0xa3 {
-			c.extensions(e.body)
+			c.parseExtensions(e.body)
 		}
 	}
 }
 
-// expect notes an anomaly unless something is so.
-func (c *Certificate) expect(so bool, anomaly string) {
-	if !so && !slices.Contains(c.faults, anomaly) {
-		c.faults = append(c.faults, anomaly)
+// expect records anomaly, once, if condition is false.
+func (c *Certificate) expect(condition bool, anomaly string) {
+	if !condition && !slices.Contains(c.anomalies, anomaly) {
+		c.anomalies = append(c.anomalies, anomaly)
 	}
 }
 
-// oidSM2Curve is 1.2.156.10197.1.301 as an element.
+// oidSM2Curve is the DER encoding of 1.2.156.10197.1.301.
 const oidSM2Curve = "\x06\x08\x2a\x81\x1c\xcf\x55\x01\x82\x2d"
 
-// extensions looks for the subject's alternative names (2.5.29.17) and the key's usage (2.5.29.15).
-func (c *Certificate) extensions(b []byte) {
-	list, _, ok := next(b)
+// parseExtensions reads the subject alternative name (2.5.29.17) and key usage (2.5.29.15) extensions.
+func (c *Certificate) parseExtensions(b []byte) {
+	list, _, ok := cutElement(b)
 	c.expect(list.tag == 0x30, "certificate_invalid_der")
 	if !ok {
 		return
 	}
 	for b = list.body; len(b) > 0; {
 		var ext element
-		if ext, b, ok = next(b); !ok {
+		ext, b, ok = cutElement(b)
+		if !ok {
 			return
 		}
-		id, rest, ok := next(ext.body)
+		id, rest, ok := cutElement(ext.body)
 		c.expect(ok, "invalid_certificate")
-		if !ok || len(id.body) != 3 || id.body[0] != 0x55 || id.body[1] != 0x1d || id.body[2] != 0x11 && id.body[2] != 0x0f {
+		// 0x55 0x1d encodes 2.5.29. It is followed by 0x11 for the alternative names or 0x0f for the key usage.
+		if !ok || len(id.body) != 3 || id.body[0] != 0x55 || id.body[1] != 0x1d ||
+			id.body[2] != 0x11 && id.body[2] != 0x0f {
 			continue
 		}
 		for len(rest) > 0 {
 			var v element
-			if v, rest, ok = next(rest); !ok {
+			v, rest, ok = cutElement(rest)
+			if !ok {
 				return
 			}
 			switch {
+			// Skip the critical flag. The value is an OCTET STRING.
 			case v.tag != 0x04:
 			case id.body[2] == 0x11:
-				c.altNames(v.body)
+				c.parseAltNames(v.body)
 			default:
-				c.keyUsage(v.body)
+				c.parseKeyUsage(v.body)
 			}
 		}
 	}
 }
 
-// keyUsage reads the bits of the key's usage, the first one lowest.
-func (c *Certificate) keyUsage(b []byte) {
-	e, _, ok := next(b)
+// parseKeyUsage stores the key usage bits, with the first one as the lowest bit.
+func (c *Certificate) parseKeyUsage(b []byte) {
+	e, _, ok := cutElement(b)
 	if !ok || e.tag != 0x03 || len(e.body) < 2 {
 		return
 	}
@@ -204,14 +215,15 @@ func (c *Certificate) keyUsage(b []byte) {
 	}
 }
 
-func (c *Certificate) altNames(b []byte) {
-	list, _, ok := next(b)
+func (c *Certificate) parseAltNames(b []byte) {
+	list, _, ok := cutElement(b)
 	if !ok {
 		return
 	}
 	for b = list.body; len(b) > 0 && len(c.AltNames) < altNamesMax; {
 		var name element
-		if name, b, ok = next(b); !ok {
+		name, b, ok = cutElement(b)
+		if !ok {
 			return
 		}
 		switch name.tag {
@@ -226,25 +238,26 @@ func (c *Certificate) altNames(b []byte) {
 	c.expect(len(b) == 0, "too_many_subject_alternative_names")
 }
 
-// distinguishedName writes a name as "C=CN, O=…, CN=…", in the certificate's order.
+// distinguishedName formats a name as "C=CN, O=…, CN=…", in the certificate's order.
 func distinguishedName(b []byte) string {
 	var s strings.Builder
 	for len(b) > 0 && s.Len() < 4096 {
-		set, rest, ok := next(b)
+		set, rest, ok := cutElement(b)
 		if !ok {
 			break
 		}
 		b = rest
 		for attrs, first := set.body, true; len(attrs) > 0; first = false {
 			var attr element
-			if attr, attrs, ok = next(attrs); !ok {
+			attr, attrs, ok = cutElement(attrs)
+			if !ok {
 				break
 			}
-			id, value, ok := next(attr.body)
+			id, value, ok := cutElement(attr.body)
 			if !ok {
 				continue
 			}
-			v, _, _ := next(value)
+			v, _, _ := cutElement(value)
 			if s.Len() > 0 {
 				if first {
 					s.WriteString(", ")
@@ -260,8 +273,9 @@ func distinguishedName(b []byte) string {
 	return s.String()
 }
 
-// attributeName returns the short name of an attribute (RFC 4514 and common use), its number when it has none.
+// attributeName returns the short name of an attribute (RFC 4514 and common use), or its OID if it has none.
 func attributeName(oid []byte) string {
+	// 0x55 0x04 encodes 2.5.4, the X.500 attribute types.
 	if len(oid) == 3 && oid[0] == 0x55 && oid[1] == 0x04 {
 		switch oid[2] {
 		case 3:
@@ -300,10 +314,12 @@ func attributeName(oid []byte) string {
 	case "\x09\x92\x26\x89\x93\xf2\x2c\x64\x01\x01":
 		return "UID"
 	}
-	return dotted(oid)
+	return formatOID(oid)
 }
 
-func dotted(oid []byte) string {
+// formatOID returns a DER object identifier in dotted form. Its numbers are in base 128, and the first one holds two
+// components.
+func formatOID(oid []byte) string {
 	var b []byte
 	n := uint64(0)
 	for _, c := range oid {
@@ -345,10 +361,11 @@ func derString(e element) string {
 	return string(e.body)
 }
 
-// derTime reads UTCTime and GeneralizedTime; the zero time when it is neither.
+// derTime parses a UTCTime or GeneralizedTime. It returns the zero time on error.
 func derTime(e element) time.Time {
 	text := strings.TrimSuffix(string(e.body), "Z")
 	layout := "060102150405"
+	// Tag 0x18 is GeneralizedTime, and 0x17 is UTCTime.
 	if e.tag == 0x18 {
 		layout = "20060102150405"
 	}
@@ -363,7 +380,7 @@ func derTime(e element) time.Time {
 	return at
 }
 
-func colons(b []byte, upper bool) string {
+func colonHex(b []byte, upper bool) string {
 	text := hex.EncodeToString(b)
 	if upper {
 		text = strings.ToUpper(text)

@@ -7,7 +7,8 @@ import (
 	"sync/atomic"
 )
 
-// Servers and their authorities show the same certificates in every handshake, so the latest are kept parsed: at most 4 MiB of DER in a process.
+// Servers send the same certificates in every handshake, so recently parsed ones are cached: at most 4 MiB of DER per
+// process.
 const (
 	cachedCertificates = 1024
 	cachedBytesMax     = 4 << 10
@@ -18,7 +19,8 @@ var (
 	certificateSeed  = maphash.MakeSeed()
 )
 
-// parsedCertificate returns the certificate that der encodes. It is shared between flows and workers, and must not be changed.
+// parsedCertificate returns the certificate that der encodes. It is shared between flows and workers, and must not be
+// changed.
 func parsedCertificate(der []byte) *Certificate {
 	slot := &certificateCache[maphash.Bytes(certificateSeed, der)%cachedCertificates]
 	if c := slot.Load(); c != nil && bytes.Equal(c.DER, der) {
@@ -26,7 +28,7 @@ func parsedCertificate(der []byte) *Certificate {
 	}
 	c := &Certificate{DER: slices.Clip(bytes.Clone(der))}
 	c.parse()
-	c.AltNames, c.faults = slices.Clip(c.AltNames), slices.Clip(c.faults)
+	c.AltNames, c.anomalies = slices.Clip(c.AltNames), slices.Clip(c.anomalies)
 	if len(der) <= cachedBytesMax {
 		slot.Store(c)
 	}

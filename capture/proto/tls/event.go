@@ -38,7 +38,8 @@ func (t *Transaction) Event(e *event.Event) {
 	if name := VersionName(t.Version); name != "" {
 		kind, number, found := strings.Cut(name, " ")
 		if !found {
-			kind, number = "ssl", strings.TrimPrefix(name, "SSLv")
+			kind = "ssl"
+			number = strings.TrimPrefix(name, "SSLv")
 		}
 		e.Str(event.TLSVersionProtocol, strings.ToLower(kind))
 		e.Str(event.TLSVersion, number)
@@ -62,7 +63,7 @@ func (t *Transaction) Event(e *event.Event) {
 		e.Bytes(event.TLSNextProtocol, s.ALPN)
 	}
 	if t.TLCP {
-		t.tlcpEvent(e)
+		t.addTLCPFields(e)
 	}
 	e.Bool(event.TLSEstablished, t.Established)
 	e.Str(event.TLSAlert, t.AlertName())
@@ -85,45 +86,53 @@ func (t *Transaction) Event(e *event.Event) {
 	}
 }
 
-// alerts are the descriptions of alerts (RFC 8446 6, RFC 5246 7.2). Never written.
-var alerts = map[uint16]string{
-	0: "close_notify", 10: "unexpected_message", 20: "bad_record_mac", 21: "decryption_failed", 22: "record_overflow", 30: "decompression_failure",
-	40: "handshake_failure", 41: "no_certificate", 42: "bad_certificate", 43: "unsupported_certificate", 44: "certificate_revoked",
-	45: "certificate_expired", 46: "certificate_unknown", 47: "illegal_parameter", 48: "unknown_ca", 49: "access_denied", 50: "decode_error",
-	51: "decrypt_error", 60: "export_restriction", 70: "protocol_version", 71: "insufficient_security", 80: "internal_error",
-	86: "inappropriate_fallback", 90: "user_canceled", 100: "no_renegotiation", 109: "missing_extension", 110: "unsupported_extension",
-	111: "certificate_unobtainable", 112: "unrecognized_name", 113: "bad_certificate_status_response", 114: "bad_certificate_hash_value",
+// alertNames maps alert descriptions to their names (RFC 8446 6, RFC 5246 7.2). It is read-only.
+var alertNames = map[uint16]string{
+	0: "close_notify", 10: "unexpected_message", 20: "bad_record_mac",
+	21: "decryption_failed", 22: "record_overflow", 30: "decompression_failure",
+	40: "handshake_failure", 41: "no_certificate",
+	42: "bad_certificate", 43: "unsupported_certificate", 44: "certificate_revoked",
+	45: "certificate_expired", 46: "certificate_unknown", 47: "illegal_parameter",
+	48: "unknown_ca", 49: "access_denied", 50: "decode_error",
+	51: "decrypt_error", 60: "export_restriction",
+	70: "protocol_version", 71: "insufficient_security", 80: "internal_error",
+	86: "inappropriate_fallback", 90: "user_canceled",
+	100: "no_renegotiation", 109: "missing_extension", 110: "unsupported_extension",
+	111: "certificate_unobtainable",
+	112: "unrecognized_name",
+	113: "bad_certificate_status_response",
+	114: "bad_certificate_hash_value",
 	115: "unknown_psk_identity", 116: "certificate_required", 120: "no_application_protocol", 121: "ech_required",
 }
 
-// AlertName is the description of the last clear-text alert, "" when there was none.
+// AlertName returns the name of the last cleartext alert, or "" if there was none.
 func (t *Transaction) AlertName() string {
 	if t.Alert == 0 {
 		return ""
 	}
-	if name, ok := alerts[t.Alert&0xff]; ok {
+	if name, ok := alertNames[t.Alert&0xff]; ok {
 		return name
 	}
 	return strconv.Itoa(int(t.Alert & 0xff))
 }
 
-// suiteTLCP names the cipher suites of TLCP (GB/T 38636-2020 6.4.5.2.1). Never written.
-var suiteTLCP = map[uint16]string{
+// tlcpSuiteNames names the cipher suites of TLCP (GB/T 38636-2020 6.4.5.2.1). It is read-only.
+var tlcpSuiteNames = map[uint16]string{
 	0xe011: "ECDHE_SM4_CBC_SM3", 0xe051: "ECDHE_SM4_GCM_SM3", 0xe013: "ECC_SM4_CBC_SM3", 0xe053: "ECC_SM4_GCM_SM3",
 	0xe015: "IBSDH_SM4_CBC_SM3", 0xe055: "IBSDH_SM4_GCM_SM3", 0xe017: "IBC_SM4_CBC_SM3", 0xe057: "IBC_SM4_GCM_SM3",
 	0xe019: "RSA_SM4_CBC_SM3", 0xe059: "RSA_SM4_GCM_SM3", 0xe01c: "RSA_SM4_CBC_SHA256", 0xe05a: "RSA_SM4_GCM_SHA256",
 }
 
-// SuiteNameTLCP names a cipher suite of TLCP, "0x…" for one it does not know.
+// SuiteNameTLCP returns the name of a TLCP cipher suite, or "0x…" for an unknown one.
 func SuiteNameTLCP(suite uint16) string {
-	if name, ok := suiteTLCP[suite]; ok {
+	if name, ok := tlcpSuiteNames[suite]; ok {
 		return name
 	}
 	return fmt.Sprintf("0x%04x", suite)
 }
 
-// tlcpEvent adds what only TLCP has: suites by name and the pair of certificates.
-func (t *Transaction) tlcpEvent(e *event.Event) {
+// addTLCPFields adds the fields specific to TLCP: suite names, and the signing and encryption certificates.
+func (t *Transaction) addTLCPFields(e *event.Event) {
 	if t.Client.Seen {
 		offered := make([]string, 0, len(t.Client.Ciphers))
 		for _, s := range t.Client.Ciphers[:min(len(t.Client.Ciphers), 64)] {
@@ -134,9 +143,17 @@ func (t *Transaction) tlcpEvent(e *event.Event) {
 	if t.Server.Seen {
 		e.Str(event.TLCPCipher, SuiteNameTLCP(t.Server.Cipher))
 	}
+	// Each row holds one side's field names: the signing certificate's subject and serial, the encryption certificate's
+	// subject and serial, and whether the signing key is SM2.
 	for dir, names := range [2][5]event.Name{
-		{event.TLCPClientSignSubject, event.TLCPClientSignSerial, event.TLCPClientEncryptSubject, event.TLCPClientEncryptSerial, event.TLCPClientSM2},
-		{event.TLCPServerSignSubject, event.TLCPServerSignSerial, event.TLCPServerEncryptSubject, event.TLCPServerEncryptSerial, event.TLCPServerSM2},
+		{
+			event.TLCPClientSignSubject, event.TLCPClientSignSerial,
+			event.TLCPClientEncryptSubject, event.TLCPClientEncryptSerial, event.TLCPClientSM2,
+		},
+		{
+			event.TLCPServerSignSubject, event.TLCPServerSignSerial,
+			event.TLCPServerEncryptSubject, event.TLCPServerEncryptSerial, event.TLCPServerSM2,
+		},
 	} {
 		chain := t.Chain[dir]
 		if len(chain) > 0 {
@@ -151,7 +168,7 @@ func (t *Transaction) tlcpEvent(e *event.Event) {
 	}
 }
 
-// EncryptionCertificate is the second of a pair of TLCP: the one of its side's encryption key. nil when there is none.
+// EncryptionCertificate returns a side's TLCP encryption certificate, the second of its chain, or nil if there is none.
 func (t *Transaction) EncryptionCertificate(dir flow.Direction) *Certificate {
 	if chain := t.Chain[dir]; t.TLCP && len(chain) > 1 {
 		return &chain[1]

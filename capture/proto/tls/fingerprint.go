@@ -8,13 +8,13 @@ import (
 	"strconv"
 )
 
-// grease tells reserved values that clients mix in (RFC 8701).
-func grease(v uint16) bool { return v&0x0f0f == 0x0a0a && v>>8 == v&0xff }
+// isGREASE reports whether v is one of the reserved values that clients insert (RFC 8701).
+func isGREASE(v uint16) bool { return v&0x0f0f == 0x0a0a && v>>8 == v&0xff }
 
 func joinDecimal(dst []byte, list []uint16) []byte {
 	first := true
 	for _, v := range list {
-		if grease(v) {
+		if isGREASE(v) {
 			continue
 		}
 		if !first {
@@ -70,15 +70,16 @@ func (h *ServerHello) fingerprint() {
 	h.JA3S, h.JA3SHash = string(b), md5Hex(b)
 }
 
-// ja4 makes the fingerprint of https://github.com/FoxIO-LLC/ja4/blob/main/technical_details/JA4.md.
+// ja4 computes the fingerprint defined in https://github.com/FoxIO-LLC/ja4/blob/main/technical_details/JA4.md.
 func (h *ClientHello) ja4(b []byte) string {
 	version := h.LegacyVersion
 	if len(h.Versions) > 0 {
 		version = slices.Max(h.Versions)
 	}
-	var lists [3][64]uint16 // room for ordinary hellos, on the stack
-	var room [512]byte
-	ciphers, extensions := kept(lists[0][:0], h.Ciphers), kept(lists[1][:0], h.Extensions)
+	var lists [3][64]uint16 // stack space, enough for ordinary hellos
+	var scratch [512]byte
+	ciphers := appendNonGREASE(lists[0][:0], h.Ciphers)
+	extensions := appendNonGREASE(lists[1][:0], h.Extensions)
 	if h.transport == 0 {
 		h.transport = 't'
 	}
@@ -94,7 +95,7 @@ func (h *ClientHello) ja4(b []byte) string {
 	b = h.ja4ALPN(b)
 	b = append(b, '_')
 	slices.Sort(ciphers)
-	b = shortHash(b, hexList(room[:0], ciphers))
+	b = shortHash(b, hexList(scratch[:0], ciphers))
 	b = append(b, '_')
 	listed := extensions[:0]
 	for _, e := range extensions {
@@ -103,17 +104,17 @@ func (h *ClientHello) ja4(b []byte) string {
 		}
 	}
 	slices.Sort(listed)
-	text := hexList(room[:0], listed)
-	if sig := kept(lists[2][:0], h.SigAlgs); len(sig) > 0 && len(text) > 0 {
+	text := hexList(scratch[:0], listed)
+	if sig := appendNonGREASE(lists[2][:0], h.SigAlgs); len(sig) > 0 && len(text) > 0 {
 		text = append(text, '_')
 		text = hexList(text, sig)
 	}
 	return string(shortHash(b, text))
 }
 
-func kept(out, list []uint16) []uint16 {
+func appendNonGREASE(out, list []uint16) []uint16 {
 	for _, v := range list {
-		if !grease(v) {
+		if !isGREASE(v) {
 			out = append(out, v)
 		}
 	}
@@ -143,22 +144,23 @@ func twoDigits(b []byte, n int) []byte {
 	return append(b, byte('0'+n/10), byte('0'+n%10))
 }
 
-// ja4ALPN adds the first and last character of the first protocol, or of its hexadecimal form when either is none of
-// the letters and digits of ASCII.
+// ja4ALPN appends the first and last character of the first protocol, or of its hexadecimal form if either is not an
+// ASCII letter or digit.
 func (h *ClientHello) ja4ALPN(b []byte) []byte {
 	if len(h.ALPN) == 0 || len(h.ALPN[0]) == 0 {
 		return append(b, "00"...)
 	}
 	a := h.ALPN[0]
 	first, last := a[0], a[len(a)-1]
-	if !alnum(first) || !alnum(last) {
+	if !isAlnum(first) || !isAlnum(last) {
 		const digits = "0123456789abcdef"
-		first, last = digits[first>>4], digits[last&15]
+		first = digits[first>>4]
+		last = digits[last&15]
 	}
 	return append(b, first, last)
 }
 
-func alnum(c byte) bool {
+func isAlnum(c byte) bool {
 	return c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z'
 }
 
@@ -172,6 +174,7 @@ func hexList(b []byte, list []uint16) []byte {
 	return b
 }
 
+// shortHash appends the first 12 hexadecimal digits of the SHA-256 of text, or 12 zeros if text is empty.
 func shortHash(dst, text []byte) []byte {
 	if len(text) == 0 {
 		return append(dst, "000000000000"...)

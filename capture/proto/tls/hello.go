@@ -19,7 +19,8 @@ const (
 	extVersions     = 43
 )
 
-// reader takes fields off a message; after the first that is not there, ok is false and all further ones are empty.
+// reader reads the fields of a message. After the first read past the end, ok is false and all reads return zero
+// values.
 type reader struct {
 	b  []byte
 	ok bool
@@ -56,8 +57,8 @@ func (r *reader) u24() int {
 	return 0
 }
 
-func list16(b []byte, most int) []uint16 {
-	n := min(len(b)/2, most)
+func uint16List(b []byte, limit int) []uint16 {
+	n := min(len(b)/2, limit)
 	list := make([]uint16, n)
 	for i := range list {
 		list[i] = binary.BigEndian.Uint16(b[2*i:])
@@ -65,8 +66,8 @@ func list16(b []byte, most int) []uint16 {
 	return list
 }
 
-// Read reads the body of a ClientHello that another protocol carries: transport is the letter JA4 begins with, 'q' for
-// QUIC. What could be read stays, also when it returns false.
+// Read parses the body of a ClientHello that another protocol carries. transport is the first letter of JA4, 'q' for
+// QUIC. The fields that were parsed remain set even if it returns false.
 func (h *ClientHello) Read(b []byte, transport byte) bool {
 	h.transport = transport
 	return h.parse(b)
@@ -75,14 +76,14 @@ func (h *ClientHello) Read(b []byte, transport byte) bool {
 // Read reads the body of a ServerHello that another protocol carries.
 func (h *ServerHello) Read(b []byte) bool { return h.parse(b) }
 
-// parse reads a ClientHello (RFC 8446 4.1.2). What could be read stays, also when it returns false.
+// parse parses a ClientHello (RFC 8446 4.1.2). The fields that were parsed remain set even if it returns false.
 func (h *ClientHello) parse(b []byte) bool {
 	r := reader{b, true}
 	h.Seen = true
 	h.LegacyVersion = uint16(r.u16())
 	h.Random = bytes.Clone(r.bytes(32))
 	h.SessionID = bytes.Clone(r.bytes(r.u8()))
-	h.Ciphers = list16(r.bytes(r.u16()), ciphersMax)
+	h.Ciphers = uint16List(r.bytes(r.u16()), ciphersMax)
 	r.bytes(r.u8()) // compression methods
 	if r.ok && len(r.b) > 0 {
 		ext := reader{r.bytes(r.u16()), r.ok}
@@ -95,10 +96,12 @@ func (h *ClientHello) parse(b []byte) bool {
 			if !ext.ok {
 				break
 			}
-			if len(h.Extensions) < extensionsMax { // the others are read all the same: servers pass over any number that they do not know
+			// Extensions beyond the limit are not listed but are still parsed, because servers ignore any number of
+			// unknown ones.
+			if len(h.Extensions) < extensionsMax {
 				h.Extensions = append(h.Extensions, kind)
 			}
-			h.extension(kind, body)
+			h.parseExtension(kind, body)
 		}
 		r.ok = r.ok && ext.ok
 	}
@@ -106,47 +109,47 @@ func (h *ClientHello) parse(b []byte) bool {
 	return r.ok
 }
 
-// serverName reads the names of the server (RFC 6066 3).
-func (h *ClientHello) serverName(r *reader) {
-	if h.named {
-		h.oddity("multiple_sni_extensions")
+// parseServerName parses the server_name extension (RFC 6066 3).
+func (h *ClientHello) parseServerName(r *reader) {
+	if h.sawSNI {
+		h.addAnomaly("multiple_sni_extensions")
 		return
 	}
-	h.named = true
+	h.sawSNI = true
 	list := reader{r.bytes(r.u16()), r.ok}
 	for list.ok && len(list.b) > 0 {
-		t := list.u8()
+		nameType := list.u8()
 		name := list.bytes(list.u16())
 		switch {
 		case !list.ok:
-		case t != 0:
-			h.oddity("invalid_sni_type")
+		case nameType != 0:
+			h.addAnomaly("invalid_sni_type")
 		case h.SNI == nil:
 			h.SNI = bytes.Clone(name)
 		}
 	}
 	if !list.ok || len(r.b) > 0 {
-		h.oddity("invalid_sni_length")
+		h.addAnomaly("invalid_sni_length")
 	}
 }
 
-func (h *ClientHello) oddity(name string) {
-	if !slices.Contains(h.oddities, name) {
-		h.oddities = append(h.oddities, name)
+func (h *ClientHello) addAnomaly(name string) {
+	if !slices.Contains(h.anomalies, name) {
+		h.anomalies = append(h.anomalies, name)
 	}
 }
 
-func (h *ClientHello) extension(kind uint16, b []byte) {
+func (h *ClientHello) parseExtension(kind uint16, b []byte) {
 	r := reader{b, true}
 	switch kind {
 	case extServerName:
-		h.serverName(&r)
+		h.parseServerName(&r)
 	case extGroups:
-		h.Groups = list16(r.bytes(r.u16()), ciphersMax)
+		h.Groups = uint16List(r.bytes(r.u16()), ciphersMax)
 	case extPointFormats:
 		h.PointFormats = bytes.Clone(r.bytes(r.u8()))
 	case extSigAlgs:
-		h.SigAlgs = list16(r.bytes(r.u16()), ciphersMax)
+		h.SigAlgs = uint16List(r.bytes(r.u16()), ciphersMax)
 	case extALPN:
 		list := reader{r.bytes(r.u16()), r.ok}
 		for list.ok && len(list.b) > 0 && len(h.ALPN) < 64 {
@@ -155,8 +158,8 @@ func (h *ClientHello) extension(kind uint16, b []byte) {
 			}
 		}
 	case extVersions:
-		for _, v := range list16(r.bytes(r.u8()), 64) {
-			if !grease(v) {
+		for _, v := range uint16List(r.bytes(r.u8()), 64) {
+			if !isGREASE(v) {
 				h.Versions = append(h.Versions, v)
 			}
 		}
@@ -166,12 +169,12 @@ func (h *ClientHello) extension(kind uint16, b []byte) {
 // parse reads a ServerHello (RFC 8446 4.1.3).
 func (h *ServerHello) parse(b []byte) bool {
 	r := reader{b, true}
-	n := ServerHello{Seen: true}
-	n.LegacyVersion = uint16(r.u16())
-	n.Version = n.LegacyVersion
-	n.Random = bytes.Clone(r.bytes(32))
-	n.SessionID = bytes.Clone(r.bytes(r.u8()))
-	n.Cipher = uint16(r.u16())
+	parsed := ServerHello{Seen: true}
+	parsed.LegacyVersion = uint16(r.u16())
+	parsed.Version = parsed.LegacyVersion
+	parsed.Random = bytes.Clone(r.bytes(32))
+	parsed.SessionID = bytes.Clone(r.bytes(r.u8()))
+	parsed.Cipher = uint16(r.u16())
 	r.u8()
 	if !r.ok {
 		return false
@@ -184,38 +187,41 @@ func (h *ServerHello) parse(b []byte) bool {
 			if !ext.ok {
 				break
 			}
-			if len(n.Extensions) < extensionsMax {
-				n.Extensions = append(n.Extensions, kind)
+			if len(parsed.Extensions) < extensionsMax {
+				parsed.Extensions = append(parsed.Extensions, kind)
 			}
 			switch kind {
 			case extVersions:
 				if v := body.u16(); body.ok {
-					n.Version = uint16(v)
+					parsed.Version = uint16(v)
 				}
 			case extALPN:
 				list := reader{body.bytes(body.u16()), body.ok}
-				n.ALPN = bytes.Clone(list.bytes(list.u8()))
+				parsed.ALPN = bytes.Clone(list.bytes(list.u8()))
 			}
 		}
 	}
-	n.fingerprint()
-	if h.Seen && slices.Equal(h.Extensions, n.Extensions) {
+	parsed.fingerprint()
+	// A second ServerHello replaces the first only if its extensions differ.
+	if h.Seen && slices.Equal(h.Extensions, parsed.Extensions) {
 		return true
 	}
-	*h = n
+	*h = parsed
 	return true
 }
 
-// ssl2 reads an SSL 2.0 ClientHello.
-func (p *Parser) ssl2(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
+// parseSSL2Hello parses an SSL 2.0 ClientHello.
+func (p *Parser) parseSSL2Hello(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	if len(b) < 11 {
 		return 0, proto.Continue
 	}
+	// The message holds its length (2 bytes), type (1), version (2), and the lengths of the cipher list, the session ID
+	// and the challenge (2 each). The three-byte ciphers start at offset 11.
 	n := int(b[0]&0x7f)<<8 | int(b[1])
 	if b[2] != msgClientHello || n < 9 {
 		p.tx.Anomaly("invalid_sslv2_header")
 		p.tx.Touch(dir)
-		p.end(dir)
+		p.endSide(dir)
 		return 0, proto.Fail
 	}
 	if len(b) < 2+n {
@@ -233,7 +239,7 @@ func (p *Parser) ssl2(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			h.Ciphers = append(h.Ciphers, binary.BigEndian.Uint16(specs[1:]))
 		}
 	}
-	p.half[dir].first = true
+	p.dirs[dir].sawRecord = true
 	c.Flush[dir] = true
 	p.tx.Latest = ClientHelloStage
 	p.tx.Touch(dir.Other())

@@ -24,37 +24,38 @@ const (
 	msgServerHelloDone = 14
 	msgClientKeyExch   = 16
 
-	recordBytesMax   = 18432
-	messageBytesMax  = 128 << 10
-	chainMax         = 16
-	chainRead        = 2 // certificates of a chain whose fields are read; of the others the bytes are kept
-	extensionsMax    = 256
-	ciphersMax       = 1024
-	altNamesMax      = 4096
-	altNamesListed   = 100
-	paddingMin       = 16 // of a heartbeat (RFC 6520 4)
-	headerBytes      = 5
-	messageHeadBytes = 4
+	recordBytesMax        = 18432
+	messageBytesMax       = 128 << 10
+	chainMax              = 16
+	maxParsedCertificates = 2 // certificates of a chain that are parsed; the others keep only their DER
+	extensionsMax         = 256
+	ciphersMax            = 1024
+	altNamesMax           = 4096
+	altNamesListed        = 100
+	paddingMin            = 16 // minimum heartbeat padding (RFC 6520 4)
+	headerBytes           = 5
+	messageHeadBytes      = 4
 )
 
-// half is one direction of the parser.
-type half struct {
-	message   []byte // a handshake message that goes on in the next record
-	skip      int    // bytes of an encrypted record still to come
-	heartbeat int    // size of its encrypted heartbeat that waits for the answer
-	encrypted bool
+// directionState is the parser's state for one direction.
+type directionState struct {
+	message          []byte // a handshake message that continues in the next record
+	skip             int    // bytes of an encrypted record still to come
+	pendingHeartbeat int    // size of this side's unanswered encrypted heartbeat
+	encrypted        bool
+	// lost is set after a gap, until data begins with a valid record header.
 	lost      bool
-	first     bool // the first record was read
-	waits     bool // a record has begun to come
+	sawRecord bool // the first record was read
+	midRecord bool // a record has arrived only in part
 }
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	tx     *Transaction
-	half   [2]half
-	tlcp   bool
-	leaked bool // see sealedHeartbeat
-	data   bool // a record of application data has come
+	tx           *Transaction
+	dirs         [2]directionState
+	tlcp         bool
+	leakReported bool // see checkEncryptedHeartbeat
+	sawAppData   bool // an application data record was seen
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -62,97 +63,105 @@ var _ proto.Parser = (*Parser)(nil)
 // New makes a parser.
 func New(bool) proto.Parser { return &Parser{} }
 
-// NewTLCP makes a parser of TLCP, whose records and handshake are those of TLS 1.1 but for the version (GB/T 38636-2020).
+// NewTLCP makes a parser of TLCP, whose records and handshake are those of TLS 1.1 except for the version (GB/T
+// 38636-2020).
 func NewTLCP(bool) proto.Parser { return &Parser{tlcp: true} }
 
 // VersionTLCP is TLCP 1.1 on the wire.
 const VersionTLCP = 0x0101
 
-// goodVersion judges a record's version.
-func (p *Parser) goodVersion(v uint16) bool {
+// isValidVersion reports whether v is a record version of the parser's protocol.
+func (p *Parser) isValidVersion(v uint16) bool {
 	if p.tlcp {
 		return v == VersionTLCP
 	}
 	return v>>8 == 3
 }
 
-// Frames are the names of the frames that the parser marks. Never written.
+// Frames lists the names of the frames that the parser marks. It is read-only.
 var Frames = []string{"pdu", "hdr", "data", "alert", "heartbeat", "ssl2.hdr", "ssl2.pdu"}
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.half[dir]
+	side := &p.dirs[dir]
 	if p.tx == nil {
 		p.tx = &Transaction{TLCP: p.tlcp}
 		c.Begin(p.tx)
 	}
-	if !h.waits {
+	if !side.midRecord {
 		p.tx.Latest = NoStage
 	}
-	h.waits = false
-	done, verdict := 0, proto.Continue
-	for done < len(b) && !h.waits {
-		if h.skip > 0 {
-			n := min(h.skip, len(b)-done)
-			h.skip -= n
-			done += n
+	side.midRecord = false
+	consumed, verdict := 0, proto.Continue
+	for consumed < len(b) && !side.midRecord {
+		if side.skip > 0 {
+			n := min(side.skip, len(b)-consumed)
+			side.skip -= n
+			consumed += n
 			continue
 		}
-		n, v := p.record(c, dir, b[done:])
-		done += n
-		h.waits = n == 0
+		n, v := p.parseRecord(c, dir, b[consumed:])
+		consumed += n
+		side.midRecord = n == 0
 		if v != proto.Continue {
-			return done, v
+			return consumed, v
 		}
-		if p.data && p.half[0].encrypted && p.half[1].encrypted {
-			p.finish(c)
-			if verdict = proto.Sealed; c.Frames == nil {
+		if p.sawAppData && p.dirs[0].encrypted && p.dirs[1].encrypted {
+			p.flushAndRelease(c)
+			// Sealed means that the rest of the flow is encrypted, and need not be inspected. Parsing continues only if
+			// frames must be marked.
+			verdict = proto.Sealed
+			if c.Frames == nil {
 				break
 			}
 		}
 	}
-	return done, verdict
+	return consumed, verdict
 }
 
-// record reads one record; zero means that more bytes are needed.
-func (p *Parser) record(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.half[dir]
-	if !h.first && !p.tlcp && dir == flow.ToServer && b[0]&0x80 != 0 {
-		return p.ssl2(c, dir, b)
+// parseRecord parses one record and returns the bytes consumed; zero means that more bytes are needed.
+func (p *Parser) parseRecord(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
+	side := &p.dirs[dir]
+	// A first byte with the high bit set begins an SSL 2.0 header.
+	if !side.sawRecord && !p.tlcp && dir == flow.ToServer && b[0]&0x80 != 0 {
+		return p.parseSSL2Hello(c, dir, b)
 	}
 	if len(b) < headerBytes {
 		return 0, proto.Continue
 	}
-	kind, version, n := b[0], binary.BigEndian.Uint16(b[1:]), int(binary.BigEndian.Uint16(b[3:]))
-	if h.lost {
-		if kind < recordCCS || kind > recordHeartbeat || !p.goodVersion(version) || n > recordBytesMax {
+	kind := b[0]
+	version := binary.BigEndian.Uint16(b[1:])
+	n := int(binary.BigEndian.Uint16(b[3:]))
+	malformed := kind < recordCCS || kind > recordHeartbeat || !p.isValidVersion(version) || n > recordBytesMax
+	if side.lost {
+		if malformed {
 			return len(b), proto.Continue
 		}
-		h.lost = false
+		side.lost = false
 	}
 	switch {
 	case kind < recordCCS || kind > recordHeartbeat:
 		p.tx.Anomaly("invalid_record_type")
-	case !p.goodVersion(version) || version>>8 == 3 && version&0xff > 4:
+	case !p.isValidVersion(version) || version>>8 == 3 && version&0xff > 4:
 		p.tx.Anomaly("invalid_record_version")
 	case n > recordBytesMax:
 		p.tx.Anomaly("invalid_record_length")
 	}
-	if kind < recordCCS || kind > recordHeartbeat || !p.goodVersion(version) || n > recordBytesMax {
+	if malformed {
 		p.tx.Anomaly("invalid_ssl_record")
 		p.tx.Touch(dir)
-		p.end(dir)
+		p.endSide(dir)
 		return 0, proto.Fail
 	}
-	h.first = true
-	mark(c.Frames, b, n)
-	if kind == recordData || h.encrypted {
+	side.sawRecord = true
+	markFrames(c.Frames, b, n)
+	if kind == recordData || side.encrypted {
 		if kind == recordHeartbeat {
-			p.sealedHeartbeat(c, dir, n)
+			p.checkEncryptedHeartbeat(c, dir, n)
 		}
-		h.skip = n
-		p.data = p.data || kind == recordData
-		p.encrypt(dir)
+		side.skip = n
+		p.sawAppData = p.sawAppData || kind == recordData
+		p.markEncrypted(dir)
 		return headerBytes, proto.Continue
 	}
 	if len(b) < headerBytes+n {
@@ -162,11 +171,11 @@ func (p *Parser) record(c *proto.Context, dir flow.Direction, b []byte) (int, pr
 		p.tx.Version = version
 	}
 	body := b[headerBytes : headerBytes+n]
-	p.tx.Touch(flow.ToServer) // either side may be asked what has just come (Latest)
+	p.tx.Touch(flow.ToServer) // rules of either direction may test Latest
 	p.tx.Touch(flow.ToClient)
 	switch kind {
 	case recordCCS:
-		p.encrypt(dir)
+		p.markEncrypted(dir)
 	case recordAlert:
 		if n == 2 {
 			p.tx.Alert = binary.BigEndian.Uint16(body)
@@ -175,15 +184,15 @@ func (p *Parser) record(c *proto.Context, dir flow.Direction, b []byte) (int, pr
 			p.tx.Anomaly("invalid_alert_message")
 		}
 	case recordHandshake:
-		p.handshake(c, dir, body)
+		p.parseHandshake(c, dir, body)
 	case recordHeartbeat:
-		p.heartbeat(dir, body)
+		p.checkHeartbeat(dir, body)
 	}
 	return headerBytes + n, proto.Continue
 }
 
-// mark marks the frames of the record at the start of b, which has n bytes of content.
-func mark(frames *proto.Framer, b []byte, n int) {
+// markFrames marks the frames of the record at the start of b, which has n bytes of content.
+func markFrames(frames *proto.Framer, b []byte, n int) {
 	frames.Record("pdu", "hdr", "data", b, headerBytes, headerBytes+n)
 	switch b[0] {
 	case recordAlert:
@@ -193,39 +202,39 @@ func mark(frames *proto.Framer, b []byte, n int) {
 	}
 }
 
-// handshake reads the messages of one record.
-func (p *Parser) handshake(c *proto.Context, dir flow.Direction, b []byte) {
-	h := &p.half[dir]
-	if len(h.message) > 0 {
-		if len(h.message)+len(b) > messageBytesMax+recordBytesMax {
+// parseHandshake parses the handshake messages of one record.
+func (p *Parser) parseHandshake(c *proto.Context, dir flow.Direction, b []byte) {
+	side := &p.dirs[dir]
+	if len(side.message) > 0 {
+		if len(side.message)+len(b) > messageBytesMax+recordBytesMax {
 			p.tx.Anomaly("handshake_invalid_length")
-			h.message = nil
+			side.message = nil
 			return
 		}
-		h.message = append(h.message, b...)
-		b = h.message
+		side.message = append(side.message, b...)
+		b = side.message
 	}
 	for len(b) >= messageHeadBytes {
 		n := int(b[1])<<16 | int(b[2])<<8 | int(b[3])
 		if n > messageBytesMax {
 			p.tx.Anomaly("handshake_invalid_length")
-			h.message = nil
+			side.message = nil
 			return
 		}
 		if len(b) < messageHeadBytes+n {
 			break
 		}
-		p.message(c, dir, b[0], b[messageHeadBytes:messageHeadBytes+n])
+		p.parseMessage(c, dir, b[0], b[messageHeadBytes:messageHeadBytes+n])
 		b = b[messageHeadBytes+n:]
 	}
 	if len(b) == 0 {
-		h.message = h.message[:0]
+		side.message = side.message[:0]
 		return
 	}
-	h.message = append(h.message[:0], b...)
+	side.message = append(side.message[:0], b...)
 }
 
-func (p *Parser) message(c *proto.Context, dir flow.Direction, kind byte, b []byte) {
+func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, kind byte, b []byte) {
 	t := p.tx
 	switch kind {
 	case msgClientHello:
@@ -236,7 +245,7 @@ func (p *Parser) message(c *proto.Context, dir flow.Direction, kind byte, b []by
 		if !t.Client.parse(b) {
 			t.Anomaly("invalid_handshake_message")
 		}
-		for _, name := range t.Client.oddities {
+		for _, name := range t.Client.anomalies {
 			t.Anomaly(name)
 		}
 		c.Flush[dir] = true
@@ -264,7 +273,7 @@ func (p *Parser) message(c *proto.Context, dir flow.Direction, kind byte, b []by
 				t.Anomaly("invalid_certificate")
 			}
 			for i := range t.Chain[dir] {
-				for _, name := range t.Chain[dir][i].faults {
+				for _, name := range t.Chain[dir][i].anomalies {
 					t.Anomaly(name)
 				}
 			}
@@ -279,9 +288,11 @@ func (p *Parser) message(c *proto.Context, dir flow.Direction, kind byte, b []by
 	}
 }
 
-// heartbeat notes messages that claim more payload than they hold (CVE-2014-0160).
-func (p *Parser) heartbeat(dir flow.Direction, b []byte) {
+// checkHeartbeat flags messages that claim more payload than they hold (CVE-2014-0160).
+func (p *Parser) checkHeartbeat(dir flow.Direction, b []byte) {
 	p.tx.Anomaly("heartbeat_message")
+	// A heartbeat holds its type (1 for a request, 2 for a response), a two-byte payload length, the payload and
+	// padding.
 	if len(b) < 3 || b[0] != 1 && b[0] != 2 {
 		p.tx.Anomaly("invalid_heartbeat_message")
 	} else if int(binary.BigEndian.Uint16(b[1:])) > len(b)-3 {
@@ -292,33 +303,36 @@ func (p *Parser) heartbeat(dir flow.Direction, b []byte) {
 	p.tx.Touch(dir)
 }
 
-// sealedHeartbeat notes an encrypted answer that is longer than its request: all that shows of CVE-2014-0160 after the handshake.
-func (p *Parser) sealedHeartbeat(c *proto.Context, dir flow.Direction, size int) {
-	asked := &p.half[dir.Other()].heartbeat
-	if *asked == 0 {
-		p.half[dir].heartbeat = size
+// checkEncryptedHeartbeat flags an encrypted response that is longer than its request, the only visible sign of
+// CVE-2014-0160 after the handshake.
+func (p *Parser) checkEncryptedHeartbeat(c *proto.Context, dir flow.Direction, size int) {
+	requestSize := &p.dirs[dir.Other()].pendingHeartbeat
+	if *requestSize == 0 {
+		p.dirs[dir].pendingHeartbeat = size
 		return
 	}
-	if size > *asked && !p.leaked { // the handshake's transaction is over: this gets one of its own
-		p.leaked = true
+	if size > *requestSize && !p.leakReported { // the handshake's transaction is complete, so this needs a new one
+		p.leakReported = true
 		t := &Transaction{TLCP: p.tlcp, Version: p.tx.Version}
 		t.Anomaly("dataleak_heartbeat_mismatch")
 		c.Begin(t)
 		t.advance(flow.ToServer, EncryptedPhase)
 		t.advance(flow.ToClient, EncryptedPhase)
 	}
-	*asked = 0
+	*requestSize = 0
 }
 
-// encrypt notes that a side has switched to encryption.
-func (p *Parser) encrypt(dir flow.Direction) {
-	h := &p.half[dir]
-	if h.encrypted {
+// markEncrypted records that a side has switched to encryption.
+func (p *Parser) markEncrypted(dir flow.Direction) {
+	side := &p.dirs[dir]
+	if side.encrypted {
 		return
 	}
-	h.encrypted, h.message = true, nil
+	side.encrypted = true
+	side.message = nil
 	t := p.tx
 	t.Encrypted[dir] = true
+	// Up to TLS 1.2, a server that encrypts without having sent a certificate has resumed a session.
 	if dir == flow.ToClient && t.Server.Seen && len(t.Chain[flow.ToClient]) == 0 && t.Server.Version <= 0x0303 {
 		t.Resumed = true
 	}
@@ -326,12 +340,12 @@ func (p *Parser) encrypt(dir flow.Direction) {
 	t.advance(dir, EncryptedPhase)
 }
 
-func (p *Parser) finish(c *proto.Context) {
+func (p *Parser) flushAndRelease(c *proto.Context) {
 	c.Flush = [2]bool{true, true}
-	p.half[0].message, p.half[1].message = nil, nil
+	p.dirs[0].message, p.dirs[1].message = nil, nil
 }
 
-func (p *Parser) end(dir flow.Direction) {
+func (p *Parser) endSide(dir flow.Direction) {
 	if p.tx != nil && p.tx.progress[dir] != EncryptedPhase {
 		p.tx.advance(dir, EncryptedPhase)
 	}
@@ -339,19 +353,21 @@ func (p *Parser) end(dir flow.Direction) {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, n int64) proto.Verdict {
-	h := &p.half[dir]
-	if int64(h.skip) >= n {
-		h.skip -= int(n)
+	side := &p.dirs[dir]
+	if int64(side.skip) >= n {
+		side.skip -= int(n)
 		return proto.Continue
 	}
-	h.skip, h.message, h.lost = 0, nil, true
+	side.skip = 0
+	side.message = nil
+	side.lost = true
 	return proto.Continue
 }
 
 // End implements proto.Parser.
-func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) { p.end(dir) }
+func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) { p.endSide(dir) }
 
-// advance moves a side forward and tells inspectors.
+// advance raises a side's progress and marks it for inspection.
 func (t *Transaction) advance(dir flow.Direction, to int) {
 	if t.progress[dir] < to {
 		t.progress[dir] = to

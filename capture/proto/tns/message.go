@@ -27,7 +27,7 @@ const (
 	packetMax    = 64 << 10
 	largeVersion = 315 // lengths have four bytes from this version on
 	textMax      = 512
-	connectFixed = 26 // of a connect packet: up to the offset of its data
+	connectFixed = 26 // bytes of a connect packet up to the offset of its data
 )
 
 // Messages and calls of the two-task protocol.
@@ -43,15 +43,17 @@ const (
 	callSession  = 0x76
 )
 
-// verbs begin the statements that are looked for. Never written.
+// verbs are the prefixes by which SQL statements are recognised. It is read-only.
 var verbs = []string{
-	"SELECT", "INSERT", "UPDATE", "DELETE", "MERGE", "BEGIN", "DECLARE", "ALTER", "CREATE", "DROP", "TRUNCATE", "GRANT", "REVOKE", "WITH", "CALL", "COMMIT",
+	"SELECT", "INSERT", "UPDATE", "DELETE", "MERGE", "BEGIN", "DECLARE", "ALTER",
+	"CREATE", "DROP", "TRUNCATE", "GRANT", "REVOKE", "WITH", "CALL", "COMMIT",
 	"ROLLBACK", "LOCK", "EXPLAIN", "AUDIT", "COMMENT", "RENAME", "PURGE", "FLASHBACK", "SET ", "/*", "--", "(SELECT",
 }
 
-// value finds (NAME=value) in a descriptor, without regard to case; "" when it is absent or has parts of its own.
-func value(descriptor, name string) string {
-	at := find(descriptor, "("+name+"=")
+// descriptorValue returns the value of (NAME=value) in a descriptor, ignoring case. It returns "" if the name is absent
+// or its value is nested.
+func descriptorValue(descriptor, name string) string {
+	at := indexFold(descriptor, "("+name+"=")
 	if at < 0 {
 		return ""
 	}
@@ -63,8 +65,8 @@ func value(descriptor, name string) string {
 	return rest[:min(end, textMax)]
 }
 
-// find is strings.Index without regard to the case of ASCII letters; name is in capitals.
-func find(s, name string) int {
+// indexFold is strings.Index ignoring ASCII case. name must be in upper case.
+func indexFold(s, name string) int {
 	for at := 0; at+len(name) <= len(s); at++ {
 		k := 0
 		for k < len(name) && (s[at+k] == name[k] || s[at+k] == name[k]|0x20 && name[k] >= 'A') {
@@ -77,8 +79,8 @@ func find(s, name string) int {
 	return -1
 }
 
-// version turns VSNNUM into the release it stands for.
-func version(number string) string {
+// formatVersion converts a VSNNUM to a dotted release number.
+func formatVersion(number string) string {
 	n, err := strconv.ParseUint(number, 10, 32)
 	if err != nil {
 		return ""
@@ -87,20 +89,22 @@ func version(number string) string {
 	return strings.Join([]string{part(24, 0xff), part(20, 0xf), part(12, 0xff), part(8, 0xf), part(0, 0xff)}, ".")
 }
 
-// printable tells whether a byte may stand in SQL text.
-func printable(c byte) bool { return c >= ' ' && c != 0x7f || c == '\n' || c == '\r' || c == '\t' }
+// isPrintable reports whether a byte may occur in SQL text.
+func isPrintable(c byte) bool { return c >= ' ' && c != 0x7f || c == '\n' || c == '\r' || c == '\t' }
 
-// statement finds SQL text in a client's call: a verb behind the length of a string, or behind that of its first piece.
-func statement(b []byte) []byte {
+// findStatement finds SQL text in a client's call: a verb preceded by the length of the string, or of its first chunk.
+func findStatement(b []byte) []byte {
 	for at := 1; at < len(b); at++ {
+		// Skip bytes with which no entry of verbs can begin.
 		if c := b[at] | 0x20; (c < 'a' || c > 'w') && b[at] != '/' && b[at] != '-' && b[at] != '(' {
 			continue
 		}
 		if !startsWithVerb(b[at:]) {
 			continue
 		}
+		// 0xfe introduces a string that is sent in chunks.
 		if at >= 2 && b[at-2] == 0xfe && int(b[at-1]) >= 4 {
-			if text := pieces(b[at-1:]); text != nil {
+			if text := joinChunks(b[at-1:]); text != nil {
 				return text
 			}
 		}
@@ -112,16 +116,16 @@ func statement(b []byte) []byte {
 			n = len(b) - at
 		}
 		text := b[at : at+n]
-		if whole(text) {
+		if allPrintable(text) {
 			return text
 		}
 	}
 	return nil
 }
 
-func whole(text []byte) bool {
+func allPrintable(text []byte) bool {
 	for _, c := range text {
-		if !printable(c) {
+		if !isPrintable(c) {
 			return false
 		}
 	}
@@ -132,7 +136,7 @@ func startsWithVerb(b []byte) bool {
 	for _, v := range verbs {
 		if len(b) >= len(v) && bytes.EqualFold(b[:len(v)], []byte(v)) {
 			last := v[len(v)-1]
-			if last < 'A' || last > 'Z' || len(b) == len(v) || !isLetter(b[len(v)]) {
+			if last < 'A' || last > 'Z' || len(b) == len(v) || !isIdentifierByte(b[len(v)]) {
 				return true
 			}
 		}
@@ -140,14 +144,16 @@ func startsWithVerb(b []byte) bool {
 	return false
 }
 
-func isLetter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' || c >= '0' && c <= '9' || c == '_' }
+func isIdentifierByte(c byte) bool {
+	return c|0x20 >= 'a' && c|0x20 <= 'z' || c >= '0' && c <= '9' || c == '_'
+}
 
-// pieces joins a string sent in pieces, each behind its length, up to a length of zero or the end.
-func pieces(b []byte) []byte {
+// joinChunks joins a string that was sent as length-prefixed chunks, up to a zero length or the end of b.
+func joinChunks(b []byte) []byte {
 	var out []byte
 	for len(b) > 0 && b[0] != 0 {
 		n := min(int(b[0]), len(b)-1)
-		if !whole(b[1 : 1+n]) {
+		if !allPrintable(b[1 : 1+n]) {
 			return nil
 		}
 		out = append(out, b[1:1+n]...)
@@ -156,9 +162,9 @@ func pieces(b []byte) []byte {
 	return out
 }
 
-// attribute finds an AUTH_ attribute's value: behind its name stand the value's length, in four bytes (there
-// sometimes that of its widest form) and one, or compact.
-func attribute(b []byte, name string) string {
+// authAttribute returns the value of an AUTH_ attribute. The name is followed by the value's length, twice: in four
+// bytes (sometimes the length in the widest encoding) or in compact form, and then in one byte.
+func authAttribute(b []byte, name string) string {
 	at := bytes.Index(b, []byte(name))
 	if at < 0 {
 		return ""
@@ -166,35 +172,41 @@ func attribute(b []byte, name string) string {
 	rest := b[at+len(name):]
 	n := 0
 	switch {
+	// The length is in four bytes, and then in one byte.
 	case len(rest) > 5 && binary.LittleEndian.Uint32(rest) < 1<<12 && rest[4] > 0 && rest[0] != 1:
-		n, rest = int(rest[4]), rest[5:]
+		n = int(rest[4])
+		rest = rest[5:]
+	// The length is in compact form (a 1 and one byte), and then in one byte.
 	case len(rest) > 3 && rest[0] == 1 && rest[1] == rest[2]:
-		n, rest = int(rest[2]), rest[3:]
+		n = int(rest[2])
+		rest = rest[3:]
 	default:
 		return ""
 	}
-	if n > len(rest) || !whole(rest[:n]) {
+	if n > len(rest) || !allPrintable(rest[:n]) {
 		return ""
 	}
 	return string(rest[:n])
 }
 
-// loginUser finds the user's name before the first AUTH_ attribute.
+// loginUser finds the user's name before the first AUTH_ attribute. It steps back over the attribute's length fields,
+// and then searches backwards for a length byte that matches the printable text after it.
 func loginUser(b []byte) string {
 	at := bytes.Index(b, []byte("AUTH_"))
 	if at < 6 {
 		return ""
 	}
-	n := int(b[at-1]) // of the attribute's name
+	n := int(b[at-1]) // length of the attribute's name
 	end := -1
 	switch {
 	case b[at-3] == 1 && int(b[at-2]) == n:
 		end = at - 3
-	case binary.LittleEndian.Uint32(b[at-5:]) < 1<<12: // the length once more, in characters or bytes of the widest
+	case binary.LittleEndian.Uint32(b[at-5:]) < 1<<12:
+		// the length again, in characters or in bytes of the widest encoding
 		end = at - 5
 	}
 	for k := 1; k <= 128 && end-k-1 >= 0; k++ {
-		if c := b[end-k]; !printable(c) {
+		if c := b[end-k]; !isPrintable(c) {
 			break
 		}
 		if int(b[end-k-1]) == k {
@@ -204,7 +216,7 @@ func loginUser(b []byte) string {
 	return ""
 }
 
-// oraError finds an error message of the server: code and text.
+// oraError returns the code and text of the first ORA- error message in b.
 func oraError(b []byte) (code string, text []byte) {
 	for at := 0; ; {
 		n := bytes.Index(b[at:], []byte("ORA-"))
@@ -221,24 +233,25 @@ func oraError(b []byte) (code string, text []byte) {
 			continue
 		}
 		end := at
-		for end < len(b) && printable(b[end]) && b[end] != '\n' && end-at < textMax {
+		for end < len(b) && isPrintable(b[end]) && b[end] != '\n' && end-at < textMax {
 			end++
 		}
 		return string(b[at : at+9]), b[at:end]
 	}
 }
 
-// connectData is the descriptor in a connect packet, "" when it comes in a data packet behind.
-func connectData(b []byte) (descriptor string, proto uint16, ok bool) {
+// connectData returns the descriptor of a connect packet, or "" if it follows in a data packet.
+func connectData(b []byte) (descriptor string, version uint16, ok bool) {
 	if len(b) < headerBytes+connectFixed-6 {
 		return "", 0, false
 	}
 	r := wire.NewReader(b[headerBytes:])
-	proto = r.BE16()
+	version = r.BE16()
+	// Skip the connection options. The descriptor's length and offset follow them.
 	r.Skip(14)
-	n, from := int(r.BE16()), int(r.BE16())
-	if r.Short() || from > len(b) {
-		return "", proto, n == 0 || from >= len(b)
+	n, offset := int(r.BE16()), int(r.BE16())
+	if r.Short() || offset > len(b) {
+		return "", version, n == 0 || offset >= len(b)
 	}
-	return string(b[from:min(len(b), from+n)]), proto, true
+	return string(b[offset:min(len(b), offset+n)]), version, true
 }

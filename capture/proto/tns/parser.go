@@ -17,19 +17,19 @@ type Transaction struct {
 	proto.State
 	database.Access
 	database.Exchange
-	Text     []byte // of the statement, or the descriptor
-	Service  string // of a connection attempt: service name or SID
+	Text     []byte // the statement's text, or the connect descriptor
+	Service  string // service name or SID of a connection attempt
 	Program  string
-	Host     string // the client's
+	Host     string // the client's host name
 	OSUser   string // the client's account on its host
-	Server   string // release
-	Redirect string // of a connection attempt: where the server sends the client
+	Server   string // the server's release number
+	Redirect string // the address to which the server redirects a connection attempt
 	connect  bool
 }
 
 var _ proto.Transaction = (*Transaction)(nil)
 
-// Anomalies lists the app-layer events the parser raises. Never written.
+// Anomalies lists the app-layer events that the parser raises. It is read-only.
 var Anomalies = []string{"malformed_request", "malformed_response"}
 
 // Protocol implements proto.Transaction.
@@ -48,11 +48,11 @@ func (t *Transaction) Event(e *event.Event) {
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	frames  wire.Frames
-	large   bool // lengths have four bytes
-	user    string
-	service string
-	current *Transaction
+	frames      wire.Frames
+	wideLengths bool // lengths have four bytes
+	user        string
+	service     string
+	current     *Transaction
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -60,16 +60,17 @@ var _ proto.Parser = (*Parser)(nil)
 // New makes a parser.
 func New(bool) proto.Parser {
 	p := &Parser{}
-	p.frames = wire.Frames{Max: packetMax, Size: p.size}
+	p.frames = wire.Frames{Max: packetMax, Size: p.packetSize}
 	return p
 }
 
-func (p *Parser) size(_ flow.Direction, b []byte) int64 {
+// packetSize implements wire.Frames.Size. The header begins with the packet's length, and byte 4 is its type.
+func (p *Parser) packetSize(_ flow.Direction, b []byte) int64 {
 	if len(b) < headerBytes {
 		return 0
 	}
 	n := int64(binary.BigEndian.Uint16(b))
-	if p.large || n == 0 {
+	if p.wideLengths || n == 0 {
 		n = int64(binary.BigEndian.Uint32(b))
 	}
 	if n < headerBytes || n > 2<<20 || b[4] == 0 || b[4] > typeLast {
@@ -78,7 +79,7 @@ func (p *Parser) size(_ flow.Direction, b []byte) int64 {
 	return n
 }
 
-// Recognise is the proto.Recogniser: a connect packet.
+// Recognise is the proto.Recogniser. It accepts a connect packet.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if len(b) > 4 && (b[2] != 0 || b[3] != 0 || b[4] != typeConnect) {
@@ -90,9 +91,15 @@ func Recognise(p *proto.Probe) proto.Match {
 		}
 		return proto.No
 	}
-	n, proto1, compatible := int(binary.BigEndian.Uint16(b)), binary.BigEndian.Uint16(b[8:]), binary.BigEndian.Uint16(b[10:])
-	size, from := int(binary.BigEndian.Uint16(b[24:])), int(binary.BigEndian.Uint16(b[26:]))
-	if n < 34 || proto1 < 300 || proto1 > 340 || compatible > proto1 || compatible < 200 || from < 26 || from > n || size > 4096 {
+	packetLen := int(binary.BigEndian.Uint16(b))
+	version := binary.BigEndian.Uint16(b[8:])
+	minVersion := binary.BigEndian.Uint16(b[10:])
+	descriptorLen := int(binary.BigEndian.Uint16(b[24:]))
+	descriptorOffset := int(binary.BigEndian.Uint16(b[26:]))
+	// The lengths, the versions and the descriptor's offset must all be plausible.
+	if packetLen < 34 || version < 300 || version > 340 || minVersion > version || minVersion < 200 ||
+		descriptorOffset < 26 || descriptorOffset > packetLen ||
+		descriptorLen > 4096 {
 		return proto.No
 	}
 	if p.Dir == flow.ToClient {
@@ -119,9 +126,9 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			return done, proto.Continue
 		}
 		if dir == flow.ToServer {
-			p.client(c, f.Bytes)
+			p.parseClientPacket(c, f.Bytes)
 		} else {
-			p.server(f.Bytes)
+			p.parseServerPacket(f.Bytes)
 		}
 		c.Flush[dir] = true
 	}
@@ -130,7 +137,9 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 func (p *Parser) begin(c *proto.Context, operation string) *Transaction {
 	p.finish()
 	t := &Transaction{Exchange: database.Exchange{Requested: true}}
-	t.User, t.Database, t.Operation = p.user, p.service, operation
+	t.User = p.user
+	t.Database = p.service
+	t.Operation = operation
 	c.Begin(t)
 	t.Touch(flow.ToServer)
 	p.current = t
@@ -139,21 +148,23 @@ func (p *Parser) begin(c *proto.Context, operation string) *Transaction {
 
 func (p *Parser) finish() {
 	if t := p.current; t != nil {
+		// Answering means that the response has begun. Succeed keeps an earlier failure, and Over marks both sides as
+		// complete.
 		if t.Answering && !t.connect {
 			t.Succeed()
 		}
-		t.Over, p.current = true, nil
+		t.Over = true
+		p.current = nil
 		t.Touch(flow.ToServer)
 		t.Touch(flow.ToClient)
 	}
 }
 
-// client reads a packet of the client.
-func (p *Parser) client(c *proto.Context, b []byte) {
+func (p *Parser) parseClientPacket(c *proto.Context, b []byte) {
 	switch b[4] {
 	case typeConnect:
-		p.large = false
-		if t := p.current; t != nil && t.connect && !t.Answering { // sent again
+		p.wideLengths = false
+		if t := p.current; t != nil && t.connect && !t.Answering { // the connect packet was resent
 			return
 		}
 		t := p.begin(c, "CONNECT")
@@ -164,35 +175,37 @@ func (p *Parser) client(c *proto.Context, b []byte) {
 			t.Anomaly("malformed_request")
 			return
 		}
-		p.describe(t, descriptor)
+		p.applyDescriptor(t, descriptor)
 	case typeData:
+		// Two bytes of data flags follow the header.
 		if len(b) > headerBytes+2 {
-			p.data(c, b[headerBytes+2:])
+			p.parseCall(c, b[headerBytes+2:])
 		}
 	}
 }
 
-// describe takes what a connect descriptor tells.
-func (p *Parser) describe(t *Transaction, descriptor string) {
+// applyDescriptor fills in t from a connect descriptor.
+func (p *Parser) applyDescriptor(t *Transaction, descriptor string) {
 	t.Text, _ = wire.Keep([]byte(descriptor), database.StatementMax)
 	t.SetCommand("CONNECT", t.Text)
-	if t.Service = value(descriptor, "SERVICE_NAME"); t.Service == "" {
-		t.Service = value(descriptor, "SID")
+	t.Service = descriptorValue(descriptor, "SERVICE_NAME")
+	if t.Service == "" {
+		t.Service = descriptorValue(descriptor, "SID")
 	}
 	client := descriptor
-	if at := find(descriptor, "(CID="); at >= 0 {
+	if at := indexFold(descriptor, "(CID="); at >= 0 {
 		client = descriptor[at:]
-		t.Host, t.OSUser = value(client, "HOST"), value(client, "USER")
+		t.Host, t.OSUser = descriptorValue(client, "HOST"), descriptorValue(client, "USER")
 	}
-	t.Program = value(client, "PROGRAM")
+	t.Program = descriptorValue(client, "PROGRAM")
 	p.service = t.Service
 	t.Database = t.Service
 }
 
-// data reads a client's call.
-func (p *Parser) data(c *proto.Context, b []byte) {
+// parseCall parses a client's call in a data packet.
+func (p *Parser) parseCall(c *proto.Context, b []byte) {
 	if t := p.current; t != nil && t.connect && b[0] == '(' { // a descriptor too long for its connect packet
-		p.describe(t, string(b))
+		p.applyDescriptor(t, string(b))
 		t.Touch(flow.ToServer)
 		return
 	}
@@ -202,7 +215,7 @@ func (p *Parser) data(c *proto.Context, b []byte) {
 	call := b[1]
 	switch {
 	case b[0] == ttcCall && (call == callSession || call == callAuth):
-		p.login(c, b)
+		p.parseLogin(c, b)
 		return
 	case b[0] == ttcCall && call == callCommit:
 		p.begin(c, "COMMIT")
@@ -214,16 +227,16 @@ func (p *Parser) data(c *proto.Context, b []byte) {
 		p.begin(c, "LOGOFF")
 		return
 	case b[0] == ttcCall && call == callFetch:
-		return // more rows of the statement before
+		return // fetches more rows of the previous statement
 	}
-	if text := statement(b); text != nil {
+	if text := findStatement(b); text != nil {
 		t := p.begin(c, "")
 		t.Text, _ = wire.Keep(text, packetMax)
 		t.SetStatement(t.Text)
 	}
 }
 
-func (p *Parser) login(c *proto.Context, b []byte) {
+func (p *Parser) parseLogin(c *proto.Context, b []byte) {
 	t := p.current
 	if t == nil || t.Operation != "LOGIN" {
 		t = p.begin(c, "LOGIN")
@@ -236,18 +249,17 @@ func (p *Parser) login(c *proto.Context, b []byte) {
 		name string
 		to   *string
 	}{{"AUTH_PROGRAM_NM", &t.Program}, {"AUTH_MACHINE", &t.Host}, {"AUTH_SID", &t.OSUser}} {
-		if v := attribute(b, a.name); v != "" {
+		if v := authAttribute(b, a.name); v != "" {
 			*a.to = v
 		}
 	}
 	t.Touch(flow.ToServer)
 }
 
-// server reads a packet of the server.
-func (p *Parser) server(b []byte) {
+func (p *Parser) parseServerPacket(b []byte) {
 	t := p.current
 	if b[4] == typeAccept && len(b) >= headerBytes+2 {
-		p.large = binary.BigEndian.Uint16(b[headerBytes:]) >= largeVersion
+		p.wideLengths = binary.BigEndian.Uint16(b[headerBytes:]) >= largeVersion
 	}
 	if t == nil {
 		return
@@ -263,14 +275,14 @@ func (p *Parser) server(b []byte) {
 	case b[4] == typeRefuse && t.connect:
 		t.Answering = true
 		text := string(b[min(len(b), headerBytes+4):])
-		code := value(text, "CODE")
+		code := descriptorValue(text, "CODE")
 		if code == "" {
-			code = value(text, "ERR")
+			code = descriptorValue(text, "ERR")
 		}
 		if n, err := strconv.Atoi(code); err == nil {
 			code = "ORA-" + strings.Repeat("0", max(0, 5-len(strconv.Itoa(n)))) + strconv.Itoa(n)
 		}
-		t.Server = version(value(text, "VSNNUM"))
+		t.Server = formatVersion(descriptorValue(text, "VSNNUM"))
 		t.Fail(code, []byte(text))
 		p.finish()
 	case b[4] == typeRedirect && t.connect:
@@ -280,7 +292,9 @@ func (p *Parser) server(b []byte) {
 		p.finish()
 	case b[4] == typeData && !t.connect && len(b) > headerBytes+2:
 		t.Answering = true
-		if code, text := oraError(b[headerBytes+2:]); code != "" && code != "ORA-01403" && t.Outcome != database.Failure {
+		// ORA-01403 ("no data found") marks the normal end of a result, and is not a failure.
+		if code, text := oraError(b[headerBytes+2:]); code != "" && code != "ORA-01403" &&
+			t.Outcome != database.Failure {
 			t.Fail(code, text)
 		}
 	}
@@ -289,7 +303,7 @@ func (p *Parser) server(b []byte) {
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
 	if !p.frames.Gap(dir, rest, n) && p.current != nil {
-		p.current.Answering = false // how it ended is not known
+		p.current.Answering = false // the outcome is unknown
 		p.finish()
 	}
 	return proto.Continue

@@ -12,21 +12,21 @@ import (
 
 const payloadMax = 64 << 10
 
-// half is one direction of the parser.
-type half struct {
-	skip       uint64 // bytes to pass over
-	parts      []byte // of a fragmented message
-	open       bool   // a fragmented message goes on
-	compressed bool
-	lost       bool             // bytes of the message were not read: it cannot be decompressed
-	inflate    *coding.Inflater // once a compressed message has come
-	fresh      bool             // each message is compressed by itself
-	broken     bool             // the compression context is lost
+// directionState is the parser's state for one direction.
+type directionState struct {
+	skip              uint64 // payload bytes still to skip
+	parts             []byte // payload of a fragmented message so far
+	open              bool   // a fragmented message is in progress
+	compressed        bool
+	lost              bool             // part of the message was skipped, so it cannot be decompressed
+	inflate           *coding.Inflater // created for the first compressed message
+	noContextTakeover bool             // each message is compressed independently
+	broken            bool             // the compression context is lost
 }
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	half  [2]half
+	dirs  [2]directionState
 	begun bool // the client has sent something
 }
 
@@ -35,42 +35,43 @@ var _ proto.Parser = (*Parser)(nil)
 // New makes a parser.
 func New(bool) proto.Parser { return &Parser{} }
 
-// NewExpected makes a parser behind an upgrade; data is http.Switched.
+// NewExpected makes a parser for an upgraded connection; data is http.Switched.
 func NewExpected(data any) proto.Parser {
 	p := &Parser{}
 	if s, ok := data.(http.Switched); ok {
 		v := bytes.ToLower(s.Tx.Response.Get("sec-websocket-extensions"))
-		p.half[flow.ToServer].fresh = bytes.Contains(v, []byte("client_no_context_takeover"))
-		p.half[flow.ToClient].fresh = bytes.Contains(v, []byte("server_no_context_takeover"))
+		p.dirs[flow.ToServer].noContextTakeover = bytes.Contains(v, []byte("client_no_context_takeover"))
+		p.dirs[flow.ToClient].noContextTakeover = bytes.Contains(v, []byte("server_no_context_takeover"))
 	}
 	return p
 }
 
-// Recognise is the proto.Recogniser of WebSocket: it is only reached by an upgrade.
+// Recognise is the proto.Recogniser of WebSocket. It never matches, because WebSocket is reached only by an upgrade.
 func Recognise(*proto.Probe) proto.Match { return proto.No }
 
-// Frames are the names of the frames that the parser marks. Never written.
+// Frames lists the names of the frames that the parser marks. It is read-only.
 var Frames = []string{"pdu", "header", "data"}
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	if dir == flow.ToServer && !p.begun {
+		// The client is still speaking HTTP, so the upgrade did not take effect.
 		if http.GoesOn(b) {
 			return 0, proto.Restart
 		}
 		p.begun = true
 	}
-	h := &p.half[dir]
+	side := &p.dirs[dir]
 	done := 0
 	for done < len(b) {
 		rest := b[done:]
-		if h.skip > 0 {
-			n := min(h.skip, uint64(len(rest)))
-			h.skip -= n
+		if side.skip > 0 {
+			n := min(side.skip, uint64(len(rest)))
+			side.skip -= n
 			done += int(n)
 			continue
 		}
-		n, ok := p.frame(c, dir, rest)
+		n, ok := p.parseFrame(c, dir, rest)
 		if !ok {
 			c.Malformed++
 			return done, proto.Fail
@@ -83,8 +84,10 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return done, proto.Continue
 }
 
-// frame reads one frame: 0 when it is not whole yet; ok is false when it is none (RFC 6455 5.2).
-func (p *Parser) frame(c *proto.Context, dir flow.Direction, b []byte) (int, bool) {
+// parseFrame parses one frame (RFC 6455 5.2). It returns the bytes consumed, 0 if the frame is incomplete, and false if
+// it is invalid.
+func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) (int, bool) {
+	// The reserved bits RSV2 and RSV3 must be clear.
 	if b[0]&0x30 != 0 {
 		return 0, false
 	}
@@ -98,12 +101,14 @@ func (p *Parser) frame(c *proto.Context, dir flow.Direction, b []byte) (int, boo
 		if len(b) < 4 {
 			return 0, true
 		}
-		t.Length, at = uint64(binary.BigEndian.Uint16(b[2:])), 4
+		t.Length = uint64(binary.BigEndian.Uint16(b[2:]))
+		at = 4
 	case 127:
 		if len(b) < 10 {
 			return 0, true
 		}
-		t.Length, at = binary.BigEndian.Uint64(b[2:]), 10
+		t.Length = binary.BigEndian.Uint64(b[2:])
+		at = 10
 		if t.Length>>63 != 0 {
 			return 0, false
 		}
@@ -122,20 +127,23 @@ func (p *Parser) frame(c *proto.Context, dir flow.Direction, b []byte) (int, boo
 	if len(b) < at+n {
 		return 0, true
 	}
-	t.OneSide, t.Only = true, dir
+	// Each frame is its own transaction, which has only the direction dir.
+	t.OneSide = true
+	t.Only = dir
 	payload := bytes.Clone(b[at : at+n])
 	for i := range payload {
 		if key != nil {
 			payload[i] ^= key[i&3]
 		}
 	}
-	h := &p.half[dir]
-	if h.skip = t.Length - uint64(n); h.skip > 0 {
+	side := &p.dirs[dir]
+	side.skip = t.Length - uint64(n)
+	if side.skip > 0 {
 		t.Anomaly("skip_end_of_payload")
 	}
 	t.Payload = payload
 	if t.Opcode < 8 { // control frames may come between the fragments of a message
-		h.message(t)
+		side.reassemble(t)
 	}
 	c.Begin(t)
 	t.Touch(dir)
@@ -143,46 +151,48 @@ func (p *Parser) frame(c *proto.Context, dir flow.Direction, b []byte) (int, boo
 	return at + n, true
 }
 
-// message puts fragments together and decompresses what the frame completes.
-func (h *half) message(t *Transaction) {
+// reassemble joins fragments, and decompresses the message if t completes it.
+func (s *directionState) reassemble(t *Transaction) {
 	fin := t.Flags&FlagFin != 0
-	if !h.open {
-		h.compressed, h.lost = t.Flags&FlagCompressed != 0, false
+	if !s.open {
+		s.compressed = t.Flags&FlagCompressed != 0
+		s.lost = false
 	}
-	h.lost = h.lost || h.skip > 0
-	if h.open || !fin {
-		room := payloadMax - len(h.parts)
-		if len(t.Payload) > room {
+	s.lost = s.lost || s.skip > 0
+	if s.open || !fin {
+		free := payloadMax - len(s.parts)
+		if len(t.Payload) > free {
 			t.Anomaly("reassembly_limit_reached")
-			h.lost = true
+			s.lost = true
 		}
-		h.parts = append(h.parts, t.Payload[:min(len(t.Payload), room)]...)
+		s.parts = append(s.parts, t.Payload[:min(len(t.Payload), free)]...)
 	}
 	if !fin {
-		h.open = true
+		s.open = true
 		return
 	}
-	if h.open {
-		t.Payload = h.parts
-		h.open, h.parts = false, nil
+	if s.open {
+		t.Payload = s.parts
+		s.open = false
+		s.parts = nil
 	}
-	if h.compressed {
-		h.decompress(t)
+	if s.compressed {
+		s.decompress(t)
 	}
 }
 
-// decompress undoes permessage-deflate (RFC 7692 7.2.2). What cannot be read stays as sent.
-func (h *half) decompress(t *Transaction) {
-	if h.inflate == nil {
-		h.inflate = &coding.Inflater{}
+// decompress undoes permessage-deflate (RFC 7692 7.2.2). A payload that cannot be decompressed is left as sent.
+func (s *directionState) decompress(t *Transaction) {
+	if s.inflate == nil {
+		s.inflate = &coding.Inflater{}
 	}
-	if h.fresh {
-		h.inflate.Reset()
-		h.broken = false
+	if s.noContextTakeover {
+		s.inflate.Reset()
+		s.broken = false
 	} else {
-		h.inflate.Again()
+		s.inflate.NextMessage()
 	}
-	if h.broken {
+	if s.broken {
 		return
 	}
 	out := make([]byte, 0, 4*len(t.Payload))
@@ -190,16 +200,18 @@ func (h *half) decompress(t *Transaction) {
 	sink := func(b []byte) bool {
 		total += len(b)
 		out = append(out, b[:min(len(b), payloadMax-len(out))]...)
+		// Stop at the limit for decompression bombs.
 		return total <= coding.BombBytes
 	}
-	_, err := h.inflate.Write(t.Payload, sink)
+	_, err := s.inflate.Write(t.Payload, sink)
 	if err == nil {
-		_, err = h.inflate.Write([]byte{0, 0, 0xff, 0xff}, sink)
+		// The sender strips these four bytes from the end of each message.
+		_, err = s.inflate.Write([]byte{0, 0, 0xff, 0xff}, sink)
 	}
 	if total > payloadMax {
 		t.Anomaly("reassembly_limit_reached")
 	}
-	h.broken = err != nil || h.lost
+	s.broken = err != nil || s.lost
 	if len(out) > 0 {
 		t.Payload = out
 	}
@@ -207,9 +219,9 @@ func (h *half) decompress(t *Transaction) {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, n int64) proto.Verdict {
-	h := &p.half[dir]
-	if h.skip >= uint64(n) {
-		h.skip -= uint64(n)
+	side := &p.dirs[dir]
+	if side.skip >= uint64(n) {
+		side.skip -= uint64(n)
 		return proto.Continue
 	}
 	return proto.Fail

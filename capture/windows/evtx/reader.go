@@ -13,10 +13,10 @@ import (
 )
 
 const (
-	headerSize  = 4096
-	chunkSize   = 64 << 10
-	chunkHeader = 512
-	recordHead  = 24
+	headerSize       = 4096
+	chunkSize        = 64 << 10
+	chunkHeaderSize  = 512
+	recordHeaderSize = 24
 )
 
 var (
@@ -25,14 +25,15 @@ var (
 	recordMagic = []byte{0x2a, 0x2a, 0, 0}
 )
 
-// Is tells a file by its first eight bytes.
+// Is reports whether head, the first eight bytes of a file, is the EVTX signature.
 func Is(head []byte) bool { return bytes.HasPrefix(head, fileMagic) }
 
-// Read calls do for each record; e is good until do returns. It returns how many chunks and records could not be read.
+// Read calls do for each record, with the record in e, which is valid until do returns. It returns how many chunks and
+// records could not be read.
 func Read(in io.Reader, e *event.Event, do func()) (bad uint64, err error) {
 	head := make([]byte, headerSize)
 	if _, err := io.ReadFull(in, head); err != nil || !Is(head) {
-		return 0, errors.New("read event log: it does not begin as one")
+		return 0, errors.New("read event log: invalid file header")
 	}
 	w := walker{event: e, chunk: make([]byte, chunkSize)}
 	for {
@@ -40,31 +41,31 @@ func Read(in io.Reader, e *event.Event, do func()) (bad uint64, err error) {
 		switch {
 		case errors.Is(err, io.EOF):
 			return w.bad, nil
-		case errors.Is(err, io.ErrUnexpectedEOF): // a copy that was cut: what is there counts
+		case errors.Is(err, io.ErrUnexpectedEOF): // a truncated copy: read the records that it has
 			clear(w.chunk[n:])
 		case err != nil:
 			return w.bad, fmt.Errorf("read event log: %w", err)
 		}
-		w.records(do)
+		w.readRecords(do)
 	}
 }
 
-func (w *walker) records(do func()) {
+func (w *walker) readRecords(do func()) {
 	if !bytes.HasPrefix(w.chunk, chunkMagic) {
 		if !bytes.Equal(w.chunk[:8], make([]byte, 8)) { // chunks that were never used are empty
 			w.bad++
 		}
 		return
 	}
-	for at := chunkHeader; at+recordHead < chunkSize && bytes.HasPrefix(w.chunk[at:], recordMagic); {
+	for at := chunkHeaderSize; at+recordHeaderSize < chunkSize && bytes.HasPrefix(w.chunk[at:], recordMagic); {
 		size := int(binary.LittleEndian.Uint32(w.chunk[at+4:]))
-		if size < recordHead+4 || size > chunkSize-at {
+		if size < recordHeaderSize+4 || size > chunkSize-at {
 			w.bad++
 			return
 		}
 		w.event.Reset("", filetime(binary.LittleEndian.Uint64(w.chunk[at+16:])))
 		w.event.Class = event.ClassLog
-		if err := w.record(at+recordHead, at+size-4); err != nil {
+		if err := w.record(at+recordHeaderSize, at+size-4); err != nil {
 			w.bad++
 		} else {
 			windows.Complete(w.event)

@@ -14,27 +14,28 @@ import (
 
 const textMax = 256
 
-// Node is a place in the tree.
+// Node is a node of the YAML syntax tree.
 type Node = ast.Node
 
 // Reader reads one document.
 type Reader struct {
 	ListMax int
-	Err     *yamltext.Error // the first mistake
+	Err     *yamltext.Error // the first error
 }
 
-// Need notes a mistake unless ok, and returns ok.
+// Need records an error at the given node unless ok is true, and returns ok.
 func (r *Reader) Need(ok bool, at ast.Node, format string, args ...any) bool {
 	if !ok && r.Err == nil {
 		r.Err = &yamltext.Error{Line: 1, Column: 1, Reason: fmt.Sprintf(format, args...)}
 		if t := at.GetToken(); t != nil && t.Position != nil {
-			r.Err.Line, r.Err.Column = t.Position.Line, t.Position.Column
+			r.Err.Line = t.Position.Line
+			r.Err.Column = t.Position.Column
 		}
 	}
 	return ok
 }
 
-// Keys says what becomes of each member of a map.
+// Keys maps each allowed key of a mapping to the function that reads its value.
 type Keys map[string]func(ast.Node)
 
 // Members reads a map.
@@ -50,7 +51,8 @@ func (r *Reader) Members(from ast.Node, known Keys, required ...string) {
 	for member := m.MapRange(); member.Next(); {
 		key := r.Text(member.Key())
 		if read := known[key]; read == nil {
-			r.Need(false, member.Key(), "%q is not known here: write %s", key, strings.Join(slices.Sorted(maps.Keys(known)), ", "))
+			r.Need(false, member.Key(), "%q is not known here: write %s", key,
+				strings.Join(slices.Sorted(maps.Keys(known)), ", "))
 		} else if r.Need(!seen[key], member.Key(), "%q is there twice", key) {
 			seen[key] = true
 			read(member.Value())
@@ -95,13 +97,14 @@ func (r *Reader) Text(n ast.Node) (text string) {
 }
 
 // Number reads a whole number.
-func (r *Reader) Number(n ast.Node, least, most int) int {
+func (r *Reader) Number(n ast.Node, minValue, maxValue int) int {
 	v, err := strconv.Atoi(strings.ReplaceAll(r.Text(n), "_", ""))
-	r.Need(err == nil && v >= least && v <= most, n, "a whole number from %d to %d is wanted", least, most)
+	r.Need(err == nil && v >= minValue && v <= maxValue, n, "a whole number from %d to %d is wanted", minValue,
+		maxValue)
 	return v
 }
 
-// Pairs reads a map whose keys the writer chooses.
+// Pairs reads a mapping with arbitrary keys.
 func (r *Reader) Pairs(from ast.Node, read func(key string, value ast.Node)) {
 	count := 0
 	if m, ok := from.(ast.MapNode); ok {

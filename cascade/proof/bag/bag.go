@@ -17,11 +17,11 @@ import (
 )
 
 const (
-	// BytesMax bounds what a bag holds, unpacked.
+	// BytesMax is the maximum uncompressed size of a bag's content.
 	BytesMax = 128 << 20
 	filesMax = 64
 
-	signedAs gmcrypto.Label = "fengsui evidence bag v1"
+	signatureLabel gmcrypto.Label = "fengsui evidence bag v1"
 
 	labelFile     = "label.json"
 	sumsFile      = "SM3SUMS"
@@ -31,7 +31,7 @@ const (
 
 var plainName = regexp.MustCompile(`^\w[\w.-]{0,63}$`)
 
-// Label says where a bag comes from.
+// Label records which site and user created a bag, when and why.
 type Label struct {
 	Site identity.Site `json:"site"`
 	At   time.Time     `json:"at"`
@@ -39,7 +39,7 @@ type Label struct {
 	Why  string        `json:"why"`
 }
 
-// Report is what a bag proves.
+// Report describes the verified content of a bag.
 type Report struct {
 	Label
 	Digest gmcrypto.Fingerprint `json:"digest"`
@@ -47,18 +47,23 @@ type Report struct {
 	Files  map[string][]byte    `json:"-"`
 }
 
-// Seal returns the archive and its digest. key and chain are those of the site's authority.
-func Seal(l Label, files map[string][]byte, key *gmcrypto.PrivateKey, chain []*identity.Certificate) (archive []byte, digest gmcrypto.Fingerprint, err error) {
+// Seal packs and signs files, and returns the archive and its digest. key and chain belong to the site's certificate
+// authority.
+func Seal(
+	l Label, files map[string][]byte, key *gmcrypto.PrivateKey, chain []*identity.Certificate,
+) (archive []byte, digest gmcrypto.Fingerprint, err error) {
 	files = maps.Clone(files)
-	if files[labelFile], err = json.MarshalIndent(l, "", "  "); err != nil {
-		return nil, digest, fmt.Errorf("write the label: %w", err)
+	files[labelFile], err = json.MarshalIndent(l, "", "  ")
+	if err != nil {
+		return nil, digest, fmt.Errorf("write the package description: %w", err)
 	}
 	var sums []byte
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		sums = append(sums, sumLine(name, files[name])...)
 	}
 	files[sumsFile], files[chainFile], digest = sums, identity.MarshalPEM(chain), gmcrypto.SM3(sums)
-	if files[signatureFile], err = key.Sign(signedAs, digest[:]); err != nil {
+	files[signatureFile], err = key.Sign(signatureLabel, digest[:])
+	if err != nil {
 		return nil, digest, fmt.Errorf("sign the package: %w", err)
 	}
 	archive, err = pack(files, l.At)
@@ -73,7 +78,8 @@ func pack(files map[string][]byte, at time.Time) ([]byte, error) {
 	var b bytes.Buffer
 	z, size := zip.NewWriter(&b), 0
 	for _, name := range slices.Sorted(maps.Keys(files)) {
-		if size += len(files[name]); size > BytesMax {
+		size += len(files[name])
+		if size > BytesMax {
 			return nil, fmt.Errorf("the package would hold more than %d MiB: ask for less", BytesMax>>20)
 		}
 		w, err := z.CreateHeader(&zip.FileHeader{Name: name, Method: zip.Deflate, Modified: at})
@@ -88,13 +94,16 @@ func pack(files map[string][]byte, at time.Time) ([]byte, error) {
 	return b.Bytes(), err
 }
 
-// Verify says what an archive proves. root is the authority that must have signed in the end; without one the bag's own is taken, and named in the report.
+// Verify checks an archive and returns its content. The signature must lead to root. If root is nil, the bag's own root
+// is used and named in the report.
 func Verify(archive []byte, root *gmcrypto.Fingerprint) (*Report, error) {
 	files, err := unpack(archive)
 	if err != nil {
 		return nil, err
 	}
-	sums, signature, chain := files[sumsFile], files[signatureFile], files[chainFile]
+	sums := files[sumsFile]
+	signature := files[signatureFile]
+	chain := files[chainFile]
 	for _, name := range []string{sumsFile, signatureFile, chainFile} {
 		if files[name] == nil {
 			return nil, fmt.Errorf("%s is missing", name)
@@ -103,6 +112,7 @@ func Verify(archive []byte, root *gmcrypto.Fingerprint) (*Report, error) {
 	}
 	r := &Report{Digest: gmcrypto.SM3(sums), Files: files}
 	for _, name := range slices.Sorted(maps.Keys(files)) {
+		// Remove each file's line from sums. Any line that remains belongs to a missing file.
 		before, after, listed := bytes.Cut(sums, sumLine(name, files[name]))
 		if !listed {
 			return nil, fmt.Errorf("%s was changed or added: its digest is not in %s", name, sumsFile)
@@ -126,7 +136,8 @@ func (r *Report) checkSigner(signature, certificates []byte, root *gmcrypto.Fing
 	if err != nil || len(chain) == 0 {
 		return errors.Join(fmt.Errorf("%s holds no chain", chainFile), err)
 	}
-	if r.Root = chain[len(chain)-1].Fingerprint(); root != nil {
+	r.Root = chain[len(chain)-1].Fingerprint()
+	if root != nil {
 		r.Root = *root
 	}
 	peer, err := identity.NewPinned(r.Root).Verify(chain, r.At)
@@ -136,7 +147,7 @@ func (r *Report) checkSigner(signature, certificates []byte, root *gmcrypto.Fing
 	if peer.Role != identity.RoleSite || peer.Site != r.Site {
 		return fmt.Errorf("it is signed by %s, not by %q", peer, r.Site)
 	}
-	if err := peer.Key.Verify(signedAs, r.Digest[:], signature); err != nil {
+	if err := peer.Key.Verify(signatureLabel, r.Digest[:], signature); err != nil {
 		return fmt.Errorf("signature of %s: %w", r.Site, err)
 	}
 	return nil
@@ -145,17 +156,19 @@ func (r *Report) checkSigner(signature, certificates []byte, root *gmcrypto.Fing
 func unpack(archive []byte) (map[string][]byte, error) {
 	z, err := zip.NewReader(bytes.NewReader(archive), int64(len(archive)))
 	if err != nil {
-		return nil, fmt.Errorf("it is no evidence package, or cut short: %w", err)
+		return nil, fmt.Errorf("not an evidence package, or truncated: %w", err)
 	}
-	files, room := map[string][]byte{}, uint64(BytesMax)
+	files := map[string][]byte{}
+	remaining := uint64(BytesMax)
 	for _, f := range z.File {
-		if !plainName.MatchString(f.Name) || !f.Mode().IsRegular() || files[f.Name] != nil { // of two of one name, another program would show the other
-			return nil, fmt.Errorf("%.80q is there twice, or is no plain file", f.Name)
+		// Duplicate names are refused, because another program might show a file other than the one verified here.
+		if !plainName.MatchString(f.Name) || !f.Mode().IsRegular() || files[f.Name] != nil {
+			return nil, fmt.Errorf("%.80q appears twice, or is not a regular file", f.Name)
 		}
-		if f.UncompressedSize64 > room || len(files) == filesMax {
+		if f.UncompressedSize64 > remaining || len(files) == filesMax {
 			return nil, fmt.Errorf("it holds more than %d MiB or %d files", BytesMax>>20, filesMax)
 		}
-		room -= f.UncompressedSize64 // the reader gives no more than that
+		remaining -= f.UncompressedSize64 // the ZIP reader returns no more than the declared size
 		in, err := f.Open()
 		if err == nil {
 			files[f.Name], err = io.ReadAll(in)

@@ -22,7 +22,8 @@ func must[T any](v T, err error) T {
 func sealed(as identity.Site) ([]byte, gmcrypto.Fingerprint) {
 	at, key := time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC), must(gmcrypto.GenerateKey())
 	root := must(identity.NewRoot(key, "440000", "", at, time.Hour))
-	archive, _, err := Seal(Label{Site: as, At: at, Why: "case 7"}, map[string][]byte{"a.txt": []byte("li")}, key, []*identity.Certificate{root})
+	archive, _, err := Seal(Label{Site: as, At: at, Why: "case 7"}, map[string][]byte{"a.txt": []byte("li")}, key,
+		[]*identity.Certificate{root})
 	return must(archive, err), root.Fingerprint()
 }
 
@@ -52,11 +53,11 @@ func TestEveryChangeShows(t *testing.T) {
 		"signature of 440000": changed(func(f map[string][]byte) {
 			f["b.txt"], f[sumsFile] = nil, append(f[sumsFile], sumLine("b.txt", nil)...)
 		}),
-		"certificates of":   stranger,
-		"cut short":         archive[:len(archive)/2],
-		"twice":             with(zip.FileHeader{Name: "a.txt"}),
-		"no plain file":     with(zip.FileHeader{Name: "x/a.txt"}),
-		"more than 128 MiB": with(zip.FileHeader{Name: "bomb", UncompressedSize64: 1 << 31}),
+		"certificates of":    stranger,
+		"truncated":          archive[:len(archive)/2],
+		"twice":              with(zip.FileHeader{Name: "a.txt"}),
+		"not a regular file": with(zip.FileHeader{Name: "x/a.txt"}),
+		"more than 128 MiB":  with(zip.FileHeader{Name: "bomb", UncompressedSize64: 1 << 31}),
 	} {
 		if _, err := Verify(bad, &root); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %q", err, want)

@@ -14,41 +14,43 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// KindKeep keeps a question with its answer so far, or forgets it. The number is a file format.
-const KindKeep uint16 = 400
+// KindSave is the command that stores a query with its answer so far, or deletes it. The number is part of the stored
+// format.
+const KindSave uint16 = 400
 
 // Kinds lists the table's command kinds.
-func Kinds() []uint16 { return []uint16{KindKeep} }
+func Kinds() []uint16 { return []uint16{KindSave} }
 
 const (
-	ownMax  = 16 // questions of one person
-	allMax  = 128
-	keptFor = 7 * 24 * time.Hour // after a question's time is over
+	maxQueriesPerOwner = 16 // per user
+	maxQueriesPerSite  = 128
+	retention          = 7 * 24 * time.Hour // counted from a query's expiry
 )
 
-// Keys of the bucket.
+// Key prefixes in the bucket:
 //
 //	h id   Head
-//	s id   the question and its answer, sealed
+//	s id   the query and its answer, encrypted
 const (
 	prefixHead   = 'h'
 	prefixSealed = 's'
 )
 
-// Head is what is known of a question without opening it.
+// Head is the unencrypted metadata of a deferred query.
 type Head struct {
-	ID      []byte    `json:"id"`
-	Owner   uint32    `json:"owner"` // 0: the command line
+	ID    []byte `json:"id"`
+	Owner uint32 `json:"owner"` // user ID; 0 = the command line
+	// The query was submitted at Asked, and waits for missing sites until Until.
 	Asked   time.Time `json:"asked"`
 	Until   time.Time `json:"until"`
-	Missing []string  `json:"missing"` // sites
-	Round   uint64    `json:"round"`   // how often it was written
+	Missing []string  `json:"missing"` // sites that have yet to answer
+	Round   uint64    `json:"round"`   // version; incremented by each write
 }
 
-// Open tells whether more is waited for.
+// Open reports whether the query is still waiting for sites.
 func (h Head) Open(now time.Time) bool { return len(h.Missing) > 0 && now.Before(h.Until) }
 
-// State is open, answered, or expired with sites still missing.
+// State returns "open", "answered", or "expired" if the query ended with sites still missing.
 func (h Head) State(now time.Time) string {
 	switch {
 	case h.Open(now):
@@ -61,15 +63,16 @@ func (h Head) State(now time.Time) string {
 
 type command struct {
 	Head
-	Sealed []byte `json:"sealed"` // none: forget it
+	Sealed []byte `json:"sealed"` // nil = delete the query
 }
 
 func key(prefix byte, id []byte) []byte { return append([]byte{prefix}, id...) }
 
-// Table keeps deferred questions. It has no state of its own: all of it lies in the bucket.
+// Table is the ledger table of deferred queries. All its state is in the bucket.
 type Table struct{}
 
-// Apply carries out one command. A round follows on the one before it, so that two leaders cannot both add to an answer.
+// Apply applies one command. It uses optimistic locking on Head.Round, so that two leaders cannot both add to an
+// answer.
 func (Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	var body command
 	if err := json.Unmarshal(c.Body, &body); err != nil || c.Version > 1 || len(body.ID) != wire.IDBytes {
@@ -79,24 +82,26 @@ func (Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if body.Sealed == nil {
 		return nil, errors.Join(b.Delete(key(prefixHead, body.ID)), b.Delete(key(prefixSealed, body.ID)))
 	}
-	all, err := heads(b)
+	all, err := listHeads(b)
 	if err != nil {
 		return nil, err
 	}
-	own, round := 0, uint64(0)
+	ownerCount, storedRound := 0, uint64(0)
 	for _, h := range all {
 		if bytes.Equal(h.ID, body.ID) {
-			round = h.Round
+			storedRound = h.Round
 		}
 		if h.Owner == body.Owner {
-			own++
+			ownerCount++
 		}
 	}
 	switch {
-	case body.Round != round+1:
+	case body.Round != storedRound+1:
 		return nil, errors.New("the question was cancelled or added to meanwhile")
-	case round == 0 && (own >= ownMax || len(all) >= allMax):
-		return nil, fmt.Errorf("a person keeps at most %d deferred questions, a site %d: cancel one", ownMax, allMax)
+	// The limits apply only to a new query.
+	case storedRound == 0 && (ownerCount >= maxQueriesPerOwner || len(all) >= maxQueriesPerSite):
+		return nil, fmt.Errorf("a person keeps at most %d deferred questions, a site %d: cancel one",
+			maxQueriesPerOwner, maxQueriesPerSite)
 	}
 	head, err := json.Marshal(body.Head)
 	if err != nil {
@@ -105,8 +110,8 @@ func (Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	return nil, errors.Join(b.Put(key(prefixHead, body.ID), head), b.Put(key(prefixSealed, body.ID), body.Sealed))
 }
 
-// heads lists all questions, the newest first.
-func heads(b *bbolt.Bucket) (list []Head, err error) {
+// listHeads returns the metadata of all queries, newest first.
+func listHeads(b *bbolt.Bucket) (list []Head, err error) {
 	cur := b.Cursor()
 	for k, v := cur.Seek([]byte{prefixHead}); len(k) > 0 && k[0] == prefixHead; k, v = cur.Next() {
 		var h Head
@@ -119,16 +124,16 @@ func heads(b *bbolt.Bucket) (list []Head, err error) {
 	return list, nil
 }
 
-// List returns the questions that are wanted, the newest first. Only those are opened.
-func (b *Book) List(wanted func(Head) bool) (list []Question, err error) {
-	err = b.Ledger.View(func(bucket *bbolt.Bucket) error {
-		all, err := heads(bucket)
+// List returns the queries for which wanted returns true, newest first. It decrypts only those.
+func (s *Service) List(wanted func(Head) bool) (list []Query, err error) {
+	err = s.Ledger.View(func(bucket *bbolt.Bucket) error {
+		all, err := listHeads(bucket)
 		for _, h := range all {
 			if !wanted(h) {
 				continue
 			}
-			q := Question{Head: h}
-			plain, err := b.Sealer.Open(nil, bucket.Get(key(prefixSealed, h.ID)), aad(h.ID))
+			q := Query{Head: h}
+			plain, err := s.Sealer.Open(nil, bucket.Get(key(prefixSealed, h.ID)), aad(h.ID))
 			if err == nil {
 				err = json.Unmarshal(plain, &q)
 			}
@@ -142,14 +147,15 @@ func (b *Book) List(wanted func(Head) bool) (list []Question, err error) {
 	return list, err
 }
 
-// About says of a command which question it concerns and what it does, for the audit.
-func About(body []byte) (object, what string) {
+// DescribeCommand returns, for the audit trail, the query that a command concerns and the action that it performs.
+func DescribeCommand(body []byte) (object, action string) {
 	var c command
 	if json.Unmarshal(body, &c) != nil {
 		return "", ""
 	}
-	if what = "cancelled"; c.Sealed != nil {
-		what = fmt.Sprintf("kept open for %d sites", len(c.Missing))
+	action = "cancelled"
+	if c.Sealed != nil {
+		action = fmt.Sprintf("kept open for %d sites", len(c.Missing))
 	}
-	return fmt.Sprintf("question %.16x", c.ID), what
+	return fmt.Sprintf("question %.16x", c.ID), action
 }

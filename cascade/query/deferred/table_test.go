@@ -19,10 +19,10 @@ func TestRoundsFollowEachOtherAndQuestionsAreBounded(t *testing.T) {
 			t.Fatal(err)
 		}
 		refusals[len(commands)] = refusedAs
-		commands = append(commands, ledger.Command{Kind: KindKeep, Body: body})
+		commands = append(commands, ledger.Command{Kind: KindSave, Body: body})
 	}
 	answer := []byte("sealed")
-	for id := range byte(ownMax) {
+	for id := range byte(maxQueriesPerOwner) {
 		add(id, 1, answer, "")
 	}
 	add(99, 1, answer, "one too many")

@@ -55,7 +55,12 @@ func site(t *testing.T, nodes map[string]archive.Source, order ...string) *Clien
 }
 
 func TestOneNodeGoesOnWhereAnotherEnds(t *testing.T) {
-	all := map[string]archive.Source{"whole": pieces{has: 4, wrong: -1}, "half": pieces{has: 2, wrong: -1}, "bad": pieces{has: 4, wrong: 2}, "empty": pieces{wrong: -1}}
+	all := map[string]archive.Source{
+		"whole": pieces{has: 4, wrong: -1},
+		"half":  pieces{has: 2, wrong: -1},
+		"bad":   pieces{has: 4, wrong: 2},
+		"empty": pieces{wrong: -1},
+	}
 	for name, test := range map[string]struct {
 		order []string
 		err   error
@@ -70,13 +75,14 @@ func TestOneNodeGoesOnWhereAnotherEnds(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := 0
-			err := site(t, all, test.order...).Pieces(t.Context(), archive.Digest{1}, 0, len(segment), func(p []byte) error {
-				if !bytes.Equal(p, segment[got]) {
-					return archive.ErrDamaged
-				}
-				got++
-				return nil
-			})
+			err := site(t, all, test.order...).Pieces(t.Context(), archive.Digest{1}, 0, len(segment),
+				func(p []byte) error {
+					if !bytes.Equal(p, segment[got]) {
+						return archive.ErrDamaged
+					}
+					got++
+					return nil
+				})
 			if !errors.Is(err, test.err) || err == nil && got != len(segment) {
 				t.Errorf("%d pieces, %v; want %v", got, err, test.err)
 			}
@@ -87,7 +93,10 @@ func TestOneNodeGoesOnWhereAnotherEnds(t *testing.T) {
 func TestTheAskingSidesOwnFaultIsNobodyElses(t *testing.T) {
 	full := errors.New("disk full")
 	calls := 0
-	err := site(t, map[string]archive.Source{"a": pieces{has: 4, wrong: -1}, "b": pieces{has: 4, wrong: -1}}, "a", "b").Pieces(t.Context(), archive.Digest{}, 0, 4, func([]byte) error {
+	err := site(t, map[string]archive.Source{
+		"a": pieces{has: 4, wrong: -1},
+		"b": pieces{has: 4, wrong: -1},
+	}, "a", "b").Pieces(t.Context(), archive.Digest{}, 0, 4, func([]byte) error {
 		calls++
 		return full
 	})
@@ -152,7 +161,7 @@ func FuzzStream(f *testing.F) {
 		go func() { _, _ = io.Copy(io.Discard, near) }()
 		done := make(chan struct{})
 		go func() { defer close(done); _ = NewServer(pieces{has: 4, wrong: -1}).Serve(t.Context(), far) }()
-		if len(b) < askBytes {
+		if len(b) < requestBytes {
 			_ = near.Close()
 		}
 		<-done

@@ -1,10 +1,8 @@
-// Package fsmtest proves, for any table, what the replicated state demands of it: the
-// same commands give the same state and answers on every replica, a refusal has no
-// effect, a snapshot loses nothing, and replays change nothing. Every table's test
-// calls RoundTrip with commands that reach all its kinds.
+// Package fsmtest checks that a table meets the requirements of the replicated state machine: the same commands give
+// the same state and results on every replica, a refusal has no effect, a snapshot loses nothing, and replays change
+// nothing. Every table's test calls RoundTrip with commands that cover all its kinds.
 //
-// It is for tests only; it deliberately knows no cluster. Functions are called from the
-// test's goroutine.
+// The package is for tests only and runs no cluster. Call its functions from the test's goroutine.
 package fsmtest
 
 import (
@@ -51,8 +49,8 @@ func Entry(t testing.TB, index uint64, cmds ...ledger.Command) *raft.Log {
 	return &raft.Log{Index: index, Term: 1, Type: raft.LogCommand, Data: data}
 }
 
-// Apply applies each command as an entry of its own after what f has applied, and
-// returns the results. It fails the test when the state machine stops.
+// Apply applies each command as a separate entry, continuing from f's last applied index, and returns the results. It
+// fails the test if the state machine stops.
 func Apply(t testing.TB, f *fsm.FSM, cmds ...ledger.Command) []ledger.Result {
 	t.Helper()
 	index, _ := f.Applied()
@@ -117,21 +115,20 @@ func Restore(t testing.TB, f *fsm.FSM, snapshot []byte) {
 	}
 }
 
-// RoundTrip applies the commands one entry each and checks that
-//   - a command that was refused changed nothing,
-//   - the same commands in one transaction, and in entries of many, give the same state and results,
-//   - replaying all of them, twice, and after a restart, changes nothing,
-//   - a snapshot restored over another state, and over an empty one, gives the same state,
-//   - no bucket but those of the tables given was made.
+// RoundTrip applies the commands, one per entry, and checks that
+//   - a refused command changes nothing,
+//   - applying them in one transaction, or many per entry, gives the same state and results,
+//   - replaying all of them, twice and after a restart, changes nothing,
+//   - restoring a snapshot over another state, or an empty one, gives the same state,
+//   - no buckets are created besides those of the given tables.
 //
-// It returns the results, so that the caller can check what was answered.
+// It returns the results for the caller to check.
 func RoundTrip(t *testing.T, spec fsm.Spec, cmds ...ledger.Command) []ledger.Result {
 	t.Helper()
 	return RoundTripWith(t, []fsm.Spec{spec}, cmds...)
 }
 
-// RoundTripWith is RoundTrip for a table whose commands read others or have commands of
-// others follow.
+// RoundTripWith is like RoundTrip, for a table that reads other tables or issues follow-up commands to them.
 func RoundTripWith(t *testing.T, specs []fsm.Spec, cmds ...ledger.Command) []ledger.Result {
 	t.Helper()
 	if len(cmds) == 0 {
@@ -155,48 +152,49 @@ func RoundTripWith(t *testing.T, specs []fsm.Spec, cmds ...ledger.Command) []led
 		results = append(results, r...)
 	}
 	want := Hash(t, f)
-	onlyOwnBuckets(t, f, specs)
+	assertOnlyOwnBuckets(t, f, specs)
 
 	oneTransaction := Open(t, specs...)
-	same(t, "all in one transaction", results, apply(t, oneTransaction, logs...), want, oneTransaction)
+	assertSameResults(t, "all in one transaction", results, apply(t, oneTransaction, logs...), want, oneTransaction)
 	packed := Open(t, specs...)
-	same(t, "many in one entry", results, apply(t, packed, pack(t, cmds)...), want, packed)
+	assertSameResults(t, "many in one entry", results, apply(t, packed, packEntries(t, cmds)...), want, packed)
 
 	snapshot := Snapshot(t, f)
 	for range 2 {
 		f.ApplyBatch(logs)
-		unchanged(t, "replayed", want, f)
+		assertHash(t, "replayed", want, f)
 	}
 	if err := f.Close(); err != nil {
 		t.Fatal(err)
 	}
 	again := open(t, dir, specs...)
-	unchanged(t, "restarted", want, again)
+	assertHash(t, "restarted", want, again)
 	again.ApplyBatch(logs)
-	unchanged(t, "restarted and replayed", want, again)
+	assertHash(t, "restarted and replayed", want, again)
 
 	empty := Open(t, specs...)
 	Restore(t, empty, snapshot)
-	unchanged(t, "snapshot restored into nothing", want, empty)
+	assertHash(t, "snapshot restored into nothing", want, empty)
 	empty.ApplyBatch(logs)
-	unchanged(t, "snapshot restored, then replayed", want, empty)
+	assertHash(t, "snapshot restored, then replayed", want, empty)
 	half := Open(t, specs...)
 	apply(t, half, logs[:(len(logs)+1)/2]...)
 	Restore(t, half, snapshot)
-	unchanged(t, "snapshot restored over a part", want, half)
+	assertHash(t, "snapshot restored over a part", want, half)
 	if !bytes.Equal(Snapshot(t, half), snapshot) {
 		t.Fatal("a snapshot of the restored state differs from the snapshot it came from")
 	}
 	return results
 }
 
-// pack puts as many commands into an entry as a proposer would.
-func pack(t testing.TB, cmds []ledger.Command) []*raft.Log {
+// packEntries groups commands into entries, filling each as a proposer would.
+func packEntries(t testing.TB, cmds []ledger.Command) []*raft.Log {
 	t.Helper()
 	var logs []*raft.Log
 	for len(cmds) > 0 {
 		n, size := 0, 0
-		for n < len(cmds) && n < fsm.EntryCommandsMax && (n == 0 || size+fsm.EncodedLen(&cmds[n]) <= fsm.EntryBytesTarget) {
+		for n < len(cmds) && n < fsm.EntryCommandsMax &&
+			(n == 0 || size+fsm.EncodedLen(&cmds[n]) <= fsm.EntryBytesTarget) {
 			size += fsm.EncodedLen(&cmds[n])
 			n++
 		}
@@ -206,26 +204,28 @@ func pack(t testing.TB, cmds []ledger.Command) []*raft.Log {
 	return logs
 }
 
-func same(t testing.TB, how string, want, got []ledger.Result, hash [32]byte, f *fsm.FSM) {
+func assertSameResults(t testing.TB, scenario string, want, got []ledger.Result, hash [32]byte, f *fsm.FSM) {
 	t.Helper()
 	if len(got) != len(want) {
-		t.Fatalf("%s: %d results, want %d", how, len(got), len(want))
+		t.Fatalf("%s: %d results, want %d", scenario, len(got), len(want))
 	}
 	for i := range want {
 		if !bytes.Equal(got[i].Value, want[i].Value) || (got[i].Err == nil) != (want[i].Err == nil) ||
 			want[i].Err != nil && !errors.Is(got[i].Err, want[i].Err) {
-			t.Fatalf("%s: command %d answered (%x, %v), one by one it was (%x, %v)", how, i, got[i].Value, got[i].Err, want[i].Value, want[i].Err)
+			t.Fatalf("%s: command %d answered (%x, %v), one by one it was (%x, %v)", scenario, i, got[i].Value,
+				got[i].Err, want[i].Value, want[i].Err)
 		}
 	}
-	unchanged(t, how, hash, f)
+	assertHash(t, scenario, hash, f)
 }
 
-// onlyOwnBuckets finds tables that reach round their bucket through its transaction.
-func onlyOwnBuckets(t testing.TB, f *fsm.FSM, specs []fsm.Spec) {
+// assertOnlyOwnBuckets fails the test if a table has used its bucket's transaction to create another top-level bucket.
+func assertOnlyOwnBuckets(t testing.TB, f *fsm.FSM, specs []fsm.Spec) {
 	t.Helper()
 	err := f.View(func(tx *bbolt.Tx) error {
 		return tx.ForEach(func(bucket []byte, _ *bbolt.Bucket) error {
 			own := func(s fsm.Spec) bool { return s.Name == string(bucket) }
+			// A name that starts with a zero byte belongs to the state machine itself.
 			if bucket[0] != 0 && !slices.ContainsFunc(specs, own) {
 				t.Errorf("the table made a bucket of its own at the top: %q", bucket)
 			}
@@ -237,9 +237,9 @@ func onlyOwnBuckets(t testing.TB, f *fsm.FSM, specs []fsm.Spec) {
 	}
 }
 
-func unchanged(t testing.TB, how string, want [32]byte, f *fsm.FSM) {
+func assertHash(t testing.TB, scenario string, want [32]byte, f *fsm.FSM) {
 	t.Helper()
 	if got := Hash(t, f); got != want {
-		t.Fatalf("%s: the state differs: hash %x, want %x", how, got[:6], want[:6])
+		t.Fatalf("%s: the state differs: hash %x, want %x", scenario, got[:6], want[:6])
 	}
 }

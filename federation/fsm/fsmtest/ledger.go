@@ -16,23 +16,23 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// ErrDown is what Propose returns while the ledger is down.
+// ErrDown is returned by Propose while the ledger is down.
 var ErrDown = errors.New("no quorum")
 
-// Ledger is one site's replicated state without the replication: what is proposed while one
-// commit is under way is committed together in the next one, as a cluster does it.
+// Ledger is a site's state without replication. As in a cluster, proposals that arrive during one commit are batched
+// into the next.
 type Ledger struct {
 	*ledger.Ledger
 	t     testing.TB
 	FSM   *fsm.FSM
 	Clock func() time.Time // stamps commands; set it before the first one
 
-	mu      sync.Mutex
-	waiting []*proposal
-	working bool
-	down    bool
-	commits int
-	ids     uint64
+	mu         sync.Mutex
+	waiting    []*proposal
+	committing bool
+	down       bool
+	commits    int
+	lastID     uint64
 }
 
 type proposal struct {
@@ -63,11 +63,12 @@ func (l *Ledger) Propose(ctx context.Context, cmds ...ledger.Command) ([]ledger.
 		l.stamp(&p.cmds[i])
 	}
 	l.waiting = append(l.waiting, p)
-	lead := !l.working
-	l.working = true
+	// If no commit is running, this caller commits all waiting proposals.
+	isCommitter := !l.committing
+	l.committing = true
 	l.mu.Unlock()
-	if lead {
-		l.work()
+	if isCommitter {
+		l.commitWaiting()
 	}
 	select {
 	case <-p.done:
@@ -77,26 +78,26 @@ func (l *Ledger) Propose(ctx context.Context, cmds ...ledger.Command) ([]ledger.
 	}
 }
 
-// stamp gives a command what the proposer owes it. Ids are counted: tests repeat.
+// stamp fills in the fields that a proposer must set. IDs are sequential, so that tests are reproducible.
 func (l *Ledger) stamp(c *ledger.Command) {
 	c.Version = max(c.Version, 1)
 	if c.At.IsZero() {
 		c.At = l.Clock()
 	}
 	if c.ID == ([16]byte{}) {
-		l.ids++
-		binary.BigEndian.PutUint64(c.ID[8:], l.ids)
+		l.lastID++
+		binary.BigEndian.PutUint64(c.ID[8:], l.lastID)
 	}
 }
 
-// work commits until nothing waits.
-func (l *Ledger) work() {
+// commitWaiting commits batches until no proposal is waiting.
+func (l *Ledger) commitWaiting() {
 	for {
 		l.mu.Lock()
 		group := l.waiting
 		l.waiting = nil
 		if len(group) == 0 {
-			l.working = false
+			l.committing = false
 			l.mu.Unlock()
 			return
 		}
@@ -140,19 +141,19 @@ func (l *Ledger) commit(group []*proposal) {
 	}
 }
 
-// panicked finds what the state machine survives and a test must not.
+// panicked reports whether r comes from a table panic. The state machine survives one, but a test must fail.
 func panicked(r ledger.Result) bool {
 	return errors.Is(r.Err, &ledger.Refusal{Code: ledger.CodePanic})
 }
 
-// SetDown lets every Propose fail, or no longer.
+// SetDown sets whether every Propose fails with ErrDown.
 func (l *Ledger) SetDown(down bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.down = down
 }
 
-// Commits is how many transactions there were.
+// Commits returns the number of transactions so far.
 func (l *Ledger) Commits() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()

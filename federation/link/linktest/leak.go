@@ -33,15 +33,15 @@ func Goroutines(within time.Duration) []string {
 	tick := time.NewTicker(5 * time.Millisecond)
 	defer tick.Stop()
 	for end := time.Now().Add(within); ; <-tick.C {
-		left := running()
+		left := leakedStacks()
 		if len(left) == 0 || time.Now().After(end) {
 			return left
 		}
 	}
 }
 
-// running gives the stacks that were started by our packages or by theirs.
-func running() []string {
+// leakedStacks returns the stacks of the goroutines that run code of the federation packages or their libraries.
+func leakedStacks() []string {
 	buf := make([]byte, 1<<20)
 	for {
 		n := runtime.Stack(buf, true)
@@ -52,13 +52,17 @@ func running() []string {
 		buf = make([]byte, 2*len(buf))
 	}
 	var left []string
-	for i, g := range strings.Split(string(buf), "\n\n") {
-		if i == 0 || strings.Contains(g, "testing.(*T)") || strings.Contains(g, "testing.tRunner") || strings.Contains(g, "testing.(*B)") || strings.Contains(g, "testing.(*M)") {
+	for i, stack := range strings.Split(string(buf), "\n\n") {
+		// Skip the calling goroutine, which is listed first, and those of package testing.
+		if i == 0 || strings.Contains(stack, "testing.(*T)") || strings.Contains(stack, "testing.tRunner") ||
+			strings.Contains(stack, "testing.(*B)") || strings.Contains(stack, "testing.(*M)") {
 			continue
 		}
-		for _, mark := range []string{"fengsui/federation/", "quic-go/quic-go", "hashicorp/memberlist", "hashicorp/raft"} {
-			if strings.Contains(g, mark) {
-				left = append(left, g)
+		for _, pkg := range []string{
+			"fengsui/federation/", "quic-go/quic-go", "hashicorp/memberlist", "hashicorp/raft",
+		} {
+			if strings.Contains(stack, pkg) {
+				left = append(left, stack)
 				break
 			}
 		}

@@ -1,8 +1,10 @@
-// Command fuzzrun runs the fuzz targets for `make fuzz` and records each result, so that a run can be stopped and continued.
+// Command fuzzrun runs the fuzz targets for `make fuzz` and records each result, so that a run can be stopped and
+// continued.
 //
 //	fuzzrun [-time 20s] [-jobs 1] [-progress FILE] [-again] [PACKAGE...]
 //
-// A target is run unless the progress file shows that it has passed for at least -time. The exit code is 0 only when all have.
+// A target is run unless the progress file shows that it has passed for at least -time. The exit code is 0 only when
+// all have.
 package main
 
 import (
@@ -100,7 +102,7 @@ func (r *runner) runTargets(ctx context.Context, targets []target) error {
 func (r *runner) runTarget(ctx context.Context, t target) error {
 	output, err := r.fuzz(ctx, t, r.duration)
 	if ctx.Err() != nil {
-		// An interrupted target exits with success, but has not had its time.
+		// An interrupted target exits with success, but has not run for its full time.
 		return nil
 	}
 	res := parseResult(t, output, err)
@@ -127,7 +129,8 @@ func (r *runner) printTotals(targets []target) error {
 		}
 	}
 	left := len(targets) - passed - failed
-	fmt.Fprintf(r.out, "%d of %d fuzz targets ran for %s and passed, %d failed, %d are left\n", passed, len(targets), r.duration, failed, left)
+	fmt.Fprintf(r.out, "%d of %d fuzz targets ran for %s and passed, %d failed, %d are left\n", passed, len(targets),
+		r.duration, failed, left)
 	if passed < len(targets) {
 		return errIncomplete
 	}

@@ -1,4 +1,5 @@
-// Command reference writes the pages of docs/reference from the program's help and its list of limits, in English and in Chinese.
+// Command reference writes the pages of docs/reference from the program's help and its list of limits, in English and
+// in Chinese.
 package main
 
 import (
@@ -14,9 +15,9 @@ import (
 	"fengsui/node/config"
 )
 
-const folder = "docs/reference"
+const outputDir = "docs/reference"
 
-// language holds what a page says besides the help.
+// language holds the fixed text of the pages in one language. The rest comes from the program's help.
 type language struct {
 	code, suffix, example        string
 	commands, shared             string
@@ -44,7 +45,7 @@ func languages() []language {
 }
 
 func main() {
-	if err := write(context.Background(), folder); err != nil {
+	if err := write(context.Background(), outputDir); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
@@ -52,7 +53,11 @@ func main() {
 
 func write(ctx context.Context, dir string) error {
 	for _, l := range languages() {
-		for name, page := range map[string]string{"commands": commandsPage(ctx, l), "configuration": configurationPage(l), "limits": limitsPage(l)} {
+		for name, page := range map[string]string{
+			"commands":      commandsPage(ctx, l),
+			"configuration": configurationPage(l),
+			"limits":        limitsPage(l),
+		} {
 			if err := os.WriteFile(filepath.Join(dir, name+l.suffix), []byte(page), 0o644); err != nil {
 				return err
 			}
@@ -67,33 +72,36 @@ func commandsPage(ctx context.Context, l language) string {
 	for _, task := range tasks {
 		fmt.Fprintf(&index, "\n| %s | |\n|---|---|\n", task.Title)
 		fmt.Fprintf(&body, "\n## %s\n", task.Title)
-		for _, word := range task.Sections {
-			fmt.Fprintf(&index, "| [`%s`](#%s) | %s |\n", word.Title, strings.ReplaceAll(word.Sections[0].Title, " ", "-"), word.Summary)
-			for _, c := range word.Sections {
-				fmt.Fprintf(&body, "\n### %s\n%s", c.Title, fenced("text", c.Summary+"\n\n"+c.Text))
+		for _, group := range task.Sections {
+			fmt.Fprintf(&index, "| [`%s`](#%s) | %s |\n", group.Title,
+				strings.ReplaceAll(group.Sections[0].Title, " ", "-"), group.Summary)
+			for _, c := range group.Sections {
+				fmt.Fprintf(&body, "\n### %s\n%s", c.Title, fencedBlock("text", c.Summary+"\n\n"+c.Text))
 			}
 		}
 	}
 	fmt.Fprintf(&body, "\n## %s\n", l.shared)
 	for _, topic := range shared {
-		fmt.Fprintf(&body, "\n### %s\n%s", topic.Title, fenced("text", topic.Text))
+		fmt.Fprintf(&body, "\n### %s\n%s", topic.Title, fencedBlock("text", topic.Text))
 	}
 	return l.commands + index.String() + body.String()
 }
 
-// topKey finds a key of the top level, with the comment before it.
-var topKey = regexp.MustCompile(`(?m)^(?:#.*\n)*(\w+):`)
+// topLevelKey matches a top-level YAML key, with the comment that precedes it.
+var topLevelKey = regexp.MustCompile(`(?m)^(?:#.*\n)*(\w+):`)
 
 func configurationPage(l language) string {
 	var b strings.Builder
-	starts := topKey.FindAllStringSubmatchIndex(l.example, -1)
-	b.WriteString(l.configuration + fenced("yaml", l.example[:starts[0][0]]))
+	starts := topLevelKey.FindAllStringSubmatchIndex(l.example, -1)
+	b.WriteString(l.configuration + fencedBlock("yaml", l.example[:starts[0][0]]))
 	for i, m := range starts {
-		key, end := l.example[m[2]:m[3]], len(l.example)
+		key := l.example[m[2]:m[3]]
+		end := len(l.example)
 		if i+1 < len(starts) {
 			end = starts[i+1][0]
 		}
-		fmt.Fprintf(&b, "\n## %s\n%s", key, fenced("yaml", l.example[m[0]:end]))
+		fmt.Fprintf(&b, "\n## %s\n%s", key, fencedBlock("yaml", l.example[m[0]:end]))
+		// The table header is written only before the section's first environment variable.
 		head := "\n" + l.variablesHead + "\n|---|---|\n"
 		for _, k := range config.Keys() {
 			if k.Env != "" && strings.HasPrefix(k.Path+".", key+".") {
@@ -105,6 +113,6 @@ func configurationPage(l language) string {
 	return b.String()
 }
 
-func fenced(kind, text string) string {
+func fencedBlock(kind, text string) string {
 	return "\n```" + kind + "\n" + strings.TrimRight(text, "\n") + "\n```\n"
 }

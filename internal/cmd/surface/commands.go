@@ -13,8 +13,9 @@ import (
 	"fengsui/node/module/command"
 )
 
-// commandFacts lists commands with their flags, and the fields of the JSON that each can print.
-// The fields are found in the source: every value that the command's code can hand to encoding/json.
+// commandFacts lists the commands with their flags, and the JSON fields that each can print. A fact is one line of the
+// public surface that other programs may rely on. The fields are found by static analysis of every value that the
+// command's code can pass to encoding/json.
 func commandFacts(s *source, all []cli.Description, schemas map[string]string) (commands, printed facts, err error) {
 	commands, printed = facts{}, facts{}
 	inAPI := map[string]bool{}
@@ -22,23 +23,24 @@ func commandFacts(s *source, all []cli.Description, schemas map[string]string) (
 		inAPI[goType] = true
 	}
 	for _, c := range all {
-		start := s.start(c)
+		start := s.findCommand(c)
 		if start == nil {
 			return nil, nil, fmt.Errorf("the code of the command %q is not found at %s:%d", c.Name, c.File, c.Line)
 		}
 		for _, name := range c.Spellings {
-			w := &walk{source: s, command: name + ":", printed: printed, inAPI: inAPI, seen: map[string]bool{}}
+			w := &callWalker{source: s, command: name + ":", printed: printed, inAPI: inAPI, seen: map[string]bool{}}
 			w.visit(start, scope{})
 			commands.add(name)
 			for _, f := range c.Flags {
-				if command.IsSwitch(f) {
+				if command.IsBoolFlag(f) {
 					commands.add(name, "--"+f.Name)
 				} else {
 					commands.add(name, "--"+f.Name, "VALUE")
 				}
 			}
 			if len(c.Flags) == 0 {
-				for _, f := range append(w.flags, "--lang VALUE", "--o VALUE", "--output VALUE") { // see command.CommonFlags
+				// These flags are added by command.CommonFlags, which the walker does not follow.
+				for _, f := range append(w.flags, "--lang VALUE", "--o VALUE", "--output VALUE") {
 					commands.add(name, f)
 				}
 			}
@@ -47,18 +49,19 @@ func commandFacts(s *source, all []cli.Description, schemas map[string]string) (
 	return commands, printed, nil
 }
 
-// start finds the code of a command: the literal or the call that makes its row of the table, with its name in it.
-// Where the name is computed, it is the function that runs the command.
-func (s *source) start(c cli.Description) ast.Node {
-	var maker, runner ast.Node
+// findCommand returns the syntax node from which to analyse a command. It prefers the Run field of a literal with the
+// command's name. Next comes a constructor call whose first argument is the name, or is the verb if the constructor is
+// named after the command's group. If the name is computed, it returns the function at the command's recorded line.
+func (s *source) findCommand(c cli.Description) ast.Node {
+	var constructor, runner ast.Node
 	group, verb, _ := strings.Cut(c.Name, " ")
 	for _, file := range s.commands {
 		name := s.fset.Position(file.Pos()).Filename
-		here := strings.HasSuffix(c.File, strings.TrimPrefix(name, "fengsui"))
+		inCommandFile := strings.HasSuffix(c.File, strings.TrimPrefix(name, "fengsui"))
 		for n := range ast.Preorder(file) {
 			switch n := n.(type) {
 			case *ast.CompositeLit:
-				if run := keyed(n, "Run"); run != nil && s.text(keyed(n, "Name")) == c.Name {
+				if run := fieldValue(n, "Run"); run != nil && s.constString(fieldValue(n, "Name")) == c.Name {
 					return run
 				}
 			case *ast.CallExpr:
@@ -67,27 +70,28 @@ func (s *source) start(c cli.Description) ast.Node {
 				}
 				first := n.Args[0]
 				if row, ok := first.(*ast.CompositeLit); ok {
-					first = keyed(row, "Name")
+					first = fieldValue(row, "Name")
 				}
-				if word := s.text(first); word == c.Name || word == verb && verb != "" && strings.HasPrefix(callee(n.Fun).String(), group) {
-					maker = n
+				if word := s.constString(first); word == c.Name ||
+					word == verb && verb != "" && strings.HasPrefix(callee(n.Fun).String(), group) {
+					constructor = n
 				}
 			case *ast.FuncLit, *ast.FuncDecl:
-				if here && runner == nil && s.fset.Position(n.Pos()).Line == c.Line {
+				if inCommandFile && runner == nil && s.fset.Position(n.Pos()).Line == c.Line {
 					runner = n
 				}
 			}
 		}
 	}
-	return cmp.Or(maker, runner)
+	return cmp.Or(constructor, runner)
 }
 
 func isCommand(t types.Type) bool {
 	return t != nil && t.String() == "fengsui/node/module/command.Command"
 }
 
-// walk follows the calls of one command.
-type walk struct {
+// callWalker walks the call graph of one command.
+type callWalker struct {
 	*source
 	command string
 	printed facts
@@ -96,14 +100,14 @@ type walk struct {
 	seen    map[string]bool
 }
 
-// value is what is known of an expression: its type and, of a map that is written out, its entries.
-type value struct {
+// exprInfo describes an expression: its type and, for a map literal, its entries.
+type exprInfo struct {
 	typ     types.Type
-	entries map[string]value
+	entries map[string]exprInfo
 }
 
-// scope holds what the caller passed for a function's type parameters and parameters of interface type.
-type scope map[types.Object]value
+// scope binds a function's type parameters and interface-typed parameters to the caller's arguments.
+type scope map[types.Object]exprInfo
 
 func (sc scope) resolve(t types.Type) types.Type {
 	if p, ok := t.(*types.TypeParam); ok && sc[p.Obj()].typ != nil {
@@ -112,24 +116,26 @@ func (sc scope) resolve(t types.Type) types.Type {
 	return t
 }
 
-func (w *walk) valueOf(e ast.Expr, sc scope) value {
+func (w *callWalker) valueOf(e ast.Expr, sc scope) exprInfo {
 	if id, ok := e.(*ast.Ident); ok && sc[w.info.Uses[id]].typ != nil {
 		return sc[w.info.Uses[id]]
 	}
-	v := value{typ: sc.resolve(w.info.TypeOf(e))}
+	v := exprInfo{typ: sc.resolve(w.info.TypeOf(e))}
 	if lit, ok := e.(*ast.CompositeLit); ok {
 		if _, ok := v.typ.Underlying().(*types.Map); ok {
-			v.entries = map[string]value{}
+			v.entries = map[string]exprInfo{}
 			for _, entry := range lit.Elts {
 				kv := entry.(*ast.KeyValueExpr)
-				v.entries[cmp.Or(w.text(kv.Key), "*")] = w.valueOf(kv.Value, sc)
+				v.entries[cmp.Or(w.constString(kv.Key), "*")] = w.valueOf(kv.Value, sc)
 			}
 		}
 	}
 	return v
 }
 
-func (w *walk) visit(code ast.Node, sc scope) {
+// visit follows every function that code uses. A call is visited before its callee's identifier, so the arguments are
+// known by then.
+func (w *callWalker) visit(code ast.Node, sc scope) {
 	arguments := map[*ast.Ident][]ast.Expr{}
 	for n := range ast.Preorder(code) {
 		switch n := n.(type) {
@@ -137,7 +143,7 @@ func (w *walk) visit(code ast.Node, sc scope) {
 			arguments[callee(n.Fun)] = n.Args
 		case *ast.Ident:
 			if fn, ok := w.info.Uses[n].(*types.Func); ok {
-				w.call(n, fn.Origin(), arguments[n], sc)
+				w.followCall(n, fn.Origin(), arguments[n], sc)
 			}
 		}
 	}
@@ -157,106 +163,119 @@ func callee(e ast.Expr) *ast.Ident {
 	return nil
 }
 
-// call follows one use of a function. Where it is only named, there are no arguments.
-func (w *walk) call(id *ast.Ident, fn *types.Func, args []ast.Expr, sc scope) {
-	name := fn.FullName()
-	if len(args) > 0 && slices.Contains([]string{"(*encoding/json.Encoder).Encode", "encoding/json.Marshal", "encoding/json.MarshalIndent"}, name) {
-		w.fields("", w.valueOf(args[0], sc), sc, nil)
+// followCall follows one use of a function. args is empty if the function is referenced but not called.
+func (w *callWalker) followCall(id *ast.Ident, fn *types.Func, args []ast.Expr, sc scope) {
+	callKey := fn.FullName()
+	if len(args) > 0 &&
+		slices.Contains([]string{
+			"(*encoding/json.Encoder).Encode", "encoding/json.Marshal", "encoding/json.MarshalIndent",
+		}, callKey) {
+		w.recordJSON("", w.valueOf(args[0], sc), sc, nil)
 	}
-	if strings.HasPrefix(name, "(*flag.FlagSet).") && len(args) >= 3 {
-		if flag := cmp.Or(w.text(args[0]), w.text(args[1])); flag != "" && strings.HasPrefix(fn.Name(), "Bool") {
+	// Record a flag definition. Its name is the first argument, or the second for methods such as BoolVar.
+	if strings.HasPrefix(callKey, "(*flag.FlagSet).") && len(args) >= 3 {
+		if flag := cmp.Or(w.constString(args[0]),
+			w.constString(args[1])); flag != "" && strings.HasPrefix(fn.Name(), "Bool") {
 			w.flags = append(w.flags, "--"+flag)
 		} else if flag != "" {
 			w.flags = append(w.flags, "--"+flag+" VALUE")
 		}
 	}
-	decl := w.functions[name]
-	if results := fn.Signature().Results(); decl == nil || name == "fengsui/node/cli.allCommands" || strings.HasSuffix(name, "command.CommonFlags") ||
+	decl := w.functions[callKey]
+	if results := fn.Signature().Results(); decl == nil || callKey == "fengsui/node/cli.allCommands" ||
+		strings.HasSuffix(callKey, "command.CommonFlags") ||
 		len(args) == 0 && results.Len() == 1 && isCommand(results.At(0).Type()) {
-		return // help lists the other commands, and does not run them
+		// Stop at functions without source here, at the common flags, and at references to other commands, which help
+		// lists but does not run.
+		return
 	}
-	inner, signature := scope{}, w.info.Defs[decl.Name].(*types.Func).Signature()
+	// Bind the callee's type parameters and its parameters of type any. They become part of callKey, so that the callee
+	// is visited once for each distinct binding.
+	inner := scope{}
+	signature := w.info.Defs[decl.Name].(*types.Func).Signature()
 	for i := range signature.TypeParams().Len() {
 		t := sc.resolve(w.info.Instances[id].TypeArgs.At(i))
-		inner[signature.TypeParams().At(i).Obj()] = value{typ: t}
-		name += " " + t.String()
+		inner[signature.TypeParams().At(i).Obj()] = exprInfo{typ: t}
+		callKey += " " + t.String()
 	}
 	for i := range min(len(args), signature.Params().Len()) {
 		if p := signature.Params().At(i); types.Identical(p.Type(), types.Universe.Lookup("any").Type()) {
 			inner[p] = w.valueOf(args[i], sc)
-			name += fmt.Sprint(" ", inner[p])
+			callKey += fmt.Sprint(" ", inner[p])
 		}
 	}
-	if !w.seen[name] {
-		w.seen[name] = true
+	if !w.seen[callKey] {
+		w.seen[callKey] = true
 		w.visit(decl.Body, inner)
 	}
 }
 
-// fields notes the JSON of a value as encoding/json writes it. Types of the API are opened at the top only.
-func (w *walk) fields(at string, v value, sc scope, within []types.Type) {
-	note := func(kind string) {
-		if at != "" {
-			w.printed.add(w.command, at, kind)
+// recordJSON records the JSON fields that encoding/json writes for v. API types are expanded only at the top level.
+func (w *callWalker) recordJSON(path string, expr exprInfo, sc scope, ancestors []types.Type) {
+	record := func(kind string) {
+		if path != "" {
+			w.printed.add(w.command, path, kind)
 		}
 	}
-	t := sc.resolve(v.typ)
+	t := sc.resolve(expr.typ)
 	if p, ok := t.Underlying().(*types.Pointer); ok {
 		t = sc.resolve(p.Elem())
 	}
 	switch methods := types.NewMethodSet(types.NewPointer(t)); {
 	case methods.Lookup(nil, "MarshalText") != nil:
-		note("string")
+		record("string")
 		return
 	case methods.Lookup(nil, "MarshalJSON") != nil:
-		note("any")
+		record("any")
 		return
 	}
-	for key, entry := range v.entries {
-		w.fields(at+"."+key, entry, sc, within)
+	for key, entry := range expr.entries {
+		w.recordJSON(path+"."+key, entry, sc, ancestors)
 	}
 	switch u := t.Underlying().(type) {
 	case *types.Basic:
 		switch {
 		case u.Info()&types.IsString != 0:
-			note("string")
+			record("string")
 		case u.Info()&types.IsBoolean != 0:
-			note("boolean")
+			record("boolean")
 		default:
-			note("number")
+			record("number")
 		}
 	case *types.Struct:
-		note("object")
-		if !slices.Contains(within, t) && (strings.Trim(at, "[]") == "" || !w.inAPI[types.Unalias(t).String()]) {
-			w.members(at, u, sc, append(within, t))
+		record("object")
+		if !slices.Contains(ancestors, t) && (strings.Trim(path, "[]") == "" || !w.inAPI[types.Unalias(t).String()]) {
+			w.recordStructFields(path, u, sc, append(ancestors, t))
 		}
 	case *types.Map:
-		if note("object"); v.entries == nil && !slices.Contains(within, t) {
-			w.fields(at+".*", value{typ: u.Elem()}, sc, append(within, t))
+		record("object")
+		if expr.entries == nil && !slices.Contains(ancestors, t) {
+			w.recordJSON(path+".*", exprInfo{typ: u.Elem()}, sc, append(ancestors, t))
 		}
 	case interface{ Elem() types.Type }: // a slice or an array
 		if types.Identical(u.(types.Type), types.NewSlice(types.Typ[types.Byte])) {
-			note("string")
-		} else if !slices.Contains(within, t) {
-			w.fields(at+"[]", value{typ: u.Elem()}, sc, append(within, t))
+			record("string")
+		} else if !slices.Contains(ancestors, t) {
+			w.recordJSON(path+"[]", exprInfo{typ: u.Elem()}, sc, append(ancestors, t))
 		}
 	default:
-		note("any")
+		record("any")
 	}
 }
 
-func (w *walk) members(at string, s *types.Struct, sc scope, within []types.Type) {
+func (w *callWalker) recordStructFields(path string, s *types.Struct, sc scope, ancestors []types.Type) {
 	for i := range s.NumFields() {
-		field, tag := s.Field(i), reflect.StructTag(s.Tag(i)).Get("json")
+		field := s.Field(i)
+		tag := reflect.StructTag(s.Tag(i)).Get("json")
 		name, _, _ := strings.Cut(tag, ",")
 		t := field.Type().Underlying()
 		if p, ok := t.(*types.Pointer); ok {
 			t = p.Elem().Underlying()
 		}
 		if embedded, ok := t.(*types.Struct); ok && field.Embedded() && tag == "" {
-			w.members(at, embedded, sc, within)
+			w.recordStructFields(path, embedded, sc, ancestors)
 		} else if field.Exported() && tag != "-" {
-			w.fields(at+"."+cmp.Or(name, field.Name()), value{typ: field.Type()}, sc, within)
+			w.recordJSON(path+"."+cmp.Or(name, field.Name()), exprInfo{typ: field.Type()}, sc, ancestors)
 		}
 	}
 }

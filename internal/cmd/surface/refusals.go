@@ -10,10 +10,12 @@ import (
 	"strings"
 )
 
+// appliesCommands matches a file that implements a replicated table, which is one with an Apply method on a ledger
+// transaction.
 var appliesCommands = regexp.MustCompile(`(?m)^func \(.*\) Apply\(\w+ \*ledger\.Tx`)
 
-// refusalFacts lists the sentences in the files of replicated tables. Every node writes a refusal's text into its own copy of the audit, so nodes of two
-// releases must word it alike.
+// refusalFacts lists the messages in the source files of replicated tables. Every node writes the text of a rejected
+// command's error into its own copy of the audit trail, so the text must be identical across releases.
 func refusalFacts(tree fs.FS) (facts, error) {
 	f := facts{}
 	return f, fs.WalkDir(tree, ".", func(name string, d fs.DirEntry, err error) error {
@@ -35,7 +37,9 @@ func refusalFacts(tree fs.FS) (facts, error) {
 		}
 		for n := range ast.Preorder(file) {
 			if lit, ok := n.(*ast.BasicLit); ok && lit.Kind == token.STRING {
-				if words, _ := strconv.Unquote(lit.Value); strings.Count(words, " ") > 1 { // the parser has checked the literal
+				// The parser has checked the literal, so Unquote cannot fail. A string of three or more words counts as
+				// a message.
+				if words, _ := strconv.Unquote(lit.Value); strings.Count(words, " ") > 1 {
 					f.add("says", strconv.Quote(words))
 				}
 			}

@@ -10,22 +10,24 @@ import (
 	"strings"
 )
 
-// startsGoroutine matches code that runs something beside its caller. A false match only costs time.
-var startsGoroutine = regexp.MustCompile(`(?m)(^|[{;])\s*go\s|\.Go\b|AfterFunc|Parallel\(|httptest\.|synctest\.|SetFinalizer|AddCleanup`)
+// startsGoroutine matches code that may start a goroutine. A false match only costs time.
+var startsGoroutine = regexp.MustCompile(
+	`(?m)(^|[{;])\s*go\s|\.Go\b|AfterFunc|Parallel\(|httptest\.|synctest\.|SetFinalizer|AddCleanup`)
 
-// source is what decides whether the race detector can find anything in a package.
-type source struct {
+// packageInfo holds the facts that decide whether a package needs the race detector.
+type packageInfo struct {
 	concurrent           bool // the package starts goroutines
-	ownReason            bool // its tests do, or it uses unsafe, whose pointers the detector checks too
+	alwaysNeedsDetector  bool // its tests start goroutines, or it uses unsafe, whose pointers the detector also checks
 	imports, testImports []string
 }
 
-type sources map[string]source
+type packageInfos map[string]packageInfo
 
-// needsDetector reports whether a package's tests, or any code of this module that they import, may run more than one goroutine.
-func (s sources) needsDetector(pkg string) bool {
-	own, known := s[pkg]
-	if !known || own.ownReason {
+// needsDetector reports whether a package's tests, or any code of this module that they import, may run more than one
+// goroutine.
+func (i packageInfos) needsDetector(pkg string) bool {
+	own, known := i[pkg]
+	if !known || own.alwaysNeedsDetector {
 		return true
 	}
 	seen := map[string]bool{}
@@ -35,24 +37,25 @@ func (s sources) needsDetector(pkg string) bool {
 			return false
 		}
 		seen[p] = true
-		return s[p].concurrent || slices.ContainsFunc(s[p].imports, reaches)
+		return i[p].concurrent || slices.ContainsFunc(i[p].imports, reaches)
 	}
 	return reaches(pkg) || slices.ContainsFunc(own.testImports, reaches)
 }
 
-// readSources reads every package of the module.
-func readSources() (sources, error) {
+// readPackageInfos reads every package of the module.
+func readPackageInfos() (packageInfos, error) {
 	const format = `{{.ImportPath}}|{{.Dir}}|{{join .Imports " "}}|{{join .TestImports " "}} {{join .XTestImports " "}}`
 	list := exec.Command("go", "list", "-race", "-f", format, "./...")
-	list.Env, list.Stderr = append(os.Environ(), "CGO_ENABLED=1"), os.Stderr
+	list.Env = append(os.Environ(), "CGO_ENABLED=1")
+	list.Stderr = os.Stderr
 	out, err := list.Output()
 	if err != nil {
 		return nil, fmt.Errorf("go list: %w", err)
 	}
-	all := sources{}
+	all := packageInfos{}
 	for line := range strings.Lines(string(out)) {
 		part := strings.Split(line, "|")
-		s := source{imports: strings.Fields(part[2]), testImports: strings.Fields(part[3])}
+		s := packageInfo{imports: strings.Fields(part[2]), testImports: strings.Fields(part[3])}
 		if err := s.read(part[1]); err != nil {
 			return nil, err
 		}
@@ -61,12 +64,12 @@ func readSources() (sources, error) {
 	return all, nil
 }
 
-func (s *source) read(dir string) error {
+func (i *packageInfo) read(dir string) error {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return err
 	}
-	s.ownReason = slices.Contains(s.imports, "unsafe")
+	i.alwaysNeedsDetector = slices.Contains(i.imports, "unsafe")
 	for _, e := range entries {
 		if filepath.Ext(e.Name()) != ".go" {
 			continue
@@ -77,9 +80,9 @@ func (s *source) read(dir string) error {
 			return err
 		case !startsGoroutine.Match(text):
 		case strings.HasSuffix(e.Name(), "_test.go"):
-			s.ownReason = true
+			i.alwaysNeedsDetector = true
 		default:
-			s.concurrent = true
+			i.concurrent = true
 		}
 	}
 	return nil

@@ -1,7 +1,8 @@
-// Command testrun runs the Go tests for `make test` and `make test-system`, and reports what was skipped and why.
+// Command testrun runs the Go tests for `make test` and `make test-system`, and reports the skipped tests with their
+// reasons.
 //
-//	testrun [-race] [-count N] PACKAGE...   every test that needs nothing but Go; notes the skipped ones
-//	testrun [-race] -system                 the tests that were noted; here a skip is a failure
+//	testrun [-race] [-count N] PACKAGE...   runs every test that needs only Go, and records the skipped ones
+//	testrun [-race] -system                 runs the recorded tests; here a skip is a failure
 //
 // Only the tests named in .ci/skips.txt may be skipped by both.
 package main
@@ -24,14 +25,15 @@ import (
 )
 
 const (
-	excusesFile = ".ci/skips.txt"
-	skippedFile = ".cache/skipped-tests.txt"
+	allowedSkipsFile = ".ci/skips.txt"
+	skippedFile      = ".cache/skipped-tests.txt"
 )
 
-// alone are packages that run whole trees on the real clock. Beside other tests their sites take each other for dead.
-var alone = []string{"fengsui/node", "fengsui/node/cli/demo"}
+// exclusivePackages run entire trees of sites on the real clock. They must run alone, because under load from other
+// tests their sites consider each other dead.
+var exclusivePackages = []string{"fengsui/node", "fengsui/node/cli/demo"}
 
-// runner says how go test is called.
+// runner holds the options for calling go test.
 type runner struct {
 	race, system bool
 	count        int
@@ -55,55 +57,59 @@ func main() {
 var errFailed = errors.New("tests failed")
 
 func (r runner) main(patterns []string) error {
-	text, err := os.ReadFile(excusesFile)
+	text, err := os.ReadFile(allowedSkipsFile)
 	if err != nil {
 		return err
 	}
-	excused, err := parseExcuses(string(text))
+	allowed, err := parseAllowedSkips(string(text))
 	if err != nil {
 		return err
 	}
 	res := newResults(r.out)
 	if r.system {
-		err = r.runSkipped(res, excused)
+		err = r.runSkipped(res, allowed)
 	} else {
 		err = r.runAll(res, patterns)
 	}
 	if err != nil {
 		return err
 	}
-	if !res.report(excused, r.system) {
+	if !res.report(allowed, r.system) {
 		return errFailed
 	}
 	return nil
 }
 
 func (r runner) runAll(res *results, patterns []string) error {
-	list := exec.Command("go", append([]string{"list", "-f", "{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}"}, patterns...)...)
+	list := exec.Command(
+		"go", append([]string{
+			"list", "-f", "{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}",
+		}, patterns...)...)
 	list.Stderr = os.Stderr
 	packages, err := list.Output()
 	if err != nil {
 		return fmt.Errorf("go list: %w", err)
 	}
-	if err := r.runByNeed(res, strings.Fields(string(packages))); err != nil {
+	if err := r.runWithSelectiveRace(res, strings.Fields(string(packages))); err != nil {
 		return err
 	}
-	var noted strings.Builder
-	for _, t := range res.with("skip") {
-		fmt.Fprintln(&noted, t.pkg, t.name)
+	var skipped strings.Builder
+	for _, t := range res.withAction("skip") {
+		fmt.Fprintln(&skipped, t.pkg, t.name)
 	}
 	if err := os.MkdirAll(filepath.Dir(skippedFile), 0o755); err != nil {
 		return err
 	}
-	return os.WriteFile(skippedFile, []byte(noted.String()), 0o644)
+	return os.WriteFile(skippedFile, []byte(skipped.String()), 0o644)
 }
 
-// runByNeed leaves the race detector out for packages with one goroutine: it finds nothing there, and makes them several times slower.
-func (r runner) runByNeed(res *results, packages []string) error {
+// runWithSelectiveRace omits the race detector for single-goroutine packages, where it finds nothing and makes tests
+// several times slower.
+func (r runner) runWithSelectiveRace(res *results, packages []string) error {
 	if !r.race {
 		return r.run(res, packages)
 	}
-	all, err := readSources()
+	all, err := readPackageInfos()
 	if err != nil {
 		return err
 	}
@@ -112,7 +118,8 @@ func (r runner) runByNeed(res *results, packages []string) error {
 		race := all.needsDetector(p)
 		byRace[race] = append(byRace[race], p)
 	}
-	fmt.Fprintf(r.out, "%d packages run with the race detector, and %d that start no goroutine without it\n", len(byRace[true]), len(byRace[false]))
+	fmt.Fprintf(r.out, "%d packages run with the race detector, and %d that start no goroutine without it\n",
+		len(byRace[true]), len(byRace[false]))
 	for _, r.race = range []bool{false, true} {
 		if err := r.run(res, byRace[r.race]); err != nil {
 			return err
@@ -121,26 +128,30 @@ func (r runner) runByNeed(res *results, packages []string) error {
 	return nil
 }
 
-func (r runner) runSkipped(res *results, excused excuses) error {
-	noted, err := os.ReadFile(skippedFile)
+// runSkipped runs the tests that the last run skipped, except those that are allowed to skip. Tests that skip only
+// under the race detector are run without it.
+func (r runner) runSkipped(res *results, allowed allowedSkips) error {
+	skipped, err := os.ReadFile(skippedFile)
 	if err != nil {
 		return fmt.Errorf("run make test first: %w", err)
 	}
-	byRace := map[bool][]test{}
-	for line := range strings.Lines(string(noted)) {
+	byRace := map[bool][]testID{}
+	for line := range strings.Lines(string(skipped)) {
 		pkg, name, _ := strings.Cut(strings.TrimSpace(line), " ")
-		t := test{pkg, name}
-		e := excused.of(t)
-		if e != nil && e.how != withoutRace {
+		t := testID{pkg, name}
+		allowance := allowed.find(t)
+		// runBy says how an allowed skip is run instead. Only a test that skips under the race detector can be run
+		// here.
+		if allowance != nil && allowance.runBy != withoutRace {
 			res.outcomes[t] = &outcome{action: "skip"}
 			continue
 		}
-		race := r.race && e == nil
+		race := r.race && allowance == nil
 		byRace[race] = append(byRace[race], t)
-		res.outcomes[t] = &outcome{action: "skip", reason: "was not run"} // until its result arrives
+		res.outcomes[t] = &outcome{action: "skip", reason: "was not run"} // replaced when the test's result arrives
 	}
 	for _, r.race = range []bool{true, false} {
-		packages, pattern := selection(byRace[r.race])
+		packages, pattern := selectTests(byRace[r.race])
 		if err := r.run(res, packages, "-run", pattern); err != nil {
 			return err
 		}
@@ -148,8 +159,8 @@ func (r runner) runSkipped(res *results, excused excuses) error {
 	return nil
 }
 
-// selection returns the packages of the tests, and a pattern for -run that matches their names and no others.
-func selection(tests []test) (packages []string, pattern string) {
+// selectTests returns the packages of the tests, and a pattern for -run that matches their names and no others.
+func selectTests(tests []testID) (packages []string, pattern string) {
 	var names []string
 	for _, t := range tests {
 		packages = append(packages, t.pkg)
@@ -158,10 +169,12 @@ func selection(tests []test) (packages []string, pattern string) {
 	return slices.Compact(slices.Sorted(slices.Values(packages))), strings.Join(names, "|")
 }
 
-// run tests the packages: most of them side by side, then those that need the machine for themselves.
+// run tests the packages in parallel, and then the exclusivePackages one at a time.
 func (r runner) run(res *results, packages []string, flags ...string) error {
-	groups := [][]string{slices.DeleteFunc(slices.Clone(packages), func(p string) bool { return slices.Contains(alone, p) })}
-	for _, p := range alone {
+	groups := [][]string{
+		slices.DeleteFunc(slices.Clone(packages), func(p string) bool { return slices.Contains(exclusivePackages, p) }),
+	}
+	for _, p := range exclusivePackages {
 		if slices.Contains(packages, p) {
 			groups = append(groups, []string{p})
 		}
@@ -170,7 +183,7 @@ func (r runner) run(res *results, packages []string, flags ...string) error {
 		if len(group) == 0 {
 			continue
 		}
-		if err := res.follow(r.command(append(slices.Clone(flags), group...))); err != nil {
+		if err := res.runAndCollect(r.command(append(slices.Clone(flags), group...))); err != nil {
 			return err
 		}
 	}
@@ -178,20 +191,33 @@ func (r runner) run(res *results, packages []string, flags ...string) error {
 }
 
 func (r runner) command(args []string) *exec.Cmd {
-	// Vet is part of make check. Without the race detector the flags are those of the shipped program, and so is the cache.
-	flags := []string{"test", "-json", "-vet=off", "-trimpath", "-shuffle=on", "-count=" + strconv.Itoa(r.count), "-timeout=" + strconv.Itoa(20*r.count) + "m"}
+	// Vet is part of make check. Without the race detector, the flags match those of the shipped program, so the build
+	// cache is shared.
+	flags := []string{
+		"test",
+		"-json",
+		"-vet=off",
+		"-trimpath",
+		"-shuffle=on",
+		"-count=" + strconv.Itoa(r.count),
+		"-timeout=" + strconv.Itoa(20*r.count) + "m",
+	}
 	env := append(os.Environ(), "CGO_ENABLED=0")
 	if r.race {
-		// The detector waits a second at every exit unless told otherwise.
-		flags, env = append(flags, "-race"), append(env, "CGO_ENABLED=1", "GORACE=atexit_sleep_ms=0 "+os.Getenv("GORACE"))
+		// By default, the race detector sleeps for a second at every exit.
+		flags = append(flags, "-race")
+		env = append(env, "CGO_ENABLED=1", "GORACE=atexit_sleep_ms=0 "+os.Getenv("GORACE"))
 	} else {
-		// Many tests mostly wait, so more of them run than there are processors. The race detector leaves no room for that.
-		flags = append(flags, "-p="+strconv.Itoa(runtime.GOMAXPROCS(0)+1), "-parallel="+strconv.Itoa(runtime.GOMAXPROCS(0)+1))
+		// Many tests spend most of their time waiting, so run more of them than there are processors. The race detector
+		// needs too much CPU for that.
+		flags = append(flags, "-p="+strconv.Itoa(runtime.GOMAXPROCS(0)+1),
+			"-parallel="+strconv.Itoa(runtime.GOMAXPROCS(0)+1))
 	}
 	if !r.system {
 		env = append(env, testenv.Variable+"=off", "CI=") // with CI set, some tests fail where they would skip
 	}
 	cmd := exec.Command("go", append(flags, args...)...)
-	cmd.Env, cmd.Stderr = env, os.Stderr
+	cmd.Env = env
+	cmd.Stderr = os.Stderr
 	return cmd
 }

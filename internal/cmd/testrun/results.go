@@ -14,29 +14,29 @@ import (
 	"strings"
 )
 
-// test names a test or a subtest; with an empty name, the package.
-type test struct{ pkg, name string }
+// testID names a test or a subtest. With an empty name, it denotes the package.
+type testID struct{ pkg, name string }
 
-func (t test) String() string { return strings.TrimSpace(t.pkg + " " + t.name) }
+func (t testID) String() string { return strings.TrimSpace(t.pkg + " " + t.name) }
 
 type outcome struct {
 	action  string // pass, fail or skip
-	reason  string // of a skip
+	reason  string // set for a skip
 	seconds float64
 }
 
-// results gathers what go test -json says. It prints a line for each package, and the output of what fails.
+// results collects the output of go test -json. It prints a line for each package, and the output of failed tests.
 type results struct {
 	out      io.Writer
-	outcomes map[test]*outcome
-	running  map[test][]string // output so far
+	outcomes map[testID]*outcome
+	running  map[testID][]string // output so far
 }
 
 func newResults(out io.Writer) *results {
-	return &results{out: out, outcomes: map[test]*outcome{}, running: map[test][]string{}}
+	return &results{out: out, outcomes: map[testID]*outcome{}, running: map[testID][]string{}}
 }
 
-func (r *results) follow(cmd *exec.Cmd) error {
+func (r *results) runAndCollect(cmd *exec.Cmd) error {
 	events, err := cmd.StdoutPipe()
 	if err != nil {
 		return err
@@ -44,9 +44,10 @@ func (r *results) follow(cmd *exec.Cmd) error {
 	if err := cmd.Start(); err != nil {
 		return err
 	}
-	failed := len(r.with("fail"))
+	failedBefore := len(r.withAction("fail"))
 	readErr := r.read(events)
-	if err := cmd.Wait(); err != nil && len(r.with("fail")) == failed {
+	// A non-zero exit status is an error only if no new test failure explains it.
+	if err := cmd.Wait(); err != nil && len(r.withAction("fail")) == failedBefore {
 		return fmt.Errorf("go test: %w", err)
 	}
 	return readErr
@@ -65,30 +66,32 @@ func (r *results) read(events io.Reader) error {
 			Elapsed                       float64
 		}
 		if json.Unmarshal(line, &e) != nil {
-			e.Action, e.Output = "build-output", string(line)
+			e.Action = "build-output"
+			e.Output = string(line)
 		}
-		switch t := (test{e.Package, e.Test}); e.Action {
+		switch t := (testID{e.Package, e.Test}); e.Action {
 		case "build-output":
 			fmt.Fprint(r.out, e.Output)
 		case "output":
 			r.running[t] = append(r.running[t], e.Output)
 		case "pass", "fail", "skip":
-			r.end(t, e.Action, e.Elapsed)
+			r.recordOutcome(t, e.Action, e.Elapsed)
 		}
 	}
 }
 
 var logLine = regexp.MustCompile(`^\s+\S+\.go:\d+: (.*)`)
 
-func (r *results) end(t test, action string, seconds float64) {
-	if t.name == "" { // a panic or a time-out leaves tests without an end
-		for open := range r.running {
-			if open.pkg == t.pkg && open.name != "" && action == "fail" {
-				r.end(open, "fail", 0)
+func (r *results) recordOutcome(t testID, action string, seconds float64) {
+	if t.name == "" { // after a panic or timeout, running tests never report a result
+		for unfinished := range r.running {
+			if unfinished.pkg == t.pkg && unfinished.name != "" && action == "fail" {
+				r.recordOutcome(unfinished, "fail", 0)
 			}
 		}
 	}
-	o, output := &outcome{action: action, seconds: seconds}, r.running[t]
+	o := &outcome{action: action, seconds: seconds}
+	output := r.running[t]
 	delete(r.running, t)
 	switch {
 	case action == "fail":
@@ -102,46 +105,52 @@ func (r *results) end(t test, action string, seconds float64) {
 			}
 		}
 	}
-	if before := r.outcomes[t]; before == nil || before.action != "fail" { // of several runs, a failure counts
+	if before := r.outcomes[t]; before == nil || before.action != "fail" { // a failure in any of several runs wins
 		r.outcomes[t] = o
 	}
 }
 
-// with lists the tests that ended so. A package is listed only if it failed, and none of its tests did.
-func (r *results) with(action string) []test {
-	var list []test
+// withAction returns the tests that ended with the given action. A package is listed only if it failed and none of its
+// tests did.
+func (r *results) withAction(action string) []testID {
+	var list []testID
 	for t, o := range r.outcomes {
 		if o.action == action && t.name != "" {
 			list = append(list, t)
 		}
 	}
 	for t, o := range r.outcomes {
-		if t.name == "" && action == "fail" && o.action == action && !slices.ContainsFunc(list, func(other test) bool { return other.pkg == t.pkg }) {
+		if t.name == "" && action == "fail" && o.action == action &&
+			!slices.ContainsFunc(list, func(other testID) bool { return other.pkg == t.pkg }) {
 			list = append(list, t)
 		}
 	}
-	slices.SortFunc(list, func(a, b test) int { return cmp.Compare(a.String(), b.String()) })
+	slices.SortFunc(list, func(a, b testID) int { return cmp.Compare(a.String(), b.String()) })
 	return list
 }
 
-// report prints the summary and says whether all is well. If strict, a skip without an excuse is a failure.
-func (r *results) report(excused excuses, strict bool) bool {
-	r.slowest("packages", func(t test) bool { return t.name == "" })
-	r.slowest("tests", func(t test) bool { return t.name != "" && !strings.Contains(t.name, "/") })
+// report prints the summary and reports whether the run succeeded. If strict is set, a skip that is not allowed counts
+// as a failure.
+func (r *results) report(allowed allowedSkips, strict bool) bool {
+	r.printSlowest("packages", func(t testID) bool { return t.name == "" })
+	r.printSlowest("tests", func(t testID) bool { return t.name != "" && !strings.Contains(t.name, "/") })
 	var failures []string
-	for _, t := range r.with("fail") {
+	for _, t := range r.withAction("fail") {
 		failures = append(failures, t.String())
 	}
-	reasons, skipped := map[string][]test{}, 0
-	for _, t := range r.with("skip") {
+	reasons := map[string][]testID{}
+	skipped := 0
+	for _, t := range r.withAction("skip") {
 		reason := cmp.Or(r.outcomes[t].reason, "no reason given")
-		e := excused.of(t)
-		if strict && (e == nil || e.how == withoutRace) {
-			failures = append(failures, fmt.Sprintf("%s skipped: %s (provide what it needs, or give the reason in %s)", t, reason, excusesFile))
+		allowance := allowed.find(t)
+		// A test that may skip only under the race detector should have run without it.
+		if strict && (allowance == nil || allowance.runBy == withoutRace) {
+			failures = append(failures, fmt.Sprintf("%s skipped: %s (provide what it needs, or give the reason in %s)",
+				t, reason, allowedSkipsFile))
 			continue
 		}
-		if e != nil {
-			reason = e.why + " (" + e.how + ")"
+		if allowance != nil {
+			reason = allowance.reason + " (" + allowance.runBy + ")"
 		}
 		reasons[reason] = append(reasons[reason], t)
 		skipped++
@@ -157,19 +166,21 @@ func (r *results) report(excused excuses, strict bool) bool {
 		fmt.Fprintf(r.out, "%5d  %.160s: %s%s\n", len(reasons[reason]), reason, reasons[reason][0], more)
 	}
 	if skipped > 0 && !strict {
-		fmt.Fprintf(r.out, "make test-system runs these, except those that %s lists.\n", excusesFile)
+		fmt.Fprintf(r.out, "make test-system runs these, except those that %s lists.\n", allowedSkipsFile)
 	}
 	fmt.Fprintln(r.out)
 	for _, f := range failures {
 		fmt.Fprintln(r.out, "FAILED", f)
 	}
-	fmt.Fprintf(r.out, "%d passed, %d failed, %d skipped\n", len(r.with("pass")), len(failures), skipped)
+	fmt.Fprintf(r.out, "%d passed, %d failed, %d skipped\n", len(r.withAction("pass")), len(failures), skipped)
 	return len(failures) == 0
 }
 
-func (r *results) slowest(title string, keep func(test) bool) {
-	list := slices.DeleteFunc(slices.Collect(maps.Keys(r.outcomes)), func(t test) bool { return !keep(t) || r.outcomes[t].seconds < 1 })
-	slices.SortFunc(list, func(a, b test) int { return cmp.Compare(r.outcomes[b].seconds, r.outcomes[a].seconds) })
+func (r *results) printSlowest(title string, keep func(testID) bool) {
+	list := slices.DeleteFunc(slices.Collect(maps.Keys(r.outcomes)), func(t testID) bool {
+		return !keep(t) || r.outcomes[t].seconds < 1
+	})
+	slices.SortFunc(list, func(a, b testID) int { return cmp.Compare(r.outcomes[b].seconds, r.outcomes[a].seconds) })
 	if len(list) > 0 {
 		fmt.Fprintf(r.out, "\nSlowest %s:\n", title)
 	}

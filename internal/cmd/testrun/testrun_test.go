@@ -17,7 +17,7 @@ const events = `{"Action":"pass","Package":"fengsui/a","Test":"TestGood"}
 
 func summary(t *testing.T, events string, strict bool) (string, bool) {
 	t.Helper()
-	excused, err := parseExcuses("# comment\na TestSoak* make:soak takes ten minutes\n")
+	excused, err := parseAllowedSkips("# comment\na TestSoak* make:soak takes ten minutes\n")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -32,29 +32,35 @@ func summary(t *testing.T, events string, strict bool) (string, bool) {
 
 func TestSkipsAreCountedOrFail(t *testing.T) {
 	out, ok := summary(t, events, false)
-	if !ok || !strings.Contains(out, "1  needs root: fengsui/a TestRoot") || !strings.Contains(out, "takes ten minutes") || !strings.HasSuffix(out, "\n1 passed, 0 failed, 2 skipped\n") {
+	if !ok || !strings.Contains(out, "1  needs root: fengsui/a TestRoot") ||
+		!strings.Contains(out, "takes ten minutes") || !strings.HasSuffix(out, "\n1 passed, 0 failed, 2 skipped\n") {
 		t.Errorf("%v\n%s", ok, out)
 	}
 	out, ok = summary(t, events, true)
-	if ok || !strings.Contains(out, "FAILED fengsui/a TestRoot skipped: needs root") || !strings.HasSuffix(out, "\n1 passed, 1 failed, 1 skipped\n") {
+	if ok || !strings.Contains(out, "FAILED fengsui/a TestRoot skipped: needs root") ||
+		!strings.HasSuffix(out, "\n1 passed, 1 failed, 1 skipped\n") {
 		t.Errorf("strict: %v\n%s", ok, out)
 	}
 }
 
 func TestNoFailureIsLost(t *testing.T) {
 	for want, more := range map[string]string{
-		"does not compile": `{"Action":"build-output","Output":"does not compile\n"}` + "\n" + `{"Action":"fail","Package":"fengsui/b"}`,
-		"panic: timed out": `{"Action":"output","Package":"fengsui/b","Test":"TestX","Output":"panic: timed out\n"}` + "\n" + `{"Action":"fail","Package":"fengsui/b"}`,
-		"FAILED fengsui/b": `{"Action":"fail","Package":"fengsui/b","Test":"TestX"}` + "\n" + `{"Action":"pass","Package":"fengsui/b","Test":"TestX"}`,
+		"does not compile": `{"Action":"build-output","Output":"does not compile\n"}` +
+			"\n" + `{"Action":"fail","Package":"fengsui/b"}`,
+		"panic: timed out": `{"Action":"output","Package":"fengsui/b","Test":"TestX","Output":"panic: timed out\n"}` +
+			"\n" + `{"Action":"fail","Package":"fengsui/b"}`,
+		"FAILED fengsui/b": `{"Action":"fail","Package":"fengsui/b","Test":"TestX"}` +
+			"\n" + `{"Action":"pass","Package":"fengsui/b","Test":"TestX"}`,
 	} {
-		if out, ok := summary(t, events+more+"\n", false); ok || !strings.Contains(out, want) || !strings.Contains(out, " 1 failed") {
+		if out, ok := summary(t, events+more+"\n",
+			false); ok || !strings.Contains(out, want) || !strings.Contains(out, " 1 failed") {
 			t.Errorf("%s: %v\n%s", want, ok, out)
 		}
 	}
 }
 
 func TestSelectionNamesExactlyTheSkipped(t *testing.T) {
-	packages, pattern := selection([]test{{"b", "TestA/x.(y)"}, {"a", "TestB"}, {"b", "TestC"}})
+	packages, pattern := selectTests([]testID{{"b", "TestA/x.(y)"}, {"a", "TestB"}, {"b", "TestC"}})
 	if got := strings.Join(packages, " ") + " " + pattern; got != `a b ^TestA$/^x\.\(y\)$|^TestB$|^TestC$` {
 		t.Error(got)
 	}
@@ -76,9 +82,9 @@ func TestEveryExcuseNamesWhatExists(t *testing.T) {
 		}
 		return all
 	}
-	excused, err := parseExcuses(read(excusesFile))
+	excused, err := parseAllowedSkips(read(allowedSkipsFile))
 	if err != nil || len(excused) == 0 {
-		t.Fatal(excusesFile, err)
+		t.Fatal(allowedSkipsFile, err)
 	}
 	makefiles := read("Makefile", "deploy/*.mk", "deploy/make/*.mk")
 	for _, e := range excused {
@@ -87,9 +93,11 @@ func TestEveryExcuseNamesWhatExists(t *testing.T) {
 		if !regexp.MustCompile(`func ` + strings.ReplaceAll(top, "*", `\w*`) + `\(`).MatchString(code) {
 			t.Errorf("%s has no %s", e.pkg, e.pattern)
 		}
-		kind, what, _ := strings.Cut(e.how, ":")
-		if kind == "make" && !strings.Contains(makefiles, "\n"+what+":") || kind == "child" && !strings.Contains(code, "func "+what+"(") || kind == "env" && !strings.Contains(code, what) {
-			t.Errorf("%s %s: there is no %s", e.pkg, e.pattern, e.how)
+		kind, what, _ := strings.Cut(e.runBy, ":")
+		if kind == "make" && !strings.Contains(makefiles, "\n"+what+":") ||
+			kind == "child" && !strings.Contains(code, "func "+what+"(") ||
+			kind == "env" && !strings.Contains(code, what) {
+			t.Errorf("%s %s: there is no %s", e.pkg, e.pattern, e.runBy)
 		}
 	}
 }

@@ -1,7 +1,8 @@
-// Package shiftclock gives child processes of a test a wrong system clock, without touching the machine's.
+// Package shiftclock shifts the system clock seen by a test's child processes, without changing the machine's clock.
 //
-// A test makes a [Clock] and passes its environment entry to the children, which call [Install] first thing. All of them then read their offsets
-// from one shared file, so a change reaches a running process at once, as a real jump does. The dates that the kernel gives to files stay true.
+// A test creates a [Clock] and passes its environment entry to the children, which call [Install] at startup. They all
+// read their offsets from one shared file, so a change reaches a running process at once, like a real clock jump. File
+// timestamps set by the kernel are not shifted.
 package shiftclock
 
 import (
@@ -15,7 +16,7 @@ import (
 	"unsafe"
 )
 
-const variable = "SHIFTED_CLOCK_FILE"
+const clockFileEnv = "SHIFTED_CLOCK_FILE"
 
 // offsets is the layout of the shared file: seconds to add, indexed by the kernel's clock ID.
 type offsets struct {
@@ -47,17 +48,18 @@ func New(t testing.TB) *Clock {
 }
 
 // Env returns the environment entry for a child process.
-func (c *Clock) Env() string { return variable + "=" + c.file }
+func (c *Clock) Env() string { return clockFileEnv + "=" + c.file }
 
-// Set makes the system clock wrong by offset.
+// Set shifts the system clock by offset from the true time.
 func (c *Clock) Set(offset time.Duration) { c.offsets.realtime.Store(int64(offset / time.Second)) }
 
-// FireTimers moves Go's monotonic clock ahead, so that periodic work that is due within d runs now. The system clock and the uptime stay.
+// FireTimers advances Go's monotonic clock by d, so that timers due within d fire immediately. The system clock and the
+// uptime are unchanged.
 func (c *Clock) FireTimers(d time.Duration) { c.offsets.monotonic.Add(int64(d / time.Second)) }
 
 // Install shifts this process's clocks if it was started with a Clock's Env.
 func Install() error {
-	file := os.Getenv(variable)
+	file := os.Getenv(clockFileEnv)
 	if file == "" {
 		return nil
 	}
@@ -74,7 +76,8 @@ func mapOffsets(file string) (*offsets, error) {
 		return nil, err
 	}
 	defer f.Close()
-	memory, err := syscall.Mmap(int(f.Fd()), 0, int(unsafe.Sizeof(offsets{})), syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED)
+	memory, err := syscall.Mmap(int(f.Fd()), 0, int(unsafe.Sizeof(offsets{})), syscall.PROT_READ|syscall.PROT_WRITE,
+		syscall.MAP_SHARED)
 	if err != nil {
 		return nil, fmt.Errorf("map %s: %w", file, err)
 	}

@@ -14,18 +14,19 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// BodyBytesMax is how much of a call's body is kept. Of a longer one the approver sees an outline and the digest, and who asked sends it again.
+// BodyBytesMax limits how much of a call's body is stored. For a longer body the approver sees a truncated form and the
+// digest, and the requester must send the call again.
 const BodyBytesMax = 128 << 10
 
 const sealContext = "fengsui approval v1"
 
-// ErrUnknown says that there is no such request.
+// ErrUnknown means that there is no such request.
 var ErrUnknown = errors.New("there is no such request")
 
-// ErrTooLong says that an approver could not be shown what they would agree to.
+// ErrTooLong means that the call is too long to be shown to an approver.
 var ErrTooLong = errors.New("the call is too long to be shown to a second person")
 
-// Call is what somebody wants done.
+// Call is the API call that needs approval.
 type Call struct {
 	Operation string `json:"operation"`
 	Method    string `json:"method"`
@@ -33,61 +34,75 @@ type Call struct {
 	Body      []byte `json:"body,omitempty"`
 	Bytes     int    `json:"bytes"`  // of the whole body
 	Digest    string `json:"digest"` // SM3 of the whole body, hex
-	From      string `json:"from"`   // address of who asked
-	Fetch     bool   `json:"fetch"`  // the answer is for who asked alone, so they make the call again themselves
+	From      string `json:"from"`   // the requester's address
+	// the response is only for the requester, who must repeat the call after approval
+	RequesterRepeats bool `json:"fetch"`
 }
 
-// Automatic tells whether the node can make the call as soon as it is agreed to.
-func (c *Call) Automatic() bool { return !c.Fetch && c.Bytes == len(c.Body) }
+// Automatic reports whether the node can make the call itself as soon as it is approved.
+func (c *Call) Automatic() bool { return !c.RequesterRepeats && c.Bytes == len(c.Body) }
 
-// Request is a call on its way past an approver.
+// Request is the approval state of one call.
 type Request struct {
-	Number                uint32
-	Operation             string
-	State                 State
-	Asker, Decider        uint32 // numbers of accounts; 0: the node's operator, or nobody yet
-	Asked, Decided, Until time.Time
-	Why, Remark           string
+	Number                  uint32
+	Operation               string
+	State                   State
+	Requester, Decider      uint32 // account numbers; 0: the node's operator, or not decided yet
+	Asked, Decided, Expires time.Time
+	// Justification is the requester's. Remark says why the request was declined or the call failed.
+	Justification, Remark string
 }
 
-// Service keeps the requests of a site. Whoever acts is the actor of the context.
+// Service manages a site's approval requests. Each step is taken in the name of the context's actor.
 type Service struct {
-	Ledger *ledger.Handle
-	Sealer *gmcrypto.Sealer
-	Settle func(context.Context) // waits until this node holds what was committed
+	Ledger      *ledger.Handle
+	Sealer      *gmcrypto.Sealer
+	WaitApplied func(context.Context) // waits until this node has applied all committed commands
 }
 
-// Pass tells whether a call may be made now, and uses up the agreement if so. Otherwise the call waits from now on, if it did not already.
-func (b *Service) Pass(ctx context.Context, asker uint32, c Call) (number uint32, agreed bool, err error) {
-	c.Bytes, c.Digest = len(c.Body), fmt.Sprintf("%x", gmcrypto.SM3(c.Body))
-	digest := b.Sealer.BlindIndex("call", []byte(c.Method+" "+c.Target+" "+c.Digest))
-	all, err := b.stored()
+// ClaimOrRequest reports whether the call is approved, and consumes the approval if so. Otherwise it creates a request
+// for the call, unless one is already waiting.
+func (svc *Service) ClaimOrRequest(
+	ctx context.Context, requester uint32, c Call,
+) (number uint32, agreed bool, err error) {
+	c.Bytes = len(c.Body)
+	c.Digest = fmt.Sprintf("%x", gmcrypto.SM3(c.Body))
+	digest := svc.Sealer.BlindIndex("call", []byte(c.Method+" "+c.Target+" "+c.Digest))
+	all, err := svc.loadRequests()
 	if err != nil {
 		return 0, false, err
 	}
 	for _, r := range all {
 		switch state := r.stateAt(time.Now()); {
-		case r.Asker != asker || !bytes.Equal(r.Digest, digest):
+		// This request is from another person or for another call.
+		case r.Requester != requester || !bytes.Equal(r.Digest, digest):
 		case state == Waiting:
 			return r.Number, false, nil
 		case state == Agreed:
-			_, err := b.propose(ctx, step{Number: r.Number, Operation: r.Operation, To: Done})
+			_, err := svc.propose(ctx, step{Number: r.Number, Operation: r.Operation, To: Done})
 			return r.Number, err == nil, err
 		}
 	}
-	if c.Body, err = outline(c.Body); err != nil {
+	c.Body, err = truncateBody(c.Body)
+	if err != nil {
 		return 0, false, err
 	}
 	plain, err := json.Marshal(c)
 	if err != nil {
 		return 0, false, fmt.Errorf("encode a call: %w", err)
 	}
-	number, err = b.propose(ctx, step{Operation: c.Operation, To: Waiting, Digest: digest, Call: b.Sealer.Seal(nil, plain, []byte(sealContext))})
+	number, err = svc.propose(ctx, step{
+		Operation: c.Operation,
+		To:        Waiting,
+		Digest:    digest,
+		Call:      svc.Sealer.Seal(nil, plain, []byte(sealContext)),
+	})
 	return number, false, err
 }
 
-// outline shortens a long body without losing a field: only a document in it (the field "body") is cut. Nothing can hide behind padding.
-func outline(body []byte) ([]byte, error) {
+// truncateBody shortens a long body without dropping any field: only the document in the field "body" is cut. Padding
+// therefore cannot hide a field from the approver.
+func truncateBody(body []byte) ([]byte, error) {
 	if len(body) <= BodyBytesMax {
 		return body, nil
 	}
@@ -105,35 +120,49 @@ func outline(body []byte) ([]byte, error) {
 	return short, nil
 }
 
-// Move takes a request to another state, with some words. Who asked "moves" it to Waiting to say why.
-func (b *Service) Move(ctx context.Context, number uint32, to State, words string) error {
-	r, err := b.Request(number)
+// Transition moves a request to another state, with a comment. The requester adds a justification by moving it to
+// Waiting again.
+func (svc *Service) Transition(ctx context.Context, number uint32, to State, comment string) error {
+	r, err := svc.Request(number)
 	if err == nil {
-		_, err = b.propose(ctx, step{Number: number, Operation: r.Operation, To: to, Words: b.Sealer.Seal(nil, []byte(words), []byte(sealContext))})
+		_, err = svc.propose(ctx, step{
+			Number:    number,
+			Operation: r.Operation,
+			To:        to,
+			Comment:   svc.Sealer.Seal(nil, []byte(comment), []byte(sealContext)),
+		})
 	}
 	return err
 }
 
-// Requests lists those that are kept, the newest first.
-func (b *Service) Requests() ([]Request, error) {
-	all, err := b.stored()
-	words := func(sealed []byte) string {
-		plain, _ := b.Sealer.Open(nil, sealed, []byte(sealContext)) // nothing was said
+// Requests lists the stored requests, newest first.
+func (svc *Service) Requests() ([]Request, error) {
+	all, err := svc.loadRequests()
+	decrypt := func(sealed []byte) string {
+		plain, _ := svc.Sealer.Open(nil, sealed, []byte(sealContext)) // fails if there is no comment
 		return string(plain)
 	}
 	var out []Request
 	for _, r := range slices.Backward(all) {
 		out = append(out, Request{
-			Number: r.Number, Operation: r.Operation, State: r.stateAt(time.Now()), Asker: r.Asker, Decider: r.Decider,
-			Asked: r.Asked, Decided: r.Decided, Until: r.Until, Why: words(r.Why), Remark: words(r.Remark),
+			Number:        r.Number,
+			Operation:     r.Operation,
+			State:         r.stateAt(time.Now()),
+			Requester:     r.Requester,
+			Decider:       r.Decider,
+			Asked:         r.Asked,
+			Decided:       r.Decided,
+			Expires:       r.Expires,
+			Justification: decrypt(r.Justification),
+			Remark:        decrypt(r.Remark),
 		})
 	}
 	return out, err
 }
 
-// Request returns one of them.
-func (b *Service) Request(number uint32) (Request, error) {
-	all, err := b.Requests()
+// Request returns the request with the given number.
+func (svc *Service) Request(number uint32) (Request, error) {
+	all, err := svc.Requests()
 	if err != nil {
 		return Request{}, err
 	}
@@ -143,13 +172,13 @@ func (b *Service) Request(number uint32) (Request, error) {
 	return Request{}, ErrUnknown
 }
 
-// Call returns what a request asks for.
-func (b *Service) Call(number uint32) (c Call, err error) {
-	sealed, err := b.sealedCall(number)
+// Call returns the call of the given request.
+func (svc *Service) Call(number uint32) (c Call, err error) {
+	sealed, err := svc.sealedCall(number)
 	if err != nil {
 		return c, err
 	}
-	plain, err := b.Sealer.Open(nil, sealed, []byte(sealContext))
+	plain, err := svc.Sealer.Open(nil, sealed, []byte(sealContext))
 	if err != nil {
 		return c, fmt.Errorf("read request %d: %w", number, err)
 	}
@@ -157,11 +186,11 @@ func (b *Service) Call(number uint32) (c Call, err error) {
 	return c, err
 }
 
-func (b *Service) propose(ctx context.Context, s step) (uint32, error) {
-	v, err := b.Ledger.ProposeJSON(ctx, KindStep, s)
+func (svc *Service) propose(ctx context.Context, s step) (uint32, error) {
+	v, err := svc.Ledger.ProposeJSON(ctx, KindStep, s)
 	if err != nil {
 		return 0, err
 	}
-	b.Settle(ctx)
+	svc.WaitApplied(ctx)
 	return binary.BigEndian.Uint32(v), nil
 }

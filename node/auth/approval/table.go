@@ -15,13 +15,13 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// KindStep is the command that takes a request one step on. The number is a file format.
+// KindStep is the command that creates a request or changes its state. The number is part of the file format.
 const KindStep uint16 = 510
 
 // Kinds lists the table's command kinds.
 func Kinds() []uint16 { return []uint16{KindStep} }
 
-// State is how far a request has come.
+// State is the state of a request for a second person's approval of an API call.
 type State string
 
 // States.
@@ -31,81 +31,83 @@ const (
 	Declined  State = "declined"
 	Withdrawn State = "withdrawn"
 	Done      State = "done"
-	Failed    State = "failed" // the call was made, and refused for a reason of its own
-	Lapsed    State = "lapsed" // never written: time does it
+	Failed    State = "failed" // the call was made, but failed
+	Lapsed    State = "lapsed" // never stored: derived from the expiry time
 )
 
 const (
-	life     = 24 * time.Hour // for an answer, and again for using it
-	openMax  = 16             // requests of one person
-	keptMax  = 256            // in all: the oldest that is over gives way, and stays in the audit
-	keyBytes = 5
+	requestTTL        = 24 * time.Hour // time to decide, and again to use an approval
+	maxOpenPerUser    = 16             // open requests
+	maxStoredRequests = 256            // the oldest closed request is evicted; it remains in the audit
+	keyBytes          = 5
 )
 
 // Keys of the bucket.
 //
-//	r number(4)   stored, JSON
-//	c number(4)   its Call, sealed
+//	r number(4)   the request (a storedRequest), JSON
+//	c number(4)   its Call, encrypted
 const (
 	prefixRequest = 'r'
 	prefixCall    = 'c'
 )
 
-type stored struct {
-	Number    uint32    `json:"number"`
-	Operation string    `json:"operation"`
-	Digest    []byte    `json:"digest"` // blind
-	State     State     `json:"state"`
-	Asker     uint32    `json:"asker"`
-	Decider   uint32    `json:"decider,omitempty"` // 0: the node's operator, or nobody yet
-	Asked     time.Time `json:"asked"`
-	Decided   time.Time `json:"decided,omitzero"`
-	Until     time.Time `json:"until"`
-	Why       []byte    `json:"why,omitempty"`    // sealed, as who asked says
-	Remark    []byte    `json:"remark,omitempty"` // sealed: why it was declined, or failed
+type storedRequest struct {
+	Number        uint32    `json:"number"`
+	Operation     string    `json:"operation"`
+	Digest        []byte    `json:"digest"` // blind index of the call
+	State         State     `json:"state"`
+	Requester     uint32    `json:"asker"`
+	Decider       uint32    `json:"decider,omitempty"` // 0: the node's operator, or not decided yet
+	Asked         time.Time `json:"asked"`
+	Decided       time.Time `json:"decided,omitzero"`
+	Expires       time.Time `json:"until"`
+	Justification []byte    `json:"why,omitempty"`    // the requester's justification, encrypted
+	Remark        []byte    `json:"remark,omitempty"` // why it was declined or failed, encrypted
 }
 
-// stateAt is the state with time taken into account.
-func (r *stored) stateAt(now time.Time) State {
-	if r.State.open() && !now.Before(r.Until) {
+// stateAt returns the state at the given time, taking expiry into account.
+func (s *storedRequest) stateAt(now time.Time) State {
+	if s.State.isOpen() && !now.Before(s.Expires) {
 		return Lapsed
 	}
-	return r.State
+	return s.State
 }
 
-func (s State) open() bool { return s == Waiting || s == Agreed }
+func (s State) isOpen() bool { return s == Waiting || s == Agreed }
 
-// step is the body of the command. Who takes it is the command's actor.
+// step is the body of a KindStep command. The command's actor is the person who takes the step.
 type step struct {
 	Number    uint32 `json:"number,omitempty"` // 0: a new request
 	Operation string `json:"operation"`
 	To        State  `json:"to"`
 	Digest    []byte `json:"digest,omitempty"`
-	Call      []byte `json:"call,omitempty"`  // sealed
-	Words     []byte `json:"words,omitempty"` // sealed
+	Call      []byte `json:"call,omitempty"`  // encrypted
+	Comment   []byte `json:"words,omitempty"` // comment, encrypted
 }
 
-// Table holds the requests. It has no state of its own: all of it lies in the bucket.
+// Table is the ledger table of requests. All its state is in the bucket.
 type Table struct{}
 
 // NewTable returns the table.
 func NewTable() *Table { return &Table{} }
 
-// Apply carries out one command and answers with the request's number.
+// Apply applies one command and returns the request's number.
 func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	var s step
 	if c.Kind != KindStep || c.Version > 1 || json.Unmarshal(c.Body, &s) != nil {
-		return nil, fmt.Errorf("command kind %d, version %d, is no step of a request: upgrade this node", c.Kind, c.Version)
+		return nil, fmt.Errorf("command kind %d, version %d, is no step of a request: upgrade this node", c.Kind,
+			c.Version)
 	}
+	// person is the actor's account number, or 0 for the node's operator.
 	var person uint32
 	if c.Actor.Type == ledger.ActorUser {
 		person = c.Actor.Number
 	}
-	take := advance
+	apply := advanceRequest
 	if s.Number == 0 {
-		take = file
+		apply = createRequest
 	}
-	r, err := take(tx.Bucket(), &s, person, c.At)
+	r, err := apply(tx.Bucket(), &s, person, c.At)
 	if err != nil {
 		return nil, err
 	}
@@ -114,53 +116,82 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		return nil, fmt.Errorf("encoding request %d: %w", r.Number, err)
 	}
 	k := key(prefixRequest, r.Number)
+	// The key without its prefix is the request's number.
 	return k[1:], tx.Bucket().Put(k, v)
 }
 
-func file(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*stored, error) {
+// createRequest returns a new request by the person with the given account number, or that person's open request for
+// the same call.
+func createRequest(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*storedRequest, error) {
 	if person == 0 {
 		return nil, errors.New("only somebody who has logged in asks for a second person")
 	}
-	all, own, last := requests(b), 0, uint32(0)
+	all := readRequests(b)
+	openByPerson := 0
+	last := uint32(0)
 	for _, r := range all {
-		if last = r.Number; r.Asker != person || !r.stateAt(at).open() {
+		last = r.Number
+		if r.Requester != person || !r.stateAt(at).isOpen() {
 			continue
 		}
-		if own++; bytes.Equal(r.Digest, s.Digest) {
+		openByPerson++
+		if bytes.Equal(r.Digest, s.Digest) {
 			return r, nil
 		}
 	}
-	oldest := slices.IndexFunc(all, func(r *stored) bool { return !r.stateAt(at).open() })
-	if own >= openMax || len(all) >= keptMax && oldest < 0 {
-		return nil, fmt.Errorf("too many requests wait (%d of one person, %d in all): withdraw one", openMax, keptMax)
+	oldestClosed := slices.IndexFunc(all, func(r *storedRequest) bool { return !r.stateAt(at).isOpen() })
+	if openByPerson >= maxOpenPerUser || len(all) >= maxStoredRequests && oldestClosed < 0 {
+		return nil, fmt.Errorf("too many requests wait (%d of one person, %d in all): withdraw one", maxOpenPerUser,
+			maxStoredRequests)
 	}
 	var err error
-	if len(all) >= keptMax {
-		err = errors.Join(b.Delete(key(prefixRequest, all[oldest].Number)), b.Delete(key(prefixCall, all[oldest].Number)))
+	if len(all) >= maxStoredRequests {
+		err = errors.Join(b.Delete(key(prefixRequest, all[oldestClosed].Number)),
+			b.Delete(key(prefixCall, all[oldestClosed].Number)))
 	}
-	r := &stored{Number: last + 1, Operation: s.Operation, Digest: s.Digest, State: Waiting, Asker: person, Asked: at, Until: at.Add(life)}
+	r := &storedRequest{
+		Number:    last + 1,
+		Operation: s.Operation,
+		Digest:    s.Digest,
+		State:     Waiting,
+		Requester: person,
+		Asked:     at,
+		Expires:   at.Add(requestTTL),
+	}
 	return r, errors.Join(err, b.Put(key(prefixCall, r.Number), s.Call))
 }
 
-func advance(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*stored, error) {
-	r := &stored{}
+// advanceRequest moves a request to the state s.To. Only another person may agree or decline, and only the requester
+// may take the other steps.
+func advanceRequest(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*storedRequest, error) {
+	r := &storedRequest{}
 	if json.Unmarshal(b.Get(key(prefixRequest, s.Number)), r) != nil {
 		return nil, ErrUnknown
 	}
-	from := map[State][]State{Waiting: {Waiting}, Agreed: {Waiting}, Declined: {Waiting}, Withdrawn: {Waiting, Agreed}, Done: {Agreed}, Failed: {Done}}
+	allowedFrom := map[State][]State{
+		Waiting:   {Waiting},
+		Agreed:    {Waiting},
+		Declined:  {Waiting},
+		Withdrawn: {Waiting, Agreed},
+		Done:      {Agreed},
+		Failed:    {Done},
+	}
 	switch decides := s.To == Agreed || s.To == Declined; {
-	case !slices.Contains(from[s.To], r.stateAt(at)):
+	case !slices.Contains(allowedFrom[s.To], r.stateAt(at)):
 		return nil, fmt.Errorf("request %d is %s", r.Number, r.stateAt(at))
-	case decides && person == r.Asker:
+	case decides && person == r.Requester:
 		return nil, errors.New("nobody is their own second person")
 	case decides:
-		r.Decider, r.Decided, r.Until, r.Remark = person, at, at.Add(life), s.Words
-	case person != r.Asker:
+		r.Decider = person
+		r.Decided = at
+		r.Expires = at.Add(requestTTL)
+		r.Remark = s.Comment
+	case person != r.Requester:
 		return nil, fmt.Errorf("request %d is somebody else's", r.Number)
 	case s.To == Waiting:
-		r.Why = s.Words
+		r.Justification = s.Comment
 	case s.To == Failed:
-		r.Remark = s.Words
+		r.Remark = s.Comment
 	}
 	r.State = s.To
 	return r, nil
@@ -170,28 +201,29 @@ func key(prefix byte, number uint32) []byte {
 	return binary.BigEndian.AppendUint32([]byte{prefix}, number)
 }
 
-// requests reads all of them, the oldest first.
-func requests(b *bbolt.Bucket) (all []*stored) {
+// readRequests returns all stored requests, oldest first.
+func readRequests(b *bbolt.Bucket) (all []*storedRequest) {
 	cur := b.Cursor()
 	for k, v := cur.Seek([]byte{prefixRequest}); len(k) == keyBytes && k[0] == prefixRequest; k, v = cur.Next() {
-		if r := (&stored{}); json.Unmarshal(v, r) == nil {
+		if r := (&storedRequest{}); json.Unmarshal(v, r) == nil {
 			all = append(all, r)
 		}
 	}
 	return all
 }
 
-func (b *Service) stored() (all []*stored, err error) {
-	err = b.Ledger.View(func(t *bbolt.Bucket) error {
-		all = requests(t)
+func (svc *Service) loadRequests() (all []*storedRequest, err error) {
+	err = svc.Ledger.View(func(t *bbolt.Bucket) error {
+		all = readRequests(t)
 		return nil
 	})
 	return all, err
 }
 
-func (b *Service) sealedCall(number uint32) (sealed []byte, err error) {
-	err = b.Ledger.View(func(t *bbolt.Bucket) error {
-		if sealed = bytes.Clone(t.Get(key(prefixCall, number))); sealed == nil {
+func (svc *Service) sealedCall(number uint32) (sealed []byte, err error) {
+	err = svc.Ledger.View(func(t *bbolt.Bucket) error {
+		sealed = bytes.Clone(t.Get(key(prefixCall, number)))
+		if sealed == nil {
 			return ErrUnknown
 		}
 		return nil
@@ -199,8 +231,8 @@ func (b *Service) sealedCall(number uint32) (sealed []byte, err error) {
 	return sealed, err
 }
 
-// About says of a command what the audit writes.
-func About(body, value []byte) (object, what string) {
+// DescribeCommand returns the object and the action of a command, for the audit.
+func DescribeCommand(body, value []byte) (object, action string) {
 	var s step
 	if json.Unmarshal(body, &s) != nil {
 		return "", ""

@@ -20,109 +20,130 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Type is the type of the records.
+// Type is the record type of audit entries.
 const Type = "audit"
 
-// Line is one command, as written down. It is a file format: fields are only ever added.
+// Line is the audit entry for one command. It is a file format: fields are only ever added.
 type Line struct {
 	Kind   uint16           `json:"kind"`             // the command's number
-	Actor  ledger.ActorType `json:"actor"`            // what kind of actor asked
-	Number uint32           `json:"number,omitempty"` // its number: a user's, an operator's uid
+	Actor  ledger.ActorType `json:"actor"`            // the kind of actor
+	Number uint32           `json:"number,omitempty"` // the actor's number: an account number, or an operator's uid
 	Roles  uint16           `json:"roles,omitempty"`
-	Object string           `json:"object,omitempty"` // whom or what it is about
-	What   string           `json:"what,omitempty"`   // what was asked for
-	Code   uint32           `json:"code,omitempty"`   // why it was refused; 0: it was done
-	Text   string           `json:"text,omitempty"`   // the same for people
+	Object string           `json:"object,omitempty"` // the object of the command
+	What   string           `json:"what,omitempty"`   // the requested action
+	Code   uint32           `json:"code,omitempty"`   // refusal code; 0: success
+	Text   string           `json:"text,omitempty"`   // the refusal as text
 	Digest string           `json:"digest"`           // SM3 of the command's body
 }
 
-// Decode reads a line.
+// Decode parses an audit entry.
 func Decode(b []byte) (l Line, err error) {
 	if err = json.Unmarshal(b, &l); err != nil {
-		err = fmt.Errorf("a line of the audit: %w", err)
+		err = fmt.Errorf("invalid audit record: %w", err)
 	}
 	return l, err
 }
 
-// Refused tells whether the command had no effect.
+// Refused reports whether the command had no effect.
 func (l Line) Refused() bool { return l.Code != 0 || l.Text != "" }
 
-// always lists what has a line whoever asked for it. Commands by people have one in any case; of all others the books tell.
-func always(kind uint16, subjects map[uint16]Subject) bool {
+// isAlwaysAudited reports whether commands of this kind get an entry regardless of their actor. Commands by people
+// always get one. The remaining commands are covered by reconciliation.
+func isAlwaysAudited(kind uint16, subjects map[uint16]Subject) bool {
 	switch kind {
-	case register.KindInvite, register.KindDecide, register.KindWithdraw, register.KindKeys, register.KindRenew, register.KindChart,
-		journal.KindLife, journal.KindExpire, journal.KindShed, journal.KindHold, journal.KindTrimmed, journal.KindHalt, journal.KindResume, issue.KindCommit, KindDisclosure, KindSearch:
+	case register.KindInvite, register.KindDecide, register.KindWithdraw, register.KindKeys, register.KindRenew,
+		register.KindTopology,
+		journal.KindNewEpoch, journal.KindExpire, journal.KindShed, journal.KindHold, journal.KindTrimmed,
+		journal.KindHalt, journal.KindResume, issue.KindCommit, KindDisclosure, KindSearch:
 		return true
 	}
 	return subjects[kind].Always || kind == KindEvent || slices.Contains(user.Kinds(), kind)
 }
 
-// Subject describes the commands of one kind that belongs to a later layer.
+// Subject tells the audit how to handle one kind of command that belongs to a higher layer, which this package does not
+// import.
 type Subject struct {
-	Always bool // they have a line whoever proposed them
-	About  func(body []byte) (object, what string)
+	Always   bool // the commands get an entry regardless of their actor
+	Describe func(body []byte) (object, what string)
 }
 
-// Trail returns the rule by which the state machine of a site writes its lines; see fsm.Spec.
+// Trail returns the function with which a site's state machine derives the audit entry of a command; see fsm.Spec.
 func Trail(site identity.Site, subjects map[uint16]Subject) func(*ledger.Command, ledger.Result) *ledger.Command {
-	return func(c *ledger.Command, answer ledger.Result) *ledger.Command {
-		person := c.Actor.Type == ledger.ActorUser || c.Actor.Type == ledger.ActorOperator
-		if !always(c.Kind, subjects) && (!person || c.Kind == issue.KindStage) { // pieces of a document come before it
+	return func(c *ledger.Command, result ledger.Result) *ledger.Command {
+		byPerson := c.Actor.Type == ledger.ActorUser || c.Actor.Type == ledger.ActorOperator
+		// staged chunks of a policy precede its commit, which is audited
+		if !isAlwaysAudited(c.Kind, subjects) && (!byPerson || c.Kind == issue.KindStage) {
 			return nil
 		}
-		b, err := json.Marshal(lineOf(c, answer, subjects[c.Kind]))
+		b, err := json.Marshal(lineOf(c, result, subjects[c.Kind]))
 		if err != nil {
-			return nil // a Line has nothing in it that cannot be written
+			return nil // cannot happen: every Line is encodable
 		}
+		// A note is a record that the ledger appends to the journal itself, in the same transaction as the audited
+		// command.
 		n := journal.Note{Origin: site, Class: wire.ClassAudit, Type: Type, What: b}
 		return &ledger.Command{Kind: journal.KindNote, Body: n.Encode()}
 	}
 }
 
-func lineOf(c *ledger.Command, answer ledger.Result, subject Subject) Line {
+// lineOf builds the audit entry for a command and its result.
+func lineOf(c *ledger.Command, result ledger.Result, subject Subject) Line {
 	sum := gmcrypto.SM3(c.Body)
-	l := Line{Kind: c.Kind, Actor: c.Actor.Type, Number: c.Actor.Number, Roles: c.Actor.Roles, Digest: hex.EncodeToString(sum[:])}
+	l := Line{
+		Kind:   c.Kind,
+		Actor:  c.Actor.Type,
+		Number: c.Actor.Number,
+		Roles:  c.Actor.Roles,
+		Digest: hex.EncodeToString(sum[:]),
+	}
 	code := wire.CodeOK
 	switch {
+	// This range of kinds belongs to package register.
 	case c.Kind >= 100 && c.Kind < 200:
 		var out *wire.Outcome
-		l.Object, l.What, out = register.About(c.Kind, c.Body, answer.Value)
-		code, l.Text = out.GetCode(), out.GetText()
+		l.Object, l.What, out = register.DescribeCommand(c.Kind, c.Body, result.Value)
+		code = out.GetCode()
+		l.Text = out.GetText()
 	case c.Kind == journal.KindHalt || c.Kind == journal.KindResume:
 		l.Object, l.What = journal.About(c.Kind, c.Body)
+	// Package acts logs the actions taken on cases. Like the calls in the other arms, About returns the object and the
+	// action.
 	case c.Kind == acts.KindAppend:
 		l.Object, l.What = acts.About(c.Body)
 	case c.Kind == acts.KindAppendLasting:
 		l.Object, l.What = acts.AboutLasting(c.Body)
 	case c.Kind == issue.KindHold || c.Kind == issue.KindLabel:
-		l.Object, l.What = issue.AboutLocal(c.Kind, c.Body)
-	case c.Kind == deferred.KindKeep:
-		l.Object, l.What = deferred.About(c.Body)
+		l.Object, l.What = issue.DescribeLocal(c.Kind, c.Body)
+	case c.Kind == deferred.KindSave:
+		l.Object, l.What = deferred.DescribeCommand(c.Body)
 	case c.Kind == issue.KindCommit:
-		l.Object, l.What, code = issue.About(c.Body, answer.Value)
+		l.Object, l.What, code = issue.DescribeCommit(c.Body, result.Value)
 	case c.Kind == KindDisclosure || c.Kind == KindSearch:
-		l.Object, l.What = about(c.Kind, c.Body)
-	case subject.About != nil:
-		l.Object, l.What = subject.About(c.Body)
+		l.Object, l.What = describeCommand(c.Kind, c.Body)
+	case subject.Describe != nil:
+		l.Object, l.What = subject.Describe(c.Body)
 	case c.Kind == docstore.KindChange:
-		l.Object, l.What = docstore.About(c.Body)
+		l.Object, l.What = docstore.Describe(c.Body)
 	case c.Kind == KindEvent:
 		var e Event
-		_ = json.Unmarshal(c.Body, &e) // the table has refused what cannot be read
-		l.Object, l.What, l.Text = e.Object, e.What, e.Refused
+		_ = json.Unmarshal(c.Body, &e) // the table has already refused a malformed body
+		l.Object = e.Object
+		l.What = e.Action
+		l.Text = e.Refused
 	case c.Kind == approval.KindStep:
-		l.Object, l.What = approval.About(c.Body, answer.Value)
+		l.Object, l.What = approval.DescribeCommand(c.Body, result.Value)
 	case slices.Contains(user.Kinds(), c.Kind):
-		l.Object, l.What = user.About(c.Kind, c.Body, answer.Value)
+		l.Object, l.What = user.DescribeCommand(c.Kind, c.Body, result.Value)
 	}
+	// A pending or duplicate command does not count as refused.
 	if code != wire.CodeOK && code != wire.CodePending && code != wire.CodeDuplicate {
 		l.Code = uint32(code)
 		if l.Text == "" {
 			l.Text = code.String()
 		}
 	}
-	if answer.Err != nil {
-		r := ledger.RefusalOf(answer.Err)
+	if result.Err != nil {
+		r := ledger.RefusalOf(result.Err)
 		l.Code, l.Text = r.Code, wire.Clip(r.Text)
 	}
 	return l

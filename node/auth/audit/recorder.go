@@ -15,41 +15,44 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// strangersMost is how many different failures of strangers get lines of their own in foldFor. All others are one line with a count.
-const strangersMost = 128
+// maxFailedLoginEntries limits how many distinct failed logins get their own entries within aggregationWindow. All
+// others share one entry with a count.
+const maxFailedLoginEntries = 128
 
-// Config joins a Recorder with the ledger.
+// Config connects a Recorder to the ledger.
 type Config struct {
 	Ledger   *ledger.Handle
-	ReadOnly func() *ledger.ReadOnly   // why the ledger takes nothing now
-	Spool    func(journal.Record) bool // takes a record of the class audit without waiting, and keeps it until the ledger has it
-	NewID    func() journal.ID
-	Seal     func(who string) []byte
+	ReadOnly func() *ledger.ReadOnly   // returns why the ledger accepts no commands, or nil
+	Spool    func(journal.Record) bool // queues an audit record without blocking, and keeps it until the ledger has it
+	// NewID returns the id for a new entry.
+	NewID func() journal.ID
+	// Seal encrypts an actor's label, which holds the name and the address.
+	Seal func(who string) []byte
 }
 
-// Recorder writes down what changes nothing, and so has no command of its own: searches, failed logins, refused calls. Without a majority its lines wait in
-// the node's spool, with the time at which they happened.
+// Recorder audits actions that change nothing and therefore have no command of their own: searches, failed logins and
+// refused calls. Without a quorum, its entries wait in the node's spool, with their original time.
 type Recorder struct {
-	cfg       Config
-	searches  folder[Search]
-	events    folder[Event]
-	strangers folder[Event]
+	cfg          Config
+	searches     aggregator[Search]
+	events       aggregator[Event]
+	failedLogins aggregator[Event]
 }
 
-// NewRecorder returns a Recorder. Repeats are told while it runs.
+// NewRecorder returns a Recorder. Repeat counts are written only while Run is running.
 func NewRecorder(cfg Config) *Recorder {
 	r := &Recorder{cfg: cfg}
 	r.searches.write = func(ctx context.Context, s Search) error { return r.write(ctx, KindSearch, s.Encode, true) }
 	r.events.write = func(ctx context.Context, e Event) error { return r.write(ctx, KindEvent, e.Encode, true) }
-	// Nobody waits for these: how long a refusal takes must not tell whether its line was a new one.
-	r.strangers.write = func(ctx context.Context, e Event) error { return r.write(ctx, KindEvent, e.Encode, false) }
+	// These writes do not wait for the ledger: the duration of a refusal must not reveal whether its entry was new.
+	r.failedLogins.write = func(ctx context.Context, e Event) error { return r.write(ctx, KindEvent, e.Encode, false) }
 	return r
 }
 
-// Run tells of repeats until ctx ends, and then of all that is left.
+// Run writes repeat counts periodically until ctx ends, and then writes all that remain.
 func (r *Recorder) Run(ctx context.Context) error {
 	var all sync.WaitGroup
-	for _, run := range []func(context.Context){r.searches.run, r.events.run, r.strangers.run} {
+	for _, run := range []func(context.Context){r.searches.run, r.events.run, r.failedLogins.run} {
 		all.Go(func() { run(ctx) })
 	}
 	all.Wait()
@@ -60,85 +63,97 @@ type actorKey struct{}
 
 type actor struct {
 	ledger.Actor
-	who    string
+	label  string
 	sealed []byte
 }
 
-// By names who acts in a context, for its commands and for what is noted in it.
-func (r *Recorder) By(ctx context.Context, a ledger.Actor, who string) context.Context {
+// WithActor returns a context that names the actor for the commands and audit entries made in it.
+func (r *Recorder) WithActor(ctx context.Context, a ledger.Actor, who string) context.Context {
 	sealed := r.cfg.Seal(who)
-	return context.WithValue(ledger.By(ctx, a, sealed), actorKey{}, actor{a, who, sealed})
+	return context.WithValue(ledger.WithActor(ctx, a, sealed), actorKey{}, actor{a, who, sealed})
 }
 
 func actorOf(ctx context.Context) actor {
-	a, _ := ctx.Value(actorKey{}).(actor) // nobody: a part of the program
+	a, _ := ctx.Value(actorKey{}).(actor) // the zero actor is an internal service
 	return a
 }
 
-const fromWord = " from "
+const fromSeparator = " from "
 
-// Whence splits what Person and Stranger have said of somebody into the name and the address.
-func Whence(who string) (name, from string) {
-	if i := strings.LastIndex(who, fromWord); i >= 0 {
-		return who[:i], who[i+len(fromWord):]
+// SplitActor splits an actor's label, as built by WithUserActor or WithAnonymousActor, into the name and the address.
+func SplitActor(who string) (name, from string) {
+	if i := strings.LastIndex(who, fromSeparator); i >= 0 {
+		return who[:i], who[i+len(fromSeparator):]
 	}
 	return who, ""
 }
 
-// Person is By for somebody who has logged in.
-func (r *Recorder) Person(ctx context.Context, s *user.Session) context.Context {
+// WithUserActor is like WithActor, for a logged-in user.
+func (r *Recorder) WithUserActor(ctx context.Context, s *user.Session) context.Context {
 	a := ledger.Actor{Type: ledger.ActorUser, Number: s.Account.Number}
 	for i, role := range user.Roles() {
 		if slices.Contains(s.Account.Roles, role) {
 			a.Roles |= 1 << i
 		}
 	}
-	who := strings.TrimSpace(s.Account.Name + " " + s.Account.Full)
-	for _, role := range s.Account.SiteRoles() { // the line has bits for the built-in ones only
+	who := strings.TrimSpace(s.Account.Name + " " + s.Account.FullName)
+	for _, role := range s.Account.SiteRoles() { // the entry has bits only for built-in roles
 		who += " [" + string(role) + "]"
 	}
-	if s.Token != "" {
-		who += " by token " + s.Token
+	if s.TokenName != "" {
+		who += " by token " + s.TokenName
 	}
-	return r.By(ctx, a, who+fromWord+s.From)
+	return r.WithActor(ctx, a, who+fromSeparator+s.From)
 }
 
-// Stranger is By for somebody of whom only the address is known: a user without a number.
-func (r *Recorder) Stranger(ctx context.Context, from netip.Addr) context.Context {
-	return r.By(ctx, ledger.Actor{Type: ledger.ActorUser}, fromWord+from.String())
+// WithAnonymousActor is like WithActor, for an unauthenticated client. It is recorded as a user with an address but no
+// number.
+func (r *Recorder) WithAnonymousActor(ctx context.Context, from netip.Addr) context.Context {
+	return r.WithActor(ctx, ledger.Actor{Type: ledger.ActorUser}, fromSeparator+from.String())
 }
 
-// Searched notes a search of the context's actor.
-func (r *Recorder) Searched(ctx context.Context, s Search) { r.searches.note(ctx, actorOf(ctx).who, s) }
-
-// Called notes a call of the API, and why it was refused if it was.
-func (r *Recorder) Called(ctx context.Context, call, object, refused string) {
-	r.events.note(ctx, actorOf(ctx).who, Event{Object: object, What: "call: " + call, Refused: refused})
+// RecordSearch records a search by the context's actor.
+func (r *Recorder) RecordSearch(ctx context.Context, s Search) {
+	r.searches.record(ctx, actorOf(ctx).label, s)
 }
 
-// Happened notes something about a login that no command tells.
-func (r *Recorder) Happened(ctx context.Context, object, what string) {
-	r.events.note(ctx, actorOf(ctx).who, Event{Object: object, What: what})
+// RecordCall records an API call, with the reason if it was refused.
+func (r *Recorder) RecordCall(ctx context.Context, call, object, refused string) {
+	r.events.record(ctx, actorOf(ctx).label, Event{Object: object, Action: "call: " + call, Refused: refused})
 }
 
-// Failed notes a login that has failed.
-func (r *Recorder) Failed(ctx context.Context, from netip.Addr, object, why string) {
-	e := Event{Object: object, What: "login", Refused: why}
-	if r.strangers.crowded(from.String(), e, strangersMost) {
-		r.strangers.note(r.By(ctx, ledger.Actor{Type: ledger.ActorUser}, ""), "", Event{What: e.What, Refused: "too many to tell apart"})
+// RecordEvent records a login-related event that has no command of its own.
+func (r *Recorder) RecordEvent(ctx context.Context, object, action string) {
+	r.events.record(ctx, actorOf(ctx).label, Event{Object: object, Action: action})
+}
+
+// RecordFailedLogin records a failed login.
+func (r *Recorder) RecordFailedLogin(ctx context.Context, from netip.Addr, object, reason string) {
+	e := Event{Object: object, Action: "login", Refused: reason}
+	if r.failedLogins.isFullFor(from.String(), e, maxFailedLoginEntries) {
+		r.failedLogins.record(r.WithActor(ctx, ledger.Actor{Type: ledger.ActorUser}, ""),
+			"", Event{Action: e.Action, Refused: "too many to tell apart"})
 		return
 	}
-	r.strangers.note(r.Stranger(ctx, from), from.String(), e)
+	r.failedLogins.record(r.WithAnonymousActor(ctx, from), from.String(), e)
 }
 
-// write proposes the command that leaves the line, or spools that line. When the ledger's answer is lost the line may stand twice, under one id.
+// write proposes the command that produces the entry. It spools the entry instead if wait is false, the ledger is
+// read-only or the proposal fails. If the ledger's response is lost, the entry may appear twice with the same id.
 func (r *Recorder) write(ctx context.Context, kind uint16, encode func() ([]byte, error), wait bool) error {
 	body, err := encode()
 	if err != nil {
 		return err
 	}
 	a := actorOf(ctx)
-	c := ledger.Command{Kind: kind, ID: r.cfg.NewID(), At: time.Now().UTC(), Actor: a.Actor, Detail: a.sealed, Body: body}
+	c := ledger.Command{
+		Kind:   kind,
+		ID:     r.cfg.NewID(),
+		At:     time.Now().UTC(),
+		Actor:  a.Actor,
+		Detail: a.sealed,
+		Body:   body,
+	}
 	if wait && r.cfg.ReadOnly() == nil {
 		if _, err := r.cfg.Ledger.Propose(ctx, c); err == nil {
 			return nil
@@ -148,9 +163,14 @@ func (r *Recorder) write(ctx context.Context, kind uint16, encode func() ([]byte
 	if err != nil {
 		return err
 	}
-	record := journal.Record{ID: c.ID, At: c.At.UnixNano(), Type: Type, Parts: []journal.Part{{Tag: journal.What, Data: line}}}
+	record := journal.Record{
+		ID:    c.ID,
+		At:    c.At.UnixNano(),
+		Type:  Type,
+		Parts: []journal.Part{{Tag: journal.TagEvent, Data: line}},
+	}
 	if c.Detail != nil {
-		record.Parts = append(record.Parts, journal.Part{Tag: journal.Who, Data: c.Detail})
+		record.Parts = append(record.Parts, journal.Part{Tag: journal.TagParties, Data: c.Detail})
 	}
 	if !r.cfg.Spool(record) {
 		return errors.New("the spool is full")

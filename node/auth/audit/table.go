@@ -10,29 +10,29 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// KindDisclosure is the command that says that somebody was shown what few may see. The number is a file format.
+// KindDisclosure is the command that records that restricted data was shown to a person. The number is part of the file
+// format.
 const KindDisclosure uint16 = 530
 
-// KindSearch is the command that says that somebody has searched raw logs, or taken events into a file.
+// KindSearch is the command that records a search of raw logs, or an export of events to a file.
 const KindSearch uint16 = 531
 
-// KindEvent is the command that says that something has happened which changes nothing: a call was refused, the audit was read.
+// KindEvent is the command that records an event that changes nothing, such as a refused call or a read of the audit.
 const KindEvent uint16 = 532
 
 // Kinds lists the table's command kinds.
 func Kinds() []uint16 { return []uint16{KindDisclosure, KindSearch, KindEvent} }
 
-// Disclosure is what was shown to whoever asked for the command, and why. It is committed before anything is shown.
+// Disclosure records which data was shown to the command's actor, and why. It is committed before the data is shown.
 type Disclosure struct {
-	Object string `json:"object"` // what it is about: an alert, a site
-	What   string `json:"what"`   // what of it was shown
-	Why    string `json:"why"`    // as the person said
+	Object string `json:"object"` // the subject, such as an alert or a site
+	What   string `json:"what"`   // the part that was shown
+	Why    string `json:"why"`    // the reason that the person gave
 }
 
-// whyBytesMax bounds a reason.
-const whyBytesMax = 500
+const reasonBytesMax = 500
 
-// Encode is the body of KindDisclosure. The error says what is wrong with the reason.
+// Encode returns the body of a KindDisclosure command. It fails if the reason is missing or too long.
 func (d *Disclosure) Encode() ([]byte, error) {
 	if err := d.check(); err != nil {
 		return nil, err
@@ -48,30 +48,31 @@ func (d *Disclosure) check() error {
 	switch {
 	case d.Why == "":
 		return errors.New("say why: it is written into the audit")
-	case len(d.Why) > whyBytesMax:
-		return fmt.Errorf("the reason has %d bytes, at most %d are kept", len(d.Why), whyBytesMax)
+	case len(d.Why) > reasonBytesMax:
+		return fmt.Errorf("the reason has %d bytes, at most %d are kept", len(d.Why), reasonBytesMax)
 	case d.What == "":
 		return errors.New("a disclosure of nothing")
 	}
 	return nil
 }
 
-// Search is what was looked for by whoever asked for the command.
+// Search records a search by the command's actor.
 type Search struct {
-	Where string `json:"where"`          // the store, and the sites
-	What  string `json:"what"`           // what was done: searched, exported as csv
-	Query string `json:"query"`          // … for this; personal data in it is sealed
-	Why   string `json:"why,omitempty"`  // as the person said, who need not
-	More  uint64 `json:"more,omitempty"` // so many times again, since the line before
+	Where   string `json:"where"`          // the store and the sites
+	What    string `json:"what"`           // the action: searched, exported as csv
+	Query   string `json:"query"`          // personal data in it is encrypted
+	Why     string `json:"why,omitempty"`  // the optional reason that the person gave
+	Repeats uint64 `json:"more,omitempty"` // repeats since the previous entry
 }
 
-// queryBytesMax bounds what a line says of a query.
+// queryBytesMax limits the length of a query in an audit entry.
 const queryBytesMax = 2000
 
-// Encode is the body of KindSearch.
+// Encode returns the body of a KindSearch command.
 func (s *Search) Encode() ([]byte, error) {
 	short := *s
-	short.Query, short.Why = clip(s.Query, queryBytesMax), clip(s.Why, whyBytesMax)
+	short.Query = clip(s.Query, queryBytesMax)
+	short.Why = clip(s.Why, reasonBytesMax)
 	b, err := json.Marshal(short)
 	if err != nil {
 		return nil, fmt.Errorf("a search: %w", err)
@@ -79,27 +80,28 @@ func (s *Search) Encode() ([]byte, error) {
 	return b, nil
 }
 
-func clip(s string, most int) string {
-	if len(s) <= most {
+func clip(s string, limit int) string {
+	if len(s) <= limit {
 		return s
 	}
-	return strings.ToValidUTF8(s[:most], "") + "…"
+	return strings.ToValidUTF8(s[:limit], "") + "…"
 }
 
 func (s *Search) check() error {
-	if s.Where == "" || s.What == "" || len(s.Query) > queryBytesMax+8 || len(s.Why) > whyBytesMax+8 {
+	// The 8 extra bytes leave room for the ellipsis that clip appends.
+	if s.Where == "" || s.What == "" || len(s.Query) > queryBytesMax+8 || len(s.Why) > reasonBytesMax+8 {
 		return errors.New("a search without a place, or one that is too long")
 	}
 	return nil
 }
 
-func (s *Search) said() string {
+func (s *Search) describe() string {
 	text := s.What
 	if s.Query != "" {
 		text += " " + s.Query
 	}
-	if s.More > 0 {
-		text += fmt.Sprintf(" (%d times more)", s.More)
+	if s.Repeats > 0 {
+		text += fmt.Sprintf(" (%d times more)", s.Repeats)
 	}
 	if s.Why != "" {
 		text += ": " + s.Why
@@ -107,29 +109,32 @@ func (s *Search) said() string {
 	return text
 }
 
-func (s Search) again(times uint64) Search {
-	s.More = times
+// withRepeats returns the search with the number of times that it was repeated.
+func (s Search) withRepeats(times uint64) Search {
+	s.Repeats = times
 	return s
 }
 
-// Event is the body of KindEvent. Its words are the program's, never a caller's.
+// Event is the body of KindEvent. Its texts come from the program, never from a caller.
 type Event struct {
 	Object  string `json:"object,omitempty"`
-	What    string `json:"what"`
-	Refused string `json:"refused,omitempty"` // why
+	Action  string `json:"what"`
+	Refused string `json:"refused,omitempty"` // reason for the refusal
 }
 
 // Encode returns the body.
 func (e Event) Encode() ([]byte, error) { return json.Marshal(e) }
 
-func (e Event) again(times uint64) Event {
+// withRepeats returns the event with the number of its repeats appended to its text.
+func (e Event) withRepeats(times uint64) Event {
 	if times > 0 {
-		e.What += fmt.Sprintf(" (%d times more)", times)
+		e.Action += fmt.Sprintf(" (%d times more)", times)
 	}
 	return e
 }
 
-// Table takes disclosures, searches and events. It keeps nothing: the line that every command by a person leaves in the audit is all there is to it.
+// Table accepts disclosures, searches and events. It stores nothing: their only effect is the audit entry that each
+// command produces.
 type Table struct{}
 
 // NewTable returns the table.
@@ -138,7 +143,8 @@ func NewTable() *Table { return &Table{} }
 // Apply checks the command.
 func (*Table) Apply(_ *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if !slices.Contains(Kinds(), c.Kind) || c.Version > 1 {
-		return nil, fmt.Errorf("command kind %d, version %d, does not belong to the audit: upgrade this node", c.Kind, c.Version)
+		return nil, fmt.Errorf("command kind %d, version %d, does not belong to the audit: upgrade this node", c.Kind,
+			c.Version)
 	}
 	if c.Kind == KindEvent {
 		return nil, json.Unmarshal(c.Body, &Event{})
@@ -157,14 +163,14 @@ func (*Table) Apply(_ *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	return nil, d.check()
 }
 
-// about says of a disclosure or a search what its line tells.
-func about(kind uint16, body []byte) (object, what string) {
+// describeCommand returns the object and the action of a disclosure or a search, for its audit entry.
+func describeCommand(kind uint16, body []byte) (object, action string) {
 	if kind == KindSearch {
 		var s Search
 		if json.Unmarshal(body, &s) != nil {
 			return "", ""
 		}
-		return s.Where, s.said()
+		return s.Where, s.describe()
 	}
 	var d Disclosure
 	if json.Unmarshal(body, &d) != nil {

@@ -10,10 +10,11 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Topics sort lines for who reads them. They are found when a line is read, so they may change from one version to the next.
+// Topics classify audit entries for readers. They are derived when an entry is read, so they may change between
+// versions.
 const (
 	TopicLogin   = "login"
-	TopicRights  = "rights" // accounts, roles, groups, rules, visitors, the approver
+	TopicRights  = "rights" // accounts, roles, groups, rules, visitors, approvals
 	TopicPolicy  = "policy"
 	TopicData    = "data" // raw data read, masked values shown
 	TopicExport  = "export"
@@ -21,22 +22,25 @@ const (
 	TopicNotable = "notable" // everything but routine
 )
 
-// Topics returns those of a line.
+// Topics returns the topics of an entry.
 func (l Line) Topics() []string {
 	topics := []string{}
-	if t := l.subject(); t != "" {
-		topics = append(topics, t)
+	if main := l.mainTopic(); main != "" {
+		topics = append(topics, main)
 	}
 	if l.Refused() {
 		topics = append(topics, TopicRefused)
 	}
-	if routine := []string{"", user.SaidUsed, "logged out", "session renewed", "first password given"}; !slices.Contains(routine, l.What) || l.Refused() {
+	// An entry is notable unless its action is routine and succeeded.
+	if routine := []string{
+		"", user.AuditProofUsed, "logged out", "session renewed", "first password given",
+	}; !slices.Contains(routine, l.What) || l.Refused() {
 		topics = append(topics, TopicNotable)
 	}
 	return topics
 }
 
-func (l Line) subject() string {
+func (l Line) mainTopic() string {
 	switch l.Kind {
 	case user.KindSession, user.KindLock:
 		return TopicLogin
@@ -45,16 +49,18 @@ func (l Line) subject() string {
 			return TopicLogin
 		}
 		return TopicRights
-	case user.KindAccount, user.KindToken, user.KindRules, user.KindGroup, user.KindAdmission, user.KindDirectories, approval.KindStep:
+	case user.KindAccount, user.KindToken, user.KindRules, user.KindGroup, user.KindAdmission, user.KindDirectories,
+		approval.KindStep:
 		return TopicRights
 	case docstore.KindChange:
-		if strings.HasPrefix(l.Object, user.RoleObject) {
+		if strings.HasPrefix(l.Object, user.AuditRolePrefix) {
 			return TopicRights
 		}
 	case issue.KindCommit, issue.KindHold, issue.KindLabel:
 		return TopicPolicy
 	case KindDisclosure, KindSearch:
-		if strings.HasPrefix(l.What, "export") || strings.Contains(l.What, "taken as ") || strings.HasPrefix(l.What, "records with") {
+		if strings.HasPrefix(l.What, "export") || strings.Contains(l.What, "taken as ") ||
+			strings.HasPrefix(l.What, "records with") {
 			return TopicExport
 		}
 		return TopicData
@@ -69,8 +75,8 @@ func (l Line) subject() string {
 	return ""
 }
 
-// Held returns the roles that the actor held at the time.
-func (l Line) Held() []user.Role {
+// ActorRoles returns the roles that the actor held at the time.
+func (l Line) ActorRoles() []user.Role {
 	var roles []user.Role
 	for i, r := range user.Roles() {
 		if l.Roles&(1<<i) != 0 {

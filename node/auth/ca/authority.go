@@ -23,36 +23,40 @@ import (
 	"fengsui/node/infra/clockguard"
 )
 
-var errNone = errors.New("the site has no root for browsers yet")
+var errNoRoot = errors.New("the site has no root for browsers yet")
 
-const keyContext = "fengsui browser root v1"
+// rootKeyAAD is the additional authenticated data with which the root's key is encrypted in the ledger.
+const rootKeyAAD = "fengsui browser root v1"
 
-// Config says whose certificates are made.
+// Config configures an Authority.
 type Config struct {
 	Ledger *ledger.Handle
 	Sealer *gmcrypto.Sealer
-	Site   string   // as people call it
+	Site   string   // display name
 	Names  []string // host names and addresses besides those of this machine
 
-	Settle func(ctx context.Context) // waits until this node holds what was committed; nil = it always does
+	// waits until this node has applied all committed commands; nil if no wait is needed
+	WaitApplied func(ctx context.Context)
 
+	// Own names the organisation's own certificate files, which are used instead of certificates issued by the site.
 	Own   Own
 	Clock *clockguard.Guard
 }
 
-// Authority proves a node to browsers and senders of logs.
+// Authority provides the certificates that a node presents to browsers and log senders.
 type Authority struct {
 	cfg     Config
-	ownTLS  watched[tls.Certificate]
-	ownTLCP watched[tlcp.Identity]
+	ownTLS  watchedFiles[tls.Certificate]
+	ownTLCP watchedFiles[tlcp.Identity]
 
 	mu   sync.Mutex
 	leaf *tls.Certificate
 
+	// sm2 caches the identity for TLCP, the Chinese national counterpart of TLS.
 	sm2 struct {
 		sync.Mutex
-		identity *tlcp.Identity
-		drawn    time.Time
+		identity    *tlcp.Identity
+		generatedAt time.Time
 	}
 }
 
@@ -60,29 +64,33 @@ type Authority struct {
 func New(cfg Config) *Authority {
 	own := cfg.Own
 	return &Authority{
-		cfg:     cfg,
-		ownTLS:  watched[tls.Certificate]{files: []string{own.Certificate, own.Key}, load: own.loadTLS},
-		ownTLCP: watched[tlcp.Identity]{files: []string{own.SigningCertificate, own.SigningKey, own.EncryptionCertificate, own.EncryptionKey}, load: own.loadTLCP},
+		cfg:    cfg,
+		ownTLS: watchedFiles[tls.Certificate]{files: []string{own.Certificate, own.Key}, load: own.loadTLS},
+		ownTLCP: watchedFiles[tlcp.Identity]{
+			files: []string{own.SigningCertificate, own.SigningKey, own.EncryptionCertificate, own.EncryptionKey},
+			load:  own.loadTLCP,
+		},
 	}
 }
 
-// TLS returns the settings of a server, with whichever certificate is good at each moment.
+// TLS returns a server configuration that always uses the current certificate.
 func (a *Authority) TLS() (*tls.Config, error) {
 	if _, err := a.certificate(time.Now()); err != nil {
 		return nil, err
 	}
-	return a.Lazy(), nil
+	return a.LazyTLS(), nil
 }
 
-// Lazy is TLS for a server that opens before the ledger can be written: the first browser has the certificate made.
-func (a *Authority) Lazy() *tls.Config {
+// LazyTLS is like TLS, for a server that opens before the ledger is writable. The certificate is issued at the first
+// handshake.
+func (a *Authority) LazyTLS() *tls.Config {
 	return &tls.Config{
 		MinVersion:     tls.VersionTLS12,
 		GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return a.certificate(time.Now()) },
 	}
 }
 
-// Expires tells until when the present certificate is good.
+// Expires returns the expiry time of the current certificate.
 func (a *Authority) Expires() (time.Time, error) {
 	c, err := a.certificate(time.Now())
 	if err != nil {
@@ -91,7 +99,7 @@ func (a *Authority) Expires() (time.Time, error) {
 	return c.Leaf.NotAfter, nil
 }
 
-// Root returns the site's root, which people install once, as PEM.
+// Root returns the site's root certificate, which users install once, as PEM.
 func (a *Authority) Root() ([]byte, error) {
 	root, _, err := a.root(time.Now())
 	if err != nil {
@@ -100,27 +108,28 @@ func (a *Authority) Root() ([]byte, error) {
 	return toPEM(root), nil
 }
 
-// certificate returns the certificate of the moment.
+// certificate returns the current TLS certificate, issuing a new one if needed.
 func (a *Authority) certificate(now time.Time) (*tls.Certificate, error) {
 	if a.cfg.Own.Certificate != "" {
 		return a.ownTLS.get()
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.leaf != nil && !now.Before(a.leaf.Leaf.NotBefore) && now.Before(a.leaf.Leaf.NotAfter.Add(-leafLife/3)) {
+	// Keep the certificate until only a third of its validity is left.
+	if a.leaf != nil && !now.Before(a.leaf.Leaf.NotBefore) && now.Before(a.leaf.Leaf.NotAfter.Add(-leafValidity/3)) {
 		return a.leaf, nil
 	}
 	root, key, err := a.root(now)
 	if err != nil {
 		return nil, err
 	}
-	a.leaf, err = a.issue(root, key, now)
+	a.leaf, err = a.issueLeaf(root, key, now)
 	return a.leaf, err
 }
 
-// root returns the site's root of P-256 and its key.
+// root returns the site's P-256 root and its key.
 func (a *Authority) root(now time.Time) (*x509.Certificate, *ecdsa.PrivateKey, error) {
-	der, plain, err := a.ensure(KindRoot, keyContext, now, a.draw)
+	der, keyDER, err := a.ensureRoot(KindRoot, rootKeyAAD, now, a.generateRoot)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -128,101 +137,119 @@ func (a *Authority) root(now time.Time) (*x509.Certificate, *ecdsa.PrivateKey, e
 	if err != nil {
 		return nil, nil, err
 	}
-	key, err := x509.ParseECPrivateKey(plain)
+	key, err := x509.ParseECPrivateKey(keyDER)
 	return root, key, err
 }
 
-func (a *Authority) draw(now time.Time) (der, plain []byte, err error) {
+func (a *Authority) generateRoot(now time.Time) (der, keyDER []byte, err error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, nil, err
 	}
-	t := template("烽燧 "+a.cfg.Site+" CA", now, rootLife) // OpenSSL takes a leaf with its issuer's name for self-signed
-	t.IsCA, t.BasicConstraintsValid, t.KeyUsage = true, true, x509.KeyUsageCertSign|x509.KeyUsageCRLSign
-	if der, err = x509.CreateCertificate(rand.Reader, t, t, key.Public(), key); err != nil {
+	// OpenSSL treats a leaf with its issuer's name as self-signed
+	t := certTemplate("烽燧 "+a.cfg.Site+" CA", now, rootValidity)
+	t.IsCA = true
+	t.BasicConstraintsValid = true
+	t.KeyUsage = x509.KeyUsageCertSign | x509.KeyUsageCRLSign
+	der, err = x509.CreateCertificate(rand.Reader, t, t, key.Public(), key)
+	if err != nil {
 		return nil, nil, err
 	}
-	plain, err = x509.MarshalECPrivateKey(key)
-	return der, plain, err
+	keyDER, err = x509.MarshalECPrivateKey(key)
+	return der, keyDER, err
 }
 
-// drawer makes a root and its key.
-type drawer func(now time.Time) (der, key []byte, err error)
+// rootGenerator creates a root certificate and its key.
+type rootGenerator func(now time.Time) (der, key []byte, err error)
 
-// ensure returns the site's root of a kind and its key, and draws one when there is none, or when it ends soon.
-func (a *Authority) ensure(kind uint16, sealedAs string, now time.Time, draw drawer) (der, key []byte, err error) {
+// ensureRoot returns the site's root of the given kind and its key. It generates a root if there is none or the stored
+// one expires soon.
+func (a *Authority) ensureRoot(
+	kind uint16, aad string, now time.Time, generate rootGenerator,
+) (der, key []byte, err error) {
 	if !a.cfg.Clock.Trusted() {
-		// People have installed the root, so a jump of the clock must not replace it, nor make one that begins in the future.
+		// Users have installed the root, so a jump of the clock must not replace it, nor create one that begins in the
+		// future.
 		now = a.cfg.Clock.Now()
 	}
-	r, err := a.stored(kind)
-	if errors.Is(err, errNone) || err == nil && !r.lasts(now) {
-		if err := a.replace(kind, sealedAs, now, draw); err != nil && r == nil { // an old one is good for a while yet
+	r, err := a.storedRoot(kind)
+	if errors.Is(err, errNoRoot) || err == nil && !r.isFresh(now) {
+		// A failed replacement is ignored if there is an old root, which remains valid for a while.
+		if err := a.replaceRoot(kind, aad, now, generate); err != nil && r == nil {
 			return nil, nil, err
 		}
-		r, err = a.stored(kind)
+		r, err = a.storedRoot(kind)
 	}
 	if err != nil {
 		return nil, nil, err
 	}
-	if key, err = a.cfg.Sealer.Open(nil, r.Key, []byte(sealedAs)); err != nil {
-		return nil, nil, fmt.Errorf("open the key of the site's root for browsers: %w", err)
+	key, err = a.cfg.Sealer.Open(nil, r.Key, []byte(aad))
+	if err != nil {
+		return nil, nil, fmt.Errorf("decrypt the key of the site's root for browsers: %w", err)
 	}
 	return r.Certificate, key, nil
 }
 
-// drawBudget is how long a new root may take to be committed.
-const drawBudget = 10 * time.Second
+// rootCommitTimeout limits the wait for a new root to be committed.
+const rootCommitTimeout = 10 * time.Second
 
-func (a *Authority) replace(kind uint16, sealedAs string, now time.Time, draw drawer) error {
-	der, key, err := draw(now)
+func (a *Authority) replaceRoot(kind uint16, aad string, now time.Time, generate rootGenerator) error {
+	der, key, err := generate(now)
 	if err != nil {
-		return fmt.Errorf("draw a root for browsers: %w", err)
+		return fmt.Errorf("generate a root certificate for browsers: %w", err)
 	}
-	drawn := root{Certificate: der, Key: a.cfg.Sealer.Seal(nil, key, []byte(sealedAs))}
-	ctx, cancel := context.WithTimeout(context.Background(), drawBudget)
+	generated := root{Certificate: der, Key: a.cfg.Sealer.Seal(nil, key, []byte(aad))}
+	ctx, cancel := context.WithTimeout(context.Background(), rootCommitTimeout)
 	defer cancel()
-	if _, err = a.cfg.Ledger.ProposeJSON(ctx, kind, drawn); err != nil {
-		return fmt.Errorf("keep a root for browsers: %w", err)
+	if _, err = a.cfg.Ledger.ProposeJSON(ctx, kind, generated); err != nil {
+		return fmt.Errorf("save a root certificate for browsers: %w", err)
 	}
-	if a.cfg.Settle != nil {
-		a.cfg.Settle(ctx)
+	if a.cfg.WaitApplied != nil {
+		a.cfg.WaitApplied(ctx)
 	}
 	return nil
 }
 
-func template(name string, now time.Time, life time.Duration) *x509.Certificate {
+func certTemplate(name string, now time.Time, validity time.Duration) *x509.Certificate {
 	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 127))
 	if err != nil {
 		panic("authority: no random numbers: " + err.Error())
 	}
-	return &x509.Certificate{SerialNumber: serial, Subject: pkix.Name{CommonName: name}, NotBefore: now.Add(-time.Hour), NotAfter: now.Add(life)}
+	return &x509.Certificate{
+		SerialNumber: serial,
+		Subject:      pkix.Name{CommonName: name},
+		NotBefore:    now.Add(-time.Hour),
+		NotAfter:     now.Add(validity),
+	}
 }
 
-// issue certifies a key of this node for everything that it is called.
-func (a *Authority) issue(root *x509.Certificate, key *ecdsa.PrivateKey, now time.Time) (*tls.Certificate, error) {
-	own, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+// issueLeaf generates a key for this node and certifies it for all the node's names and addresses.
+func (a *Authority) issueLeaf(
+	root *x509.Certificate, rootKey *ecdsa.PrivateKey, now time.Time,
+) (*tls.Certificate, error) {
+	leafKey, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		return nil, fmt.Errorf("draw a key for browsers: %w", err)
+		return nil, fmt.Errorf("generate a key for browsers: %w", err)
 	}
-	t := template("烽燧 "+a.cfg.Site, now, leafLife)
-	t.KeyUsage, t.ExtKeyUsage = x509.KeyUsageDigitalSignature, []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}
-	t.DNSNames, t.IPAddresses = called(a.cfg.Names)
-	der, err := x509.CreateCertificate(rand.Reader, t, root, own.Public(), key)
+	t := certTemplate("烽燧 "+a.cfg.Site, now, leafValidity)
+	t.KeyUsage = x509.KeyUsageDigitalSignature
+	t.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}
+	t.DNSNames, t.IPAddresses = hostNamesAndAddrs(a.cfg.Names)
+	der, err := x509.CreateCertificate(rand.Reader, t, root, leafKey.Public(), rootKey)
 	if err != nil {
 		return nil, fmt.Errorf("make a certificate for browsers: %w", err)
 	}
 	leaf, err := x509.ParseCertificate(der)
-	return &tls.Certificate{Certificate: [][]byte{der, root.Raw}, PrivateKey: own, Leaf: leaf}, err
+	return &tls.Certificate{Certificate: [][]byte{der, root.Raw}, PrivateKey: leafKey, Leaf: leaf}, err
 }
 
-// called lists the names and addresses under which this machine is reached.
-func called(more []string) (names []string, addrs []net.IP) {
+// hostNamesAndAddrs returns the names and addresses under which this machine is reached, including those in extra.
+func hostNamesAndAddrs(extra []string) (names []string, addrs []net.IP) {
 	names = []string{"localhost"}
 	if host, err := os.Hostname(); err == nil && host != "localhost" {
 		names = append(names, host)
 	}
-	for _, n := range more {
+	for _, n := range extra {
 		if ip := net.ParseIP(n); ip != nil {
 			addrs = append(addrs, ip)
 		} else if !slices.Contains(names, n) {

@@ -25,7 +25,12 @@ func open(t *testing.T, l *fsmtest.Ledger, own string) *Authority {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cfg := Config{Ledger: l.Table("authority"), Sealer: s, Site: "天河区", Names: []string{"soc.example.gov.cn", "203.0.113.9"}}
+	cfg := Config{
+		Ledger: l.Table("authority"),
+		Sealer: s,
+		Site:   "天河区",
+		Names:  []string{"soc.example.gov.cn", "203.0.113.9"},
+	}
 	if own != "" {
 		cfg.Own.Certificate, cfg.Own.Key = own+".pem", own+".key"
 	}
@@ -74,7 +79,7 @@ func TestEveryNodeIsBelievedByWhoHasTheRoot(t *testing.T) {
 	if err := shake(t, one, roots, "elsewhere.example"); err == nil {
 		t.Error("it proves to be somebody else")
 	}
-	if until, err := one.Expires(); err != nil || time.Until(until) < leafLife-time.Hour {
+	if until, err := one.Expires(); err != nil || time.Until(until) < leafValidity-time.Hour {
 		t.Errorf("good until %s, %v", until, err)
 	}
 }
@@ -91,7 +96,10 @@ func TestAUnitsOwnCertificateIsReadWhenItChanges(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for file, b := range map[string]*pem.Block{path + ".pem": {Type: "CERTIFICATE", Bytes: c.Certificate[0]}, path + ".key": {Type: "PRIVATE KEY", Bytes: key}} {
+		for file, b := range map[string]*pem.Block{
+			path + ".pem": {Type: "CERTIFICATE", Bytes: c.Certificate[0]},
+			path + ".key": {Type: "PRIVATE KEY", Bytes: key},
+		} {
 			if err := os.WriteFile(file, pem.EncodeToMemory(b), 0o600); err != nil {
 				t.Fatal(err)
 			}
@@ -129,7 +137,7 @@ func TestTable(t *testing.T) {
 	l := fsmtest.NewLedger(t, spec())
 	a := open(t, l, "")
 	command := func(at time.Time, id byte) ledger.Command {
-		der, _, err := a.draw(at)
+		der, _, err := a.generateRoot(at)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -140,7 +148,14 @@ func TestTable(t *testing.T) {
 		return ledger.Command{Kind: KindRoot, Version: 1, At: at, ID: [16]byte{id}, Body: body}
 	}
 	now := time.Now()
-	for i, r := range fsmtest.RoundTrip(t, spec(), command(now, 1), command(now.Add(time.Hour), 2), command(now.Add(rootLife), 3), ledger.Command{Kind: KindRoot, Version: 1, At: now, ID: [16]byte{4}, Body: []byte(`{"certificate":"AA=="}`)}) {
+	for i, r := range fsmtest.RoundTrip(t, spec(), command(now, 1), command(now.Add(time.Hour), 2),
+		command(now.Add(rootValidity), 3), ledger.Command{
+			Kind:    KindRoot,
+			Version: 1,
+			At:      now,
+			ID:      [16]byte{4},
+			Body:    []byte(`{"certificate":"AA=="}`),
+		}) {
 		if (r.Err != nil) != (i == 3) {
 			t.Errorf("command %d: %v", i, r.Err)
 		}

@@ -15,7 +15,8 @@ import (
 	"fengsui/gmcrypto/tlcp"
 )
 
-// Own names the files of a unit's own certificates. For each kind that is left out, the site's authority stands in.
+// Own names the files of an organisation's own certificates. For each kind that is omitted, the site's CA issues the
+// certificate.
 type Own struct {
 	Certificate, Key                     string // for TLS: PEM, or one PKCS#12 file and no Key
 	SigningCertificate, SigningKey       string // for TLCP: PEM
@@ -42,7 +43,7 @@ func (o Own) loadTLS() (*tls.Certificate, error) {
 	return &c, nil
 }
 
-// loadPKCS12 goes by way of PEM, so that crypto/tls checks that the key belongs to the certificate.
+// loadPKCS12 converts the file to PEM, so that crypto/tls checks that the key belongs to the certificate.
 func (o Own) loadPKCS12() (none tls.Certificate, err error) {
 	passphrase, err := o.passphrase()
 	if err != nil {
@@ -85,49 +86,54 @@ func (o Own) loadTLCP() (*tlcp.Identity, error) {
 		return nil, err
 	}
 	if !signing.Certificate.Signs() || !encryption.Certificate.Encrypts() {
-		return nil, fmt.Errorf("%s must be certified for signatures and %s for encryption: are they swapped?", o.SigningCertificate, o.EncryptionCertificate)
+		return nil, fmt.Errorf("%s must be certified for signatures and %s for encryption: are they swapped?",
+			o.SigningCertificate, o.EncryptionCertificate)
 	}
 	return &tlcp.Identity{Signing: signing, Encryption: encryption}, nil
 }
 
-// rereadAfter is when files that could not be read are tried again though they look the same: their mode or their passphrase may have been mended.
-const rereadAfter = 10 * time.Second
+// reloadRetryInterval is how often unreadable files are retried even if they look unchanged, because their mode or
+// passphrase may have been fixed.
+const reloadRetryInterval = 10 * time.Second
 
-// watched is what some files hold, read again whenever one of them has changed.
-type watched[T any] struct {
+// watchedFiles caches a value loaded from a set of files, and reloads it when any of them changes.
+type watchedFiles[T any] struct {
 	files []string
 	load  func() (*T, error)
 
-	mu      sync.Mutex
-	written []int64 // of each file, at the last reading
-	read    time.Time
-	good    *T
-	err     error
+	mu       sync.Mutex
+	modTimes []int64 // of each file, at the last load
+	loadedAt time.Time
+	lastGood *T
+	err      error
 }
 
-// look returns the last good reading, and what is wrong with the files as they are now.
-func (w *watched[T]) look() (*T, error) {
+// reload loads the files again if needed. It returns the last value that loaded successfully, and the error of the
+// latest load.
+func (w *watchedFiles[T]) reload() (*T, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	written := make([]int64, len(w.files))
+	modTimes := make([]int64, len(w.files))
 	for i, name := range w.files {
 		if info, err := os.Stat(name); err == nil {
-			written[i] = info.ModTime().UnixNano()
+			modTimes[i] = info.ModTime().UnixNano()
 		}
 	}
-	if !slices.Equal(written, w.written) || w.err != nil && time.Since(w.read) > rereadAfter {
+	if !slices.Equal(modTimes, w.modTimes) || w.err != nil && time.Since(w.loadedAt) > reloadRetryInterval {
 		var fresh *T
-		if fresh, w.err = w.load(); w.err == nil {
-			w.good = fresh
+		fresh, w.err = w.load()
+		if w.err == nil {
+			w.lastGood = fresh
 		}
-		w.written, w.read = written, time.Now()
+		w.modTimes = modTimes
+		w.loadedAt = time.Now()
 	}
-	return w.good, w.err
+	return w.lastGood, w.err
 }
 
-// get goes on with the last good reading while files are half replaced.
-func (w *watched[T]) get() (*T, error) {
-	good, err := w.look()
+// get returns the last value that loaded successfully, so that half-replaced files cause no outage.
+func (w *watchedFiles[T]) get() (*T, error) {
+	good, err := w.reload()
 	if good == nil {
 		return nil, err
 	}

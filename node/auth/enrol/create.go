@@ -15,25 +15,27 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Config says whose directory is being set up.
+// Config describes the node whose data directory is being set up.
 type Config struct {
 	Dir        string
 	Site       identity.Site
-	Name       string // of the site
+	Name       string // display name of the site
 	Node       string
 	Release    string // version of this program, for messages
 	Passphrase []byte
-	Advertise  []string // addresses the node will be reached at; told when it enrols
+	Advertise  []string // the node's advertised addresses, sent when it enrols
 	Logger     *slog.Logger
-	Progress   func(step string)        // one line a step, for a person; nil = nobody watches
-	Recovery   func(key string)         // shows the recovery key of a new site to a person, once; nil = none is made
-	Begin      func() error             // called before the keys of a directory that holds no node yet are made; may be nil
-	Existing   func() (Existing, error) // reads the ledger of a site that joins a parent later; may be nil
-	Now        func() time.Time         // nil = time.Now
-	Socket     net.PacketConn           // to ask the parent with; nil = a UDP socket of its own
+	Progress   func(step string) // receives one line of text per step; may be nil
+	// shows a new site's recovery key to the operator, once; nil = no key is created
+	Recovery func(key string)
+	// called before keys are created in a directory that holds no node yet; may be nil
+	Begin    func() error
+	Existing func() (Existing, error) // reads the ledger of a site that joins a parent later; may be nil
+	Now      func() time.Time         // nil = time.Now
+	Socket   net.PacketConn           // used to contact the parent; nil = a new UDP socket
 }
 
-func (c *Config) fill() {
+func (c *Config) setDefaults() {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
@@ -45,24 +47,25 @@ func (c *Config) fill() {
 	}
 }
 
-// Create sets up the topmost site and its first node. Run again it completes what is missing and changes nothing that is there.
+// Create sets up the top site and its first node. If run again, it creates any missing files and changes no existing
+// ones.
 func Create(cfg Config) error {
-	cfg.fill()
-	s, release, done, err := prepare(&cfg)
+	cfg.setDefaults()
+	s, release, alreadySetUp, err := prepareDir(&cfg)
 	if err != nil {
 		return err
 	}
 	defer release()
-	if done {
-		return s.recovery(&cfg)
+	if alreadySetUp {
+		return s.ensureRecoveryKey(&cfg)
 	}
 	cfg.Progress(fmt.Sprintf("making the keys of %s/%s in %s", cfg.Site, cfg.Node, cfg.Dir))
-	node, site, _, err := ownKeys(s, &cfg)
+	nodeKey, siteKey, _, err := loadOrCreateKeys(s, &cfg)
 	if err != nil {
 		return err
 	}
 	if !s.has(trustFile) {
-		root, err := identity.NewRoot(site, cfg.Site, cfg.Name, cfg.Now().Add(-backdating), RootValid)
+		root, err := identity.NewRoot(siteKey, cfg.Site, cfg.Name, cfg.Now().Add(-backdating), RootValidity)
 		if err != nil {
 			return fmt.Errorf("make the root certificate: %w", err)
 		}
@@ -74,25 +77,26 @@ func Create(cfg Config) error {
 	if err != nil {
 		return err
 	}
-	if roots[0].Site() != cfg.Site || !roots[0].PublicKey().Equal(site.Public()) {
-		return fmt.Errorf("%s is not the root of site %s made here: the directory was used for something else; choose an empty one", s.path(trustFile), cfg.Site)
+	if roots[0].Site() != cfg.Site || !roots[0].PublicKey().Equal(siteKey.Public()) {
+		return fmt.Errorf("%s is not the root of site %s made here: the directory was used for something else; choose an empty one",
+			s.path(trustFile), cfg.Site)
 	}
 	cfg.Progress("root of trust: " + roots[0].Fingerprint().String())
-	chain, err := issueNode(site, roots[:1], cfg.Node, node.Public(), cfg.Now())
+	chain, err := issueNode(siteKey, roots[:1], cfg.Node, nodeKey.Public(), cfg.Now())
 	if err != nil {
 		return err
 	}
 	if err := s.writeMember(Member{Site: cfg.Site, Name: cfg.Name, Node: cfg.Node, First: true}); err != nil {
 		return err
 	}
-	if err := s.recovery(&cfg); err != nil {
+	if err := s.ensureRecoveryKey(&cfg); err != nil {
 		return err
 	}
 	return s.write(nodeCrtFile, identity.MarshalPEM(chain[:1]))
 }
 
-// prepare makes and locks the directory and looks whether it already is what is asked for (done).
-func prepare(cfg *Config) (s store, release func(), done bool, err error) {
+// prepareDir creates and locks the data directory. done reports whether the directory already holds the requested node.
+func prepareDir(cfg *Config) (s store, release func(), done bool, err error) {
 	if _, err := identity.ParseSite(cfg.Site.String()); err != nil {
 		return s, nil, false, err
 	}
@@ -114,13 +118,16 @@ func prepare(cfg *Config) (s store, release func(), done bool, err error) {
 	s = store{cfg.Dir}
 	m, err := s.member()
 	switch {
+	// The directory holds no node yet, which is not an error.
 	case errors.Is(err, fs.ErrNotExist):
 		if err = nil; cfg.Begin != nil {
 			err = cfg.Begin()
 		}
 	case err != nil:
 	case m.Site != cfg.Site || m.Node != cfg.Node:
-		err = fmt.Errorf("%s already belongs to %s/%s, not to %s/%s: choose another data directory", cfg.Dir, m.Site, m.Node, cfg.Site, cfg.Node)
+		err = fmt.Errorf("%s already belongs to %s/%s, not to %s/%s: choose another data directory", cfg.Dir, m.Site,
+			m.Node, cfg.Site, cfg.Node)
+	// The node's certificate is written last, so its presence means that the setup is complete.
 	case s.has(nodeCrtFile):
 		if _, err = Load(cfg.Dir, cfg.Passphrase); err == nil {
 			cfg.Progress(fmt.Sprintf("%s already holds %s/%s", cfg.Dir, m.Site, m.Node))
@@ -134,16 +141,18 @@ func prepare(cfg *Config) (s store, release func(), done bool, err error) {
 	return s, release, false, nil
 }
 
-// ownKeys loads or makes the node's key, the data key and the site's key, for a node that is its site's first.
-func ownKeys(s store, cfg *Config) (node, site *gmcrypto.PrivateKey, sealer *gmcrypto.Sealer, err error) {
-	if node, err = s.nodeKey(cfg.Passphrase); err != nil {
+// loadOrCreateKeys loads or creates the node's key, the data key and the site's key, for the first node of a site.
+func loadOrCreateKeys(s store, cfg *Config) (node, site *gmcrypto.PrivateKey, sealer *gmcrypto.Sealer, err error) {
+	node, err = s.nodeKey(cfg.Passphrase)
+	if err != nil {
 		return nil, nil, nil, err
 	}
 	data, err := s.dataKeys(node)
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	if sealer, err = gmcrypto.NewSealer(data...); err != nil {
+	sealer, err = gmcrypto.NewSealer(data...)
+	if err != nil {
 		return nil, nil, nil, err
 	}
 	keys, err := s.siteKeys(cfg.Site, sealer)
@@ -153,10 +162,11 @@ func ownKeys(s store, cfg *Config) (node, site *gmcrypto.PrivateKey, sealer *gmc
 	return node, keys[0], sealer, nil
 }
 
-// ClockHint explains a certificate that is not valid now to a person whose clock may be wrong; "" for other errors.
+// ClockHint returns a hint to check the clock if err is about a certificate's validity period, and "" otherwise.
 func ClockHint(err error, now time.Time) string {
 	if errors.Is(err, identity.ErrNotYetValid) || errors.Is(err, identity.ErrExpired) {
-		return "this machine's clock says " + strings.TrimSpace(now.Format(time.DateTime+" MST")) + ": correct it if that is wrong"
+		return "this machine's clock says " + strings.TrimSpace(now.Format(time.DateTime+" MST")) +
+			": correct it if that is wrong"
 	}
 	return ""
 }

@@ -12,12 +12,13 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Lifetimes. A certificate starts a day in the past so that a peer whose clock is a few hours behind still believes it.
+// Validity periods. A certificate starts one day in the past, so that a peer whose clock is a few hours behind still
+// accepts it.
 const (
-	RootValid  = 30 * 365 * 24 * time.Hour
-	SiteValid  = 10 * 365 * 24 * time.Hour
-	NodeValid  = 90 * 24 * time.Hour
-	backdating = 24 * time.Hour
+	RootValidity = 30 * 365 * 24 * time.Hour
+	SiteValidity = 10 * 365 * 24 * time.Hour
+	NodeValidity = 90 * 24 * time.Hour
+	backdating   = 24 * time.Hour
 )
 
 // ErrNotEnrolled means the data directory holds no complete node.
@@ -30,25 +31,26 @@ type Credentials struct {
 	Sealer  *gmcrypto.Sealer
 	Trust   *identity.Trust
 
-	Recovery *gmcrypto.PublicKey // opens backups with its other half; nil: the site has none
+	Recovery *gmcrypto.PublicKey // public half of the key that decrypts backups; nil if the site has none
 
 	store store
 
-	mu       sync.Mutex // guards what follows: it changes when a node leaves the site, or another root takes the place of the present one
-	dataKeys [][]byte   // the ring, the oldest first
+	mu       sync.Mutex // guards the fields below, which change when a node leaves the site or the root is replaced
+	dataKeys [][]byte   // the key ring, oldest first
 	siteKey  *gmcrypto.PrivateKey
-	chain    []*identity.Certificate // node, site … down to, without, the root
+	chain    []*identity.Certificate // the node's certificate and its issuers, without the root
 	root     *identity.Certificate
-	line     []*identity.Certificate // of roots, the newest first
+	roots    []*identity.Certificate // all known roots, newest first
 }
 
-// Load reads the credentials of an enrolled node. The error is ErrNotEnrolled when enrolment has not been completed, gmcrypto.ErrPassphrase when
-// the passphrase does not open the key.
+// Load reads the credentials of an enrolled node. It returns ErrNotEnrolled if enrolment is incomplete, and
+// gmcrypto.ErrPassphrase if the passphrase does not decrypt the key.
 func Load(dir string, passphrase []byte) (*Credentials, error) {
 	s := store{dir}
 	if !s.has(nodeCrtFile) {
 		return nil, fmt.Errorf("%w: %s (run: fengsui node init)", ErrNotEnrolled, dir)
 	}
+	// Complete an interrupted change of credentials, left over from joining a parent.
 	if err := s.finishSwitch(); err != nil {
 		return nil, err
 	}
@@ -60,45 +62,51 @@ func Load(dir string, passphrase []byte) (*Credentials, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, name := range []string{dataKeyFile, siteKeyFile} { // never made anew under a complete node
+	for _, name := range []string{dataKeyFile, siteKeyFile} { // never regenerated for an enrolled node
 		if !s.has(name) {
 			return nil, fmt.Errorf("read %s: %w", s.path(name), fs.ErrNotExist)
 		}
 	}
 	c := &Credentials{Member: m, NodeKey: key, store: s}
-	if c.dataKeys, err = s.dataKeys(key); err != nil {
+	c.dataKeys, err = s.dataKeys(key)
+	if err != nil {
 		return nil, err
 	}
-	if c.Sealer, err = gmcrypto.NewSealer(c.dataKeys...); err != nil {
+	c.Sealer, err = gmcrypto.NewSealer(c.dataKeys...)
+	if err != nil {
 		return nil, err
 	}
 	keys, err := s.siteKeys(m.Site, c.Sealer)
 	if err != nil {
 		return nil, err
 	}
-	if c.line, err = s.certificates(trustFile); err != nil {
+	c.roots, err = s.certificates(trustFile)
+	if err != nil {
 		return nil, err
 	}
 	c.Trust = identity.NewTrust()
-	if err := c.Trust.Follow(c.line); err != nil {
+	// Trust the newest root, and each older one for a limited time after it was replaced.
+	if err := c.Trust.Follow(c.roots); err != nil {
 		return nil, fmt.Errorf("read %s: %w", s.path(trustFile), err)
 	}
 	chain, err := s.certificates(nodeCrtFile)
 	if err != nil {
 		return nil, err
 	}
-	if err := c.use(chain, time.Now()); err != nil {
+	if err := c.setChain(chain, time.Now()); err != nil {
 		return nil, fmt.Errorf("%s does not belong to %s: %w", s.path(nodeCrtFile), trustFile, err)
 	}
-	if c.Recovery, err = s.recoveryKey(); err != nil {
+	c.Recovery, err = s.recoveryKey()
+	if err != nil {
 		return nil, err
 	}
-	return c, c.check(keys)
+	return c, c.checkConsistency(keys)
 }
 
-// check compares the parts with each other: files of two directories mixed up are told here, not by a refused handshake. Of the site's keys on disk
-// it takes the one the certificate is for: a change of keys may have been cut short.
-func (c *Credentials) check(keys []*gmcrypto.PrivateKey) error {
+// checkConsistency checks that the files belong together, so that a mix of two directories is reported here and not by
+// a refused handshake. Of the site keys on disk it selects the one that the certificate is for, because a key change
+// may have been interrupted.
+func (c *Credentials) checkConsistency(keys []*gmcrypto.PrivateKey) error {
 	leaf, site := c.chain[0], c.SiteCertificate()
 	for _, k := range keys {
 		if site.PublicKey().Equal(k.Public()) {
@@ -107,7 +115,9 @@ func (c *Credentials) check(keys []*gmcrypto.PrivateKey) error {
 	}
 	switch {
 	case leaf.Role() != identity.RoleNode || leaf.Site() != c.Member.Site || leaf.Node() != c.Member.Node:
-		return fmt.Errorf("%s is of %s, %s says %s/%s", c.store.path(nodeCrtFile), leaf, memberFile, c.Member.Site, c.Member.Node)
+		return fmt.Errorf("%s belongs to %s, but %s says %s/%s", c.store.path(nodeCrtFile), leaf, memberFile,
+			c.Member.Site,
+			c.Member.Node)
 	case !leaf.PublicKey().Equal(c.NodeKey.Public()):
 		return fmt.Errorf("%s does not belong to %s", c.store.path(nodeCrtFile), nodeKeyFile)
 	case site.Site() != c.Member.Site || c.siteKey == nil:
@@ -116,10 +126,11 @@ func (c *Credentials) check(keys []*gmcrypto.PrivateKey) error {
 	return nil
 }
 
-// Starts is how often this node has started, by its own disk. An old copy of the disk shows an older count than the site knows.
+// Starts returns the node's start count from its own disk. An old copy of the disk has a lower count than the site has
+// recorded.
 func (c *Credentials) Starts() (uint64, error) { return c.store.starts() }
 
-// CountStart adds one to it.
+// CountStart increments the start count and returns the new value.
 func (c *Credentials) CountStart() (uint64, error) {
 	n, err := c.store.starts()
 	if err != nil {
@@ -128,80 +139,90 @@ func (c *Credentials) CountStart() (uint64, error) {
 	return n + 1, c.store.write(startsFile, strconv.AppendUint(nil, n+1, 10))
 }
 
-// authority is the site's key, and its certificate and those above it, as shown to others: the root, and those before it, last.
+// authority returns the site's CA key and its chain as presented to peers, which ends with the root and earlier roots.
 func (c *Credentials) authority() (*gmcrypto.PrivateKey, []*identity.Certificate) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.siteKey, c.shown(c.chain[1:])
+	return c.siteKey, c.withRoots(c.chain[1:])
 }
 
-// SiteKey is the key of the site's authority.
+// SiteKey returns the site's CA key.
 func (c *Credentials) SiteKey() *gmcrypto.PrivateKey { key, _ := c.authority(); return key }
 
-// SiteChain is the site's certificate and those above it, as shown to others: the root, and those before it, last.
+// SiteChain returns the site's chain as presented to peers, which ends with the root and earlier roots.
 func (c *Credentials) SiteChain() []*identity.Certificate { _, chain := c.authority(); return chain }
 
-// SiteCertificate is the certificate of the site's own authority.
+// SiteCertificate returns the site's CA certificate.
 func (c *Credentials) SiteCertificate() *identity.Certificate { return c.SiteChain()[0] }
 
-// Chain is the node's present chain as shown to others, leaf first; the root, and those before it, last.
+// Chain returns the node's current chain as presented to peers: the leaf first, and the root and earlier roots last.
 func (c *Credentials) Chain() []*identity.Certificate {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.shown(c.chain)
+	return c.withRoots(c.chain)
 }
 
-// Certificate is the node's present certificate.
+// Certificate returns the node's current certificate.
 func (c *Credentials) Certificate() *identity.Certificate {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.chain[0]
 }
 
-// RenewAt is when the node's certificate should be issued anew: at two thirds of its life.
+// RenewAt returns when the node's certificate should be renewed: after two thirds of its validity period.
 func (c *Credentials) RenewAt() time.Time {
 	crt := c.Certificate()
 	return crt.NotBefore().Add(crt.NotAfter().Sub(crt.NotBefore()) * 2 / 3)
 }
 
-// Due tells whether the node's certificate should be issued anew: it is at two thirds of its life, or was issued by a clock that stood ahead and
-// has been set back since.
-func (c *Credentials) Due(now time.Time) bool {
+// RenewalDue reports whether the node's certificate should be renewed: RenewAt has passed, or the certificate was
+// issued by a clock that was ahead and has since been set back.
+func (c *Credentials) RenewalDue(now time.Time) bool {
 	return !now.Before(c.RenewAt()) || now.Before(c.Certificate().NotBefore())
 }
 
-// Renew issues the node's certificate anew with the site's key. It needs nobody else, so it also works on a site that is cut off, and on a
-// node whose certificate has lapsed. The error is identity.ErrExpired when the site's own has: then only the site above can help.
+// Renew reissues the node's certificate with the site's key. It needs no other node, so it also works at a site that is
+// cut off and on a node whose certificate has expired. It returns identity.ErrExpired if the site's own certificate has
+// expired, which only the parent can renew.
 func (c *Credentials) Renew(now time.Time) error {
-	key, above := c.authority()
-	return c.certify(key, above, now)
+	key, siteChain := c.authority()
+	return c.certify(key, siteChain, now)
 }
 
-// certify issues the node's certificate with an authority and uses it from now on.
-func (c *Credentials) certify(key *gmcrypto.PrivateKey, above []*identity.Certificate, now time.Time) error {
-	chain, err := issueNode(key, above, c.Member.Node, c.NodeKey.Public(), now)
+// certify issues the node's certificate with the given CA key and chain, stores it and starts using it.
+func (c *Credentials) certify(key *gmcrypto.PrivateKey, siteChain []*identity.Certificate, now time.Time) error {
+	chain, err := issueNode(key, siteChain, c.Member.Node, c.NodeKey.Public(), now)
 	if err != nil {
 		return err
 	}
 	peer, err := c.Trust.Verify(chain, now)
-	if err != nil { // never replaced by one that nobody would accept
+	if err != nil { // never switch to a certificate that peers would reject
 		return fmt.Errorf("the new certificate would not be accepted now: %w", err)
 	}
-	root := len(peer.Chain) - 1 // it is in a file of its own
-	if err := c.store.write(nodeCrtFile, identity.MarshalPEM(peer.Chain[:root])); err != nil {
+	rootIndex := len(peer.Chain) - 1 // the root is stored in a separate file
+	if err := c.store.write(nodeCrtFile, identity.MarshalPEM(peer.Chain[:rootIndex])); err != nil {
 		return err
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.chain, c.root, c.siteKey = peer.Chain[:root], peer.Chain[root], key
+	c.chain = peer.Chain[:rootIndex]
+	c.root = peer.Chain[rootIndex]
+	c.siteKey = key
 	return nil
 }
 
-// issueNode certifies a node's key. above are the certificates of the site's authority, root last.
-func issueNode(key *gmcrypto.PrivateKey, above []*identity.Certificate, node string, pub *gmcrypto.PublicKey, now time.Time) ([]*identity.Certificate, error) {
-	crt, err := identity.IssueNode(key, above[0], node, pub, now.Add(-backdating), NodeValid+backdating)
+// issueNode certifies a node's key with the site's CA key. siteChain is the site's CA chain, root last. The result is
+// the new certificate followed by siteChain.
+func issueNode(
+	key *gmcrypto.PrivateKey,
+	siteChain []*identity.Certificate,
+	node string,
+	pub *gmcrypto.PublicKey,
+	now time.Time,
+) ([]*identity.Certificate, error) {
+	crt, err := identity.IssueNode(key, siteChain[0], node, pub, now.Add(-backdating), NodeValidity+backdating)
 	if err != nil {
 		return nil, fmt.Errorf("issue the certificate of node %s: %w", node, err)
 	}
-	return append([]*identity.Certificate{crt}, above...), nil
+	return append([]*identity.Certificate{crt}, siteChain...), nil
 }

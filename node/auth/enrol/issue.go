@@ -10,41 +10,43 @@ import (
 	"fengsui/node/infra/clockguard"
 )
 
-// Authority certifies newcomers with a site's key. It satisfies register.Issuer and register.Secrets.
+// Authority certifies enrolling sites and nodes with a site's key. It implements register.Issuer and register.Secrets.
 type Authority struct {
 	Credentials *Credentials
-	Roll        func() (Roll, error) // the site's nodes now, this one included
+	NodeKeys    func() (NodeKeys, error) // returns the site's current nodes, including this one
 	// Clock keeps a jump of this node's clock from giving a child a certificate that begins in the future.
 	Clock *clockguard.Guard
 }
 
-// IssueSite certifies the key of a child's authority.
+// IssueSite certifies a child's CA key.
 func (a Authority) IssueSite(_ context.Context, r identity.Request, name string) ([]*identity.Certificate, error) {
-	key, above := a.Credentials.authority()
-	// After an unconfirmed jump either time may be the true one, so the certificate has to be valid at both.
+	key, siteChain := a.Credentials.authority()
+	// After an unconfirmed jump of the system clock, the guarded clock lags behind it. Either may be right, so the
+	// certificate starts by the guarded clock and is extended by the difference. Round(0) strips the monotonic reading,
+	// so that wall times are compared.
 	start := a.Clock.Now()
-	validity := SiteValid + time.Since(start.Round(0)).Truncate(time.Minute)
-	crt, err := identity.IssueSite(key, above[0], r.Site, name, r.Key, start.Add(-backdating), validity)
+	validity := SiteValidity + time.Since(start.Round(0)).Truncate(time.Minute)
+	crt, err := identity.IssueSite(key, siteChain[0], r.Site, name, r.Key, start.Add(-backdating), validity)
 	if err != nil {
 		return nil, fmt.Errorf("issue the certificate of site %s: %w", r.Site, err)
 	}
-	return append([]*identity.Certificate{crt}, above...), nil
+	return append([]*identity.Certificate{crt}, siteChain...), nil
 }
 
-// IssueNode certifies the key of a further node of the site.
+// IssueNode certifies the key of an additional node of the site.
 func (a Authority) IssueNode(_ context.Context, r identity.Request) ([]*identity.Certificate, error) {
 	if r.Site != a.Credentials.Member.Site {
 		return nil, fmt.Errorf("%s is not this site", r.Site)
 	}
-	key, above := a.Credentials.authority()
-	return issueNode(key, above, r.Node, r.Key, time.Now())
+	key, siteChain := a.Credentials.authority()
+	return issueNode(key, siteChain, r.Node, r.Key, time.Now())
 }
 
 // Secrets encrypts the site's secrets to a new node's key.
 func (a Authority) Secrets(pub *gmcrypto.PublicKey) ([]byte, error) {
-	roll, err := a.Roll()
+	nodeKeys, err := a.NodeKeys()
 	if err != nil {
 		return nil, err
 	}
-	return a.Credentials.Secrets(roll).Seal(pub)
+	return a.Credentials.Secrets(nodeKeys).Seal(pub)
 }

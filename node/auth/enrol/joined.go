@@ -19,27 +19,29 @@ import (
 
 // Files that exist only while an existing site joins a parent.
 const (
-	joinKeyFile = "join.key.sealed" // a new site key, kept before the parent hears of it
-	switchFile  = "join.json"       // all files that change, so that they change together
+	joinKeyFile = "join.key.sealed" // a new site key, saved before it is sent to the parent
+	switchFile  = "join.json"       // the new contents of all changing files, so that they change atomically
 )
 
 const joinKeySealAAD = "fengsui join key v1"
 
-// Joined is what a node remembers of the time before its site joined the present parent.
+// Joined holds a node's data from before its site joined the current parent.
 type Joined struct {
 	Former  []FormerRoots          `json:"former,omitempty"`
-	Dropped []gmcrypto.Fingerprint `json:"dropped,omitempty"` // site keys that were given up
-	Chain   string                 `json:"chain,omitempty"`   // PEM: this node's chain under the last former root, for agents that pin it
+	Dropped []gmcrypto.Fingerprint `json:"dropped,omitempty"` // abandoned site keys
+	// PEM: this node's chain under the last former root, for agents that pin it
+	Chain string `json:"chain,omitempty"`
 }
 
-// FormerRoots is identity.Former as it is stored and sent.
+// FormerRoots holds the root certificates that a site trusted until it joined its parent. It is the stored and
+// transmitted form of identity.Former.
 type FormerRoots struct {
 	Site  identity.Site `json:"site"`
 	Roots string        `json:"roots"` // PEM
 	Until time.Time     `json:"until"`
 }
 
-// Parse reads the certificates.
+// Parse parses and checks the certificates.
 func (f *FormerRoots) Parse() (identity.Former, error) {
 	site, err := identity.ParseSite(f.Site.String())
 	if err != nil {
@@ -47,6 +49,7 @@ func (f *FormerRoots) Parse() (identity.Former, error) {
 	}
 	roots, err := identity.ParsePEM([]byte(f.Roots))
 	if err == nil {
+		// The roots must be successive: newest first, each signed by the next.
 		err = identity.CheckLine(roots)
 	}
 	if err != nil {
@@ -55,20 +58,22 @@ func (f *FormerRoots) Parse() (identity.Former, error) {
 	return identity.Former{Site: site, Roots: roots, Until: f.Until}, nil
 }
 
-// Superseded tells whether a chain of this site in the ledger is from before it joined, and must not be used again.
+// Superseded reports whether a chain of this site in the ledger dates from before the site joined its parent, and must
+// not be used again.
 func (c *Credentials) Superseded(chain []*identity.Certificate) bool {
 	if c.Member.Joined == nil || len(chain) == 0 {
 		return false
 	}
+	// Present returns the trust without the former roots.
 	_, err := c.Trust.Present().Verify(chain, time.Now())
-	return errors.Is(err, identity.ErrUntrusted) || c.dropped(chain[0].PublicKey())
+	return errors.Is(err, identity.ErrUntrusted) || c.isDroppedKey(chain[0].PublicKey())
 }
 
-func (c *Credentials) dropped(key *gmcrypto.PublicKey) bool {
+func (c *Credentials) isDroppedKey(key *gmcrypto.PublicKey) bool {
 	return c.Member.Joined != nil && slices.Contains(c.Member.Joined.Dropped, key.Fingerprint())
 }
 
-// joinKey loads the new site key of a join that was interrupted, or makes and saves one.
+// joinKey loads the new site key of an interrupted join, or creates and saves one.
 func (c *Credentials) joinKey() (*gmcrypto.PrivateKey, error) {
 	sealed, err := c.store.read(joinKeyFile)
 	if err == nil {
@@ -94,14 +99,17 @@ func (c *Credentials) joinKey() (*gmcrypto.PrivateKey, error) {
 
 // switchFiles is the content of switchFile.
 type switchFiles struct {
-	SiteKey []byte `json:"site_key"` // sealed
+	SiteKey []byte `json:"site_key"` // encrypted
 	Trust   []byte `json:"trust"`
 	Node    []byte `json:"node"`
 	Member  []byte `json:"member"`
 }
 
-// switchTo writes the credentials that the parent has certified. c keeps the old ones.
-func (c *Credentials) switchTo(key *gmcrypto.PrivateKey, got *register.Enrolled, t *wire.Token, now time.Time) error {
+// switchTo writes the credentials that the parent has certified to disk. It first saves them all in switchFile, so that
+// an interrupted switch can be finished. c keeps the old credentials in memory.
+func (c *Credentials) switchTo(
+	key *gmcrypto.PrivateKey, enrolled *register.Enrolled, t *wire.Token, now time.Time,
+) error {
 	var joined Joined
 	if c.Member.Joined != nil {
 		joined = *c.Member.Joined
@@ -110,30 +118,40 @@ func (c *Credentials) switchTo(key *gmcrypto.PrivateKey, got *register.Enrolled,
 	if !oldKey.Public().Equal(key.Public()) {
 		joined.Dropped = append(joined.Dropped, oldKey.Public().Fingerprint())
 	}
-	root, line := got.Chain[len(got.Chain)-1], c.Roots()
-	if !slices.ContainsFunc(line, root.Equal) {
-		joined.Former = append(joined.Former, FormerRoots{Site: c.Member.Site, Roots: string(identity.MarshalPEM(line)), Until: now.UTC()})
-		line, joined.Chain = []*identity.Certificate{root}, ""
-		// It fails when the old authority has expired, and then no agent would accept it.
-		if crt, err := identity.IssueNode(oldKey, oldChain[0], c.Member.Node, c.NodeKey.Public(), now.Add(-backdating), identity.Overlap); err == nil {
+	root, roots := enrolled.Chain[len(enrolled.Chain)-1], c.Roots()
+	// The parent has a different root of trust. Record the old roots, and issue one last node certificate under them
+	// for agents that pin them.
+	if !slices.ContainsFunc(roots, root.Equal) {
+		joined.Former = append(joined.Former, FormerRoots{
+			Site:  c.Member.Site,
+			Roots: string(identity.MarshalPEM(roots)),
+			Until: now.UTC(),
+		})
+		roots = []*identity.Certificate{root}
+		joined.Chain = ""
+		// This fails if the old CA has expired, and then no agent would accept the certificate anyway.
+		if crt, err := identity.IssueNode(oldKey, oldChain[0], c.Member.Node, c.NodeKey.Public(), now.Add(-backdating),
+			identity.Overlap); err == nil {
 			joined.Chain = string(identity.MarshalPEM(append([]*identity.Certificate{crt}, oldChain...)))
 		}
 	}
-	chain, err := issueNode(key, got.Chain, c.Member.Node, c.NodeKey.Public(), now)
+	chain, err := issueNode(key, enrolled.Chain, c.Member.Node, c.NodeKey.Public(), now)
 	if err != nil {
 		return err
 	}
 	m := c.Member
 	m.Joined, m.Invite = &joined, inviteOf(t)
-	m.Parent = &ParentSite{Site: got.Site, Addrs: got.Addresses, RootFingerprint: root.Fingerprint().String()}
-	if len(got.Addresses) == 0 {
+	m.Parent = &ParentSite{Site: enrolled.Site, Addrs: enrolled.Addresses, RootFingerprint: root.Fingerprint().String()}
+	if len(enrolled.Addresses) == 0 {
 		m.Parent.Addrs = t.GetAddresses()
 	}
-	files := switchFiles{Trust: identity.MarshalPEM(line), Node: identity.MarshalPEM(chain[:len(chain)-1])}
-	if files.SiteKey, err = sealSiteKeys(m.Site, c.Sealer, key); err != nil {
+	files := switchFiles{Trust: identity.MarshalPEM(roots), Node: identity.MarshalPEM(chain[:len(chain)-1])}
+	files.SiteKey, err = sealSiteKeys(m.Site, c.Sealer, key)
+	if err != nil {
 		return err
 	}
-	if files.Member, err = json.MarshalIndent(m, "", "  "); err != nil {
+	files.Member, err = json.MarshalIndent(m, "", "  ")
+	if err != nil {
 		return fmt.Errorf("write %s: %w", memberFile, err)
 	}
 	all, err := json.Marshal(files)
@@ -146,7 +164,7 @@ func (c *Credentials) switchTo(key *gmcrypto.PrivateKey, got *register.Enrolled,
 	return c.store.finishSwitch()
 }
 
-// finishSwitch carries out what switchFile holds, if there is one.
+// finishSwitch writes out the files recorded in switchFile, if it exists, and removes it.
 func (s store) finishSwitch() error {
 	b, err := s.read(switchFile)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -157,9 +175,15 @@ func (s store) finishSwitch() error {
 	}
 	var f switchFiles
 	if json.Unmarshal(b, &f) != nil || min(len(f.SiteKey), len(f.Trust), len(f.Node), len(f.Member)) == 0 {
-		return fmt.Errorf("%s is damaged: remove it, and run `fengsui node init` with the same token again", s.path(switchFile))
+		return fmt.Errorf("%s is damaged: remove it, and run `fengsui node init` with the same token again",
+			s.path(switchFile))
 	}
-	for name, content := range map[string][]byte{siteKeyFile: f.SiteKey, trustFile: f.Trust, nodeCrtFile: f.Node, memberFile: f.Member} {
+	for name, content := range map[string][]byte{
+		siteKeyFile: f.SiteKey,
+		trustFile:   f.Trust,
+		nodeCrtFile: f.Node,
+		memberFile:  f.Member,
+	} {
 		if err := s.writeOwned(name, content); err != nil {
 			return err
 		}
@@ -177,7 +201,7 @@ func (s store) remove(name string) error {
 	return durable.SyncDir(s.dir)
 }
 
-// writeOwned writes a file that the owner of the node can read, also when root runs the command.
+// writeOwned writes a file that the node's user can read, even if root runs the command.
 func (s store) writeOwned(name string, data []byte) error {
 	if err := s.write(name, data); err != nil || os.Geteuid() != 0 {
 		return err

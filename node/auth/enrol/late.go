@@ -17,19 +17,19 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Existing is what the ledger of a stopped node says about its site.
+// Existing describes a site, as read from the ledger of a stopped node.
 type Existing struct {
-	Parent   *ParentSite // nil: it has none
-	Nodes    []string    // the other nodes
-	Children []string
-	Chart    bool // it holds topology orders
-	KeysDue  bool // a node has left, and still knows the site's key
+	Parent      *ParentSite // nil if the site has no parent
+	OtherNodes  []string    // the other nodes
+	Children    []string
+	HasTopology bool // the ledger holds a topology document
+	NeedsNewKey bool // a removed node still knows the site's key
 }
 
-// askParentWait bounds the question to one address of the present parent.
-const askParentWait = 10 * time.Second
+// parentProbeTimeout limits the attempt to reach one address of the current parent.
+const parentProbeTimeout = 10 * time.Second
 
-// UsedToken tells whether the node in a directory was enrolled with this token.
+// UsedToken reports whether the node in dir was enrolled with this token.
 func UsedToken(dir, token string) bool {
 	s := store{dir}
 	t, err := register.ParseToken(token)
@@ -42,7 +42,8 @@ func UsedToken(dir, token string) bool {
 
 func inviteOf(t *wire.Token) string { return hex.EncodeToString(t.GetInviteId()) }
 
-// joinLate enrols an existing site below the token's parent. Only its certificates change, and its key where that must not be used again.
+// joinLate enrols an existing site below the token's parent. Only the site's certificates change, and its key if that
+// key must not be used again.
 func joinLate(ctx context.Context, cfg *Config, t *wire.Token) error {
 	c, err := Load(cfg.Dir, cfg.Passphrase)
 	switch {
@@ -57,26 +58,30 @@ func joinLate(ctx context.Context, cfg *Config, t *wire.Token) error {
 	}
 	var site Existing
 	if cfg.Existing != nil {
-		if site, err = cfg.Existing(); err != nil {
+		site, err = cfg.Existing()
+		if err != nil {
 			return err
 		}
 	}
-	if site.Parent == nil || c.Member.Joined != nil && site.Parent.Site != c.Member.Parent.Site && !site.Chart {
-		site.Parent = c.Member.Parent // the ledger does not have it yet
+	// Use the parent from member.json if the ledger has none, or if it still has the one from before an earlier join.
+	// With a topology document, the ledger's parent is kept.
+	if site.Parent == nil || c.Member.Joined != nil && site.Parent.Site != c.Member.Parent.Site && !site.HasTopology {
+		site.Parent = c.Member.Parent // the ledger does not record it yet
 	}
-	if site.Chart && c.IsTop() {
-		return errChart(cfg.Site)
+	if site.HasTopology && c.IsTop() {
+		return errHasTopology(cfg.Site)
 	}
+	// Changing parents requires that the current parent has revoked this site.
 	if site.Parent != nil && site.Parent.Site.String() != t.GetParent() {
-		if err := c.checkReleased(ctx, cfg, site.Parent); err != nil {
+		if err := c.checkRevokedByParent(ctx, cfg, site.Parent); err != nil {
 			return err
 		}
-		if len(site.Nodes) > 0 {
-			return errNewKey(cfg, site.Nodes)
+		if len(site.OtherNodes) > 0 {
+			return errNewKeyNeedsSingleNode(cfg, site.OtherNodes)
 		}
-		site.KeysDue = true // a key that one parent has revoked is not taken to another
+		site.NeedsNewKey = true // a key that one parent has revoked is not reused at another
 	}
-	key, got, err := c.certifyLate(ctx, cfg, t, &site)
+	key, enrolled, err := c.certifyLate(ctx, cfg, t, &site)
 	if wire.CodeOf(err) == wire.CodeNameTaken {
 		return fmt.Errorf("%w: %s knows another key of %s. If this directory takes that site's place, run `fengsui site revoke %s` there, then this command again",
 			err, t.GetParent(), cfg.Site, cfg.Site)
@@ -84,35 +89,37 @@ func joinLate(ctx context.Context, cfg *Config, t *wire.Token) error {
 	if err != nil {
 		return err
 	}
-	root := got.Chain[len(got.Chain)-1]
-	if site.Chart && root.Site() != c.Root().Site() {
-		return errChart(cfg.Site)
+	root := enrolled.Chain[len(enrolled.Chain)-1]
+	if site.HasTopology && root.Site() != c.Root().Site() {
+		return errHasTopology(cfg.Site)
 	}
-	if err := c.switchTo(key, got, t, cfg.Now()); err != nil {
+	if err := c.switchTo(key, enrolled, t, cfg.Now()); err != nil {
 		return err
 	}
-	cfg.Progress(fmt.Sprintf("%s is enrolled below %s and keeps its data", cfg.Site, got.Site))
+	cfg.Progress(fmt.Sprintf("%s is enrolled below %s and keeps its data", cfg.Site, enrolled.Site))
 	if !slices.ContainsFunc(c.Roots(), root.Equal) {
-		tellNewRoot(cfg, root, &site)
+		reportNewRoot(cfg, root, &site)
 	}
 	return nil
 }
 
-func errChart(site identity.Site) error {
+func errHasTopology(site identity.Site) error {
 	return fmt.Errorf("%s holds topology orders (fengsui topology), which cannot be carried into another tree: keep it as it is, "+
-		"or enrol a new site in an empty data directory and keep this one for its records (fengsui ledger export)", site)
+		"or enrol a new site in an empty data directory and keep this one for its records (fengsui ledger export)",
+		site)
 }
 
-func errNewKey(cfg *Config, others []string) error {
+func errNewKeyNeedsSingleNode(cfg *Config, others []string) error {
 	return fmt.Errorf("the key of %s was revoked, and only a site of one node can enrol with a new one: stop %s, run "+
-		"`fengsui node recover --data %s --accept-loss`, then this command again, and invite the other nodes anew", cfg.Site, strings.Join(others, ", "), cfg.Dir)
+		"`fengsui node recover --data %s --accept-loss`, then this command again, and invite the other nodes anew",
+		cfg.Site, strings.Join(others, ", "), cfg.Dir)
 }
 
-// tellNewRoot names what still depends on the root that the site has left.
-func tellNewRoot(cfg *Config, root *identity.Certificate, site *Existing) {
+// reportNewRoot prints the new root, and lists the nodes and sites that still depend on the old one.
+func reportNewRoot(cfg *Config, root *identity.Certificate, site *Existing) {
 	cfg.Progress("new root of trust: " + root.Fingerprint().String())
-	if len(site.Nodes) > 0 {
-		cfg.Progress("every node of the site needs this: stop it, run the same command with the same token, start it. The others are " + strings.Join(site.Nodes, ", "))
+	if len(site.OtherNodes) > 0 {
+		cfg.Progress("every node of the site needs this: stop it, run the same command with the same token, start it. The others are " + strings.Join(site.OtherNodes, ", "))
 	}
 	if len(site.Children) > 0 {
 		cfg.Progress("these sites are cut off and keep their records until each has joined again, with a new token of `fengsui site invite CODE` from here: " +
@@ -121,11 +128,19 @@ func tellNewRoot(cfg *Config, root *identity.Certificate, site *Existing) {
 	cfg.Progress("take a backup after the start (fengsui node backup), and give log agents the new --root within a year")
 }
 
-// checkReleased is nil when the present parent no longer lets the site in.
-func (c *Credentials) checkReleased(ctx context.Context, cfg *Config, parent *ParentSite) error {
+// checkRevokedByParent returns nil if the current parent has revoked the site.
+func (c *Credentials) checkRevokedByParent(ctx context.Context, cfg *Config, parent *ParentSite) error {
 	transport, err := link.Open(link.Config{
-		Listen: ":0", PacketConn: cfg.Socket, Key: c.NodeKey, Chain: c.Chain, Logger: cfg.Logger, Advertise: "127.0.0.1:1", // nobody dials it
-		Verify: func(chain []*identity.Certificate) (identity.Peer, error) { return c.Trust.Verify(chain, cfg.Now()) },
+		// Advertise is a dummy address, because no peer dials this transport.
+		Listen:     ":0",
+		PacketConn: cfg.Socket,
+		Key:        c.NodeKey,
+		Chain:      c.Chain,
+		Logger:     cfg.Logger,
+		Advertise:  "127.0.0.1:1",
+		Verify: func(chain []*identity.Certificate) (identity.Peer, error) {
+			return c.Trust.Verify(chain, cfg.Now())
+		},
 	})
 	if err != nil {
 		return err
@@ -134,7 +149,7 @@ func (c *Credentials) checkReleased(ctx context.Context, cfg *Config, parent *Pa
 	state := "cannot be asked now"
 	for _, addr := range parent.Addrs {
 		cfg.Progress(fmt.Sprintf("asking the present parent %s at %s", parent.Site, addr))
-		ctx, cancel := context.WithTimeout(ctx, askParentWait)
+		ctx, cancel := context.WithTimeout(ctx, parentProbeTimeout)
 		_, err := transport.OpenStream(ctx, link.Target{Addr: addr, Site: parent.Site}, link.KindRenew)
 		cancel()
 		if errors.Is(err, link.ErrRevoked) {
@@ -149,36 +164,41 @@ func (c *Credentials) checkReleased(ctx context.Context, cfg *Config, parent *Pa
 		cfg.Site, parent.Site, state, cfg.Site, parent.Site)
 }
 
-// certifyLate asks for a certificate of the site's key. It asks for a new key instead where a node that has left knows the present one, or the
-// parent has revoked it.
-func (c *Credentials) certifyLate(ctx context.Context, cfg *Config, t *wire.Token, site *Existing) (*gmcrypto.PrivateKey, *register.Enrolled, error) {
+// certifyLate requests a certificate for the site's key. It requests one for a new key instead if a removed node knows
+// the current key or the parent has revoked it.
+func (c *Credentials) certifyLate(
+	ctx context.Context, cfg *Config, t *wire.Token, site *Existing,
+) (*gmcrypto.PrivateKey, *register.Enrolled, error) {
 	try := func(key *gmcrypto.PrivateKey) (*gmcrypto.PrivateKey, *register.Enrolled, error) {
 		request, err := identity.NewRequest(key, cfg.Site, "")
 		if err != nil {
 			return nil, nil, fmt.Errorf("ask for a site certificate: %w", err)
 		}
-		got, err := ask(ctx, cfg, t, c.NodeKey, request, cmp.Or(c.Member.Name, cfg.Name, cfg.Site.String()))
-		return key, got, err
+		enrolled, err := requestEnrolment(ctx, cfg, t, c.NodeKey, request,
+			cmp.Or(c.Member.Name, cfg.Name, cfg.Site.String()))
+		return key, enrolled, err
 	}
-	alone := len(site.Nodes) == 0
-	if !alone || !site.KeysDue && !c.store.has(joinKeyFile) {
-		key, got, err := try(c.SiteKey())
+	singleNode := len(site.OtherNodes) == 0
+	// Only a site of one node can change its key here. Try the current key first, unless such a site needs a new key or
+	// has saved one in an interrupted run.
+	if !singleNode || !site.NeedsNewKey && !c.store.has(joinKeyFile) {
+		key, enrolled, err := try(c.SiteKey())
 		if wire.CodeOf(err) != wire.CodeRevoked {
-			return key, got, err
+			return key, enrolled, err
 		}
-		if !alone {
-			return nil, nil, errNewKey(cfg, site.Nodes)
+		if !singleNode {
+			return nil, nil, errNewKeyNeedsSingleNode(cfg, site.OtherNodes)
 		}
 	}
-	next, err := c.joinKey()
+	newKey, err := c.joinKey()
 	if err != nil {
 		return nil, nil, err
 	}
-	key, got, err := try(next)
+	key, got, err := try(newKey)
 	switch wire.CodeOf(err) {
-	case wire.CodeNameTaken: // the parent may still go by the present key
+	case wire.CodeNameTaken: // the parent may still have the current key on record
 		return try(c.SiteKey())
-	case wire.CodeRevoked: // the next run draws another
+	case wire.CodeRevoked: // the next run generates another key
 		err = errors.Join(err, c.store.remove(joinKeyFile))
 	}
 	return key, got, err

@@ -12,67 +12,70 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// A recovery key opens what a backup keeps of a site's secrets. The site has only its public half: who steals a node or a
-// backup cannot read one. It is written as 11 groups of 5 letters and digits: the 32 bytes of the key and 2 that tell a slip of
-// the pen.
+// A recovery key decrypts the site's secrets in a backup. The site keeps only its public half, so the thief of a node
+// or a backup cannot read them. The key is written as 11 groups of 5 letters and digits, which encode its 32 bytes and
+// a 2-byte checksum against copying errors.
 const (
 	recoveryKeyBytes   = 32
 	recoveryCheckBytes = 2
-	recoveryGroup      = 5
+	recoveryGroupChars = 5
 	recoveryLabel      = "fengsui recovery key v1"
 )
 
-func recoveryText(scalar []byte) string {
+func formatRecoveryKey(scalar []byte) string {
 	sum := gmcrypto.SM3([]byte(recoveryLabel), scalar)
-	s := base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(append(append([]byte(nil), scalar...), sum[:recoveryCheckBytes]...))
+	s := base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(append(append([]byte(nil), scalar...),
+		sum[:recoveryCheckBytes]...))
 	var groups []string
-	for ; len(s) > recoveryGroup; s = s[recoveryGroup:] {
-		groups = append(groups, s[:recoveryGroup])
+	for ; len(s) > recoveryGroupChars; s = s[recoveryGroupChars:] {
+		groups = append(groups, s[:recoveryGroupChars])
 	}
 	return strings.Join(append(groups, s), "-")
 }
 
-// newRecovery draws a recovery key: its text, for a person, and its public half.
-func newRecovery() (string, *gmcrypto.PublicKey, error) {
+// newRecoveryKey generates a recovery key, and returns its text form and its public half.
+func newRecoveryKey() (string, *gmcrypto.PublicKey, error) {
 	for {
 		scalar, err := randomBytes(recoveryKeyBytes)
 		if err != nil {
 			return "", nil, err
 		}
-		if k, err := gmcrypto.ParsePrivateKey(scalar); err == nil { // all but one of 2^32 are keys
-			return recoveryText(scalar), k.Public(), nil
+		if k, err := gmcrypto.ParsePrivateKey(scalar); err == nil { // all but one in 2^32 values are valid keys
+			return formatRecoveryKey(scalar), k.Public(), nil
 		}
 	}
 }
 
-// ParseRecovery reads a recovery key as a person copied it: blanks, hyphens and case do not matter, and 0, 1 and 8 are read as
-// the letters they resemble.
+// ParseRecovery parses a recovery key that a person has copied. Spaces, hyphens and case are ignored, and 0, 1 and 8
+// are read as the letters that they resemble.
 func ParseRecovery(text string) (*gmcrypto.PrivateKey, error) {
-	clean := strings.NewReplacer("-", "", " ", "", "\n", "", "\r", "", "\t", "", "0", "O", "1", "I", "8", "B").Replace(strings.ToUpper(text))
+	clean := strings.NewReplacer("-", "", " ", "", "\n", "", "\r", "", "\t", "", "0", "O", "1", "I", "8",
+		"B").Replace(strings.ToUpper(text))
 	b, err := base32.StdEncoding.WithPadding(base32.NoPadding).DecodeString(clean)
 	if err != nil || len(b) != recoveryKeyBytes+recoveryCheckBytes {
-		return nil, errors.New("this is no recovery key: it has 11 groups of 5 letters and digits")
+		return nil, errors.New("invalid recovery key format: want 11 groups of 5 letters and digits")
 	}
-	if strings.ReplaceAll(recoveryText(b[:recoveryKeyBytes]), "-", "") != clean {
-		return nil, errors.New("the recovery key has a slip of the pen: compare it with the original, group by group")
+	if strings.ReplaceAll(formatRecoveryKey(b[:recoveryKeyBytes]), "-", "") != clean {
+		return nil, errors.New("the recovery key has a typo: compare it with the original, group by group")
 	}
 	k, err := gmcrypto.ParsePrivateKey(b[:recoveryKeyBytes])
 	if err != nil {
-		return nil, errors.New("this is no recovery key")
+		return nil, errors.New("this is not a recovery key")
 	}
 	return k, nil
 }
 
-// recovery makes the site's recovery key where there is none, and shows it to a person, who is the only one to have it then.
-func (s store) recovery(cfg *Config) error {
+// ensureRecoveryKey creates the site's recovery key if there is none, and shows it to the operator, who then holds the
+// only copy.
+func (s store) ensureRecoveryKey(cfg *Config) error {
 	if cfg.Recovery == nil || s.has(recoveryFile) {
 		return nil
 	}
-	text, pub, err := newRecovery()
+	text, pub, err := newRecoveryKey()
 	if err != nil {
 		return err
 	}
-	cfg.Recovery(text) // before it counts: a crash here shows another one next time
+	cfg.Recovery(text) // shown before it is saved: after a crash here, the next run shows a new key
 	return s.writeOwned(recoveryFile, pub.Bytes())
 }
 
@@ -91,7 +94,7 @@ func (s store) recoveryKey() (*gmcrypto.PublicKey, error) {
 	return k, nil
 }
 
-// Recoverable is what a backup keeps of a site's identity.
+// Recoverable is a site's identity as stored in a backup.
 type Recoverable struct {
 	Site    identity.Site
 	Name    string
@@ -99,7 +102,7 @@ type Recoverable struct {
 	Secrets []byte // encrypted to the recovery key
 }
 
-// ErrNoRecovery means that nobody could open a backup's secrets.
+// ErrNoRecovery means that the site has no recovery key, so a backup's secrets could not be decrypted.
 var ErrNoRecovery = errors.New("this site has no recovery key: run `fengsui node init` once more on this node; it makes one and shows it")
 
 // Recoverable encrypts the site's secrets to its recovery key.
@@ -114,14 +117,22 @@ func (c *Credentials) Recoverable() (*Recoverable, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	chain := append(slices.Clone(c.chain[1:]), c.root)
-	return &Recoverable{Site: c.Member.Site, Name: c.Member.Name, Chain: identity.MarshalPEM(chain), Secrets: sealed}, nil
+	return &Recoverable{
+		Site:    c.Member.Site,
+		Name:    c.Member.Name,
+		Chain:   identity.MarshalPEM(chain),
+		Secrets: sealed,
+	}, nil
 }
 
-// Open opens the secrets with the recovery key. It returns what the site verifies and opens its records with.
+// Open decrypts the secrets with the recovery key. It returns the site's public key, which verifies its records, and
+// the Sealer that decrypts them.
 func (r *Recoverable) Open(key *gmcrypto.PrivateKey) (*gmcrypto.PublicKey, *gmcrypto.Sealer, error) {
 	sec, err := openSecrets(key, r.Secrets, r.Site)
 	if errors.Is(err, gmcrypto.ErrDecrypt) {
-		return nil, nil, fmt.Errorf("this recovery key does not open the backup of %s: it belongs to another site, or was replaced since", r.Site)
+		return nil, nil, fmt.Errorf(
+			"this recovery key does not open the backup of %s: it belongs to another site, or was replaced since",
+			r.Site)
 	}
 	if err != nil {
 		return nil, nil, err
@@ -130,9 +141,10 @@ func (r *Recoverable) Open(key *gmcrypto.PrivateKey) (*gmcrypto.PublicKey, *gmcr
 	return sec.SiteKey.Public(), sealer, err
 }
 
-// Restore sets up a node of a site that is to begin anew from a backup. Run again it completes what is missing.
+// Restore sets up the first node of a site that is being restored from a backup. If run again, it creates any missing
+// files.
 func Restore(cfg Config, r *Recoverable, key *gmcrypto.PrivateKey) error {
-	cfg.fill()
+	cfg.setDefaults()
 	if r.Site != cfg.Site {
 		return fmt.Errorf("this is a backup of %s, not of %s", r.Site, cfg.Site)
 	}
@@ -147,7 +159,7 @@ func Restore(cfg Config, r *Recoverable, key *gmcrypto.PrivateKey) error {
 	if !chain[0].PublicKey().Equal(sec.SiteKey.Public()) {
 		return fmt.Errorf("the certificates and the secrets of %s do not belong together", r.Site)
 	}
-	s, release, done, err := prepare(&cfg)
+	s, release, done, err := prepareDir(&cfg)
 	if err != nil {
 		return err
 	}

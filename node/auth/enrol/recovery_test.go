@@ -10,7 +10,7 @@ import (
 )
 
 func TestRecoveryKeyAsPeopleCopyIt(t *testing.T) {
-	text, pub, err := newRecovery()
+	text, pub, err := newRecoveryKey()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -29,7 +29,7 @@ func TestRecoveryKeyAsPeopleCopyIt(t *testing.T) {
 		"in small letters":   {strings.ToLower(text), ""},
 		"with blanks":        {" " + strings.ReplaceAll(text, "-", "  ") + "\r\n", ""},
 		"digits for letters": {strings.NewReplacer("O", "0", "I", "1", "B", "8").Replace(text), ""},
-		"one letter wrong":   {other + text[1:], "slip of the pen"},
+		"one letter wrong":   {other + text[1:], "has a typo"},
 		"a group missing":    {text[6:], "11 groups"},
 		"nothing":            {"", "11 groups"},
 	} {
@@ -75,12 +75,14 @@ func TestASiteComesBackFromItsRecoveryKey(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := kept.Open(stranger); err == nil || !strings.Contains(err.Error(), "does not open the backup of 440000") {
+	if _, _, err := kept.Open(stranger); err == nil ||
+		!strings.Contains(err.Error(), "does not open the backup of 440000") {
 		t.Errorf("another key: %v", err)
 	}
 	foreign := anew
 	foreign.Site = "450000"
-	if err := Restore(foreign, kept, key); err == nil || !strings.Contains(err.Error(), "a backup of 440000, not of 450000") {
+	if err := Restore(foreign, kept,
+		key); err == nil || !strings.Contains(err.Error(), "a backup of 440000, not of 450000") {
 		t.Errorf("another site's backup: %v", err)
 	}
 	for range 2 {

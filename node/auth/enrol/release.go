@@ -11,20 +11,23 @@ import (
 	"fengsui/federation/link"
 )
 
-// AnyNode in a Roll, like a name with a zero fingerprint, stands for a node whose key was not recorded: see peerauth.Authorizer.
+// AnyNode in NodeKeys, like a name with a zero fingerprint, represents a node whose key was not recorded. See
+// peerauth.Authorizer.
 const AnyNode = "*"
 
-// releaseWait bounds the look at the inviting site's release; a guest has three seconds to show its invitation.
-const releaseWait = 2 * time.Second
+// releaseProbeTimeout limits the probe of the inviting site's release. An enrolling peer has three seconds to present
+// its invite.
+const releaseProbeTimeout = 2 * time.Second
 
-// checkRelease refuses to enrol at a site of the first release. That one does not know heartbeat streams; later ones refuse them to a guest.
-// Any other failure is left to the enrolment itself.
-func checkRelease(ctx context.Context, cfg *Config, transport *link.Transport, at link.Target) error {
-	s, err := transport.OpenStream(ctx, at, link.KindHeartbeat)
+// checkRelease refuses to enrol at a site that runs the first release. That release does not know heartbeat streams,
+// whereas later ones refuse them to an enrolling peer. Any other failure is left for the enrolment itself to report.
+func checkRelease(ctx context.Context, cfg *Config, transport *link.Transport, target link.Target) error {
+	stream, err := transport.OpenStream(ctx, target, link.KindHeartbeat)
 	if err == nil {
-		defer func() { _ = s.Close() }() // nothing was sent
-		if err = s.SetReadDeadline(time.Now().Add(releaseWait)); err == nil {
-			_, err = s.Read(make([]byte, 1))
+		defer func() { _ = stream.Close() }() // nothing was sent
+		// The peer's rejection of the stream kind may arrive only with the first read.
+		if err = stream.SetReadDeadline(time.Now().Add(releaseProbeTimeout)); err == nil {
+			_, err = stream.Read(make([]byte, 1))
 		}
 	} else if !errors.Is(err, link.ErrKindUnknown) && !errors.Is(err, link.ErrKindRefused) {
 		return err
@@ -32,6 +35,7 @@ func checkRelease(ctx context.Context, cfg *Config, transport *link.Transport, a
 	if !errors.Is(err, link.ErrKindUnknown) {
 		return nil
 	}
-	return wire.Refuse(wire.CodeVersion, "%s runs release %s (format 1), which is too old to work with this one, %s (format 2): upgrade %s first, then run the same command again",
-		at.Site, register.FirstRelease, cmp.Or(cfg.Release, "a later release"), at.Site)
+	return wire.Refuse(wire.CodeVersion,
+		"%s runs release %s (format 1), which is too old to work with this one, %s (format 2): upgrade %s first, then run the same command again",
+		target.Site, register.FirstRelease, cmp.Or(cfg.Release, "a later release"), target.Site)
 }

@@ -12,7 +12,11 @@ import (
 
 // certificate returns a new one that is good for an hour. All bear the same name.
 func (s *site) certificate() *tlcp.Certificate {
-	root, err := tlcp.NewRoot(x509.Certificate{Subject: pkix.Name{CommonName: "li"}, NotBefore: time.Now(), NotAfter: time.Now().Add(time.Hour)})
+	root, err := tlcp.NewRoot(x509.Certificate{
+		Subject:   pkix.Name{CommonName: "li"},
+		NotBefore: time.Now(),
+		NotAfter:  time.Now().Add(time.Hour),
+	})
 	s.must(err)
 	return root.Certificate
 }
@@ -32,10 +36,10 @@ func TestACertificateIsASecondFactorAndNoFirst(t *testing.T) {
 		if !opens(lost) || opens(s.certificate()) {
 			t.Error("the bound one does not open, or another of its name does")
 		}
-		if _, err := s.Program(lost); err == nil {
+		if _, err := s.CertificateSession(lost); err == nil {
 			t.Error("it opens without the password")
 		}
-		s.must(s.Unbind(ctx, s.me(token), s.me(token).Account.Factors[0].ID))
+		s.must(s.UnbindFactor(ctx, s.me(token), s.me(token).Account.Factors[0].ID))
 		if opens(lost) || !opens(kept) {
 			t.Error("the revoked one opens, or the other does not")
 		}
@@ -53,15 +57,15 @@ func TestAProgramsCertificateIsNoSecretAndEnds(t *testing.T) {
 		if s.GrantCertificate(t.Context(), 1, "laptop", []Right{RightAudit}, c) == nil {
 			t.Error("a right that its owner has not was given")
 		}
-		if s.GrantCertificate(t.Context(), 1, "", []Right{RightLook}, c) == nil {
+		if s.GrantCertificate(t.Context(), 1, "", []Right{RightViewSite}, c) == nil {
 			t.Error("without a name it would pass for its owner")
 		}
-		s.must(s.GrantCertificate(t.Context(), 1, "laptop", []Right{RightLook}, c))
-		if _, err := s.Program(c); err != nil || !s.ended("certificate "+string(c.Raw())) {
+		s.must(s.GrantCertificate(t.Context(), 1, "laptop", []Right{RightViewSite}, c))
+		if _, err := s.CertificateSession(c); err != nil || !s.ended("certificate "+string(c.Raw())) {
 			t.Errorf("shown with its key: %v; or it opens as a bearer's secret", err)
 		}
 		<-time.After(2 * time.Hour)
-		if _, err := s.Program(c); err == nil {
+		if _, err := s.CertificateSession(c); err == nil {
 			t.Error("it opens after its end")
 		}
 	})

@@ -5,38 +5,48 @@ import (
 	"strings"
 )
 
-// NumberOf returns the account that an object of the audit names, 0 for other objects.
-func NumberOf(about string) (n uint32) {
-	if _, err := fmt.Sscanf(about, "user %d", &n); err != nil {
+// NumberOf returns the number of the account that an audit object names, or 0 for other objects.
+func NumberOf(object string) (n uint32) {
+	if _, err := fmt.Sscanf(object, "user %d", &n); err != nil {
 		return 0
 	}
 	return n
 }
 
-// ParseChange reads roles, groups and a stop back from what About says of KindAccount. The audit does not tell the rest.
-func ParseChange(what string) (c Change) {
-	what, why, stopped := strings.Cut(what, "stopped: ")
+// ParseChange parses the roles, groups and stop reason from the audit text of a KindAccount command. The text does not
+// include the other fields.
+//
+// The text is a comma-separated list such as "roles duty, analyst, groups none, stopped: left". "roles" and "groups"
+// each begin a list that continues over the following items. "goes on" means that the account was enabled again,
+// "another end" that its expiry changed, and "from" names its external source.
+func ParseChange(text string) (c Change) {
+	text, reason, stopped := strings.Cut(text, "stopped: ")
 	if stopped {
-		c.Stopped = new(strings.TrimSuffix(why, ", another end"))
+		c.DisabledReason = new(strings.TrimSuffix(reason, ", another end"))
 	}
-	list := ""
-	for word := range strings.SplitSeq(what, ", ") {
-		switch first, rest, _ := strings.Cut(word, " "); {
-		case word == "goes on":
-			c.Stopped, list = new(""), ""
-		case word == "" || word == "another end" || first == "from" && rest != "":
-			list = ""
-		case first == "roles" && list == "":
-			c.Roles, list, word = []Role{}, first, rest
-		case first == "groups" && list != first:
-			c.Groups, list, word = []string{}, first, rest
+	currentList := ""
+	for item := range strings.SplitSeq(text, ", ") {
+		switch first, rest, _ := strings.Cut(item, " "); {
+		case item == "goes on":
+			c.DisabledReason = new("")
+			currentList = ""
+		case item == "" || item == "another end" || first == "from" && rest != "":
+			currentList = ""
+		case first == "roles" && currentList == "":
+			c.Roles = []Role{}
+			currentList = first
+			item = rest
+		case first == "groups" && currentList != first:
+			c.Groups = []string{}
+			currentList = first
+			item = rest
 		}
 		switch {
-		case word == "none":
-		case list == "roles":
-			c.Roles = append(c.Roles, Role(word))
-		case list == "groups":
-			c.Groups = append(c.Groups, word)
+		case item == "none":
+		case currentList == "roles":
+			c.Roles = append(c.Roles, Role(item))
+		case currentList == "groups":
+			c.Groups = append(c.Groups, item)
 		}
 	}
 	return c

@@ -14,7 +14,7 @@ import (
 	"fengsui/node/auth/user/idp"
 )
 
-// Who vouches for an account that has no password here.
+// These sources authenticate accounts that have no local password.
 const (
 	SourceLDAP  = "ldap"
 	SourceOIDC  = "oidc"
@@ -23,15 +23,16 @@ const (
 
 const directoriesContext = "fengsui user directories v1"
 
-// ErrNoProvider says that nobody can log in through an OpenID provider now. Why stands in the node's log: it is not for strangers.
+// ErrNoProvider means that OpenID login is currently unavailable. The reason is only in the node's log, so that
+// unauthenticated clients do not see it.
 var ErrNoProvider = errors.New("there is no identity provider, or it does not answer")
 
-func (b *Service) directories() (d idp.Directories, err error) {
+func (svc *Service) directories() (d idp.Directories, err error) {
 	var sealed []byte
-	if err := b.setting(keyDirectories, &sealed); err != nil || sealed == nil {
+	if err := svc.loadSetting(keyDirectories, &sealed); err != nil || sealed == nil {
 		return d, err
 	}
-	plain, err := b.cfg.Sealer.Open(nil, sealed, []byte(directoriesContext))
+	plain, err := svc.cfg.Sealer.Open(nil, sealed, []byte(directoriesContext))
 	if err != nil {
 		return d, fmt.Errorf("read the settings of directories: %w", err)
 	}
@@ -39,18 +40,18 @@ func (b *Service) directories() (d idp.Directories, err error) {
 	return d, err
 }
 
-// Directories returns those that the site believes, without their secrets.
-func (b *Service) Directories() (idp.Directories, error) {
-	d, err := b.directories()
+// Directories returns the external directories that the site trusts, without their secrets.
+func (svc *Service) Directories() (idp.Directories, error) {
+	d, err := svc.directories()
 	return d.Public(), err
 }
 
-// SetDirectories replaces them. A secret that is left out stays, for the same server.
-func (b *Service) SetDirectories(ctx context.Context, d idp.Directories) error {
+// SetDirectories replaces the directory settings. An omitted secret is kept if the server is unchanged.
+func (svc *Service) SetDirectories(ctx context.Context, d idp.Directories) error {
 	if err := d.Check(); err != nil {
 		return invalidf("%v", err)
 	}
-	old, err := b.directories()
+	old, err := svc.directories()
 	if err != nil {
 		return err
 	}
@@ -66,12 +67,13 @@ func (b *Service) SetDirectories(ctx context.Context, d idp.Directories) error {
 	if d.OIDC != nil {
 		servers = append(servers, d.OIDC.Issuer)
 	}
-	return b.set(ctx, KindDirectories, b.cfg.Sealer.Seal(nil, plain, []byte(directoriesContext)), "directories: "+cmp.Or(join(servers), "none"))
+	return svc.setSetting(ctx, KindDirectories, svc.cfg.Sealer.Seal(nil, plain, []byte(directoriesContext)),
+		"directories: "+cmp.Or(joinWithCommas(servers), "none"))
 }
 
-// askLDAP returns the account of somebody whose password the directory takes.
-func (b *Service) askLDAP(ctx context.Context, name, password string) (*stored, failure) {
-	d, err := b.directories()
+// loginLDAP checks a name and password with the LDAP directory, and returns the user's account.
+func (svc *Service) loginLDAP(ctx context.Context, name, password string) (*storedAccount, failure) {
+	d, err := svc.directories()
 	if err == nil && d.LDAP == nil {
 		return nil, failPassword
 	}
@@ -83,90 +85,103 @@ func (b *Service) askLDAP(ctx context.Context, name, password string) (*stored, 
 	case errors.Is(err, idp.ErrDenied):
 		return nil, failPassword
 	case err != nil:
-		b.log.Warn("the directory could not be asked", "error", err)
+		svc.log.Warn("the directory could not be asked", "error", err)
 		return nil, failDirectory
 	}
-	return b.member(ctx, SourceLDAP, p)
+	return svc.syncDirectoryUser(ctx, SourceLDAP, p)
 }
 
-// BeginOIDC returns where a browser logs in, and a ticket that it keeps to itself until it is back.
-func (b *Service) BeginOIDC(ctx context.Context, from netip.Addr) (url, ticket string, err error) {
-	d, err := b.directories()
+// BeginOIDC returns the provider's login URL, and a ticket that the browser must keep secret until it returns.
+func (svc *Service) BeginOIDC(ctx context.Context, from netip.Addr) (url, ticket string, err error) {
+	d, err := svc.directories()
 	if err != nil || d.OIDC == nil {
 		return "", "", cmp.Or(err, ErrNoProvider)
 	}
 	flow, err := d.OIDC.Begin(ctx)
 	if err != nil {
-		b.log.Warn("the identity provider could not be asked", "error", err)
+		svc.log.Warn("the identity provider could not be asked", "error", err)
 		return "", "", ErrNoProvider
 	}
-	ticket, err = b.quiz.ask(waiting{purpose: forProvider, from: place(from), flow: flow}, time.Now())
+	ticket, err = svc.challenges.add(pendingChallenge{purpose: forProvider, from: sourcePrefix(from), flow: flow},
+		time.Now())
 	return flow.URL, ticket, err
 }
 
-// FinishOIDC is the first step of a login for who comes back from the provider.
-func (b *Service) FinishOIDC(ctx context.Context, ticket, state, code string, from netip.Addr) (Welcome, error) {
-	w, ok := b.quiz.take(ticket, time.Now(), false)
-	if !ok || w.purpose != forProvider {
-		return Welcome{}, ErrNoSession
+// FinishOIDC performs the first step of a login for a user who returns from the provider.
+func (svc *Service) FinishOIDC(ctx context.Context, ticket, state, code string, from netip.Addr) (LoginResult, error) {
+	challenge, ok := svc.challenges.redeem(ticket, time.Now(), false)
+	if !ok || challenge.purpose != forProvider {
+		return LoginResult{}, ErrNoSession
 	}
-	p, err := w.flow.Finish(ctx, state, code)
+	p, err := challenge.flow.Finish(ctx, state, code)
 	if err != nil {
-		b.log.Warn("a login through the identity provider has failed", "error", err)
-		return Welcome{}, b.turnAway(ctx, nil, from, failProvider)
+		svc.log.Warn("a login through the identity provider has failed", "error", err)
+		return LoginResult{}, svc.denyWithReason(ctx, nil, from, failProvider)
 	}
-	a, why := b.member(ctx, SourceOIDC, p)
-	if why == "" {
-		why = b.barred(a, time.Now())
+	a, reason := svc.syncDirectoryUser(ctx, SourceOIDC, p)
+	if reason == "" {
+		reason = svc.checkBarred(a, time.Now())
 	}
-	if why != "" {
-		return Welcome{}, b.turnAway(ctx, a, from, why)
+	if reason != "" {
+		return LoginResult{}, svc.denyWithReason(ctx, a, from, reason)
 	}
-	return b.proceed(ctx, a, from, SourceOIDC)
+	return svc.continueLogin(ctx, a, from, SourceOIDC)
 }
 
-// member returns the account of somebody whom a directory vouches for, in the groups that it has them in today.
-func (b *Service) member(ctx context.Context, source string, p idp.Person) (*stored, failure) {
-	all, err := b.Groups()
+// syncDirectoryUser returns the account of a user authenticated by a directory, with its groups updated from the user's
+// current directory groups.
+func (svc *Service) syncDirectoryUser(ctx context.Context, source string, p idp.Person) (*storedAccount, failure) {
+	all, err := svc.Groups()
 	if err != nil {
 		return nil, failAccount
 	}
-	var in []string
+	var groupNames []string
 	for _, g := range all {
-		if g.External != "" && slices.ContainsFunc(p.Groups, func(name string) bool { return idp.SameGroup(name, g.External) }) {
-			in = append(in, g.Name)
+		if g.External != "" &&
+			slices.ContainsFunc(p.Groups, func(name string) bool { return idp.SameGroup(name, g.External) }) {
+			groupNames = append(groupNames, g.Name)
 		}
 	}
-	if len(in) == 0 {
-		b.log.Warn("a login was refused: no group of this site has one of the person's groups as its external name", "source", source, "name", p.Name, "groups", p.Groups)
+	if len(groupNames) == 0 {
+		svc.log.Warn("a login was refused: no group of this site has one of the person's groups as its external name",
+			"source", source, "name", p.Name, "groups", p.Groups)
 		return nil, failGroup
 	}
-	return b.mirror(ctx, Profile{Name: p.Name, Full: p.Full, Unit: p.Unit}, p.Subject, accountCommand{Source: source, Groups: in})
+	return svc.syncExternalAccount(ctx, Profile{Name: p.Name, FullName: p.FullName, Unit: p.Unit}, p.Subject,
+		accountCommand{Source: source, Groups: groupNames})
 }
 
-// mirror makes the account of somebody whom others vouch for, or brings it up to date. It never hands them one that was made for somebody else.
-func (b *Service) mirror(ctx context.Context, p Profile, subject string, c accountCommand) (*stored, failure) {
-	c.Subject, c.Charter = b.cfg.Sealer.BlindIndex("user subject", []byte(c.Source+" "+subject)), ourCharter()
-	a, err := b.called(p.Name)
+// syncExternalAccount creates or updates the account of an externally authenticated user. It never returns an account
+// that was created for a different subject.
+func (svc *Service) syncExternalAccount(
+	ctx context.Context, p Profile, subject string, c accountCommand,
+) (*storedAccount, failure) {
+	c.Subject = svc.cfg.Sealer.BlindIndex("user subject", []byte(c.Source+" "+subject))
+	c.Constraints = defaultConstraints()
+	a, err := svc.loadAccountByName(p.Name)
 	switch {
+	// There is no account of that name yet, so the command creates one.
 	case errors.Is(err, ErrUnknown):
-		c.Index, c.Profile, err = b.index(p.Name), b.seal(p), p.check()
+		c.Index, c.Profile, err = svc.nameIndex(p.Name), svc.encryptProfile(p), p.check()
 	case err != nil:
+	// The name belongs to the account of a different external identity, or to a local account.
 	case !bytes.Equal(a.Subject, c.Subject):
 		return nil, failName
-	case a.Admission == c.Admission && (c.Roles == nil || slices.Equal(a.Roles, c.Roles)) && (c.Groups == nil || slices.Equal(a.Groups, c.Groups)):
+	// The account is already up to date.
+	case a.Admission == c.Admission && (c.Roles == nil || slices.Equal(a.Roles, c.Roles)) &&
+		(c.Groups == nil || slices.Equal(a.Groups, c.Groups)):
 		return a, ""
 	default:
 		c.Number = a.Number
 	}
 	if err == nil {
-		_, err = b.propose(ctx, KindAccount, c)
+		_, err = svc.propose(ctx, KindAccount, c)
 	}
 	if err == nil {
-		a, err = b.called(p.Name)
+		a, err = svc.loadAccountByName(p.Name)
 	}
 	if err != nil {
-		b.log.Warn("an account could not be made or brought up to date", "source", c.Source, "error", err)
+		svc.log.Warn("an account could not be made or brought up to date", "source", c.Source, "error", err)
 		return nil, failAccount
 	}
 	return a, ""

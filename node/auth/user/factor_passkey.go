@@ -12,45 +12,56 @@ import (
 // FactorPasskey is a key pair in a device, used through the browser (WebAuthn).
 const FactorPasskey = "passkey"
 
-// Challenge is what a browser hands to a device. The answer goes back with the ID, once.
+// Challenge is a WebAuthn challenge that the browser passes to an authenticator. The response must be sent back with
+// the ID, which can be used once.
 type Challenge struct {
 	ID      string
 	Options json.RawMessage
 }
 
-// OfferPasskey asks for a new key for the console at an origin.
-func (b *Service) OfferPasskey(s *Session, origin string) (Challenge, error) {
-	return b.challenge(s.Account.Number, origin, passkey.Register)
+// OfferPasskey returns a challenge for registering a new passkey for the console at origin.
+func (svc *Service) OfferPasskey(s *Session, origin string) (Challenge, error) {
+	return svc.challenge(s.Account.Number, origin, passkey.BeginRegistration)
 }
 
-// ChallengeTicket asks somebody whose password was right for one of their keys.
-func (b *Service) ChallengeTicket(ticket, origin string) (Challenge, error) {
-	a, _, err := b.awaited(ticket, forFactor, true)
+// ChallengeTicket returns a passkey challenge for a user who has passed the first step of a login.
+func (svc *Service) ChallengeTicket(ticket, origin string) (Challenge, error) {
+	// Keep the ticket, because the second step still needs it.
+	a, _, err := svc.accountForTicket(ticket, forFactor, true)
 	if err != nil {
 		return Challenge{}, err
 	}
-	return b.challenge(a.Number, origin, passkey.Assert)
+	return svc.challenge(a.Number, origin, passkey.BeginLogin)
 }
 
-// ChallengeSession asks the same of somebody whose session is locked.
-func (b *Service) ChallengeSession(s *Session, origin string) (Challenge, error) {
-	return b.challenge(s.Account.Number, origin, passkey.Assert)
+// ChallengeSession returns a passkey challenge for a user whose session is locked.
+func (svc *Service) ChallengeSession(s *Session, origin string) (Challenge, error) {
+	return svc.challenge(s.Account.Number, origin, passkey.BeginLogin)
 }
 
-func (b *Service) challenge(number uint32, origin string, begin func(passkey.Owner) (*passkey.Ceremony, error)) (Challenge, error) {
-	a, err := b.numbered(number)
+// challenge starts a WebAuthn registration or login for an account with begin, and stores it as a pending challenge.
+func (svc *Service) challenge(
+	number uint32, origin string, begin func(passkey.Owner) (*passkey.Ceremony, error),
+) (Challenge, error) {
+	a, err := svc.loadAccount(number)
 	if err != nil {
 		return Challenge{}, err
 	}
-	account, err := b.open(a)
+	account, err := svc.decryptAccount(a)
 	if err != nil {
 		return Challenge{}, err
 	}
-	keys, err := b.factors(a, FactorPasskey)
+	keys, err := svc.factors(a, FactorPasskey)
 	if err != nil {
 		return Challenge{}, err
 	}
-	owner := passkey.Owner{Site: b.cfg.Issuer, Origin: origin, Handle: a.Index, Name: account.Name, Keys: map[string][]byte{}}
+	owner := passkey.Owner{
+		Site:   svc.cfg.Issuer,
+		Origin: origin,
+		Handle: a.Index,
+		Name:   account.Name,
+		Keys:   map[string][]byte{},
+	}
 	for _, f := range keys {
 		owner.Keys[f.ID] = f.Secret
 	}
@@ -58,50 +69,63 @@ func (b *Service) challenge(number uint32, origin string, begin func(passkey.Own
 	if err != nil {
 		return Challenge{}, invalidf("%v", err)
 	}
-	id, err := b.quiz.ask(waiting{purpose: forPasskey, user: number, ceremony: c}, time.Now())
+	id, err := svc.challenges.add(pendingChallenge{purpose: forPasskey, user: number, ceremony: c}, time.Now())
 	return Challenge{ID: id, Options: c.Options}, err
 }
 
-// BindPasskey keeps the key that a device has made in answer to OfferPasskey.
-func (b *Service) BindPasskey(ctx context.Context, s *Session, challenge, name string, answer []byte) ([]string, error) {
-	w, ok := b.quiz.take(challenge, time.Now(), false)
-	if !ok || w.purpose != forPasskey || w.user != s.Account.Number {
+// BindPasskey stores the key that a device has created in response to OfferPasskey. It returns new recovery codes if
+// the account has none.
+func (svc *Service) BindPasskey(
+	ctx context.Context, s *Session, challengeID, name string, answer []byte,
+) ([]string, error) {
+	pending, ok := svc.challenges.redeem(challengeID, time.Now(), false)
+	if !ok || pending.purpose != forPasskey || pending.user != s.Account.Number {
 		return nil, invalidf("the challenge is over: begin again")
 	}
-	key, count, err := w.ceremony.Registered(answer)
+	key, count, err := pending.ceremony.FinishRegistration(answer)
 	if err != nil {
 		return nil, invalidf("%v", err)
 	}
-	return b.bind(ctx, s, FactorPasskey, name, key, int64(count))
+	return svc.bindFactor(ctx, s, FactorPasskey, name, key, int64(count))
 }
 
-// AnswerPasskey is the second step of a login, with a device's answer to ChallengeTicket.
-func (b *Service) AnswerPasskey(ctx context.Context, ticket, challenge string, answer []byte, from netip.Addr) (Welcome, error) {
-	return b.answer(ctx, ticket, from, b.byPasskey(challenge, answer))
+// AnswerPasskey performs the second step of a login with a device's response to ChallengeTicket.
+func (svc *Service) AnswerPasskey(
+	ctx context.Context, ticket, challengeID string, answer []byte, from netip.Addr,
+) (LoginResult, error) {
+	return svc.finishLogin(ctx, ticket, from, svc.passkeyCheck(challengeID, answer))
 }
 
-// WakePasskey opens a locked session with a device's answer to ChallengeSession.
-func (b *Service) WakePasskey(ctx context.Context, token, challenge string, answer []byte, from netip.Addr) error {
-	return b.wake(ctx, token, from, b.byPasskey(challenge, answer))
+// UnlockWithPasskey unlocks a locked session with a device's response to ChallengeSession.
+func (svc *Service) UnlockWithPasskey(
+	ctx context.Context, token, challengeID string, answer []byte, from netip.Addr,
+) error {
+	return svc.unlockSession(ctx, token, from, svc.passkeyCheck(challengeID, answer))
 }
 
-func (b *Service) byPasskey(challenge string, answer []byte) prover {
-	return func(ctx context.Context, a *stored, now time.Time) (string, error) {
-		w, ok := b.quiz.take(challenge, now, false)
-		if !ok || w.purpose != forPasskey || w.user != a.Number {
+// passkeyCheck returns a check that consumes the challenge and verifies the device's answer. The check returns "" and
+// no error if the answer is rejected.
+func (svc *Service) passkeyCheck(challengeID string, answer []byte) factorCheck {
+	return func(ctx context.Context, a *storedAccount, now time.Time) (string, error) {
+		pending, ok := svc.challenges.redeem(challengeID, now, false)
+		if !ok || pending.purpose != forPasskey || pending.user != a.Number {
 			return "", nil
 		}
-		id, count, err := w.ceremony.Asserted(answer)
+		id, count, err := pending.ceremony.FinishLogin(answer)
 		if err != nil {
-			b.log.Info("a passkey was not taken", "account", a.Number, "error", err)
+			svc.log.Info("a passkey was rejected", "account", a.Number, "error", err)
 		}
 		for _, f := range a.Factors {
 			switch {
 			case f.ID != id:
-			case count == 0 && f.Used == 0: // a device that does not count
+			case count == 0 && f.LastStep == 0: // the device has no signature counter
 				return FactorPasskey, nil
-			case int64(count) > f.Used: // one that counts backwards is a copy
-				return b.spend(ctx, FactorPasskey, proofCommand{Number: a.Number, Used: id, Step: int64(count)})
+			case int64(count) > f.LastStep: // a counter that does not increase indicates a cloned device
+				return svc.consumeProof(ctx, FactorPasskey, proofCommand{
+					Number:       a.Number,
+					UsedFactorID: id,
+					Step:         int64(count),
+				})
 			}
 		}
 		return "", nil

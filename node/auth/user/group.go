@@ -6,12 +6,14 @@ import (
 	"slices"
 )
 
-// Group gives its members roles. The three offices are not among them: those are held in person.
+// Group gives its members roles. The three administrative roles are excluded, because they must be assigned to
+// individuals.
 type Group struct {
-	Name     string   `json:"name"`
-	Roles    []Role   `json:"roles"`
-	External string   `json:"external,omitempty"` // whoever a directory puts into this group of its own is a member
-	Networks []string `json:"networks,omitempty"` // whose alerts are the members' own: see RightOwn
+	Name     string `json:"name"`
+	Roles    []Role `json:"roles"`
+	External string `json:"external,omitempty"` // directory group whose members are members of this group
+	// alerts about these networks count as the members' own; see RightOwnAlerts
+	Networks []string `json:"networks,omitempty"`
 }
 
 const (
@@ -19,20 +21,22 @@ const (
 	externalBytesMax = 512
 )
 
-// SetGroup makes a group or replaces it. Members whose roles change by that are logged out.
-func (b *Service) SetGroup(ctx context.Context, g Group) error {
+// SetGroup creates or replaces a group. Members whose roles change as a result are logged out.
+func (svc *Service) SetGroup(ctx context.Context, g Group) error {
 	if err := checkName(g.Name); err != nil {
 		return err
 	}
-	rules, err := b.withSiteRoles(soleCharter(), g.Roles) // a group gives no office
+	// a group grants no administrative role, so the laxer constraints are safe
+	rules, err := svc.withSiteRoles(soleOfficerConstraints(), g.Roles)
 	if err != nil {
 		return err
 	}
-	if i := slices.IndexFunc(g.Roles, Role.IsOffice); i >= 0 {
+	if i := slices.IndexFunc(g.Roles, Role.IsAdministrative); i >= 0 {
 		return invalidf("the role %s is held in person, not by a group", g.Roles[i])
 	}
 	if len(g.Networks) > networksMax || len(g.External) > externalBytesMax {
-		return invalidf("a group has at most %d networks, and a name of %d bytes in the directory", networksMax, externalBytesMax)
+		return invalidf("a group has at most %d networks, and a name of %d bytes in the directory", networksMax,
+			externalBytesMax)
 	}
 	for _, text := range g.Networks {
 		if _, err := netip.ParsePrefix(text); err != nil {
@@ -40,25 +44,31 @@ func (b *Service) SetGroup(ctx context.Context, g Group) error {
 		}
 	}
 	g.Roles = append([]Role{}, union(g.Roles)...)
-	_, err = b.propose(ctx, KindGroup, groupCommand{Group: g, Charter: rules})
+	_, err = svc.propose(ctx, KindGroup, groupCommand{Group: g, Constraints: rules})
 	return err
 }
 
 // RemoveGroup removes a group; its members keep their accounts and their other roles.
-func (b *Service) RemoveGroup(ctx context.Context, name string) error {
+func (svc *Service) RemoveGroup(ctx context.Context, name string) error {
 	if err := checkName(name); err != nil {
 		return err
 	}
-	_, err := b.propose(ctx, KindGroup, groupCommand{Group: Group{Name: name}, Remove: true, Charter: soleCharter()}) // a group gives no office
+	// Use the laxer constraints, which accept a member who holds both administrator roles. That is safe, because a
+	// group grants no administrative role.
+	_, err := svc.propose(ctx, KindGroup, groupCommand{
+		Group:       Group{Name: name},
+		Remove:      true,
+		Constraints: soleOfficerConstraints(),
+	})
 	return err
 }
 
-// Groups lists them by name.
-func (b *Service) Groups() ([]Group, error) { return listed[Group](b, prefixGroup) }
+// Groups lists all groups, sorted by name.
+func (svc *Service) Groups() ([]Group, error) { return listRecords[Group](svc, prefixGroup) }
 
-// GroupNetworks returns the networks of each group that has some, by its name.
-func (b *Service) GroupNetworks() (map[string][]netip.Prefix, error) {
-	groups, err := b.Groups()
+// GroupNetworks returns the networks of each group that has any, by group name.
+func (svc *Service) GroupNetworks() (map[string][]netip.Prefix, error) {
+	groups, err := svc.Groups()
 	if err != nil {
 		return nil, err
 	}

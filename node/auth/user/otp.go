@@ -22,8 +22,8 @@ const (
 
 const (
 	otpStep     = 30 * time.Second
-	otpSkew     = 1 // steps before and after the present one that are good too
-	otpDigits   = 1_000_000
+	otpSkew     = 1 // time steps accepted before and after the current one
+	otpModulus  = 1_000_000
 	secretBytes = 20
 )
 
@@ -33,8 +33,8 @@ func newSecret() []byte {
 	return s
 }
 
-// code is the one-time code of a step of time.
-func code(kind string, secret []byte, step int64) string {
+// otpCode returns the one-time code for a time step.
+func otpCode(kind string, secret []byte, step int64) string {
 	counter := binary.BigEndian.AppendUint64(nil, uint64(step))
 	if kind == FactorSM3 {
 		return fmt.Sprintf("%06d", codeSM3(secret, append(counter, make([]byte, 8)...)))
@@ -42,8 +42,9 @@ func code(kind string, secret []byte, step int64) string {
 	mac := hmac.New(sha1.New, secret)
 	mac.Write(counter)
 	sum := mac.Sum(nil)
+	// This is the dynamic truncation of RFC 4226, section 5.3.
 	at := sum[len(sum)-1] & 15
-	return fmt.Sprintf("%06d", binary.BigEndian.Uint32(sum[at:])&0x7fffffff%otpDigits)
+	return fmt.Sprintf("%06d", binary.BigEndian.Uint32(sum[at:])&0x7fffffff%otpModulus)
 }
 
 // codeSM3 is the code of GM/T 0021-2012 for a key and an input of at least 16 bytes: time, event, challenge.
@@ -53,34 +54,41 @@ func codeSM3(key, input []byte) uint32 {
 	for i := 0; i < len(sum); i += 4 {
 		n += binary.BigEndian.Uint32(sum[i:])
 	}
-	return n % otpDigits
+	return n % otpModulus
 }
 
-// stepOf returns the step of time whose code was given, 0 when it is none of those that are good now.
-func stepOf(kind string, secret []byte, given string, now time.Time) int64 {
-	step, found := now.Unix()/int64(otpStep/time.Second), int64(0)
+// matchingStep returns the time step whose code equals given, or 0 if given matches no currently valid step.
+func matchingStep(kind string, secret []byte, given string, now time.Time) int64 {
+	step := now.Unix() / int64(otpStep/time.Second)
+	found := int64(0)
 	for s := step - otpSkew; s <= step+otpSkew; s++ {
-		if subtle.ConstantTimeCompare([]byte(code(kind, secret, s)), []byte(given)) == 1 {
+		if subtle.ConstantTimeCompare([]byte(otpCode(kind, secret, s)), []byte(given)) == 1 {
 			found = s
 		}
 	}
 	return found
 }
 
-// otpURL is what an authenticator reads from a picture.
+// otpURL returns the otpauth URL that an authenticator reads from a QR code.
 func otpURL(kind, issuer, name string, secret []byte) string {
-	v := url.Values{"secret": {base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(secret)}, "issuer": {issuer}, "digits": {"6"}, "period": {"30"}}
+	v := url.Values{
+		"secret": {base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(secret)},
+		"issuer": {issuer},
+		"digits": {"6"},
+		"period": {"30"},
+	}
 	if kind == FactorSM3 {
 		v.Set("algorithm", "SM3")
 	}
 	return "otpauth://totp/" + url.PathEscape(issuer+":"+name) + "?" + v.Encode()
 }
 
-// CodeNow is the one-time code that an authenticator with this secret shows: for tests, and for who has no telephone.
+// CodeNow returns the one-time code that an authenticator with this secret shows at the time now. It is for tests, and
+// for users without a phone.
 func CodeNow(kind, secret string, now time.Time) string {
 	raw, err := base32.StdEncoding.WithPadding(base32.NoPadding).DecodeString(secret)
 	if err != nil {
 		return ""
 	}
-	return code(kind, raw, now.Unix()/int64(otpStep/time.Second))
+	return otpCode(kind, raw, now.Unix()/int64(otpStep/time.Second))
 }

@@ -7,18 +7,19 @@ import (
 	"time"
 )
 
-// Rules are what a site asks of passwords and logins.
+// Rules are a site's password and login requirements.
 type Rules struct {
-	Length   int             `json:"length"`   // least letters
-	Classes  int             `json:"classes"`  // of small and capital letters, digits, others, how many must be there
-	Past     int             `json:"past"`     // earlier passwords that may not come again
-	Days     int             `json:"days"`     // after which one must be changed
-	Failures int             `json:"failures"` // in a row that lock an account
-	Locked   int             `json:"locked"`   // minutes it stays locked
-	Idle     int             `json:"idle"`     // minutes after which a session waits for a factor
-	Hours    int             `json:"hours"`    // a session lasts in all
-	Unused   int             `json:"unused"`   // days without a login after which an account is locked
-	Second   []ApprovalClass `json:"second"`   // what nobody does alone
+	Length int `json:"length"` // minimum number of characters
+	// required character classes, of lower case, upper case, digits and others
+	Classes         int             `json:"classes"`
+	PasswordHistory int             `json:"past"`     // earlier passwords that may not be reused
+	PasswordDays    int             `json:"days"`     // maximum age of a password
+	Failures        int             `json:"failures"` // consecutive failures that lock an account
+	LockoutMinutes  int             `json:"locked"`   // how long an account stays locked
+	IdleMinutes     int             `json:"idle"`     // idle time after which a session is locked
+	SessionHours    int             `json:"hours"`    // maximum lifetime of a session
+	DormantDays     int             `json:"unused"`   // days without a login after which an account is locked
+	RequireApproval []ApprovalClass `json:"second"`   // classes of action that need two-person approval
 }
 
 const (
@@ -26,93 +27,108 @@ const (
 	idleMinutesMax = 10
 )
 
-// DefaultRules are those of 等保 level 3 as inspectors read it.
+// DefaultRules returns the rules of MLPS (等保) level 3, as inspectors interpret it.
 func DefaultRules() Rules {
-	return Rules{Length: 12, Classes: 3, Past: 5, Days: 90, Failures: 5, Locked: 10, Idle: 10, Hours: 12, Unused: 60, Second: []ApprovalClass{}}
+	return Rules{
+		Length:          12,
+		Classes:         3,
+		PasswordHistory: 5,
+		PasswordDays:    90,
+		Failures:        5,
+		LockoutMinutes:  10,
+		IdleMinutes:     10,
+		SessionHours:    12,
+		DormantDays:     60,
+		RequireApproval: []ApprovalClass{},
+	}
 }
 
-// Bound is the range within which a site may choose one number of its rules.
+// Bound is the allowed range of one numeric rule.
 type Bound struct {
 	Name  string `json:"name"`
-	Least int    `json:"least"`
-	Most  int    `json:"most"`
+	Min   int    `json:"least"`
+	Max   int    `json:"most"`
 	Value *int   `json:"-"`
 }
 
-// Bounds lists the numbers of the rules. The lax end of each range is what an inspection still lets pass.
+// Bounds lists the numeric rules with their ranges. The lax end of each range is the weakest value that still passes an
+// inspection.
 func (r *Rules) Bounds() []Bound {
 	return []Bound{
 		{"length", 8, 64, &r.Length},
 		{"classes", 3, 4, &r.Classes},
-		{"past", 1, pastMax, &r.Past},
-		{"days", 1, 90, &r.Days},
+		{"past", 1, maxPasswordHistory, &r.PasswordHistory},
+		{"days", 1, 90, &r.PasswordDays},
 		{"failures", 3, 5, &r.Failures},
-		{"locked", 10, 24 * 60, &r.Locked},
-		{"idle", 1, idleMinutesMax, &r.Idle},
-		{"hours", 1, 24, &r.Hours},
-		{"unused", 7, 180, &r.Unused},
+		{"locked", 10, 24 * 60, &r.LockoutMinutes},
+		{"idle", 1, idleMinutesMax, &r.IdleMinutes},
+		{"hours", 1, 24, &r.SessionHours},
+		{"unused", 7, 180, &r.DormantDays},
 	}
 }
 
-// ApprovalClass is a kind of call for which a site may ask that an approver agrees.
+// ApprovalClass is a class of actions for which a site may require two-person approval.
 type ApprovalClass string
 
-// Matters.
+// The approval classes.
 const (
-	ApprovePolicies ApprovalClass = "policies" // rules, indicators and blocks that go down the tree
+	ApprovePolicies ApprovalClass = "policies" // rules, indicators and blocks issued to the sites below
 	ApproveSites    ApprovalClass = "sites"    // revoking a site, a new root of trust
 	ApproveSystem   ApprovalClass = "system"   // the site's nodes
 	ApproveUsers    ApprovalClass = "users"    // accounts, groups, visitors
 	ApproveRaw      ApprovalClass = "raw"      // packets, masked values, files of events
-	ApproveRules    ApprovalClass = "rules"    // the rules themselves; see NeedsSecond
+	ApproveRules    ApprovalClass = "rules"    // the login rules themselves; see NeedsApproval
 )
 
-// Matters lists those that a site chooses from.
-func Matters() []ApprovalClass {
+// ApprovalClasses lists the classes that a site can choose from.
+func ApprovalClasses() []ApprovalClass {
 	return []ApprovalClass{ApprovePolicies, ApproveSites, ApproveSystem, ApproveUsers, ApproveRaw}
 }
 
-// NeedsSecond tells whether a matter takes two people. The rules do as soon as anything does, or one person could lift them and go on alone.
-func (r Rules) NeedsSecond(m ApprovalClass) bool {
-	return slices.Contains(r.Second, m) || m == ApproveRules && len(r.Second) > 0
+// NeedsApproval reports whether actions of the class need two-person approval. Changing the rules needs it as soon as
+// any class does, because one person could otherwise lift the requirement and then act alone.
+func (r Rules) NeedsApproval(class ApprovalClass) bool {
+	return slices.Contains(r.RequireApproval, class) || class == ApproveRules && len(r.RequireApproval) > 0
 }
 
-// Invalid says what is wrong with what was asked for.
-type Invalid struct{ Why string }
+// InvalidError reports an invalid request.
+type InvalidError struct{ Reason string }
 
-// Error says it.
-func (e *Invalid) Error() string { return e.Why }
+// Error implements error.
+func (e *InvalidError) Error() string { return e.Reason }
 
-func invalidf(format string, args ...any) error { return &Invalid{fmt.Sprintf(format, args...)} }
+func invalidf(format string, args ...any) error { return &InvalidError{fmt.Sprintf(format, args...)} }
 
-// Rules returns what is asked of passwords and logins now.
-func (b *Service) Rules() Rules {
-	r := b.cfg.Rules
-	r.Second = append([]ApprovalClass{}, r.Second...)
-	if err := b.setting(keyRules, &r); err != nil {
-		b.log.Error("the site's rules for logins cannot be read: the defaults hold, and nobody acts alone", "error", err)
-		r.Second = Matters()
+// Rules returns the current password and login requirements.
+func (svc *Service) Rules() Rules {
+	r := svc.cfg.Rules
+	r.RequireApproval = append([]ApprovalClass{}, r.RequireApproval...)
+	if err := svc.loadSetting(keyRules, &r); err != nil {
+		svc.log.Error("the site's login rules cannot be read: using the defaults and requiring two-person approval",
+			"error", err)
+		r.RequireApproval = ApprovalClasses()
 	}
 	return r
 }
 
-// SetRules changes them at every node of the site.
-func (b *Service) SetRules(ctx context.Context, r Rules) error {
-	for _, n := range r.Bounds() {
-		if *n.Value < n.Least || *n.Value > n.Most {
-			return invalidf("%s is %d, want %d to %d", n.Name, *n.Value, n.Least, n.Most)
+// SetRules changes the rules on every node of the site.
+func (svc *Service) SetRules(ctx context.Context, r Rules) error {
+	for _, bound := range r.Bounds() {
+		if *bound.Value < bound.Min || *bound.Value > bound.Max {
+			return invalidf("%s is %d, want %d to %d", bound.Name, *bound.Value, bound.Min, bound.Max)
 		}
 	}
-	for _, m := range r.Second {
-		if !slices.Contains(Matters(), m) {
-			return invalidf("there is no matter %q for a second person: want %s", m, join(Matters()))
+	for _, class := range r.RequireApproval {
+		if !slices.Contains(ApprovalClasses(), class) {
+			return invalidf("there is no matter %q for a second person: want %s", class,
+				joinWithCommas(ApprovalClasses()))
 		}
 	}
-	r.Second = append([]ApprovalClass{}, union(r.Second)...)
-	return b.set(ctx, KindRules, r, r.said())
+	r.RequireApproval = append([]ApprovalClass{}, union(r.RequireApproval)...)
+	return svc.setSetting(ctx, KindRules, r, r.auditText())
 }
 
-// union returns what is in any of the lists, sorted, each once.
+// union returns the sorted, deduplicated elements of all lists.
 func union[T ~string](lists ...[]T) []T {
 	all := slices.Concat(lists...)
 	slices.Sort(all)

@@ -19,75 +19,79 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Config says where people are kept and by which rules.
+// Config configures a Service.
 type Config struct {
 	Ledger *ledger.Handle
 	Sealer *gmcrypto.Sealer
-	Issuer string                    // as authenticators show it: the site's name
-	Rules  Rules                     // until the site sets its own
-	Logger *slog.Logger              // nil = discard
-	Settle func(ctx context.Context) // waits until this node holds what was committed, so that people read what they wrote; nil = it always does
-	KiB    uint32                    // memory that checking a password takes; 0 = 32 MiB
+	Issuer string       // the site's name, as authenticators show it
+	Rules  Rules        // used until the site sets its own
+	Logger *slog.Logger // nil = discard
+	// waits until this node has applied committed writes (read-your-writes); nil = no wait is needed
+	WaitApplied   func(ctx context.Context)
+	HashMemoryKiB uint32 // memory cost of a password hash; 0 = 32 MiB
 
-	Documents *docstore.Store // keeps the site's own roles; nil = it has none
+	Documents *docstore.Store // stores site-defined roles; nil = the site has none
 
 	Site     identity.Site
-	Signer   assertion.Signer        // vouches for the site's people below
-	Trust    assertion.Trust         // … and tells who vouches for visitors
-	Tree     *topology.Lineage       // … and who is above and below
-	Audit    Audit                   // nil = commands have their lines, nothing else has
-	ReadOnly func() *ledger.ReadOnly // why the ledger takes nothing now; nil = it says so when it is asked
+	Signer   assertion.Signer        // signs the passes with which this site's users log in at sites below
+	Trust    assertion.Trust         // verifies the passes of users from a site above
+	Tree     *topology.Lineage       // the tree of sites
+	Audit    Audit                   // nil = only commands are audited
+	ReadOnly func() *ledger.ReadOnly // why the ledger is currently read-only; nil = found out only by proposing
 }
 
-// Audit is told what no command tells it.
+// Audit records the events that are not ledger commands.
 type Audit interface {
-	// Person and Stranger name who acts in a context.
-	Person(ctx context.Context, s *Session) context.Context
-	Stranger(ctx context.Context, from netip.Addr) context.Context
-	Happened(ctx context.Context, object, what string)
-	Failed(ctx context.Context, from netip.Addr, object, why string)
+	// WithUserActor and WithAnonymousActor return a context whose actor is a logged-in user or an unauthenticated
+	// client.
+	WithUserActor(ctx context.Context, s *Session) context.Context
+	WithAnonymousActor(ctx context.Context, from netip.Addr) context.Context
+	// RecordEvent records a successful action on an object.
+	RecordEvent(ctx context.Context, object, what string)
+	// RecordFailedLogin records a failed login from an address, with the reason.
+	RecordFailedLogin(ctx context.Context, from netip.Addr, object, why string)
 }
 
-// unaudited is the Audit of a book that was given none.
-type unaudited struct{}
+// nopAudit is the Audit used if none is configured.
+type nopAudit struct{}
 
-// Person implements Audit.
-func (unaudited) Person(ctx context.Context, _ *Session) context.Context { return ctx }
+// WithUserActor implements Audit.
+func (nopAudit) WithUserActor(ctx context.Context, _ *Session) context.Context { return ctx }
 
-// Stranger implements Audit.
-func (unaudited) Stranger(ctx context.Context, _ netip.Addr) context.Context { return ctx }
+// WithAnonymousActor implements Audit.
+func (nopAudit) WithAnonymousActor(ctx context.Context, _ netip.Addr) context.Context { return ctx }
 
-// Happened implements Audit.
-func (unaudited) Happened(context.Context, string, string) {}
+// RecordEvent implements Audit.
+func (nopAudit) RecordEvent(context.Context, string, string) {}
 
-// Failed implements Audit.
-func (unaudited) Failed(context.Context, netip.Addr, string, string) {}
+// RecordFailedLogin implements Audit.
+func (nopAudit) RecordFailedLogin(context.Context, netip.Addr, string, string) {}
 
-// Service answers who the people of a site are, and lets them in.
+// Service manages the accounts of a site and authenticates their users.
 type Service struct {
-	cfg     Config
-	log     *slog.Logger
-	hashing chan struct{}
-	gate    gate
-	live    live
-	quiz    quiz
-	debts   debts
-	roles   *docstore.Collection[*roleDocument]
+	cfg        Config
+	log        *slog.Logger
+	hashSlots  chan struct{}
+	throttle   loginThrottle
+	sessions   localSessions
+	challenges challengeStore
+	pending    pendingQueue
+	roles      *docstore.Collection[*roleDocument]
 }
 
-// hashingMax is how many passwords are checked at once.
-const hashingMax = 2
+// maxConcurrentHashes is the number of password hashes that may be computed at once.
+const maxConcurrentHashes = 2
 
-// New returns the book of a site's people.
+// New returns a Service.
 func New(cfg Config) *Service {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	if cfg.KiB == 0 {
-		cfg.KiB = argonKiB
+	if cfg.HashMemoryKiB == 0 {
+		cfg.HashMemoryKiB = argonKiB
 	}
 	if cfg.Audit == nil {
-		cfg.Audit = unaudited{}
+		cfg.Audit = nopAudit{}
 	}
 	if cfg.ReadOnly == nil {
 		cfg.ReadOnly = func() *ledger.ReadOnly { return nil }
@@ -97,143 +101,170 @@ func New(cfg Config) *Service {
 		roles = docstore.Open[*roleDocument](cfg.Documents, rolesCollection, siteRolesMax)
 	}
 	return &Service{
-		cfg: cfg, roles: roles, log: cfg.Logger, hashing: make(chan struct{}, hashingMax),
-		gate:  gate{busy: map[uint32]chan struct{}{}},
-		live:  live{used: map[[32]byte]use{}, alone: map[[32]byte]sessionRecord{}},
-		debts: debts{more: make(chan struct{}, 1)},
+		cfg: cfg, roles: roles, log: cfg.Logger, hashSlots: make(chan struct{}, maxConcurrentHashes),
+		throttle: loginThrottle{busy: map[uint32]chan struct{}{}},
+		sessions: localSessions{activity: map[[32]byte]sessionActivity{}, uncommitted: map[[32]byte]sessionRecord{}},
+		pending:  pendingQueue{added: make(chan struct{}, 1)},
 	}
 }
 
-// Site returns whose people they are.
-func (b *Service) Site() identity.Site { return b.cfg.Site }
+// Site returns the site that the accounts belong to.
+func (svc *Service) Site() identity.Site { return svc.cfg.Site }
 
-// Profile is who somebody is.
+// Profile holds a user's personal details.
 type Profile struct {
-	Name  string `json:"name"` // to log in with
-	Full  string `json:"full,omitempty"`
-	Unit  string `json:"unit,omitempty"`
-	Phone string `json:"phone,omitempty"`
+	Name     string `json:"name"` // login name
+	FullName string `json:"full,omitempty"`
+	Unit     string `json:"unit,omitempty"`
+	Phone    string `json:"phone,omitempty"`
 }
 
-// Account is somebody as the site knows them.
+// Account is the decrypted view of a user's account.
 type Account struct {
 	Number, Revision uint32
 	Profile
-	Roles    []Role // all, also those of its groups
-	Own      []Role // those given to the person
+	Roles    []Role // all roles, including those of its groups
+	Own      []Role // roles assigned to the account itself
 	Groups   []string
-	Source   string // who vouches for them; "": their password
-	Unused   bool   // locked, for nobody has logged in for too long; only in Accounts
+	Source   string // the external authenticator; "": a local password
+	Unused   bool   // locked after too long without a login; set only by Accounts
 	Made     time.Time
-	Until    time.Time // zero: no end
-	Stopped  string    // why; "": not
-	Locked   time.Time // until then
-	Fresh    bool      // the password must be changed first of all
-	Password time.Time // when it was set; zero: none yet
+	Until    time.Time // expiry; zero: none
+	Stopped  string    // the reason that it is disabled; "": enabled
+	Locked   time.Time // locked until this time
+	Fresh    bool      // the password must be changed before anything else
+	Password time.Time // when the password was set; zero: none yet
 	Factors  []Factor
-	Recovery int // codes left
+	Recovery int // unused recovery codes
+	// Seen and From are the time and the source address of the last login.
 	Seen     time.Time
 	From     string
 	Sessions int
 
-	granted []Right // by the site's own roles
+	granted []Right // rights from site-defined roles
 }
 
-// Factor is a second way to prove oneself.
+// Factor is a second authentication factor.
 type Factor struct {
 	ID, Kind, Name string
 	Added          time.Time
 }
 
-// ErrUnknown says that there is no such account.
+// ErrUnknown means that there is no such account.
 var ErrUnknown = errors.New("there is no such account")
 
 const profileContext = "fengsui user profile v1"
 
-func (b *Service) index(name string) []byte {
-	return b.cfg.Sealer.BlindIndex("user name", []byte(strings.ToLower(name)))
+// nameIndex returns the blind index of a login name: a keyed hash by which the account is found without storing the
+// name in plaintext.
+func (svc *Service) nameIndex(name string) []byte {
+	return svc.cfg.Sealer.BlindIndex("user name", []byte(strings.ToLower(name)))
 }
 
-func (b *Service) open(a *stored) (Account, error) {
+func (svc *Service) decryptAccount(a *storedAccount) (Account, error) {
 	out := Account{
-		Number: a.Number, Revision: a.Revision, Roles: a.roles(), Made: moment(a.Made), Until: moment(a.Until), Stopped: a.Stopped, Locked: moment(a.Locked),
-		Fresh: a.Fresh, Password: moment(a.Set), Recovery: len(a.Recovery), Seen: moment(a.Seen), Own: a.Roles, Groups: a.Groups, Source: a.Source,
+		Number:   a.Number,
+		Revision: a.Revision,
+		Roles:    a.roles(),
+		Made:     timeFromNanos(a.CreatedAt),
+		Until:    timeFromNanos(a.Until),
+		Stopped:  a.DisabledReason,
+		Locked:   timeFromNanos(a.LockedUntil),
+		Fresh:    a.MustChangePassword,
+		Password: timeFromNanos(a.Set),
+		Recovery: len(a.Recovery),
+		Seen:     timeFromNanos(a.LastLoginAt),
+		Own:      a.Roles,
+		Groups:   a.Groups,
+		Source:   a.Source,
 	}
-	out.granted = b.granted(out.Roles)
-	p, err := b.cfg.Sealer.Open(nil, a.Profile, []byte(profileContext))
+	out.granted = svc.siteRoleRights(out.Roles)
+	p, err := svc.cfg.Sealer.Open(nil, a.Profile, []byte(profileContext))
 	if err == nil {
 		err = json.Unmarshal(p, &out.Profile)
 	}
 	if err != nil {
-		return out, fmt.Errorf("read who account %d is: %w", a.Number, err)
+		return out, fmt.Errorf("read the profile of account %d: %w", a.Number, err)
 	}
-	if from, err := b.cfg.Sealer.Open(nil, a.From, []byte(fromContext)); err == nil {
+	if from, err := svc.cfg.Sealer.Open(nil, a.LastLoginFrom, []byte(fromContext)); err == nil {
 		out.From = string(from)
 	}
 	for _, f := range a.Factors {
-		out.Factors = append(out.Factors, Factor{ID: f.ID, Kind: f.Kind, Name: f.Name, Added: moment(f.Added)})
+		out.Factors = append(out.Factors, Factor{ID: f.ID, Kind: f.Kind, Name: f.Name, Added: timeFromNanos(f.Added)})
 	}
 	return out, nil
 }
 
-func moment(ns int64) time.Time {
+func timeFromNanos(ns int64) time.Time {
 	if ns == 0 {
 		return time.Time{}
 	}
 	return time.Unix(0, ns).UTC()
 }
 
-// Accounts lists everybody, by number.
-func (b *Service) Accounts() ([]Account, error) {
-	list, sessions, err := b.everybody(time.Now())
+// Accounts lists all accounts, sorted by number.
+func (svc *Service) Accounts() ([]Account, error) {
+	list, sessions, err := svc.loadAllAccounts(time.Now())
 	if err != nil {
 		return nil, err
 	}
-	out, rules := make([]Account, len(list)), b.Rules()
+	out := make([]Account, len(list))
+	rules := svc.Rules()
 	for i, a := range list {
-		if out[i], err = b.open(a); err != nil {
+		out[i], err = svc.decryptAccount(a)
+		if err != nil {
 			return nil, err
 		}
-		out[i].Sessions, out[i].Unused = sessions[a.Number], unused(a, rules, time.Now())
+		out[i].Sessions, out[i].Unused = sessions[a.Number], isDormant(a, rules, time.Now())
 	}
 	return out, nil
 }
 
-// Account returns one of them by number.
-func (b *Service) Account(number uint32) (Account, error) {
-	a, err := b.numbered(number)
+// Account returns the account with the given number.
+func (svc *Service) Account(number uint32) (Account, error) {
+	a, err := svc.loadAccount(number)
 	if err != nil {
 		return Account{}, err
 	}
-	return b.open(a)
+	return svc.decryptAccount(a)
 }
 
-// Named returns one of them by the name they log in with.
-func (b *Service) Named(name string) (Account, error) {
-	a, err := b.called(name)
+// AccountByName returns the account with the given login name.
+func (svc *Service) AccountByName(name string) (Account, error) {
+	a, err := svc.loadAccountByName(name)
 	if err != nil {
 		return Account{}, err
 	}
-	return b.open(a)
+	return svc.decryptAccount(a)
 }
 
-// Change is what is to be different about an account. Nil leaves things as they are.
+// Change describes an update of an account. Nil fields are left unchanged.
 type Change struct {
-	If      uint32 // the revision it was made for; 0: whichever
-	Profile *Profile
-	Roles   []Role
-	Groups  []string
-	Until   *time.Time
-	Stopped *string
+	IfRevision     uint32 // expected revision (optimistic locking); 0: any
+	Profile        *Profile
+	Roles          []Role
+	Groups         []string
+	Until          *time.Time
+	DisabledReason *string
 }
 
-// Add makes an account and returns its first password, which has to be changed at the first login.
-func (b *Service) Add(ctx context.Context, p Profile, roles []Role, until time.Time, groups ...string) (Account, string, error) {
-	return b.addBy(ctx, ourCharter(), p, roles, until, groups)
+// Add creates an account that expires at until, or never if until is zero. It returns the account and its first
+// password, which must be changed at the first login.
+func (svc *Service) Add(
+	ctx context.Context, p Profile, roles []Role, until time.Time, groups ...string,
+) (Account, string, error) {
+	return svc.addAccount(ctx, defaultConstraints(), p, roles, until, groups)
 }
 
-func (b *Service) addBy(ctx context.Context, rules charter, p Profile, roles []Role, until time.Time, groups []string) (Account, string, error) {
-	rules, err := b.withSiteRoles(rules, roles)
+func (svc *Service) addAccount(
+	ctx context.Context,
+	constraints roleConstraints,
+	p Profile,
+	roles []Role,
+	until time.Time,
+	groups []string,
+) (Account, string, error) {
+	constraints, err := svc.withSiteRoles(constraints, roles)
 	if err = errors.Join(p.check(), err); err != nil {
 		return Account{}, "", err
 	}
@@ -241,59 +272,78 @@ func (b *Service) addBy(ctx context.Context, rules charter, p Profile, roles []R
 		return Account{}, "", invalidf("an account needs a role or a group")
 	}
 	first := firstPassword()
-	c := accountCommand{Index: b.index(p.Name), Profile: b.seal(p), Roles: roles, Groups: groups, First: b.verifier(first), Charter: rules}
+	c := accountCommand{
+		Index:         svc.nameIndex(p.Name),
+		Profile:       svc.encryptProfile(p),
+		Roles:         roles,
+		Groups:        groups,
+		FirstPassword: svc.newVerifier(first),
+		Constraints:   constraints,
+	}
 	if !until.IsZero() {
 		ns := until.UnixNano()
 		c.Until = &ns
 	}
-	n, err := b.propose(ctx, KindAccount, c)
+	n, err := svc.propose(ctx, KindAccount, c)
 	if err != nil {
 		return Account{}, "", err
 	}
-	a, err := b.Account(n)
+	a, err := svc.Account(n)
 	return a, first, err
 }
 
-func (b *Service) seal(p Profile) []byte {
+func (svc *Service) encryptProfile(p Profile) []byte {
 	plain, err := json.Marshal(p)
 	if err != nil {
 		panic("user: a profile is four texts: " + err.Error())
 	}
-	return b.cfg.Sealer.Seal(nil, plain, []byte(profileContext))
+	return svc.cfg.Sealer.Seal(nil, plain, []byte(profileContext))
 }
 
-// checkName refuses names that cannot be told apart or typed.
+// checkName rejects names that are ambiguous or cannot be typed.
 func checkName(name string) error {
-	if name == "" || len(name) > 64 || strings.ContainsFunc(name, func(r rune) bool { return unicode.IsSpace(r) || !unicode.IsPrint(r) || r == '/' || r == ':' }) {
+	if name == "" || len(name) > 64 ||
+		strings.ContainsFunc(name, func(r rune) bool {
+			return unicode.IsSpace(r) || !unicode.IsPrint(r) || r == '/' || r == ':'
+		}) {
 		return invalidf("the name %q: want up to 64 bytes without spaces, slashes and colons", name)
 	}
 	return nil
 }
 
 func (p *Profile) check() error {
-	if len(p.Full) > 384 || len(p.Unit)+len(p.Phone) > 1024 {
+	if len(p.FullName) > 384 || len(p.Unit)+len(p.Phone) > 1024 {
 		return invalidf("the full name has at most 384 bytes, unit and telephone 1024")
 	}
 	return checkName(p.Name)
 }
 
-// Alter changes an account. What somebody may do from now on ends the sessions in which they could do something else.
-func (b *Service) Alter(ctx context.Context, number uint32, c Change) (Account, error) {
-	old, err := b.Account(number)
-	rules, unknown := b.withSiteRoles(charterOf(old.Own), c.Roles)
-	if err = errors.Join(err, unknown); err != nil {
+// Update changes an account. A change of its roles ends its existing sessions.
+func (svc *Service) Update(ctx context.Context, number uint32, c Change) (Account, error) {
+	old, err := svc.Account(number)
+	constraints, rolesErr := svc.withSiteRoles(constraintsFor(old.Own), c.Roles)
+	if err = errors.Join(err, rolesErr); err != nil {
 		return old, err
 	}
+	// The roles and groups of an external account come from its source. For a user from a site above, so does the
+	// expiry.
 	if old.Source != "" && (c.Roles != nil || c.Groups != nil) || old.Source == SourceAbove && c.Until != nil {
 		return old, invalidf("what this account may do follows from its groups in the directory, or from its admission: change those")
 	}
-	cmd := accountCommand{Number: number, If: c.If, Roles: c.Roles, Groups: c.Groups, Stopped: c.Stopped, Charter: rules}
+	cmd := accountCommand{
+		Number:         number,
+		IfRevision:     c.IfRevision,
+		Roles:          c.Roles,
+		Groups:         c.Groups,
+		DisabledReason: c.DisabledReason,
+		Constraints:    constraints,
+	}
 	if c.Profile != nil {
-		c.Profile.Name = old.Name // sessions, tokens and the audit know people by it
+		c.Profile.Name = old.Name // immutable, because sessions, tokens and the audit identify users by it
 		if err := c.Profile.check(); err != nil {
 			return old, err
 		}
-		cmd.Profile = b.seal(*c.Profile)
+		cmd.Profile = svc.encryptProfile(*c.Profile)
 	}
 	if c.Until != nil {
 		ns := int64(0)
@@ -302,60 +352,62 @@ func (b *Service) Alter(ctx context.Context, number uint32, c Change) (Account, 
 		}
 		cmd.Until = &ns
 	}
-	if _, err := b.propose(ctx, KindAccount, cmd); err != nil {
+	if _, err := svc.propose(ctx, KindAccount, cmd); err != nil {
 		return Account{}, err
 	}
-	return b.Account(number)
+	return svc.Account(number)
 }
 
-// Reset takes away somebody's second factors, recovery codes and locks, and gives a new first password to who has one here.
-func (b *Service) Reset(ctx context.Context, number uint32) (first string, err error) {
-	a, err := b.numbered(number)
+// Reset removes a user's second factors, recovery codes and locks. For a local account, it also sets and returns a new
+// first password.
+func (svc *Service) Reset(ctx context.Context, number uint32) (first string, err error) {
+	a, err := svc.loadAccount(number)
 	if err != nil {
 		return "", err
 	}
 	c := proofCommand{Number: number, Reset: true}
 	if a.Source == "" {
 		first = firstPassword()
-		c.Password, c.Fresh = b.verifier(first), true
+		c.Password = svc.newVerifier(first)
+		c.MustChangePassword = true
 	}
-	if _, err = b.propose(ctx, KindProof, c); err != nil {
+	if _, err = svc.propose(ctx, KindProof, c); err != nil {
 		return "", err
 	}
-	b.gate.forgive(number)
+	svc.throttle.reset(number)
 	return first, nil
 }
 
-// firstPasswordLife is how long a password is good that somebody else has seen.
-const firstPasswordLife = 7 * day
+// firstPasswordTTL is how long a first password, which another person has seen, is valid.
+const firstPasswordTTL = 7 * day
 
 func firstPassword() string {
 	s := randomText(16)
 	return s[:4] + "-" + s[4:8] + "-" + s[8:12] + "-" + s[12:]
 }
 
-// set replaces one of the site's settings.
-func (b *Service) set(ctx context.Context, kind uint16, value any, said string) error {
+// setSetting replaces one of the site's settings.
+func (svc *Service) setSetting(ctx context.Context, kind uint16, value any, auditText string) error {
 	raw, err := json.Marshal(value)
 	if err == nil {
-		_, err = b.propose(ctx, kind, settingCommand{Value: raw, Said: said})
+		_, err = svc.propose(ctx, kind, settingCommand{Value: raw, AuditText: auditText})
 	}
 	return err
 }
 
-// Unlock opens an account that was locked by failures, or because it was not used.
-func (b *Service) Unlock(ctx context.Context, number uint32) error {
-	b.gate.forgive(number)
-	_, err := b.propose(ctx, KindLock, lockCommand{Number: number})
+// Unlock unlocks an account that was locked after failures or for being unused.
+func (svc *Service) Unlock(ctx context.Context, number uint32) error {
+	svc.throttle.reset(number)
+	_, err := svc.propose(ctx, KindLock, lockCommand{Number: number})
 	return err
 }
 
-// propose has a command committed and returns the account's number.
-func (b *Service) propose(ctx context.Context, kind uint16, body any) (uint32, error) {
-	if why := b.cfg.ReadOnly(); why != nil {
-		return 0, why
+// propose commits a command and returns the number of the affected account.
+func (svc *Service) propose(ctx context.Context, kind uint16, body any) (uint32, error) {
+	if readOnlyErr := svc.cfg.ReadOnly(); readOnlyErr != nil {
+		return 0, readOnlyErr
 	}
-	v, err := b.cfg.Ledger.ProposeJSON(ctx, kind, body)
+	v, err := svc.cfg.Ledger.ProposeJSON(ctx, kind, body)
 	var r *ledger.Refusal
 	if errors.As(err, &r) && r.Code == codeUnknown {
 		return 0, ErrUnknown
@@ -363,8 +415,8 @@ func (b *Service) propose(ctx context.Context, kind uint16, body any) (uint32, e
 	if err != nil {
 		return 0, err
 	}
-	if b.cfg.Settle != nil {
-		b.cfg.Settle(ctx)
+	if svc.cfg.WaitApplied != nil {
+		svc.cfg.WaitApplied(ctx)
 	}
-	return number(v), nil
+	return decodeNumber(v), nil
 }

@@ -13,47 +13,49 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// Command kinds of the table. The numbers are a file format.
+// Command kinds of the table. The numbers are stored on disk and must not change.
 const (
-	KindAccount     uint16 = 500 // who somebody is and may do
-	KindProof       uint16 = 501 // how somebody proves to be that
-	KindSession     uint16 = 502 // logged in, logged out
-	KindLock        uint16 = 503 // after too many failures, and back
-	KindToken       uint16 = 504 // for a program that acts for somebody
-	KindRules       uint16 = 505 // what is asked of passwords and logins
+	KindAccount     uint16 = 500 // profile, roles and groups
+	KindProof       uint16 = 501 // passwords and other credentials
+	KindSession     uint16 = 502 // login and logout
+	KindLock        uint16 = 503 // lockout and unlock
+	KindToken       uint16 = 504 // API tokens
+	KindRules       uint16 = 505 // password and login rules
 	KindGroup       uint16 = 506
-	KindAdmission   uint16 = 507 // people of a site above are let in
-	KindDirectories uint16 = 508 // who else may vouch for people
+	KindAdmission   uint16 = 507 // admits users of a site above
+	KindDirectories uint16 = 508 // external identity providers
 )
 
 // Kinds lists the table's command kinds.
 func Kinds() []uint16 {
-	return []uint16{KindAccount, KindProof, KindSession, KindLock, KindToken, KindRules, KindGroup, KindAdmission, KindDirectories}
+	return []uint16{
+		KindAccount, KindProof, KindSession, KindLock, KindToken, KindRules, KindGroup, KindAdmission, KindDirectories,
+	}
 }
 
-// Bounds of what is remembered.
+// Storage limits.
 const (
-	accountsMax   = 10_000
-	sessionsMax   = 16 // of one person; the oldest gives way
-	tokensMax     = 64 // of one person
-	groupsMax     = 1000
-	admissionsMax = 256
-	factorsMax    = 8
-	pastMax       = 10 // verifiers of earlier passwords
-	commandMax    = 1
+	accountsMax        = 10_000
+	sessionsMax        = 16 // per account; the oldest is evicted
+	tokensMax          = 64 // per account
+	groupsMax          = 1000
+	admissionsMax      = 256
+	factorsMax         = 8
+	maxPasswordHistory = 10 // verifiers of earlier passwords
+	maxCommandVersion  = 1
 )
 
-// Keys of the bucket. Numbers are big endian, values are JSON: fields are only ever added.
+// Key layout of the bucket. Numbers are big-endian. Values are JSON, and fields may only be added.
 //
-//	a number(4)    stored
+//	a number(4)    storedAccount
 //	n index(16)    number of the account with that name
-//	s digest(32)   sessionRecord, by the SM3 of what the browser holds
+//	s digest(32)   sessionRecord, by the SM3 of the session token
 //	t digest(32)   tokenRecord
 //	g name         Group
 //	v id           admissionRecord
 //	r              Rules
-//	d              directory.Directories, sealed
-//	l              the last number given(4)
+//	d              idp.Directories, encrypted
+//	l              the last account number assigned(4)
 const (
 	prefixAccount   = 'a'
 	prefixName      = 'n'
@@ -65,41 +67,44 @@ const (
 	keyDirectories  = 'd'
 )
 
-var keyLast = []byte{'l'}
+var keyLastNumber = []byte{'l'}
 
-// stored is an account as it lies in the ledger. What tells who somebody is, or proves it, is sealed.
-type stored struct {
-	Number   uint32         `json:"number"`
-	Revision uint32         `json:"revision"` // counts changes: who wants one says which it saw
-	Epoch    uint32         `json:"epoch"`    // sessions of an earlier one are over
-	Index    []byte         `json:"index"`    // blind, of the name
-	Profile  []byte         `json:"profile"`  // sealed
-	Roles    []Role         `json:"roles"`
-	Made     int64          `json:"made"`
-	Until    int64          `json:"until,omitempty"`   // the account ends then
-	Stopped  string         `json:"stopped,omitempty"` // why
-	Password []byte         `json:"password,omitempty"`
-	Set      int64          `json:"set,omitempty"`   // when the password was
-	Fresh    bool           `json:"fresh,omitempty"` // given by somebody else: to be changed first of all
-	Past     [][]byte       `json:"past,omitempty"`
-	Factors  []storedFactor `json:"factors,omitempty"`
-	Recovery [][]byte       `json:"recovery,omitempty"` // blind, of the codes not used yet
-	Locked   int64          `json:"locked,omitempty"`   // until then
-	Seen     int64          `json:"seen,omitempty"`     // last login
-	From     []byte         `json:"from,omitempty"`     // sealed, of that
+// storedAccount is an account as stored in the ledger. Personal details and credentials are encrypted or hashed.
+type storedAccount struct {
+	Number         uint32 `json:"number"`
+	Revision       uint32 `json:"revision"` // incremented on each write, for optimistic locking
+	Epoch          uint32 `json:"epoch"`    // sessions of an earlier epoch are invalid
+	Index          []byte `json:"index"`    // blind index of the name
+	Profile        []byte `json:"profile"`  // encrypted
+	Roles          []Role `json:"roles"`
+	CreatedAt      int64  `json:"made"`
+	Until          int64  `json:"until,omitempty"`   // when the account expires
+	DisabledReason string `json:"stopped,omitempty"` // the reason that it is disabled
+	Password       []byte `json:"password,omitempty"`
+	Set            int64  `json:"set,omitempty"` // when the password was set
+	// the password was set by another person and must be changed first
+	MustChangePassword bool           `json:"fresh,omitempty"`
+	PastPasswords      [][]byte       `json:"past,omitempty"`
+	Factors            []storedFactor `json:"factors,omitempty"`
+	Recovery           [][]byte       `json:"recovery,omitempty"` // blind indexes of the unused recovery codes
+	LockedUntil        int64          `json:"locked,omitempty"`   // locked until this time
+	LastLoginAt        int64          `json:"seen,omitempty"`     // last login
+	LastLoginFrom      []byte         `json:"from,omitempty"`     // encrypted source address of the last login
 
-	Opened    int64    `json:"opened,omitempty"` // when an administrator last let them in again
-	Groups    []string `json:"groups,omitempty"`
-	Inherited []Role   `json:"inherited,omitempty"` // from those
-	Source    string   `json:"source,omitempty"`    // who vouches for them; "": their password
-	Subject   []byte   `json:"subject,omitempty"`   // blind: as whom
-	Admission string   `json:"admission,omitempty"` // by which a visitor came
-	Passed    int64    `json:"passed,omitempty"`    // when the last pass they showed was made
-	Key       []byte   `json:"key,omitempty"`       // sealed: their own, to sign with
+	UnlockedAt int64    `json:"opened,omitempty"` // when an administrator last unlocked or reset the account
+	Groups     []string `json:"groups,omitempty"`
+	Inherited  []Role   `json:"inherited,omitempty"` // roles from Groups
+	Source     string   `json:"source,omitempty"`    // the external authenticator; "": a local password
+	Subject    []byte   `json:"subject,omitempty"`   // blind index of the identity at Source
+	// ID of the Admission that lets this user from a site above log in
+	Admission string `json:"admission,omitempty"`
+	// issue time of the last pass (signed login from a site above) that was used
+	LastPassIssuedAt int64  `json:"passed,omitempty"`
+	SigningKey       []byte `json:"key,omitempty"` // encrypted personal signing key
 }
 
-// roles returns the account's own, and then those that only its groups give it.
-func (a *stored) roles() []Role {
+// roles returns the account's direct roles, followed by those that it has only through groups.
+func (a *storedAccount) roles() []Role {
 	all := append([]Role{}, a.Roles...)
 	for _, r := range a.Inherited {
 		if !slices.Contains(all, r) {
@@ -109,83 +114,86 @@ func (a *stored) roles() []Role {
 	return all
 }
 
-// storedFactor is a second way to prove oneself.
+// storedFactor is a second factor as stored in the ledger.
 type storedFactor struct {
-	ID     string `json:"id"`
-	Kind   string `json:"kind"`
-	Name   string `json:"name,omitempty"`
-	Secret []byte `json:"secret"` // sealed
-	Added  int64  `json:"added"`
-	Used   int64  `json:"used,omitempty"` // the last step of time whose code was taken: none is good twice
+	ID       string `json:"id"`
+	Kind     string `json:"kind"`
+	Name     string `json:"name,omitempty"`
+	Secret   []byte `json:"secret"` // encrypted
+	Added    int64  `json:"added"`
+	LastStep int64  `json:"used,omitempty"` // last accepted time step or counter, to prevent replay
 }
 
-// sessionRecord is a login that stands.
+// sessionRecord is a session as stored in the ledger.
 type sessionRecord struct {
 	User    uint32 `json:"user"`
 	Epoch   uint32 `json:"epoch"`
 	Began   int64  `json:"began"`
 	Until   int64  `json:"until"`
-	From    []byte `json:"from"` // sealed
+	From    []byte `json:"from"` // encrypted source address
 	Factors string `json:"factors"`
 }
 
-// tokenRecord lets a program act for somebody, within rights that it names.
+// tokenRecord is an API token, which lets a program act for a user with the listed rights.
 type tokenRecord struct {
-	User   uint32  `json:"user"`
-	Epoch  uint32  `json:"epoch"`
-	Name   string  `json:"name"`
-	Rights []Right `json:"rights"`
-	Made   int64   `json:"made"`
-	Until  int64   `json:"until"`
+	User      uint32  `json:"user"`
+	Epoch     uint32  `json:"epoch"`
+	Name      string  `json:"name"`
+	Rights    []Right `json:"rights"`
+	CreatedAt int64   `json:"made"`
+	Until     int64   `json:"until"`
 
-	Certificate bool `json:"certificate,omitempty"` // is shown instead of a secret
+	Certificate bool `json:"certificate,omitempty"` // the credential is a certificate instead of a secret
 }
 
 // Bodies of the commands.
 type (
 	accountCommand struct {
-		Number    uint32   `json:"number,omitempty"` // 0: a new one
-		If        uint32   `json:"if,omitempty"`     // the revision it is a change of; 0: whichever
-		Index     []byte   `json:"index,omitempty"`
-		Profile   []byte   `json:"profile,omitempty"`
-		Roles     []Role   `json:"roles,omitzero"`  // nil: as they are
-		Groups    []string `json:"groups,omitzero"` // the same
-		Until     *int64   `json:"until,omitempty"`
-		Stopped   *string  `json:"stopped,omitempty"` // "": goes on
-		First     []byte   `json:"first,omitempty"`   // verifier of a new one's first password
-		Source    string   `json:"source,omitempty"`
-		Subject   []byte   `json:"subject,omitempty"`
-		Admission string   `json:"admission,omitempty"`
-		Charter   charter  `json:"charter"`
+		Number         uint32          `json:"number,omitempty"` // 0: create an account
+		IfRevision     uint32          `json:"if,omitempty"`     // expected revision; 0: any
+		Index          []byte          `json:"index,omitempty"`
+		Profile        []byte          `json:"profile,omitempty"`
+		Roles          []Role          `json:"roles,omitzero"`  // nil: unchanged
+		Groups         []string        `json:"groups,omitzero"` // nil: unchanged
+		Until          *int64          `json:"until,omitempty"`
+		DisabledReason *string         `json:"stopped,omitempty"` // "": enable the account
+		FirstPassword  []byte          `json:"first,omitempty"`   // verifier of a new account's first password
+		Source         string          `json:"source,omitempty"`
+		Subject        []byte          `json:"subject,omitempty"`
+		Admission      string          `json:"admission,omitempty"`
+		Constraints    roleConstraints `json:"charter"`
 	}
 	proofCommand struct {
-		Number   uint32        `json:"number"`
-		Password []byte        `json:"password,omitempty"`
-		Fresh    bool          `json:"fresh,omitempty"`
-		Add      *storedFactor `json:"add,omitempty"`
-		Drop     string        `json:"drop,omitempty"`  // a factor's id
-		Reset    bool          `json:"reset,omitempty"` // all factors, recovery codes, sessions and locks go
-		Keep     []byte        `json:"keep,omitempty"`  // the session that adds a factor
-		Recovery [][]byte      `json:"recovery,omitempty"`
-		Spent    []byte        `json:"spent,omitempty"` // a recovery code that was used
-		Used     string        `json:"used,omitempty"`  // a factor that was used, in Step
-		Step     int64         `json:"step,omitempty"`
-		Key      []byte        `json:"key,omitempty"` // to sign with
+		Number             uint32        `json:"number"`
+		Password           []byte        `json:"password,omitempty"`
+		MustChangePassword bool          `json:"fresh,omitempty"`
+		Add                *storedFactor `json:"add,omitempty"`
+		RemoveFactorID     string        `json:"drop,omitempty"` // ID of a factor to remove
+		// remove all factors, recovery codes, sessions and locks
+		Reset bool `json:"reset,omitempty"`
+		// digest of the session that adds a factor; it stays valid
+		Keep             []byte   `json:"keep,omitempty"`
+		Recovery         [][]byte `json:"recovery,omitempty"`
+		UsedRecoveryCode []byte   `json:"spent,omitempty"` // a recovery code that was used
+		UsedFactorID     string   `json:"used,omitempty"`  // ID of a factor that was used at Step
+		Step             int64    `json:"step,omitempty"`
+		SigningKey       []byte   `json:"key,omitempty"` // encrypted signing key
 	}
 	sessionCommand struct {
-		Digest  []byte         `json:"digest"`
-		Begin   *sessionRecord `json:"begin,omitempty"`   // nil: it ends
-		User    uint32         `json:"user,omitempty"`    // all sessions of this one end
-		Renewed bool           `json:"renewed,omitempty"` // it replaces the one that has changed the password: nobody has logged in
+		Digest []byte         `json:"digest"`
+		Begin  *sessionRecord `json:"begin,omitempty"` // nil: end the session
+		User   uint32         `json:"user,omitempty"`  // end all sessions of this account
+		// replaces the session that changed the password; not a new login
+		Renewed bool `json:"renewed,omitempty"`
 	}
 	lockCommand struct {
 		Number   uint32 `json:"number"`
-		Until    int64  `json:"until"`              // 0: it is opened again
-		Failures uint32 `json:"failures,omitempty"` // that led to it
+		Until    int64  `json:"until"`              // 0: unlock
+		Failures uint32 `json:"failures,omitempty"` // number of failures that caused the lock
 	}
 	tokenCommand struct {
 		Digest []byte       `json:"digest"`
-		Make   *tokenRecord `json:"make,omitempty"` // nil: it ends
+		Create *tokenRecord `json:"make,omitempty"` // nil: revoke the token
 	}
 )
 
@@ -195,10 +203,10 @@ const (
 	codeNameTaken
 	codeUnknown
 	codeStale
-	codeClash
+	codeConflict
 	codeFull
-	codeSpent
-	codeLast
+	codeAlreadyUsed
+	codeLastRemaining
 	codeMissing
 )
 
@@ -206,16 +214,17 @@ func refuse(code uint32, format string, args ...any) error {
 	return &ledger.Refusal{Code: code, Text: fmt.Sprintf(format, args...)}
 }
 
-// Table holds the people of a site. It has no state of its own: all of it lies in the bucket.
+// Table is the ledger table of a site's accounts. All of its state is in its bucket.
 type Table struct{}
 
 // NewTable returns the table.
 func NewTable() *Table { return &Table{} }
 
-// Apply carries out one command and answers with the account's number.
+// Apply applies one command and returns the number of the affected account.
 func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
-	if c.Version > commandMax {
-		return nil, fmt.Errorf("user command %d has version %d, known up to %d: upgrade this node", c.Kind, c.Version, commandMax)
+	if c.Version > maxCommandVersion {
+		return nil, fmt.Errorf("user command %d has version %d, known up to %d: upgrade this node", c.Kind, c.Version,
+			maxCommandVersion)
 	}
 	b := tx.Bucket()
 	switch c.Kind {
@@ -241,7 +250,9 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	return nil, fmt.Errorf("command kind %d does not belong to user", c.Kind)
 }
 
-func apply[T any](b *bbolt.Bucket, c *ledger.Command, f func(*bbolt.Bucket, time.Time, *T) (uint32, error)) ([]byte, error) {
+func apply[T any](
+	b *bbolt.Bucket, c *ledger.Command, f func(*bbolt.Bucket, time.Time, *T) (uint32, error),
+) ([]byte, error) {
 	var body T
 	if err := json.Unmarshal(c.Body, &body); err != nil {
 		return nil, fmt.Errorf("user command %d: %w", c.Kind, err)
@@ -251,7 +262,11 @@ func apply[T any](b *bbolt.Bucket, c *ledger.Command, f func(*bbolt.Bucket, time
 }
 
 // applyExpiring is apply for a command that also deletes the entries which have expired by the command's expiry time.
-func applyExpiring[T any](b *bbolt.Bucket, c *ledger.Command, f func(b *bbolt.Bucket, at, expiry time.Time, body *T) (uint32, error)) ([]byte, error) {
+func applyExpiring[T any](
+	b *bbolt.Bucket,
+	c *ledger.Command,
+	f func(b *bbolt.Bucket, at, expiry time.Time, body *T) (uint32, error),
+) ([]byte, error) {
 	return apply(b, c, func(b *bbolt.Bucket, at time.Time, body *T) (uint32, error) {
 		return f(b, at, c.ExpiryTime(), body)
 	})
@@ -262,30 +277,36 @@ func applyAccount(b *bbolt.Bucket, at time.Time, c *accountCommand) (uint32, err
 		return 0, refuse(codeMissing, "the admission has ended")
 	}
 	if c.Number == 0 {
-		return add(b, at, c)
+		return addAccount(b, at, c)
 	}
-	a, err := read(b, c.Number)
+	a, err := readAccount(b, c.Number)
 	if err != nil {
 		return 0, err
 	}
-	if c.If != 0 && c.If != a.Revision {
+	if c.IfRevision != 0 && c.IfRevision != a.Revision {
 		return 0, refuse(codeStale, "somebody else changed the account meanwhile")
 	}
-	managed, roles := c.Charter.manages(a), union(a.roles())
-	if err := c.change(b, a); err != nil {
+	wasManager := c.Constraints.isManager(a)
+	oldRoles := union(a.roles())
+	if err := c.applyTo(b, a); err != nil {
 		return 0, err
 	}
-	if c.Stopped != nil || !slices.Equal(roles, union(a.roles())) {
+	// Disabling or enabling the account, or changing its roles, ends its sessions.
+	if c.DisabledReason != nil || !slices.Equal(oldRoles, union(a.roles())) {
 		a.Epoch++
 	}
-	if managed && !c.Charter.manages(a) && !slices.ContainsFunc(accounts(b), func(x *stored) bool { return x.Number != a.Number && c.Charter.manages(x) }) {
-		return 0, refuse(codeLast, "nobody else may manage accounts: give somebody that right first")
+	// Refuse to remove the last account that can manage accounts.
+	if wasManager && !c.Constraints.isManager(a) &&
+		!slices.ContainsFunc(readAccounts(b), func(account *storedAccount) bool {
+			return account.Number != a.Number && c.Constraints.isManager(account)
+		}) {
+		return 0, refuse(codeLastRemaining, "nobody else may manage accounts: give somebody that right first")
 	}
-	return a.Number, write(b, a)
+	return a.Number, writeAccount(b, a)
 }
 
-// change makes an account what the command says, without writing it.
-func (c *accountCommand) change(b *bbolt.Bucket, a *stored) error {
+// applyTo applies the command's changes to a in memory, without storing it.
+func (c *accountCommand) applyTo(b *bbolt.Bucket, a *storedAccount) error {
 	if c.Profile != nil {
 		a.Profile = c.Profile
 	}
@@ -298,57 +319,76 @@ func (c *accountCommand) change(b *bbolt.Bucket, a *stored) error {
 	if c.Until != nil {
 		a.Until = *c.Until
 	}
-	if c.Stopped != nil {
-		a.Stopped = *c.Stopped
+	if c.DisabledReason != nil {
+		a.DisabledReason = *c.DisabledReason
 	}
 	if c.Admission != "" {
 		a.Admission = c.Admission
 	}
-	return inherit(a, groups(b), &c.Charter)
+	return inheritRoles(a, readGroups(b), &c.Constraints)
 }
 
-// add makes a new account.
-func add(b *bbolt.Bucket, at time.Time, c *accountCommand) (uint32, error) {
+// addAccount creates an account.
+func addAccount(b *bbolt.Bucket, at time.Time, c *accountCommand) (uint32, error) {
 	if len(c.Index) == 0 || len(c.Profile) == 0 || len(c.Roles)+len(c.Groups) == 0 {
 		return 0, errors.New("a new account without a name or a role")
 	}
 	if b.Get(nameKey(c.Index)) != nil {
 		return 0, refuse(codeNameTaken, "the name is taken")
 	}
-	a := &stored{Number: number(b.Get(keyLast)) + 1, Index: c.Index, Source: c.Source, Subject: c.Subject, Made: at.UnixNano(), Epoch: 1}
-	if c.First != nil {
-		a.Password, a.Set, a.Fresh = c.First, a.Made, true
+	a := &storedAccount{
+		Number:    decodeNumber(b.Get(keyLastNumber)) + 1,
+		Index:     c.Index,
+		Source:    c.Source,
+		Subject:   c.Subject,
+		CreatedAt: at.UnixNano(),
+		Epoch:     1,
+	}
+	if c.FirstPassword != nil {
+		a.Password = c.FirstPassword
+		a.Set = a.CreatedAt
+		a.MustChangePassword = true
 	}
 	if a.Number > accountsMax {
 		return 0, refuse(codeFull, "%d accounts were made here: more are not possible", accountsMax)
 	}
-	if err := c.change(b, a); err != nil {
+	if err := c.applyTo(b, a); err != nil {
 		return 0, err
 	}
 	n := binary.BigEndian.AppendUint32(nil, a.Number)
-	return a.Number, errors.Join(b.Put(keyLast, n), b.Put(nameKey(c.Index), n), write(b, a))
+	return a.Number, errors.Join(b.Put(keyLastNumber, n), b.Put(nameKey(c.Index), n), writeAccount(b, a))
 }
 
 func applyProof(b *bbolt.Bucket, at time.Time, c *proofCommand) (uint32, error) {
-	a, err := read(b, c.Number)
+	a, err := readAccount(b, c.Number)
 	if err != nil {
 		return 0, err
 	}
 	if c.Password != nil {
 		if a.Password != nil {
-			a.Past = append([][]byte{a.Password}, a.Past[:min(len(a.Past), pastMax-1)]...)
+			a.PastPasswords = append([][]byte{a.Password},
+				a.PastPasswords[:min(len(a.PastPasswords), maxPasswordHistory-1)]...)
 		}
-		a.Password, a.Set, a.Fresh, a.Epoch, a.Locked = c.Password, at.UnixNano(), c.Fresh, a.Epoch+1, 0
+		a.Password = c.Password
+		a.Set = at.UnixNano()
+		a.MustChangePassword = c.MustChangePassword
+		a.Epoch = a.Epoch + 1
+		a.LockedUntil = 0
 	}
 	if c.Reset {
-		a.Factors, a.Recovery, a.Locked, a.Opened, a.Epoch = nil, nil, 0, at.UnixNano(), a.Epoch+1
+		a.Factors = nil
+		a.Recovery = nil
+		a.LockedUntil = 0
+		a.UnlockedAt = at.UnixNano()
+		a.Epoch = a.Epoch + 1
 	}
-	if c.Reset || c.Key != nil { // who resets an account must not come by its key
-		a.Key = c.Key
+	if c.Reset || c.SigningKey != nil { // an administrator who resets an account must not gain its signing key
+		a.SigningKey = c.SigningKey
 	}
-	if c.Drop != "" {
-		if a.Factors = slices.DeleteFunc(a.Factors, func(f storedFactor) bool { return f.ID == c.Drop }); len(a.Factors) == 0 {
-			return 0, refuse(codeLast, "the last second factor cannot be taken away: bind another one first")
+	if c.RemoveFactorID != "" {
+		a.Factors = slices.DeleteFunc(a.Factors, func(f storedFactor) bool { return f.ID == c.RemoveFactorID })
+		if len(a.Factors) == 0 {
+			return 0, refuse(codeLastRemaining, "the last second factor cannot be taken away: bind another one first")
 		}
 	}
 	if c.Add != nil {
@@ -361,41 +401,45 @@ func applyProof(b *bbolt.Bucket, at time.Time, c *proofCommand) (uint32, error) 
 	if c.Recovery != nil {
 		a.Recovery = c.Recovery
 	}
-	if c.Spent != nil && !drop(&a.Recovery, c.Spent) || c.Used != "" && !a.advance(c.Used, c.Step) {
-		return 0, errSpent
+	// Consume the recovery code or the one-time step, and refuse the command if it was used before.
+	if c.UsedRecoveryCode != nil && !removeValue(&a.Recovery, c.UsedRecoveryCode) ||
+		c.UsedFactorID != "" && !a.advanceReplayCounter(c.UsedFactorID, c.Step) {
+		return 0, errAlreadyUsed
 	}
-	if c.Add != nil && len(a.Factors) == 1 { // whoever else came in by the password alone must not rise with the account
+	if c.Add != nil && len(a.Factors) == 1 { // end other password-only sessions, which must not gain full access
 		a.Epoch++
-		if s, ok := record[sessionRecord](b, prefixSession, c.Keep); ok && s.User == a.Number && s.Epoch+1 == a.Epoch {
+		if s, ok := getRecord[sessionRecord](b, prefixSession,
+			c.Keep); ok && s.User == a.Number && s.Epoch+1 == a.Epoch {
 			s.Epoch = a.Epoch
-			err = put(b, prefixSession, c.Keep, s)
+			err = putByDigest(b, prefixSession, c.Keep, s)
 		}
 	}
-	return a.Number, errors.Join(err, write(b, a))
+	return a.Number, errors.Join(err, writeAccount(b, a))
 }
 
-// advance moves the mark of a factor on, and tells whether the step was a new one.
-func (a *stored) advance(factor string, step int64) bool {
-	mark := &a.Passed
+// advanceReplayCounter raises the last used step of a factor, and reports whether step was new.
+func (a *storedAccount) advanceReplayCounter(factor string, step int64) bool {
+	counter := &a.LastPassIssuedAt
 	if factor != passFactor {
 		i := slices.IndexFunc(a.Factors, func(f storedFactor) bool { return f.ID == factor })
 		if i < 0 {
 			return false
 		}
-		mark = &a.Factors[i].Used
+		counter = &a.Factors[i].LastStep
 	}
-	fresh := step > *mark
-	*mark = max(*mark, step)
-	return fresh
+	isNew := step > *counter
+	*counter = max(*counter, step)
+	return isNew
 }
 
 func applyLock(b *bbolt.Bucket, at time.Time, c *lockCommand) (uint32, error) {
-	a, err := read(b, c.Number)
+	a, err := readAccount(b, c.Number)
 	if err != nil {
 		return 0, err
 	}
-	if a.Locked = c.Until; c.Until == 0 {
-		a.Opened = at.UnixNano()
+	a.LockedUntil = c.Until
+	if c.Until == 0 {
+		a.UnlockedAt = at.UnixNano()
 	}
-	return a.Number, write(b, a)
+	return a.Number, writeAccount(b, a)
 }

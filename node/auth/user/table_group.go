@@ -9,15 +9,15 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// charter is what the table has to know of roles. It travels in each command that needs it: during an upgrade the nodes of a site differ in their
-// code, and must not differ in what they make of a command.
-type charter struct {
-	Apart    [][2]Role `json:"apart"`    // nobody holds both
-	Managers []Role    `json:"managers"` // somebody of the site's own must keep one of these
+// roleConstraints holds the rules about roles that the table enforces. They are sent in each command that needs them,
+// because during an upgrade the nodes of a site run different code but must apply a command identically.
+type roleConstraints struct {
+	Exclusive [][2]Role `json:"apart"`    // pairs of roles that no account may hold together
+	Managers  []Role    `json:"managers"` // at least one local account must keep one of these
 }
 
-func (c *charter) clash(roles []Role) (a, b Role) {
-	for _, pair := range c.Apart {
+func (c *roleConstraints) findConflict(roles []Role) (a, b Role) {
+	for _, pair := range c.Exclusive {
 		if slices.Contains(roles, pair[0]) && slices.Contains(roles, pair[1]) {
 			return pair[0], pair[1]
 		}
@@ -26,23 +26,25 @@ func (c *charter) clash(roles []Role) (a, b Role) {
 }
 
 // check refuses roles that one person may not hold together.
-func (c *charter) check(roles []Role) error {
-	if a, b := c.clash(roles); a != "" {
-		return refuse(codeClash, "nobody may be %s and %s", a, b)
+func (c *roleConstraints) check(roles []Role) error {
+	if a, b := c.findConflict(roles); a != "" {
+		return refuse(codeConflict, "nobody may be %s and %s", a, b)
 	}
 	return nil
 }
 
-// manages tells whether the site can rely on somebody to manage its accounts. It never relies on those whom others vouch for.
-func (c *charter) manages(a *stored) bool {
-	return a.Stopped == "" && a.Source == "" && slices.ContainsFunc(a.Roles, func(r Role) bool { return slices.Contains(c.Managers, r) })
+// isManager reports whether the site can rely on this account to manage its accounts. Externally authenticated accounts
+// never count.
+func (c *roleConstraints) isManager(a *storedAccount) bool {
+	return a.DisabledReason == "" && a.Source == "" &&
+		slices.ContainsFunc(a.Roles, func(r Role) bool { return slices.Contains(c.Managers, r) })
 }
 
-// admissionRecord is an Admission as it lies in the ledger.
+// admissionRecord is an Admission, which lets users of a site above log in here, as stored in the ledger.
 type admissionRecord struct {
 	ID    string `json:"id"`
 	Site  string `json:"site"`
-	Name  []byte `json:"name,omitempty"` // sealed
+	Name  []byte `json:"name,omitempty"` // encrypted
 	Roles []Role `json:"roles"`
 	Until int64  `json:"until"`
 }
@@ -50,107 +52,112 @@ type admissionRecord struct {
 // Bodies of the commands.
 type (
 	groupCommand struct {
-		Group   Group   `json:"group"`
-		Remove  bool    `json:"remove,omitempty"`
-		Charter charter `json:"charter"`
+		Group       Group           `json:"group"`
+		Remove      bool            `json:"remove,omitempty"`
+		Constraints roleConstraints `json:"charter"`
 	}
 	admissionCommand struct {
 		Admission admissionRecord `json:"admission"`
 		End       bool            `json:"end,omitempty"`
 	}
 	settingCommand struct {
-		Value json.RawMessage `json:"value"` // kept as it comes, so that a node keeps what it does not know yet
-		Said  string          `json:"said"`  // for the audit
+		// stored verbatim, so that a node preserves fields that it does not know
+		Value     json.RawMessage `json:"value"`
+		AuditText string          `json:"said"`
 	}
 )
 
 func textKey(prefix byte, text string) []byte { return append([]byte{prefix}, text...) }
 
-func groups(b *bbolt.Bucket) map[string]*Group {
+func readGroups(b *bbolt.Bucket) map[string]*Group {
 	all := map[string]*Group{}
-	records(b, prefixGroup, func(_ []byte, g *Group) { all[g.Name] = g })
+	forEachRecord(b, prefixGroup, func(_ []byte, g *Group) { all[g.Name] = g })
 	return all
 }
 
-// inherit gives an account the roles of its groups.
-func inherit(a *stored, all map[string]*Group, c *charter) error {
+// inheritRoles recomputes the roles that an account gets from its groups.
+func inheritRoles(a *storedAccount, groups map[string]*Group, c *roleConstraints) error {
 	a.Inherited = nil
 	for _, name := range a.Groups {
-		if all[name] == nil {
+		if groups[name] == nil {
 			return refuse(codeMissing, "there is no group %q", name)
 		}
-		a.Inherited = union(a.Inherited, all[name].Roles)
+		a.Inherited = union(a.Inherited, groups[name].Roles)
 	}
 	return c.check(a.roles())
 }
 
 func applyGroup(b *bbolt.Bucket, _ time.Time, c *groupCommand) (uint32, error) {
-	all, name := groups(b), c.Group.Name
+	groups, name := readGroups(b), c.Group.Name
 	switch {
-	case all[name] == nil && c.Remove:
+	case groups[name] == nil && c.Remove:
 		return 0, refuse(codeMissing, "there is no group %q", name)
-	case all[name] == nil && len(all) >= groupsMax:
+	case groups[name] == nil && len(groups) >= groupsMax:
 		return 0, refuse(codeFull, "%d groups are as many as a site may have", groupsMax)
 	}
-	all[name] = &c.Group
-	members := slices.DeleteFunc(accounts(b), func(a *stored) bool { return !slices.Contains(a.Groups, name) })
+	groups[name] = &c.Group
+	members := slices.DeleteFunc(readAccounts(b), func(a *storedAccount) bool {
+		return !slices.Contains(a.Groups, name)
+	})
 	for _, a := range members {
 		before := a.roles()
 		if c.Remove {
 			a.Groups = slices.DeleteFunc(a.Groups, func(g string) bool { return g == name })
 		}
-		if err := inherit(a, all, &c.Charter); err != nil {
+		if err := inheritRoles(a, groups, &c.Constraints); err != nil {
 			return 0, err
 		}
+		// A new epoch ends the account's sessions.
 		if !slices.Equal(before, a.roles()) {
 			a.Epoch++
 		}
 	}
 	for _, a := range members {
-		if err := write(b, a); err != nil {
+		if err := writeAccount(b, a); err != nil {
 			return 0, err
 		}
 	}
 	if c.Remove {
 		return 0, b.Delete(textKey(prefixGroup, name))
 	}
-	return 0, store(b, textKey(prefixGroup, name), c.Group)
+	return 0, putJSON(b, textKey(prefixGroup, name), c.Group)
 }
 
 func applyAdmission(b *bbolt.Bucket, at, expiry time.Time, c *admissionCommand) (uint32, error) {
 	if c.End {
 		return 0, endAdmission(b, at, c.Admission.ID)
 	}
-	var lapsed []string
-	standing := 0
-	records(b, prefixAdmission, func(_ []byte, r *admissionRecord) {
+	var expired []string
+	active := 0
+	forEachRecord(b, prefixAdmission, func(_ []byte, r *admissionRecord) {
 		if r.Until <= expiry.UnixNano() {
-			lapsed = append(lapsed, r.ID)
+			expired = append(expired, r.ID)
 		} else {
-			standing++
+			active++
 		}
 	})
-	if standing >= admissionsMax {
+	if active >= admissionsMax {
 		return 0, refuse(codeFull, "%d admissions are as many as may stand: end one", admissionsMax)
 	}
 	var err error
-	for _, id := range lapsed {
+	for _, id := range expired {
 		err = errors.Join(err, b.Delete(textKey(prefixAdmission, id)))
 	}
-	return 0, errors.Join(err, store(b, textKey(prefixAdmission, c.Admission.ID), c.Admission))
+	return 0, errors.Join(err, putJSON(b, textKey(prefixAdmission, c.Admission.ID), c.Admission))
 }
 
-// endAdmission also ends the accounts of those who came in by it.
+// endAdmission deletes an admission, and expires the accounts of the visitors that it admitted.
 func endAdmission(b *bbolt.Bucket, at time.Time, id string) error {
 	if b.Get(textKey(prefixAdmission, id)) == nil {
 		return refuse(codeMissing, "there is no admission %q", id)
 	}
-	for _, a := range accounts(b) {
+	for _, a := range readAccounts(b) {
 		if a.Admission != id {
 			continue
 		}
-		a.Until, a.Epoch = at.UnixNano(), a.Epoch+1
-		if err := write(b, a); err != nil {
+		a.Until = at.UnixNano()
+		a.Epoch = a.Epoch + 1
+		if err := writeAccount(b, a); err != nil {
 			return err
 		}
 	}

@@ -8,22 +8,26 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// RestoreTable is the table while a backup is restored. It reads KindRules as the order to leave account numbers out: the audit above knows those
-// that were given after the backup as other people's. No node ever applies that command: the restored site starts from the snapshot behind it.
+// RestoreTable replaces Table while a backup is restored. It treats KindRules as a command to skip account numbers.
+// Numbers that were assigned after the backup must not be reused, because the audit trail at the sites above already
+// attributes them to other users. No running node ever applies that command, because the restored site starts from a
+// snapshot taken after it.
 type RestoreTable struct{}
 
-// SkipBody is the body of that command.
-func SkipBody() []byte {
-	body, _ := json.Marshal(settingCommand{Said: "account numbers skip ahead after a restore"}) // a text can be written
+// SkipNumbersCommand returns the body of the command that RestoreTable applies.
+func SkipNumbersCommand() []byte {
+	// cannot fail for a string
+	body, _ := json.Marshal(settingCommand{AuditText: "account numbers skip ahead after a restore"})
 	return body
 }
 
-// Apply moves the last number on by 100, and by up to a quarter of what is free. The time decides how far, so that two restores of one backup differ.
+// Apply advances the last account number by 100 plus up to a quarter of the free numbers. The amount depends on the
+// time, so that two restores of one backup differ.
 func (RestoreTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	const gap = 100
-	last := int64(number(tx.Bucket().Get(keyLast)))
+	last := int64(decodeNumber(tx.Bucket().Get(keyLastNumber)))
 	if spread := (accountsMax - last - gap) / 4; spread > 0 {
 		last += gap + max(c.At.UnixNano()/int64(100*time.Millisecond), 0)%spread
 	}
-	return nil, tx.Bucket().Put(keyLast, binary.BigEndian.AppendUint32(nil, uint32(last)))
+	return nil, tx.Bucket().Put(keyLastNumber, binary.BigEndian.AppendUint32(nil, uint32(last)))
 }

@@ -18,8 +18,8 @@ func spec() fsm.Spec { return fsm.Spec{Name: "users", Kinds: Kinds(), Table: New
 func TestTable(t *testing.T) {
 	at, n := time.Unix(1_800_000_000, 0).UTC(), byte(0)
 	command := func(kind uint16, body any) ledger.Command {
-		if c, ok := body.(accountCommand); ok && c.Charter.Apart == nil {
-			c.Charter = ourCharter()
+		if c, ok := body.(accountCommand); ok && c.Constraints.Exclusive == nil {
+			c.Constraints = defaultConstraints()
 			body = c
 		}
 		b, err := json.Marshal(body)
@@ -27,7 +27,13 @@ func TestTable(t *testing.T) {
 			t.Fatal(err)
 		}
 		n++
-		return ledger.Command{Kind: kind, Version: 1, At: at.Add(time.Duration(n) * time.Second), ID: [16]byte{n}, Body: b}
+		return ledger.Command{
+			Kind:    kind,
+			Version: 1,
+			At:      at.Add(time.Duration(n) * time.Second),
+			ID:      [16]byte{n},
+			Body:    b,
+		}
 	}
 	index := func(s string) []byte { return []byte(s + strings.Repeat(".", 16-len(s))) }
 	digest := func(s string) []byte { return []byte(s + strings.Repeat(".", 32-len(s))) }
@@ -36,48 +42,123 @@ func TestTable(t *testing.T) {
 		return &sessionRecord{User: 1, Epoch: epoch, Began: at.UnixNano(), Until: until}
 	}
 	delegation := admissionRecord{ID: "a", Site: "440100", Roles: []Role{RoleSystem}, Until: until}
-	later := charter{Apart: [][2]Role{{RoleDuty, "clerk"}}, Managers: []Role{"clerk"}}
+	later := roleConstraints{Exclusive: [][2]Role{{RoleDuty, "clerk"}}, Managers: []Role{"clerk"}}
 	steps := []struct {
 		command ledger.Command
 		want    uint32 // refusal code
 		said    string
 	}{
-		{command(KindAccount, accountCommand{Index: index("zhang"), Profile: []byte("p"), Roles: []Role{RoleSystem}}), 0, "user 1: account made, roles system"},
-		{command(KindAccount, accountCommand{Index: index("zhang"), Profile: []byte("p"), Roles: []Role{RoleDuty}}), codeNameTaken, ""},
-		{command(KindAccount, accountCommand{Index: index("li"), Profile: []byte("p"), Roles: []Role{RoleSystem, RoleAuditor}}), codeClash, ""},
-		{command(KindAccount, accountCommand{Index: index("li"), Profile: []byte("p"), Roles: []Role{RoleDuty, RoleAnalyst}}), 0, "user 2: account made, roles duty, analyst"},
-		{command(KindAccount, accountCommand{Number: 1, Stopped: &stopped}), codeLast, ""},
-		{command(KindAccount, accountCommand{Number: 2, If: 99, Roles: []Role{RoleDuty}}), codeStale, ""},
-		{command(KindAccount, accountCommand{Number: 2, If: 1, Stopped: &stopped, Until: &until}), 0, "user 2: stopped: left, another end"},
+		{
+			command(KindAccount, accountCommand{
+				Index:   index("zhang"),
+				Profile: []byte("p"),
+				Roles:   []Role{RoleSystem},
+			}),
+			0,
+			"user 1: account made, roles system",
+		},
+		{
+			command(KindAccount, accountCommand{Index: index("zhang"), Profile: []byte("p"), Roles: []Role{RoleDuty}}),
+			codeNameTaken,
+			"",
+		},
+		{
+			command(KindAccount, accountCommand{
+				Index:   index("li"),
+				Profile: []byte("p"),
+				Roles:   []Role{RoleSystem, RoleAuditor},
+			}),
+			codeConflict,
+			"",
+		},
+		{
+			command(KindAccount, accountCommand{
+				Index:   index("li"),
+				Profile: []byte("p"),
+				Roles:   []Role{RoleDuty, RoleAnalyst},
+			}),
+			0,
+			"user 2: account made, roles duty, analyst",
+		},
+		{command(KindAccount, accountCommand{Number: 1, DisabledReason: &stopped}), codeLastRemaining, ""},
+		{command(KindAccount, accountCommand{Number: 2, IfRevision: 99, Roles: []Role{RoleDuty}}), codeStale, ""},
+		{
+			command(KindAccount, accountCommand{Number: 2, IfRevision: 1, DisabledReason: &stopped, Until: &until}),
+			0,
+			"user 2: stopped: left, another end",
+		},
 		{command(KindAccount, accountCommand{Number: 9}), codeUnknown, ""},
-		{command(KindProof, proofCommand{Number: 1, Password: []byte("v1"), Fresh: true}), 0, "user 1: first password given"},
+		{
+			command(KindProof, proofCommand{Number: 1, Password: []byte("v1"), MustChangePassword: true}),
+			0,
+			"user 1: first password given",
+		},
 		{command(KindProof, proofCommand{Number: 1, Password: []byte("v2")}), 0, "user 1: password changed"},
-		{command(KindProof, proofCommand{Number: 1, Add: &storedFactor{ID: "f", Kind: FactorTOTP}, Recovery: [][]byte{[]byte("r")}}), 0, "user 1: second factor added: totp"},
-		{command(KindProof, proofCommand{Number: 1, Used: "f", Step: 7}), 0, "user 1: one-time proof used"},
-		{command(KindProof, proofCommand{Number: 1, Used: "f", Step: 7}), codeSpent, ""},
-		{command(KindProof, proofCommand{Number: 1, Spent: []byte("r")}), 0, "user 1: recovery code used"},
-		{command(KindProof, proofCommand{Number: 1, Spent: []byte("r")}), codeSpent, ""},
+		{
+			command(KindProof, proofCommand{
+				Number:   1,
+				Add:      &storedFactor{ID: "f", Kind: FactorTOTP},
+				Recovery: [][]byte{[]byte("r")},
+			}),
+			0,
+			"user 1: second factor added: totp",
+		},
+		{command(KindProof, proofCommand{Number: 1, UsedFactorID: "f", Step: 7}), 0, "user 1: one-time proof used"},
+		{command(KindProof, proofCommand{Number: 1, UsedFactorID: "f", Step: 7}), codeAlreadyUsed, ""},
+		{command(KindProof, proofCommand{Number: 1, UsedRecoveryCode: []byte("r")}), 0, "user 1: recovery code used"},
+		{command(KindProof, proofCommand{Number: 1, UsedRecoveryCode: []byte("r")}), codeAlreadyUsed, ""},
 		{command(KindSession, sessionCommand{Digest: digest("a"), Begin: session(1)}), codeStale, ""},
 		{command(KindSession, sessionCommand{Digest: digest("a"), Begin: session(4)}), 0, "user 1: logged in with "},
 		{command(KindSession, sessionCommand{Digest: digest("a")}), 0, "user 1: logged out"},
 		{command(KindSession, sessionCommand{User: 1}), 0, "user 1: all sessions ended"},
-		{command(KindLock, lockCommand{Number: 1, Until: until, Failures: 5}), 0, "user 1: locked until 2027-01-15T09:00:00Z after 5 failures"},
+		{
+			command(KindLock, lockCommand{Number: 1, Until: until, Failures: 5}),
+			0,
+			"user 1: locked until 2027-01-15T09:00:00Z after 5 failures",
+		},
 		{command(KindLock, lockCommand{Number: 1}), 0, "user 1: unlocked"},
-		{command(KindToken, tokenCommand{Digest: digest("t"), Make: &tokenRecord{User: 1, Name: "backup", Rights: []Right{RightSystem}, Until: until}}), 0, "user 1: token backup made for system"},
+		{
+			command(KindToken, tokenCommand{
+				Digest: digest("t"),
+				Create: &tokenRecord{User: 1, Name: "backup", Rights: []Right{RightSystem}, Until: until},
+			}),
+			0,
+			"user 1: token backup made for system",
+		},
 		{command(KindToken, tokenCommand{Digest: digest("t")}), 0, "user 1: token ended"},
-		{command(KindProof, proofCommand{Number: 1, Drop: "f"}), codeLast, ""},
+		{command(KindProof, proofCommand{Number: 1, RemoveFactorID: "f"}), codeLastRemaining, ""},
 		{command(KindProof, proofCommand{Number: 1, Reset: true}), 0, "user 1: reset"},
-		{command(KindGroup, groupCommand{Group: Group{Name: "night", Roles: []Role{RoleDuty}, External: "cn=n"}}), 0, "group night: roles duty; members of cn=n"},
+		{
+			command(KindGroup, groupCommand{Group: Group{Name: "night", Roles: []Role{RoleDuty}, External: "cn=n"}}),
+			0,
+			"group night: roles duty; members of cn=n",
+		},
 		{command(KindAccount, accountCommand{Number: 2, Groups: []string{"day"}}), codeMissing, ""},
 		{command(KindGroup, groupCommand{Group: Group{Name: "night"}, Remove: true}), 0, "group night: removed"},
-		{command(KindAdmission, admissionCommand{Admission: delegation}), 0, "admission a: delegated to 440100 until 2027-01-15T09:00:00Z, roles system"},
+		{
+			command(KindAdmission, admissionCommand{Admission: delegation}),
+			0,
+			"admission a: delegated to 440100 until 2027-01-15T09:00:00Z, roles system",
+		},
 		{command(KindAdmission, admissionCommand{Admission: delegation, End: true}), 0, "admission a: ended"},
 		{command(KindAccount, accountCommand{Number: 2, Admission: "a"}), codeMissing, ""},
-		{command(KindRules, settingCommand{Value: []byte(`{"length":14}`), Said: "longer"}), 0, ": longer"},
-		{command(KindDirectories, settingCommand{Value: []byte(`"c2VhbGVk"`), Said: "none"}), 0, ": none"},
+		{command(KindRules, settingCommand{Value: []byte(`{"length":14}`), AuditText: "longer"}), 0, ": longer"},
+		{command(KindDirectories, settingCommand{Value: []byte(`"c2VhbGVk"`), AuditText: "none"}), 0, ": none"},
 		// What a node of another version proposes is judged by that version's roles, at every node.
-		{command(KindAccount, accountCommand{Number: 2, Roles: []Role{RoleDuty, "clerk"}, Charter: later}), codeClash, ""},
-		{command(KindAccount, accountCommand{Number: 1, Roles: []Role{RoleSecurity, RoleAuditor}, Charter: later}), 0, "user 1: roles security, auditor"},
+		{
+			command(KindAccount, accountCommand{Number: 2, Roles: []Role{RoleDuty, "clerk"}, Constraints: later}),
+			codeConflict,
+			"",
+		},
+		{
+			command(KindAccount, accountCommand{
+				Number:      1,
+				Roles:       []Role{RoleSecurity, RoleAuditor},
+				Constraints: later,
+			}),
+			0,
+			"user 1: roles security, auditor",
+		},
 	}
 	var list []ledger.Command
 	for _, s := range steps {
@@ -93,7 +174,7 @@ func TestTable(t *testing.T) {
 		if r.Err != nil {
 			continue
 		}
-		if object, what := About(s.command.Kind, s.command.Body, r.Value); object+": "+what != s.said {
+		if object, what := DescribeCommand(s.command.Kind, s.command.Body, r.Value); object+": "+what != s.said {
 			t.Errorf("step %d: the audit says %q, want %q", i, object+": "+what, s.said)
 		}
 	}
@@ -114,7 +195,10 @@ func TestOnlyTheNewestSessionsStand(t *testing.T) {
 	}
 	apply(KindAccount, accountCommand{Index: []byte("x"), Profile: []byte("p"), Roles: []Role{RoleDuty}})
 	for i := range byte(sessionsMax + 5) {
-		apply(KindSession, sessionCommand{Digest: append(make([]byte, 31), i), Begin: &sessionRecord{User: 1, Epoch: 1, Began: at.UnixNano(), Until: at.Add(time.Hour).UnixNano()}})
+		apply(KindSession, sessionCommand{
+			Digest: append(make([]byte, 31), i),
+			Begin:  &sessionRecord{User: 1, Epoch: 1, Began: at.UnixNano(), Until: at.Add(time.Hour).UnixNano()},
+		})
 	}
 	l := ledger.New(f, nil).Table("users")
 	b := New(Config{Ledger: l, Sealer: sealer(t)})

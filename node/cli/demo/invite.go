@@ -9,29 +9,38 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// welcome makes the first account of the province and returns the address that opens it once. It has every role but the auditor's.
-func (s *story) welcome(ctx context.Context) (string, error) {
-	return s.newAccount(ctx, api.NewUser{Name: "admin", Full: "管理员", Roles: user.SoleRoles(), Sole: true})
+// createAdmin creates the province's first account, with every role but the auditor's, and returns its one-time login
+// URL.
+func (s *scenario) createAdmin(ctx context.Context) (string, error) {
+	return s.newAccount(ctx, api.NewUser{
+		Name:        "admin",
+		FullName:    "管理员",
+		Roles:       user.SoleOfficerRoles(),
+		SoleOfficer: true,
+	})
 }
 
-// roleAccounts are one for each role. Those of the duty room and of the unit are persons of the directory.
+// roleAccounts returns one account for each role. The accounts of the duty room and of the unit belong to persons in
+// the directory.
 func roleAccounts() []api.NewUser {
-	one := func(role user.Role, name, full string, groups ...string) api.NewUser {
-		return api.NewUser{Name: name, Full: full, Roles: []user.Role{role}, Groups: groups}
+	account := func(role user.Role, name, full string, groups ...string) api.NewUser {
+		return api.NewUser{Name: name, FullName: full, Roles: []user.Role{role}, Groups: groups}
 	}
 	return []api.NewUser{
-		one(user.RoleSystem, "huanglixin", "黄立新"), one(user.RoleSecurity, "linxiaotong", "林晓彤"), one(user.RoleAuditor, "hezhiming", "何志明"),
-		one(user.RoleDuty, "jiangchen", "江晨", staffGroup), one(user.RoleAnalyst, "fanghui", "方慧", staffGroup),
-		one(user.RoleLeader, "luowenbin", "罗文斌", staffGroup), one(user.RoleUnit, "hejunjie", "何俊杰", unitGroup),
+		account(user.RoleSystem, "huanglixin", "黄立新"),
+		account(user.RoleSecurity, "linxiaotong", "林晓彤"),
+		account(user.RoleAuditor, "hezhiming", "何志明"),
+		account(user.RoleDuty, "jiangchen", "江晨", staffGroup), account(user.RoleAnalyst, "fanghui", "方慧", staffGroup),
+		account(user.RoleLeader, "luowenbin", "罗文斌", staffGroup), account(user.RoleUnit, "hejunjie", "何俊杰", unitGroup),
 	}
 }
 
-// withAccounts fills the last column of a table of persons for those who have one of roleAccounts.
+// withAccounts fills in the account name, the last column of a CSV table of persons, for those in roleAccounts.
 func withAccounts(persons string) string {
 	rows := strings.Split(persons, "\n")
 	for i, row := range rows {
 		for _, u := range roleAccounts() {
-			if strings.HasPrefix(row, u.Full+",") {
+			if strings.HasPrefix(row, u.FullName+",") {
 				rows[i] += u.Name
 			}
 		}
@@ -39,31 +48,32 @@ func withAccounts(persons string) string {
 	return strings.Join(rows, "\n")
 }
 
-// roleLinks makes the accounts of the roles, and returns the address of each.
-func (s *story) roleLinks(ctx context.Context) (links map[user.Role]string, err error) {
+// createRoleAccounts creates an account for each role, and returns their one-time login URLs.
+func (s *scenario) createRoleAccounts(ctx context.Context) (links map[user.Role]string, err error) {
 	links = map[user.Role]string{}
-	if s.o.Bare {
+	if s.opts.Bare {
 		return links, nil
 	}
 	if err := addGroups(ctx, s.lab.Node(province+"/n1").Client()); err != nil {
 		return nil, err
 	}
 	for _, u := range roleAccounts() {
-		if links[u.Roles[0]], err = s.newAccount(ctx, u); err != nil {
+		links[u.Roles[0]], err = s.newAccount(ctx, u)
+		if err != nil {
 			return nil, err
 		}
 	}
 	return links, nil
 }
 
-// newAccount makes an account at the province, and returns the address that opens it once.
-func (s *story) newAccount(ctx context.Context, u api.NewUser) (string, error) {
+// newAccount creates an account at the province, and returns its one-time login URL.
+func (s *scenario) newAccount(ctx context.Context, u api.NewUser) (string, error) {
 	c := s.lab.Node(province + "/n1").Client()
-	made, err := c.AddUser(ctx, u)
+	created, err := c.AddUser(ctx, u)
 	if err != nil {
 		return "", fmt.Errorf("make the account %s: %w", u.Name, err)
 	}
-	link, err := c.LinkUser(ctx, made.User.Number)
+	link, err := c.LinkUser(ctx, created.User.Number)
 	if err != nil {
 		return "", fmt.Errorf("make a link to the account %s: %w", u.Name, err)
 	}
@@ -71,8 +81,8 @@ func (s *story) newAccount(ctx context.Context, u api.NewUser) (string, error) {
 	return st.Console + "/welcome#" + link.Link, err
 }
 
-// announce tells a program where the sites are.
-func (s *story) announce(ctx context.Context, link string, links map[user.Role]string) error {
+// printSitesJSON prints the login URLs and each site's console address and data directory as JSON.
+func (s *scenario) printSitesJSON(ctx context.Context, adminURL string, roleURLs map[user.Role]string) error {
 	sites := map[string]any{}
 	for _, n := range s.lab.Nodes {
 		st, err := n.Client().Status(ctx)
@@ -83,12 +93,12 @@ func (s *story) announce(ctx context.Context, link string, links map[user.Role]s
 			sites[n.Site] = map[string]string{"console": st.Console, "data": n.Data}
 		}
 	}
-	s.out.object(map[string]any{"step": "open", "link": link, "links": links, "sites": sites})
+	s.out.writeJSON(map[string]any{"step": "open", "link": adminURL, "links": roleURLs, "sites": sites})
 	return nil
 }
 
-// invite tells a person what to try, and last of all the address for a browser.
-func (s *story) invite(link string, links map[user.Role]string) {
+// printInstructions prints commands to try, followed by the console's login URL.
+func (s *scenario) printInstructions(adminURL string, roleURLs map[user.Role]string) {
 	heading := func(bold, dim string) {
 		s.out.write("\n  " + s.out.style.Bold(bold) + "  " + s.out.style.Dim(dim) + "\n")
 	}
@@ -101,20 +111,20 @@ func (s *story) invite(link string, links map[user.Role]string) {
 		{"incident list", province},
 		{"node status", county},
 		{"enforce show", county},
-		{"ledger balance", city},
+		{"ledger reconcile", city},
 		{"user add duty --role duty --group " + staffGroup + " --link", county},
 	} {
-		s.out.write("     " + s.o.Program + " " + c[0] + " " + s.out.style.Dim("--data "+s.lab.Site(c[1])[0].Data))
+		s.out.write("     " + s.opts.Program + " " + c[0] + " " + s.out.style.Dim("--data "+s.lab.Site(c[1])[0].Data))
 	}
 	heading("Type here", "and watch the console:")
 	s.out.write("     cut " + city + "     mend " + city + "     attack " + county)
-	if len(links) > 0 {
+	if len(roleURLs) > 0 {
 		heading("One role each", "to see the console as that role does; use a private window:")
 		for _, role := range user.Roles() {
-			s.out.write(fmt.Sprintf("     %-9s %s", role, links[role]))
+			s.out.write(fmt.Sprintf("     %-9s %s", role, roleURLs[role]))
 		}
 	}
 	heading("The console", "opens once, within the hour:")
-	s.out.write("     " + link)
+	s.out.write("     " + adminURL)
 	s.out.write("\n  " + s.out.style.Dim("Ctrl-C ends everything and removes "+s.lab.Dir))
 }

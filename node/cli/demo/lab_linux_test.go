@@ -19,12 +19,13 @@ import (
 
 const otherCity = "440300"
 
-// machines are the simulation's tree and a second city, as real processes, each in a network namespace behind the switch. They are a faultnet.Stage.
+// machines are the simulation's tree and a second city, as real processes, each in a network namespace behind the
+// switch. They are a faultnet.Environment.
 type machines struct {
 	*tree
 	ctx   context.Context
 	net   *faultnet.Switch
-	books *books
+	books *reconciler
 	began time.Time
 }
 
@@ -38,9 +39,9 @@ func built(t *testing.T, target string) *tree {
 	if err != nil {
 		t.Fatal(err)
 	}
-	tr := &tree{&story{lab: l, out: newPrinter(t.Output(), false, os.Getenv)}, t}
+	tr := &tree{&scenario{lab: l, out: newPrinter(t.Output(), false, os.Getenv)}, t}
 	t.Cleanup(func() {
-		if l.keep = t.Failed(); l.keep {
+		if l.keepDir = t.Failed(); l.keepDir {
 			t.Logf("data and logs stay in %s", l.Dir)
 		}
 		tr.must(l.Close())
@@ -49,7 +50,8 @@ func built(t *testing.T, target string) *tree {
 	return tr
 }
 
-// TestLab plays a story of the simulation. In its middle, on bad lines, a county is moved; then the whole tree is upgraded.
+// TestLab plays a story of the simulation. In its middle, on bad lines, a county is moved; then the whole tree is
+// upgraded.
 func TestLab(t *testing.T) {
 	if _, err := os.Stat("/dev/net/tun"); err != nil {
 		t.Skip(err)
@@ -60,7 +62,7 @@ func TestLab(t *testing.T) {
 	defer cancel()
 	m := &machines{tree: built(t, "lab"), ctx: ctx, began: time.Now()}
 	m.grow(seed)
-	story := faultnet.Story{Stage: m, Chance: rand.New(rand.NewPCG(seed, 0))}
+	story := faultnet.Scenario{Env: m, Rand: rand.New(rand.NewPCG(seed, 0))}
 	story.Play(scenes / 2)
 	if !testing.Short() {
 		faultnet.Heal(m)
@@ -73,14 +75,14 @@ func TestLab(t *testing.T) {
 	faultnet.Heal(m)
 
 	var b Balance
-	m.until(func() (err error) { b, err = m.books.settle(ctx); return err })
+	m.until(func() (err error) { b, err = m.books.reconcile(ctx); return err })
 	var packets faultnet.Stats
 	for line := range m.net.Lines {
 		s := line.Stats()
 		packets.Passed, packets.Cut, packets.Lost = packets.Passed+s.Passed, packets.Cut+s.Cut, packets.Lost+s.Lost
 	}
 	m.tell("the relays passed %d packets, dropped %d at cuts and lost %d", packets.Passed, packets.Cut, packets.Lost)
-	m.out.closing(b, nil)
+	m.out.printSummary(b, nil)
 }
 
 func (m *machines) tell(format string, args ...any) {
@@ -103,7 +105,7 @@ func (m *machines) until(try func() error) {
 
 // fengsui runs a command, as an operator would.
 func (tr *tree) fengsui(ctx context.Context, line string) (string, error) {
-	out, err := tr.lab.call(ctx, "", strings.Fields(line)...)
+	out, err := tr.lab.runBinary(ctx, "", strings.Fields(line)...)
 	if p, failed := errors.AsType[*ProcessError](err); failed {
 		err = fmt.Errorf("%w: %s", err, p.Log)
 	}
@@ -112,20 +114,23 @@ func (tr *tree) fengsui(ctx context.Context, line string) (string, error) {
 
 func (m *machines) grow(seed uint64) {
 	l := m.lab
-	ids := []string{province + "/n1", province + "/n2", province + "/n3", city + "/n1", otherCity + "/n1", county + "/n1", sibling + "/n1"}
-	m.net, m.books = faultnet.NewSwitch(len(ids), seed), &books{lab: l}
+	ids := []string{
+		province + "/n1", province + "/n2", province + "/n3",
+		city + "/n1", otherCity + "/n1", county + "/n1", siblingCounty + "/n1",
+	}
+	m.net, m.books = faultnet.NewSwitch(len(ids), seed), &reconciler{lab: l}
 	m.t.Cleanup(func() { m.must(m.net.Close()) })
 	key, err := m.fengsui(m.ctx, "bundle key release.key")
 	m.must(err)
 	trust := "upgrade.keys=" + key
 	for i, id := range ids {
 		site, name, _ := strings.Cut(id, "/")
-		_, err := l.Reserve(site, name)
+		_, err := l.ReserveNodes(site, name)
 		m.must(err)
 		n := l.Node(id)
-		n.host = newSpawner()
-		m.t.Cleanup(func() { m.must(n.Kill()); n.host.close() })
-		m.must(n.host.do(func() error { ip, err := m.net.Plug(i); n.Addr = ip + ":7400"; return err }))
+		n.spawner = newSpawner()
+		m.t.Cleanup(func() { m.must(n.Kill()); n.spawner.close() })
+		m.must(n.spawner.do(func() error { ip, err := m.net.Plug(i); n.Addr = ip + ":7400"; return err }))
 		token := ""
 		if name != "n1" {
 			token, err = l.InviteNode(m.ctx, l.Nodes[0], name)
@@ -137,14 +142,15 @@ func (m *machines) grow(seed uint64) {
 			m.must(l.enrol(m.ctx, n, l.Site(parentOf(site))[0], trust))
 		}
 		m.must(n.Start(m.ctx))
-		m.must(l.Whole(m.ctx, n))
+		m.must(l.AwaitHealthy(m.ctx, n))
 	}
 	_, err = m.issue(m.ctx, kindRules, m.rules, nil, "applied")
 	m.must(err)
 	m.tell("%s run, each in a network namespace of its own", strings.Join(ids, " "))
 }
 
-// move sends the county to the other city when it has just been cut off and killed, and has alerts that nobody has seen.
+// move sends the county to the other city when it has just been cut off and killed, and has alerts that nobody has
+// seen.
 func (m *machines) move() {
 	const from, moved = 3, 5
 	m.Detect(moved, 0)
@@ -152,7 +158,7 @@ func (m *machines) move() {
 	m.Detect(moved, 0)
 	m.Kill(moved)
 	m.Start(moved)
-	m.Mend()
+	m.RestoreLinks()
 	m.until(func() error {
 		_, err := m.fengsui(m.ctx, "topology move "+county+" --to "+otherCity+" --data "+m.lab.Nodes[0].Data)
 		return err
@@ -185,7 +191,7 @@ func (m *machines) upgrade() {
 
 func (m *machines) Machines() int      { return len(m.lab.Nodes) }
 func (m *machines) Running(i int) bool { return m.lab.Nodes[i].PID() != 0 }
-func (m *machines) Pass(d time.Duration) {
+func (m *machines) Advance(d time.Duration) {
 	if !task.Sleep(m.ctx, d) {
 		m.must(context.Cause(m.ctx))
 	}
@@ -211,7 +217,7 @@ func (m *machines) Cut(a, b int) {
 	m.net.Line(a, b).Cut()
 }
 
-func (m *machines) Mend() {
+func (m *machines) RestoreLinks() {
 	m.tell("cut lines are mended")
 	for line := range m.net.Lines {
 		line.Heal()
@@ -232,17 +238,18 @@ func (m *machines) Wipe(i int) {
 	m.must(errors.Join(os.Truncate(state, 2*4096), os.Truncate(state, info.Size())))
 }
 
-// TestWholeCounty measures a county with everything on: a large rule set, evidence, enforcement, console, event store, and a parent.
+// TestWholeCounty measures a county with everything on: a large rule set, evidence, enforcement, console, event store,
+// and a parent.
 func TestWholeCounty(t *testing.T) {
 	tr, ctx := built(t, "bench-county"), t.Context()
-	_, err := tr.lab.Grow(ctx)
+	_, err := tr.lab.BuildTree(ctx)
 	tr.must(err)
 	n := tr.lab.Site(county)[0]
 	_, err = tr.fengsui(ctx, "policy issue ruleset large "+os.Getenv("BENCH_RULES")+" --force --data "+n.Data)
 	tr.must(err)
 	_, err = tr.issue(ctx, kindRules, tr.rules, nil, "applied")
 	tr.must(err)
-	before, began, most := usedBy(n), time.Now(), uint64(0)
+	before, began, most := measureUsage(n), time.Now(), uint64(0)
 	var alerts uint64
 	const seconds, captureSeconds, lines = 60, 20, 200
 	for second := range seconds {
@@ -252,13 +259,14 @@ func TestWholeCounty(t *testing.T) {
 		}
 		var log []byte
 		for i := range lines {
-			log = fmt.Appendf(log, "10.6.%d.%d - - [%s] \"GET /news/%d HTTP/1.1\" 200 5120 \"-\" \"Mozilla/5.0\"\n", second, i, time.Now().Format("02/Jan/2006:15:04:05 -0700"), rand.Int())
+			log = fmt.Appendf(log, "10.6.%d.%d - - [%s] \"GET /news/%d HTTP/1.1\" 200 5120 \"-\" \"Mozilla/5.0\"\n",
+				second, i, time.Now().Format("02/Jan/2006:15:04:05 -0700"), rand.Int())
 		}
 		tr.must(appendTo(tr.lab.accessLog(), log))
 		if !task.Sleep(ctx, time.Until(began.Add(time.Duration(second+1)*time.Second))) {
 			tr.must(context.Cause(ctx))
 		}
-		most = max(most, usedBy(n).resident)
+		most = max(most, measureUsage(n).resident)
 	}
 	replays, err := n.Client().Replays(ctx)
 	tr.must(err)
@@ -268,5 +276,6 @@ func TestWholeCounty(t *testing.T) {
 	st, err := n.Client().Status(ctx)
 	tr.must(err)
 	t.Logf("%d signatures; a second: %d alerts, %d lines, %d events in all; %d MB resident at most, %.2f of a core",
-		st.Detection.Signatures, alerts/seconds, lines, st.Events.Taken/seconds, most>>20, (usedBy(n).cpu-before.cpu).Seconds()/seconds)
+		st.Detection.Signatures, alerts/seconds, lines, st.Events.Taken/seconds, most>>20,
+		(measureUsage(n).cpu-before.cpu).Seconds()/seconds)
 }

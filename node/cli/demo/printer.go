@@ -10,75 +10,84 @@ import (
 	"fengsui/node/infra/terminal"
 )
 
-// printer tells the story: to people as it happens, or to programs as one JSON object a step.
+// printer prints the scenario's progress, as text or as one JSON object for each step.
 type printer struct {
-	w       io.Writer
-	json    bool
-	style   terminal.Style
-	columns int
-	began   time.Time // of the step
-	number  int       // of the step
-	step    string    // its name, for programs
+	w          io.Writer
+	json       bool
+	style      terminal.Style
+	columns    int
+	stepStart  time.Time
+	stepNumber int
+	stepName   string // used in JSON output
 }
 
 const (
-	columnsMost   = 110 // wider lines are hard to read
-	columnsNone   = 100 // where the output is no terminal
-	columnsLeast  = 40
-	indent        = "     "
-	nameColumns   = 19
-	figureColumns = 9
+	maxColumns     = 110 // wider lines are hard to read
+	defaultColumns = 100 // used if the output is not a terminal
+	minColumns     = 40
+	indent         = "     "
+	nameColumns    = 19
+	valueColumns   = 9
 )
 
 func newPrinter(w io.Writer, asJSON bool, getenv func(string) string) *printer {
-	return &printer{w: terminal.Unwrap(w), json: asJSON, style: terminal.NewStyle(w, getenv), columns: max(columnsLeast, min(columnsMost, terminal.Columns(w, columnsNone)))}
+	return &printer{
+		w:       terminal.Unwrap(w),
+		json:    asJSON,
+		style:   terminal.NewStyle(w, getenv),
+		columns: max(minColumns, min(maxColumns, terminal.Columns(w, defaultColumns))),
+	}
 }
 
 func (p *printer) write(line string) {
-	_, _ = io.WriteString(p.w, line+"\n") // where nobody listens there is nobody to tell
+	_, _ = io.WriteString(p.w, line+"\n") // there is nowhere to report a failed write
 }
 
-// say prints a line to people. Its parts are plain text: colour is added after the width has been reckoned.
-func (p *printer) say(format string, args ...any) {
+// printf prints a line in text mode, cut to the terminal's width. The arguments must be plain text, without colour
+// codes.
+func (p *printer) printf(format string, args ...any) {
 	if !p.json {
 		p.write(terminal.Cut(terminal.Clean(fmt.Sprintf(format, args...)), p.columns))
 	}
 }
 
-// title opens the story.
-func (p *printer) title() {
+// printTitle prints the demo's heading in text mode.
+func (p *printer) printTitle() {
 	if p.json {
 		return
 	}
 	p.write("")
-	p.write("  " + p.style.Bold("烽燧 Fengsui") + p.style.Dim("  three tiers on this machine: real processes, real traffic, a cut line, a killed leader"))
+	p.write("  " + p.style.Bold("烽燧 Fengsui") +
+		p.style.Dim("  three tiers on this machine: real processes, real traffic, a cut line, a killed leader"))
 }
 
-// begin opens a step: a sign, an English and a Chinese heading.
-func (p *printer) begin(step, sign, heading, chinese string) {
-	p.began, p.step = time.Now(), step
-	p.number++
+// beginStep starts a step, and prints its symbol and its English and Chinese headings.
+func (p *printer) beginStep(step, symbol, heading, chineseHeading string) {
+	p.stepStart = time.Now()
+	p.stepName = step
+	p.stepNumber++
 	if !p.json {
 		p.write("")
-		p.write(fmt.Sprintf("  %s  %s  %s", p.style.Warn(sign), p.style.Bold(heading), p.style.Dim(chinese)))
+		p.write(fmt.Sprintf("  %s  %s  %s", p.style.Warn(symbol), p.style.Bold(heading), p.style.Dim(chineseHeading)))
 	}
 }
 
-// fact prints one line of a step: who, what, and a figure at the right edge. What does not fit goes on below.
-func (p *printer) fact(who, what, figure string) {
+// row prints one line of a step: a name, a text and a right-aligned value. Long text wraps onto further lines.
+func (p *printer) row(name, text, value string) {
 	if p.json {
 		return
 	}
-	room := p.columns - len(indent) - nameColumns - 2 - figureColumns - 1
-	lines := wrap(terminal.Clean(what), room)
-	p.write(indent + terminal.Pad(terminal.Cut(terminal.Clean(who), nameColumns), nameColumns) + "  " +
-		terminal.Pad(lines[0], room) + " " + p.style.Good(terminal.PadLeft(figure, figureColumns)))
+	textColumns := p.columns - len(indent) - nameColumns - 2 - valueColumns - 1
+	lines := wrap(terminal.Clean(text), textColumns)
+	p.write(indent + terminal.Pad(terminal.Cut(terminal.Clean(name), nameColumns), nameColumns) + "  " +
+		terminal.Pad(lines[0], textColumns) + " " + p.style.Good(terminal.PadLeft(value, valueColumns)))
 	for _, more := range lines[1:] {
 		p.write(indent + terminal.Pad("", nameColumns) + "  " + more)
 	}
 }
 
-// note prints an aside of a step, in full: it may hold a reason somebody needs.
+// note prints a remark within a step. It wraps the text instead of cutting it, because the text may be an error's
+// reason.
 func (p *printer) note(format string, args ...any) {
 	if p.json {
 		return
@@ -88,22 +97,24 @@ func (p *printer) note(format string, args ...any) {
 	}
 }
 
-// wrap breaks a text into lines of at most room columns, at spaces where there are any. It returns at least one line.
-func wrap(s string, room int) []string {
+// wrap breaks s into lines of at most the given width, at spaces where possible. It returns at least one line.
+func wrap(s string, columns int) []string {
 	var out []string
-	for terminal.Width(s) > room {
-		head := fold(s, room)
+	for terminal.Width(s) > columns {
+		head := fittingPrefix(s, columns)
 		out = append(out, strings.TrimSpace(head))
 		s = strings.TrimSpace(s[len(head):])
 	}
 	return append(out, s)
 }
 
-// fold returns the start of a line that fits, up to a space where there is one, and at least one character.
-func fold(line string, room int) string {
+// fittingPrefix returns the longest prefix of line that fits the width, ending at a space where possible. It returns at
+// least one character.
+func fittingPrefix(line string, columns int) string {
 	width, end := 0, 0
 	for i, r := range line {
-		if width += terminal.Width(string(r)); width > room && i > 0 {
+		width += terminal.Width(string(r))
+		if width > columns && i > 0 {
 			break
 		}
 		end = i + len(string(r))
@@ -114,20 +125,20 @@ func fold(line string, room int) string {
 	return line[:end]
 }
 
-// end closes a step; fields go to programs, beside its name and time.
-func (p *printer) end(fields map[string]any) {
+// endStep finishes a step. In JSON mode it prints fields with the step's name and duration.
+func (p *printer) endStep(fields map[string]any) {
 	if !p.json {
 		return
 	}
-	out := map[string]any{"step": p.step, "number": p.number, "ms": ms(time.Since(p.began))}
+	out := map[string]any{"step": p.stepName, "number": p.stepNumber, "ms": ms(time.Since(p.stepStart))}
 	for k, v := range fields {
 		out[k] = v
 	}
-	p.object(out)
+	p.writeJSON(out)
 }
 
-// object prints one JSON object on a line.
-func (p *printer) object(v any) {
+// writeJSON prints one JSON object on a line.
+func (p *printer) writeJSON(v any) {
 	b, err := json.Marshal(v)
 	if err != nil {
 		b = fmt.Appendf(nil, `{"error":%q}`, err.Error())
@@ -135,13 +146,13 @@ func (p *printer) object(v any) {
 	p.write(string(b))
 }
 
-// ms gives a duration as milliseconds with a tenth.
+// ms converts a duration to milliseconds, rounded to a tenth.
 func ms(d time.Duration) float64 {
 	return float64(d.Round(100*time.Microsecond)) / float64(time.Millisecond)
 }
 
-// took renders a duration for people: 7.4 ms, 312 ms, 6.2 s.
-func took(d time.Duration) string {
+// formatDuration formats a duration for display: 7.4 ms, 312 ms, 6.2 s.
+func formatDuration(d time.Duration) string {
 	switch {
 	case d < 0:
 		return "-"
@@ -153,12 +164,17 @@ func took(d time.Duration) string {
 	return fmt.Sprintf("%.1f s", d.Seconds())
 }
 
-// closing is the last line: the balance for a person, the summary for a program.
-func (p *printer) closing(b Balance, summary any) {
+// printSummary prints the last line: balance in text mode, or summary in JSON mode. balance counts the alerts that the
+// counties detected and those that arrived at the sites above.
+func (p *printer) printSummary(balance Balance, summary any) {
 	if p.json {
-		p.object(summary)
+		p.writeJSON(summary)
 		return
 	}
 	p.write("")
-	p.write("  " + p.style.Good("✓") + " " + p.style.Bold(fmt.Sprintf("%d detected, %d at the city, %d at the province; lost %d, duplicated %d", b.Detected, b.City, b.Province, b.Lost, b.Duplicated)))
+	p.write("  " + p.style.Good("✓") +
+		" " +
+		p.style.Bold(fmt.Sprintf("%d detected, %d at the city, %d at the province; lost %d, duplicated %d",
+			balance.Detected,
+			balance.City, balance.Province, balance.Lost, balance.Duplicated)))
 }

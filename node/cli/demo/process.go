@@ -20,10 +20,10 @@ import (
 )
 
 const (
-	readyBudget = 30 * time.Second // a node that is not ready by then will not be
-	stopBudget  = 10 * time.Second // after SIGTERM; then it is killed
-	logLines    = 12               // of a process's log shown when it failed
-	logTail     = 16 << 10         // bytes of the log looked at for them
+	readyTimeout = 30 * time.Second // a node that is not ready by then has failed
+	stopTimeout  = 10 * time.Second // after SIGTERM; then it is killed
+	logLines     = 12               // log lines shown for a failed process
+	logTailBytes = 16 << 10         // bytes read from the log's end to find those lines
 )
 
 // Node is one node of the lab: its data directory, and its process while it runs.
@@ -32,24 +32,24 @@ type Node struct {
 	Data       string // data directory
 	Addr       string // UDP address
 
-	lab    *Lab
-	host   *spawner // starts its processes; the lab's, unless the node has a network namespace of its own
-	client *api.Client
-	log    string
-	userns bool // start in a user namespace of its own, for the right to make a network namespace
+	lab     *Lab
+	spawner *spawner // starts its processes; the lab's, unless the node has a network namespace of its own
+	client  *api.Client
+	logPath string
+	userns  bool // start in a user namespace of its own, for the right to make a network namespace
 
 	mu      sync.Mutex
-	running *run // nil while it does not run
+	running *nodeProcess // nil while it does not run
 }
 
-// run is one life of a node's process.
-type run struct {
-	cmd     *exec.Cmd
-	ready   chan struct{} // closed when the node has said so
-	exited  chan struct{} // closed when the process is gone
-	err     error         // how it ended; read after exited
-	wanted  bool          // it was told to end; guarded by Node.mu
-	readied sync.Once
+// nodeProcess is one run of a node's process.
+type nodeProcess struct {
+	cmd           *exec.Cmd
+	ready         chan struct{} // closed when the node reports that it is ready
+	exited        chan struct{} // closed when the process has exited
+	err           error         // exit error; valid after exited is closed
+	stopRequested bool          // the exit is expected; guarded by Node.mu
+	readyOnce     sync.Once
 }
 
 // ID is the node's full name, such as 440106/n1.
@@ -58,7 +58,7 @@ func (n *Node) ID() string { return n.Site + "/" + n.Name }
 // Client is the client of the node's local socket.
 func (n *Node) Client() *api.Client { return n.client }
 
-// PID of the running process, or 0.
+// PID returns the ID of the running process, or 0.
 func (n *Node) PID() int {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -68,30 +68,30 @@ func (n *Node) PID() int {
 	return n.running.cmd.Process.Pid
 }
 
-// ProcessError says that a process ended, or did not get ready, and what it said last.
+// ProcessError reports that a process exited or did not become ready, with the end of its log.
 type ProcessError struct {
 	Node string   // such as 440106/n1
-	Err  error    // how it ended
+	Err  error    // exit error
 	Log  []string // last lines of its log
 }
 
-// Error names the process; the log lines are for whoever prints it.
+// Error names the process and the cause. It omits Log, which the caller may print.
 func (p *ProcessError) Error() string { return fmt.Sprintf("process %s: %v", p.Node, p.Err) }
 
-// Unwrap returns how it ended.
+// Unwrap returns the exit error.
 func (p *ProcessError) Unwrap() error { return p.Err }
 
 func (n *Node) failure(err error) error { return &ProcessError{n.ID(), err, n.LogTail()} }
 
 // LogTail returns the last lines of the node's log.
 func (n *Node) LogTail() []string {
-	f, err := os.Open(n.log)
+	f, err := os.Open(n.logPath)
 	if err != nil {
 		return nil
 	}
-	defer func() { _ = f.Close() }() // only read
-	if info, err := f.Stat(); err == nil && info.Size() > logTail {
-		if _, err := f.Seek(-logTail, io.SeekEnd); err != nil {
+	defer func() { _ = f.Close() }() // read-only
+	if info, err := f.Stat(); err == nil && info.Size() > logTailBytes {
+		if _, err := f.Seek(-logTailBytes, io.SeekEnd); err != nil {
 			return nil
 		}
 	}
@@ -105,40 +105,40 @@ func (n *Node) LogTail() []string {
 
 // Start starts the process and waits until the node says that it is ready.
 func (n *Node) Start(ctx context.Context) error {
-	r, err := n.launch()
+	proc, err := n.launch()
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, readyBudget)
+	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
 	select {
-	case <-r.ready:
+	case <-proc.ready:
 		return nil
-	case <-r.exited:
-		return n.failure(fmt.Errorf("ended before it was ready: %w", orDone(r.err)))
+	case <-proc.exited:
+		return n.failure(fmt.Errorf("ended before it was ready: %w", exitError(proc.err)))
 	case <-ctx.Done():
 		return n.failure(fmt.Errorf("is not ready: %w", ctx.Err()))
 	}
 }
 
-func orDone(err error) error {
+func exitError(err error) error {
 	if err == nil {
 		return errors.New("exit code 0")
 	}
 	return err
 }
 
-func (n *Node) launch() (*run, error) {
+func (n *Node) launch() (*nodeProcess, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.running != nil {
 		return nil, fmt.Errorf("start %s: it is running", n.ID())
 	}
-	log, err := os.OpenFile(n.log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+	log, err := os.OpenFile(n.logPath, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		return nil, fmt.Errorf("open log of %s: %w", n.ID(), err)
 	}
-	defer func() { _ = log.Close() }() // the child has its own
+	defer func() { _ = log.Close() }() // the child has its own descriptor
 	cmd := n.lab.command("node", "run", "--data", n.Data, "--json")
 	cmd.Stderr = log
 	cmd.SysProcAttr = processAttributes(n.userns)
@@ -146,87 +146,88 @@ func (n *Node) launch() (*run, error) {
 	if err != nil {
 		return nil, fmt.Errorf("start %s: %w", n.ID(), err)
 	}
-	r := &run{cmd: cmd, ready: make(chan struct{}), exited: make(chan struct{})}
-	if err := n.host.do(cmd.Start); err != nil {
+	proc := &nodeProcess{cmd: cmd, ready: make(chan struct{}), exited: make(chan struct{})}
+	if err := n.spawner.do(cmd.Start); err != nil {
 		return nil, fmt.Errorf("start %s: %w", n.ID(), err)
 	}
-	n.running = r
-	n.lab.wg.Go(func() { n.watch(r, out) })
-	return r, nil
+	n.running = proc
+	n.lab.wg.Go(func() { n.watch(proc, out) })
+	return proc, nil
 }
 
-// watch reads what the node says until it ends, and tells the lab when that was not asked for.
-func (n *Node) watch(r *run, out io.Reader) {
+// watch reads the node's output until the process exits, and reports an unexpected exit to the lab.
+func (n *Node) watch(proc *nodeProcess, out io.Reader) {
 	lines := bufio.NewScanner(out)
 	for lines.Scan() {
-		var said struct{ Ready bool }
-		if json.Unmarshal(lines.Bytes(), &said) == nil && said.Ready {
-			r.readied.Do(func() { close(r.ready) })
+		var msg struct{ Ready bool }
+		if json.Unmarshal(lines.Bytes(), &msg) == nil && msg.Ready {
+			proc.readyOnce.Do(func() { close(proc.ready) })
 		}
 	}
-	r.err = r.cmd.Wait()
+	proc.err = proc.cmd.Wait()
 	n.mu.Lock()
-	wanted := r.wanted
+	stopRequested := proc.stopRequested
 	n.running = nil
 	n.mu.Unlock()
-	close(r.exited)
-	if !wanted {
-		n.lab.fail(n.failure(fmt.Errorf("ended by itself: %w", orDone(r.err))))
+	close(proc.exited)
+	if !stopRequested {
+		n.lab.fail(n.failure(fmt.Errorf("exited unexpectedly: %w", exitError(proc.err))))
 	}
 }
 
-// signal sends sig to the process; end says that its end is wanted. It returns the life that was signalled, nil where none was.
-func (n *Node) signal(sig os.Signal, end bool) (*run, error) {
+// signal sends sig to the process. expectExit marks the process's exit as intended. It returns the signalled process,
+// or nil if none is running.
+func (n *Node) signal(sig os.Signal, expectExit bool) (*nodeProcess, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	r := n.running
-	if r == nil {
+	proc := n.running
+	if proc == nil {
 		return nil, nil
 	}
-	r.wanted = r.wanted || end
-	if err := r.cmd.Process.Signal(sig); err != nil && !errors.Is(err, os.ErrProcessDone) {
-		return r, fmt.Errorf("send %v to %s: %w", sig, n.ID(), err)
+	proc.stopRequested = proc.stopRequested || expectExit
+	if err := proc.cmd.Process.Signal(sig); err != nil && !errors.Is(err, os.ErrProcessDone) {
+		return proc, fmt.Errorf("send %v to %s: %w", sig, n.ID(), err)
 	}
-	return r, nil
+	return proc, nil
 }
 
 // Kill ends the process with kill -9 and waits until it is gone.
 func (n *Node) Kill() error {
-	r, err := n.signal(syscall.SIGKILL, true)
-	if r == nil || err != nil {
+	proc, err := n.signal(syscall.SIGKILL, true)
+	if proc == nil || err != nil {
 		return err
 	}
-	<-r.exited
+	<-proc.exited
 	return nil
 }
 
-// Stop asks the process to end in order, and kills it when it does not.
+// Stop asks the process to shut down gracefully, and kills it after stopTimeout.
 func (n *Node) Stop() error {
-	r, err := n.signal(syscall.SIGTERM, true)
-	if r == nil || err != nil {
+	proc, err := n.signal(syscall.SIGTERM, true)
+	if proc == nil || err != nil {
 		return err
 	}
-	timer := time.NewTimer(stopBudget)
+	timer := time.NewTimer(stopTimeout)
 	defer timer.Stop()
 	select {
-	case <-r.exited:
-		if r.err != nil {
-			return n.failure(fmt.Errorf("did not stop in order: %w", r.err))
+	case <-proc.exited:
+		if proc.err != nil {
+			return n.failure(fmt.Errorf("did not stop cleanly: %w", proc.err))
 		}
 		return nil
 	case <-timer.C:
-		return errors.Join(n.failure(fmt.Errorf("did not stop in %s", stopBudget)), n.Kill())
+		return errors.Join(n.failure(fmt.Errorf("did not stop in %s", stopTimeout)), n.Kill())
 	}
 }
 
-// Freeze stops the process where it stands (SIGSTOP); Thaw lets it go on.
+// Freeze suspends the process with SIGSTOP until Thaw.
 func (n *Node) Freeze() error { _, err := n.signal(syscall.SIGSTOP, false); return err }
 
 // Thaw ends a Freeze.
 func (n *Node) Thaw() error { _, err := n.signal(syscall.SIGCONT, false); return err }
 
-// spawner starts all children from one thread, which stays as long as the lab: children ask to be killed when the thread that
-// started them ends, and Go ends threads when it likes.
+// spawner starts all children from one OS thread that lives as long as the lab. Children are killed when the thread
+// that started them exits (Pdeathsig), and Go may end other threads at any time.
 type spawner struct {
 	work chan func()
 	done chan struct{}
@@ -234,7 +235,7 @@ type spawner struct {
 
 func newSpawner() *spawner {
 	s := &spawner{make(chan func()), make(chan struct{})}
-	go func() { // ends with close
+	go func() { // exits when close is called
 		defer close(s.done)
 		lockThread()
 		for f := range s.work {
@@ -255,7 +256,7 @@ func (s *spawner) close() {
 	<-s.done
 }
 
-// command prepares a call of this binary with none of our own settings in its environment.
+// command prepares a command of this binary, without the FENGSUI_ variables of this process's environment.
 func (l *Lab) command(args ...string) *exec.Cmd {
 	cmd := exec.Command(l.binary, args...)
 	for _, kv := range os.Environ() {
@@ -269,28 +270,30 @@ func (l *Lab) command(args ...string) *exec.Cmd {
 	return cmd
 }
 
-// call runs a command of this binary to its end and returns its standard output.
-func (l *Lab) call(ctx context.Context, stdin string, args ...string) ([]byte, error) {
-	return l.callOn(ctx, l.spawner, stdin, args...)
+// runBinary runs a command of this binary to its end and returns its standard output.
+func (l *Lab) runBinary(ctx context.Context, stdin string, args ...string) ([]byte, error) {
+	return l.runBinaryOn(ctx, l.spawner, stdin, args...)
 }
 
-func (l *Lab) callOn(ctx context.Context, host *spawner, stdin string, args ...string) ([]byte, error) {
+func (l *Lab) runBinaryOn(ctx context.Context, host *spawner, stdin string, args ...string) ([]byte, error) {
 	cmd := l.command(args...)
-	var out, errs bytes.Buffer
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(stdin), &out, &errs
+	var stdout, stderr bytes.Buffer
+	cmd.Stdin = strings.NewReader(stdin)
+	cmd.Stdout = &stdout
+	cmd.Stderr = &stderr
 	if err := host.do(cmd.Start); err != nil {
 		return nil, fmt.Errorf("run fengsui %s: %w", strings.Join(args, " "), err)
 	}
-	stop := context.AfterFunc(ctx, func() { _ = cmd.Process.Kill() }) // Wait below reports
+	stop := context.AfterFunc(ctx, func() { _ = cmd.Process.Kill() }) // Wait below reports the failure
 	defer stop()
 	if err := cmd.Wait(); err != nil {
 		if ctx.Err() != nil {
 			err = context.Cause(ctx)
 		}
-		lines := strings.Split(strings.TrimSpace(errs.String()), "\n")
+		lines := strings.Split(strings.TrimSpace(stderr.String()), "\n")
 		return nil, &ProcessError{"fengsui " + strings.Join(args, " "), err, lines[max(0, len(lines)-logLines):]}
 	}
-	return out.Bytes(), nil
+	return stdout.Bytes(), nil
 }
 
 func logName(dir, site, name string) string { return filepath.Join(dir, site+"-"+name+".log") }

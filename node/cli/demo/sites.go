@@ -6,22 +6,23 @@ import (
 	"strings"
 )
 
-// The sites of the story (GB/T 2260).
+// The GB/T 2260 codes of the scenario's sites.
 const (
-	province = "440000"
-	city     = "440100"
-	county   = "440106"
-	sibling  = "440111"
+	province      = "440000"
+	city          = "440100"
+	county        = "440106"
+	siblingCounty = "440111"
 )
 
-// guangdong has a line for each city with its counties, each as code and name, in the order in which the demo adds them: the first few lie far apart on the map.
+// guangdong has a line for each city with its counties, each as code and name, in the order in which the demo adds
+// them: the first few lie far apart on the map.
 //
 //go:embed guangdong.txt
 var guangdong string
 
 const codeDigits = len(province)
 
-// cities of the province, by code.
+// cities returns the codes of the province's cities.
 func cities() (codes []string) {
 	for line := range strings.Lines(guangdong) {
 		codes = append(codes, line[:codeDigits])
@@ -29,14 +30,16 @@ func cities() (codes []string) {
 	return codes
 }
 
-// counties of the first so many cities: the first of each city, then the second of each, and so on.
+// counties returns the county codes of the first ofCities cities: the first county of each city, then the second of
+// each, and so on.
 func counties(ofCities int) (codes []string) {
 	lines := strings.Split(guangdong, "\n")[:ofCities]
 	for rank, more := 1, true; more; rank++ {
 		more = false
 		for _, line := range lines {
 			if sites := strings.Fields(line); rank < len(sites) {
-				codes, more = append(codes, sites[rank][:codeDigits]), true
+				codes = append(codes, sites[rank][:codeDigits])
+				more = true
 			}
 		}
 	}
@@ -62,27 +65,29 @@ func parentOf(code string) string {
 	return code[:4] + "00"
 }
 
-// named shows a site by code and name.
-func named(code string) string { return code + " " + siteName(code) }
+// siteLabel returns a site's code and name.
+func siteLabel(code string) string { return code + " " + siteName(code) }
 
-// Shape is the size of a province whose sites have one node each. It is a flag's value, written 1,21,122; the zero Shape is none.
+// Shape is the size of a province whose sites have one node each. It is a flag value of the form 1,21,122. The zero
+// Shape means that the flag is not set.
 type Shape struct{ Cities, Counties int }
 
-// String writes the shape as Set reads it.
+// String formats the shape in the form that Set accepts.
 func (s *Shape) String() string { return fmt.Sprintf("1,%d,%d", s.Cities, s.Counties) }
 
-// Set reads a shape that Guangdong has the sites for.
+// Set parses a shape, which must not exceed the cities and counties of Guangdong.
 func (s *Shape) Set(text string) error {
-	var read Shape
-	if _, err := fmt.Sscanf(text, "1,%d,%d", &read.Cities, &read.Counties); err != nil || read.String() != text {
-		return fmt.Errorf("%q is no shape: write one province, its cities and its counties, such as 1,21,122", text)
+	var parsed Shape
+	if _, err := fmt.Sscanf(text, "1,%d,%d", &parsed.Cities, &parsed.Counties); err != nil || parsed.String() != text {
+		return fmt.Errorf("%q is not a valid shape: write one province, its cities and its counties, such as 1,21,122",
+			text)
 	}
-	if read.Cities < 1 || read.Cities > len(cities()) {
-		return fmt.Errorf("the province has 1 to %d cities, not %d", len(cities()), read.Cities)
+	if parsed.Cities < 1 || parsed.Cities > len(cities()) {
+		return fmt.Errorf("the province has 1 to %d cities, not %d", len(cities()), parsed.Cities)
 	}
-	if most := len(counties(read.Cities)); read.Counties < 1 || read.Counties > most {
-		return fmt.Errorf("these cities have 1 to %d counties, not %d", most, read.Counties)
+	if maxCounties := len(counties(parsed.Cities)); parsed.Counties < 1 || parsed.Counties > maxCounties {
+		return fmt.Errorf("these cities have 1 to %d counties, not %d", maxCounties, parsed.Counties)
 	}
-	*s = read
+	*s = parsed
 	return nil
 }

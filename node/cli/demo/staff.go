@@ -20,12 +20,14 @@ import (
 	"fengsui/node/soc/notify/gateway"
 )
 
-// Groups of accounts at each site. The duty room holds all roles of its tier, so that one visitor can play every part of the plan.
+// Account groups at each site. The duty room holds all roles of its tier, so that one user can act in every role of the
+// emergency plan.
 const (
 	staffGroup = "duty-room"
 	unitGroup  = "service-centre"
 )
 
+// units is a CSV table of organizational units. The placeholder takes the duty room's roles.
 const units = `id,name,roles,group
 duty-room,网络安全应急办,%s,` + staffGroup + `
 service-centre,政务服务中心,成员单位;资产管理单位,` + unitGroup + `
@@ -36,7 +38,8 @@ archives,档案馆,资产管理单位,
 finance,财政局,成员单位;资产管理单位,
 `
 
-// No network gives out numbers that begin with 100.
+// persons is a CSV table of staff. The two placeholders take the account names of the duty officer and of the unit's
+// responder. The phone numbers begin with 100, which no carrier assigns.
 const persons = `name,unit,title,phone,filed,deputy,account
 罗文斌,duty-room,副主任,10000000101,leader,许静,
 许静,duty-room,科长,10000000102,,罗文斌,
@@ -62,16 +65,18 @@ const persons = `name,unit,title,phone,filed,deputy,account
 郭颖,finance,网管,10000000702,responder,,
 `
 
-// staff gives the sites of the story a directory, a roster, a scan and a file drop, as their own people would: through the API.
-func (s *story) staff(ctx context.Context) error {
-	for _, code := range []string{province, city, county, sibling} {
+// setUpStaff gives the scenario's sites a directory, a duty roster, a scan report and a notification channel that
+// writes files, all through the API.
+func (s *scenario) setUpStaff(ctx context.Context) error {
+	for _, code := range []string{province, city, county, siblingCounty} {
 		c := s.lab.Site(code)[0].Client()
-		err := enterDirectory(ctx, c, code, !s.o.Bare)
+		err := importDirectory(ctx, c, code, !s.opts.Bare)
 		if err == nil {
-			err = enterRoster(ctx, c)
+			err = setUpRoster(ctx, c)
 		}
-		if err == nil && (code == county || code == sibling) {
-			_, err = vulnmgmtmod.ImportWeaknesses(ctx, c, vulnmgmt.Upload{Content: day.New(code, siteName(code), 0).Scan()})
+		if err == nil && (code == county || code == siblingCounty) {
+			_, err = vulnmgmtmod.ImportVulnerabilities(ctx, c,
+				vulnmgmt.Upload{Content: day.New(code, siteName(code), 0).Scan()})
 		}
 		if drop := filepath.Join(s.lab.Dir, "notices", code); err == nil {
 			channel := notify.Channel{Gateway: gateway.Gateway{Kind: gateway.File, Address: drop}}
@@ -79,24 +84,28 @@ func (s *story) staff(ctx context.Context) error {
 			err = errors.Join(os.MkdirAll(drop, 0o700), dispatchmod.SaveChannel(ctx, c, channel))
 		}
 		if err != nil {
-			return fmt.Errorf("staff %s: %w", named(code), err)
+			return fmt.Errorf("set up the staff of %s: %w", siteLabel(code), err)
 		}
 	}
 	return nil
 }
 
 func addGroups(ctx context.Context, c *api.Client) error {
-	return errors.Join(c.SetGroup(ctx, user.Group{Name: staffGroup, Roles: []user.Role{}}), c.SetGroup(ctx, user.Group{Name: unitGroup, Roles: []user.Role{}}))
+	return errors.Join(c.SetGroup(ctx, user.Group{Name: staffGroup, Roles: []user.Role{}}),
+		c.SetGroup(ctx, user.Group{Name: unitGroup, Roles: []user.Role{}}))
 }
 
-func enterDirectory(ctx context.Context, c *api.Client, code string, everyRole bool) error {
-	empty, err := dispatchmod.Directory(ctx, c, "")
+// importDirectory imports a site's units and persons, and a county's assets. If everyRole is set, the province's
+// persons are linked to the accounts of roleAccounts.
+func importDirectory(ctx context.Context, c *api.Client, code string, everyRole bool) error {
+	directory, err := dispatchmod.Directory(ctx, c, "")
 	if err = errors.Join(err, addGroups(ctx, c)); err != nil {
 		return err
 	}
 	var roles []string
-	for _, r := range empty.Roles {
-		if r.Ours {
+	for _, r := range directory.Roles {
+		// MustFill marks the roles that belong to this site's tier.
+		if r.MustFill {
 			roles = append(roles, r.Role)
 		}
 	}
@@ -106,43 +115,58 @@ func enterDirectory(ctx context.Context, c *api.Client, code string, everyRole b
 		officer = "admin"
 	case county:
 		responder = "hejunjie"
-		if _, err := c.AddUser(ctx, api.NewUser{Name: responder, Full: "何俊杰", Unit: "政务服务中心", Roles: []user.Role{user.RoleUnit}}); err != nil {
+		if _, err := c.AddUser(ctx, api.NewUser{
+			Name:     responder,
+			FullName: "何俊杰",
+			Unit:     "政务服务中心",
+			Roles:    []user.Role{user.RoleUnit},
+		}); err != nil {
 			return err
 		}
 	}
-	tables := [][2]string{{"units", fmt.Sprintf(units, strings.Join(roles, ";"))}, {"persons", fmt.Sprintf(persons, officer, responder)}}
+	// Each pair is a table's name and its CSV text.
+	tables := [][2]string{
+		{"units", fmt.Sprintf(units, strings.Join(roles, ";"))},
+		{"persons", fmt.Sprintf(persons, officer, responder)},
+	}
 	if code == province && everyRole {
 		tables[1][1] = withAccounts(tables[1][1])
 	}
-	if code == county || code == sibling {
+	if code == county || code == siblingCounty {
 		tables = append(tables, [2]string{"assets", day.New(code, siteName(code), 0).Inventory()})
 	}
 	for _, t := range tables {
-		done, err := dispatchmod.ImportEntries(ctx, c, t[0], dispatchmod.TableImport{Content: []byte(t[1])})
+		result, err := dispatchmod.ImportEntries(ctx, c, t[0], dispatchmod.TableImport{Content: []byte(t[1])})
 		if err != nil {
 			return err
 		}
-		if done.Bad > 0 {
-			return done.Faults[0]
+		if result.Bad > 0 {
+			return result.Faults[0]
 		}
 	}
 	return nil
 }
 
-// enterRoster leaves one night a week without an analyst, and puts the demo's officer on duty at whatever hour it is.
-func enterRoster(ctx context.Context, c *api.Client) error {
+// setUpRoster sets a roster that leaves one night a week without an analyst, and puts the demo's officer on duty for
+// the current shift.
+func setUpRoster(ctx context.Context, c *api.Client) error {
+	// Each of turns is the comma-separated rotation of persons for one post, in the order of duty.Posts.
 	shift := func(name, start string, turns ...string) duty.Shift {
 		s := duty.Shift{Name: name, Start: start}
 		for i, persons := range turns {
-			s.Turns = append(s.Turns, duty.Assignment{Post: duty.Posts()[i], Persons: strings.Split(persons, ",")})
+			s.Assignments = append(s.Assignments, duty.Assignment{
+				Post:    duty.Posts()[i],
+				Persons: strings.Split(persons, ","),
+			})
 		}
 		return s
 	}
 	return errors.Join(
-		dispatchmod.SetRoster(ctx, c, duty.Roster{From: time.Now().In(duty.Zone).AddDate(0, 0, -14).Format(time.DateOnly), Shifts: []duty.Shift{
-			shift("白班", "08:00", "罗文斌,许静", "陈志远,江晨", "方慧,韩雪", "郑凯"),
-			shift("夜班", "20:00", "罗文斌,许静", "马骏,吴绍华", "苏晴,,苏晴,丁宁,苏晴,丁宁,丁宁", "郑凯"),
-		}}),
+		dispatchmod.SetRoster(ctx, c,
+			duty.Roster{From: time.Now().In(duty.Zone).AddDate(0, 0, -14).Format(time.DateOnly), Shifts: []duty.Shift{
+				shift("白班", "08:00", "罗文斌,许静", "陈志远,江晨", "方慧,韩雪", "郑凯"),
+				shift("夜班", "20:00", "罗文斌,许静", "马骏,吴绍华", "苏晴,,苏晴,丁宁,苏晴,丁宁,丁宁", "郑凯"),
+			}}),
 		dispatchmod.SwapDuty(ctx, c, duty.Swap{Start: time.Now(), Post: duty.Officer, Person: "陈志远"}),
 		dispatchmod.WriteDutyNote(ctx, c, dispatchmod.DutyLine{Kind: duty.KindHandover, Text: "档案馆尚未备案负责人，已催办一次"}),
 		dispatchmod.WriteDutyNote(ctx, c, dispatchmod.DutyLine{Kind: duty.KindHandover, Text: "明晚夜班缺一名分析员，请带班领导安排"}),

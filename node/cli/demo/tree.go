@@ -17,68 +17,78 @@ import (
 	"fengsui/node/config"
 )
 
-// Grow makes the tree of the story: a province and a city of three nodes, two counties of one, enrolled through the real
-// registration. Each reaches its parent through a relay; the first county may enforce in a namespace of its own. It returns when
-// all sites have their voters and all links stand, with how long each site took.
-func (l *Lab) Grow(ctx context.Context) (map[string]time.Duration, error) {
+// BuildTree builds the scenario's tree through the real registration: a province and a city of three nodes each, and
+// two counties of one node each. Each site reaches its parent through a relay, and the first county may enforce block
+// lists in its own namespace. BuildTree returns when all sites have their voters and all links are online, with the
+// time that each site took.
+func (l *Lab) BuildTree(ctx context.Context) (map[string]time.Duration, error) {
 	for _, site := range []struct {
 		code  string
 		names []string
-	}{{province, []string{"n1", "n2", "n3"}}, {city, []string{"n1", "n2", "n3"}}, {county, []string{"n1"}}, {sibling, []string{"n1"}}} {
+	}{
+		{province, []string{"n1", "n2", "n3"}},
+		{city, []string{"n1", "n2", "n3"}},
+		{county, []string{"n1"}},
+		{siblingCounty, []string{"n1"}},
+	} {
 		if l.small {
 			site.names = site.names[:1]
 		}
-		if _, err := l.Reserve(site.code, site.names...); err != nil {
+		if _, err := l.ReserveNodes(site.code, site.names...); err != nil {
 			return nil, err
 		}
 	}
-	if err := errors.Join(l.lay(city), l.lay(county), l.lay(sibling)); err != nil {
+	if err := errors.Join(l.startRelay(city), l.startRelay(county), l.startRelay(siblingCounty)); err != nil {
 		return nil, err
 	}
 	began := time.Now()
 	var mu sync.Mutex
-	spans := map[string]time.Duration{}
+	durations := map[string]time.Duration{}
 	done := func(site string, err error) error {
 		mu.Lock()
 		defer mu.Unlock()
-		spans[site] = time.Since(began)
+		durations[site] = time.Since(began)
 		return err
 	}
-	if err := l.first(ctx, l.Site(province)[0], nil); err != nil {
+	if err := l.startFirstNode(ctx, l.Site(province)[0], nil); err != nil {
 		return nil, err
 	}
-	g, all := errgroup.WithContext(ctx)
-	g.Go(func() error { return done(province, l.others(all, province)) })
+	g, groupCtx := errgroup.WithContext(ctx)
+	g.Go(func() error { return done(province, l.startOtherNodes(groupCtx, province)) })
 	g.Go(func() error {
-		if err := l.first(all, l.Site(city)[0], l.Site(province)[0]); err != nil {
+		if err := l.startFirstNode(groupCtx, l.Site(city)[0], l.Site(province)[0]); err != nil {
 			return err
 		}
-		g.Go(func() error { return done(city, l.others(all, city)) })
+		g.Go(func() error { return done(city, l.startOtherNodes(groupCtx, city)) })
 		g.Go(func() error {
-			return done(county, l.first(all, l.Site(county)[0], l.Site(city)[0], enforcing(l.Site(county)[0])...))
+			return done(county,
+				l.startFirstNode(groupCtx, l.Site(county)[0], l.Site(city)[0],
+					enforcementSettings(l.Site(county)[0])...))
 		})
-		g.Go(func() error { return done(sibling, l.first(all, l.Site(sibling)[0], l.Site(city)[0])) })
+		g.Go(func() error {
+			return done(siblingCounty, l.startFirstNode(groupCtx, l.Site(siblingCounty)[0], l.Site(city)[0]))
+		})
 		return nil
 	})
 	if err := g.Wait(); err != nil {
 		return nil, err
 	}
 	for _, n := range l.Nodes {
-		if err := l.Whole(ctx, n); err != nil {
+		if err := l.AwaitHealthy(ctx, n); err != nil {
 			return nil, err
 		}
 	}
-	for _, pair := range [][2]string{{province, city}, {city, county}, {city, sibling}} {
-		if err := l.Link(ctx, pair[0], pair[1], "online"); err != nil {
+	for _, pair := range [][2]string{{province, city}, {city, county}, {city, siblingCounty}} {
+		if err := l.AwaitLink(ctx, pair[0], pair[1], "online"); err != nil {
 			return nil, err
 		}
 	}
-	return spans, nil
+	return durations, nil
 }
 
-// enforcing are the settings that let a county enforce in a namespace of its own: as root in any case, otherwise where the kernel
-// lets a process have a user namespace.
-func enforcing(n *Node) []string {
+// enforcementSettings returns the settings that let a county enforce block lists in its own network namespace. That
+// works as root, or if the kernel allows user namespaces.
+func enforcementSettings(n *Node) []string {
 	if runtime.GOOS != "linux" {
 		return nil
 	}
@@ -88,65 +98,71 @@ func enforcing(n *Node) []string {
 	return []string{"enforce.mode=nftables", "enforce.namespace=private"}
 }
 
-// foldWindow keeps the tallies of repeated alerts inside the demo's patience.
-const foldWindow = "capture.fold_window=5s"
+// aggregationWindowSetting shortens the window for aggregating repeated alerts, so that their counts arrive while the
+// demo waits.
+const aggregationWindowSetting = "capture.fold_window=5s"
 
 // loopbackWebsites lets a node watch the websites that the demo serves.
 const loopbackWebsites = "websites.loopback=true"
 
-// first makes and starts the first node of a site: the root, or one that is invited, asks, and is approved.
-func (l *Lab) first(ctx context.Context, n, parent *Node, settings ...string) error {
-	settings = append(settings, foldWindow, "console.listen=127.0.0.1:0", "console.plain=true", loopbackWebsites)
+// startFirstNode creates and starts the first node of a site. If parent is nil, the site is the root; otherwise the
+// node enrols with parent.
+func (l *Lab) startFirstNode(ctx context.Context, n, parent *Node, settings ...string) error {
+	settings = append(settings, aggregationWindowSetting, "console.listen=127.0.0.1:0",
+		"console.plain=true", loopbackWebsites)
 	if parent == nil {
 		if err := l.Init(ctx, n, siteName(n.Site), "", settings...); err != nil {
 			return err
 		}
 		return n.Start(ctx)
 	}
-	settings = append(settings, "parent.via="+strings.Join(l.Lines[n.Site].Fronts(), ","))
+	// Reach the parent through the relay. Fronts returns the relay's own addresses.
+	settings = append(settings, "parent.via="+strings.Join(l.Relays[n.Site].Fronts(), ","))
 	settings = append(settings, "evidence.dir="+filepath.Join(n.Data, "evidence"), "evidence.ring=8MiB")
 	if err := l.enrol(ctx, n, parent, settings...); err != nil {
 		return err
 	}
-	if err := l.furnish(n); err != nil {
+	if err := l.writeSiteConfig(n); err != nil {
 		return fmt.Errorf("configure %s: %w", n.ID(), err)
 	}
 	return n.Start(ctx)
 }
 
-// enrol has a site's first node invited, lets it ask, and approves it.
+// enrol invites a site's first node, initializes it with the invitation, and approves its request.
 func (l *Lab) enrol(ctx context.Context, n, parent *Node, settings ...string) error {
 	token, err := l.InviteSite(ctx, parent, n.Site, siteName(n.Site))
 	if err != nil {
 		return err
 	}
-	g, both := errgroup.WithContext(ctx)
-	g.Go(func() error { return l.Init(both, n, siteName(n.Site), token, settings...) })
-	g.Go(func() error { return l.Approve(both, parent, n.Site) })
+	g, groupCtx := errgroup.WithContext(ctx)
+	g.Go(func() error { return l.Init(groupCtx, n, siteName(n.Site), token, settings...) })
+	g.Go(func() error { return l.Approve(groupCtx, parent, n.Site) })
 	return g.Wait()
 }
 
 // addSite enrols one more city or county, of one node.
 func (l *Lab) addSite(ctx context.Context, code string) error {
-	nodes, err := l.Reserve(code, "n1")
+	nodes, err := l.ReserveNodes(code, "n1")
 	if err != nil {
 		return err
 	}
-	if err := l.lay(code); err != nil {
+	if err := l.startRelay(code); err != nil {
 		return err
 	}
-	return l.first(ctx, nodes[0], l.Site(parentOf(code))[0])
+	return l.startFirstNode(ctx, nodes[0], l.Site(parentOf(code))[0])
 }
 
-// accessLog is the file into which a web server of the county writes.
+// accessLog returns the path of the county's web server log.
 func (l *Lab) accessLog() string { return filepath.Join(l.Dir, "access.log") }
 
-// furnish tells a node its zones and assets. The county also follows the web server's log and takes syslog.
-func (l *Lab) furnish(n *Node) error {
+// writeSiteConfig writes a node's zones and assets. For the county, it also configures inputs for the web server's log
+// and for syslog.
+func (l *Lab) writeSiteConfig(n *Node) error {
 	site := day.New(n.Site, siteName(n.Site), 0)
 	more := "\nzones_file: zones.txt\nassets_file: assets.txt\n"
 	if n.Site == county {
-		more += fmt.Sprintf("inputs:\n  - {type: file, name: web, paths: [%q], pack: nginx, every: 50ms}\n", l.accessLog())
+		more += fmt.Sprintf("inputs:\n  - {type: file, name: web, paths: [%q], pack: nginx, every: 50ms}\n",
+			l.accessLog())
 		more += "  - {type: syslog, name: hosts, listen: '127.0.0.1:0', protocol: tcp}\n"
 	}
 	return errors.Join(
@@ -165,15 +181,15 @@ func appendTo(file string, text []byte) error {
 	return errors.Join(err, f.Close())
 }
 
-// others brings in the further nodes of a site, one after the other: each is a change of who votes.
-func (l *Lab) others(ctx context.Context, site string) error {
+// startOtherNodes adds the remaining nodes of a site, one at a time, because each changes the Raft membership.
+func (l *Lab) startOtherNodes(ctx context.Context, site string) error {
 	nodes := l.Site(site)
 	for _, n := range nodes[1:] {
 		token, err := l.InviteNode(ctx, nodes[0], n.Name)
 		if err != nil {
 			return err
 		}
-		if err := l.Init(ctx, n, siteName(site), token, foldWindow, loopbackWebsites); err != nil {
+		if err := l.Init(ctx, n, siteName(site), token, aggregationWindowSetting, loopbackWebsites); err != nil {
 			return err
 		}
 		if err := n.Start(ctx); err != nil {
@@ -183,8 +199,8 @@ func (l *Lab) others(ctx context.Context, site string) error {
 	return nil
 }
 
-// Whole waits until a node runs, sees all nodes of its site alive and voting, and knows a leader.
-func (l *Lab) Whole(ctx context.Context, n *Node) error {
+// AwaitHealthy waits until a node is running, sees all nodes of its site alive and voting, and knows a leader.
+func (l *Lab) AwaitHealthy(ctx context.Context, n *Node) error {
 	size := len(l.Site(n.Site))
 	err := poll(ctx, func() (bool, error) {
 		st, err := n.Client().Status(ctx)
@@ -205,10 +221,10 @@ func (l *Lab) Whole(ctx context.Context, n *Node) error {
 	return nil
 }
 
-// Link waits until a site sees the link of a child in a state.
-func (l *Lab) Link(ctx context.Context, parent, child, want string) error {
+// AwaitLink waits until parent sees its link to child in the state want.
+func (l *Lab) AwaitLink(ctx context.Context, parent, child, want string) error {
 	err := poll(ctx, func() (bool, error) {
-		sites, err := l.Alive(parent).Client().Sites(ctx)
+		sites, err := l.RunningNode(parent).Client().Sites(ctx)
 		for _, c := range sites {
 			if c.Site == child && c.Link == want {
 				return true, nil
@@ -222,8 +238,8 @@ func (l *Lab) Link(ctx context.Context, parent, child, want string) error {
 	return nil
 }
 
-// Alive returns a running node of a site, not the first where there is another.
-func (l *Lab) Alive(site string) *Node {
+// RunningNode returns a running node of a site. It returns the first node only if no other is running.
+func (l *Lab) RunningNode(site string) *Node {
 	nodes := l.Site(site)
 	for i := len(nodes) - 1; i > 0; i-- {
 		if nodes[i].PID() != 0 {

@@ -9,76 +9,77 @@ import (
 	"fengsui/node/api"
 )
 
-// The three tiers an alert of the county is seen at.
+// The three tiers at which a county's alert is seen.
 const (
-	atCounty = iota
-	atCity
-	atProvince
-	tiers
+	tierCounty = iota
+	tierCity
+	tierProvince
+	numTiers
 )
 
-// climb is one alert on its way up, as the tails saw it.
-type climb struct {
-	alert api.Alert
-	seen  [tiers]time.Time // zero where it has not been seen
-	times [tiers]int       // how often: more than once is a fault
+// trackedAlert records when one alert was seen at each tier.
+type trackedAlert struct {
+	alert     api.Alert
+	seen      [numTiers]time.Time // zero where it has not been seen
+	seenCount [numTiers]int       // more than 1 means a duplicate
 }
 
-// up is how long after detection the alert was seen at a tier.
-func (c *climb) up(tier int) time.Duration { return c.seen[tier].Sub(c.alert.Detected) }
+// latency returns how long after detection the alert was seen at a tier.
+func (a *trackedAlert) latency(tier int) time.Duration { return a.seen[tier].Sub(a.alert.Detected) }
 
 // watcher follows the alert tails of the three tiers and remembers when each record was seen where.
 type watcher struct {
 	mu      sync.Mutex
-	climbs  map[string]*climb // by record ID
-	order   []*climb          // in the order of first sight
-	counts  [tiers]int        // records seen at each tier
-	changed chan struct{}     // closed and replaced when something was seen
+	alerts  map[string]*trackedAlert // by record ID
+	order   []*trackedAlert          // in the order first seen
+	counts  [numTiers]int            // records seen at each tier
+	changed chan struct{}            // closed and replaced when a record is seen
 }
 
 func newWatcher() *watcher {
-	return &watcher{climbs: map[string]*climb{}, changed: make(chan struct{})}
+	return &watcher{alerts: map[string]*trackedAlert{}, changed: make(chan struct{})}
 }
 
-// tail follows one tier until ctx ends. When the node it listens to goes away it goes on with another of the site, from where it
-// was: positions are the same at all nodes of a site.
+// tail follows the alerts of one tier until ctx ends. If its node fails, it resumes from the same position on another
+// node of the site, because positions are the same on all of a site's nodes.
 func (w *watcher) tail(ctx context.Context, tier int, nodes []*Node, ready func()) {
 	after := api.TailStart
 	ready = sync.OnceFunc(ready)
 	for i := 0; ctx.Err() == nil; i++ {
 		n := nodes[i%len(nodes)]
-		_ = n.Client().TailAlerts(ctx, api.TailRequest{After: after}, ready, func(a api.Alert) error { // ends when the node does; the next is tried
+		// ends when the node does; the next is tried
+		_ = n.Client().TailAlerts(ctx, api.TailRequest{After: after}, ready, func(a api.Alert) error {
 			after = a.Position
-			w.see(tier, a)
+			w.record(tier, a)
 			return nil
 		})
 		select {
 		case <-ctx.Done():
-		case <-time.After(pollEvery):
+		case <-time.After(pollInterval):
 		}
 	}
 }
 
-func (w *watcher) see(tier int, a api.Alert) {
+func (w *watcher) record(tier int, a api.Alert) {
 	now := time.Now()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	c := w.climbs[a.ID]
-	if c == nil {
-		c = &climb{alert: a}
-		w.climbs[a.ID] = c
-		w.order = append(w.order, c)
+	tracked := w.alerts[a.ID]
+	if tracked == nil {
+		tracked = &trackedAlert{alert: a}
+		w.alerts[a.ID] = tracked
+		w.order = append(w.order, tracked)
 	}
-	c.times[tier]++
-	if c.times[tier] == 1 {
-		c.seen[tier] = now
+	tracked.seenCount[tier]++
+	if tracked.seenCount[tier] == 1 {
+		tracked.seen[tier] = now
 		w.counts[tier]++
 	}
 	close(w.changed)
 	w.changed = make(chan struct{})
 }
 
-// count returns how many records were seen at a tier, and what is closed when that may have changed.
+// count returns how many records were seen at a tier, and a channel that is closed when that may have changed.
 func (w *watcher) count(tier int) (int, <-chan struct{}) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -100,18 +101,18 @@ func (w *watcher) wait(ctx context.Context, tier, n int) error {
 	}
 }
 
-// since returns copies of the climbs from the i-th on.
-func (w *watcher) since(i int) []climb {
+// since returns copies of the tracked alerts from index i on.
+func (w *watcher) since(i int) []trackedAlert {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	out := make([]climb, 0, len(w.order)-i)
-	for _, c := range w.order[i:] {
-		out = append(out, *c)
+	out := make([]trackedAlert, 0, len(w.order)-i)
+	for _, tracked := range w.order[i:] {
+		out = append(out, *tracked)
 	}
 	return out
 }
 
-// len is how many records have been seen at all.
+// len returns how many records have been seen at any tier.
 func (w *watcher) len() int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -128,20 +129,20 @@ func quantile(all []time.Duration, q float64) time.Duration {
 	return sorted[min(len(sorted)-1, int(q*float64(len(sorted))))]
 }
 
-// account compares the records three ledgers hold of one origin.
-type account struct {
+// ledgerComparison is the result of comparing the records that three ledgers hold of one origin.
+type ledgerComparison struct {
 	county, city, province int
 	lost                   int // records of the county that a tier above lacks
 	duplicated             int // records a ledger holds more than once, or under two numbers
-	strange                int // records a tier above holds that the county does not
+	unexpected             int // records a tier above holds that the county does not
 }
 
-// compare reads the ledgers in full, by record ID.
-func compare(county, city, province []api.AlertID) account {
-	a := account{county: len(county), city: len(city), province: len(province)}
-	own := map[string]bool{}
+// compareLedgers compares the three ledgers by record ID.
+func compareLedgers(county, city, province []api.AlertID) ledgerComparison {
+	diff := ledgerComparison{county: len(county), city: len(city), province: len(province)}
+	inCounty := map[string]bool{}
 	for _, r := range county {
-		own[r.ID] = true
+		inCounty[r.ID] = true
 	}
 	for i, ledger := range [][]api.AlertID{county, city, province} {
 		ids := map[string]bool{}
@@ -150,27 +151,28 @@ func compare(county, city, province []api.AlertID) account {
 			epoch         uint32
 			seq           uint64
 		}
-		places := map[place]bool{}
+		seenPositions := map[place]bool{}
 		for _, r := range ledger {
 			p := place{r.Origin, r.Class, r.Epoch, r.Seq}
-			if ids[r.ID] || places[p] {
-				a.duplicated++
+			if ids[r.ID] || seenPositions[p] {
+				diff.duplicated++
 			}
-			ids[r.ID], places[p] = true, true
-			if i > 0 && !own[r.ID] {
-				a.strange++
+			ids[r.ID] = true
+			seenPositions[p] = true
+			if i > 0 && !inCounty[r.ID] {
+				diff.unexpected++
 			}
 		}
 		if i > 0 {
-			for id := range own {
+			for id := range inCounty {
 				if !ids[id] {
-					a.lost++
+					diff.lost++
 				}
 			}
 		}
 	}
-	return a
+	return diff
 }
 
-// equal tells whether all three hold exactly the same records.
-func (a account) equal() bool { return a.lost == 0 && a.duplicated == 0 && a.strange == 0 }
+// equal reports whether all three ledgers hold exactly the same records.
+func (c ledgerComparison) equal() bool { return c.lost == 0 && c.duplicated == 0 && c.unexpected == 0 }

@@ -10,24 +10,28 @@ import (
 	"github.com/spf13/cobra/doc"
 )
 
-// coding makes groff read a page as UTF-8.
-const coding = ".\\\" -*- coding: UTF-8 -*-\n"
+// utf8Header makes groff read a page as UTF-8.
+const utf8Header = ".\\\" -*- coding: UTF-8 -*-\n"
 
-var chineseHeadings = strings.NewReplacer("\n.SH NAME\n", "\n.SH 名称\n", "\n.SH SYNOPSIS\n", "\n.SH 概要\n", "\n.SH DESCRIPTION\n", "\n.SH 描述\n", "\n.SH SEE ALSO\n", "\n.SH 参见\n")
+var chineseHeadings = strings.NewReplacer("\n.SH NAME\n", "\n.SH 名称\n", "\n.SH SYNOPSIS\n", "\n.SH 概要\n",
+	"\n.SH DESCRIPTION\n", "\n.SH 描述\n", "\n.SH SEE ALSO\n", "\n.SH 参见\n")
 
-// Pages returns the man pages of a command and of all below it, by file name. It rewrites their plain Use, Short and Long as Markdown.
+// Pages returns the man pages of a command and of all below it, by file name. It rewrites their plain Use, Short and
+// Long as Markdown.
 func Pages(version string, c *cobra.Command, chinese bool) (map[string]string, error) {
 	pages := map[string]string{}
-	for left := []*cobra.Command{c}; len(left) > 0; left = left[1:] {
-		c := left[0]
+	for queue := []*cobra.Command{c}; len(queue) > 0; queue = queue[1:] {
+		c := queue[0]
 		if c.Hidden {
 			continue
 		}
-		left = append(left, c.Commands()...)
+		queue = append(queue, c.Commands()...)
 		name, args, _ := strings.Cut(c.Use, " ")
-		c.Use, c.Short, c.Long = strings.TrimSpace(name+" "+literal(args)), literal(c.Short), markdown(c.Long)
-		c.DisableAutoGenTag, c.DisableFlagsInUseLine = true, true
-		c.Flags().Bool("help", false, "") // or cobra adds and lists one
+		c.Use, c.Short, c.Long = strings.TrimSpace(name+" "+escapeMarkdown(args)), escapeMarkdown(c.Short),
+			helpToMarkdown(c.Long)
+		c.DisableAutoGenTag = true
+		c.DisableFlagsInUseLine = true
+		c.Flags().Bool("help", false, "") // otherwise cobra adds and lists its own
 		var page bytes.Buffer
 		if err := c.Flags().MarkHidden("help"); err != nil {
 			return nil, err
@@ -40,38 +44,44 @@ func Pages(version string, c *cobra.Command, chinese bool) (map[string]string, e
 		if chinese {
 			text = chineseHeadings.Replace(text)
 		}
-		pages[strings.ReplaceAll(c.CommandPath(), " ", "-")+".1"] = coding + text
+		pages[strings.ReplaceAll(c.CommandPath(), " ", "-")+".1"] = utf8Header + text
 	}
 	return pages, nil
 }
 
 var (
-	buildDate  = regexp.MustCompile(`(?m)^(\.TH "[^"]*" "1" )"[^"]*"`) // would make two builds of one version differ
-	textLine   = regexp.MustCompile(`(?m)^[^.\n].*$`)
-	minusSigns = strings.NewReplacer(`\\`, `\\`, `\-`, `\-`, "-", `\-`, "'", `\(aq`, "`", `\(ga`) // so that what is copied from a page runs
+	// matches the date in the title line, which is removed to keep builds reproducible
+	buildDate = regexp.MustCompile(`(?m)^(\.TH "[^"]*" "1" )"[^"]*"`)
+	textLine  = regexp.MustCompile(`(?m)^[^.\n].*$`)
+	// minusSigns escapes hyphens and quotes, which groff would otherwise typeset as other characters. This keeps
+	// commands copied from a page runnable.
+	minusSigns = strings.NewReplacer(`\\`, `\\`, `\-`, `\-`, "-", `\-`, "'", `\(aq`, "`", `\(ga`)
 	markup     = regexp.MustCompile("[\\\\`*_\\[\\]<>#|~&+!:-]")
 	numbered   = regexp.MustCompile(`(?m)^(\d+)\.`)
 )
 
-func literal(text string) string {
+func escapeMarkdown(text string) string {
 	return numbered.ReplaceAllString(markup.ReplaceAllString(text, `\$0`), `$1\.`)
 }
 
-// markdown leaves paragraphs with indented lines, which are examples and tables, as they are laid out.
-func markdown(help string) string {
+// helpToMarkdown converts help text to Markdown. Paragraphs with indented lines, which are examples and tables, keep
+// their layout.
+func helpToMarkdown(help string) string {
 	var b strings.Builder
 	for p := range strings.SplitSeq(help, "\n\n") {
 		if strings.Contains("\n"+p, "\n  ") {
 			fmt.Fprintf(&b, "~~~~\n%s\n~~~~\n\n", p)
 		} else {
-			b.WriteString(literal(p) + "\n\n")
+			b.WriteString(escapeMarkdown(p) + "\n\n")
 		}
 	}
 	return b.String()
 }
 
-// Configuration is the page of the configuration file.
+// Configuration returns the man page of the configuration file.
 func Configuration(version, example string) string {
 	escaped := strings.NewReplacer(`\`, `\e`, "-", `\-`, "'", `\(aq`, "`", `\(ga`, "\n.", "\n\\&.").Replace(example)
-	return coding + fmt.Sprintf(".TH FENGSUI.YAML 5 \"\" \"Fengsui %s\"\n.nh\n.ad l\n.SH NAME\nfengsui.yaml \\- configuration of a node\n.SH DESCRIPTION\n.nf\n\\&%s\n.fi\n", version, escaped)
+	return utf8Header +
+		fmt.Sprintf(".TH FENGSUI.YAML 5 \"\" \"Fengsui %s\"\n.nh\n.ad l\n.SH NAME\nfengsui.yaml \\- configuration of a node\n.SH DESCRIPTION\n.nf\n\\&%s\n.fi\n",
+			version, escaped)
 }

@@ -25,12 +25,12 @@ import (
 	"fengsui/node/siem/collector"
 )
 
-// Config says where logs come from and go to.
+// Config holds the log inputs and the node to send them to.
 type Config struct {
-	Data   string // positions
+	Data   string // directory for read positions
 	Addr   string // of a node, host:port
 	Site   identity.Site
-	Root   gmcrypto.Fingerprint // by which the node is believed
+	Root   gmcrypto.Fingerprint // root certificate by which the node is authenticated
 	Token  string
 	Rate   int // bytes a second; 0 = no bound
 	Inputs []collector.Input
@@ -38,10 +38,10 @@ type Config struct {
 }
 
 const (
-	retryFirst = time.Second
-	retryMost  = time.Minute
-	backdated  = time.Hour
-	keptFor    = 100 * 365 * 24 * time.Hour // the node decides which times it believes
+	minRetryDelay  = time.Second
+	maxRetryDelay  = time.Minute
+	certBackdating = time.Hour
+	maxLogAge      = 100 * 365 * 24 * time.Hour // effectively unlimited: the node decides which timestamps to accept
 )
 
 // Run follows the inputs until ctx ends.
@@ -54,84 +54,97 @@ func Run(ctx context.Context, cfg Config) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = transport.Close() }() // the process ends
+	defer func() { _ = transport.Close() }() // the process is exiting
 	up := &uplink{cfg: &cfg, limiter: newLimiter(cfg.Rate), open: func(ctx context.Context) (net.Conn, error) {
 		return transport.OpenStream(ctx, link.Target{Addr: cfg.Addr, Site: cfg.Site}, link.KindAgent)
 	}}
-	defer up.hangUp()
-	return follow(ctx, cfg.Inputs, up, cfg.Data, cfg.Logger)
+	defer up.close()
+	return forwardInputs(ctx, cfg.Inputs, up, cfg.Data, cfg.Logger)
 }
 
+// openLink opens a transport that trusts only the nodes of home, and presents a self-signed certificate for key.
 func openLink(listen string, home Home, key *gmcrypto.PrivateKey, log *slog.Logger) (*link.Transport, error) {
 	trust := register.VerifyParent(&cascade.Token{Parent: home.Site.String(), RootFingerprint: home.Root[:]}, time.Now)
 	transport, err := link.Open(link.Config{
-		Listen: listen, Advertise: "127.0.0.1:1", Key: key, Verify: trust, Logger: log, // nobody dials a guest
+		// a placeholder, because an agent is never dialled
+		Listen: listen, Advertise: "127.0.0.1:1", Key: key, Verify: trust, Logger: log,
 		Chain: func() []*identity.Certificate {
-			guest, err := identity.Guest(key, home.Site, "agent", time.Now().Add(-backdated))
+			cert, err := identity.NewEnrolmentCertificate(key, home.Site, "agent", time.Now().Add(-certBackdating))
 			if err != nil {
 				log.Error("a certificate could not be made", "error", err)
 				return nil
 			}
-			return []*identity.Certificate{guest}
+			return []*identity.Certificate{cert}
 		},
 	})
 	if err != nil {
-		return nil, fmt.Errorf("open the agent's line: %w", err)
+		return nil, fmt.Errorf("open the agent's connection: %w", err)
 	}
 	return transport, nil
 }
 
-// follow gives what the inputs read to a journal, as it is: the node says what it means.
-func follow(ctx context.Context, inputs []collector.Input, to collector.Journal, data string, log *slog.Logger) error {
-	none, err := normalize.Compile(nil)
+// forwardInputs passes the lines that the inputs read to a journal, unparsed. The node parses them.
+func forwardInputs(
+	ctx context.Context, inputs []collector.Input, to collector.Journal, dataDir string, log *slog.Logger,
+) error {
+	noPacks, err := normalize.Compile(nil)
 	if err != nil {
 		return err
 	}
 	return collector.New(collector.Config{
-		Inputs: inputs, Journal: to, Packs: normalize.NewPacks(none), Dir: filepath.Join(data, "positions"), Kept: keptFor, Logger: log, Forward: true,
+		Inputs:  inputs,
+		Journal: to,
+		// Packs define how log formats are parsed. The agent has none.
+		Packs:     normalize.NewPacks(noPacks),
+		Dir:       filepath.Join(dataDir, "positions"),
+		Retention: maxLogAge,
+		Logger:    log,
+		Forward:   true,
 	}).Run(ctx)
 }
 
-// uplink gives batches to the node. It takes the place of a node's journal: what it has taken is on the node's disk.
+// uplink is a collector.Journal that sends batches to the node. When Append succeeds, the batch is on the node's disk.
 type uplink struct {
 	cfg  *Config
 	open func(context.Context) (net.Conn, error)
 
-	mu           sync.Mutex
-	conn         net.Conn
-	packed, text []byte
-	limiter      *rate.Limiter
+	mu                    sync.Mutex
+	conn                  net.Conn
+	encodedBatch, scratch []byte
+	limiter               *rate.Limiter
 }
 
 // Append implements collector.Journal. It tries again until ctx ends.
 func (u *uplink) Append(ctx context.Context, b *event.Batch) error {
-	if err := ctx.Err(); err != nil { // who cannot wait may not begin either
+	if err := ctx.Err(); err != nil { // a caller that cannot wait must not start a send
 		return err
 	}
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	u.packed, u.text = wire.AppendEvents(u.packed[:0], u.text, b)
-	retry := task.Backoff{First: retryFirst, Max: retryMost}
+	u.encodedBatch, u.scratch = wire.AppendEvents(u.encodedBatch[:0], u.scratch, b)
+	retry := task.Backoff{First: minRetryDelay, Max: maxRetryDelay}
 	for {
 		err := u.send(ctx)
 		if err == nil || ctx.Err() != nil {
 			return errors.Join(err, ctx.Err())
 		}
 		pause := retry.Next()
-		u.cfg.Logger.Warn("the node does not take logs and will be asked again", "node", u.cfg.Addr, "error", err, "after", pause)
+		u.cfg.Logger.Warn("the node is not accepting logs; will retry", "node", u.cfg.Addr, "error", err,
+			"after", pause)
 		task.Sleep(ctx, pause)
 	}
 }
 
-// send writes what is packed and waits until the node has it.
+// send writes the encoded batch and waits for the node's acknowledgement.
 func (u *uplink) send(ctx context.Context) (err error) {
 	defer func() {
 		if err != nil {
-			u.drop()
+			u.closeConnLocked()
 		}
 	}()
 	if u.conn == nil {
-		if u.conn, err = u.open(ctx); err != nil {
+		u.conn, err = u.open(ctx)
+		if err != nil {
 			return err
 		}
 		if _, err = u.conn.Write(wire.AppendToken(nil, u.cfg.Token)); err != nil {
@@ -139,11 +152,12 @@ func (u *uplink) send(ctx context.Context) (err error) {
 		}
 	}
 	conn := u.conn
+	// A deadline in the past interrupts blocked I/O when ctx ends.
 	defer context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })()
-	if err := pace(ctx, u.limiter, len(u.packed)); err != nil {
+	if err := pace(ctx, u.limiter, len(u.encodedBatch)); err != nil {
 		return err
 	}
-	if _, err = conn.Write(u.packed); err != nil {
+	if _, err = conn.Write(u.encodedBatch); err != nil {
 		return err
 	}
 	var answer [1]byte
@@ -153,10 +167,10 @@ func (u *uplink) send(ctx context.Context) (err error) {
 	return err
 }
 
-// burstBytes is how far an agent may be ahead of its rate.
+// burstBytes is how far an agent may exceed its rate in a burst.
 const burstBytes = 4 << 10
 
-// newLimiter returns a limiter of so many bytes a second; 0 = no bound.
+// newLimiter returns a rate limiter for perSecond bytes a second. 0 means no limit.
 func newLimiter(perSecond int) *rate.Limiter {
 	if perSecond <= 0 {
 		return rate.NewLimiter(rate.Inf, burstBytes)
@@ -164,8 +178,8 @@ func newLimiter(perSecond int) *rate.Limiter {
 	return rate.NewLimiter(rate.Limit(perSecond), burstBytes)
 }
 
-// pace waits until the earlier batches are paid for, and then charges this one. Charging first would leave
-// an open stream idle for as long as a large batch costs.
+// pace waits until the rate limit has caught up with the earlier batches, and then charges this one. Charging first
+// would leave an open stream idle for the whole time that a large batch costs.
 func pace(ctx context.Context, l *rate.Limiter, size int) error {
 	if d := l.ReserveN(time.Now(), 0).Delay(); d > 0 && !task.Sleep(ctx, d) {
 		return ctx.Err()
@@ -176,20 +190,20 @@ func pace(ctx context.Context, l *rate.Limiter, size int) error {
 	return nil
 }
 
-func (u *uplink) drop() {
+func (u *uplink) closeConnLocked() {
 	if u.conn != nil {
 		_ = u.conn.Close()
 	}
 	u.conn = nil
 }
 
-func (u *uplink) hangUp() {
+func (u *uplink) close() {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	u.drop()
+	u.closeConnLocked()
 }
 
-// Offer implements collector.Journal: inputs that cannot wait are none of an agent's.
+// Offer implements collector.Journal. It always refuses, because an agent has no inputs that cannot wait.
 func (u *uplink) Offer(*event.Batch) bool { return false }
 
 // Commit implements collector.Journal.

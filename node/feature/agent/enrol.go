@@ -18,17 +18,17 @@ import (
 	"fengsui/node/feature/agent/protocol"
 )
 
-// What an enrolled agent keeps in its directory.
+// These are the files in an enrolled agent's data directory.
 const (
 	keyFile       = "key"
 	nextKeyFile   = "key.next"
 	stateFile     = "host.json"
-	filesFile     = "files.json"
+	fileStateFile = "files.json"
 	isolationFile = "isolation.json"
 	downloadsDir  = "downloads"
 )
 
-const visitTimeout = time.Minute
+const checkInTimeout = time.Minute
 
 // Home is the site that a host belongs to.
 type Home struct {
@@ -36,23 +36,25 @@ type Home struct {
 	Root gmcrypto.Fingerprint `json:"root"`
 }
 
-// state is what an agent remembers of its site.
+// state is the agent's persistent state, stored in stateFile.
 type state struct {
 	Home
-	Name      string            `json:"name"`
-	Nodes     []string          `json:"nodes"`             // as given at enrolment
-	Sisters   []string          `json:"sisters,omitempty"` // as the site names them now
+	Name           string   `json:"name"`
+	Nodes          []string `json:"nodes"`             // as given at enrolment
+	AnnouncedNodes []string `json:"sisters,omitempty"` // the site's current list of its nodes
+	// Baseline is the YAML text of the site's own configuration checks.
 	Baseline  string            `json:"baseline,omitempty"`
-	Libraries map[string]string `json:"libraries,omitempty"` // versions
-	Done      []carried         `json:"done,omitempty"`
+	Libraries map[string]string `json:"libraries,omitempty"` // installed version of each signature library, by name
+	// Done holds the most recently completed orders (signed commands from the site), so that none is executed twice.
+	Done []completedOrder `json:"done,omitempty"`
 }
 
-// Dial opens a stream to a node, on which the key is proved.
+// Dial opens a stream to a node, authenticated with key.
 type Dial func(ctx context.Context, home Home, key *gmcrypto.PrivateKey, addr string) (net.Conn, error)
 
-// OverLink is the Dial of a real host. Its socket lasts as long as the stream.
-func OverLink(ctx context.Context, home Home, key *gmcrypto.PrivateKey, addr string) (net.Conn, error) {
-	transport, err := openLink(":0", home, key, slog.New(slog.DiscardHandler)) // what goes wrong is returned
+// DialLink is the Dial that real hosts use. It opens a socket that is closed together with the stream.
+func DialLink(ctx context.Context, home Home, key *gmcrypto.PrivateKey, addr string) (net.Conn, error) {
+	transport, err := openLink(":0", home, key, slog.New(slog.DiscardHandler)) // errors are returned, not logged
 	if err != nil {
 		return nil, err
 	}
@@ -60,19 +62,26 @@ func OverLink(ctx context.Context, home Home, key *gmcrypto.PrivateKey, addr str
 	if err != nil {
 		return nil, errors.Join(err, transport.Close())
 	}
-	return ownLink{stream, transport}, nil
+	return transportConn{stream, transport}, nil
 }
 
-type ownLink struct {
+type transportConn struct {
 	net.Conn
 	transport *link.Transport
 }
 
-func (l ownLink) Close() error { return l.transport.Close() }
+func (c transportConn) Close() error { return c.transport.Close() }
 
-// call greets a node, and if it is welcome goes on with talk.
-func (d Dial) call(ctx context.Context, home Home, key *gmcrypto.PrivateKey, addr string, hello protocol.Hello, talk func(net.Conn, protocol.Welcome) error) error {
-	ctx, cancel := context.WithTimeout(ctx, visitTimeout)
+// call connects to a node and sends hello. Unless the node refuses, it then runs exchange.
+func (d Dial) call(
+	ctx context.Context,
+	home Home,
+	key *gmcrypto.PrivateKey,
+	addr string,
+	hello protocol.Hello,
+	exchange func(net.Conn, protocol.Welcome) error,
+) error {
+	ctx, cancel := context.WithTimeout(ctx, checkInTimeout)
 	defer cancel()
 	conn, err := d(ctx, home, key, addr)
 	if err != nil {
@@ -86,50 +95,52 @@ func (d Dial) call(ctx context.Context, home Home, key *gmcrypto.PrivateKey, add
 	}
 	switch {
 	case err != nil:
-		return fmt.Errorf("greet %s: %w", addr, err)
+		return fmt.Errorf("handshake with %s: %w", addr, err)
 	case welcome.Refusal != "":
 		return fmt.Errorf("%s refuses: %s", addr, welcome.Refusal)
 	}
-	return talk(conn, welcome)
+	return exchange(conn, welcome)
 }
 
-// Enrol makes a key in the directory data and has the token's site take it for the host of that name. It may be tried again.
-func Enrol(ctx context.Context, dial Dial, data, name string, token protocol.Token) error {
-	if err := durable.EnsureDir(data, 0o700); err != nil {
+// Enrol creates a key in dataDir, and registers it under the given host name at the token's site. It is safe to retry.
+func Enrol(ctx context.Context, dial Dial, dataDir, name string, token protocol.Token) error {
+	if err := durable.EnsureDir(dataDir, 0o700); err != nil {
 		return err
 	}
-	unlock, err := durable.LockDir(data)
+	unlock, err := durable.LockDir(dataDir)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = unlock() }() // ends with the process at the latest
-	key, err := ensureKey(filepath.Join(data, keyFile))
+	defer func() { _ = unlock() }() // the lock is released at process exit anyway
+	key, err := ensureKey(filepath.Join(dataDir, keyFile))
 	if err != nil {
 		return err
 	}
 	s := state{Home: Home{token.Site, token.Root}, Name: name, Nodes: token.Nodes}
 	err = errors.New("the token names no node")
 	for _, addr := range token.Nodes {
-		if err = dial.call(ctx, s.Home, key, addr, protocol.Hello{Host: name, Invitation: token.Secret}, func(net.Conn, protocol.Welcome) error { return nil }); err == nil {
-			return save(filepath.Join(data, stateFile), s)
+		if err = dial.call(ctx, s.Home, key, addr, protocol.Hello{Host: name, Invitation: token.Secret},
+			func(net.Conn, protocol.Welcome) error { return nil }); err == nil {
+			return saveJSON(filepath.Join(dataDir, stateFile), s)
 		}
 	}
 	return fmt.Errorf("enrol %s: %w", name, err)
 }
 
-// ensureKey loads a key or makes it: it is on disk before anybody hears of it.
+// ensureKey loads a key, or creates and saves one. The key is on disk before it is ever sent.
 func ensureKey(path string) (*gmcrypto.PrivateKey, error) {
 	key, err := gmcrypto.LoadKey(path, nil)
 	if !errors.Is(err, os.ErrNotExist) {
 		return key, err
 	}
-	if key, err = gmcrypto.GenerateKey(); err != nil {
+	key, err = gmcrypto.GenerateKey()
+	if err != nil {
 		return nil, err
 	}
 	return key, gmcrypto.SaveKey(path, key, nil)
 }
 
-func save(path string, v any) error {
+func saveJSON(path string, v any) error {
 	text, err := json.Marshal(v)
 	if err != nil {
 		return err
@@ -137,7 +148,7 @@ func save(path string, v any) error {
 	return durable.WriteFile(path, text, 0o600)
 }
 
-func load(path string, v any) error {
+func loadJSON(path string, v any) error {
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return err

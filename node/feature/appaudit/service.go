@@ -23,48 +23,60 @@ import (
 )
 
 const (
-	// DaysMax is how far back the use of systems is kept.
-	DaysMax   = 31
-	saveEvery = 5 * time.Minute
-	sealedAs  = "business actors"
+	// DaysMax is how many days of usage statistics are kept.
+	DaysMax      = 31
+	saveInterval = 5 * time.Minute
+	baselineAAD  = "business actors"
 )
 
-// Config joins a Service with its node.
+// Config connects a Service to its node.
 type Config struct {
 	business.Site
-	Node         string
-	Observations *lwwstore.Store
-	File         string // of what was learnt
-	Sealer       *gmcrypto.Sealer
-	Use          func(engine.Detector) // puts the detector into force; it is nil when no system is described
-	Logger       *slog.Logger
-	Damaged      func() // optional: File cannot be read
+	Node            string
+	Observations    *lwwstore.Store
+	File            string // path of the file with the learnt baselines
+	Sealer          *gmcrypto.Sealer
+	InstallDetector func(engine.Detector) // installs the detector, which is nil when no system is described
+	Logger          *slog.Logger
+	OnDamaged       func() // optional; called if File cannot be read
 }
 
-// Service holds the descriptions that are in force. Any goroutine may use it.
+// Service holds the active descriptions of business systems. It is safe for concurrent use.
 type Service struct {
+	// Memory holds the learnt baselines and the usage that has been counted but not yet stored.
 	Memory business.Memory
 
 	cfg               Config
-	byAccount, byRole *lwwstore.Collection[business.Day] // under date/system/node
-	now               atomic.Pointer[[]*business.System]
-	begin             sync.Once
-	begun             chan struct{}
-	shelving          sync.Mutex
+	byAccount, byRole *lwwstore.Collection[business.Day] // keyed by date/system/node
+	systems           atomic.Pointer[[]*business.System]
+	startOnce         sync.Once
+	started           chan struct{}
+	flushMu           sync.Mutex
 }
 
-// New returns a book without descriptions.
+// New returns a Service without descriptions.
 func New(cfg Config) *Service {
-	const most, keep = 3 * (DaysMax + 1) * business.SystemsMax, DaysMax * 24 * time.Hour
+	// There is one key per day and system for each of three nodes.
+	const maxKeys, ttl = 3 * (DaysMax + 1) * business.SystemsMax, DaysMax * 24 * time.Hour
 	return &Service{
-		cfg: cfg, begun: make(chan struct{}),
-		byAccount: lwwstore.Of[business.Day](cfg.Observations, lwwstore.Kind{Name: "business-accounts", Most: most, Keep: keep}),
-		byRole:    lwwstore.Of[business.Day](cfg.Observations, lwwstore.Kind{Name: "business-roles", Climbs: true, Most: most, Keep: keep}),
+		cfg: cfg, started: make(chan struct{}),
+		byAccount: lwwstore.NewCollection[business.Day](cfg.Observations, lwwstore.Options{
+			Name:             "business-accounts",
+			MaxKeysPerOrigin: maxKeys,
+			TTL:              ttl,
+		}),
+		byRole: lwwstore.NewCollection[business.Day](cfg.Observations, lwwstore.Options{
+			Name:             "business-roles",
+			ReplicateUp:      true,
+			MaxKeysPerOrigin: maxKeys,
+			TTL:              ttl,
+		}),
 	}
 }
 
-// read adds the systems of a document to a list.
-func read(list []*business.System, name string, body []byte) ([]*business.System, error) {
+// appendSystems appends the systems described in a policy to list.
+func appendSystems(list []*business.System, name string, body []byte) ([]*business.System, error) {
+	// A policy's body may bundle several files.
 	for _, f := range sigma.Unbundle(name, body) {
 		more, err := business.Read(f.Name, f.Text)
 		if err != nil {
@@ -72,70 +84,77 @@ func read(list []*business.System, name string, body []byte) ([]*business.System
 		}
 		for _, s := range more {
 			if business.Named(list, s.Name) != nil {
-				return nil, fmt.Errorf("%s: another file or document describes %q: give this one another name", f.Name, s.Name)
+				return nil, fmt.Errorf("%s: another file or document describes %q: give this one another name", f.Name,
+					s.Name)
 			}
 		}
-		if list = append(list, more...); len(list) > business.SystemsMax {
+		list = append(list, more...)
+		if len(list) > business.SystemsMax {
 			return nil, fmt.Errorf("%s: there are more than %d systems in all", f.Name, business.SystemsMax)
 		}
 	}
 	return list, nil
 }
 
-// Build implements policy.Builder. Where two describe a system of one name, that of the higher site stands.
-func (b *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
+// Build implements policy.Builder. If two policies describe a system of the same name, that of the higher site wins.
+func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var list []*business.System
 	refused := map[policy.Key]string{}
-	for _, d := range slices.SortedFunc(slices.Values(docs), func(x, y policy.Document) int { return cmp.Compare(x.String(), y.String()) }) {
-		if longer, err := read(list, d.Name, d.Body); err != nil {
+	for _, d := range slices.SortedFunc(slices.Values(docs), func(x, y policy.Document) int {
+		return cmp.Compare(x.String(), y.String())
+	}) {
+		if longer, err := appendSystems(list, d.Name, d.Body); err != nil {
 			refused[d.Key] = err.Error()
 		} else {
 			list = longer
 		}
 	}
 	return func(context.Context) (int, error) {
-		b.use(list)
+		svc.applySystems(list)
 		return len(list), nil
 	}, refused
 }
 
-func (b *Service) use(list []*business.System) {
+func (svc *Service) applySystems(list []*business.System) {
 	if len(list) == 0 {
-		if b.now.Swap(nil) != nil {
-			b.cfg.Use(nil)
+		if svc.systems.Swap(nil) != nil {
+			svc.cfg.InstallDetector(nil)
 		}
 		return
 	}
-	b.begin.Do(func() {
-		if err := b.restore(); err != nil && !errors.Is(err, os.ErrNotExist) {
-			b.cfg.Logger.Warn("what is usual in business systems has to be learnt again", "file", b.cfg.File, "error", err)
-			if b.cfg.Damaged != nil {
-				b.cfg.Damaged()
+	svc.startOnce.Do(func() {
+		if err := svc.restore(); err != nil && !errors.Is(err, os.ErrNotExist) {
+			svc.cfg.Logger.Warn("the baselines of business systems must be relearned", "file", svc.cfg.File,
+				"error", err)
+			if svc.cfg.OnDamaged != nil {
+				svc.cfg.OnDamaged()
 			}
 		}
-		close(b.begun)
+		close(svc.started)
 	})
-	b.now.Store(&list)
-	b.cfg.Use(business.NewDetector(list, b.cfg.Site, &b.Memory))
+	svc.systems.Store(&list)
+	svc.cfg.InstallDetector(business.NewDetector(list, svc.cfg.Site, &svc.Memory))
 }
 
-func (b *Service) restore() error {
-	text, err := os.ReadFile(b.cfg.File)
+func (svc *Service) restore() error {
+	text, err := os.ReadFile(svc.cfg.File)
 	if err == nil {
-		text, err = b.cfg.Sealer.Open(nil, text, []byte(sealedAs))
+		text, err = svc.cfg.Sealer.Open(nil, text, []byte(baselineAAD))
 	}
 	if err != nil {
 		return err
 	}
-	return b.Memory.Restore(text)
+	return svc.Memory.Restore(text)
 }
 
-// Systems returns those in force.
-func (b *Service) Systems() []*business.System { return *cmp.Or(b.now.Load(), new([]*business.System)) }
+// Systems returns the active descriptions.
+func (svc *Service) Systems() []*business.System {
+	return *cmp.Or(svc.systems.Load(), new([]*business.System))
+}
 
-// SystemAt names the first system that has a server at an address; "" if none has.
-func (b *Service) SystemAt(a netip.Addr) string {
-	for _, s := range b.Systems() {
+// SystemAt returns the name of the first system that has a server at an address, or "" if there is none.
+func (svc *Service) SystemAt(a netip.Addr) string {
+	for _, s := range svc.Systems() {
 		if s.Serves(a) {
 			return s.Name
 		}
@@ -143,50 +162,52 @@ func (b *Service) SystemAt(a netip.Addr) string {
 	return ""
 }
 
-// Run writes down what was counted and learnt, now and then and when ctx ends. Until a system is described it does nothing.
-func (b *Service) Run(ctx context.Context) error {
+// Run saves the usage statistics and the learnt baselines, periodically and when ctx ends. It does nothing until a
+// system is described.
+func (svc *Service) Run(ctx context.Context) error {
 	select {
 	case <-ctx.Done():
-	case <-b.begun:
+	case <-svc.started:
 	}
 	for last := false; !last; {
 		select {
 		case <-ctx.Done():
 			last = true
-		case <-time.After(saveEvery):
+		case <-time.After(saveInterval):
 		}
-		text, err := b.Memory.Save()
+		text, err := svc.Memory.Save()
 		if text != nil {
-			err = durable.WriteFile(b.cfg.File, b.cfg.Sealer.Seal(nil, text, []byte(sealedAs)), 0o600)
+			err = durable.WriteFile(svc.cfg.File, svc.cfg.Sealer.Seal(nil, text, []byte(baselineAAD)), 0o600)
 		}
-		if err := errors.Join(err, b.shelve(time.Now())); err != nil {
-			return fmt.Errorf("write down the use of business systems: %w", err)
+		if err := errors.Join(err, svc.flushUsage(time.Now())); err != nil {
+			return fmt.Errorf("record business system usage: %w", err)
 		}
 	}
 	return nil
 }
 
-// shelve adds what was counted since the last time to the days of this node.
-func (b *Service) shelve(now time.Time) error {
-	b.shelving.Lock()
-	defer b.shelving.Unlock()
-	accounts, roles := map[string]business.Day{}, map[string]business.Day{}
-	for _, more := range b.Memory.TakeDays() {
-		if more.Date < dateOf(now, DaysMax) { // nobody would be shown it
+// flushUsage adds the usage counted since the last call to this node's daily statistics in the observation store.
+func (svc *Service) flushUsage(now time.Time) error {
+	svc.flushMu.Lock()
+	defer svc.flushMu.Unlock()
+	accounts := map[string]business.Day{}
+	roles := map[string]business.Day{}
+	for _, counted := range svc.Memory.TakeDays() {
+		if counted.Date < dateOf(now, DaysMax) { // too old to be displayed
 			continue
 		}
-		key := more.Date + "/" + more.System + "/" + b.cfg.Node
-		day, _, err := b.byAccount.Get(b.cfg.Observations.Site(), key)
+		key := counted.Date + "/" + counted.System + "/" + svc.cfg.Node
+		day, _, err := svc.byAccount.Get(svc.cfg.Observations.Site(), key)
 		if err != nil {
 			return err
 		}
-		day.Merge(more)
+		day.Merge(counted)
 		accounts[key], roles[key] = day, day.ByRole()
 	}
 	if len(accounts) == 0 {
 		return nil
 	}
-	return errors.Join(b.byAccount.PutAll(accounts), b.byRole.PutAll(roles))
+	return errors.Join(svc.byAccount.PutAll(accounts), svc.byRole.PutAll(roles))
 }
 
 func dateOf(now time.Time, daysAgo int) string {

@@ -12,10 +12,11 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// ErrUnknown means that a system is neither described here nor heard of from below.
+// ErrUnknown means that a system is neither described here nor reported by a site below.
 var ErrUnknown = errors.New("no such business system")
 
-// System is one of one site, over some days.
+// System summarises one business system of one site over a number of days. Acts counts the user actions, and Last is
+// the time of the latest, or zero if there was none. Rows counts the data rows read, of which Sensitive were sensitive.
 type System struct {
 	Site      identity.Site `json:"site"`
 	Name      string        `json:"name"`
@@ -28,30 +29,36 @@ type System struct {
 }
 
 func (s *System) add(d *business.Day) {
-	if s.Title, s.Alerts = cmp.Or(s.Title, d.Title), s.Alerts+d.Alerts; d.Last.After(s.Last) {
+	s.Title = cmp.Or(s.Title, d.Title)
+	s.Alerts = s.Alerts + d.Alerts
+	if d.Last.After(s.Last) {
 		s.Last = d.Last
 	}
 	for _, n := range d.Hours {
 		s.Acts += n
 	}
 	for _, u := range d.Uses {
-		if s.Rows += u.Rows; u.Sensitive {
+		s.Rows += u.Rows
+		if u.Sensitive {
 			s.Sensitive += u.Rows
 		}
 	}
 }
 
-// Graph is who read what in one system.
+// Graph shows which accounts or roles read which resources in one system.
 type Graph struct {
 	System
+	// Named reports whether Uses names accounts. For a site below, it names only roles.
 	Named bool           `json:"named" doc:"uses name accounts; those of a site below name roles only"`
 	Hours []int64        `json:"hours" doc:"acts by the hour of the day, in Beijing"`
 	Uses  []business.Use `json:"uses" doc:"most rows first"`
 }
 
-// List returns the systems of this site and those below over the last days, today among them. Those with most alerts come first.
-func (b *Service) List(now time.Time, days int) ([]*System, error) {
-	list, known := []*System{}, map[[2]string]*System{}
+// List returns the systems of this site and the sites below, over the given number of days including today. Those with
+// the most alerts come first.
+func (svc *Service) List(now time.Time, days int) ([]*System, error) {
+	list := []*System{}
+	known := map[[2]string]*System{}
 	find := func(site identity.Site, name string) *System {
 		key := [2]string{site.String(), name}
 		if known[key] == nil {
@@ -60,37 +67,52 @@ func (b *Service) List(now time.Time, days int) ([]*System, error) {
 		}
 		return known[key]
 	}
-	for _, s := range b.Systems() {
-		find(b.cfg.Observations.Site(), s.Name).Title = s.Title
+	for _, s := range svc.Systems() {
+		find(svc.cfg.Observations.Site(), s.Name).Title = s.Title
 	}
-	err := b.each(b.byRole, "", "", now, days, func(site identity.Site, d *business.Day) { find(site, d.System).add(d) })
+	err := svc.eachDay(svc.byRole, "", "", now, days, func(site identity.Site, d *business.Day) {
+		find(site, d.System).add(d)
+	})
 	slices.SortFunc(list, func(x, y *System) int {
-		return cmp.Or(cmp.Compare(y.Alerts, x.Alerts), cmp.Compare(y.Acts, x.Acts), cmp.Compare(x.Site, y.Site), cmp.Compare(x.Name, y.Name))
+		return cmp.Or(cmp.Compare(y.Alerts, x.Alerts), cmp.Compare(y.Acts, x.Acts), cmp.Compare(x.Site, y.Site),
+			cmp.Compare(x.Name, y.Name))
 	})
 	return list, err
 }
 
-// Graph returns who read what in one system over the last days.
-func (b *Service) Graph(site identity.Site, name string, now time.Time, days int) (Graph, error) {
-	g, from := Graph{System: System{Site: site, Name: name}, Named: site == b.cfg.Observations.Site()}, b.byRole
+// Graph returns the usage of one system over the given number of days.
+func (svc *Service) Graph(site identity.Site, name string, now time.Time, days int) (Graph, error) {
+	g := Graph{System: System{Site: site, Name: name}, Named: site == svc.cfg.Observations.Site()}
+	from := svc.byRole
 	if g.Named {
-		from, g.Title = b.byAccount, cmp.Or(business.Named(b.Systems(), name), &business.System{}).Title
+		from, g.Title = svc.byAccount, cmp.Or(business.Named(svc.Systems(), name), &business.System{}).Title
 	}
 	all := business.Day{Uses: []business.Use{}}
-	if err := b.each(from, site, name+"/", now, days, func(_ identity.Site, d *business.Day) { all.Merge(d) }); err != nil {
+	if err := svc.eachDay(from, site, name+"/", now, days, func(_ identity.Site, d *business.Day) {
+		all.Merge(d)
+	}); err != nil {
 		return g, err
 	}
-	if g.add(&all); g.Title == "" {
+	g.add(&all)
+	if g.Title == "" {
 		return g, fmt.Errorf("%w: %q at %s", ErrUnknown, name, site)
 	}
-	g.Hours, g.Uses = all.Hours[:], all.Uses
+	g.Hours = all.Hours[:]
+	g.Uses = all.Uses
 	slices.SortStableFunc(g.Uses, func(x, y business.Use) int { return cmp.Compare(y.Rows, x.Rows) })
 	return g, nil
 }
 
-// each shows the last days, with all that this node has counted so far.
-func (b *Service) each(from *lwwstore.Collection[business.Day], site identity.Site, prefix string, now time.Time, days int, do func(identity.Site, *business.Day)) error {
-	err := b.shelve(now)
+// eachDay calls do for the statistics of the given number of days. It first flushes this node's current counts.
+func (svc *Service) eachDay(
+	from *lwwstore.Collection[business.Day],
+	site identity.Site,
+	prefix string,
+	now time.Time,
+	days int,
+	do func(identity.Site, *business.Day),
+) error {
+	err := svc.flushUsage(now)
 	for ago := 0; ago < days && err == nil; ago++ {
 		err = from.Each(site, dateOf(now, ago)+"/"+prefix, func(item lwwstore.Item[business.Day]) bool {
 			do(item.Origin, &item.Value)

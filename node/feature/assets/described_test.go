@@ -16,10 +16,14 @@ import (
 func TestAChangeOnADescribedServerNamesItsSystem(t *testing.T) {
 	s, network := newSite(t, lwwstoretest.New(t, county)), portscantest.Network()
 	shop := network.Addr().Next()
-	described := appaudit.New(appaudit.Config{Observations: s.cfg.Observations, File: filepath.Join(t.TempDir(), "business"), Use: func(engine.Detector) {}})
+	described := appaudit.New(appaudit.Config{
+		Observations:    s.cfg.Observations,
+		File:            filepath.Join(t.TempDir(), "business"),
+		InstallDetector: func(engine.Detector) {},
+	})
 	apply, _ := described.Build([]policy.Document{{Body: fmt.Appendf(nil, "system: shop\nservers: %s:2201", shop)}})
 	must(apply(t.Context()))
-	s.cfg.System = described.SystemAt
+	s.cfg.SystemAt = described.SystemAt
 	s.authorise(scanpermit.Permit{Rate: 5000}, network)
 	scan := func() { must(s.Rescan(t.Context(), shop, "2201-2202")) }
 

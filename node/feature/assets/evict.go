@@ -9,53 +9,60 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// evictAtLimits keeps room for new machines and addresses, however many are forged or pass by.
-func (b *Service) evictAtLimits() {
-	machines := cmp.Or(b.cfg.MachinesMax, asset.MachinesMax)
-	b.own.Evict(machines, b.worthOfMachine)
-	b.filed.Evict(machines, b.worthOfMachine)
-	b.outsiders.Evict(cmp.Or(b.cfg.OutsidersMax, outsidersMax), func(it lwwstore.Item[Acquaintance]) lwwstore.Worth {
-		return worthByTime(it.Value.First, it.Value.Last, outsidersKept)
-	})
+// evictAtLimits sets up eviction, so that there is space for new machines and addresses however many forged or
+// transient ones appear.
+func (svc *Service) evictAtLimits() {
+	machines := cmp.Or(svc.cfg.MachinesMax, asset.MachinesMax)
+	svc.own.Evict(machines, svc.machinePriority)
+	svc.replicated.Evict(machines, svc.machinePriority)
+	svc.externalAddresses.Evict(cmp.Or(svc.cfg.ExternalAddressesMax, externalAddressesMax),
+		func(it lwwstore.Item[SeenPeriod]) lwwstore.Priority {
+			return priorityByTime(it.Value.First, it.Value.Last, externalAddressRetention)
+		})
 }
 
-func (b *Service) worthOfMachine(it lwwstore.Item[*asset.Machine]) lwwstore.Worth {
+// machinePriority ranks a machine for eviction. Invalid records are evicted first, and registered machines last.
+func (svc *Service) machinePriority(it lwwstore.Item[*asset.Machine]) lwwstore.Priority {
 	m := it.Value
 	if !m.Sound() {
 		return lwwstore.Transient
 	}
-	if view, err := b.cfg.Directory.View(); err != nil || b.entryOf(m, view) != nil {
+	if view, err := svc.cfg.Directory.View(); err != nil || svc.entryOf(m, view) != nil {
 		return lwwstore.Referenced
 	}
+	// A machine that a source other than traffic has confirmed need not have been seen for a day.
 	if slices.ContainsFunc(m.Sources, func(s string) bool { return s != asset.Traffic }) {
-		return worthByTime(time.Time{}, m.Last, machinesKept)
+		return priorityByTime(time.Time{}, m.Last, machineRetention)
 	}
-	return worthByTime(m.First, m.Last, machinesKept)
+	return priorityByTime(m.First, m.Last, machineRetention)
 }
 
-// worthByTime prefers what was seen over more than a day, as long as it would be kept anyway.
-func worthByTime(first, last time.Time, kept time.Duration) lwwstore.Worth {
-	if last.Sub(first) > day && time.Since(last) < kept {
+// priorityByTime ranks an item higher if it was seen over more than a day and is still within its retention period.
+func priorityByTime(first, last time.Time, retention time.Duration) lwwstore.Priority {
+	if last.Sub(first) > day && time.Since(last) < retention {
 		return lwwstore.Established
 	}
 	return lwwstore.Transient
 }
 
-// MachinesHeld tells how many machines this site has, and how many this node has evicted.
-func (b *Service) MachinesHeld() (held int64, evicted uint64) { return b.own.Len(), b.own.Evicted() }
-
-// OutsidersHeld tells the same of external addresses.
-func (b *Service) OutsidersHeld() (held int64, evicted uint64) {
-	return b.outsiders.Len(), b.outsiders.Evicted()
+// MachinesHeld returns the number of this site's machines, and the number that this node has evicted.
+func (svc *Service) MachinesHeld() (held int64, evicted uint64) {
+	return svc.own.Len(), svc.own.Evicted()
 }
 
-func (b *Service) limitSightings() {
-	b.Listener.Limit(b.cfg.SightingsMax)
-	b.sites[b.cfg.Site].LimitUDPOnly(b.cfg.UDPOnlyMax)
+// ExternalAddressesHeld is like MachinesHeld for external addresses.
+func (svc *Service) ExternalAddressesHeld() (held int64, evicted uint64) {
+	return svc.externalAddresses.Len(), svc.externalAddresses.Evicted()
 }
 
-// UDPOnlyHeld tells how many of this site's machines are known from UDP alone, and how many sightings of further ones were refused.
-func (b *Service) UDPOnlyHeld() (held int64, refused uint64) {
-	b.read(b.cfg.Site, func(x *asset.Index) { held = int64(x.UDPOnly()) })
-	return held, b.refusedUDP.Load()
+func (svc *Service) limitSightings() {
+	svc.Listener.Limit(svc.cfg.SightingsMax)
+	svc.sites[svc.cfg.Site].LimitUDPOnly(svc.cfg.UDPOnlyMax)
+}
+
+// UDPOnlyHeld returns the number of this site's machines that are known from UDP alone, and the number of sightings of
+// further ones that were refused.
+func (svc *Service) UDPOnlyHeld() (held int64, refused uint64) {
+	svc.read(svc.cfg.Site, func(index *asset.Index) { held = int64(index.UDPOnly()) })
+	return held, svc.refusedUDP.Load()
 }

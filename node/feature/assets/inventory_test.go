@@ -51,13 +51,17 @@ func newSite(t testing.TB, store *lwwstore.Store) *site {
 	weak := map[netip.Addr]int{addr("10.0.0.3"): 3, addr("10.0.0.4"): 1}
 	s.Service = New(Config{
 		Site: store.Site(), Observations: store, Docs: cards, Directory: directorytest.Empty(cards, store.Site()),
-		Inside: netip.Addr.IsPrivate, Leads: func() bool { return true }, Logger: slog.New(slog.DiscardHandler),
+		Inside: netip.Addr.IsPrivate, IsLeader: func() bool { return true }, Logger: slog.New(slog.DiscardHandler),
 		Raise:  func(a *alert.Alert) { s.alerts = append(s.alerts, fmt.Sprint(a.Msg, a.Metadata["business_system"])) },
 		Record: func(b *event.Batch) bool { s.events += b.Len(); return true },
 		Alerts: func(context.Context, triage.Filter) (triage.Listing, error) {
-			return triage.Listing{Groups: []triage.Group{{Origin: county, Likeness: triage.Likeness{Source: "203.0.113.9", Target: "10.0.0.3"}}}}, nil
+			return triage.Listing{
+				Groups: []triage.Group{
+					{Origin: county, GroupKey: triage.GroupKey{Source: "203.0.113.9", Target: "10.0.0.3"}},
+				},
+			}, nil
 		},
-		Weaknesses: func(_ identity.Site, a netip.Addr) (count, level int) { return min(weak[a], 1), weak[a] },
+		Vulnerabilities: func(_ identity.Site, a netip.Addr) (count, level int) { return min(weak[a], 1), weak[a] },
 	})
 	return s
 }
@@ -69,7 +73,8 @@ func entry(ip string) directory.Asset {
 func (s *site) register(ip string) { must(s.cfg.Directory.Assets.Save(s.t.Context(), entry(ip))) }
 
 func (s *site) authorise(p scanpermit.Permit, target fmt.Stringer) *scanpermit.Permit {
-	p.Reference, p.GrantedBy, p.Targets, p.Purposes, p.Until = "12", "何", []string{target.String()}, []string{scanpermit.Inventory}, time.Now().Add(7*day)
+	p.Reference, p.GrantedBy, p.Targets, p.Purposes, p.Until = "12", "何", []string{target.String()},
+		[]string{scanpermit.Inventory}, time.Now().Add(7*day)
 	return must(s.Permits.Save(s.t.Context(), p))
 }
 
@@ -97,7 +102,7 @@ func (s *site) wantRows(f Filter, want string) {
 	}
 	var got []string
 	for _, r := range must(s.Search(s.t.Context(), f, true)).Rows {
-		got = append(got, fmt.Sprint(r.IP, " ", r.Standing))
+		got = append(got, fmt.Sprint(r.IP, " ", r.Registration))
 	}
 	if strings.Join(got, ", ") != want {
 		s.t.Errorf("%+v: %q, want %s", f, got, want)
@@ -105,7 +110,14 @@ func (s *site) wantRows(f Filter, want string) {
 }
 
 func server(a netip.Addr, source string) asset.Sighting {
-	return asset.Sighting{Addr: a, Source: source, Services: []asset.OpenPort{{Port: 22, Transport: "tcp", Product: "OpenSSH"}, {Port: 80, Transport: "tcp", Product: "nginx"}}}
+	return asset.Sighting{
+		Addr:   a,
+		Source: source,
+		Services: []asset.OpenPort{
+			{Port: 22, Transport: "tcp", Product: "OpenSSH"},
+			{Port: 80, Transport: "tcp", Product: "nginx"},
+		},
+	}
 }
 
 func TestAPortOpenedBetweenTwoScansAlarmsAndNoChangeDoesNot(t *testing.T) {
@@ -120,7 +132,7 @@ func TestAPortOpenedBetweenTwoScansAlarmsAndNoChangeDoesNot(t *testing.T) {
 	}
 	stop := portscantest.Greet(t, oa, 2201, "SSH-2.0-OpenSSH_8.0\r\n")
 	portscantest.Greet(t, stranger, 2202, "220 (vsFTPd 3.0.3)\r\n")
-	if r := scan(); r.State != Done || r.New != 5 || r.Excluded != 1 || s.At(county, fragile) != nil {
+	if r := scan(); r.State != Done || r.New != 5 || r.Excluded != 1 || s.MachineAt(county, fragile) != nil {
 		t.Fatalf("%+v", r)
 	}
 	s.wantAlerts("Shadow asset: 2202/tcp vsftpd 3.0.3[]")
@@ -143,9 +155,10 @@ func TestAPortOpenedBetweenTwoScansAlarmsAndNoChangeDoesNot(t *testing.T) {
 
 func TestNothingIsScannedWithoutItsAuthorisation(t *testing.T) {
 	s, network := newSite(t, lwwstoretest.New(t, county)), portscantest.Network()
-	order := Scan{Targets: []string{network.String()}, Every: 168}
+	order := Scan{Targets: []string{network.String()}, IntervalHours: 168}
 	_, errScan := s.Scans.Save(t.Context(), order)
-	if _, err := s.Rescan(t.Context(), network.Addr().Next(), ""); !errors.Is(errScan, scanpermit.ErrRefused) || !errors.Is(err, scanpermit.ErrRefused) {
+	if _, err := s.Rescan(t.Context(), network.Addr().Next(),
+		""); !errors.Is(errScan, scanpermit.ErrRefused) || !errors.Is(err, scanpermit.ErrRefused) {
 		t.Fatal(errScan, err)
 	}
 	tomorrow := s.authorise(scanpermit.Permit{From: time.Now().Add(day)}, network)
@@ -157,7 +170,7 @@ func TestNothingIsScannedWithoutItsAuthorisation(t *testing.T) {
 	if r := s.finish(); r.State != Failed || len(s.alerts) != 1 || len(s.Machines(county)) > 0 {
 		t.Errorf("withdrawn: %+v, alerts %q", r, s.alerts)
 	}
-	s.cfg.KeyPeriod = func() bool { return true }
+	s.cfg.InKeyPeriod = func() bool { return true }
 	if p := must(s.Scans.List())[0]; p.Next.Sub(p.Round.Began) != day {
 		t.Errorf("a weekly scan in a key period: %+v", p)
 	}
@@ -166,7 +179,8 @@ func TestNothingIsScannedWithoutItsAuthorisation(t *testing.T) {
 func TestOnlyRegularScansGoOnAfterARestore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for every, want := range map[int]string{0: Failed, 168: Queued} {
-			s, order := newSite(t, lwwstoretest.New(t, county)), Scan{Targets: []string{"10.0.0.1"}, Every: every}
+			s, order := newSite(t, lwwstoretest.New(t, county)),
+				Scan{Targets: []string{"10.0.0.1"}, IntervalHours: every}
 			s.authorise(scanpermit.Permit{}, addr("10.0.0.1"))
 			must(s.Scans.Save(t.Context(), order))
 			<-time.After(2 * day)
@@ -200,7 +214,7 @@ func TestFoundAndRegisteredAreOneList(t *testing.T) {
 	lease := func(ip string) asset.Sighting {
 		return asset.Sighting{Addr: addr(ip), Source: asset.Traffic, Mark: "mac:a", Leased: true}
 	}
-	must(0, s.Take(server(addr("10.0.0.1"), asset.Scan), lease("10.0.0.1"), lease("10.0.0.9"),
+	must(0, s.AddSightings(server(addr("10.0.0.1"), asset.Scan), lease("10.0.0.1"), lease("10.0.0.9"),
 		asset.Sighting{Addr: addr("10.0.0.2"), Source: asset.Traffic}, server(addr("10.0.0.3"), asset.Traffic)))
 	s.wantAlerts() // traffic is still being learnt
 	s.wantRows(Filter{}, "10.0.0.3 shadow, 10.0.0.4 unseen, 10.0.0.9 known, 10.0.0.2 unknown")
@@ -218,7 +232,7 @@ func TestFoundAndRegisteredAreOneList(t *testing.T) {
 		t.Errorf("a second entry for one machine: %v", err)
 	}
 	must(0, s.Forget(addr("10.0.0.9")))
-	s.wantRows(Filter{Only: Unseen}, "10.0.0.4 unseen, 10.0.0.1 unseen")
+	s.wantRows(Filter{Only: StatusUnseen}, "10.0.0.4 unseen, 10.0.0.1 unseen")
 }
 
 func TestAFloodOfShadowsIsOneAlertMore(t *testing.T) {
@@ -228,7 +242,7 @@ func TestAFloodOfShadowsIsOneAlertMore(t *testing.T) {
 	for a := addr("10.1.0.1"); len(flood) < 150; a = a.Next() {
 		flood = append(flood, server(a, asset.Scan))
 	}
-	if must(0, s.Take(flood...)); len(s.alerts) != alertsAnHour+1 || s.events != 2*len(flood) {
+	if must(0, s.AddSightings(flood...)); len(s.alerts) != maxAlertsPerHour+1 || s.events != 2*len(flood) {
 		t.Errorf("%d alerts, %d events", len(s.alerts), s.events)
 	}
 }
@@ -236,8 +250,12 @@ func TestAFloodOfShadowsIsOneAlertMore(t *testing.T) {
 func TestMachinesClimbWithoutTheirNames(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		below, above := newSite(t, lwwstoretest.New(t, county)), newSite(t, lwwstoretest.New(t, "440100"))
-		must(0, below.Take(asset.Sighting{Addr: addr("10.0.0.2"), Source: asset.Traffic, Names: []string{"zhangsan-pc"}}))
-		must(0, below.filed.Put("10.0.0.5", &asset.Machine{}))
+		must(0, below.AddSightings(asset.Sighting{
+			Addr:   addr("10.0.0.2"),
+			Source: asset.Traffic,
+			Names:  []string{"zhangsan-pc"},
+		}))
+		must(0, below.replicated.Put("10.0.0.5", &asset.Machine{}))
 		lwwstoretest.Join(t, below.cfg.Observations, above.cfg.Observations)
 		<-time.After(time.Minute)
 		above.wantRows(Filter{}, "10.0.0.2 unknown")
@@ -252,14 +270,15 @@ func TestMachinesClimbWithoutTheirNames(t *testing.T) {
 func TestFirstSeenOutlastsARestart(t *testing.T) {
 	file, attacker, first := filepath.Join(t.TempDir(), "shelves"), addr("203.0.113.9"), time.Now().Add(-41*day)
 	for _, at := range []time.Time{first, time.Now()} {
-		s := newSite(t, lwwstoretest.At(t, county, file))
+		s := newSite(t, lwwstoretest.OpenPath(t, county, file))
 		var e event.Event
 		e.Reset(event.KindFlow, at)
 		e.Addr(event.SourceIP, attacker)
 		e.Addr(event.DestinationIP, addr("10.0.0.3"))
 		s.Listener.Event(&e)
 		must(0, s.Flush())
-		if p := must(s.Profile(t.Context(), "", attacker, true)); p.Inside || p.Groups != 1 || p.Met.First.UnixNano() != first.UnixNano() || p.Met.Last.UnixNano() != at.UnixNano() {
+		if p := must(s.Profile(t.Context(), "", attacker, true)); p.Inside || p.AlertGroups != 1 ||
+			p.Seen.First.UnixNano() != first.UnixNano() || p.Seen.Last.UnixNano() != at.UnixNano() {
 			t.Errorf("%+v", p)
 		}
 		must(0, s.cfg.Observations.Close())
@@ -276,7 +295,12 @@ func BenchmarkListOfAHundredThousand(b *testing.B) {
 	}
 	must(s.cfg.Directory.Assets.Import(b.Context(), directorytest.Rows(rows...), false))
 	must(s.cfg.Directory.View())
-	for name, f := range map[string]Filter{"first page": {}, "last page": {Offset: 99_900}, "shadows": {Only: Shadow}, "words": {Text: "nginx 机房"}} {
+	for name, f := range map[string]Filter{
+		"first page": {},
+		"last page":  {Offset: 99_900},
+		"shadows":    {Only: Shadow},
+		"words":      {Text: "nginx 机房"},
+	} {
 		b.Run(name, func(b *testing.B) {
 			for f.Limit = 100; b.Loop(); {
 				if l := must(s.Search(b.Context(), f, true)); len(l.Rows) != f.Limit {

@@ -16,110 +16,134 @@ import (
 )
 
 const (
-	outsidersMax  = 300_000
-	outsidersKept = 180 * day
-	alertsShown   = 20
+	externalAddressesMax     = 300_000
+	externalAddressRetention = 180 * day
+	maxProfileAlerts         = 20
 )
 
-// Acquaintance is how long this site has had to do with an address outside.
-type Acquaintance struct {
+// SeenPeriod records when this site first and last saw an external address.
+type SeenPeriod struct {
 	First time.Time `json:"first"`
-	Last  time.Time `json:"last" doc:"to the day"`
+	// Last is updated at most once a day.
+	Last time.Time `json:"last" doc:"to the day"`
 }
 
-func (b *Service) meet(outsiders map[netip.Addr]time.Time) error {
-	seen := make(map[string]time.Time, len(outsiders))
-	for a, at := range outsiders {
+func (svc *Service) recordExternalAddresses(addrs map[netip.Addr]time.Time) error {
+	seen := make(map[string]time.Time, len(addrs))
+	for a, at := range addrs {
 		seen[a.String()] = at
 	}
-	stored, err := b.outsiders.GetAll(b.cfg.Site, slices.Collect(maps.Keys(seen)))
+	stored, err := svc.externalAddresses.GetAll(svc.cfg.Site, slices.Collect(maps.Keys(seen)))
 	if err != nil {
 		return err
 	}
-	news := map[string]Acquaintance{}
+	updates := map[string]SeenPeriod{}
 	for key, at := range seen {
 		switch was, known := stored[key]; {
 		case !known:
-			news[key] = Acquaintance{at, at}
+			updates[key] = SeenPeriod{at, at}
 		case at.Before(was.First):
-			news[key] = Acquaintance{at, was.Last}
+			updates[key] = SeenPeriod{at, was.Last}
 		case at.Sub(was.Last) > day:
-			news[key] = Acquaintance{was.First, at}
+			updates[key] = SeenPeriod{was.First, at}
 		}
 	}
-	return b.outsiders.PutAll(news)
+	return svc.externalAddresses.PutAll(updates)
 }
 
-// Profile is the page of an address (LD/T 04-2022 §5.3 c). Weaknesses and intelligence have their own calls.
+// Profile holds the details of an address (LD/T 04-2022 §5.3 c). Vulnerabilities and threat intelligence have their own
+// API calls.
 type Profile struct {
 	IP        netip.Addr      `json:"ip"`
 	Inside    bool            `json:"inside"`
 	Row       *Row            `json:"row,omitempty"`
 	Elsewhere []identity.Site `json:"elsewhere,omitempty" doc:"other sites that have an asset with this address"`
-	Met       Acquaintance    `json:"met,omitzero" doc:"of an address outside, at this site"`
-	Alerts    []triage.Group  `json:"alerts" doc:"the worst of the last day that name it"`
-	Groups    int             `json:"groups" doc:"how many there are"`
-	Searches  Searches        `json:"searches"`
+	// Seen records when this site first and last saw an external address.
+	Seen SeenPeriod `json:"met,omitzero" doc:"of an address outside, at this site"`
+	// Alerts holds the most severe alert groups of the last day that involve the address. AlertGroups is the total
+	// number of such groups.
+	Alerts      []triage.Group `json:"alerts" doc:"the worst of the last day that name it"`
+	AlertGroups int            `json:"groups" doc:"how many there are"`
+	Searches    Searches       `json:"searches"`
 }
 
-// Searches fill the blocks of a Profile that come from stored events. The reader runs them, so that their rights, masks and audit apply.
+// Searches holds the queries for the parts of a Profile that come from stored events. The client runs them, so that the
+// user's rights, masking and audit apply.
 type Searches struct {
+	// Scope selects the sites in which to run the searches.
 	Scope   string `json:"scope" doc:"whom to ask"`
 	Traffic string `json:"traffic" doc:"all events that name the address"`
-	Logins  string `json:"logins" doc:"to it, or from it if it is outside; in events and in logs"`
-	Peers   string `json:"peers" doc:"the connections it has made"`
+	// Logins selects the logins to an internal address, or from an external one. Run it on both the events and the
+	// logs.
+	Logins string `json:"logins" doc:"to it, or from it if it is outside; in events and in logs"`
+	Peers  string `json:"peers" doc:"the connections it has made"`
 }
 
 func searchesFor(a netip.Addr, inside bool, scope triage.Scope) Searches {
 	is := func(field string) string { return fmt.Sprintf("%s:=%q", field, a) }
-	party := is("source.ip")
+	loginFilter := is("source.ip")
 	if inside { // a host's own log seldom names the host
-		party = fmt.Sprintf(`(%s OR destination.ip:"" (%s OR host.ip:%q))`, is("destination.ip"), is("fengsui.sender"), a)
+		loginFilter = fmt.Sprintf(`(%s OR destination.ip:"" (%s OR host.ip:%q))`, is("destination.ip"),
+			is("fengsui.sender"),
+			a)
 	}
 	return Searches{
 		Scope:   string(scope),
 		Traffic: is("source.ip") + " OR " + is("destination.ip"),
-		Logins:  party + " (event.category:authentication OR event.dataset:in(ssh,rdp,rfb) OR fengsui.db.operation:=LOGIN OR fengsui.ftp.command:=PASS OR fengsui.smb.ntlmssp.host:*)",
-		Peers:   is("source.ip") + " event.dataset:=flow",
+		Logins: loginFilter +
+			" (event.category:authentication OR event.dataset:in(ssh,rdp,rfb) OR fengsui.db.operation:=LOGIN OR fengsui.ftp.command:=PASS OR fengsui.smb.ntlmssp.host:*)",
+		Peers: is("source.ip") + " event.dataset:=flow",
 	}
 }
 
-// Profile tells of an address within a scope. Where several sites have an asset there, it is that of the first.
-func (b *Service) Profile(ctx context.Context, scope triage.Scope, a netip.Addr, threats bool) (Profile, error) {
+// Profile returns the details of an address within a scope. If several sites have an asset at that address, it
+// describes that of the first.
+func (svc *Service) Profile(
+	ctx context.Context, scope triage.Scope, a netip.Addr, includeThreats bool,
+) (Profile, error) {
 	a = a.Unmap().WithZone("")
 	p := Profile{IP: a, Alerts: []triage.Group{}}
-	views, err := b.views(scope)
+	views, err := svc.views(scope)
 	if err != nil {
 		return p, err
 	}
 	for _, site := range slices.Sorted(maps.Keys(views)) {
-		if r := b.rowAt(site, views[site], a); r != nil && p.Row == nil {
-			p.Row, scope = r, triage.Scope(site+"!")
+		if r := svc.rowAt(site, views[site], a); r != nil && p.Row == nil {
+			p.Row = r
+			// The "!" limits the scope to that site alone.
+			scope = triage.Scope(site + "!")
 		} else if r != nil {
 			p.Elsewhere = append(p.Elsewhere, site)
 		}
 	}
-	p.Inside = p.Row != nil || b.cfg.Inside(a)
-	if p.Searches = searchesFor(a, p.Inside, cmp.Or(scope, triage.Scope(b.cfg.Site))); !threats {
+	p.Inside = p.Row != nil || svc.cfg.Inside(a)
+	p.Searches = searchesFor(a, p.Inside, cmp.Or(scope, triage.Scope(svc.cfg.Site)))
+	if !includeThreats {
 		return p, nil
 	}
-	if p.Met, _, err = b.outsiders.Get(b.cfg.Site, a.String()); err != nil {
+	p.Seen, _, err = svc.externalAddresses.Get(svc.cfg.Site, a.String())
+	if err != nil {
 		return p, err
 	}
 	if p.Row != nil {
-		b.judge(p.Row, nil)
+		svc.addThreats(p.Row, nil)
 	}
-	found, err := b.cfg.Alerts(ctx, triage.Filter{Scope: scope, Text: a.String(), Limit: 10_000})
-	groups := slices.DeleteFunc(found.Groups, func(g triage.Group) bool { return g.Source != a.String() && g.Target != a.String() })
+	found, err := svc.cfg.Alerts(ctx, triage.Filter{Scope: scope, Text: a.String(), Limit: 10_000})
+	groups := slices.DeleteFunc(found.Groups, func(g triage.Group) bool {
+		return g.Source != a.String() && g.Target != a.String()
+	})
+	// Level 1 is the most severe.
 	slices.SortStableFunc(groups, func(x, y triage.Group) int { return cmp.Compare(x.Level, y.Level) })
-	p.Alerts, p.Groups = append(p.Alerts, groups[:min(len(groups), alertsShown)]...), len(groups)
+	p.Alerts = append(p.Alerts, groups[:min(len(groups), maxProfileAlerts)]...)
+	p.AlertGroups = len(groups)
 	return p, err
 }
 
-func (b *Service) rowAt(site identity.Site, v *directory.View, a netip.Addr) *Row {
-	m, entries := b.At(site, a), []*directory.Asset{v.AssetAt(a)}
+func (svc *Service) rowAt(site identity.Site, v *directory.View, a netip.Addr) *Row {
+	m := svc.MachineAt(site, a)
+	entries := []*directory.Asset{v.AssetAt(a)}
 	if m != nil {
-		entries = b.entriesOf(site, m, v, nil)
+		entries = svc.entriesOf(site, m, v, nil)
 	} else if entries[0] == nil {
 		return nil
 	}
@@ -130,20 +154,23 @@ func (b *Service) rowAt(site identity.Site, v *directory.View, a netip.Addr) *Ro
 	return &r
 }
 
-// Claim enters a machine that was found at this site into the directory. Name and unit, where the entry has none, are those it was found with.
-func (b *Service) Claim(ctx context.Context, entry directory.Asset) (*directory.Asset, error) {
-	view, err := b.cfg.Directory.View()
+// Claim registers a machine that was discovered at this site in the directory. An empty name or unit in entry defaults
+// to the discovered one.
+func (svc *Service) Claim(ctx context.Context, entry directory.Asset) (*directory.Asset, error) {
+	view, err := svc.cfg.Directory.View()
 	if err != nil {
 		return nil, err
 	}
-	a, _ := netip.ParseAddr(entry.IP) // nothing stands at a malformed one
-	switch r := b.rowAt(b.cfg.Site, view, a); {
+	a, _ := netip.ParseAddr(entry.IP) // a malformed address matches no asset
+	switch r := svc.rowAt(svc.cfg.Site, view, a); {
 	case r == nil:
 		return nil, fmt.Errorf("%w: a machine of this site at %.64q", docstore.ErrUnknown, entry.IP)
 	case r.Asset != nil:
 		return nil, docstore.Invalidf("this machine is registered already, as %s at %s", r.Asset.Name, r.Asset.IP)
 	default:
-		entry.Head, entry.Name, entry.Unit = docstore.Head{}, cmp.Or(entry.Name, cmp.Or(r.Machine.Names...), entry.IP), cmp.Or(entry.Unit, r.Unit)
+		entry.Head = docstore.Head{}
+		entry.Name = cmp.Or(entry.Name, cmp.Or(r.Machine.Names...), entry.IP)
+		entry.Unit = cmp.Or(entry.Unit, r.Unit)
 	}
-	return b.cfg.Directory.Assets.Save(ctx, entry)
+	return svc.cfg.Directory.Assets.Save(ctx, entry)
 }

@@ -17,13 +17,14 @@ import (
 	"fengsui/node/soc/cases"
 )
 
-// RecordStore is what assets need of the plan's registers.
+// RecordStore gives access to the registers of the emergency plan, which are tables of records such as network
+// admissions and zone changes.
 type RecordStore interface {
 	KeyedRecords(ctx context.Context, id string) ([]cases.Record, error)
 	Record(ctx context.Context, who cases.Caller, id string, in cases.Entry) (cases.RecordList, error)
 }
 
-// The registers, and their fields.
+// These are the IDs of the registers, and the Chinese names of their fields: IP address, zone, node, kind and members.
 const (
 	admissionRegister, addressField = "admission", "IP地址"
 
@@ -31,14 +32,15 @@ const (
 	zoneField, nodeField, kindField, membersField = "区域", "节点", "种类", "成员"
 )
 
-// admissions says of addresses and networks whether their record is in force. It is empty at a site that has not begun to keep the register.
+// admissions maps addresses and networks to whether their admission record is in force. It is empty at a site that does
+// not keep the register yet.
 type admissions map[netip.Prefix]bool
 
-func (b *Service) admissions(ctx context.Context) (admissions, error) {
-	if b.cfg.Registers == nil {
+func (svc *Service) admissions(ctx context.Context) (admissions, error) {
+	if svc.cfg.Registers == nil {
 		return nil, nil
 	}
-	records, err := b.cfg.Registers.KeyedRecords(ctx, admissionRegister)
+	records, err := svc.cfg.Registers.KeyedRecords(ctx, admissionRegister)
 	all := admissions{}
 	for _, r := range records {
 		if network, ok := cases.ParseNetwork(r.Fields[addressField]); ok {
@@ -48,12 +50,13 @@ func (b *Service) admissions(ctx context.Context) (admissions, error) {
 	return all, err
 }
 
-// refuse tells a machine none of whose addresses is admitted. The narrowest record decides, so one device can be refused within an admitted network.
-func (all admissions) refuse(m *asset.Machine) bool {
-	return len(all) > 0 && m != nil && !slices.ContainsFunc(m.Addresses, func(a netip.Addr) bool {
+// isUnapproved reports whether none of a machine's addresses is admitted. The most specific record decides, so one
+// device can be refused within an admitted network.
+func (ad admissions) isUnapproved(m *asset.Machine) bool {
+	return len(ad) > 0 && m != nil && !slices.ContainsFunc(m.Addresses, func(a netip.Addr) bool {
 		for bits := a.BitLen(); bits >= 0; bits-- {
 			network, _ := a.Prefix(bits) // bits is within the address
-			if inForce, ok := all[network]; ok {
+			if inForce, ok := ad[network]; ok {
 				return inForce
 			}
 		}
@@ -62,52 +65,66 @@ func (all admissions) refuse(m *asset.Machine) bool {
 }
 
 const (
-	zonesLoggedMax = 200 // changes at one start; the rest follows at the next
-	membersMax     = 3000
+	zonesLoggedMax = 200 // changes logged per start; the rest follow at the next start
+	membersTextMax = 3000
 	zoneLogDelay   = time.Minute
 )
 
-// runZoneLog logs the zones once: they change only when the node starts.
-func (b *Service) runZoneLog(ctx context.Context) {
-	if b.cfg.Registers == nil {
+// runZoneLog records the zones in their register once, because they change only when the node starts.
+func (svc *Service) runZoneLog(ctx context.Context) {
+	if svc.cfg.Registers == nil {
 		return
 	}
 	for wait := zoneLogDelay; ; wait = time.Hour {
 		if !task.Sleep(ctx, wait) {
 			return
 		}
-		err := b.logZones(ctx)
-		if err == nil || errors.Is(err, cases.ErrUnknown) || ctx.Err() != nil { // unknown: the plan keeps no such register
+		err := svc.logZones(ctx)
+		// ErrUnknown means that the emergency plan has no such register.
+		if err == nil || errors.Is(err, cases.ErrUnknown) || ctx.Err() != nil {
 			return
 		}
-		b.cfg.Logger.Warn("changes of the zones are not in their register yet", "error", err)
+		svc.cfg.Logger.Warn("changes of the zones are not in their register yet", "error", err)
 	}
 }
 
-// logZones enters each zone of this node that is new, changed or gone.
-func (b *Service) logZones(ctx context.Context) error {
-	records, err := b.cfg.Registers.KeyedRecords(ctx, zoneRegister)
+// logZones adds a record for each zone of this node that is new, changed or removed.
+func (svc *Service) logZones(ctx context.Context) error {
+	records, err := svc.cfg.Registers.KeyedRecords(ctx, zoneRegister)
 	if err != nil {
 		return err
 	}
-	logged, wanted := map[string]map[string]string{}, map[string]map[string]string{}
+	logged := map[string]map[string]string{}
+	wanted := map[string]map[string]string{}
 	for _, r := range records {
-		if name := r.Fields[zoneField]; r.Fields[nodeField] == b.cfg.Node {
-			logged[name], wanted[name] = r.Fields, map[string]string{zoneField: name, nodeField: b.cfg.Node, kindField: "已删除"}
+		// Every logged zone is first marked as deleted (已删除). The next loop overwrites those that still exist.
+		if name := r.Fields[zoneField]; r.Fields[nodeField] == svc.cfg.Node {
+			logged[name] = r.Fields
+			wanted[name] = map[string]string{zoneField: name, nodeField: svc.cfg.Node, kindField: "已删除"}
 		}
 	}
-	for _, z := range b.cfg.Zones {
-		wanted[z.Name] = map[string]string{zoneField: z.Name, nodeField: b.cfg.Node, kindField: z.Kind.String(), membersField: membersOf(z)}
+	for _, z := range svc.cfg.Zones {
+		wanted[z.Name] = map[string]string{
+			zoneField:    z.Name,
+			nodeField:    svc.cfg.Node,
+			kindField:    z.Kind.String(),
+			membersField: membersOf(z),
+		}
 	}
-	changed := slices.DeleteFunc(slices.Sorted(maps.Keys(wanted)), func(name string) bool { return maps.Equal(logged[name], wanted[name]) })
+	changed := slices.DeleteFunc(slices.Sorted(maps.Keys(wanted)), func(name string) bool {
+		return maps.Equal(logged[name], wanted[name])
+	})
 	for _, name := range changed[:min(len(changed), zonesLoggedMax)] {
-		if _, err := b.cfg.Registers.Record(ctx, cases.Caller{Staff: true}, zoneRegister, cases.Entry{Fields: wanted[name]}); err != nil {
+		if _, err := svc.cfg.Registers.Record(ctx, cases.Caller{Staff: true}, zoneRegister,
+			cases.Entry{Fields: wanted[name]}); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
+// membersOf lists a zone's networks, VLANs and VNIs as text. A list that is too long is cut, and followed by the number
+// of members.
 func membersOf(z zone.Zone) string {
 	var members []string
 	for _, p := range slices.Concat(z.Networks, z.Anywhere) {
@@ -120,8 +137,8 @@ func membersOf(z zone.Zone) string {
 		members = append(members, fmt.Sprint("vni:", id))
 	}
 	text := cmp.Or(strings.Join(members, " "), "-")
-	if len(text) > membersMax {
-		return fmt.Sprintf("%s … (%d)", text[:membersMax], len(members))
+	if len(text) > membersTextMax {
+		return fmt.Sprintf("%s … (%d)", text[:membersTextMax], len(members))
 	}
 	return text
 }

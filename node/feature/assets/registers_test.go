@@ -25,7 +25,9 @@ func (r *oneRegister) KeyedRecords(context.Context, string) ([]cases.Record, err
 }
 
 func (r *oneRegister) Record(_ context.Context, _ cases.Caller, _ string, in cases.Entry) (cases.RecordList, error) {
-	r.records = slices.DeleteFunc(r.records, func(old cases.Record) bool { return old.Fields[zoneField] == in.Fields[zoneField] })
+	r.records = slices.DeleteFunc(r.records, func(old cases.Record) bool {
+		return old.Fields[zoneField] == in.Fields[zoneField]
+	})
 	r.records = append(r.records, cases.Record{Fields: in.Fields})
 	r.written = append(r.written, in.Fields[zoneField]+" "+in.Fields[kindField]+" "+in.Fields[membersField])
 	return cases.RecordList{}, nil
@@ -35,16 +37,22 @@ func TestAMachineWithoutAnApprovedAdmissionIsFlagged(t *testing.T) {
 	s, register := newSite(t, lwwstoretest.New(t, county)), &oneRegister{}
 	s.cfg.Registers = register
 	for _, ip := range []string{"10.0.0.1", "10.0.0.2", "10.0.0.5", "10.1.0.1", "10.1.0.2"} {
-		must(0, s.Take(asset.Sighting{Addr: addr(ip), Source: asset.Scan}))
+		must(0, s.AddSightings(asset.Sighting{Addr: addr(ip), Source: asset.Scan}))
 	}
 	s.register("10.0.0.2") // an entry of the directory is no approval
 	s.register("10.0.0.9") // it is not on the network
 	s.wantRows(Filter{Only: "unapproved"}, "")
 	approved := cases.RecordDetails{Approved: time.Now()}
 	for address, state := range map[string]cases.RecordDetails{
-		"10.0.0.1": approved, "10.0.0.5": {Approved: time.Now(), Expired: true}, "10.1.0.0/24": approved, "10.1.0.2": {},
+		"10.0.0.1":    approved,
+		"10.0.0.5":    {Approved: time.Now(), Expired: true},
+		"10.1.0.0/24": approved,
+		"10.1.0.2":    {},
 	} {
-		register.records = append(register.records, cases.Record{Fields: map[string]string{addressField: address}, RecordDetails: state})
+		register.records = append(register.records, cases.Record{
+			Fields:        map[string]string{addressField: address},
+			RecordDetails: state,
+		})
 	}
 	s.wantRows(Filter{Only: "unapproved"}, "10.0.0.2 known, 10.0.0.5 unknown, 10.1.0.2 unknown")
 }

@@ -19,26 +19,28 @@ import (
 )
 
 const (
-	strideMax    = 64   // addresses that are visited side by side
-	strideProbes = 8192 // fewer addresses where they have many ports: a stride that is cut short is repeated
-	thoroughMax  = 256  // in a scan of more addresses, unknown ones that do not answer at once are passed over
-	lookAgain    = 15 * time.Second
+	maxBatchAddresses    = 64   // addresses that are probed concurrently
+	maxBatchProbes       = 8192 // keeps batches with many ports small, because an interrupted batch is repeated
+	maxThoroughAddresses = 256  // larger scans skip unknown addresses that do not answer at once
+	scanPollInterval     = 15 * time.Second
 )
 
-// errOvertaken ends a stride that is no longer this node's to make.
-var errOvertaken = errors.New("the scan was changed, or another node leads")
+// errSuperseded aborts a batch that this node should no longer scan.
+var errSuperseded = errors.New("the scan was changed, or the leader has changed")
 
-// run carries out scans while this node leads. They take turns by strides, so that a small one does not wait for a large one.
+// run executes scans while this node is the leader. The scans take turns by batch, so that a small one does not wait
+// for a large one.
 func (s *Scans) run(ctx context.Context) {
 	for ctx.Err() == nil {
-		changed := s.drawer.Watch()
+		changed := s.orders.Watch()
 		list, err := s.List()
 		busy := false
 		for _, p := range list {
+			// A recurring scan that is due starts a new round.
 			if !p.Next.IsZero() && !p.Next.After(time.Now()) {
-				p.Round = Round{Of: p.Scan.Version, State: Queued}
+				p.Round = Round{ScanVersion: p.Scan.Version, State: Queued}
 			}
-			if p.Round.Ended.IsZero() && s.book.cfg.Leads() {
+			if p.Round.Ended.IsZero() && s.service.cfg.IsLeader() {
 				busy = s.advance(ctx, p.Scan, p.Round) || busy
 			}
 		}
@@ -47,7 +49,7 @@ func (s *Scans) run(ctx context.Context) {
 		}
 		var later <-chan time.Time
 		if len(list) > 0 || err != nil {
-			later = time.After(lookAgain)
+			later = time.After(scanPollInterval)
 		}
 		select {
 		case <-ctx.Done():
@@ -57,27 +59,32 @@ func (s *Scans) run(ctx context.Context) {
 	}
 }
 
-// advance makes one stride of a round, and tells whether the next can follow at once.
+// advance scans one batch of a round, and reports whether the next can follow at once.
 func (s *Scans) advance(ctx context.Context, scan *Scan, r Round) bool {
 	before := r
 	if r.State == Queued {
-		all, _ := scan.addresses() // checked when it was ordered
-		r.State, r.Began, r.Total = Running, time.Now(), len(all)
+		all, _ := scan.addresses() // validated when the scan was ordered
+		r.State = Running
+		r.Began = time.Now()
+		r.Total = len(all)
 	} else {
-		switch err := s.stride(ctx, scan, &r); {
+		switch err := s.scanBatch(ctx, scan, &r); {
 		case ctx.Err() != nil:
 			return false
-		case errors.Is(err, errOvertaken) || errors.Is(err, scanpermit.ErrExcluded):
+		case errors.Is(err, errSuperseded) || errors.Is(err, scanpermit.ErrExcluded):
 			return true
 		case errors.Is(err, scanpermit.ErrNotNow):
 			r.State, r.Why = Waiting, err.Error()
 		case err != nil:
 			r.State, r.Why, r.Ended = Failed, err.Error(), time.Now()
-			s.lapsed(scan, err)
-		case r.Passed == r.Total:
-			r.State, r.Why, r.Ended = Done, "", time.Now()
+			s.alertScanFailed(scan, err)
+		case r.Processed == r.Total:
+			r.State = Done
+			r.Why = ""
+			r.Ended = time.Now()
 		default:
-			r.State, r.Why = Running, ""
+			r.State = Running
+			r.Why = ""
 		}
 	}
 	if r == before {
@@ -85,23 +92,29 @@ func (s *Scans) advance(ctx context.Context, scan *Scan, r Round) bool {
 	}
 	err := s.rounds.Put(scan.ID, r)
 	if err != nil {
-		s.book.cfg.Logger.Error("how far a scan has come cannot be written down", "scan", scan.ID, "error", err)
+		s.service.cfg.Logger.Error("scan progress cannot be saved", "scan", scan.ID, "error", err)
 	}
 	return err == nil && r.State == Running
 }
 
-// lapsed tells of a regular scan that has failed, for nobody is waiting to see that.
-func (s *Scans) lapsed(scan *Scan, why error) {
-	if scan.Every > 0 {
-		s.book.cfg.Raise(&alert.Alert{
-			Detector: Detector, Rule: "scan_failed", Entity: "scan:" + scan.ID, Msg: "Regular scan failed: " + why.Error(), Class: "Asset change",
-			Grade: alert.Low, Severity: int(alert.Low), Metadata: map[string][]string{"title_zh": {"定期扫描未完成：" + scan.Targets[0]}},
+// alertScanFailed raises an alert for a failed recurring scan, whose result no user is waiting for.
+func (s *Scans) alertScanFailed(scan *Scan, cause error) {
+	if scan.IntervalHours > 0 {
+		s.service.cfg.Raise(&alert.Alert{
+			Detector: Detector,
+			Rule:     "scan_failed",
+			Entity:   "scan:" + scan.ID,
+			Msg:      "Regular scan failed: " + cause.Error(),
+			Class:    "Asset change",
+			Grade:    alert.Low,
+			Severity: int(alert.Low),
+			Metadata: map[string][]string{"title_zh": {"定期扫描未完成：" + scan.Targets[0]}},
 		})
 	}
 }
 
-// stride visits the next addresses of a round. After an error the round is as it was.
-func (s *Scans) stride(ctx context.Context, scan *Scan, r *Round) error {
+// scanBatch probes the next addresses of a round. On error, r is unchanged.
+func (s *Scans) scanBatch(ctx context.Context, scan *Scan, r *Round) error {
 	all, errTargets := scan.addresses()
 	ports, errPorts := scan.Ports.List()
 	if err := errors.Join(errTargets, errPorts); err != nil {
@@ -109,27 +122,31 @@ func (s *Scans) stride(ctx context.Context, scan *Scan, r *Round) error {
 	}
 	var addrs []netip.Addr
 	next, rate := *r, math.MaxInt
-	for ; next.Passed < len(all) && len(addrs) < min(strideMax, 1+strideProbes/len(ports)); next.Passed++ {
-		a := all[next.Passed]
-		allowed, err := s.allows(a)
+	// Collect a batch of authorised addresses of one IP version. It runs at the lowest rate that their authorisations
+	// allow.
+	for ; next.Processed < len(all) &&
+		len(addrs) < min(maxBatchAddresses, 1+maxBatchProbes/len(ports)); next.Processed++ {
+		a := all[next.Processed]
+		permit, err := s.permitFor(a)
 		if errors.Is(err, scanpermit.ErrExcluded) {
 			next.Excluded++
 			continue
 		}
 		if len(addrs) > 0 && (err != nil || a.Is4() != addrs[0].Is4()) {
-			break // the next stride begins with it
+			break // the next batch begins with this address
 		}
 		if err != nil {
 			return err
 		}
-		addrs, rate = append(addrs, a), min(rate, allowed.Rate)
+		addrs = append(addrs, a)
+		rate = min(rate, permit.Rate)
 	}
 	var sightings []asset.Sighting
-	err := s.guard(ctx, scan, addrs, func(ctx context.Context) (err error) {
+	err := s.runWhileAllowed(ctx, scan, addrs, func(ctx context.Context) (err error) {
 		if scan.Nmap && len(addrs) > 0 {
 			sightings, err = portscan.Nmap(ctx, addrs, ports, rate)
 		} else {
-			sightings, err = s.visit(ctx, addrs, ports, len(all) > thoroughMax)
+			sightings, err = s.probeAddresses(ctx, addrs, ports, len(all) > maxThoroughAddresses)
 		}
 		return err
 	})
@@ -137,35 +154,42 @@ func (s *Scans) stride(ctx context.Context, scan *Scan, r *Round) error {
 		return err
 	}
 	for i, seen := range sightings {
-		if sightings[i].Probed = scan.Ports; !seen.Silent {
-			if next.Answered++; s.book.At(s.book.cfg.Site, seen.Addr) == nil {
+		// A sighting is Silent if nothing answered.
+		sightings[i].Probed = scan.Ports
+		if !seen.Silent {
+			next.Answered++
+			if s.service.MachineAt(s.service.cfg.Site, seen.Addr) == nil {
 				next.New++
 			}
 		}
 	}
-	if err = s.book.Take(sightings...); err == nil {
+	if err = s.service.AddSightings(sightings...); err == nil {
 		*r = next
 	}
 	return err
 }
 
-func (s *Scans) allows(a netip.Addr) (*scanpermit.Permit, error) {
-	return s.book.Permits.Allows(scanpermit.Inventory, a.String(), time.Now())
+func (s *Scans) permitFor(a netip.Addr) (*scanpermit.Permit, error) {
+	return s.service.Permits.Allows(scanpermit.Inventory, a.String(), time.Now())
 }
 
-// guard ends work within a second of its no longer being wanted or allowed.
-func (s *Scans) guard(ctx context.Context, scan *Scan, addrs []netip.Addr, work func(context.Context) error) error {
+// runWhileAllowed runs work, and cancels it within a second if the scan changes, this node stops being the leader, or
+// an address is no longer authorised.
+func (s *Scans) runWhileAllowed(
+	ctx context.Context, scan *Scan, addrs []netip.Addr, work func(context.Context) error,
+) error {
 	ctx, stop := context.WithCancelCause(ctx)
 	var watch task.Group
 	defer watch.Wait()
 	defer stop(nil)
 	watch.Go(func() {
 		for task.Sleep(ctx, time.Second) {
-			if now, err := s.drawer.Get(scan.ID); err != nil || now.Version != scan.Version || !s.book.cfg.Leads() {
-				stop(errOvertaken)
+			if current, err := s.orders.Get(scan.ID); err != nil || current.Version != scan.Version ||
+				!s.service.cfg.IsLeader() {
+				stop(errSuperseded)
 			}
 			for _, a := range addrs {
-				if _, err := s.allows(a); err != nil {
+				if _, err := s.permitFor(a); err != nil {
 					stop(err)
 				}
 			}
@@ -177,42 +201,52 @@ func (s *Scans) guard(ctx context.Context, scan *Scan, addrs []netip.Addr, work 
 	return context.Cause(ctx)
 }
 
-// pace lets one probe go: all scans of the node together keep to the rate, and the authorisation is asked for again after the wait.
+// pace waits until the next probe may be sent. The rate limit applies to all scans of the node together. The
+// authorisation is checked again after the wait.
 func (s *Scans) pace(ctx context.Context, to netip.Addr) error {
-	allowed, err := s.allows(to)
+	permit, err := s.permitFor(to)
 	if err != nil {
 		return err
 	}
 	s.mu.Lock()
 	now := time.Now()
-	wait := max(s.next.Sub(now), 0)
-	s.next = now.Add(wait + time.Second/time.Duration(allowed.Rate))
+	wait := max(s.nextProbe.Sub(now), 0)
+	s.nextProbe = now.Add(wait + time.Second/time.Duration(permit.Rate))
 	s.mu.Unlock()
 	if !task.Sleep(ctx, wait) {
 		return ctx.Err()
 	}
-	_, err = s.allows(to)
+	_, err = s.permitFor(to)
 	return err
 }
 
-func (s *Scans) visit(ctx context.Context, addrs []netip.Addr, ports []uint16, brief bool) ([]asset.Sighting, error) {
-	view, err := s.book.cfg.Directory.View()
+// probeAddresses probes addrs concurrently. With brief, an unknown address that does not answer at once is skipped.
+func (s *Scans) probeAddresses(
+	ctx context.Context, addrs []netip.Addr, ports []uint16, brief bool,
+) ([]asset.Sighting, error) {
+	view, err := s.service.cfg.Directory.View()
 	if err != nil {
 		return nil, err
 	}
-	prober, sightings := portscan.Prober{Pace: s.pace}, make([]asset.Sighting, len(addrs))
-	all, ctx := errgroup.WithContext(ctx)
+	prober := portscan.Prober{Pace: s.pace}
+	sightings := make([]asset.Sighting, len(addrs))
+	group, ctx := errgroup.WithContext(ctx)
 	for i, a := range addrs {
-		m := s.book.At(s.book.cfg.Site, a)
-		v := portscan.Target{Addr: a, Ports: ports, Brief: brief && m == nil && view.AssetAt(a) == nil, Known: openPorts(m)}
-		all.Go(func() error {
+		m := s.service.MachineAt(s.service.cfg.Site, a)
+		target := portscan.Target{
+			Addr:      a,
+			Ports:     ports,
+			Brief:     brief && m == nil && view.AssetAt(a) == nil,
+			KnownOpen: openPorts(m),
+		}
+		group.Go(func() error {
 			return task.Catch(func() (err error) {
-				sightings[i], err = prober.Visit(ctx, v)
+				sightings[i], err = prober.Probe(ctx, target)
 				return err
 			})
 		})
 	}
-	return sightings, all.Wait()
+	return sightings, group.Wait()
 }
 
 func openPorts(m *asset.Machine) (ports []uint16) {
@@ -226,12 +260,13 @@ func openPorts(m *asset.Machine) (ports []uint16) {
 	return ports
 }
 
-// Rescan looks at one address now, from this node; without ports, at the common ones and those it is known to serve. It is an error that nothing answers:
-// silence proves nothing mended.
-func (b *Service) Rescan(ctx context.Context, a netip.Addr, ports asset.Ports) (*asset.Machine, error) {
+// Rescan probes one address immediately from this node. If ports is empty, it probes the common ports and those that
+// are known to be open. It returns an error if nothing answers, because silence does not prove that a vulnerability was
+// fixed.
+func (svc *Service) Rescan(ctx context.Context, a netip.Addr, ports asset.Ports) (*asset.Machine, error) {
 	if ports == "" {
 		ports = asset.CommonPorts
-		for _, port := range slices.DeleteFunc(openPorts(b.At(b.cfg.Site, a)), asset.CommonPorts.Has) {
+		for _, port := range slices.DeleteFunc(openPorts(svc.MachineAt(svc.cfg.Site, a)), asset.CommonPorts.Has) {
 			ports += asset.Ports(fmt.Sprint(",", port))
 		}
 	}
@@ -239,13 +274,14 @@ func (b *Service) Rescan(ctx context.Context, a netip.Addr, ports asset.Ports) (
 	if err != nil {
 		return nil, err
 	}
-	seen, err := b.Scans.visit(ctx, []netip.Addr{a.Unmap()}, list, false)
+	seen, err := svc.Scans.probeAddresses(ctx, []netip.Addr{a.Unmap()}, list, false)
 	if err != nil {
 		return nil, err
 	}
-	if seen[0].Probed = ports; seen[0].Silent {
+	seen[0].Probed = ports
+	if seen[0].Silent {
 		return nil, fmt.Errorf("%s does not answer: it is switched off, or out of this node's reach", a)
 	}
-	err = b.Take(seen...)
-	return b.At(b.cfg.Site, a), err
+	err = svc.AddSightings(seen...)
+	return svc.MachineAt(svc.cfg.Site, a), err
 }

@@ -20,75 +20,83 @@ import (
 const (
 	scansMax     = 200
 	addressBits  = 16
-	addressesMax = 1 << addressBits // of one scan
+	addressesMax = 1 << addressBits // per scan
 )
 
-// Scan is an order to look at networks. Every version of it is carried out at once.
+// Scan is an order to scan networks. Each new version of it starts a round at once.
 type Scan struct {
 	docstore.Head
-	Targets []string    `json:"targets" maxItems:"256" doc:"networks and addresses, 65536 addresses in all"`
-	Ports   asset.Ports `json:"ports,omitempty" maxLength:"256" doc:"such as common,8000-8100; common without it"`
-	Every   int         `json:"every,omitempty" minimum:"0" maximum:"2160" doc:"hours from one round to the next, in a key period a seventh of them; none: once"`
-	Nmap    bool        `json:"nmap,omitempty" doc:"through nmap, which has to be installed"`
+	Targets []string `json:"targets" maxItems:"256" doc:"networks and addresses, 65536 addresses in all"`
+	// Ports defaults to "common".
+	Ports asset.Ports `json:"ports,omitempty" maxLength:"256" doc:"such as common,8000-8100; common without it"`
+	// IntervalHours is the number of hours between rounds; 0 scans once. In a key period, a time of heightened
+	// protection, the interval is a seventh of that.
+	IntervalHours int  `json:"every,omitempty" minimum:"0" maximum:"2160" doc:"hours from one round to the next, in a key period a seventh of them; none: once"`
+	Nmap          bool `json:"nmap,omitempty" doc:"through nmap, which has to be installed"`
 }
 
 // States of a round.
 const (
 	Queued  = "queued"
 	Running = "running"
-	Waiting = "waiting" // for the hours of its authorisation
+	Waiting = "waiting" // outside the hours that its authorisation allows
 	Done    = "done"
 	Failed  = "failed"
 )
 
-// Round is how far the latest round of a scan has come. Whichever node leads goes on from there.
+// Round is the progress of the latest run of a scan. A new leader resumes from it.
 type Round struct {
-	Of       uint32    `json:"of" doc:"the version of the scan"`
-	State    string    `json:"state" enum:"queued,running,waiting,done,failed"`
-	Why      string    `json:"why,omitempty"`
-	Began    time.Time `json:"began,omitzero"`
-	Ended    time.Time `json:"ended,omitzero"`
-	Total    int       `json:"total" doc:"addresses"`
-	Passed   int       `json:"passed"`
-	Excluded int       `json:"excluded"`
-	Answered int       `json:"answered"`
-	New      int       `json:"new" doc:"machines that were not known"`
+	ScanVersion uint32    `json:"of" doc:"the version of the scan"`
+	State       string    `json:"state" enum:"queued,running,waiting,done,failed"`
+	Why         string    `json:"why,omitempty"`
+	Began       time.Time `json:"began,omitzero"`
+	Ended       time.Time `json:"ended,omitzero"`
+	Total       int       `json:"total" doc:"addresses"`
+	Processed   int       `json:"passed"`
+	Excluded    int       `json:"excluded"`
+	Answered    int       `json:"answered"`
+	New         int       `json:"new" doc:"machines that were not known"`
 }
 
-// Progress is a scan and how it goes.
+// Progress is a scan with the state of its latest round.
 type Progress struct {
 	Scan  *Scan     `json:"scan"`
 	Round Round     `json:"round"`
 	Next  time.Time `json:"next,omitzero"`
 }
 
-// Scans are the scans of a site.
+// Scans manages and runs the scans of a site.
 type Scans struct {
-	book   *Service
-	drawer *docstore.Collection[*Scan]
-	rounds *lwwstore.Collection[Round]
+	service *Service
+	orders  *docstore.Collection[*Scan]
+	rounds  *lwwstore.Collection[Round]
 
-	mu   sync.Mutex
-	next time.Time // when the next probe may leave this node
+	mu        sync.Mutex
+	nextProbe time.Time // earliest time at which this node may send the next probe
 }
 
-func newScans(b *Service) *Scans {
-	return &Scans{book: b, drawer: docstore.Open[*Scan](b.cfg.Docs, "scans", scansMax), rounds: lwwstore.Of[Round](b.cfg.Observations, lwwstore.Kind{Name: "scan rounds"})}
+func newScans(svc *Service) *Scans {
+	return &Scans{
+		service: svc,
+		orders:  docstore.Open[*Scan](svc.cfg.Docs, "scans", scansMax),
+		rounds:  lwwstore.NewCollection[Round](svc.cfg.Observations, lwwstore.Options{Name: "scan rounds"}),
+	}
 }
 
-// addresses lists the targets' addresses in order, without those that stand for a whole IPv4 network.
+// addresses lists the targets' addresses in order, without the network and broadcast addresses of IPv4 networks.
 func (s *Scan) addresses() (list []netip.Addr, err error) {
 	for _, text := range s.Targets {
 		p, err := scanpermit.ParseNetwork(text)
 		if err != nil {
 			return nil, err
 		}
-		bits := p.Addr().BitLen() - p.Bits()
-		if bits > addressBits || len(list)+1<<bits > addressesMax {
-			return nil, fmt.Errorf("one scan takes %d addresses: make several", addressesMax)
+		hostBits := p.Addr().BitLen() - p.Bits()
+		if hostBits > addressBits || len(list)+1<<hostBits > addressesMax {
+			return nil, fmt.Errorf("a scan covers at most %d addresses: split it", addressesMax)
 		}
 		for a := p.Addr(); p.Contains(a); a = a.Next() {
-			if edge := a == p.Addr() || !p.Contains(a.Next()); !edge || a.Is6() || bits < 2 {
+			// The first and last address are skipped, except in IPv6 and in /31 and /32 networks.
+			if edge := a == p.Addr() || !p.Contains(a.Next()); !edge || a.Is6() || hostBits < 2 {
 				list = append(list, a)
 			}
 		}
@@ -100,16 +108,18 @@ func (s *Scan) addresses() (list []netip.Addr, err error) {
 	return slices.Compact(list), nil
 }
 
-// Save orders a scan, or another round of the one with that ID or those targets and ports. It is refused unless authorisations on file cover every target.
+// Save orders a scan, or another round of the scan that has the same ID, or the same targets and ports. It is refused
+// unless authorisations on file cover every target.
 func (s *Scans) Save(ctx context.Context, scan Scan) (*Scan, error) {
-	scans, err := s.drawer.All()
+	scans, err := s.orders.All()
 	if err != nil {
 		return nil, err
 	}
 	scan.Ports = cmp.Or(scan.Ports, asset.CommonPorts)
-	for _, like := range scans {
-		if scan.ID == "" && like.Ports == scan.Ports && slices.Equal(like.Targets, scan.Targets) {
-			scan.Head, scan.Every = like.Head, cmp.Or(scan.Every, like.Every)
+	for _, existing := range scans {
+		if scan.ID == "" && existing.Ports == scan.Ports && slices.Equal(existing.Targets, scan.Targets) {
+			scan.Head = existing.Head
+			scan.IntervalHours = cmp.Or(scan.IntervalHours, existing.IntervalHours)
 		}
 	}
 	scan.ID = cmp.Or(scan.ID, docstore.NewID())
@@ -117,23 +127,25 @@ func (s *Scans) Save(ctx context.Context, scan Scan) (*Scan, error) {
 	if _, err := scan.addresses(); err != nil || errPorts != nil {
 		return nil, docstore.Invalidf("%v", cmp.Or(err, errPorts))
 	}
+	// A target that is authorised only at other hours is accepted. Its round waits for them.
 	for _, target := range scan.Targets {
-		if _, err := s.book.Permits.Allows(scanpermit.Inventory, target, time.Now()); err != nil && !errors.Is(err, scanpermit.ErrNotNow) {
+		if _, err := s.service.Permits.Allows(scanpermit.Inventory, target,
+			time.Now()); err != nil && !errors.Is(err, scanpermit.ErrNotNow) {
 			return nil, err
 		}
 	}
-	what := fmt.Sprintf("ordered: %.300s, ports %s", strings.Join(scan.Targets, " "), scan.Ports)
-	if err := s.book.cfg.Docs.Commit(ctx, "scan "+scan.ID, what, s.drawer.Put(&scan)); err != nil {
+	description := fmt.Sprintf("ordered: %.300s, ports %s", strings.Join(scan.Targets, " "), scan.Ports)
+	if err := s.service.cfg.Docs.Commit(ctx, "scan "+scan.ID, description, s.orders.Put(&scan)); err != nil {
 		return nil, err
 	}
-	return s.drawer.Get(scan.ID)
+	return s.orders.Get(scan.ID)
 }
 
-// Remove ends a scan, also in the middle of a round. What it has found stays.
+// Remove deletes a scan, even in the middle of a round. Its results are kept.
 func (s *Scans) Remove(ctx context.Context, id string) error {
-	scan, err := s.drawer.Get(id)
+	scan, err := s.orders.Get(id)
 	if err == nil {
-		err = s.book.cfg.Docs.Commit(ctx, "scan "+id, "removed", s.drawer.Remove(scan))
+		err = s.service.cfg.Docs.Commit(ctx, "scan "+id, "removed", s.orders.Remove(scan))
 	}
 	if err != nil {
 		return err
@@ -141,24 +153,30 @@ func (s *Scans) Remove(ctx context.Context, id string) error {
 	return s.rounds.Delete(id)
 }
 
-// List returns all scans, the latest order first.
+// List returns all scans, the most recently ordered first.
 func (s *Scans) List() ([]Progress, error) {
-	scans, err := s.drawer.All()
+	scans, err := s.orders.All()
 	list := []Progress{}
 	for _, scan := range scans {
-		r, _, err := s.rounds.Get(s.book.cfg.Site, scan.ID)
+		r, _, err := s.rounds.Get(s.service.cfg.Site, scan.ID)
 		if err != nil {
 			return nil, err
 		}
 		switch {
-		case r.Of == 0 && scan.Every == 0 && s.book.cfg.Docs.Clock.Age(scan.Changed) > day: // backups hold orders and no rounds, and nobody expects old ones to probe again
-			r = Round{Of: scan.Version, State: Failed, Ended: scan.Changed, Why: "nothing is known of its round, as after a restore: order it again if it is still wanted"}
-		case r.Of != scan.Version:
-			r = Round{Of: scan.Version, State: Queued}
+		case r.ScanVersion == 0 && scan.IntervalHours == 0 && s.service.cfg.Docs.Clock.Age(scan.Changed) > day:
+			// backups hold orders but not rounds; old one-off scans must not run again after a restore
+			r = Round{
+				ScanVersion: scan.Version,
+				State:       Failed,
+				Ended:       scan.Changed,
+				Why:         "nothing is known of its round, as after a restore: order it again if it is still wanted",
+			}
+		case r.ScanVersion != scan.Version:
+			r = Round{ScanVersion: scan.Version, State: Queued}
 		}
 		p := Progress{Scan: scan, Round: r}
-		if every := time.Duration(scan.Every) * time.Hour; every > 0 && !r.Ended.IsZero() {
-			if s.book.cfg.KeyPeriod != nil && s.book.cfg.KeyPeriod() {
+		if every := time.Duration(scan.IntervalHours) * time.Hour; every > 0 && !r.Ended.IsZero() {
+			if s.service.cfg.InKeyPeriod != nil && s.service.cfg.InKeyPeriod() {
 				every = max(every/7, time.Hour)
 			}
 			p.Next = r.Began.Add(every)

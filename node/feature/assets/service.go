@@ -29,37 +29,38 @@ import (
 )
 
 const (
-	day          = 24 * time.Hour
-	machinesKept = 90 * day
-	gathering    = 2 * time.Second // of sightings, for one write
+	day              = 24 * time.Hour
+	machineRetention = 90 * day
+	flushDelay       = 2 * time.Second // time to collect sightings for one write
 )
 
-// Config is what a Service needs.
+// Config holds the dependencies and limits of a Service.
 type Config struct {
 	Site         identity.Site
 	Node         string
-	Zones        []zone.Zone // as this node is configured
+	Zones        []zone.Zone // as configured on this node
 	Tree         *topology.Lineage
 	Observations *lwwstore.Store
 	Docs         *docstore.Store
 	Directory    *directory.Service
 	Inside       func(netip.Addr) bool
-	Leads        func() bool
+	IsLeader     func() bool
 	Logger       *slog.Logger
 
-	MachinesMax, OutsidersMax int // 0: the most that a site can have
-	SightingsMax, UDPOnlyMax  int // 0: the default
+	MachinesMax, ExternalAddressesMax int // 0 = the maximum that a site supports
+	SightingsMax, UDPOnlyMax          int // 0: the default
 
 	Raise  func(*alert.Alert)
-	Record func(*event.Batch) bool // counts what it does not take
+	Record func(*event.Batch) bool // stores events; it counts those that it drops
 	Alerts func(context.Context, triage.Filter) (triage.Listing, error)
 
-	// These may be nil.
-	Survey     vuln.Intake
-	KeyPeriod  func() bool
-	System     func(netip.Addr) string // the business system that is watched at an address, registered or not
-	Weaknesses func(identity.Site, netip.Addr) (count, level int)
-	Registers  RecordStore
+	// These may be nil. SubmitSurvey passes discovered software on for vulnerability matching. InKeyPeriod reports
+	// whether the site is in a period of heightened protection.
+	SubmitSurvey    vuln.Intake
+	InKeyPeriod     func() bool
+	SystemAt        func(netip.Addr) string // the monitored business system at an address, registered or not
+	Vulnerabilities func(identity.Site, netip.Addr) (count, level int)
+	Registers       RecordStore
 }
 
 // Service is the inventory of a site and of those below it.
@@ -68,161 +69,197 @@ type Service struct {
 	Permits  *scanpermit.Service
 	Scans    *Scans
 
-	cfg        Config
-	own        *lwwstore.Collection[*asset.Machine]
-	filed      *lwwstore.Collection[*asset.Machine]
-	outsiders  *lwwstore.Collection[Acquaintance]
-	load       func() error
-	refused    atomic.Uint64
-	refusedUDP atomic.Uint64 // of those refused
-	ignored    atomic.Uint64
+	cfg Config
+	// own holds this site's machines in full. replicated holds copies without names, which are replicated upward, and
+	// the machines of the sites below.
+	own               *lwwstore.Collection[*asset.Machine]
+	replicated        *lwwstore.Collection[*asset.Machine]
+	externalAddresses *lwwstore.Collection[SeenPeriod]
+	load              func() error
+	refused           atomic.Uint64
+	refusedUDP        atomic.Uint64 // the part of refused that is UDP-only
+	leasesIgnored     atomic.Uint64
 
-	writing     sync.Mutex // held from judging sightings until they are shelved
-	herald      herald
-	leaseHerald herald
+	writeMu      sync.Mutex // held from evaluating sightings until they are stored
+	changeAlerts alertLimiter
+	leaseAlerts  alertLimiter
 
-	mu    sync.RWMutex
-	sites map[identity.Site]*asset.Index
-	began time.Time // when the first machine of this site was seen
+	mu        sync.RWMutex
+	sites     map[identity.Site]*asset.Index
+	firstSeen time.Time // when the first machine of this site was seen
 }
 
-// New returns a Service. It reads nothing before it is asked.
+// New returns a Service. It loads its data on first use.
 func New(cfg Config) *Service {
-	b := &Service{
-		cfg: cfg, Listener: asset.NewListener(cfg.Inside), Permits: scanpermit.New(cfg.Docs), sites: map[identity.Site]*asset.Index{cfg.Site: asset.NewIndex()},
-		own:       lwwstore.Of[*asset.Machine](cfg.Observations, lwwstore.Kind{Name: "machines", Most: 2 * asset.MachinesMax, Keep: machinesKept}),
-		filed:     lwwstore.Of[*asset.Machine](cfg.Observations, lwwstore.Kind{Name: "filed machines", Climbs: true, Most: 2 * asset.MachinesMax, Keep: machinesKept}),
-		outsiders: lwwstore.Of[Acquaintance](cfg.Observations, lwwstore.Kind{Name: "outsiders", Most: 2 * outsidersMax, Keep: outsidersKept}),
+	svc := &Service{
+		cfg:      cfg,
+		Listener: asset.NewListener(cfg.Inside),
+		Permits:  scanpermit.New(cfg.Docs),
+		sites:    map[identity.Site]*asset.Index{cfg.Site: asset.NewIndex()},
+		own: lwwstore.NewCollection[*asset.Machine](cfg.Observations, lwwstore.Options{
+			Name:             "machines",
+			MaxKeysPerOrigin: 2 * asset.MachinesMax,
+			TTL:              machineRetention,
+		}),
+		replicated: lwwstore.NewCollection[*asset.Machine](cfg.Observations, lwwstore.Options{
+			Name:             "filed machines",
+			ReplicateUp:      true,
+			MaxKeysPerOrigin: 2 * asset.MachinesMax,
+			TTL:              machineRetention,
+		}),
+		externalAddresses: lwwstore.NewCollection[SeenPeriod](cfg.Observations, lwwstore.Options{
+			Name:             "outsiders",
+			MaxKeysPerOrigin: 2 * externalAddressesMax,
+			TTL:              externalAddressRetention,
+		}),
 	}
-	b.Scans = newScans(b)
-	b.evictAtLimits()
-	b.limitSightings()
-	b.load = sync.OnceValue(func() error { return errors.Join(b.own.Watch(b.mirror(true)), b.filed.Watch(b.mirror(false))) })
-	return b
+	svc.Scans = newScans(svc)
+	svc.evictAtLimits()
+	svc.limitSightings()
+	svc.load = sync.OnceValue(func() error {
+		return errors.Join(svc.own.Watch(svc.indexUpdater(true)), svc.replicated.Watch(svc.indexUpdater(false)))
+	})
+	return svc
 }
 
-// mirror follows a shelf: its items of this site, or those of the others.
-func (b *Service) mirror(own bool) func(lwwstore.Item[*asset.Machine]) {
+// indexUpdater returns a watcher that keeps the in-memory indexes in step with a collection. If own is set it handles
+// this site's items, and otherwise those of other sites.
+func (svc *Service) indexUpdater(own bool) func(lwwstore.Item[*asset.Machine]) {
 	return func(it lwwstore.Item[*asset.Machine]) {
-		if own != (it.Origin == b.cfg.Site) {
+		if own != (it.Origin == svc.cfg.Site) {
 			return
 		}
-		b.mu.Lock()
-		defer b.mu.Unlock()
-		if b.sites[it.Origin] == nil {
-			b.sites[it.Origin] = asset.NewIndex()
+		svc.mu.Lock()
+		defer svc.mu.Unlock()
+		if svc.sites[it.Origin] == nil {
+			svc.sites[it.Origin] = asset.NewIndex()
 		}
-		switch listed, _ := netip.ParseAddr(it.Key); {
-		case it.Gone:
-			b.sites[it.Origin].Remove(listed)
-		case !it.Value.Sound() || it.Value.Addr() != listed:
-			b.refused.Add(1)
+		switch keyAddr, _ := netip.ParseAddr(it.Key); {
+		case it.Deleted:
+			svc.sites[it.Origin].Remove(keyAddr)
+		// Reject a record that exceeds the limits for local ones, or is stored under another address.
+		case !it.Value.Sound() || it.Value.Addr() != keyAddr:
+			svc.refused.Add(1)
 		default:
-			b.sites[it.Origin].Set(it.Value)
-			if own && (b.began.IsZero() || it.Value.First.Before(b.began)) {
-				b.began = it.Value.First
+			svc.sites[it.Origin].Set(it.Value)
+			if own && (svc.firstSeen.IsZero() || it.Value.First.Before(svc.firstSeen)) {
+				svc.firstSeen = it.Value.First
 			}
 		}
 	}
 }
 
-// Refused counts the sightings that found no room, and the records from below that made no sense.
-func (b *Service) Refused() uint64 { return b.refused.Load() + b.Listener.Shed() }
+// Refused counts the sightings that were dropped at a limit, and the invalid records from sites below.
+func (svc *Service) Refused() uint64 { return svc.refused.Load() + svc.Listener.Shed() }
 
-// Machines lists what was found at a site, in no order.
-func (b *Service) Machines(site identity.Site) (list []*asset.Machine) {
-	b.read(site, func(x *asset.Index) { list = slices.Collect(x.All()) })
+// Machines lists the machines discovered at a site, in no particular order.
+func (svc *Service) Machines(site identity.Site) (list []*asset.Machine) {
+	svc.read(site, func(index *asset.Index) { list = slices.Collect(index.All()) })
 	return list
 }
 
-// At returns the machine with an address; nil when none was found.
-func (b *Service) At(site identity.Site, a netip.Addr) (m *asset.Machine) {
-	b.read(site, func(x *asset.Index) { m = x.At(a) })
+// MachineAt returns the machine with an address; nil when none was found.
+func (svc *Service) MachineAt(site identity.Site, a netip.Addr) (m *asset.Machine) {
+	svc.read(site, func(index *asset.Index) { m = index.At(a) })
 	return m
 }
 
-func (b *Service) read(site identity.Site, f func(*asset.Index)) {
-	_ = b.load() // Take and Search say so; here, what could be read has to do
-	b.mu.RLock()
-	defer b.mu.RUnlock()
-	if x := b.sites[site]; x != nil {
+func (svc *Service) read(site identity.Site, f func(*asset.Index)) {
+	_ = svc.load() // AddSightings and Search report the error; here partial data is enough
+	svc.mu.RLock()
+	defer svc.mu.RUnlock()
+	if x := svc.sites[site]; x != nil {
 		f(x)
 	}
 }
 
-// Take enters sightings, with one write for all. One without a time is of now.
-func (b *Service) Take(sightings ...asset.Sighting) error {
-	if err := b.load(); err != nil {
+// AddSightings records sightings in a single write. A sighting without a time gets the current time.
+func (svc *Service) AddSightings(sightings ...asset.Sighting) error {
+	if err := svc.load(); err != nil {
 		return err
 	}
-	b.writing.Lock()
-	defer b.writing.Unlock()
+	svc.writeMu.Lock()
+	defer svc.writeMu.Unlock()
 	var changes []change
-	var contests []contest
-	var full error
-	writes, now := map[netip.Addr]*asset.Machine{}, time.Now()
-	b.mu.Lock()
-	learning := now.Sub(cmp.Or(b.began, now)) < asset.Learning
+	var conflicts []leaseConflict
+	var fullErr error
+	writes := map[netip.Addr]*asset.Machine{}
+	now := time.Now()
+	svc.mu.Lock()
+	learning := now.Sub(cmp.Or(svc.firstSeen, now)) < asset.Learning
 	for _, s := range sightings {
 		if s.At.IsZero() || s.At.After(now) {
 			s.At = now
 		}
-		switch e := b.sites[b.cfg.Site].See(s); {
-		case e.Contested != nil:
-			contests = append(contests, contest{e.Contested, s})
-		case e.Full && s.UDPOnly:
-			b.refused.Add(1)
-			b.refusedUDP.Add(1)
-			most := cmp.Or(b.cfg.UDPOnlyMax, asset.UDPOnlyMax)
-			full = fmt.Errorf("%w: a site keeps %d machines, %d of them known from UDP alone: is it forged?", lwwstore.ErrFull, asset.MachinesMax, most)
-		case e.Full:
-			b.refused.Add(1)
-			full = fmt.Errorf("%w: %d machines are known: is capture.home_net too wide?", lwwstore.ErrFull, asset.MachinesMax)
-		case e.After != nil:
-			maps.Copy(writes, e.Writes)
-			changes = append(changes, change{Effect: e, source: s.Source})
+		// See applies the sighting to the index. Contested is the server in whose favour a DHCP lease was ignored, Full
+		// means that the index is at its limit, and After is nil if nothing changed.
+		switch effect := svc.sites[svc.cfg.Site].See(s); {
+		case effect.Contested != nil:
+			conflicts = append(conflicts, leaseConflict{effect.Contested, s})
+		case effect.Full && s.UDPOnly:
+			svc.refused.Add(1)
+			svc.refusedUDP.Add(1)
+			limit := cmp.Or(svc.cfg.UDPOnlyMax, asset.UDPOnlyMax)
+			fullErr = fmt.Errorf("%w: a site keeps %d machines, %d of them known from UDP alone: is it forged?",
+				lwwstore.ErrFull, asset.MachinesMax, limit)
+		case effect.Full:
+			svc.refused.Add(1)
+			fullErr = fmt.Errorf("%w: %d machines are known: is capture.home_net too wide?", lwwstore.ErrFull,
+				asset.MachinesMax)
+		case effect.After != nil:
+			maps.Copy(writes, effect.Writes)
+			changes = append(changes, change{Effect: effect, source: s.Source})
 		}
 	}
-	b.mu.Unlock()
-	told := b.tellContests(contests)
+	svc.mu.Unlock()
+	alertErr := svc.alertLeaseConflicts(conflicts)
 	if len(changes) == 0 {
-		return errors.Join(full, told)
+		return errors.Join(fullErr, alertErr)
 	}
-	return errors.Join(full, told, b.store(writes), b.tell(changes, learning), b.survey(changes, writes))
+	return errors.Join(fullErr, alertErr, svc.store(writes), svc.reportChanges(changes, learning),
+		svc.matchVulnerabilities(changes, writes))
 }
 
-func (b *Service) store(writes map[netip.Addr]*asset.Machine) error {
-	own, filed := map[string]*asset.Machine{}, map[string]*asset.Machine{}
-	var gone []string
+// store writes machines to both collections. A nil machine is deleted.
+func (svc *Service) store(writes map[netip.Addr]*asset.Machine) error {
+	own := map[string]*asset.Machine{}
+	replicated := map[string]*asset.Machine{}
+	var deleted []string
 	for a, m := range writes {
 		if m == nil {
-			gone = append(gone, a.String())
+			deleted = append(deleted, a.String())
 		} else {
-			own[a.String()], filed[a.String()] = m, m.Anonymous()
+			own[a.String()], replicated[a.String()] = m, m.Anonymous()
 		}
 	}
-	return errors.Join(b.own.PutAll(own), b.filed.PutAll(filed), b.own.Delete(gone...), b.filed.Delete(gone...))
+	return errors.Join(svc.own.PutAll(own), svc.replicated.PutAll(replicated), svc.own.Delete(deleted...),
+		svc.replicated.Delete(deleted...))
 }
 
-// survey has the software of machines matched against known vulnerabilities, when it has changed or a scan has confirmed it.
-func (b *Service) survey(changes []change, writes map[netip.Addr]*asset.Machine) error {
+// matchVulnerabilities submits the software of machines for matching against known vulnerabilities, if it has changed
+// or a scan has confirmed it.
+func (svc *Service) matchVulnerabilities(changes []change, writes map[netip.Addr]*asset.Machine) error {
 	s := vuln.Survey{Source: "assets"}
 	covered := map[netip.Addr]bool{}
 	for _, c := range changes {
 		a := c.After.Addr()
 		m := writes[a]
-		if m == nil || m.Offline || covered[a] || c.source != asset.Scan && slices.Equal(products(c.Before), products(m)) {
+		// Skip a machine that was deleted, is offline or is already included. Also skip one whose software is
+		// unchanged, unless a scan has seen it.
+		if m == nil || m.Offline || covered[a] ||
+			c.source != asset.Scan && slices.Equal(products(c.Before), products(m)) {
 			continue
 		}
 		covered[a] = true
-		s.Covered, s.Products = append(s.Covered, vuln.Host{Address: a.String()}), append(s.Products, products(m)...)
+		s.Covered = append(s.Covered, vuln.Host{Address: a.String()})
+		s.Products = append(s.Products, products(m)...)
 	}
-	if len(covered) == 0 || b.cfg.Survey == nil {
+	if len(covered) == 0 || svc.cfg.SubmitSurvey == nil {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	return b.cfg.Survey(ctx, s)
+	return svc.cfg.SubmitSurvey(ctx, s)
 }
 
 func products(m *asset.Machine) (list []vuln.Product) {
@@ -231,50 +268,57 @@ func products(m *asset.Machine) (list []vuln.Product) {
 	}
 	for _, s := range m.Services {
 		if s.Product != "" {
-			list = append(list, vuln.Product{Host: vuln.Host{Address: m.Addr().String()}, Port: s.Port, Protocol: s.Transport, Name: s.Product, Version: s.Version, CPE: s.CPE})
+			list = append(list, vuln.Product{
+				Host:     vuln.Host{Address: m.Addr().String()},
+				Port:     s.Port,
+				Protocol: s.Transport,
+				Name:     s.Product,
+				Version:  s.Version,
+				CPE:      s.CPE,
+			})
 		}
 	}
 	return list
 }
 
 // Forget removes a machine of this site until it is found again.
-func (b *Service) Forget(a netip.Addr) error {
-	b.writing.Lock()
-	defer b.writing.Unlock()
-	m := b.At(b.cfg.Site, a)
+func (svc *Service) Forget(a netip.Addr) error {
+	svc.writeMu.Lock()
+	defer svc.writeMu.Unlock()
+	m := svc.MachineAt(svc.cfg.Site, a)
 	if m == nil {
 		return fmt.Errorf("%w: a machine at %s", docstore.ErrUnknown, a)
 	}
-	return b.store(map[netip.Addr]*asset.Machine{m.Addr(): nil})
+	return svc.store(map[netip.Addr]*asset.Machine{m.Addr(): nil})
 }
 
-// Run enters what the Listener hears and carries out scans, until ctx ends. While there is neither, it sleeps.
-func (b *Service) Run(ctx context.Context) error {
+// Run records the Listener's sightings and executes scans until ctx ends. It sleeps while there is no work.
+func (svc *Service) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	scans := task.Group{Stop: cancel}
 	defer scans.Wait()
 	defer cancel()
-	scans.Go(func() { b.Scans.run(ctx) })
-	scans.Go(func() { b.runZoneLog(ctx) })
-	for warned := (time.Time{}); ctx.Err() == nil; {
+	scans.Go(func() { svc.Scans.run(ctx) })
+	scans.Go(func() { svc.runZoneLog(ctx) })
+	for lastWarning := (time.Time{}); ctx.Err() == nil; {
 		select {
 		case <-ctx.Done():
-		case <-b.Listener.Waiting():
-			task.Sleep(ctx, gathering) // at the end, what has gathered is entered too
+		case <-svc.Listener.Waiting():
+			task.Sleep(ctx, flushDelay) // on shutdown, the collected sightings are still recorded
 		}
-		if err := b.Flush(); err != nil && time.Since(warned) > time.Hour {
-			warned = time.Now()
-			b.cfg.Logger.Warn("not all that traffic shows of machines is kept", "error", err)
+		if err := svc.Flush(); err != nil && time.Since(lastWarning) > time.Hour {
+			lastWarning = time.Now()
+			svc.cfg.Logger.Warn("some host data discovered in traffic was not saved", "error", err)
 		}
 	}
 	return nil
 }
 
-// Flush enters what the Listener has heard so far.
-func (b *Service) Flush() error {
-	sightings, outsiders := b.Listener.Drain()
+// Flush records the sightings that the Listener has collected so far.
+func (svc *Service) Flush() error {
+	sightings, external := svc.Listener.Drain()
 	if len(sightings) == 0 {
-		return b.meet(outsiders)
+		return svc.recordExternalAddresses(external)
 	}
-	return errors.Join(b.Take(sightings...), b.meet(outsiders))
+	return errors.Join(svc.AddSightings(sightings...), svc.recordExternalAddresses(external))
 }

@@ -16,18 +16,19 @@ import (
 )
 
 const (
-	waysMax   = 5_000  // of one node in one hour
-	cellsMax  = 20_000 // of alerts in a day
-	valuesMax = 32     // sources, or targets, of one cell
-	latestMax = 10
-	keepEvery = time.Minute
+	zonePairsMax         = 5_000  // per node and hour
+	alertBucketsMax      = 20_000 // for the alerts of one day
+	valuesMax            = 32     // sources, or targets, per bucket
+	latestMax            = 10
+	trafficFlushInterval = time.Minute
 )
 
-// way is from which zone to which something went. At least one of them is a VPC's.
-type way struct {
-	From string `json:"from,omitempty"`
-	To   string `json:"to,omitempty"`
-	View string `json:"view"`
+// zonePair is the source and destination zone of a flow or an alert. At least one of them is a VPC, whose zone is named
+// tenant/vpc. TrafficKind is boundary, in-vpc, inter-vpc or management.
+type zonePair struct {
+	From        string `json:"from,omitempty"`
+	To          string `json:"to,omitempty"`
+	TrafficKind string `json:"view"`
 }
 
 // Volume is an amount of traffic.
@@ -36,34 +37,38 @@ type Volume struct {
 	Bytes uint64 `json:"bytes"`
 }
 
-func (v *Volume) add(more Volume) { v.Flows, v.Bytes = v.Flows+more.Flows, v.Bytes+more.Bytes }
-
-// traffic is what one node has seen in one hour.
-type traffic struct {
-	Node  string    `json:"node"`
-	Last  time.Time `json:"last"`
-	Ways  []carried `json:"ways"`
-	Rough bool      `json:"rough,omitempty"` // there were more
+func (v *Volume) add(more Volume) {
+	v.Flows = v.Flows + more.Flows
+	v.Bytes = v.Bytes + more.Bytes
 }
 
-type carried struct {
-	way
+// hourlyTraffic is the traffic that one node saw in one hour.
+type hourlyTraffic struct {
+	Node      string       `json:"node"`
+	Last      time.Time    `json:"last"`
+	Pairs     []pairVolume `json:"ways"`
+	Truncated bool         `json:"rough,omitempty"` // there were more pairs than zonePairsMax
+}
+
+type pairVolume struct {
+	zonePair
 	Volume
 }
 
-// meter adds up flows until they are written down.
+// meter sums flows in memory until they are stored.
 type meter struct {
-	mu    sync.Mutex
-	ways  map[way]*Volume
-	rough bool
-	wake  chan struct{}
+	mu        sync.Mutex
+	volumes   map[zonePair]*Volume
+	truncated bool
+	wake      chan struct{}
 }
 
-func (m *meter) count(e *event.Event) {
+// countFlow adds a flow event to the volume of its zone pair, if either zone is a VPC.
+func (m *meter) countFlow(e *event.Event) {
 	if e.Kind != event.KindFlow {
 		return
 	}
-	var from, to, view []byte
+	var from, to, trafficKind []byte
 	flow := Volume{Flows: 1}
 	for _, f := range e.Fields() {
 		switch f.Name() {
@@ -72,7 +77,7 @@ func (m *meter) count(e *event.Event) {
 		case event.ObserverEgressZone:
 			to = e.Raw(&f)
 		case event.ZoneClass:
-			view = e.Raw(&f)
+			trafficKind = e.Raw(&f)
 		case event.SourceBytes, event.DestinationBytes:
 			flow.Bytes += f.Number()
 		}
@@ -82,60 +87,68 @@ func (m *meter) count(e *event.Event) {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	switch sum := m.ways[way{string(from), string(to), string(view)}]; {
+	switch sum := m.volumes[zonePair{string(from), string(to), string(trafficKind)}]; {
 	case sum != nil:
 		sum.add(flow)
-	case len(m.ways) == waysMax:
-		m.rough = true
+	case len(m.volumes) == zonePairsMax:
+		m.truncated = true
 	default:
-		m.ways[way{string(from), string(to), string(view)}] = new(flow)
-		nudge(m.wake)
+		m.volumes[zonePair{string(from), string(to), string(trafficKind)}] = new(flow)
+		notify(m.wake)
 	}
 }
 
-// keepTraffic writes down the first flows after a quiet time soon, and then once a minute.
-func (b *Service) keepTraffic(ctx context.Context) {
+// runTrafficWriter stores the first flows after an idle period promptly, and then once a minute.
+func (svc *Service) runTrafficWriter(ctx context.Context) {
 	for last := (time.Time{}); ctx.Err() == nil; last = time.Now() {
 		select {
 		case <-ctx.Done():
-		case <-b.meter.wake:
+		case <-svc.meter.wake:
 		}
 		select {
 		case <-ctx.Done():
-		case <-time.After(max(time.Until(last.Add(keepEvery)), time.Second)):
+		case <-time.After(max(time.Until(last.Add(trafficFlushInterval)), time.Second)):
 		}
-		if err := b.writeTraffic(time.Now()); err != nil {
-			b.cfg.Logger.Warn("a minute's traffic of clouds is missing from their figures", "error", err)
+		if err := svc.writeTraffic(time.Now()); err != nil {
+			svc.cfg.Logger.Warn("one minute of cloud traffic is missing from the statistics", "error", err)
 		}
 	}
 }
 
-func (b *Service) writeTraffic(now time.Time) error {
-	b.meter.mu.Lock()
-	ways, rough := b.meter.ways, b.meter.rough
-	b.meter.ways, b.meter.rough = map[way]*Volume{}, false
-	b.meter.mu.Unlock()
-	if len(ways) == 0 {
+// writeTraffic adds the volumes in memory to this node's stored traffic of the current hour.
+func (svc *Service) writeTraffic(now time.Time) error {
+	svc.meter.mu.Lock()
+	volumes := svc.meter.volumes
+	truncated := svc.meter.truncated
+	svc.meter.volumes = map[zonePair]*Volume{}
+	svc.meter.truncated = false
+	svc.meter.mu.Unlock()
+	if len(volumes) == 0 {
 		return nil
 	}
-	key := fmt.Sprint(b.cfg.Node, "/", now.Unix()/3600)
-	t, _, err := b.traffic.Get(b.cfg.Site, key)
+	key := fmt.Sprint(svc.cfg.Node, "/", now.Unix()/3600)
+	stored, _, err := svc.traffic.Get(svc.cfg.Site, key)
 	if err != nil {
 		return err
 	}
-	for i, c := range t.Ways {
-		if more := ways[c.way]; more != nil {
-			t.Ways[i].add(*more)
-			delete(ways, c.way)
+	for i, c := range stored.Pairs {
+		if more := volumes[c.zonePair]; more != nil {
+			stored.Pairs[i].add(*more)
+			delete(volumes, c.zonePair)
 		}
 	}
-	for w, v := range ways {
-		t.Ways = append(t.Ways, carried{w, *v})
+	for pair, v := range volumes {
+		stored.Pairs = append(stored.Pairs, pairVolume{pair, *v})
 	}
-	return b.traffic.Put(key, traffic{Node: b.cfg.Node, Last: now, Ways: t.Ways[:min(len(t.Ways), waysMax)], Rough: t.Rough || rough || len(t.Ways) > waysMax})
+	return svc.traffic.Put(key, hourlyTraffic{
+		Node:      svc.cfg.Node,
+		Last:      now,
+		Pairs:     stored.Pairs[:min(len(stored.Pairs), zonePairsMax)],
+		Truncated: stored.Truncated || truncated || len(stored.Pairs) > zonePairsMax,
+	})
 }
 
-// Threat is an alert, as far as a tenant may know of it.
+// Threat is the part of an alert that a tenant may see.
 type Threat struct {
 	ID      string        `json:"id"`
 	Origin  identity.Site `json:"origin"`
@@ -147,53 +160,63 @@ type Threat struct {
 	Target  string        `json:"target,omitempty"`
 }
 
-type cellKey struct {
-	way
+type alertBucketKey struct {
+	zonePair
 	origin identity.Site
 	hour   int64
 }
 
-// cell is the alerts of one way in one hour.
-type cell struct {
+// alertBucket holds the alerts of one zone pair in one hour.
+type alertBucket struct {
 	levels           [4]int
 	sources, targets map[string]int
 	latest           []Threat
 }
 
-// threats counts the alerts of the last day that concern clouds. They are read from the ledger when somebody asks, each once.
-type threats struct {
-	mu    sync.Mutex
-	cells map[cellKey]*cell
-	rough time.Time // when something last found no room
+// threatCounter counts the last day's alerts that concern clouds. Alerts are read from the ledger on demand, each only
+// once.
+type threatCounter struct {
+	mu           sync.Mutex
+	buckets      map[alertBucketKey]*alertBucket
+	lastOverflow time.Time // when an alert was last dropped because the buckets were full
 }
 
-func (s *threats) forget(before time.Time) {
-	maps.DeleteFunc(s.cells, func(k cellKey, _ *cell) bool { return k.hour < before.Unix()/3600 })
+func (tc *threatCounter) dropBefore(before time.Time) {
+	maps.DeleteFunc(tc.buckets, func(k alertBucketKey, _ *alertBucket) bool { return k.hour < before.Unix()/3600 })
 }
 
-func (s *threats) count(t Threat, labels map[string][]string) {
+// count adds an alert to the bucket of its zone pair and hour. It ignores an alert that involves no VPC or has overlong
+// zone labels. The caller holds mu.
+func (tc *threatCounter) count(t Threat, labels map[string][]string) {
 	label := func(name string) string { return strings.Join(labels[name], " ") }
-	k := cellKey{way{label(zone.LabelSource), label(zone.LabelDestination), label(zone.LabelClass)}, t.Origin, t.At.Unix() / 3600}
-	if !strings.Contains(k.From+k.To, "/") || len(k.From+k.To+k.View) > 256 {
+	k := alertBucketKey{
+		zonePair{label(zone.LabelSource), label(zone.LabelDestination), label(zone.LabelClass)},
+		t.Origin,
+		t.At.Unix() / 3600,
+	}
+	if !strings.Contains(k.From+k.To, "/") || len(k.From+k.To+k.TrafficKind) > 256 {
 		return
 	}
-	c := s.cells[k]
+	c := tc.buckets[k]
 	if c == nil {
-		if len(s.cells) == cellsMax {
-			s.rough = time.Now()
+		if len(tc.buckets) == alertBucketsMax {
+			tc.lastOverflow = time.Now()
 			return
 		}
-		c = &cell{sources: map[string]int{}, targets: map[string]int{}}
-		s.cells[k] = c
+		c = &alertBucket{sources: map[string]int{}, targets: map[string]int{}}
+		tc.buckets[k] = c
 	}
-	t.Level, t.Msg, t.TitleZH = min(max(t.Level, 1), 4), fmt.Sprintf("%.120s", t.Msg), fmt.Sprintf("%.60s", label("title_zh"))
+	t.Level = min(max(t.Level, 1), 4)
+	t.Msg = fmt.Sprintf("%.120s", t.Msg)
+	t.TitleZH = fmt.Sprintf("%.60s", label("title_zh"))
 	c.levels[t.Level-1]++
 	c.latest = newest(append(c.latest, t))
 	tally(c.sources, t.Source)
 	tally(c.targets, t.Target)
 }
 
-// tally counts a value. When there is no room all others lose one instead, which keeps the frequent ones whenever they begin (Misra and Gries).
+// tally counts a value with the Misra-Gries algorithm. If counts is full, all other values are decremented instead,
+// which keeps the frequent values no matter when they first appear.
 func tally(counts map[string]int, value string) {
 	switch {
 	case value == "":
@@ -201,7 +224,8 @@ func tally(counts map[string]int, value string) {
 		counts[value]++
 	default:
 		for other := range counts {
-			if counts[other]--; counts[other] == 0 {
+			counts[other]--
+			if counts[other] == 0 {
 				delete(counts, other)
 			}
 		}

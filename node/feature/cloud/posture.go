@@ -18,66 +18,74 @@ import (
 )
 
 const (
-	hours          = 24
+	postureHours   = 24
 	instancesShown = 200
-	ranked         = 5
+	topCount       = 5
 )
 
-// outline is what the sites above know of a tenant.
-type outline struct {
-	Name     string    `json:"name"`
-	Platform string    `json:"platform"`
-	Unread   bool      `json:"unread,omitempty"`
-	VPCs     []counted `json:"vpcs"`
+// tenantSummary is the data about a tenant that is replicated to the sites above.
+type tenantSummary struct {
+	Name       string       `json:"name"`
+	Platform   string       `json:"platform"`
+	SyncFailed bool         `json:"unread,omitempty"`
+	VPCs       []vpcSummary `json:"vpcs"`
 }
 
-type counted struct {
+type vpcSummary struct {
 	VPC
 	Instances int `json:"instances"`
 	Public    int `json:"public"`
 }
 
-func (r *reader) outline() outline {
-	o := outline{Name: r.tenant.Name, Platform: r.tenant.Platform, Unread: r.reading.Failures > 0}
-	for _, v := range r.vpcs(r.tenant) {
-		c := counted{VPC: v}
-		for _, in := range r.Instances {
+func (s *tenantSyncer) summarizeTenant() tenantSummary {
+	summary := tenantSummary{Name: s.tenant.Name, Platform: s.tenant.Platform, SyncFailed: s.status.Failures > 0}
+	for _, v := range s.mergeVPCs(s.tenant) {
+		vpc := vpcSummary{VPC: v}
+		for _, in := range s.Instances {
 			if in.VPC == v.ID {
-				c.Instances, c.Public = c.Instances+1, c.Public+min(len(in.Public), 1)
+				vpc.Instances = vpc.Instances + 1
+				vpc.Public = vpc.Public + min(len(in.Public), 1)
 			}
 		}
-		o.VPCs = append(o.VPCs, c)
+		summary.VPCs = append(summary.VPCs, vpc)
 	}
-	if r.tenant.Provider != "" {
-		return o
+	if s.tenant.Provider != "" {
+		return summary
 	}
-	for _, m := range r.cfg.Known() { // without an API, its machines are those that traffic has shown
+	for _, m := range s.cfg.KnownMachines() { // without an API, the tenant's machines are those seen in traffic
 		tenant, vpc, _ := strings.Cut(m.Zone, "/")
-		if tenant != r.tenant.ID {
+		if tenant != s.tenant.ID {
 			continue
 		}
-		if i := slices.IndexFunc(o.VPCs, func(c counted) bool { return c.ID == vpc }); i >= 0 {
-			if o.VPCs[i].Instances++; m.Exposed() {
-				o.VPCs[i].Public++
+		if i := slices.IndexFunc(summary.VPCs, func(c vpcSummary) bool { return c.ID == vpc }); i >= 0 {
+			summary.VPCs[i].Instances++
+			if m.Exposed() {
+				summary.VPCs[i].Public++
 			}
 		}
 	}
-	return o
+	return summary
 }
 
-// Filter chooses what a Posture is about. What is empty does not filter.
+// Filter selects the subject of a Posture. Empty fields do not filter.
 type Filter struct {
 	Scope  triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 	Within string       `query:"within" maxLength:"256" doc:"the key of a platform, a tenant or a VPC"`
-	View   string       `query:"view" enum:"boundary,in-vpc,inter-vpc,management" doc:"narrows everything but the four views themselves"`
+	// View restricts the result to one kind of traffic. Posture.Views still covers all four kinds.
+	View string `query:"view" enum:"boundary,in-vpc,inter-vpc,management" doc:"narrows everything but the four views themselves"`
 }
 
-// Figures are those of the last 24 hours for a view, a platform, a tenant or a VPC. What passes between two counts for both, and once for what holds both.
-type Figures struct {
-	Key       string `json:"key"`
-	Name      string `json:"name,omitempty"`
-	Note      string `json:"note,omitempty" doc:"what it belongs to"`
-	Unread    bool   `json:"unread,omitempty" doc:"its cloud could not be read the last time"`
+// Stats holds the last 24 hours' statistics of a view, a platform, a tenant or a VPC. A view is a kind of traffic:
+// boundary, in-vpc, inter-vpc or management. Traffic between two rows counts for both, and once for a row that contains
+// both.
+type Stats struct {
+	Key  string `json:"key"`
+	Name string `json:"name,omitempty"`
+	// Note names a tenant's platform, or a VPC's tenant and networks.
+	Note       string `json:"note,omitempty" doc:"what it belongs to"`
+	SyncFailed bool   `json:"unread,omitempty" doc:"its cloud could not be read the last time"`
+	// Instances counts machines, and Public those with a public address. The boundary view counts only public machines,
+	// and the inter-vpc view only the machines of VPCs with such traffic or alerts.
 	Instances int    `json:"instances" doc:"of the boundary: those with a public address; between VPCs: those of the VPCs that take part"`
 	Public    int    `json:"public"`
 	Alerts    [4]int `json:"alerts" doc:"critical first"`
@@ -91,183 +99,220 @@ type Probe struct {
 	Volume
 }
 
-// Posture is how clouds have fared in the last 24 hours.
+// Posture summarizes the traffic and alerts of clouds over the last 24 hours.
 type Posture struct {
-	Views     []*Figures          `json:"views"`
-	Platforms []*Figures          `json:"platforms" doc:"the worst first, as tenants and VPCs"`
-	Tenants   []*Figures          `json:"tenants"`
-	VPCs      []*Figures          `json:"vpcs"`
-	Hours     []triage.Bar        `json:"hours"`
+	Views []*Stats `json:"views"`
+	// Platforms, Tenants and VPCs are sorted by their alert counts, the most severe first.
+	Platforms []*Stats     `json:"platforms" doc:"the worst first, as tenants and VPCs"`
+	Tenants   []*Stats     `json:"tenants"`
+	VPCs      []*Stats     `json:"vpcs"`
+	Hours     []triage.Bar `json:"hours"`
+	// Sources and Targets are the addresses with the most alerts. If there are very many, the counts are lower bounds.
 	Sources   []directory.Group   `json:"sources" doc:"of most alerts; among very many, the counts are lower bounds"`
 	Targets   []directory.Group   `json:"targets"`
 	Latest    []Threat            `json:"latest"`
 	Instances []provider.Instance `json:"instances" doc:"the first 200 of this site's own tenants"`
-	Probes    []*Probe            `json:"probes" doc:"not for tenants"`
-	Rough     bool                `json:"rough,omitempty" doc:"not everything is counted, or not yet"`
-	Trouble   string              `json:"trouble,omitempty" doc:"why VPCs are not told apart as they should be"`
+	// Probes is empty in the posture shown to a tenant.
+	Probes     []*Probe `json:"probes" doc:"not for tenants"`
+	Incomplete bool     `json:"rough,omitempty" doc:"not everything is counted, or not yet"`
+	ZoneError  string   `json:"trouble,omitempty" doc:"why VPCs are not told apart as they should be"`
 }
 
-// Posture sums up all tenants.
-func (b *Service) Posture(ctx context.Context, f Filter) (Posture, error) {
-	p, err := b.posture(ctx, f, func(identity.Site, *Tenant) bool { return true })
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if b.clash != nil {
-		p.Trouble = b.clash.Error()
+// Posture summarizes all tenants.
+func (svc *Service) Posture(ctx context.Context, f Filter) (Posture, error) {
+	p, err := svc.posture(ctx, f, func(identity.Site, *Tenant) bool { return true })
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
+	if svc.zoneErr != nil {
+		p.ZoneError = svc.zoneErr.Error()
 	}
 	return p, err
 }
 
-// PostureOf sums up the tenants of some units of this site, and tells nothing of any other.
-func (b *Service) PostureOf(ctx context.Context, f Filter, units []string) (Posture, error) {
-	p, err := b.posture(ctx, f, func(site identity.Site, t *Tenant) bool {
-		return site == b.cfg.Site && t.Unit != "" && slices.Contains(units, t.Unit)
+// PostureOf summarizes the tenants of the given units of this site, and reveals nothing about other tenants.
+func (svc *Service) PostureOf(ctx context.Context, f Filter, units []string) (Posture, error) {
+	p, err := svc.posture(ctx, f, func(site identity.Site, t *Tenant) bool {
+		return site == svc.cfg.Site && t.Unit != "" && slices.Contains(units, t.Unit)
 	})
 	p.Probes = []*Probe{}
 	return p, err
 }
 
-// sum makes a Posture.
-type sum struct {
+// postureBuilder builds a Posture.
+type postureBuilder struct {
 	Posture
 	Filter
-	book    *Service
-	since   time.Time
-	homes   map[string][]identity.Site // of each tenant's ID, chosen or not
-	rows    map[string][]*Figures      // by site/zone: its platform, its tenant, and if it is one its VPC
-	between map[*Figures]bool          // VPCs that have to do with others
+	service     *Service
+	since       time.Time
+	tenantSites map[string][]identity.Site // by tenant ID: the sites that have such a tenant, selected or not
+	rows        map[string][]*Stats        // by site/zone: the rows of its platform, its tenant and, for a VPC, the VPC
+	interVPC    map[*Stats]bool            // VPCs with traffic or alerts to or from other VPCs
 }
 
-func (b *Service) posture(ctx context.Context, f Filter, may func(identity.Site, *Tenant) bool) (Posture, error) {
-	s := &sum{
-		Posture: Posture{Platforms: []*Figures{}, Tenants: []*Figures{}, VPCs: []*Figures{}, Latest: []Threat{}, Instances: []provider.Instance{}, Probes: []*Probe{}},
-		Filter:  f, book: b, since: time.Now().UTC().Truncate(time.Hour).Add(-(hours - 1) * time.Hour),
-		homes: map[string][]identity.Site{}, rows: map[string][]*Figures{}, between: map[*Figures]bool{},
+// posture builds the posture of the tenants that f selects and include accepts. include gets this site's tenant with
+// the same ID, which may be nil for another site's tenant.
+func (svc *Service) posture(ctx context.Context, f Filter, include func(identity.Site, *Tenant) bool) (Posture, error) {
+	builder := &postureBuilder{
+		Posture: Posture{
+			Platforms: []*Stats{},
+			Tenants:   []*Stats{},
+			VPCs:      []*Stats{},
+			Latest:    []Threat{},
+			Instances: []provider.Instance{},
+			Probes:    []*Probe{},
+		},
+		Filter: f, service: svc, since: time.Now().UTC().Truncate(time.Hour).Add(-(postureHours - 1) * time.Hour),
+		tenantSites: map[string][]identity.Site{}, rows: map[string][]*Stats{}, interVPC: map[*Stats]bool{},
 	}
 	for _, k := range []zone.Kind{zone.Boundary, zone.InVPC, zone.InterVPC, zone.Management} {
-		s.Views = append(s.Views, &Figures{Key: k.String()})
+		builder.Views = append(builder.Views, &Stats{Key: k.String()})
 	}
-	for i := range time.Duration(hours) {
-		s.Hours = append(s.Hours, triage.Bar{At: s.since.Add(i * time.Hour)})
+	for i := range time.Duration(postureHours) {
+		builder.Hours = append(builder.Hours, triage.Bar{At: builder.since.Add(i * time.Hour)})
 	}
-	own, err := b.tenants.All()
-	top, alone := f.Scope.Site()
-	top = cmp.Or(top, b.cfg.Site)
-	err = errors.Join(err, b.outlines.Each("", "", func(it lwwstore.Item[outline]) bool {
-		s.homes[it.Key] = append(s.homes[it.Key], it.Origin)
-		removed := it.Origin == b.cfg.Site && own[it.Key] == nil
-		if !removed && (it.Origin == top || !alone && b.cfg.Tree.Contains(top, it.Origin)) && may(it.Origin, own[it.Key]) {
-			s.addTenant(it.Origin.String()+"/"+it.Key, it.Value)
+	own, err := svc.tenants.All()
+	top, siteOnly := f.Scope.Site()
+	top = cmp.Or(top, svc.cfg.Site)
+	err = errors.Join(err, svc.summaries.Each("", "", func(it lwwstore.Item[tenantSummary]) bool {
+		builder.tenantSites[it.Key] = append(builder.tenantSites[it.Key], it.Origin)
+		removed := it.Origin == svc.cfg.Site && own[it.Key] == nil
+		// Add a tenant that still exists, whose site is within the scope, and that include accepts.
+		if !removed && (it.Origin == top || !siteOnly && svc.cfg.Tree.Contains(top, it.Origin)) &&
+			include(it.Origin, own[it.Key]) {
+			builder.addTenant(it.Origin.String()+"/"+it.Key, it.Value)
 		}
 		return true
 	}))
-	if err = errors.Join(err, s.addInstances(slices.Sorted(maps.Keys(own))), b.traffic.Each("", "", s.addTraffic), s.addAlerts(ctx)); err != nil {
+	if err = errors.Join(err, builder.addInstances(slices.Sorted(maps.Keys(own))),
+		svc.traffic.Each("", "", builder.addTraffic),
+		builder.addAlerts(ctx)); err != nil {
 		return Posture{}, err
 	}
-	for vpc := range s.between {
-		s.view(zone.InterVPC.String()).hold(vpc.Instances, vpc.Public)
+	for vpc := range builder.interVPC {
+		builder.view(zone.InterVPC.String()).addInstanceCounts(vpc.Instances, vpc.Public)
 	}
-	for _, list := range [][]*Figures{s.Platforms, s.Tenants, s.VPCs} {
-		slices.SortFunc(list, func(a, b *Figures) int {
+	for _, list := range [][]*Stats{builder.Platforms, builder.Tenants, builder.VPCs} {
+		slices.SortFunc(list, func(a, b *Stats) int {
 			return cmp.Or(slices.Compare(b.Alerts[:], a.Alerts[:]), cmp.Compare(a.Key, b.Key))
 		})
 	}
-	return s.Posture, nil
+	return builder.Posture, nil
 }
 
-func (f *Figures) hold(instances, public int) {
-	f.Instances, f.Public = f.Instances+instances, f.Public+public
+func (s *Stats) addInstanceCounts(instances, public int) {
+	s.Instances = s.Instances + instances
+	s.Public = s.Public + public
 }
 
-func find(list []*Figures, key string) *Figures {
-	if i := slices.IndexFunc(list, func(f *Figures) bool { return f.Key == key }); i >= 0 {
+func findByKey(list []*Stats, key string) *Stats {
+	if i := slices.IndexFunc(list, func(stats *Stats) bool { return stats.Key == key }); i >= 0 {
 		return list[i]
 	}
 	return nil
 }
 
-func (s *sum) view(name string) *Figures { return find(s.Views, name) }
+func (b *postureBuilder) view(name string) *Stats { return findByKey(b.Views, name) }
 
-func (s *sum) addTenant(key string, o outline) {
-	whole := s.Within == "" || s.Within == o.Platform || s.Within == key
-	if !whole && !strings.HasPrefix(s.Within, key+"/") {
+// addTenant creates the rows of a tenant, its platform and its VPCs, as far as the filter selects them. key is
+// site/tenant.
+func (b *postureBuilder) addTenant(key string, summary tenantSummary) {
+	wholeTenant := b.Within == "" || b.Within == summary.Platform || b.Within == key
+	if !wholeTenant && !strings.HasPrefix(b.Within, key+"/") {
 		return
 	}
-	platform, tenant := find(s.Platforms, o.Platform), &Figures{Key: key, Name: o.Name, Note: o.Platform, Unread: o.Unread}
+	platform := findByKey(b.Platforms, summary.Platform)
+	tenant := &Stats{Key: key, Name: summary.Name, Note: summary.Platform, SyncFailed: summary.SyncFailed}
 	if platform == nil {
-		platform = &Figures{Key: o.Platform, Name: o.Platform}
-		s.Platforms = append(s.Platforms, platform)
+		platform = &Stats{Key: summary.Platform, Name: summary.Platform}
+		b.Platforms = append(b.Platforms, platform)
 	}
-	if s.Tenants, platform.Unread = append(s.Tenants, tenant), platform.Unread || o.Unread; whole {
-		s.rows[key+"/"] = []*Figures{platform, tenant}
+	b.Tenants = append(b.Tenants, tenant)
+	platform.SyncFailed = platform.SyncFailed || summary.SyncFailed
+	if wholeTenant {
+		b.rows[key+"/"] = []*Stats{platform, tenant}
 	}
-	for _, v := range o.VPCs[:min(len(o.VPCs), 2*vpcsMax)] {
-		vpc := &Figures{Key: key + "/" + v.ID, Name: cmp.Or(v.Name, v.ID), Note: strings.Join(append([]string{o.Name}, v.Networks...), " "), Unread: o.Unread}
-		if !whole && s.Within != vpc.Key {
+	for _, v := range summary.VPCs[:min(len(summary.VPCs), 2*vpcsMax)] {
+		vpc := &Stats{
+			Key:        key + "/" + v.ID,
+			Name:       cmp.Or(v.Name, v.ID),
+			Note:       strings.Join(append([]string{summary.Name}, v.Networks...), " "),
+			SyncFailed: summary.SyncFailed,
+		}
+		if !wholeTenant && b.Within != vpc.Key {
 			continue
 		}
-		s.VPCs, s.rows[vpc.Key] = append(s.VPCs, vpc), []*Figures{platform, tenant, vpc}
+		b.VPCs = append(b.VPCs, vpc)
+		b.rows[vpc.Key] = []*Stats{platform, tenant, vpc}
 		kind := zone.InVPC
 		if v.Management {
 			kind = zone.Management
 		}
-		for _, row := range []*Figures{platform, tenant, vpc, s.view(kind.String())} {
-			row.hold(v.Instances, v.Public)
+		for _, row := range []*Stats{platform, tenant, vpc, b.view(kind.String())} {
+			row.addInstanceCounts(v.Instances, v.Public)
 		}
-		s.view(zone.Boundary.String()).hold(v.Public, v.Public)
+		b.view(zone.Boundary.String()).addInstanceCounts(v.Public, v.Public)
 	}
 }
 
-func (s *sum) addInstances(tenants []string) error {
+// addInstances lists the instances in the selected VPCs of this site's tenants, up to instancesShown. The boundary view
+// lists only those with a public address.
+func (b *postureBuilder) addInstances(tenants []string) error {
 	for _, id := range tenants {
-		key := s.book.cfg.Site.String() + "/" + id
-		if len(s.Instances) == instancesShown || find(s.Tenants, key) == nil {
+		key := b.service.cfg.Site.String() + "/" + id
+		if len(b.Instances) == instancesShown || findByKey(b.Tenants, key) == nil {
 			continue
 		}
-		h, _, err := s.book.holdings.Get(s.book.cfg.Site, id)
+		resources, _, err := b.service.resources.Get(b.service.cfg.Site, id)
 		if err != nil {
 			return err
 		}
-		for _, in := range h.Instances {
-			if s.rows[key+"/"+in.VPC] != nil && len(s.Instances) < instancesShown && (s.View != zone.Boundary.String() || len(in.Public) > 0) {
-				s.Instances = append(s.Instances, in)
+		for _, in := range resources.Instances {
+			if b.rows[key+"/"+in.VPC] != nil && len(b.Instances) < instancesShown &&
+				(b.View != zone.Boundary.String() || len(in.Public) > 0) {
+				b.Instances = append(b.Instances, in)
 			}
 		}
 	}
 	return nil
 }
 
-// rowsOf returns the rows of a zone as some site names it: its tenant is that site's, or else that of the nearest above.
-func (s *sum) rowsOf(origin identity.Site, name string) []*Figures {
+// rowsOf returns the rows of a zone as named by the origin site. The zone's tenant is the origin's own, or else that of
+// the nearest site above.
+func (b *postureBuilder) rowsOf(origin identity.Site, name string) []*Stats {
 	tenant, _, isVPC := strings.Cut(name, "/")
-	var home identity.Site
-	for _, site := range s.homes[tenant] {
-		if tree := s.book.cfg.Tree; isVPC && tree.Contains(site, origin) && (home == "" || tree.Above(home, site)) {
-			home = site
+	var tenantSite identity.Site
+	for _, site := range b.tenantSites[tenant] {
+		if tree := b.service.cfg.Tree; isVPC && tree.Contains(site, origin) &&
+			(tenantSite == "" || tree.Above(tenantSite, site)) {
+			tenantSite = site
 		}
 	}
-	if rows := s.rows[home.String()+"/"+name]; rows != nil {
+	if rows := b.rows[tenantSite.String()+"/"+name]; rows != nil {
 		return rows
 	}
-	return s.rows[home.String()+"/"+tenant+"/"]
+	return b.rows[tenantSite.String()+"/"+tenant+"/"]
 }
 
-// add counts something once in each row that its way touches, and tells whether the filter chooses it.
-func (s *sum) add(origin identity.Site, w way, count func(*Figures)) bool {
-	view, from, to := s.view(w.View), s.rowsOf(origin, w.From), s.rowsOf(origin, w.To)
+// countPair calls count once for each row that the zone pair touches, and reports whether the filter selects the pair.
+func (b *postureBuilder) countPair(origin identity.Site, pair zonePair, count func(*Stats)) bool {
+	view := b.view(pair.TrafficKind)
+	from := b.rowsOf(origin, pair.From)
+	to := b.rowsOf(origin, pair.To)
 	if view == nil || len(from)+len(to) == 0 {
 		return false
 	}
 	count(view)
-	for _, rows := range [][]*Figures{from, to} {
-		if w.View == zone.InterVPC.String() && len(rows) == 3 {
-			s.between[rows[2]] = true
+	for _, rows := range [][]*Stats{from, to} {
+		// A known VPC has three rows: its platform, its tenant and itself.
+		if pair.TrafficKind == zone.InterVPC.String() && len(rows) == 3 {
+			b.interVPC[rows[2]] = true
 		}
 	}
-	if s.View != "" && s.View != w.View {
+	if b.View != "" && b.View != pair.TrafficKind {
 		return false
 	}
 	for i, row := range slices.Concat(from, to) {
+		// A row that contains both ends is counted once.
 		if i < len(from) || !slices.Contains(from, row) {
 			count(row)
 		}
@@ -275,24 +320,25 @@ func (s *sum) add(origin identity.Site, w way, count func(*Figures)) bool {
 	return true
 }
 
-func (s *sum) addTraffic(it lwwstore.Item[traffic]) bool {
-	if it.Value.Last.Before(s.since) {
+func (b *postureBuilder) addTraffic(it lwwstore.Item[hourlyTraffic]) bool {
+	if it.Value.Last.Before(b.since) {
 		return true
 	}
 	probe := &Probe{Node: it.Origin.String() + "/" + it.Value.Node, Last: it.Value.Last}
-	for _, c := range it.Value.Ways {
-		if s.add(it.Origin, c.way, func(f *Figures) { f.add(c.Volume) }) {
-			probe.add(c.Volume)
+	for _, pair := range it.Value.Pairs {
+		if b.countPair(it.Origin, pair.zonePair, func(stats *Stats) { stats.add(pair.Volume) }) {
+			probe.add(pair.Volume)
 		}
 	}
 	if probe.Flows == 0 {
 		return true
 	}
-	if last := len(s.Probes) - 1; last >= 0 && s.Probes[last].Node == probe.Node { // the hours of a node come in order
-		probe.add(s.Probes[last].Volume)
-		s.Probes = s.Probes[:last]
+	if last := len(b.Probes) - 1; last >= 0 && b.Probes[last].Node == probe.Node { // a node's hours arrive in order
+		probe.add(b.Probes[last].Volume)
+		b.Probes = b.Probes[:last]
 	}
-	s.Probes, s.Rough = append(s.Probes, probe), s.Rough || it.Value.Rough
+	b.Probes = append(b.Probes, probe)
+	b.Incomplete = b.Incomplete || it.Value.Truncated
 	return true
 }
 
@@ -302,32 +348,36 @@ func addLevels(to *[4]int, more [4]int) {
 	}
 }
 
-func (s *sum) addAlerts(ctx context.Context) error {
-	t := &s.book.threats
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if t.forget(s.since); len(s.Tenants) > 0 {
-		whole, err := s.book.cfg.Alerts(ctx, s.since, t.count)
+func (b *postureBuilder) addAlerts(ctx context.Context) error {
+	threats := &b.service.threats
+	threats.mu.Lock()
+	defer threats.mu.Unlock()
+	threats.dropBefore(b.since)
+	if len(b.Tenants) > 0 {
+		complete, err := b.service.cfg.Alerts(ctx, b.since, threats.count)
 		if err != nil {
 			return err
 		}
-		s.Rough = s.Rough || !whole || t.rough.After(s.since)
+		b.Incomplete = b.Incomplete || !complete || threats.lastOverflow.After(b.since)
 	}
-	sources, targets := map[string]int{}, map[string]int{}
-	for k, c := range t.cells {
-		hour := min(k.hour-s.since.Unix()/3600, hours-1)
-		if hour < 0 || !s.add(k.origin, k.way, func(f *Figures) { addLevels(&f.Alerts, c.levels) }) {
+	sources := map[string]int{}
+	targets := map[string]int{}
+	for k, bucket := range threats.buckets {
+		hour := min(k.hour-b.since.Unix()/3600, postureHours-1)
+		if hour < 0 ||
+			!b.countPair(k.origin, k.zonePair, func(stats *Stats) { addLevels(&stats.Alerts, bucket.levels) }) {
 			continue
 		}
-		addLevels(&s.Hours[hour].Levels, c.levels)
-		s.Latest = newest(append(s.Latest, c.latest...))
-		for a, n := range c.sources {
+		addLevels(&b.Hours[hour].Levels, bucket.levels)
+		b.Latest = newest(append(b.Latest, bucket.latest...))
+		for a, n := range bucket.sources {
 			sources[a] += n
 		}
-		for a, n := range c.targets {
+		for a, n := range bucket.targets {
 			targets[a] += n
 		}
 	}
-	s.Sources, s.Targets = directory.Largest(sources)[:min(len(sources), ranked)], directory.Largest(targets)[:min(len(targets), ranked)]
+	b.Sources, b.Targets = directory.Largest(sources)[:min(len(sources), topCount)],
+		directory.Largest(targets)[:min(len(targets), topCount)]
 	return nil
 }

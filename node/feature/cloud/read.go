@@ -21,46 +21,52 @@ import (
 	"fengsui/node/feature/cloud/provider"
 )
 
-// Detector names the alerts, and is the dataset of the logs, that come from clouds.
+// Detector is the detector name of alerts from clouds, and the dataset of their logs.
 const Detector = "cloud"
 
 const (
-	readEvery    = 5 * time.Minute
-	lookEvery    = 15 * time.Second
-	abreast      = 8 // tenants
-	failuresTold = 3
-	catchUp      = 6 * time.Hour // of a trail in one reading, after a cut
-	raisedMax    = 500           // findings of a tenant in one reading; all are logs
-	// How late clouds list what has happened.
-	actsLag     = 30 * time.Minute
+	syncInterval         = 5 * time.Minute
+	pollInterval         = 15 * time.Second
+	maxConcurrentTenants = 8
+	failuresBeforeAlert  = 3
+	maxCatchUpWindow     = 6 * time.Hour // of a feed in one sync, after an outage
+	findingAlertsMax     = 500           // per tenant and sync; all findings are also stored as logs
+	// The maximum delays with which clouds list audit events and findings.
+	auditLag    = 30 * time.Minute
 	findingsLag = day
 )
 
-// Reading is how a tenant's cloud was last read.
+// Reading is the result of the last sync with a tenant's cloud.
 type Reading struct {
-	Of       uint32            `json:"of" doc:"the version of the tenant"`
-	At       time.Time         `json:"at,omitzero"`
-	Acts     int               `json:"acts" doc:"taken so far"`
-	Findings int               `json:"findings"`
-	Errors   map[string]string `json:"errors,omitempty" doc:"of assets, logs or findings"`
-	Failures int               `json:"failures,omitempty" doc:"readings in a row that had any"`
+	TenantVersion uint32    `json:"of" doc:"the version of the tenant"`
+	At            time.Time `json:"at,omitzero"`
+	// AuditEvents and Findings count the items read in all syncs so far.
+	AuditEvents int `json:"acts" doc:"taken so far"`
+	Findings    int `json:"findings"`
+	// Errors holds the error of each part that failed: "assets", "logs" or "findings".
+	Errors map[string]string `json:"errors,omitempty" doc:"of assets, logs or findings"`
+	// Failures counts the consecutive syncs that had an error.
+	Failures int `json:"failures,omitempty" doc:"readings in a row that had any"`
 }
 
-func (b *Service) readAll(ctx context.Context) {
+// syncAll syncs each tenant's cloud whenever that is due, until ctx ends.
+func (svc *Service) syncAll(ctx context.Context) {
 	for ctx.Err() == nil {
-		changed := b.tenants.Watch()
-		tenants, err := b.tenants.All()
-		var all errgroup.Group
-		all.SetLimit(abreast)
+		changed := svc.tenants.Watch()
+		tenants, err := svc.tenants.All()
+		var group errgroup.Group
+		group.SetLimit(maxConcurrentTenants)
 		for _, t := range tenants {
-			all.Go(func() error { return task.Catch(func() error { return b.read(ctx, t, b.cfg.Docs.Clock.Now()) }) })
+			group.Go(func() error {
+				return task.Catch(func() error { return svc.syncTenant(ctx, t, svc.cfg.Docs.Clock.Now()) })
+			})
 		}
-		if err := all.Wait(); err != nil && ctx.Err() == nil {
-			b.cfg.Logger.Error("what a cloud has said cannot be kept", "error", err)
+		if err := group.Wait(); err != nil && ctx.Err() == nil {
+			svc.cfg.Logger.Error("data read from a cloud cannot be saved", "error", err)
 		}
 		var later <-chan time.Time
 		if len(tenants) > 0 || err != nil {
-			later = time.After(lookEvery)
+			later = time.After(pollInterval)
 		}
 		select {
 		case <-ctx.Done():
@@ -70,101 +76,132 @@ func (b *Service) readAll(ctx context.Context) {
 	}
 }
 
-// reader reads one tenant's cloud once.
-type reader struct {
+// tenantSyncer performs one sync with a tenant's cloud.
+type tenantSyncer struct {
 	*Service
-	holding
-	tenant  *Tenant
-	cloud   provider.Cloud
-	now     time.Time
-	reading Reading
+	tenantResources
+	tenant *Tenant
+	cloud  provider.Cloud
+	now    time.Time
+	status Reading
 }
 
-// read reads a tenant's cloud if that is due. A part that fails does not keep the others from being read.
-func (b *Service) read(ctx context.Context, t *Tenant, now time.Time) (err error) {
-	r := reader{Service: b, tenant: t, now: now}
-	if r.reading, _, err = b.readings.Get(b.cfg.Site, t.ID); err != nil || !b.cfg.Leads() || r.reading.Of == t.Version && now.Sub(r.reading.At) < readEvery {
+// syncTenant syncs a tenant's cloud if that is due. A failure in one part does not stop the other parts.
+func (svc *Service) syncTenant(ctx context.Context, t *Tenant, now time.Time) (err error) {
+	r := tenantSyncer{Service: svc, tenant: t, now: now}
+	r.status, _, err = svc.syncStatuses.Get(svc.cfg.Site, t.ID)
+	// Only the leader syncs, and only if the tenant has changed or syncInterval has passed.
+	if err != nil || !svc.cfg.IsLeader() ||
+		r.status.TenantVersion == t.Version && now.Sub(r.status.At) < syncInterval {
 		return err
 	}
-	if r.holding, _, err = b.holdings.Get(b.cfg.Site, t.ID); err != nil {
+	r.tenantResources, _, err = svc.resources.Get(svc.cfg.Site, t.ID)
+	if err != nil {
 		return err
 	}
 	failed := map[string]string{}
 	if t.Provider != "" {
-		if r.cloud, err = provider.Open(t.Access); err != nil {
+		r.cloud, err = provider.Open(t.Access)
+		if err != nil {
 			return err
 		}
-		for part, err := range map[string]error{"assets": r.assets(ctx), "logs": r.logs(ctx), "findings": r.findings(ctx)} {
+		for part, err := range map[string]error{
+			"assets":   r.syncAssets(ctx),
+			"logs":     r.syncAuditLogs(ctx),
+			"findings": r.syncFindings(ctx),
+		} {
 			if err != nil {
 				failed[part] = strings.ReplaceAll(err.Error(), "\n", "; ")
 			}
 		}
 	}
-	if still, _ := b.tenants.Get(t.ID); still == nil || ctx.Err() != nil {
+	// Store nothing if the tenant was removed during the sync.
+	if current, _ := svc.tenants.Get(t.ID); current == nil || ctx.Err() != nil {
 		return ctx.Err()
 	}
-	r.reading.Of, r.reading.At, r.reading.Errors = t.Version, now, failed
-	if r.reading.Failures++; len(failed) == 0 {
-		r.reading.Failures = 0
-	} else if r.reading.Failures == failuresTold {
-		why := cmp.Or(failed["assets"], failed["logs"], failed["findings"])
-		r.raise(&alert.Alert{Rule: "unread", Msg: "A cloud cannot be read: " + why, Class: "Log source silent", Grade: alert.Medium}, "云平台读不到了："+t.Name, "", zone.None)
+	r.status.TenantVersion = t.Version
+	r.status.At = now
+	r.status.Errors = failed
+	r.status.Failures++
+	if len(failed) == 0 {
+		r.status.Failures = 0
+	} else if r.status.Failures == failuresBeforeAlert {
+		reason := cmp.Or(failed["assets"], failed["logs"], failed["findings"])
+		r.raise(&alert.Alert{
+			Rule:  "unread",
+			Msg:   "A cloud cannot be read: " + reason,
+			Class: "Log source silent",
+			Grade: alert.Medium,
+		}, "云平台读不到了："+t.Name, "", zone.None)
 	}
-	return errors.Join(b.outlines.Put(t.ID, r.outline()), b.readings.Put(t.ID, r.reading))
+	return errors.Join(svc.summaries.Put(t.ID, r.summarizeTenant()), svc.syncStatuses.Put(t.ID, r.status))
 }
 
-func (r *reader) assets(ctx context.Context) (err error) {
+func (s *tenantSyncer) syncAssets(ctx context.Context) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
-	var h holding
-	if h.Networks, err = r.cloud.Networks(ctx); err != nil {
+	var resources tenantResources
+	resources.Networks, err = s.cloud.Networks(ctx)
+	if err != nil {
 		return err
 	}
-	if len(h.Networks) > vpcsMax || slices.ContainsFunc(h.Networks, func(n provider.Network) bool { return !vpcID.MatchString(n.ID) }) {
+	if len(resources.Networks) > vpcsMax ||
+		slices.ContainsFunc(resources.Networks, func(n provider.Network) bool { return !vpcID.MatchString(n.ID) }) {
 		return fmt.Errorf("the cloud names more than %d VPCs, or one without a proper ID", vpcsMax)
 	}
-	if h.Instances, err = r.cloud.Instances(ctx); err != nil {
+	resources.Instances, err = s.cloud.Instances(ctx)
+	if err != nil {
 		return err
 	}
-	if !reflect.DeepEqual(h, r.holding) {
-		if err := r.holdings.Put(r.tenant.ID, h); err != nil {
+	if !reflect.DeepEqual(resources, s.tenantResources) {
+		if err := s.resources.Put(s.tenant.ID, resources); err != nil {
 			return err
 		}
-		r.holding, err = h, r.chart()
+		s.tenantResources, err = resources, s.updateZones()
 	}
-	// The inventory has one machine an address, so it is told only of addresses that are this VPC's alone.
+	// The inventory has one machine per address, so it gets only addresses that belong to this VPC alone.
 	var sightings []asset.Sighting
-	for _, in := range h.Instances {
+	for _, in := range resources.Instances {
 		for _, a := range slices.Concat(in.Private, in.Public) {
-			if vpc := r.tenant.ID + "/" + in.VPC; in.Running && r.owns(vpc, a) {
-				sightings = append(sightings, asset.Sighting{Addr: a, Source: asset.Cloud, Mark: "instance:" + in.ID, Names: []string{in.Name}, OS: in.OS, Zone: vpc})
+			if vpc := s.tenant.ID + "/" + in.VPC; in.Running && s.owns(vpc, a) {
+				sightings = append(sightings, asset.Sighting{
+					Addr:   a,
+					Source: asset.Cloud,
+					Mark:   "instance:" + in.ID,
+					Names:  []string{in.Name},
+					OS:     in.OS,
+					Zone:   vpc,
+				})
 			}
 		}
 	}
-	return errors.Join(err, r.cfg.Found(sightings...))
+	return errors.Join(err, s.cfg.AddSightings(sightings...))
 }
 
-// believed is when something happened, or now where the cloud's word for it cannot be right.
-func (r *reader) believed(at time.Time) time.Time {
-	if at.After(r.now) || r.now.Sub(at) > 90*day {
-		return r.now
+// plausibleTime returns at, or the current time if the cloud's timestamp is in the future or more than 90 days old.
+func (s *tenantSyncer) plausibleTime(at time.Time) time.Time {
+	if at.After(s.now) || s.now.Sub(at) > 90*day {
+		return s.now
 	}
 	return at
 }
 
-func record[T any](ctx context.Context, r *reader, items []T, fill func(*event.Event, T) time.Time) error {
+// recordEvents stores items as logs. fill sets an item's fields in the event and returns the item's time.
+func recordEvents[T any](ctx context.Context, r *tenantSyncer, items []T, fill func(*event.Event, T) time.Time) error {
 	var e event.Event
 	for chunk := range slices.Chunk(items, 500) {
 		var batch event.Batch
 		for _, item := range chunk {
 			e.Reset(Detector, r.now)
-			e.Class, e.Ingest = event.ClassLog, r.now.UnixNano()
+			e.Class = event.ClassLog
+			e.Ingest = r.now.UnixNano()
 			e.Str(event.CloudProvider, r.tenant.Provider)
 			e.Str(event.CloudRegion, r.tenant.Region)
 			e.Str(event.OrganizationName, r.tenant.Name)
 			e.Str(event.Sender, r.tenant.ID)
 			at := fill(&e, item)
-			if e.Time = r.believed(at).UnixNano(); !r.believed(at).Equal(at) {
+			e.Time = r.plausibleTime(at).UnixNano()
+			if !r.plausibleTime(at).Equal(at) {
 				e.Str(event.TimeClaimed, at.Format(time.RFC3339))
 			}
 			batch.Add(&e)
@@ -176,38 +213,47 @@ func record[T any](ctx context.Context, r *reader, items []T, fill func(*event.E
 	return nil
 }
 
-func (r *reader) logs(ctx context.Context) error {
-	regional := feed[provider.Act]{
-		name: "acts", lag: actsLag, list: r.cloud.Acts,
-		id: func(a provider.Act) string { return fmt.Sprint(a.ID, a.At, a.Name) }, at: func(a provider.Act) time.Time { return a.At },
+func (s *tenantSyncer) syncAuditLogs(ctx context.Context) error {
+	regional := feed[provider.AuditEvent]{
+		name: "acts",
+		lag:  auditLag,
+		list: s.cloud.AuditEvents,
+		id:   func(a provider.AuditEvent) string { return fmt.Sprint(a.ID, a.At, a.Name) },
+		at:   func(a provider.AuditEvent) time.Time { return a.At },
 	}
-	regional.take = func(acts []provider.Act) error {
-		if err := record(ctx, r, acts, actEvent); err != nil {
+	regional.handle = func(events []provider.AuditEvent) error {
+		if err := recordEvents(ctx, s, events, fillAuditEvent); err != nil {
 			return err
 		}
-		r.reading.Acts += len(acts)
-		for _, a := range acts {
+		s.status.AuditEvents += len(events)
+		for _, a := range events {
 			if !a.Failed && a.StopsTrail {
-				r.raise(&alert.Alert{
-					Time: r.believed(a.At), Rule: "audit-stopped", Msg: "The cloud's audit trail was stopped: " + a.Name, Class: "Cloud management", Grade: alert.High,
-					Src: netip.AddrPortFrom(a.From, 0),
+				s.raise(&alert.Alert{
+					Time:  s.plausibleTime(a.At),
+					Rule:  "audit-stopped",
+					Msg:   "The cloud's audit trail was stopped: " + a.Name,
+					Class: "Cloud management",
+					Grade: alert.High,
+					Src:   netip.AddrPortFrom(a.From, 0),
 				}, "云审计被关闭："+a.Name, "", zone.Management)
 			}
 		}
 		return nil
 	}
 	global := regional
-	global.name, global.list = "global acts", r.cloud.GlobalActs
-	return errors.Join(regional.follow(ctx, r), global.follow(ctx, r))
+	global.name = "global acts"
+	global.list = s.cloud.GlobalAuditEvents
+	return errors.Join(regional.poll(ctx, s), global.poll(ctx, s))
 }
 
-// logins are the names of acts that are attempts to log in.
-var logins = strings.Fields(`consolesignin consolelogin login loginfailed scanqrcodelogin scanqrcodeloginfailed oidcloginsuccess oidcloginfailed
+// loginActions are the names of audit events that are login attempts.
+var loginActions = strings.Fields(`consolesignin consolelogin login loginfailed scanqrcodelogin scanqrcodeloginfailed oidcloginsuccess oidcloginfailed
 	iamuserssologinsuccess iamuserssologinfailed`)
 
-func actEvent(e *event.Event, a provider.Act) time.Time {
-	category, outcome := "configuration", "success"
-	if slices.Contains(logins, strings.ToLower(a.Name)) {
+func fillAuditEvent(e *event.Event, a provider.AuditEvent) time.Time {
+	category := "configuration"
+	outcome := "success"
+	if slices.Contains(loginActions, strings.ToLower(a.Name)) {
 		category = "authentication"
 	}
 	if a.Failed {
@@ -225,32 +271,49 @@ func actEvent(e *event.Event, a provider.Act) time.Time {
 	return a.At
 }
 
-func (r *reader) findings(ctx context.Context) error {
-	findings := feed[provider.Finding]{name: "findings", lag: findingsLag, list: r.cloud.Findings, id: func(f provider.Finding) string { return fmt.Sprint(f.ID, f.Kind, f.Host) }}
-	findings.take = func(all []provider.Finding) error {
-		if err := record(ctx, r, all, findingEvent); err != nil {
+func (s *tenantSyncer) syncFindings(ctx context.Context) error {
+	findings := feed[provider.Finding]{
+		name: "findings",
+		lag:  findingsLag,
+		list: s.cloud.Findings,
+		id:   func(f provider.Finding) string { return fmt.Sprint(f.ID, f.Kind, f.Host) },
+	}
+	findings.handle = func(all []provider.Finding) error {
+		if err := recordEvents(ctx, s, all, fillFindingEvent); err != nil {
 			return err
 		}
-		r.reading.Findings += len(all)
+		s.status.Findings += len(all)
 		level := func(f provider.Finding) alert.Level { return cmp.Or(f.Level, alert.Medium) }
+		// Findings that were already handled in the cloud's console raise no alert. Of the others, the most severe come
+		// first.
 		open := slices.DeleteFunc(all, func(f provider.Finding) bool { return f.Settled })
 		slices.SortStableFunc(open, func(a, b provider.Finding) int { return cmp.Compare(level(a), level(b)) })
-		for _, f := range open[:min(len(open), raisedMax)] {
-			vpc, class := r.place(f)
-			r.raise(&alert.Alert{
-				Time: r.believed(f.At), Rule: f.Kind, Msg: cmp.Or(f.Title, f.Kind), Class: "Cloud security finding", Grade: level(f), Indicator: f.Instance,
-				Src: netip.AddrPortFrom(f.Source, 0), Dst: netip.AddrPortFrom(f.Host, 0),
+		for _, f := range open[:min(len(open), findingAlertsMax)] {
+			vpc, class := s.locate(f)
+			s.raise(&alert.Alert{
+				Time:      s.plausibleTime(f.At),
+				Rule:      f.Kind,
+				Msg:       cmp.Or(f.Title, f.Kind),
+				Class:     "Cloud security finding",
+				Grade:     level(f),
+				Indicator: f.Instance,
+				Src:       netip.AddrPortFrom(f.Source, 0),
+				Dst:       netip.AddrPortFrom(f.Host, 0),
 			}, f.Title, vpc, class)
 		}
-		if more := len(open) - raisedMax; more > 0 {
-			r.raise(&alert.Alert{Rule: "too-many", Msg: fmt.Sprint(more, " further findings are logs only"), Grade: alert.Medium}, fmt.Sprint("另有 ", more, " 条云安全告警只记为日志"), "", zone.None)
+		if more := len(open) - findingAlertsMax; more > 0 {
+			s.raise(&alert.Alert{
+				Rule:  "too-many",
+				Msg:   fmt.Sprint(more, " further findings are logs only"),
+				Grade: alert.Medium,
+			}, fmt.Sprint("另有 ", more, " 条云安全告警只记为日志"), "", zone.None)
 		}
 		return nil
 	}
-	return findings.follow(ctx, r)
+	return findings.poll(ctx, s)
 }
 
-func findingEvent(e *event.Event, f provider.Finding) time.Time {
+func fillFindingEvent(e *event.Event, f provider.Finding) time.Time {
 	e.Str(event.EventCategory, "intrusion_detection")
 	e.Str(event.EventCode, f.Kind)
 	e.Str(event.TraceID, f.ID)
@@ -261,9 +324,10 @@ func findingEvent(e *event.Event, f provider.Finding) time.Time {
 	return f.At
 }
 
-// place says in which VPC a finding is, if that is known, and to which view it belongs.
-func (h *holding) place(f provider.Finding) (vpc string, class zone.Kind) {
-	for _, in := range h.Instances {
+// locate returns the VPC of a finding, if known, and the kind of traffic, which follows from the finding's source
+// address.
+func (r *tenantResources) locate(f provider.Finding) (vpc string, class zone.Kind) {
+	for _, in := range r.Instances {
 		if in.ID == f.Instance || vpc == "" && slices.Contains(in.Private, f.Host) {
 			vpc = in.VPC
 		}
@@ -272,7 +336,7 @@ func (h *holding) place(f provider.Finding) (vpc string, class zone.Kind) {
 		return n.ID == vpc && slices.ContainsFunc(n.Prefixes, func(p netip.Prefix) bool { return p.Contains(f.Source) })
 	}
 	switch {
-	case !f.Source.IsValid() || slices.ContainsFunc(h.Networks, within):
+	case !f.Source.IsValid() || slices.ContainsFunc(r.Networks, within):
 		return vpc, zone.InVPC
 	case f.Source.IsPrivate():
 		return vpc, zone.InterVPC
@@ -280,13 +344,16 @@ func (h *holding) place(f provider.Finding) (vpc string, class zone.Kind) {
 	return vpc, zone.Boundary
 }
 
-// raise labels an alert as a sensor would have. Without a VPC it is about the tenant as a whole.
-func (r *reader) raise(a *alert.Alert, chinese, vpc string, class zone.Kind) {
-	a.Detector, a.Entity, a.Severity, a.Metadata = Detector, "cloud:"+r.tenant.ID, int(a.Grade), map[string][]string{"title_zh": {chinese}}
-	path := zone.Path{Dst: &zone.Zone{Name: r.tenant.ID + "/" + vpc}, Class: class}
+// raise labels an alert as a sensor would, and raises it. An alert without a VPC concerns the whole tenant.
+func (s *tenantSyncer) raise(a *alert.Alert, titleZH, vpc string, class zone.Kind) {
+	a.Detector = Detector
+	a.Entity = "cloud:" + s.tenant.ID
+	a.Severity = int(a.Grade)
+	a.Metadata = map[string][]string{"title_zh": {titleZH}}
+	path := zone.Path{Dst: &zone.Zone{Name: s.tenant.ID + "/" + vpc}, Class: class}
 	if class == zone.InVPC {
 		path.Src = path.Dst
 	}
 	path.Label(a.Metadata)
-	r.cfg.Raise(a)
+	s.cfg.Raise(a)
 }

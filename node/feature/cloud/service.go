@@ -29,7 +29,7 @@ import (
 
 const (
 	tenantsMax = 500
-	vpcsMax    = 100 // of a tenant
+	vpcsMax    = 100 // per tenant
 	day        = 24 * time.Hour
 )
 
@@ -38,21 +38,24 @@ type Tenant struct {
 	docstore.Head
 	Name     string `json:"name" maxLength:"64" doc:"of the customer"`
 	Platform string `json:"platform" maxLength:"64" doc:"what the cloud is called"`
-	Unit     string `json:"unit,omitempty" maxLength:"64" doc:"of the directory: its people see this tenant"`
-	VPCs     []VPC  `json:"vpcs,omitempty" doc:"what the cloud's API does not tell"`
+	// Unit is the organisational unit in the directory whose members may see this tenant.
+	Unit string `json:"unit,omitempty" maxLength:"64" doc:"of the directory: its people see this tenant"`
+	// VPCs holds the details that users enter because the cloud's API does not report them.
+	VPCs []VPC `json:"vpcs,omitempty" doc:"what the cloud's API does not tell"`
 	provider.Access
 }
 
 // VPC is a virtual private cloud.
 type VPC struct {
-	ID         string   `json:"id" maxLength:"39"`
-	Name       string   `json:"name,omitempty" maxLength:"128"`
-	Networks   []string `json:"networks,omitempty" maxItems:"32"`
-	VNI        uint32   `json:"vni,omitempty" doc:"of its VXLAN or GENEVE tunnels"`
-	Management bool     `json:"management,omitempty" doc:"the cloud is run from it"`
+	ID       string   `json:"id" maxLength:"39"`
+	Name     string   `json:"name,omitempty" maxLength:"128"`
+	Networks []string `json:"networks,omitempty" maxItems:"32"`
+	VNI      uint32   `json:"vni,omitempty" doc:"of its VXLAN or GENEVE tunnels"`
+	// Management marks the VPC from which the cloud is administered.
+	Management bool `json:"management,omitempty" doc:"the cloud is run from it"`
 }
 
-// Config is what a Service needs.
+// Config configures a Service.
 type Config struct {
 	Site         identity.Site
 	Node         string
@@ -60,51 +63,68 @@ type Config struct {
 	Docs         *docstore.Store
 	Observations *lwwstore.Store
 	Directory    func() (*directory.View, error)
-	Zones        *zone.Table // of the configuration; VPCs are added to it
-	Leads        func() bool
+	Zones        *zone.Table // the configured zones; VPCs are added to them
+	IsLeader     func() bool
 	Logger       *slog.Logger
 
-	Use    func(engine.Detector) // shows it all events; nil ends that
-	Found  func(...asset.Sighting) error
-	Known  func() []*asset.Machine                   // of this site
-	Record func(context.Context, *event.Batch) error // returns when they are on disk
-	Raise  func(*alert.Alert)
-	// Alerts hands over a portion of the alerts since a time that it has not handed over before, and says whether that was all.
-	Alerts func(ctx context.Context, since time.Time, take func(t Threat, labels map[string][]string)) (whole bool, err error)
+	SetDetector   func(engine.Detector) // installs a detector that sees all events; nil removes it
+	AddSightings  func(...asset.Sighting) error
+	KnownMachines func() []*asset.Machine                   // the machines of this site
+	Record        func(context.Context, *event.Batch) error // returns when the events are on disk
+	Raise         func(*alert.Alert)
+	// Alerts passes the next batch of alerts since the given time to take, each alert only once. It reports whether no
+	// more alerts remain.
+	Alerts func(
+		ctx context.Context, since time.Time, take func(t Threat, labels map[string][]string),
+	) (whole bool, err error)
 }
 
-// Service is the clouds of a site and of those below it.
+// Service monitors the clouds of a site and of the sites below it.
 type Service struct {
-	cfg      Config
-	tenants  *docstore.Collection[*Tenant]
-	readings *lwwstore.Collection[Reading]
-	holdings *lwwstore.Collection[holding]
-	trails   *lwwstore.Collection[trail]
-	outlines *lwwstore.Collection[outline]
-	traffic  *lwwstore.Collection[traffic]
-	meter    meter
-	threats  threats
+	cfg          Config
+	tenants      *docstore.Collection[*Tenant]
+	syncStatuses *lwwstore.Collection[Reading]
+	resources    *lwwstore.Collection[tenantResources]
+	cursors      *lwwstore.Collection[feedCursor]
+	summaries    *lwwstore.Collection[tenantSummary]
+	traffic      *lwwstore.Collection[hourlyTraffic]
+	meter        meter
+	threats      threatCounter
 
-	mu     sync.Mutex
-	owners claims
-	tapped bool
-	clash  error // why the VPCs are not among the zones
+	mu              sync.Mutex
+	owners          prefixOwners
+	countingTraffic bool
+	zoneErr         error // why the VPCs could not be added to the zones
 }
 
-// New returns a Service. It reads nothing before it is asked.
+// New returns a Service. It reads nothing until it is used.
 func New(cfg Config) *Service {
 	return &Service{
-		cfg: cfg, tenants: docstore.Open[*Tenant](cfg.Docs, "cloud tenants", tenantsMax),
-		meter: meter{ways: map[way]*Volume{}, wake: make(chan struct{}, 1)}, threats: threats{cells: map[cellKey]*cell{}},
-		readings: lwwstore.Of[Reading](cfg.Observations, lwwstore.Kind{Name: "cloud readings"}),
-		holdings: lwwstore.Of[holding](cfg.Observations, lwwstore.Kind{Name: "cloud holdings"}),
-		trails:   lwwstore.Of[trail](cfg.Observations, lwwstore.Kind{Name: "cloud trails", Keep: 90 * day}),
-		outlines: lwwstore.Of[outline](cfg.Observations, lwwstore.Kind{Name: "cloud tenants", Climbs: true, Most: tenantsMax, Keep: 30 * day}),
-		traffic:  lwwstore.Of[traffic](cfg.Observations, lwwstore.Kind{Name: "cloud traffic", Climbs: true, Most: 1000, Keep: 2 * day}),
+		cfg:          cfg,
+		tenants:      docstore.Open[*Tenant](cfg.Docs, "cloud tenants", tenantsMax),
+		meter:        meter{volumes: map[zonePair]*Volume{}, wake: make(chan struct{}, 1)},
+		threats:      threatCounter{buckets: map[alertBucketKey]*alertBucket{}},
+		syncStatuses: lwwstore.NewCollection[Reading](cfg.Observations, lwwstore.Options{Name: "cloud readings"}),
+		resources: lwwstore.NewCollection[tenantResources](cfg.Observations,
+			lwwstore.Options{Name: "cloud holdings"}),
+		cursors: lwwstore.NewCollection[feedCursor](cfg.Observations,
+			lwwstore.Options{Name: "cloud trails", TTL: 90 * day}),
+		summaries: lwwstore.NewCollection[tenantSummary](cfg.Observations, lwwstore.Options{
+			Name:             "cloud tenants",
+			ReplicateUp:      true,
+			MaxKeysPerOrigin: tenantsMax,
+			TTL:              30 * day,
+		}),
+		traffic: lwwstore.NewCollection[hourlyTraffic](cfg.Observations, lwwstore.Options{
+			Name:             "cloud traffic",
+			ReplicateUp:      true,
+			MaxKeysPerOrigin: 1000,
+			TTL:              2 * day,
+		}),
 	}
 }
 
-// Together they make the name of a zone, which has 64 bytes.
+// A tenant ID and a VPC ID together form a zone name, which is limited to 64 bytes.
 var (
 	tenantID = regexp.MustCompile(`^[a-z0-9][a-z0-9-]{0,23}$`)
 	vpcID    = regexp.MustCompile(`^[\w-]{1,39}$`)
@@ -113,15 +133,16 @@ var (
 func (t *Tenant) check() error {
 	switch {
 	case !tenantID.MatchString(t.ID):
-		return fmt.Errorf("%.32q is no ID for a tenant: want up to 24 small letters, digits and hyphens", t.ID)
+		return fmt.Errorf("%.32q is not a valid tenant ID: want up to 24 lower-case letters, digits and hyphens", t.ID)
 	case strings.TrimSpace(t.Name) == "" || strings.TrimSpace(t.Platform) == "":
 		return errors.New("name the customer and the cloud platform")
 	case len(t.VPCs) > vpcsMax || t.Provider == "" && len(t.VPCs) == 0:
 		return fmt.Errorf("give a provider to read from, or describe 1 to %d VPCs", vpcsMax)
 	}
 	for i, v := range t.VPCs {
-		if !vpcID.MatchString(v.ID) || slices.ContainsFunc(t.VPCs[:i], func(other VPC) bool { return other.ID == v.ID }) {
-			return fmt.Errorf("%.40q is no ID for a VPC, or stands there twice", v.ID)
+		if !vpcID.MatchString(v.ID) ||
+			slices.ContainsFunc(t.VPCs[:i], func(other VPC) bool { return other.ID == v.ID }) {
+			return fmt.Errorf("%.40q is not a valid VPC ID, or is listed twice", v.ID)
 		}
 		for _, text := range v.Networks {
 			if _, err := scanpermit.ParseNetwork(text); err != nil {
@@ -137,14 +158,16 @@ func (t *Tenant) check() error {
 	return err
 }
 
-// Save enters a tenant or a new version of one. Its cloud is read at once.
-func (b *Service) Save(ctx context.Context, t Tenant) error {
-	view, errView := b.cfg.Directory()
-	all, err := b.tenants.All()
+// Save stores a new tenant or a new version of one. Its cloud is synced at once.
+func (svc *Service) Save(ctx context.Context, t Tenant) error {
+	view, errView := svc.cfg.Directory()
+	all, err := svc.tenants.All()
 	if err = errors.Join(errView, err); err != nil {
 		return err
 	}
-	if old := all[t.ID]; old != nil && old.Endpoint == t.Endpoint && old.KeyID == t.KeyID { // who lacks the secret must not have signed requests sent elsewhere
+	// An omitted secret is kept only if the endpoint and the key are unchanged. A user who lacks the secret must not be
+	// able to redirect signed requests.
+	if old := all[t.ID]; old != nil && old.Endpoint == t.Endpoint && old.KeyID == t.KeyID {
 		t.Secret = cmp.Or(t.Secret, old.Secret)
 	}
 	if err := t.check(); err != nil {
@@ -158,41 +181,42 @@ func (b *Service) Save(ctx context.Context, t Tenant) error {
 	next := map[string]*Tenant{}
 	maps.Copy(next, all)
 	next[t.ID] = &t
-	zones, _, err := b.zones(next)
+	zones, _, err := svc.buildZones(next)
 	if err != nil {
 		return err
 	}
-	if _, err := zone.New(append(b.cfg.Zones.Own(), zones...)); err != nil {
+	if _, err := zone.New(append(svc.cfg.Zones.BaseZones(), zones...)); err != nil {
 		return docstore.Invalidf("%v", err)
 	}
-	return b.cfg.Docs.Commit(ctx, "cloud tenant "+t.ID, "saved; unit: "+cmp.Or(t.Unit, "none"), b.tenants.Put(&t))
+	return svc.cfg.Docs.Commit(ctx, "cloud tenant "+t.ID, "saved; unit: "+cmp.Or(t.Unit, "none"), svc.tenants.Put(&t))
 }
 
-// Remove forgets a tenant and its key. Its logs and alerts stay.
-func (b *Service) Remove(ctx context.Context, id string) error {
-	t, err := b.tenants.Get(id)
+// Remove deletes a tenant and its key. Its logs and alerts are kept.
+func (svc *Service) Remove(ctx context.Context, id string) error {
+	t, err := svc.tenants.Get(id)
 	if err == nil {
-		err = b.cfg.Docs.Commit(ctx, "cloud tenant "+id, "removed", b.tenants.Remove(t))
+		err = svc.cfg.Docs.Commit(ctx, "cloud tenant "+id, "removed", svc.tenants.Remove(t))
 	}
 	if err != nil {
 		return err
 	}
-	return errors.Join(b.readings.Delete(id), b.holdings.Delete(id), b.outlines.Delete(id))
+	return errors.Join(svc.syncStatuses.Delete(id), svc.resources.Delete(id), svc.summaries.Delete(id))
 }
 
-// Connection is a tenant without its secret, and how its cloud was last read.
-type Connection struct {
+// TenantStatus is a tenant without its secret, and the result of its last sync.
+type TenantStatus struct {
 	Tenant  Tenant  `json:"tenant"`
 	Reading Reading `json:"reading"`
 }
 
-// Connections lists this site's tenants by ID.
-func (b *Service) Connections() ([]Connection, error) {
-	all, err := b.tenants.All()
-	list := []Connection{}
+// Tenants lists this site's tenants by ID.
+func (svc *Service) Tenants() ([]TenantStatus, error) {
+	all, err := svc.tenants.All()
+	list := []TenantStatus{}
 	for _, id := range slices.Sorted(maps.Keys(all)) {
-		c := Connection{Tenant: *all[id]}
-		if c.Reading, _, err = b.readings.Get(b.cfg.Site, id); err != nil {
+		c := TenantStatus{Tenant: *all[id]}
+		c.Reading, _, err = svc.syncStatuses.Get(svc.cfg.Site, id)
+		if err != nil {
 			return nil, err
 		}
 		c.Tenant.Secret = ""

@@ -47,11 +47,18 @@ type site struct {
 func newSite(t *testing.T) *site {
 	s, cards, swept := &site{t: t, now: time.Now(), found: asset.NewIndex()}, docstoretest.New(t), 0
 	s.Service = New(Config{
-		Site: county, Node: "n1", Docs: cards, Observations: lwwstoretest.New(t, county), Directory: directorytest.County(t, cards).View, Zones: must(zone.New(nil)),
-		Leads: func() bool { return true }, Logger: slog.New(slog.DiscardHandler), Use: func(engine.Detector) {},
-		Raise: func(a *alert.Alert) { s.alerts = append(s.alerts, a) },
-		Known: func() []*asset.Machine { return slices.Collect(s.found.All()) },
-		Found: func(all ...asset.Sighting) error {
+		Site:          county,
+		Node:          "n1",
+		Docs:          cards,
+		Observations:  lwwstoretest.New(t, county),
+		Directory:     directorytest.County(t, cards).View,
+		Zones:         must(zone.New(nil)),
+		IsLeader:      func() bool { return true },
+		Logger:        slog.New(slog.DiscardHandler),
+		SetDetector:   func(engine.Detector) {},
+		Raise:         func(a *alert.Alert) { s.alerts = append(s.alerts, a) },
+		KnownMachines: func() []*asset.Machine { return slices.Collect(s.found.All()) },
+		AddSightings: func(all ...asset.Sighting) error {
 			for _, one := range all {
 				s.found.See(one)
 			}
@@ -80,13 +87,13 @@ func newSite(t *testing.T) *site {
 func (s *site) enter(id string, t Tenant) {
 	t.ID, t.Name, t.Platform = id, id, "政务云"
 	must(0, s.Save(s.t.Context(), t))
-	must(0, s.chart())
+	must(0, s.updateZones())
 	s.again(id)
 }
 
 func (s *site) again(id string) {
-	s.now = s.now.Add(readEvery)
-	must(0, s.read(s.t.Context(), must(s.tenants.Get(id)), s.now))
+	s.now = s.now.Add(syncInterval)
+	must(0, s.syncTenant(s.t.Context(), must(s.tenants.Get(id)), s.now))
 }
 
 // attack is an alert as a sensor labels it.
@@ -96,7 +103,7 @@ func (s *site) attack(msg, from, to string, vni uint32) {
 	s.alerts = append(s.alerts, a)
 }
 
-func wantHigh(t *testing.T, rows []*Figures, want string) {
+func wantHigh(t *testing.T, rows []*Stats, want string) {
 	t.Helper()
 	var got []string
 	for _, f := range rows {
@@ -115,10 +122,12 @@ func TestACloudsOpenFindingsAlarmOnceAndItsSettledOnesNever(t *testing.T) {
 		s.full = nil
 		s.again("portal")
 		s.again("portal")
-		if c := must(s.Connections())[0]; s.logs != 4 || len(s.alerts) != 2 || c.Reading.Failures != 0 || c.Tenant.Secret != "" {
+		if c := must(s.Tenants())[0]; s.logs != 4 || len(s.alerts) != 2 || c.Reading.Failures != 0 ||
+			c.Tenant.Secret != "" {
 			t.Errorf("%s: %d logs, %d alerts, %+v", name, s.logs, len(s.alerts), c.Reading)
 		}
-		if m := s.found.At(netip.MustParseAddr("203.0.113.10")); m == nil || m.Addr().String() != "172.16.1.10" || m.Zone != "portal/vpc-portal" {
+		if m := s.found.At(netip.MustParseAddr("203.0.113.10")); m == nil || m.Addr().String() != "172.16.1.10" ||
+			m.Zone != "portal/vpc-portal" {
 			t.Errorf("%s: the machine behind the public address is %+v", name, m)
 		}
 		p := must(s.Posture(t.Context(), Filter{}))
@@ -130,7 +139,7 @@ func TestACloudsOpenFindingsAlarmOnceAndItsSettledOnesNever(t *testing.T) {
 func TestACloudThatCannotBeReadAlarmsOnceAndKeepsItsMachines(t *testing.T) {
 	s := newSite(t)
 	s.enter("portal", Tenant{Access: providertest.Serve(t, "huawei")})
-	changed := must(s.Connections())[0].Tenant
+	changed := must(s.Tenants())[0].Tenant
 	elsewhere := changed
 	elsewhere.Endpoint = "https://198.51.100.1"
 	if err := s.Save(t.Context(), elsewhere); !errors.Is(err, docstore.ErrInvalid) {
@@ -143,7 +152,7 @@ func TestACloudThatCannotBeReadAlarmsOnceAndKeepsItsMachines(t *testing.T) {
 			t.Errorf("%d alerts, want %d", len(s.alerts), want)
 		}
 	}
-	if p := must(s.Posture(t.Context(), Filter{})); len(p.Instances) != 2 || !p.Tenants[0].Unread {
+	if p := must(s.Posture(t.Context(), Filter{})); len(p.Instances) != 2 || !p.Tenants[0].SyncFailed {
 		t.Errorf("%+v", p)
 	}
 }
@@ -151,7 +160,10 @@ func TestACloudThatCannotBeReadAlarmsOnceAndKeepsItsMachines(t *testing.T) {
 func TestATenantSeesOnlyItsOwnThoughAddressesAreTheSame(t *testing.T) {
 	s, same := newSite(t), []string{"172.16.0.0/16"}
 	s.found.See(asset.Sighting{Addr: netip.MustParseAddr("10.9.0.1"), Zone: "school/data"})
-	s.enter("school", Tenant{Unit: "教育局", VPCs: []VPC{{ID: "web", VNI: 1, Networks: same}, {ID: "data", Networks: []string{"10.9.0.0/24"}}}})
+	s.enter("school", Tenant{
+		Unit: "教育局",
+		VPCs: []VPC{{ID: "web", VNI: 1, Networks: same}, {ID: "data", Networks: []string{"10.9.0.0/24"}}},
+	})
 	s.enter("tax", Tenant{Unit: "网信办", VPCs: []VPC{{ID: "web", VNI: 2, Networks: same}}})
 	s.enter("nosy", Tenant{Access: providertest.Serve(t, "tencent")}) // has a machine at 172.16.1.10
 	s.alerts = nil
@@ -167,12 +179,15 @@ func TestATenantSeesOnlyItsOwnThoughAddressesAreTheSame(t *testing.T) {
 	}
 	wantHigh(t, all.Tenants, "school 2, tax 1, nosy 0")
 	wantHigh(t, all.VPCs, "school/web 2, school/data 1, tax/web 1, nosy/vpc-portal 0")
-	wantHigh(t, must(s.Posture(t.Context(), Filter{Within: county + "/school", View: "in-vpc"})).VPCs, "school/web 1, school/data 0")
+	wantHigh(t, must(s.Posture(t.Context(), Filter{Within: county + "/school", View: "in-vpc"})).VPCs,
+		"school/web 1, school/data 0")
 
-	wantHigh(t, must(s.PostureOf(t.Context(), Filter{}, []string{"school"})).Views, "boundary 0, in-vpc 1, inter-vpc 1, management 0")
+	wantHigh(t, must(s.PostureOf(t.Context(), Filter{}, []string{"school"})).Views,
+		"boundary 0, in-vpc 1, inter-vpc 1, management 0")
 	wantHigh(t, must(s.PostureOf(t.Context(), Filter{}, []string{""})).Tenants, "")
 	for _, within := range []string{"", "政务云", county + "/tax", county + "/tax/web", county + "/nosy"} {
-		if text := string(must(json.Marshal(must(s.PostureOf(t.Context(), Filter{Within: within}, []string{"school"}))))); strings.Contains(text, "tax") || strings.Contains(text, "portal") {
+		if text := string(must(json.Marshal(must(s.PostureOf(t.Context(), Filter{Within: within},
+			[]string{"school"}))))); strings.Contains(text, "tax") || strings.Contains(text, "portal") {
 			t.Errorf("within %q the school is told: %s", within, text)
 		}
 	}

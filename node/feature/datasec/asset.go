@@ -22,33 +22,37 @@ const (
 
 // Asset is a table, a file or an endpoint of an API.
 type Asset struct {
-	ID     string    `json:"id"`
-	Source string    `json:"source"`
-	Kind   string    `json:"kind" enum:"table,file,endpoint"`
-	Name   string    `json:"name"`
-	Server string    `json:"server,omitempty" doc:"address and port of an endpoint"`
-	Rows   int64     `json:"rows,omitempty" doc:"of a table, estimated beyond 500; of a file, the people in it"`
-	Unread string    `json:"unread,omitempty" enum:"locked,denied,unlike,encrypted,too-large,format,no-tool,damaged,illegible" doc:"why it was not read, or only in part"`
-	Seen   time.Time `json:"seen"`
-	Fields []Element `json:"fields,omitempty" doc:"not in lists"`
-	Flaws  []Flaw    `json:"flaws,omitempty"`
+	ID     string `json:"id"`
+	Source string `json:"source"`
+	Kind   string `json:"kind" enum:"table,file,endpoint"`
+	Name   string `json:"name"`
+	Server string `json:"server,omitempty" doc:"address and port of an endpoint"`
+	// Rows is the row count of a table (an estimate above 500), or the number of people in a file.
+	Rows int64 `json:"rows,omitempty" doc:"of a table, estimated beyond 500; of a file, the people in it"`
+	// UnreadableReason is the reason why the asset could not be read completely. "unlike" means that a table differs
+	// from its listing in the database's catalogue.
+	UnreadableReason string          `json:"unread,omitempty" enum:"locked,denied,unlike,encrypted,too-large,format,no-tool,damaged,illegible" doc:"why it was not read, or only in part"`
+	Seen             time.Time       `json:"seen"`
+	Fields           []Element       `json:"fields,omitempty" doc:"not in lists"`
+	Vulnerabilities  []Vulnerability `json:"flaws,omitempty"`
 
-	// What follows is worked out, not stored.
-	Grade      int         `json:"grade" doc:"1 public, 2 internal, 3 sensitive, 4 highly sensitive; 0: nothing was recognised"`
+	// The fields below are computed, not stored.
+	Grade int `json:"grade" doc:"1 public, 2 internal, 3 sensitive, 4 highly sensitive; 0: nothing was recognised"`
+	// Bulk is set if Grade was raised by one because the asset holds data about many people.
 	Bulk       bool        `json:"bulk,omitempty" doc:"it is a grade higher for the number of people in it"`
 	Classes    []string    `json:"classes,omitempty" doc:"the highest grade first"`
 	Correction *Correction `json:"correction,omitempty"`
 }
 
-// Element is a column, a member of an endpoint's answers, or a class of things in a file.
+// Element is a table column, a member of an endpoint's responses, or a class of data in a file.
 type Element struct {
 	dataclass.Label
 	Grade      int         `json:"grade,omitempty"`
 	Correction *Correction `json:"correction,omitempty"`
 }
 
-// Flaw is a vulnerability of an endpoint.
-type Flaw struct {
+// Vulnerability is a vulnerability of an endpoint.
+type Vulnerability struct {
 	Type      string    `json:"type" enum:"enumerable,no-login,weak-password,plain-password,unmasked"`
 	Parameter string    `json:"parameter,omitempty"`
 	Level     int       `json:"level" doc:"1 critical to 4 low"`
@@ -56,34 +60,36 @@ type Flaw struct {
 	Seen      time.Time `json:"seen"`
 }
 
-// Title is how alerts name the asset.
+// Title returns the asset's name as used in alerts.
 func (a *Asset) Title() string { return a.Source + "/" + a.Name }
 
-// path is that of an endpoint.
+// path returns the URL path of an endpoint.
 func (a *Asset) path() string { return a.Name[max(0, strings.IndexByte(a.Name, '/')):] }
 
-// idOf hides names, for keys lie in clear.
-func idOf(names ...string) string {
+// hashID derives an ID from names by hashing, because store keys are not encrypted.
+func hashID(names ...string) string {
 	sum := gmcrypto.SM3(fmt.Appendf(nil, "%q", names))
 	return fmt.Sprintf("%x", sum[:8])
 }
 
-// view is the catalogue graded. It never changes.
-type view struct {
-	from    inputs
+// gradedView is an immutable snapshot of the catalogue with grades applied.
+type gradedView struct {
+	inputs  viewInputs
 	grader  grader
-	assets  []*Asset            // without their fields; the weak first, then by grade
-	tables  map[string][]*Asset // by their names in small letters, with and without schema
+	assets  []*Asset            // without their fields; vulnerable ones first, then by grade
+	tables  map[string][]*Asset // by lower-case name, with and without schema
 	sources map[string]*Source
 }
 
-type inputs struct {
+// viewInputs identifies the data from which a view was built: the change counters of three collections, and the
+// classification scheme.
+type viewInputs struct {
 	sources, corrections, assets uint64
 	scheme                       *dataclass.Scheme
 }
 
-// view returns the present one.
-func (c *Catalog) view() (*view, error) {
+// currentView returns the current view, rebuilding it if its inputs have changed.
+func (c *Catalog) currentView() (*gradedView, error) {
 	sources, sourcesChange, err := c.sources.Read()
 	if err != nil {
 		return nil, err
@@ -93,19 +99,25 @@ func (c *Catalog) view() (*view, error) {
 		return nil, err
 	}
 	c.mu.Lock()
-	from := inputs{sourcesChange, correctionsChange, c.changes, c.Scheme()}
+	inputs := viewInputs{sourcesChange, correctionsChange, c.changes, c.Scheme()}
 	c.mu.Unlock()
-	if v := c.latest.Load(); v != nil && v.from == from {
+	if v := c.latest.Load(); v != nil && v.inputs == inputs {
 		return v, nil
 	}
-	v := &view{from: from, grader: newGrader(from.scheme, corrections), tables: map[string][]*Asset{}, sources: sources}
+	v := &gradedView{
+		inputs:  inputs,
+		grader:  newGrader(inputs.scheme, corrections),
+		tables:  map[string][]*Asset{},
+		sources: sources,
+	}
 	for _, found := range c.storedWhere(func(a *Asset) bool { return sources[a.Source] != nil }) {
 		a := v.grader.grade(*found)
 		a.Fields = nil
 		v.assets = append(v.assets, &a)
 	}
 	slices.SortFunc(v.assets, func(a, b *Asset) int {
-		return cmp.Or(len(b.Flaws)-len(a.Flaws), b.Grade-a.Grade, cmp.Compare(b.Rows, a.Rows), cmp.Compare(a.Source, b.Source), cmp.Compare(a.Name, b.Name))
+		return cmp.Or(len(b.Vulnerabilities)-len(a.Vulnerabilities), b.Grade-a.Grade, cmp.Compare(b.Rows, a.Rows),
+			cmp.Compare(a.Source, b.Source), cmp.Compare(a.Name, b.Name))
 	})
 	for _, a := range v.assets {
 		if a.Kind == Table {
@@ -118,11 +130,13 @@ func (c *Catalog) view() (*view, error) {
 	return v, nil
 }
 
-// Table tells of one that a statement names, from memory: of several that fit, of the one with the highest grade. The database may be "".
+// Table looks up a table that an SQL statement names, using only the cached view. If several tables match, it returns
+// the one with the highest grade. database may be "".
 func (c *Catalog) Table(database, table string) (asset string, grade int, classes []string) {
 	if v := c.latest.Load(); v != nil {
 		for _, a := range v.tables[strings.ToLower(table)] {
-			if database == "" || strings.EqualFold(database, v.sources[a.Source].Database) || strings.HasPrefix(a.Name, database+".") {
+			if database == "" || strings.EqualFold(database, v.sources[a.Source].Database) ||
+				strings.HasPrefix(a.Name, database+".") {
 				return a.Title(), a.Grade, a.Classes
 			}
 		}
@@ -130,38 +144,43 @@ func (c *Catalog) Table(database, table string) (asset string, grade int, classe
 	return "", 0, nil
 }
 
-// Filter chooses assets. What is empty does not filter.
+// Filter selects assets. Empty fields do not filter.
 type Filter struct {
 	Text   string `query:"q" maxLength:"512" doc:"a part of source/name"`
 	Source string `query:"source" maxLength:"64"`
 	Class  string `query:"class" maxLength:"40"`
 	Grade  int    `query:"grade" minimum:"0" maximum:"4"`
+	// Only selects one kind of asset, or the assets that are vulnerable ("weak"), not completely read, or without a
+	// grade.
 	Only   string `query:"only" enum:"table,file,endpoint,weak,unread,ungraded"`
 	Offset int    `query:"offset" minimum:"0"`
 	Limit  int    `query:"limit" default:"100" minimum:"1" maximum:"50000"`
 }
 
-func (f *Filter) takes(a *Asset) bool {
-	return (f.Only == "" || f.Only == a.Kind || f.Only == "weak" && len(a.Flaws) > 0 || f.Only == "unread" && a.Unread != "" || f.Only == "ungraded" && a.Grade == 0) &&
-		(f.Source == "" || f.Source == a.Source) && (f.Grade == 0 || f.Grade == a.Grade) && (f.Class == "" || slices.Contains(a.Classes, f.Class)) &&
+// matches reports whether the asset passes every filter that is set: Only, source, grade, class and text.
+func (f *Filter) matches(a *Asset) bool {
+	return (f.Only == "" || f.Only == a.Kind || f.Only == "weak" && len(a.Vulnerabilities) > 0 ||
+		f.Only == "unread" && a.UnreadableReason != "" || f.Only == "ungraded" && a.Grade == 0) &&
+		(f.Source == "" || f.Source == a.Source) && (f.Grade == 0 || f.Grade == a.Grade) &&
+		(f.Class == "" || slices.Contains(a.Classes, f.Class)) &&
 		(f.Text == "" || strings.Contains(strings.ToLower(a.Title()), strings.ToLower(f.Text)))
 }
 
-// Listing is a page of assets.
+// Listing is a page of assets. Vulnerable ones come first; the rest of the order is by grade and size.
 type Listing struct {
 	Total  int     `json:"total"`
 	Assets []Asset `json:"assets" doc:"the weak first, then by grade and size"`
 }
 
-// Assets lists those of this site.
+// Assets lists this site's assets.
 func (c *Catalog) Assets(f Filter) (Listing, error) {
 	out := Listing{Assets: []Asset{}}
-	v, err := c.view()
+	v, err := c.currentView()
 	if err != nil {
 		return out, err
 	}
 	for _, a := range v.assets {
-		if !f.takes(a) {
+		if !f.matches(a) {
 			continue
 		}
 		if paging.Contains(out.Total, f.Offset, f.Limit) {
@@ -172,9 +191,9 @@ func (c *Catalog) Assets(f Filter) (Listing, error) {
 	return out, nil
 }
 
-// Asset returns one with its fields.
+// Asset returns one asset with its fields.
 func (c *Catalog) Asset(id string) (Asset, error) {
-	v, err := c.view()
+	v, err := c.currentView()
 	if err != nil {
 		return Asset{}, err
 	}

@@ -27,57 +27,68 @@ const (
 	sourcesMax     = 500
 	assetsMax      = 50_000
 	correctionsMax = 20_000
-	lookEvery      = 15 * time.Second // whether something is due, or this node has come to lead
+	pollInterval   = 15 * time.Second // between checks for due work or new leadership
 )
 
-// Config is what a catalogue needs.
+// Config configures a Catalog.
 type Config struct {
 	Docs         *docstore.Store
 	Observations *lwwstore.Store
 	Tree         *topology.Lineage
-	Mounts       []string // folders of this machine may be searched below these
-	Leads        func() bool
-	Use          func(engine.Detector) // puts the tap into the engine; nil takes it out
+	Mounts       []string // only local folders below these may be scanned
+	IsLeader     func() bool
+	SetDetector  func(engine.Detector) // installs the API tap in the detection engine; nil removes it
 	Raise        func(*alert.Alert)
-	Survey       vuln.Intake
-	EndpointsMax int // of APIs; 0: the default
-	Logger       *slog.Logger
+	// SubmitFindings submits findings to vulnerability management.
+	SubmitFindings vuln.Intake
+	EndpointsMax   int // limit of API endpoints; 0: the default
+	Logger         *slog.Logger
 }
 
-// Catalog is the data assets of a site.
+// Catalog holds the data assets of a site.
 type Catalog struct {
-	Judged, Missed atomic.Uint64 // calls to APIs
-	Unlisted       atomic.Uint64 // calls to endpoints for which there was no room
-	Unread         atomic.Uint64 // tables and files
+	Judged, Missed atomic.Uint64 // API calls that were evaluated, and that were missed
+	Unlisted       atomic.Uint64 // calls to endpoints that exceeded the endpoint limit
+	Unread         atomic.Uint64 // unreadable tables and files
 
 	cfg         Config
 	permits     *scanpermit.Service
 	sources     *docstore.Collection[*Source]
 	corrections *docstore.Collection[*Correction]
 	assets      *lwwstore.Collection[Asset]
-	rounds      *lwwstore.Collection[Round]
+	scans       *lwwstore.Collection[Round]
 	summaries   *lwwstore.Collection[Summary]
 
 	endpoints atomic.Int64 // stored or pending; written by the listener
 
-	issued  atomic.Pointer[dataclass.Scheme]
-	latest  atomic.Pointer[view]
-	changed chan struct{} // something that is summed up
+	issuedScheme atomic.Pointer[dataclass.Scheme]
+	latest       atomic.Pointer[gradedView]
+	changed      chan struct{} // signals that the summaries need an update
 
-	mu      sync.Mutex
-	found   map[string]*Asset // the shelf's, by ID
-	changes uint64
+	mu         sync.Mutex
+	assetsByID map[string]*Asset // this site's assets from the observation store, by ID
+	changes    uint64
 }
 
 // New opens the catalogue.
 func New(cfg Config) (*Catalog, error) {
 	c := &Catalog{
-		cfg: cfg, permits: scanpermit.New(cfg.Docs), changed: make(chan struct{}, 1), found: map[string]*Asset{},
+		cfg: cfg, permits: scanpermit.New(cfg.Docs), changed: make(chan struct{}, 1), assetsByID: map[string]*Asset{},
 		sources:     docstore.Open[*Source](cfg.Docs, "data sources", sourcesMax),
 		corrections: docstore.Open[*Correction](cfg.Docs, "data corrections", correctionsMax),
-		assets:      lwwstore.Of[Asset](cfg.Observations, lwwstore.Kind{Name: "data-assets", Most: assetsMax}),
-		rounds:      lwwstore.Of[Round](cfg.Observations, lwwstore.Kind{Name: "data-rounds", Most: 2 * sourcesMax}),
-		summaries:   lwwstore.Of[Summary](cfg.Observations, lwwstore.Kind{Name: "data-summaries", Most: 2 * sourcesMax, Climbs: true}),
+		assets: lwwstore.NewCollection[Asset](cfg.Observations, lwwstore.Options{
+			Name:             "data-assets",
+			MaxKeysPerOrigin: assetsMax,
+		}),
+		scans: lwwstore.NewCollection[Round](cfg.Observations, lwwstore.Options{
+			Name:             "data-rounds",
+			MaxKeysPerOrigin: 2 * sourcesMax,
+		}),
+		summaries: lwwstore.NewCollection[Summary](cfg.Observations, lwwstore.Options{
+			Name:             "data-summaries",
+			MaxKeysPerOrigin: 2 * sourcesMax,
+			ReplicateUp:      true,
+		}),
 	}
 	return c, c.assets.Watch(func(it lwwstore.Item[Asset]) {
 		if it.Origin != cfg.Observations.Site() {
@@ -85,33 +96,34 @@ func New(cfg Config) (*Catalog, error) {
 		}
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		if c.found[it.Key] = &it.Value; it.Gone {
-			delete(c.found, it.Key)
+		c.assetsByID[it.Key] = &it.Value
+		if it.Deleted {
+			delete(c.assetsByID, it.Key)
 		}
 		c.changes++
-		c.touch()
+		c.notifyChanged()
 	})
 }
 
-func (c *Catalog) touch() {
+func (c *Catalog) notifyChanged() {
 	select {
 	case c.changed <- struct{}{}:
 	default:
 	}
 }
 
-// stored returns an asset as it was found, or nil.
+// stored returns an asset as it was scanned, without grades, or nil.
 func (c *Catalog) stored(id string) *Asset {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.found[id]
+	return c.assetsByID[id]
 }
 
-// storedWhere lists the assets, as they were found, of which something is true.
+// storedWhere returns the stored assets for which wanted returns true.
 func (c *Catalog) storedWhere(wanted func(*Asset) bool) (list []*Asset) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, a := range c.found {
+	for _, a := range c.assetsByID {
 		if wanted(a) {
 			list = append(list, a)
 		}
@@ -119,47 +131,50 @@ func (c *Catalog) storedWhere(wanted func(*Asset) bool) (list []*Asset) {
 	return list
 }
 
-// drop takes assets out of the catalogue, and their vulnerabilities back.
+// drop removes assets from the catalogue, and reports their vulnerabilities as fixed.
 func (c *Catalog) drop(ctx context.Context, unwanted func(*Asset) bool) error {
 	var ids []string
-	var mended []vuln.Finding
+	var fixed []vuln.Finding
 	for _, a := range c.storedWhere(unwanted) {
-		ids, mended = append(ids, a.ID), append(mended, findings(a, &Asset{})...)
+		ids, fixed = append(ids, a.ID), append(fixed, vulnFindings(a, &Asset{})...)
 	}
 	if len(ids) == 0 {
 		return nil
 	}
-	return errors.Join(c.assets.Delete(ids...), c.survey(ctx, mended))
+	return errors.Join(c.assets.Delete(ids...), c.submitFindings(ctx, fixed))
 }
 
-// Scheme returns the classes in force.
+// Scheme returns the classification scheme in force.
 func (c *Catalog) Scheme() *dataclass.Scheme {
-	if s := c.issued.Load(); s != nil {
+	if s := c.issuedScheme.Load(); s != nil {
 		return s
 	}
 	return dataclass.Builtin()
 }
 
-// Build implements policy.Builder. Where two documents have a class of one ID, that of the higher site counts.
+// Build implements policy.Builder. If two policies define a class with the same ID, the higher site's definition wins.
 func (c *Catalog) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var scheme *dataclass.Scheme
 	refused, size := map[policy.Key]string{}, 0
-	for _, d := range slices.SortedFunc(slices.Values(docs), func(a, b policy.Document) int { return cmp.Or(c.rank(a.Issuer, b.Issuer), cmp.Compare(a.Name, b.Name)) }) {
+	for _, d := range slices.SortedFunc(slices.Values(docs), func(a, b policy.Document) int {
+		return cmp.Or(c.compareIssuers(a.Issuer, b.Issuer), cmp.Compare(a.Name, b.Name))
+	}) {
 		if next, err := cmp.Or(scheme, dataclass.Builtin()).With(d.Body); err != nil {
 			refused[d.Key] = err.Error()
 		} else {
-			scheme, size = next, len(next.Classes)
+			scheme = next
+			size = len(next.Classes)
 		}
 	}
 	return func(context.Context) (int, error) {
-		c.issued.Store(scheme)
-		c.touch()
+		c.issuedScheme.Store(scheme)
+		c.notifyChanged()
 		return size, nil
 	}, refused
 }
 
-// rank orders issuers from below upwards.
-func (c *Catalog) rank(a, b string) int {
+// compareIssuers orders issuers from the lowest site to the highest.
+func (c *Catalog) compareIssuers(a, b string) int {
 	switch {
 	case a == b:
 		return 0
@@ -169,7 +184,8 @@ func (c *Catalog) rank(a, b string) int {
 	return -1
 }
 
-// Run searches, listens and sums up until ctx ends. Where no source was ever named it only waits for the first.
+// Run scans sources, watches API traffic and updates the summaries until ctx ends. If no source has ever been
+// configured, it only waits for the first.
 func (c *Catalog) Run(ctx context.Context) error {
 	for {
 		changed := c.sources.Watch()
@@ -184,31 +200,34 @@ func (c *Catalog) Run(ctx context.Context) error {
 	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	parts := task.Group{Stop: stop}
-	parts.Go(func() { c.repeat(ctx, "search the sources", nil, (&searcher{Catalog: c}).searchDue) })
-	parts.Go(func() { c.repeat(ctx, "sum up the sources", c.changed, c.sumUp) })
-	parts.Go(func() { (&listener{Catalog: c}).run(ctx) })
-	parts.Wait()
+	workers := task.Group{Stop: stop}
+	workers.Go(func() { c.runPeriodically(ctx, "search the sources", nil, (&scanner{Catalog: c}).scanDue) })
+	workers.Go(func() { c.runPeriodically(ctx, "sum up the sources", c.changed, c.updateSummaries) })
+	workers.Go(func() { (&listener{Catalog: c}).run(ctx) })
+	workers.Wait()
 	return nil
 }
 
-// repeat does work now and then, and whenever people have changed something or wake says so.
-func (c *Catalog) repeat(ctx context.Context, what string, wake <-chan struct{}, work func(context.Context) error) {
+// runPeriodically calls work every pollInterval, and also when sources or corrections change or wake fires.
+func (c *Catalog) runPeriodically(
+	ctx context.Context, action string, wake <-chan struct{}, work func(context.Context) error,
+) {
 	for ctx.Err() == nil {
-		sources, corrections := c.sources.Watch(), c.corrections.Watch()
-		c.report(ctx, what, work(ctx))
+		sources := c.sources.Watch()
+		corrections := c.corrections.Watch()
+		c.logFailure(ctx, action, work(ctx))
 		select {
 		case <-sources:
 		case <-corrections:
 		case <-wake:
-		case <-time.After(lookEvery):
+		case <-time.After(pollInterval):
 		case <-ctx.Done():
 		}
 	}
 }
 
-func (c *Catalog) report(ctx context.Context, what string, err error) {
+func (c *Catalog) logFailure(ctx context.Context, action string, err error) {
 	if err != nil && ctx.Err() == nil {
-		c.cfg.Logger.Warn("could not "+what, "error", err)
+		c.cfg.Logger.Warn("could not "+action, "error", err)
 	}
 }

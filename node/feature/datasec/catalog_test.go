@@ -64,11 +64,15 @@ func until(t *testing.T, what string, done func() bool) {
 func start(t *testing.T, code identity.Site, changes ...func(*Config)) *site {
 	s := new(site)
 	cfg := Config{
-		Docs: docstoretest.New(t), Observations: lwwstoretest.New(t, code), Tree: new(topology.Lineage), Mounts: []string{t.TempDir()}, Leads: func() bool { return true },
-		Logger: slog.New(slog.NewTextHandler(t.Output(), nil)),
-		Use:    func(d engine.Detector) { s.locked(func() { s.tap = d }) },
-		Raise:  func(a *alert.Alert) { s.locked(func() { s.alerts = append(s.alerts, a) }) },
-		Survey: func(_ context.Context, v vuln.Survey) error {
+		Docs:         docstoretest.New(t),
+		Observations: lwwstoretest.New(t, code),
+		Tree:         new(topology.Lineage),
+		Mounts:       []string{t.TempDir()},
+		IsLeader:     func() bool { return true },
+		Logger:       slog.New(slog.NewTextHandler(t.Output(), nil)),
+		SetDetector:  func(d engine.Detector) { s.locked(func() { s.tap = d }) },
+		Raise:        func(a *alert.Alert) { s.locked(func() { s.alerts = append(s.alerts, a) }) },
+		SubmitFindings: func(_ context.Context, v vuln.Survey) error {
 			s.locked(func() { s.findings = append(s.findings, v.Findings...) })
 			return nil
 		},
@@ -87,7 +91,11 @@ func start(t *testing.T, code identity.Site, changes ...func(*Config)) *site {
 
 func (s *site) authorise(t *testing.T) {
 	_, err := s.permits.Save(t.Context(), scanpermit.Permit{
-		Reference: "12 号", GrantedBy: "何俊杰", Targets: []string{"127.0.0.1"}, Purposes: []string{scanpermit.Data}, Until: time.Now().Add(day),
+		Reference: "12 号",
+		GrantedBy: "何俊杰",
+		Targets:   []string{"127.0.0.1"},
+		Purposes:  []string{scanpermit.Data},
+		Until:     time.Now().Add(day),
 	})
 	check(t, err)
 }
@@ -103,7 +111,7 @@ func (s *site) await(t *testing.T, state string) (sum Summary) {
 	t.Helper()
 	until(t, "the end of a round", func() bool {
 		sum = s.posture(t).Sources[0]
-		return sum.State != Waiting && sum.State != Searching
+		return sum.State != Waiting && sum.State != Scanning
 	})
 	if sum.State != state {
 		t.Fatalf("%+v, want %s", sum, state)
@@ -113,8 +121,8 @@ func (s *site) await(t *testing.T, state string) (sum Summary) {
 
 func (s *site) again(t *testing.T, source string) {
 	t.Helper()
-	check(t, s.Search(t.Context(), source))
-	s.await(t, Searched)
+	check(t, s.StartScan(t.Context(), source))
+	s.await(t, Scanned)
 }
 
 // listed prints the assets with a text in their names, a line each.
@@ -123,7 +131,8 @@ func (s *site) listed(t *testing.T, text string) string {
 	check(t, err)
 	var lines []string
 	for _, a := range list.Assets {
-		lines = append(lines, strings.TrimSpace(fmt.Sprint(a.Name, " ", a.Grade, " ", a.Classes, " ", a.Unread)))
+		lines = append(lines,
+			strings.TrimSpace(fmt.Sprint(a.Name, " ", a.Grade, " ", a.Classes, " ", a.UnreadableReason)))
 	}
 	slices.Sort(lines)
 	return strings.Join(lines, "\n")
@@ -152,10 +161,10 @@ func TestBadSourcesAreRefusedAndPasswordsStay(t *testing.T) {
 	same(t, list[0].Address+list[0].Password, "10.0.0.1:3306")
 	for want, spoil := range map[string]func(*Source){
 		"password again": func(s *Source) { s.Address = "10.6.6.6" },
-		"no address":     func(s *Source) { s.Address = "10.0.0.1,10.6.6.6:3306" },
+		"not an address": func(s *Source) { s.Address = "10.0.0.1,10.6.6.6:3306" },
 		"already":        func(s *Source) { s.Version = 0 },
 		"everything":     func(s *Source) { s.Exclude = []string{"*.*"} },
-		"everybody":      func(s *Source) { s.Kind, s.Address = API, "0.0.0.0/0" },
+		"too broad":      func(s *Source) { s.Kind, s.Address = API, "0.0.0.0/0" },
 		"mounted below":  func(bad *Source) { bad.Kind, bad.Address = Folder, s.cfg.Mounts[0]+"/../etc" },
 		"letters":        func(s *Source) { s.ID = "a/b" },
 	} {

@@ -11,7 +11,9 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Correction is what a person knows better: of one field, of a whole asset, or of all columns of one name, also those that are found later.
+// Correction is a user's override of the classification. It applies to one field, to a whole asset (if Field is empty),
+// or to all columns of one name, including those found later (if Asset is empty). An empty Class removes the field's
+// class, and a zero Grade selects the grade of the class.
 type Correction struct {
 	docstore.Head
 	Asset  string `json:"asset,omitempty" maxLength:"64" doc:"its ID; none: wherever there is such a column"`
@@ -21,11 +23,12 @@ type Correction struct {
 	Reason string `json:"reason" maxLength:"500"`
 }
 
-// Correct keeps a correction, in the place of an earlier one of the same thing.
+// Correct stores a correction, replacing any earlier one for the same target.
 func (c *Catalog) Correct(ctx context.Context, fix Correction) error {
 	switch {
 	case strings.TrimSpace(fix.Reason) == "":
-		return docstore.Invalidf("say why, for those who come after you")
+		return docstore.Invalidf("give a reason, for future reference")
+	// A correction of a whole asset needs an asset and a grade, and cannot set a class.
 	case fix.Field == "" && (fix.Asset == "" || fix.Grade == 0 || fix.Class != ""):
 		return docstore.Invalidf("name a field, or give an asset a grade")
 	case fix.Class != "" && c.Scheme().Class(fix.Class) == nil:
@@ -37,63 +40,69 @@ func (c *Catalog) Correct(ctx context.Context, fix Correction) error {
 		if err != nil {
 			return err
 		}
-		if fix.Field != "" && !slices.ContainsFunc(a.Fields, func(f Element) bool { return f.Name == fix.Field }) {
+		if fix.Field != "" &&
+			!slices.ContainsFunc(a.Fields, func(element Element) bool { return element.Name == fix.Field }) {
 			return docstore.Invalidf("asset %s has no field %q", a.ID, fix.Field)
 		}
 	}
 	return docstore.Retry(func() error {
-		fix.Head = docstore.Head{ID: idOf(fix.Asset, fix.Field)}
+		fix.Head = docstore.Head{ID: hashID(fix.Asset, fix.Field)}
 		if old, err := c.corrections.Get(fix.ID); err == nil {
 			fix.Head = old.Head
 		}
-		return c.cfg.Docs.Commit(ctx, fix.object(), fmt.Sprintf("corrected: class %q, grade %d", fix.Class, fix.Grade), c.corrections.Put(&fix))
+		return c.cfg.Docs.Commit(ctx, fix.auditObject(),
+			fmt.Sprintf("corrected: class %q, grade %d", fix.Class, fix.Grade), c.corrections.Put(&fix))
 	})
 }
 
-// Withdraw takes a correction back.
+// Withdraw deletes a correction.
 func (c *Catalog) Withdraw(ctx context.Context, id string) error {
 	fix, err := c.corrections.Get(id)
 	if err != nil {
 		return err
 	}
-	return c.cfg.Docs.Commit(ctx, fix.object(), "correction withdrawn", c.corrections.Remove(fix))
+	return c.cfg.Docs.Commit(ctx, fix.auditObject(), "correction withdrawn", c.corrections.Remove(fix))
 }
 
-func (fix *Correction) object() string {
-	return strings.TrimSpace(fmt.Sprintf("data asset %s %.40s", cmp.Or(fix.Asset, "*"), fix.Field))
+func (c *Correction) auditObject() string {
+	return strings.TrimSpace(fmt.Sprintf("data asset %s %.40s", cmp.Or(c.Asset, "*"), c.Field))
 }
 
-type place struct{ asset, field string }
+type fieldKey struct{ asset, field string }
 
-// grader joins what was found with what is known and what people have said.
+// grader combines scan results with the classification scheme and users' corrections.
 type grader struct {
 	scheme      *dataclass.Scheme
-	corrections map[place]*Correction
+	corrections map[fieldKey]*Correction
 }
 
 func newGrader(scheme *dataclass.Scheme, corrections map[string]*Correction) grader {
-	g := grader{scheme, make(map[place]*Correction, len(corrections))}
+	g := grader{scheme, make(map[fieldKey]*Correction, len(corrections))}
 	for _, fix := range corrections {
-		g.corrections[place{fix.Asset, fix.Field}] = fix
+		g.corrections[fieldKey{fix.Asset, fix.Field}] = fix
 	}
 	return g
 }
 
-// grade gives an asset the highest grade of its fields, and one more for personal data in bulk.
+// grade gives an asset the highest grade of its fields, unless a correction sets its grade. Personal data in bulk
+// raises the grade by one, if that data determines the grade and the grade is neither the lowest nor the highest.
 func (g grader) grade(a Asset) Asset {
 	a.Fields = slices.Clone(a.Fields)
-	personal := 0
+	personalGrade := 0
 	for i := range a.Fields {
 		f := &a.Fields[i]
-		if f.Correction = g.corrections[place{a.ID, f.Name}]; f.Correction == nil && a.Kind != File {
-			f.Correction = g.corrections[place{"", strings.ToLower(f.Name)}]
+		f.Correction = g.corrections[fieldKey{a.ID, f.Name}]
+		if f.Correction == nil && a.Kind != File {
+			f.Correction = g.corrections[fieldKey{"", strings.ToLower(f.Name)}]
 		}
 		if f.Correction != nil {
-			f.Class, f.Grade = f.Correction.Class, f.Correction.Grade
+			f.Class = f.Correction.Class
+			f.Grade = f.Correction.Grade
 		}
 		if class := g.scheme.Class(f.Class); class != nil {
-			if f.Grade = cmp.Or(f.Grade, class.Grade); class.Category == dataclass.Personal {
-				personal = max(personal, f.Grade)
+			f.Grade = cmp.Or(f.Grade, class.Grade)
+			if class.Category == dataclass.Personal {
+				personalGrade = max(personalGrade, f.Grade)
 			}
 			a.Classes = append(a.Classes, f.Class)
 		}
@@ -103,10 +112,13 @@ func (g grader) grade(a Asset) Asset {
 		return cmp.Or(g.scheme.Class(y).Grade-g.scheme.Class(x).Grade, cmp.Compare(x, y))
 	})
 	a.Classes = slices.Compact(a.Classes)
-	if a.Correction = g.corrections[place{a.ID, ""}]; a.Correction != nil {
+	a.Correction = g.corrections[fieldKey{a.ID, ""}]
+	if a.Correction != nil {
 		a.Grade = a.Correction.Grade
-	} else if a.Rows >= g.scheme.Bulk && personal == a.Grade && personal > dataclass.Public && personal < dataclass.HighlySensitive {
-		a.Grade, a.Bulk = a.Grade+1, true
+	} else if a.Rows >= g.scheme.Bulk && personalGrade == a.Grade && personalGrade > dataclass.Public &&
+		personalGrade < dataclass.HighlySensitive {
+		a.Grade = a.Grade + 1
+		a.Bulk = true
 	}
 	return a
 }

@@ -17,57 +17,61 @@ import (
 
 const (
 	alertsShown = 200
-	namesMax    = 1000 // classes or vulnerabilities that are counted apart
+	namesMax    = 1000 // distinct classes or vulnerability types that are counted
 )
 
-// Counts are of assets.
+// Counts holds numbers of assets.
 type Counts struct {
-	Assets  int            `json:"assets"`
-	Unread  int            `json:"unread"`
-	Grades  [5]int         `json:"grades" doc:"from 0, ungraded, to 4"`
-	Classes map[string]int `json:"classes,omitempty"`
-	Flaws   map[string]int `json:"flaws,omitempty"`
+	Assets          int            `json:"assets"`
+	Unreadable      int            `json:"unread"`
+	Grades          [5]int         `json:"grades" doc:"from 0, ungraded, to 4"`
+	Classes         map[string]int `json:"classes,omitempty"`
+	Vulnerabilities map[string]int `json:"flaws,omitempty"`
 }
 
-// plus adds no more than a site can have: counts come from below.
-func plus(sum, n int) int { return sum + min(max(n, 0), assetsMax) }
+// addClamped adds n, clamped to the number of assets that a site can have, because counts from the sites below are
+// untrusted.
+func addClamped(sum, n int) int { return sum + min(max(n, 0), assetsMax) }
 
+// countName adds n to the count of name. It ignores a new name that is too long or would exceed namesMax.
 func countName(counts *map[string]int, name string, n int) {
 	if *counts == nil {
 		*counts = map[string]int{}
 	}
 	if sum, known := (*counts)[name]; known || len(*counts) < namesMax && len(name) <= 40 {
-		(*counts)[name] = plus(sum, n)
+		(*counts)[name] = addClamped(sum, n)
 	}
 }
 
 func (c *Counts) count(a *Asset) {
 	c.Assets++
-	if c.Grades[a.Grade]++; a.Unread != "" {
-		c.Unread++
+	c.Grades[a.Grade]++
+	if a.UnreadableReason != "" {
+		c.Unreadable++
 	}
 	for _, class := range a.Classes {
 		countName(&c.Classes, class, 1)
 	}
-	for _, f := range a.Flaws {
-		countName(&c.Flaws, f.Type, 1)
+	for _, f := range a.Vulnerabilities {
+		countName(&c.Vulnerabilities, f.Type, 1)
 	}
 }
 
 func (c *Counts) add(more Counts) {
-	c.Assets, c.Unread = plus(c.Assets, more.Assets), plus(c.Unread, more.Unread)
+	c.Assets, c.Unreadable = addClamped(c.Assets, more.Assets), addClamped(c.Unreadable, more.Unreadable)
 	for grade, n := range more.Grades {
-		c.Grades[grade] = plus(c.Grades[grade], n)
+		c.Grades[grade] = addClamped(c.Grades[grade], n)
 	}
 	for class, n := range more.Classes {
 		countName(&c.Classes, class, n)
 	}
-	for flaw, n := range more.Flaws {
-		countName(&c.Flaws, flaw, n)
+	for vulnType, n := range more.Vulnerabilities {
+		countName(&c.Vulnerabilities, vulnType, n)
 	}
 }
 
-// Summary is what the sites above learn of a source. Its error they do not: that may name an account.
+// Summary is the data about a source that is replicated to the sites above. Its error is left out, because that may
+// name an account.
 type Summary struct {
 	Site identity.Site `json:"site"`
 	Name string        `json:"name"`
@@ -83,13 +87,14 @@ func (c *Catalog) summarise() (map[string]*Summary, error) {
 		return nil, err
 	}
 	all := map[string]*Summary{}
-	for name, s := range sources { // before the assets, so that a round which has ended is counted whole
+	for name, s := range sources { // read before the assets, so that a finished scan is counted completely
 		all[name] = &Summary{Site: c.cfg.Observations.Site(), Name: name, Kind: s.Kind}
-		if all[name].Round, err = c.round(s); err != nil {
+		all[name].Round, err = c.lastScan(s)
+		if err != nil {
 			return nil, err
 		}
 	}
-	v, err := c.view()
+	v, err := c.currentView()
 	if err != nil {
 		return nil, err
 	}
@@ -101,11 +106,12 @@ func (c *Catalog) summarise() (map[string]*Summary, error) {
 	return all, nil
 }
 
-// sumUp keeps the view fresh. The leader also sends up what has changed, and clears away what belongs to nothing any more.
-func (c *Catalog) sumUp(ctx context.Context) error {
+// updateSummaries refreshes the view. The leader also stores the changed summaries for replication, and deletes
+// orphaned data.
+func (c *Catalog) updateSummaries(ctx context.Context) error {
 	began := time.Now()
 	all, err := c.summarise()
-	if err != nil || !c.cfg.Leads() {
+	if err != nil || !c.cfg.IsLeader() {
 		return err
 	}
 	changed := map[string]Summary{}
@@ -113,35 +119,37 @@ func (c *Catalog) sumUp(ctx context.Context) error {
 		s.Error = ""
 		changed[name] = *s
 	}
-	var gone []string
+	var deleted []string
 	err = c.summaries.Each(c.cfg.Observations.Site(), "", func(it lwwstore.Item[Summary]) bool {
-		if now, ok := changed[it.Key]; !ok {
-			gone = append(gone, it.Key)
-		} else if reflect.DeepEqual(now, it.Value) {
+		if current, ok := changed[it.Key]; !ok {
+			deleted = append(deleted, it.Key)
+		} else if reflect.DeepEqual(current, it.Value) {
 			delete(changed, it.Key)
 		}
 		return true
 	})
-	if len(gone) > 0 {
-		err = errors.Join(err, c.rounds.Delete(gone...), c.summaries.Delete(gone...))
+	if len(deleted) > 0 {
+		err = errors.Join(err, c.scans.Delete(deleted...), c.summaries.Delete(deleted...))
 	}
 	if len(changed) > 0 {
 		err = errors.Join(err, c.summaries.PutAll(changed))
 	}
-	sources, unread := c.sources.All()
-	if err != nil || unread != nil {
-		return errors.Join(err, unread)
+	sources, readErr := c.sources.All()
+	if err != nil || readErr != nil {
+		return errors.Join(err, readErr)
 	}
+	// Drop the assets whose source is gone or has changed between API and scanned, and the endpoints that are excluded
+	// or have expired.
 	return c.drop(ctx, func(a *Asset) bool {
 		s := sources[a.Source]
 		if s == nil || (s.Kind == API) != (a.Kind == Endpoint) {
-			return a.Seen.Before(began) // else its source may be newer than our list
+			return a.Seen.Before(began) // a newer asset may belong to a source that was added after the list was read
 		}
-		return a.Kind == Endpoint && (s.excludes(a.path()) || began.Sub(a.Seen) > endpointKeep)
+		return a.Kind == Endpoint && (s.excludes(a.path()) || began.Sub(a.Seen) > endpointTTL)
 	})
 }
 
-// Alert is a group of like alerts about data, of whichever detector.
+// Alert is a group of similar data security alerts, from any detector.
 type Alert struct {
 	Group   triage.ID     `json:"group"`
 	Site    identity.Site `json:"site"`
@@ -150,35 +158,53 @@ type Alert struct {
 	Asset   string        `json:"asset" minLength:"1"`
 	Title   string        `json:"title"`
 	TitleZH string        `json:"title_zh,omitempty"`
-	Who     string        `json:"who,omitempty"`
-	Count   uint64        `json:"count"`
-	Last    time.Time     `json:"last"`
+	// Who is the alert's subject, or else its source address.
+	Who   string    `json:"who,omitempty"`
+	Count uint64    `json:"count"`
+	Last  time.Time `json:"last"`
 }
 
-// Posture is how the data of some sites stands: assets, vulnerabilities and threats.
+// Posture summarizes the data security of a set of sites: assets, vulnerabilities and threats.
 type Posture struct {
 	Counts
 	Sources []Summary `json:"sources"`
-	Threats int       `json:"threats" doc:"groups of alerts that nobody has closed"`
-	Levels  [4]int    `json:"levels" doc:"those from critical to low"`
-	Alerts  []Alert   `json:"alerts" doc:"the newest 200 of them"`
-	Partial bool      `json:"partial,omitempty" doc:"older alerts are missing"`
-	Missed  uint64    `json:"missed,omitempty" doc:"calls to APIs that this node had no time to judge, or no room to list, since it started"`
+	// Threats counts the alert groups that are not closed. Levels counts them by level, and Alerts lists the newest.
+	Threats int     `json:"threats" doc:"groups of alerts that nobody has closed"`
+	Levels  [4]int  `json:"levels" doc:"those from critical to low"`
+	Alerts  []Alert `json:"alerts" doc:"the newest 200 of them"`
+	Partial bool    `json:"partial,omitempty" doc:"older alerts are missing"`
+	// Missed counts the API calls that this node could not evaluate in time, or whose endpoint exceeded the limit.
+	Missed uint64 `json:"missed,omitempty" doc:"calls to APIs that this node had no time to judge, or no room to list, since it started"`
 }
 
-// Threats chooses the alerts of a posture.
-func Threats(scope triage.Scope, days int) triage.Filter {
+// ThreatFilter returns the filter that selects the alerts of a posture.
+func ThreatFilter(scope triage.Scope, days int) triage.Filter {
 	return triage.Filter{
-		Scope: scope, From: time.Now().AddDate(0, 0, -days), Kinds: []string{dataalert.Category}, States: []string{"open", "taken", "handed"}, Limit: alertsShown,
+		Scope: scope,
+		From:  time.Now().AddDate(0, 0, -days),
+		Kinds: []string{dataalert.Category},
+		// These are the states of alert groups that are not closed.
+		States: []string{"open", "taken", "handed"},
+		Limit:  alertsShown,
 	}
 }
 
-// Posture sums up the sites of a scope, with the alerts that Threats has chosen.
+// Posture summarizes the sites of a scope, with the alerts that ThreatFilter selected.
 func (c *Catalog) Posture(scope triage.Scope, threats triage.Listing) (Posture, error) {
-	p := Posture{Sources: []Summary{}, Alerts: []Alert{}, Threats: threats.Total, Partial: !threats.Partial.IsZero(), Missed: c.Missed.Load() + c.Unlisted.Load()}
+	p := Posture{
+		Sources: []Summary{},
+		Alerts:  []Alert{},
+		Threats: threats.Total,
+		Partial: !threats.Partial.IsZero(),
+		Missed:  c.Missed.Load() + c.Unlisted.Load(),
+	}
+	// In a data security alert, Rule holds the alert type, and Indicator names the asset.
 	for _, g := range threats.Groups {
-		if g.Rule != "" && g.Indicator != "" { // anybody's rule may name the category
-			p.Alerts = append(p.Alerts, Alert{g.ID, g.Origin, g.Rule, g.Level, g.Indicator, g.Msg, g.TitleZH, cmp.Or(g.Entity, g.Source), g.Count, g.Last})
+		if g.Rule != "" && g.Indicator != "" { // any rule may use this category
+			p.Alerts = append(p.Alerts, Alert{
+				g.ID, g.Origin, g.Rule, g.Level, g.Indicator,
+				g.Msg, g.TitleZH, cmp.Or(g.Entity, g.Source), g.Count, g.Last,
+			})
 		}
 	}
 	for _, level := range threats.Facets["level"] {
@@ -186,9 +212,9 @@ func (c *Catalog) Posture(scope triage.Scope, threats triage.Listing) (Posture, 
 			p.Levels[i] = level.Count
 		}
 	}
-	top, alone := scope.Site()
-	take := func(s Summary) {
-		if scope == "" || s.Site == top || !alone && c.cfg.Tree.Contains(top, s.Site) {
+	scopeSite, siteOnly := scope.Site()
+	addSource := func(s Summary) {
+		if scope == "" || s.Site == scopeSite || !siteOnly && c.cfg.Tree.Contains(scopeSite, s.Site) {
 			p.add(s.Counts)
 			s.Classes = nil
 			p.Sources = append(p.Sources, s)
@@ -196,11 +222,13 @@ func (c *Catalog) Posture(scope triage.Scope, threats triage.Listing) (Posture, 
 	}
 	own, err := c.summarise()
 	for _, name := range slices.Sorted(maps.Keys(own)) {
-		take(*own[name])
+		addSource(*own[name])
 	}
 	err = errors.Join(err, c.summaries.Each("", "", func(it lwwstore.Item[Summary]) bool {
-		if it.Value.Site, it.Value.Name = it.Origin, it.Key; it.Origin != c.cfg.Observations.Site() {
-			take(it.Value)
+		it.Value.Site = it.Origin
+		it.Value.Name = it.Key
+		if it.Origin != c.cfg.Observations.Site() {
+			addSource(it.Value)
 		}
 		return true
 	}))

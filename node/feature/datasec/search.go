@@ -21,60 +21,62 @@ import (
 	"fengsui/node/infra/textextract"
 )
 
-// States of a source.
+// States of a source. An API source is never scanned and is always Listening.
 const (
 	Waiting      = "waiting"
 	Unauthorised = "unauthorised"
-	Searching    = "searching"
-	Searched     = "searched"
+	Scanning     = "searching"
+	Scanned      = "searched"
 	Failed       = "failed"
 	Listening    = "listening"
 )
 
 const (
-	day        = 24 * time.Hour
-	retryAfter = time.Hour // more often, a wrong password would lock the account
-	flushEvery = 5 * time.Second
+	day           = 24 * time.Hour
+	retryAfter    = time.Hour // with more frequent retries, a wrong password would lock the account
+	flushInterval = 5 * time.Second
 )
 
-// Round is the latest search of a source.
+// Round is the state of the latest scan of a source.
 type Round struct {
 	State   string    `json:"state" enum:"waiting,unauthorised,searching,searched,failed,listening"`
 	Error   string    `json:"error,omitempty"`
 	Ended   time.Time `json:"ended,omitzero"`
 	Read    int       `json:"read,omitempty" doc:"tables or files"`
 	Skipped int       `json:"skipped,omitempty" doc:"files that are no documents"`
-	Basis   string    `json:"basis,omitempty" doc:"changes with the source and with the classes"`
+	// SettingsHash is a hash of the source's version and the classification scheme that the scan used.
+	SettingsHash string `json:"basis,omitempty" doc:"changes with the source and with the classes"`
 }
 
-// round returns the latest of a source. One that was made with other settings or classes does not count.
-func (c *Catalog) round(s *Source) (Round, error) {
+// lastScan returns the latest scan of a source. A scan that was made with other settings or classes does not count.
+func (c *Catalog) lastScan(s *Source) (Round, error) {
 	if s.Kind == API {
 		return Round{State: Listening}, nil
 	}
-	r, _, err := c.rounds.Get(c.cfg.Observations.Site(), s.ID)
-	if basis := idOf(fmt.Sprint(s.Version, s.Changed.UnixNano()), c.Scheme().Digest); r.Basis != basis {
-		r = Round{State: Waiting, Ended: r.Ended, Basis: basis}
+	r, _, err := c.scans.Get(c.cfg.Observations.Site(), s.ID)
+	if basis := hashID(fmt.Sprint(s.Version, s.Changed.UnixNano()), c.Scheme().Digest); r.SettingsHash != basis {
+		r = Round{State: Waiting, Ended: r.Ended, SettingsHash: basis}
 	}
 	return r, err
 }
 
-func (r Round) due(s *Source) bool {
-	// Abs keeps a round at a clock that was ahead from holding up the next one.
+func (r Round) isDue(s *Source) bool {
+	// Abs keeps a scan that was stamped by a clock running ahead from delaying the next one.
 	age := time.Since(r.Ended).Abs()
 	switch r.State {
 	case Listening:
 		return false
-	case Searched:
-		return age >= time.Duration(s.Days)*day
+	case Scanned:
+		return age >= time.Duration(s.ScanIntervalDays)*day
 	case Failed:
 		return age >= retryAfter
 	}
 	return true
 }
 
-// authorised returns the pause between two tables or files. A folder is authorised by whoever has mounted it.
-func (c *Catalog) authorised(s *Source) (time.Duration, error) {
+// checkAuthorised checks that a source may be scanned, and returns the pause between two tables or files. A local
+// folder is authorised by being mounted.
+func (c *Catalog) checkAuthorised(s *Source) (time.Duration, error) {
 	if s.Kind == Folder {
 		return 0, nil
 	}
@@ -85,54 +87,59 @@ func (c *Catalog) authorised(s *Source) (time.Duration, error) {
 	return time.Second / time.Duration(p.Rate), nil
 }
 
-// searcher does the rounds, one after the other.
-type searcher struct {
+// scanner runs the scans, one after another.
+type scanner struct {
 	*Catalog
-	read map[string]readFiles // by source
+	fileCaches map[string]fileCache // by source
 }
 
-// readFiles is what files held, by a digest of their name, size and time, and of the classes. It spares reading them again, so that a search which has only the
-// nights gets to its end.
-type readFiles map[string][]dataclass.Label
+// fileCache holds the labels of files, keyed by a digest of their name, size, modification time and the scheme. It
+// avoids reading files again, so that a scan that may run only at night still finishes.
+type fileCache map[string][]dataclass.Label
 
-var errOutdated = errors.New("the source has changed, or another node leads")
+var errOutdated = errors.New("the source has changed, or the leader has changed")
 
-func (s *searcher) searchDue(ctx context.Context) error {
+func (s *scanner) scanDue(ctx context.Context) error {
 	sources, err := s.sources.All()
-	if s.read == nil {
-		s.read = map[string]readFiles{}
+	if s.fileCaches == nil {
+		s.fileCaches = map[string]fileCache{}
 	}
-	maps.DeleteFunc(s.read, func(name string, _ readFiles) bool { return sources[name] == nil })
+	maps.DeleteFunc(s.fileCaches, func(name string, _ fileCache) bool { return sources[name] == nil })
 	for _, name := range slices.Sorted(maps.Keys(sources)) {
-		round, failed := s.round(sources[name])
-		if failed == nil && round.due(sources[name]) && s.cfg.Leads() {
-			failed = (&search{searcher: s, source: sources[name], scheme: s.Scheme(), progress: round}).run(ctx)
+		last, scanErr := s.lastScan(sources[name])
+		if scanErr == nil && last.isDue(sources[name]) && s.cfg.IsLeader() {
+			scanErr = (&sourceScan{scanner: s, source: sources[name], scheme: s.Scheme(), progress: last}).run(ctx)
 		}
-		err = errors.Join(err, failed)
+		err = errors.Join(err, scanErr)
 	}
 	return err
 }
 
-// search is one round.
-type search struct {
-	*searcher
-	source   *Source
-	scheme   *dataclass.Scheme
-	progress Round
-	pending  map[string]Asset
-	met      map[string]bool
-	closed   []string // folders that could not be listed: what lay in them stays in the catalogue
-	flushed  time.Time
+// sourceScan is one scan of one source.
+type sourceScan struct {
+	*scanner
+	source       *Source
+	scheme       *dataclass.Scheme
+	progress     Round
+	pending      map[string]Asset
+	seen         map[string]bool
+	unlistedDirs []string // folders that could not be listed; their known files stay in the catalogue
+	flushed      time.Time
 }
 
-func (s *search) run(ctx context.Context) error {
-	_, err := s.authorised(s.source)
+func (s *sourceScan) run(ctx context.Context) error {
+	_, err := s.checkAuthorised(s.source)
+	// The same refusal is already recorded.
 	if err != nil && s.progress.Error == err.Error() {
 		return nil
 	}
 	if err == nil {
-		s.progress, s.pending, s.met = Round{State: Searching, Ended: s.progress.Ended, Basis: s.progress.Basis}, map[string]Asset{}, map[string]bool{}
-		err = errors.Join(task.Catch(func() error { return s.all(ctx) }), s.flush(), s.judgeCeiling(s.source)) // drivers read what a foreign server sends
+		s.progress = Round{State: Scanning, Ended: s.progress.Ended, SettingsHash: s.progress.SettingsHash}
+		s.pending = map[string]Asset{}
+		s.seen = map[string]bool{}
+		// catches panics, because drivers parse data from an untrusted server
+		err = errors.Join(task.Catch(func() error { return s.scanSource(ctx) }), s.flush(),
+			s.checkGradeCeiling(s.source))
 	}
 	switch {
 	case ctx.Err() != nil || errors.Is(err, errOutdated):
@@ -140,30 +147,34 @@ func (s *search) run(ctx context.Context) error {
 	case errors.Is(err, scanpermit.ErrRefused):
 		s.progress.State, s.progress.Error = Unauthorised, err.Error()
 	case err != nil:
-		s.progress.State, s.progress.Error, s.progress.Ended = Failed, fmt.Sprintf("%.400s", personal.Redact(strings.Join(strings.Fields(err.Error()), " "))), time.Now()
+		s.progress.State, s.progress.Error, s.progress.Ended = Failed, fmt.Sprintf("%.400s",
+			personal.Redact(strings.Join(strings.Fields(err.Error()), " "))), time.Now()
 	default:
-		s.progress.State, s.progress.Ended = Searched, time.Now()
+		s.progress.State = Scanned
+		s.progress.Ended = time.Now()
 	}
 	return s.flush()
 }
 
-func (s *search) all(ctx context.Context) error {
-	walk := s.tables
+func (s *sourceScan) scanSource(ctx context.Context) error {
+	walk := s.scanTables
 	if s.source.Kind == SMB || s.source.Kind == Folder {
-		walk = s.files
+		walk = s.scanFiles
 	}
-	for _, step := range []func(context.Context) error{s.checkAddresses, s.proceed, walk} {
+	for _, step := range []func(context.Context) error{s.checkAddresses, s.beforeItem, walk} {
 		if err := step(ctx); err != nil {
 			return err
 		}
 	}
+	// Drop the assets that this scan did not find again.
 	return s.drop(ctx, func(a *Asset) bool {
-		return a.Source == s.source.ID && !s.met[a.ID] && !slices.ContainsFunc(s.closed, func(dir string) bool { return strings.HasPrefix(a.Name, dir) })
+		return a.Source == s.source.ID && !s.seen[a.ID] &&
+			!slices.ContainsFunc(s.unlistedDirs, func(dir string) bool { return strings.HasPrefix(a.Name, dir) })
 	})
 }
 
-// checkAddresses stops at a name that is authorised and leads to an address that is excluded.
-func (s *search) checkAddresses(ctx context.Context) error {
+// checkAddresses refuses an authorised host name that resolves to an excluded address.
+func (s *sourceScan) checkAddresses(ctx context.Context) error {
 	if s.source.Kind == Folder {
 		return nil
 	}
@@ -176,13 +187,13 @@ func (s *search) checkAddresses(ctx context.Context) error {
 	return err
 }
 
-// proceed is asked before each table or file.
-func (s *search) proceed(ctx context.Context) error {
-	if now, err := s.sources.Get(s.source.ID); err != nil || now.Head != s.source.Head || !s.cfg.Leads() {
+// beforeItem is called before each table or file. It checks that the scan may continue, and applies the rate limit.
+func (s *sourceScan) beforeItem(ctx context.Context) error {
+	if current, err := s.sources.Get(s.source.ID); err != nil || current.Head != s.source.Head || !s.cfg.IsLeader() {
 		return errOutdated
 	}
-	pause, err := s.authorised(s.source)
-	if err == nil && time.Since(s.flushed) >= flushEvery {
+	pause, err := s.checkAuthorised(s.source)
+	if err == nil && time.Since(s.flushed) >= flushInterval {
 		err = s.flush()
 	}
 	select {
@@ -193,48 +204,54 @@ func (s *search) proceed(ctx context.Context) error {
 	}
 }
 
-func (s *search) flush() (err error) {
-	defer s.touch()
-	if s.flushed = time.Now(); len(s.pending) > 0 {
+func (s *sourceScan) flush() (err error) {
+	defer s.notifyChanged()
+	s.flushed = time.Now()
+	if len(s.pending) > 0 {
 		err = s.assets.PutAll(s.pending)
 		clear(s.pending)
 	}
-	return errors.Join(err, s.rounds.Put(s.source.ID, s.progress))
+	return errors.Join(err, s.scans.Put(s.source.ID, s.progress))
 }
 
-// keep notes an asset. One that cannot be read now is still what it was found to be before.
-func (s *search) keep(a Asset, labels []dataclass.Label) {
-	a.ID, a.Source, a.Seen = idOf(s.source.ID, a.Name), s.source.ID, time.Now()
-	a.Name = shownName(a.Name)
+// recordAsset queues an asset for storage. An asset that cannot be read keeps its earlier fields.
+func (s *sourceScan) recordAsset(a Asset, labels []dataclass.Label) {
+	a.ID = hashID(s.source.ID, a.Name)
+	a.Source = s.source.ID
+	a.Seen = time.Now()
+	a.Name = displayName(a.Name)
 	for _, l := range labels {
 		a.Fields = append(a.Fields, Element{Label: l})
 	}
-	if a.Unread != "" {
+	if a.UnreadableReason != "" {
 		s.Unread.Add(1)
 		if old := s.stored(a.ID); old != nil && (a.Kind == Table || len(labels) == 0) {
-			a.Fields, a.Rows = old.Fields, old.Rows
+			a.Fields = old.Fields
+			a.Rows = old.Rows
 		}
 	}
-	s.pending[a.ID], s.met[a.ID] = a, true
+	s.pending[a.ID] = a
+	s.seen[a.ID] = true
 }
 
-// shownName decodes the name of a file, and masks the number that it is often called by.
-func shownName(name string) string {
-	decoded, _ := personal.Encoding([]byte(name)).NewDecoder().String(name) // decoders replace what they cannot read
+// displayName decodes a file name and masks personal numbers, which file names often contain.
+func displayName(name string) string {
+	// decoders replace invalid bytes instead of failing
+	decoded, _ := personal.Encoding([]byte(name)).NewDecoder().String(name)
 	return personal.Redact(decoded)
 }
 
-// unreadBecause has a word for each error that leaves the next table or file readable.
-func unreadBecause(err error) string {
+// unreadReason returns a short reason for an error that affects only one table or file, and "" for any other error.
+func unreadReason(err error) string {
 	for _, known := range []struct {
 		err  error
 		word string
 	}{
 		{database.ErrLocked, "locked"},
 		{database.ErrDenied, "denied"},
-		{database.ErrUnlike, "unlike"},
+		{database.ErrSchemaMismatch, "unlike"},
 		{fs.ErrPermission, "denied"},
-		{fileshare.ErrDeep, "too-large"},
+		{fileshare.ErrTooDeep, "too-large"},
 		{textextract.ErrEncrypted, "encrypted"},
 		{textextract.ErrTooLarge, "too-large"},
 		{textextract.ErrFormat, "format"},
@@ -248,112 +265,126 @@ func unreadBecause(err error) string {
 	return ""
 }
 
-func (s *search) tables(ctx context.Context) error {
-	from := s.source
-	db, err := database.Open(database.Login{Kind: from.Kind, Address: from.Address, Database: from.Database, User: from.User, Password: from.Password, TLS: from.TLS})
+func (s *sourceScan) scanTables(ctx context.Context) error {
+	source := s.source
+	db, err := database.Open(database.Login{
+		Kind:     source.Kind,
+		Address:  source.Address,
+		Database: source.Database,
+		User:     source.User,
+		Password: source.Password,
+		TLS:      source.TLS,
+	})
 	if err != nil {
 		return err
 	}
-	defer func() { _ = db.Close() }() // only read
-	tables, unlisted := db.Tables(ctx)
-	if len(tables) == 0 && unlisted == nil {
-		return fmt.Errorf("%s sees no table: grant it SELECT", from.User)
+	defer func() { _ = db.Close() }() // only read from
+	tables, listErr := db.Tables(ctx)
+	if len(tables) == 0 && listErr == nil {
+		return fmt.Errorf("%s sees no table: grant it SELECT", source.User)
 	}
 	for _, t := range tables {
 		name := t.Schema + "." + t.Name
-		if from.excludes(name) || from.excludes(t.Name) {
+		if source.excludes(name) || source.excludes(t.Name) {
 			continue
 		}
-		if err := s.proceed(ctx); err != nil {
+		if err := s.beforeItem(ctx); err != nil {
 			return err
 		}
 		columns, rows, err := db.Sample(ctx, t)
 		if err == nil {
 			s.progress.Read++
-		} else if unreadBecause(err) == "" {
+		} else if unreadReason(err) == "" {
 			return err
 		}
 		labels := make([]dataclass.Label, len(columns))
 		for i, column := range columns {
-			labels[i] = s.scheme.Judge(column)
+			labels[i] = s.scheme.Classify(column)
 		}
-		s.keep(Asset{Kind: Table, Name: name, Rows: rows, Unread: unreadBecause(err)}, labels)
+		s.recordAsset(Asset{Kind: Table, Name: name, Rows: rows, UnreadableReason: unreadReason(err)}, labels)
 	}
-	return unlisted
+	return listErr
 }
 
-func (s *search) openShare(ctx context.Context) (*fileshare.Share, error) {
+func (s *sourceScan) openShare(ctx context.Context) (*fileshare.Share, error) {
 	if s.source.Kind == SMB {
-		return fileshare.SMB(ctx, s.source.Address, s.source.Database, s.source.User, s.source.Password)
+		return fileshare.OpenSMB(ctx, s.source.Address, s.source.Database, s.source.User, s.source.Password)
 	}
-	mount, dir, err := s.source.mount(s.cfg.Mounts)
+	mount, dir, err := s.source.splitMount(s.cfg.Mounts)
 	if err != nil {
 		return nil, err
 	}
-	return fileshare.Folder(mount, dir)
+	return fileshare.OpenFolder(mount, dir)
 }
 
-// files keeps those that hold something, and those that cannot be read.
-func (s *search) files(ctx context.Context) error {
+// scanFiles records the files that contain classified data, and those that cannot be read.
+func (s *sourceScan) scanFiles(ctx context.Context) error {
 	share, err := s.openShare(ctx)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = share.Close() }() // only read
-	before, now := s.read[s.source.ID], readFiles{}
+	defer func() { _ = share.Close() }() // only read from
+	oldCache := s.fileCaches[s.source.ID]
+	newCache := fileCache{}
 	err = share.Walk(s.source.excludes, func(name string, info fs.FileInfo, err error) error {
 		if err != nil {
-			s.closed = append(s.closed, shownName(name)+"/")
-			return s.keepFile(share, name, nil, err)
+			s.unlistedDirs = append(s.unlistedDirs, displayName(name)+"/")
+			return s.recordFile(share, name, nil, err)
 		}
-		key := idOf(name, fmt.Sprint(info.Size(), info.ModTime().UnixNano()), s.scheme.Digest)
-		labels, known := before[key]
+		key := hashID(name, fmt.Sprint(info.Size(), info.ModTime().UnixNano()), s.scheme.Digest)
+		labels, known := oldCache[key]
 		if !known {
-			if err := s.proceed(ctx); err != nil {
+			if err := s.beforeItem(ctx); err != nil {
 				return err
 			}
 			labels, err = Examine(ctx, s.scheme, share.Open, name)
 		}
 		if err == nil {
-			now[key] = labels
+			newCache[key] = labels
 		}
-		return cmp.Or(ctx.Err(), s.keepFile(share, name, labels, err))
+		return cmp.Or(ctx.Err(), s.recordFile(share, name, labels, err))
 	})
-	if err == nil || len(now) > len(before) {
-		s.read[s.source.ID] = now
+	// After an interrupted scan, keep whichever cache covers more files.
+	if err == nil || len(newCache) > len(oldCache) {
+		s.fileCaches[s.source.ID] = newCache
 	}
 	return err
 }
 
-func (s *search) keepFile(share fs.FS, name string, labels []dataclass.Label, unread error) error {
-	a := Asset{Kind: File, Name: name, Unread: unreadBecause(unread)}
+func (s *sourceScan) recordFile(share fs.FS, name string, labels []dataclass.Label, readErr error) error {
+	a := Asset{Kind: File, Name: name, UnreadableReason: unreadReason(readErr)}
 	switch {
-	case unread == nil:
+	case readErr == nil:
 		s.progress.Read++
-	case errors.Is(unread, textextract.ErrNoText), errors.Is(unread, fs.ErrNotExist), errors.Is(unread, context.Canceled):
+	case errors.Is(readErr, textextract.ErrNoText), errors.Is(readErr, fs.ErrNotExist),
+		errors.Is(readErr, context.Canceled):
 		s.progress.Skipped++
-	case a.Unread == "":
+	// An unknown error means a damaged file, unless the whole share has become unreachable.
+	case a.UnreadableReason == "":
 		if _, err := fs.Stat(share, "."); err != nil {
 			return fmt.Errorf("the share has stopped answering: %w", err)
 		}
-		a.Unread = "damaged"
+		a.UnreadableReason = "damaged"
 	}
 	for _, l := range labels {
 		a.Rows = max(a.Rows, int64(l.Matched))
 	}
-	if len(labels) > 0 || a.Unread != "" {
-		s.keep(a, labels)
+	if len(labels) > 0 || a.UnreadableReason != "" {
+		s.recordAsset(a, labels)
 	}
 	return nil
 }
 
-// Examine says what a file holds: with an error of textextract, what the part holds that could be read.
-func Examine(ctx context.Context, scheme *dataclass.Scheme, open func(string) (fs.File, error), name string) ([]dataclass.Label, error) {
+// Examine returns the data classes found in a file. With an error from textextract, it returns those of the part that
+// could be read.
+func Examine(
+	ctx context.Context, scheme *dataclass.Scheme, open func(string) (fs.File, error), name string,
+) ([]dataclass.Label, error) {
 	f, err := open(name)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = f.Close() }() // only read
+	defer func() { _ = f.Close() }() // only read from
 	text := scheme.NewText()
 	err = textextract.Extract(ctx, text, name, f, textextract.Limits{})
 	return text.Labels(), err

@@ -19,58 +19,75 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Kinds of sources that are no database.
+// Kinds of sources other than databases.
 const (
 	SMB    = "smb"
 	Folder = "folder"
 	API    = "api"
 )
 
-// usualPorts are those of the kinds that are connected to. Never written.
-var usualPorts = map[string]string{sqltable.PostgreSQL: "5432", sqltable.MySQL: "3306", sqltable.SQLServer: "1433", database.Oracle: "1521", SMB: "445"}
-
-// Source is a place where data lies. Its ID is the name that people gave it.
-type Source struct {
-	docstore.Head
-	Kind     string   `json:"kind" enum:"postgresql,mysql,sqlserver,oracle,smb,folder,api"`
-	Address  string   `json:"address" maxLength:"255" doc:"host and port; of a folder its path; of an API also a network"`
-	Database string   `json:"database,omitempty" maxLength:"255" doc:"or Oracle's service, or the share with a folder in it"`
-	User     string   `json:"user,omitempty" maxLength:"128"`
-	Password string   `json:"password,omitempty" maxLength:"256" doc:"never shown again; none keeps the one there is"`
-	TLS      bool     `json:"tls,omitempty" doc:"the database has a certificate that this machine believes"`
-	Days     int      `json:"days,omitempty" minimum:"0" maximum:"366" doc:"between two searches; 7 without it"`
-	Ceiling  int      `json:"ceiling,omitempty" minimum:"0" maximum:"4" doc:"the highest grade that may lie here: more raises an alert"`
-	Exclude  []string `json:"exclude,omitempty" maxItems:"100" doc:"tables, files and paths that are left alone, with * and ?"`
+// defaultPorts holds the default port of each kind of network source. It is read-only.
+var defaultPorts = map[string]string{
+	sqltable.PostgreSQL: "5432",
+	sqltable.MySQL:      "3306",
+	sqltable.SQLServer:  "1433",
+	database.Oracle:     "1521",
+	SMB:                 "445",
 }
 
-// tidy puts the values into their stored form, or says what is wrong with them.
-func (s *Source) tidy(mounts []string) error {
-	s.Address, s.Days = strings.TrimSpace(s.Address), cmp.Or(s.Days, 7)
-	if s.ID == "" || len(s.ID) > 64 || strings.ContainsFunc(s.ID, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '-' && r != '_' }) {
+// Source is a database, share, folder or API that holds data. Its ID is the name that a user gave it.
+type Source struct {
+	docstore.Head
+	Kind string `json:"kind" enum:"postgresql,mysql,sqlserver,oracle,smb,folder,api"`
+	// Address is host:port, or the path of a folder. For an API it may also be a network.
+	Address string `json:"address" maxLength:"255" doc:"host and port; of a folder its path; of an API also a network"`
+	// Database is the database name, the Oracle service name, or an SMB share with an optional folder.
+	Database string `json:"database,omitempty" maxLength:"255" doc:"or Oracle's service, or the share with a folder in it"`
+	User     string `json:"user,omitempty" maxLength:"128"`
+	// Password is never returned. If an update leaves it empty, the stored one is kept.
+	Password string `json:"password,omitempty" maxLength:"256" doc:"never shown again; none keeps the one there is"`
+	// TLS requires a server certificate that this machine trusts.
+	TLS bool `json:"tls,omitempty" doc:"the database has a certificate that this machine believes"`
+	// ScanIntervalDays is the interval between scans. The default is 7.
+	ScanIntervalDays int `json:"days,omitempty" minimum:"0" maximum:"366" doc:"between two searches; 7 without it"`
+	// Ceiling is the highest sensitivity grade that the source may hold without raising an alert; 0 means no limit.
+	Ceiling int      `json:"ceiling,omitempty" minimum:"0" maximum:"4" doc:"the highest grade that may lie here: more raises an alert"`
+	Exclude []string `json:"exclude,omitempty" maxItems:"100" doc:"tables, files and paths that are left alone, with * and ?"`
+}
+
+// normalize validates the source and converts its values to their stored form.
+func (s *Source) normalize(mounts []string) error {
+	s.Address = strings.TrimSpace(s.Address)
+	s.ScanIntervalDays = cmp.Or(s.ScanIntervalDays, 7)
+	if s.ID == "" || len(s.ID) > 64 ||
+		strings.ContainsFunc(s.ID, func(r rune) bool {
+			return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '-' && r != '_'
+		}) {
 		return errors.New("a source's name is letters, digits, - and _, in up to 64 bytes")
 	}
 	for _, pattern := range s.Exclude {
 		if _, err := path.Match(pattern, ""); err != nil || len(pattern) > 255 || strings.Trim(pattern, "*?./") == "" {
-			return fmt.Errorf("%.60q is no pattern, or one that leaves out everything", pattern)
+			return fmt.Errorf("%.60q is not a valid pattern, or it excludes everything", pattern)
 		}
 	}
-	switch port := usualPorts[s.Kind]; {
+	switch port := defaultPorts[s.Kind]; {
 	case s.Kind == API:
 		_, err := apiwatch.ParseTarget(s.ID, s.Address)
 		return err
 	case s.Kind == Folder:
-		_, _, err := s.mount(mounts)
+		_, _, err := s.splitMount(mounts)
 		return err
 	case port == "":
-		return fmt.Errorf("%.40q is no kind of source", s.Kind)
+		return fmt.Errorf("%.40q is not a valid source kind", s.Kind)
 	case s.Database == "" && s.Kind != sqltable.MySQL:
 		return errors.New("name the database or share")
 	case s.host() == "":
 		s.Address = net.JoinHostPort(s.Address, port)
 	}
-	// Drivers read a list of hosts, or a socket's path, into an address: the authorisation would be for something else.
+	// Drivers would interpret some addresses as a list of hosts or a socket path, and then connect to a target that was
+	// not authorised.
 	if logs.CheckReach(s.Address) != "" || s.host() == "" || strings.ContainsAny(s.Address, `,/\@()% `) {
-		return fmt.Errorf("%.80q is no address: write host or host:port", s.Address)
+		return fmt.Errorf("%.80q is not an address: write host or host:port", s.Address)
 	}
 	return nil
 }
@@ -80,8 +97,9 @@ func (s *Source) host() string {
 	return host
 }
 
-// mount splits the path of a folder. Who may name sources may not for that have the node's own files searched.
-func (s *Source) mount(mounts []string) (mount, dir string, err error) {
+// splitMount splits a folder's path into an allowed mount point and the rest. The right to configure sources must not
+// allow scanning the node's own files.
+func (s *Source) splitMount(mounts []string) (mount, dir string, err error) {
 	for _, mount := range mounts {
 		if dir, ok := strings.CutPrefix(path.Clean(s.Address), mount+"/"); ok {
 			return mount, dir, nil
@@ -90,12 +108,12 @@ func (s *Source) mount(mounts []string) (mount, dir string, err error) {
 	return "", "", fmt.Errorf("a folder must be mounted below %s", strings.Join(mounts, " or "))
 }
 
-// excludes tells whether a pattern matches a name, its last part, or a folder above it.
+// excludes reports whether an exclusion pattern matches a name, its last element, or a folder above it.
 func (s *Source) excludes(name string) bool {
 	for ; name != "." && name != "/"; name = path.Dir(name) {
 		for _, pattern := range s.Exclude {
-			whole, _ := path.Match(pattern, name) // tidy has checked it
-			if last, _ := path.Match(pattern, path.Base(name)); whole || last {
+			matchesPath, _ := path.Match(pattern, name) // normalize has validated the pattern
+			if matchesBase, _ := path.Match(pattern, path.Base(name)); matchesPath || matchesBase {
 				return true
 			}
 		}
@@ -103,7 +121,7 @@ func (s *Source) excludes(name string) bool {
 	return false
 }
 
-// Sources lists those of this site, without their passwords.
+// Sources lists this site's sources, without their passwords.
 func (c *Catalog) Sources() ([]Source, error) {
 	all, err := c.sources.All()
 	list := make([]Source, len(all))
@@ -114,42 +132,46 @@ func (c *Catalog) Sources() ([]Source, error) {
 	return list, err
 }
 
-// Save adds a source or changes the version of it that s names. It is searched as soon as that is authorised.
+// Save adds a source, or updates the version of it that s names. The source is scanned as soon as that is authorised.
 func (c *Catalog) Save(ctx context.Context, s Source) error {
-	if err := s.tidy(c.cfg.Mounts); err != nil {
+	if err := s.normalize(c.cfg.Mounts); err != nil {
 		return docstore.Invalidf("%v", err)
 	}
 	switch old, err := c.sources.Get(s.ID); {
+	// This is a new source.
 	case errors.Is(err, docstore.ErrUnknown):
 	case err != nil:
 		return err
 	case s.Version == 0 || old.Kind != s.Kind:
 		return docstore.Invalidf("there is a source %s already, of kind %s: choose another name", s.ID, old.Kind)
+	// There is no stored password to carry over.
 	case s.Password != "" || old.Password == "":
 	case old.Address != s.Address || old.User != s.User || old.TLS && !s.TLS:
-		return docstore.Invalidf("give the password again: the one on file goes to no other address or user, and not without TLS")
+		return docstore.Invalidf(
+			"give the password again: the saved one is not sent to another address or user, or without TLS")
 	default:
 		s.Password = old.Password
 	}
 	return c.cfg.Docs.Commit(ctx, "data source "+s.ID, "saved: "+s.Kind+" "+s.Address, c.sources.Put(&s))
 }
 
-// Search has a source searched now, or says why it may not be.
-func (c *Catalog) Search(ctx context.Context, name string) error {
+// StartScan starts a scan of the named source, or returns the reason why it may not be scanned.
+func (c *Catalog) StartScan(ctx context.Context, name string) error {
 	s, err := c.sources.Get(name)
 	if err != nil {
 		return err
 	}
 	if s.Kind == API {
-		return docstore.Invalidf("an API is never asked: its endpoints are learnt from traffic")
+		return docstore.Invalidf("an API is never scanned: its endpoints are learnt from traffic")
 	}
-	if _, err := c.authorised(s); err != nil {
+	if _, err := c.checkAuthorised(s); err != nil {
 		return err
 	}
-	return c.cfg.Docs.Commit(ctx, "data source "+name, "search asked for", c.sources.Put(s)) // a new version is due, whoever leads
+	// Storing the source again gives it a new version, which makes the leader scan it.
+	return c.cfg.Docs.Commit(ctx, "data source "+name, "search asked for", c.sources.Put(s))
 }
 
-// Remove forgets a source and what was found in it. Corrections wait for a source of the same name.
+// Remove deletes a source and its assets. Its corrections are kept for a later source of the same name.
 func (c *Catalog) Remove(ctx context.Context, name string) error {
 	s, err := c.sources.Get(name)
 	if err != nil {

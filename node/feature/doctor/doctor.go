@@ -18,52 +18,52 @@ import (
 )
 
 const (
-	peerTimeout = 2 * time.Second
-	sizesEvery  = time.Minute
-	proofsEvery = 10 * time.Minute // the whole audit is read for them
+	peerTimeout          = 2 * time.Second
+	sizesCacheTTL        = time.Minute
+	verificationCacheTTL = 10 * time.Minute // verification reads the entire audit trail
 )
 
-// Node is what a running node tells its doctor.
+// Node holds the facts that a running node supplies to the doctor.
 type Node struct {
-	Status       api.Status
-	Health       api.Health
-	Tree         api.TopologySite
-	Books        api.Balances
-	Receipts     []api.Receipt
-	Policies     []api.Policy
-	Accounts     []user.Account
-	Rules        user.Rules
-	Certificates []api.Expiry
-	ParentOffset *time.Duration // of the parent's clock; nil: not measured here
-	Module       string         // that holds the site's key; "": software
-	Learning     int            // scenarios in force that learn baselines
-	Assets       int            // in the site's directory
-	Incomplete   int            // of those: assets that lack one of the six attributes
-	AssetsError  error          // why the directory cannot be read
+	Status            api.Status
+	Health            api.Health
+	Tree              api.TopologySite
+	Reconciliation    api.Balances
+	Receipts          []api.Receipt
+	Policies          []api.Policy
+	Accounts          []user.Account
+	Rules             user.Rules
+	Certificates      []api.Expiry
+	ParentOffset      *time.Duration // offset of the parent's clock; nil = not measured on this node
+	CryptoModule      string         // cryptographic module that holds the site's key; "" = software
+	LearningScenarios int            // scenarios in force that learn baselines
+	Assets            int            // assets in the site's directory
+	IncompleteAssets  int            // assets that lack one of the six required attributes
+	AssetsError       error          // why the directory cannot be read
 
-	Areas        map[string][]string // that each probe watches
+	Areas        map[string][]string // areas that each probe watches
 	IntelSources int
-	IntelFailing []string // names of those that fail or are silent
+	IntelFailing []string // names of the intelligence sources that fail or no longer update
 }
 
-// facts is all that checks look at.
+// facts is the input of all checks.
 type facts struct {
 	Node
 	machine
-	proofs
+	verifications
 	now    time.Time
 	config *config.Config
 	nodes  []api.Vitals
 }
 
-// proofs take too long to be made for every look.
-type proofs struct {
-	proven     time.Time
+// verifications holds verification results that are too slow to compute for every request.
+type verifications struct {
+	verifiedAt time.Time
 	audit      api.AuditProof
 	algorithms []crosscheck.Result
 }
 
-// DataLocation is where one kind of data lies.
+// DataLocation names the directories and retention of one kind of data.
 type DataLocation struct {
 	Kind string
 	Days int
@@ -72,121 +72,151 @@ type DataLocation struct {
 
 // Doctor inspects one node. All exported fields are required.
 type Doctor struct {
-	Clock       *clockguard.Guard
-	Config      *config.Config
-	Version     string
-	Shelves     []DataLocation
-	Signer      journal.Signer
-	Expires     func() time.Time // the node's certificate
-	Node        func(context.Context) (Node, error)
-	Peer        func(ctx context.Context, node string) (api.Vitals, error)
-	VerifyAudit func(context.Context) (api.AuditProof, error)
-	AddSensor   func(*api.Vitals)
+	Clock           *clockguard.Guard
+	Config          *config.Config
+	Version         string
+	DataLocations   []DataLocation
+	Signer          journal.Signer
+	Expires         func() time.Time // expiry of the node's certificate
+	Node            func(context.Context) (Node, error)
+	Peer            func(ctx context.Context, node string) (api.Vitals, error)
+	VerifyAudit     func(context.Context) (api.AuditProof, error)
+	AddSensorVitals func(*api.Vitals)
 
-	sizes  recent[[]api.Stored]
-	proofs recent[proofs]
+	sizes             cached[[]api.Stored]
+	verificationCache cached[verifications]
 
-	mu          sync.Mutex
-	busy, ticks uint64 // of the processors at the last look
-	cpu         float64
+	mu                            sync.Mutex
+	lastBusyTicks, lastTotalTicks uint64 // CPU counters at the last sample
+	cpuPercent                    float64
 }
 
-// recent keeps a value for a while, and lets one caller at a time make the next.
-type recent[T any] struct {
+// cached holds a value with a TTL. Only one caller at a time recomputes it.
+type cached[T any] struct {
 	mu    sync.Mutex
 	at    time.Time
 	value T
 }
 
-func (r *recent[T]) get(age time.Duration, fresh func() (T, error)) (T, error) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if time.Since(r.at) > age {
-		v, err := fresh()
+func (c *cached[T]) get(ttl time.Duration, compute func() (T, error)) (T, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if time.Since(c.at) > ttl {
+		v, err := compute()
 		if err != nil {
 			return v, err
 		}
-		r.at, r.value = time.Now(), v
+		c.at = time.Now()
+		c.value = v
 	}
-	return r.value, nil
+	return c.value, nil
 }
 
-// Vitals tells of this node's machine. The processors' share is that since the last look; at the first, since the machine's start.
+// Vitals returns the resource use and other basic state of this node's machine. CPU use is averaged since the previous
+// sample or, on the first call, since boot.
 func (d *Doctor) Vitals() api.Vitals {
-	const ticksMin = 100 // fewer say nothing
-	system, m := os.DirFS("/"), machine{dir: d.Config.Data}
+	const ticksMin = 100 // fewer ticks are too imprecise
+	system := os.DirFS("/")
+	m := machine{dir: d.Config.Data}
+	// askKernel fills in the disk usage, among other facts.
 	m.askKernel()
-	v := api.Vitals{Node: d.Config.Node, Version: d.Version, Memory: memoryInUse(system), DiskUsed: m.used, DiskFree: m.free, Certificate: d.Expires()}
-	if made := backup.Made(d.Config.Data); len(made) > 0 {
-		v.Backup = made[0].At
+	v := api.Vitals{
+		Node:              d.Config.Node,
+		Version:           d.Version,
+		Memory:            memoryInUse(system),
+		DiskUsed:          m.used,
+		DiskFree:          m.free,
+		CertificateExpiry: d.Expires(),
+	}
+	if backups := backup.History(d.Config.Data); len(backups) > 0 {
+		v.LastBackup = backups[0].At
 	}
 	v.ClockTrusted = d.Clock.Trusted()
-	d.AddSensor(&v)
+	d.AddSensorVitals(&v)
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if busy, ticks := processorTicks(system); ticks >= d.ticks+ticksMin {
-		d.cpu, d.busy, d.ticks = percent(busy-d.busy, ticks-d.ticks), busy, ticks
+	if busy, ticks := processorTicks(system); ticks >= d.lastTotalTicks+ticksMin {
+		d.cpuPercent = percent(busy-d.lastBusyTicks, ticks-d.lastTotalTicks)
+		d.lastBusyTicks = busy
+		d.lastTotalTicks = ticks
 	}
-	v.CPU, v.Clock = d.cpu, time.Now()
+	v.CPU = d.cpuPercent
+	v.Clock = time.Now()
 	return v
 }
 
-// peers asks the other nodes at once, and leaves out those that do not answer.
-func (d *Doctor) peers(ctx context.Context, nodes []api.NodeStatus) []api.Vitals {
+// peerVitals queries the other nodes concurrently, and omits those that do not answer.
+func (d *Doctor) peerVitals(ctx context.Context, nodes []api.NodeStatus) []api.Vitals {
 	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
 	defer cancel()
 	list := make([]api.Vitals, len(nodes))
-	var asking task.Group
+	var group task.Group
 	for i, n := range nodes {
 		if n.Name == d.Config.Node || !n.Alive {
 			continue
 		}
-		asking.Go(func() {
-			asked := time.Now()
+		group.Go(func() {
+			sentAt := time.Now()
 			if v, err := d.Peer(ctx, n.Name); err == nil {
-				v.Node, v.Offset = n.Name, min(v.Clock.Sub(asked), 0)+max(time.Until(v.Clock), 0) // what the way there and back cannot explain
+				// The peer read its clock between sentAt and now. Only the amount by which the reading lies outside
+				// that interval counts as its offset.
+				v.Node = n.Name
+				v.Offset = min(v.Clock.Sub(sentAt), 0) + max(time.Until(v.Clock), 0)
 				list[i] = v
 			}
 		})
 	}
-	asking.Wait()
+	group.Wait()
 	return slices.DeleteFunc(list, func(v api.Vitals) bool { return v.Node == "" })
 }
 
-// Nodes returns the vitals of this node, and of those others that answer.
+// Nodes returns the vitals of this node, followed by those of the other nodes that answer.
 func (d *Doctor) Nodes(ctx context.Context, all []api.NodeStatus) []api.Vitals {
-	return append([]api.Vitals{d.Vitals()}, d.peers(ctx, all)...)
+	return append([]api.Vitals{d.Vitals()}, d.peerVitals(ctx, all)...)
 }
 
-func (d *Doctor) gather(ctx context.Context) (*facts, error) {
+func (d *Doctor) gatherFacts(ctx context.Context) (*facts, error) {
 	n, err := d.Node(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return &facts{Node: n, machine: readMachine(d.Config.Data), now: time.Now(), config: d.Config, nodes: d.Nodes(ctx, n.Status.Cluster.Nodes)}, nil
+	return &facts{
+		Node:    n,
+		machine: readMachine(d.Config.Data),
+		now:     time.Now(),
+		config:  d.Config,
+		nodes:   d.Nodes(ctx, n.Status.Cluster.Nodes),
+	}, nil
 }
 
-// Machine is what can be said of a data directory whose node does not run.
-func Machine(dir string) []api.Finding {
-	return (&facts{machine: readMachine(dir), now: time.Now()}).find(disk, ntp, buffers, files, volume)
+// DiagnoseMachine runs the checks that need only a data directory, for a node that is not running.
+func DiagnoseMachine(dir string) []api.Finding {
+	return (&facts{machine: readMachine(dir), now: time.Now()}).runChecks(checkDisk, checkNTP, checkUDPBuffers,
+		checkFileModes, checkVolumeEncryption)
 }
 
-// Diagnose looks at what an operator must keep in order.
+// Diagnose runs the operator's checks.
 func (d *Doctor) Diagnose(ctx context.Context) (api.Diagnosis, error) {
-	f, err := d.gather(ctx)
+	f, err := d.gatherFacts(ctx)
 	if err != nil {
 		return api.Diagnosis{}, err
 	}
 	out := api.Diagnosis{
-		Findings: slices.Concat(f.find(parts, quorum, links, disk, certificates, clock, ntp, buffers, rights, files, volume, backups), f.sight(), f.sitesBelow()),
-		Nodes:    f.nodes, Certificates: f.Certificates, Backups: backup.Made(d.Config.Data), Modules: f.find(modules()...),
+		Findings: slices.Concat(f.runChecks(checkHealth, checkQuorum, checkLinks, checkDisk, checkCertificates,
+			checkClockOffset, checkNTP, checkUDPBuffers, checkPrivileges, checkFileModes, checkVolumeEncryption,
+			checkBackups),
+			f.blindSpotFindings(), f.childSiteFindings()),
+		Nodes:        f.nodes,
+		Certificates: f.Certificates,
+		Backups:      backup.History(d.Config.Data),
+		Modules:      f.runChecks(moduleChecks()...),
 	}
-	out.Findings = append(out.Findings, f.damage()...)
-	out.Storage, err = d.sizes.get(sizesEvery, func() (list []api.Stored, _ error) {
-		for _, s := range d.Shelves {
+	out.Findings = append(out.Findings, f.damageFindings()...)
+	out.Storage, err = d.sizes.get(sizesCacheTTL, func() (list []api.Stored, _ error) {
+		for _, s := range d.DataLocations {
 			stored := api.Stored{Kind: s.Kind, Days: s.Days}
 			for _, dir := range s.Dirs {
-				stored.Bytes += sizeOf(dir)
+				stored.Bytes += dirSize(dir)
 			}
 			list = append(list, stored)
 		}
@@ -195,18 +225,18 @@ func (d *Doctor) Diagnose(ctx context.Context) (api.Diagnosis, error) {
 	return out, err
 }
 
-// Compliance judges every clause.
+// Compliance evaluates every clause of the supported security standards.
 func (d *Doctor) Compliance(ctx context.Context) (api.Compliance, error) {
-	f, err := d.gather(ctx)
+	f, err := d.gatherFacts(ctx)
 	if err != nil {
 		return api.Compliance{}, err
 	}
-	f.proofs, err = d.proofs.get(proofsEvery, func() (proofs, error) {
+	f.verifications, err = d.verificationCache.get(verificationCacheTTL, func() (verifications, error) {
 		audit, err := d.VerifyAudit(ctx)
 		if err != nil {
-			audit = api.AuditProof{Fault: err.Error()}
+			audit = api.AuditProof{Mismatch: err.Error()}
 		}
-		return proofs{time.Now(), audit, crosscheck.Run()}, ctx.Err()
+		return verifications{time.Now(), audit, crosscheck.Run()}, ctx.Err()
 	})
 	return f.compliance(), err
 }

@@ -21,31 +21,51 @@ import (
 // sound is a site that is kept as well as this version allows.
 func sound() *facts {
 	now := time.Now()
-	f := &facts{now: now, config: config.Default(), nodes: []api.Vitals{{}, {Backup: now}}}
-	f.machine = machine{used: 1 << 30, free: 1 << 40, volume: "dm-0", encrypted: true, keyEncrypted: true, ntpKnown: true, synced: true, rmem: 8 << 20, wmem: 8 << 20}
-	f.proofs = proofs{audit: api.AuditProof{Holds: true}, algorithms: []crosscheck.Result{{Algorithm: "SM4"}}}
+	f := &facts{now: now, config: config.Default(), nodes: []api.Vitals{{}, {LastBackup: now}}}
+	f.machine = machine{
+		used:         1 << 30,
+		free:         1 << 40,
+		volume:       "dm-0",
+		encrypted:    true,
+		keyEncrypted: true,
+		ntpKnown:     true,
+		synced:       true,
+		rmem:         8 << 20,
+		wmem:         8 << 20,
+	}
+	f.verifications = verifications{
+		audit:      api.AuditProof{Valid: true},
+		algorithms: []crosscheck.Result{{Algorithm: "SM4"}},
+	}
 	f.config.Console = config.Console{Listen: ":8443", Clients: []string{"10.0.0.0/24"}}
 	f.Rules, f.Certificates = user.DefaultRules(), []api.Expiry{{Kind: "node", Until: now.Add(60 * day)}}
 	for _, role := range []user.Role{user.RoleSystem, user.RoleSecurity, user.RoleAuditor} {
-		f.Accounts = append(f.Accounts, user.Account{Roles: []user.Role{role}, Seen: now, Factors: []user.Factor{{Kind: user.FactorSM3}}})
+		f.Accounts = append(f.Accounts, user.Account{
+			Roles:   []user.Role{role},
+			Seen:    now,
+			Factors: []user.Factor{{Kind: user.FactorSM3}},
+		})
 		f.Status.Cluster.Nodes = append(f.Status.Cluster.Nodes, api.NodeStatus{Voter: true, Alive: true})
 	}
 	f.Status.Parent, f.Status.History.Days, f.Status.Detection.Signatures = &api.ParentStatus{Connected: true}, 400, 1
-	f.Status.Capture, f.Status.Inputs = []api.CaptureStatus{{Kind: "interface", State: "running"}}, []api.InputStatus{{Count: 1}}
-	f.Learning, f.Assets, f.IntelSources = 1, 1, 1
+	f.Status.Capture, f.Status.Inputs = []api.CaptureStatus{{Kind: "interface", State: "running"}},
+		[]api.InputStatus{{SenderCount: 1}}
+	f.LearningScenarios, f.Assets, f.IntelSources = 1, 1, 1
 	f.nodes[0].Node, f.nodes[0].Captures = "n1", []api.CaptureLink{{Name: "eth1", State: api.LinkUp}}
 	f.Areas = map[string][]string{"n1/eth1": {"wan", "man", "cloud"}}
-	f.Books.Lanes = []api.Balance{{Class: "audit", Produced: 1}, {Class: "alarm", Produced: 1}}
-	f.Receipts, f.Policies = []api.Receipt{{Class: "audit", By: "440000", At: now}}, []api.Policy{{Kind: "ruleset", Name: "base", Created: now}}
+	f.Reconciliation.Streams = []api.Balance{{Class: "audit", Produced: 1}, {Class: "alarm", Produced: 1}}
+	f.Receipts, f.Policies = []api.Receipt{{Class: "audit", By: "440000", At: now}},
+		[]api.Policy{{Kind: "ruleset", Name: "base", Created: now}}
 	return f
 }
 
 func findings(t *testing.T, f *facts) map[string]string {
-	all := f.find(buffers)
+	all := f.runChecks(checkUDPBuffers)
 	for _, s := range f.compliance().Standards {
 		for _, c := range s.Clauses {
 			for _, x := range c.Findings {
-				if all = append(all, x); x.State == api.Missing && c.State != api.Missing || x.State != api.Met && c.State == api.Met {
+				if all = append(all, x); x.State == api.Missing && c.State != api.Missing ||
+					x.State != api.Met && c.State == api.Met {
 					t.Errorf("%s is %s, though %s is %s", c.Number, c.State, x.ID, x.State)
 				}
 			}
@@ -56,7 +76,8 @@ func findings(t *testing.T, f *facts) map[string]string {
 		states[x.ID] = x.State
 		zh, en := x.Evidence.ZH+x.Advice.ZH, x.Evidence.EN+x.Advice.EN
 		han := func(r rune) bool { return unicode.Is(unicode.Han, r) }
-		if strings.Contains(zh+en, "%!") || !strings.ContainsFunc(zh, han) || strings.ContainsFunc(en, han) || (x.State == api.Met) != (x.Advice.EN == "") {
+		if strings.Contains(zh+en, "%!") || !strings.ContainsFunc(zh, han) || strings.ContainsFunc(en, han) ||
+			(x.State == api.Met) != (x.Advice.EN == "") {
 			t.Errorf("badly worded, or without advice: %+v", x)
 		}
 	}
@@ -65,57 +86,69 @@ func findings(t *testing.T, f *facts) map[string]string {
 
 func TestEveryFindingFollowsItsFacts(t *testing.T) {
 	spoil := map[string]func(*facts){
-		"disk":             func(f *facts) { f.used = 10 * f.free },
-		"ntp":              func(f *facts) { f.synced = false },
-		"clock":            func(f *facts) { f.nodes[1].Offset = -2 * time.Second },
-		"buffers":          func(f *facts) { f.wmem = 212992 },
-		"rights":           func(f *facts) { f.config.Capture = []config.Capture{{Interface: "eth1"}} },
-		"files":            func(f *facts) { f.exposed = "node.key" },
-		"volume":           func(f *facts) { f.encrypted = false },
-		"certificates":     func(f *facts) { f.Certificates = append(f.Certificates, api.Expiry{Kind: "console", Until: f.now}) },
+		"disk":    func(f *facts) { f.used = 10 * f.free },
+		"ntp":     func(f *facts) { f.synced = false },
+		"clock":   func(f *facts) { f.nodes[1].Offset = -2 * time.Second },
+		"buffers": func(f *facts) { f.wmem = 212992 },
+		"rights":  func(f *facts) { f.config.Capture = []config.Capture{{Interface: "eth1"}} },
+		"files":   func(f *facts) { f.exposedPath = "node.key" },
+		"volume":  func(f *facts) { f.encrypted = false },
+		"certificates": func(f *facts) {
+			f.Certificates = append(f.Certificates, api.Expiry{Kind: "console", Until: f.now})
+		},
 		"links":            func(f *facts) { f.Status.Parent.Connected = false },
 		"nodes":            func(f *facts) { f.Status.Cluster.Nodes[2].Alive = false },
 		"redundancy":       func(f *facts) { f.Status.Cluster.Nodes[2].Voter = false },
 		"parts":            func(f *facts) { f.Health.Checks = []api.HealthCheck{{Name: "ledger", Status: "failing"}} },
 		"backup":           func(f *facts) { f.now = f.now.Add(8 * day) },
 		"accounts":         func(f *facts) { f.Accounts = nil },
-		"passwords":        func(f *facts) { f.Rules.Days = 0 },
-		"lockout":          func(f *facts) { f.Rules.Idle = 60 },
+		"passwords":        func(f *facts) { f.Rules.PasswordDays = 0 },
+		"lockout":          func(f *facts) { f.Rules.IdleMinutes = 60 },
 		"factors":          func(f *facts) { f.Accounts[0].Factors = nil },
 		"national-factors": func(f *facts) { f.Accounts[0].Factors[0].Kind = user.FactorTOTP },
 		"unused":           func(f *facts) { f.now = f.now.Add(91 * day) },
 		"system":           func(f *facts) { f.Accounts[0].Stopped = "left" },
 		"security":         func(f *facts) { f.Accounts[1].Until = f.now.Add(-day) },
-		"separation":       func(f *facts) { f.Accounts[0].Roles = user.SoleRoles() },
+		"separation":       func(f *facts) { f.Accounts[0].Roles = user.SoleOfficerRoles() },
 		"auditor":          func(f *facts) { f.Accounts[2].Roles = nil },
 		"console":          func(f *facts) { f.config.Console.Plain = true },
 		"clients":          func(f *facts) { f.config.Console.Clients = []string{"0.0.0.0/0"} },
-		"audit":            func(f *facts) { f.Books.Lanes[0].Origin = "440106" },
-		"audit-chain":      func(f *facts) { f.audit.Holds = false },
+		"audit":            func(f *facts) { f.Reconciliation.Streams[0].Origin = "440106" },
+		"audit-chain":      func(f *facts) { f.audit.Valid = false },
 		"audit-receipt":    func(f *facts) { f.Receipts = nil },
 		"algorithms":       func(f *facts) { f.algorithms[0].Err = errors.New("differs") },
 		"passphrase":       func(f *facts) { f.keyEncrypted = false },
-		"channel":          func(f *facts) { f.Tree.Children = []api.TopologySite{{Foreign: true}} },
+		"channel":          func(f *facts) { f.Tree.Children = []api.TopologySite{{ThirdParty: true}} },
 		"sealed":           func(f *facts) { f.config.Store.Seal = nil },
 		"chains":           func(f *facts) { f.Status.History.Damaged = 1 },
 		"retention":        func(f *facts) { f.Status.History.Days = 100 },
 		"detection":        func(f *facts) { f.nodes[0].Captures[0].State = api.LinkFailed },
-		"baselines":        func(f *facts) { f.Learning = 0 },
+		"baselines":        func(f *facts) { f.LearningScenarios = 0 },
 		"assets":           func(f *facts) { f.Assets = 0 },
-		"asset-attributes": func(f *facts) { f.Incomplete = 1 },
-		"alerts":           func(f *facts) { f.Books.Lanes = nil },
+		"asset-attributes": func(f *facts) { f.IncompleteAssets = 1 },
+		"alerts":           func(f *facts) { f.Reconciliation.Streams = nil },
 		"collection":       func(f *facts) { f.Status.Inputs = nil },
 		"policies":         func(f *facts) { f.Policies[0].States = map[string]int{"refused": 1} },
 		"fresh-rules":      func(f *facts) { f.now = f.now.Add(32 * day) },
 		"areas":            func(f *facts) { f.Areas["n1/eth1"] = []string{"wan", "man"} },
 		"module-intel":     func(f *facts) { f.IntelFailing = []string{"cert"} },
 	}
-	for module, name := range map[string]string{"collection": "inputs", "storage": "ledger", "bus": "parent", "analysis": sitehealth.Firewall, "display": "console", "management": "parts"} {
-		spoil["module-"+module] = func(f *facts) { f.Health.Checks = []api.HealthCheck{{Name: name, Status: "failing"}} }
+	for module, name := range map[string]string{
+		"collection": "inputs",
+		"storage":    "ledger",
+		"bus":        "parent",
+		"analysis":   sitehealth.Firewall,
+		"display":    "console",
+		"management": "parts",
+	} {
+		spoil["module-"+module] = func(f *facts) {
+			f.Health.Checks = []api.HealthCheck{{Name: name, Status: "failing"}}
+		}
 	}
 	for id, state := range findings(t, sound()) {
 		if (state == api.Met) != (spoil[id] != nil) {
-			t.Errorf("%s is %s at a sound site: what can be met is met there, and has a way to spoil it here", id, state)
+			t.Errorf("%s is %s at a sound site: what can be met is met there, and has a way to spoil it here", id,
+				state)
 		}
 	}
 	for id, change := range spoil {
@@ -135,7 +168,7 @@ func TestOneUnhealthyCheckHidesNoOther(t *testing.T) {
 		{Name: "evidence", Status: "degraded", Detail: "full"},
 	}
 	for want, found := range map[string]finding{
-		"shelves: nearly full; capture: no carrier; evidence: full": parts(f),
+		"shelves: nearly full; capture: no carrier; evidence: full": checkHealth(f),
 		"shelves: nearly full; evidence: full":                      storageModule(f),
 	} {
 		if found.State != api.Missing || found.Evidence.EN != want {
@@ -167,7 +200,8 @@ func TestAnUnreadableDirectoryIsNotCalledEmpty(t *testing.T) {
 }
 
 func TestClausesBeyondSoftwareKeysAreNamed(t *testing.T) {
-	if got := Sum(sound().compliance().Standards[1]).EN; !strings.HasSuffix(got, "do not meet: 5 c; 8.2 f, g; 8.3 g, h; 8.4 i, j.") {
+	if got := Summarize(sound().compliance().Standards[1]).EN; !strings.HasSuffix(got,
+		"do not meet: 5 c; 8.2 f, g; 8.3 g, h; 8.4 i, j.") {
 		t.Error(got)
 	}
 }
@@ -175,11 +209,21 @@ func TestClausesBeyondSoftwareKeysAreNamed(t *testing.T) {
 func TestAVolumeIsEncryptedWhenAllBelowItIs(t *testing.T) {
 	luks := &fstest.MapFile{Data: []byte("CRYPT-LUKS2-abc\n")}
 	system := fstest.MapFS{
-		"luks/dm/uuid": luks, "lvm/slaves/dm-0/dm/uuid": luks, "half/slaves/dm-0/dm/uuid": luks, "half/slaves/sdb/uevent": {}, "disk/uevent": {},
-		"verity/dm/uuid": {Data: []byte("CRYPT-VERITY-abc")},
+		"luks/dm/uuid":             luks,
+		"lvm/slaves/dm-0/dm/uuid":  luks,
+		"half/slaves/dm-0/dm/uuid": luks,
+		"half/slaves/sdb/uevent":   {},
+		"disk/uevent":              {},
+		"verity/dm/uuid":           {Data: []byte("CRYPT-VERITY-abc")},
 	}
-	for device, want := range map[string]bool{"luks": true, "lvm": true, "half": false, "disk": false, "verity": false} {
-		if encrypted(system, device) != want {
+	for device, want := range map[string]bool{
+		"luks":   true,
+		"lvm":    true,
+		"half":   false,
+		"disk":   false,
+		"verity": false,
+	} {
+		if isEncryptedDevice(system, device) != want {
 			t.Errorf("%s: want %v", device, want)
 		}
 	}
@@ -215,7 +259,8 @@ func FuzzVerify(f *testing.F) {
 	f.Add(strings.Replace(file, "MISSING", "met", 1))
 	f.Add(file + "<p>all met")
 	f.Fuzz(func(t *testing.T, other string) {
-		if s, err := Verify(other); err == nil && s.Root == root.Fingerprint() && (!strings.HasPrefix(other, page.String()) || strings.Count(other[page.Len():], "<") > 1) {
+		if s, err := Verify(other); err == nil && s.Root == root.Fingerprint() &&
+			(!strings.HasPrefix(other, page.String()) || strings.Count(other[page.Len():], "<") > 1) {
 			t.Error("a changed report verifies")
 		}
 	})

@@ -11,17 +11,17 @@ import (
 	"time"
 )
 
-// machine is what the operating system tells. What it does not stays zero.
+// machine holds facts from the operating system. Those that are unavailable stay zero.
 type machine struct {
 	dir          string
-	used, free   uint64 // of the volume of dir
-	volume       string // its block device; "": none is to be seen
+	used, free   uint64 // bytes on the volume of dir
+	volume       string // its block device; "" = none found
 	encrypted    bool
-	exposed      string // what of dir others may read
+	exposedPath  string // dir, or a key file in it, that other users can access
 	keyEncrypted bool
 
 	ntpKnown, synced bool
-	clockError       time.Duration // at most, by the kernel's estimate
+	clockError       time.Duration // upper bound, by the kernel's estimate
 
 	rmem, wmem   uint64
 	root         bool
@@ -36,28 +36,35 @@ const (
 
 func readMachine(dir string) machine {
 	system := os.DirFS("/")
-	m := machine{dir: dir, root: os.Geteuid() == 0, exposed: exposed(dir)}
-	m.rmem, m.wmem = number(content(system, "proc/sys/net/core/rmem_max"), 10), number(content(system, "proc/sys/net/core/wmem_max"), 10)
-	m.capabilities = number(field(content(system, "proc/self/status"), "CapEff:"), 16)
-	m.keyEncrypted = strings.Contains(content(os.DirFS(dir), "node.key"), "ENCRYPTED PRIVATE KEY")
+	m := machine{dir: dir, root: os.Geteuid() == 0, exposedPath: findExposedPath(dir)}
+	m.rmem, m.wmem = parseUint(readTrimmed(system, "proc/sys/net/core/rmem_max"), 10),
+		parseUint(readTrimmed(system, "proc/sys/net/core/wmem_max"), 10)
+	m.capabilities = parseUint(wordAfter(readTrimmed(system, "proc/self/status"), "CapEff:"), 16)
+	m.keyEncrypted = strings.Contains(readTrimmed(os.DirFS(dir), "node.key"), "ENCRYPTED PRIVATE KEY")
 	if device := m.askKernel(); device != "" {
-		m.volume = field(content(system, device+"/uevent"), "DEVNAME=")
-		m.encrypted = encrypted(system, device)
+		m.volume = wordAfter(readTrimmed(system, device+"/uevent"), "DEVNAME=")
+		m.encrypted = isEncryptedDevice(system, device)
 	}
 	return m
 }
 
-// encrypted tells whether a block device is dm-crypt, or lies on nothing else, as a logical volume on LUKS does.
-func encrypted(system fs.FS, device string) bool {
-	if uuid := content(system, device+"/dm/uuid"); strings.HasPrefix(uuid, "CRYPT-LUKS") || strings.HasPrefix(uuid, "CRYPT-PLAIN") {
+// isEncryptedDevice reports whether a block device is dm-crypt or is backed only by dm-crypt devices, like a logical
+// volume on LUKS.
+func isEncryptedDevice(system fs.FS, device string) bool {
+	if uuid := readTrimmed(system,
+		device+"/dm/uuid"); strings.HasPrefix(uuid, "CRYPT-LUKS") || strings.HasPrefix(uuid, "CRYPT-PLAIN") {
 		return true
 	}
-	below, _ := fs.ReadDir(system, device+"/slaves") // a disk has none
-	return len(below) > 0 && !slices.ContainsFunc(below, func(d fs.DirEntry) bool { return !encrypted(system, path.Join(device, "slaves", d.Name())) })
+	below, _ := fs.ReadDir(system, device+"/slaves") // a physical disk has none
+	return len(below) > 0 &&
+		!slices.ContainsFunc(below, func(d fs.DirEntry) bool {
+			return !isEncryptedDevice(system, path.Join(device, "slaves", d.Name()))
+		})
 }
 
-func exposed(dir string) string {
-	keys, _ := filepath.Glob(filepath.Join(dir, "*.key")) // the directory's own mode is the one that counts
+func findExposedPath(dir string) string {
+	// errors are ignored, because the directory's own mode matters most
+	keys, _ := filepath.Glob(filepath.Join(dir, "*.key"))
 	for _, name := range append([]string{dir}, keys...) {
 		if info, err := os.Stat(name); err == nil && info.Mode().Perm()&0o077 != 0 {
 			return name
@@ -69,28 +76,29 @@ func exposed(dir string) string {
 // processorTicks reads the first line of /proc/stat.
 func processorTicks(system fs.FS) (busy, all uint64) {
 	const idle, iowait, steal = 4, 5, 8
-	first, _, _ := strings.Cut(content(system, "proc/stat"), "\n")
+	first, _, _ := strings.Cut(readTrimmed(system, "proc/stat"), "\n")
 	columns := strings.Fields(first)
 	for i := 1; i < min(len(columns), steal+1); i++ {
-		if all += number(columns[i], 10); i != idle && i != iowait {
-			busy += number(columns[i], 10)
+		all += parseUint(columns[i], 10)
+		if i != idle && i != iowait {
+			busy += parseUint(columns[i], 10)
 		}
 	}
 	return busy, all
 }
 
 func memoryInUse(system fs.FS) float64 {
-	info := content(system, "proc/meminfo")
-	total := number(field(info, "MemTotal:"), 10)
-	return percent(total-min(total, number(field(info, "MemAvailable:"), 10)), total)
+	info := readTrimmed(system, "proc/meminfo")
+	total := parseUint(wordAfter(info, "MemTotal:"), 10)
+	return percent(total-min(total, parseUint(wordAfter(info, "MemAvailable:"), 10)), total)
 }
 
-// sizeOf passes over what vanishes or cannot be read meanwhile.
-func sizeOf(dir string) (size uint64) {
+// dirSize returns the bytes allocated under dir. It skips files that vanish or cannot be read.
+func dirSize(dir string) (size uint64) {
 	entries, _ := os.ReadDir(dir)
 	for _, e := range entries {
 		if e.IsDir() {
-			size += sizeOf(filepath.Join(dir, e.Name()))
+			size += dirSize(filepath.Join(dir, e.Name()))
 		} else if info, err := e.Info(); err == nil {
 			size += allocated(info)
 		}
@@ -98,13 +106,13 @@ func sizeOf(dir string) (size uint64) {
 	return size
 }
 
-func content(system fs.FS, name string) string {
-	b, _ := fs.ReadFile(system, name) // containers and other systems lack some
+func readTrimmed(system fs.FS, name string) string {
+	b, _ := fs.ReadFile(system, name) // containers and other systems lack some of these files
 	return strings.TrimSpace(string(b))
 }
 
-// field is the word behind a label.
-func field(text, label string) string {
+// wordAfter returns the word that follows label in text.
+func wordAfter(text, label string) string {
 	_, rest, _ := strings.Cut(text, label)
 	if words := strings.Fields(rest); len(words) > 0 {
 		return words[0]
@@ -112,8 +120,8 @@ func field(text, label string) string {
 	return ""
 }
 
-func number(text string, base int) uint64 {
-	n, _ := strconv.ParseUint(text, base, 64) // 0 says "not known"
+func parseUint(text string, base int) uint64 {
+	n, _ := strconv.ParseUint(text, base, 64) // 0 means unknown
 	return n
 }
 

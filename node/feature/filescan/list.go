@@ -13,44 +13,45 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// ErrUnknown says that no report is kept of a file.
-var ErrUnknown = errors.New("no file of that SHA-256 was judged at this site")
+// ErrUnknown means that no report is stored for a file.
+var ErrUnknown = errors.New("no file with that SHA-256 was analyzed at this site")
 
-// File is what a site knows of one file.
+// File is a site's stored report and sightings for one file.
 type File struct {
-	SHA256    string          `json:"sha256"`
-	Report    specimen.Report `json:"report"`
-	Judged    time.Time       `json:"judged"`
-	Knowledge string          `json:"knowledge" doc:"a digest of the documents by which it was judged"`
-	First     time.Time       `json:"first"`
-	Seen      int             `json:"seen"`
-	Sightings []Sighting      `json:"sightings" doc:"the last ten, the newest first"`
-	Akin      []Summary       `json:"akin,omitempty" doc:"files of this site that resemble it"`
+	SHA256     string          `json:"sha256"`
+	Report     specimen.Report `json:"report"`
+	AnalyzedAt time.Time       `json:"judged"`
+	// TraitsDigest identifies the traits (the rules for analysing files) that produced the report.
+	TraitsDigest string     `json:"knowledge" doc:"a digest of the documents by which it was judged"`
+	FirstSeen    time.Time  `json:"first"`
+	TimesSeen    int        `json:"seen"`
+	Sightings    []Sighting `json:"sightings" doc:"the last ten, the newest first"`
+	Similar      []Summary  `json:"akin,omitempty" doc:"files of this site that resemble it"`
 }
 
-// Sighting is one time that a file came by.
+// Sighting is one occurrence of a file.
 type Sighting struct {
-	At    time.Time `json:"at"`
-	Name  string    `json:"name"`
-	From  string    `json:"from" enum:"traffic,mail,host,person"`
-	Where string    `json:"where,omitempty"`
+	At     time.Time `json:"at"`
+	Name   string    `json:"name"`
+	Origin string    `json:"from" enum:"traffic,mail,host,person"`
+	Where  string    `json:"where,omitempty"`
 }
 
-// Summary is a file's line in a list.
+// Summary is a file's entry in a list.
 type Summary struct {
-	SHA256  string          `json:"sha256"`
-	Verdict string          `json:"verdict"`
-	Score   int             `json:"score"`
-	Family  string          `json:"family,omitempty"`
-	Why     specimen.Reason `json:"why,omitzero"`
-	Size    int             `json:"size"`
-	Seen    int             `json:"seen"`
-	Last    Sighting        `json:"last"`
+	SHA256     string          `json:"sha256"`
+	Verdict    string          `json:"verdict"`
+	Score      int             `json:"score"`
+	Family     string          `json:"family,omitempty"`
+	MainReason specimen.Reason `json:"why,omitzero"`
+	Size       int             `json:"size"`
+	TimesSeen  int             `json:"seen"`
+	Last       Sighting        `json:"last"`
 
-	fuzzy string // of the outermost part that has one
+	tlsh string // TLSH hash of the outermost part that has one
 }
 
-// Filter chooses files.
+// Filter selects files.
 type Filter struct {
 	Verdict string `query:"verdict" enum:",malicious,suspicious,unknown,clean"`
 	Text    string `query:"text" maxLength:"200" doc:"a part of its name, family, digest or whereabouts"`
@@ -58,77 +59,99 @@ type Filter struct {
 	Limit   int    `query:"limit" minimum:"0" maximum:"1000" doc:"0: 100"`
 }
 
-// Page is some files, the one seen last first.
+// Page is one page of files, most recently seen first.
 type Page struct {
-	Files    []Summary      `json:"files"`
-	Total    int            `json:"total"`
+	Files []Summary `json:"files"`
+	Total int       `json:"total"`
+	// Verdicts counts all files by verdict, regardless of the filter.
 	Verdicts map[string]int `json:"verdicts" doc:"of all files"`
-	Traffic  bool           `json:"traffic" doc:"this node judges files of traffic and mail"`
-	Missed   uint64         `json:"missed" doc:"files that this node could not judge since its start"`
+	// Traffic reports whether this node analyses files from traffic and mail. Missed counts the files that it could not
+	// analyse since it started.
+	Traffic bool   `json:"traffic" doc:"this node judges files of traffic and mail"`
+	Missed  uint64 `json:"missed" doc:"files that this node could not judge since its start"`
 }
 
-func (b *Service) note(it lwwstore.Item[File]) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
+// updateIndex stores the summary of a changed file, or removes it if the file has no report or sighting.
+func (svc *Service) updateIndex(it lwwstore.Item[File]) {
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
 	f, r := it.Value, &it.Value.Report
 	if len(f.Sightings) == 0 || len(r.Parts) == 0 {
-		delete(b.index, it.Key)
+		delete(svc.index, it.Key)
 		return
 	}
-	s := Summary{SHA256: it.Key, Verdict: r.Verdict, Score: r.Score, Family: r.Family, Why: r.Gravest(), Size: r.Parts[0].Size, Seen: f.Seen, Last: f.Sightings[0]}
-	for _, p := range r.Parts {
-		s.fuzzy = cmp.Or(s.fuzzy, p.TLSH)
+	s := Summary{
+		SHA256:     it.Key,
+		Verdict:    r.Verdict,
+		Score:      r.Score,
+		Family:     r.Family,
+		MainReason: r.MainReason(),
+		Size:       r.Parts[0].Size,
+		TimesSeen:  f.TimesSeen,
+		Last:       f.Sightings[0],
 	}
-	b.index[it.Key] = s
+	for _, p := range r.Parts {
+		s.tlsh = cmp.Or(s.tlsh, p.TLSH)
+	}
+	svc.index[it.Key] = s
 }
 
-// surplus names a twentieth of the reports when there are too many: the lightest, and of those the oldest.
-func (b *Service) surplus() (keys []string) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if len(b.index) < filesMax {
+// keysToEvict returns the keys of a twentieth of the reports if there are too many: those with the lowest scores,
+// oldest first.
+func (svc *Service) keysToEvict() (keys []string) {
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
+	if len(svc.index) < filesMax {
 		return nil
 	}
-	for _, s := range slices.SortedFunc(maps.Values(b.index), func(a, b Summary) int { return cmp.Or(a.Score-b.Score, a.Last.At.Compare(b.Last.At)) })[:filesMax/20] {
+	for _, s := range slices.SortedFunc(maps.Values(svc.index), func(a, b Summary) int {
+		return cmp.Or(a.Score-b.Score, a.Last.At.Compare(b.Last.At))
+	})[:filesMax/20] {
 		keys = append(keys, s.SHA256)
 	}
 	return keys
 }
 
-func (b *Service) choose(keep func(*Summary) bool) []Summary {
-	b.mu.Lock()
-	defer b.mu.Unlock()
+func (svc *Service) filterSummaries(keep func(*Summary) bool) []Summary {
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
 	list := []Summary{}
-	for _, s := range b.index {
+	for _, s := range svc.index {
 		if keep(&s) {
 			list = append(list, s)
 		}
 	}
-	slices.SortFunc(list, func(a, b Summary) int { return cmp.Or(b.Last.At.Compare(a.Last.At), cmp.Compare(a.SHA256, b.SHA256)) })
+	slices.SortFunc(list, func(a, b Summary) int {
+		return cmp.Or(b.Last.At.Compare(a.Last.At), cmp.Compare(a.SHA256, b.SHA256))
+	})
 	return list
 }
 
-// List returns the files that a filter chooses.
-func (b *Service) List(f Filter) Page {
-	page, text := Page{Verdicts: map[string]int{}, Traffic: b.cfg.Traffic, Missed: b.Missed.Load()}, strings.ToLower(f.Text)
-	list := b.choose(func(s *Summary) bool {
+// List returns the files that match f.
+func (svc *Service) List(f Filter) Page {
+	page := Page{Verdicts: map[string]int{}, Traffic: svc.cfg.Traffic, Missed: svc.Missed.Load()}
+	text := strings.ToLower(f.Text)
+	list := svc.filterSummaries(func(s *Summary) bool {
 		page.Verdicts[s.Verdict]++
-		return cmp.Or(f.Verdict, s.Verdict) == s.Verdict && (text == "" || strings.Contains(strings.ToLower(s.Last.Name+" "+s.Last.Where+" "+s.Family+" "+s.SHA256), text))
+		// An empty f.Verdict matches every verdict.
+		return cmp.Or(f.Verdict, s.Verdict) == s.Verdict &&
+			(text == "" ||
+				strings.Contains(strings.ToLower(s.Last.Name+" "+s.Last.Where+" "+s.Family+" "+s.SHA256), text))
 	})
 	page.Files, page.Total = paging.Slice(list, f.Offset, cmp.Or(f.Limit, paging.DefaultLimit))
 	return page
 }
 
-// File returns the report whose digest begins so, with the files that resemble it.
-func (b *Service) File(digest string) (File, error) {
-	found := b.choose(func(s *Summary) bool { return strings.HasPrefix(s.SHA256, strings.ToLower(digest)) })
+// File returns the report whose digest has the given prefix, with a list of similar files.
+func (svc *Service) File(digest string) (File, error) {
+	found := svc.filterSummaries(func(s *Summary) bool { return strings.HasPrefix(s.SHA256, strings.ToLower(digest)) })
 	if len(found) != 1 {
 		return File{}, ErrUnknown
 	}
-	f, _, err := b.files.Get(b.site, found[0].SHA256)
-	akin := b.choose(func(s *Summary) bool {
-		return s.SHA256 != f.SHA256 && specimen.Distance(s.fuzzy, found[0].fuzzy) <= specimen.Akin
+	f, _, err := svc.files.Get(svc.site, found[0].SHA256)
+	similar := svc.filterSummaries(func(s *Summary) bool {
+		return s.SHA256 != f.SHA256 && specimen.Distance(s.tlsh, found[0].tlsh) <= specimen.MaxSimilarDistance
 	})
-	f.Akin = akin[:min(len(akin), 20)]
+	f.Similar = similar[:min(len(similar), 20)]
 	return f, err
 }

@@ -20,8 +20,10 @@ import (
 	"fengsui/node/soc/directory"
 )
 
-// The child sends a request, and the parent frames, each a line of JSON: the heads that the child has signed, its batches of audit lines and filings,
-// and an end. Fields are only ever added.
+// A hand-back returns to a restored child site the records that it had sent to its parent. The child sends a request,
+// and the parent replies with frames, each a line of JSON: the chain heads (hashes of a record stream up to some point)
+// that the child has signed, its batches of audit entries and directory filings (changes to its units and assets), and
+// an end frame. Fields may only be added.
 type (
 	request struct {
 		Since time.Time `json:"since"`
@@ -40,20 +42,20 @@ type (
 		Packed []byte     `json:"packed"`
 	}
 	end struct {
-		Alerts map[uint32]uint64 `json:"alerts"`         // that the parent holds, by epoch
-		Gaps   int               `json:"gaps,omitempty"` // records that were given up
+		Alerts map[uint32]uint64 `json:"alerts"`         // number of alerts that the parent holds, by epoch
+		Gaps   int               `json:"gaps,omitempty"` // number of records that were dropped
 	}
 )
 
 const (
-	lineBytesMax = 2 << 20
-	framesMax    = 500_000
-	keptBytesMax = 128 << 20
+	lineBytesMax     = 2 << 20
+	framesMax        = 500_000
+	maxRetainedBytes = 128 << 20
 )
 
-var errTooMuch = errors.New("it has sent more than a site takes back")
+var errTooMuchData = errors.New("the peer sent more data than a site accepts in a handback")
 
-// Ledger is the records of a site.
+// Ledger gives read access to the records of a site.
 type Ledger struct {
 	Reader *records.Reader
 	Codec  *journal.Codec
@@ -73,31 +75,40 @@ func readLine(lines *bufio.Scanner, v any) error {
 	return json.Unmarshal(lines.Bytes(), v)
 }
 
-func alertsByEpoch(lanes []*journal.LaneState) map[uint32]uint64 {
+// alertsByEpoch counts the alerts that the streams hold in each epoch, without those that were discarded.
+func alertsByEpoch(streams []*journal.StreamState) map[uint32]uint64 {
 	counts := map[uint32]uint64{}
-	for _, l := range lanes {
-		if held := l.Ends.Records(); l.Class == wire.ClassAlert || l.Class == wire.ClassAlarm {
-			counts[l.Epoch] += held - min(l.Shed, held)
+	for _, stream := range streams {
+		// Ends lists the ranges of the stream that are held here. Shed counts the discarded records among them.
+		if held := stream.Ends.Records(); stream.Class == wire.ClassAlert || stream.Class == wire.ClassAlarm {
+			counts[stream.Epoch] += held - min(stream.Shed, held)
 		}
 	}
 	return counts
 }
 
-// Serve sends a child its own audit lines and filings.
+// Serve sends a child its own audit entries and directory filings.
 func (l Ledger) Serve(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
 	var r request
 	if err := readLine(readLines(conn), &r); err != nil {
 		return err
 	}
-	lanes, heads, err := l.Reader.LanesOf(child)
+	streams, heads, err := l.Reader.StreamsOf(child)
 	if err != nil {
 		return err
 	}
 	buffered := bufio.NewWriter(conn)
-	out, last := json.NewEncoder(buffered), &end{Alerts: alertsByEpoch(lanes)}
+	out := json.NewEncoder(buffered)
+	endFrame := &end{Alerts: alertsByEpoch(streams)}
 	for _, h := range heads {
 		if h.Class == wire.ClassAudit || h.Class == wire.ClassAsset {
-			if err := out.Encode(frame{Head: (&journal.Signed{Statement: h.Statement, Signature: h.Signature, Chain: h.Chain[:min(len(h.Chain), 1)]}).Encode()}); err != nil {
+			if err := out.Encode(frame{
+				Head: (&journal.Signed{
+					Statement: h.Statement,
+					Signature: h.Signature,
+					Chain:     h.Chain[:min(len(h.Chain), 1)],
+				}).Encode(),
+			}); err != nil {
 				return err
 			}
 		}
@@ -105,7 +116,7 @@ func (l Ledger) Serve(ctx context.Context, conn io.ReadWriter, child identity.Si
 	for _, class := range []wire.Class{wire.ClassAudit, wire.ClassAsset} {
 		if err := l.Reader.BatchesOf(ctx, child, class, r.Since, func(e *journal.Entry) error {
 			if e.Gap != nil {
-				last.Gaps += e.Records
+				endFrame.Gaps += e.Records
 				return nil
 			}
 			packed, err := l.Codec.Packed(e, l.Sealer)
@@ -117,56 +128,58 @@ func (l Ledger) Serve(ctx context.Context, conn io.ReadWriter, child identity.Si
 			return err
 		}
 	}
-	if err := out.Encode(frame{End: last}); err != nil {
+	if err := out.Encode(frame{End: endFrame}); err != nil {
 		return err
 	}
 	return buffered.Flush()
 }
 
-// record is one of the site's own that it has lost.
-type record struct {
+// lostRecord is one of the site's own records that the site no longer has.
+type lostRecord struct {
 	journal.Record
 	seq    uint64
-	after  journal.Hash // head behind its batch
-	signed bool         // a head that the site has signed covers it
+	after  journal.Hash // chain head after its batch
+	signed bool         // covered by a chain head that the site has signed
 }
 
-// lost is what the parent has and this site does not.
-type lost struct {
-	records []record // the oldest first
+// lostData is the data that the parent has and this site does not.
+type lostData struct {
+	records []lostRecord // oldest first
 	alerts  uint64
 	gaps    int
 }
 
-// ownKey vouches for a signature by one of the site's own keys. Certificates do not count here: the parent issues them.
-type ownKey struct {
+// ownKeyVerifier verifies signatures against one of the site's own keys. It ignores certificates, because the parent
+// issues them.
+type ownKeyVerifier struct {
 	site identity.Site
 	key  *gmcrypto.PublicKey
 }
 
 // Verify implements journal.Verifier.
-func (k ownKey) Verify([]*identity.Certificate, time.Time) (identity.Peer, error) {
+func (k ownKeyVerifier) Verify([]*identity.Certificate, time.Time) (identity.Peer, error) {
 	return identity.Peer{Role: identity.RoleSite, Site: k.site, Key: k.key}, nil
 }
 
-// collector checks the frames of a parent against what this site holds.
+// collector compares the parent's frames with this site's ledger, and collects the lost data.
 type collector struct {
-	site  identity.Site
-	codec *journal.Codec
-	keys  []*gmcrypto.PublicKey
-	held  []*journal.LaneState
-	have  map[journal.Hash]bool // heads behind the batches held since then; not sequences, for the restore has written its own lines under those of lost ones
-	since time.Time
-	until time.Time // records from then on are those of the restored site
+	site         identity.Site
+	codec        *journal.Codec
+	keys         []*gmcrypto.PublicKey
+	localStreams []*journal.StreamState
+	// chain heads of the local batches from since on; keyed by hash, because the restore reused sequence numbers
+	localBatches map[journal.Hash]bool
+	since        time.Time
+	until        time.Time // later records belong to the restored site
 
-	heads  []journal.Hash
-	before map[journal.Hash]journal.Hash // by the head after
-	bytes  int
-	lost
+	signedHeads   []journal.Hash
+	previousHead  map[journal.Hash]journal.Hash // chain head after a batch → head before it
+	retainedBytes int
+	lostData
 }
 
 func (c *collector) read(r io.Reader) error {
-	c.before = map[journal.Hash]journal.Hash{}
+	c.previousHead = map[journal.Hash]journal.Hash{}
 	lines := readLines(r)
 	for range framesMax {
 		var f frame
@@ -175,9 +188,9 @@ func (c *collector) read(r io.Reader) error {
 		case err != nil:
 			return err
 		case f.Head != nil:
-			c.takeHead(f.Head)
+			c.addHead(f.Head)
 		case f.Batch != nil:
-			if err := c.takeBatch(f.Batch); err != nil {
+			if err := c.addBatch(f.Batch); err != nil {
 				return err
 			}
 		case f.End != nil:
@@ -185,60 +198,74 @@ func (c *collector) read(r io.Reader) error {
 			return nil
 		}
 	}
-	return errTooMuch
+	return errTooMuchData
 }
 
-func (c *collector) takeHead(encoded []byte) {
+// addHead keeps a chain head if one of this site's own keys has signed it, and ignores it otherwise.
+func (c *collector) addHead(encoded []byte) {
 	h, err := journal.DecodeSigned(encoded)
-	if err == nil && h.Kind == journal.Headed && slices.ContainsFunc(c.keys, func(k *gmcrypto.PublicKey) bool { return h.Verify(ownKey{c.site, k}) == nil }) {
-		c.heads = append(c.heads, h.Head)
+	if err == nil && h.Kind == journal.StatementHead &&
+		slices.ContainsFunc(c.keys, func(k *gmcrypto.PublicKey) bool {
+			return h.Verify(ownKeyVerifier{c.site, k}) == nil
+		}) {
+		c.signedHeads = append(c.signedHeads, h.Head)
 	}
 }
 
-func (c *collector) takeBatch(b *batch) error {
+// addBatch records the batch's link in the hash chain. If the batch dates from between the backup and the restore, and
+// this site lacks it, addBatch also keeps its audit entries and directory filings.
+func (c *collector) addBatch(b *batch) error {
 	list, err := c.codec.Unpack(b.Packed)
 	if err != nil || len(b.Before) != len(journal.Hash{}) {
 		return fmt.Errorf("the batch at sequence %d cannot be read: %w", b.First, cmp.Or(err, io.ErrUnexpectedEOF))
 	}
 	link := journal.Link{First: b.First, Before: journal.Hash(b.Before), Last: b.First + uint64(len(list)) - 1}
+	// Recompute the chain head after the batch from its content.
 	link.After = journal.Next(link.Before, b.First, len(list), b.Ingest, journal.RootOf(journal.Leaves(list)))
-	if _, twice := c.before[link.After]; twice {
+	if _, duplicate := c.previousHead[link.After]; duplicate {
 		return nil
 	}
-	c.before[link.After] = link.Before
-	ingest := time.Unix(0, b.Ingest) // the hash covers it, so old batches cannot be passed off as lost ones
-	if ingest.Before(c.since) || !ingest.Before(c.until) || c.have[link.After] {
+	c.previousHead[link.After] = link.Before
+	ingest := time.Unix(0, b.Ingest) // covered by the hash, so old batches cannot be passed off as lost ones
+	if ingest.Before(c.since) || !ingest.Before(c.until) || c.localBatches[link.After] {
 		return nil
 	}
 	for i, r := range list {
 		if r.Type != audit.Type && r.Type != directory.RecordType || len(r.Parts) == 0 {
 			continue
 		}
-		r.Parts = []journal.Part{{Tag: journal.What, Data: slices.Clone(r.Parts[0].Data)}}
-		if c.bytes += 256 + len(r.Parts[0].Data); c.bytes > keptBytesMax {
-			return errTooMuch
+		// Keep only the first part, which is the record's payload.
+		r.Parts = []journal.Part{{Tag: journal.TagEvent, Data: slices.Clone(r.Parts[0].Data)}}
+		// The 256 extra bytes allow for the overhead of a record.
+		c.retainedBytes += 256 + len(r.Parts[0].Data)
+		if c.retainedBytes > maxRetainedBytes {
+			return errTooMuchData
 		}
 		r.At = b.Ingest
-		c.records = append(c.records, record{Record: r, seq: b.First + uint64(i), after: link.After})
+		c.records = append(c.records, lostRecord{Record: r, seq: b.First + uint64(i), after: link.After})
 	}
 	return nil
 }
 
-// finish follows the chains back from the signed heads.
+// finish marks the records that are covered by a signed head, by following the hash chains backwards. It also counts
+// the lost alerts.
 func (c *collector) finish(e *end) {
 	signed := map[journal.Hash]bool{}
-	for _, head := range c.heads {
-		for more := true; more && !signed[head]; head, more = c.before[head] {
+	for _, head := range c.signedHeads {
+		// A signed head also covers every earlier batch of its chain.
+		for more := true; more && !signed[head]; head, more = c.previousHead[head] {
 			signed[head] = true
 		}
 	}
 	for i := range c.records {
 		c.records[i].signed = signed[c.records[i].after]
 	}
-	slices.SortFunc(c.records, func(a, b record) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.seq, b.seq)) })
-	held := alertsByEpoch(c.held)
+	slices.SortFunc(c.records, func(a, b lostRecord) int {
+		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.seq, b.seq))
+	})
+	held := alertsByEpoch(c.localStreams)
 	for epoch, n := range e.Alerts {
-		if int64(epoch) < c.until.Unix() { // an epoch is the second in which it began
+		if int64(epoch) < c.until.Unix() { // an epoch's number is the Unix time of its start
 			c.alerts += n - min(held[epoch], n)
 		}
 	}

@@ -1,13 +1,14 @@
-// Package handback gets back from the parent what a site has sent up and then lost.
+// Package handback recovers from the parent the data that a site has sent upward and then lost.
 //
-// After a restore that is the site's audit lines and directory filings since its backup. They are believed as far as a head covers them that the site
-// has signed with a key it still knows. From the lines it stops accounts and revokes sites, platforms, hosts and visitors again, and lists the other
-// changes. Whenever the observation store's file is new, it is the site's own observations.
+// After a restore, it fetches the site's audit entries and directory filings since the backup. They are trusted only if
+// they are covered by a chain head that the site has signed with a key that it still knows. From the audit entries it
+// disables accounts and revokes sites, platforms, hosts and visitors again, and it lists the other changes. Whenever
+// the observation store's file is new, it fetches the site's own observations.
 //
-// Alerts stay above: a ledger takes no records of its own origin from outside, and under new numbers the parent would hold them twice. Cases and triage
-// decisions come back by themselves (cascade/acts).
+// Alerts stay at the sites above: a ledger accepts no records of its own origin from outside, and under new numbers the
+// parent would store them twice. Cases and triage decisions are recovered by cascade/acts.
 //
-// Concurrency: Uplink runs on the leader; Check may be called from any goroutine.
+// Uplink runs on the leader. Check may be called from any goroutine.
 package handback
 
 import (
@@ -36,148 +37,170 @@ import (
 	"fengsui/node/storage/restores"
 )
 
-// What a child asks its parent for.
+// These are the kinds of data that a child can request from its parent.
 const (
 	AskRecords      = "records"
 	AskObservations = "observations"
 )
 
 const (
-	lookEvery = time.Minute
-	toldFor   = 24 * time.Hour // that health is degraded for what a person has to look at
+	pollInterval = time.Minute
+	reviewPeriod = 24 * time.Hour // how long health stays degraded while items need a manual check
 )
 
-// Service is the child's side. All fields are required.
+// Service is the child's side of a hand-back. All fields are required.
 type Service struct {
 	Site         identity.Site
-	Parent       func() string // "": none
+	Parent       func() string // returns "" at the top site
 	Ledger       Ledger
 	Docs         *docstore.Store
 	Restores     restores.Log
 	Observations *lwwstore.Store
-	People       *user.Service
+	Users        *user.Service
 	Logger       *slog.Logger
 
-	Observed                               func() error // is told when observations have come back
-	Directory                              func(ctx context.Context, filings [][]byte, restored time.Time) (directory.TakenBack, error)
-	RevokeSite, RevokePlatform, RevokeHost Revoke
+	OnObservations func() error // called after observations have been recovered
+	// RecoverDirectory applies the recovered filings (changes to units and assets).
+	RecoverDirectory func(
+		ctx context.Context, filings [][]byte, restored time.Time,
+	) (directory.RecoveryResult, error)
+	RevokeSite, RevokePlatform, RevokeHost RevokeFunc
 }
 
-type dial = func(context.Context) (net.Conn, error)
+type dialFunc = func(context.Context) (net.Conn, error)
 
-// Uplink asks the parent for what is lost, until ctx ends.
-func (s *Service) Uplink(ctx context.Context, parent identity.Site, open dial) error {
-	if parent.String() != s.Parent() { // a backup parent has seen too little
+// Uplink requests lost data from the parent until ctx ends.
+func (s *Service) Uplink(ctx context.Context, parent identity.Site, open dialFunc) error {
+	if parent.String() != s.Parent() { // a backup parent has too little of the data
 		return nil
 	}
-	s.Docs.Settle(ctx)
+	// Wait until this node has applied all committed changes.
+	s.Docs.WaitApplied(ctx)
 	retry := task.Backoff{First: 200 * time.Millisecond, Max: 10 * time.Second}
-	for asked, pause := false, time.Duration(0); task.Sleep(ctx, pause); {
-		err := s.records(ctx, open)
-		if empty := s.Observations.Empty(); empty && !asked || !empty && !s.Observations.HandedBack() {
-			failed := s.observations(ctx, open)
-			if errors.Is(failed, backup.ErrNotOffered) && err == nil {
+	for parentHadNone, pause := false, time.Duration(0); task.Sleep(ctx, pause); {
+		err := s.fetchRecords(ctx, open)
+		// Fetch the observations if the store is empty and the parent has not already answered that it has none, or if
+		// the store has content but its hand-back has not completed.
+		if empty := s.Observations.IsEmpty(); empty && !parentHadNone || !empty && !s.Observations.HandedBack() {
+			fetchErr := s.fetchObservations(ctx, open)
+			if errors.Is(fetchErr, backup.ErrNotOffered) && err == nil {
 				return nil
 			}
-			asked, err = failed == nil && s.Observations.Empty(), errors.Join(err, failed)
+			parentHadNone, err = fetchErr == nil && s.Observations.IsEmpty(), errors.Join(err, fetchErr)
 		} else {
-			asked = asked && empty
+			parentHadNone = parentHadNone && empty
 		}
-		if pause = lookEvery; err != nil {
+		pause = pollInterval
+		if err != nil {
 			pause = retry.Next()
-			s.Logger.Debug("the parent has handed nothing back yet", "error", err)
+			s.Logger.Debug("the parent has not returned any data yet", "error", err)
 		}
 	}
 	return nil
 }
 
-func ask(ctx context.Context, open dial, what string, talk func(io.ReadWriter) error) error {
+func askParent(ctx context.Context, open dialFunc, dataKind string, exchange func(io.ReadWriter) error) error {
 	conn, err := open(ctx)
 	if err != nil {
 		return err
 	}
-	return backup.Ask(ctx, conn, what, talk)
+	return backup.Ask(ctx, conn, dataKind, exchange)
 }
 
-func (s *Service) observations(ctx context.Context, open dial) error {
-	return ask(ctx, open, AskObservations, func(conn io.ReadWriter) error {
+func (s *Service) fetchObservations(ctx context.Context, open dialFunc) error {
+	return askParent(ctx, open, AskObservations, func(conn io.ReadWriter) error {
 		n, err := s.Observations.FetchOwn(ctx, conn, identity.Site(s.Parent()))
 		if n == 0 {
 			return err
 		}
-		s.Logger.Info("the parent has handed observations back", "items", n)
-		return errors.Join(err, s.Observed())
+		s.Logger.Info("the parent has returned observations", "items", n)
+		return errors.Join(err, s.OnObservations())
 	})
 }
 
-// waiting returns the restores after which the parent has not answered yet.
-func (s *Service) waiting() (list []*restores.Record, _ error) {
+// pendingRestores returns the restores for which the parent has not answered yet.
+func (s *Service) pendingRestores() (list []*restores.Record, _ error) {
 	all, err := s.Restores.List()
 	for _, r := range all {
-		if r.Asked.IsZero() {
+		if r.ParentAnsweredAt.IsZero() {
 			list = append(list, r)
 		}
 	}
 	return list, err
 }
 
-func (s *Service) records(ctx context.Context, open dial) error {
-	waiting, err := s.waiting()
-	if len(waiting) == 0 {
+func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
+	pending, err := s.pendingRestores()
+	if len(pending) == 0 {
 		return err
 	}
-	c := &collector{site: s.Site, codec: s.Ledger.Codec, since: waiting[0].Through, until: waiting[len(waiting)-1].At}
-	for _, r := range waiting {
+	// The lost period runs from the end of the first pending restore's backup to the time of the last restore.
+	c := &collector{site: s.Site, codec: s.Ledger.Codec, since: pending[0].Through, until: pending[len(pending)-1].At}
+	for _, r := range pending {
 		for _, b := range r.Keys {
 			if key, err := gmcrypto.ParsePublicKey(b); err == nil {
 				c.keys = append(c.keys, key)
 			}
 		}
 	}
-	if c.held, _, err = s.Ledger.Reader.LanesOf(s.Site); err != nil {
+	c.localStreams, _, err = s.Ledger.Reader.StreamsOf(s.Site)
+	if err != nil {
 		return err
 	}
-	c.have = map[journal.Hash]bool{}
+	c.localBatches = map[journal.Hash]bool{}
 	for _, class := range []wire.Class{wire.ClassAudit, wire.ClassAsset} {
-		if err := s.Ledger.Reader.BatchesOf(ctx, s.Site, class, c.since, func(e *journal.Entry) error { c.have[e.After()] = true; return nil }); err != nil {
+		if err := s.Ledger.Reader.BatchesOf(ctx, s.Site, class, c.since, func(e *journal.Entry) error {
+			c.localBatches[e.After()] = true
+			return nil
+		}); err != nil {
 			return err
 		}
 	}
 	var out outcome
-	switch err := ask(ctx, open, AskRecords, func(conn io.ReadWriter) error {
+	switch err := askParent(ctx, open, AskRecords, func(conn io.ReadWriter) error {
 		if err := json.NewEncoder(conn).Encode(request{c.since}); err != nil {
 			return err
 		}
 		return c.read(conn)
 	}); {
-	case errors.Is(err, backup.ErrNotOffered), errors.Is(err, errTooMuch):
-		out.byHand = []string{fmt.Sprintf("accounts stopped and sites revoked after the backup are let in again, since %s: %v", s.Parent(), err)}
+	case errors.Is(err, backup.ErrNotOffered), errors.Is(err, errTooMuchData):
+		out.needsReview = []string{
+			fmt.Sprintf("accounts stopped and sites revoked after the backup are let in again, since %s: %v",
+				s.Parent(), err),
+		}
 	case err != nil:
 		return err
 	default:
-		if out, err = s.repeat(ctx, c.lost, c.until); err != nil {
+		out, err = s.replay(ctx, c.lostData, c.until)
+		if err != nil {
 			return err
 		}
 	}
-	s.Logger.Warn("the parent has answered for the time after the backup", "back", strings.Join(out.returned, "; "), "by_hand", strings.Join(out.byHand, "; "))
+	s.Logger.Warn("the parent has reported the changes made since the backup",
+		"back", strings.Join(out.recoveredChanges, "; "),
+		"by_hand", strings.Join(out.needsReview, "; "))
 	return docstore.Retry(func() error {
-		waiting, err := s.waiting()
+		pending, err := s.pendingRestores()
 		var changes []docstore.Change
-		for _, r := range waiting {
+		for _, r := range pending {
 			done := *r
-			done.Asked, done.Returned, done.ByHand = time.Now(), out.returned, out.byHand
+			done.ParentAnsweredAt = time.Now()
+			done.Returned = out.recoveredChanges
+			done.NeedsReview = out.needsReview
 			changes = append(changes, s.Restores.Put(&done))
 		}
 		return errors.Join(err, s.Docs.Commit(ctx, "site", "has its parent's answer after a restore", changes...))
 	})
 }
 
-// Move hands the work of the lost node to the restored one, once.
-func (s *Service) Move(ctx context.Context, move func(ctx context.Context, from, to string) error) error {
+// TakeOver reassigns the work of the lost node to the restored one, once for each restore.
+func (s *Service) TakeOver(ctx context.Context, move func(ctx context.Context, from, to string) error) error {
 	all, err := s.Restores.List()
 	for _, r := range all {
 		if done := *r; err == nil && r.From != "" {
-			if err, done.From = move(ctx, r.From, r.Node), ""; err == nil {
+			err = move(ctx, r.From, r.Node)
+			done.From = ""
+			if err == nil {
 				err = s.Docs.Commit(ctx, "site", r.Node+" has taken the place of "+r.From, s.Restores.Put(&done))
 			}
 		}
@@ -185,19 +208,24 @@ func (s *Service) Move(ctx context.Context, move func(ctx context.Context, from,
 	return err
 }
 
-// Check is the health of the last restore.
+// Check is the health check for the last restore.
 func (s *Service) Check(context.Context) (telemetry.State, string) {
-	all, _ := s.Restores.List() // a ledger that cannot be read is told of elsewhere
+	all, _ := s.Restores.List() // an unreadable ledger is reported elsewhere
 	if len(all) == 0 || s.Parent() == "" {
 		return telemetry.OK, ""
 	}
 	last := all[len(all)-1]
 	switch {
-	case last.Asked.IsZero():
-		return telemetry.Degraded, fmt.Sprintf("accounts stopped and sites revoked since %s are let in until %s is reached", beijing.Stamp(last.Through), s.Parent())
-	case len(last.ByHand) > 0 && time.Since(last.Asked) < toldFor:
-		return telemetry.Degraded, fmt.Sprintf("after the restore: %s; at %s see: fengsui audit list --site %s --since %s",
-			strings.Join(append(last.ByHand[:len(last.ByHand):len(last.ByHand)], last.Returned...), "; "), s.Parent(), s.Site, beijing.Stamp(last.Through))
+	case last.ParentAnsweredAt.IsZero():
+		return telemetry.Degraded, fmt.Sprintf(
+			"accounts stopped and sites revoked since %s are let in until %s is reached", beijing.Stamp(last.Through),
+			s.Parent())
+	case len(last.NeedsReview) > 0 && time.Since(last.ParentAnsweredAt) < reviewPeriod:
+		return telemetry.Degraded, fmt.Sprintf(
+			"after the restore: %s; at %s see: fengsui audit list --site %s --since %s",
+			strings.Join(append(last.NeedsReview[:len(last.NeedsReview):len(last.NeedsReview)], last.Returned...),
+				"; "),
+			s.Parent(), s.Site, beijing.Stamp(last.Through))
 	}
 	return telemetry.OK, strings.Join(last.Returned, "; ")
 }

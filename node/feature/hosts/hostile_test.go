@@ -17,13 +17,19 @@ import (
 func TestAHostCannotSwellItsStatusUntilNobodysIsWritten(t *testing.T) {
 	play(t, func(t *testing.T, s *site) {
 		for i := range 25 {
-			must(s.Announce(t.Context(), Notice{Kind: protocol.DoPatch, Name: "portal", To: fmt.Sprint("2.", i), Severity: "low"}, nil))
+			must(s.Announce(t.Context(), Notice{
+				Kind:          protocol.DoPatch,
+				Name:          "portal",
+				TargetVersion: fmt.Sprint("2.", i),
+				Severity:      "low",
+			}, nil))
 		}
 		swollen := serving()
-		swollen.Ports = slices.Repeat([]inventory.Port{{Transport: strings.Repeat("<", 512)}}, portsKept) // six bytes each in JSON
+		// six bytes each in JSON
+		swollen.Ports = slices.Repeat([]inventory.Port{{Transport: strings.Repeat("<", 512)}}, maxPorts)
 		s.puppet("liar").say(protocol.Report{Findings: portal("1.0", swollen)})
 		s.puppet("honest").say(protocol.Report{})
-		pass(3 * gathering)
+		pass(3 * batchDelay)
 		if _, written, err := s.statuses.Get(s.cfg.Site, "honest"); !written {
 			t.Errorf("the honest host's status is not written: %v", err)
 		}
@@ -35,7 +41,8 @@ func TestAHostThatIgnoresItsIsolationAlarmsOnce(t *testing.T) {
 		web := s.puppet("web")
 		comes := func(times int) {
 			for range times {
-				must(web.visit(protocol.Hello{Host: "web"}, protocol.Report{Condition: protocol.Condition{Allows: []string{protocol.DoIsolate}}}))
+				must(web.visit(protocol.Hello{Host: "web"},
+					protocol.Report{Condition: protocol.Condition{Allows: []string{protocol.DoIsolate}}}))
 				pass(time.Minute)
 			}
 		}
@@ -53,12 +60,16 @@ func TestNoSecretLeavesAHostAsASample(t *testing.T) {
 	play(t, func(t *testing.T, s *site) {
 		m := s.machine("web", protocol.Samples)
 		s.cut.Store(true)
-		agenttest.Write(t, m.System, 0o600, map[string]string{"etc/shadow": "secret"})
-		agenttest.Write(t, m.System, 0o755, map[string]string{"usr/sbin/private/backup.sh": "secret", "usr/sbin/up/shadow": "bait", "usr/sbin/miner": "#!/bin/sh"})
-		s.ok(os.Chmod(m.System+"/usr/sbin/private", 0o700))
+		agenttest.Write(t, m.RootDir, 0o600, map[string]string{"etc/shadow": "secret"})
+		agenttest.Write(t, m.RootDir, 0o755, map[string]string{
+			"usr/sbin/private/backup.sh": "secret",
+			"usr/sbin/up/shadow":         "bait",
+			"usr/sbin/miner":             "#!/bin/sh",
+		})
+		s.ok(os.Chmod(m.RootDir+"/usr/sbin/private", 0o700))
 		s.restart(m)
-		s.ok(os.RemoveAll(m.System + "/usr/sbin/up"))
-		s.ok(os.Symlink("../../etc", m.System+"/usr/sbin/up"))
+		s.ok(os.RemoveAll(m.RootDir + "/usr/sbin/up"))
+		s.ok(os.Symlink("../../etc", m.RootDir+"/usr/sbin/up"))
 		s.cut.Store(false)
 		pass(time.Minute)
 		if m.stop(); !slices.Equal(s.samples, []string{"/usr/sbin/miner"}) {
@@ -75,15 +86,16 @@ func TestLinkageEndsOnlyItsOwnIsolation(t *testing.T) {
 			t.Helper()
 			s.ok(err)
 			pass(10 * time.Second)
-			if s.is("web", state); must(s.Held("web")) != held {
+			if s.is("web", state); must(s.IsHeld("web")) != held {
 				t.Fatalf("%s, and held is %v", state, !held)
 			}
 		}
 		then(s.Hold(ctx, "web", i), Isolated, true)
-		then(s.LetGo(ctx, "web"), Online, false)
+		then(s.ReleaseHold(ctx, "web"), Online, false)
 		then(errors.Join(s.Hold(ctx, "web", i), s.Isolate(ctx, "web", i)), Isolated, true)
-		then(s.LetGo(ctx, "web"), Isolated, false)
-		then(s.Hold(ctx, "web", Isolation{Until: time.Now().Add(time.Second), Reason: "to cut it short"}), Isolated, true)
-		then(s.LetGo(ctx, "web"), Isolated, false)
+		then(s.ReleaseHold(ctx, "web"), Isolated, false)
+		then(s.Hold(ctx, "web", Isolation{Until: time.Now().Add(time.Second), Reason: "to cut it short"}), Isolated,
+			true)
+		then(s.ReleaseHold(ctx, "web"), Isolated, false)
 	})
 }

@@ -14,145 +14,175 @@ import (
 	"fengsui/node/infra/paging"
 )
 
-// Row is a host in a list.
+// Row is the summary of a host in a list.
 type Row struct {
-	Name    string    `json:"name"`
-	Group   string    `json:"group,omitempty"`
-	State   string    `json:"state" enum:"waiting,online,silent,isolating,isolated,releasing,loose,revoked"`
+	Name  string `json:"name"`
+	Group string `json:"group,omitempty"`
+	State string `json:"state" enum:"waiting,online,silent,isolating,isolated,releasing,loose,revoked"`
+	// Address is the address that the host connects from or, behind NAT, the first one that it reports.
 	Address string    `json:"address,omitempty" doc:"the one it comes from or, behind a translator, the first it says it has"`
 	OS      string    `json:"os,omitempty"`
 	Seen    time.Time `json:"seen,omitzero"`
-	Scored  bool      `json:"scored" doc:"not before its first findings, nor once it is revoked"`
-	Score   int       `json:"score" doc:"100 is best"`
-	Costs   Costs     `json:"costs"`
-	Lacks   int       `json:"lacks" doc:"updates"`
-	InUse   int       `json:"in_use" doc:"of those, the ones whose weakness is in a running program"`
-	Failed  int       `json:"failed" doc:"checks of the baseline"`
-	Changed int       `json:"changed" doc:"changes of files that nobody has accepted"`
-	Trend   []Point   `json:"trend,omitempty"`
+	// Scored is false before the host's first findings, and after it is revoked.
+	Scored bool `json:"scored" doc:"not before its first findings, nor once it is revoked"`
+	Score  int  `json:"score" doc:"100 is best"`
+	// Penalties holds the points that are deducted from the score.
+	Penalties Costs `json:"costs"`
+	// MissingUpdates counts the updates that the host needs, and InUse those whose vulnerable code is running.
+	// FailedChecks counts failed baseline checks, and UnreviewedChanges the file changes that no user has accepted.
+	MissingUpdates    int     `json:"lacks" doc:"updates"`
+	InUse             int     `json:"in_use" doc:"of those, the ones whose weakness is in a running program"`
+	FailedChecks      int     `json:"failed" doc:"checks of the baseline"`
+	UnreviewedChanges int     `json:"changed" doc:"changes of files that nobody has accepted"`
+	Trend             []Point `json:"trend,omitempty"`
 }
 
 func rowOf(m *Member, s *Status) Row {
 	r := Row{
-		Name: m.ID, Group: m.Group, State: stateOf(m, s), Address: cmp.Or(s.Address, s.Claims, s.From), OS: s.OS, Seen: s.Seen, Costs: s.costs(m),
-		Scored: len(s.Trend) > 0 && m.Revoked == "", Lacks: len(s.Gaps), Failed: len(s.Failed), Changed: s.unreviewed(m), Trend: s.Trend,
+		Name:              m.ID,
+		Group:             m.Group,
+		State:             stateOf(m, s),
+		Address:           cmp.Or(s.Address, s.ClaimedAddress, s.From),
+		OS:                s.OS,
+		Seen:              s.Seen,
+		Penalties:         s.costs(m),
+		Scored:            len(s.Trend) > 0 && m.RevokeReason == "",
+		MissingUpdates:    len(s.Gaps),
+		FailedChecks:      len(s.Failed),
+		UnreviewedChanges: s.unreviewed(m),
+		Trend:             s.Trend,
 	}
 	for _, gap := range s.Gaps {
 		r.InUse += min(len(gap.Programs), 1)
 	}
 	if r.State == Silent {
-		r.Costs.Silence = silenceCost
-		r.Trend = extend(r.Trend, s.Seen.Add(silentAfter), r.Costs.score())
+		r.Penalties.Silence = silenceCost
+		r.Trend = extendTrend(r.Trend, s.Seen.Add(silentAfter), r.Penalties.score())
 	}
 	if r.Scored {
-		r.Score = r.Costs.score()
+		r.Score = r.Penalties.score()
 	}
 	return r
 }
 
-// Filter chooses hosts.
+// Filter selects hosts.
 type Filter struct {
-	Text   string `query:"q" maxLength:"100" doc:"part of the name, group, address or system"`
-	State  string `query:"state" enum:",waiting,online,silent,isolating,isolated,releasing,loose,revoked"`
-	Lacks  string `query:"lacks" maxLength:"64" doc:"the ID of an update"`
-	Fails  string `query:"fails" maxLength:"64" doc:"the ID of a check"`
-	Offset int    `query:"offset" minimum:"0"`
-	Limit  int    `query:"limit" minimum:"0" maximum:"20000" doc:"0: 100"`
+	Text          string `query:"q" maxLength:"100" doc:"part of the name, group, address or system"`
+	State         string `query:"state" enum:",waiting,online,silent,isolating,isolated,releasing,loose,revoked"`
+	MissingUpdate string `query:"lacks" maxLength:"64" doc:"the ID of an update"`
+	FailedCheck   string `query:"fails" maxLength:"64" doc:"the ID of a check"`
+	Offset        int    `query:"offset" minimum:"0"`
+	Limit         int    `query:"limit" minimum:"0" maximum:"20000" doc:"0: 100"`
 }
 
-// Page is some of the hosts that a filter finds.
+// Page is one page of the hosts that match a filter.
 type Page struct {
 	Total int   `json:"total"`
 	Rows  []Row `json:"rows"`
 }
 
 // Hosts lists hosts, the worst first.
-func (f *Service) Hosts(q Filter) (Page, error) {
-	members, err := f.members.All()
+func (svc *Service) Hosts(filter Filter) (Page, error) {
+	members, err := svc.members.All()
 	rows := []Row{}
 	for _, m := range members {
-		s := f.statusOf(m)
+		s := svc.statusOf(m)
 		r := rowOf(m, s)
-		if (q.State == "" || q.State == r.State) && (q.Lacks == "" || s.gap(q.Lacks) != nil) && (q.Fails == "" || slices.Contains(s.Failed, q.Fails)) &&
-			strings.Contains(strings.ToLower(r.Name+" "+r.Group+" "+r.Address+" "+r.OS), strings.ToLower(q.Text)) {
+		if (filter.State == "" || filter.State == r.State) &&
+			(filter.MissingUpdate == "" || s.gap(filter.MissingUpdate) != nil) &&
+			(filter.FailedCheck == "" || slices.Contains(s.Failed, filter.FailedCheck)) &&
+			strings.Contains(strings.ToLower(r.Name+" "+r.Group+" "+r.Address+" "+r.OS), strings.ToLower(filter.Text)) {
 			rows = append(rows, r)
 		}
 	}
 	rank := func(r Row) int {
 		if !r.Scored {
+			// Hosts without a score sort after the best score, 100.
 			return 101
 		}
 		return r.Score
 	}
-	slices.SortFunc(rows, func(a, b Row) int { return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.Name, b.Name)) })
-	page, total := paging.Slice(rows, q.Offset, cmp.Or(q.Limit, paging.DefaultLimit))
+	slices.SortFunc(rows, func(a, b Row) int {
+		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.Name, b.Name))
+	})
+	page, total := paging.Slice(rows, filter.Offset, cmp.Or(filter.Limit, paging.DefaultLimit))
 	return Page{total, page}, err
 }
 
-// Host is all that is known of one.
+// Host holds all details of one host.
 type Host struct {
 	Row
-	From      string                   `json:"from,omitempty" doc:"the address that the site sees"`
-	Enrolled  time.Time                `json:"enrolled"`
-	Key       string                   `json:"key"`
-	KeyUntil  time.Time                `json:"key_until"`
-	Revoked   string                   `json:"revoked,omitempty" doc:"why"`
-	Isolation *Isolation               `json:"isolation,omitempty" doc:"while one is ordered"`
-	Trouble   string                   `json:"trouble,omitempty" doc:"why it could not be isolated"`
-	Agent     protocol.Condition       `json:"agent"`
-	Inventory *inventory.Inventory     `json:"inventory,omitempty"`
-	Libraries []protocol.SignatureFile `json:"libraries,omitempty"`
-	Missing   []Missing                `json:"missing,omitempty"`
-	Checks    []Checked                `json:"checks,omitempty"`
-	Changes   []integrity.Change       `json:"changes,omitempty" doc:"the newest first"`
-	Counted   int                      `json:"counted" doc:"changes ever: who accepts them sends this back"`
+	From           string                   `json:"from,omitempty" doc:"the address that the site sees"`
+	Enrolled       time.Time                `json:"enrolled"`
+	Key            string                   `json:"key"`
+	KeyUntil       time.Time                `json:"key_until"`
+	Revoked        string                   `json:"revoked,omitempty" doc:"why"`
+	Isolation      *Isolation               `json:"isolation,omitempty" doc:"while one is ordered"`
+	IsolationError string                   `json:"trouble,omitempty" doc:"why it could not be isolated"`
+	Agent          protocol.Condition       `json:"agent"`
+	Inventory      *inventory.Inventory     `json:"inventory,omitempty"`
+	Libraries      []protocol.SignatureFile `json:"libraries,omitempty"`
+	Missing        []Missing                `json:"missing,omitempty"`
+	Checks         []Checked                `json:"checks,omitempty"`
+	Changes        []integrity.Change       `json:"changes,omitempty" doc:"the newest first"`
+	// TotalChanges is the total number of unexplained file changes. A client passes it back to accept the changes that
+	// it has seen.
+	TotalChanges int `json:"counted" doc:"changes ever: who accepts them sends this back"`
 }
 
-// SplitChanges returns the changes that nobody has accepted, and those that somebody has or that a package explains. Both are newest first.
-func (h *Host) SplitChanges() (open, settled []integrity.Change) {
+// SplitChanges separates the file changes that are still open from those that were accepted or are explained by a
+// package. Both lists are newest first.
+func (h *Host) SplitChanges() (open, accepted []integrity.Change) {
 	for _, c := range h.Changes {
-		if c.Package == "" && len(open) < h.Changed { // accepting always covers the oldest
+		if c.Package == "" && len(open) < h.UnreviewedChanges { // accepted changes are always the oldest
 			open = append(open, c)
 		} else {
-			settled = append(settled, c)
+			accepted = append(accepted, c)
 		}
 	}
-	return open, settled
+	return open, accepted
 }
 
-// Missing is a gap beside its update.
+// Missing is a Gap together with the description of its update.
 type Missing struct {
 	Gap
 	Notice
 }
 
-// Checked is a check beside what it came to.
+// Checked is a baseline check together with its result on a host.
 type Checked struct {
 	baseline.Check
 	State string `json:"state" enum:"passed,failed,absent,unreadable"`
 	Found string `json:"found,omitempty"`
 }
 
-// Host shows one, by name or address.
-func (f *Service) Host(host string) (*Host, error) {
-	m, err := f.find(host)
+// Host returns the details of the host with the given name or address.
+func (svc *Service) Host(host string) (*Host, error) {
+	m, err := svc.findMember(host)
 	if err != nil {
 		return nil, err
 	}
-	d, errDecisions := f.decisions()
-	found, _, errFindings := f.findings.Get(f.cfg.Site, m.ID)
-	changes, _, errChanges := f.changes.Get(f.cfg.Site, m.ID)
+	d, errDecisions := svc.decisions()
+	found, _, errFindings := svc.findings.Get(svc.cfg.Site, m.ID)
+	changes, _, errChanges := svc.changes.Get(svc.cfg.Site, m.ID)
 	if err := errors.Join(errDecisions, errFindings, errChanges); err != nil {
 		return nil, err
 	}
 	slices.Reverse(changes)
-	s := f.statusOf(m)
+	s := svc.statusOf(m)
 	h := &Host{
-		Row: rowOf(m, s), From: s.From, Enrolled: m.Enrolled, Key: m.Key.String(), KeyUntil: m.KeySince.Add(lapseAfter), Revoked: m.Revoked,
-		Agent: s.Condition, Changes: changes, Counted: s.Changes,
+		Row:          rowOf(m, s),
+		From:         s.From,
+		Enrolled:     m.Enrolled,
+		Key:          m.Key.String(),
+		KeyUntil:     m.KeySince.Add(keyExpiryAge),
+		Revoked:      m.RevokeReason,
+		Agent:        s.Condition,
+		Changes:      changes,
+		TotalChanges: s.Changes,
 	}
-	if m.Isolation.stands() {
-		h.Isolation, h.Trouble = m.Isolation, cmp.Or(s.outcome(m.Isolation.order()), &protocol.Outcome{}).Error
+	if m.Isolation.isActive() {
+		h.Isolation, h.IsolationError = m.Isolation, cmp.Or(s.outcome(m.Isolation.orderID()), &protocol.Outcome{}).Error
 	}
 	for _, gap := range s.Gaps {
 		if u := d.updates[gap.Update]; u != nil {
@@ -160,7 +190,8 @@ func (f *Service) Host(host string) (*Host, error) {
 		}
 	}
 	if found != nil {
-		h.Inventory, h.Libraries = &found.Inventory, found.Libraries
+		h.Inventory = &found.Inventory
+		h.Libraries = found.Libraries
 		for _, c := range d.checks {
 			r := resultOf(found, c.ID)
 			h.Checks = append(h.Checks, Checked{c, r.State, r.Found})
@@ -169,52 +200,55 @@ func (f *Service) Host(host string) (*Host, error) {
 	return h, nil
 }
 
-// Progress is an update, and how far the hosts are with it.
+// Progress is an update together with its roll-out counts.
 type Progress struct {
 	Update
+	// Pending counts the hosts that need the update and allow it, and Declined those that need it but do not allow it.
 	Pending  int       `json:"pending" doc:"hosts that lack it and would take it"`
-	Declines int       `json:"declines" doc:"that lack it, and whose owners install by themselves"`
+	Declined int       `json:"declines" doc:"that lack it, and whose owners install by themselves"`
 	Done     int       `json:"done"`
 	Failed   int       `json:"failed"`
 	Failures []Failure `json:"failures,omitempty" doc:"the first 20"`
 }
 
-// Failure is what went wrong on one host.
+// Failure describes why an update failed on one host.
 type Failure struct {
 	Host  string `json:"host"`
 	Error string `json:"error"`
 }
 
-// Updates lists them, the newest first.
-func (f *Service) Updates() ([]*Progress, error) {
-	d, err := f.decisions()
+// Updates lists the updates with their progress, newest first.
+func (svc *Service) Updates() ([]*Progress, error) {
+	d, err := svc.decisions()
 	if err != nil {
 		return nil, err
 	}
-	list, counted := []*Progress{}, f.count(d.members, d.updates)
+	list := []*Progress{}
+	counted := svc.progressByUpdate(d.members, d.updates)
 	for _, u := range slices.Backward(d.updatesInOrder()) {
 		list = append(list, counted[u.ID])
 	}
 	return list, nil
 }
 
-func (f *Service) count(members map[string]*Member, updates map[string]*Update) map[string]*Progress {
+func (svc *Service) progressByUpdate(members map[string]*Member, updates map[string]*Update) map[string]*Progress {
 	counted := map[string]*Progress{}
 	for id, u := range updates {
 		counted[id] = &Progress{Update: *u}
 	}
 	for _, m := range members {
-		s := f.statusOf(m)
+		s := svc.statusOf(m)
 		for _, p := range counted {
-			switch standing := p.standing(s); {
-			case m.Revoked != "":
-			case standing == pending:
+			switch state := p.stateOn(s); {
+			// Revoked hosts are not counted.
+			case m.RevokeReason != "":
+			case state == pending:
 				p.Pending++
-			case standing == declines:
-				p.Declines++
-			case standing == done:
+			case state == declined:
+				p.Declined++
+			case state == done:
 				p.Done++
-			case standing == failed:
+			case state == failed:
 				p.Failed, p.Failures = p.Failed+1, append(p.Failures, Failure{m.ID, p.failure(s)})
 			}
 		}
@@ -226,7 +260,7 @@ func (f *Service) count(members map[string]*Member, updates map[string]*Update) 
 	return counted
 }
 
-// Baseline is the checks in force.
+// Baseline holds the current checks and their results over all hosts.
 type Baseline struct {
 	Own     OwnChecks        `json:"own"`
 	Checks  []baseline.Check `json:"checks"`
@@ -234,22 +268,23 @@ type Baseline struct {
 	Checked map[string]int   `json:"checked" doc:"hosts on which a check passed or failed, by check"`
 }
 
-// Baseline shows the checks, and how many hosts fail each.
-func (f *Service) Baseline() (*Baseline, error) {
-	d, err := f.decisions()
+// Baseline returns the checks, and how many hosts fail each.
+func (svc *Service) Baseline() (*Baseline, error) {
+	d, err := svc.decisions()
 	if err != nil {
 		return nil, err
 	}
 	b := &Baseline{Own: *d.own, Checks: d.checks, Failing: map[string]int{}, Checked: map[string]int{}}
 	for _, m := range d.members {
-		if m.Revoked != "" {
+		if m.RevokeReason != "" {
 			continue
 		}
-		s := f.statusOf(m)
+		s := svc.statusOf(m)
 		for _, id := range s.Failed {
 			b.Failing[id]++
 		}
 		for _, c := range d.checks {
+			// A host has a score trend only once it has reported findings.
 			if len(s.Trend) > 0 && !slices.Contains(s.NotRun, c.ID) {
 				b.Checked[c.ID]++
 			}

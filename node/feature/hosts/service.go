@@ -23,46 +23,46 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// Authority is how the site proves itself.
+// Authority provides the site's signing key and certificates.
 type Authority interface {
 	SiteKey() *gmcrypto.PrivateKey
 	SiteChain() []*identity.Certificate
 	Root() *identity.Certificate
 }
 
-// Config joins a fleet to its node.
+// Config configures a Service.
 type Config struct {
 	Site         identity.Site
 	Docs         *docstore.Store
 	Observations *lwwstore.Store
 	Blobs        *blob.Store
 	Authority    Authority
-	Nodes        func() []string // where hosts reach the site
-	Leads        func() bool
+	Nodes        func() []string // addresses at which hosts reach the site
+	IsLeader     func() bool
 	Raise        func(*alert.Alert)
 	Logger       *slog.Logger
 
-	// Those who are told what hosts report. Each may be nil.
-	Events  func(ctx context.Context, host string, batches []byte) error
-	Takes   func() bool // whether Events takes any now; nil: always
-	Survey  vuln.Intake
-	Sighted func(...asset.Sighting) error
-	Sample  func(host string, s *protocol.Sample)
+	// These callbacks receive the data that hosts report. Each may be nil.
+	Events        func(ctx context.Context, host string, batches []byte) error
+	AcceptsEvents func() bool // reports whether Events currently accepts data; nil: always
+	AddSurvey     vuln.Intake
+	AddSightings  func(...asset.Sighting) error
+	Sample        func(host string, s *protocol.Sample)
 }
 
-// Detector names the fleet in alerts.
+// Detector is the detector name in this package's alerts.
 const Detector = "host"
 
 const (
 	hostsMax = 20_000
 	day      = 24 * time.Hour
 
-	silentAfter = 15 * time.Minute
-	seenEvery   = 5 * time.Minute // a visit without news is written so rarely
-	gathering   = time.Second     // news of many hosts share one flush of the disk
+	silentAfter       = 15 * time.Minute
+	idleWriteInterval = 5 * time.Minute // a check-in without changes is stored only this often
+	batchDelay        = time.Second     // lets the changes of many hosts share one disk sync
 )
 
-// Service is the hosts of one site, as one node serves them.
+// Service serves the hosts of a site on one node.
 type Service struct {
 	cfg Config
 
@@ -73,133 +73,162 @@ type Service struct {
 	statuses    *lwwstore.Collection[*Status]
 	findings    *lwwstore.Collection[*protocol.Findings]
 	changes     *lwwstore.Collection[[]integrity.Change]
-	figures     *lwwstore.Collection[Figures]
+	stats       *lwwstore.Collection[SiteStats]
 
-	seats           seats
-	downloads       chan struct{}
-	news            chan struct{}
-	enrolling       sync.Mutex // or hosts with one token would keep overtaking each other
-	visits, refused atomic.Uint64
+	slots             slotPool
+	downloads         chan struct{}
+	wakeup            chan struct{}
+	enrolMu           sync.Mutex // avoids repeated write conflicts between hosts that share a token
+	checkIns, refused atomic.Uint64
 
-	mu       sync.Mutex
-	status   map[string]*Status // never changed, only replaced
-	unsaved  map[string]*Status
-	visitors map[string]*visitor
-	compiled []baseline.Check
-	compiles string // the text that those come from
+	mu           sync.Mutex
+	statusCache  map[string]*Status // values are immutable, and are replaced on change
+	unsaved      map[string]*Status
+	limiters     map[string]*hostLimiter
+	compiled     []baseline.Check
+	compiledText string // the source text of compiled
 }
 
-// Open reads what is known of the hosts.
+// Open returns a Service, and loads the stored statuses of the hosts.
 func Open(cfg Config) (*Service, error) {
-	f := &Service{
+	svc := &Service{
 		cfg:         cfg,
 		members:     docstore.Open[*Member](cfg.Docs, "hosts", hostsMax),
 		invitations: docstore.Open[*Invitation](cfg.Docs, "host-invitations", 1000),
 		updates:     docstore.Open[*Update](cfg.Docs, "host-updates", 200),
 		baselines:   docstore.Open[*OwnChecks](cfg.Docs, "host-baselines", 1),
-		statuses:    lwwstore.Of[*Status](cfg.Observations, lwwstore.Kind{Name: "hosts", Most: hostsMax}),
-		findings:    lwwstore.Of[*protocol.Findings](cfg.Observations, lwwstore.Kind{Name: "host-findings", Most: hostsMax}),
-		changes:     lwwstore.Of[[]integrity.Change](cfg.Observations, lwwstore.Kind{Name: "host-changes", Most: hostsMax}),
-		figures:     lwwstore.Of[Figures](cfg.Observations, lwwstore.Kind{Name: "fleets", Climbs: true, Most: 1, Keep: trendDays * day}),
-		seats:       seats{places: make(chan struct{}, seatsMax)}, downloads: make(chan struct{}, downloadsMax), news: make(chan struct{}, 1),
-		status: map[string]*Status{}, unsaved: map[string]*Status{}, visitors: map[string]*visitor{},
+		statuses: lwwstore.NewCollection[*Status](cfg.Observations, lwwstore.Options{
+			Name:             "hosts",
+			MaxKeysPerOrigin: hostsMax,
+		}),
+		findings: lwwstore.NewCollection[*protocol.Findings](cfg.Observations, lwwstore.Options{
+			Name:             "host-findings",
+			MaxKeysPerOrigin: hostsMax,
+		}),
+		changes: lwwstore.NewCollection[[]integrity.Change](cfg.Observations, lwwstore.Options{
+			Name:             "host-changes",
+			MaxKeysPerOrigin: hostsMax,
+		}),
+		stats: lwwstore.NewCollection[SiteStats](cfg.Observations, lwwstore.Options{
+			Name:             "fleets",
+			ReplicateUp:      true,
+			MaxKeysPerOrigin: 1,
+			TTL:              trendDays * day,
+		}),
+		slots:       slotPool{semaphore: make(chan struct{}, maxCheckIns)},
+		downloads:   make(chan struct{}, downloadsMax),
+		wakeup:      make(chan struct{}, 1),
+		statusCache: map[string]*Status{},
+		unsaved:     map[string]*Status{},
+		limiters:    map[string]*hostLimiter{},
 	}
-	return f, f.statuses.Watch(func(it lwwstore.Item[*Status]) {
-		f.mu.Lock()
-		defer f.mu.Unlock()
-		switch known := f.status[it.Key]; {
-		case it.Origin != cfg.Site:
-		case it.Gone:
-			delete(f.status, it.Key)
-		case known == nil || it.Value.Seen.After(known.Seen):
-			f.status[it.Key] = it.Value
-			f.wake()
+	return svc, svc.statuses.Watch(func(item lwwstore.Item[*Status]) {
+		svc.mu.Lock()
+		defer svc.mu.Unlock()
+		switch known := svc.statusCache[item.Key]; {
+		// Ignore statuses of other sites.
+		case item.Origin != cfg.Site:
+		case item.Deleted:
+			delete(svc.statusCache, item.Key)
+		case known == nil || item.Value.Seen.After(known.Seen):
+			svc.statusCache[item.Key] = item.Value
+			svc.wake()
 		}
 	})
 }
 
-// Visits counts those that this node has served.
-func (f *Service) Visits() uint64 { return f.visits.Load() }
+// CheckIns returns the number of check-ins that this node has served.
+func (svc *Service) CheckIns() uint64 { return svc.checkIns.Load() }
 
-// Refused counts those that it has turned away or could not read.
-func (f *Service) Refused() uint64 { return f.refused.Load() }
+// Refused returns the number of check-ins that were refused or malformed.
+func (svc *Service) Refused() uint64 { return svc.refused.Load() }
 
-// Ended counts those that it has ended early, because they were slow and another host waited.
-func (f *Service) Ended() uint64 { return f.seats.ended.Load() }
+// Preempted returns the number of check-ins that were aborted because they were slow while another host was waiting.
+func (svc *Service) Preempted() uint64 { return svc.slots.preempted.Load() }
 
-func (f *Service) wake() {
+func (svc *Service) wake() {
 	select {
-	case f.news <- struct{}{}:
+	case svc.wakeup <- struct{}{}:
 	default:
 	}
 }
 
-// statusOf is the last that was heard of a host; empty before its first visit.
-func (f *Service) statusOf(m *Member) *Status {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if s := f.status[m.ID]; s != nil && s.Enrolled.Equal(m.Enrolled) { // else it is of an earlier host of that name
+// statusOf returns the latest status of a host. It is empty before the host's first check-in.
+func (svc *Service) statusOf(m *Member) *Status {
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
+	// A status with a different enrolment time belongs to an earlier host of the same name.
+	if s := svc.statusCache[m.ID]; s != nil && s.Enrolled.Equal(m.Enrolled) {
 		return s
 	}
 	return &Status{Enrolled: m.Enrolled}
 }
 
-// Run writes down what hosts have said and, on the leader, moves updates on, misses silent hosts and keeps the figures. It sleeps while there is no host.
-func (f *Service) Run(ctx context.Context) error {
-	watch := watcher{Service: f, started: time.Now()}
+// Run stores the statuses of hosts until ctx ends. On the leader, it also advances update roll-outs, raises alerts for
+// silent hosts and updates the statistics. It is idle while there are no hosts.
+func (svc *Service) Run(ctx context.Context) error {
+	monitor := leaderMonitor{Service: svc, started: time.Now()}
 	for {
-		changed := f.members.Watch()
+		changed := svc.members.Watch()
 		var later <-chan time.Time
-		if all, _ := f.members.All(); len(all) > 0 { // a ledger that cannot be read changes when it is back
+		if all, _ := svc.members.All(); len(all) > 0 { // an unreadable ledger signals a change when it recovers
 			later = time.After(time.Minute)
 		}
 		select {
 		case <-ctx.Done():
 		case <-changed:
-		case <-f.news:
+		case <-svc.wakeup:
 		case <-later:
 		}
 		select {
 		case <-ctx.Done():
-			return f.save()
-		case <-time.After(gathering):
+			return svc.save()
+		case <-time.After(batchDelay):
 		}
-		err := f.save()
-		if f.cfg.Leads() {
-			err = errors.Join(err, f.advance(ctx), watch.round())
+		err := svc.save()
+		if svc.cfg.IsLeader() {
+			err = errors.Join(err, svc.advanceRollouts(ctx), monitor.runOnce())
 		}
 		if err != nil && ctx.Err() == nil {
-			f.cfg.Logger.Warn("the hosts' books could not be kept, which will be tried again", "error", err)
+			svc.cfg.Logger.Warn("host maintenance failed and will be retried", "error", err)
 		}
 	}
 }
 
-func (f *Service) save() error {
-	f.mu.Lock()
-	batch := maps.Clone(f.unsaved)
-	f.mu.Unlock()
+func (svc *Service) save() error {
+	svc.mu.Lock()
+	batch := maps.Clone(svc.unsaved)
+	svc.mu.Unlock()
 	if len(batch) == 0 {
 		return nil
 	}
-	if err := f.statuses.PutAll(batch); err != nil {
+	if err := svc.statuses.PutAll(batch); err != nil {
 		return err
 	}
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	maps.DeleteFunc(f.unsaved, func(host string, s *Status) bool { return batch[host] == s })
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
+	maps.DeleteFunc(svc.unsaved, func(host string, s *Status) bool { return batch[host] == s })
 	return nil
 }
 
-// raise tells of one host. Alerts fold by rule, host and subject.
-func (f *Service) raise(host string, s *Status, rule, subject string, severity int, text, chinese string) {
-	at, _ := netip.ParseAddr(s.Address) // a host behind a translator has none
-	f.cfg.Raise(&alert.Alert{
-		Detector: Detector, Rule: rule, Indicator: subject, Class: "Host security", Severity: severity, Entity: "host:" + host, Dst: netip.AddrPortFrom(at, 0),
-		Msg: host + ": " + text, Metadata: map[string][]string{"title_zh": {host + "：" + chinese}},
+// raise raises an alert about one host, with its text in English and Chinese. Severity 1 is the highest. Alerts are
+// aggregated by rule, host and subject.
+func (svc *Service) raise(host string, s *Status, rule, subject string, severity int, text, textZH string) {
+	addr, _ := netip.ParseAddr(s.Address) // a host behind NAT has no verified address
+	svc.cfg.Raise(&alert.Alert{
+		Detector:  Detector,
+		Rule:      rule,
+		Indicator: subject,
+		Class:     "Host security",
+		Severity:  severity,
+		Entity:    "host:" + host,
+		Dst:       netip.AddrPortFrom(addr, 0),
+		Msg:       host + ": " + text,
+		Metadata:  map[string][]string{"title_zh": {host + "：" + textZH}},
 	})
 }
 
-// takesEvents tells whether hosts are to send their processes, connections and logs.
-func (f *Service) takesEvents() bool {
-	return f.cfg.Events != nil && (f.cfg.Takes == nil || f.cfg.Takes())
+// acceptsEvents reports whether hosts should send their processes, connections and logs.
+func (svc *Service) acceptsEvents() bool {
+	return svc.cfg.Events != nil && (svc.cfg.AcceptsEvents == nil || svc.cfg.AcceptsEvents())
 }

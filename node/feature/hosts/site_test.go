@@ -70,11 +70,27 @@ func play(t *testing.T, story func(*testing.T, *site)) {
 		s.root = must(identity.NewRoot(s.key, "440106", "", time.Now().Add(-day), 3650*day))
 		cards, quiet, leads := docstoretest.New(t), slog.New(slog.DiscardHandler), func() bool { return true }
 		s.Service = must(Open(Config{
-			Site: "440106", Docs: cards, Observations: lwwstoretest.New(t, "440106"), Authority: s, Leads: leads, Logger: quiet, Nodes: func() []string { return []string{"192.0.2.1:7400"} },
-			Blobs:  must(blob.NewStore(blob.Config{Site: "440106", Dir: t.TempDir(), Sealer: cards.Sealer, Leads: leads, Sources: func() []blob.Source { return nil }, Logger: quiet})),
+			Site:         "440106",
+			Docs:         cards,
+			Observations: lwwstoretest.New(t, "440106"),
+			Authority:    s,
+			IsLeader:     leads,
+			Logger:       quiet,
+			Nodes:        func() []string { return []string{"192.0.2.1:7400"} },
+			Blobs: must(blob.NewStore(blob.Config{
+				Site:    "440106",
+				Dir:     t.TempDir(),
+				Sealer:  cards.Sealer,
+				Leads:   leads,
+				Sources: func() []blob.Source { return nil },
+				Logger:  quiet,
+			})),
 			Raise:  func(a *alert.Alert) { s.locked(func() { s.alerts = append(s.alerts, a.Rule+" "+a.Entity) }) },
 			Sample: func(_ string, v *protocol.Sample) { s.locked(func() { s.samples = append(s.samples, v.Path) }) },
-			Survey: func(_ context.Context, v vuln.Survey) error { s.locked(func() { s.surveys[v.Scope] = v }); return nil },
+			AddSurvey: func(_ context.Context, v vuln.Survey) error {
+				s.locked(func() { s.surveys[v.Scope] = v })
+				return nil
+			},
 		}))
 		s.stop = s.start(s.Run)
 		story(t, s)
@@ -125,7 +141,11 @@ func (s *site) dial(_ context.Context, _ agent.Home, key *gmcrypto.PrivateKey, _
 	near, far := net.Pipe()
 	go func() {
 		defer far.Close()
-		_ = s.Serve(s.t.Context(), far, Guest{Key: key.Public().Fingerprint(), From: netip.MustParseAddr("198.51.100.7"), Vouch: func() {}})
+		_ = s.Serve(s.t.Context(), far, Client{
+			Key:               key.Public().Fingerprint(),
+			From:              netip.MustParseAddr("198.51.100.7"),
+			MarkAuthenticated: func() {},
+		})
 	}()
 	return near, nil
 }
@@ -148,14 +168,22 @@ func (w *wall) Remaining() time.Duration { return max(0, time.Until(time.Unix(0,
 
 // machine is the real agent on a system of its own, which has portal 1.0.
 type machine struct {
-	agent.Terms
+	agent.Options
 	stop func()
 }
 
 func (s *site) machine(name string, allow ...string) *machine {
-	m := &machine{Terms: agent.Terms{
-		Data: s.t.TempDir(), System: agenttest.System(s.t, "portal", "1.0"), Libraries: s.t.TempDir(), Allow: allow, Watch: []string{"/usr/sbin"}, Hear: "off", Every: 10 * day,
-		Dial: s.dial, Firewall: &wall{}, Logger: s.cfg.Logger,
+	m := &machine{Options: agent.Options{
+		Data:           s.t.TempDir(),
+		RootDir:        agenttest.System(s.t, "portal", "1.0"),
+		Libraries:      s.t.TempDir(),
+		Allow:          allow,
+		Watch:          []string{"/usr/sbin"},
+		ActivitySource: "off",
+		ScanInterval:   10 * day,
+		Dial:           s.dial,
+		Firewall:       &wall{},
+		Logger:         s.cfg.Logger,
 	}, stop: func() {}}
 	s.ok(agent.Enrol(s.t.Context(), s.dial, m.Data, name, s.token()))
 	s.restart(m)
@@ -164,8 +192,8 @@ func (s *site) machine(name string, allow ...string) *machine {
 
 func (s *site) restart(m *machine) {
 	m.stop()
-	terms := m.Terms
-	m.stop = s.start(func(ctx context.Context) error { return agent.Guard(ctx, terms) })
+	terms := m.Options
+	m.stop = s.start(func(ctx context.Context) error { return agent.RunEnrolled(ctx, terms) })
 	pass(5 * time.Second)
 }
 

@@ -13,17 +13,17 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Hosts is what linkage needs of the site's own agents.
+// Hosts isolates and releases hosts through the site's own agents.
 type Hosts interface {
 	Hold(ctx context.Context, host string, i hosts.Isolation) error
-	LetGo(ctx context.Context, host string) error
-	Held(host string) (bool, error)
+	ReleaseHold(ctx context.Context, host string) error
+	IsHeld(host string) (bool, error)
 }
 
-// Agents makes them one more device, which knows the words of the profile "agent".
+// Agents makes the site's agents act as a device that accepts the commands of the "agent" profile.
 func Agents(hosts Hosts) driver.Agents {
 	return func(ctx context.Context, words []string) (string, error) {
-		answer, err := tellHosts(ctx, hosts, words)
+		answer, err := runAgentCommand(ctx, hosts, words)
 		if errors.Is(err, docstore.ErrUnknown) || errors.Is(err, docstore.ErrInvalid) {
 			return "", fmt.Errorf("%w: %w", driver.ErrRefused, err)
 		}
@@ -31,16 +31,19 @@ func Agents(hosts Hosts) driver.Agents {
 	}
 }
 
-func tellHosts(ctx context.Context, agents Hosts, words []string) (string, error) {
+func runAgentCommand(ctx context.Context, agents Hosts, words []string) (string, error) {
 	switch {
 	case len(words) == 3 && words[0] == "isolate":
-		lasts, _ := time.ParseDuration(words[2]) // no time is refused
-		return "", agents.Hold(ctx, words[1], hosts.Isolation{Until: time.Now().Add(min(lasts, protocol.IsolationMax)), Reason: "联动处置"})
+		duration, _ := time.ParseDuration(words[2]) // an invalid duration gives zero, which is refused
+		return "", agents.Hold(ctx, words[1], hosts.Isolation{
+			Until:  time.Now().Add(min(duration, protocol.IsolationMax)),
+			Reason: "联动处置",
+		})
 	case len(words) == 2 && words[0] == "release":
-		return "", agents.LetGo(ctx, words[1])
+		return "", agents.ReleaseHold(ctx, words[1])
 	case len(words) == 2 && words[0] == "isolated":
-		is, err := agents.Held(words[1])
-		return strconv.FormatBool(is), err
+		isolated, err := agents.IsHeld(words[1])
+		return strconv.FormatBool(isolated), err
 	}
-	return "", docstore.Invalidf("agents know isolate, release and isolated")
+	return "", docstore.Invalidf("agents support only isolate, release and isolated")
 }

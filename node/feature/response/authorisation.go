@@ -10,44 +10,52 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// The registers of a provider, and their fields.
+// These are the names of the registers (record books of the emergency plan) that a service provider keeps, and of their
+// fields: the customer's response devices, the authorised action, and the unit's name.
 const (
 	customerRegister, devicesField  = "customer", "联动设备"
 	authorisationRegister, actField = "authorisation", "操作"
 	unitField                       = "单位"
 )
 
-// unauthorised returns the name of a customer whose address or device an order concerns, and who has not authorised its kind of act; "" when there is none.
-func (d *Service) unauthorised(ctx context.Context, o *Order) (string, error) {
-	if o.Dry {
+// unauthorisedCustomer returns the name of a customer whose address or device an order affects and who has not
+// authorised that kind of action, or "" if there is none.
+func (s *Service) unauthorisedCustomer(ctx context.Context, o *Order) (string, error) {
+	if o.DryRun {
 		return "", nil
 	}
-	customers, err := d.cfg.Records(ctx, customerRegister)
+	customers, err := s.cfg.Records(ctx, customerRegister)
 	if err != nil || len(customers) == 0 {
 		return "", err
 	}
-	given, err := d.cfg.Records(ctx, authorisationRegister)
+	authorisations, err := s.cfg.Records(ctx, authorisationRegister)
 	if err != nil {
 		return "", err
 	}
-	owner, act := d.cfg.UnitAt(o.Target), map[string]string{plan.Block: "封禁", plan.Isolate: "隔离"}[o.Act]
+	owner := s.cfg.UnitAt(o.Target)
+	act := map[string]string{plan.Block: "封禁", plan.Isolate: "隔离"}[o.Act]
 	for _, c := range customers {
-		devices := strings.FieldsFunc(c.Fields[devicesField], func(r rune) bool { return strings.ContainsRune(",，、;； \u3000\t\r\n", r) })
+		devices := strings.FieldsFunc(c.Fields[devicesField], func(r rune) bool {
+			return strings.ContainsRune(",，、;； \u3000\t\r\n", r)
+		})
 		if (owner == "" || c.Unit != owner) && !slices.Contains(devices, o.Device) {
 			continue
 		}
-		if !slices.ContainsFunc(given, func(a cases.Record) bool { return a.Unit == c.Unit && a.Fields[actField] == act && a.InForce() }) {
+		if !slices.ContainsFunc(authorisations, func(record cases.Record) bool {
+			return record.Unit == c.Unit && record.Fields[actField] == act && record.InForce()
+		}) {
 			return c.Fields[unitField], nil
 		}
 	}
 	return "", nil
 }
 
-// checkAuthorised wraps refusal where a customer's authorisation is missing.
-func (d *Service) checkAuthorised(ctx context.Context, o *Order, refusal error) error {
-	customer, err := d.unauthorised(ctx, o)
+// checkAuthorised returns an error that wraps refusal if a customer's authorisation is missing.
+func (s *Service) checkAuthorised(ctx context.Context, o *Order, refusal error) error {
+	customer, err := s.unauthorisedCustomer(ctx, o)
 	if customer != "" {
-		return fmt.Errorf("%w: the customer %s has no authorisation in force for this act: enter one in the register, and have it approved", refusal, customer)
+		return fmt.Errorf("%w: the customer %s has no authorisation in force for this action: enter one in the register, and have it approved",
+			refusal, customer)
 	}
 	return err
 }

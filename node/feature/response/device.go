@@ -17,26 +17,33 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Device is something that acts for the site. Its ID is its name.
+// Device is a firewall, switch or cloud that carries out orders, which are requests to block or isolate an address. Its
+// ID is its name.
 type Device struct {
 	docstore.Head
 	driver.Access
-	Profile  string    `json:"profile,omitempty" maxLength:"64" doc:"one of those that are shipped; without it, text describes the device"`
-	Text     string    `json:"text,omitempty" maxLength:"32768" doc:"the profile as YAML. A shipped one is copied, so that no upgrade changes how an act is undone"`
-	Networks []string  `json:"networks,omitempty" maxItems:"200" doc:"it isolates hosts of these networks only; default: any"`
-	Spare    []string  `json:"spare,omitempty" maxItems:"500" doc:"addresses and networks that it is never turned against"`
-	Dry      bool      `json:"dry,omitempty" doc:"on trial: new orders show what they would send"`
-	Acts     []string  `json:"acts,omitempty" readOnly:"true"`
-	Leased   bool      `json:"leased,omitempty" readOnly:"true" doc:"it ends acts by itself when the line is lost"`
-	Since    time.Time `json:"since,omitzero" readOnly:"true" doc:"the plan orders nothing for what happened before"`
+	Profile string `json:"profile,omitempty" maxLength:"64" doc:"one of those that are shipped; without it, text describes the device"`
+	// Text is the device's profile: the YAML that describes how to block or isolate on this kind of device.
+	Text     string   `json:"text,omitempty" maxLength:"32768" doc:"the profile as YAML. A shipped one is copied, so that no upgrade changes how an act is undone"`
+	Networks []string `json:"networks,omitempty" maxItems:"200" doc:"it isolates hosts of these networks only; default: any"`
+	// Exempt lists the addresses and networks that the device never blocks or isolates.
+	Exempt []string `json:"spare,omitempty" maxItems:"500" doc:"addresses and networks that it is never turned against"`
+	// Dry makes every new order a dry run.
+	Dry bool `json:"dry,omitempty" doc:"on trial: new orders show what they would send"`
+	// Acts lists the actions that the profile supports: block, isolate or both.
+	Acts []string `json:"acts,omitempty" readOnly:"true"`
+	// Leased reports whether the device undoes its actions by itself when this site stops renewing them.
+	Leased bool `json:"leased,omitempty" readOnly:"true" doc:"it ends acts by itself when the line is lost"`
+	// Since is when the device was added, or Dry last changed. Earlier alerts and steps cause no orders on it.
+	Since time.Time `json:"since,omitzero" readOnly:"true" doc:"the plan orders nothing for what happened before"`
 }
 
-func (v Device) shown() Device {
-	v.Secret = ""
-	return v
+func (d Device) withoutSecret() Device {
+	d.Secret = ""
+	return d
 }
 
-// Profile is a kind of device that the program knows.
+// Profile describes a supported kind of device.
 type Profile struct {
 	Name     string            `json:"name"`
 	Title    notify.Text       `json:"title"`
@@ -46,130 +53,147 @@ type Profile struct {
 	Text     string            `json:"text"`
 }
 
-// Profiles lists those that are shipped.
+// Profiles lists the built-in profiles.
 func Profiles() (list []Profile, err error) {
-	texts := driver.Shipped()
+	texts := driver.BuiltinProfiles()
 	for _, name := range slices.Sorted(maps.Keys(texts)) {
 		p, err := driver.Read([]byte(texts[name]))
 		if err != nil {
 			return nil, fmt.Errorf("the profile %s: %w", name, err)
 		}
 		zh, en, _ := strings.Cut(p.Title, " | ")
-		list = append(list, Profile{name, notify.Text{ZH: zh, EN: en}, p.Via, slices.Sorted(maps.Keys(p.Acts)), p.Settings, texts[name]})
+		list = append(list, Profile{
+			name, notify.Text{ZH: zh, EN: en}, p.Via, slices.Sorted(maps.Keys(p.Acts)), p.Settings, texts[name],
+		})
 	}
 	return list, nil
 }
 
-func (d *Service) driverOf(v *Device) (*driver.Device, error) {
-	p, err := driver.Read([]byte(v.Text))
+func (s *Service) driverOf(device *Device) (*driver.Device, error) {
+	p, err := driver.Read([]byte(device.Text))
 	if err != nil {
-		return nil, fmt.Errorf("the profile of %s: %w", v.ID, err)
+		return nil, fmt.Errorf("the profile of %s: %w", device.ID, err)
 	}
-	driver := &driver.Device{Access: v.Access, Profile: p, Agents: d.cfg.Agents}
-	return driver, driver.Check()
+	deviceDriver := &driver.Device{Access: device.Access, Profile: p, Agents: s.cfg.Agents}
+	return deviceDriver, deviceDriver.Check()
 }
 
-var deviceName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\d][\pL\d_.-]{0,31}$`) }) // a megabyte, which an agent must not pay
+// deviceNamePattern is compiled lazily, because it takes a megabyte, which a host agent must not spend.
+var deviceNamePattern = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\d][\pL\d_.-]{0,31}$`) })
 
-// SetDevice adds or changes a device. owner tells that the caller owns the node's machine.
-func (d *Service) SetDevice(ctx context.Context, v Device, owner bool) (Device, error) {
-	if !deviceName().MatchString(v.ID) {
+// SetDevice adds or changes a device. isMachineOwner is true if the caller owns the node's machine.
+func (s *Service) SetDevice(ctx context.Context, device Device, isMachineOwner bool) (Device, error) {
+	if !deviceNamePattern().MatchString(device.ID) {
 		return Device{}, docstore.Invalidf("a device's name has up to 32 letters, digits and _.-")
 	}
-	for _, text := range slices.Concat(v.Networks, v.Spare) {
-		if !network(text).IsValid() {
+	for _, text := range slices.Concat(device.Networks, device.Exempt) {
+		if !parsePrefix(text).IsValid() {
 			return Device{}, docstore.Invalidf("%.64q is neither an address nor a network", text)
 		}
 	}
-	if err := d.inherit(&v); err != nil {
+	if err := s.fillDefaults(&device); err != nil {
 		return Device{}, err
 	}
-	driver, err := d.driverOf(&v)
+	deviceDriver, err := s.driverOf(&device)
 	if err != nil {
 		return Device{}, docstore.Invalidf("%v", err)
 	}
-	if driver.Privileged() && !owner {
+	if deviceDriver.Privileged() && !isMachineOwner {
 		return Device{}, fmt.Errorf("%w: scripts and plain HTTP are set up at the node's command line", ErrNotAllowed)
 	}
-	if driver.SpeaksToAgents() && v.Profile == "" && !owner { // a dry run, which needs no approval, would send whatever it calls a check
-		return Device{}, fmt.Errorf("%w: take the profile agent; another description of agents is set up at the node's command line", ErrNotAllowed)
+	// a dry run needs no approval, and would send any command that the profile calls a check
+	if deviceDriver.UsesAgents() && device.Profile == "" && !isMachineOwner {
+		return Device{}, fmt.Errorf(
+			"%w: use the profile agent; other agent profiles are set up at the node's command line",
+			ErrNotAllowed)
 	}
-	if err := d.verifyNew(ctx, &v, driver); err != nil {
+	if err := s.verifyNew(ctx, &device, deviceDriver); err != nil {
 		return Device{}, err
 	}
-	v.Acts = slices.Sorted(maps.Keys(driver.Profile.Acts))
-	v.Leased = !slices.ContainsFunc(v.Acts, func(act string) bool { return driver.Profile.Acts[act].Lease == 0 })
-	if err := d.cfg.Docs.Commit(ctx, "device "+v.ID, strings.TrimSpace("set "+v.Profile+" "+v.Address), d.devices.Put(&v)); err != nil {
+	device.Acts = slices.Sorted(maps.Keys(deviceDriver.Profile.Acts))
+	device.Leased = !slices.ContainsFunc(device.Acts, func(act string) bool {
+		return deviceDriver.Profile.Acts[act].Lease == 0
+	})
+	if err := s.cfg.Docs.Commit(ctx, "device "+device.ID, strings.TrimSpace("set "+device.Profile+" "+device.Address),
+		s.devices.Put(&device)); err != nil {
 		return Device{}, err
 	}
-	kept, err := d.devices.Get(v.ID)
+	stored, err := s.devices.Get(device.ID)
 	if err != nil {
 		return Device{}, err
 	}
-	return kept.shown(), nil
+	return stored.withoutSecret(), nil
 }
 
-// inherit completes a device from its profile, and from what it was before.
-func (d *Service) inherit(v *Device) error {
-	all, err := d.devices.All()
+// fillDefaults completes a device from its profile and from its stored version.
+func (s *Service) fillDefaults(device *Device) error {
+	all, err := s.devices.All()
 	if err != nil {
 		return err
 	}
-	old := all[v.ID]
-	if v.Profile != "" && (old == nil || old.Profile != v.Profile || old.Text != v.Text || outgrown(v)) {
-		v.Text = driver.Shipped()[v.Profile]
+	old := all[device.ID]
+	// Copy the built-in profile if the device is new, its profile or text has changed, or it has a setting that its
+	// stored copy lacks. Otherwise the device keeps that copy.
+	if device.Profile != "" &&
+		(old == nil || old.Profile != device.Profile || old.Text != device.Text || hasUnknownSetting(device)) {
+		device.Text = driver.BuiltinProfiles()[device.Profile]
 	}
-	if v.Text == "" {
-		return docstore.Invalidf("a device wants a description, or one of the profiles %s", strings.Join(slices.Sorted(maps.Keys(driver.Shipped())), ", "))
+	if device.Text == "" {
+		return docstore.Invalidf("a device wants a description, or one of the profiles %s",
+			strings.Join(slices.Sorted(maps.Keys(driver.BuiltinProfiles())), ", "))
 	}
-	if v.Since = time.Now().Truncate(time.Second); old == nil {
+	device.Since = time.Now().Truncate(time.Second)
+	if old == nil {
 		return nil
 	}
-	if old.Dry == v.Dry {
-		v.Since = old.Since
+	if old.Dry == device.Dry {
+		device.Since = old.Since
 	}
-	sameSteps := v.Text == old.Text && maps.Equal(v.Settings, old.Settings)
-	if v.Secret == "" && old.Secret != "" {
-		if !sameSteps || v.Address != old.Address || old.Fingerprint != "" && v.Fingerprint != old.Fingerprint { // or the secret could be sent anywhere
-			return docstore.Invalidf("another address, fingerprint, profile or setting wants the secret anew")
+	sameSteps := device.Text == old.Text && maps.Equal(device.Settings, old.Settings)
+	if device.Secret == "" && old.Secret != "" {
+		// otherwise the secret could be sent anywhere
+		if !sameSteps || device.Address != old.Address ||
+			old.Fingerprint != "" && device.Fingerprint != old.Fingerprint {
+			return docstore.Invalidf(
+				"changing the address, fingerprint, profile or a setting requires the secret again")
 		}
-		v.Secret = old.Secret
+		device.Secret = old.Secret
 	}
 	if !sameSteps {
-		return d.idle(v.ID)
+		return s.checkNoOpenOrders(device.ID)
 	}
 	return nil
 }
 
-// outgrown reports whether a device is given a setting that its copy of the profile lacks.
-func outgrown(v *Device) bool {
-	p, err := driver.Read([]byte(v.Text))
-	return err == nil && slices.ContainsFunc(slices.Collect(maps.Keys(v.Settings)), func(name string) bool {
+// hasUnknownSetting reports whether a device has a setting that its copy of the profile lacks.
+func hasUnknownSetting(device *Device) bool {
+	p, err := driver.Read([]byte(device.Text))
+	return err == nil && slices.ContainsFunc(slices.Collect(maps.Keys(device.Settings)), func(name string) bool {
 		_, has := p.Settings[name]
 		return !has
 	})
 }
 
-// idle refuses to lose the way back from what a device still does.
-func (d *Service) idle(device string) error {
-	open, err := d.openOrders(func(o *Order) bool { return o.Device == device })
+// checkNoOpenOrders fails if a device has open orders, which must remain possible to undo.
+func (s *Service) checkNoOpenOrders(device string) error {
+	open, err := s.openOrders(func(o *Order) bool { return o.Device == device })
 	if len(open) > 0 {
 		return docstore.Invalidf("%s has %d open orders: lift them first", device, len(open))
 	}
 	return err
 }
 
-// RemoveDevice forgets a device without open orders.
-func (d *Service) RemoveDevice(ctx context.Context, name string) error {
-	v, err := d.devices.Get(name)
-	if err = errors.Join(err, d.idle(name)); err != nil {
+// RemoveDevice deletes a device that has no open orders.
+func (s *Service) RemoveDevice(ctx context.Context, name string) error {
+	v, err := s.devices.Get(name)
+	if err = errors.Join(err, s.checkNoOpenOrders(name)); err != nil {
 		return err
 	}
-	return d.cfg.Docs.Commit(ctx, "device "+name, "removed", d.devices.Remove(v))
+	return s.cfg.Docs.Commit(ctx, "device "+name, "removed", s.devices.Remove(v))
 }
 
-// network reads a prefix or an address. What is neither contains nothing.
-func network(text string) netip.Prefix {
+// parsePrefix parses a prefix or an address. Any other text yields an invalid prefix, which contains no address.
+func parsePrefix(text string) netip.Prefix {
 	if a, err := netip.ParseAddr(text); err == nil {
 		return netip.PrefixFrom(a.Unmap(), a.Unmap().BitLen())
 	}
@@ -177,6 +201,6 @@ func network(text string) netip.Prefix {
 	return p
 }
 
-func among(networks []string, a netip.Addr) bool {
-	return slices.ContainsFunc(networks, func(text string) bool { return network(text).Contains(a) })
+func containsAddr(networks []string, a netip.Addr) bool {
+	return slices.ContainsFunc(networks, func(text string) bool { return parsePrefix(text).Contains(a) })
 }

@@ -16,42 +16,59 @@ import (
 )
 
 const (
-	alertsFresh = 10 * time.Minute // older ones order nothing
+	maxAlertAge = 10 * time.Minute // older alerts trigger no orders
 	groupsMax   = 10_000
 )
 
-// follower gives the orders that the plan demands. What it has given it learns from the ledger, so any leader may take over.
-type follower struct {
+// planFollower gives the orders (to block or isolate an address on a device) that the site's emergency plan requires.
+// It reads its earlier orders from the ledger, so any leader can take over.
+type planFollower struct {
 	*Service
-	lastAlert string
-	rested    time.Time            // alerts are not listed again before
-	changed   map[string]time.Time // open incidents, as they were last followed
-	alarmed   map[string]time.Time // by rule
+	lastAlert       string
+	nextListAt      time.Time            // alerts are not listed again before this time
+	incidentChanged map[string]time.Time // last change of each open incident when it was last followed
+	lastLimitAlert  map[string]time.Time // time of the last limit alert, by rule
 }
 
-func program() cases.Caller { return cases.Caller{Staff: true} }
+func systemCaller() cases.Caller { return cases.Caller{Staff: true} }
 
-// cause is why a rule fires.
+// cause is the alert or step that triggers a rule.
 type cause struct {
 	Order
 	at    time.Time
 	group *triage.Group // nil for a step
 }
 
-func (f *follower) alerts(ctx context.Context) error {
+// followAlerts applies the plan's alert rules to this site's recent alert groups. The scope suffix "!" excludes the
+// sites below.
+func (f *planFollower) followAlerts(ctx context.Context) error {
+	// Linkage holds the plan's response rules. In a rule, Do is the action (block or isolate), Whom selects the
+	// attacker or the target, For is the duration, and Most is the maximum number of addresses per hour.
 	rules := slices.DeleteFunc(slices.Clone(f.cfg.Plan().Linkage), func(a plan.Act) bool { return a.Alert == nil })
 	last, err := f.cfg.LastAlert()
-	if err != nil || len(rules) == 0 || last == f.lastAlert || time.Now().Before(f.rested) {
+	// There is nothing to do without rules, without a new alert, or too soon after the last listing.
+	if err != nil || len(rules) == 0 || last == f.lastAlert || time.Now().Before(f.nextListAt) {
 		return err
 	}
-	f.rested = time.Now().Add(beat)
-	list, err := f.cfg.Alerts.List(ctx, triage.Person{}, triage.Filter{Scope: triage.Scope(f.cfg.Site + "!"), From: time.Now().Add(-alertsFresh), Limit: groupsMax})
+	f.nextListAt = time.Now().Add(pollInterval)
+	list, err := f.cfg.Alerts.List(ctx, triage.Person{}, triage.Filter{
+		Scope: triage.Scope(f.cfg.Site + "!"),
+		From:  time.Now().Add(-maxAlertAge),
+		Limit: groupsMax,
+	})
 	for _, a := range rules {
 		var causes []cause
 		for _, g := range slices.Backward(list.Groups) {
-			target := aimOf(a, &g)
-			if target != "" && g.State != triage.StateFalse && g.State != triage.StateDone && a.Alert.Fits(g.Level, g.Count, g.Detector, g.Rule, g.Category) && f.meant(a, target) {
-				causes = append(causes, cause{Order{Target: target, Group: string(g.ID), Reason: cmp.Or(g.TitleZH, g.Msg)}, cmp.Or(g.Received, g.Last), &g})
+			target := targetOf(a, &g)
+			// A group triggers the rule if it is neither a false positive nor done, matches the rule, and yields an
+			// address that the rule may act on.
+			if target != "" && g.State != triage.StateFalsePositive && g.State != triage.StateDone &&
+				a.Alert.Matches(g.Level, g.Count, g.Detector, g.Rule, g.Category) && f.isAllowedTarget(a, target) {
+				causes = append(causes, cause{
+					Order{Target: target, Group: string(g.ID), Reason: cmp.Or(g.TitleZH, g.Msg)},
+					cmp.Or(g.Received, g.Last),
+					&g,
+				})
 			}
 		}
 		err = errors.Join(err, f.fire(ctx, a, causes))
@@ -62,16 +79,17 @@ func (f *follower) alerts(ctx context.Context) error {
 	return err
 }
 
-// aimOf is the address that a rule means: a block is for the attacker and an isolation for the victim. A rule that says the opposite, such as "isolate the
-// source", means that end of the packets. No block is for the victim.
-func aimOf(a plan.Act, g *triage.Group) string {
+// targetOf returns the address that a rule applies to: the attacker for a block, and the victim for an isolation. A
+// rule that names the opposite side, such as "isolate the source", means that end of the packets. The site's own victim
+// is never blocked.
+func targetOf(rule plan.Act, g *triage.Group) string {
 	attacker, victim := g.Parties()
 	switch {
-	case a.Do == plan.Isolate && a.Whom == plan.Target:
+	case rule.Do == plan.Isolate && rule.Whom == plan.Target:
 		return victim
-	case a.Do == plan.Isolate:
+	case rule.Do == plan.Isolate:
 		return g.Source
-	case a.Whom != plan.Target:
+	case rule.Whom != plan.Target:
 		return attacker
 	case g.Target == g.Victim && g.VictimInside:
 		return ""
@@ -79,50 +97,65 @@ func aimOf(a plan.Act, g *triage.Group) string {
 	return g.Target
 }
 
-// meant keeps a block off the site's own addresses unless the rule allows them, and an isolation off all others.
-func (f *follower) meant(a plan.Act, target string) bool {
-	inside := f.cfg.Inside(network(target).Addr())
+// isAllowedTarget reports whether a rule may act on an address. A block applies to the site's own addresses only if the
+// rule allows it, and an isolation applies only to them.
+func (f *planFollower) isAllowedTarget(a plan.Act, target string) bool {
+	inside := f.cfg.Inside(parsePrefix(target).Addr())
 	if a.Do == plan.Isolate {
 		return inside
 	}
 	return !inside || a.Inside
 }
 
-func (f *follower) incidents(ctx context.Context) error {
+// followIncidents lifts the orders of incidents that have closed, and follows each open incident that has changed.
+func (f *planFollower) followIncidents(ctx context.Context) error {
 	open := map[string]time.Time{}
-	if err := f.cfg.Incidents.Each(ctx, program(), cases.Filter{Kind: cases.KindIncident, State: "open", Scope: string(f.cfg.Site) + "!"}, func(r *cases.Row) bool {
+	if err := f.cfg.Incidents.Each(ctx, systemCaller(), cases.Filter{
+		Kind:  cases.KindIncident,
+		State: "open",
+		Scope: string(f.cfg.Site) + "!",
+	}, func(r *cases.Row) bool {
 		open[r.Number] = r.Changed
 		return true
 	}); err != nil {
 		return err
 	}
-	err := f.liftAll(ctx, "事件已结束", func(o *Order) bool { _, goesOn := open[o.Case]; return o.Case != "" && !goesOn })
+	err := f.liftAll(ctx, "事件已结束", func(o *Order) bool { _, isOpen := open[o.Case]; return o.Case != "" && !isOpen })
 	for number, changed := range open {
-		if f.changed[number].Equal(changed) {
+		if f.incidentChanged[number].Equal(changed) {
 			continue
 		}
-		if wrong := f.incident(ctx, number); wrong != nil {
-			err = errors.Join(err, wrong)
+		if orderErr := f.followIncident(ctx, number); orderErr != nil {
+			err = errors.Join(err, orderErr)
+			// Leave it out of f.changed, so that it is tried again.
 			delete(open, number)
 		}
 	}
-	f.changed = open
+	f.incidentChanged = open
 	return err
 }
 
-// incident follows the steps that are ticked off. Who may tick which, and when, the case has judged.
-func (f *follower) incident(ctx context.Context, number string) error {
-	v, err := f.cfg.Incidents.View(ctx, program(), number)
+// followIncident acts on the completed steps of an incident. The case has already checked who may complete which step,
+// and when.
+func (f *planFollower) followIncident(ctx context.Context, number string) error {
+	v, err := f.cfg.Incidents.View(ctx, systemCaller(), number)
 	for _, step := range v.Tasks {
-		a := step.Linkage
+		a := step.ResponseAction
 		switch {
+		// The step has no response action, or is not completed yet.
 		case a == nil || step.Done.IsZero():
-		case a.Until > 0 && !v.Tasks[a.Until-1].Done.IsZero(): // steps are the first tasks
-			err = errors.Join(err, f.liftAll(ctx, v.Tasks[a.Until-1].Do.ZH, func(o *Order) bool { return o.Case == number && o.Rule == a.ID }))
+		case a.Until > 0 && !v.Tasks[a.Until-1].Done.IsZero():
+			// Until is the 1-based number of the step that ends the action. Steps come first among the tasks.
+			err = errors.Join(err, f.liftAll(ctx, v.Tasks[a.Until-1].Description.ZH, func(o *Order) bool {
+				return o.Case == number && o.Rule == a.ID
+			}))
+		// The action's duration, counted from the completion of the step, has not passed yet.
 		case time.Since(step.Done) < a.For:
 			var causes []cause
 			for _, target := range f.targets(*a, &v) {
-				causes = append(causes, cause{Order{Target: target, Case: number, Reason: step.Do.ZH, By: step.Who}, step.Done, nil})
+				causes = append(causes, cause{
+					Order{Target: target, Case: number, Reason: step.Description.ZH, By: step.Who}, step.Done, nil,
+				})
 			}
 			err = errors.Join(err, f.fire(ctx, *a, causes))
 		}
@@ -130,76 +163,88 @@ func (f *follower) incident(ctx context.Context, number string) error {
 	return err
 }
 
-func (f *follower) targets(a plan.Act, v *cases.View) (list []string) {
+// targets returns the addresses that a step acts on: the incident's own address, or else the sources on its attack
+// path.
+func (f *planFollower) targets(a plan.Act, v *cases.View) (list []string) {
 	if a.Whom == plan.Target {
 		return []string{v.Address}
 	}
 	for _, hop := range v.Path {
-		if hop.Source != v.Address && f.meant(a, hop.Source) {
+		if hop.Source != v.Address && f.isAllowedTarget(a, hop.Source) {
 			list = append(list, hop.Source)
 		}
 	}
 	return list
 }
 
-func (f *follower) liftAll(ctx context.Context, reason string, fits func(*Order) bool) error {
-	open, err := f.openOrders(func(o *Order) bool { return !f.isDue(o) && fits(o) })
+func (f *planFollower) liftAll(ctx context.Context, reason string, matches func(*Order) bool) error {
+	open, err := f.openOrders(func(o *Order) bool { return !f.isDue(o) && matches(o) })
 	for _, o := range open {
-		_, wrong := f.Lift(ctx, o.ID, Lifting{Reason: reason})
-		err = errors.Join(err, wrong)
+		_, orderErr := f.Lift(ctx, o.ID, Lifting{Reason: reason})
+		err = errors.Join(err, orderErr)
 	}
 	return err
 }
 
-// fire gives a rule's orders. A step acts once about an address. An alert acts again when it comes after the whole time of the last order, so that what a
-// person has lifted or declined is not back with the next packet.
-func (f *follower) fire(ctx context.Context, a plan.Act, causes []cause) error {
+// fire gives a rule's orders. A step acts only once per address. An alert acts again only after the full duration of
+// the last order, so that an order that a person lifted or declined does not return with the next packet.
+func (f *planFollower) fire(ctx context.Context, rule plan.Act, causes []cause) error {
 	all, err := f.orders.All()
 	if err != nil {
 		return err
 	}
-	given, thisHour := map[string][]*Order{}, map[string]bool{}
+	ordersByTarget := map[string][]*Order{}
+	targetsThisHour := map[string]bool{}
 	for _, o := range all {
-		if o.Rule == a.ID {
-			if given[o.Target] = append(given[o.Target], o); time.Since(o.Asked) < time.Hour {
-				thisHour[o.Target] = true
+		if o.Rule == rule.ID {
+			ordersByTarget[o.Target] = append(ordersByTarget[o.Target], o)
+			if time.Since(o.Requested) < time.Hour {
+				targetsThisHour[o.Target] = true
 			}
 		}
 	}
 	for _, c := range causes {
-		target := network(c.Target).Addr().String()
-		if f.answered(ctx, a, c, given[target]) {
+		target := parsePrefix(c.Target).Addr().String()
+		if f.hasOrder(ctx, rule, c, ordersByTarget[target]) {
 			continue
 		}
-		orders, err := f.draft(ctx, a, c.Order, c.at)
+		orders, err := f.draftOrders(ctx, rule, c.Order, c.at)
 		switch {
-		case errors.Is(err, docstore.ErrInvalid): // spared, or no device is for it
+		case errors.Is(err, docstore.ErrInvalid): // the address is exempt, or no device applies
 			continue
-		case err == nil && len(thisHour) >= a.Most && !thisHour[target]:
-			err = fmt.Errorf("%w: the rule has acted on %d addresses within an hour", docstore.ErrFull, a.Most)
+		case err == nil && len(targetsThisHour) >= rule.Most && !targetsThisHour[target]:
+			err = fmt.Errorf("%w: the rule has acted on %d addresses within an hour", docstore.ErrFull, rule.Most)
 		case err == nil:
-			if err = f.restrict(ctx, a, c, orders); err == nil {
-				err = f.file(ctx, orders)
+			if err = f.restrict(ctx, rule, c, orders); err == nil {
+				err = f.commitOrders(ctx, orders)
 			}
 		}
 		if errors.Is(err, docstore.ErrFull) {
-			f.heldBack(a, err)
+			f.alarmLimitReached(rule, err)
 			return nil
 		} else if err != nil {
 			return err
 		}
-		given[target], thisHour[target] = orders, true
+		ordersByTarget[target] = orders
+		targetsThisHour[target] = true
 	}
 	return nil
 }
 
-func (c *cause) answeredBy(o *Order) bool {
-	return o.Case == c.Case && (c.Case != "" || o.open() || !c.at.After(o.Ended) || c.at.Before(o.Asked.Add(o.For)))
+// isCoveredBy reports whether an earlier order for the same address makes a new one unnecessary. For a step, any order
+// of the same case does. For an alert, the order must be open, or the alert must date from before the order's end or
+// from within its full duration.
+func (c *cause) isCoveredBy(o *Order) bool {
+	return o.Case == c.Case &&
+		(c.Case != "" || o.isOpen() || !c.at.After(o.Ended) || c.at.Before(o.Requested.Add(o.Duration)))
 }
 
-func (f *follower) heldBack(a plan.Act, why error) {
-	if time.Since(f.alarmed[a.ID]) >= time.Hour {
-		f.alarmed[a.ID] = time.Now()
-		f.alarm("held-back", "rule:"+a.ID, notify.Text{ZH: "联动规则达到上限，暂不处置新的地址：" + a.ID, EN: "A rule of linkage has reached its limit: " + a.ID}, why.Error())
+func (f *planFollower) alarmLimitReached(a plan.Act, reason error) {
+	if time.Since(f.lastLimitAlert[a.ID]) >= time.Hour {
+		f.lastLimitAlert[a.ID] = time.Now()
+		f.raiseAlert("held-back", "rule:"+a.ID, notify.Text{
+			ZH: "联动规则达到上限，暂不处置新的地址：" + a.ID,
+			EN: "A rule of linkage has reached its limit: " + a.ID,
+		}, reason.Error())
 	}
 }

@@ -53,12 +53,20 @@ func TestAFloodOfSourcesStopsAtTheRulesLimit(t *testing.T) {
 
 func (s *site) incident(class string, drill bool) (number string, tick func(steps ...int) error) {
 	ctx := s.t.Context()
-	number = must(s.cases.Open(ctx, officer, cases.Opening{Kind: cases.KindIncident, Groups: []string{"g"}, Class: class, Drill: drill})).Number
+	number = must(s.cases.Open(ctx, officer, cases.Opening{
+		Kind:   cases.KindIncident,
+		Groups: []string{"g"},
+		Class:  class,
+		Drill:  drill,
+	})).Number
 	must(s.cases.Enter(ctx, officer, number, cases.Entry{What: "留存证据", By: "市公安局网监处"}))
 	return number, func(steps ...int) (err error) {
 		for _, n := range steps {
 			<-time.After(time.Millisecond)
-			if _, err = s.cases.Enter(ctx, officer, number, cases.Entry{What: plan.StepDone, Said: map[string]string{"step": fmt.Sprint(n)}}); err != nil {
+			if _, err = s.cases.Enter(ctx, officer, number, cases.Entry{
+				What:  plan.StepDone,
+				Attrs: map[string]string{"step": fmt.Sprint(n)},
+			}); err != nil {
 				break
 			}
 		}
@@ -81,7 +89,10 @@ func TestTheStepsOfAnIntrusionIsolateAndBlock(t *testing.T) {
 		if timeline := fmt.Sprint(must(s.cases.View(t.Context(), officer, number)).Timeline); !strings.Contains(timeline, "联动已解除：在 border 上隔离 10.0.0.8") {
 			t.Errorf("the incident does not tell of it: %s", timeline)
 		}
-		must(s.cases.Enter(t.Context(), officer, number, cases.Entry{What: cases.Dismissed, Said: map[string]string{"outcome": "false alarm", "reason": "a test"}}))
+		must(s.cases.Enter(t.Context(), officer, number, cases.Entry{
+			What:  cases.Dismissed,
+			Attrs: map[string]string{"outcome": "false alarm", "reason": "a test"},
+		}))
 		s.after(time.Second, "")
 	})
 }
@@ -104,9 +115,10 @@ func TestAnOrderWaitsForWhomThePlanNames(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, ctx := newSite(t), t.Context()
 		s.add("core", Device{Text: twoSteps})
-		refused(t, second(s.Ask(ctx, officer, Request{Act: plan.Block, Target: attacker, For: 2 * time.Hour})), "allows 1h")
-		own := must(s.Ask(ctx, leader, Request{Act: plan.Block, Target: attacker, For: time.Hour}))[0].ID
-		refused(t, second(s.Approve(ctx, leader, own)), "neither asked")
+		refused(t, second(s.Submit(ctx, officer, Request{Act: plan.Block, Target: attacker, Duration: 2 * time.Hour})),
+			"allows 1h")
+		own := must(s.Submit(ctx, leader, Request{Act: plan.Block, Target: attacker, Duration: time.Hour}))[0].ID
+		refused(t, second(s.Approve(ctx, leader, own)), "neither requested nor approved")
 		refused(t, second(s.Approve(ctx, officer, own)), "市信息办")
 		declined, agreed := s.ask(plan.Block, attacker, time.Minute), s.ask(plan.Block, attacker, time.Minute)
 		must(s.Decline(ctx, leader, declined, "no"))
@@ -119,7 +131,11 @@ func TestAnOrderWaitsForWhomThePlanNames(t *testing.T) {
 }
 
 func TestADeviceThatDoesNotFollowIsLeftAsItWas(t *testing.T) {
-	for name, err := range map[string]error{"says ok and does nothing": nil, "refuses half-way": driver.ErrRefused, "hangs up half-way": io.EOF} {
+	for name, err := range map[string]error{
+		"says ok and does nothing": nil,
+		"refuses half-way":         driver.ErrRefused,
+		"hangs up half-way":        io.EOF,
+	} {
 		t.Run(name, func(t *testing.T) {
 			withFirewall(t, func(_ *testing.T, s *site) {
 				s.fails("add rule", err)
@@ -135,13 +151,13 @@ func TestADeviceThatDoesNotFollowIsLeftAsItWas(t *testing.T) {
 func TestUndoingIsTriedUntilTheDeviceShowsIt(t *testing.T) {
 	withFirewall(t, func(t *testing.T, s *site) {
 		id := s.ask(plan.Block, attacker, time.Minute)
-		refused(t, second(s.Lift(t.Context(), id, Lifting{Forget: true})), "lift the order first")
+		refused(t, second(s.Lift(t.Context(), id, Lifting{Abandon: true})), "lift the order first")
 		s.fails("delete", nil)
 		s.after(5*time.Minute, blocked)
 		s.wasTold(1, "alarm not-undone")
 		refused(t, s.RemoveDevice(t.Context(), "border"), "1 open orders")
 		s.mend()
-		s.after(retryMost+beat, "")
+		s.after(maxRetryDelay+pollInterval, "")
 		s.reaches(id, Ended)
 	})
 }
@@ -156,7 +172,7 @@ func TestALeaseRunsOutWhenTheLineIsLost(t *testing.T) {
 		s.after(time.Minute, "")
 		s.wasTold(1, "alarm")
 		s.mend()
-		s.after(retryMost+beat, isolated)
+		s.after(maxRetryDelay+pollInterval, isolated)
 	})
 }
 
@@ -204,17 +220,26 @@ func TestWhatOthersWantStays(t *testing.T) {
 func TestWhatIsRefusedBeforeADeviceHearsOfIt(t *testing.T) {
 	withFirewall(t, func(t *testing.T, s *site) {
 		ctx := t.Context()
-		gate := s.add("gate", Device{Profile: "ios", Access: driver.Access{Address: "10.0.0.1:22", User: "u", Secret: "hush"}})
-		if shown := fmt.Sprint(gate, must(s.Board(Filter{}))); strings.Contains(shown, "hush") {
+		gate := s.add("gate", Device{
+			Profile: "ios",
+			Access:  driver.Access{Address: "10.0.0.1:22", User: "u", Secret: "hush"},
+		})
+		if shown := fmt.Sprint(gate, must(s.Overview(Filter{}))); strings.Contains(shown, "hush") {
 			t.Error("the secret is shown")
 		}
 		for target, why := range map[string]string{
-			"0.0.0.0/0": "one host", "2001:db8::1%$(id)": "one host", "127.0.0.1": "one host", "::ffff:" + parent: "parent", "10.0.0.1": "within reach", "198.51.100.7": "spare",
+			"0.0.0.0/0":         "one host",
+			"2001:db8::1%$(id)": "one host",
+			"127.0.0.1":         "one host",
+			"::ffff:" + parent:  "parent",
+			"10.0.0.1":          "within reach",
+			"198.51.100.7":      "allowlists",
 		} {
-			refused(t, second(s.Ask(ctx, officer, Request{Act: plan.Isolate, Target: target, For: time.Hour})), why)
+			refused(t, second(s.Submit(ctx, officer, Request{Act: plan.Isolate, Target: target, Duration: time.Hour})),
+				why)
 		}
 		gate.Address = "203.0.113.66:22"
-		refused(t, second(s.SetDevice(ctx, gate, false)), "secret anew")
+		refused(t, second(s.SetDevice(ctx, gate, false)), "requires the secret again")
 		gate.Profile, gate.Address, gate.Secret = "script", "/bin/sh", "x"
 		refused(t, second(s.SetDevice(ctx, gate, false)), "command line")
 	})

@@ -19,30 +19,31 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// State is how far an order has come.
+// State is the progress of an order.
 type State string
 
-// States. The last four are final.
+// These are the states of an order. The last four are final; Tried is the end of a dry run.
 const (
-	Waiting  State = "waiting" // for somebody to agree
+	Waiting  State = "waiting" // for an approval
 	Ordered  State = "ordered"
 	Doing    State = "doing" // from here on the device may have changed
 	Active   State = "active"
 	Undoing  State = "undoing"
 	Ended    State = "ended"
 	Failed   State = "failed"
-	Declined State = "declined" // refused, withdrawn, or not agreed to in time
+	Declined State = "declined" // refused, withdrawn, or not approved in time
 	Tried    State = "tried"
 )
 
-// Order is one act on one device.
+// Order is one action on one device: to block or isolate an address. By is empty if the emergency plan gave the order,
+// and Rule names the plan's rule that applies to it. The API and the audit trail call this feature "linkage".
 type Order struct {
 	docstore.Head
-	Act    string        `json:"act" enum:"block,isolate"`
-	Target string        `json:"target"`
-	Device string        `json:"device"`
-	For    time.Duration `json:"for_ns"`
-	Dry    bool          `json:"dry,omitempty"`
+	Act      string        `json:"act" enum:"block,isolate"`
+	Target   string        `json:"target"`
+	Device   string        `json:"device"`
+	Duration time.Duration `json:"for_ns"`
+	DryRun   bool          `json:"dry,omitempty"`
 
 	Reason    string       `json:"reason"`
 	By        cases.Person `json:"by,omitzero" doc:"absent: the plan"`
@@ -52,115 +53,130 @@ type Order struct {
 	Approvals []Approval   `json:"approvals,omitempty"`
 	Lifted    *Lifting     `json:"lifted,omitempty"`
 
-	State   State     `json:"state" enum:"waiting,ordered,doing,active,undoing,ended,failed,declined,tried"`
-	Asked   time.Time `json:"asked"`
-	Decided time.Time `json:"decided,omitzero"`
-	Began   time.Time `json:"began,omitzero" doc:"when the device, asked again, showed it"`
-	Until   time.Time `json:"until" doc:"of one that waits: when it lapses"`
-	Ended   time.Time `json:"ended,omitzero"`
+	State     State     `json:"state" enum:"waiting,ordered,doing,active,undoing,ended,failed,declined,tried"`
+	Requested time.Time `json:"asked"`
+	Decided   time.Time `json:"decided,omitzero"`
+	// Began is when a check confirmed that the action was in force.
+	Began time.Time `json:"began,omitzero" doc:"when the device, asked again, showed it"`
+	// Until is when the action ends or, while the order waits for approval, when the request lapses.
+	Until time.Time `json:"until" doc:"of one that waits: when it lapses"`
+	Ended time.Time `json:"ended,omitzero"`
 
-	Trouble string            `json:"trouble,omitempty"`
-	Warning string            `json:"warning,omitempty" doc:"why the act may not do all that it should"`
-	Theirs  bool              `json:"theirs,omitempty" doc:"the device did it already, for somebody else: it is left as it is"`
-	Kept    driver.Values     `json:"kept,omitempty" doc:"what undoing needs to know"`
-	Said    []driver.Exchange `json:"said,omitempty"`
+	LastError string `json:"trouble,omitempty"`
+	Warning   string `json:"warning,omitempty" doc:"why the act may not do all that it should"`
+	// Preexisting means that the device already had an equivalent rule from somebody else, which is never undone.
+	Preexisting bool              `json:"theirs,omitempty" doc:"the device did it already, for somebody else: it is left as it is"`
+	SavedValues driver.Values     `json:"kept,omitempty" doc:"what undoing needs to know"`
+	Exchanges   []driver.Exchange `json:"said,omitempty"`
 }
 
-// Approval is a role's yes, given or awaited.
+// Approval is the approval of one role, given or pending.
 type Approval struct {
 	Role cases.Word   `json:"role"`
 	Who  cases.Person `json:"who,omitzero"`
 	At   time.Time    `json:"at,omitzero"`
 }
 
-// Lifting ends an order before its time.
+// Lifting is a request to end an order early.
 type Lifting struct {
-	Reason string       `json:"reason" minLength:"1" maxLength:"500"`
-	Forget bool         `json:"forget,omitempty" doc:"give up an undoing that keeps failing: somebody sees to the device"`
-	Who    cases.Person `json:"who,omitzero" readOnly:"true"`
+	Reason string `json:"reason" minLength:"1" maxLength:"500"`
+	// Abandon gives up an undo that keeps failing. A person must then clean up the device.
+	Abandon bool         `json:"forget,omitempty" doc:"give up an undoing that keeps failing: somebody sees to the device"`
+	Who     cases.Person `json:"who,omitzero" readOnly:"true"`
 }
 
-func (o *Order) open() bool { return o.Ended.IsZero() }
+func (o *Order) isOpen() bool { return o.Ended.IsZero() }
 
-// isDue reports whether an order has run out or was lifted. A jump of the clock does not end an earlier order.
-func (d *Service) isDue(o *Order) bool {
+// isDue reports whether an order has expired or was lifted. A jump of the system clock does not end an earlier order.
+func (s *Service) isDue(o *Order) bool {
 	if o.Lifted != nil {
 		return true
 	}
 	begun := o.Decided
 	if begun.IsZero() {
-		begun = o.Asked
+		begun = o.Requested
 	}
-	return d.cfg.Docs.Clock.HasPassed(begun, o.Until)
+	return s.cfg.Docs.Clock.HasPassed(begun, o.Until)
 }
 
-func (o *Order) end(s State) { o.State, o.Ended = s, time.Now() }
+func (o *Order) end(s State) {
+	o.State = s
+	o.Ended = time.Now()
+}
 
 func (o *Order) String() string { return fmt.Sprintf("%s %s on %s", o.Act, o.Target, o.Device) }
 
-func (o *Order) chinese() string {
-	return fmt.Sprintf("在 %s 上%s %s", o.Device, map[string]string{plan.Block: "封禁", plan.Isolate: "隔离"}[o.Act], o.Target)
+func (o *Order) stringZH() string {
+	return fmt.Sprintf("在 %s 上%s %s", o.Device, map[string]string{plan.Block: "封禁", plan.Isolate: "隔离"}[o.Act],
+		o.Target)
 }
 
-// awaited returns the next approval, nil when all are given.
-func (o *Order) awaited() *Approval {
+// nextApproval returns the first pending approval, or nil if all are given.
+func (o *Order) nextApproval() *Approval {
 	if i := slices.IndexFunc(o.Approvals, func(a Approval) bool { return a.At.IsZero() }); i >= 0 {
 		return &o.Approvals[i]
 	}
 	return nil
 }
 
-// waitMost is how long an approval is waited for.
-const waitMost = 24 * time.Hour
+// approvalTimeout is how long an order waits for its approvals.
+const approvalTimeout = 24 * time.Hour
 
-// advance starts the order's time once nobody is left to agree.
+// advance updates the order's state, and starts its duration once all approvals are given.
 func (o *Order) advance() {
-	if o.State, o.Until = Waiting, o.Asked.Add(waitMost); o.awaited() == nil {
-		o.State, o.Decided = Ordered, time.Now()
-		o.Until = o.Decided.Add(o.For)
+	o.State = Waiting
+	o.Until = o.Requested.Add(approvalTimeout)
+	if o.nextApproval() == nil {
+		o.State = Ordered
+		o.Decided = time.Now()
+		o.Until = o.Decided.Add(o.Duration)
 	}
 }
 
-// Request is what a person asks for.
+// Request is a person's request to block or isolate an address.
 type Request struct {
-	Act     string        `json:"act" enum:"block,isolate"`
-	Target  string        `json:"target" maxLength:"64" doc:"one address"`
-	Devices []string      `json:"devices,omitempty" maxItems:"64" doc:"default: all that can"`
-	For     time.Duration `json:"for_ns"`
-	Reason  string        `json:"reason" minLength:"1" maxLength:"500"`
-	Dry     bool          `json:"dry,omitempty" doc:"ask the devices, show what would be sent, change nothing"`
+	Act      string        `json:"act" enum:"block,isolate"`
+	Target   string        `json:"target" maxLength:"64" doc:"one address"`
+	Devices  []string      `json:"devices,omitempty" maxItems:"64" doc:"default: all that can"`
+	Duration time.Duration `json:"for_ns"`
+	Reason   string        `json:"reason" minLength:"1" maxLength:"500"`
+	DryRun   bool          `json:"dry,omitempty" doc:"ask the devices, show what would be sent, change nothing"`
 }
 
-// Ask gives an order to each device concerned, under the plan's rules for what is done by hand.
-func (d *Service) Ask(ctx context.Context, who cases.Caller, r Request) ([]*Order, error) {
-	if r.For < time.Second || r.For > plan.ActMost {
-		return nil, docstore.Invalidf("an act lasts from a second to %v", plan.ActMost)
+// Submit gives an order to each applicable device, under the plan's rules for manual orders.
+func (s *Service) Submit(ctx context.Context, who cases.Caller, r Request) ([]*Order, error) {
+	if r.Duration < time.Second || r.Duration > plan.MaxActDuration {
+		return nil, docstore.Invalidf("an action must last from one second to %v", plan.MaxActDuration)
 	}
 	for _, name := range r.Devices {
-		if _, err := d.devices.Get(name); err != nil {
+		if _, err := s.devices.Get(name); err != nil {
 			return nil, err
 		}
 	}
-	orders, err := d.draft(ctx, plan.Act{Do: r.Act, For: r.For, On: r.Devices}, Order{Target: r.Target, Reason: r.Reason, By: who.Person, Dry: r.Dry}, time.Now())
+	orders, err := s.draftOrders(ctx, plan.Act{Do: r.Act, For: r.Duration, On: r.Devices},
+		Order{Target: r.Target, Reason: r.Reason, By: who.Person, DryRun: r.DryRun}, time.Now())
 	if err != nil {
 		return nil, err
 	}
 	for _, o := range orders {
-		if rule := d.manualRule(o); rule != nil {
-			if o.under(*rule); o.For > rule.For {
+		if rule := s.manualRule(o); rule != nil {
+			o.applyRule(*rule)
+			if o.Duration > rule.For {
 				return nil, docstore.Invalidf("the plan's rule %s allows %v at most", o.Rule, rule.For)
 			}
 		}
-		if err := cmp.Or(d.checkAuthorised(ctx, o, docstore.ErrInvalid), d.requireSecondApprover(o)); err != nil {
+		if err := cmp.Or(s.checkAuthorised(ctx, o, docstore.ErrInvalid), s.requireSecondApprover(o)); err != nil {
 			return nil, err
 		}
 	}
-	return orders, d.file(ctx, orders)
+	return orders, s.commitOrders(ctx, orders)
 }
 
-// under puts a new order under a rule of the plan. What changes nothing takes no approval.
-func (o *Order) under(a plan.Act) {
-	if o.Rule, o.Dry = a.ID, o.Dry || a.Dry; !o.Dry {
+// applyRule puts a new order under a rule of the plan. A dry run needs no approval.
+func (o *Order) applyRule(a plan.Act) {
+	o.Rule = a.ID
+	o.DryRun = o.DryRun || a.Dry
+	if !o.DryRun {
 		for _, role := range a.Approve {
 			o.Approvals = append(o.Approvals, Approval{Role: cases.Word(role)})
 		}
@@ -168,41 +184,55 @@ func (o *Order) under(a plan.Act) {
 	o.advance()
 }
 
-// draft completes an order for each device that can carry it out, and was there when its cause arose.
-func (d *Service) draft(ctx context.Context, a plan.Act, model Order, arose time.Time) (orders []*Order, err error) {
-	target, err := netip.ParseAddr(model.Target)
-	if target = target.Unmap(); err != nil || target.Zone() != "" || !target.IsGlobalUnicast() {
-		return nil, docstore.Invalidf("%.64q is not the address of one host", model.Target)
+// draftOrders returns an order for each device that can carry it out and already existed at causedAt.
+func (s *Service) draftOrders(
+	ctx context.Context, a plan.Act, template Order, causedAt time.Time,
+) (orders []*Order, err error) {
+	target, err := netip.ParseAddr(template.Target)
+	target = target.Unmap()
+	if err != nil || target.Zone() != "" || !target.IsGlobalUnicast() {
+		return nil, docstore.Invalidf("%.64q is not the address of one host", template.Target)
 	}
-	if err := d.cfg.Blockable(target); err != nil {
+	if err := s.cfg.Blockable(target); err != nil {
 		return nil, docstore.Invalidf("%v", err)
 	}
-	devices, err := d.devices.All()
+	devices, err := s.devices.All()
 	if err != nil {
 		return nil, err
 	}
-	if name := d.deviceAt(ctx, devices, target, ""); name != "" {
+	if name := s.deviceAt(ctx, devices, target, ""); name != "" {
 		return nil, docstore.Invalidf("%s is the device %s, which must stay within reach", target, name)
 	}
 	for _, name := range slices.Sorted(maps.Keys(devices)) {
-		switch v := devices[name]; {
-		case !a.Concerns(name) || !slices.Contains(v.Acts, a.Do) || arose.Before(v.Since) || among(v.Spare, target):
-		case a.Do == plan.Block || len(v.Networks) == 0 || among(v.Networks, target):
-			o := model
-			o.ID, o.Act, o.Target, o.Device, o.For, o.Dry, o.Asked = docstore.NewID(), a.Do, target.String(), name, a.For, o.Dry || v.Dry, time.Now()
-			o.under(a)
+		switch device := devices[name]; {
+		// Skip a device that the rule does not name, that lacks the action, that is newer than the cause, or that
+		// exempts the target.
+		case !a.AppliesTo(name) || !slices.Contains(device.Acts, a.Do) || causedAt.Before(device.Since) ||
+			containsAddr(device.Exempt, target):
+		// A device blocks any address, but isolates only hosts in its networks, if it lists any.
+		case a.Do == plan.Block || len(device.Networks) == 0 || containsAddr(device.Networks, target):
+			o := template
+			o.ID = docstore.NewID()
+			o.Act = a.Do
+			o.Target = target.String()
+			o.Device = name
+			o.Duration = a.For
+			o.DryRun = o.DryRun || device.Dry
+			o.Requested = time.Now()
+			o.applyRule(a)
 			orders = append(orders, &o)
 		}
 	}
 	if len(orders) == 0 {
-		return nil, docstore.Invalidf("no device can %s %s: look at their acts, their networks and whom they spare", a.Do, target)
+		return nil, docstore.Invalidf("no device can %s %s: check their actions, networks and allowlists",
+			a.Do, target)
 	}
 	return orders, nil
 }
 
-// file commits the orders of one draft.
-func (d *Service) file(ctx context.Context, orders []*Order) error {
-	open, err := d.openOrders(func(*Order) bool { return true })
+// commitOrders stores the orders from one call of draftOrders, and notifies their approvers.
+func (s *Service) commitOrders(ctx context.Context, orders []*Order) error {
+	open, err := s.openOrders(func(*Order) bool { return true })
 	if err != nil {
 		return err
 	}
@@ -212,113 +242,124 @@ func (d *Service) file(ctx context.Context, orders []*Order) error {
 	var changes []docstore.Change
 	var lines []string
 	for _, o := range orders {
-		changes, lines = append(changes, d.orders.Put(o)), append(lines, fmt.Sprintf("%s for %v", o, o.For))
+		changes, lines = append(changes, s.orders.Put(o)), append(lines, fmt.Sprintf("%s for %v", o, o.Duration))
 	}
-	if err := d.cfg.Docs.Commit(ctx, "linkage "+orders[0].Target, "asked to "+strings.Join(lines, ", "), changes...); err != nil {
+	if err := s.cfg.Docs.Commit(ctx, "linkage "+orders[0].Target, "asked to "+strings.Join(lines, ", "),
+		changes...); err != nil {
 		return err
 	}
-	d.countHeld(orders)
+	s.countHeld(orders)
 	for _, o := range orders {
-		d.callApprover(ctx, o)
+		s.notifyApprover(ctx, o)
 	}
 	return nil
 }
 
-func (d *Service) callApprover(ctx context.Context, o *Order) {
-	next := o.awaited()
+func (s *Service) notifyApprover(ctx context.Context, o *Order) {
+	next := o.nextApproval()
 	if next == nil {
 		return
 	}
 	to := notify.Address{Role: next.Role.EN}
-	if !d.cfg.Held(to.Role) {
+	if !s.cfg.HasHolder(to.Role) {
 		to = notify.Address{Post: duty.Leader}
 	}
-	if err := d.cfg.Notify(ctx, notify.Message{
-		Key: "linkage/" + o.ID + "/" + next.Role.EN, Kind: notify.KindDuty, To: []notify.Address{to}, Urgent: true, Link: "/incidents/linkage?order=" + o.ID,
-		Title: notify.Text{ZH: "请审批：" + o.chinese(), EN: "Please approve: " + o.String()}, Body: notify.Text{ZH: o.Reason},
+	if err := s.cfg.Notify(ctx, notify.Message{
+		Key:    "linkage/" + o.ID + "/" + next.Role.EN,
+		Kind:   notify.KindDuty,
+		To:     []notify.Address{to},
+		Urgent: true,
+		Link:   "/incidents/linkage?order=" + o.ID,
+		Title:  notify.Text{ZH: "请审批：" + o.stringZH(), EN: "Please approve: " + o.String()},
+		Body:   notify.Text{ZH: o.Reason},
 	}); err != nil {
-		d.cfg.Logger.Warn("an order waits, and its approver could not be told", "order", o.ID, "error", err)
+		s.cfg.Logger.Warn("an order is pending, and its approver could not be notified", "order", o.ID, "error", err)
 	}
 }
 
-// Order returns one with all that was said.
-func (d *Service) Order(id string) (*Order, error) { return d.orders.Get(id) }
+// Order returns an order with its exchanges with the device.
+func (s *Service) Order(id string) (*Order, error) { return s.orders.Get(id) }
 
-// errOver refuses any change to an order that has ended.
-var errOver = docstore.Invalidf("the order is over")
+// errOrderEnded refuses any change to an order that has ended.
+var errOrderEnded = docstore.Invalidf("the order is over")
 
 // amend changes the newest version of an open order.
-func (d *Service) amend(ctx context.Context, id, what string, change func(*Order) error) (*Order, error) {
+func (s *Service) amend(ctx context.Context, id, auditAction string, change func(*Order) error) (*Order, error) {
 	var o Order
 	err := docstore.Retry(func() error {
-		old, err := d.orders.Get(id)
+		old, err := s.orders.Get(id)
 		if err != nil {
 			return err
 		}
-		if o = *old; !o.open() {
-			return errOver
+		o = *old
+		if !o.isOpen() {
+			return errOrderEnded
 		}
 		o.Approvals = slices.Clone(o.Approvals)
 		if err := change(&o); err != nil {
 			return err
 		}
-		return d.cfg.Docs.Commit(ctx, "linkage "+o.Target, what+": "+o.String(), d.orders.Put(&o))
+		return s.cfg.Docs.Commit(ctx, "linkage "+o.Target, auditAction+": "+o.String(), s.orders.Put(&o))
 	})
 	return &o, err
 }
 
-// decides refuses whoever is not next to agree. As in cases, any of the staff stands in for a role that nobody holds.
-func (d *Service) decides(who cases.Caller, o *Order) error {
-	if o.State != Waiting || d.isDue(o) {
-		return docstore.Invalidf("the order waits for nobody")
+// checkApprover fails unless the caller may give the next approval. As in package cases, any staff member may act for a
+// role that has no holder.
+func (s *Service) checkApprover(who cases.Caller, o *Order) error {
+	if o.State != Waiting || s.isDue(o) {
+		return docstore.Invalidf("the order is not awaiting approval")
 	}
-	if role := o.awaited().Role; !slices.Contains(who.Roles, role.EN) && (d.cfg.Held(role.EN) || !who.Staff) {
+	if role := o.nextApproval().Role; !slices.Contains(who.Roles, role.EN) && (s.cfg.HasHolder(role.EN) || !who.Staff) {
 		return fmt.Errorf("%w: the plan leaves this to %s (%s)", ErrNotAllowed, role.ZH, role.EN)
 	}
-	if who.Name == o.By.Name || slices.ContainsFunc(o.Approvals, func(a Approval) bool { return a.Who.Name == who.Name }) {
-		return fmt.Errorf("%w: it takes somebody who has neither asked for it nor agreed to it", ErrNotAllowed)
+	if who.Name == o.By.Name ||
+		slices.ContainsFunc(o.Approvals, func(a Approval) bool { return a.Who.Name == who.Name }) {
+		return fmt.Errorf("%w: this requires someone who has neither requested nor approved it", ErrNotAllowed)
 	}
 	return nil
 }
 
-// Approve gives the approval that an order waits for.
-func (d *Service) Approve(ctx context.Context, who cases.Caller, id string) (*Order, error) {
-	o, err := d.amend(ctx, id, "approved", func(o *Order) error {
-		if err := d.decides(who, o); err != nil {
+// Approve gives the approval that an order is waiting for.
+func (s *Service) Approve(ctx context.Context, who cases.Caller, id string) (*Order, error) {
+	o, err := s.amend(ctx, id, "approved", func(o *Order) error {
+		if err := s.checkApprover(who, o); err != nil {
 			return err
 		}
-		next := o.awaited()
-		next.Who, next.At = who.Person, time.Now()
+		next := o.nextApproval()
+		next.Who = who.Person
+		next.At = time.Now()
 		o.advance()
 		return nil
 	})
 	if err == nil {
-		d.callApprover(ctx, o)
+		s.notifyApprover(ctx, o)
 	}
 	return o, err
 }
 
-// Decline refuses it.
-func (d *Service) Decline(ctx context.Context, who cases.Caller, id, reason string) (*Order, error) {
-	return d.amend(ctx, id, "declined", func(o *Order) error {
-		err := d.decides(who, o)
+// Decline refuses an order that is waiting for approval.
+func (s *Service) Decline(ctx context.Context, who cases.Caller, id, reason string) (*Order, error) {
+	return s.amend(ctx, id, "declined", func(o *Order) error {
+		err := s.checkApprover(who, o)
 		o.Lifted = &Lifting{Reason: reason, Who: who.Person}
 		o.end(Declined)
 		return err
 	})
 }
 
-// Lift ends an order now. The way back takes no approval.
-func (d *Service) Lift(ctx context.Context, id string, l Lifting) (*Order, error) {
-	what := "lifted"
-	if l.Forget {
-		what = "left on the device"
+// Lift ends an order now. Undoing needs no approval.
+func (s *Service) Lift(ctx context.Context, id string, l Lifting) (*Order, error) {
+	auditAction := "lifted"
+	if l.Abandon {
+		auditAction = "left on the device"
 	}
-	return d.amend(ctx, id, what, func(o *Order) error {
-		switch o.Lifted = &l; {
-		case l.Forget && (o.State != Undoing || o.Trouble == ""):
-			return docstore.Invalidf("only an undoing that has failed can be given up: lift the order first")
-		case l.Forget:
+	return s.amend(ctx, id, auditAction, func(o *Order) error {
+		o.Lifted = &l
+		switch {
+		case l.Abandon && (o.State != Undoing || o.LastError == ""):
+			return docstore.Invalidf("only a failed undo can be abandoned: lift the order first")
+		case l.Abandon:
 			o.end(Failed)
 		case o.State == Waiting:
 			o.end(Declined)
@@ -329,18 +370,20 @@ func (d *Service) Lift(ctx context.Context, id string, l Lifting) (*Order, error
 	})
 }
 
-// prune forgets the oldest orders, but none that still keeps its rule from firing again.
-func (d *Service) prune(ctx context.Context) error {
-	const atOnce = 100
-	all, err := d.orders.All()
-	if len(all) <= ordersKept {
+// prune deletes the oldest orders, except those that still keep their rule from firing again.
+func (s *Service) prune(ctx context.Context) error {
+	const batchSize = 100
+	all, err := s.orders.All()
+	if len(all) <= ordersRetained {
 		return err
 	}
-	var gone []docstore.Change
-	for _, o := range byAge(all) {
-		if !o.open() && len(gone) < atOnce && (cmp.Or(o.Case, o.Group) == "" || d.cfg.Docs.Clock.Age(o.Asked) > o.For+time.Hour) {
-			gone = append(gone, d.orders.Remove(o))
+	var removals []docstore.Change
+	for _, o := range sortedByAge(all) {
+		// An ended order can go if no case or alert group caused it, or if its duration passed more than an hour ago.
+		if !o.isOpen() && len(removals) < batchSize &&
+			(cmp.Or(o.Case, o.Group) == "" || s.cfg.Docs.Clock.Age(o.Requested) > o.Duration+time.Hour) {
+			removals = append(removals, s.orders.Remove(o))
 		}
 	}
-	return errors.Join(err, d.cfg.Docs.Commit(ctx, "linkage", "old orders forgotten", gone...))
+	return errors.Join(err, s.cfg.Docs.Commit(ctx, "linkage", "old orders forgotten", removals...))
 }

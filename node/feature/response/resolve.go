@@ -29,26 +29,32 @@ type resolved struct {
 	at    time.Time
 }
 
-// deviceAt returns the name of the device that has an address, or "". The host fresh is resolved even if it is cached.
-func (d *Service) deviceAt(ctx context.Context, devices map[string]*Device, target netip.Addr, fresh string) string {
-	known := d.resolveHosts(ctx, devices, fresh)
+// deviceAt returns the name of the device that has an address, or "". The host name refreshHost is resolved even if it
+// is cached.
+func (s *Service) deviceAt(
+	ctx context.Context, devices map[string]*Device, target netip.Addr, refreshHost string,
+) string {
+	known := s.resolveHosts(ctx, devices, refreshHost)
 	for _, name := range slices.Sorted(maps.Keys(devices)) {
-		if host := devices[name].Host(); network(host).Contains(target) || slices.Contains(known[host].addrs, target) {
+		if host := devices[name].Host(); parsePrefix(host).Contains(target) ||
+			slices.Contains(known[host].addrs, target) {
 			return name
 		}
 	}
 	return ""
 }
 
-// resolveHosts asks for all names at once. One that does not resolve keeps its last addresses.
-func (d *Service) resolveHosts(ctx context.Context, devices map[string]*Device, fresh string) map[string]resolved {
-	d.addresses.mu.Lock()
-	cached := d.addresses.hosts // replaced, never changed
-	d.addresses.mu.Unlock()
+// resolveHosts resolves all device names concurrently. A name that fails to resolve keeps its last addresses.
+func (s *Service) resolveHosts(
+	ctx context.Context, devices map[string]*Device, refreshHost string,
+) map[string]resolved {
+	s.addresses.mu.Lock()
+	cached := s.addresses.hosts // the map is replaced, never modified
+	s.addresses.mu.Unlock()
 
 	var hosts []string
 	for _, v := range devices {
-		if host := v.Host(); host != "" && !network(host).IsValid() && !slices.Contains(hosts, host) {
+		if host := v.Host(); host != "" && !parsePrefix(host).IsValid() && !slices.Contains(hosts, host) {
 			hosts = append(hosts, host)
 		}
 	}
@@ -57,11 +63,12 @@ func (d *Service) resolveHosts(ctx context.Context, devices map[string]*Device, 
 	results := make([]resolved, len(hosts))
 	var lookups task.Group
 	for i, host := range hosts {
-		if results[i] = cached[host]; host != fresh && time.Since(results[i].at) < resolveEvery {
+		results[i] = cached[host]
+		if host != refreshHost && time.Since(results[i].at) < resolveEvery {
 			continue
 		}
 		lookups.Go(func() {
-			if addrs, err := d.cfg.Resolve(ctx, host); err == nil {
+			if addrs, err := s.cfg.Resolve(ctx, host); err == nil {
 				results[i].addrs = nil
 				for _, a := range addrs {
 					results[i].addrs = append(results[i].addrs, a.Unmap().WithZone(""))
@@ -76,13 +83,14 @@ func (d *Service) resolveHosts(ctx context.Context, devices map[string]*Device, 
 	for i, host := range hosts {
 		known[host] = results[i]
 	}
-	d.addresses.mu.Lock()
-	defer d.addresses.mu.Unlock()
-	d.addresses.hosts = known
+	s.addresses.mu.Lock()
+	defer s.addresses.mu.Unlock()
+	s.addresses.hosts = known
 	return known
 }
 
-// connectFor connects, and checks the order's target again: a name may have got its address, or a device been added, while the order waited.
+// connectFor connects, and checks the order's target again. While the order waited, a device's name may have resolved
+// to the target, or a device may have been added.
 func (w *worker) connectFor(ctx context.Context, target netip.Addr) error {
 	if err := w.connect(ctx); err != nil {
 		return err
@@ -91,7 +99,7 @@ func (w *worker) connectFor(ctx context.Context, target netip.Addr) error {
 	if err != nil {
 		return err
 	}
-	if name := w.deviceAt(ctx, devices, target, w.card.Host()); name != "" {
+	if name := w.deviceAt(ctx, devices, target, w.device.Host()); name != "" {
 		return fmt.Errorf("%w: %s is the device %s, which must stay within reach", driver.ErrRefused, target, name)
 	}
 	return nil

@@ -11,7 +11,7 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Rule is an act of the plan, as people read it.
+// Rule is a response rule of the plan, in readable form.
 type Rule struct {
 	ID      string        `json:"id"`
 	When    cases.Word    `json:"when"`
@@ -33,26 +33,32 @@ func rulesOf(p *plan.Plan) []Rule {
 		rules = append(rules, r)
 	}
 	for _, a := range p.Linkage {
-		add(a, occasion(a.Alert))
+		add(a, describeTrigger(a.Alert))
 	}
 	for _, procedure := range p.Procedures {
 		for i, step := range procedure.Steps {
 			if step.Act != nil {
-				add(*step.Act, cases.Word{ZH: fmt.Sprintf("%s第 %d 步", procedure.Name.ZH, i+1), EN: fmt.Sprintf("%s, step %d", procedure.Name.EN, i+1)})
+				add(*step.Act, cases.Word{
+					ZH: fmt.Sprintf("%s第 %d 步", procedure.Name.ZH, i+1),
+					EN: fmt.Sprintf("%s, step %d", procedure.Name.EN, i+1),
+				})
 			}
 		}
 	}
 	return rules
 }
 
-func occasion(a *plan.Alerts) cases.Word {
+func describeTrigger(a *plan.Alerts) cases.Word {
 	if a == nil {
 		return cases.Word{ZH: "手动下达", EN: "by hand"}
 	}
-	which := slices.Concat(a.Detectors, a.Rules, a.Categories)
+	conditions := slices.Concat(a.Detectors, a.Rules, a.Categories)
 	if a.Count > 1 {
-		which = append(which, fmt.Sprintf("≥ %d×", a.Count))
+		conditions = append(conditions, fmt.Sprintf("≥ %d×", a.Count))
 	}
-	say := func(level string) string { return strings.Join(append([]string{level}, which...), " · ") }
-	return cases.Word{ZH: say([]string{"危急", "高危及以上", "中危及以上", "任何"}[a.Level-1] + "告警"), EN: say("alert, at least " + alert.Level(a.Level).String())}
+	describe := func(level string) string { return strings.Join(append([]string{level}, conditions...), " · ") }
+	return cases.Word{
+		ZH: describe([]string{"危急", "高危及以上", "中危及以上", "任何"}[a.Level-1] + "告警"),
+		EN: describe("alert, at least " + alert.Level(a.Level).String()),
+	}
 }

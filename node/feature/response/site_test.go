@@ -85,7 +85,7 @@ func (s *site) locked() func() {
 
 func (*site) Units(identity.Site, ...string) []cases.Unit { return nil }
 func (*site) Asset(identity.Site, string) cases.Asset     { return cases.Asset{} }
-func (*site) Held(role string) bool                       { return role == approving }
+func (*site) HasHolder(role string) bool                  { return role == approving }
 func (*site) Append(context.Context, [][]byte) error      { return nil }
 
 func (*site) Read(_ context.Context, from uint64, _ func(uint64, []byte) bool) (uint64, error) {
@@ -102,26 +102,46 @@ func newSite(t testing.TB) *site {
 	table := fsmtest.OpenTable(t, fsm.Spec{Name: "cases", Kinds: acts.LastingKinds(), Table: acts.NewLastingTable()})
 	leads := func() bool { return true }
 	s.cases = cases.New(cases.Config{
-		Log:   &acts.Log{Site: county, Ledger: table.Handle, Sealer: cards.Sealer, Logger: quiet, Lasting: true},
-		Vault: archive.New(filepath.Join(t.TempDir(), "cases.db"), s, cards.Sealer), Plans: library(), Directory: s, Leads: leads, Settle: cards.Settle,
-		Offset: func() time.Duration { return 0 }, Mask: strings.Clone, Tree: func() (cases.Tree, error) { return cases.Tree{Sites: []identity.Site{county}}, nil },
+		Log:         &acts.Log{Site: county, Ledger: table.Handle, Sealer: cards.Sealer, Logger: quiet, Lasting: true},
+		Vault:       archive.New(filepath.Join(t.TempDir(), "cases.db"), s, cards.Sealer),
+		Plans:       library(),
+		Directory:   s,
+		IsLeader:    leads,
+		WaitApplied: cards.WaitApplied,
+		ClockOffset: func() time.Duration { return 0 },
+		Mask:        strings.Clone,
+		Tree:        func() (cases.Tree, error) { return cases.Tree{Sites: []identity.Site{county}}, nil },
 		Alerts: func(_ context.Context, group string) (cases.Hop, identity.Site, error) {
 			return cases.Hop{At: time.Now(), Source: attacker, Target: server, How: "attack", Group: group}, county, nil
 		},
 	})
 	tell := func(line string) { defer s.locked()(); s.told = append(s.told, line) }
 	s.start(Config{
-		Site: county, Docs: cards, Leads: leads, Logger: quiet, Agents: s.firewall, Incidents: s.cases, Alerts: s, Held: s.Held, Inside: netip.Addr.IsPrivate,
+		Site:      county,
+		Docs:      cards,
+		IsLeader:  leads,
+		Logger:    quiet,
+		Agents:    s.firewall,
+		Incidents: s.cases,
+		Alerts:    s,
+		HasHolder: s.HasHolder,
+		Inside:    netip.Addr.IsPrivate,
 		Plan:      func() *plan.Plan { return library().InForce().Plan },
 		LastAlert: func() (string, error) { defer s.locked()(); return fmt.Sprint(len(s.groups)), nil },
-		Blockable: func(a netip.Addr) error { return map[string]error{parent: errors.New("it is the parent")}[a.String()] },
-		Records:   s.cases.KeyedRecords, UnitAt: func(address string) string { return map[string]string{server: "档案馆"}[address] },
-		TwoPersons: func() bool { return false },
-		FromLogs:   func(context.Context, *triage.Group) bool { return false },
-		Resolve:    func(context.Context, string) ([]netip.Addr, error) { return nil, errors.New("no such host") },
-		Audit:      func(_ context.Context, _, what string) { tell("audit " + what) },
-		Raise:      func(a *alert.Alert) { tell("alarm " + a.Rule) },
-		Notify:     func(_ context.Context, m ...notify.Message) error { tell("notice to " + m[0].To[0].Role); return nil },
+		Blockable: func(a netip.Addr) error {
+			return map[string]error{parent: errors.New("it is the parent")}[a.String()]
+		},
+		Records:         s.cases.KeyedRecords,
+		UnitAt:          func(address string) string { return map[string]string{server: "档案馆"}[address] },
+		NeedsTwoPersons: func() bool { return false },
+		FromLogs:        func(context.Context, *triage.Group) bool { return false },
+		Resolve:         func(context.Context, string) ([]netip.Addr, error) { return nil, errors.New("no such host") },
+		Audit:           func(_ context.Context, _, what string) { tell("audit " + what) },
+		Raise:           func(a *alert.Alert) { tell("alarm " + a.Rule) },
+		Notify: func(_ context.Context, m ...notify.Message) error {
+			tell("notice to " + m[0].To[0].Role)
+			return nil
+		},
 	})
 	t.Cleanup(func() { s.stop(); _ = s.cases.Vault.Close() })
 	return s
@@ -137,7 +157,7 @@ func (s *site) start(cfg Config) {
 func withFirewall(t *testing.T, test func(*testing.T, *site)) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSite(t)
-		s.add("border", Device{Text: twoSteps, Spare: []string{"198.51.100.0/24"}})
+		s.add("border", Device{Text: twoSteps, Exempt: []string{"198.51.100.0/24"}})
 		test(t, s)
 	})
 }
@@ -216,14 +236,25 @@ func (s *site) wasTold(times int, text string) {
 }
 
 func (s *site) ask(act, target string, d time.Duration) string {
-	return must(s.Ask(s.t.Context(), officer, Request{Act: act, Target: target, For: d, Reason: "a test"}))[0].ID
+	return must(s.Submit(s.t.Context(), officer, Request{
+		Act:      act,
+		Target:   target,
+		Duration: d,
+		Reason:   "a test",
+	}))[0].ID
 }
 
 func (s *site) lift(id string) { must(s.Lift(s.t.Context(), id, Lifting{Reason: "enough"})) }
 
 func (s *site) alert(detector string, level int, source, target string) {
 	defer s.locked()()
-	s.groups = append(s.groups, triage.Group{ID: "g", Likeness: triage.Likeness{Detector: detector, Source: source, Target: target}, Level: level, Count: 1, Last: time.Now()})
+	s.groups = append(s.groups, triage.Group{
+		ID:       "g",
+		GroupKey: triage.GroupKey{Detector: detector, Source: source, Target: target},
+		Level:    level,
+		Count:    1,
+		Last:     time.Now(),
+	})
 }
 
 // reaches waits for an order, "" for the first of the board, to be in a state.
@@ -232,7 +263,7 @@ func (s *site) reaches(id string, want State) *Order {
 	o := &Order{}
 	for patience := time.After(time.Minute); ; {
 		changed := s.orders.Watch()
-		if all := must(s.Board(Filter{})).Orders; id == "" && len(all) > 0 {
+		if all := must(s.Overview(Filter{})).Orders; id == "" && len(all) > 0 {
 			id = all[0].ID
 		}
 		if id != "" {
@@ -240,13 +271,13 @@ func (s *site) reaches(id string, want State) *Order {
 		}
 		if o.State == want {
 			return o
-		} else if !o.open() {
-			s.t.Fatalf("want %s: %s", want, account(o, o.Said))
+		} else if !o.isOpen() {
+			s.t.Fatalf("want %s: %s", want, auditText(o, o.Exchanges))
 		}
 		select {
 		case <-changed:
 		case <-patience:
-			s.t.Fatalf("not yet %s: %s", want, account(o, o.Said))
+			s.t.Fatalf("not yet %s: %s", want, auditText(o, o.Exchanges))
 		}
 	}
 }

@@ -17,76 +17,89 @@ import (
 )
 
 const (
-	retryFirst = time.Second
-	retryMost  = time.Minute
-	checkEvery = 5 * time.Minute // whether an act is still in force
-	saidMax    = 24              // exchanges that an order keeps, the first and the last; the audit has those between
+	minRetryDelay = time.Second
+	maxRetryDelay = time.Minute
+	checkInterval = 5 * time.Minute // how often to check that an action is still in force
+	exchangesMax  = 24              // exchanges stored per order, the first and the last; the audit trail has the rest
 )
 
-// worker brings one device in line with its orders, one at a time.
+// worker reconciles one device with its orders, one order at a time.
 type worker struct {
 	*Service
 	name string
 	busy atomic.Bool
 
-	card    *Device
-	driver  *driver.Device
-	session *driver.Session
-	down    error // why the last login failed
-	redial  turn  // devices lock an account that is tried too often
-	turns   map[string]turn
-	said    []driver.Exchange // since the order in hand was last saved
+	device    *Device
+	driver    *driver.Device
+	session   *driver.Session
+	loginErr  error    // error of the last failed login
+	redial    schedule // login backoff, because devices lock an account after too many attempts
+	schedules map[string]schedule
+	exchanges []driver.Exchange // since the current order was last saved
 }
 
-// turn says when something is looked at again.
-type turn struct {
+// schedule holds the time of the next attempt, and the backoff state.
+type schedule struct {
 	next  time.Time
 	retry task.Backoff
-	due   bool // the order's time was over at the last one
+	due   bool // the order had expired at the last attempt
 }
 
-func (v turn) failed() turn {
-	v.retry.First, v.retry.Max = retryFirst, retryMost // turns start as zero values
-	v.next = time.Now().Add(v.retry.Next())
-	return v
+func (s schedule) afterFailure() schedule {
+	// schedules start as zero values
+	s.retry.First = minRetryDelay
+	s.retry.Max = maxRetryDelay
+	s.next = time.Now().Add(s.retry.Next())
+	return s
 }
 
-// work returns when there is nothing to do for now.
+// work serves the device's orders until none is ready.
 func (w *worker) work(ctx context.Context) {
 	defer w.busy.Store(false)
-	defer w.hangUp(ctx)
+	defer w.disconnect(ctx)
 	for ctx.Err() == nil {
-		if card, _ := w.devices.Get(w.name); card != w.card { // somebody may have mended it; if it is gone, connect says so
-			w.hangUp(ctx)
-			w.card, w.driver, w.redial = card, nil, turn{}
-			clear(w.turns)
+		// its settings may have been fixed; if it was removed, connect reports that
+		if device, _ := w.devices.Get(w.name); device != w.device {
+			w.disconnect(ctx)
+			w.device = device
+			w.driver = nil
+			w.redial = schedule{}
+			clear(w.schedules)
 		}
 		o := w.mostUrgent()
 		if o == nil {
 			return
 		}
-		v := w.turns[o.ID]
-		v.due, w.said = w.isDue(o), nil
+		sched := w.schedules[o.ID]
+		sched.due = w.isDue(o)
+		w.exchanges = nil
 		switch err := w.serve(ctx, o); {
 		case err != nil:
-			w.hangUp(ctx)
-			w.turns[o.ID] = v.failed()
-			w.complain(ctx, o.ID, err)
+			w.disconnect(ctx)
+			w.schedules[o.ID] = sched.afterFailure()
+			w.recordFailure(ctx, o.ID, err)
 		case w.driver != nil:
-			w.turns[o.ID] = turn{next: time.Now().Add(min(cmp.Or(w.act(o).Lease/3, checkEvery), checkEvery))}
+			// Check again after a third of the lease, and at least every checkInterval.
+			w.schedules[o.ID] = schedule{
+				next: time.Now().Add(min(cmp.Or(w.act(o).Lease/3, checkInterval), checkInterval)),
+			}
 		}
 	}
 }
 
-// mostUrgent lets nothing wait for routine checks.
+// mostUrgent returns the next order to serve, or nil. Orders that end come first, then those that begin, and routine
+// checks last.
 func (w *worker) mostUrgent() *Order {
-	open, _ := w.openOrders(func(o *Order) bool { return o.Device == w.name }) // lead tells of a ledger that cannot be read
+	// runAsLeader reports an unreadable ledger
+	open, _ := w.openOrders(func(o *Order) bool { return o.Device == w.name })
 	var ending, beginning, routine *Order
-	turns := make(map[string]turn, len(open))
+	schedules := make(map[string]schedule, len(open))
 	for _, o := range open {
-		v := w.turns[o.ID]
-		switch turns[o.ID] = v; {
-		case v.due == w.isDue(o) && time.Now().Before(v.next):
+		sched := w.schedules[o.ID]
+		schedules[o.ID] = sched
+		switch {
+		// The order waits for its next attempt, unless it has expired or been lifted since the last one.
+		case sched.due == w.isDue(o) && time.Now().Before(sched.next):
 		case w.isDue(o) || o.State == Undoing:
 			ending = cmp.Or(ending, o)
 		case o.State == Active:
@@ -95,72 +108,86 @@ func (w *worker) mostUrgent() *Order {
 			beginning = cmp.Or(beginning, o)
 		}
 	}
-	w.turns = turns
+	w.schedules = schedules
 	return cmp.Or(ending, beginning, routine)
 }
 
+// serve takes the next step for an order. An order is due when it has expired or was lifted.
 func (w *worker) serve(ctx context.Context, o *Order) error {
 	switch {
+	// The order expired before the device carried it out.
 	case w.isDue(o) && o.State == Ordered && o.Lifted == nil:
-		return w.fail(ctx, o, errors.New(cmp.Or(o.Trouble, "its time was over before it could be carried out")))
+		return w.fail(ctx, o, errors.New(cmp.Or(o.LastError, "its time was over before it could be carried out")))
+	// The order was lifted or lapsed before the device changed, so there is nothing to undo.
 	case w.isDue(o) && (o.State == Waiting || o.State == Ordered):
 		return w.save(ctx, o, func(o *Order) { o.end(Declined) })
 	case w.isDue(o) || o.State == Undoing:
 		return w.undo(ctx, o)
 	case o.State == Active:
-		return w.keepUp(ctx, o)
+		return w.maintain(ctx, o)
 	case o.State == Doing:
 		return w.resume(ctx, o)
 	}
 	return w.begin(ctx, o)
 }
 
-// begin looks at the device, and writes the way back down before it changes anything.
+// begin inspects the device, and stores the data needed for undoing before it changes anything.
 func (w *worker) begin(ctx context.Context, o *Order) error {
-	job, other := w.job(o)
-	theirs, warning := false, ""
-	err := w.checkAuthorised(ctx, o, driver.ErrRefused) // here too: the plan gives orders, and an authorisation may end while one waits
+	job, equivalentOrder := w.job(o)
+	preexisting, warning := false, ""
+	// checked again, because the plan also gives orders and an authorisation may end while one waits
+	err := w.checkAuthorised(ctx, o, driver.ErrRefused)
 	if err == nil {
 		err = w.connectFor(ctx, job.Target)
 	}
 	switch {
 	case err != nil:
-	case other != nil && !o.Dry: // the device would tell of our own work
-		job.Kept, theirs = other.Kept, other.Theirs
+	case equivalentOrder != nil && !o.DryRun: // the device would show our own earlier change
+		job.SavedValues = equivalentOrder.SavedValues
+		preexisting = equivalentOrder.Preexisting
 	default:
-		if job.Kept, err = w.session.Find(ctx, job); err == nil {
-			theirs, err = w.session.Holds(ctx, job)
+		job.SavedValues, err = w.session.Find(ctx, job)
+		if err == nil {
+			preexisting, err = w.session.IsInForce(ctx, job)
 		}
 	}
 	if err == nil {
 		warning, err = w.session.Verify(ctx, job)
 	}
 	switch {
-	case err != nil && (o.Dry || errors.Is(err, driver.ErrRefused)):
+	case err != nil && (o.DryRun || errors.Is(err, driver.ErrRefused)):
 		return w.fail(ctx, o, err)
 	case err != nil:
 		return err
-	case o.Dry:
-		w.session.Pretend(job)
+	case o.DryRun:
+		w.session.DryRun(job)
 		return w.save(ctx, o, func(o *Order) { o.Warning = warning; o.end(Tried) })
 	}
-	if err := w.save(ctx, o, func(o *Order) { o.State, o.Kept, o.Theirs, o.Trouble, o.Warning = Doing, job.Kept, theirs, "", warning }); err != nil {
+	if err := w.save(ctx, o, func(o *Order) {
+		o.State = Doing
+		o.SavedValues = job.SavedValues
+		o.Preexisting = preexisting
+		o.LastError = ""
+		o.Warning = warning
+	}); err != nil {
 		return err
 	}
-	if !theirs && (other == nil || other.State != Active || w.act(o).Timed()) {
+	// Skip the action if it is already in force, unless the device must be told the new duration.
+	if !preexisting && (equivalentOrder == nil || equivalentOrder.State != Active || w.act(o).TakesDuration()) {
 		err = w.session.Do(ctx, job)
 	}
 	return w.confirm(ctx, o, job, err)
 }
 
-// resume goes on with an act in the middle of which a node has stopped. It begins from a clean device: a step may be refused the second time.
+// resume continues an action that was interrupted when a node stopped. It undoes the partial action first, because the
+// device may refuse a repeated step.
 func (w *worker) resume(ctx context.Context, o *Order) error {
 	job, _ := w.job(o)
-	holds, err := w.holds(ctx, job)
+	inForce, err := w.isInForce(ctx, job)
 	if err != nil {
 		return err
 	}
-	if !holds && !o.Theirs {
+	if !inForce && !o.Preexisting {
 		if err = w.session.Undo(ctx, job); err == nil {
 			err = w.session.Do(ctx, job)
 		}
@@ -168,62 +195,81 @@ func (w *worker) resume(ctx context.Context, o *Order) error {
 	return w.confirm(ctx, o, job, err)
 }
 
-// confirm asks over a second connection. If the act has locked us out, the first is still there to take it back.
+// confirm checks the action over a second connection. If the action has locked us out, the first connection is still
+// open to undo it.
 func (w *worker) confirm(ctx context.Context, o *Order, job driver.Job, err error) error {
 	if err == nil {
 		var second *driver.Session
-		if second, err = w.driver.Open(ctx, w.record); err == nil {
+		second, err = w.driver.Open(ctx, w.record)
+		if err == nil {
 			err = second.Await(ctx, job, true)
 			second.Close(ctx)
 		}
 	}
 	if err == nil {
 		w.Done.Add(1)
-		return w.save(ctx, o, func(o *Order) { o.State, o.Began, o.Trouble = Active, time.Now(), "" })
+		return w.save(ctx, o, func(o *Order) {
+			o.State = Active
+			o.Began = time.Now()
+			o.LastError = ""
+		})
 	}
-	if errors.Is(err, driver.ErrBusy) { // resume goes on with it
+	if errors.Is(err, driver.ErrBusy) { // resume continues the action
 		return err
 	}
-	if err := w.save(ctx, o, func(o *Order) { o.State, o.Trouble = Undoing, err.Error() }); err != nil {
+	if err := w.save(ctx, o, func(o *Order) { o.State, o.LastError = Undoing, err.Error() }); err != nil {
 		return err
 	}
-	if o, err = w.orders.Get(o.ID); err != nil {
+	o, err = w.orders.Get(o.ID)
+	if err != nil {
 		return err
 	}
 	return w.undo(ctx, o)
 }
 
-// keepUp renews a lease, does again what a device has forgotten, and notices a quarantine group that has been opened.
-func (w *worker) keepUp(ctx context.Context, o *Order) error {
+// maintain renews a lease, repeats an action that the device has lost, and detects a quarantine group that has been
+// opened up.
+func (w *worker) maintain(ctx context.Context, o *Order) error {
 	job, _ := w.job(o)
-	holds, err := w.holds(ctx, job)
+	inForce, err := w.isInForce(ctx, job)
 	if err != nil {
 		return err
 	}
-	if !holds && o.Theirs { // they have taken theirs back
-		if job.Kept, err = w.session.Find(ctx, job); err == nil {
-			err = w.save(ctx, o, func(o *Order) { o.Kept, o.Theirs = job.Kept, false })
+	if !inForce && o.Preexisting { // the preexisting rule has been removed
+		job.SavedValues, err = w.session.Find(ctx, job)
+		if err == nil {
+			err = w.save(ctx, o, func(o *Order) {
+				o.SavedValues = job.SavedValues
+				o.Preexisting = false
+			})
 		}
 	}
-	if err == nil && (!holds || !o.Theirs && w.act(o).Lease > 0) {
+	// Repeat the action if the device has lost it, or if it is our own and has a lease to renew.
+	if err == nil && (!inForce || !o.Preexisting && w.act(o).Lease > 0) {
 		err = w.session.Do(ctx, job)
 	}
-	if err == nil && !holds {
+	if err == nil && !inForce {
 		err = w.session.Await(ctx, job, true)
 	}
 	if err != nil {
 		return err
 	}
 	warning, err := w.session.Verify(ctx, job)
-	if err != nil || holds && o.Trouble == "" && (warning == "") == (o.Warning == "") { // a warning's text has request IDs
+	// Save only if something has changed. Only the presence of a warning is compared, because its text has request IDs.
+	if err != nil || inForce && o.LastError == "" && (warning == "") == (o.Warning == "") {
 		return err
 	}
-	return w.save(ctx, o, func(o *Order) { o.Trouble, o.Warning = "", warning })
+	return w.save(ctx, o, func(o *Order) {
+		o.LastError = ""
+		o.Warning = warning
+	})
 }
 
+// undo reverts an action and ends its order. An order that never came into force ends as Failed.
 func (w *worker) undo(ctx context.Context, o *Order) error {
-	job, other := w.job(o)
-	if !o.Theirs && (other == nil || other.Theirs) { // the last one undoes it
+	job, equivalentOrder := w.job(o)
+	// the last of several equivalent orders undoes the action
+	if !o.Preexisting && (equivalentOrder == nil || equivalentOrder.Preexisting) {
 		if err := w.connect(ctx); err != nil {
 			return err
 		}
@@ -235,57 +281,64 @@ func (w *worker) undo(ctx context.Context, o *Order) error {
 		}
 	}
 	return w.save(ctx, o, func(o *Order) {
-		if o.end(Failed); !o.Began.IsZero() {
-			o.State, o.Trouble = Ended, ""
+		o.end(Failed)
+		if !o.Began.IsZero() {
+			o.State = Ended
+			o.LastError = ""
 		}
 	})
 }
 
-// job also returns another order for which the device does the same. The job lasts as long as any of them.
-func (w *worker) job(o *Order) (job driver.Job, other *Order) {
-	job = driver.Job{Act: o.Act, Target: network(o.Target).Addr(), Until: o.Until, Kept: o.Kept}
-	alike, _ := w.openOrders(func(p *Order) bool {
-		return p.ID != o.ID && p.Device == o.Device && p.Act == o.Act && p.Target == o.Target && p.State != Waiting && p.State != Ordered
+// job returns the driver job for an order, and another order with the same effect on the device, if any. The job lasts
+// as long as the longest of these orders.
+func (w *worker) job(o *Order) (job driver.Job, equivalentOrder *Order) {
+	job = driver.Job{Act: o.Act, Target: parsePrefix(o.Target).Addr(), Until: o.Until, SavedValues: o.SavedValues}
+	equivalent, _ := w.openOrders(func(order *Order) bool {
+		return order.ID != o.ID && order.Device == o.Device && order.Act == o.Act && order.Target == o.Target &&
+			order.State != Waiting &&
+			order.State != Ordered
 	})
-	for _, p := range alike {
-		if other == nil || other.Theirs {
-			other = p
+	for _, p := range equivalent {
+		if equivalentOrder == nil || equivalentOrder.Preexisting {
+			equivalentOrder = p
 		}
 		if p.Until.After(job.Until) {
 			job.Until = p.Until
 		}
 	}
-	return job, other
+	return job, equivalentOrder
 }
 
 func (w *worker) act(o *Order) driver.Act { return w.driver.Profile.Acts[o.Act] }
 
-func (w *worker) holds(ctx context.Context, job driver.Job) (bool, error) {
+func (w *worker) isInForce(ctx context.Context, job driver.Job) (bool, error) {
 	if err := w.connect(ctx); err != nil {
 		return false, err
 	}
-	return w.session.Holds(ctx, job)
+	return w.session.IsInForce(ctx, job)
 }
 
 func (w *worker) connect(ctx context.Context) (err error) {
 	switch {
 	case w.session != nil:
 		return nil
-	case w.card == nil:
+	case w.device == nil:
 		return fmt.Errorf("%w: there is no device %s any more", driver.ErrRefused, w.name)
 	case time.Now().Before(w.redial.next):
-		return w.down
+		return w.loginErr
 	}
-	if w.driver, err = w.driverOf(w.card); err == nil {
+	w.driver, err = w.driverOf(w.device)
+	if err == nil {
 		w.session, err = w.driver.Open(ctx, w.record)
 	}
-	if w.down, w.redial = err, w.redial.failed(); err == nil {
-		w.redial = turn{}
+	w.loginErr, w.redial = err, w.redial.afterFailure()
+	if err == nil {
+		w.redial = schedule{}
 	}
 	return err
 }
 
-func (w *worker) hangUp(ctx context.Context) {
+func (w *worker) disconnect(ctx context.Context) {
 	if w.session != nil {
 		w.session.Close(ctx)
 		w.session = nil
@@ -293,79 +346,94 @@ func (w *worker) hangUp(ctx context.Context) {
 }
 
 func (w *worker) record(e driver.Exchange) {
-	if n := len(w.said); n > 0 && w.said[n-1].Phase == e.Phase && w.said[n-1].Sent == e.Sent { // of a question asked until the answer fits, the last
-		w.said = w.said[:n-1]
+	// keep only the last of repeated polls
+	if n := len(w.exchanges); n > 0 && w.exchanges[n-1].Phase == e.Phase && w.exchanges[n-1].Sent == e.Sent {
+		w.exchanges = w.exchanges[:n-1]
 	}
-	w.said = append(w.said, e)
+	w.exchanges = append(w.exchanges, e)
 }
 
-func (w *worker) fail(ctx context.Context, o *Order, why error) error {
-	return w.save(ctx, o, func(o *Order) { o.Trouble = why.Error(); o.end(Failed) })
+func (w *worker) fail(ctx context.Context, o *Order, cause error) error {
+	return w.save(ctx, o, func(o *Order) { o.LastError = cause.Error(); o.end(Failed) })
 }
 
-// complain writes down that an order is stuck: once, and once more when it should have ended.
-func (w *worker) complain(ctx context.Context, id string, why error) {
+// recordFailure records that an order is stuck. It does so once, and once more when the order should have ended.
+func (w *worker) recordFailure(ctx context.Context, id string, cause error) {
 	o, err := w.orders.Get(id)
-	if err != nil || !o.open() || ctx.Err() != nil {
+	if err != nil || !o.isOpen() || ctx.Err() != nil {
 		return
 	}
 	state := o.State
 	if w.isDue(o) && (state == Doing || state == Active) {
 		state = Undoing
 	}
-	if o.Trouble != "" && state == o.State {
+	if o.LastError != "" && state == o.State {
 		return
 	}
-	if err := w.save(ctx, o, func(o *Order) { o.State, o.Trouble = state, why.Error() }); err != nil {
-		w.cfg.Logger.Warn("an order is stuck, and the ledger does not take the news", "order", id, "trouble", why, "error", err)
+	if err := w.save(ctx, o, func(o *Order) { o.State, o.LastError = state, cause.Error() }); err != nil {
+		w.cfg.Logger.Warn("an order is stuck, and its state could not be written to the ledger", "order", id,
+			"trouble", cause,
+			"error", err)
 	}
 }
 
-// save commits a change with what was said, and tells the audit, the duty room and the incident.
+// save commits a change to an order along with the new exchanges. It then writes the audit trail, raises any alerts,
+// and adds a note to the incident.
 func (w *worker) save(ctx context.Context, o *Order, change func(*Order)) error {
-	if err := ctx.Err(); err != nil { // a node that stops is no fault of the device
+	if err := ctx.Err(); err != nil { // a node that is stopping is not a device failure
 		return err
 	}
-	var was Order
+	var before Order
 	o, err := w.amend(ctx, o.ID, "carried on", func(o *Order) error {
-		was = *o
+		before = *o
 		change(o)
-		if o.Said = slices.Concat(o.Said, w.said); len(o.Said) > saidMax {
-			o.Said = slices.Delete(o.Said, saidMax/2, len(o.Said)-saidMax/2)
+		o.Exchanges = slices.Concat(o.Exchanges, w.exchanges)
+		if len(o.Exchanges) > exchangesMax {
+			o.Exchanges = slices.Delete(o.Exchanges, exchangesMax/2, len(o.Exchanges)-exchangesMax/2)
 		}
 		return nil
 	})
-	w.cfg.Audit(ctx, "linkage "+o.Target, account(o, w.said)) // the device has said it, whatever the ledger says
-	if w.said = nil; err != nil {
+	w.cfg.Audit(ctx, "linkage "+o.Target, auditText(o, w.exchanges)) // audit the exchanges even if the commit failed
+	w.exchanges = nil
+	if err != nil {
 		return err
 	}
-	if o.Trouble != "" && !o.Dry && (was.Trouble == "" || o.State == Undoing && was.State != Undoing) {
-		rule, title := "not-done", notify.Text{ZH: "联动未生效：" + o.chinese(), EN: "Not carried out: " + o.String()}
+	// Raise an alert at a real order's first error, and again if the order enters Undoing with an error.
+	if o.LastError != "" && !o.DryRun && (before.LastError == "" || o.State == Undoing && before.State != Undoing) {
+		rule := "not-done"
+		title := notify.Text{ZH: "联动未生效：" + o.stringZH(), EN: "Not carried out: " + o.String()}
 		if o.State == Undoing && w.isDue(o) {
-			rule, title = "not-undone", notify.Text{ZH: "联动撤销失败：" + o.chinese(), EN: "Not undone: " + o.String()}
+			rule = "not-undone"
+			title = notify.Text{ZH: "联动撤销失败：" + o.stringZH(), EN: "Not undone: " + o.String()}
 		}
-		w.alarm(rule, "device:"+o.Device, title, o.Trouble)
+		w.raiseAlert(rule, "device:"+o.Device, title, o.LastError)
 	}
-	if o.State == Active && o.Warning != "" && (was.State != Active || was.Warning == "") {
-		w.alarm("not-verified", "device:"+o.Device, notify.Text{ZH: "联动效果未能核实：" + o.chinese(), EN: "Not verified: " + o.String()}, o.Warning)
+	// Raise an alert when an order is first both active and has a warning.
+	if o.State == Active && o.Warning != "" && (before.State != Active || before.Warning == "") {
+		w.raiseAlert("not-verified", "device:"+o.Device,
+			notify.Text{ZH: "联动效果未能核实：" + o.stringZH(), EN: "Not verified: " + o.String()}, o.Warning)
 	}
-	news := map[State]string{Active: "已生效", Ended: "已解除", Failed: "失败", Tried: "已试运行"}[o.State]
-	if o.Case != "" && news != "" && o.State != was.State {
-		_, _ = w.cfg.Incidents.Enter(ctx, program(), o.Case, cases.Entry{What: cases.Noted, Text: "联动" + news + "：" + o.chinese()}) // a closed case takes no more
+	stateText := map[State]string{Active: "已生效", Ended: "已解除", Failed: "失败", Tried: "已试运行"}[o.State]
+	if o.Case != "" && stateText != "" && o.State != before.State {
+		// fails if the case is closed
+		_, _ = w.cfg.Incidents.Enter(ctx, systemCaller(), o.Case, cases.Entry{
+			What: cases.Noted,
+			Text: "联动" + stateText + "：" + o.stringZH(),
+		})
 	}
 	return nil
 }
 
-// account is a line of the audit.
-func account(o *Order, said []driver.Exchange) string {
+// auditText returns the audit entry for an order and its exchanges.
+func auditText(o *Order, exchanges []driver.Exchange) string {
 	parts := []string{fmt.Sprintf("%s: %s (order %s, %s)", o, o.State, o.ID, cmp.Or(o.Rule, "by hand"))}
-	if o.Trouble != "" {
-		parts = append(parts, o.Trouble)
+	if o.LastError != "" {
+		parts = append(parts, o.LastError)
 	}
 	if o.Warning != "" {
 		parts = append(parts, o.Warning)
 	}
-	for _, e := range said {
+	for _, e := range exchanges {
 		if !e.Dry {
 			parts = append(parts, fmt.Sprintf("%s %q → %q", e.Phase, e.Sent, cmp.Or(e.Answer, e.Error)))
 		}

@@ -10,7 +10,13 @@ import (
 )
 
 func sample(targets ...string) Permit {
-	return Permit{Reference: "天政数函 12 号", GrantedBy: "何俊杰", Targets: targets, Purposes: []string{Inventory}, Until: time.Now().AddDate(0, 1, 0)}
+	return Permit{
+		Reference: "天政数函 12 号",
+		GrantedBy: "何俊杰",
+		Targets:   targets,
+		Purposes:  []string{Inventory},
+		Until:     time.Now().AddDate(0, 1, 0),
+	}
 }
 
 func TestOnlyWhatIsOnFileIsAllowed(t *testing.T) {
@@ -38,7 +44,7 @@ func TestOnlyWhatIsOnFileIsAllowed(t *testing.T) {
 		{Inventory, "198.51.100.1", 0, ErrRefused},
 		{Inventory, "evilthnet.gov.cn", 0, ErrRefused},
 		{Inventory, "10.6.1.1", 40 * 24 * time.Hour, ErrRefused},
-		{Weaknesses, "10.6.1.1", 0, ErrRefused},
+		{Vulnerabilities, "10.6.1.1", 0, ErrRefused},
 		{Inventory, "::ffff:10.6.9.1", 0, ErrExcluded},
 		{Inventory, "plc.thnet.gov.cn", 0, ErrExcluded},
 	} {
@@ -56,7 +62,10 @@ func TestOnlyWhatIsOnFileIsAllowed(t *testing.T) {
 
 func TestNobodyAuthorisesTheInternet(t *testing.T) {
 	book := New(docstoretest.New(t))
-	for _, target := range []string{"0.0.0.0/0", "::/0", "59.0.0.0/8", "224.0.0.1", "*.gov.cn", "*", "0x7f.1", "10.0.0.256", "http://a.cn", "-iL", ""} {
+	for _, target := range []string{
+		"0.0.0.0/0", "::/0", "59.0.0.0/8", "224.0.0.1", "*.gov.cn",
+		"*", "0x7f.1", "10.0.0.256", "http://a.cn", "-iL", "",
+	} {
 		if _, err := book.Save(t.Context(), sample(target)); !errors.Is(err, docstore.ErrInvalid) {
 			t.Errorf("%q: %v", target, err)
 		}

@@ -14,23 +14,23 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// ErrRefused is wrapped by every refusal, also by the two that follow.
+// ErrRefused is wrapped by every refusal, including ErrExcluded and ErrNotNow.
 var (
 	ErrRefused  = errors.New("not authorised")
 	ErrExcluded = fmt.Errorf("%w: excluded", ErrRefused)
-	ErrNotNow   = fmt.Errorf("%w at this time", ErrRefused) // it will be: wait
+	ErrNotNow   = fmt.Errorf("%w at this time", ErrRefused) // allowed later, so the caller should wait
 )
 
 const permitsMax = 1000
 
-// Service is a site's authorisations.
+// Service manages a site's authorisations.
 type Service struct {
-	cabinet *docstore.Store
-	drawer  *docstore.Collection[*Permit]
+	store   *docstore.Store
+	permits *docstore.Collection[*Permit]
 
-	mu     sync.Mutex
-	grants []grant
-	change uint64
+	mu         sync.Mutex
+	grants     []grant
+	lastChange uint64
 }
 
 // grant is an authorisation with its targets parsed.
@@ -39,36 +39,37 @@ type grant struct {
 	targets, exclude []target
 }
 
-// New returns a Service. It reads nothing before it is asked; any number may stand on one document store.
-func New(c *docstore.Store) *Service {
-	return &Service{cabinet: c, drawer: docstore.Open[*Permit](c, "authorisations", permitsMax)}
+// New returns a Service, which reads the store lazily. Any number of Services may share one document store.
+func New(store *docstore.Store) *Service {
+	return &Service{store: store, permits: docstore.Open[*Permit](store, "authorisations", permitsMax)}
 }
 
-// Save files an authorisation or a new version of one, and returns it as stored.
-func (b *Service) Save(ctx context.Context, p Permit) (*Permit, error) {
-	if err := p.tidy(time.Now()); err != nil {
+// Save stores an authorisation or a new version of one, and returns it as stored.
+func (s *Service) Save(ctx context.Context, p Permit) (*Permit, error) {
+	if err := p.normalize(time.Now()); err != nil {
 		return nil, err
 	}
 	p.ID = cmp.Or(p.ID, docstore.NewID())
-	what := fmt.Sprintf("filed for %s until %s: %.300s", strings.Join(p.Purposes, ", "), beijing.Format(p.Until, time.DateOnly), strings.Join(p.Targets, " "))
-	if err := b.cabinet.Commit(ctx, "authorisation "+p.ID, what, b.drawer.Put(&p)); err != nil {
+	what := fmt.Sprintf("filed for %s until %s: %.300s", strings.Join(p.Purposes, ", "),
+		beijing.Format(p.Until, time.DateOnly), strings.Join(p.Targets, " "))
+	if err := s.store.Commit(ctx, "authorisation "+p.ID, what, s.permits.Put(&p)); err != nil {
 		return nil, err
 	}
-	return b.drawer.Get(p.ID)
+	return s.permits.Get(p.ID)
 }
 
 // Withdraw removes an authorisation, with its exclusions.
-func (b *Service) Withdraw(ctx context.Context, id string) error {
-	p, err := b.drawer.Get(id)
+func (s *Service) Withdraw(ctx context.Context, id string) error {
+	p, err := s.permits.Get(id)
 	if err != nil {
 		return err
 	}
-	return b.cabinet.Commit(ctx, "authorisation "+id, "withdrawn", b.drawer.Remove(p))
+	return s.store.Commit(ctx, "authorisation "+id, "withdrawn", s.permits.Remove(p))
 }
 
-// List returns all authorisations, the one that ends last first.
-func (b *Service) List() ([]*Permit, error) {
-	grants, err := b.read()
+// List returns all authorisations, ordered by latest end first.
+func (s *Service) List() ([]*Permit, error) {
+	grants, err := s.read()
 	list := make([]*Permit, len(grants))
 	for i, g := range grants {
 		list[i] = g.Permit
@@ -76,51 +77,56 @@ func (b *Service) List() ([]*Permit, error) {
 	return list, err
 }
 
-func (b *Service) read() ([]grant, error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	cards, change, err := b.drawer.Read()
-	if err != nil || change == b.change {
-		return b.grants, err
+func (s *Service) read() ([]grant, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	docs, change, err := s.permits.Read()
+	if err != nil || change == s.lastChange {
+		return s.grants, err
 	}
-	b.grants, b.change = nil, change
-	for _, p := range cards {
-		b.grants = append(b.grants, grant{p, parsed(p.Targets), parsed(p.Exclude)})
+	s.grants = nil
+	s.lastChange = change
+	for _, p := range docs {
+		s.grants = append(s.grants, grant{p, parseTargets(p.Targets), parseTargets(p.Exclude)})
 	}
-	slices.SortFunc(b.grants, func(a, b grant) int { return cmp.Or(b.Until.Compare(a.Until), cmp.Compare(a.ID, b.ID)) })
-	return b.grants, nil
+	slices.SortFunc(s.grants, func(a, b grant) int { return cmp.Or(b.Until.Compare(a.Until), cmp.Compare(a.ID, b.ID)) })
+	return s.grants, nil
 }
 
-func parsed(list []string) []target {
+func parseTargets(list []string) []target {
 	out := make([]target, len(list))
 	for i, text := range list {
-		out[i], _ = parseTarget(text) // checked when it was filed
+		out[i], _ = parseTarget(text) // validated when it was saved
 	}
 	return out
 }
 
-// Allows returns the authorisation under which an address, a whole network or a host name (without a port) may be probed at a moment: of several, the slowest.
-// A network is allowed though parts of it are excluded, so ask for each address too. Who resolves a name asks for the address as well, and stops at ErrExcluded.
-func (b *Service) Allows(purpose, what string, at time.Time) (*Permit, error) {
-	t, err := parseTarget(what)
+// Allows returns the authorisation under which an address, a whole network or a host name (without a port) may be
+// probed at the given time. If several apply, it returns the one with the lowest rate. A network is allowed even if
+// parts of it are excluded, so callers must also check each address. A caller that resolves a name must check the
+// address too, and stop at ErrExcluded.
+func (s *Service) Allows(purpose, targetText string, at time.Time) (*Permit, error) {
+	t, err := parseTarget(targetText)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrRefused, err)
 	}
-	grants, err := b.read()
+	grants, err := s.read()
 	if err != nil {
 		return nil, err
 	}
-	covers := func(around target) bool { return around.covers(t) }
-	var allowed, later, ended *Permit
+	covers := func(outer target) bool { return outer.covers(t) }
+	var allowed, notYetValid, ended *Permit
 	for _, g := range grants {
 		switch {
-		case slices.ContainsFunc(g.exclude, covers): // also of one that has ended: a fragile device stays fragile
+		case slices.ContainsFunc(g.exclude, covers):
+			// An exclusion applies even after its authorisation has ended, because a fragile device stays fragile.
 			return nil, fmt.Errorf("%w: %s, by %s", ErrExcluded, t, g.Reference)
+		// This authorisation is for another purpose or for other targets.
 		case !slices.Contains(g.Purposes, purpose) || !slices.ContainsFunc(g.targets, covers):
 		case !at.Before(g.Until):
 			ended = cmp.Or(ended, g.Permit)
 		case at.Before(g.From) || !g.inHours(at):
-			later = g.Permit
+			notYetValid = g.Permit
 		case allowed == nil || g.Rate < allowed.Rate:
 			allowed = g.Permit
 		}
@@ -128,12 +134,16 @@ func (b *Service) Allows(purpose, what string, at time.Time) (*Permit, error) {
 	switch {
 	case allowed != nil:
 		return allowed, nil
-	case later != nil && at.Before(later.From):
-		return nil, fmt.Errorf("%w: %s allows %s from %s", ErrNotNow, later.Reference, t, beijing.Format(later.From, time.DateOnly))
-	case later != nil:
-		return nil, fmt.Errorf("%w: %s allows %s during %s", ErrNotNow, later.Reference, t, later.Hours)
+	case notYetValid != nil && at.Before(notYetValid.From):
+		return nil, fmt.Errorf("%w: %s allows %s from %s", ErrNotNow, notYetValid.Reference, t,
+			beijing.Format(notYetValid.From, time.DateOnly))
+	case notYetValid != nil:
+		return nil, fmt.Errorf("%w: %s allows %s during %s", ErrNotNow, notYetValid.Reference, t, notYetValid.Hours)
 	case ended != nil:
-		return nil, fmt.Errorf("%w: %s for %s ended on %s: have it renewed", ErrRefused, ended.Reference, t, beijing.Format(ended.Until, time.DateOnly))
+		return nil, fmt.Errorf("%w: %s for %s ended on %s: have it renewed", ErrRefused, ended.Reference, t,
+			beijing.Format(ended.Until, time.DateOnly))
 	}
-	return nil, fmt.Errorf("%w: no authorisation on file covers %s for %s: get its owner's, then run: fengsui asset authorise", ErrRefused, t, purpose)
+	return nil, fmt.Errorf(
+		"%w: no authorisation on file covers %s for %s: get its owner's, then run: fengsui asset authorise",
+		ErrRefused, t, purpose)
 }

@@ -1,4 +1,5 @@
-// Package storecatalog lists the classes of data that a site holds: where each lies, how long it is kept, and how much each node has.
+// Package storecatalog lists the classes of data that a site holds: where each is stored, how long it is kept, and how
+// much of it each node has.
 package storecatalog
 
 import (
@@ -13,26 +14,29 @@ import (
 	"fengsui/node/config"
 )
 
-// window is how far back events are counted. Counting half a year of them would take minutes at a province.
-const window = 24 * time.Hour
+// countWindow is how far back events are counted. Counting half a year of them would take minutes at a province.
+const countWindow = 24 * time.Hour
 
-var errNodeSilent = errors.New("a node of the site does not answer")
+var errNodeNotAnswering = errors.New("a node of the site does not answer")
 
 // StoredClass is one class of data at a site.
 type StoredClass struct {
-	Class     string      `json:"class" enum:"traffic,logs,telemetry,device_alerts,packets,alerts,incidents,knowledge,intel,assets,vulnerabilities"`
-	Store     string      `json:"store" enum:"events,logs,files,ledger,observations"`
-	Placement string      `json:"placement" enum:"sharded,cluster,replicated" doc:"sharded: each node keeps what it took. cluster: in an external event store. replicated: every node has all"`
-	Days      int         `json:"days,omitempty" doc:"it is kept; absent: not by age"`
-	Count     uint64      `json:"count"`
-	Counted   string      `json:"counted" enum:"day,open,all" doc:"day: the last 24 hours. open: those that are not closed"`
-	Nodes     []NodeCount `json:"nodes" doc:"unless it is replicated, they add up to the count"`
-	Query     string      `json:"query,omitempty" doc:"finds it in that store"`
-	Partial   bool        `json:"partial,omitempty" doc:"a node or a store did not answer"`
-	Error     string      `json:"error,omitempty"`
+	Class     string `json:"class" enum:"traffic,logs,telemetry,device_alerts,packets,alerts,incidents,knowledge,intel,assets,vulnerabilities"`
+	Store     string `json:"store" enum:"events,logs,files,ledger,observations"`
+	Placement string `json:"placement" enum:"sharded,cluster,replicated" doc:"sharded: each node keeps what it took. cluster: in an external event store. replicated: every node has all"`
+	// Days is the retention. It is zero for a class that is not deleted by age.
+	Days  int    `json:"days,omitempty" doc:"it is kept; absent: not by age"`
+	Count uint64 `json:"count"`
+	// Counted says which records Count includes.
+	Counted string      `json:"counted" enum:"day,open,all" doc:"day: the last 24 hours. open: those that are not closed"`
+	Nodes   []NodeCount `json:"nodes" doc:"unless it is replicated, they add up to the count"`
+	// Query is the search expression that selects the class in its store.
+	Query   string `json:"query,omitempty" doc:"finds it in that store"`
+	Partial bool   `json:"partial,omitempty" doc:"a node or a store did not answer"`
+	Error   string `json:"error,omitempty"`
 }
 
-// NodeCount is a node's share. In a cluster it is what the node has written there.
+// NodeCount is the count at one node. In a cluster it counts the records that the node has written there.
 type NodeCount struct {
 	Node  string `json:"node"`
 	Count uint64 `json:"count"`
@@ -41,7 +45,7 @@ type NodeCount struct {
 // Counter counts one class.
 type Counter func(context.Context) (int, error)
 
-// Catalog asks the stores. All fields are required.
+// Catalog queries the stores. All fields are required.
 type Catalog struct {
 	Config *config.Config
 	Nodes  func(context.Context) (answered []api.Vitals, all bool)
@@ -50,31 +54,51 @@ type Catalog struct {
 	Alerts, Incidents, Knowledge, Intel, Assets, Vulnerabilities Counter
 }
 
-// List returns all classes. A store that fails costs only its own.
+// List returns all classes. A failing store affects only its own classes.
 func (c *Catalog) List(ctx context.Context) []StoredClass {
 	const telemetry, deviceAlerts = "event.dataset:=metric", "event.kind:=alert"
-	nodes, all := c.Nodes(ctx)
-	packets := StoredClass{Class: "packets", Store: "files", Placement: "sharded", Counted: "all", Nodes: []NodeCount{}, Partial: !all}
-	for _, n := range nodes {
-		packets.Nodes, packets.Count = append(packets.Nodes, NodeCount{n.Node, n.EvidenceFiles}), packets.Count+n.EvidenceFiles
+	nodes, allAnswered := c.Nodes(ctx)
+	packets := StoredClass{
+		Class:     "packets",
+		Store:     "files",
+		Placement: "sharded",
+		Counted:   "all",
+		Nodes:     []NodeCount{},
+		Partial:   !allAnswered,
 	}
-	if !all {
-		packets.Error = errNodeSilent.Error()
+	for _, n := range nodes {
+		packets.Nodes = append(packets.Nodes, NodeCount{n.Node, n.EvidenceFiles})
+		packets.Count = packets.Count + n.EvidenceFiles
+	}
+	if !allAnswered {
+		packets.Error = errNodeNotAnswering.Error()
 	}
 	sortNodes(packets.Nodes)
-	replicated := func(d StoredClass, count Counter) StoredClass {
+	replicated := func(class StoredClass, count Counter) StoredClass {
 		n, err := count(ctx)
-		d.Placement, d.Count, d.Nodes = "replicated", uint64(n), []NodeCount{{c.Config.Node, uint64(n)}}
-		return d.failed(err)
+		class.Placement = "replicated"
+		class.Count = uint64(n)
+		class.Nodes = []NodeCount{{c.Config.Node, uint64(n)}}
+		return class.withError(err)
 	}
 	s := c.Config.Store
 	return []StoredClass{
-		c.events(ctx, StoredClass{Class: "traffic", Store: "events", Days: s.EventDays, Query: "*"}),
-		c.events(ctx, StoredClass{Class: "logs", Store: "logs", Days: s.LogDays, Query: "NOT " + telemetry + " NOT " + deviceAlerts}),
-		c.events(ctx, StoredClass{Class: "telemetry", Store: "logs", Days: s.LogDays, Query: telemetry}),
-		c.events(ctx, StoredClass{Class: "device_alerts", Store: "logs", Days: s.LogDays, Query: deviceAlerts}),
+		c.countEvents(ctx, StoredClass{Class: "traffic", Store: "events", Days: s.EventDays, Query: "*"}),
+		c.countEvents(ctx, StoredClass{
+			Class: "logs",
+			Store: "logs",
+			Days:  s.LogDays,
+			Query: "NOT " + telemetry + " NOT " + deviceAlerts,
+		}),
+		c.countEvents(ctx, StoredClass{Class: "telemetry", Store: "logs", Days: s.LogDays, Query: telemetry}),
+		c.countEvents(ctx, StoredClass{Class: "device_alerts", Store: "logs", Days: s.LogDays, Query: deviceAlerts}),
 		packets,
-		replicated(StoredClass{Class: "alerts", Store: "ledger", Days: c.Config.History.Days, Counted: "all"}, c.Alerts),
+		replicated(StoredClass{
+			Class:   "alerts",
+			Store:   "ledger",
+			Days:    c.Config.History.Days,
+			Counted: "all",
+		}, c.Alerts),
 		replicated(StoredClass{Class: "incidents", Store: "ledger", Counted: "open"}, c.Incidents),
 		replicated(StoredClass{Class: "knowledge", Store: "ledger", Counted: "all"}, c.Knowledge),
 		replicated(StoredClass{Class: "intel", Store: "files", Counted: "all"}, c.Intel),
@@ -83,26 +107,32 @@ func (c *Catalog) List(ctx context.Context) []StoredClass {
 	}
 }
 
-func (c *Catalog) events(ctx context.Context, d StoredClass) StoredClass {
-	if d.Placement, d.Counted, d.Nodes = "sharded", "day", []NodeCount{}; c.Config.Store.External() {
-		d.Placement = "cluster"
+func (c *Catalog) countEvents(ctx context.Context, class StoredClass) StoredClass {
+	class.Placement = "sharded"
+	class.Counted = "day"
+	class.Nodes = []NodeCount{}
+	if c.Config.Store.IsExternal() {
+		class.Placement = "cluster"
 	}
-	r, err := c.Events(ctx, d.Store, d.Query, time.Now().Add(-window))
+	r, err := c.Events(ctx, class.Store, class.Query, time.Now().Add(-countWindow))
 	for _, v := range r.Top {
-		d.Nodes, d.Count = append(d.Nodes, NodeCount{path.Base(v.Value), v.Count}), d.Count+v.Count
+		class.Nodes = append(class.Nodes, NodeCount{path.Base(v.Value), v.Count})
+		class.Count = class.Count + v.Count
 	}
-	sortNodes(d.Nodes)
-	if d.Partial = !r.Complete; d.Partial && len(r.Sites) > 0 {
-		d.Error = r.Sites[0].Reason
+	sortNodes(class.Nodes)
+	class.Partial = !r.Complete
+	if class.Partial && len(r.Sites) > 0 {
+		class.Error = r.Sites[0].Reason
 	}
-	return d.failed(err)
+	return class.withError(err)
 }
 
-func (d StoredClass) failed(err error) StoredClass {
+func (c StoredClass) withError(err error) StoredClass {
 	if err != nil {
-		d.Partial, d.Error = true, err.Error()
+		c.Partial = true
+		c.Error = err.Error()
 	}
-	return d
+	return c
 }
 
 func sortNodes(list []NodeCount) {

@@ -10,13 +10,13 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The sources that hold what a site has adopted from below. No source that people enter can have these names.
+// These sources hold the indicators that a site has adopted from below. User-defined sources cannot have these names.
 const (
-	SourceAdopted     = "@adopted"     // by an analyst, or reported by independent sites
+	SourceAdopted     = "@adopted"     // adopted by an analyst, or reported by independent sites
 	SourceUnconfirmed = "@unconfirmed" // reported by one trusted site
 )
 
-// Adopted is an indicator that this site has taken over from the sites below.
+// Adopted is an indicator that this site has accepted from the sites below.
 type Adopted struct {
 	claim.Claim
 	Added     time.Time
@@ -25,13 +25,14 @@ type Adopted struct {
 
 // Adoptions supplies the adopted indicators.
 type Adoptions interface {
-	// Indicators lists them, the oldest first, with a number that changes when they do.
+	// Indicators lists the adopted indicators, oldest first, with a version number that changes when they do.
 	Indicators() ([]Adopted, uint64, error)
 	Watch() <-chan struct{}
 }
 
-// Evidence says how a site has come by an indicator.
+// Evidence describes how a site obtained an indicator.
 type Evidence struct {
+	// Basis is how the site came by the indicator. "hand" means that a user entered it.
 	Basis   string    `json:"basis" enum:"hand,import,alert,honeypot,file"`
 	Source  string    `json:"source,omitempty" doc:"import: the name of the source"`
 	Alert   string    `json:"alert,omitempty" doc:"the group of alerts, which has the same ID at every tier"`
@@ -41,9 +42,10 @@ type Evidence struct {
 	Last    time.Time `json:"last,omitzero"`
 }
 
-// Report is what one site has said of a candidate.
+// Report is one site's report of a Candidate.
 type Report struct {
-	Origin      identity.Site `json:"origin" doc:"its signature was verified at this site"`
+	Origin identity.Site `json:"origin" doc:"its signature was verified at this site"`
+	// Via is the direct child that is responsible for Origin, or this site.
 	Via         identity.Site `json:"via" doc:"the direct child that answers for the origin, or this site"`
 	Confidence  int           `json:"confidence"`
 	Description string        `json:"description,omitempty"`
@@ -56,79 +58,91 @@ type Candidate struct {
 	Key   string `json:"key"`
 	Value string `json:"value"`
 	claim.Profile
-	State       string     `json:"state" enum:"new,adopted,rejected,held"`
-	Why         string     `json:"why,omitempty" doc:"a guard holds it"`
-	By          string     `json:"by,omitempty" doc:"the person who has adopted or rejected it"`
-	Rule        string     `json:"rule,omitempty" enum:"sites,trusted" doc:"that has adopted it"`
-	AlertOnly   bool       `json:"alert_only,omitempty" doc:"its alerts trigger no automatic response"`
-	Independent int        `json:"independent" doc:"how many of this site and its direct children have reported it"`
-	Reports     []Report   `json:"reports" doc:"the first first"`
-	Sightings   []Sighting `json:"sightings,omitempty"`
+	State string `json:"state" enum:"new,adopted,rejected,held"`
+	// HoldReason says why a guard holds the candidate back as a likely false positive.
+	HoldReason string `json:"why,omitempty" doc:"a guard holds it"`
+	By         string `json:"by,omitempty" doc:"the person who has adopted or rejected it"`
+	// Rule is the automatic rule that adopted the candidate, if any.
+	Rule        string `json:"rule,omitempty" enum:"sites,trusted" doc:"that has adopted it"`
+	AlertOnly   bool   `json:"alert_only,omitempty" doc:"its alerts trigger no automatic response"`
+	Independent int    `json:"independent" doc:"how many of this site and its direct children have reported it"`
+	// Reports lists the reports, the earliest first.
+	Reports   []Report   `json:"reports" doc:"the first first"`
+	Sightings []Sighting `json:"sightings,omitempty"`
 }
 
-func (l *Service) adopted() ([]Adopted, uint64, error) {
-	if l.cfg.Adoptions == nil {
+func (svc *Service) adopted() ([]Adopted, uint64, error) {
+	if svc.cfg.Adoptions == nil {
 		return nil, 0, nil
 	}
-	return l.cfg.Adoptions.Indicators()
+	return svc.cfg.Adoptions.Indicators()
 }
 
-func (l *Service) watchAdopted() <-chan struct{} {
-	if l.cfg.Adoptions == nil {
+func (svc *Service) watchAdopted() <-chan struct{} {
+	if svc.cfg.Adoptions == nil {
 		return nil
 	}
-	return l.cfg.Adoptions.Watch()
+	return svc.cfg.Adoptions.Watch()
 }
 
-// adoptedStocks are of the kind whose claims travel in the catalogue itself. Unlike manual entries, they pass all guards.
-func adoptedStocks(adopted []Adopted) (list []stock) {
+// adoptedCatalogueSources returns the adopted indicators as sources of kind claim.ManualSource, whose claims are stored
+// in the catalogue itself. Unlike manual entries, they are subject to all guards.
+func adoptedCatalogueSources(adopted []Adopted) (list []catalogueSource) {
 	for _, name := range []string{SourceAdopted, SourceUnconfirmed} {
-		s := stock{Name: name, Kind: claim.Hand, Trust: 100}
+		s := catalogueSource{Name: name, Kind: claim.ManualSource, Trust: 100}
 		for _, a := range adopted {
 			if a.AlertOnly == (name == SourceUnconfirmed) {
-				s.Notes = append(s.Notes, dated{a.Claim, a.Added})
+				s.InlineClaims = append(s.InlineClaims, datedClaim{a.Claim, a.Added})
 			}
 		}
-		if s.Notes != nil {
+		if s.InlineClaims != nil {
 			list = append(list, s)
 		}
 	}
 	return list
 }
 
-// weighUnconfirmed keeps the report of a single site from triggering a response: it neither makes an entry active for one, nor raises its severity.
+// weighUnconfirmed prevents the report of a single site from triggering a response. If such a report is all that makes
+// the entry active, the entry is marked AlertOnly. Otherwise the report does not affect the entry's confidence or
+// severity. A WeightedClaim is one source's claim about the entry's value.
 func (e *Entry) weighUnconfirmed(now time.Time) {
-	unconfirmed := func(v claim.Voice) bool { return v.Source == SourceUnconfirmed }
+	unconfirmed := func(v claim.WeightedClaim) bool { return v.Source == SourceUnconfirmed }
 	if !slices.ContainsFunc(e.Voices, unconfirmed) {
 		return
 	}
 	others := slices.DeleteFunc(slices.Clone(e.Voices), unconfirmed)
+	// Weigh combines the claims into one confidence and a standing, which holds the value's resulting state.
 	confidence, standing := claim.Weigh(others, now)
 	if standing.State != claim.Active {
 		e.AlertOnly = e.State == claim.Active
 		return
 	}
-	e.Profile, e.Standing = claim.Join(others), standing
+	e.Profile = claim.Join(others)
+	e.Standing = standing
 	e.Confidence = confidence
-	e.Voices = append(others, slices.DeleteFunc(e.Voices, func(v claim.Voice) bool { return !unconfirmed(v) })...)
+	e.Voices = append(others,
+		slices.DeleteFunc(e.Voices, func(v claim.WeightedClaim) bool { return !unconfirmed(v) })...)
 }
 
-// Guards returns a function that says why a value must not be shared or adopted; "" lets it pass.
-func (l *Service) Guards() func(*claim.Claim) string {
-	v, own := l.view.Load(), sync.OnceValue(l.own)
+// GuardFunc returns a function that gives the reason why a value must not be shared or adopted, or "" if it may be.
+func (svc *Service) GuardFunc() func(*claim.Claim) string {
+	v := svc.view.Load()
+	ownGuard := sync.OnceValue(svc.ownAssetsGuard)
 	return func(c *claim.Claim) string {
-		if e := v.byKey(c.Key(), l.cfg.Docs.Clock.Now()); e != nil && e.State == claim.Dismissed {
+		if e := v.byKey(c.Key(), svc.cfg.Docs.Clock.Now()); e != nil && e.State == claim.Dismissed {
 			return "dismissed as harmless"
 		}
-		return cmp.Or(objection(&v.guard, c), objection(own(), c))
+		return cmp.Or(guardReason(&v.guard, c), guardReason(ownGuard(), c))
 	}
 }
 
-// Sightings lists the sites that have met a value, in the order in which they first did.
-func (l *Service) Sightings(key string) []Sighting { return l.sightings.of(key, l.within("")) }
+// Sightings lists the sites that have seen a value, ordered by first sighting.
+func (svc *Service) Sightings(key string) []Sighting {
+	return svc.sightings.bySite(key, svc.scopeFilter(""))
+}
 
-// Changed returns a channel that is closed when the library changes.
-func (l *Service) Changed() <-chan struct{} { return l.view.Load().replaced }
+// Changed returns a channel that is closed when the intelligence store changes.
+func (svc *Service) Changed() <-chan struct{} { return svc.view.Load().replaced }
 
-// ParseValue reads a value or a key.
-func ParseValue(text string) (claim.Claim, error) { return parse("", text) }
+// ParseValue parses an indicator's value, or its key in the form kind:value.
+func ParseValue(text string) (claim.Claim, error) { return parseValueOrKey("", text) }

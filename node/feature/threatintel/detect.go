@@ -11,58 +11,74 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// detector stays in the engine while views come and go.
-type detector struct{ l *Service }
+// detector matches traffic and events against the current view. It stays installed in the engine when the view is
+// replaced.
+type detector struct{ svc *Service }
 
 // Name implements engine.Detector.
 func (detector) Name() string { return alert.Intel }
 
 // NewInspector implements engine.TrafficDetector.
 func (d detector) NewInspector(emit func(*alert.Alert)) engine.Inspector {
-	return match.NewDetector(d.finder()).NewInspector(d.sighted(emit))
+	return match.NewDetector(d.finder()).NewInspector(d.recordingSightings(emit))
 }
 
-// NewJudge implements engine.EventDetector.
-func (d detector) NewJudge(emit func(*alert.Alert)) engine.EventJudge {
-	return match.NewJudge(d.finder(), func() *match.Patterns { return d.l.view.Load().patterns }, d.sighted(emit))
+// NewJudge implements engine.EventDetector. It returns the evaluator for log events.
+func (d detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
+	return match.NewEventEvaluator(d.finder(), func() *match.Patterns { return d.svc.view.Load().patterns },
+		d.recordingSightings(emit))
 }
 
-func (d detector) finder() finder { return finder{d.l.view.Load, (*Entry).indicator} }
+func (d detector) finder() finder { return finder{d.svc.view.Load, (*Entry).indicator} }
 
-// sighted counts every hit, and passes on those that are worth an alert.
-func (d detector) sighted(emit func(*alert.Alert)) func(*alert.Alert) {
+// recordingSightings wraps emit. The wrapper records every hit as a sighting, and emits only the alerts of active
+// entries.
+func (d detector) recordingSightings(emit func(*alert.Alert)) func(*alert.Alert) {
 	return func(a *alert.Alert) {
-		if e := d.l.view.Load().byKey(a.Indicator, d.l.cfg.Docs.Clock.Now()); e != nil {
-			if d.l.sightings.hit(e, a.Time); e.State == claim.Active {
-				emit(e.explain(a))
+		if e := d.svc.view.Load().byKey(a.Indicator, d.svc.cfg.Docs.Clock.Now()); e != nil {
+			d.svc.sightings.hit(e, a.Time)
+			if e.State == claim.Active {
+				emit(e.annotateAlert(a))
 			}
 		}
 	}
 }
 
-// indicator is nil for what is not looked for.
+// indicator converts the entry for matching. It returns nil if the entry is not in force.
 func (e *Entry) indicator() *match.Indicator {
 	if !e.InForce() {
 		return nil
 	}
 	kind, _ := match.KindOf(e.Kind)
 	return &match.Indicator{
-		Kind: kind, Value: e.Value, Severity: e.Severity, Name: cmp.Or(e.Name, e.Family), Source: e.Voices[0].Source, Confidence: strconv.Itoa(e.Confidence),
-		Weak: e.State != claim.Active,
+		Kind:       kind,
+		Value:      e.Value,
+		Severity:   e.Severity,
+		Name:       cmp.Or(e.Name, e.Family),
+		Source:     e.Voices[0].Source,
+		Confidence: strconv.Itoa(e.Confidence),
+		Weak:       e.State != claim.Active,
 	}
 }
 
-// explain says in an alert who is behind it. Alerts climb, so of what must stay at the site they tell only that it was met.
-func (e *Entry) explain(a *alert.Alert) *alert.Alert {
+// annotateAlert adds the entry's threat details to an alert. Alerts are replicated upward, so the alert of a private
+// entry reveals only that there was a match.
+func (e *Entry) annotateAlert(a *alert.Alert) *alert.Alert {
 	if e.AlertOnly {
 		a.Rule = plan.RuleAlertOnly
 	}
-	if e.private() {
-		a.Msg, a.Indicator, a.Metadata = "Indicator that stays at its site", e.Kind+":#"+idOf(e.Key)[:8], map[string][]string{"title_zh": {"命中仅限本站的情报"}}
+	if e.isPrivate() {
+		a.Msg, a.Indicator, a.Metadata = "Indicator that stays at its site", e.Kind+":#"+hashKey(e.Key)[:8],
+			map[string][]string{"title_zh": {"命中仅限本站的情报"}}
 		return a
 	}
 	a.Metadata["title_zh"] = []string{"命中情报 " + cmp.Or(e.Name, e.Family, e.Value)}
-	for name, text := range map[string]string{"threat_type": e.Type, "malware_family": e.Family, "threat_actor": e.Actor, "attack_stage": e.Stage} {
+	for name, text := range map[string]string{
+		"threat_type":    e.Type,
+		"malware_family": e.Family,
+		"threat_actor":   e.Actor,
+		"attack_stage":   e.Stage,
+	} {
 		if text != "" {
 			a.Metadata[name] = []string{text}
 		}
@@ -70,4 +86,4 @@ func (e *Entry) explain(a *alert.Alert) *alert.Alert {
 	return a
 }
 
-func (e *Entry) private() bool { return e.TLP == claim.Red }
+func (e *Entry) isPrivate() bool { return e.TLP == claim.Red }

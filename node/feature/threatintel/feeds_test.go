@@ -24,7 +24,11 @@ func serve(t *testing.T, h http.HandlerFunc) string {
 }
 
 func (s *site) feed(kind, url string) {
-	check(s.SetSource(s.t.Context(), Source{Name: kind, Kind: kind, Endpoint: client.Endpoint{URL: url, Local: true, Header: "X-Key", Secret: "s3cret"}}, true))
+	check(s.SetSource(s.t.Context(), Source{
+		Name:     kind,
+		Kind:     kind,
+		Endpoint: client.Endpoint{URL: url, Local: true, Header: "X-Key", Secret: "s3cret"},
+	}, true))
 }
 
 func TestAPythonClientReadsByTAXII(t *testing.T) {
@@ -35,8 +39,10 @@ func TestAPythonClientReadsByTAXII(t *testing.T) {
 	s.decide(Add, "secret.example", claim.Profile{TLP: claim.Red})
 	check(s.SetSource(t.Context(), Source{Name: "bought", Kind: KindFile, Private: true}, false))
 	s.take("bought", "secret.example.com", false)
-	out, err := exec.CommandContext(t.Context(), "python3", "testdata/taxii_client.py", serve(t, taxii.Handler(s, "test").ServeHTTP)+taxii.Discovery).CombinedOutput()
-	if got := string(out); err != nil || strings.Count(got, "\n") != 6 || strings.Contains(got, "secret") || !strings.Contains(got, "440000/cert [domain-name:value = 'n4.example']") {
+	out, err := exec.CommandContext(t.Context(), "python3", "testdata/taxii_client.py",
+		serve(t, taxii.Handler(s, "test").ServeHTTP)+taxii.Discovery).CombinedOutput()
+	if got := string(out); err != nil || strings.Count(got, "\n") != 6 || strings.Contains(got, "secret") ||
+		!strings.Contains(got, "440000/cert [domain-name:value = 'n4.example']") {
 		t.Errorf("%v\n%s", err, out)
 	}
 }
@@ -44,10 +50,13 @@ func TestAPythonClientReadsByTAXII(t *testing.T) {
 func TestOneLibraryFollowsAnotherByTAXII(t *testing.T) {
 	theirs, ours := newSite(t), newSite(t)
 	theirs.take("cert", names(0, 7), true)
-	ours.feed(KindTAXII, serve(t, taxii.Handler(theirs, "test").ServeHTTP)+"/taxii2/intel/collections/"+theirs.Collections()[0].ID+"?limit=3")
+	ours.feed(KindTAXII,
+		serve(t, taxii.Handler(theirs, "test").ServeHTTP)+"/taxii2/intel/collections/"+theirs.Collections()[0].ID+
+			"?limit=3")
 	f := func(added, removed int) {
 		t.Helper()
-		if u := must(ours.Pull(t.Context(), KindTAXII)); u.New != added || u.Removed != removed || u.Unchanged+u.Changed+len(u.Losses) != 0 {
+		if u := must(ours.Pull(t.Context(),
+			KindTAXII)); u.New != added || u.Removed != removed || u.Unchanged+u.Changed+len(u.Losses) != 0 {
 			t.Errorf("%+v", u)
 		}
 	}
@@ -81,7 +90,8 @@ func TestFeedsThatMisbehave(t *testing.T) {
 	f := func(kind, path, want string) {
 		t.Helper()
 		s.feed(kind, url+path)
-		if got := fmt.Sprint(s.Pull(t.Context(), kind)); !strings.Contains(got, want) || strings.Contains(got+fmt.Sprint(s.Sources()), "s3cret") {
+		if got := fmt.Sprint(s.Pull(t.Context(), kind)); !strings.Contains(got, want) ||
+			strings.Contains(got+fmt.Sprint(s.Sources()), "s3cret") {
 			t.Errorf("%s: %s, want %s", path, got, want)
 		}
 	}
@@ -94,7 +104,8 @@ func TestFeedsThatMisbehave(t *testing.T) {
 	s.is("moved.example", claim.Active)
 
 	check(s.SetSource(t.Context(), Source{Name: KindURL, Endpoint: client.Endpoint{URL: elsewhere}}, false))
-	if _, err := s.Pull(t.Context(), KindURL); !errors.Is(err, ErrFeed) || !strings.Contains(err.Error(), "own machine") {
+	if _, err := s.Pull(t.Context(),
+		KindURL); !errors.Is(err, ErrFeed) || !strings.Contains(err.Error(), "own machine") {
 		t.Errorf("a feed on loopback: %v", err)
 	}
 }
@@ -108,7 +119,7 @@ func TestAFeedSilentForADayRaisesAnAlarm(t *testing.T) {
 			t.Helper()
 			<-time.After(later)
 			for range 3 {
-				must(s.pullDue(t.Context(), nil))
+				must(s.pullDueFeeds(t.Context(), nil))
 			}
 			if len(s.alerts) != want {
 				t.Fatalf("%d alarms, want %d", len(s.alerts), want)
@@ -147,17 +158,19 @@ func TestCloudServicesAnswerInOneFormOrSayWhyNot(t *testing.T) {
 	s.feed("virustotal", server.URL)
 	f := func(value string, wants ...string) {
 		t.Helper()
-		got := fmt.Sprint(s.Ask(t.Context(), value))
+		got := fmt.Sprint(s.QueryCloud(t.Context(), value))
 		for _, want := range wants {
 			if !strings.Contains(got, want) || strings.Contains(got, "s3cret") {
 				t.Errorf("%s: %s, want %s", value, got, want)
 			}
 		}
 	}
-	f("http://bad.example/x", "threatbook answered  [{type [C2]} {popularity [7]} {created [2020]} {updated [2021]} {expires [2030]} {osint [blog]} {samples [ab]} "+
-		"{pivots [192.0.2.1]} {addresses [192.0.2.2]} {registration [R]} {domains [a.bad.example]} {certificate [CN]}]", "virustotal partial", "{detections [9]} {created [1970-01-02]}")
+	f("http://bad.example/x",
+		"threatbook answered  [{type [C2]} {popularity [7]} {created [2020]} {updated [2021]} {expires [2030]} {osint [blog]} {samples [ab]} "+
+			"{pivots [192.0.2.1]} {addresses [192.0.2.2]} {registration [R]} {domains [a.bad.example]} {certificate [CN]}]",
+		"virustotal partial", "{detections [9]} {created [1970-01-02]}")
 	f("203.0.113.7", "threatbook refused the service says -4", "virustotal unknown")
-	f("10.0.0.1", "nobody outside is asked")
+	f("10.0.0.1", "not looked up externally")
 	server.Close()
 	f("bad.example", "threatbook offline")
 }
@@ -166,7 +179,9 @@ func TestNoSpellingLetsAFeedAccuseEverybodyOrUs(t *testing.T) {
 	s := newSite(t)
 	f := func(pattern string, want int) {
 		t.Helper()
-		u := s.take("cert", `{"type":"indicator","id":"indicator--94868c89-83c2-464b-929b-a1a8aa3c8487","pattern":"`+pattern+`"}`, false)
+		u := s.take("cert",
+			`{"type":"indicator","id":"indicator--94868c89-83c2-464b-929b-a1a8aa3c8487","pattern":"`+pattern+`"}`,
+			false)
 		if u.New != want || want == 0 && !strings.Contains(fmt.Sprint(u.Losses), "held back") {
 			t.Errorf("%.100s: %+v, want %d new", pattern, u, want)
 		}
@@ -184,7 +199,7 @@ func TestNoSpellingLetsAFeedAccuseEverybodyOrUs(t *testing.T) {
 
 func TestASiteBelowCannotCallTheInternetItsOwn(t *testing.T) {
 	s := newSite(t)
-	s.cfg.Own = func() []string {
+	s.cfg.OwnHosts = func() []string {
 		return []string{"0.0.0.0/0", "128[.]0.0.0/1", "http://com.cn/", "https://portal.example/"}
 	}
 	s.take("cert", "203.0.113.7\nbad.com.cn\nportal.example", false)

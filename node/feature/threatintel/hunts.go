@@ -17,117 +17,145 @@ import (
 )
 
 const (
-	sweepEvery  = time.Hour        // at most: it reads all that is stored
-	secondLook  = 15 * time.Second // for the events that were on their way into the store
-	alertsAHunt = 100
+	minFullScanInterval = time.Hour        // a full scan reads all stored events
+	recheckDelay        = 15 * time.Second // catches events that were still on their way into the store
+	maxAlertsPerHunt    = 100
 )
 
-// progress says for each source when the newest claim was added that a node has hunted for.
-type progress map[string]time.Time
+// huntProgress holds, for each source, the time of the newest claim that a node has searched its stored events for.
+type huntProgress map[string]time.Time
 
-// hunter looks in stored events for what is new: in what people have entered, or in parts. The two go apart, so that no person waits for a sweep.
-func (l *Service) hunter(hand bool) chore {
-	name := l.cfg.Node + map[bool]string{true: "/hand", false: "/parts"}[hand]
-	var swept time.Time
-	var last quarry
+// newHuntTask returns a task that searches stored events for new claims: for manual entries if manual is set, and
+// otherwise for those in parts. The two are separate tasks, so that a manual entry never waits for a full scan.
+func (svc *Service) newHuntTask(manual bool) backgroundTask {
+	name := svc.cfg.Node + map[bool]string{true: "/hand", false: "/parts"}[manual]
+	var lastFullScan time.Time
+	var recheck huntTargets
 	return func(ctx context.Context, v *view) (time.Duration, error) {
-		done, _, err := l.hunts.Get(l.cfg.Site, name)
-		if err != nil || l.cfg.Events == nil {
+		done, _, err := svc.hunts.Get(svc.cfg.Site, name)
+		if err != nil || svc.cfg.Events == nil {
 			return 0, err
 		}
-		q, err := l.quarry(v, hand, done)
+		targets, err := svc.newHuntTargets(v, manual, done)
 		switch {
 		case err != nil:
 			return 0, err
-		case maps.EqualFunc(q.through, done, time.Time.Equal):
-			if wait := secondLook - time.Since(last.known); wait > 0 {
+		// No claim is new. Search for the most recent ones a second time, once recheckDelay has passed.
+		case maps.EqualFunc(targets.progress, done, time.Time.Equal):
+			if wait := recheckDelay - time.Since(recheck.knownAt); wait > 0 {
 				return wait, nil
 			}
-			q, last = last, quarry{}
-			return 0, l.hunt(ctx, v, q)
-		case len(q.claims) <= hunt.Few:
-			last = quarry{claims: append(last.claims[max(0, len(last.claims)+len(q.claims)-hunt.Few):], q.claims...), known: q.known}
-		case time.Since(swept) < sweepEvery:
-			return sweepEvery - time.Since(swept), nil
+			targets, recheck = recheck, huntTargets{}
+			return 0, svc.hunt(ctx, v, targets)
+		// The claims are few enough to name in a query. Keep the newest for the second search.
+		case len(targets.claims) <= hunt.MaxFilterValues:
+			recheck = huntTargets{
+				claims: append(recheck.claims[max(0, len(recheck.claims)+len(targets.claims)-hunt.MaxFilterValues):],
+					targets.claims...),
+				knownAt: targets.knownAt,
+			}
+		// So many claims need a full scan, and the last one was too recent.
+		case time.Since(lastFullScan) < minFullScanInterval:
+			return minFullScanInterval - time.Since(lastFullScan), nil
 		}
-		if err = l.hunt(ctx, v, q); len(q.claims) > hunt.Few && !errors.Is(err, victorialogs.ErrDown) {
-			swept = time.Now()
+		// A full scan counts against the interval even if it fails, unless the event store was down.
+		if err = svc.hunt(ctx, v,
+			targets); len(targets.claims) > hunt.MaxFilterValues && !errors.Is(err, victorialogs.ErrDown) {
+			lastFullScan = time.Now()
 		}
 		if err != nil {
 			return 0, err
 		}
-		return secondLook, l.hunts.Put(name, q.through)
+		return recheckDelay, svc.hunts.Put(name, targets.progress)
 	}
 }
 
-type quarry struct {
-	claims  []claim.Claim // more than hunt.Few stand for all there are
-	known   time.Time     // later events have met them as they came
-	through progress
+// huntTargets holds the claims for one search. progress is stored once the search succeeds.
+type huntTargets struct {
+	claims   []claim.Claim // more than hunt.MaxFilterValues claims mean a full scan for all claims
+	knownAt  time.Time     // later events were matched against the claims on arrival
+	progress huntProgress
 }
 
-func (l *Service) quarry(v *view, hand bool, done progress) (quarry, error) {
-	q := quarry{known: time.Now(), through: progress{}}
+func (svc *Service) newHuntTargets(v *view, manual bool, done huntProgress) (huntTargets, error) {
+	targets := huntTargets{knownAt: time.Now(), progress: huntProgress{}}
 	for i, s := range v.sources {
-		if (s.Kind == claim.Hand) != hand {
+		if (s.Kind == claim.ManualSource) != manual {
 			continue
 		}
-		q.through[s.id()] = s.newest()
-		if err := l.reader(v).since(i, done[s.id()], func(d dated) bool {
-			if !d.Revoked && !d.Benign && d.Confidence > 0 && hunt.Can(d.Kind) {
-				q.claims = append(q.claims, d.Claim)
+		targets.progress[s.id()] = s.newest()
+		if err := svc.reader(v).eachClaimSince(i, done[s.id()], func(d datedClaim) bool {
+			if !d.Revoked && !d.Benign && d.Confidence > 0 && hunt.IsSearchable(d.Kind) {
+				targets.claims = append(targets.claims, d.Claim)
 			}
-			return len(q.claims) <= hunt.Few
+			return len(targets.claims) <= hunt.MaxFilterValues
 		}); err != nil {
-			return q, err
+			return targets, err
 		}
 	}
-	return q, nil
+	return targets, nil
 }
 
-// hunt records what it finds, and raises an alert for each value that the site has met without knowing.
-func (l *Service) hunt(ctx context.Context, v *view, q quarry) error {
-	entries, sums := map[string]*Entry{}, map[string]Sighting{}
-	var met []*Entry
-	seek := v.everything(func(e *Entry) { met = append(met, e) })
-	if err := hunt.Search(ctx, l.cfg.Events, l.cfg.Site.String()+"/"+l.cfg.Node, q.claims, q.known, func(g *hunt.Group) {
-		met = met[:0]
-		seek.At(g.Place, &g.Event)
-		for _, e := range met {
-			if sum := sums[e.Key]; e.InForce() && (sum.Stored > 0 || len(sums) < sightingsMax) {
-				sum.add(Sighting{First: g.First, Last: g.Last, Stored: g.Count})
-				entries[e.Key], sums[e.Key] = e, sum
+// hunt searches stored events for the targets and records the sightings. It raises an alert for each value that the
+// site saw before it was known as an indicator.
+func (svc *Service) hunt(ctx context.Context, v *view, targets huntTargets) error {
+	entries := map[string]*Entry{}
+	found := map[string]Sighting{}
+	var matched []*Entry
+	seeker := v.seekerForAll(func(e *Entry) { matched = append(matched, e) })
+	if err := hunt.Search(ctx, svc.cfg.Events, svc.cfg.Site.String()+"/"+svc.cfg.Node, targets.claims, targets.knownAt,
+		func(g *hunt.Group) {
+			matched = matched[:0]
+			// Look up the group's value, which appends its entries to matched.
+			seeker.At(g.Place, &g.Event)
+			for _, e := range matched {
+				// Count only entries in force, and add no further values beyond sightingsMax.
+				if sighting := found[e.Key]; e.InForce() && (sighting.Stored > 0 || len(found) < sightingsMax) {
+					sighting.add(Sighting{First: g.First, Last: g.Last, Stored: g.Count})
+					entries[e.Key] = e
+					found[e.Key] = sighting
+				}
 			}
-		}
-	}); err != nil {
+		}); err != nil {
 		return fmt.Errorf("look for indicators in stored events: %w", err)
 	}
 	raised := 0
-	for _, e := range slices.SortedFunc(maps.Values(entries), func(a, b *Entry) int { return b.Confidence - a.Confidence }) {
-		sum, before := sums[e.Key], l.sightings.of(e.Key, l.within(l.cfg.Site.String()+"!"))
-		news := len(before) == 0 || before[0].First.Sub(sum.First) > time.Minute
-		if news || before[0].Hits == 0 {
-			l.sightings.note(e, sum) // else it was known, and these events were counted as hits
+	for _, e := range slices.SortedFunc(maps.Values(entries), func(a, b *Entry) int {
+		return b.Confidence - a.Confidence
+	}) {
+		sighting, before := found[e.Key], svc.sightings.bySite(e.Key, svc.scopeFilter(svc.cfg.Site.String()+"!"))
+		// The result is new unless this site had already recorded a sighting about as early.
+		isNew := len(before) == 0 || before[0].First.Sub(sighting.First) > time.Minute
+		if isNew || before[0].Hits == 0 {
+			// otherwise the value was already known, and these events were counted as hits
+			svc.sightings.record(e, sighting)
 		}
-		if news && e.State == claim.Active && raised < alertsAHunt {
-			a := e.explain(e.indicator().Alert(time.Now(), ""))
+		if isNew && e.State == claim.Active && raised < maxAlertsPerHunt {
+			a := e.annotateAlert(e.indicator().Alert(time.Now(), ""))
 			a.Metadata["title_zh"] = []string{"回查发现：" + a.Metadata["title_zh"][0]}
-			a.Rule, a.Msg = "intel-retro-hunt", "Met before it was known: "+a.Msg
-			a.Metadata["first_seen"], a.Metadata["stored_events"] = []string{sum.First.Format(time.RFC3339)}, []string{fmt.Sprint(sum.Stored)}
-			l.cfg.Raise(a)
+			a.Rule = "intel-retro-hunt"
+			a.Msg = "Met before it was known: " + a.Msg
+			a.Metadata["first_seen"], a.Metadata["stored_events"] = []string{sighting.First.Format(time.RFC3339)},
+				[]string{fmt.Sprint(sighting.Stored)}
+			svc.cfg.Raise(a)
 			raised++
 		}
 	}
-	l.sightings.flush()
+	svc.sightings.flush()
 	return nil
 }
 
-// hunted lists the sites of which a node has looked for a value in its stored events.
-func (l *Service) hunted(v *view, about *claim.Claim, within func(identity.Site) bool) (sites []string, err error) {
-	places := v.places(about)
-	err = l.hunts.Each("", "", func(it lwwstore.Item[progress]) bool {
+// huntedSites lists the sites at which a node has searched its stored events for a value.
+func (svc *Service) huntedSites(
+	v *view, c *claim.Claim, within func(identity.Site) bool,
+) (sites []string, err error) {
+	places := v.places(c)
+	err = svc.hunts.Each("", "", func(it lwwstore.Item[huntProgress]) bool {
 		for _, at := range places {
-			if s := v.sources[at.Source]; within(it.Origin) && hunt.Can(about.Kind) && !it.Value[s.id()].Before(s.added(at)) {
+			// The node has searched for the value if its progress in the source has reached the time when the claim was
+			// added.
+			if s := v.sources[at.Source]; within(it.Origin) && hunt.IsSearchable(c.Kind) &&
+				!it.Value[s.id()].Before(s.added(at)) {
 				sites = append(sites, it.Origin.String())
 			}
 		}
@@ -136,10 +164,11 @@ func (l *Service) hunted(v *view, about *claim.Claim, within func(identity.Site)
 	return slices.Compact(sites), err
 }
 
-// within reads a scope: a site with all below it, with "!" behind it alone, and without one everything.
-func (l *Service) within(scope string) func(identity.Site) bool {
+// scopeFilter returns a predicate for the sites in a scope. "CODE" selects a site and all sites below it, "CODE!" only
+// that site, and "" every site.
+func (svc *Service) scopeFilter(scope string) func(identity.Site) bool {
 	top, alone := strings.CutSuffix(scope, "!")
 	return func(s identity.Site) bool {
-		return top == "" || s.String() == top || !alone && l.cfg.Tree.Contains(identity.Site(top), s)
+		return top == "" || s.String() == top || !alone && svc.cfg.Tree.Contains(identity.Site(top), s)
 	}
 }

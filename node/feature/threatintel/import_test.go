@@ -16,7 +16,11 @@ import (
 func TestReplacingNeedsACompleteReading(t *testing.T) {
 	s := newSite(t)
 	s.take("cert", "a.example\nb.example", false)
-	for _, content := range []string{"a.example\nb..example", "value,name,tags\na.example,\"x,y\nc.example,x,y\n", "value,expires\na.example,\nb.example,soon"} {
+	for _, content := range []string{
+		"a.example\nb..example",
+		"value,name,tags\na.example,\"x,y\nc.example,x,y\n",
+		"value,expires\na.example,\nb.example,soon",
+	} {
 		_, err := s.Import(t.Context(), Import{Source: "cert", Content: []byte(content), Replace: true})
 		if !errors.Is(err, docstore.ErrInvalid) || !strings.Contains(err.Error(), "not read completely") {
 			t.Errorf("%q: %v", content, err)
@@ -35,7 +39,8 @@ func TestAFeedWithABadLineAddsAndRemovesNothing(t *testing.T) {
 	f := func(content string, added, removed int, incomplete bool) {
 		t.Helper()
 		body.Store(content)
-		if u := must(s.Pull(t.Context(), KindURL)); u.New != added || u.Removed != removed || u.Incomplete != incomplete {
+		if u := must(s.Pull(t.Context(),
+			KindURL)); u.New != added || u.Removed != removed || u.Incomplete != incomplete {
 			t.Errorf("%q: %+v", content, u)
 		}
 	}
@@ -47,11 +52,11 @@ func TestAFeedWithABadLineAddsAndRemovesNothing(t *testing.T) {
 
 func TestAPreviewShowsColumnsToMap(t *testing.T) {
 	s := newSite(t)
-	in := Import{Source: "cert", Content: []byte("单位,对端\n某局,bad.example\n"), Trial: true}
+	in := Import{Source: "cert", Content: []byte("单位,对端\n某局,bad.example\n"), DryRun: true}
 	if u := must(s.Import(t.Context(), in)); u.Refusal == "" || len(u.Table.Columns) != 2 || len(u.Table.Fields) == 0 {
 		t.Errorf("%+v", u)
 	}
-	in.Trial = false
+	in.DryRun = false
 	if _, err := s.Import(t.Context(), in); !errors.Is(err, docstore.ErrInvalid) {
 		t.Error(err)
 	}
@@ -63,18 +68,28 @@ func TestAPreviewShowsColumnsToMap(t *testing.T) {
 
 func TestMarkedValuesDoNotLeave(t *testing.T) {
 	s := newSite(t)
-	must(s.Import(t.Context(), Import{Source: "cert", Content: []byte("open.example\nlater.secret.example\ntagged.secret.example"), Share: true}))
-	if u := s.take("cert", "value,tlp\nlater.secret.example,TLP RED\nnew.secret.example,先问\ntwice.secret.example,内部\n", false); u.Removed != 1 || u.New != 0 {
+	must(s.Import(t.Context(), Import{
+		Source:  "cert",
+		Content: []byte("open.example\nlater.secret.example\ntagged.secret.example"),
+		Share:   true,
+	}))
+	if u := s.take("cert", "value,tlp\nlater.secret.example,TLP RED\nnew.secret.example,先问\ntwice.secret.example,内部\n",
+		false); u.Removed != 1 || u.New != 0 {
 		t.Errorf("%+v", u)
 	}
 	s.decide(Tag, "tagged.secret.example", claim.Profile{Tags: []string{"不得共享"}})
 	s.decide(Add, "hand.secret.example", claim.Profile{Tags: []string{"TLP：RED"}})
 
-	stored := claim.Claim{Value: "old.secret.example", Profile: claim.Profile{Kind: "domain", Confidence: 75, Tags: []string{"tlp:tlp：red"}}}
-	must(s.update(t.Context(), must(s.card("cert")), &delivery{claims: []claim.Claim{stored}})) // as the first release read that mark
+	stored := claim.Claim{
+		Value:   "old.secret.example",
+		Profile: claim.Profile{Kind: "domain", Confidence: 75, Tags: []string{"tlp:tlp：red"}},
+	}
+	// as the first release read that mark
+	must(s.update(t.Context(), must(s.sourceDocOrNew("cert")), &delivery{claims: []claim.Claim{stored}}))
 	check(s.refresh())
 
-	if x := must(s.Export(t.Context(), Export{Format: "csv"})); x.Indicators != 1 || strings.Contains(string(x.Content), "secret") {
+	if x := must(s.Export(t.Context(),
+		Export{Format: "csv"})); x.Indicators != 1 || strings.Contains(string(x.Content), "secret") {
 		t.Errorf("%s", x.Content)
 	}
 	if marked, _, err := s.Marked(); err != nil || len(marked) != 1 || marked[0].Value != "open.example" {

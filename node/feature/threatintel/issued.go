@@ -12,14 +12,16 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// IssuedFilter chooses among the indicators of policies.
+// IssuedFilter selects among the indicators of policies.
 type IssuedFilter struct {
-	Text  string `query:"q" maxLength:"4096" doc:"a piece of the line"`
-	Skip  int    `query:"skip" minimum:"0" maximum:"100000"`
-	Limit int    `query:"limit" minimum:"0" maximum:"1000" doc:"none: 100"`
+	Text string `query:"q" maxLength:"4096" doc:"a piece of the line"`
+	Skip int    `query:"skip" minimum:"0" maximum:"100000"`
+	// Limit defaults to 100.
+	Limit int `query:"limit" minimum:"0" maximum:"1000" doc:"none: 100"`
 }
 
-// IssuedIndicator is a line of a policy of kind indicators. It raises alerts, and is no part of the library.
+// IssuedIndicator is a line of a policy of kind "indicators". It raises alerts, but is not part of the intelligence
+// store.
 type IssuedIndicator struct {
 	Issuer string `json:"issuer"`
 	Policy string `json:"policy"`
@@ -29,18 +31,18 @@ type IssuedIndicator struct {
 	Name   string `json:"name,omitempty"`
 }
 
-// IssuedPage is some of them.
+// IssuedPage is a page of IssuedIndicator rows.
 type IssuedPage struct {
 	Total   int               `json:"total" doc:"in all policies that are in force here or at a site below"`
 	Matched int               `json:"matched"`
 	Rows    []IssuedIndicator `json:"rows"`
 }
 
-// issuedLists remembers the texts until they change.
+// issuedLists caches the texts of the indicator policies until they change.
 type issuedLists struct {
-	mu    sync.Mutex
-	mark  string
-	lists []issuedList
+	mu      sync.Mutex
+	version string
+	lists   []issuedList
 }
 
 type issuedList struct {
@@ -55,35 +57,40 @@ func isEntry(line string) bool {
 	return line != "" && line[0] != '#'
 }
 
-// hereOrBelow gives a document that is only for sites below its versions all the same.
-func (l *Service) hereOrBelow(list issue.Standing) (issue.Standing, error) {
-	if terms := issue.TermsOf(list.Newest); !issue.Meant(l.cfg.Tree, list.Newest, l.cfg.Site) && !terms.Withdrawn && (terms.NotAfter == 0 || !list.Next.IsZero()) {
-		below, err := l.cfg.Documents.Dossier(list.Key)
+// includeVersionsForBelow fills in the versions of a policy that targets only sites below this one, and so has none in
+// force here.
+func (svc *Service) includeVersionsForBelow(standing issue.Standing) (issue.Standing, error) {
+	// Leave out a policy that is withdrawn or has expired. NotAfter is its expiry, and Next is the next time at which
+	// its state changes, or zero if none is left.
+	if terms := issue.TermsOf(standing.Newest); !issue.AppliesTo(svc.cfg.Tree, standing.Newest, svc.cfg.Site) &&
+		!terms.Withdrawn && (terms.NotAfter == 0 || !standing.Next.IsZero()) {
+		below, err := svc.cfg.Documents.DocumentInfo(standing.Key)
 		if err != nil {
-			return list, err
+			return standing, err
 		}
-		list.Versions = below.Versions
+		standing.Versions = below.Versions
 	}
-	return list, nil
+	return standing, nil
 }
 
-func (l *Service) issuedLists() ([]issuedList, error) {
-	l.issued.mu.Lock()
-	defer l.issued.mu.Unlock()
-	all, err := l.standings(policy.KindIndicators)
-	if err != nil || markOf(all) == l.issued.mark {
-		return l.issued.lists, err
+func (svc *Service) issuedLists() ([]issuedList, error) {
+	svc.issued.mu.Lock()
+	defer svc.issued.mu.Unlock()
+	all, err := svc.policyStates(policy.KindIndicators)
+	if err != nil || versionKeyOf(all) == svc.issued.version {
+		return svc.issued.lists, err
 	}
 	var lists []issuedList
 	for _, s := range all {
-		if s, err = l.hereOrBelow(s); err != nil {
+		s, err = svc.includeVersionsForBelow(s)
+		if err != nil {
 			return nil, err
 		}
 		if len(s.Versions) == 0 {
 			continue
 		}
 		list := issuedList{issuer: s.Issuer.String(), name: s.Name}
-		list.text, _ = l.text(s.Versions[0]) // what cannot be read matches nothing
+		list.text, _ = svc.policyText(s.Versions[0]) // an unreadable policy matches nothing
 		for line := range strings.Lines(list.text) {
 			if isEntry(line) {
 				list.total++
@@ -91,31 +98,42 @@ func (l *Service) issuedLists() ([]issuedList, error) {
 		}
 		lists = append(lists, list)
 	}
-	l.issued.mark, l.issued.lists = markOf(all), lists
+	svc.issued.version = versionKeyOf(all)
+	svc.issued.lists = lists
 	return lists, nil
 }
 
 // Issued lists the indicators that policies have put into force.
-func (l *Service) Issued(ctx context.Context, f IssuedFilter) (IssuedPage, error) {
-	lists, err := l.issuedLists()
+func (svc *Service) Issued(ctx context.Context, f IssuedFilter) (IssuedPage, error) {
+	lists, err := svc.issuedLists()
 	if err != nil {
 		return IssuedPage{}, err
 	}
-	p, sought, limit := IssuedPage{Rows: []IssuedIndicator{}}, strings.ToLower(strings.TrimSpace(f.Text)), cmp.Or(f.Limit, paging.DefaultLimit)
+	p := IssuedPage{Rows: []IssuedIndicator{}}
+	sought := strings.ToLower(strings.TrimSpace(f.Text))
+	limit := cmp.Or(f.Limit, paging.DefaultLimit)
 	for _, list := range lists {
 		p.Total += list.total
 		number := 0
 		for line := range strings.Lines(list.text) {
+			// Without a search text every entry matches, so there is no need to count beyond the page.
 			if sought == "" && len(p.Rows) == limit {
 				break
 			}
-			if number++; !isEntry(line) || !strings.Contains(strings.ToLower(line), sought) {
+			number++
+			if !isEntry(line) || !strings.Contains(strings.ToLower(line), sought) {
 				continue
 			}
 			p.Matched++
 			if paging.Contains(p.Matched-1, f.Skip, limit) {
 				words := append(strings.Fields(line), "")
-				row := IssuedIndicator{Issuer: list.issuer, Policy: list.name, Line: number, Kind: strings.ToLower(words[0]), Value: words[1]}
+				row := IssuedIndicator{
+					Issuer: list.issuer,
+					Policy: list.name,
+					Line:   number,
+					Kind:   strings.ToLower(words[0]),
+					Value:  words[1],
+				}
 				if m := indicatorName.FindStringSubmatch(line); m != nil {
 					row.Name = m[1] + m[2]
 				}

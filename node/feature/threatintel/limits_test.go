@@ -29,7 +29,8 @@ func TestAFeedCannotListTheInternetOverManyUpdates(t *testing.T) {
 	s := newSite(t)
 	f := func(content string, replace bool, added int, held bool) {
 		t.Helper()
-		if u := s.take("cert", content, replace); u.New != added || strings.Contains(fmt.Sprint(u.Losses), "would cover") != held {
+		if u := s.take("cert", content,
+			replace); u.New != added || strings.Contains(fmt.Sprint(u.Losses), "would cover") != held {
 			t.Fatalf("%+v, want %d new", u, added)
 		}
 	}
@@ -45,8 +46,14 @@ func TestAFeedCannotListTheInternetOverManyUpdates(t *testing.T) {
 
 func TestAFeedsPatternMustNotMatchEverything(t *testing.T) {
 	s := newSite(t)
-	for pattern, want := range map[string]int{"[url:value LIKE '%']": 0, "[network-traffic:dst_port > 0] REPEATS 2 TIMES": 0, "[url:value LIKE '%/gate.php']": 1} {
-		u := s.take("cert", `{"type":"indicator","id":"indicator--94868c89-83c2-464b-929b-a1a8aa3c8487","pattern":"`+pattern+`"}`, false)
+	for pattern, want := range map[string]int{
+		"[url:value LIKE '%']":                           0,
+		"[network-traffic:dst_port > 0] REPEATS 2 TIMES": 0,
+		"[url:value LIKE '%/gate.php']":                  1,
+	} {
+		u := s.take("cert",
+			`{"type":"indicator","id":"indicator--94868c89-83c2-464b-929b-a1a8aa3c8487","pattern":"`+pattern+`"}`,
+			false)
 		if u.New != want || strings.Contains(fmt.Sprint(u.Losses), "ordinary events") != (want == 0) {
 			t.Errorf("%s: %+v", pattern, u)
 		}
@@ -69,7 +76,8 @@ func TestAWarningListSilencesNoFeed(t *testing.T) {
 	} {
 		list.Store(c[0])
 		_, err := s.Pull(t.Context(), KindWarnings)
-		if shown := must(s.Sources())[1].Error; errors.Is(err, ErrFeed) != (c[1] != "") || !strings.Contains(shown, c[1]) {
+		if shown := must(s.Sources())[1].Error; errors.Is(err, ErrFeed) != (c[1] != "") ||
+			!strings.Contains(shown, c[1]) {
 			t.Errorf("%.40q: %v, shown as %q", c[0], err, shown)
 		}
 		s.is("n0.example", claim.Held)
@@ -77,18 +85,20 @@ func TestAWarningListSilencesNoFeed(t *testing.T) {
 	}
 
 	must(s.Import(t.Context(), Import{Source: "second", As: KindWarnings, Content: []byte(names(90, 180))}))
-	if s.take("cert", names(0, 200), false); len(s.alerts) != 1 || !strings.Contains(s.alerts[0].Msg, "180 of 200 indicators from cert") {
+	if s.take("cert", names(0, 200), false); len(s.alerts) != 1 || s.alerts[0].Rule != "intel-source-suppressed" ||
+		!strings.Contains(s.alerts[0].Msg, "180 of 200 indicators from cert") {
 		t.Errorf("two lists together: %+v", s.alerts)
 	}
 }
 
 func TestASiteBelowExemptsNoHost(t *testing.T) {
 	s := newSite(t)
-	s.cfg.Below = func() []string { return []string{"https://bad.example/", "203.0.113.7"} }
+	s.cfg.HostsBelow = func() []string { return []string{"https://bad.example/", "203.0.113.7"} }
 	s.take("cert", "bad.example\n203.0.113.7", false)
 	s.is("bad.example", claim.Active)
 	s.is("203.0.113.7", claim.Active)
-	if _, err := s.Ask(t.Context(), "bad.example"); err == nil || !strings.Contains(err.Error(), "nobody outside is asked") {
+	if _, err := s.QueryCloud(t.Context(),
+		"bad.example"); err == nil || !strings.Contains(err.Error(), "not looked up externally") {
 		t.Errorf("a cloud service would be asked about it: %v", err)
 	}
 }
@@ -101,7 +111,8 @@ func TestWhatDoesNotFitTheMemoryIsRefusedAndCounted(t *testing.T) {
 	cfg.BytesMax = int(s.Bytes()) / 2
 	s.Service = must(Open(cfg))
 	s.take("other", names(20, 30), false) // makes another view
-	if used, unfit := s.Memory(); used == 0 || used > int64(cfg.BytesMax) || unfit != 1 || len(s.Lookup("n1.example")) == 0 || len(s.Lookup("n1000.example")) > 0 {
+	if used, unfit := s.Memory(); used == 0 || used > int64(cfg.BytesMax) || unfit != 1 ||
+		len(s.Lookup("n1.example")) == 0 || len(s.Lookup("n1000.example")) > 0 {
 		t.Errorf("%d of %d bytes are used, and %d sources did not fit", used, cfg.BytesMax, unfit)
 	}
 	_, err := s.Import(t.Context(), Import{Source: "more", Content: []byte(names(10_000, 15_000))})

@@ -14,14 +14,15 @@ import (
 )
 
 const (
-	soon       = 7 * claim.Day
-	censusGood = 10 * time.Minute
-	large      = 500_000 // claims, which take too long to count while somebody waits
-	searchTime = 5 * time.Second
-	metMax     = 20_000 // the latest
+	expiringWindow   = 7 * claim.Day
+	countsTTL        = 10 * time.Minute
+	largeStoreClaims = 500_000 // from this size, counting is too slow to do during a request
+	searchTimeout    = 5 * time.Second
+	maxSightedRows   = 20_000 // the most recently seen are listed
 )
 
-// Census counts values. It does not read them, so those that a guard has held since their import count as in force.
+// Census holds counts of the entries. Counting does not read the values, so entries that a guard has held back since
+// their import count as in force.
 type Census struct {
 	InForce     int         `json:"in_force"`
 	Expiring    int         `json:"expiring" doc:"within seven days"`
@@ -33,52 +34,52 @@ type Census struct {
 	bySource map[string]int
 }
 
-// TypeCount is one of the nine libraries.
+// TypeCount is the number of entries of one of the nine threat types.
 type TypeCount struct {
 	Type    string   `json:"type"`
 	Count   int      `json:"count"`
 	Sources []string `json:"sources,omitempty"`
 }
 
-func expiring(s claim.Standing, now time.Time) bool {
-	return s.InForce() && !s.Expires.IsZero() && s.Expires.Sub(now) < soon
+func isExpiring(s claim.Standing, now time.Time) bool {
+	return s.InForce() && !s.Expires.IsZero() && s.Expires.Sub(now) < expiringWindow
 }
 
-// count gives for a large library the last counts there are.
-func (l *Service) count(v *view) *Census {
-	c := l.census.Load()
-	if c == nil || v.rows < large {
-		c = v.count()
-		l.census.Store(c)
+// cachedCounts returns the counts of v. For a large store it returns the most recently computed counts.
+func (svc *Service) cachedCounts(v *view) *Census {
+	c := svc.census.Load()
+	if c == nil || v.rows < largeStoreClaims {
+		c = v.computeCounts()
+		svc.census.Store(c)
 	}
 	return c
 }
 
-// recount keeps those current, once somebody has asked.
-func (l *Service) recount(_ context.Context, v *view) (time.Duration, error) {
-	if v.rows >= large && l.census.Load() != nil {
-		l.census.Store(v.count())
+// recount keeps the cached counts of a large store current, once they have been requested.
+func (svc *Service) recount(_ context.Context, v *view) (time.Duration, error) {
+	if v.rows >= largeStoreClaims && svc.census.Load() != nil {
+		svc.census.Store(v.computeCounts())
 	}
 	return time.Hour, nil
 }
 
-func (v *view) count() *Census {
-	v.counting.Lock()
-	defer v.counting.Unlock()
+func (v *view) computeCounts() *Census {
+	v.countMu.Lock()
+	defer v.countMu.Unlock()
 	now := v.clock.Now()
-	if v.census != nil && now.Sub(v.census.at).Abs() < censusGood {
+	if v.census != nil && now.Sub(v.census.at).Abs() < countsTTL {
 		return v.census
 	}
 	c, types := &Census{at: now, Unevaluated: v.unevaluated, bySource: map[string]int{}}, claim.Types()
-	living := make([]int, len(v.sources))
+	unexpired := make([]int, len(v.sources))
 	for _, name := range types {
 		c.Types = append(c.Types, TypeCount{Type: name})
 	}
-	var voices []claim.Voice
+	var voices []claim.WeightedClaim
 	for places := range v.index.All() {
 		for _, at := range places {
-			if said := v.sources[at.Source].claim(at); said.Freshness(c.at) > 0 {
-				living[at.Source]++
+			if stored := v.sources[at.Source].claim(at); stored.Freshness(c.at) > 0 {
+				unexpired[at.Source]++
 			}
 		}
 		voices = v.voices(voices[:0], places)
@@ -86,14 +87,16 @@ func (v *view) count() *Census {
 		if standing.Disputed {
 			c.Disputed++
 		}
-		if expiring(standing, c.at) {
+		if isExpiring(standing, c.at) {
 			c.Expiring++
 		}
 		if !standing.InForce() {
 			continue
 		}
-		t := &c.Types[(slices.Index(types, claim.TypeOf(voices))+len(types))%len(types)] // an unknown one counts as the last
-		c.InForce, t.Count = c.InForce+1, t.Count+1
+		// an unknown type counts as the last type
+		t := &c.Types[(slices.Index(types, claim.TypeOf(voices))+len(types))%len(types)]
+		c.InForce = c.InForce + 1
+		t.Count = t.Count + 1
 		for i := range voices {
 			if !slices.Contains(t.Sources, voices[i].Source) {
 				t.Sources = append(t.Sources, voices[i].Source)
@@ -101,49 +104,56 @@ func (v *view) count() *Census {
 		}
 	}
 	for i, s := range v.sources {
-		c.bySource[s.id()] = living[i]
+		c.bySource[s.id()] = unexpired[i]
 	}
 	v.census = c
 	return c
 }
 
-// Filter chooses entries.
+// Filter selects entries.
 type Filter struct {
+	// View selects a subset. "met" means sighted at any time, and "today" sighted today.
 	View   string `query:"view" enum:",all,today,met,blocked,expiring,disputed" doc:"today and met: by sightings"`
 	Text   string `query:"q" maxLength:"4096" doc:"a value, or a piece of a value, name, family, actor, description or tag"`
 	Type   string `query:"type" maxLength:"16"`
 	Tag    string `query:"tag" maxLength:"100"`
 	Source string `query:"source" maxLength:"48"`
-	Scope  string `query:"scope" pattern:"^([0-9]{6,12}!?)?$" doc:"whose sightings count"`
-	Skip   int    `query:"skip" minimum:"0" maximum:"100000"`
-	Limit  int    `query:"limit" minimum:"0" maximum:"1000" doc:"none: 100"`
+	// Scope selects the sites whose sightings count: a site and those below it, or with "!" that site alone.
+	Scope string `query:"scope" pattern:"^([0-9]{6,12}!?)?$" doc:"whose sightings count"`
+	Skip  int    `query:"skip" minimum:"0" maximum:"100000"`
+	// Limit defaults to 100.
+	Limit int `query:"limit" minimum:"0" maximum:"1000" doc:"none: 100"`
 }
 
 // Row is an entry in a list.
 type Row struct {
 	Entry
+	// Seen sums the sightings of all sites. Its Site is the one that saw the value last.
 	Seen    *Sighting `json:"seen,omitempty" doc:"by all sites together; its site is the last"`
 	Blocked bool      `json:"blocked,omitempty"`
 }
 
-// Page is some rows, and the counts of the whole library.
+// Page is a page of rows, with the counts of the whole store.
 type Page struct {
 	Census
+	// Today and Sighted count the values that were sighted today and at any time.
 	Today   int   `json:"today" doc:"values met today"`
-	Met     int   `json:"met" doc:"values met at any time"`
+	Sighted int   `json:"met" doc:"values met at any time"`
 	Blocked int   `json:"blocked" doc:"values that a block list names, or that were met and lie in a blocked network"`
 	Rows    []Row `json:"rows"`
 	More    bool  `json:"more,omitempty"`
-	Cut     bool  `json:"cut,omitempty" doc:"the time was over before the whole library was searched"`
+	// Cut is set if the search ran out of time before it covered the whole store.
+	Cut bool `json:"cut,omitempty" doc:"the time was over before the whole library was searched"`
 
 	matched int // rows that passed the filter so far
 }
 
-// met lists what the sites of a scope have met, the surest first.
-func (l *Service) met(v *view, scope string) (rows []Row) {
-	sums, now := l.sightings.sums(l.within(scope)), l.cfg.Docs.Clock.Now()
+// sightedRows lists the entries that the sites of a scope have seen, highest confidence first.
+func (svc *Service) sightedRows(v *view, scope string) (rows []Row) {
+	sums := svc.sightings.totals(svc.scopeFilter(scope))
+	now := svc.cfg.Docs.Clock.Now()
 	keys := slices.SortedFunc(maps.Keys(sums), func(a, b string) int { return sums[b].Last.Compare(sums[a].Last) })
-	for _, key := range keys[:min(len(keys), metMax)] {
+	for _, key := range keys[:min(len(keys), maxSightedRows)] {
 		if e := v.byKey(key, now); e != nil {
 			rows = append(rows, Row{Entry: *e, Seen: new(sums[key])})
 		}
@@ -152,30 +162,35 @@ func (l *Service) met(v *view, scope string) (rows []Row) {
 	return rows
 }
 
-// List returns a page: first what was met or is blocked, then the rest by source, the newest first.
-func (l *Service) List(ctx context.Context, f Filter) (Page, error) {
-	blocked, err := l.blocked()
+// List returns a page of entries. Sighted and blocked entries come first, then the rest by source, newest first.
+func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
+	blocked, err := svc.loadBlockLines()
 	if err != nil {
 		return Page{}, err
 	}
-	v, now := l.view.Load(), l.cfg.Docs.Clock.Now()
-	p, known, listed := Page{Census: *l.count(v), Rows: []Row{}}, l.met(v, f.Scope), map[string]bool{}
-	p.Met = len(known)
+	v := svc.view.Load()
+	now := svc.cfg.Docs.Clock.Now()
+	// First list the entries whose keys are known without a scan: those that are sighted, blocked or equal to the
+	// search text.
+	p, known, listed := Page{Census: *svc.cachedCounts(v), Rows: []Row{}}, svc.sightedRows(v, f.Scope),
+		map[string]bool{}
+	p.Sighted = len(known)
 	for _, n := range slices.SortedFunc(maps.Keys(blocked), netip.Prefix.Compare) {
 		if e := cmp.Or(v.byKey("cidr:"+n.String(), now), v.byKey("ip:"+n.Addr().String(), now)); e != nil {
 			known = append(known, Row{Entry: *e})
 		}
 	}
-	around := map[string]bool{} // the value that is asked for
-	for _, e := range l.Lookup(f.Text) {
-		known, around[e.Key] = append(known, Row{Entry: e}), true
+	lookupKeys := map[string]bool{} // entries that match f.Text as a value
+	for _, e := range svc.Lookup(f.Text) {
+		known = append(known, Row{Entry: e})
+		lookupKeys[e.Key] = true
 	}
 	f.Text = strings.ToLower(strings.TrimSpace(f.Text))
 	for _, r := range known {
 		if listed[r.Key] {
 			continue
 		}
-		listed[r.Key], r.Blocked = true, blocked.of(&r.Entry) != nil
+		listed[r.Key], r.Blocked = true, blocked.matching(&r.Entry) != nil
 		today := r.Seen != nil && r.Seen.Today > 0
 		if today {
 			p.Today++
@@ -183,28 +198,36 @@ func (l *Service) List(ctx context.Context, f Filter) (Page, error) {
 		if r.Blocked {
 			p.Blocked++
 		}
-		inView := (f.View != "today" || today) && (f.View != "met" || r.Seen != nil) && (f.View != "blocked" || r.Blocked)
-		if inView && f.admits(r.Voices, now) && (around[r.Key] || f.finds(r.Value, r.Voices)) {
+		inView := (f.View != "today" || today) && (f.View != "met" || r.Seen != nil) &&
+			(f.View != "blocked" || r.Blocked)
+		if inView && f.matchesMetadata(r.Voices, now) && (lookupKeys[r.Key] || f.matchesText(r.Value, r.Voices)) {
 			p.add(&f, r)
 		}
 	}
-	if slices.Contains([]string{"today", "met", "blocked"}, f.View) || len(around) > 0 {
+	// These views, and a search text that matched as a value, need no scan.
+	if slices.Contains([]string{"today", "met", "blocked"}, f.View) || len(lookupKeys) > 0 {
 		return p, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, searchTime)
+	// Then scan the rest of the store, which reads values from disk. A WeightedClaim is one source's claim about a value.
+	ctx, cancel := context.WithTimeout(ctx, searchTimeout)
 	defer cancel()
-	r := l.reader(v)
-	var voices []claim.Voice
+	r := svc.reader(v)
+	var voices []claim.WeightedClaim
 	for places := range v.index.All() {
-		if p.Cut = ctx.Err() != nil; p.Cut || p.More || r.err != nil {
+		p.Cut = ctx.Err() != nil
+		if p.Cut || p.More || r.err != nil {
 			break
 		}
-		if voices = v.voices(voices[:0], places); !f.admits(voices, now) {
+		voices = v.voices(voices[:0], places)
+		if !f.matchesMetadata(voices, now) {
 			continue
 		}
-		if c := (claim.Claim{Value: r.value(places[0]), Profile: voices[0].Profile}); f.finds(c.Value, voices) && !listed[c.Key()] {
+		if c := (claim.Claim{
+			Value:   r.value(places[0]),
+			Profile: voices[0].Profile,
+		}); f.matchesText(c.Value, voices) && !listed[c.Key()] {
 			e := v.entry(c.Key(), places, now)
-			p.add(&f, Row{Entry: *e, Blocked: blocked.of(e) != nil})
+			p.add(&f, Row{Entry: *e, Blocked: blocked.matching(e) != nil})
 		}
 	}
 	return p, r.err
@@ -219,17 +242,23 @@ func (p *Page) add(f *Filter, r Row) {
 	p.matched++
 }
 
-// admits judges what can be judged without the value.
-func (f *Filter) admits(voices []claim.Voice, now time.Time) bool {
+// matchesMetadata applies the parts of the filter that do not need the entry's value.
+func (f *Filter) matchesMetadata(voices []claim.WeightedClaim, now time.Time) bool {
+	// Weigh combines the sources' claims into the value's standing: its state, its expiry and whether it is disputed.
 	_, s := claim.Weigh(voices, now)
-	return (f.View != "expiring" || expiring(s, now)) && (f.View != "disputed" || s.Disputed) && (f.Type == "" || claim.TypeOf(voices) == f.Type) &&
-		slices.ContainsFunc(voices, func(v claim.Voice) bool { return f.Source == "" || v.Source == f.Source }) &&
-		slices.ContainsFunc(voices, func(v claim.Voice) bool { return f.Tag == "" || slices.Contains(v.Tags, f.Tag) })
+	return (f.View != "expiring" || isExpiring(s, now)) && (f.View != "disputed" || s.Disputed) &&
+		(f.Type == "" || claim.TypeOf(voices) == f.Type) &&
+		slices.ContainsFunc(voices, func(v claim.WeightedClaim) bool {
+			return f.Source == "" || v.Source == f.Source
+		}) &&
+		slices.ContainsFunc(voices, func(v claim.WeightedClaim) bool {
+			return f.Tag == "" || slices.Contains(v.Tags, f.Tag)
+		})
 }
 
-func (f *Filter) finds(value string, voices []claim.Voice) bool {
+func (f *Filter) matchesText(value string, voices []claim.WeightedClaim) bool {
 	has := func(text string) bool { return strings.Contains(strings.ToLower(text), f.Text) }
-	return has(value) || slices.ContainsFunc(voices, func(v claim.Voice) bool {
+	return has(value) || slices.ContainsFunc(voices, func(v claim.WeightedClaim) bool {
 		return has(v.Name) || has(v.Family) || has(v.Actor) || has(v.Description) || slices.ContainsFunc(v.Tags, has)
 	})
 }

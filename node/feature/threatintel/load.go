@@ -18,84 +18,109 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// bytesMax is the default and the largest bound of the memory of all claims. At 27 bytes a claim or more, that also keeps them within index.ClaimsMax.
+// bytesMax is the default and the maximum memory limit for all claims. A claim takes at least 27 bytes, so this also
+// keeps their number within index.ClaimsMax.
 const bytesMax = 800 << 20
 
-// refresh makes the next view, if cards, catalogues or parts have changed.
-func (l *Service) refresh() error {
-	l.loading.Lock()
-	defer l.loading.Unlock()
-	sources, sourcesChange, badSources := l.sources.Read()
-	notes, notesChange, badNotes := l.notes.Read()
-	adopted, adoptedChange, badAdopted := l.adopted()
-	documents, err := l.standings(DocumentKind)
-	if err = errors.Join(err, badSources, badNotes, badAdopted); err != nil {
+// refresh builds a new view (the in-memory snapshot of the store) if sources, manual entries, catalogues or parts have
+// changed. A catalogue is the policy that lists a site's sources, and a part is one file of a source's claims.
+func (svc *Service) refresh() error {
+	svc.loadMu.Lock()
+	defer svc.loadMu.Unlock()
+	sources, sourcesChange, sourcesErr := svc.sources.Read()
+	manualEntries, manualChange, entriesErr := svc.manualEntries.Read()
+	adopted, adoptedChange, adoptedErr := svc.adopted()
+	documents, err := svc.policyStates(DocumentKind)
+	if err = errors.Join(err, sourcesErr, entriesErr, adoptedErr); err != nil {
 		return err
 	}
-	old := l.view.Load()
-	v := &view{mark: fmt.Sprint(sourcesChange, notesChange, adoptedChange, markOf(documents)), replaced: make(chan struct{}), handGuard: guard.Guard{Private: true}}
-	v.clock = l.cfg.Docs.Clock
-	if v.mark == old.mark && !slices.ContainsFunc(old.sources, func(s *source) bool { return s.waiting && !slices.ContainsFunc(s.wanted, l.parts.lacks) }) {
+	old := svc.view.Load()
+	v := &view{
+		versionKey:  fmt.Sprint(sourcesChange, manualChange, adoptedChange, versionKeyOf(documents)),
+		replaced:    make(chan struct{}),
+		manualGuard: guard.Guard{Private: true},
+	}
+	v.clock = svc.cfg.Docs.Clock
+	// Keep the old view if the inputs are unchanged and no waiting source has received all its parts.
+	if v.versionKey == old.versionKey &&
+		!slices.ContainsFunc(old.sources, func(s *source) bool {
+			return s.waiting && !slices.ContainsFunc(s.wanted, svc.parts.isMissing)
+		}) {
 		return nil
 	}
-	for _, s := range append(stocks(sources, notes), adoptedStocks(adopted)...) {
-		v.add(l.load(old, v, l.cfg.Site, s))
+	for _, s := range append(ownCatalogueSources(sources, manualEntries), adoptedCatalogueSources(adopted)...) {
+		v.add(svc.loadSource(old, v, svc.cfg.Site, s))
 	}
 	for _, s := range sources {
-		v.spare = append(v.spare, s.Before...)
+		v.undoParts = append(v.undoParts, s.PreviousParts...)
 	}
 	for _, d := range documents {
-		if issue.Meant(l.cfg.Tree, d.Newest, l.cfg.Site) {
-			v.reports = append(v.reports, l.loadCatalogue(old, v, d))
+		if issue.AppliesTo(svc.cfg.Tree, d.Newest, svc.cfg.Site) {
+			v.reports = append(v.reports, svc.loadCatalogue(old, v, d))
 		}
 	}
 	tables := make([][]*index.Table, len(v.sources))
 	for i, s := range v.sources {
 		tables[i] = s.tables
 	}
-	if v.index = old.index; !v.index.Of(tables) {
-		v.index = index.New(l.seed, tables)
+	v.index = old.index
+	if !v.index.BuiltFrom(tables) {
+		v.index = index.New(svc.seed, tables)
 	}
-	if v.patterns, v.unevaluated = old.patterns.With(v.patternsInForce()); v.unevaluated > old.unevaluated {
-		l.cfg.Logger.Warn("there are more patterns than are evaluated", "left_out", v.unevaluated, "most", match.PatternsMax)
+	// WithTexts keeps the partial matches of the patterns that remain, and counts those beyond the limit.
+	v.patterns, v.unevaluated = old.patterns.WithTexts(v.patternsInForce())
+	if v.unevaluated > old.unevaluated {
+		svc.cfg.Logger.Warn("too many patterns: some are not evaluated", "left_out", v.unevaluated,
+			"most", match.PatternsMax)
 	}
-	l.view.Store(v)
+	svc.view.Store(v)
 	close(old.replaced)
+	// The detector is installed only while the store has claims.
 	if v.rows > 0 && old.rows == 0 {
-		l.cfg.Use(detector{l})
+		svc.cfg.SetDetector(detector{svc})
 	} else if v.rows == 0 && old.rows > 0 {
-		l.cfg.Use(nil)
+		svc.cfg.SetDetector(nil)
 	}
 	return nil
 }
 
-// markOf changes when the documents do.
-func markOf(documents []issue.Standing) (mark string) {
+// versionKeyOf returns a string that changes whenever the policies do.
+func versionKeyOf(documents []issue.Standing) (key string) {
 	for _, d := range documents {
-		mark += fmt.Sprintln(d.Key, d.Newest.GetVersion(), d.State, d.Reason, len(d.Versions))
+		key += fmt.Sprintln(d.Key, d.Newest.GetVersion(), d.State, d.Reason, len(d.Versions))
 	}
-	return mark
+	return key
 }
 
-func (l *Service) loadCatalogue(old, v *view, d issue.Standing) issue.Report {
-	r := issue.Report{Key: d.Key, Version: d.Newest.GetVersion(), State: cmp.Or(d.State, wire.StateApplied), Reason: d.Reason}
-	for _, version := range d.Versions {
-		list, err := l.catalogue(version)
+// loadCatalogue adds to v the sources of the first readable version of a catalogue, and returns the report for its
+// issuer.
+func (svc *Service) loadCatalogue(old, v *view, standing issue.Standing) issue.Report {
+	r := issue.Report{
+		Key:     standing.Key,
+		Version: standing.Newest.GetVersion(),
+		State:   cmp.Or(standing.State, wire.StateApplied),
+		Reason:  standing.Reason,
+	}
+	for _, version := range standing.Versions {
+		list, err := svc.parseCatalogue(version)
 		if err != nil {
-			r.State, r.Reason = wire.StateRefused, cmp.Or(r.Reason, err.Error())
+			r.State = wire.StateRefused
+			r.Reason = cmp.Or(r.Reason, err.Error())
 			continue
 		}
 		for _, s := range list {
-			if d.Issuer != l.cfg.Site { // the cards say the same, and sooner
-				v.add(l.load(old, v, d.Issuer, s))
+			if standing.Issuer != svc.cfg.Site { // this site's own documents have the same content, and have it sooner
+				v.add(svc.loadSource(old, v, standing.Issuer, s))
 			}
 		}
 		r.InForce = version.GetHeader().GetVersion()
 		break
 	}
 	for _, s := range v.sources {
-		if s.site == d.Issuer && s.fault != "" {
-			if r.State, r.Reason = wire.StateRefused, s.Name+": "+s.fault; s.waiting {
+		if s.site == standing.Issuer && s.loadError != "" {
+			r.State = wire.StateRefused
+			r.Reason = s.Name + ": " + s.loadError
+			if s.waiting {
 				r.State = wire.StateReceived
 			}
 		}
@@ -103,72 +128,82 @@ func (l *Service) loadCatalogue(old, v *view, d issue.Standing) issue.Report {
 	return r
 }
 
-// load brings a source into memory. Where it cannot, what it held before stays.
-func (l *Service) load(old, v *view, site identity.Site, next stock) *source {
-	s := &source{stock: next, site: site, wanted: next.Parts}
-	_, before := old.source(site, next.Name)
-	err := l.read(s, before, l.cfg.BytesMax-v.bytes)
+// loadSource loads a source into memory. If that fails, the source keeps its previous content.
+func (svc *Service) loadSource(old, v *view, site identity.Site, next catalogueSource) *source {
+	s := &source{catalogueSource: next, site: site, wanted: next.Parts}
+	_, previous := old.source(site, next.Name)
+	err := svc.loadTables(s, previous, svc.cfg.BytesMax-v.bytes)
 	if err == nil {
 		return s
 	}
-	if errors.Is(err, docstore.ErrFull) && before.fault != err.Error() { // once, not with every view
-		l.unfit.Add(1)
+	if errors.Is(err, docstore.ErrFull) && previous.loadError != err.Error() { // count it once, not for every view
+		svc.overLimit.Add(1)
 	}
-	if s.fault, s.waiting = err.Error(), slices.ContainsFunc(s.wanted, l.parts.lacks); s.waiting {
-		s.fault = "its parts have not all come yet"
+	s.loadError, s.waiting = err.Error(), slices.ContainsFunc(s.wanted, svc.parts.isMissing)
+	if s.waiting {
+		s.loadError = "its parts have not all come yet"
 	}
-	s.Parts, s.Notes = before.Parts, before.Notes
-	if s.Kind != before.Kind || l.read(s, before, l.cfg.BytesMax-v.bytes) != nil {
-		s.Parts, s.Notes, s.tables = nil, nil, nil
+	// Fall back to the previous content or, if that cannot be loaded either, to an empty source.
+	s.Parts = previous.Parts
+	s.InlineClaims = previous.InlineClaims
+	if s.Kind != previous.Kind || svc.loadTables(s, previous, svc.cfg.BytesMax-v.bytes) != nil {
+		s.Parts = nil
+		s.InlineClaims = nil
+		s.tables = nil
 	}
 	return s
 }
 
-// read takes from before what is in memory already.
-func (l *Service) read(s, before *source, room int) error {
-	s.tables, s.list = nil, nil
-	if slices.ContainsFunc(s.Parts, l.parts.lacks) && !sameParts(s.Parts, before.Parts) {
+// loadTables loads the parts of s, reusing those that previous already has in memory.
+func (svc *Service) loadTables(s, previous *source, freeBytes int) error {
+	s.tables = nil
+	s.list = nil
+	if slices.ContainsFunc(s.Parts, svc.parts.isMissing) && !sameParts(s.Parts, previous.Parts) {
 		return errors.New("a part is missing")
 	}
 	if s.Kind == KindWarnings {
-		return l.readList(s, before)
+		return svc.loadWarningList(s, previous)
 	}
 	loaded := map[blob.Ref]*index.Table{}
-	for i, t := range before.tables {
-		loaded[before.Parts[i].Ref] = t
+	for i, t := range previous.tables {
+		loaded[previous.Parts[i].Ref] = t
 	}
-	get := l.parts.get
-	if s.Kind == claim.Hand {
-		body, _ := packNotes(s.Notes)
-		s.Parts, get = []part{{Ref: refOf(body)}}, func(blob.Ref) ([]byte, error) { return body, nil }
+	get := svc.parts.get
+	// Manual entries have no file, so pack them into one part in memory.
+	if s.Kind == claim.ManualSource {
+		body, _ := packClaims(s.InlineClaims)
+		s.Parts = []part{{Ref: refOf(body)}}
+		get = func(blob.Ref) ([]byte, error) { return body, nil }
 	}
 	for _, p := range s.Parts {
 		t := loaded[p.Ref]
 		if t == nil {
 			body, err := get(p.Ref)
 			if err == nil {
-				t, err = index.Load(l.seed, body)
+				t, err = index.Load(svc.seed, body)
 			}
 			if err != nil {
 				return err
 			}
 		}
-		if s.tables, room = append(s.tables, t), room-t.Bytes; room < 0 {
-			return l.noRoom()
+		s.tables = append(s.tables, t)
+		freeBytes = freeBytes - t.Bytes
+		if freeBytes < 0 {
+			return svc.storeFullError()
 		}
 	}
 	return nil
 }
 
-func (l *Service) readList(s, before *source) error {
+func (svc *Service) loadWarningList(s, previous *source) error {
 	if len(s.Parts) == 0 {
 		return nil
 	}
-	if sameParts(s.Parts, before.Parts) {
-		s.list = before.list
+	if sameParts(s.Parts, previous.Parts) {
+		s.list = previous.list
 		return nil
 	}
-	body, err := l.parts.get(s.Parts[0].Ref)
+	body, err := svc.parts.get(s.Parts[0].Ref)
 	if err != nil {
 		return err
 	}
@@ -179,24 +214,29 @@ func (l *Service) readList(s, before *source) error {
 func (v *view) add(s *source) {
 	v.sources = append(v.sources, s)
 	for _, t := range s.tables {
-		v.rows, v.bytes = v.rows+t.Len(), v.bytes+t.Bytes
+		v.rows = v.rows + t.Len()
+		v.bytes = v.bytes + t.Bytes
 	}
 	for _, value := range s.Own {
-		_, _ = v.guard.Own(value), v.handGuard.Own(value) // they were checked where they were entered
+		// they were validated when they were entered
+		_ = v.guard.Protect(value)
+		_ = v.manualGuard.Protect(value)
 	}
 	if s.list != nil {
 		v.guard.Join(s.list)
 	}
 }
 
-// patternsInForce lists what people have entered first, and of the rest the newest.
+// patternsInForce lists the active patterns: manual entries first, then the others, newest first.
 func (v *view) patternsInForce() (texts []string) {
-	listed, now := map[string]bool{}, v.clock.Now()
-	for _, hand := range []bool{true, false} {
+	listed := map[string]bool{}
+	now := v.clock.Now()
+	for _, manual := range []bool{true, false} {
 		for _, s := range v.sources {
 			for _, t := range slices.Backward(s.tables) {
 				for _, text := range t.Patterns {
-					if (s.Kind == claim.Hand) == hand && !listed[text] && v.byKey(claim.KindPattern+":"+text, now).inForce() {
+					if (s.Kind == claim.ManualSource) == manual && !listed[text] &&
+						v.byKey(claim.KindPattern+":"+text, now).inForce() {
 						listed[text], texts = true, append(texts, text)
 					}
 				}

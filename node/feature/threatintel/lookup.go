@@ -25,135 +25,159 @@ import (
 type Finding struct {
 	Value   string  `json:"value" doc:"as it was asked"`
 	Entries []Entry `json:"entries" doc:"of the value, and of the networks and domains around it"`
-	Error   string  `json:"error,omitempty" doc:"it is no value"`
+	// Error is set if Value cannot be parsed.
+	Error string `json:"error,omitempty" doc:"it is no value"`
 
 	Candidates []Candidate `json:"candidates,omitempty" doc:"what sites below have reported of it"`
 }
 
-// Lookup finds what the library says of a value, whatever its state. It reads only memory.
-func (l *Service) Lookup(value string) []Entry { return l.LookupAll([]string{value})[0].Entries }
+// Lookup returns the entries that match a value, in any state. It does not read from disk.
+func (svc *Service) Lookup(value string) []Entry { return svc.LookupAll([]string{value})[0].Entries }
 
-// LookupAll answers in the order of the values.
-func (l *Service) LookupAll(values []string) []Finding {
+// LookupAll looks up several values, and returns the results in the same order.
+func (svc *Service) LookupAll(values []string) []Finding {
 	findings := make([]Finding, len(values))
 	var f *Finding
-	seek := l.view.Load().everything(func(e *Entry) { f.Entries = append(f.Entries, *e) })
+	seeker := svc.view.Load().seekerForAll(func(e *Entry) { f.Entries = append(f.Entries, *e) })
 	for i, value := range values {
 		f = &findings[i]
-		f.Value, f.Entries = value, []Entry{}
-		if c, err := parse("", value); err != nil {
+		f.Value = value
+		f.Entries = []Entry{}
+		if c, err := parseValueOrKey("", value); err != nil {
 			f.Error = err.Error()
 		} else {
-			lookFor(seek, &c)
+			lookFor(seeker, &c)
 		}
 	}
 	return findings
 }
 
-// alike are the kinds that cannot be told from another by their looks.
-var alike = map[match.Kind][]match.Kind{match.MD5: {match.JA3, match.HASSH}, match.SHA256: {match.SM3}}
+// sameFormatKinds lists the kinds whose values cannot be distinguished from another kind by their format.
+var sameFormatKinds = map[match.Kind][]match.Kind{match.MD5: {match.JA3, match.HASSH}, match.SHA256: {match.SM3}}
 
-func lookFor(seek *match.Seeker, c *claim.Claim) {
+// lookFor looks up a value as live matching would, so that the enclosing domains and networks of its host match too.
+func lookFor(seeker *match.Seeker, c *claim.Claim) {
 	kind, _ := match.KindOf(c.Kind)
 	host := c.Observable().Host()
 	if host == "" || kind == match.CIDR {
-		for _, k := range append([]match.Kind{kind}, alike[kind]...) {
-			seek.In.Find(k, []byte(c.Value))
+		for _, k := range append([]match.Kind{kind}, sameFormatKinds[kind]...) {
+			seeker.In.Find(k, []byte(c.Value))
 		}
 		return
 	}
-	_, port, _ := net.SplitHostPort(c.Value) // most kinds have none
+	_, port, _ := net.SplitHostPort(c.Value) // most kinds have no port
 	u, err := url.Parse(c.Value)
 	if kind == match.URL && err == nil {
 		port = cmp.Or(u.Port(), map[string]string{"http": "80", "https": "443"}[u.Scheme])
 	}
 	number, _ := strconv.ParseUint(port, 10, 16)
 	if kind == match.URL && err == nil {
-		seek.Request([]byte(host), uint16(number), []byte(u.RequestURI()))
+		seeker.Request([]byte(host), uint16(number), []byte(u.RequestURI()))
 	} else {
-		seek.Name([]byte(host), uint16(number))
+		seeker.Name([]byte(host), uint16(number))
 	}
 	if a, err := netip.ParseAddr(host); err == nil {
-		seek.Addr(a, uint16(number))
+		seeker.Addr(a, uint16(number))
 	}
 }
 
-// Details is an entry with all that the tree knows of it.
+// Details is an entry with its sightings, blocks and related entries.
 type Details struct {
 	Entry
+	// Sightings has one item per site, the earliest first.
 	Sightings []Sighting `json:"sightings,omitempty" doc:"by site, the first first"`
 	Hunted    []string   `json:"hunted,omitempty" doc:"the sites that have looked for it in their stored events"`
 	Blocks    []Block    `json:"blocks,omitempty"`
 	Search    string     `json:"search,omitempty" doc:"finds its events, in LogsQL"`
-	Kin       []string   `json:"kin,omitempty" doc:"keys of others that the tree has met: of its family, its actor or its /24"`
+	// Related lists the keys of other sighted entries with the same malware family, actor or /24 network.
+	Related []string `json:"kin,omitempty" doc:"keys of others that the tree has met: of its family, its actor or its /24"`
 }
 
-const kinMax = 12
+const maxRelated = 12
 
-// Dossier returns that of a key or a value, with the sightings of a scope.
-func (l *Service) Dossier(key, scope string) (d Details, err error) {
-	about, err := parse("", key)
+// Details returns the details of the entry for a key or a value, with the sightings in a scope.
+func (svc *Service) Details(key, scope string) (d Details, err error) {
+	parsed, err := parseValueOrKey("", key)
 	if err != nil {
 		return d, docstore.Invalidf("%v", err)
 	}
-	v, now, within := l.view.Load(), l.cfg.Docs.Clock.Now(), l.within(scope)
-	e := v.byKey(about.Key(), now)
+	v := svc.view.Load()
+	now := svc.cfg.Docs.Clock.Now()
+	within := svc.scopeFilter(scope)
+	e := v.byKey(parsed.Key(), now)
 	if e == nil {
-		return d, fmt.Errorf("%w: the library does not have %.200s", docstore.ErrUnknown, about.Key())
+		return d, fmt.Errorf("%w: the intelligence store does not have %.200s", docstore.ErrUnknown, parsed.Key())
 	}
-	blocked, err := l.blocked()
+	blocked, err := svc.loadBlockLines()
 	if err != nil {
 		return d, err
 	}
-	d = Details{Entry: *e, Sightings: l.sightings.of(e.Key, within), Blocks: blocked.of(e), Search: hunt.Query(about)}
+	d = Details{
+		Entry:     *e,
+		Sightings: svc.sightings.bySite(e.Key, within),
+		Blocks:    blocked.matching(e),
+		Search:    hunt.Query(parsed),
+	}
 	address, _ := netip.ParseAddr(e.Value)
-	for _, other := range l.met(v, scope) {
+	for _, other := range svc.sightedRows(v, scope) {
 		neighbour, _ := netip.ParseAddr(other.Value)
-		kin := e.Family != "" && other.Family == e.Family || e.Actor != "" && other.Actor == e.Actor || address.Is4() && netip.PrefixFrom(address, 24).Contains(neighbour)
-		if kin && other.Key != e.Key && len(d.Kin) < kinMax {
-			d.Kin = append(d.Kin, other.Key)
+		related := e.Family != "" && other.Family == e.Family || e.Actor != "" && other.Actor == e.Actor ||
+			address.Is4() && netip.PrefixFrom(address, 24).Contains(neighbour)
+		if related && other.Key != e.Key && len(d.Related) < maxRelated {
+			d.Related = append(d.Related, other.Key)
 		}
 	}
-	d.Hunted, err = l.hunted(v, &about, within)
+	d.Hunted, err = svc.huntedSites(v, &parsed, within)
 	return d, err
 }
 
-// Ask puts a value to the cloud services among the sources. That tells them what the site looks at, so what is its own is not asked.
-func (l *Service) Ask(ctx context.Context, value string) ([]reputation.Answer, error) {
-	about, err := parse("", value)
+// QueryCloud looks up a value at the cloud services among the sources. This reveals what the site is investigating, so
+// the site's own assets are never sent.
+func (svc *Service) QueryCloud(ctx context.Context, value string) ([]reputation.Answer, error) {
+	parsed, err := parseValueOrKey("", value)
 	if err != nil {
 		return nil, docstore.Invalidf("%v", err)
 	}
-	x, v := about.Observable(), l.view.Load()
-	if host := x.Host(); host != "" {
-		x, _ = threat.ParseObservable("", host)
+	observable := parsed.Observable()
+	v := svc.view.Load()
+	if host := observable.Host(); host != "" {
+		observable, _ = threat.ParseObservable("", host)
 	}
-	why := cmp.Or(l.own().Check(x), l.ownedBelow().Check(x), v.handGuard.Check(x), new(guard.Guard).Check(x))
-	if slices.ContainsFunc(l.Lookup(value), func(e Entry) bool { return e.TLP == claim.Red || e.TLP == claim.Strict }) {
-		why = "marked as not to be passed on"
+	// Each guard returns the reason why the value is protected, or "". Any reason prevents the lookup.
+	reason := cmp.Or(svc.ownAssetsGuard().Check(observable), svc.ownedBelowGuard().Check(observable),
+		v.manualGuard.Check(observable),
+		new(guard.Guard).Check(observable))
+	if slices.ContainsFunc(svc.Lookup(value), func(e Entry) bool {
+		return e.TLP == claim.Red || e.TLP == claim.Strict
+	}) {
+		reason = "marked as not to be passed on"
 	}
-	if why != "" {
-		return nil, docstore.Invalidf("%.200s is %s: nobody outside is asked about it", x.Value, why)
+	if reason != "" {
+		return nil, docstore.Invalidf("%.200s is %s: it is not looked up externally", observable.Value, reason)
 	}
-	cards, err := l.sources.All()
-	names := slices.DeleteFunc(slices.Sorted(maps.Keys(cards)), func(name string) bool { return !cards[name].isCloud() })
+	sources, err := svc.sources.All()
+	names := slices.DeleteFunc(slices.Sorted(maps.Keys(sources)), func(name string) bool {
+		return !sources[name].isCloud()
+	})
 	answers := make([]reputation.Answer, len(names))
 	var asking task.Group
 	for i, name := range names {
-		asking.Go(func() { answers[i] = reputation.Ask(ctx, name, cards[name].Kind, cards[name].Endpoint, x) })
+		asking.Go(func() {
+			answers[i] = reputation.Ask(ctx, name, sources[name].Kind, sources[name].Endpoint, observable)
+		})
 	}
 	asking.Wait()
 	return answers, err
 }
 
-// own guards what the site is known to have, though nobody has listed it.
-func (l *Service) own() *guard.Guard { return guardOf(l.cfg.Own()) }
+// ownAssetsGuard returns a guard for the hosts that the site is known to have, even if no source lists them.
+func (svc *Service) ownAssetsGuard() *guard.Guard { return guardOf(svc.cfg.OwnHosts()) }
 
 func guardOf(hosts []string) *guard.Guard {
 	g := &guard.Guard{Private: true}
 	for _, value := range hosts {
-		if !network(value).Addr().IsPrivate() { // most are, and are held back anyway
-			g.OwnHost(value)
+		if !parseNetwork(value).Addr().IsPrivate() { // private addresses, the majority, are held back anyway
+			g.ProtectHost(value)
 		}
 	}
 	return g

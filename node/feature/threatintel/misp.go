@@ -17,64 +17,69 @@ import (
 )
 
 const (
-	mispEventsMax   = 20_000 // remembered one by one: 210 KiB of the source's document
+	mispEventsMax   = 20_000 // tracked individually; takes 210 KiB of the source's document
 	mispDigestBytes = 8
 )
 
-// mispEvents says which events of a MISP feed were read. A high-water mark cannot: publishing an event leaves its timestamp as it was.
+// mispEvents records which events of a MISP feed have been read. A high-water mark is not enough, because publishing an
+// event does not change its timestamp.
 type mispEvents struct {
-	Digests []byte `json:"digests,omitempty"` // of the UUID and timestamp of each
-	Floor   string `json:"floor,omitempty"`   // in a feed of more than mispEventsMax, all up to this place count as read
+	Digests []byte `json:"digests,omitempty"` // concatenated digests of each event's UUID and timestamp
+	// in a feed of more than mispEventsMax events, all up to this sortKey count as read
+	Floor string `json:"floor,omitempty"`
 }
 
 // mispEvent is an entry of a manifest.
 type mispEvent struct {
-	id    string
-	place string // sorts by time; a cursor is one
-	read  bool
+	id      string
+	sortKey string // timestamp and id; the source's cursor is such a key
+	read    bool
 }
 
 func (e *mispEvent) digest() string {
-	sum := gmcrypto.SM3([]byte(e.place))
+	sum := gmcrypto.SM3([]byte(e.sortKey))
 	return string(sum[:mispDigestBytes])
 }
 
 // parseManifest returns the events, the oldest first.
 func parseManifest(body []byte) ([]*mispEvent, error) {
 	var manifest map[string]struct{ Timestamp json.Number }
-	if err := json.Unmarshal(body, &manifest); err != nil && string(bytes.TrimSpace(body)) != "[]" { // how PHP writes an empty one
+	// PHP encodes an empty manifest as []
+	if err := json.Unmarshal(body, &manifest); err != nil && string(bytes.TrimSpace(body)) != "[]" {
 		return nil, err
 	}
 	events := make([]*mispEvent, 0, len(manifest))
 	for id, e := range manifest {
-		events = append(events, &mispEvent{id: id, place: fmt.Sprintf("%012.12s %.64s", e.Timestamp, id)})
+		events = append(events, &mispEvent{id: id, sortKey: fmt.Sprintf("%012.12s %.64s", e.Timestamp, id)})
 	}
-	slices.SortFunc(events, func(a, b *mispEvent) int { return cmp.Compare(a.place, b.place) })
+	slices.SortFunc(events, func(a, b *mispEvent) int { return cmp.Compare(a.sortKey, b.sortKey) })
 	return events, nil
 }
 
-// unread marks the events that were read, and returns the others.
+// unread sets the read flag of each event, and returns the unread ones.
 func (m mispEvents) unread(events []*mispEvent) (list []*mispEvent) {
 	known := map[string]bool{}
 	for digest := range slices.Chunk(m.Digests, mispDigestBytes) {
 		known[string(digest)] = true
 	}
 	for _, e := range events {
-		if e.read = e.place <= m.Floor || known[e.digest()]; !e.read {
+		e.read = e.sortKey <= m.Floor || known[e.digest()]
+		if !e.read {
 			list = append(list, e)
 		}
 	}
 	return list
 }
 
-// after is the state once the marked events are read. Those that have left the manifest are forgotten.
-func (m mispEvents) after(events []*mispEvent) mispEvents {
+// updated returns the new state, given the events' read flags. Events that have left the manifest are dropped.
+func (m mispEvents) updated(events []*mispEvent) mispEvents {
 	next := mispEvents{Floor: m.Floor}
 	for _, e := range slices.Backward(events) {
 		switch {
-		case !e.read || e.place <= next.Floor:
+		// The event needs no digest: it is unread, or Floor covers it.
+		case !e.read || e.sortKey <= next.Floor:
 		case len(next.Digests) == mispEventsMax*mispDigestBytes:
-			next.Floor = e.place
+			next.Floor = e.sortKey
 		default:
 			next.Digests = append(next.Digests, e.digest()...)
 		}
@@ -82,41 +87,51 @@ func (m mispEvents) after(events []*mispEvent) mispEvents {
 	return next
 }
 
-// pollMISP takes the events that are new or changed. One that is missing or broken does not stop the others, and is asked for again at the next pull.
-func (d *delivery) pollMISP(ctx context.Context, from *client.Client, c *sourceCard, take func([]byte) (bool, error)) error {
-	folder := strings.TrimSuffix(strings.TrimSuffix(c.URL, "manifest.json"), "/") + "/"
-	body, _, err := from.Get(ctx, folder+"manifest.json", "")
+// pollMISP fetches the events that are new or changed. A missing or broken event does not stop the others, and is
+// retried at the next pull.
+func (d *delivery) pollMISP(
+	ctx context.Context, session *client.Client, doc *sourceDoc, handle func([]byte) (bool, error),
+) error {
+	folder := strings.TrimSuffix(strings.TrimSuffix(doc.URL, "manifest.json"), "/") + "/"
+	body, _, err := session.Get(ctx, folder+"manifest.json", "")
 	events, errManifest := parseManifest(body)
 	if err = cmp.Or(err, errManifest); err != nil {
 		return fmt.Errorf("read the manifest: %w", err)
 	}
-	if c.Cursor == "" {
-		c.Events = mispEvents{}
+	if doc.Cursor == "" {
+		doc.Events = mispEvents{}
 	}
-	unread, cursor, now := c.Events.unread(events), c.Cursor, fmt.Sprintf("%012d~", time.Now().Unix())
-	// Those past the cursor come first, so that broken ones cannot use up every pull.
-	late, _ := slices.BinarySearchFunc(unread, cursor, func(e *mispEvent, cursor string) int { return cmp.Compare(e.place, cursor+"\x00") })
-	if c.Events.Digests == nil { // an earlier release kept only the cursor: all is read again, in order, which brings what it has missed
-		late = 0
+	// The "~" makes now sort after the key of every event up to the current second.
+	unread, cursor, now := doc.Events.unread(events), doc.Cursor, fmt.Sprintf("%012d~", time.Now().Unix())
+	// Events after the cursor come first, so that broken ones cannot use up every pull.
+	firstAfterCursor, _ := slices.BinarySearchFunc(unread, cursor, func(e *mispEvent, cursor string) int {
+		return cmp.Compare(e.sortKey, cursor+"\x00")
+	})
+	// an older release stored only the cursor; reread everything in order, to get the events that it missed
+	if doc.Events.Digests == nil {
+		firstAfterCursor = 0
 	}
-	for _, e := range slices.Concat(unread[late:], unread[:late]) {
-		body, _, err := from.Get(ctx, folder+url.PathEscape(e.id)+".json", "")
+	for _, e := range slices.Concat(unread[firstAfterCursor:], unread[:firstAfterCursor]) {
+		body, _, err := session.Get(ctx, folder+url.PathEscape(e.id)+".json", "")
 		enough := false
 		if err == nil {
-			enough, err = take(body)
+			enough, err = handle(body)
 		} else if !errors.Is(err, client.ErrNotFound) {
 			return err
 		}
-		if e.read = err == nil; !e.read {
+		e.read = err == nil
+		if !e.read {
 			d.losses.Add("event", "is in the manifest and cannot be read", e.id+": "+err.Error())
 		}
-		if d.late = d.late || e.read && e.place <= cursor; e.place < now { // to an earlier release, one event from the future would hide all before it
-			c.Cursor = max(c.Cursor, e.place)
+		// late records that an event was read after newer ones, so that its claims do not overwrite theirs.
+		d.outOfOrder = d.outOfOrder || e.read && e.sortKey <= cursor
+		if e.sortKey < now { // in an older release, a cursor in the future would hide all earlier events
+			doc.Cursor = max(doc.Cursor, e.sortKey)
 		}
 		if enough {
 			break
 		}
 	}
-	c.Events = c.Events.after(events)
+	doc.Events = doc.Events.updated(events)
 	return nil
 }

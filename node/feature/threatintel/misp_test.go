@@ -25,7 +25,12 @@ type mispFeed struct {
 }
 
 func newMISPFeed(t *testing.T) *mispFeed {
-	f := &mispFeed{site: newSite(t), now: time.Now().Unix(), manifest: map[string]map[string]string{}, files: map[string]string{}}
+	f := &mispFeed{
+		site:     newSite(t),
+		now:      time.Now().Unix(),
+		manifest: map[string]map[string]string{},
+		files:    map[string]string{},
+	}
 	f.feed(KindMISP, serve(t, func(w http.ResponseWriter, r *http.Request) {
 		f.mu.Lock()
 		defer f.mu.Unlock()
@@ -47,7 +52,8 @@ func (f *mispFeed) publish(id string, ago time.Duration, domain string) {
 	defer f.mu.Unlock()
 	at := fmt.Sprint(f.now - int64(ago.Seconds()))
 	if f.manifest[id] = map[string]string{"timestamp": at}; domain != "" {
-		f.files[id] = fmt.Sprintf(`{"Event":{"info":"x","timestamp":%[1]q,"Attribute":[{"type":"domain","value":%[2]q,"to_ids":true,"timestamp":%[1]q}]}}`, at, domain)
+		f.files[id] = fmt.Sprintf(`{"Event":{"info":"x","timestamp":%[1]q,"Attribute":[{"type":"domain","value":%[2]q,"to_ids":true,"timestamp":%[1]q}]}}`,
+			at, domain)
 	}
 }
 
@@ -71,7 +77,8 @@ func TestMISPEventsAreFetchedOnceEachHoweverLateTheyCome(t *testing.T) {
 	f.publish("same-second", 10*time.Minute, "same.example")
 	f.publish("future", -time.Hour, "future.example")
 	f.publish("uploading", 2*time.Hour, "")
-	if u := f.pull("same-second", "future", "uploading", "reviewed"); u.New != 3 || !strings.Contains(fmt.Sprint(u.Losses), "cannot be read 1 uploading") {
+	if u := f.pull("same-second", "future", "uploading",
+		"reviewed"); u.New != 3 || !strings.Contains(fmt.Sprint(u.Losses), "cannot be read 1 uploading") {
 		t.Errorf("%+v", u)
 	}
 	f.publish("uploading", 2*time.Hour, "uploaded.example")
@@ -126,7 +133,7 @@ func TestWhatIsRememberedOfAMISPFeedIsBounded(t *testing.T) {
 	for _, e := range list {
 		e.read = true
 	}
-	m := mispEvents{}.after(all)
+	m := mispEvents{}.updated(all)
 	manifest["late"] = map[string]int{"timestamp": 1e9 + 600}
 	if _, list = unread(m); len(list) != 1 || list[0].id != "late" || len(must(json.Marshal(m))) > 210<<10 {
 		t.Errorf("%d unread, %d bytes", len(list), len(must(json.Marshal(m))))
@@ -142,7 +149,7 @@ func FuzzManifest(f *testing.F) {
 		for _, e := range (mispEvents{}).unread(events) {
 			e.read = true
 		}
-		if left := (mispEvents{}).after(events).unread(events); left != nil {
+		if left := (mispEvents{}).updated(events).unread(events); left != nil {
 			t.Errorf("%d events would be fetched again", len(left))
 		}
 	})

@@ -17,8 +17,9 @@ import (
 
 // part is one file of a source.
 type part struct {
-	Ref   blob.Ref  `json:"ref"`
-	Added time.Time `json:"added"` // of its first claim; each further one counts as a microsecond later, so that a time says how far somebody has read
+	Ref blob.Ref `json:"ref"`
+	// when the first claim was added; each further claim counts as 1 µs later, so a time can serve as a read cursor
+	Added time.Time `json:"added"`
 }
 
 func refOf(body []byte) blob.Ref { return blob.Ref{Digest: gmcrypto.SM3(body), Size: int64(len(body))} }
@@ -27,88 +28,90 @@ func sameParts(a, b []part) bool {
 	return slices.EqualFunc(a, b, func(x, y part) bool { return x.Ref == y.Ref })
 }
 
-// folder keeps parts. The store of blobs is a cache, and could drop the only copy.
-type folder struct {
+// partStore is the directory of parts. The blob store is not used, because it is a cache and could drop the only copy.
+type partStore struct {
 	dir    string
 	sealer *gmcrypto.Sealer
 }
 
-func (f folder) path(ref blob.Ref) string { return filepath.Join(f.dir, ref.String()) }
+func (s partStore) path(ref blob.Ref) string { return filepath.Join(s.dir, ref.String()) }
 
-func (f folder) lacks(p part) bool {
-	_, err := os.Stat(f.path(p.Ref))
+func (s partStore) isMissing(p part) bool {
+	_, err := os.Stat(s.path(p.Ref))
 	return err != nil
 }
 
-func (f folder) put(body []byte) (blob.Ref, error) {
+func (s partStore) put(body []byte) (blob.Ref, error) {
 	ref := refOf(body)
-	if err := durable.EnsureDir(f.dir, 0o700); err != nil {
+	if err := durable.EnsureDir(s.dir, 0o700); err != nil {
 		return ref, err
 	}
-	return ref, durable.WriteFile(f.path(ref), f.sealer.Seal(nil, body, ref.Digest[:]), 0o600)
+	return ref, durable.WriteFile(s.path(ref), s.sealer.Seal(nil, body, ref.Digest[:]), 0o600)
 }
 
-// get removes a part that the disk has damaged, so that it is fetched again.
-func (f folder) get(ref blob.Ref) ([]byte, error) {
-	sealed, err := os.ReadFile(f.path(ref))
+// get reads and decrypts a part. It removes a damaged part, so that the part is fetched again.
+func (s partStore) get(ref blob.Ref) ([]byte, error) {
+	sealed, err := os.ReadFile(s.path(ref))
 	if err != nil {
-		return nil, fmt.Errorf("read a part of the library: %w", err)
+		return nil, fmt.Errorf("read a part of the intelligence store: %w", err)
 	}
-	body, err := f.sealer.Open(nil, sealed, ref.Digest[:])
+	body, err := s.sealer.Open(nil, sealed, ref.Digest[:])
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("the part %.16s is damaged: %w", ref, err), durable.Remove(f.path(ref)))
+		return nil, errors.Join(fmt.Errorf("the part %.16s is damaged: %w", ref, err), durable.Remove(s.path(ref)))
 	}
 	return body, nil
 }
 
-// sweep spares young files: an import writes its parts before a card names them.
-func (f folder) sweep(wanted []part) (err error) {
-	files, _ := os.ReadDir(f.dir) // there may be no folder yet
+// sweep deletes the parts that are not wanted. It keeps recent files, because an import writes its parts before the
+// source's document refers to them.
+func (s partStore) sweep(wanted []part) (err error) {
+	files, _ := os.ReadDir(s.dir) // the directory may not exist yet
 	for _, file := range files {
 		ref, _ := blob.ParseRef(file.Name())
-		if info, gone := file.Info(); gone == nil && time.Since(info.ModTime()) > time.Hour && !slices.ContainsFunc(wanted, func(p part) bool { return p.Ref == ref }) {
-			err = errors.Join(err, durable.Remove(filepath.Join(f.dir, file.Name())))
+		if info, infoErr := file.Info(); infoErr == nil && time.Since(info.ModTime()) > time.Hour &&
+			!slices.ContainsFunc(wanted, func(p part) bool { return p.Ref == ref }) {
+			err = errors.Join(err, durable.Remove(filepath.Join(s.dir, file.Name())))
 		}
 	}
 	return err
 }
 
-// Part returns one for another node, nil when it is not here.
-func (l *Service) Part(ref blob.Ref) []byte {
-	body, _ := l.parts.get(ref) // then it is asked for elsewhere
+// Part returns the content of a part for another node, or nil if this node does not have it.
+func (svc *Service) Part(ref blob.Ref) []byte {
+	body, _ := svc.parts.get(ref) // on failure, the requester tries another node
 	return body
 }
 
-// fetch brings the parts that this node lacks, and drops those that nobody names any more.
-func (l *Service) fetch(ctx context.Context, v *view) (_ time.Duration, failed error) {
-	wanted := slices.Clone(v.spare)
+// fetchMissingParts fetches the parts that this node lacks, and deletes those that are no longer referenced.
+func (svc *Service) fetchMissingParts(ctx context.Context, v *view) (_ time.Duration, errs error) {
+	wanted := slices.Clone(v.undoParts)
 	for _, s := range v.sources {
 		wanted = slices.Concat(wanted, s.wanted, s.Parts)
-		if slices.ContainsFunc(s.wanted, l.parts.lacks) || s.waiting {
-			failed = errors.Join(failed, l.fetchAll(ctx, s.wanted))
+		if slices.ContainsFunc(s.wanted, svc.parts.isMissing) || s.waiting {
+			errs = errors.Join(errs, svc.fetchAll(ctx, s.wanted))
 		}
 	}
-	if failed != nil || v != l.view.Load() {
-		return 0, failed
+	if errs != nil || v != svc.view.Load() {
+		return 0, errs
 	}
-	return time.Hour, l.parts.sweep(wanted)
+	return time.Hour, svc.parts.sweep(wanted)
 }
 
-func (l *Service) fetchAll(ctx context.Context, parts []part) error {
+func (svc *Service) fetchAll(ctx context.Context, parts []part) error {
 	for _, p := range parts {
 		if p.Ref.Size > index.PartBytes {
 			return fmt.Errorf("a part has %d bytes, and may have %d", p.Ref.Size, index.PartBytes)
 		}
-		if !l.parts.lacks(p) {
+		if !svc.parts.isMissing(p) {
 			continue
 		}
-		body, err := l.cfg.Fetch(ctx, p.Ref)
+		body, err := svc.cfg.Fetch(ctx, p.Ref)
 		if err == nil {
-			_, err = l.parts.put(body)
+			_, err = svc.parts.put(body)
 		}
 		if err != nil {
 			return err
 		}
 	}
-	return l.refresh()
+	return svc.refresh()
 }

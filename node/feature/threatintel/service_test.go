@@ -31,13 +31,26 @@ func TestEachOfTheNineFormsMatchesTraffic(t *testing.T) {
 		}
 		s.decide(Withdraw, key, claim.Profile{}) // or the next would raise two
 	}
-	for _, value := range []string{"203.0.113.7", "203.0.113.7:8080", "203.0.113.7:/gate.php", "203.0.113.7:8080/gate.php", "203.0.112.0/23", fmt.Sprintf("%x", md5.Sum([]byte("evil")))} {
+	for _, value := range []string{
+		"203.0.113.7", "203.0.113.7:8080",
+		"203.0.113.7:/gate.php", "203.0.113.7:8080/gate.php",
+		"203.0.112.0/23", fmt.Sprintf("%x", md5.Sum([]byte("evil"))),
+	} {
 		f(value, "203.0.113.7", 1)
 	}
-	for _, value := range []string{"bad.example", "bad.example:8080", "hxxp://www.bad[.]example/gate.php?id=1", "www.bad.example:8080/gate.php", "[url:value LIKE '%/gate.php%']"} {
+	for _, value := range []string{
+		"bad.example",
+		"bad.example:8080",
+		"hxxp://www.bad[.]example/gate.php?id=1",
+		"www.bad.example:8080/gate.php",
+		"[url:value LIKE '%/gate.php%']",
+	} {
 		f(value, "WWW.bad.example", 1)
 	}
-	for _, value := range []string{"203.0.113.7:80", "ad.example", "bad.example:80", "www.bad.example:80/gate.php", "www.bad.example/gate.php?id=2", "203.0.114.0/23"} {
+	for _, value := range []string{
+		"203.0.113.7:80", "ad.example", "bad.example:80",
+		"www.bad.example:80/gate.php", "www.bad.example/gate.php?id=2", "203.0.114.0/23",
+	} {
 		f(value, "www.bad.example", 0)
 	}
 }
@@ -48,7 +61,7 @@ func TestLogsAndSequencesMatch(t *testing.T) {
 	s.decide(Add, "203.0.113.8", claim.Profile{Confidence: 20})
 	s.decide(Add, "203.0.113.9", claim.Profile{Name: "secret", TLP: claim.Red})
 	s.decide(Add, "[network-traffic:dst_port = 445] FOLLOWEDBY [network-traffic:dst_port = 4444]", claim.Profile{})
-	judge := s.engine.NewJudge(s.raise)
+	judge := s.engine.NewEvaluator(s.raise)
 	f := func(from, to string, port uint64, want int) {
 		t.Helper()
 		e := &event.Event{Head: event.Head{Class: event.ClassLog}}
@@ -70,7 +83,8 @@ func TestLogsAndSequencesMatch(t *testing.T) {
 		t.Errorf("TLP:RED climbs in %+v", a)
 	}
 	s.sightings.flush()
-	if d := must(s.Dossier("203.0.113.8", "")); len(d.Sightings) != 1 || d.Sightings[0].Hits != 1 || len(d.Kin) != 1 {
+	if d := must(s.Details("203.0.113.8",
+		"")); len(d.Sightings) != 1 || d.Sightings[0].Hits != 1 || len(d.Related) != 1 {
 		t.Errorf("what is only watched: %+v", d)
 	}
 }
@@ -117,7 +131,8 @@ func TestEachOfTheNineTypesIsCountedWithItsSource(t *testing.T) {
 
 func TestAPoisonedFeedAccusesNobodyOfOurs(t *testing.T) {
 	s := newSite(t)
-	if u := s.take("a", "0.0.0.0/0\ngov.cn\n192.0.2.0/24\n10.0.0.5\nwww.gd.gov.cn\n8.8.8.8\nbad.example", false); u.New != 3 || len(u.Losses) != 4 {
+	if u := s.take("a", "0.0.0.0/0\ngov.cn\n192.0.2.0/24\n10.0.0.5\nwww.gd.gov.cn\n8.8.8.8\nbad.example",
+		false); u.New != 3 || len(u.Losses) != 4 {
 		t.Errorf("%+v", u)
 	}
 	check(s.SetSource(t.Context(), Source{Name: "portal", Kind: KindOwn, Own: []string{"gd.gov.cn"}}, false))
@@ -131,7 +146,11 @@ func TestAPoisonedFeedAccusesNobodyOfOurs(t *testing.T) {
 	s.is(s.decide(Dismiss, "bad.example", claim.Profile{Description: "sinkholed"}), claim.Dismissed)
 	s.is(s.decide(Withdraw, "bad.example", claim.Profile{}), claim.Active)
 	for _, content := range []string{"", "<html>log in</html>", "0.0.0.0/0"} {
-		if _, err := s.Import(t.Context(), Import{Source: "a", Content: []byte(content), Replace: true}); !errors.Is(err, docstore.ErrInvalid) {
+		if _, err := s.Import(t.Context(), Import{
+			Source:  "a",
+			Content: []byte(content),
+			Replace: true,
+		}); !errors.Is(err, docstore.ErrInvalid) {
 			t.Errorf("%q replaces the source: %v", content, err)
 		}
 	}
@@ -155,15 +174,15 @@ func TestOnlyDifferencesAreWrittenAndTheyDoNotPileUp(t *testing.T) {
 	check(s.Undo(t.Context(), "a"))
 	s.is("n1.example", claim.Active)
 	s.is("n1002.example", "")
-	for day := range smallMax + 5 {
+	for day := range maxSmallParts + 5 {
 		s.take("a", names(day, day+3), true)
 	}
 	if state := must(s.Sources())[0]; state.Claims != 3 || state.Parts > 10 || s.Claims() > 100 {
 		t.Errorf("%+v, %d rows", state, s.Claims())
 	}
 	s.Service = must(Open(s.cfg))
-	s.is(fmt.Sprintf("n%d.example", smallMax+4), claim.Active)
-	s.is(fmt.Sprintf("n%d.example", smallMax+3), "")
+	s.is(fmt.Sprintf("n%d.example", maxSmallParts+4), claim.Active)
+	s.is(fmt.Sprintf("n%d.example", maxSmallParts+3), "")
 
 	check(os.WriteFile(s.parts.path(s.view.Load().sources[0].Parts[0].Ref), []byte("rot"), 0o600))
 	s.Service = must(Open(s.cfg))
@@ -203,12 +222,17 @@ func TestNoLookUpFailsWhileTheLibraryIsReplaced(t *testing.T) {
 func TestOnlyWhoRunsTheProductIsTold(t *testing.T) {
 	s := newSite(t)
 	var told []notify.Message
-	s.cfg.Tell = func(_ context.Context, m ...notify.Message) error { told = append(told, m...); return nil }
+	s.cfg.Notify = func(_ context.Context, m ...notify.Message) error { told = append(told, m...); return nil }
 	s.cfg.Directory = func() (*directory.View, error) {
-		return &directory.View{Assets: []*directory.Asset{{Name: "OA", Unit: "schools", Tags: []string{"WebLogic 12"}}, {Unit: "health", Tags: []string{"Linux", "Tomcat"}}}}, nil
+		return &directory.View{
+			Assets: []*directory.Asset{
+				{Name: "OA", Unit: "schools", Tags: []string{"WebLogic 12"}},
+				{Unit: "health", Tags: []string{"Linux", "Tomcat"}},
+			},
+		}, nil
 	}
 	s.decide(Add, "bad.example", claim.Profile{Platform: "Linux, WebLogic"})
-	if must(s.tell(t.Context(), s.view.Load())); len(told) != 1 || told[0].To[0].Unit != "schools" {
+	if must(s.notifyAffectedUnits(t.Context(), s.view.Load())); len(told) != 1 || told[0].To[0].Unit != "schools" {
 		t.Errorf("%+v", told)
 	}
 }
@@ -216,10 +240,17 @@ func TestOnlyWhoRunsTheProductIsTold(t *testing.T) {
 func TestDomainAddressAndDigestAreFoundWithNineFields(t *testing.T) {
 	s := newSite(t)
 	for _, value := range []string{"bad.example", "203.0.113.7", fmt.Sprintf("%x", md5.Sum([]byte("evil")))} {
-		s.decide(Add, value, claim.Profile{Stage: "C2", Family: "Mirai", Actor: "8220", Platform: "Linux", Description: "矿池"})
+		s.decide(Add, value, claim.Profile{
+			Stage:       "C2",
+			Family:      "Mirai",
+			Actor:       "8220",
+			Platform:    "Linux",
+			Description: "矿池",
+		})
 		got := ""
 		for _, e := range s.Lookup(value) {
-			got += fmt.Sprintln(e.Value, e.Stage, e.Confidence > 0, e.Type, e.Family, e.Actor, e.Platform, e.State, e.Description)
+			got += fmt.Sprintln(e.Value, e.Stage, e.Confidence > 0, e.Type, e.Family, e.Actor, e.Platform, e.State,
+				e.Description)
 		}
 		if want := value + " C2 true botnet Mirai 8220 Linux active 矿池\n"; got != want {
 			t.Errorf("got %q, want %q", got, want)

@@ -17,56 +17,67 @@ import (
 
 const exportMax = 100_000
 
-func (s *source) collection() string { return threat.UUID(threat.ID("collection", s.id())) }
+func (s *source) collectionID() string { return threat.UUID(threat.ID("collection", s.id())) }
 
-// Collections implements taxii.Store: each source with claims is one.
-func (l *Service) Collections() (list []taxii.Collection) {
-	for _, s := range l.view.Load().sources {
+// Collections implements taxii.Store. Each source with claims is one collection.
+func (svc *Service) Collections() (list []taxii.Collection) {
+	for _, s := range svc.view.Load().sources {
 		if !s.private && len(s.tables) > 0 && s.Name != SourceUnconfirmed {
-			list = append(list, taxii.Collection{ID: s.collection(), Title: s.id()})
+			list = append(list, taxii.Collection{ID: s.collectionID(), Title: s.id()})
 		}
 	}
 	return list
 }
 
-// Objects implements taxii.Store. It leaves out what must stay in the tree, and what the site itself holds back or has dismissed.
-func (l *Service) Objects(ctx context.Context, collection string, after time.Time, show func(o threat.Object, added time.Time) bool) error {
-	v, now := l.view.Load(), l.cfg.Docs.Clock.Now()
-	i := slices.IndexFunc(v.sources, func(s *source) bool { return s.collection() == collection })
-	return cmp.Or(l.reader(v).since(i, after, func(d dated) bool {
+// Objects implements taxii.Store. It omits the claims whose TLP marking forbids sharing outside the tree, and those
+// that the site holds back or has dismissed.
+func (svc *Service) Objects(
+	ctx context.Context,
+	collection string,
+	after time.Time,
+	yield func(o threat.Object, added time.Time) bool,
+) error {
+	v := svc.view.Load()
+	now := svc.cfg.Docs.Clock.Now()
+	i := slices.IndexFunc(v.sources, func(s *source) bool { return s.collectionID() == collection })
+	return cmp.Or(svc.reader(v).eachClaimSince(i, after, func(d datedClaim) bool {
 		e := v.byKey(d.Key(), now)
-		light := d.Light()
-		if e != nil && !d.Revoked { // a mark that a person or another source has given the value holds too
-			light = threat.Stricter(light, e.TLP)
+		tlp := d.EffectiveTLP()
+		if e != nil && !d.Revoked { // a stricter marking from a user or another source also applies
+			tlp = threat.Stricter(tlp, e.TLP)
 		}
-		if v.sources[i].Name == SourceUnconfirmed || light == claim.Red || light == claim.Strict || e != nil && !d.Benign && !d.Revoked && (e.State == claim.Held || e.State == claim.Dismissed) {
+		if v.sources[i].Name == SourceUnconfirmed || tlp == claim.Red || tlp == claim.Strict ||
+			e != nil && !d.Benign && !d.Revoked && (e.State == claim.Held || e.State == claim.Dismissed) {
 			return ctx.Err() == nil
 		}
-		d.Seen = cmp.Or(d.Seen, v.sources[i].Heard)
-		return ctx.Err() == nil && show(d.Object(v.sources[i].id(), d.Added), d.Added)
+		d.Seen = cmp.Or(d.Seen, v.sources[i].LastUpdate)
+		return ctx.Err() == nil && yield(d.Object(v.sources[i].id(), d.Added), d.Added)
 	}), ctx.Err())
 }
 
-// Export asks for a file.
+// Export is a request for an export file.
 type Export struct {
 	Format string `json:"format" enum:"stix,gbt36643,misp,csv"`
+	// Source defaults to all sources that are not private.
 	Source string `json:"source,omitempty" maxLength:"48" doc:"none: all that are not private"`
 }
 
-// Exported is such a file.
+// Exported is the result of an export.
 type Exported struct {
 	Content    []byte          `json:"content"`
 	Indicators int             `json:"indicators"`
 	Losses     []document.Loss `json:"losses,omitempty"`
 }
 
-// Export writes what TAXII would serve, but for what was taken back.
-func (l *Service) Export(ctx context.Context, x Export) (out Exported, err error) {
-	all, known := threat.NewCollection(time.Now()), x.Source == ""
+// Export writes a file with the objects that TAXII would serve, except revoked ones.
+func (svc *Service) Export(ctx context.Context, export Export) (out Exported, err error) {
+	all := threat.NewCollection(time.Now())
+	known := export.Source == ""
 	var losses document.Losses
-	for _, s := range l.view.Load().sources {
-		if s.Name == x.Source || x.Source == "" && !s.private {
-			known, err = true, cmp.Or(err, l.Objects(ctx, s.collection(), time.Time{}, func(o threat.Object, _ time.Time) bool {
+	for _, s := range svc.view.Load().sources {
+		if s.Name == export.Source || export.Source == "" && !s.private {
+			known = true
+			err = cmp.Or(err, svc.Objects(ctx, s.collectionID(), time.Time{}, func(o threat.Object, _ time.Time) bool {
 				if !o.Bool("revoked") {
 					all.Add(o, &losses)
 				}
@@ -74,15 +85,17 @@ func (l *Service) Export(ctx context.Context, x Export) (out Exported, err error
 			}))
 		}
 	}
-	switch out.Indicators = len(all.Objects); {
+	out.Indicators = len(all.Objects)
+	switch {
 	case err != nil:
 		return out, err
 	case !known:
-		return out, fmt.Errorf("%w: there is no source %q", docstore.ErrUnknown, x.Source)
+		return out, fmt.Errorf("%w: there is no source %q", docstore.ErrUnknown, export.Source)
 	case out.Indicators > exportMax:
-		return out, fmt.Errorf("%w: a file has at most %d indicators; name a source, or read by TAXII", docstore.ErrFull, exportMax)
+		return out, fmt.Errorf("%w: a file has at most %d indicators; name a source, or read by TAXII",
+			docstore.ErrFull, exportMax)
 	}
-	out.Content, out.Losses, err = feed.Write(x.Format, all, nil)
+	out.Content, out.Losses, err = feed.Write(export.Format, all, nil)
 	out.Losses = append(out.Losses, losses.List()...)
 	return out, err
 }

@@ -36,9 +36,17 @@ func newSite(t testing.TB) *site {
 	s, cards := &site{t: t, engine: engine.New(nil)}, docstoretest.New(t)
 	documents := fsmtest.OpenTable(t, fsm.Spec{Name: "issue", Kinds: issue.Kinds(), Table: issue.NewTable()})
 	s.Service = must(Open(Config{
-		Site: "440000", Node: "n1", Dir: t.TempDir(), Docs: cards, Observations: lwwstoretest.New(t, "440000"), Logger: slog.New(slog.DiscardHandler),
-		Documents: issue.Store{Ledger: documents.Handle, Sealer: cards.Sealer}, Leads: func() bool { return true }, Raise: s.raise,
-		Use: func(d engine.Detector) { s.engine.Swap(&engine.Ruleset{Detectors: []engine.Detector{d}}) }, Own: func() []string { return []string{"192.0.2.80"} },
+		Site:         "440000",
+		Node:         "n1",
+		Dir:          t.TempDir(),
+		Docs:         cards,
+		Observations: lwwstoretest.New(t, "440000"),
+		Logger:       slog.New(slog.DiscardHandler),
+		Documents:    issue.Store{Ledger: documents.Handle, Sealer: cards.Sealer},
+		IsLeader:     func() bool { return true },
+		Raise:        s.raise,
+		SetDetector:  func(d engine.Detector) { s.engine.Swap(&engine.Ruleset{Detectors: []engine.Detector{d}}) },
+		OwnHosts:     func() []string { return []string{"192.0.2.80"} },
 	}))
 	return s
 }
@@ -64,7 +72,7 @@ func (s *site) take(source, content string, replace bool) Update {
 	return must(s.Import(s.t.Context(), Import{Source: source, Content: []byte(content), Replace: replace}))
 }
 
-// is checks the state of a value; "" for one that the library does not have.
+// is checks the state of a value; "" for one that the intelligence store does not have.
 func (s *site) is(value, want string) {
 	s.t.Helper()
 	if got := append(s.Lookup(value), Entry{})[0]; got.State != want {
@@ -82,7 +90,8 @@ func (s *site) request(server, host, uri string) []*alert.Alert {
 	check(os.WriteFile(path, c.Pcap(binary.LittleEndian, false), 0o600))
 	s.alerts = nil
 	files := &file.Config{Digests: []file.Digest{{Name: "md5", New: md5.New}}}
-	p := pipeline.New(pipeline.Config{Files: files}, []pipeline.Inspector{s.engine.NewWorker(s.raise)}, s.engine.NewJudge(s.raise))
+	p := pipeline.New(pipeline.Config{Files: files}, []pipeline.Inspector{s.engine.NewWorker(s.raise)},
+		s.engine.NewEvaluator(s.raise))
 	check(p.Run(s.t.Context(), captured.PcapFile(path, captured.FileOptions{})))
 	p.Close()
 	return s.alerts

@@ -17,161 +17,192 @@ import (
 )
 
 const (
-	sourcesMax = 200
-	trustUsual = 90
-	hoursUsual = 6
+	sourcesMax       = 200
+	defaultTrust     = 90
+	defaultPullHours = 6
 )
 
-// Kinds of sources, beside the services of package cloud.
+// These are the kinds of sources, besides the cloud services of package reputation.
 const (
-	KindFile     = "file"        // people import it
-	KindURL      = "url"         // one file that lists all there is
-	KindTAXII    = "taxii"       // a collection
+	KindFile     = "file"        // imported by users
+	KindURL      = "url"         // one file with the complete list
+	KindTAXII    = "taxii"       // a TAXII collection
 	KindMISP     = "misp-feed"   // a manifest and its events
 	KindWarnings = "warninglist" // imported, or at a URL
 	KindOwn      = "own"         // names and networks that are never indicators
 )
 
-// Source is where intelligence comes from.
+// Source is the configuration of an intelligence source.
 type Source struct {
-	Name    string   `json:"name" maxLength:"48"`
-	Kind    string   `json:"kind,omitempty" enum:",file,url,taxii,misp-feed,warninglist,own,threatbook,virustotal,hand"`
-	Trust   int      `json:"trust,omitempty" minimum:"0" maximum:"100" doc:"how often it is right, of 100; none: 90"`
-	Private bool     `json:"private,omitempty" doc:"neither sent down nor served by TAXII"`
-	Hours   int      `json:"hours,omitempty" minimum:"0" maximum:"23" doc:"between two pulls; none: 6"`
-	Own     []string `json:"own,omitempty" maxItems:"2000"`
+	Name string `json:"name" maxLength:"48"`
+	Kind string `json:"kind,omitempty" enum:",file,url,taxii,misp-feed,warninglist,own,threatbook,virustotal,hand"`
+	// Trust is the source's reliability in percent. It defaults to 90.
+	Trust   int  `json:"trust,omitempty" minimum:"0" maximum:"100" doc:"how often it is right, of 100; none: 90"`
+	Private bool `json:"private,omitempty" doc:"neither sent down nor served by TAXII"`
+	// Hours is the interval between pulls. It defaults to 6.
+	Hours int      `json:"hours,omitempty" minimum:"0" maximum:"23" doc:"between two pulls; none: 6"`
+	Own   []string `json:"own,omitempty" maxItems:"2000"`
 	client.Endpoint
 }
 
-func (s *Source) isCloud() bool { return reputation.Home(s.Kind) != "" }
+func (s *Source) isCloud() bool { return reputation.DefaultURL(s.Kind) != "" }
 
-func (s *Source) pulled() bool { return s.URL != "" && !s.isCloud() }
+func (s *Source) isPulled() bool { return s.URL != "" && !s.isCloud() }
 
-type sourceCard struct {
+// sourceDoc is the stored form of a source: its configuration, its pull state and its parts (the files that hold its
+// claims).
+type sourceDoc struct {
 	docstore.Head
 	Source
-	Since   time.Time  `json:"since"` // it is there
-	Heard   time.Time  `json:"heard,omitzero"`
-	Tried   time.Time  `json:"tried,omitzero"`
-	Alarmed time.Time  `json:"alarmed,omitzero"`
-	Error   string     `json:"error,omitempty"`
-	Cursor  string     `json:"cursor,omitempty"` // how far the feed was read
-	More    bool       `json:"more,omitempty"`   // … and that this was not its end
-	Events  mispEvents `json:"events,omitzero"`  // which of a MISP feed were read; void without a cursor
-	Parts   []part     `json:"parts,omitempty"`
-	Before  []part     `json:"before,omitempty"` // the last update that changed anything
-	Last    *Update    `json:"last,omitempty"`
-	Shared  bool       `json:"shared,omitempty"` // with the sites above
+	CreatedAt   time.Time `json:"since"` // when the source was created
+	LastUpdate  time.Time `json:"heard,omitzero"`
+	LastAttempt time.Time `json:"tried,omitzero"`
+	LastAlert   time.Time `json:"alarmed,omitzero"`
+	Error       string    `json:"error,omitempty"`
+	Cursor      string    `json:"cursor,omitempty"` // how far the feed was read
+	More        bool      `json:"more,omitempty"`   // the feed has more after Cursor
+	// events of a MISP feed that were read; ignored if Cursor is empty
+	Events        mispEvents `json:"events,omitzero"`
+	Parts         []part     `json:"parts,omitempty"`
+	PreviousParts []part     `json:"before,omitempty"` // Parts before the last update that changed anything
+	LastResult    *Update    `json:"last,omitempty"`
+	Shared        bool       `json:"shared,omitempty"` // shared with the sites above
 }
 
-var sourceName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\pN][\pL\pN._-]{0,47}$`) }) // a megabyte, which an agent must not pay
+// compiled lazily, so that an agent does not spend a megabyte on it
+var sourceName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\pN][\pL\pN._-]{0,47}$`) })
 
-// card returns a copy of a source's document, or a new one without a kind.
-func (l *Service) card(name string) (sourceCard, error) {
-	if !sourceName().MatchString(name) || len(name) > 96 || name == claim.Hand {
-		return sourceCard{}, docstore.Invalidf("a source cannot be called %.60q: take up to 48 letters, digits, dots and dashes, and not %q", name, claim.Hand)
+// sourceDocOrNew returns a copy of a source's document, or a new one without a kind.
+func (svc *Service) sourceDocOrNew(name string) (sourceDoc, error) {
+	if !sourceName().MatchString(name) || len(name) > 96 || name == claim.ManualSource {
+		return sourceDoc{}, docstore.Invalidf(
+			"a source cannot be called %.60q: take up to 48 letters, digits, dots and dashes, and not %q", name,
+			claim.ManualSource)
 	}
-	all, err := l.sources.All()
-	return *cmp.Or(all[name], &sourceCard{Head: docstore.Head{ID: name}, Source: Source{Name: name, Trust: trustUsual}, Since: time.Now()}), err
+	all, err := svc.sources.All()
+	return *cmp.Or(all[name], &sourceDoc{
+		Head:      docstore.Head{ID: name},
+		Source:    Source{Name: name, Trust: defaultTrust},
+		CreatedAt: time.Now(),
+	}), err
 }
 
-// SetSource enters a source, or changes one; without a URL its endpoint stays. A secret is never sent to another place than the one that it was given for.
-// Only the operator may point a source at the node's own machine.
-func (l *Service) SetSource(ctx context.Context, s Source, operator bool) error {
+// SetSource creates or changes a source. Without a URL, the endpoint stays unchanged. A secret is only ever sent to the
+// endpoint that it was given for. Only the operator may point a source at the node's own machine.
+func (svc *Service) SetSource(ctx context.Context, s Source, operator bool) error {
 	if s.Local && !operator {
 		return docstore.Invalidf("only the node's operator may point a source at the node's own machine")
 	}
 	return docstore.Retry(func() error {
-		c, err := l.card(s.Name)
+		doc, err := svc.sourceDocOrNew(s.Name)
 		if err != nil {
 			return err
 		}
 		s := s
-		s.Kind, s.Trust, s.Hours = cmp.Or(s.Kind, c.Kind), cmp.Or(s.Trust, c.Trust), cmp.Or(s.Hours, c.Hours, hoursUsual)
-		if s.URL == "" && c.URL != "" {
-			c.Secret = cmp.Or(s.Secret, c.Secret)
-			s.Endpoint = c.Endpoint
+		s.Kind = cmp.Or(s.Kind, doc.Kind)
+		s.Trust = cmp.Or(s.Trust, doc.Trust)
+		s.Hours = cmp.Or(s.Hours, doc.Hours, defaultPullHours)
+		if s.URL == "" && doc.URL != "" {
+			doc.Secret = cmp.Or(s.Secret, doc.Secret)
+			s.Endpoint = doc.Endpoint
 		}
-		if s.URL = cmp.Or(s.URL, reputation.Home(s.Kind)); s.URL != c.URL {
-			c.Cursor = ""
+		s.URL = cmp.Or(s.URL, reputation.DefaultURL(s.Kind))
+		if s.URL != doc.URL {
+			doc.Cursor = ""
 		}
-		if c.Kind != "" && c.Kind != s.Kind {
-			return docstore.Invalidf("%s is of the kind %s: remove it first", s.Name, c.Kind)
+		if doc.Kind != "" && doc.Kind != s.Kind {
+			return docstore.Invalidf("%s is of the kind %s: remove it first", s.Name, doc.Kind)
 		}
 		if err := s.check(); err != nil {
 			return docstore.Invalidf("%v", err)
 		}
-		c.Source, c.Tried = s, time.Time{}
-		return l.commit(ctx, "intelligence source "+s.Name, fmt.Sprintf("set: %s, trust %d", s.Kind, s.Trust), l.sources.Put(&c))
+		doc.Source = s
+		doc.LastAttempt = time.Time{}
+		return svc.commit(ctx, "intelligence source "+s.Name, fmt.Sprintf("set: %s, trust %d", s.Kind, s.Trust),
+			svc.sources.Put(&doc))
 	})
 }
 
 func (s *Source) check() error {
 	for _, value := range s.Own {
-		if err := new(guard.Guard).Own(value); err != nil {
+		if err := new(guard.Guard).Protect(value); err != nil {
 			return err
 		}
 	}
 	switch {
 	case (s.Kind == KindOwn) != (len(s.Own) > 0):
-		return fmt.Errorf("a source of the kind %s has names and networks, and no other has", KindOwn)
+		return fmt.Errorf("a source of the kind %s requires names and networks; other kinds cannot have them", KindOwn)
 	case s.URL == "" && slices.Contains([]string{KindFile, KindWarnings, KindOwn}, s.Kind):
 		return nil
 	case s.isCloud() || slices.Contains([]string{KindURL, KindTAXII, KindMISP, KindWarnings}, s.Kind):
 		return s.Check()
 	}
-	return fmt.Errorf("the kind is %q: want url, taxii, misp-feed, warninglist, threatbook or virustotal; without a URL also file or own", s.Kind)
+	return fmt.Errorf("the kind is %q: want url, taxii, misp-feed, warninglist, threatbook or virustotal; without a URL also file or own",
+		s.Kind)
 }
 
-// RemoveSource forgets a source with all that it has said.
-func (l *Service) RemoveSource(ctx context.Context, name string) error {
-	c, err := l.sources.Get(name)
+// RemoveSource removes a source and all its claims.
+func (svc *Service) RemoveSource(ctx context.Context, name string) error {
+	doc, err := svc.sources.Get(name)
 	if err != nil {
 		return err
 	}
-	return l.commit(ctx, "intelligence source "+name, "removed", l.sources.Remove(c))
+	return svc.commit(ctx, "intelligence source "+name, "removed", svc.sources.Remove(doc))
 }
 
-// Undo takes back the last update of a source. A second Undo brings it again.
-func (l *Service) Undo(ctx context.Context, name string) error {
-	old, err := l.sources.Get(name)
+// Undo reverts the last update of a source. A second Undo restores the update.
+func (svc *Service) Undo(ctx context.Context, name string) error {
+	old, err := svc.sources.Get(name)
 	if err != nil {
 		return err
 	}
-	c := *old
-	c.Parts, c.Before, c.Last = c.Before, c.Parts, nil
-	return l.commit(ctx, "intelligence source "+name, "last update taken back", l.sources.Put(&c))
+	doc := *old
+	doc.Parts, doc.PreviousParts, doc.LastResult = doc.PreviousParts, doc.Parts, nil
+	return svc.commit(ctx, "intelligence source "+name, "last update taken back", svc.sources.Put(&doc))
 }
 
-// SourceState is a source without its secrets, and how it fares.
+// SourceState is a source without its secrets, and with its status.
 type SourceState struct {
 	Source
-	Site   string    `json:"site"`
-	Mine   bool      `json:"mine,omitempty" doc:"of this site"`
-	Claims int       `json:"claims" doc:"that have not expired"`
-	Parts  int       `json:"parts"`
-	Bytes  int64     `json:"bytes"`
-	Heard  time.Time `json:"heard,omitzero" doc:"its last update"`
-	Silent bool      `json:"silent,omitempty" doc:"a feed for 24 hours, a file for a month"`
-	Error  string    `json:"error,omitempty"`
-	Last   *Update   `json:"last,omitempty"`
-	Shared bool      `json:"shared,omitempty" doc:"its indicators are reported to the sites above"`
+	Site       string    `json:"site"`
+	Mine       bool      `json:"mine,omitempty" doc:"of this site"`
+	Claims     int       `json:"claims" doc:"that have not expired"`
+	Parts      int       `json:"parts"`
+	Bytes      int64     `json:"bytes"`
+	LastUpdate time.Time `json:"heard,omitzero" doc:"its last update"`
+	// Silent is set if a feed has delivered nothing for 24 hours, or a file source for a month.
+	Silent     bool    `json:"silent,omitempty" doc:"a feed for 24 hours, a file for a month"`
+	Error      string  `json:"error,omitempty"`
+	LastResult *Update `json:"last,omitempty"`
+	Shared     bool    `json:"shared,omitempty" doc:"its indicators are reported to the sites above"`
 }
 
-// Sources lists those of this site, then those from above.
-func (l *Service) Sources() ([]SourceState, error) {
-	cards, err := l.sources.All()
-	v, list := l.view.Load(), []SourceState{}
+// Sources lists the sources of this site, followed by those of the sites above.
+func (svc *Service) Sources() ([]SourceState, error) {
+	docs, err := svc.sources.All()
+	v, list := svc.view.Load(), []SourceState{}
 	for _, s := range v.sources {
-		c := &sourceCard{Source: Source{Name: s.Name, Kind: s.Kind, Trust: s.Trust, Own: s.Own}, Heard: s.Heard, Since: time.Now()}
-		if s.site == l.cfg.Site {
-			c = cmp.Or(cards[s.Name], c)
+		doc := &sourceDoc{
+			Source:     Source{Name: s.Name, Kind: s.Kind, Trust: s.Trust, Own: s.Own},
+			LastUpdate: s.LastUpdate,
+			CreatedAt:  time.Now(),
+		}
+		if s.site == svc.cfg.Site {
+			doc = cmp.Or(docs[s.Name], doc)
 		}
 		state := SourceState{
-			Source: c.Source, Site: s.site.String(), Mine: s.site == l.cfg.Site, Claims: l.count(v).bySource[s.id()], Parts: len(s.wanted),
-			Heard: cmp.Or(c.Heard, s.newest()), Silent: c.silent(l.cfg.Docs.Clock), Error: cmp.Or(s.fault, c.Error), Last: c.Last, Shared: c.Shared && !c.Private,
+			Source:     doc.Source,
+			Site:       s.site.String(),
+			Mine:       s.site == svc.cfg.Site,
+			Claims:     svc.cachedCounts(v).bySource[s.id()],
+			Parts:      len(s.wanted),
+			LastUpdate: cmp.Or(doc.LastUpdate, s.newest()),
+			Silent:     doc.isSilent(svc.cfg.Docs.Clock),
+			Error:      cmp.Or(s.loadError, doc.Error),
+			LastResult: doc.LastResult,
+			Shared:     doc.Shared && !doc.Private,
 		}
-		state.Endpoint = c.Shown()
+		state.Endpoint = doc.Redacted()
 		for _, p := range s.wanted {
 			state.Bytes += p.Ref.Size
 		}

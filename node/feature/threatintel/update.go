@@ -21,234 +21,281 @@ import (
 )
 
 const (
-	partsMax   = 1024 // of one source
-	smallMax   = 64   // small parts at its end, before they become one
-	lossesKept = 20   // on its document
+	partsMax        = 1024 // per source
+	maxSmallParts   = 64   // small parts at the end of a source before they are merged
+	maxStoredLosses = 20   // in the source's document
 )
 
-func (l *Service) noRoom() error {
-	return fmt.Errorf("%w: a library has %d MiB of memory, and a source %d parts; remove a source", docstore.ErrFull, l.cfg.BytesMax>>20, partsMax)
+func (svc *Service) storeFullError() error {
+	return fmt.Errorf("%w: the intelligence store is limited to %d MiB of memory, and a source to %d parts; remove a source",
+		docstore.ErrFull,
+		svc.cfg.BytesMax>>20, partsMax)
 }
 
-// Import is a file for a source, which is made if it is not there.
+// Import is a file to import into a source. The source is created if it does not exist.
 type Import struct {
 	Source  string `json:"source" maxLength:"48"`
 	File    string `json:"file,omitempty" maxLength:"255" doc:"its name"`
 	Content []byte `json:"body" doc:"in any format that is read, also packed with gzip"`
 	As      string `json:"as,omitempty" enum:",warninglist,sample" doc:"sample: a malicious file, of which indicators are made"`
-	Replace bool   `json:"replace,omitempty" doc:"what the source has said and the file does not is taken back"`
-	Trial   bool   `json:"trial,omitempty" doc:"only say what would become of it"`
-	Share   bool   `json:"share,omitempty" doc:"from now on, report the source's indicators to the sites above"`
+	// Replace revokes the source's claims that the file does not repeat.
+	Replace bool `json:"replace,omitempty" doc:"what the source has said and the file does not is taken back"`
+	DryRun  bool `json:"trial,omitempty" doc:"only say what would become of it"`
+	Share   bool `json:"share,omitempty" doc:"from now on, report the source's indicators to the sites above"`
 
+	// Columns maps a table's headings to fields. An empty field skips the column.
 	Columns table.Mapping `json:"columns,omitempty" doc:"of a table: the field for a heading; an empty field leaves the column out"`
-	// Feed is for a file that nobody here can correct: where it is not read completely, Replace removes nothing instead of refusing it.
+	// Feed marks a file that users here cannot correct. If it cannot be read completely, Replace removes nothing
+	// instead of failing.
 	Feed bool `json:"-"`
 }
 
-// Update is what became of an import or a pull.
+// Update is the result of an import or a pull.
 type Update struct {
-	Format    string          `json:"format"`
-	New       int             `json:"new"`
-	Changed   int             `json:"changed"`
-	Unchanged int             `json:"unchanged"`
-	Removed   int             `json:"removed"`
-	Bytes     int64           `json:"bytes" doc:"that go down the tree for it"`
-	Losses    []document.Loss `json:"losses,omitempty"`
+	Format    string `json:"format"`
+	New       int    `json:"new"`
+	Changed   int    `json:"changed"`
+	Unchanged int    `json:"unchanged"`
+	Removed   int    `json:"removed"`
+	// Bytes is the size of the new parts, which are distributed to the sites below.
+	Bytes  int64           `json:"bytes" doc:"that go down the tree for it"`
+	Losses []document.Loss `json:"losses,omitempty"`
 	flat.Account
 	Incomplete bool           `json:"incomplete,omitempty" doc:"a part that may hold indicators was not read, so nothing is removed"`
 	Table      *table.Summary `json:"table,omitempty"`
-	Refusal    string         `json:"refusal,omitempty" doc:"of a trial with a table: why the import would be refused"`
+	// Refusal is set in a dry run of a table, and says why the import would be refused.
+	Refusal string `json:"refusal,omitempty" doc:"of a trial with a table: why the import would be refused"`
 }
 
-// delivery is what a source has brought.
+// delivery is the content of one import or pull.
 type delivery struct {
-	format string
-	claims []claim.Claim
-	list   []byte // instead, of a warning list
-	whole  bool   // the source says no more than this
-	late   bool   // it brings events that are older than some which were read before
-	trial  bool
-	losses document.Losses
+	format      string
+	claims      []claim.Claim
+	list        []byte // the content of a warning list, instead of claims
+	replacesAll bool   // the source's full content, which replaces its earlier claims
+	outOfOrder  bool   // contains events older than some that were read before
+	dryRun      bool
+	losses      document.Losses
 
 	reading    feed.Reading
-	incomplete bool          // so what it lacks may still stand in the source
+	incomplete bool          // not read completely, so missing claims may still be valid
 	withheld   []claim.Claim // values that are marked TLP:RED, as revoked claims
 }
 
-// Import takes a file. Who imports it stands for it today, so its claims age from now on, whatever their dates.
-func (l *Service) Import(ctx context.Context, in Import) (Update, error) {
-	l.writing.Lock()
-	defer l.writing.Unlock()
-	c, err := l.card(in.Source)
+// Import imports a file. Importing confirms its content as of today, so its claims age from now, regardless of their
+// own dates.
+func (svc *Service) Import(ctx context.Context, in Import) (Update, error) {
+	svc.writeMu.Lock()
+	defer svc.writeMu.Unlock()
+	doc, err := svc.sourceDocOrNew(in.Source)
 	if err != nil {
 		return Update{}, err
 	}
-	d, kind := &delivery{format: in.As, whole: in.Replace, trial: in.Trial}, KindFile
+	d := &delivery{format: in.As, replacesAll: in.Replace, dryRun: in.DryRun}
+	kind := KindFile
 	switch in.As {
 	case KindWarnings:
-		d.list, kind = in.Content, KindWarnings
+		d.list = in.Content
+		kind = KindWarnings
 	case "":
 		err = d.read(func(all *threat.Collection) (feed.Reading, error) {
 			return feed.ReadFile(bytes.NewReader(in.Content), all, in.Columns)
 		})
 		if err == nil && in.Replace && d.incomplete && !in.Feed {
-			err = fmt.Errorf("it was not read completely, so it replaces nothing: %s; correct it, or import it without --replace", d.reading.FirstFault())
+			err = fmt.Errorf(
+				"it was not read completely, so it replaces nothing: %s; correct it, or import it without --replace",
+				d.reading.FirstFault())
 		}
 	default:
 		d.claims = claim.Extract(in.File, in.Content, &d.losses)
 	}
-	if err != nil && in.Trial && d.reading.Table != nil { // a preview shows the columns, so that they can be mapped
-		u := d.account()
-		u.Losses, u.Refusal = d.losses.List(), err.Error()
+	if err != nil && in.DryRun && d.reading.Table != nil { // a preview shows the columns, so that they can be mapped
+		u := d.newUpdate()
+		u.Losses = d.losses.List()
+		u.Refusal = err.Error()
 		return u, nil
 	}
 	if err != nil {
 		return Update{}, docstore.Invalidf("%s: %v", cmp.Or(in.File, "the file"), err)
 	}
-	if c.Kind = cmp.Or(c.Kind, kind); c.Kind != kind {
-		return Update{}, docstore.Invalidf("%s is a source of the kind %s: choose another name", c.Name, c.Kind)
+	doc.Kind = cmp.Or(doc.Kind, kind)
+	if doc.Kind != kind {
+		return Update{}, docstore.Invalidf("%s is a source of the kind %s: choose another name", doc.Name, doc.Kind)
 	}
 	if in.Share {
-		if err := c.share(len(d.claims)); err != nil {
+		if err := doc.markShared(len(d.claims)); err != nil {
 			return Update{}, err
 		}
 	}
 	for i := range d.claims {
 		d.claims[i].Seen = time.Time{}
 	}
-	return l.update(ctx, c, d)
+	return svc.update(ctx, doc, d)
 }
 
 func (d *delivery) read(into func(*threat.Collection) (feed.Reading, error)) error {
 	all := threat.NewCollection(time.Now())
 	reading, err := into(all)
 	d.losses.Merge(reading.Losses)
-	if d.reading = reading; err == nil {
-		d.format, d.claims, d.withheld = reading.Format, append(d.claims, claim.Read(all, &d.losses)...), claim.Withheld(all)
-		d.incomplete = all.Unread() > 0 || slices.ContainsFunc(d.losses.List(), func(l document.Loss) bool { return l.What == "event" }) // of a MISP feed
+	d.reading = reading
+	if err == nil {
+		d.format, d.claims, d.withheld = reading.Format, append(d.claims, claim.Read(all, &d.losses)...),
+			claim.Withheld(all)
+			// The reading is incomplete if a part of the input was skipped, or an event of a MISP feed was unreadable.
+		d.incomplete = all.Skipped() > 0 ||
+			slices.ContainsFunc(d.losses.List(), func(l document.Loss) bool { return l.What == "event" })
 	}
 	return err
 }
 
-func (d *delivery) account() Update {
+func (d *delivery) newUpdate() Update {
 	return Update{Format: d.format, Account: d.reading.Account, Incomplete: d.incomplete, Table: d.reading.Table}
 }
 
-// update writes what a delivery changes as new parts, and commits the document that names them.
-func (l *Service) update(ctx context.Context, c sourceCard, d *delivery) (Update, error) {
-	if err := l.refresh(); err != nil {
+// update writes the changes in a delivery as new parts, and commits the source's document that lists them.
+func (svc *Service) update(ctx context.Context, doc sourceDoc, d *delivery) (Update, error) {
+	if err := svc.refresh(); err != nil {
 		return Update{}, err
 	}
-	d.incomplete = d.incomplete || c.More // the rest comes with the next pull
-	w := &writer{l: l, reader: l.reader(l.view.Load()), delivery: d, update: d.account(), now: time.Now().UTC().Truncate(time.Microsecond)}
-	w.at, w.old = w.source(l.cfg.Site, c.Name)
-	w.room, w.next = l.cfg.BytesMax-w.bytes, slices.MaxFunc([]time.Time{w.now, w.old.newest().Add(time.Microsecond)}, time.Time.Compare)
+	d.incomplete = d.incomplete || doc.More // the rest comes with the next pull
+	w := &writer{
+		svc:      svc,
+		reader:   svc.reader(svc.view.Load()),
+		delivery: d,
+		update:   d.newUpdate(),
+		now:      time.Now().UTC().Truncate(time.Microsecond),
+	}
+	w.sourceIndex, w.old = w.source(svc.cfg.Site, doc.Name)
+	// New claims count as added now, or just after the source's newest claim if that is later.
+	w.freeBytes, w.nextAdded = svc.cfg.BytesMax-w.bytes, slices.MaxFunc([]time.Time{
+		w.now, w.old.newest().Add(time.Microsecond),
+	}, time.Time.Compare)
 	var err error
 	switch {
-	case c.Kind == KindWarnings:
-		err = w.writeList(c.Name)
-	case sameParts(w.old.Parts, c.Parts):
+	case doc.Kind == KindWarnings:
+		err = w.writeList(doc.Name)
+	case sameParts(w.old.Parts, doc.Parts):
 		err = w.writeClaims()
-	case d.whole:
-		w.at, w.old = -1, &source{}
+	case d.replacesAll:
+		// This node lacks some of the old parts, but a delivery that replaces all claims can start from an empty
+		// source.
+		w.sourceIndex = -1
+		w.old = &source{}
 		err = w.writeClaims()
 	default:
-		err = fmt.Errorf("%w: this node does not have all of %s (%s); wait, or replace it whole", docstore.ErrChanged, c.Name, w.old.fault)
+		err = fmt.Errorf("%w: this node does not have all of %s (%s); wait, or replace it whole", docstore.ErrChanged,
+			doc.Name, w.old.loadError)
 	}
-	w.alarmSuppressed(c.Name)
+	w.alertIfSuppressed(doc.Name)
 	u := w.update
-	if u.Losses = d.losses.List(); err != nil || d.trial {
+	u.Losses = d.losses.List()
+	if err != nil || d.dryRun {
 		return u, err
 	}
-	if !sameParts(c.Parts, w.written) {
-		c.Parts, c.Before = w.written, c.Parts
+	if !sameParts(doc.Parts, w.written) {
+		doc.Parts, doc.PreviousParts = w.written, doc.Parts
 	}
 	brief := u
-	brief.Faults, brief.Table = nil, nil
-	brief.Losses = u.Losses[:min(len(u.Losses), lossesKept)]
-	c.Heard, c.Tried, c.Error, c.Last = w.now, w.now, "", &brief
-	return u, l.commit(ctx, "intelligence source "+c.Name, fmt.Sprintf("%d new, %d changed, %d removed", u.New, u.Changed, u.Removed), l.sources.Put(&c))
+	brief.Faults = nil
+	brief.Table = nil
+	brief.Losses = u.Losses[:min(len(u.Losses), maxStoredLosses)]
+	doc.LastUpdate, doc.LastAttempt, doc.Error, doc.LastResult = w.now, w.now, "", &brief
+	return u, svc.commit(ctx, "intelligence source "+doc.Name,
+		fmt.Sprintf("%d new, %d changed, %d removed", u.New, u.Changed, u.Removed), svc.sources.Put(&doc))
 }
 
-// writer makes the next parts of one source.
+// writer writes the next parts of one source.
 type writer struct {
 	*reader
 	*delivery
-	l   *Service
-	old *source
-	at  int // of old in the view
-	now time.Time
+	svc         *Service
+	old         *source
+	sourceIndex int // index of old in the view's sources
+	now         time.Time
 
-	next    time.Time // for the next claim
-	room    int
-	written []part
-	update  Update
+	nextAdded time.Time // the time at which the next claim counts as added
+	freeBytes int
+	written   []part
+	update    Update
+
+	suppressed      int    // claims that warning lists have held back
+	suppressingList string // one of those lists
 }
 
 func (w *writer) writeList(name string) error {
 	if len(w.list) == 0 || len(w.list) > index.PartBytes {
-		return docstore.Invalidf("a warning list has 1 byte to %d MiB, and may be packed with gzip", index.PartBytes>>20)
+		return docstore.Invalidf("a warning list has 1 byte to %d MiB, and may be packed with gzip",
+			index.PartBytes>>20)
 	}
 	var g guard.Guard
 	if err := g.Read(name, bytes.NewReader(w.list)); err != nil {
 		return docstore.Invalidf("%v", err)
 	}
-	if err := w.checkList(&g); err != nil {
+	if err := w.checkWarningList(&g); err != nil {
 		return err
 	}
 	return w.put(w.list)
 }
 
+// writeClaims writes the difference between the delivery and the source's stored claims as new parts. With replacesAll,
+// it also revokes the claims that the delivery omits.
 func (w *writer) writeClaims() error {
-	latest := w.screen()
+	latest := w.filterClaims()
 	if w.err != nil {
 		return w.err
 	}
-	if w.whole && len(latest) == 0 {
+	if w.replacesAll && len(latest) == 0 {
 		return docstore.Invalidf("it has no indicator that could be used, and would empty the source")
 	}
-	difference := w.withdrawMarked(latest)
+	difference := w.withdrawRed(latest)
 	for i := range w.claims {
-		if c := &w.claims[i]; latest[c.Key()] == c && w.differs(c) {
+		if c := &w.claims[i]; latest[c.Key()] == c && w.recordChange(c) {
 			difference = append(difference, *c)
 		}
 	}
-	if w.whole {
-		if err := w.since(w.at, time.Time{}, func(d dated) bool {
+	if w.replacesAll {
+		if err := w.eachClaimSince(w.sourceIndex, time.Time{}, func(d datedClaim) bool {
 			switch {
+			// The claim is already revoked, or the delivery still has it.
 			case d.Revoked || latest[d.Key()] != nil:
 			case w.incomplete:
 				w.losses.Add("indicator", "is missing, and kept because the reading was incomplete", d.Value)
-				if d.Seen.IsZero() { // or it would stay fresh for as long as the feed has one bad line
-					d.Seen = cmp.Or(w.old.Heard, w.now)
+				if d.Seen.IsZero() { // otherwise it would stay fresh as long as the feed has one bad line
+					d.Seen = cmp.Or(w.old.LastUpdate, w.now)
 					difference = append(difference, d.Claim)
 				}
 			default:
 				w.update.Removed++
-				difference = append(difference, claim.Claim{Value: d.Value, Profile: claim.Profile{Kind: d.Kind, TLP: d.Light(), Revoked: true}})
+				difference = append(difference, claim.Claim{
+					Value:   d.Value,
+					Profile: claim.Profile{Kind: d.Kind, TLP: d.EffectiveTLP(), Revoked: true},
+				})
 			}
 			return true
 		}); err != nil {
 			return err
 		}
 	}
-	if w.written = slices.Clone(w.old.Parts); len(difference) == 0 {
+	w.written = slices.Clone(w.old.Parts)
+	if len(difference) == 0 {
 		return nil
 	}
-	if err := w.tidy(); err != nil {
+	if err := w.compact(); err != nil {
 		return err
 	}
-	return w.pack(difference)
+	return w.writeParts(difference)
 }
 
-// withdrawMarked keeps out the values that the delivery marks TLP:RED anywhere, and takes back those that the source has given without the mark.
-func (w *writer) withdrawMarked(latest map[string]*claim.Claim) (revoked []claim.Claim) {
+// withdrawRed excludes the values that the delivery marks TLP:RED anywhere. It returns revocations for those that the
+// source had supplied earlier without the marking.
+func (w *writer) withdrawRed(latest map[string]*claim.Claim) (revoked []claim.Claim) {
 	for i := range w.withheld {
 		c := &w.withheld[i]
 		if other := latest[c.Key()]; other != nil && other.Revoked {
 			continue
 		}
-		if latest[c.Key()] = c; !w.said(c).Revoked {
+		latest[c.Key()] = c
+		if !w.previousClaim(c).Revoked {
 			w.update.Removed++
 			revoked = append(revoked, *c)
 		}
@@ -256,66 +303,76 @@ func (w *writer) withdrawMarked(latest map[string]*claim.Claim) (revoked []claim
 	return revoked
 }
 
-// said is the source's last word on the value of a claim; revoked if there is none.
-func (w *writer) said(c *claim.Claim) claim.Claim {
+// previousClaim returns the source's latest stored claim about the value of c, or a revoked claim if there is none.
+func (w *writer) previousClaim(c *claim.Claim) claim.Claim {
 	before := claim.Claim{Profile: claim.Profile{Revoked: true}}
 	for _, at := range w.places(c) {
-		if at.Source == w.at {
+		if at.Source == w.sourceIndex {
 			before = w.old.tables[at.Part].Claim(at.Row)
 		}
 	}
 	return before
 }
 
-// screen gives, by key, the claims that the guards let pass. Of two on one value, the surer stays.
-func (w *writer) screen() map[string]*claim.Claim {
-	own := w.l.own()
+// filterClaims returns, by key, the claims that pass the guards. Of two claims about one value, the one with the higher
+// effective confidence is kept.
+func (w *writer) filterClaims() map[string]*claim.Claim {
+	own := w.svc.ownAssetsGuard()
 	latest := make(map[string]*claim.Claim, len(w.claims))
 	for i := range w.claims {
 		c := &w.claims[i]
-		if why := cmp.Or(objection(own, c), objection(&w.guard, c)); why != "" && !c.Benign && !c.Revoked {
-			w.losses.Add(c.Kind, "held back: "+why, c.Value)
+		if reason := cmp.Or(guardReason(own, c), guardReason(&w.guard, c)); reason != "" && !c.Benign && !c.Revoked {
+			w.losses.Add(c.Kind, "held back: "+reason, c.Value)
+			if list, ok := w.guard.FindList(reason); ok {
+				w.suppressed++
+				w.suppressingList = cmp.Or(w.suppressingList, list)
+			}
 			continue
 		}
 		other := latest[c.Key()]
 		if other != nil {
 			w.losses.Add(c.Kind, "stands more than once; the surest is kept", c.Value)
 		}
-		if other == nil || w.sureness(*c) > w.sureness(*other) {
+		if other == nil || w.effectiveConfidence(*c) > w.effectiveConfidence(*other) {
 			latest[c.Key()] = c
 		}
 	}
-	w.holdBlanket(latest)
-	w.holdBroadPatterns(latest)
+	w.dropExcessNetworks(latest)
+	w.dropBroadPatterns(latest)
 	return latest
 }
 
-func objection(g *guard.Guard, c *claim.Claim) string {
+func guardReason(g *guard.Guard, c *claim.Claim) string {
 	if c.Kind != claim.KindPattern {
 		return g.Check(c.Observable())
 	}
-	e, _ := pattern.Parse(c.Value) // it was read before
+	e, _ := pattern.Parse(c.Value) // it has been parsed successfully before
 	return cmp.Or(g.Check(c.Observable()), g.CheckPattern(e))
 }
 
-func (w *writer) sureness(c claim.Claim) float64 {
+// effectiveConfidence weights a claim's confidence by its freshness. Adding 1 keeps a fresh claim with no confidence
+// above 0.
+func (w *writer) effectiveConfidence(c claim.Claim) float64 {
 	c.Seen = cmp.Or(c.Seen, w.now)
-	return float64(c.Confidence+1) * c.Freshness(w.l.cfg.Docs.Clock.Now())
+	return float64(c.Confidence+1) * c.Freshness(w.svc.cfg.Docs.Clock.Now())
 }
 
-// differs counts a claim, and tells whether it has to be written. It gives a time to one that needs it.
-func (w *writer) differs(c *claim.Claim) bool {
-	before := w.said(c)
-	if c.Seen.IsZero() && !w.whole {
-		if c.Seen = before.Seen; w.now.Sub(c.Seen) > claim.Day {
+// recordChange counts a claim as new, changed, removed or unchanged, and reports whether it must be written. It also
+// sets Seen on a claim that needs it.
+func (w *writer) recordChange(c *claim.Claim) bool {
+	before := w.previousClaim(c)
+	// An undated claim keeps its stored time for up to a day, so that repeating it does not rewrite it every time.
+	if c.Seen.IsZero() && !w.replacesAll {
+		c.Seen = before.Seen
+		if w.now.Sub(c.Seen) > claim.Day {
 			c.Seen = w.now
 		}
 	}
 	switch {
-	case before.Revoked && w.sureness(*c) == 0:
+	case before.Revoked && w.effectiveConfidence(*c) == 0:
 		w.losses.Add("indicator", "expired or revoked", c.Value)
 		return false
-	case w.late && !c.Seen.IsZero() && c.Seen.Before(before.Seen):
+	case w.outOfOrder && !c.Seen.IsZero() && c.Seen.Before(before.Seen):
 		w.update.Unchanged++
 		return false
 	case before.Revoked:
@@ -331,69 +388,82 @@ func (w *writer) differs(c *claim.Claim) bool {
 	return true
 }
 
-// tidy writes a source anew when most of it is dead, and its end when that has crumbled into many differences.
-func (w *writer) tidy() error {
-	dead, rows, keep := 0, 0, 0
+// compact rewrites a source when most of its claims are superseded or expired. Otherwise it merges the source's last
+// parts if there are too many small ones.
+func (w *writer) compact() error {
+	obsolete := 0
+	rows := 0
+	keptParts := 0
 	for p, t := range w.old.tables {
-		if rows += t.Len(); t.Len() > index.PartClaims/4 {
-			keep = p + 1
+		rows += t.Len()
+		// A part that is more than a quarter full is not small. Only the parts after the last such part are merged.
+		if t.Len() > index.PartClaims/4 {
+			keptParts = p + 1
 		}
 		for row := range t.Len() {
-			if at := (index.Place{Source: w.at, Part: p, Row: row}); w.index.Overruled(at) || w.sureness(t.Claim(row)) == 0 {
-				dead++
+			if at := (index.Place{
+				Source: w.sourceIndex,
+				Part:   p,
+				Row:    row,
+			}); w.index.Superseded(at) || w.effectiveConfidence(t.Claim(row)) == 0 {
+				obsolete++
 			}
 		}
 	}
-	anew := dead > 1000 && dead > rows/2
-	if anew {
-		keep = 0
-	} else if len(w.written)-keep < smallMax {
+	rewriteAll := obsolete > 1000 && obsolete > rows/2
+	if rewriteAll {
+		keptParts = 0
+	} else if len(w.written)-keptParts < maxSmallParts {
 		return nil
 	}
-	for _, t := range w.old.tables[keep:] {
-		w.room += t.Bytes
+	for _, t := range w.old.tables[keptParts:] {
+		w.freeBytes += t.Bytes
 	}
-	w.written = w.written[:keep]
-	var living []claim.Claim
-	var failed error
-	err := w.since(w.at, w.old.Parts[keep].Added.Add(-time.Microsecond), func(d dated) bool {
-		if !anew || w.sureness(d.Claim) > 0 {
-			living = append(living, d.Claim)
-		}
-		if len(living) == index.PartClaims {
-			living, failed = living[:0], w.pack(living)
-		}
-		return failed == nil
-	})
-	return cmp.Or(err, failed, w.pack(living))
+	w.written = w.written[:keptParts]
+	var live []claim.Claim
+	var packErr error
+	err := w.eachClaimSince(w.sourceIndex, w.old.Parts[keptParts].Added.Add(-time.Microsecond),
+		func(d datedClaim) bool {
+			if !rewriteAll || w.effectiveConfidence(d.Claim) > 0 {
+				live = append(live, d.Claim)
+			}
+			if len(live) == index.PartClaims {
+				live, packErr = live[:0], w.writeParts(live)
+			}
+			return packErr == nil
+		})
+	return cmp.Or(err, packErr, w.writeParts(live))
 }
 
-func (w *writer) pack(claims []claim.Claim) error {
+func (w *writer) writeParts(claims []claim.Claim) error {
 	for len(claims) > 0 {
 		body, taken := index.Pack(claims)
-		t, err := index.Load(w.l.seed, body)
+		t, err := index.Load(w.svc.seed, body)
 		if err != nil {
 			return err
 		}
-		if w.room -= t.Bytes; w.room < 0 || len(w.written) == partsMax {
-			if w.room < 0 {
-				w.l.unfit.Add(1)
+		w.freeBytes -= t.Bytes
+		if w.freeBytes < 0 || len(w.written) == partsMax {
+			if w.freeBytes < 0 {
+				w.svc.overLimit.Add(1)
 			}
-			return w.l.noRoom()
+			return w.svc.storeFullError()
 		}
 		if err := w.put(body); err != nil {
 			return err
 		}
-		claims, w.next = claims[taken:], w.next.Add(time.Duration(taken)*time.Microsecond)
+		claims = claims[taken:]
+		w.nextAdded = w.nextAdded.Add(time.Duration(taken) * time.Microsecond)
 	}
 	return nil
 }
 
 func (w *writer) put(body []byte) (err error) {
-	p := part{Added: w.next}
-	if !w.trial {
+	p := part{Added: w.nextAdded}
+	if !w.dryRun {
 		p.Ref, err = w.parts.put(body)
 	}
-	w.written, w.update.Bytes = append(w.written, p), w.update.Bytes+int64(len(body))
+	w.written = append(w.written, p)
+	w.update.Bytes = w.update.Bytes + int64(len(body))
 	return err
 }

@@ -16,69 +16,72 @@ import (
 	"fengsui/node/infra/clockguard"
 )
 
-// Entry is all that the library says of one value.
+// Entry combines all claims about one value. Voices holds the claim of each source.
 type Entry struct {
 	Key   string `json:"key" doc:"as alerts name it"`
 	Value string `json:"value"`
 	claim.Profile
 	claim.Standing
-	Why    string        `json:"why,omitempty" doc:"it is held"`
-	Voices []claim.Voice `json:"voices"`
+	// HoldReason says why a guard holds the entry back as a likely false positive.
+	HoldReason string                `json:"why,omitempty" doc:"it is held"`
+	Voices     []claim.WeightedClaim `json:"voices"`
 
 	AlertOnly bool `json:"alert_only,omitempty" doc:"it rests on the report of one other site: its alerts trigger no automatic response"`
 }
 
 func (e *Entry) inForce() bool { return e != nil && e.InForce() }
 
-// view is the library at one moment.
+// view is an immutable snapshot of the intelligence store.
 type view struct {
-	clock    *clockguard.Guard
-	mark     string        // of what it was made from
-	replaced chan struct{} // closed when there is a newer one
-	sources  []*source     // the site's own first
-	spare    []part        // that an undo would need
-	reports  []issue.Report
+	clock      *clockguard.Guard
+	versionKey string        // identifies the inputs from which the view was built
+	replaced   chan struct{} // closed when there is a newer one
+	sources    []*source     // the site's own sources come first
+	undoParts  []part        // parts that Undo would need
+	reports    []issue.Report
 
 	index       *index.Index
 	rows, bytes int
 	patterns    *match.Patterns
 	unevaluated int
 	guard       guard.Guard
-	handGuard   guard.Guard // a person may name a private address, or what a warning list has
+	manualGuard guard.Guard // for manual entries, which may name a private address or a value on a warning list
 
-	counting sync.Mutex
-	census   *Census
+	countMu sync.Mutex
+	census  *Census
 }
 
-// source is a stock in memory.
+// source is a catalogueSource that is loaded in memory.
 type source struct {
-	stock
+	catalogueSource
 	site   identity.Site
 	tables []*index.Table // one for each of Parts
 	list   *guard.Guard
 
-	wanted  []part // differs from Parts while there is a fault
-	fault   string
-	waiting bool // for parts
+	wanted    []part // the parts that the source should have; differs from Parts after a loadError
+	loadError string
+	waiting   bool // some wanted parts have not arrived
 }
 
 func (s *source) id() string { return s.site.String() + "/" + s.Name }
 
-// claim has no value. One without a time holds for as long as its source keeps listing it.
+// claim returns a claim without its Value, which is on disk. A claim without a time stays fresh as long as its source
+// keeps listing it.
 func (s *source) claim(at index.Place) claim.Claim {
 	c := s.tables[at.Part].Claim(at.Row)
-	c.Seen = cmp.Or(c.Seen, s.Heard)
+	c.Seen = cmp.Or(c.Seen, s.LastUpdate)
 	return c
 }
 
+// added returns when a claim was added. The rows of a part count as added one microsecond apart.
 func (s *source) added(at index.Place) time.Time {
-	if s.Kind == claim.Hand {
-		return s.Notes[at.Row].Added
+	if s.Kind == claim.ManualSource {
+		return s.InlineClaims[at.Row].Added
 	}
 	return s.Parts[at.Part].Added.Add(time.Duration(at.Row) * time.Microsecond)
 }
 
-// newest is when the last claim was added.
+// newest returns the time when the last claim was added.
 func (s *source) newest() time.Time {
 	if last := len(s.tables) - 1; last >= 0 && s.tables[last].Len() > 0 {
 		return s.added(index.Place{Part: last, Row: s.tables[last].Len() - 1})
@@ -86,7 +89,7 @@ func (s *source) newest() time.Time {
 	return time.Time{}
 }
 
-// source returns an empty one, at -1, where there is none.
+// source returns a source and its index, or -1 and an empty source if there is none.
 func (v *view) source(site identity.Site, name string) (int, *source) {
 	i := slices.IndexFunc(v.sources, func(s *source) bool { return s.site == site && s.Name == name })
 	if i < 0 {
@@ -95,51 +98,58 @@ func (v *view) source(site identity.Site, name string) (int, *source) {
 	return i, v.sources[i]
 }
 
-func (v *view) voices(to []claim.Voice, places []index.Place) []claim.Voice {
+// voices appends to dst the claims at places that are not revoked, each with its source and that source's trust.
+func (v *view) voices(dst []claim.WeightedClaim, places []index.Place) []claim.WeightedClaim {
 	for _, at := range places {
 		s := v.sources[at.Source]
 		if c := s.claim(at); !c.Revoked {
-			to = append(to, claim.Voice{Claim: c, Site: s.site.String(), Source: s.Name, Trust: s.Trust})
+			dst = append(dst, claim.WeightedClaim{Claim: c, Site: s.site.String(), Source: s.Name, Trust: s.Trust})
 		}
 	}
-	return to
+	return dst
 }
 
+// places returns the locations (source, part and row) of the stored claims about the value of c.
 func (v *view) places(c *claim.Claim) []index.Place {
 	kind, known := match.KindOf(c.Kind)
 	if !known {
 		return nil
 	}
-	return v.index.Find(nil, kind, []byte(c.Sought()))
+	return v.index.Find(nil, kind, []byte(c.LookupValue()))
 }
 
-// byKey is nil for a value of which nobody says anything.
+// byKey returns the entry for a key, or nil if no source has a claim about it.
 func (v *view) byKey(key string, now time.Time) *Entry {
-	about := claim.OfKey(key)
-	return v.entry(key, v.places(&about), now)
+	parsed := claim.FromKey(key)
+	return v.entry(key, v.places(&parsed), now)
 }
 
+// entry combines the claims at places into one entry, and applies the guard against false positives. It returns nil if
+// no unrevoked claim remains.
 func (v *view) entry(key string, places []index.Place, now time.Time) *Entry {
 	voices := v.voices(nil, places)
 	if voices == nil {
 		return nil
 	}
-	about := claim.OfKey(key)
+	parsed := claim.FromKey(key)
 	confidence, standing := claim.Weigh(voices, now)
-	e := &Entry{Key: key, Value: about.Sought(), Profile: claim.Join(voices), Standing: standing, Voices: voices}
+	e := &Entry{Key: key, Value: parsed.LookupValue(), Profile: claim.Join(voices), Standing: standing, Voices: voices}
 	e.Confidence = confidence
 	e.weighUnconfirmed(now)
 	g := &v.guard
-	if slices.ContainsFunc(voices, func(c claim.Voice) bool { return c.Source == claim.Hand && c.Weight > 0 }) {
-		g = &v.handGuard
+	if slices.ContainsFunc(voices, func(c claim.WeightedClaim) bool {
+		return c.Source == claim.ManualSource && c.Weight > 0
+	}) {
+		g = &v.manualGuard
 	}
-	if e.Why = g.Check(about.Observable()); e.Why != "" && e.InForce() {
+	e.HoldReason = g.Check(parsed.Observable())
+	if e.HoldReason != "" && e.InForce() {
 		e.State = claim.Held
 	}
 	return e
 }
 
-// finder is a match.Finder. It allocates nothing for a value that is not there.
+// finder implements match.Finder. It does not allocate for a value that is not found.
 type finder struct {
 	view  func() *view
 	found func(*Entry) *match.Indicator
@@ -162,31 +172,38 @@ func (f finder) Find(k match.Kind, value []byte) *match.Indicator {
 // FindAddr implements match.Finder.
 func (f finder) FindAddr(a netip.Addr) *match.Indicator {
 	var text [64]byte
-	var x *match.Indicator
-	all := f.view().index
-	if a = a.Unmap(); all.HasAddr(a) {
-		x = f.Find(match.IP, a.AppendTo(text[:0]))
+	var best *match.Indicator
+	idx := f.view().index
+	a = a.Unmap()
+	if idx.HasAddr(a) {
+		best = f.Find(match.IP, a.AppendTo(text[:0]))
 	}
-	for _, bits := range all.Lengths(a) {
-		if x != nil && !x.Weak && x.Source != SourceUnconfirmed {
+	// Try the enclosing networks until there is a match that is active and confirmed. Weak marks an entry that is not
+	// active, and such a network never replaces an active match.
+	for _, bits := range idx.PrefixLengths(a) {
+		if best != nil && !best.Weak && best.Source != SourceUnconfirmed {
 			break
 		}
-		if wider := f.Find(match.CIDR, netip.PrefixFrom(a, int(bits)).Masked().AppendTo(text[:0])); wider != nil && (x == nil || x.Weak || !wider.Weak) {
-			x = wider
+		if wider := f.Find(match.CIDR,
+			netip.PrefixFrom(a,
+				int(bits)).Masked().AppendTo(text[:0])); wider != nil && (best == nil || best.Weak || !wider.Weak) {
+			best = wider
 		}
 	}
-	return x
+	return best
 }
 
-// everything is a seeker that shows each entry that it comes by, whatever its state.
-func (v *view) everything(show func(*Entry)) *match.Seeker {
-	return &match.Seeker{In: finder{func() *view { return v }, func(e *Entry) *match.Indicator { show(e); return nil }}}
+// seekerForAll returns a seeker that calls yield for every matching entry, in any state.
+func (v *view) seekerForAll(yield func(*Entry)) *match.Seeker {
+	return &match.Seeker{
+		In: finder{func() *view { return v }, func(e *Entry) *match.Indicator { yield(e); return nil }},
+	}
 }
 
-// reader gives claims their values, which lie on disk. It keeps the part that it has read last.
+// reader reads the values of claims from the parts on disk. It caches the part that it read last.
 type reader struct {
 	*view
-	parts folder
+	parts partStore
 
 	table  *index.Table
 	values []string
@@ -195,12 +212,13 @@ type reader struct {
 
 func (r *reader) value(at index.Place) string {
 	s := r.sources[at.Source]
-	if s.Kind == claim.Hand {
-		return s.Notes[at.Row].Value
+	if s.Kind == claim.ManualSource {
+		return s.InlineClaims[at.Row].Value
 	}
 	if t := s.tables[at.Part]; t != r.table && r.err == nil {
 		var body []byte
-		if body, r.err = r.parts.get(s.Parts[at.Part].Ref); r.err == nil {
+		body, r.err = r.parts.get(s.Parts[at.Part].Ref)
+		if r.err == nil {
 			r.table = t
 			r.values, r.err = index.Values(body)
 		}
@@ -211,8 +229,9 @@ func (r *reader) value(at index.Place) string {
 	return r.values[at.Row]
 }
 
-// since shows the last words of a source that were added after a moment, the oldest first and as they are kept, until show says false.
-func (r *reader) since(source int, after time.Time, show func(dated) bool) error {
+// eachClaimSince calls yield for each claim of a source that was added after the given time and is not superseded.
+// Claims come oldest first and exactly as stored. It stops when yield returns false.
+func (r *reader) eachClaimSince(source int, after time.Time, yield func(datedClaim) bool) error {
 	if source < 0 {
 		return nil
 	}
@@ -222,9 +241,14 @@ func (r *reader) since(source int, after time.Time, show func(dated) bool) error
 			continue
 		}
 		for row := range t.Len() {
-			if at := (index.Place{Source: source, Part: p, Row: row}); s.added(at).After(after) && !r.index.Overruled(at) {
-				d := dated{t.Claim(row), s.added(at)}
-				if d.Value = r.value(at); r.err != nil || !show(d) {
+			if at := (index.Place{
+				Source: source,
+				Part:   p,
+				Row:    row,
+			}); s.added(at).After(after) && !r.index.Superseded(at) {
+				d := datedClaim{t.Claim(row), s.added(at)}
+				d.Value = r.value(at)
+				if r.err != nil || !yield(d) {
 					return r.err
 				}
 			}
@@ -233,4 +257,4 @@ func (r *reader) since(source int, after time.Time, show func(dated) bool) error
 	return nil
 }
 
-func (l *Service) reader(v *view) *reader { return &reader{view: v, parts: l.parts} }
+func (svc *Service) reader(v *view) *reader { return &reader{view: v, parts: svc.parts} }

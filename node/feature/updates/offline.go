@@ -19,24 +19,24 @@ import (
 )
 
 const (
-	keysMax  = 16
-	aheadMax = 24 * time.Hour // a package from the future would make every honest one look old
+	keysMax       = 16
+	maxFutureSkew = 24 * time.Hour // a future-dated package would make every later genuine one look old
 )
 
-// packageCard is whose packages count, and the last that did.
-type packageCard struct {
+// packageState stores the keys trusted to sign packages, and the creation time of the last package applied.
+type packageState struct {
 	docstore.Head
 	Keys    []UpdateKey `json:"keys,omitempty"`
 	Created time.Time   `json:"created,omitzero"`
 }
 
-func (s *Service) packages() (packageCard, error) {
+func (s *Service) loadPackageState() (packageState, error) {
 	const id = "site"
-	all, err := s.signers.All()
-	return *cmp.Or(all[id], &packageCard{Head: docstore.Head{ID: id}}), err
+	all, err := s.packageStates.All()
+	return *cmp.Or(all[id], &packageState{Head: docstore.Head{ID: id}}), err
 }
 
-// Trust lets a key sign packages, or ends that.
+// Trust adds a key to those trusted to sign packages, or removes it if trusted is false.
 func (s *Service) Trust(ctx context.Context, k UpdateKey, trusted bool) error {
 	fingerprint, err := gmcrypto.ParseFingerprint(strings.ToLower(strings.TrimSpace(k.Fingerprint)))
 	if err != nil {
@@ -44,65 +44,74 @@ func (s *Service) Trust(ctx context.Context, k UpdateKey, trusted bool) error {
 	}
 	k.Fingerprint = fingerprint.String()
 	return docstore.Retry(func() error {
-		p, err := s.packages()
+		p, err := s.loadPackageState()
 		if err != nil {
 			return err
 		}
-		keys, what := slices.DeleteFunc(slices.Clone(p.Keys), func(other UpdateKey) bool { return other.Fingerprint == k.Fingerprint }), "no longer trusted"
+		keys := slices.DeleteFunc(slices.Clone(p.Keys), func(other UpdateKey) bool {
+			return other.Fingerprint == k.Fingerprint
+		})
+		auditText := "no longer trusted"
 		switch {
 		case trusted && len(keys) >= keysMax:
 			return fmt.Errorf("%w: a site trusts %d keys", docstore.ErrFull, keysMax)
 		case trusted:
-			keys, what = append(keys, k), "trusted"
+			keys = append(keys, k)
+			auditText = "trusted"
 		case len(keys) == len(p.Keys):
 			return fmt.Errorf("%w: the key %s", docstore.ErrUnknown, k.Fingerprint)
 		}
 		p.Keys = keys
-		return s.cfg.Docs.Commit(ctx, "update key "+k.Fingerprint, what, s.signers.Put(&p))
+		return s.cfg.Docs.Commit(ctx, "update key "+k.Fingerprint, auditText, s.packageStates.Put(&p))
 	})
 }
 
-// Import applies an offline package, source by source: one that fails does not stop the others. Its sources need not be turned on, and are not by it.
+// Import applies an offline package one source at a time; a failed source does not stop the others. The sources need
+// not be enabled, and Import does not enable them.
 func (s *Service) Import(ctx context.Context, in UpdatePackage) (results []UpdateResult, err error) {
-	done, err := s.wait(ctx)
+	unlock, err := s.lock(ctx)
 	if err != nil {
 		return nil, err
 	}
-	defer done()
-	opened, updates, err := s.open(in)
+	defer unlock()
+	opened, updates, err := s.openPackage(in)
 	if err != nil {
 		return nil, err
 	}
 	for _, u := range updates {
 		s.running.Store(u.ID, true)
-		var outcome error
-		if u.Updated.After(u.made) {
-			outcome = failf(older, "what is in force was fetched at %s, after the package was made", beijing.Stamp(u.Updated))
+		var applyErr error
+		if u.Updated.After(u.fetchedAt) {
+			applyErr = failf(failOlder, "what is in force was fetched at %s, after the package was made",
+				beijing.Stamp(u.Updated))
 		} else {
-			outcome = s.apply(ctx, u)
+			applyErr = s.apply(ctx, u)
 		}
-		r, err := s.record(ctx, u, outcome)
-		if s.running.Delete(u.ID); err != nil {
+		r, err := s.record(ctx, u, applyErr)
+		s.running.Delete(u.ID)
+		if err != nil {
 			return nil, err
 		}
 		results = append(results, r)
 	}
+	// If every source failed, the package is not recorded as applied.
 	if !slices.ContainsFunc(results, func(r UpdateResult) bool { return r.State != stateFailed }) {
 		return results, nil
 	}
 	return results, docstore.Retry(func() error {
-		p, err := s.packages()
+		p, err := s.loadPackageState()
 		if err != nil || !opened.Created.After(p.Created) {
 			return err
 		}
 		p.Created = opened.Created
-		return s.cfg.Docs.Commit(ctx, "update package of "+p.Created.Format(time.RFC3339), "applied; signed by "+opened.Signer.String(), s.signers.Put(&p))
+		return s.cfg.Docs.Commit(ctx, "update package of "+p.Created.Format(time.RFC3339),
+			"applied; signed by "+opened.Signer.String(), s.packageStates.Put(&p))
 	})
 }
 
-// open checks a package as a whole.
-func (s *Service) open(in UpdatePackage) (opened *bundle.Update, updates []*update, err error) {
-	p, err := s.packages()
+// openPackage verifies a package's signature, date and source names, and returns its updates.
+func (s *Service) openPackage(in UpdatePackage) (opened *bundle.Update, updates []*update, err error) {
+	p, err := s.loadPackageState()
 	if err != nil {
 		return nil, nil, err
 	}
@@ -110,30 +119,42 @@ func (s *Service) open(in UpdatePackage) (opened *bundle.Update, updates []*upda
 	for _, k := range p.Keys {
 		trusted = append(trusted, k.Fingerprint)
 	}
-	switch opened, err = bundle.OpenUpdate(in.Content, trusted); {
+	opened, err = bundle.OpenUpdate(in.Content, trusted)
+	switch {
 	case errors.Is(err, bundle.ErrUpdateSigner):
-		return nil, nil, api.Problemf(api.CodeRefused, "ask its maker for the key's fingerprint by another way than the package came, then: fengsui updates trust FINGERPRINT", "%v", err)
+		return nil, nil, api.Problemf(api.CodeRefused,
+			"get the key's fingerprint from the package's maker over a separate channel, then: fengsui updates trust FINGERPRINT",
+			"%v", err)
 	case err != nil:
 		return nil, nil, api.Problemf(api.CodeBadRequest, "copy it again", "%v", err)
 	case opened.Created.Before(p.Created):
-		return nil, nil, api.Problemf(api.CodeConflict, "to go back: fengsui policy rollback", "the package is older than the one applied: made at %s, that one at %s",
+		return nil, nil, api.Problemf(api.CodeConflict, "to go back: fengsui policy rollback",
+			"the package is older than the one applied: made at %s, that one at %s",
 			beijing.Stamp(opened.Created), beijing.Stamp(p.Created))
-	case time.Until(opened.Created) > aheadMax:
-		return nil, nil, api.Problemf(api.CodeRefused, "set the clock of the machine that made it", "the package is dated in the future: %s", beijing.Stamp(opened.Created))
+	case time.Until(opened.Created) > maxFutureSkew:
+		return nil, nil, api.Problemf(api.CodeRefused, "set the clock of the machine that made it",
+			"the package is dated in the future: %s", beijing.Stamp(opened.Created))
 	}
 	for _, f := range opened.Files {
 		kind, name, _ := strings.Cut(f.Name, "/")
-		c, err := s.card(name)
+		src, err := s.loadSource(name)
 		if err != nil {
 			return nil, nil, err
 		}
-		if c.Kind = cmp.Or(c.Kind, kind); c.Kind != kind {
-			return nil, nil, docstore.Invalidf("the package has %s as %.40s, this site as %s", name, kind, c.Kind)
+		src.Kind = cmp.Or(src.Kind, kind)
+		if src.Kind != kind {
+			return nil, nil, docstore.Invalidf("the package has %s as %.40s, this site as %s", name, kind, src.Kind)
 		}
-		if err := check(name, kind); err != nil {
+		if err := checkNameAndKind(name, kind); err != nil {
 			return nil, nil, docstore.Invalidf("%v", err)
 		}
-		updates = append(updates, &update{source: c, content: f.Content, made: opened.Created, offline: true, shrink: in.Shrink})
+		updates = append(updates, &update{
+			source:      src,
+			content:     f.Content,
+			fetchedAt:   opened.Created,
+			offline:     true,
+			allowShrink: in.Shrink,
+		})
 	}
 	return opened, updates, nil
 }
@@ -146,42 +167,50 @@ type Packed struct {
 	Bytes   int    `json:"bytes"`
 }
 
-// Pack makes an offline package, and needs no node. Each source is NAME, NAME=WHERE or KIND:NAME=WHERE, where WHERE is a URL or a file. via says how
-// URLs are reached; done is told of each source. If one cannot be read, no package is made.
-func Pack(ctx context.Context, sources []string, via client.Endpoint, key *gmcrypto.PrivateKey, done func(Packed)) ([]byte, error) {
+// Pack builds an offline package; it needs no running node. Each source is NAME, NAME=WHERE or KIND:NAME=WHERE, where
+// WHERE is a URL or a file. via configures access to URLs, and onPacked is called for each source. If any source cannot
+// be read, Pack fails.
+func Pack(
+	ctx context.Context,
+	sources []string,
+	via client.Endpoint,
+	key *gmcrypto.PrivateKey,
+	onPacked func(Packed),
+) ([]byte, error) {
 	var files []bundle.UpdateFile
-	var places []string
+	var locations []string
 	for _, arg := range sources {
-		name, where, _ := strings.Cut(arg, "=")
-		kind := known(name).Kind
+		name, location, _ := strings.Cut(arg, "=")
+		kind := lookupKnown(name).Kind
 		if k, n, given := strings.Cut(name, ":"); given {
 			kind, name = k, n
 		}
-		if err := check(name, kind); err != nil {
+		if err := checkNameAndKind(name, kind); err != nil {
 			return nil, err
 		}
-		if where = cmp.Or(where, known(name).URL); where == "" {
+		location = cmp.Or(location, lookupKnown(name).URL)
+		if location == "" {
 			return nil, fmt.Errorf("%s: want %s:%[1]s=URL, or a file in place of the URL", name, kind)
 		}
 		if slices.ContainsFunc(files, func(f bundle.UpdateFile) bool { return strings.HasSuffix(f.Name, "/"+name) }) {
 			return nil, fmt.Errorf("%s is named twice", name)
 		}
-		files, places = append(files, bundle.UpdateFile{Name: kind + "/" + name}), append(places, where)
+		files, locations = append(files, bundle.UpdateFile{Name: kind + "/" + name}), append(locations, location)
 	}
 	created := time.Now()
 	for i := range files {
 		kind, name, _ := strings.Cut(files[i].Name, "/")
-		via.URL = places[i]
+		via.URL = locations[i]
 		content, err := download(ctx, via)
 		entries := 0
 		if err == nil {
-			_, entries, err = read(kind, name, content)
+			_, entries, err = parseContent(kind, name, content)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", name, err)
 		}
 		files[i].Content = content
-		done(Packed{Name: name, Kind: kind, Entries: entries, Bytes: len(content)})
+		onPacked(Packed{Name: name, Kind: kind, Entries: entries, Bytes: len(content)})
 	}
 	data, err := bundle.MakeUpdate(files, created, key)
 	if len(data) > UpdatePackageBytesMax {

@@ -18,32 +18,32 @@ import (
 )
 
 const (
-	fetchTime     = 20 * time.Minute
-	fetchBytesMax = 128 << 20
-	retryAfter    = time.Hour
-	alertEvery    = 24 * time.Hour // while a source goes on failing in the same way
-	lookEvery     = time.Minute
+	fetchTimeout        = 20 * time.Minute
+	fetchBytesMax       = 128 << 20
+	retryAfter          = time.Hour
+	alertRepeatInterval = 24 * time.Hour // while a source keeps failing in the same way
+	pollInterval        = time.Minute
 )
 
-// States of a result, and why an update has failed.
+// The states of a result, and the kinds of failure.
 const (
 	stateUpdated   = "updated"
 	stateUnchanged = "unchanged"
 	stateWaiting   = "waiting"
 	stateFailed    = "failed"
 
-	unreachable = "unreachable"
-	empty       = "empty"
-	damaged     = "damaged"
-	shrunk      = "shrunk"
-	refused     = "refused"
-	paused      = "paused"
-	older       = "older"
+	failUnreachable = "unreachable"
+	failEmpty       = "empty"
+	failDamaged     = "damaged"
+	failShrunk      = "shrunk"
+	failRefused     = "refused"
+	failPaused      = "paused"
+	failOlder       = "older"
 )
 
-// Policies is the site's own policies.
+// Policies gives access to the policies that this site issues.
 type Policies interface {
-	// Newest has version 0 if there is none.
+	// Newest returns the newest version of a policy, with Version 0 if there is none.
 	Newest(ctx context.Context, kind, name string) (api.Policy, error)
 	SkipRefused(ctx context.Context, kind, name string, body []byte) ([]byte, *api.SkippedRules, error)
 	CheckPlan(ctx context.Context, kind, name string, plan *api.RolloutPlan) error
@@ -51,115 +51,121 @@ type Policies interface {
 	Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, error)
 }
 
-// Config is what a Service needs. All fields are required.
+// Config configures a Service. All fields are required.
 type Config struct {
 	Docs     *docstore.Store
 	Policies Policies
 	Import   func(context.Context, threatintel.Import) (threatintel.Update, error)
-	Leads    func() bool
+	IsLeader func() bool
 	Raise    func(*alert.Alert)
 	Logger   *slog.Logger
 }
 
 // Service updates the sources of one site.
 type Service struct {
-	cfg     Config
-	sources *docstore.Collection[*source]
-	signers *docstore.Collection[*packageCard]
-	turn    chan struct{} // held during an update
-	running sync.Map      // by the name of a source
+	cfg           Config
+	sources       *docstore.Collection[*source]
+	packageStates *docstore.Collection[*packageState]
+	updateLock    chan struct{} // held during an update
+	running       sync.Map      // names of the sources being updated
 }
 
-// New starts nothing.
+// New returns a Service. Nothing is fetched on a schedule before Run.
 func New(cfg Config) *Service {
 	return &Service{
-		cfg: cfg, turn: make(chan struct{}, 1),
-		sources: docstore.Open[*source](cfg.Docs, "update sources", sourcesMax), signers: docstore.Open[*packageCard](cfg.Docs, "update packages", 1),
+		cfg:           cfg,
+		updateLock:    make(chan struct{}, 1),
+		sources:       docstore.Open[*source](cfg.Docs, "update sources", sourcesMax),
+		packageStates: docstore.Open[*packageState](cfg.Docs, "update packages", 1),
 	}
 }
 
-// Run fetches the sources that are turned on and due while this node leads, until ctx ends.
+// Run fetches enabled sources when they are due and this node is the leader, until ctx ends.
 func (s *Service) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
 		changed := s.sources.Watch()
 		all, err := s.sources.All()
-		var later <-chan time.Time
+		var timer <-chan time.Time
 		for _, name := range slices.Sorted(maps.Keys(all)) {
 			if all[name].Enabled {
-				later = time.After(lookEvery)
+				timer = time.After(pollInterval)
 				err = errors.Join(err, s.pullIfDue(ctx, name))
 			}
 		}
 		if err != nil && ctx.Err() == nil {
 			s.cfg.Logger.Warn("rule updates wait for the ledger", "error", err)
-			changed, later = nil, time.After(retryAfter/4)
+			changed = nil
+			timer = time.After(retryAfter / 4)
 		}
 		select {
 		case <-ctx.Done():
 		case <-changed:
-		case <-later:
+		case <-timer:
 		}
 	}
 	return nil
 }
 
-// wait takes the turn to update; done gives it back.
-func (s *Service) wait(ctx context.Context) (done func(), err error) {
+// lock waits until no other update is running, and returns the function that releases the lock.
+func (s *Service) lock(ctx context.Context) (unlock func(), err error) {
 	select {
-	case s.turn <- struct{}{}:
-		return func() { <-s.turn }, nil
+	case s.updateLock <- struct{}{}:
+		return func() { <-s.updateLock }, nil
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
 }
 
 func (s *Service) pullIfDue(ctx context.Context, name string) error {
-	done, err := s.wait(ctx)
+	unlock, err := s.lock(ctx)
 	if err != nil {
 		return err
 	}
-	defer done()
-	c, err := s.card(name)
-	if err == nil && c.Enabled && s.cfg.Leads() && !c.next().After(time.Now()) {
-		_, err = s.pull(ctx, &update{source: c, scheduled: true})
+	defer unlock()
+	src, err := s.loadSource(name)
+	if err == nil && src.Enabled && s.cfg.IsLeader() && !src.nextFetch().After(time.Now()) {
+		_, err = s.pull(ctx, &update{source: src, scheduled: true})
 	}
 	return err
 }
 
-// Pull updates a source now. A failure of the source is in the result; the error is the site's own.
-func (s *Service) Pull(ctx context.Context, name string, shrink bool) (none UpdateResult, err error) {
-	done, err := s.wait(ctx)
+// Pull updates a source immediately. A failure of the source is reported in the result, and the error is for failures
+// of the site itself.
+func (s *Service) Pull(ctx context.Context, name string, shrink bool) (zero UpdateResult, err error) {
+	unlock, err := s.lock(ctx)
 	if err != nil {
-		return none, err
+		return zero, err
 	}
-	defer done()
-	c, err := s.card(name)
+	defer unlock()
+	src, err := s.loadSource(name)
 	if err != nil {
-		return none, err
+		return zero, err
 	}
-	if err := check(name, c.Kind); err != nil {
-		return none, api.Problemf(api.CodeNotFound, "", "%v", err)
+	if err := checkNameAndKind(name, src.Kind); err != nil {
+		return zero, api.Problemf(api.CodeNotFound, "", "%v", err)
 	}
-	if !c.Enabled {
-		return none, api.Problemf(api.CodeRefused, "fengsui updates enable "+name, "%s is turned off, and nothing is fetched from it", name)
+	if !src.Enabled {
+		return zero, api.Problemf(api.CodeRefused, "fengsui updates enable "+name,
+			"%s is turned off, and nothing is fetched from it", name)
 	}
-	return s.pull(ctx, &update{source: c, shrink: shrink})
+	return s.pull(ctx, &update{source: src, allowShrink: shrink})
 }
 
 func (s *Service) pull(ctx context.Context, u *update) (UpdateResult, error) {
 	s.running.Store(u.ID, true)
 	defer s.running.Delete(u.ID)
 	var err error
-	u.made = time.Now()
-	if u.content, err = Fetch(ctx, u.endpoint()); err != nil {
-		return s.record(ctx, u, failure{unreachable, err})
+	u.fetchedAt = time.Now()
+	u.content, err = Fetch(ctx, u.endpoint())
+	if err != nil {
+		return s.record(ctx, u, failure{failUnreachable, err})
 	}
 	return s.record(ctx, u, s.apply(ctx, u))
 }
 
 // Fetch downloads the file of a source.
 func Fetch(ctx context.Context, from client.Endpoint) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, fetchTime)
+	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
 	client := from.Open(fetchBytesMax)
 	defer client.Close()
@@ -167,39 +173,48 @@ func Fetch(ctx context.Context, from client.Endpoint) ([]byte, error) {
 	return content, err
 }
 
-// record keeps the result of an update on the source's document, and raises the alert of one that has failed.
-func (s *Service) record(ctx context.Context, u *update, outcome error) (UpdateResult, error) {
+// record stores an update's result in the source's document, and raises an alert if the update failed.
+func (s *Service) record(ctx context.Context, u *update, updateErr error) (UpdateResult, error) {
 	r := u.result
 	if ctx.Err() != nil {
 		return r, ctx.Err()
 	}
-	r.Source, r.At, r.Offline = u.ID, time.Now(), u.offline
-	if outcome != nil {
-		f := failure{refused, outcome}
-		errors.As(outcome, &f)
+	r.Source = u.ID
+	r.At = time.Now()
+	r.Offline = u.offline
+	if updateErr != nil {
+		// An error that carries no kind of failure counts as failRefused.
+		f := failure{failRefused, updateErr}
+		errors.As(updateErr, &f)
 		r.State, r.Failure, r.Error = stateFailed, f.kind, fmt.Sprintf("%.900s", f.err)
 	}
 	var raise bool
 	err := docstore.Retry(func() error {
-		c, err := s.card(u.ID)
-		if err != nil || c.Version == 0 && u.Version != 0 { // it was removed meanwhile
+		src, err := s.loadSource(u.ID)
+		if err != nil || src.Version == 0 && u.Version != 0 { // it was removed meanwhile
 			return err
 		}
-		raise = outcome != nil && (c.Last == nil || c.Last.Failure != r.Failure || time.Since(c.Alerted) >= alertEvery)
-		if c.Kind, c.Last = u.Kind, &r; raise {
-			c.Alerted = r.At
+		// Raise an alert for a new kind of failure, and repeat it every alertRepeatInterval.
+		raise = updateErr != nil &&
+			(src.LastResult == nil || src.LastResult.Failure != r.Failure ||
+				time.Since(src.LastAlerted) >= alertRepeatInterval)
+		src.Kind, src.LastResult = u.Kind, &r
+		if raise {
+			src.LastAlerted = r.At
 		}
-		if !u.offline && c.Endpoint == u.Endpoint {
-			c.Tried = r.At
+		if !u.offline && src.Endpoint == u.Endpoint {
+			src.LastFetched = r.At
 		}
 		if r.State == stateUpdated || r.State == stateUnchanged {
-			c.Updated, c.Entries, c.Digest = u.made, r.Entries, u.Digest
+			src.Updated = u.fetchedAt
+			src.Entries = r.Entries
+			src.Digest = u.Digest
 		}
-		what := fmt.Sprintf("%s, %d entries", r.State, r.Entries)
-		if outcome != nil {
-			what = "failed: " + r.Failure
+		auditText := fmt.Sprintf("%s, %d entries", r.State, r.Entries)
+		if updateErr != nil {
+			auditText = "failed: " + r.Failure
 		}
-		return s.cfg.Docs.Commit(ctx, "update source "+u.ID, what, s.sources.Put(&c))
+		return s.cfg.Docs.Commit(ctx, "update source "+u.ID, auditText, s.sources.Put(&src))
 	})
 	if raise && err == nil {
 		s.cfg.Raise(alertOf(r))
@@ -209,17 +224,24 @@ func (s *Service) record(ctx context.Context, u *update, outcome error) (UpdateR
 
 func alertOf(r UpdateResult) *alert.Alert {
 	words := map[string][2]string{
-		unreachable: {"it cannot be downloaded", "无法下载"},
-		empty:       {"it is empty", "内容为空"},
-		damaged:     {"it is cut off or damaged", "文件不完整或已损坏"},
-		shrunk:      {"it is much smaller than before", "条目数量明显减少"},
-		refused:     {"it did not pass the checks", "未通过校验"},
-		paused:      {"the roll-out of the last update is paused", "上一次更新的下发已暂停"},
-		older:       {"the package is older than what is in force", "离线包旧于现行版本"},
+		failUnreachable: {"it cannot be downloaded", "无法下载"},
+		failEmpty:       {"it is empty", "内容为空"},
+		failDamaged:     {"it is cut off or damaged", "文件不完整或已损坏"},
+		failShrunk:      {"it is much smaller than before", "条目数量明显减少"},
+		failRefused:     {"it did not pass the checks", "未通过校验"},
+		failPaused:      {"the roll-out of the last update is paused", "上一次更新的下发已暂停"},
+		failOlder:       {"the package is older than what is in force", "离线包旧于现行版本"},
 	}[r.Failure]
 	return &alert.Alert{
-		Detector: alert.Collection, Rule: "update-failed", Class: "Rule update failed", Severity: 2, Entity: "source:" + r.Source,
+		Detector: alert.Collection,
+		Rule:     "update-failed",
+		Class:    "Rule update failed",
+		Severity: 2,
+		Entity:   "source:" + r.Source,
 		Msg:      fmt.Sprintf("update of %s failed: %s; the last version stays in force", r.Source, words[0]),
-		Metadata: map[string][]string{"title_zh": {"更新源 " + r.Source + " 更新失败：" + words[1] + "，现行版本不变"}, "error": {r.Error}},
+		Metadata: map[string][]string{
+			"title_zh": {"更新源 " + r.Source + " 更新失败：" + words[1] + "，现行版本不变"},
+			"error":    {r.Error},
+		},
 	}
 }

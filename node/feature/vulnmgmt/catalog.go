@@ -9,42 +9,45 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// knowledge is the documents of the kind "catalog" that are in force.
-type knowledge struct {
+// activeCatalog merges the policies of kind "catalog" that are in force.
+type activeCatalog struct {
 	*catalog.Catalog
-	edition  uint64 // 0 until the node has applied its documents
-	flaws    int
-	packages []Package
+	edition    uint64 // identifies the catalogue's content; 0 until the node has applied its policies
+	entryCount int
+	packages   []Package
 }
 
-// Package is that of a warning, with the document in which it came.
+// Package is a set of catalogue entries distributed with a security warning, with the issuer and name of the policy
+// that carried it.
 type Package struct {
 	Issuer string `json:"issuer"`
 	Name   string `json:"name"`
 	catalog.Package
 }
 
-// Packages lists those in force.
-func (r *Service) Packages() []Package { return r.known.Load().packages }
+// Packages lists the packages in force.
+func (svc *Service) Packages() []Package { return svc.catalog.Load().packages }
 
-// Build implements policy.Builder. Where documents disagree, that of the higher site stands.
-func (r *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
-	k, refused := &knowledge{Catalog: catalog.New()}, map[policy.Key]string{}
+// Build implements policy.Builder. It returns a function that activates the merged catalogue and returns its entry
+// count, and the reason for each policy that could not be read. Where policies disagree, that of the higher site wins.
+func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
+	next := &activeCatalog{Catalog: catalog.New()}
+	refused := map[policy.Key]string{}
 	for _, d := range slices.Backward(docs) {
 		if policy.Empty(d.Body) {
 			continue
 		}
-		if _, err := k.Read(bytes.NewReader(d.Body)); err != nil {
+		if _, err := next.Read(bytes.NewReader(d.Body)); err != nil {
 			refused[d.Key] = err.Error()
 		}
-		for _, p := range k.Packages[len(k.packages):] {
-			k.packages = append(k.packages, Package{d.Issuer, d.Name, p})
+		for _, p := range next.Packages[len(next.packages):] {
+			next.packages = append(next.packages, Package{d.Issuer, d.Name, p})
 		}
 	}
 	return func(context.Context) (int, error) {
-		k.edition, k.flaws = k.Edition(), k.Len()
-		r.known.Store(k)
-		r.rouse()
-		return k.flaws, nil
+		next.edition, next.entryCount = next.Edition(), next.Len()
+		svc.catalog.Store(next)
+		svc.wakeRun()
+		return next.entryCount, nil
 	}, refused
 }

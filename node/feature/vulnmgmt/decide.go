@@ -8,54 +8,61 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Verdict is what a person says about a vulnerability.
+// Verdict is a user's decision about a vulnerability.
 type Verdict struct {
-	State  State     `json:"state" enum:"open,accepted,false,mended" doc:"open takes a decision back; mended is a retest by hand, and holds until it is seen again"`
-	Reason string    `json:"reason,omitempty" maxLength:"500"`
-	Until  time.Time `json:"until,omitzero" doc:"of accepted: within a year"`
+	// The state "open" revokes a decision. "mended" records a fix that was verified manually, and holds until the
+	// vulnerability is reported again.
+	State  State  `json:"state" enum:"open,accepted,false,mended" doc:"open takes a decision back; mended is a retest by hand, and holds until it is seen again"`
+	Reason string `json:"reason,omitempty" maxLength:"500"`
+	// Until is the end of a risk acceptance. It must be within a year.
+	Until time.Time `json:"until,omitzero" doc:"of accepted: within a year"`
 }
 
-// Decision is a verdict on file. Its ID is that of the vulnerability.
+// Decision is a stored verdict. Its ID is that of the vulnerability.
 type Decision struct {
 	docstore.Head
 	Verdict
 	Who string `json:"who"`
 }
 
-// apply marks a vulnerability; a nil Decision unmarks it.
-func (d *Decision) apply(c *course) {
-	c.False, c.Accepted = d != nil && d.State == False, 0
+// apply records the decision in a vulnerability's tracking state. A nil Decision clears the false-positive and accepted
+// marks.
+func (d *Decision) apply(t *tracking) {
+	t.FalsePositive = d != nil && d.State == FalsePositive
+	t.AcceptedUntil = 0
 	switch {
 	case d == nil:
 	case d.State == Accepted:
-		c.Accepted = d.Until.UnixMilli()
-	case d.State == Mended:
-		c.mend(d.Changed)
+		t.AcceptedUntil = d.Until.UnixMilli()
+	case d.State == Fixed:
+		t.markFixed(d.Changed)
 	}
 }
 
-// mend takes a person's word, unless the vulnerability has been seen since.
-func (c *course) mend(at time.Time) {
-	if c.Mended == 0 && c.Seen <= at.UnixMilli() {
-		c.Mended = at.UnixMilli()
+// markFixed records a user's statement that the vulnerability was fixed at the given time, unless it has been seen
+// since.
+func (t *tracking) markFixed(at time.Time) {
+	if t.Fixed == 0 && t.LastSeen <= at.UnixMilli() {
+		t.Fixed = at.UnixMilli()
 	}
 }
 
-// Decide files a verdict on a vulnerability of this site.
-func (r *Service) Decide(ctx context.Context, who, id string, v Verdict) (Row, error) {
-	row, err := r.find(id)
+// Decide stores a verdict on a vulnerability of this site.
+func (svc *Service) Decide(ctx context.Context, who, id string, v Verdict) (Row, error) {
+	row, err := svc.find(id)
 	switch now := time.Now(); {
 	case err != nil:
 		return row, err
-	case row.Site != r.cfg.Site:
-		return row, docstore.Invalidf("the weakness is that of %s, which alone decides about it; a ticket can be sent from here", row.Site)
+	case row.Site != svc.cfg.Site:
+		return row, docstore.Invalidf(
+			"the vulnerability belongs to %s, which alone decides about it; a ticket can be sent from here", row.Site)
 	case v.State != Open && strings.TrimSpace(v.Reason) == "":
-		return row, docstore.Invalidf("a decision wants its reason")
+		return row, docstore.Invalidf("a decision requires a reason")
 	case v.State == Accepted && (!v.Until.After(now) || v.Until.After(now.AddDate(1, 0, 1))):
-		return row, docstore.Invalidf("a weakness is accepted until a day within the next year")
+		return row, docstore.Invalidf("a risk acceptance must end within the next year")
 	}
 	if err := docstore.Retry(func() error {
-		all, err := r.decisions.All()
+		all, err := svc.decisions.All()
 		if err != nil || all[id] == nil && v.State == Open {
 			return err
 		}
@@ -63,20 +70,22 @@ func (r *Service) Decide(ctx context.Context, who, id string, v Verdict) (Row, e
 		if old := all[id]; old != nil {
 			d.Head = old.Head
 		}
-		change := r.decisions.Put(d)
+		change := svc.decisions.Put(d)
 		if v.State == Open {
-			change = r.decisions.Remove(d)
+			change = svc.decisions.Remove(d)
 		}
-		return r.cfg.Docs.Commit(ctx, "weakness "+id, string(v.State), change)
+		return svc.cfg.Docs.Commit(ctx, "weakness "+id, string(v.State), change)
 	}); err != nil {
 		return row, err
 	}
-	if err := r.revise(func(c *course) {
-		if c.ID == id && v.State != Mended && c.Mended != 0 && c.Seen != 0 { // a source still names it
-			c.Mended, c.Ticket = 0, ""
+	if err := svc.rebuild(func(t *tracking) {
+		// a source still reports it, so any verdict but Fixed reopens it
+		if t.ID == id && v.State != Fixed && t.Fixed != 0 && t.LastSeen != 0 {
+			t.Fixed = 0
+			t.Ticket = ""
 		}
 	}, row.Host); err != nil {
 		return row, err
 	}
-	return r.find(id)
+	return svc.find(id)
 }

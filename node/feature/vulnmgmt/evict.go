@@ -12,74 +12,88 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// noticedFor is how long the vulnerabilities of a dropped machine stay, if only traffic and banners have shown them.
-const noticedFor = 90 * 24 * time.Hour
+// passiveRetention is how long a dropped machine's vulnerabilities are kept, if only traffic and banners have shown
+// them.
+const passiveRetention = 90 * 24 * time.Hour
 
-// passive sources notice vulnerabilities without looking for them, on any address that traffic brings.
-func passive(source string) bool { return source == sourceAssets || source == traffic.Source }
+// isPassive reports whether a source notices vulnerabilities without scanning, on any address seen in traffic.
+func isPassive(source string) bool { return source == sourceAssets || source == traffic.Source }
 
-// evictVanished lets the store drop what passive sources said of machines that asset discovery has dropped. What a scanner, an agent or a person said stays.
-func (r *Service) evictVanished() {
-	r.statements.Evict(statementsMax/2, func(it lwwstore.Item[statement]) lwwstore.Worth {
+// enableEviction lets the store evict the reports of passive sources about machines that asset discovery has dropped.
+// Data from a scanner, an agent or a user is never evicted.
+func (svc *Service) enableEviction() {
+	svc.sourceReports.Evict(sourceReportsMax/2, func(it lwwstore.Item[sourceReport]) lwwstore.Priority {
 		host, _, _ := strings.Cut(it.Key, "\n")
-		s, _, err := r.sheets.Get(r.cfg.Site, host)
-		if err != nil || !passive(it.Value.Source) {
+		record, _, err := svc.hostRecords.Get(svc.cfg.Site, host)
+		if err != nil || !isPassive(it.Value.Source) {
 			return lwwstore.Referenced
 		}
-		if len(it.Value.Findings) > 0 { // its sheet may not be written yet
-			return max(r.worthOf(host, s), lwwstore.Established)
+		if len(it.Value.Findings) > 0 { // its host record may not be written yet
+			return max(svc.evictionPriority(host, record), lwwstore.Established)
 		}
-		return r.worthOf(host, s)
+		return svc.evictionPriority(host, record)
 	})
-	r.sheets.Evict(hostsMax/2, func(it lwwstore.Item[sheet]) lwwstore.Worth { return r.worthOf(it.Key, it.Value) })
+	svc.hostRecords.Evict(hostsMax/2, func(it lwwstore.Item[hostRecord]) lwwstore.Priority {
+		return svc.evictionPriority(it.Key, it.Value)
+	})
 }
 
-func (r *Service) worthOf(host string, s sheet) lwwstore.Worth {
+// evictionPriority returns the eviction priority of a host. A host is never evicted if it is known by name, has been
+// scanned, has a ticket or a user's decision, or is a known asset. Of the others, those without vulnerabilities go
+// first.
+func (svc *Service) evictionPriority(host string, record hostRecord) lwwstore.Priority {
 	addr, err := netip.ParseAddr(host)
-	if err != nil || s.Surveyed != 0 || slices.ContainsFunc(s.Lines, func(l line) bool { return l.Ticket != "" || l.Accepted != 0 || l.False }) {
+	if err != nil || record.LastScanned != 0 ||
+		slices.ContainsFunc(record.Entries, func(e entry) bool {
+			return e.Ticket != "" || e.AcceptedUntil != 0 || e.FalsePositive
+		}) {
 		return lwwstore.Referenced
 	}
-	view, err := r.cfg.View()
-	if a := view.At(r.cfg.Site, addr); err != nil || a.Entry != nil || a.Machine != nil {
+	view, err := svc.cfg.View()
+	if a := view.At(svc.cfg.Site, addr); err != nil || a.Entry != nil || a.Machine != nil {
 		return lwwstore.Referenced
 	}
-	if len(s.Lines) > 0 {
+	if len(record.Entries) > 0 {
 		return lwwstore.Established
 	}
 	return lwwstore.Transient
 }
 
-// expireVanished forgets the hosts that could be evicted and of which nothing has been said for noticedFor.
-func (r *Service) expireVanished(now time.Time) error {
-	for _, h := range r.index.ours() {
-		if !h.Surveyed.IsZero() {
+// expireVanished removes the evictable hosts that no source has reported for passiveRetention.
+func (svc *Service) expireVanished(now time.Time) error {
+	for _, h := range svc.index.localHosts() {
+		if !h.LastScanned.IsZero() {
 			continue
 		}
-		s, _, err := r.sheets.Get(r.cfg.Site, h.Host)
+		record, _, err := svc.hostRecords.Get(svc.cfg.Site, h.Host)
 		if err != nil {
 			return err
 		}
-		if r.worthOf(h.Host, s) == lwwstore.Referenced {
+		if svc.evictionPriority(h.Host, record) == lwwstore.Referenced {
 			continue
 		}
-		statements, err := r.statementsOf(h.Host)
+		reports, err := svc.reportsOf(h.Host)
 		if err != nil {
 			return err
 		}
-		if slices.ContainsFunc(statements, func(it lwwstore.Item[statement]) bool { return now.Sub(it.Value.At) < noticedFor }) {
+		if slices.ContainsFunc(reports, func(it lwwstore.Item[sourceReport]) bool {
+			return now.Sub(it.Value.At) < passiveRetention
+		}) {
 			continue
 		}
-		if err := r.Forget(h.Host); err != nil && !errors.Is(err, docstore.ErrUnknown) {
+		if err := svc.Forget(h.Host); err != nil && !errors.Is(err, docstore.ErrUnknown) {
 			return err
 		}
 	}
 	return nil
 }
 
-// evicted tells that a vulnerability is missing only because the report of its source was evicted, so it must not count as fixed.
-func (all *reading) evicted(l line) bool {
-	if l.Basis != "" {
-		return all.Surveyed == 0 && !all.sources[sourceAssets]
+// wasEvicted reports whether a vulnerability is missing only because its source report was evicted, in which case it
+// must not count as fixed.
+func (r *mergedReports) wasEvicted(e entry) bool {
+	// An entry with a ProductDigest was inferred from a product version, which either a scan or a banner supplied.
+	if e.ProductDigest != "" {
+		return r.LastScanned == 0 && !r.sources[sourceAssets]
 	}
-	return l.Tools == traffic.Source && !all.sources[traffic.Source]
+	return e.Tools == traffic.Source && !r.sources[traffic.Source]
 }

@@ -17,15 +17,22 @@ import (
 
 // Upload is a scanner's report, or a table of vulnerabilities.
 type Upload struct {
-	Content []byte        `json:"content" doc:"plain or compressed with gzip"`
-	Retest  bool          `json:"retest,omitempty" doc:"the scan was as thorough as those before: what the same tool no longer finds on its hosts is mended"`
-	Tool    string        `json:"tool,omitempty" maxLength:"32" doc:"who wrote a report that is empty, or a plain table"`
-	Hosts   []string      `json:"hosts,omitempty" maxItems:"1000" doc:"that were scanned, though the report does not name them"`
+	Content []byte `json:"content" doc:"plain or compressed with gzip"`
+	// Retest declares the scan complete. Vulnerabilities that the same tool no longer finds on the scanned hosts count
+	// as fixed.
+	Retest bool `json:"retest,omitempty" doc:"the scan was as thorough as those before: what the same tool no longer finds on its hosts is mended"`
+	// Tool names the scanner if the report is empty or is a plain table.
+	Tool string `json:"tool,omitempty" maxLength:"32" doc:"who wrote a report that is empty, or a plain table"`
+	// Hosts lists scanned hosts that the report does not mention.
+	Hosts []string `json:"hosts,omitempty" maxItems:"1000" doc:"that were scanned, though the report does not name them"`
+	// Columns maps column headings to field names; an empty name skips the column. If it is set, the file is read as a
+	// plain table.
 	Columns table.Mapping `json:"columns,omitempty" maxProperties:"200" doc:"heading to field, or to an empty text to leave the column out; the file is then read as a plain table"`
-	Trial   bool          `json:"trial,omitempty" doc:"read the file and store nothing; new, mended and stale are not counted"`
+	// Trial requests a dry run, which stores nothing.
+	Trial bool `json:"trial,omitempty" doc:"read the file and store nothing; new, mended and stale are not counted"`
 }
 
-// Imported is what became of it.
+// Imported is the result of importing an Upload.
 type Imported struct {
 	Tool string `json:"tool"`
 	Outcome
@@ -35,35 +42,38 @@ type Imported struct {
 	Refusal string          `json:"refusal,omitempty" doc:"of a trial: why the import would be refused"`
 }
 
-// Import reads a report and keeps it. A retest is refused as a whole unless all of the report was read.
-func (r *Service) Import(ctx context.Context, u Upload) (Imported, error) {
+// Import parses a report and stores its findings. A retest is rejected entirely unless the whole report could be read.
+func (svc *Service) Import(ctx context.Context, u Upload) (Imported, error) {
 	report, err := scan.ReadWith(bytes.NewReader(u.Content), scan.Options{Columns: u.Columns, Tool: u.Tool})
 	if err != nil {
 		return Imported{}, docstore.Invalidf("%v", err)
 	}
 	s, hosts, err := u.survey(report)
-	done := Imported{Tool: s.Source, Losses: report.Losses, Gaps: report.Gaps, Table: report.Table}
+	result := Imported{Tool: s.Source, Losses: report.Losses, Gaps: report.Gaps, Table: report.Table}
 	switch {
 	case u.Trial:
 		if err != nil {
-			done.Refusal = err.Error()
+			result.Refusal = err.Error()
 		}
-		if err := r.load(); err != nil {
+		if err := svc.load(); err != nil {
 			return Imported{}, err
 		}
-		hosts := len(r.sortOut(s, hosts, &done.Outcome))
-		done.Hosts, done.Findings = hosts, len(s.Findings)
-		return done, nil
+		hosts := len(svc.splitSurvey(s, hosts, &result.Outcome))
+		result.Hosts = hosts
+		result.Findings = len(s.Findings)
+		return result, nil
 	case err != nil:
 		return Imported{}, docstore.Invalidf("%v", err)
 	}
-	done.Outcome, err = r.take(ctx, s, hosts)
-	return done, err
+	result.Outcome, err = svc.ingest(ctx, s, hosts)
+	return result, err
 }
 
-// survey is what a report says, and the hosts that were scanned. The error tells why it must not be kept.
+// survey converts a report to a survey and the list of scanned hosts. An error means that the report must not be
+// stored.
 func (u *Upload) survey(report *scan.Report) (s vuln.Survey, hosts []vuln.Host, err error) {
-	s, hosts = vuln.Survey{Source: cmp.Or(report.Tool, strings.ToLower(u.Tool)), Scope: "report", Findings: report.Findings}, report.Hosts
+	s = vuln.Survey{Source: cmp.Or(report.Tool, strings.ToLower(u.Tool)), Scope: "report", Findings: report.Findings}
+	hosts = report.Hosts
 	for i := range s.Findings {
 		s.At = later(s.At, s.Findings[i].Seen)
 	}
@@ -78,7 +88,8 @@ func (u *Upload) survey(report *scan.Report) (s vuln.Survey, hosts []vuln.Host, 
 		if s.Source == scan.ToolTrivy {
 			named = []vuln.Host{{Name: text}}
 		}
-		if hosts = append(hosts, named...); named == nil {
+		hosts = append(hosts, named...)
+		if named == nil {
 			return s, hosts, fmt.Errorf("the scanned host %.80q is not an address, a name or a list of these", text)
 		}
 		if len(hosts) > len(report.Hosts)+namedHostsMax {
@@ -86,10 +97,11 @@ func (u *Upload) survey(report *scan.Report) (s vuln.Survey, hosts []vuln.Host, 
 		}
 	}
 	if u.Retest {
-		s.Covered, err = hosts, report.Complete()
+		s.Covered = hosts
+		err = report.Complete()
 	}
 	return s, hosts, err
 }
 
-// namedHostsMax bounds the hosts of an Upload, with their ranges written out.
+// namedHostsMax bounds the hosts of an Upload, after their ranges are expanded.
 const namedHostsMax = 65_536

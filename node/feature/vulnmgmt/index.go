@@ -14,169 +14,185 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// Host is a sheet in memory.
+// Host is the in-memory form of a host record.
 type Host struct {
-	Site     identity.Site
-	Host     string
-	Addr     netip.Addr // none for what is known by name alone
-	Zone     string
-	Surveyed time.Time // when somebody last looked for vulnerabilities
+	Site        identity.Site
+	Host        string
+	Addr        netip.Addr // invalid if the host is known only by name
+	Zone        string
+	LastScanned time.Time // when the host was last scanned for vulnerabilities
 
 	name  string
 	items []item
 }
 
-// Blank tells that nobody has looked, and nothing was noticed.
-func (h *Host) Blank() bool { return len(h.items) == 0 && h.Surveyed.IsZero() }
+// IsBlank reports whether the host has no vulnerabilities and has never been scanned.
+func (h *Host) IsBlank() bool { return len(h.items) == 0 && h.LastScanned.IsZero() }
 
+// item is one vulnerability of a host. Its definition is interned, because many hosts share it.
 type item struct {
-	flaw unique.Handle[Flaw]
-	course
+	definition unique.Handle[Definition]
+	tracking
 }
 
-// State says where a vulnerability stands.
+// State is the handling state of a vulnerability.
 type State string
 
-// The states.
+// The states of a vulnerability.
 const (
-	Open     State = "open"
-	Ticketed State = "ticketed"
-	Accepted State = "accepted" // for a time
-	False    State = "false"
-	Mended   State = "mended"
+	Open          State = "open"
+	Ticketed      State = "ticketed"
+	Accepted      State = "accepted" // the risk is accepted for a limited time
+	FalsePositive State = "false"
+	Fixed         State = "mended"
 )
 
-// Waits tells that somebody has to mend it.
-func (s State) Waits() bool { return s == Open || s == Ticketed }
+// NeedsFix reports whether the vulnerability is waiting to be fixed.
+func (s State) NeedsFix() bool { return s == Open || s == Ticketed }
 
-// Exists tells that an attacker can use it: to accept a vulnerability does not take it away.
-func (s State) Exists() bool { return s != False && s != Mended }
+// Exists reports whether an attacker can still use the vulnerability, which includes an accepted one.
+func (s State) Exists() bool { return s != FalsePositive && s != Fixed }
 
-func (c *course) state(now int64) State {
+func (t *tracking) state(now int64) State {
 	switch {
-	case c.False:
-		return False
-	case c.Mended != 0:
-		return Mended
-	case c.Accepted > now:
+	case t.FalsePositive:
+		return FalsePositive
+	case t.Fixed != 0:
+		return Fixed
+	case t.AcceptedUntil > now:
 		return Accepted
-	case c.Ticket != "":
+	case t.Ticket != "":
 		return Ticketed
 	}
 	return Open
 }
 
-func moment(milliseconds int64) time.Time {
+func timeFromMillis(milliseconds int64) time.Time {
 	if milliseconds == 0 {
 		return time.Time{}
 	}
 	return time.UnixMilli(milliseconds).UTC()
 }
 
-// credible tells that a time can be printed.
-func credible(milliseconds ...int64) bool {
+// areValidTimes reports whether all timestamps are in the range that can be formatted.
+func areValidTimes(milliseconds ...int64) bool {
 	return slices.Min(milliseconds) >= 0 && slices.Max(milliseconds) < 1<<47
 }
 
-// sound tells whether a line is one that we could have written.
-func (l *line) sound() bool {
-	texts := len(l.Number) + len(l.Title) + len(l.TitleZH) + len(l.Protocol) + len(l.Component) + len(l.FixedIn) + len(l.Tools) + len(l.Ticket)
-	return len(l.ID) == flawLetters+portLetters && texts <= 1200 && slices.Contains(kinds, l.Kind) && credible(l.First, l.Seen, l.Mended, l.Accepted)
+// isValid reports whether the entry is within the bounds of those that this program writes.
+func (e *entry) isValid() bool {
+	textBytes := len(e.Number) + len(e.Title) + len(e.TitleZH) + len(e.Protocol) + len(e.Component) + len(e.FixedIn) +
+		len(e.Tools) + len(e.Ticket)
+	return len(e.ID) == idPrefixLetters+portLetters && textBytes <= 1200 && slices.Contains(kinds, e.Kind) &&
+		areValidTimes(e.FirstSeen, e.LastSeen, e.Fixed, e.AcceptedUntil)
 }
 
+// index holds the host records of this site and of the sites below in memory.
 type index struct {
 	site identity.Site
 
 	mu         sync.RWMutex
-	hosts      []*Host // by site and host
-	own, below int     // weaknesses
+	hosts      []*Host // sorted by site and host
+	own, below int     // vulnerability counts of this site and of the sites below
 	bySite     map[identity.Site]int
 }
 
-func (x *index) search(site identity.Site, host string) (int, bool) {
-	return slices.BinarySearchFunc(x.hosts, host, func(h *Host, host string) int {
+func (i *index) search(site identity.Site, host string) (int, bool) {
+	return slices.BinarySearchFunc(i.hosts, host, func(h *Host, host string) int {
 		return cmp.Or(cmp.Compare(h.Site, site), strings.Compare(h.Host, host))
 	})
 }
 
-// put follows the shelf, and returns how many lines it has left out.
-func (x *index) put(it lwwstore.Item[sheet]) (dropped int) {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	count := &x.below
-	if it.Origin == x.site {
-		count = &x.own
+// put applies a change in the observation store to the index, and returns the number of entries dropped.
+func (i *index) put(it lwwstore.Item[hostRecord]) (dropped int) {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	count := &i.below
+	if it.Origin == i.site {
+		count = &i.own
 	}
-	at, had := x.search(it.Origin, it.Key)
+	at, had := i.search(it.Origin, it.Key)
 	if had {
-		*count -= len(x.hosts[at].items)
-		x.bySite[it.Origin] -= len(x.hosts[at].items)
+		*count -= len(i.hosts[at].items)
+		i.bySite[it.Origin] -= len(i.hosts[at].items)
 	}
-	s := it.Value
-	if it.Gone || !isName(it.Key) || !credible(s.Surveyed) {
+	record := it.Value
+	if it.Deleted || !isValidName(it.Key) || !areValidTimes(record.LastScanned) {
 		if had {
-			x.hosts = slices.Delete(x.hosts, at, at+1)
+			i.hosts = slices.Delete(i.hosts, at, at+1)
 		}
-		return len(s.Lines)
+		return len(record.Entries)
 	}
-	room := min(len(s.Lines), perHostMax, weaknessesMax-*count)
-	if it.Origin != x.site { // no site below takes more than it leaves
-		room = max(0, min(room, (weaknessesMax-x.below-x.bySite[it.Origin])/2))
+	limit := min(len(record.Entries), perHostMax, vulnerabilitiesMax-*count)
+	if it.Origin != i.site { // a site below may use no more capacity than it leaves free
+		limit = max(0, min(limit, (vulnerabilitiesMax-i.below-i.bySite[it.Origin])/2))
 	}
-	h := &Host{Site: it.Origin, Host: it.Key, Zone: cut(s.Zone, 200), Surveyed: moment(s.Surveyed), name: cut(s.Name, 255), items: make([]item, 0, room)}
-	h.Addr, _ = netip.ParseAddr(it.Key) // a name has none
-	for _, l := range s.Lines[:room] {
-		if l.sound() {
-			h.items = append(h.items, item{unique.Make(l.Flaw), l.course})
+	h := &Host{
+		Site:        it.Origin,
+		Host:        it.Key,
+		Zone:        truncate(record.Zone, 200),
+		LastScanned: timeFromMillis(record.LastScanned),
+		name:        truncate(record.Name, 255),
+		items:       make([]item, 0, limit),
+	}
+	h.Addr, _ = netip.ParseAddr(it.Key) // fails for a host name, leaving Addr invalid
+	for _, e := range record.Entries[:limit] {
+		if e.isValid() {
+			h.items = append(h.items, item{unique.Make(e.Definition), e.tracking})
 		}
 	}
-	x.bySite[it.Origin] += len(h.items)
-	if *count += len(h.items); had {
-		x.hosts[at] = h
+	i.bySite[it.Origin] += len(h.items)
+	*count += len(h.items)
+	if had {
+		i.hosts[at] = h
 	} else {
-		x.hosts = slices.Insert(x.hosts, at, h)
+		i.hosts = slices.Insert(i.hosts, at, h)
 	}
-	return len(s.Lines) - len(h.items)
+	return len(record.Entries) - len(h.items)
 }
 
-func (x *index) full() bool {
-	x.mu.RLock()
-	defer x.mu.RUnlock()
-	return x.own >= weaknessesMax
+func (i *index) full() bool {
+	i.mu.RLock()
+	defer i.mu.RUnlock()
+	return i.own >= vulnerabilitiesMax
 }
 
-// get returns nil for a host without a sheet.
-func (x *index) get(site identity.Site, host string) *Host {
-	x.mu.RLock()
-	defer x.mu.RUnlock()
-	if at, ok := x.search(site, host); ok {
-		return x.hosts[at]
+// get returns a host, or nil if it has no host record.
+func (i *index) get(site identity.Site, host string) *Host {
+	i.mu.RLock()
+	defer i.mu.RUnlock()
+	if at, ok := i.search(site, host); ok {
+		return i.hosts[at]
 	}
 	return nil
 }
 
-// of lists the hosts of the sites that are wanted.
-func (x *index) of(wanted func(identity.Site) bool) (hosts []*Host) {
-	x.mu.RLock()
-	defer x.mu.RUnlock()
-	for from := 0; from < len(x.hosts); {
-		site := x.hosts[from].Site
-		to, _ := x.search(site+"\x00", "")
+// hostsOf lists the hosts of the wanted sites.
+func (i *index) hostsOf(wanted func(identity.Site) bool) (hosts []*Host) {
+	i.mu.RLock()
+	defer i.mu.RUnlock()
+	for from := 0; from < len(i.hosts); {
+		site := i.hosts[from].Site
+		// Appending a zero byte finds the first host of the next site.
+		to, _ := i.search(site+"\x00", "")
 		if wanted(site) {
-			hosts = append(hosts, x.hosts[from:to]...)
+			hosts = append(hosts, i.hosts[from:to]...)
 		}
 		from = to
 	}
 	return hosts
 }
 
-func (x *index) ours() []*Host { return x.of(func(s identity.Site) bool { return s == x.site }) }
+func (i *index) localHosts() []*Host {
+	return i.hostsOf(func(s identity.Site) bool { return s == i.site })
+}
 
-// resolver says on whose sheet a name belongs: its own if it has one, else that of the one address that has been given this name.
-func (x *index) resolver() func(string) string {
+// resolver returns a function that maps a host name to the key of its host record. That is the name itself, unless it
+// has no record and exactly one address has that name.
+func (i *index) resolver() func(string) string {
 	addresses := sync.OnceValue(func() map[string][]string {
 		byName := map[string][]string{}
-		for _, h := range x.ours() {
+		for _, h := range i.localHosts() {
 			if h.name != "" {
 				byName[h.name] = append(byName[h.name], h.Host)
 			}
@@ -184,25 +200,28 @@ func (x *index) resolver() func(string) string {
 		return byName
 	})
 	return func(host string) string {
-		if _, err := netip.ParseAddr(host); err != nil && x.get(x.site, host) == nil && len(addresses()[host]) == 1 {
+		if _, err := netip.ParseAddr(host); err != nil && i.get(i.site, host) == nil && len(addresses()[host]) == 1 {
 			return addresses()[host][0]
 		}
 		return host
 	}
 }
 
-// Level is a severity as alerts and tickets count: 1 critical to 4 low.
+// Level converts a severity to the scale of alerts and tickets, from 1 (critical) to 4 (low).
 func Level(s vuln.Severity) int { return 1 + int(vuln.Critical-max(s, vuln.Low)) }
 
-// Worst counts the vulnerabilities that wait at an address, and gives the level of the gravest; 0 when there is none.
-func (r *Service) Worst(site identity.Site, addr netip.Addr) (count, level int) {
-	h, now := r.index.get(site, addr.Unmap().String()), time.Now().UnixMilli()
+// Worst returns the number of vulnerabilities that need a fix at an address, and the level of the most severe, or 0 if
+// there is none.
+func (svc *Service) Worst(site identity.Site, addr netip.Addr) (count, level int) {
+	h := svc.index.get(site, addr.Unmap().String())
+	now := time.Now().UnixMilli()
 	if h == nil {
 		return 0, 0
 	}
 	for i := range h.items {
-		if it := &h.items[i]; it.state(now).Waits() {
-			count, level = count+1, min(cmp.Or(level, 4), Level(it.flaw.Value().Severity))
+		if it := &h.items[i]; it.state(now).NeedsFix() {
+			count = count + 1
+			level = min(cmp.Or(level, 4), Level(it.definition.Value().Severity))
 		}
 	}
 	return count, level

@@ -12,34 +12,40 @@ import (
 	"fengsui/node/infra/paging"
 )
 
-// None stands for the zone or system of hosts that have none.
-const None = "-"
+// NoGroup is the zone or system of hosts that have none.
+const NoGroup = "-"
 
-// Filter chooses vulnerabilities. What is empty does not filter.
+// Filter selects vulnerabilities. Empty fields do not filter.
 type Filter struct {
 	Scope  string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 	Text   string `query:"q" maxLength:"256" doc:"words that must all occur in number, title, component, tool, host, asset, system or unit"`
 	Host   string `query:"host" maxLength:"255" doc:"an address, a network or a name"`
 	Zone   string `query:"zone" maxLength:"256" doc:"- for none"`
 	System string `query:"system" maxLength:"256" doc:"- for none"`
-	State  string `query:"state" enum:"open,ticketed,accepted,false,mended,all" doc:"without it, those that wait: open or ticketed"`
-	Only   string `query:"only" enum:"critical,high,medium,low,exploited,exposed,important,flaw,configuration,password"`
-	By     string `query:"by" enum:"asset,zone,system" doc:"also count them by this"`
-	Offset int    `query:"offset" minimum:"0" maximum:"10000" doc:"who wants more narrows the filter, or takes the table"`
-	Limit  int    `query:"limit" default:"100" minimum:"1" maximum:"1000"`
+	// State defaults to the vulnerabilities that need a fix: open or ticketed. "mended" means fixed.
+	State string `query:"state" enum:"open,ticketed,accepted,false,mended,all" doc:"without it, those that wait: open or ticketed"`
+	// Only selects one severity, one kind, or the vulnerabilities that are exploited, exposed or on an important asset.
+	Only string `query:"only" enum:"critical,high,medium,low,exploited,exposed,important,flaw,configuration,password"`
+	By   string `query:"by" enum:"asset,zone,system" doc:"also count them by this"`
+	// To get beyond the maximum offset, narrow the filter or export the table.
+	Offset int `query:"offset" minimum:"0" maximum:"10000" doc:"who wants more narrows the filter, or takes the table"`
+	Limit  int `query:"limit" default:"100" minimum:"1" maximum:"1000"`
 }
 
-// Listing is a page of vulnerabilities, and figures about all that the filter chooses.
+// Listing is a page of vulnerabilities, with statistics for all that match the filter.
 type Listing struct {
-	Rows    []Row          `json:"rows" doc:"the most urgent first"`
-	Total   int            `json:"total"`
-	Hosts   int            `json:"hosts"`
-	Counts  map[string]int `json:"counts" doc:"the total for each value of state and of only, under the other filters"`
-	Groups  []Group        `json:"groups,omitempty" doc:"the gravest first; they add up to the total"`
-	Catalog bool           `json:"catalog" doc:"one is in force; without it nothing is known to be exploited, and no version is matched"`
+	Rows  []Row `json:"rows" doc:"the most urgent first"`
+	Total int   `json:"total"`
+	Hosts int   `json:"hosts"`
+	// Counts gives, for each value of Filter.State and Filter.Only, the total that choosing this value would yield.
+	Counts map[string]int `json:"counts" doc:"the total for each value of state and of only, under the other filters"`
+	// Groups is ordered by severity, the most severe first.
+	Groups []Group `json:"groups,omitempty" doc:"the gravest first; they add up to the total"`
+	// Catalog reports whether a vulnerability catalogue is in force.
+	Catalog bool `json:"catalog" doc:"one is in force; without it nothing is known to be exploited, and no version is matched"`
 }
 
-// Group is the vulnerabilities of an asset, a zone or a system.
+// Group counts the vulnerabilities of an asset, a zone or a system.
 type Group struct {
 	Value  string        `json:"value" doc:"empty: all beyond the first 200 groups"`
 	Site   identity.Site `json:"site,omitempty" doc:"of an asset"`
@@ -51,124 +57,155 @@ type Group struct {
 const groupsMax = 200
 
 var (
-	kinds = []string{KindFlaw, KindConfiguration, KindPassword}
-	// facets are the values of state and only, in the order of their bits.
-	facets = slices.Concat([]string{"open", "ticketed", "accepted", "false", "mended", "critical", "high", "medium", "low", "exploited", "exposed", "important"}, kinds)
+	kinds = []string{KindSoftware, KindConfiguration, KindPassword}
+	// facets are the values of Filter.State and Filter.Only, in the order of their bits.
+	facets = slices.Concat([]string{
+		"open", "ticketed", "accepted", "false", "mended", "critical",
+		"high", "medium", "low", "exploited", "exposed", "important",
+	}, kinds)
 )
 
 const (
-	states   = 5 // the first of the facets
-	anyState = 1<<states - 1
-	waiting  = 0b11
+	stateFacetCount = 5 // the states are the first facets
+	allStatesMask   = 1<<stateFacetCount - 1
+	// needsFixMask has the bits of "open" and "ticketed".
+	needsFixMask = 0b11
 )
 
-// facet is the bit of a name; 0 for one that is none.
-func facet(name string) uint16 {
+// facetBit returns the bit of a facet, or 0 for an unknown name.
+func facetBit(name string) uint16 {
 	if i := slices.Index(facets, name); i >= 0 {
 		return 1 << i
 	}
 	return 0
 }
 
-var facetOpen, facetExposed, facetImportant = facet("open"), facet("exposed"), facet("important")
+var facetOpen, facetExposed, facetImportant = facetBit("open"), facetBit("exposed"), facetBit("important")
 
-// traits has a bit for each facet that is true of a vulnerability.
-func (w *Ranked) traits() uint16 {
+// facetMask returns the bits of all facets that apply to the vulnerability.
+func (r *Ranked) facetMask() uint16 {
 	state := facetOpen
-	if w.State != Open {
-		state = facet(string(w.State))
+	if r.State != Open {
+		state = facetBit(string(r.State))
 	}
-	return state | w.facets | facetExposed*bit(w.Exposed) | facetImportant*bit(w.important)
+	// Multiplying by a boolean converted to 0 or 1 includes a facet only if it applies.
+	return state | r.facets | facetExposed*boolToInt(r.Exposed) | facetImportant*boolToInt(r.important)
 }
 
-// words has a bit for each word of a search. A vulnerability fits when no word is lacking in both its flaw and its host.
-type words uint32
+// wordMask has a bit for each word of a search. A vulnerability matches if each word occurs in its definition or in its
+// host.
+type wordMask uint32
 
 const (
-	wordsMax         = 16
-	unsearched words = 1 << wordsMax
+	wordsMax = 16
+	// unsearched marks a definition whose missing words have not been computed yet.
+	unsearched wordMask = 1 << wordsMax
 )
 
-// search is a Filter, ready to be held against a million.
+// search is a Filter, precompiled for matching against a million vulnerabilities.
 type search struct {
 	Filter
-	words       []string
-	network     netip.Prefix
-	state, only uint16
+	words               []string
+	network             netip.Prefix
+	stateMask, onlyMask uint16
 }
 
 func newSearch(f Filter) *search {
-	s := &search{Filter: f, words: strings.Fields(strings.ToLower(f.Text)), state: cmp.Or(facet(f.State), waiting), only: cmp.Or(facet(f.Only), anyState)}
-	s.words, s.Host = s.words[:min(len(s.words), wordsMax)], hostName(f.Host)
-	s.network, _ = netip.ParsePrefix(f.Host) // what is no network contains nothing
+	s := &search{
+		Filter:    f,
+		words:     strings.Fields(strings.ToLower(f.Text)),
+		stateMask: cmp.Or(facetBit(f.State), needsFixMask),
+		// Every vulnerability has a state bit, so without an Only filter this mask matches all of them.
+		onlyMask: cmp.Or(facetBit(f.Only), allStatesMask),
+	}
+	s.words, s.Host = s.words[:min(len(s.words), wordsMax)], normalizeHost(f.Host)
+	s.network, _ = netip.ParsePrefix(f.Host) // an invalid prefix contains no address
 	if f.State == "all" {
-		s.state = anyState
+		s.stateMask = allStatesMask
 	}
 	return s
 }
 
-func (s *search) lacking(texts ...string) (bits words) {
+// missingWords returns the bits of the search words that occur in none of the texts.
+func (s *search) missingWords(texts ...string) (bits wordMask) {
 	for i, word := range s.words {
-		if !slices.ContainsFunc(texts, func(text string) bool { return len(text) >= len(word) && strings.Contains(strings.ToLower(text), word) }) {
+		if !slices.ContainsFunc(texts, func(text string) bool {
+			return len(text) >= len(word) && strings.Contains(strings.ToLower(text), word)
+		}) {
 			bits |= 1 << i
 		}
 	}
 	return bits
 }
 
-// List returns a page. It looks at every vulnerability once, and sorts none.
-func (r *Service) List(f Filter) (Listing, error) {
-	g, err := r.Ranking(f.Scope)
+// List returns a page of vulnerabilities. It makes a single pass over them and does not sort them.
+func (svc *Service) List(f Filter) (Listing, error) {
+	ranking, err := svc.Ranking(f.Scope)
 	if err != nil {
 		return Listing{}, err
 	}
-	out := Listing{Rows: []Row{}, Catalog: g.known.flaws > 0}
-	s, first, byTraits, groups := newSearch(f), foremost{want: paging.End(f.Offset, f.Limit)}, make([]int, 1<<len(facets)), pivot{by: f.By, named: map[string]int{}}
-	var a lookup.Asset
-	for _, h := range g.Hosts {
+	out := Listing{Rows: []Row{}, Catalog: ranking.catalog.entryCount > 0}
+	s := newSearch(f)
+	top := topRanked{want: paging.End(f.Offset, f.Limit)}
+	byFacetMask := make([]int, 1<<len(facets))
+	groups := grouper{by: f.By, named: map[string]int{}}
+	var asset lookup.Asset
+	for _, h := range ranking.Hosts {
+		// Skip hosts without vulnerabilities, and those that match the Host filter by neither address, name nor
+		// network.
 		if len(h.items) == 0 || s.Host != "" && s.Host != h.Host && s.Host != h.name && !s.network.Contains(h.Addr) {
 			continue
 		}
-		a = g.Estate.At(h.Site, h.Addr)
-		label := a.Label()
-		zone, system := cmp.Or(zoneOf(h, &a), None), cmp.Or(label.System, None)
+		asset = ranking.Assets.At(h.Site, h.Addr)
+		label := asset.Label()
+		zone := cmp.Or(zoneOf(h, &asset), NoGroup)
+		system := cmp.Or(label.System, NoGroup)
+		// An empty filter field matches every host.
 		if cmp.Or(f.Zone, zone) != zone || cmp.Or(f.System, system) != system {
 			continue
 		}
-		lacks, mine := s.lacking(h.Host, h.name, label.Name, label.System, label.Unit), Group{Value: h.Host, Site: h.Site, Name: label.Name}
-		for w := range g.Of(h, &a) {
-			if w.lacks == unsearched {
-				w.lacks = s.lacking(w.Number, w.Alias, w.Title, w.TitleZH, w.Component, w.Tools)
+		hostMissing := s.missingWords(h.Host, h.name, label.Name, label.System, label.Unit)
+		hostGroup := Group{Value: h.Host, Site: h.Site, Name: label.Name}
+		for ranked := range ranking.VulnerabilitiesOf(h, &asset) {
+			if ranked.missingWords == unsearched {
+				ranked.missingWords = s.missingWords(ranked.Number, ranked.Alias, ranked.Title, ranked.TitleZH,
+					ranked.Component, ranked.Tools)
 			}
-			if w.lacks&lacks != 0 {
+			// Some search word occurs in neither the definition nor the host.
+			if ranked.missingWords&hostMissing != 0 {
 				continue
 			}
-			traits := w.traits()
-			if byTraits[traits]++; traits&s.state != 0 && traits&s.only != 0 {
-				out.Total, mine.Hosts = out.Total+1, 1
-				mine.Levels[w.level-1]++
-				first.offer(&w)
+			mask := ranked.facetMask()
+			byFacetMask[mask]++
+			if mask&s.stateMask != 0 && mask&s.onlyMask != 0 {
+				out.Total = out.Total + 1
+				hostGroup.Hosts = 1
+				hostGroup.Levels[ranked.level-1]++
+				top.offer(&ranked)
 			}
 		}
-		out.Hosts += mine.Hosts
-		groups.add(mine, zone, system)
+		out.Hosts += hostGroup.Hosts
+		groups.add(hostGroup, zone, system)
 	}
-	for _, w := range first.page(f.Offset, f.Limit) {
-		out.Rows = append(out.Rows, g.Row(w))
+	for _, ranked := range top.page(f.Offset, f.Limit) {
+		out.Rows = append(out.Rows, ranking.Row(ranked))
 	}
-	out.Counts, out.Groups = s.count(byTraits), groups.gravest()
+	out.Counts = s.count(byFacetMask)
+	out.Groups = groups.mostSevere()
 	return out, nil
 }
 
-func (s *search) count(byTraits []int) map[string]int {
+// count returns the total for each facet, given the number of vulnerabilities with each combination of facets. A state
+// is counted under the Only filter, and any other facet under the State filter.
+func (s *search) count(byFacetMask []int) map[string]int {
 	counts := map[string]int{}
 	for i, name := range facets {
-		others, sum := s.state, 0
-		if i < states {
-			others = s.only
+		otherFilter, sum := s.stateMask, 0
+		if i < stateFacetCount {
+			otherFilter = s.onlyMask
 		}
-		for traits, n := range byTraits {
-			if traits&(1<<i) != 0 && uint16(traits)&others != 0 {
+		for mask, n := range byFacetMask {
+			if mask&(1<<i) != 0 && uint16(mask)&otherFilter != 0 {
 				sum += n
 			}
 		}
@@ -177,29 +214,31 @@ func (s *search) count(byTraits []int) map[string]int {
 	return counts
 }
 
-// foremost keeps the most urgent of what it is offered, in the order of the offers where priorities are equal.
-type foremost struct {
-	want, held, floor int
-	byPriority        [vuln.PriorityMax + 1][]Ranked
+// topRanked keeps the most urgent of the vulnerabilities offered to it. Equal priorities stay in the order offered.
+type topRanked struct {
+	want, held, minPriority int
+	byPriority              [vuln.PriorityMax + 1][]Ranked
 }
 
-func (f *foremost) offer(w *Ranked) {
-	priority := w.Priority
-	if f.held >= f.want && priority <= f.floor {
+func (r *topRanked) offer(ranked *Ranked) {
+	priority := ranked.Priority
+	if r.held >= r.want && priority <= r.minPriority {
 		return
 	}
-	f.byPriority[priority], f.held = append(f.byPriority[priority], *w), f.held+1
-	for ; f.floor < vuln.PriorityMax && f.held-len(f.byPriority[f.floor]) >= f.want; f.floor++ {
-		f.held, f.byPriority[f.floor] = f.held-len(f.byPriority[f.floor]), nil
+	r.byPriority[priority] = append(r.byPriority[priority], *ranked)
+	r.held = r.held + 1
+	// Discard the lowest priority for as long as the higher ones alone hold enough vulnerabilities.
+	for ; r.minPriority < vuln.PriorityMax && r.held-len(r.byPriority[r.minPriority]) >= r.want; r.minPriority++ {
+		r.held, r.byPriority[r.minPriority] = r.held-len(r.byPriority[r.minPriority]), nil
 	}
 }
 
-func (f *foremost) page(offset, limit int) (page []Ranked) {
+func (r *topRanked) page(offset, limit int) (page []Ranked) {
 	place := 0
-	for _, equals := range slices.Backward(f.byPriority[:]) {
-		for i := range equals {
+	for _, samePriority := range slices.Backward(r.byPriority[:]) {
+		for i := range samePriority {
 			if paging.Contains(place, offset, limit) {
-				page = append(page, equals[i])
+				page = append(page, samePriority[i])
 			}
 			place++
 		}
@@ -207,33 +246,37 @@ func (f *foremost) page(offset, limit int) (page []Ranked) {
 	return page
 }
 
-type pivot struct {
+// grouper sums the counts of hosts by asset, zone or system. Groups beyond the groupsMax most severe are merged into
+// rest.
+type grouper struct {
 	by     string
 	groups []Group
 	rest   Group
 	named  map[string]int
 }
 
-func (p *pivot) add(host Group, zone, system string) {
+func (g *grouper) add(host Group, zone, system string) {
 	name := zone
 	switch {
-	case p.by == "" || host.Hosts == 0:
+	case g.by == "" || host.Hosts == 0:
 		return
-	case p.by == "asset" && p.rest.Hosts > 0 && slices.Compare(host.Levels[:], p.groups[groupsMax-1].Levels[:]) <= 0:
-		p.rest.add(&host)
+	case g.by == "asset" && g.rest.Hosts > 0 && slices.Compare(host.Levels[:], g.groups[groupsMax-1].Levels[:]) <= 0:
+		// The groups have been trimmed before, and this host is no more severe than the last one kept.
+		g.rest.add(&host)
 		return
-	case p.by == "asset":
-		if p.groups = append(p.groups, host); len(p.groups) == 2*groupsMax {
-			p.fold()
+	case g.by == "asset":
+		g.groups = append(g.groups, host)
+		if len(g.groups) == 2*groupsMax {
+			g.trim()
 		}
 		return
-	case p.by == "system":
+	case g.by == "system":
 		name = system
 	}
-	if _, ok := p.named[name]; !ok {
-		p.named[name], p.groups = len(p.groups), append(p.groups, Group{Value: name})
+	if _, ok := g.named[name]; !ok {
+		g.named[name], g.groups = len(g.groups), append(g.groups, Group{Value: name})
 	}
-	p.groups[p.named[name]].add(&host)
+	g.groups[g.named[name]].add(&host)
 }
 
 func (g *Group) add(more *Group) {
@@ -243,17 +286,18 @@ func (g *Group) add(more *Group) {
 	}
 }
 
-// fold adds all but the gravest groups to the rest.
-func (p *pivot) fold() {
-	slices.SortStableFunc(p.groups, func(a, b Group) int { return slices.Compare(b.Levels[:], a.Levels[:]) })
-	for ; len(p.groups) > groupsMax; p.groups = p.groups[:len(p.groups)-1] {
-		p.rest.add(&p.groups[len(p.groups)-1])
+// trim merges all but the groupsMax most severe groups into g.rest.
+func (g *grouper) trim() {
+	slices.SortStableFunc(g.groups, func(a, b Group) int { return slices.Compare(b.Levels[:], a.Levels[:]) })
+	for ; len(g.groups) > groupsMax; g.groups = g.groups[:len(g.groups)-1] {
+		g.rest.add(&g.groups[len(g.groups)-1])
 	}
 }
 
-func (p *pivot) gravest() []Group {
-	if p.fold(); p.rest.Hosts > 0 {
-		return append(p.groups, p.rest)
+func (g *grouper) mostSevere() []Group {
+	g.trim()
+	if g.rest.Hosts > 0 {
+		return append(g.groups, g.rest)
 	}
-	return p.groups
+	return g.groups
 }

@@ -11,128 +11,153 @@ import (
 	"fengsui/node/feature/assets/lookup"
 )
 
-// Ranking is the vulnerabilities of a scope at one moment, for one goroutine.
+// Ranking is a snapshot of the vulnerabilities of a scope. It is not safe for concurrent use.
 type Ranking struct {
-	Hosts  []*Host // by site
-	Estate lookup.View
+	Hosts  []*Host // sorted by site
+	Assets lookup.View
 
-	known *knowledge
-	now   int64
-	flaws map[unique.Handle[Flaw]]*Known
+	catalog  *activeCatalog
+	now      int64
+	enriched map[unique.Handle[Definition]]*EnrichedDefinition
 }
 
-// Ranking begins a question about a scope.
-func (r *Service) Ranking(scope string) (*Ranking, error) {
-	view, err := r.cfg.View()
-	if err := cmp.Or(err, r.load()); err != nil {
+// Ranking returns a snapshot for querying a scope.
+func (svc *Service) Ranking(scope string) (*Ranking, error) {
+	view, err := svc.cfg.View()
+	if err := cmp.Or(err, svc.load()); err != nil {
 		return nil, err
 	}
 	return &Ranking{
-		Hosts: r.index.of(func(site identity.Site) bool { return r.cfg.Covers(scope, site) }), Estate: view,
-		known: r.known.Load(), now: time.Now().UnixMilli(), flaws: map[unique.Handle[Flaw]]*Known{},
+		Hosts:    svc.index.hostsOf(func(site identity.Site) bool { return svc.cfg.Covers(scope, site) }),
+		Assets:   view,
+		catalog:  svc.catalog.Load(),
+		now:      time.Now().UnixMilli(),
+		enriched: map[unique.Handle[Definition]]*EnrichedDefinition{},
 	}, nil
 }
 
-// Known is a flaw with what the catalogue says of it.
-type Known struct {
-	Flaw
+// EnrichedDefinition is a Definition with additional data from the catalogue.
+type EnrichedDefinition struct {
+	Definition
 	Alias     string  `json:"alias,omitempty" doc:"the national number of a CVE"`
 	Exploited bool    `json:"exploited,omitempty" doc:"attacks on it have been seen in the world"`
 	EPSS      float64 `json:"epss,omitempty"`
 
-	priorities [2][2]uint8 // by whether it is exposed, and on an important asset
-	level      uint8
-	facets     uint16
-	lacks      words // of a search
+	priorities   [2][2]uint8 // indexed by [exposed][on an important asset]
+	level        uint8
+	facets       uint16
+	missingWords wordMask // search words that the definition does not contain
 }
 
-func (k *Known) points(exposed, important bool) vuln.Points {
-	w := vuln.Weakness{Severity: k.Severity, Exploit: k.Exploit}
-	if k.Potential {
+func (d *EnrichedDefinition) points(exposed, important bool) vuln.Points {
+	w := vuln.Vulnerability{Severity: d.Severity, Exploit: d.Exploit}
+	if d.Potential {
 		w.Status = vuln.Potential
 	}
-	return w.Points(vuln.Circumstances{Exploited: k.Exploited, EPSS: k.EPSS, Exposed: exposed, Important: important})
+	return w.Points(vuln.Circumstances{Exploited: d.Exploited, EPSS: d.EPSS, Exposed: exposed, Important: important})
 }
 
-// Grave tells that it is high or critical.
-func (k *Known) Grave() bool { return k.Severity >= vuln.High }
+// IsSevere reports whether the severity is high or critical.
+func (d *EnrichedDefinition) IsSevere() bool { return d.Severity >= vuln.High }
 
-// Opens tells that a machine can be taken by it over the network. Of a package that is not known to listen this is believed only when it has been done.
-func (k *Known) Opens() bool { return !k.Local && (k.Exploited || k.Grave() && k.Port != 0) }
+// GivesRemoteAccess reports whether the vulnerability lets an attacker take over a machine over the network. For a
+// package not known to listen on a port, that is assumed only if it has been exploited in the wild.
+func (d *EnrichedDefinition) GivesRemoteAccess() bool {
+	return !d.Local && (d.Exploited || d.IsSevere() && d.Port != 0)
+}
 
-func (g *Ranking) flaw(handle unique.Handle[Flaw]) *Known {
-	k := g.flaws[handle]
-	if k != nil {
-		return k
+// enrich adds the catalogue's data to a definition, and caches the result.
+func (r *Ranking) enrich(handle unique.Handle[Definition]) *EnrichedDefinition {
+	def := r.enriched[handle]
+	if def != nil {
+		return def
 	}
-	k = &Known{Flaw: handle.Value(), lacks: unsearched}
-	e := g.known.Entry(k.Number)
-	k.Alias, k.Exploited, k.EPSS, k.TitleZH = e.Alias, e.Exploited, e.EPSS, cmp.Or(k.TitleZH, e.TitleZH)
-	if k.Severity, k.Local = cmp.Or(k.Severity, e.Severity), k.Local || givesNoFoothold(e.Vector); k.Title == k.Number {
-		k.Title = cmp.Or(e.Title, cut(e.Description, 120), k.Title)
+	def = &EnrichedDefinition{Definition: handle.Value(), missingWords: unsearched}
+	catalogEntry := r.catalog.Entry(def.Number)
+	def.Alias = catalogEntry.Alias
+	def.Exploited = catalogEntry.Exploited
+	def.EPSS = catalogEntry.EPSS
+	def.TitleZH = cmp.Or(def.TitleZH, catalogEntry.TitleZH)
+	def.Severity, def.Local = cmp.Or(def.Severity, catalogEntry.Severity),
+		def.Local || givesNoFoothold(catalogEntry.Vector)
+	if def.Title == def.Number {
+		def.Title = cmp.Or(catalogEntry.Title, truncate(catalogEntry.Description, 120), def.Title)
 	}
+	// Precompute the priority for each combination of exposed and important.
 	for i := range 4 {
-		k.priorities[i/2][i%2] = uint8(k.points(i/2 == 1, i%2 == 1).Sum())
+		def.priorities[i/2][i%2] = uint8(def.points(i/2 == 1, i%2 == 1).Sum())
 	}
-	k.level = uint8(Level(k.Severity))
-	k.facets = facet(max(k.Severity, vuln.Low).String()) | facet(k.Kind) | facet("exploited")*bit(k.Exploited)
-	g.flaws[handle] = k
-	return k
+	def.level = uint8(Level(def.Severity))
+	def.facets = facetBit(max(def.Severity, vuln.Low).String()) | facetBit(def.Kind) |
+		facetBit("exploited")*boolToInt(def.Exploited)
+	r.enriched[handle] = def
+	return def
 }
 
-// Ranked is one vulnerability in its circumstances. A list makes a million, so it is small and stays off the heap.
+// Ranked is one vulnerability with its priority in the context of its asset. A listing creates a million of them, so it
+// is small and stays off the heap.
 type Ranked struct {
-	*Known
+	*EnrichedDefinition
 	State              State
 	Priority           int
 	Exposed, important bool
 
-	host   *Host
-	course *course
+	host     *Host
+	tracking *tracking
 }
 
-// ID names it at every site.
-func (w *Ranked) ID() string { return w.course.ID }
+// ID returns the vulnerability's ID, which is the same at every site.
+func (r *Ranked) ID() string { return r.tracking.ID }
 
-// Span says when it was first seen, and when mended.
-func (w *Ranked) Span() (first, mended time.Time) {
-	return moment(w.course.First), moment(w.course.Mended)
+// Span returns when the vulnerability was first seen, and when it was fixed.
+func (r *Ranked) Span() (first, fixed time.Time) {
+	return timeFromMillis(r.tracking.FirstSeen), timeFromMillis(r.tracking.Fixed)
 }
 
-// Of yields the vulnerabilities of a host, which is that asset.
-func (g *Ranking) Of(h *Host, a *lookup.Asset) iter.Seq[Ranked] {
+// VulnerabilitiesOf yields the vulnerabilities of host h, ranked in the context of its asset a.
+func (r *Ranking) VulnerabilitiesOf(h *Host, a *lookup.Asset) iter.Seq[Ranked] {
 	return func(yield func(Ranked) bool) {
-		important, exposed := a.Important(), a.Exposed(0)
+		important := a.Important()
+		// Port 0 asks whether the asset is exposed at all.
+		exposed := a.Exposed(0)
 		for i := range h.items {
 			it := &h.items[i]
-			w := Ranked{Known: g.flaw(it.flaw), State: it.state(g.now), important: important, host: h, course: &it.course}
-			w.Exposed = exposed && a.Exposed(w.Port)
-			if w.Priority = int(w.priorities[bit(w.Exposed)][bit(important)]); !yield(w) {
+			ranked := Ranked{
+				EnrichedDefinition: r.enrich(it.definition),
+				State:              it.state(r.now),
+				important:          important,
+				host:               h,
+				tracking:           &it.tracking,
+			}
+			ranked.Exposed = exposed && a.Exposed(ranked.Port)
+			ranked.Priority = int(ranked.priorities[boolToInt(ranked.Exposed)][boolToInt(important)])
+			if !yield(ranked) {
 				return
 			}
 		}
 	}
 }
 
-func bit(so bool) uint16 {
-	if so {
+func boolToInt(set bool) uint16 {
+	if set {
 		return 1
 	}
 	return 0
 }
 
-// Bearing returns the hosts that have a certain flaw, mended or not.
-func (g *Ranking) Bearing(wanted func(*Known) bool) map[*Host]bool {
-	hosts, verdicts := map[*Host]bool{}, map[unique.Handle[Flaw]]bool{}
-	for _, h := range g.Hosts {
+// HostsWith returns the hosts that have a wanted vulnerability, whether or not it is fixed.
+func (r *Ranking) HostsWith(wanted func(*EnrichedDefinition) bool) map[*Host]bool {
+	hosts := map[*Host]bool{}
+	cache := map[unique.Handle[Definition]]bool{}
+	for _, h := range r.Hosts {
 		for i := range h.items {
-			flaw := h.items[i].flaw
-			is, judged := verdicts[flaw]
-			if !judged {
-				is = wanted(g.flaw(flaw))
-				verdicts[flaw] = is
+			definition := h.items[i].definition
+			matches, cached := cache[definition]
+			if !cached {
+				matches = wanted(r.enrich(definition))
+				cache[definition] = matches
 			}
-			if is {
+			if matches {
 				hosts[h] = true
 			}
 		}
@@ -147,24 +172,37 @@ type Row struct {
 	Host  string        `json:"host"`
 	Asset lookup.Label  `json:"asset"`
 	Zone  string        `json:"zone,omitempty"`
-	Known
+	EnrichedDefinition
 	Priority int         `json:"priority" doc:"0 to 100: the sum of its points"`
 	Points   vuln.Points `json:"points"`
 	State    State       `json:"state" enum:"open,ticketed,accepted,false,mended"`
 	Ticket   string      `json:"ticket,omitempty"`
 	First    time.Time   `json:"first"`
 	Seen     time.Time   `json:"seen,omitzero"`
-	Mended   time.Time   `json:"mended,omitzero"`
-	Until    time.Time   `json:"until,omitzero" doc:"it is accepted"`
+	Fixed    time.Time   `json:"mended,omitzero"`
+	// Until is the end of a risk acceptance.
+	Until time.Time `json:"until,omitzero" doc:"it is accepted"`
 }
 
-// Row spells a vulnerability out.
-func (g *Ranking) Row(w Ranked) Row {
-	a, c := g.Estate.At(w.host.Site, w.host.Addr), w.course
+// Row expands a Ranked into a Row.
+func (r *Ranking) Row(ranked Ranked) Row {
+	a := r.Assets.At(ranked.host.Site, ranked.host.Addr)
+	track := ranked.tracking
 	return Row{
-		ID: c.ID, Site: w.host.Site, Host: w.host.Host, Asset: a.Label(), Zone: zoneOf(w.host, &a), Known: *w.Known,
-		Priority: w.Priority, Points: w.points(w.Exposed, w.important),
-		State: w.State, Ticket: c.Ticket, First: moment(c.First), Seen: moment(c.Seen), Mended: moment(c.Mended), Until: moment(c.Accepted),
+		ID:                 track.ID,
+		Site:               ranked.host.Site,
+		Host:               ranked.host.Host,
+		Asset:              a.Label(),
+		Zone:               zoneOf(ranked.host, &a),
+		EnrichedDefinition: *ranked.EnrichedDefinition,
+		Priority:           ranked.Priority,
+		Points:             ranked.points(ranked.Exposed, ranked.important),
+		State:              ranked.State,
+		Ticket:             track.Ticket,
+		First:              timeFromMillis(track.FirstSeen),
+		Seen:               timeFromMillis(track.LastSeen),
+		Fixed:              timeFromMillis(track.Fixed),
+		Until:              timeFromMillis(track.AcceptedUntil),
 	}
 }
 

@@ -16,9 +16,11 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Detail is all about one vulnerability.
+// Detail holds everything known about one vulnerability.
 type Detail struct {
 	Row
+	// Here reports whether the vulnerability belongs to this site. Only the owning site has the findings and can make
+	// decisions.
 	Here          bool           `json:"here" doc:"it is this site's, which alone has its findings and decides about it"`
 	Description   string         `json:"description,omitempty"`
 	DescriptionZH string         `json:"description_zh,omitempty"`
@@ -27,20 +29,21 @@ type Detail struct {
 	Decision      *Decision      `json:"decision,omitempty"`
 }
 
-// find looks at this site's first, so that no site below can put one of its own in their place.
-func (r *Service) find(id string) (Row, error) {
-	for _, scope := range []string{r.cfg.Site.String() + "!", ""} {
-		g, err := r.Ranking(scope)
+// find looks up a vulnerability by ID. It searches this site first, so that a site below cannot shadow a local one.
+func (svc *Service) find(id string) (Row, error) {
+	// The scope "CODE!" is this site alone, and "" is all sites.
+	for _, scope := range []string{svc.cfg.Site.String() + "!", ""} {
+		ranking, err := svc.Ranking(scope)
 		if err != nil {
 			return Row{}, err
 		}
-		for _, h := range g.Hosts {
+		for _, h := range ranking.Hosts {
 			if !slices.ContainsFunc(h.items, func(it item) bool { return it.ID == id }) {
 				continue
 			}
-			for w := range g.Of(h, new(g.Estate.At(h.Site, h.Addr))) {
-				if w.ID() == id {
-					return g.Row(w), nil
+			for ranked := range ranking.VulnerabilitiesOf(h, new(ranking.Assets.At(h.Site, h.Addr))) {
+				if ranked.ID() == id {
+					return ranking.Row(ranked), nil
 				}
 			}
 		}
@@ -48,67 +51,90 @@ func (r *Service) find(id string) (Row, error) {
 	return Row{}, fmt.Errorf("%w: no vulnerability %.40q", docstore.ErrUnknown, id)
 }
 
-// Show returns one. What a scanner quotes of a machine's answers may hold passwords, and is left out unless raw is set.
-func (r *Service) Show(id string, raw bool) (Detail, error) {
-	row, err := r.find(id)
-	k := r.known.Load()
-	e := k.Entry(row.Number)
-	d := Detail{Row: row, Here: row.Site == r.cfg.Site, Description: e.Description, DescriptionZH: e.DescriptionZH, Solution: e.Solution}
+// Show returns the details of a vulnerability. A scanner's evidence quotes a machine's responses and may hold
+// passwords, so it is omitted unless withEvidence is set.
+func (svc *Service) Show(id string, withEvidence bool) (Detail, error) {
+	row, err := svc.find(id)
+	cat := svc.catalog.Load()
+	e := cat.Entry(row.Number)
+	d := Detail{
+		Row:           row,
+		Here:          row.Site == svc.cfg.Site,
+		Description:   e.Description,
+		DescriptionZH: e.DescriptionZH,
+		Solution:      e.Solution,
+	}
 	if err != nil || !d.Here {
 		return d, err
 	}
-	decisions, errDecisions := r.decisions.All()
-	all, err := r.read(row.Host, k)
+	decisions, errDecisions := svc.decisions.All()
+	all, err := svc.mergeReports(row.Host, cat)
 	if err := cmp.Or(errDecisions, err); err != nil || all == nil {
 		return d, err
 	}
 	d.Decision = decisions[id]
-	for i, l := range all.Lines {
-		if l.ID[:flawLetters] != id[:flawLetters] || l.Port != row.Port {
+	for i, merged := range all.Entries {
+		if merged.ID[:idPrefixLetters] != id[:idPrefixLetters] || merged.Port != row.Port {
 			continue
 		}
 		for _, member := range all.members[i][:min(len(all.members[i]), 20)] {
 			f := all.findings[member]
-			if f.Evidence = r.cfg.Mask(f.Evidence); !raw && f.Tool != catalog.Tool && f.Tool != traffic.Source {
+			f.Evidence = svc.cfg.Mask(f.Evidence)
+			if !withEvidence && f.Tool != catalog.Tool && f.Tool != traffic.Source {
 				f.Evidence = ""
 			}
-			d.Findings, d.Description, d.Solution = append(d.Findings, f), cmp.Or(d.Description, f.Description), cmp.Or(d.Solution, f.Solution)
+			d.Findings = append(d.Findings, f)
+			d.Description = cmp.Or(d.Description, f.Description)
+			d.Solution = cmp.Or(d.Solution, f.Solution)
 		}
 	}
 	return d, nil
 }
 
-// exportMax is how many rows a file has.
+// exportMax bounds the rows of an exported file.
 const exportMax = 100_000
 
 var (
 	severitiesZH = [...]string{"未定级", "信息", "低危", "中危", "高危", "危急"}
-	statesZH     = map[State]string{Open: "待处理", Ticketed: "已派单", Accepted: "已接受", False: "误报", Mended: "已修复"}
+	statesZH     = map[State]string{Open: "待处理", Ticketed: "已派单", Accepted: "已接受", FalsePositive: "误报", Fixed: "已修复"}
 )
 
-// Table is the list of vulnerabilities that is handed over (漏洞清单).
-func (r *Service) Table(f Filter) (spreadsheet.Table, error) {
-	f.Offset, f.Limit, f.By = 0, exportMax, ""
-	list, err := r.List(f)
-	t := spreadsheet.Table{Name: "漏洞清单", Columns: strings.Fields("优先级 站点 主机 端口 资产 业务系统 单位 编号 名称 等级 组件 修复建议 发现者 状态 工单 首次发现")}
-	if list.Total > exportMax {
-		return t, docstore.Invalidf("a file has %d rows at most, and these are %d: narrow the filter", exportMax, list.Total)
+// Table returns the vulnerability list (漏洞清单) for export.
+func (svc *Service) Table(f Filter) (spreadsheet.Table, error) {
+	f.Offset = 0
+	f.Limit = exportMax
+	f.By = ""
+	list, err := svc.List(f)
+	t := spreadsheet.Table{
+		Name:    "漏洞清单",
+		Columns: strings.Fields("优先级 站点 主机 端口 资产 业务系统 单位 编号 名称 等级 组件 修复建议 发现者 状态 工单 首次发现"),
 	}
-	k := r.known.Load()
-	for _, w := range list.Rows {
+	if list.Total > exportMax {
+		return t, docstore.Invalidf("a file has %d rows at most, and these are %d: narrow the filter", exportMax,
+			list.Total)
+	}
+	cat := svc.catalog.Load()
+	for _, row := range list.Rows {
 		t.Rows = append(t.Rows, []string{
-			strconv.Itoa(w.Priority), w.Site.String(), w.Host, strconv.Itoa(int(w.Port)), w.Asset.Name, w.Asset.System, w.Asset.Unit, w.Number,
-			cmp.Or(w.TitleZH, w.Title), severitiesZH[w.Severity], w.Component, w.Advice(k.Entry(w.Number).Solution), w.Tools, statesZH[w.State], w.Ticket,
-			w.First.In(duty.Zone).Format(time.DateOnly),
+			strconv.Itoa(row.Priority), row.Site.String(), row.Host, strconv.Itoa(int(row.Port)),
+			row.Asset.Name, row.Asset.System, row.Asset.Unit, row.Number,
+			cmp.Or(row.TitleZH, row.Title),
+			severitiesZH[row.Severity],
+			row.Component,
+			row.Advice(cat.Entry(row.Number).Solution),
+			row.Tools,
+			statesZH[row.State],
+			row.Ticket,
+			row.First.In(duty.Zone).Format(time.DateOnly),
 		})
 	}
 	return t, err
 }
 
-// Advice says in a line what to do, given what a tool or the catalogue advises.
-func (f *Flaw) Advice(solution string) string {
-	if solution == "" && f.FixedIn != "" {
-		return "升级到 " + f.FixedIn + " 或更高版本"
+// Advice returns one line of remediation advice, based on the solution from a tool or the catalogue.
+func (d *Definition) Advice(solution string) string {
+	if solution == "" && d.FixedIn != "" {
+		return "升级到 " + d.FixedIn + " 或更高版本"
 	}
-	return cut(strings.Join(strings.Fields(solution), " "), 200)
+	return truncate(strings.Join(strings.Fields(solution), " "), 200)
 }

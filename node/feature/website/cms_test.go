@@ -30,7 +30,9 @@ import (
 func linesOf(t testing.TB, name string) []string {
 	text, err := os.ReadFile("testdata/cms/" + name)
 	check(t, err)
-	return slices.DeleteFunc(strings.Split(string(text), "\n"), func(line string) bool { return line == "" || line[0] == '#' })
+	return slices.DeleteFunc(strings.Split(string(text), "\n"), func(line string) bool {
+		return line == "" || line[0] == '#'
+	})
 }
 
 // cms is a real system behind a proxy, which changes its answers as a changed template or a web server's module would.
@@ -47,8 +49,13 @@ func (c *cms) start(t *testing.T) {
 	check(t, err)
 	back, dir := free.Addr().String(), t.TempDir()
 	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: back})
-	proxy.ModifyResponse, proxy.ErrorHandler = c.tamper, func(w http.ResponseWriter, _ *http.Request, _ error) { w.WriteHeader(http.StatusBadGateway) }
-	c.front = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { r.Header.Del("Accept-Encoding"); proxy.ServeHTTP(w, r) }))
+	proxy.ModifyResponse, proxy.ErrorHandler = c.tamper, func(w http.ResponseWriter, _ *http.Request, _ error) {
+		w.WriteHeader(http.StatusBadGateway)
+	}
+	c.front = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		r.Header.Del("Accept-Encoding")
+		proxy.ServeHTTP(w, r)
+	}))
 	t.Cleanup(c.front.Close)
 	check(t, free.Close())
 	env := append(os.Environ(), "URL="+c.front.URL, "PWD="+dir, "MW_CONFIG_FILE="+dir+"/LocalSettings.php")
@@ -57,7 +64,8 @@ func (c *cms) start(t *testing.T) {
 	}
 	script, err := filepath.Abs("testdata/cms/" + c.name + ".sh")
 	check(t, err)
-	setup, php := server.Command("bash", "-e", script), exec.CommandContext(t.Context(), server.Runner(), "php", "-d", "opcache.enable_cli=1", "-S", back, "-t", "root")
+	setup, php := server.Command("bash", "-e", script), exec.CommandContext(t.Context(), server.Runner(), "php", "-d",
+		"opcache.enable_cli=1", "-S", back, "-t", "root")
 	setup.Dir, setup.Env, php.Dir, php.Env = dir, env, dir, env
 	if out, err := setup.CombinedOutput(); err != nil {
 		t.Fatalf("set up %s: %v\n%s", c.name, err, out)
@@ -83,7 +91,8 @@ func (c *cms) tamper(r *http.Response) error {
 		body = regexp.MustCompile(`<title>[^<]*`).ReplaceAllLiteralString(body, "<title>"+what)
 	case where == "head":
 		body = strings.Replace(body, "</head>", what+"</head>", 1)
-	case where == "body", where == "spider" && strings.Contains(agent, "spider"), where == "phone" && strings.Contains(agent, "Mobile"):
+	case where == "body", where == "spider" && strings.Contains(agent, "spider"),
+		where == "phone" && strings.Contains(agent, "Mobile"):
 		body = strings.Replace(body, "</body>", what+"</body>", 1)
 	}
 	r.Header.Del("Content-Length")
@@ -107,10 +116,34 @@ func TestRealSystems(t *testing.T) {
 		t.Skip("make websites")
 	}
 	systems, edits := []*cms{
-		{name: "dokuwiki", markup: []string{"%s（%d）", "===== %.8s %d =====", "  * %s %d", "[[http://paper%[2]d.example/|%[1]s]]", "| %s | %d |", "%s {{wiki:%d.png?300}}"}},
-		{name: "mediawiki", markup: []string{"%s（%d）", "== %.8s %d ==", "* %s %d", "[http://paper%[2]d.example/ %[1]s]", "{| class=wikitable\n| %s || %d\n|}", "%s http://pics.example/%d.png"}},
+		{
+			name: "dokuwiki",
+			markup: []string{
+				"%s（%d）",
+				"===== %.8s %d =====",
+				"  * %s %d",
+				"[[http://paper%[2]d.example/|%[1]s]]",
+				"| %s | %d |",
+				"%s {{wiki:%d.png?300}}",
+			},
+		},
+		{
+			name: "mediawiki",
+			markup: []string{
+				"%s（%d）",
+				"== %.8s %d ==",
+				"* %s %d",
+				"[http://paper%[2]d.example/ %[1]s]",
+				"{| class=wikitable\n| %s || %d\n|}",
+				"%s http://pics.example/%d.png",
+			},
+		},
 		{name: "wordpress", markup: []string{
-			"%s（%d）", "<h2>%.8s %d</h2>", "<ul><li>%s %d</li></ul>", `<a href="http://paper%[2]d.example/">%[1]s</a>`, "<table><tr><td>%s</td><td>%d</td></tr></table>",
+			"%s（%d）",
+			"<h2>%.8s %d</h2>",
+			"<ul><li>%s %d</li></ul>",
+			`<a href="http://paper%[2]d.example/">%[1]s</a>`,
+			"<table><tr><td>%s</td><td>%d</td></tr></table>",
 			`%s <iframe src="http://video.example/%d" width="480" height="270"></iframe>`,
 		}},
 	}, 200
@@ -134,7 +167,8 @@ func TestRealSystems(t *testing.T) {
 			}
 		})
 	}
-	if t.Logf("%d edits raised %d alarms; of %d attacks %d were found", edits, alarms, len(attacks), found); alarms > 2 || found < len(attacks)-2 {
+	if t.Logf("%d edits raised %d alarms; of %d attacks %d were found", edits, alarms, len(attacks),
+		found); alarms > 2 || found < len(attacks)-2 {
 		t.Fail()
 	}
 }
@@ -144,7 +178,8 @@ func (c *cms) edit(t *testing.T, s *station, edits, every int) (page []string, a
 	news, dice := linesOf(t, "news.txt"), rand.New(rand.NewPCG(uint64(c.name[0]), 14))
 	write := func(n int) (blocks []string) {
 		for range n {
-			blocks = append(blocks, fmt.Sprintf(c.markup[dice.IntN(len(c.markup))], news[dice.IntN(len(news))], dice.IntN(1000)))
+			blocks = append(blocks,
+				fmt.Sprintf(c.markup[dice.IntN(len(c.markup))], news[dice.IntN(len(news))], dice.IntN(1000)))
 		}
 		return blocks
 	}
@@ -163,26 +198,27 @@ func (c *cms) edit(t *testing.T, s *station, edits, every int) (page []string, a
 		c.save(t, append(page, serial)...)
 		var more []job
 		if n%every == 0 || n == edits {
-			more = []job{(*post).around, (*post).render}
+			more = []job{(*monitor).checkSurroundings, (*monitor).render}
 		}
 		if kinds := s.look(more...); kinds != "" {
 			alarms += len(strings.Fields(kinds))
 			t.Logf("false alarm at edit %d: %v", n, s.post.Findings)
 			row, _ := s.Website(s.post.key)
-			check(t, s.Accept(t.Context(), portalID, row.Acceptable()))
+			check(t, s.Accept(t.Context(), portalID, row.AcceptableFindings()))
 			s.look(more...)
 		}
-		if m, _, _ := s.memories.Get(east, s.post.key.String()); !strings.Contains(fmt.Sprint(m.Page.Outline), serial) || m.Browser.Outline == nil && more != nil {
+		if m, _, _ := s.baselineStore.Get(east, s.post.key.String()); !strings.Contains(fmt.Sprint(m.Page.Outline), serial) || m.Browser.Outline == nil && more != nil {
 			t.Fatalf("edit %d has not reached the baselines: %+v", n, m.Page.Outline)
 		}
 	}
 	return page, alarms
 }
 
-// suffer tells whether an attack is found, by the cheapest look that finds it, and then puts site and watcher back as they were.
+// suffer reports whether an attack is found, by the cheapest look that finds it, and then puts site and watcher back as
+// they were.
 func (c *cms) suffer(t *testing.T, s *station, attack string, page []string) bool {
 	was, key := s.post.Sighting, s.post.key.String()
-	m, _, err := s.memories.Get(east, key)
+	m, _, err := s.baselineStore.Get(east, key)
 	check(t, err)
 	s.expect("before "+attack, "")
 	if c.attack.Store(attack); strings.HasPrefix(attack, "editor ") {
@@ -192,15 +228,17 @@ func (c *cms) suffer(t *testing.T, s *station, attack string, page []string) boo
 	defer func() {
 		c.attack.Store("")
 		s.post.Sighting = was
-		check(t, s.memories.Put(key, m))
+		check(t, s.baselineStore.Put(key, m))
 	}()
-	return slices.ContainsFunc([][]job{nil, {(*post).around}, {(*post).render}}, func(more []job) bool {
-		return s.look(more...) != "" && slices.ContainsFunc(s.post.Findings, Finding.ofContent)
-	})
+	return slices.ContainsFunc([][]job{nil, {(*monitor).checkSurroundings}, {(*monitor).render}},
+		func(more []job) bool {
+			return s.look(more...) != "" && slices.ContainsFunc(s.post.Findings, Finding.isAboutContent)
+		})
 }
 
-// BenchmarkThousand is a round over 1 000 websites of 60 kB over TLS, each with news, by the node's own schedule. A server takes 300 ms; one in twenty never
-// answers. The CPU time includes the servers', and the looks around that find room meanwhile.
+// BenchmarkThousand is a round over 1 000 websites of 60 kB over TLS, each with news, by the node's own schedule. A
+// server takes 300 ms; one in twenty never answers. The CPU time includes the servers', and the looks around that find
+// room meanwhile.
 func BenchmarkThousand(b *testing.B) {
 	const sites = 1000
 	var list strings.Builder
@@ -220,10 +258,15 @@ func BenchmarkThousand(b *testing.B) {
 	}))
 	b.Cleanup(server.Close)
 	s, entries := newStation(b, east), make([]Entry, sites)
-	s.Network.Timeout, s.Network.Roots, s.patience = 0, x509.NewCertPool(), 2*time.Second
+	s.Network.Timeout, s.Network.Roots, s.retryDelay = 0, x509.NewCertPool(), 2*time.Second
 	s.Network.Roots.AddCert(server.Certificate())
 	for i := range entries {
-		entries[i] = Entry{ID: fmt.Sprint(4401060000 + i), URL: fmt.Sprint(server.URL, "/?", i), Name: "青山区人民政府门户网站", Unit: "区政府办公室"}
+		entries[i] = Entry{
+			ID:   fmt.Sprint(4401060000 + i),
+			URL:  fmt.Sprint(server.URL, "/?", i),
+			Name: "青山区人民政府门户网站",
+			Unit: "区政府办公室",
+		}
 	}
 	check(b, s.Save(b.Context(), entries))
 	s.run()

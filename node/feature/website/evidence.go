@@ -15,8 +15,8 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Evidence is a page as it was when an episode began, beside how it was before. It climbs, so numbers of people are masked, and of a page that leaks them
-// there is only the hash.
+// Evidence is a page as it was when a problem was first found, together with its earlier state. It is replicated
+// upward, so personal numbers are masked, and only the hash is kept of a page that leaks them.
 type Evidence struct {
 	URL     string         `json:"url"`
 	At      time.Time      `json:"at"`
@@ -26,76 +26,83 @@ type Evidence struct {
 	Added   []string       `json:"added,omitempty"`
 	Source  string         `json:"source,omitempty" doc:"its first 256 KiB; never show it as HTML"`
 	SM3     string         `json:"sm3,omitempty" doc:"of the whole source in UTF-8, before masking"`
-	Before  []byte         `json:"before,omitempty" doc:"JPEG"`
-	After   []byte         `json:"after,omitempty" doc:"JPEG, once the browser has been there"`
+	// Before and After are screenshots. After is added once the browser check has run.
+	Before []byte `json:"before,omitempty" doc:"JPEG"`
+	After  []byte `json:"after,omitempty" doc:"JPEG, once the browser has been there"`
 }
 
-// Evidence returns what a probe site has kept.
+// Evidence returns evidence that a probe site has stored.
 func (w *Watcher) Evidence(from identity.Site, id string) (Evidence, error) {
 	e, found, err := w.evidence.Get(from, id)
 	if err == nil && !found {
-		err = fmt.Errorf("%w: the evidence %.20q of %.20s has not arrived, or is over half a year old", docstore.ErrUnknown, id, from)
+		err = fmt.Errorf("%w: the evidence %.20q of %.20s has not arrived, or is over half a year old",
+			docstore.ErrUnknown, id, from)
 	}
 	return e, err
 }
 
-// keep shelves evidence and returns its ID, or "".
-func (p *post) keep(signs []webpage.Sign, was *webpage.Outline, v checks.View) string {
-	const sourceMax, daily = 256 << 10, 10
-	p.kept = slices.DeleteFunc(p.kept, func(at time.Time) bool { return time.Since(at) > day })
-	if len(p.kept) >= daily { // a page that flickers must not fill the shelf
-		p.w.fault(p.key, fmt.Errorf("evidence is kept %d times a day", daily))
+// saveEvidence stores evidence and returns its ID, or "" on failure.
+func (mo *monitor) saveEvidence(signs []webpage.Sign, previous *webpage.Outline, v checks.View) string {
+	const sourceMax, maxPerDay = 256 << 10, 10
+	mo.evidenceTimes = slices.DeleteFunc(mo.evidenceTimes, func(at time.Time) bool { return time.Since(at) > day })
+	if len(mo.evidenceTimes) >= maxPerDay { // a flapping page must not fill the store
+		mo.watcher.reportError(mo.key, fmt.Errorf("evidence is saved at most %d times a day", maxPerDay))
 		return ""
 	}
-	e := Evidence{URL: p.Entry.URL, At: time.Now(), Signs: signs}
+	e := Evidence{URL: mo.Entry.URL, At: time.Now(), Signs: signs}
 	if v.Source != "" {
 		e.SM3 = fmt.Sprintf("%x", gmcrypto.SM3([]byte(v.Source)))
 	}
 	if !v.Leaks() {
 		source := personal.Redact(v.Source)
 		e.Source = strings.ToValidUTF8(source[:min(len(source), sourceMax)], "")
-		if was != nil && v.Outline != nil {
-			e.Change, e.Removed, e.Added = webpage.Compare(was, v.Outline), excerpt(was.Lines, v.Outline.Lines), excerpt(v.Outline.Lines, was.Lines)
+		if previous != nil && v.Outline != nil {
+			e.Change = webpage.Compare(previous, v.Outline)
+			e.Removed = excerpt(previous.Lines, v.Outline.Lines)
+			e.Added = excerpt(v.Outline.Lines, previous.Lines)
 		}
 	}
 	var err error
-	e.Before, _, err = p.w.pictures.Get(p.w.Site, p.key.String())
+	e.Before, _, err = mo.watcher.screenshots.Get(mo.watcher.Site, mo.key.String())
 	id := docstore.NewID()
-	if err = errors.Join(err, p.w.evidence.Put(id, e)); err != nil {
-		p.w.fault(p.key, err)
+	if err = errors.Join(err, mo.watcher.evidence.Put(id, e)); err != nil {
+		mo.watcher.reportError(mo.key, err)
 		return ""
 	}
-	p.kept = append(p.kept, e.At)
+	mo.evidenceTimes = append(mo.evidenceTimes, e.At)
 	return id
 }
 
-// excerpt leaves out whole lines that have somebody's number: name and address stand beside it.
+// excerpt returns the lines that are not in others. It drops whole lines that contain a personal number, because a name
+// and an address are usually next to it.
 func excerpt(lines, others []string) (out []string) {
-	const most = 100
+	const maxLines = 100
 	for _, line := range webpage.Missing(lines, others) {
-		if len(out) < most && personal.Redact(line) == line {
+		if len(out) < maxLines && personal.Redact(line) == line {
 			out = append(out, webpage.Clip(line))
 		}
 	}
 	return out
 }
 
-// keepPicture adds the browser's picture to the evidence that lacks one. That of a page which is not defaced is the next "before".
-func (p *post) keepPicture(v checks.View) (err error) {
-	if v.Picture == nil || v.Leaks() {
+// saveScreenshot adds the browser's screenshot to the evidence of open episodes that lack one. The screenshot of a page
+// that is not defaced becomes the next "before" image.
+func (mo *monitor) saveScreenshot(v checks.View) (err error) {
+	if v.Screenshot == nil || v.Leaks() {
 		return nil
 	}
-	for _, episode := range p.Episodes {
+	for _, episode := range mo.Episodes {
 		if episode.Evidence == "" || !episode.Until.IsZero() {
 			continue
 		}
-		if e, missing := p.w.Evidence(p.w.Site, episode.Evidence); missing == nil && e.After == nil {
-			e.After, e.Change.Picture = v.Picture, webpage.GridOf(e.Before).Differs(webpage.GridOf(v.Picture))
-			err = errors.Join(err, p.w.evidence.Put(episode.Evidence, e))
+		if e, lookupErr := mo.watcher.Evidence(mo.watcher.Site, episode.Evidence); lookupErr == nil && e.After == nil {
+			e.After = v.Screenshot
+			e.Change.Picture = webpage.GridOf(e.Before).Differs(webpage.GridOf(v.Screenshot))
+			err = errors.Join(err, mo.watcher.evidence.Put(episode.Evidence, e))
 		}
 	}
-	if v.Outline != nil && !p.has(webpage.Defaced) {
-		err = errors.Join(err, p.w.pictures.Put(p.key.String(), v.Picture))
+	if v.Outline != nil && !mo.has(webpage.Defaced) {
+		err = errors.Join(err, mo.watcher.screenshots.Put(mo.key.String(), v.Screenshot))
 	}
 	return err
 }

@@ -18,46 +18,49 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// Reach is whether a website answers.
-type Reach string
+// Reachability records whether a website can be reached from its probe sites.
+type Reachability string
 
-// The reaches.
+// Values of Reachability.
 const (
-	Up      Reach = "up"
-	Partly  Reach = "partly" // for some probe sites
-	Down    Reach = "down"
-	Unknown Reach = "unknown" // nobody has looked lately
-	Paused  Reach = "paused"
+	Up      Reachability = "up"
+	Partly  Reachability = "partly" // reachable from some probe sites
+	Down    Reachability = "down"
+	Unknown Reachability = "unknown" // no recent check
+	Paused  Reachability = "paused"
 )
 
-// ProbeSite is a site that looks.
+// ProbeSite is a site that checks a website, with its result.
 type ProbeSite struct {
 	Site     identity.Site `json:"site"`
-	Reach    Reach         `json:"reach" enum:"up,down,unknown"`
+	Reach    Reachability  `json:"reach" enum:"up,down,unknown"`
 	Sighting *Sighting     `json:"sighting,omitempty" doc:"not in lists"`
 }
 
 // Row is a website as all its probe sites see it.
 type Row struct {
 	Entry
-	Owner    identity.Site  `json:"owner" doc:"the site that has entered it"`
-	Reach    Reach          `json:"reach" enum:"up,partly,down,unknown,paused"`
-	Troubles []webpage.Kind `json:"troubles,omitempty" doc:"beside being down; the gravest first"`
-	Unread   int            `json:"unread,omitempty" doc:"attachments that were not read, or only in part"`
-	Level    int            `json:"level,omitempty" doc:"of the gravest thing, 1 to 4"`
-	Took     time.Duration  `json:"took_ns,omitempty" doc:"for the slowest vantage that reaches it"`
-	Until    time.Time      `json:"certificate_until,omitzero"`
-	Hours    Series         `json:"hours"`
-	Rounds   int            `json:"rounds" doc:"in 30 days"`
-	Failed   int            `json:"failed"`
-	Vantages []ProbeSite    `json:"vantages"`
+	Owner identity.Site `json:"owner" doc:"the site that has entered it"`
+	Reach Reachability  `json:"reach" enum:"up,partly,down,unknown,paused"`
+	// Problems lists the kinds of finding other than an outage, most severe first.
+	Problems          []webpage.Kind `json:"troubles,omitempty" doc:"beside being down; the gravest first"`
+	UnreadAttachments int            `json:"unread,omitempty" doc:"attachments that were not read, or only in part"`
+	// Level is that of the most severe problem or outage, from 1 (critical) to 4, or 0 if there is none.
+	Level int `json:"level,omitempty" doc:"of the gravest thing, 1 to 4"`
+	// ResponseTime is that of the slowest probe site that reaches the website.
+	ResponseTime      time.Duration `json:"took_ns,omitempty" doc:"for the slowest vantage that reaches it"`
+	CertificateExpiry time.Time     `json:"certificate_until,omitzero"`
+	Hours             Series        `json:"hours"`
+	Rounds            int           `json:"rounds" doc:"in 30 days"`
+	Failed            int           `json:"failed"`
+	ProbeSites        []ProbeSite   `json:"vantages"`
 }
 
-// Acceptable returns the IDs of the findings about its content.
-func (r Row) Acceptable() (ids []string) {
-	for _, v := range r.Vantages {
+// AcceptableFindings returns the IDs of the findings about the website's content, which a user can accept.
+func (r Row) AcceptableFindings() (ids []string) {
+	for _, v := range r.ProbeSites {
 		for _, f := range cmp.Or(v.Sighting, &Sighting{}).Findings {
-			if f.ofContent() && !slices.Contains(ids, f.ID) {
+			if f.isAboutContent() && !slices.Contains(ids, f.ID) {
 				ids = append(ids, f.ID)
 			}
 		}
@@ -65,81 +68,92 @@ func (r Row) Acceptable() (ids []string) {
 	return ids
 }
 
-// Filter chooses rows.
+// Filter selects rows.
 type Filter struct {
 	Scope  string `query:"scope" maxLength:"12" doc:"entered or watched by this site or one below it"`
 	Text   string `query:"q" maxLength:"200" doc:"in ID, name, unit or address"`
 	Only   string `query:"only" enum:",unreachable,unsafe"`
 	Offset int    `query:"offset" minimum:"0"`
-	Limit  int    `query:"limit" minimum:"0" maximum:"10000" doc:"100 without it"`
+	// Limit defaults to 100.
+	Limit int `query:"limit" minimum:"0" maximum:"10000" doc:"100 without it"`
 }
 
-// Overview is the websites of a scope, those in trouble first. Its counts are of the whole scope.
+// Overview lists the websites of a scope, those with problems first. Its counts cover the whole scope.
 type Overview struct {
-	All      int           `json:"all"`
-	Reach    map[Reach]int `json:"reach"`
-	Unsafe   int           `json:"unsafe"`
-	Rounds   int           `json:"rounds" doc:"in 30 days"`
-	Failed   int           `json:"failed"`
-	Matching int           `json:"matching"`
-	Rows     []Row         `json:"rows"`
+	All          int                  `json:"all"`
+	Reach        map[Reachability]int `json:"reach"`
+	WithProblems int                  `json:"unsafe"`
+	Rounds       int                  `json:"rounds" doc:"in 30 days"`
+	Failed       int                  `json:"failed"`
+	Matching     int                  `json:"matching"`
+	Rows         []Row                `json:"rows"`
 }
 
-// index takes in a sighting from the shelf. One from below is foreign input.
-func (w *Watcher) index(it lwwstore.Item[Sighting]) {
+// indexSighting caches a sighting, one probe site's view of a website, from the observation store. A sighting from a
+// site below is untrusted input: it must have a valid entry that matches its key, come from one of that entry's probe
+// sites, and be of bounded size.
+func (w *Watcher) indexSighting(it lwwstore.Item[Sighting]) {
 	owner, id, _ := strings.Cut(it.Key, "/")
-	key, s := Key{identity.Site(owner), id}, &it.Value
-	if it.Gone {
+	key := Key{identity.Site(owner), id}
+	s := &it.Value
+	if it.Deleted {
 		s = nil
-	} else if s.Entry.check() != nil || s.Entry.ID != id || !slices.Contains(s.Entry.From, it.Origin) || len(s.Findings)+len(s.Episodes)+len(s.Unread) > 500 {
-		w.fault(key, fmt.Errorf("%s sent a sighting that makes no sense", it.Origin))
+	} else if s.Entry.check() != nil || s.Entry.ID != id || !slices.Contains(s.Entry.ProbeFrom, it.Origin) ||
+		len(s.Findings)+len(s.Episodes)+len(s.Unread) > 500 {
+		w.reportError(key, fmt.Errorf("%s sent an invalid monitoring result", it.Origin))
 		return
 	}
-	w.show(key, it.Origin, s)
+	w.setSighting(key, it.Origin, s)
 }
 
-func (w *Watcher) show(key Key, from identity.Site, s *Sighting) {
+func (w *Watcher) setSighting(key Key, from identity.Site, s *Sighting) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.seen[key] == nil {
-		w.seen[key] = map[identity.Site]*Sighting{}
+	if w.sightingCache[key] == nil {
+		w.sightingCache[key] = map[identity.Site]*Sighting{}
 	}
-	if w.seen[key][from] = s; s == nil {
-		delete(w.seen[key], from)
+	w.sightingCache[key][from] = s
+	if s == nil {
+		delete(w.sightingCache[key], from)
 	}
-	if len(w.seen[key]) == 0 {
-		delete(w.seen, key)
+	if len(w.sightingCache[key]) == 0 {
+		delete(w.sightingCache, key)
 	}
 }
 
-// entries are those of the documents, and of the sites below those that their probe sites tell of.
+// entries returns the entries of the policies in force, plus entries owned by sites below, as reported by their probe
+// sites.
 func (w *Watcher) entries() map[Key]*Entry {
-	all := maps.Clone(w.known.Load().entries)
+	all := maps.Clone(w.policies.Load().entries)
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for key, from := range w.seen {
+	for key, from := range w.sightingCache {
 		var newest time.Time
 		for site, s := range from {
+			// Use the newest sighting that comes from the owner's own subtree.
 			if w.Tree.Above(w.Site, key.Owner) && w.Tree.Contains(key.Owner, site) && s.At.After(newest) {
-				all[key], newest = &s.Entry, s.At
+				all[key] = &s.Entry
+				newest = s.At
 			}
 		}
 	}
 	return all
 }
 
-// vantages leaves out those beside and above this site, whose sightings never come here.
-func (w *Watcher) vantages(key Key, e *Entry, now time.Time) (list []ProbeSite) {
+// probeSites returns the results of an entry's probe sites. It omits sites beside and above this one, whose sightings
+// are never replicated here.
+func (w *Watcher) probeSites(key Key, e *Entry, now time.Time) (list []ProbeSite) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for _, site := range e.From {
-		v := ProbeSite{Site: site, Reach: Unknown, Sighting: w.seen[key][site]}
+	for _, site := range e.ProbeFrom {
+		v := ProbeSite{Site: site, Reach: Unknown, Sighting: w.sightingCache[key][site]}
 		switch s := v.Sighting; {
 		case !w.Tree.Contains(w.Site, site) && key.Owner != w.Site:
 			continue
 		case s == nil || s.Entry.URL != e.URL:
 			v.Sighting = nil
-		case s.Entry.Paused || now.Sub(s.At) > heartbeat+3*e.interval()+5*time.Minute:
+		// The result is paused or too old, so Reach stays Unknown.
+		case s.Entry.Paused || now.Sub(s.At) > republishInterval+3*e.interval()+5*time.Minute:
 		case s.has(checks.Down):
 			v.Reach = Down
 		default:
@@ -150,13 +164,15 @@ func (w *Watcher) vantages(key Key, e *Entry, now time.Time) (list []ProbeSite) 
 	return list
 }
 
-// reachOf goes by the probe sites that have looked lately. One that has yet to report keeps "down" from being said of all.
-func reachOf(vantages []ProbeSite) Reach {
-	some := func(r Reach) bool {
-		return slices.ContainsFunc(vantages, func(v ProbeSite) bool { return v.Reach == r })
+// reachOf combines the results of the probe sites that have checked recently. A website is not Down while a probe site
+// has yet to report.
+func reachOf(probes []ProbeSite) Reachability {
+	some := func(r Reachability) bool {
+		return slices.ContainsFunc(probes, func(site ProbeSite) bool { return site.Reach == r })
 	}
 	switch {
-	case some(Down) && (some(Up) || slices.ContainsFunc(vantages, func(v ProbeSite) bool { return v.Sighting == nil })):
+	case some(Down) &&
+		(some(Up) || slices.ContainsFunc(probes, func(site ProbeSite) bool { return site.Sighting == nil })):
 		return Partly
 	case some(Down):
 		return Down
@@ -167,107 +183,134 @@ func reachOf(vantages []ProbeSite) Reach {
 }
 
 func (w *Watcher) row(key Key, e *Entry, now time.Time) Row {
-	r := Row{Entry: *e, Owner: key.Owner, Vantages: w.vantages(key, e, now), Hours: Series{}.at(now, time.Hour, hoursKept)}
+	r := Row{
+		Entry:      *e,
+		Owner:      key.Owner,
+		ProbeSites: w.probeSites(key, e, now),
+		Hours:      Series{}.shiftedTo(now, time.Hour, hoursKept),
+	}
 	found := map[webpage.Kind]bool{}
-	for _, v := range r.Vantages {
+	for _, v := range r.ProbeSites {
 		s := cmp.Or(v.Sighting, &Sighting{})
-		r.Hours.add(s.Hours.at(now, time.Hour, hoursKept))
-		days := s.Days.at(now, day, daysKept)
+		r.Hours.add(s.Hours.shiftedTo(now, time.Hour, hoursKept))
+		days := s.Days.shiftedTo(now, day, daysKept)
 		for i := range daysKept {
-			r.Rounds, r.Failed = r.Rounds+days.Rounds[i], r.Failed+days.Failed[i]
+			r.Rounds = r.Rounds + days.Rounds[i]
+			r.Failed = r.Failed + days.Failed[i]
 		}
 		if v.Reach == Up {
-			r.Took = max(r.Took, s.Phases.Total())
+			r.ResponseTime = max(r.ResponseTime, s.Phases.Total())
 		}
-		r.Unread = max(r.Unread, s.Unreads)
+		r.UnreadAttachments = max(r.UnreadAttachments, s.UnreadCount)
 		if s.Certificate != nil {
-			r.Until = s.Certificate.Until
+			r.CertificateExpiry = s.Certificate.Until
 		}
 		for _, f := range s.Findings {
 			found[f.Kind] = true
 		}
 	}
-	if r.Reach = reachOf(r.Vantages); e.Paused {
+	r.Reach = reachOf(r.ProbeSites)
+	if e.Paused {
 		r.Reach = Paused
-	} else if r.Reach == Down && len(r.Vantages) < len(e.From) {
-		r.Reach = Partly // for all that this site knows
+	} else if r.Reach == Down && len(r.ProbeSites) < len(e.ProbeFrom) {
+		r.Reach = Partly // as far as this site knows
 	}
-	found[checks.Down], found[downHere] = r.Reach == Down, r.Reach == Partly
-	for _, m := range meanings() {
-		if !found[m.kind] {
+	found[checks.Down] = r.Reach == Down
+	found[kindDownHere] = r.Reach == Partly
+	for _, spec := range alertKinds() {
+		if !found[spec.kind] {
 			continue
 		}
-		if r.Level = cmp.Or(r.Level, int(m.level)); m.kind != checks.Down && m.kind != downHere {
-			r.Troubles = append(r.Troubles, m.kind)
+		r.Level = cmp.Or(r.Level, int(spec.level))
+		if spec.kind != checks.Down && spec.kind != kindDownHere {
+			r.Problems = append(r.Problems, spec.kind)
 		}
 	}
 	return r
 }
 
-// Website returns one with all that its probe sites have seen. Without an owner, it is the one of that ID that was entered here, or else highest up.
+// Website returns one website with the sightings of all its probe sites. If key has no owner, it selects the website of
+// that ID that was entered here, or else at the highest site.
 func (w *Watcher) Website(key Key) (Row, error) {
 	all := w.entries()
 	if key.Owner == "" {
 		for k := range all {
+			// Once this site's own entry is found, it stays. Otherwise the lowest site code wins.
 			if k.ID == key.ID && key.Owner != w.Site && (key.Owner == "" || k.Owner < key.Owner || k.Owner == w.Site) {
 				key = k
 			}
 		}
 	}
 	if e := all[key]; e != nil {
-		if r := w.row(key, e, time.Now()); len(r.Vantages) > 0 {
+		if r := w.row(key, e, time.Now()); len(r.ProbeSites) > 0 {
 			return r, nil
 		}
 	}
 	return Row{}, fmt.Errorf("%w: no website %.64q is watched here or below", docstore.ErrUnknown, key.ID)
 }
 
-// Board lists the websites that are watched here or below.
-func (w *Watcher) Board(f Filter) Overview {
-	b, now, scope := Overview{Reach: map[Reach]int{}, Rows: []Row{}}, time.Now(), cmp.Or(identity.Site(f.Scope), w.Site)
+// Overview lists the websites that are monitored here or below.
+func (w *Watcher) Overview(f Filter) Overview {
+	overview := Overview{Reach: map[Reachability]int{}, Rows: []Row{}}
+	now := time.Now()
+	scope := cmp.Or(identity.Site(f.Scope), w.Site)
 	for key, e := range w.entries() {
 		r := w.row(key, e, now)
-		if len(r.Vantages) == 0 || key.Owner != scope && !slices.ContainsFunc(e.From, func(s identity.Site) bool { return w.Tree.Contains(scope, s) }) {
+		// Skip a website that has no known probe site, or is neither owned by the scope's site nor probed from within
+		// the scope.
+		if len(r.ProbeSites) == 0 ||
+			key.Owner != scope &&
+				!slices.ContainsFunc(e.ProbeFrom, func(s identity.Site) bool { return w.Tree.Contains(scope, s) }) {
 			continue
 		}
-		b.Reach[r.Reach]++
-		b.All, b.Unsafe, b.Rounds, b.Failed = b.All+1, b.Unsafe+min(len(r.Troubles), 1), b.Rounds+r.Rounds, b.Failed+r.Failed
+		overview.Reach[r.Reach]++
+		overview.All = overview.All + 1
+		overview.WithProblems = overview.WithProblems + min(len(r.Problems), 1)
+		overview.Rounds = overview.Rounds + r.Rounds
+		overview.Failed = overview.Failed + r.Failed
 		if f.matches(r) {
-			for i := range r.Vantages {
-				r.Vantages[i].Sighting = nil
+			for i := range r.ProbeSites {
+				r.ProbeSites[i].Sighting = nil
 			}
-			b.Rows = append(b.Rows, r)
+			overview.Rows = append(overview.Rows, r)
 		}
 	}
-	const well = 5
-	slices.SortFunc(b.Rows, func(x, y Row) int {
-		return cmp.Or(cmp.Or(x.Level, well)-cmp.Or(y.Level, well), cmp.Compare(x.ID, y.ID), cmp.Compare(x.Owner, y.Owner))
+	const healthyLevel = 5
+	slices.SortFunc(overview.Rows, func(x, y Row) int {
+		return cmp.Or(cmp.Or(x.Level, healthyLevel)-cmp.Or(y.Level, healthyLevel), cmp.Compare(x.ID, y.ID),
+			cmp.Compare(x.Owner, y.Owner))
 	})
-	b.Rows, b.Matching = paging.Slice(b.Rows, f.Offset, cmp.Or(f.Limit, paging.DefaultLimit))
-	return b
+	overview.Rows, overview.Matching = paging.Slice(overview.Rows, f.Offset, cmp.Or(f.Limit, paging.DefaultLimit))
+	return overview
 }
 
 func (f Filter) matches(r Row) bool {
-	if f.Only == "unsafe" && len(r.Troubles) == 0 || f.Only == "unreachable" && r.Reach != Down && r.Reach != Partly {
+	if f.Only == "unsafe" && len(r.Problems) == 0 || f.Only == "unreachable" && r.Reach != Down && r.Reach != Partly {
 		return false
 	}
 	return strings.Contains(strings.ToLower(r.ID+" "+r.Name+" "+r.Unit+" "+r.URL), strings.ToLower(f.Text))
 }
 
-// Judge looks at any public URL once, one at a time, and keeps nothing.
-func (w *Watcher) Judge(ctx context.Context, address string) (checks.Judgement, error) {
+// CheckURL checks any public URL once and stores nothing. Only one such check runs at a time.
+func (w *Watcher) CheckURL(ctx context.Context, address string) (checks.Evaluation, error) {
 	site, err := fetch.ParseURL(address)
 	if err != nil {
-		return checks.Judgement{}, docstore.Invalidf("%v", err)
+		return checks.Evaluation{}, docstore.Invalidf("%v", err)
 	}
 	ctx, cancel := context.WithTimeout(ctx, 4*time.Minute)
 	defer cancel()
 	select {
-	case w.judging <- struct{}{}:
-		defer func() { <-w.judging }()
+	case w.urlCheckSlot <- struct{}{}:
+		defer func() { <-w.urlCheckSlot }()
 	case <-ctx.Done():
-		return checks.Judgement{}, fmt.Errorf("wait for the URLs of others: %w", ctx.Err())
+		return checks.Evaluation{}, fmt.Errorf("wait for the URLs of other sites: %w", ctx.Err())
 	}
 	client := fetch.Client{Network: &w.Network, Site: site}
-	return checks.Looker{Client: client, Listed: w.Listed, Lexicon: w.known.Load().lexicon(), Browser: w.Browser(), Parsers: w.Parsers}.Judge(ctx), nil
+	return checks.Checker{
+		Client:  client,
+		Listed:  w.Listed,
+		Lexicon: w.policies.Load().lexicon(),
+		Browser: w.Browser(),
+		Parsers: w.Parsers,
+	}.Evaluate(ctx), nil
 }

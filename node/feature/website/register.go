@@ -10,18 +10,18 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Register is the name of the document that new websites are entered in.
+// Register is the name of the policy that new websites are added to.
 const Register = "register"
 
-// Documents are those of kind websites that this site has issued.
+// Documents gives access to the policies of kind websites that this site has issued.
 type Documents interface {
-	// Read returns the newest version; 0 when there is none.
+	// Read returns the newest version of a policy. version is 0 if there is none.
 	Read(name string) (body []byte, version uint64, err error)
-	// Write issues the next one, or returns docstore.ErrChanged.
+	// Write issues the next version, or returns docstore.ErrChanged.
 	Write(ctx context.Context, name string, body []byte, replaces uint64) error
 }
 
-// Save enters websites, all or none. One whose ID is there is replaced.
+// Save adds websites atomically. An entry whose ID already exists replaces the existing one.
 func (w *Watcher) Save(ctx context.Context, entries []Entry) error {
 	if len(entries) == 0 || len(entries) > entriesMax {
 		return docstore.Invalidf("enter from 1 to %d websites", entriesMax)
@@ -30,24 +30,28 @@ func (w *Watcher) Save(ctx context.Context, entries []Entry) error {
 	if err != nil {
 		return err
 	}
-	name := w.documentOf(entries[0].ID)
+	name := w.policyOf(entries[0].ID)
 	for _, e := range entries {
-		if other := w.documentOf(e.ID); other != name {
-			return docstore.Invalidf("these websites belong to two documents, %s and %s: enter them apart", name, other)
+		if other := w.policyOf(e.ID); other != name {
+			return docstore.Invalidf("these websites belong to two documents, %s and %s: enter them separately", name,
+				other)
 		}
-		for _, from := range e.From {
+		for _, from := range e.ProbeFrom {
 			if !slices.Contains(sites, from) {
-				return docstore.Invalidf("%.20q cannot look at %.64q: it is neither this site nor one below", from, e.ID)
+				return docstore.Invalidf("%.20q cannot monitor %.64q: it is neither this site nor one below", from,
+					e.ID)
 			}
 		}
 	}
 	return w.edit(ctx, name, func(d *document) error {
 		for _, e := range entries {
 			if i := d.index(e.ID); i >= 0 {
-				e.Asked, e.Accepted = d.Websites[i].Asked, d.Websites[i].Accepted
+				e.RecheckCount = d.Websites[i].RecheckCount
+				e.Accepted = d.Websites[i].Accepted
 				d.Websites[i] = e
 			} else {
-				e.Asked, e.Accepted = 0, nil
+				e.RecheckCount = 0
+				e.Accepted = nil
 				d.Websites = append(d.Websites, e)
 			}
 		}
@@ -55,23 +59,24 @@ func (w *Watcher) Save(ctx context.Context, entries []Entry) error {
 	})
 }
 
-// Remove ends the watch over a website. Its evidence stays.
+// Remove stops monitoring a website. Its evidence is kept.
 func (w *Watcher) Remove(ctx context.Context, id string) error {
 	return w.editEntry(ctx, id, func(d *document, i int) { d.Websites = slices.Delete(d.Websites, i, i+1) })
 }
 
-// Recheck has every probe site look at once, in every way.
+// Recheck makes every probe site run all checks at once.
 func (w *Watcher) Recheck(ctx context.Context, id string) error {
-	return w.editEntry(ctx, id, func(d *document, i int) { d.Websites[i].Asked++ })
+	return w.editEntry(ctx, id, func(d *document, i int) { d.Websites[i].RecheckCount++ })
 }
 
-// Accept calls findings harmless: from now on the page is expected to be so. They are named, so that nothing is accepted that came after the person looked.
+// Accept marks findings as harmless, so that they become part of the baseline. The findings are named explicitly, so
+// that none that appeared after the user's review is accepted.
 func (w *Watcher) Accept(ctx context.Context, id string, findings []string) error {
 	row, err := w.Website(Key{w.Site, id})
 	if err != nil {
 		return err
 	}
-	open := slices.DeleteFunc(row.Acceptable(), func(f string) bool { return !slices.Contains(findings, f) })
+	open := slices.DeleteFunc(row.AcceptableFindings(), func(f string) bool { return !slices.Contains(findings, f) })
 	if len(open) == 0 {
 		return docstore.Invalidf("%s has no such finding about its content: there is nothing to accept", id)
 	}
@@ -82,15 +87,16 @@ func (d document) index(id string) int {
 	return slices.IndexFunc(d.Websites, func(e Entry) bool { return e.ID == id })
 }
 
-func (w *Watcher) documentOf(id string) string {
-	if e := w.known.Load().entries[Key{w.Site, id}]; e != nil {
-		return e.document
+// policyOf returns the name of the policy that holds a website of this site, or Register for a new website.
+func (w *Watcher) policyOf(id string) string {
+	if e := w.policies.Load().entries[Key{w.Site, id}]; e != nil {
+		return e.policyName
 	}
 	return Register
 }
 
 func (w *Watcher) editEntry(ctx context.Context, id string, change func(d *document, i int)) error {
-	return w.edit(ctx, w.documentOf(id), func(d *document) error {
+	return w.edit(ctx, w.policyOf(id), func(d *document) error {
 		i := d.index(id)
 		if i < 0 {
 			return fmt.Errorf("%w: %s has entered no website %.64q", docstore.ErrUnknown, w.Site, id)
@@ -101,7 +107,7 @@ func (w *Watcher) editEntry(ctx context.Context, id string, change func(d *docum
 }
 
 func (w *Watcher) edit(ctx context.Context, name string, change func(*document) error) error {
-	before := w.known.Load()
+	before := w.policies.Load()
 	err := docstore.Retry(func() error {
 		body, version, err := w.Documents.Read(name)
 		if err != nil {
@@ -109,18 +115,18 @@ func (w *Watcher) edit(ctx context.Context, name string, change func(*document) 
 		}
 		d, err := readDocument(body)
 		if err != nil {
-			return docstore.Invalidf("the policy websites/%s must be mended first: %v", name, err)
+			return docstore.Invalidf("the policy websites/%s must be fixed first: %v", name, err)
 		}
 		if err := change(&d); err != nil {
 			return err
 		}
-		body = d.text()
+		body = d.marshal()
 		if _, err := readDocument(body); err != nil {
 			return docstore.Invalidf("%v", err)
 		}
 		return w.Documents.Write(ctx, name, body, version)
 	})
-	if err == nil { // who asks next should see it
+	if err == nil { // wait until the change is in force, so that the next read sees it
 		select {
 		case <-before.replaced:
 		case <-ctx.Done():
@@ -130,10 +136,10 @@ func (w *Watcher) edit(ctx context.Context, name string, change func(*document) 
 	return err
 }
 
-// text has a line for each website, so that versions can be compared. JSON is YAML.
-func (d document) text() (out []byte) {
+// marshal writes one line per website, so that versions can be compared. JSON is valid YAML.
+func (d document) marshal() (out []byte) {
 	line := func(lead string, v any) {
-		text, _ := json.Marshal(v) // strings and numbers
+		text, _ := json.Marshal(v) // only strings and numbers, so it cannot fail
 		out = fmt.Appendf(out, "%s %s\n", lead, text)
 	}
 	line("lexicon:", d.Lexicon)

@@ -10,30 +10,34 @@ import (
 	"fengsui/node/feature/website/vulnscan"
 )
 
-// Lens is a way of looking. Each opens and closes findings of its own.
-type Lens string
+// CheckType is a kind of check. Each kind opens and closes its own findings.
+type CheckType string
 
-// The lenses.
+// The check types cover reachability, the page's content, its surroundings (cloaking, files and links), the page as a
+// browser renders it, and the vulnerability scan.
 const (
-	byReach   Lens = "reach"
-	byPage    Lens = "page"
-	byAround  Lens = "around"
-	byBrowser Lens = "browser"
-	byCheckup Lens = "checkup"
+	checkReach            CheckType = "reach"
+	checkPage             CheckType = "page"
+	checkSurroundingsType CheckType = "around"
+	checkBrowser          CheckType = "browser"
+	checkVulnerabilities  CheckType = "checkup"
 )
 
-// Finding is a sign that is cause for alarm, for as long as it is seen.
+// Finding is a suspicious observation (webpage.Sign) that differs from the website's healthy state. It stays open for
+// as long as the sign is seen.
 type Finding struct {
 	webpage.Sign
 	ID    string    `json:"id"`
-	Lens  Lens      `json:"lens" enum:"reach,page,around,browser,checkup"`
+	Check CheckType `json:"lens" enum:"reach,page,around,browser,checkup"`
 	Since time.Time `json:"since"`
 }
 
-// ofContent tells the findings that have a baseline, and so can be accepted.
-func (f Finding) ofContent() bool { return f.Lens != byReach && f.Lens != byCheckup }
+// isAboutContent reports whether the finding has a baseline, and can therefore be accepted.
+func (f Finding) isAboutContent() bool {
+	return f.Check != checkReach && f.Check != checkVulnerabilities
+}
 
-// Episode is a time in which there were findings of one kind.
+// Episode is a period during which there were findings of one kind.
 type Episode struct {
 	Kind     webpage.Kind `json:"kind"`
 	Since    time.Time    `json:"since"`
@@ -41,7 +45,8 @@ type Episode struct {
 	Evidence string       `json:"evidence,omitempty"`
 }
 
-// Sighting is how one site sees one website. Its lists are shared with readers: they are replaced, never changed.
+// Sighting is one probe site's view of one website. Its slices are shared with readers, so they are replaced and never
+// modified.
 type Sighting struct {
 	Entry       Entry               `json:"entry"`
 	At          time.Time           `json:"at,omitzero" doc:"of the last round"`
@@ -55,16 +60,19 @@ type Sighting struct {
 	Hours       Series              `json:"hours"`
 	Days        Series              `json:"days"`
 
-	Around    Pass                `json:"around,omitzero" doc:"the last look at files, links and guises"`
-	Unread    []checks.UnreadFile `json:"unread,omitempty" doc:"the first 20 attachments that were not read, or only in part"`
-	Unreads   int                 `json:"unread_count,omitempty" doc:"all of them"`
-	Browser   Pass                `json:"browser,omitzero"`
-	Checkups  []vulnscan.Result   `json:"checkups,omitempty" doc:"the last two, newest first"`
-	Next      time.Time           `json:"next_checkup,omitzero"`
-	Forbidden string              `json:"forbidden,omitempty" doc:"why there is no checkup now"`
+	// SurroundingsPass is the last check of the page's surroundings: its files, its links and cloaking.
+	SurroundingsPass Pass                `json:"around,omitzero" doc:"the last look at files, links and guises"`
+	Unread           []checks.UnreadFile `json:"unread,omitempty" doc:"the first 20 attachments that were not read, or only in part"`
+	UnreadCount      int                 `json:"unread_count,omitempty" doc:"all of them"`
+	Browser          Pass                `json:"browser,omitzero"`
+	// Scans holds the last two vulnerability scans, newest first.
+	Scans    []vulnscan.Result `json:"checkups,omitempty" doc:"the last two, newest first"`
+	NextScan time.Time         `json:"next_checkup,omitzero"`
+	// ScanBlockedReason is the reason why no vulnerability scan may run now.
+	ScanBlockedReason string `json:"forbidden,omitempty" doc:"why there is no checkup now"`
 }
 
-// Pass is a look that is not part of every round.
+// Pass is the last run of a check that is not part of every round.
 type Pass struct {
 	At     time.Time `json:"at"`
 	Digest uint32    `json:"digest" doc:"of the page at that time"`
@@ -75,7 +83,7 @@ func (s *Sighting) has(kind webpage.Kind) bool {
 	return slices.ContainsFunc(s.Findings, func(f Finding) bool { return f.Kind == kind })
 }
 
-// Series counts rounds by step of time, newest first.
+// Series counts rounds per time step, newest first.
 type Series struct {
 	Newest time.Time `json:"newest,omitzero"`
 	Rounds []int     `json:"rounds,omitempty"`
@@ -89,16 +97,16 @@ const (
 	daysKept  = 30
 )
 
-// at returns a copy of so many steps whose first is the present one.
-func (s Series) at(now time.Time, step time.Duration, steps int) Series {
+// shiftedTo returns a copy with the given number of steps, whose first step contains now.
+func (s Series) shiftedTo(now time.Time, step time.Duration, steps int) Series {
 	out := Series{Newest: now.Truncate(step), Rounds: make([]int, steps), Failed: make([]int, steps)}
-	passed := min(max(0, int(out.Newest.Sub(s.Newest)/step)), steps)
-	copy(out.Rounds[passed:], s.Rounds)
-	copy(out.Failed[passed:], s.Failed)
+	elapsedSteps := min(max(0, int(out.Newest.Sub(s.Newest)/step)), steps)
+	copy(out.Rounds[elapsedSteps:], s.Rounds)
+	copy(out.Failed[elapsedSteps:], s.Failed)
 	return out
 }
 
-// add takes in another of the same steps.
+// add adds another series that has the same steps.
 func (s Series) add(other Series) {
 	for i := range s.Rounds {
 		s.Rounds[i] += other.Rounds[i]
@@ -106,10 +114,11 @@ func (s Series) add(other Series) {
 	}
 }
 
-func (s *Sighting) count(failed bool) {
-	s.Hours, s.Days = s.Hours.at(s.At, time.Hour, hoursKept), s.Days.at(s.At, day, daysKept)
+func (s *Sighting) countRound(failed bool) {
+	s.Hours, s.Days = s.Hours.shiftedTo(s.At, time.Hour, hoursKept), s.Days.shiftedTo(s.At, day, daysKept)
 	for _, series := range []Series{s.Hours, s.Days} {
-		if series.Rounds[0]++; failed {
+		series.Rounds[0]++
+		if failed {
 			series.Failed[0]++
 		}
 	}

@@ -34,7 +34,7 @@ import (
 
 func TestMain(m *testing.M) {
 	sandbox.Enter()
-	textextract.Enter()
+	textextract.RunIfChild()
 	os.Exit(m.Run())
 }
 
@@ -81,7 +81,12 @@ func newResolver(t testing.TB) *resolver {
 			case fails != nil:
 				m.RCode = dnsmessage.RCodeServerFailure
 			case q.Type == dnsmessage.TypeA:
-				m.Answers = []dnsmessage.Resource{{Header: dnsmessage.ResourceHeader{Name: q.Name, Class: q.Class}, Body: &dnsmessage.AResource{A: to.As4()}}}
+				m.Answers = []dnsmessage.Resource{
+					{
+						Header: dnsmessage.ResourceHeader{Name: q.Name, Class: q.Class},
+						Body:   &dnsmessage.AResource{A: to.As4()},
+					},
+				}
 			}
 			answer, _ := m.Pack()
 			_, _ = conn.WriteTo(answer, from)
@@ -139,7 +144,7 @@ type station struct {
 	below   []*station
 	body    []byte
 	version uint64
-	post    *post
+	post    *monitor
 	alerts  chan *alert.Alert
 	surveys []vuln.Survey
 }
@@ -148,13 +153,19 @@ func newStation(t testing.TB, site identity.Site, below ...*station) *station {
 	s := &station{t: t, dns: newResolver(t), below: below, alerts: make(chan *alert.Alert, 10_000)}
 	var err error
 	s.Watcher, err = New(Config{
-		Site: site, Tree: &topology.Lineage{}, Documents: s, Observations: lwwstoretest.New(t, site), Logger: slog.New(slog.DiscardHandler),
-		Network: fetch.Network{Resolver: s.dns.address, Loopback: true, Timeout: time.Minute},
-		Sites:   func() ([]identity.Site, error) { return []identity.Site{city, east, west}, nil },
-		Leads:   func() bool { return true }, KeyPeriod: func() bool { return false }, Browser: func() string { return "" },
-		Listed: func(url string) bool { return strings.Contains(url, "listed.example") },
-		Allows: func(string, string, time.Time) (*scanpermit.Permit, error) { return nil, scanpermit.ErrRefused },
-		Survey: func(_ context.Context, v vuln.Survey) error { s.surveys = append(s.surveys, v); return nil },
+		Site:         site,
+		Tree:         &topology.Lineage{},
+		Documents:    s,
+		Observations: lwwstoretest.New(t, site),
+		Logger:       slog.New(slog.DiscardHandler),
+		Network:      fetch.Network{Resolver: s.dns.address, Loopback: true, Timeout: time.Minute},
+		Sites:        func() ([]identity.Site, error) { return []identity.Site{city, east, west}, nil },
+		IsLeader:     func() bool { return true },
+		KeyPeriod:    func() bool { return false },
+		Browser:      func() string { return "" },
+		Listed:       func(url string) bool { return strings.Contains(url, "listed.example") },
+		Allows:       func(string, string, time.Time) (*scanpermit.Permit, error) { return nil, scanpermit.ErrRefused },
+		Survey:       func(_ context.Context, v vuln.Survey) error { s.surveys = append(s.surveys, v); return nil },
 		Raise: func(a *alert.Alert) {
 			if a.Rule != "slow" { // which anything is on a loaded machine
 				s.alerts <- a
@@ -162,7 +173,7 @@ func newStation(t testing.TB, site identity.Site, below ...*station) *station {
 		},
 	})
 	check(t, err)
-	s.patience = 0
+	s.retryDelay = 0
 	for _, b := range below {
 		lwwstoretest.Join(t, b.Observations, s.Observations)
 	}
@@ -174,7 +185,9 @@ func (s *station) Read(string) ([]byte, uint64, error) { return s.body, s.versio
 func (s *station) Write(ctx context.Context, name string, body []byte, _ uint64) error {
 	s.body, s.version = body, s.version+1
 	for _, at := range append(s.below, s) {
-		install, refused := at.Build([]policy.Document{{Key: policy.Key{Issuer: string(s.Site), Name: name}, Body: body}})
+		install, refused := at.Build([]policy.Document{
+			{Key: policy.Key{Issuer: string(s.Site), Name: name}, Body: body},
+		})
 		if len(refused) > 0 {
 			return fmt.Errorf("%v", refused)
 		}
@@ -188,23 +201,24 @@ func watching(t testing.TB, e Entry) *station {
 	s := newStation(t, east)
 	e.ID, e.Name = portalID, cmp.Or(e.Name, "区门户")
 	check(t, s.Save(t.Context(), []Entry{e}))
-	s.post = s.newPost(Key{east, portalID})
+	s.post = s.newMonitor(Key{east, portalID})
 	return s
 }
 
-type job = func(*post, context.Context) error
+type job = func(*monitor, context.Context) error
 
 // look does a round and more jobs, and returns the kinds of the alerts that they raise.
 func (s *station) look(more ...job) string {
 	s.t.Helper()
-	s.post.instruct(s.known.Load())
-	for _, j := range append([]job{(*post).round}, more...) {
-		check(s.t, s.post.work(s.t.Context(), j))
+	s.post.applyPolicies(s.policies.Load())
+	for _, j := range append([]job{(*monitor).round}, more...) {
+		check(s.t, s.post.runJob(s.t.Context(), j))
 	}
 	var kinds []string
 	for len(s.alerts) > 0 {
 		a := <-s.alerts
-		if kinds = append(kinds, a.Rule); !slices.Equal(a.Metadata["website_id"], []string{portalID}) || !slices.Equal(a.Metadata["website_url"], []string{s.post.Entry.URL}) {
+		if kinds = append(kinds, a.Rule); !slices.Equal(a.Metadata["website_id"], []string{portalID}) ||
+			!slices.Equal(a.Metadata["website_url"], []string{s.post.Entry.URL}) {
 			s.t.Errorf("an alert lacks site ID or address: %v", a.Metadata)
 		}
 	}

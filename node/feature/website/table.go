@@ -21,18 +21,28 @@ import (
 )
 
 var (
-	yamlKey  = regexp.MustCompile(`(?m)^[\s"{]*(?:websites|lexicon|exposures)"? *[:：]|^ *- +\{? *"?(?:id|url)"? *:`)
-	hostForm = regexp.MustCompile(`^(?:[\pL\d-]+\.)+\pL[\pL\d-]+$`)
-	notInID  = regexp.MustCompile(`[^\w.-]+`)
+	// yamlKey recognizes a policy in YAML or JSON by a top-level key, or by a list item that begins with id or url.
+	yamlKey     = regexp.MustCompile(`(?m)^[\s"{]*(?:websites|lexicon|exposures)"? *[:：]|^ *- +\{? *"?(?:id|url)"? *:`)
+	hostPattern = regexp.MustCompile(`^(?:[\pL\d-]+\.)+\pL[\pL\d-]+$`)
+	notInID     = regexp.MustCompile(`[^\w.-]+`)
 )
 
-// Format reads websites from tables, and from lists of URLs.
+// Format returns the import format that reads websites from tables and from lists of URLs.
 func Format() listfile.Format {
 	return listfile.Format{
 		RowsMax: entriesMax, Template: []string{"id", "url", "name", "unit", "from", "every", "expect"},
 		Fields: []table.Field{
 			{Name: "id", ZH: "网站标识码", Example: "4401060001", Aliases: []string{"标识码", "政府网站标识码", "网站标识", "site id"}},
-			{Name: "url", ZH: "网址", Required: true, Example: "https://www.example.gov.cn/", Aliases: []string{"网站地址", "网站网址", "首页网址", "首页地址", "网站首页", "网站URL", "URL地址", "访问地址", "监测地址", "系统地址", "链接", "网站链接", "website", "homepage"}},
+			{
+				Name:     "url",
+				ZH:       "网址",
+				Required: true,
+				Example:  "https://www.example.gov.cn/",
+				Aliases: []string{
+					"网站地址", "网站网址", "首页网址", "首页地址", "网站首页", "网站URL", "URL地址",
+					"访问地址", "监测地址", "系统地址", "链接", "网站链接", "website", "homepage",
+				},
+			},
 			{Name: "domain", ZH: "域名", Aliases: []string{"网站域名", "主域名", "host"}},
 			{Name: "name", ZH: "网站名称", Example: "区政府门户", Aliases: []string{"名称", "网站名", "站点名称", "系统名称"}},
 			{Name: "unit", ZH: "主办单位", Aliases: []string{"单位", "单位名称", "责任单位", "所属单位", "网站主办单位"}},
@@ -45,7 +55,8 @@ func Format() listfile.Format {
 			{Name: "inside", ZH: "内网", Aliases: []string{"是否内网"}},
 			{Name: "paused", ZH: "暂停", Aliases: []string{"是否暂停", "暂停监测"}},
 		},
-		Canonical: func(body []byte) bool { return yamlKey.Match(body) || policy.Empty(body) }, // the builder says what is wrong with YAML
+		// A YAML document is passed on unchanged, and Watcher.Build reports its errors.
+		Canonical: func(body []byte) bool { return yamlKey.Match(body) || policy.Empty(body) },
 		Convert:   convert,
 	}
 }
@@ -54,85 +65,92 @@ func Format() listfile.Format {
 type importer struct {
 	*listfile.Reading
 	document
-	places map[string]string // by ID
+	places map[string]string // position in the input, by ID
 }
 
 func convert(r *listfile.Reading) []byte {
 	im := &importer{Reading: r, places: map[string]string{}}
 	for s := range r.Files {
 		if yamlKey.Match(s.Text) {
-			im.yaml(s.Text)
+			im.importYAML(s.Text)
 		} else if t, lines := r.Table(s); t != nil {
-			im.table(t)
+			im.importTable(t)
 		} else {
-			im.lines(lines)
+			im.importLines(lines)
 		}
 	}
-	if bytes.Equal(im.text(), document{}.text()) { // only headings: an empty policy, which has to be asked for
+	if bytes.Equal(im.marshal(), document{}.marshal()) { // only headings: an empty policy must be requested explicitly
 		return nil
 	}
-	return im.text()
+	return im.marshal()
 }
 
-func (im *importer) yaml(body []byte) {
+func (im *importer) importYAML(body []byte) {
 	d, err := readDocument(body)
 	if err != nil {
-		im.Fault("", "%v", err)
+		im.AddError("", "%v", err)
 		return
 	}
 	im.Lexicon, im.Exposures = im.Lexicon.With(d.Lexicon), append(im.Exposures, d.Exposures...)
 	for _, e := range d.Websites {
-		im.Row()
+		im.CountRow()
 		im.add("website "+e.ID, e)
 	}
 }
 
-func (im *importer) table(t *table.Table) {
-	for row := range im.Use(t) {
+func (im *importer) importTable(t *table.Table) {
+	for row := range im.ValidRows(t) {
 		e, err := entryOf(row)
 		switch {
 		case err != nil:
-			im.Fault(row.Place(), "%v", err)
+			im.AddError(row.Place(), "%v", err)
 		case e.URL == "":
-			im.Fault(row.Place(), "it has no URL; if the URLs are in a column that was not recognised, name it with --column HEADING=url")
+			im.AddError(row.Place(),
+				"it has no URL; if the URLs are in a column that was not recognised, name it with --column HEADING=url")
 		default:
-			im.addTyped(row.Place(), e)
+			im.addWithDefaults(row.Place(), e)
 		}
 	}
 }
 
-// lines reads a URL a line, with any words beside it as the name.
-func (im *importer) lines(body []byte) {
+// importLines reads one URL per line, and takes any other words on the line as the name.
+func (im *importer) importLines(body []byte) {
 	for number, line := range listfile.Lines(body) {
-		if line = office.Fold(line); strings.HasPrefix(line, "#") {
+		line = office.Fold(line)
+		if strings.HasPrefix(line, "#") {
 			continue
 		}
-		if im.Row(); im.Stopped() {
+		im.CountRow()
+		if im.Stopped() {
 			return
 		}
 		var urls, words []string
-		for _, word := range items(line) {
-			if before, after, is := strings.Cut(word, ":http"); is {
-				words, word = append(words, before), "http"+after
+		for _, word := range splitItems(line) {
+			// Split "name:http://…" into the name and the URL.
+			if before, after, found := strings.Cut(word, ":http"); found {
+				words = append(words, before)
+				word = "http" + after
 			}
 			if _, err := pageURL(word); err == nil || strings.Contains(word, "://") {
 				urls = append(urls, word)
+				// Keep the word unless it is only a list number, such as "3." or "#12".
 			} else if strings.Trim(word, "0123456789.)#") != "" {
 				words = append(words, word)
 			}
 		}
+		// A line without a URL before the first website is taken as a title, and skipped.
 		switch place := listfile.Line(number); {
 		case len(urls) == 1:
-			im.addTyped(place, Entry{URL: urls[0], Name: strings.Join(words, " ")})
+			im.addWithDefaults(place, Entry{URL: urls[0], Name: strings.Join(words, " ")})
 		case len(urls) == 0 && len(im.Websites) == 0 && !strings.ContainsAny(line, "./"):
 			im.Skip(place, "%.40q has no URL", line)
 		default:
-			im.Fault(place, "%.60q does not have one URL: write one a line, or a table with the heading url", line)
+			im.AddError(place, "%.60q does not have one URL: write one a line, or a table with the heading url", line)
 		}
 	}
 }
 
-func items(cell string) []string {
+func splitItems(cell string) []string {
 	return strings.FieldsFunc(cell, func(r rune) bool { return strings.ContainsRune(" \t\n,;、\"", r) })
 }
 
@@ -152,33 +170,37 @@ func entryOf(row table.Row) (e Entry, err error) {
 	}
 	e = Entry{ID: cell("id"), URL: cmp.Or(cell("url"), cell("domain")), Name: name("name"), Unit: name("unit")}
 	e.Expect, _ = row.Cell("expect") // matched against the page as it is
-	if e.Expect = strings.TrimSpace(e.Expect); cell("expect") == "" {
+	e.Expect = strings.TrimSpace(e.Expect)
+	if cell("expect") == "" {
 		e.Expect = ""
 	}
-	e.Addresses, e.Resolvers, e.Trusted = items(cell("addresses")), items(cell("resolvers")), items(cell("trusted"))
-	for _, site := range items(cell("from")) {
-		e.From = append(e.From, identity.Site(site))
+	e.Addresses = splitItems(cell("addresses"))
+	e.Resolvers = splitItems(cell("resolvers"))
+	e.Trusted = splitItems(cell("trusted"))
+	for _, site := range splitItems(cell("from")) {
+		e.ProbeFrom = append(e.ProbeFrom, identity.Site(site))
 	}
 	var errEvery, errInside, errPaused error
-	e.Every, errEvery = seconds(cell("every"))
-	e.Inside, errInside = yes(cell("inside"))
-	e.Paused, errPaused = yes(cell("paused"))
+	e.IntervalSeconds, errEvery = parseSeconds(cell("every"))
+	e.Inside, errInside = parseYesNo(cell("inside"))
+	e.Paused, errPaused = parseYesNo(cell("paused"))
 	return e, cmp.Or(errEvery, errInside, errPaused)
 }
 
-// seconds reads 300, 5m or 5分钟.
-func seconds(cell string) (int, error) {
+// parseSeconds parses an interval such as 300, 5m or 5分钟.
+func parseSeconds(cell string) (int, error) {
 	if n, err := strconv.Atoi(cmp.Or(cell, "0")); err == nil {
 		return n, nil
 	}
-	d, err := time.ParseDuration(strings.NewReplacer("每", "", " ", "", "分钟", "m", "分", "m", "min", "m", "小时", "h", "秒", "s").Replace(cell))
+	d, err := time.ParseDuration(strings.NewReplacer("每", "", " ", "", "分钟", "m", "分", "m", "min", "m", "小时", "h", "秒",
+		"s").Replace(cell))
 	if err != nil || d < time.Second {
-		return 0, fmt.Errorf("%.20q is no interval: write seconds, or 5m", cell)
+		return 0, fmt.Errorf("%.20q is not an interval: write seconds, or 5m", cell)
 	}
 	return int(d.Seconds()), nil
 }
 
-func yes(cell string) (bool, error) {
+func parseYesNo(cell string) (bool, error) {
 	switch strings.ToLower(cell) {
 	case "是", "yes", "y", "true", "1", "√":
 		return true, nil
@@ -190,31 +212,34 @@ func yes(cell string) (bool, error) {
 
 // pageURL completes a URL as a browser does, and refuses one with a remark or a second URL in it.
 func pageURL(s string) (string, error) {
-	if s = strings.TrimRight(s, "。;, "); !strings.Contains(s, "://") {
+	s = strings.TrimRight(s, "。;, ")
+	if !strings.Contains(s, "://") {
 		s = "http://" + s
 	}
 	u, err := fetch.ParseURL(s)
 	if err != nil {
 		return "", err
 	}
-	_, notAddress := netip.ParseAddr(u.Hostname())
-	if strings.ContainsAny(s, " \n、(") || strings.Count(strings.Split(s, "?")[0], "://") > 1 || notAddress != nil && !hostForm.MatchString(u.Hostname()) {
+	_, addrErr := netip.ParseAddr(u.Hostname())
+	if strings.ContainsAny(s, " \n、(") || strings.Count(strings.Split(s, "?")[0], "://") > 1 ||
+		addrErr != nil && !hostPattern.MatchString(u.Hostname()) {
 		return "", fmt.Errorf("%.80q is not one URL: write it as https://www.example.gov.cn/, without a remark", s)
 	}
 	return s, nil
 }
 
-// addTyped completes what a person has left out.
-func (im *importer) addTyped(place string, e Entry) {
+// addWithDefaults adds an entry, filling in the URL scheme and the ID if they are missing.
+func (im *importer) addWithDefaults(place string, e Entry) {
 	full, err := pageURL(e.URL)
 	if err != nil {
-		im.Fault(place, "%v", err)
+		im.AddError(place, "%v", err)
 		return
 	}
 	if !strings.Contains(e.URL, "://") {
 		im.Note(place, "%.60q is taken as %.70s", e.URL, full)
 	}
-	if e.URL = full; e.ID == "" { // not the row's number: it must stay the same when rows are added
+	e.URL = full
+	if e.ID == "" { // not the row number: the ID must stay the same when rows are added
 		u, _ := fetch.ParseURL(full) // checked above
 		e.ID = fmt.Sprintf("%.64s", strings.Trim(notInID.ReplaceAllString(strings.ToLower(u.Host)+u.Path, "-"), "-"))
 	}
@@ -223,19 +248,20 @@ func (im *importer) addTyped(place string, e Entry) {
 
 func (im *importer) add(place string, e Entry) {
 	err := e.check()
-	if other, twice := im.places[e.ID]; twice && err == nil {
+	if other, duplicate := im.places[e.ID]; duplicate && err == nil {
 		if slices.ContainsFunc(im.Websites, func(known Entry) bool { return known.ID == e.ID && known.URL == e.URL }) {
 			im.Skip(place, "%s stands in %s already", e.ID, other)
 			return
 		}
 		err = errors.New("the ID " + e.ID + " is that of another URL, in " + other)
 	}
-	if err == nil && im.Entry() > entriesMax {
+	if err == nil && im.CountEntry() > entriesMax {
 		err = fmt.Errorf("a policy has at most %d websites", entriesMax)
 	}
 	if err != nil {
-		im.Fault(place, "%v", err)
+		im.AddError(place, "%v", err)
 		return
 	}
-	im.Websites, im.places[e.ID] = append(im.Websites, e), place
+	im.Websites = append(im.Websites, e)
+	im.places[e.ID] = place
 }

@@ -21,12 +21,14 @@ func imported(t testing.TB, texts ...string) (string, error) {
 		return "", err
 	}
 	d, err := readDocument(got.Body)
-	if err != nil && got.Account != nil {
+	if err != nil && got.Report != nil {
 		t.Fatalf("%q became %q: %v", texts, got.Body, err)
 	}
 	var list []string
 	for _, e := range d.Websites {
-		list = append(list, strings.Join(strings.Fields(fmt.Sprintln(e.ID, e.URL, e.Name, e.Unit, e.From, e.Every, e.Inside)), " "))
+		list = append(list,
+			strings.Join(strings.Fields(fmt.Sprintln(e.ID, e.URL, e.Name, e.Unit, e.ProbeFrom, e.IntervalSeconds,
+				e.Inside)), " "))
 	}
 	return strings.Join(list, "; "), err
 }
@@ -43,7 +45,8 @@ func TestImportOfTablesAndLists(t *testing.T) {
 			t.Errorf("%q: %q, %v; want %s", text, got, err, want)
 		}
 	}
-	if got, err := imported(t, "websites:\n- {id: a, url: \"https://a.example/\"}\n", "b.example"); err != nil || strings.Count(got, "http") != 2 {
+	if got, err := imported(t, "websites:\n- {id: a, url: \"https://a.example/\"}\n",
+		"b.example"); err != nil || strings.Count(got, "http") != 2 {
 		t.Errorf("two files: %q, %v", got, err)
 	}
 	for text, want := range map[string]string{
@@ -52,7 +55,7 @@ func TestImportOfTablesAndLists(t *testing.T) {
 		"网址,名称\nhttps://a.example/,a\n建设中,b\n":                   "row 3",
 		"网站标识码,网址\n4.40106E+09,https://a.example/\n":             "an id is",
 		"网站标识码,网址\n1,https://a.example/\n1,https://b.example/\n": "another URL, in row 2",
-		"网址,监测间隔\nhttps://a.example/,经常\n":                       "no interval",
+		"网址,监测间隔\nhttps://a.example/,经常\n":                       "not an interval",
 		"https://a.example/\nftp://b.example/\n":                 "line 2",
 		manyWebsites(entriesMax + 1):                             "2000",
 	} {
@@ -71,7 +74,11 @@ func manyWebsites(n int) string {
 }
 
 func TestImportOfOfficeForms(t *testing.T) {
-	rows := [][]string{{"网站标识码", "网址", "网站名称", "主办单位"}, {"4401060001", "https://a.example/", "区门户", "区政府"}, {"4401060002", "https://b.example/", "政务网", "区政府"}}
+	rows := [][]string{
+		{"网站标识码", "网址", "网站名称", "主办单位"},
+		{"4401060001", "https://a.example/", "区门户", "区政府"},
+		{"4401060002", "https://b.example/", "政务网", "区政府"},
+	}
 	const seeds = 200
 	refused := 0
 	for seed := range uint64(seeds) {

@@ -21,150 +21,197 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// Config is what a Watcher needs of its node. All fields are required.
+// Config configures a Watcher. All fields are required.
 type Config struct {
 	Site         identity.Site
 	Tree         *topology.Lineage
-	Sites        func() ([]identity.Site, error) // this one and all below
-	Leads        func() bool
+	Sites        func() ([]identity.Site, error) // this site and all below it
+	IsLeader     func() bool
 	Documents    Documents
 	Observations *lwwstore.Store
 	Network      fetch.Network
-	Browser      func() string         // the program, or ""
-	Listed       func(url string) bool // by threat intelligence
-	Allows       func(purpose, target string, now time.Time) (*scanpermit.Permit, error)
-	KeyPeriod    func() bool
-	Survey       vuln.Intake
-	Raise        func(*alert.Alert)
-	Logger       *slog.Logger
+	Browser      func() string         // path of the browser, or ""
+	Listed       func(url string) bool // whether threat intelligence lists the URL
+	// Allows returns the authorisation under which a target may be scanned.
+	Allows func(purpose, target string, now time.Time) (*scanpermit.Permit, error)
+	// KeyPeriod reports whether the site is in a period of heightened protection.
+	KeyPeriod func() bool
+	// Survey receives the results of vulnerability scans.
+	Survey vuln.Intake
+	Raise  func(*alert.Alert)
+	Logger *slog.Logger
 }
 
-// Watcher does a site's rounds, and knows those of the sites below.
+// Watcher runs a site's website checks, and collects the results of the sites below.
 type Watcher struct {
 	Config
+	// These count the basic rounds, those that found a website down, those that started late, and internal errors.
 	Rounds, Failed, Late, Faults atomic.Uint64
 	Parsers                      *checks.Parsers
 
-	known     atomic.Pointer[knowledge]
-	sightings *lwwstore.Collection[Sighting]
-	memories  *lwwstore.Collection[memory]
-	pictures  *lwwstore.Collection[[]byte]
-	evidence  *lwwstore.Collection[Evidence]
-	judging   chan struct{}
-	patience  time.Duration // before a failure is confirmed, and four times the pause of a checkup
+	policies      atomic.Pointer[policySet]
+	sightings     *lwwstore.Collection[Sighting]
+	baselineStore *lwwstore.Collection[baselines]
+	screenshots   *lwwstore.Collection[[]byte]
+	evidence      *lwwstore.Collection[Evidence]
+	urlCheckSlot  chan struct{}
+	// retryDelay is the wait before a failure is confirmed. A quarter of it is the minimum pause between the requests
+	// of a vulnerability scan.
+	retryDelay time.Duration
 
-	mu   sync.Mutex
-	seen map[Key]map[identity.Site]*Sighting
+	mu            sync.Mutex
+	sightingCache map[Key]map[identity.Site]*Sighting
 }
 
-// New returns a Watcher that knows what was seen before.
+// New returns a Watcher, loaded with the stored sightings.
 func New(c Config) (*Watcher, error) {
 	w := &Watcher{
-		Config: c, Parsers: checks.NewParsers(), judging: make(chan struct{}, 1), patience: 2 * time.Second, seen: map[Key]map[identity.Site]*Sighting{},
-		sightings: lwwstore.Of[Sighting](c.Observations, lwwstore.Kind{Name: "websites", Climbs: true, Most: websitesMax, Keep: daysKept * day}),
-		evidence:  lwwstore.Of[Evidence](c.Observations, lwwstore.Kind{Name: "website-evidence", Climbs: true, Most: 5000, Keep: 186 * day}),
-		memories:  lwwstore.Of[memory](c.Observations, lwwstore.Kind{Name: "website-baselines", Most: websitesMax}),
-		pictures:  lwwstore.Of[[]byte](c.Observations, lwwstore.Kind{Name: "website-pictures", Most: websitesMax}),
+		Config:        c,
+		Parsers:       checks.NewParsers(),
+		urlCheckSlot:  make(chan struct{}, 1),
+		retryDelay:    2 * time.Second,
+		sightingCache: map[Key]map[identity.Site]*Sighting{},
+		sightings: lwwstore.NewCollection[Sighting](c.Observations, lwwstore.Options{
+			Name:             "websites",
+			ReplicateUp:      true,
+			MaxKeysPerOrigin: websitesMax,
+			TTL:              daysKept * day,
+		}),
+		evidence: lwwstore.NewCollection[Evidence](c.Observations, lwwstore.Options{
+			Name:             "website-evidence",
+			ReplicateUp:      true,
+			MaxKeysPerOrigin: 5000,
+			TTL:              186 * day,
+		}),
+		baselineStore: lwwstore.NewCollection[baselines](c.Observations, lwwstore.Options{
+			Name:             "website-baselines",
+			MaxKeysPerOrigin: websitesMax,
+		}),
+		screenshots: lwwstore.NewCollection[[]byte](c.Observations, lwwstore.Options{
+			Name:             "website-pictures",
+			MaxKeysPerOrigin: websitesMax,
+		}),
 	}
-	w.known.Store(newKnowledge())
-	return w, w.sightings.Watch(w.index)
+	w.policies.Store(newPolicySet())
+	return w, w.sightings.Watch(w.indexSighting)
 }
 
-// lane is a kind of job, with workers of its own: a queue before the browser delays no round.
-type lane struct {
-	workers int
-	due     func(*post, time.Time) time.Time // zero: not
-	do      func(*post, context.Context) error
+// jobKind is a kind of job with its own workers, so that a queue for the browser delays no basic round.
+type jobKind struct {
+	freeWorkers int
+	due         func(*monitor, time.Time) time.Time // zero: not due
+	do          func(*monitor, context.Context) error
 }
 
-func lanes() []*lane {
-	return []*lane{{64, (*post).roundDue, (*post).round}, {1, (*post).renderDue, (*post).render}, {8, (*post).aroundDue, (*post).around}, {2, (*post).checkupDue, (*post).checkup}}
+// jobKinds returns the kinds of job, each with its number of workers, its due time and its action.
+func jobKinds() []*jobKind {
+	return []*jobKind{
+		{64, (*monitor).roundDue, (*monitor).round},
+		{1, (*monitor).renderDue, (*monitor).render},
+		{8, (*monitor).surroundingsDue, (*monitor).checkSurroundings},
+		{2, (*monitor).scanDue, (*monitor).scanVulnerabilities},
+	}
 }
 
-// Run watches until ctx ends. Without websites it only waits for some.
+// Run monitors websites until ctx ends. Without websites, it only waits for some to be added.
 func (w *Watcher) Run(ctx context.Context) error {
-	s := schedule{Watcher: w, lanes: lanes(), posts: map[Key]*post{}, busy: map[*post]*lane{}, done: make(chan *post), out: map[Key]bool{}}
+	s := schedule{
+		Watcher:        w,
+		kinds:          jobKinds(),
+		monitors:       map[Key]*monitor{},
+		busy:           map[*monitor]*jobKind{},
+		done:           make(chan *monitor),
+		downEverywhere: map[Key]bool{},
+	}
 	defer s.jobs.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var tick <-chan time.Time
-	for k := w.known.Load(); ; {
-		if tick == nil && len(k.entries)+len(s.posts) > 0 {
+	for policies := w.policies.Load(); ; {
+		if tick == nil && len(policies.entries)+len(s.monitors) > 0 {
 			tick = time.After(time.Second)
 		}
 		select {
 		case <-ctx.Done():
 			return nil
-		case p := <-s.done:
-			s.busy[p].workers++
-			delete(s.busy, p)
-		case <-k.replaced:
-			k = w.known.Load()
-			s.plan(k)
+		case mo := <-s.done:
+			s.busy[mo].freeWorkers++
+			delete(s.busy, mo)
+		case <-policies.replaced:
+			policies = w.policies.Load()
+			s.plan(policies)
 		case <-tick:
 			tick = nil
-			s.plan(k)
+			s.plan(policies)
 		}
 		s.dispatch(ctx)
 	}
 }
 
-// schedule belongs to Run.
+// schedule is the state of Run, and is used only by its goroutine.
 type schedule struct {
 	*Watcher
-	lanes  []*lane
-	posts  map[Key]*post
-	queues map[*lane][]*post
-	busy   map[*post]*lane
-	done   chan *post
-	jobs   task.Group
-	out    map[Key]bool // down for all, and said so
+	kinds          []*jobKind
+	monitors       map[Key]*monitor
+	queues         map[*jobKind][]*monitor
+	busy           map[*monitor]*jobKind
+	done           chan *monitor
+	jobs           task.Group
+	downEverywhere map[Key]bool // down for all probe sites, and already alerted
 }
 
-// plan makes the posts those that the documents ask of this node, and queues what is due, the longest waiting first.
-func (s *schedule) plan(k *knowledge) {
-	s.queues = map[*lane][]*post{}
-	leads, now := s.Leads(), time.Now()
-	ours := func(key Key) bool { return k.entries[key] != nil && slices.Contains(k.entries[key].From, s.Site) }
-	maps.DeleteFunc(s.posts, func(key Key, p *post) bool { return s.busy[p] == nil && (!leads || !ours(key)) })
-	if !leads {
+// plan creates and removes monitors to match the policies for this node. It then queues the due jobs, longest waiting
+// first.
+func (s *schedule) plan(policies *policySet) {
+	s.queues = map[*jobKind][]*monitor{}
+	isLeader, now := s.IsLeader(), time.Now()
+	isProbedHere := func(key Key) bool {
+		return policies.entries[key] != nil && slices.Contains(policies.entries[key].ProbeFrom, s.Site)
+	}
+	maps.DeleteFunc(s.monitors, func(key Key, mo *monitor) bool {
+		return s.busy[mo] == nil && (!isLeader || !isProbedHere(key))
+	})
+	if !isLeader {
 		return
 	}
-	s.forget(ours)
-	s.compare(k, now)
-	var idle []*post
-	for key := range k.entries {
-		if ours(key) && s.posts[key] == nil {
-			s.posts[key] = s.newPost(key)
+	s.deleteUnmonitored(isProbedHere)
+	s.alertIfDownEverywhere(policies, now)
+	var idle []*monitor
+	for key := range policies.entries {
+		if isProbedHere(key) && s.monitors[key] == nil {
+			s.monitors[key] = s.newMonitor(key)
 		}
-		if p := s.posts[key]; p != nil && s.busy[p] == nil {
-			p.instruct(k)
-			idle = append(idle, p)
+		if mo := s.monitors[key]; mo != nil && s.busy[mo] == nil {
+			mo.applyPolicies(policies)
+			idle = append(idle, mo)
 		}
 	}
-	for _, l := range s.lanes {
-		queue := slices.DeleteFunc(slices.Clone(idle), func(p *post) bool { due := l.due(p, now); return due.IsZero() || due.After(now) })
-		slices.SortFunc(queue, func(a, b *post) int { return l.due(a, now).Compare(l.due(b, now)) })
-		s.queues[l] = queue
+	for _, kind := range s.kinds {
+		queue := slices.DeleteFunc(slices.Clone(idle), func(mo *monitor) bool {
+			due := kind.due(mo, now)
+			return due.IsZero() || due.After(now)
+		})
+		slices.SortFunc(queue, func(a, b *monitor) int { return kind.due(a, now).Compare(kind.due(b, now)) })
+		s.queues[kind] = queue
 	}
 }
 
 func (s *schedule) dispatch(ctx context.Context) {
-	for _, l := range s.lanes {
-		for ; l.workers > 0 && len(s.queues[l]) > 0; s.queues[l] = s.queues[l][1:] {
-			p := s.queues[l][0]
-			if s.busy[p] != nil {
+	for _, kind := range s.kinds {
+		for ; kind.freeWorkers > 0 && len(s.queues[kind]) > 0; s.queues[kind] = s.queues[kind][1:] {
+			mo := s.queues[kind][0]
+			if s.busy[mo] != nil {
 				continue
 			}
-			s.busy[p] = l
-			l.workers--
+			s.busy[mo] = kind
+			kind.freeWorkers--
 			s.jobs.Go(func() {
-				// A page that makes us panic must not end the watch over the others.
-				if err := task.Catch(func() error { return p.work(ctx, l.do) }); ctx.Err() == nil {
-					s.fault(p.key, err)
+				// A page that causes a panic must not stop the monitoring of the others.
+				if err := task.Catch(func() error { return mo.runJob(ctx, kind.do) }); ctx.Err() == nil {
+					s.reportError(mo.key, err)
 				}
 				select {
-				case s.done <- p:
+				case s.done <- mo:
 				case <-ctx.Done():
 				}
 			})
@@ -172,25 +219,26 @@ func (s *schedule) dispatch(ctx context.Context) {
 	}
 }
 
-// forget clears the observation store of what this site watches no longer.
-func (w *Watcher) forget(ours func(Key) bool) {
-	var gone []string
+// deleteUnmonitored deletes the stored data of websites that this site no longer monitors.
+func (w *Watcher) deleteUnmonitored(isProbedHere func(Key) bool) {
+	var deleted []string
 	w.mu.Lock()
-	for key, from := range w.seen {
-		if from[w.Site] != nil && !ours(key) {
-			gone = append(gone, key.String())
+	for key, from := range w.sightingCache {
+		if from[w.Site] != nil && !isProbedHere(key) {
+			deleted = append(deleted, key.String())
 			delete(from, w.Site)
 		}
 	}
 	w.mu.Unlock()
-	if len(gone) > 0 {
-		w.fault(Key{}, errors.Join(w.memories.Delete(gone...), w.pictures.Delete(gone...), w.sightings.Delete(gone...)))
+	if len(deleted) > 0 {
+		w.reportError(Key{}, errors.Join(w.baselineStore.Delete(deleted...), w.screenshots.Delete(deleted...),
+			w.sightings.Delete(deleted...)))
 	}
 }
 
-func (w *Watcher) fault(key Key, err error) {
+func (w *Watcher) reportError(key Key, err error) {
 	if err != nil {
 		w.Faults.Add(1)
-		w.Logger.Warn("a look at a website was not finished or not kept", "website", key.String(), "error", err)
+		w.Logger.Warn("a website check was not completed or not saved", "website", key.String(), "error", err)
 	}
 }

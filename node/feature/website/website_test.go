@@ -47,9 +47,9 @@ func TestAvailability(t *testing.T) {
 	s.expect("a firewall's challenge", "turned-away")
 	p.handle("/", func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) })
 	s.expect("a stopped site", "down")
-	s.post = s.newPost(s.post.key)
+	s.post = s.newMonitor(s.post.key)
 	s.expect("the same under another leader", "")
-	if b := s.Board(Filter{}); b.Reach[Down] != 1 || b.Rounds != 6 || b.Failed != 3 {
+	if b := s.Overview(Filter{}); b.Reach[Down] != 1 || b.Rounds != 6 || b.Failed != 3 {
 		t.Errorf("the board: %+v", b)
 	}
 }
@@ -64,7 +64,8 @@ func TestCertificate(t *testing.T) {
 	if s.expect("a known one", ""); s.post.has(checks.Certificate) || s.post.Phases.TLS == 0 {
 		t.Errorf("%+v", s.post.Sighting)
 	}
-	if signs := checks.Reach(s.post.looker().Get(t.Context()), secure.Certificate().NotAfter.Add(-day)); !strings.Contains(fmt.Sprint(signs), "ends soon") {
+	if signs := checks.Reach(s.post.checker().Get(t.Context()),
+		secure.Certificate().NotAfter.Add(-day)); !strings.Contains(fmt.Sprint(signs), "ends soon") {
 		t.Errorf("a day before its end: %v", signs)
 	}
 }
@@ -91,7 +92,8 @@ func TestHijackedAndFailingNames(t *testing.T) {
 		s.expect(step[0], step[2])
 	}
 	other.says.Store("127.44.1.2")
-	watching(t, Entry{URL: p.url, Resolvers: []string{other.address}, Addresses: []string{"127.0.0.0/24"}}).expect("a perfect copy outside the declared network", "dns-hijack")
+	watching(t, Entry{URL: p.url, Resolvers: []string{other.address}, Addresses: []string{"127.0.0.0/24"}}).expect(
+		"a perfect copy outside the declared network", "dns-hijack")
 }
 
 // D-6.4.3-W-c.
@@ -103,11 +105,21 @@ func TestChangedPages(t *testing.T) {
 		{what: "a number that is nobody's", page: home("<p>订单号：" + who.Identity)},
 		{"defacement", "<title>!</title><h1>今天不上班</h1>", "defaced", "今天不上班"},
 		{"a trojan", home(`<iframe src="//kit.example/" width=0 height=0></iframe>`), "trojan", ""},
-		{"a hidden link", home(`<div style="position:absolute;left:-9999px"><a href="//shoes.example/">鞋</a></div>`), "hidden-link", ""},
+		{
+			"a hidden link",
+			home(`<div style="position:absolute;left:-9999px"><a href="//shoes.example/">鞋</a></div>`),
+			"hidden-link",
+			"",
+		},
 		{"a script", home(`<script src="//cdn.stranger.example/a.js"></script>`), "script", ""},
 		{"a link that intelligence lists", home(`<a href="//listed.example/"></a>`), "trojan", ""},
 		{"a miner", home(`<script>new CoinHive.Anonymous("k").start()</script>`), "mining", ""},
-		{"a leak", home("<table><tr><th>姓名<th>身份证号</tr><tr><td>" + who.Name + "<td>" + who.Identity + "</tr></table>"), "leak", ""},
+		{
+			"a leak",
+			home("<table><tr><th>姓名<th>身份证号</tr><tr><td>" + who.Name + "<td>" + who.Identity + "</tr></table>"),
+			"leak",
+			"",
+		},
 	} {
 		p.show("/", home(""))
 		s.expect("the page as it should be", "")
@@ -117,10 +129,12 @@ func TestChangedPages(t *testing.T) {
 			continue
 		}
 		e := s.kept()
-		if all := fmt.Sprint(e, s.post.Sighting); strings.Contains(all, who.Identity) || strings.Contains(all, who.Name) {
+		if all := fmt.Sprint(e,
+			s.post.Sighting); strings.Contains(all, who.Identity) || strings.Contains(all, who.Name) {
 			t.Errorf("%s: a person's data climb: %s", c.what, all)
 		}
-		if c.want != "leak" && e.Source != c.page || strings.Join(e.Added, "") != c.added || len(e.SM3) != 64 || !s.post.has(webpage.Kind(c.want)) {
+		if c.want != "leak" && e.Source != c.page || strings.Join(e.Added, "") != c.added || len(e.SM3) != 64 ||
+			!s.post.has(webpage.Kind(c.want)) {
 			t.Errorf("%s: evidence %+v, findings %v", c.what, e, s.post.Findings)
 		}
 	}
@@ -129,17 +143,21 @@ func TestChangedPages(t *testing.T) {
 func TestWhatLiesAroundThePage(t *testing.T) {
 	banner := func(grey byte) string {
 		var file bytes.Buffer
-		check(t, png.Encode(&file, &image.Gray{Pix: bytes.Repeat([]byte{grey}, 300*50), Stride: 300, Rect: image.Rect(0, 0, 300, 50)}))
+		check(t, png.Encode(&file, &image.Gray{
+			Pix:    bytes.Repeat([]byte{grey}, 300*50),
+			Stride: 300,
+			Rect:   image.Rect(0, 0, 300, 50),
+		}))
 		return file.String()
 	}
 	p, page := newPortal(t), home(`<img src="/top.png">`)
 	p.show("/", page)
 	p.show("/top.png", banner(200))
 	s := watching(t, Entry{URL: p.url})
-	s.expect("at first", "", (*post).around)
+	s.expect("at first", "", (*monitor).checkSurroundings)
 	p.show("/top.png", banner(190))
 	p.show("/site.js", `console.log("see https://docs.example/")`)
-	s.expect("retouched files", "", (*post).around)
+	s.expect("retouched files", "", (*monitor).checkSurroundings)
 	p.show("/top.png", banner(0))
 	p.show("/site.js", `document.write("<scr"+"ipt src=//ads.example/j.js>")`)
 	p.show("/open", `<p><a href="/list.csv">名单</a>`)
@@ -150,7 +168,7 @@ func TestWhatLiesAroundThePage(t *testing.T) {
 		}
 	})
 	s.expect("the page alone", "")
-	s.expect("banner, spiders, attachment, script", "defaced hidden-link leak script", (*post).around)
+	s.expect("banner, spiders, attachment, script", "defaced hidden-link leak script", (*monitor).checkSurroundings)
 }
 
 func TestAcceptingCoversOnlyWhatWasSeen(t *testing.T) {
@@ -164,8 +182,9 @@ func TestAcceptingCoversOnlyWhatWasSeen(t *testing.T) {
 	check(t, err)
 	p.show("/", design+`<a hidden href="//shoes.example">鞋</a>`)
 	s.expect("an intruder meanwhile", "hidden-link")
-	check(t, s.Accept(t.Context(), portalID, seen.Acceptable()))
-	if s.expect("accepted", ""); s.post.has(webpage.Defaced) || s.post.has(webpage.Injected) || !s.post.has(webpage.HiddenLink) {
+	check(t, s.Accept(t.Context(), portalID, seen.AcceptableFindings()))
+	if s.expect("accepted", ""); s.post.has(webpage.Defaced) || s.post.has(webpage.Injected) ||
+		!s.post.has(webpage.HiddenLink) {
 		t.Errorf("findings: %v", s.post.Findings)
 	}
 	p.show("/", "<title>新版</title><pre>nothing here</pre>")
@@ -176,7 +195,9 @@ func TestAcceptingCoversOnlyWhatWasSeen(t *testing.T) {
 func TestCheckups(t *testing.T) {
 	p := newPortal(t)
 	echo := func(escape func(string) string) {
-		p.handle("/talk", func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, home(escape(r.FormValue("topic")))) })
+		p.handle("/talk", func(w http.ResponseWriter, r *http.Request) {
+			fmt.Fprint(w, home(escape(r.FormValue("topic"))))
+		})
 	}
 	echo(html.EscapeString)
 	p.show("/.git/HEAD", home("页面不存在"))
@@ -186,26 +207,33 @@ func TestCheckups(t *testing.T) {
 	quiet := func(when string) {
 		t.Helper()
 		before := p.asked.Load()
-		if s.expect(when, "", (*post).checkup); p.asked.Load() != before+1 {
+		if s.expect(when, "", (*monitor).scanVulnerabilities); p.asked.Load() != before+1 {
 			t.Fatalf("%s: %d requests", when, p.asked.Load()-before)
 		}
 	}
 	quiet("without an authorisation")
 	_, err := permits.Save(t.Context(), scanpermit.Permit{
-		Reference: "青政数函 7 号", GrantedBy: "区政数局", Targets: []string{portalName}, Purposes: []string{scanpermit.Weaknesses}, Until: time.Now().Add(day), Rate: 500,
+		Reference: "青政数函 7 号",
+		GrantedBy: "区政数局",
+		Targets:   []string{portalName},
+		Purposes:  []string{scanpermit.Vulnerabilities},
+		Until:     time.Now().Add(day),
+		Rate:      500,
 	})
 	check(t, err)
-	s.expect("a sound site", "", (*post).checkup)
+	s.expect("a sound site", "", (*monitor).scanVulnerabilities)
 	echo(strings.Clone)
 	p.show("/.git/HEAD", "ref: refs/heads/main\n")
-	s.post.Checkups[0].At = time.Now().Add(-2 * day)
+	s.post.Scans[0].At = time.Now().Add(-2 * day)
 	quiet("after two days")
 	s.KeyPeriod = func() bool { return true }
-	s.expect("after two days of a key period", "weakness", (*post).checkup)
-	if len(s.post.Checkups) != 2 || len(s.surveys) != 2 {
-		t.Fatalf("results: %v", s.post.Checkups)
+	s.expect("after two days of a key period", "weakness", (*monitor).scanVulnerabilities)
+	if len(s.post.Scans) != 2 || len(s.surveys) != 2 {
+		t.Fatalf("results: %v", s.post.Scans)
 	}
-	if grave := slices.DeleteFunc(s.surveys[1].Findings, func(f vuln.Finding) bool { return f.Severity < vuln.High }); len(grave) != 2 || len(s.surveys[1].Covered) != 1 {
+	if grave := slices.DeleteFunc(s.surveys[1].Findings, func(f vuln.Finding) bool {
+		return f.Severity < vuln.High
+	}); len(grave) != 2 || len(s.surveys[1].Covered) != 1 {
 		t.Errorf("the survey: %+v", s.surveys[1])
 	}
 }
@@ -216,14 +244,14 @@ func TestDownFromHereAndDownForAll(t *testing.T) {
 	for _, s := range []*station{one, other, above} {
 		s.run()
 	}
-	check(t, above.Save(t.Context(), []Entry{{ID: portalID, URL: p.url, From: []identity.Site{east, west}}}))
+	check(t, above.Save(t.Context(), []Entry{{ID: portalID, URL: p.url, ProbeFrom: []identity.Site{east, west}}}))
 	becomes := func(want string) {
 		t.Helper()
 		check(t, above.Recheck(t.Context(), portalID))
 		until(t, want, func() bool {
 			r, err := above.Website(Key{ID: portalID})
 			check(t, err)
-			return fmt.Sprintf("%s: %s, %s", r.Reach, r.Vantages[0].Reach, r.Vantages[1].Reach) == want
+			return fmt.Sprintf("%s: %s, %s", r.Reach, r.ProbeSites[0].Reach, r.ProbeSites[1].Reach) == want
 		})
 	}
 	becomes("up: up, up")
@@ -240,7 +268,7 @@ func TestDownFromHereAndDownForAll(t *testing.T) {
 	until(t, "its sightings to go", func() bool {
 		above.mu.Lock()
 		defer above.mu.Unlock()
-		return len(above.seen) == 0
+		return len(above.sightingCache) == 0
 	})
 }
 
@@ -248,7 +276,7 @@ func TestTheBrowserComesAfterAChangeAndOnceADay(t *testing.T) {
 	p := newPortal(t)
 	p.show("/", home("<p>访问量 1041"))
 	s := watching(t, Entry{URL: p.url})
-	s.expect("at first", "", (*post).render)
+	s.expect("at first", "", (*monitor).render)
 	s.post.Browser.Error = ""
 	for more, want := range map[string]time.Duration{"<p>访问量 1042": day, "<p>停水通知": 15 * time.Minute} {
 		p.show("/", home(more))
@@ -283,19 +311,26 @@ func TestJudgeInTheBrowser(t *testing.T) {
 		}
 		getComputedStyle = null
 	</script>`))
-	j, err := s.Judge(egresstest.Context(t.Context(), nil, p.Listener.Addr(), inner.Listener.Addr()), p.url)
+	j, err := s.CheckURL(egresstest.Context(t.Context(), nil, p.Listener.Addr(), inner.Listener.Addr()), p.url)
 	check(t, err)
 	var marks []string
 	for _, sign := range j.Signs {
-		marks = append(marks, sign.Mark())
+		marks = append(marks, sign.Key())
 	}
-	for _, want := range []string{"hidden-link white.example", "trojan 169.254.169.254", "trojan " + inner.Listener.Addr().String(), "trojan " + p.url[len("http://"):] + "update"} {
+	for _, want := range []string{
+		"hidden-link white.example",
+		"trojan 169.254.169.254",
+		"trojan " + inner.Listener.Addr().String(),
+		"trojan " + p.url[len("http://"):] + "update",
+	} {
 		if !slices.Contains(marks, want) {
 			t.Errorf("%q is not among %q; %s %v", want, marks, j.Partial, j.Trace)
 		}
 	}
-	if j.Verdict != "harmful" || reached.Load() > 0 || webpage.GridOf(j.Picture) == nil || slices.Contains(marks, "hidden-link honest.example") {
-		t.Errorf("%s by %q, with %d requests inward and a picture of %d bytes", j.Verdict, marks, reached.Load(), len(j.Picture))
+	if j.Verdict != "harmful" || reached.Load() > 0 || webpage.GridOf(j.Screenshot) == nil ||
+		slices.Contains(marks, "hidden-link honest.example") {
+		t.Errorf("%s by %q, with %d requests inward and a picture of %d bytes", j.Verdict, marks, reached.Load(),
+			len(j.Screenshot))
 	}
 }
 
@@ -305,10 +340,10 @@ func TestBadEntriesAndDocuments(t *testing.T) {
 		{ID: "a/b"},
 		{URL: "file:///etc/passwd"},
 		{URL: "http://me:secret@a.example/"},
-		{Every: 1},
+		{IntervalSeconds: 1},
 		{Name: "a\nb"},
-		{From: []identity.Site{"110000"}},
-		{From: []identity.Site{east, east}},
+		{ProbeFrom: []identity.Site{"110000"}},
+		{ProbeFrom: []identity.Site{east, east}},
 		{Addresses: []string{"0.0.0.0/0"}},
 		{Resolvers: []string{"dns"}},
 		{Trusted: []string{"com.cn"}},
@@ -336,7 +371,10 @@ func TestKnowledgeDescends(t *testing.T) {
 	s := watching(t, Entry{URL: p.url})
 	p.show("/", home("<p>夜枭小队路过"))
 	s.expect("an unknown name", "")
-	check(t, s.Write(t.Context(), Register, fmt.Appendf(nil, "lexicon: {boasts: [夜枭小队]}\nwebsites: [{id: %s, url: '%s?a&b', from: [440106]}]", portalID, p.url), 0))
+	check(t, s.Write(t.Context(), Register,
+		fmt.Appendf(nil, "lexicon: {boasts: [夜枭小队]}\nwebsites: [{id: %s, url: '%s?a&b', from: [440106]}]", portalID,
+			p.url),
+		0))
 	check(t, s.Recheck(t.Context(), portalID)) // writes the document anew
 	if s.expect("a known one", "defaced"); s.post.Entry.URL != p.url+"?a&b" {
 		t.Errorf("the entry has become %+v", s.post.Entry)
@@ -344,6 +382,9 @@ func TestKnowledgeDescends(t *testing.T) {
 }
 
 func FuzzDocument(f *testing.F) {
-	f.Add(document{Websites: []Entry{{ID: "a", URL: "http://a.example/", From: []identity.Site{east}}}, Lexicon: webpage.Lexicon{Spam: []string{"casino"}}}.text())
+	f.Add(document{
+		Websites: []Entry{{ID: "a", URL: "http://a.example/", ProbeFrom: []identity.Site{east}}},
+		Lexicon:  webpage.Lexicon{Spam: []string{"casino"}},
+	}.marshal())
 	f.Fuzz(func(_ *testing.T, body []byte) { _, _ = readDocument(body) })
 }

@@ -24,17 +24,20 @@ type ClockStatus struct {
 	Parent   time.Time `json:"parent_time,omitzero" doc:"known only at the site's leader"`
 }
 
-// Problem says in one sentence why the clock is not trusted, or returns "".
+// Problem explains in one sentence why the clock is not trusted, or returns "".
 func (s ClockStatus) Problem() string {
 	system := beijing.Format(s.System, time.DateTime)
 	expected := beijing.Format(s.Expected, time.DateTime)
 	switch s.Reason {
 	case ReasonJumpedAhead, ReasonJumpedBack:
-		return fmt.Sprintf("deletion by age is paused: the clock has jumped to %s, and %s was expected; correct the clock, or run: fengsui clock confirm", system, expected)
+		return fmt.Sprintf("deletion by age is paused: the clock has jumped to %s, and %s was expected; correct the clock, or run: fengsui clock confirm",
+			system, expected)
 	case ReasonLongDowntime:
-		return fmt.Sprintf("deletion by age is paused: the clock says %s, and would say %s if the machine had not been off; correct the clock, or run: fengsui clock confirm", system, expected)
+		return fmt.Sprintf("deletion by age is paused: the clock says %s, and would say %s if the machine had not been off; correct the clock, or run: fengsui clock confirm",
+			system, expected)
 	case ReasonAheadOfParent:
-		return fmt.Sprintf("deletion by age is paused: the clock says %s, and the parent's says %s; correct the clock, or run: fengsui clock confirm", system, expected)
+		return fmt.Sprintf("deletion by age is paused: the clock says %s, and the parent's says %s; correct the clock, or run: fengsui clock confirm",
+			system, expected)
 	}
 	return ""
 }
@@ -44,6 +47,7 @@ func (g *Guard) Status() ClockStatus {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	now := g.observe()
+	// Anchor is the last trusted time. Advancing it by the monotonic uptime gives the time that the clock should show.
 	status := ClockStatus{System: now.Time, Expected: g.state.Anchor.advanceTo(now.Uptime)}
 	if !g.parent.Time.IsZero() {
 		status.Parent = g.parent.advanceTo(now.Uptime)
@@ -64,7 +68,8 @@ func (g *Guard) Status() ClockStatus {
 	return status
 }
 
-// Confirm accepts the system clock on an operator's word. It refuses if the clock no longer shows the time that the operator saw.
+// Confirm accepts the system clock at an operator's request. It fails if the clock no longer shows the time that the
+// operator saw.
 func (g *Guard) Confirm(shown time.Time) error {
 	g.mu.Lock()
 	now := g.observe()
@@ -80,13 +85,14 @@ func (g *Guard) Confirm(shown time.Time) error {
 	return g.Save()
 }
 
-// MismatchError is the error of Confirm for a time that is not the system clock's.
+// MismatchError is returned by Confirm if the given time does not match the system clock.
 type MismatchError struct {
 	System, Given time.Time
 }
 
 func (e *MismatchError) Error() string {
-	return fmt.Sprintf("this node's clock says %s, not %s", beijing.Format(e.System, time.DateTime), beijing.Format(e.Given, time.DateTime))
+	return fmt.Sprintf("this node's clock says %s, not %s", beijing.Format(e.System, time.DateTime),
+		beijing.Format(e.Given, time.DateTime))
 }
 
 // CompareWithPeer confirms a jump if another machine's trusted clock shows the same time.
@@ -99,7 +105,8 @@ func (g *Guard) CompareWithPeer(name string, peerTime time.Time) {
 	}
 }
 
-// CompareWithParent is CompareWithPeer for the parent site. In addition, nothing is deleted earlier than the parent's clock allows.
+// CompareWithParent is CompareWithPeer for the parent site. In addition, nothing is deleted earlier than the parent's
+// clock allows.
 func (g *Guard) CompareWithParent(parentTime time.Time) {
 	g.CompareWithPeer("the parent site", parentTime)
 	g.mu.Lock()
@@ -115,10 +122,13 @@ func (g *Guard) confirmJump(now reading, by string) {
 	if g.state.Jump == nil {
 		return
 	}
-	g.log.Warn("the jump of the system clock is confirmed, and deletion by age goes on", "by", by, "system_time", now.Time)
+	g.log.Warn("the jump of the system clock is confirmed, and deletion by age goes on", "by", by,
+		"system_time", now.Time)
 	g.accept(now)
 }
 
+// isAheadOfParent reports whether this clock leads the parent site's by more than Tolerance, beyond any lead that an
+// operator has accepted.
 func (g *Guard) isAheadOfParent(now reading) bool {
 	if g.parent.Time.IsZero() {
 		return false

@@ -9,9 +9,11 @@ import (
 const (
 	// Tolerance is the largest difference between two clocks that counts as agreement.
 	Tolerance = time.Hour
-	// MaxDowntime is the longest gap after a reboot that is accepted without confirmation. The length of a shutdown cannot be measured.
+	// MaxDowntime is the longest gap after a reboot that is accepted without confirmation. The length of a shutdown
+	// cannot be measured.
 	MaxDowntime = 12 * time.Hour
-	// anchorLifetime keeps many small steps of the clock from adding up to a jump unnoticed, and still follows its ordinary drift.
+	// anchorLifetime is how long the anchor (the last trusted reading) is kept before it is renewed. That keeps many
+	// small steps of the clock from adding up to a jump unnoticed, and still follows its ordinary drift.
 	anchorLifetime = 24 * time.Hour
 )
 
@@ -28,9 +30,9 @@ func (r reading) advanceTo(uptime time.Duration) time.Time {
 
 // jump is a step of the system clock that is neither corrected nor confirmed.
 type jump struct {
-	// Found is what the system clock showed when the jump was noticed.
-	Found  time.Time     `json:"found"`
-	Offset time.Duration `json:"offset"`
+	// DetectedAt is the system time at which the jump was detected.
+	DetectedAt time.Time     `json:"found"`
+	Offset     time.Duration `json:"offset"`
 }
 
 // Guard watches the system clock of one process. It is safe for concurrent use.
@@ -38,15 +40,15 @@ type Guard struct {
 	file   string
 	log    *slog.Logger
 	source source
-	saving sync.Mutex // keeps an older state from overwriting a newer one
+	saveMu sync.Mutex // keeps an older state from overwriting a newer one
 
 	mu      sync.Mutex
 	state   state
 	unsaved bool
-	parent  reading // the parent site's clock, as last heard; zero if never
+	parent  reading // last reading of the parent site's clock; zero if there is none
 }
 
-// Now returns the time by which deadlines pass: the system clock, unless that has jumped ahead.
+// Now returns the time to compare deadlines with: the system clock, unless that has jumped ahead.
 func (g *Guard) Now() time.Time {
 	if g == nil {
 		return time.Now()
@@ -56,7 +58,8 @@ func (g *Guard) Now() time.Time {
 	return g.deadlineTime(g.observe())
 }
 
-// HasPassed reports whether a deadline that was set at the time created is over. A deadline that was set after a jump follows the clock that set it.
+// HasPassed reports whether a deadline that was set at the time created is over. A deadline that was set after a jump
+// follows the clock that set it.
 func (g *Guard) HasPassed(created, deadline time.Time) bool {
 	if g == nil {
 		return !time.Now().Before(deadline)
@@ -64,18 +67,18 @@ func (g *Guard) HasPassed(created, deadline time.Time) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	now := g.observe()
-	if g.state.Jump != nil && !created.Before(g.state.Jump.Found.Add(-Tolerance)) {
+	if g.state.Jump != nil && !created.Before(g.state.Jump.DetectedAt.Add(-Tolerance)) {
 		return !now.Time.Before(deadline)
 	}
 	return !g.deadlineTime(now).Before(deadline)
 }
 
-// Age returns how old something with this timestamp is at least.
+// Age returns a lower bound for the age of data with this timestamp.
 func (g *Guard) Age(stamp time.Time) time.Duration {
 	return g.SpanAge(stamp, stamp)
 }
 
-// SpanAge returns how old everything with a timestamp between first and last is at least.
+// SpanAge returns a lower bound for the age of all data with timestamps between first and last.
 func (g *Guard) SpanAge(first, last time.Time) time.Duration {
 	if g == nil {
 		return time.Since(last)
@@ -85,14 +88,14 @@ func (g *Guard) SpanAge(first, last time.Time) time.Duration {
 	return g.deletionTime(g.observe()).Sub(g.state.latestTrueTime(first, last))
 }
 
-// UnconfirmedSpanAge returns what SpanAge would after a confirmation of the system clock.
+// UnconfirmedSpanAge returns the value that SpanAge would return if the system clock were confirmed.
 func (g *Guard) UnconfirmedSpanAge(first, last time.Time) time.Duration {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.observe().Time.Sub(g.state.latestTrueTime(first, last))
 }
 
-// Trusted reports whether nothing speaks against the system clock.
+// Trusted reports whether there is no evidence that the system clock is wrong.
 func (g *Guard) Trusted() bool {
 	return g == nil || g.Status().Trusted
 }
@@ -104,6 +107,7 @@ func (g *Guard) deadlineTime(now reading) time.Time {
 	return now.Time
 }
 
+// deletionTime returns the time by which data ages: deadlineTime, or the parent's time if this clock is ahead of it.
 func (g *Guard) deletionTime(now reading) time.Time {
 	latest := g.deadlineTime(now)
 	if !g.isAheadOfParent(now) {
@@ -115,7 +119,8 @@ func (g *Guard) deletionTime(now reading) time.Time {
 	return latest
 }
 
-// observe reads the clocks and updates the state. Every method calls it first, so no caller can act on a jump that is not yet noticed.
+// observe reads the clocks and updates the state. Every method calls it first, so no caller can act on a jump that is
+// not yet noticed.
 func (g *Guard) observe() reading {
 	now := g.source.read()
 	expected := g.state.Anchor.advanceTo(now.Uptime)
@@ -138,13 +143,15 @@ func (g *Guard) observe() reading {
 	return now
 }
 
+// noteJump records that the system time differs from the expected time. An offset within Tolerance of the recorded one
+// counts as the same jump.
 func (g *Guard) noteJump(system, expected time.Time) {
 	offset := system.Sub(expected)
 	isNew := g.state.Jump == nil || (offset-g.state.Jump.Offset).Abs() > Tolerance
 	if isNew {
 		g.log.Warn("the system clock has jumped, and nothing is deleted because of that; correct the clock, or run: fengsui clock confirm",
 			"system_time", system, "expected_time", expected)
-		g.state.Jump = &jump{Found: system, Offset: offset}
+		g.state.Jump = &jump{DetectedAt: system, Offset: offset}
 		g.unsaved = true
 	}
 	if offset < 0 {

@@ -8,7 +8,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// newKernelSource uses the time since the boot, which also counts while the node is stopped or the machine is suspended.
+// newKernelSource uses the time since the boot, which also counts while the node is stopped or the machine is
+// suspended.
 func newKernelSource() source {
 	var uptime unix.Timespec
 	if unix.ClockGettime(unix.CLOCK_BOOTTIME, &uptime) != nil {
@@ -18,7 +19,7 @@ func newKernelSource() source {
 	bootID, _ := os.ReadFile("/proc/sys/kernel/random/boot_id")
 	return source{bootID: strings.TrimSpace(string(bootID)), read: func() reading {
 		var uptime unix.Timespec
-		_ = unix.ClockGettime(unix.CLOCK_BOOTTIME, &uptime) // it has worked above
+		_ = unix.ClockGettime(unix.CLOCK_BOOTTIME, &uptime) // the same call succeeded above
 		return reading{Time: time.Now().Round(0), Uptime: time.Duration(uptime.Nano())}
 	}}
 }

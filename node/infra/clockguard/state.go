@@ -25,7 +25,7 @@ const (
 
 // state is the content of the file.
 type state struct {
-	// Anchor is the last time that was trusted. Its uptime counts only during the boot BootID.
+	// Anchor is the last time that was trusted. Its uptime is valid only within the boot BootID.
 	Anchor reading `json:"anchor"`
 	BootID string  `json:"boot_id,omitempty"`
 	// DowntimeUnknown is set from a reboot until the clock is trusted again.
@@ -36,12 +36,14 @@ type state struct {
 	AcceptedParentLead time.Duration `json:"accepted_parent_lead,omitempty"`
 }
 
-// Config says where a guard keeps its state.
+// Config configures a Guard.
 type Config struct {
 	Dir string
-	// DataFiles are glob patterns below Dir. If the guard's file is missing, as after an upgrade, the newest of these files gives the last known time.
+	// DataFiles are glob patterns below Dir. If the guard's file is missing, as after an upgrade, the newest of these
+	// files gives the last known time.
 	DataFiles []string
-	// Embedded is for a node inside another program, whose clock may be simulated. The guard then ignores the kernel's uptime and the dates of files.
+	// Embedded is for a node inside another program, whose clock may be simulated. The guard then ignores the kernel's
+	// uptime and the dates of files.
 	Embedded bool
 	Logger   *slog.Logger
 }
@@ -79,7 +81,8 @@ func open(cfg Config, clocks source) *Guard {
 	return g
 }
 
-// SetLastKnownTime gives a restored directory the time of its backup, since the clock of the new machine has not been checked.
+// SetLastKnownTime gives a restored directory the time of its backup, since the clock of the new machine has not been
+// checked.
 func SetLastKnownTime(dir string, last time.Time) error {
 	return writeState(filepath.Join(dir, FileName), state{Anchor: reading{Time: last}})
 }
@@ -103,7 +106,8 @@ func (g *Guard) Run(ctx context.Context) error {
 	}
 }
 
-// saveOrWarn does not fail: a full disk must not stop the node, and an older state only makes the guard more careful.
+// saveOrWarn saves the state and only logs a failure. A full disk must not stop the node, and an older state only makes
+// the guard more conservative.
 func (g *Guard) saveOrWarn() {
 	if err := g.Save(); err != nil {
 		g.log.Warn("the last known time cannot be saved", "error", err)
@@ -112,8 +116,8 @@ func (g *Guard) saveOrWarn() {
 
 // Save writes the state to its file.
 func (g *Guard) Save() error {
-	g.saving.Lock()
-	defer g.saving.Unlock()
+	g.saveMu.Lock()
+	defer g.saveMu.Unlock()
 
 	g.mu.Lock()
 	now := g.observe()

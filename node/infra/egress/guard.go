@@ -18,7 +18,7 @@ type Class int
 // The classes.
 const (
 	Public      Class = iota
-	Private           // RFC 1918, unique local, and the ranges that inner networks borrow
+	Private           // RFC 1918, unique local, and reserved ranges that internal networks use
 	Machine           // loopback, or an address of one of this machine's interfaces
 	LinkLocal         // without the metadata services
 	Metadata          // a cloud's metadata service
@@ -28,16 +28,17 @@ const (
 )
 
 var (
-	borrowed   = within("100.64.0.0/10", "198.18.0.0/15", "240.0.0.0/4", "fec0::/10")
-	metadata   = within("169.254.169.254/32", "169.254.170.2/32", "169.254.0.23/32", "100.100.100.200/32", "fd00:ec2::254/128", "fe80::a9fe:a9fe/128")
-	zeroNet    = within("0.0.0.0/8")
-	transition = within("::/96", "::ffff:0:0:0/96", "64:ff9b::/32", "2002::/16", "2001::/32")
-	localNAT64 = within("64:ff9b:1::/48")
-	sixToFour  = within("2002::/16")
-	teredo     = within("2001::/32")
+	isPrivateByConvention = inNetworks("100.64.0.0/10", "198.18.0.0/15", "240.0.0.0/4", "fec0::/10")
+	isMetadata            = inNetworks("169.254.169.254/32", "169.254.170.2/32", "169.254.0.23/32",
+		"100.100.100.200/32", "fd00:ec2::254/128", "fe80::a9fe:a9fe/128")
+	isZeroNet    = inNetworks("0.0.0.0/8")
+	isTransition = inNetworks("::/96", "::ffff:0:0:0/96", "64:ff9b::/32", "2002::/16", "2001::/32")
+	isLocalNAT64 = inNetworks("64:ff9b:1::/48")
+	is6to4       = inNetworks("2002::/16")
+	isTeredo     = inNetworks("2001::/32")
 )
 
-func within(networks ...string) func(netip.Addr) bool {
+func inNetworks(networks ...string) func(netip.Addr) bool {
 	var prefixes []netip.Prefix
 	for _, n := range networks {
 		prefixes = append(prefixes, netip.MustParsePrefix(n))
@@ -49,8 +50,9 @@ func within(networks ...string) func(netip.Addr) bool {
 
 // Classify returns the class of an address. An IPv4-mapped address has the class of its IPv4 address.
 func Classify(a netip.Addr) Class {
-	switch a = a.Unmap().WithZone(""); {
-	case metadata(a): // first: a metadata proxy may put the address on an interface
+	a = a.Unmap().WithZone("")
+	switch {
+	case isMetadata(a): // checked first, because a metadata proxy may put the address on an interface
 		return Metadata
 	case a.IsLoopback() || isMachine(a):
 		return Machine
@@ -58,42 +60,51 @@ func Classify(a netip.Addr) Class {
 		return LinkLocal
 	case a.IsUnspecified():
 		return Unspecified
-	case !a.IsGlobalUnicast() || zeroNet(a):
+	case !a.IsGlobalUnicast() || isZeroNet(a):
 		return Unusable
-	case transition(a):
+	case isTransition(a):
 		return Transition
-	case a.IsPrivate() || borrowed(a):
+	case a.IsPrivate() || isPrivateByConvention(a):
 		return Private
 	}
 	return Public
 }
 
-// embedded returns the IPv4 addresses to which a packet for a Transition address may be sent on.
-func embedded(a netip.Addr) []netip.Addr {
-	b := a.As16()
-	at := func(i, j, k, l int) netip.Addr { return netip.AddrFrom4([4]byte{b[i], b[j], b[k], b[l]}) }
-	switch {
-	case sixToFour(a):
-		return []netip.Addr{at(2, 3, 4, 5)}
-	case teredo(a): // the server, and the client with its bits inverted
-		return []netip.Addr{at(4, 5, 6, 7), netip.AddrFrom4([4]byte{^b[12], ^b[13], ^b[14], ^b[15]})}
-	case localNAT64(a):
-		// The network chooses a prefix of 96, 64, 56 or 48 bits (RFC 6052), so every reading counts that a translator would forward.
-		readings := []netip.Addr{at(12, 13, 14, 15), at(9, 10, 11, 12), at(7, 9, 10, 11), at(6, 7, 9, 10)}
-		return slices.DeleteFunc(readings, func(v4 netip.Addr) bool { return zeroNet(v4) || v4.IsMulticast() })
+// embeddedIPv4 returns the IPv4 addresses to which a packet for a Transition address may be forwarded.
+func embeddedIPv4(a netip.Addr) []netip.Addr {
+	addrBytes := a.As16()
+	fromBytes := func(i, j, k, l int) netip.Addr {
+		return netip.AddrFrom4([4]byte{addrBytes[i], addrBytes[j], addrBytes[k], addrBytes[l]})
 	}
-	return []netip.Addr{at(12, 13, 14, 15)}
+	switch {
+	case is6to4(a):
+		return []netip.Addr{fromBytes(2, 3, 4, 5)}
+	case isTeredo(a): // the server, and the client with its bits inverted
+		return []netip.Addr{
+			fromBytes(4, 5, 6, 7),
+			netip.AddrFrom4([4]byte{^addrBytes[12], ^addrBytes[13], ^addrBytes[14], ^addrBytes[15]}),
+		}
+	case isLocalNAT64(a):
+		// The network chooses a prefix of 96, 64, 56 or 48 bits (RFC 6052), so return every interpretation that a
+		// translator would forward.
+		candidates := []netip.Addr{
+			fromBytes(12, 13, 14, 15), fromBytes(9, 10, 11, 12), fromBytes(7, 9, 10, 11), fromBytes(6, 7, 9, 10),
+		}
+		return slices.DeleteFunc(candidates, func(v4 netip.Addr) bool { return isZeroNet(v4) || v4.IsMulticast() })
+	}
+	return []netip.Addr{fromBytes(12, 13, 14, 15)}
 }
 
 func isMachine(a netip.Addr) bool {
-	own, _ := net.InterfaceAddrs() // without them, the other tests remain
+	own, _ := net.InterfaceAddrs() // on error, the other checks still apply
 	return slices.ContainsFunc(own, func(n net.Addr) bool { return strings.HasPrefix(n.String(), a.String()+"/") })
 }
 
-// Guard returns an error for an address that must not be connected to. Nil is Service.
+// Guard returns an error for an address that must not be connected to. A nil Guard is equivalent to Service.
 type Guard func(netip.Addr) error
 
-// Check judges an address, and the IPv4 addresses that it carries. No guard can allow a metadata service or an unusable address.
+// Check applies the guard to an address and to any IPv4 addresses embedded in it. No guard can allow a metadata service
+// or an unusable address.
 func (g Guard) Check(a netip.Addr) error {
 	if g == nil {
 		g = Service
@@ -108,7 +119,7 @@ func (g Guard) Check(a netip.Addr) error {
 	case Unusable:
 		return fmt.Errorf("%w: %s is a multicast or reserved address", ErrRefused, a)
 	case Transition:
-		for _, v4 := range embedded(a) {
+		for _, v4 := range embeddedIPv4(a) {
 			if err := g.Check(v4); err != nil {
 				return fmt.Errorf("%s leads to %s: %w", a, v4, err)
 			}
@@ -117,7 +128,8 @@ func (g Guard) Check(a netip.Addr) error {
 	return nil
 }
 
-// Service is the guard for a device, cloud or identity provider that an administrator has entered: public and private networks, and this machine.
+// Service is the guard for a device, cloud or identity provider that an administrator has configured. It allows public
+// and private networks, and this machine.
 func Service(a netip.Addr) error {
 	if c := Classify(a); c == LinkLocal || c == Unspecified {
 		return fmt.Errorf("%w: %s is a link-local or unspecified address", ErrRefused, a)
@@ -125,12 +137,14 @@ func Service(a netip.Addr) error {
 	return nil
 }
 
-// Remote is the guard for an address that a user has entered. It allows public and private networks, where a government's gateways are.
-// Services on the machine and its link trust whoever can reach them, so these need local, which only the node's operator may set.
+// Remote returns the guard for an address that a user has entered. It allows public networks, and private ones because
+// government gateways are located there. Services on this machine and on its link trust any client that can reach them,
+// so they are allowed only if local is true, which only the node's operator may set.
 func Remote(local bool) Guard {
 	return func(a netip.Addr) error {
 		if c := Classify(a); !local && (c == Machine || c == LinkLocal || c == Unspecified) {
-			return fmt.Errorf("%w: that is the node's own machine or link; its operator may allow it with --local", ErrRefused)
+			return fmt.Errorf("%w: that is the node's own machine or link; its operator may allow it with --local",
+				ErrRefused)
 		}
 		return nil
 	}

@@ -1,9 +1,10 @@
-// Package eventexport writes events for other programs: as CSV for tables, as JSON one a line for scripts, as Parquet for analysis.
+// Package eventexport writes events for other programs: as CSV for spreadsheets, as JSON Lines for scripts, and as
+// Parquet for analysis.
 //
-// Events of one kind do not all have the same fields, but tables have columns. Those of the first page become columns; what only later events have is
-// joined in the last one, "other".
+// Events of one kind do not all have the same fields, but tables have fixed columns. The fields of the first page
+// become the columns. Fields that appear only in later events are joined in the last column, "other".
 //
-// Concurrency: a Writer belongs to one goroutine.
+// A Writer is not safe for concurrent use.
 package eventexport
 
 import (
@@ -26,38 +27,38 @@ import (
 	"fengsui/node/infra/spreadsheet"
 )
 
-// Writer takes events page by page. Close ends the file, not what lies below it.
+// Writer writes events page by page. Close finishes the file, but does not close the underlying writer.
 type Writer interface {
 	Write(page []map[string]string) error
 	Close() error
 }
 
-// Formats are the names New understands.
+// Formats returns the format names that New accepts.
 func Formats() []string { return []string{"csv", "jsonl", "parquet"} }
 
-// New returns a writer of a format.
+// New returns a Writer for the named format.
 func New(format string, w io.Writer) (Writer, error) {
 	switch format {
 	case "csv":
-		return &table{out: &csvRows{csv.NewWriter(w)}}, nil
+		return &tableWriter{out: &csvRows{csv.NewWriter(w)}}, nil
 	case "jsonl":
-		return &lines{w: bufio.NewWriter(w)}, nil
+		return &jsonLinesWriter{w: bufio.NewWriter(w)}, nil
 	case "parquet":
-		return &table{out: &parquetRows{w: w}}, nil
+		return &tableWriter{out: &parquetRows{w: w}}, nil
 	}
 	return nil, fmt.Errorf("there is no format %q: want %s", format, strings.Join(Formats(), ", "))
 }
 
-// NewForExcel returns a writer of CSV for a spreadsheet to open: with a byte order mark, and the events' times in Beijing time.
-func NewForExcel(w io.Writer) Writer { return &table{out: &excelRows{w: w}} }
+// NewForExcel returns a Writer of CSV for spreadsheets, with a byte order mark and with event times in Beijing time.
+func NewForExcel(w io.Writer) Writer { return &tableWriter{out: &excelRows{w: w}} }
 
-// lines is JSON, one a line, with the fields in order.
-type lines struct {
+// jsonLinesWriter writes one JSON object per line, with sorted fields.
+type jsonLinesWriter struct {
 	w    *bufio.Writer
 	line []byte
 }
 
-func (l *lines) Write(page []map[string]string) error {
+func (l *jsonLinesWriter) Write(page []map[string]string) error {
 	for _, e := range page {
 		l.line = append(l.line[:0], '{')
 		for i, name := range slices.Sorted(maps.Keys(e)) {
@@ -73,39 +74,40 @@ func (l *lines) Write(page []map[string]string) error {
 	return nil
 }
 
-func (l *lines) Close() error { return l.w.Flush() }
+func (l *jsonLinesWriter) Close() error { return l.w.Flush() }
 
-// rows writes rows of texts under columns.
-type rows interface {
+// rowWriter writes a header and rows of strings in one tabular format.
+type rowWriter interface {
 	begin(columns []string) error
 	row(cells []string) error
 	end() error
 }
 
-// table turns events into rows.
-type table struct {
-	out     rows
-	columns []string
-	place   map[string]int
+// tableWriter converts events to rows.
+type tableWriter struct {
+	out         rowWriter
+	columns     []string
+	columnIndex map[string]int
 }
 
-const other = "other"
+const otherColumn = "other"
 
-func (t *table) Write(page []map[string]string) error {
+func (t *tableWriter) Write(page []map[string]string) error {
 	if len(page) == 0 {
 		return nil
 	}
 	if t.columns == nil {
-		t.place = map[string]int{}
+		// The fields of the first page become the columns.
+		t.columnIndex = map[string]int{}
 		for _, e := range page {
 			for name := range e {
-				t.place[name] = 0
+				t.columnIndex[name] = 0
 			}
 		}
-		delete(t.place, other)
-		t.columns = append(slices.Sorted(maps.Keys(t.place)), other)
+		delete(t.columnIndex, otherColumn)
+		t.columns = append(slices.Sorted(maps.Keys(t.columnIndex)), otherColumn)
 		for i, name := range t.columns {
-			t.place[name] = i
+			t.columnIndex[name] = i
 		}
 		if err := t.out.begin(t.columns); err != nil {
 			return fmt.Errorf("begin the table: %w", err)
@@ -115,7 +117,7 @@ func (t *table) Write(page []map[string]string) error {
 		cells := make([]string, len(t.columns))
 		var rest []string
 		for _, name := range slices.Sorted(maps.Keys(e)) {
-			if i, ok := t.place[name]; ok && name != other {
+			if i, ok := t.columnIndex[name]; ok && name != otherColumn {
 				cells[i] = e[name]
 			} else {
 				rest = append(rest, name+"="+e[name])
@@ -129,27 +131,29 @@ func (t *table) Write(page []map[string]string) error {
 	return nil
 }
 
-func (t *table) Close() error {
+func (t *tableWriter) Close() error {
 	if t.columns == nil {
-		return nil // nothing was found: an empty file
+		return nil // no events: leave the file empty
 	}
 	return t.out.end()
 }
 
-// timestamp begins like a formula but runs nothing, and programs look for the column by this name.
-const timestamp = "@timestamp"
+// timestampField is not escaped although it begins like a formula. It is harmless, and programs look for the column by
+// this name.
+const timestampField = "@timestamp"
 
 type csvRows struct{ w *csv.Writer }
 
-// begin writes the names like any row: senders choose them too.
+// begin escapes the column names like any row, because log senders control them too.
 func (c *csvRows) begin(columns []string) error { return c.row(slices.Clone(columns)) }
 
-func (c *csvRows) row(cells []string) error { return c.w.Write(Defuse(cells)) }
+func (c *csvRows) row(cells []string) error { return c.w.Write(EscapeCells(cells)) }
 
-// Defuse puts an apostrophe before each cell that a spreadsheet would run as a formula, and escapes control characters.
-func Defuse(cells []string) []string {
+// EscapeCells puts an apostrophe before each cell that a spreadsheet would run as a formula, and escapes control
+// characters.
+func EscapeCells(cells []string) []string {
 	for i, s := range cells {
-		if s != timestamp {
+		if s != timestampField {
 			cells[i] = document.EscapeCell(s)
 		}
 	}
@@ -164,7 +168,7 @@ func (c *csvRows) end() error {
 type excelRows struct {
 	w     io.Writer
 	out   *spreadsheet.CSVWriter
-	times []int // places of the columns that hold times
+	times []int // indexes of the columns that hold times
 }
 
 func isTime(field string) bool {
@@ -173,43 +177,45 @@ func isTime(field string) bool {
 			return true
 		}
 	}
-	return field == timestamp || field == "_time"
+	return field == timestampField || field == "_time"
 }
 
-func (x *excelRows) begin(columns []string) (err error) {
+func (r *excelRows) begin(columns []string) (err error) {
 	for i, name := range columns {
 		if isTime(name) {
-			x.times = append(x.times, i)
+			r.times = append(r.times, i)
 		}
 	}
-	if x.out, err = spreadsheet.NewCSVWriter(x.w); err != nil {
+	r.out, err = spreadsheet.NewCSVWriter(r.w)
+	if err != nil {
 		return err
 	}
-	return x.out.Write(columns)
+	return r.out.Write(columns)
 }
 
-func (x *excelRows) row(cells []string) error {
-	for _, i := range x.times {
+func (r *excelRows) row(cells []string) error {
+	for _, i := range r.times {
 		if t, err := time.Parse(time.RFC3339, cells[i]); err == nil {
 			cells[i] = spreadsheet.Timestamp(t)
 		}
 	}
-	return x.out.Write(cells)
+	return r.out.Write(cells)
 }
 
-func (x *excelRows) end() error { return x.out.Flush() }
+func (r *excelRows) end() error { return r.out.Flush() }
 
-// parquetRows has optional texts as columns: what an event has not is null.
+// parquetRows writes every column as an optional string. A field that an event lacks is null.
 type parquetRows struct {
 	w      io.Writer
 	out    *parquet.GenericWriter[any]
-	leaves []int // places of our columns in the schema, which has an order of its own
+	leaves []int // index of each column in the schema, which has its own order
 }
 
 func (p *parquetRows) begin(columns []string) error {
 	group := parquet.Group{}
 	for _, name := range columns {
-		group[name] = parquet.Compressed(parquet.Optional(parquet.Encoded(parquet.String(), &parquet.RLEDictionary)), &zstd.Codec{})
+		group[name] = parquet.Compressed(parquet.Optional(parquet.Encoded(parquet.String(), &parquet.RLEDictionary)),
+			&zstd.Codec{})
 	}
 	schema := parquet.NewSchema("events", group)
 	for _, name := range columns {
@@ -227,6 +233,7 @@ func (p *parquetRows) row(cells []string) error {
 	row := make(parquet.Row, len(cells))
 	for i, s := range cells {
 		at := p.leaves[i]
+		// Level takes the repetition level, the definition level (0 for null, 1 for a value) and the column.
 		if s == "" {
 			row[at] = parquet.NullValue().Level(0, 0, at)
 		} else {

@@ -33,8 +33,9 @@ func write(t *testing.T, format string) []byte {
 
 func TestFormats(t *testing.T) {
 	for format, want := range map[string]string{
-		"csv":   "message,source.ip,other\n'=cmd|' /C calc'!A0,10.0.0.1,\n,10.0.0.2,other=x\n,10.0.0.3,user.name=root\n",
-		"jsonl": `{"message":"=cmd|' /C calc'!A0","source.ip":"10.0.0.1"}` + "\n" + `{"other":"x","source.ip":"10.0.0.2"}` + "\n" + `{"source.ip":"10.0.0.3","user.name":"root"}` + "\n",
+		"csv": "message,source.ip,other\n'=cmd|' /C calc'!A0,10.0.0.1,\n,10.0.0.2,other=x\n,10.0.0.3,user.name=root\n",
+		"jsonl": `{"message":"=cmd|' /C calc'!A0","source.ip":"10.0.0.1"}` +
+			"\n" + `{"other":"x","source.ip":"10.0.0.2"}` + "\n" + `{"source.ip":"10.0.0.3","user.name":"root"}` + "\n",
 	} {
 		if got := string(write(t, format)); got != want {
 			t.Errorf("%s:\n%s", format, got)
@@ -57,14 +58,17 @@ func TestParquetComesBack(t *testing.T) {
 		}
 		got = append(got, row)
 	}
-	if len(got) != 3 || got[0]["source.ip"] != "10.0.0.1" || got[0]["other"] != nil || got[2]["other"] != "user.name=root" {
+	if len(got) != 3 || got[0]["source.ip"] != "10.0.0.1" || got[0]["other"] != nil ||
+		got[2]["other"] != "user.name=root" {
 		t.Errorf("%v", got)
 	}
 }
 
 func TestDefuse(t *testing.T) {
-	got := Defuse([]string{" =1+1", "\n@SUM(1)", "＝1", "－1", "'=1", "\tx", "a=1", "", "@timestamp"})
-	if want := []string{"' =1+1", "'\n@SUM(1)", "'＝1", "'－1", "''=1", "'\tx", "a=1", "", "@timestamp"}; !slices.Equal(got, want) {
+	got := EscapeCells([]string{" =1+1", "\n@SUM(1)", "＝1", "－1", "'=1", "\tx", "a=1", "", "@timestamp"})
+	if want := []string{
+		"' =1+1", "'\n@SUM(1)", "'＝1", "'－1", "''=1", "'\tx", "a=1", "", "@timestamp",
+	}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

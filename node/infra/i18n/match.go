@@ -10,15 +10,15 @@ import (
 )
 
 const (
-	messageBytesMax = 4096 // a longer text is left as it is
-	depthMax        = 12   // of messages within messages
+	messageBytesMax = 4096 // longer texts are not translated
+	depthMax        = 12   // nesting of wrapped messages
 	lettersMin      = 3    // a format with less fixed text would match anything
 )
 
-// Parsed is a message taken apart.
+// Parsed is a message split into its format and parameters.
 type Parsed struct {
 	ID     string   // its English format
-	Params []string // what stands for each verb
+	Params []string // the text of each argument
 }
 
 // Match finds the catalogue's format from which a message was made.
@@ -35,22 +35,24 @@ func Match(text string) (Parsed, bool) {
 
 type key struct{ context, id string }
 
+// index holds a catalogue's translations: by exact text, and as templates for messages with parameters.
 type index struct {
 	exact     map[key]string
-	templates map[string][]*template // by context, the most fixed text first
+	templates map[string][]*template // by context, longest fixed text first
 }
 
+// template is a catalogue entry whose English format, id, can be recognized in a message that was formatted with it.
 type template struct {
-	id, text string
-	fixed    []string // between the verbs
-	size     int      // of the fixed text
-	typed    int      // verbs that do not print just anything
-	params   []int    // the argument of each verb
-	pattern  func() *regexp.Regexp
+	id, translation string
+	fixed           []string // the literal text around the verbs
+	fixedLen        int      // total length of the fixed text
+	typedVerbs      int      // number of verbs with an entry in verbRegexps
+	argIndexes      []int    // the argument index of each verb
+	pattern         func() *regexp.Regexp
 }
 
 var chinese = sync.OnceValue(func() *index {
-	entries, _ := Entries() // the files are compiled in, and a test reads them
+	entries, _ := Entries() // cannot fail: the files are embedded, and a test parses them
 	return newIndex(entries)
 })
 
@@ -63,7 +65,9 @@ func newIndex(entries []Entry) *index {
 		}
 	}
 	for _, list := range c.templates {
-		slices.SortStableFunc(list, func(a, b *template) int { return cmp.Or(b.size-a.size, b.typed-a.typed) })
+		slices.SortStableFunc(list, func(a, b *template) int {
+			return cmp.Or(b.fixedLen-a.fixedLen, b.typedVerbs-a.typedVerbs)
+		})
 	}
 	return c
 }
@@ -76,8 +80,8 @@ type verb struct {
 
 var verbPattern = regexp.MustCompile(`%[-+# 0-9.]*(?:\[(\d{1,2})\])?[a-zA-Z%]`)
 
-// split returns a format's verbs and the fixed text around them, which has one more element.
-func split(format string) (fixed []string, verbs []verb) {
+// splitFormat returns a format's verbs and the fixed text around them. fixed has one more element than verbs.
+func splitFormat(format string) (fixed []string, verbs []verb) {
 	fixed = []string{""}
 	end, next := 0, 0
 	for _, m := range verbPattern.FindAllStringSubmatchIndex(format, -1) {
@@ -87,20 +91,22 @@ func split(format string) (fixed []string, verbs []verb) {
 			fixed[len(fixed)-1] += "%"
 			continue
 		}
+		// The verb has an explicit argument index, as in %[2]s.
 		if m[2] >= 0 {
-			n, _ := strconv.Atoi(format[m[2]:m[3]]) // two digits
+			n, _ := strconv.Atoi(format[m[2]:m[3]]) // at most two digits, so it cannot fail
 			next = max(0, n-1)
 		}
-		fixed, verbs = append(fixed, ""), append(verbs, verb{next, format[end-1]})
+		fixed = append(fixed, "")
+		verbs = append(verbs, verb{next, format[end-1]})
 		next++
 	}
 	fixed[len(fixed)-1] += format[end:]
 	return fixed, verbs
 }
 
-// newTemplate returns nil for an entry that cannot be recognised in a finished message.
+// newTemplate compiles an entry for matching. It returns nil if the entry cannot be recognised in a formatted message.
 func newTemplate(e Entry) *template {
-	fixed, verbs := split(e.ID)
+	fixed, verbs := splitFormat(e.ID)
 	all := strings.Join(fixed, "")
 	letters := 0
 	for _, r := range strings.ToLower(all) {
@@ -111,69 +117,72 @@ func newTemplate(e Entry) *template {
 	if len(verbs) == 0 || e.Context == "" && letters < lettersMin {
 		return nil
 	}
-	t := &template{id: e.ID, text: e.Text, fixed: fixed, size: len(all)}
+	t := &template{id: e.ID, translation: e.Text, fixed: fixed, fixedLen: len(all)}
 	for _, v := range verbs {
-		t.params = append(t.params, v.arg)
-		if verbText[v.letter] != "" {
-			t.typed++
+		t.argIndexes = append(t.argIndexes, v.arg)
+		if verbRegexps[v.letter] != "" {
+			t.typedVerbs++
 		}
 	}
 	t.pattern = sync.OnceValue(func() *regexp.Regexp {
 		expr := "(?s)^"
 		for i, v := range verbs {
-			expr += regexp.QuoteMeta(fixed[i]) + cmp.Or(verbText[v.letter], "(.*?)")
+			expr += regexp.QuoteMeta(fixed[i]) + cmp.Or(verbRegexps[v.letter], "(.*?)")
 		}
 		return regexp.MustCompile(expr + regexp.QuoteMeta(fixed[len(verbs)]) + "$")
 	})
 	return t
 }
 
-// verbText is what the verbs print that do not print just anything.
-var verbText = map[byte]string{
+// verbRegexps holds the patterns of the verbs whose output is restricted. Other verbs match any text.
+var verbRegexps = map[byte]string{
 	'd': `( *[-+]?\d+|\[[-\d ]*\])`,
 	'f': `( *[-+]?[\d.]+)`,
 	'x': `((?:0x)?[0-9a-f ]*?)`,
 	'q': `("(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)+'|\[.*?\])`,
 }
 
-// match returns the template with the most fixed text that fits, and its parameters.
-func (c *index) match(context, text string) (*template, []string) {
+// match returns the matching template with the longest fixed text, and its parameters.
+func (in *index) match(context, text string) (*template, []string) {
 	if len(text) > messageBytesMax {
 		return nil, nil
 	}
 	absent := func(fixed string) bool { return !strings.Contains(text, fixed) }
-	var loose *template
-	var looseParams []string
-	for _, t := range c.templates[context] {
-		if !strings.HasPrefix(text, t.fixed[0]) || !strings.HasSuffix(text, t.fixed[len(t.fixed)-1]) || slices.ContainsFunc(t.fixed, absent) {
+	var fallback *template
+	var fallbackParams []string
+	for _, t := range in.templates[context] {
+		if !strings.HasPrefix(text, t.fixed[0]) || !strings.HasSuffix(text, t.fixed[len(t.fixed)-1]) ||
+			slices.ContainsFunc(t.fixed, absent) {
 			continue
 		}
 		found := t.pattern().FindStringSubmatch(text)
 		if found == nil {
 			continue
 		}
-		params := make([]string, slices.Max(t.params)+1)
-		for i, arg := range t.params {
+		params := make([]string, slices.Max(t.argIndexes)+1)
+		for i, arg := range t.argIndexes {
 			params[arg] = found[i+1]
 		}
-		if !t.wrapped(params) {
+		if !t.spansMessages(params) {
 			return t, params
 		}
-		if loose == nil {
-			loose, looseParams = t, params
+		if fallback == nil {
+			fallback, fallbackParams = t, params
 		}
 	}
-	return loose, looseParams
+	return fallback, fallbackParams
 }
 
-// wrapped tells that a format that begins with a verb has matched behind other messages. Those are translated first.
-func (t *template) wrapped(params []string) bool {
-	return t.fixed[0] == "" && len(joints(params[t.params[0]])) > 0
+// spansMessages reports whether the format begins with a verb whose parameter has absorbed preceding, joined messages.
+// Those must be split off and translated first.
+func (t *template) spansMessages(params []string) bool {
+	return t.fixed[0] == "" && len(splitPoints(params[t.argIndexes[0]])) > 0
 }
 
-// fill writes the translation with the parameters. Those that it writes as %w or %v go through inner, the others stay as they are.
+// fill formats the translation with params. Parameters that it prints with %w or %v are passed through inner, and the
+// others are used unchanged.
 func (t *template) fill(params []string, inner func(letter byte, param string) string) string {
-	fixed, verbs := split(t.text)
+	fixed, verbs := splitFormat(t.translation)
 	var b strings.Builder
 	for i, v := range verbs {
 		b.WriteString(fixed[i])

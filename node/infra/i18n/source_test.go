@@ -113,7 +113,8 @@ func TestEveryErrorIsTranslated(t *testing.T) {
 			continue
 		}
 		// A format with hardly any words, such as "%s of %s", cannot be recognised.
-		if fixed, verbs := split(format); hasWords.MatchString(strings.Join(fixed, " ")) && (len(verbs) == 0 || newTemplate(Entry{ID: format}) != nil) {
+		if fixed, verbs := splitFormat(format); hasWords.MatchString(strings.Join(fixed, " ")) &&
+			(len(verbs) == 0 || newTemplate(Entry{ID: format}) != nil) {
 			t.Errorf("%s: %q has no translation in catalog/zh", position, format)
 		}
 	}
@@ -122,12 +123,13 @@ func TestEveryErrorIsTranslated(t *testing.T) {
 // fragments returns the words between the verbs of a format, in lower case.
 func fragments(format string) (list [][]string) {
 	for _, fixed := range verbPattern.Split(format, -1) {
-		list = append(list, strings.FieldsFunc(strings.ToLower(fixed), func(r rune) bool { return !unicode.IsLetter(r) }))
+		list = append(list,
+			strings.FieldsFunc(strings.ToLower(fixed), func(r rune) bool { return !unicode.IsLetter(r) }))
 	}
 	return list
 }
 
-// madeOf tells whether words are a sequence of known fragments.
+// madeOf reports whether words are a sequence of known fragments.
 func madeOf(words []string, known map[string]bool) bool {
 	reached := make([]bool, len(words)+1)
 	reached[0] = true
@@ -149,7 +151,8 @@ func TestNoTranslationIsStale(t *testing.T) {
 		}
 	}
 	stale := func(id string) bool {
-		return !s.texts[id] && slices.ContainsFunc(fragments(id), func(words []string) bool { return !madeOf(words, known) })
+		return !s.texts[id] &&
+			slices.ContainsFunc(fragments(id), func(words []string) bool { return !madeOf(words, known) })
 	}
 	if reworded := "the event journal is nearly full"; !stale(reworded) {
 		t.Errorf("%q passes", reworded)
@@ -165,13 +168,13 @@ func TestNoTranslationIsStale(t *testing.T) {
 // sampled fills a format with values that fit the verbs of the entry's id.
 func sampled(e Entry, format string) string {
 	kinds := argumentsOf(e.ID)
-	fixed, verbs := split(format)
+	fixed, verbs := splitFormat(format)
 	text := fixed[0]
 	for i, v := range verbs {
 		value := fmt.Sprint("值", v.arg)
 		if kinds[v.arg] == 'q' {
 			value = strconv.Quote(value)
-		} else if verbText[kinds[v.arg]] != "" {
+		} else if verbRegexps[kinds[v.arg]] != "" {
 			value = strconv.Itoa(10 + v.arg)
 		}
 		text += value + fixed[i+1]

@@ -1,4 +1,5 @@
-// Package lifecycle starts a node's services in order, restarts those that panic, and stops them in reverse, each within its time budget.
+// Package lifecycle starts a node's services in order, restarts those that panic, and stops them in reverse, each
+// within its time budget.
 package lifecycle
 
 import (
@@ -15,26 +16,28 @@ import (
 	"fengsui/federation/task"
 )
 
-// Service is a loop of the node, or a resource that must close at a certain point of the stop.
+// Service is a long-running loop of the node, or a resource that must be closed at a certain point of the shutdown.
 type Service struct {
-	Name    string
-	Order   int                             // services start in ascending order and stop in reverse
-	Why     string                          // the reason for that place in the order
-	Budget  time.Duration                   // for Drain, and again for Run to return; then the stop goes on and reports it
+	Name  string
+	Order int    // services start in ascending order and stop in reverse
+	Why   string // the reason for this Order
+	// timeout for Drain, and again for Run to return; Stop then reports it and continues
+	Budget  time.Duration
 	Drain   func(ctx context.Context) error // finishes accepted work; optional
 	Run     func(ctx context.Context) error // blocks until ctx ends; optional
 	Restart bool                            // Run may be called again after a panic
-	Close   func() error                    // frees what Run uses, also if the node fails to start; optional
+	Close   func() error                    // frees the resources of Run, even if the node fails to start; optional
 }
 
-// Runner holds the services of one node. Keep, Catch and Restarts are safe for concurrent use; the other methods belong to one goroutine.
+// Runner holds the services of one node. Supervise, Catch and Restarts are safe for concurrent use; the other methods
+// must be called from one goroutine.
 type Runner struct {
-	// Broken delivers the first service that ended although nobody asked it to.
-	Broken chan error
+	// Failed receives the error of the first service that ended without being stopped.
+	Failed chan error
 
 	log     *slog.Logger
 	added   []Service
-	started []*active
+	started []*runningService
 	closers []func() error
 
 	mu     sync.Mutex
@@ -43,12 +46,12 @@ type Runner struct {
 
 // Restart counts the panics of one service.
 type Restart struct {
-	Times uint64
-	Last  time.Time
-	Why   string
+	Count     uint64
+	Last      time.Time
+	LastError string
 }
 
-type active struct {
+type runningService struct {
 	Service
 	cancel context.CancelFunc
 	done   chan error
@@ -56,19 +59,20 @@ type active struct {
 
 // New returns a runner without services.
 func New(log *slog.Logger) *Runner {
-	return &Runner{log: log, Broken: make(chan error, 1), panics: map[string]Restart{}}
+	return &Runner{log: log, Failed: make(chan error, 1), panics: map[string]Restart{}}
 }
 
 // Add registers services for StartAll.
 func (r *Runner) Add(services ...Service) {
 	r.added = append(r.added, services...)
-	slices.SortStableFunc(r.added, func(a, b Service) int { return cmp.Compare(a.Order, b.Order) })
+	slices.SortStableFunc(r.added, func(svc, b Service) int { return cmp.Compare(svc.Order, b.Order) })
 }
 
 // Added lists the services that StartAll would start, in that order.
 func (r *Runner) Added() []Service { return slices.Clone(r.added) }
 
-// OnClose registers what Stop frees after the last service, the latest first.
+// OnClose registers a function that Stop calls after the last service has stopped. The functions run in reverse order
+// of registration.
 func (r *Runner) OnClose(f func() error) { r.closers = append(r.closers, f) }
 
 // StartAll starts the added services.
@@ -82,34 +86,34 @@ func (r *Runner) StartAll() {
 // Start runs a service in a goroutine that Stop waits for.
 func (r *Runner) Start(s Service) {
 	ctx, cancel := context.WithCancel(context.Background())
-	a := &active{Service: s, cancel: cancel, done: make(chan error, 1)}
-	r.started = append(r.started, a)
+	svc := &runningService{Service: s, cancel: cancel, done: make(chan error, 1)}
+	r.started = append(r.started, svc)
 	if s.Run == nil {
-		a.done <- nil
+		svc.done <- nil
 		return
 	}
 	go func() {
 		var err error
 		if s.Restart {
-			err = r.Keep(ctx, s.Name, s.Run)
+			err = r.Supervise(ctx, s.Name, s.Run)
 		} else {
 			err = r.Catch(s.Name, func() error { return s.Run(ctx) })
 		}
 		if ctx.Err() == nil {
 			if err == nil {
-				err = errors.New("ended by itself")
+				err = errors.New("exited on its own")
 			}
 			select {
-			case r.Broken <- fmt.Errorf("%s: %w", s.Name, err):
+			case r.Failed <- fmt.Errorf("%s: %w", s.Name, err):
 			default:
 			}
 		}
-		a.done <- err
+		svc.done <- err
 	}()
 }
 
-// Keep calls run, and calls it again after a pause whenever it panics. It returns when run ends in any other way.
-func (r *Runner) Keep(ctx context.Context, name string, run func(context.Context) error) error {
+// Supervise calls run, and calls it again after a pause whenever it panics. It returns when run ends in any other way.
+func (r *Runner) Supervise(ctx context.Context, name string, run func(context.Context) error) error {
 	retry := task.Backoff{First: time.Second, Max: time.Minute}
 	for {
 		err := r.Catch(name, func() error { return run(ctx) })
@@ -129,67 +133,73 @@ func (r *Runner) Catch(name string, run func() error) error {
 	if !errors.As(err, &p) {
 		return err
 	}
-	r.log.Error("a part of the node panicked: this is a bug, please report it", "part", name, "panic", fmt.Sprint(p.Value), "stack", string(p.Stack))
+	r.log.Error("a part of the node panicked: this is a bug, please report it", "part", name,
+		"panic", fmt.Sprint(p.Value), "stack", string(p.Stack))
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.panics[name] = Restart{Times: r.panics[name].Times + 1, Last: time.Now(), Why: p.Error()}
+	r.panics[name] = Restart{Count: r.panics[name].Count + 1, Last: time.Now(), LastError: p.Error()}
 	return err
 }
 
-// Restarts tells which services have panicked, by name.
+// Restarts returns the panic counts of the services that have panicked, by name.
 func (r *Runner) Restarts() map[string]Restart {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return maps.Clone(r.panics)
 }
 
-// Stop ends the services, the last started first, frees everything, and returns all that went wrong. A second call does nothing.
+// Stop stops the services in reverse order, frees all resources, and returns the joined errors. A second call does
+// nothing.
 func (r *Runner) Stop() error {
-	var faults []error
-	for _, a := range slices.Backward(r.started) {
+	var errs []error
+	for _, svc := range slices.Backward(r.started) {
 		began := time.Now()
-		if err := a.end(); err != nil {
-			faults = append(faults, fmt.Errorf("stop %s: %w", a.Name, err))
+		if err := svc.stop(); err != nil {
+			errs = append(errs, fmt.Errorf("stop %s: %w", svc.Name, err))
 		}
-		r.log.Debug("stopped", "part", a.Name, "because", a.Why, "took", time.Since(began).Round(time.Millisecond))
+		r.log.Debug("stopped", "part", svc.Name, "because", svc.Why, "took", time.Since(began).Round(time.Millisecond))
 	}
-	if errors.Is(errors.Join(faults...), errOverrun) {
-		r.closers = nil // such as the lock of the data directory: the end of the process frees them
+	if errors.Is(errors.Join(errs...), errStopTimeout) {
+		r.closers = nil // leave resources such as the data directory's lock to be freed at process exit
 	}
+	// Services that were added but never started still hold resources.
 	for _, s := range slices.Backward(r.added) {
 		if s.Close != nil {
-			faults = append(faults, s.Close())
+			errs = append(errs, s.Close())
 		}
 	}
 	for _, f := range slices.Backward(r.closers) {
-		faults = append(faults, f())
+		errs = append(errs, f())
 	}
-	r.started, r.added, r.closers = nil, nil, nil
-	return errors.Join(faults...)
+	r.started = nil
+	r.added = nil
+	r.closers = nil
+	return errors.Join(errs...)
 }
 
-var errOverrun = errors.New("did not end")
+var errStopTimeout = errors.New("did not stop")
 
-func (a *active) end() error {
-	ctx, cancel := context.WithTimeout(context.Background(), a.Budget)
+func (s *runningService) stop() error {
+	ctx, cancel := context.WithTimeout(context.Background(), s.Budget)
 	defer cancel()
-	var faults []error
-	if a.Drain != nil {
-		if err := a.Drain(ctx); err != nil && !errors.Is(err, context.DeadlineExceeded) {
-			faults = append(faults, err)
+	var errs []error
+	if s.Drain != nil {
+		if err := s.Drain(ctx); err != nil && !errors.Is(err, context.DeadlineExceeded) {
+			errs = append(errs, err)
 		}
 	}
-	a.cancel()
+	s.cancel()
 	select {
-	case err := <-a.done:
+	case err := <-s.done:
 		if err != nil && !errors.Is(err, context.Canceled) {
-			faults = append(faults, err)
+			errs = append(errs, err)
 		}
-	case <-time.After(a.Budget):
-		return errors.Join(append(faults, fmt.Errorf("%w within %v", errOverrun, a.Budget))...) // without Close: Run may still use what that frees
+	case <-time.After(s.Budget):
+		// skip Close, because Run may still be using the resources
+		return errors.Join(append(errs, fmt.Errorf("%w within %v", errStopTimeout, s.Budget))...)
 	}
-	if a.Close != nil {
-		faults = append(faults, a.Close())
+	if s.Close != nil {
+		errs = append(errs, s.Close())
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }

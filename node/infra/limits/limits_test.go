@@ -34,7 +34,8 @@ func constantOf(t *testing.T, source string) (value int64, found bool) {
 		}
 		ast.Inspect(file, func(n ast.Node) bool {
 			if spec, ok := n.(*ast.ValueSpec); ok && spec.Names[0].Name == name && len(spec.Values) == 1 {
-				if v, err := types.Eval(token.NewFileSet(), nil, token.NoPos, types.ExprString(spec.Values[0])); err == nil {
+				if v, err := types.Eval(token.NewFileSet(), nil, token.NoPos,
+					types.ExprString(spec.Values[0])); err == nil {
 					value, found = constant.Int64Val(v.Value)
 				}
 			}
@@ -51,11 +52,12 @@ func TestRowsAgreeWithTheCode(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, l := range all() {
-		if slices.Contains([]string{l.What.EN, l.What.ZH, l.Lost.EN, l.Lost.ZH}, "") || l.Value == 0 && (l.Default.EN == "" || l.Default.ZH == "") {
+		if slices.Contains([]string{l.Description.EN, l.Description.ZH, l.WhenReached.EN, l.WhenReached.ZH}, "") ||
+			l.Value == 0 && (l.Default.EN == "" || l.Default.ZH == "") {
 			t.Errorf("%+v is incomplete", l)
 		}
 		if l.Metric != "" && !slices.Contains(strings.Fields(string(metrics)), l.Metric) {
-			t.Errorf("%s: there is no metric %s", l.What.EN, l.Metric)
+			t.Errorf("%s: there is no metric %s", l.Description.EN, l.Metric)
 		}
 		if l.Source == "" {
 			continue
@@ -78,7 +80,8 @@ func TestDefaultsFitTheMachine(t *testing.T) {
 		{Machine{Memory: 512 << 20, Volume: 1 << 30}, 256 << 20, 16384},
 	} {
 		s := NewSet(Values{Machines: 500}, c.machine)
-		if s.Of(Observations) != c.observations || s.Of(SigmaGroups) != c.sigmaOf || s.Of(Machines) != 500 || s.Of(Flows) != 200_000 || s.Of(BlobCache) != 2<<30 {
+		if s.Value(Observations) != c.observations || s.Value(SigmaGroups) != c.sigmaOf || s.Value(Machines) != 500 ||
+			s.Value(Flows) != 200_000 || s.Value(BlobCache) != 2<<30 {
 			t.Errorf("%+v: %v", c.machine, s.values)
 		}
 		for _, l := range Settable() {

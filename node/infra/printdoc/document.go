@@ -1,11 +1,12 @@
-// Package printdoc prints documents in the manner of GB/T 9704-2012, as PDF and as DOCX, from one description.
+// Package printdoc renders official documents in the layout of GB/T 9704-2012, as PDF or DOCX, from one description.
 //
-// The same Document gives the same bytes: no clock, no randomness and no font of the system is asked. What people sign is its Digest,
-// which is that of the content: it stands on the last page of either format, and outlives any change of the layout.
+// Output is deterministic: it depends on no clock, randomness or system font. People sign a Document's Digest, which
+// covers only the content. The digest is printed on the last page of either format, and stays valid if the layout
+// changes.
 //
-// Texts are only ever texts. Neither format is given a script, a link or a field that comes from them.
+// Text is always rendered as plain text. It never becomes a script, a link or a field in either format.
 //
-// Concurrency: printing only reads a Document.
+// Printing only reads a Document, so concurrent calls are safe.
 package printdoc
 
 import (
@@ -22,27 +23,30 @@ import (
 	"fengsui/node/infra/beijing"
 )
 
-// Document is what is printed. Digest is taken of its JSON, so fields are only ever added, and left out when they are empty.
+// Document is the content to print. Digest hashes its JSON, so fields may only be added, and new fields must be omitted
+// when empty.
 type Document struct {
-	Marking  string  `json:"marking,omitempty"`  // top left: 内部资料
-	Masthead string  `json:"masthead,omitempty"` // in red, with Issuer and Date below it; without one these two close the text
+	Marking string `json:"marking,omitempty"` // handling mark at the top left, such as 内部资料
+	// red heading above Issuer and Date; if empty, those two follow the text
+	Masthead string  `json:"masthead,omitempty"`
 	Number   string  `json:"number,omitempty"`
 	Issuer   string  `json:"issuer,omitempty"`
 	Date     string  `json:"date,omitempty"`
 	Title    string  `json:"title"`
-	Drill    bool    `json:"drill,omitempty"` // 【演练】 before the title and on every page
+	Drill    bool    `json:"drill,omitempty"` // prints 【演练】 ("drill") before the title and on every page
 	Blocks   []Block `json:"blocks,omitempty"`
 
-	// What signing changes is not part of what is signed.
-	Draft      bool                 `json:"-"` // a watermark on every page
-	Signatures []string             `json:"-"` // a line each, on the last page
-	Signed     gmcrypto.Fingerprint `json:"-"` // where they cover only a part, the digest of that: it is printed in the place of Digest
+	// The following fields change when the document is signed, so Digest does not cover them.
+	Draft      bool     `json:"-"` // a watermark on every page
+	Signatures []string `json:"-"` // one line each, on the last page
+	// if the signatures cover only a part, that part's digest; printed instead of Digest
+	Signed gmcrypto.Fingerprint `json:"-"`
 }
 
-// Block is one thing on a page: one of its fields is set.
+// Block is one element of a document. Only one of its fields should be set.
 type Block struct {
 	Heading string    `json:"heading,omitempty"`
-	Text    string    `json:"text,omitempty"`   // a paragraph a line
+	Text    string    `json:"text,omitempty"`   // one paragraph per line
 	Line    []string  `json:"line,omitempty"`   // parts spread from the left edge to the right
 	Fields  []FormRow `json:"fields,omitempty"` // a form
 	Table   *Table    `json:"table,omitempty"`
@@ -55,14 +59,15 @@ type FormRow struct {
 	Value string `json:"value"`
 }
 
-// Table has three rules, and its head again on every page. Columns of numbers are set to the right.
+// Table is printed with three horizontal rules, and repeats its header on every page. Numeric columns are
+// right-aligned.
 type Table struct {
 	Caption string     `json:"caption,omitempty"`
 	Columns []string   `json:"columns"`
 	Rows    [][]string `json:"rows,omitempty"`
 }
 
-// Chart is grey bars, of which the highest is red and named.
+// Chart is a bar chart with grey bars. The highest bar is red and labelled.
 type Chart struct {
 	Caption string `json:"caption,omitempty"`
 	Bars    []Bar  `json:"bars"`
@@ -80,7 +85,7 @@ const (
 	DOCX = "docx"
 )
 
-// MediaType returns what HTTP calls a format.
+// MediaType returns the MIME type of a format.
 func MediaType(format string) string {
 	if format == DOCX {
 		return "application/vnd.openxmlformats-officedocument.wordprocessingml.document"
@@ -99,7 +104,7 @@ func (d *Document) Print(format string) ([]byte, error) {
 	return nil, fmt.Errorf("print %q: there is no format %q: want %s or %s", d.Title, format, PDF, DOCX)
 }
 
-// Digest is the SM3 of everything that is printed but watermark and signatures.
+// Digest returns the SM3 hash of all printed content except the watermark and the signatures.
 func (d *Document) Digest() gmcrypto.Fingerprint {
 	content, err := json.Marshal(d)
 	if err != nil {
@@ -108,10 +113,10 @@ func (d *Document) Digest() gmcrypto.Fingerprint {
 	return gmcrypto.SM3([]byte("fengsui paper v1\n"), content)
 }
 
-// Date writes the day in Beijing as documents do.
+// Date formats a date in Beijing time, in the style of official documents.
 func Date(t time.Time) string { return beijing.Format(t, "2006 年 1 月 2 日") }
 
-// Count writes a number with commas between its thousands.
+// Count formats a number with thousands separators.
 func Count(n int64) string {
 	digits := strconv.FormatInt(n, 10)
 	for i := len(digits) - 3; i > 0 && digits[i-1] != '-'; i -= 3 {
@@ -125,15 +130,16 @@ const (
 	draftMark = "草稿"
 )
 
-// style is how a paragraph is set. Lengths are points.
+// style is the formatting of a paragraph. Lengths are in points.
 type style struct {
 	size, leading float64
-	hei, bold     bool
-	align         align
-	indent        float64 // of the first line
-	before        float64 // room above
-	colour        uint32  // 0xRRGGBB
-	keep          bool    // with what follows
+	// hei selects the sans-serif Hei typeface (黑体) that is used for headings.
+	hei, bold    bool
+	align        align
+	indent       float64 // of the first line
+	spaceBefore  float64
+	colour       uint32 // 0xRRGGBB
+	keepWithNext bool   // stay on the same page as the next paragraph
 }
 
 type align uint8
@@ -145,7 +151,7 @@ const (
 	justified
 )
 
-// The page and the type of GB/T 9704-2012 §5, in points.
+// Page and font dimensions of GB/T 9704-2012 §5, in points.
 const (
 	mm         = 72 / 25.4
 	pageWidth  = 210 * mm
@@ -154,15 +160,15 @@ const (
 	areaTop    = 37 * mm
 	areaWidth  = 156 * mm
 	areaHeight = 225 * mm
-	textSize   = 15.75           // 三号, at 28 characters a line
+	textSize   = 15.75           // the Chinese type size 3 (三号), at 28 characters a line
 	textLine   = areaHeight / 22 // 22 lines a page
 
 	red  = 0xD0021B
 	grey = 0x8A9296
 )
 
-// setter is a format. compose tells it what stands on the pages, in order.
-type setter interface {
+// renderer is implemented by each output format. Document.render calls it for each element, in order.
+type renderer interface {
 	paragraph(text string, s style)
 	rule(colour uint32, weight float64)
 	grid(g *grid)
@@ -176,10 +182,11 @@ func (d *Document) title() string {
 	return d.Title
 }
 
-func (d *Document) compose(out setter) {
+func (d *Document) render(out renderer) {
 	write := func(text string, s style) {
-		for line := range strings.Lines(printable(text)) {
-			if line = strings.TrimSpace(line); line != "" {
+		for line := range strings.Lines(sanitize(text)) {
+			line = strings.TrimSpace(line)
+			if line != "" {
 				out.paragraph(line, s)
 			}
 		}
@@ -187,26 +194,41 @@ func (d *Document) compose(out setter) {
 	title := style{size: 22, leading: 34, bold: true, align: centre}
 	write(d.Marking, style{size: textSize, leading: textLine, hei: true})
 	if d.Masthead != "" {
-		size := min(44, float64(int(areaWidth/ems(d.Masthead))))
-		write(d.Masthead, style{size: max(size, 22), leading: 56, bold: true, align: centre, colour: red, before: 12})
+		// Use the largest whole size, from 22 to 44 points, at which the masthead fits on one line.
+		size := min(44, float64(int(areaWidth/widthInEms(d.Masthead))))
+		write(d.Masthead, style{
+			size:        max(size, 22),
+			leading:     56,
+			bold:        true,
+			align:       centre,
+			colour:      red,
+			spaceBefore: 12,
+		})
 		write(d.Number, style{size: textSize, leading: textLine, align: centre})
-		out.grid(spread([]string{d.Issuer, d.Date}, textSize))
+		out.grid(spreadGrid([]string{d.Issuer, d.Date}, textSize))
 		out.rule(red, 1.5)
-		title.before = 22
+		title.spaceBefore = 22
 	}
 	write(d.title(), title)
 	if d.Masthead == "" {
 		write(d.Number, style{size: 12, leading: 26, align: centre})
 	}
-	caption := style{size: 11, leading: 24, hei: true, align: centre, keep: true}
+	caption := style{size: 11, leading: 24, hei: true, align: centre, keepWithNext: true}
 	for _, b := range d.Blocks {
-		write(b.Heading, style{size: textSize, leading: textLine, hei: true, indent: 2 * textSize, before: 8, keep: true})
+		write(b.Heading, style{
+			size:         textSize,
+			leading:      textLine,
+			hei:          true,
+			indent:       2 * textSize,
+			spaceBefore:  8,
+			keepWithNext: true,
+		})
 		write(b.Text, style{size: textSize, leading: textLine, align: justified, indent: 2 * textSize})
 		switch {
 		case len(b.Line) > 0:
-			out.grid(spread(b.Line, 12))
+			out.grid(spreadGrid(b.Line, 12))
 		case len(b.Fields) > 0:
-			out.grid(form(b.Fields))
+			out.grid(formGrid(b.Fields))
 		case b.Table != nil && len(b.Table.Columns) > 0:
 			write(b.Table.Caption, caption)
 			out.grid(b.Table.grid())
@@ -216,42 +238,42 @@ func (d *Document) compose(out setter) {
 		}
 	}
 	if d.Masthead == "" {
-		write(d.Issuer, style{size: 14, leading: 24, align: right, before: 16, keep: true})
+		write(d.Issuer, style{size: 14, leading: 24, align: right, spaceBefore: 16, keepWithNext: true})
 		write(d.Date, style{size: 14, leading: 24, align: right})
 	}
-	write(strings.Join(d.Signatures, "\n"), style{size: 10.5, leading: 14, before: 6})
-	write("内容摘要 SM3 "+cmp.Or(d.Signed, d.Digest()).String(), style{size: 8, leading: 12, before: 10})
+	write(strings.Join(d.Signatures, "\n"), style{size: 10.5, leading: 14, spaceBefore: 6})
+	write("内容摘要 SM3 "+cmp.Or(d.Signed, d.Digest()).String(), style{size: 8, leading: 12, spaceBefore: 10})
 }
 
-// printable leaves out what could hide or turn round a text on its way to a reader's eye, and what XML cannot hold.
-func printable(text string) string {
+// sanitize removes characters that could hide or reorder text, and those that XML does not allow.
+func sanitize(text string) string {
 	return strings.Map(func(r rune) rune {
 		switch {
 		case r == '\n' || r == '　':
 			return r
 		case unicode.IsSpace(r):
 			return ' '
-		case !unicode.IsGraphic(r) && !unicode.Is(unicode.Co, r): // rare letters of names lie in the private area
+		case !unicode.IsGraphic(r) && !unicode.Is(unicode.Co, r): // rare characters in names use the Private Use Area
 			return -1
 		}
 		return r
 	}, text)
 }
 
-// peak returns the place of the highest bar, and the value at the top of the chart.
-func (c *Chart) peak() (place int, top float64) {
+// peak returns the index of the highest bar, and the value at the top of the chart.
+func (c *Chart) peak() (index int, top float64) {
 	for i, b := range c.Bars {
-		if b.Value > c.Bars[place].Value {
-			place = i
+		if b.Value > c.Bars[index].Value {
+			index = i
 		}
 	}
-	return place, float64(max(c.Bars[place].Value, 1))
+	return index, float64(max(c.Bars[index].Value, 1))
 }
 
-// ticks returns the places of the bars whose labels are printed.
+// ticks returns the indexes of the bars whose labels are printed.
 func (c *Chart) ticks() []int {
 	last := len(c.Bars) - 1
 	return slices.Compact([]int{0, last / 3, 2 * last / 3, last})
 }
 
-func (b Bar) String() string { return printable(b.Label) + "：" + Count(b.Value) }
+func (b Bar) String() string { return sanitize(b.Label) + "：" + Count(b.Value) }

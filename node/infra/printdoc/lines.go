@@ -7,7 +7,7 @@ import (
 	"fengsui/node/infra/printdoc/font"
 )
 
-// faceOf returns the face that prints a letter; nil leaves it to the fonts of the reader's machine.
+// faceOf returns the embedded face that has r, or nil if the viewer's own fonts must supply it.
 func faceOf(r rune, hei bool) *font.Face {
 	if hei && font.Hei().Has(r) {
 		return font.Hei()
@@ -18,7 +18,7 @@ func faceOf(r rune, hei bool) *font.Face {
 	return nil
 }
 
-// advance is the width of a letter, in ems.
+// advance returns the width of a character, in ems.
 func advance(r rune, hei bool) float64 {
 	if f := faceOf(r, hei); f != nil {
 		return f.Advance(r)
@@ -26,7 +26,7 @@ func advance(r rune, hei bool) float64 {
 	return 1
 }
 
-func ems(text string) float64 { return style{size: 1}.width(text) }
+func widthInEms(text string) float64 { return style{size: 1}.width(text) }
 
 func (s style) width(text string) (sum float64) {
 	for _, r := range text {
@@ -35,12 +35,13 @@ func (s style) width(text string) (sum float64) {
 	return sum * s.size
 }
 
-// wrap breaks a text into lines of a width. A word that is longer than a line is cut.
+// wrap breaks text into lines of the given width. A word that is longer than a line is split.
 func (s style) wrap(text string, width float64) (lines []string) {
 	for part := range strings.SplitSeq(text, "\n") {
-		rest, room := []rune(part), width-s.indent
-		for ; len(rest) > 0; room = width {
-			n := s.fitting(rest, room)
+		rest := []rune(part)
+		available := width - s.indent
+		for ; len(rest) > 0; available = width {
+			n := s.charsOnLine(rest, available)
 			lines = append(lines, strings.TrimSpace(string(rest[:n])))
 			rest = rest[n:]
 		}
@@ -48,14 +49,15 @@ func (s style) wrap(text string, width float64) (lines []string) {
 	return lines
 }
 
-// fitting returns how many letters go on the next line: at least one.
-func (s style) fitting(text []rune, room float64) int {
+// charsOnLine returns how many characters, at least one, go on the next line.
+func (s style) charsOnLine(text []rune, available float64) int {
 	used, lastBreak := 0.0, 0
 	for i, r := range text {
-		if i > 0 && breaks(text[i-1], r) {
+		if i > 0 && canBreakBetween(text[i-1], r) {
 			lastBreak = i
 		}
-		if used += advance(r, s.hei); used*s.size > room && r != ' ' {
+		used += advance(r, s.hei)
+		if used*s.size > available && r != ' ' {
 			if lastBreak > 0 {
 				return lastBreak
 			}
@@ -65,8 +67,8 @@ func (s style) fitting(text []rune, room float64) int {
 	return len(text)
 }
 
-// breaks tells whether a line may end between two letters (GB/T 15834-2011 §5.1).
-func breaks(before, after rune) bool {
+// canBreakBetween reports whether a line may break between two characters (GB/T 15834-2011 §5.1).
+func canBreakBetween(before, after rune) bool {
 	if strings.ContainsRune(" ，。、；：？！）》〉】〕」』”’…%,.;:?!)]", after) || strings.ContainsRune("（《〈【〔「『“‘([", before) {
 		return false
 	}

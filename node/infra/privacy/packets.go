@@ -2,29 +2,31 @@ package privacy
 
 import "bytes"
 
-// MasksPackets tells whether Overwrite can follow these rules. It cannot where they name single fields or accounts, which have no form to find them by.
-func (w *Ways) MasksPackets() bool {
-	for _, way := range w.fields {
-		if way != nil {
+// MasksPackets reports whether Overwrite can apply these rules. It cannot if they cover single fields or account names,
+// which have no pattern to match.
+func (t *Transforms) MasksPackets() bool {
+	for _, transform := range t.fields {
+		if transform != nil {
 			return false
 		}
 	}
-	return w.kinds[Account] == nil
+	return t.kinds[Account] == nil
 }
 
-// Overwrite puts asterisks over the personal data and passwords that a packet's payload holds in clear. Its length stays, as TCP needs.
-func (w *Ways) Overwrite(payload []byte) {
+// Overwrite replaces the plaintext personal data and passwords in a packet's payload with asterisks. It keeps the
+// length, as TCP requires.
+func (t *Transforms) Overwrite(payload []byte) {
 	blank := func(b []byte) {
 		for i := range b {
 			b[i] = '*'
 		}
 	}
-	for _, f := range find(nil, payload) {
-		if w.kinds[f.kind] != nil {
+	for _, f := range findMatches(nil, payload) {
+		if t.kinds[f.kind] != nil {
 			blank(payload[f.from:f.to])
 		}
 	}
-	if w.kinds[Credential] == nil {
+	if t.kinds[Credential] == nil {
 		return
 	}
 	for line := range bytes.Lines(payload) {

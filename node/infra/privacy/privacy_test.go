@@ -32,11 +32,18 @@ func TestWhatIsFoundByItsForm(t *testing.T) {
 		"id=12812345678 1381234567 138123456789 a13812345678 13812345678b 1.13812345678 13812345678.5 _13812345678",
 		"身份证 {identity|11010519491231002X}，{identity|440308199901101512}；11010519491231002A 110105194912310021 440308199913101512",
 		"card {card|6222021234567890128} {card|4111111111111111} 4111111111111112 1734422400123456789",
-		"from=<{email|zhang.san}@mail.example.cn>, to {email|li}@example.com.", "getty@tty1.service git@localhost @angular a@b.c 1@2.33 x@y..cn",
+		"from=<{email|zhang.san}@mail.example.cn>, to {email|li}@example.com.",
+		"getty@tty1.service git@localhost @angular a@b.c 1@2.33 x@y..cn",
 		"url ftp://bob:{credential|secret}@10.0.0.1/x mailto:{email|bob}@example.cn",
-		"login?user=bob&password={credential|hunter2}&x=1", `{"passwd":"{credential|a b}","user":"bob"}`, `{\"password\": \"{credential|x}\"}`, "口令={credential|abc} 密码:{credential|def}",
-		"pwd={credential|abc} PWD=/root ; password=*** token={credential|x1} Invalid token: unexpected end", "Failed password for root from 10.0.0.1 port 22 ssh2",
-		"secretary=anna keyboard=us passed=7 client_secret={credential|s} access_token: {credential|t}", "password=", "password: ",
+		"login?user=bob&password={credential|hunter2}&x=1",
+		`{"passwd":"{credential|a b}","user":"bob"}`,
+		`{\"password\": \"{credential|x}\"}`,
+		"口令={credential|abc} 密码:{credential|def}",
+		"pwd={credential|abc} PWD=/root ; password=*** token={credential|x1} Invalid token: unexpected end",
+		"Failed password for root from 10.0.0.1 port 22 ssh2",
+		"secretary=anna keyboard=us passed=7 client_secret={credential|s} access_token: {credential|t}",
+		"password=",
+		"password: ",
 		`{"token": "{credential|t}","has_password":true,"ElevatedToken":"%%1842"}`, "密码：{credential|abc} 密码，无",
 		"Authorization: Bearer {credential|e30.x} authorization: denied for bob", "Authorization: Basic",
 	} {
@@ -59,7 +66,7 @@ func TestWhatIsFoundByItsForm(t *testing.T) {
 			expected = append(expected, kind+" "+value)
 		}
 		var got []string
-		for _, f := range find(nil, []byte(text.String())) {
+		for _, f := range findMatches(nil, []byte(text.String())) {
 			got = append(got, f.kind.String()+" "+text.String()[f.from:f.to])
 		}
 		if !slices.Equal(got, expected) {
@@ -72,7 +79,8 @@ func login(t testing.TB) *event.Event {
 	t.Helper()
 	e := &event.Event{}
 	e.Reset("oa", time.Unix(1_800_000_000, 0))
-	e.Str(event.EventOriginal, `张三 (zhang) 13812345678 <zhang@example.cn> logged in with "x\"y", not zhangsan; <sealed_zz>`)
+	e.Str(event.EventOriginal,
+		`张三 (zhang) 13812345678 <zhang@example.cn> logged in with "x\"y", not zhangsan; <sealed_zz>`)
 	e.Str(event.UserName, "zhang")
 	e.Str(event.UserFullName, "张三")
 	e.Str(event.SNMPCommunity, `x"y`)
@@ -103,7 +111,8 @@ func TestWhatIsSealedComesBackToTheByte(t *testing.T) {
 			t.Errorf("%s is in clear: %s", secret, line)
 		}
 	}
-	if !strings.Contains(line, "not zhangsan") || !strings.Contains(line, "@example.cn") || !strings.Contains(line, "("+row["user.name"]+")") || !strings.HasPrefix(line, row["user.full_name"]) {
+	if !strings.Contains(line, "not zhangsan") || !strings.Contains(line, "@example.cn") ||
+		!strings.Contains(line, "("+row["user.name"]+")") || !strings.HasPrefix(line, row["user.full_name"]) {
 		t.Errorf("%s\n%v", line, row)
 	}
 	if again := sealed(s.Sealing(), e); again["event.original"] != line {
@@ -112,7 +121,8 @@ func TestWhatIsSealedComesBackToTheByte(t *testing.T) {
 	if got := s.Open(line); got != e.Text(event.EventOriginal) {
 		t.Errorf("%q came back as %q", e.Text(event.EventOriginal), got)
 	}
-	if other := seals(t); other.Open(strings.Replace(line, opening+"a", opening+"b", 1)) == e.Text(event.EventOriginal) {
+	if other := seals(t); other.Open(strings.Replace(line, sealedPrefix+"a", sealedPrefix+"b",
+		1)) == e.Text(event.EventOriginal) {
 		t.Error("a changed seal was opened")
 	}
 }
@@ -127,29 +137,33 @@ func TestFormsAreWhatTheStoreHas(t *testing.T) {
 		{"", "13812345678 <zhang@example.cn>", "event.original"},
 		{"email.to.address", "li@example.cn", "email.to.address"},
 	} {
-		forms := Asker{Seals: s}.Forms(c.name, c.text)
+		forms := SearchExpander{Seals: s}.Forms(c.name, c.text)
 		if !slices.ContainsFunc(forms, func(f string) bool { return strings.Contains(row[c.in], f) }) {
 			t.Errorf("%s:%s is sought as %q, but %s", c.name, c.text, forms, row[c.in])
 		}
 	}
-	if forms := (Asker{Seals: s, Never: []Kind{Account}}).Forms("user.name", "zhang"); len(forms) > 0 {
+	if forms := (SearchExpander{Seals: s, ForbiddenKinds: []Kind{Account}}).Forms("user.name",
+		"zhang"); len(forms) > 0 {
 		t.Errorf("who may not know accounts may guess them: %q", forms)
 	}
-	if forms := (Asker{Seals: s}).Forms("source.port", "22"); len(forms) > 0 {
+	if forms := (SearchExpander{Seals: s}).Forms("source.port", "22"); len(forms) > 0 {
 		t.Errorf("a port is sought as %q", forms)
 	}
 }
 
 func TestAPasswordIsNeitherOpenedNorGuessedLikeAName(t *testing.T) {
 	s := seals(t)
-	line := string(s.Quote([]byte("tel 13812345678 password=hunter2")))
+	line := string(s.SealText([]byte("tel 13812345678 password=hunter2")))
 	if got := s.WithoutRaw().Open(strings.Replace(line, "password=", "", 1)); got != "tel 13812345678 ***" {
 		t.Errorf("out of its surroundings it opens as %q", got)
 	}
-	finds := func(a Asker) bool {
-		return slices.ContainsFunc(a.Forms("", "hunter2"), func(form string) bool { return strings.Contains(line, form) })
+	finds := func(a SearchExpander) bool {
+		return slices.ContainsFunc(a.Forms("", "hunter2"), func(form string) bool {
+			return strings.Contains(line, form)
+		})
 	}
-	if with, without := finds(Asker{Seals: s}), finds(Asker{Seals: s, Never: KindsOf(RawFields())}); !with || without {
+	if with, without := finds(SearchExpander{Seals: s}),
+		finds(SearchExpander{Seals: s, ForbiddenKinds: KindsOf(RawFields())}); !with || without {
 		t.Errorf("found with the right: %v, without it: %v", with, without)
 	}
 }
@@ -159,8 +173,9 @@ func TestMembersOfStructuredLogs(t *testing.T) {
 	e.Str(e.Name("form.Password"), "hunter2")
 	e.Str(e.Name("token"), "tok99")
 	e.Uint(e.Name("mobile"), 13912345678)
-	ways := rules(t, "").Ways(Exports, nil)
-	stored, exported := sealed(seals(t).Sealing(), e), ways.Map(map[string]string{"form.Password": "hunter2", "token": "tok99"})
+	ways := rules(t, "").Transforms(Exports, nil)
+	stored, exported := sealed(seals(t).Sealing(),
+		e), ways.Map(map[string]string{"form.Password": "hunter2", "token": "tok99"})
 	NewMasker(ways).Event(e)
 	all := fmt.Sprint(stored, exported, string(e.AppendJSON(nil)))
 	for _, secret := range []string{"hunter2", "tok99", "13912345678"} {
@@ -189,8 +204,9 @@ func TestTheNearerSiteHasTheLastWord(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := rules(t, "person keep\nuser.full_name keep").Then(nearer)
-	if answers, exports := r.Ways(Answers, nil).Drops(event.UserFullName), r.Ways(Exports, nil).Changes(event.UserFullName); !answers || exports {
+	r := rules(t, "person keep\nuser.full_name keep").OverriddenBy(nearer)
+	if answers, exports := r.Transforms(Answers, nil).Drops(event.UserFullName),
+		r.Transforms(Exports, nil).Changes(event.UserFullName); !answers || exports {
 		t.Errorf("hidden in answers: %v; changed in exports: %v", answers, exports)
 	}
 }
@@ -213,18 +229,23 @@ func TestMasks(t *testing.T) {
 	e.Str(event.HTTPRequestBodyContent, "a=1&b=2")
 	e.Str(event.URLOriginal, "/x?a=1&b=2")
 	r := rules(t, "account mask sharing\nemail.to.address hide sharing\n")
-	NewMasker(r.Ways(Sharing, nil)).Event(e)
+	NewMasker(r.Transforms(Sharing, nil)).Event(e)
 	for name, want := range map[event.Name]string{
-		event.EventOriginal: `张*** (z***) 138****5678 <z***@example.cn> logged in with "***", not zhangsan; <sealed_zz>`,
-		event.UserName:      "z***", event.UserFullName: "张***", event.SNMPCommunity: "", event.EmailToAddress: "", event.HTTPRequestBodyContent: "", event.URLOriginal: "/x?***",
-		event.SourcePort: "13812345678",
+		event.EventOriginal:          `张*** (z***) 138****5678 <z***@example.cn> logged in with "***", not zhangsan; <sealed_zz>`,
+		event.UserName:               "z***",
+		event.UserFullName:           "张***",
+		event.SNMPCommunity:          "",
+		event.EmailToAddress:         "",
+		event.HTTPRequestBodyContent: "",
+		event.URLOriginal:            "/x?***",
+		event.SourcePort:             "13812345678",
 	} {
 		if got := e.Text(name); got != want {
 			t.Errorf("%s reads %q, want %q", name, got, want)
 		}
 	}
 	e = login(t)
-	NewMasker(r.Ways(Answers, nil)).Event(e)
+	NewMasker(r.Transforms(Answers, nil)).Event(e)
 	if e.Text(event.UserName) != "zhang" || e.Text(event.EmailToAddress) != "l***@example.cn,w***@example.cn" {
 		t.Errorf("answers say %s", e.AppendJSON(nil))
 	}
@@ -242,11 +263,13 @@ func TestAFieldIsCoveredInEveryText(t *testing.T) {
 		e.Str(event.UserName, "root")
 		e.Addr(event.SourceIP, netip.MustParseAddr("203.0.113.9"))
 		e.Str(e.Name("sender.own"), "root and 203.0.113.9")
-		NewMasker(rules(t, c.rules).Ways(Sharing, nil)).Event(&e)
-		if e.Text(event.UserName) != c.user || e.Text(event.SourceIP) != c.ip || e.Text(event.EventOriginal) != c.original {
+		NewMasker(rules(t, c.rules).Transforms(Sharing, nil)).Event(&e)
+		if e.Text(event.UserName) != c.user || e.Text(event.SourceIP) != c.ip ||
+			e.Text(event.EventOriginal) != c.original {
 			t.Errorf("%s: %s", c.rules, e.AppendJSON(nil))
 		}
-		if own := e.TextOf("sender.own"); strings.Contains(own, "root") != (c.user == "root") || strings.Contains(own, "203") != (c.ip != "") {
+		if own := e.TextOf("sender.own"); strings.Contains(own, "root") != (c.user == "root") ||
+			strings.Contains(own, "203") != (c.ip != "") {
 			t.Errorf("%s: a field of the sender's own says %q", c.rules, own)
 		}
 	}
@@ -280,7 +303,7 @@ func FuzzSealing(f *testing.F) {
 		if got := s.Open(row["event.original"]); got != e.Text(event.EventOriginal) {
 			t.Errorf("%q came back as %q", line, got)
 		}
-		NewMasker(rules(t, "").Ways(Answers, s)).Event(&e)
+		NewMasker(rules(t, "").Transforms(Answers, s)).Event(&e)
 		if _, err := Parse("f", line); err != nil && !strings.HasPrefix(err.Error(), "f:") {
 			t.Error(err)
 		}
@@ -291,7 +314,8 @@ func BenchmarkSealing(b *testing.B) {
 	s := seals(b).Sealing()
 	var e event.Event
 	e.Reset("sshd", time.Time{})
-	e.Str(event.EventOriginal, "<38>Dec 17 09:08:00 web1 sshd[4711]: Accepted publickey for root from 203.0.113.9 port 51234 ssh2: RSA SHA256:nThbg6kXUpJWGl7E1IGOCspRomTxdCARLviKw6E5SY8")
+	e.Str(event.EventOriginal,
+		"<38>Dec 17 09:08:00 web1 sshd[4711]: Accepted publickey for root from 203.0.113.9 port 51234 ssh2: RSA SHA256:nThbg6kXUpJWGl7E1IGOCspRomTxdCARLviKw6E5SY8")
 	e.Str(event.ProcessName, "sshd")
 	e.Str(event.HostName, "web1")
 	var buf []byte

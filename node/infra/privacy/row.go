@@ -2,54 +2,56 @@ package privacy
 
 import "fengsui/capture/event"
 
-// Row is a row of the store: names and texts, lists as JSON.
+// Row is a row of the event store: field names and text values, with lists as JSON.
 type Row interface {
 	Len() int
 	Name(i int) string
 	Text(i int) string
 }
 
-// Row returns what a row reads from now on; ok is false for what is left out.
-func (c *Masker) Row(row Row) func(i int) (text string, ok bool) {
-	c.begin()
+// Row returns a function that gives the masked text of the row's column i. ok is false for an omitted column.
+func (m *Masker) Row(row Row) func(i int) (text string, ok bool) {
+	m.reset()
 	names := make([]event.Name, row.Len())
 	for i := range names {
 		n, _ := event.Lookup(row.Name(i))
-		way := c.wayOf(n, row.Name(i))
-		if names[i] = n; way == nil {
+		transform := m.transformFor(n, row.Name(i))
+		names[i] = n
+		if transform == nil {
 			continue
 		}
-		if list, many := items(row.Text(i)); many {
+		if list, isList := parseList(row.Text(i)); isList {
 			for _, s := range list {
-				c.field(n, []byte(s), way)
+				m.addField(n, []byte(s), transform)
 			}
 		} else {
-			c.field(n, []byte(row.Text(i)), way)
+			m.addField(n, []byte(row.Text(i)), transform)
 		}
 	}
 	return func(i int) (string, bool) {
-		if c.ways.Drops(names[i]) {
+		if m.transforms.Drops(names[i]) {
 			return "", false
 		}
-		if list, many := items(row.Text(i)); many {
+		if list, isList := parseList(row.Text(i)); isList {
 			for j, s := range list {
-				list[j] = string(c.Text(nil, names[i], []byte(s)))
+				list[j] = string(m.Text(nil, names[i], []byte(s)))
 			}
-			return joinItems(list), true
+			return formatList(list), true
 		}
-		return string(c.Text(nil, names[i], []byte(row.Text(i)))), true
+		return string(m.Text(nil, names[i], []byte(row.Text(i)))), true
 	}
 }
 
-// Map returns what an event reads on its way out, by the names of its fields.
-func (w *Ways) Map(e map[string]string) map[string]string {
+// Map returns a masked copy of an event that is given as a map from field names to values.
+func (t *Transforms) Map(e map[string]string) map[string]string {
 	row := make(pairs, 0, len(e))
 	for name, text := range e {
 		row = append(row, [2]string{name, text})
 	}
-	covered, out := NewMasker(w).Row(row), make(map[string]string, len(e))
+	maskedText := NewMasker(t).Row(row)
+	out := make(map[string]string, len(e))
 	for i := range row {
-		if text, ok := covered(i); ok {
+		if text, ok := maskedText(i); ok {
 			out[row[i][0]] = text
 		}
 	}

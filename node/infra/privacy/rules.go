@@ -9,56 +9,58 @@ import (
 	"fengsui/capture/event"
 )
 
-// Where is a way out of the site.
-type Where uint8
+// Destination is a destination of data that leaves the site.
+type Destination uint8
 
-// Ways out.
+// The destinations.
 const (
-	Answers Where = iota // to questions of sites above
-	Sharing              // with other systems
-	Exports              // into files
-	wheres
+	Answers Destination = iota // answers to queries from sites above
+	Sharing                    // sharing with other systems
+	Exports                    // exported files
+	numDestinations
 )
 
-// whereNames are their words. Never written.
-var whereNames = [wheres]string{"answers", "sharing", "exports"}
+// destinationNames holds the name of each destination in rules. It is read-only.
+var destinationNames = [numDestinations]string{"answers", "sharing", "exports"}
 
-// String returns the word of a way out.
-func (w Where) String() string { return whereNames[min(w, wheres-1)] }
+// String returns the destination's name.
+func (d Destination) String() string { return destinationNames[min(d, numDestinations-1)] }
 
-// ParseWhere finds a way out by its word.
-func ParseWhere(s string) (Where, bool) {
-	i := slices.Index(whereNames[:], s)
-	return Where(max(i, 0)), i >= 0
+// ParseDestination returns the destination with the given name.
+func ParseDestination(s string) (Destination, bool) {
+	i := slices.Index(destinationNames[:], s)
+	return Destination(max(i, 0)), i >= 0
 }
 
-// How says what becomes of something.
-type How uint8
+// Action is the action that a rule applies to a value.
+type Action uint8
 
-// What can become of it.
+// The actions.
 const (
-	Keep How = iota // nothing
-	Mask            // a little of it stays, as usual for its kind: 138****5678
-	Hide            // nothing of it is said
-	Seal            // it cannot be read, and equal ones stay equal
+	Keep Action = iota // leave unchanged
+	Mask               // keep a small part, as usual for its kind: 138****5678
+	Hide               // remove entirely
+	Seal               // encrypt deterministically, so equal values stay equal
 )
 
-// howNames are their words. Never written.
-var howNames = [...]string{"keep", "mask", "hide", "seal"}
+// actionNames holds the name of each action in rules. It is read-only.
+var actionNames = [...]string{"keep", "mask", "hide", "seal"}
 
-// Rule is a line.
+// Rule is one line of the rules.
 type Rule struct {
-	Kind  Kind // None: a field
+	Kind  Kind // None = the rule applies to Field
 	Field event.Name
-	How   How
-	Where [wheres]bool
+	How   Action
+	// Where is true for each destination to which the rule applies.
+	Where [numDestinations]bool
 }
 
-// Rules are lines in order: of several that concern the same thing, the last counts. A field goes before its kind.
+// Rules is an ordered list of rules. Of several rules for the same kind or field, the last wins. A rule for a field
+// takes precedence over one for its kind.
 type Rules []Rule
 
-// Builtin are the rules that hold where a site has said nothing else: no telephone number, identity card, bank card, mail address, name of a person,
-// password or excerpt leaves it in clear. Names to log in with do.
+// Builtin holds the default rules: no phone number, identity card number, bank card number, mail address, person's
+// name, password or excerpt leaves the site in plain text. Login names do.
 const Builtin = `credential hide
 excerpt    hide
 person     mask
@@ -72,68 +74,78 @@ account    keep
 // rulesMax bounds the rules of a site.
 const rulesMax = 10_000
 
-// Parse reads rules, a line each: what, how, and where if not everywhere. The error names file, line and column.
+// Parse reads rules, one per line: a kind or field, an action, and optional destinations (all by default). An error
+// names the file, line and column.
 func Parse(file, text string) (Rules, error) {
 	var out Rules
-	number := 0
+	lineNumber := 0
 	for line := range strings.Lines(text) {
-		number++
-		said, _, _ := strings.Cut(strings.TrimRight(line, "\r\n"), "#")
-		words := strings.Fields(said)
+		lineNumber++
+		content, _, _ := strings.Cut(strings.TrimRight(line, "\r\n"), "#")
+		words := strings.Fields(content)
 		if len(words) == 0 {
 			continue
 		}
-		wrong := func(word, format string, args ...any) error {
-			at := strings.Index(said, word)
-			return fmt.Errorf("%s:%d:%d: %s", file, number, utf8.RuneCountInString(said[:max(at, 0)])+1, fmt.Sprintf(format, args...))
+		errorAt := func(word, format string, args ...any) error {
+			at := strings.Index(content, word)
+			return fmt.Errorf("%s:%d:%d: %s", file, lineNumber, utf8.RuneCountInString(content[:max(at, 0)])+1,
+				fmt.Sprintf(format, args...))
 		}
 		var r Rule
 		var ok bool
-		if r.Kind, ok = ParseKind(words[0]); !ok {
+		r.Kind, ok = ParseKind(words[0])
+		if !ok {
 			r.Kind = None
-			if r.Field, ok = event.Lookup(words[0]); !ok {
-				return nil, wrong(words[0], "%q is neither a field (docs/fields.md lists them) nor one of %s", words[0], strings.Join(Kinds(), ", "))
+			r.Field, ok = event.Lookup(words[0])
+			if !ok {
+				return nil, errorAt(words[0], "%q is neither a field (docs/fields.md lists them) nor one of %s",
+					words[0], strings.Join(Kinds(), ", "))
 			}
 		}
 		if len(words) == 1 {
-			return nil, wrong(words[0], "say what becomes of %s: %s", words[0], strings.Join(howNames[:], ", "))
+			return nil, errorAt(words[0], "say what becomes of %s: %s", words[0], strings.Join(actionNames[:], ", "))
 		}
-		how := slices.Index(howNames[:], words[1])
+		how := slices.Index(actionNames[:], words[1])
 		if how < 0 {
-			return nil, wrong(words[1], "%q: want %s", words[1], strings.Join(howNames[:], ", "))
+			return nil, errorAt(words[1], "%q: want %s", words[1], strings.Join(actionNames[:], ", "))
 		}
-		r.How = How(how)
+		r.How = Action(how)
 		for _, word := range words[2:] {
-			w, ok := ParseWhere(word)
+			w, ok := ParseDestination(word)
 			if !ok {
-				return nil, wrong(word, "%q: want %s, or nothing for all of them", word, strings.Join(whereNames[:], ", "))
+				return nil, errorAt(word, "%q: want %s, or nothing for all of them", word,
+					strings.Join(destinationNames[:], ", "))
 			}
 			r.Where[w] = true
 		}
 		if len(words) == 2 {
-			r.Where = [wheres]bool{true, true, true}
+			r.Where = [numDestinations]bool{true, true, true}
 		}
-		if out = append(out, r); len(out) > rulesMax {
-			return nil, fmt.Errorf("%s:%d: more than %d rules", file, number, rulesMax)
+		out = append(out, r)
+		if len(out) > rulesMax {
+			return nil, fmt.Errorf("%s:%d: more than %d rules", file, lineNumber, rulesMax)
 		}
 	}
 	return out, nil
 }
 
-// Then returns the rules followed by those of a nearer site. Where that one covers a kind, no rule from farther away lays a field of it open.
-func (r Rules) Then(nearer Rules) Rules {
-	var covers [kinds][wheres]How
+// OverriddenBy returns r followed by nearer, the rules of a site that is nearer in the tree. If nearer protects a kind,
+// no rule in r can expose a field of that kind.
+func (r Rules) OverriddenBy(nearer Rules) Rules {
+	var nearerAction [numKinds][numDestinations]Action
 	for _, n := range nearer {
-		for w, there := range n.Where {
-			if there && n.Kind != None {
-				covers[n.Kind][w] = n.How
+		for w, applies := range n.Where {
+			if applies && n.Kind != None {
+				nearerAction[n.Kind][w] = n.How
 			}
 		}
 	}
 	all := slices.Concat(r, nearer)
 	for i, far := range r {
-		for w := range wheres {
-			if far.Kind == None && far.How != Hide && covers[kindOf(far.Field)][w] != Keep {
+		for w := range numDestinations {
+			// A field rule would take precedence over the nearer site's rule for its kind, so it is disabled unless it
+			// hides the field.
+			if far.Kind == None && far.How != Hide && nearerAction[kindOf(far.Field)][w] != Keep {
 				all[i].Where[w] = false
 			}
 		}
@@ -141,44 +153,48 @@ func (r Rules) Then(nearer Rules) Rules {
 	return all
 }
 
-// Ways returns what the rules make of things on one way out. seals are the site's own.
-func (r Rules) Ways(where Where, seals *Seals) *Ways {
-	w := &Ways{fields: map[event.Name]Way{}, drop: map[event.Name]bool{}}
-	way := func(h How, k Kind) Way {
+// Transforms compiles the rules for one destination. seals encrypts with the site's own keys; if it is nil, values that
+// would be encrypted are hidden instead.
+func (r Rules) Transforms(where Destination, seals *Seals) *Transforms {
+	out := &Transforms{fields: map[event.Name]Transform{}, drop: map[event.Name]bool{}}
+	transformFor := func(h Action, k Kind) Transform {
 		switch h {
 		case Mask:
-			return masked(k)
+			return maskFor(k)
 		case Hide:
 			return hide
 		case Seal:
 			if seals == nil {
 				return hide
 			}
-			return seals.by(0)(k)
+			return seals.transformForKey(0)(k)
 		}
 		return nil
 	}
-	for _, one := range r {
+	for _, rule := range r {
 		switch {
-		case !one.Where[where]:
-		case one.Kind != None:
-			w.kinds[one.Kind], w.all[one.Kind] = way(one.How, one.Kind), one.How == Hide
+		case !rule.Where[where]:
+		case rule.Kind != None:
+			out.kinds[rule.Kind], out.dropKinds[rule.Kind] = transformFor(rule.How, rule.Kind), rule.How == Hide
 		default:
-			w.fields[one.Field], w.drop[one.Field] = way(one.How, kindOf(one.Field)), one.How == Hide
+			out.fields[rule.Field] = transformFor(rule.How, kindOf(rule.Field))
+			out.drop[rule.Field] = rule.How == Hide
 		}
 	}
-	for _, end := range [...]event.Name{event.SourceIP, event.DestinationIP} { // an alert's attacker and victim repeat them
+	// an alert's attacker and victim fields repeat these addresses
+	for _, address := range [...]event.Name{event.SourceIP, event.DestinationIP} {
 		for _, role := range [...]event.Name{event.AlertAttacker, event.AlertVictim} {
-			if way := w.fields[end]; way != nil && !w.drop[role] {
-				w.fields[role], w.drop[role] = way, w.drop[end]
+			if transformFor := out.fields[address]; transformFor != nil && !out.drop[role] {
+				out.fields[role] = transformFor
+				out.drop[role] = out.drop[address]
 			}
 		}
 	}
-	for _, f := range w.fields {
-		w.any = w.any || f != nil
+	for _, f := range out.fields {
+		out.active = out.active || f != nil
 	}
-	for _, f := range w.kinds {
-		w.any = w.any || f != nil
+	for _, f := range out.kinds {
+		out.active = out.active || f != nil
 	}
-	return w
+	return out
 }

@@ -1,10 +1,11 @@
-// Package sandbox limits children that read what an attacker wrote: a browser, a parser of files, a decoy.
+// Package sandbox confines child processes that read untrusted input, such as a browser, a file parser or a honeypot.
 //
-// Command puts any program into namespaces of its own: it sees the system's libraries and none of the node's files, no other process, and a network that is
-// loopback alone. Self is for a child that is this program: it gives up nearly all system calls, and keeps the descriptors it has. That needs no rights, so
-// it works where the service may make no namespaces. One child may have both.
+// Command runs any program in its own namespaces. The program sees the system's libraries but none of the node's files,
+// no other process, and only a loopback network. Self is for a child that is this program: it gives up nearly all
+// system calls and keeps its open descriptors. Self needs no privileges, so it works where the service may not create
+// namespaces. One child may use both.
 //
-// Neither falls back: where the kernel refuses, the child does not run.
+// Neither has a fallback: if the kernel refuses, the child does not run.
 package sandbox
 
 import (
@@ -23,25 +24,27 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Limits say what a child may have. Zero is no limit, except for Tasks.
+// Limits are a child's resource limits and permissions. Zero means no limit, except for Tasks.
 type Limits struct {
-	Memory      int64         // bytes of data, in each process
-	CPU         time.Duration // of each process
-	Tasks       int64         // processes and threads, in a child of Command; zero is tasksMax
-	Network     bool          // it shares the node's network
-	Read, Write []string      // absolute paths that it sees besides the system's
+	Memory      int64         // bytes of data, per process
+	CPU         time.Duration // per process
+	Tasks       int64         // processes and threads in a child of Command; 0 = tasksMax
+	Network     bool          // share the node's network
+	Read, Write []string      // absolute paths visible in addition to the system's
 }
 
-// tasksMax leaves room for several browsers: the kernel counts by user, which for the children of root, and before Linux 5.14, is more than one sandbox.
+// tasksMax is enough for several browsers. The kernel counts tasks per user, so sandboxes share the limit if they are
+// children of root, or before Linux 5.14.
 const tasksMax = 1024
 
-// word, as the first argument, makes this program build the cell and become the child.
-const word = "-confine"
+// confineArg, as the first argument, makes this program set up the sandbox and then exec the child.
+const confineArg = "-confine"
 
-// nobody is who the children of root are.
-const nobody = 65534
+// nobodyID is the user and group ID under which children of root run.
+const nobodyID = 65534
 
-// Command prepares a child. It goes through this program, whose main must begin with Enter. All its processes end with it, with ctx, and with the node.
+// Command prepares a sandboxed child. The child starts through this program, whose main must call Enter first. All
+// processes in the sandbox end when the child exits, ctx ends or the node exits.
 func Command(ctx context.Context, l Limits, program string, args ...string) (*exec.Cmd, error) {
 	program, err := exec.LookPath(program)
 	if err == nil {
@@ -54,7 +57,7 @@ func Command(ctx context.Context, l Limits, program string, args ...string) (*ex
 	if err != nil {
 		return nil, err
 	}
-	cmd := Again(ctx, append([]string{word, string(limits), program}, args...)...)
+	cmd := SelfCommand(ctx, append([]string{confineArg, string(limits), program}, args...)...)
 	attr := cmd.SysProcAttr
 	attr.Cloneflags = unix.CLONE_NEWNS | unix.CLONE_NEWPID | unix.CLONE_NEWIPC
 	if !l.Network {
@@ -62,15 +65,15 @@ func Command(ctx context.Context, l Limits, program string, args ...string) (*ex
 	}
 	if os.Geteuid() != 0 {
 		attr.Cloneflags |= unix.CLONE_NEWUSER
-		attr.UidMappings = []syscall.SysProcIDMap{{ContainerID: nobody, HostID: os.Geteuid(), Size: 1}}
-		attr.GidMappings = []syscall.SysProcIDMap{{ContainerID: nobody, HostID: os.Getegid(), Size: 1}}
+		attr.UidMappings = []syscall.SysProcIDMap{{ContainerID: nobodyID, HostID: os.Geteuid(), Size: 1}}
+		attr.GidMappings = []syscall.SysProcIDMap{{ContainerID: nobodyID, HostID: os.Getegid(), Size: 1}}
 		attr.AmbientCaps = []uintptr{unix.CAP_SYS_ADMIN, unix.CAP_NET_ADMIN}
 	}
 	return cmd, nil
 }
 
-// Again prepares this very program as a child that knows nothing of the node's environment. The child calls Self.
-func Again(ctx context.Context, args ...string) *exec.Cmd {
+// SelfCommand prepares this program as a child, without the node's environment. The child must call Self.
+func SelfCommand(ctx context.Context, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, "/proc/self/exe", args...)
 	cmd.Args[0] = os.Args[0]
 	cmd.Env = []string{"PATH=/usr/bin:/bin", "HOME=/tmp", "LANG=C.UTF-8", "MALLOC_ARENA_MAX=1", "GOMAXPROCS=2"}
@@ -79,17 +82,18 @@ func Again(ctx context.Context, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// Enter does not return in a process that Command has started. In any other it does nothing.
+// Enter sets up the sandbox and executes the child in a process that Command started, and never returns there. In any
+// other process it does nothing.
 func Enter() {
-	if len(os.Args) < 4 || os.Args[1] != word {
+	if len(os.Args) < 4 || os.Args[1] != confineArg {
 		return
 	}
-	fmt.Fprintf(os.Stderr, "confine %s: %v\n", os.Args[3], become(os.Args[2], os.Args[3:]))
+	fmt.Fprintf(os.Stderr, "confine %s: %v\n", os.Args[3], confineAndExec(os.Args[2], os.Args[3:]))
 	unix.Exit(1)
 }
 
-func become(limits string, argv []string) error {
-	runtime.LockOSThread() // capabilities belong to a thread
+func confineAndExec(limits string, argv []string) error {
+	runtime.LockOSThread() // capabilities are per thread
 	var l Limits
 	if err := json.Unmarshal([]byte(limits), &l); err != nil {
 		return err
@@ -97,17 +101,19 @@ func become(limits string, argv []string) error {
 	if os.Getpid() != 1 {
 		return errors.New("this is not the first process of new namespaces")
 	}
-	_ = os.WriteFile("/proc/self/oom_score_adj", []byte("1000"), 0) // when memory runs out the child goes, not the node; where that is refused, the larger
+	// make the OOM killer choose the child; if this fails, it chooses the larger process
+	_ = os.WriteFile("/proc/self/oom_score_adj", []byte("1000"), 0)
 	if err := buildRoot(append(l.Read, argv[0]), l.Write); err != nil {
 		return fmt.Errorf("build its root: %w", err)
 	}
 	if !l.Network {
 		if err := raiseLoopback(); err != nil {
-			return fmt.Errorf("raise loopback: %w", err)
+			return fmt.Errorf("bring up loopback: %w", err)
 		}
 	}
-	if err := errors.Join(dropRights(), install(cellFilter()), limit(unix.RLIMIT_CPU, seconds(l.CPU)), limit(unix.RLIMIT_DATA, l.Memory)); err != nil {
-		return fmt.Errorf("give up rights: %w", err)
+	if err := errors.Join(dropPrivileges(), installFilter(denyListFilter()),
+		setRlimit(unix.RLIMIT_CPU, ceilSeconds(l.CPU)), setRlimit(unix.RLIMIT_DATA, l.Memory)); err != nil {
+		return fmt.Errorf("drop privileges: %w", err)
 	}
 	if err := limitTasks(cmp.Or(l.Tasks, tasksMax)); err != nil {
 		return fmt.Errorf("limit its processes: %w", err)
@@ -115,35 +121,35 @@ func become(limits string, argv []string) error {
 	return unix.Exec(argv[0], argv, os.Environ())
 }
 
-func dropRights() error {
+func dropPrivileges() error {
 	if os.Geteuid() == 0 {
-		if err := errors.Join(syscall.Setgroups(nil), syscall.Setgid(nobody), syscall.Setuid(nobody)); err != nil {
+		if err := errors.Join(syscall.Setgroups(nil), syscall.Setgid(nobodyID), syscall.Setuid(nobodyID)); err != nil {
 			return err
 		}
 	}
 	return errors.Join(
 		unix.Prctl(unix.PR_CAP_AMBIENT, unix.PR_CAP_AMBIENT_CLEAR_ALL, 0, 0, 0),
 		unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0),
-		unix.Prctl(unix.PR_SET_PDEATHSIG, uintptr(unix.SIGKILL), 0, 0, 0), // another user forgets it
+		unix.Prctl(unix.PR_SET_PDEATHSIG, uintptr(unix.SIGKILL), 0, 0, 0), // changing the user clears this setting
 	)
 }
 
-func seconds(d time.Duration) int64 { return int64((d + time.Second - 1) / time.Second) }
+func ceilSeconds(d time.Duration) int64 { return int64((d + time.Second - 1) / time.Second) }
 
-func limit(resource int, most int64) error {
-	if most <= 0 {
+func setRlimit(resource int, maxValue int64) error {
+	if maxValue <= 0 {
 		return nil
 	}
-	return unix.Setrlimit(resource, &unix.Rlimit{Cur: uint64(most), Max: uint64(most)})
+	return unix.Setrlimit(resource, &unix.Rlimit{Cur: uint64(maxValue), Max: uint64(maxValue)})
 }
 
-// limitTasks keeps a lower limit that the node has itself, which it could not raise.
-func limitTasks(most int64) error {
-	var has unix.Rlimit
-	if err := unix.Getrlimit(unix.RLIMIT_NPROC, &has); err != nil {
+// limitTasks sets RLIMIT_NPROC. It keeps the node's own limit if that is lower, because it could not be raised.
+func limitTasks(maxTasks int64) error {
+	var current unix.Rlimit
+	if err := unix.Getrlimit(unix.RLIMIT_NPROC, &current); err != nil {
 		return err
 	}
-	return limit(unix.RLIMIT_NPROC, int64(min(uint64(most), has.Cur)))
+	return setRlimit(unix.RLIMIT_NPROC, int64(min(uint64(maxTasks), current.Cur)))
 }
 
 func raiseLoopback() error {

@@ -14,43 +14,47 @@ import (
 	"strings"
 )
 
-// Bounds of a workbook's parts.
+// Limits on the parts of a workbook.
 const (
-	bytesMax      = 32 << 20 // unpacked
-	columnsMax    = 128
-	depthMax      = 32
-	tokenBytesMax = 256 << 10
-	listMax       = 1 << 20 // shared texts
+	bytesMax         = 32 << 20 // uncompressed
+	columnsMax       = 128
+	depthMax         = 32
+	tokenBytesMax    = 256 << 10
+	maxSharedStrings = 1 << 20
 )
 
-var errFormat = errors.New("this is no XLSX workbook, or it has a password")
+var errFormat = errors.New("this is not an XLSX workbook, or it is password-protected")
 
-// workbook is what the cells of a sheet refer to.
+// workbook holds an XLSX archive and the shared strings that its cells refer to.
 type workbook struct {
-	files *zip.Reader
-	texts []string
+	files         *zip.Reader
+	sharedStrings []string
 }
 
-// EachRow shows the rows of all sheets of a workbook, hidden ones too, whether or not they form a table. Dates stay numbers. The caller bounds the number of sheets.
+// EachRow calls row for each row of every sheet of a workbook, including hidden sheets, whether or not the rows form a
+// table. Dates stay numbers. The caller must limit the number of sheets.
 func EachRow(files *zip.Reader, row func(cells []string) error) error {
-	b, texts, sheets := workbook{files: files}, "", map[string]bool{}
-	err := b.walk("_rels/workbook.xml.rels", func(e, _ *element) error {
+	book := workbook{files: files}
+	sharedStringsPart := ""
+	sheets := map[string]bool{}
+	err := book.walk("_rels/workbook.xml.rels", func(e, _ *element) error {
 		switch kind, target := path.Base(e.attr("Type")), strings.TrimPrefix(e.attr("Target"), "/xl/"); {
 		case kind == "worksheet" && len(sheets) < len(files.File):
 			sheets[target] = true
 		case kind == "sharedStrings":
-			texts = target
+			sharedStringsPart = target
 		}
 		return nil
 	})
-	err = cmp.Or(err, b.readTexts(texts))
+	err = cmp.Or(err, book.readSharedStrings(sharedStringsPart))
 	for _, sheet := range slices.Sorted(maps.Keys(sheets)) {
-		err = cmp.Or(err, b.readRows(sheet, row))
+		err = cmp.Or(err, book.readRows(sheet, row))
 	}
 	return err
 }
 
-// element is one that has ended, with the value in it: the text of its v or t, also of those in runs, but not of formulas and phonetic guides.
+// element is a complete XML element with its value: the text of its v or t children, including those in runs, but not
+// of formulas or phonetic guides.
 type element struct {
 	xml.StartElement
 	value []byte
@@ -67,32 +71,36 @@ func (e *element) attr(name string) string {
 	return ""
 }
 
-// walk hands over each element of a part as it ends, and keeps none. A part without a name has no elements.
-func (b *workbook) walk(name string, ended func(e, parent *element) error) error {
+// walk calls onElementEnd for each element of a part (an XML file in the archive) as the element ends, and retains
+// none. An empty name means a part without elements.
+func (w *workbook) walk(name string, onElementEnd func(e, parent *element) error) error {
 	if name == "" {
 		return nil
 	}
-	i := slices.IndexFunc(b.files.File, func(f *zip.File) bool { return f.Name == "xl/"+name })
+	i := slices.IndexFunc(w.files.File, func(f *zip.File) bool { return f.Name == "xl/"+name })
 	if i < 0 {
 		return errFormat
 	}
-	if b.files.File[i].UncompressedSize64 > bytesMax { // zip holds a part to the size it claims
+	if w.files.File[i].UncompressedSize64 > bytesMax { // package zip enforces the declared size
 		return fmt.Errorf("unpacked it has more than %d MiB: split it", bytesMax>>20)
 	}
-	file, err := b.files.File[i].Open()
+	file, err := w.files.File[i].Open()
 	if err != nil {
 		return errFormat
 	}
-	defer func() { _ = file.Close() }() // only read
-	ration := &io.LimitedReader{R: file}
-	in, open := xml.NewDecoder(ration), []element{{}}
+	defer func() { _ = file.Close() }() // read-only
+	limited := &io.LimitedReader{R: file}
+	in := xml.NewDecoder(limited)
+	stack := []element{{}}
 	for {
-		ration.N = tokenBytesMax
+		// Reset the read limit for each token.
+		limited.N = tokenBytesMax
 		token, err := in.Token()
-		e := &open[len(open)-1]
+		e := &stack[len(stack)-1]
 		switch {
-		case ration.N == 0 || len(open) > depthMax || len(e.value) > tokenBytesMax || len(b.texts) > listMax:
-			return fmt.Errorf("%.60q holds more than any table needs", name)
+		case limited.N == 0 || len(stack) > depthMax || len(e.value) > tokenBytesMax ||
+			len(w.sharedStrings) > maxSharedStrings:
+			return fmt.Errorf("%.60q is too large for a table", name)
 		case errors.Is(err, io.EOF):
 			return nil
 		case err != nil:
@@ -100,75 +108,82 @@ func (b *workbook) walk(name string, ended func(e, parent *element) error) error
 		}
 		switch t := token.(type) {
 		case xml.StartElement:
-			open = append(open, element{StartElement: t})
+			stack = append(stack, element{StartElement: t})
 		case xml.CharData:
 			if e.is("v", "t") {
 				e.value = append(e.value, t...)
 			}
 		case xml.EndElement:
-			open = open[:len(open)-1]
-			if parent := &open[len(open)-1]; e.is("v", "t", "r", "is") {
+			stack = stack[:len(stack)-1]
+			// Values (v), texts (t), runs (r) and inline strings (is) pass their text to the parent instead of being
+			// reported.
+			if parent := &stack[len(stack)-1]; e.is("v", "t", "r", "is") {
 				parent.value = append(parent.value, e.value...)
-			} else if err := ended(e, parent); err != nil {
+			} else if err := onElementEnd(e, parent); err != nil {
 				return err
 			}
 		}
 	}
 }
 
-func (b *workbook) readTexts(part string) error {
-	return b.walk(part, func(e, _ *element) error {
+func (w *workbook) readSharedStrings(part string) error {
+	return w.walk(part, func(e, _ *element) error {
+		// An "si" element is one shared string.
 		if e.is("si") {
-			b.texts = append(b.texts, string(e.value))
+			w.sharedStrings = append(w.sharedStrings, string(e.value))
 		}
 		return nil
 	})
 }
 
-func (b *workbook) readRows(part string, add func(cells []string) error) error {
+// readRows calls add for each row of a sheet. A "c" element is a cell, and its attribute "r" is its reference, such as
+// AB7.
+func (w *workbook) readRows(part string, add func(cells []string) error) error {
 	var cells [columnsMax]string
-	column, filled := 0, 0 // cells that do not say where they are follow the one before
-	return b.walk(part, func(e, _ *element) (err error) {
+	column, lastFilledColumn := 0, 0 // a cell without a reference follows the previous cell
+	return w.walk(part, func(e, _ *element) (err error) {
 		switch {
 		case e.is("c"):
-			if column = columnOf(e.attr("r"), column+1); len(e.value) == 0 {
+			column = columnOf(e.attr("r"), column+1)
+			if len(e.value) == 0 {
 				return nil
 			}
 			if column > columnsMax {
 				return fmt.Errorf("it has more than %d columns", columnsMax)
 			}
-			filled = max(filled, column)
-			cells[column-1], err = b.shown(e)
+			lastFilledColumn = max(lastFilledColumn, column)
+			cells[column-1], err = w.cellValue(e)
 		case e.is("row"):
-			err = add(cells[:filled])
-			clear(cells[:filled])
-			column, filled = 0, 0
+			err = add(cells[:lastFilledColumn])
+			clear(cells[:lastFilledColumn])
+			column, lastFilledColumn = 0, 0
 		}
 		return err
 	})
 }
 
-// columnOf is 28 for AB7.
-func columnOf(reference string, otherwise int) (n int) {
+// columnOf returns the 1-based column of a cell reference, such as 28 for AB7, or fallback if it names none.
+func columnOf(reference string, fallback int) (n int) {
 	for i := 0; i < min(len(reference), 4) && 'A' <= reference[i] && reference[i] <= 'Z'; i++ {
 		n = 26*n + int(reference[i]-'A') + 1
 	}
 	if n == 0 {
-		return otherwise
+		return fallback
 	}
 	return n
 }
 
-// shown returns a cell as a person would type it.
-func (b *workbook) shown(cell *element) (string, error) {
+// cellValue returns a cell's value as a user would type it.
+func (w *workbook) cellValue(cell *element) (string, error) {
 	value := string(cell.value)
+	// The cell's type is s for a shared string, b for a boolean, and n or none for a number.
 	switch cell.attr("t") {
 	case "s":
 		i, err := strconv.Atoi(value)
-		if err != nil || i < 0 || i >= len(b.texts) {
+		if err != nil || i < 0 || i >= len(w.sharedStrings) {
 			return "", fmt.Errorf("cell %.12q names a text that the file does not have", cell.attr("r"))
 		}
-		return b.texts[i], nil
+		return w.sharedStrings[i], nil
 	case "b":
 		return strconv.FormatBool(value == "1"), nil
 	case "", "n":

@@ -1,8 +1,9 @@
-// Package spreadsheet writes the tables that people open in a spreadsheet: CSV and XLSX.
+// Package spreadsheet writes tables as CSV and XLSX files, for users to open in a spreadsheet program.
 //
-// Nothing that it writes is run as a formula. EachRow shows the cells of a workbook, within bounds, to who looks for text in it; imports use package table.
+// No cell that it writes is evaluated as a formula. EachRow reads the cells of a workbook, within limits, for callers
+// that search it for text; data imports use package table instead.
 //
-// Concurrency: there is no state.
+// The package has no shared state.
 package spreadsheet
 
 import (
@@ -28,7 +29,7 @@ const (
 	XLSX = "xlsx"
 )
 
-// MediaType returns what HTTP calls a format.
+// MediaType returns the MIME type of a format.
 func MediaType(format string) string {
 	if format == XLSX {
 		return "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
@@ -51,23 +52,32 @@ func (t *Table) lines() [][]string { return append([][]string{t.Columns}, t.Rows
 
 const namespace = `xmlns="` + ooxml.Schemas + `spreadsheetml/2006/main"`
 
-// styles has three for cells: 0 a number, 1 the head, 2 a text that stays one when somebody edits it.
-const styles = `<styleSheet ` + namespace + `><fonts><font><sz val="11"/><name val="宋体"/></font><font><b/><sz val="11"/><name val="宋体"/></font></fonts>` +
+// styles defines three cell styles: 0 for numbers, 1 for the header, and 2 for text that stays text when a user edits
+// it.
+const styles = `<styleSheet ` + namespace +
+	`><fonts><font><sz val="11"/><name val="宋体"/></font><font><b/><sz val="11"/><name val="宋体"/></font></fonts>` +
 	`<fills><fill><patternFill patternType="none"/></fill><fill><patternFill patternType="gray125"/></fill></fills><borders><border/></borders>` +
 	`<cellStyleXfs><xf/></cellStyleXfs><cellXfs><xf/><xf numFmtId="49" fontId="1" applyFont="1" quotePrefix="1"/>` +
 	`<xf numFmtId="49" applyNumberFormat="1" quotePrefix="1"/></cellXfs><cellStyles><cellStyle name="Normal" xfId="0" builtinId="0"/></cellStyles></styleSheet>`
 
 var (
-	// number matches what a spreadsheet shows unchanged as a number: no telephone, no leading or trailing zero.
-	number    = regexp.MustCompile(`^(0|[1-9]\d{0,9})(\.\d{0,3}[1-9])?$`)
-	notInName = regexp.MustCompile(`[\\/?*:\[\]'\pC]`)
+	// plainNumber matches numbers that a spreadsheet displays unchanged. It excludes phone numbers, and leading or
+	// trailing zeros.
+	plainNumber           = regexp.MustCompile(`^(0|[1-9]\d{0,9})(\.\d{0,3}[1-9])?$`)
+	invalidSheetNameChars = regexp.MustCompile(`[\\/?*:\[\]'\pC]`)
 )
 
 func writeXLSX(w io.Writer, tables []Table) error {
-	parts := []ooxml.File{{Name: "workbook.xml", Kind: "sheet.main"}, {Name: "styles.xml", Kind: "styles", Content: styles}}
-	sheets, taken := "", map[string]bool{"": true}
+	parts := []ooxml.File{
+		{Name: "workbook.xml", Kind: "sheet.main"},
+		{Name: "styles.xml", Kind: "styles", Content: styles},
+	}
+	sheets := ""
+	taken := map[string]bool{"": true}
 	for i, t := range tables {
-		file, name := fmt.Sprintf("sheet%d.xml", i+1), fmt.Sprintf("%.26s", notInName.ReplaceAllString(t.Name, ""))
+		file := fmt.Sprintf("sheet%d.xml", i+1)
+		// Sheet names have at most 31 characters and must be unique. This leaves room for a number.
+		name := fmt.Sprintf("%.26s", invalidSheetNameChars.ReplaceAllString(t.Name, ""))
 		for taken[strings.ToLower(name)] {
 			name += fmt.Sprint(i + 1)
 		}
@@ -75,7 +85,8 @@ func writeXLSX(w io.Writer, tables []Table) error {
 		sheets += fmt.Sprintf(`<sheet name="%s" sheetId="%d" r:id="%s"/>`, ooxml.Text(name), i+1, file)
 		parts = append(parts, ooxml.File{Name: file, Kind: "worksheet", Content: t.worksheet()})
 	}
-	parts[0].Content = `<workbook ` + namespace + ` xmlns:r="` + ooxml.Relations + `"><bookViews><workbookView/></bookViews><sheets>` + sheets + `</sheets></workbook>`
+	parts[0].Content = `<workbook ` + namespace + ` xmlns:r="` + ooxml.Relations +
+		`"><bookViews><workbookView/></bookViews><sheets>` + sheets + `</sheets></workbook>`
 	return ooxml.Write(w, "spreadsheetml", "xl", parts)
 }
 
@@ -88,10 +99,12 @@ func (t *Table) worksheet() string {
 			if j < len(widths) {
 				widths[j] = max(widths[j], len(cell))
 			}
-			if i > 0 && number.MatchString(cell) {
+			if i > 0 && plainNumber.MatchString(cell) {
 				fmt.Fprintf(&rows, `<c r="%s%d"><v>%s</v></c>`, columnName(j), i+1, cell)
 			} else if cell != "" {
-				fmt.Fprintf(&rows, `<c r="%s%d" s="%d" t="inlineStr"><is><t xml:space="preserve">%s</t></is></c>`, columnName(j), i+1, min(i+1, 2), cellText(cell))
+				// The style is 1 in the header row and 2 below it; see styles.
+				fmt.Fprintf(&rows, `<c r="%s%d" s="%d" t="inlineStr"><is><t xml:space="preserve">%s</t></is></c>`,
+					columnName(j), i+1, min(i+1, 2), cellText(cell))
 			}
 		}
 		rows.WriteString("</row>")
@@ -99,16 +112,19 @@ func (t *Table) worksheet() string {
 	for j, width := range widths {
 		fmt.Fprintf(&columns, `<col min="%d" max="%[1]d" width="%d" customWidth="1"/>`, j+1, min(width+3, 60))
 	}
-	return `<worksheet ` + namespace + `><sheetViews><sheetView workbookViewId="0"><pane ySplit="1" topLeftCell="A2" activePane="bottomLeft" state="frozen"/>` +
-		`</sheetView></sheetViews><cols>` + columns.String() + `</cols><sheetData>` + rows.String() + `</sheetData></worksheet>`
+	return `<worksheet ` + namespace +
+		`><sheetViews><sheetView workbookViewId="0"><pane ySplit="1" topLeftCell="A2" activePane="bottomLeft" state="frozen"/>` +
+		`</sheetView></sheetViews><cols>` + columns.String() + `</cols><sheetData>` + rows.String() +
+		`</sheetData></worksheet>`
 }
 
-// cellUnitsMax is how many UTF-16 units a cell holds. Excel calls a file with more damaged.
+// cellUnitsMax is how many UTF-16 code units a cell holds. Excel reports a file with more as damaged.
 const cellUnitsMax = 32767
 
-// escapeLike matches what a spreadsheet would decode as a character's number, such as _x000D_.
+// escapeLike matches text that a spreadsheet would decode as an escaped character, such as _x000D_.
 var escapeLike = regexp.MustCompile(`_(x[0-9A-Fa-f]{4})`)
 
+// cellText truncates a cell's text to the limit and escapes it for XML. _x005F_ is the escaped form of an underscore.
 func cellText(cell string) string {
 	if len(cell) > cellUnitsMax {
 		if units := utf16.Encode([]rune(cell)); len(units) > cellUnitsMax {
@@ -118,7 +134,7 @@ func cellText(cell string) string {
 	return ooxml.Text(escapeLike.ReplaceAllString(cell, "_x005F_$1"))
 }
 
-// columnName is A for 0, AA for 26.
+// columnName returns the name of a 0-based column: A for 0, AA for 26.
 func columnName(i int) string {
 	if i < 0 {
 		return ""

@@ -13,38 +13,40 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 )
 
-// Kind says how a number behaves.
+// Kind is the type of a metric.
 type Kind uint8
 
-// A Counter only grows while the process lives; a Gauge goes up and down.
+// A Counter only increases during the process's lifetime. A Gauge goes up and down.
 const (
 	Counter Kind = iota + 1
 	Gauge
 )
 
-// Registry knows how to read every number the node publishes. Safe for concurrent use.
+// Registry holds the read functions of all metrics that the node publishes. It is safe for concurrent use.
 type Registry struct {
 	prom *prometheus.Registry
 }
 
-// NewRegistry returns a registry that already holds the Go runtime's and the process's own numbers.
+// NewRegistry returns a registry that already holds the Go runtime and process metrics.
 func NewRegistry() *Registry {
 	r := &Registry{prom: prometheus.NewRegistry()}
 	r.prom.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return r
 }
 
-// Family describes numbers of one name that differ in their labels.
+// Family describes metrics that share a name and differ in their labels.
 type Family struct {
-	Name   string   // such as fengsui_alerts_committed_total; counters end in _total, times in _seconds, sizes in _bytes
+	// such as fengsui_alerts_committed_total; counters end in _total, times in _seconds, sizes in _bytes
+	Name   string
 	Help   string   // one sentence
 	Kind   Kind     //
-	Labels []string // label names; nil for a single number
-	// Read calls emit once for each combination of label values, in the order of Labels. It runs on the scraping goroutine.
+	Labels []string // label names; nil for a single metric
+	// Read calls emit once for each combination of label values, in the order of Labels. It runs on the scraping
+	// goroutine.
 	Read func(emit func(value float64, labels ...string))
 }
 
-// metricName is stricter than Prometheus, which has come to accept any text.
+// metricName is stricter than Prometheus, which accepts any text as a name.
 var metricName = regexp.MustCompile(`^[a-z][a-z0-9_]*$`)
 
 // Add registers a family. It returns an error when the name is taken or ill formed.
@@ -73,12 +75,22 @@ func (r *Registry) Add(f Family) error {
 
 // AddCounter registers a single counter.
 func (r *Registry) AddCounter(name, help string, read func() float64) error {
-	return r.Add(Family{Name: name, Help: help, Kind: Counter, Read: func(emit func(float64, ...string)) { emit(read()) }})
+	return r.Add(Family{
+		Name: name,
+		Help: help,
+		Kind: Counter,
+		Read: func(emit func(float64, ...string)) { emit(read()) },
+	})
 }
 
 // AddGauge registers a single gauge.
 func (r *Registry) AddGauge(name, help string, read func() float64) error {
-	return r.Add(Family{Name: name, Help: help, Kind: Gauge, Read: func(emit func(float64, ...string)) { emit(read()) }})
+	return r.Add(Family{
+		Name: name,
+		Help: help,
+		Kind: Gauge,
+		Read: func(emit func(float64, ...string)) { emit(read()) },
+	})
 }
 
 // Histogram counts observed values in buckets. Safe for concurrent use.
@@ -93,12 +105,13 @@ func (r *Registry) AddHistogram(name, help string, buckets []float64) (*Histogra
 	return &Histogram{h}, nil
 }
 
-// Observe counts one value, in the unit the name ends in.
+// Observe counts one value, in the unit of the metric name's suffix.
 func (h *Histogram) Observe(v float64) { h.h.Observe(v) }
 
-// Text renders every number in the Prometheus text format. What could be read is returned even when the error is not nil.
+// Text renders all metrics in the Prometheus text format. Even with an error, it returns the metrics that could be
+// read.
 func (r *Registry) Text() ([]byte, error) {
-	w := &page{header: http.Header{}}
+	w := &responseBuffer{header: http.Header{}}
 	req, err := http.NewRequest(http.MethodGet, "/metrics", nil)
 	if err != nil {
 		return nil, fmt.Errorf("render metrics: %w", err)
@@ -112,21 +125,24 @@ func (r *Registry) Text() ([]byte, error) {
 
 // Handler serves the metrics page.
 func (r *Registry) Handler() http.Handler {
-	return promhttp.HandlerFor(r.prom, promhttp.HandlerOpts{ErrorHandling: promhttp.ContinueOnError, DisableCompression: true})
+	return promhttp.HandlerFor(r.prom, promhttp.HandlerOpts{
+		ErrorHandling:      promhttp.ContinueOnError,
+		DisableCompression: true,
+	})
 }
 
-// page is a response kept in memory.
-type page struct {
+// responseBuffer is an in-memory http.ResponseWriter.
+type responseBuffer struct {
 	header http.Header
 	body   bytes.Buffer
 	status int
 }
 
-var _ io.Writer = (*page)(nil)
+var _ io.Writer = (*responseBuffer)(nil)
 
-func (p *page) Header() http.Header         { return p.header }
-func (p *page) WriteHeader(status int)      { p.status = status }
-func (p *page) Write(b []byte) (int, error) { return p.body.Write(b) }
+func (r *responseBuffer) Header() http.Header         { return r.header }
+func (r *responseBuffer) WriteHeader(status int)      { r.status = status }
+func (r *responseBuffer) Write(b []byte) (int, error) { return r.body.Write(b) }
 
 // collector adapts one family to Prometheus.
 type collector struct {

@@ -1,7 +1,8 @@
-// Package terminal puts words on a terminal: columns that stay aligned when some of them are Chinese, sparse colour where it is
-// welcome, progress where somebody watches. It writes to what it is handed and knows nothing of Fengsui.
+// Package terminal formats text for a terminal: columns that stay aligned with Chinese text, and colour and progress
+// lines if the output is a terminal. It writes only to the writers that it is given, and has no knowledge of the
+// application.
 //
-// Nothing here is safe for concurrent use by two goroutines at once, except the pure functions.
+// Only the pure functions are safe for concurrent use.
 package terminal
 
 import (
@@ -14,7 +15,7 @@ import (
 	"fengsui/node/infra/i18n"
 )
 
-// wide are the ranges shown in two columns by terminals (Unicode East Asian Width W and F, to whole blocks).
+// wide holds the ranges that terminals show in two columns (Unicode East Asian Width W and F, rounded to whole blocks).
 var wide = &unicode.RangeTable{
 	R16: []unicode.Range16{
 		{0x1100, 0x115f, 1},
@@ -80,7 +81,8 @@ func Cut(s string, width int) string {
 	return s
 }
 
-// Clean makes foreign text fit to be shown on one line: control characters, which could drive the terminal, become spaces.
+// Clean makes untrusted text safe to show on one line. It replaces control characters, which could control the
+// terminal, with spaces.
 func Clean(s string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) || unicode.Is(unicode.Cf, r) || r == unicode.ReplacementChar {
@@ -93,7 +95,8 @@ func Clean(s string) string {
 // Style colours text, or leaves it alone. Write coloured text to the result of [Unwrap].
 type Style struct{ on bool }
 
-// NewStyle returns the style for w: coloured on a terminal, unless NO_COLOR is set (https://no-color.org) or TERM is dumb.
+// NewStyle returns the style for w: coloured on a terminal, unless NO_COLOR is set (https://no-color.org) or TERM is
+// dumb.
 func NewStyle(w io.Writer, getenv func(string) string) Style {
 	return Style{IsTerminal(w) && getenv("NO_COLOR") == "" && getenv("TERM") != "dumb"}
 }
@@ -105,54 +108,56 @@ func (s Style) paint(code, t string) string {
 	return "\x1b[" + code + "m" + t + "\x1b[0m"
 }
 
-// Bold is for what a reader looks for first.
+// Bold highlights the most important text.
 func (s Style) Bold(t string) string { return s.paint("1", t) }
 
-// Dim is for what may be skipped.
+// Dim marks text that the reader may skip.
 func (s Style) Dim(t string) string { return s.paint("2", t) }
 
-// Good is for what went well.
+// Good marks a success in green.
 func (s Style) Good(t string) string { return s.paint("32", t) }
 
-// Warn is for what deserves a look.
+// Warn marks a warning in yellow.
 func (s Style) Warn(t string) string { return s.paint("33", t) }
 
-// Bad is for what failed.
+// Bad marks a failure in red.
 func (s Style) Bad(t string) string { return s.paint("31", t) }
 
 // Table gathers rows and prints them in aligned columns.
 type Table struct {
-	header []string
-	rows   [][]string
-	words  [][2]int // row and column of each Word
-	right  map[int]bool
-	flow   int // index of the column that may be cut to the terminal's width; -1 = none
+	header          []string
+	rows            [][]string
+	translatedCells [][2]int // row and column of each cell of type Word, which is translated when printed
+	alignRight      map[int]bool
+	shrinkColumn    int // index of the column that may be cut to the terminal's width; -1 = none
 }
 
-// NewTable starts a table. A header that ends in ">" aligns its column to the right; one that ends in "…" may be cut where the terminal is
-// too narrow; the marks are not shown.
+// NewTable starts a table. A header that ends in ">" aligns its column to the right; one that ends in "…" may be cut
+// where the terminal is too narrow; the marks are not shown.
 func NewTable(header ...string) *Table {
-	t := &Table{right: map[int]bool{}, flow: -1}
+	t := &Table{alignRight: map[int]bool{}, shrinkColumn: -1}
 	for i, h := range header {
 		if s, ok := strings.CutSuffix(h, ">"); ok {
-			h, t.right[i] = s, true
+			h = s
+			t.alignRight[i] = true
 		}
 		if s, ok := strings.CutSuffix(h, "…"); ok {
-			h, t.flow = s, i
+			h = s
+			t.shrinkColumn = i
 		}
 		t.header = append(t.header, h)
 	}
 	return t
 }
 
-// Row adds one row. Cells may come from outside: they are cleaned.
+// Row adds one row. Cells may be untrusted, because Row passes them through Clean.
 func (t *Table) Row(cells ...any) {
 	row := make([]string, len(t.header))
 	for i := range row {
 		if i < len(cells) {
 			row[i] = Clean(fmt.Sprint(cells[i]))
 			if _, ok := cells[i].(Word); ok {
-				t.words = append(t.words, [2]int{len(t.rows), i})
+				t.translatedCells = append(t.translatedCells, [2]int{len(t.rows), i})
 			}
 		}
 		if row[i] == "" {
@@ -174,7 +179,7 @@ func (t *Table) lines(p i18n.Printer) [][]string {
 	for _, row := range t.rows {
 		lines = append(lines, slices.Clone(row))
 	}
-	for _, at := range t.words {
+	for _, at := range t.translatedCells {
 		lines[at[0]+1][at[1]] = p.T(t.rows[at[0]][at[1]])
 	}
 	return lines
@@ -197,27 +202,28 @@ func (t *Table) Print(w io.Writer) error {
 			widths[i] = max(widths[i], Width(cell))
 		}
 	}
-	if t.flow >= 0 {
+	if t.shrinkColumn >= 0 {
 		total := len(gap) * (len(widths) - 1)
 		for _, n := range widths {
 			total += n
 		}
 		const narrowest = 12
+		// If the terminal's width is unknown, the large default prevents any cutting.
 		if over := total - Columns(w, 1<<20); over > 0 {
-			widths[t.flow] = max(narrowest, widths[t.flow]-over)
+			widths[t.shrinkColumn] = max(narrowest, widths[t.shrinkColumn]-over)
 		}
 	}
 	var b strings.Builder
 	for _, row := range lines {
 		var line strings.Builder
 		for i, cell := range row {
-			if i == t.flow {
+			if i == t.shrinkColumn {
 				cell = Cut(cell, widths[i])
 			}
 			if i > 0 {
 				line.WriteString(gap)
 			}
-			if t.right[i] {
+			if t.alignRight[i] {
 				line.WriteString(PadLeft(cell, widths[i]))
 			} else {
 				line.WriteString(Pad(cell, widths[i]))

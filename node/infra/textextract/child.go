@@ -26,40 +26,45 @@ import (
 	"fengsui/node/infra/textextract/scanpage"
 )
 
-// childWord, as the first argument, makes this program the child. The second is its job: unpackJob, or by how many quarters a picture is turned.
+// childArg, as the first argument, makes this program run as the sandboxed child. The second argument is the job:
+// unpackJob, or the number of quarter turns by which to rotate an image.
 const (
-	childWord = "-reader-of-a-document"
+	childArg  = "-reader-of-a-document"
 	unpackJob = "unpack"
 )
 
-// piece is one answer of the child: a member of an archive, a stream of a compound file or a page of a picture. The first is empty, and says that it is confined.
-type piece struct {
+// childResult is one message from the child: a member of an archive, a stream of a compound file, or a page of an
+// image. Fault is the text of an error, if any. The first message is empty and confirms that the child is sandboxed.
+type childResult struct {
 	Name  string
 	Data  []byte
 	Page  scanpage.Page
 	Fault string
 }
 
-// faults are those that cross from the child, as their text.
-func faults() []error { return []error{ErrEncrypted, ErrTooLarge, ErrFormat, errDamaged} }
+// childErrors lists the errors that the child can report, which are sent as their text.
+func childErrors() []error { return []error{ErrEncrypted, ErrTooLarge, ErrFormat, errDamaged} }
 
-func (p piece) err() error {
-	for _, known := range faults() {
-		if p.Fault == known.Error() {
+func (r childResult) knownError() error {
+	for _, known := range childErrors() {
+		if r.Fault == known.Error() {
 			return known
 		}
 	}
 	return nil
 }
 
-func faultOf(err error) string {
-	seven, isSeven := errors.AsType[*sevenzip.ReadError](err)
+func childErrorText(err error) string {
+	sevenZipErr, isSevenZip := errors.AsType[*sevenzip.ReadError](err)
 	switch {
 	case err == nil:
 		return ""
-	case errors.Is(err, ErrEncrypted), isSeven && seven.Encrypted, errors.Is(err, rardecode.ErrArchiveEncrypted), errors.Is(err, rardecode.ErrArchivedFileEncrypted):
+	case errors.Is(err, ErrEncrypted), isSevenZip && sevenZipErr.Encrypted,
+		errors.Is(err, rardecode.ErrArchiveEncrypted),
+		errors.Is(err, rardecode.ErrArchivedFileEncrypted):
 		return ErrEncrypted.Error()
-	case errors.Is(err, ErrTooLarge), errors.Is(err, rardecode.ErrDictionaryTooLarge), errors.Is(err, scanpage.ErrTooLarge):
+	case errors.Is(err, ErrTooLarge), errors.Is(err, rardecode.ErrDictionaryTooLarge),
+		errors.Is(err, scanpage.ErrTooLarge):
 		return ErrTooLarge.Error()
 	case errors.Is(err, scanpage.ErrFormat):
 		return ErrFormat.Error()
@@ -67,11 +72,12 @@ func faultOf(err error) string {
 	return errDamaged.Error()
 }
 
-// inChild has a confined copy of this program do a job, and hands over its answers until each fails.
-func inChild(ctx context.Context, job string, data []byte, each func(piece) error) error {
+// runInChild runs a job in a sandboxed copy of this program, and passes its results to each until each returns an
+// error.
+func runInChild(ctx context.Context, job string, data []byte, each func(childResult) error) error {
 	running, stop := context.WithCancel(ctx)
 	defer stop()
-	cmd := sandbox.Again(running, childWord, job)
+	cmd := sandbox.SelfCommand(running, childArg, job)
 	cmd.Stdin = bytes.NewReader(data)
 	out, err := cmd.StdoutPipe()
 	if err == nil {
@@ -81,15 +87,16 @@ func inChild(ctx context.Context, job string, data []byte, each func(piece) erro
 		return cmp.Or(context.Cause(ctx), fmt.Errorf("%w: %w", ErrNoTool, err))
 	}
 	answers := json.NewDecoder(out)
-	if answers.Decode(&piece{}) != nil {
+	// The first, empty message confirms that the child is sandboxed.
+	if answers.Decode(&childResult{}) != nil {
 		err = ErrNoTool
 	}
 	for err == nil {
-		var p piece
-		if answers.Decode(&p) != nil {
+		var result childResult
+		if answers.Decode(&result) != nil {
 			break
 		}
-		err = each(p)
+		err = each(result)
 	}
 	if err != nil {
 		stop()
@@ -100,85 +107,91 @@ func inChild(ctx context.Context, job string, data []byte, each func(piece) erro
 	return cmp.Or(context.Cause(ctx), err)
 }
 
-// Enter does not return in the child. In any other process it does nothing. A program that calls Extract begins with it, and with sandbox.Enter.
-func Enter() {
-	if len(os.Args) != 3 || os.Args[1] != childWord {
+// RunIfChild runs the child's job and exits if this process is the child. In any other process it does nothing. A
+// program that calls Extract must first call RunIfChild and sandbox.Enter.
+func RunIfChild() {
+	if len(os.Args) != 3 || os.Args[1] != childArg {
 		return
 	}
 	out := json.NewEncoder(os.Stdout)
-	send := func(p piece) {
-		if out.Encode(p) != nil {
-			unix.Exit(1) // the parent has had enough
+	send := func(result childResult) {
+		if out.Encode(result) != nil {
+			unix.Exit(1) // the parent has stopped reading
 		}
 	}
 	if sandbox.Self(sandbox.Limits{Memory: 1 << 30, CPU: time.Minute}) != nil {
 		unix.Exit(1)
 	}
-	send(piece{})
+	send(childResult{})
 	data, err := io.ReadAll(os.Stdin)
 	if err == nil {
-		err = serve(os.Args[2], data, send)
+		err = runChildJob(os.Args[2], data, send)
 	}
 	if err != nil {
-		send(piece{Fault: faultOf(err)})
+		send(childResult{Fault: childErrorText(err)})
 	}
 	unix.Exit(0)
 }
 
-func serve(job string, data []byte, send func(piece)) (err error) {
+func runChildJob(job string, data []byte, send func(childResult)) (err error) {
 	defer func() {
 		if recover() != nil {
 			err = errDamaged
 		}
 	}()
-	if turns, wrong := strconv.Atoi(job); wrong == nil {
-		return scanpage.Each(data, turns, func(p scanpage.Page) { send(piece{Page: p}) })
+	if turns, parseErr := strconv.Atoi(job); parseErr == nil {
+		return scanpage.Each(data, turns, func(result scanpage.Page) { send(childResult{Page: result}) })
 	}
 	return unpack(data, func(name string, r io.Reader, err error) {
-		p := piece{Name: decodeName(name)}
+		result := childResult{Name: decodeName(name)}
 		if err == nil {
-			p.Data, err = readWhole(r)
+			result.Data, err = readAllLimited(r)
 		}
-		p.Fault = faultOf(err)
-		send(p)
+		result.Fault = childErrorText(err)
+		send(result)
 	})
 }
 
+// unpack calls member for each file in a compound file, 7z or RAR archive, or for the content of an xz or zstd stream.
 func unpack(data []byte, member func(name string, r io.Reader, err error)) error {
 	const dictionaryMax = 256 << 20
 	in := bytes.NewReader(data)
 	switch {
-	case begins(data, compoundMagic):
+	case hasPrefix(data, compoundMagic):
 		c, err := mscfb.New(in)
 		if err != nil {
 			return err
 		}
+		// The first entry is the root storage.
 		for _, f := range c.File[1:] {
 			if !f.FileInfo().IsDir() {
 				member(path.Join(strings.Join(f.Path, "/"), f.Name), f, nil)
 			}
 		}
-	case begins(data, "7z"):
+	case hasPrefix(data, "7z"):
 		z, err := sevenzip.NewReader(in, in.Size())
 		if err != nil {
 			return err
 		}
-		const aes = "\x24\x06\xf1\x07\x01" // as a coder in the header, which is at the end; if that is packed, the library finds out
-		encrypted := contains(from(data, 32+u32(data, 12)), aes) && u32(data, 16) == 0
+		// Look for the ID of the AES coder in the 7z header. The header is at the end of the file, at 32 plus the
+		// 64-bit offset that is stored at byte 12. If the header is compressed, the library detects the encryption
+		// itself.
+		const aes = "\x24\x06\xf1\x07\x01"
+		encrypted := containsAny(sliceFrom(data, 32+u32(data, 12)), aes) && u32(data, 16) == 0
 		for _, f := range z.File {
 			r, err := f.Open()
 			if encrypted {
 				member(f.Name, nil, ErrEncrypted)
 			} else {
-				member(f.Name, &checked{Reader: r, want: f.CRC32}, err)
+				member(f.Name, &crcReader{Reader: r, want: f.CRC32}, err)
 			}
 			if err == nil {
-				_ = r.Close() // only read
+				_ = r.Close() // opened read-only
 			}
 		}
-	case begins(data, "Rar!"):
+	case hasPrefix(data, "Rar!"):
 		return unpackRAR(in, dictionaryMax, member)
-	case begins(data, "\xfd7zXZ"):
+	case hasPrefix(data, "\xfd7zXZ"):
 		r, err := xz.NewReader(in)
 		member("", r, err)
 	default:
@@ -192,7 +205,8 @@ func unpackRAR(in *bytes.Reader, dictionaryMax int64, member func(string, io.Rea
 	r, err := rardecode.NewReader(in, rardecode.MaxDictionarySize(dictionaryMax))
 	for members := 0; err == nil; members++ {
 		var h *rardecode.FileHeader
-		if h, err = r.Next(); err == nil {
+		h, err = r.Next()
+		if err == nil {
 			member(h.Name, r, nil)
 		} else if errors.Is(err, io.EOF) && members > 0 {
 			return nil
@@ -201,15 +215,17 @@ func unpackRAR(in *bytes.Reader, dictionaryMax int64, member func(string, io.Rea
 	return err
 }
 
-// checked verifies the checksum of a member of a 7z, which its library does not: an encrypted one that is not compressed would pass for some binary file.
-type checked struct {
+// crcReader verifies the checksum of a member of a 7z archive, which the library does not do. An encrypted but
+// uncompressed member would otherwise look like an ordinary binary file.
+type crcReader struct {
 	io.Reader
 	want, sum uint32
 }
 
-func (c *checked) Read(p []byte) (int, error) {
+func (c *crcReader) Read(p []byte) (int, error) {
 	n, err := c.Reader.Read(p)
-	if c.sum = crc32.Update(c.sum, crc32.IEEETable, p[:n]); errors.Is(err, io.EOF) && c.want != 0 && c.sum != c.want {
+	c.sum = crc32.Update(c.sum, crc32.IEEETable, p[:n])
+	if errors.Is(err, io.EOF) && c.want != 0 && c.sum != c.want {
 		err = errDamaged
 	}
 	return n, err

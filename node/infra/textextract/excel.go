@@ -11,26 +11,26 @@ import (
 	"fengsui/analyze/personal"
 )
 
-// Records of a workbook ([MS-XLS] 2.3).
+// Record types of a workbook ([MS-XLS] 2.3).
 const (
-	xlsFormula     = 0x06
-	xlsEnd         = 0x0a
-	xlsPassword    = 0x2f
-	xlsContinue    = 0x3c
-	xlsShortRow    = 0xbd
-	xlsRichLabel   = 0xd6
-	xlsDrawings    = 0xeb
-	xlsSharedTexts = 0xfc
-	xlsSharedLabel = 0xfd
-	xlsTextBox     = 0x1b6
-	xlsNumber      = 0x203
-	xlsLabel       = 0x204
-	xlsFormulaText = 0x207
-	xlsShortNumber = 0x27e
-	xlsBegin       = 0x809
+	xlsFormula           = 0x06
+	xlsEnd               = 0x0a
+	xlsPassword          = 0x2f
+	xlsContinue          = 0x3c
+	xlsMultipleRKNumbers = 0xbd
+	xlsRichLabel         = 0xd6
+	xlsDrawings          = 0xeb
+	xlsSharedStrings     = 0xfc
+	xlsSharedLabel       = 0xfd
+	xlsTextBox           = 0x1b6
+	xlsNumber            = 0x203
+	xlsLabel             = 0x204
+	xlsFormulaText       = 0x207
+	xlsRKNumber          = 0x27e
+	xlsBegin             = 0x809
 )
 
-// cellCost is what a cell takes in memory.
+// cellCost is the memory that one cell takes, in bytes.
 const cellCost = 32
 
 type xlsCell struct {
@@ -38,67 +38,77 @@ type xlsCell struct {
 	text        string
 }
 
-// xlsBook is the state of reading one.
+// xlsBook is the state of the reader of one workbook.
 type xlsBook struct {
-	unicode  bool // since Excel 97
-	shared   []string
-	cells    []xlsCell // of the present sheet
-	formula  xlsCell   // whose text follows
-	notes    strings.Builder
-	drawings []byte
-	damaged  bool
+	unicode       bool // Excel 97 or later
+	sharedStrings []string
+	cells         []xlsCell // of the current sheet
+	formula       xlsCell   // the formula cell whose text is in the next record
+	notes         strings.Builder
+	drawings      []byte
+	damaged       bool
 }
 
-// xls reads all sheets, hidden ones too, and comments and text boxes.
-func (x *extraction) xls(ctx context.Context, stream []byte, depth int) error {
-	b, open := xlsBook{unicode: u16(stream, 4) >= 0x600 && u16(stream, 2) >= 16}, 0
+// readXLS reads all sheets, including hidden ones, and the comments and text boxes.
+func (e *extraction) readXLS(ctx context.Context, stream []byte, depth int) error {
+	// The first record gives its length at offset 2 and the format version at offset 4. Version 0x600 is BIFF8 (Excel
+	// 97).
+	b := xlsBook{unicode: u16(stream, 4) >= 0x600 && u16(stream, 2) >= 16}
+	openSubstreams := 0
 	b.damaged = u16(stream, 0) != xlsBegin
-	for len(stream) >= 4 && (open > 0 || u16(stream, 0) == xlsBegin) { // padding follows the last sheet
+	for len(stream) >= 4 && (openSubstreams > 0 || u16(stream, 0) == xlsBegin) { // padding follows the last sheet
 		kind, r := u16(stream, 0), xlsRecord{}
+		// Collect the record and its continuations. Each has a 2-byte type and a 2-byte length.
 		for len(r.parts) == 0 || u16(stream, 0) == xlsContinue {
-			body, _ := part(stream, 4, u16(stream, 2))
-			r.parts, stream = append(r.parts, body), from(stream, 4+len(body))
-			if err := x.spend(ctx, cellCost+len(body)); err != nil {
-				return cmp.Or(x.xlsSheet(context.WithoutCancel(ctx), &b), err)
+			body, _ := sliceAt(stream, 4, u16(stream, 2))
+			r.parts, stream = append(r.parts, body), sliceFrom(stream, 4+len(body))
+			if err := e.charge(ctx, cellCost+len(body)); err != nil {
+				return cmp.Or(e.flushXLSSheet(context.WithoutCancel(ctx), &b), err)
 			}
 		}
 		switch kind {
 		case xlsPassword:
 			return ErrEncrypted
 		case xlsBegin:
-			open++
+			openSubstreams++
 		case xlsEnd:
-			if open--; open == 0 {
-				if err := x.xlsSheet(ctx, &b); err != nil {
+			openSubstreams--
+			if openSubstreams == 0 {
+				if err := e.flushXLSSheet(ctx, &b); err != nil {
 					return err
 				}
 			}
 		default:
-			b.record(kind, &r)
+			b.addRecord(kind, &r)
 		}
 	}
-	err := cmp.Or(x.xlsSheet(ctx, &b), x.write(b.notes.String()), x.drawings(ctx, b.drawings, depth))
-	if open > 0 || b.damaged || slices.ContainsFunc(stream, func(c byte) bool { return c != 0 }) && len(stream) > 4096 {
+	err := cmp.Or(e.flushXLSSheet(ctx, &b), e.write(b.notes.String()), e.readDrawings(ctx, b.drawings, depth))
+	// The file is also damaged if more than 4096 bytes are left over and they are not all zero padding.
+	if openSubstreams > 0 || b.damaged ||
+		slices.ContainsFunc(stream, func(c byte) bool { return c != 0 }) && len(stream) > 4096 {
 		return errDamaged
 	}
 	return err
 }
 
-func (x *extraction) xlsSheet(ctx context.Context, b *xlsBook) error {
+// flushXLSSheet writes the collected cells of a sheet row by row, and forgets them. Cells beyond columnsMax share the
+// last column.
+func (e *extraction) flushXLSSheet(ctx context.Context, b *xlsBook) error {
 	const columnsMax = 256
 	slices.SortStableFunc(b.cells, func(a, b xlsCell) int { return a.row - b.row })
-	s := sheet{extraction: x}
+	s := sheetWriter{extraction: e}
 	var row []string
 	for i, c := range b.cells {
 		for c.column = min(c.column, columnsMax); len(row) <= c.column; {
 			row = append(row, "")
 		}
-		if row[c.column] = strings.TrimSpace(row[c.column] + " " + c.text); i+1 == len(b.cells) || b.cells[i+1].row != c.row {
-			if err := s.row(ctx, row); err != nil {
+		row[c.column] = strings.TrimSpace(row[c.column] + " " + c.text)
+		if i+1 == len(b.cells) || b.cells[i+1].row != c.row {
+			if err := s.writeRow(ctx, row); err != nil {
 				return err
 			}
 			row = row[:0]
-		} else if err := x.spend(ctx, len(row[c.column])); err != nil {
+		} else if err := e.charge(ctx, len(row[c.column])); err != nil {
 			return err
 		}
 	}
@@ -106,55 +116,63 @@ func (x *extraction) xlsSheet(ctx context.Context, b *xlsBook) error {
 	return nil
 }
 
-func (b *xlsBook) record(kind int, r *xlsRecord) {
+// addRecord collects the text of one record. A cell record begins with its row, column and format index, of 2 bytes
+// each, so its value is at offset 6.
+func (b *xlsBook) addRecord(kind int, r *xlsRecord) {
 	data := r.parts[0]
 	cell := xlsCell{row: u16(data, 0), column: u16(data, 2)}
-	long := func() string {
+	doubleValue := func() string {
 		return strconv.FormatFloat(math.Float64frombits(uint64(u32(data, 6))|uint64(u32(data, 10))<<32), 'f', -1, 64)
 	}
 	switch kind {
-	case xlsSharedTexts:
-		r.take(8)
-		for i := u32(data, 4); i > 0 && !r.short; i-- {
-			b.shared = append(b.shared, r.text(true))
+	case xlsSharedStrings:
+		r.readBytes(8)
+		for i := u32(data, 4); i > 0 && !r.truncated; i-- {
+			b.sharedStrings = append(b.sharedStrings, r.readString(true))
 		}
 	case xlsSharedLabel:
-		if i := u32(data, 6); i < len(b.shared) {
-			cell.text = b.shared[i]
+		if i := u32(data, 6); i < len(b.sharedStrings) {
+			cell.text = b.sharedStrings[i]
 		} else {
 			b.damaged = true
 		}
 	case xlsLabel, xlsRichLabel:
-		r.take(6)
-		cell.text = r.text(b.unicode)
+		r.readBytes(6)
+		cell.text = r.readString(b.unicode)
 	case xlsNumber:
-		cell.text = long()
+		cell.text = doubleValue()
 	case xlsFormula:
-		if b.formula = cell; u16(data, 12) != 0xffff {
-			cell.text = long()
+		b.formula = cell
+		// 0xffff marks a result that is not a number. A text result follows in an xlsFormulaText record.
+		if u16(data, 12) != 0xffff {
+			cell.text = doubleValue()
 		}
 	case xlsFormulaText:
 		cell = b.formula
-		cell.text = r.text(b.unicode)
-	case xlsShortNumber, xlsShortRow:
+		cell.text = r.readString(b.unicode)
+	// Each cell is a 2-byte format index and a 4-byte RK number.
+	case xlsRKNumber, xlsMultipleRKNumbers:
 		for at := 4; at+6 <= len(data); at, cell.column = at+6, cell.column+1 {
-			b.cells = append(b.cells, xlsCell{cell.row, cell.column, shortNumber(uint32(u32(data, at+2)))})
+			b.cells = append(b.cells, xlsCell{cell.row, cell.column, decodeRKNumber(uint32(u32(data, at+2)))})
 		}
 	case xlsTextBox:
 		if size := u16(data, 10); size > 0 && b.unicode {
+			// The text is in the continuation records.
 			r.parts[0] = nil
-			b.notes.WriteString(r.characters(size, false) + "\n")
+			b.notes.WriteString(r.readCharacters(size, false) + "\n")
 		}
 	case xlsDrawings:
 		b.drawings = append(b.drawings, slices.Concat(r.parts...)...)
 	}
-	if b.damaged = b.damaged || r.short; cell.text != "" {
+	b.damaged = b.damaged || r.truncated
+	if cell.text != "" {
 		b.cells = append(b.cells, cell)
 	}
 }
 
-// shortNumber reads the 30 bits in which most numbers are kept.
-func shortNumber(bits uint32) string {
+// decodeRKNumber decodes the RK format, in which most numbers are stored. The upper 30 bits are an integer if bit 1 is
+// set, and otherwise the top of a float64. Bit 0 means that the value must be divided by 100.
+func decodeRKNumber(bits uint32) string {
 	n := math.Float64frombits(uint64(bits&^3) << 32)
 	if bits&2 != 0 {
 		n = float64(int32(bits) >> 2)
@@ -167,60 +185,64 @@ func shortNumber(bits uint32) string {
 
 // xlsRecord is a record with its continuations.
 type xlsRecord struct {
-	parts [][]byte
-	short bool // more was asked for than it has
+	parts     [][]byte
+	truncated bool // a read went past its end
 }
 
-// next steps to a continuation when a part is used up.
+// next advances to the next continuation when a part is used up, and reports whether data remains.
 func (r *xlsRecord) next() bool {
 	for len(r.parts[0]) == 0 && len(r.parts) > 1 {
 		r.parts = r.parts[1:]
 	}
-	r.short = r.short || len(r.parts[0]) == 0
-	return !r.short
+	r.truncated = r.truncated || len(r.parts[0]) == 0
+	return !r.truncated
 }
 
-func (r *xlsRecord) take(size int) (data []byte) {
+func (r *xlsRecord) readBytes(size int) (data []byte) {
 	for len(data) < size && r.next() {
 		n := min(size-len(data), len(r.parts[0]))
-		data, r.parts[0] = append(data, r.parts[0][:n]...), r.parts[0][n:]
+		data = append(data, r.parts[0][:n]...)
+		r.parts[0] = r.parts[0][n:]
 	}
 	return data
 }
 
-func (r *xlsRecord) text(unicode bool) string {
+// readString reads a length-prefixed string. A Unicode string has a flags byte, and may be followed by formatting and
+// phonetic data, which are skipped.
+func (r *xlsRecord) readString(unicode bool) string {
 	const wide, phonetic, rich = 1, 4, 8
-	size := u16(r.take(2), 0)
+	size := u16(r.readBytes(2), 0)
 	if !unicode {
-		data := r.take(size)
-		data, _ = personal.Encoding(data).NewDecoder().Bytes(data) // decoders replace what they cannot read
+		data := r.readBytes(size)
+		data, _ = personal.Encoding(data).NewDecoder().Bytes(data) // the decoder replaces invalid bytes
 		return string(data)
 	}
-	flags, extra := u16(append(r.take(1), 0), 0), 0
+	flags := u16(append(r.readBytes(1), 0), 0)
+	extra := 0
 	if flags&rich != 0 {
-		extra = 4 * u16(r.take(2), 0)
+		extra = 4 * u16(r.readBytes(2), 0)
 	}
 	if flags&phonetic != 0 {
-		extra += u32(r.take(4), 0)
+		extra += u32(r.readBytes(4), 0)
 	}
-	text := r.characters(size, flags&wide != 0)
-	r.take(extra)
+	text := r.readCharacters(size, flags&wide != 0)
+	r.readBytes(extra)
 	return text
 }
 
-// characters reads so many. Each continuation says anew how wide they are.
-func (r *xlsRecord) characters(count int, wide bool) string {
+// readCharacters reads count characters. Each continuation declares their width again.
+func (r *xlsRecord) readCharacters(count int, wide bool) string {
 	var text strings.Builder
-	for count > 0 && !r.short {
+	for count > 0 && !r.truncated {
 		if len(r.parts[0]) == 0 {
-			wide = u16(append(r.take(1), 0), 0)&1 != 0
+			wide = u16(append(r.readBytes(1), 0), 0)&1 != 0
 		}
 		size := 1
 		if wide {
 			size = 2
 		}
 		n := min(count, (len(r.parts[0])+size-1)/size)
-		text.WriteString(decode(r.take(n*size), wide))
+		text.WriteString(decodeOfficeText(r.readBytes(n*size), wide))
 		count -= n
 	}
 	return text.String()

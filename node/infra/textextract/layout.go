@@ -11,7 +11,7 @@ import (
 	"fengsui/analyze/personal"
 )
 
-// word is text with its place on a page. y grows downward.
+// word is a piece of text with its position on a page. y grows downward.
 type word struct {
 	text                     string
 	left, top, right, bottom float64
@@ -21,8 +21,9 @@ func (w *word) height() float64 { return w.bottom - w.top }
 func (w *word) middle() float64 { return (w.top + w.bottom) / 2 }
 func (w *word) centre() float64 { return (w.left + w.right) / 2 }
 
-// pageText makes lines of the words of a page, as PDF, OFD and scans give them, and joins the numbers that wrap in a cell or at the end of a line.
-// misread counts those that look like an identity card and fail its check digit.
+// pageText assembles the positioned words of a PDF, OFD or scanned page into lines, and joins numbers that wrap within
+// a cell or at the end of a line. misread counts the words that look like an identity card number but fail its check
+// digit.
 func pageText(words []word) (text string, misread int) {
 	lines := linesOf(words)
 	wraps := keepLikely(lines, findWraps(lines))
@@ -35,12 +36,14 @@ func pageText(words []word) (text string, misread int) {
 		for i, w := range line {
 			if i > 0 {
 				out = append(out, ' ')
-			} else if head := trailingDigits(string(out[max(0, len(out)-20):max(0, len(out)-1)])); head != "" { // prose that wraps
+			} else if head := trailingDigits(string(out[max(0, len(out)-20):max(0, len(out)-1)])); head != "" {
+				// If an identity card number wraps in running text, remove the line break.
 				if more := leadingDigits(w.text); more != "" && personal.IsIdentity([]byte(head+more)) {
 					out = out[:len(out)-1]
 				}
 			}
-			if out = append(out, w.text...); resemblesIdentity(w.text) && !isNumber(leadingDigits(w.text)) {
+			out = append(out, w.text...)
+			if resemblesIdentity(w.text) && !isPersonalNumber(leadingDigits(w.text)) {
 				misread++
 			}
 		}
@@ -51,15 +54,16 @@ func pageText(words []word) (text string, misread int) {
 	return string(out), misread
 }
 
-// resemblesIdentity is true of about 18 digits with a birthday in its place.
+// resemblesIdentity reports whether s has about 18 digits, with a birth date where an identity card number has one.
 func resemblesIdentity(s string) bool {
 	if len(s) < 17 || len(s) > 20 || len(leadingDigits(s)) < 14 {
 		return false
 	}
-	return s[6:10] >= "1900" && s[6:10] < "2040" && s[10:12] >= "01" && s[10:12] <= "12" && s[12:14] >= "01" && s[12:14] <= "31"
+	return s[6:10] >= "1900" && s[6:10] < "2040" && s[10:12] >= "01" && s[10:12] <= "12" && s[12:14] >= "01" &&
+		s[12:14] <= "31"
 }
 
-// linesOf sorts words into lines, and merges those that touch: some writers place every character by itself.
+// linesOf sorts words into lines, and merges adjacent ones, because some programs position every character separately.
 func linesOf(words []word) (lines [][]*word) {
 	sorted := make([]*word, 0, len(words))
 	for i := range words {
@@ -71,23 +75,28 @@ func linesOf(words []word) (lines [][]*word) {
 	slices.SortStableFunc(sorted, func(a, b *word) int { return cmp.Compare(a.middle(), b.middle()) })
 	for len(sorted) > 0 {
 		n := 1
-		for n < len(sorted) && sorted[n].middle()-sorted[0].middle() < 0.35*min(sorted[0].height(), sorted[n].height()) {
+		for n < len(sorted) &&
+			sorted[n].middle()-sorted[0].middle() < 0.35*min(sorted[0].height(), sorted[n].height()) {
 			n++
 		}
-		lines, sorted = append(lines, mergeTouching(sorted[:n:n])), sorted[n:]
+		lines = append(lines, mergeTouching(sorted[:n:n]))
+		sorted = sorted[n:]
 	}
 	return lines
 }
 
+// mergeTouching joins the words of a line that touch or overlap slightly. Gaps are measured in word heights.
 func mergeTouching(line []*word) (merged []*word) {
 	const wordMax = 1 << 10
 	slices.SortStableFunc(line, func(a, b *word) int { return cmp.Compare(a.left, b.left) })
 	for _, w := range line {
 		if n := len(merged); n > 0 && len(merged[n-1].text) < wordMax {
 			last := merged[n-1]
-			// A whole number may run over the edge of its cell.
-			if gap := (w.left - last.right) / w.height(); gap < 0.15 && gap > -0.4 && !isWhole(last.text) && !isNumber(w.text) {
-				last.text, last.right = last.text+w.text, w.right
+			// A complete number may overflow its cell, and must not be merged with its neighbour.
+			if gap := (w.left - last.right) / w.height(); gap < 0.15 && gap > -0.4 && !isIdentityNumber(last.text) &&
+				!isPersonalNumber(w.text) {
+				last.text = last.text + w.text
+				last.right = w.right
 				continue
 			}
 		}
@@ -96,18 +105,19 @@ func mergeTouching(line []*word) (merged []*word) {
 	return merged
 }
 
-// isWhole is true of an identity card. Shorter forms are also the beginnings of longer ones.
-func isWhole(text string) bool { return personal.IsIdentity([]byte(text)) }
+// isIdentityNumber reports whether text is an identity card number. Only that form is known to be complete, because
+// shorter forms may be prefixes of longer ones.
+func isIdentityNumber(text string) bool { return personal.IsIdentity([]byte(text)) }
 
-// wrap is the parts of a number, each below the one before.
-type wrap struct {
+// wrappedNumber is a number whose parts are stacked on several lines.
+type wrappedNumber struct {
 	parts       []*word
-	first, last int // lines
+	first, last int // line indexes
 	number      string
 }
 
-// below returns the word that continues a cell, and its line. Lines of other columns may lie between.
-func below(lines [][]*word, w *word, line int) (*word, int) {
+// wordBelow returns the word that continues a cell, and its line. Lines of other columns may come between them.
+func wordBelow(lines [][]*word, w *word, line int) (*word, int) {
 	const linesBetween = 6
 	for i := line + 1; i < min(len(lines), line+linesBetween); i++ {
 		j := sort.Search(len(lines[i]), func(j int) bool { return lines[i][j].right > w.left })
@@ -122,8 +132,9 @@ func below(lines [][]*word, w *word, line int) (*word, int) {
 	return nil, 0
 }
 
-// findWraps returns the stacks of digits that have the form of somebody's number.
-func findWraps(lines [][]*word) (wraps []wrap) {
+// findWraps returns the stacks of digits that have the form of a personal number, such as an identity card, phone or
+// bank card number.
+func findWraps(lines [][]*word) (wraps []wrappedNumber) {
 	used := map[*word]bool{}
 	for i, line := range lines {
 		for _, w := range line {
@@ -131,19 +142,28 @@ func findWraps(lines [][]*word) (wraps []wrap) {
 			if len(number) < 3 || used[w] || personal.IsIdentity([]byte(number)) {
 				continue
 			}
-			var best wrap
-			filled := true // all lines but the last fill the cell; an identity card may also be broken by hand
-			for next, at, parts := w, i, []*word{w}; len(parts) < linesMax; {
-				if next, at = below(lines, next, at); next == nil || used[next] || leadingDigits(next.text) == "" {
+			var best wrappedNumber
+			// all lines but the last fill the cell; not required of an identity card number, which may be broken by
+			// hand
+			linesFillCell := true
+			for next, lastLine, parts := w, i, []*word{w}; len(parts) < wrapLinesMax; {
+				next, lastLine = wordBelow(lines, next, lastLine)
+				if next == nil || used[next] || leadingDigits(next.text) == "" {
 					break
 				}
-				more := leadingDigits(next.text)
-				number, parts = number+more, append(parts, next)
-				filled = filled && len(more) <= len(w.text)+1
-				if filled && (isNumber(number) || len(number)%2 == 0 && resemblesIdentity(number)) || isWhole(number) {
-					best = wrap{slices.Clone(parts), i, at, number}
+				nextDigits := leadingDigits(next.text)
+				number = number + nextDigits
+				parts = append(parts, next)
+				linesFillCell = linesFillCell && len(nextDigits) <= len(w.text)+1
+				// Remember the longest stack so far that is a valid identity card number, or that fills its cell and is
+				// another personal number or resembles an identity card number.
+				if linesFillCell && (isPersonalNumber(number) || len(number)%2 == 0 && resemblesIdentity(number)) ||
+					isIdentityNumber(number) {
+					best = wrappedNumber{slices.Clone(parts), i, lastLine, number}
 				}
-				if filled = filled && len(more) >= len(trailingDigits(w.text))-1; more != next.text {
+				linesFillCell = linesFillCell && len(nextDigits) >= len(trailingDigits(w.text))-1
+				// The number cannot continue below a word that has more than digits.
+				if nextDigits != next.text {
 					break
 				}
 			}
@@ -158,35 +178,41 @@ func findWraps(lines [][]*word) (wraps []wrap) {
 	return wraps
 }
 
-// keepLikely drops chance: two amounts, one above the other, can look like a phone or a card. Those count where most digits of their column join so.
-// An identity card has a birthday, which is proof enough.
-func keepLikely(lines [][]*word, wraps []wrap) []wrap {
-	var all, joined []float64
+// keepLikely removes accidental matches: two amounts, one above the other, can look like a phone or bank card number.
+// Such numbers are kept only if most digits of their column join in the same way. An identity card number is always
+// kept, because its birth date is sufficient evidence.
+func keepLikely(lines [][]*word, wraps []wrappedNumber) []wrappedNumber {
+	var fragmentCentres, joinedCentres []float64
 	for _, line := range lines {
 		for _, w := range line {
-			if len(w.text) < 11 && leadingDigits(w.text) == w.text || len(w.text) < 19 && trailingDigits(w.text) == w.text && !isNumber(w.text) {
-				all = append(all, w.centre())
+			// Collect the numbers that could be part of a wrapped one.
+			if len(w.text) < 11 && leadingDigits(w.text) == w.text ||
+				len(w.text) < 19 && trailingDigits(w.text) == w.text && !isPersonalNumber(w.text) {
+				fragmentCentres = append(fragmentCentres, w.centre())
 			}
 		}
 	}
 	for _, w := range wraps {
 		for _, p := range w.parts {
-			joined = append(joined, p.centre())
+			joinedCentres = append(joinedCentres, p.centre())
 		}
 	}
-	slices.Sort(all)
-	slices.Sort(joined)
-	return slices.DeleteFunc(wraps, func(w wrap) bool {
+	slices.Sort(fragmentCentres)
+	slices.Sort(joinedCentres)
+	return slices.DeleteFunc(wraps, func(w wrappedNumber) bool {
+		// count returns how many of the centres lie in the column of the number's first part.
 		count := func(centres []float64) int {
 			return sort.SearchFloat64s(centres, w.parts[0].right) - sort.SearchFloat64s(centres, w.parts[0].left)
 		}
-		return !resemblesIdentity(w.number) && count(joined)*3 < count(all)*2
+		return !resemblesIdentity(w.number) && count(joinedCentres)*3 < count(fragmentCentres)*2
 	})
 }
 
-// joinCentred joins the two lines of a cell that lie around the line of its row, so that a heading such as 订单/号 stands over its column.
-func joinCentred(lines [][]*word, wraps []wrap) {
-	joined, taken := map[int][]*word{}, map[*word]bool{}
+// joinCentred joins the two lines of a cell that are above and below the line of its row, so that a heading such as
+// 订单/号 is aligned with its column.
+func joinCentred(lines [][]*word, wraps []wrappedNumber) {
+	joined := map[int][]*word{}
+	taken := map[*word]bool{}
 	for _, w := range wraps {
 		for _, p := range w.parts {
 			taken[p] = true
@@ -197,10 +223,13 @@ func joinCentred(lines [][]*word, wraps []wrap) {
 			if w.text == "" || isASCII(w.text[0]) || taken[w] {
 				continue
 			}
-			if next, at := below(lines, w, i); at == i+2 && next.text != "" && !taken[next] && next.top-w.bottom < 0.8*w.height() {
-				whole := *w
-				whole.text, w.text, next.text = w.text+next.text, "", ""
-				joined[i+1] = append(joined[i+1], &whole)
+			if next, at := wordBelow(lines, w, i); at == i+2 && next.text != "" && !taken[next] &&
+				next.top-w.bottom < 0.8*w.height() {
+				merged := *w
+				merged.text = w.text + next.text
+				w.text = ""
+				next.text = ""
+				joined[i+1] = append(joined[i+1], &merged)
 			}
 		}
 	}
@@ -209,25 +238,27 @@ func joinCentred(lines [][]*word, wraps []wrap) {
 	}
 }
 
-// joinWraps puts each number on the line that has most of its row: the first where cells are aligned at the top, another where they are centred.
-func joinWraps(lines [][]*word, wraps []wrap) {
+// joinWraps puts each number on the line that holds most of its row. That is its first line if cells are top-aligned,
+// and a later one if they are centred.
+func joinWraps(lines [][]*word, wraps []wrappedNumber) {
 	joined := make([]word, len(wraps))
 	for i, w := range wraps {
 		joined[i] = *w.parts[0]
 		joined[i].text = ""
 		for _, p := range w.parts {
-			joined[i].text, p.text = joined[i].text+p.text, ""
+			joined[i].text = joined[i].text + p.text
+			p.text = ""
 		}
 	}
-	others := make([]int, len(lines))
+	wordCounts := make([]int, len(lines))
 	for i, line := range lines {
 		for _, w := range line {
-			others[i] += min(1, len(w.text))
+			wordCounts[i] += min(1, len(w.text))
 		}
 	}
 	for i, w := range wraps {
-		around := others[w.first : w.last+1]
-		home := w.first + slices.Index(around, slices.Max(around))
-		lines[home] = append(lines[home], &joined[i])
+		countsOfSpan := wordCounts[w.first : w.last+1]
+		targetLine := w.first + slices.Index(countsOfSpan, slices.Max(countsOfSpan))
+		lines[targetLine] = append(lines[targetLine], &joined[i])
 	}
 }

@@ -20,44 +20,46 @@ import (
 	"golang.org/x/net/html/charset"
 )
 
-// eachToken walks XML, and fails if it ends within an element.
+// eachToken calls visit for each XML token, and fails if the data ends inside an element.
 func eachToken(ctx context.Context, data []byte, visit func(xml.Token)) error {
 	const tokenMax, binaryMax = 1 << 20, 16 << 20
-	var left int64
+	var bytesLeft int64
 	data = trimStart(data)
-	valid := sync.OnceValue(func() bool { return utf8.Valid(data) })
-	in := xml.NewDecoder(rationed{bytes.NewReader(data), &left})
+	isUTF8 := sync.OnceValue(func() bool { return utf8.Valid(data) })
+	in := xml.NewDecoder(budgetReader{bytes.NewReader(data), &bytesLeft})
 	in.Strict, in.CharsetReader = false, func(label string, r io.Reader) (io.Reader, error) {
-		if valid() { // it was decoded, or its label is wrong
+		if isUTF8() { // already decoded, or the charset label is incorrect
 			return r, nil
 		}
 		return charset.NewReaderLabel(label, r)
 	}
-	for open, most := 0, int64(tokenMax); ctx.Err() == nil; {
-		left = most
+	// Each token has its own size limit, which is larger for the content of a binary element.
+	for openElements, limit := 0, int64(tokenMax); ctx.Err() == nil; {
+		bytesLeft = limit
 		token, err := in.RawToken()
 		switch {
-		case errors.Is(err, io.EOF) && open <= 0:
+		case errors.Is(err, io.EOF) && openElements <= 0:
 			return nil
 		case errors.Is(err, ErrTooLarge):
 			return err
 		case err != nil:
 			return errDamaged // the parser's message may quote the file
 		}
-		switch most = tokenMax; t := token.(type) {
+		switch limit = tokenMax; t := token.(type) {
 		case xml.StartElement:
-			if open++; isBinaryElement(t.Name.Local) && !begins(from(data, int(in.InputOffset())), "<") {
-				most = binaryMax
+			openElements++
+			if isBinaryElement(t.Name.Local) && !hasPrefix(sliceFrom(data, int(in.InputOffset())), "<") {
+				limit = binaryMax
 			}
 		case xml.EndElement:
-			open--
+			openElements--
 		}
 		visit(token)
 	}
 	return context.Cause(ctx)
 }
 
-// isBinaryElement tells where documents that are one XML file keep their pictures, in base64.
+// isBinaryElement reports whether an element holds a base64 image in a single-file XML document.
 func isBinaryElement(name string) bool {
 	return name == "binData" || name == "binaryData" || name == "binary-data"
 }
@@ -71,81 +73,89 @@ func attribute(e xml.StartElement, name string) string {
 	return ""
 }
 
-// markup reads a document in XML, or a part of one. The formats differ only in what they call paragraphs, rows and cells.
-func (x *extraction) markup(ctx context.Context, data []byte, depth int) error {
-	var text flow
-	var embedded error
-	cells, binary := 0, false
+// readXML reads an XML document or a part of one. The formats differ only in their element names for paragraphs, rows
+// and cells.
+func (e *extraction) readXML(ctx context.Context, data []byte, depth int) error {
+	var text textBuilder
+	var embeddedErr error
+	openCells, inBinary := 0, false
 	err := eachToken(ctx, data, func(token xml.Token) {
 		switch t := token.(type) {
 		case xml.CharData:
-			if binary {
-				embedded = cmp.Or(embedded, x.base64(ctx, t, depth))
+			if inBinary {
+				embeddedErr = cmp.Or(embeddedErr, e.readBase64(ctx, t, depth))
+				// Skip the whitespace that only indents the XML.
 			} else if !bytes.Contains(t, []byte("\n")) || len(bytes.TrimSpace(t)) > 0 {
 				text.add(string(t))
 			}
 		case xml.StartElement:
-			switch binary = isBinaryElement(t.Name.Local); t.Name.Local {
+			inBinary = isBinaryElement(t.Name.Local)
+			switch t.Name.Local {
 			case "tc", "table-cell", "Cell":
-				cells++
+				openCells++
 			case "s": // a pivot table keeps a copy of its source
 				if value := attribute(t, "v"); value != "" {
 					text.add(value + "\n")
 				}
 			}
 		case xml.EndElement:
-			switch binary = false; t.Name.Local {
+			inBinary = false
+			switch t.Name.Local {
 			case "tc", "table-cell", "Cell":
-				cells = max(0, cells-1)
+				openCells = max(0, openCells-1)
 				text.endCell()
 			case "tr", "table-row", "Row":
 				text.endRow()
 			case "p", "h", "br", "line-break", "comment", "row":
-				text.endParagraph(cells > 0)
+				text.endParagraph(openCells > 0)
 			case "tab", "s", "v", "instrText", "delText", "posOffset":
 				text.add(" ")
 			}
 		}
 	})
-	return cmp.Or(x.write(text.String()), err, embedded)
+	return cmp.Or(e.write(text.String()), err, embeddedErr)
 }
 
-func (x *extraction) base64(ctx context.Context, text []byte, depth int) error {
+func (e *extraction) readBase64(ctx context.Context, text []byte, depth int) error {
 	text = bytes.TrimRight(bytes.Join(bytes.Fields(text), nil), "=")
-	return x.member(ctx, "", base64.NewDecoder(base64.RawStdEncoding, bytes.NewReader(text)), depth)
+	return e.readMember(ctx, "", base64.NewDecoder(base64.RawStdEncoding, bytes.NewReader(text)), depth)
 }
 
-// html reads HTML and other XML, and the pictures that it holds as data: URLs.
-func (x *extraction) html(ctx context.Context, r io.Reader, depth int) error {
-	data, err := io.ReadAll(io.LimitReader(r, wholeMax))
-	first := cmp.Or(err, x.text(ctx, io.MultiReader(bytes.NewReader(data), r)))
-	for x.spend(ctx, 0) == nil {
+// readHTML reads HTML and other XML, and the images embedded as data: URLs.
+func (e *extraction) readHTML(ctx context.Context, r io.Reader, depth int) error {
+	data, err := io.ReadAll(io.LimitReader(r, inMemoryMax))
+	firstErr := cmp.Or(err, e.readText(ctx, io.MultiReader(bytes.NewReader(data), r)))
+	// A charge of zero bytes only checks that budget and time remain.
+	for e.charge(ctx, 0) == nil {
 		_, rest, found := bytes.Cut(data, []byte("data:image/"))
 		if !found {
-			return first
+			return firstErr
 		}
 		data = rest
 		if i := bytes.Index(rest[:min(len(rest), 32)], []byte(";base64,")); i >= 0 {
 			encoded := rest[i+len(";base64,"):]
-			data = from(encoded, bytes.IndexAny(encoded, `"')<>&\`))
-			first = cmp.Or(first, x.base64(ctx, encoded[:len(encoded)-len(data)], depth))
+			data = sliceFrom(encoded, bytes.IndexAny(encoded, `"')<>&\`))
+			firstErr = cmp.Or(firstErr, e.readBase64(ctx, encoded[:len(encoded)-len(data)], depth))
 		}
 	}
-	return cmp.Or(first, x.spend(ctx, 0))
+	return cmp.Or(firstErr, e.charge(ctx, 0))
 }
 
-// mail reads a message, and the web archive that many systems export as a DOC or XLS.
-func (x *extraction) mail(ctx context.Context, data []byte, depth int) error {
+// readMail reads an email message, or the web archive that many systems export as a DOC or XLS.
+func (e *extraction) readMail(ctx context.Context, data []byte, depth int) error {
 	m, err := mail.ReadMessage(bytes.NewReader(trimStart(data)))
 	if err != nil {
-		return x.text(ctx, bytes.NewReader(data))
+		return e.readText(ctx, bytes.NewReader(data))
 	}
-	subject, _ := (&mime.WordDecoder{CharsetReader: charset.NewReaderLabel}).DecodeHeader(m.Header.Get("Subject")) // the body matters more
-	return cmp.Or(x.write(subject+"\n"), x.mimePart(ctx, textproto.MIMEHeader(m.Header), m.Body, depth))
+	// a bad subject must not stop the body from being read
+	subject, _ := (&mime.WordDecoder{CharsetReader: charset.NewReaderLabel}).DecodeHeader(m.Header.Get("Subject"))
+	return cmp.Or(e.write(subject+"\n"), e.readMIMEPart(ctx, textproto.MIMEHeader(m.Header), m.Body, depth))
 }
 
-func (x *extraction) mimePart(ctx context.Context, header textproto.MIMEHeader, body io.Reader, depth int) (first error) {
-	kind, parameters, _ := mime.ParseMediaType(header.Get("Content-Type")) // without one it is a single part
+func (e *extraction) readMIMEPart(
+	ctx context.Context, header textproto.MIMEHeader, body io.Reader, depth int,
+) (firstErr error) {
+	kind, parameters, _ := mime.ParseMediaType(header.Get("Content-Type")) // without a valid type it is a single part
 	if !strings.HasPrefix(kind, "multipart/") {
 		switch strings.ToLower(header.Get("Content-Transfer-Encoding")) {
 		case "base64":
@@ -153,16 +163,16 @@ func (x *extraction) mimePart(ctx context.Context, header textproto.MIMEHeader, 
 		case "quoted-printable":
 			body = quotedprintable.NewReader(body)
 		}
-		return x.member(ctx, parameters["name"], body, depth)
+		return e.readMember(ctx, parameters["name"], body, depth)
 	}
-	for parts := multipart.NewReader(body, parameters["boundary"]); depth <= depthMax && x.spend(ctx, 0) == nil; {
+	for parts := multipart.NewReader(body, parameters["boundary"]); depth <= depthMax && e.charge(ctx, 0) == nil; {
 		p, err := parts.NextRawPart()
 		if err == io.EOF { //nolint:errorlint // a message that is cut short wraps it
-			return first
+			return firstErr
 		} else if err != nil {
-			return cmp.Or(first, errDamaged)
+			return cmp.Or(firstErr, errDamaged)
 		}
-		first = cmp.Or(first, x.mimePart(ctx, p.Header, p, depth+1))
+		firstErr = cmp.Or(firstErr, e.readMIMEPart(ctx, p.Header, p, depth+1))
 	}
-	return cmp.Or(first, ErrTooLarge)
+	return cmp.Or(firstErr, ErrTooLarge)
 }

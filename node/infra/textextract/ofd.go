@@ -11,14 +11,15 @@ import (
 	"unicode"
 )
 
-// wordCost is what a word of a page takes in memory.
+// wordCost is the memory that one word of a page takes, in bytes.
 const wordCost = 128
 
-// ofd reads a part of an OFD file (GB/T 33190). Pages, templates and annotations place their text; other parts are plain XML.
-func (x *extraction) ofd(ctx context.Context, data []byte, depth int) error {
-	const outlinesMin = 300 // so many curves on a page without text are its characters
-	if !contains(data, "TextCode", "AbbreviatedData") {
-		return x.markup(ctx, data, depth)
+// readOFD reads a part of an OFD file (GB/T 33190). Pages, templates and annotations have positioned text, and other
+// parts are plain XML.
+func (e *extraction) readOFD(ctx context.Context, data []byte, depth int) error {
+	const outlinesMin = 300 // this many curves on a page without text are taken to be its characters
+	if !containsAny(data, "TextCode", "AbbreviatedData") {
+		return e.readXML(ctx, data, depth)
 	}
 	var (
 		object, code xml.StartElement
@@ -30,8 +31,10 @@ func (x *extraction) ofd(ctx context.Context, data []byte, depth int) error {
 	err := eachToken(ctx, data, func(token xml.Token) {
 		switch t := token.(type) {
 		case xml.StartElement:
-			if inCode = t.Name.Local == "TextCode"; inCode {
-				code, text = t, text[:0]
+			inCode = t.Name.Local == "TextCode"
+			if inCode {
+				code = t
+				text = text[:0]
 			} else if t.Name.Local == "TextObject" {
 				object = t
 			}
@@ -39,10 +42,14 @@ func (x *extraction) ofd(ctx context.Context, data []byte, depth int) error {
 			if inCode {
 				text = append(text, t...)
 			} else {
+				// B and Q are the operators for Bézier curves in path data.
 				curves += strings.Count(string(t), " B ") + strings.Count(string(t), " Q ")
 			}
 		case xml.EndElement:
-			if inCode && x.spend(ctx, wordCost*len(text)/4+len(attribute(object, "Boundary"))+len(attribute(object, "CTM"))) == nil {
+			// Charge the memory of the words against the file's budget, and drop them if it is exhausted.
+			if inCode &&
+				e.charge(ctx,
+					wordCost*len(text)/4+len(attribute(object, "Boundary"))+len(attribute(object, "CTM"))) == nil {
 				words = append(words, placeCharacters(object, code, strings.Trim(string(text), "\r\n"), len(words))...)
 			}
 			inCode = false
@@ -52,24 +59,26 @@ func (x *extraction) ofd(ctx context.Context, data []byte, depth int) error {
 		err = cmp.Or(err, fmt.Errorf("%w: its text is drawn as outlines", ErrFormat))
 	}
 	page, _ := pageText(words)
-	return cmp.Or(x.write(page), err, x.spend(ctx, 0))
+	return cmp.Or(e.write(page), err, e.charge(ctx, 0))
 }
 
-// numbers reads up to so many of a list, in which "g 3 1.5" stands for three times 1.5.
-func numbers(list string, most int) (out []float64) {
-	repeat, counting := 1, false
+// parseNumberList parses up to limit numbers of a list, in which "g 3 1.5" means 1.5 three times.
+func parseNumberList(list string, limit int) (out []float64) {
+	repeat, expectCount := 1, false
 	for field := range strings.FieldsSeq(list) {
 		n, err := strconv.ParseFloat(field, 64)
 		switch {
-		case len(out) >= most:
+		case len(out) >= limit:
 			return out
 		case field == "g":
-			counting = true
+			expectCount = true
+		// Skip invalid and implausibly large numbers.
 		case err != nil || math.IsNaN(n) || math.Abs(n) > 1e6:
-		case counting:
-			repeat, counting = int(n), false
+		case expectCount:
+			repeat = int(n)
+			expectCount = false
 		default:
-			for range min(repeat, most-len(out)) {
+			for range min(repeat, limit-len(out)) {
 				out = append(out, n)
 			}
 			repeat = 1
@@ -78,45 +87,64 @@ func numbers(list string, most int) (out []float64) {
 	return out
 }
 
-// placeCharacters cuts a TextCode into words where its characters jump: one may hold a whole row, or all lines of a cell.
+// placeCharacters splits a TextCode into words wherever its character positions jump. One TextCode may hold a whole
+// row, or all lines of a cell. object is the enclosing TextObject, whose CTM attribute is the transformation matrix. If
+// it has no Boundary, serial gives the text a line of its own.
 func placeCharacters(object, code xml.StartElement, text string, serial int) (words []word) {
-	one := func(e xml.StartElement, name string) float64 { return append(numbers(attribute(e, name), 1), 0)[0] }
-	size, box, m := cmp.Or(one(object, "Size"), 3.5), numbers(attribute(object, "Boundary"), 2), numbers(attribute(object, "CTM"), 6)
+	numberAttr := func(e xml.StartElement, name string) float64 {
+		return append(parseNumberList(attribute(e, name), 1), 0)[0]
+	}
+	size := cmp.Or(numberAttr(object, "Size"), 3.5)
+	box := parseNumberList(attribute(object, "Boundary"), 2)
+	ctm := parseNumberList(attribute(object, "CTM"), 6)
 	if len(box) < 2 {
 		box = []float64{0, float64(serial) * 10 * size}
 	}
-	if len(m) < 6 || m[0] <= 0 || m[3] <= 0 { // turned text is taken as upright
-		m = []float64{1, 0, 0, 1, 0, 0}
+	if len(ctm) < 6 || ctm[0] <= 0 || ctm[3] <= 0 { // rotated text is treated as upright
+		ctm = []float64{1, 0, 0, 1, 0, 0}
 	}
-	across, down := numbers(attribute(code, "DeltaX"), len(text)), numbers(attribute(code, "DeltaY"), len(text))
-	x, y, jumped := one(code, "X"), one(code, "Y"), true
+	deltaX := parseNumberList(attribute(code, "DeltaX"), len(text))
+	deltaY := parseNumberList(attribute(code, "DeltaY"), len(text))
+	x := numberAttr(code, "X")
+	y := numberAttr(code, "Y")
+	jumped := true
 	var run strings.Builder
+	// DeltaX and DeltaY give the distance from each character to the next. A new word begins after a space, a vertical
+	// move, a step backward or a wide gap.
 	for i, r := range []rune(text) {
-		wide := size
+		charWidth := size
 		if r < unicode.MaxASCII {
-			wide = size / 2
+			charWidth = size / 2
 		}
-		left, base := box[0]+m[0]*x+m[4], box[1]+m[3]*y+m[5]
+		left := box[0] + ctm[0]*x + ctm[4]
+		baseline := box[1] + ctm[3]*y + ctm[5]
 		if jumped {
 			run = strings.Builder{}
-			words = append(words, word{left: left, top: base - 0.85*m[3]*size, bottom: base + 0.15*m[3]*size})
+			words = append(words, word{
+				left:   left,
+				top:    baseline - 0.85*ctm[3]*size,
+				bottom: baseline + 0.15*ctm[3]*size,
+			})
 		}
 		if !unicode.IsSpace(r) {
 			run.WriteRune(r)
 		}
-		dx, dy := wide, 0.0
-		if i < len(across) {
-			dx = across[i]
+		dx, dy := charWidth, 0.0
+		if i < len(deltaX) {
+			dx = deltaX[i]
 		}
-		if i < len(down) {
-			dy = down[i]
+		if i < len(deltaY) {
+			dy = deltaY[i]
 		}
-		words[len(words)-1].text, words[len(words)-1].right = run.String(), left+m[0]*wide
-		x, y, jumped = x+dx, y+dy, unicode.IsSpace(r) || math.Abs(dy) > size/3 || dx < 0 || dx > wide+size/3
+		words[len(words)-1].text = run.String()
+		words[len(words)-1].right = left + ctm[0]*charWidth
+		x = x + dx
+		y = y + dy
+		jumped = unicode.IsSpace(r) || math.Abs(dy) > size/3 || dx < 0 || dx > charWidth+size/3
 		if unicode.IsSpace(r) {
 			words[len(words)-1].right = left
 		} else if !jumped {
-			words[len(words)-1].right = left + m[0]*max(dx, wide)
+			words[len(words)-1].right = left + ctm[0]*max(dx, charWidth)
 		}
 	}
 	return words

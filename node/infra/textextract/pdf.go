@@ -16,55 +16,62 @@ import (
 	"fengsui/node/infra/textextract/scanpage"
 )
 
-// pageTextMin is how many bytes of text a page has that is no scan with a number and a scanner's watermark.
+// pageTextMin is the minimum bytes of text on a page that is more than a scan with a page number and a scanner's
+// watermark.
 const pageTextMin = 40
 
-// pdf reads the text of all pages, and then as scans those that have hardly any, unreadable characters or a picture.
-func (x *extraction) pdf(ctx context.Context, data []byte, depth int) error {
-	boxes, first := run(ctx, data, "pdftotext", "-bbox", "-enc", "UTF-8", input, "-")
-	if !contains(from(data, max(0, len(data)-headSize)), "%%EOF") {
-		first = cmp.Or(first, errDamaged)
+// readPDF extracts the text of all pages. It then runs OCR on the pages that have hardly any text, unreadable
+// characters or an image.
+func (e *extraction) readPDF(ctx context.Context, data []byte, depth int) error {
+	boxes, firstErr := runTool(ctx, data, "pdftotext", "-bbox", "-enc", "UTF-8", inputPath, "-")
+	if !containsAny(sliceFrom(data, max(0, len(data)-headSize)), "%%EOF") {
+		firstErr = cmp.Or(firstErr, errDamaged)
 	}
-	var scans []bool
-	for page := range bytes.SplitSeq(from(boxes, bytes.Index(boxes, []byte("<page "))+1), []byte("<page ")) {
-		text, _ := pageText(upright(pdfWords(page)))
-		if err := cmp.Or(x.write(text), context.Cause(ctx)); err != nil {
+	var needsOCR []bool
+	for page := range bytes.SplitSeq(sliceFrom(boxes, bytes.Index(boxes, []byte("<page "))+1), []byte("<page ")) {
+		text, _ := pageText(rotateUpright(pdfWords(page)))
+		if err := cmp.Or(e.write(text), context.Cause(ctx)); err != nil {
 			return err
 		}
-		scans = append(scans, !isText(text))
+		needsOCR = append(needsOCR, !hasUsableText(text))
 	}
-	if !contains(boxes, "<page ") || errors.Is(first, ErrNoTool) {
-		return cmp.Or(first, errDamaged)
+	if !containsAny(boxes, "<page ") || errors.Is(firstErr, ErrNoTool) {
+		return cmp.Or(firstErr, errDamaged)
 	}
-	first = cmp.Or(first, markPictures(ctx, data, scans), markUnmapped(ctx, data, scans), x.pdfAttachments(ctx, data, depth))
-	for i, scan := range scans {
-		if !scan {
+	firstErr = cmp.Or(firstErr, markPictures(ctx, data, needsOCR), markUnmapped(ctx, data, needsOCR),
+		e.readPDFAttachments(ctx, data, depth))
+	for i, needed := range needsOCR {
+		if !needed {
 			continue
 		}
-		image, err := run(ctx, data, "pdftoppm", "-gray", "-png", "-scale-to", "2400", "-singlefile", "-f", strconv.Itoa(i+1), input)
+		image, err := runTool(ctx, data, "pdftoppm", "-gray", "-png", "-scale-to", "2400", "-singlefile",
+			"-f", strconv.Itoa(i+1), inputPath)
 		if len(image) > 0 {
-			err = cmp.Or(x.picture(ctx, image, depth), err)
+			err = cmp.Or(e.readImage(ctx, image, depth), err)
 		}
 		if err != nil {
-			first = cmp.Or(first, fmt.Errorf("on page %d: %w", i+1, err))
+			firstErr = cmp.Or(firstErr, fmt.Errorf("on page %d: %w", i+1, err))
 		}
-		if x.scans < 0 || ctx.Err() != nil || errors.Is(err, ErrNoTool) {
-			return cmp.Or(first, context.Cause(ctx), errScans)
+		if e.scansLeft < 0 || ctx.Err() != nil || errors.Is(err, ErrNoTool) {
+			return cmp.Or(firstErr, context.Cause(ctx), errTooManyScans)
 		}
 	}
-	return first
+	return firstErr
 }
 
-// pdfWords reads lines such as <word xMin="1" yMin="2" xMax="3" yMax="4">text</word>.
+// pdfWords parses lines such as <word xMin="1" yMin="2" xMax="3" yMax="4">text</word>.
 func pdfWords(page []byte) (words []word) {
 	for line := range strings.Lines(string(page)) {
 		fields := strings.SplitN(line, `"`, 9)
 		if len(fields) < 9 || !strings.HasSuffix(fields[0], "<word xMin=") {
 			continue
 		}
-		w := word{text: html.UnescapeString(strings.TrimSuffix(strings.TrimPrefix(strings.TrimSpace(fields[8]), ">"), "</word>"))}
+		w := word{
+			text: html.UnescapeString(strings.TrimSuffix(strings.TrimPrefix(strings.TrimSpace(fields[8]), ">"),
+				"</word>")),
+		}
 		for i, edge := range []*float64{&w.left, &w.top, &w.right, &w.bottom} {
-			*edge, _ = strconv.ParseFloat(fields[2*i+1], 64) // poppler has printed it
+			*edge, _ = strconv.ParseFloat(fields[2*i+1], 64) // poppler prints valid numbers
 		}
 		w.bottom = max(w.bottom, w.top+0.1)
 		words = append(words, w)
@@ -72,87 +79,104 @@ func pdfWords(page []byte) (words []word) {
 	return words
 }
 
-// upright turns a page whose text runs up or down, as a wide table does. Poppler lists words in reading order, which tells the direction.
-func upright(words []word) []word {
-	tall := 0
+// rotateUpright rotates a page whose text runs vertically, as in a wide table. Poppler lists words in reading order,
+// which gives the direction.
+func rotateUpright(words []word) []word {
+	// Words of four or more characters vote: +1 if they are taller than wide, and -1 otherwise.
+	tallMinusWide := 0
 	for _, w := range words {
 		if utf8.RuneCountInString(w.text) < 4 {
 			continue
 		}
-		if tall--; w.height() > w.right-w.left {
-			tall += 2
+		tallMinusWide--
+		if w.height() > w.right-w.left {
+			tallMinusWide += 2
 		}
 	}
-	if tall <= 0 {
+	if tallMinusWide <= 0 {
 		return words
 	}
 	downward := words[len(words)-1].left < words[0].left
 	for i, w := range words {
-		if words[i] = (word{w.text, -w.bottom, w.left, -w.top, w.right}); downward {
+		words[i] = (word{w.text, -w.bottom, w.left, -w.top, w.right})
+		if downward {
 			words[i] = word{w.text, w.top, -w.right, w.bottom, -w.left}
 		}
 	}
 	return words
 }
 
-// isText is false for a page with hardly any, or with what fonts give that do not say which characters they show.
-func isText(text string) bool {
-	size, odd := 0, 0
+// hasUsableText reports whether a page has enough text that is not the garbage of fonts without a character map.
+func hasUsableText(text string) bool {
+	size, garbage := 0, 0
 	for _, r := range text {
 		if unicode.IsSpace(r) {
 			continue
 		}
-		if size += utf8.RuneLen(r); r == unicode.ReplacementChar || unicode.In(r, unicode.Co, unicode.Cc) {
-			odd += utf8.RuneLen(r)
+		size += utf8.RuneLen(r)
+		if r == unicode.ReplacementChar || unicode.In(r, unicode.Co, unicode.Cc) {
+			garbage += utf8.RuneLen(r)
 		}
 	}
-	return size >= pageTextMin && odd*10 < size
+	return size >= pageTextMin && garbage*10 < size
 }
 
-// markPictures marks the pages that show a picture larger than a seal. One that is repeated, such as a letterhead, counts once.
-func markPictures(ctx context.Context, data []byte, scans []bool) error {
-	const sealInches = 2
-	list, err := run(ctx, data, "pdfimages", "-list", input)
+// markPictures sets needsOCR for the pages that have an image larger than an official stamp. A repeated image, such as
+// a letterhead, counts once.
+func markPictures(ctx context.Context, data []byte, needsOCR []bool) error {
+	const stampInches = 2
+	list, err := runTool(ctx, data, "pdfimages", "-list", inputPath)
 	seen := map[string]bool{}
 	for line := range strings.Lines(string(list)) {
-		f := strings.Fields(line) // page num type width height color comp bpc enc interp object ID x-ppi y-ppi size ratio; an inline picture has no ID
-		if len(f) < 15 || f[2] == "smask" {
+		// The columns are: page num type width height color comp bpc enc interp object ID x-ppi y-ppi size ratio. An
+		// inline picture has no ID, and so only 15 columns.
+		columns := strings.Fields(line)
+		if len(columns) < 15 || columns[2] == "smask" {
 			continue
 		}
-		n := func(i int) float64 { v, _ := strconv.ParseFloat(f[i], 64); return v } // the heading gives page 0
-		page, inches := int(n(0)), max(n(3)/n(len(f)-4), n(4)/n(len(f)-3))
-		if page >= 1 && page <= len(scans) && !(inches <= sealInches) && max(n(3), n(4)) >= scanpage.SideMin && (!seen[f[10]] || len(f) == 15) {
-			scans[page-1], seen[f[10]] = true, true
+		// the heading line parses as page 0
+		number := func(i int) float64 { v, _ := strconv.ParseFloat(columns[i], 64); return v }
+		page := int(number(0))
+		inches := max(number(3)/number(len(columns)-4), number(4)/number(len(columns)-3))
+		// Mark the page if the image is larger than a stamp, has enough pixels to show a number, and is new or inline.
+		// The negated comparison also accepts a size that is NaN.
+		if page >= 1 && page <= len(needsOCR) && !(inches <= stampInches) &&
+			max(number(3), number(4)) >= scanpage.SideMin &&
+			(!seen[columns[10]] || len(columns) == 15) {
+			needsOCR[page-1] = true
+			seen[columns[10]] = true
 		}
 	}
 	return err
 }
 
+// unmappedFont matches a line of pdffonts for an embedded font that has no Unicode map.
 var unmappedFont = regexp.MustCompile(`(?m)(Identity-[HV]|Type 3 +\S+) +yes +\S+ +no +\d+ +\d+$`)
 
-// markUnmapped marks all pages if a font has no table of its characters: poppler leaves them out, or prints others.
-func markUnmapped(ctx context.Context, data []byte, scans []bool) error {
-	list, err := run(ctx, data, "pdffonts", input)
+// markUnmapped sets needsOCR for all pages if a font has no character map, because poppler then omits its characters or
+// prints different ones.
+func markUnmapped(ctx context.Context, data []byte, needsOCR []bool) error {
+	list, err := runTool(ctx, data, "pdffonts", inputPath)
 	if unmappedFont.Match(list) {
-		for i := range scans {
-			scans[i] = true
+		for i := range needsOCR {
+			needsOCR[i] = true
 		}
 	}
 	return err
 }
 
-func (x *extraction) pdfAttachments(ctx context.Context, data []byte, depth int) error {
+func (e *extraction) readPDFAttachments(ctx context.Context, data []byte, depth int) error {
 	const attachmentsMax = 20
-	list, first := run(ctx, data, "pdfdetach", "-list", "-enc", "UTF-8", input)
+	list, firstErr := runTool(ctx, data, "pdfdetach", "-list", "-enc", "UTF-8", inputPath)
 	for line := range strings.Lines(string(list)) {
 		number, name, _ := strings.Cut(strings.TrimSpace(line), ": ")
 		if n, err := strconv.Atoi(number); err != nil {
 			continue
-		} else if n > attachmentsMax || x.spend(ctx, 0) != nil {
-			return cmp.Or(first, ErrTooLarge)
+		} else if n > attachmentsMax || e.charge(ctx, 0) != nil {
+			return cmp.Or(firstErr, ErrTooLarge)
 		}
-		file, err := run(ctx, data, "pdfdetach", "-save", number, "-o", output, input)
-		first = cmp.Or(first, inMember(name, err), x.member(ctx, name, bytes.NewReader(file), depth))
+		file, err := runTool(ctx, data, "pdfdetach", "-save", number, "-o", outputPath, inputPath)
+		firstErr = cmp.Or(firstErr, memberError(name, err), e.readMember(ctx, name, bytes.NewReader(file), depth))
 	}
-	return first
+	return firstErr
 }

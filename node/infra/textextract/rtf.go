@@ -11,47 +11,51 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 )
 
-// rtfGroup is what braces save and restore.
+// rtfGroup is the state that braces save and restore.
 type rtfGroup struct {
-	mute     bool   // it holds settings, not text
-	second   bool   // a picture's second form, for old readers
-	holds    string // "pict" or "objdata"
-	fallback int    // characters after \u that stand in for it
+	ignored       bool   // the group holds settings, not text
+	fallbackImage bool   // a second form of an image, for old readers
+	binaryKind    string // "pict" or "objdata"
+	fallbackCount int    // number of fallback characters that follow \u
 }
 
-// rtfReader is the state of reading one file.
+// rtfReader is the state of the reader of one file.
 type rtfReader struct {
 	rtfGroup
-	text    flow
-	pending []byte // text in the file's code page
-	binary  []byte
-	skip    int
-	inCell  bool
-	utf8    bool
+	text         textBuilder
+	pending      []byte // text in the file's code page
+	binary       []byte
+	fallbackLeft int
+	inCell       bool
+	utf8         bool
 }
 
-const rtfSettings = " fonttbl colortbl stylesheet info listtable listoverridetable rsidtbl generator themedata colorschememapping datastore latentstyles xmlnstbl" +
+const ignoredDestinations = " fonttbl colortbl stylesheet info listtable listoverridetable rsidtbl generator themedata colorschememapping datastore latentstyles xmlnstbl" +
 	" sp fldinst bkmkstart bkmkend blipuid objclass pntext pntxta pntxtb pgdsctbl "
 
-func (x *extraction) rtf(ctx context.Context, data []byte, depth int) (first error) {
+func (e *extraction) readRTF(ctx context.Context, data []byte, depth int) (firstErr error) {
 	const groupsMax = 1000
-	r := rtfReader{rtfGroup: rtfGroup{fallback: 1}}
+	r := rtfReader{rtfGroup: rtfGroup{fallbackCount: 1}}
 	var outer []rtfGroup
 	for data = trimStart(data); len(data) > 0 && len(outer) < groupsMax; {
 		c := data[0]
-		switch data = data[1:]; c {
+		data = data[1:]
+		switch c {
 		case '{':
-			outer, r.holds = append(outer, r.rtfGroup), ""
-			r.mute = r.mute || outer[len(outer)-1].holds != ""
+			outer = append(outer, r.rtfGroup)
+			r.binaryKind = ""
+			r.ignored = r.ignored || outer[len(outer)-1].binaryKind != ""
 		case '}':
-			if r.holds != "" {
-				if !r.second {
-					first = cmp.Or(first, x.rtfBinary(ctx, r.holds, r.binary, depth))
+			if r.binaryKind != "" {
+				if !r.fallbackImage {
+					firstErr = cmp.Or(firstErr, e.readRTFBinary(ctx, r.binaryKind, r.binary, depth))
 				}
 				r.binary = nil
 			}
 			if len(outer) > 0 {
-				r.rtfGroup, outer, r.skip = outer[len(outer)-1], outer[:len(outer)-1], 0
+				r.rtfGroup = outer[len(outer)-1]
+				outer = outer[:len(outer)-1]
+				r.fallbackLeft = 0
 			}
 		case '\\':
 			data = r.control(data)
@@ -60,39 +64,42 @@ func (x *extraction) rtf(ctx context.Context, data []byte, depth int) (first err
 			r.character(c)
 		}
 	}
-	if r.flush(); len(outer) > 0 {
-		first = errDamaged
+	r.flush()
+	if len(outer) > 0 {
+		firstErr = errDamaged
 	}
-	return cmp.Or(x.write(r.text.String()), first)
+	return cmp.Or(e.write(r.text.String()), firstErr)
 }
 
-func (x *extraction) rtfBinary(ctx context.Context, kind string, digits []byte, depth int) error {
-	data, _ := hex.AppendDecode(nil, bytes.ReplaceAll(digits, []byte(" "), nil)) // what is cut short fails below
+// readRTFBinary reads an embedded picture or object from its hexadecimal digits. A small picture in an unsupported
+// format is ignored.
+func (e *extraction) readRTFBinary(ctx context.Context, kind string, digits []byte, depth int) error {
+	data, _ := hex.AppendDecode(nil, bytes.ReplaceAll(digits, []byte(" "), nil)) // truncated data fails below
 	if i := bytes.Index(data, []byte(compoundMagic)); kind == "objdata" && i >= 0 {
 		data = data[i:]
-	} else if formatOf(data[:min(len(data), headSize)]) != picture {
+	} else if formatOf(data[:min(len(data), headSize)]) != imageFile {
 		if len(data) < metafileMin && kind == "pict" {
 			return nil
 		}
-		return errPicture
+		return errUnsupportedImage
 	}
-	return x.member(ctx, "", bytes.NewReader(data), depth)
+	return e.readMember(ctx, "", bytes.NewReader(data), depth)
 }
 
 func (r *rtfReader) character(c byte) {
 	switch {
-	case r.holds != "":
+	case r.binaryKind != "":
 		r.binary = append(r.binary, c)
-	case r.skip > 0:
-		r.skip--
-	case !r.mute:
+	case r.fallbackLeft > 0:
+		r.fallbackLeft--
+	case !r.ignored:
 		r.pending = append(r.pending, c)
 	}
 }
 
 func (r *rtfReader) flush() {
 	if len(r.pending) > 0 {
-		text, _ := simplifiedchinese.GB18030.NewDecoder().Bytes(r.pending) // decoders replace what they cannot read
+		text, _ := simplifiedchinese.GB18030.NewDecoder().Bytes(r.pending) // the decoder replaces invalid bytes
 		if r.utf8 {
 			text = r.pending
 		}
@@ -101,7 +108,7 @@ func (r *rtfReader) flush() {
 	}
 }
 
-// control reads what follows a backslash, and returns the rest.
+// control parses the control word or symbol after a backslash, and returns the remaining data.
 func (r *rtfReader) control(data []byte) []byte {
 	rest := bytes.TrimLeftFunc(data, func(c rune) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' })
 	word := string(data[:len(data)-len(rest)])
@@ -109,37 +116,41 @@ func (r *rtfReader) control(data []byte) []byte {
 		return r.symbol(data)
 	}
 	data = bytes.TrimLeft(bytes.TrimPrefix(rest, []byte("-")), "0123456789")
-	n, _ := strconv.Atoi(string(rest[:len(rest)-len(data)])) // most words have none
+	n, _ := strconv.Atoi(string(rest[:len(rest)-len(data)])) // most control words have no parameter
 	data = bytes.TrimPrefix(data, []byte(" "))
 	switch word {
+	// \uc sets the number of fallback characters after \u, \ansicpg the code page (65001 is UTF-8), and \bin precedes n
+	// raw bytes. \intbl marks a paragraph in a table, and \pard resets that.
 	case "uc":
-		r.fallback = n
+		r.fallbackCount = n
 	case "ansicpg":
 		r.utf8 = n == 65001
 	case "pict", "objdata":
-		r.holds = word
+		r.binaryKind = word
 	case "nonshppict":
-		r.second = true
+		r.fallbackImage = true
 	case "bin":
-		raw, _ := part(data, 0, n)
-		r.binary, data = hex.AppendEncode(r.binary, raw), data[len(raw):]
+		raw, _ := sliceAt(data, 0, n)
+		r.binary = hex.AppendEncode(r.binary, raw)
+		data = data[len(raw):]
 	case "intbl", "pard":
 		r.inCell = word == "intbl"
 	case "u", "par", "line", "tab", "cell", "nestcell", "row", "nestrow", "page", "sect":
-		if r.flush(); !r.mute {
-			r.mark(word, n)
+		r.flush()
+		if !r.ignored {
+			r.addControlText(word, n)
 		}
 	default:
-		r.mute = r.mute || strings.Contains(rtfSettings, " "+word+" ")
+		r.ignored = r.ignored || strings.Contains(ignoredDestinations, " "+word+" ")
 	}
 	return data
 }
 
-func (r *rtfReader) mark(word string, n int) {
+func (r *rtfReader) addControlText(word string, n int) {
 	switch word {
 	case "u":
 		r.text.add(string(rune(uint16(n))))
-		r.skip = r.fallback
+		r.fallbackLeft = r.fallbackCount
 	case "tab":
 		r.text.add(" ")
 	case "cell", "nestcell":
@@ -151,16 +162,18 @@ func (r *rtfReader) mark(word string, n int) {
 	}
 }
 
+// symbol handles a backslash that is followed by a non-letter, such as the hexadecimal escape \'hh, and returns the
+// remaining data.
 func (r *rtfReader) symbol(data []byte) []byte {
 	switch {
-	case begins(data, "'") && len(data) >= 3:
-		c, _ := strconv.ParseUint(string(data[1:3]), 16, 8) // nonsense is a zero
+	case hasPrefix(data, "'") && len(data) >= 3:
+		c, _ := strconv.ParseUint(string(data[1:3]), 16, 8) // invalid digits give zero
 		r.character(byte(c))
 		return data[3:]
-	case begins(data, `\`, "{", "}"):
+	case hasPrefix(data, `\`, "{", "}"):
 		r.character(data[0])
-	case begins(data, "~", "\r", "\n"):
+	case hasPrefix(data, "~", "\r", "\n"):
 		r.character(' ')
 	}
-	return from(data, 1)
+	return sliceFrom(data, 1)
 }

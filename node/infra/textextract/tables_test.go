@@ -50,7 +50,8 @@ func TestNumbersThatWrapInAPDF(t *testing.T) {
 func TestScansOfRuledTables(t *testing.T) {
 	testenv.Programs(t, "pdftoppm", "tesseract")
 	for name, rows := range map[string]int{"full.pdf": 25, "wrap3.pdf": 8} {
-		scan, err := run(t.Context(), []byte(fixture(t, "pdf.7z", name)), "pdftoppm", "-r", "150", "-jpeg", input)
+		scan, err := runTool(t.Context(), []byte(fixture(t, "pdf.7z", name)), "pdftoppm", "-r", "150",
+			"-jpeg", inputPath)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -67,7 +68,8 @@ func TestPicturesInDocuments(t *testing.T) {
 		holds(t, fixture(t, "pictures.7z", name), "identity 3")
 	}
 	holds(t, fmt.Sprintf(`{\rtf1{\pict %x}}`, fixture(t, "two-pages.tif")), "identity 3")
-	if _, err := read(t, zipped(t, 0, "a", fixture(t, "two-pages.tif"), "b", fixture(t, "pictures.7z", "pict.doc")), Limits{Scans: 1}); !errors.Is(err, errScans) {
+	if _, err := read(t, zipped(t, 0, "a", fixture(t, "two-pages.tif"), "b", fixture(t, "pictures.7z", "pict.doc")),
+		Limits{Scans: 1}); !errors.Is(err, errTooManyScans) {
 		t.Errorf("beyond the limit of scans: %v", err)
 	}
 }
@@ -81,7 +83,8 @@ func TestATableThatCannotBeMadeOutIsNotClean(t *testing.T) {
 			page.Pix[i] = 0xff
 		}
 	}
-	if text, err := read(t, written(t, func(w io.Writer) error { return png.Encode(w, page) }), Limits{}); !errors.Is(err, ErrIllegible) {
+	if text, err := read(t, written(t, func(w io.Writer) error { return png.Encode(w, page) }),
+		Limits{}); !errors.Is(err, ErrIllegible) {
 		t.Errorf("%v for %q", err, text)
 	}
 }
@@ -111,7 +114,8 @@ func TestWrappedColumns(t *testing.T) {
 		}
 		text, _ := pageText(words)
 		for row := range rows {
-			if p := personaltest.Nth(int(seed)*20 + row); !strings.Contains(text, p.Name+" "+p.Identity+" "+p.Phone+" "+p.Card+" ") {
+			if p := personaltest.Nth(int(seed)*20 + row); !strings.Contains(text,
+				p.Name+" "+p.Identity+" "+p.Phone+" "+p.Card+" ") {
 				t.Fatalf("seed %d, row %d is not in:\n%s", seed, row, text)
 			}
 		}
@@ -135,7 +139,9 @@ func TestLongAndOldCardsWrapToo(t *testing.T) {
 }
 
 func TestAnIdentityCardBrokenByHand(t *testing.T) {
-	if text, _ := pageText([]word{{identity[:6], 5, 0, 35, 10}, {identity[6:14], 0, 12, 40, 22}, {identity[14:], 10, 24, 30, 34}}); text != identity+"\n" {
+	if text, _ := pageText([]word{
+		{identity[:6], 5, 0, 35, 10}, {identity[6:14], 0, 12, 40, 22}, {identity[14:], 10, 24, 30, 34},
+	}); text != identity+"\n" {
 		t.Error(text)
 	}
 }
@@ -164,13 +170,16 @@ func TestTimeIsLimited(t *testing.T) {
 func FuzzStreams(f *testing.F) {
 	f.Setenv("PATH", "")
 	streams := storage{}
-	_ = unpack([]byte(fixture(f, "office.7z", "table.doc")), func(name string, r io.Reader, _ error) { streams[name], _ = io.ReadAll(r) })
+	_ = unpack([]byte(fixture(f, "office.7z", "table.doc")), func(name string, r io.Reader, _ error) {
+		streams[name], _ = io.ReadAll(r)
+	})
 	f.Add(streams["WordDocument"], streams["1Table"])
 	f.Add([]byte(splitWorkbook()), []byte(wrappedOFD))
 	f.Fuzz(func(t *testing.T, a, b []byte) {
-		x := extraction{out: io.Discard, unpacked: unpackedInTests, scanned: map[[32]byte]bool{}}
-		_ = errors.Join(x.doc(t.Context(), storage{"worddocument": a, "1table": b}, 0), x.xls(t.Context(), a, 0), x.ppt(t.Context(), a, 0), x.ofd(t.Context(), b, 0))
-		if _, file := nativeFile(a); !bytes.Contains(a, file) {
+		x := extraction{out: io.Discard, bytesLeft: unpackedInTests, scanned: map[[32]byte]bool{}}
+		_ = errors.Join(x.readDOC(t.Context(), storage{"worddocument": a, "1table": b}, 0),
+			x.readXLS(t.Context(), a, 0), x.readPPT(t.Context(), a, 0), x.readOFD(t.Context(), b, 0))
+		if _, file := unwrapNativeFile(a); !bytes.Contains(a, file) {
 			t.Error("a file was made up")
 		}
 	})

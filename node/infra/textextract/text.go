@@ -1,8 +1,10 @@
-// Package textextract gets the text out of a file, whatever the file is called: as UTF-8, the rows of tables as lines with tabs between their cells.
+// Package textextract extracts the text of a file, detecting its format from the content. The output is UTF-8, with
+// each table row on a line and tabs between its cells.
 //
-// Text, HTML, mail, RTF, the formats of Office, OpenDocument, OFD, ZIP and tar are parsed here. Libraries that do not bound their memory (7z, RAR, compound
-// files, pictures) run in a confined child, and so do poppler and tesseract. What cannot be read whole is an error that says where and why, so that no file
-// passes for harmless because it was encrypted.
+// Text, HTML, mail, RTF, the Office formats, OpenDocument, OFD, ZIP and tar are parsed in process. Libraries that do
+// not bound their memory (7z, RAR, compound files, images) run in a sandboxed child, as do poppler and tesseract. A
+// file that cannot be read completely yields an error that says where and why, so that no file is considered harmless
+// just because it was encrypted.
 package textextract
 
 import (
@@ -22,73 +24,82 @@ import (
 	"fengsui/analyze/personal"
 )
 
-// Why a file was not read, or only in part. Any other error means that it is damaged.
+// These errors explain why a file was not read, or only in part. Any other error means that the file is damaged.
 var (
-	ErrNoText    = errors.New("it is no document")
+	ErrNoText    = errors.New("it is not a document")
 	ErrEncrypted = errors.New("it is encrypted")
-	ErrTooLarge  = errors.New("it is too large, or packed too often")
-	ErrFormat    = errors.New("its format is not read")
+	ErrTooLarge  = errors.New("it is too large, or has too many layers of compression")
+	ErrFormat    = errors.New("its format is not supported")
 	ErrNoTool    = errors.New("the program that reads it cannot be run")
 	ErrIllegible = errors.New("a scan is not legible")
 )
 
 var (
-	errDamaged   = errors.New("it is damaged or truncated")
-	errScans     = fmt.Errorf("%w: it has more scanned pages and pictures than are read", ErrTooLarge)
-	errExhausted = fmt.Errorf("%w: it takes more memory or time than a file may", ErrTooLarge)
-	errPicture   = fmt.Errorf("%w: it holds a vector picture or an object", ErrFormat)
+	errDamaged          = errors.New("it is damaged or truncated")
+	errTooManyScans     = fmt.Errorf("%w: it has too many scanned pages and images", ErrTooLarge)
+	errExhausted        = fmt.Errorf("%w: it exceeds the memory or time limit for a file", ErrTooLarge)
+	errUnsupportedImage = fmt.Errorf("%w: it contains a vector image or an embedded object", ErrFormat)
 )
 
 const (
-	pieceSize = 1 << 20
-	wholeMax  = 64 << 20 // of a file that has to be in memory
-	textMax   = 4 << 30  // of one that has not
-	depthMax  = 5
+	chunkSize   = 1 << 20
+	inMemoryMax = 64 << 20 // size of a file that must be held in memory
+	streamedMax = 4 << 30  // size of a file that is streamed
+	depthMax    = 5
 )
 
-// Limits is what one file may cost. A zero field is the default.
+// Limits bounds the resources spent on one file. A zero field selects the default.
 type Limits struct {
-	Unpacked int64         // bytes of all that is packed in it: 256 MiB
-	Scans    int           // scanned pages and pictures: 20
-	Time     time.Duration // five minutes
+	Unpacked int64         // total unpacked bytes; default 256 MiB
+	Scans    int           // scanned pages and images; default 20
+	Time     time.Duration // default five minutes
 }
 
-// Extract writes the text of a file. With an error, what was written is what could be read. The name never chooses the format: it only decides whether
-// unknown content is ErrFormat, as in a file that is called a document, or ErrNoText.
+// Extract writes the text of a file to w. On error, w has received the part that could be read. The name never selects
+// the format. It only decides the error for unknown content: ErrFormat if the name is that of a document, and otherwise
+// ErrNoText.
 func Extract(ctx context.Context, w io.Writer, name string, file io.Reader, l Limits) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, cmp.Or(l.Time, 5*time.Minute), errExhausted)
 	defer cancel()
-	x, size := extraction{out: w, unpacked: cmp.Or(l.Unpacked, 256<<20), scans: cmp.Or(l.Scans, 20), scanned: map[[32]byte]bool{}}, int64(textMax)
-	err := x.file(ctx, name, rationed{file, &size}, 0)
+	x := extraction{
+		out:       w,
+		bytesLeft: cmp.Or(l.Unpacked, 256<<20),
+		scansLeft: cmp.Or(l.Scans, 20),
+		scanned:   map[[32]byte]bool{},
+	}
+	size := int64(streamedMax)
+	err := x.readFile(ctx, name, budgetReader{file, &size}, 0)
 	if errors.Is(err, io.ErrUnexpectedEOF) && errors.Unwrap(err) == nil {
 		return errDamaged
 	}
 	return err
 }
 
-// extraction is the work on one file, with what it may still spend.
+// extraction is the state of extracting one file, with its remaining budgets.
 type extraction struct {
-	out      io.Writer
-	unpacked int64
-	scans    int
-	scanned  map[[32]byte]bool // pictures, by their hash
+	out       io.Writer
+	bytesLeft int64
+	scansLeft int
+	scanned   map[[32]byte]bool // hashes of the images already scanned
 }
 
-// spend charges for bytes that a file makes of fewer.
-func (x *extraction) spend(ctx context.Context, size int) error {
-	if x.unpacked -= int64(size); x.unpacked < 0 {
+// charge deducts expanded bytes from the budget. It fails if the budget is exhausted or ctx has ended.
+func (e *extraction) charge(ctx context.Context, size int) error {
+	e.bytesLeft -= int64(size)
+	if e.bytesLeft < 0 {
 		return ErrTooLarge
 	}
 	return context.Cause(ctx)
 }
 
-// rationed is like io.LimitedReader, but shares its limit with others and does not hide that it was reached.
-type rationed struct {
+// budgetReader is like io.LimitedReader, but shares its limit with other readers and returns ErrTooLarge instead of
+// EOF.
+type budgetReader struct {
 	io.Reader
 	left *int64
 }
 
-func (r rationed) Read(p []byte) (int, error) {
+func (r budgetReader) Read(p []byte) (int, error) {
 	if *r.left < 0 {
 		return 0, ErrTooLarge
 	}
@@ -97,15 +108,15 @@ func (r rationed) Read(p []byte) (int, error) {
 	return n, err
 }
 
-func readWhole(r io.Reader) ([]byte, error) {
-	size := int64(wholeMax)
-	return io.ReadAll(rationed{r, &size})
+func readAllLimited(r io.Reader) ([]byte, error) {
+	size := int64(inMemoryMax)
+	return io.ReadAll(budgetReader{r, &size})
 }
 
-// A reader reads a format that has to be in memory.
-type reader func(ctx context.Context, data []byte, depth int) error
+// formatReader reads a format that must be held in memory.
+type formatReader func(ctx context.Context, data []byte, depth int) error
 
-func (x *extraction) file(ctx context.Context, name string, r io.Reader, depth int) error {
+func (e *extraction) readFile(ctx context.Context, name string, r io.Reader, depth int) error {
 	in := bufio.NewReaderSize(r, headSize)
 	head, err := in.Peek(headSize)
 	if err != nil && !errors.Is(err, io.EOF) {
@@ -120,61 +131,69 @@ func (x *extraction) file(ctx context.Context, name string, r io.Reader, depth i
 		if err != nil {
 			return err
 		}
-		return x.file(ctx, unpackedName(name), rationed{unpacked, &x.unpacked}, depth+1)
+		return e.readFile(ctx, unpackedName(name), budgetReader{unpacked, &e.bytesLeft}, depth+1)
 	case bzipped:
-		return x.file(ctx, unpackedName(name), rationed{bzip2.NewReader(in), &x.unpacked}, depth+1)
+		return e.readFile(ctx, unpackedName(name), budgetReader{bzip2.NewReader(in), &e.bytesLeft}, depth+1)
 	case tarFile:
-		return x.tar(ctx, in, depth)
+		return e.readTar(ctx, in, depth)
 	case plainText:
-		return x.text(ctx, in)
+		return e.readText(ctx, in)
 	case utf16Text:
-		return x.file(ctx, name, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewDecoder().Reader(in), depth+1)
+		return e.readFile(ctx, name, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewDecoder().Reader(in),
+			depth+1)
 	case webPage:
-		return x.html(ctx, in, depth)
+		return e.readHTML(ctx, in, depth)
 	case encrypted:
 		return ErrEncrypted
 	case unsupported:
 		return ErrFormat
-	case unknown, noDocument:
+	case unknown, nonDocument:
 		if IsDocumentName(name) {
 			return ErrFormat
 		}
 		return ErrNoText
 	}
-	data, err := readWhole(in)
+	data, err := readAllLimited(in)
 	if err != nil {
 		return err
 	}
-	return map[format]reader{
-		zipFile: x.zip, otherArchive: x.archive, pdfFile: x.pdf, compoundFile: x.compound, bareWorkbook: x.xls, rtfFile: x.rtf, officeXML: x.markup,
-		mailFile: x.mail, picture: x.picture,
+	return map[format]formatReader{
+		zipFile:      e.readZip,
+		otherArchive: e.readArchive,
+		pdfFile:      e.readPDF,
+		compoundFile: e.readCompound,
+		bareWorkbook: e.readXLS,
+		rtfFile:      e.readRTF,
+		officeXML:    e.readXML,
+		mailFile:     e.readMail,
+		imageFile:    e.readImage,
 	}[kind](ctx, data, depth)
 }
 
-// text decodes piece by piece: a dump may have its first Chinese word after megabytes.
-func (x *extraction) text(ctx context.Context, r io.Reader) error {
+// readText decodes text in chunks, because a dump may have its first Chinese word after megabytes.
+func (e *extraction) readText(ctx context.Context, r io.Reader) error {
 	pieces := bufio.NewScanner(r)
-	pieces.Buffer(nil, pieceSize)
+	pieces.Buffer(nil, chunkSize)
 	pieces.Split(func(data []byte, last bool) (int, []byte, error) {
-		if len(data) == 0 || len(data) < pieceSize && !last {
+		if len(data) == 0 || len(data) < chunkSize && !last {
 			return 0, nil, nil
 		}
-		for _, mark := range []string{"<tr", "\n", ",", " "} { // none begins inside a character of GB 18030
-			if i := bytes.LastIndex(data, []byte(mark)); i > pieceSize/2 && !last {
+		for _, mark := range []string{"<tr", "\n", ",", " "} { // none of these can begin inside a GB 18030 character
+			if i := bytes.LastIndex(data, []byte(mark)); i > chunkSize/2 && !last {
 				return i, data[:i], nil
 			}
 		}
 		return len(data), data, nil
 	})
 	for ctx.Err() == nil && pieces.Scan() {
-		if _, err := x.out.Write(Plain(pieces.Bytes())); err != nil {
+		if _, err := e.out.Write(Plain(pieces.Bytes())); err != nil {
 			return err
 		}
 	}
-	return cmp.Or(context.Cause(ctx), pieces.Err(), x.write("\n"))
+	return cmp.Or(context.Cause(ctx), pieces.Err(), e.write("\n"))
 }
 
-// Plain is the text of a piece of text or HTML. It may return body itself.
+// Plain returns the plain text of a piece of text or HTML. It may return body itself.
 func Plain(body []byte) []byte {
 	if isMarkup(body) {
 		return joinInCells(personal.Plain(body))
@@ -182,11 +201,12 @@ func Plain(body []byte) []byte {
 	return personal.Plain(body)
 }
 
-// write takes text that a parser has decoded, and folds its wide digits. The dot keeps Plain from taking a first "<" for markup.
-func (x *extraction) write(text string) error {
+// write outputs text that a parser has decoded, folding full-width digits. The added dot keeps Plain from treating a
+// leading "<" as markup.
+func (e *extraction) write(text string) error {
 	if len(text) > 1 {
 		text = string(personal.Plain([]byte("." + text))[1:])
 	}
-	_, err := io.WriteString(x.out, text)
+	_, err := io.WriteString(e.out, text)
 	return err
 }

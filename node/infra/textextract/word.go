@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// Places in the header of a Word file ([MS-DOC] 2.5.1).
+// Offsets in the header of a Word file ([MS-DOC] 2.5.1).
 const (
 	docFlags      = 0x0a
 	docCharacters = 0x4c
@@ -15,48 +15,56 @@ const (
 	docPieces     = 0x1a2
 )
 
-// doc reads the text by the piece table, which also lists that of headers, notes and text boxes.
-func (x *extraction) doc(ctx context.Context, s storage, depth int) error {
-	const encryptedFlag, secondTable, narrow = 0x100, 0x200, 1 << 30
-	main, table := s["worddocument"], s["0table"]
-	if u16(main, docFlags)&secondTable != 0 {
+// readDOC reads the text through the piece table, which also covers headers, notes and text boxes.
+func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
+	const encryptedFlag, secondTable, oneByteFlag = 0x100, 0x200, 1 << 30
+	document := s["worddocument"]
+	table := s["0table"]
+	if u16(document, docFlags)&secondTable != 0 {
 		table = s["1table"]
 	}
 	switch {
-	case u16(main, docFlags)&encryptedFlag != 0:
+	case u16(document, docFlags)&encryptedFlag != 0:
 		return ErrEncrypted
-	case u16(main, 0) != 0xa5ec || u16(main, 2) < 0xc0: // before Word 97
+	case u16(document, 0) != 0xa5ec || u16(document, 2) < 0xc0: // before Word 97
 		return ErrFormat
 	}
-	list, _ := part(table, u32(main, docPieces), u32(main, docPieces+4))
-	for begins(list, "\x01") { // formatting
-		list = from(list, 3+u16(list, 1))
+	pieceTable, _ := sliceAt(table, u32(document, docPieces), u32(document, docPieces+4))
+	for hasPrefix(pieceTable, "\x01") { // skip formatting data
+		pieceTable = sliceFrom(pieceTable, 3+u16(pieceTable, 1))
 	}
-	list, whole := part(list, 5, u32(list, 1))
-	count, marks := (len(list)-4)/12, paragraphMarks(main, table)
-	whole = whole && count > 0 && u32(list, 4*count) >= u32(main, docCharacters)
-	var text flow
+	// A type byte and a 4-byte length precede the piece table, which maps the document's text to ranges of the file.
+	pieceTable, complete := sliceAt(pieceTable, 5, u32(pieceTable, 1))
+	// The piece table holds count+1 character positions of 4 bytes, and then count descriptors of 8 bytes. A descriptor
+	// has the piece's file offset at byte 2.
+	count := (len(pieceTable) - 4) / 12
+	marks := paragraphMarks(document, table)
+	complete = complete && count > 0 && u32(pieceTable, 4*count) >= u32(document, docCharacters)
+	var text textBuilder
 	for i := range max(count, 0) {
-		at, size := u32(list, 4*(count+1)+8*i+2), 2
-		if at&narrow != 0 {
-			at, size = at&^narrow/2, 1
+		at := u32(pieceTable, 4*(count+1)+8*i+2)
+		charBytes := 2
+		// The piece has one byte per character, and its offset is stored doubled.
+		if at&oneByteFlag != 0 {
+			at, charBytes = at&^oneByteFlag/2, 1
 		}
-		data, ok := part(main, at, size*(u32(list, 4*i+4)-u32(list, 4*i)))
-		if err := x.spend(ctx, len(data)); err != nil { // every piece may be the same text
-			return cmp.Or(x.write(text.String()), err)
+		data, ok := sliceAt(document, at, charBytes*(u32(pieceTable, 4*i+4)-u32(pieceTable, 4*i)))
+		if err := e.charge(ctx, len(data)); err != nil { // every piece may refer to the same text
+			return cmp.Or(e.write(text.String()), err)
 		}
-		whole = whole && ok
-		docPiece(&text, data, size, func(end int) paragraphMark { return marks[at+end] })
+		complete = complete && ok
+		addDOCPiece(&text, data, charBytes, func(end int) paragraphMark { return marks[at+end] })
 	}
-	err := x.write(text.String())
-	if !whole {
+	err := e.write(text.String())
+	if !complete {
 		err = errDamaged
 	}
-	return cmp.Or(err, x.drawings(ctx, s["data"], depth), x.drawings(ctx, main, depth), x.drawings(ctx, table, depth))
+	return cmp.Or(err, e.readDrawings(ctx, s["data"], depth), e.readDrawings(ctx, document, depth),
+		e.readDrawings(ctx, table, depth))
 }
 
-// docPiece adds characters of so many bytes each.
-func docPiece(text *flow, data []byte, size int, markAt func(end int) paragraphMark) {
+// addDOCPiece adds one piece of text, whose characters have size bytes each.
+func addDOCPiece(text *textBuilder, data []byte, size int, markAt func(end int) paragraphMark) {
 	const cellEnd, optionalHyphen = 7, 0x1f
 	start := 0
 	for at := 0; at+size <= len(data); at += size {
@@ -64,9 +72,10 @@ func docPiece(text *flow, data []byte, size int, markAt func(end int) paragraphM
 		if c >= ' ' || size == 2 && data[at+1] != 0 {
 			continue
 		}
-		text.add(decode(data[start:at], size == 2))
-		switch start = at + size; {
-		case c == cellEnd && markAt(start) == endsRow && strings.TrimSpace(text.open.String()) == "":
+		text.add(decodeOfficeText(data[start:at], size == 2))
+		start = at + size
+		switch {
+		case c == cellEnd && markAt(start) == endsRow && strings.TrimSpace(text.pending.String()) == "":
 			text.endRow()
 		case c == cellEnd:
 			text.endCell()
@@ -76,7 +85,7 @@ func docPiece(text *flow, data []byte, size int, markAt func(end int) paragraphM
 			text.add(" ")
 		}
 	}
-	text.add(decode(data[start:], size == 2))
+	text.add(decodeOfficeText(data[start:], size == 2))
 }
 
 type paragraphMark byte
@@ -86,28 +95,39 @@ const (
 	endsRow
 )
 
-// paragraphMarks tells, by where a paragraph ends in the main stream, whether it is in a table. The end of a row is the same character as an empty cell.
-func paragraphMarks(main, table []byte) map[int]paragraphMark {
+// paragraphMarks maps the end offset of each paragraph in a table to its kind. It is needed because the end of a row is
+// the same character as an empty cell.
+func paragraphMarks(document, table []byte) map[int]paragraphMark {
 	const pageSize, entrySize = 512, 13
-	list, _ := part(table, u32(main, docParagraphs), u32(main, docParagraphs+4))
-	marks, pages := map[int]paragraphMark{}, (len(list)-4)/8
-	for i := range max(0, min(pages, len(main)/pageSize)) {
-		page, whole := part(main, pageSize*(u32(list, 4*(pages+1+i))&0x3fffff), pageSize)
-		if !whole {
+	pageTable, _ := sliceAt(table, u32(document, docParagraphs), u32(document, docParagraphs+4))
+	marks := map[int]paragraphMark{}
+	// The table holds pages+1 file offsets, and then the numbers of the pages with paragraph properties, all of 4
+	// bytes.
+	pages := (len(pageTable) - 4) / 8
+	for i := range max(0, min(pages, len(document)/pageSize)) {
+		page, complete := sliceAt(document, pageSize*(u32(pageTable, 4*(pages+1+i))&0x3fffff), pageSize)
+		if !complete {
 			continue
 		}
+		// A page holds count+1 paragraph offsets and then count entries, each of which begins with half the offset of
+		// its properties. Its last byte is count.
 		count := min(int(page[pageSize-1]), 29)
 		for j := range count {
 			at := 2 * int(page[4*(count+1)+entrySize*j])
 			if at == 0 {
 				continue
 			}
-			properties, _ := part(page, at+1, 2*int(page[at])-1)
+			// The first byte gives the size in 16-bit words. If it is zero, the second byte does.
+			properties, _ := sliceAt(page, at+1, 2*int(page[at])-1)
 			if page[at] == 0 {
-				properties, _ = part(page, at+2, 2*int(page[at+1]))
+				properties, _ = sliceAt(page, at+2, 2*int(page[at+1]))
 			}
-			switch properties = from(properties, 2); {
-			case bytes.Contains(properties, []byte("\x17\x24\x01")), begins(properties, "\x46\x66"): // those of a wide row are kept elsewhere
+			// Skip the style index.
+			properties = sliceFrom(properties, 2)
+			switch {
+			// 0x2417 is sprmPFTtp (end of a row), 0x6646 is sprmPHugePapx, and 0x2416 below is sprmPFInTable.
+			case bytes.Contains(properties, []byte("\x17\x24\x01")), hasPrefix(properties, "\x46\x66"):
+				// the properties of a wide row are stored elsewhere
 				marks[u32(page, 4*j+4)] = endsRow
 			case bytes.Contains(properties, []byte("\x16\x24\x01")):
 				marks[u32(page, 4*j+4)] = inTable

@@ -14,12 +14,13 @@ import (
 
 const columnsMax = 4096
 
-// writeCSV writes compact JSON values as rows. The columns are their fields in the order of first appearance; those of inner objects have dotted names.
+// writeCSV writes compact JSON values as rows. The columns are their fields in order of first appearance. Fields of
+// nested objects get dotted names.
 func writeCSV(w io.Writer, rows []json.RawMessage, onTerminal bool) error {
 	var header []string
 	columns := map[string]int{}
 	lines := make([][]string, len(rows))
-	safe := func(cell string) string {
+	escape := func(cell string) string {
 		if onTerminal {
 			return terminal.Clean(cell)
 		}
@@ -27,12 +28,14 @@ func writeCSV(w io.Writer, rows []json.RawMessage, onTerminal bool) error {
 	}
 	for i, row := range rows {
 		err := flatten("", row, func(name, cell string) {
-			at, ok := columns[name]
+			column, ok := columns[name]
 			if !ok {
-				at, columns[name], header = len(header), len(header), append(header, document.EscapeFormula(safe(name)))
+				column, columns[name], header = len(header), len(header),
+					append(header, document.EscapeFormula(escape(name)))
 			}
-			lines[i] = append(lines[i], make([]string, max(0, at+1-len(lines[i])))...)
-			lines[i][at] = safe(cell)
+			// Extend the row with empty cells up to this column.
+			lines[i] = append(lines[i], make([]string, max(0, column+1-len(lines[i])))...)
+			lines[i][column] = escape(cell)
 		})
 		if err != nil {
 			return err
@@ -54,6 +57,8 @@ func writeCSV(w io.Writer, rows []json.RawMessage, onTerminal bool) error {
 	return out.Error()
 }
 
+// flatten calls set for each value in v that is not an object, with its dotted field name. If v itself is not an
+// object, its column is named "value".
 func flatten(name string, v json.RawMessage, set func(name, cell string)) error {
 	if v[0] != '{' {
 		set(cmp.Or(name, "value"), cellOf(v))
@@ -67,7 +72,8 @@ func flatten(name string, v json.RawMessage, set func(name, cell string)) error 
 	for err == nil && in.More() {
 		var key json.Token
 		var member json.RawMessage
-		if key, err = in.Token(); err == nil {
+		key, err = in.Token()
+		if err == nil {
 			err = in.Decode(&member)
 		}
 		if text, ok := key.(string); ok && err == nil {
@@ -77,7 +83,8 @@ func flatten(name string, v json.RawMessage, set func(name, cell string)) error 
 	return err
 }
 
-// cellOf joins a list of texts with semicolons where that loses nothing. Other lists stay JSON.
+// cellOf converts a JSON value to a CSV cell. A list of strings is joined with semicolons if that is lossless. Other
+// lists stay JSON.
 func cellOf(v json.RawMessage) string {
 	var text string
 	var texts []string

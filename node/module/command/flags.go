@@ -15,24 +15,25 @@ import (
 	"fengsui/node/infra/i18n"
 )
 
-// DataDefault is where a packaged node keeps its data.
-const DataDefault = "/var/lib/fengsui"
+// DefaultDataDir is the data directory of a node installed from a package.
+const DefaultDataDir = "/var/lib/fengsui"
 
-// Flags reads one command's flags. Unlike package flag alone it accepts them after the arguments as well.
+// Flags parses one command's flags. Unlike package flag, it also accepts flags after positional arguments.
 type Flags struct {
 	*flag.FlagSet
 	JSON *bool
 	Env  Env
 	Args []string
 
-	data, Config, server *string // only where the command asks a node
+	dataDir, Config, server *string // set only for commands that call a node
 
-	format      string // of -o
-	yes         bool
-	waitAlone   bool // --wait may come without a time
+	format            string // value of -o
+	yes               bool
+	waitValueOptional bool // --wait may be given without a duration
+	// streamFlags names the flags that make the command print until it is interrupted.
 	streamFlags []string
-	older       map[string]bool // flags that are not offered
-	unvisited   map[string]bool // common flags and aliases
+	hidden      map[string]bool // older flags, omitted from suggestions and completion
+	skipInVisit map[string]bool // common flags and aliases
 	completers  map[string]Completer
 }
 
@@ -44,24 +45,33 @@ func NewFlags(e Env) *Flags {
 	if e.session == nil {
 		e.session = &session{language: i18n.English}
 	}
-	f := &Flags{FlagSet: fs, Env: e, older: map[string]bool{}, unvisited: map[string]bool{}, completers: map[string]Completer{}}
+	f := &Flags{
+		FlagSet:     fs,
+		Env:         e,
+		hidden:      map[string]bool{},
+		skipInVisit: map[string]bool{},
+		completers:  map[string]Completer{},
+	}
 	f.JSON = fs.Bool("json", false, "one JSON object a line instead of tables")
 	return f
 }
 
-// ForNode adds what says which node is meant.
+// ForNode adds the flags that select the target node.
 func (f *Flags) ForNode() *Flags {
-	f.data = f.String("data", "", "data directory of the node to ask (FENGSUI_DATA)")
+	f.dataDir = f.String("data", "", "data directory of the node to ask (FENGSUI_DATA)")
 	f.Config = f.String("config", "", "configuration file of the node to ask (FENGSUI_CONFIG)")
 	f.server = f.String("server", "", "https://host:port of a node on another machine (FENGSUI_SERVER)")
 	return f
 }
 
-// ParseArgs reads args and checks how many arguments there are; most < 0 means any number.
-func (f *Flags) ParseArgs(args []string, least, most int, want string) error {
+// ParseArgs parses args and checks the number of positional arguments. A negative maxArgs means no limit. want
+// describes the expected arguments in the error.
+func (f *Flags) ParseArgs(args []string, minArgs, maxArgs int, want string) error {
 	f.declareCommon()
 	defer f.applyFormat()
-	args = f.prepare(args)
+	args = f.preprocessArgs(args)
+	// Package flag stops at the first positional argument, so collect that argument and parse again. Everything after
+	// "--" is positional.
 	for len(args) > 0 {
 		if err := f.FlagSet.Parse(args); err != nil {
 			return f.flagError(err)
@@ -74,9 +84,10 @@ func (f *Flags) ParseArgs(args []string, least, most int, want string) error {
 			f.Args = append(f.Args, rest...)
 			break
 		}
-		f.Args, args = append(f.Args, rest[0]), rest[1:]
+		f.Args = append(f.Args, rest[0])
+		args = rest[1:]
 	}
-	if len(f.Args) < least || most >= 0 && len(f.Args) > most {
+	if len(f.Args) < minArgs || maxArgs >= 0 && len(f.Args) > maxArgs {
 		if want == "" {
 			return Usagef("unexpected argument %q", f.Args[0])
 		}
@@ -85,26 +96,27 @@ func (f *Flags) ParseArgs(args []string, least, most int, want string) error {
 	return f.checkStream()
 }
 
-// DataDir is the data directory of the node that is meant: flag, configuration, environment, the packaged place.
+// DataDir returns the data directory of the target node. It tries --data, --config, the environment and DefaultDataDir,
+// in that order.
 func (f *Flags) DataDir() (string, error) {
 	switch url, err := f.remoteNode(); {
 	case err != nil:
 		return "", err
 	case url != "":
 		return "", Usagef("this works on the files of a node, not on %s: run it on that machine, or give --data", url)
-	case *f.data != "":
-		return *f.data, nil
+	case *f.dataDir != "":
+		return *f.dataDir, nil
 	case *f.Config != "":
-		return dataFrom(*f.Config)
+		return dataDirFromConfig(*f.Config)
 	case f.Env.Getenv("FENGSUI_DATA") != "":
 		return f.Env.Getenv("FENGSUI_DATA"), nil
 	case f.Env.Getenv(config.EnvConfig) != "":
-		return dataFrom(f.Env.Getenv(config.EnvConfig))
+		return dataDirFromConfig(f.Env.Getenv(config.EnvConfig))
 	}
-	return DataDefault, nil
+	return DefaultDataDir, nil
 }
 
-func dataFrom(path string) (string, error) {
+func dataDirFromConfig(path string) (string, error) {
 	c, err := config.Load(path, config.Overrides{})
 	if err != nil {
 		return "", err
@@ -112,9 +124,9 @@ func dataFrom(path string) (string, error) {
 	return c.Data, nil
 }
 
-// Client returns the client of the node that is meant.
+// Client returns a client for the target node.
 func (f *Flags) Client() (*api.Client, error) {
-	if url, _ := f.remoteNode(); url != "" { // dataDir reports the error
+	if url, _ := f.remoteNode(); url != "" { // DataDir reports the error
 		return remoteClient(f.Env, url)
 	}
 	dir, err := f.DataDir()
@@ -131,7 +143,8 @@ func (l *List) String() string { return strings.Join(*l, ",") }
 
 func (l *List) Set(s string) error {
 	for _, item := range strings.Split(s, ",") {
-		if item = strings.TrimSpace(item); item == "" {
+		item = strings.TrimSpace(item)
+		if item == "" {
 			return errors.New("is empty")
 		}
 		*l = append(*l, item)
@@ -147,7 +160,7 @@ func ReadInput(e Env, name string, bytesMax int64) ([]byte, error) {
 		if err != nil {
 			return nil, fmt.Errorf("read %s: %w", name, errors.Unwrap(err))
 		}
-		defer func() { _ = file.Close() }() // only read
+		defer func() { _ = file.Close() }() // the file is read-only
 		in = file
 	}
 	b, err := io.ReadAll(io.LimitReader(in, bytesMax+1))
@@ -160,7 +173,7 @@ func ReadInput(e Env, name string, bytesMax int64) ([]byte, error) {
 	return b, nil
 }
 
-// ParseTime reads a point in time: RFC 3339, or how long ago.
+// ParseTime parses an RFC 3339 time, or a duration that is counted back from the current time.
 func ParseTime(s string) (time.Time, error) {
 	if s == "" {
 		return time.Time{}, nil
@@ -170,13 +183,15 @@ func ParseTime(s string) (time.Time, error) {
 	}
 	t, err := time.Parse(time.RFC3339, s)
 	if err != nil {
-		return time.Time{}, fmt.Errorf("%q is neither a time such as 2026-03-12T08:00:00+08:00 nor an age such as 15m", s)
+		return time.Time{}, fmt.Errorf("%q is neither a time such as 2026-03-12T08:00:00+08:00 nor an age such as 15m",
+			s)
 	}
 	return t, nil
 }
 
-// Overlay hands each flag that was given to the field of its name: a *string, a *bool, or a *[]string.
-func Overlay(f *Flags, fields map[string]any) {
+// ApplyGivenFlags stores the value of each flag that was given in the entry of fields with the same name, which is a
+// *string, a *bool or a *[]string.
+func ApplyGivenFlags(f *Flags, fields map[string]any) {
 	f.Visit(func(given *flag.Flag) {
 		value := given.Value.String()
 		switch field := fields[given.Name].(type) {
@@ -190,14 +205,14 @@ func Overlay(f *Flags, fields map[string]any) {
 	})
 }
 
-// PassphraseFlag declares the flag for a key's passphrase, and returns what reads it.
+// PassphraseFlag declares the flag for a key's passphrase file, and returns a function that reads the passphrase.
 func PassphraseFlag(f *Flags) func() ([]byte, error) {
 	c := &config.Config{}
 	f.StringVar(&c.PassphraseFile, "passphrase-file", "", "file with the passphrase of the key")
 	return c.Passphrase
 }
 
-// YesNo prints a truth value.
+// YesNo returns "yes" or "no" as a translatable Word.
 func YesNo(b bool) Word {
 	if b {
 		return "yes"
@@ -205,8 +220,8 @@ func YesNo(b bool) Word {
 	return "no"
 }
 
-// IsFolder tells whether path is a directory.
-func IsFolder(path string) bool {
+// IsDir reports whether path is a directory.
+func IsDir(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.IsDir()
 }

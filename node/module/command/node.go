@@ -16,13 +16,15 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// AtNode completes a command that asks the node. declare adds its flags; want describes its one argument, "" when it takes none.
+// AtNode completes cmd as a command that calls a node. declare adds its flags. want describes its single argument, or
+// is "" if it takes none.
 func AtNode(cmd Command, want string, declare func(f *Flags) Action) Command {
 	cmd.Help += NodeFlagsHelp
 	cmd.Run = func(ctx context.Context, e Env, args []string) error {
-		f, n := NewFlags(e).ForNode(), min(len(want), 1)
+		f := NewFlags(e).ForNode()
+		argCount := min(len(want), 1)
 		do := declare(f)
-		c, err := f.ParseAndDial(args, n, n, want)
+		c, err := f.ParseAndDial(args, argCount, argCount, want)
 		if err != nil {
 			return err
 		}
@@ -31,31 +33,41 @@ func AtNode(cmd Command, want string, declare func(f *Flags) Action) Command {
 	return cmd
 }
 
-// ConfigFlags are the flags that make a configuration, or override one.
+// ConfigFlags are the flags that set or override configuration keys.
 type ConfigFlags struct {
 	Values map[string]string // by key path
 }
 
-func (s *ConfigFlags) Declare(f *Flags) {
-	for name, path := range map[string]string{"site": "site", "name": "name", "node": "node", "listen": "listen", "advertise": "advertise", "enforce": "enforce.mode"} {
-		f.Func(name, "sets "+path, func(v string) error { s.Values[path] = v; return nil })
+// Declare adds a flag for each common configuration key, and --set.
+func (c *ConfigFlags) Declare(f *Flags) {
+	for name, path := range map[string]string{
+		"site":      "site",
+		"name":      "name",
+		"node":      "node",
+		"listen":    "listen",
+		"advertise": "advertise",
+		"enforce":   "enforce.mode",
+	} {
+		f.Func(name, "sets "+path, func(v string) error { c.Values[path] = v; return nil })
 	}
-	f.BoolFunc("probe", "sets probe", func(v string) error { s.Values["probe"] = v; return nil })
-	s.DeclareSet(f)
+	f.BoolFunc("probe", "sets probe", func(v string) error { c.Values["probe"] = v; return nil })
+	c.DeclareSet(f)
 }
 
-func (s *ConfigFlags) DeclareSet(f *Flags) {
+// DeclareSet adds only --set KEY=VALUE.
+func (c *ConfigFlags) DeclareSet(f *Flags) {
 	f.Func("set", "sets any key: KEY=VALUE", func(v string) error {
 		path, value, ok := strings.Cut(v, "=")
 		if !ok {
 			return errors.New("want KEY=VALUE")
 		}
-		s.Values[path] = value
+		c.Values[path] = value
 		return nil
 	})
 }
 
-// ConfigEnviron is the environment without FENGSUI_DATA, which for these commands says which node is meant, and FENGSUI_CONFIG.
+// ConfigEnviron returns the environment without FENGSUI_DATA, which for these commands selects the target node instead
+// of overriding a configuration key.
 func ConfigEnviron(e Env) []string {
 	var out []string
 	for _, kv := range e.Environ {
@@ -66,10 +78,10 @@ func ConfigEnviron(e Env) []string {
 	return out
 }
 
-// ConfigPath is the configuration file of the node that is meant.
+// ConfigPath returns the path of the target node's configuration file.
 func (f *Flags) ConfigPath() (string, error) {
 	path := *f.Config
-	if path == "" && *f.data == "" {
+	if path == "" && *f.dataDir == "" {
 		path = f.Env.Getenv(config.EnvConfig)
 	}
 	if path != "" && *f.server == "" {
@@ -79,15 +91,17 @@ func (f *Flags) ConfigPath() (string, error) {
 	return filepath.Join(dir, config.FileName), err
 }
 
-// LoadConfig reads it.
-func (f *Flags) LoadConfig(s ConfigFlags) (*config.Config, error) {
+// LoadConfig loads the target node's configuration, with overrides from the environment and flags.
+func (f *Flags) LoadConfig(flags ConfigFlags) (*config.Config, error) {
 	path, err := f.ConfigPath()
 	if err != nil {
 		return nil, err
 	}
-	overrides := config.Overrides{Environ: ConfigEnviron(f.Env), Flags: s.Values}
+	overrides := config.Overrides{Environ: ConfigEnviron(f.Env), Flags: flags.Values}
 	cfg, err := config.Load(path, overrides)
-	if err != nil { // the keys that are unknown here may be those of a newer release
+	// The file may have keys of a newer release. If the data directory's format check fails too, its error is the more
+	// useful one.
+	if err != nil {
 		if dir := config.Peek(path, overrides).Data; dir != "" {
 			return nil, cmp.Or(format.Check(dir), err)
 		}
@@ -95,26 +109,34 @@ func (f *Flags) LoadConfig(s ConfigFlags) (*config.Config, error) {
 	return cfg, err
 }
 
-// Action is what a command does once its flags are read and its node is found.
+// Action is the body of a command. It runs once the flags are parsed and the target node is selected.
 type Action func(ctx context.Context, c *api.Client) error
 
-// ForNode makes a command with so many arguments; declare adds its flags. An argument KIND is checked here.
-func ForNode(name, args string, least, most int, summary, help string, declare func(*Flags) Action) Command {
-	return Command{Name: name, Args: args, Summary: summary, Help: help + NodeFlagsHelp, Run: func(ctx context.Context, e Env, given []string) error {
-		f := NewFlags(e).ForNode()
-		do := declare(f)
-		c, err := f.ParseAndDial(given, least, most, strings.Split(args, " [")[0])
-		if err != nil {
-			return err
-		}
-		return do(ctx, c)
-	}}
+// ForNode returns a command that calls a node and takes minArgs to maxArgs arguments. declare adds its flags.
+func ForNode(name, argsUsage string, minArgs, maxArgs int, summary, help string, declare func(*Flags) Action) Command {
+	return Command{
+		Name:    name,
+		Args:    argsUsage,
+		Summary: summary,
+		Help:    help + NodeFlagsHelp,
+		Run: func(ctx context.Context, e Env, given []string) error {
+			f := NewFlags(e).ForNode()
+			do := declare(f)
+			// The usage error names only the required arguments, which come before the first " [".
+			c, err := f.ParseAndDial(given, minArgs, maxArgs, strings.Split(argsUsage, " [")[0])
+			if err != nil {
+				return err
+			}
+			return do(ctx, c)
+		},
+	}
 }
 
-// remoteNode is the address of the node that is meant, "" for one on this machine. A flag goes before the environment.
+// remoteNode returns the URL of the target node, or "" for a node on this machine. Flags take precedence over the
+// environment.
 func (f *Flags) remoteNode() (string, error) {
 	switch {
-	case *f.data == "" && *f.Config == "":
+	case *f.dataDir == "" && *f.Config == "":
 		return cmp.Or(*f.server, f.Env.Getenv("FENGSUI_SERVER")), nil
 	case *f.server != "":
 		return "", Usagef("--server means another node than --data or --config: give one of them")
@@ -122,43 +144,47 @@ func (f *Flags) remoteNode() (string, error) {
 	return "", nil
 }
 
-// remoteClient takes secrets from files and from the environment: arguments are there for every user of the machine to read.
+// remoteClient returns a client for a node on another machine. It reads secrets from files and the environment, because
+// command-line arguments are visible to every user of the machine.
 func remoteClient(e Env, url string) (_ *api.Client, err error) {
 	r := api.Remote{URL: url}
 	if file := e.Getenv("FENGSUI_CLIENT_ROOT"); file != "" {
-		if r.Roots, err = os.ReadFile(file); err != nil {
+		r.Roots, err = os.ReadFile(file)
+		if err != nil {
 			return nil, fmt.Errorf("read FENGSUI_CLIENT_ROOT: %w", err)
 		}
 		r.Roots = document.PlainText(r.Roots)
 	}
-	token, err := SecretIn(e, "FENGSUI_CLIENT_TOKEN_FILE")
+	token, err := ReadSecretFile(e, "FENGSUI_CLIENT_TOKEN_FILE")
 	if err != nil {
 		return nil, err
 	}
 	r.Token = cmp.Or(strings.TrimSpace(string(document.PlainText(token))), e.Getenv("FENGSUI_CLIENT_TOKEN"))
 	switch certificate, key := e.Getenv("FENGSUI_CLIENT_CERTIFICATE"), e.Getenv("FENGSUI_CLIENT_KEY"); {
 	case certificate != "" && key != "":
-		passphrase, err := SecretIn(e, "FENGSUI_CLIENT_PASSPHRASE_FILE")
+		passphrase, err := ReadSecretFile(e, "FENGSUI_CLIENT_PASSPHRASE_FILE")
 		if err != nil {
 			return nil, err
 		}
-		if r.Credential, err = tlcp.LoadCredential(certificate, key, passphrase); err != nil {
+		r.Credential, err = tlcp.LoadCredential(certificate, key, passphrase)
+		if err != nil {
 			return nil, err
 		}
 	case r.Token == "":
-		return nil, api.Problemf(api.CodeBadRequest, "see `fengsui help remote`", "a node on another machine takes a token, or a certificate and its key")
+		return nil, api.Problemf(api.CodeBadRequest, "see `fengsui help remote`",
+			"a node on another machine requires a token, or a certificate and its key")
 	}
 	return api.NewRemoteClient(r)
 }
 
-// SecretIn reads the file that a variable names, if it is set.
-func SecretIn(e Env, variable string) ([]byte, error) {
+// ReadSecretFile reads the file named by an environment variable, if the variable is set.
+func ReadSecretFile(e Env, variable string) ([]byte, error) {
 	return config.ReadSecret(variable, e.Getenv(variable))
 }
 
-// ParseAndDial is ParseArgs, then Client.
-func (f *Flags) ParseAndDial(args []string, least, most int, want string) (*api.Client, error) {
-	if err := f.ParseArgs(args, least, most, want); err != nil {
+// ParseAndDial calls ParseArgs and then Client.
+func (f *Flags) ParseAndDial(args []string, minArgs, maxArgs int, want string) (*api.Client, error) {
+	if err := f.ParseArgs(args, minArgs, maxArgs, want); err != nil {
 		return nil, err
 	}
 	return f.Client()

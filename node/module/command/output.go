@@ -19,14 +19,14 @@ import (
 	"fengsui/node/infra/terminal"
 )
 
-// Present prints an answer for a person or, with --json, as it came.
-func Present[T any](f *Flags, answer T, err error, forPeople func(T) string) error {
+// Present prints answer using format or, with --json, as JSON. If err is not nil, it prints nothing and returns err.
+func Present[T any](f *Flags, answer T, err error, format func(T) string) error {
 	switch {
 	case err != nil:
 	case *f.JSON:
 		err = PrintJSON(f.Env.Stdout, answer)
 	default:
-		_, err = fmt.Fprint(f.Env.Stdout, document.EscapeControls(forPeople(answer)))
+		_, err = fmt.Fprint(f.Env.Stdout, document.EscapeControls(format(answer)))
 	}
 	return err
 }
@@ -44,6 +44,7 @@ func PrintJSON(w io.Writer, v any) error {
 // PrintAll writes items as one JSON object a line, or as a table.
 func PrintAll[T any](f *Flags, items []T, header []string, row func(T) []any) error {
 	if *f.JSON {
+		// Each printed object is one row for the -o formats.
 		f.Rows("")
 		for _, item := range items {
 			if err := PrintJSON(f.Env.Stdout, item); err != nil {
@@ -59,8 +60,9 @@ func PrintAll[T any](f *Flags, items []T, header []string, row func(T) []any) er
 	return t.Print(f.Env.Stdout)
 }
 
-// Pairs writes name and value lines, the names in one column. Names and Words are translated.
-func Pairs(w io.Writer, namesAndValues ...any) error {
+// PrintPairs writes name-value pairs, one per line, with the values aligned. Names, and values of type Word, are
+// translated.
+func PrintPairs(w io.Writer, namesAndValues ...any) error {
 	p, width := terminal.PrinterOf(w), 0
 	texts := make([]string, len(namesAndValues))
 	for i, v := range namesAndValues {
@@ -80,23 +82,23 @@ func Pairs(w io.Writer, namesAndValues ...any) error {
 	return nil
 }
 
-// When shows a time to a person.
-func When(t time.Time) string {
+// FormatTime formats t in Beijing time for display. It returns "-" for the zero time.
+func FormatTime(t time.Time) string {
 	if t.IsZero() {
 		return "-"
 	}
 	return beijing.Format(t, "2006-01-02 15:04:05.000")
 }
 
-// Since shows how long ago a time was.
-func Since(t time.Time) string {
+// FormatAge formats the time elapsed since t. It returns "-" for the zero time.
+func FormatAge(t time.Time) string {
 	if t.IsZero() {
 		return "-"
 	}
 	return time.Since(t).Round(time.Second).String()
 }
 
-// Endpoint prints an address with its port, if it has one.
+// Endpoint formats an address with its port, if it has one.
 func Endpoint(ip string, port uint16) string {
 	if port == 0 {
 		return ip
@@ -104,25 +106,29 @@ func Endpoint(ip string, port uint16) string {
 	return net.JoinHostPort(ip, strconv.Itoa(int(port)))
 }
 
-// AlertRow is an alert in a table.
+// AlertRow returns the table row for an alert.
 func AlertRow(a api.Alert) []any {
-	what := a.Msg
+	summary := a.Msg
 	if a.Indicator != "" {
-		what += " [" + a.Indicator + "]"
+		summary += " [" + a.Indicator + "]"
 	}
 	if a.Entity != "" {
-		what += " [" + a.Entity + "]"
+		summary += " [" + a.Entity + "]"
 	}
 	return []any{
-		When(a.Detected), a.Origin + "/" + a.Sensor, a.Severity, Endpoint(a.SrcIP, a.SrcPort), Endpoint(a.DestIP, a.DestPort), a.Count,
-		a.Attacker, a.Victim, string(a.Outcome), what,
+		FormatTime(a.Detected), a.Origin + "/" + a.Sensor, a.Severity,
+		Endpoint(a.SrcIP, a.SrcPort), Endpoint(a.DestIP, a.DestPort), a.Count,
+		a.Attacker, a.Victim, string(a.Outcome), summary,
 	}
 }
 
-// AlertHeader names the columns of AlertRow.
-var AlertHeader = []string{"detected", "sensor", "severity>", "source", "destination", "count>", "attacker", "victim", "outcome", "alert…"}
+// AlertHeader names the columns of AlertRow. A trailing ">" aligns a column to the right, and "…" lets it be shortened
+// to fit.
+var AlertHeader = []string{
+	"detected", "sensor", "severity>", "source", "destination", "count>", "attacker", "victim", "outcome", "alert…",
+}
 
-// LossLines prints what an import left out.
+// LossLines formats the items that an import skipped, one line for each kind of loss.
 func LossLines(losses []document.Loss) string {
 	var b strings.Builder
 	for _, l := range losses {
@@ -135,21 +141,23 @@ func LossLines(losses []document.Loss) string {
 	return cmp.Or(b.String(), "         nothing lost\n")
 }
 
-// Labelled indents a foreign text behind a label.
+// Labelled indents an untrusted text, with label in front of its first line.
 func Labelled(label, body string) (s string) {
 	for line := range strings.Lines(body) {
-		s, label = s+"  "+terminal.Pad(label, 12)+terminal.Clean(strings.TrimRight(line, "\r\n"))+"\n", ""
+		s = s + "  " + terminal.Pad(label, 12) + terminal.Clean(strings.TrimRight(line, "\r\n")) + "\n"
+		label = ""
 	}
 	return s
 }
 
-// LookAgain looks once or, if it is to wait, until nothing is awaited any more.
-func LookAgain(ctx context.Context, e Env, wait bool, look func() (awaited string, err error)) error {
+// Poll calls check once or, if wait is set, repeatedly until check returns an empty string. A non-empty string is shown
+// as progress.
+func Poll(ctx context.Context, e Env, wait bool, check func() (awaited string, err error)) error {
 	progress := terminal.NewProgress(e.Stderr)
 	defer progress.Done()
 	pause := task.Backoff{First: 50 * time.Millisecond, Max: time.Second}
 	for {
-		awaited, err := look()
+		awaited, err := check()
 		if err != nil || awaited == "" || !wait {
 			return err
 		}
@@ -160,29 +168,33 @@ func LookAgain(ctx context.Context, e Env, wait bool, look func() (awaited strin
 	}
 }
 
-// PrintBlindSpots writes each with its remedy.
+// PrintBlindSpots writes each blind spot (a gap in what is monitored) with the advice for fixing it. A mere note gets
+// no advice.
 func PrintBlindSpots(w io.Writer, list []api.BlindSpot, lang string) {
 	labels := map[string]api.Wording{
-		api.SeverityBlind: {ZH: "盲区", EN: "BLIND"}, api.SeverityWarning: {ZH: "注意", EN: "warning"}, api.SeverityNote: {ZH: "说明", EN: "note"},
+		api.SeverityBlind:   {ZH: "盲区", EN: "BLIND"},
+		api.SeverityWarning: {ZH: "注意", EN: "warning"},
+		api.SeverityNote:    {ZH: "说明", EN: "note"},
 	}
 	colon := api.Wording{ZH: "：", EN: ": "}.In(lang)
 	for _, s := range list {
-		fmt.Fprintln(w, terminal.Pad(labels[s.Severity].In(lang), 11), terminal.Clean(s.Title.In(lang)+colon+s.Detail.In(lang)))
+		fmt.Fprintln(w, terminal.Pad(labels[s.Severity].In(lang), 11),
+			terminal.Clean(s.Title.In(lang)+colon+s.Detail.In(lang)))
 		if s.Severity != api.SeverityNote {
 			fmt.Fprintln(w, terminal.Pad("", 11), "→", terminal.Clean(s.Advice.In(lang)))
 		}
 	}
 }
 
-// WithName puts the name of an asset behind its address.
-func WithName(address, asset string) string {
+// WithAssetName appends the name of an asset to its address.
+func WithAssetName(address, asset string) string {
 	if address == "" || asset == "" {
 		return address
 	}
 	return address + " (" + asset + ")"
 }
 
-// OutcomeText prints how an attack ended.
+// OutcomeText formats the outcome of an attack.
 func OutcomeText(r parties.Roles) string {
 	if r.Outcome == "" || r.HTTPStatus == 0 {
 		return string(r.Outcome)

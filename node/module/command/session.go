@@ -18,65 +18,86 @@ import (
 	"fengsui/node/infra/terminal"
 )
 
-// session is what all copies of one command's Env share. Flags change it while they are read.
+// session is the state shared by all copies of one command's Env. Parsing the flags modifies it.
 type session struct {
-	done      <-chan struct{}
-	noun      string
-	language  i18n.Language
-	json      bool    // --json, or a format of -o that is for programs
-	shaper    *shaper // nil without such a format
-	shape     shape
-	wrote     atomic.Bool // to standard output
-	showsTime atomic.Bool // what it wrote has a time without a zone
-	ownZone   atomic.Bool // the user chose another
-	empty     atomic.Bool // a table had no rows
-	unwritten error       // of Printf
+	done <-chan struct{}
+	// noun is the first word of the command's name. It selects the context for translations.
+	noun       string
+	language   i18n.Language
+	json       bool             // --json, or a machine-readable -o format
+	converter  *formatConverter // converts --json output to the -o format; nil without a machine-readable one
+	shape      outputShape
+	wrote      atomic.Bool // something was written to standard output
+	showsTime  atomic.Bool // the output has a time without a zone
+	customZone atomic.Bool // the user chose a time zone
+	empty      atomic.Bool // a table had no rows
+	writeErr   error       // write error from Printf
 
-	stdout, stderr *escapingWriter // stdout is nil unless it is a terminal: a pipe may carry a binary file
+	stdout, stderr *escapingWriter // stdout is nil unless it is a terminal, because a pipe may carry binary data
 }
 
-// Begin returns the Env in which a command runs under its listed name. End must follow.
+// Begin returns the Env in which to run a command. name is the command's name as help lists it, such as "alert list".
+// The caller must call End afterwards.
 func (e Env) Begin(ctx context.Context, name string) Env {
 	noun, verb, _ := strings.Cut(name, " ")
-	s := &session{done: ctx.Done(), noun: noun, language: e.defaultLanguage(), shape: shape{list: verb == "list", stream: verb == "tail"}}
+	s := &session{
+		done:     ctx.Done(),
+		noun:     noun,
+		language: e.defaultLanguage(),
+		// The verb implies the structure of the output. The command can still declare it with Flags.Rows or
+		// Flags.Stream.
+		shape: outputShape{list: verb == "list", stream: verb == "tail"},
+	}
 	e.session = s
 	onTerminal := e.Terminal || terminal.IsTerminal(e.Stdout)
 	if onTerminal {
 		s.stdout = &escapingWriter{out: e.Stdout}
 	}
 	s.stderr = &escapingWriter{out: e.Stderr}
-	e.Stdout = &stream{w: e.Stdout, escaped: s.stdout, s: s, terminal: onTerminal, results: true}
-	e.Stderr = &stream{w: e.Stderr, escaped: s.stderr, s: s, terminal: e.Terminal || terminal.IsTerminal(e.Stderr)}
+	e.Stdout = &stream{w: e.Stdout, escaped: s.stdout, session: s, terminal: onTerminal, isStdout: true}
+	e.Stderr = &stream{
+		w:        e.Stderr,
+		escaped:  s.stderr,
+		session:  s,
+		terminal: e.Terminal || terminal.IsTerminal(e.Stderr),
+	}
 	return e
 }
 
 // End completes the output of a command that returned err, and returns the error to report.
 func (e Env) End(err error) error {
 	s := e.session
-	if s.shaper != nil {
-		err = cmp.Or(err, s.shaper.close(err != nil))
+	if s.converter != nil {
+		err = cmp.Or(err, s.converter.close(err != nil))
 	}
-	if err == nil && s.empty.Load() && !s.wrote.Load() && terminal.IsTerminal(e.Stdout) && terminal.IsTerminal(e.Stderr) {
+	// If the only output was an empty table, tell a user at a terminal that there were no results.
+	if err == nil && s.empty.Load() && !s.wrote.Load() && terminal.IsTerminal(e.Stdout) &&
+		terminal.IsTerminal(e.Stderr) {
 		e.Notef("no results\n")
 	}
-	if err == nil && s.showsTime.Load() && !s.ownZone.Load() && (e.Terminal || terminal.IsTerminal(e.Stderr)) && beijing.Mistakable(time.Now()) {
+	// If times were printed without a zone, the user chose none, and this machine is not on Beijing time, tell a user
+	// at a terminal which zone they are in.
+	if err == nil && s.showsTime.Load() && !s.customZone.Load() && (e.Terminal || terminal.IsTerminal(e.Stderr)) &&
+		beijing.DiffersFromZoneOf(time.Now()) {
 		e.Notef("times are Beijing time (UTC+8), not this machine's\n")
 	}
-	_ = s.stderr.flush() // nobody to tell
-	return cmp.Or(err, s.unwritten, s.stdout.flush())
+	_ = s.stderr.flush() // there is nowhere to report this error
+	return cmp.Or(err, s.writeErr, s.stdout.flush())
 }
 
-// bareTime is looked for at the start of each write, where a table has its first rows.
-var bareTime = regexp.MustCompile(`-\d\d \d\d:\d\d`)
+// zonelessTime matches a time printed without a zone. Only the start of each write is searched, which covers the first
+// rows of a table.
+var zonelessTime = regexp.MustCompile(`-\d\d \d\d:\d\d`)
 
-// OwnZone says that the command shows times in a zone that the user chose, so that End does not call them Beijing time.
-func (e Env) OwnZone() {
+// MarkCustomZone records that the command shows times in a zone that the user chose, so that End does not label them as
+// Beijing time.
+func (e Env) MarkCustomZone() {
 	if e.session != nil {
-		e.session.ownZone.Store(true)
+		e.session.customZone.Store(true)
 	}
 }
 
-// defaultLanguage follows the locale only on a terminal: scripts inherit a locale without asking for it.
+// defaultLanguage follows the locale only on a terminal, because scripts inherit a locale unintentionally.
 func (e Env) defaultLanguage() i18n.Language {
 	language, ok := i18n.Parse(e.Getenv(config.EnvLanguage))
 	if !ok && (e.Terminal || terminal.IsTerminal(e.Stdout)) {
@@ -92,7 +113,7 @@ func (s *session) printer() i18n.Printer {
 	return i18n.Printer{Language: s.language, Context: s.noun}
 }
 
-// Printer translates for the user. It leaves everything in English when the output is for a program.
+// Printer returns a printer for the user's language, or for English if the output is machine-readable.
 func (e Env) Printer() i18n.Printer { return e.session.printer() }
 
 // Lang is "zh" or "en", for api.Wording.In.
@@ -101,7 +122,7 @@ func (e Env) Lang() string { return string(e.Printer().Language) }
 // T translates a fixed text.
 func (e Env) T(text string) string { return e.Printer().T(text) }
 
-// Message translates a finished English message, such as an error that the node has stored.
+// Message translates an already formatted English message, such as an error that the node has stored.
 func (e Env) Message(text string) string { return e.Printer().Message(text) }
 
 // Sprintf translates the format, and the arguments that are errors or Words.
@@ -116,31 +137,32 @@ func (e Env) Sprintf(format string, args ...any) string {
 	return e.Printer().Sprintf(format, translated...)
 }
 
-// Printf is Sprintf to standard output. A failed write fails the command when it ends.
+// Printf writes the result of Sprintf to standard output. A failed write makes End return an error.
 func (e Env) Printf(format string, args ...any) {
 	text := document.EscapeControls(e.Sprintf(format, args...))
 	if _, err := io.WriteString(e.Stdout, text); err != nil && e.session != nil {
-		e.session.unwritten = fmt.Errorf("write result: %w", err)
+		e.session.writeErr = fmt.Errorf("write result: %w", err)
 	}
 }
 
-// Notef is Sprintf to standard error.
+// Notef writes the result of Sprintf to standard error.
 func (e Env) Notef(format string, args ...any) {
-	_, _ = io.WriteString(e.Stderr, e.Sprintf(format, args...)) // nobody to tell
+	_, _ = io.WriteString(e.Stderr, e.Sprintf(format, args...)) // there is nowhere to report this error
 }
 
-// Progress returns a line of progress on standard error.
+// Progress returns a progress indicator on standard error.
 func (e Env) Progress() *terminal.Progress { return terminal.NewProgress(e.Stderr) }
 
-// Translating wraps a buffer, so that tables and Pairs written to it are translated like those written to Stdout.
-func (e Env) Translating(w io.Writer) io.Writer {
+// TranslatingWriter wraps a buffer, so that tables and PrintPairs output written to it are translated as they are on
+// Stdout.
+func (e Env) TranslatingWriter(w io.Writer) io.Writer {
 	if e.session == nil {
 		return w
 	}
-	return &stream{w: w, s: e.session}
+	return &stream{w: w, session: e.session}
 }
 
-// Interactive tells whether somebody can see a question and answer it.
+// Interactive reports whether a user can see a prompt and answer it.
 func (e Env) Interactive() bool {
 	in, ok := e.Stdin.(*os.File)
 	return e.Terminal || ok && terminal.IsTerminal(in) && terminal.IsTerminal(e.Stderr)
@@ -158,34 +180,35 @@ func (f *Flags) Printf(format string, args ...any) { f.Env.Printf(format, args..
 // Notef is Env.Notef.
 func (f *Flags) Notef(format string, args ...any) { f.Env.Notef(format, args...) }
 
-// Word is one of the program's own words. Tables, Pairs and Sprintf translate it.
+// Word is a fixed text of the program, as opposed to data. Tables, PrintPairs and Sprintf translate it.
 type Word = terminal.Word
 
-// stream is a terminal.Stream.
+// stream implements terminal.Stream.
 type stream struct {
 	w        io.Writer
 	escaped  *escapingWriter // writes to w; nil if bytes pass unchanged
-	s        *session
+	session  *session
 	terminal bool
-	results  bool // it is standard output
+	isStdout bool
 }
 
-func (o *stream) Write(p []byte) (int, error) {
-	if o.results && len(p) > 0 {
-		if o.s.wrote.Store(true); o.s.shaper != nil {
-			return o.s.shaper.Write(p)
+func (s *stream) Write(p []byte) (int, error) {
+	if s.isStdout && len(p) > 0 {
+		s.session.wrote.Store(true)
+		if s.session.converter != nil {
+			return s.session.converter.Write(p)
 		}
-		if !o.s.json && !o.s.showsTime.Load() && bareTime.Match(p[:min(len(p), 1024)]) {
-			o.s.showsTime.Store(true)
+		if !s.session.json && !s.session.showsTime.Load() && zonelessTime.Match(p[:min(len(p), 1024)]) {
+			s.session.showsTime.Store(true)
 		}
 	}
-	if o.escaped != nil {
-		return o.escaped.Write(p)
+	if s.escaped != nil {
+		return s.escaped.Write(p)
 	}
-	return o.w.Write(p)
+	return s.w.Write(p)
 }
 
-func (o *stream) Unwrap() io.Writer     { return o.w }
-func (o *stream) IsTerminal() bool      { return o.terminal }
-func (o *stream) Printer() i18n.Printer { return o.s.printer() }
-func (o *stream) EmptyTable()           { o.s.empty.Store(true) }
+func (s *stream) Unwrap() io.Writer     { return s.w }
+func (s *stream) IsTerminal() bool      { return s.terminal }
+func (s *stream) Printer() i18n.Printer { return s.session.printer() }
+func (s *stream) EmptyTable()           { s.session.empty.Store(true) }

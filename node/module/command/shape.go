@@ -11,7 +11,7 @@ import (
 	"fengsui/analyze/document"
 )
 
-// The formats of -o.
+// These are the output formats that -o accepts.
 const (
 	FormatTable = "table"
 	FormatJSON  = "json"
@@ -19,198 +19,216 @@ const (
 	FormatCSV   = "csv"
 )
 
-// Formats lists them.
+// Formats lists all output formats.
 var Formats = []string{FormatTable, FormatJSON, FormatJSONL, FormatCSV}
 
-// shape is what -o must know of a command's --json output.
-type shape struct {
+// outputShape describes the structure of a command's --json output, so that it can be converted to an -o format.
+type outputShape struct {
 	list   bool
-	member string // of the printed object, which holds the rows
+	member string // the member of the printed object that holds the rows
 	stream bool
 }
 
-// Rows declares the answer a list whose rows are in one member of the object that --json prints, or, with "", are the printed objects themselves.
-// PrintAll, a printed array and a command named "… list" need no Rows(""). Call it before printing.
+// Rows declares that the output is a list. Its rows are in the given member of the object that --json prints or, if
+// member is "", are the printed objects themselves. Rows("") is implied by PrintAll, by printing an array, and by a
+// command named "… list". Call Rows before printing.
 func (f *Flags) Rows(member string) {
-	f.Env.session.shape.list, f.Env.session.shape.member = true, member
+	f.Env.session.shape.list = true
+	f.Env.session.shape.member = member
 }
 
-// Stream declares that the command prints until it is interrupted: always, or when one of the named flags is given. Then -o json means jsonl, and csv is
-// refused. A command named "… tail" needs no declaration. Call it before the flags are read.
+// Stream declares that the command prints until it is interrupted: always, or when one of the named flags is given.
+// Then -o json means jsonl, and csv is refused. A command named "… tail" needs no declaration. Call it before the flags
+// are read.
 func (f *Flags) Stream(flags ...string) {
 	f.streamFlags = flags
 	f.Env.session.shape.stream = len(flags) == 0
 }
 
-// Format is the format that -o has chosen for a program; "" for a table and for --json.
+// Format returns the machine-readable format chosen with -o. It returns "" for a table and for --json.
 func (e Env) Format() string {
-	if e.session == nil || e.session.shaper == nil {
+	if e.session == nil || e.session.converter == nil {
 		return ""
 	}
-	return e.session.shaper.format
+	return e.session.converter.format
 }
 
-// heldBytesMax bounds one JSON value, and all rows of a CSV table, whose columns are known only after the last row.
-const heldBytesMax = 256 << 20
+// maxBufferedBytes limits the size of one JSON value, and the total size of a CSV table, whose columns are known only
+// after the last row.
+const maxBufferedBytes = 256 << 20
 
-// shaper turns what a command prints for --json into a format of -o. It reads bytes, so that it serves every encoder.
-// What is not JSON, such as an exported file, passes unchanged.
-type shaper struct {
+// formatConverter converts a command's --json output to an -o format. It works on bytes, so that it is independent of
+// the encoder. Output that is not JSON, such as an exported file, passes through unchanged.
+type formatConverter struct {
 	out      io.Writer
 	format   string
-	shape    *shape
+	shape    *outputShape
 	terminal bool
 
-	mu      sync.Mutex
-	pending []byte // not yet a whole value
-	raw     bool
-	values  int
-	rows    int
-	held    []json.RawMessage // all rows for csv; for json the first, until it is known to be one of several
-	size    int               // of held
-	opened  bool              // the array
+	mu            sync.Mutex
+	pending       []byte // an incomplete value
+	passthrough   bool
+	valueCount    int
+	rowCount      int
+	buffered      []json.RawMessage // csv: all rows; json: the first row, until a second one arrives
+	bufferedBytes int
+	arrayOpen     bool // the opening bracket was written
 }
 
-func (s *shaper) Write(p []byte) (int, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.raw {
-		return s.out.Write(p)
+func (c *formatConverter) Write(p []byte) (int, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.passthrough {
+		return c.out.Write(p)
 	}
-	if s.pending = append(s.pending, p...); len(s.pending) > heldBytesMax {
+	c.pending = append(c.pending, p...)
+	if len(c.pending) > maxBufferedBytes {
 		return 0, errTooLarge
 	}
 	if bytes.IndexByte(p, '\n') < 0 {
 		return len(p), nil
 	}
-	return len(p), s.drain(false)
+	return len(p), c.drain(false)
 }
 
-var errTooLarge = fmt.Errorf("the answer is larger than %d MiB: ask for less, or use -o jsonl", heldBytesMax>>20)
+var errTooLarge = fmt.Errorf("the answer is larger than %d MiB: ask for less, or use -o jsonl", maxBufferedBytes>>20)
 
-func (s *shaper) drain(last bool) error {
+// drain converts the complete JSON values in pending. An incomplete value waits for more input unless atEnd is set. Any
+// other text switches the converter to passthrough.
+func (c *formatConverter) drain(atEnd bool) error {
 	for {
-		text := bytes.TrimLeft(s.pending, jsonSpace)
+		text := bytes.TrimLeft(c.pending, jsonSpace)
 		if len(text) == 0 {
 			return nil
 		}
 		var value json.RawMessage
 		err := errors.ErrUnsupported
+		// Only an object, an array or null ('n') counts as JSON output.
 		if text[0] == '{' || text[0] == '[' || text[0] == 'n' {
 			err = json.NewDecoder(bytes.NewReader(text)).Decode(&value)
 		}
 		switch {
-		case errors.Is(err, io.ErrUnexpectedEOF) && !last:
+		case errors.Is(err, io.ErrUnexpectedEOF) && !atEnd:
 			return nil
 		case err != nil:
-			return s.passOn()
+			return c.startPassthrough()
 		}
-		s.pending = bytes.TrimPrefix(text[len(value):], []byte("\n"))
-		if err := s.value(value); err != nil {
+		c.pending = bytes.TrimPrefix(text[len(value):], []byte("\n"))
+		if err := c.addValue(value); err != nil {
 			return err
 		}
 	}
 }
 
-func (s *shaper) passOn() error {
-	if s.raw = true; s.values > 0 {
-		if err := s.finish(); err != nil {
+func (c *formatConverter) startPassthrough() error {
+	c.passthrough = true
+	if c.valueCount > 0 {
+		if err := c.finish(); err != nil {
 			return err
 		}
 	}
-	_, err := s.out.Write(s.pending)
+	_, err := c.out.Write(c.pending)
 	return err
 }
 
-func (s *shaper) value(v json.RawMessage) error {
-	s.values++
-	if s.shape.member != "" && v[0] == '{' {
+// addValue adds the rows of one printed value. An array gives a row for each element, null gives none, and any other
+// value is one row.
+func (c *formatConverter) addValue(v json.RawMessage) error {
+	c.valueCount++
+	if c.shape.member != "" && v[0] == '{' {
 		var members map[string]json.RawMessage
 		if err := json.Unmarshal(v, &members); err != nil {
 			return err
 		}
-		if v = members[s.shape.member]; v == nil { // omitted when empty
+		v = members[c.shape.member]
+		if v == nil { // omitted when empty
 			return nil
 		}
 	}
+	// The value is neither an array nor null.
 	if v[0] != '[' && v[0] != 'n' {
-		return s.row(v)
+		return c.addRow(v)
 	}
-	s.shape.list = true
+	c.shape.list = true
 	var rows []json.RawMessage
 	err := json.Unmarshal(v, &rows)
 	for i := 0; err == nil && i < len(rows); i++ {
-		err = s.row(rows[i])
+		err = c.addRow(rows[i])
 	}
 	return err
 }
 
-func (s *shaper) row(v json.RawMessage) error {
+func (c *formatConverter) addRow(v json.RawMessage) error {
 	var line bytes.Buffer
 	if err := json.Compact(&line, v); err != nil {
 		return err
 	}
-	s.rows++
+	c.rowCount++
 	compact := []byte(document.EscapeControls(line.String()))
-	if s.format == FormatJSONL || s.shape.stream {
-		_, err := s.out.Write(append(compact, '\n'))
+	if c.format == FormatJSONL || c.shape.stream {
+		_, err := c.out.Write(append(compact, '\n'))
 		return err
 	}
-	s.held = append(s.held, compact)
-	s.size += len(compact)
-	if s.size > heldBytesMax {
+	c.buffered = append(c.buffered, compact)
+	c.bufferedBytes += len(compact)
+	if c.bufferedBytes > maxBufferedBytes {
 		return errTooLarge
 	}
-	if s.format == FormatJSON && s.rows > 1 {
-		return s.elements()
+	if c.format == FormatJSON && c.rowCount > 1 {
+		return c.flushArrayElements()
 	}
 	return nil
 }
 
-// elements writes the held rows as part of an array.
-func (s *shaper) elements() error {
-	for _, row := range s.held {
+// flushArrayElements writes the buffered rows as elements of a JSON array.
+func (c *formatConverter) flushArrayElements() error {
+	for _, row := range c.buffered {
 		before := ",\n"
-		if !s.opened {
-			before, s.opened = "[\n", true
+		if !c.arrayOpen {
+			before = "[\n"
+			c.arrayOpen = true
 		}
-		if _, err := s.out.Write(append([]byte(before), row...)); err != nil {
+		if _, err := c.out.Write(append([]byte(before), row...)); err != nil {
 			return err
 		}
 	}
-	s.held, s.size = nil, 0
+	c.buffered = nil
+	c.bufferedBytes = 0
 	return nil
 }
 
-func (s *shaper) finish() (err error) {
+// finish writes the buffered rows. JSON lines and streams have none, because addRow writes them at once. In the json
+// format, a single row is written without brackets unless the output is a list.
+func (c *formatConverter) finish() (err error) {
 	switch {
-	case s.format == FormatJSONL || s.shape.stream:
-	case s.format == FormatCSV:
-		err = writeCSV(s.out, s.held, s.terminal)
-	case s.rows == 0 && s.shape.list:
-		_, err = io.WriteString(s.out, "[]\n")
-	case s.rows == 1 && !s.shape.list:
-		_, err = s.out.Write(append(s.held[0], '\n'))
-	case s.rows > 0:
-		if err = s.elements(); err == nil {
-			_, err = io.WriteString(s.out, "\n]\n")
+	case c.format == FormatJSONL || c.shape.stream:
+	case c.format == FormatCSV:
+		err = writeCSV(c.out, c.buffered, c.terminal)
+	case c.rowCount == 0 && c.shape.list:
+		_, err = io.WriteString(c.out, "[]\n")
+	case c.rowCount == 1 && !c.shape.list:
+		_, err = c.out.Write(append(c.buffered[0], '\n'))
+	case c.rowCount > 0:
+		if err = c.flushArrayElements(); err == nil {
+			_, err = io.WriteString(c.out, "\n]\n")
 		}
 	}
 	return err
 }
 
-// close writes the rest. A command that failed without an answer prints nothing, which no program takes for an empty list.
-func (s *shaper) close(failed bool) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+// close writes the remaining output. It writes nothing for a command that failed without output, so that scripts do not
+// mistake the failure for an empty list.
+func (c *formatConverter) close(failed bool) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	var err error
-	if !s.raw {
-		err = s.drain(true)
+	if !c.passthrough {
+		err = c.drain(true)
 	}
-	if err == nil && !s.raw && (!failed || s.values > 0) {
-		err = s.finish()
+	if err == nil && !c.passthrough && (!failed || c.valueCount > 0) {
+		err = c.finish()
 	}
-	s.raw = true
+	c.passthrough = true
 	if err != nil {
 		return fmt.Errorf("write result: %w", err)
 	}

@@ -15,12 +15,12 @@ import (
 	"fengsui/node/infra/terminal"
 )
 
-// declareCommon adds the flags of every command, except those that this one has declared itself.
+// declareCommon adds the flags common to all commands, except those that this command has declared itself.
 func (f *Flags) declareCommon() {
 	add := func(name string, declare func()) {
 		if f.Lookup(name) == nil {
 			declare()
-			f.unvisited[name] = true
+			f.skipInVisit[name] = true
 		}
 	}
 	add("lang", func() { f.Func("lang", "zh or en", f.Env.setLanguage) })
@@ -47,70 +47,80 @@ func (f *Flags) setFormat(name string) error {
 	return nil
 }
 
-// applyFormat lets -o go before --json.
+// applyFormat sets up the output format. -o takes precedence over --json.
 func (f *Flags) applyFormat() {
 	s := f.Env.session
 	if f.format != "" {
 		*f.JSON = f.format != FormatTable
 	}
-	if s.json, s.shaper = *f.JSON, nil; s.json && f.format != "" {
-		s.shaper = &shaper{out: terminal.Unwrap(f.Env.Stdout), format: f.format, shape: &s.shape, terminal: terminal.IsTerminal(f.Env.Stdout)}
+	s.json = *f.JSON
+	s.converter = nil
+	if s.json && f.format != "" {
+		s.converter = &formatConverter{
+			out:      terminal.Unwrap(f.Env.Stdout),
+			format:   f.format,
+			shape:    &s.shape,
+			terminal: terminal.IsTerminal(f.Env.Stdout),
+		}
 		if s.stdout != nil {
-			s.shaper.out = s.stdout
+			s.converter.out = s.stdout
 		}
 	}
 }
 
+// checkStream marks the output as a stream if a flag named in Stream was given, and rejects CSV for a stream.
 func (f *Flags) checkStream() error {
 	shape := &f.Env.session.shape
 	f.Visit(func(given *flag.Flag) {
 		shape.stream = shape.stream || slices.Contains(f.streamFlags, given.Name) && given.Value.String() != "false"
 	})
 	if shape.stream && f.format == FormatCSV {
-		return Usagef("-o csv needs an answer that ends: use -o jsonl")
+		return Usagef("-o csv cannot be used with streaming output: use -o jsonl")
 	}
 	return nil
 }
 
-// FlagOf takes an argument apart as package flag does. name is "" for what is no flag.
-func FlagOf(arg string) (name, value string, hasValue bool) {
+// SplitFlag splits an argument as package flag does. name is "" if the argument is not a flag.
+func SplitFlag(arg string) (name, value string, hasValue bool) {
 	if !strings.HasPrefix(arg, "-") {
 		return "", "", false
 	}
 	return strings.Cut(strings.TrimPrefix(arg[1:], "-"), "=")
 }
 
-// IsSwitch tells whether a flag takes no value.
-func IsSwitch(f *flag.Flag) bool {
+// IsBoolFlag reports whether a flag takes no value.
+func IsBoolFlag(f *flag.Flag) bool {
 	b, ok := f.Value.(interface{ IsBoolFlag() bool })
 	return ok && b.IsBoolFlag()
 }
 
-// prepare reads --lang and -o ahead, so that they hold for a mistake in an earlier flag too, completes a --wait that has no time, and lets
-// --duration take days.
-func (f *Flags) prepare(args []string) []string {
+// preprocessArgs applies --lang and -o early, so that they also affect an error in an earlier flag. It also rewrites a
+// --wait without a duration to --wait=true, and converts days in --duration to hours.
+func (f *Flags) preprocessArgs(args []string) []string {
 	args = slices.Clone(args)
 	for i := 0; i < len(args) && args[i] != "--"; i++ {
-		name, value, hasValue := FlagOf(args[i])
+		name, value, hasValue := SplitFlag(args[i])
 		declared := f.Lookup(name)
-		if declared == nil || IsSwitch(declared) {
+		if declared == nil || IsBoolFlag(declared) {
 			continue
 		}
 		if !hasValue && i+1 < len(args) {
 			value = args[i+1]
 		}
-		if _, err := time.ParseDuration(value); name == "wait" && f.waitAlone && !hasValue && err != nil {
+		// A --wait that has no "=value" and is not followed by a duration stands alone.
+		if _, err := time.ParseDuration(value); name == "wait" && f.waitValueOptional && !hasValue && err != nil {
 			args[i] = "--wait=true"
 			continue
 		}
-		switch { // Parse reports a wrong value
+		switch { // Parse reports invalid values
 		case name == "duration" && hasValue:
 			args[i] = "--duration=" + daysInHours(value)
 		case name == "duration" && i+1 < len(args):
 			args[i+1] = daysInHours(value)
 		case name == "lang":
 			_ = f.Env.setLanguage(value)
-		case (name == "o" || name == "output") && f.unvisited[name]:
+		// skipInVisit shows that this is the common flag, and not the command's own flag of that name.
+		case (name == "o" || name == "output") && f.skipInVisit[name]:
 			_ = f.setFormat(value)
 		}
 		if !hasValue {
@@ -120,7 +130,7 @@ func (f *Flags) prepare(args []string) []string {
 	return args
 }
 
-// daysInHours writes 30d as 720h, for Go's durations have no days.
+// daysInHours converts a value such as 30d to 720h, because Go durations have no unit for days.
 func daysInHours(value string) string {
 	if number, ok := strings.CutSuffix(value, "d"); ok {
 		if days, err := strconv.ParseUint(number, 10, 16); err == nil {
@@ -130,10 +140,10 @@ func daysInHours(value string) string {
 	return value
 }
 
-// flagError words an error of package flag.
+// flagError converts an error of package flag to a help request or a usage error.
 func (f *Flags) flagError(err error) error {
 	if errors.Is(err, flag.ErrHelp) {
-		return HelpAsked{Flags: f}
+		return HelpRequest{Flags: f}
 	}
 	name, unknown := strings.CutPrefix(err.Error(), "flag provided but not defined: -")
 	if !unknown {
@@ -151,14 +161,16 @@ func (f *Flags) flagError(err error) error {
 	return Usagef("unknown flag --%s", name)
 }
 
-// CommonFlags serves a command whose flags another package reads: it takes --lang and -o out of args, and puts --json in where -o needs it.
-// endless says that the command prints until it is interrupted.
-func CommonFlags(e Env, args []string, endless bool) ([]string, error) {
+// CommonFlags handles the common flags for a command whose own flags are parsed by another package. It removes --lang
+// and -o from args, and adds --json if the -o format needs it. streaming means that the command prints until it is
+// interrupted.
+func CommonFlags(e Env, args []string, streaming bool) ([]string, error) {
 	var common, rest []string
 	for i := 0; i < len(args); i++ {
-		switch name, _, hasValue := FlagOf(args[i]); {
+		switch name, _, hasValue := SplitFlag(args[i]); {
 		case args[i] == "--":
-			rest, i = append(rest, args[i:]...), len(args)
+			rest = append(rest, args[i:]...)
+			i = len(args)
 		case name == "json":
 			common = append(common, args[i])
 		case name != "lang" && name != "o" && name != "output":
@@ -166,11 +178,13 @@ func CommonFlags(e Env, args []string, endless bool) ([]string, error) {
 		case hasValue || i+1 == len(args):
 			common = append(common, args[i])
 		default:
-			common, i = append(common, args[i], args[i+1]), i+1
+			common = append(common, args[i], args[i+1])
+			i = i + 1
 		}
 	}
 	f := NewFlags(e)
-	if f.Rows(""); endless {
+	f.Rows("")
+	if streaming {
 		f.Stream()
 	}
 	err := f.ParseArgs(common, 0, 0, "")
@@ -180,78 +194,81 @@ func CommonFlags(e Env, args []string, endless bool) ([]string, error) {
 	return rest, err
 }
 
-// Alias gives a flag its listed name and older ones, which keep working but are not offered. One of the names must be declared already;
-// Visit and Overlay see the flag under that one, whichever was typed.
+// Alias gives a flag a listed name and older names, which keep working but are hidden. One of the names must already be
+// declared. Visit and ApplyGivenFlags see the flag under that name, whichever name was typed.
 func (f *Flags) Alias(listed string, older ...string) {
 	names := append([]string{listed}, older...)
+	// The target is the first of the names that is already declared.
 	target := f.Lookup(names[slices.IndexFunc(names, func(name string) bool { return f.Lookup(name) != nil })])
 	for _, name := range names {
-		if f.older[name] = name != listed; name == target.Name {
+		f.hidden[name] = name != listed
+		if name == target.Name {
 			continue
 		}
 		declare := f.Func
-		if IsSwitch(target) {
+		if IsBoolFlag(target) {
 			declare = f.BoolFunc
 		}
 		declare(name, target.Usage, func(v string) error { return f.Set(target.Name, v) })
-		f.unvisited[name] = true
+		f.skipInVisit[name] = true
 	}
 }
 
 // Hide keeps older flags out of suggestions and completion.
 func (f *Flags) Hide(names ...string) {
 	for _, name := range names {
-		f.older[name] = true
+		f.hidden[name] = true
 	}
 }
 
-// Hidden tells whether a flag is only kept for older scripts.
-func (f *Flags) Hidden(name string) bool { return f.older[name] }
+// Hidden reports whether a flag is kept only for compatibility with older scripts.
+func (f *Flags) Hidden(name string) bool { return f.hidden[name] }
 
 // Visit calls fn for each of the command's own flags that was given.
 func (f *Flags) Visit(fn func(*flag.Flag)) {
 	f.FlagSet.Visit(func(given *flag.Flag) {
-		if !f.unvisited[given.Name] {
+		if !f.skipInVisit[given.Name] {
 			fn(given)
 		}
 	})
 }
 
-// WaitFor declares --wait and --timeout for a command whose --wait took a time, which it still may. The result is that time or the one of --timeout;
-// alone for --wait without either; and otherwise unset.
-func (f *Flags) WaitFor(unset, alone time.Duration) *time.Duration {
-	limit, timed := unset, false
+// WaitFor declares --wait and --timeout. For compatibility, --wait also accepts a duration. The result is the duration
+// given with either flag, ifBare if --wait was given without one, and ifUnset otherwise.
+func (f *Flags) WaitFor(ifUnset, ifBare time.Duration) *time.Duration {
+	limit, durationGiven := ifUnset, false
 	setLimit := func(v string) (err error) {
-		if limit, err = time.ParseDuration(v); err != nil {
+		limit, err = time.ParseDuration(v)
+		if err != nil {
 			return errors.New("want a time such as 30s or 5m")
 		}
-		timed = true
+		durationGiven = true
 		return nil
 	}
-	f.waitAlone = true
+	f.waitValueOptional = true
 	f.Func("timeout", "how long to wait", setLimit)
 	f.Func("wait", "wait for the result", func(v string) error {
 		switch {
 		case v != "true" && v != "false":
 			return setLimit(v)
 		case v == "false":
-			limit = unset
-		case !timed:
-			limit = alone
+			limit = ifUnset
+		case !durationGiven:
+			limit = ifBare
 		}
 		return nil
 	})
 	return &limit
 }
 
-// Completer lists the values that the shell offers. args are the arguments before the one that is being typed.
+// Completer returns the candidates for shell completion. args are the arguments before the one being typed.
 type Completer func(ctx context.Context, c *api.Client, args []string) ([]string, error)
 
 // Complete registers a completer for a placeholder of Command.Args, such as "NAME", or for a flag, such as "--channel".
-func (f *Flags) Complete(what string, c Completer) { f.completers[what] = c }
+func (f *Flags) Complete(name string, c Completer) { f.completers[name] = c }
 
-// Completer returns what Complete has registered, or nil.
-func (f *Flags) Completer(what string) Completer { return f.completers[what] }
+// Completer returns the completer that Complete registered for name, or nil.
+func (f *Flags) Completer(name string) Completer { return f.completers[name] }
 
-// AsksNode tells whether ForNode was called.
-func (f *Flags) AsksNode() bool { return f.data != nil }
+// TargetsNode reports whether ForNode was called.
+func (f *Flags) TargetsNode() bool { return f.dataDir != nil }

@@ -15,7 +15,8 @@ import (
 	"fengsui/analyze/document"
 )
 
-// ReadText is ReadInput for a file that a person edits. It returns UTF-8 with LF, however the editor saved it.
+// ReadText is like ReadInput, for a hand-edited file. It returns UTF-8 with LF line endings, however the editor saved
+// the file.
 func ReadText(e Env, name string, bytesMax int64) ([]byte, error) {
 	raw, err := ReadInput(e, name, bytesMax)
 	if err != nil {
@@ -28,7 +29,7 @@ func ReadText(e Env, name string, bytesMax int64) ([]byte, error) {
 	return text, nil
 }
 
-// ReadDocument reads the JSON file of the first argument over what v holds.
+// ReadDocument decodes the JSON file named by the first argument into v. Fields that the file omits keep their values.
 func ReadDocument(f *Flags, v any) error {
 	raw, err := ReadInput(f.Env, f.Args[0], documentBytesMax)
 	if err != nil {
@@ -42,7 +43,8 @@ func ReadDocument(f *Flags, v any) error {
 
 const documentBytesMax = 1 << 20
 
-// DecodeJSON decodes a file that a person has edited over what v holds. An error names the line, the column and the cause.
+// DecodeJSON decodes a hand-edited JSON file into v. Fields that the file omits keep their values. An error names the
+// line, the column and the cause.
 func DecodeJSON(raw []byte, v any) error {
 	text, _, err := document.Decode(raw)
 	if err != nil {
@@ -55,23 +57,24 @@ func DecodeJSON(raw []byte, v any) error {
 	var mistyped *json.UnmarshalTypeError
 	switch {
 	case err == nil:
+		// Full-width and no-break spaces are tolerated after the document.
 		if rest := bytes.TrimLeft(text[in.InputOffset():], jsonSpace+"\u3000\u00a0"); len(rest) > 0 {
-			return faultAt(text, len(text)-len(rest), "text follows the end of the JSON document; remove it")
+			return errorAt(text, len(text)-len(rest), "text follows the end of the JSON document; remove it")
 		}
-		return repeatedField(text)
+		return checkDuplicateFields(text)
 	case errors.Is(err, io.EOF):
 		return errors.New("the file is empty")
 	case errors.Is(err, io.ErrUnexpectedEOF):
-		return syntaxFault(text, len(text), "the file ends early: a closing quote, ] or } is missing")
+		return syntaxError(text, len(text), "the file ends early: a closing quote, ] or } is missing")
 	case errors.As(err, &syntax):
-		return syntaxFault(text, max(int(syntax.Offset)-1, 0), syntax.Error())
+		return syntaxError(text, max(int(syntax.Offset)-1, 0), syntax.Error())
 	case errors.As(err, &mistyped):
 		what := strings.TrimSpace(mistyped.Field + " must be " + jsonKind(mistyped.Type))
-		return faultAt(text, max(int(mistyped.Offset)-1, 0), what+"; found: "+mistyped.Value)
+		return errorAt(text, max(int(mistyped.Offset)-1, 0), what+"; found: "+mistyped.Value)
 	}
 	if name, ok := strings.CutPrefix(err.Error(), "json: unknown field "); ok {
 		if at := regexp.MustCompile(regexp.QuoteMeta(name) + `\s*:`).FindIndex(text); at != nil {
-			return faultAt(text, at[0], "unknown field "+name)
+			return errorAt(text, at[0], "unknown field "+name)
 		}
 	}
 	return err
@@ -79,66 +82,84 @@ func DecodeJSON(raw []byte, v any) error {
 
 const jsonSpace = " \t\r\n"
 
-func faultAt(text []byte, offset int, cause string) error {
+func errorAt(text []byte, offset int, cause string) error {
 	before := text[:min(offset, len(text))]
 	column := utf8.RuneCount(before[bytes.LastIndexByte(before, '\n')+1:]) + 1
 	return fmt.Errorf("line %d, column %d: %s", bytes.Count(before, []byte("\n"))+1, column, cause)
 }
 
-// lookalikes are what a Chinese input method or a word processor types in the place of JSON's punctuation.
+// lookalikes maps characters that a Chinese input method or a word processor produces instead of JSON punctuation to
+// advice for the user.
 var lookalikes = map[rune]string{
-	'，': "a full-width comma (，); type ,", '、': "a Chinese comma (、); type ,", '；': "a full-width semicolon (；); type ,", '：': "a full-width colon (：); type :",
-	'“': `a full-width quote (“); type "`, '”': `a full-width quote (”); type "`, '＂': `a full-width quote (＂); type "`,
-	'‘': `a full-width quote (‘); type "`, '’': `a full-width quote (’); type "`, '\'': `a single quote; type "`,
-	'【': "a full-width bracket (【); type [", '】': "a full-width bracket (】); type ]", '。': "a Chinese full stop (。)",
-	'\u3000': "a full-width space; remove it", '\u00a0': "a no-break space; remove it", '#': "a comment, which JSON does not allow",
+	'，':      "a full-width comma (，); type ,",
+	'、':      "a Chinese comma (、); type ,",
+	'；':      "a full-width semicolon (；); type ,",
+	'：':      "a full-width colon (：); type :",
+	'“':      `a full-width quote (“); type "`,
+	'”':      `a full-width quote (”); type "`,
+	'＂':      `a full-width quote (＂); type "`,
+	'‘':      `a full-width quote (‘); type "`,
+	'’':      `a full-width quote (’); type "`,
+	'\'':     `a single quote; type "`,
+	'【':      "a full-width bracket (【); type [",
+	'】':      "a full-width bracket (】); type ]",
+	'。':      "a Chinese full stop (。)",
+	'\u3000': "a full-width space; remove it",
+	'\u00a0': "a no-break space; remove it",
+	'#':      "a comment, which JSON does not allow",
 }
 
-// closedByLookalike matches the rest of a text whose closing quote is full-width.
+// closedByLookalike matches the end of a string whose closing quote is full-width.
 var closedByLookalike = regexp.MustCompile(`[“”＂]\s*([,:\]}，：]|$)`)
 
-// syntaxFault explains why the decoder stopped at an offset.
-func syntaxFault(text []byte, offset int, otherwise string) error {
+// syntaxError explains why the decoder stopped at offset. It uses cause if it finds no more specific explanation.
+func syntaxError(text []byte, offset int, cause string) error {
 	start, end := lastString(text[:offset])
 	inString := start > end
 	if inString {
 		end = offset
 	}
-	// Such a text runs on to the next quote, so the decoder stops far behind the mistake.
+	// A string closed by a full-width quote runs on to the next ASCII quote, so the decoder stops well after the
+	// mistake.
 	if start >= 0 && (inString || end == offset-1) {
 		if at := closedByLookalike.FindIndex(text[start:end]); at != nil {
 			r, _ := utf8.DecodeRune(text[start+at[0]:])
-			return faultAt(text, start+at[0], lookalikes[r])
+			return errorAt(text, start+at[0], lookalikes[r])
 		}
 	}
 	r, _ := utf8.DecodeRune(text[offset:])
 	before := bytes.TrimRight(text[:offset], jsonSpace)
+	// Fold drops invisible characters and maps full-width ones to ASCII.
 	folded := document.Fold(string(r))
 	switch {
 	case offset == len(text):
 		offset = len(before)
 	case inString && r == '\n':
-		otherwise = "a closing quote is missing"
+		cause = "a closing quote is missing"
+	// Inside a string, a printable character stops the decoder only in an invalid escape sequence.
 	case inString && r >= ' ':
-		offset, otherwise = bytes.LastIndexByte(text[:offset], '\\'), `a backslash that escapes nothing; type \\`
+		offset = bytes.LastIndexByte(text[:offset], '\\')
+		cause = `a backslash that escapes nothing; type \\`
 	case inString:
-		otherwise = "a tab or control character inside quotes"
+		cause = "a tab or control character inside quotes"
 	case lookalikes[r] != "":
-		otherwise = lookalikes[r]
+		cause = lookalikes[r]
 	case (r == '}' || r == ']') && bytes.HasSuffix(before, []byte(",")):
-		offset, otherwise = len(before)-1, fmt.Sprintf("a trailing comma before %c; remove it", r)
+		offset = len(before) - 1
+		cause = fmt.Sprintf("a trailing comma before %c; remove it", r)
 	case r == '/':
-		otherwise = lookalikes['#']
+		cause = lookalikes['#']
 	case r >= utf8.RuneSelf && folded == "":
-		otherwise = fmt.Sprintf("an invisible character (%U); remove it", r)
+		cause = fmt.Sprintf("an invisible character (%U); remove it", r)
 	case r >= utf8.RuneSelf && len(folded) == 1:
-		otherwise = fmt.Sprintf("a full-width character (%c); type %s", r, folded)
+		cause = fmt.Sprintf("a full-width character (%c); type %s", r, folded)
 	case r >= utf8.RuneSelf:
-		otherwise = strconv.QuoteRune(r) + ` is outside quotes; put text between " and "`
-	case strings.ContainsRune(`"{[`, r) && (strings.HasSuffix(otherwise, "pair") || strings.HasSuffix(otherwise, "element")):
-		otherwise = "a comma is missing before this"
+		cause = strconv.QuoteRune(r) + ` is outside quotes; put text between " and "`
+	// These are encoding/json's errors "after object key:value pair" and "after array element".
+	case strings.ContainsRune(`"{[`, r) && (strings.HasSuffix(cause, "pair") || strings.HasSuffix(cause, "element")):
+		cause = "a comma is missing before this"
 	}
-	return faultAt(text, offset, otherwise)
+	return errorAt(text, offset, cause)
 }
 
 // lastString returns the offsets of the last opening and the last closing quote; -1 for none.
@@ -157,8 +178,9 @@ func lastString(text []byte) (start, end int) {
 	return start, end
 }
 
-// repeatedField finds a field that an object of valid JSON has twice: the decoder would drop the first.
-func repeatedField(text []byte) error {
+// checkDuplicateFields returns an error if an object in the valid JSON text has the same field twice. The decoder would
+// silently drop the first value.
+func checkDuplicateFields(text []byte) error {
 	var objects []map[string]bool
 	for i := 0; i < len(text); i++ {
 		switch text[i] {
@@ -173,12 +195,14 @@ func repeatedField(text []byte) error {
 					i++
 				}
 			}
+			// A string is a field name only if a colon follows it.
 			if !bytes.HasPrefix(bytes.TrimLeft(text[i+1:], jsonSpace), []byte(":")) {
 				continue
 			}
-			name, seen := string(text[start:i+1]), objects[len(objects)-1]
+			name := string(text[start : i+1])
+			seen := objects[len(objects)-1]
 			if seen[name] {
-				return faultAt(text, start, "the field "+name+" is given twice")
+				return errorAt(text, start, "the field "+name+" is given twice")
 			}
 			seen[name] = true
 		}

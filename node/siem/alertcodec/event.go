@@ -13,14 +13,17 @@ import (
 	"fengsui/node/api"
 )
 
-// KindAlert is what alerts are called among events.
+// KindAlert is the event kind of alerts.
 const KindAlert = "alert"
 
-// FillEvent makes e the alert as an event: how it is searched for, and kept in the event store. id is the record's.
+// FillEvent fills e with the alert, in the form in which the event store keeps and searches it. id is the record's ID.
 func FillEvent(e *event.Event, a *wire.Alert, origin string, class wire.Class, id []byte) {
-	e.Reset(KindAlert, instant(a.Timestamp))
+	e.Reset(KindAlert, timeFromNanos(a.Timestamp))
 	e.Class, e.Ingest, e.Severity = event.ClassAlert, a.Detected, severity(a)
-	if a.Detected != 0 && slices.ContainsFunc(a.Metadata, func(l *wire.Alert_Label) bool { return l.Key == api.LabelReplay }) { // see api.Alert.When
+	// An alert from a replayed capture is stored at its detection time, and keeps the capture's time as the claimed
+	// time; see api.Alert.When.
+	if a.Detected != 0 &&
+		slices.ContainsFunc(a.Metadata, func(l *wire.Alert_Label) bool { return l.Key == api.LabelReplay }) {
 		e.At(event.TimeClaimed, e.When())
 		e.Time = a.Detected
 	}
@@ -42,13 +45,17 @@ func FillEvent(e *event.Event, a *wire.Alert, origin string, class wire.Class, i
 		if i == 0 {
 			e.Uint(event.AlertEvents, n)
 		} else {
-			e.Further(strconv.FormatUint(n, 10))
+			// AppendListItem adds another value to the preceding field, which makes it a list.
+			e.AppendListItem(strconv.FormatUint(n, 10))
 		}
 	}
 	ends := []struct {
 		of       netip.AddrPort
 		ip, port event.Name
-	}{{endpoint(a.SrcIp, a.SrcPort), event.SourceIP, event.SourcePort}, {endpoint(a.DestIp, a.DestPort), event.DestinationIP, event.DestinationPort}}
+	}{
+		{endpoint(a.SrcIp, a.SrcPort), event.SourceIP, event.SourcePort},
+		{endpoint(a.DestIp, a.DestPort), event.DestinationIP, event.DestinationPort},
+	}
 	for _, end := range ends {
 		e.Addr(end.ip, end.of.Addr())
 		if end.of.Port() != 0 {
@@ -70,18 +77,27 @@ func FillEvent(e *event.Event, a *wire.Alert, origin string, class wire.Class, i
 	metadata := labels(a.Metadata)
 	src, dst := ends[0].of, ends[1].of
 	roles, _ := readRoles(&alert.Alert{
-		Detector: a.Detector, Msg: a.Signature, Class: a.Category, Proto: a.Proto, AppProto: a.AppProto, Indicator: a.Indicator, Metadata: metadata, Src: src, Dst: dst,
+		Detector:  a.Detector,
+		Msg:       a.Signature,
+		Class:     a.Category,
+		Proto:     a.Proto,
+		AppProto:  a.AppProto,
+		Indicator: a.Indicator,
+		Metadata:  metadata,
+		Src:       src,
+		Dst:       dst,
 	})
-	at := [...]netip.Addr{alert.SideSource: src.Addr(), alert.SideDestination: dst.Addr()}
-	e.Addr(event.AlertAttacker, at[roles.Attacker])
-	e.Addr(event.AlertVictim, at[roles.Victim])
+	addrBySide := [...]netip.Addr{alert.SideSource: src.Addr(), alert.SideDestination: dst.Addr()}
+	e.Addr(event.AlertAttacker, addrBySide[roles.Attacker])
+	e.Addr(event.AlertVictim, addrBySide[roles.Victim])
 	e.Str(event.AlertOutcome, string(roles.Outcome))
 	for key, values := range metadata {
 		e.Strs(e.Name("rule.metadata."+key), values)
 	}
 }
 
-// severity turns a level of the standard, 1 the worst, into that of events, 4 the worst. Who sends no level has at least a rule's priority.
+// severity converts a level of the standard, where 1 is the worst, to an event's severity, where 4 is the worst. If the
+// sender gave no level, the rule's priority is used.
 func severity(a *wire.Alert) event.Severity {
 	level := a.Level
 	if level == 0 {

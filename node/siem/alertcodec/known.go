@@ -19,43 +19,46 @@ const (
 	labelZone  = "fengsui_zone"
 )
 
-// Known is what a site knows of its own addresses. Any of it may be nil.
+// Known holds a site's information about its own addresses. Any field may be nil.
 type Known struct {
 	Assets asset.Directory
 	Zones  *zone.Table
-	Home   func(netip.Addr) bool // nil: the private addresses
+	Home   func(netip.Addr) bool // nil means the private addresses
 }
 
-// Label returns the alert with its roles, and with the names of its victim, or of the other end where only that is known. Only the origin can do this: a private
-// address means something else at every site.
+// Label returns a copy of the alert with its roles (which end is the attacker and which the victim), and with the
+// asset, unit and zone of its victim, or of the other end if only that is known. Only the origin site can do this,
+// because a private address means something different at every site.
 func (k Known) Label(a *alert.Alert) *alert.Alert {
-	named := *a
-	named.Metadata = make(map[string][]string, len(a.Metadata)+8) // the rule's own is shared by all its alerts
-	maps.Copy(named.Metadata, a.Metadata)
-	roles := correlate.RolesOf(a, k.inside)
-	k.labelRoles(named.Metadata, a, roles)
+	labelled := *a
+	labelled.Metadata = make(map[string][]string, len(a.Metadata)+8) // the rule's map is shared by all its alerts
+	maps.Copy(labelled.Metadata, a.Metadata)
+	roles := correlate.RolesOf(a, k.isInside)
+	k.labelRoles(labelled.Metadata, a, roles)
 	first := cmp.Or(roles.Victim, alert.SideDestination)
 	for _, side := range [...]alert.Side{first, first.Other()} {
 		end := a.End(side).Addr().Unmap()
-		found, place := k.find(end)
-		if found.Name == "" && found.Unit == "" && place == "" {
-			if side == roles.Victim && k.inside(end) { // an unregistered victim must not get its attacker's name
+		found, zoneName := k.lookup(end)
+		if found.Name == "" && found.Unit == "" && zoneName == "" {
+			if side == roles.Victim && k.isInside(end) { // an unregistered victim must not get its attacker's name
 				break
 			}
 			continue
 		}
-		for _, l := range [...][2]string{{labelAsset, found.Name}, {labelUnit, found.Unit}, {labelZone, place}} {
+		for _, l := range [...][2]string{{labelAsset, found.Name}, {labelUnit, found.Unit}, {labelZone, zoneName}} {
 			if l[1] != "" {
-				named.Metadata[l[0]] = []string{l[1]}
+				labelled.Metadata[l[0]] = []string{l[1]}
 			}
 		}
 		break
 	}
-	src, dst := a.Src.Addr().Unmap(), a.Dst.Addr().Unmap()
-	if a.Metadata[zone.LabelWay] == nil && (k.zoneOf(src) != "" || k.zoneOf(dst) != "") { // no sensor has seen its packets
-		k.Zones.Path(cmp.Or(src, dst), cmp.Or(dst, src), 0, 0).Label(named.Metadata)
+	src := a.Src.Addr().Unmap()
+	dst := a.Dst.Addr().Unmap()
+	// No sensor has seen the alert's packets and labelled their path between zones, so derive it from the addresses.
+	if a.Metadata[zone.LabelWay] == nil && (k.zoneOf(src) != "" || k.zoneOf(dst) != "") {
+		k.Zones.Path(cmp.Or(src, dst), cmp.Or(dst, src), 0, 0).Label(labelled.Metadata)
 	}
-	return &named
+	return &labelled
 }
 
 func (k Known) zoneOf(a netip.Addr) string {
@@ -68,7 +71,7 @@ func (k Known) zoneOf(a netip.Addr) string {
 	return ""
 }
 
-func (k Known) find(a netip.Addr) (found asset.Asset, place string) {
+func (k Known) lookup(a netip.Addr) (found asset.Asset, zoneName string) {
 	if !a.IsValid() {
 		return found, ""
 	}
@@ -78,7 +81,7 @@ func (k Known) find(a netip.Addr) (found asset.Asset, place string) {
 	return found, k.zoneOf(a)
 }
 
-func label(a *wire.Alert, key string) string {
+func labelValue(a *wire.Alert, key string) string {
 	for _, l := range a.Metadata {
 		if l.GetKey() == key {
 			return l.GetValue()

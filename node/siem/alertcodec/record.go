@@ -15,7 +15,7 @@ import (
 // TypeAlert is the record type of alerts.
 const TypeAlert = "alert"
 
-// ErrType means a record's payload is of a type that is not known here.
+// ErrType means that a record's payload has an unknown type.
 var ErrType = errors.New("record type not known here")
 
 // DecodeAlert reads the payload of a record of TypeAlert.
@@ -30,7 +30,7 @@ func DecodeAlert(recordType string, payload []byte) (*wire.Alert, error) {
 	return a, nil
 }
 
-// EncodeAlert is the other direction.
+// EncodeAlert is the inverse of DecodeAlert.
 func EncodeAlert(a *wire.Alert) ([]byte, error) {
 	b, err := proto.Marshal(a)
 	if err != nil {
@@ -39,7 +39,7 @@ func EncodeAlert(a *wire.Alert) ([]byte, error) {
 	return b, nil
 }
 
-// endpoint joins an address and a port of the wire; a missing address gives the zero value.
+// endpoint combines an address and a port from the wire. A missing address gives the zero value.
 func endpoint(ip []byte, port uint32) netip.AddrPort {
 	a, ok := netip.AddrFromSlice(ip)
 	if !ok {
@@ -48,16 +48,16 @@ func endpoint(ip []byte, port uint32) netip.AddrPort {
 	return netip.AddrPortFrom(a.Unmap(), uint16(port))
 }
 
-// instant reads nanoseconds since 1970; 0 is the zero time.
-func instant(ns int64) time.Time {
+// timeFromNanos converts Unix nanoseconds to a time. 0 gives the zero time.
+func timeFromNanos(ns int64) time.Time {
 	if ns == 0 {
 		return time.Time{}
 	}
 	return time.Unix(0, ns).UTC()
 }
 
-// nanos is the other direction.
-func nanos(t time.Time) int64 {
+// timeToNanos is the inverse of timeFromNanos.
+func timeToNanos(t time.Time) int64 {
 	if t.IsZero() {
 		return 0
 	}
@@ -75,19 +75,23 @@ func labels(list []*wire.Alert_Label) map[string][]string {
 	return m
 }
 
-// Local gives an alert to the local API, without its place in the ledger.
-func Local(a *wire.Alert, origin string, id []byte) api.Alert {
-	src, dst := endpoint(a.SrcIp, a.SrcPort), endpoint(a.DestIp, a.DestPort)
+// ToAPI converts an alert to the local API's form, without its position in the ledger.
+func ToAPI(a *wire.Alert, origin string, id []byte) api.Alert {
+	src := endpoint(a.SrcIp, a.SrcPort)
+	dst := endpoint(a.DestIp, a.DestPort)
 	out := api.Alert{
 		ID: fmt.Sprintf("%x", id), Origin: origin, Sensor: a.Node,
-		Time: instant(a.Timestamp), Detected: instant(a.Detected),
-		Detector: a.Detector, SID: uint32(a.SignatureId), GID: a.Gid, Rev: a.Rev, Msg: a.Signature, Category: a.Category, Severity: int(a.Severity),
-		Proto: a.Proto, AppProto: a.AppProto, SrcPort: src.Port(), DestPort: dst.Port(), FlowID: a.FlowId, Action: a.Action, Indicator: a.Indicator,
-		Count: a.Count, First: instant(a.First), Last: instant(a.Last), Metadata: labels(a.Metadata),
+		Time: timeFromNanos(a.Timestamp), Detected: timeFromNanos(a.Detected),
+		Detector: a.Detector, SID: uint32(a.SignatureId), GID: a.Gid,
+		Rev: a.Rev, Msg: a.Signature, Category: a.Category, Severity: int(a.Severity),
+		Proto: a.Proto, AppProto: a.AppProto, SrcPort: src.Port(),
+		DestPort: dst.Port(), FlowID: a.FlowId, Action: a.Action, Indicator: a.Indicator,
+		Count: a.Count, First: timeFromNanos(a.First), Last: timeFromNanos(a.Last), Metadata: labels(a.Metadata),
 		Rule: a.Rule, Entity: a.Entity, Events: a.Events, Line: a.Line,
 	}
+	// Convert back to the scale on which 1 is the worst.
 	out.Level = 5 - int(severity(a))
-	out.Asset, out.Unit, out.Zone = label(a, labelAsset), label(a, labelUnit), label(a, labelZone)
+	out.Asset, out.Unit, out.Zone = labelValue(a, labelAsset), labelValue(a, labelUnit), labelValue(a, labelZone)
 	if src.IsValid() {
 		out.SrcIP = src.Addr().String()
 	}

@@ -12,7 +12,7 @@ import (
 
 func TestAlertsAreGatheredUnlessSomebodyAsks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l, s := &ledger{ends: records.Place{1, 1}, changed: make(chan struct{})}, &store{life: 1}
+		l, s := &ledger{ends: records.Position{1, 1}, changed: make(chan struct{})}, &store{life: 1}
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
 		m := New(l, s, "440106/n1", time.Hour, slog.New(slog.DiscardHandler))
@@ -29,10 +29,10 @@ func TestAlertsAreGatheredUnlessSomebodyAsks(t *testing.T) {
 		expect("at first", 0)
 		l.grow(1)
 		expect("right after a commit", 0)
-		<-time.After(gather)
+		<-time.After(batchDelay)
 		expect("a moment later", 3)
 		l.grow(1)
-		if asked := time.Now(); !m.Current(ctx) || time.Since(asked) > 0 {
+		if asked := time.Now(); !m.IsUpToDate(ctx) || time.Since(asked) > 0 {
 			t.Fatal("a search had to wait")
 		}
 		expect("after a search", 6)

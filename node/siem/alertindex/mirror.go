@@ -20,97 +20,114 @@ import (
 
 const (
 	batchAlerts = 1000
-	// backAlerts is how far before its newest alert a store may lack one: what it took in the seconds before it died.
-	backAlerts = 20_000
-	look       = time.Second // for the death of an engine that gets nothing now
-	pauseAfter = 2 * time.Second
-	// gather is how long new alerts wait for others. An insert for each commit would compete with the alert on its way up, on every node.
-	gather = 200 * time.Millisecond
-	// patience is how long Current waits for the mirror to catch up.
-	patience = 500 * time.Millisecond
+	// overlapAlerts is how far before its newest alert a store may lack one. It covers the alerts that the engine
+	// accepted in the seconds before it exited.
+	overlapAlerts    = 20_000
+	livenessInterval = time.Second // how often to check for the exit of an idle engine
+	retryDelay       = 2 * time.Second
+	// batchDelay is how long new alerts wait to be batched. An insert for each commit would compete with the alert's
+	// upload, on every node.
+	batchDelay = 200 * time.Millisecond
+	// catchUpTimeout is how long IsUpToDate waits for the mirror to catch up.
+	catchUpTimeout = 500 * time.Millisecond
 )
 
-// Ledger is where alerts come from.
+// Ledger is the source of alerts: the site's replicated state. It keeps urgent and other alerts in two journals, so a
+// records.Position is a pair of positions, each starting at 1.
 type Ledger interface {
-	Numbered(ctx context.Context, from records.Place, b *event.Batch, most int) (next records.Place, end bool, err error)
-	Place() (records.Place, error)
+	// Numbered fills b with up to limit alerts, starting at from. end reports whether it reached the end of the ledger.
+	Numbered(
+		ctx context.Context, from records.Position, b *event.Batch, limit int,
+	) (next records.Position, end bool, err error)
+	EndPosition() (records.Position, error)
 	Watch() <-chan struct{}
 }
 
-// Store is where they go.
+// Store is the destination of alerts. Generation changes whenever its storage engine restarts, and is 0 while no engine
+// runs.
 type Store interface {
 	Insert(ctx context.Context, c event.Class, b *event.Batch) error
 	Query(ctx context.Context, c event.Class, q victorialogs.Query, show func(victorialogs.Row) error) error
 	Flush(ctx context.Context, c event.Class) error
-	Life(c event.Class) uint64
+	Generation(c event.Class) uint64
 }
 
-// Mirror copies alerts.
+// Mirror copies alerts from the ledger to the event store.
 type Mirror struct {
 	// Clock decides which alerts are too old for the store. Set it before Run.
 	Clock *clockguard.Guard
 
-	ledger Ledger
-	store  Store
-	node   string        // site/node whose rows are its own
-	kept   time.Duration // older alerts are not sent: the store would not keep them
-	log    *slog.Logger
-	asked  chan struct{} // Current waits: do not gather
+	ledger    Ledger
+	store     Store
+	node      string        // the site/node whose rows belong to this mirror
+	retention time.Duration // older alerts are not sent, because the store would not keep them
+	log       *slog.Logger
+	flushNow  chan struct{} // IsUpToDate is waiting, so skip batchDelay
 
 	rechecks atomic.Uint64 // calls of Recheck
-	checked  atomic.Uint64 // how many of them have been served
+	checked  atomic.Uint64 // how many of them have completed
 
-	mu     sync.Mutex
-	at     records.Place // everything before is in the store
-	life   uint64        // of the engine that has it
-	moved  chan struct{} // closed and replaced when at changes
-	failed string        // what was complained of last
+	mu         sync.Mutex
+	position   records.Position // everything before is in the store
+	generation uint64           // of the engine that holds them
+	advanced   chan struct{}    // closed and replaced when position changes
+	lastError  string           // the last error that was logged
 }
 
 // New returns a mirror of the ledger in the store of a node.
-func New(from Ledger, to Store, node string, kept time.Duration, log *slog.Logger) *Mirror {
-	return &Mirror{ledger: from, store: to, node: node, kept: kept, log: log, asked: make(chan struct{}, 1), moved: make(chan struct{})}
+func New(from Ledger, to Store, node string, retention time.Duration, log *slog.Logger) *Mirror {
+	return &Mirror{
+		ledger:    from,
+		store:     to,
+		node:      node,
+		retention: retention,
+		log:       log,
+		flushNow:  make(chan struct{}, 1),
+		advanced:  make(chan struct{}),
+	}
 }
 
 // Run copies until ctx ends.
 func (m *Mirror) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
-		life := m.store.Life(event.ClassAlert)
-		if life == 0 {
-			task.Sleep(ctx, look)
+		generation := m.store.Generation(event.ClassAlert)
+		if generation == 0 {
+			task.Sleep(ctx, livenessInterval)
 			continue
 		}
-		if err := m.follow(ctx, life); err != nil && ctx.Err() == nil {
-			if text := err.Error(); text != m.failed {
-				m.failed = text
+		if err := m.follow(ctx, generation); err != nil && ctx.Err() == nil {
+			if text := err.Error(); text != m.lastError {
+				m.lastError = text
 				m.log.Warn("alerts wait for the event store; the ledger has them", "error", err)
 			}
-			task.Sleep(ctx, pauseAfter)
+			task.Sleep(ctx, retryDelay)
 		}
 	}
 	return nil
 }
 
-// follow copies as long as one engine lives.
-func (m *Mirror) follow(ctx context.Context, life uint64) error {
+// follow copies alerts until the engine's generation changes or a recheck is requested.
+func (m *Mirror) follow(ctx context.Context, generation uint64) error {
 	rechecks := m.rechecks.Load()
-	from, known, err := m.start(ctx)
+	from, storedUpTo, err := m.findStart(ctx)
 	if err != nil {
 		return err
 	}
+	// A recheck starts at the beginning of both journals.
 	if rechecks != m.checked.Load() {
-		from = records.Place{1, 1}
+		from = records.Position{1, 1}
 	}
 	var b, missing event.Batch
-	for m.store.Life(event.ClassAlert) == life && m.rechecks.Load() == rechecks && ctx.Err() == nil {
-		changed := m.ledger.Watch()
-		next, end, err := m.ledger.Numbered(ctx, from, &b, batchAlerts)
+	for m.store.Generation(event.ClassAlert) == generation && m.rechecks.Load() == rechecks && ctx.Err() == nil {
+		ledgerChanged := m.ledger.Watch()
+		next, atEnd, err := m.ledger.Numbered(ctx, from, &b, batchAlerts)
 		if err != nil {
 			return err
 		}
 		send := &b
-		if from[0] < known[0] || from[1] < known[1] {
-			if err := m.lacks(ctx, &b, &missing); err != nil {
+		// The store may already have some of these alerts, so send only the missing ones.
+		if from[0] < storedUpTo[0] || from[1] < storedUpTo[1] {
+			if err := m.findMissing(ctx, &b, &missing); err != nil {
 				return err
 			}
 			send = &missing
@@ -121,79 +138,85 @@ func (m *Mirror) follow(ctx context.Context, life uint64) error {
 			}
 		}
 		from = next
-		m.reached(from, life)
-		if end {
+		m.setPosition(from, generation)
+		if atEnd {
 			m.checked.Store(rechecks)
-			m.wait(ctx, changed)
+			m.wait(ctx, ledgerChanged)
 		}
 	}
 	return nil
 }
 
-// Recheck compares every alert of the ledger with a store that may have lost some, and returns when the store has got those.
+// Recheck compares every alert of the ledger with a store that may have lost some, and returns once the missing ones
+// are inserted.
 func (m *Mirror) Recheck(ctx context.Context) error {
 	wanted := m.rechecks.Add(1)
 	for m.checked.Load() < wanted {
-		if !task.Sleep(ctx, gather) {
+		if !task.Sleep(ctx, batchDelay) {
 			return context.Cause(ctx)
 		}
 	}
 	return nil
 }
 
-// wait returns when it is time to look at the ledger again.
+// wait blocks until it is time to read the ledger again.
 func (m *Mirror) wait(ctx context.Context, changed <-chan struct{}) {
 	select {
 	case <-ctx.Done():
-	case <-time.After(look):
+	case <-time.After(livenessInterval):
 	case <-changed:
 		select {
 		case <-ctx.Done():
-		case <-m.asked:
-		case <-time.After(gather):
+		case <-m.flushNow:
+		case <-time.After(batchDelay):
 		}
 	}
 }
 
-func (m *Mirror) reached(at records.Place, life uint64) {
+func (m *Mirror) setPosition(at records.Position, generation uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.at != at || m.life != life {
-		m.at, m.life = at, life
-		close(m.moved)
-		m.moved = make(chan struct{})
+	if m.position != at || m.generation != generation {
+		m.position = at
+		m.generation = generation
+		close(m.advanced)
+		m.advanced = make(chan struct{})
 	}
 }
 
-// start finds where to begin, and up to where the store may already have alerts. A store that is further than the ledger has seen another one: then
-// every alert is asked for.
-func (m *Mirror) start(ctx context.Context) (from, known records.Place, err error) {
+// findStart returns where to begin, and up to where the store may already have alerts. A store that is ahead of the
+// ledger was filled from another ledger, and then every alert is checked.
+func (m *Mirror) findStart(ctx context.Context) (from, storedUpTo records.Position, err error) {
 	if err := m.store.Flush(ctx, event.ClassAlert); err != nil {
-		return from, known, err
+		return from, storedUpTo, err
 	}
-	end, err := m.ledger.Place()
+	end, err := m.ledger.EndPosition()
 	if err != nil {
-		return from, known, err
+		return from, storedUpTo, err
 	}
-	from, known = records.Place{1, 1}, records.Place{1, 1}
-	q := victorialogs.Query{Query: fmt.Sprintf("{event.dataset=%q,%s=%q} | stats by (event.kind) max(event.sequence) m", alertcodec.KindAlert, event.Node, m.node)}
+	from = records.Position{1, 1}
+	storedUpTo = records.Position{1, 1}
+	q := victorialogs.Query{
+		Query: fmt.Sprintf("{event.dataset=%q,%s=%q} | stats by (event.kind) max(event.sequence) m",
+			alertcodec.KindAlert, event.Node, m.node),
+	}
 	err = m.store.Query(ctx, event.ClassAlert, q, func(r victorialogs.Row) error {
 		n, err := strconv.ParseUint(r.Get("m"), 10, 64)
-		known.After(n)
+		storedUpTo.AdvancePast(n)
 		return err
 	})
 	for i := range from {
-		if known[i] > end[i] {
-			known[i] = end[i]
-		} else if known[i] > backAlerts {
-			from[i] = known[i] - backAlerts
+		if storedUpTo[i] > end[i] {
+			storedUpTo[i] = end[i]
+		} else if storedUpTo[i] > overlapAlerts {
+			from[i] = storedUpTo[i] - overlapAlerts
 		}
 	}
-	return from, known, err
+	return from, storedUpTo, err
 }
 
-// lacks puts those alerts into missing that the store has not.
-func (m *Mirror) lacks(ctx context.Context, b, missing *event.Batch) error {
+// findMissing fills missing with the alerts of b that the store lacks.
+func (m *Mirror) findMissing(ctx context.Context, b, missing *event.Batch) error {
 	missing.Reset()
 	var e event.Event
 	ids := make([]string, 0, b.Len())
@@ -203,34 +226,45 @@ func (m *Mirror) lacks(ctx context.Context, b, missing *event.Batch) error {
 	}
 	has := map[string]bool{}
 	if len(ids) > 0 {
-		q := victorialogs.Query{Query: fmt.Sprintf("{event.dataset=%q,%s=%q} event.id:in(%s) | fields event.id", alertcodec.KindAlert, event.Node, m.node, strings.Join(ids, ","))}
-		if err := m.store.Query(ctx, event.ClassAlert, q, func(r victorialogs.Row) error { has[r.Get("event.id")] = true; return nil }); err != nil {
+		q := victorialogs.Query{
+			Query: fmt.Sprintf("{event.dataset=%q,%s=%q} event.id:in(%s) | fields event.id", alertcodec.KindAlert,
+				event.Node, m.node, strings.Join(ids, ",")),
+		}
+		if err := m.store.Query(ctx, event.ClassAlert, q, func(r victorialogs.Row) error {
+			has[r.Get("event.id")] = true
+			return nil
+		}); err != nil {
 			return err
 		}
 	}
-	oldest := m.Clock.Now().Add(-m.kept).UnixNano()
+	oldest := m.Clock.Now().Add(-m.retention).UnixNano()
 	for i := range b.Len() {
-		if b.Event(i, &e); !has[ids[i]] && max(e.Time, e.Ingest) > oldest {
+		b.Event(i, &e)
+		if !has[ids[i]] && max(e.Time, e.Ingest) > oldest {
 			missing.Add(&e)
 		}
 	}
 	return nil
 }
 
-// Current tells whether the store has, and can find, every alert that the ledger had when it was asked. It waits a moment for that.
-func (m *Mirror) Current(ctx context.Context) bool {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+// IsUpToDate reports whether every alert that the ledger had at the time of the call is searchable in the store. It
+// waits briefly for the mirror to catch up.
+func (m *Mirror) IsUpToDate(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, catchUpTimeout)
 	defer cancel()
-	want, err := m.ledger.Place()
+	want, err := m.ledger.EndPosition()
 	for err == nil {
 		m.mu.Lock()
-		at, life, moved := m.at, m.life, m.moved
+		at := m.position
+		generation := m.generation
+		moved := m.advanced
 		m.mu.Unlock()
-		if life != 0 && life == m.store.Life(event.ClassAlert) && at[0] >= want[0] && at[1] >= want[1] {
+		if generation != 0 && generation == m.store.Generation(event.ClassAlert) && at[0] >= want[0] &&
+			at[1] >= want[1] {
 			return m.store.Flush(ctx, event.ClassAlert) == nil
 		}
 		select {
-		case m.asked <- struct{}{}:
+		case m.flushNow <- struct{}{}:
 		default:
 		}
 		select {

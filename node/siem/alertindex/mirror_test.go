@@ -20,7 +20,7 @@ import (
 // ledger has alerts in two journals, taken in turns.
 type ledger struct {
 	mu      sync.Mutex
-	ends    records.Place
+	ends    records.Position
 	changed chan struct{}
 }
 
@@ -32,7 +32,7 @@ func (l *ledger) grow(n uint64) {
 	l.changed = make(chan struct{})
 }
 
-func (l *ledger) Place() (records.Place, error) {
+func (l *ledger) EndPosition() (records.Position, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.ends, nil
@@ -44,8 +44,10 @@ func (l *ledger) Watch() <-chan struct{} {
 	return l.changed
 }
 
-func (l *ledger) Numbered(_ context.Context, from records.Place, b *event.Batch, most int) (records.Place, bool, error) {
-	ends, _ := l.Place()
+func (l *ledger) Numbered(
+	_ context.Context, from records.Position, b *event.Batch, most int,
+) (records.Position, bool, error) {
+	ends, _ := l.EndPosition()
 	b.Reset()
 	var e event.Event
 	for class := range from {
@@ -74,7 +76,7 @@ func (s *store) die(lost int) {
 	s.rows = s.rows[:max(0, len(s.rows)-lost)]
 }
 
-func (s *store) Life(event.Class) uint64 {
+func (s *store) Generation(event.Class) uint64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.life
@@ -124,7 +126,7 @@ func (s *store) Query(_ context.Context, _ event.Class, q victorialogs.Query, sh
 
 func TestStoreHasEveryAlertOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l, s := &ledger{ends: records.Place{1, 1}, changed: make(chan struct{})}, &store{life: 1}
+		l, s := &ledger{ends: records.Position{1, 1}, changed: make(chan struct{})}, &store{life: 1}
 		l.grow(1500)
 		ctx, cancel := context.WithCancel(t.Context())
 		m := New(l, s, "440106/n1", 184*24*time.Hour, slog.New(slog.DiscardHandler))
@@ -132,26 +134,27 @@ func TestStoreHasEveryAlertOnce(t *testing.T) {
 		go func() { ended <- m.Run(ctx) }()
 		check := func(when string) {
 			t.Helper()
-			if !m.Current(ctx) {
+			if !m.IsUpToDate(ctx) {
 				t.Fatalf("%s: the store is behind", when)
 			}
-			ends, _ := l.Place()
+			ends, _ := l.EndPosition()
 			s.mu.Lock()
 			defer s.mu.Unlock()
 			rows := slices.Clone(s.rows)
 			slices.Sort(rows)
 			if want := int(ends[0] + ends[1] - 2); len(rows) != want || len(slices.Compact(rows)) != want {
-				t.Fatalf("%s: %d rows, %d of them different, want %d", when, len(s.rows), len(slices.Compact(rows)), want)
+				t.Fatalf("%s: %d rows, %d of them different, want %d", when, len(s.rows), len(slices.Compact(rows)),
+					want)
 			}
 		}
 		check("at first")
 		l.grow(10)
 		check("when more came")
 		s.die(700)
-		<-time.After(2 * look)
+		<-time.After(2 * livenessInterval)
 		check("after the engine died")
 		s.die(1 << 30)
-		<-time.After(2 * look)
+		<-time.After(2 * livenessInterval)
 		check("with an empty store")
 		cancel()
 		if err := <-ended; err != nil {

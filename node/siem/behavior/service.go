@@ -24,45 +24,46 @@ import (
 )
 
 const (
-	saveEvery = 15 * time.Minute
-	sealedAs  = "baselines"
+	saveInterval = 15 * time.Minute
+	sealContext  = "baselines"
 )
 
-// Service holds the scenarios and the model that are in force. Set its fields before its first use; any goroutine may use it then.
+// Service holds the scenarios (rules that detect behaviour over time) and the domain name model that are in force. Set
+// its fields before first use. After that it is safe for concurrent use.
 type Service struct {
-	HomeNet string              // the site's addresses, as rules write them
-	Vars    map[string]string   // that HomeNet may name
-	Values  map[string][]string // of placeholders
-	Places  *place.Table        // may be nil
-	File    string              // of baselines
-	Sealer  *gmcrypto.Sealer
-	Use     func(engine.Detector) // puts the detector into force; it is nil when no scenario is on
+	HomeNet         string              // the site's addresses, in rule syntax
+	Vars            map[string]string   // variables that HomeNet may refer to
+	Values          map[string][]string // values of placeholders
+	Places          *place.Table        // may be nil
+	File            string              // stores the baselines
+	Sealer          *gmcrypto.Sealer
+	InstallDetector func(engine.Detector) // installs the detector; called with nil when no scenario is on
 
 	memory scenario.Memory
 
 	mu      sync.Mutex
-	issued  []*scenario.Scenario // also those that are off: they replace the built-in ones of their names
+	issued  []*scenario.Scenario // includes those that are off, because they replace built-in ones of the same name
 	builtin []*scenario.Scenario
-	model   *dnswatch.Model // nil: the shipped one
+	model   *dnswatch.Model // nil means the built-in model
 	running []*scenario.Scenario
-	loaded  bool // the issued ones have been built: a detector made earlier would forget their baselines
+	loaded  bool // the issued scenarios have been built; an earlier detector would discard their baselines
 }
 
 // SetHomeNet changes HomeNet for the scenarios that are built from now on.
-func (b *Service) SetHomeNet(homeNet string) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.HomeNet = homeNet
+func (svc *Service) SetHomeNet(homeNet string) {
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
+	svc.HomeNet = homeNet
 }
 
-func (b *Service) homeNet() string {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.HomeNet
+func (svc *Service) homeNet() string {
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
+	return svc.HomeNet
 }
 
-// Inside reads which addresses are a site's own.
-func Inside(homeNet string, vars map[string]string) (func(netip.Addr) bool, error) {
+// HomeNetMatcher parses a home network, and returns a function that reports whether an address belongs to it.
+func HomeNetMatcher(homeNet string, vars map[string]string) (func(netip.Addr) bool, error) {
 	set, err := address.Parse(cmp.Or(vars["HOME_NET"], homeNet), func(name string) (string, bool) {
 		value, ok := vars[name]
 		return value, ok
@@ -73,8 +74,10 @@ func Inside(homeNet string, vars map[string]string) (func(netip.Addr) bool, erro
 	return set.Contains, nil
 }
 
-// Read adds the scenarios of files to a list. One whose name is taken is refused.
-func Read(list []*scenario.Scenario, files []sigma.File, options rule.Options) (_ []*scenario.Scenario, refused []string) {
+// Read appends the scenarios in files to list. A scenario whose name is already taken is refused.
+func Read(
+	list []*scenario.Scenario, files []sigma.File, options rule.Options,
+) (_ []*scenario.Scenario, refused []string) {
 	for _, f := range files {
 		read, errs := scenario.Read(f.Name, f.Text, options)
 		for _, err := range errs {
@@ -83,9 +86,11 @@ func Read(list []*scenario.Scenario, files []sigma.File, options rule.Options) (
 		for _, s := range read {
 			switch {
 			case len(list) == scenario.Max:
-				return list, append(refused, fmt.Sprintf("%s: there are more than %d scenarios in all", f.Name, scenario.Max))
+				return list, append(refused,
+					fmt.Sprintf("%s: there are more than %d scenarios in all", f.Name, scenario.Max))
 			case slices.ContainsFunc(list, func(other *scenario.Scenario) bool { return other.Name == s.Name }):
-				refused = append(refused, fmt.Sprintf("%s: another file or document has a scenario %q: give this one another name", f.Name, s.Name))
+				refused = append(refused, fmt.Sprintf(
+					"%s: another file or document has a scenario %q: give this one another name", f.Name, s.Name))
 			default:
 				list = append(list, s)
 			}
@@ -97,42 +102,46 @@ func Read(list []*scenario.Scenario, files []sigma.File, options rule.Options) (
 // Scenarios builds the documents of the kind "scenario".
 type Scenarios struct{ *Service }
 
-// Build implements policy.Builder. Where two have a scenario of one name, that of the higher site stands.
-func (b Scenarios) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
+// Build implements policy.Builder. If two documents have a scenario of the same name, the higher site's wins.
+func (s Scenarios) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var list []*scenario.Scenario
 	refused := map[policy.Key]string{}
-	_, err := Inside(b.homeNet(), b.Vars)
-	for _, d := range fromAbove(docs) {
+	_, err := HomeNetMatcher(s.homeNet(), s.Vars)
+	for _, d := range sortHighestFirst(docs) {
 		var reasons []string
-		if list, reasons = Read(list, sigma.Unbundle(d.Name, d.Body), rule.Options{Values: b.Values}); err != nil {
+		list, reasons = Read(list, sigma.Unbundle(d.Name, d.Body), rule.Options{Values: s.Values})
+		if err != nil {
 			reasons = append(reasons, err.Error())
 		}
 		if len(reasons) > 0 {
-			refused[d.Key] = policy.Reasons(reasons)
+			refused[d.Key] = policy.JoinReasons(reasons)
 		}
 	}
 	return func(context.Context) (int, error) {
-		return len(scenario.On(list)), b.change(func() { b.issued, b.loaded = list, true })
+		return len(scenario.Enabled(list)), s.rebuild(func() {
+			s.issued = list
+			s.loaded = true
+		})
 	}, refused
 }
 
 // SetBuiltin puts built-in scenarios into force beside the issued ones.
-func (b *Service) SetBuiltin(list []*scenario.Scenario) error {
-	return b.change(func() { b.builtin = list })
+func (svc *Service) SetBuiltin(list []*scenario.Scenario) error {
+	return svc.rebuild(func() { svc.builtin = list })
 }
 
 // Running counts the scenarios in force.
-func (b *Service) Running() int {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return len(b.running)
+func (svc *Service) Running() int {
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
+	return len(svc.running)
 }
 
 // Learning counts the scenarios in force that learn baselines.
-func (b *Service) Learning() (n int) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	for _, s := range b.running {
+func (svc *Service) Learning() (n int) {
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
+	for _, s := range svc.running {
 		if s.Learns() {
 			n++
 		}
@@ -143,102 +152,112 @@ func (b *Service) Learning() (n int) {
 // Models builds the documents of the kind "model".
 type Models struct{ *Service }
 
-// Build implements policy.Builder. A node has one model: that of the highest site.
-func (b Models) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
+// Build implements policy.Builder. A node uses only the model of the highest site.
+func (mo Models) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var model *dnswatch.Model
-	var taken policy.Key
+	var chosen policy.Key
 	refused := map[policy.Key]string{}
-	for _, d := range fromAbove(docs) {
+	for _, d := range sortHighestFirst(docs) {
 		if model != nil {
-			refused[d.Key] = fmt.Sprintf("a node has one model, and that is %s", taken)
+			refused[d.Key] = fmt.Sprintf("a node has one model, and that is %s", chosen)
 		} else if m, err := dnswatch.ReadModel(d.Body); err != nil {
 			refused[d.Key] = err.Error()
 		} else {
-			model, taken = m, d.Key
+			model = m
+			chosen = d.Key
 		}
 	}
-	return func(context.Context) (int, error) { return len(docs), b.change(func() { b.model = model }) }, refused
+	return func(context.Context) (int, error) { return len(docs), mo.rebuild(func() { mo.model = model }) }, refused
 }
 
-func fromAbove(docs []policy.Document) []policy.Document {
-	return slices.SortedFunc(slices.Values(docs), func(a, b policy.Document) int { return cmp.Compare(a.String(), b.String()) })
+// sortHighestFirst orders documents by key. A key begins with the issuer's site code, so higher sites come first.
+func sortHighestFirst(docs []policy.Document) []policy.Document {
+	return slices.SortedFunc(slices.Values(docs), func(a, b policy.Document) int {
+		return cmp.Compare(a.String(), b.String())
+	})
 }
 
-// change makes the detector anew. Without scenarios nothing is unpacked, and no event is looked at.
-func (b *Service) change(set func()) (err error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if set(); !b.loaded {
+// rebuild calls set and then rebuilds the detector. Without scenarios, no model is unpacked and no event is examined.
+func (svc *Service) rebuild(set func()) (err error) {
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
+	set()
+	if !svc.loaded {
 		return nil
 	}
 	replaced := func(s *scenario.Scenario) bool {
-		return slices.ContainsFunc(b.issued, func(issued *scenario.Scenario) bool { return issued.Name == s.Name })
+		return slices.ContainsFunc(svc.issued, func(issued *scenario.Scenario) bool { return issued.Name == s.Name })
 	}
-	list := scenario.On(slices.Concat(b.issued, slices.DeleteFunc(slices.Clone(b.builtin), replaced)))
+	list := scenario.Enabled(slices.Concat(svc.issued, slices.DeleteFunc(slices.Clone(svc.builtin), replaced)))
 	if len(list) == 0 {
-		if len(b.running) > 0 {
-			b.Use(nil)
+		if len(svc.running) > 0 {
+			svc.InstallDetector(nil)
 		}
-		b.running = nil
+		svc.running = nil
 		return nil
 	}
-	inside, err := Inside(b.HomeNet, b.Vars)
+	inside, err := HomeNetMatcher(svc.HomeNet, svc.Vars)
 	if err != nil {
 		return err
 	}
-	model := b.model
+	model := svc.model
 	if model == nil {
-		if model, err = dnswatch.Shipped(); err != nil {
+		model, err = dnswatch.Shipped()
+		if err != nil {
 			return err
 		}
 	}
-	b.running = list
-	b.Use(scenario.NewDetector(list, scenario.Site{Inside: inside, Places: b.Places}, model, &b.memory))
+	svc.running = list
+	svc.InstallDetector(scenario.NewDetector(list, scenario.Site{Inside: inside, Places: svc.Places}, model,
+		&svc.memory))
 	return nil
 }
 
-// Crowded counts the keys that scenarios gave up for want of room.
-func (b *Service) Crowded() uint64 { return b.memory.Crowded() }
+// EvictedKeys returns the number of keys that scenarios have dropped for lack of capacity.
+func (svc *Service) EvictedKeys() uint64 { return svc.memory.Evicted() }
 
-// Backdated counts the log events that scenarios counted apart because of their date.
-func (b *Service) Backdated() uint64 { return b.memory.Backdated() }
+// Backdated returns the number of log events that scenarios counted separately because of their date.
+func (svc *Service) Backdated() uint64 { return svc.memory.Backdated() }
 
-// Restore reads the baselines of an earlier run, before the first document is built.
-func (b *Service) Restore() error {
-	text, err := os.ReadFile(b.File)
+// Restore loads the baselines of an earlier run. Call it before the first document is built.
+func (svc *Service) Restore() error {
+	text, err := os.ReadFile(svc.File)
 	if errors.Is(err, os.ErrNotExist) {
 		return nil
 	}
 	if err == nil {
-		text, err = b.Sealer.Open(nil, text, []byte(sealedAs))
+		text, err = svc.Sealer.Open(nil, text, []byte(sealContext))
 	}
 	if err != nil {
-		return fmt.Errorf("read %s: %w", b.File, err)
+		return fmt.Errorf("read %s: %w", svc.File, err)
 	}
-	return b.memory.Restore(text)
+	return svc.memory.Restore(text)
 }
 
-// Run writes the baselines down now and then, and when ctx ends.
-func (b *Service) Run(ctx context.Context) error {
+// Run saves the baselines periodically, and once more when ctx ends.
+func (svc *Service) Run(ctx context.Context) error {
 	for last := false; !last; {
 		select {
 		case <-ctx.Done():
 			last = true
-		case <-time.After(saveEvery):
+		case <-time.After(saveInterval):
 		}
-		text, err := b.memory.Save()
+		text, err := svc.memory.Save()
 		if text != nil {
-			err = durable.WriteFile(b.File, b.Sealer.Seal(nil, text, []byte(sealedAs)), 0o600)
+			err = durable.WriteFile(svc.File, svc.Sealer.Seal(nil, text, []byte(sealContext)), 0o600)
 		}
 		if err != nil {
-			return fmt.Errorf("write down the baselines: %w", err)
+			return fmt.Errorf("save the baselines: %w", err)
 		}
 	}
 	return nil
 }
 
-// Limit sets how many keys all scenarios hold. Call it before the first is built.
-func (b *Service) Limit(keys int) { b.memory.KeysMax = keys }
+// SetMaxKeys sets how many keys (tracked entities, such as hosts) all scenarios together may hold. Call it before the
+// first scenario is built.
+func (svc *Service) SetMaxKeys(keys int) { svc.memory.KeysMax = keys }
 
-// Keys tells how many they hold, and how many they gave up.
-func (b *Service) Keys() (held int64, crowded uint64) { return int64(b.memory.Keys()), b.Crowded() }
+// Keys returns how many keys the scenarios hold, and how many they have dropped.
+func (svc *Service) Keys() (held int64, evicted uint64) {
+	return int64(svc.memory.Keys()), svc.EvictedKeys()
+}

@@ -1,7 +1,8 @@
-// Package builtin puts the detections that come with the program into force, as the policies of the kind "builtin" say.
+// Package builtin enables the program's built-in detections according to the policies of the kind "builtin".
 //
-// A detection runs when some policy switches it on and none switches it off, so a site and every site above it each have a veto. A new site issues
-// "on all" for itself at its first start. A site that was upgraded has no such policy: there built-in detection is offered, and nothing runs.
+// A detection runs if some policy switches it on and none switches it off, so a site and every site above it each have
+// a veto. A new site issues "on all" for itself at its first start. An upgraded site has no such policy, so built-in
+// detection is only offered there, and nothing runs.
 package builtin
 
 import (
@@ -18,19 +19,19 @@ import (
 	"fengsui/node/site/policy/rollout"
 )
 
-// Names of the policies that Switch writes. The first counts at its issuer alone, whomever it is sent to.
+// These are the names of the policies that Switch writes. NameSite applies only at its issuer, wherever it is sent.
 const (
 	NameSite    = "site"
 	NameSubtree = "subtree"
 )
 
-// Config is what a Service needs.
+// Config configures a Service.
 type Config struct {
 	Site     identity.Site
 	Version  string                  // of the program
 	Data     string                  // the node's data directory
 	Founder  bool                    // this node was the first of its site
-	Install  func(catalog.Set) error // puts detections into force, in place of those before
+	Install  func(catalog.Set) error // installs detections, replacing the previous ones
 	Policies func() *rollout.Service // not called before Run
 	Logger   *slog.Logger
 }
@@ -54,14 +55,15 @@ type document struct {
 
 // New returns a Service. Nothing is in force before the first documents are built.
 func New(cfg Config) *Service {
-	return &Service{cfg: cfg, isNew: cfg.Founder && marked(cfg.Data), installed: make(chan struct{})}
+	return &Service{cfg: cfg, isNew: cfg.Founder && isMarkedNew(cfg.Data), installed: make(chan struct{})}
 }
 
 func (s *Service) key(name string) policy.Key {
 	return policy.Key{Issuer: s.cfg.Site.String(), Kind: policy.KindBuiltin, Name: name}
 }
 
-// Check says why a document should not be signed: a selector that names nothing is most likely mistyped.
+// Check validates a document before it is signed. It refuses a selector that matches nothing, which is most likely a
+// typo.
 func Check(body []byte) error {
 	text, err := policy.Text(body)
 	var list builtin.Switches
@@ -71,10 +73,10 @@ func Check(body []byte) error {
 	if err == nil {
 		err = list.Check(catalog.Detections())
 	}
-	return refusal(err)
+	return badRequest(err)
 }
 
-func refusal(err error) error {
+func badRequest(err error) error {
 	if err == nil {
 		return nil
 	}
@@ -83,29 +85,30 @@ func refusal(err error) error {
 
 // Build implements policy.Builder.
 func (s *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
-	var read []document
+	var parsed []document
 	refused := map[policy.Key]string{}
 	for _, d := range docs {
 		list, err := builtin.ParseSwitches(string(d.Body))
 		if err != nil {
 			refused[d.Key] = err.Error()
+			// The "site" policies of other issuers are ignored.
 		} else if d.Name != NameSite || d.Key == s.key(NameSite) {
-			read = append(read, document{d.Key, d.Version, list})
+			parsed = append(parsed, document{d.Key, d.Version, list})
 		}
 	}
-	return func(context.Context) (int, error) { return s.install(read) }, refused
+	return func(context.Context) (int, error) { return s.install(parsed) }, refused
 }
 
 func (s *Service) install(docs []document) (running int, err error) {
 	s.mu.Lock()
 	s.isNew = s.isNew && !slices.ContainsFunc(docs, func(d document) bool { return d.Key == s.key(NameSite) })
 	if s.isNew { // the first packet must not wait for the ledger
-		docs = append(docs, document{Key: s.key(NameSite), switches: everything()})
+		docs = append(docs, document{Key: s.key(NameSite), switches: allOn()})
 	}
 	s.mu.Unlock()
 
 	var set catalog.Set
-	if len(docs) > 0 { // a site that has not switched it on does not pay for reading it
+	if len(docs) > 0 { // a site that has not switched it on avoids the cost of loading the catalog
 		set = catalog.Select(func(d *builtin.Detection) bool {
 			on, _ := decide(docs, d)
 			if on {
@@ -121,19 +124,20 @@ func (s *Service) install(docs []document) (running int, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	close(s.installed)
-	s.documents, s.installed = docs, make(chan struct{})
+	s.documents = docs
+	s.installed = make(chan struct{})
 	return running, nil
 }
 
-func everything() builtin.Switches { return builtin.Switches{{On: true, Selector: builtin.All}} }
+func allOn() builtin.Switches { return builtin.Switches{{On: true, Selector: builtin.All}} }
 
-// decide tells whether a detection runs, and which policy switches it off.
+// decide reports whether a detection runs, and returns the policy that switches it off, if any.
 func decide(docs []document, d *builtin.Detection) (on bool, offBy string) {
 	for _, doc := range docs {
-		switch wanted, said := doc.switches.Says(d); {
-		case said && !wanted:
+		switch wanted, matched := doc.switches.Lookup(d); {
+		case matched && !wanted:
 			return false, doc.String()
-		case said:
+		case matched:
 			on = true
 		}
 	}
@@ -146,12 +150,14 @@ func (s *Service) inForce() ([]document, <-chan struct{}) {
 	return s.documents, s.installed
 }
 
-// State is api.BuiltinOn, api.BuiltinOff or api.BuiltinOffered.
+// State returns api.BuiltinOn, api.BuiltinOff or api.BuiltinOffered.
 func (s *Service) State() string {
 	docs, _ := s.inForce()
 	return state(docs)
 }
 
+// state returns api.BuiltinOffered until some policy has switched a detection on, or all of them off. After that it
+// reports whether any detection runs.
 func state(docs []document) string {
 	decided := slices.ContainsFunc(docs, func(d document) bool {
 		return slices.ContainsFunc(d.switches, func(s builtin.Switch) bool { return s.On || s.Selector == builtin.All })

@@ -20,27 +20,28 @@ import (
 )
 
 const (
-	// markFile is in a data directory from `node init` until the site's own policy is in the ledger.
-	markFile = "new-site"
+	// newSiteMarkerFile exists in a data directory from `node init` until the site's own policy is in the ledger.
+	newSiteMarkerFile = "new-site"
 
 	retryAfter  = 250 * time.Millisecond
-	installWait = 20 * time.Second // a large rule set is compiled again with the built-in signatures
+	installWait = 20 * time.Second // a large rule set must be recompiled with the built-in signatures
 )
 
 // MarkNewSite makes the node of a data directory switch built-in detection on at its first start, if it founds a site.
-func MarkNewSite(data string) error {
-	return durable.WriteFile(filepath.Join(data, markFile), []byte("Built-in detection is switched on at the first start.\n"), 0o600)
+func MarkNewSite(dataDir string) error {
+	return durable.WriteFile(filepath.Join(dataDir, newSiteMarkerFile),
+		[]byte("Built-in detection is switched on at the first start.\n"), 0o600)
 }
 
-func marked(data string) bool {
-	_, err := os.Stat(filepath.Join(data, markFile))
+func isMarkedNew(dataDir string) bool {
+	_, err := os.Stat(filepath.Join(dataDir, newSiteMarkerFile))
 	return err == nil
 }
 
 // Run issues the policy of a new site, and then waits for ctx to end.
 func (s *Service) Run(ctx context.Context) error {
-	for s.cfg.Founder && marked(s.cfg.Data) {
-		_, err := s.change(ctx, NameSite, nil)
+	for s.cfg.Founder && isMarkedNew(s.cfg.Data) {
+		_, err := s.issueSwitches(ctx, NameSite, nil)
 		if err == nil {
 			break
 		}
@@ -51,7 +52,7 @@ func (s *Service) Run(ctx context.Context) error {
 		case <-time.After(retryAfter):
 		}
 	}
-	if err := os.Remove(filepath.Join(s.cfg.Data, markFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := os.Remove(filepath.Join(s.cfg.Data, newSiteMarkerFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("remove the mark of a new site: %w", err)
 	}
 	<-ctx.Done()
@@ -59,16 +60,16 @@ func (s *Service) Run(ctx context.Context) error {
 }
 
 // Switch adds to the site's policy, waits until this node runs the new version, and returns the selected detections.
-func (s *Service) Switch(ctx context.Context, r api.BuiltinSwitch) (api.Builtin, error) {
-	chosen, err := selection(r.On, r.Select)
+func (s *Service) Switch(ctx context.Context, builtinSwitch api.BuiltinSwitch) (api.Builtin, error) {
+	chosen, err := parseSelectors(builtinSwitch.On, builtinSwitch.Select)
 	if err != nil {
 		return api.Builtin{}, err
 	}
 	name := NameSite
-	if r.Subtree {
+	if builtinSwitch.Subtree {
 		name = NameSubtree
 	}
-	version, err := s.change(ctx, name, chosen)
+	version, err := s.issueSwitches(ctx, name, chosen)
 	if err != nil {
 		return api.Builtin{}, err
 	}
@@ -82,27 +83,29 @@ func (s *Service) Switch(ctx context.Context, r api.BuiltinSwitch) (api.Builtin,
 		select {
 		case <-changed:
 		case <-ctx.Done():
-			return api.Builtin{}, api.Problemf(api.CodeTimeout, "see: fengsui policy status builtin "+name, "version %d is issued, but this node does not run it yet", version)
+			return api.Builtin{}, api.Problemf(api.CodeTimeout, "see: fengsui policy status builtin "+name,
+				"version %d is issued, but this node does not run it yet", version)
 		}
 	}
 }
 
-// change issues one of the site's policies with more switches, and returns its version. With none it only begins the policy of a new site.
-func (s *Service) change(ctx context.Context, name string, more builtin.Switches) (uint64, error) {
-	desk := s.cfg.Policies()
-	kept, err := desk.Shelf.Dossier(issue.Key{Issuer: s.cfg.Site, Kind: policy.KindBuiltin, Name: name})
+// issueSwitches issues one of the site's policies with more switches, and returns its version. Without switches, it
+// only creates the initial policy of a new site.
+func (s *Service) issueSwitches(ctx context.Context, name string, added builtin.Switches) (uint64, error) {
+	policies := s.cfg.Policies()
+	history, err := policies.Store.DocumentInfo(issue.Key{Issuer: s.cfg.Site, Kind: policy.KindBuiltin, Name: name})
 	if err != nil {
 		return 0, err
 	}
 	var list builtin.Switches
-	newest := kept.Newest()
+	newest := history.Newest()
 	switch {
-	case newest == nil && name == NameSite && s.cfg.Founder && marked(s.cfg.Data):
-		list = everything()
-	case len(more) == 0:
+	case newest == nil && name == NameSite && s.cfg.Founder && isMarkedNew(s.cfg.Data):
+		list = allOn()
+	case len(added) == 0:
 		return newest.GetVersion(), nil
 	case newest != nil:
-		body, err := desk.Shelf.Body(kept.Version(newest.GetVersion()))
+		body, err := policies.Store.Body(history.Version(newest.GetVersion()))
 		if err != nil {
 			return 0, err
 		}
@@ -111,19 +114,28 @@ func (s *Service) change(ctx context.Context, name string, more builtin.Switches
 			list, err = builtin.ParseSwitches(text)
 		}
 		if err != nil {
-			return 0, api.Problemf(api.CodeConflict, "roll it back: fengsui policy rollback builtin "+name, "the policy builtin %s cannot be read: %v", name, err)
+			return 0, api.Problemf(api.CodeConflict, "roll it back: fengsui policy rollback builtin "+name,
+				"the policy builtin %s cannot be read: %v", name, err)
 		}
 	}
-	for _, one := range more {
+	for _, one := range added {
 		list = list.With(one, catalog.Detections())
 	}
 	if len(list) > builtin.SwitchesMax {
-		return 0, api.Problemf(api.CodeBadRequest, "switch whole categories", "the policy would have more than %d switches", builtin.SwitchesMax)
+		return 0, api.Problemf(api.CodeBadRequest, "switch whole categories",
+			"the policy would have more than %d switches", builtin.SwitchesMax)
 	}
-	draft := issue.Draft{Kind: policy.KindBuiltin, Name: name, Body: []byte(list.String()), Replaces: newest.GetVersion(), First: newest == nil}
+	draft := issue.Draft{
+		Kind:     policy.KindBuiltin,
+		Name:     name,
+		Body:     []byte(list.String()),
+		Replaces: newest.GetVersion(),
+		First:    newest == nil,
+	}
 	if name == NameSite {
+		// Restrict the policy to this site, without the sites below.
 		draft.Terms = &wire.Terms{Sites: []string{s.cfg.Site.String()}}
 	}
-	doc, err := desk.Publisher.Issue(ctx, draft)
-	return doc.GetVersion(), desk.Committed(ctx, err)
+	doc, err := policies.Publisher.Issue(ctx, draft)
+	return doc.GetVersion(), policies.Committed(ctx, err)
 }

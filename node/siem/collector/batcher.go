@@ -11,231 +11,244 @@ import (
 	"fengsui/federation/task"
 )
 
-// Bounds of a batch.
+// Size limits of a batch.
 const (
 	batchEvents = 4096
 	batchBytes  = 1 << 20
 )
 
-// desk is the working memory of one line, and the batch its event goes to. Whoever holds mu works there.
-type desk struct {
-	c       *Collector
-	patient bool // waits for the journal; else what finds no room is dropped
+// worker holds the memory for processing one line, and the batch that receives its event. It has no goroutine of its
+// own: an input's goroutine locks mu to use it.
+type worker struct {
+	c        *Collector
+	blocking bool // wait while the journal is full; otherwise drop the batch
 
-	mu     sync.Mutex
-	event  event.Event
-	raw    []byte // the line of an event that came in fields
-	reader *logread.Reader
-	held   bool // the last line is a part that waits for its rest
-	judge  Judge
+	mu        sync.Mutex
+	event     event.Event
+	raw       []byte // the original line of a structured event
+	reader    *logread.Reader
+	held      bool // the last line is a fragment that waits for its remainder
+	evaluator Evaluator
 
-	tally []tally // of keepLast
-	batch event.Batch
-	from  []*logs.Sender // of each event of the batch
-	since int64          // when the first came in
-	turn  uint64         // how many batches went before
-	lost  uint64         // how many of them the journal did not take
+	tally       []tally // scratch space of keepLast
+	batch       event.Batch
+	senders     []*logs.Sender // the sender of each event in the batch
+	batchStart  int64          // when the batch's first event arrived
+	batchCount  uint64         // number of batches flushed so far
+	lostBatches uint64         // number of those that the journal did not accept
 }
 
-func newDesk(c *Collector, patient bool) *desk {
-	d := &desk{c: c, patient: patient, reader: logread.New(c.cfg.Packs, &c.memory)}
-	if c.cfg.Judge != nil {
-		d.judge = c.cfg.Judge()
+func newWorker(c *Collector, blocking bool) *worker {
+	w := &worker{c: c, blocking: blocking, reader: logread.New(c.cfg.Packs, &c.memory)}
+	if c.cfg.NewEvaluator != nil {
+		w.evaluator = c.cfg.NewEvaluator()
 	}
-	return d
+	return w
 }
 
-// line makes an event of a line.
-func (d *desk) line(from *logs.Sender, raw []byte) error {
+// processLine parses a line into an event and adds it to the batch.
+func (w *worker) processLine(from *logs.Sender, raw []byte) error {
 	now := time.Now()
-	if d.c.cfg.Forward {
-		d.reader.Forward(from, raw, now, &d.event)
-		return d.take(from, len(raw), now)
+	if w.c.cfg.Forward {
+		w.reader.Forward(from, raw, now, &w.event)
+		return w.countAndAdd(from, len(raw), now)
 	}
-	result := logread.Unread
-	err := task.Catch(func() error { result = d.reader.Line(from, raw, now, &d.event); return nil })
-	return d.finish(from, raw, result, err, now)
+	result := logread.Unparsed
+	err := task.Catch(func() error { result = w.reader.Line(from, raw, now, &w.event); return nil })
+	return w.finish(from, raw, result, err, now)
 }
 
-// fields takes what arrived in fields.
-func (d *desk) fields(from *logs.Sender, fill func(*event.Event) error) error {
+// processFields is like processLine for a log that arrived already structured. fill sets its fields.
+func (w *worker) processFields(from *logs.Sender, fill func(*event.Event) error) error {
 	now := time.Now()
-	e := &d.event
+	e := &w.event
 	e.Reset(from.Kind, time.Time{})
 	e.Class = event.ClassLog
 	if err := fill(e); err != nil {
 		return err
 	}
-	d.raw = d.raw[:0]
+	w.raw = w.raw[:0]
 	if f := e.Find(event.EventOriginal); f != nil {
-		d.raw = append(d.raw, e.Raw(f)...)
+		w.raw = append(w.raw, e.Raw(f)...)
 	}
-	if d.c.cfg.Forward {
-		d.reader.Convert(from, e)
-		return d.take(from, len(d.raw), now)
+	if w.c.cfg.Forward {
+		w.reader.Convert(from, e)
+		return w.countAndAdd(from, len(w.raw), now)
 	}
-	result := logread.Unread
-	err := task.Catch(func() error { result = d.reader.Fields(from, now, e); return nil })
-	return d.finish(from, d.raw, result, err, now)
+	result := logread.Unparsed
+	err := task.Catch(func() error { result = w.reader.Fields(from, now, e); return nil })
+	return w.finish(from, w.raw, result, err, now)
 }
 
-// finish counts a line that has been read, and takes its event if it has one.
-func (d *desk) finish(from *logs.Sender, raw []byte, result logread.Result, panicked error, now time.Time) error {
-	e := &d.event
-	if panicked != nil {
-		// The line is kept as it came. Refused, a file or a reliable sender would bring it again, and never anything behind it.
+// finish counts a parsed line, and adds its event to the batch if it has one.
+func (w *worker) finish(from *logs.Sender, raw []byte, result logread.Result, panicErr error, now time.Time) error {
+	e := &w.event
+	if panicErr != nil {
+		// Store the line unparsed. If it were refused, a file or a reliable sender would resend it forever, and never
+		// deliver the lines after it.
 		e.Reset(from.Kind, time.Time{})
 		e.Class = event.ClassLog
 		e.Bytes(event.EventOriginal, raw)
-		d.c.panicked("a mapping pack", from, e, panicked)
-		d.reader = logread.New(d.c.cfg.Packs, &d.c.memory)
+		w.c.recordPanic("a mapping pack", from, e, panicErr)
+		w.reader = logread.New(w.c.cfg.Packs, &w.c.memory)
 	}
-	if d.held = result == logread.Held; !result.IsEvent() {
-		d.c.took(from, len(raw), now.UnixNano())
+	w.held = result == logread.Held
+	if !result.IsEvent() {
+		w.c.countLine(from, len(raw), now.UnixNano())
 		return nil
 	}
-	if result == logread.Unread {
-		from.Unread()
+	if result == logread.Unparsed {
+		from.CountUnparsed()
 	}
-	if e.Time != 0 && e.Class != event.ClassTraffic { // a flow is dated by its beginning
-		from.Dated(time.Unix(0, e.Time), now, d.reader.AssumedZone())
+	// a flow's time is its start, so it says nothing about the sender's clock
+	if e.Time != 0 && e.Class != event.ClassTraffic {
+		from.RecordTimestamp(time.Unix(0, e.Time), now, w.reader.AssumedZone())
 	}
-	return d.take(from, len(raw), now)
+	return w.countAndAdd(from, len(raw), now)
 }
 
-// late stores the events that give makes of what waited to be joined. Their lines have been counted.
-func (d *desk) late(give func(now time.Time, take func(*logs.Sender))) error {
-	var faults []error
+// addDelayed adds the events that produce makes from fragments that were waiting to be joined. Their lines have already
+// been counted.
+func (w *worker) addDelayed(produce func(now time.Time, emit func(*logs.Sender))) error {
+	var errs []error
 	now := time.Now()
 	err := task.Catch(func() error {
-		give(now, func(from *logs.Sender) { faults = append(faults, d.add(from, now)) })
+		produce(now, func(from *logs.Sender) { errs = append(errs, w.add(from, now)) })
 		return nil
 	})
 	if err != nil {
-		d.reader = logread.New(d.c.cfg.Packs, &d.c.memory)
+		w.reader = logread.New(w.c.cfg.Packs, &w.c.memory)
 	}
-	return errors.Join(append(faults, err)...)
+	return errors.Join(append(errs, err)...)
 }
 
-// take counts a line, and adds its event.
-func (d *desk) take(from *logs.Sender, size int, now time.Time) error {
-	d.c.took(from, size, now.UnixNano())
-	return d.add(from, now)
+// countAndAdd counts a line, and adds its event to the batch.
+func (w *worker) countAndAdd(from *logs.Sender, size int, now time.Time) error {
+	w.c.countLine(from, size, now.UnixNano())
+	return w.add(from, now)
 }
 
-// isPlausible reports whether a sender's time can be kept. After a jump of this node's clock, the time that the node expected counts too.
-func (c *Collector) isPlausible(claimed, now time.Time) bool {
-	if logs.Plausible(claimed, now.Add(day-c.cfg.Kept), now) {
+// isPlausible reports whether a log's own timestamp can be kept. It must be at least a day inside the retention period.
+// After a jump of this node's clock, it is also checked against the time that the node expected.
+func (c *Collector) isPlausible(logTime, now time.Time) bool {
+	if logs.Plausible(logTime, now.Add(day-c.cfg.Retention), now) {
 		return true
 	}
 	if c.cfg.Clock.Trusted() {
 		return false
 	}
 	expected := c.cfg.Clock.Status().Expected
-	return logs.Plausible(claimed, expected.Add(day-c.cfg.Kept), expected)
+	return logs.Plausible(logTime, expected.Add(day-c.cfg.Retention), expected)
 }
 
-// add finishes an event and puts it into the batch.
-func (d *desk) add(from *logs.Sender, now time.Time) error {
-	e := &d.event
+// add completes an event's metadata and adds it to the batch.
+func (w *worker) add(from *logs.Sender, now time.Time) error {
+	e := &w.event
 	e.Ingest = now.UnixNano()
 	if claimed := time.Unix(0, e.Time); e.Time == 0 {
 		e.Time = e.Ingest
-	} else if !d.c.isPlausible(claimed, now) {
+	} else if !w.c.isPlausible(claimed, now) {
+		// Keep the implausible timestamp in a separate field, and use the arrival time instead.
 		e.At(event.TimeClaimed, claimed)
 		e.Time = e.Ingest
 	}
 	e.Remove(event.Collector)
 	e.Str(event.Collector, from.Input)
 	addTag(e, from)
-	if e.Find(event.Sender) == nil { // only an agent says it: which of its files
+	if e.Find(event.Sender) == nil { // already set only by an agent, to name the source file
 		e.Str(event.Sender, from.Name)
 	}
 	if from.Unit != "" && e.Find(event.OrganizationName) == nil {
 		e.Str(event.OrganizationName, from.Unit)
 	}
-	if d.c.cfg.Address != nil {
-		d.c.cfg.Address(e)
+	if w.c.cfg.Address != nil {
+		w.c.cfg.Address(e)
 	}
-	if d.batch.Len() == 0 {
-		d.since = e.Ingest
+	if w.batch.Len() == 0 {
+		w.batchStart = e.Ingest
 	}
-	d.batch.Add(e)
-	d.from = append(d.from, from)
-	if d.batch.Len() >= batchEvents || d.batch.Size() >= batchBytes || d.patient && d.c.broken.Load() {
-		return d.handOver()
+	w.batch.Add(e)
+	w.senders = append(w.senders, from)
+	// Flush when the batch is full, or after every line while the journal is failing.
+	if w.batch.Len() >= batchEvents || w.batch.Size() >= batchBytes || w.blocking && w.c.journalFailing.Load() {
+		return w.flushBatch()
 	}
 	return nil
 }
 
-// release gives up the desk, which the caller has locked; a batch that was begun by then goes to the journal before.
-func (d *desk) release(then int64) error {
-	defer d.mu.Unlock()
-	if d.batch.Len() == 0 || d.since > then {
+// flushAndUnlock flushes the batch if it was started at or before cutoff, and unlocks the worker, which the caller has
+// locked.
+func (w *worker) flushAndUnlock(cutoff int64) error {
+	defer w.mu.Unlock()
+	if w.batch.Len() == 0 || w.batchStart > cutoff {
 		return nil
 	}
-	return d.handOver()
+	return w.flushBatch()
 }
 
-// handOver gives the batch to the journal, and then to detection: only now its events have their numbers.
-func (d *desk) handOver() error {
+// flushBatch writes the batch to the journal, which assigns the events their sequence numbers, and then passes it to
+// detection.
+func (w *worker) flushBatch() error {
 	defer func() {
-		d.batch.Reset()
-		clear(d.from)
-		d.from = d.from[:0]
-		d.turn++
+		w.batch.Reset()
+		clear(w.senders)
+		w.senders = w.senders[:0]
+		w.batchCount++
 	}()
-	d.keepLast()
-	err := d.append()
-	if d.patient {
-		d.c.broken.Store(err != nil) // until it works again each line goes alone, so that whoever brings it hears that it was not taken
+	// Remember the newest lines of each input for display.
+	w.keepLast()
+	err := w.appendToJournal()
+	if w.blocking {
+		// until the journal recovers, each line is flushed alone, so that its caller gets the error
+		w.c.journalFailing.Store(err != nil)
 	}
 	if err != nil {
-		d.lost++
-		for _, s := range d.from {
-			s.Dropped(1)
+		w.lostBatches++
+		for _, s := range w.senders {
+			s.CountDropped(1)
 		}
-		if d.patient {
+		if w.blocking {
 			return err
 		}
 	}
-	if d.judge != nil {
-		d.look()
+	if w.evaluator != nil {
+		w.evaluateBatch()
 	}
 	return nil
 }
 
-// look shows the batch to detection. An event that breaks the program goes without a judgement, and is counted for its sender.
-func (d *desk) look() {
+// evaluateBatch passes the batch to detection. An event that causes a panic is skipped, and counted against its sender.
+func (w *worker) evaluateBatch() {
 	var e event.Event
-	for at := 0; at < d.batch.Len(); {
+	for at := 0; at < w.batch.Len(); {
 		err := task.Catch(func() error {
-			for at < d.batch.Len() {
-				d.batch.Event(at, &e)
+			for at < w.batch.Len() {
+				w.batch.Event(at, &e)
 				at++
-				d.judge.Event(&e)
+				w.evaluator.Event(&e)
 			}
 			return nil
 		})
 		if err != nil {
-			d.c.panicked("detection", d.from[at-1], &e, err)
-			d.judge = d.c.cfg.Judge() // who knows what the old one remembers
+			w.c.recordPanic("detection", w.senders[at-1], &e, err)
+			w.evaluator = w.c.cfg.NewEvaluator() // the old evaluator's state may be corrupt
 		}
 	}
 }
 
-func (d *desk) append() error {
-	j := d.c.cfg.Journal
-	if !d.patient {
-		if !j.Offer(&d.batch) {
+func (w *worker) appendToJournal() error {
+	j := w.c.cfg.Journal
+	if !w.blocking {
+		if !j.Offer(&w.batch) {
 			return logs.ErrFull
 		}
 		return nil
 	}
-	if j.Append(d.c.ended, &d.batch) == nil {
+	// Try once without waiting, so that the worker counts as waiting only if the journal is full.
+	if j.Append(w.c.canceledCtx, &w.batch) == nil {
 		return nil
 	}
-	d.c.waiting.Add(1)
-	defer d.c.waiting.Add(-1)
-	return j.Append(d.c.ctx, &d.batch)
+	w.c.waiting.Add(1)
+	defer w.c.waiting.Add(-1)
+	return j.Append(w.c.ctx, &w.batch)
 }

@@ -13,34 +13,39 @@ import (
 	"fengsui/federation/task"
 )
 
-// running is what inputs are started with while Run runs.
-type running struct {
-	ctx     context.Context
-	all     *task.Group
-	tidying bool
+// runState holds the context and task group in which inputs are started while Run is active.
+type runState struct {
+	ctx                 context.Context
+	tasks               *task.Group
+	housekeepingStarted bool
 }
 
-// Times of changing inputs.
+// Timeouts for adding and removing inputs.
 const (
-	openWait   = 10 * time.Second       // for an input to listen
-	settleWait = 500 * time.Millisecond // for one that listens nowhere to fail
-	endWait    = 5 * time.Second        // for one to end; it may be waiting for a full journal, and has closed its port
+	openTimeout        = 10 * time.Second       // for an input to start listening
+	failureGracePeriod = 500 * time.Millisecond // for an input without a listener to report a failure
+	// for an input to stop; it has closed its port, but may be waiting for a full journal
+	stopTimeout = 5 * time.Second
 )
 
 func (c *Collector) newInput(in Input) *input {
 	return &input{
-		Input: in, c: c, senders: map[string]*logs.Sender{}, log: c.cfg.Logger.With("input", in.Name), first: make(chan error, 1),
+		Input:     in,
+		c:         c,
+		senders:   map[string]*logs.Sender{},
+		log:       c.cfg.Logger.With("input", in.Name),
+		firstOpen: make(chan error, 1),
 	}
 }
 
-// list returns the inputs as they are now; the slice is never changed.
+// list returns the current inputs. The slice is never modified.
 func (c *Collector) list() []*input {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.inputs
 }
 
-// Inputs returns the inputs as they were given.
+// Inputs returns the configuration of the current inputs.
 func (c *Collector) Inputs() (out []Input) {
 	for _, in := range c.list() {
 		out = append(out, in.Input)
@@ -48,7 +53,7 @@ func (c *Collector) Inputs() (out []Input) {
 	return out
 }
 
-func (c *Collector) named(name string) *input {
+func (c *Collector) inputByName(name string) *input {
 	list := c.list()
 	if i := slices.IndexFunc(list, func(in *input) bool { return in.Name == name }); i >= 0 {
 		return list[i]
@@ -56,11 +61,12 @@ func (c *Collector) named(name string) *input {
 	return nil
 }
 
-// setRunning starts all inputs, or with nil lets none start any more.
-func (c *Collector) setRunning(r *running) {
+// setRunning starts all inputs or, if r is nil, prevents further starts.
+func (c *Collector) setRunning(r *runState) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.running = r; r != nil {
+	c.running = r
+	if r != nil {
 		for _, in := range c.inputs {
 			c.startLocked(in)
 		}
@@ -69,25 +75,26 @@ func (c *Collector) setRunning(r *running) {
 
 func (c *Collector) startLocked(in *input) {
 	r := c.running
-	if !r.tidying { // a node without inputs is not woken ten times a second
-		r.tidying = true
-		r.all.Go(func() { c.tidy(r.ctx) })
+	if !r.housekeepingStarted { // started lazily, so that a node without inputs does not wake ten times a second
+		r.housekeepingStarted = true
+		r.tasks.Go(func() { c.runHousekeeping(r.ctx) })
 	}
 	ctx, cancel := context.WithCancel(r.ctx)
 	ended := make(chan struct{})
-	in.cancel, in.ended = cancel, ended
-	r.all.Go(func() {
+	in.cancel = cancel
+	in.ended = ended
+	r.tasks.Go(func() {
 		defer close(ended)
 		defer cancel()
 		in.run(ctx)
 	})
 }
 
-// Add takes one more input, whose name no other has. While the collector runs, it returns why the input could not open; that one stays and is tried again, like
-// any that fails.
+// Add adds an input, whose name must be unique. While the collector runs, Add returns any error from opening the input.
+// Such an input is still added, and is retried like any that fails.
 func (c *Collector) Add(ctx context.Context, given Input) error {
 	in := c.newInput(given)
-	c.renewPositions(in.Name)
+	c.resetPositionExpiry(in.Name)
 	c.mu.Lock()
 	c.inputs = append(slices.Clip(c.inputs), in)
 	started := c.running != nil
@@ -98,12 +105,12 @@ func (c *Collector) Add(ctx context.Context, given Input) error {
 	if !started {
 		return nil
 	}
-	wait := settleWait
+	wait := failureGracePeriod
 	if slices.ContainsFunc(in.Run.Settings(), func(s logs.Setting) bool { return s.Name == "listen" }) {
-		wait = openWait
+		wait = openTimeout
 	}
 	select {
-	case err := <-in.first:
+	case err := <-in.firstOpen:
 		return err
 	case <-time.After(wait):
 		return nil
@@ -112,9 +119,9 @@ func (c *Collector) Add(ctx context.Context, given Input) error {
 	}
 }
 
-// Remove ends an input. What it has taken is kept, and so is its position, for Config.PositionsKept.
+// Remove stops and removes an input. Its logs are kept, and its read positions are kept for Config.PositionRetention.
 func (c *Collector) Remove(name string) {
-	in := c.named(name)
+	in := c.inputByName(name)
 	if in == nil {
 		return
 	}
@@ -128,19 +135,19 @@ func (c *Collector) Remove(name string) {
 	cancel()
 	select {
 	case <-ended:
-	case <-time.After(endWait):
+	case <-time.After(stopTimeout):
 	}
 }
 
-// tellOpened passes on how the first attempt to open went.
-func (in *input) tellOpened(err error) {
+// reportOpened passes the result of the first attempt to open the input to Add.
+func (in *input) reportOpened(err error) {
 	select {
-	case in.first <- err:
+	case in.firstOpen <- err:
 	default:
 	}
 }
 
-// Explain adds the remedy to an error of listening.
+// Explain adds a suggested remedy to an error from listening on a port.
 func Explain(err error) error {
 	if op, ok := errors.AsType[*net.OpError](err); !ok || op.Op != "listen" {
 		return err
@@ -149,9 +156,10 @@ func Explain(err error) error {
 	case errors.Is(err, syscall.EADDRINUSE):
 		return fmt.Errorf("%w: choose another port, or stop the program that holds it (`ss -tulpn` names it)", err)
 	case errors.Is(err, syscall.EACCES):
-		return fmt.Errorf("%w: a port below 1024 takes the capability CAP_NET_BIND_SERVICE; give it to the program, or choose a higher port", err)
+		return fmt.Errorf("%w: a port below 1024 requires the capability CAP_NET_BIND_SERVICE; give it to the program, or choose a higher port",
+			err)
 	case errors.Is(err, syscall.EADDRNOTAVAIL):
-		return fmt.Errorf("%w: that is no address of this machine; 0.0.0.0 stands for all of them", err)
+		return fmt.Errorf("%w: that is not an address of this machine; 0.0.0.0 stands for all of them", err)
 	}
 	return err
 }

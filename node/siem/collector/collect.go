@@ -18,49 +18,50 @@ import (
 	"fengsui/node/infra/clockguard"
 )
 
-// Journal takes batches; a batch may be reused when a call returns. It numbers the events it takes.
+// Journal stores batches, and assigns their events sequence numbers. A batch may be reused once a call returns.
 type Journal interface {
-	// Append waits while the journal is full; with a context that has ended it tries once.
+	// Append waits while the journal is full. With a canceled context it tries only once.
 	Append(ctx context.Context, b *event.Batch) error
-	// Offer takes the batch, or returns false at once.
+	// Offer stores the batch without waiting, and reports whether it could.
 	Offer(b *event.Batch) bool
 	// Commit returns when everything appended before is on disk.
 	Commit(ctx context.Context) error
 }
 
-// Judge looks at events that have their number. It serves one event at a time.
-type Judge interface {
+// Evaluator runs detection on events that have their sequence number. It handles one event at a time.
+type Evaluator interface {
 	Event(e *event.Event)
 }
 
-// Config joins a Collector with the rest of the node. Journal and Packs are required.
+// Config connects a Collector to the rest of the node. Journal and Packs are required.
 type Config struct {
-	Inputs  []Input
-	Journal Journal
-	History History                     // nil: a crash can double the last lines of files
-	Packs   *normalize.Packs            // what lines mean
-	Judge   func() Judge                // one for each desk; nil: nobody looks
-	Address func(e *event.Event)        // adds what is known of an event's addresses; nil: nothing
-	Silent  func(s Silence)             // called once when a sender has stopped sending
-	TLS     func() (*tls.Config, error) // how the site proves itself
-	Dir     string                      // of positions
-	Kept    time.Duration               // how long logs are kept: older times are not believed
-	Clock   *clockguard.Guard           // optional
-	Logger  *slog.Logger
-	Forward bool // lines are not read: an agent leaves that to its node
+	Inputs       []Input
+	Journal      Journal
+	History      History                     // if nil, a crash can duplicate the last lines of files
+	Packs        *normalize.Packs            // mapping packs that parse lines into fields
+	NewEvaluator func() Evaluator            // called once for each worker; nil disables detection
+	Address      func(e *event.Event)        // enriches an event with information about its addresses; may be nil
+	OnSilence    func(s Silence)             // called once when a sender has stopped sending
+	TLS          func() (*tls.Config, error) // the site's TLS server configuration
+	Dir          string                      // directory of the read positions
+	Retention    time.Duration               // retention of logs; older timestamps are not trusted
+	Clock        *clockguard.Guard           // optional
+	Logger       *slog.Logger
+	Forward      bool // do not parse lines; an agent leaves that to its node
 
-	SendersMax, MultilineMax int // senders of one input, and records that wait for further lines; 0: the default
+	SendersMax, MultilineMax int // senders per input, and records that wait for further lines; 0 = the default
 
-	PositionsKept time.Duration           // how long those of a removed input stay; 0: for ever
-	Configured    func(input string) bool // tells of inputs that are configured but cannot be added; nil: there are none
-	RemoveFile    func(path string) error // deletes a position; nil: durable.Remove
+	PositionRetention time.Duration // how long the positions of a removed input are kept; 0 = for ever
+	// reports whether an input is configured, even if it cannot be added; may be nil
+	Configured func(input string) bool
+	RemoveFile func(path string) error // deletes a position file; nil = durable.Remove
 }
 
-// Silence is a sender that has stopped sending, perhaps with others of its input.
+// Silence describes a sender that has stopped sending, possibly together with other senders of its input.
 type Silence struct {
 	From   *logs.Sender
 	Since  time.Time
-	Others int // who fell silent with it, and are not told one by one
+	Others int // further senders that went silent and are not reported individually
 	lines  uint64
 }
 
@@ -71,44 +72,46 @@ type Input struct {
 	Unit string // organization its senders belong to
 	Pack string // mapping pack of its lines; "" = found by the line
 	Zone *time.Location
-	Run  logs.Input
+	// Run is the implementation that receives or fetches the logs.
+	Run logs.Input
 
 	Encoding string // as logs.ParseEncoding returns it
 }
 
 // Collector runs inputs.
 type Collector struct {
-	cfg            Config
-	patient, hasty []*desk
-	memory         logread.Memory
-	layouts        layoutSaver
-	owners         owners
-	waiting        atomic.Int32    // desks that wait for the journal
-	broken         atomic.Bool     // the journal has refused what could wait
-	told           atomic.Int64    // when a panic of detection was last written to the log
-	unnamed        atomic.Uint64   // times that a sender was counted among the others
-	ctx            context.Context // ends when nothing may wait any longer
-	ended          context.Context
+	cfg                              Config
+	blockingWorkers, droppingWorkers []*worker
+	memory                           logread.Memory
+	layouts                          layoutSaver
+	owners                           owners
+	waiting                          atomic.Int32    // number of workers that are waiting for the journal
+	journalFailing                   atomic.Bool     // the last write of a blocking worker failed
+	lastPanicLog                     atomic.Int64    // when a panic was last logged
+	senderOverflows                  atomic.Uint64   // times that a sender was counted under "(others)"
+	ctx                              context.Context // canceled when workers must stop waiting for the journal
+	canceledCtx                      context.Context
 
 	mu      sync.Mutex
-	inputs  []*input // replaced, never changed
-	running *running // nil while Run does not run
+	inputs  []*input  // copy-on-write
+	running *runState // nil while Run is not active
 }
 
-// desksPerCore is how many lines may be worked on at once, for each core: one that waits for the disk should not keep a core idle.
-const desksPerCore = 2
+// workersPerCore is the number of lines that can be processed concurrently per core. It exceeds 1 so that waiting for
+// the disk does not leave a core idle.
+const workersPerCore = 2
 
 // New prepares a collector.
 func New(cfg Config) *Collector {
 	ended, end := context.WithCancel(context.Background())
 	end()
-	c := &Collector{cfg: cfg, ctx: context.Background(), ended: ended}
-	c.memory.Limit(cfg.MultilineMax)
+	c := &Collector{cfg: cfg, ctx: context.Background(), canceledCtx: ended}
+	c.memory.SetMaxPending(cfg.MultilineMax)
 	c.loadLayouts()
 	c.loadOwners()
-	for range desksPerCore * runtime.GOMAXPROCS(0) {
-		c.patient = append(c.patient, newDesk(c, true))
-		c.hasty = append(c.hasty, newDesk(c, false))
+	for range workersPerCore * runtime.GOMAXPROCS(0) {
+		c.blockingWorkers = append(c.blockingWorkers, newWorker(c, true))
+		c.droppingWorkers = append(c.droppingWorkers, newWorker(c, false))
 	}
 	for _, in := range cfg.Inputs {
 		c.inputs = append(c.inputs, c.newInput(in))
@@ -116,144 +119,154 @@ func New(cfg Config) *Collector {
 	return c
 }
 
-// Times of the housekeeping.
+// Housekeeping intervals.
 const (
-	batchAge    = 100 * time.Millisecond
-	silenceLook = time.Minute
-	day         = 24 * time.Hour
+	maxBatchAge          = 100 * time.Millisecond
+	silenceCheckInterval = time.Minute
+	day                  = 24 * time.Hour
 )
 
-// Run takes logs until ctx ends. What was taken is in the journal when it returns. It may be called again after a panic.
+// Run collects logs until ctx ends. All accepted logs are in the journal when it returns. It may be called again after
+// a panic.
 func (c *Collector) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	// Desks may wait for the journal a little longer than inputs read.
-	last, stop := context.WithCancel(context.WithoutCancel(ctx))
+	// Workers may wait for the journal a little longer than inputs keep reading.
+	drainCtx, stop := context.WithCancel(context.WithoutCancel(ctx))
 	defer stop()
-	c.ctx = last
-	all := task.Group{Stop: cancel}
-	c.setRunning(&running{ctx: ctx, all: &all})
+	c.ctx = drainCtx
+	tasks := task.Group{Stop: cancel}
+	c.setRunning(&runState{ctx: ctx, tasks: &tasks})
 	if c.positionsExpire() {
-		all.Go(func() { c.agePositions(ctx) })
+		tasks.Go(func() { c.agePositions(ctx) })
 	}
 	<-ctx.Done()
 	c.setRunning(nil)
-	timer := time.AfterFunc(stopPatience, stop)
+	timer := time.AfterFunc(shutdownGracePeriod, stop)
 	defer timer.Stop()
-	all.Wait()
+	tasks.Wait()
 	c.saveLayouts()
 	c.saveOwners()
-	faults := []error{c.flush(time.Now()), c.handOver(0)}
-	return errors.Join(append(faults, c.cfg.Journal.Commit(last))...)
+	errs := []error{c.flushFragments(time.Now()), c.flushBatches(0)}
+	return errors.Join(append(errs, c.cfg.Journal.Commit(drainCtx))...)
 }
 
-// stopPatience is how long lines in hand may wait for the journal when the node stops. The store still runs and makes room, and a request that is given up
-// halfway is sent again whole.
-const stopPatience = 10 * time.Second
+// shutdownGracePeriod is how long lines in progress may wait for the journal when the node stops. The store is still
+// running and freeing space, and a request that is abandoned halfway would be resent in full.
+const shutdownGracePeriod = 10 * time.Second
 
-// tidy gives batches to the journal that nobody fills, and looks for senders that have gone silent.
-func (c *Collector) tidy(ctx context.Context) {
-	batches, silence, forget := time.NewTicker(batchAge), time.NewTicker(silenceLook), time.NewTicker(day)
+// runHousekeeping flushes batches that are not filling up, and checks for senders that have gone silent.
+func (c *Collector) runHousekeeping(ctx context.Context) {
+	batches := time.NewTicker(maxBatchAge)
+	silence := time.NewTicker(silenceCheckInterval)
+	decay := time.NewTicker(day)
 	defer batches.Stop()
 	defer silence.Stop()
-	defer forget.Stop()
+	defer decay.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case now := <-batches.C:
-			if err := errors.Join(c.flush(now.Add(-logread.JoinWithin)), c.handOver(batchAge)); err != nil && ctx.Err() == nil {
-				c.cfg.Logger.Error("logs could not be given to the journal", "error", err)
+			if err := errors.Join(c.flushFragments(now.Add(-logread.JoinWithin)),
+				c.flushBatches(maxBatchAge)); err != nil && ctx.Err() == nil {
+				c.cfg.Logger.Error("logs could not be written to the journal", "error", err)
 			}
 		case now := <-silence.C:
-			c.listen(now)
-			c.saveLayouts() // of senders that are not acknowledged
+			c.checkSilentSenders(now)
+			c.saveLayouts() // covers senders that get no acknowledgements
 			c.saveOwners()
-		case <-forget.C:
-			c.each(func(s *logs.Sender) { s.Forget() })
+		case <-decay.C:
+			// Halve each sender's longest recorded pause, so that one long gap does not count forever.
+			c.eachSender(func(s *logs.Sender) { s.DecayLongestGap() })
 		}
 	}
 }
 
-// handOver gives every batch to the journal that is older than age.
-func (c *Collector) handOver(age time.Duration) error {
-	var faults []error
+// flushBatches writes every batch that is older than age to the journal.
+func (c *Collector) flushBatches(age time.Duration) error {
+	var errs []error
 	now := time.Now().UnixNano()
-	for _, desks := range [][]*desk{c.patient, c.hasty} {
-		for _, d := range desks {
-			if !d.mu.TryLock() { // somebody is at work there, and will see to it
+	for _, workers := range [][]*worker{c.blockingWorkers, c.droppingWorkers} {
+		for _, w := range workers {
+			if !w.mu.TryLock() { // the worker is in use, so its batch is still filling
 				if age > 0 {
 					continue
 				}
-				d.mu.Lock()
+				w.mu.Lock()
 			}
-			faults = append(faults, d.release(now-int64(age)))
+			errs = append(errs, w.flushAndUnlock(now-int64(age)))
 		}
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
-// panicked counts an event on which a part panicked, and says so at most once a minute.
-func (c *Collector) panicked(part string, from *logs.Sender, e *event.Event, err error) {
+// recordPanic counts an event that caused a panic in the named component, and logs at most one such panic a minute.
+func (c *Collector) recordPanic(part string, from *logs.Sender, e *event.Event, err error) {
 	now := time.Now()
 	from.Malformed(part+" panicked", []byte(e.Text(event.EventOriginal)), now)
 	var p *task.Panic
-	if last := c.told.Load(); errors.As(err, &p) && now.UnixNano()-last > int64(time.Minute) && c.told.CompareAndSwap(last, now.UnixNano()) {
-		c.cfg.Logger.Error(part+" panicked on a log: this is a bug, please report it", "sender", from.Name, "panic", p.Value, "stack", string(p.Stack))
+	if last := c.lastPanicLog.Load(); errors.As(err, &p) && now.UnixNano()-last > int64(time.Minute) &&
+		c.lastPanicLog.CompareAndSwap(last, now.UnixNano()) {
+		c.cfg.Logger.Error(part+" panicked on a log: this is a bug, please report it", "sender", from.Name,
+			"panic", p.Value, "stack", string(p.Stack))
 	}
 }
 
-// silencesMax is how many silent senders of an input are told at once; the last of them stands for the others.
+// silencesMax is the maximum number of an input's silent senders that are reported at once. The last report also counts
+// the rest.
 const silencesMax = 16
 
-// listen forgets senders that have gone silent, and reports them.
-func (c *Collector) listen(now time.Time) {
+// checkSilentSenders forgets senders that have gone silent, and reports them.
+func (c *Collector) checkSilentSenders(now time.Time) {
 	for _, in := range c.list() {
-		missed := in.forget(now)
-		if more := len(missed) - silencesMax; more > 0 {
-			missed = missed[:silencesMax]
-			missed[silencesMax-1].Others = more
+		silences := in.forgetSilent(now)
+		if more := len(silences) - silencesMax; more > 0 {
+			silences = silences[:silencesMax]
+			silences[silencesMax-1].Others = more
 		}
-		for _, s := range missed {
-			if c.cfg.Silent != nil {
-				c.cfg.Silent(s)
+		for _, s := range silences {
+			if c.cfg.OnSilence != nil {
+				c.cfg.OnSilence(s)
 			}
 		}
 	}
 }
 
-// took counts a line of a sender.
-func (c *Collector) took(from *logs.Sender, size int, now int64) {
-	if from.Took(size, now); from.Back() {
+// countLine counts a line for its sender.
+func (c *Collector) countLine(from *logs.Sender, size int, now int64) {
+	from.CountLine(size, now)
+	// If the sender had been dropped as silent, track it again.
+	if from.ClearEvicted() {
 		for _, in := range c.list() {
 			if in.Name == from.Input {
-				in.remember(from)
+				in.restoreSender(from)
 			}
 		}
 	}
 }
 
-func (c *Collector) each(f func(*logs.Sender)) {
+func (c *Collector) eachSender(f func(*logs.Sender)) {
 	for _, in := range c.list() {
-		for _, s := range in.all() {
+		for _, s := range in.allSenders() {
 			f(s)
 		}
 	}
 }
 
-// Senders tells how many senders the fullest input has, and how often one was counted among the others.
-func (c *Collector) Senders() (most int64, unnamed uint64) {
+// Senders returns the highest number of senders of any input, and how often a sender was counted under "(others)".
+func (c *Collector) Senders() (maxSenders int64, overflows uint64) {
 	for _, in := range c.list() {
 		in.mu.Lock()
 		n := len(in.senders)
-		if in.senders[others] != nil {
+		if in.senders[overflowSender] != nil {
 			n--
 		}
 		in.mu.Unlock()
-		most = max(most, int64(n))
+		maxSenders = max(maxSenders, int64(n))
 	}
-	return most, c.unnamed.Load()
+	return maxSenders, c.senderOverflows.Load()
 }
 
-// Multiline tells how many records wait for further lines, and how many could not.
-func (c *Collector) Multiline() (waiting int64, unjoined uint64) { return c.memory.Held() }
+// Multiline returns the number of records that are waiting for further lines, and the number that could not wait.
+func (c *Collector) Multiline() (waiting int64, unjoined uint64) { return c.memory.JoinStats() }

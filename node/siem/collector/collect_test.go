@@ -97,7 +97,7 @@ func collector(m *memory, run func(ctx context.Context, in logs.Intake) error) *
 	return New(Config{
 		Packs:   normalize.NewPacks(set),
 		Inputs:  []Input{{Name: "in", Kind: "syslog", Unit: "水务局", Run: script{run: run}}},
-		Journal: m, Kept: 184 * day, Logger: slog.New(slog.DiscardHandler),
+		Journal: m, Retention: 184 * day, Logger: slog.New(slog.DiscardHandler),
 	})
 }
 
@@ -111,7 +111,8 @@ func TestBytesCanBeMadeAgain(t *testing.T) {
 		m := &memory{}
 		c := collector(m, nil)
 		o := c.open(logs.Wait, 0)
-		if err := errors.Join(o.Line(c.inputs[0].Sender("10.0.0.9", netip.Addr{}), []byte(line)), o.Commit(t.Context())); err != nil {
+		if err := errors.Join(o.Line(c.inputs[0].Sender("10.0.0.9", netip.Addr{}), []byte(line)),
+			o.Commit(t.Context())); err != nil {
 			t.Fatal(err)
 		}
 		e := m.events[0]
@@ -150,7 +151,10 @@ func TestTimesThatAreNotBelieved(t *testing.T) {
 		m := &memory{}
 		c := collector(m, nil)
 		o := c.open(logs.Wait, 0)
-		err := o.Event(c.inputs[0].Sender("x", netip.Addr{}), func(e *event.Event) error { e.Time = at.UnixNano(); return nil })
+		err := o.Event(c.inputs[0].Sender("x", netip.Addr{}), func(e *event.Event) error {
+			e.Time = at.UnixNano()
+			return nil
+		})
 		if err = errors.Join(err, o.Commit(t.Context())); err != nil {
 			t.Fatal(err)
 		}
@@ -174,7 +178,8 @@ func TestWhoHasReadTheTextIsBelieved(t *testing.T) {
 		o := c.open(logs.Wait, 0)
 		err := o.Event(c.inputs[0].Sender("x", netip.Addr{}), func(e *event.Event) error {
 			e.Class = class
-			e.Str(event.EventOriginal, "<38>Dec  7 10:13:06 bastion sshd[77]: Failed password for root from 203.0.113.9 port 2233 ssh2")
+			e.Str(event.EventOriginal,
+				"<38>Dec  7 10:13:06 bastion sshd[77]: Failed password for root from 203.0.113.9 port 2233 ssh2")
 			return nil
 		})
 		if err = errors.Join(err, o.Commit(t.Context())); err != nil {
@@ -197,11 +202,13 @@ func TestNobodyForgesOurNames(t *testing.T) {
 		m := &memory{}
 		c := collector(m, nil)
 		o := c.open(logs.Wait, 0)
-		if err := errors.Join(o.Line(c.inputs[0].Sender("10.0.0.9", netip.Addr{}), []byte(line)), o.Commit(t.Context())); err != nil {
+		if err := errors.Join(o.Line(c.inputs[0].Sender("10.0.0.9", netip.Addr{}), []byte(line)),
+			o.Commit(t.Context())); err != nil {
 			t.Fatal(err)
 		}
 		e := m.events[0]
-		if text := string(e.AppendJSON(nil)); e.Text(event.Sender) != "10.0.0.9" || e.Text(event.Collector) != "in" || e.Text(event.LogsourceProduct) == "x1" || strings.Count(text, `"fengsui.sender"`) != 1 {
+		if text := string(e.AppendJSON(nil)); e.Text(event.Sender) != "10.0.0.9" || e.Text(event.Collector) != "in" ||
+			e.Text(event.LogsourceProduct) == "x1" || strings.Count(text, `"fengsui.sender"`) != 1 {
 			t.Errorf("%s became %s", line, text)
 		}
 	}
@@ -248,7 +255,7 @@ func TestABrokenJournalTakesNoLines(t *testing.T) {
 	if err := o.Line(from, []byte("before anybody knew")); err != nil {
 		t.Fatal(err)
 	}
-	if err := c.handOver(0); !errors.Is(err, m.broken) {
+	if err := c.flushBatches(0); !errors.Is(err, m.broken) {
 		t.Fatal(err)
 	}
 	if err := o.Line(from, []byte("afterwards")); !errors.Is(err, m.broken) {
@@ -280,7 +287,7 @@ func (j judge) Event(e *event.Event) {
 func TestAPanicOfDetectionCostsOneEvent(t *testing.T) {
 	m, seen := &memory{}, []string{}
 	cfg := collector(m, nil).cfg
-	cfg.Judge = func() Judge { return judge{&seen} }
+	cfg.NewEvaluator = func() Evaluator { return judge{&seen} }
 	c := New(cfg)
 	from, o := c.inputs[0].Sender("10.0.0.9", netip.Addr{}), c.open(logs.Wait, 0)
 	for _, line := range []string{"a", "strange", "b", "strange"} {
@@ -291,7 +298,8 @@ func TestAPanicOfDetectionCostsOneEvent(t *testing.T) {
 	if err := o.Commit(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if f := from.Status().Faults; strings.Join(seen, "") != "ab" || len(f) != 1 || f[0].Count != 2 || f[0].Sample != "strange" {
+	if f := from.Status().Faults; strings.Join(seen, "") != "ab" || len(f) != 1 || f[0].Count != 2 ||
+		f[0].Sample != "strange" {
 		t.Errorf("judged %q, faults %+v", seen, f)
 	}
 }
@@ -305,7 +313,8 @@ func TestAPanicOfAPackCostsNoLine(t *testing.T) {
 	if err := errors.Join(o.Line(from, []byte("a")), o.Line(from, []byte("b")), o.Commit(t.Context())); err != nil {
 		t.Fatal(err)
 	}
-	if f := from.Status().Faults; len(m.events) != 2 || m.events[1].Text(event.EventOriginal) != "b" || len(f) != 1 || f[0].Count != 2 {
+	if f := from.Status().Faults; len(m.events) != 2 || m.events[1].Text(event.EventOriginal) != "b" || len(f) != 1 ||
+		f[0].Count != 2 {
 		t.Errorf("kept %d lines, faults %+v", len(m.events), f)
 	}
 }
@@ -314,7 +323,7 @@ func TestSilentSendersMakeRoom(t *testing.T) {
 	m := &memory{}
 	c := collector(m, nil)
 	var told []Silence
-	c.cfg.Silent = func(s Silence) { told = append(told, s) }
+	c.cfg.OnSilence = func(s Silence) { told = append(told, s) }
 	in, o := c.inputs[0], c.open(logs.Shed, 0)
 	send := func(s *logs.Sender, lines int) {
 		for range lines {
@@ -324,23 +333,24 @@ func TestSilentSendersMakeRoom(t *testing.T) {
 		}
 	}
 	device, file := in.Sender("fw", netip.Addr{}), in.Sender("/var/log/app-20261217.log", netip.Addr{})
-	file.Ends()
+	file.MarkFinite()
 	send(device, 9)
 	send(file, 9)
 	for i := range sendersMax { // with invented addresses
 		send(in.Sender("10."+strconv.Itoa(i), netip.Addr{}), 1+i%2)
 	}
 	before := c.Status()[0].Senders
-	if late := in.Sender("late", netip.Addr{}); late.Name != others {
+	if late := in.Sender("late", netip.Addr{}); late.Name != overflowSender {
 		t.Fatal("the table is not full: ", late.Name)
 	}
-	c.listen(time.Now().Add(time.Minute))
+	c.checkSilentSenders(time.Now().Add(time.Minute))
 	if len(told) != 0 {
 		t.Error("silent too early")
 	}
-	c.listen(time.Now().Add(time.Hour))
+	c.checkSilentSenders(time.Now().Add(time.Hour))
 	if len(told) != silencesMax || told[0].From != device || len(told)+told[silencesMax-1].Others != sendersMax/2 {
-		t.Errorf("%d reports, the first of %s, the last for %d others", len(told), told[0].From.Name, told[len(told)-1].Others)
+		t.Errorf("%d reports, the first of %s, the last for %d others", len(told), told[0].From.Name,
+			told[len(told)-1].Others)
 	}
 	if late := in.Sender("late", netip.Addr{}); late.Name != "late" {
 		t.Error("a device that came later has no name")
@@ -383,13 +393,13 @@ func TestInputsRunAgainAndSendersFallSilent(t *testing.T) {
 			return nil
 		})
 		var silent atomic.Int32
-		c.cfg.Silent = func(Silence) { silent.Add(1) }
+		c.cfg.OnSilence = func(Silence) { silent.Add(1) }
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan error)
 		go func() { done <- c.Run(ctx) }()
 		synctest.Wait()
-		if s := c.Status()[0]; s.State != StateFailed || s.Fault == nil {
-			t.Errorf("state %s, %v", s.State, s.Fault)
+		if s := c.Status()[0]; s.State != StateFailed || s.Err == nil {
+			t.Errorf("state %s, %v", s.State, s.Err)
 		}
 		<-time.After(2 * time.Minute)
 		if n, _ := m.counts(); n != 2 {

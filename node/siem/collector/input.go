@@ -29,22 +29,22 @@ type input struct {
 	c   *Collector
 	log *slog.Logger
 
-	opened atomic.Uint32 // spreads goroutines over desks
-	first  chan error    // how the first attempt to open went
-	last   lastLines
+	openCount atomic.Uint32 // spreads goroutines over the workers
+	firstOpen chan error    // result of the first attempt to open
+	last      lastLines
 
-	cancel context.CancelFunc // these two under the collector's lock; nil before the start
+	cancel context.CancelFunc // cancel and ended are guarded by the collector's lock; nil before the start
 	ended  chan struct{}
 
-	mu      sync.Mutex
-	senders map[string]*logs.Sender
-	gone    logs.SenderStatus   // what forgotten senders had sent
-	silent  []logs.SenderStatus // those of them of which more was expected
-	at      []string            // where it listens
-	state   string
-	fault   error
+	mu          sync.Mutex
+	senders     map[string]*logs.Sender
+	forgotten   logs.SenderStatus   // totals of the senders that were forgotten
+	silent      []logs.SenderStatus // forgotten senders that were expected to keep sending
+	listenAddrs []string            // addresses that it listens on
+	state       string
+	err         error
 
-	unreadable []logs.UnreadableFile // replaced, never changed
+	unreadable []logs.UnreadableFile // copy-on-write
 }
 
 // States of an input.
@@ -52,41 +52,42 @@ const (
 	StateWaiting = "waiting" // for the node to start
 	StateRunning = "running"
 	StateStandby = "standby" // another node runs it
-	StateFailed  = "failed"  // tried again soon
-	StateDone    = "done"    // it had an end
+	StateFailed  = "failed"  // will be retried soon
+	StateDone    = "done"    // it finished normally
 )
 
 const (
-	sendersMax = 16384 // of one input, by default; the others share one name
-	others     = "(others)"
-	silentMax  = 100                // of one input that are still named
-	silentFor  = 7 * 24 * time.Hour // after which a device is taken to be out of service
-	retryFirst = time.Second
-	retryMost  = time.Minute
+	sendersMax      = 16384 // default per input; further senders share one name
+	overflowSender  = "(others)"
+	silentMax       = 100                // silent senders per input that are still listed by name
+	silentRetention = 7 * 24 * time.Hour // after this, a silent device is assumed to be out of service
+	minRetryDelay   = time.Second
+	maxRetryDelay   = time.Minute
 )
 
-// Gone stands among the senders of an input for all that were forgotten.
+// Gone is the name of the pseudo-sender that holds the totals of all forgotten senders of an input.
 const Gone = "(gone)"
 
 // run keeps the input running until ctx ends.
 func (in *input) run(ctx context.Context) {
-	retry := task.Backoff{First: retryFirst, Max: retryMost}
+	retry := task.Backoff{First: minRetryDelay, Max: maxRetryDelay}
 	ctx = logs.WithUnreadable(ctx, in.setUnreadable)
-	in.is(StateRunning, nil)
+	in.setState(StateRunning, nil)
 	for { // after a failure the state stays until the input listens or has reached its source
 		started := time.Now()
-		err := task.Catch(func() error { return in.Run.Run(in.withReceipts(ctx), in) }) // a line that breaks the program costs its input a pause
+		// a panic only pauses this input
+		err := task.Catch(func() error { return in.Run.Run(in.withReceipts(ctx), in) })
 		if ctx.Err() != nil {
 			return
 		}
 		if err == nil {
-			in.is(StateDone, nil)
+			in.setState(StateDone, nil)
 			return
 		}
 		err = Explain(err)
-		in.is(StateFailed, err)
-		in.tellOpened(err)
-		if time.Since(started) > retryMost {
+		in.setState(StateFailed, err)
+		in.reportOpened(err)
+		if time.Since(started) > maxRetryDelay {
 			retry.Reset()
 		}
 		pause := retry.Next()
@@ -97,10 +98,13 @@ func (in *input) run(ctx context.Context) {
 	}
 }
 
-func (in *input) is(state string, fault error) {
+func (in *input) setState(state string, err error) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.state, in.fault, in.at, in.unreadable = state, fault, nil, nil
+	in.state = state
+	in.err = err
+	in.listenAddrs = nil
+	in.unreadable = nil
 }
 
 func (in *input) setUnreadable(files []logs.UnreadableFile) {
@@ -110,28 +114,32 @@ func (in *input) setUnreadable(files []logs.UnreadableFile) {
 }
 
 // Open implements logs.Intake.
-func (in *input) Open(when logs.Full) logs.Out {
-	in.recovered()
-	return in.c.open(when, int(in.opened.Add(1)))
+func (in *input) Open(onFull logs.Full) logs.Out {
+	in.clearFailure()
+	return in.c.open(onFull, int(in.openCount.Add(1)))
 }
 
-// recovered ends the state of failure.
-func (in *input) recovered() {
+// clearFailure moves a failed input back to the running state.
+func (in *input) clearFailure() {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	if in.state == StateFailed {
-		in.state, in.fault = StateRunning, nil
+		in.state = StateRunning
+		in.err = nil
 	}
 }
 
 // Standby implements failover.Standby.
-func (in *input) Standby(waits bool) {
+func (in *input) Standby(standby bool) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	if waits {
-		in.state, in.fault, in.unreadable = StateStandby, nil, nil
-		for _, s := range in.senders { // their silence here is no fault
-			in.gone.Add(s.Leave())
+	if standby {
+		// Another node runs the input, so this node forgets its senders and keeps only their totals.
+		in.state = StateStandby
+		in.err = nil
+		in.unreadable = nil
+		for _, s := range in.senders { // their silence on this node is expected
+			in.forgotten.Add(s.Evict())
 		}
 		clear(in.senders)
 		in.silent = nil
@@ -146,59 +154,75 @@ func (in *input) Sender(name string, addr netip.Addr) *logs.Sender {
 	defer in.mu.Unlock()
 	s := in.senders[name]
 	if s == nil && len(in.senders) >= cmp.Or(in.c.cfg.SendersMax, sendersMax) {
-		in.c.unnamed.Add(1)
-		name, addr = others, netip.Addr{}
+		in.c.senderOverflows.Add(1)
+		name = overflowSender
+		addr = netip.Addr{}
 		s = in.senders[name]
 	}
 	if s == nil {
-		s = &logs.Sender{Input: in.Name, Kind: in.Kind, Name: name, Addr: addr, Unit: in.Unit, Pack: in.Pack, Zone: in.Zone, Encoding: in.Encoding}
-		if in.senders[name] = s; name == others {
-			s.Ends()
+		s = &logs.Sender{
+			Input:    in.Name,
+			Kind:     in.Kind,
+			Name:     name,
+			Addr:     addr,
+			Unit:     in.Unit,
+			Pack:     in.Pack,
+			Zone:     in.Zone,
+			Encoding: in.Encoding,
+		}
+		in.senders[name] = s
+		if name == overflowSender {
+			// The shared overflow sender is never reported as silent.
+			s.MarkFinite()
 		}
 	}
-	s.Heard(time.Now())
+	s.RecordLookup(time.Now())
 	return s
 }
 
-// forget drops senders that are silent, and returns those of which more was expected: who sent most first.
-func (in *input) forget(now time.Time) (missed []Silence) {
+// forgetSilent drops the silent senders, and returns those that were expected to keep sending, the busiest first.
+func (in *input) forgetSilent(now time.Time) (silences []Silence) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.silent = slices.DeleteFunc(in.silent, func(s logs.SenderStatus) bool { return in.senders[s.Name] != nil || now.Sub(s.Last) > silentFor })
+	in.silent = slices.DeleteFunc(in.silent, func(s logs.SenderStatus) bool {
+		return in.senders[s.Name] != nil || now.Sub(s.Last) > silentRetention
+	})
 	for key, s := range in.senders {
 		since, silent := s.Silent(now)
 		if !silent {
 			continue
 		}
 		expected := s.Expected()
-		was := s.Leave()
+		status := s.Evict()
 		delete(in.senders, key)
-		in.gone.Add(was)
+		in.forgotten.Add(status)
 		if expected {
-			missed = append(missed, Silence{From: s, Since: since, lines: was.Lines})
-			in.silent = append(in.silent, was)
+			silences = append(silences, Silence{From: s, Since: since, lines: status.Lines})
+			in.silent = append(in.silent, status)
 		}
 	}
-	slices.SortFunc(in.silent, func(a, b logs.SenderStatus) int { return cmp.Compare(b.Lines, a.Lines) }) // invented addresses hide no device
+	// Keep the busiest senders, so that spoofed addresses cannot displace a real device.
+	slices.SortFunc(in.silent, func(a, b logs.SenderStatus) int { return cmp.Compare(b.Lines, a.Lines) })
 	in.silent = slices.Clone(in.silent[:min(len(in.silent), silentMax)])
-	slices.SortFunc(missed, func(a, b Silence) int {
+	slices.SortFunc(silences, func(a, b Silence) int {
 		return cmp.Or(cmp.Compare(b.lines, a.lines), cmp.Compare(a.From.Name, b.From.Name))
 	})
-	return missed
+	return silences
 }
 
-// remember takes up a sender again that was forgotten and still sends: somebody had kept it, such as a connection.
-func (in *input) remember(s *logs.Sender) {
+// restoreSender re-registers a forgotten sender that is sending again through a retained reference, such as that of a
+// connection.
+func (in *input) restoreSender(s *logs.Sender) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	key := s.Name
-	for in.senders[key] != nil && in.senders[key] != s { // another connection has asked for it meanwhile
+	for in.senders[key] != nil && in.senders[key] != s { // another connection has registered the name in the meantime
 		key += " "
 	}
 	in.senders[key] = s
 }
 
-func (in *input) all() []*logs.Sender {
+func (in *input) allSenders() []*logs.Sender {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	out := make([]*logs.Sender, 0, len(in.senders))
@@ -208,44 +232,45 @@ func (in *input) all() []*logs.Sender {
 	return out
 }
 
-// file is where a position is kept. Keys may be paths and names of senders.
-func (in *input) file(key string) string {
+// positionFile returns the file in which a position is stored. The name is a hash, because keys may be paths or names
+// of senders.
+func (in *input) positionFile(key string) string {
 	sum := sha256.Sum256([]byte(in.Name + "\x00" + key))
 	return filepath.Join(in.c.cfg.Dir, hex.EncodeToString(sum[:16]))
 }
 
-// Position implements logs.Intake.
+// Position implements logs.Intake. It loads the read position saved under key, or returns nil if there is none.
 func (in *input) Position(key string) ([]byte, error) {
-	b, err := os.ReadFile(in.file(key))
+	b, err := os.ReadFile(in.positionFile(key))
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, nil
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read the position of %s: %w", key, err)
 	}
-	in.c.claim(in.Name, in.file(key))
+	in.c.recordOwner(in.Name, in.positionFile(key))
 	return b, nil
 }
 
-// Keep implements logs.Intake.
+// Keep implements logs.Intake. It saves a read position under key.
 func (in *input) Keep(key string, position []byte) error {
 	if err := durable.EnsureDir(in.c.cfg.Dir, 0o700); err != nil {
 		return err
 	}
-	if err := durable.WriteFile(in.file(key), position, 0o600); err != nil {
-		return fmt.Errorf("keep the position of %s: %w", key, err)
+	if err := durable.WriteFile(in.positionFile(key), position, 0o600); err != nil {
+		return fmt.Errorf("save the position of %s: %w", key, err)
 	}
-	in.c.claim(in.Name, in.file(key))
+	in.c.recordOwner(in.Name, in.positionFile(key))
 	return nil
 }
 
 // Listening implements logs.Intake.
 func (in *input) Listening(at net.Addr) {
-	in.recovered()
+	in.clearFailure()
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.at = append(in.at, at.String())
-	in.tellOpened(nil)
+	in.listenAddrs = append(in.listenAddrs, at.String())
+	in.reportOpened(nil)
 }
 
 // TLS implements logs.Intake.
@@ -259,14 +284,14 @@ func (in *input) TLS() (*tls.Config, error) {
 // Log implements logs.Intake.
 func (in *input) Log() *slog.Logger { return in.log }
 
-// Status is what is known of one input.
+// Status is the current state of one input.
 type Status struct {
 	Name, Kind, State string
-	At                []string // addresses it listens at
-	Fault             error
-	Unreadable        []logs.UnreadableFile // at present, by path
-	Senders           []logs.SenderStatus   // who sent most first
-	Silent            []logs.SenderStatus   // who is missed; what they had sent is counted among Senders under Gone
+	ListenAddrs       []string // addresses that it listens on
+	Err               error
+	Unreadable        []logs.UnreadableFile // files that are currently unreadable, by path
+	Senders           []logs.SenderStatus   // the busiest first
+	Silent            []logs.SenderStatus   // senders that have gone silent; their totals are in Senders under Gone
 }
 
 // Status lists the inputs in the order of the configuration.
@@ -274,19 +299,29 @@ func (c *Collector) Status() []Status {
 	var out []Status
 	for _, in := range c.list() {
 		in.mu.Lock()
-		s := Status{Name: in.Name, Kind: in.Kind, State: cmp.Or(in.state, StateWaiting), At: slices.Clone(in.at), Fault: in.fault, Unreadable: in.unreadable}
-		if in.gone.Lines > 0 || len(in.gone.Faults) > 0 {
-			was := in.gone
-			was.Input, was.Kind, was.Name, was.Faults = in.Name, in.Kind, Gone, slices.Clone(was.Faults)
-			s.Senders = append(s.Senders, was)
+		s := Status{
+			Name:        in.Name,
+			Kind:        in.Kind,
+			State:       cmp.Or(in.state, StateWaiting),
+			ListenAddrs: slices.Clone(in.listenAddrs),
+			Err:         in.err,
+			Unreadable:  in.unreadable,
 		}
-		for _, was := range in.silent {
-			if in.senders[was.Name] == nil {
-				s.Silent = append(s.Silent, was)
+		if in.forgotten.Lines > 0 || len(in.forgotten.Faults) > 0 {
+			status := in.forgotten
+			status.Input = in.Name
+			status.Kind = in.Kind
+			status.Name = Gone
+			status.Faults = slices.Clone(status.Faults)
+			s.Senders = append(s.Senders, status)
+		}
+		for _, status := range in.silent {
+			if in.senders[status.Name] == nil {
+				s.Silent = append(s.Silent, status)
 			}
 		}
 		in.mu.Unlock()
-		for _, from := range in.all() {
+		for _, from := range in.allSenders() {
 			s.Senders = append(s.Senders, from.Status())
 		}
 		slices.SortFunc(s.Senders, func(a, b logs.SenderStatus) int {

@@ -11,12 +11,13 @@ import (
 	"fengsui/federation/durable"
 )
 
-// layoutsFile lies among the positions. It holds the #Fields lines of W3C logs, which agents and shippers do not send a second time.
+// layoutsFile is stored beside the inputs' read positions. It holds the column layouts (#Fields lines) of W3C logs,
+// which agents and shippers do not send a second time.
 const layoutsFile = "w3c-layouts.json"
 
-// layoutSaver knows how many changes of the layouts are on disk.
+// layoutSaver tracks how many changes of the layouts are on disk.
 type layoutSaver struct {
-	tried atomic.Uint64 // a write of so many has ended, well or not
+	tried atomic.Uint64 // change count at the last write, whether or not it succeeded
 	mu    sync.Mutex
 	saved uint64
 }
@@ -30,13 +31,15 @@ func (c *Collector) loadLayouts() {
 		err = c.memory.LoadLayouts(text)
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		c.cfg.Logger.Error("the columns of W3C logs are lost until their senders repeat #Fields", "file", layoutsFile, "error", err)
+		c.cfg.Logger.Error("the columns of W3C logs are lost until their senders repeat #Fields", "file", layoutsFile,
+			"error", err)
 	}
 	c.layouts.saved = c.memory.LayoutChanges()
 	c.layouts.tried.Store(c.layouts.saved)
 }
 
-// saveNewLayouts comes before an acknowledgement. It leaves a write that has failed to the housekeeping: logs are taken all the same.
+// saveNewLayouts saves changed layouts before an acknowledgement. A failed write is retried by the housekeeping, and
+// does not stop logs from being accepted.
 func (c *Collector) saveNewLayouts() {
 	if c.memory.LayoutChanges() != c.layouts.tried.Load() {
 		c.saveLayouts()

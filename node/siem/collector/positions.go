@@ -15,26 +15,29 @@ import (
 	"fengsui/federation/task"
 )
 
-// ownersFile lies among the positions, whose names are digests and do not tell their input. A position that it does not list is never deleted.
+// ownersFile maps inputs to their position files, which record how far an input has read. The names of those files are
+// digests and do not reveal the input. ownersFile is in the same directory. A position that it does not list is never
+// deleted.
 const ownersFile = "owners.json"
 
 var positionName = regexp.MustCompile(`^[0-9a-f]{32}$`)
 
-// owner is the positions of one input, and how long it has been removed.
+// owner lists the position files of one input, and how long ago the input was removed.
 type owner struct {
-	Files   map[string]bool `json:"files"`
-	Removed time.Duration   `json:"removed,omitempty"`
-	Checked time.Time       `json:"checked,omitzero"` // when Removed was last added to; zero while the input is configured
+	Files      map[string]bool `json:"files"`
+	RemovedFor time.Duration   `json:"removed,omitempty"`
+	// when RemovedFor was last updated; zero while the input is configured
+	Checked time.Time `json:"checked,omitzero"`
 }
 
-// owners knows which input has which positions.
+// owners tracks which input has which positions.
 type owners struct {
-	mu      sync.Mutex // taken before the collector's
+	mu      sync.Mutex // acquired before the collector's lock
 	byInput map[string]*owner
-	changed bool // since it was saved
+	changed bool // changed since it was last saved
 }
 
-func (c *Collector) positionsExpire() bool { return c.cfg.Dir != "" && c.cfg.PositionsKept > 0 }
+func (c *Collector) positionsExpire() bool { return c.cfg.Dir != "" && c.cfg.PositionRetention > 0 }
 
 func (c *Collector) loadOwners() {
 	c.owners.byInput = map[string]*owner{}
@@ -59,8 +62,9 @@ func (c *Collector) loadOwners() {
 	}
 }
 
-// claim notes whose a position is. It is saved later, with others: a claim that a crash loses only lets the file stay.
-func (c *Collector) claim(input, path string) {
+// recordOwner records which input a position belongs to. It is saved later, in a batch; if a crash loses it, the file
+// merely does not expire.
+func (c *Collector) recordOwner(input, path string) {
 	if !c.positionsExpire() {
 		return
 	}
@@ -72,16 +76,19 @@ func (c *Collector) claim(input, path string) {
 		c.owners.byInput[input] = o
 	}
 	if file := filepath.Base(path); !o.Files[file] {
-		o.Files[file], c.owners.changed = true, true
+		o.Files[file] = true
+		c.owners.changed = true
 	}
 }
 
-// renewPositions begins their time anew for an input that is back, however briefly.
-func (c *Collector) renewPositions(input string) {
+// resetPositionExpiry restarts the expiry of an input's positions when the input is added again, however briefly.
+func (c *Collector) resetPositionExpiry(input string) {
 	c.owners.mu.Lock()
 	defer c.owners.mu.Unlock()
 	if o := c.owners.byInput[input]; o != nil && !o.Checked.IsZero() {
-		o.Removed, o.Checked, c.owners.changed = 0, time.Time{}, true
+		o.RemovedFor = 0
+		o.Checked = time.Time{}
+		c.owners.changed = true
 		c.saveOwnersLocked()
 	}
 }
@@ -100,32 +107,36 @@ func (c *Collector) saveOwnersLocked() {
 	if err == nil {
 		err = durable.WriteFile(filepath.Join(c.cfg.Dir, ownersFile), text, 0o600)
 	}
-	if c.owners.changed = err != nil; err != nil {
+	c.owners.changed = err != nil
+	if err != nil {
 		c.cfg.Logger.Error("the owners of positions cannot be saved", "error", err)
 	}
 }
 
-// agePositions expires positions now and then daily, until ctx ends.
+// agePositions expires positions at once and then daily, until ctx ends.
 func (c *Collector) agePositions(ctx context.Context) {
 	for ok := true; ok; ok = task.Sleep(ctx, day) {
 		c.expirePositions(time.Now())
 	}
 }
 
-// expirePositions deletes the positions of inputs that have been removed for PositionsKept.
+// expirePositions deletes the positions of inputs that have been removed for PositionRetention.
 func (c *Collector) expirePositions(now time.Time) {
 	c.owners.mu.Lock()
 	defer c.owners.mu.Unlock()
 	for name, o := range c.owners.byInput {
-		if c.named(name) != nil || c.cfg.Configured != nil && c.cfg.Configured(name) {
+		if c.inputByName(name) != nil || c.cfg.Configured != nil && c.cfg.Configured(name) {
 			c.owners.changed = c.owners.changed || !o.Checked.IsZero()
-			o.Removed, o.Checked = 0, time.Time{}
+			o.RemovedFor = 0
+			o.Checked = time.Time{}
 			continue
 		}
 		if !o.Checked.IsZero() {
-			o.Removed += min(max(now.Sub(o.Checked), 0), day) // a clock that jumps, or a node that was off, costs a day at most
+			o.RemovedFor += min(max(now.Sub(o.Checked), 0), day) // a clock jump or downtime counts as one day at most
 		}
-		if o.Checked, c.owners.changed = now, true; o.Removed < c.cfg.PositionsKept {
+		o.Checked = now
+		c.owners.changed = true
+		if o.RemovedFor < c.cfg.PositionRetention {
 			continue
 		}
 		if err := c.deletePositions(o); err != nil {
@@ -154,9 +165,9 @@ func (c *Collector) deletePositions(o *owner) error {
 	return nil
 }
 
-// Positions counts the files of positions.
+// Positions counts the position files.
 func (c *Collector) Positions() (n uint64) {
-	files, _ := os.ReadDir(c.cfg.Dir) // there is none before the first position
+	files, _ := os.ReadDir(c.cfg.Dir) // the directory does not exist before the first position
 	for _, f := range files {
 		if positionName.MatchString(f.Name()) {
 			n++

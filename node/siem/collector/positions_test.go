@@ -21,18 +21,18 @@ func noError(t *testing.T, err error) {
 // keeping returns a collector whose inputs each have a position, which is kept for ten days after they are removed.
 func keeping(t *testing.T, names ...string) *Collector {
 	cfg := collector(&memory{}, nil).cfg
-	cfg.Dir, cfg.PositionsKept, cfg.Inputs = t.TempDir(), 10*day, nil
+	cfg.Dir, cfg.PositionRetention, cfg.Inputs = t.TempDir(), 10*day, nil
 	c := New(cfg)
 	for _, name := range names {
 		noError(t, c.Add(t.Context(), Input{Name: name}))
-		noError(t, c.named(name).Keep("key", []byte(name)))
+		noError(t, c.inputByName(name).Keep("key", []byte(name)))
 	}
 	c.saveOwners()
 	return c
 }
 
 func hasPosition(c *Collector, name string) bool {
-	_, err := os.Stat(c.newInput(Input{Name: name}).file("key"))
+	_, err := os.Stat(c.newInput(Input{Name: name}).positionFile("key"))
 	return err == nil
 }
 
@@ -54,7 +54,8 @@ func TestPositionsOfARemovedInputExpire(t *testing.T) {
 	if pass(10); hasPosition(c, "removed") || !hasPosition(c, "returns") {
 		t.Errorf("removed: %t, returned for a moment: %t", hasPosition(c, "removed"), hasPosition(c, "returns"))
 	}
-	if pass(11); c.Positions() != 2 || !hasPosition(c, "stays") || !hasPosition(c, "cannot run") || len(c.owners.byInput) != 2 {
+	if pass(11); c.Positions() != 2 || !hasPosition(c, "stays") || !hasPosition(c, "cannot run") ||
+		len(c.owners.byInput) != 2 {
 		t.Errorf("%d positions of %d inputs are left", c.Positions(), len(c.owners.byInput))
 	}
 }
@@ -101,12 +102,20 @@ func TestPositionsExpireWithoutAnyInput(t *testing.T) {
 			noError(t, c.Run(ctx))
 			return c
 		}
-		cfg.Inputs = []Input{{Name: "in", Run: script{run: func(_ context.Context, in logs.Intake) error { return in.Keep("key", []byte("7")) }}}}
+		cfg.Inputs = []Input{
+			{
+				Name: "in",
+				Run:  script{run: func(_ context.Context, in logs.Intake) error { return in.Keep("key", []byte("7")) }},
+			},
+		}
 		if !hasPosition(run(time.Second), "in") {
 			t.Fatal("no position was kept")
 		}
 		var removed []string
-		cfg.Inputs, cfg.RemoveFile = nil, func(path string) error { removed = append(removed, path); return os.Remove(path) }
+		cfg.Inputs, cfg.RemoveFile = nil, func(path string) error {
+			removed = append(removed, path)
+			return os.Remove(path)
+		}
 		if hasPosition(run(11*day), "in") || len(removed) != 1 {
 			t.Errorf("deleted: %v", removed)
 		}

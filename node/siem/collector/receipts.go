@@ -8,15 +8,16 @@ import (
 	"fengsui/capture/logs"
 )
 
-// History reads back what the Journal has taken.
+// History reads back the events that the Journal has accepted.
 type History interface {
-	// Next returns the number that the next event gets.
+	// Next returns the sequence number that the next event will get.
 	Next() uint64
-	// Since shows the events from that number on.
-	Since(first uint64, show func(*event.Event)) error
+	// Since calls visit for the events from that sequence number on.
+	Since(first uint64, visit func(*event.Event)) error
 }
 
-// tagField holds the tag of a line from a file, in base 36.
+// tagField holds the tag of a line from a file, in base 36. After a crash, an input reads the tags back to learn which
+// of its lines were stored after its last saved position, so that it does not store them twice.
 const tagField = "fengsui.receipt"
 
 func addTag(e *event.Event, from *logs.Sender) {
@@ -39,10 +40,10 @@ func (in *input) withReceipts(ctx context.Context) context.Context {
 // Next implements logs.Receipts.
 func (r receipts) Next() uint64 { return r.in.c.cfg.History.Next() }
 
-// Since implements logs.Receipts.
+// Since implements logs.Receipts. It returns the tags of this input's events from the sequence number point on.
 func (r receipts) Since(point uint64) (tags []uint64, err error) {
 	c := r.in.c
-	if err := c.handOver(0); err != nil { // an input that failed may have left lines in a batch
+	if err := c.flushBatches(0); err != nil { // an input that failed may have left lines in a batch
 		return nil, err
 	}
 	err = c.cfg.History.Since(point, func(e *event.Event) {
@@ -62,5 +63,5 @@ func (r receipts) Since(point uint64) (tags []uint64, err error) {
 	if err != nil {
 		return nil, err
 	}
-	return tags, c.cfg.Journal.Commit(c.ctx) // the position is about to move past them
+	return tags, c.cfg.Journal.Commit(c.ctx) // the input will skip these lines, so they must be on disk
 }

@@ -1,4 +1,5 @@
-// Package detection holds the detection engine of a node and the rule sets in it, and swaps them while packets flow.
+// Package detection holds the detection engine of a node and its rule sets, and swaps them while packets are being
+// processed.
 package detection
 
 import (
@@ -26,46 +27,53 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// Rules is the engine, and the detectors it is made of: rules and indicators are compiled apart and swapped in together.
+// Rules holds the engine and its detectors. Rules and indicators are compiled separately and swapped in together.
 type Rules struct {
 	Engine *engine.Engine
 	Opt    signature.Options
-	Shared *signature.Shared   // what rules remember of hosts; outlives swaps
-	Values map[string][]string // of placeholders in Sigma rules
+	Shared *signature.Shared   // per-host state of signatures; survives swaps
+	Values map[string][]string // values of placeholders in Sigma rules
 
-	SigmaGroupsMax int // of each correlation; 0: the default. Set it before rules are installed
-	WebAttacksMax  int // that wait for their response in each worker; likewise
+	SigmaGroupsMax int // per correlation; 0 = the default. Set it before rules are installed
+	WebAttacksMax  int // attacks per worker that wait for their response; likewise
 
-	marks   atomic.Pointer[intel.Set] // the indicators in force, for events
-	HomeNet atomic.Pointer[string]    // HOME_NET once it has changed
+	indicators atomic.Pointer[intel.Set] // the indicators in force, for MarkIndicator
+	HomeNet    atomic.Pointer[string]    // HOME_NET, once it has been changed at run time
 
 	Mu    sync.Mutex
 	Rules *signature.Set
 	intel *intel.Set
-	sigma *sigma.Detector // kept as a whole over swaps of the others: it counts over time
+	sigma *sigma.Detector // reused when other sets are swapped, because it counts over time
 
-	sigmaRuleCount int
-	sigmaEvicted   uint64 // groups that earlier detectors lost
-	webHurried     uint64 // attacks that earlier detectors did not let wait
+	sigmaRuleCount   int
+	sigmaEvicted     uint64 // groups that earlier detectors evicted
+	webReportedEarly uint64 // attacks that earlier detectors reported without waiting for the response
 
-	others map[string]engine.Detector // of the parts that keep their own knowledge
+	others map[string]engine.Detector // detectors that other components manage, by name
 
-	SignatureSet layered[signature.Source, *signature.Set]
-	SigmaSet     layered[sigma.File, *sigma.Set]
+	SignatureSet layeredSet[signature.Source, *signature.Set]
+	SigmaSet     layeredSet[sigma.File, *sigma.Set]
 }
 
 // NewRules returns an engine without rules.
 func NewRules(cfg *config.Config) *Rules {
 	r := &Rules{
 		Engine: engine.New(nil), Shared: &signature.Shared{}, others: map[string]engine.Detector{},
-		Opt: signature.Options{HomeNet: cfg.HomeNet, ExternalNet: cfg.ExternalNet, Vars: cfg.Vars, Names: &signature.Names{}},
+		Opt: signature.Options{
+			HomeNet:     cfg.HomeNet,
+			ExternalNet: cfg.ExternalNet,
+			Vars:        cfg.Vars,
+			Names:       &signature.Names{},
+		},
 	}
-	r.SignatureSet.compile, r.SignatureSet.install = r.compileSignatures, r.installSignatures
-	r.SigmaSet.compile, r.SigmaSet.install = r.compileSigma, r.installSigma
+	r.SignatureSet.compile = r.compileSignatures
+	r.SignatureSet.install = r.installSignatures
+	r.SigmaSet.compile = r.compileSigma
+	r.SigmaSet.install = r.installSigma
 	return r
 }
 
-// InForce counts the signatures and Sigma rules, and tells whether the web attack detector runs.
+// InForce returns the numbers of signatures and Sigma rules, and whether the web attack detector is running.
 func (r *Rules) InForce() (signatures, sigmaRules int, web bool) {
 	r.Mu.Lock()
 	defer r.Mu.Unlock()
@@ -75,10 +83,10 @@ func (r *Rules) InForce() (signatures, sigmaRules int, web bool) {
 	return signatures, r.sigmaRuleCount, r.others[webDetector] != nil
 }
 
-// webDetector is the web attack detector among the others.
+// webDetector is the key of the web attack detector in Rules.others.
 const webDetector = "web"
 
-// WebStats is what the present web attack detector has counted.
+// WebStats returns the statistics of the current web attack detector.
 func (r *Rules) WebStats() webattack.Stats {
 	r.Mu.Lock()
 	defer r.Mu.Unlock()
@@ -102,21 +110,23 @@ func (r *Rules) SetBuiltin(set catalog.Set) {
 	r.Use(webDetector, set.Web)
 }
 
-// WebAttacks tells how many attacks wait for their response in the fullest worker, and how many could not since the start.
-func (r *Rules) WebAttacks() (waiting int64, hurried uint64) {
+// WebAttacks returns the highest number of attacks that any worker has waiting for a response, and the number reported
+// without one since the start.
+func (r *Rules) WebAttacks() (waiting int64, reportedEarly uint64) {
 	r.Mu.Lock()
 	defer r.Mu.Unlock()
 	if d, ok := r.others[webDetector].(*webattack.Detector); ok {
-		waiting, hurried = int64(d.Waiting()), d.Stats().Hurried
+		// Hurried counts the attacks that were reported without waiting for the response.
+		waiting, reportedEarly = int64(d.Waiting()), d.Stats().Hurried
 	}
-	return waiting, r.webHurried + hurried
+	return waiting, r.webReportedEarly + reportedEarly
 }
 
 func (r *Rules) Worker(emit func(*alert.Alert)) pipeline.Inspector {
 	return r.Engine.NewWorker(emit)
 }
 
-// Options are what signatures are compiled with now.
+// Options returns the options with which signatures are currently compiled.
 func (r *Rules) Options() signature.Options {
 	opt := r.Opt
 	if home := r.HomeNet.Load(); home != nil {
@@ -127,17 +137,18 @@ func (r *Rules) Options() signature.Options {
 
 func (r *Rules) Generation() uint64 { return r.Engine.Swaps() }
 
-// Crowded is what the present Sigma rules say of log sources that found no room.
-func (r *Rules) Crowded() uint64 {
+// SigmaOverflows returns the number of events that the current Sigma detector had to test against every rule, because
+// its table of log sources was full.
+func (r *Rules) SigmaOverflows() uint64 {
 	r.Mu.Lock()
 	defer r.Mu.Unlock()
 	if r.sigma == nil {
 		return 0
 	}
-	return r.sigma.Crowded()
+	return r.sigma.SourceOverflows()
 }
 
-// swap puts the present sets into force; called with mu held.
+// swapLocked installs the current sets in the engine. The caller must hold Mu.
 func (r *Rules) swapLocked() {
 	rs := &engine.Ruleset{}
 	if r.Rules != nil && r.Rules.Len() > 0 {
@@ -155,7 +166,7 @@ func (r *Rules) swapLocked() {
 	r.Engine.Swap(rs)
 }
 
-// Use puts the detector of a part into force; nil takes it out.
+// Use installs another component's detector under name. A nil detector removes it.
 func (r *Rules) Use(name string, d engine.Detector) {
 	r.Mu.Lock()
 	defer r.Mu.Unlock()
@@ -163,22 +174,24 @@ func (r *Rules) Use(name string, d engine.Detector) {
 		return
 	}
 	if old, ok := r.others[name].(*webattack.Detector); ok && r.others[name] != d {
-		r.webHurried += old.Stats().Hurried
+		r.webReportedEarly += old.Stats().Hurried
 	}
-	if r.others[name] = d; d == nil {
+	r.others[name] = d
+	if d == nil {
 		delete(r.others, name)
 	}
 	r.swapLocked()
 }
 
-// Signatures builds rule sets.
+// Signatures returns the policy builder for signature rule sets.
 func (r *Rules) Signatures() policy.Builder { return signatureBuilder{r} }
 
 type signatureBuilder struct{ *Rules }
 
-// Build compiles all rule sets together: a rule that stands in two of them counts once. Any refused rule refuses its document.
+// Build compiles all rule sets together, so a rule that is in two of them counts once. A refused rule causes its policy
+// to be refused.
 func (b signatureBuilder) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
-	if refused := policy.TooMany(docs); len(refused) > 0 {
+	if refused := policy.RefuseExcessRules(docs); len(refused) > 0 {
 		return nil, refused
 	}
 	byName := map[string]policy.Key{}
@@ -191,7 +204,9 @@ func (b signatureBuilder) Build(docs []policy.Document) (func(context.Context) (
 	return b.SignatureSet.build(sources, byName)
 }
 
-func (r *Rules) compileSignatures(sources []signature.Source, overrides []override.Change) (*signature.Set, []ruleRefusal) {
+func (r *Rules) compileSignatures(
+	sources []signature.Source, overrides []override.Change,
+) (*signature.Set, []ruleRefusal) {
 	changed := override.Apply(sources, r.Options(), overrides)
 	set, refusals := signature.Compile(changed.Sources, changed.Options)
 	var list []ruleRefusal
@@ -216,7 +231,7 @@ func (r *Rules) installSignatures(set *signature.Set) int {
 	return set.Len()
 }
 
-// SigmaRules builds the sets of Sigma rules.
+// SigmaRules returns the policy builder for Sigma rules.
 func (r *Rules) SigmaRules() policy.Builder { return sigmaBuilder{r} }
 
 type sigmaBuilder struct{ *Rules }
@@ -240,7 +255,7 @@ func (r *Rules) compileSigma(files []sigma.File, overrides []override.Change) (*
 	override.ApplySigma(set, overrides)
 	var list []ruleRefusal
 	for _, e := range refused {
-		_, reason, _ := strings.Cut(e.Error(), ": ") // without the document's name, which the verdict has
+		_, reason, _ := strings.Cut(e.Error(), ": ") // drop the policy's name, which the verdict already has
 		list = append(list, ruleRefusal{e.File, reason})
 	}
 	return set, list
@@ -250,17 +265,19 @@ func (r *Rules) installSigma(set *sigma.Set) int {
 	r.Mu.Lock()
 	defer r.Mu.Unlock()
 	_, r.sigmaEvicted = r.sigmaGroupsLocked()
-	if r.sigma, r.sigmaRuleCount = nil, len(set.Rules()); r.sigmaRuleCount > 0 {
-		if r.sigma = sigma.NewDetector(set); r.SigmaGroupsMax > 0 {
-			r.sigma.Limit(r.SigmaGroupsMax)
+	r.sigma, r.sigmaRuleCount = nil, len(set.Rules())
+	if r.sigmaRuleCount > 0 {
+		r.sigma = sigma.NewDetector(set)
+		if r.SigmaGroupsMax > 0 {
+			r.sigma.SetMaxGroups(r.SigmaGroupsMax)
 		}
 	}
 	r.swapLocked()
 	return r.sigmaRuleCount
 }
 
-// SigmaGroups tells how many groups the fullest correlation holds, and how many were evicted since the start.
-func (r *Rules) SigmaGroups() (most int64, evicted uint64) {
+// SigmaGroups returns the highest number of groups in any correlation, and the number evicted since the start.
+func (r *Rules) SigmaGroups() (maxGroups int64, evicted uint64) {
 	r.Mu.Lock()
 	defer r.Mu.Unlock()
 	return r.sigmaGroupsLocked()
@@ -270,11 +287,12 @@ func (r *Rules) sigmaGroupsLocked() (int64, uint64) {
 	if r.sigma == nil {
 		return 0, r.sigmaEvicted
 	}
-	most, evicted := r.sigma.Groups()
-	return int64(most), r.sigmaEvicted + evicted
+	maxGroups, evicted := r.sigma.Groups()
+	return int64(maxGroups), r.sigmaEvicted + evicted
 }
 
-// CheckSigma says why a document of Sigma rules should not be signed. It may name rules of others, so only what is wrong in itself counts.
+// CheckSigma returns an error if a policy of Sigma rules should not be signed. It may refer to rules of other policies,
+// so only errors in its own rules count.
 func CheckSigma(name string, body []byte) error {
 	var reasons []string
 	for _, f := range sigma.Unbundle(name, body) {
@@ -286,10 +304,12 @@ func CheckSigma(name string, body []byte) error {
 	if len(reasons) == 0 {
 		return nil
 	}
-	return api.Problemf(api.CodeBadRequest, "mend or leave out these rules; `fengsui sigma --rules DIR` checks them", "refused: %s", policy.Reasons(reasons))
+	return api.Problemf(api.CodeBadRequest, "fix or remove these rules; `fengsui sigma --rules DIR` checks them",
+		"refused: %s", policy.JoinReasons(reasons))
 }
 
-// CheckIndicators refuses to sign a list with a value that can never match. Lines that cannot be parsed are left to the builder, which --force overrules.
+// CheckIndicators refuses to sign a list with a value that can never match. Lines that cannot be parsed are left to the
+// builder, which --force overrides.
 func CheckIndicators(name string, body []byte) error {
 	var reasons []string
 	for _, p := range intel.Unmatchable(name, string(body)) {
@@ -298,10 +318,12 @@ func CheckIndicators(name string, body []byte) error {
 	if len(reasons) == 0 {
 		return nil
 	}
-	return api.Problemf(api.CodeBadRequest, "correct these lines, or make the list with `fengsui intel convert --to list FILE`", "refused: %s", policy.Reasons(reasons))
+	return api.Problemf(api.CodeBadRequest,
+		"correct these lines, or make the list with `fengsui intel convert --to list FILE`", "refused: %s",
+		policy.JoinReasons(reasons))
 }
 
-// Indicators builds indicator lists.
+// Indicators returns the policy builder for indicator lists.
 func (r *Rules) Indicators() policy.Builder { return intelBuilder{r} }
 
 type intelBuilder struct{ *Rules }
@@ -322,17 +344,17 @@ func (b intelBuilder) Build(docs []policy.Document) (func(context.Context) (int,
 		b.Mu.Lock()
 		defer b.Mu.Unlock()
 		b.intel = joined
-		b.marks.Store(joined)
+		b.indicators.Store(joined)
 		b.swapLocked()
 		return joined.Len(), nil
 	}, JoinReasons(reasons)
 }
 
-// JoinReasons makes one text of the reasons for refusing each policy.
+// JoinReasons joins the reasons for refusing each policy into one text.
 func JoinReasons(reasons map[policy.Key][]string) map[policy.Key]string {
 	out := make(map[policy.Key]string, len(reasons))
 	for k, list := range reasons {
-		out[k] = policy.Reasons(list)
+		out[k] = policy.JoinReasons(list)
 		if strings.TrimSpace(out[k]) == "" {
 			out[k] = "refused without a reason"
 		}
@@ -347,9 +369,9 @@ func (r *Rules) BuiltinRules() ([]signature.Source, []sigma.File) {
 	return sources, files
 }
 
-// Mark names the indicator that one end of a collected event is on a list for.
-func (r *Rules) Mark(e *event.Event) {
-	set := r.marks.Load()
+// MarkIndicator annotates a collected event with the first indicator that matches one of its addresses or domains.
+func (r *Rules) MarkIndicator(e *event.Event) {
+	set := r.indicators.Load()
 	if set == nil || e.Find(event.ThreatIndicatorName) != nil {
 		return
 	}

@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	chainPriority = -10 // before the filter chains of the system: what we drop, nobody else needs to judge
+	chainPriority = -10 // before the system's filter chains, which then need not evaluate dropped packets
 	tableOwned    = 0x2 // NFT_TABLE_F_OWNER: only the process that made the table may change it
 )
 
@@ -27,7 +27,13 @@ type chain struct {
 
 func newChain(name string, hook *nftables.ChainHook, rules [][]expr.Any) chain {
 	accept := nftables.ChainPolicyAccept
-	header := &nftables.Chain{Name: name, Type: nftables.ChainTypeFilter, Hooknum: hook, Priority: nftables.ChainPriorityRef(chainPriority), Policy: &accept}
+	header := &nftables.Chain{
+		Name:     name,
+		Type:     nftables.ChainTypeFilter,
+		Hooknum:  hook,
+		Priority: nftables.ChainPriorityRef(chainPriority),
+		Policy:   &accept,
+	}
 	return chain{header, rules}
 }
 
@@ -49,7 +55,8 @@ func findTable(conn *nftables.Conn, name string) (*nftables.Table, error) {
 	return nil, errNoTable
 }
 
-// hasFlag accepts either byte order, because the library does not convert the flags of a table from the kernel's.
+// hasFlag reports whether a table has a flag. It accepts either byte order, because the library leaves the flags in the
+// kernel's.
 func hasFlag(t *nftables.Table, flag uint32) bool {
 	return (t.Flags|bits.ReverseBytes32(t.Flags))&flag != 0
 }
@@ -61,7 +68,7 @@ func queueDeleteTable(conn *nftables.Conn, name string) error {
 	case errors.Is(err, errNoTable):
 		return nil
 	case err != nil:
-		return translate(err)
+		return translateError(err)
 	case hasFlag(t, tableOwned):
 		return fmt.Errorf("another program owns table inet %s: stop that program", name)
 	}
@@ -74,11 +81,11 @@ func deleteTable(conn *nftables.Conn, name string) error {
 	if err := queueDeleteTable(conn, name); err != nil {
 		return err
 	}
-	return translate(conn.Flush())
+	return translateError(conn.Flush())
 }
 
-// queueChains queues chains and their rules. Each rule's comment is the fingerprint of all chains, so that a process which did not write them can
-// tell whether they were changed.
+// queueChains queues chains and their rules. Each rule's comment is the fingerprint of all chains, so that another
+// process can detect whether they were changed.
 func queueChains(conn *nftables.Conn, t *nftables.Table, chains []chain) {
 	comment := userdata.AppendString(nil, userdata.TypeComment, fingerprint(chains))
 	for _, c := range chains {
@@ -90,7 +97,8 @@ func queueChains(conn *nftables.Conn, t *nftables.Table, chains []chain) {
 	}
 }
 
-// readChains reads all of a table but its sets. Its fingerprint is empty when the chains are not those that queueChains wrote.
+// readChains reads a table, except for its sets. The fingerprint is empty if the chains are not those that queueChains
+// wrote.
 func readChains(conn *nftables.Conn, name string) (tableState, error) {
 	var state tableState
 	t, err := findTable(conn, name)
@@ -135,7 +143,7 @@ func (s *tableState) addCounters(rule []expr.Any) {
 	}
 }
 
-// fingerprint is equal for chains as they are written and as they are read back.
+// fingerprint returns a hash of chains that is the same when they are written and when they are read back.
 func fingerprint(chains []chain) string {
 	var described []string
 	for _, c := range chains {
@@ -175,7 +183,8 @@ func describeExpr(e expr.Any) string {
 	}
 }
 
-// RemoveTables takes the block lists and the isolation of this machine out of the kernel. A node or agent that still runs puts its table back.
+// RemoveTables removes this machine's block lists and isolation from the kernel. A node or agent that is still running
+// restores its table.
 func RemoveTables() error {
 	conn := &nftables.Conn{}
 	err := errors.Join(deleteTable(conn, TableName), deleteTable(conn, isolationTable))

@@ -22,22 +22,22 @@ const (
 	StateOff     = "off"      // mode off
 	StateIdle    = "idle"     // ready, nothing applied yet
 	StateInForce = "in force" // the kernel holds exactly the list applied last
-	StateRefused = "refused"  // the last list was refused, or any would be; what was in force before still is
-	StateFailed  = "failed"   // the kernel does not hold what it should
+	StateRefused = "refused"  // the last list was refused, or any list would be; the previous one stays in force
+	StateFailed  = "failed"   // the kernel's table differs from the applied list
 )
 
-// Reasons a list is refused for, for errors.Is on a Refusal.
+// These are the reasons for refusing a list. Test a Refusal for them with errors.Is.
 var (
 	ErrOff         = errors.New("enforcement is off")
 	ErrCapability  = errors.New("the process lacks a capability")
 	ErrUnsupported = errors.New("the kernel does not support nftables")
-	ErrGuard       = errors.New("the list would hurt the node itself")
+	ErrUnsafeList  = errors.New("the list would block the node's own traffic")
 )
 
-// Refusal says why a list was not put into force. The list in force before, if any, still is.
+// Refusal is the error for a list that was not applied. The previous list, if any, stays in force.
 type Refusal struct {
-	Kind   error  // ErrOff, ErrCapability, ErrUnsupported or ErrGuard
-	Reason string // for people: what is missing and what would help
+	Kind   error  // ErrOff, ErrCapability, ErrUnsupported or ErrUnsafeList
+	Reason string // human-readable cause and remedy
 }
 
 // Error returns the reason.
@@ -46,66 +46,69 @@ func (r *Refusal) Error() string { return r.Reason }
 // Unwrap returns the kind.
 func (r *Refusal) Unwrap() error { return r.Kind }
 
-// Config of an Enforcer.
+// Config configures an Enforcer.
 type Config struct {
 	Mode       string // config.EnforceOff or config.EnforceNftables
 	Namespace  string // config.NamespaceHost or config.NamespacePrivate
-	Site, Node string // who enforces, for the reasons
+	Site, Node string // name this node in error messages
 	Logger     *slog.Logger
 
-	// Mesh is the address of the node's own UDP socket, which is let through whatever the list says. Zero exempts nothing.
+	// Mesh is the address of the node's own UDP socket, which is exempt from all blocks. The zero value exempts
+	// nothing.
 	Mesh netip.AddrPort
-	// Now is the clock by which blocks end, and time.Now when nil. The timeouts in the kernel follow it, so it should be the clock by which
-	// policies expire, and must not follow a jump of the system clock that nobody has confirmed.
+	// Now is the clock by which blocks expire, or time.Now if nil. The kernel's timeouts follow it, so it should be the
+	// clock by which policies expire, and must not follow an unconfirmed jump of the system clock.
 	Now func() time.Time
-	// OnGap is called by Run when blocks are back after a gap, and once before that if they cannot be put back at the first attempt.
+	// OnGap is called by Run when the blocks have been restored after a gap, which is a period in which the kernel did
+	// not hold them. It is also called once earlier if the first attempt to restore them fails.
 	OnGap func(Gap)
-	// Reapply is called by Run when the result of the last Apply is out of date: blocks cannot be put back, they are back after that, or the
-	// clock was set.
+	// Reapply is called by Run when the result of the last Apply is out of date: the blocks cannot be restored, they
+	// have been restored after such a failure, or the clock was set.
 	Reapply func()
 }
 
-// Status is what is in force now, as the kernel tells it.
+// Status describes the blocks that are currently in force, as read from the kernel.
 type Status struct {
 	Mode    string
 	State   string
 	Reason  string         // why not in force; "" otherwise
 	Entries []netip.Prefix // in force, sorted, overlapping and adjoining ones merged
-	Packets uint64         // dropped since the Enforcer was made
+	Packets uint64         // dropped since the Enforcer was created
 	Bytes   uint64
-	Since   time.Time // of the state
-	Gaps    []Gap     // the latest since the Enforcer was made, oldest first
+	Since   time.Time // when State last changed
+	Gaps    []Gap     // the most recent gaps since the Enforcer was created, oldest first
 }
 
-// layout is all that decides the table's chains and the kind of its sets.
+// layout holds the settings that determine the table's chains and the type of its sets.
 type layout struct {
-	mesh     netip.AddrPort
+	mesh netip.AddrPort
+	// timeouts is set if the kernel itself expires timed blocks.
 	timeouts bool
 }
 
-// kernel is the part that differs between systems: one table in one namespace.
+// kernel is the platform-specific access to one table in one namespace.
 type kernel interface {
-	// replace puts exactly these ranges into force in one transaction; build says that the table is not there or not as it
-	// should be and must be made anew, which sets its counters to 0.
+	// replace makes the table block exactly these ranges, in one transaction. If build is set, the table is missing or
+	// altered and is recreated, which resets its counters.
 	replace(ranges []addrRange, l layout, build bool) error
-	read() (tableState, error)   // errNoTable when it is not there
+	read() (tableState, error)   // errNoTable if the table does not exist
 	generation() (uint32, error) // changes with every transaction on any table, but not when an element times out
-	remove() error               // nil when it is not there
+	remove() error               // nil if the table does not exist
 	close() error
 }
 
 // tableState is the table as read back.
 type tableState struct {
-	ranges         []addrRange // with the time that each has left
+	ranges         []addrRange // each with its remaining time
 	fingerprint    string      // of its chains and rules
 	dormant        bool
 	packets, bytes uint64 // of the drop rules since the table was built
 }
 
-// errNoTable says that the kernel has no table of ours.
+// errNoTable means that our table does not exist in the kernel.
 var errNoTable = errors.New("table inet " + TableName + " is not there")
 
-// Enforcer puts lists into force, one at a time.
+// Enforcer applies block lists to the kernel, one list at a time.
 type Enforcer struct {
 	cfg  Config
 	open func(namespace string) (kernel, error)
@@ -113,13 +116,13 @@ type Enforcer struct {
 	mu      sync.Mutex
 	kernel  kernel // nil until it could be opened
 	layout  layout
-	written *write          // nil before the first list
-	pending *[]policy.Block // a newer list that the kernel has not taken; Run tries it again
-	refusal error           // of the last Apply
+	written *tableWrite     // nil before the first list
+	pending *[]policy.Block // a newer list that could not be written; Run retries it
+	refusal error           // error of the last Apply
 	since   time.Time
 	closed  bool
 
-	generation uint32 // of the firewall when the table was last found intact
+	generation uint32 // the firewall's generation when the table was last found intact
 	lastIntact time.Time
 	outage     *outage // nil while the table is intact
 	gaps       []Gap
@@ -129,7 +132,7 @@ type Enforcer struct {
 	tablePackets, tableBytes uint64 // the counters of the present table when it was last read
 }
 
-// New returns an Enforcer. Missing rights are no error here: they are told by Status and by every Apply.
+// New returns an Enforcer. Missing privileges are not an error here. They are reported by Status and by every Apply.
 func New(cfg Config) (*Enforcer, error) { return newEnforcer(cfg, openKernel) }
 
 func newEnforcer(cfg Config, open func(string) (kernel, error)) (*Enforcer, error) {
@@ -140,7 +143,8 @@ func newEnforcer(cfg Config, open func(string) (kernel, error)) (*Enforcer, erro
 		cfg.Namespace = config.NamespaceHost
 	}
 	if cfg.Namespace != config.NamespaceHost && cfg.Namespace != config.NamespacePrivate {
-		return nil, fmt.Errorf("enforce namespace %q: want %s or %s", cfg.Namespace, config.NamespaceHost, config.NamespacePrivate)
+		return nil, fmt.Errorf("enforce namespace %q: want %s or %s", cfg.Namespace, config.NamespaceHost,
+			config.NamespacePrivate)
 	}
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.NewTextHandler(io.Discard, nil))
@@ -155,7 +159,7 @@ func newEnforcer(cfg Config, open func(string) (kernel, error)) (*Enforcer, erro
 		cfg.Reapply = func() {}
 	}
 	e := &Enforcer{cfg: cfg, open: open, layout: layout{mesh: cfg.Mesh, timeouts: true}, since: cfg.Now()}
-	if err := e.readyLocked(); err != nil {
+	if err := e.ensureOpenLocked(); err != nil {
 		e.refusal = err
 		if cfg.Mode != config.EnforceOff {
 			cfg.Logger.Warn("block lists cannot be enforced here", "err", err)
@@ -164,54 +168,55 @@ func newEnforcer(cfg Config, open func(string) (kernel, error)) (*Enforcer, erro
 	return e, nil
 }
 
-// readyLocked opens the kernel where that has not succeeded yet.
-func (e *Enforcer) readyLocked() error {
+// ensureOpenLocked opens the connection to the kernel, if that has not succeeded yet.
+func (e *Enforcer) ensureOpenLocked() error {
 	if e.closed {
 		return errors.New("enforcement has been closed")
 	}
 	if e.cfg.Mode == config.EnforceOff {
-		return &Refusal{ErrOff, "enforcement is off at " + e.name() + "; set enforce.mode to nftables"}
+		return &Refusal{ErrOff, "enforcement is off at " + e.nodeName() + "; set enforce.mode to nftables"}
 	}
 	if e.kernel != nil {
 		return nil
 	}
 	k, err := e.open(e.cfg.Namespace)
 	if err != nil {
-		return e.explain(err)
+		return e.addNodeName(err)
 	}
 	e.kernel = k
 	return nil
 }
 
-func (e *Enforcer) name() string {
+func (e *Enforcer) nodeName() string {
 	if e.cfg.Site == "" {
 		return "this node"
 	}
 	return e.cfg.Site + "/" + e.cfg.Node
 }
 
-// explain names the place in a refusal that came from below; other errors pass.
-func (e *Enforcer) explain(err error) error {
+// addNodeName adds this node's name to an error from the kernel. A Refusal stays a Refusal.
+func (e *Enforcer) addNodeName(err error) error {
 	var r *Refusal
 	if errors.As(err, &r) {
-		return &Refusal{r.Kind, r.Reason + " at " + e.name()}
+		return &Refusal{r.Kind, r.Reason + " at " + e.nodeName()}
 	}
-	return fmt.Errorf("nftables at %s: %w", e.name(), err)
+	return fmt.Errorf("nftables at %s: %w", e.nodeName(), err)
 }
 
-// outageError says that the blocks are gone from the kernel and cannot be put back.
+// outageError means that the blocks are gone from the kernel and cannot be restored.
 type outageError struct{ error }
 
-// Unwrap returns the cause, and the mark by which policies learn that no version is in force.
+// Unwrap returns the cause and policy.ErrNoneInForce, which signals that no version of the policy is in force.
 func (e outageError) Unwrap() []error { return []error{e.error, policy.ErrNoneInForce} }
 
-func notRestored(damage, repair error) error {
-	return outageError{fmt.Errorf("%w; it cannot be restored: %w", damage, repair)}
+// notRestored returns the error for damage to the table whose repair has failed.
+func notRestored(damage, repairErr error) error {
+	return outageError{fmt.Errorf("%w; it cannot be restored: %w", damage, repairErr)}
 }
 
-// Apply replaces the list in force by blocks; an empty list blocks nothing. It returns nil only when the kernel, asked
-// afterwards, holds exactly this list. Otherwise the error's text says why not, and what was in force before still is, unless
-// the error is [policy.ErrNoneInForce].
+// Apply replaces the list in force with blocks. An empty list blocks nothing. It returns nil only if the table read
+// back from the kernel holds exactly this list. After an error the previous list stays in force, unless the error
+// matches [policy.ErrNoneInForce].
 func (e *Enforcer) Apply(ctx context.Context, blocks []policy.Block) error {
 	if err := ctx.Err(); err != nil {
 		return err
@@ -219,6 +224,7 @@ func (e *Enforcer) Apply(ctx context.Context, blocks []policy.Block) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	err := e.applyLocked(blocks)
+	// since marks a newly applied list, or the first refusal in a row. An outage keeps its own start time.
 	if e.outage == nil && (err == nil || e.refusal == nil) {
 		e.since = e.cfg.Now()
 	}
@@ -227,7 +233,7 @@ func (e *Enforcer) Apply(ctx context.Context, blocks []policy.Block) error {
 }
 
 func (e *Enforcer) applyLocked(blocks []policy.Block) error {
-	if err := e.readyLocked(); err != nil {
+	if err := e.ensureOpenLocked(); err != nil {
 		return err
 	}
 	e.pending = nil
@@ -235,11 +241,11 @@ func (e *Enforcer) applyLocked(blocks []policy.Block) error {
 	for i, b := range blocks {
 		prefixes[i] = b.Prefix
 	}
-	if err := guard(prefixes, e.cfg.Namespace == config.NamespaceHost); err != nil {
+	if err := checkSafe(prefixes, e.cfg.Namespace == config.NamespaceHost); err != nil {
 		return err
 	}
 	if e.written != nil && e.firewallChangedLocked() {
-		e.inspectLocked() // a gap is recorded also when a new list ends it
+		e.inspectLocked() // record a gap even if the new list ends it
 	}
 	err := e.writeLocked(blocks)
 	if err == nil {
@@ -256,7 +262,7 @@ func (e *Enforcer) applyLocked(blocks []policy.Block) error {
 	return e.outage.cause()
 }
 
-// Status asks the kernel what is in force.
+// Status reads the current state from the kernel.
 func (e *Enforcer) Status() Status {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -267,17 +273,20 @@ func (e *Enforcer) Status() Status {
 	}
 	switch {
 	case e.cfg.Mode == config.EnforceOff:
-		s.State, s.Reason = StateOff, e.refusal.Error()
+		s.State = StateOff
+		s.Reason = e.refusal.Error()
 	case e.outage != nil:
-		s.State, s.Reason = StateFailed, e.outage.cause().Error()
+		s.State = StateFailed
+		s.Reason = e.outage.cause().Error()
 	case e.refusal != nil:
-		s.State, s.Reason = StateRefused, e.refusal.Error()
+		s.State = StateRefused
+		s.Reason = e.refusal.Error()
 	}
 	s.Since, s.Packets, s.Bytes, s.Gaps = e.since, e.packets, e.bytes, e.gapsLocked()
 	return s
 }
 
-// entriesLocked lists the prefixes that a table blocks. Its sets count for nothing without the rules that use them.
+// entriesLocked lists the prefixes that a table blocks. It returns none if the rules that use the sets are not intact.
 func (e *Enforcer) entriesLocked(got tableState) (entries []netip.Prefix) {
 	if e.compareRules(got) != nil {
 		return nil
@@ -292,28 +301,32 @@ func (e *Enforcer) entriesLocked(got tableState) (entries []netip.Prefix) {
 	return entries
 }
 
-// Remove takes the table out of the kernel.
+// Remove deletes the table from the kernel.
 func (e *Enforcer) Remove(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if err := e.readyLocked(); err != nil {
+	if err := e.ensureOpenLocked(); err != nil {
 		return err
 	}
 	if before, err := e.kernel.read(); err == nil {
-		e.countLocked(before)
+		e.addCountersLocked(before)
 	}
 	if err := e.kernel.remove(); err != nil {
-		return e.explain(err)
+		return e.addNodeName(err)
 	}
-	e.written, e.pending, e.outage, e.refusal = nil, nil, nil, nil
+	e.written = nil
+	e.pending = nil
+	e.outage = nil
+	e.refusal = nil
 	e.since = e.cfg.Now()
 	return nil
 }
 
-// Close releases what talks to the kernel. In namespace host the table stays; a private namespace ends. Closing twice is fine.
+// Close closes the connection to the kernel. A table in the host's namespace stays, and a private namespace disappears.
+// A second call does nothing.
 func (e *Enforcer) Close() error {
 	e.mu.Lock()
 	defer e.mu.Unlock()

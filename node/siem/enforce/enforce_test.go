@@ -62,14 +62,15 @@ func TestMergeLeavesNoOverlaps(t *testing.T) {
 func TestGuardRefusesListsThatHurtTheNode(t *testing.T) {
 	f := func(entry, want string) {
 		t.Helper()
-		err := guard([]netip.Prefix{netip.MustParsePrefix("203.0.113.9/32"), netip.MustParsePrefix(entry)}, true)
+		err := checkSafe([]netip.Prefix{netip.MustParsePrefix("203.0.113.9/32"), netip.MustParsePrefix(entry)}, true)
 		if want == "" {
 			if err != nil {
 				t.Errorf("%s refused: %v", entry, err)
 			}
 			return
 		}
-		if !errors.Is(err, ErrGuard) || err.Error() != "entry "+entry+" "+want+"; nothing of the list was applied" {
+		if !errors.Is(err, ErrUnsafeList) ||
+			err.Error() != "entry "+entry+" "+want+"; nothing of the list was applied" {
 			t.Errorf("%s: %v", entry, err)
 		}
 	}
@@ -83,10 +84,11 @@ func TestGuardRefusesListsThatHurtTheNode(t *testing.T) {
 	f("::1/128", "is loopback")
 	f("0.0.0.0/32", "is the unspecified address")
 	f("224.0.0.1/32", "is multicast")
-	if err := guard([]netip.Prefix{{}}, true); !errors.Is(err, ErrGuard) {
+	if err := checkSafe([]netip.Prefix{{}}, true); !errors.Is(err, ErrUnsafeList) {
 		t.Errorf("invalid prefix: %v", err)
 	}
-	if err := guard(make([]netip.Prefix, entriesMax+1), false); !errors.Is(err, ErrGuard) || !strings.Contains(err.Error(), "65537 entries") {
+	if err := checkSafe(make([]netip.Prefix, entriesMax+1),
+		false); !errors.Is(err, ErrUnsafeList) || !strings.Contains(err.Error(), "65537 entries") {
 		t.Errorf("long list: %v", err)
 	}
 }
@@ -98,10 +100,12 @@ func TestOffRefusesWithTheReason(t *testing.T) {
 	}
 	err = e.Apply(t.Context(), blocks(t, "203.0.113.9/32"))
 	var r *Refusal
-	if !errors.As(err, &r) || !errors.Is(err, ErrOff) || err.Error() != "enforcement is off at 440111/n1; set enforce.mode to nftables" {
+	if !errors.As(err, &r) || !errors.Is(err, ErrOff) ||
+		err.Error() != "enforcement is off at 440111/n1; set enforce.mode to nftables" {
 		t.Errorf("%v", err)
 	}
-	if s := e.Status(); s.State != StateOff || s.Mode != config.EnforceOff || s.Reason != err.Error() || len(s.Entries) != 0 {
+	if s := e.Status(); s.State != StateOff || s.Mode != config.EnforceOff || s.Reason != err.Error() ||
+		len(s.Entries) != 0 {
 		t.Errorf("%+v", s)
 	}
 	if err := errors.Join(e.Close(), e.Close()); err != nil {
@@ -161,7 +165,12 @@ func (k *fakeKernel) close() error  { return nil }
 
 func withFake(t *testing.T, k *fakeKernel) *Enforcer {
 	t.Helper()
-	e, err := newEnforcer(Config{Mode: config.EnforceNftables, Namespace: config.NamespacePrivate, Site: "440106", Node: "n1"}, func(string) (kernel, error) { return k, nil })
+	e, err := newEnforcer(Config{
+		Mode:      config.EnforceNftables,
+		Namespace: config.NamespacePrivate,
+		Site:      "440106",
+		Node:      "n1",
+	}, func(string) (kernel, error) { return k, nil })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -175,7 +184,8 @@ func TestStatusFollowsTheKernel(t *testing.T) {
 	state := func(want string, entries ...string) Status {
 		t.Helper()
 		s := e.Status()
-		if s.State != want || !slices.Equal(s.Entries, prefixes(t, entries...)) || (s.Reason == "") != (want == StateIdle || want == StateInForce) {
+		if s.State != want || !slices.Equal(s.Entries, prefixes(t, entries...)) ||
+			(s.Reason == "") != (want == StateIdle || want == StateInForce) {
 			t.Errorf("got %+v, want %s %v", s, want, entries)
 		}
 		return s
@@ -187,13 +197,14 @@ func TestStatusFollowsTheKernel(t *testing.T) {
 	state(StateInForce, "203.0.113.9/32")
 
 	// A refused list leaves the one before in force.
-	if err := e.Apply(t.Context(), blocks(t, "198.51.100.1/32", "127.0.0.1/32")); !errors.Is(err, ErrGuard) {
+	if err := e.Apply(t.Context(), blocks(t, "198.51.100.1/32", "127.0.0.1/32")); !errors.Is(err, ErrUnsafeList) {
 		t.Errorf("%v", err)
 	}
 	state(StateRefused, "203.0.113.9/32")
 
 	k.fail = &Refusal{ErrCapability, "nftables takes CAP_NET_ADMIN, which the process lacks"}
-	if err := e.Apply(t.Context(), nil); !errors.Is(err, ErrCapability) || err.Error() != "nftables takes CAP_NET_ADMIN, which the process lacks at 440106/n1" {
+	if err := e.Apply(t.Context(), nil); !errors.Is(err, ErrCapability) ||
+		err.Error() != "nftables takes CAP_NET_ADMIN, which the process lacks at 440106/n1" {
 		t.Errorf("%v", err)
 	}
 	state(StateRefused, "203.0.113.9/32")

@@ -18,39 +18,45 @@ const (
 	isolationTable = "fengsui_isolation"
 	isolationSet   = "isolated"
 
-	// callersSet holds the host's ports that have sent to a node within callerTimeout. Only those may be answered.
+	// callersSet holds the host's ports that have sent to a node within callerTimeout. Only these ports may receive
+	// replies.
 	callersSet    = "callers"
 	callerTimeout = 5 * time.Minute
 )
 
-// Isolator cuts the host off its network, in a table of its own, `inet fengsui_isolation`.
+// Isolator cuts the host off from its network, using a separate table, `inet fengsui_isolation`.
 //
-// The table drops a packet while its family is in a set, and the members of that set time out. So the kernel itself ends an isolation, also when no program
-// of ours runs any more.
+// The table drops a packet while its address family is in a set whose members time out. So the kernel itself ends an
+// isolation, even if no agent is running.
 type Isolator struct{}
 
-// Isolate drops everything for a time, standing connections too, except: loopback, what keeps an address (DHCP, neighbour discovery), UDP to the nodes
-// and their answers, and anything with the allowed networks.
-func (Isolator) Isolate(nodes []netip.AddrPort, allow []netip.Prefix, lasts time.Duration) error {
+// Isolate drops all traffic for the given duration, including established connections. The exceptions are loopback,
+// DHCP and neighbour discovery, UDP to the nodes and their replies, and traffic with the allowed networks.
+func (Isolator) Isolate(nodes []netip.AddrPort, allow []netip.Prefix, duration time.Duration) error {
 	conn := &nftables.Conn{}
 	if err := queueDeleteTable(conn, isolationTable); err != nil {
 		return fmt.Errorf("isolate the host: %w", err)
 	}
 	t := conn.AddTable(inetTable(isolationTable))
-	lasts = max(lasts, minTimeout)
+	duration = max(duration, minTimeout)
 	families := &nftables.Set{Table: t, Name: isolationSet, KeyType: nftables.TypeNFProto, HasTimeout: true}
 	callers := &nftables.Set{Table: t, Name: callersSet, KeyType: nftables.TypeInetService, HasTimeout: true}
-	members := []nftables.SetElement{{Key: []byte{unix.NFPROTO_IPV4}, Timeout: lasts}, {Key: []byte{unix.NFPROTO_IPV6}, Timeout: lasts}}
+	members := []nftables.SetElement{
+		{Key: []byte{unix.NFPROTO_IPV4}, Timeout: duration},
+		{Key: []byte{unix.NFPROTO_IPV6}, Timeout: duration},
+	}
 	if err := errors.Join(conn.AddSet(families, members), conn.AddSet(callers, nil)); err != nil {
 		return fmt.Errorf("isolate the host: %w", err)
 	}
 	queueChains(conn, t, []chain{
-		newChain("input", nftables.ChainHookInput, isolationRules(passes(source, nodes, allow, callers), families)),
-		newChain("output", nftables.ChainHookOutput, isolationRules(passes(destination, nodes, allow, callers), families)),
+		newChain("input", nftables.ChainHookInput,
+			isolationRules(isolationExceptions(source, nodes, allow, callers), families)),
+		newChain("output", nftables.ChainHookOutput,
+			isolationRules(isolationExceptions(destination, nodes, allow, callers), families)),
 		newChain("forward", nftables.ChainHookForward, isolationRules(nil, families)),
 	})
 	if err := conn.Flush(); err != nil {
-		return fmt.Errorf("isolate the host: %w", translate(err))
+		return fmt.Errorf("isolate the host: %w", translateError(err))
 	}
 	return nil
 }
@@ -68,13 +74,15 @@ func isolationRules(exceptions [][]expr.Any, families *nftables.Set) (rules [][]
 	})
 }
 
-// Isolated asks the kernel whether the table is as Isolate wrote it, and has not timed out. One that cannot be asked isolates nothing.
+// Isolated reports whether the kernel's table is as Isolate wrote it and has not timed out. It returns false if the
+// table cannot be read.
 func (Isolator) Isolated() bool {
 	conn := &nftables.Conn{}
 	state, err := readChains(conn, isolationTable)
 	if err != nil || state.dormant || state.fingerprint == "" {
 		return false
 	}
+	// Both IPv4 and IPv6 must still be in the set.
 	return len(isolatedFamilies(conn)) == 2
 }
 
@@ -104,7 +112,7 @@ func (Isolator) Release() error {
 	return nil
 }
 
-// side is one end of a packet, in the order in which headers have them.
+// side selects a packet's source or destination. The values follow the order of these fields in the headers.
 type side uint32
 
 const (
@@ -112,29 +120,45 @@ const (
 	destination
 )
 
-// passes lists what an isolation lets through, where the other machine is at the far side.
-func passes(far side, nodes []netip.AddrPort, allow []netip.Prefix, callers *nftables.Set) [][]expr.Any {
-	const loopback = 1
-	near, device, udp := destination-far, expr.MetaKeyIIF, metaIs(expr.MetaKeyL4PROTO, unix.IPPROTO_UDP)
-	if far == destination {
+// isolationExceptions returns the matches for traffic that an isolation allows. remote is the side of the packet that
+// belongs to the other machine.
+func isolationExceptions(
+	remote side, nodes []netip.AddrPort, allow []netip.Prefix, callers *nftables.Set,
+) [][]expr.Any {
+	const loopbackIndex = 1
+	// local is the side opposite to remote, because the two values are 0 and 1.
+	local := destination - remote
+	device := expr.MetaKeyIIF
+	udp := metaIs(expr.MetaKeyL4PROTO, unix.IPPROTO_UDP)
+	if remote == destination {
 		device = expr.MetaKeyOIF
 	}
+	// Always allow loopback, DHCP (ports 68 and 67), DHCPv6 (546 and 547), and router and neighbour discovery.
 	list := [][]expr.Any{
-		metaIs(device, binaryutil.NativeEndian.PutUint32(loopback)...),
-		slices.Concat(udp, near.port(68), far.port(67)),
-		slices.Concat(udp, near.port(546), far.port(547)),
+		metaIs(device, binaryutil.NativeEndian.PutUint32(loopbackIndex)...),
+		slices.Concat(udp, local.matchPort(68), remote.matchPort(67)),
+		slices.Concat(udp, local.matchPort(546), remote.matchPort(547)),
 		icmpv6Types(routerSolicitation, neighbourAdvertisement),
 	}
-	// A node's address and port alone, which are easily forged, must not open the host's other services.
-	caller := []expr.Any{near.loadPort(), &expr.Lookup{SourceRegister: 1, SetName: callers.Name, SetID: callers.ID}}
-	if far == destination {
-		caller[1] = &expr.Dynset{SrcRegKey: 1, SetName: callers.Name, SetID: callers.ID, Operation: unix.NFT_DYNSET_OP_UPDATE, Timeout: callerTimeout}
+	// A node's address and port are easy to forge, so they alone must not give access to the host's other services. An
+	// outgoing packet therefore adds its local port to callers, and an incoming one must be addressed to a port in that
+	// set.
+	caller := []expr.Any{local.loadPort(), &expr.Lookup{SourceRegister: 1, SetName: callers.Name, SetID: callers.ID}}
+	if remote == destination {
+		caller[1] = &expr.Dynset{
+			SrcRegKey: 1,
+			SetName:   callers.Name,
+			SetID:     callers.ID,
+			Operation: unix.NFT_DYNSET_OP_UPDATE,
+			Timeout:   callerTimeout,
+		}
 	}
 	for _, n := range nodes {
-		list = append(list, slices.Concat(far.within(netip.PrefixFrom(n.Addr(), n.Addr().BitLen())), udp, far.port(n.Port()), caller))
+		list = append(list, slices.Concat(remote.matchPrefix(netip.PrefixFrom(n.Addr(), n.Addr().BitLen())), udp,
+			remote.matchPort(n.Port()), caller))
 	}
 	for _, p := range allow {
-		list = append(list, far.within(p.Masked()))
+		list = append(list, remote.matchPrefix(p.Masked()))
 	}
 	return list
 }
@@ -162,20 +186,35 @@ func (s side) loadPort() expr.Any {
 	return &expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Offset: 2 * uint32(s), Len: 2}
 }
 
-func (s side) port(number uint16) []expr.Any {
+func (s side) matchPort(number uint16) []expr.Any {
 	return []expr.Any{
 		s.loadPort(),
 		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: binaryutil.BigEndian.PutUint16(number)},
 	}
 }
 
-func (s side) within(p netip.Prefix) []expr.Any {
-	family, first, size := byte(unix.NFPROTO_IPV6), uint32(8), uint32(16)
+func (s side) matchPrefix(p netip.Prefix) []expr.Any {
+	family := byte(unix.NFPROTO_IPV6)
+	sourceOffset := uint32(8)
+	size := uint32(16)
 	if p.Addr().Is4() {
-		family, first, size = unix.NFPROTO_IPV4, 12, 4
+		family = unix.NFPROTO_IPV4
+		sourceOffset = 12
+		size = 4
 	}
 	return append(metaIs(expr.MetaKeyNFPROTO, family),
-		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseNetworkHeader, Offset: first + size*uint32(s), Len: size},
-		&expr.Bitwise{SourceRegister: 1, DestRegister: 1, Len: size, Mask: net.CIDRMask(p.Bits(), p.Addr().BitLen()), Xor: make([]byte, size)},
+		&expr.Payload{
+			DestRegister: 1,
+			Base:         expr.PayloadBaseNetworkHeader,
+			Offset:       sourceOffset + size*uint32(s),
+			Len:          size,
+		},
+		&expr.Bitwise{
+			SourceRegister: 1,
+			DestRegister:   1,
+			Len:            size,
+			Mask:           net.CIDRMask(p.Bits(), p.Addr().BitLen()),
+			Xor:            make([]byte, size),
+		},
 		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: p.Addr().AsSlice()})
 }

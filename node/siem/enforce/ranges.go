@@ -13,40 +13,43 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// Guards: what no list may contain, because it would block the node or half the world.
+// These limits refuse lists that are too long, or that would block large parts of the internet.
 const (
-	entriesMax    = 1 << 16 // a kernel transaction of about 5 MB
-	prefixBitsV4  = 8       // shorter prefixes are refused
-	prefixBitsV6  = 16
-	reasonEntries = "; nothing of the list was applied"
+	entriesMax      = 1 << 16 // a kernel transaction of about 5 MB
+	minPrefixBitsV4 = 8       // shorter prefixes are refused
+	minPrefixBitsV6 = 16
+	refusalSuffix   = "; nothing of the list was applied"
 )
 
-// guard refuses lists that would hurt the node itself. own says whether this machine's addresses matter, that is, whether the
-// list goes to the host's namespace.
-func guard(prefixes []netip.Prefix, own bool) error {
+// checkSafe refuses lists that would harm the node itself. checkOwnAddrs is set for the host's namespace, where this
+// machine's own addresses must not be blocked.
+func checkSafe(prefixes []netip.Prefix, checkOwnAddrs bool) error {
 	if len(prefixes) > entriesMax {
-		return &Refusal{ErrGuard, fmt.Sprintf("the list has %d entries, at most %d are enforced%s", len(prefixes), entriesMax, reasonEntries)}
+		return &Refusal{
+			ErrUnsafeList,
+			fmt.Sprintf("the list has %d entries, at most %d are enforced%s", len(prefixes), entriesMax, refusalSuffix),
+		}
 	}
-	var mine []netip.Addr
-	if own {
-		mine = ownAddresses()
+	var ownAddrs []netip.Addr
+	if checkOwnAddrs {
+		ownAddrs = ownAddresses()
 	}
 	for _, p := range prefixes {
-		if reason := harm(p, mine); reason != "" {
-			return &Refusal{ErrGuard, "entry " + p.String() + " " + reason + reasonEntries}
+		if reason := unsafeReason(p, ownAddrs); reason != "" {
+			return &Refusal{ErrUnsafeList, "entry " + p.String() + " " + reason + refusalSuffix}
 		}
 	}
 	return nil
 }
 
-func harm(p netip.Prefix, mine []netip.Addr) string {
+func unsafeReason(p netip.Prefix, ownAddrs []netip.Addr) string {
 	if !p.IsValid() {
 		return "is not an address or prefix"
 	}
 	p = netip.PrefixFrom(p.Addr().Unmap(), unmappedBits(p)).Masked()
-	shortest := prefixBitsV4
+	shortest := minPrefixBitsV4
 	if p.Addr().Is6() {
-		shortest = prefixBitsV6
+		shortest = minPrefixBitsV6
 	}
 	switch {
 	case p.Addr().Zone() != "" || !p.IsValid():
@@ -60,7 +63,7 @@ func harm(p netip.Prefix, mine []netip.Addr) string {
 	case p.Addr().IsMulticast():
 		return "is multicast"
 	}
-	for _, a := range mine {
+	for _, a := range ownAddrs {
 		if p.Contains(a) {
 			return "holds this machine's own address " + a.String()
 		}
@@ -75,7 +78,7 @@ func unmappedBits(p netip.Prefix) int {
 	return p.Bits()
 }
 
-// ownAddresses lists this machine's addresses. Where they cannot be listed there is nothing to guard by.
+// ownAddresses lists this machine's addresses. It returns nil if they cannot be listed, which skips that check.
 func ownAddresses() []netip.Addr {
 	list, err := net.InterfaceAddrs()
 	if err != nil {
@@ -96,18 +99,19 @@ func ownAddresses() []netip.Addr {
 const (
 	forever time.Duration = math.MaxInt64
 
-	minTimeout = 20 * time.Millisecond     // the kernel rounds down to its ticks, and takes zero for no timeout
-	maxTimeout = 10 * 365 * 24 * time.Hour // some kernels overflow on much longer ones, so those are left to the node
+	minTimeout = 20 * time.Millisecond // the kernel rounds down to its ticks, and takes zero for no timeout
+	// some kernels overflow on much longer timeouts, so the node ends such blocks itself
+	maxTimeout = 10 * 365 * 24 * time.Hour
 )
 
-// addrRange is a run of addresses of one family, both ends included, and how long it is blocked.
+// addrRange is an inclusive range of addresses of one family, and the time for which it is blocked.
 type addrRange struct {
 	from, to netip.Addr
 	timeout  time.Duration
 }
 
-// rangesAt turns the blocks that have not ended at now into the fewest ranges, IPv4 first, ascending. Interval sets take no overlaps, so each
-// address gets the longest timeout of the blocks that contain it.
+// rangesAt converts the blocks that are still active at now to the fewest ranges, ascending and with IPv4 first.
+// Interval sets do not allow overlaps, so each address gets the longest timeout of the blocks that contain it.
 func rangesAt(blocks []policy.Block, now time.Time, timeouts bool) []addrRange {
 	all := make([]addrRange, 0, len(blocks))
 	for _, b := range blocks {
@@ -122,16 +126,16 @@ func rangesAt(blocks []policy.Block, now time.Time, timeouts bool) []addrRange {
 			timeout = forever
 		}
 		p := netip.PrefixFrom(b.Prefix.Addr().Unmap(), unmappedBits(b.Prefix)).Masked()
-		all = append(all, addrRange{p.Addr(), lastOf(p), max(timeout, minTimeout)})
+		all = append(all, addrRange{p.Addr(), lastAddr(p), max(timeout, minTimeout)})
 	}
 	slices.SortFunc(all, func(a, b addrRange) int { return cmp.Or(a.from.Compare(b.from), b.to.Compare(a.to)) })
 	return flatten(all)
 }
 
-// flatten removes the overlaps of sorted prefixes. Two prefixes are either apart, or the first contains the second.
+// flatten removes the overlaps of sorted prefixes. Two prefixes are either disjoint, or the first contains the second.
 func flatten(sorted []addrRange) []addrRange {
 	var out []addrRange
-	var open []addrRange // each contains the next, and begins at its first address that is not in out yet
+	var open []addrRange // a stack: each contains the next, and starts at its first address that is not in out yet
 	closeInnermost := func() {
 		inner := open[len(open)-1]
 		open = open[:len(open)-1]
@@ -172,8 +176,8 @@ func appendRange(list []addrRange, r addrRange) []addrRange {
 	return append(list, r)
 }
 
-// lastOf is the highest address of a masked prefix.
-func lastOf(p netip.Prefix) netip.Addr {
+// lastAddr returns the highest address of a masked prefix.
+func lastAddr(p netip.Prefix) netip.Addr {
 	b := p.Addr().AsSlice()
 	for i := p.Bits(); i < len(b)*8; i++ {
 		b[i/8] |= 1 << (7 - i%8)
@@ -188,12 +192,12 @@ func (r addrRange) prefixes() []netip.Prefix {
 	for from := r.from; from.IsValid() && from.Compare(r.to) <= 0; {
 		length := from.BitLen() - trailingZeros(from)
 		p := netip.PrefixFrom(from, length)
-		for lastOf(p).Compare(r.to) > 0 {
+		for lastAddr(p).Compare(r.to) > 0 {
 			length++
 			p = netip.PrefixFrom(from, length)
 		}
 		out = append(out, p)
-		from = lastOf(p).Next()
+		from = lastAddr(p).Next()
 	}
 	return out
 }

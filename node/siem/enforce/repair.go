@@ -12,15 +12,15 @@ import (
 
 const (
 	checkInterval = time.Second
-	restFactor    = 4               // after a slow check, Run rests this many times as long
-	maxClockDrift = 2 * time.Second // beyond it, the timeouts in the kernel are computed again
-	maxGaps       = 20              // that are remembered
+	pauseFactor   = 4               // after a slow check, Run pauses this many times as long
+	maxClockDrift = 2 * time.Second // with more drift, the kernel's timeouts are recomputed
+	maxGaps       = 20              // gaps kept in memory
 )
 
-// Gap is a time in which the kernel did not hold the blocks as they were applied.
+// Gap is a period in which the kernel did not hold the blocks as they were applied.
 type Gap struct {
-	From   time.Time // the last moment at which they were seen in force
-	Until  time.Time // when they were back; zero while they are not
+	From   time.Time // when the blocks were last seen in force
+	Until  time.Time // when they were restored; zero until then
 	Reason string
 }
 
@@ -28,13 +28,13 @@ type Gap struct {
 type outage struct {
 	Gap
 	damage    error
-	repair    error // why the last attempt failed; nil before the first
-	hadBlocks bool  // a table without blocks protected nothing, so its loss is no gap
+	repairErr error // why the last attempt failed; nil before the first
+	hadBlocks bool  // losing a table without blocks is not a gap
 }
 
 func (o *outage) cause() error {
-	if o.repair != nil {
-		return notRestored(o.damage, o.repair)
+	if o.repairErr != nil {
+		return notRestored(o.damage, o.repairErr)
 	}
 	return o.damage
 }
@@ -45,7 +45,7 @@ func (e *Enforcer) Run(ctx context.Context) error {
 	for task.Sleep(ctx, pause) {
 		began := time.Now()
 		e.check()
-		pause = max(checkInterval, restFactor*time.Since(began))
+		pause = max(checkInterval, pauseFactor*time.Since(began))
 	}
 	return nil
 }
@@ -65,7 +65,7 @@ func (e *Enforcer) check() {
 	}
 }
 
-// repairLocked reports whether the result of the last Apply has stopped being true.
+// repairLocked rewrites the table if necessary. It reports whether the result of the last Apply is out of date.
 func (e *Enforcer) repairLocked() (stale bool) {
 	if e.kernel == nil {
 		return false
@@ -73,6 +73,7 @@ func (e *Enforcer) repairLocked() (stale bool) {
 	if e.outage == nil && e.written != nil && e.firewallChangedLocked() {
 		e.inspectLocked()
 	}
+	// Retry the newer list that Apply could not write.
 	if e.pending != nil && e.writeLocked(*e.pending) == nil {
 		e.pending, e.refusal, e.since = nil, nil, e.cfg.Now()
 		return true
@@ -81,21 +82,23 @@ func (e *Enforcer) repairLocked() (stale bool) {
 		return false
 	}
 	if e.outage != nil {
-		failedBefore := e.outage.repair != nil
+		failedBefore := e.outage.repairErr != nil
 		err := e.writeLocked(e.written.blocks)
 		e.noteFailedRepairLocked(err)
+		// The result is out of date if repairs have just begun to fail, or have just succeeded after failing.
 		return failedBefore != (err != nil)
 	}
 	drift := e.written.clockDrift(e.cfg.Now())
 	if drift.Abs() <= maxClockDrift {
 		return false
 	}
-	e.cfg.Logger.Info("the clock was set, so the ends of blocks are computed again", "by", drift.Round(time.Second))
+	e.cfg.Logger.Info("the clock was changed, so block expiry times are recomputed", "by", drift.Round(time.Second))
 	e.noteFailedRepairLocked(e.writeLocked(e.written.blocks))
 	return true // lists that had expired by the wrong clock may be valid again
 }
 
-// firewallChangedLocked reports whether any table has changed since ours was last found intact. Asking costs one message, however long the list is.
+// firewallChangedLocked reports whether any table has changed since ours was last found intact. This costs one netlink
+// message, however long the list is.
 func (e *Enforcer) firewallChangedLocked() bool {
 	now := e.cfg.Now()
 	generation, err := e.kernel.generation()
@@ -112,8 +115,12 @@ func (e *Enforcer) inspectLocked() tableState {
 	if err == nil || e.outage != nil {
 		return got
 	}
-	damage := e.explain(err)
-	e.outage = &outage{Gap: Gap{From: e.lastIntact, Reason: damage.Error()}, damage: damage, hadBlocks: e.written.hasBlocks()}
+	damage := e.addNodeName(err)
+	e.outage = &outage{
+		Gap:       Gap{From: e.lastIntact, Reason: damage.Error()},
+		damage:    damage,
+		hadBlocks: e.written.hasBlocks(),
+	}
 	e.since = e.cfg.Now()
 	if e.outage.hadBlocks {
 		e.cfg.Logger.Warn("the blocks in the kernel were changed from outside", "error", damage)
@@ -121,16 +128,17 @@ func (e *Enforcer) inspectLocked() tableState {
 	return got
 }
 
-// noteFailedRepairLocked records why an outage goes on. Only its first failure is reported.
+// noteFailedRepairLocked records why a repair failed. Only the first failure of an outage is reported.
 func (e *Enforcer) noteFailedRepairLocked(err error) {
 	if err == nil || e.outage == nil {
 		return
 	}
-	first := e.outage.repair == nil
-	e.outage.repair = err
+	first := e.outage.repairErr == nil
+	e.outage.repairErr = err
 	if first && e.outage.hadBlocks {
 		gap := Gap{From: e.outage.From, Reason: e.outage.cause().Error()}
-		e.cfg.Logger.Error("blocks are not in force and cannot be restored; the node keeps trying", "since", gap.From, "error", gap.Reason)
+		e.cfg.Logger.Error("blocks are not in force and cannot be restored; the node keeps trying", "since", gap.From,
+			"error", gap.Reason)
 		e.unreported = appendGap(e.unreported, gap)
 	}
 }
@@ -140,9 +148,11 @@ func (e *Enforcer) endOutageLocked() {
 	if e.outage == nil {
 		return
 	}
-	gap, hadBlocks := e.outage.Gap, e.outage.hadBlocks
+	gap := e.outage.Gap
+	hadBlocks := e.outage.hadBlocks
 	gap.Until = e.cfg.Now()
-	e.outage, e.since = nil, gap.Until
+	e.outage = nil
+	e.since = gap.Until
 	if !hadBlocks {
 		return
 	}
@@ -151,7 +161,7 @@ func (e *Enforcer) endOutageLocked() {
 	e.unreported = appendGap(e.unreported, gap)
 }
 
-// gapsLocked lists the remembered gaps, and last the one that is still open.
+// gapsLocked lists the recorded gaps, followed by the current one if there is an outage.
 func (e *Enforcer) gapsLocked() []Gap {
 	gaps := slices.Clone(e.gaps)
 	if e.outage != nil && e.outage.hadBlocks {
@@ -169,21 +179,21 @@ func appendGap(gaps []Gap, gap Gap) []Gap {
 func (e *Enforcer) writeLocked(blocks []policy.Block) error {
 	before, err := e.kernel.read()
 	if err == nil {
-		e.countLocked(before)
+		e.addCountersLocked(before)
 	}
 	rebuild := err != nil || e.compareRules(before) != nil
 	err = e.replaceLocked(blocks, rebuild)
 	if err != nil && !rebuild {
-		err = e.replaceLocked(blocks, true) // the sets may have been replaced by sets of another kind
+		err = e.replaceLocked(blocks, true) // the sets may have been replaced by sets of another type
 	}
 	if errors.Is(err, ErrUnsupported) && e.layout.timeouts {
 		err = e.replaceWithoutTimeoutsLocked(blocks)
 	}
 	if err != nil {
-		return e.explain(err)
+		return e.addNodeName(err)
 	}
 	if _, err := e.verifyLocked(); err != nil {
-		return e.explain(err)
+		return e.addNodeName(err)
 	}
 	e.endOutageLocked()
 	return nil
@@ -196,19 +206,20 @@ func (e *Enforcer) replaceWithoutTimeoutsLocked(blocks []policy.Block) error {
 		e.layout.timeouts = true
 		return err
 	}
-	e.cfg.Logger.Warn("this kernel cannot end timed blocks, so they end only while the node runs; Linux 4.18 or later can")
+	e.cfg.Logger.Warn("this kernel cannot expire timed blocks, so they expire only while the node runs; Linux 4.18 or later can")
 	return nil
 }
 
 func (e *Enforcer) replaceLocked(blocks []policy.Block, rebuild bool) error {
-	w := newWrite(blocks, e.cfg.Now(), e.layout.timeouts)
+	w := newTableWrite(blocks, e.cfg.Now(), e.layout.timeouts)
 	if err := e.kernel.replace(w.ranges, e.layout, rebuild); err != nil {
 		return err
 	}
 	w.ended = time.Now()
 	e.written, e.lastIntact = w, e.cfg.Now()
 	if rebuild {
-		e.tablePackets, e.tableBytes = 0, 0
+		e.tablePackets = 0
+		e.tableBytes = 0
 	}
 	return nil
 }

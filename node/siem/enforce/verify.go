@@ -11,37 +11,38 @@ import (
 const (
 	// timeoutSlack covers the kernel's rounding of timeouts.
 	timeoutSlack = time.Second
-	// readAttempts is above one because the kernel lists a long set in parts, and may skip an element when another times out between two parts.
+	// readAttempts is above one because the kernel lists a long set in several messages, and may skip an element if
+	// another times out in between.
 	readAttempts = 3
 )
 
-// write is what was last put into the kernel.
-type write struct {
+// tableWrite records the last write to the kernel's table.
+type tableWrite struct {
 	blocks       []policy.Block
 	ranges       []addrRange
-	clock        time.Time // the time of day from which the timeouts were computed
+	clock        time.Time // the wall-clock time from which the timeouts were computed
 	began, ended time.Time // monotonic, like the kernel's timeouts, which started between the two
 }
 
-func newWrite(blocks []policy.Block, now time.Time, timeouts bool) *write {
-	w := &write{blocks: blocks, clock: now.Round(0), began: time.Now()}
+func newTableWrite(blocks []policy.Block, now time.Time, timeouts bool) *tableWrite {
+	w := &tableWrite{blocks: blocks, clock: now.Round(0), began: time.Now()}
 	w.ranges = rangesAt(blocks, w.clock, timeouts)
 	return w
 }
 
 // clockDrift returns by how much the clock has been set since the write.
-func (w *write) clockDrift(now time.Time) time.Duration {
+func (w *tableWrite) clockDrift(now time.Time) time.Duration {
 	return now.Round(0).Sub(w.clock.Add(time.Since(w.began)))
 }
 
 // hasBlocks reports whether any range has not timed out yet.
-func (w *write) hasBlocks() bool {
+func (w *tableWrite) hasBlocks() bool {
 	age := time.Since(w.began)
 	return slices.ContainsFunc(w.ranges, func(r addrRange) bool { return r.timeout > age })
 }
 
-// matches reports whether got is what remains of the ranges at an age between minAge and maxAge.
-func (w *write) matches(got []addrRange, minAge, maxAge time.Duration) bool {
+// matches reports whether got equals the written ranges after they have aged by a time between minAge and maxAge.
+func (w *tableWrite) matches(got []addrRange, minAge, maxAge time.Duration) bool {
 	for _, want := range w.ranges {
 		if len(got) == 0 || got[0].from != want.from || got[0].to != want.to {
 			if want.timeout > maxAge {
@@ -66,11 +67,13 @@ func (w *write) matches(got []addrRange, minAge, maxAge time.Duration) bool {
 func (e *Enforcer) verifyLocked() (got tableState, err error) {
 	for range readAttempts {
 		now := e.cfg.Now()
-		// It is read first, so that a change during the reading is seen at the next check. If this fails, every check reads the table.
+		// Read the generation first, so that the next check sees a change made during the comparison. If this fails,
+		// every check reads the table.
 		generation, _ := e.kernel.generation()
 		got, err = e.compareLocked()
 		if err == nil {
-			e.generation, e.lastIntact = generation, now
+			e.generation = generation
+			e.lastIntact = now
 			return got, nil
 		}
 	}
@@ -84,18 +87,18 @@ func (e *Enforcer) compareLocked() (tableState, error) {
 		return got, err
 	}
 	maxAge := time.Since(e.written.began) + timeoutSlack
-	e.countLocked(got)
+	e.addCountersLocked(got)
 	if err := e.compareRules(got); err != nil {
 		return got, err
 	}
 	if !e.written.matches(got.ranges, minAge, maxAge) {
-		return got, fmt.Errorf("table inet %s holds other addresses or ends than the list (%d ranges instead of %d): something else changed it",
+		return got, fmt.Errorf("table inet %s has different addresses or expiry times than the list (%d ranges instead of %d): something else changed it",
 			TableName, len(got.ranges), len(e.written.ranges))
 	}
 	return got, nil
 }
 
-// compareRules checks all of the table but the members of its sets.
+// compareRules checks the whole table except for the members of its sets.
 func (e *Enforcer) compareRules(got tableState) error {
 	if got.dormant {
 		return fmt.Errorf("table inet %s is dormant: something else switched it off", TableName)
@@ -106,9 +109,11 @@ func (e *Enforcer) compareRules(got tableState) error {
 	return nil
 }
 
-// countLocked adds what the table has dropped since it was last read. Its counters fall when rules are removed.
-func (e *Enforcer) countLocked(got tableState) {
+// addCountersLocked adds the packets and bytes that the table has dropped since it was last read. The table's counters
+// can decrease when rules are removed.
+func (e *Enforcer) addCountersLocked(got tableState) {
 	e.packets += got.packets - min(got.packets, e.tablePackets)
 	e.bytes += got.bytes - min(got.bytes, e.tableBytes)
-	e.tablePackets, e.tableBytes = got.packets, got.bytes
+	e.tablePackets = got.packets
+	e.tableBytes = got.bytes
 }

@@ -1,4 +1,5 @@
-// Package enrich knows the zones, places and assets of addresses, and which of them are the site's own.
+// Package enrich adds the zone, geographic location and asset of an address to events, and determines which addresses
+// belong to the site.
 package enrich
 
 import (
@@ -25,7 +26,7 @@ import (
 func ReadZones(c *config.Config) ([]zone.Zone, error) {
 	zones := c.Zones
 	if c.ZonesFile != "" {
-		text, err := readLines(c.ZonesFile, tidyZone)
+		text, err := readLines(c.ZonesFile, normalizeZoneLine)
 		if err != nil {
 			return nil, fmt.Errorf("read zones_file: %w", err)
 		}
@@ -38,7 +39,7 @@ func ReadZones(c *config.Config) ([]zone.Zone, error) {
 	return zones, nil
 }
 
-// OpenZones makes the table of zones. Clouds add theirs later.
+// OpenZones builds the table of zones. The zones of clouds are added later.
 func OpenZones(c *config.Config) (*zone.Table, error) {
 	zones, err := ReadZones(c)
 	if err != nil {
@@ -51,33 +52,35 @@ func OpenZones(c *config.Config) (*zone.Table, error) {
 	return t, nil
 }
 
-// Addresses is what this site knows of addresses. Zones are added where packets are read.
+// Addresses holds the site's information about IP addresses. Zones are added to events where packets are read.
 type Addresses struct {
+	// Places maps addresses to geographic locations.
 	Places *place.Table
 	Zones  *zone.Table
-	Assets *asset.Live // assets_file, and the directory
+	Assets *asset.Live // from assets_file and the directory
 	seen   *asset.Seen
 	file   string
 
-	homeNet atomic.Pointer[func(netip.Addr) bool] // see home
+	homeNet atomic.Pointer[func(netip.Addr) bool] // see InHomeNet and SetHome
 }
 
 const (
-	seenFile  = "addresses" // since when each has been seen
-	seenEvery = 15 * time.Minute
+	firstSeenFile         = "addresses" // the time at which each address was first seen
+	firstSeenSaveInterval = 15 * time.Minute
 )
 
-// Open reads the tables of the configuration, and since when addresses have been seen.
+// Open loads the tables that the configuration names, and the saved first-seen times of addresses.
 func Open(cfg *config.Config, log *slog.Logger) (*Addresses, error) {
-	k := &Addresses{Assets: &asset.Live{}, file: filepath.Join(cfg.Data, seenFile)}
+	ad := &Addresses{Assets: &asset.Live{}, file: filepath.Join(cfg.Data, firstSeenFile)}
 	if cfg.Places != "" {
 		var err error
-		if k.Places, err = openPlaces(cfg.Places); err != nil {
+		ad.Places, err = openPlaces(cfg.Places)
+		if err != nil {
 			return nil, fmt.Errorf("places_file: %w", err)
 		}
 	}
 	if cfg.Assets != "" {
-		text, err := readLines(cfg.Assets, tidyAsset)
+		text, err := readLines(cfg.Assets, normalizeAssetLine)
 		if err != nil {
 			return nil, fmt.Errorf("read assets_file: %w", err)
 		}
@@ -85,81 +88,82 @@ func Open(cfg *config.Config, log *slog.Logger) (*Addresses, error) {
 		if err != nil {
 			return nil, err
 		}
-		k.Assets.File = table
+		ad.Assets.File = table
 	}
-	b, err := os.ReadFile(k.file)
+	b, err := os.ReadFile(ad.file)
 	if err == nil {
-		k.seen, err = asset.DecodeSeen(b)
+		ad.seen, err = asset.DecodeSeen(b)
 	}
 	if err != nil {
 		if !errors.Is(err, os.ErrNotExist) {
-			log.Warn("since when addresses are known has to be learnt again", "file", k.file, "error", err)
+			log.Warn("the first-seen times of addresses must be relearned", "file", ad.file, "error", err)
 		}
-		k.seen = asset.NewSeen(time.Now())
+		ad.seen = asset.NewSeen(time.Now())
 	}
-	if err := k.SetHome(cfg.HomeNet, cfg.Vars); err != nil {
+	if err := ad.SetHome(cfg.HomeNet, cfg.Vars); err != nil {
 		return nil, err
 	}
-	k.Zones, err = OpenZones(cfg)
-	return k, err
+	ad.Zones, err = OpenZones(cfg)
+	return ad, err
 }
 
-// Inside tells whether an address is the site's own: of its home network, or a registered asset's.
-func (k *Addresses) Inside(a netip.Addr) bool {
-	if k.Home(a) {
+// BelongsToSite reports whether an address is in the home network, or is that of a registered asset.
+func (ad *Addresses) BelongsToSite(a netip.Addr) bool {
+	if ad.InHomeNet(a) {
 		return true
 	}
-	_, registered := k.Assets.Find(a)
+	_, registered := ad.Assets.Find(a)
 	return registered
 }
 
-// Seen is since when addresses have been seen.
-func (k *Addresses) Seen() *asset.Seen { return k.seen }
+// Seen returns the table of the times at which addresses were first seen.
+func (ad *Addresses) Seen() *asset.Seen { return ad.seen }
 
-// Tag adds what is known of an event's addresses.
-func (k *Addresses) Tag(e *event.Event) { asset.Tag(e, k.Assets, k.seen) }
+// Tag adds the asset and first-seen information of an event's addresses.
+func (ad *Addresses) Tag(e *event.Event) { asset.Tag(e, ad.Assets, ad.seen) }
 
-// Run writes down now and then since when addresses have been seen.
-func (k *Addresses) Run(ctx context.Context) error {
-	tick := time.NewTicker(seenEvery)
+// Run saves the first-seen times periodically, and when ctx ends.
+func (ad *Addresses) Run(ctx context.Context) error {
+	tick := time.NewTicker(firstSeenSaveInterval)
 	defer tick.Stop()
 	for {
 		select {
 		case <-ctx.Done():
-			return k.save()
+			return ad.save()
 		case <-tick.C:
-			if err := k.save(); err != nil { // the next time, or the end, tries again
+			if err := ad.save(); err != nil { // the next tick or the shutdown tries again
 				return err
 			}
 		}
 	}
 }
 
-func (k *Addresses) save() error {
-	if err := durable.WriteFile(k.file, k.seen.Encode(), 0o600); err != nil {
-		return fmt.Errorf("write down since when addresses are known: %w", err)
+// save writes the first-seen times to their file.
+func (ad *Addresses) save() error {
+	if err := durable.WriteFile(ad.file, ad.seen.Encode(), 0o600); err != nil {
+		return fmt.Errorf("save the first-seen times of addresses: %w", err)
 	}
 	return nil
 }
 
 // SetHome changes which addresses are the site's own.
-func (k *Addresses) SetHome(rule string, vars map[string]string) error {
-	inside, err := behavior.Inside(rule, vars)
+func (ad *Addresses) SetHome(rule string, vars map[string]string) error {
+	inside, err := behavior.HomeNetMatcher(rule, vars)
 	if err != nil {
 		return err
 	}
-	if inside(netip.IPv4Unspecified()) { // "any" suits rules, and does not say whose an address is
+	if inside(netip.IPv4Unspecified()) { // "any" is fine for rules, but does not identify the site's addresses
 		inside = netip.Addr.IsPrivate
 	}
-	k.homeNet.Store(&inside)
+	ad.homeNet.Store(&inside)
 	return nil
 }
 
-// Home tells whether an address is of the home network.
-func (k *Addresses) Home(a netip.Addr) bool { return (*k.homeNet.Load())(a) }
+// InHomeNet reports whether an address is in the home network.
+func (ad *Addresses) InHomeNet(a netip.Addr) bool { return (*ad.homeNet.Load())(a) }
 
-// TagTraffic adds places and assets to an event of the sensor, which has its zones already.
-func (k *Addresses) TagTraffic(e *event.Event) {
-	k.Places.Tag(e)
-	k.Tag(e)
+// TagTraffic adds locations and assets to an event from the sensor, which already has its zones.
+func (ad *Addresses) TagTraffic(e *event.Event) {
+	ad.Places.Tag(e)
+	ad.Tag(e)
 }

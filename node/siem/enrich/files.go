@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	decodedBytesMax = 256 << 20 // of a file that has to be in memory to be decoded
+	decodedBytesMax = 256 << 20 // limit for a file that must be decoded in memory
 	sniffBytes      = 1 << 20
 )
 
@@ -34,13 +34,14 @@ func decode(r io.Reader) ([]byte, error) {
 	return text, err
 }
 
-// readLines reads a text file as any editor saves it, and passes each line through tidy. Lines keep their numbers.
-func readLines(path string, tidy func(string) string) (string, error) {
+// readLines reads a text file in any common encoding. It passes each line that has non-ASCII characters, commas or
+// semicolons through normalize. Line numbers are preserved.
+func readLines(path string, normalize func(string) string) (string, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return "", err
 	}
-	defer func() { _ = file.Close() }() // only read
+	defer func() { _ = file.Close() }() // read-only file
 	text, err := decode(file)
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", path, err)
@@ -48,16 +49,18 @@ func readLines(path string, tidy func(string) string) (string, error) {
 	var b strings.Builder
 	for line := range strings.Lines(string(text)) {
 		if strings.ContainsFunc(line, func(r rune) bool { return r > unicode.MaxASCII || r == ',' || r == ';' }) {
-			line = tidy(strings.TrimSuffix(line, "\n")) + "\n"
+			line = normalize(strings.TrimSuffix(line, "\n")) + "\n"
 		}
 		b.WriteString(line)
 	}
 	return b.String(), nil
 }
 
+// foldAddress converts full-width characters to ASCII, including the Chinese full stop that an input method types for a
+// dot.
 func foldAddress(s string) string { return strings.ReplaceAll(document.Fold(s), "。", ".") }
 
-// firstWord splits a line behind its first word, at a space of any width.
+// firstWord splits a line after its first word, at any Unicode space.
 func firstWord(line string) (word, rest string) {
 	line = strings.TrimLeftFunc(line, func(r rune) bool { return unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) })
 	if at := strings.IndexFunc(line, unicode.IsSpace); at >= 0 {
@@ -66,8 +69,8 @@ func firstWord(line string) (word, rest string) {
 	return line, ""
 }
 
-// tidyZone folds all but the zone's name.
-func tidyZone(line string) string {
+// normalizeZoneLine converts full-width characters to ASCII, except in the zone's name.
+func normalizeZoneLine(line string) string {
 	name, rest := firstWord(line)
 	if strings.HasPrefix(name, "＃") {
 		return ""
@@ -80,20 +83,24 @@ var (
 	assetQuoted = regexp.MustCompile(`=“([^“”"]*)”(\s|$)`)
 )
 
-// tidyAsset folds the address and what a Chinese keyboard puts around the values, which stay as they are.
-func tidyAsset(line string) string {
+// normalizeAssetLine converts the full-width characters of a Chinese keyboard to ASCII, in the address and in the
+// punctuation around the values. The values are unchanged.
+func normalizeAssetLine(line string) string {
 	address, rest := firstWord(line)
-	return foldAddress(address) + " " + assetQuoted.ReplaceAllString(strings.TrimSpace(assetKey.ReplaceAllString(rest, " $1=")), `="$1"$2`)
+	return foldAddress(address) +
+		" " + assetQuoted.ReplaceAllString(strings.TrimSpace(assetKey.ReplaceAllString(rest, " $1=")), `="$1"$2`)
 }
 
-// openPlaces reads places_file. It may be very large, so it is decoded in memory only if its beginning is not plain UTF-8.
+// openPlaces reads places_file. It may be very large, so it is decoded in memory only if its beginning is not plain
+// UTF-8.
 func openPlaces(path string) (*place.Table, error) {
 	file, err := os.Open(path)
 	if err != nil {
-		return nil, fmt.Errorf("read places: %w", err)
+		return nil, fmt.Errorf("read the geolocation database: %w", err)
 	}
-	defer func() { _ = file.Close() }() // only read
+	defer func() { _ = file.Close() }() // read-only file
 	in := bufio.NewReaderSize(file, sniffBytes)
+	// The file may be compressed with gzip.
 	if magic, _ := in.Peek(2); bytes.Equal(magic, []byte{0x1f, 0x8b}) {
 		unpacked, err := gzip.NewReader(in)
 		if err != nil {
@@ -101,9 +108,11 @@ func openPlaces(path string) (*place.Table, error) {
 		}
 		in = bufio.NewReaderSize(unpacked, sniffBytes)
 	}
-	head, _ := in.Peek(sniffBytes) // whoever reads on meets the error again
+	head, _ := in.Peek(sniffBytes) // a read error recurs at the next read
+	// Stream a large file if its first complete lines are plain UTF-8. A zero byte would indicate UTF-16.
 	if len(head) == sniffBytes {
-		if head = head[:bytes.LastIndexByte(head, '\n')+1]; len(head) > 0 && utf8.Valid(head) && bytes.IndexByte(head, 0) < 0 {
+		head = head[:bytes.LastIndexByte(head, '\n')+1]
+		if len(head) > 0 && utf8.Valid(head) && bytes.IndexByte(head, 0) < 0 {
 			return place.Open(path)
 		}
 	}

@@ -27,7 +27,7 @@ import (
 // RouteStorageNodes lists the storage nodes.
 const RouteStorageNodes = api.Prefix + "/storage-nodes"
 
-// StorageNode is a machine that keeps a share of the site's events.
+// StorageNode is a machine that stores a share of the site's events.
 type StorageNode struct {
 	Address string `json:"address"`
 	Up      bool   `json:"up"`
@@ -35,7 +35,9 @@ type StorageNode struct {
 	Size    uint64 `json:"size_bytes" doc:"of its volume, when it last answered"`
 	Free    uint64 `json:"free_bytes"`
 
-	Copy     int  `json:"copy" doc:"1 for store.nodes, 2 for store.mirror_nodes"`
+	// Copy is the replica set that the node belongs to. Each set holds a complete copy of the events.
+	Copy int `json:"copy" doc:"1 for store.nodes, 2 for store.mirror_nodes"`
+	// Complete reports whether the replica set that the node belongs to can answer queries in full.
 	Complete bool `json:"complete" doc:"its copy gives complete answers"`
 }
 
@@ -45,19 +47,22 @@ func (m *Module) storageNodes() []StorageNode {
 		return list
 	}
 	for _, n := range m.Store.Nodes() {
-		one := StorageNode{Address: n.Address, Up: n.Fault == nil, Size: n.Size, Free: n.Free, Copy: 1}
+		node := StorageNode{Address: n.Address, Up: n.Err == nil, Size: n.Size, Free: n.Free, Copy: 1}
+		// Second means that the node is one of the mirror nodes.
 		if n.Second {
-			one.Copy = 2
+			node.Copy = 2
 		}
-		one.Complete = m.isCopyComplete(one.Copy - 1)
-		if !one.Up {
-			one.Error = n.Fault.Error()
+		node.Complete = m.isCopyComplete(node.Copy - 1)
+		if !node.Up {
+			node.Error = n.Err.Error()
 		}
-		list = append(list, one)
+		list = append(list, node)
 	}
 	return list
 }
 
+// isCopyComplete reports whether, for every event class, a copy's storage nodes are all reachable and the copy is not
+// known to lack events.
 func (m *Module) isCopyComplete(copyIndex int) bool {
 	for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
 		if m.nodes.Pool(copyIndex, class).Unreachable() != nil || m.nodes.Router(class).Lacking(copyIndex) != nil {
@@ -67,21 +72,23 @@ func (m *Module) isCopyComplete(copyIndex int) bool {
 	return true
 }
 
-func (n StorageNode) used() float64 { return float64(n.Size-n.Free) / float64(max(n.Size, 1)) }
+func (n StorageNode) usedFraction() float64 { return float64(n.Size-n.Free) / float64(max(n.Size, 1)) }
 
 func (m *Module) checkStorageNodes(context.Context) (telemetry.State, string) {
 	var problems []string
 	for _, n := range m.storageNodes() {
 		if !n.Up {
 			problems = append(problems, fmt.Sprintf("storage node %s is down: %s", n.Address, n.Error))
-		} else if n.used() >= victorialogs.DiskAlarm {
-			problems = append(problems, fmt.Sprintf("storage node %s is %.0f %% full: add another", n.Address, 100*n.used()))
+		} else if n.usedFraction() >= victorialogs.DiskAlarm {
+			problems = append(problems,
+				fmt.Sprintf("storage node %s is %.0f %% full: add another", n.Address, 100*n.usedFraction()))
 		}
 	}
 	problems = append(problems, m.copyProblems()...)
 	problems = append(problems, m.listClockProblems()...)
 	for _, check := range m.storageChecks() {
-		if check.Error != "" && len(problems) == 0 { // a storage node that is down fails the count too
+		// a storage node that is down also fails the count, and is already reported
+		if check.Error != "" && len(problems) == 0 {
 			problems = append(problems, fmt.Sprintf("the stored %s could not be counted: %v", check.Class, check.Error))
 		}
 	}
@@ -91,45 +98,65 @@ func (m *Module) checkStorageNodes(context.Context) (telemetry.State, string) {
 	return telemetry.OK, ""
 }
 
-// listClockProblems names the storage nodes whose clocks disagree with this node's. While this node doubts its own clock, it cannot tell which is wrong.
+// listClockProblems lists the storage nodes whose clocks disagree with this node's. It returns none while this node's
+// own clock is untrusted, because either could be wrong.
 func (m *Module) listClockProblems() (problems []string) {
 	if !m.Clock.Trusted() {
 		return nil
 	}
 	for _, n := range m.Store.Nodes() {
-		if n.Fault == nil && !n.UntrustedTime.IsZero() {
+		if n.Err == nil && !n.UntrustedTime.IsZero() {
 			shown := beijing.Format(n.UntrustedTime, time.DateTime)
-			problems = append(problems, fmt.Sprintf("storage node %s has paused deletion by age, because its clock says %s: correct that clock", n.Address, shown))
+			problems = append(problems, fmt.Sprintf(
+				"storage node %s has paused deletion by age, because its clock says %s: correct that clock", n.Address,
+				shown))
 		}
 	}
 	return problems
 }
 
 func (m *Module) clusterRoutes(r *api.Router) {
-	api.Handle(r, "node", api.Operation{Method: "GET", Path: RouteStorageNodes, ID: "storage-nodes", Need: user.RightSystem, Summary: "The storage nodes, as this node sees them"},
+	api.Handle(r, "node", api.Operation{
+		Method:  "GET",
+		Path:    RouteStorageNodes,
+		ID:      "storage-nodes",
+		Need:    user.RightSystem,
+		Summary: "The storage nodes, as this node sees them",
+	},
 		func(context.Context, *api.NoInput) ([]StorageNode, error) { return m.storageNodes(), nil })
 	m.storageCheckRoutes(r)
 }
 
 func clusterCommands() []command.Command {
-	return command.At(391, storeNodesCommand(), storeKeyCommand(), storeServeCommand())
+	return command.WithOrder(391, storeNodesCommand(), storeKeyCommand(), storeServeCommand())
 }
 
 func storeNodesCommand() command.Command {
-	return command.ForNode("store nodes", "", 0, 0, "list the storage nodes", `Shows each address of store.nodes (copy 1) and store.mirror_nodes (copy 2) as this node sees it. A copy is complete when all its storage nodes are up
+	return command.ForNode("store nodes", "", 0, 0, "list the storage nodes",
+		`Shows each address of store.nodes (copy 1) and store.mirror_nodes (copy 2) as this node sees it. A copy is complete when all its storage nodes are up
 and it has no events to catch up on.
 
     fengsui store nodes`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			all, err := api.Get[[]StorageNode](ctx, c, RouteStorageNodes, nil)
-			if err != nil {
-				return err
+			return func(ctx context.Context, c *api.Client) error {
+				all, err := api.Get[[]StorageNode](ctx, c, RouteStorageNodes, nil)
+				if err != nil {
+					return err
+				}
+				return command.PrintAll(f, all, []string{
+					"address", "answers", "disk used", "copy", "complete", "error…",
+				},
+					func(n StorageNode) []any {
+						return []any{
+							n.Address,
+							command.YesNo(n.Up),
+							fmt.Sprintf("%.0f %%", 100*n.usedFraction()),
+							n.Copy,
+							command.YesNo(n.Complete),
+							f.Env.Message(n.Error),
+						}
+					})
 			}
-			return command.PrintAll(f, all, []string{"address", "answers", "disk used", "copy", "complete", "error…"}, func(n StorageNode) []any {
-				return []any{n.Address, command.YesNo(n.Up), fmt.Sprintf("%.0f %%", 100*n.used()), n.Copy, command.YesNo(n.Complete), f.Env.Message(n.Error)}
-			})
-		}
-	})
+		})
 }
 
 func storeKeyCommand() command.Command {
@@ -159,7 +186,9 @@ func storeKeyCommand() command.Command {
 
 func storeServeCommand() command.Command {
 	return command.Command{
-		Name: "store serve", Args: "--dir DIR [--listen ADDRESS:PORT] [--key FILE] [--events DAYS] [--logs DAYS] [--alerts DAYS] [--json]", Summary: "run a storage node",
+		Name:    "store serve",
+		Args:    "--dir DIR [--listen ADDRESS:PORT] [--key FILE] [--events DAYS] [--logs DAYS] [--alerts DAYS] [--json]",
+		Summary: "run a storage node",
 		Help: `Keeps a share of a site's events in DIR, for the nodes that list it in store.nodes. It listens at TCP port 7410, and the key is DIR/store.key.
 Events and logs are kept for 184 days and alerts for 366; the site's own settings may not ask for more.
 
@@ -170,7 +199,10 @@ Events and logs are kept for 184 days and alerts for 366; the site's own setting
 
 func runStoreServe(ctx context.Context, e command.Env, args []string) (err error) {
 	f := command.NewFlags(e)
-	dir, listen, keyFile := f.String("dir", "", "where events are kept"), f.String("listen", ":7410", "TCP address"), f.String("key", "", "file from fengsui store key")
+	dir := f.String("dir", "", "where events are kept")
+	listen := f.String("listen", ":7410", "TCP address")
+	keyFile := f.String("key", "", "file from fengsui store key")
+	// These are the retention periods, indexed by event class.
 	days := []*int{f.Int("events", 184, "days"), f.Int("logs", 184, "days"), f.Int("alerts", 366, "days")}
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
@@ -183,7 +215,7 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 	}
 	cfg := victorialogs.Config{Node: "storage"}
 	for i, n := range days {
-		cfg.Kept[i] = time.Duration(min(max(*n, 1), 36500)) * 24 * time.Hour
+		cfg.Retention[i] = time.Duration(min(max(*n, 1), 36500)) * 24 * time.Hour
 	}
 	self, selfErr := os.Executable()
 	key, keyErr := cluster.LoadKey(*keyFile)
@@ -191,8 +223,13 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 	if err := errors.Join(err, selfErr, keyErr); err != nil {
 		return err
 	}
-	cfg.Dir, cfg.Command = *dir, []string{self, EngineWord}
-	cfg.Clock = clockguard.Open(clockguard.Config{Dir: *dir, DataFiles: []string{"*/data/partitions/*/datadb"}, Logger: cfg.Logger})
+	cfg.Dir = *dir
+	cfg.Command = []string{self, EngineSubcommand}
+	cfg.Clock = clockguard.Open(clockguard.Config{
+		Dir:       *dir,
+		DataFiles: []string{"*/data/partitions/*/datadb"},
+		Logger:    cfg.Logger,
+	})
 	store, err := victorialogs.New(cfg)
 	if err == nil {
 		err = durable.EnsureDir(*dir, 0o700)
@@ -210,28 +247,30 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 		return err
 	}
 	defer func() { _ = listener.Close() }() // the server may have closed it
-	at := listener.Addr().String()
-	err = command.Present(f, map[string]string{"listen": at}, systemd.Ready(e.Getenv("NOTIFY_SOCKET"), at), func(map[string]string) string {
-		return f.Sprintf("the storage node listens at %s", at) + "\n"
-	})
+	address := listener.Addr().String()
+	err = command.Present(f, map[string]string{"listen": address}, systemd.Ready(e.Getenv("NOTIFY_SOCKET"), address),
+		func(map[string]string) string {
+			return f.Sprintf("the storage node listens at %s", address) + "\n"
+		})
 	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	watching := task.Group{Stop: cancel}
-	var gone error
+	var dirErr error
 	watching.Go(func() {
 		defer cancel()
-		gone = watchStorageDirectory(ctx, *dir)
+		dirErr = watchStorageDirectory(ctx, *dir)
 	})
 	watching.Go(func() { _ = cfg.Clock.Run(ctx) }) // it ends only with ctx
 	err = store.Serve(ctx, listener, key)
 	cancel()
 	watching.Wait()
-	return errors.Join(err, gone)
+	return errors.Join(err, dirErr)
 }
 
-// FullVolumes returns the share in use of each volume above the threshold, by this node's name or a storage node's address.
+// FullVolumes returns the used fraction of each volume that is above the alarm threshold, keyed by this node's name or
+// a storage node's address.
 func (m *Module) FullVolumes() map[string]float64 {
 	full := map[string]float64{}
 	if m.Store == nil {
@@ -239,12 +278,12 @@ func (m *Module) FullVolumes() map[string]float64 {
 	}
 	for _, s := range m.Store.States() {
 		if s.Alarm {
-			full[m.Config.Node] = s.Used
+			full[m.Config.Node] = s.UsedFraction
 		}
 	}
 	for _, n := range m.storageNodes() {
-		if n.used() >= victorialogs.DiskAlarm {
-			full[n.Address] = n.used()
+		if n.usedFraction() >= victorialogs.DiskAlarm {
+			full[n.Address] = n.usedFraction()
 		}
 	}
 	return full

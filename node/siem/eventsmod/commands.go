@@ -26,7 +26,9 @@ import (
 
 func storeTailCommand() command.Command {
 	return command.Command{
-		Name: "store tail", Args: "[FILTER] [--last 10] [--stop] [--json]", Summary: "print events as this node receives them, until Ctrl-C",
+		Name:    "store tail",
+		Args:    "[FILTER] [--last 10] [--stop] [--json]",
+		Summary: "print events as this node receives them, until Ctrl-C",
 		Help: `Reads flows, transactions, files and logs from the node's journal, before they are in the store. The node need not be running.
 FILTER is the first part of a search, in LogsQL. --last counts events before FILTER. --stop exits after the existing events.
 
@@ -42,20 +44,20 @@ func runStoreTail(ctx context.Context, e command.Env, args []string) error {
 	if err := f.ParseArgs(args, 0, -1, ""); err != nil {
 		return err
 	}
-	dir, cfg, cred, err := dataOwner(f) // the journal is sealed
+	dir, cfg, cred, err := loadNodeIdentity(f) // the journal is encrypted, so the node's keys are needed
 	if err != nil {
 		return err
 	}
-	wanted := strings.Join(f.Args, " ")
-	if wanted == "" {
-		wanted = "*"
+	filterText := strings.Join(f.Args, " ")
+	if filterText == "" {
+		filterText = "*"
 	}
-	x := logsql.Expand(wanted)
-	filter, err := logsql.ParseFilter(x.Text, time.Now())
-	if err = cmp.Or(x.Err, err); err != nil {
+	expanded := logsql.Expand(filterText)
+	filter, err := logsql.ParseFilter(expanded.Text, time.Now())
+	if err = cmp.Or(expanded.Err, err); err != nil {
 		return command.Usagef("%v", err)
 	}
-	for _, w := range x.Warnings(nil) {
+	for _, w := range expanded.Warnings(nil) {
 		e.Notef("warning: %s\n", e.Message(w.Text))
 	}
 	node := cfg.Site + "/" + cfg.Node
@@ -65,7 +67,8 @@ func runStoreTail(ctx context.Context, e command.Env, args []string) error {
 	err = wal.Follow(ctx, filepath.Join(dir, format.EventsDir), cred.Sealer, *last, !*stop, func(b *event.Batch) error {
 		for i := range b.Len() {
 			b.Event(i, &ev)
-			if row.Set(&ev, node); !filter.Match(&row) {
+			row.Set(&ev, node)
+			if !filter.Match(&row) {
 				continue
 			}
 			if *f.JSON {
@@ -85,11 +88,12 @@ func runStoreTail(ctx context.Context, e command.Env, args []string) error {
 	return err
 }
 
-// appendEvent writes an event as one line for people.
+// appendEvent appends an event as one human-readable line.
 func appendEvent(dst []byte, e *event.Event) []byte {
 	dst = append(dst, beijing.Format(e.When(), "15:04:05.000")...)
 	dst = fmt.Appendf(dst, "  %-8s", terminal.Clean(e.Kind))
 	fields := e.Fields()
+	// A field with several values takes consecutive elements, and End returns the index after the last.
 	for i := 0; i < len(fields); i = e.End(i) {
 		dst = append(append(append(dst, ' '), terminal.Clean(e.NameOf(&fields[i]))...), '=')
 		for j := i; j < e.End(i); j++ {
@@ -104,7 +108,9 @@ func appendEvent(dst []byte, e *event.Event) []byte {
 
 func storeVerifyCommand() command.Command {
 	return command.Command{
-		Name: "store verify", Args: "[--mend] [--local] [--yes] [--json]", Summary: "check this node's stored events for damage",
+		Name:    "store verify",
+		Args:    "[--mend] [--local] [--yes] [--json]",
+		Summary: "check this node's stored events for damage",
 		Help: `Verifies the checksum of every batch in the journal, and each finished file of journal and store against the SM3 that the node signed (in the store,
 when the day is over). The node may be running. Exit code 1 when something is damaged or was changed. --mend sets damaged parts of the store aside, so
 that the rest of their day can be searched; fengsui store restore restores a whole day from a backup.
@@ -119,7 +125,7 @@ always with store.url. --local checks only this node's own files.
 
 func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
-	mend := f.Bool("mend", false, "set damaged parts of the store aside")
+	repair := f.Bool("mend", false, "set damaged parts of the store aside")
 	local := f.Bool("local", false, "leave out storage nodes and store.url")
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
@@ -128,7 +134,7 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	if *mend {
+	if *repair {
 		if err := f.Confirm("Damaged parts of the store will be set aside, and missing events will be accepted as lost and not be reported again."); err != nil {
 			return err
 		}
@@ -144,24 +150,24 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 	if err != nil || len(chain) == 0 {
 		return fmt.Errorf("read the node's certificate: %w", err)
 	}
-	found, err := wal.Verify(ctx, filepath.Join(dir, format.EventsDir), func(text, signature []byte) error {
+	journalFindings, err := wal.Verify(ctx, filepath.Join(dir, format.EventsDir), func(text, signature []byte) error {
 		return chain[0].PublicKey().Verify(wal.ManifestLabel, text, signature)
 	})
 	if err != nil {
 		return err
 	}
-	progress.Show("%d events of the journal are verified; verifying the store …", found.Events)
-	store, about, err := verifyStore(ctx, e, dir, chain[0].PublicKey(), *mend)
+	progress.Show("%d events of the journal are verified; verifying the store …", journalFindings.Events)
+	storeFindings, storeLines, err := verifyStore(ctx, e, dir, chain[0].PublicKey(), *repair)
 	if err != nil {
 		return err
 	}
-	missing, counted, err := verifyCounts(ctx, e, dir, *mend)
+	missing, countLines, err := verifyCounts(ctx, e, dir, *repair)
 	if err != nil {
 		return err
 	}
 	var external externalFindings
 	if !*local {
-		external, err = verifyExternal(ctx, e, dir, *mend)
+		external, err = verifyExternal(ctx, e, dir, *repair)
 		if err != nil {
 			return err
 		}
@@ -170,38 +176,45 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 		missing[class] = append(missing[class], gaps...)
 	}
 	progress.Done()
-	about = slices.Concat(about, counted, external.lines)
+	storeLines = slices.Concat(storeLines, countLines, external.lines)
 	if *f.JSON {
 		err = command.PrintJSON(e.Stdout, struct {
 			wal.Findings
 			Store     map[string]maintenance.Findings `json:"store"`
 			Missing   map[string][]counts.Gap         `json:"missing,omitempty"`
 			Unchecked []string                        `json:"unchecked,omitempty"`
-		}{found, store, missing, external.unchecked})
+		}{journalFindings, storeFindings, missing, external.unchecked})
 	} else {
-		lines := []any{"journal", e.Sprintf("%d events in %d batches, %d files, %d MB; %d files are as they were signed", found.Events, found.Batches, found.Files, found.Bytes>>20, found.Signed)}
-		for _, d := range found.Damaged {
+		lines := []any{
+			"journal",
+			e.Sprintf("%d events in %d batches, %d files, %d MB; %d files are as they were signed",
+				journalFindings.Events,
+				journalFindings.Batches, journalFindings.Files, journalFindings.Bytes>>20, journalFindings.Signed),
+		}
+		for _, d := range journalFindings.Damaged {
 			lines = append(lines, "damaged", e.Sprintf("%s at byte %d: %d events are lost", d.File, d.Offset, d.Events))
 		}
-		for _, c := range found.Changed {
+		for _, c := range journalFindings.Changed {
 			lines = append(lines, "changed", e.Message(c))
 		}
-		err = command.Pairs(e.Stdout, append(lines, about...)...)
+		err = command.PrintPairs(e.Stdout, append(lines, storeLines...)...)
 	}
-	bad := len(found.Damaged) + len(found.Changed) + len(missing) + len(external.unchecked)
-	for _, s := range store {
-		bad += len(s.Damaged) + len(s.Changed)
+	problems := len(journalFindings.Damaged) + len(journalFindings.Changed) + len(missing) + len(external.unchecked)
+	for _, s := range storeFindings {
+		problems += len(s.Damaged) + len(s.BadManifests)
 	}
-	if err == nil && bad > 0 {
+	if err == nil && problems > 0 {
 		return command.Exit(command.ExitFailed)
 	}
 	return err
 }
 
-// EngineWord, as the first argument, makes this program the engine of an event store. It is no command: the node starts it, nobody else.
-const EngineWord = "engine-of-event-store"
+// EngineSubcommand, as the first argument, makes this program run as the engine of an event store. It is not a user
+// command: only the node starts it.
+const EngineSubcommand = "engine-of-event-store"
 
-// runEngine ends when standard input does. Signals are the parent's: it ends its engines in order.
+// runEngine runs the engine until standard input is closed. Signals are left to the parent process, which stops its
+// engines in order.
 func runEngine(_ context.Context, e command.Env, args []string) error {
 	return child.Serve(args, e.Stdin, e.Stdout)
 }

@@ -23,32 +23,33 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// storeClasses are the storages in it.
+// storeClasses returns the directory name of each event class's storage in the event store.
 func storeClasses() map[event.Class]string {
 	return map[event.Class]string{event.ClassTraffic: "events", event.ClassLog: "logs", event.ClassAlert: "alerts"}
 }
 
-// storage is one of them, with its engine if that runs.
-type storage struct {
+// classStorage is the storage of one event class, with its engine if that is running.
+type classStorage struct {
 	class, dir string
 	engine     maintenance.Engine
 }
 
-// eachStorage calls f for each storage of a node.
-func eachStorage(data string, f func(s storage) error) error {
+// eachStorage calls f for the storage of each event class of a node.
+func eachStorage(data string, f func(s classStorage) error) error {
 	for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
-		s := storage{class: storeClasses()[class]}
+		s := classStorage{class: storeClasses()[class]}
 		s.dir = filepath.Join(data, format.StoreDir, s.class)
-		days, err := victorialogs.OpenDays(s.dir)
+		// OpenDays returns nil if the storage's engine is not running.
+		engine, err := victorialogs.OpenDays(s.dir)
 		if err != nil {
 			return err
 		}
-		if days != nil {
-			s.engine = days
+		if engine != nil {
+			s.engine = engine
 		}
 		err = f(s)
-		if days != nil {
-			err = errors.Join(err, days.Close())
+		if engine != nil {
+			err = errors.Join(err, engine.Close())
 		}
 		if err != nil {
 			return fmt.Errorf("%s: %w", s.class, err)
@@ -57,18 +58,20 @@ func eachStorage(data string, f func(s storage) error) error {
 	return nil
 }
 
-// dataOwner reads who a node is, from its data directory.
-func dataOwner(f *command.Flags) (dir string, cfg *config.Config, cred *enrol.Credentials, err error) {
-	if dir, err = f.DataDir(); err != nil {
+// loadNodeIdentity loads a node's configuration and credentials from its data directory.
+func loadNodeIdentity(f *command.Flags) (dir string, cfg *config.Config, cred *enrol.Credentials, err error) {
+	dir, err = f.DataDir()
+	if err != nil {
 		return dir, nil, nil, err
 	}
 	if err := format.Check(dir); err != nil {
 		return dir, nil, nil, err
 	}
-	if cfg, err = config.Load(filepath.Join(dir, config.FileName), config.Overrides{}); err != nil {
+	cfg, err = config.Load(filepath.Join(dir, config.FileName), config.Overrides{})
+	if err != nil {
 		return dir, nil, nil, err
 	}
-	if migrate.Due(cfg) {
+	if migrate.NeededFor(cfg) {
 		return dir, nil, nil, fmt.Errorf("%s has format 1: start the node once, which migrates it", dir)
 	}
 	pass, err := cfg.Passphrase()
@@ -78,26 +81,33 @@ func dataOwner(f *command.Flags) (dir string, cfg *config.Config, cred *enrol.Cr
 	return dir, cfg, cred, err
 }
 
-// verifyStore checks the storages; with mend it puts aside what is damaged. It returns lines for people.
-func verifyStore(ctx context.Context, e command.Env, dir string, key *gmcrypto.PublicKey, mend bool) (all map[string]maintenance.Findings, lines []any, err error) {
+// verifyStore checks the storages, and quarantines damaged parts if repair is set. It also returns lines for display.
+func verifyStore(
+	ctx context.Context, e command.Env, dir string, key *gmcrypto.PublicKey, repair bool,
+) (all map[string]maintenance.Findings, lines []any, err error) {
 	all = map[string]maintenance.Findings{}
-	err = eachStorage(dir, func(s storage) error {
-		found, err := maintenance.Verify(ctx, s.dir, func(text, signature []byte) error { return key.Verify(maintenance.Label, text, signature) })
+	err = eachStorage(dir, func(s classStorage) error {
+		found, err := maintenance.Verify(ctx, s.dir, func(text, signature []byte) error {
+			return key.Verify(maintenance.Label, text, signature)
+		})
 		if err != nil {
 			return err
 		}
 		all[s.class] = found
-		lines = append(lines, s.class, e.Sprintf("%d days, %d MB; %d parts are as they were signed, %d are not signed yet", found.Days, found.Bytes>>20, found.Parts, found.Unsigned))
-		for _, day := range found.Changed {
+		lines = append(lines, s.class,
+			e.Sprintf("%d days, %d MB; %d parts are as they were signed, %d are not signed yet", found.Days,
+				found.Bytes>>20, found.Parts, found.Unsigned))
+		for _, day := range found.BadManifests {
 			lines = append(lines, "changed", e.Sprintf("what was signed of %s is not the node's", day))
 		}
 		for _, d := range found.Damaged {
-			what := fmt.Sprintf("%s %s: %s", d.Day, d.Part, e.Message(d.Why))
+			description := fmt.Sprintf("%s %s: %s", d.Day, d.Part, e.Message(d.Why))
 			if d.Rows > 0 {
-				what = e.Sprintf("%d events between %s and %s: %s of %s: %s", d.Rows, command.When(d.From), command.When(d.To), d.Part, d.Day, e.Message(d.Why))
+				description = e.Sprintf("%d events between %s and %s: %s of %s: %s", d.Rows,
+					command.FormatTime(d.From), command.FormatTime(d.To), d.Part, d.Day, e.Message(d.Why))
 			}
-			lines = append(lines, "damaged", what)
-			if mend {
+			lines = append(lines, "damaged", description)
+			if repair {
 				where, err := maintenance.Quarantine(ctx, s.dir, s.engine, d)
 				if err != nil {
 					return err
@@ -112,16 +122,19 @@ func verifyStore(ctx context.Context, e command.Env, dir string, key *gmcrypto.P
 
 func storeBackupCommand() command.Command {
 	return command.Command{
-		Name: "store backup", Args: "--to DIR [--json]", Summary: "back up this node's events to a directory, encrypted",
+		Name:    "store backup",
+		Args:    "--to DIR [--json]",
+		Summary: "back up this node's events to a directory, encrypted",
 		Help: `Copies flows, transactions, files, logs and alerts, day by day, whether or not the node runs. A second backup into the same directory copies only what is new.
 It is encrypted with the site's data key, which is in the site's own backup: take that too (fengsui node backup). DIR should be on another machine's disk.
 Events on storage nodes or at store.url are not copied: the exit code is then 1.
 
     fengsui store backup --to /mnt/backup/440106-n1` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
-			return copyStore(ctx, e, args, "to", func(s storage, other string, vault sealfile.Vault) (maintenance.Copied, error) {
-				return maintenance.Backup(ctx, s.dir, other, s.class, s.engine, vault)
-			})
+			return copyStore(ctx, e, args,
+				"to", func(s classStorage, backupDir string, vault sealfile.Vault) (maintenance.CopySummary, error) {
+					return maintenance.Backup(ctx, s.dir, backupDir, s.class, s.engine, vault)
+				})
 		},
 	}
 }
@@ -135,65 +148,78 @@ in too, without duplicates. The node must belong to the site that made the backu
 
     fengsui store restore --from /mnt/backup/440106-n1` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
-			return copyStore(ctx, e, args, "from", func(s storage, other string, vault sealfile.Vault) (maintenance.Copied, error) {
-				if _, err := os.Stat(other); errors.Is(err, os.ErrNotExist) {
-					return maintenance.Copied{}, nil
-				}
-				return maintenance.Restore(ctx, other, s.dir, s.class, s.engine, vault)
-			})
+			return copyStore(ctx, e, args,
+				"from", func(s classStorage, backupDir string, vault sealfile.Vault) (maintenance.CopySummary, error) {
+					if _, err := os.Stat(backupDir); errors.Is(err, os.ErrNotExist) {
+						return maintenance.CopySummary{}, nil
+					}
+					return maintenance.Restore(ctx, backupDir, s.dir, s.class, s.engine, vault)
+				})
 		},
 	}
 }
 
-func copyStore(_ context.Context, e command.Env, args []string, way string, f func(s storage, other string, vault sealfile.Vault) (maintenance.Copied, error)) error {
-	fl := command.NewFlags(e).ForNode()
-	other := fl.String(way, "", "directory of the backup")
-	if err := fl.ParseArgs(args, 0, 0, ""); err != nil {
+// copyStore implements both store backup (flagName "to") and store restore (flagName "from"). It calls copyClass for
+// each event class and prints the results.
+func copyStore(
+	_ context.Context,
+	e command.Env,
+	args []string,
+	flagName string,
+	copyClass func(s classStorage, backupDir string, vault sealfile.Vault) (maintenance.CopySummary, error),
+) error {
+	flags := command.NewFlags(e).ForNode()
+	backupRoot := flags.String(flagName, "", "directory of the backup")
+	if err := flags.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
-	if *other == "" {
-		return command.Usagef("want --%s DIR", way)
+	if *backupRoot == "" {
+		return command.Usagef("want --%s DIR", flagName)
 	}
-	if way == "to" {
-		_ = os.Mkdir(*other, 0o700) // what is wrong with it shows below
+	if flagName == "to" {
+		_ = os.Mkdir(*backupRoot, 0o700) // a failure is reported by the Stat below
 	}
-	if _, err := os.Stat(*other); err != nil {
+	if _, err := os.Stat(*backupRoot); err != nil {
 		return fmt.Errorf("find the backup: %w", err)
 	}
-	dir, cfg, cred, err := dataOwner(fl)
+	dir, cfg, cred, err := loadNodeIdentity(flags)
 	if err != nil {
 		return err
 	}
-	all := map[string]maintenance.Copied{}
+	all := map[string]maintenance.CopySummary{}
 	var damage error
 	progress := e.Progress()
 	t := terminal.NewTable("class", "days>", "parts copied>", "there already>", "MB>", "left as they are…")
-	err = eachStorage(dir, func(s storage) error {
+	err = eachStorage(dir, func(s classStorage) error {
 		progress.Show("copying %s (%d of %d) …", e.T(s.class), len(all)+1, len(storeClasses()))
-		done, err := f(s, filepath.Join(*other, s.class), sealfile.Vault{Sealer: cred.Sealer})
+		copied, err := copyClass(s, filepath.Join(*backupRoot, s.class), sealfile.Vault{Sealer: cred.Sealer})
 		progress.Done()
-		all[s.class] = done
-		t.Row(command.Word(s.class), done.Days, done.Parts, done.Had, done.Bytes>>20, strings.Join(done.Skipped, " "))
-		for _, what := range done.Damaged {
+		all[s.class] = copied
+		t.Row(command.Word(s.class), copied.Days, copied.Parts, copied.AlreadyPresent, copied.Bytes>>20,
+			strings.Join(copied.Skipped, " "))
+		for _, what := range copied.Damaged {
 			damage = errors.Join(damage, fmt.Errorf("%s: the backup has lost %s", s.class, what))
 		}
-		for _, day := range done.Kept {
-			e.Notef("%s: the earlier copy %s holds what the store has no more, and is kept: fengsui store restore brings it back\n", command.Word(s.class), day)
+		// Archived lists earlier backups of days that were kept, because they may hold events that the store no longer has.
+		for _, day := range copied.Archived {
+			e.Notef("%s: the earlier copy %s holds what the store has no more, and is kept: fengsui store restore brings it back\n",
+				command.Word(s.class), day)
 		}
-		if len(done.Skipped) > 0 && s.engine != nil {
-			e.Notef("%s: days that the store has begun stay as they are while the node runs; to fill them, stop it and restore again\n", command.Word(s.class))
+		if len(copied.Skipped) > 0 && s.engine != nil {
+			e.Notef("%s: days that the store has begun stay as they are while the node runs; to fill them, stop it and restore again\n",
+				command.Word(s.class))
 		}
 		return err
 	})
 	if err != nil {
 		return err
 	}
-	if way == "to" {
+	if flagName == "to" {
 		damage = errors.Join(damage, checkBackupCoverage(cfg.Store))
-	} else if cfg.Store.External() {
+	} else if cfg.Store.IsExternal() {
 		e.Notef("the restored events are in this node's own directory, which is not searched: run fengsui store move\n")
 	}
-	if *fl.JSON {
+	if *flags.JSON {
 		return errors.Join(command.PrintJSON(e.Stdout, all), damage)
 	}
 	return errors.Join(t.Print(e.Stdout), damage)
@@ -216,14 +242,14 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
-	dir, cfg, _, err := dataOwner(f)
+	dir, cfg, _, err := loadNodeIdentity(f)
 	if err != nil {
 		return err
 	}
-	if !cfg.Store.External() {
+	if !cfg.Store.IsExternal() {
 		return command.Usagef("store.url in the configuration names no cluster")
 	}
-	if err := eachStorage(dir, func(s storage) error {
+	if err := eachStorage(dir, func(s classStorage) error {
 		if s.engine != nil {
 			return errors.New("the node still keeps its events here: start it again, so that it takes up store.url")
 		}
@@ -236,22 +262,31 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 		return fmt.Errorf("find this program: %w", err)
 	}
 	days := func(d int) time.Duration { return time.Duration(d) * 24 * time.Hour }
-	own := victorialogs.Config{
-		Node: cfg.Site + "/" + cfg.Node, Dir: filepath.Join(dir, format.StoreDir), Command: []string{self, EngineWord},
-		Kept: victorialogs.Kept{days(cfg.Store.EventDays), days(cfg.Store.LogDays), days(cfg.Store.AlertDays)}, Logger: slog.New(slog.DiscardHandler),
+	localConfig := victorialogs.Config{
+		Node:    cfg.Site + "/" + cfg.Node,
+		Dir:     filepath.Join(dir, format.StoreDir),
+		Command: []string{self, EngineSubcommand},
+		Retention: victorialogs.RetentionPeriods{
+			days(cfg.Store.EventDays), days(cfg.Store.LogDays), days(cfg.Store.AlertDays),
+		},
+		Logger: slog.New(slog.DiscardHandler),
 	}
-	cluster := own
+	clusterConfig := localConfig
 	if cfg.Store.URL != "" {
-		cluster.Dir, cluster.Command, cluster.URL = "", nil, cfg.Store.URL
-	} else { // beside the running node, with engines and an outbox of its own
-		cluster.Dir, cluster.Purpose = filepath.Join(own.Dir, "move"), " move"
-		cluster.KeyFile, cluster.Nodes = cfg.Store.KeyFile, func() []string { return cfg.Store.Nodes }
+		clusterConfig.Dir = ""
+		clusterConfig.Command = nil
+		clusterConfig.URL = cfg.Store.URL
+	} else { // run alongside the node, with separate engines and outboxes
+		clusterConfig.Dir = filepath.Join(localConfig.Dir, "move")
+		clusterConfig.Purpose = " move"
+		clusterConfig.KeyFile = cfg.Store.KeyFile
+		clusterConfig.Nodes = func() []string { return cfg.Store.Nodes }
 	}
-	from, err := victorialogs.New(own)
+	from, err := victorialogs.New(localConfig)
 	if err != nil {
 		return err
 	}
-	to, err := victorialogs.New(cluster)
+	to, err := victorialogs.New(clusterConfig)
 	if err != nil {
 		return err
 	}
@@ -267,27 +302,35 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 		return err
 	}
 	if len(cfg.Store.MirrorNodes) > 0 { // the events go to the first copy, and the node fills the second from there
-		if err := victorialogs.SuspectMirror(own.Dir); err != nil {
+		if err := victorialogs.MarkMirrorSuspect(localConfig.Dir); err != nil {
 			return err
 		}
-		defer func(dir string) { err = errors.Join(err, victorialogs.SuspectMirror(dir)) }(own.Dir)
+		defer func(dir string) { err = errors.Join(err, victorialogs.MarkMirrorSuspect(dir)) }(localConfig.Dir)
 	}
-	m := maintenance.Move{Dir: own.Dir, Node: own.Node, From: from, To: to, Tell: func(class string, day time.Time, rows uint64) {
-		e.Notef("%s  %s  %d\n", day.Format(time.DateOnly), command.Word(class), rows)
-	}}
-	rows, err := m.Run(ctx, storeClasses(), func(class string) ([]string, error) { return maintenance.Days(filepath.Join(own.Dir, class)) })
+	m := maintenance.Move{
+		Dir:  localConfig.Dir,
+		Node: localConfig.Node,
+		From: from,
+		To:   to,
+		OnDayDone: func(class string, day time.Time, rows uint64) {
+			e.Notef("%s  %s  %d\n", day.Format(time.DateOnly), command.Word(class), rows)
+		},
+	}
+	rows, err := m.Run(ctx, storeClasses(), func(class string) ([]string, error) {
+		return maintenance.Days(filepath.Join(localConfig.Dir, class))
+	})
 	if err == nil {
 		err = to.Drain(ctx)
 	}
 	if err != nil {
 		return err
 	}
-	if cfg.Store.URL == "" { // the directory also holds what is on its way to the storage nodes
-		own.Dir = filepath.Join(own.Dir, "{events,logs,alerts,move}")
+	if cfg.Store.URL == "" { // the directory also holds the outboxes for the storage nodes, which must stay
+		localConfig.Dir = filepath.Join(localConfig.Dir, "{events,logs,alerts,move}")
 	}
 	if *f.JSON {
-		return command.PrintJSON(e.Stdout, map[string]any{"moved": rows, "left": own.Dir})
+		return command.PrintJSON(e.Stdout, map[string]any{"moved": rows, "left": localConfig.Dir})
 	}
-	e.Printf("%d events have moved; when you have seen them there, remove %s\n", rows, own.Dir)
+	e.Printf("%d events have moved; when you have seen them there, remove %s\n", rows, localConfig.Dir)
 	return nil
 }

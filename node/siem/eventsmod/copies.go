@@ -17,16 +17,17 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// clusterCopyKeep is how long copies last where the store is a cluster of its own: only what waits in the journal depends on this node's disk.
-const clusterCopyKeep = 8 * 24 * time.Hour
+// externalStoreCopyTTL is how long copies of logs are kept when the store is an external cluster. In that case only the
+// logs still waiting in the journal depend on this node's disk.
+const externalStoreCopyTTL = 8 * 24 * time.Hour
 
-// LogJournal is the journal for whoever acknowledges logs.
+// LogJournal is the journal for inputs that acknowledge logs to their senders.
 type LogJournal struct {
 	*wal.Journal
-	copies *logcopy.Service // nil: this node keeps no events
+	copies *logcopy.Service // nil if this node stores no events
 }
 
-// Commit also waits, in a site of several nodes, until a second node has the logs on disk.
+// Commit commits the journal. In a site of several nodes, it also waits until a second node has the logs on disk.
 func (j LogJournal) Commit(ctx context.Context) error {
 	if j.copies == nil {
 		return j.Journal.Commit(ctx)
@@ -34,10 +35,10 @@ func (j LogJournal) Commit(ctx context.Context) error {
 	return j.copies.Commit(ctx)
 }
 
-// Logs returns the journal for whoever acknowledges logs.
+// Logs returns the journal for inputs that acknowledge logs to their senders.
 func (m *Module) Logs() LogJournal { return LogJournal{m.Journal, m.copies} }
 
-// MissingLogs says why a search lacks logs that exist as copies; "" when it does not.
+// MissingLogs returns the reason why searches lack logs that exist as copies, or "" if none are missing.
 func (m *Module) MissingLogs() string {
 	if m.copies == nil {
 		return ""
@@ -45,11 +46,16 @@ func (m *Module) MissingLogs() string {
 	return m.copies.Missing()
 }
 
-// openCopies needs the store and the pump.
+// openCopies opens the service that copies logs to other nodes. The store must be open, and so must the pump, which
+// moves events from the journal into the store.
 func (m *Module) openCopies() (err error) {
 	cfg := logcopy.Config{
-		Dir: filepath.Join(m.Config.Data, format.CopiesDir), Node: m.Config.Node, Journal: m.Journal, Sealer: m.Cred.Sealer, Peers: m.otherNodes,
-		Clock: m.Clock,
+		Dir:     filepath.Join(m.Config.Data, format.CopiesDir),
+		Node:    m.Config.Node,
+		Journal: m.Journal,
+		Sealer:  m.Cred.Sealer,
+		Peers:   m.otherNodes,
+		Clock:   m.Clock,
 		Dial: func(ctx context.Context, node string) (net.Conn, error) {
 			return m.mesh.OpenNode(ctx, node, link.KindLogCopy)
 		},
@@ -57,26 +63,41 @@ func (m *Module) openCopies() (err error) {
 			if origin == m.Config.Node {
 				return m.Store
 			}
-			return m.Store.For(m.Site.String() + "/" + origin)
+			return m.Store.ForNode(m.Site.String() + "/" + origin)
 		},
-		Refused: isRefusal,
+		IsRejected: isRefusal,
+		// Stored counts the journal's logs and alerts that have been handed to the store or skipped.
 		Stored: func() uint64 {
 			accounts := m.Pump.Accounts()
-			logs, alerts := accounts[event.ClassLog], accounts[event.ClassAlert]
+			logs := accounts[event.ClassLog]
+			alerts := accounts[event.ClassAlert]
 			return logs.Taken - logs.Waiting + alerts.Taken - alerts.Waiting
 		},
-		Hold: victorialogs.Hold, Keep: m.Store.Kept(event.ClassLog),
-		Wait: m.Config.Store.CopyWait, Off: m.Config.Store.CopyOff, Adopt: m.Config.Store.Adopt, Logger: m.Log.With("part", "log copies"),
+		StoreFlushDelay: victorialogs.DurabilityDelay,
+		Retention:       m.Store.Retention(event.ClassLog),
+		CopyTimeout:     m.Config.Store.CopyWait,
+		Disabled:        m.Config.Store.CopyOff,
+		// Adopt lists the removed nodes whose logs this node takes over.
+		Adopt:  m.Config.Store.Adopt,
+		Logger: m.Log.With("part", "log copies"),
 	}
-	if m.Config.Store.External() {
-		cfg.Keep = clusterCopyKeep
+	if m.Config.Store.IsExternal() {
+		cfg.Retention = externalStoreCopyTTL
 	}
-	if m.copies, err = logcopy.Open(cfg); err != nil {
+	m.copies, err = logcopy.Open(cfg)
+	if err != nil {
 		return err
 	}
-	m.mesh.Link.Handle(link.KindLogCopy, func(ctx context.Context, s *link.Stream) { m.copies.Serve(ctx, s.Peer().Node, s) })
+	m.mesh.Link.Handle(link.KindLogCopy, func(ctx context.Context, s *link.Stream) {
+		m.copies.Serve(ctx, s.Peer().Node, s)
+	})
 	m.Lifecycle.Add(lifecycle.Service{
-		Name: "log copies", Order: 175, Budget: 3 * time.Second, Run: m.copies.Run, Restart: true, Why: "the inputs have ended, and their last logs have a copy",
+		Name:    "log copies",
+		Order:   175,
+		Budget:  3 * time.Second,
+		Run:     m.copies.Run,
+		Restart: true,
+		Why:     "the inputs have ended, and their last logs have a copy",
 	})
 	m.Health.Add("copies", func(context.Context) (telemetry.State, string) {
 		if problem := m.copies.Status().Problem; problem != "" {
@@ -84,12 +105,20 @@ func (m *Module) openCopies() (err error) {
 		}
 		return telemetry.OK, ""
 	})
-	m.Gauge("fengsui_log_copy_waiting", "Logs taken since the start that no second node has yet.", func() uint64 { return m.copies.Status().Waiting })
-	m.Gauge("fengsui_log_copy_backlog_bytes", "Size of earlier logs whose copy is being made again.", func() uint64 { return uint64(m.copies.Status().Backlog) })
-	m.Gauge("fengsui_log_copy_bytes", "Disk that copies of logs take on this node.", func() uint64 { return uint64(m.copies.Status().Bytes) })
+	m.Gauge("fengsui_log_copy_waiting", "Logs taken since the start that no second node has yet.", func() uint64 {
+		return m.copies.Status().Waiting
+	})
+	m.Gauge("fengsui_log_copy_backlog_bytes", "Size of earlier logs whose copy is being made again.", func() uint64 {
+		return uint64(m.copies.Status().Backlog)
+	})
+	m.Gauge("fengsui_log_copy_bytes", "Disk that copies of logs take on this node.", func() uint64 {
+		return uint64(m.copies.Status().Bytes)
+	})
 	m.AddFamily(telemetry.Family{
-		Name: "fengsui_log_copy_timeouts_total", Help: "Acknowledgements given before a second node had the logs.", Kind: telemetry.Counter,
-		Read: func(emit func(float64, ...string)) { emit(float64(m.copies.Status().Single)) },
+		Name: "fengsui_log_copy_timeouts_total",
+		Help: "Acknowledgements given before a second node had the logs.",
+		Kind: telemetry.Counter,
+		Read: func(emit func(float64, ...string)) { emit(float64(m.copies.Status().UncopiedCommits)) },
 	})
 	return nil
 }
@@ -111,5 +140,12 @@ func (m *Module) copyStatus() *api.LogCopyStatus {
 	if !s.Active || m.Config.Store.CopyOff && s.Bytes == 0 {
 		return nil
 	}
-	return &api.LogCopyStatus{Waiting: s.Waiting, Backlog: s.Backlog, Uncopied: s.Uncopied, Restoring: s.Restoring, Bytes: s.Bytes, Error: s.Problem}
+	return &api.LogCopyStatus{
+		Waiting:   s.Waiting,
+		Backlog:   s.Backlog,
+		Uncopied:  s.Uncopied,
+		Restoring: s.Restoring,
+		Bytes:     s.Bytes,
+		Error:     s.Problem,
+	}
 }

@@ -21,72 +21,76 @@ import (
 
 // New events are counted every hour, and all of them every day.
 const (
-	countEvery   = time.Hour
-	recountEvery = 24 * time.Hour
-	retryCount   = 5 * time.Minute
-	droppedEvery = time.Minute // how often the engines' warnings are looked at
+	countInterval        = time.Hour
+	recountInterval      = 24 * time.Hour
+	countRetryDelay      = 5 * time.Minute
+	droppedCheckInterval = time.Minute // how often the engines' warnings are checked
 )
 
-// counted is what the node knows of one storage's counts.
-type counted struct {
-	class     event.Class
-	name, dir string
-	engine    counts.Counter
-	dropped   uint64    // by the engine's warnings, as far as reported
-	tried     time.Time // the last count
+// classCounts tracks the event counts of one class's storage, in order to detect lost events.
+type classCounts struct {
+	class       event.Class
+	name, dir   string
+	engine      counts.Counter
+	dropped     uint64    // events dropped according to the engine's warnings, as last reported
+	lastAttempt time.Time // time of the last count
 
-	mu        sync.Mutex // for health, which reads what follows
+	mu        sync.Mutex // guards the fields below, which the health check reads
 	record    counts.Record
 	droppedAt time.Time
-	fault     error
+	err       error
 }
 
-// openCounts reads the records of the embedded storages. It runs before the pump does.
+// openCounts loads the count records of the embedded storages. It runs before the pump starts.
 func (m *Module) openCounts() {
-	if m.Store == nil || m.Config.Store.External() {
+	if m.Store == nil || m.Config.Store.IsExternal() {
 		return
 	}
 	for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
-		c := &counted{class: class, name: storeClasses()[class]}
+		c := &classCounts{class: class, name: storeClasses()[class]}
 		c.dir = filepath.Join(m.Config.Data, format.StoreDir, c.name)
-		c.engine = embedded(c.dir)
+		c.engine = embeddedCounter(c.dir)
 		var err error
-		if c.record, err = counts.Load(c.dir); err != nil {
+		c.record, err = counts.Load(c.dir)
+		if err != nil {
 			m.Log.Error("the counts of stored events are damaged and begin anew", "error", err)
 		}
 		if node := m.Site.String() + "/" + m.Config.Node; c.record.Node != node {
-			c.record = counts.Record{Node: node, Mark: m.mark(class)}
+			c.record = counts.Record{Node: node, Mark: m.currentMark(class)}
 		}
-		c.record.Retention = m.Store.Kept(class)
-		m.counted = append(m.counted, c)
+		c.record.Retention = m.Store.Retention(class)
+		m.eventCounts = append(m.eventCounts, c)
 	}
 }
 
-// embedded counts in the storage that lies in a directory.
-type embedded string
+// embeddedCounter counts events in the embedded storage in this directory.
+type embeddedCounter string
 
 // Count implements counts.Counter.
-func (dir embedded) Count(ctx context.Context, node string, first, next uint64) (map[string]uint64, error) {
-	days, err := victorialogs.OpenDays(string(dir))
+func (c embeddedCounter) Count(ctx context.Context, node string, first, next uint64) (map[string]uint64, error) {
+	days, err := victorialogs.OpenDays(string(c))
 	if days == nil {
 		return nil, cmp.Or(err, errors.New("the store's engine does not run"))
 	}
-	found, fault := days.Count(ctx, node, first, next)
-	return found, errors.Join(err, fault, days.Close())
+	found, countErr := days.Count(ctx, node, first, next)
+	return found, errors.Join(err, countErr, days.Close())
 }
 
-func (m *Module) mark(class event.Class) counts.Mark {
+// currentMark returns the point in the journal up to which the events of a class have been delivered to the store.
+func (m *Module) currentMark(class event.Class) counts.Mark {
+	// next is a sequence number in the journal, and stored counts the class's events before it that the store has
+	// acknowledged.
 	next, stored := m.Pump.Settled(class)
 	return counts.Mark{Next: next, Stored: stored, At: m.Clock.Now()}
 }
 
-// watchStore signs and counts what the store holds.
+// watchStore runs the background tasks that sign and count the store's content.
 func (m *Module) watchStore(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	all := task.Group{Stop: cancel}
 	defer all.Wait()
 	defer cancel()
-	all.Go(func() { m.watchCounts(ctx, m.Store.States, m.mark) })
+	all.Go(func() { m.watchCounts(ctx, m.Store.States, m.currentMark) })
 	if m.refill != nil {
 		all.Go(func() { m.refill.Run(ctx) })
 	}
@@ -94,18 +98,21 @@ func (m *Module) watchStore(ctx context.Context) error {
 }
 
 // watchCounts raises an alert when the store has lost events.
-func (m *Module) watchCounts(ctx context.Context, storages func() []victorialogs.State, mark func(event.Class) counts.Mark) {
-	for len(m.counted) > 0 && task.Sleep(ctx, droppedEvery) {
+func (m *Module) watchCounts(
+	ctx context.Context, storages func() []victorialogs.State, mark func(event.Class) counts.Mark,
+) {
+	for len(m.eventCounts) > 0 && task.Sleep(ctx, droppedCheckInterval) {
 		states := storages()
-		for _, c := range m.counted {
+		for _, c := range m.eventCounts {
 			if n := states[c.class].Dropped; n > c.dropped {
 				m.raiseLoss(c, "store-dropped-events", n-c.dropped)
 				c.mu.Lock()
-				c.dropped, c.droppedAt = n, time.Now()
+				c.dropped = n
+				c.droppedAt = time.Now()
 				c.mu.Unlock()
 			}
 			// Alerts come from the ledger, which keeps them, and not through the journal.
-			if c.class == event.ClassAlert || !c.due(m.Clock.Now()) || !states[c.class].Up {
+			if c.class == event.ClassAlert || !c.isDue(m.Clock.Now()) || !states[c.class].Up {
 				continue
 			}
 			missing, err := c.count(ctx, mark(c.class))
@@ -116,41 +123,46 @@ func (m *Module) watchCounts(ctx context.Context, storages func() []victorialogs
 				return
 			}
 			c.mu.Lock()
-			c.fault, c.tried = err, m.Clock.Now()
+			c.err, c.lastAttempt = err, m.Clock.Now()
 			c.mu.Unlock()
 		}
 	}
 }
 
-// due goes by the record, so that a node which restarts often is counted too.
-func (c *counted) due(now time.Time) bool {
-	if c.fault != nil {
-		return elapsed(c.tried, now, retryCount)
+// isDue reports whether a count is due. It uses the stored record, so that a node that restarts often is counted too.
+func (c *classCounts) isDue(now time.Time) bool {
+	if c.err != nil {
+		return hasElapsed(c.lastAttempt, now, countRetryDelay)
 	}
-	return c.record.Days == nil || elapsed(c.record.Mark.At, now, countEvery)
+	return c.record.Days == nil || hasElapsed(c.record.Mark.At, now, countInterval)
 }
 
-// elapsed is also true when the clock was set back: waiting for it would suspend the check.
-func elapsed(since, now time.Time, d time.Duration) bool { return now.Sub(since).Abs() >= d }
+// hasElapsed reports whether d has passed since the given time. It is also true if the clock was set back by d, because
+// waiting for the clock to catch up would suspend the check.
+func hasElapsed(since, now time.Time, d time.Duration) bool { return now.Sub(since).Abs() >= d }
 
-// count brings the record up to a mark, and returns how many more events are missing than before.
-func (c *counted) count(ctx context.Context, to counts.Mark) (missing uint64, err error) {
+// count advances the record to a mark (a point in the journal), and returns how many more events are missing than
+// before.
+func (c *classCounts) count(ctx context.Context, to counts.Mark) (missing uint64, err error) {
 	before, r := c.record, c.record
-	if err := r.Advance(ctx, c.engine, to); err != nil { // it gives r a map of its own
+	if err := r.Advance(ctx, c.engine, to); err != nil { // gives r its own map, so before is unchanged
 		return 0, err
 	}
-	gaps, _ := r.Gaps(c.dir, to.At) // health reports the error
-	if len(gaps) > 0 || elapsed(r.Recounted, to.At, recountEvery) || c.droppedAt.After(r.Recounted) {
+	gaps, _ := r.Gaps(c.dir, to.At) // the health check reports the error
+	if len(gaps) > 0 || hasElapsed(r.Recounted, to.At, recountInterval) || c.droppedAt.After(r.Recounted) {
 		err = r.Recount(ctx, c.engine, to.At)
 		gaps, _ = r.Gaps(c.dir, to.At)
 	}
-	if err := ctx.Err(); err != nil { // a node that stops raises no alert, and a loss in the record would not be raised later
+	// a stopping node raises no alert, and a loss saved in the record would never be raised later
+	if err := ctx.Err(); err != nil {
 		return 0, err
 	}
 	for _, g := range gaps {
-		was, is := before.Days[g.Day], r.Days[g.Day]
-		if lacked, lacks := was.Acknowledged-was.Found, is.Acknowledged-is.Found; lacks > lacked {
-			missing += lacks - lacked
+		oldDay := before.Days[g.Day]
+		newDay := r.Days[g.Day]
+		if oldMissing, newMissing := oldDay.Acknowledged-oldDay.Found,
+			newDay.Acknowledged-newDay.Found; newMissing > oldMissing {
+			missing += newMissing - oldMissing
 		}
 	}
 	c.mu.Lock()
@@ -159,10 +171,11 @@ func (c *counted) count(ctx context.Context, to counts.Mark) (missing uint64, er
 	return missing, errors.Join(err, r.Save(c.dir))
 }
 
-// raiseLoss raises an alert. Each of hours, where they are known, is the start of an hour and how many events it has lost.
-func (m *Module) raiseLoss(c *counted, rule string, n uint64, hours ...string) {
+// raiseLoss raises an alert for n lost events. Each of hours, if known, is the start of an hour and the number of
+// events lost in it.
+func (m *Module) raiseLoss(c *classCounts, rule string, n uint64, hours ...string) {
 	m.Log.Error("the event store has lost events: run fengsui store verify", "class", c.name, "events", n)
-	if m.Raise == nil {
+	if m.Alerts == nil {
 		return
 	}
 	chinese := [...]string{event.ClassTraffic: "流量事件", event.ClassLog: "日志", event.ClassAlert: "告警"}[c.class]
@@ -170,26 +183,37 @@ func (m *Module) raiseLoss(c *counted, rule string, n uint64, hours ...string) {
 	if len(hours) > 0 {
 		metadata["lost_hours"] = hours
 	}
-	m.Raise(&alert.Alert{
-		Detector: alert.Collection, Rule: rule, Class: "Stored events lost", Grade: alert.High, Severity: int(alert.High), Entity: "store:" + c.record.Node + "/" + c.name,
+	m.Alerts.Raise(&alert.Alert{
+		Detector: alert.Collection,
+		Rule:     rule,
+		Class:    "Stored events lost",
+		Grade:    alert.High,
+		Severity: int(alert.High),
+		Entity:   "store:" + c.record.Node + "/" + c.name,
 		Msg:      fmt.Sprintf("the event store of %s has lost %d %s", c.record.Node, n, c.name),
 		Metadata: metadata,
 	})
 }
 
-// checkCounts says whether the store holds what it has acknowledged.
+// checkCounts is the health check that the store still holds the events that it has acknowledged.
 func (m *Module) checkCounts() (telemetry.State, string) {
-	for _, c := range m.counted {
+	for _, c := range m.eventCounts {
 		c.mu.Lock()
-		r, dropped, droppedAt, fault := c.record, c.dropped, c.droppedAt, c.fault
+		r := c.record
+		dropped := c.dropped
+		droppedAt := c.droppedAt
+		countErr := c.err
 		c.mu.Unlock()
+		// A gap is a day for which the store has fewer events than it acknowledged.
 		gaps, err := r.Gaps(c.dir, m.Clock.Now())
 		missing := sumMissing(gaps)
-		switch err = errors.Join(fault, err); {
+		switch err = errors.Join(countErr, err); {
 		case missing > 0:
-			return telemetry.Degraded, fmt.Sprintf("%d acknowledged %s are missing from the store: run fengsui store verify", missing, c.name)
-		case time.Since(droppedAt) < recountEvery:
-			return telemetry.Degraded, fmt.Sprintf("the store's engine has dropped at least %d %s: see the node's log", dropped, c.name)
+			return telemetry.Degraded, fmt.Sprintf(
+				"%d acknowledged %s are missing from the store: run fengsui store verify", missing, c.name)
+		case time.Since(droppedAt) < recountInterval:
+			return telemetry.Degraded, fmt.Sprintf("the store's engine has dropped at least %d %s: see the node's log",
+				dropped, c.name)
 		case err != nil:
 			return telemetry.Degraded, fmt.Sprintf("the stored %s could not be counted: %v", c.name, err)
 		}
@@ -197,10 +221,13 @@ func (m *Module) checkCounts() (telemetry.State, string) {
 	return telemetry.OK, ""
 }
 
-// verifyCounts compares each storage with its record; with accept, what is missing is not reported again. It returns lines for people.
-func verifyCounts(ctx context.Context, e command.Env, data string, accept bool) (missing map[string][]counts.Gap, lines []any, err error) {
+// verifyCounts compares each storage with its count record. With accept, the missing events are not reported again. It
+// also returns lines for display.
+func verifyCounts(
+	ctx context.Context, e command.Env, data string, accept bool,
+) (missing map[string][]counts.Gap, lines []any, err error) {
 	missing = map[string][]counts.Gap{}
-	err = eachStorage(data, func(s storage) error {
+	err = eachStorage(data, func(s classStorage) error {
 		r, err := counts.Load(s.dir)
 		if err != nil {
 			lines = append(lines, "not counted", e.Sprintf("%v; the node writes it anew", err))
@@ -209,31 +236,37 @@ func verifyCounts(ctx context.Context, e command.Env, data string, accept bool) 
 		if r.Days == nil {
 			return nil
 		}
-		how := "as last counted by the node, which is stopped"
+		countSource := "as last counted by the node, which is stopped"
 		if engine, runs := s.engine.(counts.Counter); runs {
 			if err := r.Recount(ctx, engine, time.Now()); err != nil {
-				lines = append(lines, "not counted", e.Message(err.Error())) // a damaged part can fail the query, and must still be listed
-				how = "as last counted by the node"
+				// a damaged part can fail the query, and must still be listed
+				lines = append(lines, "not counted", e.Message(err.Error()))
+				countSource = "as last counted by the node"
 			} else {
-				how = "counted now"
+				countSource = "counted now"
 			}
 		}
 		var found, acknowledged uint64
 		for _, d := range r.Days {
-			found, acknowledged = found+d.Found, acknowledged+d.Acknowledged
+			found = found + d.Found
+			acknowledged = acknowledged + d.Acknowledged
 		}
-		lines = append(lines, "counts", e.Sprintf("%d of %d %s acknowledged until %s are stored (%s)", found, acknowledged, command.Word(s.class), command.When(r.Mark.At), command.Word(how)))
-		gaps, unreadable := r.Gaps(s.dir, time.Now())
+		lines = append(lines,
+			"counts", e.Sprintf("%d of %d %s acknowledged until %s are stored (%s)", found, acknowledged,
+				command.Word(s.class), command.FormatTime(r.Mark.At), command.Word(countSource)))
+		gaps, gapsErr := r.Gaps(s.dir, time.Now())
 		for _, g := range gaps {
 			missing[s.class] = append(missing[s.class], g)
-			lines = append(lines, "missing", e.Sprintf("%d of %d %s of %s", g.Acknowledged-g.Found, g.Acknowledged, command.Word(s.class), g.Day))
+			lines = append(lines,
+				"missing",
+				e.Sprintf("%d of %d %s of %s", g.Acknowledged-g.Found, g.Acknowledged, command.Word(s.class), g.Day))
 		}
-		if accept && (len(gaps) > 0 || unreadable != nil) {
+		if accept && (len(gaps) > 0 || gapsErr != nil) {
 			lines = append(lines, "accepted", e.Sprintf("the missing %s are not reported again", command.Word(s.class)))
 			return r.Accept(s.dir)
 		}
-		if unreadable != nil {
-			return fmt.Errorf("%w; --mend writes it anew", unreadable)
+		if gapsErr != nil {
+			return fmt.Errorf("%w; --mend regenerates it", gapsErr)
 		}
 		return nil
 	})

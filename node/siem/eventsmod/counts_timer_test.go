@@ -37,7 +37,13 @@ type countedNode struct {
 
 func withCounts(t *testing.T, f func(n *countedNode)) {
 	synctest.Test(t, func(t *testing.T) {
-		n := &countedNode{t: t, dir: t.TempDir(), days: []string{""}, state: victorialogs.State{Up: true}, stop: func() {}}
+		n := &countedNode{
+			t:     t,
+			dir:   t.TempDir(),
+			days:  []string{""},
+			state: victorialogs.State{Up: true},
+			stop:  func() {},
+		}
 		defer func() { n.stop() }()
 		n.restart()
 		f(n)
@@ -46,7 +52,7 @@ func withCounts(t *testing.T, f func(n *countedNode)) {
 
 func (n *countedNode) restart() {
 	n.stop()
-	c := &counted{class: event.ClassLog, name: "logs", dir: n.dir, engine: n}
+	c := &classCounts{class: event.ClassLog, name: "logs", dir: n.dir, engine: n}
 	var err error
 	if c.record, err = counts.Load(n.dir); err != nil {
 		n.t.Fatal(err)
@@ -54,13 +60,13 @@ func (n *countedNode) restart() {
 	if c.record.Node == "" {
 		c.record = counts.Record{Node: "440106/n1", Retention: victorialogs.RetentionMin, Mark: n.mark(c.class)}
 	}
-	m := &Module{Host: &module.Host{Log: slog.New(slog.DiscardHandler)}, counted: []*counted{c}}
+	m := &Module{Host: &module.Host{Log: slog.New(slog.DiscardHandler)}, eventCounts: []*classCounts{c}}
 	ctx, cancel := context.WithCancel(n.t.Context())
-	m.Raise = func(a *alert.Alert) {
+	m.Alerts = alertFunc(func(a *alert.Alert) {
 		if ctx.Err() == nil { // the sensor stops first
 			n.change(func() { n.alerts = append(n.alerts, a) })
 		}
-	}
+	})
 	var running sync.WaitGroup
 	running.Go(func() { m.watchCounts(ctx, n.states, n.mark) })
 	n.m, n.stop = m, func() { cancel(); running.Wait() }
@@ -120,7 +126,8 @@ func (n *countedNode) after(d time.Duration, health string, alerts ...string) {
 	n.change(func() {
 		for _, a := range n.alerts {
 			got = append(got, a.Rule+": "+strings.TrimPrefix(a.Msg, "the event store of 440106/n1 has lost "))
-			if a.Grade != alert.High || a.Entity != "store:440106/n1/logs" || !strings.Contains(a.Metadata["title_zh"][0], "条日志") {
+			if a.Grade != alert.High || a.Entity != "store:440106/n1/logs" ||
+				!strings.Contains(a.Metadata["title_zh"][0], "条日志") {
 				n.t.Errorf("%+v", a)
 			}
 		}
@@ -184,7 +191,7 @@ func TestCountsGoOnAfterTheClockWasSetBack(t *testing.T) {
 		n.store(10)
 		n.after(2*time.Hour, "")
 		n.stop()
-		r := n.m.counted[0].record
+		r := n.m.eventCounts[0].record
 		r.Mark.At, r.Recounted = r.Mark.At.AddDate(0, 1, 0), r.Recounted.AddDate(0, 1, 0)
 		if err := r.Save(n.dir); err != nil {
 			n.t.Fatal(err)
@@ -202,7 +209,7 @@ func TestAFailedCountIsShownAndRepeated(t *testing.T) {
 		n.change(func() { n.state.Up = true })
 		n.after(time.Minute, "could not be counted: count new events: too busy")
 		n.change(func() { n.fault = nil })
-		n.after(retryCount, "")
+		n.after(countRetryDelay, "")
 	})
 }
 
@@ -215,3 +222,8 @@ func TestLogsThatTheEngineDropsAreRaisedOnce(t *testing.T) {
 		n.after(2*time.Hour, "")
 	})
 }
+
+// alertFunc makes a function a module.AlertSink.
+type alertFunc func(*alert.Alert)
+
+func (f alertFunc) Raise(a *alert.Alert) { f(a) }

@@ -1,11 +1,11 @@
-// Package eventsmod brings events and logs through their journal into the event store, and copies the ledger's alerts there.
+// Package eventsmod is the module that moves events and logs through the journal into the event store. It also copies
+// the ledger's alerts there.
 package eventsmod
 
 import (
 	"slices"
 	"time"
 
-	"fengsui/analyze/alert"
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
 	"fengsui/node/module/command"
@@ -28,15 +28,15 @@ type Module struct {
 	records *recordsmod.Module
 
 	Journal *wal.Journal
-	Store   *victorialogs.Store // nil = this node keeps no events
-	Pump    *eventstore.Pump
-	Index   *AlertIndex
+	Store   *victorialogs.Store // nil if this node stores no events
+	// Pump moves events from the journal into the store.
+	Pump  *eventstore.Pump
+	Index *AlertIndex
 
 	nodes  *victorialogs.Replicated // nil without storage nodes
-	refill *refill.Service          // likewise
+	refill *refill.Service          // nil without storage nodes
 
-	Raise   func(*alert.Alert) // set by the node: the sensor opens later
-	counted []*counted
+	eventCounts []*classCounts
 }
 
 // New returns the module, not yet open.
@@ -61,20 +61,38 @@ func (m *Module) open(h *module.Host) error {
 	if err != nil {
 		return err
 	}
-	m.countEvents()
+	m.registerEventMetrics()
 	m.openCounts()
 	m.Health.Add("events", m.checkEvents)
 	if m.Store != nil {
 		m.Lifecycle.Add(
-			lifecycle.Service{Name: "store", Order: 130, Budget: 25 * time.Second, Run: m.Store.Run, Restart: true, Why: "it writes what it has taken"},
-			lifecycle.Service{Name: "alerts for the store", Order: 140, Budget: 3 * time.Second, Run: m.Index.Run, Why: "the ledger has them all"},
+			lifecycle.Service{
+				Name:    "store",
+				Order:   130,
+				Budget:  25 * time.Second,
+				Run:     m.Store.Run,
+				Restart: true,
+				Why:     "it writes what it has taken",
+			},
+			lifecycle.Service{
+				Name:   "alerts for the store",
+				Order:  140,
+				Budget: 3 * time.Second,
+				Run:    m.Index.Run,
+				Why:    "the ledger has them all",
+			},
 			lifecycle.Service{
 				Name: "manifests of the store", Order: 160, Budget: 3 * time.Second, Run: m.watchStore, Restart: true,
 				Why: "what is not signed today is signed tomorrow",
 			},
 			lifecycle.Service{
-				Name: "way to the store", Order: 170, Budget: 3 * time.Second, Run: m.Pump.Run, Restart: true, Close: m.Pump.Close,
-				Why: "nothing new for a store that is about to end",
+				Name:    "way to the store",
+				Order:   170,
+				Budget:  3 * time.Second,
+				Run:     m.Pump.Run,
+				Restart: true,
+				Close:   m.Pump.Close,
+				Why:     "nothing new for a store that is about to end",
 			},
 		)
 		return m.openCopies()
@@ -84,8 +102,9 @@ func (m *Module) open(h *module.Host) error {
 
 func commands() []command.Command {
 	return slices.Concat(
-		command.At(390, storeTailCommand(), storeVerifyCommand(), storeBackupCommand(), storeRestoreCommand(), storeMoveCommand()),
+		command.WithOrder(390, storeTailCommand(), storeVerifyCommand(), storeBackupCommand(), storeRestoreCommand(),
+			storeMoveCommand()),
 		clusterCommands(),
-		[]command.Command{{Name: EngineWord, Hidden: true, Run: runEngine}},
+		[]command.Command{{Name: EngineSubcommand, Hidden: true, Run: runEngine}},
 	)
 }

@@ -19,34 +19,35 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// maxAlertHours is how many hours an alert about lost events lists. store verify lists all.
+// maxAlertHours is the maximum number of hours listed in an alert about lost events. `store verify` lists all of them.
 const maxAlertHours = 48
 
-// AlertIndex keeps the ledger's alerts in every copy of the store.
+// AlertIndex keeps the ledger's alerts in every copy of the store. A copy is a complete replica: with storage nodes,
+// store.nodes holds the first and store.mirror_nodes the second.
 type AlertIndex struct {
 	mirrors []*alertindex.Mirror     // one for each copy
 	nodes   *victorialogs.Replicated // nil without storage nodes
 }
 
 // Run copies alerts until ctx ends.
-func (x *AlertIndex) Run(ctx context.Context) error {
+func (a *AlertIndex) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	all := task.Group{Stop: cancel}
-	for _, mirror := range x.mirrors {
+	for _, mirror := range a.mirrors {
 		all.Go(func() { _ = mirror.Run(ctx) }) // it ends only with ctx
 	}
 	all.Wait()
 	return nil
 }
 
-// Current reports whether the store has every alert, whichever copy answers. If not, a search reads the ledger.
-func (x *AlertIndex) Current(ctx context.Context) bool {
-	for i, mirror := range x.mirrors {
-		if x.nodes != nil && x.nodes.Router(event.ClassAlert).Lacking(i) != nil {
+// IsUpToDate reports whether every copy of the store has all alerts. If not, a search reads the ledger.
+func (a *AlertIndex) IsUpToDate(ctx context.Context) bool {
+	for i, mirror := range a.mirrors {
+		if a.nodes != nil && a.nodes.Router(event.ClassAlert).Lacking(i) != nil {
 			return false
 		}
-		if !mirror.Current(ctx) {
+		if !mirror.IsUpToDate(ctx) {
 			return false
 		}
 	}
@@ -77,7 +78,8 @@ func (m *Module) openStore(cfg victorialogs.Config) (copies []*victorialogs.Stor
 	return m.nodes.Copies, nil
 }
 
-// forgetStorageNodeCounts keeps events that now go to another store from being missed if the node returns to storage nodes.
+// forgetStorageNodeCounts deletes the counts kept for storage nodes. Otherwise, events that go to another store would
+// be reported as missing if the node later returned to storage nodes.
 func (m *Module) forgetStorageNodeCounts() error {
 	for _, class := range storeClasses() {
 		dir := victorialogs.ClusterDir(filepath.Join(m.Config.Data, format.StoreDir), class)
@@ -88,15 +90,20 @@ func (m *Module) forgetStorageNodeCounts() error {
 	return nil
 }
 
-// pumpToStorageNodes completes the settings of a pump for one or two copies.
+// pumpToStorageNodes configures the pump, which moves events from the journal into the store, for one or two copies on
+// storage nodes.
 func (m *Module) pumpToStorageNodes(cfg *eventstore.Config) {
+	// Shared means that the storage nodes may have received events in another way, so the pump checks its whole backlog
+	// against them.
 	cfg.Shared = true
+	// Before one copy skips events that the other has, mark it as possibly incomplete.
 	cfg.Skipping = func(copyIndex int, c event.Class) error { return m.nodes.Pool(copyIndex, c).Suspect() }
 	if len(m.nodes.Copies) > 1 {
 		cfg.Mirror = &victorialogs.Ordered{Store: m.nodes.Copies[1]}
 	}
 }
 
+// openRefill opens the service that counts this node's events on the storage nodes, and sends missing ones again.
 func (m *Module) openRefill(node string) (err error) {
 	m.refill, err = refill.New(refill.Config{
 		Node:    node,
@@ -117,7 +124,7 @@ func (m *Module) openRefill(node string) (err error) {
 			defer cancel()
 			return m.Index.mirrors[copyIndex].Recheck(ctx)
 		},
-		Lost:   func(c event.Class, gaps []counts.Gap) { m.raiseLostHours(node, c, gaps) },
+		OnLoss: func(c event.Class, gaps []counts.Gap) { m.raiseLostHours(node, c, gaps) },
 		Logger: m.Log.With("part", "storage nodes"),
 	})
 	return err
@@ -128,12 +135,13 @@ func (m *Module) raiseLostHours(node string, class event.Class, gaps []counts.Ga
 	for _, g := range gaps[:min(len(gaps), maxAlertHours)] {
 		hours = append(hours, fmt.Sprintf("%s %d", beijing.Stamp(startOfHour(g)), g.Acknowledged-g.Found))
 	}
-	lost := &counted{class: class, name: storeClasses()[class], record: counts.Record{Node: node}}
+	lost := &classCounts{class: class, name: storeClasses()[class], record: counts.Record{Node: node}}
 	m.raiseLoss(lost, "store-lost-events", sumMissing(gaps), hours...)
 }
 
+// startOfHour returns the start of a gap. Events on storage nodes are counted by the hour, so Gap.Day holds an hour.
 func startOfHour(g counts.Gap) time.Time {
-	start, _ := time.Parse(victorialogs.HourLayout, g.Day) // the node wrote it
+	start, _ := time.Parse(victorialogs.HourLayout, g.Day) // cannot fail, because the node formatted it
 	return start
 }
 
@@ -147,12 +155,14 @@ func sumMissing(gaps []counts.Gap) (missing uint64) {
 // hourRange returns the start of the first hour and the end of the last, in Beijing time.
 func hourRange(gaps ...counts.Gap) (from, to string) {
 	const layout = "2006-01-02 15:04"
-	return beijing.Format(startOfHour(gaps[0]), layout), beijing.Format(startOfHour(gaps[len(gaps)-1]).Add(time.Hour), layout)
+	return beijing.Format(startOfHour(gaps[0]),
+		layout), beijing.Format(startOfHour(gaps[len(gaps)-1]).Add(time.Hour), layout)
 }
 
-// lostEvents returns how many acknowledged events of a class the store has lost. It also describes the losses that no operator has accepted.
+// lostEvents returns how many acknowledged events of a class the store has lost. It also describes the losses that no
+// operator has accepted.
 func (m *Module) lostEvents(class event.Class) (lost uint64, problem string) {
-	for _, c := range m.counted {
+	for _, c := range m.eventCounts {
 		if c.class == class {
 			c.mu.Lock()
 			defer c.mu.Unlock()
@@ -166,24 +176,28 @@ func (m *Module) lostEvents(class event.Class) (lost uint64, problem string) {
 	gaps, _ := state.Record.Gaps(state.Dir, m.Clock.Now()) // without the list of accepted losses, all are reported
 	if len(gaps) > 0 {
 		from, to := hourRange(gaps...)
-		problem = fmt.Sprintf("the storage nodes have lost %d %s between %s and %s: run fengsui store verify", sumMissing(gaps), state.Class, from, to)
+		problem = fmt.Sprintf("the storage nodes have lost %d %s between %s and %s: run fengsui store verify",
+			sumMissing(gaps), state.Class, from, to)
 	}
 	return state.Record.Lost(), problem
 }
 
-// copyProblems says which copies would not give a complete answer although their storage nodes are up.
+// copyProblems lists the copies that would give incomplete results although their storage nodes are up.
 func (m *Module) copyProblems() (problems []string) {
 	for i, key := range []string{"store.nodes", "store.mirror_nodes"}[:len(m.nodes.Copies)] {
 		var classes []string
 		var cause error
 		for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
+			// Lacking returns the reason why a copy may lack events even if all its storage nodes are up.
 			err := m.nodes.Router(class).Lacking(i)
 			if err != nil && m.nodes.Pool(i, class).Unreachable() == nil {
-				classes, cause = append(classes, storeClasses()[class]), err
+				classes = append(classes, storeClasses()[class])
+				cause = err
 			}
 		}
 		if cause != nil {
-			problems = append(problems, fmt.Sprintf("the copy on %s is not complete (%s): %v", key, strings.Join(classes, ", "), cause))
+			problems = append(problems,
+				fmt.Sprintf("the copy on %s is not complete (%s): %v", key, strings.Join(classes, ", "), cause))
 		}
 	}
 	return problems

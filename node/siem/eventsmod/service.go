@@ -19,22 +19,38 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// openEvents opens the journal that everything observed goes through on its way to the store, and the store where there is one.
+// openEvents opens the journal, through which all events pass on their way to the store. It also opens the store, if
+// there is one.
 func (m *Module) openEvents() (err error) {
 	log := m.Log.With("part", "events")
-	if m.Journal, err = wal.Open(wal.Config{Dir: filepath.Join(m.Config.Data, format.EventsDir), BytesMax: m.Config.Limits.EventBytes, Sign: m.signEvents, Sealer: m.Cred.Sealer, Logger: log}); err != nil {
+	m.Journal, err = wal.Open(wal.Config{
+		Dir:      filepath.Join(m.Config.Data, format.EventsDir),
+		BytesMax: m.Config.Limits.EventBytes,
+		Sign:     m.signJournalManifest,
+		Sealer:   m.Cred.Sealer,
+		Logger:   log,
+	})
+	if err != nil {
 		return err
 	}
+	// There is no store if it is turned off, or if there is neither an embedded engine nor an external URL.
 	if m.Config.Store.Off || len(m.Engine) == 0 && m.Config.Store.URL == "" {
 		return nil
 	}
 	days := func(d int) time.Duration { return time.Duration(d) * 24 * time.Hour }
 	cfg := victorialogs.Config{
-		Node: m.Site.String() + "/" + m.Config.Node, URL: m.Config.Store.URL, Quota: m.Config.Store.Quota, Seal: m.masking.Sealing(), Logger: log,
-		Kept: victorialogs.Kept{days(m.Config.Store.EventDays), days(m.Config.Store.LogDays), days(m.Config.Store.AlertDays)},
+		Node:         m.Site.String() + "/" + m.Config.Node,
+		URL:          m.Config.Store.URL,
+		Quota:        m.Config.Store.Quota,
+		NewEncryptor: m.masking.Sealing(),
+		Logger:       log,
+		Retention: victorialogs.RetentionPeriods{
+			days(m.Config.Store.EventDays), days(m.Config.Store.LogDays), days(m.Config.Store.AlertDays),
+		},
 	}
 	if cfg.URL == "" {
-		cfg.Dir, cfg.Command = filepath.Join(m.Config.Data, format.StoreDir), m.Engine
+		cfg.Dir = filepath.Join(m.Config.Data, format.StoreDir)
+		cfg.Command = m.Engine
 		cfg.Repair = m.repairStore
 		cfg.Clock = m.Clock
 	}
@@ -44,11 +60,18 @@ func (m *Module) openEvents() (err error) {
 	}
 	m.Index = &AlertIndex{nodes: m.nodes}
 	for _, store := range copies {
-		mirror := alertindex.New(m.records.Reader, store, cfg.Node, m.Store.Kept(event.ClassAlert), log)
+		mirror := alertindex.New(m.records.Reader, store, cfg.Node, m.Store.Retention(event.ClassAlert), log)
 		mirror.Clock = m.Clock
 		m.Index.mirrors = append(m.Index.mirrors, mirror)
 	}
-	pump := eventstore.Config{Journal: m.Journal, Engine: &victorialogs.Ordered{Store: copies[0]}, Refused: isRefusal, Hold: victorialogs.Hold, Logger: log}
+	// The pump moves events from the journal into the store.
+	pump := eventstore.Config{
+		Journal:   m.Journal,
+		Engine:    &victorialogs.Ordered{Store: copies[0]},
+		IsRefused: isRefusal,
+		Hold:      victorialogs.DurabilityDelay,
+		Logger:    log,
+	}
 	if m.nodes != nil {
 		m.pumpToStorageNodes(&pump)
 	}
@@ -60,47 +83,56 @@ func (m *Module) openEvents() (err error) {
 }
 
 func isRefusal(err error) bool {
-	var refusal *victorialogs.Refusal
+	var refusal *victorialogs.QueryError
 	return errors.As(err, &refusal)
 }
 
-// signEvents signs what the journal says of its finished files.
-func (m *Module) signEvents(text []byte) ([]byte, error) {
+// signJournalManifest signs the journal's manifest of its finished files.
+func (m *Module) signJournalManifest(text []byte) ([]byte, error) {
 	return m.Cred.NodeKey.Sign(wal.ManifestLabel, text)
 }
 
-// attestEvery is how often days that are over are looked for.
-const attestEvery = time.Hour
+// attestInterval is how often the store is checked for completed days to sign.
+const attestInterval = time.Hour
 
-// attestStore signs the files of days that are over, so that `fengsui store verify` finds what has changed since.
+// attestStore signs the files of completed days, so that `fengsui store verify` can detect later changes.
 func (m *Module) attestStore(ctx context.Context) error {
-	if m.Config.Store.External() {
+	if m.Config.Store.IsExternal() {
 		<-ctx.Done()
 		return nil
 	}
 	sign := func(text []byte) ([]byte, error) { return m.Cred.NodeKey.Sign(maintenance.Label, text) }
-	signed := func(text, signature []byte) error {
+	verify := func(text, signature []byte) error {
 		return m.Cred.NodeKey.Public().Verify(maintenance.Label, text, signature)
 	}
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(attestEvery):
+		case <-time.After(attestInterval):
 		}
 		for _, s := range m.Store.States() {
-			if err := maintenance.Attest(ctx, filepath.Join(m.Config.Data, format.StoreDir, s.Class), m.Clock.Now(), sign, signed); err != nil && ctx.Err() == nil {
+			if err := maintenance.SignDays(ctx, filepath.Join(m.Config.Data, format.StoreDir, s.Class), m.Clock.Now(),
+				sign, verify); err != nil && ctx.Err() == nil {
 				m.Log.Error("events could not be signed", "class", s.Class, "error", err)
 			}
 		}
 	}
 }
 
+// EventsStatus accounts for the events that the journal has taken in: for each class, how many are stored, waiting,
+// refused or lost.
 func (m *Module) EventsStatus() api.EventsStatus {
 	j := m.Journal.Stats()
-	out := api.EventsStatus{Taken: j.Taken.Sum(), Bytes: j.Held, BytesMost: j.BytesMax, Shed: j.Shed, Classes: []api.EventAccount{}}
-	if j.Fault != nil {
-		out.Error = j.Fault.Error()
+	out := api.EventsStatus{
+		Taken:    j.Accepted.Sum(),
+		Bytes:    j.PinnedBytes,
+		BytesMax: j.BytesMax,
+		Shed:     j.Dropped,
+		Classes:  []api.EventAccount{},
+	}
+	if j.Err != nil {
+		out.Error = j.Err.Error()
 	}
 	if m.Store == nil {
 		return out
@@ -108,33 +140,47 @@ func (m *Module) EventsStatus() api.EventsStatus {
 	out.Copies = m.copyStatus()
 	states := m.Store.States()
 	for class, a := range m.Pump.Accounts() {
-		row := api.EventAccount{Class: a.Class, Taken: a.Taken, Stored: a.Kept, Waiting: a.Waiting, Refused: a.Refused, Missed: a.Missed, Balanced: a.Balanced()}
+		row := api.EventAccount{
+			Class:    a.Class,
+			Taken:    a.Taken,
+			Stored:   a.Delivered,
+			Waiting:  a.Waiting,
+			Refused:  a.Refused,
+			Missed:   a.Missed,
+			Balanced: a.Balanced(),
+		}
 		row.Lost, row.Loss = m.lostEvents(event.Class(class))
 		row.Lost = min(row.Lost, row.Stored) // the store may have had events that did not come through this journal
 		row.Stored -= row.Lost
-		if a.Fault != nil {
-			row.Error = a.Fault.Error()
+		if a.Err != nil {
+			row.Error = a.Err.Error()
 		}
 		if i := slices.IndexFunc(states, func(s victorialogs.State) bool { return s.Class == a.Class }); i >= 0 {
-			row.Days, row.Starts = int(states[i].Kept/(24*time.Hour)), states[i].Starts
+			row.Days = int(states[i].Retention / (24 * time.Hour))
+			row.Starts = states[i].Starts
 		}
 		out.Classes = append(out.Classes, row)
 	}
 	return out
 }
 
-// countEvents publishes the books of events.
-func (m *Module) countEvents() {
-	m.Gauge("fengsui_event_journal_bytes", "Size of what waits for the store in the event journal.", func() uint64 { return uint64(m.Journal.Stats().Held) })
+// registerEventMetrics registers the metrics that account for events.
+func (m *Module) registerEventMetrics() {
+	m.Gauge("fengsui_event_journal_bytes", "Size of what waits for the store in the event journal.", func() uint64 {
+		return uint64(m.Journal.Stats().PinnedBytes)
+	})
 	m.AddFamily(telemetry.Family{
-		Name: "fengsui_events_shed_total", Help: "Events given up because the journal had no room for them.", Kind: telemetry.Counter, Labels: []string{"kind"},
+		Name:   "fengsui_events_shed_total",
+		Help:   "Events given up because the journal had no room for them.",
+		Kind:   telemetry.Counter,
+		Labels: []string{"kind"},
 		Read: func(emit func(float64, ...string)) {
-			for kind, count := range m.Journal.Stats().Shed {
+			for kind, count := range m.Journal.Stats().Dropped {
 				emit(float64(count), kind)
 			}
 		},
 	})
-	account := func(kind telemetry.Kind, name, help string, read func(api.EventAccount) uint64) {
+	addClassMetric := func(kind telemetry.Kind, name, help string, read func(api.EventAccount) uint64) {
 		m.AddFamily(telemetry.Family{
 			Name: name, Help: help, Kind: kind, Labels: []string{"class"},
 			Read: func(emit func(float64, ...string)) {
@@ -144,15 +190,23 @@ func (m *Module) countEvents() {
 			},
 		})
 	}
-	account(telemetry.Counter, "fengsui_events_taken_total", "Events taken into the journal since it began.", func(a api.EventAccount) uint64 { return a.Taken })
-	account(telemetry.Counter, "fengsui_events_stored_total", "Events that are safe in the store.", func(a api.EventAccount) uint64 { return a.Stored + a.Lost })
-	account(telemetry.Gauge, "fengsui_events_lost", "Events that were counted as stored, and that the store has lost since.", func(a api.EventAccount) uint64 { return a.Lost })
-	account(telemetry.Gauge, "fengsui_events_waiting", "Events in the journal that are not safe in the store yet.", func(a api.EventAccount) uint64 { return a.Waiting })
-	account(telemetry.Counter, "fengsui_events_refused_total", "Events the store refused for good.", func(a api.EventAccount) uint64 { return a.Refused })
-	account(telemetry.Counter, "fengsui_events_missed_total", "Events lost in the journal by a damaged disk.", func(a api.EventAccount) uint64 { return a.Missed })
+	addClassMetric(telemetry.Counter, "fengsui_events_taken_total", "Events taken into the journal since it began.",
+		func(a api.EventAccount) uint64 { return a.Taken })
+	addClassMetric(telemetry.Counter, "fengsui_events_stored_total", "Events that are safe in the store.",
+		func(a api.EventAccount) uint64 { return a.Stored + a.Lost })
+	addClassMetric(telemetry.Gauge,
+		"fengsui_events_lost", "Events that were counted as stored, and that the store has lost since.",
+		func(a api.EventAccount) uint64 { return a.Lost })
+	addClassMetric(telemetry.Gauge, "fengsui_events_waiting",
+		"Events in the journal that are not safe in the store yet.",
+		func(a api.EventAccount) uint64 { return a.Waiting })
+	addClassMetric(telemetry.Counter, "fengsui_events_refused_total", "Events the store refused for good.",
+		func(a api.EventAccount) uint64 { return a.Refused })
+	addClassMetric(telemetry.Counter, "fengsui_events_missed_total", "Events lost in the journal by a damaged disk.",
+		func(a api.EventAccount) uint64 { return a.Missed })
 }
 
-// checkEvents says whether events find their way.
+// checkEvents is the health check that events are reaching the store.
 func (m *Module) checkEvents(context.Context) (telemetry.State, string) {
 	s := m.EventsStatus()
 	if s.Error != "" {
@@ -171,7 +225,9 @@ func (m *Module) checkEvents(context.Context) (telemetry.State, string) {
 	if m.Store != nil {
 		for _, s := range m.Store.States() {
 			if s.Alarm {
-				return telemetry.Degraded, fmt.Sprintf("the volume of the event store is %.0f %% full: give it room; nothing is deleted before its time", 100*s.Used)
+				return telemetry.Degraded, fmt.Sprintf(
+					"the volume of the event store is %.0f %% full: give it room; nothing is deleted before its time",
+					100*s.UsedFraction)
 			}
 		}
 	}

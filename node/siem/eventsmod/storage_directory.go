@@ -12,20 +12,21 @@ import (
 	"fengsui/federation/task"
 )
 
-// watchStorageDirectory returns an error once the files of a running storage node are deleted or replaced, and nil when ctx ends. Its engines would otherwise
-// go on answering from files that are gone.
+// watchStorageDirectory returns an error once the files of a running storage node are deleted or replaced, and nil when
+// ctx ends. Without it, the engines would keep serving from deleted files.
 func watchStorageDirectory(ctx context.Context, dir string) error {
 	known := map[string]fs.FileInfo{}
 	for {
 		for _, class := range storeClasses() {
 			path := filepath.Join(dir, class, "data", "partitions")
-			now, err := os.Stat(path)
+			current, err := os.Stat(path)
 			before := known[class]
-			if before != nil && (errors.Is(err, fs.ErrNotExist) || err == nil && !os.SameFile(before, now)) {
-				return fmt.Errorf("%s was deleted or replaced: start the storage node again, and the site refills it", path)
+			if before != nil && (errors.Is(err, fs.ErrNotExist) || err == nil && !os.SameFile(before, current)) {
+				return fmt.Errorf("%s was deleted or replaced: start the storage node again, and the site refills it",
+					path)
 			}
 			if err == nil {
-				known[class] = now
+				known[class] = current
 			}
 		}
 		if !task.Sleep(ctx, 250*time.Millisecond) {

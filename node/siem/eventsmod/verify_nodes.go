@@ -21,7 +21,7 @@ import (
 // RouteStorageCheck starts and shows a count of this node's events on the storage nodes.
 const RouteStorageCheck = RouteStorageNodes + "/check"
 
-// StorageCheck is the state of that count for one class of events.
+// StorageCheck is the state of the count of one class of events on the storage nodes.
 type StorageCheck struct {
 	Class   string `json:"class"`
 	Pending bool   `json:"pending" doc:"a count that was asked for has not ended"`
@@ -35,21 +35,35 @@ func (m *Module) storageChecks() []StorageCheck {
 		return list
 	}
 	for _, state := range m.refill.States() {
-		one := StorageCheck{Class: state.Class, Pending: state.Pending, Lost: state.Record.Lost()}
-		if state.Fault != nil {
-			one.Error = state.Fault.Error()
+		check := StorageCheck{Class: state.Class, Pending: state.Pending, Lost: state.Record.Lost()}
+		if state.Err != nil {
+			check.Error = state.Err.Error()
 		}
-		list = append(list, one)
+		list = append(list, check)
 	}
 	return list
 }
 
 func (m *Module) storageCheckRoutes(r *api.Router) {
-	show := api.Operation{Method: "GET", Path: RouteStorageCheck, ID: "storage-check", Need: user.RightSystem, Summary: "The last count of this node's events on the storage nodes"}
-	api.Handle(r, "node", show, func(context.Context, *api.NoInput) ([]StorageCheck, error) { return m.storageChecks(), nil })
+	show := api.Operation{
+		Method:  "GET",
+		Path:    RouteStorageCheck,
+		ID:      "storage-check",
+		Need:    user.RightSystem,
+		Summary: "The last count of this node's events on the storage nodes",
+	}
+	api.Handle(r, "node", show, func(context.Context, *api.NoInput) ([]StorageCheck, error) {
+		return m.storageChecks(), nil
+	})
 
-	start := api.Operation{Method: "POST", Path: RouteStorageCheck, ID: "start-storage-check", Need: user.RightSystem, Summary: "Count this node's events on the storage nodes, and send missing ones again"}
-	start.Reads = true
+	start := api.Operation{
+		Method:  "POST",
+		Path:    RouteStorageCheck,
+		ID:      "start-storage-check",
+		Need:    user.RightSystem,
+		Summary: "Count this node's events on the storage nodes, and send missing ones again",
+	}
+	start.ReadOnly = true
 	api.Handle(r, "node", start, func(context.Context, *api.NoInput) ([]StorageCheck, error) {
 		if m.refill != nil {
 			m.refill.Request()
@@ -58,24 +72,26 @@ func (m *Module) storageCheckRoutes(r *api.Router) {
 	})
 }
 
-// storeSettings reads where the node in dir keeps its events. It does not insist on a valid file, so that a damaged node can be verified.
+// storeSettings reads the store settings of the node in dir. It does not require a valid configuration, so that a
+// damaged node can be verified.
 func storeSettings(dir string) config.Store {
 	return config.Peek(filepath.Join(dir, config.FileName), config.Overrides{}).Store
 }
 
-// externalFindings is what store verify learns about events that are kept on other machines.
+// externalFindings holds the results of `store verify` for events stored on other machines.
 type externalFindings struct {
 	missing   map[string][]counts.Gap // by class; each gap is an hour
 	unchecked []string                // why some events could not be checked
-	lines     []any                   // for people
+	lines     []any                   // lines for display
 }
 
-// verifyExternal has the running node count its events on the storage nodes. With accept, what is missing is not reported again.
+// verifyExternal makes the running node count its events on the storage nodes. With accept, the missing events are not
+// reported again.
 func verifyExternal(ctx context.Context, e command.Env, dir string, accept bool) (externalFindings, error) {
 	found := externalFindings{missing: map[string][]counts.Gap{}}
-	skip := func(why string) {
-		found.unchecked = append(found.unchecked, why)
-		found.lines = append(found.lines, "not counted", e.Message(why))
+	skip := func(reason string) {
+		found.unchecked = append(found.unchecked, reason)
+		found.lines = append(found.lines, "not counted", e.Message(reason))
 	}
 	settings := storeSettings(dir)
 	if settings.URL != "" {
@@ -109,6 +125,7 @@ func runStorageCheck(ctx context.Context, dir string) (checks []StorageCheck, er
 	if err == nil && len(checks) == 0 {
 		return nil, errors.New("the node does not use store.nodes yet: restart it")
 	}
+	// Poll until no class is pending. checks is indexed by class.
 	for class := event.ClassTraffic; err == nil && int(class) < len(checks); {
 		if !checks[class].Pending {
 			class++
@@ -132,29 +149,34 @@ func (f *externalFindings) addRecord(e command.Env, data string, check StorageCh
 	class := command.Word(check.Class)
 	if check.Error == "" {
 		var stored, acknowledged uint64
+		// Events on storage nodes are counted by the hour, so each entry of Days is an hour.
 		for _, hour := range record.Days {
 			stored += hour.Found
 			acknowledged += hour.Acknowledged
 		}
-		f.lines = append(f.lines, "counts", e.Sprintf("%d of %d %s are on the storage nodes", stored, acknowledged, class))
+		f.lines = append(f.lines,
+			"counts", e.Sprintf("%d of %d %s are on the storage nodes", stored, acknowledged, class))
 	}
-	gaps, unreadable := record.Gaps(dir, time.Now())
+	gaps, gapsErr := record.Gaps(dir, time.Now())
 	for _, g := range gaps {
 		from, to := hourRange(g)
 		f.missing[check.Class] = append(f.missing[check.Class], g)
-		f.lines = append(f.lines, "missing", e.Sprintf("%d of %d %s between %s and %s", g.Acknowledged-g.Found, g.Acknowledged, class, from, to))
+		f.lines = append(f.lines,
+			"missing",
+			e.Sprintf("%d of %d %s between %s and %s", g.Acknowledged-g.Found, g.Acknowledged, class, from, to))
 	}
-	if accept && (len(gaps) > 0 || unreadable != nil) {
+	if accept && (len(gaps) > 0 || gapsErr != nil) {
 		f.lines = append(f.lines, "accepted", e.Sprintf("the missing %s are not reported again", class))
 		return record.Accept(dir)
 	}
-	if unreadable != nil {
-		return fmt.Errorf("%w; --mend writes it anew", unreadable)
+	if gapsErr != nil {
+		return fmt.Errorf("%w; --mend regenerates it", gapsErr)
 	}
 	return nil
 }
 
-// checkBackupCoverage fails for a node whose events are kept on other machines, because store backup copies only this node's files.
+// checkBackupCoverage fails for a node whose events are kept on other machines, because store backup copies only this
+// node's files.
 func checkBackupCoverage(settings config.Store) error {
 	switch {
 	case len(settings.Nodes) > 0:

@@ -14,11 +14,11 @@ import (
 )
 
 const (
-	store    = "evidence"
-	patience = 25 * time.Second // a megabyte over a county's slowest line
+	evidenceStore = "evidence"
+	fetchTimeout  = 25 * time.Second // enough for a megabyte over a county's slowest link
 )
 
-// request is the expression of a question for evidence. It travels between sites: fields are only ever added.
+// request is the expression of a query for evidence. It is sent between sites, so fields may only be added.
 type request struct {
 	Alert   string    `json:"alert"`
 	Node    string    `json:"node"`
@@ -28,47 +28,66 @@ type request struct {
 	Rule    RuleID    `json:"rule"`
 }
 
-// Asker is who wants evidence, and why.
-type Asker struct{ Site, User, Why string }
+// Requester identifies the user who requests evidence, and gives the reason.
+type Requester struct{ Site, User, Why string }
 
-// Fetch asks the site that raised an alert for its evidence. What keeps it from answering is an *api.Problem.
-func Fetch(ctx context.Context, hub *query.Hub, who Asker, a *api.Alert) (out api.AlertEvidence, err error) {
-	expr, err := json.Marshal(request{Alert: a.ID, Node: a.Sensor, Packets: strings.Join(a.Metadata[api.LabelEvidence], ""), Events: a.Events, Time: a.Time, Rule: RuleOf(a)})
+// Fetch gets an alert's evidence from the site that raised it. If that site cannot provide it, the error is an
+// *api.Problem.
+func Fetch(ctx context.Context, hub *query.Hub, requester Requester, a *api.Alert) (out api.AlertEvidence, err error) {
+	expr, err := json.Marshal(request{
+		Alert:   a.ID,
+		Node:    a.Sensor,
+		Packets: strings.Join(a.Metadata[api.LabelEvidence], ""),
+		Events:  a.Events,
+		Time:    a.Time,
+		Rule:    RuleOf(a),
+	})
 	if err != nil {
 		return out, fmt.Errorf("write a request for evidence: %w", err)
 	}
 	q := &wire.Query{
-		Id: make([]byte, wire.IDBytes), Asker: who.Site, User: who.User, Why: who.Why, Scope: a.Origin, Store: store, Expr: string(expr),
-		Limit: wire.QueryRowsMax, BudgetBytes: wire.QueryBytesMax, RemainingMs: uint32(patience.Milliseconds()),
+		Id:          make([]byte, wire.IDBytes),
+		Asker:       requester.Site,
+		User:        requester.User,
+		Why:         requester.Why,
+		Scope:       a.Origin,
+		Store:       evidenceStore,
+		Expr:        string(expr),
+		Limit:       wire.QueryRowsMax,
+		BudgetBytes: wire.QueryBytesMax,
+		RemainingMs: uint32(fetchTimeout.Milliseconds()),
 	}
 	_, _ = rand.Read(q.Id) // never fails
 	answer, err := hub.Ask(ctx, q)
 	if err != nil {
 		return out, err
 	}
-	var whole []byte
+	var payload []byte
 	for _, r := range answer.Rows {
 		if r.GetOrigin() == a.Origin {
-			whole = append(whole, r.GetPayload()...)
+			payload = append(payload, r.GetPayload()...)
 		}
 	}
-	if json.Unmarshal(whole, &out) == nil {
+	if json.Unmarshal(payload, &out) == nil {
 		return out, nil
 	}
-	return api.AlertEvidence{}, missing(answer, a)
+	return api.AlertEvidence{}, missingEvidenceError(answer, a)
 }
 
-// missing says why an answer holds no evidence.
-func missing(answer *query.Answer, a *api.Alert) error {
+// missingEvidenceError returns the error that explains why an answer holds no evidence.
+func missingEvidenceError(answer *query.Answer, a *api.Alert) error {
 	for _, s := range answer.Sites {
 		switch s.GetCompleteness() {
 		case wire.Offline:
-			return api.Problemf(api.CodeUnavailable, "the evidence stays there: ask again when the line is back", "%s is cut off", a.Origin)
+			return api.Problemf(api.CodeUnavailable,
+				"the evidence remains at that site: request it again when the link is restored",
+				"%s is cut off", a.Origin)
 		case wire.Late, wire.Partial:
 			return api.Problemf(api.CodeTimeout, "try again", "%s/%s did not answer in time", a.Origin, a.Sensor)
 		case wire.Refused:
-			return api.Problemf(api.CodeRefused, "", "%s does not give it: %s", a.Origin, s.GetText())
+			return api.Problemf(api.CodeRefused, "", "%s did not provide the evidence: %s", a.Origin, s.GetText())
 		}
 	}
-	return api.Problemf(api.CodeNotFound, "`fengsui alert packets ID` on that node says why", "%s/%s has no evidence of this alert", a.Origin, a.Sensor)
+	return api.Problemf(api.CodeNotFound, "`fengsui alert packets ID` on that node says why",
+		"%s/%s has no evidence of this alert", a.Origin, a.Sensor)
 }

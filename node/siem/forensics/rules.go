@@ -25,7 +25,7 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// RuleID names what raised an alert.
+// RuleID identifies the rule that raised an alert.
 type RuleID struct {
 	Detector string `json:"detector"`
 	GID      uint32 `json:"gid,omitempty"`
@@ -33,23 +33,25 @@ type RuleID struct {
 	Key      string `json:"key,omitempty"` // of a Sigma rule
 }
 
-// RuleOf names the rule of an alert.
+// RuleOf returns the id of an alert's rule.
 func RuleOf(a *api.Alert) RuleID { return RuleID{a.Detector, cmp.Or(a.GID, 1), a.SID, a.Rule} }
 
-// textsMax is how many rules are remembered: somebody who walks down a list meets the same few, and a rule set is tens of megabytes to read.
-const textsMax = 1024
+// maxCachedRules limits the cache of rule texts. A user going through a list of alerts sees the same few rules, and
+// reading a rule set means tens of megabytes.
+const maxCachedRules = 1024
 
 // Rules finds rules in the policies of a site.
 type Rules struct {
+	// Heads lists the site's policies, each with its versions.
 	Heads   func() ([]policy.Head, error)
-	Options func() signature.Options // as the node compiles; nil: the defaults
+	Options func() signature.Options // the options with which the node compiles rules; nil = the defaults
 
 	mu       sync.Mutex
-	versions string // of the documents that texts are from
+	versions string // versions of the policies that texts came from
 	texts    map[RuleID]string
 }
 
-// Text returns a rule as it is written, "" when no policy has it.
+// Text returns the source text of a rule, or "" if no policy has it.
 func (r *Rules) Text(ctx context.Context, id RuleID) (text string, err error) {
 	heads, err := r.Heads()
 	if err != nil {
@@ -61,25 +63,26 @@ func (r *Rules) Text(ctx context.Context, id RuleID) (text string, err error) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.texts == nil || r.versions != string(versions) || len(r.texts) >= textsMax {
-		r.versions, r.texts = string(versions), map[RuleID]string{}
+	if r.texts == nil || r.versions != string(versions) || len(r.texts) >= maxCachedRules {
+		r.versions = string(versions)
+		r.texts = map[RuleID]string{}
 	}
 	if text, known := r.texts[id]; known {
 		return text, nil
 	}
 	switch id.Detector {
 	case alert.Signature:
-		err = r.signatures(ctx, func(one *rule.Rule) {
-			sid, _ := one.First("sid")
-			gid, _ := one.First("gid")
+		err = r.eachSignature(ctx, func(parsed *rule.Rule) {
+			sid, _ := parsed.First("sid")
+			gid, _ := parsed.First("gid")
 			if sid == strconv.Itoa(int(id.SID)) && cmp.Or(gid, "1") == strconv.Itoa(int(id.GID)) {
-				text = cmp.Or(text, one.Text)
+				text = cmp.Or(text, parsed.Text)
 			}
 		})
 	case scenario.Name:
-		err = r.bodies(ctx, policy.KindScenario, func(body string) { text = cmp.Or(text, sigmaText(body, id.Key)) })
+		err = r.eachBody(ctx, policy.KindScenario, func(body string) { text = cmp.Or(text, sigmaText(body, id.Key)) })
 	case alert.Sigma:
-		err = r.bodies(ctx, policy.KindSigma, func(body string) { text = cmp.Or(text, sigmaText(body, id.Key)) })
+		err = r.eachBody(ctx, policy.KindSigma, func(body string) { text = cmp.Or(text, sigmaText(body, id.Key)) })
 	}
 	if err == nil {
 		r.texts[id] = text
@@ -87,7 +90,7 @@ func (r *Rules) Text(ctx context.Context, id RuleID) (text string, err error) {
 	return text, err
 }
 
-func (r *Rules) bodies(ctx context.Context, kind string, each func(string)) error {
+func (r *Rules) eachBody(ctx context.Context, kind string, each func(string)) error {
 	heads, err := r.Heads()
 	for _, h := range heads {
 		if h.Kind != kind || len(h.Versions) == 0 {
@@ -97,15 +100,15 @@ func (r *Rules) bodies(ctx context.Context, kind string, each func(string)) erro
 		if err != nil {
 			return fmt.Errorf("open %s: %w", h.Key, err)
 		}
-		if text, err := policy.Text(body); err == nil { // else it was refused, and has raised nothing
+		if text, err := policy.Text(body); err == nil { // otherwise the policy was refused, and raised no alerts
 			each(text)
 		}
 	}
-	each(builtinText(kind)) // last: an issued rule replaces the built-in one of its name
+	each(builtinText(kind)) // last, because an issued rule replaces the built-in rule of the same name
 	return err
 }
 
-// builtinText is the built-in rules that would be a document of a kind.
+// builtinText returns the built-in rules for a kind of policy, in the format of a policy's body.
 func builtinText(kind string) string {
 	switch kind {
 	case policy.KindScenario:
@@ -116,8 +119,8 @@ func builtinText(kind string) string {
 	return catalog.Select(nil).Signatures
 }
 
-func (r *Rules) signatures(ctx context.Context, each func(*rule.Rule)) error {
-	return r.bodies(ctx, policy.KindRuleset, func(body string) { rule.Read("", body, each, func(*rule.Problem) {}) })
+func (r *Rules) eachSignature(ctx context.Context, each func(*rule.Rule)) error {
+	return r.eachBody(ctx, policy.KindRuleset, func(body string) { rule.Read("", body, each, func(*rule.Problem) {}) })
 }
 
 // sigmaText returns the YAML document that has key as its id, name or title. Scenarios are bundled the same way.
@@ -126,7 +129,8 @@ func sigmaText(bundle, key string) string {
 		for document := range strings.SplitSeq(string(f.Text), "\n---") {
 			for line := range strings.Lines(document) {
 				name, value, _ := strings.Cut(line, ":")
-				if (name == "id" || name == "name" || name == "title" || name == "scenario") && strings.Trim(value, " \t\r\n'\"") == key {
+				if (name == "id" || name == "name" || name == "title" || name == "scenario") &&
+					strings.Trim(value, " \t\r\n'\"") == key {
 					return strings.TrimSpace(document)
 				}
 			}
@@ -135,35 +139,38 @@ func sigmaText(bundle, key string) string {
 	return ""
 }
 
-// flowbits lists the marks to which a rule does something: "set" or "isset".
+// flowbits lists the flowbit names that a rule uses with the given verb, "set" or "isset".
 func flowbits(r *rule.Rule, verb string) (names []string) {
 	for _, o := range r.Options {
-		if does, name, _ := strings.Cut(o.Value, ","); o.Name == "flowbits" && strings.TrimSpace(does) == verb {
+		if action, name, _ := strings.Cut(o.Value, ","); o.Name == "flowbits" && strings.TrimSpace(action) == verb {
 			names = append(names, strings.FieldsFunc(name, func(c rune) bool { return c == '|' || c == ' ' })...)
 		}
 	}
 	return names
 }
 
-// withSetters adds to a rule those that set the marks it asks for.
+// withSetters appends to a rule's text the rules that set the flowbits that it tests.
 func (r *Rules) withSetters(ctx context.Context, text string) (string, error) {
-	var needs []string
-	rule.Read("", text, func(one *rule.Rule) { needs = flowbits(one, "isset") }, func(*rule.Problem) {})
-	if needs == nil {
+	var testedBits []string
+	rule.Read("", text, func(parsed *rule.Rule) { testedBits = flowbits(parsed, "isset") }, func(*rule.Problem) {})
+	if testedBits == nil {
 		return text, nil
 	}
 	all := []string{text}
-	err := r.signatures(ctx, func(one *rule.Rule) {
-		if one.Text != text && slices.ContainsFunc(flowbits(one, "set"), func(name string) bool { return slices.Contains(needs, name) }) {
-			all = append(all, one.Text)
+	err := r.eachSignature(ctx, func(parsed *rule.Rule) {
+		if parsed.Text != text &&
+			slices.ContainsFunc(flowbits(parsed, "set"), func(name string) bool {
+				return slices.Contains(testedBits, name)
+			}) {
+			all = append(all, parsed.Text)
 		}
 	})
 	return strings.Join(all, "\n"), err
 }
 
-// try reads the capture again: it counts the packets, and finds where a signature matches them.
-func (r *Rules) try(ctx context.Context, req *request, e *api.AlertEvidence) error {
-	inspectors := []pipeline.Inspector{counter{e}}
+// replayCapture runs the capture through a pipeline, to count the packets and find where a signature matches them.
+func (r *Rules) replayCapture(ctx context.Context, req *request, e *api.AlertEvidence) error {
+	inspectors := []pipeline.Inspector{captureCounter{e}}
 	var explainer *signature.Explainer
 	if req.Rule.Detector == alert.Signature {
 		text, err := r.withSetters(ctx, e.Rule)
@@ -174,13 +181,19 @@ func (r *Rules) try(ctx context.Context, req *request, e *api.AlertEvidence) err
 		if r.Options != nil {
 			options = r.Options()
 		}
-		options.Names = &signature.Names{} // those of the running engine hold its data sets
-		// A rule that is gone explains nothing; the packets are given all the same.
-		if explainer, err = signature.NewExplainer([]signature.Source{{Name: "rule", Text: text}}, options, req.Rule.GID, req.Rule.SID); err == nil {
+		options.Names = &signature.Names{} // a fresh registry, because the running engine's holds its data sets
+		// If the rule no longer exists, the packets are returned without match positions.
+		explainer, err = signature.NewExplainer([]signature.Source{{Name: "rule", Text: text}}, options, req.Rule.GID,
+			req.Rule.SID)
+		if err == nil {
 			inspectors = append(inspectors, explainer)
 		}
 	}
-	p := pipeline.New(pipeline.Config{IgnoreChecksums: true, Midstream: true, Repairs: pipeline.AllRepairs()}, inspectors, nil)
+	p := pipeline.New(pipeline.Config{
+		IgnoreChecksums: true,
+		Midstream:       true,
+		Repairs:         pipeline.AllRepairs(),
+	}, inspectors, nil)
 	defer p.Close()
 	if err := p.Run(ctx, source.PcapBytes(req.Packets, e.Capture)); err != nil || explainer == nil {
 		return err
@@ -193,23 +206,32 @@ func (r *Rules) try(ctx context.Context, req *request, e *api.AlertEvidence) err
 		return cmp.Compare(a.At.Sub(req.Time).Abs(), b.At.Sub(req.Time).Abs())
 	})
 	for _, s := range nearest.Steps {
+		// Keep the rule options that matched (Held) and that cover at least one byte. Mark is the matched range.
 		if s.Held && s.Mark[1] > s.Mark[0] {
-			e.Hits = append(e.Hits, api.EvidenceHit{Option: s.What, Buffer: s.Buffer, Data: s.Data, Offset: s.Offset, From: s.Mark[0], To: s.Mark[1]})
+			e.Hits = append(e.Hits, api.EvidenceHit{
+				Option: s.What,
+				Buffer: s.Buffer,
+				Data:   s.Data,
+				Offset: s.Offset,
+				From:   s.Mark[0],
+				To:     s.Mark[1],
+			})
 		}
 	}
 	return nil
 }
 
-// counter is a pipeline.Inspector that adds up a capture.
-type counter struct{ *api.AlertEvidence }
+// captureCounter is a pipeline.Inspector that records the packet and byte counts of a capture.
+type captureCounter struct{ *api.AlertEvidence }
 
-func (counter) Packet(*packet.Packet, *flow.Flow, flow.Direction)                         {}
-func (counter) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Chunk)          {}
-func (counter) Transaction(*packet.Packet, *flow.Flow, flow.Direction, proto.Transaction) {}
+func (captureCounter) Packet(*packet.Packet, *flow.Flow, flow.Direction)                         {}
+func (captureCounter) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Chunk)          {}
+func (captureCounter) Transaction(*packet.Packet, *flow.Flow, flow.Direction, proto.Transaction) {}
 
-// FlowEnd takes the largest flow: in a tunnel the same packets are of two.
-func (c counter) FlowEnd(f *flow.Flow) {
+// FlowEnd keeps the counts of the largest flow. In a tunnel, the same packets belong to two flows.
+func (c captureCounter) FlowEnd(f *flow.Flow) {
 	if f.Count[0].Packets+f.Count[1].Packets > c.Packets[0]+c.Packets[1] {
-		c.Packets, c.Bytes, c.Span = [2]uint64{f.Count[0].Packets, f.Count[1].Packets}, [2]uint64{f.Count[0].Bytes, f.Count[1].Bytes}, f.Last.Sub(f.First)
+		c.Packets, c.Bytes, c.Span = [2]uint64{f.Count[0].Packets, f.Count[1].Packets},
+			[2]uint64{f.Count[0].Bytes, f.Count[1].Bytes}, f.Last.Sub(f.First)
 	}
 }

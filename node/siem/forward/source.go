@@ -12,53 +12,59 @@ import (
 	"fengsui/node/storage/eventstore/wal"
 )
 
-// FromJournal gives the events of a class that this node takes, from now on or from where it stopped.
+// FromJournal returns a Source of the events of a class that this node receives. It resumes at its saved position, or
+// else starts with the next new event.
 func FromJournal(j *wal.Journal, name string, class event.Class) (Source, error) {
-	r, err := j.Reader(wal.ReaderConfig{Name: fmt.Sprintf("share-%s-%d", name, class), Class: &class, Fresh: true})
+	r, err := j.Reader(wal.ReaderConfig{Name: fmt.Sprintf("share-%s-%d", name, class), Class: &class, StartAtEnd: true})
 	if err != nil {
 		return nil, err
 	}
-	return &taken{from: r}, nil
+	return &journalSource{from: r}, nil
 }
 
-type taken struct {
+type journalSource struct {
 	from *wal.Reader
 	at   wal.Position
 }
 
-func (s *taken) Next(ctx context.Context, b *event.Batch) (err error) {
+func (s *journalSource) Next(ctx context.Context, b *event.Batch) (err error) {
 	s.at, err = s.from.Next(ctx, b)
 	return err
 }
 
-func (s *taken) Settle(kept, refused uint64) error { return s.from.Settle(s.at, kept, refused) }
+func (s *journalSource) Ack(delivered, refused uint64) error {
+	return s.from.Acknowledge(s.at, delivered, refused)
+}
 
-func (s *taken) Missed() uint64 {
-	_, b := s.from.Account()
+func (s *journalSource) Missed() uint64 {
+	_, b := s.from.Reconcile()
 	return b.Missed
 }
 
-// Alerts are those of the site's ledger.
+// Alerts reads the alerts in the site's ledger.
 type Alerts interface {
-	// End is the position behind the newest.
+	// End returns the position after the newest alert.
 	End() (string, error)
-	// Events adds the next alerts behind a position to b, and returns the position behind them. It waits until there are some.
+	// Events adds the alerts that follow a position to b, and returns the position after them. It blocks until there
+	// are some.
 	Events(ctx context.Context, after string, b *event.Batch) (string, error)
 }
 
-// FromLedger gives the alerts of the whole site and of those below it, from now on or from the position that file holds.
-func FromLedger(from Alerts, file string) Source { return &ledger{from: from, file: file} }
+// FromLedger returns a Source of the alerts of the whole site and of the sites below. It resumes at the position saved
+// in file, or else starts with the next new alert.
+func FromLedger(from Alerts, file string) Source { return &ledgerSource{from: from, file: file} }
 
-type ledger struct {
+type ledgerSource struct {
 	from     Alerts
 	file     string
 	at, next string
 }
 
-func (s *ledger) Next(ctx context.Context, b *event.Batch) (err error) {
+func (s *ledgerSource) Next(ctx context.Context, b *event.Batch) (err error) {
 	if s.at == "" {
-		if s.at, err = s.begin(); err != nil {
-			return fmt.Errorf("find where to go on with alerts: %w", err)
+		s.at, err = s.initialPosition()
+		if err != nil {
+			return fmt.Errorf("find the resume position for alerts: %w", err)
 		}
 	}
 	b.Reset()
@@ -66,7 +72,7 @@ func (s *ledger) Next(ctx context.Context, b *event.Batch) (err error) {
 	return err
 }
 
-func (s *ledger) begin() (string, error) {
+func (s *ledgerSource) initialPosition() (string, error) {
 	text, err := os.ReadFile(s.file)
 	if !errors.Is(err, os.ErrNotExist) {
 		return strings.TrimSpace(string(text)), err
@@ -78,9 +84,9 @@ func (s *ledger) begin() (string, error) {
 	return at, err
 }
 
-func (s *ledger) Settle(uint64, uint64) error {
+func (s *ledgerSource) Ack(uint64, uint64) error {
 	s.at = s.next
 	return durable.WriteFile(s.file, []byte(s.at+"\n"), 0o600)
 }
 
-func (s *ledger) Missed() uint64 { return 0 } // the ledger lets nothing go that young
+func (s *ledgerSource) Missed() uint64 { return 0 } // the ledger never deletes such recent alerts

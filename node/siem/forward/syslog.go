@@ -11,11 +11,13 @@ import (
 	"time"
 )
 
-// SyslogWire sends over TCP, or TLS when there is a configuration for it. Each message has its length before it (RFC 6587, RFC 5425).
+// SyslogTransport returns a Transport that sends over TCP, or over TLS if tlsConfig is not nil. Each message is
+// prefixed with its length (RFC 6587, RFC 5425).
 //
-// Syslog has no acknowledgement: what the kernel had taken when a connection broke may be lost. The messages of the last Send come again then.
-func SyslogWire(address string, secure *tls.Config) Wire {
-	return &syslog{address: address, tls: secure}
+// Syslog has no acknowledgements, so data in the kernel's buffer may be lost when a connection breaks. The messages of
+// the last Send are therefore sent again after reconnecting.
+func SyslogTransport(address string, tlsConfig *tls.Config) Transport {
+	return &syslog{address: address, tls: tlsConfig}
 }
 
 type syslog struct {
@@ -23,17 +25,17 @@ type syslog struct {
 	tls     *tls.Config
 	conn    net.Conn
 	buf     []byte
-	last    []byte // what was sent before: it may not have arrived when the connection turns out to be broken
+	last    []byte // the previous Send's data, which may be lost if the connection turns out to be broken
 }
 
-// Send implements Wire.
+// Send implements Transport.
 func (s *syslog) Send(ctx context.Context, messages [][]byte) ([][]byte, error) {
 	s.buf = s.buf[:0]
 	for _, m := range messages {
 		s.buf = append(strconv.AppendInt(s.buf, int64(len(m)), 10), ' ')
 		s.buf = append(s.buf, m...)
 	}
-	if s.conn != nil && gone(s.conn) {
+	if s.conn != nil && isClosedByPeer(s.conn) {
 		s.Close()
 	}
 	if s.conn == nil {
@@ -76,8 +78,9 @@ func (s *syslog) write(ctx context.Context, b []byte) error {
 	return nil
 }
 
-// gone tells whether the other side has closed: nobody ever writes back, so whatever can be read is an end.
-func gone(c net.Conn) bool {
+// isClosedByPeer reports whether the receiver has closed the connection. A syslog receiver never writes, so a read
+// either times out or reports the closure.
+func isClosedByPeer(c net.Conn) bool {
 	var b [1]byte
 	if c.SetReadDeadline(time.Now().Add(time.Millisecond)) != nil {
 		return true
@@ -86,10 +89,10 @@ func gone(c net.Conn) bool {
 	return err != nil && !errors.Is(err, os.ErrDeadlineExceeded)
 }
 
-// Close implements Wire.
+// Close implements Transport.
 func (s *syslog) Close() {
 	if s.conn != nil {
-		_ = s.conn.Close() // what it had is sent again
+		_ = s.conn.Close() // the last data is sent again after reconnecting
 		s.conn = nil
 	}
 }

@@ -14,46 +14,47 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// Pauses before something is tried again.
+// Retry delays and timeouts.
 const (
-	retryFirst = time.Second
-	retryMost  = time.Minute
-	sendMost   = time.Minute // for one request
+	minRetryDelay = time.Second
+	maxRetryDelay = time.Minute
+	sendTimeout   = time.Minute // for one request
 )
 
-// ErrRefused is wrapped by what the other side will never take, however often it comes.
-var ErrRefused = errors.New("refused for good")
+// ErrRefused is wrapped by errors for messages that the receiver rejects permanently.
+var ErrRefused = errors.New("permanently rejected")
 
-// Source gives events in order.
+// Source provides events in order.
 type Source interface {
 	// Next puts the next events into b. It waits until there are some.
 	Next(ctx context.Context, b *event.Batch) error
-	// Settle says that the other side has what Next gave last, but for those it refused; after a restart reading begins behind it.
-	Settle(kept, refused uint64) error
-	// Missed is how many events were gone before they could be read.
+	// Ack acknowledges the batch that Next last returned, with the numbers of events delivered and refused. After a
+	// restart, reading resumes after that batch.
+	Ack(delivered, refused uint64) error
+	// Missed returns the number of events that were deleted before they could be read.
 	Missed() uint64
 }
 
-// Wire is a connection to the other side.
-type Wire interface {
-	// Send returns the messages that have not arrived, as far as the other side can say so, and why.
-	Send(ctx context.Context, messages [][]byte) (left [][]byte, err error)
+// Transport is a connection to the receiving system.
+type Transport interface {
+	// Send sends messages. It returns those that were not delivered, as far as the protocol can tell, and the reason.
+	Send(ctx context.Context, messages [][]byte) (undelivered [][]byte, err error)
 	Close()
 }
 
-// Config is what a Target needs.
+// Config configures a Target.
 type Config struct {
-	Name    string
-	Node    string // site/node: who says it
-	Sources []Source
-	Open    func() Wire // connects when something is sent
-	Form    Form
-	Filter  *logsql.Filter       // nil: everything
-	Ways    func() *privacy.Ways // what events read outside; nil: the same
-	Logger  *slog.Logger
+	Name      string
+	Node      string // the sending node, as site/node
+	Sources   []Source
+	Open      func() Transport // the Transport connects on its first Send
+	Formatter Formatter
+	Filter    *logsql.Filter             // nil: forward all events
+	Masking   func() *privacy.Transforms // returns the current masking rules; nil: no masking
+	Logger    *slog.Logger
 }
 
-// Target is one system that is told.
+// Target forwards events to one external system.
 type Target struct {
 	cfg Config
 
@@ -61,12 +62,12 @@ type Target struct {
 	stats Stats
 }
 
-// Stats count since the start.
+// Stats holds a Target's cumulative counters.
 type Stats struct {
 	Sent, Refused uint64
-	Left          uint64 // by the filter
-	Missed        uint64 // gone before the target was there to take them
-	Fault         error  // why nothing is sent now
+	Filtered      uint64 // dropped by the filter
+	Missed        uint64 // deleted before they could be forwarded
+	Err           error  // why sending currently fails; nil if it works
 }
 
 // New returns a Target.
@@ -77,7 +78,7 @@ func New(cfg Config) *Target {
 	return &Target{cfg: cfg}
 }
 
-// Stats returns the present numbers.
+// Stats returns the current statistics.
 func (t *Target) Stats() Stats {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -88,9 +89,9 @@ func (t *Target) Stats() Stats {
 	return st
 }
 
-// Run tells the target everything until ctx ends.
+// Run forwards events from all sources until ctx ends.
 func (t *Target) Run(ctx context.Context) error {
-	var all task.Group // each source goes on after a panic by itself
+	var all task.Group // each source recovers from its own panics
 	for _, s := range t.cfg.Sources {
 		all.Go(func() { t.serve(ctx, s) })
 	}
@@ -99,59 +100,61 @@ func (t *Target) Run(ctx context.Context) error {
 }
 
 func (t *Target) serve(ctx context.Context, from Source) {
-	wire := t.cfg.Open()
-	defer wire.Close()
+	transport := t.cfg.Open()
+	defer transport.Close()
 	var b event.Batch
 	for ctx.Err() == nil {
 		err := from.Next(ctx, &b)
 		if err == nil {
-			err = t.pass(ctx, wire, from, &b)
+			err = t.forwardBatch(ctx, transport, from, &b)
 		}
 		if err != nil && ctx.Err() == nil {
-			t.fault(err)
-			task.Sleep(ctx, retryMost)
+			t.recordError(err)
+			task.Sleep(ctx, maxRetryDelay)
 		}
 	}
 }
 
-// pass tells the target a batch. One that breaks the program would do so again: it counts as refused.
-func (t *Target) pass(ctx context.Context, wire Wire, from Source, b *event.Batch) error {
+// forwardBatch sends one batch. A batch that causes a panic would do so again, so it counts as refused.
+func (t *Target) forwardBatch(ctx context.Context, transport Transport, from Source, b *event.Batch) error {
 	var messages [][]byte
 	var refused uint64
 	err := task.Catch(func() (err error) {
-		messages = t.messages(b)
-		refused, err = t.deliver(ctx, wire, messages)
+		messages = t.encodeBatch(b)
+		refused, err = t.deliver(ctx, transport, messages)
 		return err
 	})
 	if p := (*task.Panic)(nil); errors.As(err, &p) {
-		t.cfg.Logger.Error("sharing panicked on some events, which are left out: this is a bug, please report it", "target", t.cfg.Name, "panic", p.Value, "stack", string(p.Stack))
+		t.cfg.Logger.Error("sharing panicked on some events, which are left out: this is a bug, please report it",
+			"target", t.cfg.Name, "panic", p.Value, "stack", string(p.Stack))
 		refused = uint64(b.Len())
-		t.count(func(s *Stats) { s.Refused += refused })
-		return from.Settle(0, refused)
+		t.updateStats(func(s *Stats) { s.Refused += refused })
+		return from.Ack(0, refused)
 	}
 	if err != nil {
 		return err
 	}
-	t.count(func(s *Stats) {
+	t.updateStats(func(s *Stats) {
 		s.Sent += uint64(len(messages)) - refused
 		s.Refused += refused
-		s.Left += uint64(b.Len() - len(messages))
+		s.Filtered += uint64(b.Len() - len(messages))
 	})
-	return from.Settle(uint64(b.Len())-refused, refused)
+	return from.Ack(uint64(b.Len())-refused, refused)
 }
 
-// messages writes what the target is to know.
-func (t *Target) messages(b *event.Batch) (list [][]byte) {
+// encodeBatch filters, masks and formats the events of a batch.
+func (t *Target) encodeBatch(b *event.Batch) (list [][]byte) {
 	var e event.Event
 	var row logsql.Row
-	var cover *privacy.Masker
-	if t.cfg.Ways != nil {
-		cover = privacy.NewMasker(t.cfg.Ways())
+	var masker *privacy.Masker
+	if t.cfg.Masking != nil {
+		masker = privacy.NewMasker(t.cfg.Masking())
 	}
 	for i := range b.Len() {
 		b.Event(i, &e)
 		if t.cfg.Filter != nil {
-			if row.Set(&e, t.cfg.Node); !t.cfg.Filter.Match(&row) {
+			row.Set(&e, t.cfg.Node)
+			if !t.cfg.Filter.Match(&row) {
 				continue
 			}
 		}
@@ -159,59 +162,60 @@ func (t *Target) messages(b *event.Batch) (list [][]byte) {
 		if out.Find(event.Node) == nil {
 			out.Str(event.Node, t.cfg.Node)
 		}
-		if cover != nil {
-			cover.Event(out)
+		if masker != nil {
+			masker.Event(out)
 		}
-		list = append(list, t.cfg.Form(nil, out))
+		list = append(list, t.cfg.Formatter(nil, out))
 	}
 	return list
 }
 
-// deliver sends until everything has arrived or was refused. Where a request is refused, it is halved until the message is found that is to blame.
-func (t *Target) deliver(ctx context.Context, wire Wire, messages [][]byte) (refused uint64, err error) {
+// deliver retries until every message is delivered or refused. A refused request is bisected to find the offending
+// messages.
+func (t *Target) deliver(ctx context.Context, transport Transport, messages [][]byte) (refused uint64, err error) {
 	if len(messages) == 0 {
 		return 0, nil
 	}
-	retry := task.Backoff{First: retryFirst, Max: retryMost}
+	retry := task.Backoff{First: minRetryDelay, Max: maxRetryDelay}
 	for {
-		within, cancel := context.WithTimeout(ctx, sendMost)
-		left, err := wire.Send(within, messages)
+		sendCtx, cancel := context.WithTimeout(ctx, sendTimeout)
+		undelivered, err := transport.Send(sendCtx, messages)
 		cancel()
-		messages = left
+		messages = undelivered
 		switch {
 		case err == nil:
-			t.count(func(s *Stats) { s.Fault = nil })
+			t.updateStats(func(s *Stats) { s.Err = nil })
 			return 0, nil
 		case errors.Is(err, ErrRefused) && len(messages) == 1:
-			t.cfg.Logger.Warn("an event was refused by who it is shared with", "target", t.cfg.Name, "error", err)
+			t.cfg.Logger.Warn("an event was rejected by the forwarding target", "target", t.cfg.Name, "error", err)
 			return 1, nil
 		case errors.Is(err, ErrRefused):
 			half := len(messages) / 2
-			first, err := t.deliver(ctx, wire, messages[:half])
+			first, err := t.deliver(ctx, transport, messages[:half])
 			if err != nil {
 				return 0, err
 			}
-			second, err := t.deliver(ctx, wire, messages[half:])
+			second, err := t.deliver(ctx, transport, messages[half:])
 			return first + second, err
 		}
-		t.fault(err)
+		t.recordError(err)
 		if !retry.Wait(ctx) {
 			return 0, fmt.Errorf("send to %s: %w", t.cfg.Name, ctx.Err())
 		}
 	}
 }
 
-func (t *Target) count(change func(*Stats)) {
+func (t *Target) updateStats(change func(*Stats)) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	change(&t.stats)
 }
 
-func (t *Target) fault(err error) {
-	t.count(func(s *Stats) {
-		if s.Fault == nil {
-			t.cfg.Logger.Warn("events wait for who they are shared with", "target", t.cfg.Name, "error", err)
+func (t *Target) recordError(err error) {
+	t.updateStats(func(s *Stats) {
+		if s.Err == nil {
+			t.cfg.Logger.Warn("events are waiting for the forwarding target", "target", t.cfg.Name, "error", err)
 		}
-		s.Fault = err
+		s.Err = err
 	})
 }

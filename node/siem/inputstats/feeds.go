@@ -15,26 +15,27 @@ import (
 )
 
 const (
-	step        = 10 * time.Second
-	samplesMax  = 60              // of one feed; an input lists a bounded number of senders
-	silentAfter = 5 * time.Minute // of a capture source; of a sender the collector knows the habit
+	sampleInterval = 10 * time.Second
+	samplesMax     = 60              // per feed; an input lists a bounded number of senders
+	silentAfter    = 5 * time.Minute // for capture sources; for senders, the collector knows the usual interval
 )
 
-// Watch keeps the recent past of a node's feeds.
+// Watch keeps the recent history of a node's feeds. A feed is a capture source, a sender of logs, or a log input that
+// has no senders.
 type Watch struct {
-	Sources func() []api.CaptureStatus
-	Inputs  func() []api.InputStatus
-	Zones   *zone.Table     // may be nil
-	Names   []string        // of the zones, in the order in which they are shown
-	Assets  asset.Directory // may be nil
+	Sources   func() []api.CaptureStatus
+	Inputs    func() []api.InputStatus
+	Zones     *zone.Table     // may be nil
+	ZoneNames []string        // zone names, in display order
+	Assets    asset.Directory // may be nil
 
-	mu   sync.Mutex
-	past map[string]past
+	mu        sync.Mutex
+	histories map[string]history
 }
 
-type past struct {
-	totals []api.FeedSample // the oldest first
-	moved  time.Time        // when they last changed, or were first seen
+type history struct {
+	totals    []api.FeedSample // the oldest first
+	changedAt time.Time        // when the totals last changed, or were first seen
 }
 
 // Run takes samples until ctx ends.
@@ -44,52 +45,66 @@ func (w *Watch) Run(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(step):
+		case <-time.After(sampleInterval):
 		}
 	}
 }
 
 func (w *Watch) sample() {
-	list, _ := w.read()
+	list, _ := w.currentFeeds()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	next := make(map[string]past, len(list))
+	next := make(map[string]history, len(list))
 	for _, f := range list {
-		p := w.past[f.ID]
-		if n := len(p.totals); n == 0 || sum(f.Total) != sum(p.totals[n-1]) {
-			p.moved = f.Total.At
+		h := w.histories[f.ID]
+		if n := len(h.totals); n == 0 || totalItems(f.Total) != totalItems(h.totals[n-1]) {
+			h.changedAt = f.Total.At
 		}
-		p.totals = append(p.totals[max(0, len(p.totals)-samplesMax):], f.Total)
-		next[f.ID] = p
+		h.totals = append(h.totals[max(0, len(h.totals)-samplesMax):], f.Total)
+		next[f.ID] = h
 	}
-	w.past = next
+	w.histories = next
 }
 
-// read lists the feeds as their counters stand, and says how many senders are left out.
-func (w *Watch) read() (list []api.Feed, more int) {
+// currentFeeds lists the feeds with their current counters, and returns the number of senders omitted.
+func (w *Watch) currentFeeds() (list []api.Feed, omitted int) {
 	now := time.Now()
+	// states maps the state of a source or input to that of a feed, in which "well" means healthy.
 	states := map[string]string{"running": "well", "done": "done", "standby": "waiting"}
 	for _, s := range w.Sources() {
 		list = append(list, api.Feed{
-			ID: "capture:" + s.Name, Kind: "capture", Name: s.Name, State: cmp.Or(states[s.State], "failed"), Error: s.Error,
+			ID:    "capture:" + s.Name,
+			Kind:  "capture",
+			Name:  s.Name,
+			State: cmp.Or(states[s.State], "failed"),
+			Error: s.Error,
 			Total: api.FeedSample{At: now, Read: s.Packets, Lost: s.Dropped},
 		})
 	}
 	for _, in := range w.Inputs() {
-		more += max(0, in.Count-len(in.Senders))
-		input := api.Feed{ID: "input:" + in.Name, Kind: in.Type, Name: in.Name, Input: in.Name, State: cmp.Or(states[in.State], in.State), Error: in.Error}
+		omitted += max(0, in.SenderCount-len(in.Senders))
+		input := api.Feed{
+			ID:    "input:" + in.Name,
+			Kind:  in.Type,
+			Name:  in.Name,
+			Input: in.Name,
+			State: cmp.Or(states[in.State], in.State),
+			Error: in.Error,
+		}
 		input.Total.At = now
 		listed := len(list)
 		for _, s := range in.Senders {
+			// The entry with this name is not an actual sender.
 			if s.Name != collector.Gone {
-				list = append(list, w.sender(input, s))
+				list = append(list, w.senderFeed(input, s))
 			}
 		}
 		for _, s := range in.Silent {
-			f := w.sender(input, s)
+			f := w.senderFeed(input, s)
 			f.State = "silent"
 			list = append(list, f)
 		}
+		// An input is listed itself only if it has no senders, and it is then waiting for one.
 		if input.State == "well" {
 			input.State = "waiting"
 		}
@@ -97,18 +112,23 @@ func (w *Watch) read() (list []api.Feed, more int) {
 			list = append(list, input)
 		}
 	}
-	return list, more
+	return list, omitted
 }
 
-func (w *Watch) sender(f api.Feed, s api.SenderStatus) api.Feed {
-	f.ID, f.Name, f.Last = f.ID+":"+s.Name, cmp.Or(s.Name, f.Name), s.Last
-	f.Total.Read, f.Total.Unread, f.Total.Lost = less(s.Lines, s.Unread+s.Shed), s.Unread, s.Shed
+func (w *Watch) senderFeed(f api.Feed, s api.SenderStatus) api.Feed {
+	f.ID = f.ID + ":" + s.Name
+	f.Name = cmp.Or(s.Name, f.Name)
+	f.Last = s.Last
+	// Unread counts the lines that could not be parsed, and Shed those that were dropped.
+	f.Total.Read = saturatingSub(s.Lines, s.Unread+s.Shed)
+	f.Total.Unparsed = s.Unread
+	f.Total.Lost = s.Shed
 	for _, m := range s.Malformed {
-		m.Sample = "" // raw data takes another right
+		m.Sample = "" // viewing raw data requires a different right
 		f.Malformed = append(f.Malformed, m)
 	}
 	addr, err := netip.ParseAddr(s.Name)
-	if err != nil { // a file, a topic, a host's name
+	if err != nil { // the sender is a file, a topic or a host name
 		return f
 	}
 	if z := w.Zones.Find(addr, 0, 0); z != nil {
@@ -121,17 +141,22 @@ func (w *Watch) sender(f api.Feed, s api.SenderStatus) api.Feed {
 	return f
 }
 
-// Feeds tells how the feeds are now; the one with the given id comes with its samples.
+// Feeds returns the current state of all feeds. The feed with the given id includes its samples.
 func (w *Watch) Feeds(id string) api.Feeds {
-	list, more := w.read()
-	out := api.Feeds{Zones: append([]string{}, w.Names...), Step: step, Feeds: []api.Feed{}, More: more}
+	list, more := w.currentFeeds()
+	out := api.Feeds{
+		Zones:           append([]string{}, w.ZoneNames...),
+		Step:            sampleInterval,
+		Feeds:           []api.Feed{},
+		UnlistedSenders: more,
+	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, f := range list {
-		p := w.past[f.ID]
-		p.judge(&f)
-		for i := 1; f.ID == id && i < len(p.totals); i++ {
-			f.Samples = append(f.Samples, between(p.totals[i-1], p.totals[i]))
+		h := w.histories[f.ID]
+		h.evaluate(&f)
+		for i := 1; f.ID == id && i < len(h.totals); i++ {
+			f.Samples = append(f.Samples, sampleDelta(h.totals[i-1], h.totals[i]))
 		}
 		out.Feeds = append(out.Feeds, f)
 	}
@@ -139,30 +164,37 @@ func (w *Watch) Feeds(id string) api.Feeds {
 	return out
 }
 
-func (p past) judge(f *api.Feed) {
-	if len(p.totals) == 0 {
+// evaluate sets the feed's rate over the last minute. It changes a healthy state to "losing" if data was lost in that
+// time, or to "silent" for a capture source without recent packets.
+func (h history) evaluate(f *api.Feed) {
+	if len(h.totals) == 0 {
 		return
 	}
-	then := p.totals[max(0, len(p.totals)-1-int(time.Minute/step))]
-	lately := between(then, f.Total)
-	f.Rate = float64(sum(lately)) / max(1, f.Total.At.Sub(then.At).Seconds())
+	minuteAgo := h.totals[max(0, len(h.totals)-1-int(time.Minute/sampleInterval))]
+	recent := sampleDelta(minuteAgo, f.Total)
+	f.Rate = float64(totalItems(recent)) / max(1, f.Total.At.Sub(minuteAgo.At).Seconds())
 	if f.Last.IsZero() && f.State == "well" {
-		f.Last = p.moved
+		f.Last = h.changedAt
 	}
 	switch {
 	case f.State != "well":
-	case lately.Lost > 0:
+	case recent.Lost > 0:
 		f.State = "losing"
-	case f.Input == "" && sum(lately) == 0 && time.Since(f.Last) > silentAfter:
+	case f.Input == "" && totalItems(recent) == 0 && time.Since(f.Last) > silentAfter:
 		f.State = "silent"
 	}
 }
 
-func between(a, b api.FeedSample) api.FeedSample {
-	return api.FeedSample{At: b.At, Read: less(b.Read, a.Read), Unread: less(b.Unread, a.Unread), Lost: less(b.Lost, a.Lost)}
+func sampleDelta(a, b api.FeedSample) api.FeedSample {
+	return api.FeedSample{
+		At:       b.At,
+		Read:     saturatingSub(b.Read, a.Read),
+		Unparsed: saturatingSub(b.Unparsed, a.Unparsed),
+		Lost:     saturatingSub(b.Lost, a.Lost),
+	}
 }
 
-// less does not go below zero: a source that is opened again counts anew.
-func less(a, b uint64) uint64 { return a - min(a, b) }
+// saturatingSub returns a-b, or zero if b is larger, because a reopened source restarts its counters.
+func saturatingSub(a, b uint64) uint64 { return a - min(a, b) }
 
-func sum(s api.FeedSample) uint64 { return s.Read + s.Unread + s.Lost }
+func totalItems(s api.FeedSample) uint64 { return s.Read + s.Unparsed + s.Lost }

@@ -1,4 +1,5 @@
-// Package masking decides what is encrypted in the store, and what becomes of personal data on each way out.
+// Package masking decides which personal data is encrypted in the event store, and how it is masked on each output,
+// such as query answers, exports and forwarding.
 package masking
 
 import (
@@ -20,44 +21,49 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// Covered is what a field reads on a way out.
-func Covered(w *privacy.Ways, field event.Name, text string) string {
-	return w.Map(map[string]string{field.String(): text})[field.String()]
+// MaskField returns a field's text as masked by transforms.
+func MaskField(transforms *privacy.Transforms, field event.Name, text string) string {
+	return transforms.Map(map[string]string{field.String(): text})[field.String()]
 }
 
-// Service is what this site does with personal data: what is sealed in the store, and what becomes of it on each way out.
+// Service holds this site's rules for personal data: encryption in the store, and masking on each output.
 type Service struct {
-	Seals   *privacy.Seals
-	kinds   []privacy.Kind // that are sealed
-	site    string
-	Builtin privacy.Rules
-	own     privacy.Rules // of the configuration
-	rules   atomic.Pointer[privacy.Rules]
+	// Seals encrypts personal data.
+	Seals          *privacy.Seals
+	encryptedKinds []privacy.Kind // kinds of personal data that are encrypted
+	site           string
+	Builtin        privacy.Rules
+	localRules     privacy.Rules // from the configured masking_file
+	rules          atomic.Pointer[privacy.Rules]
 
-	Answers, Exports func() *privacy.Ways
+	// Answers and Exports return the current masking for query results and for exported files.
+	Answers, Exports func() *privacy.Transforms
 }
 
-// Open reads the rules of this node alone. One that is wrong keeps the node from starting: it would say what it must not.
+// Open loads the built-in and this node's configured rules. An invalid rule keeps the node from starting, because it
+// could otherwise disclose personal data.
 func Open(cfg *config.Config, sealer *gmcrypto.Sealer) (*Service, error) {
-	b := &Service{site: cfg.Site}
+	s := &Service{site: cfg.Site}
 	for _, word := range cfg.Store.Seal {
-		k, _ := privacy.ParseKind(word) // the configuration was checked
-		b.kinds = append(b.kinds, k)
+		k, _ := privacy.ParseKind(word) // validated with the configuration
+		s.encryptedKinds = append(s.encryptedKinds, k)
 	}
-	b.Seals = privacy.NewSeals(sealer, b.kinds)
+	s.Seals = privacy.NewSeals(sealer, s.encryptedKinds)
 	var err error
-	if b.Builtin, err = privacy.Parse("built in", privacy.Builtin); err != nil {
+	s.Builtin, err = privacy.Parse("built in", privacy.Builtin)
+	if err != nil {
 		return nil, err
 	}
-	if b.own, err = ReadMasking(cfg.Masking); err != nil {
+	s.localRules, err = ReadMasking(cfg.Masking)
+	if err != nil {
 		return nil, err
 	}
-	b.rules.Store(new(b.Builtin.Then(b.own)))
-	b.Answers, b.Exports = b.Ways(privacy.Answers), b.Ways(privacy.Exports)
-	return b, nil
+	s.rules.Store(new(s.Builtin.OverriddenBy(s.localRules)))
+	s.Answers, s.Exports = s.TransformsFor(privacy.Answers), s.TransformsFor(privacy.Exports)
+	return s, nil
 }
 
-// ReadMasking reads a file of masking rules; "" is none.
+// ReadMasking reads a file of masking rules. An empty name means no rules.
 func ReadMasking(file string) (privacy.Rules, error) {
 	if file == "" {
 		return nil, nil
@@ -69,67 +75,71 @@ func ReadMasking(file string) (privacy.Rules, error) {
 	return privacy.Parse(file, string(document.PlainText(text)))
 }
 
-// Build implements policy.Builder. Documents of sites above come first: the nearer site has the last word on its own people's data.
-func (b *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
+// Build implements policy.Builder. The policies of the sites above are applied first, so that the nearer site's rules
+// take precedence for its own users' data.
+func (s *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	refused := map[policy.Key]string{}
-	above, own := b.Builtin, b.own
+	above, own := s.Builtin, s.localRules
 	for _, d := range docs {
 		more, err := privacy.Parse(d.Name, string(d.Body))
 		if err != nil {
 			refused[d.Key] = err.Error()
 		}
-		if d.Issuer == b.site {
+		if d.Issuer == s.site {
 			own = slices.Concat(own, more)
 		} else {
-			above = above.Then(more)
+			above = above.OverriddenBy(more)
 		}
 	}
-	all := above.Then(own)
+	all := above.OverriddenBy(own)
 	return func(context.Context) (int, error) {
-		b.rules.Store(&all)
-		return len(all) - len(b.Builtin) - len(b.own), nil
+		s.rules.Store(&all)
+		return len(all) - len(s.Builtin) - len(s.localRules), nil
 	}, refused
 }
 
-// Ways returns what becomes of events on a way out; more rules are those of one target. What it returns follows the rules as they change.
-func (b *Service) Ways(where privacy.Where, more ...privacy.Rule) func() *privacy.Ways {
-	type made struct {
+// TransformsFor returns a function that gives the current masking for an output, and so follows changes to the rules.
+// The extra rules are those of one forwarding target.
+func (s *Service) TransformsFor(output privacy.Destination, extra ...privacy.Rule) func() *privacy.Transforms {
+	type cacheEntry struct {
 		of   *privacy.Rules
-		ways *privacy.Ways
+		ways *privacy.Transforms
 	}
-	var last atomic.Pointer[made]
-	return func() *privacy.Ways {
-		rules := b.rules.Load()
+	var last atomic.Pointer[cacheEntry]
+	return func() *privacy.Transforms {
+		rules := s.rules.Load()
 		if m := last.Load(); m != nil && m.of == rules {
 			return m.ways
 		}
-		m := &made{rules, append((*rules)[:len(*rules):len(*rules)], more...).Ways(where, b.Seals)}
+		m := &cacheEntry{rules, append((*rules)[:len(*rules):len(*rules)], extra...).Transforms(output, s.Seals)}
 		last.Store(m)
 		return m.ways
 	}
 }
 
-// Cover masks what an alert quotes of its event as an answer would be: alerts climb, and a site above chooses the rules that raise them.
-func (b *Service) Cover(a *alert.Alert, e *event.Event) {
-	c := privacy.NewMasker(b.Answers())
-	c.Start(e)
-	a.Line, a.Entity = string(c.Text(nil, event.EventOriginal, []byte(a.Line))), string(c.Text(nil, 0, []byte(a.Entity)))
+// MaskAlert masks the event data that an alert quotes, in the same way as query answers. Alerts are replicated upward,
+// and a site above chooses the rules that raise them.
+func (s *Service) MaskAlert(a *alert.Alert, e *event.Event) {
+	masker := privacy.NewMasker(s.Answers())
+	masker.Start(e)
+	a.Line, a.Entity = string(masker.Text(nil, event.EventOriginal, []byte(a.Line))),
+		string(masker.Text(nil, 0, []byte(a.Entity)))
 	for _, reasons := range [][]string{a.Metadata[scenario.LabelWhy], a.Metadata[scenario.LabelWhyZH]} {
 		for i, text := range reasons {
-			reasons[i] = string(c.Text(nil, 0, []byte(text)))
+			reasons[i] = string(masker.Text(nil, 0, []byte(text)))
 		}
 	}
 }
 
-// Sealing makes what seals events on their way into the store; nil when nothing is to be sealed.
-func (b *Service) Sealing() func() victorialogs.Sealing {
-	if len(b.kinds) == 0 {
+// Sealing returns a factory for the encryptor of events that enter the store, or nil if nothing is to be encrypted.
+func (s *Service) Sealing() func() victorialogs.ValueEncryptor {
+	if len(s.encryptedKinds) == 0 {
 		return nil
 	}
-	return func() victorialogs.Sealing { return b.Seals.Sealing() }
+	return func() victorialogs.ValueEncryptor { return s.Seals.Sealing() }
 }
 
-// Quote is a query as the audit keeps it: personal data in it can be read at this site alone.
-func (b *Service) Quote(expr string) string {
-	return "“" + string(b.Seals.Quote([]byte(strings.TrimSpace(expr)))) + "”"
+// Quote formats a query for the audit trail, so that personal data in it is readable only at this site.
+func (s *Service) Quote(expr string) string {
+	return "“" + string(s.Seals.SealText([]byte(strings.TrimSpace(expr)))) + "”"
 }

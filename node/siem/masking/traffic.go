@@ -8,10 +8,11 @@ import (
 	"fengsui/capture/source"
 )
 
-// Traffic returns a copy of sampled traffic for the dry run of a site above, masked as answers are. It is empty where the rules cannot be applied to packets.
-func (b *Service) Traffic(t recent.Traffic) recent.Traffic {
-	ways := b.Answers()
-	if !ways.MasksPackets() {
+// Traffic returns a copy of sampled traffic for a dry run by a site above, masked like query answers. The result is
+// empty if the rules cannot be applied to packets.
+func (s *Service) Traffic(t recent.Traffic) recent.Traffic {
+	transforms := s.Answers()
+	if !transforms.MasksPackets() {
 		return recent.Traffic{}
 	}
 	runs := t.Runs
@@ -20,10 +21,11 @@ func (b *Service) Traffic(t recent.Traffic) recent.Traffic {
 		for _, f := range run {
 			var p packet.Packet
 			f.Data = bytes.Clone(f.Data)
-			if p.Decode(f.Time, f.Data, f.OrigLen, f.Link); len(p.Payload) > 0 {
-				ways.Overwrite(p.Payload)
+			p.Decode(f.Time, f.Data, f.OrigLen, f.Link)
+			if len(p.Payload) > 0 {
+				transforms.Overwrite(p.Payload)
 			} else if p.Fragment {
-				ways.Overwrite(p.IPPayload)
+				transforms.Overwrite(p.IPPayload)
 			}
 			t.Runs[i] = append(t.Runs[i], f)
 		}

@@ -18,30 +18,32 @@ import (
 	"fengsui/node/auth/audit"
 )
 
-// auditContext binds what a command says of its actor to its purpose.
+// auditContext is the additional authenticated data for the encrypted actor details of a command.
 const auditContext = "fengsui audit detail v1"
 
-// SealActor seals what the audit keeps of an actor beyond its number.
+// SealActor encrypts the details that the audit trail stores about an actor in addition to its number.
 func (r *Reader) SealActor(name string) []byte {
 	return r.cfg.Sealer.Seal(nil, []byte(name), []byte(auditContext))
 }
 
-// clocksApart is how far the clock of a site below may be ahead without its lines being missed by a search in time.
-const clocksApart = 24 * time.Hour
+// maxClockSkew is how far the clock of a site below may be ahead without its records being missed by a search by time.
+const maxClockSkew = 24 * time.Hour
 
-// AuditLines reads the audit as the site took it in, the newest first. reveal adds to a line what only this site knows, before it is judged.
+// AuditLines returns the audit entries in order of arrival, newest first. reveal adds details that only this site knows
+// to each entry, before the filter is applied.
 func (r *Reader) AuditLines(ctx context.Context, f api.AuditFilter, reveal func(*api.AuditLine)) AuditLines {
-	return func(take func(*api.AuditLine) error) error {
+	return func(yield func(*api.AuditLine) error) error {
+		// Page backward from f.Before, where 0 means the newest entry. Positions start at 1, so nothing precedes 1.
 		for at, end := f.Before, f.Before == 1; !end; {
 			list, next, last, err := r.page(ctx, wire.ClassAudit, at, true)
 			if err = errors.Join(err, ctx.Err()); err != nil {
 				return err
 			}
 			for _, e := range list {
-				if e.ReceivedTime().Add(clocksApart).Before(f.Since) {
+				if e.ReceivedTime().Add(maxClockSkew).Before(f.Since) {
 					return nil
 				}
-				if err := r.auditBatch(e, &f, reveal, take); err != nil {
+				if err := r.auditBatch(e, &f, reveal, yield); err != nil {
 					return err
 				}
 			}
@@ -51,15 +53,18 @@ func (r *Reader) AuditLines(ctx context.Context, f api.AuditFilter, reveal func(
 	}
 }
 
-func (r *Reader) auditBatch(e *journal.Entry, f *api.AuditFilter, reveal func(*api.AuditLine), take func(*api.AuditLine) error) error {
+func (r *Reader) auditBatch(
+	e *journal.Entry, f *api.AuditFilter, reveal func(*api.AuditLine), yield func(*api.AuditLine) error,
+) error {
 	if e.Gap != nil || f.Site != "" && f.Site != e.Origin.String() {
 		return nil
 	}
 	records, err := r.cfg.Codec.Records(e, r.cfg.Sealer)
 	for i := len(records) - 1; i >= 0 && err == nil; i-- {
 		line := r.auditLine(e, uint64(i), &records[i])
-		if reveal(&line); f.Takes(&line) && (f.Before == 0 || line.Position < f.Before) {
-			err = take(&line)
+		reveal(&line)
+		if f.Matches(&line) && (f.Before == 0 || line.Position < f.Before) {
+			err = yield(&line)
 		}
 	}
 	return err
@@ -68,90 +73,114 @@ func (r *Reader) auditBatch(e *journal.Entry, f *api.AuditFilter, reveal func(*a
 func (r *Reader) auditLine(e *journal.Entry, i uint64, rec *journal.Record) api.AuditLine {
 	after := e.After()
 	out := api.AuditLine{
-		Site: e.Origin.String(), Seq: e.First + i, Position: e.Position + i, At: time.Unix(0, rec.At), Topics: []string{},
-		Before: hex.EncodeToString(e.Before[:]), After: hex.EncodeToString(after[:]),
+		Site:     e.Origin.String(),
+		Seq:      e.First + i,
+		Position: e.Position + i,
+		At:       time.Unix(0, rec.At),
+		Topics:   []string{},
+		Before:   hex.EncodeToString(e.Before[:]),
+		After:    hex.EncodeToString(after[:]),
 	}
 	if rec.Type != audit.Type || len(rec.Parts) == 0 || rec.Parts[0].Withheld() {
 		return out
 	}
-	l, err := audit.Decode(rec.Parts[0].Data)
-	if err != nil { // one bad line, of whichever site, must not hide the rest
-		out.What, out.Topics = "unreadable", []string{audit.TopicNotable}
+	decoded, err := audit.Decode(rec.Parts[0].Data)
+	if err != nil { // one bad entry, from any site, must not hide the rest
+		// What is the entry's description of the action.
+		out.What = "unreadable"
+		out.Topics = []string{audit.TopicNotable}
 		return out
 	}
-	out.Kind, out.Object, out.What, out.Refused, out.Digest = l.Kind, l.Object, l.What, l.Text, l.Digest
-	out.Topics, out.Roles, out.Actor = l.Topics(), l.Held(), l.Actor.String()
-	if l.Actor == ledger.ActorUser && l.Number == 0 {
+	out.Kind = decoded.Kind
+	out.Object = decoded.Object
+	out.What = decoded.What
+	out.Refused = decoded.Text
+	out.Digest = decoded.Digest
+	out.Topics = decoded.Topics()
+	out.Roles = decoded.ActorRoles()
+	out.Actor = decoded.Actor.String()
+	// A user without an account number was not logged in.
+	if decoded.Actor == ledger.ActorUser && decoded.Number == 0 {
 		out.Actor = "stranger"
-	} else if l.Number != 0 || len(rec.Parts) > 1 {
-		out.Actor = fmt.Sprintf("%s %d", out.Actor, l.Number)
+	} else if decoded.Number != 0 || len(rec.Parts) > 1 {
+		out.Actor = fmt.Sprintf("%s %d", out.Actor, decoded.Number)
 	}
-	if len(rec.Parts) > 1 && e.Origin == r.cfg.Site { // of other sites only they know it
+	if len(rec.Parts) > 1 && e.Origin == r.cfg.Site { // only the origin can decrypt the actor's name
 		if name, err := r.cfg.Sealer.Open(nil, rec.Parts[1].Data, []byte(auditContext)); err == nil {
-			out.Name, out.From = audit.Whence(string(name))
+			out.Name, out.From = audit.SplitActor(string(name))
 		}
 	}
 	return out
 }
 
-// VerifyAudit checks this site's audit as a stranger would check an export of it: every line against its hash, the hashes against the chain, the
-// chain against what the site has signed.
+// VerifyAudit checks this site's audit trail as a third party would check an export of it: every entry against its
+// hash, the hashes against the chain, and the chain against the site's signatures.
 func (r *Reader) VerifyAudit(ctx context.Context) (api.AuditProof, error) {
-	in, out := io.Pipe()
+	pipeReader, pipeWriter := io.Pipe()
 	written := make(chan error, 1)
 	go func() {
-		own := func(l journal.Lane) bool { return l.Origin == r.cfg.Site && l.Class == wire.ClassAudit }
-		err := r.export(ctx, out, own, api.ExportRequest{}, &api.Export{})
+		own := func(l journal.Stream) bool { return l.Origin == r.cfg.Site && l.Class == wire.ClassAudit }
+		err := r.export(ctx, pipeWriter, own, api.ExportRequest{}, &api.Export{})
 		written <- err
-		_ = out.CloseWithError(err) // never fails
+		_ = pipeWriter.CloseWithError(err) // never fails
 	}()
-	report, err := proof.Verify(in, nil)
-	_ = in.Close() // never fails; ends the writer if the reader gave up
-	var changed *proof.Fault
-	var damaged *journal.Unread
-	if wrote := <-written; errors.As(wrote, &changed) || errors.As(wrote, &damaged) {
-		err = wrote
-	} else if wrote != nil && !errors.Is(wrote, io.ErrClosedPipe) {
-		return api.AuditProof{}, wrote
+	report, err := proof.Verify(pipeReader, nil)
+	_ = pipeReader.Close() // never fails; ends the writer if the reader gave up
+	var fault *proof.Fault
+	var damaged *journal.UnreadableError
+	if writeErr := <-written; errors.As(writeErr, &fault) || errors.As(writeErr, &damaged) {
+		err = writeErr
+	} else if writeErr != nil && !errors.Is(writeErr, io.ErrClosedPipe) {
+		return api.AuditProof{}, writeErr
 	}
 	if err != nil {
-		return api.AuditProof{Fault: err.Error()}, nil
+		return api.AuditProof{Mismatch: err.Error()}, nil
 	}
-	p := api.AuditProof{Holds: true, Lines: report.Records, Root: report.Root.String()}
+	p := api.AuditProof{Valid: true, Lines: report.Records, Root: report.Root.String()}
+	// Lanes has one report for each stream, and GivenUp counts its discarded records.
 	for _, l := range report.Lanes {
 		p.GivenUp += l.GivenUp
 	}
 	return p, nil
 }
 
-// ProveAudit writes the audit from a time on, with what proves it.
+// ProveAudit writes the audit entries from the time since on, with their proofs.
 func (r *Reader) ProveAudit(ctx context.Context, w io.Writer, site string, since time.Time) error {
-	want := func(l journal.Lane) bool {
+	want := func(l journal.Stream) bool {
 		return l.Class == wire.ClassAudit && (site == "" || site == l.Origin.String())
 	}
 	return r.export(ctx, w, want, api.ExportRequest{Since: since}, &api.Export{})
 }
 
-// AuditChains tells how far the audit of this site, and of each below, is written and signed for.
-func (r *Reader) AuditChains(top bool) ([]api.AuditChain, error) {
-	books, unbalanced := r.Balance(top)
-	receipts, unsigned := r.Receipts()
-	lives := map[string]api.Balance{r.cfg.Site.String(): {}}
-	for _, l := range books.Lanes {
-		if l.Class == wire.ClassAudit.Word() && l.Epoch >= lives[l.Origin].Epoch {
-			lives[l.Origin] = l
+// AuditChains returns how far the audit trail of this site, and of each site below, has been written and signed.
+func (r *Reader) AuditChains(isTopSite bool) ([]api.AuditChain, error) {
+	balances, balanceErr := r.Balance(isTopSite)
+	receipts, receiptsErr := r.Receipts()
+	// A balance holds the record counts of one stream. Keep that of each site's newest audit stream.
+	latest := map[string]api.Balance{r.cfg.Site.String(): {}}
+	for _, balance := range balances.Streams {
+		if balance.Class == wire.ClassAudit.Word() && balance.Epoch >= latest[balance.Origin].Epoch {
+			latest[balance.Origin] = balance
 		}
 	}
 	var chains []api.AuditChain
-	for _, site := range slices.Sorted(maps.Keys(lives)) { // a site's code comes before those below it
-		l := lives[site]
-		c := api.AuditChain{Site: site, Name: site, Written: l.Produced, Signed: l.Signed, Disputed: l.Disputed > 0, Top: top && site == r.cfg.Site.String()}
-		for _, x := range receipts {
-			if x.Origin == site && x.Class == l.Class && x.Epoch == l.Epoch && (c.Receipt == nil || x.Through > c.Receipt.Through) {
-				c.Receipt = &x
+	for _, site := range slices.Sorted(maps.Keys(latest)) { // a site's code sorts before those below it
+		balance := latest[site]
+		c := api.AuditChain{
+			Site:     site,
+			Name:     site,
+			Written:  balance.Produced,
+			Signed:   balance.Signed,
+			Disputed: balance.Disputed > 0,
+			Top:      isTopSite && site == r.cfg.Site.String(),
+		}
+		for _, receipt := range receipts {
+			if receipt.Origin == site && receipt.Class == balance.Class && receipt.Epoch == balance.Epoch &&
+				(c.Receipt == nil || receipt.Through > c.Receipt.Through) {
+				c.Receipt = &receipt
 			}
 		}
 		chains = append(chains, c)
 	}
-	return chains, errors.Join(unbalanced, unsigned)
+	return chains, errors.Join(balanceErr, receiptsErr)
 }

@@ -14,44 +14,46 @@ import (
 	"fengsui/node/infra/spreadsheet"
 )
 
-// AuditLines hands lines to take until there are no more, or take fails.
+// AuditLines iterates over audit entries. It calls take for each one until there are no more or take fails.
 type AuditLines func(take func(*api.AuditLine) error) error
 
-// First returns the first n of them.
+// First returns the first n entries.
 func (lines AuditLines) First(n int) ([]api.AuditLine, error) {
 	out := []api.AuditLine{}
 	err := lines(func(l *api.AuditLine) error {
-		if out = append(out, *l); len(out) >= n {
-			return errEnough
+		out = append(out, *l)
+		if len(out) >= n {
+			return errStopWalk
 		}
 		return nil
 	})
-	if errors.Is(err, errEnough) {
+	if errors.Is(err, errStopWalk) {
 		err = nil
 	}
 	return out, err
 }
 
-// Count counts them by topic.
+// Count counts the entries by topic.
 func (lines AuditLines) Count() (api.AuditSummary, error) {
-	sum, locked := api.AuditSummary{Topics: map[string]int{}}, map[string]bool{}
+	summary := api.AuditSummary{Topics: map[string]int{}}
+	locked := map[string]bool{}
 	err := lines(func(l *api.AuditLine) error {
-		sum.Lines++
+		summary.Lines++
 		for _, t := range l.Topics {
-			sum.Topics[t]++
+			summary.Topics[t]++
 		}
 		if l.Kind == user.KindLock && strings.HasPrefix(l.What, "locked") {
 			locked[l.Site+l.Object] = true
 		}
 		return nil
 	})
-	sum.Locked = len(locked)
-	return sum, err
+	summary.Locked = len(locked)
+	return summary, err
 }
 
-// WriteJSON writes them one a line.
+// WriteJSON writes the entries as JSON, one per line.
 func (lines AuditLines) WriteJSON(w io.Writer) error {
-	// The API checks the caller's rights before each write, so lines are written together.
+	// Buffer the output, because the API checks the caller's rights before each write.
 	buffered := bufio.NewWriter(w)
 	out := json.NewEncoder(buffered)
 	if err := lines(func(l *api.AuditLine) error { return out.Encode(l) }); err != nil {
@@ -61,19 +63,26 @@ func (lines AuditLines) WriteJSON(w io.Writer) error {
 	return buffered.Flush()
 }
 
-// WriteCSV writes them as a table, with Beijing time.
+// WriteCSV writes the entries as CSV, with times in Beijing time.
 func (lines AuditLines) WriteCSV(w io.Writer) error {
 	out, err := spreadsheet.NewCSVWriter(w)
 	if err != nil {
 		return err
 	}
-	if err := out.Write(strings.Fields("at site seq actor name roles from kind object whom what refused chain")); err != nil {
+	if err := out.Write(strings.Fields(
+		"at site seq actor name roles from kind object whom what refused chain")); err != nil {
 		return err
 	}
 	err = lines(func(l *api.AuditLine) error {
 		return out.Write([]string{
-			spreadsheet.Timestamp(l.At.Truncate(time.Second)), l.Site, fmt.Sprint(l.Seq), l.Actor, l.Name, strings.Trim(fmt.Sprint(l.Roles), "[]"), l.From,
-			fmt.Sprint(l.Kind), l.Object, l.Whom, l.What, l.Refused, l.After,
+			spreadsheet.Timestamp(l.At.Truncate(time.Second)),
+			l.Site,
+			fmt.Sprint(l.Seq),
+			l.Actor,
+			l.Name,
+			strings.Trim(fmt.Sprint(l.Roles), "[]"),
+			l.From,
+			fmt.Sprint(l.Kind), l.Object, l.ObjectName, l.What, l.Refused, l.After,
 		})
 	})
 	return errors.Join(err, out.Flush())

@@ -8,40 +8,50 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Holdings says how far this site holds its own alerts of earlier epochs; nil when it cannot say.
+// Holdings returns, for each earlier epoch of this site, the last of its own alerts that it still has, or nil if that
+// cannot be determined. A site above uses this to search only the alerts that this site has lost.
 func (r *Reader) Holdings() *wire.Holdings {
-	epoch, lanes, err := r.alertLanes()
+	epoch, streams, err := r.alertStreams()
 	h := &wire.Holdings{Epoch: epoch}
-	for _, l := range lanes {
-		if l.Origin == r.cfg.Site && l.Epoch != epoch {
-			h.Lanes = append(h.Lanes, &wire.HeldLane{Epoch: l.Epoch, Class: uint32(l.Class), Through: l.Ends.Last()})
+	for _, stream := range streams {
+		if stream.Origin == r.cfg.Site && stream.Epoch != epoch {
+			h.Lanes = append(h.Lanes, &wire.HeldLane{
+				Epoch:   stream.Epoch,
+				Class:   uint32(stream.Class),
+				Through: stream.Ends.Last(),
+			})
 		}
 	}
-	if err != nil || len(h.Lanes) > wire.HeldLanesMax {
+	if err != nil || len(h.Lanes) > wire.HeldStreamsMax {
 		return nil
 	}
 	return h
 }
 
-// SearchCopies is Search over what other sites have delivered: all of a site with nil holdings, else what lies beyond its holdings.
-// The counts name only sites of which there is anything to search.
-func (r *Reader) SearchCopies(ctx context.Context, q Query, sites map[identity.Site]*wire.Holdings, found func(*Found)) (map[identity.Site]uint64, error) {
-	matched, beyond := map[identity.Site]uint64{}, map[journal.Lane]uint64{}
-	_, lanes, err := r.alertLanes()
-	for _, l := range lanes {
-		held, wanted := sites[l.Origin]
-		if !wanted || held != nil && held.GetEpoch() == l.Epoch {
+// SearchCopies is like Search, but searches the alerts that other sites have delivered. For a site with nil holdings it
+// searches all of them, and otherwise only those beyond the site's holdings. The returned counts include only sites
+// that have anything to search.
+func (r *Reader) SearchCopies(
+	ctx context.Context, q Query, sites map[identity.Site]*wire.Holdings, found func(*Found),
+) (map[identity.Site]uint64, error) {
+	matched := map[identity.Site]uint64{}
+	searchAfter := map[journal.Stream]uint64{}
+	_, streams, err := r.alertStreams()
+	for _, stream := range streams {
+		held, wanted := sites[stream.Origin]
+		if !wanted || held != nil && held.GetEpoch() == stream.Epoch {
 			continue
 		}
-		if through := heldThrough(held, l.Lane); l.Ends.Last() > through {
-			matched[l.Origin], beyond[l.Lane] = 0, through
+		if through := heldThrough(held, stream.Lane); stream.Ends.Last() > through {
+			matched[stream.Origin] = 0
+			searchAfter[stream.Lane] = through
 		}
 	}
-	if err != nil || len(beyond) == 0 {
+	if err != nil || len(searchAfter) == 0 {
 		return nil, err
 	}
 	_, err = r.search(ctx, q, func(e *journal.Entry) bool {
-		through, wanted := beyond[e.Lane]
+		through, wanted := searchAfter[e.Lane]
 		return wanted && e.First > through
 	}, func(f *Found) {
 		matched[f.Origin()]++
@@ -50,14 +60,15 @@ func (r *Reader) SearchCopies(ctx context.Context, q Query, sites map[identity.S
 	return matched, err
 }
 
-func heldThrough(h *wire.Holdings, lane journal.Lane) uint64 {
+// heldThrough returns the last sequence number of a stream that h includes, or 0.
+func heldThrough(h *wire.Holdings, stream journal.Stream) uint64 {
 	for _, l := range h.GetLanes() {
-		if l.GetEpoch() == lane.Epoch && l.GetClass() == uint32(lane.Class) {
+		if l.GetEpoch() == stream.Epoch && l.GetClass() == uint32(stream.Class) {
 			return l.GetThrough()
 		}
 	}
 	return 0
 }
 
-// Origin is the site that raised the alert.
+// Origin returns the site that raised the alert.
 func (f *Found) Origin() identity.Site { return f.entry.Origin }

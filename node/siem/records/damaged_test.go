@@ -26,7 +26,7 @@ func (s *shelf) Around(_ context.Context, _ *journal.Run, position uint64) ([]*j
 	for i, e := range s.entries {
 		if end := e.Position + uint64(e.Records); position < end {
 			if slices.Contains(s.damaged, i) {
-				return nil, &journal.Unread{First: e.Position, End: end, Err: errors.New("a block is damaged")}
+				return nil, &journal.UnreadableError{First: e.Position, End: end, Err: errors.New("a block is damaged")}
 			}
 			return []*journal.Entry{e}, nil
 		}
@@ -34,7 +34,7 @@ func (s *shelf) Around(_ context.Context, _ *journal.Run, position uint64) ([]*j
 	return nil, errors.New("no such position")
 }
 
-func (s *shelf) Holds(context.Context, journal.Lane, uint64, journal.Hash) (bool, error) {
+func (s *shelf) Holds(context.Context, journal.Stream, uint64, journal.Hash) (bool, error) {
 	return false, nil
 }
 
@@ -73,12 +73,12 @@ func TestDamagedRecordsAreMissedAloud(t *testing.T) {
 		page, err := r.Alerts(t.Context(), api.AlertFilter{Limit: 100, Newest: newest})
 		got := sids(page.Alerts)
 		slices.Sort(got)
-		if err != nil || !slices.Equal(got, want) || page.Unread != 10 {
-			t.Errorf("newest first %v: %v, %d missing, %v; want %v and 10", newest, got, page.Unread, err, want)
+		if err != nil || !slices.Equal(got, want) || page.Unreadable != 10 {
+			t.Errorf("newest first %v: %v, %d missing, %v; want %v and 10", newest, got, page.Unreadable, err, want)
 		}
 	}
 	matched, err := r.Search(t.Context(), Query{}, func(*Found) {})
-	if matched != uint64(len(want)) || !errors.Is(err, ErrCut) || !strings.Contains(err.Error(), "10 records") {
+	if matched != uint64(len(want)) || !errors.Is(err, ErrIncomplete) || !strings.Contains(err.Error(), "10 records") {
 		t.Errorf("a search finds %d and says %v", matched, err)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
@@ -92,7 +92,7 @@ func TestDamagedRecordsAreMissedAloud(t *testing.T) {
 	}); err != nil || seen != len(want) {
 		t.Errorf("a tail emits %d, %v", seen, err)
 	}
-	if r.Unread() < 30 {
-		t.Errorf("%d are counted", r.Unread())
+	if r.UnreadableCount() < 30 {
+		t.Errorf("%d are counted", r.UnreadableCount())
 	}
 }

@@ -8,17 +8,21 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// Expand is logsql.Expand for alerts: what is meant in their older field=value language stays in it, with its own error messages.
+// Expand is logsql.Expand for alerts. An expression in the older field=value language stays in that language, and keeps
+// its error messages.
 func Expand(expr string) logsql.Expansion {
 	now := time.Now()
+	// Leave the expression alone if it compares a field of the older language, or is explicitly marked as being in it.
 	if fields, _ := fieldquery.Choose(expr, now, true); fields != nil || strings.HasPrefix(expr, fieldquery.Mark("")) {
 		return logsql.Expansion{Text: expr}
 	}
-	x := logsql.Expand(expr)
-	_, err := logsql.Parse(x.Signs, now, nil)
-	fields, fault := fieldquery.Choose(x.Signs, now, err == nil)
-	if fields != nil || fault != nil && (x.Err != nil || len(x.Unknown) > 0) {
-		return logsql.Expansion{Text: x.Signs}
+	expansion := logsql.Expand(expr)
+	// Normalized is the input with full-width punctuation replaced by ASCII. That form may be in the older language too, or
+	// fail in both languages, and is then returned without further expansion.
+	_, err := logsql.Parse(expansion.Normalized, now, nil)
+	fields, fieldErr := fieldquery.Choose(expansion.Normalized, now, err == nil)
+	if fields != nil || fieldErr != nil && (expansion.Err != nil || len(expansion.UnknownFields) > 0) {
+		return logsql.Expansion{Text: expansion.Normalized}
 	}
-	return x
+	return expansion
 }

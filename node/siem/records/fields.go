@@ -11,50 +11,71 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// parseJudge reads an expression in either language: LogsQL, or field=value.
-func parseJudge(expr string) (judge, error) {
-	now, x := time.Now(), Expand(expr)
-	if x.Err != nil {
-		return judge{}, x.Err
+// parseMatcher parses an expression in either language: LogsQL, or field=value.
+func parseMatcher(expr string) (matcher, error) {
+	now, expansion := time.Now(), Expand(expr)
+	if expansion.Err != nil {
+		return matcher{}, expansion.Err
 	}
-	expr = x.Text
+	expr = expansion.Text
 	filter, err := logsql.ParseFilter(expr, now)
-	fields, fault := fieldquery.Choose(expr, now, err == nil)
+	fields, fieldErr := fieldquery.Choose(expr, now, err == nil)
 	switch {
-	case fault != nil:
-		return judge{}, fault
+	case fieldErr != nil:
+		return matcher{}, fieldErr
 	case fields == nil && err != nil:
-		return judge{}, err
+		return matcher{}, err
 	case fields == nil:
-		return judgeOf(filter), nil
+		return matcherOf(filter), nil
 	}
-	if filter, err = logsql.ParseFilter("*", now); err != nil {
-		return judge{}, err
+	// For a field=value expression, the LogsQL filter matches everything and m.fields decides.
+	filter, err = logsql.ParseFilter("*", now)
+	if err != nil {
+		return matcher{}, err
 	}
-	j := judgeOf(filter)
-	j.fields = fields
-	return j, nil
+	m := matcherOf(filter)
+	m.fields = fields
+	return m, nil
 }
 
-// ByFields tells whether an expression is meant as field=value. Only the ledger answers those, not the event store.
-func ByFields(expr string) bool {
+// IsFieldQuery reports whether an expression is in the field=value language. Only the ledger answers such queries, not
+// the event store.
+func IsFieldQuery(expr string) bool {
 	expr = Expand(expr).Text
 	_, err := logsql.Parse(expr, time.Now(), nil)
-	fields, fault := fieldquery.Choose(expr, time.Now(), err == nil)
-	return fields != nil || fault != nil
+	fields, fieldErr := fieldquery.Choose(expr, time.Now(), err == nil)
+	return fields != nil || fieldErr != nil
 }
 
-// fieldRow is an alert as field=value expressions see it. To them every alert is of the class "alert".
+// fieldRow converts an alert to the row that field=value expressions match. In that row, every alert has the class
+// "alert".
 func fieldRow(a *wire.Alert, e *journal.Entry, rec *journal.Record) *fieldquery.Row {
-	l := alertcodec.Local(a, e.Origin.String(), rec.ID[:])
-	end := func(ip []byte, port uint32) netip.AddrPort {
-		addr, _ := netip.AddrFromSlice(ip) // none: it matches no prefix
+	converted := alertcodec.ToAPI(a, e.Origin.String(), rec.ID[:])
+	endpoint := func(ip []byte, port uint32) netip.AddrPort {
+		addr, _ := netip.AddrFromSlice(ip) // a missing address matches no prefix
 		return netip.AddrPortFrom(addr, uint16(port))
 	}
 	return &fieldquery.Row{
-		Site: l.Origin, Sensor: l.Sensor, Class: wire.ClassAlert.Word(), ID: l.ID, Time: l.Time, Detected: l.Detected, Detector: l.Detector,
-		SID: a.GetSignatureId(), GID: uint64(l.GID), Rev: uint64(l.Rev), Msg: l.Msg, Category: l.Category, Severity: uint64(a.GetSeverity()),
-		Proto: l.Proto, AppProto: l.AppProto, Src: end(a.GetSrcIp(), a.GetSrcPort()), Dst: end(a.GetDestIp(), a.GetDestPort()),
-		FlowID: l.FlowID, Action: l.Action, Indicator: l.Indicator, Count: l.Count,
+		Site:      converted.Origin,
+		Sensor:    converted.Sensor,
+		Class:     wire.ClassAlert.Word(),
+		ID:        converted.ID,
+		Time:      converted.Time,
+		Detected:  converted.Detected,
+		Detector:  converted.Detector,
+		SID:       a.GetSignatureId(),
+		GID:       uint64(converted.GID),
+		Rev:       uint64(converted.Rev),
+		Msg:       converted.Msg,
+		Category:  converted.Category,
+		Severity:  uint64(a.GetSeverity()),
+		Proto:     converted.Proto,
+		AppProto:  converted.AppProto,
+		Src:       endpoint(a.GetSrcIp(), a.GetSrcPort()),
+		Dst:       endpoint(a.GetDestIp(), a.GetDestPort()),
+		FlowID:    converted.FlowID,
+		Action:    converted.Action,
+		Indicator: converted.Indicator,
+		Count:     converted.Count,
 	}
 }

@@ -12,13 +12,14 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// End is the position behind the newest alert.
+// End returns the position after the newest alert.
 func (r *Reader) End() (string, error) {
-	c, err := r.ends()
+	c, err := r.endCursor()
 	return c.String(), err
 }
 
-// Events adds the next alerts behind a position to b, as events, and returns the position behind them. It waits until there are some.
+// Events adds the alerts after a position to b, as events, and returns the position after them. It blocks until there
+// is at least one.
 func (r *Reader) Events(ctx context.Context, after string, b *event.Batch) (next string, err error) {
 	from, err := startOf(after)
 	if err != nil {
@@ -28,25 +29,26 @@ func (r *Reader) Events(ctx context.Context, after string, b *event.Batch) (next
 	if err != nil {
 		return after, err
 	}
-	j := judgeOf(all)
+	m := matcherOf(all)
 	for {
 		changed := r.cfg.Ledger.Watch()
 		w := r.walk(from, false)
-		_, err := w.each(ctx, j.batch, func(e *journal.Entry, _ uint64, rec *journal.Record) error {
-			if a := r.open(j, e, rec); a != nil {
-				alertcodec.FillEvent(j.event, a, e.Origin.String(), e.Class, rec.ID[:])
-				j.event.Str(event.Node, e.Origin.String()+"/"+a.GetNode())
-				b.Add(j.event)
+		_, err := w.each(ctx, m.mayMatchBatch, func(e *journal.Entry, _ uint64, rec *journal.Record) error {
+			if a := r.decodeMatching(m, e, rec); a != nil {
+				alertcodec.FillEvent(m.event, a, e.Origin.String(), e.Class, rec.ID[:])
+				m.event.Str(event.Node, e.Origin.String()+"/"+a.GetNode())
+				b.Add(m.event)
 			}
-			if b.Len() == tailRecords {
-				return errEnough
+			if b.Len() == tailBatchSize {
+				return errStopWalk
 			}
 			return nil
 		})
 		if err != nil {
 			return after, err
 		}
-		if from = w.cursor(); b.Len() > 0 {
+		from = w.cursor()
+		if b.Len() > 0 {
 			return from.String(), nil
 		}
 		select {
@@ -57,25 +59,32 @@ func (r *Reader) Events(ctx context.Context, after string, b *event.Batch) (next
 	}
 }
 
-// Alarms is a number that grows with every high or critical alert; 0 while the ledger cannot be read.
-func (r *Reader) Alarms() uint64 {
-	c, _ := r.ends()
+// AlarmSequence returns a number that grows with every high or critical alert. It returns 0 while the ledger cannot be
+// read.
+func (r *Reader) AlarmSequence() uint64 {
+	c, _ := r.endCursor()
 	return c[0]
 }
 
-// OfType returns what shows at most so many records of a class and type from a position on, each with its origin, and says where to go on.
-func (r *Reader) OfType(class wire.Class, recordType string) func(context.Context, uint64, int, func(identity.Site, []byte)) (uint64, error) {
-	return func(ctx context.Context, from uint64, most int, show func(identity.Site, []byte)) (uint64, error) {
-		w := &walk{r: r, from: [...]source{{class: class, at: from, next: from}, {end: true}}}
-		_, err := w.each(ctx, func(*journal.Entry) bool { return true }, func(e *journal.Entry, _ uint64, rec *journal.Record) error {
-			if rec.Type == recordType {
-				show(e.Origin, rec.Payload())
-			}
-			if most--; most == 0 {
-				return errEnough
-			}
-			return nil
-		})
-		return w.from[0].at, err
+// OfType returns a function that reads the records of one class and type. That function scans at most limit records
+// from a position, yields the origin and payload of those of the type, and returns the position to continue from.
+func (r *Reader) OfType(
+	class wire.Class, recordType string,
+) func(context.Context, uint64, int, func(identity.Site, []byte)) (uint64, error) {
+	return func(ctx context.Context, from uint64, limit int, yield func(identity.Site, []byte)) (uint64, error) {
+		// A walk merges two journals. Marking the second as ended reads only this class.
+		w := &walk{r: r, journals: [...]journalCursor{{class: class, at: from, nextPage: from}, {end: true}}}
+		_, err := w.each(ctx, func(*journal.Entry) bool { return true },
+			func(e *journal.Entry, _ uint64, rec *journal.Record) error {
+				if rec.Type == recordType {
+					yield(e.Origin, rec.Payload())
+				}
+				limit--
+				if limit == 0 {
+					return errStopWalk
+				}
+				return nil
+			})
+		return w.journals[0].at, err
 	}
 }

@@ -20,28 +20,28 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// Config is what a Reader needs; Signer, Archive and Logger may be nil.
+// Config configures a Reader. Signer, Archive and Logger may be nil.
 type Config struct {
 	Site    identity.Site
 	Ledger  *ledger.Handle // the journal's table
 	Codec   *journal.Codec
 	Sealer  journal.Sealer
-	Signer  journal.Signer   // vouches for exports; nil: there are none
-	Trust   journal.Verifier // an export leaves out what was signed under another root; nil: nothing
-	Archive journal.Archive  // has what has left the state
+	Signer  journal.Signer   // signs exports; nil: exports are not possible
+	Trust   journal.Verifier // exports omit signatures made under another root; nil: omit none
+	Archive journal.Archive  // holds the records that have moved out of the Raft state
 	Logger  *slog.Logger
 }
 
 // Reader reads a site's alert records.
 type Reader struct {
-	cfg    Config
-	unread atomic.Uint64
+	cfg        Config
+	unreadable atomic.Uint64
 }
 
-// Unread counts records that were left out of answers because their files are damaged.
-func (r *Reader) Unread() uint64 { return r.unread.Load() }
+// UnreadableCount returns the number of records that were left out of answers because their files are damaged.
+func (r *Reader) UnreadableCount() uint64 { return r.unreadable.Load() }
 
-// Site is the site whose ledger it reads.
+// Site returns the site whose ledger the Reader reads.
 func (r *Reader) Site() identity.Site { return r.cfg.Site }
 
 // New returns a Reader.
@@ -55,11 +55,11 @@ func New(cfg Config) (*Reader, error) {
 	return &Reader{cfg: cfg}, nil
 }
 
-// judge is what a filter asks of records. It belongs to one goroutine.
-type judge struct {
+// matcher selects records by a filter. It is not safe for concurrent use.
+type matcher struct {
 	filter       *logsql.Filter
-	fields       *fieldquery.Expr        // instead of a filter
-	seen         map[journal.Lane]uint64 // records up to these are passed over
+	fields       *fieldquery.Expr          // used instead of filter if set
+	seen         map[journal.Stream]uint64 // records up to these sequence numbers are skipped
 	event        *event.Event
 	row          *logsql.Row
 	since, until time.Time
@@ -67,73 +67,82 @@ type judge struct {
 	id           journal.ID    // zero: any
 }
 
-func newJudge(expr string, since, until time.Time, origin string) (judge, error) {
-	j, err := parseJudge(expr)
+func newMatcher(expr string, since, until time.Time, origin string) (matcher, error) {
+	m, err := parseMatcher(expr)
 	if err != nil {
-		return judge{}, api.Problemf(api.CodeBadRequest, "see: fengsui help query", "%v", err)
+		return matcher{}, api.Problemf(api.CodeBadRequest, "see: fengsui help query", "%v", err)
 	}
-	j.since, j.until = since, until
+	m.since = since
+	m.until = until
 	if origin != "" {
-		if j.origin, err = identity.ParseSite(origin); err != nil {
-			return j, api.Problemf(api.CodeBadRequest, "", "origin: %v", err)
+		m.origin, err = identity.ParseSite(origin)
+		if err != nil {
+			return m, api.Problemf(api.CodeBadRequest, "", "origin: %v", err)
 		}
 	}
-	return j, nil
+	return m, nil
 }
 
-func judgeOf(f *logsql.Filter) judge {
-	j := judge{filter: f, event: &event.Event{}, row: &logsql.Row{}}
+func matcherOf(f *logsql.Filter) matcher {
+	m := matcher{filter: f, event: &event.Event{}, row: &logsql.Row{}}
 	if id, err := journal.ParseID(f.ID()); err == nil {
-		j.id = id // batches that cannot hold it are passed over
+		m.id = id // lets batches that cannot hold it be skipped
 	}
-	return j
+	return m
 }
 
-// blind says whether the judge can decide without reading payloads.
-func (j judge) blind() bool { return j.fields == nil && (j.filter == nil || j.filter.All()) }
-
-// fill makes the judge's row that of an alert.
-func (j judge) fill(a *wire.Alert, e *journal.Entry, rec *journal.Record) {
-	alertcodec.FillEvent(j.event, a, e.Origin.String(), e.Class, rec.ID[:])
-	j.row.Set(j.event, e.Origin.String()+"/"+a.GetNode())
+// matchesAll reports whether the expression matches every alert, so that payloads need not be read.
+func (m matcher) matchesAll() bool {
+	return m.fields == nil && (m.filter == nil || m.filter.MatchesAll())
 }
 
-// batch says whether any record of a batch can be chosen.
-func (j judge) batch(e *journal.Entry) bool {
-	return e.First > j.seen[e.Lane] && (j.origin == "" || j.origin == e.Origin) && (j.id == journal.ID{} || e.Holds(j.id)) && (j.since.IsZero() || e.To >= j.since.UnixNano()) && (j.until.IsZero() || e.From < j.until.UnixNano())
+// fillRow sets the matcher's row from an alert.
+func (m matcher) fillRow(a *wire.Alert, e *journal.Entry, rec *journal.Record) {
+	alertcodec.FillEvent(m.event, a, e.Origin.String(), e.Class, rec.ID[:])
+	m.row.Set(m.event, e.Origin.String()+"/"+a.GetNode())
 }
 
-// times says whether the event's time fits.
-func (j judge) times(r *journal.Record) bool {
-	return (j.since.IsZero() || r.At >= j.since.UnixNano()) && (j.until.IsZero() || r.At < j.until.UnixNano())
+// mayMatchBatch reports whether any record of a batch can match. The batch must not have been seen in its stream
+// (e.Lane), and must fit the origin, the ID and the time range. e.From and e.To are its earliest and latest event
+// times.
+func (m matcher) mayMatchBatch(e *journal.Entry) bool {
+	return e.First > m.seen[e.Lane] && (m.origin == "" || m.origin == e.Origin) &&
+		(m.id == journal.ID{} || e.Holds(m.id)) && (m.since.IsZero() || e.To >= m.since.UnixNano()) &&
+		(m.until.IsZero() || e.From < m.until.UnixNano())
 }
 
-// open returns the alert in a record, nil when the record is not chosen. One whose type is unknown here is passed over: a newer site may send such.
-func (r *Reader) open(j judge, e *journal.Entry, rec *journal.Record) *wire.Alert {
-	if !j.times(rec) || rec.Type != alertcodec.TypeAlert {
+// inTimeRange reports whether the record's event time is within the range.
+func (m matcher) inTimeRange(r *journal.Record) bool {
+	return (m.since.IsZero() || r.At >= m.since.UnixNano()) && (m.until.IsZero() || r.At < m.until.UnixNano())
+}
+
+// decodeMatching returns the alert in a record, or nil if the record does not match. Records of unknown types are
+// skipped, because a newer site may send them.
+func (r *Reader) decodeMatching(m matcher, e *journal.Entry, rec *journal.Record) *wire.Alert {
+	if !m.inTimeRange(rec) || rec.Type != alertcodec.TypeAlert {
 		return nil
 	}
 	a, err := alertcodec.DecodeAlert(rec.Type, rec.Payload())
 	if err != nil {
-		// It was accepted from a child as bytes; one bad payload must not hide the rest.
+		// The payload was accepted from a child as opaque bytes. One bad payload must not hide the rest.
 		r.cfg.Logger.Warn("a record cannot be read", "lane", e.Lane.String(), "id", rec.ID.String(), "error", err)
 		return nil
 	}
-	if j.fields != nil && !j.fields.Match(fieldRow(a, e, rec)) {
+	if m.fields != nil && !m.fields.Match(fieldRow(a, e, rec)) {
 		return nil
 	}
-	if !j.blind() {
-		j.fill(a, e, rec)
-		if !j.filter.Match(j.row) {
+	if !m.matchesAll() {
+		m.fillRow(a, e, rec)
+		if !m.filter.Match(m.row) {
 			return nil
 		}
 	}
 	return a
 }
 
-// local gives an opened record the form of the local API, without its position.
-func local(a *wire.Alert, e *journal.Entry, seq uint64, rec *journal.Record) api.Alert {
-	out := alertcodec.Local(a, e.Origin.String(), rec.ID[:])
+// apiAlert converts a decoded alert to the form of the local API, without its position.
+func apiAlert(a *wire.Alert, e *journal.Entry, seq uint64, rec *journal.Record) api.Alert {
+	out := alertcodec.ToAPI(a, e.Origin.String(), rec.ID[:])
 	out.Epoch, out.Class, out.Seq = e.Epoch, e.Class.Word(), seq
 	out.Received = e.ReceivedTime().UTC()
 	if out.Detected.IsZero() {
@@ -142,7 +151,8 @@ func local(a *wire.Alert, e *journal.Entry, seq uint64, rec *journal.Record) api
 	return out
 }
 
-// startOf is where a page or a tail begins.
+// startOf returns the cursor at which a page or a tail begins. A cursor holds one position for each of the two alert
+// journals, and positions start at 1.
 func startOf(after string) (cursor, error) {
 	if after == "" {
 		return cursor{1, 1}, nil
@@ -154,87 +164,97 @@ func startOf(after string) (cursor, error) {
 	return c, nil
 }
 
-// Alerts returns a page.
+// Alerts returns one page of the alerts that match f.
 func (r *Reader) Alerts(ctx context.Context, f api.AlertFilter) (api.AlertPage, error) {
 	page := api.AlertPage{Alerts: []api.Alert{}}
-	j, err := newJudge(f.Expr, f.Since, f.Until, f.Origin)
+	m, err := newMatcher(f.Expr, f.Since, f.Until, f.Origin)
 	if err != nil {
 		return page, err
 	}
 	from := cursor{}
 	if !f.Newest {
-		if from, err = j.startOf(f.After); err != nil {
+		from, err = m.startOf(f.After)
+		if err != nil {
 			return page, err
 		}
 	}
 	w := r.walk(from, f.Newest)
-	end, err := w.each(ctx, j.batch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
-		if a := r.open(j, e, rec); a != nil {
-			out := local(a, e, seq, rec)
+	end, err := w.each(ctx, m.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
+		if a := r.decodeMatching(m, e, rec); a != nil {
+			out := apiAlert(a, e, seq, rec)
 			if !f.Newest {
 				out.Position = w.cursor().String()
 			}
 			page.Alerts = append(page.Alerts, out)
 		}
 		if len(page.Alerts) >= f.Limit {
-			return errEnough
+			return errStopWalk
 		}
 		return nil
 	})
-	if page.Unread = w.unread; err == nil && !end && !f.Newest {
+	page.Unreadable = w.unreadable
+	if err == nil && !end && !f.Newest {
 		page.Next = w.cursor().String()
 	}
 	return page, err
 }
 
-// AlertIDs returns a page of the short form. Without an expression no payload is read.
+// AlertIDs returns one page of alert IDs. Without an expression, no payload is decoded.
 func (r *Reader) AlertIDs(ctx context.Context, f api.AlertFilter) (api.AlertIDPage, error) {
 	page := api.AlertIDPage{IDs: []api.AlertID{}}
-	j, err := newJudge(f.Expr, f.Since, f.Until, f.Origin)
+	m, err := newMatcher(f.Expr, f.Since, f.Until, f.Origin)
 	if err != nil {
 		return page, err
 	}
-	from, err := j.startOf(f.After)
+	from, err := m.startOf(f.After)
 	if err != nil {
 		return page, err
 	}
 	w := r.walk(from, false)
-	end, err := w.each(ctx, j.batch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
-		if j.blind() && j.times(rec) || r.open(j, e, rec) != nil {
-			page.IDs = append(page.IDs, api.AlertID{ID: rec.ID.String(), Origin: e.Origin.String(), Epoch: e.Epoch, Class: e.Class.Word(), Seq: seq})
+	end, err := w.each(ctx, m.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
+		if m.matchesAll() && m.inTimeRange(rec) || r.decodeMatching(m, e, rec) != nil {
+			page.IDs = append(page.IDs, api.AlertID{
+				ID:     rec.ID.String(),
+				Origin: e.Origin.String(),
+				Epoch:  e.Epoch,
+				Class:  e.Class.Word(),
+				Seq:    seq,
+			})
 		}
 		if len(page.IDs) >= f.Limit {
-			return errEnough
+			return errStopWalk
 		}
 		return nil
 	})
-	if page.Unread = w.unread; err == nil && !end {
+	page.Unreadable = w.unreadable
+	if err == nil && !end {
 		page.Next = w.cursor().String()
 	}
 	return page, err
 }
 
-// tailRecords is how many alerts a tail emits at once.
-const tailRecords = 256
+// tailBatchSize is the maximum number of alerts that a tail emits at once.
+const tailBatchSize = 256
 
-// Tail emits what is committed from the requested position on, until ctx ends.
+// Tail emits alerts as they are committed, from the requested position on, until ctx ends.
 func (r *Reader) Tail(ctx context.Context, req api.TailRequest, emit func([]api.Alert) error) error {
-	j, err := newJudge(req.Expr, time.Time{}, time.Time{}, req.Origin)
+	m, err := newMatcher(req.Expr, time.Time{}, time.Time{}, req.Origin)
 	if err != nil {
 		return err
 	}
 	var from cursor
 	switch req.After {
 	case "":
-		from, err = r.ends()
+		from, err = r.endCursor()
 	case api.TailStart:
 		from = cursor{1, 1}
 	default:
-		from, err = j.startOf(req.After)
+		from, err = m.startOf(req.After)
 	}
 	if err != nil {
 		return err
 	}
+	// An empty call tells the caller that the start position is fixed.
 	if err := emit(nil); err != nil {
 		return err
 	}
@@ -242,14 +262,14 @@ func (r *Reader) Tail(ctx context.Context, req api.TailRequest, emit func([]api.
 		changed := r.cfg.Ledger.Watch()
 		var out []api.Alert
 		w := r.walk(from, false)
-		end, err := w.each(ctx, j.batch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
-			if a := r.open(j, e, rec); a != nil {
-				l := local(a, e, seq, rec)
-				l.Position = w.cursor().String()
-				out = append(out, l)
+		end, err := w.each(ctx, m.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
+			if a := r.decodeMatching(m, e, rec); a != nil {
+				row := apiAlert(a, e, seq, rec)
+				row.Position = w.cursor().String()
+				out = append(out, row)
 			}
-			if len(out) == tailRecords {
-				return errEnough
+			if len(out) == tailBatchSize {
+				return errStopWalk
 			}
 			return nil
 		})
@@ -275,69 +295,75 @@ func (r *Reader) Tail(ctx context.Context, req api.TailRequest, emit func([]api.
 	return nil
 }
 
-// searchRecordsMax bounds how many records one search reads; what lies further back is left out and the answer says so.
+// searchRecordsMax limits how many records one search reads. Older records are left out, and the result is marked as
+// incomplete.
 const searchRecordsMax = 500_000
 
-// ErrCut means a search ended before it had seen everything; what it found so far is valid.
-var ErrCut = errors.New("not everything was searched")
+// ErrIncomplete means that a search ended before it had seen all records. The results so far are valid.
+var ErrIncomplete = errors.New("not everything was searched")
 
-// Query is what a search looks for: a filter, and times of events.
+// Query selects alerts by an expression and a range of event times.
 type Query struct {
 	Expr         string
 	Since, Until time.Time // zero = not bounded
 }
 
-// Found is one match of a search. It is good until the callback returns.
+// Found is one match of a search. It is valid only until the callback returns.
 type Found struct {
-	ID     journal.ID
-	At     int64 // ns
-	Type   string
-	record *journal.Record
-	entry  *journal.Entry
-	alert  *wire.Alert
-	judge  judge
+	ID      journal.ID
+	At      int64 // Unix nanoseconds
+	Type    string
+	record  *journal.Record
+	entry   *journal.Entry
+	alert   *wire.Alert
+	matcher matcher
 }
 
-// Payload is the record as it travels.
+// Payload returns the record's payload in its wire format.
 func (f *Found) Payload() []byte { return f.record.Payload() }
 
-// Get returns a field of the alert by its name as an event, "" when it has none.
+// Get returns a field of the alert by its event field name, or "" if the alert has no such field.
 func (f *Found) Get(name string) string {
-	if f.judge.blind() { // else the row was made to judge it
-		f.judge.fill(f.alert, f.entry, f.record)
+	if f.matcher.matchesAll() { // otherwise the row was already filled for matching
+		f.matcher.fillRow(f.alert, f.entry, f.record)
 	}
-	return strings.Clone(f.judge.row.Get(name)) // the row is used again
+	return strings.Clone(f.matcher.row.Get(name)) // the row is reused
 }
 
-// Search looks through this site's own alerts, in the order in which they were received, the newest first, and calls found for each match. The error
-// wraps ErrCut when ctx ended or the limit of records was reached first; matched then counts what was seen.
+// Search searches this site's own alerts in order of receipt, newest first, and calls found for each match. The error
+// wraps ErrIncomplete if ctx ended or the record limit was reached first; matched then counts the matches so far.
 func (r *Reader) Search(ctx context.Context, q Query, found func(*Found)) (matched uint64, err error) {
 	return r.search(ctx, q, func(e *journal.Entry) bool { return e.Origin == r.cfg.Site }, found)
 }
 
-func (r *Reader) search(ctx context.Context, q Query, wanted func(*journal.Entry) bool, found func(*Found)) (matched uint64, err error) {
-	j, err := parseJudge(q.Expr)
+func (r *Reader) search(
+	ctx context.Context, q Query, wanted func(*journal.Entry) bool, found func(*Found),
+) (matched uint64, err error) {
+	m, err := parseMatcher(q.Expr)
 	if err != nil {
 		return 0, err
 	}
-	j.since, j.until = q.Since, q.Until
+	m.since = q.Since
+	m.until = q.Until
 	seen := 0
 	w := r.walk(cursor{}, true)
-	_, err = w.each(ctx, func(e *journal.Entry) bool { return wanted(e) && j.batch(e) }, func(e *journal.Entry, _ uint64, rec *journal.Record) error {
-		if seen++; seen > searchRecordsMax {
-			return ErrCut
-		}
-		if a := r.open(j, e, rec); a != nil {
-			matched++
-			found(&Found{rec.ID, rec.At, rec.Type, rec, e, a, j})
-		}
-		return nil
-	})
+	_, err = w.each(ctx, func(e *journal.Entry) bool { return wanted(e) && m.mayMatchBatch(e) },
+		func(e *journal.Entry, _ uint64, rec *journal.Record) error {
+			seen++
+			if seen > searchRecordsMax {
+				return ErrIncomplete
+			}
+			if a := r.decodeMatching(m, e, rec); a != nil {
+				matched++
+				found(&Found{rec.ID, rec.At, rec.Type, rec, e, a, m})
+			}
+			return nil
+		})
 	switch {
 	case err != nil && ctx.Err() != nil:
-		err = ErrCut
-	case err == nil && w.unread > 0:
-		err = fmt.Errorf("%w: %d records lie in damaged files", ErrCut, w.unread)
+		err = ErrIncomplete
+	case err == nil && w.unreadable > 0:
+		err = fmt.Errorf("%w: %d records lie in damaged files", ErrIncomplete, w.unreadable)
 	}
 	return matched, err
 }

@@ -16,15 +16,21 @@ import (
 	"fengsui/node/api"
 )
 
-// Receipts returns the newest receipts of the sites above, for every lane.
+// Receipts returns the newest receipts from the sites above, for every stream.
 func (r *Reader) Receipts() ([]api.Receipt, error) {
 	out := []api.Receipt{}
-	lanes, err := r.lanes()
-	for _, l := range lanes {
-		for _, s := range l.signed {
-			if s.Kind == journal.Receipts {
+	streams, err := r.streams()
+	for _, stream := range streams {
+		for _, s := range stream.signed {
+			if s.Kind == journal.StatementReceipt {
 				out = append(out, api.Receipt{
-					Origin: l.Origin.String(), Epoch: l.Epoch, Class: l.Class.Word(), By: s.By.String(), Through: s.Seq, Head: fmt.Sprintf("%x", s.Head), At: time.Unix(0, s.At).UTC(),
+					Origin:  stream.Origin.String(),
+					Epoch:   stream.Epoch,
+					Class:   stream.Class.Word(),
+					By:      s.By.String(),
+					Through: s.Seq,
+					Head:    fmt.Sprintf("%x", s.Head),
+					At:      time.Unix(0, s.At).UTC(),
 				})
 			}
 		}
@@ -32,98 +38,128 @@ func (r *Reader) Receipts() ([]api.Receipt, error) {
 	return out, err
 }
 
-// Export writes records of all classes, with what proves them, into a new file on this machine.
-func (r *Reader) Export(ctx context.Context, q api.ExportRequest) (api.Export, error) {
-	out := api.Export{File: q.To}
-	want := func(l journal.Lane) bool {
-		return (q.Origin == "" || q.Origin == l.Origin.String()) && (q.Class == "" || q.Class == l.Class.Word())
+// Export writes records of all classes, with their proofs, to a new file on this machine.
+func (r *Reader) Export(ctx context.Context, request api.ExportRequest) (api.Export, error) {
+	out := api.Export{File: request.To}
+	want := func(stream journal.Stream) bool {
+		return (request.Origin == "" || request.Origin == stream.Origin.String()) &&
+			(request.Class == "" || request.Class == stream.Class.Word())
 	}
-	f, err := os.OpenFile(q.To, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
+	f, err := os.OpenFile(request.To, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 	if errors.Is(err, os.ErrExist) {
-		return out, api.Problemf(api.CodeConflict, "name another, or remove it", "%s is there already", q.To)
+		return out, api.Problemf(api.CodeConflict, "name another, or remove it", "%s is there already", request.To)
 	}
 	if err != nil {
 		return out, api.Problemf(api.CodeBadRequest, "the node writes it, with its own rights", "%v", err)
 	}
-	err = r.export(ctx, f, want, q, &out)
+	err = r.export(ctx, f, want, request, &out)
 	if size, seekErr := f.Seek(0, io.SeekEnd); seekErr == nil {
 		out.Bytes = size
 	}
 	err = errors.Join(err, f.Sync(), f.Close())
 	if err != nil {
-		return out, errors.Join(fmt.Errorf("exporting to %s: %w", q.To, err), os.Remove(q.To))
+		return out, errors.Join(fmt.Errorf("exporting to %s: %w", request.To, err), os.Remove(request.To))
 	}
 	return out, nil
 }
 
-func (r *Reader) export(ctx context.Context, f io.Writer, want func(journal.Lane) bool, q api.ExportRequest, out *api.Export) error {
-	all, err := r.lanes()
+// export writes the wanted streams (journal.Lane identifies one) with their epoch records and signatures, and then
+// their batches. It leaves out batches that arrived after the ends were signed.
+func (r *Reader) export(
+	ctx context.Context,
+	dst io.Writer,
+	want func(journal.Stream) bool,
+	request api.ExportRequest,
+	out *api.Export,
+) error {
+	all, err := r.streams()
 	if err != nil {
 		return err
 	}
-	var lanes []proof.Lane
+	var streams []proof.Stream
 	var classes []wire.Class
-	for _, l := range all {
-		if !want(l.Lane) {
+	for _, stream := range all {
+		if !want(stream.Lane) {
 			continue
 		}
-		one := proof.Lane{Lane: l.Lane, Signed: l.signed}
-		for _, life := range l.lives {
-			one.Lives = append(one.Lives, life.Life)
-			if life.Grant != nil {
-				one.Signed = append(one.Signed, life.Grant)
+		exported := proof.Stream{Lane: stream.Lane, Signed: stream.signed}
+		for _, epoch := range stream.epochs {
+			// Life is the epoch's ID, and Grant is the parent's signed recognition of the epoch.
+			exported.Lives = append(exported.Lives, epoch.Life)
+			if epoch.Grant != nil {
+				exported.Signed = append(exported.Signed, epoch.Grant)
 			}
 		}
-		// A file verifies under one root: what was signed before the site joined its tree stays out.
-		one.Signed = slices.DeleteFunc(one.Signed, func(s *journal.Signed) bool {
+		// A file is verified under one root, so signatures from before the site joined its tree are omitted.
+		exported.Signed = slices.DeleteFunc(exported.Signed, func(s *journal.Signed) bool {
 			return r.cfg.Trust != nil && errors.Is(s.Verify(r.cfg.Trust), identity.ErrUntrusted)
 		})
-		// What its origin has not signed yet, this site vouches for: its own records as their origin, those of others as who has them.
-		for _, e := range l.Ends {
-			s := journal.Statement{Kind: journal.Receipts, By: r.cfg.Site, Lane: l.Lane, Seq: e.Last, Head: e.After, At: time.Now().UnixNano()}
-			if l.Origin == r.cfg.Site {
-				s.Kind = journal.Headed
+		// This site signs the end of each branch, which the origin may not have signed yet: with a head for its own
+		// records, and with a receipt for those of other sites.
+		for _, e := range stream.Ends {
+			s := journal.Statement{
+				Kind: journal.StatementReceipt,
+				By:   r.cfg.Site,
+				Lane: stream.Lane,
+				Seq:  e.Last,
+				Head: e.After,
+				At:   time.Now().UnixNano(),
+			}
+			if stream.Origin == r.cfg.Site {
+				s.Kind = journal.StatementHead
 			}
 			signed, err := s.Sign(r.cfg.Signer)
 			if err != nil {
 				return err
 			}
-			one.Signed = append(one.Signed, signed)
+			exported.Signed = append(exported.Signed, signed)
 		}
-		lanes = append(lanes, one)
-		if !slices.Contains(classes, l.Class) {
-			classes = append(classes, l.Class)
+		streams = append(streams, exported)
+		if !slices.Contains(classes, stream.Class) {
+			classes = append(classes, stream.Class)
 		}
 	}
-	w, err := proof.NewWriter(f, r.cfg.Site, time.Now(), lanes)
+	w, err := proof.NewWriter(dst, r.cfg.Site, time.Now(), streams)
 	if err != nil {
 		return err
 	}
-	held := map[journal.Lane]journal.Ends{}
-	for _, l := range all {
-		held[l.Lane] = l.Ends
+	// Ends lists the branches (unbroken ranges) of a stream. Only batches within the branches signed above are
+	// exported.
+	held := map[journal.Stream]journal.Ends{}
+	for _, stream := range all {
+		held[stream.Lane] = stream.Ends
 	}
 	for _, class := range classes {
-		if err := r.exportClass(ctx, w, class, func(e *journal.Entry) bool { return want(e.Lane) && held[e.Lane].Spans(e.Link()) }, q, out); err != nil {
+		if err := r.exportClass(ctx, w, class,
+			func(e *journal.Entry) bool { return want(e.Lane) && held[e.Lane].Spans(e.Link()) }, request,
+			out); err != nil {
 			return err
 		}
 	}
-	out.Lanes = len(lanes)
+	out.Streams = len(streams)
 	return w.Close()
 }
 
-func (r *Reader) exportClass(ctx context.Context, w *proof.Writer, class wire.Class, want func(*journal.Entry) bool, q api.ExportRequest, out *api.Export) error {
+func (r *Reader) exportClass(
+	ctx context.Context,
+	w *proof.Writer,
+	class wire.Class,
+	want func(*journal.Entry) bool,
+	request api.ExportRequest,
+	out *api.Export,
+) error {
 	for at, end := uint64(1), false; !end; {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
 		var list []*journal.Entry
 		var err error
-		if list, at, end, err = r.page(ctx, class, at, false); err != nil {
+		list, at, end, err = r.page(ctx, class, at, false)
+		if err != nil {
 			return err
 		}
 		for _, e := range list {
-			if e.ReceivedTime().Before(q.Since) || !want(e) {
+			if e.ReceivedTime().Before(request.Since) || !want(e) {
 				continue
 			}
 			if e.Gap != nil {
@@ -136,12 +172,13 @@ func (r *Reader) exportClass(ctx context.Context, w *proof.Writer, class wire.Cl
 			if err != nil {
 				return &proof.Fault{Lane: e.Lane, Seq: e.First, What: "it cannot be read: " + err.Error()}
 			}
-			if journal.RootOf(journal.Leaves(records)) != e.Root { // in the file only the next batch would show it
-				return &proof.Fault{Lane: e.Lane, Seq: e.First, What: changed(len(records))}
+			// Check the batch against its hash here. In the exported file, a change would show only at the next batch.
+			if journal.RootOf(journal.Leaves(records)) != e.Root {
+				return &proof.Fault{Lane: e.Lane, Seq: e.First, What: changedText(len(records))}
 			}
-			if q.Withhold {
+			if request.Withhold {
 				for i := range records {
-					records[i].Withhold(journal.Who)
+					records[i].Withhold(journal.TagParties)
 				}
 			}
 			if err := w.Batch(e, records); err != nil {
@@ -153,16 +190,16 @@ func (r *Reader) exportClass(ctx context.Context, w *proof.Writer, class wire.Cl
 	return nil
 }
 
-func changed(records int) string {
+func changedText(records int) string {
 	if records == 1 {
 		return "it was changed"
 	}
 	return fmt.Sprintf("it or one of the next %d was changed", records-1)
 }
 
-// lane is a lane with everything that is on record about it.
-type lane struct {
-	*journal.LaneState
-	signed []*journal.Signed // heads and receipts
-	lives  []journal.Life
+// streamInfo is the state of a stream, with its signed statements and epoch records.
+type streamInfo struct {
+	*journal.LaneState                   // the stream's state
+	signed             []*journal.Signed // heads and receipts
+	epochs             []journal.EpochInfo
 }

@@ -57,20 +57,43 @@ func (s *site) add(t testing.TB, origin identity.Site, ids ...int) {
 		id := journal.ID([]byte(fmt.Sprintf("%016d", n)))
 		at := time.Date(2026, 11, 20, 0, 0, n, 0, time.UTC).UnixNano()
 		payload, err := alertcodec.EncodeAlert(&wire.Alert{
-			Id: id[:], Timestamp: at, Detected: at, Detector: "signature", SignatureId: uint64(n), Signature: fmt.Sprintf("rule %d", n), Severity: uint32(1 + n%3),
-			Proto: "TCP", SrcIp: []byte{10, 0, 0, byte(n)}, DestIp: []byte{192, 168, 0, 1}, DestPort: 80, Node: "n1", Count: 1,
+			Id:          id[:],
+			Timestamp:   at,
+			Detected:    at,
+			Detector:    "signature",
+			SignatureId: uint64(n),
+			Signature:   fmt.Sprintf("rule %d", n),
+			Severity:    uint32(1 + n%3),
+			Proto:       "TCP",
+			SrcIp:       []byte{10, 0, 0, byte(n)},
+			DestIp:      []byte{192, 168, 0, 1},
+			DestPort:    80,
+			Node:        "n1",
+			Count:       1,
 		})
 		if err != nil {
 			t.Fatal(err)
 		}
-		rs = append(rs, journal.Record{ID: id, Type: alertcodec.TypeAlert, At: at, Parts: []journal.Part{{Tag: journal.What, Data: payload}}})
+		rs = append(rs, journal.Record{
+			ID:    id,
+			Type:  alertcodec.TypeAlert,
+			At:    at,
+			Parts: []journal.Part{{Tag: journal.TagEvent, Data: payload}},
+		})
 	}
 	b, err := s.codec.Form(rs)
 	if err != nil {
 		t.Fatal(err)
 	}
 	s.number++
-	f := journal.Formed{Origin: origin, Class: wire.ClassAlert, Process: journal.Process{1}, Number: s.number, Outline: b.Outline, Sealed: b.Seal(s.sealer, wire.ClassAlert)}
+	f := journal.Formed{
+		Origin:  origin,
+		Class:   wire.ClassAlert,
+		Process: journal.Process{1},
+		Number:  s.number,
+		Outline: b.Outline,
+		Sealed:  b.Seal(s.sealer, wire.ClassAlert),
+	}
 	if _, err := s.Propose(t.Context(), ledger.Command{Kind: journal.KindAppend, Body: f.Encode()}); err != nil {
 		t.Fatal(err)
 	}
@@ -128,7 +151,8 @@ func TestPagesCoverEverythingOnce(t *testing.T) {
 		t.Fatalf("filtered: %v, %v", sids(p.Alerts), err)
 	}
 	a := p.Alerts[0]
-	if a.SrcIP != "10.0.0.42" || a.DestPort != 80 || a.Msg != "rule 42" || a.Origin != "440106" || a.Sensor != "n1" || a.Class != "alert" || a.Seq != 42 || a.Epoch == 0 {
+	if a.SrcIP != "10.0.0.42" || a.DestPort != 80 || a.Msg != "rule 42" || a.Origin != "440106" || a.Sensor != "n1" ||
+		a.Class != "alert" || a.Seq != 42 || a.Epoch == 0 {
 		t.Fatalf("fields: %+v", a)
 	}
 	p, err = r.Alerts(t.Context(), api.AlertFilter{Limit: 100, After: a.Position})
@@ -139,7 +163,11 @@ func TestPagesCoverEverythingOnce(t *testing.T) {
 	if err != nil || !slices.Equal(sids(p.Alerts), []int{50, 49, 48}) {
 		t.Fatalf("newest: %v, %v", sids(p.Alerts), err)
 	}
-	p, err = r.Alerts(t.Context(), api.AlertFilter{Limit: 9, Since: time.Date(2026, 11, 20, 0, 0, 10, 0, time.UTC), Until: time.Date(2026, 11, 20, 0, 0, 12, 0, time.UTC)})
+	p, err = r.Alerts(t.Context(), api.AlertFilter{
+		Limit: 9,
+		Since: time.Date(2026, 11, 20, 0, 0, 10, 0, time.UTC),
+		Until: time.Date(2026, 11, 20, 0, 0, 12, 0, time.UTC),
+	})
 	if err != nil || !slices.Equal(sids(p.Alerts), []int{10, 11}) {
 		t.Fatalf("by time: %v, %v", sids(p.Alerts), err)
 	}
@@ -241,11 +269,16 @@ func TestSearchFindsOwnAlerts(t *testing.T) {
 	s.add(t, "440106", count(1, 300)...)
 	r := reader(t, s)
 	var sids []string
-	n, err := r.Search(t.Context(), Query{Expr: "event.severity:>=3"}, func(f *Found) { sids = append(sids, f.Get("rule.id")) })
+	n, err := r.Search(t.Context(), Query{Expr: "event.severity:>=3"}, func(f *Found) {
+		sids = append(sids, f.Get("rule.id"))
+	})
 	if err != nil || n != 100 || len(sids) != 100 || sids[0] != "300" {
 		t.Fatalf("matched %d, rows %v: %v", n, sids, err)
 	}
-	n, err = r.Search(t.Context(), Query{Since: time.Date(2026, 11, 20, 0, 0, 10, 0, time.UTC), Until: time.Date(2026, 11, 20, 0, 0, 12, 0, time.UTC)}, func(f *Found) {
+	n, err = r.Search(t.Context(), Query{
+		Since: time.Date(2026, 11, 20, 0, 0, 10, 0, time.UTC),
+		Until: time.Date(2026, 11, 20, 0, 0, 12, 0, time.UTC),
+	}, func(f *Found) {
 		if f.Get("message") == "" || len(f.Payload()) == 0 {
 			t.Error("a match without its fields")
 		}
@@ -255,17 +288,17 @@ func TestSearchFindsOwnAlerts(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := r.Search(ctx, Query{}, func(*Found) {}); !errors.Is(err, ErrCut) {
+	if _, err := r.Search(ctx, Query{}, func(*Found) {}); !errors.Is(err, ErrIncomplete) {
 		t.Fatalf("cut: %v", err)
 	}
 	if _, err := r.Search(t.Context(), Query{Expr: "rule.id:("}, func(*Found) {}); err == nil {
 		t.Fatal("a bad expression was accepted")
 	}
 	b, err := r.Balance(false)
-	if err != nil || len(b.Lanes) != 1 || b.Lanes[0].Produced != 300 || b.Lanes[0].Pending != 300 {
+	if err != nil || len(b.Streams) != 1 || b.Streams[0].Produced != 300 || b.Streams[0].Pending != 300 {
 		t.Fatalf("balance: %+v, %v", b, err)
 	}
-	if b, err = r.Balance(true); err != nil || b.Lanes[0].Delivered != 300 || b.Lanes[0].Pending != 0 {
+	if b, err = r.Balance(true); err != nil || b.Streams[0].Delivered != 300 || b.Streams[0].Pending != 0 {
 		t.Fatalf("balance of the root: %+v, %v", b, err)
 	}
 }
@@ -278,11 +311,12 @@ func TestEmptyLedger(t *testing.T) {
 	if p, err := r.Alerts(t.Context(), api.AlertFilter{Limit: 5, Newest: true}); err != nil || len(p.Alerts) != 0 {
 		t.Fatalf("%+v, %v", p, err)
 	}
-	if b, err := r.Balance(false); err != nil || len(b.Lanes) != 0 {
+	if b, err := r.Balance(false); err != nil || len(b.Streams) != 0 {
 		t.Fatalf("%+v, %v", b, err)
 	}
 	for _, bad := range []string{"!", "1", "0.1", "1.-1", "1.2.3", "1.99999999999999999999"} {
-		if _, err := r.Alerts(t.Context(), api.AlertFilter{Limit: 5, After: bad}); api.CodeOf(err) != api.CodeBadRequest {
+		if _, err := r.Alerts(t.Context(),
+			api.AlertFilter{Limit: 5, After: bad}); api.CodeOf(err) != api.CodeBadRequest {
 			t.Errorf("position %q: %v", bad, err)
 		}
 	}

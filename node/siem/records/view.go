@@ -11,11 +11,14 @@ import (
 	"fengsui/node/api"
 )
 
-// pageBytes is what is read from a journal at once.
+// pageBytes is the amount read from a journal at once.
 const pageBytes = 256 << 10
 
-// page reads entries of a class from a position on, or before it; next is where to go on, end tells that there is nothing more now.
-func (r *Reader) page(ctx context.Context, class wire.Class, at uint64, back bool) (list []*journal.Entry, next uint64, end bool, err error) {
+// page reads entries of a class from a position on or, if back is set, before it. next is the position to continue
+// from, and end reports whether the end of the journal was reached.
+func (r *Reader) page(
+	ctx context.Context, class wire.Class, at uint64, back bool,
+) (list []*journal.Entry, next uint64, end bool, err error) {
 	read := journal.Read
 	if back {
 		read = journal.ReadBack
@@ -29,6 +32,8 @@ func (r *Reader) page(ctx context.Context, class wire.Class, at uint64, back boo
 		if err != nil || page.Away == nil {
 			return page.Entries, page.Next, page.End, err
 		}
+		// Away is set, so the next entries belong to a run (a range of the journal) that has left the ledger. Skip it
+		// if it has expired, and otherwise read it from the archive.
 		run := page.Away
 		switch {
 		case run.Expired && back:
@@ -36,11 +41,14 @@ func (r *Reader) page(ctx context.Context, class wire.Class, at uint64, back boo
 		case run.Expired:
 			at = run.End()
 		case r.cfg.Archive == nil:
-			return nil, at, false, fmt.Errorf("run %d of %s lies in a segment, and nobody reads segments here", run.Number, class.Word())
+			return nil, at, false, fmt.Errorf("run %d of %s is archived in a segment, and segments cannot be read here",
+				run.Number, class.Word())
 		case back:
-			return r.away(ctx, run, page.Next-1, func(e *journal.Entry) bool { return e.Position < page.Next }, back)
+			return r.readArchived(ctx, run, page.Next-1, func(e *journal.Entry) bool { return e.Position < page.Next },
+				back)
 		default:
-			return r.away(ctx, run, page.Next, func(e *journal.Entry) bool { return e.Position+uint64(e.Records) > page.Next }, back)
+			return r.readArchived(ctx, run, page.Next,
+				func(e *journal.Entry) bool { return e.Position+uint64(e.Records) > page.Next }, back)
 		}
 		if at <= 1 && back {
 			return nil, 1, true, nil
@@ -48,8 +56,10 @@ func (r *Reader) page(ctx context.Context, class wire.Class, at uint64, back boo
 	}
 }
 
-// away reads the entries that lie in a segment together with a position.
-func (r *Reader) away(ctx context.Context, run *journal.Run, position uint64, keep func(*journal.Entry) bool, back bool) (list []*journal.Entry, next uint64, end bool, err error) {
+// readArchived reads the entries around a position from an archive segment.
+func (r *Reader) readArchived(
+	ctx context.Context, run *journal.Run, position uint64, keep func(*journal.Entry) bool, back bool,
+) (list []*journal.Entry, next uint64, end bool, err error) {
 	all, err := r.cfg.Archive.Around(ctx, run, position)
 	if err != nil {
 		return nil, 0, false, fmt.Errorf("reading run %d of %s: %w", run.Number, run.Class.Word(), err)
@@ -60,7 +70,8 @@ func (r *Reader) away(ctx context.Context, run *journal.Run, position uint64, ke
 		}
 	}
 	if len(list) == 0 {
-		return nil, 0, false, fmt.Errorf("reading run %d of %s: its segment does not hold position %d", run.Number, run.Class.Word(), position)
+		return nil, 0, false, fmt.Errorf("reading run %d of %s: its segment does not hold position %d", run.Number,
+			run.Class.Word(), position)
 	}
 	if !back {
 		last := list[len(list)-1]
@@ -73,8 +84,8 @@ func (r *Reader) away(ctx context.Context, run *journal.Run, position uint64, ke
 	return list, next, next <= 1, nil
 }
 
-// ends is the cursor behind everything there is now.
-func (r *Reader) ends() (c cursor, err error) {
+// endCursor returns the cursor after the newest records.
+func (r *Reader) endCursor() (c cursor, err error) {
 	err = r.cfg.Ledger.View(func(b *bbolt.Bucket) error {
 		for i, class := range alertClasses {
 			state, err := journal.ClassOf(b, class)
@@ -88,82 +99,95 @@ func (r *Reader) ends() (c cursor, err error) {
 	return c, err
 }
 
-// delivered tells whether the parent is known to hold a batch.
-func (r *Reader) delivered(e *journal.Entry) (yes bool) {
-	_ = r.cfg.Ledger.View(func(b *bbolt.Bucket) error { // what cannot be read is not known
-		lane, err := journal.LaneOf(b, e.Lane)
-		yes = lane != nil && lane.Above.Spans(e.Link())
+// isDelivered reports whether the parent is known to hold a batch. e.Lane identifies the batch's stream, and Above
+// lists the ranges of it that the parent holds.
+func (r *Reader) isDelivered(e *journal.Entry) (delivered bool) {
+	_ = r.cfg.Ledger.View(func(b *bbolt.Bucket) error { // on a read error, delivery is not known
+		stream, err := journal.StreamOf(b, e.Lane)
+		delivered = stream != nil && stream.Above.Spans(e.Link())
 		return err
 	})
-	return yes
+	return delivered
 }
 
-// lanes reads every lane with what was signed about it.
-func (r *Reader) lanes() (list []lane, err error) {
+// streams reads every stream with its signed statements.
+func (r *Reader) streams() (list []streamInfo, err error) {
 	err = r.cfg.Ledger.View(func(b *bbolt.Bucket) error {
-		states, err := journal.Lanes(b, 0)
+		states, err := journal.Streams(b, 0)
 		for _, s := range states {
-			l := lane{LaneState: s}
-			for _, kind := range []byte{journal.Headed, journal.Receipts} {
-				signed, err := journal.Vouched(b, kind, s.Lane)
+			stream := streamInfo{LaneState: s}
+			for _, kind := range []byte{journal.StatementHead, journal.StatementReceipt} {
+				signed, err := journal.Statements(b, kind, s.Lane)
 				if err != nil {
 					return err
 				}
-				l.signed = append(l.signed, signed...)
+				stream.signed = append(stream.signed, signed...)
 			}
-			lives, err := journal.Lives(b, s.Origin)
+			epochs, err := journal.Epochs(b, s.Origin)
 			if err != nil {
 				return err
 			}
-			for _, life := range lives {
-				if life.Epoch == s.Epoch {
-					l.lives = append(l.lives, life)
+			for _, epoch := range epochs {
+				if epoch.Epoch == s.Epoch {
+					stream.epochs = append(stream.epochs, epoch)
 				}
 			}
-			list = append(list, l)
+			list = append(list, stream)
 		}
 		return err
 	})
 	return list, err
 }
 
-// Balance returns the account of every lane: what its origin has signed for, what is here, what the parent has.
-func (r *Reader) Balance(top bool) (api.Balances, error) {
-	out := api.Balances{Site: r.cfg.Site.String(), Root: top, Lanes: []api.Balance{}}
-	lanes, err := r.lanes()
-	for _, l := range lanes {
-		a := api.Balance{
-			Origin: l.Origin.String(), Epoch: l.Epoch, Class: l.Class.Word(), Produced: l.Produced(), Delivered: l.Delivered(), Shed: l.Shed, Pending: l.Pending(), Strands: len(l.Ends), Disputed: l.Disputed, Halted: l.Halted(),
+// Balance returns the reconciliation counts of every stream: the records that its origin has signed, those held here,
+// and those that the parent has.
+func (r *Reader) Balance(isTopSite bool) (api.Balances, error) {
+	out := api.Balances{Site: r.cfg.Site.String(), Root: isTopSite, Streams: []api.Balance{}}
+	streams, err := r.streams()
+	for _, stream := range streams {
+		balance := api.Balance{
+			Origin:    stream.Origin.String(),
+			Epoch:     stream.Epoch,
+			Class:     stream.Class.Word(),
+			Produced:  stream.Produced(),
+			Delivered: stream.Delivered(),
+			Shed:      stream.Shed,
+			Pending:   stream.Pending(),
+			Branches:  len(stream.Ends),
+			Disputed:  stream.Disputed,
+			Halted:    stream.Halted(),
 		}
-		if top { // there is nobody to deliver to
-			a.Delivered, a.Pending = l.Produced()-l.Shed, 0
+		if isTopSite { // the top site has no parent to deliver to
+			balance.Delivered = stream.Produced() - stream.Shed
+			balance.Pending = 0
 		}
-		for _, s := range l.signed {
-			if s.Kind == journal.Headed {
-				a.Signed = max(a.Signed, s.Seq)
+		for _, s := range stream.signed {
+			if s.Kind == journal.StatementHead {
+				balance.Signed = max(balance.Signed, s.Seq)
 			}
 		}
-		if l.Origin == r.cfg.Site {
-			a.Signed = l.Ends.Last() // whoever asks for a signature here gets one
+		if stream.Origin == r.cfg.Site {
+			balance.Signed = stream.Ends.Last() // this site signs its own head on demand
 		}
-		out.Lanes = append(out.Lanes, a)
-		out.Alerts.Add(a)
+		out.Streams = append(out.Streams, balance)
+		out.Alerts.Add(balance)
 	}
 	return out, err
 }
 
-// alertLanes reads this site's present epoch, and the lanes of alerts of all origins.
-func (r *Reader) alertLanes() (epoch uint32, all []*journal.LaneState, err error) {
+// alertStreams returns this site's current epoch, and the alert streams of all origins.
+func (r *Reader) alertStreams() (epoch uint32, all []*journal.StreamState, err error) {
 	err = r.cfg.Ledger.View(func(b *bbolt.Bucket) (err error) {
-		if _, epoch, _, err = journal.Own(b); err != nil {
+		_, epoch, _, err = journal.Own(b)
+		if err != nil {
 			return err
 		}
 		for _, class := range alertClasses {
-			lanes, err := journal.Lanes(b, class)
+			streams, err := journal.Streams(b, class)
 			if err != nil {
 				return err
 			}
-			all = append(all, lanes...)
+			all = append(all, streams...)
 		}
 		return nil
 	})

@@ -8,90 +8,94 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// source is one journal on the way through it.
-type source struct {
-	class wire.Class
-	at    uint64 // position of the next record forward; the one before which to go on backward
-	list  []*journal.Entry
-	next  uint64
-	end   bool
+// journalCursor is the state of a walk in one journal.
+type journalCursor struct {
+	class    wire.Class
+	at       uint64 // forward: position of the next record; backward: position before which to continue
+	buffered []*journal.Entry
+	nextPage uint64
+	end      bool
 }
 
-// walk goes through the journals of alerts, merged by the time received: upward from a cursor, or back from its end.
+// walk iterates over the alert journals, merged by the time of receipt, either forward from a cursor or backward.
 type walk struct {
-	r    *Reader
-	back bool
-	from [len(alertClasses)]source
+	r        *Reader
+	back     bool
+	journals [len(alertClasses)]journalCursor
 
-	unread uint64 // records passed over because their file is damaged
+	unreadable uint64 // records skipped because their file is damaged
 }
 
 func (r *Reader) walk(c cursor, back bool) *walk {
 	w := &walk{r: r, back: back}
 	for i, class := range alertClasses {
-		w.from[i] = source{class: class, at: c[i], next: c[i]}
+		w.journals[i] = journalCursor{class: class, at: c[i], nextPage: c[i]}
 	}
 	return w
 }
 
-// cursor is where to go on.
+// cursor returns the position to continue from.
 func (w *walk) cursor() (c cursor) {
-	for i := range w.from {
-		c[i] = w.from[i].at
+	for i := range w.journals {
+		c[i] = w.journals[i].at
 	}
 	return c
 }
 
-// next returns the next batch of any journal, nil at the end. Gaps are passed over.
-func (w *walk) next(ctx context.Context) (*source, *journal.Entry, error) {
+// next returns the next batch of any journal, or nil at the end. Gaps are skipped.
+func (w *walk) next(ctx context.Context) (*journalCursor, *journal.Entry, error) {
 	for {
 		if err := ctx.Err(); err != nil {
 			return nil, nil, err
 		}
-		var first *source
-		for i := range w.from {
-			s := &w.from[i]
-			for len(s.list) == 0 && !s.end {
-				list, next, end, err := w.r.page(ctx, s.class, s.next, w.back)
-				if w.passOver(s, err) {
+		var first *journalCursor
+		for i := range w.journals {
+			source := &w.journals[i]
+			for len(source.buffered) == 0 && !source.end {
+				list, next, end, err := w.r.page(ctx, source.class, source.nextPage, w.back)
+				if w.skipUnreadable(source, err) {
 					continue
 				}
 				if err != nil {
 					return nil, nil, err
 				}
-				s.list, s.next, s.end = list, next, end
+				source.buffered = list
+				source.nextPage = next
+				source.end = end
 			}
-			if len(s.list) > 0 && (first == nil || w.before(s.list[0], first.list[0])) {
-				first = s
+			if len(source.buffered) > 0 && (first == nil || w.before(source.buffered[0], first.buffered[0])) {
+				first = source
 			}
 		}
 		if first == nil {
 			return nil, nil, nil
 		}
-		e := first.list[0]
-		first.list = first.list[1:]
+		e := first.buffered[0]
+		first.buffered = first.buffered[1:]
 		if e.Gap == nil {
 			return first, e, nil
 		}
-		first.pass(e, w.back)
+		first.advancePast(e, w.back)
 	}
 }
 
-// passOver goes on behind records that cannot be read now. They are counted, so that whoever asked learns that something is missing.
-func (w *walk) passOver(s *source, err error) bool {
-	var gone *journal.Unread
-	if !errors.As(err, &gone) {
+// skipUnreadable advances past the records that err reports as unreadable, and reports whether it did. The records are
+// counted, so that the caller can report an incomplete result.
+func (w *walk) skipUnreadable(source *journalCursor, err error) bool {
+	var unreadable *journal.UnreadableError
+	if !errors.As(err, &unreadable) {
 		return false
 	}
-	s.next = gone.End
+	source.nextPage = unreadable.End
 	if w.back {
-		s.next = gone.First
-		s.end = s.next <= 1
+		source.nextPage = unreadable.First
+		source.end = source.nextPage <= 1
 	}
-	s.at = s.next
-	w.unread += gone.End - gone.First
-	w.r.unread.Add(gone.End - gone.First)
-	w.r.cfg.Logger.Error("records cannot be read and are left out of an answer", "class", s.class.Word(), "error", err)
+	source.at = source.nextPage
+	w.unreadable += unreadable.End - unreadable.First
+	w.r.unreadable.Add(unreadable.End - unreadable.First)
+	w.r.cfg.Logger.Error("records cannot be read and are left out of an answer", "class", source.class.Word(),
+		"error", err)
 	return true
 }
 
@@ -102,33 +106,40 @@ func (w *walk) before(a, b *journal.Entry) bool {
 	return a.Received < b.Received
 }
 
-// pass moves behind an entry.
-func (s *source) pass(e *journal.Entry, back bool) {
-	if s.at = e.Position + uint64(e.Records); back {
-		s.at = e.Position
+// advancePast moves the position past an entry.
+func (c *journalCursor) advancePast(e *journal.Entry, back bool) {
+	c.at = e.Position + uint64(e.Records)
+	if back {
+		c.at = e.Position
 	}
 }
 
-// errEnough ends a walk.
-var errEnough = errors.New("enough")
+// errStopWalk is returned by a callback to end a walk without an error.
+var errStopWalk = errors.New("enough")
 
-// each calls f for every record, with its place, until f returns errEnough or fails; wanted decides whether a batch is opened at all. end tells that all
-// there is was seen. The walk's cursor is behind the record when f is called.
-func (w *walk) each(ctx context.Context, wanted func(*journal.Entry) bool, f func(e *journal.Entry, seq uint64, rec *journal.Record) error) (end bool, err error) {
+// each calls f for every record, with its batch and sequence number, until f returns errStopWalk or fails. Only batches
+// for which wanted returns true are decrypted. end reports whether all records were seen. When f is called, the walk's
+// cursor is already past the record.
+func (w *walk) each(
+	ctx context.Context,
+	wanted func(*journal.Entry) bool,
+	f func(e *journal.Entry, seq uint64, rec *journal.Record) error,
+) (end bool, err error) {
 	for {
-		s, e, err := w.next(ctx)
+		source, e, err := w.next(ctx)
 		if err != nil || e == nil {
 			return e == nil && err == nil, err
 		}
 		if !wanted(e) {
-			s.pass(e, w.back)
+			source.advancePast(e, w.back)
 			continue
 		}
 		records, err := w.r.cfg.Codec.Records(e, w.r.cfg.Sealer)
 		if err != nil {
 			// One batch that cannot be read must not hide the rest.
-			w.r.cfg.Logger.Error("a batch cannot be read", "lane", e.Lane.String(), "first", e.First, "records", e.Records, "error", err)
-			s.pass(e, w.back)
+			w.r.cfg.Logger.Error("a batch cannot be read", "lane", e.Lane.String(), "first", e.First,
+				"records", e.Records, "error", err)
+			source.advancePast(e, w.back)
 			continue
 		}
 		for i := range records {
@@ -136,14 +147,15 @@ func (w *walk) each(ctx context.Context, wanted func(*journal.Entry) bool, f fun
 				i = len(records) - 1 - i
 			}
 			at := e.Position + uint64(i)
-			if !w.back && at < s.at {
+			if !w.back && at < source.at {
 				continue // seen before
 			}
-			if s.at = at; !w.back {
-				s.at++
+			source.at = at
+			if !w.back {
+				source.at++
 			}
 			if err := f(e, e.First+uint64(i), &records[i]); err != nil {
-				if errors.Is(err, errEnough) {
+				if errors.Is(err, errStopWalk) {
 					err = nil
 				}
 				return false, err

@@ -19,41 +19,41 @@ import (
 type Search struct {
 	ID      string // 32 hex digits; "" = a new one
 	Name    string
-	Body    []byte // what is asked, as its owner's program writes it
-	Shared  bool   // with everybody of the site who may search
+	Body    []byte // the query, in a form that the owner's client defines
+	Shared  bool   // visible to every user of the site who may search
 	Owner   uint32 // number of the account; 0: the command line
 	Changed time.Time
 }
 
 // Limits of one search.
 const (
-	nameMax = 100 // letters
+	nameMax = 100 // characters
 	bodyMax = 24 << 10
 )
 
-// Errors of a Service. Others say that the ledger takes nothing now.
+// Errors of a Service. Other errors mean that the ledger is currently unavailable.
 var (
 	ErrUnknown = errors.New("there is no such saved search of yours")
-	ErrFull    = fmt.Errorf("%d saved searches are as many as one may have: remove one", ownMax)
+	ErrFull    = fmt.Errorf("the limit of %d saved searches is reached: remove one", maxPerOwner)
 )
 
-// Service keeps saved searches.
+// Service stores saved searches.
 type Service struct {
 	Ledger *ledger.Handle
 	Sealer *gmcrypto.Sealer
-	Settle func(ctx context.Context) // waits until this node holds what was committed; nil: it always does
+	Settle func(ctx context.Context) // waits until this node has applied committed writes; nil: no wait is needed
 }
 
 const sealContext = "fengsui saved search v1"
 
-// content is what is sealed.
+// content is the encrypted part of a saved search.
 type content struct {
 	Name string `json:"name"`
 	Body []byte `json:"body"`
 }
 
-// Save keeps a search, or a newer form of one, in the name of the actor of ctx, and returns its ID.
-func (b *Service) Save(ctx context.Context, s Search) (string, error) {
+// Save creates or updates a search on behalf of the actor of ctx, and returns its ID.
+func (svc *Service) Save(ctx context.Context, s Search) (string, error) {
 	s.Name = strings.TrimSpace(s.Name)
 	if s.Name == "" || utf8.RuneCountInString(s.Name) > nameMax || len(s.Body) > bodyMax {
 		return "", fmt.Errorf("a saved search has a name of at most %d letters, and at most %d bytes", nameMax, bodyMax)
@@ -61,7 +61,7 @@ func (b *Service) Save(ctx context.Context, s Search) (string, error) {
 	id := make([]byte, idBytes)
 	if s.ID == "" {
 		if _, err := rand.Read(id); err != nil {
-			return "", fmt.Errorf("draw the number of a saved search: %w", err)
+			return "", fmt.Errorf("generate the ID of a saved search: %w", err)
 		}
 	} else if known, err := hex.DecodeString(s.ID); err != nil || len(known) != idBytes {
 		return "", ErrUnknown
@@ -72,21 +72,26 @@ func (b *Service) Save(ctx context.Context, s Search) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("write a saved search: %w", err)
 	}
-	err = b.propose(ctx, command{ID: id, Fresh: s.ID == "", Shared: s.Shared, Sealed: b.Sealer.Seal(nil, plain, []byte(sealContext))})
+	err = svc.propose(ctx, command{
+		ID:     id,
+		IsNew:  s.ID == "",
+		Shared: s.Shared,
+		Sealed: svc.Sealer.Seal(nil, plain, []byte(sealContext)),
+	})
 	return hex.EncodeToString(id), err
 }
 
-// Remove forgets a search of the actor of ctx.
-func (b *Service) Remove(ctx context.Context, id string) error {
+// Remove deletes a search that belongs to the actor of ctx.
+func (svc *Service) Remove(ctx context.Context, id string) error {
 	known, err := hex.DecodeString(id)
 	if err != nil || len(known) != idBytes {
 		return ErrUnknown
 	}
-	return b.propose(ctx, command{ID: known})
+	return svc.propose(ctx, command{ID: known})
 }
 
-func (b *Service) propose(ctx context.Context, c command) error {
-	_, err := b.Ledger.ProposeJSON(ctx, KindSaved, c)
+func (svc *Service) propose(ctx context.Context, c command) error {
+	_, err := svc.Ledger.ProposeJSON(ctx, KindSaved, c)
 	var refused *ledger.Refusal
 	if errors.As(err, &refused) {
 		switch refused.Code {
@@ -96,8 +101,8 @@ func (b *Service) propose(ctx context.Context, c command) error {
 			return ErrFull
 		}
 	}
-	if err == nil && b.Settle != nil {
-		b.Settle(ctx)
+	if err == nil && svc.Settle != nil {
+		svc.Settle(ctx)
 	}
 	return err
 }

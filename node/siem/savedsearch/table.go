@@ -10,21 +10,21 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// KindSaved is the command that keeps a search, changes or forgets it. The number is a file format.
+// KindSaved is the command that creates, updates or deletes a search. The number is stored on disk and must not change.
 const KindSaved uint16 = 560
 
 // Kinds lists the table's command kinds.
 func Kinds() []uint16 { return []uint16{KindSaved} }
 
-// Bounds of what is kept.
+// Storage limits.
 const (
-	idBytes   = 16
-	ownMax    = 200 // of one person
-	allMax    = 20_000
-	sealedMax = 2 * bodyMax
+	idBytes     = 16
+	maxPerOwner = 200
+	maxPerSite  = 20_000
+	sealedMax   = 2 * bodyMax
 )
 
-// record is a search as it lies in the bucket under its id.
+// record is a search as stored in the bucket, under its ID.
 type record struct {
 	Owner   uint32 `json:"owner"` // 0: the command line
 	Shared  bool   `json:"shared,omitempty"`
@@ -32,10 +32,10 @@ type record struct {
 	Sealed  []byte `json:"sealed"`
 }
 
-// command keeps a search; without Sealed it forgets one.
+// command stores a search, or deletes it if Sealed is nil.
 type command struct {
 	ID     []byte `json:"id"`
-	Fresh  bool   `json:"fresh,omitempty"`
+	IsNew  bool   `json:"fresh,omitempty"`
 	Shared bool   `json:"shared,omitempty"`
 	Sealed []byte `json:"sealed,omitempty"`
 }
@@ -46,16 +46,17 @@ const (
 	codeFull
 )
 
-// Table keeps saved searches. It has no state of its own: all of it lies in the bucket.
+// Table is the ledger table of saved searches. All of its state is in its bucket.
 type Table struct{}
 
 // NewTable returns the table.
 func NewTable() *Table { return &Table{} }
 
-// Apply carries out one command. Only its owner changes a search; the command line may change any.
+// Apply applies one command. Only its owner may change a search, except that the command line may change any.
 func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Kind != KindSaved || c.Version > 1 {
-		return nil, fmt.Errorf("command kind %d, version %d, does not belong to saved searches: upgrade this node", c.Kind, c.Version)
+		return nil, fmt.Errorf("command kind %d, version %d, does not belong to saved searches: upgrade this node",
+			c.Kind, c.Version)
 	}
 	var body command
 	if err := json.Unmarshal(c.Body, &body); err != nil {
@@ -81,21 +82,22 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		owner = r.Owner
 	}
 	switch {
-	case present == nil && !body.Fresh:
+	case present == nil && !body.IsNew:
 		return nil, &ledger.Refusal{Code: codeUnknown, Text: "there is none"}
 	case body.Sealed == nil:
 		return nil, b.Delete(body.ID)
 	case present == nil:
 		own, all := 0, 0
-		if err := each(b, func(_ []byte, r *record) error {
-			if all++; r.Owner == owner {
+		if err := forEachRecord(b, func(_ []byte, r *record) error {
+			all++
+			if r.Owner == owner {
 				own++
 			}
 			return nil
 		}); err != nil {
 			return nil, err
 		}
-		if own >= ownMax || all >= allMax {
+		if own >= maxPerOwner || all >= maxPerSite {
 			return nil, &ledger.Refusal{Code: codeFull, Text: "there are too many"}
 		}
 	}
@@ -106,7 +108,7 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	return nil, b.Put(body.ID, v)
 }
 
-func each(b *bbolt.Bucket, f func(id []byte, r *record) error) error {
+func forEachRecord(b *bbolt.Bucket, f func(id []byte, r *record) error) error {
 	return b.ForEach(func(k, v []byte) error {
 		var r record
 		if err := json.Unmarshal(v, &r); err != nil {
@@ -116,8 +118,8 @@ func each(b *bbolt.Bucket, f func(id []byte, r *record) error) error {
 	})
 }
 
-// About says of a command which search it concerns and what it does, for the audit.
-func About(body []byte) (object, what string) {
+// Describe returns the search that a command concerns and the action taken, for the audit trail.
+func Describe(body []byte) (object, what string) {
 	var c command
 	if json.Unmarshal(body, &c) != nil {
 		return "", ""

@@ -23,7 +23,14 @@ func TestTable(t *testing.T) {
 			t.Fatal(err)
 		}
 		n++
-		return ledger.Command{Kind: KindSaved, Version: 1, At: time.Unix(1_800_000_000+int64(n), 0), ID: [16]byte{n}, Actor: ledger.Actor{Type: ledger.ActorUser, Number: user}, Body: body}
+		return ledger.Command{
+			Kind:    KindSaved,
+			Version: 1,
+			At:      time.Unix(1_800_000_000+int64(n), 0),
+			ID:      [16]byte{n},
+			Actor:   ledger.Actor{Type: ledger.ActorUser, Number: user},
+			Body:    body,
+		}
 	}
 	id := bytes.Repeat([]byte{1}, idBytes)
 	steps := []struct {
@@ -44,14 +51,15 @@ func TestTable(t *testing.T) {
 	}
 	for i, r := range fsmtest.RoundTrip(t, spec(), list...) {
 		var refused *ledger.Refusal
-		if code := uint32(0); errors.As(r.Err, &refused) != (steps[i].want != 0) || refused != nil && refused.Code != steps[i].want || r.Err != nil && refused == nil {
+		if code := uint32(0); errors.As(r.Err, &refused) != (steps[i].want != 0) ||
+			refused != nil && refused.Code != steps[i].want || r.Err != nil && refused == nil {
 			t.Errorf("step %d: %v, want %d, %d", i, r.Err, steps[i].want, code)
 		}
 	}
 }
 
 func change(id []byte, fresh bool, sealed string) command {
-	c := command{ID: id, Fresh: fresh}
+	c := command{ID: id, IsNew: fresh}
 	if sealed != "" {
 		c.Sealed = []byte(sealed)
 	}
@@ -64,8 +72,8 @@ func TestEverybodyHasTheirOwnAndWhatIsShared(t *testing.T) {
 		t.Fatal(err)
 	}
 	b := &Service{Ledger: fsmtest.OpenTable(t, spec()).Handle, Sealer: sealer}
-	zhang := ledger.By(t.Context(), ledger.Actor{Type: ledger.ActorUser, Number: 1}, nil)
-	li := ledger.By(t.Context(), ledger.Actor{Type: ledger.ActorUser, Number: 2}, nil)
+	zhang := ledger.WithActor(t.Context(), ledger.Actor{Type: ledger.ActorUser, Number: 1}, nil)
+	li := ledger.WithActor(t.Context(), ledger.Actor{Type: ledger.ActorUser, Number: 2}, nil)
 	own, err := b.Save(zhang, Search{Name: "mine", Body: []byte("x")})
 	if err != nil {
 		t.Fatal(err)
@@ -103,9 +111,9 @@ func TestEverybodyHasTheirOwnAndWhatIsShared(t *testing.T) {
 		t.Error(names(1))
 	}
 	for i := 1; ; i++ {
-		if _, err := b.Save(zhang, Search{Name: "more"}); errors.Is(err, ErrFull) && i == ownMax {
+		if _, err := b.Save(zhang, Search{Name: "more"}); errors.Is(err, ErrFull) && i == maxPerOwner {
 			break
-		} else if err != nil || i > ownMax {
+		} else if err != nil || i > maxPerOwner {
 			t.Fatalf("search %d: %v", i, err)
 		}
 	}

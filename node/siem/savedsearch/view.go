@@ -11,16 +11,21 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// List returns what somebody has saved and what is shared, by name.
-func (b *Service) List(owner uint32) ([]Search, error) {
+// List returns the owner's searches and the shared ones, sorted by name.
+func (svc *Service) List(owner uint32) ([]Search, error) {
 	var out []Search
-	err := b.Ledger.View(func(bucket *bbolt.Bucket) error {
-		return each(bucket, func(id []byte, r *record) error {
+	err := svc.Ledger.View(func(bucket *bbolt.Bucket) error {
+		return forEachRecord(bucket, func(id []byte, r *record) error {
 			if r.Owner != owner && !r.Shared {
 				return nil
 			}
-			s := Search{ID: hex.EncodeToString(id), Shared: r.Shared, Owner: r.Owner, Changed: time.Unix(0, r.Changed).UTC()}
-			plain, err := b.Sealer.Open(nil, r.Sealed, []byte(sealContext))
+			s := Search{
+				ID:      hex.EncodeToString(id),
+				Shared:  r.Shared,
+				Owner:   r.Owner,
+				Changed: time.Unix(0, r.Changed).UTC(),
+			}
+			plain, err := svc.Sealer.Open(nil, r.Sealed, []byte(sealContext))
 			var c content
 			if err == nil {
 				err = json.Unmarshal(plain, &c)
@@ -28,7 +33,8 @@ func (b *Service) List(owner uint32) ([]Search, error) {
 			if err != nil {
 				return fmt.Errorf("read the saved search %s: %w", s.ID, err)
 			}
-			s.Name, s.Body = c.Name, c.Body
+			s.Name = c.Name
+			s.Body = c.Body
 			out = append(out, s)
 			return nil
 		})

@@ -19,40 +19,50 @@ import (
 
 // Types of rows that are not alerts.
 const (
-	TypeEvent = "event" // a flat JSON object of texts
-	TypeGroup = "group" // the same, of what a query computed
+	TypeEvent = "event" // a flat JSON object of strings
+	TypeGroup = "group" // the same form, for a row that a query computed
 )
 
-// events asks the event store.
-func (s *Site) events(ctx context.Context, c event.Class, q *wire.Query, found func(*wire.Row) bool, only ...string) (n uint64, sums *wire.Figures, err error) {
+// searchEvents queries the event store, restricted by the extra filters in only. It returns the number of matches and
+// the aggregation (wire.Figure: a histogram or a top list), if q asks for one.
+func (s *Site) searchEvents(
+	ctx context.Context, c event.Class, q *wire.Query, found func(*wire.Row) bool, only ...string,
+) (n uint64, stats *wire.Aggregates, err error) {
 	if s.Store == nil {
 		return 0, nil, wire.Refuse(wire.CodeUnavailable, "it keeps no events")
 	}
-	ways := s.leaving(q)
-	x := Expand(q.GetStore(), q.GetExpr())
-	if x.Err != nil {
-		return 0, nil, x.Err
+	masking := s.maskingFor(q)
+	expansion := Expand(q.GetStore(), q.GetExpr())
+	if expansion.Err != nil {
+		return 0, nil, expansion.Err
 	}
-	now, sealed := time.Now(), s.sealed(q, ways)
-	parsed, err := logsql.Parse(x.Text, now, sealed)
+	now := time.Now()
+	sealed := s.sealedValues(q, masking)
+	parsed, err := logsql.Parse(expansion.Text, now, sealed)
 	if err == nil {
-		err = s.mayAsk(q, parsed, ways)
+		err = s.checkAllowedFields(q, parsed, masking)
 	}
 	if err != nil {
 		return 0, nil, err
 	}
-	question := victorialogs.Query{Query: parsed.Text, Start: moment(q.GetSince()), End: moment(q.GetUntil()), Only: only}
-	if fast, ok := logsql.Indexed(x.Text, now, sealed); ok {
-		question.Query, question.Indexed = fast, true
+	storeQuery := victorialogs.Query{
+		Query:        parsed.Text,
+		Start:        timeFromNanos(q.GetSince()),
+		End:          timeFromNanos(q.GetUntil()),
+		ExtraFilters: only,
 	}
-	if ways == nil { // from outside the fields are needed, to know what to cover in the others
-		question.Hidden = columns(q.GetHidden())
+	if fast, ok := logsql.Indexed(expansion.Text, now, sealed); ok {
+		storeQuery.Query = fast
+		storeQuery.Indexed = true
 	}
-	a := asked{s, ctx, c, q, question, found, ways}
+	if masking == nil { // for other sites, the hidden fields are needed to mask their values in other fields
+		storeQuery.HiddenFields = columns(q.GetHidden())
+	}
+	search := eventSearch{s, ctx, c, q, storeQuery, found, masking}
 	if parsed.Piped {
-		return a.piped()
+		return search.runPiped()
 	}
-	rows, err := a.newest()
+	rows, err := search.newest()
 	if err != nil {
 		return 0, nil, err
 	}
@@ -61,83 +71,96 @@ func (s *Site) events(ctx context.Context, c event.Class, q *wire.Query, found f
 			break
 		}
 	}
-	switch f := q.GetFigure(); {
-	case f.GetStep() > 0:
-		return a.histogram(f)
-	case f != nil:
-		if sums, err = a.top(f); err != nil {
+	switch aggregation := q.GetFigure(); {
+	case aggregation.GetStep() > 0:
+		return search.histogram(aggregation)
+	case aggregation != nil:
+		stats, err = search.top(aggregation)
+		if err != nil {
 			return 0, nil, err
 		}
+	// A first page that is not full holds all matches, so no count query is needed.
 	case len(rows) < int(q.GetLimit()) && q.GetAfter() == nil:
 		return uint64(len(rows)), nil, nil
 	}
-	n, err = s.Store.Count(ctx, c, a.question)
-	return n, sums, err
+	n, err = s.Store.Count(ctx, c, search.storeQuery)
+	return n, stats, err
 }
 
-// asked is a question on its way.
-type asked struct {
-	site     *Site
-	ctx      context.Context
-	class    event.Class
-	q        *wire.Query
-	question victorialogs.Query
-	found    func(*wire.Row) bool
-	ways     *privacy.Ways // what rows read for somebody outside; nil: as they are
+// eventSearch holds the state of one query to the event store.
+type eventSearch struct {
+	site       *Site
+	ctx        context.Context
+	class      event.Class
+	q          *wire.Query
+	storeQuery victorialogs.Query
+	found      func(*wire.Row) bool
+	masking    *privacy.Transforms // masking rules for a query from another site; nil: no masking
 }
 
-// piped is a query that computes something itself. What it gives cannot be merged, so it is for one site.
-func (a *asked) piped() (n uint64, _ *wire.Figures, err error) {
-	if a.ways != nil || a.q.GetSubtree() || a.q.GetFigure() != nil || a.q.GetAfter() != nil {
-		return 0, nil, wire.Refuse(wire.CodeQuery, "what stands behind \"|\" is computed by one site alone: ask site by site, or for a count, top or histogram")
+// runPiped runs a query with pipes, which computes its own result. Such results cannot be merged, so the query is
+// limited to one site.
+func (s *eventSearch) runPiped() (n uint64, _ *wire.Aggregates, err error) {
+	if s.masking != nil || s.q.GetSubtree() || s.q.GetFigure() != nil || s.q.GetAfter() != nil {
+		return 0, nil, wire.Refuse(wire.CodeQuery,
+			"what stands behind \"|\" is computed by one site alone: ask site by site, or for a count, top or histogram")
 	}
-	if a.q.GetLimit() == 0 {
-		n, err = a.site.Store.Count(a.ctx, a.class, a.question)
+	if s.q.GetLimit() == 0 {
+		n, err = s.site.Store.Count(s.ctx, s.class, s.storeQuery)
 		return n, nil, err
 	}
-	a.question.Limit = int(a.q.GetLimit()) // else a query such as "* | fields x" would read out the whole store
+	s.storeQuery.Limit = int(s.q.GetLimit()) // otherwise a query such as "* | fields x" would read the whole store
+	// Once found has returned false, the remaining rows are only counted.
 	wanted := true
-	err = a.site.Store.Query(a.ctx, a.class, a.question, func(r victorialogs.Row) error {
-		id := rowID("", ^n) // keeps the order they came in
-		if n++; wanted {
-			wanted = a.found(&wire.Row{Origin: a.site.Records.Site().String(), Id: id, Type: TypeGroup, Payload: payload(r)})
+	err = s.site.Store.Query(s.ctx, s.class, s.storeQuery, func(r victorialogs.Row) error {
+		// rowID inverts the sequence number, so inverting it here keeps the rows in their original order.
+		id := rowID("", ^n)
+		n++
+		if wanted {
+			wanted = s.found(&wire.Row{
+				Origin:  s.site.Records.Site().String(),
+				Id:      id,
+				Type:    TypeGroup,
+				Payload: encodeRow(r),
+			})
 		}
 		return nil
 	})
 	return n, nil, err
 }
 
-// withoutStream leaves out what we do not show. The engine learns the names of a new stream a moment after its rows, and leaves out rows whose stream it is
-// to name and cannot.
+// withoutStream removes the _stream field, which is not shown. The engine indexes a new stream's name shortly after its
+// rows, and if asked for that field it drops the rows whose stream it cannot name yet.
 const withoutStream = "\n| delete _stream"
 
-// newest returns the page that is asked for. The engine cuts where it likes among rows of one moment, so those of the last one are asked for again,
-// in order.
-func (a *asked) newest() ([]*wire.Row, error) {
-	left := int(a.q.GetLimit())
-	if left == 0 {
+// newest returns the requested page. The engine applies its limit arbitrarily among rows with equal timestamps, so the
+// rows with the last timestamp are queried again, in order.
+func (s *eventSearch) newest() ([]*wire.Row, error) {
+	remaining := int(s.q.GetLimit())
+	if remaining == 0 {
 		return nil, nil
 	}
 	var rows []*wire.Row
-	question := a.question
-	question.Query += withoutStream
-	if after := a.q.GetAfter(); after != nil {
-		same, err := a.moment(after.GetAt(), after, left)
+	storeQuery := s.storeQuery
+	storeQuery.Query += withoutStream
+	if after := s.q.GetAfter(); after != nil {
+		same, err := s.rowsAt(after.GetAt(), after, remaining)
 		if err != nil {
 			return nil, err
 		}
-		rows, left = same, left-len(same)
-		if end := moment(after.GetAt()); question.End.IsZero() || end.Before(question.End) {
-			question.End = end
+		rows = same
+		remaining = remaining - len(same)
+		if end := timeFromNanos(after.GetAt()); storeQuery.End.IsZero() || end.Before(storeQuery.End) {
+			storeQuery.End = end
 		}
 	}
-	if left == 0 {
+	if remaining == 0 {
 		return rows, nil
 	}
-	question.Limit = left
-	p := page{limit: left}
-	err := a.site.Store.Newest(a.ctx, a.class, question, func(r victorialogs.Row) error {
-		row, err := a.row(r)
+	storeQuery.Limit = remaining
+	p := page{limit: remaining}
+	err := s.site.Store.Newest(s.ctx, s.class, storeQuery, func(r victorialogs.Row) error {
+		row, err := s.row(r)
 		if err == nil {
 			p.add(row)
 		}
@@ -146,33 +169,38 @@ func (a *asked) newest() ([]*wire.Row, error) {
 	if err != nil {
 		return nil, err
 	}
-	if p.sort(); len(p.rows) < left {
+	p.sort()
+	if len(p.rows) < remaining {
 		return append(rows, p.rows...), nil
 	}
 	oldest := p.rows[len(p.rows)-1].At
 	for len(p.rows) > 0 && p.rows[len(p.rows)-1].At == oldest {
 		p.rows = p.rows[:len(p.rows)-1]
 	}
-	same, err := a.moment(oldest, nil, left-len(p.rows))
+	same, err := s.rowsAt(oldest, nil, remaining-len(p.rows))
 	return append(append(rows, p.rows...), same...), err
 }
 
-// moment returns the first rows of one moment, behind one of them.
-func (a *asked) moment(at int64, after *wire.Row, limit int) ([]*wire.Row, error) {
-	question := a.question
-	question.Start, question.End = time.Unix(0, at), time.Unix(0, at+1)
-	if after != nil && after.GetOrigin() == a.site.Records.Site().String() { // numbers of other sites say nothing of ours
+// rowsAt returns the first rows with the timestamp at that follow the row after.
+func (s *eventSearch) rowsAt(at int64, after *wire.Row, limit int) ([]*wire.Row, error) {
+	storeQuery := s.storeQuery
+	storeQuery.Start = time.Unix(0, at)
+	storeQuery.End = time.Unix(0, at+1)
+	// sequence numbers of other sites are unrelated to this site's
+	if after != nil && after.GetOrigin() == s.site.Records.Site().String() {
+		// The ID begins with the inverted sequence number; see rowID.
 		var sequence uint64
 		for _, b := range after.GetId()[:8] {
 			sequence = sequence<<8 | uint64(b)
 		}
-		question.Only = append(slices.Clip(question.Only), "event.sequence:<="+strconv.FormatUint(^sequence, 10))
-		limit++ // the row itself may be among them
+		storeQuery.ExtraFilters = append(slices.Clip(storeQuery.ExtraFilters),
+			"event.sequence:<="+strconv.FormatUint(^sequence, 10))
+		limit++ // the row after may itself be among them
 	}
-	question.Query += fmt.Sprintf("\n| sort by (event.sequence desc) | limit %d", limit) + withoutStream
+	storeQuery.Query += fmt.Sprintf("\n| sort by (event.sequence desc) | limit %d", limit) + withoutStream
 	p := page{after: after, limit: limit}
-	err := a.site.Store.Query(a.ctx, a.class, question, func(r victorialogs.Row) error {
-		row, err := a.row(r)
+	err := s.site.Store.Query(s.ctx, s.class, storeQuery, func(r victorialogs.Row) error {
+		row, err := s.row(r)
 		if err == nil && p.wants(row) {
 			p.add(row)
 		}
@@ -182,35 +210,44 @@ func (a *asked) moment(at int64, after *wire.Row, limit int) ([]*wire.Row, error
 	return p.rows, err
 }
 
-func (a *asked) row(r victorialogs.Row) (*wire.Row, error) {
+func (s *eventSearch) row(r victorialogs.Row) (*wire.Row, error) {
 	at, err := time.Parse(time.RFC3339Nano, r.Get("_time"))
 	if err != nil {
 		return nil, fmt.Errorf("read the time of an event: %w", err)
 	}
-	sequence, _ := strconv.ParseUint(r.Get("event.sequence"), 10, 64) // a foreign row may have none
+	sequence, _ := strconv.ParseUint(r.Get("event.sequence"), 10, 64) // a row from another program may have none
 	id := rowID(r.Get(event.Node.String()), sequence)
-	return &wire.Row{Origin: a.site.Records.Site().String(), Id: id, Type: TypeEvent, At: at.UnixNano(), Payload: payload(a.outward(r))}, nil
+	return &wire.Row{
+		Origin:  s.site.Records.Site().String(),
+		Id:      id,
+		Type:    TypeEvent,
+		At:      at.UnixNano(),
+		Payload: encodeRow(s.maskRow(r)),
+	}, nil
 }
 
-// payload writes a row as a flat JSON object with our names. Where that is more than a link carries, the longest texts are cut.
-func payload(r victorialogs.Row) []byte {
+// encodeRow encodes a row as a flat JSON object with this program's field names. If the result is too large for a link,
+// the longest values are truncated.
+func encodeRow(r victorialogs.Row) []byte {
 	b := []byte{'{'}
-	for most := wire.RecordPayloadBytesMax; ; most /= 2 {
-		if b = members(b[:1], r, most); len(b) < wire.RecordPayloadBytesMax {
+	for limit := wire.RecordPayloadBytesMax; ; limit /= 2 {
+		b = appendMembers(b[:1], r, limit)
+		if len(b) < wire.RecordPayloadBytesMax {
 			return append(b, '}')
 		}
 	}
 }
 
-// members appends the fields of a row, no more than most of them and of each no more than most bytes.
-func members(b []byte, r victorialogs.Row, most int) []byte {
-	for _, v := range r[:min(len(r), most)] {
+// appendMembers appends at most limit fields of a row, each truncated to limit bytes.
+func appendMembers(b []byte, r victorialogs.Row, limit int) []byte {
+	for _, v := range r[:min(len(r), limit)] {
 		name := v.Name
 		switch {
 		case name == "_time":
 			name = "@timestamp"
 		case name == "_msg":
-			if name = "message"; v.Text == "-" { // the engine's word for none
+			name = "message"
+			if v.Text == "-" { // the engine's placeholder for an empty message
 				continue
 			}
 		case strings.HasPrefix(name, "_stream"):
@@ -219,34 +256,37 @@ func members(b []byte, r victorialogs.Row, most int) []byte {
 		if len(b) > 1 {
 			b = append(b, ',')
 		}
-		if len(v.Text) > most {
-			v.Text = strings.ToValidUTF8(v.Text[:most], "") + "…"
+		if len(v.Text) > limit {
+			v.Text = strings.ToValidUTF8(v.Text[:limit], "") + "…"
 		}
 		b = jsontext.Text(append(jsontext.Text(b, name), ':'), v.Text)
 	}
 	return b
 }
 
-func (a *asked) histogram(f *wire.Figure) (n uint64, _ *wire.Figures, err error) {
-	list, err := a.site.Store.Histogram(a.ctx, a.class, a.question, time.Duration(f.GetStep()), time.Duration(f.GetOffset()))
-	sums := &wire.Figures{}
+func (s *eventSearch) histogram(aggregation *wire.Figure) (n uint64, _ *wire.Aggregates, err error) {
+	list, err := s.site.Store.Histogram(s.ctx, s.class, s.storeQuery, time.Duration(aggregation.GetStep()),
+		time.Duration(aggregation.GetOffset()))
+	stats := &wire.Aggregates{}
 	for _, b := range list {
 		n += b.Count
-		sums.Steps = append(sums.Steps, &wire.Step{At: b.At.UnixNano(), Count: b.Count})
+		stats.Steps = append(stats.Steps, &wire.Step{At: b.At.UnixNano(), Count: b.Count})
 	}
-	return n, newestSteps(sums), err
+	return n, newestSteps(stats), err
 }
 
-func (a *asked) top(f *wire.Figure) (*wire.Figures, error) {
-	field, question := logsql.Column(f.GetField()), a.question
-	if only := f.GetOnly(); len(only) > 0 {
+func (s *eventSearch) top(aggregation *wire.Figure) (*wire.Aggregates, error) {
+	field := logsql.Column(aggregation.GetField())
+	storeQuery := s.storeQuery
+	if only := aggregation.GetOnly(); len(only) > 0 {
 		quoted := make([]string, len(only))
 		for i, v := range only {
 			quoted[i] = strconv.Quote(v)
 		}
-		question.Only = append(slices.Clip(question.Only), strconv.Quote(field)+":in("+strings.Join(quoted, ",")+")")
+		storeQuery.ExtraFilters = append(slices.Clip(storeQuery.ExtraFilters),
+			strconv.Quote(field)+":in("+strings.Join(quoted, ",")+")")
 	}
-	list, rest, err := a.site.Store.Top(a.ctx, a.class, question, field, query.Listed(f))
+	list, rest, err := s.site.Store.Top(s.ctx, s.class, storeQuery, field, query.ValueLimit(aggregation))
 	if err != nil {
 		return nil, err
 	}
@@ -254,9 +294,10 @@ func (a *asked) top(f *wire.Figure) (*wire.Figures, error) {
 	for _, m := range list {
 		counts[m.Value] = m.Count
 	}
-	sums := query.Tell(f, counts)
-	if len(f.GetOnly()) == 0 {
-		sums.Rest = max(sums.Rest, rest)
+	stats := query.AggregateCounts(aggregation, counts)
+	if len(aggregation.GetOnly()) == 0 {
+		// Rest accounts for the values that are not listed.
+		stats.Rest = max(stats.Rest, rest)
 	}
-	return sums, nil
+	return stats, nil
 }

@@ -10,25 +10,30 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// Limits are what one caller may ask for.
+// Limits restricts the queries of one caller.
 type Limits struct {
-	Deadline time.Duration // of a question
-	AtOnce   int           // questions under way
-	Rows     int           // of a page
-	Range    time.Duration // of what reads everything: a top list or a computation without a filter
+	Deadline   time.Duration // per query
+	Concurrent int           // queries in progress
+	Rows       int           // per page
+	Range      time.Duration // time range of a full scan: a top list or a computation without a filter
 }
 
-// Person limits somebody who waits for the answer; Program, one that asks again and again.
-func Person() Limits  { return Limits{30 * time.Second, 2, 10_000, 7 * 24 * time.Hour} }
-func Program() Limits { return Limits{5 * time.Second, 1, 1000, 24 * time.Hour} }
+// InteractiveLimits returns the limits for a user who waits for the answer. ProgramLimits returns those for a program
+// that queries repeatedly.
+func InteractiveLimits() Limits { return Limits{30 * time.Second, 2, 10_000, 7 * 24 * time.Hour} }
+func ProgramLimits() Limits     { return Limits{5 * time.Second, 1, 1000, 24 * time.Hour} }
 
-// Check refuses a question that would read everything, with what to do about it. One that is not understood is left to who answers it.
+// Check rejects a query that would scan all rows of too long a time range, with advice on how to narrow it. A query
+// that cannot be parsed is accepted, so that the site that runs it reports the error.
 func (l Limits) Check(q *wire.Query, now time.Time) error {
 	parsed, err := logsql.Parse(logsql.Expand(q.GetExpr()).Text, now, nil)
-	if err != nil || parsed.Selective || !parsed.Piped && q.GetFigure().GetField() == "" || q.GetStore() == "" || q.GetStore() == Alerts {
+	// Only a top list or a computation without a filter, in the event store, counts as a full scan.
+	if err != nil || parsed.Selective || !parsed.Piped && q.GetFigure().GetField() == "" || q.GetStore() == "" ||
+		q.GetStore() == Alerts {
 		return nil
 	}
-	from, to := parsed.From, min(parsed.To, now.UnixNano())
+	from := parsed.From
+	to := min(parsed.To, now.UnixNano())
 	if q.GetSince() != 0 {
 		from = max(from, q.Since)
 	}
@@ -38,31 +43,34 @@ func (l Limits) Check(q *wire.Query, now time.Time) error {
 	if from != math.MinInt64 && to-from <= int64(l.Range+time.Minute) {
 		return nil
 	}
-	return fmt.Errorf("this reads every row of more than %d days: add a filter, or a time such as _time:%dd", l.Range/(24*time.Hour), l.Range/(24*time.Hour))
+	return fmt.Errorf("this reads every row of more than %d days: add a filter, or a time such as _time:%dd",
+		l.Range/(24*time.Hour), l.Range/(24*time.Hour))
 }
 
-// ConcurrencyLimit counts the questions of each caller.
+// ConcurrencyLimit counts the queries in progress for each caller.
 type ConcurrencyLimit struct {
-	mu  sync.Mutex
-	who map[string]int
+	mu     sync.Mutex
+	active map[string]int
 }
 
-// Take begins a question of somebody who may have so many at once. The caller calls done when it has ended.
-func (t *ConcurrencyLimit) Take(who string, most int) (done func(), ok bool) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if t.who[who] >= most {
+// Acquire starts a query for a caller that may run limit queries at once. If ok is true, done must be called when the
+// query has ended.
+func (l *ConcurrencyLimit) Acquire(caller string, limit int) (done func(), ok bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.active[caller] >= limit {
 		return nil, false
 	}
-	if t.who == nil {
-		t.who = map[string]int{}
+	if l.active == nil {
+		l.active = map[string]int{}
 	}
-	t.who[who]++
+	l.active[caller]++
 	return func() {
-		t.mu.Lock()
-		defer t.mu.Unlock()
-		if t.who[who]--; t.who[who] == 0 {
-			delete(t.who, who)
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.active[caller]--
+		if l.active[caller] == 0 {
+			delete(l.active, caller)
 		}
 	}, true
 }

@@ -2,20 +2,20 @@ package search
 
 import "fengsui/cascade/query"
 
-// missingError makes an answer partial, in its own words.
+// missingError marks an answer as partial. Its text is the reason.
 type missingError string
 
 func (e missingError) Error() string { return string(e) }
 
 func (missingError) Is(target error) bool { return target == query.ErrBehind }
 
-// missing says that an answer lacks logs that are only in their copies.
-func (s *Site) missing() error {
-	if s.Missing == nil {
+// checkMissing returns an error if the answer lacks logs, because they exist only as copies that are not searched.
+func (s *Site) checkMissing() error {
+	if s.MissingLogsReason == nil {
 		return nil
 	}
-	if why := s.Missing(); why != "" {
-		return missingError(why)
+	if reason := s.MissingLogsReason(); reason != "" {
+		return missingError(reason)
 	}
 	return nil
 }

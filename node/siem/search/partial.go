@@ -12,16 +12,18 @@ import (
 type Partial struct{ *Site }
 
 // Search implements query.Searcher.
-func (p Partial) Search(ctx context.Context, q *wire.Query, found func(*wire.Row) bool) (uint64, *wire.Figures, error) {
+func (p Partial) Search(
+	ctx context.Context, q *wire.Query, found func(*wire.Row) bool,
+) (uint64, *wire.Aggregates, error) {
 	if store := q.GetStore(); store != Events && store != Logs { // the ledger has all alerts
 		return p.Site.Search(ctx, q, found)
 	}
 	ctx, gap := cluster.AllowPartial(ctx)
-	n, sums, err := p.Site.Search(ctx, q, found)
+	n, stats, err := p.Site.Search(ctx, q, found)
 	if gap() != "" && err == nil {
 		err = missingError(gap())
 	}
-	return n, sums, err
+	return n, stats, err
 }
 
 var _ query.Copies = Partial{}

@@ -20,116 +20,126 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// Stores a question can be put to.
+// These are the stores that a query can target.
 const (
-	Alerts = "alerts" // also ""
+	Alerts = "alerts" // the default
 	Events = "events" // flows, transactions, files
 	Logs   = "logs"
 )
 
-// Site answers for one node of a site.
+// Site answers queries on one node of a site.
 type Site struct {
 	Records *records.Reader
-	Store   *victorialogs.Store      // nil: this node keeps no events
-	Mirror  Mirror                   // nil: the store has no alerts of the ledger
-	Node    string                   // site/node, as the store names this one
-	Seals   *privacy.Seals           // of values in the store; nil: there are none
-	Leaving func() *privacy.Ways     // what events read for those who ask from outside; nil: the same
-	Stuck   func(event.Class) uint64 // events that the store should have and does not take; nil: none
-	Missing func() string            // why logs that exist as copies are not searched; nil or "": none are
+	Store   *victorialogs.Store        // nil: this node stores no events
+	Mirror  Mirror                     // nil: the store has no alerts of the ledger
+	Node    string                     // site/node, as the store names this node
+	Seals   *privacy.Seals             // encrypts values in the store; nil: none are encrypted
+	Masking func() *privacy.Transforms // masking rules for queries from other sites; nil: no masking
+	Backlog func(event.Class) uint64   // number of events that the store has not accepted yet; nil: none
+	// why the copies of some logs cannot be searched; nil or "": all can be
+	MissingLogsReason func() string
 }
 
-// Mirror knows whether the store has all alerts of the ledger.
+// Mirror reports whether the event store has all alerts of the ledger.
 type Mirror interface {
-	Current(ctx context.Context) bool
+	IsUpToDate(ctx context.Context) bool
 }
 
 // Search implements query.Searcher.
-func (s *Site) Search(ctx context.Context, q *wire.Query, found func(*wire.Row) bool) (uint64, *wire.Figures, error) {
+func (s *Site) Search(
+	ctx context.Context, q *wire.Query, found func(*wire.Row) bool,
+) (uint64, *wire.Aggregates, error) {
 	var n uint64
-	var sums *wire.Figures
+	var stats *wire.Aggregates
 	var err error
 	switch q.GetStore() {
 	case "", Alerts:
-		if q.GetLimit() == 0 && s.Mirror != nil && !s.inSeals(q) && !records.ByFields(q.GetExpr()) && s.Mirror.Current(ctx) { // the store counts faster than the ledger is read
-			own := fmt.Sprintf("{%s=%q} %s:=%q", event.Node, s.Node, event.Site, s.Records.Site())
-			n, sums, err = s.events(ctx, event.ClassAlert, q, found, own)
+		// A query for a count or an aggregation alone is faster in the event store than as a scan of the ledger,
+		// provided that the store has all alerts.
+		if q.GetLimit() == 0 && s.Mirror != nil && !s.needsLedgerSearch(q) && !records.IsFieldQuery(q.GetExpr()) &&
+			s.Mirror.IsUpToDate(ctx) {
+			ownFilter := fmt.Sprintf("{%s=%q} %s:=%q", event.Node, s.Node, event.Site, s.Records.Site())
+			n, stats, err = s.searchEvents(ctx, event.ClassAlert, q, found, ownFilter)
 		} else {
-			sums, err = alerts(q, found, func(question records.Query, each func(*records.Found)) (err error) {
-				n, err = s.Records.Search(ctx, question, each)
+			stats, err = searchAlerts(q, found, func(recordQuery records.Query, each func(*records.Found)) (err error) {
+				n, err = s.Records.Search(ctx, recordQuery, each)
 				return err
 			})
 		}
 	case Events:
-		n, sums, err = s.events(ctx, event.ClassTraffic, q, found)
-		err = cmp.Or(err, s.behind(event.ClassTraffic))
+		n, stats, err = s.searchEvents(ctx, event.ClassTraffic, q, found)
+		err = cmp.Or(err, s.checkBacklog(event.ClassTraffic))
 	case Logs:
-		n, sums, err = s.events(ctx, event.ClassLog, q, found)
-		err = cmp.Or(err, s.behind(event.ClassLog), s.missing())
+		n, stats, err = s.searchEvents(ctx, event.ClassLog, q, found)
+		err = cmp.Or(err, s.checkBacklog(event.ClassLog), s.checkMissing())
 	default:
-		return 0, nil, wire.Refuse(wire.CodeQuery, "there is no store %q: ask %s, %s or %s", q.GetStore(), Alerts, Events, Logs)
+		return 0, nil, wire.Refuse(wire.CodeQuery, "there is no store %q: ask %s, %s or %s", q.GetStore(), Alerts,
+			Events, Logs)
 	}
-	var wrong *logsql.Error
-	var wrongFields *fieldquery.Error
-	var refusal *victorialogs.Refusal
+	var parseErr *logsql.Error
+	var fieldsErr *fieldquery.Error
+	var refusal *victorialogs.QueryError
 	switch {
-	case errors.As(err, &wrongFields):
-		return 0, nil, wire.Refuse(wire.CodeQuery, "%s", wire.Clip(wrongFields.Error()))
-	case errors.As(err, &wrong):
-		return 0, nil, wire.Refuse(wire.CodeQuery, "%s", wrong.Error())
+	case errors.As(err, &fieldsErr):
+		return 0, nil, wire.Refuse(wire.CodeQuery, "%s", wire.Clip(fieldsErr.Error()))
+	case errors.As(err, &parseErr):
+		return 0, nil, wire.Refuse(wire.CodeQuery, "%s", parseErr.Error())
 	case errors.As(err, &refusal):
 		return 0, nil, wire.Refuse(wire.CodeQuery, "%s", wire.Clip(refusal.Text))
 	case errors.Is(err, victorialogs.ErrDown):
 		return 0, nil, wire.Refuse(wire.CodeUnavailable, "%s", victorialogs.ErrDown.Error())
 	}
-	return n, sums, err
+	return n, stats, err
 }
 
-// behind says that an answer lacks what waits in the journal.
-func (s *Site) behind(c event.Class) error {
-	if s.Stuck == nil {
+// checkBacklog returns an error if the answer lacks events that are still waiting in the journal.
+func (s *Site) checkBacklog(c event.Class) error {
+	if s.Backlog == nil {
 		return nil
 	}
-	if n := s.Stuck(c); n > 0 {
-		return fmt.Errorf("%w: up to %d events wait for it and were not searched", query.ErrBehind, n)
+	if n := s.Backlog(c); n > 0 {
+		return fmt.Errorf("%w: up to %d events are waiting to be written and were not searched", query.ErrBehind, n)
 	}
 	return nil
 }
 
-// moment is a bound of time, zero when there is none.
-func moment(ns int64) time.Time {
+// timeFromNanos converts a time bound. 0 means no bound, and gives the zero time.
+func timeFromNanos(ns int64) time.Time {
 	if ns == 0 {
 		return time.Time{}
 	}
 	return time.Unix(0, ns)
 }
 
-// order is how rows stand in an answer.
-func order(a, b *wire.Row) int {
-	return cmp.Or(cmp.Compare(b.GetAt(), a.GetAt()), cmp.Compare(a.GetOrigin(), b.GetOrigin()), bytes.Compare(a.GetId(), b.GetId()))
+// compareRows defines the order of rows in an answer.
+func compareRows(a, b *wire.Row) int {
+	return cmp.Or(cmp.Compare(b.GetAt(), a.GetAt()), cmp.Compare(a.GetOrigin(), b.GetOrigin()),
+		bytes.Compare(a.GetId(), b.GetId()))
 }
 
-// page keeps the first rows, in order, of what it is shown.
+// page keeps the first limit rows, in order, of the rows added to it.
 type page struct {
 	after *wire.Row
 	limit int
 	rows  []*wire.Row
-	last  *wire.Row // of a full page: what stands behind it is not wanted
+	last  *wire.Row // last row of a full page; later rows are not needed
 }
 
-// wants tells whether a row belongs to the page so far, before its payload is made.
+// wants reports whether a row currently belongs on the page, so that its payload is built only if needed.
 func (p *page) wants(r *wire.Row) bool {
-	return p.limit > 0 && (p.after == nil || order(p.after, r) < 0) && (p.last == nil || order(r, p.last) < 0)
+	return p.limit > 0 && (p.after == nil || compareRows(p.after, r) < 0) &&
+		(p.last == nil || compareRows(r, p.last) < 0)
 }
 
 func (p *page) add(r *wire.Row) {
-	if p.rows = append(p.rows, r); len(p.rows) >= 2*p.limit {
+	p.rows = append(p.rows, r)
+	if len(p.rows) >= 2*p.limit {
 		p.sort()
 	}
 }
 
 func (p *page) sort() {
-	slices.SortFunc(p.rows, order)
+	slices.SortFunc(p.rows, compareRows)
 	if len(p.rows) >= p.limit && p.limit > 0 {
 		p.rows = p.rows[:p.limit]
 		p.last = p.rows[p.limit-1]
@@ -139,37 +149,46 @@ func (p *page) sort() {
 // SearchCopies implements query.Copies.
 func (s *Site) SearchCopies(
 	ctx context.Context, q *wire.Query, sites map[identity.Site]*wire.Holdings, found func(*wire.Row) bool,
-) (matched map[identity.Site]uint64, sums *wire.Figures, err error) {
-	sums, err = alerts(q, found, func(question records.Query, each func(*records.Found)) (err error) {
-		matched, err = s.Records.SearchCopies(ctx, question, sites, each)
+) (matched map[identity.Site]uint64, stats *wire.Aggregates, err error) {
+	stats, err = searchAlerts(q, found, func(recordQuery records.Query, each func(*records.Found)) (err error) {
+		matched, err = s.Records.SearchCopies(ctx, recordQuery, sites, each)
 		return err
 	})
-	return matched, sums, err
+	return matched, stats, err
 }
 
-// alerts makes rows and figures of what a search of the ledger finds.
-func alerts(q *wire.Query, found func(*wire.Row) bool, search func(records.Query, func(*records.Found)) error) (*wire.Figures, error) {
+// searchAlerts builds rows and statistics from the matches of a ledger search.
+func searchAlerts(
+	q *wire.Query, found func(*wire.Row) bool, search func(records.Query, func(*records.Found)) error,
+) (*wire.Aggregates, error) {
 	p := page{after: q.GetAfter(), limit: int(q.GetLimit())}
-	f := q.GetFigure()
-	counts, steps := map[string]uint64{}, map[int64]uint64{}
-	question := records.Query{Expr: q.GetExpr(), Since: moment(q.GetSince()), Until: moment(q.GetUntil())}
-	err := search(question, func(m *records.Found) {
-		row := &wire.Row{Origin: m.Origin().String(), Id: m.ID[:], Type: m.Type, At: m.At}
+	// The Figure is the query's aggregation: a histogram if it has a step, and otherwise a top list.
+	aggregation := q.GetFigure()
+	counts := map[string]uint64{}
+	steps := map[int64]uint64{}
+	recordQuery := records.Query{
+		Expr:  q.GetExpr(),
+		Since: timeFromNanos(q.GetSince()),
+		Until: timeFromNanos(q.GetUntil()),
+	}
+	// In this callback, found is one match. It shadows the parameter, which receives the finished rows below.
+	err := search(recordQuery, func(found *records.Found) {
+		row := &wire.Row{Origin: found.Origin().String(), Id: found.ID[:], Type: found.Type, At: found.At}
 		if p.wants(row) {
-			row.Id, row.Payload = bytes.Clone(row.Id), m.Payload()
+			row.Id, row.Payload = bytes.Clone(row.Id), found.Payload()
 			p.add(row)
 		}
 		switch {
-		case f.GetStep() > 0:
-			steps[begin(m.At, f)]++
-		case f != nil:
-			if v := m.Get(f.GetField()); v != "" {
+		case aggregation.GetStep() > 0:
+			steps[stepStart(found.At, aggregation)]++
+		case aggregation != nil:
+			if v := found.Get(aggregation.GetField()); v != "" {
 				counts[v]++
 			}
 		}
 	})
-	if errors.Is(err, records.ErrCut) {
-		err = errors.Join(query.ErrCut, err)
+	if errors.Is(err, records.ErrIncomplete) {
+		err = errors.Join(query.ErrTruncated, err)
 	}
 	p.sort()
 	for _, r := range p.rows {
@@ -178,48 +197,49 @@ func alerts(q *wire.Query, found func(*wire.Row) bool, search func(records.Query
 		}
 	}
 	switch {
-	case f == nil:
+	case aggregation == nil:
 		return nil, err
-	case f.GetStep() == 0:
-		return query.Tell(f, counts), err
+	case aggregation.GetStep() == 0:
+		return query.AggregateCounts(aggregation, counts), err
 	}
-	sums := &wire.Figures{}
+	stats := &wire.Aggregates{}
 	for at, count := range steps {
-		sums.Steps = append(sums.Steps, &wire.Step{At: at, Count: count})
+		stats.Steps = append(stats.Steps, &wire.Step{At: at, Count: count})
 	}
-	return newestSteps(sums), err
+	return newestSteps(stats), err
 }
 
-// newestSteps sorts steps by time and leaves as many as may travel.
-func newestSteps(f *wire.Figures) *wire.Figures {
-	slices.SortFunc(f.Steps, func(a, b *wire.Step) int { return cmp.Compare(a.At, b.At) })
-	f.Steps = f.Steps[max(0, len(f.Steps)-wire.FigureStepsMax):]
-	return f
+// newestSteps sorts histogram steps by time, and keeps the newest ones that fit in a message.
+func newestSteps(stats *wire.Aggregates) *wire.Aggregates {
+	slices.SortFunc(stats.Steps, func(a, b *wire.Step) int { return cmp.Compare(a.At, b.At) })
+	stats.Steps = stats.Steps[max(0, len(stats.Steps)-wire.AggregateStepsMax):]
+	return stats
 }
 
-// begin is where the step of a moment begins.
-func begin(at int64, f *wire.Figure) int64 {
-	into := (at - f.GetOffset()) % f.GetStep()
+// stepStart returns the start of the histogram step that contains at.
+func stepStart(at int64, aggregation *wire.Figure) int64 {
+	into := (at - aggregation.GetOffset()) % aggregation.GetStep()
 	if into < 0 {
-		into += f.GetStep()
+		into += aggregation.GetStep()
 	}
 	return at - into
 }
 
 var _ query.Searcher = (*Site)(nil)
 
-// rowID makes the id of an event's row: rows of one moment stand in the order of their ids, the newest first.
+// rowID returns the ID of an event's row: the inverted sequence number, followed by the start of the node's name. Rows
+// with equal timestamps are ordered by ID, so the inversion puts the newest first.
 func rowID(node string, sequence uint64) []byte {
 	id := make([]byte, wire.IDBytes)
 	for i := range 8 {
 		id[i] = byte(^sequence >> (56 - 8*i))
 	}
-	copy(id[8:], nodeMark(node))
+	copy(id[8:], nodeName(node))
 	return id
 }
 
-// nodeMark tells nodes of one site apart.
-func nodeMark(node string) []byte {
+// nodeName returns the node part of "site/node", which distinguishes the nodes of one site.
+func nodeName(node string) []byte {
 	_, name, _ := bytes.Cut([]byte(node), []byte("/"))
 	return name
 }

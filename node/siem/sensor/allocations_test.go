@@ -62,7 +62,8 @@ func made[T any](v T, err error) T {
 }
 
 func TestAllocationsOfAnEvent(t *testing.T) {
-	builtin := scenario.NewDetector(scenario.On(catalog.Select(nil).Scenarios), scenario.Site{Inside: netip.Addr.IsPrivate}, made(dnswatch.Shipped()), &scenario.Memory{})
+	builtin := scenario.NewDetector(scenario.Enabled(catalog.Select(nil).Scenarios),
+		scenario.Site{Inside: netip.Addr.IsPrivate}, made(dnswatch.Shipped()), &scenario.Memory{})
 	for _, c := range []struct {
 		name      string
 		detectors []engine.Detector
@@ -75,8 +76,8 @@ func TestAllocationsOfAnEvent(t *testing.T) {
 	}
 }
 
-// eventAllocations takes events the way a node does: enrichment, the journal, the taps of assets and vulnerabilities, further detectors, and back out of the
-// journal through privacy into the store's rows. It returns the average.
+// eventAllocations takes events the way a node does: enrichment, the journal, the taps of assets and vulnerabilities,
+// further detectors, and back out of the journal through privacy into the store's rows. It returns the average.
 func eventAllocations(t *testing.T, detectors []engine.Detector) float64 {
 	cfg, log := config.Default(), slog.New(slog.DiscardHandler)
 	cfg.Data = t.TempDir()
@@ -93,11 +94,12 @@ func eventAllocations(t *testing.T, detectors []engine.Detector) float64 {
 	}
 	store := made(victorialogs.New(victorialogs.Config{
 		Node: "440106/n1", Dir: t.TempDir(), Command: []string{"never started"}, Logger: log,
-		Seal: func() victorialogs.Sealing { return privacy.NewSeals(sealer, kinds).Sealing() },
+		NewEncryptor: func() victorialogs.ValueEncryptor { return privacy.NewSeals(sealer, kinds).Sealing() },
 	}))
 	judge := engine.New(&engine.Ruleset{Detectors: append(detectors,
-		engine.Tap(asset.NewListener(addresses.Inside).Event), engine.Tap(traffic.New(addresses.Inside, func() {}).Event),
-	)}).NewJudge(func(*alert.Alert) {})
+		engine.Tap(asset.NewListener(addresses.BelongsToSite).Event),
+		engine.Tap(traffic.New(addresses.BelongsToSite, func() {}).Event),
+	)}).NewEvaluator(func(*alert.Alert) {})
 
 	const events = 4000
 	var e event.Event
@@ -107,7 +109,7 @@ func eventAllocations(t *testing.T, detectors []engine.Detector) float64 {
 		names[i] = fmt.Sprintf("www.site%d.example.com", i)
 	}
 	all := testing.AllocsPerRun(3, func() { // the run before these meets every address and name for the first time
-		o := observe(journal, judge, "eth0", true)
+		o := newObserver(journal, judge, "eth0", true)
 		o.enrich = addresses.TagTraffic
 		for i := range events {
 			ordinaryEvent(&e, i, names[i%len(names)], time.Now())
@@ -116,7 +118,8 @@ func eventAllocations(t *testing.T, detectors []engine.Detector) float64 {
 		o.close()
 		for stored := 0; stored < events; stored += read.Len() {
 			made(reader.Next(t.Context(), &read))
-			if rows := store.Prepare(event.ClassTraffic, &read); read.Len() >= 4 && !bytes.Contains(rows, []byte("tel=<sealed_")) {
+			if rows := store.EncodeInsert(event.ClassTraffic,
+				&read); read.Len() >= 4 && !bytes.Contains(rows, []byte("tel=<sealed_")) {
 				t.Fatal("the rows have not passed privacy")
 			}
 		}

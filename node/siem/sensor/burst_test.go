@@ -37,9 +37,10 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// TestBurst reads a capture again and again for BENCH_BURST, in turns with its events thrown away and with them on the whole way: journal, sealing, store. While
-// packets come the store steps back, as in a node. It compares the processor time that the sensor's process takes for a packet, which other programs on the
-// machine do not change, and asks for 85 % of the speed. BENCH_PCAP names the capture, BENCH_RULES the rules.
+// TestBurst reads a capture again and again for BENCH_BURST, in turns with its events thrown away and with them on the
+// whole way: journal, sealing, store. While packets come the store steps back, as in a node. It compares the processor
+// time that the sensor's process takes for a packet, which other programs on the machine do not change, and asks for 85
+// % of the speed. BENCH_PCAP names the capture, BENCH_RULES the rules.
 func TestBurst(t *testing.T) {
 	pcap, rules := os.Getenv("BENCH_PCAP"), os.Getenv("BENCH_RULES")
 	if pcap == "" || rules == "" {
@@ -87,7 +88,7 @@ func TestBurst(t *testing.T) {
 	ratio := micros(0) / micros(1)
 	st, accounts := keep.Stats(), pump.Accounts()
 	t.Logf("%v: %d packets; %.2f µs a packet without, %.2f with its events stored: %.0f %% of the speed; %d events taken, %d in the store by now, %d shed",
-		length, packets[1], micros(0), micros(1), 100*ratio, st.Taken.Sum(), kept(), len(st.Shed))
+		length, packets[1], micros(0), micros(1), 100*ratio, st.Accepted.Sum(), kept(), len(st.Dropped))
 	if ratio < 0.85 {
 		t.Errorf("%.0f %% of the speed, want 85", 100*ratio)
 	}
@@ -113,9 +114,16 @@ func burstStore(t *testing.T) (*wal.Journal, *eventstore.Pump, func() uint64) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	seals := privacy.NewSeals(sealer, []privacy.Kind{privacy.Credential, privacy.Person, privacy.Excerpt, privacy.Phone, privacy.Identity, privacy.Card, privacy.Email})
+	seals := privacy.NewSeals(sealer, []privacy.Kind{
+		privacy.Credential, privacy.Person, privacy.Excerpt,
+		privacy.Phone, privacy.Identity, privacy.Card, privacy.Email,
+	})
 	s, err := victorialogs.New(victorialogs.Config{
-		Node: "440106/n1", Dir: t.TempDir(), Command: []string{self, engineWord}, Seal: func() victorialogs.Sealing { return seals.Sealing() }, Logger: slog.New(slog.DiscardHandler),
+		Node:         "440106/n1",
+		Dir:          t.TempDir(),
+		Command:      []string{self, engineWord},
+		NewEncryptor: func() victorialogs.ValueEncryptor { return seals.Sealing() },
+		Logger:       slog.New(slog.DiscardHandler),
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -140,12 +148,12 @@ func burstStore(t *testing.T) (*wal.Journal, *eventstore.Pump, func() uint64) {
 	if err := s.Ready(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if err := s.StepBack(true); err != nil {
+	if err := s.SetLowPriority(true); err != nil {
 		t.Log("the store does not step back:", err)
 	}
 	return keep, pump, func() (n uint64) {
 		for _, a := range pump.Accounts() {
-			n += a.Kept
+			n += a.Delivered
 		}
 		return n
 	}

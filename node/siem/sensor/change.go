@@ -7,72 +7,73 @@ import (
 	"time"
 )
 
-// runState is what sources are started with while Run runs.
+// runState holds the context and wait group with which sources are started while Run is running.
 type runState struct {
 	ctx context.Context
 	all *sync.WaitGroup
 }
 
-// openWait is how long Add waits for a source to open or to fail.
-const openWait = 10 * time.Second
+// openTimeout is how long Add waits for a source to open or to fail.
+const openTimeout = 10 * time.Second
 
-func newWatched(c Source) *watched {
-	return &watched{Source: c, state: "starting", first: make(chan error, 1)}
+func newSupervisedSource(source Source) *supervisedSource {
+	return &supervisedSource{Source: source, state: "starting", firstOpen: make(chan error, 1)}
 }
 
-// tellOpened passes on how the first attempt to open went.
-func (w *watched) tellOpened(err error) {
+// reportOpened reports the result of the first attempt to open the source.
+func (s *supervisedSource) reportOpened(err error) {
 	select {
-	case w.first <- err:
+	case s.firstOpen <- err:
 	default:
 	}
 }
 
-// list returns the sources as they are now; the slice is never changed.
-func (s *Sensor) list() []*watched {
+// currentSources returns the current sources. The slice is never modified.
+func (s *Sensor) currentSources() []*supervisedSource {
 	s.sourcesMu.Lock()
 	defer s.sourcesMu.Unlock()
 	return s.sources
 }
 
-func (s *Sensor) named(name string) *watched {
-	list := s.list()
-	if i := slices.IndexFunc(list, func(w *watched) bool { return w.Name == name }); i >= 0 {
+func (s *Sensor) findSource(name string) *supervisedSource {
+	list := s.currentSources()
+	if i := slices.IndexFunc(list, func(src *supervisedSource) bool { return src.Name == name }); i >= 0 {
 		return list[i]
 	}
 	return nil
 }
 
-// setRunning starts all sources, or with nil lets none start any more.
+// setRunning starts all sources or, if r is nil, prevents any more from starting.
 func (s *Sensor) setRunning(r *runState) {
 	s.sourcesMu.Lock()
 	defer s.sourcesMu.Unlock()
 	s.running = r
-	for _, w := range s.sources {
-		s.start(w)
+	for _, src := range s.sources {
+		s.start(src)
 	}
 }
 
-// start runs a source if the sensor runs, and tells whether it does; called with sourcesMu held.
-func (s *Sensor) start(w *watched) bool {
+// start starts a source if the sensor is running, and reports whether it did. The caller holds sourcesMu.
+func (s *Sensor) start(src *supervisedSource) bool {
 	if s.running == nil {
 		return false
 	}
 	ctx, cancel := context.WithCancel(s.running.ctx)
 	ended := make(chan struct{})
-	w.cancel, w.ended = cancel, ended
+	src.cancel = cancel
+	src.ended = ended
 	s.running.all.Go(func() {
 		defer close(ended)
 		defer cancel()
-		s.supervise(ctx, w)
+		s.supervise(ctx, src)
 	})
 	return true
 }
 
-// stop ends a source and waits for it: its flows end, and their alerts come out.
-func (s *Sensor) stop(w *watched) {
+// stop stops a source and waits until its flows have ended and their alerts are emitted.
+func (s *Sensor) stop(src *supervisedSource) {
 	s.sourcesMu.Lock()
-	cancel, ended := w.cancel, w.ended
+	cancel, ended := src.cancel, src.ended
 	s.sourcesMu.Unlock()
 	if cancel != nil {
 		cancel()
@@ -80,31 +81,31 @@ func (s *Sensor) stop(w *watched) {
 	}
 }
 
-// Add takes one more source. While the sensor runs, it returns why the source could not be opened; an interface stays and is tried again. Add, Remove and
-// KeepEvidence must not be called at the same time.
-func (s *Sensor) Add(ctx context.Context, c Source) error {
-	w := newWatched(c)
+// Add adds a source. While the sensor is running, it returns the error if the source cannot be opened; an interface is
+// kept and retried. Add, Remove and KeepEvidence must not be called concurrently.
+func (s *Sensor) Add(ctx context.Context, source Source) error {
+	src := newSupervisedSource(source)
 	s.sourcesMu.Lock()
-	s.sources = append(slices.Clip(s.sources), w)
-	started := s.start(w)
+	s.sources = append(slices.Clip(s.sources), src)
+	started := s.start(src)
 	s.sourcesMu.Unlock()
 	if !started {
 		return nil
 	}
 	select {
-	case err := <-w.first:
+	case err := <-src.firstOpen:
 		return err
-	case <-time.After(openWait):
+	case <-time.After(openTimeout):
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
 	}
 }
 
-// Remove ends the source that has these settings.
-func (s *Sensor) Remove(c Source) {
-	list := s.list()
-	i := slices.IndexFunc(list, func(w *watched) bool { return w.Source == c })
+// Remove stops and removes the source that has these settings.
+func (s *Sensor) Remove(source Source) {
+	list := s.currentSources()
+	i := slices.IndexFunc(list, func(src *supervisedSource) bool { return src.Source == source })
 	if i < 0 {
 		return
 	}
@@ -114,17 +115,18 @@ func (s *Sensor) Remove(c Source) {
 	s.sources = slices.Delete(slices.Clone(list), i, i+1)
 }
 
-// KeepEvidence says whether the packets behind alerts are kept. Interfaces are opened anew for it; files that are being read go on as they began.
+// KeepEvidence sets whether the packets behind alerts are stored. Interfaces are reopened to apply the change. Files
+// that are being read keep their setting.
 func (s *Sensor) KeepEvidence(on bool) {
 	on = on && s.cfg.Evidence != nil
 	if s.recording.Swap(on) == on {
 		return
 	}
-	for _, w := range s.list() {
-		if w.Interface != "" {
-			s.stop(w)
+	for _, src := range s.currentSources() {
+		if src.Interface != "" {
+			s.stop(src)
 			s.sourcesMu.Lock()
-			s.start(w)
+			s.start(src)
 			s.sourcesMu.Unlock()
 		}
 	}

@@ -9,66 +9,77 @@ import (
 
 // Limits of a page. Small ones stay in the processor's cache while they are filled and written.
 const (
-	pageEvents = 4096
-	pageBytes  = 1 << 20
-	pageAge    = 100 * time.Millisecond
-	pages      = 3 // a worker
+	pageEventsMax  = 4096
+	pageBytesMax   = 1 << 20
+	pageAgeMax     = 100 * time.Millisecond
+	pagesPerWorker = 3
 )
 
-// Events keeps what workers observe.
+// Events stores the events that workers observe.
 type Events interface {
-	// Offer takes a batch, or counts its events as lost. It never waits for room.
+	// Offer stores a batch, or counts its events as lost. It never blocks for lack of space.
 	Offer(b *event.Batch) bool
-	// Shed counts events that were lost before.
-	Shed(kind string, n uint64)
+	// CountDropped counts events that were lost before they could be offered.
+	CountDropped(kind string, n uint64)
 }
 
-// Judge looks at events that have their number. It belongs to one goroutine.
-type Judge interface {
+// Evaluator runs detection on events that have their sequence number. It is used by one goroutine.
+type Evaluator interface {
 	Event(e *event.Event)
 	Batch(b *event.Batch)
 }
 
-// page is a batch on its way between a worker and its writer.
+// page is a batch of events passed from a worker to its writer.
 type page struct {
 	events event.Batch
-	lost   map[string]uint64 // events for which there was no page, by kind
+	lost   map[string]uint64 // events dropped for lack of a page, by kind
 }
 
-// observer is the sink of one worker. It copies events to a page; a goroutine of its own hands full pages on, so that the worker never waits for a disk.
+// observer is the event sink of one worker. It copies events to a page, and its own goroutine writes full pages, so
+// that the worker never waits for a disk.
 type observer struct {
-	keep     Events
-	judge    Judge  // sees what was kept, on the writer's goroutine; nil: nobody does
-	source   string // where the packets come from
-	patient  bool   // a file waits for a page; the wire cannot
-	arrived  int64  // of a file's events: when they were read, as of this page
-	replayed bool   // its events are stored under that time, and keep their own beside it
-	enrich   func(e *event.Event)
+	store     Events
+	evaluator Evaluator // sees stored events, on the writer's goroutine; may be nil
+	source    string    // name of the packet source
+	blocking  bool      // wait for a free page; set for files, since live traffic cannot wait
+	arrived   int64     // for a file: when the current page's events were read
+	replayed  bool      // events are stored under the arrival time, with their own time as a field
+	enrich    func(e *event.Event)
 
 	open *page
 	lost map[string]uint64
 	free chan *page
 	full chan *page
-	due  atomic.Bool // the open page is old
+	due  atomic.Bool // the open page has exceeded pageAgeMax
 	done chan struct{}
 }
 
-// observe starts the writer; close ends it.
-func observe(keep Events, judge Judge, source string, file bool) *observer {
-	o := &observer{keep: keep, judge: judge, source: source, patient: file, lost: map[string]uint64{}, free: make(chan *page, pages), full: make(chan *page, pages), done: make(chan struct{})}
-	for range pages {
+// newObserver returns an observer and starts its writer. close stops the writer.
+func newObserver(store Events, evaluator Evaluator, source string, fromFile bool) *observer {
+	o := &observer{
+		store:     store,
+		evaluator: evaluator,
+		source:    source,
+		blocking:  fromFile,
+		lost:      map[string]uint64{},
+		free:      make(chan *page, pagesPerWorker),
+		full:      make(chan *page, pagesPerWorker),
+		done:      make(chan struct{}),
+	}
+	for range pagesPerWorker {
 		o.free <- &page{lost: map[string]uint64{}}
 	}
-	go o.write() // close waits for it
+	go o.runWriter() // close waits for it
 	return o
 }
 
 // Event implements pipeline.Sink.
 func (o *observer) Event(e *event.Event) {
-	if o.open == nil && !o.begin() {
+	if o.open == nil && !o.acquirePage() {
 		o.lost[e.Kind]++
 		return
 	}
+	// Set the arrival time and the name of the source. A replayed event also keeps its own time in a field.
 	e.Ingest = o.arrived
 	e.Str(event.Collector, o.source)
 	if o.replayed {
@@ -78,23 +89,23 @@ func (o *observer) Event(e *event.Event) {
 		o.enrich(e)
 	}
 	o.open.events.Add(e)
-	if o.open.events.Len() >= pageEvents || o.open.events.Size() >= pageBytes {
-		o.turn()
+	if o.open.events.Len() >= pageEventsMax || o.open.events.Size() >= pageBytesMax {
+		o.handOffPage()
 	}
 }
 
-// begin takes a free page, and the count of what was lost for want of one.
-func (o *observer) begin() bool {
+// acquirePage takes a free page, and attaches the counts of events that were lost for lack of one.
+func (o *observer) acquirePage() bool {
 	select {
 	case o.open = <-o.free:
 	default:
-		if !o.patient {
+		if !o.blocking {
 			return false
 		}
 		o.open = <-o.free
 	}
 	o.open.lost, o.lost = o.lost, o.open.lost
-	if o.patient {
+	if o.blocking {
 		o.arrived = time.Now().UnixNano()
 	}
 	return true
@@ -104,21 +115,21 @@ func (o *observer) begin() bool {
 func (o *observer) tick() {
 	if o.due.Load() {
 		o.due.Store(false)
-		o.turn()
+		o.handOffPage()
 	}
 }
 
-// turn hands the open page on. There is always room: full holds every page there is.
-func (o *observer) turn() {
+// handOffPage passes the open page to the writer. It never blocks, because full has capacity for all pages.
+func (o *observer) handOffPage() {
 	if o.open != nil {
 		o.full <- o.open
 		o.open = nil
 	}
 }
 
-func (o *observer) write() {
+func (o *observer) runWriter() {
 	defer close(o.done)
-	age := time.NewTicker(pageAge)
+	age := time.NewTicker(pageAgeMax)
 	defer age.Stop()
 	for {
 		select {
@@ -126,7 +137,7 @@ func (o *observer) write() {
 			if !more {
 				return
 			}
-			o.pass(p)
+			o.writePage(p)
 			o.free <- p
 		case <-age.C:
 			o.due.Store(true)
@@ -134,22 +145,22 @@ func (o *observer) write() {
 	}
 }
 
-func (o *observer) pass(p *page) {
-	o.keep.Offer(&p.events)
-	if o.judge != nil {
-		o.judge.Batch(&p.events)
+func (o *observer) writePage(p *page) {
+	o.store.Offer(&p.events)
+	if o.evaluator != nil {
+		o.evaluator.Batch(&p.events)
 	}
 	p.events.Reset()
 	for kind, n := range p.lost {
-		o.keep.Shed(kind, n)
+		o.store.CountDropped(kind, n)
 	}
 	clear(p.lost)
 }
 
-// close hands on what is left, and returns when all of it has been.
+// close passes on the remaining events, and returns when they have been written.
 func (o *observer) close() {
-	o.turn()
+	o.handOffPage()
 	close(o.full)
 	<-o.done
-	o.pass(&page{lost: o.lost})
+	o.writePage(&page{lost: o.lost})
 }

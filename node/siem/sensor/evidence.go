@@ -12,85 +12,106 @@ import (
 	"fengsui/node/api"
 )
 
-// exhibit is the packets of an alert that is on its way to the fold. Its methods are called on the worker's goroutine.
-type exhibit struct {
+// pendingEvidence refers to the packets of an alert that has not been aggregated yet. Its methods are called on the
+// worker's goroutine.
+type pendingEvidence struct {
 	rec    *evidence.Recorder
-	out    *outlet
+	sink   *alertSink
 	flowID uint64
-	draft  *evidence.Draft // of an alert that waits for a response: by then the ring may have lost its packets
+	// set for an alert that waits for a response, because the ring buffer may lose its packets meanwhile
+	draft *evidence.Draft
 }
 
-// settle names the alert's file in its metadata. A repeat takes none: it names that of the alert before it, unless that has none or is less severe.
-func (x *exhibit) settle(a, previous *alert.Alert) {
+// attach stores the packets and names their file in the alert's metadata. A repeat reuses the previous alert's file,
+// unless that alert has none or is less severe.
+func (e *pendingEvidence) attach(a, previous *alert.Alert) {
 	name := ""
 	switch {
 	case previous != nil && len(previous.Metadata[api.LabelEvidence]) > 0 && previous.Level() <= a.Level():
-		if name = previous.Metadata[api.LabelEvidence][0]; x.draft != nil {
-			x.draft.Discard()
+		name = previous.Metadata[api.LabelEvidence][0]
+		if e.draft != nil {
+			e.draft.Discard()
 		}
-	case x.draft != nil:
-		name = x.draft.Keep()
+	case e.draft != nil:
+		name = e.draft.Keep()
 	default:
-		name = x.rec.Cut(x.request(a))
+		name = e.rec.Cut(e.request(a))
 	}
-	if delete(a.Metadata, api.LabelEvidence); name != "" { // a rule may have a label of that name
+	delete(a.Metadata, api.LabelEvidence)
+	if name != "" { // a rule may have a label of that name
 		a.Metadata[api.LabelEvidence] = []string{name}
 	}
 }
 
-func (x *exhibit) request(a *alert.Alert) evidence.Request {
+func (e *pendingEvidence) request(a *alert.Alert) evidence.Request {
 	q := evidence.Request{
-		ID: a.ID, Rule: rule(a), FlowID: x.flowID, Time: a.Time, Comment: comment(a), Early: !x.out.grouped,
-		Level: evidence.Level(a.Level()), Kind: fmt.Sprintf("%s %d:%d %s", a.Detector, a.GID, a.SID, a.Rule),
+		ID:      a.ID,
+		Rule:    ruleHash(a),
+		FlowID:  e.flowID,
+		Time:    a.Time,
+		Comment: captureComment(a),
+		Early:   !e.sink.batching,
+		Level:   evidence.Level(a.Level()),
+		Kind:    fmt.Sprintf("%s %d:%d %s", a.Detector, a.GID, a.SID, a.Rule),
 	}
 	sender := a.Src
-	if a.Client == alert.SideDestination { // the answers to a scan are the scanner's
+	if a.Client == alert.SideDestination { // replies to a scan are attributed to the scanner
 		sender = a.Dst
 	}
 	if sender.IsValid() {
 		q.Source = sender.Addr().String()
 	}
-	if x.out.groupOf != nil {
-		q.Group = x.out.groupOf(x.out.brief(a))
+	if e.sink.groupOf != nil {
+		q.Group = e.sink.groupOf(e.sink.groupFields(a))
 	}
 	return q
 }
 
-// brief is as much of an alert's record as names its group.
-func (o *outlet) brief(a *alert.Alert) *api.Alert {
+// groupFields returns the fields of an alert's record that determine its group.
+func (s *alertSink) groupFields(a *alert.Alert) *api.Alert {
 	address := func(end netip.AddrPort) string {
 		if !end.IsValid() {
 			return ""
 		}
 		return end.Addr().Unmap().String()
 	}
-	b := &api.Alert{
-		Origin: o.site.String(), Detector: a.Detector, SID: a.SID, Rule: a.Rule, Indicator: a.Indicator, Entity: a.Entity,
-		SrcIP: address(a.Src), DestIP: address(a.Dst), Detected: time.Now(),
+	fields := &api.Alert{
+		Origin:    s.site.String(),
+		Detector:  a.Detector,
+		SID:       a.SID,
+		Rule:      a.Rule,
+		Indicator: a.Indicator,
+		Entity:    a.Entity,
+		SrcIP:     address(a.Src),
+		DestIP:    address(a.Dst),
+		Detected:  time.Now(),
 	}
-	if b.Time = cmp.Or(a.Time, b.Detected); o.replayed != "" {
-		b.Time = b.Detected // see api.Alert.When
+	fields.Time = cmp.Or(a.Time, fields.Detected)
+	if s.replayName != "" {
+		fields.Time = fields.Detected // a replayed alert is filed under the time of its detection; see api.Alert.When
 	}
-	return b
+	return fields
 }
 
-// rule numbers what raised an alert, so that repeats in a flow share one file.
-func rule(a *alert.Alert) uint64 {
+// ruleHash identifies the rule that raised an alert, so that repeats in a flow share one file.
+func ruleHash(a *alert.Alert) uint64 {
 	h := fnv.New64a()
-	_, _ = fmt.Fprint(h, a.Detector, a.GID, a.SID, a.Rule, a.Indicator) // a hash takes everything
+	_, _ = fmt.Fprint(h, a.Detector, a.GID, a.SID, a.Rule, a.Indicator) // writing to a hash never fails
+	// The low bit is set so that the hash is never 0.
 	return h.Sum64() | 1
 }
 
-// comment describes an alert for people who open its packets.
-func comment(a *alert.Alert) string {
-	what := fmt.Sprintf("%s [%d:%d:%d]", a.Msg, a.GID, a.SID, a.Rev)
+// captureComment describes an alert for users who open its capture file.
+func captureComment(a *alert.Alert) string {
+	title := fmt.Sprintf("%s [%d:%d:%d]", a.Msg, a.GID, a.SID, a.Rev)
 	if a.Detector == alert.Intel {
-		what = fmt.Sprintf("%s (indicator %s)", a.Msg, a.Indicator)
+		title = fmt.Sprintf("%s (indicator %s)", a.Msg, a.Indicator)
 	}
-	return fmt.Sprintf("%s %s %s -> %s, %s, alert %x", what, a.Proto, end(a.Src), end(a.Dst), a.Time.UTC().Format("2006-01-02T15:04:05.000000Z"), a.ID)
+	return fmt.Sprintf("%s %s %s -> %s, %s, alert %x", title, a.Proto, formatEndpoint(a.Src), formatEndpoint(a.Dst),
+		a.Time.UTC().Format("2006-01-02T15:04:05.000000Z"), a.ID)
 }
 
-func end(a netip.AddrPort) string {
+func formatEndpoint(a netip.AddrPort) string {
 	if !a.IsValid() {
 		return "-"
 	}

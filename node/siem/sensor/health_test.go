@@ -8,7 +8,7 @@ import (
 )
 
 func TestARepairedMirrorIsForgotten(t *testing.T) {
-	var l healthLog
+	var l sourceHealth
 	now := time.Unix(0, 0)
 	for step := range uint64(2*healthSamples + 1) {
 		now = now.Add(healthStep)
@@ -18,17 +18,18 @@ func TestARepairedMirrorIsForgotten(t *testing.T) {
 			t.Errorf("while it lasts: %+v", l.Recent)
 		}
 	}
-	if l.Recent[0].Count != 0 || l.Recent[0].Of != healthSamples || l.Total[0].Count != healthSamples || !l.LastPacket.Equal(now) || !l.LastTCP.Before(now) {
+	if l.Recent[0].Count != 0 || l.Recent[0].Of != healthSamples || l.Total[0].Count != healthSamples ||
+		!l.LastPacket.Equal(now) || !l.LastTCP.Before(now) {
 		t.Errorf("afterwards: %+v", l.Health)
 	}
 }
 
 func TestLossIsOfTheLastMinutes(t *testing.T) {
-	var l healthLog
+	var l sourceHealth
 	var total Loss
 	steps := func(n int, dropped, gaveWay uint64) {
 		for range n {
-			total.Read, total.Dropped, total.GaveWay = total.Read+100, total.Dropped+dropped, total.GaveWay+gaveWay
+			total.Read, total.Dropped, total.Evictions = total.Read+100, total.Dropped+dropped, total.Evictions+gaveWay
 			l.updateLoss(total, false)
 			l.updateLoss(total, true)
 		}

@@ -14,25 +14,26 @@ import (
 )
 
 const (
-	packetsKept = 20  // of a source; a worker adds at most as many in a second
+	packetsKept = 20  // per source; a worker adds at most this many per second
 	headBytes   = 160 // of a frame: enough for its headers
 )
 
-// lastPackets are the beginnings of some of a source's newest frames, to show that it works.
+// lastPackets holds the first bytes of some of a source's newest frames, to show that the source works.
 type lastPackets struct {
 	mu   sync.Mutex
-	ring [packetsKept]head
+	ring [packetsKept]frameHead
 	next int
 }
 
-type head struct {
+// frameHead is the start of a frame. size is the number of bytes kept in data, and length the frame's original length.
+type frameHead struct {
 	at           time.Time
 	link         packet.LinkType
 	size, length int
 	data         [headBytes]byte
 }
 
-// offer never waits: a frame that meets another worker or a reader is left out.
+// offer records a frame without blocking. It skips the frame if another worker or a reader holds the lock.
 func (l *lastPackets) offer(f *source.Frame) {
 	if !l.mu.TryLock() {
 		return
@@ -43,33 +44,37 @@ func (l *lastPackets) offer(f *source.Frame) {
 	l.mu.Unlock()
 }
 
-// sampled is a source that says when it has opened, and leaves some of its frames with what watches it.
-type sampled struct {
+// samplingSource wraps a source to report when it has opened, and to copy some of its frames to its owner.
+type samplingSource struct {
 	source.Source
-	of *watched
+	owner *supervisedSource
 }
 
 // Run implements source.Source.
-func (s sampled) Run(ctx context.Context, emit func(*source.Frame) error) error {
-	second, left, opened := int64(0), packetsKept, false
+func (s samplingSource) Run(ctx context.Context, emit func(*source.Frame) error) error {
+	second := int64(0)
+	left := packetsKept
+	opened := false
 	return s.Source.Run(ctx, func(f *source.Frame) error {
 		if now := f.Time.Unix(); now != second {
-			if second, left = now, packetsKept; !opened {
+			second, left = now, packetsKept
+			if !opened {
 				opened = true
-				s.of.tellOpened(nil)
+				s.owner.reportOpened(nil)
 			}
 		}
 		if left > 0 && len(f.Data) > 0 {
 			left--
-			s.of.last.offer(f)
+			s.owner.last.offer(f)
 		}
 		return emit(f)
 	})
 }
 
-// Last returns the headers of some of a source's newest packets, the newest first; false when there is no such source.
+// Last returns the headers of some of a source's newest packets, newest first. It returns false if there is no such
+// source.
 func (s *Sensor) Last(name string) ([]api.LastPacket, bool) {
-	w := s.named(name)
+	w := s.findSource(name)
 	if w == nil {
 		return nil, false
 	}
@@ -79,15 +84,15 @@ func (s *Sensor) Last(name string) ([]api.LastPacket, bool) {
 	out := []api.LastPacket{}
 	for _, h := range slices.Backward(heads) {
 		if h.size > 0 {
-			out = append(out, h.shown())
+			out = append(out, h.toLastPacket())
 		}
 	}
 	return out, true
 }
 
-func (h *head) shown() api.LastPacket {
+func (h *frameHead) toLastPacket() api.LastPacket {
 	var p packet.Packet
-	frame := make([]byte, max(h.size, min(h.length, 1<<18))) // zeros stand for what was not kept
+	frame := make([]byte, max(h.size, min(h.length, 1<<18))) // the bytes that were not kept are zero
 	copy(frame, h.data[:h.size])
 	p.Decode(h.at, frame, len(frame), h.link)
 	out := api.LastPacket{Time: h.at, Length: h.length, Protocol: "other"}
@@ -97,8 +102,17 @@ func (h *head) shown() api.LastPacket {
 	const arp = 0x0806
 	switch {
 	case p.Src.IsValid():
-		out.Protocol = cmp.Or(map[packet.Proto]string{1: "ICMP", 6: "TCP", 17: "UDP", 47: "GRE", 58: "ICMPv6"}[p.Proto], "IP "+strconv.Itoa(int(p.Proto)))
-		out.SrcIP, out.SrcPort, out.DestIP, out.DestPort = p.Src.String(), p.SrcPort, p.Dst.String(), p.DstPort
+		out.Protocol = cmp.Or(map[packet.Proto]string{
+			1:  "ICMP",
+			6:  "TCP",
+			17: "UDP",
+			47: "GRE",
+			58: "ICMPv6",
+		}[p.Proto], "IP "+strconv.Itoa(int(p.Proto)))
+		out.SrcIP = p.Src.String()
+		out.SrcPort = p.SrcPort
+		out.DestIP = p.Dst.String()
+		out.DestPort = p.DstPort
 	case p.EtherType == arp:
 		out.Protocol = "ARP"
 	}

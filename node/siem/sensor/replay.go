@@ -18,32 +18,33 @@ import (
 
 // Limits of replays.
 const (
-	replaysAtOnce = 8
-	replaysKept   = 256
-	repeatMax     = 1_000_000
+	maxConcurrentReplays = 8
+	maxRetainedReplays   = 256
+	repeatMax            = 1_000_000
 )
 
-// replay is one job.
+// replay is one replay job.
 type replay struct {
 	id      string
 	path    string
 	started time.Time
 	cancel  context.CancelFunc
-	done    chan struct{} // closed when it has ended and its records are settled
+	done    chan struct{} // closed when the job has ended and its records are no longer pending
 
 	job *ingest.Job
 
-	mu    sync.Mutex
-	src   source.Source // these three until it has ended: a worker holds memory for flows and evidence
-	work  *worker
-	out   *outlet
-	last  api.Replay // what they had counted then
-	state string
-	err   error
-	ended time.Time
+	mu sync.Mutex
+	// src, worker and sink are released when the job ends, because a worker holds memory for flows and evidence.
+	src    source.Source
+	worker *worker
+	sink   *alertSink
+	final  api.Replay // their final counters
+	state  string
+	err    error
+	ended  time.Time
 }
 
-// Start begins a replay; it goes on when the call has returned.
+// Start begins a replay, which continues after the call returns.
 func (s *Sensor) Start(ctx context.Context, r api.ReplayRequest) (api.Replay, error) {
 	if r.Repeat == 0 {
 		r.Repeat = 1
@@ -51,29 +52,29 @@ func (s *Sensor) Start(ctx context.Context, r api.ReplayRequest) (api.Replay, er
 	if r.Repeat > repeatMax {
 		return api.Replay{}, api.Problemf(api.CodeBadRequest, "", "repeat is %d, at most %d", r.Repeat, repeatMax)
 	}
-	if err := readable(r.Path); err != nil {
+	if err := checkReadable(r.Path); err != nil {
 		return api.Replay{}, err
 	}
 	src, err := s.cfg.OpenFile(Source{Path: r.Path, Speed: r.Speed, Repeat: r.Repeat}, r.Rebase)
 	if err != nil {
 		return api.Replay{}, api.Problemf(api.CodeRefused, "", "%v", err)
 	}
-	j, err := s.begin(ctx, r, src)
+	j, err := s.startReplay(ctx, r, src)
 	if err != nil {
 		return api.Replay{}, err
 	}
 	return j.status(), nil
 }
 
-// begin makes a job of an opened capture.
-func (s *Sensor) begin(ctx context.Context, r api.ReplayRequest, src source.Source) (*replay, error) {
-	select { // a node says that it is ready when its parts are started, which may be before they run
-	case <-s.begun:
+// startReplay starts a job for an opened capture.
+func (s *Sensor) startReplay(ctx context.Context, r api.ReplayRequest, src source.Source) (*replay, error) {
+	select { // a node reports ready once its services are started, which may be before Run begins
+	case <-s.started:
 	case <-ctx.Done():
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.base == nil {
+	if s.runCtx == nil {
 		return nil, api.Problemf(api.CodeUnavailable, "", "the node is not ready to read captures")
 	}
 	running := 0
@@ -82,32 +83,40 @@ func (s *Sensor) begin(ctx context.Context, r api.ReplayRequest, src source.Sour
 			running++
 		}
 	}
-	if running >= replaysAtOnce {
+	if running >= maxConcurrentReplays {
 		return nil, api.Problemf(api.CodeBusy, "wait for one to end, or cancel one", "%d replays are running", running)
 	}
-	s.number++
-	ctx, cancel := context.WithCancel(s.base)
+	s.lastReplayNumber++
+	ctx, cancel := context.WithCancel(s.runCtx)
 	j := &replay{
-		id: "r" + strconv.FormatUint(s.number, 10), path: r.Path, started: time.Now(), cancel: cancel, done: make(chan struct{}),
-		src: src, job: &ingest.Job{}, state: "running",
+		id:      "r" + strconv.FormatUint(s.lastReplayNumber, 10),
+		path:    r.Path,
+		started: time.Now(),
+		cancel:  cancel,
+		done:    make(chan struct{}),
+		src:     src,
+		job:     &ingest.Job{},
+		state:   "running",
 	}
-	j.out = newOutlet(ctx, s, j.job)
-	j.out.grouped = r.Speed <= 0
+	j.sink = newAlertSink(ctx, s, j.job)
+	j.sink.batching = r.Speed <= 0
+	// Unless the request says how to treat the capture's times, its alerts are labelled as replayed and filed under the
+	// current time.
 	if !r.Rebase && !r.OwnTime {
-		j.out.replayed = filepath.Base(r.Path)
+		j.sink.replayName = filepath.Base(r.Path)
 	}
-	j.work = s.newWorker("replay "+j.id, j.out)
+	j.worker = s.newWorker("replay "+j.id, j.sink)
 	s.jobs = append([]*replay{j}, s.jobs...)
-	for _, old := range s.jobs[min(len(s.jobs), replaysKept):] {
-		s.forgotten += old.status().Packets
+	for _, old := range s.jobs[min(len(s.jobs), maxRetainedReplays):] {
+		s.droppedJobPackets += old.status().Packets
 	}
-	s.jobs = s.jobs[:min(len(s.jobs), replaysKept)]
+	s.jobs = s.jobs[:min(len(s.jobs), maxRetainedReplays)]
 	s.wg.Go(func() { s.runReplay(ctx, j) })
 	return j, nil
 }
 
-// readable answers the commonest mistakes in one line.
-func readable(path string) error {
+// checkReadable turns the most common problems with a path into one-line errors.
+func checkReadable(path string) error {
 	_, err := os.Stat(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -115,14 +124,17 @@ func readable(path string) error {
 	case errors.Is(err, fs.ErrPermission):
 		return api.Problemf(api.CodeRefused, "the node runs as another user than you", "the node may not read %s", path)
 	case err != nil:
-		return api.Problemf(api.CodeRefused, "", "look at %s: %v", path, err)
+		return api.Problemf(api.CodeRefused, "", "access %s: %v", path, err)
 	}
 	return nil
 }
 
-func (s *Sensor) runReplay(ctx context.Context, j *replay) {
-	defer j.cancel()
-	src, work, out := &timed{Source: j.src}, j.work, j.out // nobody else changes them
+func (s *Sensor) runReplay(ctx context.Context, r *replay) {
+	defer r.cancel()
+	// Only this goroutine changes these fields, so it reads them without the lock.
+	src := &timingSource{Source: r.src}
+	work := r.worker
+	out := r.sink
 	err := s.pump(ctx, src, work, out)
 	out.flush()
 	state := "done"
@@ -132,49 +144,66 @@ func (s *Sensor) runReplay(ctx context.Context, j *replay) {
 	case err != nil:
 		state = "failed"
 	}
-	// The job counts as running until the ledger has what it raised; a node that stops does not wait for that.
-	if waitErr := j.job.Wait(ctx); waitErr != nil && state == "done" {
+	// The job counts as running until the ledger has its alerts. A node that is stopping does not wait for that.
+	if waitErr := r.job.Wait(ctx); waitErr != nil && state == "done" {
 		state = "cancelled"
 	}
 	var hints []api.BlindSpot
 	if stats := work.pipe.Stats(); s.cfg.Hints != nil {
 		hints = s.cfg.Hints(s.cfg.Pipeline.Faults(&stats))
 	}
-	j.mu.Lock()
-	j.state, j.err, j.ended = state, err, time.Now()
-	j.last = j.counted()
-	j.last.First, j.last.Last, j.last.Hints = src.first, src.last, hints
-	j.src, j.work, j.out = nil, nil, nil
-	j.mu.Unlock()
-	close(j.done)
-	st := j.status()
-	s.cfg.Logger.Info("replay has ended", "id", j.id, "state", st.State, "packets", st.Packets, "alerts", st.Alerts, "committed", st.Committed, "error", err)
+	r.mu.Lock()
+	r.state = state
+	r.err = err
+	r.ended = time.Now()
+	r.final = r.counters()
+	r.final.First = src.first
+	r.final.Last = src.last
+	r.final.Hints = hints
+	r.src = nil
+	r.worker = nil
+	r.sink = nil
+	r.mu.Unlock()
+	close(r.done)
+	st := r.status()
+	s.cfg.Logger.Info("replay has ended", "id", r.id, "state", st.State, "packets", st.Packets, "alerts", st.Alerts,
+		"committed", st.Committed, "error", err)
 }
 
-func (j *replay) status() api.Replay {
-	j.mu.Lock()
-	defer j.mu.Unlock()
-	st := j.last
-	if j.work != nil {
-		st = j.counted()
+func (r *replay) status() api.Replay {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	st := r.final
+	if r.worker != nil {
+		st = r.counters()
 	}
-	st.ID, st.Path, st.State, st.Started, st.Ended = j.id, j.path, j.state, j.started, j.ended
-	_, st.Committed = j.job.Counts()
-	if j.err != nil {
-		st.Error = j.err.Error()
+	st.ID = r.id
+	st.Path = r.path
+	st.State = r.state
+	st.Started = r.started
+	st.Ended = r.ended
+	_, st.Committed = r.job.Counts()
+	if r.err != nil {
+		st.Error = r.err.Error()
 	}
 	return st
 }
 
-// counted is what source, worker and outlet have counted; called with mu held, while they are there.
-func (j *replay) counted() api.Replay {
-	c := j.src.Counters()
+// counters returns the counters of the job's source, worker and sink. The caller holds mu, and they must not have been
+// released.
+func (r *replay) counters() api.Replay {
+	c := r.src.Counters()
 	return api.Replay{
-		Packets: c.Frames, Bytes: c.Bytes, Flows: j.work.pipe.Stats().Flows.Created, Raised: j.out.raised.Load(), Alerts: j.out.emitted.Load(), CutOff: c.Truncated > 0,
+		Packets:   c.Frames,
+		Bytes:     c.Bytes,
+		Flows:     r.worker.pipe.Stats().Flows.Created,
+		Raised:    r.sink.raised.Load(),
+		Alerts:    r.sink.emitted.Load(),
+		Truncated: c.Truncated > 0,
 	}
 }
 
-func (s *Sensor) find(id string) (*replay, error) {
+func (s *Sensor) findReplay(id string) (*replay, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, j := range s.jobs {
@@ -185,9 +214,9 @@ func (s *Sensor) find(id string) (*replay, error) {
 	return nil, api.Problemf(api.CodeNotFound, "", "no replay %q", id)
 }
 
-// Wait returns the job when it has ended and what it raised is settled, or ctx's error.
+// Wait returns the job once it has ended and its alerts are no longer pending, or ctx's error.
 func (s *Sensor) Wait(ctx context.Context, id string) (api.Replay, error) {
-	j, err := s.find(id)
+	j, err := s.findReplay(id)
 	if err != nil {
 		return api.Replay{}, err
 	}
@@ -201,14 +230,14 @@ func (s *Sensor) Wait(ctx context.Context, id string) (api.Replay, error) {
 
 // Replay returns one job.
 func (s *Sensor) Replay(_ context.Context, id string) (api.Replay, error) {
-	j, err := s.find(id)
+	j, err := s.findReplay(id)
 	if err != nil {
 		return api.Replay{}, err
 	}
 	return j.status(), nil
 }
 
-// Replays returns the jobs since the start, newest first, at most replaysKept.
+// Replays returns the jobs since the start, newest first, at most maxRetainedReplays.
 func (s *Sensor) Replays(context.Context) ([]api.Replay, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -219,17 +248,19 @@ func (s *Sensor) Replays(context.Context) ([]api.Replay, error) {
 	return list, nil
 }
 
-// Replayed counts the packets of all replays since the start as one source; there is none before the first.
-func (s *Sensor) Replayed() []api.CaptureStatus {
+// ReplayTotals reports the packets of all replays since the start as one source. It returns nil before the first
+// replay.
+func (s *Sensor) ReplayTotals() []api.CaptureStatus {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.jobs) == 0 {
 		return nil
 	}
-	all := api.CaptureStatus{Name: "replays", Kind: "pcap", State: "done", Packets: s.forgotten}
+	all := api.CaptureStatus{Name: "replays", Kind: "pcap", State: "done", Packets: s.droppedJobPackets}
 	for _, j := range s.jobs {
 		st := j.status()
-		if all.Packets += st.Packets; st.State == "running" {
+		all.Packets += st.Packets
+		if st.State == "running" {
 			all.State = st.State
 		}
 	}
@@ -238,7 +269,7 @@ func (s *Sensor) Replayed() []api.CaptureStatus {
 
 // Cancel stops a job and returns it when it has ended.
 func (s *Sensor) Cancel(ctx context.Context, id string) (api.Replay, error) {
-	j, err := s.find(id)
+	j, err := s.findReplay(id)
 	if err != nil {
 		return api.Replay{}, err
 	}

@@ -12,42 +12,45 @@ import (
 )
 
 const (
-	// responseWait is how long, by the packets' clock, an alert about an HTTP request waits for the status of the response.
+	// responseWait is how long, by the packets' clock, an alert about an HTTP request waits for the status of the
+	// response.
 	responseWait = time.Second
-	// waitingMax bounds the alerts that wait in one worker; further ones go on at once.
+	// waitingMax limits the alerts that wait in one worker. Further ones are forwarded at once.
 	waitingMax = 256
 )
 
-// pass hands an alert on, or keeps it back until the server has answered: the status tells a failed attack from one that may have worked.
-func (g *guard) pass(a raised) {
-	if g.flow != nil && len(g.waiting) < waitingMax && correlate.AwaitsResponse(a.Alert) {
+// forwardOrHold forwards an alert, or holds it until the server has responded. The status distinguishes a failed attack
+// from one that may have worked.
+func (an *annotator) forwardOrHold(a raisedAlert) {
+	if an.flow != nil && len(an.waiting) < waitingMax && correlate.AwaitsResponse(a.Alert) {
 		if x := a.packets; x != nil {
 			x.draft = x.rec.Draft(x.request(a.Alert))
 		}
-		g.waiting = append(g.waiting, a)
+		an.waiting = append(an.waiting, a)
 		return
 	}
-	g.raise(a)
+	an.raise(a)
 }
 
-// release hands on the waiting alerts that are done.
-func (g *guard) release(done func(*alert.Alert) bool) {
-	g.waiting = slices.DeleteFunc(g.waiting, func(a raised) bool {
+// release forwards the waiting alerts for which done returns true.
+func (an *annotator) release(done func(*alert.Alert) bool) {
+	an.waiting = slices.DeleteFunc(an.waiting, func(a raisedAlert) bool {
 		if !done(a.Alert) {
 			return false
 		}
-		g.raise(a)
+		an.raise(a)
 		return true
 	})
 }
 
-// answered gives a response's status to the alerts about its request. One that matched the bytes of the stream takes the next response.
-func (g *guard) answered(f *flow.Flow, tx proto.Transaction) {
+// applyResponse sets a response's status on the alerts about its request, and forwards them. An alert that matched the
+// raw stream takes the next response.
+func (an *annotator) applyResponse(f *flow.Flow, tx proto.Transaction) {
 	t, ok := tx.(*http.Transaction)
 	if !ok || t.Response.Status < 200 {
 		return
 	}
-	g.release(func(a *alert.Alert) bool {
+	an.release(func(a *alert.Alert) bool {
 		if a.FlowID != f.ID || a.HasTx && a.TxID != t.ID() {
 			return false
 		}
@@ -56,9 +59,9 @@ func (g *guard) answered(f *flow.Flow, tx proto.Transaction) {
 	})
 }
 
-// expire hands on what has waited long enough. A clock that jumps back ends the wait too.
-func (g *guard) expire(now time.Time) {
-	if len(g.waiting) > 0 && now.Sub(g.waiting[0].Time).Abs() >= responseWait {
-		g.release(func(a *alert.Alert) bool { return now.Sub(a.Time).Abs() >= responseWait })
+// expire forwards the alerts that have waited for responseWait. A clock that jumps back also ends the wait.
+func (an *annotator) expire(now time.Time) {
+	if len(an.waiting) > 0 && now.Sub(an.waiting[0].Time).Abs() >= responseWait {
+		an.release(func(a *alert.Alert) bool { return now.Sub(a.Time).Abs() >= responseWait })
 	}
 }

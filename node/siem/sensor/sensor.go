@@ -26,13 +26,13 @@ import (
 	"fengsui/node/storage/ingest"
 )
 
-// Times of supervision.
+// Back-off limits for restarting a live source.
 const (
-	retryFirst = time.Second
-	retryMost  = 30 * time.Second
+	minRetryDelay = time.Second
+	maxRetryDelay = 30 * time.Second
 )
 
-// Source is one configured place frames come from. Exactly one of Path and Interface is set.
+// Source is one configured source of frames. Exactly one of Path and Interface is set.
 type Source struct {
 	Name      string
 	Path      string
@@ -41,74 +41,83 @@ type Source struct {
 	Interface string
 	Filter    string // tcpdump expression, "" passes everything
 
-	Workers     int // of an interface; 0: the opener decides
+	Workers     int // for an interface; 0: OpenInterface decides
 	SnapLen     int
 	RingBytes   int64
 	Promiscuous bool
 }
 
-// Task runs until ctx ends, and then finishes what was handed to it.
+// Task runs until ctx ends, and then finishes its queued work.
 type Task func(ctx context.Context) error
 
-// Config is what a Sensor needs.
+// Config configures a Sensor.
 type Config struct {
 	Site       identity.Site
 	Node       string
 	Intake     *ingest.Intake
 	FoldWindow time.Duration
-	FoldsMax   int // alerts of one source whose repeats are counted at once; 0: the default
+	FoldsMax   int // alerts per source whose repeats are aggregated at once; 0: the default
 	Pipeline   pipeline.Config
 	Sources    []Source
-	// Inspector makes the judge of one pipeline; it calls emit from the pipeline's goroutine.
+	// Inspector creates the detector of one pipeline. The detector calls emit from the pipeline's goroutine.
 	Inspector func(emit func(*alert.Alert)) pipeline.Inspector
-	// Hints words the faults of a replayed capture; nil: they are not told.
+	// Hints describes the faults of a replayed capture. If it is nil, they are not reported.
 	Hints func([]pipeline.Fault) []api.BlindSpot
-	// Judge makes what looks at events; nil: nobody does.
-	Judge func(emit func(*alert.Alert)) Judge
-	// OpenFile and OpenInterface open sources; an interface may give several, each of which gets a pipeline of its own. Repeat counts
-	// passes; rebase moves packet times so that the first packet happens now.
-	OpenFile      func(c Source, rebase bool) (source.Source, error)
-	OpenInterface func(c Source, notice func(why error)) ([]source.Source, error) // notice: the interface is away, or (nil) back
-	Zones         *zone.Table                                                     // nil: alerts are not told where they go
-	Assets        asset.Directory                                                 // nil: alerts do not name what they are about
-	Home          func(netip.Addr) bool                                           // the home network; nil: the private addresses
-	Enrich        func(e *event.Event)                                            // adds what is known of an event's addresses; nil: nothing
-	Evidence      *evidence.Store                                                 // nil: no packets are kept; closed when Run ends
-	EvidenceOff   bool                                                            // none are kept until KeepEvidence says so
-	Group         func(*api.Alert) string                                         // names an alert's group, which protects its evidence; nil: not known
-	Events        Events                                                          // nil: flows, transactions, files and anomalies are not kept
-	Governor      *governor.Governor                                              // nil: nothing is shed; run by Run
-	Beside        []Task                                                          // run by Run for as long as a worker may need them
-	Logger        *slog.Logger
+	// NewEvaluator creates the detector for events. If it is nil, events are not evaluated.
+	NewEvaluator func(emit func(*alert.Alert)) Evaluator
+	// OpenFile and OpenInterface open sources; an interface may give several, each of which gets a pipeline of its own.
+	// Repeat counts passes; rebase moves packet times so that the first packet happens now.
+	OpenFile func(s Source, rebase bool) (source.Source, error)
+	// notice is called when the interface goes away, and with nil when it returns
+	OpenInterface func(s Source, notice func(cause error)) ([]source.Source, error)
+	Zones         *zone.Table // nil: alerts get no zone labels
+	// nil: alerts do not name the affected asset
+	Assets asset.Directory
+	// the home network; nil: the private addresses
+	Home func(netip.Addr) bool
+	// adds known data about an event's addresses; may be nil
+	Enrich func(e *event.Event)
+	// nil: no packets are kept; closed when Run ends
+	Evidence *evidence.Store
+	// no packets are kept until KeepEvidence turns it on
+	EvidenceOff bool
+	// names an alert's group, which protects its evidence; nil: not known
+	GroupOf func(*api.Alert) string
+	// nil: flows, transactions, files and anomalies are not kept
+	Events   Events
+	Governor *governor.Governor // nil: nothing is shed; run by Run
+	// run by Run for as long as a worker may need them
+	Background []Task
+	Logger     *slog.Logger
 }
 
 // Sensor runs sources and replays.
 type Sensor struct {
-	cfg   Config
-	total totals
-	logs  *outlet // of what is found in events that others collect
+	cfg         Config
+	total       totals
+	eventAlerts *alertSink // for alerts from events that other components collect
 
 	recording atomic.Bool // new workers keep evidence
 
 	sourcesMu sync.Mutex
-	sources   []*watched // replaced, never changed
-	running   *runState  // nil while no source may start
+	sources   []*supervisedSource // replaced, never modified
+	running   *runState           // nil while no source may start
 
-	sample recent.Sample
-	begun  chan struct{} // closed by Run
-	health healthBook
+	sample  recent.Sample
+	started chan struct{} // closed by Run
+	health  healthTracker
 
 	workersMu sync.Mutex
-	workers   map[*worker]bool   // that have not ended
-	shed      pipeline.ShedStats // by those that have
-	evicted   uint64             // flows, by those too
+	workers   map[*worker]bool   // running workers
+	shed      pipeline.ShedStats // by workers that have ended
+	evicted   uint64             // flows evicted by workers that have ended
 
-	mu        sync.Mutex
-	base      context.Context // of Run; nil before it and after it has ended
-	wg        sync.WaitGroup  // replays
-	jobs      []*replay       // newest first
-	number    uint64
-	forgotten uint64 // packets of replays that are no longer among the jobs
+	mu                sync.Mutex
+	runCtx            context.Context // of Run; nil before it and after it has ended
+	wg                sync.WaitGroup  // replays
+	jobs              []*replay       // newest first
+	lastReplayNumber  uint64
+	droppedJobPackets uint64 // packets of replays that are no longer in jobs
 }
 
 // New returns a Sensor. Nothing runs before Run.
@@ -122,28 +131,29 @@ func New(cfg Config) (*Sensor, error) {
 	if cfg.Pipeline.Budget == nil {
 		cfg.Pipeline.Budget = budget.New(0) // one for all sources and replays
 	}
-	s := &Sensor{cfg: cfg, workers: map[*worker]bool{}, begun: make(chan struct{})}
-	s.logs = newOutlet(context.Background(), s, nil)
+	s := &Sensor{cfg: cfg, workers: map[*worker]bool{}, started: make(chan struct{})}
+	s.eventAlerts = newAlertSink(context.Background(), s, nil)
 	for _, c := range cfg.Sources {
-		s.sources = append(s.sources, newWatched(c))
+		s.sources = append(s.sources, newSupervisedSource(c))
 	}
 	s.recording.Store(cfg.Evidence != nil && !cfg.EvidenceOff)
 	return s, nil
 }
 
-// Run runs the configured sources, and replays as they are asked for, until ctx ends; then it waits for all of them and returns nil.
+// Run runs the configured sources, and replays on request, until ctx ends. It then waits for all of them and returns
+// nil.
 func (s *Sensor) Run(ctx context.Context) error {
 	s.mu.Lock()
-	s.base = ctx
+	s.runCtx = ctx
 	s.mu.Unlock()
-	close(s.begun)
-	var sources, beside sync.WaitGroup
-	besideCtx, endBeside := context.WithCancel(context.WithoutCancel(ctx)) // it outlives the workers
-	defer endBeside()
-	for _, run := range s.cfg.Beside {
-		beside.Go(func() {
-			if err := run(besideCtx); err != nil && besideCtx.Err() == nil {
-				s.cfg.Logger.Error("a part of the sensor has ended", "error", err)
+	close(s.started)
+	var sources, background sync.WaitGroup
+	backgroundCtx, stopBackground := context.WithCancel(context.WithoutCancel(ctx)) // it outlives the workers
+	defer stopBackground()
+	for _, run := range s.cfg.Background {
+		background.Go(func() {
+			if err := run(backgroundCtx); err != nil && backgroundCtx.Err() == nil {
+				s.cfg.Logger.Error("a sensor background task has stopped", "error", err)
 			}
 		})
 	}
@@ -160,19 +170,19 @@ func (s *Sensor) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			tick.Stop()
 		case now := <-tick.C:
-			s.logs.advance(now)
+			s.eventAlerts.advance(now)
 			s.watchHealth(now)
 		}
 	}
 	s.setRunning(nil)
 	sources.Wait()
 	s.mu.Lock()
-	s.base = nil // no replay starts any more
+	s.runCtx = nil // no more replays can start
 	s.mu.Unlock()
 	s.wg.Wait()
-	endBeside()
-	beside.Wait()
-	if s.cfg.Evidence != nil { // every worker has ended: what they cut is written
+	stopBackground()
+	background.Wait()
+	if s.cfg.Evidence != nil { // every worker has ended, so closing writes all their evidence
 		if err := s.cfg.Evidence.Close(); err != nil {
 			s.cfg.Logger.Error("evidence is missing on disk", "error", err)
 		}
@@ -180,55 +190,60 @@ func (s *Sensor) Run(ctx context.Context) error {
 	return nil
 }
 
-// NewJudge makes a judge for events that others collect: its alerts are folded and go the way of all others. nil when nobody looks at events.
-func (s *Sensor) NewJudge() Judge { return s.newJudge(s.logs) }
+// NewEvaluator creates an evaluator for events that other components collect. Its alerts are aggregated and forwarded
+// like all others. It returns nil if events are not evaluated.
+func (s *Sensor) NewEvaluator() Evaluator { return s.newEvaluator(s.eventAlerts) }
 
-func (s *Sensor) newJudge(out *outlet) Judge {
-	if s.cfg.Judge == nil {
+func (s *Sensor) newEvaluator(out *alertSink) Evaluator {
+	if s.cfg.NewEvaluator == nil {
 		return nil
 	}
-	return s.cfg.Judge(func(a *alert.Alert) {
+	return s.cfg.NewEvaluator(func(a *alert.Alert) {
 		a.ID = s.cfg.Intake.NewID()
 		out.raise(a)
 	})
 }
 
-// Raise takes an alert of somebody who watches something other than packets and events.
+// Raise accepts an alert from a component that monitors something other than packets and events.
 func (s *Sensor) Raise(a *alert.Alert) {
 	a.ID = s.cfg.Intake.NewID()
-	s.logs.raise(a)
+	s.eventAlerts.raise(a)
 }
 
-// Flush sends the counts of repeats that are still held of alerts in collected events: their judges have ended.
-func (s *Sensor) Flush() { s.logs.flush() }
+// Flush sends the pending repeat counts of alerts from collected events. Call it after their evaluators have stopped.
+func (s *Sensor) Flush() { s.eventAlerts.flush() }
 
-// watched is a configured source and how it is doing.
-type watched struct {
+// supervisedSource is a configured source and its state.
+type supervisedSource struct {
 	Source
-	last  lastPackets
-	first chan error // how the first attempt to open went
+	last      lastPackets
+	firstOpen chan error // result of the first attempt to open it
 
-	cancel context.CancelFunc // these two under sourcesMu; nil before the start
+	cancel context.CancelFunc // cancel and ended are guarded by sourcesMu; nil before the start
 	ended  chan struct{}
 
-	mu     sync.Mutex
-	state  string
-	err    error
-	runs   []source.Source // being read now
-	before source.Counters // of runs that have ended
-	out    *outlet
+	mu            sync.Mutex
+	state         string
+	err           error
+	runs          []source.Source // currently being read
+	endedCounters source.Counters // counters of runs that have ended
+	out           *alertSink
 }
 
-func (w *watched) set(state string, err error, out *outlet, runs []source.Source) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	for _, r := range w.runs {
-		w.before = sum(w.before, r.Counters())
+// set changes the source's state and its current runs, and keeps the counters of the previous runs.
+func (s *supervisedSource) set(state string, err error, out *alertSink, runs []source.Source) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, r := range s.runs {
+		s.endedCounters = addCounters(s.endedCounters, r.Counters())
 	}
-	w.state, w.err, w.out, w.runs = state, err, out, runs
+	s.state = state
+	s.err = err
+	s.out = out
+	s.runs = runs
 }
 
-func sum(a, b source.Counters) source.Counters {
+func addCounters(a, b source.Counters) source.Counters {
 	a.Frames += b.Frames
 	a.Bytes += b.Bytes
 	a.Filtered += b.Filtered
@@ -240,100 +255,107 @@ func sum(a, b source.Counters) source.Counters {
 }
 
 // supervise keeps a live source running; a file runs once.
-func (s *Sensor) supervise(ctx context.Context, w *watched) {
-	retry := task.Backoff{First: retryFirst, Max: retryMost}
+func (s *Sensor) supervise(ctx context.Context, src *supervisedSource) {
+	retry := task.Backoff{First: minRetryDelay, Max: maxRetryDelay}
 	for {
 		began := time.Now()
-		err := s.runSource(ctx, w)
-		w.tellOpened(err)
+		err := s.runSource(ctx, src)
+		src.reportOpened(err)
 		switch {
 		case ctx.Err() != nil:
-			w.set("stopped", nil, nil, nil)
+			src.set("stopped", nil, nil, nil)
 			return
-		case err == nil && w.Path != "":
-			w.set("done", nil, nil, nil)
-			s.cfg.Logger.Info("capture file has been read", "source", w.Name)
+		case err == nil && src.Path != "":
+			src.set("done", nil, nil, nil)
+			s.cfg.Logger.Info("capture file has been read", "source", src.Name)
 			return
-		case w.Path != "":
-			w.set("failed", err, nil, nil)
-			s.cfg.Logger.Error("capture file cannot be read", "source", w.Name, "error", err)
+		case src.Path != "":
+			src.set("failed", err, nil, nil)
+			s.cfg.Logger.Error("capture file cannot be read", "source", src.Name, "error", err)
 			return
 		}
 		if time.Since(began) > time.Minute {
 			retry.Reset()
 		}
 		wait := retry.Next()
-		w.set("retrying", err, nil, nil)
-		s.cfg.Logger.Error("capture has ended: trying again", "source", w.Name, "error", err, "in", wait)
+		src.set("retrying", err, nil, nil)
+		s.cfg.Logger.Error("capture has ended: trying again", "source", src.Name, "error", err, "in", wait)
 		if !task.Sleep(ctx, wait) {
 			return
 		}
 	}
 }
 
-func (s *Sensor) runSource(ctx context.Context, w *watched) error {
+func (s *Sensor) runSource(ctx context.Context, supervised *supervisedSource) error {
 	var runs []source.Source
 	var job *ingest.Job
-	if w.Path != "" {
-		src, err := s.cfg.OpenFile(w.Source, w.Speed > 0)
+	if supervised.Path != "" {
+		// A file that is played at a set speed has its packet times shifted to the present.
+		src, err := s.cfg.OpenFile(supervised.Source, supervised.Speed > 0)
 		if err != nil {
 			return err
 		}
-		runs, job = []source.Source{src}, &ingest.Job{}
+		runs = []source.Source{src}
+		job = &ingest.Job{}
 	} else {
 		var err error
-		if runs, err = s.cfg.OpenInterface(w.Source, func(why error) { s.notice(w, why) }); err != nil {
+		runs, err = s.cfg.OpenInterface(supervised.Source, func(cause error) { s.onInterfaceChange(supervised, cause) })
+		if err != nil {
 			return err
 		}
 	}
-	out := newOutlet(ctx, s, job)
-	if w.Path != "" && w.Speed <= 0 {
-		out.replayed, out.grouped = w.Name, true
+	out := newAlertSink(ctx, s, job)
+	if supervised.Path != "" && supervised.Speed <= 0 {
+		out.replayName = supervised.Name
+		out.batching = true
 	}
-	w.set("running", nil, out, runs)
+	supervised.set("running", nil, out, runs)
 	defer out.flush()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	errs := make(chan error, len(runs))
 	for _, src := range runs {
 		go func() { // waited for below
-			err := s.pump(ctx, sampled{src, w}, s.newWorker(w.Name, out), out)
-			cancel() // one worker of an interface that ends takes the others with it: they share the traffic
+			err := s.pump(ctx, samplingSource{src, supervised}, s.newWorker(supervised.Name, out), out)
+			cancel() // the workers of an interface share its traffic, so they end together
 			errs <- err
 		}()
 	}
-	var faults []error
+	var runErrs []error
 	for range runs {
-		faults = append(faults, <-errs)
+		runErrs = append(runErrs, <-errs)
 	}
-	return errors.Join(faults...)
+	return errors.Join(runErrs...)
 }
 
-// notice tells that an interface has gone, or is captured again. Its workers have stayed, with all they know of their flows.
-func (s *Sensor) notice(w *watched, why error) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if w.err = why; why != nil {
-		w.state = "waiting"
-		s.cfg.Logger.Error("nothing is captured until the interface comes back", "source", w.Name, "error", why)
+// onInterfaceChange records that an interface has gone away, or is being captured again. Its workers keep running with
+// their flow state.
+func (s *Sensor) onInterfaceChange(src *supervisedSource, cause error) {
+	src.mu.Lock()
+	defer src.mu.Unlock()
+	src.err = cause
+	if cause != nil {
+		src.state = "waiting"
+		s.cfg.Logger.Error("nothing is captured until the interface comes back", "source", src.Name, "error", cause)
 		return
 	}
-	w.state = "running"
-	s.cfg.Logger.Info("the interface is captured again", "source", w.Name)
+	src.state = "running"
+	s.cfg.Logger.Info("the interface is captured again", "source", src.Name)
 }
 
-// pump moves frames from src through w until the source ends or ctx does, then ends all flows.
-func (s *Sensor) pump(ctx context.Context, src source.Source, w *worker, out *outlet) (err error) {
+// pump feeds frames from src to w until the source or ctx ends, and then ends all flows.
+func (s *Sensor) pump(ctx context.Context, src source.Source, w *worker, out *alertSink) (err error) {
 	defer func() {
-		// A packet that breaks the program must cost one source, not the node: everything else goes on, and a person is told.
+		// A packet that causes a panic must stop only its source, not the node. The panic is logged.
 		if r := recover(); r != nil {
-			err = fmt.Errorf("broke on a packet: %v", r)
-			s.cfg.Logger.Error("detection broke on a packet: this is a bug, please report it", "panic", fmt.Sprint(r))
+			err = fmt.Errorf("internal error while processing a packet: %v", r)
+			s.cfg.Logger.Error("detection failed on a packet: this is a bug, please report it", "panic", fmt.Sprint(r))
 		}
 		s.retire(w)
 	}()
 	err = src.Run(ctx, func(f *source.Frame) error {
 		w.frame(f)
+		// An empty frame carries no packet and only advances the time.
 		if len(f.Data) == 0 && f.OrigLen == 0 {
 			out.advance(f.Time)
 		}
@@ -343,28 +365,37 @@ func (s *Sensor) pump(ctx context.Context, src source.Source, w *worker, out *ou
 	return err
 }
 
-// Counts returns how many alerts detectors raised since the start, and how many records folding made of them.
+// Counts returns how many alerts detectors have raised since the start, and how many records aggregation made of them.
 func (s *Sensor) Counts() (raised, emitted uint64) {
 	return s.total.raised.Load(), s.total.emitted.Load()
 }
 
-// Sources tells how the configured sources are doing.
+// Sources returns the status of the configured sources.
 func (s *Sensor) Sources() []api.CaptureStatus {
 	list := []api.CaptureStatus{}
-	for _, w := range s.list() {
-		w.mu.Lock()
-		c := w.before
-		for _, r := range w.runs {
-			c = sum(c, r.Counters())
+	for _, src := range s.currentSources() {
+		src.mu.Lock()
+		c := src.endedCounters
+		for _, r := range src.runs {
+			c = addCounters(c, r.Counters())
 		}
-		st := api.CaptureStatus{Name: w.Name, Kind: "pcap", State: w.state, Packets: c.Frames, Bytes: c.Bytes, Dropped: c.KernelDrops, Outages: c.Outages}
-		if w.Interface != "" {
-			st.Kind, st.Interface = "interface", w.Interface
+		st := api.CaptureStatus{
+			Name:    src.Name,
+			Kind:    "pcap",
+			State:   src.state,
+			Packets: c.Frames,
+			Bytes:   c.Bytes,
+			Dropped: c.KernelDrops,
+			Outages: c.Outages,
 		}
-		if w.err != nil {
-			st.Error = w.err.Error()
+		if src.Interface != "" {
+			st.Kind = "interface"
+			st.Interface = src.Interface
 		}
-		w.mu.Unlock()
+		if src.err != nil {
+			st.Error = src.err.Error()
+		}
+		src.mu.Unlock()
 		list = append(list, st)
 	}
 	return list

@@ -57,7 +57,15 @@ type every struct{ emit func(*alert.Alert) }
 
 func (e every) Packet(p *packet.Packet, _ *flow.Flow, _ flow.Direction) {
 	src, dst := netip.MustParseAddrPort("10.0.0.1:1"), netip.MustParseAddrPort("10.0.0.2:2")
-	e.emit(&alert.Alert{ID: alert.NewID(p.Time), Time: p.Time, Detector: alert.Signature, SID: 7, Msg: "x", Src: src, Dst: dst})
+	e.emit(&alert.Alert{
+		ID:       alert.NewID(p.Time),
+		Time:     p.Time,
+		Detector: alert.Signature,
+		SID:      7,
+		Msg:      "x",
+		Src:      src,
+		Dst:      dst,
+	})
 }
 func (every) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Chunk)          {}
 func (every) Transaction(*packet.Packet, *flow.Flow, flow.Direction, proto.Transaction) {}
@@ -85,7 +93,13 @@ func start(t *testing.T, window time.Duration, sources []Source, files map[strin
 }
 
 // startWith is start with other settings.
-func startWith(t *testing.T, window time.Duration, sources []Source, files map[string]func() *tape, change func(*Config)) *bench {
+func startWith(
+	t *testing.T,
+	window time.Duration,
+	sources []Source,
+	files map[string]func() *tape,
+	change func(*Config),
+) *bench {
 	t.Helper()
 	b := &bench{ids: map[string]int{}, files: files}
 	codec, err := journal.NewCodec()
@@ -93,7 +107,7 @@ func startWith(t *testing.T, window time.Duration, sources []Source, files map[s
 		t.Fatal(err)
 	}
 	b.in, err = ingest.New(ingest.Config{
-		Site: "440106", Codec: codec, Sealer: plain{}, Queue: 4, Permanent: func(error) bool { return false },
+		Site: "440106", Codec: codec, Sealer: plain{}, Queue: 4, IsPermanent: func(error) bool { return false },
 		Append: func(_ context.Context, batches [][]byte) (answers []journal.Answer, err error) {
 			b.mu.Lock()
 			defer b.mu.Unlock()
@@ -189,7 +203,7 @@ func TestReplaysCountSeparatelyAndWaitForTheLedger(t *testing.T) {
 		}
 	}
 	for _, j := range b.sensor.jobs {
-		if j.work != nil || j.out != nil {
+		if j.worker != nil || j.sink != nil {
 			t.Errorf("replay %s has ended and keeps the memory of its worker", j.id)
 		}
 	}
@@ -216,7 +230,10 @@ func TestReplayBackPressureLosesNothing(t *testing.T) {
 }
 
 func TestReplayCancelAndRefusals(t *testing.T) {
-	b := start(t, 0, nil, map[string]func() *tape{"hold": func() *tape { return &tape{n: 1, hold: true} }, "bad": func() *tape { return &tape{fail: errors.New("cut short")} }})
+	b := start(t, 0, nil, map[string]func() *tape{
+		"hold": func() *tape { return &tape{n: 1, hold: true} },
+		"bad":  func() *tape { return &tape{fail: errors.New("cut short")} },
+	})
 	hold := file(t, "hold")
 	j := startReplay(t, b, api.ReplayRequest{Path: hold})
 	got, err := b.sensor.Cancel(t.Context(), j.ID)
@@ -239,7 +256,7 @@ func TestReplayCancelAndRefusals(t *testing.T) {
 	if _, err := b.sensor.Wait(t.Context(), "r99"); api.CodeOf(err) != api.CodeNotFound {
 		t.Error(err)
 	}
-	for range replaysAtOnce {
+	for range maxConcurrentReplays {
 		startReplay(t, b, api.ReplayRequest{Path: hold})
 	}
 	try(hold, api.CodeBusy)
@@ -248,7 +265,9 @@ func TestReplayCancelAndRefusals(t *testing.T) {
 func TestConfiguredSources(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tries := 0
-		b := start(t, time.Minute, []Source{{Name: "f", Path: "/x/file"}, {Name: "i", Interface: "eth0"}, {Name: "none", Path: "/x/none"}}, map[string]func() *tape{
+		b := start(t, time.Minute, []Source{
+			{Name: "f", Path: "/x/file"}, {Name: "i", Interface: "eth0"}, {Name: "none", Path: "/x/none"},
+		}, map[string]func() *tape{
 			"file": func() *tape { return &tape{n: 10} },
 			"eth0": func() *tape {
 				if tries++; tries < 3 {
@@ -259,7 +278,8 @@ func TestConfiguredSources(t *testing.T) {
 		})
 		<-time.After(10 * time.Second)
 		st := b.sensor.Sources()
-		if st[0].State != "done" || st[0].Packets != 10 || st[1].State != "running" || st[1].Packets != 5 || st[2].State != "failed" || st[2].Error != "not a capture" {
+		if st[0].State != "done" || st[0].Packets != 10 || st[1].State != "running" || st[1].Packets != 5 ||
+			st[2].State != "failed" || st[2].Error != "not a capture" {
 			t.Errorf("%+v", st)
 		}
 		if n := b.count(); n != 2+1+1+2 {

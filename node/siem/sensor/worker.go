@@ -16,38 +16,42 @@ import (
 	"fengsui/node/siem/sensor/governor"
 )
 
-// worker is one pipeline with what stands around it: the recorder of evidence in front, and the guard between pipeline and judge.
+// worker is one pipeline with its helpers: the evidence recorder in front of it, and the annotator between the pipeline
+// and its detector.
 type worker struct {
 	source string
 
-	pipe  *pipeline.Pipeline
-	tap   *recent.Tap
-	guard *guard
-	rec   *evidence.Recorder // nil: no evidence is kept
-	seen  *observer          // nil: no events are kept
+	pipe      *pipeline.Pipeline
+	tap       *recent.Tap
+	annotator *annotator
+	rec       *evidence.Recorder // nil: no evidence is kept
+	observer  *observer          // nil: no events are kept
 }
 
-// newWorker makes the worker of a source or replay of that name; retire ends it.
-func (s *Sensor) newWorker(name string, out *outlet) *worker {
+// newWorker creates a worker for the named source or replay. retire ends it.
+func (s *Sensor) newWorker(name string, out *alertSink) *worker {
 	w := &worker{tap: s.sample.NewTap()}
-	var list []pipeline.Inspector
+	var inspectors []pipeline.Inspector
 	if s.recording.Load() {
 		w.rec = s.cfg.Evidence.NewRecorder()
-		list = append(list, w.rec) // first: a frame belongs to its flow before an alert asks for it
+		// first, so that a frame is assigned to its flow before an alert requests it
+		inspectors = append(inspectors, w.rec)
 	}
-	g := &guard{zones: s.cfg.Zones, rec: w.rec, id: s.cfg.Intake.NewID, out: out, raise: out.take}
-	g.judge, w.guard = s.cfg.Inspector(g.alert), g
+	an := &annotator{zones: s.cfg.Zones, rec: w.rec, newID: s.cfg.Intake.NewID, out: out, raise: out.addAlert}
+	an.detector = s.cfg.Inspector(an.onAlert)
+	w.annotator = an
 	cfg := s.cfg.Pipeline
 	if s.cfg.Governor != nil {
 		cfg.Load = s.cfg.Governor
 	}
 	var sink pipeline.Sink
 	if s.cfg.Events != nil {
-		w.seen = observe(s.cfg.Events, s.newJudge(out), name, out.job != nil)
-		w.seen.enrich, w.seen.replayed = s.cfg.Enrich, out.replayed != ""
-		sink = zone.NewSink(s.cfg.Zones, w.seen)
+		w.observer = newObserver(s.cfg.Events, s.newEvaluator(out), name, out.job != nil)
+		w.observer.enrich = s.cfg.Enrich
+		w.observer.replayed = out.replayName != ""
+		sink = zone.NewSink(s.cfg.Zones, w.observer)
 	}
-	w.source, w.pipe = name, pipeline.New(cfg, append(list, g), sink)
+	w.source, w.pipe = name, pipeline.New(cfg, append(inspectors, an), sink)
 	s.workersMu.Lock()
 	s.workers[w] = true
 	s.workersMu.Unlock()
@@ -60,18 +64,19 @@ func (w *worker) frame(f *source.Frame) {
 	}
 	w.tap.Frame(f)
 	w.pipe.Frame(f)
-	w.guard.expire(f.Time)
-	if w.seen != nil {
-		w.seen.tick()
+	w.annotator.expire(f.Time)
+	if w.observer != nil {
+		w.observer.tick()
 	}
 }
 
-// retire takes a worker that has ended out of the books; what it counted stays.
+// retire unregisters a worker that has ended, and keeps its counters.
 func (s *Sensor) retire(w *worker) {
-	w.guard.release(func(*alert.Alert) bool { return true })
+	// Forward all alerts that are still waiting for a response.
+	w.annotator.release(func(*alert.Alert) bool { return true })
 	w.tap.Flush()
-	if w.seen != nil {
-		w.seen.close()
+	if w.observer != nil {
+		w.observer.close()
 	}
 	if w.rec != nil {
 		s.cfg.Evidence.Release(w.rec)
@@ -81,49 +86,54 @@ func (s *Sensor) retire(w *worker) {
 	if s.workers[w] {
 		delete(s.workers, w)
 		w.pipe.Close()
-		s.health.keep(w)
+		s.health.addEndedWorker(w)
 		s.evicted += w.pipe.Stats().Flows.Evicted
 		st := w.pipe.Stats().Shed
-		st.Level, st.Budget.Most, st.Budget.Held = 0, 0, [budget.Uses]int64{}
+		// Keep only the cumulative counters. The level and the memory in use no longer apply.
+		st.Level = 0
+		st.Budget.Most = 0
+		st.Budget.Held = [budget.Uses]int64{}
 		s.shed = addShed(s.shed, st)
 	}
 }
 
-// Flows tells how many flows are open, and how many were ended to make room since the start.
+// Flows returns how many flows are open, and how many were evicted since the start.
 func (s *Sensor) Flows() (open int64, evicted uint64) {
 	s.workersMu.Lock()
 	defer s.workersMu.Unlock()
 	evicted = s.evicted
 	for w := range s.workers {
 		flows := w.pipe.Stats().Flows
-		open, evicted = open+int64(flows.Now), evicted+flows.Evicted
+		open = open + int64(flows.Now)
+		evicted = evicted + flows.Evicted
 	}
 	return open, evicted
 }
 
-// Folds tells how many alerts the fullest source is folding, and how many passed unfolded for want of room since the start.
-func (s *Sensor) Folds() (most int64, unfolded uint64) {
+// Folds returns the largest number of alerts that one source is aggregating, and how many alerts bypassed aggregation
+// for lack of capacity since the start.
+func (s *Sensor) Folds() (largest int64, unfolded uint64) {
 	s.workersMu.Lock()
 	defer s.workersMu.Unlock()
-	most = s.logs.folding.Load()
+	largest = s.eventAlerts.folding.Load()
 	for w := range s.workers {
-		most = max(most, w.guard.out.folding.Load())
+		largest = max(largest, w.annotator.out.folding.Load())
 	}
-	return most, s.total.unfolded.Load()
+	return largest, s.total.unfolded.Load()
 }
 
-// Recent is a sample of the latest traffic.
+// Recent returns a sample of the latest traffic.
 func (s *Sensor) Recent() recent.Traffic { return s.sample.Traffic() }
 
-// Reads tells whether packets are being read.
-func (s *Sensor) Reads() bool {
+// IsReading reports whether packets are being read.
+func (s *Sensor) IsReading() bool {
 	s.workersMu.Lock()
 	defer s.workersMu.Unlock()
 	return len(s.workers) > 0
 }
 
-// Load tells what the process uses, the load level that follows, and what workers have shed since the start. The zero status means that no
-// governor runs.
+// Load returns the process's resource usage with the resulting load level, and the traffic that workers have shed since
+// the start. A zero status means that no governor runs.
 func (s *Sensor) Load() (governor.Status, pipeline.ShedStats) {
 	s.workersMu.Lock()
 	shed := s.shed
@@ -139,6 +149,7 @@ func (s *Sensor) Load() (governor.Status, pipeline.ShedStats) {
 
 func addShed(a, b pipeline.ShedStats) pipeline.ShedStats {
 	a.Level = max(a.Level, b.Level)
+	// Cuts counts the flow directions whose payload was no longer matched.
 	a.Cuts += b.Cuts
 	a.CutBytes += b.CutBytes
 	a.Flows += b.Flows
@@ -148,7 +159,7 @@ func addShed(a, b pipeline.ShedStats) pipeline.ShedStats {
 	return a
 }
 
-// Evidence tells what was kept of alerts' packets; false when none are kept.
+// Evidence returns the statistics of stored evidence. It returns false if evidence is not being stored.
 func (s *Sensor) Evidence() (evidence.Stats, bool) {
 	if !s.recording.Load() {
 		return evidence.Stats{}, false
@@ -156,98 +167,106 @@ func (s *Sensor) Evidence() (evidence.Stats, bool) {
 	return s.cfg.Evidence.Stats(), true
 }
 
-// guard stands between a pipeline and its judge, and completes alerts with the zones of their flow and the name of their evidence. It belongs
-// to the worker's goroutine.
-type guard struct {
-	judge pipeline.Inspector
-	zones *zone.Table
-	rec   *evidence.Recorder
-	id    func() journal.ID // of the record that the alert becomes; its evidence has the same name
-	out   *outlet
-	raise func(raised)
+// annotator wraps a pipeline's detector, and adds the flow's zones and the name of the evidence to its alerts. It is
+// used only by the worker's goroutine.
+type annotator struct {
+	detector pipeline.Inspector
+	zones    *zone.Table
+	rec      *evidence.Recorder
+	newID    func() journal.ID // generates the id of the alert's record, which also names its evidence
+	out      *alertSink
+	raise    func(raisedAlert)
 
-	flow *flow.Flow // of the call that is under way
-	p    *packet.Packet
+	flow   *flow.Flow // the flow of the current call
+	packet *packet.Packet
 
-	waiting []raised // for a response, the oldest first
+	waiting []raisedAlert // alerts waiting for a response, oldest first
 }
 
 // Packet implements pipeline.Inspector.
-func (g *guard) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
-	g.flow, g.p = f, p
-	g.judge.Packet(p, f, dir)
-	g.flow, g.p = nil, nil
+func (an *annotator) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
+	an.flow = f
+	an.packet = p
+	an.detector.Packet(p, f, dir)
+	an.flow = nil
+	an.packet = nil
 }
 
 // Stream implements pipeline.Inspector.
-func (g *guard) Stream(p *packet.Packet, f *flow.Flow, dir flow.Direction, c *stream.Chunk) {
-	g.flow, g.p = f, p
-	g.judge.Stream(p, f, dir, c)
+func (an *annotator) Stream(p *packet.Packet, f *flow.Flow, dir flow.Direction, c *stream.Chunk) {
+	an.flow = f
+	an.packet = p
+	an.detector.Stream(p, f, dir, c)
 }
 
 // Transaction implements pipeline.Inspector.
-func (g *guard) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction) {
-	g.flow, g.p = f, p
-	if len(g.waiting) > 0 && dir == flow.ToClient {
-		g.answered(f, tx)
+func (an *annotator) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction) {
+	an.flow = f
+	an.packet = p
+	if len(an.waiting) > 0 && dir == flow.ToClient {
+		an.applyResponse(f, tx)
 	}
-	g.judge.Transaction(p, f, dir, tx)
+	an.detector.Transaction(p, f, dir, tx)
 }
 
 // FlowEnd implements pipeline.Inspector.
-func (g *guard) FlowEnd(f *flow.Flow) {
-	g.flow, g.p = f, nil
-	g.judge.FlowEnd(f)
-	if len(g.waiting) > 0 {
-		g.release(func(a *alert.Alert) bool { return a.FlowID == f.ID })
+func (an *annotator) FlowEnd(f *flow.Flow) {
+	an.flow = f
+	an.packet = nil
+	an.detector.FlowEnd(f)
+	if len(an.waiting) > 0 {
+		an.release(func(a *alert.Alert) bool { return a.FlowID == f.ID })
 	}
-	g.flow = nil
+	an.flow = nil
 }
 
-// alert completes a finding of the judge and hands it on.
-func (g *guard) alert(a *alert.Alert) {
-	a.ID = g.id()
-	if f := g.flow; f != nil && f.ID == a.FlowID && a.Client == alert.SideUnknown {
-		if a.Client = alert.SideSource; a.Src == f.Server && a.Dst == f.Client {
+// onAlert annotates an alert from the detector and forwards it.
+func (an *annotator) onAlert(a *alert.Alert) {
+	a.ID = an.newID()
+	// If the detector did not say which end is the client, derive it from the flow.
+	if f := an.flow; f != nil && f.ID == a.FlowID && a.Client == alert.SideUnknown {
+		a.Client = alert.SideSource
+		if a.Src == f.Server && a.Dst == f.Client {
 			a.Client = alert.SideDestination
 		}
 	}
-	if g.zones.Empty() && g.rec == nil {
-		g.pass(raised{Alert: a})
+	if an.zones.Empty() && an.rec == nil {
+		an.forwardOrHold(raisedAlert{Alert: a})
 		return
 	}
-	extra := make(map[string][]string, len(a.Metadata)+5) // the rule's own map is shared by all its alerts
+	metadata := make(map[string][]string, len(a.Metadata)+5) // the rule's own map is shared by all its alerts
 	for k, v := range a.Metadata {
-		extra[k] = v
+		metadata[k] = v
 	}
-	if !g.zones.Empty() {
-		vlan, vni := g.tags()
-		g.zones.Path(a.Src.Addr(), a.Dst.Addr(), vlan, vni).Label(extra)
+	if !an.zones.Empty() {
+		vlan, vni := an.tags()
+		an.zones.Path(a.Src.Addr(), a.Dst.Addr(), vlan, vni).Label(metadata)
 	}
-	if a.Metadata = extra; g.rec == nil {
-		g.pass(raised{Alert: a})
+	a.Metadata = metadata
+	if an.rec == nil {
+		an.forwardOrHold(raisedAlert{Alert: a})
 		return
 	}
-	x := &exhibit{rec: g.rec, out: g.out, flowID: a.FlowID}
-	if x.flowID == 0 && g.flow != nil { // an alert that has waited is raised during another flow's packet
-		x.flowID = g.flow.ID
+	pending := &pendingEvidence{rec: an.rec, sink: an.out, flowID: a.FlowID}
+	if pending.flowID == 0 && an.flow != nil { // a delayed alert may be raised during another flow's packet
+		pending.flowID = an.flow.ID
 	}
-	g.pass(raised{a, x})
+	an.forwardOrHold(raisedAlert{a, pending})
 }
 
-// tags returns the innermost VLAN and the VNI of what is being judged.
-func (g *guard) tags() (vlan uint16, vni uint32) {
+// tags returns the innermost VLAN and the VNI of the flow or packet under inspection.
+func (an *annotator) tags() (vlan uint16, vni uint32) {
 	switch {
-	case g.flow != nil:
-		if n := g.flow.VLANs; n > 0 {
-			vlan = g.flow.VLAN[n-1]
+	case an.flow != nil:
+		if n := an.flow.VLANs; n > 0 {
+			vlan = an.flow.VLAN[n-1]
 		}
-		return vlan, g.flow.VNI
-	case g.p != nil:
-		if n := g.p.VLANs; n > 0 {
-			vlan = g.p.VLAN[n-1]
+		return vlan, an.flow.VNI
+	case an.packet != nil:
+		if n := an.packet.VLANs; n > 0 {
+			vlan = an.packet.VLAN[n-1]
 		}
-		return vlan, g.p.VNI
+		return vlan, an.packet.VNI
 	}
 	return 0, 0
 }

@@ -16,50 +16,64 @@ import (
 	"fengsui/node/siem/collector"
 )
 
-// confinable is an input that follows files of this machine.
+// confinable is an input that tails local files, and can be restricted to some paths.
 type confinable interface{ Confine(tail.Scope) }
 
-// scope is what an input that was made over the network may read.
-func scope(file *config.Config) tail.Scope {
+// remoteScope returns the paths that an input created over the network may read.
+func remoteScope(file *config.Config) tail.Scope {
 	c := file.Console
-	secret := []string{file.Data, file.Path, file.PassphraseFile, c.Key, c.Certificate, c.PassphraseFile, c.TLCP.SigningKey, c.TLCP.EncryptionKey}
-	return tail.Scope{Within: c.LogDirectories, Except: slices.DeleteFunc(secret, func(path string) bool { return path == "" })}
+	secret := []string{
+		file.Data, file.Path, file.PassphraseFile, c.Key,
+		c.Certificate, c.PassphraseFile, c.TLCP.SigningKey, c.TLCP.EncryptionKey,
+	}
+	return tail.Scope{
+		Within: c.LogDirectories,
+		Except: slices.DeleteFunc(secret, func(path string) bool { return path == "" }),
+	}
 }
 
-// remoteTypes are the inputs that may be made over the network. The others connect to an address of the caller's choice, and send it the content of a file.
+// remoteTypes lists the input types that may be created over the network. The others connect to an address of the
+// caller's choice, and send it the content of a file.
 func remoteTypes() []string {
 	return []string{"syslog", "http", "file", "journald", "suricata", "zeek", "netflow", "snmptrap", "wef", "agent"}
 }
 
-// permitted refuses an input by which somebody of the console would read what only the node's operator may.
-func permitted(was *state, c api.CollectChange, in config.Input) error {
+// checkRemoteInput refuses an input that would let a console user read files that only the node's operator may read.
+func checkRemoteInput(current *state, c api.CollectorChange, in config.Input) error {
 	const operator = "the node's operator can do that: fengsui input add"
 	if !slices.Contains(remoteTypes(), in.Type) {
-		return api.Problemf(api.CodeNotAllowed, operator, "an input of type %s connects to other machines, and cannot be set from the console", in.Type)
+		return api.Problemf(api.CodeNotAllowed, operator,
+			"an input of type %s connects to other machines, and cannot be set from the console", in.Type)
 	}
 	var before map[string]string
-	for _, it := range was.inputs {
+	for _, it := range current.inputs {
 		if it.origin == api.OriginAPI && it.name == c.Name && it.input.Type == in.Type {
 			before = it.input.Files()
 		}
 	}
 	for key, path := range in.Files() {
+		// A setting may refer to a file only if the request carries the file's text, or the input already used that
+		// path.
 		if _, sent := c.Files[key]; path != "" && !sent && path != before[key] {
-			return api.Problemf(api.CodeNotAllowed, "send its text under files; to name a file, ask the node's operator", "%s cannot name a file of the machine from the console", key)
+			return api.Problemf(api.CodeNotAllowed,
+				"send its text under files; to name a file, ask the node's operator",
+				"%s cannot name a file of the machine from the console", key)
 		}
 	}
-	s := scope(was.file)
-	for _, pattern := range patterns(in) {
-		if slices.Contains(strings.Split(pattern, "/"), "..") || !s.Allows(existing(pattern)) {
-			return api.Problemf(api.CodeNotAllowed, "the node's operator names such directories in console.log_directories",
-				"%s is outside the directories whose logs may be read from the console: %s", pattern, strings.Join(s.Within, ", "))
+	s := remoteScope(current.file)
+	for _, pattern := range localPatterns(in) {
+		if slices.Contains(strings.Split(pattern, "/"), "..") || !s.Allows(existingPrefix(pattern)) {
+			return api.Problemf(api.CodeNotAllowed,
+				"the node's operator names such directories in console.log_directories",
+				"%s is outside the directories whose logs may be read from the console: %s", pattern,
+				strings.Join(s.Within, ", "))
 		}
 	}
 	return nil
 }
 
-// patterns lists what an input reads on this machine.
-func patterns(in config.Input) (out []string) {
+// localPatterns lists the path patterns that an input reads on this machine.
+func localPatterns(in config.Input) (out []string) {
 	values := in.Values()
 	if _, local := in.Run.(confinable); local {
 		list, _ := values["paths"].([]any)
@@ -75,8 +89,8 @@ func patterns(in config.Input) (out []string) {
 
 const wildcards = `*?[\`
 
-// existing is the longest beginning of a pattern that has no wildcard and is there.
-func existing(pattern string) string {
+// existingPrefix returns the longest prefix of a pattern that has no wildcard and exists.
+func existingPrefix(pattern string) string {
 	for pattern = filepath.Clean(pattern); pattern != filepath.Dir(pattern); pattern = filepath.Dir(pattern) {
 		if _, err := os.Lstat(pattern); err == nil && !strings.ContainsAny(pattern, wildcards) {
 			break
@@ -85,30 +99,34 @@ func existing(pattern string) string {
 	return pattern
 }
 
-// readable finds the mistakes by which an input of files would run and read nothing. A file that is not there yet is none.
-func readable(file *config.Config, in config.Input, confined bool) error {
+// checkReadable detects mistakes that would let a file input run without reading anything. A file that does not exist
+// yet is not an error.
+func checkReadable(file *config.Config, in config.Input, confined bool) error {
 	if _, local := in.Run.(confinable); !local {
 		return nil
 	}
-	s := scope(file)
-	for _, pattern := range patterns(in) {
+	s := remoteScope(file)
+	for _, pattern := range localPatterns(in) {
 		dir := filepath.Dir(pattern)
 		for strings.ContainsAny(dir, wildcards) {
 			dir = filepath.Dir(dir)
 		}
-		if err := opens(dir); err != nil {
+		if err := checkCanOpen(dir); err != nil {
 			return err
 		}
 		if info, err := os.Stat(pattern); err == nil && info.IsDir() {
-			return fmt.Errorf("%s is a directory: name the files in it, such as %s", pattern, filepath.Join(pattern, "*.log"))
+			return fmt.Errorf("%s is a directory: name the files in it, such as %s", pattern,
+				filepath.Join(pattern, "*.log"))
 		}
-		names, _ := filepath.Glob(pattern) // the pattern was checked
+		names, _ := filepath.Glob(pattern) // the pattern is already validated
+		// One readable file is enough. Report an error only if none of the eligible files can be opened.
 		var refused error
 		for _, name := range names {
 			if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() || confined && !s.Allows(name) {
 				continue
 			}
-			if refused = opens(name); refused == nil {
+			refused = checkCanOpen(name)
+			if refused == nil {
 				break
 			}
 		}
@@ -119,11 +137,12 @@ func readable(file *config.Config, in config.Input, confined bool) error {
 	return nil
 }
 
-func opens(path string) error {
+func checkCanOpen(path string) error {
 	info, err := os.Stat(path)
-	if err == nil && (info.IsDir() || info.Mode().IsRegular()) { // a pipe would make the open wait
+	if err == nil && (info.IsDir() || info.Mode().IsRegular()) { // opening a named pipe would block
 		var f *os.File
-		if f, err = os.Open(path); err == nil {
+		f, err = os.Open(path)
+		if err == nil {
 			return f.Close()
 		}
 	}
@@ -131,13 +150,15 @@ func opens(path string) error {
 	case errors.Is(err, fs.ErrNotExist):
 		return fmt.Errorf("there is no directory %s on the node's machine", path)
 	case errors.Is(err, fs.ErrPermission):
-		return fmt.Errorf("the node may not read %s: give its user the right, such as by `setfacl -m u:fengsui:rX`, or by the group adm", path)
+		return fmt.Errorf("the node may not read %s: give its user the right, such as by `setfacl -m u:fengsui:rX`, or by the group adm",
+			path)
 	}
 	return err
 }
 
-// portFree tells whether the UDP port of an input is unused. Inputs open theirs so that it can be shared, and two would each get a part of the datagrams.
-func portFree(in config.Input) error {
+// checkPortFree returns an error if an input's UDP port is in use. Inputs open their ports as shareable, so two on one
+// port would each get only some of the datagrams.
+func checkPortFree(in config.Input) error {
 	values := in.Values()
 	if in.Type != "netflow" && in.Type != "snmptrap" && values.Text("protocol") != "udp" {
 		return nil

@@ -17,7 +17,7 @@ import (
 // Names in the data directory.
 const (
 	FileName = "settings.json"
-	filesDir = "settings.d" // tokens and certificates that came with inputs
+	filesDir = "settings.d" // tokens and certificates uploaded with inputs
 )
 
 // stored is the content of settings.json.
@@ -25,23 +25,24 @@ type stored struct {
 	Sources      []entry  `json:"sources,omitempty"`
 	Inputs       []entry  `json:"inputs,omitempty"`
 	HomeNetworks []string `json:"home_networks,omitempty"`
-	Evidence     *bool    `json:"evidence,omitempty"` // nil: nobody has decided
-	Skipped      []string `json:"skipped,omitempty"`  // steps of the setup
+	Evidence     *bool    `json:"evidence,omitempty"` // nil = not set
+	Skipped      []string `json:"skipped,omitempty"`  // skipped setup steps
 }
 
 // entry is one source or input.
 type entry struct {
 	Name     string        `json:"name"`
 	Settings config.Values `json:"settings"`
-	Confined bool          `json:"confined,omitempty"` // made over the network: it reads only in console.log_directories
+	// created over the network, so it may read only in console.log_directories
+	Confined bool `json:"confined,omitempty"`
 }
 
 func index(list []entry, name string) int {
 	return slices.IndexFunc(list, func(e entry) bool { return e.Name == name })
 }
 
-// with returns a copy of the list in which e takes the place of the entry called name, or stands last.
-func with(list []entry, name string, e entry) []entry {
+// upsertEntry returns a copy of list in which e replaces the entry called name, or is appended if there is none.
+func upsertEntry(list []entry, name string, e entry) []entry {
 	list = slices.Clone(list)
 	if i := index(list, name); i >= 0 {
 		list[i] = e
@@ -50,7 +51,7 @@ func with(list []entry, name string, e entry) []entry {
 	return append(list, e)
 }
 
-func read(dir string) (s stored, err error) {
+func readStored(dir string) (s stored, err error) {
 	path := filepath.Join(dir, FileName)
 	text, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -60,7 +61,8 @@ func read(dir string) (s stored, err error) {
 		return s, err
 	}
 	if err := json.Unmarshal(text, &s); err != nil {
-		return s, fmt.Errorf("%s is damaged: %w; correct it, or remove it and add the interfaces and inputs again", path, err)
+		return s, fmt.Errorf("%s is damaged: %w; correct it, or remove it and add the interfaces and inputs again",
+			path, err)
 	}
 	return s, nil
 }
@@ -76,8 +78,8 @@ func (s stored) write(dir string) error {
 	return nil
 }
 
-// keepFile stores the text of a file that an input names, and returns its name relative to the data directory.
-func keepFile(dir, text string) (string, error) {
+// storeFile stores the text of a file that an input names, and returns its path relative to the data directory.
+func storeFile(dir, text string) (string, error) {
 	if err := durable.EnsureDir(filepath.Join(dir, filesDir), 0o700); err != nil {
 		return "", err
 	}
@@ -85,8 +87,8 @@ func keepFile(dir, text string) (string, error) {
 	return name, durable.WriteFile(filepath.Join(dir, name), []byte(text), 0o600)
 }
 
-// sweep removes the stored files that no input names. One that stays is removed by the next change.
-func (s stored) sweep(dir string) {
+// removeUnusedFiles removes the stored files that no input names. If a removal fails, the next change tries again.
+func (s stored) removeUnusedFiles(dir string) {
 	named := map[string]bool{}
 	for _, e := range s.Inputs {
 		for key := range e.Settings {

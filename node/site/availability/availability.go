@@ -1,8 +1,9 @@
 // Package availability computes how much of each month a site was in service.
 //
-// A site is in service while at least one of its nodes runs and reaches a leader with a quorum. Each node notes the spans in which it did, as observations
-// that the other nodes copy. Whatever no span covers is downtime, so a node needs no chance to record its own death. Downtime inside a maintenance window
-// that was announced before it began is planned.
+// A site is in service while at least one of its nodes runs and reaches a leader with a quorum. Each node records the
+// spans in which it did so, in the observation store, which the other nodes copy. Any time that no span covers is
+// downtime, so a node does not need to record its own failure. Downtime counts as planned if it falls inside a
+// maintenance window that was announced in advance.
 package availability
 
 import (
@@ -22,18 +23,19 @@ import (
 )
 
 const (
-	sampleEvery = 10 * time.Second
-	// gapMax is how far apart two good samples of one span may be. More means that the machine stood still, or that its clock was set.
-	gapMax    = 3 * sampleEvery
-	saveEvery = time.Minute // a crash adds at most this to the downtime
-	spansMax  = 1000        // of a node in a month; beyond it the shortest count as downtime
+	sampleInterval = 10 * time.Second
+	// gapMax is the longest gap between two good samples of one span. A longer gap means that the machine was suspended
+	// or that its clock was changed.
+	gapMax       = 3 * sampleInterval
+	saveInterval = time.Minute // a crash adds at most this to the downtime
+	spansMax     = 1000        // per node and month; beyond that, the shortest spans count as downtime
 	// monthsMax is how many months are kept and reported.
-	monthsMax  = 36
-	windowsMax = 1000
-	monthForm  = "2006-01"
+	monthsMax   = 36
+	windowsMax  = 1000
+	monthLayout = "2006-01"
 )
 
-// Config is what a Service needs.
+// Config configures a Service.
 type Config struct {
 	Site         identity.Site
 	Node         string
@@ -43,12 +45,12 @@ type Config struct {
 	Logger       *slog.Logger
 }
 
-// span is from one second to another, since 1970.
+// span is a start and an end time, in Unix seconds.
 type span [2]int64
 
 func (s span) length() int64 { return s[1] - s[0] }
 
-// Service records and reports.
+// Service records uptime and reports availability.
 type Service struct {
 	cfg     Config
 	uptime  *lwwstore.Collection[[]span] // by month and node
@@ -58,11 +60,14 @@ type Service struct {
 	current span // zero while this node is not in service
 }
 
-// New returns the service. Call it before the observations run.
+// New returns the service. Call it before the observation store starts running.
 func New(cfg Config) *Service {
 	return &Service{
 		cfg: cfg, windows: docstore.Open[*MaintenanceWindow](cfg.Docs, "maintenance windows", windowsMax),
-		uptime: lwwstore.Of[[]span](cfg.Observations, lwwstore.Kind{Name: "uptime", Keep: (monthsMax + 1) * 31 * 24 * time.Hour}),
+		uptime: lwwstore.NewCollection[[]span](cfg.Observations, lwwstore.Options{
+			Name: "uptime",
+			TTL:  (monthsMax + 1) * 31 * 24 * time.Hour,
+		}),
 	}
 }
 
@@ -71,17 +76,19 @@ func (s *Service) Run(ctx context.Context) error {
 	var saved time.Time
 	for {
 		began := time.Now()
-		ask, cancel := context.WithTimeout(ctx, sampleEvery)
-		serving := s.cfg.Serving(ask)
+		checkCtx, cancel := context.WithTimeout(ctx, sampleInterval)
+		serving := s.cfg.Serving(checkCtx)
 		cancel()
 		if ctx.Err() != nil {
 			break
 		}
-		if s.save(s.sample(serving)); time.Since(saved) >= saveEvery && serving {
-			s.save(s.open())
+		// Save a span as soon as it ends, and the open span once per saveInterval.
+		s.save(s.sample(serving))
+		if time.Since(saved) >= saveInterval && serving {
+			s.save(s.currentSpan())
 			saved = time.Now()
 		}
-		pause := sampleEvery
+		pause := sampleInterval
 		if !serving {
 			pause = time.Second
 		}
@@ -89,41 +96,43 @@ func (s *Service) Run(ctx context.Context) error {
 			break
 		}
 	}
-	s.save(s.open())
+	s.save(s.currentSpan())
 	s.sample(false)
 	return nil
 }
 
-// sample lengthens the current span, or returns it if it has ended.
+// sample extends the current span, or returns it if it has ended.
 func (s *Service) sample(serving bool) (ended span) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := time.Now().Unix()
-	if serving && s.reaches(now) {
+	if serving && s.continuesSpan(now) {
 		s.current[1] = now
 		return span{}
 	}
-	if ended, s.current = s.current, (span{}); serving {
+	ended = s.current
+	s.current = (span{})
+	if serving {
 		s.current = span{now, now}
 	}
 	return ended
 }
 
-func (s *Service) reaches(now int64) bool {
+func (s *Service) continuesSpan(now int64) bool {
 	return now >= s.current[1] && now-s.current[1] <= int64(gapMax/time.Second)
 }
 
-// open returns the current span up to now.
-func (s *Service) open() span {
+// currentSpan returns the current span, extended to the present.
+func (s *Service) currentSpan() span {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if now := time.Now().Unix(); s.reaches(now) {
+	if now := time.Now().Unix(); s.continuesSpan(now) {
 		return span{s.current[0], now}
 	}
 	return s.current
 }
 
-// save writes a span into the month of its end and the one before; earlier months have their part already.
+// save writes a span into the month of its end and the month before. Earlier months already have their part.
 func (s *Service) save(up span) {
 	if up == (span{}) {
 		return
@@ -134,14 +143,16 @@ func (s *Service) save(up span) {
 		if part.length() < 0 {
 			continue
 		}
-		key := month.Format(monthForm) + "/" + s.cfg.Node
-		had, _, err := s.uptime.Get(s.cfg.Site, key)
-		list := union(append(slices.Clone(had), part))
+		key := month.Format(monthLayout) + "/" + s.cfg.Node
+		stored, _, err := s.uptime.Get(s.cfg.Site, key)
+		list := union(append(slices.Clone(stored), part))
+		// Drop the shortest span other than the first and the last.
 		if len(list) > spansMax {
-			i := slices.Index(list, slices.MinFunc(list[1:len(list)-1], func(a, b span) int { return cmp.Compare(a.length(), b.length()) }))
+			i := slices.Index(list,
+				slices.MinFunc(list[1:len(list)-1], func(a, b span) int { return cmp.Compare(a.length(), b.length()) }))
 			list = slices.Delete(list, i, i+1)
 		}
-		if err == nil && !slices.Equal(list, had) {
+		if err == nil && !slices.Equal(list, stored) {
 			err = s.uptime.Put(key, list)
 		}
 		if err != nil {
@@ -150,9 +161,9 @@ func (s *Service) save(up span) {
 	}
 }
 
-// spans returns when any node was in service.
+// spans returns the periods in which any node was in service.
 func (s *Service) spans() (all []span, err error) {
-	if up := s.open(); up != (span{}) {
+	if up := s.currentSpan(); up != (span{}) {
 		all = append(all, up)
 	}
 	err = s.uptime.Each(s.cfg.Site, "", func(it lwwstore.Item[[]span]) bool {
@@ -162,13 +173,13 @@ func (s *Service) spans() (all []span, err error) {
 	return union(all), err
 }
 
-// monthOf returns the beginning of a month in Beijing time.
+// monthOf returns the start of t's month in Beijing time.
 func monthOf(t time.Time) time.Time {
 	year, month, _ := t.In(logs.China()).Date()
 	return time.Date(year, month, 1, 0, 0, 0, 0, logs.China())
 }
 
-// union sorts spans and joins those that touch.
+// union sorts spans and merges those that overlap or touch.
 func union(list []span) (out []span) {
 	slices.SortFunc(list, func(a, b span) int { return cmp.Compare(a[0], b[0]) })
 	for _, s := range list {
@@ -192,14 +203,15 @@ type MaintenanceWindow struct {
 // windowMax is the longest maintenance window.
 const windowMax = 7 * 24 * time.Hour
 
-// Announce adds a window. It cannot reach into the past, so an outage is never made planned afterwards.
+// Announce adds a maintenance window. A window cannot start in the past, so an outage cannot be declared planned
+// afterwards.
 func (s *Service) Announce(ctx context.Context, w MaintenanceWindow) (MaintenanceWindow, error) {
 	now := time.Now().Truncate(time.Second)
 	switch {
 	case w.From.Before(now.Add(-time.Minute)):
-		return w, docstore.Invalidf("maintenance is announced before it begins")
+		return w, docstore.Invalidf("maintenance must be announced before it begins")
 	case !w.To.After(w.From) || !w.To.After(now) || w.To.Sub(w.From) > windowMax:
-		return w, docstore.Invalidf("maintenance ends after it begins, and within 7 days")
+		return w, docstore.Invalidf("maintenance must end after it begins, and within 7 days")
 	case strings.TrimSpace(w.Reason) == "":
 		return w, docstore.Invalidf("maintenance needs a reason")
 	case w.From.Before(now):
@@ -210,13 +222,15 @@ func (s *Service) Announce(ctx context.Context, w MaintenanceWindow) (Maintenanc
 		return w, err
 	}
 	w.Head = docstore.Head{ID: docstore.NewID()}
+	// The same commit removes a few windows that are too old to appear in any report.
 	changes := []docstore.Change{s.windows.Put(&w)}
 	for _, old := range all {
 		if old.To.Before(monthOf(s.cfg.Docs.Clock.Now()).AddDate(0, -monthsMax, 0)) && len(changes) < 10 {
 			changes = append(changes, s.windows.Remove(old))
 		}
 	}
-	return w, s.cfg.Docs.Commit(ctx, "maintenance "+w.ID, "announced from "+w.From.Format(time.RFC3339)+" to "+w.To.Format(time.RFC3339), changes...)
+	return w, s.cfg.Docs.Commit(ctx, "maintenance "+w.ID,
+		"announced from "+w.From.Format(time.RFC3339)+" to "+w.To.Format(time.RFC3339), changes...)
 }
 
 // Cancel removes a window that has not begun.

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Target is the share of the time, in percent, that LD/T 04-2022 asks a site to be in service.
+// Target is the availability, in percent, that LD/T 04-2022 requires of a site.
 const Target = 99.9
 
 // outagesMax is how many outages a report lists.
@@ -14,10 +14,12 @@ const outagesMax = 100
 
 // AvailabilityPeriod is the availability in a month, or in several.
 type AvailabilityPeriod struct {
-	Month          string  `json:"month,omitempty" doc:"such as 2026-12, in Beijing time"`
-	Observed       int64   `json:"observed_seconds" doc:"from the first record on, and up to now"`
-	Planned        int64   `json:"planned_seconds" doc:"downtime inside maintenance windows"`
-	Unplanned      int64   `json:"unplanned_seconds"`
+	Month string `json:"month,omitempty" doc:"such as 2026-12, in Beijing time"`
+	// Observed is the part of the period that lies between the first record and now.
+	Observed  int64 `json:"observed_seconds" doc:"from the first record on, and up to now"`
+	Planned   int64 `json:"planned_seconds" doc:"downtime inside maintenance windows"`
+	Unplanned int64 `json:"unplanned_seconds"`
+	// Percent counts both planned and unplanned downtime, and is rounded down to three decimals.
 	Percent        float64 `json:"percent" doc:"all downtime counts; rounded down"`
 	WithoutPlanned float64 `json:"percent_without_planned"`
 	Met            bool    `json:"met" doc:"percent reaches the target"`
@@ -42,14 +44,20 @@ type AvailabilityReport struct {
 // Report computes the availability up to now.
 func (s *Service) Report() (AvailabilityReport, error) {
 	now := time.Now()
-	r := AvailabilityReport{Target: Target, Months: []AvailabilityPeriod{}, Outages: []SiteOutage{}, Windows: []MaintenanceWindow{}}
+	r := AvailabilityReport{
+		Target:  Target,
+		Months:  []AvailabilityPeriod{},
+		Outages: []SiteOutage{},
+		Windows: []MaintenanceWindow{},
+	}
 	windows, err := s.windows.All()
 	if err != nil {
 		return r, err
 	}
 	var planned []span
 	for _, w := range windows {
-		if planned = append(planned, span{w.From.Unix(), w.To.Unix()}); w.To.After(now) {
+		planned = append(planned, span{w.From.Unix(), w.To.Unix()})
+		if w.To.After(now) {
 			r.Windows = append(r.Windows, *w)
 		}
 	}
@@ -61,36 +69,45 @@ func (s *Service) Report() (AvailabilityReport, error) {
 	planned = union(planned)
 	down := gaps(up, now.Unix())
 	for i := len(down) - 1; i >= 0 && len(r.Outages) < outagesMax; i-- {
-		r.Outages = append(r.Outages, SiteOutage{From: time.Unix(down[i][0], 0), To: time.Unix(down[i][1], 0), Planned: overlap(down[i], planned)})
+		r.Outages = append(r.Outages, SiteOutage{
+			From:    time.Unix(down[i][0], 0),
+			To:      time.Unix(down[i][1], 0),
+			Planned: overlap(down[i], planned),
+		})
 	}
-	for month := monthOf(now); len(r.Months) < monthsMax && month.AddDate(0, 1, 0).Unix() > up[0][0]; month = month.AddDate(0, -1, 0) {
+	for month := monthOf(now); len(r.Months) < monthsMax &&
+		month.AddDate(0, 1, 0).Unix() > up[0][0]; month = month.AddDate(0, -1, 0) {
 		observed := span{max(month.Unix(), up[0][0]), min(month.AddDate(0, 1, 0).Unix(), now.Unix())}
-		p := AvailabilityPeriod{Month: month.Format(monthForm), Observed: max(0, observed.length())}
+		p := AvailabilityPeriod{Month: month.Format(monthLayout), Observed: max(0, observed.length())}
 		for _, d := range down {
 			p.Planned += overlap(span{max(d[0], observed[0]), min(d[1], observed[1])}, planned)
 		}
 		p.Unplanned = overlap(observed, down) - p.Planned
-		if r.Months = append(r.Months, p.rated()); len(r.Months) <= 12 {
-			r.Year.Observed, r.Year.Planned, r.Year.Unplanned = r.Year.Observed+p.Observed, r.Year.Planned+p.Planned, r.Year.Unplanned+p.Unplanned
+		r.Months = append(r.Months, p.withPercentages())
+		if len(r.Months) <= 12 {
+			r.Year.Observed = r.Year.Observed + p.Observed
+			r.Year.Planned = r.Year.Planned + p.Planned
+			r.Year.Unplanned = r.Year.Unplanned + p.Unplanned
 		}
 	}
-	r.Year = r.Year.rated()
+	r.Year = r.Year.withPercentages()
 	return r, nil
 }
 
-func (p AvailabilityPeriod) rated() AvailabilityPeriod {
-	percent := func(down, of int64) float64 {
-		if of == 0 {
+func (p AvailabilityPeriod) withPercentages() AvailabilityPeriod {
+	percent := func(down, total int64) float64 {
+		if total == 0 {
 			return 100
 		}
-		return math.Floor(float64(of-down)*1e5/float64(of)) / 1e3
+		return math.Floor(float64(total-down)*1e5/float64(total)) / 1e3
 	}
-	p.Percent, p.WithoutPlanned = percent(p.Planned+p.Unplanned, p.Observed), percent(p.Unplanned, p.Observed-p.Planned)
+	p.Percent = percent(p.Planned+p.Unplanned, p.Observed)
+	p.WithoutPlanned = percent(p.Unplanned, p.Observed-p.Planned)
 	p.Met = p.Percent >= Target
 	return p
 }
 
-// gaps returns what lies between sorted spans and behind them, up to now.
+// gaps returns the periods between sorted spans and after the last one, up to now.
 func gaps(up []span, now int64) (down []span) {
 	for i, s := range up {
 		gap := span{s[1], now}

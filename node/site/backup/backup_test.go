@@ -17,7 +17,12 @@ import (
 func running(t testing.TB) (Site, *archive.Archive, *gmcrypto.PrivateKey) {
 	t.Helper()
 	dir, shown := t.TempDir(), ""
-	if err := enrol.Create(enrol.Config{Dir: dir, Site: "440000", Node: "n1", Recovery: func(key string) { shown = key }}); err != nil {
+	if err := enrol.Create(enrol.Config{
+		Dir:      dir,
+		Site:     "440000",
+		Node:     "n1",
+		Recovery: func(key string) { shown = key },
+	}); err != nil {
 		t.Fatal(err)
 	}
 	cred, err := enrol.Load(dir, nil)
@@ -33,9 +38,9 @@ func running(t testing.TB) (Site, *archive.Archive, *gmcrypto.PrivateKey) {
 		t.Fatal(err)
 	}
 	return Site{
-		Node: "n1", Credentials: cred, Pieces: a,
+		Node: "n1", Credentials: cred, SegmentSource: a,
 		State: func(w io.Writer) (uint64, error) { _, err := io.WriteString(w, "state of a site"); return 7, err },
-		Named: func() (list []archive.Digest, err error) {
+		ListSegments: func() (list []archive.Digest, err error) {
 			return list, a.Files(func(f archive.File) error { list = append(list, f.Digest); return nil })
 		},
 	}, a, key
@@ -47,7 +52,13 @@ func segment(t testing.TB, a *archive.Archive, run uint64) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := b.Add(t.Context(), archive.Batch{Lane: archive.Lane{Origin: "440000", Epoch: 1}, Position: 1, Sequence: 1, Records: 1, Body: []byte("alert")}, archive.Outline{}); err != nil {
+	if err := b.Add(t.Context(), archive.Batch{
+		Lane:     archive.Stream{Origin: "440000", Epoch: 1},
+		Position: 1,
+		Sequence: 1,
+		Records:  1,
+		Body:     []byte("alert"),
+	}, archive.Outline{}); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := b.Finish(); err != nil {
@@ -92,12 +103,12 @@ func TestDamageIsNamed(t *testing.T) {
 		to   string
 		want string
 	}{
-		"state changed":     {"*" + stateSuffix, "state", "stale", "it is not the state that its note names"},
-		"note changed":      {"*" + noteSuffix, `"index":7`, `"index":8`, "was changed after 440000 had signed it"},
-		"note cut off":      {"*" + noteSuffix, "\n", "", "is damaged: its note"},
-		"note is nonsense":  {"*" + noteSuffix, "{", "", "is damaged: its note"},
-		"a path in it":      {"*" + noteSuffix, `"state":"`, `"state":"../../`, "lacks keys or state"},
-		"of a newer format": {"*" + noteSuffix, `"format":1`, `"format":2`, "format 2, this version reads 1"},
+		"state changed":     {"*" + stateSuffix, "state", "stale", "does not match the state in its manifest"},
+		"note changed":      {"*" + manifestSuffix, `"index":7`, `"index":8`, "was changed after 440000 had signed it"},
+		"note cut off":      {"*" + manifestSuffix, "\n", "", "is damaged: its manifest"},
+		"note is nonsense":  {"*" + manifestSuffix, "{", "", "is damaged: its manifest"},
+		"a path in it":      {"*" + manifestSuffix, `"state":"`, `"state":"../../`, "lacks keys or state"},
+		"of a newer format": {"*" + manifestSuffix, `"format":1`, `"format":2`, "format 2, this version reads 1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			to := t.TempDir()
@@ -132,17 +143,18 @@ func TestOnlyTheNewestStatesStay(t *testing.T) {
 	if _, err := Take(t.Context(), site, to); err != nil {
 		t.Fatal(err)
 	}
-	names, err := notes(to)
+	names, err := listManifests(to)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for i := range keptMax + 2 { // as if earlier ones had been made
-		for _, suffix := range []string{noteSuffix, stateSuffix} {
-			b, err := os.ReadFile(filepath.Join(to, strings.TrimSuffix(names[0], noteSuffix)+suffix))
+	for i := range maxRetainedBackups + 2 { // as if earlier ones had been made
+		for _, suffix := range []string{manifestSuffix, stateSuffix} {
+			b, err := os.ReadFile(filepath.Join(to, strings.TrimSuffix(names[0], manifestSuffix)+suffix))
 			if err != nil {
 				t.Fatal(err)
 			}
-			if err := os.WriteFile(filepath.Join(to, fmt.Sprintf("2020010%dT000000Z%s", i, suffix)), b, 0o600); err != nil {
+			if err := os.WriteFile(filepath.Join(to, fmt.Sprintf("2020010%dT000000Z%s", i, suffix)), b,
+				0o600); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -151,8 +163,9 @@ func TestOnlyTheNewestStatesStay(t *testing.T) {
 		t.Fatal(err)
 	}
 	states, err := filepath.Glob(filepath.Join(to, "*"+stateSuffix))
-	if left, _ := notes(to); err != nil || len(left) != keptMax || len(states) != keptMax {
-		t.Errorf("%d notes and %d states stay, want %d (%v)", len(left), len(states), keptMax, err)
+	if left, _ := listManifests(to); err != nil || len(left) != maxRetainedBackups ||
+		len(states) != maxRetainedBackups {
+		t.Errorf("%d notes and %d states stay, want %d (%v)", len(left), len(states), maxRetainedBackups, err)
 	}
 }
 
@@ -169,7 +182,7 @@ func FuzzNote(f *testing.F) {
 	f.Add(append(append([]byte(nil), c.raw...), "\nAAAA\n"...))
 	f.Add([]byte(`{"format":1,"state":"x.state","keys":{"Site":"440000"}}` + "\n"))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		c, err := parseNote(b, to)
+		c, err := parseManifest(b, to)
 		if err == nil && (c.Keys == nil || filepath.Dir(filepath.Join(to, c.State)) != to) {
 			t.Errorf("accepted %q", b)
 		}

@@ -13,28 +13,30 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// Contents lists what a backup holds besides the ledger. It is stored as JSON in one chunk, which the note names. Fields are only ever added.
+// Contents lists the data in a backup other than the ledger. It is stored as JSON in one chunk, which the manifest
+// names. Fields may only be added.
 type Contents struct {
-	Items map[string][]string `json:"items"` // the chunks of each, by name
-	Facts json.RawMessage     `json:"facts"` // of whoever wrote the items
+	Items    map[string][]string `json:"items"` // the chunks of each item, by the item's name
+	Metadata json.RawMessage     `json:"facts"` // metadata from the writer of the items
 
-	store chunks
+	store chunkStore
 }
 
 // Writer adds items to a backup.
 type Writer struct {
-	ctx      context.Context
-	contents Contents
-	fresh    int
+	ctx       context.Context
+	contents  Contents
+	newChunks int
 }
 
-// Add stores what write writes under a name. An item that fails is left out.
+// Add stores the output of write as an item with the given name. An item that fails is omitted.
 func (w *Writer) Add(name string, write func(io.Writer) error) error {
 	names := []string{}
-	c := &cutter{keep: func(plain []byte) error {
-		chunk, fresh, err := w.contents.store.put(plain)
-		if names = append(names, chunk); fresh {
-			w.fresh++
+	c := &chunker{emit: func(plain []byte) error {
+		chunk, isNew, err := w.contents.store.put(plain)
+		names = append(names, chunk)
+		if isNew {
+			w.newChunks++
 		}
 		return errors.Join(err, w.ctx.Err())
 	}}
@@ -49,17 +51,24 @@ func (w *Writer) Add(name string, write func(io.Writer) error) error {
 	return nil
 }
 
-// writeContents stores the site's other data and notes it. It returns all chunks that belong to it, and how many of its items' were new.
-func (s *Site) writeContents(ctx context.Context, dir string, note *Note) (names []string, fresh int, err error) {
+// writeContents stores the site's data outside the ledger, and records it in the manifest. It returns all chunks of
+// that data, and how many of the items' chunks were new.
+func (s *Site) writeContents(
+	ctx context.Context, dir string, manifest *Manifest,
+) (names []string, newChunks int, err error) {
 	if s.Contents == nil {
 		return nil, 0, nil
 	}
-	w := &Writer{ctx: ctx, contents: Contents{Items: map[string][]string{}, store: chunks{dir, s.Credentials.Sealer}}}
-	facts, err := s.Contents(w)
+	w := &Writer{
+		ctx:      ctx,
+		contents: Contents{Items: map[string][]string{}, store: chunkStore{dir, s.Credentials.Sealer}},
+	}
+	metadata, err := s.Contents(w)
 	if err != nil {
 		return nil, 0, err
 	}
-	if w.contents.Facts, err = json.Marshal(facts); err != nil {
+	w.contents.Metadata, err = json.Marshal(metadata)
+	if err != nil {
 		return nil, 0, err
 	}
 	list, err := json.Marshal(w.contents)
@@ -67,23 +76,26 @@ func (s *Site) writeContents(ctx context.Context, dir string, note *Note) (names
 		return nil, 0, err
 	}
 	if len(list) > listBytesMax {
-		return nil, 0, fmt.Errorf("the list of the backup's files has %d MiB, at most %d", len(list)>>20, listBytesMax>>20)
+		return nil, 0, fmt.Errorf("the list of the backup's files has %d MiB, at most %d", len(list)>>20,
+			listBytesMax>>20)
 	}
-	if note.Contents, _, err = w.contents.store.put(list); err != nil {
+	manifest.Contents, _, err = w.contents.store.put(list)
+	if err != nil {
 		return nil, 0, err
 	}
 	for _, item := range w.contents.Items {
 		names = append(names, item...)
 	}
-	return append(names, note.Contents), w.fresh, nil
+	return append(names, manifest.Contents), w.newChunks, nil
 }
 
-// OpenContents reads the list of a backup that Verify has checked. It is nil for a backup of release e345e9c0, which holds the ledger alone.
+// OpenContents reads the list of contents of a backup that Verify has checked. It returns nil for a backup of release
+// e345e9c0, which holds only the ledger.
 func (c *Copy) OpenContents(sealer *gmcrypto.Sealer) (*Contents, error) {
 	if c.Contents == "" {
 		return nil, nil
 	}
-	out := &Contents{store: chunks{c.dir, sealer}}
+	out := &Contents{store: chunkStore{c.dir, sealer}}
 	list, err := out.store.get(c.Contents)
 	if err == nil {
 		err = json.Unmarshal(list, out)
@@ -94,20 +106,22 @@ func (c *Copy) OpenContents(sealer *gmcrypto.Sealer) (*Contents, error) {
 	return out, nil
 }
 
-// Open reads an item. Damage is an error of Read.
+// Open returns a reader for an item. Read reports any damage as an error.
 func (c *Contents) Open(name string) io.Reader {
-	return &chunkReader{chunks: c.store, names: c.Items[name]}
+	return &chunkReader{chunkStore: c.store, names: c.Items[name]}
 }
 
-// tryContents reads the list and the first chunk of some items back. Each chunk was compared with its source when the backup was written.
-func (s *Site) tryContents(c *Copy) error {
+// verifyContents reads back the list and the first chunk of some items. Each chunk was already compared with its source
+// when the backup was written.
+func (s *Site) verifyContents(c *Copy) error {
 	contents, err := c.OpenContents(s.Credentials.Sealer)
 	if contents == nil {
 		return err
 	}
 	tried := 0
 	for name, item := range contents.Items {
-		if tried++; tried > sampleMax || len(item) == 0 {
+		tried++
+		if tried > sampleMax || len(item) == 0 {
 			continue
 		}
 		if _, err := contents.store.get(item[0]); err != nil {
@@ -117,20 +131,21 @@ func (s *Site) tryContents(c *Copy) error {
 	return nil
 }
 
-// sweepChunks removes the chunks that no backup in the directory names. While one cannot be read, all stay.
+// sweepChunks removes the chunks that no backup in the directory refers to. If any backup cannot be read, it removes
+// none.
 func sweepChunks(dir string, sealer *gmcrypto.Sealer) error {
-	names, err := notes(dir)
+	names, err := listManifests(dir)
 	if err != nil {
 		return err
 	}
-	named := map[string]bool{}
+	referenced := map[string]bool{}
 	for _, name := range names {
-		if !addNamed(named, filepath.Join(dir, name), sealer) {
+		if !addReferencedChunks(referenced, filepath.Join(dir, name), sealer) {
 			return nil
 		}
 	}
 	err = filepath.WalkDir(filepath.Join(dir, chunksDir), func(path string, e fs.DirEntry, err error) error {
-		if err != nil || e.IsDir() || named[e.Name()] {
+		if err != nil || e.IsDir() || referenced[e.Name()] {
 			return err
 		}
 		return durable.Remove(path)
@@ -141,8 +156,8 @@ func sweepChunks(dir string, sealer *gmcrypto.Sealer) error {
 	return err
 }
 
-func addNamed(named map[string]bool, note string, sealer *gmcrypto.Sealer) (readable bool) {
-	c, err := readNote(note)
+func addReferencedChunks(referenced map[string]bool, manifestPath string, sealer *gmcrypto.Sealer) (readable bool) {
+	c, err := readManifest(manifestPath)
 	if err != nil {
 		return false
 	}
@@ -150,10 +165,10 @@ func addNamed(named map[string]bool, note string, sealer *gmcrypto.Sealer) (read
 	if contents == nil {
 		return err == nil
 	}
-	named[c.Contents] = true
+	referenced[c.Contents] = true
 	for _, item := range contents.Items {
 		for _, chunk := range item {
-			named[chunk] = true
+			referenced[chunk] = true
 		}
 	}
 	return true

@@ -26,151 +26,172 @@ const (
 )
 
 const (
-	lookEvery  = 5 * time.Second
-	firstAfter = 10 * time.Minute // a node that has just started has better things to do
-	retryFirst = 10 * time.Second
-	retryMost  = time.Hour
+	pollInterval  = 5 * time.Second
+	startupDelay  = 10 * time.Minute // keeps load off a node that has just started
+	minRetryDelay = 10 * time.Second
+	maxRetryDelay = time.Hour
 )
 
-// Plan says when and where this node makes backups by itself.
+// Plan is the schedule and destination of this node's automatic backups.
 type Plan struct {
 	Every  time.Duration // 0 = never
 	Dir    string
-	Parent string // the site that keeps them where there is no Dir; "" = none
+	Parent string // the site that stores the backups if Dir is empty; "" = none
 }
 
 func (p Plan) active() bool { return p.Every > 0 && (p.Dir != "" || p.Parent != "") }
 
-// Manager makes the backups of one node, and tries each.
+// Manager makes the backups of one node, and verifies each with a trial restore.
 type Manager struct {
-	Site    Site
-	Data    string // the node's directory
-	Archive string // where its segments lie
-	Ensure  func(context.Context, archive.Digest) error
-	Plan    func() Plan
-	Open    func(context.Context) (net.Conn, error) // to the parent
-	Logger  *slog.Logger
+	Site       Site
+	Data       string // the node's data directory
+	ArchiveDir string // directory of the node's archive segments
+	// EnsureSegment fetches an archive segment to this node if it is missing here.
+	EnsureSegment func(context.Context, archive.Digest) error
+	Plan          func() Plan
+	Open          func(context.Context) (net.Conn, error) // opens a stream to the parent
+	Logger        *slog.Logger
 
-	taking sync.Mutex
-	fault  atomic.Pointer[error] // of the last planned backup
+	takeMu  sync.Mutex
+	lastErr atomic.Pointer[error] // error of the last scheduled backup
 }
 
-// Take makes a backup in a directory; "" = where the plan says.
-func (k *Manager) Take(ctx context.Context, dir string) (made api.Backup, err error) {
-	k.taking.Lock()
-	defer k.taking.Unlock()
-	switch plan := k.Plan(); {
+// Take makes a backup in dir or, if dir is empty, at the plan's destination.
+func (m *Manager) Take(ctx context.Context, dir string) (made api.Backup, err error) {
+	m.takeMu.Lock()
+	defer m.takeMu.Unlock()
+	switch plan := m.Plan(); {
 	case dir != "":
-		made, _, err = k.take(ctx, k.Site, dir)
+		made, _, err = m.take(ctx, m.Site, dir)
 	case plan.Dir != "":
-		made, _, err = k.take(ctx, k.Site, plan.Dir)
+		made, _, err = m.take(ctx, m.Site, plan.Dir)
 	case plan.Parent != "":
-		made, err = k.deposit(ctx, plan.Parent)
+		made, err = m.sendToParent(ctx, plan.Parent)
 	default:
-		err = errors.New("there is no place for it: give --to DIR, or set backup.dir")
+		err = errors.New("no backup destination: give --to DIR, or set backup.dir")
 	}
 	if err != nil {
 		return api.Backup{}, err
 	}
-	if made.Planned = dir == ""; made.Planned {
-		k.fault.Store(nil)
+	made.Scheduled = dir == ""
+	if made.Scheduled {
+		m.lastErr.Store(nil)
 	}
-	return made, Remember(k.Data, made)
+	return made, AddToHistory(m.Data, made)
 }
 
-func (k *Manager) key() string { return k.Site.Credentials.SiteKey().Public().Fingerprint().String() }
+func (m *Manager) keyFingerprint() string {
+	return m.Site.Credentials.SiteKey().Public().Fingerprint().String()
+}
 
-// take also returns the chunks of the backup.
-func (k *Manager) take(ctx context.Context, s Site, dir string) (api.Backup, []string, error) {
-	key := k.key()
-	s.Scratch = filepath.Join(k.Data, trialDir)
+// take makes a backup in dir, and also returns the names of its chunks.
+func (m *Manager) take(ctx context.Context, s Site, dir string) (api.Backup, []string, error) {
+	key := m.keyFingerprint()
+	s.Scratch = filepath.Join(m.Data, trialDir)
 	t, err := Take(ctx, s, dir)
 	if err != nil {
 		return api.Backup{}, nil, err
 	}
-	return api.Backup{Note: t.Note, At: t.At, Index: t.Index, StateBytes: t.State, Segments: t.Segments, Copied: t.Copied, Key: key, Untried: t.Untried}, t.chunks, nil
+	return api.Backup{
+		ManifestPath:     t.ManifestPath,
+		At:               t.At,
+		Index:            t.Index,
+		StateBytes:       t.State,
+		Segments:         t.Segments,
+		Copied:           t.Copied,
+		Key:              key,
+		UnverifiedReason: t.UnverifiedReason,
+	}, t.chunks, nil
 }
 
-// deposit hands a backup to the parent. Segments go from where they lie: the machine may have no room for a second copy.
-func (k *Manager) deposit(ctx context.Context, parent string) (made api.Backup, err error) {
-	dir := filepath.Join(k.Data, outgoingDir)
+// sendToParent makes a backup and sends it to the parent. Segments are sent straight from the archive, because the
+// machine may have no space for a second copy.
+func (m *Manager) sendToParent(ctx context.Context, parent string) (made api.Backup, err error) {
+	dir := filepath.Join(m.Data, outgoingDir)
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	site := k.Site
-	site.Pieces = nil
-	site.previous = lastBackupName(Made(k.Data))
-	made, names, err := k.take(ctx, site, dir)
+	site := m.Site
+	site.SegmentSource = nil
+	site.previous = lastBackupName(History(m.Data))
+	made, chunks, err := m.take(ctx, site, dir)
 	if err != nil {
 		return made, err
 	}
-	named, err := site.Named()
+	segments, err := site.ListSegments()
 	if err != nil {
 		return made, err
 	}
-	paths := []string{stateOf(made.Note)}
-	for _, d := range named {
-		if err := k.Ensure(ctx, d); err != nil {
+	// The manifest is sent last.
+	paths := []string{stateFileOf(made.ManifestPath)}
+	for _, d := range segments {
+		if err := m.EnsureSegment(ctx, d); err != nil {
 			return made, err
 		}
-		paths = append(paths, segmentPath(k.Archive, d.String()))
+		paths = append(paths, segmentPath(m.ArchiveDir, d.String()))
 	}
-	for _, name := range names {
-		paths = append(paths, chunks{dir: dir}.path(name))
+	for _, name := range chunks {
+		paths = append(paths, chunkStore{dir: dir}.path(name))
 	}
-	conn, err := k.Open(ctx)
+	conn, err := m.Open(ctx)
 	if err == nil {
-		made.Note, made.Copied, err = send(ctx, conn, append(paths, made.Note))
+		made.ManifestPath, made.Copied, err = send(ctx, conn, append(paths, made.ManifestPath))
 	}
 	if err != nil {
-		return made, fmt.Errorf("hand the backup to %s: %w", parent, err)
+		return made, fmt.Errorf("upload the backup to %s: %w", parent, err)
 	}
 	return made, nil
 }
 
-// due tells whether the plan wants a backup. After a change of keys it does at once: the tree would refuse a site restored from the last one.
-func due(every time.Duration, made []api.Backup, keyAtStart, key string, running time.Duration) bool {
-	i := slices.IndexFunc(made, func(b api.Backup) bool { return b.Planned })
+// isDue reports whether a scheduled backup is due. After the site's key has changed, one is due at once, because the
+// other sites would refuse a site restored with the old key. key and keyAtStart are fingerprints of the site's key, now
+// and when this node started.
+func isDue(every time.Duration, history []api.Backup, keyAtStart, key string, uptime time.Duration) bool {
+	i := slices.IndexFunc(history, func(b api.Backup) bool { return b.Scheduled })
 	switch {
-	case i >= 0 && made[i].Key != key, i < 0 && keyAtStart != key:
+	case i >= 0 && history[i].Key != key, i < 0 && keyAtStart != key:
 		return true
-	case running < min(firstAfter, every):
+	case uptime < min(startupDelay, every):
 		return false
 	}
-	return i < 0 || time.Since(made[i].At).Abs() >= every
+	return i < 0 || time.Since(history[i].At).Abs() >= every
 }
 
 // Run follows the plan until ctx ends.
-func (k *Manager) Run(ctx context.Context) error {
-	began, keyAtStart, pause := time.Now(), k.key(), lookEvery
-	retry := task.Backoff{First: retryFirst, Max: retryMost}
+func (m *Manager) Run(ctx context.Context) error {
+	began := time.Now()
+	keyAtStart := m.keyFingerprint()
+	pause := pollInterval
+	retry := task.Backoff{First: minRetryDelay, Max: maxRetryDelay}
 	for task.Sleep(ctx, pause) {
-		pause = lookEvery
-		if plan := k.Plan(); !plan.active() || !due(plan.Every, Made(k.Data), keyAtStart, k.key(), time.Since(began)) {
+		pause = pollInterval
+		if plan := m.Plan(); !plan.active() ||
+			!isDue(plan.Every, History(m.Data), keyAtStart, m.keyFingerprint(), time.Since(began)) {
 			retry.Reset()
 			continue
 		}
-		made, err := k.Take(ctx, "")
+		made, err := m.Take(ctx, "")
 		if err == nil {
 			retry.Reset()
-			k.Logger.Info("a backup was made", "note", made.Note, "new_segments", made.Copied, "tried", made.Untried == "")
+			m.Logger.Info("a backup was made", "note", made.ManifestPath, "new_segments", made.Copied,
+				"tried", made.UnverifiedReason == "")
 		} else if ctx.Err() == nil {
 			pause = retry.Next()
-			k.fault.Store(&err)
-			k.Logger.Error("the planned backup has failed", "error", err, "again_in", pause)
+			m.lastErr.Store(&err)
+			m.Logger.Error("the planned backup has failed", "error", err, "again_in", pause)
 		}
 	}
 	return nil
 }
 
-// Check is the health of backups.
-func (k *Manager) Check(context.Context) (telemetry.State, string) {
-	if err := k.fault.Load(); err != nil && k.Plan().active() {
+// Check is the health check for backups.
+func (m *Manager) Check(context.Context) (telemetry.State, string) {
+	if err := m.lastErr.Load(); err != nil && m.Plan().active() {
 		return telemetry.Degraded, "the planned backup has failed: " + (*err).Error()
 	}
-	switch made := Made(k.Data); {
-	case len(made) == 0:
-	case made[0].Untried != "":
-		return telemetry.Degraded, "the last backup was not restored on trial: " + made[0].Untried
-	case made[0].Key != "" && made[0].Key != k.key():
+	switch history := History(m.Data); {
+	case len(history) == 0:
+	case history[0].UnverifiedReason != "":
+		return telemetry.Degraded, "the last backup was not restored on trial: " + history[0].UnverifiedReason
+	case history[0].Key != "" && history[0].Key != m.keyFingerprint():
 		return telemetry.Degraded, "the site's key has changed since this node's last backup: take another (fengsui node backup)"
 	}
 	return telemetry.OK, ""

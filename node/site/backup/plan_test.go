@@ -36,16 +36,16 @@ func county(t *testing.T, quota int64) (k *Manager, a *archive.Archive, kept str
 	state, err := fsm.Open(t.TempDir(), nil)
 	check(t, err)
 	t.Cleanup(func() { check(t, state.Close()) })
-	k = &Manager{Data: t.TempDir(), Archive: t.TempDir(), Logger: slog.New(slog.DiscardHandler)}
-	a, err = archive.Open(archive.Config{Dir: k.Archive, Sealer: site.Credentials.Sealer})
+	k = &Manager{Data: t.TempDir(), ArchiveDir: t.TempDir(), Logger: slog.New(slog.DiscardHandler)}
+	a, err = archive.Open(archive.Config{Dir: k.ArchiveDir, Sealer: site.Credentials.Sealer})
 	check(t, err)
-	site.State, site.Tables, site.Pieces = state.Copy, func() []fsm.Spec { return nil }, a
-	site.Named = func() (list []archive.Digest, err error) {
+	site.State, site.Tables, site.SegmentSource = state.Copy, func() []fsm.Spec { return nil }, a
+	site.ListSegments = func() (list []archive.Digest, err error) {
 		err = a.Files(func(f archive.File) error { list = append(list, f.Digest); return nil })
 		return list, err
 	}
 	depot := &Store{Dir: t.TempDir(), Name: "city", Quota: func() int64 { return quota }}
-	k.Site, k.Ensure, k.Plan = site, a.Ensure, func() Plan { return Plan{Every: time.Minute, Parent: "city"} }
+	k.Site, k.EnsureSegment, k.Plan = site, a.Ensure, func() Plan { return Plan{Every: time.Minute, Parent: "city"} }
 	k.Open = func(ctx context.Context) (net.Conn, error) {
 		near, far := net.Pipe()
 		go func() { _ = depot.Serve(ctx, far, identity.Peer{Site: "440000"}) }() // the child hears of it
@@ -70,11 +70,12 @@ func TestPlannedBackupsGoToTheParent(t *testing.T) {
 		check(t, a.Files(func(f archive.File) error { return a.Remove(f.Digest) })) // it has expired
 		segment(t, a, 2)
 		runFor(t, k, 3*time.Minute)
-		made := Made(k.Data)
-		if names, _ := notes(kept); len(made) != 4 || made[2].Copied != 1 || made[0].Copied != 0 || len(names) != depositsMax {
+		made := History(k.Data)
+		if names, _ := listManifests(kept); len(made) != 4 || made[2].Copied != 1 || made[0].Copied != 0 ||
+			len(names) != maxBackupsPerChild {
 			t.Fatalf("made %+v, kept %v", made, names)
 		}
-		used, err := tidy(kept)
+		used, err := pruneBackups(kept)
 		check(t, err)
 		if got := (&Store{Dir: filepath.Dir(kept)}).Used(); used == 0 || len(got) != 1 || got["440000"] != used {
 			t.Errorf("%d bytes count toward the quota, and after a restart %v", used, got)
@@ -83,7 +84,8 @@ func TestPlannedBackupsGoToTheParent(t *testing.T) {
 		check(t, err)
 		sealer, err := c.Verify(key)
 		check(t, err)
-		if n, damaged, err := c.CopySegments(t.Context(), t.TempDir(), sealer); n != 1 || len(damaged) > 0 || err != nil {
+		if n, damaged, err := c.CopySegments(t.Context(), t.TempDir(),
+			sealer); n != 1 || len(damaged) > 0 || err != nil {
 			t.Errorf("%d segments came back, %d damaged: %v", n, len(damaged), err)
 		}
 	})
@@ -94,10 +96,14 @@ func TestABackupThatFailsIsTold(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			k, _, _, _ := county(t, 0)
 			if strings.Contains(why, "trial") {
-				k.Site.State = func(w io.Writer) (uint64, error) { _, err := io.WriteString(w, "no state"); return 0, err }
+				k.Site.State = func(w io.Writer) (uint64, error) {
+					_, err := io.WriteString(w, "no state")
+					return 0, err
+				}
 			}
 			runFor(t, k, time.Minute)
-			if state, detail := k.Check(t.Context()); state != telemetry.Degraded || !strings.Contains(detail, why) || len(Made(k.Data)) > 0 {
+			if state, detail := k.Check(t.Context()); state != telemetry.Degraded || !strings.Contains(detail, why) ||
+				len(History(k.Data)) > 0 {
 				t.Errorf("%s: %s", state, detail)
 			}
 		})
@@ -111,15 +117,17 @@ func TestABadBackupPushesOutNoGoodOne(t *testing.T) {
 		runFor(t, k, time.Minute)
 		k.Site.State = func(io.Writer) (uint64, error) { return 0, nil }
 		runFor(t, k, time.Hour)
-		if names, _ := notes(dir); len(names) != 1 || names[0] != filepath.Base(Made(k.Data)[0].Note) {
+		if names, _ := listManifests(dir); len(names) != 1 ||
+			names[0] != filepath.Base(History(k.Data)[0].ManifestPath) {
 			t.Errorf("kept: %v", names)
 		}
 	})
 }
 
 func TestANewKeyMakesABackupDue(t *testing.T) {
-	made := []api.Backup{{At: time.Now(), Key: "new"}, {At: time.Now(), Key: "old", Planned: true}}
-	if due(24*time.Hour, made, "old", "old", time.Hour) || !due(24*time.Hour, made, "new", "new", 0) || !due(24*time.Hour, nil, "old", "new", 0) {
+	made := []api.Backup{{At: time.Now(), Key: "new"}, {At: time.Now(), Key: "old", Scheduled: true}}
+	if isDue(24*time.Hour, made, "old", "old", time.Hour) || !isDue(24*time.Hour, made, "new", "new", 0) ||
+		!isDue(24*time.Hour, nil, "old", "new", 0) {
 		t.Error("only the key decides here")
 	}
 }
@@ -129,7 +137,8 @@ func TestACutFileGoesOnWhereItWas(t *testing.T) {
 	for rest, whole := range map[string]bool{"ment": true, "MENT": false} {
 		path := filepath.Join(t.TempDir(), "file")
 		for _, sent := range []string{"seg", rest + string(sum[:])} {
-			_ = session{bufio.NewReader(strings.NewReader(sent)), io.Discard}.receive(path, 7, time.Now()) // the file tells
+			// the file tells
+			_ = session{bufio.NewReader(strings.NewReader(sent)), io.Discard}.receive(path, 7, time.Now())
 		}
 		if got, err := os.ReadFile(path); (err == nil) != whole || whole && string(got) != "segment" {
 			t.Errorf("with %s: %q, %v", rest, got, err)

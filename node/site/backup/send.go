@@ -15,55 +15,55 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// A backup goes to the parent file by file: the state, the segments, the chunks, the note.
+// A backup is sent to the parent file by file: the state, the segments, the chunks, and the manifest. For each file:
 //
 //	child    offer
-//	parent   answer: it has the file, or so much of it
-//	child    the rest of the bytes, and the SM3 of all of them
-//	parent   answer: it has the file
+//	parent   answer: the file is already stored, or how many bytes of it are
+//	child    the remaining bytes, and the SM3 of the whole file
+//	parent   answer: the file is stored
 type (
 	offer struct {
 		Name  string `json:"name"`
 		Bytes int64  `json:"bytes"`
-		Chunk bool   `json:"chunk,omitempty"` // release e345e9c0 keeps it as a segment
+		Chunk bool   `json:"chunk,omitempty"` // release e345e9c0 stores a chunk as a segment
 	}
 	answer struct {
-		Have    int64  `json:"have,omitempty"`
-		Kept    string `json:"kept,omitempty"` // where; "" = not yet
-		Refusal string `json:"refusal,omitempty"`
+		Have     int64  `json:"have,omitempty"`
+		Location string `json:"kept,omitempty"` // where the file is stored; "" = not stored yet
+		Refusal  string `json:"refusal,omitempty"`
 	}
 )
 
-// silenceMax is how long either side waits for the next bytes.
-const silenceMax = 2 * time.Minute
+// idleTimeout is how long either side waits for the next bytes.
+const idleTimeout = 2 * time.Minute
 
-// patient is a connection that may be slow, but not silent.
-type patient struct{ conn net.Conn }
+// idleTimeoutConn is a connection with an idle timeout instead of an overall deadline.
+type idleTimeoutConn struct{ conn net.Conn }
 
-func (p patient) Read(b []byte) (int, error) {
-	_ = p.conn.SetDeadline(time.Now().Add(silenceMax)) // closed: Read says so
-	return p.conn.Read(b)
+func (c idleTimeoutConn) Read(b []byte) (int, error) {
+	_ = c.conn.SetDeadline(time.Now().Add(idleTimeout)) // if conn is closed, Read reports that
+	return c.conn.Read(b)
 }
 
-func (p patient) Write(b []byte) (int, error) {
-	_ = p.conn.SetDeadline(time.Now().Add(silenceMax)) // closed: Write says so
-	return p.conn.Write(b)
+func (c idleTimeoutConn) Write(b []byte) (int, error) {
+	_ = c.conn.SetDeadline(time.Now().Add(idleTimeout)) // if conn is closed, Write reports that
+	return c.conn.Write(b)
 }
 
-// session speaks lines of JSON, each at most as long as the reader's buffer.
+// session exchanges lines of JSON, each at most as long as the reader's buffer.
 type session struct {
 	in  *bufio.Reader
 	out io.Writer
 }
 
-func begin(ctx context.Context, conn net.Conn) (s session, end func()) {
+func newSession(ctx context.Context, conn net.Conn) (s session, end func()) {
 	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
-	return session{bufio.NewReader(patient{conn}), patient{conn}}, func() { stop(); _ = conn.Close() }
+	return session{bufio.NewReader(idleTimeoutConn{conn}), idleTimeoutConn{conn}}, func() { stop(); _ = conn.Close() }
 }
 
-func (s session) say(v any) error { return json.NewEncoder(s.out).Encode(v) }
+func (s session) writeMessage(v any) error { return json.NewEncoder(s.out).Encode(v) }
 
-func (s session) hear(v any) error {
+func (s session) readMessage(v any) error {
 	line, err := s.in.ReadSlice('\n')
 	if err != nil {
 		return err
@@ -71,45 +71,46 @@ func (s session) hear(v any) error {
 	return json.Unmarshal(line, v)
 }
 
-func (s session) answer() (a answer, err error) {
-	if err = s.hear(&a); err == nil && a.Refusal != "" {
+func (s session) readAnswer() (a answer, err error) {
+	if err = s.readMessage(&a); err == nil && a.Refusal != "" {
 		err = errors.New(a.Refusal)
 	}
 	return a, err
 }
 
-// send hands files over and closes conn. It returns where the last one is kept, and how many segments were new.
-func send(ctx context.Context, conn net.Conn, paths []string) (kept string, copied int, err error) {
-	s, end := begin(ctx, conn)
+// send transfers files and closes conn. It returns where the last file is stored, and how many segments were new.
+func send(ctx context.Context, conn net.Conn, paths []string) (location string, copied int, err error) {
+	s, end := newSession(ctx, conn)
 	defer end()
 	for _, path := range paths {
 		var sent bool
-		if kept, sent, err = s.send(path); err != nil {
+		location, sent, err = s.sendFile(path)
+		if err != nil {
 			return "", copied, fmt.Errorf("%s: %w", filepath.Base(path), err)
 		}
 		if sent && segmentName.MatchString(filepath.Base(path)) && !isChunk(path) {
 			copied++
 		}
 	}
-	return kept, copied, nil
+	return location, copied, nil
 }
 
-func (s session) send(path string) (kept string, sent bool, err error) {
+func (s session) sendFile(path string) (location string, sent bool, err error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return "", false, err
 	}
-	defer func() { _ = f.Close() }() // only read
+	defer func() { _ = f.Close() }() // read-only
 	info, err := f.Stat()
 	if err != nil {
 		return "", false, err
 	}
-	if err := s.say(offer{info.Name(), info.Size(), isChunk(path)}); err != nil {
+	if err := s.writeMessage(offer{info.Name(), info.Size(), isChunk(path)}); err != nil {
 		return "", false, err
 	}
-	a, err := s.answer()
-	if err != nil || a.Kept != "" {
-		return a.Kept, false, err
+	a, err := s.readAnswer()
+	if err != nil || a.Location != "" {
+		return a.Location, false, err
 	}
 	sum := gmcrypto.NewSM3()
 	if _, err := io.CopyN(sum, f, a.Have); err != nil {
@@ -121,6 +122,6 @@ func (s session) send(path string) (kept string, sent bool, err error) {
 	if _, err := s.out.Write(sum.Sum(nil)); err != nil {
 		return "", false, err
 	}
-	a, err = s.answer()
-	return a.Kept, true, err
+	a, err = s.readAnswer()
+	return a.Location, true, err
 }

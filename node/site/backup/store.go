@@ -22,10 +22,10 @@ import (
 )
 
 const (
-	partSuffix   = ".part"
-	depositsMax  = 3        // states of one child
-	fileBytesMin = 64 << 10 // that any file counts as, which bounds their number
-	spareBytes   = 1 << 30  // that backups leave free on a node's own disk
+	partSuffix         = ".part"
+	maxBackupsPerChild = 3
+	fileBytesMin       = 64 << 10 // quota charged for any file, which bounds the number of files
+	minFreeBytes       = 1 << 30  // space that backups leave free on a node's own disk
 )
 
 var (
@@ -33,43 +33,46 @@ var (
 	datedName   = regexp.MustCompile(`^\d{8}T\d{6}Z\.(state|backup)$`)
 )
 
-// segmentPath is the layout of federation/archive.
+// segmentPath returns a segment's path in the layout of federation/archive.
 func segmentPath(dir, name string) string { return filepath.Join(dir, name[:2], name) }
 
-func stateOf(note string) string { return strings.TrimSuffix(note, noteSuffix) + stateSuffix }
-
-// Store keeps the backups of children, each in a directory that can be restored as it is. It cannot open them.
-type Store struct {
-	Dir   string
-	Name  string       // of this node, for the child to know where to look
-	Quota func() int64 // bytes for each child
-
-	Handlers map[string]Handler // by what children ask for; set before Serve
-	asking   sync.Map           // of the children that are being answered
-	used     sync.Map           // bytes by a child's directory, so that Used walks each only once
+func stateFileOf(manifest string) string {
+	return strings.TrimSuffix(manifest, manifestSuffix) + stateSuffix
 }
 
-// Used returns how much of its quota each child takes, by its code.
-func (d *Store) Used() map[string]int64 {
+// Store holds the backups of child sites, each in a directory that can be restored as it is. It cannot decrypt them.
+type Store struct {
+	Dir   string
+	Name  string       // this node's name, so that the child knows where its backup is
+	Quota func() int64 // bytes for each child
+
+	Handlers       map[string]Handler // by kind of request; set before Serve
+	activeRequests sync.Map           // the children whose request is being served
+	used           sync.Map           // cached bytes per child directory, so that Used walks each only once
+}
+
+// Used returns the bytes of quota that each child uses, by site code.
+func (st *Store) Used() map[string]int64 {
 	out := map[string]int64{}
-	children, _ := os.ReadDir(d.Dir) // there is none before the first backup
+	children, _ := os.ReadDir(st.Dir) // the directory does not exist before the first backup
 	for _, child := range children {
 		if !child.IsDir() {
 			continue
 		}
-		dir := filepath.Join(d.Dir, child.Name())
-		used, known := d.used.Load(dir)
+		dir := filepath.Join(st.Dir, child.Name())
+		used, known := st.used.Load(dir)
 		if !known {
-			used, _ = d.used.LoadOrStore(dir, measure(dir))
+			used, _ = st.used.LoadOrStore(dir, quotaUsage(dir))
 		}
 		out[child.Name()], _ = used.(int64)
 	}
 	return out
 }
 
-// measure counts as tidy does, and removes nothing.
-func measure(dir string) (used int64) {
-	_ = filepath.WalkDir(dir, func(_ string, e fs.DirEntry, err error) error { // the next backup reports what cannot be read
+// quotaUsage counts the used bytes as pruneBackups does, but removes nothing.
+func quotaUsage(dir string) (used int64) {
+	// the next backup reports unreadable files
+	_ = filepath.WalkDir(dir, func(_ string, e fs.DirEntry, err error) error {
 		if err == nil && !e.IsDir() {
 			if info, err := e.Info(); err == nil {
 				used += max(info.Size(), fileBytesMin)
@@ -80,21 +83,24 @@ func measure(dir string) (used int64) {
 	return used
 }
 
-// Serve takes one backup of a child, or answers one request, and closes conn.
-func (d *Store) Serve(ctx context.Context, conn net.Conn, child identity.Peer) error {
-	s, end := begin(ctx, conn)
+// Serve receives one backup from a child, or answers one request, and closes conn.
+func (st *Store) Serve(ctx context.Context, conn net.Conn, child identity.Peer) error {
+	s, end := newSession(ctx, conn)
 	defer end()
-	if start, _ := s.in.Peek(len(requestStart)); string(start) == requestStart { // an error comes again with the next read
-		return d.answerRequest(ctx, s, child.Site)
+	// the next read returns any error again
+	if start, _ := s.in.Peek(len(requestStart)); string(start) == requestStart {
+		return st.answerRequest(ctx, s, child.Site)
 	}
-	err := d.serve(s, filepath.Join(d.Dir, child.Site.String()))
+	err := st.serve(s, filepath.Join(st.Dir, child.Site.String()))
 	if err != nil {
-		_ = s.say(answer{Refusal: err.Error()}) // it may be the line that failed
+		_ = s.writeMessage(answer{Refusal: err.Error()}) // the connection itself may have failed
 	}
 	return err
 }
 
-func (d *Store) serve(s session, dir string) error {
+// serve receives the files that a child offers, one at a time, into dir. The manifest comes last and completes the
+// backup.
+func (st *Store) serve(s session, dir string) error {
 	if err := durable.EnsureDir(dir, 0o700); err != nil {
 		return err
 	}
@@ -102,9 +108,9 @@ func (d *Store) serve(s session, dir string) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = unlock() }() // the lock ends with the process at the latest
-	defer func() { d.used.Store(dir, measure(dir)) }()
-	used, err := tidy(dir)
+	defer func() { _ = unlock() }() // the lock is released at process exit at the latest
+	defer func() { st.used.Store(dir, quotaUsage(dir)) }()
+	used, err := pruneBackups(dir)
 	if err != nil {
 		return err
 	}
@@ -114,62 +120,65 @@ func (d *Store) serve(s session, dir string) error {
 	}
 	for {
 		var o offer
-		if err := s.hear(&o); err != nil {
+		if err := s.readMessage(&o); err != nil {
 			return err
 		}
-		path, segment := filepath.Join(dir, o.Name), segmentName.MatchString(o.Name)
-		if o.Bytes < 0 || !segment && !datedName.MatchString(o.Name) {
-			return fmt.Errorf("%.80q %s", o.Name, notAPart)
+		path := filepath.Join(dir, o.Name)
+		isSegmentOrChunk := segmentName.MatchString(o.Name)
+		if o.Bytes < 0 || !isSegmentOrChunk && !datedName.MatchString(o.Name) {
+			return fmt.Errorf("%.80q %s", o.Name, notInBackupText)
 		}
-		if segment && o.Chunk {
-			path = chunks{dir: dir}.path(o.Name)
-		} else if segment {
+		if isSegmentOrChunk && o.Chunk {
+			path = chunkStore{dir: dir}.path(o.Name)
+		} else if isSegmentOrChunk {
 			path = segmentPath(filepath.Join(dir, segmentsDir), o.Name)
 		}
-		if held := segment && touch(path, arrival) == nil; !held {
+		// Touching succeeds only if the file exists, in which case it need not be sent again.
+		if alreadyStored := isSegmentOrChunk && touch(path, arrival) == nil; !alreadyStored {
 			size := max(o.Bytes, fileBytesMin)
-			if free := d.Quota() - used; size > free {
-				return fmt.Errorf("backup.quota of %s is too small by at least %d MiB", d.Name, uint64(size-free-1)>>20+1)
+			if free := st.Quota() - used; size > free {
+				return fmt.Errorf("backup.quota of %s is too small by at least %d MiB", st.Name,
+					uint64(size-free-1)>>20+1)
 			}
 			used += size
 			if err := s.receive(path, o.Bytes, arrival); err != nil {
 				return err
 			}
 		}
-		last := strings.HasSuffix(o.Name, noteSuffix)
+		last := strings.HasSuffix(o.Name, manifestSuffix)
 		if last {
-			if _, err := tidy(dir); err != nil {
+			if _, err := pruneBackups(dir); err != nil {
 				return err
 			}
 		}
-		if err := s.say(answer{Kept: d.Name + ":" + path}); err != nil || last {
+		if err := s.writeMessage(answer{Location: st.Name + ":" + path}); err != nil || last {
 			return err
 		}
 	}
 }
 
-// touch marks a file as needed by the backup that is coming in.
+// touch marks a file as needed by the incoming backup.
 func touch(path string, arrival time.Time) error { return os.Chtimes(path, time.Time{}, arrival) }
 
-// receive goes on where an earlier session was cut.
+// receive receives one file, resuming where an earlier session was interrupted.
 func (s session) receive(path string, size int64, arrival time.Time) error {
 	if err := durable.EnsureDir(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
-	if err := durable.Room(filepath.Dir(path), uint64(size)+spareBytes); err != nil {
+	if err := durable.CheckFreeSpace(filepath.Dir(path), uint64(size)+minFreeBytes); err != nil {
 		return err
 	}
 	f, err := os.OpenFile(path+partSuffix, os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = f.Close() }() // Sync has told
+	defer func() { _ = f.Close() }() // Sync below reports write errors
 	sum := gmcrypto.NewSM3()
 	have, err := io.Copy(sum, io.LimitReader(f, size))
 	if err != nil {
 		return err
 	}
-	if err := s.say(answer{Have: have}); err != nil {
+	if err := s.writeMessage(answer{Have: have}); err != nil {
 		return err
 	}
 	if _, err := io.CopyN(io.MultiWriter(f, sum), s.in, size-have); err != nil {
@@ -180,7 +189,7 @@ func (s session) receive(path string, size int64, arrival time.Time) error {
 		return err
 	}
 	if !bytes.Equal(want, sum.Sum(nil)) {
-		return errors.Join(errors.New("what has arrived has another digest"), durable.Remove(f.Name()))
+		return errors.Join(errors.New("the received data does not match its digest"), durable.Remove(f.Name()))
 	}
 	if err := errors.Join(f.Truncate(size), touch(f.Name(), arrival), f.Sync()); err != nil {
 		return err
@@ -188,22 +197,24 @@ func (s session) receive(path string, size int64, arrival time.Time) error {
 	return durable.Replace(f.Name(), path)
 }
 
-// tidy keeps the backups that arrived last and the segments offered since the first of them, and returns what they take.
-func tidy(dir string) (used int64, err error) {
-	names, err := notes(dir)
+// pruneBackups keeps only the most recently received backups and the segments offered since the oldest of those. It
+// returns the quota that they use.
+func pruneBackups(dir string) (used int64, err error) {
+	names, err := listManifests(dir)
 	if err != nil {
 		return 0, err
 	}
-	began := func(note string) (at time.Time) {
-		if info, err := os.Stat(filepath.Join(dir, stateOf(note))); err == nil {
+	arrivalTime := func(manifest string) (at time.Time) {
+		if info, err := os.Stat(filepath.Join(dir, stateFileOf(manifest))); err == nil {
 			at = info.ModTime()
 		}
 		return at
 	}
-	slices.SortFunc(names, func(a, b string) int { return began(b).Compare(began(a)) })
-	kept, since := map[string]bool{}, time.Time{}
-	for _, note := range names[:min(len(names), depositsMax)] {
-		kept[note], kept[stateOf(note)], since = true, true, began(note)
+	slices.SortFunc(names, func(a, b string) int { return arrivalTime(b).Compare(arrivalTime(a)) })
+	retained := map[string]bool{}
+	oldestArrival := time.Time{}
+	for _, manifest := range names[:min(len(names), maxBackupsPerChild)] {
+		retained[manifest], retained[stateFileOf(manifest)], oldestArrival = true, true, arrivalTime(manifest)
 	}
 	err = filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() {
@@ -214,7 +225,10 @@ func tidy(dir string) (used int64, err error) {
 			return err
 		}
 		name := strings.TrimSuffix(e.Name(), partSuffix)
-		if datedName.MatchString(name) && !kept[e.Name()] || segmentName.MatchString(name) && info.ModTime().Before(since) {
+		// Remove the manifests and states of backups that are not retained, and the segments and chunks that no
+		// retained backup has touched.
+		if datedName.MatchString(name) && !retained[e.Name()] ||
+			segmentName.MatchString(name) && info.ModTime().Before(oldestArrival) {
 			return durable.Remove(path)
 		}
 		used += max(info.Size(), fileBytesMin)

@@ -19,40 +19,45 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// Site is the running site as a backup needs it.
+// Site is the view of the running site that a backup needs.
 type Site struct {
 	Node, Version string
 	Credentials   *enrol.Credentials
-	// State writes a snapshot and returns the index of its last entry.
+	// State writes a snapshot of the ledger's state and returns the index of its last entry.
 	State func(w io.Writer) (index uint64, err error)
-	// Named lists the segments that the state names now, the newest first; nil: it names none.
-	Named  func() ([]archive.Digest, error)
-	Pieces archive.Source // gives them, from this node or another; nil: they are counted, and the caller copies them
-	// Contents adds what lies outside the ledger, and returns facts about it that are kept as JSON; nil: there is nothing.
+	// ListSegments lists the segments that the state currently refers to, newest first. Nil means that there are none.
+	ListSegments func() ([]archive.Digest, error)
+	// SegmentSource provides the segments, from this node or another. If it is nil, the segments are only counted, and
+	// the caller copies them.
+	SegmentSource archive.Source
+	// Contents adds the data outside the ledger, and returns metadata about it that is stored as JSON. Nil means that
+	// there is no such data.
 	Contents func(*Writer) (facts any, err error)
-	// Scratch is a directory in which the state, which has these Tables, is restored on trial; "" = it is not.
+	// Scratch is the directory for the trial restore of the state, with Tables as its tables. If it is empty, there is
+	// no trial.
 	Scratch string
 	Tables  func() []fsm.Spec
 
-	previous string // the name of the last backup, if that lies in another directory
+	previous string // name of the previous backup, if that is in another directory
 }
 
-// Taken tells what a backup did.
-type Taken struct {
-	Note     string    `json:"note"` // path
-	At       time.Time `json:"at"`
-	Index    uint64    `json:"index"`
-	State    int64     `json:"state_bytes"`
-	Segments int       `json:"segments"`          // in all
-	Copied   int       `json:"copied"`            // now
-	Untried  string    `json:"untried,omitempty"` // why there was no trial
+// Result describes a backup that Take has written.
+type Result struct {
+	ManifestPath     string    `json:"note"` // path of the manifest
+	At               time.Time `json:"at"`
+	Index            uint64    `json:"index"`
+	State            int64     `json:"state_bytes"`
+	Segments         int       `json:"segments"`          // total
+	Copied           int       `json:"copied"`            // segments copied by this backup
+	UnverifiedReason string    `json:"untried,omitempty"` // why there was no trial restore
 
-	chunks []string // of its contents
-	fresh  int      // chunks that were not there before
+	chunks    []string // the chunks of its contents
+	newChunks int      // chunks that were not there before
 }
 
-// Take writes a backup into dir, which it makes. What earlier ones have copied is not copied again.
-func Take(ctx context.Context, s Site, dir string) (*Taken, error) {
+// Take writes a backup into dir, which it creates if needed. It does not copy again the data that earlier backups have
+// copied.
+func Take(ctx context.Context, s Site, dir string) (*Result, error) {
 	keys, err := s.Credentials.Recoverable()
 	if err != nil {
 		return nil, err
@@ -64,8 +69,8 @@ func Take(ctx context.Context, s Site, dir string) (*Taken, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = unlock() }() // the lock ends with the process at the latest
-	if err := sameSite(dir, keys); err != nil {
+	defer func() { _ = unlock() }() // the lock is released at process exit at the latest
+	if err := checkSameSite(dir, keys); err != nil {
 		return nil, err
 	}
 	at := time.Now().UTC().Truncate(time.Second)
@@ -73,40 +78,61 @@ func Take(ctx context.Context, s Site, dir string) (*Taken, error) {
 	if err != nil {
 		return nil, err
 	}
-	note := Note{Format: noteFormat, Data: format.Current, At: at, Node: s.Node, Version: s.Version, State: nameTime.Format(nameForm) + stateSuffix, Keys: keys}
-	if err := s.writeState(filepath.Join(dir, note.State), &note); err != nil {
+	manifest := Manifest{
+		Format:  manifestFormat,
+		Data:    format.Current,
+		At:      at,
+		Node:    s.Node,
+		Version: s.Version,
+		State:   nameTime.Format(nameLayout) + stateSuffix,
+		Keys:    keys,
+	}
+	if err := s.writeState(filepath.Join(dir, manifest.State), &manifest); err != nil {
 		return nil, fmt.Errorf("copying the state: %w", err)
 	}
-	copied, err := s.copySegments(ctx, dir, &note, nameTime)
+	copied, err := s.copySegments(ctx, dir, &manifest, nameTime)
 	if err != nil {
 		return nil, err
 	}
-	names, fresh, err := s.writeContents(ctx, dir, &note)
+	chunks, newChunks, err := s.writeContents(ctx, dir, &manifest)
 	if err != nil {
-		return nil, errors.Join(err, durable.Remove(filepath.Join(dir, note.State)))
+		return nil, errors.Join(err, durable.Remove(filepath.Join(dir, manifest.State)))
 	}
-	path := filepath.Join(dir, nameTime.Format(nameForm)+noteSuffix)
-	if err := s.writeNote(path, &note); err != nil {
+	path := filepath.Join(dir, nameTime.Format(nameLayout)+manifestSuffix)
+	if err := s.writeManifest(path, &manifest); err != nil {
 		return nil, err
 	}
-	t := &Taken{Note: path, At: at, Index: note.Index, State: note.Bytes, Segments: note.Segments, Copied: copied, chunks: names, fresh: fresh}
-	if err := s.roomToTry(note.Bytes); err != nil { // on a disk that fills up a backup is wanted all the more
-		t.Untried = err.Error()
-	} else if err := s.try(ctx, path); err != nil { // it must not push out those that were good
-		return nil, fmt.Errorf("its trial restore failed: %w", errors.Join(err, durable.Remove(path), durable.Remove(stateOf(path))))
+	t := &Result{
+		ManifestPath: path,
+		At:           at,
+		Index:        manifest.Index,
+		State:        manifest.Bytes,
+		Segments:     manifest.Segments,
+		Copied:       copied,
+		chunks:       chunks,
+		newChunks:    newChunks,
 	}
-	return t, errors.Join(thin(dir), sweepChunks(dir, s.Credentials.Sealer))
+	// If there is no space for a trial restore, keep the backup anyway. It matters all the more when a disk is filling
+	// up.
+	if err := s.prepareTrial(manifest.Bytes); err != nil {
+		t.UnverifiedReason = err.Error()
+	} else if err := s.trialRestore(ctx, path); err != nil {
+		// remove the failed backup, so that it does not displace good ones
+		return nil, fmt.Errorf("its trial restore failed: %w",
+			errors.Join(err, durable.Remove(path), durable.Remove(stateFileOf(path))))
+	}
+	return t, errors.Join(removeOldBackups(dir), sweepChunks(dir, s.Credentials.Sealer))
 }
 
-// sameSite keeps two sites from sharing a directory: the second would let go of the first one's states.
-func sameSite(dir string, keys *enrol.Recoverable) error {
-	names, err := notes(dir)
+// checkSameSite keeps two sites from sharing a directory, where the second would delete the first one's states.
+func checkSameSite(dir string, keys *enrol.Recoverable) error {
+	names, err := listManifests(dir)
 	if err != nil || len(names) == 0 {
 		return err
 	}
-	last, err := readNote(filepath.Join(dir, names[len(names)-1]))
+	last, err := readManifest(filepath.Join(dir, names[len(names)-1]))
 	if err != nil {
-		return nil // damaged: this backup takes its place
+		return nil // the last manifest is damaged; this backup replaces it
 	}
 	if last.Keys.Site != keys.Site {
 		return fmt.Errorf("%s holds backups of %s: choose another directory for %s", dir, last.Keys.Site, keys.Site)
@@ -114,49 +140,56 @@ func sameSite(dir string, keys *enrol.Recoverable) error {
 	return nil
 }
 
-func (s *Site) writeState(path string, note *Note) error {
+func (s *Site) writeState(path string, manifest *Manifest) error {
 	f, err := os.OpenFile(path+".tmp", os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
 	if err != nil {
 		return err
 	}
 	h := gmcrypto.NewSM3()
-	count := &counter{}
-	note.Index, err = s.State(io.MultiWriter(f, h, count))
+	count := &byteCounter{}
+	manifest.Index, err = s.State(io.MultiWriter(f, h, count))
 	if err == nil {
 		err = f.Sync()
 	}
 	if err = errors.Join(err, f.Close()); err != nil {
 		return errors.Join(err, durable.Remove(path+".tmp"))
 	}
-	note.Bytes, note.Digest = count.n, h.Sum(nil)
+	manifest.Bytes, manifest.Digest = count.n, h.Sum(nil)
 	return durable.Replace(path+".tmp", path)
 }
 
-type counter struct{ n int64 }
+type byteCounter struct{ n int64 }
 
-func (c *counter) Write(p []byte) (int, error) {
+func (c *byteCounter) Write(p []byte) (int, error) {
 	c.n += int64(len(p))
 	return len(p), nil
 }
 
-// copySegments brings the directory's archive up to what the state names. The list is read after the state, so it has at least
-// what the copied state needs.
-func (s *Site) copySegments(ctx context.Context, dir string, note *Note, nameTime time.Time) (copied int, err error) {
-	if s.Named == nil {
+// copySegments copies the segments that the state refers to into the directory's archive. The list is read after the
+// state was copied, so it includes every segment that the copied state needs.
+func (s *Site) copySegments(
+	ctx context.Context, dir string, manifest *Manifest, nameTime time.Time,
+) (copied int, err error) {
+	if s.ListSegments == nil {
 		return 0, nil
 	}
-	named, err := s.Named()
+	segments, err := s.ListSegments()
 	if err != nil {
 		return 0, err
 	}
-	if note.Segments = len(named); s.Pieces == nil {
+	manifest.Segments = len(segments)
+	if s.SegmentSource == nil {
 		return 0, nil
 	}
-	target, err := archive.Open(archive.Config{Dir: filepath.Join(dir, segmentsDir), Sealer: s.Credentials.Sealer, Source: s.Pieces})
+	target, err := archive.Open(archive.Config{
+		Dir:    filepath.Join(dir, segmentsDir),
+		Sealer: s.Credentials.Sealer,
+		Source: s.SegmentSource,
+	})
 	if err != nil {
 		return 0, fmt.Errorf("opening the backup's segments: %w", err)
 	}
-	for _, d := range named {
+	for _, d := range segments {
 		if !target.Has(d) {
 			if err := target.Ensure(ctx, d); err != nil {
 				return copied, fmt.Errorf("copying a segment (run the same command again to go on): %w", err)
@@ -167,44 +200,46 @@ func (s *Site) copySegments(ctx context.Context, dir string, note *Note, nameTim
 			return copied, fmt.Errorf("going through the backup's segments: %w", err)
 		}
 	}
-	return copied, sweep(dir, target)
+	return copied, sweepSegments(dir, target)
 }
 
-func (s *Site) writeNote(path string, note *Note) error {
-	raw, err := json.Marshal(note)
+func (s *Site) writeManifest(path string, manifest *Manifest) error {
+	raw, err := json.Marshal(manifest)
 	if err != nil {
-		return fmt.Errorf("writing the backup's note: %w", err)
+		return fmt.Errorf("writing the backup's manifest: %w", err)
 	}
-	signature, err := s.Credentials.SiteKey().Sign(noteLabel, raw)
+	signature, err := s.Credentials.SiteKey().Sign(manifestLabel, raw)
 	if err != nil {
 		return fmt.Errorf("signing the backup: %w", err)
 	}
-	return durable.WriteFile(path, append(append(raw, '\n'), base64.StdEncoding.EncodeToString(signature)+"\n"...), 0o600)
+	return durable.WriteFile(path, append(append(raw, '\n'), base64.StdEncoding.EncodeToString(signature)+"\n"...),
+		0o600)
 }
 
-// sweep removes the segments that no state kept here names: each backup has touched those that its own did.
-func sweep(dir string, target *archive.Archive) error {
-	names, err := notes(dir)
-	if err != nil || len(names) < keptMax {
+// sweepSegments removes the segments that no retained state refers to. It goes by modification time, because each
+// backup touches the segments of its state.
+func sweepSegments(dir string, target *archive.Archive) error {
+	names, err := listManifests(dir)
+	if err != nil || len(names) < maxRetainedBackups {
 		return err
 	}
-	oldest, err := time.Parse(nameForm+noteSuffix, names[len(names)-keptMax+1])
+	oldest, err := time.Parse(nameLayout+manifestSuffix, names[len(names)-maxRetainedBackups+1])
 	if err != nil {
-		return nil // not one of ours: a person has put it here
+		return nil // not a generated name; a user has put the file here
 	}
 	_, err = target.Sweep(oldest, func(archive.Digest) bool { return false })
 	return err
 }
 
-// thin lets the oldest states go, with their notes first.
-func thin(dir string) error {
-	names, err := notes(dir)
+// removeOldBackups deletes the oldest backups beyond maxRetainedBackups, each manifest before its state.
+func removeOldBackups(dir string) error {
+	names, err := listManifests(dir)
 	if err != nil {
 		return err
 	}
-	for len(names) > keptMax {
-		note := filepath.Join(dir, names[0])
-		if err := errors.Join(durable.Remove(note), durable.Remove(stateOf(note))); err != nil {
+	for len(names) > maxRetainedBackups {
+		manifestPath := filepath.Join(dir, names[0])
+		if err := errors.Join(durable.Remove(manifestPath), durable.Remove(stateFileOf(manifestPath))); err != nil {
 			return err
 		}
 		names = names[1:]
@@ -212,8 +247,11 @@ func thin(dir string) error {
 	return nil
 }
 
-// CopySegments brings the backup's segments into a node's archive, and returns those that are damaged: the rest is whole.
-func (c *Copy) CopySegments(ctx context.Context, to string, sealer archive.Sealer) (copied int, damaged []archive.Digest, err error) {
+// CopySegments copies the backup's segments into a node's archive. It returns those that are damaged; all others are
+// intact.
+func (c *Copy) CopySegments(
+	ctx context.Context, to string, sealer archive.Sealer,
+) (copied int, damaged []archive.Digest, err error) {
 	from, err := archive.Open(archive.Config{Dir: filepath.Join(c.dir, segmentsDir), Sealer: sealer})
 	if err != nil {
 		return 0, nil, fmt.Errorf("opening the backup's segments: %w", err)

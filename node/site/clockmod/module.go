@@ -1,4 +1,5 @@
-// Package clockmod reports jumps of the system clock, and lets an operator or another node of the site confirm them. Package clockguard detects them.
+// Package clockmod reports jumps of the system clock, and lets an operator or another node of the site confirm them.
+// Package clockguard detects them.
 package clockmod
 
 import (
@@ -37,13 +38,21 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.Health.Add("clock jump", m.checkHealth)
-	m.Gauge("fengsui_clock_unconfirmed", "1 while deletion by age is paused because the clock is not trusted.", func() uint64 {
-		if m.Clock.Trusted() {
-			return 0
-		}
-		return 1
+	m.Gauge("fengsui_clock_unconfirmed", "1 while deletion by age is paused because the clock is not trusted.",
+		func() uint64 {
+			if m.Clock.Trusted() {
+				return 0
+			}
+			return 1
+		})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "clock",
+		Order:   65,
+		Budget:  4 * time.Second,
+		Run:     m.run,
+		Restart: true,
+		Why:     "it asks other nodes, and saves the last known time",
 	})
-	m.Lifecycle.Add(lifecycle.Service{Name: "clock", Order: 65, Budget: 4 * time.Second, Run: m.run, Restart: true, Why: "it asks other nodes, and saves the last known time"})
 	return nil
 }
 
@@ -64,13 +73,14 @@ func (m *Module) run(ctx context.Context) error {
 	return m.Clock.Run(ctx)
 }
 
-// compareWithPeers spreads a confirmation through the site. It also serves a node that was off while the others ran.
+// compareWithPeers propagates a clock confirmation through the site. It also helps a node that was off while the others
+// ran.
 func (m *Module) compareWithPeers(ctx context.Context) {
 	for task.Sleep(ctx, peerInterval) {
 		if m.Clock.Trusted() {
 			continue
 		}
-		for _, node := range m.mesh.Helpers() {
+		for _, node := range m.mesh.LivePeers() {
 			vitals, err := m.askVitals(ctx, node)
 			if err == nil && vitals.ClockTrusted {
 				m.Clock.CompareWithPeer("node "+node, vitals.Clock)

@@ -17,14 +17,20 @@ const (
 	RouteConfirmations = RouteClock + "/confirmations"
 )
 
-// ClockConfirmation says that a node's clock is right.
+// ClockConfirmation confirms that a node's clock is correct.
 type ClockConfirmation struct {
 	Time time.Time `json:"time" doc:"the right time; the call is refused if the node's clock is over an hour from it"`
 }
 
 func (m *Module) addRoutes(r *api.Router) {
 	const tag = "node"
-	show := api.Operation{Method: "GET", Path: RouteClock, ID: "clock", Need: user.RightLook, Summary: "Whether this node trusts its clock"}
+	show := api.Operation{
+		Method:  "GET",
+		Path:    RouteClock,
+		ID:      "clock",
+		Need:    user.RightViewSite,
+		Summary: "Whether this node trusts its clock",
+	}
 	api.HandleStored(r, tag, show, func(context.Context, *api.NoInput) (clockguard.ClockStatus, error) {
 		return m.Clock.Status(), nil
 	})
@@ -44,6 +50,6 @@ func (m *Module) confirmClock(ctx context.Context, in *api.Body[ClockConfirmatio
 	if err != nil {
 		return clockguard.ClockStatus{}, err
 	}
-	m.Recorder.Happened(ctx, "node "+m.Config.Node, "confirmed the clock at "+beijing.Stamp(in.Body.Time))
+	m.Recorder.RecordEvent(ctx, "node "+m.Config.Node, "confirmed the clock at "+beijing.Stamp(in.Body.Time))
 	return m.Clock.Status(), nil
 }

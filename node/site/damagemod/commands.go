@@ -11,33 +11,42 @@ import (
 	"fengsui/node/storage/datadir"
 )
 
-// RouteAcknowledge takes losses off the node's status.
+// RouteAcknowledge removes losses from the node's status.
 const RouteAcknowledge = api.Prefix + "/damage/acknowledge"
 
 func (m *Module) routes(r *api.Router) {
 	api.Handle(r, "node", api.Operation{
-		Method: "POST", Path: RouteAcknowledge, ID: "acknowledge-damage", Audited: true, Need: user.RightSystem, Summary: "Accept the loss of damaged files",
+		Method:  "POST",
+		Path:    RouteAcknowledge,
+		ID:      "acknowledge-damage",
+		Audited: true,
+		Need:    user.RightSystem,
+		Summary: "Accept the loss of damaged files",
 	}, func(ctx context.Context, in *api.Body[api.LossAcknowledgement]) ([]api.FileLoss, error) {
+		// Exactly one of All and Files must be given.
 		if in.Body.All == (len(in.Body.Files) > 0) {
 			return nil, api.Problemf(api.CodeBadRequest, "", "give either files or all")
 		}
-		gone, err := m.Inventory.Acknowledge(in.Body.Files...)
+		acknowledged, err := m.Inventory.Acknowledge(in.Body.Files...)
 		if errors.Is(err, datadir.ErrUnknown) {
 			return nil, api.Problemf(api.CodeNotFound, "fengsui node status lists the files", "%v", err)
 		} else if err != nil {
 			return nil, api.Problemf(api.CodeUnavailable, "", "%v", err)
 		}
-		for _, l := range gone {
-			m.Log.Warn("the loss of a file was acknowledged", "file", l.File, "by", m.By(ctx))
+		for _, l := range acknowledged {
+			m.Log.Warn("the loss of a file was acknowledged", "file", l.File, "by", m.ActorName(ctx))
 		}
-		return describe(gone), nil
+		return describe(acknowledged), nil
 	})
 }
 
 func commands() []command.Command {
-	return command.At(65, command.Command{
-		Name: "node acknowledge", Args: "FILE… | --all [--json]", Summary: "accept the loss of damaged files, so that the node is healthy again",
-		Help: `A damaged file of the data directory is reported by ` + "`fengsui node status`" + `, /healthz and the doctor until it is restored. This ends the report
+	return command.WithOrder(65, command.Command{
+		Name:    "node acknowledge",
+		Args:    "FILE… | --all [--json]",
+		Summary: "accept the loss of damaged files, so that the node is healthy again",
+		Help: `A damaged file of the data directory is reported by ` +
+			"`fengsui node status`" + `, /healthz and the doctor until it is restored. This ends the report
 for files that cannot be restored. FILE is the name that the status shows. It repairs and deletes nothing.
 
     fengsui node acknowledge shelves.db` + command.NodeFlagsHelp,
@@ -55,14 +64,16 @@ func runAcknowledge(ctx context.Context, e command.Env, args []string) error {
 	if *all == (len(f.Args) > 0) {
 		return command.Usagef("want either files or --all")
 	}
-	gone, err := api.Post[[]api.FileLoss](ctx, c, RouteAcknowledge, api.LossAcknowledgement{Files: f.Args, All: *all})
+	acknowledged, err := api.Post[[]api.FileLoss](ctx, c, RouteAcknowledge,
+		api.LossAcknowledgement{Files: f.Args, All: *all})
 	if err != nil {
 		return err
 	}
-	if f.Rows(""); len(gone) == 0 && !*f.JSON {
+	f.Rows("")
+	if len(acknowledged) == 0 && !*f.JSON {
 		e.Printf("no damaged file is reported\n")
 	}
-	for _, l := range gone {
+	for _, l := range acknowledged {
 		if *f.JSON {
 			err = command.PrintJSON(e.Stdout, l)
 		} else {
@@ -72,10 +83,10 @@ func runAcknowledge(ctx context.Context, e command.Env, args []string) error {
 	return err
 }
 
-// StatusLines are the names and values that `node status` shows for losses.
+// StatusLines returns the names and values that `node status` shows for losses.
 func StatusLines(e command.Env, list []api.FileLoss) (lines []any) {
 	for _, l := range list {
-		text := e.Sprintf("%s (%s), found %s", l.File, command.Word(l.Problem), command.When(l.Found))
+		text := e.Sprintf("%s (%s), found %s", l.File, command.Word(l.Problem), command.FormatTime(l.Found))
 		if l.More > 0 {
 			text += e.Sprintf(", and %d more of its kind", l.More)
 		}
@@ -83,7 +94,9 @@ func StatusLines(e command.Env, list []api.FileLoss) (lines []any) {
 			text += e.Sprintf(", kept as %s", l.Aside)
 		}
 		if l.Refilled.IsZero() {
-			lines = append(lines, "damaged", text, "  lost", l.Lost.In(e.Lang()), "  remedy", e.Sprintf("%s; to accept the loss: fengsui node acknowledge %s", l.Remedy.In(e.Lang()), l.File))
+			lines = append(lines, "damaged", text, "  lost", l.Lost.In(e.Lang()),
+				"  remedy",
+				e.Sprintf("%s; to accept the loss: fengsui node acknowledge %s", l.Remedy.In(e.Lang()), l.File))
 		} else {
 			lines = append(lines, "refilled", text+": "+l.Remedy.In(e.Lang()))
 		}

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -20,25 +21,25 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// Names of the kinds of loss. wording says what each costs.
+// These are the names of the kinds of loss. lossTexts describes the cost of each.
 const (
-	kindKeys         = "keys"
-	kindSettings     = "settings"
-	kindLedger       = mesh.KindLedger
-	kindSpool        = "spool"
-	kindArchive      = "archive"
-	kindObservations = "observations"
-	kindIntel        = "intelligence"
-	kindJournal      = "journal"
-	kindManifest     = "manifest"
-	kindStore        = "store"
-	kindPosition     = "position"
-	kindLearnt       = "baseline"
-	kindEvidence     = "evidence"
-	kindRanks        = "evidence index"
-	kindBackups      = "backups"
-	kindRelease      = "release"
-	kindCache        = "cache"
+	kindKeys          = "keys"
+	kindSettings      = "settings"
+	kindLedger        = mesh.KindLedger
+	kindSpool         = "spool"
+	kindArchive       = "archive"
+	kindObservations  = "observations"
+	kindIntel         = "intelligence"
+	kindJournal       = "journal"
+	kindManifest      = "manifest"
+	kindStore         = "store"
+	kindPosition      = "position"
+	kindBaseline      = "baseline"
+	kindEvidence      = "evidence"
+	kindEvidenceIndex = "evidence index"
+	kindBackups       = "backups"
+	kindRelease       = "release"
+	kindCache         = "cache"
 )
 
 const (
@@ -47,100 +48,234 @@ const (
 )
 
 func configKind() datadir.Kind {
-	return datadir.Kind{Name: kindSettings, Patterns: []string{config.FileName}, Form: datadir.Copied, Edited: true}
+	return datadir.Kind{Name: kindSettings, Patterns: []string{config.FileName}, Form: datadir.Copied, UserEdited: true}
 }
 
-// kinds lists every file that a node writes into its data directory. A new file needs a line here: the test that damages each file fails without it.
+// kinds lists every file that a node writes into its data directory. A new file needs a line here, or the test that
+// damages each file fails.
 func kinds(cfg *config.Config) []datadir.Kind {
-	in := func(patterns ...string) []string { return patterns }
 	raft := filepath.Join(cfg.Data, format.RaftDir)
 	dropLog := func(string) (string, error) { return cluster.DropLog(raft) }
 	dropSnapshot := func(name string) (string, error) { return cluster.DropSnapshot(raft, path.Base(path.Dir(name))) }
 	const copied, immutable, database = datadir.Copied, datadir.Immutable, datadir.Database
-	return []datadir.Kind{
+	return slices.Concat([]datadir.Kind{
 		configKind(),
-		{Name: kindKeys, Patterns: in("node.key", "node.crt", "trust.pem"), Form: copied, Permanent: true, Essential: true, Valid: wholePEM, Parsed: true},
-		{Name: kindKeys, Patterns: in("data.key", "site.key.sealed"), Form: copied, Permanent: true, Essential: true},
-		{Name: kindKeys, Patterns: in("member.json"), Form: copied, Permanent: true, Essential: true, Valid: json.Valid, Parsed: true},
-		{Name: kindKeys, Patterns: in("recovery.pub"), Form: copied, Permanent: true},
-		{Name: kindCache, Patterns: in(format.File, mesh.StartsFile), Form: copied, Permanent: true, Valid: number},
-		{Name: kindCache, Patterns: in(mesh.NodesFile), Form: copied, Permanent: true, Valid: json.Valid, Parsed: true},
-		{Name: kindSettings, Patterns: in("settings.json"), Form: copied, Permanent: true, Valid: json.Valid, Parsed: true},
-		{Name: kindSettings, Patterns: in("settings.d/*"), Form: copied, Valid: text},
-		{Name: kindSettings, Patterns: in("new-site"), Stays: true},
+		{
+			Name:          kindKeys,
+			Patterns:      globs("node.key", "node.crt", "trust.pem"),
+			Form:          copied,
+			Permanent:     true,
+			Essential:     true,
+			Valid:         isCompletePEM,
+			DetectsDamage: true,
+		},
+		{
+			Name:      kindKeys,
+			Patterns:  globs("data.key", "site.key.sealed"),
+			Form:      copied,
+			Permanent: true,
+			Essential: true,
+		},
+		{
+			Name:          kindKeys,
+			Patterns:      globs("member.json"),
+			Form:          copied,
+			Permanent:     true,
+			Essential:     true,
+			Valid:         json.Valid,
+			DetectsDamage: true,
+		},
+		{Name: kindKeys, Patterns: globs("recovery.pub"), Form: copied, Permanent: true},
+		{
+			Name:      kindCache,
+			Patterns:  globs(format.File, mesh.StartsFile),
+			Form:      copied,
+			Permanent: true,
+			Valid:     isNumber,
+		},
+		{
+			Name:          kindCache,
+			Patterns:      globs(mesh.NodesFile),
+			Form:          copied,
+			Permanent:     true,
+			Valid:         json.Valid,
+			DetectsDamage: true,
+		},
+		{
+			Name:          kindSettings,
+			Patterns:      globs("settings.json"),
+			Form:          copied,
+			Permanent:     true,
+			Valid:         json.Valid,
+			DetectsDamage: true,
+		},
+		{Name: kindSettings, Patterns: globs("settings.d/*"), Form: copied, Valid: isText},
+		{Name: kindSettings, Patterns: globs("new-site"), KeepInPlace: true},
 
-		{Name: kindLedger, Patterns: in(stateFile), Form: database, Permanent: true, Open: true, Parsed: true},
-		{Name: kindLedger, Patterns: in("raft/log/wal-meta.db"), Form: database, Permanent: true, Open: true, Aside: dropLog},
-		{Name: kindLedger, Patterns: in("raft/log/*.wal"), Queue: true, Open: true, Aside: dropLog},
-		{Name: kindLedger, Patterns: in("raft/snapshots/*/*"), Form: immutable, Bulk: true, Open: true, Aside: dropSnapshot},
-		{Name: kindSpool, Patterns: in("spool/*.seg"), Form: datadir.Appended, Stays: true},
-		{Name: kindSpool, Patterns: in("spool-format1/*"), Stays: true, Bulk: true},
-		{Name: kindArchive, Patterns: in("archive/??/*"), Form: immutable, Bulk: true, Stays: true},
+		{
+			Name:          kindLedger,
+			Patterns:      globs(stateFile),
+			Form:          database,
+			Permanent:     true,
+			InUse:         true,
+			DetectsDamage: true,
+		},
+		{
+			Name:      kindLedger,
+			Patterns:  globs("raft/log/wal-meta.db"),
+			Form:      database,
+			Permanent: true,
+			InUse:     true,
+			MoveAside: dropLog,
+		},
+		{Name: kindLedger, Patterns: globs("raft/log/*.wal"), Queue: true, InUse: true, MoveAside: dropLog},
+		{
+			Name:      kindLedger,
+			Patterns:  globs("raft/snapshots/*/*"),
+			Form:      immutable,
+			Bulk:      true,
+			InUse:     true,
+			MoveAside: dropSnapshot,
+		},
+		{Name: kindSpool, Patterns: globs("spool/*.seg"), Form: datadir.Appended, KeepInPlace: true},
+		{Name: kindSpool, Patterns: globs("spool-format1/*"), KeepInPlace: true, Bulk: true},
+		{Name: kindArchive, Patterns: globs("archive/??/*"), Form: immutable, Bulk: true, KeepInPlace: true},
 
-		{Name: kindObservations, Patterns: in("shelves.db"), Form: database, Permanent: true, Open: true},
-		{Name: kindIntel, Patterns: in("intel/*"), Form: immutable, Bulk: true},
-		{Name: kindLearnt, Patterns: in("addresses"), Permanent: true, Valid: func(b []byte) bool { _, err := asset.DecodeSeen(b); return err == nil }},
-		{Name: kindLearnt, Patterns: in("baselines", "business"), Permanent: true},
+		{Name: kindObservations, Patterns: globs("shelves.db"), Form: database, Permanent: true, InUse: true},
+		{Name: kindIntel, Patterns: globs("intel/*"), Form: immutable, Bulk: true},
+		{
+			Name:      kindBaseline,
+			Patterns:  globs("addresses"),
+			Permanent: true,
+			Valid:     func(b []byte) bool { _, err := asset.DecodeSeen(b); return err == nil },
+		},
+		{Name: kindBaseline, Patterns: globs("baselines", "business"), Permanent: true},
+	}, eventKinds(cfg), cacheKinds())
+}
 
-		{Name: kindJournal, Patterns: in("events/*.events"), Queue: true, Bulk: true, Stays: true},
-		{Name: kindManifest, Patterns: in("events/*.manifest", "store/*/manifests/*"), Bulk: true, Stays: true},
-		{Name: kindPosition, Patterns: in("events/*.position"), Form: copied, Permanent: true, Bulk: true, Valid: json.Valid, Parsed: true},
-		{Name: kindPosition, Patterns: in("events/*.alerts"), Form: copied, Permanent: true, Bulk: true, Valid: line, Parsed: true},
-		{Name: kindPosition, Patterns: in("positions/*"), Permanent: true, Bulk: true, Valid: position},
-		{Name: kindStore, Patterns: in("store/*/data/partitions/????????"), Form: datadir.Folder, Bulk: true, Expired: func(name string) bool { return dayExpired(cfg, name) }},
+// eventKinds lists the files of events, evidence, backups and releases.
+func eventKinds(cfg *config.Config) []datadir.Kind {
+	return []datadir.Kind{
+		{Name: kindJournal, Patterns: globs("events/*.events"), Queue: true, Bulk: true, KeepInPlace: true},
+		{
+			Name:        kindManifest,
+			Patterns:    globs("events/*.manifest", "store/*/manifests/*"),
+			Bulk:        true,
+			KeepInPlace: true,
+		},
+		{
+			Name:          kindPosition,
+			Patterns:      globs("events/*.position"),
+			Form:          datadir.Copied,
+			Permanent:     true,
+			Bulk:          true,
+			Valid:         json.Valid,
+			DetectsDamage: true,
+		},
+		{
+			Name:          kindPosition,
+			Patterns:      globs("events/*.alerts"),
+			Form:          datadir.Copied,
+			Permanent:     true,
+			Bulk:          true,
+			Valid:         isTextLine,
+			DetectsDamage: true,
+		},
+		{Name: kindPosition, Patterns: globs("positions/*"), Permanent: true, Bulk: true, Valid: isValidPosition},
+		{
+			Name:     kindStore,
+			Patterns: globs("store/*/data/partitions/????????"),
+			Form:     datadir.Folder,
+			Bulk:     true,
+			Expired:  func(name string) bool { return dayExpired(cfg, name) },
+		},
 
-		{Name: kindEvidence, Patterns: in("evidence/*.pcapng", "evidence/*.sealed"), Form: immutable, Most: 10000, Bulk: true, Stays: true},
-		{Name: kindRanks, Patterns: in("evidence/index"), Bulk: true, Stays: true},
-		{Name: kindBackups, Patterns: in("backups/*/*.backup", "backups/*/*.state", "backups/*/segments/??/*"), Form: immutable, Bulk: true},
-		{Name: kindRelease, Patterns: in(releasesFile), Unlocked: true, Valid: json.Valid},
-		{Name: kindCache, Patterns: in("releases/installation.json"), Harmless: true, Unlocked: true, Valid: json.Valid},
-		{Name: kindRelease, Patterns: in("releases/fengsui-*"), Form: immutable, Bulk: true, Open: true},
-
-		{Name: kindCache, Patterns: in("cases.db"), Form: database, Harmless: true, Open: true},
-		{Name: kindCache, Patterns: in("blobs/*"), Form: immutable, Bulk: true, Harmless: true},
-		{Name: kindCache, Patterns: in("copies/*/*"), Bulk: true, Harmless: true, Stays: true}, // the nodes compare these files themselves
-		{Name: kindCache, Patterns: in("known-addresses"), Harmless: true, Valid: text},
-		{Name: kindCache, Patterns: in("backups.json", clockguard.FileName), Harmless: true, Valid: json.Valid},
-		{Name: kindCache, Patterns: in("store/*/counts/*.json"), Harmless: true, Valid: json.Valid},
-		{Name: kindCache, Patterns: in("spool/exposed"), Harmless: true},
+		{
+			Name:        kindEvidence,
+			Patterns:    globs("evidence/*.pcapng", "evidence/*.sealed"),
+			Form:        datadir.Immutable,
+			MaxFiles:    10000,
+			Bulk:        true,
+			KeepInPlace: true,
+		},
+		{Name: kindEvidenceIndex, Patterns: globs("evidence/index"), Bulk: true, KeepInPlace: true},
+		{
+			Name:     kindBackups,
+			Patterns: globs("backups/*/*.backup", "backups/*/*.state", "backups/*/segments/??/*"),
+			Form:     datadir.Immutable,
+			Bulk:     true,
+		},
+		{Name: kindRelease, Patterns: globs(releasesFile), WrittenUnlocked: true, Valid: json.Valid},
+		{
+			Name:            kindCache,
+			Patterns:        globs("releases/installation.json"),
+			Harmless:        true,
+			WrittenUnlocked: true,
+			Valid:           json.Valid,
+		},
+		{Name: kindRelease, Patterns: globs("releases/fengsui-*"), Form: datadir.Immutable, Bulk: true, InUse: true},
 	}
 }
 
-func text(b []byte) bool { return bytes.IndexByte(b, 0) < 0 }
+// cacheKinds lists the files whose loss loses no data.
+func cacheKinds() []datadir.Kind {
+	return []datadir.Kind{
+		{Name: kindCache, Patterns: globs("cases.db"), Form: datadir.Database, Harmless: true, InUse: true},
+		{Name: kindCache, Patterns: globs("blobs/*"), Form: datadir.Immutable, Bulk: true, Harmless: true},
+		// the nodes compare these files themselves
+		{Name: kindCache, Patterns: globs("copies/*/*"), Bulk: true, Harmless: true, KeepInPlace: true},
+		{Name: kindCache, Patterns: globs("known-addresses"), Harmless: true, Valid: isText},
+		{Name: kindCache, Patterns: globs("backups.json", clockguard.FileName), Harmless: true, Valid: json.Valid},
+		{Name: kindCache, Patterns: globs("store/*/counts/*.json"), Harmless: true, Valid: json.Valid},
+		{Name: kindCache, Patterns: globs("spool/exposed"), Harmless: true},
+	}
+}
 
-func line(b []byte) bool { return text(b) && bytes.HasSuffix(b, []byte("\n")) }
+func isText(b []byte) bool { return bytes.IndexByte(b, 0) < 0 }
 
-func number(b []byte) bool {
+func isTextLine(b []byte) bool { return isText(b) && bytes.HasSuffix(b, []byte("\n")) }
+
+func isNumber(b []byte) bool {
 	_, err := strconv.ParseUint(strings.TrimSpace(strings.TrimPrefix(string(b), "\ufeff")), 10, 64)
 	return err == nil
 }
 
-// position accepts what any input may have written: most write JSON.
-func position(b []byte) bool {
+// isValidPosition accepts any read position that a log input may have written. Most inputs write JSON.
+func isValidPosition(b []byte) bool {
 	if bytes.HasPrefix(b, []byte(`{"`)) {
 		return json.Valid(b)
 	}
+	// A longer file that holds only zeros is damaged.
 	return len(b) <= 8 || bytes.Count(b, []byte{0}) < len(b)
 }
 
-func wholePEM(b []byte) bool {
+func isCompletePEM(b []byte) bool {
 	blocks, rest := 0, b
 	for {
 		var block *pem.Block
-		if block, rest = pem.Decode(rest); block == nil {
-			return text(b) && blocks > 0 && blocks == bytes.Count(b, []byte("-----BEGIN"))
+		block, rest = pem.Decode(rest)
+		if block == nil {
+			return isText(b) && blocks > 0 && blocks == bytes.Count(b, []byte("-----BEGIN"))
 		}
 		blocks++
 	}
 }
 
-// dayExpired tells whether a day of the event store, store/CLASS/data/partitions/DAY, may be gone: by its age, or because an operator has moved it.
+// dayExpired reports whether a day of the event store, store/CLASS/data/partitions/DAY, may legitimately be missing,
+// because of its age or because an operator has moved it.
 func dayExpired(cfg *config.Config, name string) bool {
 	parts := strings.Split(name, "/")
 	class, day := parts[1], parts[len(parts)-1]
 	began, err := time.Parse("20060102", day)
-	_, aside := os.Stat(filepath.Join(cfg.Data, format.StoreDir, class, "quarantine", day))
-	const legalDays = 184 // kept whatever the configuration says
-	days := max(legalDays, map[string]int{"events": cfg.Store.EventDays, "logs": cfg.Store.LogDays, "alerts": cfg.Store.AlertDays}[class])
-	return err != nil || aside == nil || cfg.Store.Off || cfg.Store.External() || time.Since(began) > time.Duration(days-1)*24*time.Hour
+	_, quarantineErr := os.Stat(filepath.Join(cfg.Data, format.StoreDir, class, "quarantine", day))
+	const legalDays = 184 // retained regardless of the configuration
+	days := max(legalDays,
+		map[string]int{"events": cfg.Store.EventDays, "logs": cfg.Store.LogDays, "alerts": cfg.Store.AlertDays}[class])
+	// The day may be missing if its name is not a date, it is in quarantine, this node stores no events, or it is
+	// within a day of the end of its retention.
+	return err != nil || quarantineErr == nil || cfg.Store.Off || cfg.Store.IsExternal() ||
+		time.Since(began) > time.Duration(days-1)*24*time.Hour
 }
+
+// globs lists the patterns of a kind.
+func globs(patterns ...string) []string { return patterns }

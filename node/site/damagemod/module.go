@@ -1,5 +1,6 @@
-// Package damagemod watches the files of the data directory. It lists their kinds, reports each loss in status and health with the way back, and
-// follows it until it is refilled or acknowledged. start.go is what runs before any module opens.
+// Package damagemod watches the files of the data directory. It lists their kinds, reports each loss with its remedy in
+// the status and health checks, and tracks the loss until the content is restored or the loss is acknowledged. start.go
+// has the code that runs before any module opens.
 package damagemod
 
 import (
@@ -20,9 +21,9 @@ import (
 )
 
 const (
-	lookEvery = 2 * time.Second
-	bulkEvery = 30 // looks
-	namedMax  = 10 // files of one kind in a health report
+	scanInterval     = 2 * time.Second
+	scansPerBulkScan = 30 // files of a kind marked Bulk are included once in this many scans
+	reportedFilesMax = 10 // files of one kind in a health report
 )
 
 // Module implements module.Module.
@@ -32,14 +33,14 @@ type Module struct {
 	storage *storagemod.Module
 
 	// Owned by run.
-	unreadable uint64               // states of the ledger that were set aside and reported
-	copied     uint64               // how far observations had been copied at the last look
-	tried      map[string]time.Time // when an archive segment was last asked for
+	unreadable         uint64               // ledger states that were moved aside and reported
+	copied             uint64               // how far observations had been copied at the last scan
+	segmentRequestedAt map[string]time.Time // when each archive segment was last requested
 }
 
 // New returns the module, not yet open.
 func New(mesh *mesh.Mesh, storage *storagemod.Module) *Module {
-	return &Module{mesh: mesh, storage: storage, tried: map[string]time.Time{}}
+	return &Module{mesh: mesh, storage: storage, segmentRequestedAt: map[string]time.Time{}}
 }
 
 // Spec implements module.Module.
@@ -49,16 +50,25 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
-	m.Health.Add("damage", m.check)
-	m.Gauge("fengsui_damaged_files", "Damaged files of the data directory that are neither refilled nor acknowledged.", func() (n uint64) {
-		for _, l := range m.Inventory.Losses() {
-			if l.Refilled.IsZero() {
-				n += uint64(1 + l.More)
+	m.Health.Add("damage", m.checkHealth)
+	m.Gauge("fengsui_damaged_files", "Damaged files of the data directory that are neither refilled nor acknowledged.",
+		func() (n uint64) {
+			for _, l := range m.Inventory.Losses() {
+				if l.Restored.IsZero() {
+					// More counts the further files that this loss stands for.
+					n += uint64(1 + l.More)
+				}
 			}
-		}
-		return n
+			return n
+		})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "inventory",
+		Order:   55,
+		Budget:  2 * time.Second,
+		Run:     m.run,
+		Restart: true,
+		Why:     "it asks the ledger and the archive",
 	})
-	m.Lifecycle.Add(lifecycle.Service{Name: "inventory", Order: 55, Budget: 2 * time.Second, Run: m.run, Restart: true, Why: "it asks the ledger and the archive"})
 	return nil
 }
 
@@ -69,28 +79,34 @@ func (m *Module) ready() error {
 }
 
 func (m *Module) run(ctx context.Context) error {
-	for i := 0; task.Sleep(ctx, lookEvery); i++ {
-		m.mesh.KeepRoll(ctx)
-		m.Inventory.Look(ctx, i%bulkEvery == 1)
+	for i := 0; task.Sleep(ctx, scanInterval); i++ {
+		m.mesh.SaveNodeKeys(ctx)
+		m.Inventory.Scan(ctx, i%scansPerBulkScan == 1)
 		m.watchState()
 		m.refill(ctx)
 	}
 	return nil
 }
 
-// watchState reports a state that the ledger has set aside by itself.
+// watchState reports a state file that the ledger has moved aside by itself.
 func (m *Module) watchState() {
 	if n := m.mesh.State.Stats().Unreadable; n > m.unreadable {
 		m.unreadable = n
-		m.Inventory.Report(datadir.Loss{File: stateFile, Kind: kindLedger, Problem: datadir.Unreadable, Aside: stateFile + ".aside"})
+		m.Inventory.Report(datadir.Loss{
+			File:    stateFile,
+			Kind:    kindLedger,
+			Problem: datadir.Unreadable,
+			Aside:   stateFile + ".aside",
+		})
 	}
 }
 
-// Losses lists what is reported, the oldest first.
+// Losses lists the reported losses, the oldest first.
 func (m *Module) Losses() []api.FileLoss { return describe(m.Inventory.Losses()) }
 
-// check is degraded while something is lost. It still names what has been refilled: the disk may be failing.
-func (m *Module) check(context.Context) (telemetry.State, string) {
+// checkHealth reports a degraded state while any data is lost. It also names files that have been restored, because the
+// disk may be failing.
+func (m *Module) checkHealth(context.Context) (telemetry.State, string) {
 	type group struct {
 		files []string
 		count int
@@ -98,18 +114,22 @@ func (m *Module) check(context.Context) (telemetry.State, string) {
 	}
 	var groups []*group
 	state := telemetry.OK
+	// Losses with the same description are grouped. Those not yet restored (refilled) come first.
 	list := m.Losses()
 	slices.SortStableFunc(list, func(a, b api.FileLoss) int { return a.Refilled.Compare(b.Refilled) })
 	for _, l := range list {
 		text := "refilled, check the disk"
 		if l.Refilled.IsZero() {
-			state, text = telemetry.Degraded, "lost: "+l.Lost.EN+"; "+l.Remedy.EN
+			state = telemetry.Degraded
+			text = "lost: " + l.Lost.EN + "; " + l.Remedy.EN
 		}
 		i := slices.IndexFunc(groups, func(g *group) bool { return g.text == text })
 		if i < 0 {
-			i, groups = len(groups), append(groups, &group{text: text})
+			i = len(groups)
+			groups = append(groups, &group{text: text})
 		}
-		if groups[i].count += 1 + l.More; len(groups[i].files) < namedMax {
+		groups[i].count += 1 + l.More
+		if len(groups[i].files) < reportedFilesMax {
 			groups[i].files = append(groups[i].files, l.File+" ("+l.Problem+")")
 		}
 	}

@@ -16,54 +16,58 @@ import (
 	"fengsui/node/storage/datadir"
 )
 
-const askAgain = 30 * time.Second // for an archive segment that nobody had
+const segmentRetryDelay = 30 * time.Second // after no source had the segment
 
-// refill finds out which losses are over. Most files are fetched by their owners.
+// refill marks the losses whose content has been restored. Most files are fetched by their owners.
 func (m *Module) refill(ctx context.Context) {
-	maps.DeleteFunc(m.tried, func(_ string, at time.Time) bool { return time.Since(at) > askAgain })
+	maps.DeleteFunc(m.segmentRequestedAt, func(_ string, at time.Time) bool {
+		return time.Since(at) > segmentRetryDelay
+	})
 	caughtUp := sync.OnceValue(func() bool {
 		ctx, cancel := context.WithTimeout(ctx, time.Second)
 		defer cancel()
 		return m.Cluster.Catchup(ctx) == nil
 	})
 	for _, l := range m.Inventory.Losses() {
-		if !l.Refilled.IsZero() || l.Restart || l.More > 0 || ctx.Err() != nil {
+		// Skip losses that are already restored, that need a restart, or that stand for several files.
+		if !l.Restored.IsZero() || l.Restart || l.More > 0 || ctx.Err() != nil {
 			continue
 		}
-		back := false
+		restored := false
 		switch l.Kind {
 		case kindLedger:
-			back = caughtUp()
-		case kindObservations: // another node has sent all that it had then, or sends no more
+			restored = caughtUp()
+		case kindObservations: // another node has sent everything up to the loss, or has stopped sending
 			was := m.copied
-			m.copied = m.Observations.Copied()
-			back = m.copied >= uint64(l.Found.UnixNano()) || m.copied > 0 && m.copied == was && len(m.mesh.Helpers()) > 0
+			m.copied = m.Observations.LastPeerChange()
+			restored = m.copied >= uint64(l.Found.UnixNano()) ||
+				m.copied > 0 && m.copied == was && len(m.mesh.LivePeers()) > 0
 		case kindArchive:
-			back = m.refillSegment(ctx, l.File)
+			restored = m.refillSegment(ctx, l.File)
 		case kindBackups:
-			back = m.backedUpSince(l)
+			restored = m.backedUpSince(l)
 		case kindIntel, kindKeys, kindCache, kindRelease:
 			_, err := os.Stat(filepath.Join(m.Config.Data, l.File))
-			back = err == nil
+			restored = err == nil
 		}
-		if back {
-			m.Inventory.Refilled(l)
+		if restored {
+			m.Inventory.MarkRestored(l)
 		}
 	}
 }
 
-// refillSegment makes an archive segment whole from the other nodes, or else from the site's backup.
+// refillSegment repairs an archive segment from the other nodes, or else from the site's backup.
 func (m *Module) refillSegment(ctx context.Context, name string) bool {
 	d, err := archive.ParseDigest(path.Base(name))
-	if _, lately := m.tried[name]; err != nil || lately {
+	if _, triedRecently := m.segmentRequestedAt[name]; err != nil || triedRecently {
 		return false
 	}
-	m.tried[name] = time.Now()
-	whole := func() bool {
-		_ = m.storage.Archive.Check(ctx, d, 0) // it tells the archive that the file is damaged
+	m.segmentRequestedAt[name] = time.Now()
+	repair := func() bool {
+		_ = m.storage.Archive.Check(ctx, d, 0) // makes the archive notice that the file is damaged
 		return m.storage.Archive.Ensure(ctx, d) == nil && m.storage.Archive.Check(ctx, d, 0) == nil
 	}
-	if whole() {
+	if repair() {
 		return true
 	}
 	dir := m.Live.Load().Backup.Dir
@@ -75,12 +79,14 @@ func (m *Module) refillSegment(ctx context.Context, name string) bool {
 	if err == nil {
 		err = durable.EnsureDir(filepath.Dir(to), 0o700)
 	}
-	return err == nil && durable.WriteFile(to, b, 0o600) == nil && whole()
+	return err == nil && durable.WriteFile(to, b, 0o600) == nil && repair()
 }
 
-// backedUpSince tells whether the child has sent a whole backup since a file of an earlier one, backups/SITE/…, was lost.
+// backedUpSince reports whether the child has sent a complete backup since a file of an earlier one, backups/SITE/…,
+// was lost.
 func (m *Module) backedUpSince(l datadir.Loss) bool {
-	entries, _ := os.ReadDir(filepath.Join(m.Config.Data, filepath.Join(strings.Split(l.File, "/")[:2]...))) // then it has not
+	// on error there is no backup
+	entries, _ := os.ReadDir(filepath.Join(m.Config.Data, filepath.Join(strings.Split(l.File, "/")[:2]...)))
 	return slices.ContainsFunc(entries, func(e os.DirEntry) bool {
 		info, err := e.Info()
 		return err == nil && path.Ext(e.Name()) == ".backup" && info.ModTime().After(l.Found)

@@ -21,7 +21,7 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// RestoreConfig puts back a destroyed configuration file that lies in a data directory.
+// RestoreConfig restores a destroyed configuration file that is inside a data directory.
 func RestoreConfig(path string) error {
 	if filepath.Base(path) != config.FileName {
 		return nil
@@ -32,7 +32,8 @@ func RestoreConfig(path string) error {
 	return nil
 }
 
-// CheckRelease lets the installed program run if that of an upgrade bundle is damaged, or the file that names it.
+// CheckRelease falls back to the installed program if the program from an upgrade bundle, or the file that names it, is
+// damaged.
 func CheckRelease(data string) error {
 	state, err := upgrade.In(data).State()
 	if errors.As(err, new(*json.SyntaxError)) {
@@ -43,26 +44,29 @@ func CheckRelease(data string) error {
 	}
 	name := "releases/" + filepath.Base(state.Current.File)
 	if problem := datadir.Verify(data, name); problem != "" {
-		return errors.Join(datadir.Discard(data, kindRelease, name, problem), datadir.Discard(data, kindRelease, releasesFile, datadir.Unreadable))
+		return errors.Join(datadir.Discard(data, kindRelease, name, problem),
+			datadir.Discard(data, kindRelease, releasesFile, datadir.Unreadable))
 	}
 	return nil
 }
 
-// CheckFormat refuses the directory of a newer release, and writes nothing. A damaged format file is left to Inspect if it has a second copy.
+// CheckFormat refuses the directory of a newer release, and writes nothing. A damaged format file is left to Inspect if
+// it has a spare copy.
 func CheckFormat(data string) error {
 	err := format.Check(data)
 	if err != nil && !errors.As(err, new(*format.NewerError)) {
-		if declared, fault := format.Of(filepath.Join(data, datadir.SpareDir)); fault == nil && declared == format.Current {
+		if declared, spareErr := format.Of(filepath.Join(data,
+			datadir.SpareDir)); spareErr == nil && declared == format.Current {
 			return nil
 		}
 	}
 	return err
 }
 
-// Lock takes the data directory of a node that is about to run.
+// Lock locks the data directory of a node that is about to run.
 func Lock(cfg *config.Config, log *slog.Logger) (*datadir.Inventory, error) {
 	read := func(name ...string) []byte {
-		b, _ := os.ReadFile(filepath.Join(cfg.Data, filepath.Join(name...))) // Inspect finds what is wrong
+		b, _ := os.ReadFile(filepath.Join(cfg.Data, filepath.Join(name...))) // Inspect reports any damage
 		return b
 	}
 	return datadir.Lock(datadir.Config{
@@ -71,18 +75,20 @@ func Lock(cfg *config.Config, log *slog.Logger) (*datadir.Inventory, error) {
 			n, _ := strconv.ParseUint(strings.TrimSpace(string(read(mesh.StartsFile))), 10, 64)
 			return n
 		},
-		Another: func() bool {
-			if spare := read(datadir.SpareDir, "node.key"); !wholePEM(spare) {
+		// The directory counts as replaced if it awaits migration under the same node key, or if it has a different key
+		// that loads.
+		IsReplaced: func() bool {
+			if spare := read(datadir.SpareDir, "node.key"); !isCompletePEM(spare) {
 				return false
 			} else if bytes.Equal(spare, read("node.key")) {
-				return migrate.Due(cfg)
+				return migrate.NeededFor(cfg)
 			}
-			return loads(cfg, cfg.Data)
+			return canLoadKeys(cfg, cfg.Data)
 		},
 	})
 }
 
-func loads(cfg *config.Config, dir string) bool {
+func canLoadKeys(cfg *config.Config, dir string) bool {
 	pass, err := cfg.Passphrase()
 	if err == nil {
 		_, err = enrol.Load(dir, pass)
@@ -90,24 +96,26 @@ func loads(cfg *config.Config, dir string) bool {
 	return err == nil
 }
 
-// Inspect looks for damage before anything is opened. If the node cannot be itself any more, the error names the file and the way back.
+// Inspect checks for damage before anything is opened. If the node has lost its identity, the error names the file and
+// the remedy.
 func Inspect(inv *datadir.Inventory) error {
 	err := inv.Inspect()
 	if errors.As(err, new(*datadir.FatalError)) {
-		return fmt.Errorf("%w: %s", err, wayBack)
+		return fmt.Errorf("%w: %s", err, lostKeysRemedy)
 	}
 	return err
 }
 
-// Credentials reads the node's keys. One file that is damaged in a way that only its use shows is put back first.
+// Credentials reads the node's keys. If one file has damage that shows only when it is used, that file is first
+// restored from its spare copy.
 func Credentials(inv *datadir.Inventory, cfg *config.Config, passphrase []byte) (*enrol.Credentials, error) {
 	cred, err := enrol.Load(cfg.Data, passphrase)
-	if err != nil && loads(cfg, filepath.Join(cfg.Data, datadir.SpareDir)) && inv.Revert() {
+	if err != nil && canLoadKeys(cfg, filepath.Join(cfg.Data, datadir.SpareDir)) && inv.Revert() {
 		cred, err = enrol.Load(cfg.Data, passphrase)
 	}
 	if err != nil && !errors.Is(err, enrol.ErrNotEnrolled) && !errors.Is(err, gmcrypto.ErrPassphrase) {
-		why, _, _ := strings.Cut(err.Error(), "\n")
-		return nil, fmt.Errorf("%s; if it is lost or damaged, %s", why, wayBack)
+		reason, _, _ := strings.Cut(err.Error(), "\n")
+		return nil, fmt.Errorf("%s; if it is lost or damaged, %s", reason, lostKeysRemedy)
 	}
 	return cred, err
 }

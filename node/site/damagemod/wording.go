@@ -5,16 +5,18 @@ import (
 	"fengsui/node/storage/datadir"
 )
 
-// wayBack is for a node that has lost its keys.
-const wayBack = "put the file back from a copy of this directory; or set the node up anew in an empty directory: " +
+// lostKeysRemedy is the advice for a node that has lost its keys.
+const lostKeysRemedy = "put the file back from a copy of this directory; or set the node up anew in an empty directory: " +
 	"in a site of several nodes with `fengsui node replace` at another node, in a site of one with `fengsui node restore`"
 
-// wording says what a kind of file held, and how to get it back.
-func wording(kind string) (lost, remedy api.Wording) {
+// lossTexts describes the data that a kind of file held, and how to get it back.
+func lossTexts(kind string) (lost, remedy api.Wording) {
+	// Each entry has the lost data in Chinese and English, and then the remedy in Chinese and English.
 	w, ok := map[string][4]string{
 		kindKeys: {
 			"本节点的密钥或证书", "a key or certificate of this node",
-			"从本站点的其他节点或本目录的副本复制该文件，然后重启节点", "copy the file from another node of the site or from a copy of this directory, and restart the node",
+			"从本站点的其他节点或本目录的副本复制该文件，然后重启节点",
+			"copy the file from another node of the site or from a copy of this directory, and restart the node",
 		},
 		kindSettings: {
 			"本节点的设置", "settings of this node",
@@ -28,7 +30,8 @@ func wording(kind string) (lost, remedy api.Wording) {
 		},
 		kindSpool: {
 			"等待入库的告警", "alerts that waited for the ledger",
-			"损坏位置之前的告警仍会写入；其余无副本，可回放该时段的抓包文件", "those before the damage are still delivered; the others have no copy: replay a capture of that time, if there is one",
+			"损坏位置之前的告警仍会写入；其余无副本，可回放该时段的抓包文件",
+			"those before the damage are still delivered; the others have no copy: replay a capture of that time, if there is one",
 		},
 		kindArchive: {
 			"已归档的记录", "archived records",
@@ -56,13 +59,14 @@ func wording(kind string) (lost, remedy api.Wording) {
 		},
 		kindStore: {
 			"事件存储中某一天的事件", "stored events of one day",
-			"用 fengsui store restore 从事件存储的备份恢复", "bring them back from a backup of the store with fengsui store restore",
+			"用 fengsui store restore 从事件存储的备份恢复",
+			"bring them back from a backup of the store with fengsui store restore",
 		},
 		kindPosition: {
 			"日志输入或转发的读取位置", "the read position of a log input or of forwarding",
 			"读取会重新开始；请检查这段时间的事件是否重复或缺失", "reading begins anew: check the events of that time for repeats and gaps",
 		},
-		kindLearnt: {
+		kindBaseline: {
 			"已学习的基线和地址首次出现的时间", "learnt baselines, and when addresses were first seen",
 			"节点会重新学习，期间行为检测不够准确", "the node learns them again; until then behaviour detection is less exact",
 		},
@@ -70,7 +74,7 @@ func wording(kind string) (lost, remedy api.Wording) {
 			"一条告警的取证数据包", "the packets kept for one alert",
 			"无副本；告警本身仍在", "there is no other copy; the alert itself is kept",
 		},
-		kindRanks: {
+		kindEvidenceIndex: {
 			"取证数据包的级别和所属告警组", "the levels and alert groups of kept packets",
 			"数据包仍可读取；存储已满时按中危告警对待", "the packets can still be read; when room is short they count as medium",
 		},
@@ -84,7 +88,8 @@ func wording(kind string) (lost, remedy api.Wording) {
 		},
 		datadir.KindRecord: {
 			"数据目录的文件清单，以及此前报告的损失", "the list of this directory's files, and the losses reported before",
-			"清单已重建，但无法得知同时被删除的文件；请核对漏洞、资产和告警", "it is made anew, but files deleted with it go unnoticed: check vulnerabilities, assets and alerts",
+			"清单已重建，但无法得知同时被删除的文件；请核对漏洞、资产和告警",
+			"it is made anew, but files deleted with it go unnoticed: check vulnerabilities, assets and alerts",
 		},
 	}[kind]
 	if !ok {
@@ -93,17 +98,28 @@ func wording(kind string) (lost, remedy api.Wording) {
 	return api.Wording{ZH: w[0], EN: w[1]}, api.Wording{ZH: w[2], EN: w[3]}
 }
 
-// describe puts losses into words.
+// describe converts losses to their API form, with descriptions and remedies.
 func describe(list []datadir.Loss) []api.FileLoss {
 	out := make([]api.FileLoss, 0, len(list))
 	for _, l := range list {
-		f := api.FileLoss{File: l.File, Kind: l.Kind, Problem: l.Problem, Found: l.Found, Aside: l.Aside, Refilled: l.Refilled, More: l.More}
-		f.Lost, f.Remedy = wording(l.Kind)
+		f := api.FileLoss{
+			File:     l.File,
+			Kind:     l.Kind,
+			Problem:  l.Problem,
+			Found:    l.Found,
+			Aside:    l.Aside,
+			Refilled: l.Restored,
+			More:     l.More,
+		}
+		f.Lost, f.Remedy = lossTexts(l.Kind)
 		switch {
-		case !l.Refilled.IsZero():
-			_, f.Remedy = wording(datadir.KindIntact)
+		case !l.Restored.IsZero():
+			_, f.Remedy = lossTexts(datadir.KindIntact)
 		case l.Restart:
-			f.Remedy = api.Wording{ZH: "文件正在使用，请重启节点；" + f.Remedy.ZH, EN: "the file is in use: restart the node; " + f.Remedy.EN}
+			f.Remedy = api.Wording{
+				ZH: "文件正在使用，请重启节点；" + f.Remedy.ZH,
+				EN: "the file is in use: restart the node; " + f.Remedy.EN,
+			}
 		}
 		out = append(out, f)
 	}

@@ -13,65 +13,68 @@ import (
 	"fengsui/node/site/membership"
 )
 
-// Times of finding the other nodes of the site.
+// Delays and timeouts for finding the other nodes of the site.
 const (
-	JoinRetryFirst = 200 * time.Millisecond
-	JoinRetryMost  = 5 * time.Second
-	JoinTimeout    = 25 * time.Second
-	gossipAgain    = 5 * time.Second
-	leaveBudget    = time.Second
+	MinJoinRetryDelay   = 200 * time.Millisecond
+	MaxJoinRetryDelay   = 5 * time.Second
+	JoinTimeout         = 25 * time.Second
+	maxGossipRetryDelay = 5 * time.Second
+	leaveTimeout        = time.Second
 )
 
-// runCluster runs Raft, and besides keeps asking to be taken in, until this node is a member under its present address.
+// runCluster runs Raft. Meanwhile it keeps asking to join until this node is a member at its current address.
 func (m *Mesh) runCluster(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
-	beside := task.Group{Stop: cancel}
-	beside.Go(func() { m.learnRoll(ctx) })
-	beside.Go(func() { m.joinCluster(ctx) })
-	beside.Go(func() { m.keepReady(ctx) })
+	background := task.Group{Stop: cancel}
+	background.Go(func() { m.learnNodeKeys(ctx) })
+	background.Go(func() { m.joinCluster(ctx) })
+	background.Go(func() { m.keepReady(ctx) })
 	err := m.Cluster.Run(ctx)
 	cancel()
-	beside.Wait()
+	background.Wait()
 	return err
 }
 
-// IsMember says whether the cluster knows this node as a voter at its present address.
+// IsMember reports whether the cluster knows this node as a voter at its current address.
 func (m *Mesh) IsMember() bool {
 	return slices.ContainsFunc(m.Cluster.Servers(), func(s cluster.Server) bool {
 		return s.Node == m.Cred.Member.Node && s.Address == m.Link.Advertise() && s.Voter
 	})
 }
 
-// ErrOldCopy ends a node whose disk is behind what its site has seen of it.
+// ErrOldCopy stops a node whose disk is older than the state that its site has seen from it.
 var ErrOldCopy = errors.New("this data directory is an old copy of the node's disk")
 
-// confirmDisk asks the site's other voters how often they have seen this node start, until with this node a majority has answered: an old copy of a
-// disk has forgotten whom it voted for and what it acknowledged, and must not vote again.
+// confirmDisk asks the site's other voters how often they have seen this node start, until they form a majority
+// together with this node. An old copy of a disk has forgotten its votes and acknowledgements, and must not vote again.
 func (m *Mesh) confirmDisk(ctx context.Context, others []cluster.Server) error {
-	if m.confirmed { // the log has failed since and is taken up again: nobody else can have used this disk
+	if m.diskConfirmed { // the log is being reopened after a failure, so no other process can have used this disk
 		return nil
 	}
-	own := m.starts
-	needed, answered := (len(others)+1)/2, map[string]bool{}
-	retry := task.Backoff{First: JoinRetryFirst, Max: time.Second}
+	ownStarts := m.starts
+	needed := (len(others) + 1) / 2
+	answered := map[string]bool{}
+	retry := task.Backoff{First: MinJoinRetryDelay, Max: time.Second}
 	for {
 		for _, s := range others {
 			if answered[s.Node] {
 				continue
 			}
-			actx, cancel := context.WithTimeout(ctx, time.Second)
-			site, err := m.askSite(actx, link.Target{Addr: s.Address, Node: s.Node})
+			attemptCtx, cancel := context.WithTimeout(ctx, time.Second)
+			site, err := m.askSite(attemptCtx, link.Target{Addr: s.Address, Node: s.Node})
 			cancel()
 			switch {
 			case err != nil:
-				m.Log.Debug("asking how often this node was seen to start", "asked", s.Node, "error", err)
+				m.Log.Debug("querying this node's start count from a peer", "asked", s.Node, "error", err)
 				continue
-			case site.Starts > own:
-				return fmt.Errorf("%w: %s has seen it start %d times, the disk counts %d: empty the directory and enrol it anew (fengsui node remove %s at another node, then node invite)",
-					ErrOldCopy, s.Node, site.Starts, own, m.Cred.Member.Node)
+			case site.Starts > ownStarts:
+				return fmt.Errorf("%w: %s has seen it start %d times, the disk counts %d: empty the directory and enrol it anew "+
+					"(fengsui node remove %s at another node, then node invite)",
+					ErrOldCopy, s.Node, site.Starts, ownStarts, m.Cred.Member.Node)
 			}
-			if answered[s.Node] = true; len(answered) >= needed {
-				m.confirmed = true
+			answered[s.Node] = true
+			if len(answered) >= needed {
+				m.diskConfirmed = true
 				return nil
 			}
 		}
@@ -81,8 +84,8 @@ func (m *Mesh) confirmDisk(ctx context.Context, others []cluster.Server) error {
 	}
 }
 
-// askSite asks a node what it knows of the site, and learns the roll from it: this node may have been away while others came, and would not let
-// them in.
+// askSite requests a node's information about the site, and learns the node keys from it. Other nodes may have joined
+// while this one was away, and it would otherwise refuse them.
 func (m *Mesh) askSite(ctx context.Context, at link.Target) (membership.Site, error) {
 	at.Site = m.Cred.Member.Site
 	conn, err := m.Link.OpenStream(ctx, at, link.KindMember)
@@ -90,13 +93,14 @@ func (m *Mesh) askSite(ctx context.Context, at link.Target) (membership.Site, er
 		return membership.Site{}, err
 	}
 	site, err := membership.AskSite(ctx, conn)
-	m.Auth.Learn(site.Roll)
+	m.Auth.Learn(site.NodeKeys)
 	return site, err
 }
 
-// learnRoll asks the nodes this one was told of when it enrolled, until one has answered. One that knows its cluster has asked in confirmDisk.
-func (m *Mesh) learnRoll(ctx context.Context) {
-	retry := task.Backoff{First: JoinRetryFirst, Max: JoinRetryMost}
+// learnNodeKeys asks the peers from this node's enrolment for the node keys, until one answers. A node that already
+// knows its cluster has asked in confirmDisk.
+func (m *Mesh) learnNodeKeys(ctx context.Context) {
+	retry := task.Backoff{First: MinJoinRetryDelay, Max: MaxJoinRetryDelay}
 	for ctx.Err() == nil && len(m.Cred.Member.Peers) > 0 {
 		for _, addr := range m.peers() {
 			_, err := m.askSite(ctx, link.Target{Addr: addr})
@@ -109,27 +113,28 @@ func (m *Mesh) learnRoll(ctx context.Context) {
 	}
 }
 
-// joinCluster asks the site's nodes, one after the other, to take this node in. A first node is in by itself, but its address may have changed.
+// joinCluster asks the site's nodes, one after the other, to admit this node. A site's first node is already a member,
+// but its address may have changed.
 func (m *Mesh) joinCluster(ctx context.Context) {
-	retry := task.Backoff{First: JoinRetryFirst, Max: JoinRetryMost}
+	retry := task.Backoff{First: MinJoinRetryDelay, Max: MaxJoinRetryDelay}
 	for ctx.Err() == nil && !m.IsMember() {
 		for _, addr := range m.peers() {
 			err := m.join(ctx, addr)
 			switch {
 			case err == nil:
-				m.Log.Info("the site has taken this node in", "asked", addr)
+				m.Log.Info("this node has joined the site", "asked", addr)
 				return
 			case ctx.Err() != nil:
 				return
 			case errors.Is(err, membership.ErrRefused):
 				m.Log.Error("the site refuses this node", "asked", addr, "error", err)
 			default:
-				m.Log.Info("asking to be taken in", "asked", addr, "error", err)
+				m.Log.Info("requesting to join the site", "asked", addr, "error", err)
 			}
 		}
-		if len(m.peers()) == 0 && m.Cluster.IsLeader() { // alone: nobody else keeps the address
-			actx, cancel := context.WithTimeout(ctx, JoinTimeout)
-			if err := m.Cluster.AddVoter(actx, m.Cred.Member.Node, m.Link.Advertise()); err != nil {
+		if len(m.peers()) == 0 && m.Cluster.IsLeader() { // the only node must update its own address
+			attemptCtx, cancel := context.WithTimeout(ctx, JoinTimeout)
+			if err := m.Cluster.AddVoter(attemptCtx, m.Cred.Member.Node, m.Link.Advertise()); err != nil {
 				m.Log.Debug("update own address", "error", err)
 			}
 			cancel()
@@ -148,16 +153,17 @@ func (m *Mesh) join(ctx context.Context, addr string) error {
 	return membership.Join(ctx, conn, m.Cred.Member.Node, m.Link.Advertise())
 }
 
-// runGossip makes contact with the site's nodes, again and again while some of them are missing.
+// runGossip keeps trying to contact the site's nodes that are missing from gossip.
 func (m *Mesh) runGossip(ctx context.Context) error {
-	retry := task.Backoff{First: JoinRetryFirst, Max: gossipAgain}
+	retry := task.Backoff{First: MinJoinRetryDelay, Max: maxGossipRetryDelay}
 	for {
-		for _, addr := range m.unheard() {
+		for _, addr := range m.missingFromGossip() {
 			if ctx.Err() != nil {
 				break
 			}
-			if _, err := m.Gossip.Join([]string{addr}); err != nil { // one at a time: each may block for two seconds, and nothing ends it
-				m.Log.Debug("gossip found nobody", "at", addr, "error", err)
+			// one at a time, because each may block for two seconds and cannot be cancelled
+			if _, err := m.Gossip.Join([]string{addr}); err != nil {
+				m.Log.Debug("gossip found no peers", "at", addr, "error", err)
 			}
 		}
 		if !retry.Wait(ctx) {
@@ -166,8 +172,8 @@ func (m *Mesh) runGossip(ctx context.Context) error {
 	}
 }
 
-// unheard lists addresses of nodes that should be alive and are not in gossip.
-func (m *Mesh) unheard() []string {
+// missingFromGossip lists the addresses of nodes that should be alive but are not in gossip.
+func (m *Mesh) missingFromGossip() []string {
 	heard := map[string]bool{}
 	for _, g := range m.Gossip.Members() {
 		if g.Alive {

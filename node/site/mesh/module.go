@@ -23,22 +23,22 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// Mesh is this node's place among the nodes of its site.
+// Mesh connects this node to the other nodes of its site.
 type Mesh struct {
 	*module.Host
 
-	Tables func(identity.Site) []fsm.Spec // of all modules, made anew at each call
+	Tables func(identity.Site) []fsm.Spec // returns new tables of all modules at each call
 	Link   *link.Transport
 	State  *fsm.FSM
 	Gossip *gossip.Gossip
 
-	opt       Options
-	backlog   *backlog.Limiter
-	Auth      *peerauth.Authorizer
-	starts    uint64 // of this node, as its disk had counted them before this one
-	confirmed bool   // that the disk is no old copy; owned by the service that runs the cluster
+	opt           Options
+	backlog       *backlog.Limiter
+	Auth          *peerauth.Authorizer
+	starts        uint64 // this node's start count on disk, before this start
+	diskConfirmed bool   // the disk is known not to be an old copy; owned by the service that runs the cluster
 
-	left, stopped, unlinked sync.Once
+	leaveGossipOnce, closeClusterOnce, closeLinkOnce sync.Once
 }
 
 // New returns the module, not yet open.
@@ -54,7 +54,7 @@ func (m *Mesh) Spec() module.Spec {
 			{Name: schema.TableRegister, Kinds: register.Kinds(), Table: register.NewTable()},
 			{Name: schema.TableJournal, Kinds: journal.Kinds(), Table: journal.NewTable()},
 			{Name: schema.TableIssue, Kinds: issue.Kinds(), Table: issue.NewTable()},
-			{Name: schema.TableCabinet, Kinds: docstore.Kinds(), Table: docstore.NewTable()},
+			{Name: schema.TableDocuments, Kinds: docstore.Kinds(), Table: docstore.NewTable()},
 		},
 		Open: m.open,
 	}
@@ -66,16 +66,45 @@ func (m *Mesh) open(h *module.Host) error {
 		return errors.Join(err, m.leaveGossip(), m.closeCluster(), m.closeLink())
 	}
 	m.Lifecycle.Add(
-		lifecycle.Service{Name: "link", Order: 10, Budget: 3 * time.Second, Run: m.Link.Run, Close: m.closeLink, Why: "everything later talks over it"},
-		lifecycle.Service{Name: "door", Order: 20, Budget: time.Second, Run: m.watchDoor, Restart: true, Why: "a revocation ends open sessions, to the last"},
-		lifecycle.Service{Name: "raft", Order: 30, Budget: 12 * time.Second, Run: m.runCluster, Close: m.closeCluster, Why: "proposals are answered before the log closes"},
-		lifecycle.Service{Name: "gossip", Order: 40, Budget: 5 * time.Second, Run: m.runGossip, Close: m.leaveGossip, Why: "the others hear that this node leaves"},
+		lifecycle.Service{
+			Name:   "link",
+			Order:  10,
+			Budget: 3 * time.Second,
+			Run:    m.Link.Run,
+			Close:  m.closeLink,
+			Why:    "everything later talks over it",
+		},
+		lifecycle.Service{
+			Name:    "door",
+			Order:   20,
+			Budget:  time.Second,
+			Run:     m.runAuthorizer,
+			Restart: true,
+			Why:     "a revocation ends open sessions, to the last",
+		},
+		lifecycle.Service{
+			Name:   "raft",
+			Order:  30,
+			Budget: 12 * time.Second,
+			Run:    m.runCluster,
+			Close:  m.closeCluster,
+			Why:    "proposals are answered before the log closes",
+		},
+		lifecycle.Service{
+			Name:   "gossip",
+			Order:  40,
+			Budget: 5 * time.Second,
+			Run:    m.runGossip,
+			Close:  m.leaveGossip,
+			Why:    "the others hear that this node leaves",
+		},
 	)
-	m.countMesh()
+	m.registerMetrics()
 	m.Health.Add("state machine", m.checkState)
-	m.Health.Add("lanes", m.checkLanes)
+	m.Health.Add("lanes", m.checkHaltedStreams)
 	return nil
 }
 
-// preparing lists the commands that come before a change that a person has asked for, and are none themselves: see idempotency.Proposer.
-func preparing() []uint16 { return append(audit.Kinds(), issue.KindStage, approval.KindStep) }
+// preparatoryKinds lists the commands that precede a user's change but are not changes themselves. See
+// idempotency.Proposer.
+func preparatoryKinds() []uint16 { return append(audit.Kinds(), issue.KindStage, approval.KindStep) }

@@ -5,47 +5,49 @@ import (
 	"time"
 )
 
-// leaderAway is how long a node may be without a leader before what it knows of others counts as old.
-const leaderAway = 30 * time.Second
+// leaderlessTimeout is how long a node may be without a leader before its information about other nodes counts as
+// stale.
+const leaderlessTimeout = 30 * time.Second
 
-// keepReady opens the door to children once this node has caught up with its leader, and shuts it while there has been none for long: a child that
-// was revoked meanwhile would be let in, and others find a better node.
+// keepReady admits children once this node has caught up with its leader, and refuses them while there has been no
+// leader for long. A child that was revoked in the meantime would otherwise be admitted, and the other children can
+// find a better node.
 func (m *Mesh) keepReady(ctx context.Context) {
 	for ctx.Err() == nil {
 		if err := m.Cluster.Catchup(ctx); err != nil {
 			select {
 			case <-ctx.Done():
-			case <-time.After(JoinRetryFirst):
+			case <-time.After(MinJoinRetryDelay):
 			}
 			continue
 		}
-		m.Auth.Ready(true)
-		m.awaitAway(ctx)
+		m.Auth.SetReady(true)
+		m.waitForLeaderLoss(ctx)
 		if ctx.Err() == nil {
-			m.Auth.Ready(false)
+			m.Auth.SetReady(false)
 			m.Link.Readmit()
 		}
 	}
 }
 
-// awaitAway returns when there has been no leader for leaderAway, or ctx ends.
-func (m *Mesh) awaitAway(ctx context.Context) {
-	var since time.Time
+// waitForLeaderLoss returns when there has been no leader for leaderlessTimeout, or when ctx ends.
+func (m *Mesh) waitForLeaderLoss(ctx context.Context) {
+	var leaderlessSince time.Time
 	for {
 		changed := m.Cluster.LeaderWatch()
-		var late <-chan time.Time
+		var timeout <-chan time.Time
 		if _, ok := m.Cluster.Leader(); ok {
-			since = time.Time{}
+			leaderlessSince = time.Time{}
 		} else {
-			if since.IsZero() {
-				since = time.Now()
+			if leaderlessSince.IsZero() {
+				leaderlessSince = time.Now()
 			}
-			late = time.After(leaderAway - time.Since(since))
+			timeout = time.After(leaderlessTimeout - time.Since(leaderlessSince))
 		}
 		select {
 		case <-ctx.Done():
 			return
-		case <-late:
+		case <-timeout:
 			return
 		case <-changed:
 		}

@@ -9,39 +9,40 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// ChildOf is the child below which an origin lies; the site itself for its own records, and the origin where no child is known any more.
+// ChildOf returns the direct child that an origin is below. It returns the site itself for its own records, and the
+// origin if no such child is known any more.
 func (m *Mesh) ChildOf(origin identity.Site) identity.Site {
 	child := origin
 	_ = m.Table(schema.TableRegister).View(func(b *bbolt.Bucket) (err error) {
-		child, err = register.ChildOf(b, m.Lineage.Chart(), origin)
+		child, err = register.ChildOf(b, m.Lineage.Document(), origin)
 		return err
 	})
 	return child
 }
 
-// Runs reads what the state knows of every run.
+// Runs returns the runs of every record class in the ledger's journal.
 func (m *Mesh) Runs() (runs []*journal.Run, err error) {
 	err = m.Table(schema.TableJournal).View(func(b *bbolt.Bucket) error {
 		classes, err := journal.Classes(b)
 		for _, class := range classes {
-			of, err := journal.Runs(b, class, 0)
+			classRuns, err := journal.Runs(b, class, 0)
 			if err != nil {
 				return err
 			}
-			runs = append(runs, of...)
+			runs = append(runs, classRuns...)
 		}
 		return err
 	})
 	return runs, err
 }
 
-// Halted lists lanes of which nothing more is taken.
+// Halted lists the streams that accept no more records.
 func (m *Mesh) Halted() (list []string) {
 	_ = m.Table(schema.TableJournal).View(func(b *bbolt.Bucket) error {
-		lanes, err := journal.Lanes(b, 0)
-		for _, l := range lanes {
-			if l.Halted() {
-				list = append(list, l.Lane.String())
+		streams, err := journal.Streams(b, 0)
+		for _, stream := range streams {
+			if stream.Halted() {
+				list = append(list, stream.Lane.String())
 			}
 		}
 		return err

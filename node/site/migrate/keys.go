@@ -14,14 +14,15 @@ import (
 	"fengsui/node/auth/enrol"
 )
 
-// oldKeys is the opened file of the site's key. It tells the formats apart: format 1 holds one PEM block, format 2 a JSON list of them.
+// oldKeys is the decrypted file of the site's key. Its content identifies the format: format 1 holds one PEM block, and
+// format 2 a JSON list of them.
 type oldKeys struct {
 	sealer  *gmcrypto.Sealer
 	context []byte
 	siteKey []byte
 }
 
-func (k *oldKeys) format1() bool { return bytes.HasPrefix(k.siteKey, []byte("-----BEGIN ")) }
+func (k *oldKeys) isFormat1() bool { return bytes.HasPrefix(k.siteKey, []byte("-----BEGIN ")) }
 
 func readKeys(dir string, site identity.Site, passphrase []byte) (*oldKeys, error) {
 	files := map[string][]byte{}
@@ -48,7 +49,8 @@ func readKeys(dir string, site identity.Site, passphrase []byte) (*oldKeys, erro
 	if err != nil {
 		return nil, fmt.Errorf("open %s with the node's key: %w", filepath.Join(dir, dataKeyFile), err)
 	}
-	if k.siteKey, err = k.sealer.Open(nil, files[siteKeyFile], k.context); err != nil {
+	k.siteKey, err = k.sealer.Open(nil, files[siteKeyFile], k.context)
+	if err != nil {
 		return nil, fmt.Errorf("open %s with the site's data key: %w", filepath.Join(dir, siteKeyFile), err)
 	}
 	return k, nil

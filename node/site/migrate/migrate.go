@@ -1,11 +1,13 @@
 // Package migrate converts a data directory of format 1 to the current format. No other package knows format 1.
 //
-// The new files are built in migrating/ from copies of the old ones, and checked. Only then do they take the place of the old files, which move
-// to format1/. A migration that is killed before the check begins again; one that is killed after it goes on moving files.
+// The new files are built in migrating/ from copies of the old ones, and checked. Only then do they replace the old
+// files, which move to format1/. A migration that is killed before the check starts again, and one that is killed after
+// it continues moving files.
 //
-// Each node migrates by itself; federation/cluster explains how the replicas of a site become equal. Each old record becomes a batch of its own
-// whose hash depends on the record alone, so a parent and a child compute the same chain for whatever part of a lane they hold. The old spool is
-// handed to the ledger later, when the site has a quorum: see [Spool].
+// Each node migrates independently; federation/cluster explains how the replicas of a site become equal. Each old
+// record becomes its own batch, whose hash depends only on the record, so a parent and a child compute the same chain
+// for any part of a stream that they hold. The old spool is delivered to the ledger later, when the site has a quorum;
+// see [Spool].
 package migrate
 
 import (
@@ -33,15 +35,15 @@ import (
 // Names inside the data directory.
 const (
 	workDir     = "migrating"
-	keptDir     = "format1"
-	checkedFile = "checked" // in workDir: the new files are complete
+	oldFilesDir = "format1"
+	checkedFile = "checked" // in workDir; marks the new files as complete
 	copiesDir   = "old"     // in workDir
 
-	stateDir   = "state"
-	stateFile  = "state.db"
-	raftDir    = "raft"
-	spoolDir   = "spool"
-	waitingDir = "spool-format1"
+	stateDir    = "state"
+	stateFile   = "state.db"
+	raftDir     = "raft"
+	spoolDir    = "spool"
+	oldSpoolDir = "spool-format1"
 
 	nodeKeyFile = "node.key"
 	nodeCrtFile = "node.crt"
@@ -63,18 +65,19 @@ type Config struct {
 
 type migration struct {
 	Config
-	work string
-	done func(step string) // tests look at the directory after each step
+	work      string
+	afterStep func(step string) // lets tests inspect the directory after each step
 }
 
-// Run brings a data directory to the current format, and refuses a newer one unchanged. The caller holds the directory's lock.
+// Run brings a data directory to the current format. It refuses a newer format without changing anything. The caller
+// must hold the directory's lock.
 func Run(cfg Config) error { return run(cfg, func(string) {}) }
 
-func run(cfg Config, done func(string)) error {
+func run(cfg Config, afterStep func(string)) error {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	m := &migration{Config: cfg, work: filepath.Join(cfg.Dir, workDir), done: done}
+	m := &migration{Config: cfg, work: filepath.Join(cfg.Dir, workDir), afterStep: afterStep}
 	declared, err := format.Of(cfg.Dir)
 	if err != nil {
 		return err
@@ -86,6 +89,8 @@ func run(cfg Config, done func(string)) error {
 		return fmt.Errorf("remove an unfinished migration: %w", err)
 	}
 	enrolled := exists(filepath.Join(cfg.Dir, nodeCrtFile))
+	// There is nothing to migrate if the format is current, or if the directory has neither a certificate nor a site
+	// key.
 	if declared == format.Current || !enrolled && !exists(filepath.Join(cfg.Dir, siteKeyFile)) {
 		return nil
 	}
@@ -93,7 +98,7 @@ func run(cfg Config, done func(string)) error {
 	switch {
 	case err != nil:
 		return err
-	case !keys.format1():
+	case !keys.isFormat1():
 		return format.Mark(cfg.Dir)
 	case !enrolled: // it has only its keys, with which it may be waiting for approval
 		return keys.writeSiteKey(filepath.Join(cfg.Dir, siteKeyFile))
@@ -102,29 +107,33 @@ func run(cfg Config, done func(string)) error {
 	m.Logger.Info("migrating the data directory", "dir", cfg.Dir, "from", 1, "to", format.Current)
 	if err := m.build(keys); err != nil {
 		err = errors.Join(err, os.RemoveAll(m.work))
-		return fmt.Errorf("migrate %s from format 1 to %d (it is unchanged, and the earlier release still runs on it): %w", cfg.Dir, format.Current, err)
+		return fmt.Errorf(
+			"migrate %s from format 1 to %d (it is unchanged, and the earlier release still runs on it): %w", cfg.Dir,
+			format.Current, err)
 	}
 	if err := m.install(); err != nil {
 		return fmt.Errorf("migrate %s from format 1 to %d (start again to go on): %w", cfg.Dir, format.Current, err)
 	}
-	m.Logger.Info("the data directory is migrated; the old files can be deleted", "old", filepath.Join(cfg.Dir, keptDir), "took", time.Since(began).Round(time.Millisecond))
+	m.Logger.Info("the data directory is migrated; the old files can be deleted",
+		"old", filepath.Join(cfg.Dir, oldFilesDir), "took", time.Since(began).Round(time.Millisecond))
 	return nil
 }
 
-// Needed tells whether the next start will migrate a data directory, as far as that can be read. It writes nothing.
+// Needed reports whether the next start will migrate a data directory, as far as the directory can be read. It writes
+// nothing.
 func Needed(dir string, site identity.Site, passphrase []byte) bool {
 	if declared, err := format.Of(dir); err != nil || declared == format.Current {
 		return false
 	}
 	keys, err := readKeys(dir, site, passphrase)
-	return err == nil && keys.format1() || exists(filepath.Join(dir, workDir, checkedFile))
+	return err == nil && keys.isFormat1() || exists(filepath.Join(dir, workDir, checkedFile))
 }
 
 // build writes and checks the new files.
 func (m *migration) build(keys *oldKeys) error {
-	if kept := filepath.Join(m.Dir, keptDir); exists(kept) {
-		if err := os.Remove(kept); err != nil {
-			return fmt.Errorf("%s is in the way, move it elsewhere: %w", kept, err)
+	if oldDir := filepath.Join(m.Dir, oldFilesDir); exists(oldDir) {
+		if err := os.Remove(oldDir); err != nil {
+			return fmt.Errorf("%s is in the way, move it elsewhere: %w", oldDir, err)
 		}
 	}
 	for _, name := range []string{nodeKeyFile, nodeCrtFile, dataKeyFile, trustFile, memberFile} {
@@ -139,66 +148,69 @@ func (m *migration) build(keys *oldKeys) error {
 	if err != nil {
 		return err
 	}
-	m.done("keys")
-	history, err := m.ledger(cred)
+	m.afterStep("keys")
+	history, err := m.convertLedger(cred)
 	if err != nil {
 		return err
 	}
-	if err := m.member(cred.Member, history); err != nil {
+	if err := m.writeMemberFile(cred.Member, history); err != nil {
 		return err
 	}
-	m.done("membership")
-	if err := keepSpool(filepath.Join(m.Dir, spoolDir), filepath.Join(m.work, waitingDir), history.Term); err != nil {
+	m.afterStep("membership")
+	if err := copySpool(filepath.Join(m.Dir, spoolDir), filepath.Join(m.work, oldSpoolDir), history.Term); err != nil {
 		return err
 	}
-	m.done("spool")
+	m.afterStep("spool")
 	if err := durable.WriteFile(filepath.Join(m.work, checkedFile), nil, 0o600); err != nil {
 		return err
 	}
-	m.done("checked")
+	m.afterStep("checked")
 	return nil
 }
 
-// member writes the membership file. Format 1 did not record the key of a site's first node; until that node has registered itself, the others
-// know it by its name and its certificate.
-func (m *migration) member(member enrol.Member, h cluster.History) error {
-	member.Roll = enrol.Roll{}
+// writeMemberFile writes the membership file. Format 1 did not record the key of a site's first node, so until that
+// node has registered itself, the others identify it by its name and certificate.
+func (m *migration) writeMemberFile(member enrol.Member, h cluster.History) error {
+	member.NodeKeys = enrol.NodeKeys{}
 	for _, s := range h.Servers {
-		member.Roll[s.Node] = gmcrypto.Fingerprint{}
+		member.NodeKeys[s.Node] = gmcrypto.Fingerprint{}
 	}
 	if len(h.Servers) == 0 && !member.First {
-		member.Roll[enrol.AnyNode] = gmcrypto.Fingerprint{}
+		member.NodeKeys[enrol.AnyNode] = gmcrypto.Fingerprint{}
 	}
 	b, err := json.MarshalIndent(member, "", "  ")
 	if err != nil {
 		return fmt.Errorf("encode %s: %w", memberFile, err)
 	}
+	// The node's start count begins at 1, to match the converted register.
 	if err := durable.WriteFile(filepath.Join(m.work, startsFile), []byte("1"), 0o600); err != nil {
 		return err
 	}
 	return durable.WriteFile(filepath.Join(m.work, memberFile), append(b, '\n'), 0o600)
 }
 
-// install puts the checked files in place. The site's key leaves first and arrives last, so that no earlier release starts on a mixture.
+// install moves the checked files into place. The site's key is removed first and installed last, so that no earlier
+// release can start on a mixture of files.
 func (m *migration) install() error {
-	kept := filepath.Join(m.Dir, keptDir)
-	if err := durable.EnsureDir(kept, 0o700); err != nil {
+	oldDir := filepath.Join(m.Dir, oldFilesDir)
+	if err := durable.EnsureDir(oldDir, 0o700); err != nil {
 		return err
 	}
 	for _, name := range []string{siteKeyFile, memberFile, startsFile, stateDir, raftDir} {
 		if !exists(filepath.Join(m.work, name)) { // the new one is in place already
 			continue
 		}
-		if err := m.move(m.Dir, kept, name); err != nil {
+		if err := m.move(m.Dir, oldDir, name); err != nil {
 			return err
 		}
 	}
+	// While the new site key is not installed, the spool directory is still the old one.
 	if exists(filepath.Join(m.work, siteKeyFile)) {
-		if err := m.move(m.Dir, kept, spoolDir); err != nil {
+		if err := m.move(m.Dir, oldDir, spoolDir); err != nil {
 			return err
 		}
 	}
-	for _, name := range []string{waitingDir, raftDir, stateDir, startsFile, memberFile, siteKeyFile} {
+	for _, name := range []string{oldSpoolDir, raftDir, stateDir, startsFile, memberFile, siteKeyFile} {
 		if err := m.move(m.work, m.Dir, name); err != nil {
 			return err
 		}
@@ -206,15 +218,15 @@ func (m *migration) install() error {
 	if err := format.Mark(m.Dir); err != nil {
 		return err
 	}
-	m.done("format")
+	m.afterStep("format")
 	if err := durable.Remove(filepath.Join(m.work, checkedFile)); err != nil {
 		return err
 	}
-	m.done("installed")
+	m.afterStep("installed")
 	return os.RemoveAll(m.work)
 }
 
-// move moves a file or directory, if it is there.
+// move moves a file or directory, if it exists.
 func (m *migration) move(from, to, name string) error {
 	if !exists(filepath.Join(from, name)) {
 		return nil
@@ -223,9 +235,9 @@ func (m *migration) move(from, to, name string) error {
 		return err
 	}
 	if to == m.Dir {
-		m.done("new " + name)
+		m.afterStep("new " + name)
 	} else {
-		m.done("old " + name)
+		m.afterStep("old " + name)
 	}
 	return nil
 }
@@ -235,7 +247,7 @@ func exists(path string) bool {
 	return !errors.Is(err, fs.ErrNotExist)
 }
 
-// copyTree copies a file, or a directory with its files; what does not exist is no error.
+// copyTree copies a file, or a directory with its files. A missing source is not an error.
 func copyTree(from, to string) error {
 	info, err := os.Stat(from)
 	switch {
@@ -253,7 +265,7 @@ func copyTree(from, to string) error {
 		return err
 	}
 	for _, e := range entries {
-		if e.Name() == "reserve" { // space that is set aside, without content
+		if e.Name() == "reserve" { // reserved disk space, without content
 			continue
 		}
 		if err := copyTree(filepath.Join(from, e.Name()), filepath.Join(to, e.Name())); err != nil {
@@ -271,7 +283,7 @@ func copyFile(from, to string) (err error) {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = in.Close() }() // only read
+	defer func() { _ = in.Close() }() // opened read-only
 	out, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return err
@@ -282,9 +294,10 @@ func copyFile(from, to string) (err error) {
 	return out.Close()
 }
 
-// copySparse leaves holes for zeros: log and state are allocated ahead of their content.
+// copySparse copies a file, leaving holes for zeros, because the log and the state are preallocated.
 func copySparse(out *os.File, in io.Reader) error {
-	block, zeros := make([]byte, 64<<10), make([]byte, 64<<10)
+	block := make([]byte, 64<<10)
+	zeros := make([]byte, 64<<10)
 	for at := int64(0); ; {
 		n, err := io.ReadFull(in, block)
 		if !bytes.Equal(block[:n], zeros[:n]) {
@@ -292,7 +305,8 @@ func copySparse(out *os.File, in io.Reader) error {
 				return err
 			}
 		}
-		if at += int64(n); errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
+		at += int64(n)
+		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 			return out.Truncate(at)
 		}
 		if err != nil {
@@ -301,8 +315,8 @@ func copySparse(out *os.File, in io.Reader) error {
 	}
 }
 
-// Due tells whether the next start will migrate the data directory. It changes nothing.
-func Due(cfg *config.Config) bool {
+// NeededFor is like Needed, for the data directory of a configuration.
+func NeededFor(cfg *config.Config) bool {
 	pass, err := cfg.Passphrase()
 	return err == nil && Needed(cfg.Data, identity.Site(cfg.Site), pass)
 }

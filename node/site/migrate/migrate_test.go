@@ -72,9 +72,9 @@ func (o opened) journal(f func(b *bbolt.Bucket) error) {
 	check(o, o.state.View(func(tx *bbolt.Tx) error { return f(tx.Bucket([]byte(schema.TableJournal))) }))
 }
 
-func (o opened) lanes() (list []*journal.LaneState) {
+func (o opened) lanes() (list []*journal.StreamState) {
 	o.journal(func(b *bbolt.Bucket) (err error) {
-		list, err = journal.Lanes(b, 0)
+		list, err = journal.Streams(b, 0)
 		return err
 	})
 	return list
@@ -110,24 +110,27 @@ func TestKilledAtEveryStep(t *testing.T) {
 	if len(left) < 20 {
 		t.Fatalf("only these steps: %v", slices.Sorted(maps.Keys(left)))
 	}
-	spool, want := files(t, filepath.Join(cfg.Dir, waitingDir)), openMigrated(t, cfg)
+	spool, want := files(t, filepath.Join(cfg.Dir, oldSpoolDir)), openMigrated(t, cfg)
 	wantIndex, _ := want.state.Applied()
 	for step, dir := range left {
 		t.Run(step, func(t *testing.T) {
 			got := openMigrated(t, Config{Dir: dir, Tables: tables})
-			if index, _ := got.state.Applied(); index != wantIndex || !reflect.DeepEqual(got.lanes(), want.lanes()) || !reflect.DeepEqual(got.cred.Member, want.cred.Member) {
+			if index, _ := got.state.Applied(); index != wantIndex || !reflect.DeepEqual(got.lanes(), want.lanes()) ||
+				!reflect.DeepEqual(got.cred.Member, want.cred.Member) {
 				t.Error("the result differs from that of a migration that was not killed")
 			}
 			snapshots, _ := filepath.Glob(filepath.Join(dir, raftDir, "snapshots", "*", "state.bin"))
-			if n, err := format.Of(dir); n != format.Current || err != nil || exists(filepath.Join(dir, workDir)) || len(snapshots) != 1 {
+			if n, err := format.Of(dir); n != format.Current || err != nil || exists(filepath.Join(dir, workDir)) ||
+				len(snapshots) != 1 {
 				t.Errorf("not finished: format %d, %v, snapshots %v", n, err, snapshots)
 			}
-			if !maps.Equal(files(t, filepath.Join(dir, waitingDir)), spool) || exists(filepath.Join(dir, spoolDir)) {
+			if !maps.Equal(files(t, filepath.Join(dir, oldSpoolDir)), spool) || exists(filepath.Join(dir, spoolDir)) {
 				t.Error("the spool is not where it waits for the ledger")
 			}
-			kept := files(t, filepath.Join(dir, keptDir))
+			kept := files(t, filepath.Join(dir, oldFilesDir))
 			for name, sum := range old {
-				if moved := strings.Contains(name, "/") || name == siteKeyFile || name == memberFile; moved && kept[name] != sum {
+				if moved := strings.Contains(name, "/") || name == siteKeyFile ||
+					name == memberFile; moved && kept[name] != sum {
 					t.Errorf("the old %s is not kept", name)
 				}
 			}
@@ -144,7 +147,12 @@ func TestSitesAgreeOnWhatWasDelivered(t *testing.T) {
 	for _, c := range []struct {
 		parent, child string
 		held          uint64
-	}{{"province", "city1", burst}, {"province", "city3", burst}, {"city1", "county2", 3 * burst}, {"city3", "county2", 2 * burst}} {
+	}{
+		{"province", "city1", burst},
+		{"province", "city3", burst},
+		{"city1", "county2", 3 * burst},
+		{"city3", "county2", 2 * burst},
+	} {
 		above := sites[c.parent].lanes()[0]
 		if above.Origin != "440106" || above.Produced() != c.held {
 			t.Fatalf("%s holds %d records of %s, want %d", c.parent, above.Produced(), above.Lane, c.held)
@@ -161,7 +169,7 @@ func TestSitesAgreeOnWhatWasDelivered(t *testing.T) {
 		t.Errorf("the county has %d records, %d delivered", own.Produced(), own.Delivered())
 	}
 	sites["city1"].journal(func(b *bbolt.Bucket) error {
-		lives, err := journal.Lives(b, "440111")
+		lives, err := journal.Epochs(b, "440111")
 		if err != nil || len(lives) != 1 || lives[0].Grant == nil {
 			t.Fatalf("the lives of a county that the province has not heard of: %v, %v", lives, err)
 		}
@@ -185,7 +193,8 @@ func TestEntriesNotAppliedYetAreApplied(t *testing.T) {
 	for _, name := range []string{"city1", "county2"} {
 		behind := fixture(t, name)
 		check(t, os.RemoveAll(filepath.Join(behind.Dir, stateDir)))
-		if got, want := openMigrated(t, behind).lanes(), openMigrated(t, fixture(t, name)).lanes(); len(want) == 0 || !reflect.DeepEqual(got, want) {
+		if got, want := openMigrated(t, behind).lanes(),
+			openMigrated(t, fixture(t, name)).lanes(); len(want) == 0 || !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: the log gives other lanes than the state", name)
 		}
 	}
@@ -199,7 +208,12 @@ func TestSpoolIsDeliveredOnce(t *testing.T) {
 	errLost := errors.New("the answer was lost")
 	lose, agreed := true, false
 	spool := &Spool{
-		Dir: cfg.Dir, Site: "440106", Sealer: o.cred.Sealer, Codec: codec, Journal: ledger.New(o.state, nil).Table(schema.TableJournal), Logger: slog.New(slog.DiscardHandler),
+		Dir:     cfg.Dir,
+		Site:    "440106",
+		Sealer:  o.cred.Sealer,
+		Codec:   codec,
+		Journal: ledger.New(o.state, nil).Table(schema.TableJournal),
+		Logger:  slog.New(slog.DiscardHandler),
 		Applied: func() (uint64, uint64) {
 			if agreed {
 				return 0, 1 << 20
@@ -208,7 +222,12 @@ func TestSpoolIsDeliveredOnce(t *testing.T) {
 		},
 		Append: func(_ context.Context, batches [][]byte) ([]journal.Answer, error) {
 			index, term := o.state.Applied()
-			entry := fsmtest.Entry(t, index+1, ledger.Command{Kind: journal.KindAppend, Version: 1, At: time.Unix(1<<30, 0), Body: batches[0]})
+			entry := fsmtest.Entry(t, index+1, ledger.Command{
+				Kind:    journal.KindAppend,
+				Version: 1,
+				At:      time.Unix(1<<30, 0),
+				Body:    batches[0],
+			})
 			entry.Term = term
 			answer, err := journal.DecodeAnswer(o.state.Apply(entry).([]ledger.Result)[0].Value)
 			if lose {
@@ -225,7 +244,7 @@ func TestSpoolIsDeliveredOnce(t *testing.T) {
 	agreed = true
 	// Half of the spool is in the ledger that the site has agreed on.
 	var spooled []journal.ID
-	_, err = spool.each(filepath.Join(cfg.Dir, waitingDir), func(sealed []byte) error {
+	_, err = spool.forEachRecord(filepath.Join(cfg.Dir, oldSpoolDir), func(sealed []byte) error {
 		r, _, err := (&delivery{Spool: spool}).open(sealed)
 		spooled = append(spooled, r.ID)
 		return err
@@ -234,7 +253,7 @@ func TestSpoolIsDeliveredOnce(t *testing.T) {
 	db, err := bbolt.Open(filepath.Join(cfg.Dir, stateDir, stateFile), 0o600, nil)
 	check(t, err)
 	check(t, errors.Join(db.Update(func(tx *bbolt.Tx) (err error) {
-		ids := tx.Bucket([]byte(schema.TableJournal)).Bucket(ownIDs)
+		ids := tx.Bucket([]byte(schema.TableJournal)).Bucket(ownIDsBucket)
 		for i, id := range spooled {
 			if err = errors.Join(err, ids.Delete(id[:])); i%2 == 0 {
 				err = errors.Join(err, ids.Put(id[:], []byte{1}))
@@ -256,21 +275,30 @@ func TestSpoolIsDeliveredOnce(t *testing.T) {
 		taken = state.Next - 1
 		return err
 	})
-	if taken -= o.lanes()[0].Produced(); taken != burst/2 || spool.Waiting() != 0 || exists(filepath.Join(cfg.Dir, waitingDir)) {
+	if taken -= o.lanes()[0].Produced(); taken != burst/2 || spool.Waiting() != 0 ||
+		exists(filepath.Join(cfg.Dir, oldSpoolDir)) {
 		t.Errorf("%d records were added, want %d; %d wait", taken, burst/2, spool.Waiting())
 	}
 }
 
 func TestWhatCannotBeMigratedStaysAsItIs(t *testing.T) {
 	for want, spoil := range map[string]func(cfg *Config){
-		"newer release": func(cfg *Config) { check(t, os.WriteFile(filepath.Join(cfg.Dir, format.File), []byte("3\n"), 0o600)) },
-		"as a number":   func(cfg *Config) { check(t, os.WriteFile(filepath.Join(cfg.Dir, format.File), []byte("two"), 0o600)) },
+		"newer release": func(cfg *Config) {
+			check(t, os.WriteFile(filepath.Join(cfg.Dir, format.File), []byte("3\n"), 0o600))
+		},
+		"as a number": func(cfg *Config) {
+			check(t, os.WriteFile(filepath.Join(cfg.Dir, format.File), []byte("two"), 0o600))
+		},
 		"do not belong": func(cfg *Config) { check(t, os.RemoveAll(filepath.Join(cfg.Dir, raftDir))) },
-		"record 1 of lane": func(cfg *Config) {
+		"record 1 of stream": func(cfg *Config) {
 			db, err := bbolt.Open(filepath.Join(cfg.Dir, stateDir, stateFile), 0o600, nil)
 			check(t, err)
 			check(t, errors.Join(db.Update(func(tx *bbolt.Tx) error {
-				b, key := tx.Bucket([]byte(oldTableName)), recordKey(journal.Lane{Origin: "440106", Epoch: 1, Class: wire.ClassAlert}, 1)
+				b, key := tx.Bucket([]byte(oldTableName)), recordKey(journal.Stream{
+					Origin: "440106",
+					Epoch:  1,
+					Class:  wire.ClassAlert,
+				}, 1)
 				return b.Put(key, append(bytes.Clone(b.Get(key)), 0))
 			}), db.Close()))
 		},
@@ -278,7 +306,8 @@ func TestWhatCannotBeMigratedStaysAsItIs(t *testing.T) {
 		cfg := fixture(t, "province")
 		spoil(&cfg)
 		before := files(t, cfg.Dir)
-		if err := Run(cfg); err == nil || !strings.Contains(err.Error(), want) || !maps.Equal(files(t, cfg.Dir), before) {
+		if err := Run(cfg); err == nil || !strings.Contains(err.Error(), want) ||
+			!maps.Equal(files(t, cfg.Dir), before) {
 			t.Errorf("want an error with %q and no change, got %v", want, err)
 		}
 	}
@@ -291,7 +320,7 @@ func TestKeysOfAnUnfinishedEnrolment(t *testing.T) {
 	check(t, errors.Join(err, Run(cfg)))
 	now, err := readKeys(cfg.Dir, cfg.Site, nil)
 	check(t, err)
-	if !old.format1() || now.format1() || !bytes.Contains(now.siteKey, bytes.Split(old.siteKey, []byte("\n"))[1]) {
+	if !old.isFormat1() || now.isFormat1() || !bytes.Contains(now.siteKey, bytes.Split(old.siteKey, []byte("\n"))[1]) {
 		t.Error("the site's key is not the same one in the new form")
 	}
 }

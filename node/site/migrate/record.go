@@ -11,16 +11,17 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// What this file computes must never change: sites that migrate with different releases have to arrive at the same hashes.
+// The results of this file must never change, because sites that migrate with different releases must compute the same
+// hashes.
 
-// reader takes big-endian fields off a byte slice. After the first that does not fit, all read as zero.
+// reader reads big-endian fields from a byte slice. After the first read past the end, all fields read as zero.
 type reader struct {
 	b   []byte
 	off int
 	err error
 }
 
-func (r *reader) take(n int) []byte {
+func (r *reader) bytes(n int) []byte {
 	if r.err == nil && (n < 0 || len(r.b)-r.off < n) {
 		r.err = fmt.Errorf("%d bytes wanted at byte %d of %d", n, r.off, len(r.b))
 	}
@@ -31,17 +32,22 @@ func (r *reader) take(n int) []byte {
 	return r.b[r.off-n : r.off : r.off]
 }
 
-func (r *reader) number(bytes int) (n uint64) {
-	for _, b := range r.take(bytes) {
+func (r *reader) readUint(bytes int) (n uint64) {
+	for _, b := range r.bytes(bytes) {
 		n = n<<8 | uint64(b)
 	}
 	return n
 }
 
-func (r *reader) text() string { return string(r.take(int(r.number(1)))) }
+// text reads a string with a one-byte length prefix.
+func (r *reader) text() string { return string(r.bytes(int(r.readUint(1)))) }
 
-func (r *reader) lane() journal.Lane {
-	return journal.Lane{Origin: identity.Site(r.text()), Epoch: uint32(r.number(4)), Class: wire.Class(r.number(1))}
+func (r *reader) stream() journal.Stream {
+	return journal.Stream{
+		Origin: identity.Site(r.text()),
+		Epoch:  uint32(r.readUint(4)),
+		Class:  wire.Class(r.readUint(1)),
+	}
 }
 
 func (r *reader) end() error {
@@ -65,26 +71,27 @@ type oldRecord struct {
 	id                   journal.ID
 	at, ingest, received int64
 	kind                 string
-	payload              []byte // sealed in a stored record
+	payload              []byte // encrypted in a stored record
 }
 
 func parseStored(b []byte) (o oldRecord, err error) {
 	r := reader{b: b}
-	if v := r.number(1); r.err == nil && v != 1 {
+	if v := r.readUint(1); r.err == nil && v != 1 {
 		return o, fmt.Errorf("a stored record of version %d", v)
 	}
-	copy(o.id[:], r.take(len(o.id)))
-	o.at, o.ingest, o.received = int64(r.number(8)), int64(r.number(8)), int64(r.number(8))
-	r.take(4)
+	copy(o.id[:], r.bytes(len(o.id)))
+	o.at, o.ingest, o.received = int64(r.readUint(8)), int64(r.readUint(8)), int64(r.readUint(8))
+	// Skip the size.
+	r.bytes(4)
 	o.kind = r.text()
-	o.payload = r.take(len(b) - r.off)
+	o.payload = r.bytes(len(b) - r.off)
 	return o, r.err
 }
 
-// open replaces the sealed payload by its content.
-func (o *oldRecord) open(s *gmcrypto.Sealer, l journal.Lane) (err error) {
-	context := append(append(appendText(nil, string(l.Origin)), byte(l.Class)), o.id[:]...)
-	o.payload, err = s.Open(nil, o.payload, context)
+// decrypt replaces the encrypted payload with its plaintext.
+func (o *oldRecord) decrypt(s *gmcrypto.Sealer, stream journal.Stream) (err error) {
+	aad := append(append(appendText(nil, string(stream.Origin)), byte(stream.Class)), o.id[:]...)
+	o.payload, err = s.Open(nil, o.payload, aad)
 	return err
 }
 
@@ -105,69 +112,84 @@ func parseSpooled(b []byte) (o oldRecord, class wire.Class, err error) {
 		}
 	})
 	if err == nil && !class.Valid() {
-		err = fmt.Errorf("a record of class %d", class)
+		err = fmt.Errorf("a record has invalid class %d", class)
 	}
 	return o, class, err
 }
 
-// convert gives the record its present form. An alert is split into what happened and to whom, so that an export can leave the addresses out.
+// convert returns the record in the current format. An alert is split into the detection and the parties involved, so
+// that an export can omit the addresses.
 func (o *oldRecord) convert() journal.Record {
-	r := journal.Record{ID: o.id, At: o.at, Type: o.kind, Parts: []journal.Part{{Tag: journal.What, Data: o.payload}}}
+	// The part tagged TagEvent holds the content. For an alert, a second part tagged TagParties holds the parties.
+	r := journal.Record{
+		ID:    o.id,
+		At:    o.at,
+		Type:  o.kind,
+		Parts: []journal.Part{{Tag: journal.TagEvent, Data: o.payload}},
+	}
 	if o.kind != "alert" {
 		return r
 	}
-	var what, who []byte
+	var detection, parties []byte
 	var level uint8
 	err := eachField(o.payload, func(f field) {
 		switch f.number {
 		case 4, 7, 8, 9, 10, 35: // flow, addresses, ports, indicator
-			who = append(who, f.whole...)
+			parties = append(parties, f.raw...)
 			return
-		case 36: // 1 is the worst here, and the least in a record
+		case 36: // the level: 1 is the most severe in an alert, but the least severe in a record
 			if f.value >= 1 && f.value <= 4 {
 				level = uint8(5 - f.value)
 			}
 		}
-		what = append(what, f.whole...)
+		detection = append(detection, f.raw...)
 	})
-	if err != nil { // format 1 relayed payloads unread
+	if err != nil { // format 1 relayed payloads without validating them
 		return r
 	}
 	salt := gmcrypto.SM3([]byte("fengsui format 1 salt"), o.payload)
-	r.Level, r.Parts = level, []journal.Part{{Tag: journal.What, Data: what}, journal.SaltedPart(journal.Who, who, salt)}
+	r.Level, r.Parts = level, []journal.Part{
+		{Tag: journal.TagEvent, Data: detection}, journal.SaltedPart(journal.TagParties, parties, salt),
+	}
 	return r
 }
 
-// lifeOf names the life of an epoch of format 1, which had no names for them.
-func lifeOf(l journal.Lane) journal.Hash {
-	return gmcrypto.SM3(binary.BigEndian.AppendUint32(appendText([]byte("fengsui format 1 life"), string(l.Origin)), l.Epoch))
+// epochID derives an ID for an epoch of format 1, which had only numbers.
+func epochID(stream journal.Stream) journal.Hash {
+	return gmcrypto.SM3(binary.BigEndian.AppendUint32(appendText([]byte("fengsui format 1 life"),
+		string(stream.Origin)),
+		stream.Epoch))
 }
 
 // field is one field of a protobuf message.
 type field struct {
 	number  uint64
 	value   uint64 // of a varint
-	content []byte // of any other
-	whole   []byte // with its tag
+	content []byte // of any other wire type
+	raw     []byte // the whole field, including its tag
 }
 
 var errMessage = errors.New("not a protobuf message")
 
-// eachField walks a protobuf message. Decoding and encoding it again would make the hashes depend on the version of the library.
+// eachField iterates over the fields of a protobuf message. Decoding and re-encoding it would make the hashes depend on
+// the library's version.
 func eachField(b []byte, visit func(field)) error {
 	for len(b) > 0 {
 		tag, n := binary.Uvarint(b)
 		if n <= 0 {
 			return errMessage
 		}
-		f, size := field{number: tag >> 3}, uint64(0)
+		f := field{number: tag >> 3}
+		size := uint64(0)
+		// The protobuf wire types are 0 for a varint, 1 for 64 bits, 2 for length-delimited data and 5 for 32 bits.
 		switch tag & 7 {
 		case 0, 2:
-			v, more := binary.Uvarint(b[n:])
-			if more <= 0 {
+			v, varintLen := binary.Uvarint(b[n:])
+			if varintLen <= 0 {
 				return errMessage
 			}
-			if n += more; tag&7 == 0 {
+			n += varintLen
+			if tag&7 == 0 {
 				f.value = v
 			} else {
 				size = v
@@ -183,7 +205,9 @@ func eachField(b []byte, visit func(field)) error {
 			return errMessage
 		}
 		end := n + int(size)
-		f.content, f.whole, b = b[n:end], b[:end], b[end:]
+		f.content = b[n:end]
+		f.raw = b[:end]
+		b = b[end:]
 		visit(f)
 	}
 	return nil

@@ -25,11 +25,11 @@ import (
 )
 
 const (
-	termFile     = "term" // in waitingDir: the last Raft term of format 1
-	spoolContext = "fengsui intake spool v1"
-	retryAfter   = 500 * time.Millisecond
+	termFile   = "term" // in oldSpoolDir; holds the last Raft term of format 1
+	spoolAAD   = "fengsui intake spool v1"
+	retryAfter = 500 * time.Millisecond
 
-	// A batch's number must mean the same records at every attempt, so this never changes.
+	// A batch number must refer to the same records at every attempt, so this must never change.
 	spoolBatchRecords = 256
 )
 
@@ -47,8 +47,8 @@ func segments(dir string) (names []string, err error) {
 	return names, err
 }
 
-// keepSpool copies the old spool to where Spool finds it.
-func keepSpool(from, to string, term uint64) error {
+// copySpool copies the old spool to where Spool finds it.
+func copySpool(from, to string, term uint64) error {
 	names, err := segments(from)
 	if err != nil || len(names) == 0 {
 		return err
@@ -68,8 +68,8 @@ func keepSpool(from, to string, term uint64) error {
 	return durable.WriteFile(filepath.Join(to, termFile), strconv.AppendUint(nil, term, 10), 0o600)
 }
 
-// eachFrame calls f for the frames of a segment: u32 length, u32 CRC-32C, sealed record. It returns where the file is damaged, or -1.
-// A last frame that is cut short is a write that was never confirmed.
+// eachFrame calls f for each frame of a segment: u32 length, u32 CRC-32C, encrypted record. It returns the offset of
+// any damage, or -1. A truncated last frame is a write that was never acknowledged.
 func eachFrame(b []byte, f func(sealed []byte) error) (damage int, err error) {
 	table := crc32.MakeTable(crc32.Castagnoli)
 	for at := 0; len(b)-at >= 8; {
@@ -92,10 +92,10 @@ func eachFrame(b []byte, f func(sealed []byte) error) (damage int, err error) {
 	return -1, nil
 }
 
-// Spool hands the spool of a migrated data directory to the ledger.
+// Spool delivers the spool of a migrated data directory to the ledger.
 //
-// Format 1 spooled records whose commit was in doubt, and the ledger recognised them by their ids. Whether they were committed is known only when
-// the site has agreed on one node's migrated state, so the spool waits for that.
+// Format 1 spooled records whose commit was uncertain, and the ledger deduplicated them by id. Whether they were
+// committed is known only after the site has agreed on one node's migrated state, so the spool waits for that.
 type Spool struct {
 	Dir     string // the data directory
 	Site    identity.Site
@@ -109,10 +109,10 @@ type Spool struct {
 	waiting atomic.Uint64
 }
 
-// Waiting is how many records wait, including those that the ledger may have already.
+// Waiting returns the number of waiting records, including those that the ledger may already have.
 func (s *Spool) Waiting() uint64 { return s.waiting.Load() }
 
-// Run delivers what there is, and returns nil when ctx ends.
+// Run delivers the spooled records, and returns nil when ctx ends.
 func (s *Spool) Run(ctx context.Context) error {
 	retry := task.Backoff{First: retryAfter, Max: 10 * retryAfter}
 	for ctx.Err() == nil {
@@ -121,7 +121,8 @@ func (s *Spool) Run(ctx context.Context) error {
 			break
 		}
 		if ctx.Err() == nil {
-			s.Logger.Warn("alerts spooled by the earlier release are not in the ledger yet", "records", s.Waiting(), "error", err)
+			s.Logger.Warn("alerts spooled by the earlier release are not in the ledger yet", "records", s.Waiting(),
+				"error", err)
 		}
 		retry.Wait(ctx)
 	}
@@ -130,7 +131,7 @@ func (s *Spool) Run(ctx context.Context) error {
 }
 
 func (s *Spool) deliver(ctx context.Context) error {
-	dir := filepath.Join(s.Dir, waitingDir)
+	dir := filepath.Join(s.Dir, oldSpoolDir)
 	text, err := os.ReadFile(filepath.Join(dir, termFile))
 	if errors.Is(err, fs.ErrNotExist) { // nothing was spooled, or all is delivered
 		return os.RemoveAll(dir)
@@ -143,35 +144,37 @@ func (s *Spool) deliver(ctx context.Context) error {
 		return fmt.Errorf("read %s: %w", filepath.Join(dir, termFile), err)
 	}
 	var count uint64
-	damaged, err := s.each(dir, func([]byte) error { count++; return nil })
+	damaged, err := s.forEachRecord(dir, func([]byte) error { count++; return nil })
 	if err != nil {
 		return err
 	}
 	s.waiting.Store(count)
-	if err := s.agreed(ctx, term); err != nil {
+	if err := s.waitForNewTerm(ctx, term); err != nil {
 		return err
 	}
 	d := &delivery{Spool: s, seen: map[journal.ID]bool{}, numbers: map[wire.Class]uint64{}}
-	if _, err := s.each(dir, func(sealed []byte) error { return d.add(ctx, sealed) }); err != nil {
+	if _, err := s.forEachRecord(dir, func(sealed []byte) error { return d.add(ctx, sealed) }); err != nil {
 		return err
 	}
 	if err := d.flush(ctx); err != nil {
 		return err
 	}
 	for _, where := range damaged {
-		s.Logger.Error("a spool segment of the earlier release is damaged: the records before the damage are in the ledger", "where", where, "kept", filepath.Join(s.Dir, keptDir, spoolDir))
+		s.Logger.Error("a spool segment of the earlier release is damaged: the records before the damage are in the ledger",
+			"where", where, "kept", filepath.Join(s.Dir, oldFilesDir, spoolDir))
 	}
 	s.Logger.Info("the spool of the earlier release is in the ledger", "records", count)
 	s.waiting.Store(0)
 	return errors.Join(durable.Remove(filepath.Join(dir, termFile)), os.RemoveAll(dir))
 }
 
-// agreed waits until this node has applied an entry of a later term. From then on its state is the site's, and no longer the one it migrated itself.
-func (s *Spool) agreed(ctx context.Context, term uint64) error {
+// waitForNewTerm waits until this node has applied an entry of a later term. From then on its state is the site's, not
+// the one that it migrated itself.
+func (s *Spool) waitForNewTerm(ctx context.Context, term uint64) error {
 	tick := time.NewTicker(retryAfter / 5)
 	defer tick.Stop()
 	for {
-		if _, now := s.Applied(); now > term {
+		if _, appliedTerm := s.Applied(); appliedTerm > term {
 			return nil
 		}
 		select {
@@ -182,7 +185,7 @@ func (s *Spool) agreed(ctx context.Context, term uint64) error {
 	}
 }
 
-func (s *Spool) each(dir string, f func(sealed []byte) error) (damaged []string, err error) {
+func (s *Spool) forEachRecord(dir string, f func(sealed []byte) error) (damaged []string, err error) {
 	names, err := segments(dir)
 	if err != nil {
 		return nil, err
@@ -203,7 +206,8 @@ func (s *Spool) each(dir string, f func(sealed []byte) error) (damaged []string,
 	return damaged, nil
 }
 
-// delivery is one attempt. Every attempt forms the same batches under the same numbers, so the ledger takes each once.
+// delivery is one attempt to deliver the spool. Every attempt forms the same batches with the same numbers, so the
+// ledger accepts each only once.
 type delivery struct {
 	*Spool
 	process journal.Process
@@ -216,15 +220,17 @@ type delivery struct {
 
 func (d *delivery) add(ctx context.Context, sealed []byte) error {
 	if d.process == (journal.Process{}) {
-		sum := gmcrypto.SM3(sealed) // a sealed record begins with random bytes: no other spool has this name
+		sum := gmcrypto.SM3(sealed) // an encrypted record begins with random bytes, so this id is unique to the spool
 		copy(d.process[:], sum[:])
 	}
 	r, class, err := d.open(sealed)
 	if err != nil {
-		d.Logger.Error("a record spooled by the earlier release cannot be read", "error", err, "kept", filepath.Join(d.Dir, keptDir, spoolDir))
+		d.Logger.Error("a record spooled by the earlier release cannot be read", "error", err,
+			"kept", filepath.Join(d.Dir, oldFilesDir, spoolDir))
 		return nil
 	}
-	if known, err := migrated(d.Journal, r.ID); err != nil || known || d.seen[r.ID] {
+	// Skip records that the ledger already has, and duplicates within the spool.
+	if known, err := wasMigrated(d.Journal, r.ID); err != nil || known || d.seen[r.ID] {
 		return err
 	}
 	d.seen[r.ID] = true
@@ -238,7 +244,7 @@ func (d *delivery) add(ctx context.Context, sealed []byte) error {
 }
 
 func (d *delivery) open(sealed []byte) (r journal.Record, class wire.Class, err error) {
-	plain, err := d.Sealer.Open(nil, sealed, []byte(spoolContext))
+	plain, err := d.Sealer.Open(nil, sealed, []byte(spoolAAD))
 	if err != nil {
 		return r, 0, err
 	}
@@ -254,19 +260,29 @@ func (d *delivery) flush(ctx context.Context) error {
 	if len(d.batch) == 0 {
 		return nil
 	}
+	// Form encodes the records as one batch. The ledger deduplicates batches by Process and Number.
 	b, err := d.Codec.Form(d.batch)
 	if err != nil {
 		return err
 	}
 	d.numbers[d.class]++
-	formed := journal.Formed{Origin: d.Site, Class: d.class, Process: d.process, Number: d.numbers[d.class], Outline: b.Outline, Sealed: b.Seal(d.Sealer, d.class)}
+	formed := journal.Formed{
+		Origin:  d.Site,
+		Class:   d.class,
+		Process: d.process,
+		Number:  d.numbers[d.class],
+		Outline: b.Outline,
+		Sealed:  b.Seal(d.Sealer, d.class),
+	}
 	answers, err := d.Append(ctx, [][]byte{formed.Encode()})
 	if err != nil {
 		return err
 	}
+	// Early means that an earlier batch is still missing.
 	if len(answers) != 1 || answers[0].Verdict == journal.Early {
-		return fmt.Errorf("the ledger did not take batch %d", formed.Number)
+		return fmt.Errorf("the ledger did not accept batch %d", formed.Number)
 	}
-	d.batch, d.size = nil, 0
+	d.batch = nil
+	d.size = 0
 	return nil
 }

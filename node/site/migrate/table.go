@@ -18,9 +18,9 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The table of records in format 1. Its keys, big endian:
+// The table of records in format 1 has these keys, all big endian:
 //
-//	'l' class(1) n(1) origin(n) epoch(4)          lane: high(8) delivered(8) shed(8) bytes(8) at(8)
+//	'l' class(1) n(1) origin(n) epoch(4)          stream: high(8) delivered(8) shed(8) bytes(8) at(8)
 //	'r' n(1) origin(n) epoch(4) class(1) seq(8)   stored record
 //	'i' id(16)                                    own record: epoch(4) class(1) seq(8)
 //	'o'                                           own site: epoch(4) n(1) origin(n)
@@ -29,64 +29,72 @@ const (
 
 	kindAppend = 200 // own records
 	kindAccept = 201 // records from a child
-	kindAcked  = 202 // what the parent holds
-	kindEpoch  = 203 // a new epoch of the own lanes
+	kindAcked  = 202 // the parent's acknowledgements
+	kindEpoch  = 203 // a new epoch of this site's streams
 )
 
-// oldLane is how far a lane has come.
-type oldLane struct {
-	journal.Lane
+// oldStream is the progress of a stream in format 1.
+type oldStream struct {
+	journal.Lane // the stream
+	// high is the last sequence number stored, and delivered the last one that the parent acknowledged.
 	high, delivered uint64
 }
 
-func laneKey(l journal.Lane) []byte {
-	return binary.BigEndian.AppendUint32(appendText([]byte{'l', byte(l.Class)}, string(l.Origin)), l.Epoch)
+func streamKey(stream journal.Stream) []byte {
+	return binary.BigEndian.AppendUint32(appendText([]byte{'l', byte(stream.Class)}, string(stream.Origin)),
+		stream.Epoch)
 }
 
-func recordKey(l journal.Lane, seq uint64) []byte {
-	b := binary.BigEndian.AppendUint32(appendText([]byte{'r'}, string(l.Origin)), l.Epoch)
-	return binary.BigEndian.AppendUint64(append(b, byte(l.Class)), seq)
+func recordKey(stream journal.Stream, seq uint64) []byte {
+	b := binary.BigEndian.AppendUint32(appendText([]byte{'r'}, string(stream.Origin)), stream.Epoch)
+	return binary.BigEndian.AppendUint64(append(b, byte(stream.Class)), seq)
 }
 
-func getLane(b *bbolt.Bucket, l journal.Lane) oldLane {
-	r := reader{b: b.Get(laneKey(l))}
-	return oldLane{l, r.number(8), r.number(8)}
+func getStream(b *bbolt.Bucket, stream journal.Stream) oldStream {
+	r := reader{b: b.Get(streamKey(stream))}
+	return oldStream{stream, r.readUint(8), r.readUint(8)}
 }
 
-func putLane(b *bbolt.Bucket, l oldLane) error {
-	v := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, l.high), l.delivered)
-	return b.Put(laneKey(l.Lane), append(v, make([]byte, 24)...))
+func putStream(b *bbolt.Bucket, stream oldStream) error {
+	v := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, stream.high), stream.delivered)
+	// The conversion does not use the last three fields, so they are written as zeros.
+	return b.Put(streamKey(stream.Lane), append(v, make([]byte, 24)...))
 }
 
-func oldLanes(b *bbolt.Bucket) (list []oldLane, err error) {
+func oldStreams(b *bbolt.Bucket) (list []oldStream, err error) {
 	c := b.Cursor()
 	for k, _ := c.Seek([]byte{'l'}); len(k) > 0 && k[0] == 'l'; k, _ = c.Next() {
 		r := reader{b: k, off: 1}
-		l := journal.Lane{Class: wire.Class(r.number(1)), Origin: identity.Site(r.text()), Epoch: uint32(r.number(4))}
+		stream := journal.Stream{
+			Class:  wire.Class(r.readUint(1)),
+			Origin: identity.Site(r.text()),
+			Epoch:  uint32(r.readUint(4)),
+		}
 		if err := r.end(); err != nil {
 			return nil, fmt.Errorf("the key of a lane: %w", err)
 		}
-		list = append(list, getLane(b, l))
+		list = append(list, getStream(b, stream))
 	}
 	return list, nil
 }
 
-// translateEntry encodes a log entry of format 1 anew. That is: 1, 0, commands(2), then for each kind(2) version(1) flags(1) at(8) id(16) n(4) body(n),
-// and a CRC-32C.
+// translateEntry re-encodes a log entry of format 1. Its layout is 1, 0, commands(2), then for each command kind(2)
+// version(1) flags(1) at(8) id(16) n(4) body(n), and a CRC-32C.
 func translateEntry(b []byte) ([]byte, error) {
 	end := len(b) - 4
-	if end < 4 || b[0] != 1 || crc32.Checksum(b[:end], crc32.MakeTable(crc32.Castagnoli)) != binary.BigEndian.Uint32(b[end:]) {
+	if end < 4 || b[0] != 1 ||
+		crc32.Checksum(b[:end], crc32.MakeTable(crc32.Castagnoli)) != binary.BigEndian.Uint32(b[end:]) {
 		return nil, errors.New("it is damaged, or not of format 1")
 	}
 	r := reader{b: b[:end], off: 2}
 	var list []ledger.Command
-	for n := r.number(2); n > 0 && r.err == nil; n-- {
-		c := ledger.Command{Kind: uint16(r.number(2)), Version: uint8(r.number(1)), Flags: uint8(r.number(1))}
-		if at := int64(r.number(8)); at != math.MinInt64 { // that is the zero time
+	for n := r.readUint(2); n > 0 && r.err == nil; n-- {
+		c := ledger.Command{Kind: uint16(r.readUint(2)), Version: uint8(r.readUint(1)), Flags: uint8(r.readUint(1))}
+		if at := int64(r.readUint(8)); at != math.MinInt64 { // MinInt64 encodes the zero time
 			c.At = time.Unix(0, at)
 		}
-		copy(c.ID[:], r.take(len(c.ID)))
-		c.Body = r.take(int(r.number(4)))
+		copy(c.ID[:], r.bytes(len(c.ID)))
+		c.Body = r.bytes(int(r.readUint(4)))
 		list = append(list, c)
 	}
 	if err := r.end(); err != nil {
@@ -98,11 +106,12 @@ func translateEntry(b []byte) ([]byte, error) {
 // oldTable applies the entries of a format 1 log that the node had not applied when it stopped.
 type oldTable struct{}
 
-// Apply implements fsm.Table. The state machine undoes what a refused command has written.
+// Apply implements fsm.Table. The state machine rolls back the writes of a refused command.
 func (oldTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	b, r, at := tx.Bucket(), &reader{b: c.Body}, uint64(c.At.UnixNano())
+	// Read this site's current epoch, which is 1 if none is stored.
 	own := reader{b: b.Get([]byte{'o'})}
-	epoch := max(uint32(own.number(4)), 1)
+	epoch := max(uint32(own.readUint(4)), 1)
 	var err error
 	switch c.Kind {
 	case kindAppend:
@@ -110,14 +119,17 @@ func (oldTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	case kindAccept:
 		err = applyAccept(b, r, at)
 	case kindAcked:
-		for n := r.number(2); n > 0 && r.err == nil && err == nil; n-- {
-			l, seq := getLane(b, r.lane()), r.number(8)
-			if l.delivered = max(l.delivered, min(seq, l.high)); l.high > 0 {
-				err = putLane(b, l)
+		for n := r.readUint(2); n > 0 && r.err == nil && err == nil; n-- {
+			stream := getStream(b, r.stream())
+			seq := r.readUint(8)
+			stream.delivered = max(stream.delivered, min(seq, stream.high))
+			if stream.high > 0 {
+				err = putStream(b, stream)
 			}
 		}
 	case kindEpoch:
-		origin, next := r.text(), uint32(r.number(4))
+		origin := r.text()
+		next := uint32(r.readUint(4))
 		err = b.Put([]byte{'o'}, appendText(binary.BigEndian.AppendUint32(nil, max(epoch, next)), origin))
 	}
 	if err != nil {
@@ -126,9 +138,9 @@ func (oldTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	return nil, r.end()
 }
 
-// readStored takes a stored record off a command, with the time at which this site received it.
+// readStored reads a stored record from a command, and sets the time at which this site received it.
 func readStored(r *reader, at uint64) ([]byte, error) {
-	stored := bytes.Clone(r.take(int(r.number(4))))
+	stored := bytes.Clone(r.bytes(int(r.readUint(4))))
 	if _, err := parseStored(stored); err != nil {
 		return nil, err
 	}
@@ -136,10 +148,11 @@ func readStored(r *reader, at uint64) ([]byte, error) {
 	return stored, nil
 }
 
+// applyAppend stores this site's own records, skipping those whose id is known. at is the command's time.
 func applyAppend(b *bbolt.Bucket, r *reader, epoch uint32, at uint64) error {
 	origin := identity.Site(r.text())
-	for n := r.number(2); n > 0; n-- {
-		l := getLane(b, journal.Lane{Origin: origin, Epoch: epoch, Class: wire.Class(r.number(1))})
+	for n := r.readUint(2); n > 0; n-- {
+		stream := getStream(b, journal.Stream{Origin: origin, Epoch: epoch, Class: wire.Class(r.readUint(1))})
 		stored, err := readStored(r, at)
 		if err != nil {
 			return err
@@ -149,25 +162,27 @@ func applyAppend(b *bbolt.Bucket, r *reader, epoch uint32, at uint64) error {
 			continue
 		}
 		binary.BigEndian.PutUint64(stored[offsetIngest:], at)
-		if err := addRecord(b, &l, stored); err != nil {
+		if err := addRecord(b, &stream, stored); err != nil {
 			return err
 		}
-		place := append(binary.BigEndian.AppendUint32(nil, epoch), byte(l.Class))
-		if err := b.Put(id, binary.BigEndian.AppendUint64(place, l.high)); err != nil {
+		position := append(binary.BigEndian.AppendUint32(nil, epoch), byte(stream.Class))
+		if err := b.Put(id, binary.BigEndian.AppendUint64(position, stream.high)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
+// applyAccept stores the records that a child has sent, if they continue their streams. at is the command's time.
 func applyAccept(b *bbolt.Bucket, r *reader, at uint64) error {
-	r.text() // the child that brought them
-	for batches := r.number(2); batches > 0 && r.err == nil; batches-- {
-		l, seq := getLane(b, r.lane()), r.number(8)
-		for n := r.number(2); n > 0; n, seq = n-1, seq+1 {
+	r.text() // skip the child that sent them
+	for batches := r.readUint(2); batches > 0 && r.err == nil; batches-- {
+		stream := getStream(b, r.stream())
+		seq := r.readUint(8)
+		for n := r.readUint(2); n > 0; n, seq = n-1, seq+1 {
 			stored, err := readStored(r, at)
-			if err == nil && seq == l.high+1 { // others are repeats, or lie behind a hole
-				err = addRecord(b, &l, stored)
+			if err == nil && seq == stream.high+1 { // other records are duplicates, or follow a gap
+				err = addRecord(b, &stream, stored)
 			}
 			if err != nil {
 				return err
@@ -177,10 +192,10 @@ func applyAccept(b *bbolt.Bucket, r *reader, at uint64) error {
 	return nil
 }
 
-func addRecord(b *bbolt.Bucket, l *oldLane, stored []byte) error {
-	l.high++
-	if err := b.Put(recordKey(l.Lane, l.high), stored); err != nil {
+func addRecord(b *bbolt.Bucket, stream *oldStream, stored []byte) error {
+	stream.high++
+	if err := b.Put(recordKey(stream.Lane, stream.high), stored); err != nil {
 		return err
 	}
-	return putLane(b, *l)
+	return putStream(b, *stream)
 }

@@ -24,21 +24,22 @@ import (
 // recordsPerTx bounds the memory of a conversion.
 const recordsPerTx = 4096
 
-// ownIDs is a bucket inside the journal's with the ids of the own records of format 1. A node's spool is compared with it, however late that node returns.
-var ownIDs = []byte("format1")
+// ownIDsBucket is a bucket inside the journal's that holds the ids of this site's format 1 records. A node's spool is
+// compared with it, however late that node returns.
+var ownIDsBucket = []byte("format1")
 
-// copied lists the tables whose rows are the same in both formats; see row.
-var copied = []string{schema.TableRegister, schema.TableIssue}
+// copiedTables lists the tables whose rows are the same in both formats, except for convertRow.
+var copiedTables = []string{schema.TableRegister, schema.TableIssue}
 
-// ledger converts the state and the Raft log.
-func (m *migration) ledger(cred *enrol.Credentials) (h cluster.History, err error) {
+// convertLedger converts the state and the Raft log.
+func (m *migration) convertLedger(cred *enrol.Credentials) (h cluster.History, err error) {
 	copies := filepath.Join(m.work, copiesDir)
 	for _, name := range []string{stateDir, raftDir} {
 		if err := copyTree(filepath.Join(m.Dir, name), filepath.Join(copies, name)); err != nil {
 			return h, err
 		}
 	}
-	m.done("copies")
+	m.afterStep("copies")
 	old, err := fsm.Open(filepath.Join(copies, stateDir), []fsm.Spec{
 		{Name: schema.TableRegister, Kinds: register.Kinds(), Table: register.NewTable()},
 		{Name: schema.TableIssue, Kinds: issue.Kinds(), Table: issue.NewTable()},
@@ -47,11 +48,12 @@ func (m *migration) ledger(cred *enrol.Credentials) (h cluster.History, err erro
 	if err != nil {
 		return h, err
 	}
-	defer func() { _ = old.Close() }() // a second Close; the first one's error counts
-	if h, err = cluster.Replay(m.raft(cred, copies, old), translateEntry); err != nil {
+	defer func() { _ = old.Close() }() // a second Close; the error of the first is checked
+	h, err = cluster.Replay(m.raft(cred, copies, old), translateEntry)
+	if err != nil {
 		return h, err
 	}
-	m.done("log")
+	m.afterStep("log")
 	codec, err := journal.NewCodec()
 	if err != nil {
 		return h, err
@@ -61,7 +63,7 @@ func (m *migration) ledger(cred *enrol.Credentials) (h cluster.History, err erro
 		if err := c.write(filepath.Join(m.work, stateDir)); err != nil {
 			return err
 		}
-		m.done("state")
+		m.afterStep("state")
 		next, err := fsm.Open(filepath.Join(m.work, stateDir), m.Tables(cred.Member.Site))
 		if err != nil {
 			return err
@@ -74,16 +76,23 @@ func (m *migration) ledger(cred *enrol.Credentials) (h cluster.History, err erro
 	if err := errors.Join(err, old.Close()); err != nil {
 		return h, err
 	}
-	m.done("snapshot")
+	m.afterStep("snapshot")
 	return h, os.RemoveAll(copies)
 }
 
 func (m *migration) raft(cred *enrol.Credentials, dir string, f *fsm.FSM) cluster.Config {
-	// The address is required, and not used; the reserve on the disk is made when the node runs.
-	return cluster.Config{Node: cred.Member.Node, Dir: filepath.Join(dir, raftDir), Advertise: "127.0.0.1:1", FSM: f, FreeBytesMin: 4096, Logger: m.Logger}
+	// The address is required but unused. The disk reserve is created when the node runs.
+	return cluster.Config{
+		Node:         cred.Member.Node,
+		Dir:          filepath.Join(dir, raftDir),
+		Advertise:    "127.0.0.1:1",
+		FSM:          f,
+		FreeBytesMin: 4096,
+		Logger:       m.Logger,
+	}
 }
 
-// converter makes the new state of the old one.
+// converter builds the new state from the old one.
 type converter struct {
 	from  *bbolt.Tx
 	cred  *enrol.Credentials
@@ -92,12 +101,15 @@ type converter struct {
 	servers []cluster.Server
 }
 
-// row is a row of a copied table. Format 1 did not count the starts of nodes, and a voter that has never started is taken for an empty machine and
-// loses its vote. So the register, like the file of starts, counts one for each.
-func (c *converter) row(table string, key, value []byte) []byte {
-	const oneStart = "\x80\x01\x01" // field 16 of wire.Member
+// convertRow returns the new value of a row of a copied table. Format 1 did not count the starts of nodes, and a voter
+// that has never started is treated as an empty machine and loses its vote. The register, like the starts file,
+// therefore gets one start for each voter.
+func (c *converter) convertRow(table string, key, value []byte) []byte {
+	const oneStart = "\x80\x01\x01" // field 16 (starts) of wire.Member with the value 1, in protobuf encoding
+	// The register's key for a node is 'm', the purpose (2), the site, a zero byte and the node's name.
 	node, isNode := strings.CutPrefix(string(key), "m\x02"+c.cred.Member.Site.String()+"\x00")
-	if table == schema.TableRegister && isNode && slices.ContainsFunc(c.servers, func(s cluster.Server) bool { return s.Node == node && s.Voter }) {
+	if table == schema.TableRegister && isNode &&
+		slices.ContainsFunc(c.servers, func(s cluster.Server) bool { return s.Node == node && s.Voter }) {
 		return slices.Concat(value, []byte(oneStart))
 	}
 	return value
@@ -109,21 +121,27 @@ func (c *converter) write(dir string) (err error) {
 	if err := durable.EnsureDir(dir, 0o700); err != nil {
 		return err
 	}
-	db, err := bbolt.Open(filepath.Join(dir, stateFile), 0o600, &bbolt.Options{NoSync: true, NoFreelistSync: true, FreelistType: bbolt.FreelistMapType, PageSize: c.from.DB().Info().PageSize})
+	db, err := bbolt.Open(filepath.Join(dir, stateFile), 0o600, &bbolt.Options{
+		NoSync:         true,
+		NoFreelistSync: true,
+		FreelistType:   bbolt.FreelistMapType,
+		PageSize:       c.from.DB().Info().PageSize,
+	})
 	if err != nil {
 		return fmt.Errorf("create the new state: %w", err)
 	}
 	defer func() { err = errors.Join(err, db.Sync(), db.Close()) }()
-	lanes, err := oldLanes(c.records())
+	streams, err := oldStreams(c.records())
 	if err != nil {
 		return err
 	}
-	if err := db.Update(func(tx *bbolt.Tx) error { return c.begin(tx, lanes) }); err != nil {
+	if err := db.Update(func(tx *bbolt.Tx) error { return c.writeMetadata(tx, streams) }); err != nil {
 		return err
 	}
-	merged := merge{from: c.records()}
-	for _, l := range lanes {
-		if err := merged.push(l, 1); err != nil {
+	// Merge the records of all streams, each from sequence number 1.
+	merged := streamMerger{from: c.records()}
+	for _, stream := range streams {
+		if err := merged.push(stream, 1); err != nil {
 			return err
 		}
 	}
@@ -135,15 +153,15 @@ func (c *converter) write(dir string) (err error) {
 	return nil
 }
 
-// begin writes everything but the records.
-func (c *converter) begin(tx *bbolt.Tx, lanes []oldLane) error {
-	for _, name := range copied {
+// writeMetadata writes everything except the records.
+func (c *converter) writeMetadata(tx *bbolt.Tx, streams []oldStream) error {
+	for _, name := range copiedTables {
 		from := c.from.Bucket([]byte(name))
 		to, err := tx.CreateBucket([]byte(name))
 		if err != nil {
 			return err
 		}
-		err = from.ForEach(func(k, v []byte) error { return to.Put(k, c.row(name, k, v)) })
+		err = from.ForEach(func(k, v []byte) error { return to.Put(k, c.convertRow(name, k, v)) })
 		if err := errors.Join(err, to.SetSequence(from.Sequence())); err != nil {
 			return fmt.Errorf("copy the table %s: %w", name, err)
 		}
@@ -152,7 +170,7 @@ func (c *converter) begin(tx *bbolt.Tx, lanes []oldLane) error {
 	if err != nil {
 		return err
 	}
-	ids, err := b.CreateBucket(ownIDs)
+	ids, err := b.CreateBucket(ownIDsBucket)
 	if err != nil {
 		return err
 	}
@@ -162,47 +180,62 @@ func (c *converter) begin(tx *bbolt.Tx, lanes []oldLane) error {
 			return err
 		}
 	}
-	for _, l := range lanes {
-		if err := c.addLife(journal.NewImporter(b), l.Lane); err != nil {
+	for _, stream := range streams {
+		if err := c.addEpoch(journal.NewImporter(b), stream.Lane); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// addLife puts the life of a lane on record. That of another site gets this site's grant: the parent takes no relayed records without one.
-func (c *converter) addLife(to journal.Importer, l journal.Lane) (err error) {
-	life := journal.Life{Origin: l.Origin, Epoch: l.Epoch, Life: lifeOf(l)}
-	// A grant is verified at its own time, and at this one the site's certificates were all valid.
+// addEpoch records the epoch of a stream. An epoch of another site gets a grant, a statement signed by this site,
+// because the parent accepts no relayed records without one.
+func (c *converter) addEpoch(to journal.Importer, stream journal.Stream) (err error) {
+	// Life is the epoch's ID. Here and below, a field named Lane holds a stream.
+	epoch := journal.EpochInfo{Origin: stream.Origin, Epoch: stream.Epoch, Life: epochID(stream)}
+	// A grant is verified as of its own time, so use a time at which all of the site's certificates were valid.
 	at := int64(0)
 	for _, crt := range c.cred.SiteChain() {
 		at = max(at, crt.NotBefore().UnixNano())
 	}
-	if site := c.cred.Member.Site; l.Origin != site {
-		grant := journal.Statement{Kind: journal.Granted, By: site, Lane: journal.Lane{Origin: l.Origin, Epoch: l.Epoch}, Head: life.Life, At: at}
-		if life.Grant, err = grant.Sign(signer{c.cred}); err != nil {
+	if site := c.cred.Member.Site; stream.Origin != site {
+		grant := journal.Statement{
+			Kind: journal.StatementGrant,
+			By:   site,
+			Lane: journal.Stream{Origin: stream.Origin, Epoch: stream.Epoch},
+			Head: epoch.Life,
+			At:   at,
+		}
+		epoch.Grant, err = grant.Sign(signer{c.cred})
+		if err != nil {
 			return err
 		}
 	}
-	return to.Life(life, at)
+	return to.AddEpoch(epoch, at)
 }
 
-func (c *converter) addRecords(tx *bbolt.Tx, merged *merge) error {
+func (c *converter) addRecords(tx *bbolt.Tx, merged *streamMerger) error {
 	to := journal.NewImporter(tx.Bucket([]byte(schema.TableJournal)))
 	for n := 0; n < recordsPerTx && len(merged.heads) > 0; n++ {
 		h, err := merged.pop()
 		if err != nil {
 			return err
 		}
-		if err := h.open(c.cred.Sealer, h.lane.Lane); err != nil {
-			return fmt.Errorf("record %d of lane %s: %w", h.seq, h.lane.Lane, err)
+		if err := h.decrypt(c.cred.Sealer, h.stream.Lane); err != nil {
+			return fmt.Errorf("record %d of stream %s: %w", h.seq, h.stream.Lane, err)
 		}
 		batch, err := c.codec.Form([]journal.Record{h.convert()})
 		if err != nil {
-			return fmt.Errorf("record %d of lane %s: %w", h.seq, h.lane.Lane, err)
+			return fmt.Errorf("record %d of stream %s: %w", h.seq, h.stream.Lane, err)
 		}
 		err = to.Add(journal.Imported{
-			Lane: h.lane.Lane, Life: lifeOf(h.lane.Lane), First: h.seq, Ingest: h.ingest, Received: h.received, Batch: batch, Delivered: h.seq <= h.lane.delivered,
+			Lane:      h.stream.Lane,
+			Life:      epochID(h.stream.Lane),
+			First:     h.seq,
+			Ingest:    h.ingest,
+			Received:  h.received,
+			Batch:     batch,
+			Delivered: h.seq <= h.stream.delivered,
 		}, c.cred.Sealer)
 		if err != nil {
 			return err
@@ -213,10 +246,10 @@ func (c *converter) addRecords(tx *bbolt.Tx, merged *merge) error {
 
 // check reads the new state as a node would, and compares it with the old one.
 func (c *converter) check(tx *bbolt.Tx) error {
-	for _, name := range copied {
+	for _, name := range copiedTables {
 		to := tx.Bucket([]byte(name))
 		err := c.from.Bucket([]byte(name)).ForEach(func(k, v []byte) error {
-			if !bytes.Equal(to.Get(k), c.row(name, k, v)) {
+			if !bytes.Equal(to.Get(k), c.convertRow(name, k, v)) {
 				return fmt.Errorf("row %q of the table %s differs after the conversion", k, name)
 			}
 			return nil
@@ -230,38 +263,42 @@ func (c *converter) check(tx *bbolt.Tx) error {
 	if err != nil {
 		return err
 	}
-	lanes, err := oldLanes(c.records())
+	streams, err := oldStreams(c.records())
 	if err != nil {
 		return err
 	}
-	for _, l := range lanes {
-		now, err := journal.LaneOf(b, l.Lane)
+	for _, stream := range streams {
+		converted, err := journal.StreamOf(b, stream.Lane)
 		if err != nil {
 			return err
 		}
-		if found[l.Lane] != l.high || now.Produced() != l.high || now.Delivered() != l.delivered {
-			return fmt.Errorf("lane %s had %d records, %d of them delivered; after the conversion %d can be read, %d are delivered",
-				l.Lane, l.high, l.delivered, found[l.Lane], now.Delivered())
+		// high is the old stream's last sequence number, and thus its number of records.
+		if found[stream.Lane] != stream.high || converted.Produced() != stream.high ||
+			converted.Delivered() != stream.delivered {
+			return fmt.Errorf(
+				"stream %s had %d records, %d of them delivered; after the conversion %d can be read, %d are delivered",
+				stream.Lane, stream.high, stream.delivered, found[stream.Lane], converted.Delivered())
 		}
 	}
 	return nil
 }
 
-// checkRecords compares every new record with its old one, and counts them by lane.
-func (c *converter) checkRecords(b *bbolt.Bucket) (map[journal.Lane]uint64, error) {
-	found := map[journal.Lane]uint64{}
+// checkRecords compares every new record with its old one, and counts them by stream.
+func (c *converter) checkRecords(b *bbolt.Bucket) (map[journal.Stream]uint64, error) {
+	found := map[journal.Stream]uint64{}
 	classes, err := journal.Classes(b)
 	if err != nil {
 		return nil, err
 	}
 	for _, class := range classes {
 		for page := (&journal.Page{}); !page.End; {
-			if page, err = journal.Read(b, class, page.Next, 1<<20); err != nil {
+			page, err = journal.Read(b, class, page.Next, 1<<20)
+			if err != nil {
 				return nil, err
 			}
 			for _, e := range page.Entries {
 				if err := c.checkRecord(e); err != nil {
-					return nil, fmt.Errorf("record %d of lane %s after the conversion: %w", e.First, e.Lane, err)
+					return nil, fmt.Errorf("record %d of stream %s after the conversion: %w", e.First, e.Lane, err)
 				}
 				found[e.Lane]++
 			}
@@ -273,7 +310,7 @@ func (c *converter) checkRecords(b *bbolt.Bucket) (map[journal.Lane]uint64, erro
 func (c *converter) checkRecord(e *journal.Entry) error {
 	old, err := parseStored(c.records().Get(recordKey(e.Lane, e.First)))
 	if err == nil {
-		err = old.open(c.cred.Sealer, e.Lane)
+		err = old.decrypt(c.cred.Sealer, e.Lane)
 	}
 	if err != nil {
 		return err
@@ -283,7 +320,8 @@ func (c *converter) checkRecord(e *journal.Entry) error {
 		return err
 	}
 	want, got := old.convert(), list[0]
-	if got.ID != old.id || got.At != old.at || got.Type != old.kind || e.Received != old.received || e.Ingest != old.ingest ||
+	if got.ID != old.id || got.At != old.at || got.Type != old.kind || e.Received != old.received ||
+		e.Ingest != old.ingest ||
 		len(got.Payload()) != len(old.payload) || !bytes.Equal(got.Payload(), want.Payload()) {
 		return errors.New("it differs from the old one")
 	}

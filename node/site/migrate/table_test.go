@@ -18,7 +18,8 @@ import (
 )
 
 func stored(id byte) []byte {
-	b := slices.Concat([]byte{1}, bytes.Repeat([]byte{id}, 16), make([]byte, 28), appendText(nil, "alert"), []byte("sealed"))
+	b := slices.Concat([]byte{1}, bytes.Repeat([]byte{id}, 16), make([]byte, 28), appendText(nil, "alert"),
+		[]byte("sealed"))
 	return append(binary.BigEndian.AppendUint32(nil, uint32(len(b))), b...)
 }
 
@@ -37,20 +38,25 @@ func TestOldCommands(t *testing.T) {
 		return command(kindAccept, child, "\x00\x01", lane, seq+first, "\x00\x02", string(stored(8)), string(stored(9)))
 	}
 	commands := []ledger.Command{
-		add(1), add(1), add(2), command(kindEpoch, own, "\x00\x00\x00\x05"), add(2), add(3), // a repeat is recognised across epochs
+		// a repeat is recognised across epochs
+		add(1), add(1), add(2), command(kindEpoch, own, "\x00\x00\x00\x05"), add(2), add(3),
 		accept("\x01"), accept("\x01"), accept("\x02"), accept("\x09"), // whole, again, overlapping, behind a hole
 		command(kindAcked, "\x00\x01", lane, seq+"\x02"), command(kindAcked, "\x00\x01", lane, seq+"\x01"),
 	}
-	spec := fsm.Spec{Name: oldTableName, Kinds: []uint16{kindAppend, kindAccept, kindAcked, kindEpoch}, Table: oldTable{}}
+	spec := fsm.Spec{
+		Name:  oldTableName,
+		Kinds: []uint16{kindAppend, kindAccept, kindAcked, kindEpoch},
+		Table: oldTable{},
+	}
 	fsmtest.RoundTrip(t, spec, commands...)
 	f := fsmtest.Open(t, spec)
 	fsmtest.Apply(t, f, commands...)
 	check(t, f.View(func(tx *bbolt.Tx) error {
-		got, err := oldLanes(tx.Bucket([]byte(oldTableName)))
-		want := []oldLane{
-			{journal.Lane{Origin: "440100", Epoch: 1, Class: wire.ClassAlert}, 2, 0},
-			{journal.Lane{Origin: "440100", Epoch: 5, Class: wire.ClassAlert}, 1, 0},
-			{journal.Lane{Origin: "440106", Epoch: 1, Class: wire.ClassAlert}, 3, 2},
+		got, err := oldStreams(tx.Bucket([]byte(oldTableName)))
+		want := []oldStream{
+			{journal.Stream{Origin: "440100", Epoch: 1, Class: wire.ClassAlert}, 2, 0},
+			{journal.Stream{Origin: "440100", Epoch: 5, Class: wire.ClassAlert}, 1, 0},
+			{journal.Stream{Origin: "440106", Epoch: 1, Class: wire.ClassAlert}, 3, 2},
 		}
 		if !reflect.DeepEqual(got, want) {
 			t.Errorf("lanes %v, want %v", got, want)
@@ -61,7 +67,12 @@ func TestOldCommands(t *testing.T) {
 
 // Sites migrate with different releases, and must compute the same chains.
 func TestConversionNeverChanges(t *testing.T) {
-	old := oldRecord{id: journal.ID{1}, at: 2, kind: "alert", payload: []byte("\x3a\x04\x0a\x00\x00\x01\x9a\x01\x01x\xa0\x02\x02")}
+	old := oldRecord{
+		id:      journal.ID{1},
+		at:      2,
+		kind:    "alert",
+		payload: []byte("\x3a\x04\x0a\x00\x00\x01\x9a\x01\x01x\xa0\x02\x02"),
+	}
 	codec, err := journal.NewCodec()
 	check(t, err)
 	r := old.convert()
@@ -70,7 +81,7 @@ func TestConversionNeverChanges(t *testing.T) {
 	}
 	b, err := codec.Form([]journal.Record{r})
 	check(t, err)
-	head := journal.Next(lifeOf(journal.Lane{Origin: "440106", Epoch: 1}), 1, 1, 3, b.Root)
+	head := journal.Next(epochID(journal.Stream{Origin: "440106", Epoch: 1}), 1, 1, 3, b.Root)
 	if got := hex.EncodeToString(head[:]); got != "99a2d8659e41de95d73f2b975e4574390ead6c487c429f7dfb83db70fe96346f" {
 		t.Errorf("the head is %s", got)
 	}

@@ -11,42 +11,43 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// migrated tells whether an own record was in the ledger when the site migrated.
-func migrated(l *ledger.Handle, id journal.ID) (yes bool, err error) {
+// wasMigrated reports whether one of this site's records was in the ledger when the site migrated.
+func wasMigrated(l *ledger.Handle, id journal.ID) (migrated bool, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
-		yes = b != nil && b.Bucket(ownIDs) != nil && b.Bucket(ownIDs).Get(id[:]) != nil
+		migrated = b != nil && b.Bucket(ownIDsBucket) != nil && b.Bucket(ownIDsBucket).Get(id[:]) != nil
 		return nil
 	})
-	return yes, err
+	return migrated, err
 }
 
-// merge reads the records of all lanes in the order in which the site received them, each lane in its own order.
-type merge struct {
+// streamMerger reads the records of all streams in the order in which the site received them, preserving the order
+// within each stream.
+type streamMerger struct {
 	from  *bbolt.Bucket
-	heads []head // the next record of each lane, the earliest first
+	heads []head // the next record of each stream, the earliest first
 }
 
 type head struct {
 	oldRecord
-	lane oldLane
-	seq  uint64
+	stream oldStream
+	seq    uint64
 }
 
-func (m *merge) push(l oldLane, seq uint64) error {
-	if seq > l.high {
+func (m *streamMerger) push(stream oldStream, seq uint64) error {
+	if seq > stream.high {
 		return nil
 	}
-	r, err := parseStored(m.from.Get(recordKey(l.Lane, seq)))
+	r, err := parseStored(m.from.Get(recordKey(stream.Lane, seq)))
 	if err != nil {
-		return fmt.Errorf("record %d of lane %s: %w", seq, l.Lane, err)
+		return fmt.Errorf("record %d of stream %s: %w", seq, stream.Lane, err)
 	}
 	at := sort.Search(len(m.heads), func(i int) bool { return m.heads[i].received >= r.received })
-	m.heads = slices.Insert(m.heads, at, head{r, l, seq})
+	m.heads = slices.Insert(m.heads, at, head{r, stream, seq})
 	return nil
 }
 
-func (m *merge) pop() (head, error) {
+func (m *streamMerger) pop() (head, error) {
 	h := m.heads[0]
 	m.heads = slices.Delete(m.heads, 0, 1)
-	return h, m.push(h.lane, h.seq+1)
+	return h, m.push(h.stream, h.seq+1)
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -18,175 +19,203 @@ import (
 	"fengsui/node/auth/enrol"
 )
 
-// Roll is the keys of a site's nodes by name.
-type Roll = map[string]gmcrypto.Fingerprint
+// NodeKeys maps the names of a site's nodes to their key fingerprints.
+type NodeKeys = map[string]gmcrypto.Fingerprint
 
-// Authorizer admits peers of one node.
+// Authorizer authorizes the peers of one node. It consults the register, the replicated table of the site's nodes and
+// children.
 type Authorizer struct {
 	site     identity.Site
 	register *ledger.Handle
 	tree     *topology.Lineage
 
 	mu      sync.Mutex
-	learned Roll
+	learned NodeKeys
 	ready   bool
-	oldKeys map[identity.Site]time.Time // when an approved child last came with another key than its present one
+	// when an approved child last connected with a key other than its current one
+	lastKeyRefusal map[identity.Site]time.Time
 }
 
-// New returns the door of a node of a site, which is not ready yet. roll is what the node was told when it enrolled.
-func New(site identity.Site, l *ledger.Handle, tree *topology.Lineage, roll Roll) *Authorizer {
-	d := &Authorizer{site: site, register: l, tree: tree, learned: Roll{}, oldKeys: map[identity.Site]time.Time{}}
-	d.Learn(roll)
-	return d
+// New returns the Authorizer of a node of a site, initially not ready. nodeKeys is the list that the node received when
+// it enrolled.
+func New(site identity.Site, l *ledger.Handle, tree *topology.Lineage, nodeKeys NodeKeys) *Authorizer {
+	a := &Authorizer{
+		site:           site,
+		register:       l,
+		tree:           tree,
+		learned:        NodeKeys{},
+		lastKeyRefusal: map[identity.Site]time.Time{},
+	}
+	a.Learn(nodeKeys)
+	return a
 }
 
-// Learn takes in the roll that a listed node of this site has told.
-func (d *Authorizer) Learn(roll Roll) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	maps.Copy(d.learned, roll)
+// Learn adds the node keys received from a listed node of this site.
+func (a *Authorizer) Learn(nodeKeys NodeKeys) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	maps.Copy(a.learned, nodeKeys)
 }
 
-// Ready says whether the register here holds what the site had decided when this node last found its leader.
-func (d *Authorizer) Ready(yes bool) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.ready = yes
+// SetReady sets whether the local register holds all decisions that the site had made when this node last found its
+// leader.
+func (a *Authorizer) SetReady(ready bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.ready = ready
 }
 
-func (d *Authorizer) isReady() bool {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	return d.ready
+func (a *Authorizer) isReady() bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.ready
 }
 
-// Admit is nil when the peer may have what the kind stands for.
-func (d *Authorizer) Admit(p identity.Peer, k link.Kind) error {
-	node := p.Role == identity.RoleNode
-	own, below := node && p.Site == d.site, node && p.Site != d.site && d.tree.Carried(d.site, p.Site)
-	if p.Lapsed && !own && k != link.KindLink && k != link.KindRenew && k != link.KindChart {
+// Admit returns nil if the peer may open a connection or stream of the given kind.
+func (a *Authorizer) Admit(p identity.Peer, k link.Kind) error {
+	isNode := p.Role == identity.RoleNode
+	// The peer is a node of this site (sameSite), a node of a site whose data passes or once passed through this one
+	// (below), or neither.
+	sameSite, below := isNode && p.Site == a.site, isNode && p.Site != a.site && a.tree.Carried(a.site, p.Site)
+	forRenewal := slices.Contains([]link.Kind{link.KindLink, link.KindRenew, link.KindTopology}, k)
+	// Lapsed means that the peer's certificate has expired.
+	if p.Lapsed && !sameSite && !forRenewal {
 		return fmt.Errorf("%s has a certificate that has expired: it may ask for renewal only", p)
 	}
-	early := own && k != link.KindSegment && k != link.KindLogCopy && k != link.KindQuery && k != link.KindBlob && k != link.KindShelf || !own && !below || k == link.KindEnrol || k == link.KindAgent
-	if !early && !d.isReady() {
+	if needsReadyNode(k, sameSite, below) && !a.isReady() {
 		return fmt.Errorf("%s: %w", p, link.ErrNotReady)
 	}
 	switch k {
+	// KindLink asks whether the peer may connect at all. In every case, a peer that is not admitted reaches the error
+	// at the end.
 	case link.KindLink:
 		switch {
 		case below:
-			return d.noteKey(p, register.Renewable(d.register, p))
-		case own:
-			return d.node(p)
-		case node && !p.Lapsed:
-			return register.Above(d.register, d.tree.Chart(), d.site, p)
-		case p.Role == identity.RoleGuest:
+			return a.recordKeyRefusal(p, register.CheckRenewer(a.register, p))
+		case sameSite:
+			return a.admitNode(p)
+		case isNode && !p.Lapsed:
+			return register.CheckAncestor(a.register, a.tree.Document(), a.site, p)
+		case p.Role == identity.RoleEnrolling:
 			return nil
 		}
 	case link.KindEnrol, link.KindAgent:
 		return nil
-	case link.KindHost: // node/feature/hosts knows the keys
-		if p.Role == identity.RoleGuest {
+	case link.KindHost: // node/feature/hosts checks the keys
+		if p.Role == identity.RoleEnrolling {
 			return nil
 		}
-	case link.KindRenew, link.KindChart:
+	case link.KindRenew, link.KindTopology:
 		if below {
-			return register.Renewable(d.register, p)
+			return register.CheckRenewer(a.register, p)
 		}
 	case link.KindRaft, link.KindGossip, link.KindForward, link.KindMember, link.KindSegment, link.KindLogCopy:
-		if own {
-			return d.node(p)
+		if sameSite {
+			return a.admitNode(p)
 		}
 	case link.KindHeartbeat, link.KindHealth:
 		if below {
-			return d.noteKey(p, register.Child(d.register, p))
+			return a.recordKeyRefusal(p, register.CheckChild(a.register, p))
 		}
-	case link.KindUpload, link.KindIssue, link.KindBackup, link.KindActs, link.KindCases:
+	case link.KindUpload, link.KindIssue, link.KindBackup, link.KindActs, link.KindCases, link.KindFormer:
 		if below {
-			return register.Child(d.register, p)
+			return register.CheckChild(a.register, p)
 		}
-	case link.KindFormer:
-		if below {
-			return register.Child(d.register, p)
-		}
-	case link.KindQuery, link.KindBlob, link.KindShelf:
+	case link.KindQuery, link.KindBlob, link.KindObservations:
 		switch {
-		case own:
-			return d.node(p)
+		case sameSite:
+			return a.admitNode(p)
 		case below:
-			return register.Child(d.register, p)
+			return register.CheckChild(a.register, p)
 		}
 	}
-	return fmt.Errorf("%s has no business with %s streams of %s", p, k, d.site)
+	return fmt.Errorf("%s is not allowed to use %s streams of %s", p, k, a.site)
 }
 
-// noteKey passes a refusal on, and remembers it if the key was its reason. The register bounds how many are remembered.
-func (d *Authorizer) noteKey(p identity.Peer, refusal error) error {
+// needsReadyNode reports whether a stream must wait until this node is ready. The peer is a node of this site
+// (sameSite), a node of a site below, or neither.
+func needsReadyNode(k link.Kind, sameSite, below bool) bool {
+	switch k {
+	case link.KindEnrol, link.KindAgent:
+		return false
+	case link.KindSegment, link.KindLogCopy, link.KindQuery, link.KindBlob, link.KindObservations:
+		return sameSite || below
+	}
+	return below
+}
+
+// recordKeyRefusal returns refusal unchanged, and records the time if the peer's key was the reason. Only children in
+// the register are recorded, which bounds the map.
+func (a *Authorizer) recordKeyRefusal(p identity.Peer, refusal error) error {
 	if errors.Is(refusal, register.ErrOtherKey) {
-		d.mu.Lock()
-		defer d.mu.Unlock()
-		d.oldKeys[p.Site] = time.Now()
+		a.mu.Lock()
+		defer a.mu.Unlock()
+		a.lastKeyRefusal[p.Site] = time.Now()
 	}
 	return refusal
 }
 
-// OldKey tells when a child was last refused for its key; zero if never.
-func (d *Authorizer) OldKey(site identity.Site) time.Time {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	return d.oldKeys[site]
+// LastKeyRefusal returns when a child was last refused because of its key, or zero if never.
+func (a *Authorizer) LastKeyRefusal(site identity.Site) time.Time {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.lastKeyRefusal[site]
 }
 
-// node admits a node of this site by the register, or, where that does not know the name yet, by the roll learned.
-func (d *Authorizer) node(p identity.Peer) error {
-	err := register.Node(d.register, p)
+// admitNode admits a node of this site by the register or, if the register does not know its name yet, by the learned
+// node keys.
+func (a *Authorizer) admitNode(p identity.Peer) error {
+	err := register.CheckNode(a.register, p)
 	if wire.CodeOf(err) != wire.CodeNotFound || p.Key == nil {
 		return err
 	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	// A zero fingerprint is a node whose key was not recorded when the site was made: its certificate vouches for it until it has registered.
-	if key, ok := d.learned[p.Node]; ok && (key == p.Key.Fingerprint() || key == gmcrypto.Fingerprint{}) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	// A zero fingerprint marks a node whose key was not recorded when the site was created. Its certificate suffices
+	// until it has registered.
+	if key, ok := a.learned[p.Node]; ok && (key == p.Key.Fingerprint() || key == gmcrypto.Fingerprint{}) {
 		return nil
 	}
-	if _, ok := d.learned[enrol.AnyNode]; ok { // this node has never heard from its site
-		if listed, fault := register.Roll(d.register); fault == nil && len(listed) == 0 {
+	if _, ok := a.learned[enrol.AnyNode]; ok { // this node has never heard from its site
+		if listed, readErr := register.NodeKeys(a.register); readErr == nil && len(listed) == 0 {
 			return nil
 		}
 	}
 	return err
 }
 
-// Roll is what this node knows of its site's nodes: for others to learn.
-func (d *Authorizer) Roll() (Roll, error) {
-	listed, err := register.Roll(d.register)
+// NodeKeys returns the keys of the site's nodes that this node knows, for other nodes to learn.
+func (a *Authorizer) NodeKeys() (NodeKeys, error) {
+	listed, err := register.NodeKeys(a.register)
 	if err != nil {
 		return nil, err
 	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	roll := maps.Clone(d.learned)
-	for name, key := range roll {
-		if m, err := register.NodeKnown(d.register, d.site, name); err != nil || m || key == (gmcrypto.Fingerprint{}) {
-			delete(roll, name) // the register's word goes first, also when it is that a node was revoked
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	nodeKeys := maps.Clone(a.learned)
+	for name, key := range nodeKeys {
+		if known, err := register.NodeKnown(a.register, a.site,
+			name); err != nil || known || key == (gmcrypto.Fingerprint{}) {
+			delete(nodeKeys, name) // the register takes precedence, including for revoked nodes
 		}
 	}
-	maps.Copy(roll, listed)
-	return roll, nil
+	maps.Copy(nodeKeys, listed)
+	return nodeKeys, nil
 }
 
-// The pause between two rounds through everything that stands grows with the last round: while many children enrol, one would follow the other.
+// The pause between two rounds of re-authorization grows with the duration of the last round. Otherwise rounds would
+// run back to back while many children enrol.
 const (
-	readmitPause    = 100 * time.Millisecond
-	readmitPauseMax = 2 * time.Second
-	readmitRest     = 10 // times as long as the round took
+	readmitPause       = 100 * time.Millisecond
+	readmitPauseMax    = 2 * time.Second
+	readmitPauseFactor = 10 // multiple of the last round's duration
 )
 
-// Run puts the chart into force and calls readmit after each change of the register, until ctx ends, and then returns nil.
-func (d *Authorizer) Run(ctx context.Context, readmit func()) error {
+// Run applies the topology and calls readmit after each change of the register. It returns nil when ctx ends.
+func (a *Authorizer) Run(ctx context.Context, readmit func()) error {
 	for {
-		changed := d.register.WatchTopic(register.TopicTrust)
-		if err := register.Follow(d.register, d.tree); err != nil {
+		changed := a.register.WatchTopic(register.TopicTrust)
+		if err := register.ActivateTopology(a.register, a.tree); err != nil {
 			return err
 		}
 		began := time.Now()
@@ -194,7 +223,7 @@ func (d *Authorizer) Run(ctx context.Context, readmit func()) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(min(max(readmitPause, readmitRest*time.Since(began)), readmitPauseMax)):
+		case <-time.After(min(max(readmitPause, readmitPauseFactor*time.Since(began)), readmitPauseMax)):
 		}
 		select {
 		case <-ctx.Done():

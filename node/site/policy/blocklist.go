@@ -17,38 +17,38 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Widest prefixes a block list may name, and how many of them.
+// Limits of a block list: the shortest prefix lengths, and the number of entries.
 const (
-	bitsMin4    = 8
-	bitsMin6    = 16
-	PrefixesMax = 1 << 20
+	minPrefixBitsV4 = 8
+	minPrefixBitsV6 = 16
+	PrefixesMax     = 1 << 20
 )
 
 // Block is one entry of a block list.
 type Block struct {
 	Prefix netip.Prefix
-	Until  time.Time // zero: until it is withdrawn
+	Until  time.Time // zero = until it is withdrawn
 }
 
-// Enforcer drops traffic of prefixes. Apply replaces everything it enforced before.
+// Enforcer drops the traffic of prefixes. Apply replaces all earlier blocks.
 type Enforcer interface {
 	Apply(ctx context.Context, blocks []Block) error
 }
 
-// Blocklists builds block lists.
+// Blocklists is the Builder for block lists.
 type Blocklists struct {
-	Site      string // whose firewall it is
+	Site      string // the site whose firewall this is
 	Enforcer  Enforcer
-	Protected func() []netip.Addr // never to be blocked
+	Protected func() []netip.Addr // addresses that must never be blocked
 	Logger    *slog.Logger
 
 	wanted atomic.Int64
 }
 
-// Wanted is how many entries were last handed to the enforcer, whether it took them or not.
+// Wanted returns the number of entries last passed to the enforcer, whether or not it accepted them.
 func (b *Blocklists) Wanted() int { return int(b.wanted.Load()) }
 
-// Build joins all lists.
+// Build merges all block lists.
 func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error), map[Key]string) {
 	refused := map[Key]string{}
 	var all []Block
@@ -56,15 +56,16 @@ func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error),
 	for _, d := range docs {
 		list, spared, problems := parseBlocklist(d.Body, b.Site, protected)
 		if len(spared) > 0 && b.Logger != nil {
-			b.Logger.Warn("addresses that this site needs are not blocked", "document", d.Key.String(), "addresses", spared)
+			b.Logger.Warn("addresses that this site needs are not blocked", "document", d.Key.String(),
+				"addresses", spared)
 		}
 		if len(problems) > 0 {
-			refused[d.Key] = Reasons(problems)
+			refused[d.Key] = JoinReasons(problems)
 			continue
 		}
 		for _, block := range list {
-			if !d.timed() {
-				block.Until = time.Time{} // in a list that a person wrote, a comment is only a comment
+			if !d.hasExpiringLines() {
+				block.Until = time.Time{} // in a list that a user wrote, a comment never sets an expiry
 			}
 			block.Until = EarlierEnd(block.Until, d.Until)
 			all = append(all, block)
@@ -74,7 +75,8 @@ func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error),
 	return func(ctx context.Context) (int, error) {
 		b.wanted.Store(int64(len(all)))
 		if len(docs) == 0 && len(all) == 0 {
-			// No list was ever issued, or all were withdrawn: nothing to enforce is never refused for lack of rights.
+			// No list was ever issued, or all were withdrawn. Clearing the firewall may fail for lack of privileges,
+			// which is not an error when there is nothing to block.
 			if err := b.Enforcer.Apply(ctx, nil); err != nil {
 				return 0, nil //nolint:nilerr // an enforcer that cannot enforce enforces nothing
 			}
@@ -87,17 +89,20 @@ func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error),
 	}, refused
 }
 
-// keepLongest sorts blocks by prefix, and keeps of each prefix the block that ends last.
+// keepLongest sorts blocks by prefix, and for each prefix keeps the block that ends last.
 func keepLongest(blocks []Block) []Block {
-	slices.SortFunc(blocks, func(a, b Block) int { return cmp.Or(a.Prefix.Compare(b.Prefix), compareEnds(b.Until, a.Until)) })
+	slices.SortFunc(blocks, func(a, b Block) int {
+		return cmp.Or(a.Prefix.Compare(b.Prefix), compareEnds(b.Until, a.Until))
+	})
 	return slices.CompactFunc(blocks, func(a, b Block) bool { return a.Prefix == b.Prefix })
 }
 
-// parseBlocklist reads one address or prefix a line and says what is wrong with which line.
+// parseBlocklist parses one address or prefix per line. It also returns the protected addresses that it skipped, and a
+// problem for each invalid line.
 func parseBlocklist(body []byte, site string, protected []netip.Addr) (list []Block, spared, problems []string) {
-	number := 0
+	lineNumber := 0
 	for line := range bytes.Lines(body) {
-		number++
+		lineNumber++
 		text, _, _ := strings.Cut(string(line), "#")
 		text = strings.TrimSpace(text)
 		if text == "" {
@@ -105,12 +110,14 @@ func parseBlocklist(body []byte, site string, protected []netip.Addr) (list []Bl
 		}
 		if words := strings.Fields(text); len(words) == 3 && words[1] == "at" {
 			if _, err := identity.ParseSite(words[2]); err != nil {
-				problems = append(problems, fmt.Sprintf("line %d: %v", number, err))
+				problems = append(problems, fmt.Sprintf("line %d: %v", lineNumber, err))
 			}
-			if text = words[0]; words[2] != site {
+			text = words[0]
+			if words[2] != site {
 				continue
 			}
-			// Such lines are the decisions of many people, none of whom could know: one must not void the others.
+			// Lines for one site ("ADDRESS at SITE") come from the triage decisions of many users, who could not know
+			// that an address is protected. Skip such a line, so that it does not invalidate the others.
 			if a, err := netip.ParseAddr(text); err == nil && slices.Contains(protected, a) {
 				spared = append(spared, text)
 				continue
@@ -118,21 +125,23 @@ func parseBlocklist(body []byte, site string, protected []netip.Addr) (list []Bl
 		}
 		p, problem := parsePrefix(text, protected)
 		if problem != "" {
-			problems = append(problems, fmt.Sprintf("line %d: %s", number, problem))
+			problems = append(problems, fmt.Sprintf("line %d: %s", lineNumber, problem))
 			continue
 		}
-		list = append(list, Block{Prefix: p, Until: lineEnd(line)})
+		list = append(list, Block{Prefix: p, Until: lineExpiry(line)})
 		if len(list) > PrefixesMax {
-			return nil, nil, []string{fmt.Sprintf("line %d: more than %d entries", number, PrefixesMax)}
+			return nil, nil, []string{fmt.Sprintf("line %d: more than %d entries", lineNumber, PrefixesMax)}
 		}
 	}
 	return list, spared, problems
 }
 
-// BlocklistLine tells whether a line has an entry, and whether it is canonical: a site could refuse it only for an address that it needs itself.
-func BlocklistLine(line string) (entry, canonical bool) {
+// ClassifyBlocklistLine reports whether a line has an entry, and whether it is canonical. A site refuses a canonical
+// line only if it covers one of its protected addresses.
+func ClassifyBlocklistLine(line string) (entry, canonical bool) {
 	text, _, _ := strings.Cut(line, "#")
-	if text = strings.TrimSpace(text); text == "" {
+	text = strings.TrimSpace(text)
+	if text == "" {
 		return false, true
 	}
 	if strings.ContainsFunc(text, unicode.IsSpace) {
@@ -149,7 +158,8 @@ func BlocklistLine(line string) (entry, canonical bool) {
 	return true, problem == ""
 }
 
-// BlocklistEntry reads the prefix of a line, and the only site for which it is. The prefix is not valid where the line has none.
+// BlocklistEntry returns the prefix of a line, and the site that the line is restricted to, if any. The prefix is
+// invalid if the line has none.
 func BlocklistEntry(line string) (p netip.Prefix, site string) {
 	text, _, _ := strings.Cut(line, "#")
 	words := strings.Fields(text)
@@ -162,14 +172,15 @@ func BlocklistEntry(line string) (p netip.Prefix, site string) {
 	return p.Masked(), site
 }
 
-// Blockable says why a block list would be refused for naming an address.
-func Blockable(address string, protected []netip.Addr) error {
+// CheckBlockable returns an error if a block list would be refused for naming the address.
+func CheckBlockable(address string, protected []netip.Addr) error {
 	if _, problem := parsePrefix(address, protected); problem != "" {
 		return errors.New(problem)
 	}
 	return nil
 }
 
+// parsePrefix parses an address or a prefix. The string is the reason why it must not be blocked, or "".
 func parsePrefix(text string, protected []netip.Addr) (netip.Prefix, string) {
 	var p netip.Prefix
 	if a, err := netip.ParseAddr(text); err == nil {
@@ -184,13 +195,13 @@ func parsePrefix(text string, protected []netip.Addr) (netip.Prefix, string) {
 	if p.Masked() != p {
 		return p, fmt.Sprintf("%s has host bits set, write %s", p, p.Masked())
 	}
-	least := bitsMin4
+	minBits := minPrefixBitsV4
 	if p.Addr().Is6() {
-		least = bitsMin6
+		minBits = minPrefixBitsV6
 	}
 	switch a := p.Addr(); {
-	case p.Bits() < least:
-		return p, fmt.Sprintf("%s is wider than /%d: it would cut off whole networks", p, least)
+	case p.Bits() < minBits:
+		return p, fmt.Sprintf("%s is wider than /%d: it would cut off whole networks", p, minBits)
 	case a.IsLoopback(), a.IsUnspecified(), a.IsMulticast(), a.IsLinkLocalUnicast():
 		return p, fmt.Sprintf("%s is not an address a peer can have", p)
 	}

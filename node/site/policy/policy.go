@@ -15,7 +15,7 @@ import (
 	"unicode/utf8"
 )
 
-// Kinds of documents a node applies.
+// Kinds of documents that a node applies.
 const (
 	KindRuleset    = "ruleset"
 	KindOverrides  = "overrides"
@@ -44,21 +44,26 @@ const (
 	reasonBytesMax = 900
 )
 
-// Kinds lists the kinds in the order they are applied at a start: block lists before anything is compiled.
+// Kinds lists the kinds in the order in which they are applied at startup. Block lists come before anything that must
+// be compiled.
 func Kinds() []string {
-	return []string{KindBlocklist, KindBuiltin, KindOverrides, KindRuleset, KindSigma, KindModel, KindScenario, KindTraits, KindBusiness, KindWebsites, KindPacks, KindIndicators, KindMasking, KindClasses, KindSuppress, KindPlan, KindCalendar, KindCatalog}
+	return []string{
+		KindBlocklist, KindBuiltin, KindOverrides, KindRuleset, KindSigma, KindModel, KindScenario, KindTraits,
+		KindBusiness, KindWebsites, KindPacks, KindIndicators, KindMasking,
+		KindClasses, KindSuppress, KindPlan, KindCalendar, KindCatalog,
+	}
 }
 
-// Known says whether a kind is applied here.
+// Known reports whether nodes apply documents of the given kind.
 func Known(kind string) bool { return slices.Contains(Kinds(), kind) }
 
-// Key names a document over all its versions.
+// Key identifies a document across all its versions.
 type Key struct{ Issuer, Kind, Name string }
 
-// String is how a document is named in logs and alerts.
+// String returns the name of the document in logs and alerts.
 func (k Key) String() string { return k.Issuer + "/" + k.Kind + "/" + k.Name }
 
-// Document is one version, opened.
+// Document is one decrypted version of a document.
 type Document struct {
 	Key
 	Version uint64
@@ -66,7 +71,7 @@ type Document struct {
 	Until   time.Time // when it expires; zero: never
 }
 
-// Head is a document with the versions that are there, newest first.
+// Head lists the available versions of a document, newest first. Load returns the body of a version.
 type Head struct {
 	Key
 	Versions []uint64
@@ -74,16 +79,16 @@ type Head struct {
 	Load     func(ctx context.Context, version uint64) ([]byte, error)
 }
 
-// Verdict is what this node did with the newest version of a document.
+// Verdict is the result of applying the newest version of a document on this node.
 type Verdict struct {
 	Key
 	Version uint64
 	Applied bool
-	Reason  string // why not
-	InForce uint64 // the version that runs; 0: none
+	Reason  string // why it was not applied
+	InForce uint64 // the active version; 0 if none
 }
 
-// VerdictOn finds the verdict on a document; it is zero when there is none.
+// VerdictOn returns the verdict on a document, or the zero Verdict if there is none.
 func VerdictOn(list []Verdict, key Key) Verdict {
 	if i := slices.IndexFunc(list, func(v Verdict) bool { return v.Key == key }); i >= 0 {
 		return list[i]
@@ -91,45 +96,47 @@ func VerdictOn(list []Verdict, key Key) Verdict {
 	return Verdict{}
 }
 
-// ErrNoneInForce marks an error of install after which the set that was installed before is not in force either.
+// ErrNoneInForce marks an error from install after which the previously installed set is not in force either.
 var ErrNoneInForce = errors.New("no version is in force")
 
-// Builder makes what one kind of documents stands for together.
+// Builder compiles all documents of one kind into one set.
 type Builder interface {
-	// Build makes one set of all documents without putting it into force. refused names every document that cannot be part of it, with the
-	// reason; only when it is empty is install called. install puts the set into force, wholly or not at all.
+	// Build compiles the documents without activating the result. refused lists every document that cannot be part of
+	// the set, with the reason. install is called only if refused is empty, and activates the set atomically.
 	Build(docs []Document) (install func(context.Context) (size int, err error), refused map[Key]string)
 }
 
 // Applier decides which versions are in force.
 type Applier struct {
-	// Now is the clock by which documents and timed lines run out. It may be replaced before the first use.
+	// Now is the clock by which documents and their lines expire. It may be replaced before the first use.
 	Now func() time.Time
 
 	builders map[string]Builder
 	log      *slog.Logger
 
-	mu      sync.Mutex
-	last    map[string]result // by kind
-	forgets int               // calls of Forget
+	mu            sync.Mutex
+	last          map[string]result // by kind
+	invalidations int               // number of calls of Invalidate
 }
 
 type result struct {
 	fingerprint string
 	verdicts    []Verdict
 	size        int
-	failed      bool // install failed: try again next time
+	mustReapply bool // install failed, or Invalidate was called
 	noneInForce bool // see ErrNoneInForce
-	window      window
+	// window is the period in which the result stays valid, given the expiry times of the documents' lines.
+	window window
 }
 
-// Summary tells what is in force.
+// Summary describes the documents in force.
 type Summary struct {
-	Sizes    map[string]int // rules, indicators, prefixes by kind
+	Sizes    map[string]int // number of rules, indicators or prefixes, by kind
 	Verdicts []Verdict
 }
 
-// New returns an Applier. builders are by kind; a kind without one is refused with that reason.
+// New returns an Applier with the given builders by kind. Documents of a kind without a builder are refused for that
+// reason.
 func New(builders map[string]Builder, log *slog.Logger) *Applier {
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
@@ -137,7 +144,7 @@ func New(builders map[string]Builder, log *slog.Logger) *Applier {
 	return &Applier{Now: time.Now, builders: builders, log: log, last: map[string]result{}}
 }
 
-// Summary returns what is in force.
+// Summary returns the sizes and verdicts of the documents in force.
 func (a *Applier) Summary() Summary {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -149,63 +156,65 @@ func (a *Applier) Summary() Summary {
 	return s
 }
 
-// Apply puts the documents into force, one kind after the other, and returns a verdict on each of a known kind.
+// Apply applies the documents, one kind after the other, and returns a verdict on each document of a known kind.
 func (a *Applier) Apply(ctx context.Context, heads []Head) ([]Verdict, error) {
 	var all []Verdict
-	var faults []error
+	var errs []error
 	for _, kind := range Kinds() {
 		list, err := a.ApplyKind(ctx, kind, heads)
 		if err != nil {
-			faults = append(faults, err)
+			errs = append(errs, err)
 		}
 		all = append(all, list...)
 	}
-	return all, errors.Join(faults...)
+	return all, errors.Join(errs...)
 }
 
-// ApplyKind puts the documents of one kind into force, wherever they stand in heads. Kinds may be applied at the same time: a block list must not wait
-// until rules are compiled. A kind whose documents have not changed since the last call is left alone. The error is of loading a body; what could be
-// applied was.
+// ApplyKind applies the documents of one kind, and ignores the other heads. Different kinds may be applied
+// concurrently, so that a block list need not wait until rules are compiled. A kind whose documents have not changed
+// since the last call is skipped. An error means that a body could not be loaded; everything else has been applied.
 func (a *Applier) ApplyKind(ctx context.Context, kind string, heads []Head) ([]Verdict, error) {
-	var mine []Head
+	var ofKind []Head
 	for _, h := range heads {
 		if h.Kind == kind && len(h.Versions) > 0 {
-			mine = append(mine, h)
+			ofKind = append(ofKind, h)
 		}
 	}
-	slices.SortFunc(mine, func(x, y Head) int { return strings.Compare(x.Key.String(), y.Key.String()) })
-	print := fingerprint(mine)
+	slices.SortFunc(ofKind, func(x, y Head) int { return strings.Compare(x.Key.String(), y.Key.String()) })
+	newFingerprint := fingerprint(ofKind)
 	a.mu.Lock()
 	res, known := a.last[kind]
-	forgets := a.forgets
+	invalidations := a.invalidations
 	a.mu.Unlock()
-	if known && res.fingerprint == print && !res.failed && res.window.holds(a.Now()) {
+	if known && res.fingerprint == newFingerprint && !res.mustReapply && res.window.contains(a.Now()) {
 		return res.verdicts, nil
 	}
-	fresh, err := a.applyKind(ctx, kind, mine)
+	fresh, err := a.applyKind(ctx, kind, ofKind)
 	if err != nil {
 		return res.verdicts, fmt.Errorf("apply %s documents: %w", kind, err)
 	}
-	fresh.fingerprint = print
+	fresh.fingerprint = newFingerprint
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	fresh.failed = fresh.failed || forgets != a.forgets // built before a setting changed
+	// Invalidate was called meanwhile, so the result may be stale
+	fresh.mustReapply = fresh.mustReapply || invalidations != a.invalidations
 	a.last[kind] = fresh
 	return fresh.verdicts, nil
 }
 
-// Forget makes the next call for these kinds, or for all, put their documents into force anew, though they have not changed.
-func (a *Applier) Forget(kinds ...string) {
+// Invalidate makes the next call apply the documents of these kinds, or of all kinds if none is given, even if they
+// have not changed.
+func (a *Applier) Invalidate(kinds ...string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.forgets++
+	a.invalidations++
 	for kind, res := range a.last {
-		res.failed = res.failed || len(kinds) == 0 || slices.Contains(kinds, kind)
+		res.mustReapply = res.mustReapply || len(kinds) == 0 || slices.Contains(kinds, kind)
 		a.last[kind] = res
 	}
 }
 
-// Builder returns that of a kind, nil when there is none.
+// Builder returns the builder of a kind, or nil if there is none.
 func (a *Applier) Builder(kind string) Builder { return a.builders[kind] }
 
 func fingerprint(heads []Head) string {
@@ -216,10 +225,11 @@ func fingerprint(heads []Head) string {
 	return b.String()
 }
 
-// applyKind tries the newest version of each document, then older ones of those that are refused, until a set stands.
+// applyKind tries the newest version of each document, and falls back to older versions of the refused ones until a set
+// can be built.
 func (a *Applier) applyKind(ctx context.Context, kind string, heads []Head) (result, error) {
-	reasons := map[Key]string{} // why the newest version is not in force
-	at := map[Key]int{}         // index of the version being tried
+	reasons := map[Key]string{}   // why the newest version is not in force
+	versionIndex := map[Key]int{} // index of the version being tried
 	builder := a.builders[kind]
 	if builder == nil {
 		for _, h := range heads {
@@ -230,10 +240,10 @@ func (a *Applier) applyKind(ctx context.Context, kind string, heads []Head) (res
 	for {
 		var docs []Document
 		for _, h := range heads {
-			if at[h.Key] >= len(h.Versions) {
+			if versionIndex[h.Key] >= len(h.Versions) {
 				continue
 			}
-			version := h.Versions[at[h.Key]]
+			version := h.Versions[versionIndex[h.Key]]
 			body, err := h.Load(ctx, version)
 			if err != nil {
 				return result{}, fmt.Errorf("open %s version %d: %w", h.Key, version, err)
@@ -241,13 +251,14 @@ func (a *Applier) applyKind(ctx context.Context, kind string, heads []Head) (res
 			docs = append(docs, Document{Key: h.Key, Version: version, Body: body, Until: h.Until[version]})
 		}
 		refused := map[Key]string{}
-		var timed window
+		var validWindow window
 		for i := range docs {
 			var err error
-			if docs[i].Body, err = plain(docs[i].Body); err != nil {
+			docs[i].Body, err = decodeBody(docs[i].Body)
+			if err != nil {
 				refused[docs[i].Key] = err.Error()
-			} else if docs[i].timed() {
-				docs[i].Body = timed.dropExpired(docs[i].Body, a.Now())
+			} else if docs[i].hasExpiringLines() {
+				docs[i].Body = validWindow.dropExpired(docs[i].Body, a.Now())
 			}
 		}
 		var install func(context.Context) (int, error)
@@ -256,25 +267,27 @@ func (a *Applier) applyKind(ctx context.Context, kind string, heads []Head) (res
 		}
 		if len(refused) == 0 {
 			res, err := a.install(ctx, heads, reasons, install)
-			res.window = timed
+			res.window = validWindow
+			// Fill in the active version of each document. If install failed, the earlier versions remain in force,
+			// unless the builder reported that none does.
 			before := a.Summary().Verdicts
 			for i, v := range res.verdicts {
 				if res.noneInForce {
 					break
 				}
-				if res.failed {
+				if res.mustReapply {
 					res.verdicts[i].InForce = VerdictOn(before, v.Key).InForce
-				} else if tried := at[v.Key]; tried < len(heads[i].Versions) {
+				} else if tried := versionIndex[v.Key]; tried < len(heads[i].Versions) {
 					res.verdicts[i].InForce = heads[i].Versions[tried]
 				}
 			}
 			return res, err
 		}
 		for key, reason := range refused {
-			if _, newest := reasons[key]; !newest {
-				reasons[key] = clip(reason)
+			if _, alreadyRefused := reasons[key]; !alreadyRefused {
+				reasons[key] = truncateReason(reason)
 			}
-			at[key]++
+			versionIndex[key]++
 		}
 		if err := ctx.Err(); err != nil {
 			return result{}, err
@@ -282,7 +295,12 @@ func (a *Applier) applyKind(ctx context.Context, kind string, heads []Head) (res
 	}
 }
 
-func (a *Applier) install(ctx context.Context, heads []Head, reasons map[Key]string, install func(context.Context) (int, error)) (result, error) {
+func (a *Applier) install(
+	ctx context.Context,
+	heads []Head,
+	reasons map[Key]string,
+	install func(context.Context) (int, error),
+) (result, error) {
 	size, err := install(ctx)
 	if ctx.Err() != nil {
 		return result{}, ctx.Err()
@@ -290,11 +308,15 @@ func (a *Applier) install(ctx context.Context, heads []Head, reasons map[Key]str
 	if err != nil {
 		for _, h := range heads {
 			if _, refused := reasons[h.Key]; !refused {
-				reasons[h.Key] = clip(err.Error())
+				reasons[h.Key] = truncateReason(err.Error())
 			}
 		}
 		a.log.Warn("documents could not be put into force: the reason is in their status", "documents", len(heads))
-		return result{verdicts: verdicts(heads, reasons), failed: true, noneInForce: errors.Is(err, ErrNoneInForce)}, nil
+		return result{
+			verdicts:    verdicts(heads, reasons),
+			mustReapply: true,
+			noneInForce: errors.Is(err, ErrNoneInForce),
+		}, nil
 	}
 	return result{verdicts: verdicts(heads, reasons), size: size}, nil
 }
@@ -308,14 +330,15 @@ func verdicts(heads []Head, reasons map[Key]string) []Verdict {
 	return list
 }
 
-// plain opens gzip and checks that the body is text.
-func plain(body []byte) ([]byte, error) {
+// decodeBody decompresses a gzipped body, and checks that the result is UTF-8 text within the size limit.
+func decodeBody(body []byte) ([]byte, error) {
 	if len(body) >= 2 && body[0] == 0x1f && body[1] == 0x8b {
 		z, err := gzip.NewReader(bytes.NewReader(body))
 		if err != nil {
 			return nil, fmt.Errorf("the body is damaged gzip: %w", err)
 		}
-		if body, err = io.ReadAll(io.LimitReader(z, bodyBytesMax+1)); err != nil {
+		body, err = io.ReadAll(io.LimitReader(z, bodyBytesMax+1))
+		if err != nil {
 			return nil, fmt.Errorf("the body is damaged gzip: %w", err)
 		}
 	}
@@ -328,43 +351,43 @@ func plain(body []byte) ([]byte, error) {
 	return body, nil
 }
 
-// Text is the body of a document as nodes read it.
+// Text returns the body of a document as nodes read it.
 func Text(body []byte) (string, error) {
-	text, err := plain(body)
+	text, err := decodeBody(body)
 	return string(text), err
 }
 
-// Empty tells whether a document has no entry at all: nothing but empty lines and comments. In force it would put out of force what it replaces. A
-// body that cannot be read is not empty; the nodes say what is wrong with it.
+// Empty reports whether a document has only blank lines and comments, so that applying it would remove all entries of
+// the version that it replaces. An unreadable body is not empty; the nodes report its error.
 func Empty(body []byte) bool {
-	text, err := plain(body)
+	text, err := decodeBody(body)
 	if err != nil {
 		return false
 	}
 	for line := range bytes.Lines(text) {
-		if entry(line) {
+		if isEntry(line) {
 			return false
 		}
 	}
 	return true
 }
 
-// entry tells whether a line is more than space and a comment.
-func entry(line []byte) bool {
+// isEntry reports whether a line has content other than whitespace and a comment.
+func isEntry(line []byte) bool {
 	line = bytes.TrimSpace(bytes.TrimPrefix(line, []byte("\ufeff")))
 	return len(line) > 0 && line[0] != '#'
 }
 
-// Reasons joins the first refusals of a document into the text of a verdict.
-func Reasons(list []string) string {
+// JoinReasons joins the first refusals of a document into the text of a verdict.
+func JoinReasons(list []string) string {
 	text := strings.Join(list[:min(len(list), reasonsShown)], "; ")
 	if more := len(list) - reasonsShown; more > 0 {
 		text += fmt.Sprintf("; and %d more", more)
 	}
-	return clip(text)
+	return truncateReason(text)
 }
 
-func clip(s string) string {
+func truncateReason(s string) string {
 	if len(s) <= reasonBytesMax {
 		return s
 	}
@@ -375,14 +398,14 @@ func clip(s string) string {
 	return s[:cut] + "…"
 }
 
-// TooMany refuses the largest rule sets until the rest has no more rules than a node compiles. It counts lines, which costs nothing: compiling is what
-// would take minutes and gigabytes.
-func TooMany(docs []Document) map[Key]string {
+// RefuseExcessRules refuses the largest rule sets until the rest has no more rules than a node compiles. It only counts
+// lines, because compiling them could take minutes and gigabytes.
+func RefuseExcessRules(docs []Document) map[Key]string {
 	refused := map[Key]string{}
 	counts, all := map[Key]int{}, 0
 	for _, d := range docs {
 		for line := range bytes.Lines(d.Body) {
-			if entry(line) {
+			if isEntry(line) {
 				counts[d.Key]++
 			}
 		}
@@ -395,7 +418,8 @@ func TooMany(docs []Document) map[Key]string {
 				largest = k
 			}
 		}
-		refused[largest] = fmt.Sprintf("%d rules, %d in all documents together: a node takes %d", counts[largest], all, rulesMax)
+		refused[largest] = fmt.Sprintf("%d rules, %d in all documents together: a node takes %d", counts[largest], all,
+			rulesMax)
 		all -= counts[largest]
 		delete(counts, largest)
 	}

@@ -15,9 +15,10 @@ import (
 	"fengsui/analyze/alert"
 )
 
-const suppressionsMax = 100_000 // of one document
+const suppressionsMax = 100_000 // per document
 
-// Suppression silences alerts of one rule or indicator. Site, Entity, Source and Target that are empty stand for any, a zero Until for ever.
+// Suppression silences the alerts of one rule or indicator. An empty Site, Entity, Source or Target matches any value,
+// and a zero Until means for ever.
 type Suppression struct {
 	Site, Detector, Rule, Indicator string
 	Entity, Source, Target          string
@@ -42,7 +43,7 @@ func (s *Suppression) settings(until *string) []setting {
 	}
 }
 
-// String is its line in a document.
+// String returns the suppression as a line of a document.
 func (s Suppression) String() string {
 	var until string
 	if !s.Until.IsZero() {
@@ -51,6 +52,7 @@ func (s Suppression) String() string {
 	var words []string
 	for _, f := range s.settings(&until) {
 		value := *f.value
+		// Quote a value that needs escaping or contains a space.
 		if quoted := strconv.Quote(value); len(quoted) > len(value)+2 || strings.Contains(value, " ") {
 			value = quoted
 		}
@@ -61,21 +63,24 @@ func (s Suppression) String() string {
 	return strings.Join(words, " ")
 }
 
+// parseSuppression parses a line of name=value pairs, whose values may be quoted. A # begins a comment.
 func parseSuppression(line string) (s Suppression, err error) {
 	var until string
 	known := s.settings(&until)
 	for line = strings.TrimSpace(line); line != "" && line[0] != '#'; line = strings.TrimSpace(line) {
 		name, rest, _ := strings.Cut(line, "=")
-		i := slices.IndexFunc(known, func(f setting) bool { return f.name == name })
+		i := slices.IndexFunc(known, func(s setting) bool { return s.name == name })
 		if i < 0 {
 			return s, fmt.Errorf("%q is none of site, detector, rule, indicator, entity, source, target, until", name)
 		}
-		if *known[i].value, line, err = cutValue(rest); err != nil || *known[i].value == "" {
+		*known[i].value, line, err = cutValue(rest)
+		if err != nil || *known[i].value == "" {
 			return s, fmt.Errorf("%s has no value, or its quotes do not end", name)
 		}
 	}
 	if until != "" {
-		if s.Until, err = time.Parse(time.RFC3339, until); err != nil {
+		s.Until, err = time.Parse(time.RFC3339, until)
+		if err != nil {
 			return s, fmt.Errorf("until is %q, want a time such as 2027-03-12T08:00:00+08:00", until)
 		}
 	}
@@ -97,14 +102,14 @@ func cutValue(text string) (value, rest string, err error) {
 	return value, text[len(quoted):], err
 }
 
-// silence is a suppression as it is looked up.
-type silence struct {
+// suppressionKey is the lookup key of a suppression.
+type suppressionKey struct {
 	detector, rule, indicator, entity string
 	source, target                    netip.Addr
 }
 
-func (s Suppression) silence() (k silence, err error) {
-	k = silence{detector: s.Detector, rule: s.Rule, indicator: s.Indicator, entity: s.Entity}
+func (s Suppression) key() (k suppressionKey, err error) {
+	k = suppressionKey{detector: s.Detector, rule: s.Rule, indicator: s.Indicator, entity: s.Entity}
 	if s.Source != "" {
 		k.source, err = netip.ParseAddr(s.Source)
 	}
@@ -114,75 +119,79 @@ func (s Suppression) silence() (k silence, err error) {
 	return k, err
 }
 
-// Suppressions builds the suppressions of one site, and holds back the alerts they name.
+// Suppressions is the Builder for a site's suppressions, and drops the alerts that they match.
 type Suppressions struct {
 	Site string
 
-	inForce atomic.Pointer[map[silence]time.Time] // until when
-	held    atomic.Uint64
+	inForce    atomic.Pointer[map[suppressionKey]time.Time] // expiry time of each
+	suppressed atomic.Uint64
 }
 
 // Build implements Builder.
-func (b *Suppressions) Build(docs []Document) (func(context.Context) (int, error), map[Key]string) {
-	all, refused := map[silence]time.Time{}, map[Key]string{}
+func (su *Suppressions) Build(docs []Document) (func(context.Context) (int, error), map[Key]string) {
+	all := map[suppressionKey]time.Time{}
+	refused := map[Key]string{}
 	for _, d := range docs {
-		if err := b.read(string(d.Body), all); err != nil {
+		if err := su.read(string(d.Body), all); err != nil {
 			refused[d.Key] = err.Error()
 		}
 	}
 	return func(context.Context) (int, error) {
-		b.inForce.Store(&all)
+		su.inForce.Store(&all)
 		return len(all), nil
 	}, refused
 }
 
-func (b *Suppressions) read(body string, into map[silence]time.Time) error {
-	never, number := time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC), 0
+func (su *Suppressions) read(body string, into map[suppressionKey]time.Time) error {
+	never := time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)
+	number := 0
 	for line := range strings.Lines(body) {
-		if number++; number > suppressionsMax {
+		number++
+		if number > suppressionsMax {
 			return fmt.Errorf("more than %d lines", suppressionsMax)
 		}
-		if !entry([]byte(line)) {
+		if !isEntry([]byte(line)) {
 			continue
 		}
 		s, err := parseSuppression(line)
-		var k silence
+		var k suppressionKey
 		if err == nil {
-			k, err = s.silence()
+			k, err = s.key()
 		}
 		if err != nil {
 			return fmt.Errorf("line %d: %w", number, err)
 		}
-		if until := cmp.Or(s.Until, never); (s.Site == "" || s.Site == b.Site) && until.After(into[k]) {
+		if until := cmp.Or(s.Until, never); (s.Site == "" || s.Site == su.Site) && until.After(into[k]) {
 			into[k] = until
 		}
 	}
 	return nil
 }
 
-// Gate returns emit without the alerts that are suppressed.
-func (b *Suppressions) Gate(emit func(*alert.Alert)) func(*alert.Alert) {
+// Gate wraps emit so that suppressed alerts are dropped.
+func (su *Suppressions) Gate(emit func(*alert.Alert)) func(*alert.Alert) {
 	return func(a *alert.Alert) {
-		if b.silences(a) {
-			b.held.Add(1)
+		if su.isSuppressed(a) {
+			su.suppressed.Add(1)
 			return
 		}
 		emit(a)
 	}
 }
 
-// Held counts the alerts that were suppressed since the start.
-func (b *Suppressions) Held() uint64 { return b.held.Load() }
+// SuppressedCount returns the number of alerts that were suppressed since the start.
+func (su *Suppressions) SuppressedCount() uint64 { return su.suppressed.Load() }
 
-func (b *Suppressions) silences(a *alert.Alert) bool {
-	all := b.inForce.Load()
+func (su *Suppressions) isSuppressed(a *alert.Alert) bool {
+	all := su.inForce.Load()
 	if all == nil || len(*all) == 0 {
 		return false
 	}
-	k := silence{detector: a.Detector, rule: a.Rule, indicator: a.Indicator}
+	k := suppressionKey{detector: a.Detector, rule: a.Rule, indicator: a.Indicator}
 	if a.SID != 0 {
 		k.rule = strconv.FormatUint(uint64(a.SID), 10)
 	}
+	// Try each field with the alert's value and with the empty value, which matches anything.
 	for _, k.entity = range [...]string{a.Entity, ""} {
 		for _, k.source = range [...]netip.Addr{a.Src.Addr().Unmap(), {}} {
 			for _, k.target = range [...]netip.Addr{a.Dst.Addr().Unmap(), {}} {

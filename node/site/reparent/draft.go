@@ -16,24 +16,28 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// addrsMax is how many addresses of one site a chart lists: a site has seven nodes at most.
+// addrsMax is the maximum number of addresses listed for one site. A site has at most seven nodes.
 const addrsMax = 7
 
-// draft is the next chart while it is drawn, with what the sites have reported.
+// draft is the next topology document under construction, together with the reports of the sites. In the document, a
+// Place is a site's ordered position in the tree: its parent, and during a move its next or former parent. A Station
+// holds the addresses and key by which a site is reached.
 type draft struct {
-	topology.Chart
-	held    uint64 // version of the chart before
-	reports map[identity.Site][]register.Report
-	notes   []string // what has changed
-	now     time.Time
+	topology.Document
+	baseVersion uint64 // version of the current document
+	reports     map[identity.Site][]register.Report
+	notes       []string // descriptions of the changes
+	now         time.Time
 }
 
-func newDraft(held *topology.Chart, self *wire.SiteState, reports []register.Report, now time.Time) *draft {
-	d := &draft{held: held.Number(), reports: map[identity.Site][]register.Report{}, now: now.UTC()}
-	d.Version, d.Top, d.Places = d.held+1, identity.Site(self.Site), map[identity.Site]topology.Place{}
-	if held != nil {
-		maps.Copy(d.Places, held.Places)
-		d.Stations = held.Stations
+func newDraft(current *topology.Document, self *wire.SiteState, reports []register.Report, now time.Time) *draft {
+	d := &draft{baseVersion: current.Number(), reports: map[identity.Site][]register.Report{}, now: now.UTC()}
+	d.Version = d.baseVersion + 1
+	d.Top = identity.Site(self.Site)
+	d.Places = map[identity.Site]topology.Place{}
+	if current != nil {
+		maps.Copy(d.Places, current.Places)
+		d.Stations = current.Stations
 	}
 	for _, r := range append(reports, register.Report{SiteState: self, Live: true}) {
 		d.reports[identity.Site(r.Site)] = append(d.reports[identity.Site(r.Site)], r)
@@ -45,8 +49,8 @@ func (d *draft) notef(format string, args ...any) {
 	d.notes = append(d.notes, fmt.Sprintf(format, args...))
 }
 
-// at is what one parent reports of a site; empty when nothing.
-func (d *draft) at(site, parent identity.Site) register.Report {
+// reportFrom returns one parent's report of a site, or the zero value if there is none.
+func (d *draft) reportFrom(site, parent identity.Site) register.Report {
 	for _, r := range d.reports[site] {
 		if r.Parent == string(parent) {
 			return r
@@ -55,8 +59,8 @@ func (d *draft) at(site, parent identity.Site) register.Report {
 	return register.Report{}
 }
 
-// of is the freshest report of a site; empty when there is none.
-func (d *draft) of(site identity.Site) (best register.Report) {
+// bestReport returns a report of a site, preferring a live one. It returns the zero value if there is none.
+func (d *draft) bestReport(site identity.Site) (best register.Report) {
 	for _, r := range d.reports[site] {
 		if best.SiteState == nil || r.Live && !best.Live {
 			best = r
@@ -65,80 +69,109 @@ func (d *draft) of(site identity.Site) (best register.Report) {
 	return best
 }
 
-// parentOf is the parent by the chart, else as reported.
+// parentOf returns a site's parent according to the topology document or, failing that, the reports.
 func (d *draft) parentOf(site identity.Site) identity.Site {
-	return cmp.Or(d.Places[site].Parent, identity.Site(d.of(site).GetParent()))
+	return cmp.Or(d.Places[site].Parent, identity.Site(d.bestReport(site).GetParent()))
 }
 
 func (d *draft) children(site identity.Site) []identity.Site {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(d.reports)), func(s identity.Site) bool { return d.parentOf(s) != site || d.Places[s].Retired })
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(d.reports)), func(s identity.Site) bool {
+		return d.parentOf(s) != site || d.Places[s].Retired
+	})
 }
 
-// knows tells whether a site has reported by the chart that is held.
-func (d *draft) knows(site identity.Site) bool {
-	return site == d.Top || d.of(site).GetChart() == d.held
+// hasCurrentTopology reports whether a site has reported that it uses the current topology document. The wire field
+// Chart holds the version of the document that a site uses.
+func (d *draft) hasCurrentTopology(site identity.Site) bool {
+	return site == d.Top || d.bestReport(site).GetChart() == d.baseVersion
 }
 
-// ahead names a site that goes by a later chart than the one held, as after the topmost site was restored from a backup.
-func (d *draft) ahead() error {
+// checkNoneAhead returns an error if a child uses a later topology document than this site, as happens after the top
+// site is restored from a backup.
+func (d *draft) checkNoneAhead() error {
 	for _, site := range d.children(d.Top) {
-		if v := d.of(site).GetChart(); v > d.held {
-			return wire.Refuse(wire.CodeConflict, "%s goes by chart %d and this site by %d, as after a restored backup: fengsui topology export there, "+
-				"topology import here; or give any order with --force, which undoes what was ordered since", site, v, d.held)
+		if v := d.bestReport(site).GetChart(); v > d.baseVersion {
+			return wire.Refuse(wire.CodeConflict,
+				"%s goes by chart %d and this site by %d, as after a restored backup: fengsui topology export there, "+
+					"topology import here; or give any order with --force, which undoes what was ordered since", site,
+				v,
+				d.baseVersion)
 		}
 	}
 	return nil
 }
 
-// advance takes the steps that the reports allow, and follows the keys that parents have on record. It tells whether a move got further.
-func (d *draft) advance() (further bool) {
+// advance performs the steps of moves that the reports allow, and updates site keys to those that their parents have on
+// record. It reports whether any move progressed.
+func (d *draft) advance() (progressed bool) {
 	for _, site := range d.Sites() {
 		p := d.Places[site]
-		if key := d.at(site, p.Parent).GetKey(); d.knows(p.Parent) && !p.Pinned && !bytes.Equal(key, p.Key) && (len(key) > 0 || !p.Retired) {
-			p.Key, p.Retired = key, false
+		// Adopt the key that the parent reports, unless an operator has pinned one. A retired site returns only if its
+		// parent reports a new key.
+		if key := d.reportFrom(site, p.Parent).GetKey(); d.hasCurrentTopology(p.Parent) && !p.Pinned &&
+			!bytes.Equal(key, p.Key) && (len(key) > 0 || !p.Retired) {
+			p.Key = key
+			p.Retired = false
 			d.notef("%s has another key of %s on record, or none", p.Parent, site)
 		}
 		switch {
-		case p.Next != "" && len(p.Key) > 0 && d.knows(p.Next) && d.at(site, p.Next).Live:
-			p.Former, further = p.Parent, true
-			d.arrive(&p, p.Next)
+		// The site has connected to its next parent, so the handover begins.
+		case p.Next != "" && len(p.Key) > 0 && d.hasCurrentTopology(p.Next) && d.reportFrom(site, p.Next).Live:
+			p.Former = p.Parent
+			progressed = true
+			d.setParent(&p, p.Next)
 			d.notef("%s has moved from %s to %s", site, p.Former, p.Parent)
-		case p.Former != "" && d.knows(p.Parent) && d.knows(p.Former) && !slices.Contains(d.of(p.Former).GetOwes(), string(site)):
+		// Both parents know of the move, and the former one has forwarded all of the site's records. Owes lists the
+		// sites whose records it has yet to hand over.
+		case p.Former != "" && d.hasCurrentTopology(p.Parent) && d.hasCurrentTopology(p.Former) &&
+			!slices.Contains(d.bestReport(p.Former).GetOwes(), string(site)):
 			d.notef("%s has handed over all of %s", p.Former, site)
-			p.Former, further = "", true
+			p.Former = ""
+			progressed = true
 		}
 		d.Places[site] = p
 	}
-	return further
+	return progressed
 }
 
-func (d *draft) arrive(p *topology.Place, parent identity.Site) {
-	p.Parent, p.Next, p.Pinned, p.Direct = parent, "", false, p.Direct && parent != d.Top
+func (d *draft) setParent(p *topology.Place, parent identity.Site) {
+	p.Parent = parent
+	p.Next = ""
+	p.Pinned = false
+	// Direct lets urgent data fall back to the top site. Like a backup parent, it is pointless once that site is the
+	// parent.
+	p.Direct = p.Direct && parent != d.Top
 	if p.Backup == parent {
 		p.Backup = ""
 	}
 }
 
-// finish lists where the sites are found to which the chart sends others, and returns the chart; nil when nothing has changed.
-func (d *draft) finish() *topology.Chart {
+// finish fills in the addresses and keys of all sites that the document directs others to, and returns the document. It
+// returns nil if nothing has changed.
+func (d *draft) finish() *topology.Document {
 	stations := map[identity.Site]topology.Station{}
 	for site := range d.Places {
-		for _, way := range d.Ways(site) {
-			stations[way.Site] = d.station(way.Site)
+		// Visit every site to which this one may connect its uplink.
+		for _, route := range d.UplinkTargets(site) {
+			stations[route.Site] = d.station(route.Site)
 		}
 	}
 	if len(d.notes) == 0 && (len(stations) == 0 || reflect.DeepEqual(stations, d.Stations)) {
 		return nil
 	}
-	d.Stations, d.Note = stations, wire.Clip(cmp.Or(strings.Join(d.notes, "; "), "a parent has other addresses, or another certificate"))
-	return &d.Chart
+	d.Stations, d.Note = stations, wire.Clip(cmp.Or(strings.Join(d.notes, "; "),
+		"a parent has other addresses, or another certificate"))
+	return &d.Document
 }
 
+// station returns the key and addresses at which a site accepts children. It keeps the previous ones if no report lists
+// the site's nodes.
 func (d *draft) station(site identity.Site) topology.Station {
-	r := d.at(site, d.parentOf(site))
+	r := d.reportFrom(site, d.parentOf(site))
 	if len(r.GetNodes()) == 0 {
 		return d.Stations[site]
 	}
+	// Certified is the time at which the key was certified.
 	s := topology.Station{Key: r.Key, Certified: r.Certified}
 	for _, n := range r.Nodes[:min(len(r.Nodes), addrsMax)] {
 		s.Addrs = append(s.Addrs, n.GetAddress())

@@ -10,26 +10,28 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// obey draws an order into the draft. After an error the draft is thrown away, so an order about many sites holds for all or none.
-func (d *draft) obey(o topology.Order) error {
+// applyOrder applies an order, an operator's request to change the tree, to the draft. After an error the draft is
+// discarded, so an order about many sites is atomic.
+func (d *draft) applyOrder(o topology.Order) error {
+	// BackUp sets a backup parent. With Children, it applies to each child of the site instead of the site itself.
 	if o.Verb == topology.BackUp && o.Children {
 		children := d.children(o.Site)
 		if len(children) == 0 {
 			return wire.Refuse(wire.CodeNotFound, "%s has no children that are known here", o.Site)
 		}
 		o.Children = false
-		return d.each(children, o)
+		return d.applyToEach(children, o)
 	}
-	p, err := d.place(o)
+	p, err := d.placeFor(o)
 	if err != nil {
 		return err
 	}
-	had := p.Carriers()
+	oldCarriers := p.Carriers()
 	switch o.Verb {
 	case topology.Move:
 		err = d.move(&p, o)
 	case topology.BackUp:
-		err = d.backUp(&p, o)
+		err = d.setBackupParent(&p, o)
 	case topology.Drain:
 		err = d.drain(&p, o)
 	case topology.Reopen:
@@ -40,23 +42,25 @@ func (d *draft) obey(o topology.Order) error {
 	default:
 		err = wire.Refuse(wire.CodeMalformed, "%.20q is no order", o.Verb)
 	}
-	p.Past, p.Since = slices.Compact(slices.Sorted(slices.Values(slices.Concat(p.Past, had, p.Carriers())))), d.now
+	// Past accumulates every site that has been a carrier, meaning one through which this site's records may travel.
+	p.Past = slices.Compact(slices.Sorted(slices.Values(slices.Concat(p.Past, oldCarriers, p.Carriers()))))
+	p.Since = d.now
 	d.Places[o.Site] = p
 	return err
 }
 
-func (d *draft) each(sites []identity.Site, o topology.Order) error {
+func (d *draft) applyToEach(sites []identity.Site, o topology.Order) error {
 	for _, o.Site = range sites {
-		if err := d.obey(o); err != nil {
+		if err := d.applyOrder(o); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// place is that of the site which an order is about; a new one where the chart has none.
-func (d *draft) place(o topology.Order) (topology.Place, error) {
-	p, r := d.Places[o.Site], d.of(o.Site)
+// placeFor returns the Place of the site that an order concerns, or a new one if the document has none.
+func (d *draft) placeFor(o topology.Order) (topology.Place, error) {
+	p, r := d.Places[o.Site], d.bestReport(o.Site)
 	switch {
 	case o.Site == d.Top:
 		return p, wire.Refuse(wire.CodeForbidden, "%s is the topmost site: it has no place to change", o.Site)
@@ -64,7 +68,8 @@ func (d *draft) place(o topology.Order) (topology.Place, error) {
 		return p, wire.Refuse(wire.CodeConflict, "%s is retired", o.Site)
 	case p.Parent != "":
 		return p, nil
-	case r.SiteState == nil && o.Verb == topology.Move && o.Key != "" && o.Force: // its parent is gone, or keeps silent about it
+	case r.SiteState == nil && o.Verb == topology.Move && o.Key != "" && o.Force:
+		// The site's parent is gone or does not report it, so the operator has supplied its key.
 		return topology.Place{Parent: d.Top}, nil
 	case r.SiteState == nil:
 		return p, wire.Refuse(wire.CodeNotFound, "no site %s is known here: see fengsui topology show", o.Site)
@@ -72,61 +77,74 @@ func (d *draft) place(o topology.Order) (topology.Place, error) {
 	return topology.Place{Name: r.Name, Key: r.Key, Parent: identity.Site(r.Parent)}, nil
 }
 
-// takes says why a site cannot carry another.
-func (d *draft) takes(to, site identity.Site, p *topology.Place) error {
-	switch r, own := d.of(to), d.of(site); {
+// checkCanBeParent returns an error if the site to cannot become a parent of site.
+func (d *draft) checkCanBeParent(to, site identity.Site, p *topology.Place) error {
+	switch parentReport, siteReport := d.bestReport(to), d.bestReport(site); {
 	case to == "":
 		return wire.Refuse(wire.CodeMalformed, "say where %s is to go: --to SITE", site)
-	case r.SiteState == nil || d.Places[to].Retired:
+	case parentReport.SiteState == nil || d.Places[to].Retired:
 		return wire.Refuse(wire.CodeNotFound, "no site %s is known here: see fengsui topology show", to)
+	// The data of the proposed parent may already pass through site.
 	case d.Carries(site, to):
 		return wire.Refuse(wire.CodeForbidden, "%s is %s or below it: that would be a loop", to, site)
 	case !topology.Outranks(to, site):
 		return wire.Refuse(wire.CodeForbidden, "%s is not of a higher tier than %s", to, site)
 	case d.Places[to].Drained:
 		return wire.Refuse(wire.CodeForbidden, "%s refuses %s: it is drained", to, site)
-	case r.Refuses != "":
-		return wire.Refuse(wire.CodeForbidden, "%s refuses %s: %s", to, site, r.Refuses)
-	case !r.Live:
+	// Refuses is the reason why that site accepts no children from other parents.
+	case parentReport.Refuses != "":
+		return wire.Refuse(wire.CodeForbidden, "%s refuses %s: %s", to, site, parentReport.Refuses)
+	case !parentReport.Live:
 		return wire.Refuse(wire.CodeConflict, "%s cannot be reached now, and would not hear of %s", to, site)
-	case r.Certified == 0:
-		return silent(to)
-	case !p.Pinned && own.SiteState != nil && own.Certified == 0:
-		return silent(site)
+	// Certified is zero for a site that has not reported support for topology documents.
+	case parentReport.Certified == 0:
+		return noTopologySupportError(to)
+	case !p.Pinned && siteReport.SiteState != nil && siteReport.Certified == 0:
+		return noTopologySupportError(site)
 	case len(p.Key) == 0:
-		return wire.Refuse(wire.CodeConflict, "%s vouches for no key of %s: it is revoked there, or that site runs an older release", p.Parent, site)
+		return wire.Refuse(wire.CodeConflict,
+			"%s vouches for no key of %s: it is revoked there, or that site runs an older release", p.Parent, site)
 	}
 	return nil
 }
 
-func silent(site identity.Site) error {
-	return wire.Refuse(wire.CodeConflict, "%s has not said that it follows charts: it has not reported yet, runs an older release, or is another maker's platform", site)
+func noTopologySupportError(site identity.Site) error {
+	return wire.Refuse(wire.CodeConflict,
+		"%s has not said that it follows charts: it has not reported yet, runs an older release, or is another maker's platform",
+		site)
 }
 
+// move starts moving a site to the parent o.To, or completes the move at once if it is forced. An order that names the
+// current parent cancels a pending move. A key in the order is pinned, and overrides the one that the old parent
+// reports.
 func (d *draft) move(p *topology.Place, o topology.Order) error {
 	if o.Key != "" {
 		key, err := hex.DecodeString(o.Key)
 		if err != nil || len(key) != wire.DigestBytes {
-			return wire.Refuse(wire.CodeMalformed, "a key is %d hex digits, as fengsui topology show --json prints it at %s", 2*wire.DigestBytes, o.Site)
+			return wire.Refuse(wire.CodeMalformed,
+				"a key is %d hex digits, as fengsui topology show --json prints it at %s", 2*wire.DigestBytes, o.Site)
 		}
-		p.Key, p.Pinned = key, true
+		p.Key = key
+		p.Pinned = true
 	}
 	if o.To != p.Parent {
-		if err := d.takes(o.To, o.Site, p); err != nil {
+		if err := d.checkCanBeParent(o.To, o.Site, p); err != nil {
 			return err
 		}
 	}
 	switch {
 	case o.Force:
 		p.Former = ""
-		d.arrive(p, o.To)
+		d.setParent(p, o.To)
 		d.notef("%s is below %s, by force", o.Site, o.To)
 	case o.To == p.Parent && p.Next != "":
 		d.notef("%s stays below %s", o.Site, o.To)
-		p.Next, p.Pinned = "", false
-	case o.To == p.Parent || o.To == p.Next && o.Key == "": // asked again
+		p.Next = ""
+		p.Pinned = false
+	case o.To == p.Parent || o.To == p.Next && o.Key == "": // a repeated order
 	case p.Former != "" && p.Former != o.To:
-		return wire.Refuse(wire.CodeConflict, "%s has not handed over all of %s yet: wait, or add --force", p.Former, o.Site)
+		return wire.Refuse(wire.CodeConflict, "%s has not handed over all of %s yet: wait, or add --force", p.Former,
+			o.Site)
 	default:
 		p.Next = o.To
 		d.notef("%s is to move from %s to %s", o.Site, p.Parent, o.To)
@@ -134,44 +152,52 @@ func (d *draft) move(p *topology.Place, o topology.Order) error {
 	return nil
 }
 
-func (d *draft) backUp(p *topology.Place, o topology.Order) error {
+// setBackupParent sets or clears the site that substitutes for an unreachable parent. With o.Direct, urgent data may go
+// to the top site if no parent answers.
+func (d *draft) setBackupParent(p *topology.Place, o topology.Order) error {
 	if o.To == p.Parent || o.Direct && p.Parent == d.Top {
 		return wire.Refuse(wire.CodeConflict, "%s is the parent of %s already", p.Parent, o.Site)
 	}
 	if o.To != "" || o.Direct {
-		if err := d.takes(cmp.Or(o.To, d.Top), o.Site, p); err != nil {
+		if err := d.checkCanBeParent(cmp.Or(o.To, d.Top), o.Site, p); err != nil {
 			return err
 		}
 	}
 	if p.Backup != o.To || !o.Direct {
 		d.notef("the backup parent of %s is %s", o.Site, cmp.Or(o.To, "none"))
 	}
-	p.Backup, p.Direct = o.To, o.Direct
+	p.Backup = o.To
+	p.Direct = o.Direct
 	if o.Direct {
 		d.notef("%s may report directly", o.Site)
 	}
 	return nil
 }
 
+// drain stops a site from accepting children, and moves its children to o.To. Children that are already moving
+// elsewhere are left alone, unless the order is forced.
 func (d *draft) drain(p *topology.Place, o topology.Order) error {
 	if o.To == o.Site {
 		return wire.Refuse(wire.CodeForbidden, "%s cannot be drained into itself", o.Site)
 	}
 	p.Drained = true
 	d.notef("%s is drained", o.Site)
-	d.relieve(o)
-	staying := slices.DeleteFunc(d.children(o.Site), func(s identity.Site) bool { return d.Places[s].Next != "" && !o.Force })
-	return d.each(staying, topology.Order{Verb: topology.Move, To: o.To, Force: o.Force})
+	d.removeReferences(o)
+	staying := slices.DeleteFunc(d.children(o.Site), func(s identity.Site) bool {
+		return d.Places[s].Next != "" && !o.Force
+	})
+	return d.applyToEach(staying, topology.Order{Verb: topology.Move, To: o.To, Force: o.Force})
 }
 
-// relieve sends nobody to a site any more.
-func (d *draft) relieve(o topology.Order) {
+// removeReferences stops directing other sites to the order's site.
+func (d *draft) removeReferences(o topology.Order) {
 	for site, p := range d.Places {
 		if p.Backup == o.Site {
 			p.Backup = ""
 		}
 		if p.Next == o.Site {
-			p.Next, p.Pinned = "", false
+			p.Next = ""
+			p.Pinned = false
 		}
 		if p.Former == o.Site && (o.Force || o.Verb == topology.Retire) {
 			p.Former = ""
@@ -180,23 +206,29 @@ func (d *draft) relieve(o topology.Order) {
 	}
 }
 
+// retire removes a site that has no children from the tree, so that its key is no longer accepted. Unless the order is
+// forced, the site must be drained and reachable, must not be moving, and must have delivered all its records.
 func (d *draft) retire(p *topology.Place, o topology.Order) error {
-	switch r, children := d.of(o.Site), d.children(o.Site); {
+	switch r, children := d.bestReport(o.Site), d.children(o.Site); {
 	case p.Retired:
 		return nil
 	case len(children) > 0:
-		return wire.Refuse(wire.CodeConflict, "%s is the parent of %v: fengsui topology drain %s --to SITE", o.Site, children, o.Site)
+		return wire.Refuse(wire.CodeConflict, "%s is the parent of %v: fengsui topology drain %s --to SITE", o.Site,
+			children, o.Site)
 	case len(p.Key) == 0:
 		return wire.Refuse(wire.CodeConflict, "no key of %s is known here: revoke it at %s", o.Site, p.Parent)
 	case o.Force:
-	case !p.Drained || !p.Settled():
+	case !p.Drained || !p.NotMoving():
 		return wire.Refuse(wire.CodeConflict, "%s is at work: fengsui topology drain %s", o.Site, o.Site)
 	case !r.Live:
-		return wire.Refuse(wire.CodeConflict, "%s cannot be reached, so what it still holds is not known: wait, or give that up with --force", o.Site)
-	case !d.knows(o.Site) || r.Backlog > 0:
-		return wire.Refuse(wire.CodeConflict, "%s has not said yet that all is delivered (%d records wait): wait, or give them up with --force", o.Site, r.Backlog)
+		return wire.Refuse(wire.CodeConflict,
+			"%s cannot be reached, so what it still holds is not known: wait, or give that up with --force", o.Site)
+	case !d.hasCurrentTopology(o.Site) || r.Backlog > 0:
+		return wire.Refuse(wire.CodeConflict,
+			"%s has not said yet that all is delivered (%d records wait): wait, or give them up with --force", o.Site,
+			r.Backlog)
 	}
-	d.relieve(o)
+	d.removeReferences(o)
 	*p = topology.Place{Name: p.Name, Key: p.Key, Parent: p.Parent, Past: p.Past, Retired: true}
 	d.notef("%s is retired", o.Site)
 	return nil

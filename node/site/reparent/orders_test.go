@@ -11,15 +11,19 @@ import (
 )
 
 func heard(site, parent string) register.Report {
-	return register.Report{SiteState: &wire.SiteState{Site: site, Parent: parent, Key: []byte(site), Certified: 1}, Live: true}
+	return register.Report{
+		SiteState: &wire.SiteState{Site: site, Parent: parent, Key: []byte(site), Certified: 1},
+		Live:      true,
+	}
 }
 
-func draftOf(held *topology.Chart, reports ...register.Report) *draft {
+func draftOf(held *topology.Document, reports ...register.Report) *draft {
 	return newDraft(held, heard("440000", "").SiteState, reports, time.Unix(1, 0))
 }
 
 func TestOrdersThatAreRefused(t *testing.T) {
-	closed, dark, old, drained := heard("440300", "440000"), heard("440400", "440000"), heard("440500", "440000"), heard("440600", "440000")
+	closed, dark, old, drained := heard("440300", "440000"), heard("440400", "440000"), heard("440500", "440000"),
+		heard("440600", "440000")
 	closed.Refuses, dark.Live, old.Certified, drained.Backlog = "it is full", false, 0, 7
 	for want, o := range map[string]topology.Order{
 		"440300 refuses 440106: it is full":    {Verb: topology.Move, Site: "440106", To: "440300", Force: true},
@@ -38,10 +42,10 @@ func TestOrdersThatAreRefused(t *testing.T) {
 		"7 records wait":                       {Verb: topology.Retire, Site: "440600"},
 	} {
 		d := draftOf(nil, heard("440100", "440000"), heard("440106", "440100"), closed, dark, old, drained)
-		if err := d.obey(topology.Order{Verb: topology.Drain, Site: "440600"}); err != nil {
+		if err := d.applyOrder(topology.Order{Verb: topology.Drain, Site: "440600"}); err != nil {
 			t.Fatal(err)
 		}
-		if err := d.obey(o); err == nil || !strings.Contains(err.Error(), want) {
+		if err := d.applyOrder(o); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%+v: %v, want %q", o, err, want)
 		}
 	}
@@ -51,7 +55,7 @@ func TestAMoveWaitsForEachWord(t *testing.T) {
 	from, to := heard("440100", "440000"), heard("440300", "440000")
 	before, after := heard("440106", "440100"), heard("440106", "440300")
 	d := draftOf(nil, from, to, before)
-	if err := d.obey(topology.Order{Verb: topology.Move, Site: "440106", To: "440300"}); err != nil {
+	if err := d.applyOrder(topology.Order{Verb: topology.Move, Site: "440106", To: "440300"}); err != nil {
 		t.Fatal(err)
 	}
 	chart := d.finish()

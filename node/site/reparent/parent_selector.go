@@ -14,72 +14,84 @@ import (
 )
 
 const (
-	darkAfter   = wire.HeartbeatLost + time.Second // without an answer; longer than an election up there takes
-	knockWithin = 4 * time.Second
-	stayLeast   = 30 * time.Second // with one who stands in: every change costs a pass through the journal, and a parent that is back may go again
+	// unreachableAfter is how long the parent may leave heartbeats unanswered. It is longer than a leader election
+	// there.
+	unreachableAfter = wire.HeartbeatLost + time.Second
+	probeTimeout     = 4 * time.Second
+	// minBackupStay is how long the uplink stays with a less preferred site before it switches back. Every switch costs
+	// a pass through the journal, and a recovered parent may fail again.
+	minBackupStay = 30 * time.Second
 )
 
-// ParentSelector chooses at which site the line upward is held. All fields are required.
+// ParentSelector chooses the site that the uplink connects to. All fields are required.
 type ParentSelector struct {
-	Site   identity.Site
-	Tree   *topology.Lineage
-	Home   func() identity.Site                              // where the site enrolled
-	Knock  func(ctx context.Context, at identity.Site) error // nil: it would take the line
-	Heard  func() time.Time                                  // when a heartbeat was last answered
-	Logger *slog.Logger
+	Site           identity.Site
+	Tree           *topology.Lineage
+	EnrolledParent func() identity.Site
+	Probe          func(ctx context.Context, at identity.Site) error // returns nil if the site would accept the uplink
+	LastHeartbeat  func() time.Time                                  // when a heartbeat was last answered
+	Logger         *slog.Logger
 
-	mu      sync.Mutex
-	chosen  identity.Site
-	trouble string
+	mu        sync.Mutex
+	chosen    identity.Site
+	moveError string
 }
 
-func (p *ParentSelector) ways() []topology.Way {
-	if ways := p.Tree.Chart().Ways(p.Site); len(ways) > 0 {
-		return ways
+// targets returns the sites that the uplink may connect to, most preferred first. Without a topology document, that is
+// the parent at which this site enrolled.
+func (p *ParentSelector) targets() []topology.UplinkTarget {
+	if targets := p.Tree.Document().UplinkTargets(p.Site); len(targets) > 0 {
+		return targets
 	}
-	return []topology.Way{{Site: p.Home(), Role: topology.Parent}}
+	return []topology.UplinkTarget{{Site: p.EnrolledParent(), Role: topology.Parent}}
 }
 
-// Way is where the line belongs now: the way chosen last while the chart has it, else the parent.
-func (p *ParentSelector) Way() (way topology.Way) {
-	ways := p.ways()
+// Current returns the current target of the uplink: the one chosen last if the topology document still allows it, and
+// otherwise the parent.
+func (p *ParentSelector) Current() (parent topology.UplinkTarget) {
+	targets := p.targets()
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for _, w := range ways {
+	for _, w := range targets {
 		if w.Site == p.chosen {
 			return w
 		}
 		if w.Role == topology.Parent {
-			way = w
+			parent = w
 		}
 	}
 	p.chosen = ""
-	return way
+	return parent
 }
 
-// Trouble says why the site has not gone to its next parent; empty when there is none.
-func (p *ParentSelector) Trouble() string {
+// MoveError explains why the site has not switched to its next parent. It is empty if there is no problem.
+func (p *ParentSelector) MoveError() string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.trouble
+	return p.moveError
 }
 
-// Watch returns when the line, which is held at a way, belongs elsewhere, or when ctx ends.
-func (p *ParentSelector) Watch(ctx context.Context, held topology.Way) {
+// Watch blocks until the uplink should move from current to another target, or until ctx ends.
+func (p *ParentSelector) Watch(ctx context.Context, current topology.UplinkTarget) {
 	for began := time.Now(); ; {
 		changed := p.Tree.Changed()
-		dark := min(time.Since(began), time.Since(p.Heard())) > darkAfter
-		p.try(ctx, candidates(p.ways(), held.Site, dark, time.Since(began) > stayLeast))
-		if now := p.Way(); now.Site != held.Site || (now.Role == topology.Direct) != (held.Role == topology.Direct) {
-			p.Logger.Warn("the line upward goes to another site", "from", held.Site, "to", now.Site, "as", now.Role)
+		unreachable := min(time.Since(began), time.Since(p.LastHeartbeat())) > unreachableAfter
+		p.selectFirstAvailable(ctx,
+			candidates(p.targets(), current.Site, unreachable, time.Since(began) > minBackupStay))
+		// Switch if the site has changed, or if the uplink enters or leaves the Direct role, in which only urgent data
+		// goes to the top site.
+		if chosen := p.Current(); chosen.Site != current.Site ||
+			(chosen.Role == topology.Direct) != (current.Role == topology.Direct) {
+			p.Logger.Warn("the uplink has switched to another site", "from", current.Site, "to", chosen.Site,
+				"as", chosen.Role)
 			return
 		}
-		var look <-chan time.Time
-		if len(p.ways()) > 1 {
-			look = time.After(lookEvery)
+		var poll <-chan time.Time
+		if len(p.targets()) > 1 {
+			poll = time.After(pollInterval)
 		}
 		select {
-		case <-look:
+		case <-poll:
 		case <-changed:
 		case <-ctx.Done():
 			return
@@ -87,33 +99,37 @@ func (p *ParentSelector) Watch(ctx context.Context, held topology.Way) {
 	}
 }
 
-// candidates are the ways worth a knock: all others when the present one is dark, else the better ones.
-func candidates(ways []topology.Way, held identity.Site, dark, rested bool) (list []topology.Way) {
-	at := slices.IndexFunc(ways, func(w topology.Way) bool { return w.Site == held })
-	for i, w := range ways {
-		if i != at && dark || i < at && (rested || w.Role == topology.Next) {
+// candidates returns the targets worth probing: all others if the current one is unreachable. Otherwise it returns the
+// more preferred ones once stayedLongEnough is set, and the next parent of a move at any time.
+func candidates(
+	targets []topology.UplinkTarget, current identity.Site, unreachable, stayedLongEnough bool,
+) (list []topology.UplinkTarget) {
+	at := slices.IndexFunc(targets, func(w topology.UplinkTarget) bool { return w.Site == current })
+	for i, w := range targets {
+		if i != at && unreachable || i < at && (stayedLongEnough || w.Role == topology.Next) {
 			list = append(list, w)
 		}
 	}
 	return list
 }
 
-// try chooses the first of the ways that would take the line.
-func (p *ParentSelector) try(ctx context.Context, ways []topology.Way) {
-	site, trouble := p.Way().Site, ""
-	for _, w := range ways {
-		knock, cancel := context.WithTimeout(ctx, knockWithin)
-		err := p.Knock(knock, w.Site)
+// selectFirstAvailable chooses the first of the targets that would accept the uplink.
+func (p *ParentSelector) selectFirstAvailable(ctx context.Context, targets []topology.UplinkTarget) {
+	site, moveError := p.Current().Site, ""
+	for _, w := range targets {
+		probeCtx, cancel := context.WithTimeout(ctx, probeTimeout)
+		err := p.Probe(probeCtx, w.Site)
 		cancel()
 		if err == nil {
 			site = w.Site
 			break
 		}
 		if w.Role == topology.Next {
-			trouble = wire.Clip(fmt.Sprintf("%s does not take the line: %v", w.Site, err))
+			moveError = wire.Clip(fmt.Sprintf("%s does not take the line: %v", w.Site, err))
 		}
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.chosen, p.trouble = site, trouble
+	p.chosen = site
+	p.moveError = moveError
 }

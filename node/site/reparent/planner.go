@@ -17,173 +17,181 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Planner draws the charts of a tree. Every node has one; orders are taken at those of the topmost site. All fields are required.
+// Planner creates the topology documents of a tree. Every node has one, but only those at the top site accept orders.
+// All fields are required.
 type Planner struct {
 	Site, Top identity.Site
 	Ledger    *ledger.Handle // the register's table
 	Register  *register.Server
 	Signer    register.Signer
-	Roots     register.Trust // believes earlier roots too
+	Roots     register.Trust // also trusts earlier roots
 	Self      func() *wire.SiteState
-	Leads     func() bool
-	Heard     func() (bool, error)      // whether the children have had time to report since this node started
-	Settle    func(ctx context.Context) // returns when this replica holds what is committed
-	Logger    *slog.Logger
+	IsLeader  func() bool
+	// ChildrenReported reports whether the children have had time to report since this node started.
+	ChildrenReported func() (bool, error)
+	WaitApplied      func(ctx context.Context) // waits until this node has applied committed writes
+	Logger           *slog.Logger
 
-	mu    sync.Mutex // one draft at a time; between nodes the version decides
-	spent time.Time  // until when the charts that only follow keys and addresses have used up their share
+	mu              sync.Mutex // one draft at a time; conflicts between nodes are resolved by version
+	budgetUsedUntil time.Time  // leaky bucket for documents that only refresh keys and addresses
 }
 
-// Every chart costs every site a commit and its sessions. A city that keeps telling of other keys or addresses gets so many at once, then one in a while.
+// Every topology document costs every site a commit and a restart of its sessions. Documents that only refresh keys or
+// addresses are therefore rate-limited, in case a city keeps reporting new ones.
 const (
-	followAtOnce = 10
-	followEvery  = time.Minute
+	refreshBurst    = 10
+	refreshInterval = time.Minute
 )
 
-// lookEvery is how often the helm reads the reports, and the pilot looks at the line.
-const lookEvery = time.Second
+// pollInterval is how often the Planner reads the reports, and the ParentSelector checks the uplink.
+const pollInterval = time.Second
 
-// Chart is the one that this site holds; before the first, one of version 0.
-func (h *Planner) Chart() (topology.Chart, error) {
-	c, _, err := register.Chart(h.Ledger)
-	if c == nil {
-		return topology.Chart{Top: h.Top}, err
+// Document returns this site's topology document, or one of version 0 if there is none yet.
+func (p *Planner) Document() (topology.Document, error) {
+	doc, _, err := register.LoadTopology(p.Ledger)
+	if doc == nil {
+		return topology.Document{Top: p.Top}, err
 	}
-	return *c, nil
+	return *doc, nil
 }
 
-// draft begins the next chart. current says that the one held is signed with the present root.
-func (h *Planner) draft() (d *draft, current bool, err error) {
-	held, signed, err := register.Chart(h.Ledger)
+// beginDraft starts the next topology document. signedByCurrentRoot reports whether the stored one is signed under the
+// current root certificate.
+func (p *Planner) beginDraft() (d *draft, signedByCurrentRoot bool, err error) {
+	stored, signed, err := register.LoadTopology(p.Ledger)
 	if err != nil {
 		return nil, false, err
 	}
-	reports, err := register.Reports(h.Ledger, h.Site)
-	return newDraft(held, h.Self(), reports, time.Now()), held != nil && bytes.Equal(signed.Chain[0], h.Signer.Chain()[0]), err
+	reports, err := register.Reports(p.Ledger, p.Site)
+	return newDraft(stored, p.Self(), reports,
+		time.Now()), stored != nil && bytes.Equal(signed.Chain[0], p.Signer.Chain()[0]), err
 }
 
-func (h *Planner) publish(ctx context.Context, c *topology.Chart) error {
-	if c == nil {
+func (p *Planner) publish(ctx context.Context, doc *topology.Document) error {
+	if doc == nil {
 		return nil
 	}
-	signed, err := register.SignChart(c, h.Signer)
+	signed, err := register.SignTopology(doc, p.Signer)
 	if err == nil {
-		err = h.Register.TakeChart(ctx, signed)
+		err = p.Register.CommitTopology(ctx, signed)
 	}
 	if err == nil {
-		h.Logger.Info("the tree has another chart", "version", c.Version, "change", c.Note)
-		h.Settle(ctx)
+		p.Logger.Info("the topology document has changed", "version", doc.Version, "change", doc.Note)
+		p.WaitApplied(ctx)
 	}
 	return err
 }
 
-// Steer commits an order and returns the chart with it. A move has only begun then.
-func (h *Planner) Steer(ctx context.Context, o topology.Order) (topology.Chart, error) {
-	if h.Site != h.Top {
-		return topology.Chart{}, wire.Refuse(wire.CodeForbidden, "the tree is changed at %s, the topmost site: ask a node there", h.Top)
+// ApplyOrder commits an order and returns the resulting topology document. A move has only started at that point.
+func (p *Planner) ApplyOrder(ctx context.Context, o topology.Order) (topology.Document, error) {
+	if p.Site != p.Top {
+		return topology.Document{}, wire.Refuse(wire.CodeForbidden,
+			"the tree is changed at %s, the topmost site: ask a node there", p.Top)
 	}
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	h.Settle(ctx)
-	d, current, err := h.draft()
-	if err == nil && !current && !o.Force {
-		err = d.ahead()
-	}
-	if err == nil {
-		err = d.obey(o)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.WaitApplied(ctx)
+	d, signedByCurrentRoot, err := p.beginDraft()
+	if err == nil && !signedByCurrentRoot && !o.Force {
+		err = d.checkNoneAhead()
 	}
 	if err == nil {
-		err = h.publish(ctx, d.finish())
+		err = d.applyOrder(o)
+	}
+	if err == nil {
+		err = p.publish(ctx, d.finish())
 	}
 	if err != nil {
-		return topology.Chart{}, err
+		return topology.Document{}, err
 	}
-	return h.Chart()
+	return p.Document()
 }
 
-// Fault says why the topmost site cannot go on with the chart that it holds.
-func (h *Planner) Fault() error {
-	if h.Site != h.Top {
+// Check returns an error if the top site cannot continue from the topology document that it holds.
+func (p *Planner) Check() error {
+	if p.Site != p.Top {
 		return nil
 	}
-	d, current, err := h.draft()
-	if err != nil || current {
+	d, signedByCurrentRoot, err := p.beginDraft()
+	if err != nil || signedByCurrentRoot {
 		return err
 	}
-	return d.ahead()
+	return d.checkNoneAhead()
 }
 
-// Run carries moves on and keeps the chart true while this node leads the topmost site, until ctx ends, and then returns nil.
-func (h *Planner) Run(ctx context.Context) error {
-	if h.Site != h.Top {
+// Run advances moves and keeps the topology document up to date while this node is the top site's leader. It returns
+// nil when ctx ends.
+func (p *Planner) Run(ctx context.Context) error {
+	if p.Site != p.Top {
 		<-ctx.Done()
 	}
-	for task.Sleep(ctx, lookEvery) {
-		if err := h.step(ctx); err != nil && ctx.Err() == nil {
-			h.Logger.Warn("the chart is not up to date yet", "error", err)
+	for task.Sleep(ctx, pollInterval) {
+		if err := p.step(ctx); err != nil && ctx.Err() == nil {
+			p.Logger.Warn("the topology document is not up to date yet", "error", err)
 		}
 	}
 	return nil
 }
 
-func (h *Planner) step(ctx context.Context) error {
-	if c, err := h.Chart(); err != nil || c.Version == 0 || !h.Leads() {
+func (p *Planner) step(ctx context.Context) error {
+	if doc, err := p.Document(); err != nil || doc.Version == 0 || !p.IsLeader() {
 		return err
 	}
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	d, current, err := h.draft()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	d, signedByCurrentRoot, err := p.beginDraft()
 	if err != nil {
 		return err
 	}
-	if !current { // signed by the new root it outranks all others, so it must be the newest
-		if heard, err := h.Heard(); !heard || d.ahead() != nil {
+	if !signedByCurrentRoot { // a document signed under the new root overrides all others, so it must be the newest
+		if reported, err := p.ChildrenReported(); !reported || d.checkNoneAhead() != nil {
 			return err
 		}
 		d.notef("signed by the new root")
 	}
-	further := d.advance()
+	progressed := d.advance()
 	next := d.finish()
-	if next != nil && !further {
-		debt := max(time.Until(h.spent), 0)
-		if debt > followAtOnce*followEvery {
+	if next != nil && !progressed {
+		debt := max(time.Until(p.budgetUsedUntil), 0)
+		if debt > refreshBurst*refreshInterval {
 			return errors.New("sites tell of other keys or addresses all the time: " + next.Note)
 		}
-		h.spent = time.Now().Add(debt + followEvery)
+		p.budgetUsedUntil = time.Now().Add(debt + refreshInterval)
 	}
-	return h.publish(ctx, next)
+	return p.publish(ctx, next)
 }
 
-// Export writes the signed chart as text, to be carried to a site that no line reaches.
-func (h *Planner) Export() (string, error) {
-	_, signed, err := register.Chart(h.Ledger)
+// Export returns the signed topology document as text, for manual transfer to a site that has no link.
+func (p *Planner) Export() (string, error) {
+	_, signed, err := register.LoadTopology(p.Ledger)
 	if err != nil {
 		return "", err
 	}
 	if signed == nil {
-		return "", wire.Refuse(wire.CodeNotFound, "%s holds no chart: the tree is as its codes say", h.Site)
+		return "", wire.Refuse(wire.CodeNotFound, "%s holds no chart: the tree is as its codes say", p.Site)
 	}
-	return register.FormatChart(signed)
+	return register.FormatTopology(signed)
 }
 
-// Import takes what Export wrote elsewhere. The topmost site, on this word of a person, also takes a chart of its earlier root, and signs it anew.
-func (h *Planner) Import(ctx context.Context, text string) (topology.Chart, error) {
-	signed, err := register.ParseChart(text)
+// Import installs a document that Export produced at another site. Because an operator requests it, the top site also
+// accepts a document signed under its earlier root, and signs it again.
+func (p *Planner) Import(ctx context.Context, text string) (topology.Document, error) {
+	signed, err := register.ParseTopology(text)
 	if err != nil {
-		return topology.Chart{}, err
+		return topology.Document{}, err
 	}
-	c, _, err := register.OpenChart(signed, h.Roots, time.Now())
+	doc, _, err := register.VerifyTopology(signed, p.Roots, time.Now())
 	if err != nil {
-		return topology.Chart{}, err
+		return topology.Document{}, err
 	}
-	held, err := h.Chart()
+	stored, err := p.Document()
 	switch {
 	case err != nil:
-	case h.Site == h.Top && c.Version > held.Version:
-		c.Version, c.Note = c.Version+1, fmt.Sprintf("chart %d is taken back from below", c.Version)
-		err = h.publish(ctx, c)
+	case p.Site == p.Top && doc.Version > stored.Version:
+		doc.Version, doc.Note = doc.Version+1, fmt.Sprintf("chart %d is taken back from below", doc.Version)
+		err = p.publish(ctx, doc)
 	default:
-		err = h.Register.TakeChart(ctx, signed)
+		err = p.Register.CommitTopology(ctx, signed)
 	}
-	return *c, err
+	return *doc, err
 }

@@ -16,11 +16,12 @@ import (
 	"fengsui/node/site/thirdparty"
 )
 
-// OffsetMax is how far the clocks at the two ends of a link may be apart before somebody is told.
+// OffsetMax is the largest clock difference between the two ends of a link that is not reported as a problem.
 const OffsetMax = 5 * time.Second
 
-// View makes a tree of what sites told. Each site is used once, so that a circle in what a child tells ends.
-func View(root string, sites []*wire.SiteState, chart *topology.Chart) api.TopologySite {
+// View builds a tree from the reports of the sites. Each site is used once, so a cycle in a child's report cannot cause
+// endless recursion.
+func View(root string, sites []*wire.SiteState, doc *topology.Document) api.TopologySite {
 	below := map[string][]*wire.SiteState{}
 	self := &wire.SiteState{Site: root}
 	for _, s := range sites {
@@ -33,19 +34,20 @@ func View(root string, sites []*wire.SiteState, chart *topology.Chart) api.Topol
 	used := map[string]bool{root: true}
 	var build func(s *wire.SiteState, above *api.TopologySite) api.TopologySite
 	build = func(s *wire.SiteState, above *api.TopologySite) api.TopologySite {
-		out := describe(s, chart)
+		out := describe(s, doc)
 		switch {
 		case above == nil:
 			out.Link = "self"
-		case !above.Reached(): // it may be well: nobody can say since the way to it was lost
-			out.Link, out.Since = "unknown", above.Since
+		case !above.IsReachable(): // its state is unknown since the link to a site above it was lost
+			out.Link = "unknown"
+			out.Since = above.Since
 		case s.GetSince() == 0:
 			out.Link = "never"
 		case s.GetOnline():
 			out.Link = "online"
 		}
-		out.Health = sitehealth.View(register.DecodeHealth(s.GetHealth()), out.Reached())
-		out.ClockOff = out.Reached() && time.Duration(s.GetOffset()).Abs() > OffsetMax
+		out.Health = sitehealth.View(register.DecodeHealth(s.GetHealth()), out.IsReachable())
+		out.ClockSkewed = out.IsReachable() && time.Duration(s.GetOffset()).Abs() > OffsetMax
 		for _, c := range below[s.GetSite()] {
 			if !used[c.GetSite()] {
 				used[c.GetSite()] = true
@@ -57,23 +59,40 @@ func View(root string, sites []*wire.SiteState, chart *topology.Chart) api.Topol
 	return build(self, nil)
 }
 
-func describe(s *wire.SiteState, chart *topology.Chart) api.TopologySite {
+func describe(s *wire.SiteState, doc *topology.Document) api.TopologySite {
 	site := identity.Site(s.GetSite())
-	p := chart.Place(site)
+	p := doc.Place(site)
+	// The wire field Chart is the version of the topology document, and Trouble is why a move has not happened.
 	out := api.TopologySite{
-		Site: s.GetSite(), Name: s.GetName(), Parent: s.GetParent(), Link: "offline", Nodes: []api.TopologyNode{}, Children: []api.TopologySite{},
-		Foreign: thirdparty.Foreign(s), Version: s.GetVersion(), Key: hex.EncodeToString(s.GetKey()), Offset: (*time.Duration)(s.Offset),
-		Backlog: s.GetBacklog(), Chart: s.GetChart(), Probe: s.GetProbe(), Trouble: s.GetTrouble(), TooOld: register.TooOld(s),
+		Site:            s.GetSite(),
+		Name:            s.GetName(),
+		Parent:          s.GetParent(),
+		Link:            "offline",
+		Nodes:           []api.TopologyNode{},
+		Children:        []api.TopologySite{},
+		ThirdParty:      thirdparty.IsPlatform(s),
+		Version:         s.GetVersion(),
+		Key:             hex.EncodeToString(s.GetKey()),
+		ClockOffset:     (*time.Duration)(s.Offset),
+		Backlog:         s.GetBacklog(),
+		TopologyVersion: s.GetChart(),
+		Probe:           s.GetProbe(),
+		MoveError:       s.GetTrouble(),
+		TooOld:          register.TooOld(s),
 	}
 	if p.Parent != "" {
-		out.Place, out.Role = &p, chart.RoleOf(identity.Site(s.GetParent()), site)
+		out.Place, out.Role = &p, doc.RoleOf(identity.Site(s.GetParent()), site)
 	}
 	if s.GetSince() != 0 {
 		out.Since = time.Unix(0, s.GetSince())
 	}
 	for _, n := range s.GetNodes() {
 		out.Nodes = append(out.Nodes, api.TopologyNode{
-			Name: n.GetNode(), Addr: n.GetAddress(), Alive: n.GetAlive(), Leader: n.GetLeader(), Version: cmp.Or(n.GetVersion(), s.GetVersion()),
+			Name:    n.GetNode(),
+			Addr:    n.GetAddress(),
+			Alive:   n.GetAlive(),
+			Leader:  n.GetLeader(),
+			Version: cmp.Or(n.GetVersion(), s.GetVersion()),
 		})
 	}
 	out.Counts = map[string]uint64{wire.ClassAlert.Word(): 0, wire.ClassAlarm.Word(): 0}
@@ -84,28 +103,32 @@ func describe(s *wire.SiteState, chart *topology.Chart) api.TopologySite {
 	return out
 }
 
-// ClocksOff names the first links below a site whose clocks are too far apart, and counts them all.
+// ClocksOff describes the first few links below a site whose clocks differ too much, and returns the number of all such
+// links.
 func ClocksOff(tree api.TopologySite) (text string, count int) {
 	const namedMax = 5
 	var named []string
 	for s := range tree.All() {
-		if s.ClockOff && s.Site != tree.Site {
-			if count++; count <= namedMax {
-				named = append(named, fmt.Sprintf("%s by %v from %s", s.Site, s.Offset.Round(time.Second), s.Parent))
+		if s.ClockSkewed && s.Site != tree.Site {
+			count++
+			if count <= namedMax {
+				named = append(named,
+					fmt.Sprintf("%s by %v from %s", s.Site, s.ClockOffset.Round(time.Second), s.Parent))
 			}
 		}
 	}
 	return strings.Join(named, ", "), count
 }
 
-// Ahead adds up the offsets on the way to each site: how far its clock is ahead of that at the top of the tree. Sites whose clock is right are left out.
-func Ahead(tree api.TopologySite) map[identity.Site]time.Duration {
+// ClockOffsets returns how far each site's clock is ahead of that at the top of the tree, by summing the offsets along
+// the path. Sites whose clock is within OffsetMax are omitted.
+func ClockOffsets(tree api.TopologySite) map[identity.Site]time.Duration {
 	ahead := map[identity.Site]time.Duration{}
 	for s := range tree.All() {
-		if s.Offset == nil || s.Site == tree.Site {
+		if s.ClockOffset == nil || s.Site == tree.Site {
 			continue
 		}
-		if sum := ahead[identity.Site(s.Parent)] + *s.Offset; sum.Abs() > OffsetMax {
+		if sum := ahead[identity.Site(s.Parent)] + *s.ClockOffset; sum.Abs() > OffsetMax {
 			ahead[identity.Site(s.Site)] = sum
 		}
 	}

@@ -17,53 +17,55 @@ import (
 )
 
 const (
-	lookAgain  = 500 * time.Millisecond
-	lookMost   = time.Minute // a site may wait for a dead node for days
-	fetchAgain = 2 * time.Second
-	aheadMax   = 48 * time.Hour // an order dated further ahead was given by a wrong clock, or to bar all others
+	pollInterval    = 500 * time.Millisecond
+	maxPollInterval = time.Minute // a site may wait for a dead node for days
+	fetchRetryDelay = 2 * time.Second
+	// an order dated further ahead comes from a wrong clock, or is meant to block all others
+	maxClockSkew = 48 * time.Hour
 )
 
-// Site is the site as a node that is being upgraded needs it; a [Desk] is one.
+// Site is the interface to the site that a Follower needs. [Service] implements it.
 type Site interface {
-	// Standing is the order that counts; nil = none.
-	Standing() (*Standing, error)
+	// StoredOrder returns the order that applies, or nil if there is none.
+	StoredOrder() (*StoredOrder, error)
 	// OrderIDs returns the ID of each order in the ledger, by issuer.
 	OrderIDs() (map[string]int64, error)
-	// Changed is closed when Standing may answer otherwise.
+	// Changed returns a channel that is closed when the result of StoredOrder may have changed.
 	Changed() <-chan struct{}
-	// Nodes tells how far the site's own nodes are, by the word of its majority.
-	Nodes(ctx context.Context, o *Standing) ([]Progress, error)
-	Tell(ctx context.Context, o *Standing, stage, detail string) error
+	// Nodes returns the progress of the site's own nodes, as committed by its quorum.
+	Nodes(ctx context.Context, o *StoredOrder) ([]Progress, error)
+	ReportStage(ctx context.Context, o *StoredOrder, stage, detail string) error
 	Fetch(ctx context.Context, ref blob.Ref) error
-	// Check hands use a bundle that this node trusts.
+	// Check verifies a bundle with this node's keys, and passes it to use.
 	Check(ref blob.Ref, use func(*bundle.Bundle) error) error
 }
 
-// Follower carries out orders on one node.
+// Follower carries out upgrade orders on one node. It runs the new program on trial, and keeps it only if it stays
+// healthy.
 type Follower struct {
 	Node, Version string
 	Dir           upgrade.Dir
 	Site          Site
 	Health        func(context.Context) []telemetry.Finding
 	Coverage      func(context.Context) (upgrade.Coverage, error)
-	Confirmed     func() // the trial has ended well
+	Confirmed     func() // called when the trial has succeeded
 	Logger        *slog.Logger
 
-	Started    time.Time // of this process
+	Started    time.Time // start time of this process
 	FirstStart bool      // the node was just created or restored
 
 	installation *upgrade.Installation // nil until it is loaded
 
 	staged    upgrade.Release
-	stagedFor int64 // order
+	stagedFor int64 // ID of the order that staged belongs to
 	stagedAt  time.Time
 }
 
-// Run follows orders until ctx ends, or until another program is to run: upgrade.ErrSwitch.
+// Run carries out orders until ctx ends. It returns upgrade.ErrSwitch when another program must be started.
 func (f *Follower) Run(ctx context.Context) error {
 	s, err := f.Dir.State()
 	if err == nil && s.Trial != nil {
-		err = f.judge(ctx, s.Trial)
+		err = f.superviseTrial(ctx, s.Trial)
 	}
 	if err != nil {
 		return err
@@ -76,7 +78,7 @@ func (f *Follower) Run(ctx context.Context) error {
 		}
 		if err != nil {
 			f.Logger.Debug("the upgrade waits", "error", err)
-			pause = lookAgain
+			pause = pollInterval
 		}
 		var again <-chan time.Time
 		if pause > 0 {
@@ -91,85 +93,97 @@ func (f *Follower) Run(ctx context.Context) error {
 	return nil
 }
 
-// step does the next thing, and says when to look again; 0 = with the next order.
+// step performs the next action, and returns the delay before the next step. 0 means to wait for the next order.
 func (f *Follower) step(ctx context.Context) (time.Duration, error) {
-	s, err := f.Dir.State()
+	state, err := f.Dir.State()
 	if err != nil {
 		return 0, err
 	}
-	if err := f.refreshInstallation(s); err != nil {
+	if err := f.refreshInstallation(state); err != nil {
 		return 0, err
 	}
-	o, err := f.Site.Standing()
+	o, err := f.Site.StoredOrder()
 	if err != nil || o == nil {
 		return 0, err
 	}
+	// An order is overtaken if this node's program was installed after the order was issued.
 	overtaken, err := f.isOrderOvertaken(o)
 	if err != nil {
 		return 0, err
 	}
 	if overtaken {
-		return 0, f.Site.Tell(ctx, o, Done, overtakenDetail(f.Version))
+		return 0, f.Site.ReportStage(ctx, o, Done, overtakenDetail(f.Version))
 	}
-	if stage, detail := f.outcome(o, s); stage != "" {
-		return 0, f.Site.Tell(ctx, o, stage, detail)
+	if stage, detail := f.finalStage(o, state); stage != "" {
+		return 0, f.Site.ReportStage(ctx, o, stage, detail)
 	}
 	if f.stagedFor != o.ID {
-		return f.stage(ctx, o)
+		return f.stageBundle(ctx, o)
 	}
 	nodes, err := f.Site.Nodes(ctx, o)
 	if err != nil {
 		return 0, err
 	}
-	if now, err := f.Site.Standing(); err != nil || now == nil || now.ID != o.ID { // this replica had not heard yet that it was called off
-		return lookAgain, err
+	// Nodes has brought this replica up to date, so check that the order was not cancelled or replaced meanwhile.
+	if current, err := f.Site.StoredOrder(); err != nil || current == nil || current.ID != o.ID {
+		return pollInterval, err
 	}
-	if why := waits(f.Node, nodes); why != "" {
-		return min(max(time.Since(f.stagedAt)/50, lookAgain), lookMost), f.Site.Tell(ctx, o, Ready, why)
+	// It is not this node's turn. The polling interval grows with the time already spent waiting.
+	if reason := waitReason(f.Node, nodes); reason != "" {
+		return min(max(time.Since(f.stagedAt)/50, pollInterval),
+			maxPollInterval), f.Site.ReportStage(ctx, o, Ready, reason)
 	}
 	coverage, err := f.Coverage(ctx)
 	if err != nil {
-		return fetchAgain, f.Site.Tell(ctx, o, Ready, "tries again after: "+err.Error())
+		return fetchRetryDelay, f.Site.ReportStage(ctx, o, Ready, "tries again after: "+err.Error())
 	}
-	extension := max(upgrade.MinSettle-o.Settle, 0) // gives the supervisor time to compare
+	// The node must stay healthy for at least MinSettle, which gives the supervisor time to compare the two programs'
+	// coverage. Within, the deadline of the trial, is extended by the same amount.
+	extension := max(upgrade.MinSettle-o.HealthyFor, 0)
 	trial := upgrade.Trial{
-		Release: f.staged, Order: o.ID, Settle: o.Settle + extension, Within: o.Within + extension,
-		Before: map[string]int{}, Coverage: &coverage,
+		Release: f.staged, Order: o.ID, HealthyFor: o.HealthyFor + extension, Within: o.Within + extension,
+		HealthBefore: map[string]int{}, Coverage: &coverage,
 	}
-	if err := f.Site.Tell(ctx, o, Trying, ""); err != nil {
+	if err := f.Site.ReportStage(ctx, o, Trying, ""); err != nil {
 		return 0, err
 	}
 	for _, c := range f.Health(ctx) {
-		trial.Before[c.Name] = int(c.State)
+		trial.HealthBefore[c.Name] = int(c.State)
 	}
 	if err := f.Dir.Begin(trial); err != nil {
-		return 0, f.Site.Tell(ctx, o, Failed, err.Error())
+		return 0, f.Site.ReportStage(ctx, o, Failed, err.Error())
 	}
 	f.Logger.Info("upgrading", "from", f.Version, "to", o.Version, "ordered_by", o.Issuer)
 	return 0, upgrade.ErrSwitch
 }
 
-// outcome is what has become of an order that needs no more work; "" = it does.
-func (f *Follower) outcome(o *Standing, s upgrade.State) (stage, detail string) {
-	_, fits := o.Bundles[runtime.GOARCH]
-	installed := f.installedVersion(s)
+// finalStage returns the final stage of an order that needs no more work, or "" if work remains.
+func (f *Follower) finalStage(o *StoredOrder, state upgrade.State) (stage, detail string) {
+	// An order without any bundles is a cancellation. state.Order is the ID of the last order that was tried here.
+	_, hasBundle := o.Bundles[runtime.GOARCH]
+	installed := f.installedVersion(state)
 	direction := release.Compare(o.Version, f.Version)
 	switch {
 	case len(o.Bundles) == 0, direction == release.Same:
 		return Done, runsPrefix + f.Version
-	case o.ID == s.Order && s.Failure == "":
+	// This order was carried out here, and another program has been installed since.
+	case o.ID == state.Order && state.Failure == "":
 		return Done, overtakenDetail(f.Version)
-	case o.ID == s.Order:
-		return Failed, fmt.Sprintf("back on %s: %s", f.Version, s.Failure)
-	case o.ID < s.Order && s.Order > o.outranked && time.Until(time.Unix(0, s.Order)) < aheadMax:
+	case o.ID == state.Order:
+		return Failed, fmt.Sprintf("back on %s: %s", f.Version, state.Failure)
+	// A later order has been carried out. It does not count if this order overrides it, or if it is dated implausibly
+	// far ahead.
+	case o.ID < state.Order && state.Order > o.outranked && time.Until(time.Unix(0, state.Order)) < maxClockSkew:
 		return Failed, "a later order has been carried out here"
-	case !o.Older && direction == release.Older:
+	case !o.AllowOlder && direction == release.Older:
 		return Done, runsPrefix + f.Version + newerSuffix
-	case !o.Older && direction == release.Unknown:
+	case !o.AllowOlder && direction == release.Unknown:
 		return Failed, unknownOrderError(o.Version, f.Version, f.Node).Error()
-	case !o.own && release.Compare(o.Version, installed) == release.Older: // or a city that was taken could bring back every hole that was ever signed
-		return Failed, fmt.Sprintf("%s is older than the installed %s: only this site itself can order that", release.Describe(o.Version), release.Describe(installed))
-	case !fits:
+	case !o.own && release.Compare(o.Version, installed) == release.Older:
+		// otherwise a compromised city could reinstall any vulnerable release that was ever signed
+		return Failed, fmt.Sprintf("%s is older than the installed %s: only this site itself can order that",
+			release.Describe(o.Version), release.Describe(installed))
+	case !hasBundle:
 		return Failed, "no bundle for " + runtime.GOARCH + " was given"
 	}
 	if err := o.check(); err != nil {
@@ -178,26 +192,27 @@ func (f *Follower) outcome(o *Standing, s upgrade.State) (stage, detail string) 
 	return "", ""
 }
 
-// stage brings the program onto the disk. What it refuses stays refused until the next order: a node must not restart days later, when a disk has room again.
-func (f *Follower) stage(ctx context.Context, o *Standing) (time.Duration, error) {
+// stageBundle fetches, verifies and unpacks the program. A failure is final until the next order, so that a node does
+// not restart days later, when a disk has space again.
+func (f *Follower) stageBundle(ctx context.Context, o *StoredOrder) (time.Duration, error) {
 	nodes, err := f.Site.Nodes(ctx, o)
 	i := slices.IndexFunc(nodes, func(p Progress) bool { return p.Node == f.Node })
 	switch {
 	case err != nil || i < 0:
-		return lookAgain, err
+		return pollInterval, err
 	case nodes[i].Stage == Failed:
 		return 0, nil
 	case nodes[i].Stage != Fetching:
-		if err := f.Site.Tell(ctx, o, Fetching, ""); err != nil {
+		if err := f.Site.ReportStage(ctx, o, Fetching, ""); err != nil {
 			return 0, err
 		}
 	}
 	ref := o.Bundles[runtime.GOARCH]
 	if err := f.Site.Fetch(ctx, ref); err != nil {
-		if nodes[i].Detail != "" { // once is enough: each telling is a commit at every site above
-			return fetchAgain, nil
+		if nodes[i].Detail != "" { // report only once, because each report costs a commit at every site above
+			return fetchRetryDelay, nil
 		}
-		return fetchAgain, f.Site.Tell(ctx, o, Fetching, "tries again after: "+err.Error())
+		return fetchRetryDelay, f.Site.ReportStage(ctx, o, Fetching, "tries again after: "+err.Error())
 	}
 	err = f.Site.Check(ref, func(b *bundle.Bundle) (err error) {
 		if b.Version != o.Version {
@@ -208,24 +223,29 @@ func (f *Follower) stage(ctx context.Context, o *Standing) (time.Duration, error
 	})
 	if err != nil {
 		f.Logger.Error("a bundle is refused", "version", o.Version, "error", err)
-		return 0, f.Site.Tell(ctx, o, Failed, err.Error())
+		return 0, f.Site.ReportStage(ctx, o, Failed, err.Error())
 	}
-	f.stagedFor, f.stagedAt = o.ID, time.Now()
-	return lookAgain, nil
+	f.stagedFor = o.ID
+	f.stagedAt = time.Now()
+	return pollInterval, nil
 }
 
-// judge watches this program's health until it may stay, or must go.
-func (f *Follower) judge(ctx context.Context, t *upgrade.Trial) error {
-	began, wellSince, why := time.Now(), time.Now(), "it was too slow"
+// superviseTrial monitors the health of this program until it is either confirmed or rolled back.
+func (f *Follower) superviseTrial(ctx context.Context, t *upgrade.Trial) error {
+	began := time.Now()
+	healthySince := time.Now()
+	reason := "it was too slow"
 	for time.Since(began) < t.Within {
 		for _, c := range f.Health(ctx) {
-			before, known := t.Before[c.Name]
+			before, known := t.HealthBefore[c.Name]
+			// A check is unhealthy if it is worse than before the upgrade, or if it is new and failing.
 			if known && int(c.State) > before || !known && c.State == telemetry.Failing {
-				wellSince, why = time.Now(), c.Name+": "+c.Detail
+				healthySince = time.Now()
+				reason = c.Name + ": " + c.Detail
 				break
 			}
 		}
-		if time.Since(wellSince) >= t.Settle {
+		if time.Since(healthySince) >= t.HealthyFor {
 			f.Logger.Info("the new version is healthy and stays", "version", t.Version)
 			err := f.Dir.Confirm()
 			if err == nil {
@@ -236,11 +256,11 @@ func (f *Follower) judge(ctx context.Context, t *upgrade.Trial) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(lookAgain):
+		case <-time.After(pollInterval):
 		}
 	}
-	f.Logger.Error("the new version is not healthy: going back", "version", t.Version, "why", why)
-	if err := f.Dir.Fail(fmt.Sprintf("was not healthy within %s (%s)", t.Within, why)); err != nil {
+	f.Logger.Error("the new version is not healthy: rolling back", "version", t.Version, "why", reason)
+	if err := f.Dir.Fail(fmt.Sprintf("was not healthy within %s (%s)", t.Within, reason)); err != nil {
 		return err
 	}
 	return upgrade.ErrSwitch

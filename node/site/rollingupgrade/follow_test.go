@@ -23,7 +23,7 @@ import (
 
 // site is three nodes that run 1.0.0 and are ordered to run 2.0.0.
 type site struct {
-	order          Standing
+	order          StoredOrder
 	bundle         []byte
 	signer         string
 	ill, distrusts string // a node each
@@ -42,17 +42,17 @@ type member struct {
 	began time.Time
 }
 
-func (s *site) Standing() (*Standing, error)        { return &s.order, nil }
+func (s *site) StoredOrder() (*StoredOrder, error)  { return &s.order, nil }
 func (s *site) OrderIDs() (map[string]int64, error) { return s.knownOrders, nil }
 func (*site) Changed() <-chan struct{}              { return nil }
 
-func (s *site) Nodes(context.Context, *Standing) ([]Progress, error) {
+func (s *site) Nodes(context.Context, *StoredOrder) ([]Progress, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return slices.Clone(s.nodes), nil
 }
 
-func (m member) Tell(_ context.Context, _ *Standing, stage, detail string) error {
+func (m member) ReportStage(_ context.Context, _ *StoredOrder, stage, detail string) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.nodes[m.i].Stage, m.nodes[m.i].Detail = stage, detail
@@ -98,7 +98,9 @@ func (m member) live(ctx context.Context, dir upgrade.Dir) error {
 			f.Version = r.Version
 		}
 		f.Health = func(context.Context) []telemetry.Finding {
-			checks := []telemetry.Finding{{Name: "parent", State: telemetry.Degraded}, {Name: "capture", Detail: "eth1 is lost"}}
+			checks := []telemetry.Finding{
+				{Name: "parent", State: telemetry.Degraded}, {Name: "capture", Detail: "eth1 is lost"},
+			}
 			if f.Version != "1.0.0" && m.ill == m.name && time.Now().Second()%4 == 0 { // never well for long enough
 				checks[1].State = telemetry.Failing
 			}
@@ -124,22 +126,39 @@ func TestASiteIsUpgradedOneNodeAtATime(t *testing.T) {
 		arrange     func(*site)
 		turns, says string // the latter is n2's last word
 	}{
-		"all is well":       {func(*site) {}, all, "runs 2.0.0"},
-		"the line is cut":   {func(s *site) { s.cutFor = 20 * time.Second }, all, "runs 2.0.0"},
-		"health fails":      {func(s *site) { s.ill = "n2" }, "n1 trying, n1 done, n2 trying, n2 failed", "back on 1.0.0: 2.0.0 was not healthy within 20s (capture: eth1 is lost)"},
-		"a node is down":    {func(s *site) { s.nodes[0].Alive = false }, "", "waits for n1, which is down"},
-		"the last refuses":  {func(s *site) { s.distrusts = "n3" }, "", "stays as it is, since n3 has failed"},
-		"an older version":  {func(s *site) { s.order.Version = "0.9.0" }, "", "runs 1.0.0, which is newer"},
-		"an older commit":   {func(s *site) { s.order.Version = "e345e9c0" }, "", "runs 1.0.0, which is newer"},
-		"an unknown commit": {func(s *site) { s.order.Version = "9a456dfa" }, "", unknownOrderError("9a456dfa", "1.0.0", "n2").Error()},
-		"the order lies":    {func(s *site) { s.order.Version = "3.0.0" }, "", "the bundle holds 2.0.0, not 3.0.0"},
-		"another processor": {func(s *site) { s.order.Bundles = map[string]blob.Ref{"vax": {}} }, "", "no bundle for " + runtime.GOARCH + " was given"},
-		"called off":        {func(s *site) { s.order.Bundles = nil }, "", "runs 1.0.0"},
+		"all is well":     {func(*site) {}, all, "runs 2.0.0"},
+		"the line is cut": {func(s *site) { s.cutFor = 20 * time.Second }, all, "runs 2.0.0"},
+		"health fails": {
+			func(s *site) { s.ill = "n2" },
+			"n1 trying, n1 done, n2 trying, n2 failed",
+			"back on 1.0.0: 2.0.0 was not healthy within 20s (capture: eth1 is lost)",
+		},
+		"a node is down":   {func(s *site) { s.nodes[0].Alive = false }, "", "waits for n1, which is down"},
+		"the last refuses": {func(s *site) { s.distrusts = "n3" }, "", "stays as it is, since n3 has failed"},
+		"an older version": {func(s *site) { s.order.Version = "0.9.0" }, "", "runs 1.0.0, which is newer"},
+		"an older commit":  {func(s *site) { s.order.Version = "e345e9c0" }, "", "runs 1.0.0, which is newer"},
+		"an unknown commit": {
+			func(s *site) { s.order.Version = "9a456dfa" },
+			"",
+			unknownOrderError("9a456dfa", "1.0.0", "n2").Error(),
+		},
+		"the order lies": {func(s *site) { s.order.Version = "3.0.0" }, "", "the bundle holds 2.0.0, not 3.0.0"},
+		"another processor": {
+			func(s *site) { s.order.Bundles = map[string]blob.Ref{"vax": {}} },
+			"",
+			"no bundle for " + runtime.GOARCH + " was given",
+		},
+		"called off": {func(s *site) { s.order.Bundles = nil }, "", "runs 1.0.0"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s := &site{bundle: data, signer: key.Public().Fingerprint().String()}
-				s.order.Order = Order{Terms{Settle: 5 * time.Second, Within: 20 * time.Second}, 1, "2.0.0", map[string]blob.Ref{runtime.GOARCH: {}}}
+				s.order.Order = Order{
+					Terms{HealthyFor: 5 * time.Second, Within: 20 * time.Second},
+					1,
+					"2.0.0",
+					map[string]blob.Ref{runtime.GOARCH: {}},
+				}
 				for i := range 3 {
 					s.nodes = append(s.nodes, Progress{Node: fmt.Sprint("n", i+1), Stage: Unknown, Alive: true})
 				}
@@ -150,7 +169,8 @@ func TestASiteIsUpgradedOneNodeAtATime(t *testing.T) {
 				for i, p := range slices.Clone(s.nodes) {
 					if p.Alive {
 						nodes.Go(func() {
-							if err := (member{s, i, p.Node, time.Now()}).live(ctx, upgrade.In(t.TempDir())); err != nil {
+							if err := (member{s, i, p.Node, time.Now()}).live(ctx,
+								upgrade.In(t.TempDir())); err != nil {
 								t.Error(err)
 							}
 						})
@@ -182,9 +202,14 @@ func TestWhatASiteAboveCannotOrder(t *testing.T) {
 			"after a later order":         {"3.0.0", false, upgrade.State{Order: now + 1}, Failed},
 			"after one that is far ahead": {"3.0.0", false, upgrade.State{Order: 1<<63 - 1}, ""},
 		} {
-			o := &Standing{own: c.own}
-			o.Order = Order{Terms{Older: true, Settle: time.Second, Within: time.Minute}, now, c.version, map[string]blob.Ref{runtime.GOARCH: {}}}
-			if stage, detail := (&Follower{Version: "2.0.0"}).outcome(o, c.state); stage != c.want {
+			o := &StoredOrder{own: c.own}
+			o.Order = Order{
+				Terms{AllowOlder: true, HealthyFor: time.Second, Within: time.Minute},
+				now,
+				c.version,
+				map[string]blob.Ref{runtime.GOARCH: {}},
+			}
+			if stage, detail := (&Follower{Version: "2.0.0"}).finalStage(o, c.state); stage != c.want {
 				t.Errorf("%s: %q (%s), want %q", name, stage, detail, c.want)
 			}
 		}

@@ -9,8 +9,9 @@ import (
 	"fengsui/deploy/upgrade"
 )
 
-// A node reports an overtaken order as done, because earlier releases would wait for ever at a stage they do not know.
-// Its detail begins with the version that runs, as in every release.
+// An order is overtaken on a node whose program was installed after the order was issued. The node reports such an
+// order as done, because earlier releases would wait forever on a stage that they do not know. Its detail begins with
+// the running version, as in every release.
 const (
 	runsPrefix  = "runs "
 	newerSuffix = ", which is newer"
@@ -22,7 +23,7 @@ func overtakenDetail(version string) string {
 
 // isOvertaken reports whether a node has finished with an order and yet runs another version than the ordered one.
 // It also reads the reports of earlier releases.
-func isOvertaken(o *Standing, p Progress) bool {
+func isOvertaken(o *StoredOrder, p Progress) bool {
 	running, ok := strings.CutPrefix(p.Detail, runsPrefix)
 	if !ok || p.Stage != Done || len(o.Bundles) == 0 || strings.HasSuffix(running, newerSuffix) {
 		return false
@@ -31,7 +32,8 @@ func isOvertaken(o *Standing, p Progress) bool {
 	return release.Compare(running, o.Version) != release.Same
 }
 
-// installedVersion returns the version of the machine's own program, which may be the supervisor of this one.
+// installedVersion returns the version of the program installed on the machine, which may be the supervisor of this
+// one.
 func (f *Follower) installedVersion(s upgrade.State) string {
 	if s.Running() != nil {
 		return s.Installed
@@ -39,7 +41,7 @@ func (f *Follower) installedVersion(s upgrade.State) string {
 	return f.Version
 }
 
-// refreshInstallation makes sure that the machine's record is loaded and plausible.
+// refreshInstallation loads the record of when this machine's program was installed, and corrects a time in the future.
 func (f *Follower) refreshInstallation(s upgrade.State) error {
 	if f.installation == nil {
 		if err := f.loadInstallation(s); err != nil {
@@ -61,7 +63,7 @@ func (f *Follower) loadInstallation(s upgrade.State) error {
 		f.installation = &record
 		return nil
 	case record.Program == "" && s.Running() != nil:
-		// A bundle has brought the first release that keeps a record. Nobody has touched the machine.
+		// A bundle has brought the first release that keeps a record, so the machine was not reinstalled.
 		return f.saveInstallation(upgrade.Installation{Program: installed})
 	}
 	known, err := f.Site.OrderIDs()
@@ -79,9 +81,9 @@ func (f *Follower) saveInstallation(record upgrade.Installation) error {
 	return nil
 }
 
-// predatesInstallation reports whether an order was given before this machine got its program. A yes is remembered,
-// so that it outlasts a change of the clock.
-func (f *Follower) predatesInstallation(o *Standing) (bool, error) {
+// predatesInstallation reports whether an order was issued before this machine's program was installed. A true result
+// is stored, so that it survives a change of the clock.
+func (f *Follower) predatesInstallation(o *StoredOrder) (bool, error) {
 	record := *f.installation
 	if id, ok := record.OldOrders[o.Issuer]; ok && id == o.ID {
 		return true, nil
@@ -96,8 +98,8 @@ func (f *Follower) predatesInstallation(o *Standing) (bool, error) {
 	return true, f.saveInstallation(record)
 }
 
-// correctInstallationTime moves a time of installation that lies in the future to the present. Otherwise a machine
-// that was set up with its clock a year ahead would take no order for a year.
+// correctInstallationTime moves an installation time in the future back to the present. Otherwise a machine that was
+// set up with its clock a year ahead would accept no order for a year.
 func (f *Follower) correctInstallationTime() error {
 	record := *f.installation
 	now := time.Now()
@@ -111,8 +113,9 @@ func (f *Follower) correctInstallationTime() error {
 	return f.saveInstallation(record)
 }
 
-// givenAt returns the earliest time that speaks for an order: its ID may have been raised above that of a misdated one.
-func (o *Standing) givenAt() time.Time {
+// givenAt returns the earliest known timestamp of an order. Its ID alone is unreliable, because it may have been raised
+// above that of a misdated order.
+func (o *StoredOrder) givenAt() time.Time {
 	given := o.ID
 	for _, other := range []int64{o.header.GetCreated(), o.received} {
 		if other != 0 {
@@ -122,9 +125,9 @@ func (o *Standing) givenAt() time.Time {
 	return time.Unix(0, given)
 }
 
-// isOrderOvertaken reports whether this node must leave an order alone because its program was installed later.
-// That holds for a new node too, since it cannot be told from a machine that was wiped and enrolled again.
-func (f *Follower) isOrderOvertaken(o *Standing) (bool, error) {
+// isOrderOvertaken reports whether this node must ignore an order because its program was installed later. That also
+// applies to a new node, which cannot be distinguished from a machine that was wiped and enrolled again.
+func (f *Follower) isOrderOvertaken(o *StoredOrder) (bool, error) {
 	if len(o.Bundles) == 0 || release.Compare(o.Version, f.Version) == release.Same {
 		return false, nil
 	}

@@ -24,98 +24,101 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Blobs keeps bundles, and gets them from other nodes.
+// Blobs stores bundles, and fetches them from other nodes.
 type Blobs interface {
 	Put(r io.Reader) (blob.Ref, error)
 	Fetch(ctx context.Context, ref blob.Ref) error
 	Open(ref blob.Ref) (*blob.File, error)
 }
 
-// Service takes bundles and orders from people, and tells what has become of them. All fields are required.
+// Service accepts bundles and orders from operators, and reports the progress of upgrades. All fields are required.
 type Service struct {
 	Blobs
 	Site          identity.Site
 	Node, Version string
 	Dir           upgrade.Dir
-	Keys          func() []string // fingerprints of who may sign a bundle
+	Keys          func() []string // fingerprints of the keys that may sign a bundle
 
 	Tree      *topology.Lineage
-	Ledger    *ledger.Handle // of documents
+	Ledger    *ledger.Handle // the table of issued documents
 	Sealer    issue.Sealer
 	Publisher *issue.Publisher
 	Reporter  *issue.Reporter
 	Catchup   func(context.Context) error
 	Members   func() []Progress                         // the nodes of this site, without a stage
-	Subtree   func(context.Context) ([]Progress, error) // … and with them those below
+	Subtree   func(context.Context) ([]Progress, error) // the nodes of this site and of the sites below
 
 	receiving sync.Mutex
 }
 
-// PieceBytes is how much of a bundle one call carries.
+// PieceBytes is the part of a bundle that one call uploads.
 const PieceBytes = 2 << 20
 
-// Piece is a part of a bundle. A node takes one bundle at a time; offset 0 begins another.
+// Piece is a part of a bundle. A node receives one bundle at a time; offset 0 starts a new one.
 type Piece struct {
 	Offset int64  `json:"offset" minimum:"0"`
 	Data   []byte `json:"data"`
 	Last   bool   `json:"last,omitempty"`
 }
 
-// Received answers a piece.
+// Received is the response to a Piece.
 type Received struct {
 	Bundle string `json:"bundle,omitempty" doc:"after the last piece: its name in an order"`
 }
 
-// Receive takes a piece. With the last one the bundle is checked, and kept for other nodes to fetch.
-func (d *Service) Receive(p Piece) (Received, error) {
-	d.receiving.Lock()
-	defer d.receiving.Unlock()
-	if err := durable.EnsureDir(string(d.Dir), 0o700); err != nil {
+// Receive stores a piece. After the last one, the bundle is verified and stored for other nodes to fetch.
+func (svc *Service) Receive(p Piece) (Received, error) {
+	svc.receiving.Lock()
+	defer svc.receiving.Unlock()
+	if err := durable.EnsureDir(string(svc.Dir), 0o700); err != nil {
 		return Received{}, err
 	}
-	if err := durable.Room(string(d.Dir), bundle.BytesMax); err != nil {
+	if err := durable.CheckFreeSpace(string(svc.Dir), bundle.BytesMax); err != nil {
 		return Received{}, refusef("%w", err)
 	}
 	flags := os.O_CREATE | os.O_RDWR
 	if p.Offset == 0 {
 		flags |= os.O_TRUNC
 	}
-	f, err := os.OpenFile(d.Dir.Path("incoming"), flags, 0o600)
+	f, err := os.OpenFile(svc.Dir.Path("incoming"), flags, 0o600)
 	if err != nil {
 		return Received{}, err
 	}
-	defer func() { _ = f.Close() }() // what did not reach the file fails the check
+	defer func() { _ = f.Close() }() // a lost write makes the verification fail
 	size := p.Offset + int64(len(p.Data))
 	if have, err := f.Seek(0, io.SeekEnd); err != nil || have != p.Offset || size > bundle.BytesMax {
-		return Received{}, refusef("a piece at %d does not follow the %d bytes that have come, or the bundle is too large", p.Offset, have)
+		return Received{}, refusef(
+			"a piece at %d does not follow the %d bytes that have come, or the bundle is too large", p.Offset, have)
 	}
 	if _, err := f.Write(p.Data); err != nil || !p.Last {
 		return Received{}, err
 	}
-	defer func() { _ = os.Remove(f.Name()) }() // else the next one replaces it
-	if _, err := d.open(f, size); err != nil {
+	defer func() { _ = os.Remove(f.Name()) }() // on failure, the next upload replaces the file
+	if _, err := svc.open(f, size); err != nil {
 		return Received{}, refusef("%w", err)
 	}
-	ref, err := d.Put(io.NewSectionReader(f, 0, size))
+	ref, err := svc.Put(io.NewSectionReader(f, 0, size))
 	return Received{ref.String()}, err
 }
 
-func (d *Service) open(r io.ReaderAt, size int64) (*bundle.Bundle, error) {
-	b, err := bundle.Open(r, size, d.Keys())
+func (svc *Service) open(r io.ReaderAt, size int64) (*bundle.Bundle, error) {
+	b, err := bundle.Open(r, size, svc.Keys())
 	if errors.Is(err, bundle.ErrSigner) {
-		err = fmt.Errorf("%w; if that is the key of your releases, list it in upgrade.keys of %s/%s and reload", err, d.Site, d.Node)
+		err = fmt.Errorf("%w; if that is the key of your releases, list it in upgrade.keys of %s/%s and reload", err,
+			svc.Site, svc.Node)
 	}
 	return b, err
 }
 
-// Check hands use a bundle that is here, whole, and signed by a key of this node.
-func (d *Service) Check(ref blob.Ref, use func(*bundle.Bundle) error) error {
-	f, err := d.Open(ref)
+// Check verifies that a bundle is stored locally, complete, and signed by a key that this node trusts. It then passes
+// the bundle to use.
+func (svc *Service) Check(ref blob.Ref, use func(*bundle.Bundle) error) error {
+	f, err := svc.Open(ref)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = f.Close() }() // only read
-	b, err := d.open(f, ref.Size)
+	defer func() { _ = f.Close() }() // the file is read-only
+	b, err := svc.open(f, ref.Size)
 	if err != nil {
 		return err
 	}
@@ -129,8 +132,8 @@ type Request struct {
 	Targets []string `json:"targets,omitempty" maxItems:"1024" doc:"only these sites and those below them"`
 }
 
-// Order checks what can be known here, and issues the order.
-func (d *Service) Order(ctx context.Context, r Request) (Status, error) {
+// Order validates a request as far as this site can, and issues the order.
+func (svc *Service) Order(ctx context.Context, r Request) (Status, error) {
 	if err := r.check(); err != nil {
 		return Status{}, err
 	}
@@ -139,33 +142,34 @@ func (d *Service) Order(ctx context.Context, r Request) (Status, error) {
 	}
 	o := Order{Terms: r.Terms, Bundles: map[string]blob.Ref{}}
 	for _, name := range r.Bundles {
-		if err := d.include(&o, name); err != nil {
+		if err := svc.addBundle(&o, name); err != nil {
 			return Status{}, refusef("%w", err)
 		}
 	}
-	_, fits := o.Bundles[runtime.GOARCH]
+	_, hasBundle := o.Bundles[runtime.GOARCH]
 	switch {
-	case len(r.Targets) > 0: // each of their nodes speaks for itself
-		o.Below = true
-	case !fits:
-		return Status{}, refusef("the bundle is for %s, this machine is %s", strings.Join(slices.Sorted(maps.Keys(o.Bundles)), ", "), runtime.GOARCH)
+	case len(r.Targets) > 0: // each target's nodes check their own architecture
+		o.IncludeSubtree = true
+	case !hasBundle:
+		return Status{}, refusef("the bundle is for %s, this machine is %s",
+			strings.Join(slices.Sorted(maps.Keys(o.Bundles)), ", "), runtime.GOARCH)
 	}
-	subtree, err := d.Subtree(ctx)
+	subtree, err := svc.Subtree(ctx)
 	if err != nil {
 		return Status{}, err
 	}
-	if err := d.checkDirection(o, r.Targets, subtree); err != nil {
+	if err := svc.checkDirection(o, r.Targets, subtree); err != nil {
 		return Status{}, err
 	}
-	return d.publish(ctx, o, r.Targets)
+	return svc.publish(ctx, o, r.Targets)
 }
 
-func (d *Service) include(o *Order, name string) error {
+func (svc *Service) addBundle(o *Order, name string) error {
 	ref, err := blob.ParseRef(name)
 	if err != nil {
 		return err
 	}
-	return d.Check(ref, func(b *bundle.Bundle) error {
+	return svc.Check(ref, func(b *bundle.Bundle) error {
 		if o.Version != "" && o.Version != b.Version {
 			return fmt.Errorf("the bundles are of two versions, %s and %s", o.Version, b.Version)
 		}
@@ -174,42 +178,46 @@ func (d *Service) include(o *Order, name string) error {
 	})
 }
 
-// Cancel calls off what is ordered for this site and those below. A node that has begun its trial finishes it.
-func (d *Service) Cancel(ctx context.Context) (Status, error) {
-	return d.publish(ctx, Order{Terms: Terms{Below: true}}, nil)
+// Cancel cancels the upgrades ordered for this site and those below. A node that has begun its trial finishes it.
+func (svc *Service) Cancel(ctx context.Context) (Status, error) {
+	return svc.publish(ctx, Order{Terms: Terms{IncludeSubtree: true}}, nil)
 }
 
-func (d *Service) publish(ctx context.Context, o Order, targets []string) (Status, error) {
-	nodes, err := d.Subtree(ctx)
+func (svc *Service) publish(ctx context.Context, o Order, targets []string) (Status, error) {
+	nodes, err := svc.Subtree(ctx)
 	if err != nil {
 		return Status{}, err
 	}
 	draft := issue.Draft{Kind: documentKind, Name: documentName}
 	for _, site := range targets {
 		if !slices.ContainsFunc(nodes, func(p Progress) bool { return p.Site == site }) {
-			return Status{}, refusef("%q is no site at or below %s", site, d.Site)
+			return Status{}, refusef("%q is no site at or below %s", site, svc.Site)
 		}
 		draft.Targets = append(draft.Targets, identity.Site(site))
 	}
-	known, err := d.orders(func(*Standing) bool { return true })
+	known, err := svc.orders(func(*StoredOrder) bool { return true })
 	if err != nil {
 		return Status{}, err
 	}
+	// The ID is the current time, raised above all known IDs. after records the orders of higher sites that this site
+	// knows, by issuer.
 	o.ID = time.Now().UnixNano()
 	after := map[string]int64{}
 	for _, k := range known {
-		if o.ID = max(o.ID, k.ID+1); !k.own {
+		o.ID = max(o.ID, k.ID+1)
+		if !k.own {
 			after[k.Issuer] = k.ID
 		}
 	}
-	if draft.Body, err = json.Marshal(document{o, after}); err != nil {
+	draft.Body, err = json.Marshal(document{o, after})
+	if err != nil {
 		return Status{}, err
 	}
-	if _, err := d.Publisher.Issue(ctx, draft); err != nil {
+	if _, err := svc.Publisher.Issue(ctx, draft); err != nil {
 		return Status{}, err
 	}
-	if err := d.Catchup(ctx); err != nil {
+	if err := svc.Catchup(ctx); err != nil {
 		return Status{}, err
 	}
-	return d.Status(ctx)
+	return svc.Status(ctx)
 }

@@ -14,54 +14,65 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The document that carries a site's order.
+// These constants identify and limit the document that carries a site's order.
 const (
 	documentKind  = "upgrade"
 	documentName  = "program"
 	orderBytesMax = 4 << 10
 )
 
-// Standing is an order as the ledger holds it.
-type Standing struct {
+// StoredOrder is an order as stored in the ledger.
+type StoredOrder struct {
 	Order
 	Issuer string
-	own    bool // of this site
+	own    bool // issued by this site
 	header *wire.Document
 
-	after     map[string]int64 // see document; nil: of an earlier release
-	received  int64            // by this site
-	outranked int64            // the latest ID among the orders of lower sites that it goes before
+	// IDs of the higher sites' orders that the issuer knew, by issuer; nil: issued by an earlier release
+	after     map[string]int64
+	received  int64 // when this site received it
+	outranked int64 // highest ID among the lower sites' orders that it overrides
 }
 
-func (d *Service) concerns(o *Standing, site identity.Site) bool {
-	return issue.Meant(d.Tree, o.header, site) && (o.Below || o.Issuer == site.String())
+// concerns reports whether an order applies to site: the document must be addressed to it, and the order must either
+// include the subtree or be the site's own.
+func (svc *Service) concerns(o *StoredOrder, site identity.Site) bool {
+	return issue.AppliesTo(svc.Tree, o.header, site) && (o.IncludeSubtree || o.Issuer == site.String())
 }
 
-// newest returns the one that counts of the orders that are wanted; nil = none.
-func (d *Service) newest(wanted func(*Standing) bool) (*Standing, error) {
-	list, err := d.orders(wanted)
-	return choose(list), err
+// effectiveOrder returns the order that applies among those that wanted accepts, or nil if there is none.
+func (svc *Service) effectiveOrder(wanted func(*StoredOrder) bool) (*StoredOrder, error) {
+	list, err := svc.orders(wanted)
+	return selectOrder(list), err
 }
 
-// orders lists those that are wanted. That of a former parent counts for nothing, nor does its date.
-func (d *Service) orders(wanted func(*Standing) bool) (found []*Standing, err error) {
-	err = d.Ledger.View(func(b *bbolt.Bucket) error {
+// orders lists the orders that wanted accepts. An order of a former parent is ignored entirely, including its date.
+func (svc *Service) orders(wanted func(*StoredOrder) bool) (found []*StoredOrder, err error) {
+	err = svc.Ledger.View(func(b *bbolt.Bucket) error {
 		docs, err := issue.Documents(b)
 		for _, doc := range docs {
 			h := doc.GetHeader()
-			if h.GetKind() != documentKind || h.GetBodySize() > orderBytesMax || !d.Tree.Contains(identity.Site(h.GetIssuer()), d.Site) {
+			if h.GetKind() != documentKind || h.GetBodySize() > orderBytesMax ||
+				!svc.Tree.Contains(identity.Site(h.GetIssuer()), svc.Site) {
 				continue
 			}
-			body, err := issue.Body(b, d.Sealer, doc)
+			body, err := issue.Body(b, svc.Sealer, doc)
 			if err != nil {
 				return err
 			}
-			o := &Standing{Issuer: h.GetIssuer(), own: h.GetIssuer() == d.Site.String(), header: h, received: doc.GetReceived()}
-			var read document
-			if json.Unmarshal(body, &read) != nil {
+			o := &StoredOrder{
+				Issuer:   h.GetIssuer(),
+				own:      h.GetIssuer() == svc.Site.String(),
+				header:   h,
+				received: doc.GetReceived(),
+			}
+			var decoded document
+			if json.Unmarshal(body, &decoded) != nil {
 				continue
 			}
-			if o.Order, o.after = read.Order, read.After; wanted(o) {
+			o.Order = decoded.Order
+			o.after = decoded.After
+			if wanted(o) {
 				found = append(found, o)
 			}
 		}
@@ -70,14 +81,14 @@ func (d *Service) orders(wanted func(*Standing) bool) (found []*Standing, err er
 	return found, err
 }
 
-// Standing is the newest order that concerns this site.
-func (d *Service) Standing() (*Standing, error) {
-	return d.newest(func(o *Standing) bool { return d.concerns(o, d.Site) })
+// StoredOrder returns the order that applies to this site, or nil if there is none.
+func (svc *Service) StoredOrder() (*StoredOrder, error) {
+	return svc.effectiveOrder(func(o *StoredOrder) bool { return svc.concerns(o, svc.Site) })
 }
 
 // OrderIDs returns the ID of each order in the ledger, by issuer.
-func (d *Service) OrderIDs() (map[string]int64, error) {
-	orders, err := d.orders(func(*Standing) bool { return true })
+func (svc *Service) OrderIDs() (map[string]int64, error) {
+	orders, err := svc.orders(func(*StoredOrder) bool { return true })
 	ids := map[string]int64{}
 	for _, o := range orders {
 		ids[o.Issuer] = o.ID
@@ -85,22 +96,23 @@ func (d *Service) OrderIDs() (map[string]int64, error) {
 	return ids, err
 }
 
-// Changed is closed with the next document.
-func (d *Service) Changed() <-chan struct{} { return d.Ledger.WatchTopic(issue.TopicDocuments) }
+// Changed returns a channel that is closed when the next document is committed.
+func (svc *Service) Changed() <-chan struct{} { return svc.Ledger.WatchTopic(issue.TopicDocuments) }
 
-// progress fills in what nodes have told of an order. A document's state knows three stages, so its reason begins with ours.
-func (d *Service) progress(o *Standing, nodes []Progress) error {
-	return d.Ledger.View(func(b *bbolt.Bucket) error {
-		states, err := issue.States(b, d.Sealer, issue.KeyOf(o.header))
-		told := map[[2]string]string{}
+// fillProgress fills in the stages that nodes have reported for an order. A document's state has only three values, so
+// the upgrade stage is stored as a prefix of its reason.
+func (svc *Service) fillProgress(o *StoredOrder, nodes []Progress) error {
+	return svc.Ledger.View(func(b *bbolt.Bucket) error {
+		states, err := issue.States(b, svc.Sealer, issue.KeyOf(o.header))
+		reported := map[[2]string]string{}
 		for _, s := range states {
 			if s.GetVersion() == o.header.GetVersion() {
-				told[[2]string{s.GetSite(), s.GetNode()}] = s.GetReason()
+				reported[[2]string{s.GetSite(), s.GetNode()}] = s.GetReason()
 			}
 		}
 		for i := range nodes {
 			p := &nodes[i]
-			p.Stage, p.Detail, _ = strings.Cut(told[[2]string{p.Site, p.Node}], ": ")
+			p.Stage, p.Detail, _ = strings.Cut(reported[[2]string{p.Site, p.Node}], ": ")
 			if !slices.Contains([]string{Fetching, Ready, Trying, Done, Failed}, p.Stage) {
 				p.Stage = Unknown
 			}
@@ -110,19 +122,20 @@ func (d *Service) progress(o *Standing, nodes []Progress) error {
 	})
 }
 
-// Nodes tells how far this site's nodes are.
-func (d *Service) Nodes(ctx context.Context, o *Standing) ([]Progress, error) {
-	if err := d.Catchup(ctx); err != nil {
+// Nodes returns the progress of this site's nodes.
+func (svc *Service) Nodes(ctx context.Context, o *StoredOrder) ([]Progress, error) {
+	if err := svc.Catchup(ctx); err != nil {
 		return nil, err
 	}
-	nodes := d.Members()
-	return nodes, d.progress(o, nodes)
+	nodes := svc.Members()
+	return nodes, svc.fillProgress(o, nodes)
 }
 
-// Tell puts this node's stage into the ledger, unless it stands there.
-func (d *Service) Tell(ctx context.Context, o *Standing, stage, detail string) error {
-	reason, self := wire.Clip(stage+": "+detail), []Progress{{Site: d.Site.String(), Node: d.Node}}
-	if err := d.progress(o, self); err != nil || self[0].Stage+": "+self[0].Detail == reason {
+// ReportStage writes this node's stage to the ledger, unless it is already stored there.
+func (svc *Service) ReportStage(ctx context.Context, o *StoredOrder, stage, detail string) error {
+	reason := wire.Clip(stage + ": " + detail)
+	self := []Progress{{Site: svc.Site.String(), Node: svc.Node}}
+	if err := svc.fillProgress(o, self); err != nil || self[0].Stage+": "+self[0].Detail == reason {
 		return err
 	}
 	state := wire.StateReceived
@@ -132,10 +145,16 @@ func (d *Service) Tell(ctx context.Context, o *Standing, stage, detail string) e
 	case Failed:
 		state = wire.StateRefused
 	}
-	return d.Reporter.Report(ctx, issue.Report{Key: issue.KeyOf(o.header), Version: o.header.GetVersion(), State: state, Reason: reason, At: time.Now()})
+	return svc.Reporter.Report(ctx, issue.Report{
+		Key:     issue.KeyOf(o.header),
+		Version: o.header.GetVersion(),
+		State:   state,
+		Reason:  reason,
+		At:      time.Now(),
+	})
 }
 
-// Status is how an upgrade stands.
+// Status is the state of an upgrade.
 type Status struct {
 	Version string     `json:"version" doc:"empty: none is ordered"`
 	Issuer  string     `json:"issuer,omitempty"`
@@ -143,7 +162,7 @@ type Status struct {
 	Nodes   []Progress `json:"nodes"`
 }
 
-// Ended tells whether every site is done, or has stopped at a failure.
+// Ended reports whether every site is done, or has stopped at a failure.
 func (s Status) Ended() bool {
 	halted := map[string]bool{}
 	for _, p := range s.Nodes {
@@ -153,15 +172,20 @@ func (s Status) Ended() bool {
 }
 
 // Status lists every node at and below this site that the newest order concerns.
-func (d *Service) Status(ctx context.Context) (Status, error) {
-	o, err := d.newest(func(o *Standing) bool { return o.Below || o.own })
+func (svc *Service) Status(ctx context.Context) (Status, error) {
+	o, err := svc.effectiveOrder(func(o *StoredOrder) bool { return o.IncludeSubtree || o.own })
 	if err != nil || o == nil {
 		return Status{Nodes: []Progress{}}, err
 	}
-	nodes, err := d.Subtree(ctx)
+	nodes, err := svc.Subtree(ctx)
 	if err != nil {
 		return Status{}, err
 	}
-	nodes = slices.DeleteFunc(nodes, func(p Progress) bool { return !d.concerns(o, identity.Site(p.Site)) })
-	return Status{Version: o.Version, Issuer: o.Issuer, Ordered: time.Unix(0, o.ID), Nodes: nodes}, d.progress(o, nodes)
+	nodes = slices.DeleteFunc(nodes, func(p Progress) bool { return !svc.concerns(o, identity.Site(p.Site)) })
+	return Status{
+		Version: o.Version,
+		Issuer:  o.Issuer,
+		Ordered: time.Unix(0, o.ID),
+		Nodes:   nodes,
+	}, svc.fillProgress(o, nodes)
 }

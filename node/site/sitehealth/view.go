@@ -56,20 +56,37 @@ var titles = map[string]api.Wording{
 	"midstream":        {ZH: "会话缺少握手", EN: "sessions without a handshake"},
 }
 
-// Title names a problem or a health check.
+// Title returns the display name of a problem or a health check.
 func Title(id string) api.Wording { return cmp.Or(titles[id], api.Wording{ZH: id, EN: id}) }
 
-// View is a report, which may be nil, as the API shows it. A site that is not reached is unknown, unless its last word was that it is stuck.
+// View converts a report, which may be nil, to its API form. An unreachable site is unknown, unless its last report
+// said that it is stuck (cannot deliver its alerts). A site that has sent no full report is also unknown, unless it has
+// a problem worse than a warning.
 func View(h *wire.SiteHealth, reached bool) api.SiteHealth {
 	out := api.SiteHealth{
-		State: api.SiteOK, Reported: h.GetEnforcement() != "", Stale: h != nil && !reached, Waiting: h.GetWaiting(), Captures: int(h.GetCaptures()), Inputs: int(h.GetInputs()),
-		Rules: int(h.GetRules()), Indicators: int(h.GetIndicators()), Blocked: int(h.GetBlocked()), Enforcement: api.SiteUnknown, Problems: []api.SiteProblem{},
+		State:       api.SiteOK,
+		Reported:    h.GetEnforcement() != "",
+		Stale:       h != nil && !reached,
+		Waiting:     h.GetWaiting(),
+		Captures:    int(h.GetCaptures()),
+		Inputs:      int(h.GetInputs()),
+		Rules:       int(h.GetRules()),
+		Indicators:  int(h.GetIndicators()),
+		Blocked:     int(h.GetBlocked()),
+		Enforcement: api.SiteUnknown,
+		Problems:    []api.SiteProblem{},
 	}
 	if slices.Contains([]string{EnforcementOn, EnforcementOff, EnforcementFailing}, h.GetEnforcement()) {
 		out.Enforcement = h.GetEnforcement()
 	}
-	for _, p := range worst(slices.Clone(h.GetProblems())) {
-		out.Problems = append(out.Problems, api.SiteProblem{ID: p.Id, Level: known(p.Level), Node: p.Node, Title: Title(p.Id), Detail: p.Detail})
+	for _, p := range worstProblems(slices.Clone(h.GetProblems())) {
+		out.Problems = append(out.Problems, api.SiteProblem{
+			ID:     p.Id,
+			Level:  normalizeLevel(p.Level),
+			Node:   p.Node,
+			Title:  Title(p.Id),
+			Detail: p.Detail,
+		})
 	}
 	if len(out.Problems) > 0 && out.Problems[0].Level != api.SiteWarning {
 		out.State = out.Problems[0].Level
@@ -80,12 +97,14 @@ func View(h *wire.SiteHealth, reached bool) api.SiteHealth {
 	return out
 }
 
-// Has tells whether a site has one of these problems now.
-func Has(h api.SiteHealth, ids ...string) bool {
-	return !h.Stale && slices.ContainsFunc(h.Problems, func(p api.SiteProblem) bool { return slices.Contains(ids, p.ID) })
+// HasProblem reports whether a site currently has one of these problems.
+func HasProblem(h api.SiteHealth, ids ...string) bool {
+	return !h.Stale &&
+		slices.ContainsFunc(h.Problems, func(p api.SiteProblem) bool { return slices.Contains(ids, p.ID) })
 }
 
-// Describe says in one line what waits at a site, and its problems that are wanted.
+// Describe returns one line with the problems of a site that wanted accepts, and the number of alerts waiting for its
+// ledger.
 func Describe(h api.SiteHealth, wanted func(api.SiteProblem) bool) api.Wording {
 	var zh, en []string
 	for _, p := range h.Problems {
@@ -95,47 +114,53 @@ func Describe(h api.SiteHealth, wanted func(api.SiteProblem) bool) api.Wording {
 		if detail := cmp.Or(p.Detail, map[string]string{NodeDown: p.Node, NodeSilent: p.Node}[p.ID]); detail != "" {
 			p.Title = api.Wordingf("%[1]s：%[3]s", "%[2]s: %[3]s", p.Title.ZH, p.Title.EN, errors.New(detail))
 		}
-		zh, en = append(zh, p.Title.ZH), append(en, p.Title.EN)
+		zh = append(zh, p.Title.ZH)
+		en = append(en, p.Title.EN)
 		if p.ID == Ledger && h.Waiting > 0 {
-			zh, en = append(zh, fmt.Sprintf("%d 条告警等待入库", h.Waiting)), append(en, fmt.Sprintf("%d alerts wait", h.Waiting))
+			zh = append(zh, fmt.Sprintf("%d 条告警等待入库", h.Waiting))
+			en = append(en, fmt.Sprintf("%d alerts wait", h.Waiting))
 		}
 	}
 	return api.Wording{ZH: strings.Join(zh, "；"), EN: strings.Join(en, "; ")}
 }
 
-// AtLevel chooses the problems of some levels, for Describe.
+// AtLevel returns a filter for Describe that accepts the problems of the given levels.
 func AtLevel(levels ...string) func(api.SiteProblem) bool {
 	return func(p api.SiteProblem) bool { return slices.Contains(levels, p.Level) }
 }
 
-// Below is the sites below one, by what is wrong with them. A site may be in several lists.
-type Below struct {
-	Count                                        int
-	Stuck, Blind, CannotBlock, KeysWait, Unknown []api.TopologySite
-	Sensing, Blocking                            int // sites that have a source, and that enforce block lists
+// SubtreeHealth groups the sites below a site by their problems. A site may be in several lists. A stuck site cannot
+// deliver its alerts, and at a blind site attacks go unnoticed.
+type SubtreeHealth struct {
+	Count                                               int
+	Stuck, Blind, CannotBlock, KeysNotReplaced, Unknown []api.TopologySite
+	// WithDataSource counts the sites that have a capture or a log input, and Blocking those that enforce block lists.
+	WithDataSource, Blocking int
 }
 
-// Survey sorts the sites below the top of a tree. Third-party platforms report no health, and are left out.
-func Survey(tree api.TopologySite) (b Below) {
+// SummarizeSubtree classifies the sites below the top of a tree. Third-party platforms report no health, and are left
+// out.
+func SummarizeSubtree(tree api.TopologySite) (b SubtreeHealth) {
 	for s := range tree.All() {
-		if s.Site == tree.Site || s.Foreign {
+		if s.Site == tree.Site || s.ThirdParty {
 			continue
 		}
 		h := s.Health
 		b.Count++
-		for list, is := range map[*[]api.TopologySite]bool{
-			&b.Stuck:       h.State == api.SiteStuck,
-			&b.Blind:       !h.Stale && slices.ContainsFunc(h.Problems, AtLevel(api.SiteBlind)),
-			&b.CannotBlock: Has(h, BlockLists, Firewall),
-			&b.KeysWait:    Has(h, Keys),
-			&b.Unknown:     h.State == api.SiteUnknown,
+		// Each list is paired with the condition under which the site belongs in it.
+		for list, matches := range map[*[]api.TopologySite]bool{
+			&b.Stuck:           h.State == api.SiteStuck,
+			&b.Blind:           !h.Stale && slices.ContainsFunc(h.Problems, AtLevel(api.SiteBlind)),
+			&b.CannotBlock:     HasProblem(h, BlockLists, Firewall),
+			&b.KeysNotReplaced: HasProblem(h, Keys),
+			&b.Unknown:         h.State == api.SiteUnknown,
 		} {
-			if is {
+			if matches {
 				*list = append(*list, s)
 			}
 		}
 		if !h.Stale && h.Captures+h.Inputs > 0 {
-			b.Sensing++
+			b.WithDataSource++
 		}
 		if !h.Stale && h.Enforcement == EnforcementOn {
 			b.Blocking++
@@ -144,20 +169,23 @@ func Survey(tree api.TopologySite) (b Below) {
 	return b
 }
 
-// Name lists the first few sites, each with its problems that are wanted; nil wants none.
-func Name(sites []api.TopologySite, wanted func(api.SiteProblem) bool) api.Wording {
+// ListSites lists the first few sites, each with the problems that wanted accepts. If wanted is nil, no problems are
+// listed.
+func ListSites(sites []api.TopologySite, wanted func(api.SiteProblem) bool) api.Wording {
 	const namedMax = 5
 	var zh, en []string
 	for _, s := range sites[:min(len(sites), namedMax)] {
 		name := api.Wording{ZH: s.Site, EN: s.Site}
 		if wanted != nil {
-			why := Describe(s.Health, wanted)
-			name = api.Wording{ZH: s.Site + "（" + why.ZH + "）", EN: s.Site + " (" + why.EN + ")"}
+			problems := Describe(s.Health, wanted)
+			name = api.Wording{ZH: s.Site + "（" + problems.ZH + "）", EN: s.Site + " (" + problems.EN + ")"}
 		}
-		zh, en = append(zh, name.ZH), append(en, name.EN)
+		zh = append(zh, name.ZH)
+		en = append(en, name.EN)
 	}
 	if more := len(sites) - namedMax; more > 0 {
-		zh, en = append(zh, fmt.Sprintf("另有 %d 个", more)), append(en, fmt.Sprintf("and %d more", more))
+		zh = append(zh, fmt.Sprintf("另有 %d 个", more))
+		en = append(en, fmt.Sprintf("and %d more", more))
 	}
 	return api.Wording{ZH: strings.Join(zh, "、"), EN: strings.Join(en, ", ")}
 }

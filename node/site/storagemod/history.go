@@ -17,31 +17,44 @@ import (
 )
 
 const (
-	// sealRest follows each block of a segment that is written, so that commits find disk and processor free …
-	sealRest = 10 * time.Millisecond
-	// … unless more runs than this wait: then room in the state comes first.
-	sealHurry = 2
-	// fetchPace is what whole segments may take of the line between two nodes.
-	fetchPace = 50 << 20
-	// volumeShare is what history may take of its volume, in percent, unless history.quota says otherwise.
-	volumeShare = 70
+	// segmentBlockPause is the pause after writing each block of a segment, which leaves disk and CPU time for commits.
+	segmentBlockPause = 10 * time.Millisecond
+	// maxRunsBeforeNoPause is the number of waiting runs above which there is no pause, because freeing space in the
+	// state then takes priority.
+	maxRunsBeforeNoPause = 2
+	// fetchBytesPerSecond limits the bandwidth for fetching whole segments from another node.
+	fetchBytesPerSecond = 50 << 20
+	// defaultQuotaPercent is the part of its volume that the archive may use, unless history.quota is set.
+	defaultQuotaPercent = 70
 )
 
-// openHistory opens the archive, serves it to the site's other nodes, and makes what moves closed runs into it.
+// openHistory opens the archive, serves it to the site's other nodes, and creates the archiver. The archiver moves
+// closed runs, which are finished sequences of records, from the ledger's state into archive segments.
 func (m *Module) openHistory() (err error) {
-	if m.Codec, err = journal.NewCodec(); err != nil {
+	m.Codec, err = journal.NewCodec()
+	if err != nil {
 		return err
 	}
-	asked := fetch.NewClient(fetch.Config{BytesPerSecond: fetchPace, Nodes: m.mesh.Helpers, Open: func(ctx context.Context, node string) (net.Conn, error) {
-		return m.mesh.OpenNode(ctx, node, link.KindSegment)
-	}})
-	if m.Archive, err = archive.Open(archive.Config{Dir: filepath.Join(m.Config.Data, format.ArchiveDir), Sealer: m.Cred.Sealer, Source: asked, Rest: m.sealRest}); err != nil {
+	client := fetch.NewClient(fetch.Config{
+		BytesPerSecond: fetchBytesPerSecond,
+		Nodes:          m.mesh.LivePeers,
+		Open: func(ctx context.Context, node string) (net.Conn, error) {
+			return m.mesh.OpenNode(ctx, node, link.KindSegment)
+		},
+	})
+	m.Archive, err = archive.Open(archive.Config{
+		Dir:    filepath.Join(m.Config.Data, format.ArchiveDir),
+		Sealer: m.Cred.Sealer,
+		Source: client,
+		Rest:   m.blockPause,
+	})
+	if err != nil {
 		return err
 	}
-	given := fetch.NewServer(m.Archive)
+	server := fetch.NewServer(m.Archive)
 	m.mesh.Link.Handle(link.KindSegment, func(ctx context.Context, s *link.Stream) {
-		if err := given.Serve(ctx, s); err != nil {
-			m.Log.Debug("a node asked for a segment in vain", "peer", s.Peer().String(), "error", err)
+		if err := server.Serve(ctx, s); err != nil {
+			m.Log.Debug("a node's segment request failed", "peer", s.Peer().String(), "error", err)
 		}
 	})
 	quota := uint64(m.Config.History.QuotaBytes)
@@ -50,19 +63,30 @@ func (m *Module) openHistory() (err error) {
 		if err != nil {
 			return err
 		}
-		quota = size / 100 * volumeShare
+		quota = size / 100 * defaultQuotaPercent
 	}
 	m.History = archiver.New(archiver.Config{
-		Site: m.Site, Node: m.Config.Node, Ledger: m.Table(schema.TableJournal), Archive: m.Archive, Sealer: m.Cred.Sealer, Codec: m.Codec,
-		Leads: m.Cluster.IsLeader, Voters: m.mesh.Voters, Top: func() bool { return m.Parent() == nil }, Child: m.mesh.ChildOf, Fresh: m.Cluster.Catchup,
-		Keep: archiver.Keep{Days: m.Config.History.Days, Bytes: quota}, Clock: m.Clock, Logger: m.Log.With("part", "history"),
+		Site:        m.Site,
+		Node:        m.Config.Node,
+		Ledger:      m.Table(schema.TableJournal),
+		Archive:     m.Archive,
+		Sealer:      m.Cred.Sealer,
+		Codec:       m.Codec,
+		IsLeader:    m.Cluster.IsLeader,
+		Voters:      m.mesh.Voters,
+		IsTop:       func() bool { return m.Parent() == nil },
+		Child:       m.mesh.ChildOf,
+		ReadBarrier: m.Cluster.Catchup,
+		Retention:   archiver.Retention{Days: m.Config.History.Days, Bytes: quota},
+		Clock:       m.Clock,
+		Logger:      m.Log.With("part", "history"),
 	})
 	return nil
 }
 
-func (m *Module) sealRest() time.Duration {
-	if m.History.Stats().Waiting > sealHurry {
+func (m *Module) blockPause() time.Duration {
+	if m.History.Stats().Waiting > maxRunsBeforeNoPause {
 		return 0
 	}
-	return sealRest
+	return segmentBlockPause
 }

@@ -1,4 +1,5 @@
-// Package storagemod opens what lies around the ledger: the archive of its history, the queue into it, and the store of observations.
+// Package storagemod opens the storage around the ledger: the archive of its history, its ingest queue, and the
+// observation store.
 package storagemod
 
 import (
@@ -19,7 +20,7 @@ type Module struct {
 
 	Archive  *archive.Archive
 	spool    *ingest.Spool  // records that wait for a quorum
-	OldSpool *migrate.Spool // the same, left by an earlier release
+	OldSpool *migrate.Spool // a spool left by an earlier release
 }
 
 // New returns the module, not yet open.
@@ -30,20 +31,39 @@ func (m *Module) Spec() module.Spec { return module.Spec{Name: "storage", Open: 
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
-	for _, open := range []func() error{m.openHistory, m.openShelves, m.openIntake, m.openOldSpool} {
+	for _, open := range []func() error{m.openHistory, m.openObservations, m.openIntake, m.openOldSpool} {
 		if err := open(); err != nil {
 			return err
 		}
 	}
 	m.Lifecycle.Add(
-		lifecycle.Service{Name: "history", Order: 50, Budget: 3 * time.Second, Run: m.History.Run, Restart: true, Why: "it proposes, and asks other nodes"},
 		lifecycle.Service{
-			Name: "intake", Order: 90, Budget: 4 * time.Second, Run: m.Intake.Run, Drain: m.Intake.Drain, Close: m.spool.Close,
-			Why: "what was detected reaches the ledger or the disk before the ledger stops",
+			Name:    "history",
+			Order:   50,
+			Budget:  3 * time.Second,
+			Run:     m.History.Run,
+			Restart: true,
+			Why:     "it proposes, and asks other nodes",
 		},
-		lifecycle.Service{Name: "migrated spool", Order: 100, Budget: 3 * time.Second, Run: m.OldSpool.Run, Restart: true, Why: "it proposes"},
+		lifecycle.Service{
+			Name:   "intake",
+			Order:  90,
+			Budget: 4 * time.Second,
+			Run:    m.Intake.Run,
+			Drain:  m.Intake.Drain,
+			Close:  m.spool.Close,
+			Why:    "what was detected reaches the ledger or the disk before the ledger stops",
+		},
+		lifecycle.Service{
+			Name:    "migrated spool",
+			Order:   100,
+			Budget:  3 * time.Second,
+			Run:     m.OldSpool.Run,
+			Restart: true,
+			Why:     "it proposes",
+		},
 	)
-	m.countStorage()
+	m.registerMetrics()
 	m.Health.Add("ledger", m.checkLedger)
 	m.Health.Add("history", m.checkHistory)
 	m.Health.Add("intake", m.checkIntake)

@@ -10,34 +10,46 @@ import (
 	"fengsui/node/infra/limits"
 )
 
-// keptBlob is a blob that lies in the library or the ledger; nil for any other.
-func (t *Tree) keptBlob(ref blob.Ref) []byte {
-	if body := t.KeptBlob(ref); body != nil {
+// localBlob returns a blob that a module or the ledger holds, or nil.
+func (t *Tree) localBlob(ref blob.Ref) []byte {
+	if body := t.Hooks.KeptBlob(ref); body != nil {
 		return body
 	}
-	return t.PolicyStore().Kept(ref)
+	return t.PolicyStore().FindBody(ref)
 }
 
 func (t *Tree) openBlobs() (err error) {
 	t.Blobs, err = blob.NewStore(blob.Config{
-		Site: t.Site, Dir: filepath.Join(t.Config.Data, "blobs"), Sealer: t.Cred.Sealer, Leads: t.Cluster.IsLeader, Sources: t.blobSources,
-		Kept: t.keptBlob, BytesMax: int64(t.Limits.Of(limits.BlobCache)), Logger: t.Log.With("part", "blobs"),
+		Site:     t.Site,
+		Dir:      filepath.Join(t.Config.Data, "blobs"),
+		Sealer:   t.Cred.Sealer,
+		Leads:    t.Cluster.IsLeader,
+		Sources:  t.blobSources,
+		Kept:     t.localBlob,
+		BytesMax: int64(t.Limits.Value(limits.BlobCache)),
+		Logger:   t.Log.With("part", "blobs"),
 	})
 	if err == nil {
 		t.Serve(link.KindBlob, t.Blobs.Serve)
-		t.Limits.Watch(limits.BlobCache, t.Blobs.Use)
+		t.Limits.Watch(limits.BlobCache, t.Blobs.Usage)
 	}
 	return err
 }
 
-// blobSources lets the leader alone ask the parent, and only for what no node of the site has.
+// blobSources lists where to fetch a blob. Only the leader asks the parent, and only after the site's own nodes.
 func (t *Tree) blobSources() (list []blob.Source) {
 	leader, _ := t.Cluster.Leader()
-	for _, node := range t.living() {
-		list = append(list, blob.Source{Relay: node == leader, Open: func(ctx context.Context) (net.Conn, error) { return t.mesh.OpenNode(ctx, node, link.KindBlob) }})
+	for _, node := range t.aliveNodes() {
+		list = append(list, blob.Source{
+			Relay: node == leader,
+			Open:  func(ctx context.Context) (net.Conn, error) { return t.mesh.OpenNode(ctx, node, link.KindBlob) },
+		})
 	}
 	if leader == t.Config.Node && t.Parent() != nil {
-		list = append(list, blob.Source{Relay: true, Open: func(ctx context.Context) (net.Conn, error) { return t.Up.Open(ctx, link.KindBlob) }})
+		list = append(list, blob.Source{
+			Relay: true,
+			Open:  func(ctx context.Context) (net.Conn, error) { return t.Up.Open(ctx, link.KindBlob) },
+		})
 	}
 	return list
 }

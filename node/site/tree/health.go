@@ -22,83 +22,88 @@ import (
 )
 
 const (
-	healthEvery    = 4 * time.Second
-	healthEveryMax = time.Minute // where looking is costly, as with a very long block list
-	healthAgeMax   = 3 * healthEveryMax
-	healthWait     = 2 * time.Second  // for another node, or the parent
-	followerEvery  = 10 * time.Second // a node that does not lead gathers the site's health only for its own views
-	leaderlessTell = 10 * time.Second
+	healthInterval           = 4 * time.Second
+	healthIntervalMax        = time.Minute // when a check is expensive, as with a very long block list
+	healthAgeMax             = 3 * healthIntervalMax
+	healthTimeout            = 2 * time.Second  // for another node, or the parent
+	followerHealthInterval   = 10 * time.Second // a follower gathers the site's health only for its own views
+	leaderlessReportInterval = 10 * time.Second
 )
 
-// sample is an encoded report with its time.
-type sample struct {
-	at      time.Time
-	encoded []byte
-	stuck   bool
+// healthSample is an encoded health report with its time.
+type healthSample struct {
+	at          time.Time
+	encoded     []byte
+	ledgerStuck bool
 }
 
-// reports is the health of this node and of its site, as last gathered.
-type reports struct{ node, site atomic.Pointer[sample] }
+// healthReports holds the latest health of this node and of its site.
+type healthReports struct{ node, site atomic.Pointer[healthSample] }
 
-// read returns nothing of a report that is no longer renewed: a node that hangs must not look well.
-func (s *sample) read() sample {
+// ifFresh returns the sample, or the zero value if it is stale, so that a hung node does not look healthy.
+func (s *healthSample) ifFresh() healthSample {
 	if s == nil || time.Since(s.at) > healthAgeMax {
-		return sample{}
+		return healthSample{}
 	}
 	return *s
 }
 
-func sampleOf(h *wire.SiteHealth) *sample {
+func sampleOf(h *wire.SiteHealth) *healthSample {
 	stuck := slices.ContainsFunc(h.Problems, func(p *wire.SiteProblem) bool { return p.Id == sitehealth.Ledger })
-	return &sample{time.Now(), register.EncodeHealth(h), stuck}
+	return &healthSample{time.Now(), register.EncodeHealth(h), stuck}
 }
 
-// watchHealth keeps the reports current until ctx ends. It needs no commit, so it goes on while the ledger is read-only.
+// watchHealth keeps the reports current until ctx ends. It needs no commit, so it continues while the ledger is
+// read-only.
 func (t *Tree) watchHealth(ctx context.Context) error {
 	var pacer sitehealth.Pacer
-	var gathered, told time.Time
+	var gatheredAt, reportedAt time.Time
 	for pause := time.Second; task.Sleep(ctx, pause); {
 		began := time.Now()
-		own := sitehealth.Merge(t.NodeHealth(ctx))
+		own := sitehealth.Merge(t.Hooks.NodeHealth(ctx))
 		t.health.node.Store(sampleOf(own))
-		pause = min(max(healthEvery, 20*time.Since(began)), healthEveryMax)
-		leaderless := t.leaderless()
-		if !t.Cluster.IsLeader() && !leaderless && time.Since(gathered) < followerEvery {
+		// Spend at most a twentieth of the time on checks, within the bounds of the interval.
+		pause = min(max(healthInterval, 20*time.Since(began)), healthIntervalMax)
+		leaderless := t.isLeaderless()
+		if !t.Cluster.IsLeader() && !leaderless && time.Since(gatheredAt) < followerHealthInterval {
 			continue
 		}
-		gathered = time.Now()
-		t.health.site.Store(sampleOf(pacer.Next(gathered, sitehealth.Merge(append([]*wire.SiteHealth{own}, t.healthOfFellows(ctx)...)...))))
-		if leaderless && time.Since(told) >= leaderlessTell && !slices.ContainsFunc(t.living(), func(node string) bool { return node < t.Config.Node }) {
-			told = time.Now()
+		gatheredAt = time.Now()
+		t.health.site.Store(sampleOf(pacer.Next(gatheredAt,
+			sitehealth.Merge(append([]*wire.SiteHealth{own}, t.healthOfOtherNodes(ctx)...)...))))
+		// Without a leader, the live node with the lowest name reports to the parent.
+		if leaderless && time.Since(reportedAt) >= leaderlessReportInterval &&
+			!slices.ContainsFunc(t.aliveNodes(), func(node string) bool { return node < t.Config.Node }) {
+			reportedAt = time.Now()
 			if err := t.reportHealth(ctx); err != nil {
-				t.Log.Debug("the parent has not heard that this site has no leader", "error", err)
+				t.Log.Debug("the parent could not be notified that this site has no leader", "error", err)
 			}
 		}
 	}
 	return nil
 }
 
-// leaderless tells that this node has known no leader for longer than an election takes.
-func (t *Tree) leaderless() bool { return t.Cluster.ReadOnly() != nil }
+// isLeaderless reports whether this node has known no leader for longer than an election takes.
+func (t *Tree) isLeaderless() bool { return t.Cluster.ReadOnly() != nil }
 
-func (t *Tree) healthOfFellows(ctx context.Context) []*wire.SiteHealth {
-	ctx, cancel := context.WithTimeout(ctx, healthWait)
+func (t *Tree) healthOfOtherNodes(ctx context.Context) []*wire.SiteHealth {
+	ctx, cancel := context.WithTimeout(ctx, healthTimeout)
 	defer cancel()
-	nodes := t.fellows()
+	nodes := t.otherNodes()
 	list := make([]*wire.SiteHealth, len(nodes))
 	var asking task.Group
 	for i, node := range nodes {
 		if !t.mesh.Alive(node) {
-			list[i] = sitehealth.Only(sitehealth.NodeDown, api.SiteDegraded, node)
+			list[i] = sitehealth.SingleProblem(sitehealth.NodeDown, api.SiteDegraded, node)
 			continue
 		}
-		list[i] = sitehealth.Only(sitehealth.NodeSilent, api.SiteUnknown, node)
+		list[i] = sitehealth.SingleProblem(sitehealth.NodeSilent, api.SiteUnknown, node)
 		asking.Go(func() {
 			conn, err := t.mesh.OpenNode(ctx, node, link.KindMember)
 			if err != nil {
 				return
 			}
-			encoded, _ := membership.AskHealth(ctx, conn) // nothing: it stays silent
+			encoded, _ := membership.AskHealth(ctx, conn) // on error, the node stays marked as silent
 			if h := register.DecodeHealth(encoded); h != nil {
 				list[i] = h
 			}
@@ -108,66 +113,73 @@ func (t *Tree) healthOfFellows(ctx context.Context) []*wire.SiteHealth {
 	return list
 }
 
-// reportHealth stands in for the heartbeat, which only a leader sends.
+// reportHealth sends the site's health to the parent in place of the heartbeat, which only a leader sends.
 func (t *Tree) reportHealth(ctx context.Context) error {
 	parent := t.uplinkParent()
 	if parent.Site == "" {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, 2*healthWait)
+	ctx, cancel := context.WithTimeout(ctx, 2*healthTimeout)
 	defer cancel()
 	s, err := uplink.Call(ctx, t.mesh.Link, parent, link.KindHealth)
 	if err != nil {
 		return err
 	}
-	return register.ReportHealth(ctx, s, t.Site, t.health.site.Load().read().encoded)
+	return register.ReportHealth(ctx, s, t.Site, t.health.site.Load().ifFresh().encoded)
 }
 
-// addHealth adds to a summary what only this node's memory has.
-func (t *Tree) addHealth(sum *wire.Summary) {
-	if t.health.node.Load().read().stuck {
-		t.Register.Refresh(sum)
+// addHealth adds to a summary the health data that exists only in this node's memory.
+func (t *Tree) addHealth(summary *wire.Summary) {
+	// A ledger that cannot commit holds only stale reports, so take the children's health from their live heartbeat
+	// sessions.
+	if t.health.node.Load().ifFresh().ledgerStuck {
+		t.Register.Refresh(summary)
 	}
-	for _, s := range sum.Sites[1:] {
-		if s.Parent == sum.Site && t.keyRefused(s.Site, s.Online, time.Unix(0, s.Since)) {
-			s.Health = register.EncodeHealth(sitehealth.Only(sitehealth.KeyRefused, api.SiteStuck, ""))
+	// The first entry is this site itself.
+	for _, s := range summary.Sites[1:] {
+		if s.Parent == summary.Site && t.isKeyRefused(s.Site, s.Online, time.Unix(0, s.Since)) {
+			s.Health = register.EncodeHealth(sitehealth.SingleProblem(sitehealth.KeyRefused, api.SiteStuck, ""))
 		}
 	}
 }
 
-// keyRefused tells whether an offline child goes on trying with a replaced key. In an ordinary change of keys the old one is refused only for a moment.
-func (t *Tree) keyRefused(child string, online bool, since time.Time) bool {
-	at := t.mesh.Auth.OldKey(identity.Site(child))
+// isKeyRefused reports whether an offline child keeps connecting with a replaced key. In a normal key change, the old
+// key is refused only briefly.
+func (t *Tree) isKeyRefused(child string, online bool, since time.Time) bool {
+	at := t.mesh.Auth.LastKeyRefusal(identity.Site(child))
 	return !online && time.Since(at) < time.Minute && at.Sub(since) > wire.HeartbeatLost
 }
 
-// checkSites is degraded for what degrades a site below and stops its alerts, blocks or change of keys. Blind spots are only named, as a node's own are.
+// checkSites is the health check of the sites below. It is degraded if one cannot deliver alerts, enforce blocks or
+// change its key. Sites with gaps in their monitoring ("blind") or of unknown health are only listed.
 func (t *Tree) checkSites(context.Context) (telemetry.State, string) {
-	view, _ := t.View() // a ledger that cannot be read is told of elsewhere
-	below, state := sitehealth.Survey(view), telemetry.OK
+	view, _ := t.View() // an unreadable ledger is reported elsewhere
+	below := sitehealth.SummarizeSubtree(view)
+	state := telemetry.OK
 	var parts []string
-	add := func(what string, is telemetry.State, sites []api.TopologySite, wanted func(api.SiteProblem) bool) {
+	add := func(label string, severity telemetry.State, sites []api.TopologySite, wanted func(api.SiteProblem) bool) {
 		if len(sites) > 0 {
-			parts, state = append(parts, what+": "+sitehealth.Name(sites, wanted).EN), max(state, is)
+			parts = append(parts, label+": "+sitehealth.ListSites(sites, wanted).EN)
+			state = max(state, severity)
 		}
 	}
 	add("stuck", telemetry.Degraded, below.Stuck, sitehealth.AtLevel(api.SiteStuck))
 	add("cannot block", telemetry.Degraded, below.CannotBlock, nil)
-	add("site key not replaced yet (see: fengsui site list)", telemetry.Degraded, below.KeysWait, nil)
+	add("site key not replaced yet (see: fengsui site list)", telemetry.Degraded, below.KeysNotReplaced, nil)
 	add("blind", telemetry.OK, below.Blind, nil)
 	add("unknown", telemetry.OK, below.Unknown, nil)
 	return state, strings.Join(parts, "; ")
 }
 
 func (t *Tree) checkKeys(context.Context) (telemetry.State, string) {
-	if why := t.Keys.Fault(); why != "" {
-		return telemetry.Degraded, why
+	if reason := t.Keys.LastError(); reason != "" {
+		return telemetry.Degraded, reason
 	}
 	return telemetry.OK, ""
 }
 
-// noQuorum tells that the site has lost its majority, as this node sees it.
-func (t *Tree) noQuorum() bool {
+// lacksQuorum reports whether the site has lost its quorum, as seen by this node.
+func (t *Tree) lacksQuorum() bool {
 	ro := t.Cluster.ReadOnly()
 	return ro != nil && errors.Is(ro.Err, cluster.ErrNoLeader)
 }

@@ -1,4 +1,5 @@
-// Package tree joins a site to its parent and its children, through the four interfaces: register, upload, issue and query.
+// Package tree joins a site to its parent and its children, through four protocols: register (enrolment and
+// heartbeats), upload (records going up), issue (policies going down) and query.
 package tree
 
 import (
@@ -28,7 +29,8 @@ import (
 	"fengsui/node/site/thirdparty"
 )
 
-// Tree is this site's place among sites. It serves the children and, on the leader, holds the uplink to the parent.
+// Tree connects this site to the tree of sites. It serves the children and, on the leader, holds the uplink to the
+// parent.
 type Tree struct {
 	*module.Host
 	mesh *mesh.Mesh
@@ -39,44 +41,57 @@ type Tree struct {
 	Publisher *issue.Publisher
 	Keys      *keyrotation.Manager
 	Planner   *reparent.Planner
-	Up        Upward
+	Up        UplinkState
 
 	Signatures *attest.Service
-	SignsEarly atomic.Bool // for tests: as if the node had run for a day
+	SignsEarly atomic.Bool // for tests: skips signingDelay
 
-	// Set by later modules.
-	Platforms *thirdparty.Gateway
-	Searcher  query.Searcher                           // answers queries; a module wraps the one that it finds here
-	Throttle  func(context.Context, net.Conn) net.Conn // limits bulk transfers to the parent
-	Role      func() string                            // what this node tells the others of itself
-	Vitals    func() api.Vitals
-	KeptBlob  func(blob.Ref) []byte // a blob that a module holds, or nil
+	Hooks Hooks
 
-	NodeHealth func(context.Context) *wire.SiteHealth // this node's part of the site's health
-	Holdings   func() *wire.Holdings                  // see query.HubConfig
-
-	health   reports
-	upload   *upload.Server
-	issue    *issue.Server
-	selector *reparent.ParentSelector
-	former   *formerRoots
-	uplinks  map[link.Kind]Uplink
+	health        healthReports
+	upload        *upload.Server
+	issue         *issue.Server
+	selector      *reparent.ParentSelector
+	former        *formerRoots
+	moduleUplinks map[link.Kind]Uplink
 
 	mu      sync.Mutex
-	ctx     context.Context // of the sessions served; nil before run and after it
+	ctx     context.Context // parent context of the served sessions; nil before and after run
 	serving sync.WaitGroup
+}
+
+// Hooks holds the dependencies that later modules provide.
+type Hooks struct {
+	// thirdpartymod sets this.
+	Platforms *thirdparty.Gateway
+
+	// searchmod sets these.
+	Searcher query.Searcher        // answers queries; triagemod and policymod wrap it
+	Holdings func() *wire.Holdings // see query.HubConfig
+
+	// sensormod sets this.
+	Throttle func(context.Context, net.Conn) net.Conn // limits bulk transfers to the parent
+
+	// threatintelmod sets this.
+	KeptBlob func(blob.Ref) []byte // returns a blob that the module holds, or nil
+
+	// doctormod sets these.
+	Role       func() string // returns the role that this node gossips to the others
+	Vitals     func() api.Vitals
+	NodeHealth func(context.Context) *wire.SiteHealth // this node's part of the site's health
 }
 
 // New returns the module, not yet open.
 func New(mesh *mesh.Mesh) *Tree {
 	t := &Tree{mesh: mesh}
-	t.uplinks, t.KeptBlob = map[link.Kind]Uplink{}, func(blob.Ref) []byte { return nil }
+	t.moduleUplinks = map[link.Kind]Uplink{}
+	t.Hooks.KeptBlob = func(blob.Ref) []byte { return nil }
 	return t
 }
 
 // Spec implements module.Module.
 func (t *Tree) Spec() module.Spec {
-	return module.Spec{Name: "cascade", Open: t.open}
+	return module.Spec{Name: "cascade", Hooks: &t.Hooks, Open: t.open}
 }
 
 func (t *Tree) open(h *module.Host) error {
@@ -85,14 +100,35 @@ func (t *Tree) open(h *module.Host) error {
 	if err := t.openServers(); err != nil {
 		return err
 	}
-	health := func() []byte { return t.health.node.Load().read().encoded }
-	t.Serve(link.KindMember, (&membership.Handler{Join: t.takeIn, Site: t.tellSite, Vitals: t.Vitals, Health: health}).Serve)
+	health := func() []byte { return t.health.node.Load().ifFresh().encoded }
+	t.Serve(link.KindMember,
+		(&membership.Handler{Join: t.admitNode, Site: t.siteStateFor, Vitals: t.Hooks.Vitals, Health: health}).Serve)
 	t.Lifecycle.Add(
-		lifecycle.Service{Name: "cascade", Order: 70, Budget: 3 * time.Second, Run: t.run, Why: "sessions end while the ledger still takes their last batch"},
-		lifecycle.Service{Name: "line", Order: 80, Budget: 2 * time.Second, Run: t.tellLine, Restart: true, Why: "it asks the cascade, and tells by gossip"},
-		lifecycle.Service{Name: "site health", Order: 505, Budget: time.Second, Run: t.watchHealth, Restart: true, Why: "services that stop are no fault to report"},
+		lifecycle.Service{
+			Name:   "cascade",
+			Order:  70,
+			Budget: 3 * time.Second,
+			Run:    t.run,
+			Why:    "sessions end while the ledger still takes their last batch",
+		},
+		lifecycle.Service{
+			Name:    "line",
+			Order:   80,
+			Budget:  2 * time.Second,
+			Run:     t.gossipNodeState,
+			Restart: true,
+			Why:     "it asks the cascade, and tells by gossip",
+		},
+		lifecycle.Service{
+			Name:    "site health",
+			Order:   505,
+			Budget:  time.Second,
+			Run:     t.watchHealth,
+			Restart: true,
+			Why:     "services that stop are no fault to report",
+		},
 	)
-	t.countTree()
+	t.registerMetrics()
 	t.Health.Add("parent", t.checkParent)
 	t.Health.Add("sites", t.checkSites)
 	t.Health.Add(sitehealth.Keys, t.checkKeys)
@@ -103,8 +139,9 @@ func (t *Tree) open(h *module.Host) error {
 // Uplink sends a module's data to the parent, over streams that open makes, until ctx ends.
 type Uplink func(ctx context.Context, parent identity.Site, open func(context.Context) (net.Conn, error)) error
 
-// Replicate gives a kind of stream to a module: serve takes it from children, and up runs on the leader. Call it from Open.
+// Replicate assigns a kind of stream to a module: serve handles it for children, and up runs on the leader. Call it
+// from Open.
 func (t *Tree) Replicate(kind link.Kind, serve func(context.Context, net.Conn, identity.Peer) error, up Uplink) {
 	t.Serve(kind, serve)
-	t.uplinks[kind] = up
+	t.moduleUplinks[kind] = up
 }

@@ -16,19 +16,22 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// signsAfter is how long a node runs before other sites may rely on its signatures. Until then it can go back to an earlier release without more ado.
-const signsAfter = 24 * time.Hour
+// signingDelay is how long a node runs before other sites may rely on its signatures. Until then it can simply be
+// downgraded to an earlier release.
+const signingDelay = 24 * time.Hour
 
 func (t *Tree) openSignatures() {
 	docs := t.Documents()
 	t.Signatures = attest.New(attest.Config{
 		Site: t.Site, Signer: t.Signer(), Trust: t.Cred.Trust.Present(), Logger: t.Log.With("part", "signatures"),
 		Store:    signingStore{docs, docstore.Open[*signingRecord](docs, "signing records", 1<<20)},
-		Upgraded: t.allSign, Standby: t.standby, AcceptUnsigned: t.Config.AcceptUnsigned,
+		Upgraded: t.allNodesSign, Standby: t.isStandbyRelay, AcceptUnsigned: t.Config.AcceptUnsigned,
 	})
 	t.Observations.Signatures = t.Signatures
-	t.Counter("fengsui_signatures_refused_total", "Observations, acts and case events that were altered, or lacked a required signature.", t.Signatures.Refused)
-	t.Counter("fengsui_signatures_missing_total", "Observations, acts and case events that were accepted unsigned.", t.Signatures.Unsigned)
+	t.Counter("fengsui_signatures_refused_total",
+		"Observations, acts and case events that were altered, or lacked a required signature.", t.Signatures.Refused)
+	t.Counter("fengsui_signatures_missing_total", "Observations, acts and case events that were accepted unsigned.",
+		t.Signatures.Unsigned)
 	t.Health.Add("signatures", t.checkSignatures)
 }
 
@@ -38,34 +41,44 @@ func (t *Tree) checkSignatures(context.Context) (telemetry.State, string) {
 	case refusal != "":
 		return telemetry.Degraded, refusal
 	case len(unsigned) > 0:
-		return telemetry.OK, fmt.Sprintf("unsigned data of %d sites was accepted, such as %s: a node on its way runs an earlier release", len(unsigned), unsigned[:min(len(unsigned), 5)])
+		return telemetry.OK, fmt.Sprintf(
+			"unsigned data of %d sites was accepted, such as %s: a node on its way runs an earlier release",
+			len(unsigned), unsigned[:min(len(unsigned), 5)])
 	}
 	return telemetry.OK, ""
 }
 
-func (t *Tree) signs() bool { return t.SignsEarly.Load() || time.Since(t.Started) >= signsAfter }
+func (t *Tree) isSigning() bool { return t.SignsEarly.Load() || time.Since(t.Started) >= signingDelay }
 
-func (t *Tree) allSign() bool {
+// allNodesSign reports whether every node of the site has run a signing release for at least signingDelay.
+func (t *Tree) allNodesSign() bool {
 	servers := t.Cluster.Servers()
 	for _, s := range servers {
+		// Each node gossips the result of its own isSigning as Signs.
 		if s.Node != t.Config.Node && !t.mesh.MetaOf(s.Node).Signs {
 			return false
 		}
 	}
-	return len(servers) > 0 && t.signs()
+	return len(servers) > 0 && t.isSigning()
 }
 
-// standby tells whether relay carries origin only as a backup parent, while the parent reports the site online.
-func (t *Tree) standby(relay, origin identity.Site) bool {
-	chart := t.Lineage.Chart()
-	for _, site := range chart.Sites() {
-		p := chart.Place(site)
-		if p.Backup == "" || p.Backup == p.Next || p.Backup == p.Former || !chart.Contains(relay, p.Backup) || !chart.Contains(site, origin) || chart.Contains(relay, origin) {
+// isStandbyRelay reports whether relay carries origin only as a backup parent, while the regular parent reports the
+// site as online.
+func (t *Tree) isStandbyRelay(relay, origin identity.Site) bool {
+	topo := t.Lineage.Document()
+	for _, site := range topo.Sites() {
+		place := topo.Place(site)
+		// Look for a site that contains origin, and whose backup parent is relay or lies below it, while origin itself
+		// does not. A backup that is also the site's next or former parent does not count.
+		if place.Backup == "" || place.Backup == place.Next || place.Backup == place.Former ||
+			!topo.Contains(relay, place.Backup) ||
+			!topo.Contains(site, origin) || topo.Contains(relay, origin) {
 			continue
 		}
-		reports, _ := register.Reports(t.Table(schema.TableRegister), t.Site) // a ledger that cannot be read is reported elsewhere
+		// a ledger that cannot be read is reported elsewhere
+		reports, _ := register.Reports(t.Table(schema.TableRegister), t.Site)
 		return slices.ContainsFunc(reports, func(r register.Report) bool {
-			return r.Live && r.Site == site.String() && r.Parent == p.Parent.String()
+			return r.Live && r.Site == site.String() && r.Parent == place.Parent.String()
 		})
 	}
 	return false
@@ -82,7 +95,7 @@ type signingStore struct {
 	records *docstore.Collection[*signingRecord]
 }
 
-func (s signingStore) Sync(ctx context.Context) { s.docs.Settle(ctx) }
+func (s signingStore) Sync(ctx context.Context) { s.docs.WaitApplied(ctx) }
 
 func (s signingStore) Get(id string) (attest.Record, bool, error) {
 	all, err := s.records.All()
@@ -102,7 +115,7 @@ func (s signingStore) Count(prefix string) (n int, _ error) {
 	return n, err
 }
 
-func (s signingStore) Put(ctx context.Context, id, what string, data []byte) error {
+func (s signingStore) Put(ctx context.Context, id, action string, data []byte) error {
 	all, err := s.records.All()
 	if err != nil {
 		return err
@@ -111,7 +124,8 @@ func (s signingStore) Put(ctx context.Context, id, what string, data []byte) err
 	if old := all[id]; old != nil {
 		r.Version = old.Version
 	}
-	if err := s.docs.Commit(ctx, id, what, s.records.Put(r)); !errors.Is(err, docstore.ErrChanged) { // else another session has just stored it
+	// ErrChanged means that another session has just stored it
+	if err := s.docs.Commit(ctx, id, action, s.records.Put(r)); !errors.Is(err, docstore.ErrChanged) {
 		return err
 	}
 	return nil

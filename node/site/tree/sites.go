@@ -18,52 +18,81 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// Invite makes a token.
+// Invite creates a one-time enrolment token.
 func (t *Tree) Invite(ctx context.Context, r api.InviteRequest) (api.Invite, error) {
 	if t.Config.Probe {
-		return api.Invite{}, api.Problemf(api.CodeRefused, "invite at "+t.Parent().GetSite(), "%s is a probe: one node, with nothing below it", t.Site)
+		return api.Invite{}, api.Problemf(api.CodeRefused, "invite at "+t.Parent().GetSite(),
+			"%s is a probe: one node, with nothing below it", t.Site)
 	}
-	inv := register.Invitation{Purpose: wire.PurposeNode, Site: t.Site, Node: r.Name, Valid: r.TTL, Approved: true, By: t.By(ctx)}
+	inv := register.Invitation{
+		Purpose:  wire.PurposeNode,
+		Site:     t.Site,
+		Node:     r.Name,
+		Valid:    r.TTL,
+		Approved: true,
+		By:       t.ActorName(ctx),
+	}
 	if r.Purpose == "site" {
 		site, err := identity.ParseSite(r.Site)
 		if err != nil {
 			return api.Invite{}, api.Problemf(api.CodeBadRequest, "", "site: %v", err)
 		}
-		if err := t.unclaimed(site); err != nil {
+		if err := t.checkNoPlatformOverlap(site); err != nil {
 			return api.Invite{}, err
 		}
-		inv.Purpose, inv.Site, inv.Node, inv.Approved = wire.PurposeSite, site, "", r.Approve
+		inv.Purpose = wire.PurposeSite
+		inv.Site = site
+		inv.Node = ""
+		inv.Approved = r.Approve
 		inv.Name = r.Name
 	}
 	token, err := t.Register.Invite(ctx, inv)
 	if err != nil {
 		return api.Invite{}, api.LedgerProblem(err)
 	}
-	t.Settle(ctx)
+	t.WaitApplied(ctx)
 	parsed, err := register.ParseToken(token)
 	if err != nil {
 		return api.Invite{}, err
 	}
-	out := api.Invite{ID: hex.EncodeToString(parsed.GetInviteId()), Token: token, Purpose: r.Purpose, Site: inv.Site.String(), State: "open", Expires: time.Unix(parsed.GetExpires(), 0)}
+	out := api.Invite{
+		ID:      hex.EncodeToString(parsed.GetInviteId()),
+		Token:   token,
+		Purpose: r.Purpose,
+		Site:    inv.Site.String(),
+		State:   "open",
+		Expires: time.Unix(parsed.GetExpires(), 0),
+	}
 	return out, nil
 }
 
 func siteOf(m *wire.Member) api.Site {
-	words := map[wire.EnrolState]string{
-		wire.EnrolPending: "pending", wire.EnrolApproved: "approved", wire.EnrolRejected: "rejected", wire.EnrolRevoked: "revoked", wire.EnrolMoved: "moved",
+	stateNames := map[wire.EnrolState]string{
+		wire.EnrolPending:  "pending",
+		wire.EnrolApproved: "approved",
+		wire.EnrolRejected: "rejected",
+		wire.EnrolRevoked:  "revoked",
+		wire.EnrolMoved:    "moved",
 	}
 	if m.GetStandby() {
-		words[wire.EnrolApproved] = "standby"
+		stateNames[wire.EnrolApproved] = "standby"
 	}
 	out := api.Site{
-		Site: m.GetSite(), Name: m.GetName(), State: words[m.GetState()], Reason: m.GetReason(), Requested: time.Unix(0, m.GetAskedAt()),
-		Fingerprint: hex.EncodeToString(m.GetKey()), Link: "never", Holder: m.GetLink().GetNode(),
+		Site:        m.GetSite(),
+		Name:        m.GetName(),
+		State:       stateNames[m.GetState()],
+		Reason:      m.GetReason(),
+		Requested:   time.Unix(0, m.GetAskedAt()),
+		Fingerprint: hex.EncodeToString(m.GetKey()),
+		Link:        "never",
+		Holder:      m.GetLink().GetNode(),
 	}
 	if m.GetDecidedAt() != 0 {
 		out.Decided = time.Unix(0, m.GetDecidedAt())
 	}
 	if l := m.GetLink(); l != nil {
-		out.Link, out.Since = "offline", time.Unix(0, l.GetSince())
+		out.Link = "offline"
+		out.Since = time.Unix(0, l.GetSince())
 		if l.GetOnline() {
 			out.Link = "online"
 		}
@@ -71,7 +100,8 @@ func siteOf(m *wire.Member) api.Site {
 	return out
 }
 
-// RemoveNode ends a node's enrolment. Whoever leads then takes it out of the cluster, which is waited for: the node asked may be the one that goes.
+// RemoveNode revokes a node's enrolment, and waits until the leader has removed it from the cluster. The node that
+// handles the call may be the one being removed.
 func (t *Tree) RemoveNode(ctx context.Context, node, reason string) (api.NodeRemoval, error) {
 	out := api.NodeRemoval{Node: node}
 	servers := t.Cluster.Servers()
@@ -81,26 +111,36 @@ func (t *Tree) RemoveNode(ctx context.Context, node, reason string) (api.NodeRem
 	case !slices.ContainsFunc(servers, func(s cluster.Server) bool { return s.Node != node && s.Voter }):
 		return out, api.Problemf(api.CodeConflict, "", "%s is the last node of %s with a vote", node, t.Site)
 	}
-	if node == t.Config.Node { // it goes in peace; one that was stolen goes at once, whatever it holds
+	// A node that removes itself must not take the only copy of any history with it. Another node, which may have been
+	// stolen, is removed regardless.
+	if node == t.Config.Node {
 		runs, err := t.mesh.Runs()
 		if err != nil {
 			return out, err
 		}
-		if alone := HeldOnlyBy(node, runs, t.mesh.Voters()); alone > 0 {
-			return out, api.Problemf(api.CodeConflict, "wait until `fengsui node status` of another node shows none to be fetched", "%d segments of history lie on %s only", alone, node)
+		if soleCopies := HeldOnlyBy(node, runs, t.mesh.Voters()); soleCopies > 0 {
+			return out, api.Problemf(api.CodeConflict,
+				"wait until `fengsui node status` of another node shows none to be fetched",
+				"%d history segments are stored only on %s", soleCopies, node)
 		}
 	}
 	if err := t.listUnregistered(ctx, node); err != nil {
 		return out, api.LedgerProblem(err)
 	}
-	if err := t.Register.Revoke(ctx, register.Decision{Purpose: wire.PurposeNode, Site: t.Site, Node: node, By: t.By(ctx), Reason: reason}); err != nil {
+	if err := t.Register.Revoke(ctx, register.Decision{
+		Purpose: wire.PurposeNode,
+		Site:    t.Site,
+		Node:    node,
+		By:      t.ActorName(ctx),
+		Reason:  reason,
+	}); err != nil {
 		return out, api.LedgerProblem(err)
 	}
 	out.Revoked = true
 	if node == t.Config.Node {
-		return out, nil // from here on the others do not talk to this node
+		return out, nil // the other nodes no longer talk to this one
 	}
-	if err := t.gone(ctx, node); err != nil {
+	if err := t.waitUntilRemoved(ctx, node); err != nil {
 		return out, api.Problemf(api.CodeNoQuorum, "", "%s is revoked, and not out of the cluster yet: %v", node, err)
 	}
 	return out, nil
@@ -123,19 +163,20 @@ func (t *Tree) ChildCodes() (list []identity.Site, _ error) {
 	return list, errors.Join(sitesErr, invitesErr)
 }
 
-// unclaimed refuses a code for a child site under which it could speak for a platform.
-func (t *Tree) unclaimed(site identity.Site) error {
-	all, err := t.Platforms.Platforms()
+// checkNoPlatformOverlap refuses a child's site code under which the child could speak for a third-party platform.
+func (t *Tree) checkNoPlatformOverlap(site identity.Site) error {
+	all, err := t.Hooks.Platforms.Platforms()
 	for _, p := range all {
-		if p.Claims(site) {
-			return api.Problemf(api.CodeConflict, "revoke that first: fengsui platform revoke", "%s overlaps the platform %s", site, p.Site)
+		if p.Overlaps(site) {
+			return api.Problemf(api.CodeConflict, "revoke that first: fengsui platform revoke",
+				"%s overlaps the platform %s", site, p.Site)
 		}
 	}
 	return err
 }
 
-// listUnregistered lists a member of the cluster that the register does not know, so that it can be revoked: the first node of a migrated site,
-// if it has not started since. Nobody holds the key under which it is listed.
+// listUnregistered registers a cluster member that the register does not know, so that it can be revoked. That is the
+// first node of a migrated site, if it has not started since. It is registered under a throwaway key.
 func (t *Tree) listUnregistered(ctx context.Context, node string) error {
 	if known, err := register.NodeKnown(t.Table(schema.TableRegister), t.Site, node); err != nil || known {
 		return err
@@ -145,23 +186,28 @@ func (t *Tree) listUnregistered(ctx context.Context, node string) error {
 		return err
 	}
 	start := register.Start{Node: node, Key: key.Public(), Count: 1, First: true}
-	if start.Request, err = identity.NewRequest(key, t.Site, node); err != nil {
+	start.Request, err = identity.NewRequest(key, t.Site, node)
+	if err != nil {
 		return err
 	}
-	if start.Instance, err = module.NewID(); err != nil {
+	start.Instance, err = module.NewID()
+	if err != nil {
 		return err
 	}
 	if err := t.Register.Started(ctx, start); err != nil {
 		return err
 	}
-	t.Settle(ctx)
+	t.WaitApplied(ctx)
 	return nil
 }
 
-// HeldOnlyBy counts the runs whose records would go with a node: no other one of the site has their segment.
+// HeldOnlyBy counts the runs (archived ranges of the journal) whose records would be lost with a node, because no other
+// node of the site has their segment file.
 func HeldOnlyBy(node string, runs []*journal.Run, nodes []string) (count int) {
 	for _, r := range runs {
-		if r.Dropped && !r.Expired && !slices.ContainsFunc(r.Holders, func(h string) bool { return h != node && slices.Contains(nodes, h) }) {
+		// Dropped means that the run's records have left the ledger and exist only in its segment file.
+		if r.Dropped && !r.Expired &&
+			!slices.ContainsFunc(r.Holders, func(h string) bool { return h != node && slices.Contains(nodes, h) }) {
 			count++
 		}
 	}

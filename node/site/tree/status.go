@@ -14,6 +14,7 @@ import (
 	"fengsui/node/site/reparent"
 )
 
+// ParentStatus describes the link to the parent. It returns nil at the top site.
 func (t *Tree) ParentStatus() *api.ParentStatus {
 	p := t.uplinkParent()
 	if p.Site == "" {
@@ -21,53 +22,74 @@ func (t *Tree) ParentStatus() *api.ParentStatus {
 	}
 	st := t.Up.State()
 	leader, _ := t.Cluster.Leader()
-	out := &api.ParentStatus{Site: p.Site.String(), Connected: st.Connected, Holder: leader, Addr: st.Addr, Since: st.Since, Addrs: p.Addrs, Waits: t.Up.waits()}
+	out := &api.ParentStatus{
+		Site:           p.Site.String(),
+		Connected:      st.Connected,
+		Holder:         leader,
+		Addr:           st.Addr,
+		Since:          st.Since,
+		Addrs:          p.Addrs,
+		BlockedClasses: t.Up.blockedClasses(),
+	}
 	if st.Err != nil {
 		out.Error = st.Err.Error()
 	}
-	if errors.Is(st.Err, link.ErrRefused) { // it does not say why; a certificate is good only between two times
-		out.Error += " (this clock says " + time.Now().Format(time.DateTime+" MST") + ": a clock that is wrong, here or there, is a common reason)"
+	if errors.Is(st.Err, link.ErrRefused) { // the parent gives no reason, and a wrong clock invalidates certificates
+		out.Error += " (this clock says " + time.Now().Format(time.DateTime+" MST") +
+			": a clock that is wrong, here or there, is a common reason)"
 	}
-	if beat := t.Up.heartbeat(); st.Connected && !beat.Connected { // a line on which the parent takes nothing is none
-		out.Connected, out.Since, out.Error = false, beat.Since, "it answers at "+st.Addr+" and takes nothing from this site yet"
+	// a link on which the parent accepts nothing counts as down
+	if heartbeat := t.Up.heartbeat(); st.Connected && !heartbeat.Connected {
+		out.Connected = false
+		out.Since = heartbeat.Since
+		out.Error = "it answers at " + st.Addr + " and takes nothing from this site yet"
 		if out.Since.IsZero() {
 			out.Since = st.Since
 		}
-		if errors.Is(beat.Err, link.ErrKindUnknown) {
-			out.Error += ": it runs release " + register.FirstRelease + ", which is too old for this one, " + t.Version + ": upgrade it; alerts wait here"
-		} else if beat.Err != nil {
-			out.Error += ": " + beat.Err.Error()
+		if errors.Is(heartbeat.Err, link.ErrKindUnknown) {
+			out.Error += ": it runs release " + register.FirstRelease + ", which is too old for this one, " +
+				t.Version + ": upgrade it; alerts wait here"
+		} else if heartbeat.Err != nil {
+			out.Error += ": " + heartbeat.Err.Error()
 		}
 	}
 	if !out.Connected {
-		t.advise(out, st.Err)
+		t.addAdvice(out, st.Err)
 	}
 	if leader != t.Config.Node {
-		out.CutSince, _ = time.Parse(time.RFC3339, t.mesh.MetaOf(leader).Cut) // no time: not cut
+		// The leader gossips, as Cut, the time at which it lost the link. It is "" while the link is up.
+		out.DisconnectedSince, _ = time.Parse(time.RFC3339, t.mesh.MetaOf(leader).Cut)
 	} else if !out.Connected {
-		out.CutSince = out.Since
+		out.DisconnectedSince = out.Since
 	}
 	return out
 }
 
-// refusedFor is how long a parent that lets the site connect must refuse its heartbeat before the key is blamed: a change of keys takes less.
-const refusedFor = 15 * time.Second
+// keyRefusalThreshold is how long a reachable parent must refuse heartbeats before the site's key is blamed. A key
+// change takes less time.
+const keyRefusalThreshold = 15 * time.Second
 
-// advise says why there is no link and what to do, where the network is not the reason.
-func (t *Tree) advise(p *api.ParentStatus, err error) {
+// addAdvice explains why there is no link and how to fix it, if the network is not the cause.
+func (t *Tree) addAdvice(p *api.ParentStatus, err error) {
 	revoked := t.mesh.Link.Revoked()
-	heartbeatRefused := errors.Is(t.Up.heartbeat().Err, link.ErrKindRefused) && t.Up.unanswered() > refusedFor && time.Now().Before(t.Cred.SiteCertificate().NotAfter())
+	// Heartbeats that are refused for long, although this site's certificate is still valid, point to a refused key.
+	heartbeatRefused := errors.Is(t.Up.heartbeat().Err, link.ErrKindRefused) &&
+		t.Up.unansweredFor() > keyRefusalThreshold && time.Now().Before(t.Cred.SiteCertificate().NotAfter())
 	switch {
 	case p.Holder == "":
-		if p.Error = "this site has no leader, and only the leader holds the link"; t.noQuorum() {
+		p.Error = "this site has no leader, and only the leader holds the link"
+		if t.lacksQuorum() {
 			p.Advice = &api.Wording{ZH: "启动缺少的节点；如果它们已无法恢复，停止本节点并执行 fengsui node recover", EN: api.QuorumAdvice}
 		}
+	// Only the leader, which holds the link, knows the cause.
 	case p.Holder != t.Config.Node:
 	case errors.Is(err, link.ErrRevoked) || revoked != nil && revoked.By.String() == p.Site || heartbeatRefused:
 		p.Error = "it refuses this site's key, which was revoked or has been replaced, as after restoring an older backup"
 		p.Advice = &api.Wording{
-			ZH: fmt.Sprintf("在 %[1]s 执行 fengsui site revoke %[2]s 和 fengsui site invite %[2]s；然后停止本节点，执行 fengsui node init --invite FILE，数据会保留", p.Site, t.Site),
-			EN: fmt.Sprintf("at %[1]s: fengsui site revoke %[2]s, then fengsui site invite %[2]s; stop this node and run fengsui node init --invite FILE, which keeps the data", p.Site, t.Site),
+			ZH: fmt.Sprintf("在 %[1]s 执行 fengsui site revoke %[2]s 和 fengsui site invite %[2]s；然后停止本节点，执行 fengsui node init --invite FILE，数据会保留",
+				p.Site, t.Site),
+			EN: fmt.Sprintf("at %[1]s: fengsui site revoke %[2]s, then fengsui site invite %[2]s; stop this node and run fengsui node init --invite FILE, which keeps the data",
+				p.Site, t.Site),
 		}
 	case errors.Is(err, link.ErrRefused) || errors.Is(err, link.ErrUntrusted):
 		p.Advice = &api.Wording{
@@ -75,7 +97,10 @@ func (t *Tree) advise(p *api.ParentStatus, err error) {
 			EN: "the parent answers, but a certificate is not accepted: compare both clocks, and the roots in fengsui node status",
 		}
 	case err == nil && p.Addr != "" || errors.Is(err, link.ErrNotReady) || errors.Is(err, link.ErrBusy):
-		p.Advice = &api.Wording{ZH: "上级有应答，但暂不接收：在上级执行 fengsui node doctor", EN: "the parent answers, but takes nothing now: run fengsui node doctor there"}
+		p.Advice = &api.Wording{
+			ZH: "上级有应答，但暂不接收：在上级执行 fengsui node doctor",
+			EN: "the parent answers, but takes nothing now: run fengsui node doctor there",
+		}
 	}
 }
 
@@ -97,22 +122,42 @@ func (t *Tree) checkParent(context.Context) (telemetry.State, string) {
 func (t *Tree) checkClockOffset(context.Context) (telemetry.State, string) {
 	off, known := t.Up.Offset()
 	if known && off.Abs() > reparent.OffsetMax {
-		return telemetry.Degraded, fmt.Sprintf("this clock and the parent's are %v apart: is NTP running here and there?", off.Abs().Round(time.Second))
+		return telemetry.Degraded, fmt.Sprintf(
+			"this clock and the parent's are %v apart: is NTP running here and there?", off.Abs().Round(time.Second))
 	}
 	return telemetry.OK, ""
 }
 
-func (t *Tree) countTree() {
-	t.Counter("fengsui_upload_received_total", "Records taken in from children.", func() uint64 { return t.upload.Stats().Records })
-	t.Counter("fengsui_upload_duplicates_total", "Batches of children that changed nothing: repeats, rivals, news out of order.", func() uint64 { return t.upload.Stats().Passed })
-	t.Counter("fengsui_upload_refused_total", "Batches and sessions of children refused.", func() uint64 { return t.upload.Stats().Refused })
-	t.Counter("fengsui_upload_malformed_total", "Upload sessions ended by a malformed frame.", func() uint64 { return t.upload.Stats().Malformed })
-	t.Gauge("fengsui_upload_sent", "Records acknowledged by the parent since this node holds the uplink.", func() uint64 { return t.Up.Uploads().Delivered })
+func (t *Tree) registerMetrics() {
+	t.Counter("fengsui_upload_received_total", "Records taken in from children.", func() uint64 {
+		return t.upload.Stats().Records
+	})
+	t.Counter("fengsui_upload_duplicates_total",
+		"Batches of children that changed nothing: repeats, rivals, news out of order.", func() uint64 {
+			// Passed counts the batches that were skipped because they changed nothing.
+			return t.upload.Stats().Passed
+		})
+	t.Counter("fengsui_upload_refused_total", "Batches and sessions of children refused.", func() uint64 {
+		return t.upload.Stats().Refused
+	})
+	t.Counter("fengsui_upload_malformed_total", "Upload sessions ended by a malformed frame.", func() uint64 {
+		return t.upload.Stats().Malformed
+	})
+	t.Gauge("fengsui_upload_sent", "Records acknowledged by the parent since this node holds the uplink.",
+		func() uint64 { return t.Up.Uploads().Delivered })
 	t.Counter("fengsui_blob_received_bytes_total", "Bytes of large bodies fetched.", t.Blobs.Received)
 	t.Counter("fengsui_blobs_damaged_total", "Large bodies thrown away for a wrong digest.", t.Blobs.Damaged)
-	t.Counter("fengsui_documents_sent_total", "Documents sent to children.", func() uint64 { return t.issue.Stats().Documents })
+	t.Counter("fengsui_documents_sent_total", "Documents sent to children.", func() uint64 {
+		return t.issue.Stats().Documents
+	})
 	t.Counter("fengsui_queries_total", "Questions put to this node.", func() uint64 { return t.Hub.Stats().Asked })
-	t.Gauge("fengsui_children_sessions", "Heartbeat sessions of children held here.", func() uint64 { return uint64(t.Register.Stats().Open) })
-	t.Gauge("fengsui_parent_connected", "Whether this node has a line to the parent.", func() uint64 { return module.Bool(t.Up.State().Connected) })
-	t.Counter("fengsui_upload_waits_total", "Batches and lanes of children that were told to wait, since there is no room for more of theirs.", func() uint64 { return t.upload.Stats().Waits })
+	t.Gauge("fengsui_children_sessions", "Heartbeat sessions of children held here.", func() uint64 {
+		return uint64(t.Register.Stats().Open)
+	})
+	t.Gauge("fengsui_parent_connected", "Whether this node has a line to the parent.", func() uint64 {
+		return module.BoolMetric(t.Up.State().Connected)
+	})
+	t.Counter("fengsui_upload_waits_total",
+		"Batches and lanes of children that were told to wait, since there is no room for more of theirs.",
+		func() uint64 { return t.upload.Stats().Waits })
 }

@@ -14,24 +14,25 @@ import (
 
 // Protected lists the addresses no block list may name.
 func (t *Tree) Protected() []netip.Addr {
-	more := slices.Clone(t.Live.Load().Parent.Via)
-	more = append(more, addresses(t.Enrolment())...)
-	for _, way := range t.Lineage.Chart().Ways(t.Site) {
-		more = append(more, t.find(way.Site).Addrs...)
+	addrs := slices.Clone(t.Live.Load().Parent.Via)
+	addrs = append(addrs, addresses(t.Enrolment())...)
+	for _, way := range t.Lineage.Document().UplinkTargets(t.Site) {
+		addrs = append(addrs, t.locateAncestor(way.Site).Addrs...)
 	}
-	return t.mesh.Protected(more)
+	return t.mesh.Protected(addrs)
 }
 
-// others lists the nodes of this site that keep events besides this one. Nodes that share a store answer for each other.
-func (t *Tree) others() []string {
-	if t.Config.Store.External() {
+// otherEventNodes lists the site's other nodes that have their own event store. It is empty if the nodes share a store,
+// because any of them can then answer.
+func (t *Tree) otherEventNodes() []string {
+	if t.Config.Store.IsExternal() {
 		return nil
 	}
-	return t.fellows()
+	return t.otherNodes()
 }
 
-// fellows lists the other nodes of this site.
-func (t *Tree) fellows() (list []string) {
+// otherNodes lists the other nodes of this site.
+func (t *Tree) otherNodes() (list []string) {
 	for _, s := range t.Cluster.Servers() {
 		if s.Node != t.Config.Node {
 			list = append(list, s.Node)
@@ -40,20 +41,20 @@ func (t *Tree) fellows() (list []string) {
 	return list
 }
 
-// known lists every site below this one and the child it hangs below.
-func (t *Tree) known() ([]query.Place, error) {
-	sum, err := t.Subtree()
+// knownSites lists every site below this one, with the child through which it is reached.
+func (t *Tree) knownSites() ([]query.Place, error) {
+	summary, err := t.Subtree()
 	if err != nil {
 		return nil, err
 	}
 	parent := map[string]string{}
-	for _, s := range sum.GetSites() {
+	for _, s := range summary.GetSites() {
 		parent[s.GetSite()] = s.GetParent()
 	}
 	var list []query.Place
-	for _, s := range sum.GetSites() {
+	for _, s := range summary.GetSites() {
 		via := s.GetSite()
-		for range sum.GetSites() { // bounded: what children tell may hold a circle
+		for range summary.GetSites() { // bounded, because the children's reports may contain a cycle
 			if parent[via] == t.Site.String() {
 				list = append(list, query.Place{Site: identity.Site(s.GetSite()), Via: identity.Site(via)})
 				break
@@ -68,21 +69,23 @@ func (t *Tree) forwardQuery(ctx context.Context, node string) (net.Conn, error) 
 	return t.mesh.OpenNode(ctx, node, link.KindQuery)
 }
 
-// lateSearcher asks Tree.Searcher, which later modules set.
+// lateSearcher delegates to Tree.Searcher, which later modules set.
 type lateSearcher struct{ t *Tree }
 
 // Search implements query.Searcher.
-func (s lateSearcher) Search(ctx context.Context, q *wire.Query, found func(*wire.Row) bool) (uint64, *wire.Figures, error) {
-	return s.t.Searcher.Search(ctx, q, found)
+func (s lateSearcher) Search(
+	ctx context.Context, q *wire.Query, found func(*wire.Row) bool,
+) (uint64, *wire.Aggregates, error) {
+	return s.t.Hooks.Searcher.Search(ctx, q, found)
 }
 
-func (t *Tree) runShelves(ctx context.Context) error {
-	return t.Observations.Run(ctx, t.fellows, func(ctx context.Context, node string) (net.Conn, error) {
-		return t.mesh.OpenNode(ctx, node, link.KindShelf)
+func (t *Tree) runObservationSync(ctx context.Context) error {
+	return t.Observations.Run(ctx, t.otherNodes, func(ctx context.Context, node string) (net.Conn, error) {
+		return t.mesh.OpenNode(ctx, node, link.KindObservations)
 	})
 }
 
-// living lists the other nodes of this site that are alive.
-func (t *Tree) living() []string {
-	return slices.DeleteFunc(t.fellows(), func(node string) bool { return !t.mesh.Alive(node) })
+// aliveNodes lists the other nodes of this site that are alive.
+func (t *Tree) aliveNodes() []string {
+	return slices.DeleteFunc(t.otherNodes(), func(node string) bool { return !t.mesh.Alive(node) })
 }

@@ -20,76 +20,92 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// openSteering makes what changes the tree's shape, and what follows it.
+// openSteering creates the planner, which changes the topology, and the selector, which follows it.
 func (t *Tree) openSteering() {
 	log := t.Log.With("part", "topology")
 	t.Planner = &reparent.Planner{
-		Site: t.Site, Top: t.Cred.Root().Site(), Ledger: t.Table(schema.TableRegister), Register: t.Register, Signer: t.Signer(), Roots: t.Cred.Trust.Present(),
-		Self: t.self, Leads: t.Cluster.IsLeader, Heard: t.toldBelow, Settle: t.Settle, Logger: log,
+		Site:             t.Site,
+		Top:              t.Cred.Root().Site(),
+		Ledger:           t.Table(schema.TableRegister),
+		Register:         t.Register,
+		Signer:           t.Signer(),
+		Roots:            t.Cred.Trust.Present(),
+		Self:             t.ownState,
+		IsLeader:         t.Cluster.IsLeader,
+		ChildrenReported: t.childrenReported,
+		WaitApplied:      t.WaitApplied,
+		Logger:           log,
 	}
 	t.selector = &reparent.ParentSelector{
-		Site: t.Site, Tree: &t.Lineage, Knock: t.knock, Logger: log,
-		Home:  func() identity.Site { return identity.Site(t.Enrolment().GetSite()) },
-		Heard: func() time.Time { return t.Up.heartbeat().Last },
+		Site: t.Site, Tree: &t.Lineage, Probe: t.probeUplink, Logger: log,
+		EnrolledParent: func() identity.Site { return identity.Site(t.Enrolment().GetSite()) },
+		LastHeartbeat:  func() time.Time { return t.Up.heartbeat().Last },
 	}
-	t.Serve(link.KindChart, t.Register.ServeChart)
-	t.Health.Add("topology", t.check)
+	t.Serve(link.KindTopology, t.Register.ServeTopology)
+	t.Health.Add("topology", t.checkTopology)
 	t.Gauge("fengsui_clocks_off", "Links below this site whose two clocks are too far apart.", func() uint64 {
-		_, count := t.clocksOff()
+		_, count := t.skewedClocks()
 		return uint64(count)
 	})
 }
 
-func (t *Tree) knock(ctx context.Context, at identity.Site) error {
-	s, err := uplink.Call(ctx, t.mesh.Link, t.find(at), link.KindChart)
+// probeUplink tests whether the uplink could go to the given site.
+func (t *Tree) probeUplink(ctx context.Context, at identity.Site) error {
+	s, err := uplink.Call(ctx, t.mesh.Link, t.locateAncestor(at), link.KindTopology)
 	if err != nil {
 		return err
 	}
-	return t.Register.Knock(ctx, s)
+	return t.Register.CheckUplink(ctx, s)
 }
 
-// AskAbove opens a stream for a certificate to the parent, from any node of the site.
-func (t *Tree) AskAbove(ctx context.Context) (net.Conn, error) {
-	s, err := uplink.Call(ctx, t.mesh.Link, t.find(identity.Site(t.Parent().GetSite())), link.KindRenew)
+// OpenRenewalStream opens a certificate renewal stream to the parent, from any node of the site.
+func (t *Tree) OpenRenewalStream(ctx context.Context) (net.Conn, error) {
+	s, err := uplink.Call(ctx, t.mesh.Link, t.locateAncestor(identity.Site(t.Parent().GetSite())), link.KindRenew)
 	if err != nil {
 		return nil, err
 	}
 	return s, nil
 }
 
-// find says where a site above is: as the configuration insists, else as the ledger remembers.
-func (t *Tree) find(site identity.Site) uplink.Parent {
-	given, known := t.Live.Load().Parent.Of(site.String()), t.Lineage.Chart().Station(site).Addrs
-	if home := t.Enrolment(); home.GetSite() == site.String() {
-		given, known = slices.Concat(t.Live.Load().Parent.Via, given), append(addresses(home), known...)
-		if m := t.Cred.Member; m.Joined != nil { // a restored ledger may know only addresses that are gone
+// locateAncestor returns the addresses of a site above: those in the configuration if there are any, and otherwise
+// those in the ledger.
+func (t *Tree) locateAncestor(site identity.Site) uplink.Parent {
+	configured := t.Live.Load().Parent.AddressesOf(site.String())
+	known := t.Lineage.Document().Station(site).Addrs
+	if enrolledParent := t.Enrolment(); enrolledParent.GetSite() == site.String() {
+		configured = slices.Concat(t.Live.Load().Parent.Via, configured)
+		known = append(addresses(enrolledParent), known...)
+		if m := t.Cred.Member; m.Joined != nil { // a restored ledger may hold only outdated addresses
 			known = append(known, m.Parent.Addrs...)
 		}
 	}
-	if len(given) == 0 {
+	if len(configured) == 0 {
 		for _, addr := range known {
-			if !slices.Contains(given, addr) {
-				given = append(given, addr)
+			if !slices.Contains(configured, addr) {
+				configured = append(configured, addr)
 			}
 		}
 	}
-	return uplink.Parent{Site: site, Addrs: given}
+	return uplink.Parent{Site: site, Addrs: configured}
 }
 
-// withEachChart begins a loop anew with each chart: its sessions decide once what concerns the peer.
-func (t *Tree) withEachChart(run func(context.Context) error) func(context.Context) error {
+// restartOnTopologyChange restarts run whenever the topology document changes, because its sessions decide only once
+// which policies apply to the peer.
+func (t *Tree) restartOnTopologyChange(run func(context.Context) error) func(context.Context) error {
 	return func(ctx context.Context) (err error) {
 		for ctx.Err() == nil && err == nil {
-			era, cancel := t.Lineage.Bind(ctx)
-			err = run(era)
+			// Lineage holds the topology document. Bind returns a context that is cancelled when the document is
+			// replaced.
+			runCtx, cancel := t.Lineage.Bind(ctx)
+			err = run(runCtx)
 			cancel()
 		}
 		return err
 	}
 }
 
-// refusal says why this site takes none that the topmost would send it.
-func (t *Tree) refusal() string {
+// adoptionRefusal returns why this site accepts no children that the top site moves to it, or "".
+func (t *Tree) adoptionRefusal() string {
 	switch {
 	case t.Config.Probe:
 		return "it is a probe"
@@ -99,59 +115,67 @@ func (t *Tree) refusal() string {
 	return ""
 }
 
-// addCounts adds the site's books to what it says of itself.
-func (t *Tree) addCounts(s *wire.SiteState, chart *topology.Chart, lanes []*journal.LaneState) {
-	leaving := slices.DeleteFunc(chart.Sites(), func(site identity.Site) bool { return chart.Place(site).Former != t.Site })
-	for _, l := range lanes {
-		if s.Parent != "" && l.Pending() > 0 {
-			s.Backlog += l.Pending()
+// addCounts adds to the site's state its backlog of undelivered records, and its own produced, delivered and discarded
+// records by class. Owes lists the former children whose records are still in that backlog.
+func (t *Tree) addCounts(s *wire.SiteState, topo *topology.Document, streams []*journal.StreamState) {
+	leaving := slices.DeleteFunc(topo.Sites(), func(site identity.Site) bool {
+		return topo.Place(site).Former != t.Site
+	})
+	for _, stream := range streams {
+		if s.Parent != "" && stream.Pending() > 0 {
+			s.Backlog += stream.Pending()
 			for _, site := range leaving {
-				if chart.Carries(site, l.Origin) && !slices.Contains(s.Owes, site.String()) {
+				if topo.Carries(site, stream.Origin) && !slices.Contains(s.Owes, site.String()) {
 					s.Owes = append(s.Owes, site.String())
 				}
 			}
 		}
-		if l.Origin != t.Site {
+		if stream.Origin != t.Site {
 			continue
 		}
-		if len(s.Counts) == 0 || s.Counts[len(s.Counts)-1].Class != l.Class {
-			s.Counts = append(s.Counts, &wire.ClassCount{Class: l.Class})
+		if len(s.Counts) == 0 || s.Counts[len(s.Counts)-1].Class != stream.Class {
+			s.Counts = append(s.Counts, &wire.ClassCount{Class: stream.Class})
 		}
 		c := s.Counts[len(s.Counts)-1]
-		c.Produced += l.Produced()
-		c.Delivered += l.Delivered()
-		c.Shed += l.Shed
+		c.Produced += stream.Produced()
+		c.Delivered += stream.Delivered()
+		c.Shed += stream.Shed
 	}
 }
 
-// Topology is the own site and everything below it.
+// Topology returns this site and all sites below it.
 func (t *Tree) Topology(context.Context) (api.TopologySite, error) { return t.View() }
 
+// View returns this site and all sites below it as a tree.
 func (t *Tree) View() (api.TopologySite, error) {
 	sum, err := t.Subtree()
-	return reparent.View(t.Site.String(), sum.GetSites(), t.Lineage.Chart()), err
+	return reparent.View(t.Site.String(), sum.GetSites(), t.Lineage.Document()), err
 }
 
-func (t *Tree) clocksOff() (string, int) {
-	view, _ := t.View() // a ledger that cannot be read is told of elsewhere
+func (t *Tree) skewedClocks() (string, int) {
+	view, _ := t.View() // an unreadable ledger is reported elsewhere
 	return reparent.ClocksOff(view)
 }
 
-func (t *Tree) check(context.Context) (telemetry.State, string) {
-	if err := t.Planner.Fault(); err != nil {
+func (t *Tree) checkTopology(context.Context) (telemetry.State, string) {
+	if err := t.Planner.Check(); err != nil {
 		return telemetry.Degraded, err.Error()
 	}
-	if way := t.selector.Way(); t.Cluster.IsLeader() && (way.Role == topology.Backup || way.Role == topology.Direct) {
-		return telemetry.Degraded, fmt.Sprintf("%s does not answer: the line is held at %s (%s)", t.Parent().GetSite(), way.Site, way.Role)
+	// Current returns the uplink's current route. These roles mean that it has failed over from the regular parent.
+	if route := t.selector.Current(); t.Cluster.IsLeader() &&
+		(route.Role == topology.Backup || route.Role == topology.Direct) {
+		return telemetry.Degraded, fmt.Sprintf("%s does not answer: the line is held at %s (%s)", t.Parent().GetSite(),
+			route.Site, route.Role)
 	}
-	view, _ := t.View() // a ledger that cannot be read is told of elsewhere
+	view, _ := t.View() // an unreadable ledger is reported elsewhere
 	for s := range view.All() {
 		if s.TooOld {
-			return telemetry.Degraded, fmt.Sprintf("%s runs release %s, which is too old to deliver its alerts: upgrade it", s.Site, register.FirstRelease)
+			return telemetry.Degraded, fmt.Sprintf(
+				"%s runs release %s, which is too old to deliver its alerts: upgrade it", s.Site, register.FirstRelease)
 		}
 	}
-	if named, count := reparent.ClocksOff(view); count > 0 {
-		return telemetry.Degraded, fmt.Sprintf("clocks that are off: %d (%s): is NTP running there?", count, named)
+	if siteNames, count := reparent.ClocksOff(view); count > 0 {
+		return telemetry.Degraded, fmt.Sprintf("clocks that are off: %d (%s): is NTP running there?", count, siteNames)
 	}
 	return telemetry.OK, ""
 }
@@ -159,23 +183,23 @@ func (t *Tree) check(context.Context) (telemetry.State, string) {
 // Steering changes the shape of the tree.
 type Steering struct{ *reparent.Planner }
 
-// Steer commits an order.
-func (p Steering) Steer(ctx context.Context, o topology.Order) (topology.Chart, error) {
-	c, err := p.Planner.Steer(ctx, o)
+// Steer commits a topology order.
+func (s Steering) Steer(ctx context.Context, o topology.Order) (topology.Document, error) {
+	c, err := s.Planner.ApplyOrder(ctx, o)
 	return c, api.LedgerProblem(err)
 }
 
-// Export returns the signed chart.
-func (p Steering) Export() (api.SignedChart, error) {
-	text, err := p.Planner.Export()
-	return api.SignedChart{PEM: text}, api.LedgerProblem(err)
+// Export returns the signed topology document.
+func (s Steering) Export() (api.SignedTopology, error) {
+	text, err := s.Planner.Export()
+	return api.SignedTopology{PEM: text}, api.LedgerProblem(err)
 }
 
-// Import takes one.
-func (p Steering) Import(ctx context.Context, signed api.SignedChart) (topology.Chart, error) {
-	c, err := p.Planner.Import(ctx, signed.PEM)
+// Import commits a signed topology document.
+func (s Steering) Import(ctx context.Context, signed api.SignedTopology) (topology.Document, error) {
+	c, err := s.Planner.Import(ctx, signed.PEM)
 	return c, api.LedgerProblem(err)
 }
 
-// Steering is the planner with its errors as the API reports them.
+// Steering returns the planner, with its errors converted for the API.
 func (t *Tree) Steering() Steering { return Steering{t.Planner} }

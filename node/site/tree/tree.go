@@ -25,59 +25,106 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// openServers makes the servers of the four interfaces and registers who serves which stream.
+// openServers creates the servers of the four protocols between sites (register, upload, issue and query), and
+// registers their stream handlers.
 func (t *Tree) openServers() error {
 	log := t.Log.With("part", "cascade")
 	sealer := t.Cred.Sealer
-	authority := enrol.Authority{Credentials: t.Cred, Roll: t.mesh.Roll, Clock: t.Clock}
+	authority := enrol.Authority{Credentials: t.Cred, NodeKeys: t.mesh.NodeKeys, Clock: t.Clock}
 	var err error
-	if t.Register, err = register.NewServer(register.ServerConfig{
-		Site: t.Site, Node: t.Config.Node, Ledger: t.Table(schema.TableRegister), Issuer: authority, Secrets: authority,
-		Tree: &t.Lineage, Trust: enrol.Signatures{Credentials: t.Cred}, Above: t.AskAbove, ClockTrusted: t.Clock.Trusted,
-		Root: func() gmcrypto.Fingerprint { return t.Cred.Root().Fingerprint() }, Nodes: t.mesh.Addrs, Leads: t.Cluster.IsLeader, Alive: t.mesh.Alive, Logger: log,
+	t.Register, err = register.NewServer(register.ServerConfig{
+		Site:         t.Site,
+		Node:         t.Config.Node,
+		Ledger:       t.Table(schema.TableRegister),
+		Issuer:       authority,
+		Secrets:      authority,
+		Tree:         &t.Lineage,
+		Trust:        enrol.Signatures{Credentials: t.Cred},
+		Above:        t.OpenRenewalStream,
+		ClockTrusted: t.Clock.Trusted,
+		Root:         func() gmcrypto.Fingerprint { return t.Cred.Root().Fingerprint() },
+		Nodes:        t.mesh.Addrs,
+		// Leads reports whether this node is the leader.
+		Leads:   t.Cluster.IsLeader,
+		Alive:   t.mesh.Alive,
+		Logger:  log,
 		Release: t.Version,
-	}); err != nil {
+	})
+	if err != nil {
 		return err
 	}
-	if t.upload, err = upload.NewServer(upload.ServerConfig{
-		Tree: &t.Lineage,
-		Site: t.Site, Ledger: t.Table(schema.TableJournal), Sealer: sealer, Codec: t.Codec, Away: t.History, Waits: t.History.Waits, Signer: t.Signer(), Trust: t.Cred.Trust.Present(), Logger: log,
-	}); err != nil {
+	t.upload, err = upload.NewServer(upload.ServerConfig{
+		Tree:   &t.Lineage,
+		Site:   t.Site,
+		Ledger: t.Table(schema.TableJournal),
+		Sealer: sealer,
+		Codec:  t.Codec,
+		// Away holds the records that were archived out of the ledger. Waits gives the reason why a child must hold
+		// back its records for lack of space.
+		Away:   t.History,
+		Waits:  t.History.ThrottleReason,
+		Signer: t.Signer(),
+		Trust:  t.Cred.Trust.Present(),
+		Logger: log,
+	})
+	if err != nil {
 		return err
 	}
-	if t.issue, err = issue.NewServer(issue.ServerConfig{
+	t.issue, err = issue.NewServer(issue.ServerConfig{
 		Site: t.Site, Tree: &t.Lineage, Ledger: t.Table(schema.TableIssue), Sealer: sealer, Logger: log,
-	}); err != nil {
+	})
+	if err != nil {
 		return err
 	}
 	if err = t.openBlobs(); err != nil {
 		return err
 	}
-	if t.Publisher, err = issue.NewPublisher(issue.PublisherConfig{
+	t.Publisher, err = issue.NewPublisher(issue.PublisherConfig{
 		Site: t.Site, Tree: &t.Lineage, Ledger: t.Table(schema.TableIssue), Sealer: sealer, Signer: t.Signer(),
-	}); err != nil {
+	})
+	if err != nil {
 		return err
 	}
-	if t.Hub, err = query.NewHub(query.HubConfig{
-		Site: t.Site, Tree: &t.Lineage, Known: t.known, Locate: t.locate, Forward: t.forwardQuery, Others: t.others, Logger: log,
-		Holdings: func() *wire.Holdings { return t.Holdings() },
-		Searcher: lateSearcher{t}, Living: t.living, Foreign: func(child identity.Site) query.Searcher { return t.Platforms.Searcher(child) },
-	}); err != nil {
+	t.Hub, err = query.NewHub(query.HubConfig{
+		Site:     t.Site,
+		Tree:     &t.Lineage,
+		Known:    t.knownSites,
+		Locate:   t.locateChild,
+		Forward:  t.forwardQuery,
+		Others:   t.otherEventNodes,
+		Logger:   log,
+		Holdings: func() *wire.Holdings { return t.Hooks.Holdings() },
+		Searcher: lateSearcher{t},
+		// Living lists the other live nodes. Foreign returns the searcher for a child that is a third-party platform.
+		Living:  t.aliveNodes,
+		Foreign: func(child identity.Site) query.Searcher { return t.Hooks.Platforms.Searcher(child) },
+	})
+	if err != nil {
 		return err
 	}
 	t.Keys = keyrotation.New(keyrotation.Config{
-		Credentials: t.Cred, Register: t.Register, Roll: t.mesh.Roll, Leads: t.Cluster.IsLeader, LeadChanged: t.Cluster.LeaderWatch,
-		Open: t.Up.openRenew, Renewed: t.mesh.Link.Renewed, Parent: t.parentChain, Tree: &t.Lineage, Roots: roots{t}, SignAnew: t.signAnew, Logger: log,
+		Credentials:   t.Cred,
+		Register:      t.Register,
+		NodeKeys:      t.mesh.NodeKeys,
+		IsLeader:      t.Cluster.IsLeader,
+		LeaderChanged: t.Cluster.LeaderWatch,
+		Open:          t.Up.openRenew,
+		OnRenewed:     t.mesh.Link.Renewed,
+		ParentChain:   t.parentChain,
+		Tree:          &t.Lineage,
+		Roots:         roots{t},
+		ReSign:        t.resignStalePolicy,
+		Logger:        log,
 	})
 	t.openSteering()
 	t.openFormerRoots()
 	t.Serve(link.KindEnrol, func(ctx context.Context, c net.Conn, p identity.Peer) error {
-		return t.Register.ServeEnrol(ctx, c, p, c.(*link.Stream).Vouch)
+		return t.Register.ServeEnrol(ctx, c, p, c.(*link.Stream).MarkInvitationVerified)
 	})
 	t.Serve(link.KindHeartbeat, func(ctx context.Context, c net.Conn, p identity.Peer) error {
 		err := t.Register.ServeHeartbeats(ctx, c, p)
 		if errors.Is(err, os.ErrDeadlineExceeded) {
-			c.(*link.Stream).HangUp() // offline means offline for every session: a question to it is not to wait
+			c.(*link.Stream).HangUp() // closes every session of the offline child, so that queries to it do not wait
 		}
 		return err
 	})
@@ -85,16 +132,16 @@ func (t *Tree) openServers() error {
 	t.Serve(link.KindRenew, t.Register.ServeRenew)
 	t.Serve(link.KindUpload, t.upload.Serve)
 	t.Serve(link.KindIssue, func(ctx context.Context, c net.Conn, p identity.Peer) error {
-		ctx, cancel := t.Lineage.Bind(ctx) // by the next chart other documents may concern the child
+		ctx, cancel := t.Lineage.Bind(ctx) // a new topology may change which policies apply to the child
 		defer cancel()
 		return t.issue.Serve(ctx, c, p)
 	})
-	t.Serve(link.KindShelf, t.Observations.Receive)
+	t.Serve(link.KindObservations, t.Observations.Receive)
 	t.Serve(link.KindQuery, t.Hub.Serve)
 	return nil
 }
 
-// Serve lets f serve the streams of a kind while the tree runs.
+// Serve registers f as the handler for streams of a kind, while the tree runs.
 func (t *Tree) Serve(kind link.Kind, f func(context.Context, net.Conn, identity.Peer) error) {
 	t.mesh.Link.Handle(kind, func(ctx context.Context, s *link.Stream) {
 		t.mu.Lock()
@@ -104,7 +151,7 @@ func (t *Tree) Serve(kind link.Kind, f func(context.Context, net.Conn, identity.
 		}
 		t.mu.Unlock()
 		if base == nil {
-			return // not running yet, or no more: the peer tries again
+			return // not running: the peer retries
 		}
 		defer t.serving.Done()
 		ctx, cancel := context.WithCancel(ctx)
@@ -116,7 +163,8 @@ func (t *Tree) Serve(kind link.Kind, f func(context.Context, net.Conn, identity.
 	})
 }
 
-// run serves the children and, while this node leads, holds the uplink, until ctx ends and every session with it.
+// run serves the children and, while this node is the leader, holds the uplink. It returns when ctx and all sessions
+// have ended.
 func (t *Tree) run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -125,23 +173,25 @@ func (t *Tree) run(ctx context.Context) error {
 	t.mu.Unlock()
 	var loops sync.WaitGroup
 	loops.Go(func() {
-		if err := t.Lifecycle.Keep(ctx, "links of children", t.Register.Run); err != nil && ctx.Err() == nil {
+		if err := t.Lifecycle.Supervise(ctx, "links of children", t.Register.Run); err != nil && ctx.Err() == nil {
 			t.Log.Error("watching the children's links has ended", "error", err)
 		}
 	})
-	for name, run := range map[string]func(context.Context) error{
-		"uplink": func(ctx context.Context) error { t.lead(ctx); return nil },
+	// The keys name the loops in the log: "chart" is the topology planner, "roll" maintains the cluster's membership,
+	// and "shelves" synchronizes observations.
+	for loopName, run := range map[string]func(context.Context) error{
+		"uplink": func(ctx context.Context) error { t.runUplinkWhileLeader(ctx); return nil },
 		"keys":   t.Keys.Run,
 		"former": t.former.run,
 		"chart":  t.Planner.Run,
-		"roll":   func(ctx context.Context) error { t.expel(ctx); return nil },
+		"roll":   func(ctx context.Context) error { t.removeRevokedNodes(ctx); return nil },
 
-		"platforms": t.Platforms.Run,
-		"shelves":   t.runShelves,
+		"platforms": t.Hooks.Platforms.Run,
+		"shelves":   t.runObservationSync,
 	} {
-		loops.Go(func() { _ = t.Lifecycle.Keep(ctx, name, run) }) // always nil
+		loops.Go(func() { _ = t.Lifecycle.Supervise(ctx, loopName, run) }) // always nil
 	}
-	err := t.announce(ctx)
+	err := t.announceStart(ctx)
 	if err == nil {
 		<-ctx.Done()
 	}
@@ -154,22 +204,22 @@ func (t *Tree) run(ctx context.Context) error {
 	return err
 }
 
-// ErrTwin ends a node when another process has started on a copy of its disk.
-var ErrTwin = errors.New("another process runs on a copy of this disk: empty the data directory of one of them and enrol it anew")
+// ErrDiskCopy stops a node when another process has started on a copy of its disk.
+var ErrDiskCopy = errors.New("another process runs on a copy of this disk: empty the data directory of one of them and enrol it anew")
 
-// watchTwin returns when ctx ends, or with an error when the site has seen this node start again since: that was another process, and one of the
-// two must end.
-func (t *Tree) watchTwin(ctx context.Context, count uint64) error {
+// watchDiskCopy returns nil when ctx ends, or an error when the site records a later start of this node. That start was
+// another process, and one of the two must stop.
+func (t *Tree) watchDiskCopy(ctx context.Context, count uint64) error {
 	ledger := t.Table(schema.TableRegister)
 	self := identity.Peer{Site: t.Site, Node: t.Config.Node, Key: t.Cred.NodeKey.Public()}
 	for {
 		changed := ledger.WatchTopic(register.TopicTrust)
-		seen, err := t.seen(self)
+		recorded, err := t.startCount(self)
 		switch {
 		case err != nil:
 			return err
-		case seen > count:
-			return fmt.Errorf("%w (started %d times, this is the start number %d)", ErrTwin, seen, count)
+		case recorded > count:
+			return fmt.Errorf("%w (started %d times, this is the start number %d)", ErrDiskCopy, recorded, count)
 		}
 		select {
 		case <-ctx.Done():
@@ -179,43 +229,45 @@ func (t *Tree) watchTwin(ctx context.Context, count uint64) error {
 	}
 }
 
-// tellSite tells another node of this site what it may have missed.
-func (t *Tree) tellSite(node identity.Peer) (membership.Site, error) {
-	roll, err := t.mesh.Roll()
+// siteStateFor returns the membership state that another node of this site may have missed.
+func (t *Tree) siteStateFor(peer identity.Peer) (membership.Site, error) {
+	nodeKeys, err := t.mesh.NodeKeys()
 	if err != nil {
 		return membership.Site{}, err
 	}
-	seen, err := t.seen(node)
-	return membership.Site{Roll: roll, Starts: seen}, err
+	starts, err := t.startCount(peer)
+	return membership.Site{NodeKeys: nodeKeys, Starts: starts}, err
 }
 
-// seen is how often a node of this site has started, by this replica.
-func (t *Tree) seen(node identity.Peer) (uint64, error) {
+// startCount returns how many times a node of this site has started, according to this replica.
+func (t *Tree) startCount(node identity.Peer) (uint64, error) {
 	return register.Starts(t.Table(schema.TableRegister), node)
 }
 
-// announce tells the site that this node has started, again and again until that is written down. The error is that it must not go on: another
-// process runs on a copy of its disk.
-func (t *Tree) announce(ctx context.Context) error {
+// announceStart records this node's start in the ledger, and retries until that succeeds. An error means that the node
+// must stop, for example because another process runs on a copy of its disk.
+func (t *Tree) announceStart(ctx context.Context) error {
 	count, err := t.Cred.CountStart()
 	if err != nil {
 		return fmt.Errorf("count this start: %w", err)
 	}
 	start := register.Start{Node: t.Config.Node, Key: t.Cred.NodeKey.Public(), Count: count, First: t.Cred.Member.First}
-	if start.Request, err = identity.NewRequest(t.Cred.NodeKey, t.Site, t.Config.Node); err != nil {
+	start.Request, err = identity.NewRequest(t.Cred.NodeKey, t.Site, t.Config.Node)
+	if err != nil {
 		return err
 	}
-	if start.Instance, err = module.NewID(); err != nil {
+	start.Instance, err = module.NewID()
+	if err != nil {
 		return err
 	}
-	retry := task.Backoff{First: mesh.JoinRetryFirst, Max: mesh.JoinRetryMost}
+	retry := task.Backoff{First: mesh.MinJoinRetryDelay, Max: mesh.MaxJoinRetryDelay}
 	for ctx.Err() == nil {
 		err := t.Register.Started(ctx, start)
 		switch wire.CodeOf(err) {
 		case wire.CodeOK:
-			return t.watchTwin(ctx, count)
+			return t.watchDiskCopy(ctx, count)
 		case wire.CodeConflict:
-			return fmt.Errorf("%w: %w", ErrTwin, err)
+			return fmt.Errorf("%w: %w", ErrDiskCopy, err)
 		case wire.CodeRevoked, wire.CodeForbidden:
 			t.Log.Error("the site does not know this node any more", "error", err)
 		}

@@ -17,39 +17,45 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// The document by which the topmost site tells the tree of its roots. Its body is their certificates, the newest first.
+// The policy with which the top site distributes its roots. Its body is their certificates, newest first.
 const (
 	kindRoots = "roots"
 	nameRoots = "tree"
 )
 
-// roots satisfies keys.Roots with a document.
+// roots implements keyrotation.Roots with a policy.
 type roots struct{ t *Tree }
 
-// Changed is closed with the next document.
+// Changed returns a channel that is closed when the next policy arrives.
 func (r roots) Changed() <-chan struct{} {
 	return r.t.Table(schema.TableIssue).WatchTopic(issue.TopicDocuments)
 }
 
-// Tell issues the next version.
-func (r roots) Tell(ctx context.Context, line []*identity.Certificate) error {
-	_, err := r.t.Publisher.Issue(ctx, issue.Draft{Kind: kindRoots, Name: nameRoots, Body: identity.MarshalPEM(line)})
+// Announce issues the next version of the policy with the list of roots.
+func (r roots) Announce(ctx context.Context, rootCerts []*identity.Certificate) error {
+	_, err := r.t.Publisher.Issue(ctx, issue.Draft{
+		Kind: kindRoots,
+		Name: nameRoots,
+		Body: identity.MarshalPEM(rootCerts),
+	})
 	return err
 }
 
-// Times after which a site knows which versions stand below: a child tells when its line is there, and one that stays away is not waited for.
+// A site knows its children's policy versions childReportDelay after their links are up. It waits at most
+// childReportTimeout for a child that stays offline.
 const (
-	tellWithin = 10 * time.Second
-	tellMost   = time.Hour
+	childReportDelay   = 10 * time.Second
+	childReportTimeout = time.Hour
 )
 
-// RootsStatus is the roots of a line that are believed now.
-func RootsStatus(line []*identity.Certificate) []api.Root {
+// RootsStatus returns those of the given roots, newest first, that are currently trusted.
+func RootsStatus(certs []*identity.Certificate) []api.Root {
 	out := []api.Root{}
-	for i, c := range line {
-		r := api.Root{Fingerprint: c.Fingerprint().String(), Since: c.NotBefore(), Until: c.NotAfter()}
+	for i, cert := range certs {
+		r := api.Root{Fingerprint: cert.Fingerprint().String(), Since: cert.NotBefore(), Until: cert.NotAfter()}
+		// A replaced root stays trusted for a fixed overlap after its successor became valid.
 		if i > 0 {
-			r.Until = line[i-1].NotBefore().Add(identity.Overlap)
+			r.Until = certs[i-1].NotBefore().Add(identity.Overlap)
 		}
 		if time.Now().Before(r.Until) {
 			out = append(out, r)
@@ -58,30 +64,32 @@ func RootsStatus(line []*identity.Certificate) []api.Root {
 	return out
 }
 
-// RenewRoot draws a new root of trust.
+// RenewRoot generates a new root of trust.
 func (t *Tree) RenewRoot(ctx context.Context) ([]api.Root, error) {
 	if !t.Cred.IsTop() {
-		return nil, api.Problemf(api.CodeConflict, "ask a node of that site", "the root of trust is drawn at %s, the topmost site", t.Cred.Root().Site())
+		return nil, api.Problemf(api.CodeConflict, "ask a node of that site",
+			"the root of trust can only be generated at %s, the topmost site", t.Cred.Root().Site())
 	}
-	line, err := t.Keys.RenewRoot(ctx)
+	rootCerts, err := t.Keys.RenewRoot(ctx)
 	if err != nil {
 		return nil, api.LedgerProblem(err)
 	}
-	return RootsStatus(line), nil
+	return RootsStatus(rootCerts), nil
 }
 
-// lookAtParent keeps in sight by which certificate the parent goes now. Sessions last for months, on connections made with the certificates of their
-// time; so one stream for a renewal is opened on each new connection, and asks for nothing. A site whose own certificates have lapsed may open no
-// other.
-func (t *Tree) lookAtParent(ctx context.Context, line *uplink.Uplink) error {
-	tick := time.NewTicker(lineLook)
+// watchParentCertificate tracks the parent's current certificate. Sessions last for months, on connections that were
+// made with the certificates of their time. It therefore opens one renewal stream on each new connection, and requests
+// nothing on it. A site whose own certificates have expired may open no other kind of stream.
+func (t *Tree) watchParentCertificate(ctx context.Context, up *uplink.Uplink) error {
+	tick := time.NewTicker(linkCheckInterval)
 	defer tick.Stop()
 	for {
-		if last := t.Up.parent.get(); last == nil || last.Retired() {
-			if s, err := line.Open(ctx, link.KindRenew); err == nil { // else there is no line, which others tell of
+		if last := t.Up.parentCertStream.get(); last == nil || last.Retired() {
+			// An error means that the link is down, which is reported elsewhere.
+			if s, err := up.Open(ctx, link.KindRenew); err == nil {
 				_ = s.Close()
-				t.Up.parent.set(s)
-				t.rememberParent(ctx, nil)
+				t.Up.parentCertStream.set(s)
+				t.recordParent(ctx, nil)
 			}
 		}
 		select {
@@ -92,25 +100,30 @@ func (t *Tree) lookAtParent(ctx context.Context, line *uplink.Uplink) error {
 	}
 }
 
-// parentChain is what lookAtParent saw last; nil on nodes that do not hold the uplink, and while another site stands in.
+// parentChain returns the chain that watchParentCertificate saw last. It is nil on nodes that do not hold the uplink,
+// and while the uplink goes to another site.
 func (t *Tree) parentChain() []*identity.Certificate {
-	s := t.Up.parent.get()
+	s := t.Up.parentCertStream.get()
 	if s == nil || s.Peer().Site.String() != t.Parent().GetSite() {
 		return nil
 	}
+	// Leave out the first certificate, which is that of the parent's node.
 	return s.Peer().Chain[1:]
 }
 
-// The cluster's members follow the register: who is revoked there has no vote here.
+// The cluster's membership follows the register: a node that is revoked there loses its vote.
 
-// expel takes revoked nodes out of the cluster while this node leads, until ctx ends.
-func (t *Tree) expel(ctx context.Context) {
+// removeRevokedNodes removes revoked nodes from the cluster while this node is the leader, until ctx ends.
+func (t *Tree) removeRevokedNodes(ctx context.Context) {
 	c := t.Cluster
 	for ctx.Err() == nil {
-		lead, changed, again := c.LeaderWatch(), t.Register.Changed(), time.Minute
+		leaderChanged := c.LeaderWatch()
+		changed := t.Register.Changed()
+		retryAfter := time.Minute
 		if c.IsLeader() {
 			for _, s := range c.Servers() {
-				if revoked, err := register.NodeRevoked(t.Table(schema.TableRegister), t.Site, s.Node); err != nil || !revoked || s.Node == t.Config.Node {
+				if revoked, err := register.NodeRevoked(t.Table(schema.TableRegister), t.Site,
+					s.Node); err != nil || !revoked || s.Node == t.Config.Node {
 					continue
 				}
 				rctx, cancel := context.WithTimeout(ctx, mesh.JoinTimeout)
@@ -118,23 +131,23 @@ func (t *Tree) expel(ctx context.Context) {
 				cancel()
 				if err != nil {
 					t.Log.Warn("a revoked node is still in the cluster", "node", s.Node, "error", err)
-					again = time.Second
+					retryAfter = time.Second
 				}
 			}
 		}
-		late := time.NewTimer(again)
+		retryTimer := time.NewTimer(retryAfter)
 		select {
 		case <-ctx.Done():
-		case <-lead:
+		case <-leaderChanged:
 		case <-changed:
-		case <-late.C:
+		case <-retryTimer.C:
 		}
-		late.Stop()
+		retryTimer.Stop()
 	}
 }
 
-// gone waits until the cluster is without a node.
-func (t *Tree) gone(ctx context.Context, node string) error {
+// waitUntilRemoved waits until the node is no longer in the cluster.
+func (t *Tree) waitUntilRemoved(ctx context.Context, node string) error {
 	for {
 		list, err := t.Cluster.LeaderServers(ctx)
 		if err == nil && !slices.ContainsFunc(list, func(s cluster.Server) bool { return s.Node == node }) {
@@ -148,20 +161,22 @@ func (t *Tree) gone(ctx context.Context, node string) error {
 	}
 }
 
-// takeIn lets a node of this site into the cluster, or updates its address. A new machine may come under a name that still has a vote: its log is
-// empty, so it begins without one, like any other.
-func (t *Tree) takeIn(ctx context.Context, peer identity.Peer, addr string) error {
+// admitNode adds a node of this site to the cluster, or updates its address. A new machine may reuse a name that still
+// has a vote. Its log is empty, so it starts as a non-voter, like any other new node.
+func (t *Tree) admitNode(ctx context.Context, peer identity.Peer, addr string) error {
 	c := t.Cluster
 	node := peer.Node
-	seen, err := t.seen(peer)
+	starts, err := t.startCount(peer)
 	if err != nil {
 		return err
 	}
-	listed, err := register.NodeKnown(t.Table(schema.TableRegister), t.Site, node) // the first node of a migrated site is not, and has its log
+	// The first node of a migrated site is not in the register, but has its Raft log, so it keeps its vote.
+	listed, err := register.NodeKnown(t.Table(schema.TableRegister), t.Site, node)
 	if err != nil {
 		return err
 	}
-	if listed && seen == 0 && slices.ContainsFunc(c.Servers(), func(s cluster.Server) bool { return s.Node == node && s.Voter }) {
+	if listed && starts == 0 &&
+		slices.ContainsFunc(c.Servers(), func(s cluster.Server) bool { return s.Node == node && s.Voter }) {
 		if err := c.Remove(ctx, node); err != nil {
 			return err
 		}

@@ -22,33 +22,37 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// Upward is the present uplink, for those who look at it.
-type Upward struct {
-	mu     sync.Mutex
-	line   *uplink.Uplink // nil while another node leads
-	upload *upload.Client
-	beat   *register.Heartbeat
-	since  time.Time
+// UplinkState gives access to the current uplink, the connection to the parent that only the leader holds.
+type UplinkState struct {
+	mu              sync.Mutex
+	connection      *uplink.Uplink // nil while another node is the leader
+	uploader        *upload.Client
+	heartbeatClient *register.Heartbeat
+	since           time.Time
 
-	parent lastStream // shows whom the parent's nodes are now
+	parentCertStream lastStream // the latest renewal stream, whose peer presents the parent's current certificates
 }
 
-func (u *Upward) set(line *uplink.Uplink, up *upload.Client, beat *register.Heartbeat) {
+func (u *UplinkState) set(connection *uplink.Uplink, uploader *upload.Client, beat *register.Heartbeat) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	u.line, u.upload, u.beat, u.since = line, up, beat, time.Now()
+	u.connection = connection
+	u.uploader = uploader
+	u.heartbeatClient = beat
+	u.since = time.Now()
 }
 
-// Offset is how far the parent's clock stands before ours, as the last heartbeat showed; false where there is none.
-func (u *Upward) Offset() (time.Duration, bool) {
+// Offset returns the parent's clock minus this node's, from the last heartbeat. It returns false without a heartbeat
+// session.
+func (u *UplinkState) Offset() (time.Duration, bool) {
 	st := u.heartbeat()
 	return st.Offset, st.Connected
 }
 
-// heartbeat is how the session stands by which the parent knows this site to live; not connected where there is none.
-func (u *Upward) heartbeat() register.HeartbeatState {
+// heartbeat returns the state of the heartbeat session with the parent. It is not connected if there is no session.
+func (u *UplinkState) heartbeat() register.HeartbeatState {
 	u.mu.Lock()
-	beat := u.beat
+	beat := u.heartbeatClient
 	u.mu.Unlock()
 	if beat == nil {
 		return register.HeartbeatState{}
@@ -56,79 +60,80 @@ func (u *Upward) heartbeat() register.HeartbeatState {
 	return beat.State()
 }
 
-// unanswered is how long this node has held the uplink without an answer to a heartbeat, over any number of connections.
-func (u *Upward) unanswered() time.Duration {
+// unansweredFor returns how long this node has held the uplink without a heartbeat reply, over any number of
+// connections.
+func (u *UplinkState) unansweredFor() time.Duration {
 	last := u.heartbeat().Last
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	return min(time.Since(last), time.Since(u.since))
 }
 
-// openRenew opens a stream to the parent on which the site's key is certified anew.
-func (u *Upward) openRenew(ctx context.Context) (net.Conn, error) {
+// openRenew opens a stream to the parent for renewing the site's certificate.
+func (u *UplinkState) openRenew(ctx context.Context) (net.Conn, error) {
 	return u.Open(ctx, link.KindRenew)
 }
 
 // Open opens a stream to the parent for one request.
-func (u *Upward) Open(ctx context.Context, kind link.Kind) (net.Conn, error) {
+func (u *UplinkState) Open(ctx context.Context, kind link.Kind) (net.Conn, error) {
 	u.mu.Lock()
-	line := u.line
+	connection := u.connection
 	u.mu.Unlock()
-	if line == nil {
+	if connection == nil {
 		return nil, uplink.ErrOffline
 	}
-	ctx, cancel := context.WithTimeout(ctx, renewBudget)
+	ctx, cancel := context.WithTimeout(ctx, openTimeout)
 	defer cancel()
-	s, err := line.Open(ctx, kind)
+	s, err := connection.Open(ctx, kind)
 	if err != nil {
 		return nil, err
 	}
 	return s, nil
 }
 
-// renewBudget is how long a renewal waits for a line before it looks again at what is wanted.
-const renewBudget = 5 * time.Second
+// openTimeout is how long Open waits for the link, after which a renewal checks again whether it is still needed.
+const openTimeout = 5 * time.Second
 
-// State is the line's state; not connected, since this node does not lead, where there is none.
-func (u *Upward) State() uplink.Status {
+// State returns the link's state. It is not connected if this node is not the leader.
+func (u *UplinkState) State() uplink.Status {
 	u.mu.Lock()
-	line, since := u.line, u.since
+	connection, since := u.connection, u.since
 	u.mu.Unlock()
-	if line == nil {
+	if connection == nil {
 		return uplink.Status{Since: since}
 	}
-	return line.Status()
+	return connection.Status()
 }
 
-func (u *Upward) Uploads() upload.ClientStats {
+func (u *UplinkState) Uploads() upload.ClientStats {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if u.upload == nil {
+	if u.uploader == nil {
 		return upload.ClientStats{}
 	}
-	return u.upload.Stats()
+	return u.uploader.Stats()
 }
 
-// waits says which records the parent does not take now, and why.
-func (u *Upward) waits() []string {
+// blockedClasses lists the classes of records that the parent is not accepting, with the reasons.
+func (u *UplinkState) blockedClasses() []string {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if u.upload == nil {
+	if u.uploader == nil {
 		return nil
 	}
-	return u.upload.Waits()
+	return u.uploader.RefusalReasons()
 }
 
-// lead holds the uplink while this node leads the site and the site has a parent.
-func (t *Tree) lead(ctx context.Context) {
+// runUplinkWhileLeader holds the uplink while this node is the leader and the site has a parent.
+func (t *Tree) runUplinkWhileLeader(ctx context.Context) {
 	for ctx.Err() == nil {
 		changed := t.Cluster.LeaderWatch()
 		parentChanged := t.Table(schema.TableRegister).Watch()
 		if t.Cluster.IsLeader() && t.Parent() != nil {
-			t.hold(ctx)
-			select { // whatever ended it must not end the next one as fast as it can be made
+			t.holdUplink(ctx)
+			select { // avoids a busy loop if the uplink fails at once
 			case <-ctx.Done():
-			case <-time.After(holdAgain):
+			case <-time.After(uplinkRestartDelay):
 			}
 			continue
 		}
@@ -140,15 +145,17 @@ func (t *Tree) lead(ctx context.Context) {
 	}
 }
 
-// holdAgain is the pause before a leader makes the uplink anew.
-const holdAgain = 100 * time.Millisecond
+// uplinkRestartDelay is the pause before a leader recreates the uplink.
+const uplinkRestartDelay = 100 * time.Millisecond
 
-// hold runs the uplink's loops until this node no longer leads, the line belongs at another site, or ctx ends.
-func (t *Tree) hold(ctx context.Context) {
+// holdUplink runs the uplink's loops until this node is no longer the leader, the uplink must move to another site, or
+// ctx ends.
+func (t *Tree) holdUplink(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	way := t.selector.Way()
-	loops, err := t.loops(way, cancel)
+	// The selector chooses the site to connect to: the parent or, after a failover, another site above.
+	route := t.selector.Current()
+	loops, err := t.uplinkLoops(route, cancel)
 	if err != nil {
 		t.Log.Error("the uplink cannot be made", "error", err)
 		select {
@@ -157,12 +164,12 @@ func (t *Tree) hold(ctx context.Context) {
 		}
 		return
 	}
-	t.Log.Info("this node holds the uplink", "parent", way.Site)
+	t.Log.Info("this node holds the uplink", "parent", route.Site)
 	var wg sync.WaitGroup
 	for _, run := range loops {
 		wg.Go(func() {
 			if err := t.Lifecycle.Catch("uplink", func() error { return run(ctx) }); err != nil && ctx.Err() == nil {
-				t.Log.Error("a loop of the uplink has ended: starting all of them again", "error", err)
+				t.Log.Error("an uplink task has stopped: restarting all of them", "error", err)
 				cancel()
 			}
 		})
@@ -180,92 +187,128 @@ func (t *Tree) hold(ctx context.Context) {
 	cancel()
 	wg.Wait()
 	t.Up.set(nil, nil, nil)
-	t.Up.parent.set(nil)
+	t.Up.parentCertStream.set(nil)
 }
 
-// loops makes what runs on the leader: the line, one client for each interface, and the record of the parent. leave ends them all.
-func (t *Tree) loops(way topology.Way, leave func()) ([]func(context.Context) error, error) {
+// uplinkLoops creates the loops that run on the leader: the connection, one client for each kind of stream, and the
+// updater of the parent's record. route names the site above to connect to. stop stops them all.
+func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(context.Context) error, error) {
 	log := t.Log.With("part", "uplink")
-	line, err := uplink.New(uplink.Config{Transport: t.mesh.Link, Parent: func() uplink.Parent { return t.find(way.Site) }, Logger: log})
+	connection, err := uplink.New(uplink.Config{
+		Transport: t.mesh.Link,
+		Parent:    func() uplink.Parent { return t.locateAncestor(route.Site) },
+		Logger:    log,
+	})
 	if err != nil {
 		return nil, err
 	}
-	var last lastStream
+	var lastUpload lastStream
 	open := func(kind link.Kind) func(context.Context) (net.Conn, error) {
 		return func(ctx context.Context) (net.Conn, error) {
-			s, err := line.Open(ctx, kind)
+			s, err := connection.Open(ctx, kind)
 			if err != nil {
 				return nil, err
 			}
 			if kind == link.KindUpload {
-				last.set(s)
+				lastUpload.set(s)
 			}
-			if kind == link.KindUpload || kind == link.KindShelf {
-				return t.Throttle(ctx, s), nil // bulk takes its turn; what little else goes up does not
+			if kind == link.KindUpload || kind == link.KindObservations {
+				return t.Hooks.Throttle(ctx, s), nil // only bulk data is throttled
 			}
 			return s, nil
 		}
 	}
-	up, err := upload.NewClient(upload.ClientConfig{
-		Origin: t.Site, Ledger: t.Table(schema.TableJournal), Sealer: t.Cred.Sealer, Codec: t.Codec, Away: t.History, Signer: t.Signer(), Trust: t.Cred.Trust.Present(), Open: open(link.KindUpload),
-		Fresh: t.Cluster.Catchup, Child: t.mesh.ChildOf, Urgent: way.Role == topology.Direct, Logger: log,
+	uploader, err := upload.NewClient(upload.ClientConfig{
+		Origin: t.Site,
+		Ledger: t.Table(schema.TableJournal),
+		Sealer: t.Cred.Sealer,
+		Codec:  t.Codec,
+		// Away holds the records that were archived out of the ledger.
+		Away:   t.History,
+		Signer: t.Signer(),
+		Trust:  t.Cred.Trust.Present(),
+		Open:   open(link.KindUpload),
+		// Fresh waits until everything committed so far is visible in this node's ledger.
+		Fresh: t.Cluster.Catchup,
+		Child: t.mesh.ChildOf,
+		// A connection that skips a tier carries only the urgent classes of records.
+		Urgent: route.Role == topology.Direct,
+		Logger: log,
 	})
 	if err != nil {
 		return nil, err
 	}
-	down, err := issue.NewClient(issue.ClientConfig{
-		Site: t.Site, Ledger: t.Table(schema.TableIssue), Sealer: t.Cred.Sealer, Trust: enrol.Signatures{Credentials: t.Cred}, Open: open(link.KindIssue), Logger: log,
-		Tree: &t.Lineage, Blobs: t.Blobs,
+	policies, err := issue.NewClient(issue.ClientConfig{
+		Site:   t.Site,
+		Ledger: t.Table(schema.TableIssue),
+		Sealer: t.Cred.Sealer,
+		Trust:  enrol.Signatures{Credentials: t.Cred},
+		Open:   open(link.KindIssue),
+		Logger: log,
+		Tree:   &t.Lineage,
+		Blobs:  t.Blobs,
 	})
 	if err != nil {
 		return nil, err
 	}
-	asked, err := query.NewClient(query.ClientConfig{Site: t.Site, Hub: t.Hub, Open: open(link.KindQuery), Logger: log})
+	queries, err := query.NewClient(query.ClientConfig{
+		Site:   t.Site,
+		Hub:    t.Hub,
+		Open:   open(link.KindQuery),
+		Logger: log,
+	})
 	if err != nil {
 		return nil, err
 	}
-	news := make(chan *wire.HeartbeatReply, 1)
-	beat, err := register.NewHeartbeat(register.HeartbeatConfig{Open: open(link.KindHeartbeat), Summary: t.Subtree, Logger: log, OnReply: func(r *wire.HeartbeatReply) {
-		if r.GetClockTrusted() {
-			t.Clock.CompareWithParent(time.Unix(0, r.GetTime()))
-		}
-		select {
-		case news <- r:
-		default: // the last one is still being written down
-		}
-	}})
+	replies := make(chan *wire.HeartbeatReply, 1)
+	beat, err := register.NewHeartbeat(register.HeartbeatConfig{
+		Open:    open(link.KindHeartbeat),
+		Summary: t.Subtree,
+		Logger:  log,
+		OnReply: func(r *wire.HeartbeatReply) {
+			if r.GetClockTrusted() {
+				t.Clock.CompareWithParent(time.Unix(0, r.GetTime()))
+			}
+			select {
+			case replies <- r:
+			default: // the previous reply is still being recorded
+			}
+		},
+	})
 	if err != nil {
 		return nil, err
 	}
-	t.Up.set(line, up, beat)
+	t.Up.set(connection, uploader, beat)
 	loops := []func(context.Context) error{
-		line.Run, up.Run, t.withEachChart(down.Run), asked.Run, beat.Run,
-		func(ctx context.Context) error { return t.Register.KeepChart(ctx, open(link.KindChart)) },
+		connection.Run, uploader.Run, t.restartOnTopologyChange(policies.Run), queries.Run, beat.Run,
+		func(ctx context.Context) error { return t.Register.WatchTopology(ctx, open(link.KindTopology)) },
 		func(ctx context.Context) error {
-			if t.selector.Watch(ctx, way); ctx.Err() == nil {
-				line.Leave()
-				leave()
+			// Watch returns when the uplink must move to another site, or when ctx ends.
+			t.selector.Watch(ctx, route)
+			if ctx.Err() == nil {
+				connection.Leave()
+				stop()
 			}
 			return nil
 		},
-		func(ctx context.Context) error { return t.Observations.Uplink(ctx, open(link.KindShelf)) },
-		func(ctx context.Context) error { return t.hearParent(ctx, news) },
-		func(ctx context.Context) error { return t.lookAtParent(ctx, line) },
-		func(ctx context.Context) error { return t.watchLine(ctx, line, up, &last) },
+		func(ctx context.Context) error { return t.Observations.Uplink(ctx, open(link.KindObservations)) },
+		func(ctx context.Context) error { return t.recordHeartbeatReplies(ctx, replies) },
+		func(ctx context.Context) error { return t.watchParentCertificate(ctx, connection) },
+		func(ctx context.Context) error { return t.watchStuckLink(ctx, connection, uploader, &lastUpload) },
 	}
-	for kind, run := range t.uplinks {
-		loops = append(loops, func(ctx context.Context) error { return run(ctx, way.Site, open(kind)) })
+	for kind, run := range t.moduleUplinks {
+		loops = append(loops, func(ctx context.Context) error { return run(ctx, route.Site, open(kind)) })
 	}
 	return loops, nil
 }
 
-// Times after which a parent's node that takes nothing is left for another.
+// Intervals for switching from a parent's node that accepts no records to another.
 const (
-	lineLook  = time.Second
-	lineStuck = 5 * time.Second
+	linkCheckInterval = time.Second
+	linkStuckTimeout  = 5 * time.Second
 )
 
-// lastStream is the stream of a kind opened last: it tells which node of the parent is meant.
+// lastStream holds the most recently opened stream of a kind, which identifies the parent's node in use.
 type lastStream struct {
 	mu sync.Mutex
 	s  *link.Stream
@@ -283,34 +326,40 @@ func (l *lastStream) get() *link.Stream {
 	return l.s
 }
 
-// watchLine moves the line to another node of the parent when the present one answers but takes no records: it may have lost its own site.
-func (t *Tree) watchLine(ctx context.Context, line *uplink.Uplink, up *upload.Client, last *lastStream) error {
-	tick := time.NewTicker(lineLook)
+// watchStuckLink moves the link to another node of the parent when the current one answers but accepts no records. That
+// node may be cut off from its own site.
+func (t *Tree) watchStuckLink(
+	ctx context.Context, connection *uplink.Uplink, uploader *upload.Client, last *lastStream,
+) error {
+	tick := time.NewTicker(linkCheckInterval)
 	defer tick.Stop()
-	before, since := up.Stats(), time.Now()
+	before, since := uploader.Stats(), time.Now()
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-tick.C:
 		}
-		now := up.Stats()
-		if now.Delivered != before.Delivered || now.Failures == before.Failures {
-			if now.Delivered != before.Delivered {
-				before, since = now, time.Now()
+		current := uploader.Stats()
+		// The link is stuck only if uploads have failed and nothing has been delivered.
+		if current.Delivered != before.Delivered || current.Failures == before.Failures {
+			if current.Delivered != before.Delivered {
+				before = current
+				since = time.Now()
 			}
 			continue
 		}
-		if s := last.get(); s != nil && time.Since(since) > lineStuck && line.Status().Connected {
-			t.Log.Warn("the parent's node takes no records: trying another", "peer", s.Peer().String())
-			line.Avoid(s)
-			before, since = now, time.Now()
+		if s := last.get(); s != nil && time.Since(since) > linkStuckTimeout && connection.Status().Connected {
+			t.Log.Warn("the parent's node is not accepting records: trying another", "peer", s.Peer().String())
+			connection.Avoid(s)
+			before = current
+			since = time.Now()
 		}
 	}
 }
 
-// uplinkParent says at which site the line belongs now, and where that is.
-func (t *Tree) uplinkParent() uplink.Parent { return t.find(t.selector.Way().Site) }
+// uplinkParent returns the site that the uplink should currently go to, with its addresses.
+func (t *Tree) uplinkParent() uplink.Parent { return t.locateAncestor(t.selector.Current().Site) }
 
 func addresses(p *wire.Parent) []string {
 	var list []string
@@ -320,44 +369,47 @@ func addresses(p *wire.Parent) []string {
 	return list
 }
 
-// rememberParent keeps the ledger's record of the parent as the parent tells and shows it, so that the site finds it again after any restart and
-// knows its newest key.
-func (t *Tree) rememberParent(ctx context.Context, nodes []*wire.NodeAddress) {
+// recordParent updates the ledger's record of the parent with its reported addresses and its presented key, so that the
+// site finds the parent after any restart and knows its newest key.
+func (t *Tree) recordParent(ctx context.Context, nodes []*wire.NodeAddress) {
 	p := t.Enrolment()
 	if p == nil {
 		return
 	}
 	if len(nodes) > 0 && t.Up.State().Site.String() == p.Site {
-		p.Nodes = slices.SortedFunc(slices.Values(nodes), func(a, b *wire.NodeAddress) int { return strings.Compare(a.GetNode(), b.GetNode()) })
+		p.Nodes = slices.SortedFunc(slices.Values(nodes), func(a, b *wire.NodeAddress) int {
+			return strings.Compare(a.GetNode(), b.GetNode())
+		})
 	}
-	if s := t.Up.parent.get(); s != nil {
-		register.Shows(p, s.Peer())
+	if s := t.Up.parentCertStream.get(); s != nil {
+		register.RecordParentKey(p, s.Peer())
 	}
 	if err := t.Register.SetParent(ctx, p); err != nil && ctx.Err() == nil && !errors.Is(err, cluster.ErrNoLeader) {
-		t.Log.Warn("the parent's addresses could not be written down", "error", err)
+		t.Log.Warn("the parent's addresses could not be saved", "error", err)
 	}
 }
 
-// hearParent writes down what heartbeats bring.
-func (t *Tree) hearParent(ctx context.Context, news <-chan *wire.HeartbeatReply) error {
-	t.rememberParent(ctx, nil)
+// recordHeartbeatReplies records the parent's addresses from heartbeat replies.
+func (t *Tree) recordHeartbeatReplies(ctx context.Context, replies <-chan *wire.HeartbeatReply) error {
+	t.recordParent(ctx, nil)
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
-		case r := <-news:
-			t.rememberParent(ctx, r.GetNodes())
+		case r := <-replies:
+			t.recordParent(ctx, r.GetNodes())
 		}
 	}
 }
 
-// lineEvery is how often the leader looks whether the other nodes know what it knows of the line upward.
-const lineEvery = 2 * time.Second
+// gossipInterval is how often a node checks whether its gossiped state, such as that of the uplink, is up to date.
+const gossipInterval = 2 * time.Second
 
-// tellLine lets the other nodes know when the site is cut off: only the leader holds the line, and people may be logged in at any. It also
-// tells them whether this node has a source.
-func (t *Tree) tellLine(ctx context.Context) error {
-	tick := time.NewTicker(lineEvery)
+// gossipNodeState keeps this node's gossiped metadata up to date: its role, whether other sites may rely on its
+// signatures, and, on the leader, since when the uplink is down. The other nodes need the last because only the leader
+// holds the uplink, and users may be logged in at any node.
+func (t *Tree) gossipNodeState(ctx context.Context) error {
+	tick := time.NewTicker(gossipInterval)
 	defer tick.Stop()
 	for {
 		select {
@@ -365,16 +417,21 @@ func (t *Tree) tellLine(ctx context.Context) error {
 			return nil
 		case <-tick.C:
 		}
-		cut := ""
+		disconnectedSince := ""
 		if t.Cluster.IsLeader() && len(t.mesh.Gossip.Members()) > 1 {
-			if p := t.ParentStatus(); p != nil && !p.CutSince.IsZero() {
-				cut = p.CutSince.UTC().Format(time.RFC3339)
+			if p := t.ParentStatus(); p != nil && !p.DisconnectedSince.IsZero() {
+				disconnectedSince = p.DisconnectedSince.UTC().Format(time.RFC3339)
 			}
 		}
-		if meta, role := t.mesh.MetaOf(t.Config.Node), t.Role(); meta.Cut != cut || meta.Role != role || meta.Signs != t.signs() {
-			meta.Cut, meta.Role, meta.Signs = cut, role, t.signs()
-			if err := t.mesh.Gossip.UpdateMeta(meta); err != nil { // it spreads all the same, only later
-				t.Log.Debug("the other nodes have not heard of the line upward yet", "error", err)
+		// Gossip only if one of the three values has changed. Cut is the time at which the uplink went down, or ""
+		// while it is up.
+		if meta, role := t.mesh.MetaOf(t.Config.Node),
+			t.Hooks.Role(); meta.Cut != disconnectedSince || meta.Role != role || meta.Signs != t.isSigning() {
+			meta.Cut = disconnectedSince
+			meta.Role = role
+			meta.Signs = t.isSigning()
+			if err := t.mesh.Gossip.UpdateMeta(meta); err != nil { // the update still spreads, only later
+				t.Log.Debug("the uplink status has not reached the other nodes yet", "error", err)
 			}
 		}
 	}

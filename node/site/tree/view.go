@@ -19,13 +19,19 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// Invites lists what is known of invites; their secrets are known to nobody.
+// Invites lists the invites. Their secrets are not stored.
 func (t *Tree) Invites(context.Context) ([]api.Invite, error) {
 	list := []api.Invite{}
 	err := t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
 		invites, err := register.Invites(b)
 		for _, i := range invites {
-			out := api.Invite{ID: hex.EncodeToString(i.GetId()), Purpose: "site", Site: i.GetSite(), Expires: time.Unix(0, i.GetExpires()), State: "open"}
+			out := api.Invite{
+				ID:      hex.EncodeToString(i.GetId()),
+				Purpose: "site",
+				Site:    i.GetSite(),
+				Expires: time.Unix(0, i.GetExpires()),
+				State:   "open",
+			}
 			if i.GetPurpose() == wire.PurposeNode {
 				out.Purpose = "node"
 			}
@@ -49,7 +55,7 @@ func (t *Tree) Sites(context.Context) ([]api.Site, error) {
 		members, err := register.Members(b, wire.PurposeSite)
 		for _, m := range members {
 			s := siteOf(m)
-			s.KeyRefused = s.State == "approved" && t.keyRefused(s.Site, s.Link == "online", s.Since)
+			s.KeyRefused = s.State == "approved" && t.isKeyRefused(s.Site, s.Link == "online", s.Since)
 			list = append(list, s)
 		}
 		return err
@@ -63,7 +69,7 @@ func (t *Tree) Decide(ctx context.Context, code, decision, reason string) (api.S
 	if err != nil {
 		return api.Site{}, api.Problemf(api.CodeBadRequest, "", "site: %v", err)
 	}
-	d := register.Decision{Purpose: wire.PurposeSite, Site: site, By: t.By(ctx), Reason: reason}
+	d := register.Decision{Purpose: wire.PurposeSite, Site: site, By: t.ActorName(ctx), Reason: reason}
 	switch decision {
 	case "approved":
 		err = t.Register.Approve(ctx, d)
@@ -75,7 +81,7 @@ func (t *Tree) Decide(ctx context.Context, code, decision, reason string) (api.S
 	if err != nil {
 		return api.Site{}, api.LedgerProblem(err)
 	}
-	t.Settle(ctx)
+	t.WaitApplied(ctx)
 	var out api.Site
 	err = t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
 		m, err := register.MemberOf(b, wire.PurposeSite, site, "")
@@ -87,10 +93,10 @@ func (t *Tree) Decide(ctx context.Context, code, decision, reason string) (api.S
 	return out, err
 }
 
-// locate names the other nodes of this site where an online child may be, first the one that hears its heartbeat. When a child's line moves, the sessions
-// that were open stay where they are.
-func (t *Tree) locate(child identity.Site) []string {
-	node := t.Platforms.Holder(child)
+// locateChild lists the other nodes of this site that an online child may be connected to, starting with the one that
+// receives its heartbeat. When a child's link moves, its open sessions stay at the old node.
+func (t *Tree) locateChild(child identity.Site) []string {
+	node := t.Hooks.Platforms.ConnectedNode(child)
 	_ = t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
 		m, err := register.MemberOf(b, wire.PurposeSite, child, "")
 		if m.GetLink().GetOnline() {
@@ -101,50 +107,51 @@ func (t *Tree) locate(child identity.Site) []string {
 	if node == "" {
 		return nil
 	}
-	list := t.fellows()
+	list := t.otherNodes()
 	if i := slices.Index(list, node); i > 0 {
 		list[0], list[i] = list[i], list[0]
 	}
 	return list
 }
 
-// Subtree is what this site knows of itself and everything below it.
-func (t *Tree) Subtree() (sum *wire.Summary, err error) {
-	self := t.self()
-	foreign, err := t.Platforms.Sites()
+// Subtree returns the summary of this site and all sites below it.
+func (t *Tree) Subtree() (summary *wire.Summary, err error) {
+	self := t.ownState()
+	thirdParty, err := t.Hooks.Platforms.Sites()
 	if err != nil {
 		return nil, err
 	}
 	err = t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
-		sum, err = register.WholeSubtree(b, self, foreign...)
+		summary, err = register.WholeSubtree(b, self, thirdParty...)
 		return err
 	})
 	if err == nil {
-		t.addHealth(sum)
+		t.addHealth(summary)
 	}
-	return sum, err
+	return summary, err
 }
 
-// Departed tells which sites and nodes have left the tree, as far as this site knows: sites whose child was revoked, and nodes that a site no longer lists.
+// Departed returns a function that reports whether a site or node has left the tree, as far as this site knows. That
+// covers the sites under a revoked child, and nodes that their site no longer lists.
 func (t *Tree) Departed() (func(site, node string) bool, error) {
-	sum, err := t.Subtree()
+	summary, err := t.Subtree()
 	if err != nil {
 		return nil, err
 	}
 	nodes := map[string]map[string]bool{}
-	for _, s := range sum.GetSites() {
-		list := map[string]bool{}
+	for _, s := range summary.GetSites() {
+		nodeSet := map[string]bool{}
 		for _, n := range s.GetNodes() {
-			list[n.GetNode()] = true
+			nodeSet[n.GetNode()] = true
 		}
-		nodes[s.GetSite()] = list
+		nodes[s.GetSite()] = nodeSet
 	}
-	platforms, err := t.Platforms.Platforms()
+	platforms, err := t.Hooks.Platforms.Platforms()
 	if err != nil {
 		return nil, err
 	}
 	var revoked []identity.Site
-	for _, p := range platforms { // those that stand are known above
+	for _, p := range platforms { // active platforms are already in nodes
 		revoked = append(revoked, p.Site)
 	}
 	err = t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
@@ -157,20 +164,32 @@ func (t *Tree) Departed() (func(site, node string) bool, error) {
 		return err
 	})
 	return func(site, node string) bool {
-		if list, known := nodes[site]; known {
-			return node != "" && len(list) > 0 && !list[node]
+		if nodeSet, known := nodes[site]; known {
+			return node != "" && len(nodeSet) > 0 && !nodeSet[node]
 		}
-		return slices.ContainsFunc(revoked, func(r identity.Site) bool { return r.Contains(identity.Site(site)) })
+		return slices.ContainsFunc(revoked, func(s identity.Site) bool { return s.Contains(identity.Site(site)) })
 	}, err
 }
 
-// self is what this site says of itself.
-func (t *Tree) self() *wire.SiteState {
-	chart, certificate := t.Lineage.Chart(), t.Cred.SiteCertificate()
+// ownState returns this site's report on itself.
+func (t *Tree) ownState() *wire.SiteState {
+	topo := t.Lineage.Document()
+	certificate := t.Cred.SiteCertificate()
 	key := certificate.PublicKey().Fingerprint()
 	s := &wire.SiteState{
-		Site: t.Site.String(), Name: t.SiteName(), Version: t.Version, Since: t.Started.UnixNano(), Key: key[:], Certified: certificate.NotBefore().Unix(),
-		Chart: chart.Number(), Probe: t.Config.Probe, Refuses: t.refusal(), Trouble: t.selector.Trouble(), Health: t.health.site.Load().read().encoded,
+		Site:      t.Site.String(),
+		Name:      t.SiteName(),
+		Version:   t.Version,
+		Since:     t.Started.UnixNano(),
+		Key:       key[:],
+		Certified: certificate.NotBefore().Unix(),
+		// Chart is the version of the topology document that this site follows.
+		Chart: topo.Number(),
+		Probe: t.Config.Probe,
+		// Refuses says why this site accepts no moved children, and Trouble why it has not moved to its own new parent.
+		Refuses: t.adoptionRefusal(),
+		Trouble: t.selector.MoveError(),
+		Health:  t.health.site.Load().ifFresh().encoded,
 	}
 	leader, _ := t.Cluster.Leader()
 	for _, srv := range t.Cluster.Servers() {
@@ -178,29 +197,37 @@ func (t *Tree) self() *wire.SiteState {
 		if err != nil {
 			addr = srv.Address
 		}
-		node := &wire.NodeState{Node: srv.Node, Address: addr, Alive: t.mesh.Alive(srv.Node), Leader: srv.Node == leader}
+		node := &wire.NodeState{
+			Node:    srv.Node,
+			Address: addr,
+			Alive:   t.mesh.Alive(srv.Node),
+			Leader:  srv.Node == leader,
+		}
 		if v := t.mesh.MetaOf(srv.Node).Version; v != s.Version {
 			node.Version = v
 		}
 		s.Nodes = append(s.Nodes, node)
 	}
-	if s.Parent = t.selector.Way().Site.String(); s.Parent != "" {
+	s.Parent = t.selector.Current().Site.String()
+	if s.Parent != "" {
 		st := t.Up.State()
-		s.Online, s.Since = st.Connected, st.Since.UnixNano()
+		s.Online = st.Connected
+		s.Since = st.Since.UnixNano()
 	}
 	if offset, known := t.Up.Offset(); known {
+		// The report holds this site's clock minus the parent's, so the sign is reversed.
 		s.Offset = new(-offset.Nanoseconds())
 	}
 	_ = t.Table(schema.TableJournal).View(func(b *bbolt.Bucket) error {
-		lanes, err := journal.Lanes(b, 0)
-		t.addCounts(s, chart, lanes)
+		streams, err := journal.Streams(b, 0)
+		t.addCounts(s, topo, streams)
 		return err
 	})
 	return s
 }
 
-// Told reads the newest version that has arrived here.
-func (r roots) Told() (line []*identity.Certificate, err error) {
+// Announced returns the list of roots from the newest version of the policy that has arrived here.
+func (r roots) Announced() (rootCerts []*identity.Certificate, err error) {
 	t := r.t
 	err = t.Table(schema.TableIssue).View(func(b *bbolt.Bucket) error {
 		doc, err := issue.Newest(b, issue.Key{Issuer: t.Cred.Root().Site(), Kind: kindRoots, Name: nameRoots})
@@ -211,16 +238,18 @@ func (r roots) Told() (line []*identity.Certificate, err error) {
 		if err != nil {
 			return err
 		}
-		line, err = identity.ParsePEM(body)
+		rootCerts, err = identity.ParsePEM(body)
 		return err
 	})
-	return line, err
+	return rootCerts, err
 }
 
-// signAnew issues one document of this site again that is signed with a key which it, or a site above, has replaced, or under a former root; false when there is none. Who hears
-// of the change would refuse it otherwise, though it still stands. A document of which somebody below holds a version that this site does not know, after
-// a restored backup, is left to a person: to issue the older text again would undo the newer one.
-func (t *Tree) signAnew(ctx context.Context) (bool, error) {
+// resignStalePolicy reissues one policy of this site that is signed with a key that this site or a site above has
+// replaced, or under a former root. It returns false if there is none. Without this, sites that learn of the key change
+// would refuse the policy although it is still valid. If a site below holds a version that this site does not know, as
+// after restoring a backup, the policy is left to an operator, because reissuing the older text would undo the newer
+// one.
+func (t *Tree) resignStalePolicy(ctx context.Context) (bool, error) {
 	docs, err := t.PolicyStore().Documents()
 	docs = slices.DeleteFunc(docs, func(d *wire.StoredDocument) bool {
 		if d.GetHeader().GetIssuer() != t.Site.String() {
@@ -229,17 +258,20 @@ func (t *Tree) signAnew(ctx context.Context) (bool, error) {
 		_, err := issue.SignedBy(d.GetHeader(), enrol.Signatures{Credentials: t.Cred}, time.Now())
 		return !errors.Is(err, identity.ErrUntrusted)
 	})
-	if err != nil || len(docs) == 0 { // as a rule, and after each enrolment: what follows reads a record of every child
+	// Usually no policy is stale. Return early, because this runs after each enrolment and the code below reads a
+	// record of every child.
+	if err != nil || len(docs) == 0 {
 		return false, err
 	}
-	if told, err := t.toldBelow(); err != nil || !told {
+	if reported, err := t.childrenReported(); err != nil || !reported {
 		return false, err
 	}
 	var stale *wire.StoredDocument
 	var body []byte
 	err = t.Table(schema.TableIssue).View(func(b *bbolt.Bucket) (err error) {
 		for _, d := range docs {
-			if highest, err := issue.Highest(b, issue.KeyOf(d.GetHeader())); err != nil || highest > d.GetHeader().GetVersion() {
+			if highest, err := issue.Highest(b,
+				issue.KeyOf(d.GetHeader())); err != nil || highest > d.GetHeader().GetVersion() {
 				continue
 			}
 			stale = d
@@ -252,29 +284,31 @@ func (t *Tree) signAnew(ctx context.Context) (bool, error) {
 		return false, err
 	}
 	h := stale.GetHeader()
-	draft := issue.Again(h, body)
+	draft := issue.ReissueDraft(h, body)
 	draft.Replaces = h.GetVersion()
 	t.Log.Info("a document is signed anew: its key was replaced", "document", issue.KeyOf(h).String())
 	_, err = t.Publisher.Issue(ctx, draft)
 	return true, err
 }
 
-// toldBelow tells whether every child has had the time to say which documents it holds.
-func (t *Tree) toldBelow() (bool, error) {
+// childrenReported reports whether every child has had time to report its policies.
+func (t *Tree) childrenReported() (bool, error) {
 	now := time.Now()
-	if now.Sub(t.Started) > tellMost {
+	if now.Sub(t.Started) > childReportTimeout {
 		return true, nil
 	}
-	told := true
+	reported := true
 	err := t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
 		children, err := register.Members(b, wire.PurposeSite)
 		for _, c := range children {
 			l := c.GetLink()
-			if c.GetState() == wire.EnrolApproved && !c.GetStandby() && (!l.GetOnline() || now.Sub(time.Unix(0, l.GetSince())) < tellWithin) {
-				told = false
+			// A regular child has not reported yet if it is offline or has only just connected.
+			if c.GetState() == wire.EnrolApproved && !c.GetStandby() &&
+				(!l.GetOnline() || now.Sub(time.Unix(0, l.GetSince())) < childReportDelay) {
+				reported = false
 			}
 		}
 		return err
 	})
-	return told, err
+	return reported, err
 }

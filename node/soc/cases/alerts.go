@@ -11,8 +11,11 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// hops describes alert groups of a subtree, the earliest first, and returns the site of the first one named.
-func (e *Engine) hops(ctx context.Context, within identity.Site, groups []string) (hops []Hop, first identity.Site, err error) {
+// hopsOfGroups returns one attack step (Hop) for each alert group, the earliest first, and the site of the first group
+// named. It fails if a group is outside the subtree of within.
+func (e *Engine) hopsOfGroups(
+	ctx context.Context, within identity.Site, groups []string,
+) (hops []Hop, first identity.Site, err error) {
 	for _, id := range groups {
 		hop, site, err := e.Alerts(ctx, id)
 		if err != nil {
@@ -21,76 +24,92 @@ func (e *Engine) hops(ctx context.Context, within identity.Site, groups []string
 		if !e.Lineage.Contains(within, site) {
 			return nil, "", invalidf("the alerts %s are not of %s or below it", id, within)
 		}
-		if e.ownEnd(site, hop) != hop.Target { // an alert names what stands at its site's end
+		// An alert names the asset at its own site's end of the attack. If that end is not the target, the name does
+		// not apply.
+		if e.affectedAddress(site, hop) != hop.Target {
 			hop.Asset = ""
 		}
-		hop.Asset, hop.How = cmp.Or(e.Directory.Asset(site, hop.Target).Name, hop.Asset), e.Mask(hop.How)
-		hops, first = append(hops, hop), cmp.Or(first, site)
+		hop.Asset = cmp.Or(e.Directory.Asset(site, hop.Target).Name, hop.Asset)
+		hop.How = e.Mask(hop.How)
+		hops = append(hops, hop)
+		first = cmp.Or(first, site)
 	}
 	slices.SortStableFunc(hops, func(a, b Hop) int { return a.At.Compare(b.At) })
 	return hops, first, nil
 }
 
-// ownEnd is the address that an attack concerns. Of alerts without roles that is the target, unless only the source is an asset.
-func (e *Engine) ownEnd(site identity.Site, hop Hop) string {
+// affectedAddress returns the site's own address in an attack. If the alerts do not identify it, it is the target,
+// unless only the source is a known asset.
+func (e *Engine) affectedAddress(site identity.Site, hop Hop) string {
 	if hop.Own != "" {
 		return hop.Own
 	}
-	if known := func(address string) bool { return e.Directory.Asset(site, address) != Asset{} }; known(hop.Source) && !known(hop.Target) {
+	if known := func(address string) bool {
+		return e.Directory.Asset(site, address) != Asset{}
+	}; known(hop.Source) && !known(hop.Target) {
 		return hop.Source
 	}
 	return hop.Target
 }
 
+// addHops adds an event for each attack step. A new step is dated at the time of its alerts. A step that the case
+// already has is recorded as an update with its new count.
 func (ch *change) addHops(hops []Hop) {
 	for _, hop := range hops {
-		e := &event{What: AlertsAdded, Hop: &hop, texts: texts{Text: hop.How, Said: map[string]string{"source": hop.Source, "target": hop.Target}}}
-		if slices.ContainsFunc(ch.path(), func(h Hop) bool { return h.Group == hop.Group }) {
+		e := &event{
+			What:  AlertsAdded,
+			Hop:   &hop,
+			texts: texts{Text: hop.How, Attrs: map[string]string{"source": hop.Source, "target": hop.Target}},
+		}
+		if slices.ContainsFunc(ch.attackPath(), func(h Hop) bool { return h.Group == hop.Group }) {
 			e.Text = fmt.Sprintf("%s ×%d", hop.How, hop.Count)
-		} else if credible(hop.At) {
-			e.At = ch.passed(hop.At)
+		} else if isPlausibleTime(hop.At) {
+			e.At = ch.zeroIfFuture(hop.At)
 		}
 		ch.add(e)
 	}
 }
 
-// groupLife is how long an alert group can grow: each is of one day.
-const groupLife = 24 * time.Hour
+// maxGroupAge is how long an alert group can grow. Each group covers one day.
+const maxGroupAge = 24 * time.Hour
 
-// followAlerts writes on the timelines of this site's open incidents that an attack goes on: each time the alerts of a step have doubled.
+// followAlerts records continuing attacks on the timelines of this site's open incidents. It adds an event each time
+// the alert count of a step has doubled.
 func (e *Engine) followAlerts(ctx context.Context) error {
 	var numbers []string
-	err := e.current(ctx, func(x *index) {
-		for _, f := range x.folders {
-			if r := f.row; r != nil && r.Kind == KindIncident && r.Site == e.Log.Site && r.Closed.IsZero() && len(r.Groups) > 0 && time.Since(r.Changed) < groupLife {
-				numbers = append(numbers, f.number)
+	err := e.withFreshIndex(ctx, func(i *index) {
+		for _, entry := range i.entries {
+			if r := entry.row; r != nil && r.Kind == KindIncident && r.Site == e.Log.Site && r.Closed.IsZero() &&
+				len(r.Groups) > 0 && time.Since(r.Changed) < maxGroupAge {
+				numbers = append(numbers, entry.number)
 			}
 		}
 	})
 	for _, number := range numbers {
-		c, failed := e.load(ctx, Caller{Staff: true}, number)
-		if failed != nil {
-			return failed
+		c, loadErr := e.load(ctx, Caller{Staff: true}, number)
+		if loadErr != nil {
+			return loadErr
 		}
-		ch := &change{course: c}
-		for _, known := range c.path() {
-			if known.Group == "" || time.Since(known.At) > groupLife {
+		ch := &change{caseState: c}
+		for _, known := range c.attackPath() {
+			if known.Group == "" || time.Since(known.At) > maxGroupAge {
 				continue
 			}
-			if now, _, gone := e.hops(ctx, c.Site, []string{known.Group}); gone == nil && now[0].Count >= 2*max(1, known.Count) {
-				ch.addHops(now)
+			if current, _, hopsErr := e.hopsOfGroups(ctx, c.Site,
+				[]string{known.Group}); hopsErr == nil && current[0].Count >= 2*max(1, known.Count) {
+				ch.addHops(current)
 			}
 		}
-		err = errors.Join(err, e.note(ctx, []*change{ch}))
+		err = errors.Join(err, e.commitChanges(ctx, []*change{ch}))
 	}
 	return err
 }
 
 // IncidentGroups returns the alert groups of the incidents in the ledger.
 func (e *Engine) IncidentGroups(ctx context.Context) (groups []string, err error) {
-	err = e.current(ctx, func(x *index) {
-		for _, f := range x.folders {
-			if r := f.row; r != nil && r.Kind == KindIncident {
+	err = e.withFreshIndex(ctx, func(i *index) {
+		for _, entry := range i.entries {
+			if r := entry.row; r != nil && r.Kind == KindIncident {
 				groups = append(groups, r.Groups...)
 			}
 		}

@@ -8,21 +8,22 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// GroupQuery chooses alert groups of this site and those below it.
+// GroupQuery selects alert groups of this site and the sites below it.
 type GroupQuery struct {
 	From, To   time.Time
 	Severities []int
-	Waiting    time.Duration // if set, only this site's own that nobody has taken for so long
+	Waiting    time.Duration // if set, only this site's groups that have been unclaimed for this long
 }
 
-// program is the caller of what nobody has asked for.
-var program = Caller{Staff: true}
+// systemCaller is the caller of actions that the program takes by itself.
+var systemCaller = Caller{Staff: true}
 
-// draftsMax is how many tickets from alerts may wait unsent. Beyond it a flood of alerts adds none.
+// draftsMax limits the unsent tickets drafted from alerts, so that a flood of alerts adds no more.
 const draftsMax = 50
 
-// draftTickets opens a ticket for alerts that have waited as long as a rule of the plan says: one for an address, and only where a unit owns it. Nothing
-// goes to the unit before a person has verified it.
+// draftTickets opens tickets for alerts that have been unclaimed for as long as a rule of the plan specifies. It opens
+// one per address, and only if a unit owns the address. A ticket is not sent to the unit until a person has verified
+// it.
 func (e *Engine) draftTickets(ctx context.Context) (err error) {
 	if e.Groups == nil || len(e.Directory.Units(e.Log.Site)) == 0 {
 		return nil
@@ -36,15 +37,17 @@ func (e *Engine) draftTickets(ctx context.Context) (err error) {
 }
 
 func (e *Engine) draftTicketsBy(ctx context.Context, rule plan.NotifyRule) error {
-	site, since := e.Log.Site, time.Now().Add(-rule.Ticket-groupLife)
+	site := e.Log.Site
+	since := time.Now().Add(-rule.Ticket - maxGroupAge)
 	waiting, err := e.Groups(ctx, GroupQuery{From: since, Severities: rule.Severities, Waiting: rule.Ticket})
 	if err != nil || len(waiting) == 0 {
 		return err
 	}
-	drafts, covered := 0, map[string]bool{} // groups and addresses
-	if err := e.current(ctx, func(x *index) {
-		for _, f := range x.folders {
-			r := f.row
+	// drafts counts the unsent tickets. covered holds the alert groups and addresses that already have a case.
+	drafts, covered := 0, map[string]bool{}
+	if err := e.withFreshIndex(ctx, func(i *index) {
+		for _, entry := range i.entries {
+			r := entry.row
 			if r == nil || r.Drill {
 				continue
 			}
@@ -52,7 +55,8 @@ func (e *Engine) draftTicketsBy(ctx context.Context, rule plan.NotifyRule) error
 				covered[group] = true
 			}
 			if r.Kind == KindTicket && r.Site == site && r.Source == "alert" && r.Closed.IsZero() {
-				if covered[r.Address] = true; r.Sent.IsZero() {
+				covered[r.Address] = true
+				if r.Sent.IsZero() {
 					drafts++
 				}
 			}
@@ -61,12 +65,18 @@ func (e *Engine) draftTicketsBy(ctx context.Context, rule plan.NotifyRule) error
 		return err
 	}
 	for _, hop := range waiting {
-		address := e.ownEnd(site, hop)
-		if drafts >= draftsMax || covered[hop.Group] || covered[address] || e.Directory.Asset(site, address).Unit == "" {
+		address := e.affectedAddress(site, hop)
+		if drafts >= draftsMax || covered[hop.Group] || covered[address] ||
+			e.Directory.Asset(site, address).Unit == "" {
 			continue
 		}
-		_, failed := e.Open(ctx, program, Opening{Kind: KindTicket, Groups: []string{hop.Group}, Unverified: true})
-		err, covered[address] = errors.Join(err, failed), true
+		_, openErr := e.Open(ctx, systemCaller, Opening{
+			Kind:       KindTicket,
+			Groups:     []string{hop.Group},
+			Unverified: true,
+		})
+		err = errors.Join(err, openErr)
+		covered[address] = true
 		drafts++
 	}
 	return err

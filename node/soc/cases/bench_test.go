@@ -22,16 +22,19 @@ func (s *site) fill(count int, in Opening, then func(*change)) {
 	var changes []*change
 	for i := range count {
 		edition := s.Plans.InForce()
-		ch := &change{course: s.newCourse(fmt.Sprintf("%s-2000-%d", county, i+1), must(s.headOf(edition, in)), edition, nil)}
-		must(0, ch.begin(officer, in, nil))
+		ch := &change{
+			caseState: s.newCaseState(fmt.Sprintf("%s-2000-%d", county, i+1), must(s.headOf(edition, in)), edition,
+				nil),
+		}
+		must(0, ch.addOpeningEvents(officer, in, nil))
 		then(ch)
-		if changes = append(changes, ch); i%casesAtOnce == 0 || i == count-1 {
-			must(0, s.note(s.t.Context(), changes))
+		if changes = append(changes, ch); i%maxCasesPerRound == 0 || i == count-1 {
+			must(0, s.commitChanges(s.t.Context(), changes))
 			changes = nil
 		}
 	}
 	s.await(func() (quiet bool) {
-		must(0, s.current(s.t.Context(), func(x *index) { quiet = len(x.owing) == 0 }))
+		must(0, s.withFreshIndex(s.t.Context(), func(x *index) { quiet = len(x.pending) == 0 }))
 		return quiet
 	})
 }
@@ -47,19 +50,31 @@ func BenchmarkLists(b *testing.B) {
 	s := newSite(b, county, defaultPlans())
 	s.fill(10_000, ticket(), func(*change) {})
 	row := s.view(county + "-2000-1").Row
-	row.Urgent, row.Closed, row.Opened = nil, row.Opened, row.Opened.Add(-1000*day)
+	row.NextDeadline, row.Closed, row.Opened = nil, row.Opened, row.Opened.Add(-1000*day)
 	for batch := range must(strconv.Atoi(cmp.Or(os.Getenv("FENGSUI_CLOSED"), "10000"))) / 1000 {
 		items := make([]archive.Item, 1000)
 		for i := range items {
 			row.Number, row.Opened = fmt.Sprintf("%s-1999-%07d", county, batch*1000+i), row.Opened.Add(time.Minute)
-			items[i] = archive.Item{Name: row.Number, Order: row.order(), Tags: row.tags(), Card: must(json.Marshal(row)), Content: []byte("[]")}
+			items[i] = archive.Item{
+				Name:    row.Number,
+				Order:   row.sortKey(),
+				Tags:    row.tags(),
+				Summary: must(json.Marshal(row)),
+				Content: []byte("[]"),
+			}
 		}
 		must(0, s.Vault.Put(b.Context(), items...))
 		s.mu.Lock()
 		clear(s.records[batch*1000:]) // lists read the catalogue alone
 		s.mu.Unlock()
 	}
-	filters := map[string]Filter{"all": {}, "open": {State: "open"}, "closed": {State: "closed"}, "absent unit": {Unit: "school"}, "absent text": {Text: "struts"}}
+	filters := map[string]Filter{
+		"all":         {},
+		"open":        {State: "open"},
+		"closed":      {State: "closed"},
+		"absent unit": {Unit: "school"},
+		"absent text": {Text: "struts"},
+	}
 	for _, name := range slices.Sorted(maps.Keys(filters)) {
 		b.Run(name, func(b *testing.B) {
 			for b.Loop() {
@@ -85,7 +100,7 @@ func BenchmarkClocks(b *testing.B) {
 	const incidents, wait = 14_286, 10 * time.Second
 	s, in := newSite(b, county, defaultPlans()), Opening{Kind: KindIncident, Title: "网页后门"}
 	s.fill(incidents, in, func(ch *change) {
-		ch.add(&event{What: verified, texts: texts{Said: map[string]string{"level": "III"}}})
+		ch.add(&event{What: verified, texts: texts{Attrs: map[string]string{"level": "III"}}})
 	})
 	var lag, used time.Duration
 	for b.Loop() {
@@ -101,7 +116,8 @@ func BenchmarkClocks(b *testing.B) {
 	b.ReportMetric(lag.Seconds()*1000, "ms-late")
 }
 
-// BenchmarkWarning runs from the issue at a city until it shows that all 1 000 units of its ten counties have confirmed.
+// BenchmarkWarning runs from the issue at a city until it shows that all 1 000 units of its ten counties have
+// confirmed.
 func BenchmarkWarning(b *testing.B) {
 	issuer := newSite(b, city, defaultPlans())
 	issuer.set(func() { issuer.units = nil })
@@ -114,7 +130,12 @@ func BenchmarkWarning(b *testing.B) {
 		counties = append(counties, s)
 	}
 	for b.Loop() {
-		n, issue := must(issuer.Open(b.Context(), officer, Opening{Kind: KindWarning, Title: "Log4j", Colour: "黄"})).Number, Entry{What: warningIssued, Fields: map[string]string{}}
+		n, issue := must(issuer.Open(b.Context(), officer,
+			Opening{
+				Kind:   KindWarning,
+				Title:  "Log4j",
+				Colour: "黄",
+			})).Number, Entry{What: warningIssued, Fields: map[string]string{}}
 		for _, name := range must(issuer.Enter(b.Context(), officer, n, entry(warningProposed))).Forms[0].Missing {
 			issue.Fields[name] = "无"
 		}

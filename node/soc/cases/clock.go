@@ -12,47 +12,61 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// clock is a Clock with what it was made of.
+// clock is a Clock (a deadline) together with the data that it was derived from.
 type clock struct {
 	Clock
-	run      eval.Clock
-	approval *event // that waits for its signature
-	record   *event // of a register, that runs out
+	derived  eval.Clock
+	approval *event // the approval that awaits its signature
+	record   *event // the register record that expires
 }
 
-func (k *Clock) open() bool { return !k.Past && oneOf(k.State, Running, Paused, Overdue) }
+func (c *Clock) isOpen() bool { return !c.Past && oneOf(c.State, Running, Paused, Overdue) }
 
-func (k *clock) isReport() bool { return k.run.Rule != nil && len(k.run.Rule.Done) == 0 }
+// isReport reports whether the clock is met by a report. The rule of such a clock lists no completing events.
+func (c *clock) isReport() bool { return c.derived.Rule != nil && len(c.derived.Rule.Done) == 0 }
 
-// bySoonest puts open clocks first, and of those the ones with a number, an alarm or a next time.
+// bySoonest orders open clocks first, and among those the ones with a due time, an alarm or a next report time, the
+// earliest first.
 func bySoonest(a, b *Clock) int {
-	ends := func(k *Clock) time.Time { return cmp.Or(earliest(k.Due, k.Alarm), k.Again) }
-	rank := func(k *Clock) int {
-		return slices.Index([]bool{!k.open(), k.May, k.State == Paused, ends(k).IsZero(), true}, true)
+	deadline := func(clock *Clock) time.Time { return cmp.Or(earliest(clock.Due, clock.Alarm), clock.NextReportDue) }
+	rank := func(clock *Clock) int {
+		// The rank is the position of the first true condition: 0 closed, 1 optional, 2 paused, 3 no deadline, 4 all
+		// others. Higher ranks sort first.
+		return slices.Index([]bool{
+			!clock.isOpen(), clock.Optional, clock.State == Paused, deadline(clock).IsZero(), true,
+		}, true)
 	}
-	return cmp.Or(cmp.Compare(rank(b), rank(a)), ends(a).Compare(ends(b)), a.Start.Compare(b.Start))
+	return cmp.Or(cmp.Compare(rank(b), rank(a)), deadline(a).Compare(deadline(b)), a.Start.Compare(b.Start))
 }
 
-// clocks returns all that is owed or has a verdict.
-func (c *course) clocks() []clock {
-	list, end := append(c.unconfirmed(""), c.recordClocks()...), c.end()
-	for _, run := range slices.Concat(c.view.Clocks, c.view.Past, c.view.Registers) {
-		if c.Kind == KindWarning && c.depthOf(run.From) != depth(c.seat()) {
+// clocks returns all deadlines that are open or have a verdict, such as on time or late.
+func (c *caseState) clocks() []clock {
+	list, closing := append(c.confirmationClocks(""), c.recordClocks()...), c.closingEvent()
+	for _, derived := range slices.Concat(c.evaluated.Clocks, c.evaluated.Past, c.evaluated.Registers) {
+		// In a warning, each site shows only the deadlines of roles at its own depth in the tree.
+		if c.Kind == KindWarning && c.depthOf(derived.From) != depth(c.actingSite()) {
 			continue
 		}
-		k := c.clock(run)
-		if ended := earliest(run.Ended, end.time()); k.open() && !ended.IsZero() {
-			missed := k.State == Overdue && k.Due.Before(ended) && (end == nil || end.What != Dismissed || c.grading() != nil)
-			neverMade := run.Ended.IsZero() && end.What == closed && k.isReport() && !k.May && !k.Due.IsZero()
+		k := c.newClock(derived)
+		// A clock that was still open when it or the case ended is kept as overdue if its deadline had passed, or if a
+		// required report was never made. Otherwise it is dropped. A case dismissed before grading misses nothing.
+		if ended := earliest(derived.Ended, closing.time()); k.isOpen() && !ended.IsZero() {
+			missed := k.State == Overdue && k.Due.Before(ended) &&
+				(closing == nil || closing.What != Dismissed || c.grading() != nil)
+			neverMade := derived.Ended.IsZero() && closing.What == closed && k.isReport() && !k.Optional &&
+				!k.Due.IsZero()
 			if !missed && !neverMade {
 				continue
 			}
-			k.State, k.Past = Overdue, true
+			k.State = Overdue
+			k.Past = true
 		}
 		list = append(list, k)
 	}
 	for _, e := range c.events {
-		if takesSignature(e.What) && e.Signature == nil && c.depthOf(e.By) > 0 && c.tree.Contains(c.here, c.Site) { // above the province nobody has a key
+		// An unsigned approval gets a deadline for its signature. Offices above the province (depth 1) are exempt,
+		// because they have no key.
+		if takesSignature(e.What) && e.Signature == nil && c.depthOf(e.By) > 0 && c.tree.Contains(c.here, c.Site) {
 			list = append(list, c.signatureClock(e))
 		}
 	}
@@ -60,41 +74,58 @@ func (c *course) clocks() []clock {
 	return list
 }
 
-// clocksOf leaves a unit its own.
-func (c *course) clocksOf(who Caller, all []clock) []clock {
+// clocksOf returns the clocks that the caller may see. A unit sees only its own.
+func (c *caseState) clocksOf(who Caller, all []clock) []clock {
 	if who.Staff {
 		return all
 	}
-	return append(c.unconfirmed(c.unitOf(who)), slices.DeleteFunc(slices.Clone(all), func(k clock) bool { return !c.isUnits(k.run.From) })...)
+	return append(c.confirmationClocks(c.unitOf(who)),
+		slices.DeleteFunc(slices.Clone(all), func(k clock) bool { return !c.isUnitRole(k.derived.From) })...)
 }
 
-func (c *course) clock(run eval.Clock) clock {
-	k := clock{run: run, Clock: Clock{
-		ID: run.ID, What: Word(run.What), From: c.office(run.From), To: c.offices(run.To), Via: c.say("via", run.Via), After: c.say("event", run.After),
-		Period: run.Period, Start: run.Start, Due: run.Due.Ends(), May: run.May, Past: run.Done() && !run.Ended.IsZero(), Provisional: run.Provisional(), Clause: run.Clause,
+// newClock converts a deadline that the plan's evaluator derived to its displayed form, and sets its state.
+func (c *caseState) newClock(derived eval.Clock) clock {
+	k := clock{derived: derived, Clock: Clock{
+		ID:          derived.ID,
+		What:        Word(derived.Obligation),
+		From:        c.officeName(derived.From),
+		To:          c.officeNames(derived.To),
+		Via:         c.localize("via", derived.Via),
+		After:       c.localize("event", derived.After),
+		Period:      derived.Period,
+		Start:       derived.Start,
+		Due:         derived.Due.LastInstant(),
+		Optional:    derived.Optional,
+		Past:        derived.Done() && !derived.Ended.IsZero(),
+		Provisional: derived.Provisional(),
+		Clause:      derived.Clause,
 	}}
 	var lastReport time.Time
-	if run.Rule != nil {
-		k.Within = saySpan(c.plan, run.Rule.Within)
-		if !run.Rule.Again.IsZero() && run.Ended.IsZero() && c.end() == nil {
-			lastReport = c.lastThat(func(e *event) bool { return e.What == reported && e.By == run.From && c.plays(e) }).time()
-			k.Again = c.after(latest(run.Start, lastReport), run.Rule.Again)
+	if derived.Rule != nil {
+		k.Within = localizeSpan(c.plan, derived.Rule.Within)
+		// Rule.Again is the interval between progress reports.
+		if !derived.Rule.Again.IsZero() && derived.Ended.IsZero() && c.closingEvent() == nil {
+			lastReport = c.lastMatching(func(e *event) bool {
+				return e.What == reported && e.By == derived.From && c.isEvaluated(e)
+			}).time()
+			k.NextReportDue = c.after(latest(derived.Start, lastReport), derived.Rule.Again)
 		}
-	} else if u, ok := findUnit(c.directory.Units(c.seat()), run.From); ok {
+	} else if u, ok := findUnit(c.directory.Units(c.actingSite()), derived.From); ok {
 		k.From.ZH = u.Name
 	}
-	if run.Due.Word == plan.AtOnce {
-		k.Alarm = c.after(run.Start, c.plan.Alarm)
+	if derived.Due.Word == plan.AtOnce {
+		k.Alarm = c.after(derived.Start, c.plan.Alarm)
 	}
 	switch {
-	case run.Done() && cmp.Or(k.Due, k.Alarm).IsZero() && !c.passed(k.Again).IsZero(): // the next one is owed, and the first has no verdict to keep
-		k.State, k.Start = Running, latest(run.Start, lastReport)
-	case run.Done():
-		k.Done = run.Met
-		c.judge(&k.Clock, c.byID[run.MetBy])
-	case run.Paused:
+	case derived.Done() && cmp.Or(k.Due, k.Alarm).IsZero() && !c.zeroIfFuture(k.NextReportDue).IsZero():
+		// the next report is due, and the first has no verdict to preserve
+		k.State, k.Start = Running, latest(derived.Start, lastReport)
+	case derived.Done():
+		k.Done = derived.MetAt
+		c.evaluateMet(&k.Clock, c.byID[derived.MetBy])
+	case derived.Paused:
 		k.State = Paused
-	case run.Late(c.now):
+	case derived.Late(c.now):
 		k.State = Overdue
 	default:
 		k.State = Running
@@ -102,136 +133,171 @@ func (c *course) clock(run eval.Clock) clock {
 	return k
 }
 
-func (c *course) after(t time.Time, s plan.Span) time.Time {
-	return c.calendar.After(t.In(c.plan.Zone), s).Ends()
+func (c *caseState) after(t time.Time, s plan.Span) time.Time {
+	return c.calendar.After(t.In(c.plan.Zone), s).LastInstant()
 }
 
-// judge gives a clock that was met its verdict. A paper to a site above is proved by that site's receipt, a call by the name of who took it.
-func (c *course) judge(k *Clock, by *event) {
-	var unsure time.Duration
-	if by != nil {
-		unsure = min(by.Error.Abs(), clockSlack)
+// evaluateMet sets the verdict of a clock that was met. A written report to a site above is proved by that site's
+// receipt, and a call by the name of the person who answered.
+func (c *caseState) evaluateMet(clock *Clock, metBy *event) {
+	// The tolerance is the uncertainty of the system clock at the site that entered the event.
+	var tolerance time.Duration
+	if metBy != nil {
+		tolerance = min(metBy.Error.Abs(), clockSlack)
 	}
-	if by != nil && by.What == reported {
-		if by.Said["via"] != inWriting {
-			k.Unproven = by.Said["answered"] == "" && len(c.receipts(by)) == 0
-		} else if slices.ContainsFunc(by.To, func(role string) bool { return c.depthOf(role) < depth(by.origin()) }) {
-			for _, r := range c.receipts(by) {
-				k.Received = earliest(k.Received, r.At)
+	if metBy != nil && metBy.What == reported {
+		if metBy.Attrs["via"] != inWriting {
+			clock.Unproven = metBy.Attrs["answered"] == "" && len(c.receipts(metBy)) == 0
+		} else if slices.ContainsFunc(metBy.To, func(role string) bool {
+			return c.depthOf(role) < depth(metBy.origin())
+		}) {
+			for _, r := range c.receipts(metBy) {
+				clock.Received = earliest(clock.Received, r.At)
 			}
-			k.Unproven = k.Received.IsZero()
+			clock.Unproven = clock.Received.IsZero()
 		}
 	}
-	switch over := k.Done.Sub(k.Due); {
-	case k.Due.IsZero() || k.May:
-		k.State = OnTime
-	case over > unsure:
-		k.State, k.LateBy = Late, over
-	case k.Received.After(k.Due.Add(unsure)):
-		k.State, k.LateBy = Delayed, k.Received.Sub(k.Due)
-	case over.Abs() < unsure:
-		k.State = Unclear
+	switch lateness := clock.Done.Sub(clock.Due); {
+	case clock.Due.IsZero() || clock.Optional:
+		clock.State = OnTime
+	case lateness > tolerance:
+		clock.State = Late
+		clock.LateBy = lateness
+	case clock.Received.After(clock.Due.Add(tolerance)):
+		clock.State = Delayed
+		clock.LateBy = clock.Received.Sub(clock.Due)
+	case lateness.Abs() < tolerance:
+		clock.State = Unclear
 	default:
-		k.State = OnTime
+		clock.State = OnTime
 	}
 }
 
-func (c *course) signatureClock(approval *event) clock {
+// signatureClock returns the deadline for signing an approval afterwards.
+func (c *caseState) signatureClock(approval *event) clock {
 	within := cmp.Or(c.plan.SignWithin, plan.Span{N: 24, Unit: plan.Hours})
-	run := eval.Clock{
-		ID: "signature." + approval.id(), What: plan.Word{ZH: "补签", EN: "signature"}, From: approval.By, After: approval.What, Start: approval.At,
-		Due: plan.Due{At: c.after(approval.At, within)}, Met: c.signing(approval).time(),
+	derived := eval.Clock{
+		ID:         "signature." + approval.id(),
+		Obligation: plan.Word{ZH: "补签", EN: "signature"},
+		From:       approval.By,
+		After:      approval.What,
+		Start:      approval.At,
+		Due:        plan.Due{At: c.after(approval.At, within)},
+		MetAt:      c.signatureEvent(approval).time(),
 	}
-	if run.Met.IsZero() {
-		run.Open = []string{""}
+	if derived.MetAt.IsZero() {
+		// One unnamed outstanding receiver keeps the clock open.
+		derived.Open = []string{""}
 	}
-	k := c.clock(run)
-	k.Within, k.approval = saySpan(c.plan, within), approval
+	k := c.newClock(derived)
+	k.Within = localizeSpan(c.plan, within)
+	k.approval = approval
 	return k
 }
 
-func receiversOf(k *eval.Clock) []string {
+// receiversOf returns the roles that the next report for a clock goes to: the first if any one suffices, all of them if
+// the clock was met, and otherwise those still outstanding.
+func receiversOf(clock *eval.Clock) []string {
 	switch {
-	case k.Any:
-		return k.To[:min(1, len(k.To))]
-	case k.Done() || len(k.To) == 0:
-		return k.To
+	case clock.AnyRecipient:
+		return clock.To[:min(1, len(clock.To))]
+	case clock.Done() || len(clock.To) == 0:
+		return clock.To
 	}
-	return k.Open
+	return clock.Open
 }
 
-// showClock adds what meets a clock, and what lengthens it.
-func (c *course) showClock(who Caller, k clock) Clock {
-	switch rule := k.run.Rule; {
-	case !k.open() && k.Again.IsZero():
-	case k.approval != nil:
-		k.Offer = c.stepOf(who, k.approval).Offer
-	case k.ID == confirmClock:
-		k.Offer = c.offer(who, Entry{What: confirmed, Said: map[string]string{"event": c.announcement().id()}})
-	case k.record != nil:
-		said := map[string]string{"register": c.Register, "replaces": k.record.id()}
-		k.Offer = &Offer{Name: k.What, Entry: Entry{What: Recorded, Said: said, Fields: maps.Clone(k.record.Fields), Text: k.record.Text}}
+// showClock returns a clock with the offers (prefilled entries) that meet it and that extend it.
+func (c *caseState) showClock(who Caller, deadline clock) Clock {
+	switch rule := deadline.derived.Rule; {
+	// Nothing remains to be done, so there is no offer.
+	case !deadline.isOpen() && deadline.NextReportDue.IsZero():
+	case deadline.approval != nil:
+		deadline.Offer = c.stepOf(who, deadline.approval).Offer
+	case deadline.ID == confirmClock:
+		deadline.Offer = c.offer(who, Entry{What: confirmed, Attrs: map[string]string{"event": c.announcement().id()}})
+	case deadline.record != nil:
+		attrs := map[string]string{"register": c.Register, "replaces": deadline.record.id()}
+		deadline.Offer = &Offer{
+			Name: deadline.What,
+			Entry: Entry{
+				What:   Recorded,
+				Attrs:  attrs,
+				Fields: maps.Clone(deadline.record.Fields),
+				Text:   deadline.record.Text,
+			},
+		}
+	// A clock without a rule is a register's periodic deadline.
 	case rule == nil:
-		said := map[string]string{"register": k.ID}
-		if k.Period != "" {
-			said[string(registerOf(c.plan, k.ID).Each)] = k.Period
+		attrs := map[string]string{"register": deadline.ID}
+		if deadline.Period != "" {
+			attrs[string(registerOf(c.plan, deadline.ID).Each)] = deadline.Period
 		}
-		if oneOf(k.run.From, c.played.Units...) {
-			said["unit"] = k.run.From
+		if oneOf(deadline.derived.From, c.evalCase.Units...) {
+			attrs["unit"] = deadline.derived.From
 		}
-		k.Offer = &Offer{Name: k.What, Entry: Entry{What: Recorded, Said: said}}
-	case k.isReport():
-		k.Offer = c.offer(who, Entry{What: reported, By: k.run.From, To: receiversOf(&k.run), Said: map[string]string{"via": cmp.Or(k.run.Via, byPhone)}})
+		deadline.Offer = &Offer{Name: deadline.What, Entry: Entry{What: Recorded, Attrs: attrs}}
+	case deadline.isReport():
+		deadline.Offer = c.offer(who, Entry{
+			What:  reported,
+			By:    deadline.derived.From,
+			To:    receiversOf(&deadline.derived),
+			Attrs: map[string]string{"via": cmp.Or(deadline.derived.Via, byPhone)},
+		})
 	default:
 		in := entryOf(rule.Done[0])
-		if in.To = k.run.To; in.What != retested { // nobody retests their own repair
-			in.By = cmp.Or(in.By, k.run.From)
+		in.To = deadline.derived.To
+		if in.What != retested { // the party that made a fix does not retest it
+			in.By = cmp.Or(in.By, deadline.derived.From)
 		}
-		k.Offer = c.offer(who, in)
+		deadline.Offer = c.offer(who, in)
 	}
-	if who.Staff && k.isReport() {
-		k.Receipts = c.acknowledgements(who, &k.run)
+	if who.Staff && deadline.isReport() {
+		deadline.Receipts = c.acknowledgements(who, &deadline.derived)
 	}
-	if rule := k.run.Rule; rule != nil && k.open() {
+	if rule := deadline.derived.Rule; rule != nil && deadline.isOpen() {
 		if rule.Extend != nil {
-			k.Extend = c.offer(who, Entry{What: extended, Said: map[string]string{"clock": k.ID}})
+			deadline.Extend = c.offer(who, Entry{What: extended, Attrs: map[string]string{"clock": deadline.ID}})
+			// Without an extension rule, the deadline can be moved by entering the event that sets it.
 		} else if len(rule.SetBy) > 0 {
-			k.Extend = c.offer(who, entryOf(rule.SetBy[0]), "until")
+			deadline.Extend = c.offer(who, entryOf(rule.SetBy[0]), "until")
 		}
 	}
-	return k.Clock
+	return deadline.Clock
 }
 
-// conduct counts the reports of a case by who owed them.
-func (c *course) conduct(clocks []clock) (list []Conduct) {
-	of := func(role string) *Conduct {
-		key := Conduct{Site: ancestor(c.Site, c.depthOf(role)), Who: c.office(role)}
-		if (role == "" || c.isUnits(role)) && c.Unit.Name != "" {
+// reportingStats counts the reports of a case by responsible party and by punctuality.
+func (c *caseState) reportingStats(clocks []clock) (list []ReportingStats) {
+	countsFor := func(role string) *ReportingStats {
+		key := ReportingStats{Site: ancestor(c.Site, c.depthOf(role)), Who: c.officeName(role)}
+		if (role == "" || c.isUnitRole(role)) && c.Unit.Name != "" {
 			key.Who = Word{c.Unit.Name, c.Unit.Name}
 		}
-		i := slices.IndexFunc(list, func(o Conduct) bool { return o.Site == key.Site && o.Who == key.Who })
+		i := slices.IndexFunc(list, func(conduct ReportingStats) bool {
+			return conduct.Site == key.Site && conduct.Who == key.Who
+		})
 		if i < 0 {
 			i, list = len(list), append(list, key)
 		}
 		return &list[i]
 	}
 	for _, k := range clocks {
-		if !k.isReport() || k.May || k.Due.IsZero() {
+		if !k.isReport() || k.Optional || k.Due.IsZero() {
 			continue
 		}
 		switch k.State {
 		case OnTime, Unclear:
-			of(k.run.From).OnTime++
+			countsFor(k.derived.From).OnTime++
 		case Delayed:
-			of(k.run.From).Delayed++
+			countsFor(k.derived.From).Delayed++
 		case Late:
-			of(k.run.From).Late++
+			countsFor(k.derived.From).Late++
 		case Overdue:
-			of(k.run.From).Missing++
+			countsFor(k.derived.From).Missing++
 		}
 	}
 	for _, e := range c.all(Faulted) {
-		if who := of(cmp.Or(e.To...)); e.Said["finding"] == "false" {
+		if who := countsFor(cmp.Or(e.To...)); e.Attrs["finding"] == "false" {
 			who.False++
 		} else {
 			who.Withheld++
@@ -240,8 +306,9 @@ func (c *course) conduct(clocks []clock) (list []Conduct) {
 	return list
 }
 
-// ancestor is the site at some depth above s.
-func ancestor(s identity.Site, at int) identity.Site {
-	prefix := s.Prefix()[:2*min(max(at, 0), depth(s))]
+// ancestor returns the ancestor of s at the given depth. A site code has two digits per level, padded with zeros to six
+// digits.
+func ancestor(s identity.Site, targetDepth int) identity.Site {
+	prefix := s.Prefix()[:2*min(max(targetDepth, 0), depth(s))]
 	return identity.Site(prefix + strings.Repeat("0", max(0, 2*countyDepth-len(prefix))))
 }

@@ -8,7 +8,7 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Vulnerability is one that an incident has used, with its last retest.
+// Vulnerability is a vulnerability exploited in an incident, with its last retest.
 type Vulnerability struct {
 	Name     string    `json:"name"`
 	Retested time.Time `json:"retested,omitzero"`
@@ -16,54 +16,60 @@ type Vulnerability struct {
 	Text     string    `json:"text,omitempty" doc:"of the retest"`
 }
 
-func (c *course) vulnerabilities() (list []Vulnerability) {
+func (c *caseState) vulnerabilities() (list []Vulnerability) {
 	for _, e := range c.all(VulnerabilityAdded, retested) {
-		name := c.mask(e.Said["vulnerability"]) // as other sites have it, which may retest it too
+		name := c.mask(e.Attrs["vulnerability"]) // masked as at other sites, which may retest it too
 		switch i := slices.IndexFunc(list, func(v Vulnerability) bool { return v.Name == name }); {
 		case name == "":
 		case e.What == VulnerabilityAdded && i < 0:
 			list = append(list, Vulnerability{Name: name})
 		case e.What == retested && i >= 0:
-			list[i] = Vulnerability{name, e.At, e.Said["result"] == "passed", c.mask(e.Text)}
+			list[i] = Vulnerability{name, e.At, e.Attrs["result"] == "passed", c.mask(e.Text)}
 		}
 	}
 	return list
 }
 
-// Bounds of a seal, which must fit in one event.
+// Limits of a seal, which must fit in one event.
 const (
-	sealedMax   = 2000 // the last so many events
-	sealedIDLen = 12   // of each ID
+	sealedMax   = 2000 // only the last events are covered
+	sealedIDLen = 12   // length of each ID prefix
 )
 
-// seal is what a closing says of the events before it. The names in JSON are a file format.
+// seal is the digest that a closing event carries of the events before it. Its JSON names are part of the storage
+// format.
 type seal struct {
-	Events []string `json:"events"` // how their IDs begin
+	Events []string `json:"events"` // ID prefixes
 	SM3    string   `json:"sm3"`
 }
 
 // Seal compares this site's copy of a closed case with that of the site that closed it.
 type Seal struct {
-	Site    identity.Site `json:"site" doc:"that has closed it"`
-	SM3     string        `json:"sm3" doc:"of that site's events"`
-	Here    string        `json:"here" doc:"of the same events at this site, in the ledger or the archive"`
-	Events  int           `json:"events"`
-	Missing int           `json:"missing,omitempty" doc:"of these, not at this site"`
+	Site identity.Site `json:"site" doc:"that has closed it"`
+	SM3  string        `json:"sm3" doc:"of that site's events"`
+	// Here is the digest of the same events as this site holds them. It equals SM3 if the copies agree.
+	Here    string `json:"here" doc:"of the same events at this site, in the ledger or the archive"`
+	Events  int    `json:"events"`
+	Missing int    `json:"missing,omitempty" doc:"of these, not at this site"`
 }
 
 func shortID(e *event) string { return fmt.Sprintf("%.*s", sealedIDLen, e.id()) }
 
-// sealDigest leaves typed texts to the IDs, which are digests of the events as they travel: their own site holds them unmasked.
+// sealDigest hashes events without their free texts, which differ between sites because the origin holds them unmasked.
+// The texts are covered by the IDs, which are digests of the events as replicated.
 func sealDigest(events []*event) string {
 	var text []byte
 	for _, e := range events {
-		text = fmt.Appendf(text, "%q %q %q %d %q %q %q\n", e.id(), e.origin(), e.What, e.At.UnixNano(), e.By, e.To, e.Who.Name)
+		text = fmt.Appendf(text, "%q %q %q %d %q %q %q\n", e.id(), e.origin(), e.What, e.At.UnixNano(), e.By, e.To,
+			e.Who.Name)
 	}
 	return sm3Of(text)
 }
 
-func (c *course) seal() *seal {
-	shared := slices.DeleteFunc(slices.Clone(c.held), func(e *event) bool {
+// computeSeal returns the seal for a closing event. It covers the committed, readable events that the case's site
+// shares with the sites above.
+func (c *caseState) computeSeal() *seal {
+	shared := slices.DeleteFunc(slices.Clone(c.allEvents), func(e *event) bool {
 		return e.act.Place == 0 || e.What == "" || e.act.Case.Topic != topicShared || e.act.Case.Home != c.Site
 	})
 	shared = shared[max(0, len(shared)-sealedMax):]
@@ -74,18 +80,20 @@ func (c *course) seal() *seal {
 	return s
 }
 
-func (c *course) checkSeal() Seal {
-	end := c.end()
+// checkSeal recomputes the closing event's digest from this site's events. It returns the zero Seal if the case has no
+// seal.
+func (c *caseState) checkSeal() Seal {
+	end := c.closingEvent()
 	if end == nil || end.Seal == nil {
 		return Seal{}
 	}
-	held := make(map[string]*event, len(c.held))
-	for _, e := range c.held {
-		held[shortID(e)] = e
+	byShortID := make(map[string]*event, len(c.allEvents))
+	for _, e := range c.allEvents {
+		byShortID[shortID(e)] = e
 	}
 	var found []*event
 	for _, id := range end.Seal.Events {
-		if e := held[id]; e != nil {
+		if e := byShortID[id]; e != nil {
 			found = append(found, e)
 		}
 	}

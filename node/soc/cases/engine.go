@@ -18,100 +18,103 @@ import (
 	"fengsui/node/soc/cases/archive"
 )
 
-// Directory is what is known of units, assets and who holds which role. It may be empty.
+// Directory provides units, assets and the holders of roles. It may be empty.
 type Directory interface {
-	// Units returns those of this site or one below that have one of the roles; without roles, all.
+	// Units returns the units of this site or one below that have one of the roles, or all units if no role is given.
 	Units(site identity.Site, roles ...string) []Unit
 	Asset(site identity.Site, address string) Asset
-	// Held tells whether somebody at this site holds a role.
-	Held(role string) bool
+	// HasHolder reports whether a person at this site holds a role.
+	HasHolder(role string) bool
 }
 
-// Tree is the sites around this one.
+// Tree lists the sites around this one.
 type Tree struct {
-	Sites      []identity.Site // from this one down
+	Sites      []identity.Site // this site and all below it
 	Neighbours []identity.Site // the parent and the children
-	Platforms  []identity.Site // this site's third-party platforms: they keep no cases, but fetch its warnings
+	Platforms  []identity.Site // this site's third-party platforms, which keep no cases but fetch its warnings
 }
 
-// Notice is something that people of this site are to be told.
+// Notice is a notification for people of this site.
 type Notice struct {
-	Key    string // the same whenever it is handed over again
-	Case   Row
-	Clock  bool // it is about a time limit
-	Title  Word
-	Roles  []string
-	Units  []string
-	Duty   bool // for the officer on duty
-	Leader bool // for the leader on duty
-	Urgent bool
+	Key           string // idempotency key
+	Case          Row
+	IsDeadline    bool // the notice is about a deadline
+	Title         Word
+	Roles         []string
+	Units         []string
+	ToDutyOfficer bool // for the officer on duty
+	Leader        bool // for the leader on duty
+	Urgent        bool
 
-	Analyst  bool        // for the analyst on duty
-	Everyone bool        // for all people of the Units, not only those who answer for them
-	People   []Addressee // by name
-	Text     string      // in the place of the case's number, title and link
-	Left     string      // of a deadline: plan.HalfLeft or plan.NoneLeft
+	ToDutyAnalyst bool        // for the analyst on duty
+	ToWholeUnits  bool        // for all people of the Units, not only their contacts
+	People        []Addressee // individual recipients
+	Text          string      // replaces the case's number, title and link
+	TimeLeft      string      // time left until the deadline: plan.HalfLeft or plan.NoneLeft
 }
 
-// Config is what an Engine needs. All but Clock, Lineage, Restored, Messenger, Notified, Groups, SiteName, Installed, Sign, Verify and Vouch is required.
+// Config configures an Engine. All fields except Clock, Lineage, Restored, Messenger, NoticeRecipients, Groups,
+// SiteName, Installed, Sign, Verify and SignReceipt are required.
 type Config struct {
-	Log       *acts.Log // a lasting one
-	Clock     *clockguard.Guard
-	Plans     *activeplan.Service
-	Vault     *archive.Vault
-	Directory Directory
-	Lineage   *topology.Lineage
-	Tree      func() (Tree, error)
-	Leads     func() bool
-	Restored  func() (time.Time, error) // when the site last began anew; zero: never
-	Settle    func(context.Context)     // waits until this node has what its site has committed
-	Offset    func() time.Duration      // of this site's clock against its parent's
-	Mask      func(text string) string
-	Alerts    func(ctx context.Context, group string) (Hop, identity.Site, error)
-	Notify    func(context.Context, []Notice) error
-	Messenger Messenger
-	Notified  func(key string) ([]Addressee, error) // to whom a notice has gone
-	Groups    func(context.Context, GroupQuery) ([]Hop, error)
-	SiteName  func(identity.Site) string // "": not known
-	Installed time.Time                  // of this site: registers owe nothing that was due before
-	Sign      func(ctx context.Context, who Caller, p Document) (Signature, error)
-	Verify    func(Document, *Signature) error
-	Vouch     func(receipt []byte) ([]byte, error) // signs in the name of the site
+	Log         *acts.Log // must keep its acts permanently
+	Clock       *clockguard.Guard
+	Plans       *activeplan.Service
+	Vault       *archive.Vault
+	Directory   Directory
+	Lineage     *topology.Lineage
+	Tree        func() (Tree, error)
+	IsLeader    func() bool
+	Restored    func() (time.Time, error) // when the site was last restored; zero if never
+	WaitApplied func(context.Context)     // blocks until this node has applied all of its site's commits
+	ClockOffset func() time.Duration      // offset of this site's clock from its parent's
+	// Mask hides personal data in text that leaves the site.
+	Mask func(text string) string
+	// Alerts returns an alert group as one step of an attack, and the site that the group came from.
+	Alerts           func(ctx context.Context, group string) (Hop, identity.Site, error)
+	Notify           func(context.Context, []Notice) error
+	Messenger        Messenger
+	NoticeRecipients func(key string) ([]Addressee, error) // returns the recipients of a notice
+	Groups           func(context.Context, GroupQuery) ([]Hop, error)
+	SiteName         func(identity.Site) string // returns "" if the name is unknown
+	Installed        time.Time                  // when this site was installed; registers have no deadlines before that
+	Sign             func(ctx context.Context, who Caller, document Document) (Signature, error)
+	Verify           func(Document, *Signature) error
+	SignReceipt      func(receipt []byte) ([]byte, error) // signs on behalf of the site
 }
 
-// Engine is the cases of a site, at one of its nodes.
+// Engine manages the cases of a site on one of its nodes.
 type Engine struct {
 	Config
 	index    index
-	writing  turn
+	writeMu  ctxMutex
 	editions editions
-	pace     pace
-	doubted  atomic.Uint64
+	limiter  jobLimiter
+	ignored  atomic.Uint64
 }
 
-// New returns an Engine. Nobody is reminded of anything before Run.
+// New returns an Engine. No reminders are sent until Run is called.
 func New(cfg Config) *Engine {
-	return &Engine{Config: cfg, writing: make(turn, 1), index: newIndex(), pace: pace{}}
+	return &Engine{Config: cfg, writeMu: make(ctxMutex, 1), index: newIndex(), limiter: jobLimiter{}}
 }
 
-// Doubted counts events that could not be read, or were not their site's to say.
-func (e *Engine) Doubted() uint64 { return e.doubted.Load() }
+// IgnoredEvents returns the number of events that were unreadable or that their origin was not entitled to enter.
+func (e *Engine) IgnoredEvents() uint64 { return e.ignored.Load() }
 
-// turn is a lock that is given up on when the context ends.
-type turn chan struct{}
+// ctxMutex is a mutex whose lock method gives up when the context ends.
+type ctxMutex chan struct{}
 
-func (t turn) take(ctx context.Context) error {
+func (m ctxMutex) lock(ctx context.Context) error {
 	select {
-	case t <- struct{}{}:
+	case m <- struct{}{}:
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
 	}
 }
 
-func (t turn) leave() { <-t }
+func (m ctxMutex) unlock() { <-m }
 
-// editionsMax bounds the plans that are kept parsed.
+// editionsMax bounds the cache of parsed plans.
 const editionsMax = 256
 
 type editions struct {
@@ -119,36 +122,40 @@ type editions struct {
 	byDigest map[string]*activeplan.Edition
 }
 
-func planPlace(opening *event) acts.Case {
+// planKey returns the log key under which the plan of a case is replicated.
+func planKey(opening *event) acts.Case {
 	return acts.Case{Topic: opening.act.Case.Topic + planSuffix, Home: opening.Head.Site, Key: opening.Head.Plan}
 }
 
-// edition returns the plan that a case was opened under. A site's own registers follow the one in force.
+// edition returns the plan that a case was opened under. A site's own registers use the plan in force instead.
 func (e *Engine) edition(opening *event) (*activeplan.Edition, error) {
 	h := opening.Head
-	if now := e.Plans.InForce(); now.Digest == h.Plan || h.Kind == KindRegister && h.Site == e.Log.Site {
-		return now, nil
+	if inForce := e.Plans.InForce(); inForce.Digest == h.Plan || h.Kind == KindRegister && h.Site == e.Log.Site {
+		return inForce, nil
 	}
 	e.editions.Lock()
 	defer e.editions.Unlock()
 	if known := e.editions.byDigest[h.Plan]; known != nil {
 		return known, nil
 	}
-	copies, err := e.Log.Read(planPlace(opening))
+	copies, err := e.Log.Read(planKey(opening))
 	if err != nil {
 		return nil, err
 	}
 	err = errors.New("it did not come with the case")
 	for _, a := range copies[0] {
 		var found *activeplan.Edition
-		if found, err = activeplan.Unpack(a.Body, h.Plan); err == nil {
+		found, err = activeplan.Unpack(a.Body, h.Plan)
+		if err == nil {
+			// Create the cache on first use, and clear it when it is full.
 			if len(e.editions.byDigest)%editionsMax == 0 {
 				e.editions.byDigest = map[string]*activeplan.Edition{}
 			}
 			e.editions.byDigest[h.Plan] = found
 			if e.Lineage.Above(e.Log.Site, h.Site) {
 				if err := e.Plans.Check(found); err != nil {
-					e.Log.Logger.Warn("a case from below is evaluated by a plan that is not allowed here", "case", opening.act.Case.Key, "error", fmt.Sprintf("%.500s", err))
+					e.Log.Logger.Warn("a case from below is evaluated by a plan that is not allowed here",
+						"case", opening.act.Case.Key, "error", fmt.Sprintf("%.500s", err))
 				}
 			}
 			return found, nil
@@ -157,64 +164,66 @@ func (e *Engine) edition(opening *event) (*activeplan.Edition, error) {
 	return nil, fmt.Errorf("read the plan of %s: %w", opening.act.Case.Key, err)
 }
 
-func unknown(number string) error {
+func unknownCase(number string) error {
 	return fmt.Errorf("%w: there is no case %q here", ErrUnknown, number)
 }
 
-// play returns the course of the events that the ledger has of a case, together with those in the archive.
-func (e *Engine) play(ctx context.Context, number string, events []*event) (*course, error) {
-	archived, err := e.archived(ctx, number)
+// replayCase returns the state of a case from its events in the ledger and those in the archive.
+func (e *Engine) replayCase(ctx context.Context, number string, events []*event) (*caseState, error) {
+	archived, err := e.archivedEvents(ctx, number)
 	if err != nil {
 		return nil, err
 	}
 	if len(archived) > 0 {
-		events = union(events, archived)
+		events = mergeEvents(events, archived)
 	}
-	events = openedOnce(number, events, e.Log.Site)
-	first := opening(number, events)
+	events = voidBackdatedOpenings(number, events, e.Log.Site)
+	first := findOpening(number, events)
 	if first == nil {
-		return nil, unknown(number)
+		return nil, unknownCase(number)
 	}
 	edition, err := e.edition(first)
 	if err != nil {
 		return nil, err
 	}
-	return e.newCourse(number, first.Head, edition, events), nil
+	return e.newCaseState(number, first.Head, edition, events), nil
 }
 
-// load returns a case. One that the caller may not see is as unknown as one that is not there.
-func (e *Engine) load(ctx context.Context, who Caller, number string) (*course, error) {
+// load returns the state of a case. A case that the caller may not see is reported as unknown.
+func (e *Engine) load(ctx context.Context, who Caller, number string) (*caseState, error) {
 	events, err := e.eventsOf(ctx, number)
-	if err == nil && opening(number, events) == nil {
+	// The case is not in the ledger, so bring the archive's index up to date before looking there.
+	if err == nil && findOpening(number, events) == nil {
 		err = e.Vault.Update(ctx)
 	}
 	if err != nil {
 		return nil, err
 	}
-	c, err := e.play(ctx, number, events)
-	if err == nil && (!c.concerns(c.here) || !who.Staff && !e.sees(who, new(c.row(nil)))) {
-		return nil, unknown(number)
+	c, err := e.replayCase(ctx, number, events)
+	if err == nil && (!c.concerns(c.here) || !who.Staff && !e.canSee(who, new(c.row(nil)))) {
+		return nil, unknownCase(number)
 	}
 	return c, err
 }
 
-// likeMax is how many closed incidents are offered.
-const likeMax = 3
+// similarCasesMax is how many similar closed incidents a view lists.
+const similarCasesMax = 3
 
-// View returns how a case stands.
+// View returns the current state of a case as the caller may see it.
 func (e *Engine) View(ctx context.Context, who Caller, number string) (View, error) {
 	c, err := e.load(ctx, who, number)
 	if err != nil {
 		return View{}, err
 	}
 	var tree Tree
-	if who.Staff && c.Kind.descends() {
-		if tree, err = e.Tree(); err != nil {
+	if who.Staff && c.Kind.isBroadcast() {
+		tree, err = e.Tree()
+		if err != nil {
 			return View{}, err
 		}
 	}
 	if who.Staff {
-		if err := c.previewReach(); err != nil { // the case must be shown all the same
+		if err := c.previewDelivery(); err != nil { // the case must be shown anyway
 			e.Log.Logger.Warn("cannot tell whom a ticket would reach", "case", number, "error", err)
 		}
 	}
@@ -225,48 +234,58 @@ func (e *Engine) View(ctx context.Context, who Caller, number string) (View, err
 		}
 	}
 	if who.Staff && c.Kind == KindIncident && v.Closed.IsZero() && v.Class.EN != "" {
-		// Not Each: an incident must be shown while the archive is being catalogued.
-		_, _, err = e.walk(ctx, who, Filter{Kind: KindIncident, State: "closed", Class: v.Class.EN}, cardsAtOnce, func(r *Row) bool {
-			if r.Outcome == "" {
-				v.Like = append(v.Like, *r)
-			}
-			return len(v.Like) < likeMax
-		})
+		// Each is not used here, because an incident must be shown even while the archive is being indexed.
+		_, _, err = e.walk(ctx, who, Filter{Kind: KindIncident, State: "closed", Class: v.Class.EN},
+			maxArchiveRowsPerPage, func(r *Row) bool {
+				if r.Outcome == "" {
+					v.SimilarCases = append(v.SimilarCases, *r)
+				}
+				return len(v.SimilarCases) < similarCasesMax
+			})
 	}
 	return v, err
 }
 
-// Paper returns what is printed of a case: a draft by the name of its form, a report or an approval by the ID of its event.
-func (e *Engine) Paper(ctx context.Context, who Caller, number, which string) (Document, error) {
+// Document returns a printable document of a case. formOrEventID is the name of a form for a draft, or the ID of an
+// event for a report or an approval.
+func (e *Engine) Document(ctx context.Context, who Caller, number, formOrEventID string) (Document, error) {
 	c, err := e.load(ctx, who, number)
 	if err != nil {
 		return Document{}, err
 	}
 	v := c.show(who, nil)
-	if i := slices.IndexFunc(v.Reports, func(r Report) bool { return r.ID == which }); i >= 0 {
-		return c.paper(v.Reports[i]), nil
+	if i := slices.IndexFunc(v.Reports, func(r Report) bool { return r.ID == formOrEventID }); i >= 0 {
+		return c.document(v.Reports[i]), nil
 	}
-	if approval := c.byID[which]; approval != nil && who.Staff && takesSignature(approval.What) {
-		p := c.paperOf(approval)
-		p.Approvals = []Step{c.stepOf(who, approval)}
-		return p, nil
+	if approval := c.byID[formOrEventID]; approval != nil && who.Staff && takesSignature(approval.What) {
+		doc := c.documentToSign(approval)
+		doc.Approvals = []Step{c.stepOf(who, approval)}
+		return doc, nil
 	}
 	for _, f := range v.Forms {
-		if !oneOf(which, f.Name.ZH, f.Name.EN) {
+		if !oneOf(formOrEventID, f.Name.ZH, f.Name.EN) {
 			continue
 		}
-		text, _ := c.fairCopy(f.Fields, nil)
-		p := c.paper(Report{Form: f.Name, At: c.now, Site: c.here, Who: who.Person, Fields: inFormOrder(c.form(which), text), Approvals: f.Approvals})
+		text, _ := c.finalText(f.Fields, nil)
+		doc := c.document(Report{
+			Form:      f.Name,
+			At:        c.now,
+			Site:      c.here,
+			Who:       who.Person,
+			Fields:    inFormOrder(c.form(formOrEventID), text),
+			Approvals: f.Approvals,
+		})
 		for _, o := range f.Send {
-			p.By, p.To = c.office(o.Entry.By), append(p.To, c.offices(o.Entry.To)...)
+			doc.By = c.officeName(o.Entry.By)
+			doc.To = append(doc.To, c.officeNames(o.Entry.To)...)
 		}
-		p.Draft = true
-		return p, nil
+		doc.Draft = true
+		return doc, nil
 	}
-	return Document{}, fmt.Errorf("%w: %s has no paper %q", ErrUnknown, number, which)
+	return Document{}, fmt.Errorf("%w: %s has no official document %q", ErrUnknown, number, formOrEventID)
 }
 
-// Vocabulary returns the words of a case's plan; without a number, of the one in force.
+// Vocabulary returns the terms of a case's plan, or of the plan in force if number is empty.
 func (e *Engine) Vocabulary(ctx context.Context, who Caller, number string) (Vocabulary, error) {
 	c, err := e.loadOrBlank(ctx, who, number)
 	if err != nil {
@@ -274,12 +293,12 @@ func (e *Engine) Vocabulary(ctx context.Context, who Caller, number string) (Voc
 	}
 	v := vocabulary(c.edition)
 	for i, r := range v.Roles {
-		v.Roles[i].Name = c.office(r.Name.EN)
+		v.Roles[i].Name = c.officeName(r.Name.EN)
 	}
 	return v, nil
 }
 
-// Advise returns the level that facts call for, together with those that a case has.
+// Advise returns the level that the plan recommends for the given facts combined with those of the case.
 func (e *Engine) Advise(ctx context.Context, who Caller, number string, facts map[string]string) (Advice, error) {
 	if !who.Staff {
 		return Advice{}, staffOnly()
@@ -288,29 +307,29 @@ func (e *Engine) Advise(ctx context.Context, who Caller, number string, facts ma
 	if err != nil {
 		return Advice{}, err
 	}
-	given, err := storedNames(c.plan, facts)
+	given, err := normalizeAttrs(c.plan, facts)
 	all := c.facts()
 	maps.Copy(all, given)
-	return advise(c.plan, c.tables(), all), err
+	return advise(c.plan, c.levelTables(), all), err
 }
 
-func (e *Engine) loadOrBlank(ctx context.Context, who Caller, number string) (*course, error) {
+func (e *Engine) loadOrBlank(ctx context.Context, who Caller, number string) (*caseState, error) {
 	if number == "" {
-		return e.newCourse("", &head{Kind: KindIncident, Site: e.Log.Site}, e.Plans.InForce(), nil), nil
+		return e.newCaseState("", &head{Kind: KindIncident, Site: e.Log.Site}, e.Plans.InForce(), nil), nil
 	}
 	return e.load(ctx, who, number)
 }
 
-// clockWatch notices when the rows of cases were computed by a time that does not hold any more.
+// clockWatch detects when the rows of cases were computed with a system time that is no longer valid.
 type clockWatch struct {
 	untrusted bool
 	// refreshed is when all rows were last computed because of the clock.
 	refreshed time.Time
 }
 
-// outdatesRows reports whether all rows must be computed again. That is so after a jump, after its correction or confirmation, and every minute
-// in between, because the deadlines that the guard holds back are on no schedule.
-func (w *clockWatch) outdatesRows(guard *clockguard.Guard) bool {
+// needsRefresh reports whether all rows must be recomputed. That is so after a clock jump, after its correction or
+// confirmation, and every minute in between, because the deadlines that the guard holds back are not scheduled.
+func (w *clockWatch) needsRefresh(guard *clockguard.Guard) bool {
 	untrusted := !guard.Trusted()
 	changed := untrusted != w.untrusted
 	w.untrusted = untrusted

@@ -12,44 +12,53 @@ import (
 // userWarningsMax is how often a unit may warn all its people in one incident.
 const userWarningsMax = 10
 
-// delivers tells whether an event is to be passed on to the units that it names. A report is, where the plan owes it to them: a unit's user must not be
-// able to write to any other unit.
-func (c *course) delivers(who Caller, e *event) bool {
-	units := slices.DeleteFunc(slices.Clone(e.To), func(role string) bool { return !c.isUnits(role) })
+// shouldForward reports whether an event is to be forwarded to the units that it names. A report is forwarded only if
+// the plan requires it, because a unit's user must not be able to write to arbitrary units.
+func (c *caseState) shouldForward(who Caller, e *event) bool {
+	units := slices.DeleteFunc(slices.Clone(e.To), func(role string) bool { return !c.isUnitRole(role) })
 	switch {
 	case c.Kind != KindIncident || c.here != c.Site || len(units) == 0:
 		return false
 	case e.What == released:
 		return who.Staff && e.Text != ""
 	}
-	return e.What == reported && slices.ContainsFunc(c.view.Clocks, func(k eval.Clock) bool {
-		return k.From == e.By && (who.Staff || !k.Done()) && !slices.ContainsFunc(units, func(role string) bool { return !oneOf(role, k.To...) })
+	// Some deadline of the plan must require this role to report to all of these units. For a unit's user it must still
+	// be open.
+	return e.What == reported && slices.ContainsFunc(c.evaluated.Clocks, func(clock eval.Clock) bool {
+		return clock.From == e.By && (who.Staff || !clock.Done()) &&
+			!slices.ContainsFunc(units, func(role string) bool { return !oneOf(role, clock.To...) })
 	})
 }
 
-// forwards are the notices of releases and reports to units, and of a unit's warnings to its own people. A drill is for those who take part.
-func (c *course) forwards(done map[string]bool) (list []chore) {
+// forwardJobs returns the notices that forward releases and reports to units, and a unit's warnings to its own people.
+// Drills are not forwarded, because they concern only their participants.
+func (c *caseState) forwardJobs(done map[string]bool) (list []job) {
 	for _, e := range c.events {
-		if e.origin() != c.here || !e.Deliver && e.What != UsersWarned || done["forward/"+e.id()] || c.Drill {
+		if e.origin() != c.here || !e.ForwardToUnits && e.What != UsersWarned || done["forward/"+e.id()] || c.Drill {
 			continue
 		}
-		n := &Notice{Title: c.say("event", e.What), Text: e.Text}
+		n := &Notice{Title: c.localize("event", e.What), Text: e.Text}
 		switch e.What {
 		case UsersWarned:
-			n.Title, n.Units, n.Everyone, n.Urgent = Word{c.Unit.Name + "安全提示", "security notice of " + c.Unit.Name}, []string{c.Unit.ID}, true, true
+			n.Title = Word{c.Unit.Name + "安全提示", "security notice of " + c.Unit.Name}
+			n.Units = []string{c.Unit.ID}
+			n.ToWholeUnits = true
+			n.Urgent = true
 		case reported:
-			n.Text, n.Units = c.number+" "+cmp.Or(c.Unit.Name, c.office(e.By).ZH)+"："+c.Title+"\n"+c.mask(e.Text), c.unitsIn(e.To)
+			n.Text, n.Units = c.number+" "+cmp.Or(c.Unit.Name, c.officeName(e.By).ZH)+"："+c.Title+
+				"\n"+c.mask(e.Text), c.unitsIn(e.To)
 		default:
 			n.Text, n.Units = c.mask(e.Text), c.unitsIn(e.To)
 		}
-		list = append(list, chore{key: "forward/" + e.id(), notice: n})
+		list = append(list, job{key: "forward/" + e.id(), notice: n})
 	}
 	return list
 }
 
-// unitsIn returns the IDs of this site's units that have one of some roles.
-func (c *course) unitsIn(roles []string) (ids []string) {
-	if roles = slices.DeleteFunc(slices.Clone(roles), func(role string) bool { return !c.isUnits(role) }); len(roles) == 0 {
+// unitsIn returns the IDs of this site's units that have one of the roles.
+func (c *caseState) unitsIn(roles []string) (ids []string) {
+	roles = slices.DeleteFunc(slices.Clone(roles), func(role string) bool { return !c.isUnitRole(role) })
+	if len(roles) == 0 {
 		return nil
 	}
 	if oneOf(plan.AllUnits, roles...) {
@@ -61,7 +70,7 @@ func (c *course) unitsIn(roles []string) (ids []string) {
 	return ids
 }
 
-// Acknowledgement says when one receiver of a report had it.
+// Acknowledgement records when one receiver got a report.
 type Acknowledgement struct {
 	To    Word      `json:"to"`
 	At    time.Time `json:"at,omitzero"`
@@ -69,20 +78,26 @@ type Acknowledgement struct {
 	Offer *Offer    `json:"offer,omitempty" doc:"to write down that they have it"`
 }
 
-// acknowledgements lists those of a report that has gone to some receiver that is no site, and so gives no receipt by itself.
-func (c *course) acknowledgements(who Caller, k *eval.Clock) (list []Acknowledgement) {
-	report := c.byID[k.MetBy]
+// acknowledgements lists the acknowledgements of a report if one of its receivers is not a site, and so sends no
+// automatic receipt.
+func (c *caseState) acknowledgements(who Caller, clock *eval.Clock) (list []Acknowledgement) {
+	report := c.byID[clock.MetBy]
 	if report == nil || !slices.ContainsFunc(report.To, func(role string) bool { return !c.isOffice(role) }) {
 		return nil
 	}
 	for _, to := range report.To {
-		a := Acknowledgement{To: c.office(to)}
-		if e := c.lastThat(func(e *event) bool {
-			return e.What == Receipted && e.Said["event"] == report.id() && oneOf(to, e.To...)
+		a := Acknowledgement{To: c.officeName(to)}
+		if e := c.lastMatching(func(e *event) bool {
+			return e.What == Receipted && e.Attrs["event"] == report.id() && oneOf(to, e.To...)
 		}); e != nil {
-			a.At, a.Who = e.At, cmp.Or(e.Said["answered"], e.Who.Full, e.Who.Name)
+			a.At = e.At
+			a.Who = cmp.Or(e.Attrs["answered"], e.Who.FullName, e.Who.Name)
 		} else {
-			a.Offer = c.offer(who, Entry{What: Receipted, To: []string{to}, Said: map[string]string{"event": report.id()}}, "answered")
+			a.Offer = c.offer(who, Entry{
+				What:  Receipted,
+				To:    []string{to},
+				Attrs: map[string]string{"event": report.id()},
+			}, "answered")
 		}
 		list = append(list, a)
 	}

@@ -11,193 +11,210 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// folder is what a node keeps in memory of a case that is in the ledger.
-type folder struct {
-	number  string
-	events  []*event  // only appended to, or replaced
-	row     *Row      // nil: it is not shown here
-	order   string    // of the row
-	next    time.Time // when it changes by itself
-	place   int       // among the moments; -1: it has none
-	rest    time.Time // until then its chores are not tried again
-	doubted int
+// indexEntry is a node's in-memory state of a case that is in the ledger.
+type indexEntry struct {
+	number        string
+	events        []*event  // only appended to or replaced, never modified
+	row           *Row      // nil if the case is not shown at this site
+	sortKey       string    // sort key of the row
+	next          time.Time // when the case next changes without a new event
+	heapIndex     int       // index in the dueHeap; -1 if not in it
+	retryAt       time.Time // its jobs are not retried before this time
+	ignoredEvents int
 }
 
-// index follows the log. Quiet cases cost it nothing: only the first of their next moments is looked at.
+// index holds the cases in the ledger. It follows the act log, in which each event of a case is one act. Idle cases
+// cost nothing, because only the earliest due time is examined.
 type index struct {
-	turn            turn
-	after, released uint64 // how far the log is read
-	calendar        *plan.Calendar
-	clock           clockWatch
-	folders         map[string]*folder
-	stale           map[*folder]bool // their rows are to be made anew
-	owing           map[*folder]bool // the leader has something to do for them
-	moments         moments
-	highest         map[string]int    // of this site's numbers, by series
-	weights         map[string]weight // by unit
+	mu ctxMutex
+	// how far the log has been read, and how many acts had been removed from it by then
+	readPosition, releasedCount uint64
+	calendar                    *plan.Calendar
+	clock                       clockWatch
+	entries                     map[string]*indexEntry
+	stale                       map[*indexEntry]bool // entries whose rows must be recomputed
+	pending                     map[*indexEntry]bool // entries with jobs for the leader
+	queue                       dueHeap
+	highest                     map[string]int          // this site's highest case number in each series
+	unitUsage                   map[string]storageUsage // by unit
 }
 
 func newIndex() index {
 	return index{
-		turn: make(turn, 1), folders: map[string]*folder{}, stale: map[*folder]bool{}, owing: map[*folder]bool{}, highest: map[string]int{},
-		weights: map[string]weight{},
+		mu:        make(ctxMutex, 1),
+		entries:   map[string]*indexEntry{},
+		stale:     map[*indexEntry]bool{},
+		pending:   map[*indexEntry]bool{},
+		highest:   map[string]int{},
+		unitUsage: map[string]storageUsage{},
 	}
 }
 
-// following calls look with the events that this node has now.
-func (e *Engine) following(ctx context.Context, look func(*index)) (err error) {
-	x := &e.index
-	if err := x.turn.take(ctx); err != nil {
+// withIndex calls use with the index locked and holding all events that this node has.
+func (e *Engine) withIndex(ctx context.Context, use func(*index)) (err error) {
+	idx := &e.index
+	if err := idx.mu.lock(ctx); err != nil {
 		return err
 	}
-	defer x.turn.leave()
-	if x.released, err = e.Log.Released(x.released, x.keepOnly); err != nil {
+	defer idx.mu.unlock()
+	idx.releasedCount, err = e.Log.Released(idx.releasedCount, idx.dropArchived)
+	if err != nil {
 		return err
 	}
-	if x.after, err = e.Log.Follow(x.after, isEventTopic, e.file); err != nil {
+	idx.readPosition, err = e.Log.Follow(idx.readPosition, isEventTopic, e.indexAct)
+	if err != nil {
 		return err
 	}
-	look(x)
+	use(idx)
 	return nil
 }
 
-// current is following with all rows up to date.
-func (e *Engine) current(ctx context.Context, look func(*index)) error {
-	return e.following(ctx, func(x *index) {
-		if calendar := e.Plans.Calendar(); calendar != x.calendar {
-			x.calendar = calendar
-			for _, f := range x.folders {
-				x.stale[f] = true
+// withFreshIndex is like withIndex, and also brings all rows up to date.
+func (e *Engine) withFreshIndex(ctx context.Context, use func(*index)) error {
+	return e.withIndex(ctx, func(i *index) {
+		if calendar := e.Plans.Calendar(); calendar != i.calendar {
+			i.calendar = calendar
+			for _, entry := range i.entries {
+				i.stale[entry] = true
 			}
 		}
-		if x.clock.outdatesRows(e.Clock) {
-			for _, f := range x.folders {
-				f.rest, x.stale[f] = time.Time{}, true
+		if i.clock.needsRefresh(e.Clock) {
+			for _, entry := range i.entries {
+				entry.retryAt = time.Time{}
+				i.stale[entry] = true
 			}
 		}
-		for now := time.Now(); len(x.moments) > 0 && !x.moments[0].next.After(now); {
-			x.stale[x.moments[0]] = true
-			heap.Pop(&x.moments)
+		for now := time.Now(); len(i.queue) > 0 && !i.queue[0].next.After(now); {
+			i.stale[i.queue[0]] = true
+			heap.Pop(&i.queue)
 		}
-		if len(x.stale) > 0 {
-			for f := range x.stale {
-				e.refresh(ctx, f)
+		if len(i.stale) > 0 {
+			for entry := range i.stale {
+				e.refresh(ctx, entry)
 			}
-			x.stale = map[*folder]bool{}
+			i.stale = map[*indexEntry]bool{}
 		}
-		look(x)
+		use(i)
 	})
 }
 
 func (e *Engine) eventsOf(ctx context.Context, number string) (events []*event, err error) {
-	err = e.following(ctx, func(x *index) {
-		if f := x.folders[number]; f != nil {
-			events = f.events
+	err = e.withIndex(ctx, func(i *index) {
+		if entry := i.entries[number]; entry != nil {
+			events = entry.events
 		}
 	})
 	return events, err
 }
 
-func (e *Engine) file(a acts.Act) {
-	x, number := &e.index, a.Case.Key
+func (e *Engine) indexAct(a acts.Act) {
+	idx, number := &e.index, a.Case.Key
 	ev, err := e.decode(a)
-	if err != nil { // it counts for nothing, but whoever writes next must have seen it
+	if err != nil { // the event is ignored, but the next writer must still have seen it
 		a.Body = nil
 		ev = &event{act: a}
 	}
-	f := x.folders[number]
-	if f == nil {
-		f = &folder{number: number, place: -1}
-		x.folders[number] = f
+	entry := idx.entries[number]
+	if entry == nil {
+		entry = &indexEntry{number: number, heapIndex: -1}
+		idx.entries[number] = entry
 	}
-	f.events, f.rest, x.stale[f] = append(f.events, ev), time.Time{}, true
-	x.weigh(ev, 1)
+	entry.events = append(entry.events, ev)
+	entry.retryAt = time.Time{}
+	idx.stale[entry] = true
+	idx.addUsage(ev, 1)
 	if series, n := splitNumber(number); a.Origin == e.Log.Site && ev.What == opened {
-		x.highest[series] = max(x.highest[series], n)
+		idx.highest[series] = max(idx.highest[series], n)
 	}
 }
 
-// keepOnly forgets the events that have gone to the archive. A case's oldest is always among them.
-func (x *index) keepOnly(held func(place uint64) bool) {
-	for number, f := range x.folders {
-		if held(f.events[0].act.Place) {
+// dropArchived forgets the events that have moved to the archive. held reports whether the log still has the event at a
+// position. If any event of a case has moved, its oldest has.
+func (i *index) dropArchived(held func(place uint64) bool) {
+	for number, entry := range i.entries {
+		if held(entry.events[0].act.Place) {
 			continue
 		}
-		for _, e := range f.events {
+		for _, e := range entry.events {
 			if !held(e.act.Place) {
-				x.weigh(e, -1)
+				i.addUsage(e, -1)
 			}
 		}
-		f.events, x.stale[f] = slices.DeleteFunc(slices.Clone(f.events), func(e *event) bool { return !held(e.act.Place) }), true
-		if len(f.events) == 0 {
-			x.schedule(f, time.Time{})
-			delete(x.folders, number)
-			delete(x.stale, f)
-			delete(x.owing, f)
+		entry.events = slices.DeleteFunc(slices.Clone(entry.events), func(e *event) bool { return !held(e.act.Place) })
+		i.stale[entry] = true
+		if len(entry.events) == 0 {
+			i.schedule(entry, time.Time{})
+			delete(i.entries, number)
+			delete(i.stale, entry)
+			delete(i.pending, entry)
 		}
 	}
 }
 
-// refresh makes a case's row and next moment anew.
-func (e *Engine) refresh(ctx context.Context, f *folder) {
-	x := &e.index
-	delete(x.owing, f)
-	c, err := e.play(ctx, f.number, f.events)
-	if err != nil { // the rest of it may lie in a part of the archive that this node has yet to read
+// refresh recomputes a case's row and next due time.
+func (e *Engine) refresh(ctx context.Context, entry *indexEntry) {
+	idx := &e.index
+	delete(idx.pending, entry)
+	c, err := e.replayCase(ctx, entry.number, entry.events)
+	if err != nil { // the rest of the case may be in a part of the archive that this node has not read yet
 		if !errors.Is(err, ErrUnknown) {
-			e.Log.Logger.Error("a case cannot be shown", "case", f.number, "error", err)
+			e.Log.Logger.Error("a case cannot be shown", "case", entry.number, "error", err)
 		}
-		x.schedule(f, time.Now().Add(longRest))
+		idx.schedule(entry, time.Now().Add(archiveRetryDelay))
 		return
 	}
-	if n := len(c.held) - len(c.events); n > f.doubted {
-		e.Log.Logger.Warn("events of a case do not count: they cannot be read, or were not their site's to say", "case", f.number, "events", n)
-		e.doubted.Add(uint64(n - f.doubted))
-		f.doubted = n
+	if n := len(c.allEvents) - len(c.events); n > entry.ignoredEvents {
+		e.Log.Logger.Warn(
+			"events of a case are ignored: they cannot be read, or their site was not authorized to record them",
+			"case", entry.number, "events", n)
+		e.ignored.Add(uint64(n - entry.ignoredEvents))
+		entry.ignoredEvents = n
 	}
 	clocks := c.clocks()
 	if c.concerns(c.here) {
-		f.row = new(c.row(clocks))
-		f.order = f.row.order()
+		entry.row = new(c.row(clocks))
+		entry.sortKey = entry.row.sortKey()
 	}
-	due, next := c.agenda(clocks)
-	if len(due) > 0 && f.rest.After(c.now) {
-		next = earliest(next, f.rest)
+	due, next := c.dueJobs(clocks)
+	if len(due) > 0 && entry.retryAt.After(c.now) {
+		next = earliest(next, entry.retryAt)
 	} else if len(due) > 0 {
-		x.owing[f] = true
+		idx.pending[entry] = true
 	}
-	x.schedule(f, next)
+	idx.schedule(entry, next)
 }
 
-func (x *index) schedule(f *folder, next time.Time) {
-	if f.place >= 0 {
-		heap.Remove(&x.moments, f.place)
+func (i *index) schedule(entry *indexEntry, next time.Time) {
+	if entry.heapIndex >= 0 {
+		heap.Remove(&i.queue, entry.heapIndex)
 	}
-	if f.next = next; !next.IsZero() {
-		heap.Push(&x.moments, f)
-	}
-}
-
-// moments is a heap of folders by their next moment.
-type moments []*folder
-
-func (m moments) Len() int           { return len(m) }
-func (m moments) Less(i, j int) bool { return m[i].next.Before(m[j].next) }
-
-func (m moments) Swap(i, j int) {
-	m[i], m[j] = m[j], m[i]
-	m[i].place, m[j].place = i, j
-}
-
-func (m *moments) Push(v any) {
-	if f, ok := v.(*folder); ok {
-		f.place, *m = len(*m), append(*m, f)
+	entry.next = next
+	if !next.IsZero() {
+		heap.Push(&i.queue, entry)
 	}
 }
 
-func (m *moments) Pop() any {
-	last := len(*m) - 1
-	f := (*m)[last]
-	f.place, *m = -1, slices.Delete(*m, last, last+1)
-	return f
+// dueHeap is a min-heap of index entries by their next due time.
+type dueHeap []*indexEntry
+
+func (h dueHeap) Len() int           { return len(h) }
+func (h dueHeap) Less(i, j int) bool { return h[i].next.Before(h[j].next) }
+
+func (h dueHeap) Swap(i, j int) {
+	h[i], h[j] = h[j], h[i]
+	h[i].heapIndex = i
+	h[j].heapIndex = j
+}
+
+func (h *dueHeap) Push(v any) {
+	if entry, ok := v.(*indexEntry); ok {
+		entry.heapIndex, *h = len(*h), append(*h, entry)
+	}
+}
+
+func (h *dueHeap) Pop() any {
+	last := len(*h) - 1
+	entry := (*h)[last]
+	entry.heapIndex, *h = -1, slices.Delete(*h, last, last+1)
+	return entry
 }

@@ -18,18 +18,24 @@ import (
 )
 
 const (
-	pageDefault = 50
-	cardsAtOnce = 2000 // rows of the archive that one page opens in search of a text
-	faultsNamed = 20
+	pageDefault            = 50
+	maxArchiveRowsPerPage  = 2000 // archived rows that one page decodes in a text search
+	maxCasesWithViolations = 20
 )
 
-func orderAt(t time.Time) string { return fmt.Sprintf("%016x", max(0, t.UnixNano())) }
+func sortKeyAt(t time.Time) string { return fmt.Sprintf("%016x", max(0, t.UnixNano())) }
 
-func (r *Row) order() string { return orderAt(r.Opened) + r.Number }
+func (r *Row) sortKey() string { return sortKeyAt(r.Opened) + r.Number }
 
-// tags are what the archive finds a row by without opening it.
+// tags returns the keys by which the archive finds a row without decoding it.
 func (r *Row) tags() []string {
-	tags := []string{"kind " + string(r.Kind), "drill " + strconv.FormatBool(r.Drill), "unit " + r.Unit.ID, "class " + r.Class.EN, "site " + r.Site.String()[:6]}
+	tags := []string{
+		"kind " + string(r.Kind),
+		"drill " + strconv.FormatBool(r.Drill),
+		"unit " + r.Unit.ID,
+		"class " + r.Class.EN,
+		"site " + r.Site.String()[:6],
+	}
 	for _, id := range r.Groups {
 		tags = append(tags, "group "+id)
 	}
@@ -37,43 +43,61 @@ func (r *Row) tags() []string {
 }
 
 func (f *Filter) tags(who Caller) []string {
-	tags := []string{"group " + f.Group, "unit " + f.Unit, "class " + f.Class, "kind " + string(f.Kind), "drill " + strconv.FormatBool(f.Drill)}
-	if f.Kind != "" && !f.Kind.descends() { // what descends is for all sites and units below it
-		if strings.HasSuffix(f.Scope, "!") || depth(identity.Site(f.Scope)) >= countyDepth { // which counties a city has may change
+	tags := []string{
+		"group " + f.Group,
+		"unit " + f.Unit,
+		"class " + f.Class,
+		"kind " + string(f.Kind),
+		"drill " + strconv.FormatBool(f.Drill),
+	}
+	if f.Kind != "" && !f.Kind.isBroadcast() { // warnings and periods concern all sites and units below their issuer
+		// A trailing "!" selects one site without its subtree. The site tag is used only for that or for a county,
+		// because the counties of a city may change.
+		if strings.HasSuffix(f.Scope, "!") || depth(identity.Site(f.Scope)) >= countyDepth {
 			tags = append(tags, fmt.Sprintf("site %.6s", f.Scope))
 		}
 		if !who.Staff && len(who.Units) == 1 {
 			tags = append(tags, "unit "+who.Units[0])
 		}
 	}
+	// A tag that ends in a space has no value, so its filter is not set.
 	return slices.DeleteFunc(tags, func(tag string) bool { return strings.HasSuffix(tag, " ") })
 }
 
-func (f *Filter) fits(r *Row, tree *topology.Lineage) bool {
+// matches reports whether a row passes every filter that is set. oneOf(x, "", y) means that x is unset or equals y.
+func (f *Filter) matches(r *Row, tree *topology.Lineage) bool {
 	code, alone := strings.CutSuffix(f.Scope, "!")
 	scope := identity.Site(code)
-	return r.Drill == f.Drill && oneOf(f.Kind, "", r.Kind) && oneOf(f.Unit, "", r.Unit.ID) && oneOf(f.Class, "", r.Class.EN) &&
+	return r.Drill == f.Drill && oneOf(f.Kind, "", r.Kind) && oneOf(f.Unit, "", r.Unit.ID) &&
+		oneOf(f.Class, "", r.Class.EN) &&
 		(f.State == "" || r.Closed.IsZero() == (f.State == "open")) &&
-		(oneOf(scope, "", r.Site) || !alone && tree.Carried(scope, r.Site) || r.Kind.descends() && tree.Contains(r.Site, scope)) &&
+		// The scope matches the case's site, a site above it, or a site that a warning or period is sent down to.
+		(oneOf(scope, "", r.Site) || !alone && tree.Carried(scope, r.Site) ||
+			r.Kind.isBroadcast() && tree.Contains(r.Site, scope)) &&
 		!r.Opened.Before(f.From) && (f.To.IsZero() || r.Opened.Before(f.To)) &&
 		(f.Group == "" || oneOf(f.Group, r.Groups...)) && oneOf(f.Level, 0, r.Level.Rank) &&
-		anyIn(f.Source, r.SourceIPs) && (anyIn(f.Target, r.TargetIPs) || anyIn(f.Target, []string{r.Address})) &&
-		(oneOf(f.Asset, "", r.Address) || strings.Contains(strings.ToLower(strings.Join(r.AssetNames, "\n")), strings.ToLower(f.Asset))) &&
-		(f.Text == "" || strings.Contains(strings.ToLower(r.Number+" "+r.Title+" "+r.Unit.Name+" "+r.Address), strings.ToLower(f.Text)))
+		containsAny(f.Source, r.SourceIPs) &&
+		(containsAny(f.Target, r.TargetIPs) || containsAny(f.Target, []string{r.Address})) &&
+		(oneOf(f.Asset, "", r.Address) ||
+			strings.Contains(strings.ToLower(strings.Join(r.AssetNames, "\n")), strings.ToLower(f.Asset))) &&
+		(f.Text == "" ||
+			strings.Contains(strings.ToLower(r.Number+" "+r.Title+" "+r.Unit.Name+" "+r.Address),
+				strings.ToLower(f.Text)))
 }
 
-// addEnds notes a step's addresses and asset, each once.
-func (r *Row) addEnds(hop Hop) {
+// addEndpoints adds an attack step's addresses and asset to the row, without duplicates.
+func (r *Row) addEndpoints(hop Hop) {
 	add := func(list []string, v string) []string {
 		if v == "" || slices.Contains(list, v) {
 			return list
 		}
 		return append(list, v)
 	}
-	r.SourceIPs, r.TargetIPs, r.AssetNames = add(r.SourceIPs, hop.Source), add(r.TargetIPs, hop.Target), add(r.AssetNames, hop.Asset)
+	r.SourceIPs, r.TargetIPs, r.AssetNames = add(r.SourceIPs, hop.Source), add(r.TargetIPs, hop.Target),
+		add(r.AssetNames, hop.Asset)
 }
 
-// networkOf reads an address or a network; what is neither gives an invalid prefix.
+// networkOf parses an address or a network. Any other text yields an invalid prefix.
 func networkOf(text string) netip.Prefix {
 	if a, err := netip.ParseAddr(text); err == nil {
 		return netip.PrefixFrom(a.Unmap(), a.Unmap().BitLen())
@@ -82,8 +106,8 @@ func networkOf(text string) netip.Prefix {
 	return network
 }
 
-// anyIn tells whether a network has one of the addresses. "" asks for nothing.
-func anyIn(network string, addresses []string) bool {
+// containsAny reports whether a network contains one of the addresses. An empty network matches everything.
+func containsAny(network string, addresses []string) bool {
 	if network == "" {
 		return true
 	}
@@ -94,7 +118,7 @@ func anyIn(network string, addresses []string) bool {
 	})
 }
 
-// check refuses a malformed filter, and one that would tell a unit of a path that it is not shown.
+// check refuses a malformed filter, and one that would reveal to a unit an attack path that it may not see.
 func (f *Filter) check(who Caller) error {
 	if !who.Staff && f.Source+f.Target+f.Asset != "" {
 		return staffOnly()
@@ -107,102 +131,114 @@ func (f *Filter) check(who Caller) error {
 	return nil
 }
 
-// walk shows the rows that fit, the newest first, from ledger and archive. It counts the open ones, and says where it gave up after opening so many cards.
-func (e *Engine) walk(ctx context.Context, who Caller, f Filter, cards int, each func(*Row) bool) (open int, gaveUp string, err error) {
+// walk calls yield for the matching rows of the ledger and the archive, the newest first. It returns the number of open
+// cases and, if it stopped after decoding maxArchiveRows, the sort key at which it stopped.
+func (e *Engine) walk(
+	ctx context.Context, who Caller, f Filter, maxArchiveRows int, yield func(*Row) bool,
+) (open int, stoppedAt string, err error) {
 	if err := f.check(who); err != nil {
 		return 0, "", err
 	}
+	// "~" sorts after every sort key.
 	from, before := "", cmp.Or(f.After, "~")
 	if !f.From.IsZero() {
-		from = orderAt(f.From)
+		from = sortKeyAt(f.From)
 	}
 	if !f.To.IsZero() {
-		before = min(before, orderAt(f.To))
+		before = min(before, sortKeyAt(f.To))
 	}
-	wanted := func(r *Row) bool { return r != nil && r.Kind != KindRegister && e.sees(who, r) && f.fits(r, e.Lineage) }
+	wanted := func(r *Row) bool {
+		return r != nil && r.Kind != KindRegister && e.canSee(who, r) && f.matches(r, e.Lineage)
+	}
 	type listed struct {
 		order string
 		row   *Row
 	}
 	var live []listed
-	if err := e.current(ctx, func(x *index) {
-		for _, folder := range x.folders {
-			if !wanted(folder.row) {
+	if err := e.withFreshIndex(ctx, func(i *index) {
+		for _, entry := range i.entries {
+			if !wanted(entry.row) {
 				continue
 			}
-			if folder.row.Closed.IsZero() {
+			if entry.row.Closed.IsZero() {
 				open++
 			}
-			if folder.order < before {
-				live = append(live, listed{folder.order, folder.row})
+			if entry.sortKey < before {
+				live = append(live, listed{entry.sortKey, entry.row})
 			}
 		}
 	}); err != nil {
 		return 0, "", err
 	}
 	slices.SortFunc(live, func(a, b listed) int { return cmp.Compare(b.order, a.order) })
-	more, shown := true, ""
-	downTo := func(order string) {
+	// Merge the ledger's rows into the archive scan. A case that is in both is listed once, from the ledger.
+	more, lastLiveOrder := true, ""
+	emitLiveDownTo := func(order string) {
 		for ; more && len(live) > 0 && live[0].order >= order; live = live[1:] {
-			more, shown = each(new(live[0].row.shownTo(who))), live[0].order
+			more = yield(new(live[0].row.redactFor(who)))
+			lastLiveOrder = live[0].order
 		}
 	}
-	var unread error
+	var readErr error
 	if f.State != "open" {
-		err = e.Vault.Cards(from, before, f.tags(who), func(card []byte) bool {
+		err = e.Vault.ScanSummaries(from, before, f.tags(who), func(encoded []byte) bool {
 			var r Row
-			if unread = cmp.Or(json.Unmarshal(card, &r), ctx.Err()); unread != nil {
+			readErr = cmp.Or(json.Unmarshal(encoded, &r), ctx.Err())
+			if readErr != nil {
 				return false
 			}
-			order := r.order()
-			if downTo(order); more && order != shown && wanted(&r) {
-				more = each(new(r.shownTo(who)))
+			order := r.sortKey()
+			emitLiveDownTo(order)
+			if more && order != lastLiveOrder && wanted(&r) {
+				more = yield(new(r.redactFor(who)))
 			}
-			if cards--; more && cards == 0 {
-				more, gaveUp = false, order
+			maxArchiveRows--
+			if more && maxArchiveRows == 0 {
+				more, stoppedAt = false, order
 			}
 			return more
 		})
 	}
-	downTo("")
-	return open, gaveUp, errors.Join(err, unread)
+	emitLiveDownTo("")
+	return open, stoppedAt, errors.Join(err, readErr)
 }
 
-func (e *Engine) catalogue(ctx context.Context, f Filter) error {
+func (e *Engine) updateArchiveIndex(ctx context.Context, f Filter) error {
 	if f.State == "open" {
 		return nil
 	}
 	return e.Vault.Update(ctx)
 }
 
-// Each shows all rows that fit, the newest first, while each returns true. each must not call the engine.
+// Each calls each for all matching rows, the newest first, until it returns false. each must not call the engine.
 func (e *Engine) Each(ctx context.Context, who Caller, f Filter, each func(*Row) bool) error {
-	if err := e.catalogue(ctx, f); err != nil {
+	if err := e.updateArchiveIndex(ctx, f); err != nil {
 		return err
 	}
 	_, _, err := e.walk(ctx, who, f, math.MaxInt, each)
 	return err
 }
 
-// List returns a page. One of a search through the archive may be short though there is a next.
+// List returns one page of cases. A page of an archive search may be short even though another page follows.
 func (e *Engine) List(ctx context.Context, who Caller, f Filter) (Listing, error) {
 	out := Listing{Rows: []Row{}}
-	if err := e.catalogue(ctx, f); err != nil {
+	if err := e.updateArchiveIndex(ctx, f); err != nil {
 		return out, err
 	}
-	open, gaveUp, err := e.walk(ctx, who, f, cardsAtOnce, func(r *Row) bool {
+	open, stoppedAt, err := e.walk(ctx, who, f, maxArchiveRowsPerPage, func(r *Row) bool {
 		if n := len(out.Rows); n == cmp.Or(f.Limit, pageDefault) {
-			out.Next = out.Rows[n-1].order()
+			out.Next = out.Rows[n-1].sortKey()
 			return false
 		}
 		out.Rows = append(out.Rows, *r)
 		return true
 	})
-	out.Open, out.Next = open, cmp.Or(out.Next, gaveUp)
+	out.Open = open
+	out.Next = cmp.Or(out.Next, stoppedAt)
 	return out, err
 }
 
-// WarningsFor returns the newest warnings in force that are meant for a code below this site, as a unit would see them.
+// WarningsFor returns the newest warnings in force that apply to a site code below this site, as a unit would see them.
 func (e *Engine) WarningsFor(ctx context.Context, site identity.Site, limit int) (list []View, err error) {
 	var numbers []string
 	if err := e.Each(ctx, Caller{}, Filter{Kind: KindWarning, State: "open"}, func(r *Row) bool {
@@ -216,7 +252,7 @@ func (e *Engine) WarningsFor(ctx context.Context, site identity.Site, limit int)
 		if err != nil {
 			return nil, err
 		}
-		if c.reaches(site) {
+		if c.isAddressedTo(site) {
 			list = append(list, c.show(Caller{}, nil))
 		}
 		if len(list) == limit {
@@ -226,34 +262,37 @@ func (e *Engine) WarningsFor(ctx context.Context, site identity.Site, limit int)
 	return list, nil
 }
 
-// Due returns the open clocks that end first.
+// Due returns the open clocks with the earliest deadlines.
 func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 	if err := f.check(who); err != nil {
 		return nil, err
 	}
 	var rows []*Row
-	if err := e.current(ctx, func(x *index) {
-		for _, folder := range x.folders {
-			if r := folder.row; r != nil && (r.Urgent != nil || r.Active) && e.sees(who, r) && f.fits(r, e.Lineage) {
+	if err := e.withFreshIndex(ctx, func(i *index) {
+		for _, entry := range i.entries {
+			if r := entry.row; r != nil && (r.NextDeadline != nil || r.Active) && e.canSee(who, r) &&
+				f.matches(r, e.Lineage) {
 				rows = append(rows, r)
 			}
 		}
 	}); err != nil {
 		return nil, err
 	}
-	none := &Clock{} // a unit may owe its confirmation where the site owes nothing
+	none := &Clock{} // a unit may still have to confirm although the site has no open clock
 	slices.SortFunc(rows, func(a, b *Row) int {
-		return cmp.Or(bySoonest(cmp.Or(a.Urgent, none), cmp.Or(b.Urgent, none)), cmp.Compare(a.Number, b.Number))
+		return cmp.Or(bySoonest(cmp.Or(a.NextDeadline, none), cmp.Or(b.NextDeadline, none)),
+			cmp.Compare(a.Number, b.Number))
 	})
-	list, limit := []Due{}, cmp.Or(f.Limit, pageDefault)
+	list := []Due{}
+	limit := cmp.Or(f.Limit, pageDefault)
 	for _, r := range rows[:min(len(rows), limit)] {
 		c, err := e.load(ctx, who, r.Number)
 		if err != nil {
 			return nil, err
 		}
 		for _, k := range c.clocksOf(who, c.clocks()) {
-			if k.open() && !k.May {
-				list = append(list, Due{r.shownTo(who), k.Clock})
+			if k.isOpen() && !k.Optional {
+				list = append(list, Due{r.redactFor(who), k.Clock})
 			}
 		}
 	}
@@ -261,29 +300,36 @@ func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 	return list[:min(len(list), limit)], nil
 }
 
-func (c *Conduct) faults() int { return c.Late + c.Missing + c.False + c.Withheld }
+func (s *ReportingStats) violations() int { return s.Late + s.Missing + s.False + s.Withheld }
 
-// Conduct sums up how offices and units have reported the incidents that fit, those with most faults first.
-func (e *Engine) Conduct(ctx context.Context, who Caller, f Filter) ([]Conduct, error) {
-	list, places := []Conduct{}, map[addressee]int{}
+// ReportingStats summarizes how offices and units have reported the matching incidents, ordered by most violations
+// first.
+func (e *Engine) ReportingStats(ctx context.Context, who Caller, f Filter) ([]ReportingStats, error) {
+	list := []ReportingStats{}
+	indexOf := map[addressee]int{}
 	f.Kind = KindIncident
 	err := e.Each(ctx, who, f, func(r *Row) bool {
-		for _, c := range r.Conduct {
+		for _, c := range r.ReportingStats {
 			key := addressee{c.Site, c.Who.EN}
-			if _, ok := places[key]; !ok {
-				places[key], list = len(list), append(list, Conduct{Site: c.Site, Who: c.Who})
+			if _, ok := indexOf[key]; !ok {
+				indexOf[key], list = len(list), append(list, ReportingStats{Site: c.Site, Who: c.Who})
 			}
-			sum := &list[places[key]]
-			sum.OnTime, sum.Delayed, sum.Late = sum.OnTime+c.OnTime, sum.Delayed+c.Delayed, sum.Late+c.Late
-			sum.Missing, sum.False, sum.Withheld = sum.Missing+c.Missing, sum.False+c.False, sum.Withheld+c.Withheld
-			if c.faults() > 0 && len(sum.Cases) < faultsNamed {
+			sum := &list[indexOf[key]]
+			sum.OnTime = sum.OnTime + c.OnTime
+			sum.Delayed = sum.Delayed + c.Delayed
+			sum.Late = sum.Late + c.Late
+			sum.Missing = sum.Missing + c.Missing
+			sum.False = sum.False + c.False
+			sum.Withheld = sum.Withheld + c.Withheld
+			if c.violations() > 0 && len(sum.Cases) < maxCasesWithViolations {
 				sum.Cases = append(sum.Cases, r.Number)
 			}
 		}
 		return true
 	})
-	slices.SortFunc(list, func(a, b Conduct) int {
-		return cmp.Or(cmp.Compare(b.faults(), a.faults()), cmp.Compare(a.Site, b.Site), cmp.Compare(a.Who.EN, b.Who.EN))
+	slices.SortFunc(list, func(a, b ReportingStats) int {
+		return cmp.Or(cmp.Compare(b.violations(), a.violations()), cmp.Compare(a.Site, b.Site),
+			cmp.Compare(a.Who.EN, b.Who.EN))
 	})
 	return list, err
 }

@@ -21,7 +21,7 @@ func TestEachPersonConfirmsAWarningAndItsClearing(t *testing.T) {
 		n := above.open(Opening{Kind: KindWarning, Title: "Log4j", Text: "出现扫描", Colour: "蓝"})
 		above.finish(n, "warning")
 		silent := func() (names []string) {
-			for _, p := range home.view(n).People {
+			for _, p := range home.view(n).Confirmations {
 				if p.Confirmed.IsZero() {
 					names = append(names, p.Name)
 				}
@@ -36,8 +36,13 @@ func TestEachPersonConfirmsAWarningAndItsClearing(t *testing.T) {
 			pass(time.Hour)
 			is(t, "[何俊杰 温国辉] [{p2 he 何俊杰 档案馆} {p3  温国辉 档案馆}]", silent(), home.told("remind/")[round].People)
 			home.enter(colleague, n, must(home.View(t.Context(), colleague, n)).offered(confirmed).Entry)
-			home.enter(officer, n, Entry{What: confirmed, To: []string{home.view(n).People[2].Code}, Stated: "温国辉"})
-			is(t, "[] phone [440106 440106school]", silent(), home.view(n).People[2].Via, above.view(n).waiting()[2:])
+			home.enter(officer, n, Entry{
+				What:      confirmed,
+				To:        []string{home.view(n).Confirmations[2].Code},
+				DecidedBy: "温国辉",
+			})
+			is(t, "[] phone [440106 440106school]", silent(), home.view(n).Confirmations[2].Via,
+				above.view(n).waiting()[2:])
 		}
 	})
 }
@@ -48,15 +53,16 @@ func TestTheAuthorOfAReportDoesNotApproveIt(t *testing.T) {
 		for _, name := range home.view(n).form(reportForm).Missing {
 			gaps[name] = "无"
 		}
-		offer := must(home.Edit(t.Context(), officer, n, reportForm, Edit{Fields: gaps})).form(reportForm).Approvals[0].Offer
-		is(t, "true", offer.Foreign)
+		offer := must(home.Edit(t.Context(), officer, n, reportForm,
+			Edit{Fields: gaps})).form(reportForm).Approvals[0].Offer
+		is(t, "true", offer.OnBehalf)
 		home.refuses(officer, n, offer.Entry, "drafted it")
 		home.refuses(officer, n, offer.Entry.stated("周晓雯"), "drafted it")
-		rewritten := entry(PaperApproved, "form", reportForm)
+		rewritten := entry(DocumentApproved, "form", reportForm)
 		rewritten.Fields = map[string]string{"地点": "东楼"}
 		home.refuses(analyst, n, rewritten, "drafted it")
 		home.enter(officer, n, offer.Entry.stated("黄伟"))
-		sign := entry(Signed, "event", home.view(n).line(PaperApproved).ID)
+		sign := entry(Signed, "event", home.view(n).line(DocumentApproved).ID)
 		home.refuses(officer, n, sign, "drafted it")
 		home.enter(analyst, n, sign)
 	})
@@ -74,14 +80,15 @@ func TestANoticeHasSevenFieldsAndItsApprover(t *testing.T) {
 		home.refuses(Caller{Person: Person{Name: "luo"}, Staff: true}, n, approve, "not yours")
 		home.enter(approver, n, approve)
 		home.enter(officer, n, entry(noticeSent))
-		p := must(above.Paper(t.Context(), officer, n, above.view(n).Reports[0].ID))
+		p := must(above.Document(t.Context(), officer, n, above.view(n).Reports[0].ID))
 		var filled []string
 		for _, f := range p.Fields {
 			if f.Value != "" {
 				filled = append(filled, f.Name)
 			}
 		}
-		is(t, "[事件类型 攻击源IP 目标IP 事件级别 事件分析 影响程度 处置建议] 通报签发人 黄伟", filled, p.Approvals[0].Role.ZH, p.Approvals[0].Who.Full)
+		is(t, "[事件类型 攻击源IP 目标IP 事件级别 事件分析 影响程度 处置建议] 通报签发人 黄伟", filled, p.Approvals[0].Role.ZH,
+			p.Approvals[0].Who.FullName)
 		is(t, "[]", home.view(before).Reports[0].Approvals)
 	})
 }
@@ -95,9 +102,10 @@ func TestNothingUnverifiedIsSent(t *testing.T) {
 		home.refuses(archives, n, entry(assessed, "result", "passed"), "no case")
 		home.enter(analyst, n, entry(assessed, "result", "failed"))
 		home.refuses(officer, n, entry(noticeSent), "not verified")
-		is(t, "[result text]", home.view(n).offered(assessed).Ask)
+		is(t, "[result text]", home.view(n).offered(assessed).Prompts)
 		home.enter(analyst, n, entry(assessed, "result", "passed").saying("已复现"), entry(noticeSent))
-		is(t, "黄伟 周晓雯", above.view(n).line(assessed).Who.Full, home.view(home.open(ticket())).line(assessed).Who.Full)
+		is(t, "黄伟 周晓雯", above.view(n).line(assessed).Who.FullName,
+			home.view(home.open(ticket())).line(assessed).Who.FullName)
 
 		n = above.open(Opening{Kind: KindWarning, Title: "Log4j", Colour: "蓝"})
 		above.finish(n, "warning")
@@ -123,10 +131,12 @@ func TestAlertsThatNobodyTakesBecomeATicket(t *testing.T) {
 		pass(time.Hour)
 		all := home.list(officer, Filter{Kind: KindTicket})
 		v, told := home.view(all[0]), home.told(all[0])
-		is(t, "1 [first] 档案馆 true 1 true []", len(all), v.Groups, v.Unit.Name, v.Sent.IsZero(), len(told), told[0].Analyst, home.list(archives, Filter{}))
+		is(t, "1 [first] 档案馆 true 1 true []", len(all), v.Groups, v.Unit.Name, v.Sent.IsZero(), len(told),
+			told[0].ToDutyAnalyst, home.list(archives, Filter{}))
 		home.finish(v.Number, "incident notice")
 		home.refuses(officer, v.Number, entry(noticeSent), "not verified")
-		home.enter(analyst, v.Number, entry(assessed, "result", "passed"), entry(noticeSent), entry(retested, "result", "passed"))
+		home.enter(analyst, v.Number, entry(assessed, "result", "passed"), entry(noticeSent),
+			entry(retested, "result", "passed"))
 		home.mu.Lock()
 		home.groups = home.groups[:3]
 		home.mu.Unlock()
@@ -165,11 +175,18 @@ func TestAnExerciseMarksTheAttackingTeamAndEndsWithASummary(t *testing.T) {
 		above.enter(officer, n, entry(AttackersNamed).saying("203.0.113.0/24，2001:db8::7"))
 		above.mu.Lock()
 		for i, source := range []string{"203.0.113.9", "198.51.100.88", "2001:db8::7"} {
-			above.groups = append(above.groups, Hop{At: time.Now(), Group: fmt.Sprint("g", i), Level: 3, Source: source, Target: "10.0.0.8"})
+			above.groups = append(above.groups, Hop{
+				At:     time.Now(),
+				Group:  fmt.Sprint("g", i),
+				Level:  3,
+				Source: source,
+				Target: "10.0.0.8",
+			})
 		}
 		above.mu.Unlock()
 		pass(3 * idlePoll)
-		is(t, "["+n+"] [] ["+n+"]", above.list(officer, Filter{Group: "g0"}), above.list(officer, Filter{Group: "g1"}), above.list(officer, Filter{Group: "g2"}))
+		is(t, "["+n+"] [] ["+n+"]", above.list(officer, Filter{Group: "g0"}), above.list(officer, Filter{Group: "g1"}),
+			above.list(officer, Filter{Group: "g2"}))
 		is(t, "4 [] 2", len(home.view(n).Tasks), home.view(n).Attackers, len(above.view(n).Attackers))
 		above.refuses(officer, n, entry(closed), Summarised)
 		above.enter(officer, n, above.view(n).offered(Summarised).Entry, entry(closed))

@@ -11,39 +11,64 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// asked is what a person adds to an offer.
-var asked = map[string][]string{
-	verified: {"class", "facts", "level"}, graded: {"class", "facts", "level"}, regraded: {"facts", "level", "reason"}, retested: {"result"}, "state": {"facts"},
-	released: {"text"}, Summarised: {"text"},
-	extended: {"until", "reason"}, Dismissed: {"outcome", "reason"}, warningProposed: {"colour"}, warningRaised: {"colour"}, warningLowered: {"colour"},
+// promptedAttrs lists the attributes that a person must add to an offer (a prefilled entry), by kind of event.
+var promptedAttrs = map[string][]string{
+	verified:        {"class", "facts", "level"},
+	graded:          {"class", "facts", "level"},
+	regraded:        {"facts", "level", "reason"},
+	retested:        {"result"},
+	"state":         {"facts"},
+	released:        {"text"},
+	Summarised:      {"text"},
+	extended:        {"until", "reason"},
+	Dismissed:       {"outcome", "reason"},
+	warningProposed: {"colour"},
+	warningRaised:   {"colour"},
+	warningLowered:  {"colour"},
 }
 
-// offer tries an entry, with stand-ins for what the person will add. It is nil for what is not this caller's business.
-func (c *course) offer(who Caller, in Entry, ask ...string) *Offer {
-	o := &Offer{Name: c.say("event", in.What), Entry: in, Ask: append(ask, asked[in.What]...), Sign: takesSignature(in.What) || in.What == Signed}
-	if in.What == reported && in.Said["via"] != inWriting {
-		o.Ask = append(o.Ask, "answered")
+// offer dry-runs an entry, with placeholders for the values that the person will add. It returns nil if the entry is
+// not available to this caller.
+func (c *caseState) offer(who Caller, in Entry, prompts ...string) *Offer {
+	o := &Offer{
+		Name:    c.localize("event", in.What),
+		Entry:   in,
+		Prompts: append(prompts, promptedAttrs[in.What]...),
+		Sign:    takesSignature(in.What) || in.What == Signed,
 	}
-	standIns := map[string]string{
-		"reason": "-", "result": "passed", "outcome": "withdrawn", "until": c.minute(c.now), "level": c.plan.LevelKey(plan.Level(c.level().Rank%len(c.plan.Levels.Names) + 1)),
+	if in.What == reported && in.Attrs["via"] != inWriting {
+		o.Prompts = append(o.Prompts, "answered")
 	}
-	maps.DeleteFunc(standIns, func(key, _ string) bool { return !oneOf(key, o.Ask...) })
-	maps.Copy(standIns, in.Said)
-	if in.Said, in.Stated = standIns, "-"; oneOf("text", o.Ask...) {
+	placeholders := map[string]string{
+		"reason":  "-",
+		"result":  "passed",
+		"outcome": "withdrawn",
+		"until":   c.formatMinute(c.now),
+		// The placeholder is the next level, wrapping around, so it differs from the current one.
+		"level": c.plan.LevelKey(plan.Level(c.level().Rank%len(c.plan.Levels.Names) + 1)),
+	}
+	maps.DeleteFunc(placeholders, func(key, _ string) bool { return !oneOf(key, o.Prompts...) })
+	maps.Copy(placeholders, in.Attrs)
+	in.Attrs = placeholders
+	// The placeholder name lets the dry run pass even if the caller does not hold the role.
+	in.DecidedBy = "-"
+	if oneOf("text", o.Prompts...) {
 		in.Text = "-"
 	}
 	e, err := c.admit(who, in)
-	if e == nil || !c.permits(who, e) {
+	if e == nil || !c.isPermitted(who, e) {
 		return nil
 	}
-	o.Form, o.Foreign = e.Said["form"], !c.holds(who, e.By)
-	if e.Stated = ""; in.What == PaperApproved && c.refuseAuthor(e) != nil { // its author can only write down another's approval
-		o.Foreign = true
+	o.Form, o.OnBehalf = e.Attrs["form"], !c.holdsRole(who, e.By)
+	e.DecidedBy = ""
+	if in.What == DocumentApproved && c.refuseAuthor(e) != nil { // the author can only record another person's approval
+		o.OnBehalf = true
 	}
-	if o.Refusal, _ = errors.AsType[*Refusal](err); o.Refusal != nil && (c.end() != nil || in.What == Signed) {
+	o.Refusal, _ = errors.AsType[*Refusal](err)
+	if o.Refusal != nil && (c.closingEvent() != nil || in.What == Signed) {
 		return nil
 	}
-	if !oneOf("colour", o.Ask...) { // else who may depends on the answer
+	if !oneOf("colour", o.Prompts...) { // otherwise the role depends on the chosen colour
 		o.Entry.By = e.By
 	}
 	return o
@@ -56,9 +81,9 @@ func appendOffer(list []Offer, o *Offer) []Offer {
 	return append(list, *o)
 }
 
-// entryOf returns an entry that fits a pattern of the plan.
+// entryOf returns an entry that matches a pattern of the plan.
 func entryOf(p plan.Pattern) Entry {
-	in := Entry{What: p.Event, Said: map[string]string{}}
+	in := Entry{What: p.Event, Attrs: map[string]string{}}
 	for _, cond := range p.Where {
 		switch {
 		case len(cond.In) == 0:
@@ -67,14 +92,14 @@ func entryOf(p plan.Pattern) Entry {
 		case cond.Key == "to":
 			in.To = cond.In[:1]
 		default:
-			in.Said[cond.Key] = cond.In[0]
+			in.Attrs[cond.Key] = cond.In[0]
 		}
 	}
 	return in
 }
 
-// offers lists what can happen beside clocks, tasks and chains.
-func (c *course) offers(who Caller) (list []Offer) {
+// offers lists the possible entries other than those of clocks, tasks and chains.
+func (c *caseState) offers(who Caller) (list []Offer) {
 	add := func(kinds ...string) {
 		for _, what := range kinds {
 			list = appendOffer(list, c.offer(who, Entry{What: what}))
@@ -90,13 +115,13 @@ func (c *course) offers(who Caller) (list []Offer) {
 		} else {
 			add(regraded, retested, closed)
 		}
-		for _, in := range c.awaited() {
+		for _, in := range c.awaitedEntries() {
 			if o := c.offer(who, in); o != nil {
-				for _, key := range slices.Sorted(maps.Keys(in.Said)) {
-					o.Name.ZH += "：" + sayValue(c.plan, key, in.Said[key]).ZH
+				for _, key := range slices.Sorted(maps.Keys(in.Attrs)) {
+					o.Name.ZH += "：" + localizeValue(c.plan, key, in.Attrs[key]).ZH
 				}
 				if in.What == released && len(in.To) > 0 {
-					to := c.office(in.To[0])
+					to := c.officeName(in.To[0])
 					o.Name = Word{o.Name.ZH + "：" + to.ZH, o.Name.EN + ": " + to.EN}
 				}
 				list = append(list, *o)
@@ -118,105 +143,133 @@ func (c *course) offers(who Caller) (list []Offer) {
 	return list
 }
 
-// awaited returns the events that the plan's rules for this incident speak of, and that have not happened.
-func (c *course) awaited() (list []Entry) {
+// awaitedEntries returns the events that the plan's rules for this incident refer to and that have not happened yet.
+func (c *caseState) awaitedEntries() (list []Entry) {
 	applies := func(procedure string, levels []plan.Level) bool {
-		return (len(levels) == 0 || oneOf(c.view.Level, levels...)) &&
-			(procedure == "" || slices.ContainsFunc(c.view.Procedures, func(p eval.Procedure) bool { return p.ID == procedure }))
+		return (len(levels) == 0 || oneOf(c.evaluated.Level, levels...)) &&
+			(procedure == "" ||
+				slices.ContainsFunc(c.evaluated.Procedures, func(p eval.Procedure) bool { return p.ID == procedure }))
 	}
 	var patterns []plan.Pattern
-	undone := map[string]bool{} // by a new draft, say
+	// invalidated holds the events that must be repeated because a later event, such as a new draft, has invalidated
+	// them.
+	invalidated := map[string]bool{}
 	for _, s := range c.plan.Flow {
 		patterns = append(patterns, s.After...)
 	}
+	// A gate holds back the events in For until its Needs are met. A need without an event is a condition on facts,
+	// which a "state" entry supplies.
 	for _, g := range c.plan.Gates {
-		if !applies(g.Procedure, g.Levels) || !slices.ContainsFunc(g.For, func(p plan.Pattern) bool { return c.knows(p.Event) }) {
+		if !applies(g.Procedure, g.Levels) ||
+			!slices.ContainsFunc(g.For, func(p plan.Pattern) bool { return c.supportsEvent(p.Event) }) {
 			continue
 		}
 		for _, need := range slices.Concat(g.Needs, slices.Concat(g.NeedsAny...)) {
 			patterns = append(patterns, *cmp.Or(need.Event, &plan.Pattern{Event: "state"}))
-			if need.Event != nil && slices.ContainsFunc(g.Since, func(p plan.Pattern) bool { return follows(c.last(p.Event), c.lastLike(entryOf(*need.Event))) }) {
-				undone[need.Event.Event] = true
+			if need.Event != nil &&
+				slices.ContainsFunc(g.Since, func(p plan.Pattern) bool {
+					return follows(c.last(p.Event), c.lastLike(entryOf(*need.Event)))
+				}) {
+				invalidated[need.Event.Event] = true
 			}
 		}
 		patterns = append(patterns, g.For...)
 	}
 	for _, k := range c.plan.Clocks {
+		// Add the events that start the deadline of a report or of a procedure.
 		if applies(k.Procedure, k.Levels) && (len(k.Done) == 0 || k.Procedure != "") {
 			patterns = append(patterns, k.After...)
 		}
 	}
 	for _, p := range patterns {
 		in := entryOf(p)
-		elsewhere := oneOf(in.What, discovered, reported, verified, graded, regraded, retested, closed, responseStarted, responseEnded, plan.StepDone)
-		happened := !oneOf(in.What, "state", released) && !undone[in.What] && c.lastLike(in) != nil
-		if !elsewhere && !happened && !slices.ContainsFunc(list, func(o Entry) bool { return reflect.DeepEqual(o, in) }) {
+		offeredElsewhere := oneOf(in.What, discovered, reported, verified, graded, regraded, retested, closed,
+			responseStarted, responseEnded, plan.StepDone)
+		happened := !oneOf(in.What, "state", released) && !invalidated[in.What] && c.lastLike(in) != nil
+		if !offeredElsewhere && !happened &&
+			!slices.ContainsFunc(list, func(entry Entry) bool { return reflect.DeepEqual(entry, in) }) {
 			list = append(list, in)
 		}
 	}
 	return list
 }
 
-func (c *course) lastLike(in Entry) *event {
-	return c.lastThat(func(e *event) bool {
-		return e.What == in.What && oneOf(in.By, "", e.By) && e.Said["subject"] == in.Said["subject"] && oneOf(in.Said["result"], "", e.Said["result"])
+// lastLike returns the last event with the entry's kind and subject, and with its role and result if it gives them.
+func (c *caseState) lastLike(in Entry) *event {
+	return c.lastMatching(func(e *event) bool {
+		return e.What == in.What && oneOf(in.By, "", e.By) && e.Attrs["subject"] == in.Attrs["subject"] &&
+			oneOf(in.Attrs["result"], "", e.Attrs["result"])
 	})
 }
 
 func takesSignature(what string) bool {
-	return oneOf(what, reviewed, approved, PaperApproved, PublicCleared) || isAnnouncement(what)
+	return oneOf(what, reviewed, approved, DocumentApproved, PublicCleared) || isAnnouncement(what)
 }
 
-// signing is the event that holds the signature of an approval: itself, or a later one from the site of its role.
-func (c *course) signing(approval *event) *event {
-	return c.lastThat(func(e *event) bool {
-		return e.Signature != nil && e.Stated == "" && (e == approval || e.What == Signed && e.Said["event"] == approval.id() && e.By == approval.By)
+// signatureEvent returns the event that holds the signature of an approval: the approval itself, or a later event from
+// the site of its role.
+func (c *caseState) signatureEvent(approval *event) *event {
+	return c.lastMatching(func(e *event) bool {
+		return e.Signature != nil && e.DecidedBy == "" &&
+			(e == approval || e.What == Signed && e.Attrs["event"] == approval.id() && e.By == approval.By)
 	})
 }
 
-// step shows a step of a chain, which e has taken unless it is nil.
-func (c *course) step(who Caller, s plan.Sign, e *event) Step {
-	out := Step{What: Word(s.Event), Role: c.office(s.Who)}
+// showStep returns the view of a chain's step. e is the event that took the step, or nil.
+func (c *caseState) showStep(who Caller, s plan.ApprovalStep, e *event) Step {
+	out := Step{What: Word(s.Event), Role: c.officeName(s.Who)}
 	if e == nil {
 		return out
 	}
-	out.At, out.Who, out.Stated = e.At, e.Who, e.Stated
-	if signed := c.signing(e); signed != nil {
-		out.Who, out.Signature = signed.Who, signed.Signature
-		if c.verify != nil && c.verify(c.paperOf(e), signed.Signature) != nil {
-			out.Signature, out.Unsigned = nil, true
+	out.At, out.Who, out.DecidedBy = e.At, e.Who, e.DecidedBy
+	if signed := c.signatureEvent(e); signed != nil {
+		out.Who = signed.Who
+		out.Signature = signed.Signature
+		if c.verify != nil && c.verify(c.documentToSign(e), signed.Signature) != nil {
+			out.Signature = nil
+			out.Unsigned = true
 		}
 	} else if out.Unsigned = takesSignature(e.What); out.Unsigned {
-		out.Offer = c.offer(who, Entry{What: Signed, Said: map[string]string{"event": e.id()}})
+		out.Offer = c.offer(who, Entry{What: Signed, Attrs: map[string]string{"event": e.id()}})
 	}
 	return out
 }
 
-func (c *course) stepOf(who Caller, e *event) Step {
-	return c.step(who, plan.Sign{Event: plan.Word(c.say("event", e.What)), Who: e.By}, e)
+func (c *caseState) stepOf(who Caller, e *event) Step {
+	return c.showStep(who, plan.ApprovalStep{Event: plan.Word(c.localize("event", e.What)), Who: e.By}, e)
 }
 
-// chain is a chain of the plan, and the events that have taken its steps.
+// chain is an approval chain of the plan, with the events that have taken its steps.
 type chain struct {
 	*plan.Chain
 	subject Word
-	steps   []plan.Sign
+	steps   []plan.ApprovalStep
 	taken   []*event
-	said    map[string]string
+	attrs   map[string]string
 }
 
-func (c *course) chains() (list []chain) {
+// chains returns the approval chains that apply to the case now.
+func (c *caseState) chains() (list []chain) {
 	if c.Kind == KindWarning {
 		return c.warningChains()
 	}
-	for _, rule := range c.view.Chains {
-		if c.Kind != KindIncident || c.grading() == nil || rule.Event == responseEnded && c.first(responseStarted) == nil {
+	for _, rule := range c.evaluated.Chains {
+		if c.Kind != KindIncident || c.grading() == nil ||
+			rule.Event == responseEnded && c.first(responseStarted) == nil {
 			continue
 		}
-		ch := chain{Chain: rule.Chain, subject: Word(rule.Subject), steps: slices.Concat(rule.Steps, rule.Then), said: map[string]string{"subject": rule.Subject.EN}}
+		ch := chain{
+			Chain:   rule.Chain,
+			subject: Word(rule.Subject),
+			steps:   slices.Concat(rule.Steps, rule.Then),
+			attrs:   map[string]string{"subject": rule.Subject.EN},
+		}
 		for _, s := range ch.steps {
-			ch.taken = append(ch.taken, c.lastThat(func(e *event) bool {
-				return e.What == s.Event.EN && (e.By == s.Who || e.What == told && oneOf(s.Who, e.To...)) && (e.What == rule.Event || e.Said["subject"] == rule.Subject.EN)
+			ch.taken = append(ch.taken, c.lastMatching(func(e *event) bool {
+				// The step's role acted or, for a notification, received it. The event is the chain's own or names its
+				// subject.
+				return e.What == s.Event.EN && (e.By == s.Who || e.What == informed && oneOf(s.Who, e.To...)) &&
+					(e.What == rule.Event || e.Attrs["subject"] == rule.Subject.EN)
 			}))
 		}
 		list = append(list, ch)
@@ -224,24 +277,26 @@ func (c *course) chains() (list []chain) {
 	return list
 }
 
-// next is the step that the chain waits for. Telling and filing hold nothing up.
+// next returns the index of the step that the chain is waiting for. Steps that only inform or file never block it.
 func (ch chain) next() int {
 	for i, s := range ch.steps {
-		if ch.taken[i] == nil && !oneOf(s.Event.EN, told, filed) {
+		if ch.taken[i] == nil && !oneOf(s.Event.EN, informed, filed) {
 			return i
 		}
 	}
 	return len(ch.steps)
 }
 
-func (c *course) showChain(who Caller, ch chain) Chain {
+func (c *caseState) showChain(who Caller, ch chain) Chain {
 	out := Chain{Subject: ch.subject, Clause: ch.Clause}
 	for i, s := range ch.steps {
-		step := c.step(who, s, ch.taken[i])
+		step := c.showStep(who, s, ch.taken[i])
+		// Offer the step that the chain waits for, and any earlier non-blocking step that is still open.
 		if ch.taken[i] == nil && i <= ch.next() {
-			in := Entry{What: s.Event.EN, By: s.Who, Said: ch.said}
-			if oneOf(in.What, told, filed) { // the role is who gets it
-				in.By, in.To = "", []string{s.Who}
+			in := Entry{What: s.Event.EN, By: s.Who, Attrs: ch.attrs}
+			if oneOf(in.What, informed, filed) { // the step's role is the receiver
+				in.By = ""
+				in.To = []string{s.Who}
 			}
 			step.Offer = c.offer(who, in)
 		}

@@ -4,17 +4,19 @@ import (
 	"strings"
 )
 
-// office returns a role with the Chinese name that it has for this case. A plan is written for one tier, and its "here" is the site of the case: 县委网信办
-// is 区委网信办 in a district and 省委网信办 at the province. The English name is the stored one, and stays.
-func (c *course) office(role string) Word {
-	w := c.say("role", role)
+// officeName returns a role with the Chinese name that it has in this case. A plan is written for one tier, and its
+// "here" is the site of the case: 县委网信办 becomes 区委网信办 in a district and 省委网信办 at the province. The English name is the
+// stored one and does not change.
+func (c *caseState) officeName(role string) Word {
+	w := c.localize("role", role)
 	tier, rest := tierOf(w.ZH)
 	if tier == "" || !c.isOffice(role) {
 		return w
 	}
 	switch own := c.tierName(c.depthOf(role)); own {
 	case "", tier:
-	case "上级": // above the province the offices have names of their own, which the plan does not give
+	case "上级":
+		// 上级 means "higher level": above the province the offices have names of their own, which the plan does not give
 		if strings.HasPrefix(rest, "委") {
 			rest = "党" + rest
 		}
@@ -25,25 +27,28 @@ func (c *course) office(role string) Word {
 	return w
 }
 
-func (c *course) offices(roles []string) (words []Word) {
+func (c *caseState) officeNames(roles []string) (words []Word) {
 	for _, role := range roles {
-		words = append(words, c.office(role))
+		words = append(words, c.officeName(role))
 	}
 	return words
 }
 
-// tierOf splits 县政府 into 县 and 政府.
+// tierOf splits an office name into its tier, 县 (county), 市 (city) or 省 (province), and the rest: 县政府 becomes 县 and 政府.
+// In 市场 (market) and 市政工 (municipal works), 市 is not a tier.
 func tierOf(name string) (tier, rest string) {
 	for _, tier := range []string{"县", "市", "省"} {
-		if rest, ok := strings.CutPrefix(name, tier); ok && !strings.HasPrefix(name, "市场") && !strings.HasPrefix(name, "市政工") {
+		if rest, ok := strings.CutPrefix(name,
+			tier); ok && !strings.HasPrefix(name, "市场") && !strings.HasPrefix(name, "市政工") {
 			return tier, rest
 		}
 	}
 	return "", name
 }
 
-// tierName is what the offices at some depth begin with, by the name of the site there; "" leaves them as the plan has them.
-func (c *course) tierName(at int) string {
+// tierName returns the prefix of office names at a depth, derived from the name of the site there. "" means that the
+// plan's names are kept.
+func (c *caseState) tierName(at int) string {
 	if at < 1 {
 		return "上级"
 	}
@@ -51,12 +56,13 @@ func (c *course) tierName(at int) string {
 		return ""
 	}
 	var name string
-	if c.siteName != nil && at <= depth(c.seat()) {
-		name = c.siteName(ancestor(c.seat(), at))
+	if c.siteName != nil && at <= depth(c.actingSite()) {
+		name = c.siteName(ancestor(c.actingSite(), at))
 	}
-	if at == countyDepth && strings.HasSuffix(name, "市") { // 市 alone would be taken for the city above it
+	if at == countyDepth && strings.HasSuffix(name, "市") { // 市 alone would be mistaken for the city above it
 		return name
 	}
+	// The possible endings of a place name for a province, a city and a county. The first of each is the default.
 	endings := [][]string{{"省", "自治区", "市"}, {"市", "州", "盟"}, {"县", "区", "旗"}}[at-1]
 	for _, ending := range endings {
 		if strings.HasSuffix(name, ending) {
@@ -66,16 +72,17 @@ func (c *course) tierName(at int) string {
 	return endings[0]
 }
 
-// withOffice renames the office with which a Chinese sentence of the plan begins.
-func (c *course) withOffice(w Word) Word {
-	if role, ok := c.plan.Role(c.leadingRole(w.ZH)); ok && w.ZH != w.EN { // what a person has typed is the same in both
-		w.ZH = c.office(role.EN).ZH + strings.TrimPrefix(w.ZH, role.ZH)
+// renameLeadingOffice renames the office with which a Chinese sentence of the plan begins.
+func (c *caseState) renameLeadingOffice(w Word) Word {
+	// text that a user typed is the same in both languages
+	if role, ok := c.plan.Role(c.leadingRole(w.ZH)); ok && w.ZH != w.EN {
+		w.ZH = c.officeName(role.EN).ZH + strings.TrimPrefix(w.ZH, role.ZH)
 	}
 	return w
 }
 
 // leadingRole returns the role with which a Chinese sentence of the plan begins, or "".
-func (c *course) leadingRole(sentence string) string {
+func (c *caseState) leadingRole(sentence string) string {
 	var longest Word
 	for _, r := range c.plan.Roles {
 		if strings.HasPrefix(sentence, r.ZH) && len(r.ZH) > len(longest.ZH) {
@@ -85,14 +92,15 @@ func (c *course) leadingRole(sentence string) string {
 	return longest.EN
 }
 
-// roleNamed returns the stored name of a role. The plan's own names come first, then those that the case shows.
-func (c *course) roleNamed(name string) string {
+// storedRoleName returns the stored name of a role. It tries the plan's own names first, and then the names that the
+// case displays.
+func (c *caseState) storedRoleName(name string) string {
 	if _, ok := c.plan.Role(name); !ok && name != "" {
 		for _, r := range c.plan.Roles {
-			if c.office(r.EN).ZH == name {
+			if c.officeName(r.EN).ZH == name {
 				return r.EN
 			}
 		}
 	}
-	return c.plan.Named("role", name)
+	return c.plan.StoredName("role", name)
 }

@@ -10,7 +10,14 @@ import (
 
 func TestOfficesAreNamedByTheTierAndTheNameOfTheSite(t *testing.T) {
 	names := map[identity.Site]string{
-		province: "广东省", city: "广州市", county: "天河区", "441881": "英德市", "441821": "佛冈县", "150000": "内蒙古自治区", "152900": "阿拉善盟", "152921": "阿拉善左旗",
+		province: "广东省",
+		city:     "广州市",
+		county:   "天河区",
+		"441881": "英德市",
+		"441821": "佛冈县",
+		"150000": "内蒙古自治区",
+		"152900": "阿拉善盟",
+		"152921": "阿拉善左旗",
 	}
 	for site, want := range map[identity.Site]string{
 		county:   "区委网信办 市委办公室(信息科) 市政府办公室(市政府总值班室) 市政府分管副市长 省政府总值班室 事发单位",
@@ -20,10 +27,22 @@ func TestOfficesAreNamedByTheTierAndTheNameOfTheSite(t *testing.T) {
 		city:     "市委网信办 省委办公室(信息科) 省政府办公室(省政府总值班室) 省政府分管副省长 上级政府总值班室 事发单位",
 		province: "省委网信办 上级党委办公室(信息科) 上级政府办公室(政府总值班室) 上级政府分管领导 上级政府总值班室 事发单位",
 	} {
-		c := &course{head: &head{Kind: KindIncident, Site: site}, here: site, plan: defaultPlans().InForce().Plan, siteName: func(s identity.Site) string { return names[s] }}
+		c := &caseState{
+			head:     &head{Kind: KindIncident, Site: site},
+			here:     site,
+			plan:     defaultPlans().InForce().Plan,
+			siteName: func(s identity.Site) string { return names[s] },
+		}
 		var got []any
-		for _, role := range []string{"county cyberspace office", "city party committee office", cityGovernment, "vice mayor in charge", "provincial government duty room", "incident unit"} {
-			got = append(got, c.office(role).ZH)
+		for _, role := range []string{
+			"county cyberspace office",
+			"city party committee office",
+			cityGovernment,
+			"vice mayor in charge",
+			"provincial government duty room",
+			"incident unit",
+		} {
+			got = append(got, c.officeName(role).ZH)
 		}
 		is(t, want, got...)
 	}
@@ -60,6 +79,7 @@ func TestARegisterOwesNothingFromBeforeTheInstallation(t *testing.T) {
 		above.Installed = january
 		is(t, Overdue, must(New(above).Register(t.Context(), officer, county, "drill-report")).Clocks[0].State)
 		cycle := func(id string) Word { return must(s.Register(t.Context(), officer, "", id)).Cycle }
-		is(t, "{每年 every year} {每月 every month} {每 6 个月 every 6 months}", cycle("drill"), cycle("library"), cycle("equipment"))
+		is(t, "{每年 every year} {每月 every month} {每 6 个月 every 6 months}", cycle("drill"), cycle("library"),
+			cycle("equipment"))
 	})
 }

@@ -16,13 +16,13 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Bounds of an opening.
+// Limits of an opening.
 const (
 	titleMax  = 200 // characters
 	periodMax = 366 * 24 * time.Hour
 )
 
-// Open opens a case under the plan in force. A unit's user may tell of an incident of its own.
+// Open opens a case under the plan in force. A unit's user may only report an incident of that unit.
 func (e *Engine) Open(ctx context.Context, who Caller, in Opening) (View, error) {
 	if !who.Staff {
 		report, err := e.unitReport(who, in)
@@ -31,16 +31,20 @@ func (e *Engine) Open(ctx context.Context, who Caller, in Opening) (View, error)
 		}
 		in = report
 	}
-	hops, site, err := e.hops(ctx, cmp.Or(in.Site, e.Log.Site), in.Groups)
+	hops, site, err := e.hopsOfGroups(ctx, cmp.Or(in.Site, e.Log.Site), in.Groups)
 	if err != nil {
 		return View{}, err
 	}
+	// Each hop is an alert group as one step of the attack. The first one supplies the defaults.
 	if len(hops) > 0 {
 		first := hops[0]
-		in.Title, in.Source, in.Occurred = cmp.Or(in.Title, first.How), cmp.Or(in.Source, "alert"), cmp.Or(in.Occurred, earliest(first.At, time.Now()))
-		if !in.Kind.descends() {
-			in.Address, in.Severity = cmp.Or(in.Address, e.ownEnd(site, first)), cmp.Or(in.Severity, first.Level)
-			if in.Site, err = e.handlingSite(cmp.Or(in.Site, site)); err != nil {
+		in.Title, in.Source, in.Occurred = cmp.Or(in.Title, first.How), cmp.Or(in.Source, "alert"),
+			cmp.Or(in.Occurred, earliest(first.At, time.Now()))
+		if !in.Kind.isBroadcast() {
+			in.Address = cmp.Or(in.Address, e.affectedAddress(site, first))
+			in.Severity = cmp.Or(in.Severity, first.Level)
+			in.Site, err = e.handlingSite(cmp.Or(in.Site, site))
+			if err != nil {
 				return View{}, err
 			}
 		}
@@ -56,18 +60,20 @@ func (e *Engine) Open(ctx context.Context, who Caller, in Opening) (View, error)
 			return nil, err
 		}
 		var claim acts.Draft
-		if number, claim, err = e.nextNumber(ctx, h.Opened); err != nil {
+		number, claim, err = e.nextNumber(ctx, h.Opened)
+		if err != nil {
 			return nil, err
 		}
-		ch := &change{course: e.newCourse(number, h, edition, nil), beside: []acts.Draft{claim}}
-		return ch, ch.begin(who, in, hops)
+		ch := &change{caseState: e.newCaseState(number, h, edition, nil), extraActs: []acts.Draft{claim}}
+		return ch, ch.addOpeningEvents(who, in, hops)
 	}); err != nil {
 		return View{}, err
 	}
 	return e.View(ctx, who, number)
 }
 
-// handlingSite returns the lowest site that keeps cases and contains the origin of some alerts, which may be a third-party platform or a site that has left.
+// handlingSite returns the lowest site that keeps cases and contains the origin of some alerts. The origin may be a
+// third-party platform or a site that has left.
 func (e *Engine) handlingSite(origin identity.Site) (identity.Site, error) {
 	if !e.Lineage.Above(e.Log.Site, origin) {
 		return origin, nil
@@ -82,8 +88,9 @@ func (e *Engine) handlingSite(origin identity.Site) (identity.Site, error) {
 	return lowest, err
 }
 
-// claimOf is where a site takes a number: of two nodes that want the same one, the ledger refuses the second.
-func claimOf(site identity.Site, number string) acts.Case {
+// numberClaim returns the key under which a site claims a case number. If two nodes claim the same number, the ledger
+// refuses the second.
+func numberClaim(site identity.Site, number string) acts.Case {
 	return acts.Case{Topic: topicNumber, Home: site, Key: number}
 }
 
@@ -93,16 +100,18 @@ func (e *Engine) nextNumber(ctx context.Context, opened time.Time) (number strin
 		return "", claim, err
 	}
 	series := fmt.Sprintf("%s-%d-", e.Log.Site, opened.Year())
-	err = e.following(ctx, func(x *index) { number = fmt.Sprintf("%s%04d", series, max(x.highest[series], floor)+1) })
-	return number, acts.Draft{Case: claimOf(e.Log.Site, number)}, err
+	err = e.withIndex(ctx, func(i *index) { number = fmt.Sprintf("%s%04d", series, max(i.highest[series], floor)+1) })
+	return number, acts.Draft{Case: numberClaim(e.Log.Site, number)}, err
 }
 
+// splitNumber splits a case number such as 440106-2026-0042 into its series, 440106-2026-, and its sequence number.
 func splitNumber(number string) (series string, n int) {
 	i := strings.LastIndexByte(number, '-') + 1
-	n, _ = strconv.Atoi(number[i:]) // 0 of a register
+	n, _ = strconv.Atoi(number[i:]) // 0 for a register
 	return number[:i], n
 }
 
+// findUnit looks up a unit by ID or name. If there is none, it returns false and a Unit that uses name for both.
 func findUnit(units []Unit, name string) (Unit, bool) {
 	if i := slices.IndexFunc(units, func(u Unit) bool { return oneOf(name, u.ID, u.Name) }); i >= 0 {
 		return units[i], true
@@ -110,10 +119,19 @@ func findUnit(units []Unit, name string) (Unit, bool) {
 	return Unit{name, name}, false
 }
 
-func (e *Engine) headOf(p *activeplan.Edition, in Opening) (*head, error) {
+// headOf validates an opening and returns the case's fixed attributes, with defaults filled in.
+func (e *Engine) headOf(edition *activeplan.Edition, in Opening) (*head, error) {
 	h := &head{
-		Kind: in.Kind, Site: cmp.Or(in.Site, e.Log.Site), Plan: p.Digest, Opened: time.Now().In(p.Zone), Title: fmt.Sprintf("%.*s", titleMax, e.Mask(strings.TrimSpace(in.Title))),
-		Address: in.Address, Source: cmp.Or(in.Source, "hand"), Targets: in.Targets, Indicators: in.Indicators, Drill: in.Drill,
+		Kind:       in.Kind,
+		Site:       cmp.Or(in.Site, e.Log.Site),
+		Plan:       edition.Digest,
+		Opened:     time.Now().In(edition.Zone),
+		Title:      fmt.Sprintf("%.*s", titleMax, e.Mask(strings.TrimSpace(in.Title))),
+		Address:    in.Address,
+		Source:     cmp.Or(in.Source, "hand"),
+		Targets:    in.Targets,
+		Indicators: in.Indicators,
+		Drill:      in.Drill,
 	}
 	if in.Source == "" && h.Site != e.Log.Site {
 		h.Source = "above"
@@ -128,15 +146,15 @@ func (e *Engine) headOf(p *activeplan.Edition, in Opening) (*head, error) {
 	units := e.Directory.Units(h.Site)
 	var listed bool
 	h.Unit, listed = findUnit(units, cmp.Or(in.Unit, h.Asset.Unit))
-	said := map[string]string{"class": in.Class, "colour": in.Colour}
-	maps.Copy(said, in.Facts)
-	facts, err := storedNames(p.Plan, said)
+	attrs := map[string]string{"class": in.Class, "colour": in.Colour}
+	maps.Copy(attrs, in.Facts)
+	facts, err := normalizeAttrs(edition.Plan, attrs)
 	if err != nil {
 		return nil, err
 	}
-	h.Colour, h.Facts = facts["colour"], assetFacts(p.Plan, h.Asset)
+	h.Colour, h.Facts = facts["colour"], assetFacts(edition.Plan, h.Asset)
 	for key, v := range facts {
-		if _, ok := p.Fact(key); ok || key == "class" {
+		if _, ok := edition.Fact(key); ok || key == "class" {
 			h.Facts[key] = v
 		} else if key != "colour" {
 			return nil, invalidf("the plan asks no %.60q", key)
@@ -145,7 +163,9 @@ func (e *Engine) headOf(p *activeplan.Edition, in Opening) (*head, error) {
 	switch h.Kind {
 	case KindIncident:
 	case KindTicket:
-		if h.Severity = cmp.Or(in.Severity, 3); h.Unit.ID == "" || !listed && len(units) > 0 {
+		// The default severity is 3, medium.
+		h.Severity = cmp.Or(in.Severity, 3)
+		if h.Unit.ID == "" || !listed && len(units) > 0 {
 			return nil, invalidf("a ticket goes to a unit of the directory of %s, and %q is none", h.Site, h.Unit.ID)
 		}
 	case KindWarning:
@@ -153,8 +173,9 @@ func (e *Engine) headOf(p *activeplan.Edition, in Opening) (*head, error) {
 			return nil, invalidf("a warning wants its colour")
 		}
 	case KindPeriod:
-		h.Mode, h.From, h.Until = cmp.Or(p.Named("mode", in.Mode), "key_period"), plan.Midnight(cmp.Or(in.From, h.Opened).In(p.Zone)), plan.Midnight(in.Until.In(p.Zone))
-		if !credible(h.From) || h.Until.Before(h.From) || h.Until.Sub(h.From) > periodMax {
+		h.Mode, h.From, h.Until = cmp.Or(edition.StoredName("mode", in.Mode), "key_period"),
+			plan.Midnight(cmp.Or(in.From, h.Opened).In(edition.Zone)), plan.Midnight(in.Until.In(edition.Zone))
+		if !isPlausibleTime(h.From) || h.Until.Before(h.From) || h.Until.Sub(h.From) > periodMax {
 			return nil, invalidf("a period wants its last day, within a year of its first")
 		}
 		if h.Mode == specialCheck && strings.TrimSpace(in.Text) == "" {
@@ -166,7 +187,7 @@ func (e *Engine) headOf(p *activeplan.Edition, in Opening) (*head, error) {
 	if h.Title == "" {
 		return nil, invalidf("a case wants a title")
 	}
-	if !in.Occurred.IsZero() && (!credible(in.Occurred) || in.Occurred.After(h.Opened.Add(clockSlack))) {
+	if !in.Occurred.IsZero() && (!isPlausibleTime(in.Occurred) || in.Occurred.After(h.Opened.Add(clockSlack))) {
 		return nil, invalidf("it cannot have happened at %s", in.Occurred.Format(time.RFC3339))
 	}
 	return h, nil
@@ -176,7 +197,8 @@ func (e *Engine) checkSites(h *head) error {
 	if h.Site == e.Log.Site && len(h.Targets) == 0 {
 		return nil
 	}
-	if h.Kind.descends() != (h.Site == e.Log.Site) {
+	// At this point the case is either a warning or period of this site, or another kind of case for a site below.
+	if h.Kind.isBroadcast() != (h.Site == e.Log.Site) {
 		return invalidf("warnings and periods are this site's own and name targets; other cases name their site")
 	}
 	tree, err := e.Tree()
@@ -191,63 +213,81 @@ func (e *Engine) checkSites(h *head) error {
 	return nil
 }
 
-// assetFacts answers the questions of the plan that the directory can.
+// assetFacts returns the facts of the plan that follow from an asset's directory entry.
 func assetFacts(p *plan.Plan, a Asset) map[string]string {
 	facts := map[string]string{}
-	is := map[string]bool{"cii": a.CII, "especially_important": a.Vital, "important": a.Important, a.Data: a.Data != ""}
+	applies := map[string]bool{
+		"cii":                  a.CII,
+		"especially_important": a.Vital,
+		"important":            a.Important,
+		a.Data:                 a.Data != "",
+	}
 	for _, f := range p.Facts {
-		if i := slices.IndexFunc(f.Values, func(w plan.Word) bool { return is[w.EN] }); i >= 0 {
+		if i := slices.IndexFunc(f.Values, func(w plan.Word) bool { return applies[w.EN] }); i >= 0 {
 			facts[f.EN] = f.Values[i].EN
 		}
 	}
 	return facts
 }
 
-// begin writes the first events of a case.
-func (ch *change) begin(who Caller, in Opening, hops []Hop) error {
-	began, unit := earliest(in.Occurred, ch.Opened), ch.unitOf(who)
+// addOpeningEvents adds the first events of a case.
+func (ch *change) addOpeningEvents(who Caller, in Opening, hops []Hop) error {
+	began := earliest(in.Occurred, ch.Opened)
+	unit := ch.unitOf(who)
 	if ch.Kind == KindIncident {
 		ch.add(&event{What: occurred, At: began, Who: who.Person, Unit: unit})
 	}
-	if ch.addHops(hops); !ch.Kind.descends() {
+	ch.addHops(hops)
+	if !ch.Kind.isBroadcast() {
 		if ch.Kind == KindIncident && len(hops) == 0 {
 			began = ch.Opened
 		}
 		ch.add(&event{What: discovered, At: began, Who: who.Person, Unit: unit})
 	}
-	ch.add(&event{What: opened, At: ch.Opened, Who: who.Person, Unit: unit, texts: texts{Text: in.Text, Informant: in.Informant}})
+	ch.add(&event{
+		What:  opened,
+		At:    ch.Opened,
+		Who:   who.Person,
+		Unit:  unit,
+		texts: texts{Text: in.Text, Informant: in.Informant},
+	})
 	ch.addVerdict(who, in)
 	if len(in.Fields) > 0 {
+		// The fields belong to the case's first form. Without a form, every field is refused.
 		f := cmp.Or(cmp.Or(ch.forms()...), &plan.Form{})
 		if err := checkFields(in.Fields, fieldNames(f)); err != nil {
 			return err
 		}
-		typed := maps.Clone(in.Fields)
-		maps.DeleteFunc(typed, func(_, v string) bool { return v == "" })
-		ch.add(ch.edit(who, f, Edit{Fields: typed}))
+		filled := maps.Clone(in.Fields)
+		maps.DeleteFunc(filled, func(_, v string) bool { return v == "" })
+		ch.add(ch.editEvent(who, f, Edit{Fields: filled}))
 	}
 	next := Entry{What: noticeSent}
-	if unit != "" { // to tell the centre is the unit's first report
-		next = Entry{What: reported, Said: map[string]string{"via": inWriting}}
+	if unit != "" { // informing the centre is the unit's first report
+		next = Entry{What: reported, Attrs: map[string]string{"via": inWriting}}
 	}
-	ch.play()
-	if e, err := ch.admit(who, next); err == nil && !in.Unverified { // else the view offers it, and says what is missing
+	ch.replay()
+	// Send the notice or first report at once if the plan allows it. Otherwise the view offers the entry and lists the
+	// missing parts.
+	if e, err := ch.admit(who, next); err == nil && !in.Unverified {
 		ch.add(e)
 	}
 	return nil
 }
 
-// numberFloor is the number above which cases opened at a time are numbered. A site that was restored in that year does not know which numbers it gave
-// after its backup, so it goes on from one that follows from the time of the restore: no site opens fifty cases a second, so a later restore begins
-// above all that an earlier one has given.
+// numberFloor returns the number above which cases opened at the given time are numbered. A site that was restored in
+// that year does not know which numbers it issued after its backup, so it continues from a number derived from the time
+// of the restore. No site opens fifty cases a second, so a later restore starts above all numbers issued after an
+// earlier one.
 func (e *Engine) numberFloor(opened time.Time) (int, error) {
 	if e.Restored == nil {
 		return 0, nil
 	}
 	at, err := e.Restored()
-	if at = at.In(opened.Location()); err != nil || at.Year() != opened.Year() {
+	at = at.In(opened.Location())
+	if err != nil || at.Year() != opened.Year() {
 		return 0, err
 	}
-	const above, step = 1_000_000, time.Second / 50
-	return above + int(at.Sub(time.Date(at.Year(), 1, 1, 0, 0, 0, 0, at.Location()))/step), nil
+	const base, step = 1_000_000, time.Second / 50
+	return base + int(at.Sub(time.Date(at.Year(), 1, 1, 0, 0, 0, 0, at.Location()))/step), nil
 }

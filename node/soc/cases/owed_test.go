@@ -10,7 +10,9 @@ func TestAProgressReportIsOwedAgain(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		const progress = "progress.office"
 		place := func(id string) int {
-			return slices.IndexFunc(must(home.Due(t.Context(), officer, Filter{})), func(d Due) bool { return d.Clock.ID == id })
+			return slices.IndexFunc(must(home.Due(t.Context(), officer, Filter{})), func(d Due) bool {
+				return d.Clock.ID == id
+			})
 		}
 		n := home.incident()
 		above.approve(n)
@@ -32,7 +34,7 @@ func TestAServerThatAnswersIsNotNamedAsTheAttacker(t *testing.T) {
 	inTree(t, func(t *testing.T, _, home *site) {
 		n := home.open(Opening{Kind: KindIncident, Title: "网页后门", Address: "10.0.0.8"})
 		home.enter(officer, n, entry(HopAdded, "source", "10.0.0.8", "target", "198.51.100.88").saying("应答命令"))
-		is(t, "198.51.100.88", must(home.load(t.Context(), officer, n)).source("告警.来源", nil))
+		is(t, "198.51.100.88", must(home.load(t.Context(), officer, n)).fieldValue("告警.来源", nil))
 	})
 }
 
@@ -53,10 +55,12 @@ func TestASuspicionReachesTheCityOnItsForm(t *testing.T) {
 func TestADecisionIsKeptAndItsTaskFallsDue(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		n, at := home.incident(), time.Now()
-		home.enter(analyst, n, entry(Decided).saying("先断网，再取证"), entry(TaskAdded, "owner", "何俊杰", "until", "2000-01-01 09:00").saying("断网"))
+		home.enter(analyst, n, entry(Decided).saying("先断网，再取证"),
+			entry(TaskAdded, "owner", "何俊杰", "until", "2000-01-01 09:00").saying("断网"))
 		v := above.view(n)
 		decision := v.line(Decided)
-		is(t, "先断网，再取证 黄伟 true 何俊杰 0", decision.Text, decision.Who.Full, decision.At.Equal(at), v.Tasks[len(v.Tasks)-1].Owner, len(home.told("task/")))
+		is(t, "先断网，再取证 黄伟 true 何俊杰 0", decision.Text, decision.Who.FullName, decision.At.Equal(at),
+			v.Tasks[len(v.Tasks)-1].Owner, len(home.told("task/")))
 		pass(time.Hour)
 		is(t, "1", len(home.told("task/")))
 	})

@@ -12,7 +12,7 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Modes of periods that end with a summary.
+// Modes of periods that end with a summary. A period is a case for a span of days with special duties.
 const (
 	exercise     = "exercise"
 	specialCheck = "special_check"
@@ -21,7 +21,9 @@ const (
 const attackersMax = 200 // addresses and networks
 
 func parseNetworks(text string) (list []netip.Prefix, err error) {
-	for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(",;，；、", r) }) {
+	for word := range strings.FieldsFuncSeq(text, func(r rune) bool {
+		return unicode.IsSpace(r) || strings.ContainsRune(",;，；、", r)
+	}) {
 		network, err := netip.ParsePrefix(word)
 		if a, errAddr := netip.ParseAddr(word); errAddr == nil {
 			network, err = a.Unmap().Prefix(a.Unmap().BitLen())
@@ -34,8 +36,8 @@ func parseNetworks(text string) (list []netip.Prefix, err error) {
 	return list, nil
 }
 
-// attackers are those that were named last.
-func (c *course) attackers() []netip.Prefix {
+// attackers returns the networks of the attacking team that were named last.
+func (c *caseState) attackers() []netip.Prefix {
 	e := c.last(AttackersNamed)
 	if e == nil {
 		return nil
@@ -44,13 +46,14 @@ func (c *course) attackers() []netip.Prefix {
 	return list
 }
 
-// markExercises adds the alerts of the attacking team to each open exercise of this site. An alert shows the cases that it is in.
+// markExercises adds the attacking team's alerts to each open exercise of this site, so that those alerts show the
+// exercise among their cases.
 func (e *Engine) markExercises(ctx context.Context) error {
 	if e.Groups == nil {
 		return nil
 	}
 	var numbers []string
-	err := e.Each(ctx, program, Filter{Kind: KindPeriod, State: "open"}, func(r *Row) bool {
+	err := e.Each(ctx, systemCaller, Filter{Kind: KindPeriod, State: "open"}, func(r *Row) bool {
 		if r.Mode == exercise && r.Site == e.Log.Site && len(r.Groups) < hopsMax {
 			numbers = append(numbers, r.Number)
 		}
@@ -63,22 +66,23 @@ func (e *Engine) markExercises(ctx context.Context) error {
 }
 
 func (e *Engine) markExercise(ctx context.Context, number string) error {
-	c, err := e.load(ctx, program, number)
+	c, err := e.load(ctx, systemCaller, number)
 	if err != nil {
 		return err
 	}
-	attackers, until := c.attackers(), c.Until.AddDate(0, 0, 1)
-	over := c.now.After(until.Add(groupLife)) && c.now.After(c.last(AttackersNamed).time().Add(groupLife))
-	if attackers == nil || c.now.Before(c.From) || over {
+	attackers := c.attackers()
+	until := c.Until.AddDate(0, 0, 1)
+	ended := c.now.After(until.Add(maxGroupAge)) && c.now.After(c.last(AttackersNamed).time().Add(maxGroupAge))
+	if attackers == nil || c.now.Before(c.From) || ended {
 		return nil
 	}
 	groups, err := e.Groups(ctx, GroupQuery{From: c.From, To: until})
 	if err != nil {
 		return err
 	}
-	path := c.path()
+	path := c.attackPath()
 	groups = slices.DeleteFunc(groups, func(hop Hop) bool {
-		source, _ := netip.ParseAddr(hop.Source) // what is none lies in no network
+		source, _ := netip.ParseAddr(hop.Source) // an invalid address is in no network
 		return !slices.ContainsFunc(attackers, func(p netip.Prefix) bool { return p.Contains(source.Unmap()) }) ||
 			slices.ContainsFunc(path, func(known Hop) bool { return known.Group == hop.Group })
 	})
@@ -86,19 +90,20 @@ func (e *Engine) markExercise(ctx context.Context, number string) error {
 	for i := range groups {
 		groups[i].How = e.Mask(groups[i].How)
 	}
-	ch := &change{course: c}
+	ch := &change{caseState: c}
 	ch.addHops(groups)
-	return e.note(ctx, []*change{ch})
+	return e.commitChanges(ctx, []*change{ch})
 }
 
-// owesSummary tells an exercise or special check without one. A plan without tasks for these, as earlier ones are, asks for none.
-func (c *course) owesSummary() bool {
+// needsSummary reports whether the case is an exercise or special check that lacks a summary. A plan without tasks for
+// these modes, such as an older one, requires none.
+func (c *caseState) needsSummary() bool {
 	return c.Kind == KindPeriod && oneOf(c.Mode, exercise, specialCheck) && c.first(Summarised) == nil &&
 		slices.ContainsFunc(c.plan.Tasks, func(t plan.Task) bool { return t.During == c.Mode })
 }
 
-// summaryOffer drafts a period's summary from its figures. Documents are Chinese.
-func (c *course) summaryOffer(who Caller) *Offer {
+// summaryOffer drafts a period's summary from its statistics. Documents are in Chinese.
+func (c *caseState) summaryOffer(who Caller) *Offer {
 	if c.Kind != KindPeriod || !who.Staff || !c.tree.Contains(c.here, c.Site) {
 		return nil
 	}
@@ -106,7 +111,8 @@ func (c *course) summaryOffer(who Caller) *Offer {
 		return c.offer(who, Entry{What: Summarised, Text: last.Text})
 	}
 	var answered, finished int
-	receivers, tasks := c.receivers(nil), len(c.tasks(""))
+	receivers := c.receivers(nil)
+	tasks := len(c.tasks(""))
 	for _, r := range receivers {
 		if !r.Confirmed.IsZero() {
 			answered++
@@ -116,8 +122,9 @@ func (c *course) summaryOffer(who Caller) *Offer {
 		}
 	}
 	feedback := c.count(func(e *event) bool { return e.What == Noted && (e.origin() != c.Site || e.Unit != "") })
-	text := fmt.Sprintf("%s：送达 %d 家，确认 %d 家，完成全部任务 %d 家，收到反馈 %d 条。", c.Title, len(receivers), answered, finished, feedback)
-	if path := c.path(); c.Mode == exercise {
+	text := fmt.Sprintf("%s：送达 %d 家，确认 %d 家，完成全部任务 %d 家，收到反馈 %d 条。", c.Title, len(receivers), answered, finished,
+		feedback)
+	if path := c.attackPath(); c.Mode == exercise {
 		targets := map[string]bool{}
 		for _, hop := range path {
 			targets[hop.Target] = true

@@ -5,153 +5,167 @@ import (
 	"time"
 )
 
-// States of a Reach.
+// States of a Delivery.
 const (
-	ReachPending = "pending" // no channel has taken it yet, or the ticket's site has not said
-	Reached      = "reached"
-	ReachNobody  = "nobody" // the unit has no person to whom a channel or the inbox leads
-	ReachFailed  = "failed" // every channel has given up
+	DeliveryPending = "pending" // no channel has accepted it yet, or the ticket's site has not reported
+	DeliveryReached = "reached"
+	DeliveryNobody  = "nobody" // the unit has no person who is reachable by a channel or the inbox
+	DeliveryFailed  = "failed" // every channel has given up
 
-	reachUnknown = "unknown" // the notice is forgotten
+	deliveryUnknown = "unknown" // the notice is no longer on record
 )
 
-// Reach says whom a ticket has reached.
-type Reach struct {
+// Delivery is the delivery status of a ticket's notice.
+type Delivery struct {
 	State  string      `json:"state" enum:"pending,reached,nobody,failed" doc:"nobody: the unit has no person with an account or a channel; failed: every channel has given up"`
 	People []Recipient `json:"people,omitempty" doc:"named only at the ticket's own site"`
 }
 
-// Recipient is a person of a unit, with the ways that lead there: inbox, phone, or a kind of channel.
+// Recipient is a person of a unit, with the status of each route to that person: inbox, phone, or a kind of channel.
 type Recipient struct {
-	Name    string   `json:"name"`
+	Name string `json:"name"`
+	// Via lists the routes that have accepted the message, and Waiting those that have not yet.
 	Via     []string `json:"via,omitempty" doc:"ways that have taken the message"`
 	Waiting []string `json:"waiting,omitempty" doc:"ways that have yet to"`
 	Failed  []string `json:"failed,omitempty"`
 }
 
-// Missed tells that nobody was reached, and nobody will be.
-func (r Reach) Missed() bool { return oneOf(r.State, ReachNobody, ReachFailed) }
+// Missed reports whether the notice has reached no person and never will.
+func (d Delivery) Missed() bool { return oneOf(d.State, DeliveryNobody, DeliveryFailed) }
 
-// Messenger knows what comes of notices.
+// Messenger reports the delivery status of notices.
 type Messenger interface {
-	// Outcome is nil for a key that it does not know.
+	// Outcome returns the status of a notice, or nil for an unknown key.
 	Outcome(key string) (*Outcome, error)
-	// Preview sends nothing.
+	// Preview returns the recipients that a notice would have, without sending it.
 	Preview(Notice) (*Outcome, error)
 }
 
-// Outcome is how a notice stands.
+// Outcome is the delivery status of a notice.
 type Outcome struct {
 	People []Recipient
-	Next   time.Time // the next try; zero when all have ended
+	Next   time.Time // the next attempt; zero when all deliveries have ended
 }
 
 func (o *Outcome) state() string {
-	some := func(ways func(Recipient) []string) bool {
-		return slices.ContainsFunc(o.People, func(r Recipient) bool { return len(ways(r)) > 0 })
+	some := func(routes func(Recipient) []string) bool {
+		return slices.ContainsFunc(o.People, func(r Recipient) bool { return len(routes(r)) > 0 })
 	}
 	switch {
 	case some(func(r Recipient) []string { return r.Via }):
-		return Reached
+		return DeliveryReached
 	case some(func(r Recipient) []string { return r.Waiting }):
-		return ReachPending
+		return DeliveryPending
 	case some(func(r Recipient) []string { return r.Failed }):
-		return ReachFailed
+		return DeliveryFailed
 	}
-	return ReachNobody
+	return DeliveryNobody
 }
 
-// reachReport is what a ticket's site says of its notice. It travels in a receipt, which earlier releases read too. The names in JSON are a file format.
-type reachReport struct {
+// deliveryReport is the delivery status that a ticket's site reports for its notice. It is carried in a receipt, which
+// earlier releases can read too. Its JSON names are part of the storage format.
+type deliveryReport struct {
 	State string    `json:"state"`
-	Next  time.Time `json:"next,omitzero"` // when to look again
+	Next  time.Time `json:"next,omitzero"` // when to check again
 }
 
-// reachLines are for the timeline.
-var reachLines = map[string]Word{
-	Reached:     {"已通知到单位", "the unit was notified"},
-	ReachNobody: {"未通知到任何人：该单位没有可通知的人员", "nobody was notified: the unit has no person who can be reached"},
-	ReachFailed: {"未通知到任何人：所有通道均发送失败", "nobody was notified: every channel has failed"},
+// deliveryTexts holds the timeline text of each final state.
+var deliveryTexts = map[string]Word{
+	DeliveryReached: {"已通知到单位", "the unit was notified"},
+	DeliveryNobody:  {"未通知到任何人：该单位没有可通知的人员", "nobody was notified: the unit has no person who can be reached"},
+	DeliveryFailed:  {"未通知到任何人：所有通道均发送失败", "nobody was notified: every channel has failed"},
 }
 
-func (c *course) lastReach(sent *event) *event {
-	return c.lastThat(func(e *event) bool { return e.Reach != nil && e.origin() == c.Site && e.Said["event"] == sent.id() })
+func (c *caseState) lastDeliveryReport(sent *event) *event {
+	return c.lastMatching(func(e *event) bool {
+		return e.Delivery != nil && e.origin() == c.Site && e.Attrs["event"] == sent.id()
+	})
 }
 
-// reach is that of the last sending. An answer of the unit, or a call that somebody took, counts as well as a channel.
-func (c *course) reach() Reach {
+// deliveryStatus returns the delivery status of the ticket's last notice. A reply from the unit, or an answered call,
+// also counts as reached.
+func (c *caseState) deliveryStatus() Delivery {
 	sent := c.last(noticeSent)
 	if sent == nil || c.Kind != KindTicket {
-		return Reach{}
+		return Delivery{}
 	}
-	r, report := Reach{State: ReachPending}, c.lastReach(sent)
+	r := Delivery{State: DeliveryPending}
+	report := c.lastDeliveryReport(sent)
 	switch {
 	case report != nil:
-		r = Reach{report.Reach.State, report.People}
-	case c.preview.State == ReachNobody:
-		r = c.preview
+		r = Delivery{report.Delivery.State, report.People}
+	case c.deliveryPreview.State == DeliveryNobody:
+		r = c.deliveryPreview
 	}
-	if r.State != Reached {
-		answer := c.lastThat(func(e *event) bool {
-			return follows(e, sent) && (e.Unit != "" || e.What == Called && e.Said["answered"] != "")
+	if r.State != DeliveryReached {
+		answer := c.lastMatching(func(e *event) bool {
+			return follows(e, sent) && (e.Unit != "" || e.What == Called && e.Attrs["answered"] != "")
 		})
 		switch {
 		case answer == nil:
 		case answer.Unit == "":
-			r = Reach{Reached, []Recipient{{Name: answer.Said["answered"], Via: []string{byPhone}}}}
+			r = Delivery{DeliveryReached, []Recipient{{Name: answer.Attrs["answered"], Via: []string{byPhone}}}}
 		default:
-			r = Reach{State: Reached}
+			r = Delivery{State: DeliveryReached}
 		}
 	}
-	if _, ended := reachLines[r.State]; !ended && (r.State != ReachPending || c.end() != nil) {
-		return Reach{}
+	// Show no status if the state is unknown, or is still pending in a closed case.
+	if _, ended := deliveryTexts[r.State]; !ended && (r.State != DeliveryPending || c.closingEvent() != nil) {
+		return Delivery{}
 	}
 	return r
 }
 
-// reachChore has the ticket's site look at its notice until all deliveries have ended.
-func (c *course) reachChore(done map[string]bool) []chore {
+// deliveryCheckJobs returns the job by which the ticket's site checks its notice until all deliveries have ended. done
+// holds the keys of completed jobs; "news/" is the job that sends the notice.
+func (c *caseState) deliveryCheckJobs(done map[string]bool) []job {
 	sent := c.last(noticeSent)
-	if sent == nil || c.messenger == nil || c.here != c.Site || c.end() != nil || !done["news/"+sent.id()] {
+	if sent == nil || c.messenger == nil || c.here != c.Site || c.closingEvent() != nil || !done["news/"+sent.id()] {
 		return nil
 	}
-	ch := chore{key: "reach/" + sent.id(), sent: sent}
-	if report := c.lastReach(sent); report != nil {
-		if ch.at = report.Reach.Next; ch.at.IsZero() {
+	j := job{key: "reach/" + sent.id(), checkDeliveryOf: sent}
+	if report := c.lastDeliveryReport(sent); report != nil {
+		j.at = report.Delivery.Next
+		if j.at.IsZero() {
 			return nil
 		}
 	}
-	return []chore{ch}
+	return []job{j}
 }
 
-// reachReceipt is nil while there is nothing new: neither another state, nor the end of the deliveries.
-func (c *course) reachReceipt(sent *event) (*event, error) {
+// deliveryReceipt returns a receipt with the notice's delivery status. It returns nil while the state is unchanged and
+// deliveries continue.
+func (c *caseState) deliveryReceipt(sent *event) (*event, error) {
 	o, err := c.messenger.Outcome(c.number + "/news/" + sent.id())
 	if err != nil {
 		return nil, err
 	}
 	e := receiptFor(sent, nil)
-	if e.Reach = (&reachReport{State: reachUnknown}); o != nil {
-		e.Reach, e.People = &reachReport{o.state(), o.Next}, o.People
+	e.Delivery = (&deliveryReport{State: deliveryUnknown})
+	if o != nil {
+		e.Delivery = &deliveryReport{o.state(), o.Next}
+		e.People = o.People
 	}
-	if before := c.lastReach(sent); before != nil && before.Reach.State == e.Reach.State && !e.Reach.Next.IsZero() {
+	if before := c.lastDeliveryReport(sent); before != nil && before.Delivery.State == e.Delivery.State &&
+		!e.Delivery.Next.IsZero() {
 		return nil, nil
 	}
-	e.Text = reachLines[e.Reach.State].ZH // for earlier releases
+	e.Text = deliveryTexts[e.Delivery.State].ZH // for earlier releases
 	return e, nil
 }
 
-// previewReach works out whom an open ticket of this site would reach if it were sent now.
-func (c *course) previewReach() error {
-	if c.Kind != KindTicket || c.messenger == nil || c.here != c.Site || c.end() != nil {
+// previewDelivery computes which people an open ticket of this site would reach if it were sent now.
+func (c *caseState) previewDelivery() error {
+	if c.Kind != KindTicket || c.messenger == nil || c.here != c.Site || c.closingEvent() != nil {
 		return nil
 	}
 	o, err := c.messenger.Preview(Notice{Case: Row{Kind: c.Kind, Drill: c.Drill}, Units: []string{c.Unit.ID}})
 	if err != nil {
 		return err
 	}
-	if c.preview = (Reach{ReachPending, o.People}); o.state() == ReachNobody {
-		c.preview.State = ReachNobody
+	c.deliveryPreview = (Delivery{DeliveryPending, o.People})
+	if o.state() == DeliveryNobody {
+		c.deliveryPreview.State = DeliveryNobody
 	}
 	return nil
 }

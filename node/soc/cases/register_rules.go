@@ -18,8 +18,8 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// approves is the key of Said by which a record approves the one that it replaces.
-const approves = "approves"
+// attrApproves is the attribute by which a record approves the record that it replaces.
+const attrApproves = "approves"
 
 // ParseNetwork reads the value of an address column.
 func ParseNetwork(text string) (netip.Prefix, bool) {
@@ -35,13 +35,15 @@ func parseNumber(text string) (float64, bool) {
 	return n, err == nil && math.Abs(n) <= 1e12 // also false for NaN
 }
 
-// storedDate returns a date as people write it, such as 2027年3月31日, in the form that every release reads. Other text comes back as it is.
+// storedDate converts a date as people write it, such as 2027年3月31日, to the form that every release reads. Other text
+// is returned unchanged.
 func storedDate(text string, zone *time.Location) string {
-	if _, ok := parseMoment(text, zone); ok {
+	if _, ok := parseDueTime(text, zone); ok {
 		return text
 	}
 	switch d, err := document.ParseDate(text, zone); {
-	case err != nil || !strings.ContainsAny(text, "-/.年－／．") && len(text) != len("20270331"): // a bare number is no spreadsheet's serial here
+	case err != nil || !strings.ContainsAny(text, "-/.年－／．") && len(text) != len("20270331"):
+		// a bare number is not read as a spreadsheet's serial date here
 		return text
 	case d.HasClock:
 		return d.Time.In(zone).Format(minuteLayout)
@@ -50,18 +52,19 @@ func storedDate(text string, zone *time.Location) string {
 	}
 }
 
-func emptyOf(fields map[string]string, names []string) []string {
+func emptyFields(fields map[string]string, names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return fields[name] != "" })
 }
 
-// missingOf lists the fields that keep a record from being complete.
-func missingOf(r *plan.RecordList, fields map[string]string) []string {
-	missing := emptyOf(fields, r.Checklist)
+// missingFields lists the fields that keep a record from being complete: the empty fields of the checklist and, for
+// each rule whose condition holds, the fields that it requires to be filled or to have a certain value.
+func missingFields(r *plan.RecordList, fields map[string]string) []string {
+	missing := emptyFields(fields, r.Checklist)
 	for _, need := range r.Needs {
 		if !need.If.Holds(fields) {
 			continue
 		}
-		missing = append(missing, emptyOf(fields, need.Filled)...)
+		missing = append(missing, emptyFields(fields, need.Filled)...)
 		for _, is := range need.Is {
 			if !is.Holds(fields[is.Key]) {
 				missing = append(missing, is.Key)
@@ -71,22 +74,23 @@ func missingOf(r *plan.RecordList, fields map[string]string) []string {
 	return missing
 }
 
-// currentRecord returns one of this site's records that nothing replaces; nil when there is no such.
-func (c *course) currentRecord(fits func(*event) bool) *event {
+// currentRecord returns the first matching record of this site that has not been replaced, or nil.
+func (c *caseState) currentRecord(match func(*event) bool) *event {
 	all := c.records(c.here)
-	if i := slices.IndexFunc(all, fits); i >= 0 {
+	if i := slices.IndexFunc(all, match); i >= 0 {
 		return all[i]
 	}
 	return nil
 }
 
-// applyRules puts a new record's values into their stored form, and says which rule it breaks.
-func (c *course) applyRules(r *plan.RecordList, e *event) error {
-	old := c.currentRecord(func(o *event) bool { return o.id() == e.Said["replaces"] })
-	if old == nil && e.Said["replaces"] != "" && (r.Approval || len(r.Key) > 0) {
+// applyRules converts a new record's values to their stored form, and returns an error if the record breaks a rule.
+func (c *caseState) applyRules(r *plan.RecordList, e *event) error {
+	old := c.currentRecord(func(o *event) bool { return o.id() == e.Attrs["replaces"] })
+	if old == nil && e.Attrs["replaces"] != "" && (r.Approval || len(r.Key) > 0) {
 		return invalidf("the record has been changed meanwhile: read it again")
 	}
-	if e.Said[approves] != "" {
+	// An approval copies the record that it approves, so the remaining rules do not apply.
+	if e.Attrs[attrApproves] != "" {
 		return approveRecord(r, old, e)
 	}
 	e.Fields = maps.Clone(e.Fields)
@@ -97,41 +101,46 @@ func (c *course) applyRules(r *plan.RecordList, e *event) error {
 			e.Fields[name] = strings.TrimSpace(v)
 		}
 	}
-	if missing := emptyOf(e.Fields, slices.Concat(r.Key, r.Required)); len(missing) > 0 {
-		return &Refusal{Say: Word{"必填项未填写", "required fields are empty"}, Missing: missing, Clause: r.Clause}
+	if missing := emptyFields(e.Fields, slices.Concat(r.Key, r.Required)); len(missing) > 0 {
+		return &Refusal{Message: Word{"必填项未填写", "required fields are empty"}, Missing: missing, Clause: r.Clause}
 	}
 	for _, column := range r.Columns {
 		if err := c.storeColumn(column, e); err != nil {
 			return err
 		}
 	}
-	for _, d := range r.Deadlines { // a mistyped year would put the renewal off for good
-		if since, ok := parseMoment(e.Fields[d.After], c.plan.Zone); ok && d.Fill == "" && since.At.After(c.now.Add(clockSlack)) {
+	// A deadline without a Fill field is a renewal, which counts from the date in the field that After names.
+	for _, d := range r.Deadlines { // a mistyped year would postpone the renewal indefinitely
+		if since, ok := parseDueTime(e.Fields[d.After],
+			c.plan.Zone); ok && d.Fill == "" && since.At.After(c.now.Add(clockSlack)) {
 			return invalidf("%s cannot be in the future: %s", d.After, e.Fields[d.After])
 		}
 	}
 	if len(r.Key) == 0 {
 		return nil
 	}
-	switch same := c.currentRecord(func(o *event) bool { return o.Said["register"] == r.ID && sameKey(r, o, e) }); {
+	// A new record replaces the existing record with the same key. A correction must not take another record's key.
+	switch same := c.currentRecord(func(o *event) bool { return o.Attrs["register"] == r.ID && sameKey(r, o, e) }); {
+	// No other record has this key.
 	case same == nil || same == old:
 	case old != nil:
 		return invalidf("another record has the same %s", strings.Join(r.Key, ", "))
 	default:
-		e.set("replaces", same.id())
+		e.setAttr("replaces", same.id())
 	}
 	return nil
 }
 
-// sameKey compares units by their IDs, so that one which is renamed keeps its record.
+// sameKey reports whether two records have the same key. Units are compared by ID, so a renamed unit keeps its record.
 func sameKey(r *plan.RecordList, a, b *event) bool {
 	return !slices.ContainsFunc(r.Key, func(name string) bool {
-		return a.Fields[name] != b.Fields[name] && (name != r.UnitField() || a.Said["unit"] != b.Said["unit"])
+		return a.Fields[name] != b.Fields[name] && (name != r.UnitField() || a.Attrs["unit"] != b.Attrs["unit"])
 	})
 }
 
-func (c *course) storeColumn(column plan.Column, e *event) error {
-	name, v := column.Field, strings.TrimSpace(e.Fields[column.Field])
+func (c *caseState) storeColumn(column plan.Column, e *event) error {
+	name := column.Field
+	v := strings.TrimSpace(e.Fields[column.Field])
 	if v == "" {
 		return nil
 	}
@@ -143,7 +152,7 @@ func (c *course) storeColumn(column plan.Column, e *event) error {
 		}
 	case plan.ColumnDate:
 		v = storedDate(v, c.plan.Zone)
-		if _, ok := parseMoment(v, c.plan.Zone); !ok {
+		if _, ok := parseDueTime(v, c.plan.Zone); !ok {
 			return invalidf("%s takes a time such as 2027-03-31 or 2027-03-31 09:30, not %.60q", name, v)
 		}
 	case plan.ColumnChoice:
@@ -155,7 +164,8 @@ func (c *course) storeColumn(column plan.Column, e *event) error {
 		if !ok {
 			return invalidf("%s takes an address or a network, not %.60q", name, v)
 		}
-		if v = network.String(); network.IsSingleIP() {
+		v = network.String()
+		if network.IsSingleIP() {
 			v = network.Addr().String()
 		}
 	case plan.ColumnUnit:
@@ -165,7 +175,7 @@ func (c *course) storeColumn(column plan.Column, e *event) error {
 			return invalidf("%s takes a unit of the directory, not %.60q", name, v)
 		}
 		v = unit.Name
-		e.set("unit", unit.ID)
+		e.setAttr("unit", unit.ID)
 	}
 	e.Fields[name] = v
 	return nil
@@ -176,40 +186,53 @@ func approveRecord(r *plan.RecordList, old, e *event) error {
 	switch {
 	case !r.Approval || old == nil:
 		return invalidf("there is no such record to approve")
-	case old.Said[approves] != "":
-		return again()
+	case old.Attrs[attrApproves] != "":
+		return alreadyDone()
 	case old.Who.Name == e.Who.Name:
 		return refusal("起草人不能自己批准", "who has drafted it cannot approve it")
 	}
-	if missing := missingOf(r, old.Fields); len(missing) > 0 {
-		return &Refusal{Say: Word{"这些项没有填写或没有通过", "these items are empty or have not passed"}, Missing: missing, Clause: r.Clause}
+	if missing := missingFields(r, old.Fields); len(missing) > 0 {
+		return &Refusal{
+			Message: Word{"这些项没有填写或没有通过", "these items are empty or have not passed"},
+			Missing: missing,
+			Clause:  r.Clause,
+		}
 	}
-	e.Fields, e.Text = old.Fields, old.Text
-	if delete(e.Said, "unit"); old.Said["unit"] != "" {
-		e.set("unit", old.Said["unit"])
+	e.Fields = old.Fields
+	e.Text = old.Text
+	delete(e.Attrs, "unit")
+	if old.Attrs["unit"] != "" {
+		e.setAttr("unit", old.Attrs["unit"])
 	}
 	return nil
 }
 
-// previous returns the version that a record replaces. It is always an earlier one, whatever a site below says.
-func (c *course) previous(e *event) *event {
-	if old := c.byID[e.Said["replaces"]]; old != nil && inOrder(old, e) < 0 {
+// previous returns the version that a record replaces. The result is always an earlier event, even if a site below
+// claims otherwise.
+func (c *caseState) previous(e *event) *event {
+	if old := c.byID[e.Attrs["replaces"]]; old != nil && compareEvents(old, e) < 0 {
 		return old
 	}
 	return nil
 }
 
-// approved judges again: a node of an earlier release writes whatever it is given.
-func (c *course) approved(r *plan.RecordList, e *event) bool {
+// isApproved reports whether e is a valid approval. It checks the rules again, because a node of an earlier release
+// writes records without checking them.
+func (c *caseState) isApproved(r *plan.RecordList, e *event) bool {
 	old := c.previous(e)
-	return e.Said[approves] != "" && old != nil && old.Who.Name != e.Who.Name && maps.Equal(old.Fields, e.Fields) && len(missingOf(r, e.Fields)) == 0
+	return e.Attrs[attrApproves] != "" && old != nil && old.Who.Name != e.Who.Name &&
+		maps.Equal(old.Fields, e.Fields) &&
+		len(missingFields(r, e.Fields)) == 0
 }
 
-// admitOfUnit admits what a unit's user writes: the fields that are open to units, in a record of the unit's own.
-func (c *course) admitOfUnit(r *plan.RecordList, who Caller, in Entry) (*event, error) {
-	unit, replaces, fields := c.unitOf(who), in.Said["replaces"], map[string]string{}
+// admitUnitRecord validates a record from a unit's user, who may write only the fields that are open to units, and only
+// in the unit's own record.
+func (c *caseState) admitUnitRecord(r *plan.RecordList, who Caller, in Entry) (*event, error) {
+	unit := c.unitOf(who)
+	replaces := in.Attrs["replaces"]
+	fields := map[string]string{}
 	if replaces != "" {
-		old := c.currentRecord(func(o *event) bool { return o.id() == replaces && o.Said["unit"] == unit })
+		old := c.currentRecord(func(e *event) bool { return e.id() == replaces && e.Attrs["unit"] == unit })
 		if old == nil {
 			return nil, invalidf("the record has been changed meanwhile: read it again")
 		}
@@ -222,30 +245,38 @@ func (c *course) admitOfUnit(r *plan.RecordList, who Caller, in Entry) (*event, 
 			return nil, staffOnly()
 		}
 	}
-	if c.count(func(o *event) bool { return o.Unit == unit }) >= unitEventsMax {
-		return nil, refusal("单位在这件事里的记录已到上限，请电话联系运营中心", "the unit has entered as many events as a case takes: telephone the centre")
+	if c.count(func(e *event) bool { return e.Unit == unit }) >= unitEventsMax {
+		return nil, refusal("单位在这件事里的记录已到上限，请电话联系运营中心",
+			"the unit has entered as many events as a case takes: telephone the centre")
 	}
 	fields[r.UnitField()] = unit
-	e, err := c.admit(Caller{Person: who.Person, Staff: true}, Entry{What: Recorded, Text: in.Text, Fields: fields, Said: map[string]string{"register": r.ID, "replaces": replaces}})
+	e, err := c.admit(Caller{Person: who.Person, Staff: true}, Entry{
+		What:   Recorded,
+		Text:   in.Text,
+		Fields: fields,
+		Attrs:  map[string]string{"register": r.ID, "replaces": replaces},
+	})
 	if err == nil {
 		e.Unit = unit
 	}
 	return e, err
 }
 
-// choicesMax bounds the values that a reference offers, the newest first.
+// choicesMax bounds the values that a reference column offers, the newest first.
 const choicesMax = 500
 
-// referenced returns the values that a reference takes.
-func (e *Engine) referenced(ctx context.Context, column plan.Column) (values []string, _ error) {
-	c, err := e.book(ctx, Caller{Staff: true}, "", column.Register)
+// referenceValues returns the values that a reference column accepts: those of the field column.Other in the register
+// column.Register.
+func (e *Engine) referenceValues(ctx context.Context, column plan.Column) (values []string, _ error) {
+	c, err := e.loadRegister(ctx, Caller{Staff: true}, "", column.Register)
 	if errors.Is(err, ErrUnknown) {
 		return nil, nil
 	} else if err != nil {
 		return nil, err
 	}
 	for _, record := range slices.Backward(c.records(c.here)) {
-		if v := strings.TrimSpace(record.Fields[column.Other]); v != "" && len(values) < choicesMax && !slices.Contains(values, v) {
+		if v := strings.TrimSpace(record.Fields[column.Other]); v != "" && len(values) < choicesMax &&
+			!slices.Contains(values, v) {
 			values = append(values, v)
 		}
 	}
@@ -255,23 +286,30 @@ func (e *Engine) referenced(ctx context.Context, column plan.Column) (values []s
 func (e *Engine) checkReferences(ctx context.Context, r *plan.RecordList, record *event) error {
 	for _, column := range r.Columns {
 		v := record.Fields[column.Field]
-		if column.Kind != plan.ColumnReference || v == "" || record.Said[approves] != "" {
+		if column.Kind != plan.ColumnReference || v == "" || record.Attrs[attrApproves] != "" {
 			continue
 		}
-		if values, err := e.referenced(ctx, column); err != nil {
+		if values, err := e.referenceValues(ctx, column); err != nil {
 			return err
 		} else if !slices.Contains(values, v) {
-			return invalidf("%s takes a %s of the register %s, not %.60q", column.Field, column.Other, column.Register, v)
+			return invalidf("%s takes a %s of the register %s, not %.60q", column.Field, column.Other, column.Register,
+				v)
 		}
 	}
 	return nil
 }
 
-// kindFiling marks the head of a record that files a plan. It opens no case, but makes the plan travel as an opening does.
+// kindFiling marks the head of a record that files a plan. It opens no case, but causes the plan to be replicated as an
+// opening does.
 const kindFiling Kind = "filing"
 
-func (c *course) filingHead() *head {
-	return &head{Kind: kindFiling, Site: c.here, Plan: c.edition.Digest, Title: fmt.Sprintf("%s（第 %d 版）", c.edition.Name.ZH, c.edition.Version)}
+func (c *caseState) filingHead() *head {
+	return &head{
+		Kind:  kindFiling,
+		Site:  c.here,
+		Plan:  c.edition.Digest,
+		Title: fmt.Sprintf("%s（第 %d 版）", c.edition.Name.ZH, c.edition.Version),
+	}
 }
 
 // FiledPlan returns the text of the plan that a record of this site, or of one below, has filed.
@@ -279,7 +317,7 @@ func (e *Engine) FiledPlan(ctx context.Context, who Caller, site identity.Site, 
 	if !who.Staff {
 		return nil, staffOnly()
 	}
-	c, err := e.book(ctx, who, site, id)
+	c, err := e.loadRegister(ctx, who, site, id)
 	if err != nil {
 		return nil, err
 	}

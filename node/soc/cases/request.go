@@ -10,10 +10,10 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Kind says what a case is about.
+// Kind is the kind of a case.
 type Kind string
 
-// Kinds of cases. Warnings and periods descend the tree; the others are known at their site and above it.
+// Kinds of cases. Warnings and periods are broadcast down the tree. The others are known at their site and above it.
 const (
 	KindIncident Kind = "incident"
 	KindTicket   Kind = "ticket"
@@ -22,27 +22,27 @@ const (
 	KindRegister Kind = "register"
 )
 
-func (k Kind) descends() bool { return k == KindWarning || k == KindPeriod }
+func (k Kind) isBroadcast() bool { return k == KindWarning || k == KindPeriod }
 
-// Word is a term in both languages. The English one is what is stored, and what requests say.
+// Word is a term in Chinese and English. The English term is the one that is stored and used in requests.
 type Word struct {
 	ZH string `json:"zh"`
 	EN string `json:"en"`
 }
 
-// Person is who entered something. The zero Person is the program.
+// Person identifies the author of an event. The zero Person is the program itself.
 type Person struct {
-	Name string `json:"name,omitempty" doc:"of the account"`
-	Full string `json:"full,omitempty"`
+	Name     string `json:"name,omitempty" doc:"of the account"`
+	FullName string `json:"full,omitempty"`
 }
 
-// Caller is who asks.
+// Caller identifies the user who makes a request.
 type Caller struct {
 	Person
-	Staff bool     // works at the site's centre; everybody else sees the cases of Units alone
-	Signs bool     // in person, with a key of their own: what others approve is owed a signature
-	Units []string // by ID
-	Roles []string // of the plan, as the directory has them now
+	Staff   bool     // works at the site's centre; other callers see only the cases of their Units
+	CanSign bool     // is logged in personally with a key; approvals of other callers must be signed later
+	Units   []string // by ID
+	Roles   []string // the plan's roles that the directory currently assigns
 
 	// OwnsAddress reports whether an address is the caller's own. If it is nil, none is.
 	OwnsAddress func(netip.Addr) (bool, error)
@@ -54,15 +54,16 @@ type Unit struct {
 	Name string `json:"name"`
 }
 
-// Opening asks for a new case.
+// Opening is a request for a new case.
 type Opening struct {
-	Kind       Kind              `json:"kind" enum:"incident,ticket,warning,period"`
-	Title      string            `json:"title,omitempty" maxLength:"200" doc:"default: that of the first alert group"`
-	Text       string            `json:"text,omitempty" maxLength:"4000" doc:"what was found; of a warning, the assessment"`
-	Site       identity.Site     `json:"site,omitempty" maxLength:"12" doc:"whose case it is: this site or one below; default: that of the alerts, or this one"`
-	Unit       string            `json:"unit,omitempty" maxLength:"100" doc:"ID or name; default: the owner of the address"`
-	Address    string            `json:"address,omitempty" maxLength:"64" doc:"of the asset concerned; default: the target of the alerts"`
-	Source     string            `json:"source,omitempty" enum:",alert,hand,above,unit,public,department,weakness,check"`
+	Kind    Kind          `json:"kind" enum:"incident,ticket,warning,period"`
+	Title   string        `json:"title,omitempty" maxLength:"200" doc:"default: that of the first alert group"`
+	Text    string        `json:"text,omitempty" maxLength:"4000" doc:"what was found; of a warning, the assessment"`
+	Site    identity.Site `json:"site,omitempty" maxLength:"12" doc:"whose case it is: this site or one below; default: that of the alerts, or this one"`
+	Unit    string        `json:"unit,omitempty" maxLength:"100" doc:"ID or name; default: the owner of the address"`
+	Address string        `json:"address,omitempty" maxLength:"64" doc:"of the asset concerned; default: the target of the alerts"`
+	Source  string        `json:"source,omitempty" enum:",alert,hand,above,unit,public,department,weakness,check"`
+	// Informant names the person who reported the matter, with contact details. It never leaves this site.
 	Informant  string            `json:"informant,omitempty" maxLength:"200" doc:"who told of it, and how to reach them; no other site can read it"`
 	Groups     []string          `json:"groups,omitempty" maxItems:"50" doc:"IDs of alert groups"`
 	Class      string            `json:"class,omitempty" maxLength:"100"`
@@ -78,29 +79,35 @@ type Opening struct {
 	Tasks      []string          `json:"tasks,omitempty" maxItems:"50" doc:"what is to be done, beyond what the plan says"`
 	Fields     map[string]string `json:"fields,omitempty" maxProperties:"64" doc:"of the warning's or the notice's form. A ticket is sent at once when that is complete"`
 	Drill      bool              `json:"drill,omitempty"`
-	Unverified bool              `json:"unverified,omitempty" doc:"of a ticket or warning: text is not yet an analyst's verdict"`
+	// Unverified means that no analyst has confirmed Text yet, so the ticket or warning is not sent at once.
+	Unverified bool `json:"unverified,omitempty" doc:"of a ticket or warning: text is not yet an analyst's verdict"`
 }
 
-// Entry is what somebody writes into a case. Views hold them ready: see Offer.
+// Entry is a request to record an event in a case. What is the kind of event, By the role that acted, and To the
+// receivers. Views contain prefilled entries; see Offer.
 type Entry struct {
-	What   string            `json:"what" maxLength:"100" doc:"an event of the plan, or one of the program's own"`
-	By     string            `json:"by,omitempty" maxLength:"100" doc:"the role in which it was done; default: one of the caller's that may"`
-	To     []string          `json:"to,omitempty" maxItems:"200" doc:"roles; of a reminder or a confirmation by telephone, codes of sites or IDs of units"`
-	At     time.Time         `json:"at,omitzero" doc:"when it happened; default: now"`
-	Said   map[string]string `json:"said,omitempty" maxProperties:"48" doc:"level, class, via, subject, result, colour, reason, until, clock, step, task, event, form, answered, facts …"`
-	Text   string            `json:"text,omitempty" maxLength:"4000"`
-	Stated string            `json:"stated,omitempty" maxLength:"100" doc:"the role is not the caller's: who of that office said so, by telephone or on paper"`
+	What  string            `json:"what" maxLength:"100" doc:"an event of the plan, or one of the program's own"`
+	By    string            `json:"by,omitempty" maxLength:"100" doc:"the role in which it was done; default: one of the caller's that may"`
+	To    []string          `json:"to,omitempty" maxItems:"200" doc:"roles; of a reminder or a confirmation by telephone, codes of sites or IDs of units"`
+	At    time.Time         `json:"at,omitzero" doc:"when it happened; default: now"`
+	Attrs map[string]string `json:"said,omitempty" maxProperties:"48" doc:"level, class, via, subject, result, colour, reason, until, clock, step, task, event, form, answered, facts …"`
+	Text  string            `json:"text,omitempty" maxLength:"4000"`
+	// DecidedBy is required if the caller does not hold the role. It names the person of that office whose decision is
+	// recorded.
+	DecidedBy string `json:"stated,omitempty" maxLength:"100" doc:"the role is not the caller's: who of that office said so, by telephone or on paper"`
+	// Fields overrides fields of the draft of the entry's form.
 	Fields map[string]string `json:"fields,omitempty" maxProperties:"64" doc:"of its form, over those of the draft"`
 	Groups []string          `json:"groups,omitempty" maxItems:"50" doc:"alert groups, with \"alerts added\""`
 }
 
-// Edit changes fields of a draft. Where somebody else has written meanwhile, both texts are kept.
+// Edit changes fields of a draft. If another person has changed a field in the meantime, both texts are kept.
 type Edit struct {
 	Fields map[string]string `json:"fields" maxProperties:"64"`
 	Seen   map[string]int    `json:"seen,omitempty" maxProperties:"64" doc:"by field, the version that was edited"`
 }
 
-// Upload is a file for a case. What is too large for the ledger, such as the image of a disk, is entered by digest and size alone.
+// Upload is a file for a case. A file that is too large for the ledger, such as a disk image, is entered by digest and
+// size only.
 type Upload struct {
 	Name    string `json:"name" minLength:"1" maxLength:"200"`
 	Content []byte `json:"content,omitempty" doc:"at most 8 MiB"`
@@ -109,10 +116,11 @@ type Upload struct {
 	Text    string `json:"text,omitempty" maxLength:"1000" doc:"what it is, and where the original is kept"`
 }
 
-// Filter chooses cases.
+// Filter selects cases.
 type Filter struct {
-	Kind  Kind      `query:"kind" enum:"incident,ticket,warning,period"`
-	State string    `query:"state" enum:"open,closed"`
+	Kind  Kind   `query:"kind" enum:"incident,ticket,warning,period"`
+	State string `query:"state" enum:"open,closed"`
+	// Scope selects a site and its subtree. With a trailing "!", it selects the site alone.
 	Scope string    `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site with all below it; with ! alone"`
 	Unit  string    `query:"unit" maxLength:"100"`
 	Class string    `query:"class" maxLength:"100"`
@@ -120,17 +128,20 @@ type Filter struct {
 	Text  string    `query:"q" maxLength:"200" doc:"in number, title, unit or address"`
 	From  time.Time `query:"from" doc:"opened at or after"`
 	To    time.Time `query:"to" doc:"opened before"`
-	Drill bool      `query:"drill" doc:"drills in the place of live cases"`
-	After string    `query:"after" maxLength:"100" doc:"next of the page before"`
-	Limit int       `query:"limit" minimum:"0" maximum:"500" doc:"default 50"`
+	// Drill selects drills instead of real cases.
+	Drill bool `query:"drill" doc:"drills in the place of live cases"`
+	// After is the Next cursor of the previous page.
+	After string `query:"after" maxLength:"100" doc:"next of the page before"`
+	Limit int    `query:"limit" minimum:"0" maximum:"500" doc:"default 50"`
 
 	Level  int    `query:"level" minimum:"0" maximum:"16" doc:"by its rank: 1 is the gravest"`
 	Source string `query:"source" maxLength:"64" doc:"address or network of an attacker; this and the next two are for staff"`
+	// Target is the address or network of a victim, or of the case's own asset.
 	Target string `query:"target" maxLength:"64" doc:"likewise of a victim, or of the case itself"`
 	Asset  string `query:"asset" maxLength:"200" doc:"in the name of an asset"`
 }
 
-// Errors after which nothing was written. Refusal is another.
+// These errors, like a Refusal, mean that nothing was written.
 var (
 	ErrInvalid = errors.New("invalid")
 	ErrUnknown = errors.New("not found")
@@ -140,27 +151,28 @@ func invalidf(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", ErrInvalid, fmt.Sprintf(format, args...))
 }
 
-// Refusal says why something may not happen, in the words of the plan where it has some.
+// Refusal explains why an entry is not allowed, in the plan's wording if it has one.
 type Refusal struct {
-	Say     Word     `json:"say"`
+	Message Word     `json:"say"`
 	Needs   Word     `json:"needs,omitzero" doc:"what must come first"`
 	Missing []string `json:"missing,omitempty" doc:"fields of the form"`
 	Clause  string   `json:"clause,omitempty"`
 }
 
-func refusal(zh, en string) *Refusal { return &Refusal{Say: Word{zh, en}} }
+func refusal(zh, en string) *Refusal { return &Refusal{Message: Word{zh, en}} }
 
-func (r *Refusal) Error() string { return r.sentence(r.Say.EN, ": ", r.Needs.EN, ", ") }
+func (r *Refusal) Error() string { return r.sentence(r.Message.EN, ": ", r.Needs.EN, ", ") }
 
-// Chinese is Error for those who read the plan.
-func (r *Refusal) Chinese() string { return r.sentence(r.Say.ZH, "：", r.Needs.ZH, "、") }
+// Chinese returns the Error text in Chinese.
+func (r *Refusal) Chinese() string { return r.sentence(r.Message.ZH, "：", r.Needs.ZH, "、") }
 
-func (r *Refusal) sentence(say, colon, needs, comma string) string {
-	if needs += strings.Join(r.Missing, comma); needs != "" {
-		say += colon + needs
+func (r *Refusal) sentence(message, colon, needs, comma string) string {
+	needs += strings.Join(r.Missing, comma)
+	if needs != "" {
+		message += colon + needs
 	}
 	if r.Clause != "" {
-		say += " (" + r.Clause + ")"
+		message += " (" + r.Clause + ")"
 	}
-	return say
+	return message
 }

@@ -10,24 +10,26 @@ import (
 )
 
 const (
-	casesAtOnce = 100                   // whose chores go into one command
-	breath      = 10 * time.Millisecond // between two rounds, so that a burst of events is played once
-	leaderPoll  = time.Second           // how soon a new leader takes up what is owed
-	idlePoll    = time.Minute           // how soon a new calendar or a clock that was set is noticed
-	shortRest   = 10 * time.Second      // after a chore has failed
-	longRest    = time.Hour             // while a case waits to be archived
+	maxCasesPerRound  = 100                   // their jobs are committed in one command
+	debounceDelay     = 10 * time.Millisecond // between two rounds, so that a burst of events is replayed once
+	leaderPoll        = time.Second           // how soon a new leader takes over pending jobs
+	idlePoll          = time.Minute           // how soon a new calendar or a changed system clock is noticed
+	jobRetryDelay     = 10 * time.Second      // after a job has failed
+	archiveRetryDelay = time.Hour             // while a case waits to be archived
 )
 
-// Run keeps this node's rows current, and does what falls due while the node leads its site, until ctx ends.
+// Run keeps this node's rows current until ctx ends. While the node leads its site, it also runs the jobs that fall
+// due.
 func (e *Engine) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
-	slow, closed := goroutines.Group{Stop: cancel}, make(chan []*course, 1)
-	defer slow.Wait()
+	background := goroutines.Group{Stop: cancel}
+	closed := make(chan []*caseState, 1)
+	defer background.Wait()
 	defer cancel()
-	slow.Go(func() { e.tend(ctx, closed) })
+	background.Go(func() { e.runBackground(ctx, closed) })
 	for {
 		changed := e.Log.Ledger.Watch()
-		wait, err := e.round(ctx, closed)
+		wait, err := e.runRound(ctx, closed)
 		if err != nil && ctx.Err() == nil {
 			e.Log.Logger.Warn("receipts or reminders are held up, and will be tried again", "error", err)
 			wait = leaderPoll
@@ -36,23 +38,25 @@ func (e *Engine) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-changed:
-			<-time.After(min(wait, breath))
+			<-time.After(min(wait, debounceDelay))
 		case <-time.After(wait):
 		}
 	}
 }
 
-// tend does what reads the journal, so that no reminder waits for a segment: it keeps the catalogue, archives what it is handed, and follows alerts.
-func (e *Engine) tend(ctx context.Context, closed <-chan []*course) {
-	for list := []*course(nil); ; {
+// runBackground does the work that reads the journal, so that no reminder waits for an archive segment. It updates the
+// vault's index, archives the cases that it receives on closed, and follows alerts.
+func (e *Engine) runBackground(ctx context.Context, closed <-chan []*caseState) {
+	for list := []*caseState(nil); ; {
 		err := e.Vault.Update(ctx)
 		if err == nil && len(list) > 0 {
-			err = e.archive(ctx, list)
-		} else if e.Leads() {
+			err = e.archiveCases(ctx, list)
+		} else if e.IsLeader() {
 			err = errors.Join(err, e.followAlerts(ctx), e.draftTickets(ctx), e.markExercises(ctx))
 		}
 		if err != nil && ctx.Err() == nil {
-			e.Log.Logger.Warn("the archive or the alerts of cases are not up to date, and will be tried again", "error", err)
+			e.Log.Logger.Warn("the archive or the alerts of cases are not up to date, and will be tried again",
+				"error", err)
 		}
 		select {
 		case <-ctx.Done():
@@ -64,101 +68,116 @@ func (e *Engine) tend(ctx context.Context, closed <-chan []*course) {
 	}
 }
 
-// round does some of what is owed, and says when to look again.
-func (e *Engine) round(ctx context.Context, closed chan<- []*course) (wait time.Duration, err error) {
-	wait, leads, owing := idlePoll, e.Leads(), map[string][]*event{}
-	if err := e.current(ctx, func(x *index) {
-		if len(x.moments) > 0 {
-			wait = min(wait, time.Until(x.moments[0].next))
+// runRound runs a batch of due jobs, and returns how long to wait before the next round.
+func (e *Engine) runRound(ctx context.Context, closed chan<- []*caseState) (wait time.Duration, err error) {
+	wait, isLeader, pending := idlePoll, e.IsLeader(), map[string][]*event{}
+	if err := e.withFreshIndex(ctx, func(i *index) {
+		if len(i.queue) > 0 {
+			wait = min(wait, time.Until(i.queue[0].next))
 		}
-		for f := range x.owing {
-			if wait = min(wait, leaderPoll); !leads || len(owing) == casesAtOnce {
+		for entry := range i.pending {
+			wait = min(wait, leaderPoll)
+			if !isLeader || len(pending) == maxCasesPerRound {
 				break
 			}
-			owing[f.number], f.rest, x.stale[f] = f.events, time.Now().Add(shortRest), true // the event of a chore that was done ends the rest
-			if f.row != nil && e.pace.wait(f.row.Site) > 0 {
-				f.rest = f.rest.Add(e.pace.wait(f.row.Site))
+			// Schedule a retry in advance. The event of a completed job clears retryAt.
+			pending[entry.number] = entry.events
+			entry.retryAt = time.Now().Add(jobRetryDelay)
+			i.stale[entry] = true
+			if entry.row != nil && e.limiter.wait(entry.row.Site) > 0 {
+				entry.retryAt = entry.retryAt.Add(e.limiter.wait(entry.row.Site))
 			}
 		}
-	}); err != nil || len(owing) == 0 {
+	}); err != nil || len(pending) == 0 {
 		return wait, err
 	}
-	var w work
-	for number, events := range owing {
-		c, failed := e.play(ctx, number, events)
-		if err = errors.Join(err, failed); failed != nil || e.pace.wait(c.Site) > 0 {
+	var batch jobBatch
+	for number, events := range pending {
+		c, replayErr := e.replayCase(ctx, number, events)
+		if err = errors.Join(err, replayErr); replayErr != nil || e.limiter.wait(c.Site) > 0 {
 			continue
 		}
-		if chores := w.add(c); c.wasAbove(c.here, c.Site[:6]) {
-			if e.pace.charge(c.Site, chores); e.pace.wait(c.Site) > 0 {
-				e.Log.Logger.Warn("a site below asks for too many receipts and notices: its next ones wait", "site", c.Site, "wait", e.pace.wait(c.Site))
+		// The rate limit applies to the counties below this site. A county is the first six digits of a site code.
+		if jobCount := batch.add(c); c.wasAbove(c.here, c.Site[:6]) {
+			e.limiter.charge(c.Site, jobCount)
+			if e.limiter.wait(c.Site) > 0 {
+				e.Log.Logger.Warn("a site below asks for too many receipts and notices: its next ones wait",
+					"site", c.Site, "wait", e.limiter.wait(c.Site))
 			}
 		}
 	}
-	if len(w.closed) > 0 {
+	if len(batch.closed) > 0 {
 		select {
-		case closed <- w.closed:
-		default: // after their rest
+		case closed <- batch.closed:
+		default: // the archiver is busy; they are retried later
 		}
 	}
-	return 0, errors.Join(err, w.err, e.do(ctx, &w))
+	return 0, errors.Join(err, batch.err, e.runJobs(ctx, &batch))
 }
 
-// work is the chores of one round.
-type work struct {
-	receipts, marks []*change
-	notices         []Notice
-	closed          []*course
-	err             error
+// jobBatch holds the jobs of one round.
+type jobBatch struct {
+	// sentRecords holds the events that record notices as sent.
+	receipts, sentRecords []*change
+	notices               []Notice
+	closed                []*caseState
+	err                   error
 }
 
-// add returns how many events the chores of a case will take.
-func (w *work) add(c *course) int {
+// add adds the due jobs of a case, and returns the number of events that they will write.
+func (b *jobBatch) add(c *caseState) int {
 	clocks := c.clocks()
-	due, _ := c.agenda(clocks)
-	receipts, marks, row := &change{course: c}, &change{course: c}, c.row(clocks)
-	for _, ch := range due {
-		switch n := ch.notice; {
-		case ch.sent != nil:
-			receipt, err := c.reachReceipt(ch.sent)
-			if w.err = errors.Join(w.err, err); receipt != nil {
+	due, _ := c.dueJobs(clocks)
+	receipts := &change{caseState: c}
+	sentRecords := &change{caseState: c}
+	row := c.row(clocks)
+	for _, j := range due {
+		switch n := j.notice; {
+		case j.checkDeliveryOf != nil:
+			receipt, err := c.deliveryReceipt(j.checkDeliveryOf)
+			b.err = errors.Join(b.err, err)
+			if receipt != nil {
 				receipts.add(receipt)
 			}
-		case ch.receipt != nil:
-			ch.receipt.Chore = ch.key
-			receipts.add(ch.receipt)
+		case j.receipt != nil:
+			j.receipt.JobKey = j.key
+			receipts.add(j.receipt)
 		case n != nil:
-			mark := &event{What: notified, Chore: ch.key}
-			if n.Clock {
-				mark.Text = n.Title.ZH
+			sentRecord := &event{What: notified, JobKey: j.key}
+			if n.IsDeadline {
+				sentRecord.Text = n.Title.ZH
 			}
-			marks.add(mark)
-			if n.Key, n.Case = c.number+"/"+ch.key, row; n.Duty || len(n.Units)+len(n.People) > 0 {
-				w.notices = append(w.notices, *n)
+			sentRecords.add(sentRecord)
+			n.Key = c.number + "/" + j.key
+			n.Case = row
+			if n.ToDutyOfficer || len(n.Units)+len(n.People) > 0 {
+				b.notices = append(b.notices, *n)
 			}
+		// A job without an action archives the case, but only when no other job is due.
 		case len(due) == 1:
-			w.closed = append(w.closed, c)
+			b.closed = append(b.closed, c)
 		}
 	}
-	w.receipts, w.marks = append(w.receipts, receipts), append(w.marks, marks)
-	return len(receipts.added) + len(marks.added)
+	b.receipts, b.sentRecords = append(b.receipts, receipts), append(b.sentRecords, sentRecords)
+	return len(receipts.added) + len(sentRecords.added)
 }
 
-// do tells people before it notes that it has: a leader that falls in between costs a repeat, which the key makes harmless.
-func (e *Engine) do(ctx context.Context, w *work) error {
-	unreceipted := e.note(ctx, w.receipts)
-	if len(w.notices) > 0 {
-		if err := e.Notify(ctx, w.notices); err != nil {
-			return errors.Join(unreceipted, err)
+// runJobs sends notices before it records them as sent. If the leader fails in between, a notice is sent again, which
+// its idempotency key makes harmless.
+func (e *Engine) runJobs(ctx context.Context, batch *jobBatch) error {
+	receiptErr := e.commitChanges(ctx, batch.receipts)
+	if len(batch.notices) > 0 {
+		if err := e.Notify(ctx, batch.notices); err != nil {
+			return errors.Join(receiptErr, err)
 		}
 	}
-	return errors.Join(unreceipted, e.note(ctx, w.marks))
+	return errors.Join(receiptErr, e.commitChanges(ctx, batch.sentRecords))
 }
 
-func (e *Engine) note(ctx context.Context, changes []*change) error {
+func (e *Engine) commitChanges(ctx context.Context, changes []*change) error {
 	var all []acts.Draft
 	for _, ch := range changes {
-		drafts, err := e.drafts(ch)
+		drafts, err := e.toActs(ch)
 		if err != nil {
 			return err
 		}
@@ -168,8 +187,8 @@ func (e *Engine) note(ctx context.Context, changes []*change) error {
 		return nil
 	}
 	_, err := e.Log.Append(ctx, "chores", all...)
-	if half := len(changes) / 2; errors.Is(err, acts.ErrFull) && half > 0 { // one full case must not hold up the others
-		return errors.Join(e.note(ctx, changes[:half]), e.note(ctx, changes[half:]))
+	if half := len(changes) / 2; errors.Is(err, acts.ErrFull) && half > 0 { // one full case must not block the others
+		return errors.Join(e.commitChanges(ctx, changes[:half]), e.commitChanges(ctx, changes[half:]))
 	}
 	return err
 }

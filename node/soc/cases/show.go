@@ -10,25 +10,44 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-func (c *course) opening() *event { return cmp.Or(c.first(opened), &event{}) }
+func (c *caseState) opening() *event { return cmp.Or(c.first(opened), &event{}) }
 
-func (c *course) level() Level {
+func (c *caseState) level() Level {
 	switch {
 	case c.Kind == KindWarning:
 		return levelOf(c.plan, c.colour().Level)
 	case c.grading() == nil:
 		return Level{}
 	}
-	return levelOf(c.plan, c.view.Level)
+	return levelOf(c.plan, c.evaluated.Level)
 }
 
-func (c *course) row(clocks []clock) Row {
-	class, _ := c.plan.Class(c.played.Facts["class"])
+// row returns the case's entry in a list. clocks are the case's deadlines.
+func (c *caseState) row(clocks []clock) Row {
+	class, _ := c.plan.Class(c.evalCase.Facts["class"])
 	r := Row{
-		Number: c.number, Kind: c.Kind, Title: c.Title, Site: c.Site, Unit: c.Unit, Address: c.Address, Source: c.Source, Drill: c.Drill,
-		Class: Word(class.Word), Family: Word(class.Group), Level: c.level(), Severity: c.Severity, Mode: c.Mode, From: c.From, Until: c.Until,
-		Occurred: c.first(occurred, discovered).time(), Opened: c.Opened, Sent: c.first(noticeSent, warningIssued).time(), Closed: c.end().time(),
-		Answered: c.first(verified, graded, fixed, retestAsked).time(), Conduct: c.conduct(clocks), Reach: c.reach(),
+		Number:         c.number,
+		Kind:           c.Kind,
+		Title:          c.Title,
+		Site:           c.Site,
+		Unit:           c.Unit,
+		Address:        c.Address,
+		Source:         c.Source,
+		Drill:          c.Drill,
+		Class:          Word(class.Word),
+		ParentClass:    Word(class.Group),
+		Level:          c.level(),
+		Severity:       c.Severity,
+		Mode:           c.Mode,
+		From:           c.From,
+		Until:          c.Until,
+		Occurred:       c.first(occurred, discovered).time(),
+		Opened:         c.Opened,
+		Sent:           c.first(noticeSent, warningIssued).time(),
+		Closed:         c.closingEvent().time(),
+		Answered:       c.first(verified, graded, fixed, retestAsked).time(),
+		ReportingStats: c.reportingStats(clocks),
+		Delivery:       c.deliveryStatus(),
 	}
 	for _, e := range c.events {
 		if e.act.Case.Topic != topicLocal {
@@ -38,27 +57,30 @@ func (c *course) row(clocks []clock) Row {
 			r.Answered = earliest(r.Answered, e.At)
 		}
 	}
-	r.addEnds(Hop{Target: c.Address, Asset: c.Asset.Name})
-	for _, hop := range c.path() {
-		if r.addEnds(hop); hop.Group != "" {
+	r.addEndpoints(Hop{Target: c.Address, Asset: c.Asset.Name})
+	for _, hop := range c.attackPath() {
+		r.addEndpoints(hop)
+		if hop.Group != "" {
 			r.Groups = append(r.Groups, hop.Group)
 		}
 	}
 	switch c.Kind {
 	case KindWarning:
-		r.Colour, r.Active = Word(c.colour().Word), !r.Sent.IsZero() && r.Closed.IsZero()
+		r.Colour = Word(c.colour().Word)
+		r.Active = !r.Sent.IsZero() && r.Closed.IsZero()
 	case KindPeriod:
-		r.Sent, r.Active = c.Opened, r.Closed.IsZero() && !c.now.Before(c.From) && c.now.Before(c.Until.AddDate(0, 0, 1))
+		r.Sent = c.Opened
+		r.Active = r.Closed.IsZero() && !c.now.Before(c.From) && c.now.Before(c.Until.AddDate(0, 0, 1))
 	}
 	for _, s := range c.stages() {
 		if s.Now {
 			r.Stage = s.Name
 		}
 	}
-	switch end := c.end(); {
+	switch end := c.closingEvent(); {
 	case end == nil:
 	case end.What == Dismissed:
-		r.Outcome, r.Stage = end.Said["outcome"], c.say("outcome", end.Said["outcome"])
+		r.Outcome, r.Stage = end.Attrs["outcome"], c.localize("outcome", end.Attrs["outcome"])
 	case end.What == warningCleared:
 		r.Stage = Word{"已解除", "cleared"}
 	default:
@@ -68,15 +90,16 @@ func (c *course) row(clocks []clock) Row {
 		if oneOf(k.State, Late, Overdue) {
 			r.Late++
 		}
-		if r.Urgent == nil && k.open() && !k.May {
-			r.Urgent = new(k.Clock)
+		if r.NextDeadline == nil && k.isOpen() && !k.Optional {
+			r.NextDeadline = new(k.Clock)
 		}
 	}
 	return r
 }
 
-// stages are the same under every plan. The present one follows the last that was passed.
-func (c *course) stages() (list []Phase) {
+// stages returns the case's stages, which are the same under every plan. The current stage follows the last completed
+// one.
+func (c *caseState) stages() (list []Phase) {
 	add := func(zh, en string, at time.Time) { list = append(list, Phase{Name: Word{zh, en}, At: at}) }
 	switch c.Kind {
 	case KindIncident:
@@ -90,36 +113,37 @@ func (c *course) stages() (list []Phase) {
 		add("归档", "archive", c.first(closed).time())
 	case KindTicket:
 		repair := c.last(retestAsked)
+		// A failed retest reopens the fix stage.
 		if !follows(repair, c.last(retested)) && c.retestPassed() == nil {
 			repair = nil
 		}
 		add("发现", "discovery", c.first(discovered, opened).time())
 		add("通知", "notice", c.first(noticeSent).time())
-		list[1].Missed = c.reach().Missed()
+		list[1].Missed = c.deliveryStatus().Missed()
 		add("整改", "fix", cmp.Or(repair, c.retestPassed()).time())
 		add("复测", "retest", c.retestPassed().time())
 		add("办结", "closing", c.first(closed).time())
 	case KindWarning:
 		add("拟稿", "draft", c.first(warningProposed, warningIssued).time())
 		add("审批", "approval", c.first(warningIssued).time())
-		add("生效", "in force", c.end().time())
+		add("生效", "in force", c.closingEvent().time())
 	case KindPeriod:
-		add("准备", "preparation", c.passed(c.From))
-		add("进行", "in force", c.passed(c.Until.AddDate(0, 0, 1)))
-		add("总结", "review", c.end().time())
+		add("准备", "preparation", c.zeroIfFuture(c.From))
+		add("进行", "in force", c.zeroIfFuture(c.Until.AddDate(0, 0, 1)))
+		add("总结", "review", c.closingEvent().time())
 	}
-	now := len(list)
-	for now > 0 && list[now-1].At.IsZero() {
-		now--
+	current := len(list)
+	for current > 0 && list[current-1].At.IsZero() {
+		current--
 	}
-	if now < len(list) && c.end() == nil {
-		list[now].Now = true
+	if current < len(list) && c.closingEvent() == nil {
+		list[current].Now = true
 	}
 	return list
 }
 
-// firstReport is when an office first reported the verified incident.
-func (c *course) firstReport() time.Time {
+// firstReport returns when an office first reported the verified incident.
+func (c *caseState) firstReport() time.Time {
 	grading := c.first(verified, graded)
 	for _, e := range c.all(reported) {
 		if grading != nil && follows(e, grading) && c.isOffice(e.By) {
@@ -129,7 +153,7 @@ func (c *course) firstReport() time.Time {
 	return time.Time{}
 }
 
-func (c *course) passed(t time.Time) time.Time {
+func (c *caseState) zeroIfFuture(t time.Time) time.Time {
 	if t.After(c.now) {
 		return time.Time{}
 	}
@@ -139,10 +163,11 @@ func (c *course) passed(t time.Time) time.Time {
 // hopsMax bounds an attack path.
 const hopsMax = 200
 
-// path is the attack in the order of its steps. A group that is added again brings its newer count.
-func (c *course) path() (hops []Hop) {
+// attackPath returns the steps of the attack in order. An alert group that is added again replaces its earlier step
+// with the newer count.
+func (c *caseState) attackPath() (hops []Hop) {
 	for _, e := range c.all(AlertsAdded, HopAdded) {
-		hop := Hop{At: e.At, Source: e.Said["source"], Target: e.Said["target"], How: e.Text}
+		hop := Hop{At: e.At, Source: e.Attrs["source"], Target: e.Attrs["target"], How: e.Text}
 		if e.Hop != nil {
 			hop = *e.Hop
 			hops = slices.DeleteFunc(hops, func(h Hop) bool { return h.Group == hop.Group })
@@ -155,74 +180,111 @@ func (c *course) path() (hops []Hop) {
 	return hops
 }
 
-func (c *course) members() (list []Member) {
+func (c *caseState) members() (list []Member) {
 	for _, e := range c.all(MemberJoined, MemberLeft) {
-		if list = slices.DeleteFunc(list, func(m Member) bool { return m.Name == e.Said["name"] }); e.What == MemberJoined {
-			list = append(list, Member{e.Said["name"], e.Said["duty"], e.Said["office"], e.Said["phone"]})
+		list = slices.DeleteFunc(list, func(m Member) bool { return m.Name == e.Attrs["name"] })
+		if e.What == MemberJoined {
+			list = append(list, Member{e.Attrs["name"], e.Attrs["duty"], e.Attrs["office"], e.Attrs["phone"]})
 		}
 	}
 	return list
 }
 
-// shows tells whether somebody may read an event. A unit reads its ticket; of other cases what it has said itself, and what was announced to it.
-func (c *course) shows(who Caller, e *event) bool {
-	return who.Staff || e.What != notified && e.Reach == nil && c.Kind == KindTicket || isAnnouncement(e.What) || e.origin() == c.here && e.Unit != "" && oneOf(e.Unit, who.Units...)
+// canRead reports whether the caller may read an event. Staff may read all events. A unit's user may read announcements
+// and the unit's own events. In a ticket, the user may also read all other events except records of sent notices and
+// delivery statuses.
+func (c *caseState) canRead(who Caller, e *event) bool {
+	return who.Staff || e.What != notified && e.Delivery == nil && c.Kind == KindTicket || isAnnouncement(e.What) ||
+		e.origin() == c.here && e.Unit != "" && oneOf(e.Unit, who.Units...)
 }
 
-// objections judges each event again by all that came before it, some of which its site may not have known.
-func (c *course) objections() map[string]*Refusal {
-	if c.Kind == KindRegister || !c.tree.Contains(c.here, c.Site) { // below a warning its proposals are not known
+// objections evaluates each event again against all earlier events, some of which its site may not have known, and
+// returns the refusals by event ID.
+func (c *caseState) objections() map[string]*Refusal {
+	// sites below a warning's issuer do not know its proposals
+	if c.Kind == KindRegister || !c.tree.Contains(c.here, c.Site) {
 		return nil
 	}
-	found, before := map[string]*Refusal{}, c.played
-	for i, e := range c.played.Events {
-		before.Events = c.played.Events[:i]
+	found := map[string]*Refusal{}
+	before := c.evalCase
+	for i, e := range c.evalCase.Events {
+		before.Events = c.evalCase.Events[:i]
 		if r := eval.Refuse(c.plan, c.calendar, before, e); r != nil {
-			found[e.ID] = c.translate(r)
+			found[e.ID] = c.fromPlanRefusal(r)
 		}
 	}
 	return found
 }
 
-// reachKey tells one result of a ticket's notice from the next.
-type reachKey struct{ sent, state string }
+// deliveryKey identifies one delivery status of a ticket's notice.
+type deliveryKey struct{ sent, state string }
 
-func (c *course) timeline(who Caller, tasks []task) []Line {
-	lines, objections, reach := []Line{}, c.objections(), reachKey{}
+func (c *caseState) timeline(who Caller, tasks []task) []Line {
+	lines := []Line{}
+	objections := c.objections()
+	lastStatus := deliveryKey{}
 	for _, e := range c.events {
-		amongReceivers := c.Kind.descends() && oneOf(e.What, confirmed, delivered, TaskDone, TaskReopened)
-		if amongReceivers || oneOf(e.What, drafted, verdictAsked) || e.What == notified && e.Text == "" || !c.shows(who, e) {
+		shownWithReceivers := c.Kind.isBroadcast() && oneOf(e.What, confirmed, delivered, TaskDone, TaskReopened)
+		if shownWithReceivers || oneOf(e.What, drafted, verdictAsked) || e.What == notified && e.Text == "" ||
+			!c.canRead(who, e) {
 			continue
 		}
 		l := Line{
-			ID: e.id(), At: e.At, Entered: e.act.At, Site: e.origin(), Who: e.Who, OfUnit: e.Unit != "", What: c.say("event", e.What), By: c.office(e.By),
-			To: c.offices(e.To), Said: map[string]Word{}, Text: e.Text, Stated: e.Stated, Corrected: e.corrected, Objection: objections[e.id()],
-			Unsigned: e.act.Unsigned,
+			ID:        e.id(),
+			At:        e.At,
+			Entered:   e.act.At,
+			Site:      e.origin(),
+			Who:       e.Who,
+			OfUnit:    e.Unit != "",
+			What:      c.localize("event", e.What),
+			By:        c.officeName(e.By),
+			To:        c.officeNames(e.To),
+			Attrs:     map[string]Word{},
+			Text:      e.Text,
+			DecidedBy: e.DecidedBy,
+			Corrected: e.corrected,
+			Objection: objections[e.id()],
+			Unsigned:  e.act.Unsigned,
 		}
-		if e.Reach != nil {
-			now := reachKey{e.Said["event"], e.Reach.State}
-			if l.What, l.Text = reachLines[now.state], ""; l.What == (Word{}) || now == reach {
+		// A delivery status is shown only if it is final and differs from the previous one.
+		if e.Delivery != nil {
+			status := deliveryKey{e.Attrs["event"], e.Delivery.State}
+			l.What = deliveryTexts[status.state]
+			l.Text = ""
+			if l.What == (Word{}) || status == lastStatus {
 				continue
 			}
-			reach = now
+			lastStatus = status
 		}
-		for key, v := range e.Said {
-			l.Said[key] = sayValue(c.plan, key, v)
+		for key, v := range e.Attrs {
+			l.Attrs[key] = localizeValue(c.plan, key, v)
 		}
-		if i := slices.IndexFunc(tasks, func(t task) bool { return oneOf(t.ID, e.Said["task"], stepPrefix+e.Said["step"]) }); i >= 0 {
-			l.Said["task"] = c.withOffice(tasks[i].Do)
+		if i := slices.IndexFunc(tasks, func(t task) bool {
+			return oneOf(t.ID, e.Attrs["task"], stepPrefix+e.Attrs["step"])
+		}); i >= 0 {
+			// The plan's task text may begin with a generic office, which is replaced with that office's actual name.
+			l.Attrs["task"] = c.renameLeadingOffice(tasks[i].Description)
 		}
 		lines = append(lines, l)
 	}
 	return lines
 }
 
-// show returns the case as somebody may see it. sites are those from this one down.
-func (c *course) show(who Caller, sites []identity.Site) View {
-	clocks, tasks := c.clocks(), c.tasks(c.unitOf(who))
+// show returns the view of the case for the caller. sites lists this site and all below it.
+func (c *caseState) show(who Caller, sites []identity.Site) View {
+	clocks := c.clocks()
+	tasks := c.tasks(c.unitOf(who))
 	v := View{
-		Row: c.row(clocks).shownTo(who), Now: c.now, Asset: c.Asset, Plan: nameOf(c.edition), Stages: c.stages(), Timeline: c.timeline(who, tasks), Files: c.files(who),
-		Indicators: c.Indicators, Offers: c.offers(who),
+		Row:        c.row(clocks).redactFor(who),
+		Now:        c.now,
+		Asset:      c.Asset,
+		Plan:       nameOf(c.edition),
+		Stages:     c.stages(),
+		Timeline:   c.timeline(who, tasks),
+		Files:      c.files(who),
+		Indicators: c.Indicators,
+		// Offers are the prefilled entries that the caller can submit next.
+		Offers: c.offers(who),
 	}
 	for _, k := range c.clocksOf(who, clocks) {
 		v.Clocks = append(v.Clocks, c.showClock(who, k))
@@ -230,7 +292,7 @@ func (c *course) show(who Caller, sites []identity.Site) View {
 	if a := c.announcement(); a != nil {
 		v.ConfirmBy = c.after(a.At, c.plan.Warning.Remind)
 	}
-	if c.Kind == KindPeriod || c.shows(who, c.opening()) {
+	if c.Kind == KindPeriod || c.canRead(who, c.opening()) {
 		v.Text = c.opening().Text
 	}
 	if !who.Staff && c.Kind == KindIncident {
@@ -240,34 +302,40 @@ func (c *course) show(who Caller, sites []identity.Site) View {
 		if t.Done.IsZero() {
 			t.Offer = c.offer(who, t.entry)
 		}
-		t.Do = c.withOffice(t.Do)
+		t.Description = c.renameLeadingOffice(t.Description)
 		v.Tasks = append(v.Tasks, t.Task)
 	}
-	if v.Reports = c.reports(who); who.Staff || c.Kind == KindTicket {
-		v.Path = c.path()
+	v.Reports = c.reports(who)
+	if who.Staff || c.Kind == KindTicket {
+		v.Path = c.attackPath()
 	}
 	if who.Staff {
-		c.showStaff(who, &v, sites)
+		c.addStaffDetails(who, &v, sites)
 	}
 	return v
 }
 
-func (c *course) showStaff(who Caller, v *View, sites []identity.Site) {
+func (c *caseState) addStaffDetails(who Caller, v *View, sites []identity.Site) {
 	v.Informant, v.Facts, v.Members, v.Receivers = c.opening().Informant, c.facts(), c.members(), c.receivers(sites)
-	v.InCharge, v.People, v.Vulnerabilities, v.Seal = c.inCharge(), c.confirmations(), c.vulnerabilities(), c.checkSeal()
+	v.InCharge, v.Confirmations, v.Vulnerabilities, v.Seal = c.inCharge(), c.confirmations(), c.vulnerabilities(),
+		c.checkSeal()
 	v.Summary = cmp.Or(c.last(Summarised), &event{}).Text
 	for _, network := range c.attackers() {
 		v.Attackers = append(v.Attackers, network.String())
 	}
-	v.Advice, v.Preview = advise(c.plan, c.tables(), v.Facts), c.preview
+	v.Advice, v.DeliveryPreview = advise(c.plan, c.levelTables(), v.Facts), c.deliveryPreview
 	if draft := c.last(PublicDrafted); draft != nil {
-		cleared := c.lastThat(func(e *event) bool { return e.What == PublicCleared && e.Said["event"] == draft.id() })
-		step := c.step(who, plan.Sign{Event: plan.Word(c.say("event", PublicCleared))}, cleared)
+		cleared := c.lastMatching(func(e *event) bool {
+			return e.What == PublicCleared && e.Attrs["event"] == draft.id()
+		})
+		// A plan.ApprovalStep is one approval step; here it is the approval of the text for the public.
+		step := c.showStep(who, plan.ApprovalStep{Event: plan.Word(c.localize("event", PublicCleared))}, cleared)
 		if cleared == nil {
-			step.Offer = c.offer(who, Entry{What: PublicCleared, Said: map[string]string{"event": draft.id()}})
+			step.Offer = c.offer(who, Entry{What: PublicCleared, Attrs: map[string]string{"event": draft.id()}})
 		}
 		v.Public = Public{draft.Text, draft.Who, &step}
 	}
+	// Approval chains and draft forms are shown only at the case's site and above it.
 	if !c.tree.Contains(c.here, c.Site) {
 		return
 	}
@@ -275,26 +343,32 @@ func (c *course) showStaff(who Caller, v *View, sites []identity.Site) {
 		v.Chains = append(v.Chains, c.showChain(who, ch))
 	}
 	for _, f := range c.forms() {
-		if c.end() == nil {
+		if c.closingEvent() == nil {
 			v.Forms = append(v.Forms, c.showForm(who, f, v.Clocks))
 		}
 	}
 }
 
-func (c *course) tables() []plan.Table {
+func (c *caseState) levelTables() []plan.Table {
 	if c.Kind == KindWarning {
 		return c.plan.Warning.Tables
 	}
 	return c.plan.Levels.Tables
 }
 
-// shownTo keeps from a unit how the offices have done, and whom they have reached.
-func (r Row) shownTo(who Caller) Row {
+// redactFor hides from a unit's user how the offices have performed and whom they have reached.
+func (r Row) redactFor(who Caller) Row {
 	if !who.Staff {
-		r.Reach, r.SourceIPs, r.TargetIPs, r.AssetNames = Reach{}, nil, nil, nil
+		r.Delivery = Delivery{}
+		r.SourceIPs = nil
+		r.TargetIPs = nil
+		r.AssetNames = nil
 	}
 	if !who.Staff && r.Kind != KindTicket {
-		r.Conduct, r.Urgent, r.Late, r.Groups = nil, nil, 0, nil
+		r.ReportingStats = nil
+		r.NextDeadline = nil
+		r.Late = 0
+		r.Groups = nil
 	}
 	return r
 }

@@ -15,103 +15,123 @@ func isAnnouncement(what string) bool {
 	return oneOf(what, warningIssued, warningRaised, warningLowered, warningCleared)
 }
 
-// announcement is what the sites below were last told, and are to confirm.
-func (c *course) announcement() *event {
+// announcement returns the latest event that was announced to the sites below, which they must confirm.
+func (c *caseState) announcement() *event {
 	if c.Kind == KindPeriod {
 		return c.first(opened)
 	}
-	return c.lastThat(func(e *event) bool { return isAnnouncement(e.What) })
+	return c.lastMatching(func(e *event) bool { return isAnnouncement(e.What) })
 }
 
-// proposal is the one that waits for a decision.
-func (c *course) proposal() *event {
+// proposal returns the proposal that awaits a decision, or nil.
+func (c *caseState) proposal() *event {
 	if p := c.last(warningProposed); follows(p, c.announcement()) {
 		return p
 	}
 	return nil
 }
 
-// colour is the one in force, or before that the one intended.
-func (c *course) colour() plan.Colour { return c.colourOf(cmp.Or(c.announcement(), c.proposal())) }
+// colour returns the colour in force or, before the warning is issued, the intended one.
+func (c *caseState) colour() plan.Colour { return c.colourOf(cmp.Or(c.announcement(), c.proposal())) }
 
-func (c *course) nextColour() plan.Colour { return c.colourOf(cmp.Or(c.proposal(), c.announcement())) }
+func (c *caseState) nextColour() plan.Colour {
+	return c.colourOf(cmp.Or(c.proposal(), c.announcement()))
+}
 
-func (c *course) colourOf(e *event) plan.Colour {
+func (c *caseState) colourOf(e *event) plan.Colour {
 	name := c.Colour
 	if e != nil {
-		name = e.Said["colour"]
+		name = e.Attrs["colour"]
 	}
 	colour, _ := c.plan.Colour(name)
 	return colour
 }
 
-// nextAnnouncement is what would follow from the proposal. To propose the colour in force is to propose its end.
-func (c *course) nextAnnouncement() string {
-	switch now, next := c.colour().Level, c.nextColour().Level; {
+// nextAnnouncement returns the announcement that would follow from the proposal. Proposing the colour in force means
+// proposing to clear the warning.
+func (c *caseState) nextAnnouncement() string {
+	// A lower Level is more severe.
+	switch current, next := c.colour().Level, c.nextColour().Level; {
 	case c.announcement() == nil:
 		return warningIssued
-	case next < now || c.proposal() == nil:
+	case next < current || c.proposal() == nil:
 		return warningRaised
-	case next > now:
+	case next > current:
 		return warningLowered
 	}
 	return warningCleared
 }
 
-func (c *course) refuseWarning(e *event) *Refusal {
-	if !c.Kind.descends() {
+// refuseWarning enforces the rules on announcing and confirming a warning or period. A lower Level is more severe.
+func (c *caseState) refuseWarning(e *event) *Refusal {
+	if !c.Kind.isBroadcast() {
 		return nil
 	}
 	a := c.announcement()
 	switch {
 	case a == nil && oneOf(e.What, warningRaised, warningLowered, warningCleared, confirmed, Reminded, TaskAdded):
-		return c.notBefore(warningIssued)
+		return c.refuseUntil(warningIssued)
 	case a != nil && oneOf(e.What, warningIssued, Dismissed):
 		return refusal("已经发布了", "it has been issued")
-	case e.What == warningRaised && c.colourOf(e).Level >= c.colour().Level, e.What == warningLowered && c.colourOf(e).Level <= c.colour().Level:
+	case e.What == warningRaised && c.colourOf(e).Level >= c.colour().Level,
+		e.What == warningLowered && c.colourOf(e).Level <= c.colour().Level:
 		return refusal("升级要更高的颜色，降级要更低的", "raising takes a graver colour, lowering a milder one")
-	case e.What == confirmed && e.Said["event"] != a.id():
+	case e.What == confirmed && e.Attrs["event"] != a.id():
 		return refusal("预警刚有变化，请再看一遍", "it has changed: read it again")
-	case e.What == confirmed && len(e.To) > 0 && e.Stated == "":
+	case e.What == confirmed && len(e.To) > 0 && e.DecidedBy == "":
 		return refusal("代为确认要写明对方是谁", "to confirm for others, state who gave their word")
 	case e.What == confirmed && len(e.To) == 0 && c.hasConfirmed(e.Who, e.Unit):
-		return again()
+		return alreadyDone()
 	}
 	return nil
 }
 
-// confirmation returns that of a unit of this site, or with "" the site's own.
-func (c *course) confirmation(unit string) *event {
+// confirmation returns the confirmation by a unit of this site, or by the site itself if unit is "".
+func (c *caseState) confirmation(unit string) *event {
 	a := c.announcement()
-	return c.lastThat(func(e *event) bool {
+	return c.lastMatching(func(e *event) bool {
 		own := e.Unit == unit && e.origin() == c.here && len(e.To) == 0
-		return e.What == confirmed && (own || oneOf(addressee{c.here, unit}, c.named(e)...)) && e.Said["event"] == a.id()
+		return e.What == confirmed && (own || oneOf(addressee{c.here, unit}, c.addresseesOf(e)...)) &&
+			e.Attrs["event"] == a.id()
 	})
 }
 
 const confirmClock = "confirm"
 
-// unconfirmed returns the clock of a unit, or of this site, that has yet to confirm.
-func (c *course) unconfirmed(unit string) []clock {
+// confirmationClocks returns the clock of a unit, or of this site, that has yet to confirm.
+func (c *caseState) confirmationClocks(unit string) []clock {
 	a := c.announcement()
-	if a == nil || c.end() != nil || !c.reaches(c.here) || unit == "" && c.here == c.Site || c.confirmation(unit) != nil {
+	// There is no deadline without an open announcement for this site, for the issuing site itself, or after the
+	// confirmation.
+	if a == nil || c.closingEvent() != nil || !c.isAddressedTo(c.here) || unit == "" && c.here == c.Site ||
+		c.confirmation(unit) != nil {
 		return nil
 	}
 	within := c.plan.Warning.Remind
-	k := c.clock(eval.Clock{
-		ID: confirmClock, What: plan.Word(c.say("event", confirmed)), After: a.What, Start: a.At, Due: plan.Due{At: c.after(a.At, within)}, Open: []string{""},
+	k := c.newClock(eval.Clock{
+		ID:         confirmClock,
+		Obligation: plan.Word(c.localize("event", confirmed)),
+		After:      a.What,
+		Start:      a.At,
+		Due:        plan.Due{At: c.after(a.At, within)},
+		// One unnamed outstanding receiver keeps the clock open.
+		Open: []string{""},
 	})
-	k.Within = saySpan(c.plan, within)
+	k.Within = localizeSpan(c.plan, within)
 	return []clock{k}
 }
 
-// warningChains returns the chain of the change that is under way, or else of the last one.
-func (c *course) warningChains() []chain {
+// warningChains returns the approval chain of the pending change, or else of the last one.
+func (c *caseState) warningChains() []chain {
 	past := c.all(warningIssued, warningRaised, warningLowered, warningCleared)
-	what, colour := c.nextAnnouncement(), c.nextColour()
+	what := c.nextAnnouncement()
+	colour := c.nextColour()
 	if n := len(past); n > 0 && c.proposal() == nil {
-		what, past = past[n-1].What, past[:n-1]
+		what = past[n-1].What
+		past = past[:n-1]
 	}
+	// Only steps taken after the previous announcement count. The more severe of the old and new colours selects the
+	// chain.
 	var since *event
 	level, facts := colour.Level, c.facts()
 	if n := len(past); n > 0 {
@@ -119,24 +139,32 @@ func (c *course) warningChains() []chain {
 		level = min(level, c.colourOf(since).Level)
 	}
 	for i, rule := range c.plan.Warning.Chains {
-		if !oneOf(level, rule.Levels...) || slices.ContainsFunc(rule.If, func(cond plan.Cond) bool { return !cond.Holds(cmp.Or(facts[cond.Key], "false")) }) {
+		if !oneOf(level, rule.Levels...) ||
+			slices.ContainsFunc(rule.If, func(cond plan.Cond) bool {
+				return !cond.Holds(cmp.Or(facts[cond.Key], "false"))
+			}) {
 			continue
 		}
-		ch := chain{Chain: &c.plan.Warning.Chains[i], subject: c.say("event", what), said: map[string]string{"colour": colour.EN}}
+		ch := chain{
+			Chain:   &c.plan.Warning.Chains[i],
+			subject: c.localize("event", what),
+			attrs:   map[string]string{"colour": colour.EN},
+		}
 		for _, s := range rule.Steps {
 			if s.Event.EN == warningIssued {
 				s.Event = plan.Word(ch.subject)
 			}
 			ch.steps = append(ch.steps, s)
-			ch.taken = append(ch.taken, c.lastThat(func(e *event) bool { return e.What == s.Event.EN && follows(e, since) }))
+			ch.taken = append(ch.taken,
+				c.lastMatching(func(e *event) bool { return e.What == s.Event.EN && follows(e, since) }))
 		}
 		return []chain{ch}
 	}
 	return nil
 }
 
-// issuer is the role that announces the next colour.
-func (c *course) issuer() string {
+// issuer returns the role that announces the next colour.
+func (c *caseState) issuer() string {
 	for _, ch := range c.warningChains() {
 		for _, s := range ch.steps {
 			if isAnnouncement(s.Event.EN) {
@@ -147,48 +175,56 @@ func (c *course) issuer() string {
 	return ""
 }
 
-// warningEntries lists what can be done about a warning or period at this site.
-func (c *course) warningEntries(who Caller) (list []Entry) {
+// warningEntries lists the entries that are possible for a warning or period at this site.
+func (c *caseState) warningEntries(who Caller) (list []Entry) {
 	a := c.announcement()
 	if a == nil {
 		if len(c.warningChains()) == 0 {
 			list = append(list, Entry{What: warningIssued})
 		}
-		if c.first(verdictAsked) == nil { // else it is offered with its result
+		if c.first(verdictAsked) == nil { // otherwise offers lists it, with its result
 			list = append(list, Entry{What: assessed})
 		}
 		return append(list, Entry{What: Dismissed})
 	}
 	if (c.tree.Above(c.Site, c.here) || !who.Staff) && !c.hasConfirmed(who.Person, c.unitOf(who)) {
-		list = append(list, Entry{What: confirmed, Said: map[string]string{"event": a.id()}})
+		list = append(list, Entry{What: confirmed, Attrs: map[string]string{"event": a.id()}})
 	}
 	if !who.Staff {
 		return list
 	}
-	if list = append(list, Entry{What: Reminded}); !c.tree.Contains(c.here, c.Site) {
+	list = append(list, Entry{What: Reminded})
+	if !c.tree.Contains(c.here, c.Site) {
 		return list
 	}
 	list = append(list, Entry{What: warningProposed}, Entry{What: warningCleared}, Entry{What: closed})
 	for _, colour := range c.plan.Warning.Colours {
-		if what := map[plan.Level]string{-1: warningRaised, 1: warningLowered}[colour.Level-c.colour().Level]; what != "" {
+		// Offer the colours that are one level more severe (-1) or less severe (1) than the current one.
+		if what := map[plan.Level]string{
+			-1: warningRaised,
+			1:  warningLowered,
+		}[colour.Level-c.colour().Level]; what != "" {
 			if c.proposal() != nil && what == c.nextAnnouncement() {
 				colour = c.nextColour()
 			}
-			list = append(list, Entry{What: what, Said: map[string]string{"colour": colour.EN}})
+			list = append(list, Entry{What: what, Attrs: map[string]string{"colour": colour.EN}})
 		}
 	}
 	return list
 }
 
-// reaches tells whether a warning or period is for a site. Those on the way to a target have it too.
-func (c *course) reaches(site identity.Site) bool {
+// isAddressedTo reports whether a warning or period is for a site. Sites on the path to a target are included.
+func (c *caseState) isAddressedTo(site identity.Site) bool {
 	return c.tree.Contains(c.Site, site) &&
-		(len(c.Targets) == 0 || slices.ContainsFunc(c.Targets, func(t identity.Site) bool { return c.tree.Contains(t, site) || c.tree.Contains(site, t) }))
+		(len(c.Targets) == 0 ||
+			slices.ContainsFunc(c.Targets, func(s identity.Site) bool {
+				return c.tree.Contains(s, site) || c.tree.Contains(site, s)
+			}))
 }
 
-// concerns tells whether a site shows the case at all.
-func (c *course) concerns(site identity.Site) bool {
-	return c.tree.Carried(site, c.Site) || c.reaches(site)
+// concerns reports whether a site shows the case at all.
+func (c *caseState) concerns(site identity.Site) bool {
+	return c.tree.Carried(site, c.Site) || c.isAddressedTo(site)
 }
 
 // addressee is a site, or a unit of it.
@@ -197,8 +233,8 @@ type addressee struct {
 	unit string
 }
 
-// named returns whom a confirmation or reminder is about: sites below its own, and units of its own.
-func (c *course) named(e *event) (list []addressee) {
+// addresseesOf returns the targets of a confirmation or reminder: sites below its origin, and units of its origin.
+func (c *caseState) addresseesOf(e *event) (list []addressee) {
 	for _, to := range e.To {
 		list = append(list, addressee{e.origin(), to})
 		if c.wasAbove(e.origin(), identity.Site(to)) {
@@ -208,15 +244,15 @@ func (c *course) named(e *event) (list []addressee) {
 	return list
 }
 
-// receivers says how far the last announcement has got at some sites, and at all that have answered.
-func (c *course) receivers(sites []identity.Site) (list []Receiver) {
+// receivers returns the status of the last announcement at the given sites, and at all sites that have answered.
+func (c *caseState) receivers(sites []identity.Site) (list []Receiver) {
 	a := c.announcement()
 	if a == nil {
 		return nil
 	}
 	all := map[addressee]*Receiver{}
 	add := func(site identity.Site, u Unit, at time.Time) {
-		if c.reaches(site) && (site != c.Site || u.ID != "") {
+		if c.isAddressedTo(site) && (site != c.Site || u.ID != "") {
 			all[addressee{site, u.ID}] = &Receiver{Site: site, Unit: u, Delivered: at}
 		}
 	}
@@ -224,7 +260,7 @@ func (c *course) receivers(sites []identity.Site) (list []Receiver) {
 		add(site, Unit{}, time.Time{})
 	}
 	for _, e := range c.all(delivered) {
-		if e.Said["event"] == a.id() {
+		if e.Attrs["event"] == a.id() {
 			add(e.origin(), Unit{}, e.At)
 			for _, u := range e.Units {
 				add(e.origin(), u, e.At)
@@ -232,61 +268,74 @@ func (c *course) receivers(sites []identity.Site) (list []Receiver) {
 		}
 	}
 	for _, e := range c.all(confirmed, Reminded, TaskDone, TaskReopened) {
-		about := c.named(e)
+		affected := c.addresseesOf(e)
 		switch own := (addressee{e.origin(), e.Unit}); {
-		case oneOf(e.What, confirmed, Reminded) && e.Said["event"] != a.id():
+		case oneOf(e.What, confirmed, Reminded) && e.Attrs["event"] != a.id():
 			continue
-		case len(about) > 0:
+		// The event names its targets. Otherwise a reminder applies to all receivers, and any other event to its
+		// sender.
+		case len(affected) > 0:
 		case e.What == Reminded:
-			about = slices.Collect(maps.Keys(all))
+			affected = slices.Collect(maps.Keys(all))
 		default:
-			if about = append(about, own); all[own] == nil { // a unit that the directory does not have
+			affected = append(affected, own)
+			if all[own] == nil { // a unit that the directory does not have
 				add(own.site, Unit{own.unit, own.unit}, e.At)
 			}
 		}
-		for _, key := range about {
+		for _, key := range affected {
 			if r := all[key]; r != nil && c.tree.Carried(e.origin(), key.site) {
-				r.note(e)
+				r.apply(e)
 			}
 		}
 	}
 	for _, r := range all {
 		list = append(list, *r)
 	}
-	slices.SortFunc(list, func(a, b Receiver) int { return cmp.Or(cmp.Compare(a.Site, b.Site), cmp.Compare(a.Unit.ID, b.Unit.ID)) })
+	slices.SortFunc(list, func(a, b Receiver) int {
+		return cmp.Or(cmp.Compare(a.Site, b.Site), cmp.Compare(a.Unit.ID, b.Unit.ID))
+	})
 	return list
 }
 
-// remindersShown bounds those of one receiver: a single event reminds thousands.
+// remindersShown bounds the reminders listed per receiver, because a single event can remind thousands.
 const remindersShown = 20
 
-func (r *Receiver) note(e *event) {
+func (r *Receiver) apply(e *event) {
 	switch {
 	case oneOf(e.What, TaskDone, TaskReopened):
-		if r.Done = slices.DeleteFunc(r.Done, func(id string) bool { return id == e.Said["task"] }); e.What == TaskDone {
-			r.Done = append(r.Done, e.Said["task"])
+		r.Done = slices.DeleteFunc(r.Done, func(id string) bool { return id == e.Attrs["task"] })
+		if e.What == TaskDone {
+			r.Done = append(r.Done, e.Attrs["task"])
 		}
+	// Reminders and confirmations after the first confirmation are ignored.
 	case !r.Confirmed.IsZero():
 	case e.What == Reminded:
 		r.Reminded = append(r.Reminded[max(0, len(r.Reminded)+1-remindersShown):], e.At)
-	case e.Stated != "":
-		r.Confirmed, r.Who, r.Via = e.At, e.Stated, cmp.Or(e.Said["via"], byPhone)
+	// The confirmation was recorded on behalf of another person.
+	case e.DecidedBy != "":
+		r.Confirmed = e.At
+		r.Who = e.DecidedBy
+		r.Via = cmp.Or(e.Attrs["via"], byPhone)
 	default:
-		r.Confirmed, r.Who = e.At, cmp.Or(e.Who.Full, e.Who.Name)
+		r.Confirmed = e.At
+		r.Who = cmp.Or(e.Who.FullName, e.Who.Name)
 	}
 }
 
-// Addressee is a person to whom a notice has gone: one of the directory, an account, or both.
+// Addressee is a recipient of a notice: a person in the directory, an account, or both.
 type Addressee struct {
 	ID, Account string
 	Name, Unit  string
 }
 
-// code is how a confirmation by telephone names the person. No site's code and no unit's ID begins so.
+// code returns the name by which a confirmation by telephone refers to the person. No site code or unit ID begins with
+// "@".
 func (a Addressee) code() string { return "@" + cmp.Or(a.ID, a.Account) }
 
-// Confirmation says whether one person has confirmed the last announcement.
+// Confirmation records whether one person has confirmed the last announcement.
 type Confirmation struct {
+	// Code is the value to put in Entry.To when recording this person's confirmation by telephone.
 	Code      string    `json:"code" doc:"for to of a confirmation by telephone"`
 	Name      string    `json:"name"`
 	Unit      string    `json:"unit,omitempty" doc:"its name; absent: the site's staff"`
@@ -296,67 +345,79 @@ type Confirmation struct {
 	addressee Addressee
 }
 
-// ownConfirmations returns those of the last announcement that were entered at this site.
-func (c *course) ownConfirmations() []*event {
+// ownConfirmations returns the confirmations of the last announcement that were entered at this site.
+func (c *caseState) ownConfirmations() []*event {
 	id := c.announcement().id()
-	return slices.DeleteFunc(c.all(confirmed), func(e *event) bool { return e.origin() != c.here || e.Said["event"] != id })
+	return slices.DeleteFunc(c.all(confirmed), func(e *event) bool {
+		return e.origin() != c.here || e.Attrs["event"] != id
+	})
 }
 
-// hasConfirmed tells whether a person has, for a unit or with "" for the site.
-func (c *course) hasConfirmed(who Person, unit string) bool {
+// hasConfirmed reports whether a person has confirmed the last announcement for a unit, or for the site if unit is "".
+func (c *caseState) hasConfirmed(who Person, unit string) bool {
 	id := c.announcement().id()
-	return c.lastThat(func(e *event) bool {
-		return e.What == confirmed && e.Who.Name == who.Name && e.Unit == unit && len(e.To) == 0 && e.origin() == c.here && e.Said["event"] == id
+	return c.lastMatching(func(e *event) bool {
+		return e.What == confirmed && e.Who.Name == who.Name && e.Unit == unit && len(e.To) == 0 &&
+			e.origin() == c.here && e.Attrs["event"] == id
 	}) != nil
 }
 
-// confirmations lists who was notified of the last announcement at this site, and who else has confirmed it here.
-func (c *course) confirmations() (list []Confirmation) {
+// confirmations lists the people who were notified of the last announcement at this site, and any others who have
+// confirmed it here.
+func (c *caseState) confirmations() (list []Confirmation) {
 	a := c.announcement()
-	if a == nil || c.notified == nil {
+	if a == nil || c.noticeRecipients == nil {
 		return nil
 	}
-	people, _ := c.notified(c.number + "/news/" + a.id()) // without them, those who have confirmed are still shown
-	byCode, byAccount := map[string]int{}, map[string]int{}
-	add := func(p Addressee) int {
-		if _, twice := byCode[p.code()]; !twice {
-			byCode[p.code()] = len(list)
-			list = append(list, Confirmation{Code: p.code(), Name: p.Name, Unit: p.Unit, addressee: p})
+	// on error, the people who have confirmed are still shown
+	people, _ := c.noticeRecipients(c.number + "/news/" + a.id())
+	byCode := map[string]int{}
+	byAccount := map[string]int{}
+	add := func(addressee Addressee) int {
+		if _, seen := byCode[addressee.code()]; !seen {
+			byCode[addressee.code()] = len(list)
+			list = append(list, Confirmation{
+				Code:      addressee.code(),
+				Name:      addressee.Name,
+				Unit:      addressee.Unit,
+				addressee: addressee,
+			})
 		}
-		if p.Account != "" {
-			byAccount[p.Account] = byCode[p.code()]
+		if addressee.Account != "" {
+			byAccount[addressee.Account] = byCode[addressee.code()]
 		}
-		return byCode[p.code()]
+		return byCode[addressee.code()]
 	}
 	for _, p := range people {
 		add(p)
 	}
-	note := func(i int, at time.Time, via string) {
+	markConfirmed := func(i int, at time.Time, via string) {
 		if list[i].Confirmed.IsZero() {
-			list[i].Confirmed, list[i].Via = at, via
+			list[i].Confirmed = at
+			list[i].Via = via
 		}
 	}
 	units := c.directory.Units(c.here)
 	for _, e := range c.ownConfirmations() {
 		for _, to := range e.To {
 			if i, ok := byCode[to]; ok {
-				note(i, e.At, cmp.Or(e.Said["via"], byPhone))
+				markConfirmed(i, e.At, cmp.Or(e.Attrs["via"], byPhone))
 			}
 		}
 		if len(e.To) == 0 {
 			i, ok := byAccount[e.Who.Name]
 			if !ok {
 				unit, _ := findUnit(units, e.Unit)
-				i = add(Addressee{Account: e.Who.Name, Name: cmp.Or(e.Who.Full, e.Who.Name), Unit: unit.Name})
+				i = add(Addressee{Account: e.Who.Name, Name: cmp.Or(e.Who.FullName, e.Who.Name), Unit: unit.Name})
 			}
-			note(i, e.At, "")
+			markConfirmed(i, e.At, "")
 		}
 	}
 	return list
 }
 
-// silent returns who was notified and has not confirmed.
-func (c *course) silent() (list []Addressee) {
+// unconfirmedPeople returns the people who were notified and have not confirmed.
+func (c *caseState) unconfirmedPeople() (list []Addressee) {
 	for _, p := range c.confirmations() {
 		if p.Confirmed.IsZero() {
 			list = append(list, p.addressee)

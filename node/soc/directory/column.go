@@ -12,27 +12,41 @@ import (
 	"unicode/utf8"
 
 	"fengsui/analyze/document"
+	"fengsui/node/api/enum"
 	"fengsui/node/soc/plan"
 	"fengsui/node/storage/docstore"
 )
 
 const (
-	lettersMax = 64 // of one value
-	valuesMax  = 32 // of one list
-	yes, no    = "yes", "no"
+	maxValueRunes = 64 // per value
+	maxListValues = 32 // per list
+	yes, no       = "yes", "no"
 )
 
-// Fault is what is wrong with an entry.
-type Fault struct {
-	Sheet  string `json:"sheet,omitempty" doc:"of a workbook with rows on several"`
-	Row    int    `json:"row,omitempty" doc:"as a spreadsheet counts"`
-	Column string `json:"column" doc:"empty: the row as a whole"`
-	Value  string `json:"value,omitempty"`
-	Code   string `json:"code" enum:"missing,long,malformed,unknown,twice,circle,conflict,unreadable" doc:"conflict: the row would turn an entry into a different thing; unreadable: an error value or a stray quote"`
-	Text   string `json:"text"`
+// FaultCode is the kind of a Fault.
+type FaultCode = enum.String[faultCodes]
+
+type faultCodes struct{}
+
+// Values implements enum.List.
+func (faultCodes) Values() []string {
+	return []string{
+		// "twice" means a duplicate, and "circle" a circular reference.
+		"missing", "long", "malformed", "unknown", "twice", "circle", "conflict", "unreadable",
+	}
 }
 
-func faultf(column, value, code, format string, args ...any) *Fault {
+// Fault is a validation error of an entry.
+type Fault struct {
+	Sheet  string    `json:"sheet,omitempty" doc:"of a workbook with rows on several"`
+	Row    int       `json:"row,omitempty" doc:"as a spreadsheet counts"`
+	Column string    `json:"column" doc:"empty: the row as a whole"`
+	Value  string    `json:"value,omitempty"`
+	Code   FaultCode `json:"code" doc:"conflict: the row would turn an entry into a different thing; unreadable: an error value or a stray quote"`
+	Text   string    `json:"text"`
+}
+
+func faultf(column, value string, code FaultCode, format string, args ...any) *Fault {
 	return &Fault{Column: column, Value: fmt.Sprintf("%.80s", value), Code: code, Text: fmt.Sprintf(format, args...)}
 }
 
@@ -44,7 +58,7 @@ func (f *Fault) Error() string {
 	return f.Column + ": " + f.Text
 }
 
-// Unwrap makes it one of the document store's errors.
+// Unwrap returns docstore.ErrInvalid.
 func (f *Fault) Unwrap() error { return docstore.ErrInvalid }
 
 // column is one field of one entry.
@@ -54,22 +68,23 @@ type column struct {
 	format
 }
 
-// format says what a column takes.
+// format describes the values that a column accepts.
 type format struct {
-	required bool
-	refers   bool                                         // to something that must exist
-	want     string                                       // for errors
-	tidy     func(cell string) string                     // repairs the cell of a table before it is parsed; nil: tidyText
-	parse    func(k *known, text string) string           // what is stored; "" when the text will not do
-	show     func(k *known, value string, zh bool) string // the reverse; nil: as stored
+	required    bool
+	isReference bool   // the value names something that must exist
+	want        string // the expected form, for error messages
+	// cleans a table cell before parsing; nil means normalizeText
+	normalize func(cell string) string
+	parse     func(refs *references, text string) string           // returns the stored form, or "" for invalid text
+	display   func(refs *references, value string, zh bool) string // the reverse of parse; nil shows the stored form
 }
 
-// known is what entries may refer to.
-type known struct {
+// references holds everything that entries may refer to: other entries, plan roles and accounts.
+type references struct {
 	*View
 	plan      *plan.Plan
 	accounts  []string
-	unitNames map[string]string // IDs by matchName; "" for a name that two have
+	unitNames map[string]string // IDs by matchName; "" for an ambiguous name
 }
 
 func (c column) values() []string {
@@ -86,25 +101,26 @@ func (c column) values() []string {
 	return []string{no}
 }
 
-// set checks texts and stores what they stand for.
-func (c column) set(k *known, texts []string) *Fault {
+// set validates texts and stores their parsed values in the field.
+func (c column) set(refs *references, texts []string) *Fault {
 	var values []string
 	for _, text := range texts {
 		value := strings.TrimSpace(text)
 		if value == "" {
 			continue
 		}
-		if utf8.RuneCountInString(value) > lettersMax || len(texts) > valuesMax {
-			return faultf(c.name, text, "long", "at most %d letters, and %d values in a list", lettersMax, valuesMax)
+		if utf8.RuneCountInString(value) > maxValueRunes || len(texts) > maxListValues {
+			return faultf(c.name, text, "long", "at most %d letters, and %d values in a list", maxValueRunes,
+				maxListValues)
 		}
 		if !utf8.ValidString(value) || strings.ContainsFunc(value, unicode.IsControl) {
 			return faultf(c.name, text, "malformed", "%q is not one line of text", text)
 		}
 		if c.parse != nil {
-			value = c.parse(k, value)
+			value = c.parse(refs, value)
 		}
 		switch {
-		case value == "" && c.refers:
+		case value == "" && c.isReference:
 			return faultf(c.name, text, "unknown", "%q is not %s", text, c.want)
 		case value == "":
 			return faultf(c.name, text, "malformed", "%q is not %s", text, c.want)
@@ -126,69 +142,74 @@ func (c column) set(k *known, texts []string) *Fault {
 	return nil
 }
 
-// read is set for the cell of a table.
-func (c column) read(k *known, cell string) *Fault {
-	tidy, parse, stored := c.tidy, c.parse, c.values()
-	if tidy == nil {
-		tidy = tidyText
+// setFromCell normalizes a table cell, splits it if the field is a list, and calls set.
+func (c column) setFromCell(refs *references, cell string) *Fault {
+	normalize := c.normalize
+	parse := c.parse
+	stored := c.values()
+	if normalize == nil {
+		normalize = normalizeText
 	}
-	c.parse = func(k *known, text string) string {
-		if parse == nil && slices.Contains(stored, text) { // an export imports as no change
+	c.parse = func(refs *references, text string) string {
+		if parse == nil && slices.Contains(stored, text) { // re-importing an export changes nothing
 			return text
 		}
-		if text = tidy(text); parse == nil || text == "" {
+		text = normalize(text)
+		if parse == nil || text == "" {
 			return text
 		}
-		return parse(k, text)
+		return parse(refs, text)
 	}
 	if _, list := c.field.(*[]string); list {
-		return c.set(k, strings.FieldsFunc(cell, func(r rune) bool { return strings.ContainsRune(";；,，、\n", r) }))
+		return c.set(refs, strings.FieldsFunc(cell, func(r rune) bool { return strings.ContainsRune(";；,，、\n", r) }))
 	}
-	if parse == nil && c.name != "name" || c.name == "phone" { // wrapped text; two lines of a name may be two entries
+	// A line break is wrapped text in a phone number or in free text. In a name it is not replaced, because two lines
+	// may be two entries.
+	if parse == nil && c.name != "name" || c.name == "phone" {
 		cell = strings.ReplaceAll(cell, "\n", " ")
 	}
-	return c.set(k, []string{cell})
+	return c.set(refs, []string{cell})
 }
 
-// learn lets later rows name an entry.
-func (k *known) learn(e Entry) {
-	k.View.learn(e)
+// addEntry lets later rows refer to e.
+func (r *references) addEntry(e Entry) {
+	r.View.indexEntry(e)
 	if u, ok := e.(*Unit); ok {
-		k.learnName(u)
+		r.addUnitName(u)
 	}
 }
 
-func (k *known) learnName(u *Unit) {
+func (r *references) addUnitName(u *Unit) {
 	name := matchName(u.Name)
-	if other, taken := k.unitNames[name]; taken && other != u.ID {
-		k.unitNames[name] = ""
+	if other, taken := r.unitNames[name]; taken && other != u.ID {
+		r.unitNames[name] = ""
 	} else if name != "" {
-		k.unitNames[name] = u.ID
+		r.unitNames[name] = u.ID
 	}
 }
 
-// cell is the reverse of read.
-func (c column) cell(k *known, zh bool) string {
+// formatCell is the reverse of setFromCell.
+func (c column) formatCell(refs *references, zh bool) string {
 	values := slices.Clone(c.values())
 	for i, v := range values {
-		if c.show != nil && v != "" {
-			values[i] = c.show(k, v, zh)
+		if c.display != nil && v != "" {
+			values[i] = c.display(refs, v, zh)
 		}
 	}
 	return strings.Join(values, "; ")
 }
 
-// oneOf takes pairs of a stored word and its Chinese.
+// oneOf returns an enum format. The arguments are pairs of a stored value and its Chinese label.
 func oneOf(pairs ...string) format {
 	return format{
-		want: "one of " + strings.Join(pairs, ", "), tidy: tidyChoice,
-		parse: func(_ *known, text string) string {
+		want: "one of " + strings.Join(pairs, ", "), normalize: normalizeChoice,
+		parse: func(_ *references, text string) string {
 			if i := slices.Index(pairs, strings.ToLower(text)); i >= 0 {
 				return pairs[i-i%2]
 			}
 			return ""
 		},
-		show: func(_ *known, value string, zh bool) string {
+		display: func(_ *references, value string, zh bool) string {
 			if i := slices.Index(pairs, value); zh && i%2 == 0 {
 				return pairs[i+1]
 			}
@@ -198,64 +219,90 @@ func oneOf(pairs ...string) format {
 }
 
 var (
-	idForm    = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9-]{0,31}$`)
-	phoneForm = regexp.MustCompile(`^\+?[0-9][0-9-]{2,23}$`)
+	idPattern    = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9-]{0,31}$`)
+	phonePattern = regexp.MustCompile(`^\+?[0-9][0-9-]{2,23}$`)
 
-	free     = format{}
+	freeText = format{}
 	required = format{required: true}
-	// Names of two characters are padded to the width of three.
-	fullName = format{required: true, tidy: document.FoldName}
+	// fullName removes spaces, because people pad two-character names to the width of three.
+	fullName = format{required: true, normalize: document.FoldName}
 
-	phone = format{want: "one number that can be called, like 13800138000 or 020-83123456-801", tidy: onePhone, parse: func(_ *known, text string) string {
-		if phoneForm.MatchString(text) { // as earlier releases have stored and filed it
+	phone = format{
+		want:      "one number that can be called, like 13800138000 or 020-83123456-801",
+		normalize: normalizePhone,
+		parse: func(_ *references, text string) string {
+			if phonePattern.MatchString(text) { // the form that earlier releases stored and filed
+				return text
+			}
+			return normalizePhone(text)
+		},
+	}
+
+	login = format{
+		want:      "a business system and an account, such as benefits:li.na",
+		normalize: document.Fold,
+		parse: func(_ *references, text string) string {
+			if system, account, _ := strings.Cut(text, ":"); system == "" || account == "" {
+				return ""
+			}
+			return strings.ToLower(text)
+		},
+	}
+
+	mailbox = format{
+		want:      "one mail address",
+		normalize: normalizeMail,
+		parse: func(_ *references, text string) string {
+			if a, err := mail.ParseAddress(text); err != nil || a.Address != text {
+				return ""
+			}
 			return text
-		}
-		return onePhone(text)
-	}}
+		},
+	}
 
-	login = format{want: "a business system and an account, such as benefits:li.na", tidy: document.Fold, parse: func(_ *known, text string) string {
-		if system, account, _ := strings.Cut(text, ":"); system == "" || account == "" {
+	address = format{
+		required:  true,
+		want:      "an address like 10.20.6.11",
+		normalize: normalizeAddress,
+		parse: func(_ *references, text string) string {
+			if a, err := netip.ParseAddr(text); err == nil && a.Zone() == "" {
+				return a.Unmap().String()
+			}
 			return ""
-		}
-		return strings.ToLower(text)
-	}}
+		},
+	}
 
-	mailbox = format{want: "one mail address", tidy: tidyMail, parse: func(_ *known, text string) string {
-		if a, err := mail.ParseAddress(text); err != nil || a.Address != text {
+	network = format{
+		want:      "a network like 10.20.0.0/16",
+		normalize: normalizeNetwork,
+		parse: func(_ *references, text string) string {
+			if p, err := netip.ParsePrefix(text); err == nil {
+				return p.Masked().String()
+			}
 			return ""
-		}
-		return text
-	}}
+		},
+	}
 
-	address = format{required: true, want: "an address like 10.20.6.11", tidy: tidyAddress, parse: func(_ *known, text string) string {
-		if a, err := netip.ParseAddr(text); err == nil && a.Zone() == "" {
-			return a.Unmap().String()
-		}
-		return ""
-	}}
-
-	network = format{want: "a network like 10.20.0.0/16", tidy: tidyNetwork, parse: func(_ *known, text string) string {
-		if p, err := netip.ParsePrefix(text); err == nil {
-			return p.Masked().String()
-		}
-		return ""
-	}}
-
-	accountName = format{refers: true, want: "an account of this site", tidy: document.Fold, parse: func(k *known, text string) string {
-		if slices.Contains(k.accounts, text) {
-			return text
-		}
-		return ""
-	}}
+	accountName = format{
+		isReference: true,
+		want:        "an account of this site",
+		normalize:   document.Fold,
+		parse: func(refs *references, text string) string {
+			if slices.Contains(refs.accounts, text) {
+				return text
+			}
+			return ""
+		},
+	}
 
 	roleName = format{
-		refers: true, want: "a role of the plan",
-		parse: func(k *known, text string) string {
-			role, _ := k.plan.Role(text)
+		isReference: true, want: "a role of the plan",
+		parse: func(refs *references, text string) string {
+			role, _ := refs.plan.Role(text)
 			return role.EN
 		},
-		show: func(k *known, value string, zh bool) string {
-			if role, ok := k.plan.Role(value); ok && zh {
+		display: func(refs *references, value string, zh bool) string {
+			if role, ok := refs.plan.Role(value); ok && zh {
 				return role.ZH
 			}
 			return value
@@ -263,26 +310,26 @@ var (
 	}
 
 	unitName = format{
-		refers: true, want: "a unit of the directory",
-		parse: func(k *known, text string) string {
-			if u := k.Unit(text); u != nil {
+		isReference: true, want: "a unit of the directory",
+		parse: func(refs *references, text string) string {
+			if u := refs.Unit(text); u != nil {
 				return u.ID
 			}
-			return k.unitNames[matchName(text)]
+			return refs.unitNames[matchName(text)]
 		},
-		show: func(k *known, id string, _ bool) string { return k.UnitName(id) },
+		display: func(refs *references, id string, _ bool) string { return refs.UnitName(id) },
 	}
 
 	personName = format{
-		refers: true, want: "one person of the directory (of namesakes, give the id)",
-		parse: func(k *known, text string) string {
-			if p := cmp.Or(k.Person(text), k.Person(document.FoldName(text))); p != nil {
+		isReference: true, want: "one person of the directory (of namesakes, give the id)",
+		parse: func(refs *references, text string) string {
+			if p := cmp.Or(refs.Person(text), refs.Person(document.FoldName(text))); p != nil {
 				return p.ID
 			}
 			return ""
 		},
-		show: func(k *known, id string, _ bool) string {
-			if p := k.Person(id); p != nil && k.Person(p.Name) == p {
+		display: func(refs *references, id string, _ bool) string {
+			if p := refs.Person(id); p != nil && refs.Person(p.Name) == p {
 				return p.Name
 			}
 			return id

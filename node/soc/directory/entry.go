@@ -10,31 +10,36 @@ import (
 // Unit is an organisation, or an office within one.
 type Unit struct {
 	docstore.Head
-	Name     string   `json:"name"`
-	Parent   string   `json:"parent,omitempty" doc:"the unit of which it is an office"`
+	Name   string `json:"name"`
+	Parent string `json:"parent,omitempty" doc:"the unit of which it is an office"`
+	// Roles lists the unit's roles in the site's emergency plan, by their English names. All of its people act in them.
 	Roles    []string `json:"roles,omitempty" doc:"what it is in the plan, by the English names; all its people act in these"`
 	Networks []string `json:"networks,omitempty" doc:"addresses that are its own"`
 	Group    string   `json:"group,omitempty" doc:"a group of accounts whose members belong to it"`
 }
 
-// Person is somebody who can be reached, with or without an account.
+// Person is a contact, with or without an account.
 type Person struct {
 	docstore.Head
-	Name     string    `json:"name"`
-	Unit     string    `json:"unit,omitempty"`
-	Title    string    `json:"title,omitempty"`
-	Phone    string    `json:"phone,omitempty"`
-	Mail     string    `json:"mail,omitempty"`
-	Language string    `json:"language,omitempty" enum:",zh,en" doc:"of messages; Chinese without it"`
-	Account  string    `json:"account,omitempty" doc:"the name with which the person logs in"`
-	Logins   []string  `json:"logins,omitempty" doc:"in business systems, each as system:account"`
-	Roles    []string  `json:"roles,omitempty" doc:"of the plan, held in person"`
-	Filed    string    `json:"filed,omitempty" enum:",leader,responder" doc:"as what the person is filed with the sites above (备案); others stay unknown there"`
-	Deputy   string    `json:"deputy,omitempty" doc:"is called when the person does not answer, and acts while the person is away"`
-	Back     time.Time `json:"back,omitzero" doc:"away until then"`
+	Name     string   `json:"name"`
+	Unit     string   `json:"unit,omitempty"`
+	Title    string   `json:"title,omitempty"`
+	Phone    string   `json:"phone,omitempty"`
+	Mail     string   `json:"mail,omitempty"`
+	Language string   `json:"language,omitempty" enum:",zh,en" doc:"of messages; Chinese without it"`
+	Account  string   `json:"account,omitempty" doc:"the name with which the person logs in"`
+	Logins   []string `json:"logins,omitempty" doc:"in business systems, each as system:account"`
+	// Roles lists the roles in the emergency plan that the person holds directly, not through the unit.
+	Roles []string `json:"roles,omitempty" doc:"of the plan, held in person"`
+	// FiledRole is the role in which the person is reported to the sites above. A person without one is not reported.
+	FiledRole string `json:"filed,omitempty" enum:",leader,responder" doc:"as what the person is filed with the sites above (备案); others stay unknown there"`
+	// Deputy is the ID of the person who is called if this one does not answer, and who acts during an absence.
+	Deputy string `json:"deputy,omitempty" doc:"is called when the person does not answer, and acts while the person is away"`
+	// AwayUntil is the time at which an absent person returns.
+	AwayUntil time.Time `json:"back,omitzero" doc:"away until then"`
 }
 
-// As what a person is filed.
+// Values of Person.FiledRole: the role in which a person is registered with the sites above.
 const (
 	FiledLeader    = "leader"
 	FiledResponder = "responder"
@@ -43,11 +48,12 @@ const (
 // Asset is a machine or a system. Name and address suffice; T/DSAG 003-2025 §6.7.5 asks for the first six attributes.
 type Asset struct {
 	docstore.Head
-	Name       string   `json:"name"`
-	Type       string   `json:"type" required:"false"`
-	IP         string   `json:"ip"`
-	System     string   `json:"system" required:"false" doc:"the business system"`
-	Place      string   `json:"place" required:"false"`
+	Name   string `json:"name"`
+	Type   string `json:"type" required:"false"`
+	IP     string `json:"ip"`
+	System string `json:"system" required:"false" doc:"the business system"`
+	Place  string `json:"place" required:"false"`
+	// Owner is the person responsible for the asset.
 	Owner      string   `json:"owner" required:"false" doc:"who answers for it"`
 	Unit       string   `json:"unit,omitempty"`
 	Importance string   `json:"importance,omitempty" enum:",general,important,especially_important"`
@@ -63,26 +69,29 @@ const (
 	EspeciallyImportant = "especially_important"
 )
 
-// checkEvery is how long an asset's entry is believed.
-const checkEvery = 31 * 24 * time.Hour
+// assetReviewInterval is how long an asset's entry is considered up to date.
+const assetReviewInterval = 31 * 24 * time.Hour
 
-// Overdue tells that nobody has changed or checked the entry for a month.
-func (a *Asset) Overdue(now time.Time) bool { return now.Sub(a.Changed) > checkEvery }
+// IsOverdue reports whether the entry has not been changed or reviewed for a month.
+func (a *Asset) IsOverdue(now time.Time) bool { return now.Sub(a.Changed) > assetReviewInterval }
 
-// details are the four of the six attributes that may be empty.
-func (a *Asset) details() []*string { return []*string{&a.Type, &a.System, &a.Place, &a.Owner} }
+// optionalAttributes returns the four of the six standard attributes that may be empty.
+func (a *Asset) optionalAttributes() []*string {
+	return []*string{&a.Type, &a.System, &a.Place, &a.Owner}
+}
 
-// Complete tells whether it has all six attributes.
-func (a *Asset) Complete() bool {
-	return !slices.ContainsFunc(a.details(), func(s *string) bool { return *s == "" })
+// IsComplete reports whether the asset has all six standard attributes.
+func (a *Asset) IsComplete() bool {
+	return !slices.ContainsFunc(a.optionalAttributes(), func(s *string) bool { return *s == "" })
 }
 
 // Entry is a unit, a person or an asset.
 type Entry interface {
 	docstore.Document
-	// columns lists the fields, for tables and for checking.
+	// columns lists the fields, for tables and for validation.
 	columns() []column
-	// keys returns what no two entries may share. By the first a row without an ID finds its entry.
+	// keys returns the values that must be unique among entries. A row without an ID is matched to its entry by the
+	// first key.
 	keys() []key
 }
 
@@ -104,7 +113,7 @@ func (u *Unit) columns() []column {
 		{"parent", "上级单位", &u.Parent, unitName},
 		{"roles", "预案角色", &u.Roles, roleName},
 		{"networks", "网段", &u.Networks, network},
-		{"group", "账号组", &u.Group, free},
+		{"group", "账号组", &u.Group, freeText},
 	}
 }
 
@@ -112,13 +121,13 @@ func (p *Person) columns() []column {
 	return []column{
 		{"name", "姓名", &p.Name, fullName},
 		{"unit", "单位", &p.Unit, unitName},
-		{"title", "职务", &p.Title, free},
+		{"title", "职务", &p.Title, freeText},
 		{"phone", "电话", &p.Phone, phone},
 		{"mail", "邮箱", &p.Mail, mailbox},
 		{"language", "语言", &p.Language, oneOf("zh", "中文", "en", "英文")},
 		{"account", "账号", &p.Account, accountName},
 		{"roles", "预案角色", &p.Roles, roleName},
-		{"filed", "备案为", &p.Filed, oneOf(FiledLeader, "负责人", FiledResponder, "联络员")},
+		{"filed", "备案为", &p.FiledRole, oneOf(FiledLeader, "负责人", FiledResponder, "联络员")},
 		{"deputy", "代理人", &p.Deputy, personName},
 		{"logins", "业务账号", &p.Logins, login},
 	}
@@ -127,23 +136,24 @@ func (p *Person) columns() []column {
 func (a *Asset) columns() []column {
 	return []column{
 		{"name", "名称", &a.Name, required},
-		{"type", "类型", &a.Type, free},
+		{"type", "类型", &a.Type, freeText},
 		{"ip", "IP地址", &a.IP, address},
-		{"system", "业务系统", &a.System, free},
-		{"place", "部署位置", &a.Place, free},
-		{"owner", "责任人", &a.Owner, format{tidy: fullName.tidy}},
+		{"system", "业务系统", &a.System, freeText},
+		{"place", "部署位置", &a.Place, freeText},
+		{"owner", "责任人", &a.Owner, format{normalize: fullName.normalize}},
 		{"unit", "单位", &a.Unit, unitName},
 		{"importance", "重要性", &a.Importance, oneOf(General, "一般", Important, "重要", EspeciallyImportant, "特别重要")},
 		{"cii", "关键信息基础设施", &a.CII, oneOf(yes, "是", no, "否")},
 		{"data", "数据标记", &a.Data, oneOf("state_secret", "国家秘密", "sensitive", "重要敏感信息", "key_data", "关键数据")},
-		{"tags", "标签", &a.Tags, free},
+		{"tags", "标签", &a.Tags, freeText},
 	}
 }
 
+// nameOf returns an entry's name, which is always its first column.
 func nameOf(e Entry) string { return e.columns()[0].values()[0] }
 
-// peerOf returns where an entry names another of its own kind; nil for an asset.
-func peerOf(e Entry) *string {
+// peerRef returns the field in which an entry refers to another of its own kind, or nil for an asset.
+func peerRef(e Entry) *string {
 	switch e := e.(type) {
 	case *Unit:
 		return &e.Parent
@@ -153,8 +163,8 @@ func peerOf(e Entry) *string {
 	return nil
 }
 
-// unitOf returns where an entry names the unit that it belongs to; nil for a unit.
-func unitOf(e Entry) *string {
+// unitRef returns the field that holds the unit to which an entry belongs, or nil for a unit.
+func unitRef(e Entry) *string {
 	switch e := e.(type) {
 	case *Person:
 		return &e.Unit

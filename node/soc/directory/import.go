@@ -13,23 +13,24 @@ import (
 )
 
 const (
-	// RowsMax is how many rows one import takes.
+	// RowsMax is the maximum number of rows in one import.
 	RowsMax   = assetsMax
-	faultsMax = 1000 // that are told one by one; changes too
+	faultsMax = 1000 // faults, and changes, that are listed individually
 	batchMax  = 500  // entries in one commit, so that alerts do not wait behind an import
 )
 
-// Upload is a table, and how to read it.
+// Upload is a table file and the options for importing it.
 type Upload struct {
 	Content    []byte
 	Columns    table.Mapping
 	Overwrite  bool // rows may turn an entry into a different thing
-	ClearEmpty bool // an empty cell clears what is stored
-	// Typed marks one entry that somebody has typed. It overwrites and clears, is taken literally, and does not push an import out of those that can be undone.
-	Typed bool
+	ClearEmpty bool // an empty cell clears the stored value
+	// Manual marks a single entry that a user has typed in. It implies Overwrite and ClearEmpty, is read literally, and
+	// does not evict an import from the undo history.
+	Manual bool
 }
 
-// Imported says what became of the rows of a table.
+// Imported is the result of an import.
 type Imported struct {
 	Added     int            `json:"added"`
 	Changed   int            `json:"changed"`
@@ -53,7 +54,7 @@ type Change struct {
 	To     string `json:"to"`
 }
 
-// Note is something that an import did on its own, and that its user should know.
+// Note reports an automatic decision of an import that the user should know about.
 type Note struct {
 	Code  string `json:"code" enum:"example,numbering,sheet_unit,no_unit,kept,reference"`
 	Count int    `json:"count" doc:"of rows; for kept, of cells"`
@@ -72,213 +73,241 @@ const (
 func notesOf(counts map[string]int) (notes []Note) {
 	for _, n := range []Note{
 		{Code: noteExample, Text: "rows left out as the template's example"},
-		{Code: noteNumbering, Text: "rows whose 编号 is taken as the table's own numbering, not as an id (map the column to id if it is one)"},
+		{
+			Code: noteNumbering,
+			Text: "rows whose 编号 is taken as the table's own numbering, not as an id (map the column to id if it is one)",
+		},
 		{Code: noteSheetUnit, Text: "rows that take their unit from the name of their sheet or a heading above them"},
 		{Code: noteNoUnit, Text: "new entries without a unit"},
 		{Code: noteKept, Text: "empty cells that leave a stored value as it is (--clear-empty clears them)"},
 		{Code: noteReference, Text: "rows entered without their parent or deputy, whose own row is bad"},
 	} {
-		if n.Count = counts[n.Code]; n.Count > 0 {
+		n.Count = counts[n.Code]
+		if n.Count > 0 {
 			notes = append(notes, n)
 		}
 	}
 	return notes
 }
 
-// Import enters the good rows of a table and tells the bad ones; a trial only tells. A row changes the entry with its ID, or else with its address or name, and
-// leaves what it has no value for. So a table may be corrected and imported again.
-func (l *List[E, P]) Import(ctx context.Context, u Upload, trial bool) (Imported, error) {
+// Import stores the valid rows of a table and reports the invalid ones; a dry run only reports. A row updates the entry
+// with its ID, or else with its address or name, and keeps the fields for which it has no value. A table can therefore
+// be corrected and imported again.
+func (l *List[E, P]) Import(ctx context.Context, u Upload, dryRun bool) (Imported, error) {
 	out := Imported{Faults: []*Fault{}}
 	rows, summary, err := readRows[P](u, l.fields())
-	if trial && errors.Is(err, table.ErrNoHeader) && len(summary.Columns) > 0 { // the preview shows the columns, so that they can be mapped
-		return nothingRead(summary, err.Error()), nil
+	// the preview shows the columns, so that they can be mapped
+	if dryRun && errors.Is(err, table.ErrNoHeader) && len(summary.Columns) > 0 {
+		return emptyImportResult(summary, err.Error()), nil
 	} else if err != nil {
 		return out, docstore.Invalidf("%v", err)
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	r, err := l.newReading(u, rows, summary)
+	im, err := l.newImporter(u, rows, summary)
 	if err != nil {
 		return out, err
 	}
-	if len(r.rows) == 0 && len(rows) > 0 {
-		return nothingRead(summary, "the table holds only the template's example: replace it with your own rows"), nil
+	if len(im.rows) == 0 && len(rows) > 0 {
+		return emptyImportResult(summary,
+			"the table holds only the template's example: replace it with your own rows"), nil
 	} else if len(rows) == 0 && len(summary.Skipped) > 0 {
-		return nothingRead(summary, "no row was read: all were skipped"), nil
+		return emptyImportResult(summary, "no row was read: all were skipped"), nil
 	}
-	r.judge()
-	changes := r.account(&out)
-	if len(r.present)+out.Added > l.most {
-		return out, fmt.Errorf("%w: a site keeps at most %d %ss; it has %d, and the table adds %d", docstore.ErrFull, l.most, l.word, len(r.present), out.Added)
+	im.buildEntries()
+	changes := im.tally(&out)
+	if len(im.present)+out.Added > l.maxEntries {
+		return out, fmt.Errorf("%w: a site keeps at most %d %ss; it has %d, and the table adds %d", docstore.ErrFull,
+			l.maxEntries, l.kind, len(im.present), out.Added)
 	}
-	if u.Typed && len(changes) <= 1 {
-		if trial {
+	if u.Manual && len(changes) <= 1 {
+		if dryRun {
 			return out, nil
 		}
 		return out, l.put(ctx, changes...)
 	}
-	batches, err := batchesOf(changes, r.present)
-	if err != nil || trial || len(batches) == 0 {
+	batches, err := batchesOf(changes, im.present)
+	if err != nil || dryRun || len(batches) == 0 {
 		return out, err
 	}
 	out.Undo = docstore.NewID()
-	return out, l.enter(ctx, out.Undo, batches)
+	return out, l.commitImport(ctx, out.Undo, batches)
 }
 
-// nothingRead is the account of a table that gave no entry. It counts as one bad row.
-func nothingRead(summary *table.Summary, why string) Imported {
-	return Imported{Bad: 1, Faults: []*Fault{faultf("", "", "unreadable", "%s", why)}, Table: summary}
+// emptyImportResult returns the result for a table that yielded no entry. It counts as one bad row.
+func emptyImportResult(summary *table.Summary, reason string) Imported {
+	return Imported{Bad: 1, Faults: []*Fault{faultf("", "", "unreadable", "%s", reason)}, Table: summary}
 }
 
-// account counts the rows, and returns the entries that have to be stored.
-func (r *reading[E, P]) account(out *Imported) (changes []P) {
-	for _, row := range r.rows {
+// tally counts the rows by outcome, and returns the entries that must be stored.
+func (im *importer[E, P]) tally(out *Imported) (changes []P) {
+	for _, row := range im.rows {
 		if row.fault != nil {
-			if out.Bad++; out.Bad <= faultsMax {
-				row.fault.Sheet, row.fault.Row = row.Sheet, row.Number
+			out.Bad++
+			if out.Bad <= faultsMax {
+				row.fault.Sheet = row.Sheet
+				row.fault.Row = row.Number
 				out.Faults = append(out.Faults, row.fault)
 			}
 			continue
 		}
-		r.notes[noteKept] += row.kept
+		im.notes[noteKept] += row.keptCells
 		if row.sheetUnit != "" {
-			r.notes[noteSheetUnit]++
+			im.notes[noteSheetUnit]++
 		}
-		switch old := r.present[row.id]; {
+		switch old := im.present[row.id]; {
 		case old == nil:
 			out.Added++
-			if unit := unitOf(row.entry); unit != nil && *unit == "" && len(r.k.Units) > 0 && !r.Typed {
-				r.notes[noteNoUnit]++
+			if unit := unitRef(row.entry); unit != nil && *unit == "" && len(im.refs.Units) > 0 && !im.Manual {
+				im.notes[noteNoUnit]++
 			}
 		case reflect.DeepEqual(old, row.entry):
 			out.Unchanged++
 			continue
 		default:
-			if out.Changed++; len(out.Changes) < faultsMax {
-				out.Changes = append(out.Changes, r.changes(row, old)...)
+			out.Changed++
+			if len(out.Changes) < faultsMax {
+				out.Changes = append(out.Changes, im.changes(row, old)...)
 			}
 		}
 		changes = append(changes, row.entry)
 	}
-	out.Changes, out.Notes, out.Table = out.Changes[:min(len(out.Changes), faultsMax)], notesOf(r.notes), r.summary
-	out.Ignored = r.summary.Ignored()
-	if r.Typed {
+	out.Changes, out.Notes, out.Table = out.Changes[:min(len(out.Changes), faultsMax)], notesOf(im.notes), im.summary
+	out.Ignored = im.summary.Ignored()
+	if im.Manual {
 		out.Table = nil
 	}
 	return changes
 }
 
-func (r *reading[E, P]) changes(row *row[P], old P) (list []Change) {
+func (im *importer[E, P]) changes(row *row[P], old P) (list []Change) {
 	before := old.columns()
 	for i, c := range row.entry.columns() {
 		if !slices.Equal(before[i].values(), c.values()) {
 			list = append(list, Change{
-				Sheet: row.Sheet, Row: row.Number, Name: nameOf(old), Column: c.name, From: before[i].cell(r.k, false), To: c.cell(r.k, false),
+				Sheet:  row.Sheet,
+				Row:    row.Number,
+				Name:   nameOf(old),
+				Column: c.name,
+				From:   before[i].formatCell(im.refs, false),
+				To:     c.formatCell(im.refs, false),
 			})
 		}
 	}
 	return list
 }
 
-// reading is one table on its way in.
-type reading[E any, P Pointer[E]] struct {
+// importer holds the state of one import.
+type importer[E any, P Pointer[E]] struct {
 	Upload
-	k       *known
+	refs    *references
 	present map[string]P
 	summary *table.Summary
 	rows    []*row[P]
 	notes   map[string]int
 }
 
-// row is one row of it.
+// row is one row of an imported table.
 type row[P Entry] struct {
 	Sheet     string
 	Number    int
-	cells     map[string]string // by column; "" for an empty one
-	sheetUnit string            // the ID of the unit of its section, sheet or title, if it names none itself
-	lone      string            // its only text, which may head a section
-	example   bool              // it says that it is one
-	id        string            // of the entry that it is about
-	byID      bool              // the row says so itself
+	cells     map[string]string // by column; "" for an empty cell
+	sheetUnit string            // ID of the unit named by the section, sheet or title, if the row names none
+	loneText  string            // the row's only text, which may be a section heading
+	example   bool              // the row is marked as an example
+	id        string            // of the entry that the row describes
+	byID      bool              // the row gives the ID itself
 	hasUnit   bool              // in a cell, or by its sheet
 	entry     P
-	kept      int
+	keptCells int
 	fault     *Fault
 }
 
-func (l *List[E, P]) newReading(u Upload, rows []*row[P], summary *table.Summary) (r *reading[E, P], err error) {
-	u.Overwrite, u.ClearEmpty = u.Overwrite || u.Typed, u.ClearEmpty || u.Typed
-	r = &reading[E, P]{Upload: u, summary: summary, notes: map[string]int{}}
-	if r.k, err = l.book.known(); err != nil {
+func (l *List[E, P]) newImporter(u Upload, rows []*row[P], summary *table.Summary) (im *importer[E, P], err error) {
+	u.Overwrite = u.Overwrite || u.Manual
+	u.ClearEmpty = u.ClearEmpty || u.Manual
+	im = &importer[E, P]{Upload: u, summary: summary, notes: map[string]int{}}
+	im.refs, err = l.service.loadReferences()
+	if err != nil {
 		return nil, err
 	}
-	if r.present, err = l.drawer.All(); err != nil {
+	im.present, err = l.collection.All()
+	if err != nil {
 		return nil, err
 	}
-	r.take(rows, l.fields())
-	return r, nil
+	im.addRows(rows, l.fields())
+	return im, nil
 }
 
-// fill sets what a row says, and returns its first fault.
-func (r *reading[E, P]) fill(e P, row *row[P]) (first *Fault) {
-	row.kept = 0
+// fill copies a row's values into e, and returns the first fault.
+func (im *importer[E, P]) fill(e P, row *row[P]) (first *Fault) {
+	row.keptCells = 0
 	for _, c := range e.columns() {
 		cell, has := row.cells[c.name]
-		switch empty := cell == "" || !r.Typed && c.saysNothing(cell); {
+		switch empty := cell == "" || !im.Manual && c.isPlaceholder(cell); {
 		case c.name == "unit" && row.sheetUnit != "":
-			*unitOf(e) = row.sheetUnit
+			*unitRef(e) = row.sheetUnit
+		// The table has no such column, so the stored value stays.
 		case !has:
 		case !empty:
-			first = cmp.Or(first, c.read(r.k, cell))
-		case r.ClearEmpty:
-			first = cmp.Or(first, c.read(r.k, ""))
-		case c.filled():
-			row.kept++
+			first = cmp.Or(first, c.setFromCell(im.refs, cell))
+		case im.ClearEmpty:
+			first = cmp.Or(first, c.setFromCell(im.refs, ""))
+		case c.isFilled():
+			row.keptCells++
 		}
 	}
 	return first
 }
 
-// judge makes entries of rows. Rows may name each other in any order, as two who are each other's deputy must: so all are given their IDs first.
-func (r *reading[E, P]) judge() {
-	r.match()
-	taken, rowOf := ownersOf(listed(r.present)), map[string]*row[P]{}
-	for _, row := range r.rows {
+// buildEntries converts the rows to entries and validates them. All rows get their IDs first, because rows may refer to
+// each other in any order, as two mutual deputies must.
+func (im *importer[E, P]) buildEntries() {
+	im.match()
+	taken := newKeyIndex(mapValues(im.present))
+	rowOf := map[string]*row[P]{}
+	for _, row := range im.rows {
 		if row.fault != nil {
 			continue
 		}
 		e := row.entry
-		f := r.fill(e, row)
-		if old := r.present[row.id]; f == nil && old != nil && rowOf[row.id] == nil && !r.Overwrite {
-			f = r.conflict(row, old)
+		f := im.fill(e, row)
+		if old := im.present[row.id]; f == nil && old != nil && rowOf[row.id] == nil && !im.Overwrite {
+			f = im.conflict(row, old)
 		}
 		if f == nil {
-			f = r.k.check(e, taken)
+			f = im.refs.check(e, taken)
 		}
+		// Report a row that repeats an earlier row of this table, by its first key or by its ID.
 		if key := e.keys()[0]; f == nil || f.Code == "twice" {
-			if before := rowOf[taken[key]]; before != nil {
-				f = r.twice(key.column, r.shown(e, key.column), before)
-			} else if before := rowOf[row.id]; before != nil && row.byID {
-				f = r.twice("id", row.id, before)
-			} else if before != nil {
-				f = r.twice(key.column, r.shown(e, key.column), before)
+			if earlierRow := rowOf[taken[key]]; earlierRow != nil {
+				f = im.duplicateFault(key.column, im.displayValue(e, key.column), earlierRow)
+			} else if earlierRow := rowOf[row.id]; earlierRow != nil && row.byID {
+				f = im.duplicateFault("id", row.id, earlierRow)
+			} else if earlierRow != nil {
+				f = im.duplicateFault(key.column, im.displayValue(e, key.column), earlierRow)
 			}
 		}
-		if row.fault = f; f != nil {
-			if _, has := row.cells[f.Column]; f.Code == "missing" && !has && !r.Typed {
-				f.Text = "a new entry needs it, and the table has no such column; name one with --column HEADING=" + f.Column
+		row.fault = f
+		if f != nil {
+			if _, has := row.cells[f.Column]; f.Code == "missing" && !has && !im.Manual {
+				f.Text = "a new entry needs it, and the table has no such column; name one with --column HEADING=" +
+					f.Column
 			}
 			continue
 		}
 		rowOf[row.id] = row
 		taken.add(e)
-		r.k.learn(e)
+		im.refs.addEntry(e)
 	}
-	for _, row := range r.rows { // what names a bad row keeps what it had, and is made whole by the corrected table
-		if other := peerOf(row.entry); row.fault == nil && other != nil && *other != "" && rowOf[*other] == nil && r.present[*other] == nil {
-			r.notes[noteReference]++
-			if *other = ""; r.present[row.id] != nil {
-				if *other = *peerOf(r.present[row.id]); r.k.check(row.entry, taken) != nil {
+	for _, row := range im.rows { // a reference to a bad row keeps its old value until a corrected table is imported
+		if other := peerRef(row.entry); row.fault == nil && other != nil && *other != "" && rowOf[*other] == nil &&
+			im.present[*other] == nil {
+			im.notes[noteReference]++
+			*other = ""
+			if im.present[row.id] != nil {
+				*other = *peerRef(im.present[row.id])
+				if im.refs.check(row.entry, taken) != nil {
 					*other = ""
 				}
 			}
@@ -286,22 +315,23 @@ func (r *reading[E, P]) judge() {
 	}
 }
 
-func (r *reading[E, P]) twice(column, value string, before *row[P]) *Fault {
-	return faultf(column, value, "twice", "%q stands in %s already", value, table.Place(before.Sheet, before.Number))
+func (im *importer[E, P]) duplicateFault(column, value string, earlierRow *row[P]) *Fault {
+	return faultf(column, value, "twice", "%q stands in %s already", value,
+		table.Place(earlierRow.Sheet, earlierRow.Number))
 }
 
-// shown is a value of an entry as people know it.
-func (r *reading[E, P]) shown(e P, name string) string {
+// displayValue returns the named column of an entry in its human-readable form.
+func (im *importer[E, P]) displayValue(e P, name string) string {
 	for _, c := range e.columns() {
 		if c.name == name {
-			return c.cell(r.k, false)
+			return c.formatCell(im.refs, false)
 		}
 	}
 	return ""
 }
 
-// Place says where the row stands in its file.
+// Place returns the row's position in its file.
 func (f *Fault) Place() string { return table.Place(f.Sheet, f.Row) }
 
-// Place says where the row stands in its file.
+// Place returns the row's position in its file.
 func (c Change) Place() string { return table.Place(c.Sheet, c.Row) }

@@ -9,8 +9,9 @@ import (
 // Owner is a unit, by its ID, or a group of accounts, by its name. One of the two is set.
 type Owner struct{ Unit, Group string }
 
-// Ownership says whose each address is. The most specific claim wins: a registered asset beats any network, and a longer prefix beats a shorter
-// one. Owners that claim the same network share it. An Ownership never changes, and a nil one has no claims.
+// Ownership maps addresses to their owners. The most specific claim wins: a registered asset beats any network, and a
+// longer prefix beats a shorter one. Owners that claim the same network share it. An Ownership is immutable, and a nil
+// one has no claims.
 type Ownership struct {
 	assets   map[netip.Addr][]Owner
 	networks map[netip.Prefix][]Owner
@@ -19,9 +20,14 @@ type Ownership struct {
 	claims   map[Owner][]netip.Prefix // networks first, then assets by address
 }
 
-// Ownership combines the directory's units with the networks of groups of accounts. The networks of a unit's group are also the unit's.
+// Ownership combines the directory's units with the networks of groups of accounts. The networks of a unit's group are
+// also the unit's.
 func (v *View) Ownership(groupNetworks map[string][]netip.Prefix) *Ownership {
-	o := &Ownership{assets: map[netip.Addr][]Owner{}, networks: map[netip.Prefix][]Owner{}, claims: map[Owner][]netip.Prefix{}}
+	o := &Ownership{
+		assets:   map[netip.Addr][]Owner{},
+		networks: map[netip.Prefix][]Owner{},
+		claims:   map[Owner][]netip.Prefix{},
+	}
 	for _, u := range v.Units {
 		for _, network := range slices.Concat(v.networks(u.ID), groupNetworks[u.Group]) {
 			o.addNetwork(Owner{Unit: u.ID}, network)
@@ -43,7 +49,7 @@ func (v *View) Ownership(groupNetworks map[string][]netip.Prefix) *Ownership {
 }
 
 func (o *Ownership) addNetwork(owner Owner, network netip.Prefix) {
-	const mappedBits = 96 // of ::ffff:0:0/96, in which IPv6 writes IPv4 addresses
+	const mappedBits = 96 // prefix length of ::ffff:0:0/96, the IPv4-mapped addresses
 	network = network.Masked()
 	if network.Addr().Is4In6() {
 		network = netip.PrefixFrom(network.Addr().Unmap(), network.Bits()-mappedBits)
@@ -64,7 +70,8 @@ func (o *Ownership) addNetwork(owner Owner, network netip.Prefix) {
 	}
 }
 
-// addAsset is called after all networks have been added. It leaves out an asset whose network has the same owner, since that changes nothing.
+// addAsset is called after all networks have been added. It leaves out an asset whose network has the same owner, since
+// that changes nothing.
 func (o *Ownership) addAsset(owner Owner, addr netip.Addr) {
 	before := o.OwnersOf(addr)
 	if len(before) == 1 && before[0] == owner {
@@ -102,7 +109,7 @@ func (o *Ownership) BelongsToAny(addr netip.Addr, owners []Owner) bool {
 	return slices.ContainsFunc(o.OwnersOf(addr), func(owner Owner) bool { return slices.Contains(owners, owner) })
 }
 
-// Claims lists an owner's networks, and then those of its assets that the networks do not give it.
+// Claims lists an owner's networks, followed by its assets that it does not already own through those networks.
 func (o *Ownership) Claims(owner Owner) []netip.Prefix {
 	if o == nil {
 		return nil
@@ -121,5 +128,6 @@ func (o *Ownership) Equal(other *Ownership) bool {
 	if o.IsEmpty() || other.IsEmpty() {
 		return o.IsEmpty() && other.IsEmpty()
 	}
-	return maps.EqualFunc(o.networks, other.networks, slices.Equal) && maps.EqualFunc(o.assets, other.assets, slices.Equal)
+	return maps.EqualFunc(o.networks, other.networks, slices.Equal) &&
+		maps.EqualFunc(o.assets, other.assets, slices.Equal)
 }

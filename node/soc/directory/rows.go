@@ -15,9 +15,10 @@ import (
 
 const typedBytesMax = 32 << 10
 
-// readRows returns the rows of a file, and says how it was read. With table.ErrNoHeader it says so too.
+// readRows returns the rows of a file and a summary of how it was read. The summary is also returned with
+// table.ErrNoHeader.
 func readRows[P Entry](u Upload, fields []table.Field) (rows []*row[P], summary *table.Summary, err error) {
-	if u.Typed {
+	if u.Manual {
 		return readTyped[P](u.Content, fields)
 	}
 	t, err := readTable(u, fields)
@@ -27,14 +28,22 @@ func readRows[P Entry](u Upload, fields []table.Field) (rows []*row[P], summary 
 	hasUnits := slices.ContainsFunc(fields, func(f table.Field) bool { return f.Name == "unit" })
 	spare := spareColumns(&t.Summary, u.Columns, fields)
 	for _, in := range t.Rows {
-		row := &row[P]{Sheet: in.Sheet, Number: in.Number, cells: map[string]string{}, lone: loneCell(in, hasUnits), example: isExample(in)}
+		row := &row[P]{
+			Sheet:    in.Sheet,
+			Number:   in.Number,
+			cells:    map[string]string{},
+			loneText: loneCell(in, hasUnits),
+			example:  isExample(in),
+		}
 		for _, f := range fields {
 			if cell, has := in.Cell(f.Name); has {
 				row.cells[f.Name] = cell
 			}
 		}
-		takeSpare(row.cells, in, spare)
-		if level := document.Fold(row.cells["importance"]); len(level) == 1 && level >= "1" && level <= "5" && strings.Contains(in.Heading("importance"), "保") {
+		mergeSpareColumns(row.cells, in, spare)
+		// A bare digit under a heading about classified protection (等保) is a protection level.
+		if level := document.Fold(row.cells["importance"]); len(level) == 1 && level >= "1" && level <= "5" &&
+			strings.Contains(in.Heading("importance"), "保") {
 			row.cells["importance"] = level + "级"
 		}
 		if in.Fault != "" {
@@ -51,7 +60,8 @@ var (
 	exampleRemark = regexp.MustCompile(`^(?:[此本]行[为是]?)?(?:填写)?[示样]例(?:行|数据)?(?:$|[,，;；。(（])`)
 )
 
-// isExample finds the row with which an office's own form shows how to fill it: it says so in place of a running number, beside the name, or in a remark.
+// isExample reports whether a row is the example in an office's own form. Such a row is marked in place of its row
+// number, beside the name, or in a remark.
 func isExample(in table.Row) bool {
 	name, _ := in.Cell("name")
 	if at := slices.Index(in.Headings, "备注"); at >= 0 && at < len(in.Cells) && exampleRemark.MatchString(in.Cells[at]) {
@@ -60,13 +70,14 @@ func isExample(in table.Row) bool {
 	return exampleName.MatchString(name) || in.Cells[0] != name && exampleMark.MatchString(matchName(in.Cells[0]))
 }
 
-// spareColumns finds the columns that no field has taken, but that complete one: a second telephone, and the mask of a network.
+// spareColumns finds the unmapped columns that supplement a field: a second phone number, and the mask of a network.
 func spareColumns(s *table.Summary, chosen table.Mapping, fields []table.Field) map[string]string {
 	spare := map[string]string{} // fields by heading
 	for _, heading := range s.Ignored() {
 		key := document.Heading(heading)
 		for _, f := range fields {
-			if f.Name == "phone" && slices.Contains(f.Aliases, key) || f.Name == "networks" && slices.Contains(maskHeadings, key) {
+			if f.Name == "phone" && slices.Contains(f.Aliases, key) ||
+				f.Name == "networks" && slices.Contains(maskHeadings, key) {
 				spare[key] = f.Name
 			}
 		}
@@ -79,28 +90,33 @@ func spareColumns(s *table.Summary, chosen table.Mapping, fields []table.Field) 
 
 var maskHeadings = strings.Fields("掩码 子网掩码 掩码长度 掩码位数 前缀长度 mask netmask")
 
-func takeSpare(cells map[string]string, in table.Row, spare map[string]string) {
+// mergeSpareColumns uses a second phone number if the first is empty, and appends a mask to a network that has none.
+func mergeSpareColumns(cells map[string]string, in table.Row, spare map[string]string) {
 	if len(spare) == 0 {
 		return
 	}
 	for i, heading := range in.Headings[:min(len(in.Headings), len(in.Cells))] {
-		field, more := spare[document.Heading(heading)], document.Fold(in.Cells[i])
+		field, extra := spare[document.Heading(heading)], document.Fold(in.Cells[i])
 		cell, has := cells[field]
 		switch {
-		case !has || more == "" || slices.Contains(placeholders, more):
-		case field == "phone" && (cell == "" || slices.Contains(placeholders, document.Fold(cell))) && onePhone(more) != "":
-			cells[field] = more
+		// The table lacks the field, or the spare cell has no value.
+		case !has || extra == "" || slices.Contains(placeholders, extra):
+		case field == "phone" && (cell == "" || slices.Contains(placeholders, document.Fold(cell))) &&
+			normalizePhone(extra) != "":
+			cells[field] = extra
 		case field == "networks" && cell != "" && !strings.ContainsAny(document.Fold(cell), "/-~*"):
-			cells[field] = cell + "/" + strings.TrimPrefix(more, "/")
+			cells[field] = cell + "/" + strings.TrimPrefix(extra, "/")
 		}
 	}
 }
 
-// readTable reads a second time if a column that was left out has one of alsoValues as its heading.
+// readTable reads the table, and reads it again if the heading of an ignored column is one of ambiguousAliases.
 func readTable(u Upload, fields []table.Field) (*table.Table, error) {
 	o := table.Options{Fields: slices.Clone(fields), Mapping: u.Columns, RowsMax: RowsMax}
 	for i, f := range fields {
-		o.Fields[i].Aliases = those(f.Aliases, func(alias string) bool { return !slices.Contains(alsoValues, alias) })
+		o.Fields[i].Aliases = filterSlice(f.Aliases, func(alias string) bool {
+			return !slices.Contains(ambiguousAliases, alias)
+		})
 	}
 	t, err := table.Read(u.Content, o)
 	if t == nil {
@@ -109,8 +125,10 @@ func readTable(u Upload, fields []table.Field) (*table.Table, error) {
 	again := false
 	for _, heading := range t.Summary.Ignored() {
 		for i, f := range fields {
-			if alias := document.Heading(heading); slices.Contains(f.Aliases, alias) && !slices.Contains(o.Fields[i].Aliases, alias) {
-				o.Fields[i].Aliases, again = append(o.Fields[i].Aliases, alias), true
+			if alias := document.Heading(heading); slices.Contains(f.Aliases, alias) &&
+				!slices.Contains(o.Fields[i].Aliases, alias) {
+				o.Fields[i].Aliases = append(o.Fields[i].Aliases, alias)
+				again = true
 			}
 		}
 	}
@@ -120,42 +138,48 @@ func readTable(u Upload, fields []table.Field) (*table.Table, error) {
 	return t, err
 }
 
-// readTyped reads headings and one row as they are, for a typed name may well look like a heading or a total.
+// readTyped reads the headings and one row literally, because a typed name may look like a heading or a total.
 func readTyped[P Entry](content []byte, fields []table.Field) ([]*row[P], *table.Summary, error) {
 	if len(content) > typedBytesMax {
-		return nil, nil, fmt.Errorf("a typed entry has at most %d KiB", typedBytesMax>>10)
+		return nil, nil, fmt.Errorf("a manual entry may have at most %d KiB", typedBytesMax>>10)
 	}
 	lines, err := csv.NewReader(bytes.NewReader(bytes.TrimPrefix(content, []byte("\ufeff")))).ReadAll()
 	if err != nil || len(lines) != 2 {
-		return nil, nil, errors.New("a typed entry is CSV in UTF-8, with one row of headings and one of values")
+		return nil, nil, errors.New("a manual entry must be CSV in UTF-8, with one row of headings and one of values")
 	}
-	typed, summary := &row[P]{Number: 2, cells: map[string]string{}}, &table.Summary{}
+	typed := &row[P]{Number: 2, cells: map[string]string{}}
+	summary := &table.Summary{}
 	for i, heading := range lines[0] {
-		column, key := table.Column{Heading: fmt.Sprintf("%.64s", heading)}, document.Heading(heading)
+		column := table.Column{Heading: fmt.Sprintf("%.64s", heading)}
+		key := document.Heading(heading)
 		for _, f := range fields {
-			if slices.ContainsFunc(append([]string{f.Name, f.ZH}, f.Aliases...), func(name string) bool { return document.Heading(name) == key }) {
+			if slices.ContainsFunc(append([]string{f.Name, f.ZH}, f.Aliases...), func(name string) bool {
+				return document.Heading(name) == key
+			}) {
 				if _, twice := typed.cells[f.Name]; twice {
 					return nil, nil, fmt.Errorf("%s is given twice", f.Name)
 				}
-				column.Field, typed.cells[f.Name] = f.Name, document.UnescapeFormula(lines[1][i])
+				column.Field = f.Name
+				typed.cells[f.Name] = document.UnescapeFormula(lines[1][i])
 			}
 		}
 		summary.Columns = append(summary.Columns, column)
 	}
 	if len(typed.cells) == 0 {
-		return nil, nil, fmt.Errorf("no column is like %s or %s", fields[0].ZH, fields[0].Name)
+		return nil, nil, fmt.Errorf("no column matches %s or %s", fields[0].ZH, fields[0].Name)
 	}
 	return []*row[P]{typed}, summary, nil
 }
 
-// take resolves what offices write for short, and leaves the template's example out.
-func (r *reading[E, P]) take(rows []*row[P], fields []table.Field) {
-	if r.Typed {
-		r.rows = rows
+// addRows expands shorthand such as ditto marks, and skips example rows.
+func (im *importer[E, P]) addRows(rows []*row[P], fields []table.Field) {
+	if im.Manual {
+		im.rows = rows
 		return
 	}
 	var above *row[P]
 	for _, row := range rows {
+		// A row is the template's example if every cell equals its field's example value.
 		example := row.fault == nil
 		for _, f := range fields {
 			cell, has := row.cells[f.Name]
@@ -169,61 +193,71 @@ func (r *reading[E, P]) take(rows []*row[P], fields []table.Field) {
 			case (folded == "同上" || folded == "〃") && above != nil && above.Sheet == row.Sheet:
 				cell = above.cells[f.Name]
 			}
-			row.cells[f.Name], example = cell, example && cell == f.Example
+			row.cells[f.Name] = cell
+			example = example && cell == f.Example
 		}
 		if example || row.example {
-			r.notes[noteExample]++
+			im.notes[noteExample]++
 		} else {
-			r.rows, above = append(r.rows, row), row
+			im.rows = append(im.rows, row)
+			above = row
 		}
 	}
-	r.takeSections()
-	if r.numbered(len(fields)) {
-		r.dropNumbers()
+	im.applySections()
+	if im.hasRowNumbersAsIDs(len(fields)) {
+		im.dropRowNumbers()
 	}
 }
 
 var runningNumber = regexp.MustCompile(`^[0-9]{1,11}$`)
 
-// numbered tells that the column taken for IDs holds the table's own numbering, which every office begins with 1.
-func (r *reading[E, P]) numbered(fields int) bool {
-	for _, field := range r.Columns {
+// hasRowNumbersAsIDs reports whether the column mapped to IDs holds only the table's own row numbers, which every
+// office starts at 1.
+func (im *importer[E, P]) hasRowNumbersAsIDs(fieldCount int) bool {
+	// The IDs are real if the user mapped the column to id, or if its heading is exactly "id".
+	for _, field := range im.Columns {
 		if field == "id" {
 			return false
 		}
 	}
-	if slices.ContainsFunc(r.summary.Columns, func(c table.Column) bool { return c.Field == "id" && strings.TrimSpace(c.Heading) == "id" }) {
+	if slices.ContainsFunc(im.summary.Columns, func(c table.Column) bool {
+		return c.Field == "id" && strings.TrimSpace(c.Heading) == "id"
+	}) {
 		return false
 	}
-	key, values, numbers := P(new(E)).keys()[0].column, 0, map[string]bool{}
-	for _, row := range r.rows {
+	key := P(new(E)).keys()[0].column
+	realIDs := 0
+	numbers := map[string]bool{}
+	for _, row := range im.rows {
 		id := document.Fold(row.cells["id"])
 		if id == "" {
 			continue
 		}
-		if _, keyed := row.cells[key]; !keyed || len(row.cells) == fields && r.present[id] != nil { // nothing else finds its entry, or it is an export
+		// only the ID can match the row, or the table is an export
+		if _, keyed := row.cells[key]; !keyed || len(row.cells) == fieldCount && im.present[id] != nil {
 			return false
 		}
-		if runningNumber.MatchString(id) || !idForm.MatchString(id) {
+		if runningNumber.MatchString(id) || !idPattern.MatchString(id) {
 			numbers[id] = true
 		} else {
-			values++
+			realIDs++
 		}
 	}
+	// Numbers that other rows refer to are real IDs.
 	refers := func(row *row[P]) bool { return numbers[row.cells["parent"]] || numbers[row.cells["deputy"]] }
-	return len(numbers) > values && !slices.ContainsFunc(r.rows, refers)
+	return len(numbers) > realIDs && !slices.ContainsFunc(im.rows, refers)
 }
 
-func (r *reading[E, P]) dropNumbers() {
-	for _, row := range r.rows {
+func (im *importer[E, P]) dropRowNumbers() {
+	for _, row := range im.rows {
 		if row.cells["id"] != "" {
-			r.notes[noteNumbering]++
+			im.notes[noteNumbering]++
 		}
 		delete(row.cells, "id")
 	}
-	for i, c := range r.summary.Columns {
+	for i, c := range im.summary.Columns {
 		if c.Field == "id" {
-			r.summary.Columns[i].Field = ""
+			im.summary.Columns[i].Field = ""
 		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"fengsui/node/infra/paging"
 )
 
-// Filter chooses assets. What is empty does not filter.
+// Filter selects assets. An empty field matches everything.
 type Filter struct {
 	Scope  string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 	Text   string `query:"q" maxLength:"256" doc:"words that must all occur"`
@@ -23,15 +23,15 @@ type Filter struct {
 	Offset int    `query:"offset" minimum:"0"`
 	Limit  int    `query:"limit" default:"100" minimum:"1" maximum:"1000"`
 
-	units []string // nil: of whomever
+	units []string // nil means any unit
 }
 
-// OfUnits chooses the first thousand assets of some units of a site; of no units, none.
+// OfUnits returns a filter for the first 1000 assets of the given units of a site. With no units, it matches nothing.
 func OfUnits(site identity.Site, units []string) Filter {
 	return Filter{Scope: site.String() + "!", Limit: 1000, units: append([]string{}, units...)}
 }
 
-// Found is an asset and whose it is.
+// Found is a search result: an asset with its site and unit.
 type Found struct {
 	Site    identity.Site `json:"site"`
 	Unit    string        `json:"unit,omitempty" doc:"its name"`
@@ -39,13 +39,13 @@ type Found struct {
 	Asset   *Asset        `json:"asset"`
 }
 
-// Group is how many assets have a value.
+// Group is the number of assets that share a value.
 type Group struct {
 	Value string `json:"value" doc:"empty: all beyond the 200 largest groups"`
 	Count int    `json:"count"`
 }
 
-// Inventory is a page of assets, and figures about all that the filter chooses.
+// Inventory is a page of assets, with statistics on all assets that match the filter.
 type Inventory struct {
 	Assets []Found            `json:"assets" doc:"by site and address"`
 	Total  int                `json:"total"`
@@ -56,19 +56,20 @@ type Inventory struct {
 const groupsMax = 200
 
 // Search looks through the assets of this site and of those below.
-func (b *Service) Search(f Filter, now time.Time) (Inventory, error) {
+func (s *Service) Search(f Filter, now time.Time) (Inventory, error) {
 	out := Inventory{Assets: []Found{}, Counts: map[string]int{}, Groups: map[string][]Group{}}
-	views, err := b.Views()
+	views, err := s.Views()
 	code, alone := strings.CutSuffix(f.Scope, "!")
-	scope, words := cmp.Or(identity.Site(code), b.cfg.Site), strings.Fields(strings.ToLower(f.Text))
+	scope := cmp.Or(identity.Site(code), s.cfg.Site)
+	words := strings.Fields(strings.ToLower(f.Text))
 	groups := map[string]map[string]int{"type": {}, "place": {}, "system": {}, "tag": {}}
 	for _, site := range slices.Sorted(maps.Keys(views)) {
-		if site != scope && (alone || !b.cfg.Tree.Contains(scope, site)) {
+		if site != scope && (alone || !s.cfg.Tree.Contains(scope, site)) {
 			continue
 		}
 		for _, a := range views[site].Assets {
-			found := Found{Site: site, Unit: views[site].UnitName(a.Unit), Overdue: a.Overdue(now), Asset: a}
-			if !f.takes(a) || !found.says(words) || !found.count(out.Counts, cmp.Or(f.Only, "all")) {
+			found := Found{Site: site, Unit: views[site].UnitName(a.Unit), Overdue: a.IsOverdue(now), Asset: a}
+			if !f.matches(a) || !found.containsAll(words) || !found.countAndMatch(out.Counts, cmp.Or(f.Only, "all")) {
 				continue
 			}
 			if paging.Contains(out.Total, f.Offset, f.Limit) {
@@ -89,29 +90,38 @@ func (b *Service) Search(f Filter, now time.Time) (Inventory, error) {
 	return out, err
 }
 
-func (f *Filter) takes(a *Asset) bool {
+func (f *Filter) matches(a *Asset) bool {
 	is := func(want, value string) bool { return want == "" || want == value }
 	if f.units != nil && !slices.Contains(f.units, a.Unit) {
 		return false
 	}
-	return is(f.Type, a.Type) && is(f.Place, a.Place) && is(f.System, a.System) && (f.Tag == "" || slices.Contains(a.Tags, f.Tag))
+	return is(f.Type, a.Type) && is(f.Place, a.Place) && is(f.System, a.System) &&
+		(f.Tag == "" || slices.Contains(a.Tags, f.Tag))
 }
 
-func (f Found) says(words []string) bool {
+func (f Found) containsAll(words []string) bool {
 	if len(words) == 0 {
 		return true
 	}
 	a := f.Asset
-	text := strings.ToLower(strings.Join(append([]string{a.Name, a.Type, a.IP, a.System, a.Place, a.Owner, f.Unit}, a.Tags...), " "))
+	text := strings.ToLower(strings.Join(append([]string{a.Name, a.Type, a.IP, a.System, a.Place, a.Owner, f.Unit},
+		a.Tags...), " "))
 	return !slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(text, w) })
 }
 
-// count counts the asset in each selection it belongs to, and tells whether the chosen one is among them.
-func (f Found) count(counts map[string]int, chosen string) (in bool) {
+// countAndMatch increments the counter of each category that the asset belongs to, and reports whether chosen is one of
+// them.
+func (f Found) countAndMatch(counts map[string]int, chosen string) (in bool) {
 	for _, s := range [...]struct {
 		name string
 		has  bool
-	}{{"all", true}, {"important", f.Asset.Importance != General}, {"cii", f.Asset.CII}, {"unclaimed", f.Unit == ""}, {"overdue", f.Overdue}} {
+	}{
+		{"all", true},
+		{"important", f.Asset.Importance != General},
+		{"cii", f.Asset.CII},
+		{"unclaimed", f.Unit == ""},
+		{"overdue", f.Overdue},
+	} {
 		if s.has {
 			counts[s.name]++
 			in = in || s.name == chosen
@@ -120,13 +130,15 @@ func (f Found) count(counts map[string]int, chosen string) (in bool) {
 	return in
 }
 
-// Largest lists counts by size, and sums up those beyond the first 200.
+// Largest lists counts in descending order, and sums those beyond the first 200 into one group.
 func Largest(counts map[string]int) []Group {
 	list := []Group{}
 	for value, n := range counts {
 		list = append(list, Group{value, n})
 	}
-	slices.SortFunc(list, func(a, b Group) int { return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Value, b.Value)) })
+	slices.SortFunc(list, func(a, b Group) int {
+		return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Value, b.Value))
+	})
 	if len(list) <= groupsMax {
 		return list
 	}

@@ -25,29 +25,29 @@ const (
 	unitsMax   = 5_000
 	personsMax = 20_000
 	assetsMax  = 50_000
-	depthMax   = 8 // of offices within offices
+	depthMax   = 8 // nesting depth of units
 )
 
-// Config is what a Service needs.
+// Config holds the dependencies of a Service.
 type Config struct {
 	Site     identity.Site
-	Tree     *topology.Lineage // nil: sites stand as their codes say
+	Tree     *topology.Lineage // nil derives the hierarchy from site codes
 	Docs     *docstore.Store
-	Plan     func() (*plan.Plan, error) // in force
-	Accounts func() ([]string, error)   // their names
+	Plan     func() (*plan.Plan, error) // returns the plan in force
+	Accounts func() ([]string, error)   // returns the account names
 	Logger   *slog.Logger
 }
 
-// Service is the directory of a site, and what the sites below have filed.
+// Service manages a site's directory and the copies that the sites below have filed.
 type Service struct {
 	Units   *Units
 	Persons *Persons
 	Assets  *Assets
 
-	cfg     Config
-	copies  *docstore.Collection[*copied]
-	marks   *docstore.Collection[*bookmark]
-	refused atomic.Uint64
+	cfg       Config
+	copies    *docstore.Collection[*entryCopy]
+	bookmarks *docstore.Collection[*bookmark]
+	refused   atomic.Uint64
 
 	mu      sync.Mutex
 	view    *View
@@ -56,54 +56,63 @@ type Service struct {
 	belowAt uint64
 }
 
-// New returns a Service. It reads nothing before it is asked.
+// New returns a Service. Data is loaded on first use.
 func New(cfg Config) *Service {
-	b := &Service{cfg: cfg, copies: docstore.Open[*copied](cfg.Docs, "filed entries", copiesMax), marks: docstore.Open[*bookmark](cfg.Docs, "bookmarks", 2)}
-	b.Units = newList(b, "unit", unitsMax, func(v *View) []*Unit { return v.Units })
-	b.Persons = newList(b, "person", personsMax, func(v *View) []*Person { return v.Persons })
-	b.Assets = newList(b, "asset", assetsMax, func(v *View) []*Asset { return v.Assets })
-	return b
+	svc := &Service{
+		cfg:       cfg,
+		copies:    docstore.Open[*entryCopy](cfg.Docs, "filed entries", copiesMax),
+		bookmarks: docstore.Open[*bookmark](cfg.Docs, "bookmarks", 2),
+	}
+	svc.Units = newList(svc, "unit", unitsMax, func(v *View) []*Unit { return v.Units })
+	svc.Persons = newList(svc, "person", personsMax, func(v *View) []*Person { return v.Persons })
+	svc.Assets = newList(svc, "asset", assetsMax, func(v *View) []*Asset { return v.Assets })
+	return svc
 }
 
-// AssetCount is how many assets this site has registered.
-func (b *Service) AssetCount() uint64 { return b.Assets.drawer.Len() }
+// AssetCount returns the number of assets that this site has registered.
+func (s *Service) AssetCount() uint64 { return s.Assets.collection.Len() }
 
-func listed[T any](m map[string]T) []T { return slices.AppendSeq(make([]T, 0, len(m)), maps.Values(m)) }
+func mapValues[T any](m map[string]T) []T {
+	return slices.AppendSeq(make([]T, 0, len(m)), maps.Values(m))
+}
 
 // View returns the site's own directory: the same View until something changes.
-func (b *Service) View() (*View, error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	units, u, errUnits := b.Units.drawer.Read()
-	persons, p, errPersons := b.Persons.drawer.Read()
-	assets, a, errAssets := b.Assets.drawer.Read()
+func (s *Service) View() (*View, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	units, u, errUnits := s.Units.collection.Read()
+	persons, p, errPersons := s.Persons.collection.Read()
+	assets, a, errAssets := s.Assets.collection.Read()
 	if err := errors.Join(errUnits, errPersons, errAssets); err != nil {
 		return nil, err
 	}
-	if at := [3]uint64{u, p, a}; b.view == nil || at != b.viewAt {
-		b.view, b.viewAt = (&View{Units: listed(units), Persons: listed(persons), Assets: listed(assets)}).index(), at
+	if at := [3]uint64{u, p, a}; s.view == nil || at != s.viewAt {
+		s.view = (&View{Units: mapValues(units), Persons: mapValues(persons), Assets: mapValues(assets)}).index()
+		s.viewAt = at
 	}
-	return b.view, nil
+	return s.view, nil
 }
 
-// known returns what entries may refer to, in a View that is the caller's to add to.
-func (b *Service) known() (*known, error) {
-	v, err := b.View()
+// loadReferences returns everything that entries may refer to. Its View is a copy to which the caller may add entries.
+func (s *Service) loadReferences() (*references, error) {
+	v, err := s.View()
 	if err != nil {
 		return nil, err
 	}
-	k := &known{View: new(*v), unitNames: make(map[string]string, len(v.Units))}
+	refs := &references{View: new(*v), unitNames: make(map[string]string, len(v.Units))}
 	for _, u := range v.Units {
-		k.learnName(u)
+		refs.addUnitName(u)
 	}
-	k.units, k.persons = maps.Clone(v.units), maps.Clone(v.persons)
-	if k.plan, err = b.cfg.Plan(); err == nil {
-		k.accounts, err = b.cfg.Accounts()
+	refs.units = maps.Clone(v.units)
+	refs.persons = maps.Clone(v.persons)
+	refs.plan, err = s.cfg.Plan()
+	if err == nil {
+		refs.accounts, err = s.cfg.Accounts()
 	}
-	return k, err
+	return refs, err
 }
 
-// Pointer is the Entry that points to an E.
+// Pointer constrains a type to be a pointer to E that implements Entry.
 type Pointer[E any] interface {
 	*E
 	Entry
@@ -111,13 +120,13 @@ type Pointer[E any] interface {
 
 // List changes the entries of one kind.
 type List[E any, P Pointer[E]] struct {
-	book   *Service
-	word   string
-	most   int
-	drawer *docstore.Collection[P]
-	undo   *docstore.Collection[*undoPart]
-	of     func(*View) []P
-	mu     sync.Mutex // held from judging an entry until it is committed
+	service    *Service
+	kind       string
+	maxEntries int
+	collection *docstore.Collection[P]
+	undo       *docstore.Collection[*undoPart]
+	entriesOf  func(*View) []P
+	mu         sync.Mutex // held from validating an entry until it is committed
 }
 
 // The three lists.
@@ -127,43 +136,48 @@ type (
 	Assets  = List[Asset, *Asset]
 )
 
-func newList[E any, P Pointer[E]](b *Service, word string, most int, of func(*View) []P) *List[E, P] {
+func newList[E any, P Pointer[E]](svc *Service, kind string, maxEntries int, entriesOf func(*View) []P) *List[E, P] {
 	return &List[E, P]{
-		book: b, word: word, most: most, of: of,
-		drawer: docstore.Open[P](b.cfg.Docs, word+"s", most), undo: docstore.Open[*undoPart](b.cfg.Docs, word+" imports", undoPartsMax),
+		service:    svc,
+		kind:       kind,
+		maxEntries: maxEntries,
+		entriesOf:  entriesOf,
+		collection: docstore.Open[P](svc.cfg.Docs, kind+"s", maxEntries),
+		undo:       docstore.Open[*undoPart](svc.cfg.Docs, kind+" imports", undoPartsMax),
 	}
 }
 
-// owners says which entry has which key.
-type owners map[key]string
+// keyIndex maps each unique key to the ID of the entry that has it.
+type keyIndex map[key]string
 
-func ownersOf[P Entry](list []P) owners {
-	o := owners{}
+func newKeyIndex[P Entry](list []P) keyIndex {
+	index := keyIndex{}
 	for _, e := range list {
-		o.add(e)
+		index.add(e)
 	}
-	return o
+	return index
 }
 
-func (o owners) add(e Entry) {
+func (i keyIndex) add(e Entry) {
 	for _, k := range e.keys() {
 		if k.value != "" {
-			o[k] = e.Heading().ID
+			i[k] = e.Heading().ID
 		}
 	}
 }
 
-// check puts an entry's values into their stored form, and says why it does not fit among the others.
-func (k *known) check(e Entry, taken owners) *Fault {
+// check converts an entry's values to their stored form, and returns a fault if the entry is invalid or conflicts with
+// others.
+func (r *references) check(e Entry, taken keyIndex) *Fault {
 	id := e.Heading().ID
-	if !idForm.MatchString(id) {
+	if !idPattern.MatchString(id) {
 		return faultf("id", id, "malformed", "want up to 32 letters, digits and hyphens")
 	}
-	if f := missing(e); f != nil {
+	if f := checkMissing(e); f != nil {
 		return f
 	}
 	for _, c := range e.columns() {
-		if f := c.set(k, c.values()); f != nil {
+		if f := c.set(r, c.values()); f != nil {
 			return f
 		}
 	}
@@ -174,7 +188,7 @@ func (k *known) check(e Entry, taken owners) *Fault {
 	}
 	switch e := e.(type) {
 	case *Unit:
-		for up, depth := k.Unit(e.Parent), 1; up != nil; up, depth = k.Unit(up.Parent), depth+1 {
+		for up, depth := r.Unit(e.Parent), 1; up != nil; up, depth = r.Unit(up.Parent), depth+1 {
 			if up.ID == id || depth == depthMax {
 				return faultf("parent", up.Name, "circle", "the unit would lie within itself, or %d deep", depthMax)
 			}
@@ -189,8 +203,8 @@ func (k *known) check(e Entry, taken owners) *Fault {
 	return nil
 }
 
-// missing names all required columns at once where more than one is empty.
-func missing(e Entry) *Fault {
+// checkMissing returns one fault that names all empty required columns, if there are several.
+func checkMissing(e Entry) *Fault {
 	var names []string
 	for _, c := range e.columns() {
 		if c.required && strings.TrimSpace(strings.Join(c.values(), "")) == "" {
@@ -203,11 +217,11 @@ func missing(e Entry) *Fault {
 	return faultf(names[0], "", "missing", "it must not be empty, nor must %s", strings.Join(names[1:], ", "))
 }
 
-// Save enters an entry or a new version of one, and returns it as stored. Units, persons and roles in it may be given by name.
+// Save creates or updates an entry, and returns it as stored. Units, persons and roles in it may be given by name.
 func (l *List[E, P]) Save(ctx context.Context, entry E) (P, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	k, err := l.book.known()
+	refs, err := l.service.loadReferences()
 	if err != nil {
 		return nil, err
 	}
@@ -217,35 +231,36 @@ func (l *List[E, P]) Save(ctx context.Context, entry E) (P, error) {
 	if p, ok := Entry(e).(*Person); ok && !strings.ContainsFunc(p.Name, unicode.IsControl) {
 		p.Name = document.FoldName(p.Name)
 	}
-	if f := k.check(e, ownersOf(l.of(k.View))); f != nil {
+	if f := refs.check(e, newKeyIndex(l.entriesOf(refs.View))); f != nil {
 		return nil, f
 	}
 	if err := l.put(ctx, e); err != nil {
 		return nil, err
 	}
-	return l.drawer.Get(head.ID)
+	return l.collection.Get(head.ID)
 }
 
 func (l *List[E, P]) put(ctx context.Context, entries ...P) error {
-	object, what, changes := l.puts(entries)
-	return l.book.cfg.Docs.Commit(ctx, object, what, changes...)
+	object, action, changes := l.putChanges(entries)
+	return l.service.cfg.Docs.Commit(ctx, object, action, changes...)
 }
 
-// puts returns the changes that store entries, and what the audit says of them.
-func (l *List[E, P]) puts(entries []P) (object, what string, changes []docstore.Change) {
+// putChanges returns the changes that store entries, with the object and action for the audit record.
+func (l *List[E, P]) putChanges(entries []P) (object, action string, changes []docstore.Change) {
 	for _, e := range entries {
-		changes = append(changes, l.drawer.Put(e))
+		changes = append(changes, l.collection.Put(e))
 	}
 	if len(entries) == 1 {
-		return l.word + " " + entries[0].Heading().ID, "saved" + powers(entries[0]), changes
+		return l.kind + " " + entries[0].Heading().ID, "saved" + describePrivileges(entries[0]), changes
 	}
-	return l.word + "s", fmt.Sprintf("imported: %d", len(entries)), changes
+	return l.kind + "s", fmt.Sprintf("imported: %d", len(entries)), changes
 }
 
-// powers tells the audit what in an entry lets somebody act.
-func powers(e Entry) (text string) {
+// describePrivileges returns the audit text for the fields of an entry that grant authority.
+func describePrivileges(e Entry) (text string) {
 	for _, c := range e.columns() {
-		if value := strings.Join(c.values(), ", "); value != "" && slices.Contains([]string{"unit", "roles", "deputy", "group"}, c.name) {
+		if value := strings.Join(c.values(), ", "); value != "" &&
+			slices.Contains([]string{"unit", "roles", "deputy", "group"}, c.name) {
 			text += "; " + c.name + ": " + value
 		}
 	}
@@ -254,26 +269,27 @@ func powers(e Entry) (text string) {
 
 // Remove removes an entry to which no other refers.
 func (l *List[E, P]) Remove(ctx context.Context, id string) error {
-	e, err := l.drawer.Get(id)
+	e, err := l.collection.Get(id)
 	if err != nil {
 		return err
 	}
-	v, err := l.book.View()
+	v, err := l.service.View()
 	if err != nil {
 		return err
 	}
-	if n := v.references(e); n > 0 {
-		return fmt.Errorf("%w: %d other entries name this %s: change them first", docstore.ErrInvalid, n, l.word)
+	if n := v.countReferences(e); n > 0 {
+		return fmt.Errorf("%w: %d other entries name this %s: change them first", docstore.ErrInvalid, n, l.kind)
 	}
-	return l.book.cfg.Docs.Commit(ctx, l.word+" "+id, "removed", l.drawer.Remove(e))
+	return l.service.cfg.Docs.Commit(ctx, l.kind+" "+id, "removed", l.collection.Remove(e))
 }
 
-func (v *View) references(e Entry) int {
+func (v *View) countReferences(e Entry) int {
 	switch e := e.(type) {
 	case *Unit:
-		return len(v.staff[e.ID]) + len(those(v.Units, func(u *Unit) bool { return u.Parent == e.ID })) + len(those(v.Assets, func(a *Asset) bool { return a.Unit == e.ID }))
+		return len(v.staff[e.ID]) + len(filterSlice(v.Units, func(u *Unit) bool { return u.Parent == e.ID })) +
+			len(filterSlice(v.Assets, func(a *Asset) bool { return a.Unit == e.ID }))
 	case *Person:
-		return len(those(v.Persons, func(p *Person) bool { return p.Deputy == e.ID }))
+		return len(filterSlice(v.Persons, func(p *Person) bool { return p.Deputy == e.ID }))
 	}
 	return 0
 }

@@ -12,27 +12,28 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Bounds of what is kept to undo the imports of one kind.
+// Limits on the undo history of one kind of entry.
 const (
 	undoImportsMax = 10
 	undoBytesMax   = 32 << 20
 	undoPartsMax   = 2000
-	partBytesMax   = 512 << 10 // half of what a document may have
-	undoEntryBytes = 80        // around an entry's earlier form
+	partBytesMax   = 512 << 10 // half the maximum size of a document
+	undoEntryBytes = 80        // overhead per entry, besides its earlier content
 )
 
-// undoPart is what one commit of an import replaced. It is written in that commit, as an ordinary document, which nodes of any release apply.
+// undoPart holds the values that one commit of an import replaced. It is written in that commit as an ordinary
+// document, so nodes of any release can apply it.
 type undoPart struct {
 	docstore.Head
 	Import  string      `json:"import"`
-	Order   uint64      `json:"order"` // of the import among those kept
+	Order   uint64      `json:"order"` // the import's position in the undo history
 	Entries []undoEntry `json:"entries"`
 }
 
 type undoEntry struct {
 	ID     string          `json:"id"`
 	Before json.RawMessage `json:"before,omitempty"` // absent: the import added it
-	After  uint64          `json:"after"`            // the fingerprint of what the import stored
+	After  uint64          `json:"after"`            // fingerprint of the content that the import stored
 }
 
 func (p *undoPart) bytes() (n int) {
@@ -42,8 +43,9 @@ func (p *undoPart) bytes() (n int) {
 	return n
 }
 
-// content encodes an entry without its ID and version, so that it is the same after a later import has been undone.
-func content[E any, P Pointer[E]](e P) ([]byte, error) {
+// encodeContent encodes an entry without its ID and version, so that the encoding is the same after a later import has
+// been undone.
+func encodeContent[E any, P Pointer[E]](e P) ([]byte, error) {
 	bare := P(new(*e))
 	*bare.Heading() = docstore.Head{}
 	return json.Marshal(bare)
@@ -62,22 +64,26 @@ type batch[P Entry] struct {
 	bytes   int
 }
 
+// batchesOf splits an import into commits, each with the data needed to undo it.
 func batchesOf[E any, P Pointer[E]](changes []P, present map[string]P) (batches []*batch[P], err error) {
 	total := 0
 	for _, e := range changes {
-		after, err := content(e)
+		after, err := encodeContent(e)
 		u := undoEntry{ID: e.Heading().ID, After: fingerprint(after)}
 		if old := present[u.ID]; old != nil && err == nil {
-			u.Before, err = content(old)
+			u.Before, err = encodeContent(old)
 		}
 		if err != nil {
 			return nil, docstore.Invalidf("%v", err)
 		}
 		size := undoEntryBytes + len(u.Before)
-		if total += size; total > undoBytesMax {
-			return nil, docstore.Invalidf("the table replaces more than %d MiB, too much to be undone: split it", undoBytesMax>>20)
+		total += size
+		if total > undoBytesMax {
+			return nil, docstore.Invalidf("the table replaces more than %d MiB, too much to be undone: split it",
+				undoBytesMax>>20)
 		}
-		if n := len(batches); n == 0 || len(batches[n-1].entries) == batchMax || batches[n-1].bytes+size > partBytesMax {
+		if n := len(batches); n == 0 || len(batches[n-1].entries) == batchMax ||
+			batches[n-1].bytes+size > partBytesMax {
 			batches = append(batches, &batch[P]{})
 		}
 		b := batches[len(batches)-1]
@@ -98,16 +104,21 @@ func (l *List[E, P]) imports() ([][]*undoPart, error) {
 	}), err
 }
 
-// enter stores the batches of an import, and forgets the oldest imports beyond the bounds.
-func (l *List[E, P]) enter(ctx context.Context, id string, batches []*batch[P]) error {
+// commitImport stores the batches of an import, and evicts the oldest imports that exceed the limits of the undo
+// history.
+func (l *List[E, P]) commitImport(ctx context.Context, id string, batches []*batch[P]) error {
 	earlier, err := l.imports()
 	if err != nil {
 		return err
 	}
-	var forget []docstore.Change
-	order, bytes, total, done := uint64(1), 0, 0, 0
+	var evictions []docstore.Change
+	order := uint64(1)
+	bytes := 0
+	total := 0
+	done := 0
 	for _, b := range batches {
-		bytes, total = bytes+b.bytes, total+len(b.entries)
+		bytes = bytes + b.bytes
+		total = total + len(b.entries)
 	}
 	for i, parts := range earlier {
 		order = max(order, parts[0].Order+1)
@@ -115,31 +126,36 @@ func (l *List[E, P]) enter(ctx context.Context, id string, batches []*batch[P]) 
 			bytes += p.bytes()
 		}
 		if i+1 >= undoImportsMax || bytes > undoBytesMax {
-			forget = append(forget, l.forget(parts)...)
+			evictions = append(evictions, l.removeUndoParts(parts)...)
 		}
 	}
 	for i, b := range batches {
-		b.part.ID, b.part.Import, b.part.Order = fmt.Sprintf("%s/%04d", id, i), id, order
-		object, what, changes := l.puts(b.entries)
-		if err := l.book.cfg.Docs.Commit(ctx, object, what+"; import "+id, slices.Concat(changes, forget, []docstore.Change{l.undo.Put(&b.part)})...); err != nil {
+		b.part.ID = fmt.Sprintf("%s/%04d", id, i)
+		b.part.Import = id
+		b.part.Order = order
+		object, action, changes := l.putChanges(b.entries)
+		if err := l.service.cfg.Docs.Commit(ctx, object, action+"; import "+id,
+			slices.Concat(changes, evictions, []docstore.Change{l.undo.Put(&b.part)})...); err != nil {
 			if done == 0 {
 				return err
 			}
-			return fmt.Errorf("after %d of %d rows were entered (import the table again, or undo %s): %w", done, total, id, err)
+			return fmt.Errorf("after %d of %d rows were entered (import the table again, or undo %s): %w", done, total,
+				id, err)
 		}
-		done, forget = done+len(b.entries), nil
+		done = done + len(b.entries)
+		evictions = nil
 	}
 	return nil
 }
 
-func (l *List[E, P]) forget(parts []*undoPart) (changes []docstore.Change) {
+func (l *List[E, P]) removeUndoParts(parts []*undoPart) (changes []docstore.Change) {
 	for _, p := range parts {
 		changes = append(changes, l.undo.Remove(p))
 	}
 	return changes
 }
 
-// Undone says what became of the entries of an import.
+// Undone is the result of undoing an import.
 type Undone struct {
 	ID       string    `json:"id" doc:"of the import"`
 	Removed  int       `json:"removed" doc:"entries that it had added"`
@@ -148,104 +164,115 @@ type Undone struct {
 	Refusals []Refusal `json:"refusals" doc:"the first 1000"`
 }
 
-// Refusal is why an entry stays as it is.
+// Refusal gives the reason why an undo left an entry unchanged.
 type Refusal struct {
 	ID   string `json:"id"`
 	Name string `json:"name"`
+	// Code is "named" if another entry refers to this one, and "unfit" if its earlier content is no longer valid.
 	Code string `json:"code" enum:"changed,removed,named,unfit" doc:"changed or removed since the import; named by another entry; its earlier form no longer fits among the others"`
 	Text string `json:"text"`
 }
 
-// Undo removes what an import added and restores what it changed; without an ID, the latest. Entries that have changed since stay, and so do those that others name.
+// Undo removes the entries that an import added and restores those that it changed. An empty id means the latest
+// import. Entries that have changed since, or that others refer to, are left as they are.
 func (l *List[E, P]) Undo(ctx context.Context, id string) (Undone, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	u := &undoing[E, P]{restore: map[string]P{}, remove: map[string]bool{}, out: Undone{Refusals: []Refusal{}}}
-	kept, err := l.imports()
+	u := &undoState[E, P]{restore: map[string]P{}, remove: map[string]bool{}, out: Undone{Refusals: []Refusal{}}}
+	history, err := l.imports()
 	if err != nil {
 		return u.out, err
 	}
-	at := slices.IndexFunc(kept, func(parts []*undoPart) bool { return id == "" || parts[0].Import == id })
+	at := slices.IndexFunc(history, func(parts []*undoPart) bool { return id == "" || parts[0].Import == id })
 	if at < 0 {
-		return u.out, fmt.Errorf("%w: no such import of %ss: it is undone already, or is not among the last %d", docstore.ErrUnknown, l.word, undoImportsMax)
+		return u.out, fmt.Errorf("%w: no such import of %ss: it is undone already, or is not among the last %d",
+			docstore.ErrUnknown, l.kind, undoImportsMax)
 	}
-	u.out.ID = kept[at][0].Import
-	if u.present, err = l.drawer.All(); err != nil {
+	u.out.ID = history[at][0].Import
+	u.present, err = l.collection.All()
+	if err != nil {
 		return u.out, err
 	}
-	if err := u.plan(kept[at]); err != nil {
+	if err := u.plan(history[at]); err != nil {
 		return u.out, err
 	}
-	for refused := -1; refused != u.out.Refused; { // an entry that stays may be in the way of another
+	// repeat until no more entries are refused, because a kept entry may conflict with another
+	for refused := -1; refused != u.out.Refused; {
 		refused = u.out.Refused
-		k, err := l.book.known()
+		refs, err := l.service.loadReferences()
 		if err != nil {
 			return u.out, err
 		}
-		u.keepUnfit(k)
-		u.keepNamed(k.View)
+		u.keepConflicting(refs)
+		u.keepReferenced(refs.View)
 	}
 	var changes []docstore.Change
 	for _, id := range slices.Sorted(maps.Keys(u.restore)) {
-		changes = append(changes, l.drawer.Put(u.restore[id]))
+		changes = append(changes, l.collection.Put(u.restore[id]))
 	}
 	for _, id := range slices.Sorted(maps.Keys(u.remove)) {
-		changes = append(changes, l.drawer.Remove(u.present[id]))
+		changes = append(changes, l.collection.Remove(u.present[id]))
 	}
-	if u.out.Restored, u.out.Removed = len(u.restore), len(u.remove); u.out.Refused == 0 {
-		changes = append(changes, l.forget(kept[at])...)
+	u.out.Restored = len(u.restore)
+	u.out.Removed = len(u.remove)
+	if u.out.Refused == 0 {
+		changes = append(changes, l.removeUndoParts(history[at])...)
 	}
-	what := fmt.Sprintf("undoing import %s: %d restored, %d removed", u.out.ID, u.out.Restored, u.out.Removed)
+	action := fmt.Sprintf("undoing import %s: %d restored, %d removed", u.out.ID, u.out.Restored, u.out.Removed)
 	for chunk := range slices.Chunk(changes, batchMax) {
-		if err := l.book.cfg.Docs.Commit(ctx, l.word+"s", what, chunk...); err != nil {
+		if err := l.service.cfg.Docs.Commit(ctx, l.kind+"s", action, chunk...); err != nil {
 			return u.out, fmt.Errorf("undo import %s (repeat it to finish): %w", u.out.ID, err)
 		}
 	}
 	return u.out, nil
 }
 
-// undoing is one undo on its way.
-type undoing[E any, P Pointer[E]] struct {
+// undoState holds the state of one undo.
+type undoState[E any, P Pointer[E]] struct {
 	present, restore map[string]P
 	remove           map[string]bool
 	out              Undone
 }
 
-func (u *undoing[E, P]) refuse(e P, code, text string) {
+func (u *undoState[E, P]) refuse(e P, code, text string) {
 	id := e.Heading().ID
 	delete(u.restore, id)
 	delete(u.remove, id)
-	if u.out.Refused++; u.out.Refused <= faultsMax {
+	u.out.Refused++
+	if u.out.Refused <= faultsMax {
 		u.out.Refusals = append(u.out.Refusals, Refusal{ID: id, Name: nameOf(e), Code: code, Text: text})
 	}
 }
 
-func (u *undoing[E, P]) plan(parts []*undoPart) error {
+// plan decides for each entry of an import whether to restore it, remove it, or leave it.
+func (u *undoState[E, P]) plan(parts []*undoPart) error {
 	for _, part := range parts {
 		for _, entry := range part.Entries {
-			now, before := u.present[entry.ID], P(new(E))
+			current := u.present[entry.ID]
+			before := P(new(E))
 			if entry.Before != nil {
 				if err := json.Unmarshal(entry.Before, before); err != nil {
 					return fmt.Errorf("read what import %s replaced: %w", part.Import, err)
 				}
 			}
-			if before.Heading().ID = entry.ID; now == nil {
+			before.Heading().ID = entry.ID
+			if current == nil {
 				if entry.Before != nil {
 					u.refuse(before, "removed", "it has been removed since")
 				}
 				continue
 			}
-			stored, err := content(now)
+			stored, err := encodeContent(current)
 			switch {
 			case err != nil:
 				return fmt.Errorf("undo import %s: %w", part.Import, err)
-			case string(stored) == string(entry.Before): // by an earlier attempt
+			case string(stored) == string(entry.Before): // restored by an earlier attempt
 			case fingerprint(stored) != entry.After:
-				u.refuse(now, "changed", "it has been changed since")
+				u.refuse(current, "changed", "it has been changed since")
 			case entry.Before == nil:
 				u.remove[entry.ID] = true
 			default:
-				*before.Heading() = *now.Heading()
+				*before.Heading() = *current.Heading()
 				u.restore[entry.ID] = before
 			}
 		}
@@ -253,36 +280,38 @@ func (u *undoing[E, P]) plan(parts []*undoPart) error {
 	return nil
 }
 
-// keepUnfit keeps the entries whose earlier form takes another's address or name, or names what is gone.
-func (u *undoing[E, P]) keepUnfit(k *known) {
-	taken := owners{}
+// keepConflicting leaves an entry unchanged if its earlier content has another entry's address or name, or refers to a
+// deleted entry.
+func (u *undoState[E, P]) keepConflicting(refs *references) {
+	taken := keyIndex{}
 	for id, e := range u.present {
 		if before := u.restore[id]; before != nil {
-			k.learn(before)
+			refs.addEntry(before)
 		} else if !u.remove[id] {
 			taken.add(e)
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(u.restore)) {
-		if f := k.check(P(new(*u.restore[id])), taken); f != nil {
+		if f := refs.check(P(new(*u.restore[id])), taken); f != nil {
 			u.refuse(u.present[id], "unfit", "it cannot be as it was: "+f.Error())
 			taken.add(u.present[id])
 		}
 	}
 }
 
-// keepNamed keeps the added entries that a remaining one names.
-func (u *undoing[E, P]) keepNamed(v *View) {
+// keepReferenced keeps the added entries to which a remaining entry refers.
+func (u *undoState[E, P]) keepReferenced(v *View) {
+	// keep cancels the removal of an entry that the entry named by refers to, and follows its parent or deputy in turn.
 	keep := func(id, by string) {
 		for u.remove[id] {
 			e := u.present[id]
 			u.refuse(e, "named", fmt.Sprintf("%q names it", by))
-			id, by = *peerOf(e), nameOf(e)
+			id, by = *peerRef(e), nameOf(e)
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(u.present)) {
-		if e := cmp.Or(u.restore[id], u.present[id]); !u.remove[id] && peerOf(e) != nil {
-			keep(*peerOf(e), nameOf(e))
+		if e := cmp.Or(u.restore[id], u.present[id]); !u.remove[id] && peerRef(e) != nil {
+			keep(*peerRef(e), nameOf(e))
 		}
 	}
 	if _, units := Entry(P(new(E))).(*Unit); units {

@@ -19,26 +19,28 @@ import (
 )
 
 const (
-	window    = 10 * time.Minute // of the cap
-	stale     = time.Hour        // after which a group that has fallen silent wakes nobody
-	lookEvery = 10 * time.Second // without a new alert
-	groupsMax = 10_000
-	triedMax  = 100 // messages of a lane in a window, with those that failed: all of them may go out when a gateway is back
-	namedMax  = 10  // titles in a summary
+	rateWindow           = 10 * time.Minute // period to which the message cap applies
+	staleGroupAge        = time.Hour        // a group that has been silent this long causes no call
+	pollInterval         = 10 * time.Second // when no new alert arrives
+	groupsMax            = 10_000
+	maxAttemptsPerWindow = 100 // per class, including failed messages, which may all go out when a gateway recovers
+	maxSummaryTitles     = 10
 
-	critical      = "1"
-	criticalPause = time.Minute // between two summaries, while the site has new critical groups
+	critical                = "1"
+	criticalSummaryInterval = time.Minute // minimum gap between summaries while the site has new critical groups
 )
 
-// lane is alerts that share a cap, so that a flood in one silences no other. Keys of messages are lane/group, and lane/more/time for the rest of a flood.
-type lane struct {
+// alertClass is a class of alerts that share a message cap, so that a flood in one class does not silence the others.
+// Message keys are class/group, or class/more/time for the summary of a flood.
+type alertClass struct {
 	name, level string
-	below       bool
-	what        notify.Text
+	// below selects the alerts of the sites below instead of this site's own.
+	below bool
+	label notify.Text
 }
 
-func lanes() []lane {
-	return []lane{
+func alertClasses() []alertClass {
+	return []alertClass{
 		{"critical", critical, false, notify.Text{ZH: "危急告警", EN: "Critical alert"}},
 		{"high", "2", false, notify.Text{ZH: "高危告警", EN: "High alert"}},
 		{"below", critical, true, notify.Text{ZH: "下级未认领的危急告警", EN: "Critical alert unassigned below"}},
@@ -47,7 +49,7 @@ func lanes() []lane {
 	}
 }
 
-// groupOf returns the group that a notice calls for, "" when it is about something else.
+// groupOf returns the alert group that a notice is about, or "" for any other notice.
 func groupOf(n *notify.Notice) triage.ID {
 	if _, id, _ := strings.Cut(n.Key, "/"); n.Kind == notify.KindAlert && !strings.Contains(id, "/") {
 		return triage.ID(id)
@@ -55,104 +57,142 @@ func groupOf(n *notify.Notice) triage.ID {
 	return ""
 }
 
-// lookout calls the duty room for groups of alerts that nobody has taken: for the site's own at once, for those of a site below when that has had its time. So a
-// call climbs to the next tier without a word from below, where nobody may be left to say it.
-type lookout struct {
+// alertWatcher calls the duty room about unassigned alert groups: immediately for the site's own, and after an
+// escalation delay for those of a site below. A call thus escalates to the next tier without any message from the site
+// below, which may be unable to send one.
+type alertWatcher struct {
 	*Service
-	alarms uint64
-	looked time.Time
+	alarms   uint64
+	lastPoll time.Time
 }
 
-func (l *lookout) look(ctx context.Context) error {
-	alarms, now := l.cfg.Alarms(), time.Now()
-	if alarms == l.alarms && now.Sub(l.looked) < lookEvery {
+func (w *alertWatcher) poll(ctx context.Context) error {
+	alarms := w.cfg.AlarmCount()
+	now := time.Now()
+	if alarms == w.alarms && now.Sub(w.lastPoll) < pollInterval {
 		return nil
 	}
-	if l.alarms, l.looked = alarms, now; !l.Notifier.Attended() {
+	w.alarms = alarms
+	w.lastPoll = now
+	if !w.Notifier.IsDutyRoomReachable() {
 		return nil
 	}
-	rules, errRules := l.Notifier.Rules()
-	sent, err := l.Notifier.Notices(func(n *notify.Notice) bool { return n.Kind == notify.KindAlert && now.Sub(n.At) < 7*24*time.Hour })
+	rules, errRules := w.Notifier.Rules()
+	sent, err := w.Notifier.Notices(func(n *notify.Notice) bool {
+		return n.Kind == notify.KindAlert && now.Sub(n.At) < 7*24*time.Hour
+	})
 	if err = errors.Join(err, errRules); err != nil {
 		return err
 	}
-	for _, lane := range lanes() {
-		if lane.calledBy(l.planned()) {
-			err = errors.Join(err, l.call(ctx, lane, rules, sent, now))
+	for _, class := range alertClasses() {
+		if class.shouldNotify(w.notifyPlan()) {
+			err = errors.Join(err, w.notifyClass(ctx, class, rules, sent, now))
 		}
 	}
-	return errors.Join(err, l.hangUp(ctx, sent))
+	return errors.Join(err, w.confirmHandledCalls(ctx, sent))
 }
 
-func (l *lookout) call(ctx context.Context, lane lane, rules *notify.Rules, sent []*notify.Notice, now time.Time) error {
-	climb := time.Duration(rules.Climb) * time.Minute
-	f := triage.Filter{Scope: triage.Scope(l.cfg.Site + "!"), From: now.Add(-stale), Levels: []string{lane.level}, States: []string{string(triage.StateOpen)}, Limit: groupsMax}
-	if lane.below {
-		f.Scope, f.From = "", f.From.Add(-3*climb)
+func (w *alertWatcher) notifyClass(
+	ctx context.Context, class alertClass, rules *notify.Rules, sent []*notify.Notice, now time.Time,
+) error {
+	escalationDelay := time.Duration(rules.EscalateMinutes) * time.Minute
+	f := triage.Filter{
+		// The "!" selects this site without those below it.
+		Scope:  triage.Scope(w.cfg.Site + "!"),
+		From:   now.Add(-staleGroupAge),
+		Levels: []string{class.level},
+		States: []string{string(triage.StateOpen)},
+		Limit:  groupsMax,
 	}
-	open, err := l.cfg.Alerts().List(ctx, triage.Person{}, f)
+	if class.below {
+		f.Scope = ""
+		f.From = f.From.Add(-3 * escalationDelay)
+	}
+	open, err := w.cfg.Alerts().List(ctx, triage.Person{}, f)
 	if err != nil {
 		return err
 	}
-	messages, planned := lane.messages(l.cfg.Site, open.Groups, rules, sent, now), l.planned()
+	messages := class.messages(w.cfg.Site, open.Groups, rules, sent, now)
+	planned := w.notifyPlan()
 	for i := range messages {
-		l.follow(&messages[i], planned.Fitting(plan.ForAlert, lane.severity(), ""))
+		w.applyPlanRules(&messages[i], planned.MatchingRules(plan.ForAlert, class.severity(), ""))
 	}
-	return l.Notifier.Send(ctx, messages...)
+	return w.Notifier.Send(ctx, messages...)
 }
 
-// messages returns what is to be sent for the open groups, which like the notices come newest first.
-func (l lane) messages(site identity.Site, open []triage.Group, rules *notify.Rules, sent []*notify.Notice, now time.Time) (messages []notify.Message) {
-	room, tries, told, summed := rules.Cap, triedMax, map[triage.ID]bool{}, time.Time{}
+// messages returns the messages to send for the open groups. Both open and sent are ordered newest first.
+func (c alertClass) messages(
+	site identity.Site, open []triage.Group, rules *notify.Rules, sent []*notify.Notice, now time.Time,
+) (messages []notify.Message) {
+	// Count this class's recent notices against the cap, and find the groups already notified and the last summary.
+	remaining := rules.IndividualAlertsMax
+	attemptsLeft := maxAttemptsPerWindow
+	notified := map[triage.ID]bool{}
+	lastSummary := time.Time{}
 	for _, n := range sent {
 		switch id := groupOf(n); {
-		case !strings.HasPrefix(n.Key, l.name+"/"), n.Copy:
+		// Skip the notices of other classes, and all but the first notice of each message.
+		case !strings.HasPrefix(n.Key, c.name+"/"), n.Copy:
 		case id == "":
-			summed = cmp.Or(summed, n.At)
+			lastSummary = cmp.Or(lastSummary, n.At)
 		default:
-			if told[id] = true; now.Sub(n.At) >= window {
+			notified[id] = true
+			if now.Sub(n.At) >= rateWindow {
 				continue
 			}
-			if tries--; !n.Undelivered() {
-				room--
+			attemptsLeft--
+			if !n.Undelivered() {
+				remaining--
 			}
 		}
 	}
-	var fresh, known []*triage.Group // the rest of a flood: since its last summary, and from before
+	var newlyDue, dueEarlier []*triage.Group // groups over the cap: due since the last summary, and due before it
 	for i := range slices.Backward(open) {
 		g := &open[i]
-		received := cmp.Or(g.Received, g.Last) // the event store does not know
+		received := cmp.Or(g.Received, g.Last) // the event store does not provide Received
+		// A group from below is due after one escalation delay for each tier between its site and this one. A site code
+		// has two digits per tier.
 		tiers := (len(g.Origin.Prefix()) - len(site.Prefix())) / 2
-		due := slices.MinFunc([]time.Time{g.First, received}, time.Time.Compare).Add(time.Duration(tiers*rules.Climb) * time.Minute) // its clock may be ahead
+		// the origin's clock may be ahead
+		due := slices.MinFunc([]time.Time{g.First, received},
+			time.Time.Compare).Add(time.Duration(tiers*rules.EscalateMinutes) * time.Minute)
 		switch {
-		case told[g.ID] || l.below && (g.Origin == site || due.After(now)):
-		case !due.After(summed) && !received.After(summed): // it was among the rest of a flood, and has been silent since
-		case len(messages) < min(room, tries):
-			messages = append(messages, l.one(g))
-		case due.After(summed):
-			fresh = append(fresh, g)
+		// Skip groups that were already notified. The class for the sites below also skips this site's groups and those
+		// not yet due.
+		case notified[g.ID] || c.below && (g.Origin == site || due.After(now)):
+		case !due.After(lastSummary) && !received.After(lastSummary): // covered by a summary, and silent since
+		case len(messages) < min(remaining, attemptsLeft):
+			messages = append(messages, c.groupMessage(g))
+		case due.After(lastSummary):
+			newlyDue = append(newlyDue, g)
 		default:
-			known = append(known, g)
+			dueEarlier = append(dueEarlier, g)
 		}
 	}
-	pause := window
-	if l.level == critical && !l.below && len(fresh) > 0 {
-		pause = criticalPause
+	pause := rateWindow
+	if c.level == critical && !c.below && len(newlyDue) > 0 {
+		pause = criticalSummaryInterval
 	}
-	if more := append(fresh, known...); len(more) > 0 && now.Sub(summed) >= pause {
-		messages = append(messages, l.rest(more, now))
+	if more := append(newlyDue, dueEarlier...); len(more) > 0 && now.Sub(lastSummary) >= pause {
+		messages = append(messages, c.summaryMessage(more, now))
 	}
 	return messages
 }
 
-func (l lane) message(key, link string, title, body notify.Text) notify.Message {
+func (c alertClass) message(key, link string, title, body notify.Text) notify.Message {
 	return notify.Message{
-		Key: l.name + "/" + key, Kind: notify.KindAlert, To: []notify.Address{{Post: duty.Officer}}, Link: link, Urgent: l.urgent(), Confirm: true,
-		Title: notify.Text{ZH: l.what.ZH + "：" + title.ZH, EN: l.what.EN + ": " + title.EN}, Body: body,
+		Key:     c.name + "/" + key,
+		Kind:    notify.KindAlert,
+		To:      []notify.Address{{Post: duty.Officer}},
+		Link:    link,
+		Urgent:  c.isUrgent(),
+		Confirm: true,
+		Title:   notify.Text{ZH: c.label.ZH + "：" + title.ZH, EN: c.label.EN + ": " + title.EN},
+		Body:    body,
 	}
 }
 
-func (l lane) one(g *triage.Group) notify.Message {
+func (c alertClass) groupMessage(g *triage.Group) notify.Message {
 	body := func(attacker, victim, outcome string) string {
 		words := []string{g.First.In(duty.Zone).Format("01-02 15:04"), g.Origin.String()}
 		if g.Attacker != "" {
@@ -161,55 +201,63 @@ func (l lane) one(g *triage.Group) notify.Message {
 		if g.Victim != "" {
 			words = append(words, victim+" "+g.Victim)
 		}
+		// Neither the attacker nor the victim is known, so show the source and the target.
 		if !g.Known() {
 			words = append(words, strings.Trim(g.Source+" → "+g.Target, " →"))
 		}
-		return strings.Join(slices.DeleteFunc(append(words, g.Asset, outcome), func(w string) bool { return w == "" }), " · ")
+		return strings.Join(slices.DeleteFunc(append(words, g.Asset, outcome), func(w string) bool { return w == "" }),
+			" · ")
 	}
 	outcome := outcomes[g.Outcome]
-	return l.message(string(g.ID), "/alerts/"+string(g.ID), notify.Text{ZH: cmp.Or(g.TitleZH, g.Msg), EN: g.Msg},
+	return c.message(string(g.ID), "/alerts/"+string(g.ID), notify.Text{ZH: cmp.Or(g.TitleZH, g.Msg), EN: g.Msg},
 		notify.Text{ZH: body("攻击源", "受害主机", outcome.ZH), EN: body("attacker", "victim", outcome.EN)})
 }
 
 var outcomes = map[alert.Outcome]notify.Text{
-	alert.OutcomeAttempt: {ZH: "攻击尝试", EN: "attempt"}, alert.OutcomeFailed: {ZH: "攻击失败", EN: "failed"}, alert.OutcomeSucceeded: {ZH: "疑似成功", EN: "likely succeeded"},
+	alert.OutcomeAttempt:   {ZH: "攻击尝试", EN: "attempt"},
+	alert.OutcomeFailed:    {ZH: "攻击失败", EN: "failed"},
+	alert.OutcomeSucceeded: {ZH: "疑似成功", EN: "likely succeeded"},
 }
 
-// rest is the summary of a flood. It names the alerts, each title once with the number of its groups.
-func (l lane) rest(groups []*triage.Group, now time.Time) notify.Message {
+// summaryMessage returns the summary of a flood. It lists each alert title once, with the number of its groups.
+func (c alertClass) summaryMessage(groups []*triage.Group, now time.Time) notify.Message {
 	var titles []notify.Text
 	count := map[notify.Text]int{}
 	for _, g := range groups {
 		title := notify.Text{ZH: fmt.Sprintf("%.60s", cmp.Or(g.TitleZH, g.Msg)), EN: fmt.Sprintf("%.60s", g.Msg)}
-		if count[title]++; count[title] == 1 {
+		count[title]++
+		if count[title] == 1 {
 			titles = append(titles, title)
 		}
 	}
 	var body notify.Text
-	for _, title := range titles[:min(len(titles), namedMax)] {
+	for _, title := range titles[:min(len(titles), maxSummaryTitles)] {
 		body.ZH += fmt.Sprintf("· %s（%d 组）\n", title.ZH, count[title])
 		body.EN += fmt.Sprintf("· %s (%d)\n", title.EN, count[title])
 	}
-	if n := len(titles) - namedMax; n > 0 {
+	if n := len(titles) - maxSummaryTitles; n > 0 {
 		body.ZH += fmt.Sprintf("另有 %d 种告警。", n)
 		body.EN += fmt.Sprintf("And %d more kinds. ", n)
 	}
 	body.ZH += "告警较多，已合并通知，请到平台查看。"
 	body.EN += "They are too many for a message each: see the console."
-	return l.message(fmt.Sprintf("more/%d", now.Unix()), "/alerts?severity="+l.level,
-		notify.Text{ZH: fmt.Sprintf("另有 %d 组（%s）", len(groups), titles[0].ZH), EN: fmt.Sprintf("%d more groups (%s)", len(groups), titles[0].EN)}, body)
+	return c.message(fmt.Sprintf("more/%d", now.Unix()), "/alerts?severity="+c.level,
+		notify.Text{
+			ZH: fmt.Sprintf("另有 %d 组（%s）", len(groups), titles[0].ZH),
+			EN: fmt.Sprintf("%d more groups (%s)", len(groups), titles[0].EN),
+		}, body)
 }
 
-// hangUp ends the calls for groups that somebody, at whatever tier, has taken or ended.
-func (l *lookout) hangUp(ctx context.Context, sent []*notify.Notice) error {
+// confirmHandledCalls ends the calls for groups that a user at any tier has taken or closed.
+func (w *alertWatcher) confirmHandledCalls(ctx context.Context, sent []*notify.Notice) error {
 	for _, n := range sent {
-		if groupOf(n) == "" || !n.Awaited() || time.Since(n.At) > 24*time.Hour {
+		if groupOf(n) == "" || !n.AwaitsConfirmation() || time.Since(n.At) > 24*time.Hour {
 			continue
 		}
-		g, acts, err := l.cfg.Alerts().Group(ctx, groupOf(n))
+		g, acts, err := w.cfg.Alerts().Group(ctx, groupOf(n))
 		if err == nil && g.State != triage.StateOpen && len(acts) > 0 {
 			by := acts[len(acts)-1].By
-			_, err = l.Notifier.Confirm(ctx, n.ID, "", notify.Answer{By: cmp.Or(by.Full, by.String())})
+			_, err = w.Notifier.Confirm(ctx, n.ID, "", notify.Answer{By: cmp.Or(by.FullName, by.String())})
 		}
 		if err != nil && !errors.Is(err, triage.ErrUnknown) {
 			return err
@@ -218,12 +266,13 @@ func (l *lookout) hangUp(ctx context.Context, sent []*notify.Notice) error {
 	return nil
 }
 
-// Confirm is somebody's answer to a notice of their own. Who may take alerts takes the group by it, and so spares the tier above its call.
-func (o *Service) Confirm(ctx context.Context, id string, a *user.Account) error {
-	n, err := o.Notifier.Confirm(ctx, id, a.Name, notify.Answer{By: cmp.Or(a.Full, a.Name)})
-	if err == nil && n.Awaited() && groupOf(n) != "" && a.May(user.RightTriage) {
-		me := triage.Person{Site: o.cfg.Site, Name: a.Name, Full: a.Full}
-		_, err = o.cfg.Alerts().Decide(ctx, me, triage.Decision{Verb: triage.Take, Groups: []triage.ID{groupOf(n)}})
+// Confirm records that a user has acknowledged a notice addressed to them. If the user may triage alerts, this also
+// assigns the group to them, so the tier above is not called.
+func (svc *Service) Confirm(ctx context.Context, id string, a *user.Account) error {
+	n, err := svc.Notifier.Confirm(ctx, id, a.Name, notify.Answer{By: cmp.Or(a.FullName, a.Name)})
+	if err == nil && n.AwaitsConfirmation() && groupOf(n) != "" && a.HasRight(user.RightTriage) {
+		me := triage.Person{Site: svc.cfg.Site, Name: a.Name, FullName: a.FullName}
+		_, err = svc.cfg.Alerts().Decide(ctx, me, triage.Decision{Verb: triage.Take, Groups: []triage.ID{groupOf(n)}})
 	}
 	return err
 }

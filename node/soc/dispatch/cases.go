@@ -15,15 +15,16 @@ import (
 	"fengsui/node/soc/notify"
 )
 
-// viewOf is empty while the directory cannot be read, which Run says: a case must open all the same.
-func (o *Service) viewOf(site identity.Site) *directory.View {
-	v, _ := o.Directory.Below(site)
+// viewOf returns a site's directory, or an empty one if it cannot be read, because a case must open anyway. Run logs
+// the error.
+func (svc *Service) viewOf(site identity.Site) *directory.View {
+	v, _ := svc.Directory.Below(site)
 	return cmp.Or(v, &directory.View{})
 }
 
 // Units implements cases.Directory.
-func (o *Service) Units(site identity.Site, roles ...string) (list []cases.Unit) {
-	for _, u := range o.viewOf(site).Units {
+func (svc *Service) Units(site identity.Site, roles ...string) (list []cases.Unit) {
+	for _, u := range svc.viewOf(site).Units {
 		if len(roles) == 0 || slices.ContainsFunc(u.Roles, func(r string) bool { return slices.Contains(roles, r) }) {
 			list = append(list, cases.Unit{ID: u.ID, Name: u.Name})
 		}
@@ -31,14 +32,27 @@ func (o *Service) Units(site identity.Site, roles ...string) (list []cases.Unit)
 	return list
 }
 
-// Asset implements cases.Directory. Of an address that is no asset it may still know the unit, by its network.
-func (o *Service) Asset(site identity.Site, address string) cases.Asset {
-	v := o.viewOf(site)
-	at, _ := netip.ParseAddr(address) // what is none is not found
+// Asset implements cases.Directory. For an address that is not a registered asset, it may still find the unit by its
+// network.
+func (svc *Service) Asset(site identity.Site, address string) cases.Asset {
+	v := svc.viewOf(site)
+	at, _ := netip.ParseAddr(address) // an invalid address matches nothing
 	a := cmp.Or(v.AssetAt(at), &directory.Asset{})
-	known := cases.Asset{Name: a.Name, System: a.System, Place: a.Place, Unit: v.UnitAt(at), CII: a.CII, Vital: a.Importance == directory.EspeciallyImportant}
+	known := cases.Asset{
+		Name:   a.Name,
+		System: a.System,
+		Place:  a.Place,
+		Unit:   v.UnitAt(at),
+		CII:    a.CII,
+		Vital:  a.Importance == directory.EspeciallyImportant,
+	}
 	known.Important = known.Vital || a.Importance == directory.Important
-	for _, mark := range [][2]string{{"state_secret", "state secret"}, {"sensitive", "important sensitive information"}, {"key_data", "key data"}} {
+	// Map the directory's data marks to the plan's terms. The first match, which is the most sensitive, wins.
+	for _, mark := range [][2]string{
+		{"state_secret", "state secret"},
+		{"sensitive", "important sensitive information"},
+		{"key_data", "key data"},
+	} {
 		if slices.Contains(a.Data, mark[0]) {
 			known.Data = cmp.Or(known.Data, mark[1])
 		}
@@ -46,15 +60,16 @@ func (o *Service) Asset(site identity.Site, address string) cases.Asset {
 	return known
 }
 
-// Held implements cases.Directory. In doubt a role is held, for anybody may act in one that is not.
-func (o *Service) Held(role string) bool {
-	v, err := o.Directory.View()
+// HasHolder implements cases.Directory. On error it reports true, because any user may act in a role that is not held.
+func (svc *Service) HasHolder(role string) bool {
+	v, err := svc.Directory.View()
 	return err != nil || v.Held(role)
 }
 
-// Place returns the units and the roles of an account. At a site without units, groups of accounts stand for them.
-func (o *Service) Place(a *user.Account) (units, roles []string, err error) {
-	v, err := o.Directory.View()
+// UnitsAndRoles returns an account's place in the organisation: its units and roles. At a site without units, the
+// account's groups serve as units.
+func (svc *Service) UnitsAndRoles(a *user.Account) (units, roles []string, err error) {
+	v, err := svc.Directory.View()
 	if err != nil {
 		return nil, nil, err
 	}
@@ -67,23 +82,23 @@ func (o *Service) Place(a *user.Account) (units, roles []string, err error) {
 	return units, m.Roles, nil
 }
 
-// Notify tells people what their cases have to say.
-func (o *Service) Notify(ctx context.Context, notices []cases.Notice) error {
+// Notify sends the notices of cases to their recipients.
+func (svc *Service) Notify(ctx context.Context, notices []cases.Notice) error {
 	messages := make([]notify.Message, len(notices))
 	for i := range notices {
-		messages[i] = o.messageOf(&notices[i])
+		messages[i] = svc.messageOf(&notices[i])
 	}
-	return o.Notifier.Send(ctx, messages...)
+	return svc.Notifier.Send(ctx, messages...)
 }
 
 // Outcome implements cases.Messenger.
-func (o *Service) Outcome(key string) (*cases.Outcome, error) {
-	return outcomeOf(o.Notifier.Result(caseKey + key))
+func (svc *Service) Outcome(key string) (*cases.Outcome, error) {
+	return outcomeOf(svc.Notifier.Result(caseKeyPrefix + key))
 }
 
 // Preview implements cases.Messenger.
-func (o *Service) Preview(n cases.Notice) (*cases.Outcome, error) {
-	return outcomeOf(o.Notifier.Preview(o.messageOf(&n)))
+func (svc *Service) Preview(n cases.Notice) (*cases.Outcome, error) {
+	return outcomeOf(svc.Notifier.Preview(svc.messageOf(&n)))
 }
 
 func outcomeOf(r *notify.Result, err error) (*cases.Outcome, error) {
@@ -97,71 +112,77 @@ func outcomeOf(r *notify.Result, err error) (*cases.Outcome, error) {
 	return out, err
 }
 
-// caseKey keeps the keys of cases apart from those of other messages.
-const caseKey = "case/"
+// caseKeyPrefix separates the message keys of cases from those of other messages.
+const caseKeyPrefix = "case/"
 
-func (o *Service) messageOf(n *cases.Notice) notify.Message {
+func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 	m := notify.Message{
-		Key: caseKey + n.Key, Kind: string(n.Case.Kind), Urgent: n.Urgent, Drill: n.Case.Drill,
+		Key: caseKeyPrefix + n.Key, Kind: string(n.Case.Kind), Urgent: n.Urgent, Drill: n.Case.Drill,
 		Title: notify.Text{ZH: n.Title.ZH, EN: n.Title.EN}, Body: notify.Text{ZH: n.Case.Number + " " + n.Case.Title},
-		// All else is chased by the case itself, with its clocks and receipts.
-		Confirm: n.Case.Kind == cases.KindIncident && n.Urgent && !n.Clock && len(n.Roles) == 0,
+		// For all other notices, the case itself follows up with its deadlines and receipts.
+		Confirm: n.Case.Kind == cases.KindIncident && n.Urgent && !n.IsDeadline && len(n.Roles) == 0,
 	}
+	// A key period (a time of heightened protection) is notified as a warning.
 	if n.Case.Kind == cases.KindPeriod {
 		m.Kind = string(cases.KindWarning)
 	}
-	if m.Link = "/" + m.Kind + "s/" + n.Case.Number; n.Case.Kind == cases.KindRegister {
+	m.Link = "/" + m.Kind + "s/" + n.Case.Number
+	if n.Case.Kind == cases.KindRegister {
 		m.Link = "/reports/registers"
 	}
-	if n.Clock {
+	if n.IsDeadline {
 		m.Kind = notify.KindClock
 	}
-	if n.Duty {
+	if n.ToDutyOfficer {
 		m.To = append(m.To, notify.Address{Post: duty.Officer})
 	}
 	if n.Leader {
 		m.To = append(m.To, notify.Address{Post: duty.Leader})
 	}
 	for _, role := range n.Roles {
-		if !n.Duty || o.Held(role) { // otherwise the officer stands in
+		if !n.ToDutyOfficer || svc.HasHolder(role) { // otherwise the duty officer covers the role
 			m.To = append(m.To, notify.Address{Role: role})
 		}
 	}
 	for _, unit := range n.Units {
-		if m.To = append(m.To, notify.Address{Unit: unit}); n.Everyone {
-			m.To = append(m.To, o.everyone(unit)...)
+		m.To = append(m.To, notify.Address{Unit: unit})
+		if n.ToWholeUnits {
+			m.To = append(m.To, svc.unitAddresses(unit)...)
 		}
 	}
-	if n.Analyst {
+	if n.ToDutyAnalyst {
 		m.To = append(m.To, notify.Address{Post: duty.Analyst})
 	}
 	for _, p := range n.People {
 		m.To = append(m.To, notify.Address{Person: p.ID, Account: p.Account})
 	}
 	if n.Text != "" { // for units that cannot open the case
-		m.Body, m.Link = notify.Text{ZH: n.Text}, ""
+		m.Body = notify.Text{ZH: n.Text}
+		m.Link = ""
 		return m
 	}
-	planned := o.planned()
-	m.Urgent = m.Urgent || n.Clock && planned.ClocksBreakQuiet
-	o.follow(&m, planned.Fitting(m.Kind, 0, n.Left))
+	planned := svc.notifyPlan()
+	// The plan may make notices about deadlines urgent, so that they are sent during quiet hours too.
+	m.Urgent = m.Urgent || n.IsDeadline && planned.ClocksBreakQuiet
+	svc.applyPlanRules(&m, planned.MatchingRules(m.Kind, 0, n.TimeLeft))
 	return m
 }
 
-// everyoneMax bounds the persons, and the accounts, that one message to a whole unit names.
-const everyoneMax = 500
+// maxUnitRecipients limits the persons, and separately the accounts, in one message to a whole unit.
+const maxUnitRecipients = 500
 
-// everyone addresses each person and each account of a unit.
-func (o *Service) everyone(unit string) (list []notify.Address) {
-	v, group := o.viewOf(o.cfg.Site), unit
+// unitAddresses returns an address for each person and each account of a unit.
+func (svc *Service) unitAddresses(unit string) (list []notify.Address) {
+	v, group := svc.viewOf(svc.cfg.Site), unit
 	if u := v.Unit(unit); u != nil {
 		group = u.Group
 	}
-	staff, accounts := v.Staff(unit), o.members()[group]
-	for _, p := range staff[:min(len(staff), everyoneMax)] {
+	staff := v.Staff(unit)
+	accounts := svc.accountsByGroup()[group]
+	for _, p := range staff[:min(len(staff), maxUnitRecipients)] {
 		list = append(list, notify.Address{Person: p.ID})
 	}
-	for _, name := range accounts[:min(len(accounts), everyoneMax)] {
+	for _, name := range accounts[:min(len(accounts), maxUnitRecipients)] {
 		if p := v.ByAccount(name); p == nil || p.Unit == "" {
 			list = append(list, notify.Address{Account: name})
 		}
@@ -170,13 +191,18 @@ func (o *Service) everyone(unit string) (list []notify.Address) {
 }
 
 // Notified lists the people to whom a notice of a case has gone.
-func (o *Service) Notified(key string) (list []cases.Addressee, err error) {
-	notices, err := o.Notifier.Of(caseKey + key)
+func (svc *Service) Notified(key string) (list []cases.Addressee, err error) {
+	notices, err := svc.Notifier.NoticesByKey(caseKeyPrefix + key)
 	for _, n := range notices {
 		for _, r := range n.Rounds {
 			for _, p := range r.People {
 				if !r.At.IsZero() {
-					list = append(list, cases.Addressee{ID: p.Person, Account: p.Account, Name: p.Name, Unit: n.For.Unit})
+					list = append(list, cases.Addressee{
+						ID:      p.Person,
+						Account: p.Account,
+						Name:    p.Name,
+						Unit:    n.For.Unit,
+					})
 				}
 			}
 		}

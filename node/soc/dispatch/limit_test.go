@@ -27,12 +27,19 @@ func TestTestsThatStartTogetherKeepToTheLimit(t *testing.T) {
 	}
 	people := county.View
 	o := &Service{Duty: duty.New(docs, people)}
-	o.Notifier = notify.New(notify.Config{Docs: docs, People: people, Duty: o.Duty, Members: func() map[string][]string { return nil }, Logger: slog.New(slog.DiscardHandler)})
+	o.Notifier = notify.New(notify.Config{
+		Docs:    docs,
+		People:  people,
+		Duty:    o.Duty,
+		Members: func() map[string][]string { return nil },
+		Logger:  slog.New(slog.DiscardHandler),
+	})
 	var sent atomic.Int32
 	var callers sync.WaitGroup
 	for i := range 2 * testsMax {
 		callers.Go(func() {
-			if _, err := o.Test(t.Context(), "admin", Test{To: []notify.Address{{Person: fmt.Sprint("p", i)}}}); err == nil {
+			if _, err := o.SendTest(t.Context(),
+				"admin", TestRequest{To: []notify.Address{{Person: fmt.Sprint("p", i)}}}); err == nil {
 				sent.Add(1)
 			} else if !errors.Is(err, docstore.ErrFull) {
 				t.Error(err)

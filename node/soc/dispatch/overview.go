@@ -30,44 +30,56 @@ type Contacts struct {
 	Unfiled []string            `json:"unfiled" doc:"units, not offices, that lack a filed leader or a filed responder"`
 }
 
-// Contacts returns those of this site, or what a site below has filed.
-func (o *Service) Contacts(site identity.Site) (Contacts, error) {
-	site = cmp.Or(site, o.cfg.Site)
-	all, errAll := o.Directory.Views()
-	v, errSite := o.Directory.Below(site)
-	p, err := o.cfg.Plan()
+// Contacts returns the contacts of this site, or those that a site below has filed.
+func (svc *Service) Contacts(site identity.Site) (Contacts, error) {
+	site = cmp.Or(site, svc.cfg.Site)
+	all, errAll := svc.Directory.Views()
+	v, errSite := svc.Directory.Below(site)
+	p, err := svc.cfg.Plan()
 	if err = errors.Join(err, errAll, errSite); err != nil {
 		return Contacts{}, err
 	}
 	tier := ""
-	if site == o.cfg.Site { // of others we know only who is filed
+	if site == svc.cfg.Site { // for other sites, only the filed persons are known
 		tier = tierOf(site, p)
 	}
-	c := Contacts{Site: site, Sites: slices.Sorted(maps.Keys(all)), Units: v.Units, Persons: v.Persons, Roles: v.Holdings(p, tier), Unfiled: []string{}}
+	c := Contacts{
+		Site:    site,
+		Sites:   slices.Sorted(maps.Keys(all)),
+		Units:   v.Units,
+		Persons: v.Persons,
+		Roles:   v.Holdings(p, tier),
+		Unfiled: []string{},
+	}
 	for i, h := range c.Roles {
+		// This role is optional, so a vacancy is not reported.
 		if h.Role == plan.NoticeApprover {
-			c.Roles[i].Ours, c.Roles[i].Lack = false, ""
+			c.Roles[i].MustFill = false
+			c.Roles[i].Shortfall = ""
 		}
 	}
 	for _, u := range v.Units {
-		if u.Parent == "" && (len(v.FiledAs(u.ID, directory.FiledLeader)) == 0 || len(v.FiledAs(u.ID, directory.FiledResponder)) == 0) {
+		if u.Parent == "" &&
+			(len(v.FiledAs(u.ID, directory.FiledLeader)) == 0 || len(v.FiledAs(u.ID, directory.FiledResponder)) == 0) {
 			c.Unfiled = append(c.Unfiled, u.ID)
 		}
 	}
 	return c, nil
 }
 
-// OwnAssets lists those of an account's unit.
-func (o *Service) OwnAssets(a *user.Account) (directory.Inventory, error) {
-	units, _, err := o.Place(a)
+// OwnAssets lists the assets of an account's unit.
+func (svc *Service) OwnAssets(a *user.Account) (directory.Inventory, error) {
+	units, _, err := svc.UnitsAndRoles(a)
 	if err != nil {
 		return directory.Inventory{}, err
 	}
-	return o.Directory.Search(directory.OfUnits(o.cfg.Site, units), time.Now())
+	return svc.Directory.Search(directory.OfUnits(svc.cfg.Site, units), time.Now())
 }
 
-// tierOf says which roles of a plan a site has to fill. A plan that knows tiers above its own is a county's.
+// tierOf returns the tier whose plan roles a site must fill. A plan that has tiers above its own is a county's plan.
 func tierOf(site identity.Site, p *plan.Plan) string {
+	// The tier is named by its distance from the county level, such as "up1" for a city. A county code has six digits,
+	// two per tier.
 	above := fmt.Sprint("up", (len("440106")-len(site.Prefix()))/2)
 	if slices.ContainsFunc(p.Roles, func(r plan.Role) bool { return r.Tier == above }) {
 		return above
@@ -75,41 +87,53 @@ func tierOf(site identity.Site, p *plan.Plan) string {
 	return "here"
 }
 
-// Overview is the wall of the duty room.
+// Overview is the duty room's overview of watches (duty shifts), roster and notes.
 type Overview struct {
+	// Now is the current watch, or nil if no roster is in force.
 	Now     *duty.Watch  `json:"now,omitempty" doc:"none: no roster holds"`
 	Next    *duty.Watch  `json:"next,omitempty"`
 	Monday  time.Time    `json:"monday"`
 	Watches []duty.Watch `json:"watches" doc:"that begin in the week"`
 	Roster  *duty.Roster `json:"roster,omitempty" doc:"the latest"`
-	Notes   []*duty.Note `json:"notes" doc:"of the week and the day before it, and all that is still handed on; for who may read alerts"`
+	// Notes holds the notes of the week and the day before it, and those still being handed over. Only users who may
+	// read alerts get them.
+	Notes []*duty.Note `json:"notes" doc:"of the week and the day before it, and all that is still handed on; for who may read alerts"`
 }
 
-// Board returns the present watch, and the week in which a moment lies.
-func (o *Service) Board(within time.Time) (b Overview, err error) {
+// DutyOverview returns the current watch, and the week that contains the given time.
+func (svc *Service) DutyOverview(within time.Time) (overview Overview, err error) {
 	t := cmp.Or(within, time.Now()).In(duty.Zone)
-	b.Monday = time.Date(t.Year(), t.Month(), t.Day()-(int(t.Weekday())+6)%7, 0, 0, 0, 0, duty.Zone)
+	overview.Monday = time.Date(t.Year(), t.Month(), t.Day()-(int(t.Weekday())+6)%7, 0, 0, 0, 0, duty.Zone)
 	var errs [5]error
-	if b.Now, errs[0] = o.Duty.At(time.Now()); b.Now != nil {
-		b.Next, errs[1] = o.Duty.At(b.Now.End)
+	overview.Now, errs[0] = svc.Duty.At(time.Now())
+	if overview.Now != nil {
+		overview.Next, errs[1] = svc.Duty.At(overview.Now.End)
 	}
-	b.Watches, errs[2] = o.Duty.Watches(b.Monday, b.Monday.AddDate(0, 0, 7))
-	b.Watches = slices.DeleteFunc(b.Watches, func(w duty.Watch) bool { return w.Start.Before(b.Monday) })
-	b.Roster, errs[3] = o.Duty.Latest()
-	b.Notes, errs[4] = o.Duty.Notes(b.Monday.AddDate(0, 0, -1), b.Monday.AddDate(0, 0, 7))
-	return b, errors.Join(errs[:]...)
+	overview.Watches, errs[2] = svc.Duty.Watches(overview.Monday, overview.Monday.AddDate(0, 0, 7))
+	overview.Watches = slices.DeleteFunc(overview.Watches, func(w duty.Watch) bool {
+		return w.Start.Before(overview.Monday)
+	})
+	overview.Roster, errs[3] = svc.Duty.Latest()
+	overview.Notes, errs[4] = svc.Duty.Notes(overview.Monday.AddDate(0, 0, -1), overview.Monday.AddDate(0, 0, 7))
+	return overview, errors.Join(errs[:]...)
 }
 
-// tellGaps tells who leads the duty room, once, of each watch of the next two days that lacks somebody.
-func (o *Service) tellGaps(ctx context.Context) error {
-	watches, err := o.Duty.Watches(time.Now(), time.Now().Add(48*time.Hour))
+// notifyRosterGaps notifies the duty leader, once, of each understaffed watch in the next two days.
+func (svc *Service) notifyRosterGaps(ctx context.Context) error {
+	watches, err := svc.Duty.Watches(time.Now(), time.Now().Add(48*time.Hour))
 	var messages []notify.Message
 	for _, w := range watches {
-		open := slices.DeleteFunc(w.Seats, func(s duty.Seat) bool { return s.Person != "" })
-		if when := w.Start.Format("01-02 15:04 ") + w.Shift; len(open) > 0 {
+		vacant := slices.DeleteFunc(w.Holders, func(s duty.Seat) bool { return s.Person != "" })
+		if when := w.Start.Format("01-02 15:04 ") + w.Shift; len(vacant) > 0 {
 			messages = append(messages, notify.Message{
-				Key: fmt.Sprint("gap/", w.Start.Unix(), open), Kind: notify.KindDuty, To: []notify.Address{{Post: duty.Leader}}, Link: "/duty",
-				Title:  notify.Text{ZH: fmt.Sprintf("排班有空缺：%s少 %d 人", when, len(open)), EN: fmt.Sprintf("A gap in the roster: %s is short of %d", when, len(open))},
+				Key:  fmt.Sprint("gap/", w.Start.Unix(), vacant),
+				Kind: notify.KindDuty,
+				To:   []notify.Address{{Post: duty.Leader}},
+				Link: "/duty",
+				Title: notify.Text{
+					ZH: fmt.Sprintf("排班有空缺：%s少 %d 人", when, len(vacant)),
+					EN: fmt.Sprintf("A gap in the roster: %s is short of %d", when, len(vacant)),
+				},
 				Urgent: time.Until(w.Start) < time.Hour,
 			})
 		}
@@ -117,76 +141,89 @@ func (o *Service) tellGaps(ctx context.Context) error {
 	if err != nil || messages == nil {
 		return err
 	}
-	return o.Notifier.Send(ctx, messages...)
+	return svc.Notifier.Send(ctx, messages...)
 }
 
-// tellBroken tells the officer, once a day and by whatever still works, of a channel that fails.
-func (o *Service) tellBroken(ctx context.Context) error {
-	channels, err := o.Notifier.Channels()
+// notifyFailingChannels notifies the duty officer of each failing channel once a day, over the channels that still
+// work.
+func (svc *Service) notifyFailingChannels(ctx context.Context) error {
+	channels, err := svc.Notifier.Channels()
 	for _, s := range channels {
 		if name := s.Channel.ID; s.Error != "" && !s.Channel.Off {
-			err = errors.Join(err, o.Notifier.Send(ctx, notify.Message{
-				Key: "broken/" + name + time.Now().In(duty.Zone).Format("/20060102"), Kind: notify.KindDuty, To: []notify.Address{{Post: duty.Officer}},
-				Title: notify.Text{ZH: "通道发不出去：" + name, EN: "The channel " + name + " fails"}, Link: "/duty/notices?only=troubled",
+			err = errors.Join(err, svc.Notifier.Send(ctx, notify.Message{
+				Key:   "broken/" + name + time.Now().In(duty.Zone).Format("/20060102"),
+				Kind:  notify.KindDuty,
+				To:    []notify.Address{{Post: duty.Officer}},
+				Title: notify.Text{ZH: "通道发不出去：" + name, EN: "The channel " + name + " fails"},
+				Link:  "/duty/notices?only=troubled",
 			}))
 		}
 	}
 	return err
 }
 
-// Test asks whether people can be reached, or whether a channel works.
-type Test struct {
+// TestRequest is a request to test whether people can be reached, or whether a channel works.
+type TestRequest struct {
 	To      []notify.Address `json:"to,omitempty" maxItems:"100" doc:"none: all who are on duty"`
 	Channel string           `json:"channel,omitempty" maxLength:"64" doc:"only through this one, and without asking for a confirmation"`
 }
 
 const (
-	testKey  = "test/"
-	testsMax = 20 // in ten minutes
+	testKeyPrefix = "test/"
+	testsMax      = 20 // in ten minutes
 )
 
-// Test sends a message that says it is one, and returns its notices.
-func (o *Service) Test(ctx context.Context, by string, t Test) ([]*notify.Notice, error) {
-	o.testing.Lock()
-	defer o.testing.Unlock()
-	channels, errChannels := o.Notifier.Channels()
-	recent, err := o.Notifier.Notices(func(n *notify.Notice) bool {
-		return strings.HasPrefix(n.Key, testKey) && !n.Copy && time.Since(n.At) < window
+// SendTest sends a message that is marked as a test, and returns its notices.
+func (svc *Service) SendTest(ctx context.Context, by string, t TestRequest) ([]*notify.Notice, error) {
+	svc.testMu.Lock()
+	defer svc.testMu.Unlock()
+	channels, errChannels := svc.Notifier.Channels()
+	recent, err := svc.Notifier.Notices(func(n *notify.Notice) bool {
+		return strings.HasPrefix(n.Key, testKeyPrefix) && !n.Copy && time.Since(n.At) < rateWindow
 	})
 	switch err = errors.Join(err, errChannels); {
 	case err != nil:
 		return nil, err
 	case len(recent) >= testsMax:
 		return nil, fmt.Errorf("%w: %d tests were sent within ten minutes", docstore.ErrFull, testsMax)
-	case t.Channel != "" && !slices.ContainsFunc(channels, func(s notify.Standing) bool { return s.Channel.ID == t.Channel }):
+	case t.Channel != "" &&
+		!slices.ContainsFunc(channels, func(s notify.ChannelStatus) bool { return s.Channel.ID == t.Channel }):
 		return nil, fmt.Errorf("%w: the channel %q", docstore.ErrUnknown, t.Channel)
 	}
 	m := notify.Message{
-		Key: testKey + docstore.NewID(), Kind: notify.KindDuty, To: t.To, Only: t.Channel, Urgent: true, Confirm: t.Channel == "",
-		Title: notify.Text{ZH: "试呼：收到请确认", EN: "Test call: please confirm"},
-		Body:  notify.Text{ZH: by + " 正在测试通知是否可达，并非真实事件。", EN: by + " is testing notifications. This is not an incident."},
+		Key:         testKeyPrefix + docstore.NewID(),
+		Kind:        notify.KindDuty,
+		To:          t.To,
+		TestChannel: t.Channel,
+		Urgent:      true,
+		Confirm:     t.Channel == "",
+		Title:       notify.Text{ZH: "试呼：收到请确认", EN: "Test call: please confirm"},
+		Body: notify.Text{
+			ZH: by + " 正在测试通知是否可达，并非真实事件。",
+			EN: by + " is testing notifications. This is not an incident.",
+		},
 	}
 	if !m.Confirm {
 		m.Title = notify.Text{ZH: "通道测试：" + t.Channel, EN: "Test of the channel " + t.Channel}
 	}
 	if len(m.To) == 0 {
 		m.To = []notify.Address{{Post: duty.Officer}}
-		if w, _ := o.Duty.At(time.Now()); w != nil && m.Confirm { // Send meets the same error
-			for _, s := range w.Seats {
+		if w, _ := svc.Duty.At(time.Now()); w != nil && m.Confirm { // Send returns the same error
+			for _, s := range w.Holders {
 				m.To = append(m.To, notify.Address{Post: s.Post})
 			}
 		}
 	}
-	if err := o.checkTestRepeats(m, channels); err != nil {
+	if err := svc.checkTestRepeats(m, channels); err != nil {
 		return nil, err
 	}
-	if err := o.Notifier.Send(ctx, m); err != nil {
+	if err := svc.Notifier.Send(ctx, m); err != nil {
 		return nil, err
 	}
-	return o.Notifier.Notices(func(n *notify.Notice) bool { return n.Key == m.Key })
+	return svc.Notifier.Notices(func(n *notify.Notice) bool { return n.Key == m.Key })
 }
 
-// Filter chooses notices.
+// Filter selects notices.
 type Filter struct {
 	Only   string `query:"only" enum:"calling,troubled,test" doc:"troubled: a gateway failed, or nobody answered"`
 	Key    string `query:"key" maxLength:"256" doc:"those of one message"`
@@ -200,18 +237,19 @@ type Receipts struct {
 	Total   int              `json:"total"`
 }
 
-// Receipts says what became of messages. Who is not privy to alerts and cases sees only tests, and what concerns the roster.
-func (o *Service) Receipts(f Filter, privy bool) (Receipts, error) {
-	list, err := o.Notifier.Notices(func(n *notify.Notice) bool {
+// ListReceipts returns the delivery status of messages. Unless maySeeAll grants access to alerts and cases, it lists
+// only tests and notices about the roster.
+func (svc *Service) ListReceipts(f Filter, maySeeAll bool) (Receipts, error) {
+	list, err := svc.Notifier.Notices(func(n *notify.Notice) bool {
 		switch {
-		case !privy && n.Kind != notify.KindDuty, f.Key != "" && f.Key != n.Key:
+		case !maySeeAll && n.Kind != notify.KindDuty, f.Key != "" && f.Key != n.Key:
 			return false
 		case f.Only == "calling":
 			return n.State == notify.Calling
 		case f.Only == "troubled":
-			return n.Troubled()
+			return n.NeedsAttention()
 		}
-		return f.Only == "" || strings.HasPrefix(n.Key, testKey)
+		return f.Only == "" || strings.HasPrefix(n.Key, testKeyPrefix)
 	})
 	page, total := paging.Slice(list, f.Offset, f.Limit)
 	return Receipts{page, total}, err

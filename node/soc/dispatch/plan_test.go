@@ -24,9 +24,11 @@ func check(t *testing.T, err error) {
 	}
 }
 
-// underPlan returns a county with an SMS and a webhook channel, whose plan has this chapter over that of the default one.
+// underPlan returns a county with an SMS and a webhook channel, whose plan has this chapter over that of the default
+// one.
 func underPlan(t *testing.T, chapter string) *Service {
-	p, err := plan.Read("own.yaml", []byte("id: own\nplan: 区预案 | own\nbased_on: default\ntake: all\n"+chapter), plan.Load)
+	p, err := plan.Read("own.yaml", []byte("id: own\nplan: 区预案 | own\nbased_on: default\ntake: all\n"+chapter),
+		plan.Load)
 	check(t, err)
 	docs := docstoretest.New(t)
 	o := &Service{Directory: directorytest.County(t, docs), cfg: Config{
@@ -36,9 +38,17 @@ func underPlan(t *testing.T, chapter string) *Service {
 		},
 	}}
 	o.Duty = duty.New(docs, o.Directory.View)
-	o.Notifier = notify.New(notify.Config{Docs: docs, People: o.Directory.View, Duty: o.Duty, Members: o.members, Plan: o.planned, Logger: slog.New(slog.DiscardHandler)})
+	o.Notifier = notify.New(notify.Config{
+		Docs:    docs,
+		People:  o.Directory.View,
+		Duty:    o.Duty,
+		Members: o.accountsByGroup,
+		Plan:    o.notifyPlan,
+		Logger:  slog.New(slog.DiscardHandler),
+	})
 	for _, g := range []gateway.Gateway{
-		{Kind: gateway.SMS, Address: "https://sms.example/?to={phone}&text={text}", Expect: "OK"}, {Kind: gateway.Webhook, Address: "https://hook.example/"},
+		{Kind: gateway.SMS, Address: "https://sms.example/?to={phone}&text={text}", Expect: "OK"},
+		{Kind: gateway.Webhook, Address: "https://hook.example/"},
 	} {
 		check(t, o.Notifier.SetChannel(t.Context(), notify.Channel{Head: docstore.Head{ID: g.Kind}, Gateway: g}, true))
 	}
@@ -58,7 +68,7 @@ func TestThePlanSaysWhoIsNotifiedAndHow(t *testing.T) {
 	sent := func(key string, n cases.Notice) string {
 		n.Key, n.People = key, []cases.Addressee{{ID: "chen"}}
 		check(t, o.Notify(t.Context(), []cases.Notice{n}))
-		notices, err := o.Notifier.Of(caseKey + key)
+		notices, err := o.Notifier.NoticesByKey(caseKeyPrefix + key)
 		check(t, err)
 		var ways []string
 		for _, d := range notices[0].Rounds[0].Deliveries {
@@ -68,18 +78,18 @@ func TestThePlanSaysWhoIsNotifiedAndHow(t *testing.T) {
 		return fmt.Sprint(ways, notices[0].Urgent, byRole)
 	}
 	var called []string
-	for _, l := range lanes() {
-		if l.calledBy(o.planned()) {
+	for _, l := range alertClasses() {
+		if l.shouldNotify(o.notifyPlan()) {
 			called = append(called, l.name)
 		}
 	}
 	rules, err := o.Notifier.Rules()
 	check(t, err)
-	half := cases.Notice{Clock: true, Left: plan.HalfLeft}
+	half := cases.Notice{IsDeadline: true, TimeLeft: plan.HalfLeft}
 	for _, c := range [][2]string{
 		{fmt.Sprint(called, rules.Wait, " ", rules.QuietFrom), "[critical below medium] 5 23:00"},
 		{sent("half", half), "[] true false"},
-		{sent("over", cases.Notice{Clock: true, Left: plan.NoneLeft}), "[sms] true true"},
+		{sent("over", cases.Notice{IsDeadline: true, TimeLeft: plan.NoneLeft}), "[sms] true true"},
 		{sent("no mail channel", cases.Notice{Case: cases.Row{Kind: cases.KindTicket}}), "[sms webhook] false false"},
 	} {
 		if c[0] != c[1] {
@@ -94,14 +104,19 @@ func TestThePlanSaysWhoIsNotifiedAndHow(t *testing.T) {
 
 func TestAMessageToAWholeUnitReachesEachOfItsPeople(t *testing.T) {
 	o := underPlan(t, "")
-	check(t, o.Notify(t.Context(), []cases.Notice{{Key: "k", Case: cases.Row{Title: "secret"}, Units: []string{"school"}, Everyone: true, Text: "请勿打开附件"}}))
+	check(t, o.Notify(t.Context(),
+		[]cases.Notice{
+			{Key: "k", Case: cases.Row{Title: "secret"}, Units: []string{"school"}, ToWholeUnits: true, Text: "请勿打开附件"},
+		}))
 	people, err := o.Notified("k")
 	check(t, err)
 	staff := o.viewOf("440106").Staff("school")
-	if len(staff) == 0 || len(people) != len(staff)+1 || !slices.ContainsFunc(people, func(p cases.Addressee) bool { return p.Account == "wang" }) {
+	if len(staff) == 0 || len(people) != len(staff)+1 ||
+		!slices.ContainsFunc(people, func(p cases.Addressee) bool { return p.Account == "wang" }) {
 		t.Errorf("notified: %v, of %d persons and one account", people, len(staff))
 	}
-	if notices, _ := o.Notifier.Of(caseKey + "k"); notices[0].Body.ZH != "请勿打开附件" || notices[0].Link != "" {
+	if notices, _ := o.Notifier.NoticesByKey(caseKeyPrefix + "k"); notices[0].Body.ZH != "请勿打开附件" ||
+		notices[0].Link != "" {
 		t.Errorf("the message: %+v", notices[0].Message)
 	}
 }

@@ -12,17 +12,18 @@ import (
 // maxTestsPerPerson is how many test calls one person gets in ten minutes, and how many tests of each channel.
 const maxTestsPerPerson = 3
 
-// checkTestRepeats refuses a test for somebody who has had enough of them, whoever sent those and however they were addressed.
-func (o *Service) checkTestRepeats(m notify.Message, channels []notify.Standing) error {
-	since := time.Now().Add(-window)
-	// Somebody who corrects a channel's settings must be able to try them.
+// checkTestRepeats rejects a test if a recipient has reached maxTestsPerPerson, regardless of who sent the earlier
+// tests and how they were addressed.
+func (svc *Service) checkTestRepeats(m notify.Message, channels []notify.ChannelStatus) error {
+	since := time.Now().Add(-rateWindow)
+	// The count restarts when a channel's settings change, so that the corrected settings can be tested.
 	for _, s := range channels {
-		if s.Channel.ID == m.Only && s.Channel.Changed.After(since) {
+		if s.Channel.ID == m.TestChannel && s.Channel.Changed.After(since) {
 			since = s.Channel.Changed
 		}
 	}
-	earlier, err := o.Notifier.Notices(func(n *notify.Notice) bool {
-		return strings.HasPrefix(n.Key, testKey) && n.Only == m.Only && n.At.After(since)
+	earlier, err := svc.Notifier.Notices(func(n *notify.Notice) bool {
+		return strings.HasPrefix(n.Key, testKeyPrefix) && n.TestChannel == m.TestChannel && n.At.After(since)
 	})
 	if err != nil {
 		return err
@@ -34,13 +35,14 @@ func (o *Service) checkTestRepeats(m notify.Message, channels []notify.Standing)
 			received[identity{r.Person, r.Account}]++
 		}
 	}
-	recipients, err := o.Notifier.Recipients(m)
+	recipients, err := svc.Notifier.Recipients(m)
 	if err != nil {
 		return err
 	}
 	for _, r := range recipients {
 		if received[identity{r.Person, r.Account}] >= maxTestsPerPerson {
-			return fmt.Errorf("%w: %s has had %d such tests within ten minutes", docstore.ErrFull, r.Name, maxTestsPerPerson)
+			return fmt.Errorf("%w: %s has had %d such tests within ten minutes", docstore.ErrFull, r.Name,
+				maxTestsPerPerson)
 		}
 	}
 	return nil

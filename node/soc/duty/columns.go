@@ -18,18 +18,23 @@ const (
 	TableBytesMax = 2 << 20
 	RowsMax       = 10_000
 	daysMax       = 2*400 + 1
-	cellDaysMax   = 200_000 // cells of names, each counted once for every day that it is for
-	turnMax       = 62      // persons of an Assignment
+	cellDaysMax   = 200_000 // cells of names, each counted once per day that it applies to
+	rotationMax   = 62      // persons in the rotation of one Assignment
 	shiftsMax     = 6
 )
 
 const dayShift, nightShift = "day_shift", "night_shift"
 
-// Fields are the columns of a roster table. Those with an example make the template.
+// Fields returns the columns of a roster table. Those with an example form the template.
 func Fields() []table.Field {
 	words := strings.Fields
 	return []table.Field{
-		{Name: "date", ZH: "日期", Aliases: words("值班日期 值守日期 起止日期 开始日期 起始日期 dates day from"), Example: date(time.Now().Add(day))},
+		{
+			Name:    "date",
+			ZH:      "日期",
+			Aliases: words("值班日期 值守日期 起止日期 开始日期 起始日期 dates day from"),
+			Example: formatDate(time.Now().Add(day)),
+		},
 		{Name: "until", ZH: "结束日期", Aliases: words("截止日期 终止日期 to")},
 		{Name: "weekday", ZH: "星期", Aliases: words("星期几 周几 weekdays")},
 		{Name: "shift", ZH: "班次", Aliases: words("班别 值班班次 班次名称"), Example: "全天"},
@@ -51,18 +56,19 @@ func Template(zh bool) [][]string {
 	return table.Template(slices.DeleteFunc(Fields(), func(f table.Field) bool { return f.Example == "" }), zh)
 }
 
-// personColumn is a column of names, with what its heading says about them.
+// personColumn is a column of names, with the information from its heading.
 type personColumn struct {
-	post     string // "": the row's, or else officer
-	hours    hours
+	post     string // "" means the row's post, or else officer
+	hours    shiftHours
 	weekdays weekdays
 	dates    string
 }
 
-// nameHeading is no alias of a field: it also stands in a second row of headings, below a post.
+// nameHeading means "name". It is not an alias of a field, because it also appears in a second row of headings, below a
+// post.
 const nameHeading = "姓名"
 
-// postWords gives the post for each word for one; "" for those that only say "persons".
+// postWords maps each word for a post to that post. Generic words such as "persons" map to Officer.
 var postWords = func() map[string]string {
 	all := map[string]string{nameHeading: Officer}
 	for _, f := range Fields() {
@@ -76,31 +82,40 @@ var postWords = func() map[string]string {
 }()
 
 var (
-	postWord  = regexp.MustCompile(`(?i)(` + strings.Join(slices.SortedFunc(maps.Keys(postWords), func(a, b string) int { return cmp.Or(len(b)-len(a), cmp.Compare(a, b)) }), "|") + `)(?:姓名)?(?: ?\(?[1-9一二三四ab]\)?$)?`)
+	// postWord matches the longest word for a post, optionally followed by 姓名 (name) and a numbering such as 2 or (a).
+	postWord = regexp.MustCompile(`(?i)(` +
+		strings.Join(slices.SortedFunc(maps.Keys(postWords), func(a, b string) int {
+			return cmp.Or(len(b)-len(a), cmp.Compare(a, b))
+		}),
+			"|") +
+		`)(?:姓名)?(?: ?\(?[1-9一二三四ab]\)?$)?`)
+	// shiftWord matches the usual names of shifts, such as day, night or morning.
 	shiftWord = regexp.MustCompile(`^((白|日|早|中|晚|[大小]?夜|全天)班?|上午|下午|晚上|白天|夜间|(day|night)( shift)?)(值班)?$`)
 )
 
-// cutPost takes the word for a post out of a text.
+// cutPost removes the word for a post from text, and returns that post and the rest.
 func cutPost(text string) (post, rest string) {
 	text = document.FoldName(document.Fold(strings.ReplaceAll(text, "\n", " ")))
 	m := postWord.FindStringSubmatch(text)
 	if m == nil {
 		return "", text
 	}
-	return postWords[strings.ToLower(m[1])], strings.TrimSpace(emptyPair.ReplaceAllString(strings.Replace(text, m[0], "", 1), ""))
+	return postWords[strings.ToLower(m[1])], strings.TrimSpace(emptyParens.ReplaceAllString(strings.Replace(text, m[0],
+		"", 1), ""))
 }
 
-// headed is the beginning of the name of a field that is made from a heading.
-const headed = "persons:"
+// headingFieldPrefix begins the name of a field that is derived from a heading.
+const headingFieldPrefix = "persons:"
 
-// columnOf understands headings such as 值班员2, 夜班带班领导, 白班（8:30-17:30）, 周一 and 1月4日.
-func columnOf(heading string) (c personColumn, ok bool) {
+// parseColumnHeading parses headings such as 值班员2, 夜班带班领导, 白班（8:30-17:30）, 周一 and 1月4日.
+func parseColumnHeading(heading string) (c personColumn, ok bool) {
 	post, rest := cutPost(heading)
 	c = personColumn{post: post, hours: noHours}
 	if rest == "" {
 		return c, post != ""
 	}
-	if c.weekdays = namedWeekdays(rest); c.weekdays != 0 {
+	c.weekdays = parseNamedWeekdays(rest)
+	if c.weekdays != 0 {
 		return c, true
 	}
 	if _, err := parseDays(rest, time.Now()); err == nil {
@@ -109,18 +124,21 @@ func columnOf(heading string) (c personColumn, ok bool) {
 	}
 	var err error
 	c.hours, err = parseHours(rest)
-	return c, err == nil && (shiftWord.MatchString(c.hours.name) || c.hours.start != unstated && !strings.ContainsAny(c.hours.name, "电话"))
+	// The heading must name a usual shift, or give hours without mentioning a telephone (电话).
+	return c, err == nil &&
+		(shiftWord.MatchString(c.hours.name) || c.hours.start != unstated && !strings.ContainsAny(c.hours.name, "电话"))
 }
 
-// withGroups adds headings of two rows, such as 白班 above 值班员. The reader joins only those that it knows.
-func withGroups(fields []table.Field) []table.Field {
+// withTwoRowHeadings adds fields for headings of two rows, such as 白班 above 值班员. The table reader joins only the
+// headings that it knows.
+func withTwoRowHeadings(fields []table.Field) []table.Field {
 	for _, f := range fields {
 		if !slices.Contains(Posts(), f.Name) {
 			continue
 		}
 		words := append([]string{f.ZH}, f.Aliases...)
 		for _, shift := range []string{"白班", "夜班", "早班", "中班", "晚班"} {
-			group := table.Field{Name: headed + shift + f.ZH}
+			group := table.Field{Name: headingFieldPrefix + shift + f.ZH}
 			for _, word := range words {
 				group.Aliases = append(group.Aliases, shift+word)
 			}
@@ -130,87 +148,109 @@ func withGroups(fields []table.Field) []table.Field {
 	return fields
 }
 
-// survey returns the columns of a file. Errors are left to the reading proper: two headings for one field are none once each has its own.
-func survey(source *table.Source, o table.Options) []table.Column {
+// scanColumns returns the columns of a file. Errors are left to the real read, because two headings for one field stop
+// being an error once each has its own field.
+func scanColumns(source *table.Source, o table.Options) []table.Column {
 	summary, _ := source.Scan(table.Scanner{Options: o}, func(table.Row) error { return nil })
 	return summary.Columns
 }
 
-// readTable reads a file, and finds its columns of names, by the comparable form of their headings.
+// readTable reads a file and finds its columns of names, keyed by normalized heading.
 func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]personColumn, error) {
 	source, err := table.Open(content, RowsMax)
 	if err != nil {
 		return nil, nil, err
 	}
-	o := table.Options{Fields: withGroups(Fields()), Mapping: table.Mapping{}, RowsMax: RowsMax}
+	o := table.Options{Fields: withTwoRowHeadings(Fields()), Mapping: table.Mapping{}, RowsMax: RowsMax}
 	chosen := map[string]string{}
 	for heading, field := range mapping {
-		if !strings.HasPrefix(field, headed) { // a preview sends these back
+		if !strings.HasPrefix(field, headingFieldPrefix) { // a preview sends these back
 			o.Mapping[heading], chosen[document.Heading(heading)] = field, field
 		}
 	}
-	found := survey(source, o)
+	// Scan the headings first, give each column of names a field of its own, and then read the table with those fields.
+	found := scanColumns(source, o)
 	if slices.ContainsFunc(found, func(c table.Column) bool { return c.Field == "shift" }) {
 		// 白班 is a cell here, and must not make its row look like headings.
-		o.Fields = slices.DeleteFunc(o.Fields, func(f table.Field) bool { return f.Name == dayShift || f.Name == nightShift })
-		found = survey(source, o)
+		o.Fields = slices.DeleteFunc(o.Fields, func(f table.Field) bool {
+			return f.Name == dayShift || f.Name == nightShift
+		})
+		found = scanColumns(source, o)
 	}
-	columns, shown := map[string]personColumn{}, map[string]string{}
-	for _, in := range found {
-		key := document.Heading(in.Heading)
+	columns := map[string]personColumn{}
+	displayedField := map[string]string{}
+	for _, column := range found {
+		key := document.Heading(column.Heading)
 		field, isChosen := chosen[key]
-		c, ok := meaningOf(in.Heading, cmp.Or(in.Field, field), isChosen)
+		c, ok := classifyColumn(column.Heading, cmp.Or(column.Field, field), isChosen)
 		if !ok {
 			continue
 		}
 		maps.DeleteFunc(o.Mapping, func(heading, _ string) bool { return document.Heading(heading) == key })
-		if _, twice := columns[key]; twice && slices.ContainsFunc(found, func(other table.Column) bool { return other.Heading == in.Heading && other.Field != in.Field }) {
-			o.Mapping[in.Heading] = "" // the reader takes one column for a field; rows are read by position
+		// This column repeats the heading of an earlier one.
+		if _, duplicate := columns[key]; duplicate &&
+			slices.ContainsFunc(found, func(other table.Column) bool {
+				return other.Heading == column.Heading && other.Field != column.Field
+			}) {
+			o.Mapping[column.Heading] = "" // the reader maps only one column to a field; rows are read by position
 			continue
 		}
-		columns[key], shown[key], o.Mapping[in.Heading] = c, cmp.Or(field, headed+in.Heading), headed+in.Heading
+		columns[key] = c
+		displayedField[key] = cmp.Or(field, headingFieldPrefix+column.Heading)
+		o.Mapping[column.Heading] = headingFieldPrefix + column.Heading
+		// A heading that names only a post is shown as that post's field.
 		if c.hours == noHours && c.weekdays == 0 && c.dates == "" && !isChosen {
-			shown[key] = c.post
+			displayedField[key] = c.post
 		}
-		o.Fields = append(o.Fields, table.Field{Name: headed + in.Heading})
+		o.Fields = append(o.Fields, table.Field{Name: headingFieldPrefix + column.Heading})
 	}
 	t, err := table.Read(content, o)
 	if err != nil && !errors.Is(err, table.ErrNoHeader) {
-		message, _, _ := strings.Cut(err.Error(), ", "+headed)
+		// Leave the derived fields out of the error message.
+		message, _, _ := strings.Cut(err.Error(), ", "+headingFieldPrefix)
 		return nil, nil, errors.New(message)
 	}
-	if _, named := columns[nameHeading]; named && len(t.Rows) > 0 && slices.ContainsFunc(t.Summary.Skipped, func(k table.Skip) bool {
-		return k.Code == table.SkipHeading && k.Sheet == t.Rows[0].Sheet && k.Row < t.Rows[0].Number
-	}) {
-		return nil, nil, errors.New("the headings take two rows, so the post of the column 姓名 is not clear: write them in one row")
+	// A 姓名 (name) column is ambiguous if a row of headings above it was skipped, because that row may have given its
+	// post.
+	if _, named := columns[nameHeading]; named && len(t.Rows) > 0 &&
+		slices.ContainsFunc(t.Summary.Skipped, func(k table.Skip) bool {
+			return k.Code == table.SkipHeading && k.Sheet == t.Rows[0].Sheet && k.Row < t.Rows[0].Number
+		}) {
+		return nil, nil, errors.New(
+			"the headings take two rows, so the post of the column 姓名 is not clear: write them in one row")
 	}
+	// Rewrite the summary with the field names that the user knows.
 	t.Summary.Fields = Fields()
 	for i, c := range t.Summary.Columns {
-		field := cmp.Or(shown[document.Heading(c.Heading)], c.Field)
-		if t.Summary.Columns[i].Field = field; strings.HasPrefix(field, headed) {
+		field := cmp.Or(displayedField[document.Heading(c.Heading)], c.Field)
+		t.Summary.Columns[i].Field = field
+		if strings.HasPrefix(field, headingFieldPrefix) {
 			t.Summary.Fields = append(t.Summary.Fields, table.Field{Name: field, ZH: c.Heading})
 		}
 	}
 	return t, columns, err
 }
 
-// meaningOf says what a column of names is for. A heading that says more than its field counts, unless the user has chosen the field.
-func meaningOf(heading, field string, chosen bool) (personColumn, bool) {
-	c, understood := columnOf(heading)
-	if !understood {
+// classifyColumn determines the post, hours and days of a column of names. A heading that is more specific than its
+// field takes precedence, unless the user has chosen the field.
+func classifyColumn(heading, field string, chosen bool) (personColumn, bool) {
+	c, parsed := parseColumnHeading(heading)
+	if !parsed {
 		c = personColumn{hours: noHours}
 	}
 	switch {
 	case slices.Contains(Posts(), field):
-		if chosen || !understood {
+		if chosen || !parsed {
 			c.post = field
 		}
 	case field == dayShift || field == nightShift:
-		if chosen || !understood {
+		if chosen || !parsed {
 			c.hours.name = map[string]string{dayShift: "白班", nightShift: "夜班"}[field]
 		}
 	default:
-		return c, understood && !chosen && (field == "" || strings.HasPrefix(field, headed))
+		// The column has no field for names. It counts only if its heading parses, and neither the user nor the reader
+		// has mapped it to another field.
+		return c, parsed && !chosen && (field == "" || strings.HasPrefix(field, headingFieldPrefix))
 	}
 	return c, true
 }

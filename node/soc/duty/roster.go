@@ -23,47 +23,48 @@ const (
 	Backup  = "backup"  // 备班
 )
 
-// Posts lists them as a roster prints them.
+// Posts lists the posts in the order in which a roster prints them.
 func Posts() []string { return []string{Leader, Officer, Analyst, Backup} }
 
-// Zone is where the days of rosters are cut: Beijing time, whatever a node's own.
+// Zone is the time zone of rosters: Beijing time, regardless of the node's own zone.
 var Zone = chinatime.Zone()
 
 const (
 	day        = 24 * time.Hour
 	rostersMax = 1000
 	swapsMax   = 10_000
-	kept       = 400 * day // a year's inspection finds who was on
+	retention  = 400 * day // so that an annual inspection can see who was on duty
 )
 
-// Roster holds from a day on, until a later one does.
+// Roster applies from a day on, until a later roster does.
 type Roster struct {
 	docstore.Head
 	From   string  `json:"from" format:"date"`
 	Shifts []Shift `json:"shifts" minItems:"1" maxItems:"6"`
 }
 
-// Shift lasts until the next begins.
+// Shift is a daily shift, which lasts until the next one begins.
 type Shift struct {
-	Name  string       `json:"name" minLength:"1" maxLength:"32"`
-	Start string       `json:"start" doc:"08:00, Beijing time"`
-	Turns []Assignment `json:"turns" maxItems:"4" doc:"the posts that must be filled"`
+	Name        string       `json:"name" minLength:"1" maxLength:"32"`
+	Start       string       `json:"start" doc:"08:00, Beijing time"`
+	Assignments []Assignment `json:"turns" maxItems:"4" doc:"the posts that must be filled"`
 }
 
-// Assignment says who takes a post.
+// Assignment lists the persons who take a post in rotation.
 type Assignment struct {
-	Post    string   `json:"post" enum:"leader,officer,analyst,backup"`
+	Post string `json:"post" enum:"leader,officer,analyst,backup"`
+	// Persons take one day each from the roster's first day, and then repeat. An empty ID leaves that day vacant.
 	Persons []string `json:"persons" maxItems:"62" doc:"one a day from the roster's first day on, then again; an empty one leaves the day open"`
 }
 
-// Swap gives one post of one watch to somebody else.
+// Swap assigns one post of one shift to another person.
 type Swap struct {
 	Start  time.Time `json:"start" doc:"any moment of the watch"`
 	Post   string    `json:"post" enum:"leader,officer,analyst,backup"`
 	Person string    `json:"person,omitempty" maxLength:"64" doc:"none: the post is open"`
 }
 
-type swapped struct {
+type storedSwap struct {
 	docstore.Head
 	Swap
 }
@@ -72,26 +73,27 @@ func swapID(start time.Time, post string) string {
 	return start.In(Zone).Format("2006-01-02 15:04 ") + post
 }
 
-// Watch is a shift on one day.
+// Watch is one occurrence of a shift, on one day.
 type Watch struct {
-	Shift string    `json:"shift"`
-	Start time.Time `json:"start"`
-	End   time.Time `json:"end"`
-	Seats []Seat    `json:"seats"`
+	Shift   string    `json:"shift"`
+	Start   time.Time `json:"start"`
+	End     time.Time `json:"end"`
+	Holders []Seat    `json:"seats"`
 }
 
-// Seat is a post of a watch. Without a person it is a gap.
+// Seat is a post of a Watch with its holder. Without a person it is vacant.
 type Seat struct {
-	Post    string `json:"post" enum:"leader,officer,analyst,backup"`
-	Person  string `json:"person,omitempty"`
-	Name    string `json:"name,omitempty"`
-	Instead bool   `json:"instead,omitempty" doc:"by a swap, or as a deputy"`
+	Post   string `json:"post" enum:"leader,officer,analyst,backup"`
+	Person string `json:"person,omitempty"`
+	Name   string `json:"name,omitempty"`
+	// Substitute means that the holder is not the planned person, but took the post by a swap or as a deputy.
+	Substitute bool `json:"instead,omitempty" doc:"by a swap, or as a deputy"`
 }
 
-// Holder returns the ID of who has a post; "" for nobody, and without a watch.
+// Holder returns the ID of the person who holds a post, or "" if the post is vacant or w is nil.
 func (w *Watch) Holder(post string) string {
 	if w != nil {
-		for _, s := range w.Seats {
+		for _, s := range w.Holders {
 			if s.Post == post {
 				return s.Person
 			}
@@ -102,32 +104,39 @@ func (w *Watch) Holder(post string) string {
 
 // Service keeps the rosters and the log of a site.
 type Service struct {
-	cabinet *docstore.Store
+	store   *docstore.Store
 	people  func() (*directory.View, error)
 	rosters *docstore.Collection[*Roster]
-	swaps   *docstore.Collection[*swapped]
+	swaps   *docstore.Collection[*storedSwap]
 	notes   *docstore.Collection[*Note]
 }
 
 // New returns a Service.
 func New(s *docstore.Store, people func() (*directory.View, error)) *Service {
-	return &Service{s, people, docstore.Open[*Roster](s, "rosters", rostersMax), docstore.Open[*swapped](s, "swaps", swapsMax), docstore.Open[*Note](s, "duty notes", notesMax)}
+	return &Service{
+		s,
+		people,
+		docstore.Open[*Roster](s, "rosters", rostersMax),
+		docstore.Open[*storedSwap](s, "swaps", swapsMax),
+		docstore.Open[*Note](s, "duty notes", notesMax),
+	}
 }
 
-func date(t time.Time) string { return t.In(Zone).Format(time.DateOnly) }
+func formatDate(t time.Time) string { return t.In(Zone).Format(time.DateOnly) }
 
-// moment is a time of day on a date; zero when either is none.
-func moment(date, clock string) time.Time {
+// timeAt returns a time of day on a date, or zero if either is invalid.
+func timeAt(date, clock string) time.Time {
 	t, _ := time.ParseInLocation("2006-01-02 15:04", date+" "+clock, Zone)
 	return t
 }
 
-// Latest returns the roster that begins last; nil when there is none.
-func (b *Service) Latest() (*Roster, error) {
-	all, err := b.rosters.All()
+// Latest returns the roster that begins last, or nil if there is none.
+func (svc *Service) Latest() (*Roster, error) {
+	all, err := svc.rosters.All()
 	return inForce(all, "9999-12-31"), err
 }
 
+// inForce returns the last roster that begins on or before date, or nil. all is keyed by start date.
 func inForce(all map[string]*Roster, date string) (r *Roster) {
 	for from, other := range all {
 		if from <= date && (r == nil || from > r.From) {
@@ -137,49 +146,52 @@ func inForce(all map[string]*Roster, date string) (r *Roster) {
 	return r
 }
 
-// SetRoster puts a roster in force from its day on, in the place of all that begin then or later. Persons may be given by name. Only a site's first roster may
-// begin before today.
-func (b *Service) SetRoster(ctx context.Context, r Roster) error {
-	v, errPeople := b.people()
-	all, err := b.rosters.All()
+// SetRoster puts a roster in force from its day on, replacing all that begin then or later. Persons may be given by
+// name. Only a site's first roster may begin before today.
+func (svc *Service) SetRoster(ctx context.Context, r Roster) error {
+	v, errPeople := svc.people()
+	all, err := svc.rosters.All()
 	if err = errors.Join(err, errPeople); err != nil {
 		return err
 	}
 	if err := r.check(v, len(all) == 0); err != nil {
 		return err
 	}
-	if r.ID != r.From { // not made from the roster of that day
+	if r.ID != r.From { // not an edit of the stored roster of that day
 		r.Head = docstore.Head{ID: r.From, Version: cmp.Or(all[r.From], &Roster{}).Version}
 	}
 	var changes []docstore.Change
-	oldest := inForce(all, date(b.cabinet.Clock.Now().Add(-kept)))
+	oldest := inForce(all, formatDate(svc.store.Clock.Now().Add(-retention)))
 	for from, other := range all {
 		if from > r.From || oldest != nil && from < oldest.From {
-			changes = append(changes, b.rosters.Remove(other))
+			changes = append(changes, svc.rosters.Remove(other))
 		}
 	}
-	return b.cabinet.Commit(ctx, "roster "+r.From, "saved", append(changes, b.rosters.Put(&r))...)
+	return svc.store.Commit(ctx, "roster "+r.From, "saved", append(changes, svc.rosters.Put(&r))...)
 }
 
+// check validates r. It also sorts the shifts and posts, and replaces the persons' names with their IDs.
 func (r *Roster) check(v *directory.View, firstOfSite bool) error {
-	if first := moment(r.From, "00:00"); time.Since(first).Abs() > kept || len(r.Shifts) == 0 {
+	if first := timeAt(r.From, "00:00"); time.Since(first).Abs() > retention || len(r.Shifts) == 0 {
 		return docstore.Invalidf("a roster has shifts, and begins on a day like 2026-12-01 within a year from now")
 	}
-	if !firstOfSite && r.From < date(time.Now()) {
-		return docstore.Invalidf("who was on duty before today is not changed: let the roster begin today or later")
+	if !firstOfSite && r.From < formatDate(time.Now()) {
+		return docstore.Invalidf("shifts before today cannot be changed: start the roster today or later")
 	}
 	slices.SortFunc(r.Shifts, func(a, b Shift) int { return strings.Compare(a.Start, b.Start) })
 	for i, s := range r.Shifts {
-		if moment(r.From, s.Start).Format("15:04") != s.Start || i > 0 && r.Shifts[i-1].Start == s.Start {
+		if timeAt(r.From, s.Start).Format("15:04") != s.Start || i > 0 && r.Shifts[i-1].Start == s.Start {
 			return docstore.Invalidf("the shift %q needs a start of its own, like 08:00", s.Name)
 		}
-		slices.SortFunc(s.Turns, func(a, b Assignment) int { return slices.Index(Posts(), a.Post) - slices.Index(Posts(), b.Post) })
-		for j, t := range s.Turns {
-			if !slices.Contains(Posts(), t.Post) || j > 0 && s.Turns[j-1].Post == t.Post {
+		slices.SortFunc(s.Assignments, func(a, b Assignment) int {
+			return slices.Index(Posts(), a.Post) - slices.Index(Posts(), b.Post)
+		})
+		for j, t := range s.Assignments {
+			if !slices.Contains(Posts(), t.Post) || j > 0 && s.Assignments[j-1].Post == t.Post {
 				return docstore.Invalidf("the shift %q may have each of %s once", s.Name, strings.Join(Posts(), ", "))
 			}
 			for k := range t.Persons {
-				if err := identify(v, &t.Persons[k]); err != nil {
+				if err := resolvePersonID(v, &t.Persons[k]); err != nil {
 					return err
 				}
 			}
@@ -188,8 +200,8 @@ func (r *Roster) check(v *directory.View, firstOfSite bool) error {
 	return nil
 }
 
-// identify turns a name into an ID.
-func identify(v *directory.View, person *string) error {
+// resolvePersonID replaces a person's name with the ID.
+func resolvePersonID(v *directory.View, person *string) error {
 	if p := cmp.Or(v.Person(*person), v.Person(document.FoldName(*person))); p != nil {
 		*person = p.ID
 	} else if *person != "" {
@@ -199,61 +211,67 @@ func identify(v *directory.View, person *string) error {
 }
 
 // Swap changes one post of a watch that has not ended.
-func (b *Service) Swap(ctx context.Context, s Swap) error {
-	v, errPeople := b.people()
-	w, errWatch := b.At(s.Start)
-	all, err := b.swaps.All()
+func (svc *Service) Swap(ctx context.Context, s Swap) error {
+	v, errPeople := svc.people()
+	w, errWatch := svc.At(s.Start)
+	all, err := svc.swaps.All()
 	if err = errors.Join(err, errPeople, errWatch); err != nil {
 		return err
 	}
-	if w == nil || !w.End.After(time.Now()) || time.Until(w.Start) > kept || !slices.ContainsFunc(w.Seats, func(seat Seat) bool { return seat.Post == s.Post }) {
-		return docstore.Invalidf("no watch of the coming year has the post %q at that time", s.Post)
+	// The watch must exist, must not have ended, must begin within the retention period, and must have the post.
+	if w == nil || !w.End.After(time.Now()) || time.Until(w.Start) > retention ||
+		!slices.ContainsFunc(w.Holders, func(holder Seat) bool { return holder.Post == s.Post }) {
+		return docstore.Invalidf("no shift in the coming year has the post %q at that time", s.Post)
 	}
-	if err := identify(v, &s.Person); err != nil {
+	if err := resolvePersonID(v, &s.Person); err != nil {
 		return err
 	}
 	var changes []docstore.Change
 	for _, old := range all {
-		if b.cabinet.Clock.Age(old.Start) > kept {
-			changes = append(changes, b.swaps.Remove(old))
+		if svc.store.Clock.Age(old.Start) > retention {
+			changes = append(changes, svc.swaps.Remove(old))
 		}
 	}
 	id := swapID(w.Start, s.Post)
-	card := &swapped{docstore.Head{ID: id, Version: cmp.Or(all[id], &swapped{}).Version}, s}
-	return b.cabinet.Commit(ctx, "watch "+id, fmt.Sprintf("given to person %q", s.Person), append(changes, b.swaps.Put(card))...)
+	doc := &storedSwap{docstore.Head{ID: id, Version: cmp.Or(all[id], &storedSwap{}).Version}, s}
+	return svc.store.Commit(ctx, "watch "+id, fmt.Sprintf("given to person %q", s.Person),
+		append(changes, svc.swaps.Put(doc))...)
 }
 
-// Watches lists the watches that last into the time between two moments.
-func (b *Service) Watches(from, to time.Time) ([]Watch, error) {
-	v, errPeople := b.people()
-	swaps, errSwaps := b.swaps.All()
-	rosters, err := b.rosters.All()
+// Watches lists the shifts that overlap the interval from from to to.
+func (svc *Service) Watches(from, to time.Time) ([]Watch, error) {
+	v, errPeople := svc.people()
+	swaps, errSwaps := svc.swaps.All()
+	rosters, err := svc.rosters.All()
 	if err = errors.Join(err, errPeople, errSwaps); err != nil {
 		return nil, err
 	}
 	return watchesOf(v, rosters, swaps, from, to), nil
 }
 
-func watchesOf(v *directory.View, rosters map[string]*Roster, swaps map[string]*swapped, from, to time.Time) []Watch {
+func watchesOf(
+	v *directory.View, rosters map[string]*Roster, swaps map[string]*storedSwap, from, to time.Time,
+) []Watch {
 	list, now := []Watch{}, time.Now()
+	// Look beyond both ends of the interval, because a shift can span midnight.
 	for at := from.Add(-day); at.Before(to.Add(2 * day)); at = at.Add(day) {
-		r := inForce(rosters, date(at))
+		r := inForce(rosters, formatDate(at))
 		if r == nil {
 			continue
 		}
-		days := int(at.Sub(moment(r.From, "00:00")) / day)
+		daysSinceStart := int(at.Sub(timeAt(r.From, "00:00")) / day)
 		for i, s := range r.Shifts {
-			w := Watch{Shift: s.Name, Start: moment(date(at), s.Start), Seats: []Seat{}}
-			if next := date(at.Add(day)); i+1 == len(r.Shifts) {
-				w.End = moment(next, cmp.Or(inForce(rosters, next), r).Shifts[0].Start)
+			w := Watch{Shift: s.Name, Start: timeAt(formatDate(at), s.Start), Holders: []Seat{}}
+			if next := formatDate(at.Add(day)); i+1 == len(r.Shifts) {
+				w.End = timeAt(next, cmp.Or(inForce(rosters, next), r).Shifts[0].Start)
 			} else {
-				w.End = moment(date(at), r.Shifts[i+1].Start)
+				w.End = timeAt(formatDate(at), r.Shifts[i+1].Start)
 			}
 			if !w.End.After(from) || !w.Start.Before(to) {
 				continue
 			}
-			for _, t := range s.Turns {
-				w.Seats = append(w.Seats, w.seat(v, t, days, swaps[swapID(w.Start, t.Post)], now))
+			for _, t := range s.Assignments {
+				w.Holders = append(w.Holders, w.holderOf(v, t, daysSinceStart, swaps[swapID(w.Start, t.Post)], now))
 			}
 			list = append(list, w)
 		}
@@ -261,28 +279,31 @@ func watchesOf(v *directory.View, rosters map[string]*Roster, swaps map[string]*
 	return list
 }
 
-func (w *Watch) seat(v *directory.View, t Assignment, days int, swap *swapped, now time.Time) Seat {
+func (w *Watch) holderOf(
+	v *directory.View, assignment Assignment, daysSinceStart int, swap *storedSwap, now time.Time,
+) Seat {
 	planned := ""
-	if len(t.Persons) > 0 {
-		planned = t.Persons[days%len(t.Persons)]
+	if len(assignment.Persons) > 0 {
+		planned = assignment.Persons[daysSinceStart%len(assignment.Persons)]
 	}
 	id := planned
 	if swap != nil {
 		id = swap.Person
 	}
 	p := v.Person(id)
-	if w.End.After(now) { // who is away today was not last week
+	if w.End.After(now) { // current absences do not apply to past shifts
+		// Acting returns the person, or a deputy if the person is absent.
 		p = v.Acting(id, w.Start)
 	}
 	if p == nil {
-		return Seat{Post: t.Post}
+		return Seat{Post: assignment.Post}
 	}
-	return Seat{Post: t.Post, Person: p.ID, Name: p.Name, Instead: p.ID != planned}
+	return Seat{Post: assignment.Post, Person: p.ID, Name: p.Name, Substitute: p.ID != planned}
 }
 
-// At returns the watch of a moment; nil when no roster holds then.
-func (b *Service) At(t time.Time) (*Watch, error) {
-	list, err := b.Watches(t, t.Add(time.Nanosecond))
+// At returns the shift at time t, or nil if no roster applies then.
+func (svc *Service) At(t time.Time) (*Watch, error) {
+	list, err := svc.Watches(t, t.Add(time.Nanosecond))
 	if len(list) == 0 {
 		return nil, err
 	}

@@ -12,7 +12,7 @@ import (
 	"fengsui/analyze/document/table"
 )
 
-// Fault is what is wrong with a row of a roster table.
+// Fault is an error in a row of a roster table.
 type Fault struct {
 	Sheet  string `json:"sheet,omitempty"`
 	Row    int    `json:"row"`
@@ -23,64 +23,77 @@ type Fault struct {
 
 const faultsMax = 200
 
-// entry is one cell of names: who takes a post of a shift on some days.
+// entry is one cell of names: the persons who take a post of a shift on some days.
 type entry struct {
-	place    Fault
-	days     []time.Time // none: every week, on weekdays
+	// location identifies the cell, for use in a fault.
+	location Fault
+	days     []time.Time // if nil, every week on weekdays
 	weekdays weekdays
-	hours    hours
+	hours    shiftHours
 	post     string
 	persons  []string
 }
 
-// namesAt is a column of names in a row. Its cell is kept under field.
-type namesAt struct {
+// rowNamesColumn is a column of names in a row. Its cell is stored under field.
+type rowNamesColumn struct {
 	personColumn
 	field string
 }
 
 // rowReader turns the rows of a table into entries.
 type rowReader struct {
-	people  people
+	people  personFinder
 	columns map[string]personColumn // by document.Heading
 	skipped []table.Skip
 
 	entries  []entry
 	faults   []Fault
-	cellDays int // the days of all entries
+	cellDays int // total days of all entries
 
-	others   map[string]bool   // columns of this sheet that a second row of headings shows to hold no names
-	near     time.Time         // the last date read, for those without a year
-	month    titleMonth        // of this sheet
-	sheet    string            // of the row above
-	above    map[string]string // its cells, by field
-	cells    map[string]string // those of this row
-	headings map[string]string // by field
-	names    []namesAt         // its columns of names
-	row      table.Row
+	nonNameColumns map[string]bool   // columns of this sheet that hold no names, according to a second row of headings
+	near           time.Time         // the last date read, used for dates without a year
+	month          titleMonth        // of this sheet
+	sheet          string            // of the row above
+	above          map[string]string // its cells, by field
+	cells          map[string]string // the cells of this row
+	headings       map[string]string // by field
+	names          []rowNamesColumn  // its columns of names
+	row            table.Row
 }
 
-func (r *rowReader) fail(place Fault, err error) {
-	place.Text = err.Error()
-	if len(r.faults) < faultsMax && !slices.Contains(r.faults, place) {
-		r.faults = append(r.faults, place)
+func (r *rowReader) fail(fault Fault, err error) {
+	fault.Text = err.Error()
+	if len(r.faults) < faultsMax && !slices.Contains(r.faults, fault) {
+		r.faults = append(r.faults, fault)
 	}
 }
 
-func (r *rowReader) place(field string) Fault {
-	return Fault{Sheet: r.row.Sheet, Row: r.row.Number, Column: r.headings[field], Value: fmt.Sprintf("%.100s", r.cells[field])}
+func (r *rowReader) faultAt(field string) Fault {
+	return Fault{
+		Sheet:  r.row.Sheet,
+		Row:    r.row.Number,
+		Column: r.headings[field],
+		Value:  fmt.Sprintf("%.100s", r.cells[field]),
+	}
 }
 
-// load takes a row's cells. 同上 repeats the cell above, and so does an empty date: offices write it once for all rows of a day.
+// load reads a row's cells. 同上 ("same as above") repeats the cell above, and so does an empty date, which is often
+// written only once for all rows of a day.
 func (r *rowReader) load(row table.Row) {
-	if r.above = r.cells; row.Sheet != r.sheet || r.row.Number == 0 {
-		r.above, r.others, r.month = nil, nil, monthOf(row.Sheet, r.skipped)
+	r.above = r.cells
+	if row.Sheet != r.sheet || r.row.Number == 0 {
+		r.above, r.nonNameColumns, r.month = nil, nil, monthOf(row.Sheet, r.skipped)
 		r.near = r.month.near(r.near)
 	}
-	r.row, r.sheet, r.cells = row, row.Sheet, map[string]string{}
-	r.headings, r.names = map[string]string{}, r.names[:0]
+	r.row = row
+	r.sheet = row.Sheet
+	r.cells = map[string]string{}
+	r.headings = map[string]string{}
+	r.names = r.names[:0]
 	take := func(field, heading, cell string) {
-		if r.headings[field], r.cells[field] = heading, cell; document.FoldName(cell) == "同上" && r.above[field] != "" {
+		r.headings[field] = heading
+		r.cells[field] = cell
+		if document.FoldName(cell) == "同上" && r.above[field] != "" {
 			r.cells[field] = r.above[field]
 		}
 	}
@@ -95,16 +108,17 @@ func (r *rowReader) load(row table.Row) {
 				cell = row.Cells[i]
 			}
 			take(field, heading, cell)
-			r.names = append(r.names, namesAt{c, field})
+			r.names = append(r.names, rowNamesColumn{c, field})
 		}
 	}
-	// 时间 heads the days as often as the hours.
+	// The heading 时间 ("time") is used for dates as often as for hours.
 	if _, dated := row.Cell("date"); !dated {
 		_, err := parseDays(r.cells["hours"], r.near)
 		if err == nil && r.cells["hours"] != "" || strings.ContainsAny(r.cells["hours"], "年月周星") {
 			r.cells["date"], r.cells["hours"], r.headings["date"] = r.cells["hours"], "", r.headings["hours"]
 		}
 	}
+	// The table has a column of dates or weekdays, but this row names no day, so repeat the row above.
 	if r.cells["date"]+r.cells["weekday"]+r.cells["until"] == "" && r.headings["date"]+r.headings["weekday"] != "" {
 		r.cells["date"], r.cells["weekday"], r.cells["until"] = r.above["date"], r.above["weekday"], r.above["until"]
 	}
@@ -113,76 +127,93 @@ func (r *rowReader) load(row table.Row) {
 func (r *rowReader) read(row table.Row) {
 	r.load(row)
 	if row.Fault != "" {
-		r.fail(r.place(""), errors.New(row.Fault))
+		r.fail(r.faultAt(""), errors.New(row.Fault))
 		return
 	}
-	if slices.ContainsFunc(r.names, func(c namesAt) bool { return document.Heading(r.cells[c.field]) == nameHeading }) { // 带班领导 above 姓名, 职务 and 电话
-		r.others = map[string]bool{}
+	// This row is a second row of headings, such as 姓名 (name), 职务 (title) and 电话 (telephone) below a post. Only the
+	// name columns are read.
+	if slices.ContainsFunc(r.names, func(c rowNamesColumn) bool {
+		return document.Heading(r.cells[c.field]) == nameHeading
+	}) {
+		r.nonNameColumns = map[string]bool{}
 		for _, c := range r.names {
 			below := document.Heading(r.cells[c.field])
-			r.others[c.field] = below != nameHeading && below != "" && below != document.Heading(r.headings[c.field])
+			// A column holds no names if its second heading is something other than 姓名, empty, or a repetition of the
+			// first.
+			r.nonNameColumns[c.field] = below != nameHeading && below != "" &&
+				below != document.Heading(r.headings[c.field])
 		}
 		r.cells = nil
 		return
 	}
 	var common entry
-	field, err := r.when(&common)
+	field, err := r.readDays(&common)
 	if err == nil {
-		field, err = r.shift(&common)
+		field, err = r.readShift(&common)
 	}
 	if err != nil {
-		r.fail(r.place(field), err)
+		r.fail(r.faultAt(field), err)
 		return
 	}
 	for _, c := range r.names {
-		if r.others[c.field] {
+		if r.nonNameColumns[c.field] {
 			continue
 		}
 		e := common
-		if err := r.cell(&e, c); err != nil {
-			r.fail(e.place, err)
+		if err := r.readCell(&e, c); err != nil {
+			r.fail(e.location, err)
 		} else {
-			r.entries, r.cellDays = append(r.entries, e), r.cellDays+max(len(e.days), 1)
+			r.entries = append(r.entries, e)
+			r.cellDays = r.cellDays + max(len(e.days), 1)
 		}
 	}
 }
 
-// when reads the days of a row. An error comes with the field that it is about.
-func (r *rowReader) when(e *entry) (field string, err error) {
-	dates, named := r.cells["date"], r.cells["weekday"]
-	if e.weekdays = parseWeekdays(named); e.weekdays == 0 && named != "" {
+// readDays reads the days of a row. On error it also returns the field concerned.
+func (r *rowReader) readDays(e *entry) (field string, err error) {
+	dates := r.cells["date"]
+	named := r.cells["weekday"]
+	e.weekdays = parseWeekdays(named)
+	if e.weekdays == 0 && named != "" {
 		d, err := document.ParseDate(named, Zone) // a spreadsheet repeats the date there, and formats it as a weekday
-		if err != nil || dates == "" || r.cells["until"] != "" || strings.ContainsAny(foldRange(dates), "~、,") {
+		if err != nil || dates == "" || r.cells["until"] != "" || strings.ContainsAny(normalizeRange(dates), "~、,") {
 			return "weekday", errors.New("write weekdays like 周一, 周一至周五 or 周六、周日")
 		}
+		// Monday is the lowest bit.
 		e.weekdays = 1 << ((d.In(Zone).Weekday() + 6) % 7)
 	}
-	if set := namedWeekdays(dates); set != 0 && named == "" {
-		e.weekdays, dates = set, ""
+	if set := parseNamedWeekdays(dates); set != 0 && named == "" {
+		e.weekdays = set
+		dates = ""
 	}
 	if dates == "" {
 		return "", nil
 	}
-	if dates, err = r.month.complete(dates); err != nil {
+	// Complete the dates with the month from the sheet's title.
+	dates, err = r.month.complete(dates)
+	if err != nil {
 		return "date", err
 	}
 	if until := r.cells["until"]; until != "" {
 		dates += "~" + until
 	}
-	if e.days, err = parseDays(dates, r.near); err != nil || e.days == nil {
+	e.days, err = parseDays(dates, r.near)
+	if err != nil || e.days == nil {
 		return "date", cmp.Or(err, errors.New("it holds no date"))
 	}
 	first := e.days[0]
-	if r.near = e.days[len(e.days)-1]; e.weekdays != 0 {
-		if e.days = slices.DeleteFunc(e.days, func(d time.Time) bool { return !e.weekdays.has(d) }); len(e.days) == 0 {
-			return "weekday", wrongWeekday(first)
+	r.near = e.days[len(e.days)-1]
+	if e.weekdays != 0 {
+		e.days = slices.DeleteFunc(e.days, func(d time.Time) bool { return !e.weekdays.has(d) })
+		if len(e.days) == 0 {
+			return "weekday", weekdayMismatch(first)
 		}
 	}
 	return "", nil
 }
 
-// shift reads the shift and the post of a row.
-func (r *rowReader) shift(e *entry) (field string, err error) {
+// readShift reads the shift and the post of a row.
+func (r *rowReader) readShift(e *entry) (field string, err error) {
 	e.hours = noHours
 	for _, field := range []string{"post", "shift", "hours", "start", "end"} {
 		post, rest := cutPost(r.cells[field])
@@ -195,6 +226,7 @@ func (r *rowReader) shift(e *entry) (field string, err error) {
 		case field != "post" && field != "shift" && h.name != "" && !shiftWord.MatchString(h.name):
 			return field, errors.New("write hours like 08:00-20:00")
 		case field == "end":
+			// parseHours returns a single time as the start, but in this column it is the end.
 			h.start, h.end = unstated, h.start
 		}
 		e.post, e.hours = cmp.Or(e.post, post), e.hours.or(h)
@@ -202,9 +234,10 @@ func (r *rowReader) shift(e *entry) (field string, err error) {
 	return "", nil
 }
 
-// or fills what h leaves unstated.
-func (h hours) or(other hours) hours {
-	if h.name = cmp.Or(h.name, other.name); h.start == unstated {
+// or fills the unstated values of h from other.
+func (h shiftHours) or(other shiftHours) shiftHours {
+	h.name = cmp.Or(h.name, other.name)
+	if h.start == unstated {
 		h.start = other.start
 	}
 	if h.end == unstated {
@@ -213,28 +246,32 @@ func (h hours) or(other hours) hours {
 	return h
 }
 
-// cell completes the entry of a row with one of its columns.
-func (r *rowReader) cell(e *entry, c namesAt) (err error) {
-	e.place = r.place(c.field)
+// readCell completes the entry of a row with one of its columns of names.
+func (r *rowReader) readCell(e *entry, c rowNamesColumn) (err error) {
+	e.location = r.faultAt(c.field)
 	if c.hours != noHours {
 		e.hours = c.hours
 	}
-	if c.post != "" && c.post != Officer { // 姓名 and 值班人员 are whatever the row's post is
+	// generic headings such as 姓名 (name) and 值班人员 (persons on duty) map to Officer, and take the row's post instead
+	if c.post != "" && c.post != Officer {
 		e.post = c.post
 	}
-	e.post, e.weekdays = cmp.Or(e.post, Officer), cmp.Or(c.weekdays, e.weekdays)
+	e.post = cmp.Or(e.post, Officer)
+	e.weekdays = cmp.Or(c.weekdays, e.weekdays)
 	switch {
 	case c.dates != "":
 		e.days, err = parseDays(c.dates, time.Now())
 	case c.weekdays != 0 && e.days != nil:
-		if e.days = slices.DeleteFunc(slices.Clone(e.days), func(d time.Time) bool { return !c.weekdays.has(d) }); len(e.days) == 0 {
+		e.days = slices.DeleteFunc(slices.Clone(e.days), func(d time.Time) bool { return !c.weekdays.has(d) })
+		if len(e.days) == 0 {
 			e.weekdays = 0
 		}
 	}
 	if err != nil {
 		return err
 	}
-	if e.persons, err = r.people.find(r.cells[c.field]); err == nil && e.persons != nil && e.days == nil && e.weekdays == 0 {
+	e.persons, err = r.people.find(r.cells[c.field])
+	if err == nil && e.persons != nil && e.days == nil && e.weekdays == 0 {
 		return errors.New("it has no date and no weekday")
 	}
 	return err

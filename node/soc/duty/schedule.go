@@ -12,28 +12,30 @@ import (
 
 // slot is one shift of one day of a table.
 type slot struct {
-	hours
-	posts map[string][]string // who is named; a post with a column and nobody in it is open
-	place Fault
+	shiftHours
+	posts map[string][]string // the persons named; a post that has a column but no name is vacant
+	// location identifies the table's cell, for use in a fault.
+	location Fault
 }
 
 func (s *slot) add(post string, persons []string) {
 	list := s.posts[post]
 	for _, id := range persons {
-		if !slices.Contains(list, id) && len(list) <= len(Posts()) { // one too many is a fault already
+		if !slices.Contains(list, id) && len(list) <= len(Posts()) { // one extra person is enough to report a fault
 			list = append(list, id)
 		}
 	}
 	s.posts[post] = list
 }
 
-// schedule is what a table says of each day.
+// schedule holds a table's shifts for each day.
 type schedule struct {
 	weekly bool
-	days   []time.Time             // in order; for a weekly table, seven from today
-	slots  map[int64]map[int]*slot // by the day's Unix time and the start; unstated for what names no shift
-	names  map[int]string          // of the shifts, by start
-	starts []int                   // in order
+	days   []time.Time // in order; for a weekly table, seven from today
+	// by the day's Unix time and the start minute, which is unstated for entries without a shift
+	slots  map[int64]map[int]*slot
+	names  map[int]string // of the shifts, by start
+	starts []int          // in order
 	notes  []string
 	fail   func(Fault, error)
 }
@@ -45,18 +47,20 @@ func (s *schedule) note(format string, args ...any) {
 }
 
 const (
-	allDay     = "全天"
-	usualStart = 8 * 60
+	allDay       = "全天"
+	defaultStart = 8 * 60
 )
 
-var usualStarts = map[string]int{
-	"白班": usualStart, "日班": usualStart, "白天": usualStart, "day": usualStart, "day shift": usualStart,
+// defaultStarts maps the usual names of day and night shifts to their start, in minutes of the day.
+var defaultStarts = map[string]int{
+	"白班": defaultStart, "日班": defaultStart, "白天": defaultStart, "day": defaultStart, "day shift": defaultStart,
 	"夜班": 20 * 60, "晚班": 20 * 60, "夜间": 20 * 60, "晚上": 20 * 60, "night": 20 * 60, "night shift": 20 * 60,
 }
 
-// fillHours gives a start to shifts that have only a name: that of another row, of the present roster, or the usual one.
-func (s *schedule) fillHours(entries []entry, present *Roster) {
-	known := map[string]hours{}
+// fillHours gives a start time to shifts that have only a name. It takes the time from another row, the current roster,
+// or the defaults.
+func (s *schedule) fillHours(entries []entry, current *Roster) {
+	known := map[string]shiftHours{}
 	for _, e := range entries {
 		if _, seen := known[e.hours.name]; !seen && e.hours.start != unstated {
 			known[e.hours.name] = e.hours
@@ -75,38 +79,43 @@ func (s *schedule) fillHours(entries []entry, present *Roster) {
 			*h = noHours
 			continue
 		}
-		start, ok := usualStarts[h.name]
-		if j := slices.IndexFunc(present.Shifts, func(old Shift) bool { return old.Name == h.name }); j >= 0 {
-			start, ok = minuteOf(present.Shifts[j].Start), true
+		start, ok := defaultStarts[h.name]
+		if j := slices.IndexFunc(current.Shifts, func(old Shift) bool { return old.Name == h.name }); j >= 0 {
+			start = minuteOf(current.Shifts[j].Start)
+			ok = true
 		}
-		if h.start = start; ok {
-			s.note("the table gives no hours for %s: it begins at %s", h.name, clock(start))
+		h.start = start
+		if ok {
+			s.note("the table gives no hours for %s: it begins at %s", h.name, formatClock(start))
 		} else {
-			s.fail(entries[i].place, fmt.Errorf("give the hours of the shift %.32q, like 08:00-20:00", h.name))
+			s.fail(entries[i].location, fmt.Errorf("give the hours of the shift %.32q, like 08:00-20:00", h.name))
 		}
 	}
 }
 
-func minuteOf(start string) int { return number(start[:2])*60 + number(start[3:]) }
+func minuteOf(start string) int { return atoiOrZero(start[:2])*60 + atoiOrZero(start[3:]) }
 
 // fill sorts entries into days and shifts.
-func (s *schedule) fill(entries []entry, present *Roster) {
-	s.slots, s.names = map[int64]map[int]*slot{}, map[int]string{}
+func (s *schedule) fill(entries []entry, current *Roster) {
+	s.slots = map[int64]map[int]*slot{}
+	s.names = map[int]string{}
 	s.weekly = !slices.ContainsFunc(entries, func(e entry) bool { return e.days != nil })
 	var week []time.Time
 	for i := range 7 {
-		week = append(week, moment(date(time.Now()), "00:00").AddDate(0, 0, i))
+		week = append(week, timeAt(formatDate(time.Now()), "00:00").AddDate(0, 0, i))
 	}
 	for _, e := range entries {
 		switch {
 		case s.weekly:
 			e.days = slices.DeleteFunc(slices.Clone(week), func(d time.Time) bool { return !e.weekdays.has(d) })
 		case e.days == nil && e.persons != nil:
-			s.fail(e.place, errors.New("it has no date, although other rows have"))
+			s.fail(e.location, errors.New("it has no date, although other rows have"))
 		}
+		// Name the shift that starts at this time, unless it already has a name other than "all day" (全天).
 		if e.hours.start != unstated && (s.names[e.hours.start] == "" || s.names[e.hours.start] == allDay) {
-			if s.names[e.hours.start] = e.hours.name; len(s.names) > shiftsMax {
-				s.fail(e.place, fmt.Errorf("the shifts begin at more than %d different times", shiftsMax))
+			s.names[e.hours.start] = e.hours.name
+			if len(s.names) > shiftsMax {
+				s.fail(e.location, fmt.Errorf("the shifts begin at more than %d different times", shiftsMax))
 				return
 			}
 		}
@@ -115,14 +124,15 @@ func (s *schedule) fill(entries []entry, present *Roster) {
 		}
 	}
 	if len(s.names) == 0 {
-		start := usualStart
-		if len(present.Shifts) > 0 {
-			start = minuteOf(present.Shifts[0].Start)
+		start := defaultStart
+		if len(current.Shifts) > 0 {
+			start = minuteOf(current.Shifts[0].Start)
 		}
 		s.names[start] = allDay
-		s.note("the table gives no hours: a day of duty begins at %s", clock(start))
+		s.note("the table gives no hours: a day of duty begins at %s", formatClock(start))
 	}
-	if s.starts = slices.Sorted(maps.Keys(s.names)); s.weekly {
+	s.starts = slices.Sorted(maps.Keys(s.names))
+	if s.weekly {
 		s.days = week
 	}
 	slices.SortFunc(s.days, time.Time.Compare)
@@ -132,127 +142,152 @@ func (s *schedule) put(d time.Time, e entry) {
 	if s.slots[d.Unix()] == nil {
 		s.slots[d.Unix()], s.days = map[int]*slot{}, append(s.days, d)
 	}
-	at := s.slots[d.Unix()][e.hours.start]
-	if at == nil {
-		at = &slot{hours: e.hours, posts: map[string][]string{}, place: e.place}
-		s.slots[d.Unix()][e.hours.start] = at
+	sl := s.slots[d.Unix()][e.hours.start]
+	if sl == nil {
+		sl = &slot{shiftHours: e.hours, posts: map[string][]string{}, location: e.location}
+		s.slots[d.Unix()][e.hours.start] = sl
 	}
-	if at.name != e.hours.name && at.name != "" && e.hours.name != "" && at.name != allDay && e.hours.name != allDay {
-		s.fail(e.place, fmt.Errorf("%.32s and %.32s both begin at %s: give their hours", at.name, e.hours.name, clock(at.start)))
+	// Two differently named shifts cannot start at the same time. An unnamed or all-day shift conflicts with none.
+	if sl.name != e.hours.name && sl.name != "" && e.hours.name != "" && sl.name != allDay && e.hours.name != allDay {
+		s.fail(e.location, fmt.Errorf("%.32s and %.32s both begin at %s: give their hours", sl.name, e.hours.name,
+			formatClock(sl.start)))
 	}
-	if at.add(e.post, e.persons); len(at.posts[e.post]) > 1 && e.persons != nil {
-		at.place = e.place
+	sl.add(e.post, e.persons)
+	if len(sl.posts[e.post]) > 1 && e.persons != nil {
+		sl.location = e.location
 	}
 }
 
-// covers tells whether a shift is still going some minutes after the start of its day.
+// covers reports whether the shift is still running at the given minute after the start of its day.
 func (s *slot) covers(minute int) bool {
 	switch {
 	case s == nil:
 		return false
 	case s.end != unstated:
-		return minute-s.start <= (s.end-s.start+minutesADay-1)%minutesADay
+		// The right side is the shift's last minute, counted from its start. An end equal to the start means 24 hours.
+		return minute-s.start <= (s.end-s.start+minutesPerDay-1)%minutesPerDay
 	}
-	return strings.HasPrefix(s.name, allDay) && minute-s.start < minutesADay
+	return strings.HasPrefix(s.name, allDay) && minute-s.start < minutesPerDay
 }
 
-// shifts returns those of a day, each post with one person or an empty one.
+// shifts returns the shifts of a day, each post with one person or an empty ID.
 func (s *schedule) shifts(d time.Time, posts []string) (list []Shift) {
 	slots := maps.Clone(s.slots[d.Unix()])
-	whole := slots[unstated]
-	if delete(slots, unstated); whole != nil && len(slots) == 0 {
-		slots[s.starts[0]] = &slot{hours{allDay, s.starts[0], unstated}, nil, whole.place}
+	allDaySlot := slots[unstated]
+	delete(slots, unstated)
+	if allDaySlot != nil && len(slots) == 0 {
+		slots[s.starts[0]] = &slot{shiftHours{allDay, s.starts[0], unstated}, nil, allDaySlot.location}
 	}
 	yesterday := d.Add(-day)
 	if s.weekly && d.Equal(s.days[0]) {
 		yesterday = s.days[6]
 	}
-	var last *slot
-	passed := minutesADay
+	// running is the latest shift that has begun, at first yesterday's last one. dayOffset converts today's minutes to
+	// that shift's day.
+	var running *slot
+	dayOffset := minutesPerDay
 	for _, start := range s.starts {
-		last = cmp.Or(s.slots[yesterday.Unix()][start], last)
+		running = cmp.Or(s.slots[yesterday.Unix()][start], running)
 	}
 	for i, start := range s.starts {
-		at, name := slots[start], s.names[start]
+		sl, name := slots[start], s.names[start]
 		switch {
-		case at != nil:
-			last, passed = at, 0
+		case sl != nil:
+			running, dayOffset = sl, 0
 			if !s.weekly {
-				name = cmp.Or(at.name, name)
+				name = cmp.Or(sl.name, name)
 			}
-			s.noteEarlyEnd(at, s.starts[(i+1)%len(s.starts)])
-		case !last.covers(start + passed):
-			at = &slot{}
-		case s.weekly: // every day of it has the same shifts
-			at = last
+			s.noteEarlyEnd(sl, s.starts[(i+1)%len(s.starts)])
+		// The table has no shift at this time and the previous one has ended, so the posts are vacant. Otherwise the
+		// previous shift continues.
+		case !running.covers(start + dayOffset):
+			sl = &slot{}
+		case s.weekly: // every day of a weekly roster must have the same shifts
+			sl = running
 		default:
 			continue
 		}
-		list = append(list, Shift{Name: fmt.Sprintf("%.32s", cmp.Or(name, clock(start))), Start: clock(start), Turns: s.turns(at, whole, posts)})
+		list = append(list, Shift{
+			Name:        fmt.Sprintf("%.32s", cmp.Or(name, formatClock(start))),
+			Start:       formatClock(start),
+			Assignments: s.assignPosts(sl, allDaySlot, posts),
+		})
 	}
 	return list
 }
 
-func (s *schedule) noteEarlyEnd(at *slot, next int) {
-	if at.end != unstated && !at.covers(at.start+(next-at.start+minutesADay-1)%minutesADay) {
-		s.note("the shift from %s ends at %s in the table, but lasts until the next one begins at %s", clock(at.start), clock(at.end), clock(next))
+// noteEarlyEnd adds a note if a shift ends before next, the start of the following shift.
+func (s *schedule) noteEarlyEnd(sl *slot, next int) {
+	if sl.end != unstated && !sl.covers(sl.start+(next-sl.start+minutesPerDay-1)%minutesPerDay) {
+		s.note("the shift from %s ends at %s in the table, but lasts until the next one begins at %s",
+			formatClock(sl.start), formatClock(sl.end), formatClock(next))
 	}
 }
 
-// turns seats the persons of a shift. A post has one holder, so further persons of a cell take the free posts of backup and analyst.
-func (s *schedule) turns(at, whole *slot, posts []string) (turns []Assignment) {
+// assignPosts assigns the persons of a shift to its posts. A post has one holder, so further persons in a cell take the
+// free posts of backup and analyst.
+func (s *schedule) assignPosts(sl, allDaySlot *slot, posts []string) (assignments []Assignment) {
 	holder := map[string]string{}
-	var further []string
-	place := at.place
+	var extra []string
+	location := sl.location
 	for _, post := range posts {
-		from := at
-		if len(at.posts[post]) == 0 && whole != nil {
-			from = whole
+		from := sl
+		if len(sl.posts[post]) == 0 && allDaySlot != nil {
+			from = allDaySlot
 		}
-		if holder[post] = ""; len(from.posts[post]) > 0 {
+		holder[post] = ""
+		if len(from.posts[post]) > 0 {
 			holder[post] = from.posts[post][0]
 		}
 		if len(from.posts[post]) > 1 {
-			further, place = append(further, from.posts[post][1:]...), from.place
+			extra = append(extra, from.posts[post][1:]...)
+			location = from.location
 		}
 	}
 	for _, post := range []string{Backup, Analyst} {
-		if len(further) > 0 && holder[post] == "" {
-			holder[post], further = further[0], further[1:]
+		if len(extra) > 0 && holder[post] == "" {
+			holder[post] = extra[0]
+			extra = extra[1:]
 			s.note("where a shift has several persons for one post, the first holds it and the next is its %s", post)
 		}
 	}
-	if len(further) > 0 {
-		s.fail(place, errors.New("too many persons for one shift: it has one leader, one officer, one analyst and one backup"))
+	if len(extra) > 0 {
+		s.fail(location,
+			errors.New("too many persons for one shift: it has one leader, one officer, one analyst and one backup"))
 	}
 	for _, post := range Posts() {
 		if id, ok := holder[post]; ok {
-			turns = append(turns, Assignment{post, []string{id}})
+			assignments = append(assignments, Assignment{post, []string{id}})
 		}
 	}
-	return turns
+	return assignments
 }
 
 func sameShape(a, b []Shift) bool {
 	return slices.EqualFunc(a, b, func(a, b Shift) bool {
-		return a.Name == b.Name && a.Start == b.Start && slices.EqualFunc(a.Turns, b.Turns, func(a, b Assignment) bool { return a.Post == b.Post })
+		return a.Name == b.Name && a.Start == b.Start &&
+			slices.EqualFunc(a.Assignments, b.Assignments, func(a, b Assignment) bool { return a.Post == b.Post })
 	})
 }
 
-// rosters returns one for each run of days that have the same shifts and posts. Each has a person for every day of its run.
+// rosters returns one roster for each run of days with the same shifts and posts. Each has a person for every day of
+// its run.
 func (s *schedule) rosters(posts []string) (list []*Roster) {
 	if s.weekly {
 		posts = s.postsOfWeek(posts)
 	}
 	for i, d := range s.days {
 		shifts := s.shifts(d, posts)
-		if i == 0 || d.Sub(s.days[i-1]) != day || list[len(list)-1].length() == turnMax || !sameShape(list[len(list)-1].Shifts, shifts) {
-			list = append(list, &Roster{From: date(d), Shifts: shifts})
+		// Start a new roster on the first day, after a gap in the days, when the rotation is full, or when the shifts
+		// or posts change.
+		if i == 0 || d.Sub(s.days[i-1]) != day || list[len(list)-1].length() == rotationMax ||
+			!sameShape(list[len(list)-1].Shifts, shifts) {
+			list = append(list, &Roster{From: formatDate(d), Shifts: shifts})
 			continue
 		}
 		for j, shift := range list[len(list)-1].Shifts {
-			for k := range shift.Turns {
-				shift.Turns[k].Persons = append(shift.Turns[k].Persons, shifts[j].Turns[k].Persons...)
+			for k := range shift.Assignments {
+				shift.Assignments[k].Persons = append(shift.Assignments[k].Persons, shifts[j].Assignments[k].Persons...)
 			}
 		}
 	}
@@ -264,7 +299,7 @@ func (s *schedule) postsOfWeek(posts []string) []string {
 	all := slices.Clone(posts)
 	for _, d := range s.days {
 		for _, shift := range s.shifts(d, posts) {
-			for _, t := range shift.Turns {
+			for _, t := range shift.Assignments {
 				if !slices.Contains(all, t.Post) {
 					all = append(all, t.Post)
 				}
@@ -274,5 +309,5 @@ func (s *schedule) postsOfWeek(posts []string) []string {
 	return all
 }
 
-// length is the number of days of a roster that was made from a table.
-func (r *Roster) length() int { return len(r.Shifts[0].Turns[0].Persons) }
+// length returns the number of days of a roster that was made from a table.
+func (r *Roster) length() int { return len(r.Shifts[0].Assignments[0].Persons) }

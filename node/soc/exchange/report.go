@@ -17,19 +17,20 @@ import (
 )
 
 const (
-	source = "department" // of the cases that platforms report
-	// openingTime is how long a call may take to open a case. After it, another call takes over.
-	openingTime = time.Minute
+	caseSource = "department" // the Source of the cases that platforms report
+	// openTimeout is how long a call may take to open a case. After that, another call takes over.
+	openTimeout = time.Minute
 )
 
-// Report is what incidents and warnings of a platform have in common.
+// Report holds the fields common to the incidents and warnings that a third-party platform reports. ID is the
+// platform's own reference. Repeating it opens no second case.
 type Report struct {
 	ID    string `json:"id" pattern:"^[A-Za-z0-9._:-]{1,64}$" doc:"the platform's own; the same again opens no second case"`
 	Title string `json:"title" minLength:"1" maxLength:"200"`
 	Text  string `json:"text,omitempty" maxLength:"4000"`
 }
 
-// IncidentReport tells the site of an incident.
+// IncidentReport reports an incident to the site.
 type IncidentReport struct {
 	Report
 	Occurred time.Time `json:"occurred,omitzero" doc:"absent: now"`
@@ -42,95 +43,128 @@ type WarningReport struct {
 	Colour string `json:"colour" enum:"red,orange,yellow,blue"`
 }
 
-// ReportedCase names the case of a report.
+// ReportedCase identifies the case that a report has opened.
 type ReportedCase struct {
 	Number   string `json:"number"`
 	Repeated bool   `json:"repeated" doc:"the site had it before"`
 }
 
-// receipt is written before the case is opened and completed after it, so that a call that is repeated at any node finds either.
+// receipt makes a report idempotent. It is written before the case is opened and completed afterwards, so a repeated
+// call at any node finds either the receipt or the case.
 type receipt struct {
 	docstore.Head
-	Platform  identity.Site `json:"platform"`
-	Reference string        `json:"reference"`
-	First     time.Time     `json:"first"`
-	Number    string        `json:"number,omitempty"`
+	Platform      identity.Site `json:"platform"`
+	Reference     string        `json:"reference"`
+	FirstReceived time.Time     `json:"first"`
+	Number        string        `json:"number,omitempty"`
 }
 
 // ReportIncident opens an incident that is yet to be verified.
 func (s *Service) ReportIncident(ctx context.Context, platform identity.Site, r IncidentReport) (ReportedCase, error) {
 	if _, err := netip.ParseAddr(r.Address); err != nil && r.Address != "" {
-		return ReportedCase{}, docstore.Invalidf("address: %q is no IP address", r.Address)
+		return ReportedCase{}, docstore.Invalidf("address: %q is not an IP address", r.Address)
 	}
-	return s.take(ctx, platform, r.ID, cases.Opening{Kind: cases.KindIncident, Title: r.Title, Text: r.Text, Occurred: r.Occurred, Address: r.Address}, "")
+	return s.openOnce(ctx, platform, r.ID, cases.Opening{
+		Kind:     cases.KindIncident,
+		Title:    r.Title,
+		Text:     r.Text,
+		Occurred: r.Occurred,
+		Address:  r.Address,
+	}, "")
 }
 
-// ReportWarning opens the draft of a warning. Its text is a note, because the text of an opening would count as this site's own assessment.
+// ReportWarning opens the draft of a warning. Its text is a note, because the text of an opening would count as this
+// site's own assessment.
 func (s *Service) ReportWarning(ctx context.Context, platform identity.Site, r WarningReport) (ReportedCase, error) {
-	return s.take(ctx, platform, r.ID, cases.Opening{Kind: cases.KindWarning, Title: r.Title, Colour: r.Colour}, r.Text)
+	return s.openOnce(ctx, platform, r.ID, cases.Opening{Kind: cases.KindWarning, Title: r.Title, Colour: r.Colour},
+		r.Text)
 }
 
-func (s *Service) take(ctx context.Context, platform identity.Site, reference string, o cases.Opening, note string) (ReportedCase, error) {
-	ctx, cancel := context.WithTimeout(ctx, openingTime/2)
+// openOnce opens a case for a report, unless the platform's reference has already opened one. note, if not empty, is
+// added to the case once.
+func (s *Service) openOnce(
+	ctx context.Context, platform identity.Site, reference string, o cases.Opening, note string,
+) (ReportedCase, error) {
+	ctx, cancel := context.WithTimeout(ctx, openTimeout/2)
 	defer cancel()
-	sum, who := gmcrypto.SM3(fmt.Appendf(nil, "%s %s %s", platform, o.Kind, reference)), staff(platform)
+	sum := gmcrypto.SM3(fmt.Appendf(nil, "%s %s %s", platform, o.Kind, reference))
+	who := platformCaller(platform)
 	id := hex.EncodeToString(sum[:16])
-	o.Source, o.Informant = source, who.Name+" "+reference
+	o.Source = caseSource
+	o.Informant = who.Name + " " + reference
 
 	r, err := s.receipts.Get(id)
 	var v cases.View
 	switch {
 	case errors.Is(err, docstore.ErrUnknown):
-		r = &receipt{Head: docstore.Head{ID: id}, Platform: platform, Reference: reference, First: time.Now()}
+		r = &receipt{Head: docstore.Head{ID: id}, Platform: platform, Reference: reference, FirstReceived: time.Now()}
 	case err != nil:
 		return ReportedCase{}, err
 	case r.Number != "":
 		return ReportedCase{r.Number, true}, nil
+	// A receipt without a number belongs to an earlier call that is still running or was interrupted.
 	default:
-		if v, err = s.find(ctx, who, o, r.First); err != nil {
+		v, err = s.findOpenedCase(ctx, who, o, r.FirstReceived)
+		if err != nil {
 			return ReportedCase{}, err
 		}
-		if v.Number == "" && time.Since(r.Changed) < openingTime {
-			return ReportedCase{}, errUnderWay
+		if v.Number == "" && time.Since(r.Changed) < openTimeout {
+			return ReportedCase{}, errInProgress
 		}
 	}
 	repeated := v.Number != ""
 	if !repeated {
-		if r, err = s.reserve(ctx, r); err != nil {
+		r, err = s.reserve(ctx, r)
+		if err != nil {
 			return ReportedCase{}, err
 		}
-		if v, err = s.cases.Open(ctx, who, o); errors.Is(err, cases.ErrInvalid) { // nothing was written, so the corrected report need not wait
-			_ = s.store.Commit(ctx, who.Name, "report refused", s.receipts.Remove(r)) // else it waits for openingTime
+		v, err = s.cases.Open(ctx, who, o)
+		if errors.Is(err, cases.ErrInvalid) { // nothing was written, so the corrected report need not wait
+			// on error the next call waits for openTimeout
+			_ = s.store.Commit(ctx, who.Name, "report refused", s.receipts.Remove(r))
 		}
 		if err != nil {
 			return ReportedCase{}, err
 		}
 	}
-	if note != "" && !slices.ContainsFunc(v.Timeline, func(l cases.Line) bool { return l.What.EN == cases.Noted && l.Who == who.Person }) {
+	if note != "" &&
+		!slices.ContainsFunc(v.Timeline, func(l cases.Line) bool {
+			return l.What.EN == cases.Noted && l.Who == who.Person
+		}) {
 		if _, err := s.cases.Enter(ctx, who, v.Number, cases.Entry{What: cases.Noted, Text: note}); err != nil {
 			return ReportedCase{}, err
 		}
 	}
 	done := *r
 	done.Number = v.Number
-	return ReportedCase{v.Number, repeated}, s.commit(ctx, who.Name, fmt.Sprintf("report filed as %s", v.Number), s.receipts.Put(&done))
+	return ReportedCase{
+		v.Number, repeated,
+	}, s.commit(ctx, who.Name, fmt.Sprintf("report filed as %s", v.Number), s.receipts.Put(&done))
 }
 
-var errUnderWay = fmt.Errorf("%w: an earlier call with this id is under way", thirdparty.ErrBusy)
+var errInProgress = fmt.Errorf("%w: an earlier call with this id is under way", thirdparty.ErrBusy)
 
 func (s *Service) commit(ctx context.Context, object, what string, changes ...docstore.Change) error {
 	err := s.store.Commit(ctx, object, what, changes...)
 	if errors.Is(err, docstore.ErrChanged) {
-		return errUnderWay
+		return errInProgress
 	}
 	return err
 }
 
-// find returns the case of a call that ended before it had completed its receipt; the zero View if it opened none.
-func (s *Service) find(ctx context.Context, who cases.Caller, o cases.Opening, first time.Time) (cases.View, error) {
+// findOpenedCase returns the case of a call that ended before it completed its receipt, or the zero View if that call
+// opened none.
+func (s *Service) findOpenedCase(
+	ctx context.Context, who cases.Caller, o cases.Opening, firstReceived time.Time,
+) (cases.View, error) {
 	var numbers []string
-	err := s.cases.Each(ctx, who, cases.Filter{Kind: o.Kind, Scope: s.cases.Log.Site.String() + "!", From: first.Add(-openingTime)}, func(r *cases.Row) bool {
-		if r.Source == source {
+	err := s.cases.Each(ctx, who, cases.Filter{
+		Kind: o.Kind,
+		// The suffix "!" selects this site without its subtree.
+		Scope: s.cases.Log.Site.String() + "!",
+		From:  firstReceived.Add(-openTimeout),
+	}, func(r *cases.Row) bool {
+		if r.Source == caseSource {
 			numbers = append(numbers, r.Number)
 		}
 		return true
@@ -145,19 +179,27 @@ func (s *Service) find(ctx context.Context, who cases.Caller, o cases.Opening, f
 
 // reserve stores a receipt without a number, within the platform's limits, and returns it as stored.
 func (s *Service) reserve(ctx context.Context, r *receipt) (*receipt, error) {
-	open, who := map[string]bool{}, staff(r.Platform)
-	if err := s.cases.Each(ctx, who, cases.Filter{State: "open"}, func(c *cases.Row) bool { open[c.Number] = true; return true }); err != nil {
+	open := map[string]bool{}
+	who := platformCaller(r.Platform)
+	if err := s.cases.Each(ctx, who, cases.Filter{State: "open"}, func(c *cases.Row) bool {
+		open[c.Number] = true
+		return true
+	}); err != nil {
 		return nil, err
 	}
 	all, err := s.receiptsOf(r.Platform)
 	if err != nil {
 		return nil, err
 	}
-	settled := slices.DeleteFunc(slices.Clone(all), func(x *receipt) bool { return open[x.Number] || x.Number == "" && time.Since(x.Changed) < openingTime })
+	// A receipt is settled unless its case is open or its call may still be running.
+	settled := slices.DeleteFunc(slices.Clone(all), func(r *receipt) bool {
+		return open[r.Number] || r.Number == "" && time.Since(r.Changed) < openTimeout
+	})
 	if len(all)-len(settled) >= openMax {
 		return nil, fmt.Errorf("%w: %d of its reports are open at the site", thirdparty.ErrBusy, openMax)
 	}
 	changes := []docstore.Change{s.receipts.Put(r)}
+	// Make room for a new receipt by removing the oldest settled ones.
 	if r.Version == 0 {
 		for _, old := range settled[:min(len(settled), max(0, len(all)+1-receiptMax))] {
 			changes = append(changes, s.receipts.Remove(old))
@@ -171,7 +213,7 @@ func (s *Service) reserve(ctx context.Context, r *receipt) (*receipt, error) {
 	return &stored, nil
 }
 
-// receiptsOf returns those of a platform, the oldest first.
+// receiptsOf returns the receipts of a platform, the oldest first.
 func (s *Service) receiptsOf(platform identity.Site) (list []*receipt, err error) {
 	all, err := s.receipts.All()
 	for _, r := range all {
@@ -179,6 +221,6 @@ func (s *Service) receiptsOf(platform identity.Site) (list []*receipt, err error
 			list = append(list, r)
 		}
 	}
-	slices.SortFunc(list, func(a, b *receipt) int { return a.First.Compare(b.First) })
+	slices.SortFunc(list, func(a, b *receipt) int { return a.FirstReceived.Compare(b.FirstReceived) })
 	return list, err
 }

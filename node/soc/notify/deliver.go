@@ -15,75 +15,83 @@ import (
 )
 
 const (
-	// A delivery is tried again after 5 s, 15 s, 45 s and so on: for an hour and a half.
-	firstPause = 5 * time.Second
-	triesMax   = 8
-	abreast    = 8           // deliveries that one channel is handed at a time
-	ledgerRest = time.Second // after the ledger has taken nothing
+	// A failed delivery is retried after 5 s, 15 s, 45 s and so on, for an hour and a half in total.
+	initialRetryDelay       = 5 * time.Second
+	maxAttempts             = 8
+	maxConcurrentDeliveries = 8           // per channel
+	ledgerRetryDelay        = time.Second // after a failed commit
 )
 
-// errand is a delivery that is due.
-type errand struct {
+// dueDelivery is a delivery that is ready to be attempted.
+type dueDelivery struct {
 	notice *Notice
-	place
+	deliveryIndex
 
-	// What came of it.
-	ended   time.Time
-	err     error
-	summary bool      // it went out in one
-	held    bool      // it was not tried, because the robot is cooling down
-	resume  time.Time // the end of that
+	// The remaining fields hold the result of the attempt.
+	ended      time.Time
+	err        error
+	summarized bool      // sent as part of a summary
+	throttled  bool      // not attempted, because the chat robot is in the cooldown that follows a rate limit error
+	resume     time.Time // end of the cooldown
 }
 
-// batch is what a channel is handed next.
+// batch is the next set of deliveries to send on a channel.
 type batch struct {
-	errands []errand
-	after   time.Time // without errands: when a robot has room again
-	robot   *pacer    // for a robot, which gets the errands in one message
+	deliveries []dueDelivery
+	retryAt    time.Time // if deliveries is empty: when the robot's rate limit allows another post
+	robot      *pacer    // set for a chat robot, which gets all the deliveries in one message
 }
 
-// agenda is what has to be done now, and when there will be more.
-type agenda struct {
-	calls   []string            // notices whose round is over
-	errands map[string][]errand // by channel
-	next    time.Time
+// pendingWork is the work that is due, and the time at which more becomes due.
+type pendingWork struct {
+	escalations []string                 // IDs of notices whose round has timed out
+	deliveries  map[string][]dueDelivery // by channel
+	next        time.Time
 }
 
-func agendaOf(notices map[string]*Notice, now time.Time) agenda {
-	a := agenda{errands: map[string][]errand{}, next: now.Add(time.Minute)} // no longer, for the clock may be set
+// findPendingWork collects the escalations and deliveries that are due at now.
+func findPendingWork(notices map[string]*Notice, now time.Time) pendingWork {
+	// Check again within a minute at most, because the wall clock may be changed.
+	work := pendingWork{deliveries: map[string][]dueDelivery{}, next: now.Add(time.Minute)}
+	// due reports whether at has passed. If not, it sets work.next to at when that is sooner.
 	due := func(at time.Time) bool {
-		if at.After(now) && at.Before(a.next) {
-			a.next = at
+		if at.After(now) && at.Before(work.next) {
+			work.next = at
 		}
 		return !at.After(now)
 	}
 	for _, n := range notices {
-		if n.State == Calling && due(n.Next) && len(a.calls) < batchMax {
-			a.calls = append(a.calls, n.ID)
+		// A Calling notice waits for a confirmation, and NextRoundAt is when it escalates to its next round of people.
+		if n.State == Calling && due(n.NextRoundAt) && len(work.escalations) < batchMax {
+			work.escalations = append(work.escalations, n.ID)
 		}
 		for at, d := range n.deliveries {
 			if d.State == Waiting && due(d.At) {
-				a.errands[d.Channel] = append(a.errands[d.Channel], errand{notice: n, place: at})
+				work.deliveries[d.Channel] = append(work.deliveries[d.Channel],
+					dueDelivery{notice: n, deliveryIndex: at})
 			}
 		}
 	}
-	return a
+	return work
 }
 
-// Run delivers and calls on until ctx ends, or the ledger cannot be read. Each channel goes at its own pace: one that hangs delays no other.
+// Run sends deliveries and escalates unconfirmed notices until ctx ends or the ledger cannot be read. Channels are
+// independent: one that hangs does not delay the others.
 func (n *Notifier) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
-	couriers := task.Group{Stop: cancel}
-	defer couriers.Wait()
+	senders := task.Group{Stop: cancel}
+	defer senders.Wait()
 	defer cancel()
-	busy, back, robots := map[string]bool{}, make(chan string), pacers{}
+	busy := map[string]bool{}
+	finished := make(chan string)
+	robots := pacers{}
 	for {
 		changed := n.notices.Watch()
 		notices, err := n.notices.All()
 		if err != nil {
 			return err
 		}
-		if len(notices) == 0 && len(busy) == 0 { // an idle node need not read its plan
+		if len(notices) == 0 && len(busy) == 0 { // an idle node need not load its emergency plan and other settings
 			select {
 			case <-ctx.Done():
 				return nil
@@ -91,197 +99,232 @@ func (n *Notifier) Run(ctx context.Context) error {
 				continue
 			}
 		}
-		s, err := n.scene()
+		s, err := n.loadSnapshot()
 		if err != nil {
 			return err
 		}
-		a := agendaOf(notices, s.now)
-		for channel, errands := range a.errands {
+		work := findPendingWork(notices, s.now)
+		for channel, deliveries := range work.deliveries {
 			c := s.channel(channel)
-			queue := queueOf(channel, c)
+			queue := queueKey(channel, c)
 			if busy[queue] {
 				continue
 			}
-			b := nextBatch(c, errands, func() *pacer { return robots.of(c, s, notices) })
-			if b.errands == nil {
-				a.next = slices.MinFunc([]time.Time{a.next, b.after}, time.Time.Compare)
+			b := nextBatch(c, deliveries, func() *pacer { return robots.forChannel(c, s, notices) })
+			if b.deliveries == nil {
+				work.next = slices.MinFunc([]time.Time{work.next, b.retryAt}, time.Time.Compare)
 				continue
 			}
 			busy[queue] = true
-			couriers.Go(func() {
-				n.post(ctx, s, c, b)
-				n.record(ctx, channel, b.errands)
+			senders.Go(func() {
+				n.sendBatch(ctx, s, c, b)
+				n.recordOutcomes(ctx, channel, b.deliveries)
 				select {
-				case back <- queue:
+				case finished <- queue:
 				case <-ctx.Done():
 				}
 			})
 		}
-		if len(a.calls) > 0 && n.callOn(ctx, s, a.calls) != nil {
-			a.next = time.Now().Add(ledgerRest)
+		if len(work.escalations) > 0 && n.escalate(ctx, s, work.escalations) != nil {
+			work.next = time.Now().Add(ledgerRetryDelay)
 		}
 		select {
 		case <-ctx.Done():
 			return nil
-		case queue := <-back:
+		case queue := <-finished:
 			delete(busy, queue)
 		case <-changed:
-		case <-time.After(time.Until(a.next)):
+		case <-time.After(time.Until(work.next)):
 		}
 	}
 }
 
-func (n *Notifier) callOn(ctx context.Context, s *scene, ids []string) error {
-	return n.change(ctx, "called on", ids, func(notice *Notice) bool {
-		if notice.State != Calling || notice.Next.After(s.now) {
+// escalate starts the next round of each given notice that is still unconfirmed after its deadline.
+func (n *Notifier) escalate(ctx context.Context, s *snapshot, ids []string) error {
+	return n.updateNotices(ctx, "called on", ids, func(notice *Notice) bool {
+		if notice.State != Calling || notice.NextRoundAt.After(s.now) {
 			return false
 		}
-		if s.advance(notice); notice.State == Unanswered {
-			n.unreached(notice, "all were called, and nobody has confirmed")
+		s.startNextRound(notice)
+		if notice.State == Unanswered {
+			n.recordUnreached(notice, "all were called, and nobody has confirmed")
 		}
 		return true
 	})
 }
 
-// rank puts alerts before what else is urgent, and that before the rest: a warning to a thousand units does not hold up the duty officer's call.
-func rank(n *Notice) int { return slices.Index([]bool{n.Kind == KindAlert, n.Urgent, true}, true) }
+// priority returns 0 for alerts, 1 for other urgent notices and 2 for the rest, so that a warning to a thousand units
+// does not delay the call to the duty officer.
+func priority(n *Notice) int { return slices.Index([]bool{n.Kind == KindAlert, n.Urgent, true}, true) }
 
-func pressing(a, b errand) int {
-	if d := rank(a.notice) - rank(b.notice); d != 0 {
+func compareByPriority(a, b dueDelivery) int {
+	if d := priority(a.notice) - priority(b.notice); d != 0 {
 		return d
 	}
-	return cmp.Or(a.of(a.notice).At.Compare(b.of(b.notice).At), a.notice.At.Compare(b.notice.At))
+	return cmp.Or(a.deliveryIn(a.notice).At.Compare(b.deliveryIn(b.notice).At), a.notice.At.Compare(b.notice.At))
 }
 
-func (p place) of(n *Notice) *Delivery { return &n.Rounds[p.round].Deliveries[p.delivery] }
+func (i deliveryIndex) deliveryIn(n *Notice) *Delivery {
+	return &n.Rounds[i.round].Deliveries[i.delivery]
+}
 
-// channel is nil for one that is gone.
-func (s *scene) channel(name string) *Channel {
+// channel returns the named channel, or nil if it has been removed.
+func (s *snapshot) channel(name string) *Channel {
 	if i := slices.IndexFunc(s.channels, func(c *Channel) bool { return c.ID == name }); i >= 0 {
 		return s.channels[i]
 	}
 	return nil
 }
 
-// closedTo tells that the channel is gone or off. A test goes through one that is off.
-func (c *Channel) closedTo(e errand) bool { return c == nil || c.Off && e.notice.Only == "" }
-
-// nextBatch chooses among the errands of a channel that are due.
-func nextBatch(c *Channel, errands []errand, robot func() *pacer) batch {
-	slices.SortFunc(errands, pressing)
-	switch {
-	case slices.ContainsFunc(errands, c.closedTo):
-		errands = slices.DeleteFunc(errands, func(e errand) bool { return !c.closedTo(e) })
-	case c.IsRobot():
-		return robot().next(errands)
-	}
-	return batch{errands: errands[:min(len(errands), abreast)]}
+// isClosedTo reports whether the channel is removed or disabled. A test message may use a disabled channel.
+func (c *Channel) isClosedTo(dd dueDelivery) bool {
+	return c == nil || c.Off && dd.notice.TestChannel == ""
 }
 
-// post tries a batch, and notes in each errand what came of it.
-func (n *Notifier) post(ctx context.Context, s *scene, c *Channel, b batch) {
+// nextBatch selects the next batch from the due deliveries of a channel.
+func nextBatch(c *Channel, deliveries []dueDelivery, robot func() *pacer) batch {
+	slices.SortFunc(deliveries, compareByPriority)
+	switch {
+	// Deliveries to a closed channel go first, in batches of their own. They fail without being sent.
+	case slices.ContainsFunc(deliveries, c.isClosedTo):
+		deliveries = slices.DeleteFunc(deliveries, func(dd dueDelivery) bool { return !c.isClosedTo(dd) })
+	case c.IsRobot():
+		return robot().next(deliveries)
+	}
+	return batch{deliveries: deliveries[:min(len(deliveries), maxConcurrentDeliveries)]}
+}
+
+// sendBatch attempts the deliveries of a batch and stores the result in each.
+func (n *Notifier) sendBatch(ctx context.Context, s *snapshot, c *Channel, b batch) {
 	if b.robot != nil {
-		b.robot.post(c, b.errands, func() error { return n.cfg.Post(&c.Gateway, ctx, s.robotLetter(n.cfg.Site, b.errands)) })
+		b.robot.post(c, b.deliveries, func() error {
+			return n.cfg.Post(&c.Gateway, ctx, s.robotMessage(n.cfg.Site, b.deliveries))
+		})
 		return
 	}
 	var posting task.Group
-	for i, e := range b.errands {
+	for i, dd := range b.deliveries {
 		posting.Go(func() {
-			if c.closedTo(e) {
-				e.err = fmt.Errorf("%w: the channel was switched off or removed", gateway.ErrRefused)
+			if c.isClosedTo(dd) {
+				dd.err = fmt.Errorf("%w: the channel was switched off or removed", gateway.ErrRefused)
 			} else {
-				e.err = n.cfg.Post(&c.Gateway, ctx, s.letter(n.cfg.Site, e))
+				dd.err = n.cfg.Post(&c.Gateway, ctx, s.gatewayMessage(n.cfg.Site, dd))
 			}
-			e.ended = time.Now()
-			b.errands[i] = e
+			dd.ended = time.Now()
+			b.deliveries[i] = dd
 		})
 	}
 	posting.Wait()
 }
 
-// record returns when the ledger knows what came of the errands.
-func (n *Notifier) record(ctx context.Context, channel string, errands []errand) {
+// recordOutcomes commits the results of the deliveries to the ledger, retrying until it succeeds or ctx ends.
+func (n *Notifier) recordOutcomes(ctx context.Context, channel string, deliveries []dueDelivery) {
 	var ids []string
-	for _, e := range errands {
-		ids = append(ids, e.notice.ID)
+	for _, dd := range deliveries {
+		ids = append(ids, dd.notice.ID)
 	}
 	record := func(notice *Notice) bool {
-		for _, e := range errands {
-			if e.notice.ID == notice.ID && e.notice.At.Equal(notice.At) {
-				*e.of(notice) = e.outcome(e.of(notice).State)
+		for _, dd := range deliveries {
+			// Compare the creation time too, in case the notice was evicted and created again under the same ID.
+			if dd.notice.ID == notice.ID && dd.notice.At.Equal(notice.At) {
+				*dd.deliveryIn(notice) = dd.outcome(dd.deliveryIn(notice).State)
 			}
 		}
 		return true
 	}
-	for ctx.Err() == nil && n.change(ctx, "delivered", ids, record) != nil { // to give up would be to send them again
+	for ctx.Err() == nil && n.updateNotices(ctx, "delivered", ids, record) != nil { // giving up would send them again
 		select {
 		case <-ctx.Done():
-		case <-time.After(ledgerRest):
+		case <-time.After(ledgerRetryDelay):
 		}
 	}
-	for _, e := range errands {
-		switch e.outcome(Waiting).State {
+	for _, dd := range deliveries {
+		switch dd.outcome(Waiting).State {
 		case Accepted:
 			n.Accepted.Add(1)
 		case Failed:
 			n.Failed.Add(1)
-			n.cfg.Logger.Warn("a delivery is given up", "channel", channel, "notice", e.notice.ID, "error", e.err)
+			n.cfg.Logger.Warn("a delivery is given up", "channel", channel, "notice", dd.notice.ID, "error", dd.err)
 		}
 	}
 }
 
-// outcome is the delivery after its try. It may have been dropped meanwhile.
-func (e errand) outcome(state string) Delivery {
-	d := *e.of(e.notice)
-	if !e.held {
+// outcome returns the delivery as updated by the attempt. state is its current state, because it may have been dropped
+// in the meantime.
+func (dd dueDelivery) outcome(state string) Delivery {
+	d := *dd.deliveryIn(dd.notice)
+	if !dd.throttled {
 		d.Tries++
 	}
-	d.State, d.At, d.Error, d.Summary = Accepted, e.ended.UTC(), "", e.summary
+	d.State = Accepted
+	d.At = dd.ended.UTC()
+	d.Error = ""
+	d.Summary = dd.summarized
 	switch {
-	case e.err == nil:
+	case dd.err == nil:
 		return d
-	case errors.Is(e.err, gateway.ErrUnchecked):
+	case errors.Is(dd.err, gateway.ErrUnchecked):
 		d.State = Unchecked
 		return d
 	}
-	d.State, d.Error = Failed, fmt.Sprintf("%.160s", e.err)
+	d.State = Failed
+	d.Error = fmt.Sprintf("%.160s", dd.err)
 	switch {
-	case e.held && state != Waiting:
-		d.State, d.Error = state, ""
-	case state != Waiting || d.Tries >= triesMax || errors.Is(e.err, gateway.ErrRefused):
-	case !e.resume.IsZero():
-		d.State, d.At = Waiting, e.resume.UTC()
+	// The delivery was never attempted and has been dropped in the meantime, so it keeps that state.
+	case dd.throttled && state != Waiting:
+		d.State = state
+		d.Error = ""
+	// The delivery stays Failed if it was dropped, has used all its attempts, or got a permanent error.
+	case state != Waiting || d.Tries >= maxAttempts || errors.Is(dd.err, gateway.ErrRefused):
+	case !dd.resume.IsZero():
+		d.State = Waiting
+		d.At = dd.resume.UTC()
 	default:
-		pause := firstPause
+		pause := initialRetryDelay
 		for range d.Tries - 1 {
 			pause *= 3
 		}
-		d.State, d.At = Waiting, d.At.Add(pause)
+		d.State = Waiting
+		d.At = d.At.Add(pause)
 	}
 	return d
 }
 
-// letter reads numbers and addresses at every try, so that mending the directory mends a delivery.
-func (s *scene) letter(site string, e errand) gateway.Message {
-	n, person, language := e.notice, e.of(e.notice).Person, ""
-	l := gateway.Message{ID: fmt.Sprintf("%s-%d-%d", n.ID, e.round, e.delivery), Site: site, Kind: n.Kind, At: n.At.In(duty.Zone), Urgent: n.Urgent, Drill: n.Drill}
-	for _, r := range n.Rounds[e.round].People {
+// gatewayMessage builds the outgoing message. It looks up phone numbers and addresses on every attempt, so that
+// correcting the directory fixes a failing delivery.
+func (s *snapshot) gatewayMessage(site string, dd dueDelivery) gateway.Message {
+	n := dd.notice
+	person := dd.deliveryIn(dd.notice).Person
+	language := ""
+	msg := gateway.Message{
+		ID:     fmt.Sprintf("%s-%d-%d", n.ID, dd.round, dd.delivery),
+		Site:   site,
+		Kind:   n.Kind,
+		At:     n.At.In(duty.Zone),
+		Urgent: n.Urgent,
+		Drill:  n.Drill,
+	}
+	for _, r := range n.Rounds[dd.round].People {
 		if p := s.people.Person(r.Person); p != nil && (person == "" || person == p.ID) {
-			if l.To = append(l.To, gateway.Contact{Name: p.Name, Phone: p.Phone, Mail: p.Mail}); person != "" {
+			msg.To = append(msg.To, gateway.Contact{Name: p.Name, Phone: p.Phone, Mail: p.Mail})
+			if person != "" {
 				language = p.Language
 			}
 		}
 	}
 	if s.rules.Console != "" {
-		if l.Link = s.rules.Console + n.Link; n.Confirm {
-			l.Link = s.rules.Console + "/inbox"
+		msg.Link = s.rules.Console + n.Link
+		if n.Confirm {
+			msg.Link = s.rules.Console + "/inbox"
 		}
 	}
-	mark := ""
-	if l.Title = n.Title.In(language); n.Drill {
-		mark = drillMark.In(language)
+	drillPrefix := ""
+	msg.Title = n.Title.In(language)
+	if n.Drill {
+		drillPrefix = drillMark.In(language)
 	}
-	fill := strings.NewReplacer("{site}", site, "{title}", strings.TrimPrefix(l.Title, mark), "{body}", n.Body.In(language), "{time}", l.At.Format("01-02 15:04"), "{link}", l.Link)
-	l.Text = mark + strings.TrimSpace(fill.Replace(s.rules.Template.In(language)))
-	return l
+	fill := strings.NewReplacer("{site}", site, "{title}", strings.TrimPrefix(msg.Title, drillPrefix),
+		"{body}", n.Body.In(language), "{time}", msg.At.Format("01-02 15:04"), "{link}", msg.Link)
+	msg.Text = drillPrefix + strings.TrimSpace(fill.Replace(s.rules.Template.In(language)))
+	return msg
 }

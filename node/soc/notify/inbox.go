@@ -10,14 +10,14 @@ import (
 
 const inboxMax = 200 // shown at once
 
-// Inbox is what one account has been told.
+// Inbox holds the notices that one account has received.
 type Inbox struct {
 	Items   []Item `json:"items" doc:"the newest 200"`
 	Unread  int    `json:"unread"`
 	Awaited int    `json:"awaited" doc:"how many of the items wait for a confirmation"`
 }
 
-// Item is a notice as one of its people sees it: without the others, and without the channels.
+// Item is a notice as one recipient sees it, without the other recipients and the channels.
 type Item struct {
 	Message
 	ID      string    `json:"id"`
@@ -27,13 +27,21 @@ type Item struct {
 	Answer  *Answer   `json:"answer,omitempty"`
 }
 
-// Inbox returns that of an account.
+// Inbox returns the inbox of an account.
 func (n *Notifier) Inbox(account string) (Inbox, error) {
 	list, err := n.Notices(func(notice *Notice) bool { return notice.recipient(account) != nil })
 	box := Inbox{Items: []Item{}}
 	for _, notice := range list[:min(len(list), inboxMax)] {
-		item := Item{notice.Message, notice.ID, notice.At, !notice.recipient(account).Read.IsZero(), notice.Awaited(), notice.Answer}
-		if box.Items = append(box.Items, item); !item.Read {
+		item := Item{
+			notice.Message,
+			notice.ID,
+			notice.At,
+			!notice.recipient(account).Read.IsZero(),
+			notice.AwaitsConfirmation(),
+			notice.Answer,
+		}
+		box.Items = append(box.Items, item)
+		if !item.Read {
 			box.Unread++
 		}
 		if item.Awaited {
@@ -43,21 +51,23 @@ func (n *Notifier) Inbox(account string) (Inbox, error) {
 	return box, err
 }
 
-// MarkRead notes that an account has seen notices of its own. That confirms nothing.
+// MarkRead records that an account has seen some of its notices. It does not confirm them.
 func (n *Notifier) MarkRead(ctx context.Context, account string, ids []string) error {
-	return n.change(ctx, "read", ids, func(notice *Notice) bool { return notice.readBy(account) })
+	return n.updateNotices(ctx, "read", ids, func(notice *Notice) bool { return notice.markReadBy(account) })
 }
 
-func (n *Notice) readBy(account string) (news bool) {
+func (n *Notice) markReadBy(account string) (changed bool) {
 	r := n.recipient(account)
-	if news = r != nil && r.Read.IsZero(); news {
+	changed = r != nil && r.Read.IsZero()
+	if changed {
 		r.Read = time.Now().UTC()
 	}
-	return news
+	return changed
 }
 
-// Confirm ends a call and returns the notice as it was. An account confirms only what it has been told; without one, somebody vouches that the message has
-// arrived another way. The first answer stands.
+// Confirm stops the escalation of a notice and returns the notice as it was before. An account can confirm only a
+// notice that it has received. With an empty account, the caller attests that the message arrived by other means. Only
+// the first confirmation is recorded.
 func (n *Notifier) Confirm(ctx context.Context, id, account string, a Answer) (*Notice, error) {
 	all, err := n.notices.All()
 	if err != nil {
@@ -67,14 +77,15 @@ func (n *Notifier) Confirm(ctx context.Context, id, account string, a Answer) (*
 		return nil, fmt.Errorf("%w: the notice %.40q", docstore.ErrUnknown, id)
 	}
 	a.At = time.Now().UTC()
-	return all[id], n.change(ctx, "confirmed", []string{id}, func(notice *Notice) bool {
-		if read := notice.readBy(account); !notice.Awaited() {
+	return all[id], n.updateNotices(ctx, "confirmed", []string{id}, func(notice *Notice) bool {
+		if read := notice.markReadBy(account); !notice.AwaitsConfirmation() {
 			return read
 		}
-		notice.State, notice.Answer, notice.Next = Confirmed, &a, time.Time{}
+		notice.State, notice.Answer, notice.NextRoundAt = Confirmed, &a, time.Time{}
 		for _, d := range notice.deliveries {
 			if d.State == Waiting {
-				d.State, d.At = Dropped, a.At
+				d.State = Dropped
+				d.At = a.At
 			}
 		}
 		return true

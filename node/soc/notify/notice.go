@@ -10,13 +10,13 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Text is the same in both languages; where one is missing, the other is used.
+// Text is a text in Chinese and English. If one language is missing, the other is used.
 type Text struct {
 	ZH string `json:"zh" maxLength:"2000"`
 	EN string `json:"en" maxLength:"2000"`
 }
 
-// In returns the text for a language, "en" or any other.
+// In returns the English text if language is "en", and the Chinese text otherwise.
 func (t Text) In(language string) string {
 	if language == "en" {
 		return cmp.Or(t.EN, t.ZH)
@@ -24,7 +24,9 @@ func (t Text) In(language string) string {
 	return cmp.Or(t.ZH, t.EN)
 }
 
-// Address names whom a message is for, by one of its fields.
+// Address identifies the addressee of a message by one of its fields. Role is the English name of a role in the
+// emergency plan, and addresses every person and unit that holds it. Post is a position on the duty roster, and
+// addresses its current holder.
 type Address struct {
 	Role    string `json:"role,omitempty" maxLength:"128" doc:"of the plan, by its English name: each person and each unit that holds it"`
 	Unit    string `json:"unit,omitempty" maxLength:"64"`
@@ -33,11 +35,12 @@ type Address struct {
 	Post    string `json:"post,omitempty" enum:",leader,officer,analyst,backup" doc:"who has it now"`
 }
 
-// Kinds of messages besides those that are named after a kind of case.
+// These are the kinds of messages that do not concern a case. The others, such as "incident" and "ticket", are named
+// after the kind of case.
 const (
 	KindAlert = "alert"
 	KindClock = "clock"
-	KindDuty  = "duty" // gaps in the roster, test calls, and whatever has no rule
+	KindDuty  = "duty" // gaps in the roster, test calls, and any kind without a rule
 )
 
 // Kinds lists the kinds of messages that have a rule.
@@ -45,41 +48,48 @@ func Kinds() []string {
 	return []string{KindAlert, KindClock, "incident", "warning", "ticket", "report", KindDuty}
 }
 
-// Message is what somebody should know.
+// Message is a notification to send.
 type Message struct {
-	Key     string    `json:"key" doc:"a message is taken once by it"`
-	Kind    string    `json:"kind"`
-	To      []Address `json:"-"`
-	Only    string    `json:"only,omitempty" doc:"the one channel that a test goes through"`
-	Title   Text      `json:"title"`
-	Body    Text      `json:"body"`
-	Link    string    `json:"link,omitempty" doc:"a page of the console"`
-	Urgent  bool      `json:"urgent,omitempty" doc:"breaks the quiet hours"`
-	Confirm bool      `json:"confirm,omitempty" doc:"goes to the next while nobody confirms"`
-	Drill   bool      `json:"drill,omitempty"`
-	Via     []string  `json:"via,omitempty" doc:"the ways that the plan's rule for it names; rules that the site has saved come first"`
+	// Key deduplicates messages: Send ignores a message whose key it has already accepted.
+	Key         string    `json:"key" doc:"a message is taken once by it"`
+	Kind        string    `json:"kind"`
+	To          []Address `json:"-"`
+	TestChannel string    `json:"only,omitempty" doc:"the one channel that a test goes through"`
+	Title       Text      `json:"title"`
+	Body        Text      `json:"body"`
+	Link        string    `json:"link,omitempty" doc:"a page of the console"`
+	Urgent      bool      `json:"urgent,omitempty" doc:"breaks the quiet hours"`
+	// Confirm makes the notice escalate to the next round until someone confirms it.
+	Confirm bool `json:"confirm,omitempty" doc:"goes to the next while nobody confirms"`
+	Drill   bool `json:"drill,omitempty"`
+	// Via lists the delivery methods that the emergency plan prescribes for this message. It is ignored if the site has
+	// saved its own Rules.
+	Via []string `json:"via,omitempty" doc:"the ways that the plan's rule for it names; rules that the site has saved come first"`
 }
 
 // States of a notice.
 const (
-	Told       = "told" // and no confirmation is asked for
-	Calling    = "calling"
-	Confirmed  = "confirmed"
-	Unanswered = "unanswered" // all were called; it can still be confirmed
-	Nobody     = "nobody"     // the directory and the roster know nobody for the address
+	Notified = "told" // no confirmation is required
+	// Calling means that the notice waits for a confirmation, and escalates round by round.
+	Calling     = "calling"
+	Confirmed   = "confirmed"
+	Unanswered  = "unanswered" // all rounds have timed out; it can still be confirmed
+	NoRecipient = "nobody"     // the directory and the roster have no person for the address
 )
 
-// Notice is a message on its way to one party, and the receipt of it.
+// Notice is a message addressed to one party, with its delivery status.
 type Notice struct {
 	docstore.Head
 	Message
-	At     time.Time `json:"at"`
-	For    Address   `json:"for"`
-	Copy   bool      `json:"copy,omitempty" doc:"not the first notice of its message: robots, webhooks and files have had that one"`
-	State  string    `json:"state" enum:"told,calling,confirmed,unanswered,nobody"`
-	Rounds []Round   `json:"rounds"`
-	Next   time.Time `json:"next,omitzero" doc:"calling: when the next round begins"`
-	Answer *Answer   `json:"answer,omitempty"`
+	At  time.Time `json:"at"`
+	For Address   `json:"for"`
+	// Copy is set on every notice of a message but the first. Shared channels (chat robots, webhooks and files) get
+	// only the first.
+	Copy        bool      `json:"copy,omitempty" doc:"not the first notice of its message: robots, webhooks and files have had that one"`
+	State       string    `json:"state" enum:"told,calling,confirmed,unanswered,nobody"`
+	Rounds      []Round   `json:"rounds"`
+	NextRoundAt time.Time `json:"next,omitzero" doc:"calling: when the next round begins"`
+	Answer      *Answer   `json:"answer,omitempty"`
 }
 
 // Answer is a confirmation.
@@ -89,7 +99,8 @@ type Answer struct {
 	Note string    `json:"note,omitempty"`
 }
 
-// Round is those who are told together.
+// Round is one step of a notice's escalation: the people who are notified at the same time. As is the capacity in which
+// they are notified. At is the time at which the round started, and is zero until then.
 type Round struct {
 	As         string      `json:"as,omitempty" doc:"a post, or deputy, or head of the unit"`
 	At         time.Time   `json:"at,omitzero" doc:"none: it has not come to them"`
@@ -97,7 +108,7 @@ type Round struct {
 	Deliveries []Delivery  `json:"deliveries,omitempty"`
 }
 
-// Recipient is somebody of the directory, an account, or both.
+// Recipient is a person in the directory, an account, or both.
 type Recipient struct {
 	Person  string    `json:"person,omitempty"`
 	Account string    `json:"account,omitempty"`
@@ -107,14 +118,14 @@ type Recipient struct {
 
 // States of a delivery.
 const (
-	Waiting   = "waiting"   // for its turn, the end of the quiet hours, or another try
+	Waiting   = "waiting"   // for its turn, the end of the quiet hours, or a retry
 	Accepted  = "accepted"  // by the gateway
-	Unchecked = "unchecked" // an SMS gateway has answered, and its channel does not say what a success looks like
+	Unchecked = "unchecked" // an SMS gateway responded, but the channel defines no success response
 	Failed    = "failed"
-	Dropped   = "dropped" // somebody confirmed first
+	Dropped   = "dropped" // the notice was confirmed first
 )
 
-// Delivery is a notice on one channel.
+// Delivery is a notice on one channel. Person is empty if a single message serves all the recipients of the round.
 type Delivery struct {
 	Channel string    `json:"channel"`
 	Kind    string    `json:"kind"`
@@ -130,25 +141,26 @@ func (n *Notice) clone() *Notice {
 	c := *n
 	c.Rounds = slices.Clone(n.Rounds)
 	for i, r := range c.Rounds {
-		c.Rounds[i].People, c.Rounds[i].Deliveries = slices.Clone(r.People), slices.Clone(r.Deliveries)
+		c.Rounds[i].People = slices.Clone(r.People)
+		c.Rounds[i].Deliveries = slices.Clone(r.Deliveries)
 	}
 	return &c
 }
 
-// deliveries yields each with its place.
-func (n *Notice) deliveries(yield func(place, *Delivery) bool) {
+// deliveries yields each delivery with its index.
+func (n *Notice) deliveries(yield func(deliveryIndex, *Delivery) bool) {
 	for i := range n.Rounds {
 		for j := range n.Rounds[i].Deliveries {
-			if !yield(place{i, j}, &n.Rounds[i].Deliveries[j]) {
+			if !yield(deliveryIndex{i, j}, &n.Rounds[i].Deliveries[j]) {
 				return
 			}
 		}
 	}
 }
 
-type place struct{ round, delivery int }
+type deliveryIndex struct{ round, delivery int }
 
-// recipient finds an account among those who have been told.
+// recipient finds an account in the rounds that have started. It returns nil if there is none.
 func (n *Notice) recipient(account string) *Recipient {
 	for _, r := range n.Rounds {
 		for i, p := range r.People {
@@ -160,20 +172,20 @@ func (n *Notice) recipient(account string) *Recipient {
 	return nil
 }
 
-// Awaited tells that a confirmation is asked for and has not come.
-func (n *Notice) Awaited() bool { return n.State == Calling || n.State == Unanswered }
+// AwaitsConfirmation reports whether a confirmation is required and has not arrived.
+func (n *Notice) AwaitsConfirmation() bool { return n.State == Calling || n.State == Unanswered }
 
-// Troubled tells that somebody should look at the notice.
-func (n *Notice) Troubled() bool {
+// NeedsAttention reports whether the notice has a delivery error, is unanswered, or has no recipient.
+func (n *Notice) NeedsAttention() bool {
 	for _, d := range n.deliveries {
 		if d.Error != "" {
 			return true
 		}
 	}
-	return n.State == Unanswered || n.State == Nobody
+	return n.State == Unanswered || n.State == NoRecipient
 }
 
-// Undelivered tells that every channel has failed so far. Waiting for a robot's rate limit is no failure.
+// Undelivered reports whether every channel has failed so far. Waiting for a robot's rate limit is not a failure.
 func (n *Notice) Undelivered() (failed bool) {
 	for _, d := range n.deliveries {
 		if d.Error == "" || strings.HasPrefix(d.Error, gateway.ErrRateLimited.Error()) {
@@ -184,7 +196,7 @@ func (n *Notice) Undelivered() (failed bool) {
 	return failed
 }
 
-// Unchecked tells that it is not known whether some gateway has accepted the notice.
+// Unchecked reports whether the notice has a delivery whose acceptance by the gateway is unknown.
 func (n *Notice) Unchecked() bool {
 	for _, d := range n.deliveries {
 		if d.State == Unchecked {
@@ -194,8 +206,8 @@ func (n *Notice) Unchecked() bool {
 	return false
 }
 
-// Untried tells that some channel has neither had its first try nor said why it waits.
-func (n *Notice) Untried() bool {
+// HasUnattemptedDelivery reports whether some delivery is waiting for its first attempt with no error recorded.
+func (n *Notice) HasUnattemptedDelivery() bool {
 	for _, d := range n.deliveries {
 		if d.State == Waiting && d.Tries == 0 && d.Error == "" {
 			return true

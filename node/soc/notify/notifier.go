@@ -22,35 +22,36 @@ import (
 
 const (
 	channelsMax = 16
-	noticesMax  = 20_000 // beyond them the oldest give way, and their keys are forgotten
+	noticesMax  = 20_000 // beyond this the oldest are evicted, and their keys are forgotten
 	batchMax    = 250    // notices in one commit
-	titleMax    = 200    // letters
+	titleMax    = 200    // characters
 	bodyMax     = 1000
 )
 
-// Config is what a Notifier needs.
+// Config holds the dependencies of a Notifier.
 type Config struct {
-	Site    string // as people call it
+	Site    string // display name
 	Docs    *docstore.Store
 	People  func() (*directory.View, error)
 	Duty    *duty.Service
 	Members func() map[string][]string // the accounts of each group
 	Logger  *slog.Logger
 
-	Plan func() plan.Notify // of the emergency plan in force; nil: it says nothing
+	Plan func() plan.Notify // from the emergency plan in force; nil means no settings
 
 	Post func(*gateway.Gateway, context.Context, gateway.Message) error // nil: Gateway.Send
 }
 
-// Notifier tells the people of one site.
+// Notifier notifies the people of one site.
 type Notifier struct {
 	cfg      Config
 	rules    *docstore.Collection[*Rules]
 	channels *docstore.Collection[*Channel]
 	notices  *docstore.Collection[*Notice]
-	writing  sync.Mutex // spares the ledger the conflicts of this node with itself
+	writeMu  sync.Mutex // avoids write conflicts between goroutines of this node
 
-	// Counted by this node since its start: deliveries taken and given up, notices that nobody answered or that were for nobody.
+	// These counters start at zero when the node starts: deliveries accepted, deliveries given up, and notices that
+	// went unanswered or had no recipient.
 	Accepted, Failed, Unreached atomic.Uint64
 }
 
@@ -66,11 +67,12 @@ func New(cfg Config) *Notifier {
 		cfg:      cfg,
 		rules:    docstore.Open[*Rules](cfg.Docs, "notification rules", 1),
 		channels: docstore.Open[*Channel](cfg.Docs, "channels", channelsMax),
-		notices:  docstore.Open[*Notice](cfg.Docs, "notices", 2*noticesMax), // room for nodes that send at the same time
+		// headroom for nodes that send at the same time
+		notices: docstore.Open[*Notice](cfg.Docs, "notices", 2*noticesMax),
 	}
 }
 
-// Len is how many notices the site keeps.
+// Len returns the number of stored notices.
 func (n *Notifier) Len() uint64 { return n.notices.Len() }
 
 func (n *Notifier) sortedChannels() ([]*Channel, error) {
@@ -78,53 +80,58 @@ func (n *Notifier) sortedChannels() ([]*Channel, error) {
 	return slices.SortedFunc(maps.Values(all), func(a, b *Channel) int { return cmp.Compare(a.ID, b.ID) }), err
 }
 
-func (n *Notifier) scene() (*scene, error) {
-	s := &scene{now: time.Now().UTC(), members: sync.OnceValue(n.cfg.Members), then: n.cfg.Plan().Then}
+func (n *Notifier) loadSnapshot() (*snapshot, error) {
+	s := &snapshot{now: time.Now().UTC(), members: sync.OnceValue(n.cfg.Members), escalationPosts: n.cfg.Plan().Then}
 	var errs [4]error
 	s.people, errs[0] = n.cfg.People()
-	s.watch, errs[1] = n.cfg.Duty.At(s.now)
+	s.shift, errs[1] = n.cfg.Duty.At(s.now)
 	s.rules, errs[2] = n.Rules()
 	s.channels, errs[3] = n.sortedChannels()
 	return s, errors.Join(errs[:]...)
 }
 
-// Attended tells whether a message to the duty room would go anywhere.
-func (n *Notifier) Attended() bool {
+// IsDutyRoomReachable reports whether a message to the duty room has any destination: a duty shift or a channel.
+func (n *Notifier) IsDutyRoomReachable() bool {
+	// watch is the current duty shift, or nil if there is none.
 	watch, err := n.cfg.Duty.At(time.Now().UTC())
 	channels, errChannels := n.channels.All()
 	return err == nil && errChannels == nil && (watch != nil || len(channels) > 0)
 }
 
-// id names the notices of a message. A key may name people, and IDs lie in clear.
-func (n *Notifier) id(key string, number int) string {
+// noticeID returns the ID of one of a message's notices. It hashes the key, because a key may name people and IDs are
+// not encrypted.
+func (n *Notifier) noticeID(key string, number int) string {
 	return fmt.Sprintf("%.10x-%d", n.cfg.Docs.Sealer.BlindIndex("notice", []byte(key)), number)
 }
 
-// Send takes messages, each once by its key. When it returns they lie in the ledger and in the inboxes; Run does the rest.
+// Send accepts messages, deduplicated by key. When it returns, they are in the ledger and in the inboxes. Run delivers
+// them.
 func (n *Notifier) Send(ctx context.Context, messages ...Message) error {
-	n.writing.Lock()
-	defer n.writing.Unlock()
+	n.writeMu.Lock()
+	defer n.writeMu.Unlock()
 	return docstore.Retry(func() error {
-		s, errScene := n.scene()
-		present, err := n.notices.All()
-		if err = errors.Join(err, errScene); err != nil {
+		s, errSnapshot := n.loadSnapshot()
+		stored, err := n.notices.All()
+		if err = errors.Join(err, errSnapshot); err != nil {
 			return err
 		}
-		var fresh []*Notice
+		var newNotices []*Notice
 		seen := map[string]bool{}
 		for _, m := range messages {
-			if seen[m.Key] || present[n.id(m.Key, 0)] != nil {
+			if seen[m.Key] || stored[n.noticeID(m.Key, 0)] != nil {
 				continue
 			}
 			seen[m.Key] = true
-			for i, notice := range slices.Backward(s.notices(m)) { // the first says that all are there
-				if notice.ID = n.id(m.Key, i); present[notice.ID] == nil {
-					fresh = append(fresh, notice)
+			// notice 0 is stored last, so its presence means that all are stored
+			for i, notice := range slices.Backward(s.buildNotices(m)) {
+				notice.ID = n.noticeID(m.Key, i)
+				if stored[notice.ID] == nil {
+					newNotices = append(newNotices, notice)
 				}
 			}
 		}
-		for batch := range slices.Chunk(fresh, batchMax) {
-			if err := n.enter(ctx, batch); err != nil {
+		for batch := range slices.Chunk(newNotices, batchMax) {
+			if err := n.storeNotices(ctx, batch); err != nil {
 				return err
 			}
 		}
@@ -132,93 +139,107 @@ func (n *Notifier) Send(ctx context.Context, messages ...Message) error {
 	})
 }
 
-func (n *Notifier) enter(ctx context.Context, fresh []*Notice) error {
-	present, err := n.notices.All()
+// storeNotices commits new notices, and evicts the oldest ones if the total would exceed noticesMax.
+func (n *Notifier) storeNotices(ctx context.Context, newNotices []*Notice) error {
+	stored, err := n.notices.All()
 	if err != nil {
 		return err
 	}
 	var changes []docstore.Change
-	if len(present)+len(fresh) > noticesMax {
-		for _, old := range slices.SortedFunc(maps.Values(present), newestFirst)[noticesMax-batchMax:] {
-			if changes = append(changes, n.notices.Remove(old)); old.State == Calling {
-				n.unreached(old, "a call gave way to newer ones")
+	if len(stored)+len(newNotices) > noticesMax {
+		for _, old := range slices.SortedFunc(maps.Values(stored), newestFirst)[noticesMax-batchMax:] {
+			changes = append(changes, n.notices.Remove(old))
+			if old.State == Calling {
+				n.recordUnreached(old, "a call gave way to newer ones")
 			}
 		}
 	}
-	for _, notice := range fresh {
-		if changes = append(changes, n.notices.Put(notice)); notice.State == Nobody {
+	for _, notice := range newNotices {
+		changes = append(changes, n.notices.Put(notice))
+		if notice.State == NoRecipient {
 			n.Unreached.Add(1)
 		}
 	}
-	return n.cfg.Docs.Commit(ctx, "notice "+fresh[0].ID, fmt.Sprintf("sent: %d", len(fresh)), changes...)
+	return n.cfg.Docs.Commit(ctx, "notice "+newNotices[0].ID, fmt.Sprintf("sent: %d", len(newNotices)), changes...)
 }
 
-func (n *Notifier) unreached(notice *Notice, why string) {
+func (n *Notifier) recordUnreached(notice *Notice, reason string) {
 	n.Unreached.Add(1)
-	n.cfg.Logger.Warn(why, "notice", notice.ID, "kind", notice.Kind)
+	n.cfg.Logger.Warn(reason, "notice", notice.ID, "kind", notice.Kind)
 }
 
-// The marks with which all that belongs to a drill begins.
+// drillMark is the prefix of every message that belongs to a drill.
 var drillMark = Text{ZH: "【演练】", EN: "[DRILL] "}
 
-func (t Text) clipped(letters int) Text {
-	return Text{ZH: fmt.Sprintf("%.*s", letters, t.In("zh")), EN: fmt.Sprintf("%.*s", letters, t.In("en"))}
+func (t Text) truncated(maxRunes int) Text {
+	return Text{ZH: fmt.Sprintf("%.*s", maxRunes, t.In("zh")), EN: fmt.Sprintf("%.*s", maxRunes, t.In("en"))}
 }
 
-// notices makes one for each party of a message, and begins its first round. Who is addressed in two ways is told once.
-func (s *scene) notices(m Message) (list []*Notice) {
-	m.Title, m.Body = m.Title.clipped(titleMax), m.Body.clipped(bodyMax)
+// buildNotices creates a notice for each party of a message and starts its first round. A person who is addressed twice
+// is notified once.
+func (s *snapshot) buildNotices(m Message) (list []*Notice) {
+	m.Title = m.Title.truncated(titleMax)
+	m.Body = m.Body.truncated(bodyMax)
 	if m.Drill {
-		m.Title = Text{ZH: drillMark.ZH + strings.TrimPrefix(m.Title.ZH, drillMark.ZH), EN: drillMark.EN + strings.TrimPrefix(m.Title.EN, drillMark.EN)}
+		m.Title = Text{
+			ZH: drillMark.ZH + strings.TrimPrefix(m.Title.ZH, drillMark.ZH),
+			EN: drillMark.EN + strings.TrimPrefix(m.Title.EN, drillMark.EN),
+		}
 	}
-	told := map[Recipient]bool{}
+	notified := map[Recipient]bool{}
 	for _, a := range m.To {
 		for _, p := range s.parties(a) {
 			n := &Notice{Message: m, At: s.now, For: p.address, Copy: list != nil, State: Calling, Rounds: p.rounds}
 			switch {
 			case p.rounds == nil:
-				n.State, n.Rounds = Nobody, []Round{{}}
-			case !slices.ContainsFunc(p.rounds[0].People, func(r Recipient) bool { return !told[r] }):
+				n.State = NoRecipient
+				n.Rounds = []Round{{}}
+			// Skip a party if earlier notices already reach everyone in its first round.
+			case !slices.ContainsFunc(p.rounds[0].People, func(r Recipient) bool { return !notified[r] }):
 				continue
 			case !m.Confirm:
-				n.State, n.Rounds = Told, p.rounds[:1]
-				n.Rounds[0].People = slices.DeleteFunc(n.Rounds[0].People, func(r Recipient) bool { return told[r] })
+				n.State = Notified
+				n.Rounds = p.rounds[:1]
+				n.Rounds[0].People = slices.DeleteFunc(n.Rounds[0].People, func(r Recipient) bool {
+					return notified[r]
+				})
 			}
 			for _, r := range n.Rounds[0].People {
-				told[r] = true
+				notified[r] = true
 			}
-			s.advance(n)
+			s.startNextRound(n)
 			list = append(list, n)
 		}
 	}
 	return list
 }
 
-// change commits what edit makes of copies of notices; it returns false to leave one as it is.
-func (n *Notifier) change(ctx context.Context, what string, ids []string, edit func(*Notice) bool) error {
-	n.writing.Lock()
-	defer n.writing.Unlock()
+// updateNotices applies edit to copies of the given notices and commits them. edit returns false to leave a notice
+// unchanged.
+func (n *Notifier) updateNotices(ctx context.Context, auditText string, ids []string, edit func(*Notice) bool) error {
+	n.writeMu.Lock()
+	defer n.writeMu.Unlock()
 	return docstore.Retry(func() error {
-		present, err := n.notices.All()
+		stored, err := n.notices.All()
 		if err != nil || len(ids) == 0 {
 			return err
 		}
 		var changes []docstore.Change
 		for _, id := range slices.Compact(slices.Sorted(slices.Values(ids))) {
-			if present[id] == nil {
+			if stored[id] == nil {
 				continue
 			}
-			if c := present[id].clone(); edit(c) {
+			if c := stored[id].clone(); edit(c) {
 				changes = append(changes, n.notices.Put(c))
 			}
 		}
-		return n.cfg.Docs.Commit(ctx, "notice "+ids[0], what, changes...)
+		return n.cfg.Docs.Commit(ctx, "notice "+ids[0], auditText, changes...)
 	})
 }
 
 func newestFirst(a, b *Notice) int { return cmp.Or(b.At.Compare(a.At), cmp.Compare(a.ID, b.ID)) }
 
-// Notices lists those that keep chooses, the newest first.
+// Notices returns the notices for which keep returns true, newest first.
 func (n *Notifier) Notices(keep func(*Notice) bool) ([]*Notice, error) {
 	all, err := n.notices.All()
 	list := []*Notice{}

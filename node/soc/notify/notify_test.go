@@ -41,9 +41,26 @@ func newRoom(t *testing.T, gateways ...gateway.Gateway) *room {
 	s := docstoretest.New(t)
 	people := directorytest.County(t, s).View
 	members := func() map[string][]string { return map[string][]string{"teachers": {"wang", "chen"}} }
-	r := &room{t: t, Notifier: New(Config{Site: "天河区", Docs: s, People: people, Duty: duty.New(s, people), Members: members, Logger: slog.New(slog.DiscardHandler)})}
-	turns := []duty.Assignment{{Post: duty.Officer, Persons: []string{"chen"}}, {Post: duty.Backup, Persons: []string{"zheng"}}, {Post: duty.Leader, Persons: []string{"luo"}}}
-	sure(0, r.cfg.Duty.SetRoster(t.Context(), duty.Roster{From: time.Now().AddDate(0, 0, -3).Format(time.DateOnly), Shifts: []duty.Shift{{Start: "08:00", Turns: turns}}}))
+	r := &room{
+		t: t,
+		Notifier: New(Config{
+			Site:    "天河区",
+			Docs:    s,
+			People:  people,
+			Duty:    duty.New(s, people),
+			Members: members,
+			Logger:  slog.New(slog.DiscardHandler),
+		}),
+	}
+	turns := []duty.Assignment{
+		{Post: duty.Officer, Persons: []string{"chen"}},
+		{Post: duty.Backup, Persons: []string{"zheng"}},
+		{Post: duty.Leader, Persons: []string{"luo"}},
+	}
+	sure(0, r.cfg.Duty.SetRoster(t.Context(), duty.Roster{
+		From:   time.Now().AddDate(0, 0, -3).Format(time.DateOnly),
+		Shifts: []duty.Shift{{Start: "08:00", Assignments: turns}},
+	}))
 	for _, g := range gateways {
 		sure(0, r.SetChannel(t.Context(), Channel{Head: docstore.Head{ID: g.Kind}, Gateway: g}, true))
 	}
@@ -61,7 +78,12 @@ func (r *room) lead() {
 }
 
 var (
-	sms  = gateway.Gateway{Kind: gateway.SMS, Address: "https://sms.example/?key=k&to={phone}&text={text}", Secret: "open sesame", Expect: "OK"}
+	sms = gateway.Gateway{
+		Kind:    gateway.SMS,
+		Address: "https://sms.example/?key=k&to={phone}&text={text}",
+		Secret:  "open sesame",
+		Expect:  "OK",
+	}
 	hook = gateway.Gateway{Kind: gateway.Webhook, Address: "https://hook.example/"}
 )
 
@@ -89,7 +111,7 @@ func (r *room) send(m Message, to ...Address) {
 	sure(0, r.Send(r.t.Context(), m))
 }
 
-func (r *room) notice(key string) *Notice { return sure(r.notices.Get(r.id(key, 0))) }
+func (r *room) notice(key string) *Notice { return sure(r.notices.Get(r.noticeID(key, 0))) }
 
 // within lets time pass, in which just these letters must go out.
 func (r *room) within(d time.Duration, want ...string) {
@@ -121,20 +143,26 @@ func TestOfTwoRealGatewaysOneFailsTheOtherDeliversAndTheReceiptSaysSo(t *testing
 		code        int32
 		taken, want string
 	}{
-		{mail, web, 550, `{"to":"10000000001","text":"【天河区】事"}`, "told; mail failed refused: the server answers the recipient with 550; sms accepted"},
+		{
+			mail,
+			web,
+			550,
+			`{"to":"10000000001","text":"【天河区】事"}`,
+			"told; mail failed refused: the server answers the recipient with 550; sms accepted",
+		},
 		{web, mail, 503, "To: chen@example.cn", "told; mail accepted; sms waiting the gateway answers 503"},
 	} {
 		c.down.Refuse.Store(c.code)
 		c.up.Refuse.Store(0)
 		r.send(Message{Key: c.want, Urgent: true}, Address{Post: duty.Officer})
-		for changed := r.notices.Watch(); r.notice(c.want).Untried(); changed = r.notices.Watch() {
+		for changed := r.notices.Watch(); r.notice(c.want).HasUnattemptedDelivery(); changed = r.notices.Watch() {
 			<-changed
 		}
 		got := receipt(r.notice(c.want))
 		if t.Log(got); got != c.want {
 			t.Fatalf("want %s", c.want)
 		}
-		if taken := <-c.up.Taken; !strings.Contains(taken.Body, c.taken) {
+		if taken := <-c.up.Accepted; !strings.Contains(taken.Body, c.taken) {
 			t.Errorf("%s has %s", c.up.Kind, taken.Body)
 		}
 	}
@@ -163,7 +191,8 @@ func TestAnUnansweredCallGoesToTheNextAlsoUnderANewLeader(t *testing.T) {
 		}
 		sure(r.Confirm(r.t.Context(), r.notice("b").ID, "zheng", Answer{By: "郑凯"}))
 		r.within(time.Hour)
-		if box := sure(r.Inbox("chen")); len(box.Items) != 2 || box.Unread != 1 || box.Awaited != 1 || box.Items[0].Answer.By != "郑凯" {
+		if box := sure(r.Inbox("chen")); len(box.Items) != 2 || box.Unread != 1 || box.Awaited != 1 ||
+			box.Items[0].Answer.By != "郑凯" {
 			r.t.Errorf("%+v", box)
 		}
 	}, sms)
@@ -175,7 +204,8 @@ func TestOnlyWhatIsUrgentBreaksTheQuietHours(t *testing.T) {
 		r.send(Message{Key: "a", Confirm: true}, Address{Role: "member unit"}, Address{Account: "lin"})
 		r.send(Message{Key: "b", Urgent: true, Drill: true}, Address{Role: "county government"})
 		r.send(Message{Key: "c"}, Address{Role: "county police"})
-		if sure(r.Inbox("wang")).Unread != 1 || sure(r.Inbox("chen")).Unread != 0 || r.notice("c").State != Nobody {
+		if sure(r.Inbox("wang")).Unread != 1 || sure(r.Inbox("chen")).Unread != 0 ||
+			r.notice("c").State != NoRecipient {
 			r.t.Error("want it in the inbox of the unit's own account at once, and a receipt for the role that nobody holds")
 		}
 		r.within(time.Hour, "22:00:00 罗文斌 【演练】【天河区】事")
@@ -189,7 +219,8 @@ func TestAChannelThatHangsDelaysNoOtherAndIsGivenUp(t *testing.T) {
 		r.within(time.Second, "08:00:00 陈志远 【天河区】事")
 		r.send(Message{Key: "b"}, Address{Person: "chen"})
 		r.within(2*time.Hour, "08:00:01 陈志远 【天河区】事")
-		if n := r.notice("a"); receipt(n) != "told; sms accepted; webhook failed no answer" || n.Rounds[0].Deliveries[1].Tries != triesMax {
+		if n := r.notice("a"); receipt(n) != "told; sms accepted; webhook failed no answer" ||
+			n.Rounds[0].Deliveries[1].Tries != maxAttempts {
 			r.t.Errorf("%+v", n)
 		}
 	}, sms, hook)
@@ -202,8 +233,10 @@ func TestSettingsThatAreRefused(t *testing.T) {
 		t.Error(text)
 	}
 	stolen, local, lonely := shown, Channel{Head: docstore.Head{ID: "x"}, Gateway: hook}, defaultRules()
-	stolen.Body, local.Local, lonely.Ways[KindAlert] = "to={phone}&text={text}{secret}", true, nil
-	for i, err := range []error{r.SetChannel(ctx, stolen, false), r.SetChannel(ctx, local, false), r.SetRules(ctx, *lonely)} {
+	stolen.Body, local.Local, lonely.ChannelKinds[KindAlert] = "to={phone}&text={text}{secret}", true, nil
+	for i, err := range []error{
+		r.SetChannel(ctx, stolen, false), r.SetChannel(ctx, local, false), r.SetRules(ctx, *lonely),
+	} {
 		if !errors.Is(err, docstore.ErrInvalid) {
 			t.Errorf("%d: %v", i, err)
 		}
@@ -228,10 +261,12 @@ func TestAStoredSMSChannelWithoutExpectSendsButIsNeverAccepted(t *testing.T) {
 	sure(0, r.SetChannel(ctx, shown, false))
 	r.lead()
 	r.send(Message{Key: "a", Urgent: true}, Address{Post: duty.Officer})
-	for changed := r.notices.Watch(); r.notice("a").Untried(); changed = r.notices.Watch() {
+	for changed := r.notices.Watch(); r.notice("a").HasUnattemptedDelivery(); changed = r.notices.Watch() {
 		<-changed
 	}
-	if n, s := r.notice("a"), sure(r.Channels())[0]; receipt(n) != "told; sms unchecked" || !n.Unchecked() || s.Accepted != 0 || s.Unchecked != 1 || len(web.Taken) != 1 {
+	if n, s := r.notice("a"),
+		sure(r.Channels())[0]; receipt(n) != "told; sms unchecked" || !n.Unchecked() || s.Accepted != 0 ||
+		s.Unchecked != 1 || len(web.Accepted) != 1 {
 		t.Errorf("%s; %+v", receipt(n), s)
 	}
 }

@@ -13,128 +13,159 @@ import (
 )
 
 const (
-	paceWindow = time.Minute + paceMargin
-	paceMargin = 2 * time.Second // for the difference between our clock and the robot's
-	backlogMin = 6               // so many messages that are not urgent, due together, become a summary
-	roomKept   = 2               // a burst of urgent messages is summed up early enough to leave so many posts
-	listedMax  = 3               // tries after which a summary leaves out a title: the robot may be refusing its words
+	paceWindow        = time.Minute + paceMargin
+	paceMargin        = 2 * time.Second // allows for clock skew between this node and the robot
+	minSummaryBacklog = 6               // this many non-urgent messages due together become a summary
+	reservedPosts     = 2               // an urgent burst is summarized early enough to leave this many posts
+	// after this many attempts a summary omits the title, which the robot may be rejecting
+	maxAttemptsWithTitle = 3
 )
 
-// postsMax is, by rank, how many posts of all ranks in a window make a message wait. A robot takes 20.
-var postsMax = [...]int{18, 14, 10}
+// postLimitByPriority is indexed by priority. A message must wait once the window holds this many posts of any
+// priority, which keeps room for more urgent messages. A robot accepts 20 posts a minute.
+var postLimitByPriority = [...]int{18, 14, 10}
 
-// pacer keeps the posts to one robot below its rate limit. It belongs to Run, and to a courier while the robot's queue is busy.
+// pacer keeps the posts to one chat robot below its rate limit. It is owned by Run, or by the sending goroutine while
+// the robot's queue is busy.
 type pacer struct {
-	posts  []time.Time // when each ended, the oldest first
+	posts  []time.Time // completion times, oldest first
 	resume time.Time   // the end of a cooldown
 }
 
-// queueOf names what takes one batch at a time: a channel, or a robot, which several channels may share.
-func queueOf(name string, c *Channel) string {
+// queueKey identifies a queue, which sends one batch at a time. Each channel has its own, except that channels with the
+// same robot share one.
+func queueKey(name string, c *Channel) string {
 	if c != nil && c.IsRobot() {
 		return c.Address
 	}
 	return name
 }
 
-// pacers are by queue.
+// pacers maps queue keys to pacers.
 type pacers map[string]*pacer
 
-// of returns the pacer of a channel. A new one learns from the receipts what an earlier leader has sent, and whether it met the limit.
-func (all pacers) of(c *Channel, s *scene, notices map[string]*Notice) *pacer {
-	if p := all[c.Address]; p != nil {
+// forChannel returns the pacer of a channel. A new pacer reconstructs from the stored deliveries the posts of an
+// earlier leader, and whether it hit the rate limit.
+func (pa pacers) forChannel(c *Channel, s *snapshot, notices map[string]*Notice) *pacer {
+	if p := pa[c.Address]; p != nil {
 		return p
 	}
-	maps.DeleteFunc(all, func(address string, _ *pacer) bool {
+	maps.DeleteFunc(pa, func(address string, _ *pacer) bool {
 		return !slices.ContainsFunc(s.channels, func(c *Channel) bool { return c.Address == address })
 	})
-	p, now, summaries := &pacer{}, time.Now(), map[int64]bool{}
+	p := &pacer{}
+	now := time.Now()
+	countedSummaries := map[int64]bool{}
 	for _, n := range notices {
 		for _, d := range n.deliveries {
-			if d.At.Before(now.Add(-paceWindow)) || queueOf(d.Channel, s.channel(d.Channel)) != c.Address {
+			if d.At.Before(now.Add(-paceWindow)) || queueKey(d.Channel, s.channel(d.Channel)) != c.Address {
 				continue
 			}
-			// As distances from now, so that setting the clock does not move them.
-			if d.State == Accepted && (!d.Summary || !summaries[d.At.UnixNano()]) {
-				summaries[d.At.UnixNano()] = summaries[d.At.UnixNano()] || d.Summary
+			// Times are derived from now, so that they are monotonic and a change of the clock does not move them. The
+			// deliveries of one summary share a timestamp and count as one post.
+			if d.State == Accepted && (!d.Summary || !countedSummaries[d.At.UnixNano()]) {
+				countedSummaries[d.At.UnixNano()] = countedSummaries[d.At.UnixNano()] || d.Summary
 				p.posts = append(p.posts, now.Add(min(d.At.Sub(now), 0)))
-			} else if d.State == Waiting && strings.HasPrefix(d.Error, gateway.ErrRateLimited.Error()) && d.At.After(p.resume) && !n.Changed.Before(c.Changed) {
+				// Otherwise, a rate-limited delivery restores the cooldown, unless the channel has been edited since.
+			} else if d.State == Waiting && strings.HasPrefix(d.Error, gateway.ErrRateLimited.Error()) &&
+				d.At.After(p.resume) && !n.Changed.Before(c.Changed) {
 				p.resume = now.Add(min(d.At.Sub(now), c.Cooldown()+paceMargin))
 			}
 		}
 	}
 	slices.SortFunc(p.posts, time.Time.Compare)
-	all[c.Address] = p
+	pa[c.Address] = p
 	return p
 }
 
-// next chooses what goes into the next post, from errands that are sorted by rank.
-func (p *pacer) next(errands []errand) batch {
+// next selects the content of the next post from deliveries, which must be sorted by priority.
+func (p *pacer) next(deliveries []dueDelivery) batch {
 	now := time.Now()
+	// During a cooldown, post sends nothing and marks the whole batch as throttled.
 	if now.Before(p.resume) {
-		return batch{errands: errands[:min(len(errands), batchMax)], robot: p}
+		return batch{deliveries: deliveries[:min(len(deliveries), batchMax)], robot: p}
 	}
 	p.posts = slices.DeleteFunc(p.posts, func(at time.Time) bool { return now.Sub(at) >= paceWindow })
-	first := errands[0].notice
-	room := postsMax[rank(first)] - len(p.posts)
-	if room <= 0 {
-		return batch{after: p.posts[-room].Add(paceWindow)}
+	first := deliveries[0].notice
+	postsLeft := postLimitByPriority[priority(first)] - len(p.posts)
+	if postsLeft <= 0 {
+		// Wait until enough of the oldest posts have left the window to free one slot.
+		return batch{retryAt: p.posts[-postsLeft].Add(paceWindow)}
 	}
-	errands = slices.DeleteFunc(errands, func(e errand) bool { return rank(e.notice) != rank(first) })
-	urgent := rank(first) < len(postsMax)-1
-	if len(errands) > room && room <= roomKept+1 || !urgent && len(errands) >= backlogMin {
-		return batch{errands: errands[:min(len(errands), batchMax)], robot: p}
+	deliveries = slices.DeleteFunc(deliveries, func(delivery dueDelivery) bool {
+		return priority(delivery.notice) != priority(first)
+	})
+	urgent := priority(first) < len(postLimitByPriority)-1
+	// Send one summary if the backlog exceeds the few posts that are left, or if many non-urgent messages are due.
+	if len(deliveries) > postsLeft && postsLeft <= reservedPosts+1 || !urgent && len(deliveries) >= minSummaryBacklog {
+		return batch{deliveries: deliveries[:min(len(deliveries), batchMax)], robot: p}
 	}
-	return batch{errands: errands[:1], robot: p}
+	return batch{deliveries: deliveries[:1], robot: p}
 }
 
-// post sends errands in one message, unless the robot is cooling down, and notes in each what came of it.
-func (p *pacer) post(c *Channel, errands []errand, send func() error) {
-	err, held := fmt.Errorf("%w: the robot takes nothing for a while", gateway.ErrRateLimited), time.Now().Before(p.resume)
-	if !held {
+// post sends the deliveries in one message, unless the robot is cooling down, and stores the result in each.
+func (p *pacer) post(c *Channel, deliveries []dueDelivery, send func() error) {
+	err := fmt.Errorf("%w: the chat bot is temporarily not accepting messages", gateway.ErrRateLimited)
+	throttled := time.Now().Before(p.resume)
+	if !throttled {
 		err = send()
-		if p.posts = append(p.posts, time.Now()); errors.Is(err, gateway.ErrRateLimited) {
+		p.posts = append(p.posts, time.Now())
+		if errors.Is(err, gateway.ErrRateLimited) {
 			p.resume = time.Now().Add(c.Cooldown() + paceMargin)
 		}
 	}
 	ended := time.Now()
-	for i := range errands {
-		e := &errands[i]
-		if e.ended, e.err, e.held, e.summary = ended, err, held, err == nil && len(errands) > 1; errors.Is(err, gateway.ErrRateLimited) {
+	for i := range deliveries {
+		e := &deliveries[i]
+		e.ended = ended
+		e.err = err
+		e.throttled = throttled
+		e.summarized = err == nil && len(deliveries) > 1
+		if errors.Is(err, gateway.ErrRateLimited) {
 			e.resume = p.resume
 		}
 	}
 }
 
-// robotLetter is the letter of one errand, or a summary of several: their number, and the titles that fit. It mentions the people of all.
-func (s *scene) robotLetter(site string, errands []errand) gateway.Message {
-	if len(errands) == 1 {
-		return s.letter(site, errands[0])
+// robotMessage returns the message for one delivery, or a summary of several with their count and the titles that fit.
+// A summary mentions the recipients of all of them.
+func (s *snapshot) robotMessage(site string, deliveries []dueDelivery) gateway.Message {
+	if len(deliveries) == 1 {
+		return s.gatewayMessage(site, deliveries[0])
 	}
-	first := errands[0].notice
+	first := deliveries[0].notice
 	summary := &Notice{Head: first.Head, At: s.now, Rounds: []Round{{Deliveries: []Delivery{{}}}}}
-	summary.Kind, summary.Urgent, summary.Link = first.Kind, first.Urgent, "/duty/notices"
-	summary.Title.ZH = fmt.Sprintf("%d 条通知汇总", len(errands))
+	summary.Kind = first.Kind
+	summary.Urgent = first.Urgent
+	summary.Link = "/duty/notices"
+	summary.Title.ZH = fmt.Sprintf("%d 条通知汇总", len(deliveries))
+	// addRound removes duplicates and limits the number of recipients.
 	var people party
 	var everybody []Recipient
-	for _, e := range errands {
-		everybody, summary.Confirm = append(everybody, e.notice.Rounds[e.round].People...), summary.Confirm || e.notice.Confirm
+	for _, e := range deliveries {
+		everybody = append(everybody, e.notice.Rounds[e.round].People...)
+		summary.Confirm = summary.Confirm || e.notice.Confirm
 	}
-	if people.add("", everybody...); people.rounds != nil {
+	people.addRound("", everybody...)
+	if people.rounds != nil {
 		summary.Rounds[0].People = people.rounds[0].People
 	}
-	const rest = "另有 %d 条，请在平台查看"
-	room := gateway.RobotLetters - utf8.RuneCountInString(s.letter(site, errand{notice: summary}).Text+rest) - 4 // digits and line ends
+	const remainderFormat = "另有 %d 条，请在平台查看"
+	// The 4 leaves room for the digits of the count and for line ends.
+	runesLeft := gateway.MaxRobotRunes - utf8.RuneCountInString(s.gatewayMessage(site,
+		dueDelivery{notice: summary}).Text+remainderFormat) - 4
 	var lines []string
-	for _, e := range errands {
+	for _, e := range deliveries {
 		line := fmt.Sprintf("· %.60s", strings.Join(strings.Fields(e.notice.Title.In("zh")), " "))
-		if size := utf8.RuneCountInString(line) + 1; size <= room && e.of(e.notice).Tries < listedMax {
-			lines, room = append(lines, line), room-size
+		if size := utf8.RuneCountInString(line) + 1; size <= runesLeft &&
+			e.deliveryIn(e.notice).Tries < maxAttemptsWithTitle {
+			lines = append(lines, line)
+			runesLeft = runesLeft - size
 		}
 	}
-	if len(lines) < len(errands) {
-		lines = append(lines, fmt.Sprintf(rest, len(errands)-len(lines)))
+	if len(lines) < len(deliveries) {
+		lines = append(lines, fmt.Sprintf(remainderFormat, len(deliveries)-len(lines)))
 	}
 	summary.Body.ZH = strings.Join(lines, "\n")
-	return s.letter(site, errand{notice: summary})
+	return s.gatewayMessage(site, dueDelivery{notice: summary})
 }

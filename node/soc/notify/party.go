@@ -10,18 +10,18 @@ import (
 	"fengsui/node/soc/notify/gateway"
 )
 
-// peopleMax is how many are told in one round.
+// peopleMax is the maximum number of recipients in one round.
 const peopleMax = 20
 
-// party is who answers for a notice.
+// party is the addressee responsible for a notice, with its escalation rounds.
 type party struct {
 	address Address
 	rounds  []Round
 }
 
-// add makes a round of those who are in none yet.
-func (p *party) add(as string, people ...Recipient) {
-	r := Round{As: as}
+// addRound appends a round with those people who are not in a round yet.
+func (p *party) addRound(capacity string, people ...Recipient) {
+	r := Round{As: capacity}
 	for _, who := range people {
 		has := func(r Round) bool { return slices.Contains(r.People, who) }
 		if !has(r) && !slices.ContainsFunc(p.rounds, has) && len(r.People) < peopleMax {
@@ -33,19 +33,19 @@ func (p *party) add(as string, people ...Recipient) {
 	}
 }
 
-// scene is what decides at one moment who is told, and how.
-type scene struct {
-	now      time.Time
-	people   *directory.View
-	watch    *duty.Watch
-	members  func() map[string][]string
-	rules    *Rules
-	channels []*Channel
-	then     []string // the posts that the plan calls after the first
+// snapshot is the state that decides, at one point in time, who is notified and how.
+type snapshot struct {
+	now             time.Time
+	people          *directory.View
+	shift           *duty.Watch
+	members         func() map[string][]string
+	rules           *Rules
+	channels        []*Channel
+	escalationPosts []string // duty posts to which the plan escalates after the first
 }
 
-// parties finds at least one for an address, though it may have nobody.
-func (s *scene) parties(a Address) (list []party) {
+// parties resolves an address to at least one party. A party may have no recipients.
+func (s *snapshot) parties(a Address) (list []party) {
 	p := party{address: a}
 	switch who := cmp.Or(s.people.Person(a.Person), s.people.ByAccount(a.Account)); {
 	case a.Role != "":
@@ -56,18 +56,23 @@ func (s *scene) parties(a Address) (list []party) {
 			list = append(list, s.parties(Address{Unit: u.ID})...)
 		}
 	case a.Post != "":
-		for _, post := range slices.Concat([]string{a.Post, duty.Officer}, s.then, []string{duty.Backup, duty.Leader}) {
-			p.add(post, s.acting(s.people.Person(s.watch.Holder(post)))...)
+		// Escalate from the addressed post to the duty officer, the plan's further posts, the backup and the leader on
+		// duty.
+		for _, post := range slices.Concat([]string{a.Post, duty.Officer}, s.escalationPosts,
+			[]string{duty.Backup, duty.Leader}) {
+			p.addRound(post, s.actingRecipients(s.people.Person(s.shift.Holder(post)))...)
 		}
 	case s.people.Unit(a.Unit) != nil:
-		s.callUnit(&p, s.people.Unit(a.Unit))
-	case a.Unit != "" && len(s.people.Units) == 0: // groups of accounts stand for units
-		s.callUnit(&p, &directory.Unit{Name: a.Unit, Group: a.Unit})
+		s.addUnitRounds(&p, s.people.Unit(a.Unit))
+	case a.Unit != "" && len(s.people.Units) == 0: // without units, account groups act as units
+		s.addUnitRounds(&p, &directory.Unit{Name: a.Unit, Group: a.Unit})
 	case who != nil:
-		p.add("", recipient(cmp.Or(s.people.Acting(who.ID, s.now), who)))
-		p.add("deputy", s.acting(s.people.Person(who.Deputy))...)
+		// Acting returns the person, or their deputy while they are away. If neither is available, the person is
+		// notified anyway.
+		p.addRound("", recipient(cmp.Or(s.people.Acting(who.ID, s.now), who)))
+		p.addRound("deputy", s.actingRecipients(s.people.Person(who.Deputy))...)
 	case a.Account != "":
-		p.add("", s.account(a.Account))
+		p.addRound("", s.account(a.Account))
 	}
 	if list == nil {
 		return []party{p}
@@ -75,18 +80,20 @@ func (s *scene) parties(a Address) (list []party) {
 	return list
 }
 
-// callUnit begins with a unit's responders, or where it has none with all its people.
-func (s *scene) callUnit(p *party, u *directory.Unit) {
+// addUnitRounds adds the rounds for a unit. The first has the unit's responders, or all its staff if it has no
+// responders.
+func (s *snapshot) addUnitRounds(p *party, u *directory.Unit) {
 	p.address.Unit = u.Name
 	first := s.people.FiledAs(u.ID, directory.FiledResponder)
 	if len(first) == 0 {
 		first = s.people.Staff(u.ID)
 	}
-	people := s.acting(first...)
+	people := s.actingRecipients(first...)
 	var deputies []*directory.Person
 	for _, who := range first {
 		deputies = append(deputies, s.people.Person(who.Deputy))
 	}
+	// Add the members of the unit's account group whom the directory does not assign to a unit.
 	if u.Group != "" {
 		for _, name := range s.members()[u.Group] {
 			if who := s.people.ByAccount(name); who == nil || who.Unit == "" {
@@ -94,66 +101,71 @@ func (s *scene) callUnit(p *party, u *directory.Unit) {
 			}
 		}
 	}
-	p.add("", people...)
-	p.add("deputy", s.acting(deputies...)...)
-	p.add("head", s.acting(s.people.FiledAs(u.ID, directory.FiledLeader)...)...)
+	p.addRound("", people...)
+	p.addRound("deputy", s.actingRecipients(deputies...)...)
+	p.addRound("head", s.actingRecipients(s.people.FiledAs(u.ID, directory.FiledLeader)...)...)
 }
 
 func recipient(p *directory.Person) Recipient {
 	return Recipient{Person: p.ID, Account: p.Account, Name: p.Name}
 }
 
-func (s *scene) account(name string) Recipient {
+func (s *snapshot) account(name string) Recipient {
 	if who := s.people.ByAccount(name); who != nil {
 		return recipient(who)
 	}
 	return Recipient{Account: name, Name: name}
 }
 
-// acting puts deputies in the place of those who are away. Some of the people may be nil.
-func (s *scene) acting(people ...*directory.Person) (list []Recipient) {
+// actingRecipients returns the people as recipients, replacing those who are away with their deputies. It skips nil
+// entries.
+func (s *snapshot) actingRecipients(people ...*directory.Person) (list []Recipient) {
 	for _, p := range people {
 		if p == nil {
 			continue
 		}
-		if p = s.people.Acting(p.ID, s.now); p != nil {
+		p = s.people.Acting(p.ID, s.now)
+		if p != nil {
 			list = append(list, recipient(p))
 		}
 	}
 	return list
 }
 
-// advance begins the next round of a notice, or finds that there is none.
-func (s *scene) advance(n *Notice) {
+// startNextRound starts the next round of a notice, or marks the notice unanswered if no round is left.
+func (s *snapshot) startNextRound(n *Notice) {
 	i := slices.IndexFunc(n.Rounds, func(r Round) bool { return r.At.IsZero() })
 	if i < 0 {
-		n.State, n.Next = Unanswered, time.Time{}
+		n.State = Unanswered
+		n.NextRoundAt = time.Time{}
 		return
 	}
-	r, out := &n.Rounds[i], s.rules.earliest(&n.Message, s.now)
+	r, sendAt := &n.Rounds[i], s.rules.earliestSendTime(&n.Message, s.now)
 	r.At = s.now
 	for _, c := range s.channels {
-		d := Delivery{Channel: c.ID, Kind: c.Kind, State: Waiting, At: out}
+		d := Delivery{Channel: c.ID, Kind: c.Kind, State: Waiting, At: sendAt}
 		switch {
-		case !s.rules.uses(&n.Message, c), !s.planUses(&n.Message, c):
-		case c.Personal():
+		// Skip channels that the rules or the emergency plan do not select for this message.
+		case !s.rules.uses(&n.Message, c), !s.planAllows(&n.Message, c):
+		case c.IsPerRecipient():
 			for _, who := range r.People {
-				if d.Person = who.Person; reaches(c, s.people.Person(who.Person)) || n.Only != "" {
+				d.Person = who.Person
+				if canReach(c, s.people.Person(who.Person)) || n.TestChannel != "" {
 					r.Deliveries = append(r.Deliveries, d)
 				}
 			}
-		case !n.Copy && !n.Drill: // a drill is for those who take part
+		case !n.Copy && !n.Drill: // a drill goes only to its participants
 			r.Deliveries = append(r.Deliveries, d)
 		}
 	}
-	if wait := s.rules.Patience; n.State == Calling {
+	if wait := s.rules.NonUrgentWait; n.State == Calling {
 		if n.Urgent {
 			wait = s.rules.Wait
 		}
-		n.Next = out.Add(time.Duration(wait) * time.Minute)
+		n.NextRoundAt = sendAt.Add(time.Duration(wait) * time.Minute)
 	}
 }
 
-func reaches(c *Channel, p *directory.Person) bool {
+func canReach(c *Channel, p *directory.Person) bool {
 	return p != nil && (c.Kind == gateway.SMS && p.Phone != "" || c.Kind == gateway.Mail && p.Mail != "")
 }

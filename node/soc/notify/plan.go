@@ -8,12 +8,12 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// waitMax is the bound of Rules.Wait.
+// waitMax is the upper bound of Rules.Wait, in minutes.
 const waitMax = 120
 
-// planned returns the rules that an emergency plan gives. Where the site has no channel of the ways that the plan names, it uses all: a message must not
-// stay in the inbox because the plan was written for another site.
-func planned(p plan.Notify, channels []*Channel) *Rules {
+// rulesFromPlan derives notification rules from an emergency plan. If the site has no channel of the kinds that the
+// plan names, all kinds are used: a message must not stay in the inbox because the plan was written for another site.
+func rulesFromPlan(p plan.Notify, channels []*Channel) *Rules {
 	r := defaultRules()
 	for _, kind := range Kinds() {
 		named := slices.Clone(p.Channels)
@@ -22,12 +22,13 @@ func planned(p plan.Notify, channels []*Channel) *Rules {
 				named = append(named, rule.Via...)
 			}
 		}
-		if ways := channelKinds(named); len(channels) == 0 && len(ways) > 0 || available(ways, channels) {
-			r.Ways[kind] = ways
+		if ways := channelKinds(named); len(channels) == 0 && len(ways) > 0 || hasEnabledChannel(ways, channels) {
+			r.ChannelKinds[kind] = ways
 		}
 	}
 	if p.QuietFrom != "" && p.QuietUntil != "" {
-		r.QuietFrom, r.QuietUntil = p.QuietFrom, p.QuietUntil
+		r.QuietFrom = p.QuietFrom
+		r.QuietUntil = p.QuietUntil
 	}
 	if p.Ring > 0 {
 		r.Wait = min(waitMax, int((p.Ring+time.Minute-1)/time.Minute))
@@ -35,7 +36,7 @@ func planned(p plan.Notify, channels []*Channel) *Rules {
 	return r
 }
 
-// channelKinds returns the kinds of channels that some ways of a plan mean.
+// channelKinds maps a plan's delivery methods to kinds of channels.
 func channelKinds(ways []string) []string {
 	return slices.DeleteFunc(gateway.Kinds(), func(kind string) bool {
 		if kind == gateway.WeCom || kind == gateway.DingTalk {
@@ -45,15 +46,17 @@ func channelKinds(ways []string) []string {
 	})
 }
 
-func available(kinds []string, channels []*Channel) bool {
+func hasEnabledChannel(kinds []string, channels []*Channel) bool {
 	return slices.ContainsFunc(channels, func(c *Channel) bool { return !c.Off && slices.Contains(kinds, c.Kind) })
 }
 
-// planUses tells whether the plan's rule for a message lets it take a channel.
-func (s *scene) planUses(m *Message, c *Channel) bool {
+// planAllows reports whether the emergency plan's rule for a message (Message.Via) allows the channel. Rules that the
+// site has saved, which have an ID, override the plan. If the plan names only kinds for which no channel is enabled,
+// every channel is allowed.
+func (s *snapshot) planAllows(m *Message, c *Channel) bool {
 	if m.Via == nil || s.rules.ID != "" {
 		return true
 	}
 	kinds := channelKinds(m.Via)
-	return slices.Contains(kinds, c.Kind) || len(kinds) > 0 && !available(kinds, s.channels)
+	return slices.Contains(kinds, c.Kind) || len(kinds) > 0 && !hasEnabledChannel(kinds, s.channels)
 }

@@ -7,54 +7,56 @@ import (
 	"fengsui/node/soc/notify/gateway"
 )
 
-// WayInbox is the console's inbox among the kinds of channels.
+// WayInbox is the channel kind that represents the console's inbox.
 const WayInbox = "inbox"
 
-// Result says whom a message has reached.
+// Result lists the people whom a message has reached.
 type Result struct {
 	People []Addressee
-	Next   time.Time // the next try; zero when all deliveries have ended
+	Next   time.Time // time of the next attempt; zero when all deliveries have ended
 }
 
-// Addressee is one person with the kinds of channels that lead there, by what came of each.
+// Addressee is one recipient with the kinds of channels used for that person, grouped by outcome. Via holds those that
+// accepted the message.
 type Addressee struct {
 	Name                 string
 	Via, Waiting, Failed []string
 }
 
-// Of returns the notices of a message.
-func (n *Notifier) Of(key string) (list []*Notice, err error) {
+// NoticesByKey returns the notices of the message with the given key.
+func (n *Notifier) NoticesByKey(key string) (list []*Notice, err error) {
 	all, err := n.notices.All()
-	for i := 0; all[n.id(key, i)] != nil; i++ {
-		list = append(list, all[n.id(key, i)])
+	for i := 0; all[n.noticeID(key, i)] != nil; i++ {
+		list = append(list, all[n.noticeID(key, i)])
 	}
 	return list, err
 }
 
-// Result returns what has come of a message so far. It is nil for a key that was not sent, or is forgotten.
+// Result returns the delivery status of a message so far. It returns nil for a key that was never sent or has been
+// evicted.
 func (n *Notifier) Result(key string) (*Result, error) {
-	list, err := n.Of(key)
+	list, err := n.NoticesByKey(key)
 	if err != nil || list == nil {
 		return nil, err
 	}
-	s, err := n.scene()
+	s, err := n.loadSnapshot()
 	if err != nil {
 		return nil, err
 	}
 	return s.result(list), nil
 }
 
-// Preview returns how a message would stand right after Send, and sends nothing.
+// Preview returns the result that a message would have right after Send, without sending anything.
 func (n *Notifier) Preview(m Message) (*Result, error) {
-	s, err := n.scene()
+	s, err := n.loadSnapshot()
 	if err != nil {
 		return nil, err
 	}
-	return s.result(s.notices(m)), nil
+	return s.result(s.buildNotices(m)), nil
 }
 
-func (s *scene) result(notices []*Notice) *Result {
-	out := &Result{}
+func (s *snapshot) result(notices []*Notice) *Result {
+	result := &Result{}
 	for _, n := range notices {
 		for _, r := range n.Rounds {
 			if r.At.IsZero() {
@@ -66,22 +68,24 @@ func (s *scene) result(notices []*Notice) *Result {
 					a.Via = []string{WayInbox}
 				}
 				for _, d := range r.Deliveries {
-					if !s.leadsTo(d, who) {
+					if !s.canDeliverTo(d, who) {
 						continue
 					}
-					if a.add(d); d.State == Waiting && (out.Next.IsZero() || d.At.Before(out.Next)) {
-						out.Next = d.At
+					a.add(d)
+					if d.State == Waiting && (result.Next.IsZero() || d.At.Before(result.Next)) {
+						result.Next = d.At
 					}
 				}
-				out.People = append(out.People, a)
+				result.People = append(result.People, a)
 			}
 		}
 	}
-	return out
+	return result
 }
 
-// leadsTo tells whether a delivery can reach a person. A webhook or file hands on the person's number or address; a robot posts to the site's own group.
-func (s *scene) leadsTo(d Delivery, who Recipient) bool {
+// canDeliverTo reports whether a delivery can reach a person. A webhook or file passes on the person's phone number or
+// address, while a robot only posts to the site's own group.
+func (s *snapshot) canDeliverTo(d Delivery, who Recipient) bool {
 	if d.Kind != gateway.Webhook && d.Kind != gateway.File {
 		return d.Person != "" && d.Person == who.Person
 	}
@@ -98,12 +102,12 @@ func (a *Addressee) add(d Delivery) {
 
 // Recipients returns the people to whom a message would go first, and sends nothing.
 func (n *Notifier) Recipients(m Message) ([]Recipient, error) {
-	s, err := n.scene()
+	s, err := n.loadSnapshot()
 	if err != nil {
 		return nil, err
 	}
 	var people []Recipient
-	for _, notice := range s.notices(m) {
+	for _, notice := range s.buildNotices(m) {
 		people = append(people, notice.Rounds[0].People...)
 	}
 	return people, nil

@@ -16,68 +16,86 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Rules say how a site's people are told.
+// Rules holds the notification settings of a site.
 type Rules struct {
 	docstore.Head
-	Ways       map[string][]string `json:"ways" doc:"for each kind of message, the kinds of channels besides the inbox: at least one"`
-	QuietFrom  string              `json:"quiet_from" doc:"22:00, Beijing time; the same as quiet_until: no quiet hours"`
-	QuietUntil string              `json:"quiet_until"`
-	Wait       int                 `json:"wait_minutes" minimum:"1" maximum:"120" doc:"for a confirmation of what is urgent, before the next is called"`
-	Patience   int                 `json:"patience_minutes" minimum:"1" maximum:"1440" doc:"the same for all else"`
-	Climb      int                 `json:"climb_minutes" minimum:"1" maximum:"1440" doc:"that each tier below has to take a critical alert, before this one is called"`
-	Cap        int                 `json:"cap" minimum:"1" maximum:"100" doc:"alerts of a level that are told one by one in ten minutes; the rest is one message"`
-	Console    string              `json:"console,omitempty" maxLength:"256" doc:"the address that links begin with; none: no links"`
-	Template   Text                `json:"template" doc:"with {site}, {title}, {body}, {time} and {link}"`
+	ChannelKinds map[string][]string `json:"ways" doc:"for each kind of message, the kinds of channels besides the inbox: at least one"`
+	QuietFrom    string              `json:"quiet_from" doc:"22:00, Beijing time; the same as quiet_until: no quiet hours"`
+	QuietUntil   string              `json:"quiet_until"`
+	// Wait is the number of minutes to wait for the confirmation of an urgent notice before the next round starts.
+	// NonUrgentWait is the same for other notices.
+	Wait          int `json:"wait_minutes" minimum:"1" maximum:"120" doc:"for a confirmation of what is urgent, before the next is called"`
+	NonUrgentWait int `json:"patience_minutes" minimum:"1" maximum:"1440" doc:"the same for all else"`
+	// EscalateMinutes is the time that each lower tier of sites has to take a critical alert before this site is
+	// notified.
+	EscalateMinutes int `json:"climb_minutes" minimum:"1" maximum:"1440" doc:"that each tier below has to take a critical alert, before this one is called"`
+	// IndividualAlertsMax is the number of alerts of one level that are sent individually in ten minutes. The rest are
+	// combined into one message.
+	IndividualAlertsMax int    `json:"cap" minimum:"1" maximum:"100" doc:"alerts of a level that are told one by one in ten minutes; the rest is one message"`
+	Console             string `json:"console,omitempty" maxLength:"256" doc:"the address that links begin with; none: no links"`
+	Template            Text   `json:"template" doc:"with {site}, {title}, {body}, {time} and {link}"`
 }
 
 const rulesID = "rules"
 
 func defaultRules() *Rules {
 	r := &Rules{
-		Ways: map[string][]string{}, QuietFrom: "22:00", QuietUntil: "07:00", Wait: 2, Patience: 30, Climb: 10, Cap: 5,
-		Template: Text{ZH: "【{site}】{title}\n{body}\n{link}", EN: "[{site}] {title}\n{body}\n{link}"},
+		ChannelKinds:        map[string][]string{},
+		QuietFrom:           "22:00",
+		QuietUntil:          "07:00",
+		Wait:                2,
+		NonUrgentWait:       30,
+		EscalateMinutes:     10,
+		IndividualAlertsMax: 5,
+		Template:            Text{ZH: "【{site}】{title}\n{body}\n{link}", EN: "[{site}] {title}\n{body}\n{link}"},
 	}
 	for _, kind := range Kinds() {
-		r.Ways[kind] = gateway.Kinds()
+		r.ChannelKinds[kind] = gateway.Kinds()
 	}
 	return r
 }
 
-// Rules returns those that the site has saved, or else those of its emergency plan.
+// Rules returns the site's saved rules, or else the rules derived from its emergency plan.
 func (n *Notifier) Rules() (*Rules, error) {
 	all, err := n.rules.All()
 	if r := all[rulesID]; r != nil {
 		return r, err
 	}
 	channels, errChannels := n.sortedChannels()
-	return planned(n.cfg.Plan(), channels), errors.Join(err, errChannels)
+	return rulesFromPlan(n.cfg.Plan(), channels), errors.Join(err, errChannels)
 }
 
-// SetRules replaces them.
+// SetRules validates and replaces the site's rules.
 func (n *Notifier) SetRules(ctx context.Context, r Rules) error {
 	ways := map[string][]string{}
 	for _, kind := range Kinds() {
-		ways[kind] = slices.DeleteFunc(gateway.Kinds(), func(way string) bool { return !slices.Contains(r.Ways[kind], way) })
-		if len(ways[kind]) == 0 || len(ways[kind]) != len(r.Ways[kind]) {
-			return docstore.Invalidf("messages of the kind %s need two ways: the inbox, and some of %s", kind, strings.Join(gateway.Kinds(), ", "))
+		ways[kind] = slices.DeleteFunc(gateway.Kinds(), func(way string) bool {
+			return !slices.Contains(r.ChannelKinds[kind], way)
+		})
+		if len(ways[kind]) == 0 || len(ways[kind]) != len(r.ChannelKinds[kind]) {
+			return docstore.Invalidf(
+				"messages of the kind %s need two delivery methods: the inbox, and at least one of %s", kind,
+				strings.Join(gateway.Kinds(), ", "))
 		}
 	}
 	u, err := url.Parse(r.Console)
 	switch {
-	case len(r.Ways) != len(ways):
+	case len(r.ChannelKinds) != len(ways):
 		return docstore.Invalidf("the kinds of messages are %s", strings.Join(Kinds(), ", "))
 	case sinceMidnight(r.QuietFrom) < 0 || sinceMidnight(r.QuietUntil) < 0:
 		return docstore.Invalidf("quiet hours begin and end at a time like 22:00")
 	case r.Console != "" && (err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http"):
-		return docstore.Invalidf("the console has an address like https://soc.example.gov.cn")
+		return docstore.Invalidf("the console address must look like https://soc.example.gov.cn")
 	case !strings.Contains(r.Template.ZH, "{title}") || !strings.Contains(r.Template.EN, "{title}"):
-		return docstore.Invalidf("the template names {title} in both languages")
+		return docstore.Invalidf("the template must contain {title} in both languages")
 	}
-	r.ID, r.Ways, r.Console = rulesID, ways, strings.TrimRight(r.Console, "/")
+	r.ID = rulesID
+	r.ChannelKinds = ways
+	r.Console = strings.TrimRight(r.Console, "/")
 	return n.cfg.Docs.Commit(ctx, "rules of notification", "saved", n.rules.Put(&r))
 }
 
-// sinceMidnight is negative for what is no time of day.
+// sinceMidnight parses a time of day such as "22:00". It returns a negative value for invalid input.
 func sinceMidnight(clock string) time.Duration {
 	t, err := time.Parse("15:04", clock)
 	if err != nil {
@@ -86,58 +104,67 @@ func sinceMidnight(clock string) time.Duration {
 	return time.Duration(t.Hour())*time.Hour + time.Duration(t.Minute())*time.Minute
 }
 
-// earliest is when a message may disturb somebody.
-func (r *Rules) earliest(m *Message, now time.Time) time.Time {
+// earliestSendTime returns the earliest time at which a message may be sent, given the quiet hours.
+func (r *Rules) earliestSendTime(m *Message, now time.Time) time.Time {
 	const day = 24 * time.Hour
 	end := sinceMidnight(r.QuietUntil)
-	length, left := (end-sinceMidnight(r.QuietFrom)+day)%day, (end-sinceMidnight(now.In(duty.Zone).Format("15:04"))+day)%day
-	if m.Urgent || left == 0 || left > length {
+	quietLength, untilEnd := (end-sinceMidnight(r.QuietFrom)+day)%day,
+		(end-sinceMidnight(now.In(duty.Zone).Format("15:04"))+day)%day
+	// Both durations wrap around midnight. It is quiet now only if the end of the quiet hours is nearer than their
+	// length.
+	if m.Urgent || untilEnd == 0 || untilEnd > quietLength {
 		return now
 	}
-	return now.Truncate(time.Minute).Add(left)
+	return now.Truncate(time.Minute).Add(untilEnd)
 }
 
+// uses reports whether the rules send m through c. A test message uses only the channel that it names, even a disabled
+// one.
 func (r *Rules) uses(m *Message, c *Channel) bool {
-	ways, ok := r.Ways[m.Kind]
+	ways, ok := r.ChannelKinds[m.Kind]
 	if !ok {
-		ways = r.Ways[KindDuty]
+		ways = r.ChannelKinds[KindDuty]
 	}
-	return m.Only == c.ID || m.Only == "" && !c.Off && slices.Contains(ways, c.Kind)
+	return m.TestChannel == c.ID || m.TestChannel == "" && !c.Off && slices.Contains(ways, c.Kind)
 }
 
-// Channel is a gateway under a name, which is its ID.
+// Channel is a named gateway. The name is its ID.
 type Channel struct {
 	docstore.Head
 	gateway.Gateway
 	Off bool `json:"off,omitempty"`
 }
 
-// hidden stands for a secret, and for the query of an address, where robots have their key.
-const hidden = "••••••"
+// redactionMark replaces a secret, and the query of a URL, which holds a robot's key.
+const redactionMark = "••••••"
 
-func (c Channel) shown() Channel {
+func (c Channel) redacted() Channel {
 	if c.Secret != "" {
-		c.Secret = hidden
+		c.Secret = redactionMark
 	}
-	if place, _, ok := strings.Cut(c.Address, "?"); ok && c.Kind != gateway.File {
-		c.Address = place + "?" + hidden
+	if baseURL, _, ok := strings.Cut(c.Address, "?"); ok && c.Kind != gateway.File {
+		c.Address = baseURL + "?" + redactionMark
 	}
 	return c
 }
 
-var channelName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\pN][\pL\pN_-]{0,23}$`) }) // a megabyte, which an agent must not pay
+// channelNamePattern is compiled lazily, because it takes a megabyte that the host agent must not allocate.
+var channelNamePattern = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^[\pL\pN][\pL\pN_-]{0,23}$`)
+})
 
-// SetChannel enters a channel or a new version of one. What is hidden is kept only while nothing else of the gateway changes: otherwise whoever may edit a
-// channel could have its secret sent to themselves. Likewise, only the operator points a channel at the node's own machine.
+// SetChannel creates or updates a channel. Redacted values are kept only if nothing else in the gateway changes;
+// otherwise anyone who may edit a channel could have its secret sent to themselves. For a similar reason, only the
+// operator may point a channel at the node's own machine.
 func (n *Notifier) SetChannel(ctx context.Context, c Channel, operator bool) error {
 	all, err := n.channels.All()
 	old := all[c.ID]
 	switch {
 	case err != nil:
 		return err
-	case !channelName().MatchString(c.ID):
+	case !channelNamePattern().MatchString(c.ID):
 		return docstore.Invalidf("the name of a channel has up to 24 letters, digits and hyphens")
-	case old != nil && old.shown().Gateway == c.Gateway:
+	case old != nil && old.redacted().Gateway == c.Gateway:
 		c.Gateway = old.Gateway
 	case strings.Contains(c.Secret+c.Address, "•"):
 		return docstore.Invalidf("to change a channel, enter its secret and its whole address again")
@@ -147,20 +174,21 @@ func (n *Notifier) SetChannel(ctx context.Context, c Channel, operator bool) err
 	if c.Kind == gateway.SMS && c.Protocol == gateway.MAS {
 		c.Expect = gateway.ExpectMAS
 	}
-	if err := c.Check(); err != nil && (old == nil || old.Gateway != c.Gateway) { // what an earlier release stored can still be switched on and off
+	// an invalid gateway stored by an earlier release can still be switched on and off
+	if err := c.Check(); err != nil && (old == nil || old.Gateway != c.Gateway) {
 		return docstore.Invalidf("%v", err)
 	}
-	what := "saved: " + c.Kind
+	auditText := "saved: " + c.Kind
 	if u, err := url.Parse(c.Address); err == nil {
-		what += " " + cmp.Or(u.Host, u.Path)
+		auditText += " " + cmp.Or(u.Host, u.Path)
 	}
 	if c.Off {
-		what += ", off"
+		auditText += ", off"
 	}
-	return n.cfg.Docs.Commit(ctx, "channel "+c.ID, what, n.channels.Put(&c))
+	return n.cfg.Docs.Commit(ctx, "channel "+c.ID, auditText, n.channels.Put(&c))
 }
 
-// RemoveChannel removes one. What waits for it fails.
+// RemoveChannel removes a channel. Its pending deliveries fail.
 func (n *Notifier) RemoveChannel(ctx context.Context, name string) error {
 	c, err := n.channels.Get(name)
 	if err != nil {
@@ -169,8 +197,8 @@ func (n *Notifier) RemoveChannel(ctx context.Context, name string) error {
 	return n.cfg.Docs.Commit(ctx, "channel "+name, "removed", n.channels.Remove(c))
 }
 
-// Standing is a channel without its secrets, and how it has fared in the last 24 hours.
-type Standing struct {
+// ChannelStatus is a channel without its secrets, with its delivery counts for the last 24 hours.
+type ChannelStatus struct {
 	Channel  Channel `json:"channel"`
 	Accepted int     `json:"accepted"`
 	Failed   int     `json:"failed"`
@@ -180,27 +208,30 @@ type Standing struct {
 	Unchecked int `json:"unchecked,omitempty" doc:"sent through an SMS channel without expect"`
 }
 
-// Channels lists them by name.
-func (n *Notifier) Channels() ([]Standing, error) {
+// Channels returns the status of every channel, sorted by name.
+func (n *Notifier) Channels() ([]ChannelStatus, error) {
 	channels, err := n.sortedChannels()
 	if err != nil {
 		return nil, err
 	}
 	recent, err := n.Notices(func(notice *Notice) bool { return time.Since(notice.Changed) < 24*time.Hour })
-	list := []Standing{}
+	list := []ChannelStatus{}
 	for _, c := range channels {
-		counts, last := map[string]int{}, ""
+		counts, lastError := map[string]int{}, ""
 		for _, notice := range slices.Backward(recent) {
 			for _, d := range notice.deliveries {
 				if d.Channel != c.ID {
 					continue
 				}
-				if counts[d.State]++; d.Tries > 0 {
-					last = d.Error
+				counts[d.State]++
+				if d.Tries > 0 {
+					lastError = d.Error
 				}
 			}
 		}
-		list = append(list, Standing{c.shown(), counts[Accepted], counts[Failed], counts[Waiting], last, counts[Unchecked]})
+		list = append(list, ChannelStatus{
+			c.redacted(), counts[Accepted], counts[Failed], counts[Waiting], lastError, counts[Unchecked],
+		})
 	}
 	return list, err
 }

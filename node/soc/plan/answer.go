@@ -8,8 +8,9 @@ import (
 	"strings"
 )
 
-// Answer returns the stored form of an answer to one of the plan's questions, or of a class, code, level or colour. A value that the plan does not list is
-// an error that names those it does: it would match no row, and the case would be graded too low. Under any other key the value is returned as it is.
+// Answer returns the stored form of the value of a fact, or of a class, code, level or colour. A value that the plan
+// does not list would match no row, and the case would be graded too low, so Answer returns an error that names the
+// valid values. Under any other key the value is returned unchanged.
 func (p *Plan) Answer(key, value string) (string, error) {
 	var known []Word
 	switch f, isFact := p.Fact(key); {
@@ -49,27 +50,27 @@ func (p *Plan) Answer(key, value string) (string, error) {
 	if i := slices.IndexFunc(known, func(w Word) bool { return w.ZH == value || w.EN == value }); i >= 0 {
 		return known[i].EN, nil
 	}
-	return "", fmt.Errorf("%.60q is no %.60s that the plan knows; it has: %s", value, key, listed(known))
+	return "", fmt.Errorf("%.60q is not a value of %.60s in the plan; it has: %s", value, key, formatWordList(known))
 }
 
-// listedMax keeps the 77 classes out of an error.
-const listedMax = 16
+// maxListedWords keeps an error message from listing all 77 classes.
+const maxListedWords = 16
 
-func listed(words []Word) string {
+func formatWordList(words []Word) string {
 	var names []string
-	for _, w := range words[:min(len(words), listedMax)] {
+	for _, w := range words[:min(len(words), maxListedWords)] {
 		if w.ZH != w.EN {
 			w.ZH += " (" + w.EN + ")"
 		}
 		names = append(names, w.ZH)
 	}
-	if len(words) > listedMax {
+	if len(words) > maxListedWords {
 		names = append(names, "…")
 	}
 	return strings.Join(names, ", ")
 }
 
-// Answers returns answers by their stored names and in their stored form. Empty ones are left out.
+// Answers converts the keys and values of given to their stored form. Empty values are left out.
 func (p *Plan) Answers(given map[string]string) (map[string]string, error) {
 	out := make(map[string]string, len(given))
 	for _, key := range slices.Sorted(maps.Keys(given)) {
@@ -80,7 +81,7 @@ func (p *Plan) Answers(given map[string]string) (map[string]string, error) {
 		if err != nil {
 			return nil, err
 		}
-		out[p.Named(chapterFact, key)] = value
+		out[p.StoredName(chapterFact, key)] = value
 	}
 	return out, nil
 }

@@ -10,15 +10,15 @@ import (
 	"time"
 )
 
-// Calendar knows which days are worked: Monday to Friday, but for the days that it names.
+// Calendar defines the working days: Monday to Friday, except for the dates that it lists.
 type Calendar struct {
-	days map[string]bool // date: worked
-	last string          // up to here the days are settled
+	days map[string]bool // by date; true for a working day
+	last string          // last date whose holidays are known
 }
 
-const dateForm = "2006-01-02"
+const dateLayout = "2006-01-02"
 
-// ReadCalendar reads lines of date,weekday,off|work,occasion; the first line names the columns.
+// ReadCalendar parses lines of date,weekday,off|work,occasion. The first line may be a header.
 func ReadCalendar(file string, r io.Reader) (*Calendar, error) {
 	c := &Calendar{days: map[string]bool{}}
 	lines := bufio.NewScanner(r)
@@ -29,11 +29,12 @@ func ReadCalendar(file string, r io.Reader) (*Calendar, error) {
 			continue
 		}
 		if len(cells) < 3 {
-			return nil, fmt.Errorf("%s:%d: %q is no day of the calendar; write date,weekday,off or work,occasion", file, n, text)
+			return nil, fmt.Errorf("%s:%d: %q is not a valid calendar line; write date,weekday,off or work,occasion",
+				file, n, text)
 		}
-		day, err := time.Parse(dateForm, cells[0])
+		day, err := time.Parse(dateLayout, cells[0])
 		if err != nil {
-			return nil, fmt.Errorf("%s:%d:1: %q is no date; write 2026-05-09", file, n, cells[0])
+			return nil, fmt.Errorf("%s:%d:1: %q is not a date; write 2026-05-09", file, n, cells[0])
 		}
 		if cells[2] != "off" && cells[2] != "work" {
 			return nil, fmt.Errorf("%s:%d: a day is off or work, not %q", file, n, cells[2])
@@ -50,7 +51,7 @@ func ReadCalendar(file string, r io.Reader) (*Calendar, error) {
 	return c, nil
 }
 
-// Text returns what ReadCalendar reads.
+// Text returns the calendar in the format that ReadCalendar parses.
 func (c *Calendar) Text() string {
 	var b strings.Builder
 	for _, day := range slices.Sorted(maps.Keys(c.days)) {
@@ -59,13 +60,13 @@ func (c *Calendar) Text() string {
 	return b.String()
 }
 
-// Last is the last day that is settled.
+// Last returns the last date whose holidays are known.
 func (c *Calendar) Last() string { return c.last }
 
-// Worked tells whether a day is.
-func (c *Calendar) Worked(day time.Time) bool {
+// IsWorkday reports whether day is a working day.
+func (c *Calendar) IsWorkday(day time.Time) bool {
 	if c != nil {
-		if worked, ok := c.days[day.Format(dateForm)]; ok {
+		if worked, ok := c.days[day.Format(dateLayout)]; ok {
 			return worked
 		}
 	}
@@ -73,34 +74,36 @@ func (c *Calendar) Worked(day time.Time) bool {
 	return w != time.Saturday && w != time.Sunday
 }
 
-// Settled tells that the holidays of a day's year are known; else working days are counted as Monday to Friday, provisionally.
-func (c *Calendar) Settled(day time.Time) bool { return c != nil && day.Format(dateForm) <= c.last }
+// Covers reports whether the holidays of day's year are known. If not, Monday to Friday provisionally count as working
+// days.
+func (c *Calendar) Covers(day time.Time) bool { return c != nil && day.Format(dateLayout) <= c.last }
 
-// Due is when something is owed.
+// Due is a deadline.
 type Due struct {
-	At    time.Time // the hour, or the start of the day
-	Dated bool      // until the end of that day
-	Word  string    // where no number is printed
+	At       time.Time // the exact time, or the start of the day
+	WholeDay bool      // due at the end of that day
+	Word     string    // a term such as "at once", if the plan gives no number
 }
 
-// Ends is the last moment; zero where there is none.
-func (d Due) Ends() time.Time {
+// LastInstant returns the last instant before the deadline is missed, or zero if there is no fixed time.
+func (d Due) LastInstant() time.Time {
 	if d.Word != "" || d.At.IsZero() {
 		return time.Time{}
 	}
-	if d.Dated {
+	if d.WholeDay {
 		return d.At.AddDate(0, 0, 1).Add(-time.Nanosecond)
 	}
 	return d.At
 }
 
-// Midnight is the start of a moment's day.
+// Midnight returns the start of t's day.
 func Midnight(t time.Time) time.Time {
 	y, m, d := t.Date()
 	return time.Date(y, m, d, 0, 0, 0, 0, t.Location())
 }
 
-// After counts a span from a moment. Hours run through nights and holidays. Of days the first does not count, and the last counts to its end.
+// After returns the deadline that lies s after start. Hours run through nights and holidays. In a span of days, the
+// first day does not count, and the last counts to its end.
 func (c *Calendar) After(start time.Time, s Span) Due {
 	day := Midnight(start)
 	switch s.Unit {
@@ -109,23 +112,24 @@ func (c *Calendar) After(start time.Time, s Span) Due {
 	case Hours:
 		return Due{At: start.Add(time.Duration(s.N) * time.Hour)}
 	case Days:
-		return Due{At: day.AddDate(0, 0, s.N), Dated: true}
+		return Due{At: day.AddDate(0, 0, s.N), WholeDay: true}
 	case Workdays:
 		for left := s.N; left > 0; {
-			if day = day.AddDate(0, 0, 1); c.Worked(day) {
+			day = day.AddDate(0, 0, 1)
+			if c.IsWorkday(day) {
 				left--
 			}
 		}
-		return Due{At: day, Dated: true}
+		return Due{At: day, WholeDay: true}
 	case Months:
-		return Due{At: addMonths(day, s.N), Dated: true}
+		return Due{At: addMonths(day, s.N), WholeDay: true}
 	case Years:
-		return Due{At: addMonths(day, 12*s.N), Dated: true}
+		return Due{At: addMonths(day, 12*s.N), WholeDay: true}
 	}
 	return Due{Word: s.Word}
 }
 
-// addMonths gives the last day of the month where it has no such day: 31 January and a month is 28 February.
+// addMonths adds n months to day, clamping to the end of the month: 31 January plus a month is 28 February.
 func addMonths(day time.Time, n int) time.Time {
 	first := time.Date(day.Year(), day.Month(), 1, 0, 0, 0, 0, day.Location()).AddDate(0, n, 0)
 	last := first.AddDate(0, 1, -1).Day()

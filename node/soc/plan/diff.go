@@ -7,9 +7,9 @@ import (
 	"strings"
 )
 
-// Change is what differs between two plans at one place.
+// Change is a difference between two plans at one path.
 type Change struct {
-	Where    string `json:"where"` // clocks/report.first/within
+	Where    string `json:"where"` // such as clocks/report.first/within
 	Old, New string
 }
 
@@ -23,63 +23,68 @@ func (c Change) String() string {
 	return "~ " + c.Where + ": " + c.Old + " → " + c.New
 }
 
-// Diff says what differs between two plans, however they were written: rules are told apart by their ids.
+// Diff returns the differences between two plans, regardless of formatting. Rules are matched by their ids.
 func Diff(old, changed *Plan) []Change {
-	a, b := old.lines(), changed.lines()
-	was, is := a.values(), b.values()
+	a := old.flattened()
+	b := changed.flattened()
+	oldValues := a.values()
+	newValues := b.values()
 	var all []Change
 	for _, l := range a {
-		if now := is[l.where]; now != l.value {
-			all = append(all, Change{l.where, l.value, now})
+		if newValue := newValues[l.where]; newValue != l.value {
+			all = append(all, Change{l.where, l.value, newValue})
 		}
 	}
 	for _, l := range b {
-		if was[l.where] == "" {
+		if oldValues[l.where] == "" {
 			all = append(all, Change{l.where, "", l.value})
 		}
 	}
 	return all
 }
 
-type line struct{ where, value string }
+type pathValue struct{ where, value string }
 
-type lines []line
+type pathValues []pathValue
 
-func (l lines) values() map[string]string {
-	at := make(map[string]string, len(l))
-	for _, o := range slices.Backward(l) {
+// values returns the values by path. If a path occurs twice, its first value wins.
+func (v pathValues) values() map[string]string {
+	at := make(map[string]string, len(v))
+	for _, o := range slices.Backward(v) {
 		at[o.where] = o.value
 	}
 	return at
 }
 
-// lines writes a plan out, one value a line.
-func (p *Plan) lines() lines {
-	var all lines
+// flattened returns the plan as pairs of path and value.
+func (p *Plan) flattened() pathValues {
+	var all pathValues
 	for _, m := range p.root.keys {
 		if !slices.Contains([]string{"take", "drop", "based_on"}, m.key.text) {
-			all = flatten(all, clean(m.key.text), m.value)
+			all = flatten(all, stripEnglishName(m.key.text), m.value)
 		}
 	}
 	return all
 }
 
-// clean leaves the English name out: it is the same word with and without it.
-func clean(text string) string {
+// stripEnglishName removes the English name from a term, so that the term compares equal with and without it.
+func stripEnglishName(text string) string {
 	zh, _, _ := strings.Cut(text, " | ")
 	return strings.TrimSpace(zh)
 }
 
-func flatten(all lines, where string, n *node) lines {
+// flatten appends the leaves of n, whose path is where, to all. A rule in a list is named by its id, or else by its
+// position. A list of scalars is one leaf.
+func flatten(all pathValues, where string, n *node) pathValues {
 	switch {
 	case n.isMap:
 		for _, m := range n.keys {
 			if m.key.text != "id" {
-				all = flatten(all, where+"/"+clean(m.key.text), m.value)
+				all = flatten(all, where+"/"+stripEnglishName(m.key.text), m.value)
 			}
 		}
-	case n.isList && slices.ContainsFunc(n.list, func(i *node) bool { return i.isMap }):
-		for i, rule := range spread(n) {
+	case n.isList && slices.ContainsFunc(n.list, func(n *node) bool { return n.isMap }):
+		for i, rule := range expandRows(n) {
 			name := strconv.Itoa(i + 1)
 			if id := rule.get("id"); id != nil {
 				name = id.text
@@ -89,48 +94,60 @@ func flatten(all lines, where string, n *node) lines {
 	default:
 		var values []string
 		for _, i := range n.items() {
-			values = append(values, clean(i.text))
+			values = append(values, stripEnglishName(i.text))
 		}
 		if len(values) > 0 {
-			all = append(all, line{where, strings.Join(values, ", ")})
+			all = append(all, pathValue{where, strings.Join(values, ", ")})
 		}
 	}
 	return all
 }
 
-// asksLess tells that a row of levels lacks a condition of the fixed one and keeps another. Such a row reaches its level sooner. Earlier versions of the
-// default plan, and the copies that sites made of them, did not ask for the kind of data.
-func asksLess(mine map[string]string, where string) bool {
+// omitsDataKindCondition reports whether a row of a level table omits the fixed condition on the kind of data (受害数据)
+// but keeps the one on the threat (数据威胁). Such a row is stricter, since it reaches its level sooner. Earlier versions
+// of the default plan, and the copies that sites made of them, have such rows.
+func omitsDataKindCondition(mine map[string]string, where string) bool {
 	row, condition, _ := strings.Cut(where, "/if/")
-	return strings.HasPrefix(row, "levels/tables/") && condition == "受害数据" && mine[where] == "" && mine[row+"/if/数据威胁"] != ""
+	return strings.HasPrefix(row, "levels/tables/") && condition == "受害数据" && mine[where] == "" &&
+		mine[row+"/if/数据威胁"] != ""
 }
 
-// Against checks a plan against that of the site above: what it fixed must come out the same, and its times may only be shorter.
-func (p *Plan) Against(above *Plan) error {
+// CheckAgainst validates p against the parent site's plan. Values that the parent has fixed must be equal, and the time
+// limits that it lists under tighten must not be longer.
+func (p *Plan) CheckAgainst(parent *Plan) error {
 	var problems Problems
-	mine, theirs := p.lines().values(), above.lines()
-	for _, chapter := range above.fixed {
+	mine := p.flattened().values()
+	theirs := parent.flattened()
+	for _, chapter := range parent.fixed {
 		where := strings.ReplaceAll(chapter, ".", "/")
 		for _, l := range theirs {
-			if (l.where == where || strings.HasPrefix(l.where, where+"/")) && mine[l.where] != l.value && !asksLess(mine, l.where) {
-				problems = append(problems, p.root.get("id").problem("%s is fixed by %s: it must be %q, not %q", l.where, above.ID, l.value, mine[l.where]))
+			if (l.where == where || strings.HasPrefix(l.where, where+"/")) && mine[l.where] != l.value &&
+				!omitsDataKindCondition(mine, l.where) {
+				problems = append(problems, p.root.get("id").problem("%s is fixed by %s: it must be %q, not %q",
+					l.where, parent.ID, l.value, mine[l.where]))
 			}
 		}
 	}
-	for _, t := range above.Clocks {
-		if !slices.ContainsFunc(above.tighten, func(prefix string) bool { return t.ID == prefix || strings.HasPrefix(t.ID, prefix+".") }) {
+	for _, parentClock := range parent.Clocks {
+		if !slices.ContainsFunc(parent.tighten, func(prefix string) bool {
+			return parentClock.ID == prefix || strings.HasPrefix(parentClock.ID, prefix+".")
+		}) {
 			continue
 		}
-		i := slices.IndexFunc(p.Clocks, func(c Clock) bool { return c.ID == t.ID })
+		i := slices.IndexFunc(p.Clocks, func(c Clock) bool { return c.ID == parentClock.ID })
 		switch {
 		case i < 0:
-			problems = append(problems, p.root.get("id").problem("the clock %s of %s is missing; its time may be shorter, but it must be there", t.ID, above.ID))
-		case p.Clocks[i].Within.longerThan(t.Within):
-			problems = append(problems, p.Clocks[i].at.problem("%s allows %s; %s allows only %s", t.ID, p.Clocks[i].Within, above.ID, t.Within))
+			problems = append(problems, p.root.get("id").problem(
+				"the clock %s of %s is missing; its time may be shorter, but it must be there", parentClock.ID,
+				parent.ID))
+		case p.Clocks[i].Within.longerThan(parentClock.Within):
+			problems = append(problems,
+				p.Clocks[i].at.problem("%s allows %s; %s allows only %s", parentClock.ID, p.Clocks[i].Within, parent.ID,
+					parentClock.Within))
 		}
 	}
 	if len(problems) == 0 {
 		return nil
 	}
-	return fmt.Errorf("the plan does not keep to the one above: %w", inOrder(problems))
+	return fmt.Errorf("the plan does not comply with the parent plan: %w", sortProblems(problems))
 }

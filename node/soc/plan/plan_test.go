@@ -80,7 +80,9 @@ func TestEveryMistakeHasItsPlace(t *testing.T) {
 	f("核实 | verified", "核实 | occurred", `"occurred" already stands for 发生`)
 	f("id: small\n", "id: small\nid: twice\n", "small.yaml:2:")
 	f("id: small\n", "id: small\nlanguage: 9\n", "upgrade it first")
-	f("within: 1小时, clause: 3}", "within: 1小时, clause: 3}\n  - {id: first, what: 报告, after: 发生, within: 立即, clause: 3}", "first stands here for the second time")
+	f("within: 1小时, clause: 3}",
+		"within: 1小时, clause: 3}\n  - {id: first, what: 报告, after: 发生, within: 立即, clause: 3}",
+		"first stands here for the second time")
 	f(small, "", "small.yaml:1:1: ")
 	f(small, strings.Repeat("[", 100_000), "nested deeper")
 	f(small, "\xff", "not UTF-8")
@@ -99,7 +101,7 @@ func TestAPlanBelowAnother(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := p.Against(up); err != nil {
+	if err := p.CheckAgainst(up); err != nil {
 		t.Error(err)
 	}
 	if changes := Diff(up, p); len(changes) != 6 || changes[4].String() != "~ clocks/first/within: 1小时 → 30分钟" {
@@ -114,7 +116,8 @@ func TestAPlanBelowAnother(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := p.Against(up); want == "" && err != nil || want != "" && (err == nil || !strings.Contains(err.Error(), want)) {
+		if err := p.CheckAgainst(up); want == "" && err != nil ||
+			want != "" && (err == nil || !strings.Contains(err.Error(), want)) {
 			t.Errorf("%s: %v", mistake, err)
 		}
 	}
@@ -123,7 +126,7 @@ func TestAPlanBelowAnother(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := p.Against(up); err == nil || !strings.Contains(err.Error(), "is fixed by above") {
+	if err := p.CheckAgainst(up); err == nil || !strings.Contains(err.Error(), "is fixed by above") {
 		t.Errorf("levels of its own are taken: %v", err)
 	}
 }
@@ -145,7 +148,7 @@ func TestDaysAreCountedAsTheTextSays(t *testing.T) {
 			t.Fatalf("%s is no span", span)
 		}
 		d := c.After(at, s)
-		if got := d.At.Format("2006-01-02 15:04"); got != want || d.Dated != strings.HasSuffix(want, "00:00") {
+		if got := d.At.Format("2006-01-02 15:04"); got != want || d.WholeDay != strings.HasSuffix(want, "00:00") {
 			t.Errorf("%s and %s is %s, expected %s", start, span, got, want)
 		}
 	}
@@ -156,7 +159,7 @@ func TestDaysAreCountedAsTheTextSays(t *testing.T) {
 	f("2026-01-31 10:00", "1个月", "2026-02-28 00:00")
 	f("2028-02-29 10:00", "1年", "2029-02-28 00:00")
 	f("2026-12-20 10:00", "30天", "2027-01-19 00:00")
-	if c.Settled(time.Date(2027, 1, 4, 0, 0, 0, 0, zone)) {
+	if c.Covers(time.Date(2027, 1, 4, 0, 0, 0, 0, zone)) {
 		t.Error("the holidays of 2027 are said to be known")
 	}
 }
@@ -166,9 +169,10 @@ func TestABrokenCalendarSaysWhere(t *testing.T) {
 		"2026-02-30,Mon,off,x":                             "c.csv:1:1",
 		"date,weekday,day,occasion\n2026-05-09,Fri,work,x": "c.csv:2: 2026-05-09 is a Sat",
 		"2026-05-09,Sat,maybe,x":                           "off or work",
-		"2026-05-09":                                       "no day of the calendar",
+		"2026-05-09":                                       "not a valid calendar line",
 	} {
-		if _, err := ReadCalendar("c.csv", strings.NewReader(text)); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := ReadCalendar("c.csv",
+			strings.NewReader(text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v", text, err)
 		}
 	}

@@ -10,35 +10,35 @@ import (
 	"time"
 )
 
-// language is the newest way of writing a plan that this program reads.
-const language = 1
+// languageVersion is the newest version of the plan language that this program reads.
+const languageVersion = 1
 
-// Resolver finds the plan that another is based on.
+// Resolver looks up a base plan by its id.
 type Resolver func(id string) (*Plan, error)
 
-// reader turns a document into a plan, and gathers everything that is wrong with it.
+// reader converts a document into a plan, and collects all its problems.
 type reader struct {
 	plan     *Plan
 	problems Problems
 }
 
-// Read reads a plan and checks it whole. The error is Problems, each with its place.
-func Read(file string, text []byte, based Resolver) (*Plan, error) {
+// Read parses and validates a plan. The error is of type Problems, which gives the position of each problem.
+func Read(file string, text []byte, resolve Resolver) (*Plan, error) {
 	root, err := parse(file, text)
 	if err != nil {
 		return nil, err
 	}
 	r := &reader{plan: &Plan{Document: text, root: root, words: map[string]map[string]string{}}}
-	if err := r.inherit(based); err != nil {
+	if err := r.inherit(resolve); err != nil {
 		return nil, err
 	}
-	r.object(r.plan.root, "the plan", r.chapters())
-	r.wants(r.plan.root, "the plan", "id", "plan", "roles", "events", "levels", "clocks")
+	r.readMap(r.plan.root, "the plan", r.chapters())
+	r.requireKeys(r.plan.root, "the plan", "id", "plan", "roles", "events", "levels", "clocks")
 	if len(r.problems) == 0 {
 		r.check()
 	}
 	if len(r.problems) > 0 {
-		return nil, inOrder(r.problems)
+		return nil, sortProblems(r.problems)
 	}
 	return r.plan, nil
 }
@@ -49,15 +49,17 @@ type handler struct {
 	read func(*node)
 }
 
-// chapters are read in this order, wherever they stand: rules use the words that the first ones define.
+// chapters returns the handlers of the top-level keys. They run in this order, regardless of the order in the file,
+// because rules use the terms that the first chapters define.
 func (r *reader) chapters() []handler {
 	p := r.plan
 	ignore := func(*node) {}
 	return []handler{
 		{"id", func(n *node) { p.ID = r.text(n) }},
 		{"language", func(n *node) {
-			if v := r.number(n); v > language {
-				r.wrong(n, "the plan is written in language %d; this program reads up to %d: upgrade it first", v, language)
+			if v := r.number(n); v > languageVersion {
+				r.addProblem(n, "the plan is written in language %d; this program reads up to %d: upgrade it first", v,
+					languageVersion)
 			}
 		}},
 		{"plan", func(n *node) { p.Name = r.word("plan", n) }},
@@ -74,7 +76,9 @@ func (r *reader) chapters() []handler {
 		{"events", r.events},
 		{"words", r.vocabulary},
 		{"at_once", func(n *node) {
-			r.object(n, "at_once", []handler{{"alarm_after", func(n *node) { p.Alarm = r.span(n) }}, {"product", ignore}})
+			r.readMap(n, "at_once", []handler{
+				{"alarm_after", func(n *node) { p.Alarm = r.span(n) }}, {"product", ignore},
+			})
 		}},
 		{"sign_within", func(n *node) { p.SignWithin = r.span(n) }},
 		{"facts", r.facts},
@@ -83,7 +87,7 @@ func (r *reader) chapters() []handler {
 		{"forms", r.forms},
 		{"clocks", func(n *node) { p.Clocks = append(p.Clocks, r.clocks(n)...) }},
 		{"procedures", r.procedures},
-		{"linkage", r.linkage},
+		{"linkage", r.responseRules},
 		{"gates", r.gates},
 		{"flow", r.flow},
 		{"chains", r.chains},
@@ -99,22 +103,22 @@ func (r *reader) chapters() []handler {
 	}
 }
 
-func (r *reader) wrong(n *node, format string, args ...any) {
+func (r *reader) addProblem(n *node, format string, args ...any) {
 	r.problems = append(r.problems, n.problem(format, args...))
 }
 
-// object reads the members of a map, each by its handler.
-func (r *reader) object(n *node, what string, known []handler) {
-	if n == nil || n.plain && n.text == "" {
+// readMap reads the members of a map, each by its handler in known. what names the map in error messages.
+func (r *reader) readMap(n *node, what string, known []handler) {
+	if n == nil || n.isScalar && n.text == "" {
 		return
 	}
 	if !n.isMap {
-		r.wrong(n, "%s wants members: %s", what, keysOf(known))
+		r.addProblem(n, "%s wants members: %s", what, keysOf(known))
 		return
 	}
 	for _, m := range n.keys {
 		if !slices.ContainsFunc(known, func(h handler) bool { return h.key == m.key.text }) {
-			r.wrong(m.key, "%s knows no %q; it has %s", what, m.key.text, keysOf(known))
+			r.addProblem(m.key, "%s knows no %q; it has %s", what, m.key.text, keysOf(known))
 		}
 	}
 	for _, h := range known {
@@ -124,11 +128,11 @@ func (r *reader) object(n *node, what string, known []handler) {
 	}
 }
 
-// wants names the members that a rule cannot do without.
-func (r *reader) wants(rule *node, what string, keys ...string) {
+// requireKeys adds a problem for each of the keys that rule lacks.
+func (r *reader) requireKeys(rule *node, what string, keys ...string) {
 	for _, key := range keys {
 		if rule.get(key) == nil {
-			r.wrong(rule, "%s wants %s", what, key)
+			r.addProblem(rule, "%s wants %s", what, key)
 		}
 	}
 }
@@ -142,8 +146,8 @@ func keysOf(known []handler) string {
 }
 
 func (r *reader) text(n *node) string {
-	if !n.plain {
-		r.wrong(n, "a text is wanted here")
+	if !n.isScalar {
+		r.addProblem(n, "a text is wanted here")
 	}
 	return n.text
 }
@@ -159,14 +163,14 @@ func (r *reader) texts(n *node) []string {
 func (r *reader) number(n *node) int {
 	v, err := strconv.Atoi(r.text(n))
 	if err != nil {
-		r.wrong(n, "%q is no whole number", n.text)
+		r.addProblem(n, "%q is no whole number", n.text)
 	}
 	return v
 }
 
-func (r *reader) yes(n *node) bool {
+func (r *reader) boolean(n *node) bool {
 	if n.text != "true" && n.text != "false" {
-		r.wrong(n, "write true or false")
+		r.addProblem(n, "write true or false")
 	}
 	return n.text == "true"
 }
@@ -174,33 +178,35 @@ func (r *reader) yes(n *node) bool {
 func (r *reader) zone(n *node) {
 	at, err := time.Parse("-07:00", r.text(n))
 	_, offset := at.Zone()
-	if err != nil || max(offset, -offset) >= 24*60*60 { // no time could be written with it
-		r.wrong(n, "%q is no fixed difference; write \"+08:00\". Names of zones are not taken: their rules differ between machines", n.text)
+	if err != nil || max(offset, -offset) >= 24*60*60 { // times with such an offset cannot be serialized
+		r.addProblem(n,
+			"%q is no fixed difference; write \"+08:00\". Names of zones are not taken: their rules differ between machines",
+			n.text)
 		return
 	}
 	r.plan.Zone = time.FixedZone(n.text, offset)
 }
 
-// word reads "中文 | English", or 中文 where the word was defined above.
+// word reads a definition, "中文 | English", or just 中文 if the term is already defined.
 func (r *reader) word(chapter string, n *node) Word {
 	zh, en, defines := strings.Cut(r.text(n), "|")
 	w := Word{strings.TrimSpace(zh), strings.TrimSpace(en)}
 	known := r.plan.words[chapter]
 	switch {
-	case !n.plain:
+	case !n.isScalar:
 		return w
 	case w.ZH == "" || defines && w.EN == "":
-		r.wrong(n, "a word and its English name are wanted: 核实 | verified")
+		r.addProblem(n, "a word and its English name are wanted: 核实 | verified")
 	case !defines && known[w.ZH] != "":
 		w.EN = known[w.ZH]
 	case !defines && isASCII(w.ZH):
 		w.EN = w.ZH
 	case !defines:
-		r.wrong(n, "%s has no English name yet; write \"%s | …\" where it stands first", w.ZH, w.ZH)
+		r.addProblem(n, "%s has no English name yet; write \"%s | …\" where it stands first", w.ZH, w.ZH)
 	default:
 		for zh, en := range known {
-			if en == w.EN && zh != w.ZH && slices.Contains(unique, chapter) {
-				r.wrong(n, "%q already stands for %s", en, zh)
+			if en == w.EN && zh != w.ZH && slices.Contains(uniqueNameChapters, chapter) {
+				r.addProblem(n, "%q already stands for %s", en, zh)
 			}
 		}
 	}
@@ -212,7 +218,7 @@ func (r *reader) word(chapter string, n *node) Word {
 	return w
 }
 
-// Chapters of words that others look up.
+// Chapters (namespaces) of terms that other code looks up.
 const (
 	chapterRole  = "role"
 	chapterEvent = "event"
@@ -223,11 +229,14 @@ const (
 	chapterMode  = "mode"
 	chapterDue   = "due"
 	chapterClock = "clock"
-	chapterAlias = "alias" // a second English name of a word of any chapter
+	chapterAlias = "alias" // a second English name for a term of any chapter
 )
 
-// unique are the chapters in which one English name stands for one Chinese word: events and offices are stored by it.
-var unique = []string{chapterRole, chapterEvent, chapterFact, chapterClass, chapterForm, chapterMode, chapterClock, chapterAlias}
+// uniqueNameChapters are the chapters in which an English name may belong to only one Chinese term, because events and
+// roles are stored by that name.
+var uniqueNameChapters = []string{
+	chapterRole, chapterEvent, chapterFact, chapterClass, chapterForm, chapterMode, chapterClock, chapterAlias,
+}
 
 func isASCII(s string) bool {
 	return !strings.ContainsFunc(s, func(r rune) bool { return r > 126 })
@@ -244,7 +253,8 @@ func (r *reader) words(chapter string, n *node) []Word {
 func (r *reader) roles(n *node) {
 	for _, m := range n.keys {
 		if !slices.Contains([]string{"here", "up1", "up2", "up3", tierUnits, "outside"}, m.key.text) {
-			r.wrong(m.key, "%q is no place of a role; there are here, up1, up2, up3, units and outside", m.key.text)
+			r.addProblem(m.key, "%q is no place of a role; there are here, up1, up2, up3, units and outside",
+				m.key.text)
 		}
 		for _, w := range r.words(chapterRole, m.value) {
 			r.plan.Roles = append(r.plan.Roles, Role{w, m.key.text})
@@ -252,15 +262,15 @@ func (r *reader) roles(n *node) {
 	}
 }
 
-// role reads offices that the plan has.
-func (r *reader) role(n *node) []string {
+// roleList reads a list of roles that the plan defines, and returns their English names.
+func (r *reader) roleList(n *node) []string {
 	var all []string
 	for _, i := range n.items() {
-		name, ok := r.plan.Role(r.text(i))
+		role, ok := r.plan.Role(r.text(i))
 		if !ok {
-			r.wrong(i, "%s is no role of this plan; name it under roles", i.text)
+			r.addProblem(i, "%s is no role of this plan; name it under roles", i.text)
 		}
-		all = append(all, name.EN)
+		all = append(all, role.EN)
 	}
 	return all
 }
@@ -272,6 +282,7 @@ func (r *reader) events(n *node) {
 	}
 }
 
+// vocabulary reads the words chapter, which defines further terms by namespace.
 func (r *reader) vocabulary(n *node) {
 	for _, m := range n.keys {
 		r.words(m.key.text, m.value)
@@ -285,10 +296,11 @@ func (r *reader) span(n *node) Span {
 	if en := r.plan.words[chapterDue][n.text]; en != "" {
 		return Span{Word: en}
 	}
-	r.wrong(n, "%q is no span; write 20分钟, 72小时, 30天, 7个工作日, 1个月, 1年, or one of the words under words.due", n.text)
+	r.addProblem(n, "%q is no span; write 20分钟, 72小时, 30天, 7个工作日, 1个月, 1年, or one of the words under words.due", n.text)
 	return Span{}
 }
 
+// source records the position of rule in s, and returns the handlers for the keys that give the rule's basis.
 func (r *reader) source(rule *node, s *Source) []handler {
 	s.at = rule
 	return []handler{
@@ -298,17 +310,17 @@ func (r *reader) source(rule *node, s *Source) []handler {
 	}
 }
 
-// inherit puts the chapters of another plan under those of this one.
-func (r *reader) inherit(based Resolver) error {
+// inherit merges the chapters that the plan takes from its base plan into its own.
+func (r *reader) inherit(resolve Resolver) error {
 	root := r.plan.root
 	from := root.get("based_on")
 	if from == nil {
 		return nil
 	}
-	if based == nil {
+	if resolve == nil {
 		return Problems{from.problem("the plan is based on %s, which is not at hand", from.text)}
 	}
-	base, err := based(from.text)
+	base, err := resolve(from.text)
 	if err != nil {
 		return Problems{from.problem("the plan is based on %s: %v", from.text, err)}
 	}
@@ -316,19 +328,22 @@ func (r *reader) inherit(based Resolver) error {
 	for chapter, words := range base.words {
 		r.plan.words[chapter] = maps.Clone(words)
 	}
-	take, drop := r.texts(root.get("take").orNone()), r.texts(root.get("drop").orNone())
+	take := r.texts(root.get("take").orEmpty())
+	drop := r.texts(root.get("drop").orEmpty())
 	merged := &node{file: root.file, line: root.line, column: root.column, isMap: true, keys: slices.Clone(root.keys)}
 	var errs []error
 	for _, m := range base.root.keys {
-		if !slices.Contains(take, m.key.text) && (!slices.Contains(take, "all") || slices.Contains(ownChapters, m.key.text)) {
+		// A chapter is inherited if take names it, or if take says "all" and the chapter is inheritable.
+		if !slices.Contains(take, m.key.text) &&
+			(!slices.Contains(take, "all") || slices.Contains(nonInheritedChapters, m.key.text)) {
 			continue
 		}
-		above := without(m.value, drop)
+		inherited := withoutRules(m.value, drop)
 		if own := root.get(m.key.text); own != nil {
 			i := slices.IndexFunc(merged.keys, func(o member) bool { return o.key.text == m.key.text })
-			merged.keys[i].value = join(above, own, m.key.text)
+			merged.keys[i].value = mergeNodes(inherited, own, m.key.text)
 		} else {
-			merged.keys = append(merged.keys, member{m.key, above})
+			merged.keys = append(merged.keys, member{m.key, inherited})
 		}
 	}
 	for _, name := range take {
@@ -340,17 +355,17 @@ func (r *reader) inherit(based Resolver) error {
 	return errors.Join(errs...)
 }
 
-// ownChapters are never taken from another plan.
-var ownChapters = []string{"id", "language", "plan", "version", "based_on", "take", "drop", "fixed", "tighten"}
+// nonInheritedChapters are left out when a plan takes "all" chapters of its base plan.
+var nonInheritedChapters = []string{"id", "language", "plan", "version", "based_on", "take", "drop", "fixed", "tighten"}
 
-func (n *node) orNone() *node {
+func (n *node) orEmpty() *node {
 	if n == nil {
-		return &node{plain: true}
+		return &node{isScalar: true}
 	}
 	return n
 }
 
-// String is where a node stands.
+// String returns the node's position as file:line:column.
 func (n *node) String() string { return fmt.Sprintf("%s:%d:%d", n.file, n.line, n.column) }
 
 func (p Problem) Error() string { return p.String() }

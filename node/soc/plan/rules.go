@@ -6,10 +6,12 @@ import (
 	"strings"
 )
 
-// eventKeys are what an event may say of itself besides the facts of the plan.
-var eventKeys = []string{"by", "to", "via", "subject", "level", "result", "outcome", "change", "step", "form", "colour", "reason"}
+// eventKeys are the attributes that an event may have besides the plan's facts.
+var eventKeys = []string{
+	"by", "to", "via", "subject", "level", "result", "outcome", "change", "step", "form", "colour", "reason",
+}
 
-// patterns reads events: 核实, [核实, 重新定级], {报告: {to: 市网安办}}.
+// patterns reads event patterns, such as 核实, [核实, 重新定级] or {报告: {to: 市网安办}}.
 func (r *reader) patterns(n *node) []Pattern {
 	var all []Pattern
 	for _, i := range n.items() {
@@ -28,17 +30,17 @@ func (r *reader) event(n *node) string {
 	name := r.text(n)
 	i := slices.IndexFunc(r.plan.Events, func(w Word) bool { return w.ZH == name || w.EN == name })
 	if i < 0 {
-		r.wrong(n, "%s is nothing that can happen in this plan; name it under events", name)
+		r.addProblem(n, "%s is nothing that can happen in this plan; name it under events", name)
 		return name
 	}
 	return r.plan.Events[i].EN
 }
 
-// conds reads what must hold: {影响对象: [关键信息基础设施], 重要系统家数: ">=2"}.
+// conds reads conditions, such as {影响对象: [关键信息基础设施], 重要系统家数: ">=2"}.
 func (r *reader) conds(n *node) []Cond {
 	var all []Cond
 	if !n.isMap {
-		r.wrong(n, "conditions are wanted here: {影响对象: 其他}")
+		r.addProblem(n, "conditions are wanted here: {影响对象: 其他}")
 	}
 	for _, m := range n.keys {
 		c := Cond{Key: m.key.text}
@@ -46,22 +48,23 @@ func (r *reader) conds(n *node) []Cond {
 			c.Key = f.EN
 			r.factValues(&c, f, m.value)
 		} else {
-			r.knownValues(&c, m)
+			r.builtinKeyValues(&c, m)
 		}
 		all = append(all, c)
 	}
 	return all
 }
 
+// factValues reads into c the values that a condition accepts for the fact f.
 func (r *reader) factValues(c *Cond, f Fact, n *node) {
 	for _, i := range n.items() {
 		text := r.text(i)
 		switch {
 		case f.Kind == FactNumber:
-			least, ok := strings.CutPrefix(text, ">=")
-			v, err := strconv.Atoi(strings.TrimSpace(least))
+			bound, ok := strings.CutPrefix(text, ">=")
+			v, err := strconv.Atoi(strings.TrimSpace(bound))
 			if err != nil {
-				r.wrong(i, "%s is a number; write \">=2\" or 2", f.ZH)
+				r.addProblem(i, "%s is a number; write \">=2\" or 2", f.ZH)
 			}
 			if ok {
 				c.Least = v
@@ -69,12 +72,12 @@ func (r *reader) factValues(c *Cond, f Fact, n *node) {
 				c.In = append(c.In, text)
 			}
 		case f.Kind == FactBool:
-			r.yes(i)
+			r.boolean(i)
 			c.In = append(c.In, text)
 		default:
 			j := slices.IndexFunc(f.Values, func(w Word) bool { return w.ZH == text || w.EN == text })
 			if j < 0 {
-				r.wrong(i, "%s is no answer to %s; there are %s", text, f.ZH, joinWords(f.Values))
+				r.addProblem(i, "%s is no answer to %s; there are %s", text, f.ZH, joinWords(f.Values))
 				continue
 			}
 			c.In = append(c.In, f.Values[j].EN)
@@ -82,16 +85,17 @@ func (r *reader) factValues(c *Cond, f Fact, n *node) {
 	}
 }
 
-func (r *reader) knownValues(c *Cond, m member) {
+// builtinKeyValues reads into c the values that a condition accepts for a key that is not a fact.
+func (r *reader) builtinKeyValues(c *Cond, m member) {
 	values := m.value.items()
 	switch c.Key {
 	case "by", "to":
-		c.In = r.role(m.value)
+		c.In = r.roleList(m.value)
 	case "class":
 		for _, i := range values {
 			class, ok := r.plan.Class(r.text(i))
 			if !ok {
-				r.wrong(i, "%s is no class of incidents; they stand under classes", i.text)
+				r.addProblem(i, "%s is no class of incidents; they stand under classes", i.text)
 			}
 			c.In = append(c.In, class.EN)
 		}
@@ -103,7 +107,7 @@ func (r *reader) knownValues(c *Cond, m member) {
 		for _, i := range values {
 			change, ok := map[string]string{"升": Up, "降": Down}[r.text(i)]
 			if !ok {
-				r.wrong(i, "a level changes by 升 or 降")
+				r.addProblem(i, "a level changes by 升 or 降")
 			}
 			c.In = append(c.In, change)
 		}
@@ -111,21 +115,21 @@ func (r *reader) knownValues(c *Cond, m member) {
 		c.In = r.texts(m.value)
 	default:
 		if !slices.Contains(eventKeys, c.Key) {
-			r.wrong(m.key, "%s is no question of this plan (facts), and events do not say it", c.Key)
+			r.addProblem(m.key, "%s is no question of this plan (facts), and events do not say it", c.Key)
 			return
 		}
 		for _, i := range values {
 			text := r.text(i)
 			en := r.plan.words[c.Key][text]
 			if en == "" {
-				r.wrong(i, "%s is no %s of this plan; name it under words", text, c.Key)
+				r.addProblem(i, "%s is no %s of this plan; name it under words", text, c.Key)
 			}
 			c.In = append(c.In, en)
 		}
 	}
 }
 
-// Changes of a level.
+// Directions in which a level changes.
 const (
 	Up   = "up"
 	Down = "down"
@@ -143,30 +147,33 @@ func (r *reader) facts(n *node) {
 	for _, m := range n.keys {
 		f := Fact{Word: r.word(chapterFact, m.key), Kind: FactChoice}
 		switch {
-		case m.value.plain && m.value.text == "是否":
+		// 是否 declares a yes-or-no fact, 数 a number, and a list gives the choices.
+		case m.value.isScalar && m.value.text == "是否":
 			f.Kind = FactBool
-		case m.value.plain && m.value.text == "数":
+		case m.value.isScalar && m.value.text == "数":
 			f.Kind = FactNumber
 		case m.value.isList:
 			f.Values = r.words(chapterValue, m.value)
 		default:
-			r.wrong(m.value, "%s wants its answers: a list, 是否 or 数", f.ZH)
+			r.addProblem(m.value, "%s wants its answers: a list, 是否 or 数", f.ZH)
 		}
 		r.plan.Facts = append(r.plan.Facts, f)
 	}
 }
 
+// classes reads the incident classes. Each entry holds either its letter codes, such as "MI CV", or a map of subclasses
+// with theirs.
 func (r *reader) classes(n *node) {
 	class := func(w, group Word, codes *node) {
 		code, sub, _ := strings.Cut(r.text(codes), " ")
 		if code == "" {
-			r.wrong(codes, "%s wants its letters in LD/T 04-2022, such as MI CV", w.ZH)
+			r.addProblem(codes, "%s wants its letters in LD/T 04-2022, such as MI CV", w.ZH)
 		}
 		r.plan.Classes = append(r.plan.Classes, Class{w, group, code, sub})
 	}
 	for _, m := range n.keys {
 		group := r.word(chapterClass, m.key)
-		if m.value.plain {
+		if m.value.isScalar {
 			class(group, group, m.value)
 			continue
 		}
@@ -178,7 +185,7 @@ func (r *reader) classes(n *node) {
 
 func (r *reader) levels(n *node) {
 	l := &r.plan.Levels
-	r.object(n, "levels", []handler{
+	r.readMap(n, "levels", []handler{
 		{"names", func(n *node) {
 			for _, m := range n.keys {
 				l.Names = append(l.Names, LevelName{m.key.text, r.word("level", m.value)})
@@ -189,14 +196,14 @@ func (r *reader) levels(n *node) {
 		{"tables", func(n *node) { l.Tables = r.tables(n, r.level) }},
 	})
 	if len(l.Names) == 0 {
-		r.wrong(n, "name the levels, the gravest first: names: {I: 特别重大 | especially major, …}")
+		r.addProblem(n, "name the levels, the gravest first: names: {I: 特别重大 | especially major, …}")
 	}
 }
 
 func (r *reader) level(n *node) Level {
 	l, ok := r.plan.Level(r.text(n))
 	if !ok {
-		r.wrong(n, "%s is no level of this plan", n.text)
+		r.addProblem(n, "%s is no level of this plan", n.text)
 	}
 	return l
 }
@@ -215,13 +222,13 @@ func (r *reader) tables(n *node, level func(*node) Level) []Table {
 		var table Table
 		for _, row := range t.get("rows").items() {
 			var out Row
-			r.object(row, "a row", append(r.source(row, &out.Source), []handler{
+			r.readMap(row, "a row", append(r.source(row, &out.Source), []handler{
 				{"level", func(n *node) { out.Level = level(n) }},
 				{"if", func(n *node) { out.If = r.conds(n) }},
-				{"else", func(n *node) { out.Else = r.yes(n) }},
+				{"else", func(n *node) { out.Else = r.boolean(n) }},
 			}...))
 			if out.Level == 0 || out.If == nil && !out.Else {
-				r.wrong(row, "a row wants a level, and when it holds: if, or else: true")
+				r.addProblem(row, "a row wants a level, and when it holds: if, or else: true")
 			}
 			table = append(table, out)
 		}
@@ -230,43 +237,47 @@ func (r *reader) tables(n *node, level func(*node) Level) []Table {
 	return all
 }
 
+// clocks reads a list of deadline rules.
 func (r *reader) clocks(n *node) []Clock {
 	var all []Clock
-	for _, rule := range spread(n) {
+	for _, rule := range expandRows(n) {
 		var c Clock
-		r.object(rule, "a clock", append(r.source(rule, &c.Source), []handler{
+		r.readMap(rule, "a clock", append(r.source(rule, &c.Source), []handler{
 			{"id", func(n *node) { c.ID = r.text(n) }},
 			{"what", func(n *node) { c.What = r.word(chapterClock, n) }},
 			{"after", func(n *node) { c.After = r.patterns(n) }},
 			{"done", func(n *node) { c.Done = r.patterns(n) }},
 			{"until", func(n *node) { c.Until = r.patterns(n) }},
-			{"from", func(n *node) { c.From = r.role(n) }},
-			{"to", func(n *node) { c.To = r.role(n) }},
-			{"to_any", func(n *node) { c.To, c.Any = r.role(n), true }},
+			{"from", func(n *node) { c.From = r.roleList(n) }},
+			{"to", func(n *node) { c.To = r.roleList(n) }},
+			{"to_any", func(n *node) {
+				c.To = r.roleList(n)
+				c.Any = true
+			}},
 			{"via", func(n *node) { c.Via = r.word("via", n).EN }},
 			{"within", func(n *node) { c.Within = r.span(n) }},
 			{"levels", func(n *node) { c.Levels = r.levelList(n) }},
 			{"if", func(n *node) { c.If = r.conds(n) }},
-			{"may", func(n *node) { c.May = r.yes(n) }},
+			{"may", func(n *node) { c.May = r.boolean(n) }},
 			{"remind", func(n *node) { c.Remind = r.span(n) }},
 			{"again", func(n *node) { c.Again = r.span(n) }},
-			{"tell", func(n *node) { c.Tell = r.role(n) }},
+			{"tell", func(n *node) { c.Tell = r.roleList(n) }},
 			{"set_by", func(n *node) { c.SetBy = r.patterns(n) }},
 			{"extend", func(n *node) {
 				c.Extend = &Extend{}
-				r.object(n, "extend", []handler{
-					{"reason", func(n *node) { c.Extend.Reason = r.yes(n) }},
-					{"by", func(n *node) { c.Extend.By = r.role(n) }},
+				r.readMap(n, "extend", []handler{
+					{"reason", func(n *node) { c.Extend.Reason = r.boolean(n) }},
+					{"by", func(n *node) { c.Extend.By = r.roleList(n) }},
 				})
 			}},
 			{"pause", func(n *node) {
-				r.object(n, "pause", []handler{
+				r.readMap(n, "pause", []handler{
 					{"from", func(n *node) { c.PauseFrom = r.patterns(n) }},
 					{"until", func(n *node) { c.PauseTo = r.patterns(n) }},
 				})
 			}},
 		}...))
-		r.wants(rule, "a clock", "id", "what", "after", "within")
+		r.requireKeys(rule, "a clock", "id", "what", "after", "within")
 		all = append(all, c)
 	}
 	return all

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Unit in which a span is counted.
+// Unit is the unit of a Span.
 type Unit string
 
 // Units.
@@ -20,14 +20,14 @@ const (
 	Years    Unit = "years"
 )
 
-// Span is how long something may take: a number, or a word where none is printed. The zero Span is none.
+// Span is a time limit: a number of units, or a term if the plan gives no number. The zero Span means no limit is set.
 type Span struct {
 	N    int
 	Unit Unit
 	Word string // at once, promptly …
 }
 
-// IsZero tells that there is none.
+// IsZero reports whether the span is unset.
 func (s Span) IsZero() bool { return s == Span{} }
 
 func (s Span) String() string {
@@ -37,31 +37,40 @@ func (s Span) String() string {
 	return fmt.Sprintf("%d %s", s.N, s.Unit)
 }
 
-// Dated tells that the span ends with a day, not at an hour.
+// Dated reports whether the span ends at the end of a day rather than at an exact time.
 func (s Span) Dated() bool {
 	return s.Unit == Days || s.Unit == Workdays || s.Unit == Months || s.Unit == Years
 }
 
-// yearsMax keeps due dates within the years that JSON can hold.
-const yearsMax = 999
+// maxYears keeps due dates within the years that JSON can hold.
+const maxYears = 999
 
-var spanForm = regexp.MustCompile(`^(\d{1,4}) ?(分钟|小时|天|日|个工作日|工作日|个月|月|年)$`)
+var spanPattern = regexp.MustCompile(`^(\d{1,4}) ?(分钟|小时|天|日|个工作日|工作日|个月|月|年)$`)
 
-// readSpan reads 20分钟, 7个工作日, 1年; everything else is a word.
+// readSpan parses a numeric span, such as 20分钟, 7个工作日 or 1年. It returns false for any other text.
 func readSpan(text string) (Span, bool) {
-	m := spanForm.FindStringSubmatch(text)
+	m := spanPattern.FindStringSubmatch(text)
 	if m == nil {
 		return Span{}, false
 	}
 	n, err := strconv.Atoi(m[1])
 	units := map[string]Unit{
-		"分钟": Minutes, "小时": Hours, "天": Days, "日": Days, "个工作日": Workdays, "工作日": Workdays, "个月": Months, "月": Months, "年": Years,
+		"分钟":   Minutes,
+		"小时":   Hours,
+		"天":    Days,
+		"日":    Days,
+		"个工作日": Workdays,
+		"工作日":  Workdays,
+		"个月":   Months,
+		"月":    Months,
+		"年":    Years,
 	}
-	return Span{N: n, Unit: units[m[2]]}, err == nil && (units[m[2]] != Years || n <= yearsMax)
+	return Span{N: n, Unit: units[m[2]]}, err == nil && (units[m[2]] != Years || n <= maxYears)
 }
 
-// shorterThan compares two spans of a plan: a number is shorter than a word, and working days are at least as long as days.
-func (s Span) longerThan(o Span) bool {
+// longerThan reports whether s is longer than o. AtOnce is the shortest span, and any other term is longer than every
+// number. Five working days count as seven days.
+func (s Span) longerThan(span Span) bool {
 	length := func(s Span) time.Duration {
 		day := 24 * time.Hour
 		switch s.Unit {
@@ -83,8 +92,8 @@ func (s Span) longerThan(o Span) bool {
 		}
 		return 1 << 62
 	}
-	return length(s) > length(o)
+	return length(s) > length(span)
 }
 
-// AtOnce is the name of 立即, where no number is printed.
+// AtOnce is the stored name of 立即, a time limit without a number.
 const AtOnce = "at once"

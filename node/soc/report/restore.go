@@ -6,45 +6,48 @@ import (
 	"strings"
 )
 
-// A restored site may have issued a report after its backup, and receivers keep the first that came under an ID. So a report about a period that began
-// before the restore gets a mark of that restore in its ID when it is submitted.
+// restoreMark is added to a report's ID on submission if its period began before the site was restored. A restored site
+// may have issued a report after its backup was made, and receivers keep the first report that arrives under an ID.
 const restoreMark = "-r"
 
-// submitID is the ID under which a draft is submitted.
-func (d *Service) submitID(c *course) (string, error) {
-	if d.Restored == nil {
-		return c.ID, nil
+// submitID returns the ID under which a draft is submitted.
+func (svc *Service) submitID(w *workflow) (string, error) {
+	if svc.Restored == nil {
+		return w.ID, nil
 	}
-	at, err := d.Restored()
-	if err != nil || !c.Period.From.Before(at) {
-		return c.ID, err
+	at, err := svc.Restored()
+	if err != nil || !w.Period.From.Before(at) {
+		return w.ID, err
 	}
-	plain, _, _ := strings.Cut(c.ID, restoreMark)
+	plain, _, _ := strings.Cut(w.ID, restoreMark)
 	return plain + restoreMark + strconv.FormatInt(at.UnixMilli(), 36), nil
 }
 
 // submitAs submits a draft under another ID, and discards it under its own.
-func (d *Service) submitAs(ctx context.Context, who Caller, r *report, id string, step Step, q Request) (View, error) {
+func (svc *Service) submitAs(
+	ctx context.Context, who Caller, r *report, id string, step Step, req Request,
+) (View, error) {
 	draft := *r
-	r.Course.ID, r.revision = id, 0
-	if err := d.take(ctx, r, step, q); err != nil {
+	r.Workflow.ID = id
+	r.revision = 0
+	if err := svc.applyStep(ctx, r, step, req); err != nil {
 		return View{}, err
 	}
-	if err := d.keep(ctx, Submit, r, nil); err != nil {
+	if err := svc.commit(ctx, Submit, r, nil); err != nil {
 		return View{}, err
 	}
-	if err := d.keep(ctx, Discard, &draft, draft.Matter); err != nil {
+	if err := svc.commit(ctx, Discard, &draft, draft.Content); err != nil {
 		return View{}, err
 	}
-	return d.View(who, id)
+	return svc.View(who, id)
 }
 
 // markedID returns the ID under which a report was submitted after a restore, or else the plain one.
-func (d *Service) markedID(plain string) (string, error) {
-	all, err := d.courses()
-	for _, c := range all {
-		if strings.HasPrefix(c.ID, plain+restoreMark) {
-			return c.ID, nil
+func (svc *Service) markedID(plain string) (string, error) {
+	all, err := svc.listOwn()
+	for _, w := range all {
+		if strings.HasPrefix(w.ID, plain+restoreMark) {
+			return w.ID, nil
 		}
 	}
 	return plain, err

@@ -15,120 +15,163 @@ import (
 	"fengsui/node/soc/stats"
 )
 
-// section is one of every report, after T/DSAG 003-2025 §7.3.4.
+// section defines one section of every report, following T/DSAG 003-2025 §7.3.4.
 type section struct {
 	id, zh, en string
-	suggest    func(*stats.Figures) string           // nil: only a person can say it
-	tables     func(*stats.Figures) []printdoc.Table // nil: it has none
+	suggest    func(*stats.Summary) string           // nil: a person must write the text
+	tables     func(*stats.Summary) []printdoc.Table // nil: the section has no tables
 }
 
 func sections() []section {
 	return []section{
 		{"overview", "总体情况", "Overview", suggestOverview, nil},
-		{"regions", "分地区情况", "By region", suggestRegions, func(f *stats.Figures) []printdoc.Table {
-			return []printdoc.Table{countsTable("地区", f.Regions, f.Total)}
+		{"regions", "分地区情况", "By region", suggestRegions, func(summary *stats.Summary) []printdoc.Table {
+			return []printdoc.Table{countsTable("地区", summary.Regions, summary.Total)}
 		}},
-		{"units", "分单位情况", "By unit", suggestUnits, func(f *stats.Figures) []printdoc.Table {
-			return []printdoc.Table{countsTable("单位", f.Units, f.Total)}
+		{"units", "分单位情况", "By unit", suggestUnits, func(summary *stats.Summary) []printdoc.Table {
+			return []printdoc.Table{countsTable("单位", summary.Units, summary.Total)}
 		}},
-		{"incidents", "安全事件", "Incidents", suggestIncidents, func(f *stats.Figures) []printdoc.Table { return []printdoc.Table{incidentTable(f)} }},
+		{
+			"incidents",
+			"安全事件",
+			"Incidents",
+			suggestIncidents,
+			func(summary *stats.Summary) []printdoc.Table { return []printdoc.Table{incidentTable(summary)} },
+		},
 		{"risks", "风险与短板", "Risks and weak points", suggestRisks, riskTables},
-		{"fixes", "整改跟踪", "Rectification", suggestFixes, func(f *stats.Figures) []printdoc.Table { return []printdoc.Table{pendingTable(f)} }},
+		{
+			"fixes",
+			"整改跟踪",
+			"Rectification",
+			suggestFixes,
+			func(summary *stats.Summary) []printdoc.Table { return []printdoc.Table{pendingTable(summary)} },
+		},
 		{"next", "下一步措施", "Next steps", nil, nil},
 	}
 }
 
-// naming returns what the report of a period is called, and its masthead.
-func naming(p stats.Period) (title cases.Word, masthead string) {
-	zh, en := fmt.Sprintf("%d 年", p.Year), fmt.Sprint(p.Year)
-	days, daysEN := p.From.Format("2006 年 1 月 2 日至 ")+p.To.Add(-1).Format("2006 年 1 月 2 日"), p.From.Format(time.DateOnly)+" to "+p.To.Add(-1).Format(time.DateOnly)
+// titleOf returns the title and the masthead of a period's report.
+func titleOf(p stats.Period) (title cases.Word, masthead string) {
+	zh := fmt.Sprintf("%d 年", p.Year)
+	en := fmt.Sprint(p.Year)
+	days := p.From.Format("2006 年 1 月 2 日至 ") + p.To.Add(-1).Format("2006 年 1 月 2 日")
+	daysEN := p.From.Format(time.DateOnly) + " to " + p.To.Add(-1).Format(time.DateOnly)
 	switch cmp.Or(p.Purpose, p.Kind) {
-	case stats.First:
+	case stats.FirstAnalysis:
 		return cases.Word{ZH: "首次威胁分析报告（" + days + "）", EN: "First threat analysis, " + daysEN}, "网络安全态势专报"
 	case stats.Acceptance:
 		return cases.Word{ZH: "项目验收报告（" + days + "）", EN: "Acceptance report, " + daysEN}, "网络安全态势专报"
 	case stats.Daily:
-		zh, en, masthead = p.From.Format("2006 年 1 月 2 日"), p.Name, "日报"
+		zh = p.From.Format("2006 年 1 月 2 日")
+		en = p.Name
+		masthead = "日报"
 	case stats.Week:
-		zh, en, masthead = fmt.Sprintf("%s第 %d 周", zh, p.Number), fmt.Sprintf("week %d of %s", p.Number, en), "周报"
+		zh = fmt.Sprintf("%s第 %d 周", zh, p.Number)
+		en = fmt.Sprintf("week %d of %s", p.Number, en)
+		masthead = "周报"
 	case stats.Month:
-		zh, en, masthead = fmt.Sprintf("%s %d 月", zh, p.Number), p.From.Format("January 2006"), "月报"
+		zh = fmt.Sprintf("%s %d 月", zh, p.Number)
+		en = p.From.Format("January 2006")
+		masthead = "月报"
 	case stats.Half:
-		zh, en, masthead = zh+[]string{"上", "下"}[p.Number-1]+"半年", []string{"first", "second"}[p.Number-1]+" half of "+en, "半年报"
+		zh = zh + []string{"上", "下"}[p.Number-1] + "半年"
+		en = []string{"first", "second"}[p.Number-1] + " half of " + en
+		masthead = "半年报"
 	case stats.Year:
 		zh, masthead = zh+"度", "年报"
 	default:
-		zh, en, masthead = p.From.Format("1 月 2 日至 ")+p.To.Add(-1).Format("1 月 2 日重保期"), "key period "+strings.Replace(p.Name, "_", " to ", 1), "专报"
+		zh = p.From.Format("1 月 2 日至 ") + p.To.Add(-1).Format("1 月 2 日重保期")
+		en = "key period " + strings.Replace(p.Name, "_", " to ", 1)
+		masthead = "专报"
 	}
 	return cases.Word{ZH: zh + "总体安全态势报告", EN: "Security report, " + en}, "网络安全态势" + masthead
 }
 
-// Number is one that a text can name, as {Name}.
+// Number is a value that a text can refer to as {Name}.
 type Number struct {
-	Name    string `json:"name"`
-	Value   string `json:"value"`
+	Name  string `json:"name"`
+	Value string `json:"value"`
+	// Measure names the statistic whose details can be opened from this number.
 	Measure string `json:"measure,omitempty" doc:"what opens behind it"`
 }
 
 func measureName(m string) string {
 	return map[string]string{
-		stats.Alerts: "告警", stats.High: "高危以上", stats.Weaknesses: "漏洞", stats.Unfixed: "未修复", stats.Tickets: "工单", stats.Closed: "办结", stats.Late: "超期",
-		stats.Incidents: "事件", stats.Major: "重大以上", stats.Faulty: "报告有问题", stats.Warnings: "预警",
+		stats.Alerts:          "告警",
+		stats.High:            "高危以上",
+		stats.Vulnerabilities: "漏洞",
+		stats.Unfixed:         "未修复",
+		stats.Tickets:         "工单",
+		stats.Closed:          "办结",
+		stats.Late:            "超期",
+		stats.Incidents:       "事件",
+		stats.Major:           "重大以上",
+		stats.Faulty:          "报告有问题",
+		stats.Warnings:        "预警",
 	}[m]
 }
 
-const none = "–"
+const noValue = "–"
 
-func numbers(f *stats.Figures) (list []Number) {
+// numbers returns the values of all placeholders that a text may use.
+func numbers(summary *stats.Summary) (list []Number) {
 	for _, m := range stats.Measures() {
-		list = append(list, Number{measureName(m), printdoc.Count(f.Total[m]), m})
+		list = append(list, Number{measureName(m), printdoc.Count(summary.Total[m]), m})
 	}
-	if r := f.Risk; r != nil {
+	if r := summary.Risk; r != nil {
 		list = append(list, Number{Name: "待修复漏洞", Value: printdoc.Count(r.Total.Open)},
-			Number{Name: "高危以上漏洞", Value: printdoc.Count(r.Total.Levels[0] + r.Total.Levels[1])}, Number{Name: "态势得分", Value: scoreText(r.Total.Score)})
+			Number{
+				Name: "高危以上漏洞",
+				// The first two levels are critical and high.
+				Value: printdoc.Count(r.Total.Levels[0] + r.Total.Levels[1]),
+			}, Number{Name: "态势得分", Value: scoreText(r.Total.Score)})
 	}
 	change := "持平"
-	if more := f.Total[stats.Alerts] - f.Before; more > 0 {
-		change = "增加 " + percent(more, f.Before)
+	if more := summary.Total[stats.Alerts] - summary.PreviousAlerts; more > 0 {
+		change = "增加 " + percent(more, summary.PreviousAlerts)
 	} else if more < 0 {
-		change = "减少 " + percent(-more, f.Before)
+		change = "减少 " + percent(-more, summary.PreviousAlerts)
 	}
 	return append(list,
-		Number{"办结率", percent(f.Total[stats.Closed], f.Total[stats.Tickets]), stats.Closed},
-		Number{Name: "上期告警", Value: printdoc.Count(f.Before)}, Number{Name: "比上期", Value: change},
-		Number{Name: "平均发现用时", Value: length(f.Detect)}, Number{Name: "平均响应用时", Value: length(f.Respond)}, Number{Name: "平均办结用时", Value: length(f.Close)},
+		Number{"办结率", percent(summary.Total[stats.Closed], summary.Total[stats.Tickets]), stats.Closed},
+		Number{Name: "上期告警", Value: printdoc.Count(summary.PreviousAlerts)}, Number{Name: "比上期", Value: change},
+		Number{Name: "平均发现用时", Value: durationText(summary.Detect)}, Number{
+			Name:  "平均响应用时",
+			Value: durationText(summary.Respond),
+		},
+		Number{Name: "平均办结用时", Value: durationText(summary.Close)},
 	)
 }
 
-// percent rounds down: 100% is all.
-func percent(part, whole int64) string {
-	if whole == 0 {
-		return none
+// percent formats a ratio, rounding down so that 100% means all.
+func percent(part, total int64) string {
+	if total == 0 {
+		return noValue
 	}
-	return fmt.Sprintf("%.1f%%", float64(1000*part/whole)/10)
+	return fmt.Sprintf("%.1f%%", float64(1000*part/total)/10)
 }
 
 func scoreText(score *int) string {
 	if score == nil {
-		return none
+		return noValue
 	}
 	return strconv.Itoa(*score)
 }
 
-func length(m stats.Mean) string {
+func durationText(m stats.Mean) string {
 	switch {
 	case m.Cases == 0:
-		return none
+		return noValue
 	case m.Minutes < 120:
 		return fmt.Sprintf("%.0f 分钟", math.Ceil(m.Minutes))
 	}
 	return fmt.Sprintf("%.1f 小时", m.Minutes/60)
 }
 
-// placeholder is Chinese only, so that ${jndi} in a text about an attack is none.
+// placeholder matches only Chinese names, so that ${jndi} in a text about an attack is not one.
 var placeholder = regexp.MustCompile(`\{\p{Han}+\}`)
 
-// Fill puts numbers in the place of their names.
+// Fill replaces the placeholders in text with their values.
 func Fill(text string, list []Number) string {
 	return placeholder.ReplaceAllStringFunc(text, func(name string) string {
 		if i := slices.IndexFunc(list, func(n Number) bool { return "{"+n.Name+"}" == name }); i >= 0 {
@@ -138,74 +181,88 @@ func Fill(text string, list []Number) string {
 	})
 }
 
-// sections returns what the report says now.
+// sections returns the report's sections with their current texts.
 func (r *report) sections() (list []Section) {
-	f := &r.Matter.Figures
+	summary := &r.Content.Stats
 	for _, def := range sections() {
-		s := Section{ID: def.id, Title: cases.Word{ZH: def.zh, EN: def.en}, Text: r.Course.Texts[def.id]}
-		if s.Version == 0 && def.suggest != nil && r.Course.State == Draft {
-			s.Body = def.suggest(f)
+		s := Section{ID: def.id, Title: cases.Word{ZH: def.zh, EN: def.en}, Text: r.Workflow.Texts[def.id]}
+		if s.Version == 0 && def.suggest != nil && r.Workflow.State == Draft {
+			s.Body = def.suggest(summary)
 		}
-		if unknown := placeholder.FindString(Fill(s.Body, numbers(f))); unknown != "" {
-			s.Gap = cases.Word{ZH: "“" + def.zh + "”里的 " + unknown + " 不是数据", EN: fmt.Sprintf("%s in %q names no number", unknown, def.en)}
+		if unknown := placeholder.FindString(Fill(s.Body, numbers(summary))); unknown != "" {
+			s.Incomplete = cases.Word{
+				ZH: "“" + def.zh + "”里的 " + unknown + " 不是数据",
+				EN: fmt.Sprintf("%s in %q names no number", unknown, def.en),
+			}
 		} else if def.suggest == nil && strings.TrimSpace(s.Body) == "" {
-			s.Gap = cases.Word{ZH: "“" + def.zh + "”待填写", EN: fmt.Sprintf("%q is not written yet", def.en)}
+			s.Incomplete = cases.Word{ZH: "“" + def.zh + "”待填写", EN: fmt.Sprintf("%q is not written yet", def.en)}
 		}
 		list = append(list, s)
 	}
 	return list
 }
 
-// when says something only if it has a count. Suggestions state what the figures show and judge nothing: that is a person's.
-func when(count int64, text string) string {
+// textIf returns text if count is not zero, and "" otherwise.
+func textIf(count int64, text string) string {
 	if count == 0 {
 		return ""
 	}
 	return text
 }
 
-// leading names up to three rows that have most of a measure, within a sentence.
-func leading(sentence string, rows []stats.Row, measure string) string {
-	rows = slices.DeleteFunc(slices.Clone(rows), func(r stats.Row) bool { return r.Name == "" || r.Counts[measure] == 0 })
+// topRowsSentence completes a sentence with the names of up to three rows that have the highest counts of a measure.
+func topRowsSentence(sentence string, rows []stats.Row, measure string) string {
+	rows = slices.DeleteFunc(slices.Clone(rows), func(r stats.Row) bool {
+		return r.Name == "" || r.Counts[measure] == 0
+	})
 	slices.SortStableFunc(rows, func(a, b stats.Row) int { return int(b.Counts[measure] - a.Counts[measure]) })
 	var names []string
 	for _, r := range rows[:min(len(rows), 3)] {
 		names = append(names, r.Name)
 	}
-	return when(int64(len(names)), sentence+strings.Join(names, "、")+"。")
+	return textIf(int64(len(names)), sentence+strings.Join(names, "、")+"。")
 }
 
-func suggestOverview(f *stats.Figures) string {
-	return "本期监测到告警 {告警} 条，" + when(f.Before, "比上期{比上期}，") + "其中高危以上 {高危以上} 条。通报漏洞 {漏洞} 个，未修复 {未修复} 个。" +
-		"开出工单 {工单} 张，办结 {办结} 张。发生安全事件 {事件} 起，其中重大以上 {重大以上} 起。" + when(f.Total[stats.Warnings], "发布预警 {预警} 次。")
+// suggestOverview, like the other suggest functions, returns the default text of a section. These texts only state the
+// statistics, and leave any assessment to a person.
+func suggestOverview(summary *stats.Summary) string {
+	return "本期监测到告警 {告警} 条，" + textIf(summary.PreviousAlerts, "比上期{比上期}，") +
+		"其中高危以上 {高危以上} 条。通报漏洞 {漏洞} 个，未修复 {未修复} 个。" +
+		"开出工单 {工单} 张，办结 {办结} 张。发生安全事件 {事件} 起，其中重大以上 {重大以上} 起。" + textIf(summary.Total[stats.Warnings], "发布预警 {预警} 次。")
 }
 
-func suggestRegions(f *stats.Figures) string {
-	return when(int64(len(f.Regions)-1), leading("告警较多的是", f.Regions, stats.Alerts)+leading("安全事件较多的是", f.Regions, stats.Incidents))
+func suggestRegions(summary *stats.Summary) string {
+	return textIf(int64(len(summary.Regions)-1),
+		topRowsSentence("告警较多的是", summary.Regions, stats.Alerts)+
+			topRowsSentence("安全事件较多的是", summary.Regions, stats.Incidents))
 }
 
-func suggestUnits(f *stats.Figures) string {
-	return leading("高危以上告警较多的是", f.Units, stats.High)
+func suggestUnits(summary *stats.Summary) string {
+	return topRowsSentence("高危以上告警较多的是", summary.Units, stats.High)
 }
 
-func suggestIncidents(f *stats.Figures) string {
-	if f.Total[stats.Incidents] == 0 {
+func suggestIncidents(summary *stats.Summary) string {
+	if summary.Total[stats.Incidents] == 0 {
 		return "本期没有登记安全事件。"
 	}
-	return "本期发生安全事件 {事件} 起" + when(f.Detect.Cases, "，从发生到立案平均 {平均发现用时}") + "。" + when(f.Total[stats.Faulty], "其中 {报告有问题} 起有迟报、漏报、谎报或瞒报。")
+	return "本期发生安全事件 {事件} 起" + textIf(summary.Detect.Cases, "，从发生到立案平均 {平均发现用时}") +
+		"。" + textIf(summary.Total[stats.Faulty], "其中 {报告有问题} 起有迟报、漏报、谎报或瞒报。")
 }
 
-func suggestRisks(f *stats.Figures) string {
+func suggestRisks(summary *stats.Summary) string {
 	now := ""
-	if f.Risk != nil {
-		if now = "目前共有待修复漏洞 {待修复漏洞} 个，其中高危以上 {高危以上漏洞} 个。"; f.Risk.Total.Score != nil {
+	if summary.Risk != nil {
+		now = "目前共有待修复漏洞 {待修复漏洞} 个，其中高危以上 {高危以上漏洞} 个。"
+		if summary.Risk.Total.Score != nil {
 			now += "安全态势得分 {态势得分} 分。"
 		}
 	}
-	return now + "本期有高危以上告警 {高危以上} 条，通报的漏洞还有 {未修复} 个未修复。" + leading("未修复漏洞较多的是", f.Units, stats.Unfixed) + leading("安全事件较多的是", f.Units, stats.Incidents)
+	return now + "本期有高危以上告警 {高危以上} 条，通报的漏洞还有 {未修复} 个未修复。" + topRowsSentence("未修复漏洞较多的是", summary.Units, stats.Unfixed) +
+		topRowsSentence("安全事件较多的是", summary.Units, stats.Incidents)
 }
 
-func suggestFixes(f *stats.Figures) string {
-	return "本期开出工单 {工单} 张" + when(f.Total[stats.Tickets], "，复测通过并办结 {办结} 张，办结率 {办结率}，超期 {超期} 张") + "。" + leading("超期较多的是", f.Units, stats.Late) +
-		when(f.Respond.Cases, "事件和工单平均 {平均响应用时}得到响应"+when(f.Close.Cases, "，{平均办结用时}办结")+"。")
+func suggestFixes(summary *stats.Summary) string {
+	return "本期开出工单 {工单} 张" + textIf(summary.Total[stats.Tickets], "，复测通过并办结 {办结} 张，办结率 {办结率}，超期 {超期} 张") +
+		"。" + topRowsSentence("超期较多的是", summary.Units, stats.Late) +
+		textIf(summary.Respond.Cases, "事件和工单平均 {平均响应用时}得到响应"+textIf(summary.Close.Cases, "，{平均办结用时}办结")+"。")
 }

@@ -10,16 +10,16 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// KindWrite is the command that keeps a report, changes or discards it. The number is a file format.
+// KindWrite is the command that stores, changes or discards a report. The number is part of the file format.
 const KindWrite uint16 = 660
 
 // Kinds lists the table's command kinds.
 func Kinds() []uint16 { return []uint16{KindWrite} }
 
-// The bucket, by a report's ID.
+// Key prefixes in the bucket. Each is followed by a report's ID.
 const (
-	prefixCourse = "c" // record
-	prefixMatter = "m" // matter, sealed
+	prefixWorkflow = "c" // a record
+	prefixContent  = "m" // the content, encrypted
 )
 
 // reportsMax is enough for thirty years of all kinds.
@@ -28,15 +28,15 @@ const reportsMax = 2500
 type record struct {
 	Revision uint32 `json:"revision"`
 	Final    bool   `json:"final,omitempty"`
-	Course   []byte `json:"course"` // sealed
+	Workflow []byte `json:"course"` // encrypted
 }
 
-// command replaces the record of its Revision; without a Course it discards it.
+// command replaces the record that has the given Revision. Without a Workflow, it discards the report.
 type command struct {
 	record
-	ID     string `json:"id"`
-	What   string `json:"what"`             // for the audit
-	Matter []byte `json:"matter,omitempty"` // nil: as it is
+	ID      string `json:"id"`
+	Action  string `json:"what"`             // for the audit
+	Content []byte `json:"matter,omitempty"` // nil: unchanged
 }
 
 // Refusal codes of the table.
@@ -45,7 +45,7 @@ const (
 	codeFull
 )
 
-// Table keeps a site's own reports. All of its state lies in the bucket.
+// Table is the ledger table of a site's own reports. All its state is in the bucket.
 type Table struct{}
 
 // NewTable returns the table.
@@ -54,51 +54,57 @@ func NewTable() *Table { return &Table{} }
 // Apply carries out one command.
 func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Kind != KindWrite || c.Version > 1 {
-		return nil, fmt.Errorf("command kind %d, version %d, does not belong to reports: upgrade this node", c.Kind, c.Version)
+		return nil, fmt.Errorf("command kind %d, version %d, does not belong to reports: upgrade this node", c.Kind,
+			c.Version)
 	}
 	var body command
 	if err := json.Unmarshal(c.Body, &body); err != nil {
 		return nil, fmt.Errorf("report: %w", err)
 	}
-	b, courseKey, matterKey := tx.Bucket(), []byte(prefixCourse+body.ID), []byte(prefixMatter+body.ID)
+	b := tx.Bucket()
+	workflowKey := []byte(prefixWorkflow + body.ID)
+	contentKey := []byte(prefixContent + body.ID)
 	switch old, err := recordOf(b, body.ID); {
 	case err != nil:
 		return nil, err
 	case old.Revision != body.Revision || old.Final:
 		return nil, &ledger.Refusal{Code: codeChanged, Text: "somebody else has changed the report meanwhile"}
-	case body.Course == nil:
-		return nil, errors.Join(b.Delete(courseKey), b.Delete(matterKey))
-	case old.Revision == 0 && len(ids(b)) >= reportsMax:
-		return nil, &ledger.Refusal{Code: codeFull, Text: fmt.Sprintf("%d reports are as many as a site keeps: discard drafts", reportsMax)}
+	case body.Workflow == nil:
+		return nil, errors.Join(b.Delete(workflowKey), b.Delete(contentKey))
+	case old.Revision == 0 && len(reportIDs(b)) >= reportsMax:
+		return nil, &ledger.Refusal{
+			Code: codeFull,
+			Text: fmt.Sprintf("%d reports are as many as a site keeps: discard drafts", reportsMax),
+		}
 	}
 	body.Revision++
 	v, err := json.Marshal(body.record)
-	if err == nil && body.Matter != nil {
-		err = b.Put(matterKey, body.Matter)
+	if err == nil && body.Content != nil {
+		err = b.Put(contentKey, body.Content)
 	}
-	return nil, errors.Join(err, b.Put(courseKey, v))
+	return nil, errors.Join(err, b.Put(workflowKey, v))
 }
 
 func recordOf(b *bbolt.Bucket, id string) (r record, err error) {
-	if v := b.Get([]byte(prefixCourse + id)); v != nil {
+	if v := b.Get([]byte(prefixWorkflow + id)); v != nil {
 		err = json.Unmarshal(v, &r)
 	}
 	return r, err
 }
 
-func ids(b *bbolt.Bucket) (list []string) {
+func reportIDs(b *bbolt.Bucket) (list []string) {
 	c := b.Cursor()
-	for k, _ := c.Seek([]byte(prefixCourse)); k != nil && string(k[:1]) == prefixCourse; k, _ = c.Next() {
+	for k, _ := c.Seek([]byte(prefixWorkflow)); k != nil && string(k[:1]) == prefixWorkflow; k, _ = c.Next() {
 		list = append(list, string(k[1:]))
 	}
 	return list
 }
 
-// About says of a command which report it concerns and what it does, for the audit.
-func About(body []byte) (object, what string) {
+// DescribeCommand returns the report that a command concerns and its action, for the audit.
+func DescribeCommand(body []byte) (object, action string) {
 	var c command
 	if json.Unmarshal(body, &c) != nil {
 		return "", ""
 	}
-	return "report " + c.ID, c.What
+	return "report " + c.ID, c.Action
 }

@@ -19,63 +19,65 @@ import (
 	"fengsui/node/soc/triage"
 )
 
-// Counter counts for a site and all below it.
+// Counter computes statistics for a site and all sites below it.
 type Counter struct {
-	Site     identity.Site
-	Tree     *topology.Lineage
-	KeptDays int                    // of alerts
-	Sites    func() ([]Site, error) // this one and all below
-	Ask      func(context.Context, *wire.Query) (*query.Answer, error)
-	Cases    func(context.Context, cases.Caller, cases.Filter, func(*cases.Row) bool) error
+	Site          identity.Site
+	Tree          *topology.Lineage
+	RetentionDays int                    // retention of alerts
+	Sites         func() ([]Site, error) // this site and all below it
+	// Ask runs a query across the tree of sites.
+	Ask   func(context.Context, *wire.Query) (*query.Answer, error)
+	Cases func(context.Context, cases.Caller, cases.Filter, func(*cases.Row) bool) error
 
 	Workload    func(ctx context.Context, scope string, from, to time.Time) (triage.Workloads, error)
 	Findings    func(scope string) (open, fixed int, err error)
-	EachFinding func(each func(site identity.Site, unit string, level int)) error // that is open
-	Score       func(ctx context.Context, scope string) (*int, error)             // nil: the scope has no assets
+	EachFinding func(eachCase func(site identity.Site, unit string, level int)) error // yields each open vulnerability
+	Score       func(ctx context.Context, scope string) (*int, error)                 // nil: the scope has no assets
 }
 
-// Site is one of the tree.
+// Site is one site of the tree.
 type Site struct {
 	Code, Parent identity.Site
 	Name         string
 }
 
 const (
-	highFilter = "event.severity:>=3"
-	unitField  = "rule.metadata.fengsui_unit"
-	unitsMax   = 500
-	kindsMax   = 5
-	patience   = 8 * time.Second // of each question
+	highFilter   = "event.severity:>=3"
+	unitField    = "rule.metadata.fengsui_unit"
+	unitsMax     = 500
+	kindsMax     = 5
+	queryTimeout = 8 * time.Second
 )
 
-// ErrUncounted says that this site could not put its questions.
+// ErrUncounted means that this site could not run its queries.
 var ErrUncounted = errors.New("the alerts cannot be counted now")
 
-// ErrScope says that a scope is outside the tree.
+// ErrScope means that a scope is outside the tree.
 var ErrScope = errors.New("no such site here or below")
 
-// tally is Figures in the making.
+// tally accumulates the statistics of a period.
 type tally struct {
 	*Counter
-	Figures
-	top   identity.Site // of the scope
-	alone bool
-	names map[string]string // of sites, by code
-	units map[string]*Row
+	Summary
+	top     identity.Site // top site of the scope
+	topOnly bool
+	names   map[string]string // of sites, by code
+	units   map[string]*Row
 }
 
-// Count returns the figures of a period for this site and all below it, as far as the period had passed at a moment. They are what a report stores.
-func (c *Counter) Count(ctx context.Context, p Period, until time.Time) (*Figures, error) {
+// Count returns the statistics of a period up to until, for this site and all below it. A report stores this result.
+func (c *Counter) Count(ctx context.Context, p Period, until time.Time) (*Summary, error) {
 	t, err := c.count(ctx, "", p, until)
 	if err != nil {
 		return nil, err
 	}
 	t.Risk, err = t.risk(ctx)
-	return &t.Figures, err
+	return &t.Summary, err
 }
 
-// begin returns empty figures with a row for the top of a scope and, unless that stands alone, one for each of its children.
-func (c *Counter) begin(scope string, p Period, until time.Time) (*tally, error) {
+// newTally returns an empty tally with a region row for the top site of a scope and, unless the scope is that site
+// alone, a row for each of its children. A scope is a site code. It includes the sites below unless it ends in "!".
+func (c *Counter) newTally(scope string, p Period, until time.Time) (*tally, error) {
 	sites, err := c.Sites()
 	if err != nil {
 		return nil, err
@@ -84,13 +86,22 @@ func (c *Counter) begin(scope string, p Period, until time.Time) (*tally, error)
 		until = p.To
 	}
 	code, alone := strings.CutSuffix(cmp.Or(scope, c.Site.String()), "!")
-	t := &tally{Counter: c, top: identity.Site(code), alone: alone, names: map[string]string{}, units: map[string]*Row{}}
-	t.Figures = Figures{Scope: scope, Period: p, Until: until.Truncate(time.Millisecond), Total: Counts{}} // a browser asks no finer
+	t := &tally{
+		Counter: c,
+		top:     identity.Site(code),
+		topOnly: alone,
+		names:   map[string]string{},
+		units:   map[string]*Row{},
+	}
+	// browsers query with at most this precision
+	t.Summary = Summary{Scope: scope, Period: p, Until: until.Truncate(time.Millisecond), Total: Counts{}}
 	for _, s := range sites {
 		code := s.Code.String()
-		if t.names[code] = cmp.Or(s.Name, code); s.Code == t.top {
+		t.names[code] = cmp.Or(s.Name, code)
+		if s.Code == t.top {
 			name := t.names[code]
 			if s.Code == c.Site || slices.ContainsFunc(sites, func(child Site) bool { return child.Parent == s.Code }) {
+				// The suffix means "this tier only": the row excludes the sites below.
 				name += "本级"
 			}
 			t.Regions = append(t.Regions, Row{Name: name, Scope: code + "!", Counts: Counts{}})
@@ -105,32 +116,33 @@ func (c *Counter) begin(scope string, p Period, until time.Time) (*tally, error)
 }
 
 func (c *Counter) count(ctx context.Context, scope string, p Period, until time.Time) (*tally, error) {
-	t, err := c.begin(scope, p, until)
+	t, err := c.newTally(scope, p, until)
 	if err != nil {
 		return nil, err
 	}
-	if err := t.totals(ctx); err != nil {
+	if err := t.countTotals(ctx); err != nil {
 		return nil, err
 	}
-	if err := t.kindsAndBefore(ctx); err != nil {
+	if err := t.countKindsAndPrevious(ctx); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUncounted, err)
 	}
-	t.rank()
+	t.sortRows()
 	return t, nil
 }
 
-// totals counts the alerts and cases of the period.
-func (t *tally) totals(ctx context.Context) error {
-	if err := t.alerts(ctx); err != nil {
+// countTotals counts the alerts and cases of the period.
+func (t *tally) countTotals(ctx context.Context) error {
+	if err := t.countAlerts(ctx); err != nil {
 		return fmt.Errorf("%w: %w", ErrUncounted, err)
 	}
-	if err := t.each(ctx, t.Scope, t.Period.From, t.Until, t.add); err != nil {
+	if err := t.eachCase(ctx, t.Scope, t.Period.From, t.Until, t.add); err != nil {
 		return fmt.Errorf("count the cases of %s: %w", t.Period.Name, err)
 	}
 	return nil
 }
 
-// Selector names one number that counts cases.
+// Selector identifies one case count in a Summary: a measure and a time range, optionally limited to the row of one
+// region or unit.
 type Selector struct {
 	Measure string    `query:"measure" required:"true" enum:"weaknesses,unfixed,tickets,closed,late,incidents,major,faulty,warnings,level1,level2,level3,level4,ungraded"`
 	From    time.Time `query:"from"`
@@ -139,42 +151,46 @@ type Selector struct {
 	Unit    string    `query:"unit" maxLength:"200" doc:"name of a unit's row"`
 }
 
-// Behind is the cases that a number counts.
-type Behind struct {
+// CaseList holds the cases that a number counts.
+type CaseList struct {
 	Count int64  `json:"count"`
 	Items []Item `json:"items,omitempty" doc:"at most 500"`
 }
 
-// Behind opens a number.
-func (c *Counter) Behind(ctx context.Context, cell Selector) (b Behind, err error) {
-	err = c.each(ctx, cell.Scope, cell.From, cell.To, func(r *cases.Row, measures []string) {
-		if slices.Contains(measures, cell.Measure) && (cell.Unit == "" || cell.Unit == r.Unit.Name) {
-			b.Count, b.Items = b.Count+1, listed(b.Items, r)
+// CasesFor lists the cases that the selected number counts.
+func (c *Counter) CasesFor(ctx context.Context, selector Selector) (list CaseList, err error) {
+	err = c.eachCase(ctx, selector.Scope, selector.From, selector.To, func(r *cases.Row, measures []string) {
+		if slices.Contains(measures, selector.Measure) && (selector.Unit == "" || selector.Unit == r.Unit.Name) {
+			list.Count, list.Items = list.Count+1, insertItem(list.Items, r)
 		}
 	})
-	return b, err
+	return list, err
 }
 
-func (c *Counter) each(ctx context.Context, scope string, from, to time.Time, f func(r *cases.Row, measures []string)) error {
+// eachCase calls f for each case in the scope and time range, with the measures that the case counts towards.
+func (c *Counter) eachCase(
+	ctx context.Context, scope string, from, to time.Time, f func(r *cases.Row, measures []string),
+) error {
 	return c.Cases(ctx, cases.Caller{Staff: true}, cases.Filter{From: from, To: to}, func(r *cases.Row) bool {
-		if scope != "" && !c.within(scope, r.Site) {
+		if scope != "" && !c.inScope(scope, r.Site) {
 			return true
 		}
-		if measures := measuresOf(r); measures != nil && !c.Tree.Above(r.Site, c.Site) { // a warning from above is not this site's
+		// Skip cases from higher sites, such as their warnings: they are not this site's.
+		if measures := measuresOf(r); measures != nil && !c.Tree.Above(r.Site, c.Site) {
 			f(r, measures)
 		}
 		return true
 	})
 }
 
-func (c *Counter) within(scope string, site identity.Site) bool {
+func (c *Counter) inScope(scope string, site identity.Site) bool {
 	code, alone := strings.CutSuffix(scope, "!")
 	return code == site.String() || !alone && c.Tree.Contains(identity.Site(code), site)
 }
 
-// region returns the counts to which a site adds. One that has left the tree gets a row of its own.
+// region returns the counts that a site contributes to. A site that has left the tree gets a row of its own.
 func (t *tally) region(site identity.Site) Counts {
-	if i := slices.IndexFunc(t.Regions, func(r Row) bool { return t.within(r.Scope, site) }); i >= 0 {
+	if i := slices.IndexFunc(t.Regions, func(r Row) bool { return t.inScope(r.Scope, site) }); i >= 0 {
 		return t.Regions[i].Counts
 	}
 	t.Regions = append(t.Regions, Row{Name: site.String(), Scope: site.String() + "!", Counts: Counts{}})
@@ -188,6 +204,7 @@ func (t *tally) unit(name string) *Row {
 	return t.units[name]
 }
 
+// add counts a case in the total, its region and its unit, and updates the case lists and the mean times.
 func (t *tally) add(r *cases.Row, measures []string) {
 	for _, counts := range []Counts{t.Total, t.region(r.Site), t.unit(r.Unit.Name).Counts} {
 		for _, m := range measures {
@@ -198,34 +215,49 @@ func (t *tally) add(r *cases.Row, measures []string) {
 	case r.Kind == cases.KindWarning:
 		return
 	case r.Kind == cases.KindIncident:
-		t.Incidents = listed(t.Incidents, r)
+		t.Incidents = insertItem(t.Incidents, r)
+		// Detect, Respond and Close are the mean times to detect, to respond and to close.
 		t.Detect.add(r.Occurred, r.Opened)
 	case r.Closed.IsZero():
-		t.Pending = listed(t.Pending, r)
+		t.Pending = insertItem(t.Pending, r)
 	}
 	t.Respond.add(r.Opened, r.Answered)
 	t.Close.add(r.Opened, r.Closed)
 }
 
-func (t *tally) ask(ctx context.Context, filter string, from, to time.Time, figure *wire.Figure) (*query.Answer, error) {
+// runQuery counts the alerts that match filter and applies the aggregation, if any. A wire.Figure describes an
+// aggregation, and the answer's Figures hold its results. runQuery adds the sites that did not answer in full to
+// t.Missing.
+func (t *tally) runQuery(
+	ctx context.Context, filter string, from, to time.Time, aggregate *wire.Figure,
+) (*query.Answer, error) {
 	a, err := t.Ask(ctx, &wire.Query{
-		Id: []byte(rand.Text()[:wire.IDBytes]), Asker: t.Site.String(), Scope: t.top.String(), Subtree: !t.alone,
-		Expr: filter, Since: from.UnixNano(), Until: to.UnixNano(), Figure: figure, BudgetBytes: wire.QueryBytesMax, RemainingMs: uint32(patience.Milliseconds()),
+		Id:          []byte(rand.Text()[:wire.IDBytes]),
+		Asker:       t.Site.String(),
+		Scope:       t.top.String(),
+		Subtree:     !t.topOnly,
+		Expr:        filter,
+		Since:       from.UnixNano(),
+		Until:       to.UnixNano(),
+		Figure:      aggregate,
+		BudgetBytes: wire.QueryBytesMax,
+		RemainingMs: uint32(queryTimeout.Milliseconds()),
 	})
 	if err != nil {
 		return nil, err
 	}
 	for _, s := range a.Sites {
-		if name := cmp.Or(t.names[s.GetSite()], s.GetSite()); s.GetCompleteness() != wire.Answered && !slices.Contains(t.Missing, name) {
+		if name := cmp.Or(t.names[s.GetSite()],
+			s.GetSite()); s.GetCompleteness() != wire.Answered && !slices.Contains(t.Missing, name) {
 			t.Missing = append(t.Missing, name)
 		}
 	}
 	return a, nil
 }
 
-func (t *tally) alerts(ctx context.Context) error {
+func (t *tally) countAlerts(ctx context.Context) error {
 	for measure, filter := range map[string]string{Alerts: "*", High: highFilter} {
-		a, err := t.ask(ctx, filter, t.Period.From, t.Until, &wire.Figure{Field: unitField, Top: unitsMax})
+		a, err := t.runQuery(ctx, filter, t.Period.From, t.Until, &wire.Figure{Field: unitField, Top: unitsMax})
 		if err != nil {
 			return err
 		}
@@ -235,23 +267,27 @@ func (t *tally) alerts(ctx context.Context) error {
 		}
 		for _, v := range a.Figures.GetValues() {
 			names := []string{v.GetValue()}
-			_ = json.Unmarshal([]byte(v.GetValue()), &names) // labels are lists; what is none is the name itself
+			// labels are JSON lists; any other value is the name itself
+			_ = json.Unmarshal([]byte(v.GetValue()), &names)
 			unit := t.unit(strings.Join(names, "、"))
 			unit.Filter = fmt.Sprintf("%s:=%q", unitField, v.GetValue())
 			unit.Counts[measure] += int64(v.GetCount())
 		}
 	}
-	if kept := t.kept(); t.Period.From.Before(kept) {
-		t.Kept = kept.Format(time.DateOnly)
+	if start := t.retentionStart(); t.Period.From.Before(start) {
+		t.RetainedSince = start.Format(time.DateOnly)
 	}
-	return t.days(ctx)
+	return t.countDays(ctx)
 }
 
-// kept is the moment before which alerts may have expired.
-func (c *Counter) kept() time.Time { return time.Now().In(Beijing()).AddDate(0, 0, -c.KeptDays) }
+// retentionStart returns the time before which alerts may have expired.
+func (c *Counter) retentionStart() time.Time {
+	return time.Now().In(Beijing()).AddDate(0, 0, -c.RetentionDays)
+}
 
-func (t *tally) kindsAndBefore(ctx context.Context) error {
-	a, err := t.ask(ctx, "*", t.Period.From, t.Until, &wire.Figure{Field: "rule.category", Top: kindsMax})
+// countKindsAndPrevious finds the most frequent alert categories and counts the alerts of the previous period.
+func (t *tally) countKindsAndPrevious(ctx context.Context) error {
+	a, err := t.runQuery(ctx, "*", t.Period.From, t.Until, &wire.Figure{Field: "rule.category", Top: kindsMax})
 	if err != nil {
 		return err
 	}
@@ -260,18 +296,25 @@ func (t *tally) kindsAndBefore(ctx context.Context) error {
 			t.Kinds = append(t.Kinds, Value{v.GetValue(), int64(v.GetCount())})
 		}
 	}
-	if from, to := t.Period.before(t.Until); from.After(t.kept()) { // else what has expired would look like a rise
-		if a, err = t.ask(ctx, "*", from, to, nil); err != nil {
+	// Compare only if the previous period is still fully retained. Otherwise expired alerts would look like an
+	// increase.
+	if from, to := t.Period.previousRange(t.Until); from.After(t.retentionStart()) {
+		a, err = t.runQuery(ctx, "*", from, to, nil)
+		if err != nil {
 			return err
 		}
-		t.Before = int64(a.Matched)
+		t.PreviousAlerts = int64(a.Matched)
 	}
 	return nil
 }
 
-func (t *tally) days(ctx context.Context) error {
-	_, east := t.Period.From.Zone()
-	a, err := t.ask(ctx, highFilter, t.Period.From, t.Until, &wire.Figure{Step: int64(day), Offset: -int64(east) * int64(time.Second)})
+// countDays counts the high and critical alerts of each day.
+func (t *tally) countDays(ctx context.Context) error {
+	_, utcOffset := t.Period.From.Zone()
+	a, err := t.runQuery(ctx, highFilter, t.Period.From, t.Until, &wire.Figure{
+		Step:   int64(day),
+		Offset: -int64(utcOffset) * int64(time.Second),
+	})
 	if err != nil {
 		return err
 	}
@@ -285,8 +328,8 @@ func (t *tally) days(ctx context.Context) error {
 	return nil
 }
 
-// rank puts the rows in order, and what belongs to no listed unit behind them.
-func (t *tally) rank() {
+// sortRows sorts the rows, and appends a row for the counts that belong to no listed unit.
+func (t *tally) sortRows() {
 	by := func(measures ...string) func(a, b Row) int {
 		return func(a, b Row) int {
 			for _, m := range measures {
@@ -304,7 +347,8 @@ func (t *tally) rank() {
 	slices.Sort(t.Missing)
 	slices.SortFunc(t.Regions, by(Alerts))
 	slices.SortFunc(t.Units, by(Unfixed, Incidents, Late, Tickets, Alerts))
-	if t.Units = t.Units[:min(len(t.Units), unitsMax)]; !t.ties(t.Units) {
-		t.Units = append(t.Units, Row{Counts: t.beyond(t.Units)})
+	t.Units = t.Units[:min(len(t.Units), unitsMax)]
+	if !t.addsUp(t.Units) {
+		t.Units = append(t.Units, Row{Counts: t.remainder(t.Units)})
 	}
 }

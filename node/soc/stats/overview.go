@@ -8,24 +8,27 @@ import (
 	"time"
 )
 
-// Statistics returns the figures of a period within a scope, with the vulnerabilities that each region has now.
-// A scope is a site with all below it, or with "!" behind its code that site alone; "" is this site's whole subtree.
-func (c *Counter) Statistics(ctx context.Context, scope string, p Period, until time.Time) (*Figures, error) {
+// Statistics returns the statistics of a period within a scope, with each region's current vulnerabilities. A scope is
+// a site code, which includes the sites below unless it is followed by "!". The empty scope is this site's whole
+// subtree.
+func (c *Counter) Statistics(ctx context.Context, scope string, p Period, until time.Time) (*Summary, error) {
 	t, err := c.count(ctx, scope, p, until)
 	if err != nil {
 		return nil, err
 	}
-	return &t.Figures, t.findings()
+	return &t.Summary, t.countFindings()
 }
 
-// findings asks for each row as the list of vulnerabilities is asked, so that the two agree.
-func (t *tally) findings() error {
+// countFindings counts each row's vulnerabilities with the same query as the list of vulnerabilities, so that the two
+// agree.
+func (t *tally) countFindings() error {
 	count := func(scope string, into Counts) error {
 		open, fixed, err := t.Findings(scope)
 		if err != nil {
 			return fmt.Errorf("count the vulnerabilities: %w", err)
 		}
-		into[Findings], into[Fixed] = int64(open), int64(fixed)
+		into[Findings] = int64(open)
+		into[Fixed] = int64(fixed)
 		return nil
 	}
 	for _, r := range t.Regions {
@@ -36,18 +39,22 @@ func (t *tally) findings() error {
 	if err := count(t.Scope, t.Total); err != nil {
 		return err
 	}
-	rest := t.beyond(t.Regions) // of sites that have left the tree
-	if maps.DeleteFunc(rest, func(m string, n int64) bool { return m != Findings && m != Fixed || n < 0 }); len(rest) > 0 {
+	rest := t.remainder(t.Regions) // The remainder comes from sites that have left the tree.
+	// Keep only the two vulnerability measures, and only if they are positive.
+	maps.DeleteFunc(rest, func(m string, n int64) bool { return m != Findings && m != Fixed || n < 0 })
+	if len(rest) > 0 {
 		t.Regions = append(t.Regions, Row{Counts: rest})
 	}
 	return nil
 }
 
-// Overview is a period as managers read it: beside the period before, and with how each region responds and stands.
+// Overview is a period's statistics for managers: compared with the previous period, and with each region's response
+// and posture.
 type Overview struct {
-	Now     Figures        `json:"now" doc:"total and regions also count groups, unassigned, taken and take_seconds"`
-	Before  Figures        `json:"before" doc:"as much of the period before as has passed of this one; without units and vulnerabilities"`
-	Score   *int           `json:"score,omitempty" doc:"of the scope's posture now; absent without assets"`
+	Now    Summary `json:"now" doc:"total and regions also count groups, unassigned, taken and take_seconds"`
+	Before Summary `json:"before" doc:"as much of the period before as has passed of this one; without units and vulnerabilities"`
+	Score  *int    `json:"score,omitempty" doc:"of the scope's posture now; absent without assets"`
+	// Scores holds the current posture score of each region, keyed by the region's scope.
 	Scores  map[string]int `json:"scores" doc:"the same by the scope of a region"`
 	Partial bool           `json:"partial,omitempty" doc:"some alert groups could not be counted"`
 }
@@ -58,36 +65,36 @@ func (c *Counter) Overview(ctx context.Context, scope string, p Period, until ti
 	if err != nil {
 		return nil, err
 	}
-	from, to := p.before(now.Until)
-	earlier := around(p.Kind, from)
-	if p.Kind == Key {
-		earlier = named(from.Format(time.DateOnly)+"_"+p.From.Add(-day).Format(time.DateOnly), until)
+	from, to := p.previousRange(now.Until)
+	earlier := periodAt(p.Kind, from)
+	if p.Kind == DayRange {
+		earlier = periodNamed(from.Format(time.DateOnly)+"_"+p.From.Add(-day).Format(time.DateOnly), until)
 	}
-	before, err := c.begin(scope, earlier, to)
+	before, err := c.newTally(scope, earlier, to)
 	if err != nil {
 		return nil, err
 	}
-	if err := before.totals(ctx); err != nil {
+	if err := before.countTotals(ctx); err != nil {
 		return nil, err
 	}
 	slices.Sort(before.Missing)
 	o := &Overview{Scores: map[string]int{}}
 	for _, t := range []*tally{now, before} {
-		partial, err := t.workload(ctx)
+		partial, err := t.countWorkload(ctx)
 		if err != nil {
 			return nil, fmt.Errorf("count the alert groups of %s: %w", t.Period.Name, err)
 		}
 		o.Partial = o.Partial || partial
 	}
-	if err := o.score(ctx, now); err != nil {
+	if err := o.addScores(ctx, now); err != nil {
 		return nil, fmt.Errorf("score the posture: %w", err)
 	}
-	err = now.findings()
-	o.Now, o.Before = now.Figures, before.Figures
+	err = now.countFindings()
+	o.Now, o.Before = now.Summary, before.Summary
 	return o, err
 }
 
-func (t *tally) workload(ctx context.Context) (partial bool, err error) {
+func (t *tally) countWorkload(ctx context.Context) (partial bool, err error) {
 	if !t.Until.After(t.Period.From) {
 		return false, nil
 	}
@@ -104,7 +111,7 @@ func (t *tally) workload(ctx context.Context) (partial bool, err error) {
 	return all.Partial, err
 }
 
-func (o *Overview) score(ctx context.Context, t *tally) (err error) {
+func (o *Overview) addScores(ctx context.Context, t *tally) (err error) {
 	for _, r := range t.Regions {
 		score, err := t.Score(ctx, r.Scope)
 		if err != nil {

@@ -11,21 +11,21 @@ import (
 
 // Kinds of periods.
 const (
-	Week  = "week"
-	Month = "month"
-	Half  = "half"
-	Year  = "year"
-	Key   = "key" // any days: a key period (重保)
+	Week     = "week"
+	Month    = "month"
+	Half     = "half"
+	Year     = "year"
+	DayRange = "key" // any range of days, such as a key protection period (重保)
 )
 
-// Purposes of a report on some days.
+// Purposes of a report on a range of days.
 const (
-	Daily      = "daily"  // one day, named 2026-12-26
-	First      = "first"  // a provider's first analysis of threats, named 2026-10-01_2026-10-07_first
-	Acceptance = "accept" // the end of a contract, likewise
+	Daily         = "daily"  // one day, named 2026-12-26
+	FirstAnalysis = "first"  // a provider's first analysis of threats, named 2026-10-01_2026-10-07_first
+	Acceptance    = "accept" // the end of a contract, named in the same way
 )
 
-// Period is whole days of Beijing time.
+// Period is a range of whole days in Beijing time.
 type Period struct {
 	Name    string    `json:"name" example:"2026-12"`
 	Kind    string    `json:"kind" enum:"week,month,half,year,key"`
@@ -36,44 +36,50 @@ type Period struct {
 	To      time.Time `json:"to" doc:"exclusive"`
 }
 
-// Beijing is the time in which days are counted, so that three tiers mean the same by a month.
+// Beijing returns the time zone in which days are counted, so that all tiers agree on the bounds of a month.
 func Beijing() *time.Location { return chinatime.Zone() }
 
 const day = 24 * time.Hour
 
-// ErrPeriod says that a name is none of a period that has begun.
+// ErrPeriod means that a name does not denote a period that has begun.
 var ErrPeriod = errors.New("want a period that has begun: 2026-12, 2026-W51, 2026-H2, 2026, up to a year as 2026-10-01_2026-10-07, or week, month, half, year")
 
-// ParsePeriod reads the name of a period. The name of a kind is the one that runs now.
+// ParsePeriod parses the name of a period. The name of a kind, such as "month", selects the current period of that
+// kind.
 func ParsePeriod(name string, now time.Time) (Period, error) {
-	p := named(name, now)
+	p := periodNamed(name, now)
 	if p.Year < 1999 || p.From.After(now) {
 		return Period{}, fmt.Errorf("%.30q: %w", name, ErrPeriod)
 	}
 	return p, nil
 }
 
-func named(name string, now time.Time) Period {
+// periodNamed returns the period with the given name, or the zero Period. A name is a single day, a range FIRST_LAST
+// with an optional _PURPOSE, a kind (the current period of that kind), or a name that periodAt produces.
+func periodNamed(name string, now time.Time) Period {
 	if _, err := time.Parse(time.DateOnly, name); err == nil {
-		p := named(name+"_"+name, now)
-		p.Name, p.Purpose = name, Daily
+		p := periodNamed(name+"_"+name, now)
+		p.Name = name
+		p.Purpose = Daily
 		return p
 	}
 	if first, last, ok := strings.Cut(name, "_"); ok {
 		last, purpose, marked := strings.Cut(last, "_")
 		from, err := time.ParseInLocation(time.DateOnly, first, Beijing())
 		to, errLast := time.ParseInLocation(time.DateOnly, last, Beijing())
-		if err != nil || errLast != nil || to.Before(from) || to.Sub(from) > 365*day || marked && purpose != First && purpose != Acceptance {
+		if err != nil || errLast != nil || to.Before(from) || to.Sub(from) > 365*day ||
+			marked && purpose != FirstAnalysis && purpose != Acceptance {
 			return Period{}
 		}
-		return Period{Name: name, Kind: Key, Purpose: purpose, Year: from.Year(), From: from, To: to.Add(day)}
+		return Period{Name: name, Kind: DayRange, Purpose: purpose, Year: from.Year(), From: from, To: to.Add(day)}
 	}
-	year, _ := time.ParseInLocation("2006", fmt.Sprintf("%.4s", name), Beijing()) // if it is none, no name below fits
+	// An error can be ignored: no period in the search below will match the name.
+	year, _ := time.ParseInLocation("2006", fmt.Sprintf("%.4s", name), Beijing())
 	for _, kind := range []string{Week, Month, Half, Year} {
 		if name == kind {
-			return around(kind, now)
+			return periodAt(kind, now)
 		}
-		for p := around(kind, year); p.Year <= year.Year(); p = around(kind, p.To) {
+		for p := periodAt(kind, year); p.Year <= year.Year(); p = periodAt(kind, p.To) {
 			if p.Name == name {
 				return p
 			}
@@ -82,8 +88,8 @@ func named(name string, now time.Time) Period {
 	return Period{}
 }
 
-// around returns the period of a kind in which a moment lies.
-func around(kind string, at time.Time) Period {
+// periodAt returns the period of a kind that contains the given time.
+func periodAt(kind string, at time.Time) Period {
 	at = at.In(Beijing())
 	p := Period{Kind: kind, Year: at.Year()}
 	date := func(month, day int) time.Time {
@@ -93,24 +99,36 @@ func around(kind string, at time.Time) Period {
 	case Week:
 		monday := at.Day() - int(at.Weekday()+6)%7
 		p.Year, p.Number = at.ISOWeek()
-		p.Name, p.From, p.To = fmt.Sprintf("%d-W%02d", p.Year, p.Number), date(month, monday), date(month, monday+7)
+		p.Name = fmt.Sprintf("%d-W%02d", p.Year, p.Number)
+		p.From = date(month, monday)
+		p.To = date(month, monday+7)
 	case Month:
-		p.Number, p.Name, p.From, p.To = month, at.Format("2006-01"), date(month, 1), date(month+1, 1)
+		p.Number = month
+		p.Name = at.Format("2006-01")
+		p.From = date(month, 1)
+		p.To = date(month+1, 1)
 	case Half:
 		p.Number = (month + 5) / 6
-		p.Name, p.From, p.To = fmt.Sprintf("%d-H%d", p.Year, p.Number), date(6*p.Number-5, 1), date(6*p.Number+1, 1)
+		p.Name = fmt.Sprintf("%d-H%d", p.Year, p.Number)
+		p.From = date(6*p.Number-5, 1)
+		p.To = date(6*p.Number+1, 1)
 	default:
-		p.Name, p.From, p.To = at.Format("2006"), date(1, 1), date(13, 1)
+		p.Name = at.Format("2006")
+		p.From = date(1, 1)
+		p.To = date(13, 1)
 	}
 	return p
 }
 
-// before returns what a period is compared with: the one before it, or of one that still runs at until, as much of that.
-func (p Period) before(until time.Time) (from, to time.Time) {
-	if from = p.From.Add(-p.To.Sub(p.From)); p.Kind != Key {
-		from = around(p.Kind, p.From.Add(-day)).From
+// previousRange returns the range that a period is compared with: the previous period or, if p is still running at
+// until, an equally long part of it.
+func (p Period) previousRange(until time.Time) (from, to time.Time) {
+	from = p.From.Add(-p.To.Sub(p.From))
+	if p.Kind != DayRange {
+		from = periodAt(p.Kind, p.From.Add(-day)).From
 	}
-	if to = from.Add(until.Sub(p.From)); until.Equal(p.To) || to.After(p.From) {
+	to = from.Add(until.Sub(p.From))
+	if until.Equal(p.To) || to.After(p.From) {
 		to = p.From
 	}
 	return from, to

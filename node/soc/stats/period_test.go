@@ -16,7 +16,14 @@ func TestPeriods(t *testing.T) {
 		"2026":                  "2026 260101 270101",
 		"2026-10-01_2026-10-07": "2026-10-01_2026-10-07 261001 261008",
 
-		"": "", "2025-W53": "", "2026-13": "", "2026-H3": "", "2027-02": "", "0001": "", "2026-10-07_2026-10-01": "", "2020-01-01_2026-01-01": "",
+		"":                      "",
+		"2025-W53":              "",
+		"2026-13":               "",
+		"2026-H3":               "",
+		"2027-02":               "",
+		"0001":                  "",
+		"2026-10-07_2026-10-01": "",
+		"2020-01-01_2026-01-01": "",
 	} {
 		got := ""
 		if p, err := ParsePeriod(name, now); err == nil {
@@ -33,8 +40,8 @@ func TestLikeIsComparedWithLike(t *testing.T) {
 		month        string
 		passed, want time.Duration
 	}{{"2026-03", 10, 10}, {"2026-03", 30, 28}, {"2026-02", 28, 31}} {
-		p := named(c.month, time.Time{})
-		if from, to := p.before(p.From.Add(c.passed * day)); from.Day() != 1 || to.Sub(from) != c.want*day {
+		p := periodNamed(c.month, time.Time{})
+		if from, to := p.previousRange(p.From.Add(c.passed * day)); from.Day() != 1 || to.Sub(from) != c.want*day {
 			t.Errorf("%d days of %s are compared with %v to %v", c.passed, c.month, from, to)
 		}
 	}

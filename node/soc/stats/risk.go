@@ -10,7 +10,7 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Risk is the open vulnerabilities and the posture at the moment of counting, whatever the period and whether or not anybody has opened a ticket.
+// Risk holds the open vulnerabilities and the posture at the time of counting, regardless of the period and of tickets.
 type Risk struct {
 	Total   RiskRow   `json:"total"`
 	Regions []RiskRow `json:"regions"`
@@ -30,27 +30,30 @@ func (r *RiskRow) add(level int, n int64) {
 	r.Levels[min(max(level, 1), len(r.Levels))-1] += n
 }
 
-// risk counts for the regions that the figures have.
+// risk computes the Risk for the tally's regions.
 func (t *tally) risk(ctx context.Context) (*Risk, error) {
-	type place struct {
+	type findingKey struct {
 		site  identity.Site
 		unit  string
 		level int
 	}
-	found := map[place]int64{}
-	if err := t.EachFinding(func(site identity.Site, unit string, level int) { found[place{site, unit, level}]++ }); err != nil {
+	found := map[findingKey]int64{}
+	if err := t.EachFinding(func(site identity.Site, unit string, level int) {
+		found[findingKey{site, unit, level}]++
+	}); err != nil {
 		return nil, fmt.Errorf("count the vulnerabilities: %w", err)
 	}
 	for p := range found {
-		t.region(p.site) // one that has left the tree gets a row
+		t.region(p.site) // adds a row for a site that has left the tree
 	}
-	out, units := &Risk{Regions: make([]RiskRow, len(t.Regions))}, map[string]*RiskRow{}
+	out := &Risk{Regions: make([]RiskRow, len(t.Regions))}
+	units := map[string]*RiskRow{}
 	for p, n := range found {
 		if units[p.unit] == nil {
 			units[p.unit] = &RiskRow{Name: p.unit}
 		}
 		out.Total.add(p.level, n)
-		out.Regions[slices.IndexFunc(t.Regions, func(r Row) bool { return t.within(r.Scope, p.site) })].add(p.level, n)
+		out.Regions[slices.IndexFunc(t.Regions, func(r Row) bool { return t.inScope(r.Scope, p.site) })].add(p.level, n)
 		units[p.unit].add(p.level, n)
 	}
 	rest := cmp.Or(units[""], &RiskRow{})
@@ -70,7 +73,7 @@ func (t *tally) risk(ctx context.Context) (*Risk, error) {
 		out.Units = append(out.Units, *rest)
 	}
 	scores := Overview{Scores: map[string]int{}}
-	if err := scores.score(ctx, t); err != nil {
+	if err := scores.addScores(ctx, t); err != nil {
 		return nil, fmt.Errorf("score the posture: %w", err)
 	}
 	out.Total.Score = scores.Score

@@ -8,7 +8,7 @@ import (
 	"fengsui/node/soc/cases"
 )
 
-// TrendMonth is one month of a trend, counted as in Figures.
+// TrendMonth is one month of a trend, counted in the same way as [Summary].
 type TrendMonth struct {
 	Month     string `json:"month" example:"2026-12"`
 	Incidents int64  `json:"incidents"`
@@ -18,24 +18,27 @@ type TrendMonth struct {
 
 const trendMonths = 12
 
-// Trend returns the twelve months in which a period ends, the oldest first. It asks no other site: cases are kept above.
+// Trend returns the twelve months up to the end of a period, oldest first. It queries no other site, because cases are
+// replicated to the sites above.
 func (c *Counter) Trend(ctx context.Context, scope string, p Period, now time.Time) ([]TrendMonth, error) {
-	t, err := c.begin(scope, p, now)
+	t, err := c.newTally(scope, p, now)
 	if err != nil {
 		return nil, err
 	}
-	last := around(Month, t.Until.Add(-time.Nanosecond))
-	first, months := last.From.AddDate(0, 1-trendMonths, 0), make([]TrendMonth, trendMonths)
+	last := periodAt(Month, t.Until.Add(-time.Nanosecond))
+	first := last.From.AddDate(0, 1-trendMonths, 0)
+	months := make([]TrendMonth, trendMonths)
 	for i := range months {
-		months[i].Month = around(Month, first.AddDate(0, i, 0)).Name
+		months[i].Month = periodAt(Month, first.AddDate(0, i, 0)).Name
 	}
-	if err := c.each(ctx, scope, first, last.To, func(r *cases.Row, _ []string) {
+	if err := c.eachCase(ctx, scope, first, last.To, func(r *cases.Row, _ []string) {
 		at := r.Opened.In(Beijing())
 		i := 12*(at.Year()-first.Year()) + int(at.Month()-first.Month())
 		if i < 0 || i >= trendMonths || r.Kind == cases.KindWarning {
 			return
 		}
-		if months[i].Respond.add(r.Opened, r.Answered); r.Kind == cases.KindIncident {
+		months[i].Respond.add(r.Opened, r.Answered)
+		if r.Kind == cases.KindIncident {
 			months[i].Incidents++
 			months[i].Detect.add(r.Occurred, r.Opened)
 		}

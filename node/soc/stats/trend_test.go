@@ -12,7 +12,13 @@ import (
 func TestTrendHasIncidentsAndMeanTimesOfTwelveMonths(t *testing.T) {
 	now := time.Date(2027, 2, 10, 12, 0, 0, 0, Beijing())
 	incident := func(opened time.Time, detect, respond time.Duration) cases.Row {
-		return cases.Row{Kind: cases.KindIncident, Site: "440106", Occurred: opened.Add(-detect), Opened: opened, Answered: opened.Add(respond)}
+		return cases.Row{
+			Kind:     cases.KindIncident,
+			Site:     "440106",
+			Occurred: opened.Add(-detect),
+			Opened:   opened,
+			Answered: opened.Add(respond),
+		}
 	}
 	newYear := time.Date(2026, 12, 31, 16, 0, 0, 0, time.UTC) // January in Beijing
 	drill, ticket := incident(now, time.Hour, time.Hour), incident(now, time.Hour, 9*time.Minute)
@@ -32,7 +38,7 @@ func TestTrendHasIncidentsAndMeanTimesOfTwelveMonths(t *testing.T) {
 		"":       "12 {2026-03 1 {1 120} {1 60}} [{2026-12 0 {0 0} {0 0}} {2027-01 2 {2 40} {2 20}} {2027-02 0 {0 0} {1 9}}]",
 		"440300": "12 {2026-03 0 {0 0} {0 0}} [{2026-12 0 {0 0} {0 0}} {2027-01 0 {0 0} {0 0}} {2027-02 0 {0 0} {0 0}}]",
 	} {
-		months, err := c.Trend(t.Context(), scope, around(Year, now), now)
+		months, err := c.Trend(t.Context(), scope, periodAt(Year, now), now)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -13,14 +13,18 @@ import (
 
 const (
 	attacksMax = 20
-	stepsMax   = 50 // as many as an incident takes at once
+	stepsMax   = 50 // as many groups as an incident accepts at once
 )
 
-// Attack is groups that belong together by who is in them and by their stages. It has no state of its own: what people do is done to its groups.
+// Attack is a set of groups that are related by their hosts and attack stages. It has no state of its own: actions
+// apply to its groups.
 type Attack struct {
-	ID         ID                `json:"id" doc:"that of its first group"`
-	Level      int               `json:"level" doc:"of its gravest group; a breach is at least 2, and 1 from four stages on"`
-	Raised     bool              `json:"raised,omitempty" doc:"the level is graver than that of any of its groups"`
+	ID ID `json:"id" doc:"that of its first group"`
+	// Level is that of the most severe group (1 is critical, 4 is low). A breach has level 2 or worse, and level 1 once
+	// it has four stages.
+	Level     int  `json:"level" doc:"of its gravest group; a breach is at least 2, and 1 from four stages on"`
+	Escalated bool `json:"raised,omitempty" doc:"the level is graver than that of any of its groups"`
+	// Breached reports whether the attack reached a stage beyond mere attempts.
 	Breached   bool              `json:"breached" doc:"some stage lies beyond trying"`
 	Outcome    alert.Outcome     `json:"outcome,omitempty" enum:"attempt,failed,likely_succeeded" doc:"the gravest of its groups"`
 	Stages     []correlate.Stage `json:"stages" doc:"in the order in which they were reached"`
@@ -35,19 +39,20 @@ type Attack struct {
 	Steps      []Group           `json:"steps" doc:"its groups by their first alert: at most 50, with some of every stage"`
 }
 
-// Attacks is the attacks of a time, and what joining has saved.
+// Attacks lists the attacks of a period, with counts that show how far correlation reduced the alerts.
 type Attacks struct {
-	Attacks  []Attack  `json:"attacks" doc:"at most 20: breaches first, then by level, then the newest"`
-	Total    int       `json:"total"`
-	Breaches int       `json:"breaches" doc:"among them"`
-	Alerts   uint64    `json:"alerts" doc:"all matches that pass the filter"`
-	Groups   int       `json:"groups" doc:"that they fold into"`
-	Loose    int       `json:"loose" doc:"groups that belong to no attack"`
-	Partial  time.Time `json:"partial,omitzero"`
+	Attacks      []Attack  `json:"attacks" doc:"at most 20: breaches first, then by level, then the newest"`
+	Total        int       `json:"total"`
+	Breaches     int       `json:"breaches" doc:"among them"`
+	Alerts       uint64    `json:"alerts" doc:"all matches that pass the filter"`
+	Groups       int       `json:"groups" doc:"that they fold into"`
+	Uncorrelated int       `json:"loose" doc:"groups that belong to no attack"`
+	Partial      time.Time `json:"partial,omitzero"`
 }
 
-// Attacks joins the groups of a filter's scope and time, and returns the attacks of which some group passes the rest of it. An attack is seen whole.
-func (d *Service) Attacks(ctx context.Context, me Person, f Filter) (Attacks, error) {
+// Attacks correlates the groups in a filter's scope and period, and returns the attacks in which some group matches the
+// rest of the filter. The rest of the filter does not remove groups from an attack.
+func (svc *Service) Attacks(ctx context.Context, me Person, f Filter) (Attacks, error) {
 	if f.After != "" {
 		return Attacks{}, errNoPages
 	}
@@ -56,49 +61,55 @@ func (d *Service) Attacks(ctx context.Context, me Person, f Filter) (Attacks, er
 	if err != nil {
 		return Attacks{}, err
 	}
-	groups, period, err := d.during(ctx, &f, now)
+	groups, period, err := svc.groupsInPeriod(ctx, &f, now)
 	if err != nil {
 		return Attacks{}, err
 	}
-	j, err := d.correlate(groups, now)
+	correlated, err := svc.correlate(groups, now)
 	if err != nil {
 		return Attacks{}, err
 	}
 	if f.Attack != "" {
-		groups = j.beside(f.Attack)
+		groups = correlated.groupsInSameAttack(f.Attack)
 	}
-	out, attackOf, passes := Attacks{Attacks: []Attack{}, Partial: period.Partial}, map[*Group]*correlate.Attack{}, map[*correlate.Attack]bool{}
-	for _, a := range j.attacks {
+	out := Attacks{Attacks: []Attack{}, Partial: period.Partial}
+	attackOf := map[*Group]*correlate.Attack{}
+	matchesFilter := map[*correlate.Attack]bool{}
+	for _, a := range correlated.attacks {
 		for _, i := range a.Findings {
-			attackOf[j.rows[i].group] = a
+			attackOf[correlated.rows[i].group] = a
 		}
 	}
-	if _, err := d.matching(m, groups, now, func(g *Group) {
-		out.Groups, out.Alerts = out.Groups+1, out.Alerts+g.Count
+	if _, err := svc.filterGroups(m, groups, now, func(g *Group) {
+		out.Groups = out.Groups + 1
+		out.Alerts = out.Alerts + g.Count
 		if a := attackOf[g]; a != nil {
-			passes[a] = true
+			matchesFilter[a] = true
 		} else {
-			out.Loose++
+			out.Uncorrelated++
 		}
 	}); err != nil {
 		return Attacks{}, err
 	}
-	j.attacks = slices.DeleteFunc(j.attacks, func(a *correlate.Attack) bool { return !passes[a] })
-	out.Total = len(j.attacks)
-	slices.SortStableFunc(j.attacks, func(a, b *correlate.Attack) int {
+	correlated.attacks = slices.DeleteFunc(correlated.attacks, func(a *correlate.Attack) bool {
+		return !matchesFilter[a]
+	})
+	out.Total = len(correlated.attacks)
+	slices.SortStableFunc(correlated.attacks, func(a, b *correlate.Attack) int {
 		return cmp.Or(cmp.Compare(urgency(a), urgency(b)), b.Last.Compare(a.Last))
 	})
-	for i, a := range j.attacks {
+	for i, a := range correlated.attacks {
 		if a.Breached {
 			out.Breaches++
 		}
 		if i < min(cmp.Or(f.Limit, attacksMax), attacksMax) {
-			out.Attacks = append(out.Attacks, j.describe(a, now))
+			out.Attacks = append(out.Attacks, correlated.describe(a, now))
 		}
 	}
 	return out, nil
 }
 
+// urgency returns a sort key, lowest first: all breaches by level, then the other attacks by level.
 func urgency(a *correlate.Attack) alert.Level {
 	if a.Breached {
 		return a.Level
@@ -106,65 +117,91 @@ func urgency(a *correlate.Attack) alert.Level {
 	return a.Level + alert.Low
 }
 
-// joined is attacks, and the groups that their findings stand for.
-type joined struct {
+// correlation holds attacks and the rows that their findings index.
+type correlation struct {
 	attacks []*correlate.Attack
 	rows    []row
 }
 
-// correlate leaves out what somebody has marked false: that is how people take apart what does not belong together.
-func (d *Service) correlate(groups []*Group, now time.Time) (j joined, err error) {
-	standings, err := d.standingsOf(groups)
+// correlate joins groups into attacks. It skips groups marked as false positives, which lets analysts split an attack
+// that was wrongly joined.
+func (svc *Service) correlate(groups []*Group, now time.Time) (correlated correlation, err error) {
+	statuses, err := svc.statusesOf(groups)
 	if err != nil {
-		return j, err
+		return correlated, err
 	}
-	findings, ahead := make([]correlate.Finding, 0, len(groups)), d.clocks()
-	j.rows = make([]row, 0, len(groups))
+	findings := make([]correlate.Finding, 0, len(groups))
+	// ahead holds how far each site's clock is ahead of this one's, so that all findings use the same clock.
+	ahead := svc.clockOffsets()
+	correlated.rows = make([]row, 0, len(groups))
 	for i, g := range groups {
-		if state := standings[i].at(now, g).State; state != StateFalse {
-			j.rows = append(j.rows, row{g, standings[i], state})
+		if state := statuses[i].current(now, g).State; state != StateFalsePositive {
+			correlated.rows = append(correlated.rows, row{g, statuses[i], state})
 			findings = append(findings, correlate.Finding{
-				Site: string(g.Origin), Source: g.Source, Target: g.Target, Port: g.Port, Entity: g.Entity, Stage: g.Stage, Level: alert.Level(g.Level),
-				First: g.First.Add(-ahead[g.Origin]), Last: g.Last.Add(-ahead[g.Origin]), ID: string(g.ID), Roles: g.sides(),
+				Site:   string(g.Origin),
+				Source: g.Source,
+				Target: g.Target,
+				Port:   g.Port,
+				Entity: g.Entity,
+				Stage:  g.Stage,
+				Level:  alert.Level(g.Level),
+				First:  g.First.Add(-ahead[g.Origin]),
+				Last:   g.Last.Add(-ahead[g.Origin]),
+				ID:     string(g.ID),
+				Roles:  g.correlateRoles(),
 			})
 		}
 	}
-	j.attacks = correlate.Join(findings)
-	return j, nil
+	correlated.attacks = correlate.Join(findings)
+	return correlated, nil
 }
 
-// beside returns the groups of the attack to which one belongs.
-func (j joined) beside(id ID) (groups []*Group) {
-	for _, a := range j.attacks {
-		if slices.ContainsFunc(a.Findings, func(i int) bool { return j.rows[i].group.ID == id }) {
+// groupsInSameAttack returns all groups of the attack that contains the given group.
+func (c correlation) groupsInSameAttack(id ID) (groups []*Group) {
+	for _, a := range c.attacks {
+		if slices.ContainsFunc(a.Findings, func(i int) bool { return c.rows[i].group.ID == id }) {
 			for _, i := range a.Findings {
-				groups = append(groups, j.rows[i].group)
+				groups = append(groups, c.rows[i].group)
 			}
 		}
 	}
 	return groups
 }
 
-func (j joined) describe(a *correlate.Attack, now time.Time) Attack {
-	first := j.rows[a.Findings[0]].group
+func (c correlation) describe(a *correlate.Attack, now time.Time) Attack {
+	first := c.rows[a.Findings[0]].group
 	out := Attack{
-		ID: first.ID, Level: int(a.Level), Raised: true, Breached: a.Breached, Stages: a.Stages, Attackers: a.Attackers, Victims: a.Victims,
-		First: first.First, Last: a.Last, Groups: len(a.Findings),
+		ID:        first.ID,
+		Level:     int(a.Level),
+		Escalated: true,
+		Breached:  a.Breached,
+		Stages:    a.Stages,
+		Attackers: a.Attackers,
+		Victims:   a.Victims,
+		First:     first.First,
+		Last:      a.Last,
+		Groups:    len(a.Findings),
 	}
 	shown := map[correlate.Stage]int{}
 	for _, i := range a.Findings {
-		g := *j.rows[i].group
-		if g.Standing = j.rows[i].standing.at(now, &g); g.State == StateOpen {
+		g := *c.rows[i].group
+		g.Status = c.rows[i].status.current(now, &g)
+		if g.State == StateOpen {
 			out.Open++
 		}
-		out.Alerts, out.Raised = out.Alerts+g.Count, out.Raised && g.Level > out.Level
+		out.Alerts = out.Alerts + g.Count
+		out.Escalated = out.Escalated && g.Level > out.Level
 		out.Outcome = out.Outcome.Graver(g.Outcome)
 		for technique := range strings.FieldsSeq(g.Techniques) {
-			if len(out.Techniques) < correlate.NamesMax && correlate.IsTechnique(technique) && !slices.Contains(out.Techniques, technique) {
+			if len(out.Techniques) < correlate.NamesMax && correlate.IsTechnique(technique) &&
+				!slices.Contains(out.Techniques, technique) {
 				out.Techniques = append(out.Techniques, technique)
 			}
 		}
-		if shown[g.Stage]++; out.Groups <= stepsMax || shown[g.Stage] <= stepsMax/(len(a.Stages)+1) { // a wide scan must not crowd out the break-in
+		shown[g.Stage]++
+		// If there are too many groups to list, each stage gets an equal share, so that a wide scan cannot crowd out
+		// the break-in.
+		if out.Groups <= stepsMax || shown[g.Stage] <= stepsMax/(len(a.Stages)+1) {
 			out.Steps = append(out.Steps, g)
 		}
 	}

@@ -18,10 +18,10 @@ const portal, stranger = "10.0.0.1", "198.51.100.88"
 
 func (o *office) seen(rule, source, target string, g Group) ID {
 	now := time.Now()
-	g.Origin, g.Likeness = county, Likeness{Detector: "signature", Rule: rule, Source: source, Target: target}
+	g.Origin, g.GroupKey = county, GroupKey{Detector: "signature", Rule: rule, Source: source, Target: target}
 	g.Level, g.Count, g.First, g.Last, g.Received = 1, 1, now, now, now
 	o.alerts = append(o.alerts, g)
-	return g.Identify()
+	return g.ComputeID()
 }
 
 func TestWhatABlockDrops(t *testing.T) {
@@ -43,7 +43,10 @@ func TestWhatABlockDrops(t *testing.T) {
 			t.Errorf("%+v: %q, want %q", d, got, want)
 		}
 	}
-	shell := o.seen("1", portal, stranger, Group{Asset: "portal", Roles: Roles{Attacker: stranger, Victim: portal, VictimAsset: "portal", VictimInside: true, SourceInside: true}})
+	shell := o.seen("1", portal, stranger, Group{
+		Asset: "portal",
+		Roles: Roles{Attacker: stranger, Victim: portal, VictimAsset: "portal", VictimInside: true, SourceInside: true},
+	})
 	f(shell, Decision{}, "drops "+stranger)
 	f(shell, Decision{}, "nothing")
 	f(shell, Decision{Address: portal, Confirm: []string{portal}}, "victim 10.0.0.1 portal")
@@ -52,10 +55,11 @@ func TestWhatABlockDrops(t *testing.T) {
 	f(shell, Decision{Verb: Isolate, Confirm: []string{stranger}}, "confirm 10.0.0.1 portal")
 	f(shell, Decision{Verb: Isolate, Confirm: []string{"::ffff:10.0.0.1"}}, "drops "+portal)
 	g, course, err := o.Group(t.Context(), shell)
-	if err != nil || g.BlockedAddress != stranger || g.Isolated.IsZero() {
-		t.Errorf("%+v, %v", g.Standing, err)
+	if err != nil || g.BlockedAddress != stranger || g.IsolatedUntil.IsZero() {
+		t.Errorf("%+v, %v", g.Status, err)
 	}
-	if d, line := lineOf(county, &course[1]); course[1].Verb != Block || d.Kind != policy.KindBlocklist || line != portal+" at "+county {
+	if d, line := lineOf(county,
+		&course[1]); course[1].Verb != Block || d.Kind != policy.KindBlocklist || line != portal+" at "+county {
 		t.Errorf("an isolation must be a block for older nodes: %+v", course[1])
 	}
 
@@ -63,7 +67,8 @@ func TestWhatABlockDrops(t *testing.T) {
 	f(o.seen("3", portal, stranger, Group{}), Decision{}, "confirm 10.0.0.1 ")
 	f(o.seen("4", portal, stranger, Group{}), Decision{Verb: Isolate}, "no_victim  ")
 	f(o.seen("5", portal, stranger, Group{}), Decision{Address: stranger}, "drops "+stranger)
-	f(o.seen("6", "59.0.0.7", portal, Group{Roles: Roles{Attacker: "59.0.0.7", Victim: portal}}), Decision{}, "confirm 59.0.0.7 mail")
+	f(o.seen("6", "59.0.0.7", portal, Group{Roles: Roles{Attacker: "59.0.0.7", Victim: portal}}), Decision{},
+		"confirm 59.0.0.7 mail")
 	f(o.seen("7", "59.0.0.8", stranger, Group{Roles: Roles{SourceInside: true}}), Decision{}, "confirm 59.0.0.8 ")
 	f(o.seen("8", "59.0.0.9", stranger, Group{Asset: "at either end"}), Decision{}, "confirm 59.0.0.9 ")
 	for _, d := range []Decision{{Verb: Block, Confirm: []string{"yes"}}, {Verb: Take, Address: portal}} {
@@ -74,9 +79,17 @@ func TestWhatABlockDrops(t *testing.T) {
 }
 
 func TestAnEarlierBlockKeepsItsAddress(t *testing.T) {
-	c := derive([]acts.Act{{ID: "a", Origin: city, Body: []byte(`{"verb":"block","order":{"detector":"","source":"10.0.0.1","until":"2100-01-01T00:00:00Z"}}`)}})
-	if _, line := lineOf(county, &c.acts[0]); line != portal+" at "+county || c.standing.BlockedAddress != portal || c.standing.Blocked.IsZero() {
-		t.Errorf("%s, %+v", line, c.standing)
+	c := deriveHistory([]acts.Act{
+		{
+			ID:     "a",
+			Origin: city,
+			Body: []byte(
+				`{"verb":"block","order":{"detector":"","source":"10.0.0.1","until":"2100-01-01T00:00:00Z"}}`),
+		},
+	})
+	if _, line := lineOf(county, &c.acts[0]); line != portal+" at "+county || c.status.BlockedAddress != portal ||
+		c.status.BlockedUntil.IsZero() {
+		t.Errorf("%s, %+v", line, c.status)
 	}
 }
 
@@ -89,7 +102,10 @@ func TestWhatFollowsRaisesAnAttempt(t *testing.T) {
 		expect := func(id ID, want alert.Outcome) {
 			t.Helper()
 			one, _, err := o.Group(ctx, id)
-			if listed := must(o.List(ctx, chen, Filter{IDs: []string{string(id)}})).Groups[0]; err != nil || one.Outcome != want || listed.Outcome != want {
+			if listed := must(o.List(ctx, chen,
+				Filter{
+					IDs: []string{string(id)},
+				})).Groups[0]; err != nil || one.Outcome != want || listed.Outcome != want {
 				t.Errorf("rule %s: %s, listed as %s, want %s; %v", one.Rule, one.Outcome, listed.Outcome, want, err)
 			}
 		}
@@ -109,7 +125,7 @@ func TestWhatFollowsRaisesAnAttempt(t *testing.T) {
 		if all := must(o.Attacks(ctx, chen, Filter{})); all.Attacks[0].Outcome != alert.OutcomeSucceeded {
 			t.Errorf("%+v", all)
 		}
-		must(o.Decide(ctx, chen, Decision{Verb: False, Groups: []ID{back}, Text: "an update"}))
+		must(o.Decide(ctx, chen, Decision{Verb: MarkFalsePositive, Groups: []ID{back}, Text: "an update"}))
 		expect(exploit, alert.OutcomeAttempt)
 	})
 }

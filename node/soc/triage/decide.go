@@ -15,170 +15,204 @@ import (
 	"fengsui/node/infra/beijing"
 )
 
-// ErrInvalid is wrapped by errors that say what is wrong with a request as a whole.
+// ErrInvalid is wrapped by errors that reject a request as a whole.
 var ErrInvalid = errors.New("that cannot be done")
 
-// Decision is what somebody wants done with groups.
+// Decision is a user's request to apply an action to groups.
 type Decision struct {
-	Verb     Verb     `json:"verb" enum:"take,hand,false,close,reopen,block,isolate,note"`
-	Groups   []ID     `json:"groups" minItems:"1" maxItems:"500"`
-	Text     string   `json:"text,omitempty" maxLength:"1000" doc:"the note, or the reason; false needs one"`
-	To       *Person  `json:"to,omitempty" doc:"hand: somebody of this site, or a site that has the group"`
-	Suppress string   `json:"suppress,omitempty" enum:"pair,source,target" doc:"false: also silence the rule at the group's site, for both its ends or for one"`
-	Hours    int      `json:"hours,omitempty" minimum:"1" maximum:"2160" doc:"how long a block (24) or a suppression (720) lasts"`
-	Over     bool     `json:"over,omitempty" doc:"also where somebody else has the group, or has ended it"`
-	Address  string   `json:"address,omitempty" maxLength:"64" doc:"block, isolate: this end of the groups; without it, the attacker or the victim"`
-	Confirm  []string `json:"confirm,omitempty" maxItems:"500" doc:"block, isolate: the site's own addresses that may be dropped; any other is refused with the code confirm"`
+	Verb   Verb   `json:"verb" enum:"take,hand,false,close,reopen,block,isolate,note"`
+	Groups []ID   `json:"groups" minItems:"1" maxItems:"500"`
+	Text   string `json:"text,omitempty" maxLength:"1000" doc:"the note, or the reason; false needs one"`
+	// To is the recipient for HandOver: a user of this site, or a site that can see the group.
+	To *Person `json:"to,omitempty" doc:"hand: somebody of this site, or a site that has the group"`
+	// Suppress applies to MarkFalsePositive. It also silences the rule at the group's site, for this source and target ("pair") or
+	// for only one of them.
+	Suppress string `json:"suppress,omitempty" enum:"pair,source,target" doc:"false: also silence the rule at the group's site, for both its ends or for one"`
+	Hours    int    `json:"hours,omitempty" minimum:"1" maximum:"2160" doc:"how long a block (24) or a suppression (720) lasts"`
+	Override bool   `json:"over,omitempty" doc:"also where somebody else has the group, or has ended it"`
+	// Address is the source or target address to block or isolate. It defaults to the attacker for Block and the victim
+	// for Isolate.
+	Address string `json:"address,omitempty" maxLength:"64" doc:"block, isolate: this end of the groups; without it, the attacker or the victim"`
+	// Confirm lists the site's own addresses that the user agrees to block or isolate. Any other own address is refused
+	// with the code "confirm".
+	Confirm []string `json:"confirm,omitempty" maxItems:"500" doc:"block, isolate: the site's own addresses that may be dropped; any other is refused with the code confirm"`
 }
 
-// Orders tells whether a decision becomes a policy.
-func (d Decision) Orders() bool { return d.Verb.cuts() || d.Suppress != "" }
+// CreatesOrder reports whether the decision results in an order: a block or a suppression, which is issued as a policy.
+func (d Decision) CreatesOrder() bool { return d.Verb.blocksAddress() || d.Suppress != "" }
 
-// How long orders last unless somebody says.
+// Default durations of orders.
 const (
 	BlockHours    = 24
 	SuppressHours = 30 * 24
 )
 
-// Outcome says what became of each group. Those that were as wanted already are in neither list.
+// Outcome is the result for each group. Groups that were already in the requested state are in neither list.
 type Outcome struct {
 	Done    []Receipt `json:"done"`
 	Refused []Refusal `json:"refused"`
 }
 
-// Receipt names an act, so that it can be undone.
+// Receipt identifies an act (a recorded action on one group), so that it can be undone.
 type Receipt struct {
 	Group   ID     `json:"group" maxLength:"64"`
 	Act     string `json:"act" maxLength:"32"`
 	Address string `json:"address,omitempty" maxLength:"64" doc:"that is blocked or isolated, or whose block is undone"`
 }
 
-// Refusal is why one group was left as it is.
+// Refusal explains why a group was left unchanged.
 type Refusal struct {
-	Group   ID      `json:"group"`
-	Code    string  `json:"code" enum:"unknown,held,address,broad,foreign,site,above,old,confirm,victim,no_attacker,no_victim"`
-	Text    string  `json:"text"`
-	Holder  *Person `json:"holder,omitempty" doc:"held: by whom"`
-	Address string  `json:"address,omitempty" doc:"confirm, victim: which"`
-	Asset   string  `json:"asset,omitempty" doc:"and what stands there"`
+	Group ID     `json:"group"`
+	Code  string `json:"code" enum:"unknown,held,address,broad,foreign,site,above,old,confirm,victim,no_attacker,no_victim"`
+	Text  string `json:"text"`
+	// Holder is the current assignee, for the code "held".
+	Holder *Person `json:"holder,omitempty" doc:"held: by whom"`
+	// Address and Asset identify the host concerned, for the codes "confirm" and "victim".
+	Address string `json:"address,omitempty" doc:"confirm, victim: which"`
+	Asset   string `json:"asset,omitempty" doc:"and what stands there"`
 }
 
 func refuse(code, format string, args ...any) *Refusal {
 	return &Refusal{Code: code, Text: fmt.Sprintf(format, args...)}
 }
 
-// Decide does the same to each group that allows it, in one commit.
-func (d *Service) Decide(ctx context.Context, by Person, want Decision) (Outcome, error) {
-	if err := d.complete(&want); err != nil {
+// Decide applies a decision to every group that allows it, in one commit.
+func (svc *Service) Decide(ctx context.Context, by Person, decision Decision) (Outcome, error) {
+	if err := svc.normalizeDecision(&decision); err != nil {
 		return Outcome{}, err
 	}
-	ids := slices.Compact(slices.Sorted(slices.Values(want.Groups)))
+	ids := slices.Compact(slices.Sorted(slices.Values(decision.Groups)))
 	groups := make([]*Group, len(ids))
 	for i, id := range ids {
 		var err error
-		if groups[i], err = d.find(ctx, id); err != nil && !errors.Is(err, ErrUnknown) {
+		groups[i], err = svc.find(ctx, id)
+		if err != nil && !errors.Is(err, ErrUnknown) {
 			return Outcome{}, err
 		}
 	}
-	return d.enter(ctx, want.Verb, ids, func(i int, c course) (*Deed, *Refusal) {
+	return svc.commitActions(ctx, decision.Verb, ids, func(i int, h history) (*Action, *Refusal) {
 		if groups[i] == nil {
 			return nil, refuse("unknown", "%v", ErrUnknown)
 		}
-		return d.judge(by, &want, groups[i], c.standing.at(time.Now(), groups[i]))
+		return svc.evaluateDecision(by, &decision, groups[i], h.status.current(time.Now(), groups[i]))
 	})
 }
 
-// complete checks what does not depend on the group, and fills in the receiver's name.
-func (d *Service) complete(want *Decision) error {
-	want.Text = strings.TrimSpace(want.Text)
-	if err := want.checkAddresses(); err != nil {
+// normalizeDecision validates the parts of a decision that do not depend on the group, and resolves the person to hand
+// over to.
+func (svc *Service) normalizeDecision(decision *Decision) error {
+	decision.Text = strings.TrimSpace(decision.Text)
+	if err := decision.normalizeAddresses(); err != nil {
 		return err
 	}
 	switch {
-	case want.Text == "" && (want.Verb == False || want.Verb == Note):
-		return fmt.Errorf("%w: %q needs a text", ErrInvalid, want.Verb)
-	case want.Suppress != "" && want.Verb != False:
-		return fmt.Errorf("%w: only what is marked false is suppressed", ErrInvalid)
-	case (want.To != nil) != (want.Verb == Hand):
-		return fmt.Errorf("%w: %q, and nothing else, says to whom", ErrInvalid, Hand)
-	case want.To == nil:
+	case decision.Text == "" && (decision.Verb == MarkFalsePositive || decision.Verb == Note):
+		return fmt.Errorf("%w: %q needs a text", ErrInvalid, decision.Verb)
+	case decision.Suppress != "" && decision.Verb != MarkFalsePositive:
+		return fmt.Errorf("%w: only alerts marked as false positives can be suppressed", ErrInvalid)
+	case (decision.To != nil) != (decision.Verb == HandOver):
+		return fmt.Errorf("%w: %q requires a recipient, and no other action takes one", ErrInvalid, HandOver)
+	case decision.To == nil:
 		return nil
-	case want.To.Name == "":
-		site, err := identity.ParseSite(want.To.Site.String())
+	case decision.To.Name == "":
+		site, err := identity.ParseSite(decision.To.Site.String())
 		if err != nil {
 			return fmt.Errorf("%w: %w", ErrInvalid, err)
 		}
-		want.To = &Person{Site: site}
+		decision.To = &Person{Site: site}
 		return nil
 	}
-	people, err := d.cfg.People()
+	people, err := svc.cfg.People()
 	if err != nil {
 		return err
 	}
-	i := slices.IndexFunc(people, Person{Site: cmp.Or(want.To.Site, d.cfg.Log.Site), Name: want.To.Name}.covers)
+	i := slices.IndexFunc(people,
+		Person{Site: cmp.Or(decision.To.Site, svc.cfg.Log.Site), Name: decision.To.Name}.covers)
 	if i < 0 {
-		return fmt.Errorf("%w: nobody called %q takes alerts at this site", ErrInvalid, want.To.Name)
+		return fmt.Errorf("%w: nobody named %q handles alerts at this site", ErrInvalid, decision.To.Name)
 	}
-	want.To = &people[i]
+	decision.To = &people[i]
 	return nil
 }
 
-// judge returns the deed that a decision is for one group, or why there is none; neither when the group is as wanted.
-func (d *Service) judge(by Person, want *Decision, g *Group, s Standing) (*Deed, *Refusal) {
-	deed := &Deed{Verb: want.Verb, By: by, Text: want.Text, To: want.To}
-	if s.Holder != nil && !s.Holder.covers(by) && want.Verb != Note && !want.Verb.cuts() {
-		if deed.Over = want.Over; !want.Over {
-			return nil, &Refusal{Code: "held", Text: fmt.Sprintf("%s was first: it is %s", s.Holder, s.State), Holder: s.Holder}
+// evaluateDecision returns the action that a decision results in for one group, or a refusal. Both are nil if the group
+// is already in the requested state.
+func (svc *Service) evaluateDecision(by Person, decision *Decision, g *Group, s Status) (*Action, *Refusal) {
+	action := &Action{Verb: decision.Verb, By: by, Text: decision.Text, To: decision.To}
+	// Acting on a group that is assigned to someone else needs Override, except for notes, blocks and isolations.
+	if s.Holder != nil && !s.Holder.covers(by) && decision.Verb != Note && !decision.Verb.blocksAddress() {
+		action.Override = decision.Override
+		if !decision.Override {
+			return nil, &Refusal{
+				Code:   "held",
+				Text:   fmt.Sprintf("%s was first: it is %s", s.Holder, s.State),
+				Holder: s.Holder,
+			}
 		}
 	}
-	lasts := func(hours int) time.Time {
-		return time.Now().Add(time.Duration(cmp.Or(want.Hours, hours)) * time.Hour).UTC().Truncate(time.Second)
+	expiry := func(hours int) time.Time {
+		return time.Now().Add(time.Duration(cmp.Or(decision.Hours, hours)) * time.Hour).UTC().Truncate(time.Second)
 	}
 	switch {
-	case want.Verb == Take && s.State == StateTaken && !deed.Over, want.Verb == Reopen && s.State == StateOpen, want.Verb == Close && s.State == StateDone:
+	// The group is already in the requested state.
+	case decision.Verb == Take && s.State == StateTaken && !action.Override,
+		decision.Verb == Reopen && s.State == StateOpen,
+		decision.Verb == Close && s.State == StateDone:
 		return nil, nil
-	case want.Verb == Hand && !d.cfg.Log.Tree.Contains(want.To.Site, g.Origin):
-		return nil, refuse("site", "%s does not see alerts of %s", want.To.Site, g.Origin)
-	case want.Verb == Close:
-		deed.UpTo, deed.Count = g.Last, g.Count
-	case want.Verb.cuts():
-		address, refusal := d.aim(want, g)
+	case decision.Verb == HandOver && !svc.cfg.Log.Tree.Contains(decision.To.Site, g.Origin):
+		return nil, refuse("site", "%s does not see alerts of %s", decision.To.Site, g.Origin)
+	case decision.Verb == Close:
+		action.UpTo = g.Last
+		action.Count = g.Count
+	case decision.Verb.blocksAddress():
+		address, refusal := svc.addressToBlock(decision, g)
 		if refusal != nil {
 			return nil, refusal
 		}
-		if want.Hours == 0 && (want.Verb == Block && s.BlockedAddress == address || want.Verb == Isolate && !s.Isolated.IsZero() && want.Address == "") {
+		// The block or isolation is already in force, and no new duration was requested.
+		if decision.Hours == 0 &&
+			(decision.Verb == Block && s.BlockedAddress == address ||
+				decision.Verb == Isolate && !s.IsolatedUntil.IsZero() && decision.Address == "") {
 			return nil, nil
 		}
-		if refusal := d.unconfirmed(want, g, address); refusal != nil {
+		if refusal := svc.checkConfirmation(decision, g, address); refusal != nil {
 			return nil, refusal
 		}
-		deed.Verb, deed.Isolate, deed.Order = Block, want.Verb == Isolate, &Order{Likeness{Source: address}, lasts(BlockHours)}
-	case want.Suppress != "" && g.Detector == "platform":
-		return nil, refuse("foreign", "a foreign platform has raised it, and takes no suppressions: change the rule there")
-	case want.Suppress != "":
-		like, ok := g.widen(want.Suppress)
+		// An isolation is recorded as a Block with the Isolate flag.
+		action.Verb, action.Isolate, action.Order = Block, decision.Verb == Isolate,
+			&Order{GroupKey{Source: address}, expiry(BlockHours)}
+	case decision.Suppress != "" && g.Detector == "platform":
+		return nil, refuse("foreign",
+			"a foreign platform has raised it, and takes no suppressions: change the rule there")
+	case decision.Suppress != "":
+		similarKey, ok := g.widen(decision.Suppress)
 		if !ok {
-			return nil, refuse("broad", "it names no rule or no such end, so more than its like would be suppressed: change the rule instead")
+			return nil, refuse("broad",
+				"it names no rule or no such end, so more than its like would be suppressed: change the rule instead")
 		}
-		deed.Order = &Order{like, lasts(SuppressHours)}
+		action.Order = &Order{similarKey, expiry(SuppressHours)}
 	}
-	return deed, nil
+	return action, nil
 }
 
-// widen leaves out the end that a suppression is not to look at; false when what remains does not tell the like from others.
-func (l Likeness) widen(keep string) (Likeness, bool) {
+// widen clears the end that a suppression should ignore. It returns false if the remaining fields would also match
+// unrelated alerts, or are truncated.
+func (k GroupKey) widen(keep string) (GroupKey, bool) {
 	switch keep {
 	case "source":
-		l.Target, l.Entity = "", ""
+		k.Target = ""
+		k.Entity = ""
 	case "target":
-		l.Source = ""
+		k.Source = ""
 	}
-	cut := slices.ContainsFunc([]string{l.Rule, l.Indicator, l.Entity}, func(s string) bool { return strings.HasSuffix(s, cutMark) })
-	return l, l.Rule+l.Indicator != "" && l.Source+l.Target+l.Entity != "" && !cut
+	truncated := slices.ContainsFunc([]string{k.Rule, k.Indicator, k.Entity}, func(s string) bool {
+		return strings.HasSuffix(s, truncationMark)
+	})
+	return k, k.Rule+k.Indicator != "" && k.Source+k.Target+k.Entity != "" && !truncated
 }
 
-// Undo takes acts back: groups stand as if those had not been, and their orders end.
-func (d *Service) Undo(ctx context.Context, by Person, receipts []Receipt) (Outcome, error) {
+// Undo reverts acts: their groups get the status they would have without them, and their orders end.
+func (svc *Service) Undo(ctx context.Context, by Person, receipts []Receipt) (Outcome, error) {
 	ids := make([]ID, len(receipts))
 	for i, r := range receipts {
 		if slices.Contains(ids, r.Group) {
@@ -186,37 +220,41 @@ func (d *Service) Undo(ctx context.Context, by Person, receipts []Receipt) (Outc
 		}
 		ids[i] = r.Group
 	}
-	return d.enter(ctx, Undo, ids, func(i int, c course) (*Deed, *Refusal) {
-		switch a := c.find(receipts[i].Act); {
+	return svc.commitActions(ctx, Undo, ids, func(i int, h history) (*Action, *Refusal) {
+		switch a := h.find(receipts[i].Act); {
 		case a == nil || a.Verb == Undo:
 			return nil, refuse("unknown", "it has no such act that could be undone")
-		case !mayUndo(d.cfg.Log.Site, a):
+		case !canUndo(svc.cfg.Log.Site, a):
 			return nil, refuse("above", "that was done at %s: ask there", a.By.Site)
 		case a.Undone:
 			return nil, nil
 		}
-		return &Deed{Verb: Undo, By: by, Undoes: receipts[i].Act}, nil
+		return &Action{Verb: Undo, By: by, Undoes: receipts[i].Act}, nil
 	})
 }
 
-// attemptsMax bounds how often others may come between reading groups and acting on them.
+// attemptsMax limits the attempts when concurrent writers change the groups between the read and the commit.
 const attemptsMax = 8
 
-// enter has each group judged and commits the deeds. When somebody was faster, all is judged again by what they did.
-func (d *Service) enter(ctx context.Context, verb Verb, ids []ID, judge func(i int, c course) (*Deed, *Refusal)) (Outcome, error) {
+// commitActions calls evaluate for each group and commits the resulting actions. It uses optimistic locking: after a
+// conflict, all groups are evaluated again.
+func (svc *Service) commitActions(
+	ctx context.Context, verb Verb, ids []ID, evaluate func(i int, h history) (*Action, *Refusal),
+) (Outcome, error) {
 	for range attemptsMax {
-		out, drafts, err := d.draft(ids, judge)
+		out, drafts, err := svc.draftActs(ids, evaluate)
 		if err != nil || len(drafts) == 0 {
 			return out, err
 		}
-		made, err := d.cfg.Log.Append(ctx, audited(verb, out.Done), drafts...)
+		actIDs, err := svc.cfg.Log.Append(ctx, auditText(verb, out.Done), drafts...)
 		if err != nil && !errors.Is(err, acts.ErrChanged) {
 			return Outcome{}, err
 		}
-		if d.cfg.Settle(ctx); err != nil {
+		svc.cfg.WaitApplied(ctx)
+		if err != nil {
 			continue
 		}
-		for i, act := range made {
+		for i, act := range actIDs {
 			out.Done[i].Act = act
 		}
 		return out, nil
@@ -224,37 +262,43 @@ func (d *Service) enter(ctx context.Context, verb Verb, ids []ID, judge func(i i
 	return Outcome{}, acts.ErrChanged
 }
 
-func (d *Service) draft(ids []ID, judge func(i int, c course) (*Deed, *Refusal)) (out Outcome, drafts []acts.Draft, err error) {
+// draftActs reads the history of each group, evaluates it and returns the acts to commit. out.Done[i] corresponds to
+// drafts[i].
+func (svc *Service) draftActs(
+	ids []ID, evaluate func(i int, h history) (*Action, *Refusal),
+) (out Outcome, drafts []acts.Draft, err error) {
 	out = Outcome{Done: []Receipt{}, Refused: []Refusal{}}
 	for i, id := range ids {
-		read, err := d.cfg.Log.Read(id.asCase())
+		actLists, err := svc.cfg.Log.Read(id.asCase())
 		if err != nil {
 			return out, nil, err
 		}
-		course := derive(read[0])
-		deed, refusal := judge(i, course)
-		began, _ := id.day()
-		expires := began.Add(kept)
-		if deed != nil && !expires.After(deed.Order.outlasts(time.Now())) {
-			refusal = refuse("old", "what is decided about it is kept until %s only", beijing.Format(expires, time.DateOnly))
+		hist := deriveHistory(actLists[0])
+		action, refusal := evaluate(i, hist)
+		began, _ := id.dayStart()
+		expires := began.Add(actRetention)
+		// Refuse if the group's acts have expired, or would expire before the order ends.
+		if action != nil && !expires.After(action.Order.maxUntil(time.Now())) {
+			refusal = refuse("old", "what is decided about it is kept until %s only",
+				beijing.Format(expires, time.DateOnly))
 		}
 		switch {
 		case refusal != nil:
 			refusal.Group = id
 			out.Refused = append(out.Refused, *refusal)
-		case deed != nil:
-			body, err := json.Marshal(deed)
+		case action != nil:
+			body, err := json.Marshal(action)
 			if err != nil {
 				return out, nil, fmt.Errorf("write an act: %w", err)
 			}
 			receipt := Receipt{Group: id}
-			if deed.Verb == Block {
-				receipt.Address = deed.Order.Source
-			} else if undone := course.find(deed.Undoes); undone != nil && undone.Verb == Block && undone.Order != nil {
+			if action.Verb == Block {
+				receipt.Address = action.Order.Source
+			} else if undone := hist.find(action.Undoes); undone != nil && undone.Verb == Block && undone.Order != nil {
 				receipt.Address = undone.Order.Source
 			}
 			out.Done = append(out.Done, receipt)
-			drafts = append(drafts, acts.Draft{Case: id.asCase(), Seen: read[0], Body: body, Expires: expires})
+			drafts = append(drafts, acts.Draft{Case: id.asCase(), Seen: actLists[0], Body: body, Expires: expires})
 		}
 	}
 	return out, drafts, nil

@@ -14,15 +14,17 @@ import (
 )
 
 const (
-	// requestSpan is how far apart the packets of one request may be. Alerts carry no number of their request, so connection and time stand for it.
+	// requestSpan is the maximum time between the packets of one request. Alerts carry no request ID, so a request is
+	// identified by connection and time.
 	requestSpan = 100 * time.Millisecond
-	// signatureLag is how long after a web attack the signatures of its request may match: an exploited server can keep the request waiting.
+	// signatureLag is how long after a web attack the signatures of its request may match, because an exploited server
+	// can delay its response.
 	signatureLag = time.Minute
-	// rowMax is how many groups a row holds, as many as an incident takes at once.
+	// rowMax is the maximum number of groups in a folded row, which is as many as an incident accepts at once.
 	rowMax = 50
 )
 
-// connectionSeed is random, so nobody can choose two connections with one hash.
+// connectionSeed is random, so that an attacker cannot craft hash collisions between connections.
 var connectionSeed = maphash.MakeSeed()
 
 func (g *Group) connectionHash() uint64 {
@@ -34,29 +36,33 @@ func (g *Group) connectionHash() uint64 {
 	return maphash.Comparable(connectionSeed, connection{g.Origin, g.Source, g.Target, g.SourcePort, g.Port})
 }
 
-// ofOneRequest tells whether a group's alerts each rest on one request, and not on what was counted over many.
-func (g *Group) ofOneRequest() bool {
+// isPerRequest reports whether each of the group's alerts comes from a single request, rather than from a count over
+// many.
+func (g *Group) isPerRequest() bool {
 	return g.Source != "" && g.Target != "" && (g.Detector == alert.Signature || g.Detector == webattack.Name)
 }
 
-// foldRequests yields all groups in rows: those whose newest alerts come from one request together, the most telling first.
+// foldRequests yields all rows, combining those whose newest alerts come from the same network request. Within a
+// combination, the most informative row comes first.
 func foldRequests(rows []row) iter.Seq[[]row] {
 	return func(yield func([]row) bool) {
 		folded := make([]bool, len(rows))
-		for turns := byConnection(rows); len(turns) > 0; {
-			n := oneRequest(turns, rows)
+		for sorted := byConnection(rows); len(sorted) > 0; {
+			n := countSameRequest(sorted, rows)
 			if n > 1 {
-				line := make([]row, n)
-				for i, t := range turns[:n] {
-					line[i], folded[t.place] = rows[t.place], true
+				requestRows := make([]row, n)
+				for i, t := range sorted[:n] {
+					requestRows[i] = rows[t.index]
+					folded[t.index] = true
 				}
-				if slices.SortFunc(line, mostTellingFirst); !yield(line) {
+				slices.SortFunc(requestRows, mostInformativeFirst)
+				if !yield(requestRows) {
 					return
 				}
 			}
-			turns = turns[n:]
+			sorted = sorted[n:]
 		}
-		for i := range rows { // last, and as they lie in memory
+		for i := range rows { // the unfolded rows come last, in memory order
 			if !folded[i] && !yield(rows[i:i+1]) {
 				return
 			}
@@ -64,39 +70,48 @@ func foldRequests(rows []row) iter.Seq[[]row] {
 	}
 }
 
-// turn is a row among those of its connection. It is small, for there may be a hundred thousand to sort.
-type turn struct {
-	connection uint64 // and state, so that a row never shows one state for another
+// connectionRow is the key for sorting a row by connection and time. It is kept small, because there may be a hundred
+// thousand to sort.
+type connectionRow struct {
+	connection uint64 // hash plus state, so that groups in different states are never folded
 	at         int64
-	place      int
+	index      int
 }
 
-// byConnection returns the rows that may be folded, by connection and then by time.
-func byConnection(rows []row) []turn {
-	turns := make([]turn, 0, len(rows))
+// byConnection returns the rows that may be folded, sorted by connection and then by time.
+func byConnection(rows []row) []connectionRow {
+	sorted := make([]connectionRow, 0, len(rows))
 	for i, r := range rows {
-		if g := r.group; g.ofOneRequest() {
-			turns = append(turns, turn{g.keys.connection + uint64(slices.Index(stateOrder, r.state)), g.Packet.UnixNano(), i})
+		if g := r.group; g.isPerRequest() {
+			sorted = append(sorted, connectionRow{
+				g.keys.connection + uint64(slices.Index(stateOrder, r.state)), g.Packet.UnixNano(), i,
+			})
 		}
 	}
-	slices.SortFunc(turns, func(a, b turn) int {
+	slices.SortFunc(sorted, func(a, b connectionRow) int {
 		if a.connection != b.connection {
 			return cmp.Compare(a.connection, b.connection)
 		}
-		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(rows[a.place].group.ID, rows[b.place].group.ID))
+		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(rows[a.index].group.ID, rows[b.index].group.ID))
 	})
-	return turns
+	return sorted
 }
 
-// oneRequest returns how many turns, from the first on, belong to one request.
-func oneRequest(turns []turn, rows []row) (n int) {
-	began := turns[0].at
-	for n = 1; n < min(len(turns), rowMax) && turns[n].connection == turns[0].connection; n++ {
-		before, g, since := rows[turns[n-1].place].group, rows[turns[n].place].group, time.Duration(turns[n].at-began)
+// countSameRequest returns how many leading elements of sorted belong to one request.
+func countSameRequest(sorted []connectionRow, rows []row) (n int) {
+	began := sorted[0].at
+	for n = 1; n < min(len(sorted), rowMax) && sorted[n].connection == sorted[0].connection; n++ {
+		before := rows[sorted[n-1].index].group
+		g := rows[sorted[n].index].group
+		since := time.Duration(sorted[n].at - began)
 		switch {
-		case since == 0, g.SourcePort != 0 && since <= requestSpan: // without ports there is no connection, and a request is one packet
-		case before.Detector == webattack.Name && g.Detector == alert.Signature && began == turns[0].at && since <= signatureLag:
-			began = turns[n].at
+		case since == 0, g.SourcePort != 0 && since <= requestSpan:
+			// The row belongs to the same request. Without ports there is no connection, so only alerts on the same
+			// packet qualify.
+		case before.Detector == webattack.Name && g.Detector == alert.Signature && began == sorted[0].at &&
+			since <= signatureLag:
+			// A signature matched the delayed response to a web attack. Restart the window here, once per request.
+			began = sorted[n].at
 		default:
 			return n
 		}
@@ -104,15 +119,16 @@ func oneRequest(turns []turn, rows []row) (n int) {
 	return n
 }
 
-func mostTellingFirst(x, y row) int {
+func mostInformativeFirst(x, y row) int {
 	a, b := x.group, y.group
 	if c := cmp.Or(cmp.Compare(a.Level, b.Level), cmp.Compare(b.keys.specificity, a.keys.specificity)); c != 0 {
 		return c
 	}
-	return cmp.Or(cmp.Compare(len(a.Rule), len(b.Rule)), cmp.Compare(a.Rule, b.Rule), cmp.Compare(a.ID, b.ID)) // the lowest sid
+	// Prefer the lowest signature ID. Comparing lengths first orders decimal strings numerically.
+	return cmp.Or(cmp.Compare(len(a.Rule), len(b.Rule)), cmp.Compare(a.Rule, b.Rule), cmp.Compare(a.ID, b.ID))
 }
 
-// specificity prefers, of two titles that say as much, the one that has a Chinese twin.
+// specificity scores how informative the group's title is. A rule with a Chinese title wins a tie.
 func (g *Group) specificity() int {
 	n := 2 * guidance.Specificity(g.Msg)
 	if g.TitleZH != "" {

@@ -10,12 +10,14 @@ import (
 
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/api/enum"
 )
 
-// Scope is a site with all below it, or with "!" behind its code that site alone; "" is everything.
+// Scope selects sites: a site code means that site and its subtree, a code followed by "!" means that site alone, and
+// "" means all sites.
 type Scope string
 
-// Site takes a scope apart.
+// Site returns the scope's site, and whether its subtree is excluded.
 func (s Scope) Site() (site identity.Site, alone bool) {
 	code, alone := strings.CutSuffix(string(s), "!")
 	return identity.Site(code), alone
@@ -26,7 +28,7 @@ func (s Scope) covers(tree *topology.Lineage, origin identity.Site) bool {
 	return s == "" || site == origin || !alone && tree.Contains(site, origin)
 }
 
-// Filter chooses groups. Within a list any value will do; what is empty does not filter.
+// Filter selects groups. A list matches if any of its values does. Empty fields do not filter.
 type Filter struct {
 	Scope  Scope     `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 	From   time.Time `query:"from" doc:"by event time; without it, 24 hours before the end"`
@@ -43,6 +45,7 @@ type Filter struct {
 	After  string    `query:"after" maxLength:"2048" doc:"\"next\" of the page before"`
 	Limit  int       `query:"limit" default:"100" minimum:"1" maximum:"10000"`
 
+	// Threats, Causes, Devices and Watches match a group's Threat, Cause, Device and Watch categories.
 	Threats []string `query:"threat,explode" maxItems:"8" doc:"this and the next three: as a group's fields of these names"`
 	Causes  []string `query:"cause,explode" maxItems:"8"`
 	Devices []string `query:"device,explode" maxItems:"8"`
@@ -57,16 +60,31 @@ type Filter struct {
 	System   string `query:"system" maxLength:"256" doc:"the business system concerned, as the directory has it now; - for none"`
 }
 
-// Query is a filter, and how to arrange what it chooses.
+// SortBy is a field by which groups or buckets can be sorted.
+type SortBy = enum.String[sortByValues]
+
+type sortByValues struct{}
+
+// Values implements enum.List.
+func (sortByValues) Values() []string {
+	return []string{
+		"time", "level", "count", "outcome", "title", "title_zh", "rule", "attacker", "victim", "asset", "site",
+		"state", "name", "name_zh", "groups", "open",
+	}
+}
+
+// Query is a filter with options for sorting and grouping the result.
 type Query struct {
 	Filter
-	Sort  string `query:"sort" enum:"time,level,count,outcome,title,title_zh,rule,attacker,victim,asset,site,state,name,name_zh,groups,open" doc:"without it, by time, and buckets by level. Buckets sort by the first four and the last four, groups by all but the last four"`
+	// Sort defaults to time for groups, and to level for buckets. The allowed values are in rowSorts and bucketSorts.
+	Sort SortBy `query:"sort" doc:"without it, by time, and buckets by level. Buckets sort by the first four and the last four, groups by all but the last four"`
+	// Order defaults to descending for times, severities and counts, and to ascending for texts and addresses.
 	Order string `query:"order" enum:"asc,desc" doc:"without it, the newest, gravest or most first, and texts and addresses ascending"`
 	Fold  bool   `query:"fold" doc:"groups whose newest alerts come from one request are one row"`
 	By    string `query:"by" enum:"rule,attacker,victim,asset" doc:"answer with buckets in place of groups"`
 }
 
-// Listing is a page of groups, and figures about all that the filter chooses.
+// Listing is a page of groups, with statistics about all groups that match the filter.
 type Listing struct {
 	Groups  []Group            `json:"groups" doc:"in the order asked for; with fold, the first of each row"`
 	Next    string             `json:"next,omitempty"`
@@ -82,37 +100,38 @@ type Listing struct {
 	Rows    int            `json:"rows,omitempty" doc:"with fold or by: how many rows or buckets all pages have"`
 }
 
-// Tally is how many groups have a value.
+// Tally is the number of groups that have a value.
 type Tally struct {
 	Value string `json:"value"`
 	Count int    `json:"count"`
 }
 
-// Bar is the groups of a step of time, which lasts until the next begins.
+// Bar is one histogram interval, which lasts until the next one begins.
 type Bar struct {
 	At     time.Time `json:"at"`
 	Levels [4]int    `json:"levels" doc:"critical first"`
 }
 
 const (
-	bars       = 60
-	talliesMax = 200
-	spanMax    = 10 * 366 * day
+	histogramBars = 60
+	talliesMax    = 200
+	spanMax       = 10 * 366 * day
 )
 
-// List returns a page of what a filter chooses for somebody, the newest first.
-func (d *Service) List(ctx context.Context, me Person, f Filter) (Listing, error) {
-	return d.Search(ctx, me, Query{Filter: f})
+// List returns a page of the groups that match a filter for the user me, newest first.
+func (svc *Service) List(ctx context.Context, me Person, f Filter) (Listing, error) {
+	return svc.Search(ctx, me, Query{Filter: f})
 }
 
-// Search returns a page of what a filter chooses for somebody, sorted, folded or put into buckets as the query says.
-func (d *Service) Search(ctx context.Context, me Person, q Query) (Listing, error) {
+// Search returns a page of the groups that match a query for the user me, sorted, folded or put into buckets as the
+// query specifies.
+func (svc *Service) Search(ctx context.Context, me Person, q Query) (Listing, error) {
 	now := time.Now().UTC()
-	order, err := newOrder(&q, d.clocks())
+	order, err := newOrder(&q, svc.clockOffsets())
 	if err != nil {
 		return Listing{}, err
 	}
-	rows, out, err := d.choose(ctx, me, &q.Filter, now)
+	rows, out, err := svc.selectRows(ctx, me, &q.Filter, now)
 	if err != nil {
 		return out, err
 	}
@@ -124,68 +143,70 @@ func (d *Service) Search(ctx context.Context, me Person, q Query) (Listing, erro
 	return out, nil
 }
 
-// row is a group and how it stands.
+// row is a group with its status.
 type row struct {
-	group    *Group
-	standing *Standing
-	state    State
+	group  *Group
+	status *Status
+	state  State
 }
 
-// shown returns a copy of the group with its standing.
-func (r row) shown(now time.Time) Group {
+// withStatus returns a copy of the group with its current status.
+func (r row) withStatus(now time.Time) Group {
 	g := *r.group
-	g.Standing = r.standing.at(now, r.group)
+	g.Status = r.status.current(now, r.group)
 	return g
 }
 
-// choose returns the groups that pass a filter, and a listing with the figures about them.
-func (d *Service) choose(ctx context.Context, me Person, f *Filter, now time.Time) ([]row, Listing, error) {
+// selectRows returns the groups that match a filter, and a listing with their statistics.
+func (svc *Service) selectRows(ctx context.Context, me Person, f *Filter, now time.Time) ([]row, Listing, error) {
 	m, err := newMatcher(me, f)
 	if err != nil {
 		return nil, Listing{}, err
 	}
-	groups, out, err := d.during(ctx, f, now)
+	groups, out, err := svc.groupsInPeriod(ctx, f, now)
 	if err != nil {
 		return nil, out, err
 	}
 	if f.Attack != "" {
-		j, err := d.correlate(groups, now)
+		correlated, err := svc.correlate(groups, now)
 		if err != nil {
 			return nil, out, err
 		}
-		groups = j.beside(f.Attack)
+		groups = correlated.groupsInSameAttack(f.Attack)
 	}
 	span := out.To.Sub(out.From)
-	step := max(span/bars, time.Second)
-	for i := range min(bars, (span+step-1)/step) {
+	step := max(span/histogramBars, time.Second)
+	for i := range min(histogramBars, (span+step-1)/step) {
 		out.Bars = append(out.Bars, Bar{At: out.From.Add(i * step)})
 	}
-	rows, err := d.matching(m, groups, now, func(g *Group) { out.plot(g, step) })
+	rows, err := svc.filterGroups(m, groups, now, func(g *Group) { out.addToHistogram(g, step) })
 	out.Total, out.Facets = len(rows), m.facets.tallies()
 	return rows, out, err
 }
 
-// fillRows makes the page of groups.
+// fillRows fills the listing with one page of groups.
 func (l *Listing) fillRows(rows []row, q *Query, o *order, now time.Time) {
-	page, count := newPage[[]row](o, q.Limit), 0
+	page := newPage[[]row](o, q.Limit)
+	count := 0
+	// A line is one displayed row: a single group or, with Fold, all groups of one request.
 	lines := slices.Chunk(rows, 1)
 	if q.Fold {
 		lines = foldRequests(rows)
 	}
 	for line := range lines {
 		count++
-		page.offer(o.ofLine(line), line)
+		page.offer(o.rowPosition(line), line)
 	}
 	var shown [][]row
-	shown, l.Next = page.close(func(line []row) int { return len(line) })
+	shown, l.Next = page.finish(func(line []row) int { return len(line) })
 	l.Groups = make([]Group, len(shown))
 	for i, line := range shown {
-		l.Groups[i] = line[0].shown(now)
+		l.Groups[i] = line[0].withStatus(now)
 		for _, r := range line[1:] {
 			if l.Folded == nil {
 				l.Folded = map[ID][]Group{}
 			}
-			l.Folded[line[0].group.ID] = append(l.Folded[line[0].group.ID], r.shown(now))
+			l.Folded[line[0].group.ID] = append(l.Folded[line[0].group.ID], r.withStatus(now))
 		}
 	}
 	if q.Fold {
@@ -193,10 +214,11 @@ func (l *Listing) fillRows(rows []row, q *Query, o *order, now time.Time) {
 	}
 }
 
-// MatchesMax bounds an act on all that match a filter. A site keeps about 200 000 acts and then drops its oldest, so one such act and its undoing take a twentieth.
+// MatchesMax limits a bulk action on all groups that match a filter. A site keeps about 200 000 acts and then drops the
+// oldest, so one bulk action and its undo use a twentieth of that.
 const MatchesMax = 5000
 
-// Matches names all groups that pass a filter, so that an act reaches exactly those that were counted.
+// Matches lists all groups that match a filter, so that a bulk action applies to exactly the groups that were counted.
 type Matches struct {
 	Groups  []ID      `json:"groups" doc:"none when there are more than the limit"`
 	Total   int       `json:"total"`
@@ -204,13 +226,13 @@ type Matches struct {
 	Partial time.Time `json:"partial,omitzero" doc:"before this moment groups are missing"`
 }
 
-// Matches returns the IDs of all groups that pass a filter, whatever its limit.
-func (d *Service) Matches(ctx context.Context, me Person, f Filter) (Matches, error) {
+// Matches returns the IDs of all groups that match a filter, ignoring the filter's Limit.
+func (svc *Service) Matches(ctx context.Context, me Person, f Filter) (Matches, error) {
 	if f.After != "" {
 		return Matches{}, errNoPages
 	}
-	rows, l, err := d.choose(ctx, me, &f, time.Now().UTC())
-	out := Matches{Groups: []ID{}, Total: l.Total, Limit: MatchesMax, Partial: l.Partial}
+	rows, listing, err := svc.selectRows(ctx, me, &f, time.Now().UTC())
+	out := Matches{Groups: []ID{}, Total: listing.Total, Limit: MatchesMax, Partial: listing.Partial}
 	if len(rows) <= MatchesMax {
 		for _, r := range rows {
 			out.Groups = append(out.Groups, r.group.ID)
@@ -222,24 +244,30 @@ func (d *Service) Matches(ctx context.Context, me Person, f Filter) (Matches, er
 
 var errNoPages = fmt.Errorf("%w: this answer has no pages: leave out after", ErrInvalid)
 
-// during returns the groups of a filter's scope and time, and a listing that says which time that is.
-func (d *Service) during(ctx context.Context, f *Filter, now time.Time) (groups []*Group, out Listing, err error) {
+// groupsInPeriod returns the groups in a filter's scope and period, and a listing with that period filled in.
+func (svc *Service) groupsInPeriod(
+	ctx context.Context, f *Filter, now time.Time,
+) (groups []*Group, out Listing, err error) {
 	out.To = cmp.Or(f.To, now)
 	out.From = cmp.Or(f.From, out.To.Add(-day))
 	if span := out.To.Sub(out.From); span <= 0 || span > spanMax {
-		return nil, out, fmt.Errorf("%w: from must lie before to, by ten years at most", ErrInvalid)
+		return nil, out, fmt.Errorf("%w: from must be before to, by ten years at most", ErrInvalid)
 	}
-	groups, out.Partial, err = d.gather(ctx, f.Scope, out.From, out.To)
+	groups, out.Partial, err = svc.gather(ctx, f.Scope, out.From, out.To)
 	if err == nil {
-		err = d.followUp(groups, groups)
+		err = svc.upgradeOutcomes(groups, groups)
 	}
-	return slices.DeleteFunc(groups, func(g *Group) bool { return !g.within(out.From, f.To) || !f.Scope.covers(d.cfg.Log.Tree, g.Origin) }), out, err
+	return slices.DeleteFunc(groups, func(g *Group) bool {
+		return !g.hasAlertsIn(out.From, f.To) || !f.Scope.covers(svc.cfg.Log.Tree, g.Origin)
+	}), out, err
 }
 
-// plot counts a group once in each bar in which it had alerts.
-func (l *Listing) plot(g *Group, step time.Duration) {
-	last, from, to := -1, l.From.UnixNano(), l.To.UnixNano()
-	for at := range g.moments {
+// addToHistogram counts a group once in each bar in which it had alerts.
+func (l *Listing) addToHistogram(g *Group, step time.Duration) {
+	last := -1
+	from := l.From.UnixNano()
+	to := l.To.UnixNano()
+	for at := range g.alertTimes {
 		if i := min(int((at-from)/int64(step)), len(l.Bars)-1); i > last && at >= from && at <= to {
 			l.Bars[i].Levels[g.Level-1]++
 			last = i
@@ -247,8 +275,9 @@ func (l *Listing) plot(g *Group, step time.Duration) {
 	}
 }
 
-// within tells whether a group has alerts in a time. One without an end also takes what has arrived in it, from a site that was cut off or whose clock is wrong.
-func (g *Group) within(from, to time.Time) bool {
+// hasAlertsIn reports whether a group has alerts in a period. An open-ended period also includes alerts that were
+// received during it, from a site that was offline or whose clock is wrong.
+func (g *Group) hasAlertsIn(from, to time.Time) bool {
 	if to.IsZero() {
 		return !later(g.Last, g.Received).Before(from)
 	}

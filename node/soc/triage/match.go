@@ -11,40 +11,43 @@ import (
 	"unicode/utf8"
 )
 
-// matcher tells which groups pass the parts of a filter other than scope, time and attack, and counts facets on the way.
+// matcher applies a filter to groups of alerts, and counts facets as it goes. The caller applies the filter's scope,
+// its time range and its restriction to one correlated attack.
 type matcher struct {
 	me     Person
 	filter *Filter
-	words  []word
-	bucket func(*Group) bool // nil: any
+	terms  []termMatcher
+	bucket func(*Group) bool // selects the groups of one rule, attacker, victim or asset; nil: any
 	source netip.Prefix      // zero: any
 	target netip.Prefix
 	facets *facets
-	text   []byte // is used again for each group
+	text   []byte // buffer reused for each group
 }
 
 func newMatcher(me Person, f *Filter) (m *matcher, err error) {
-	m = &matcher{me: me, filter: f, words: parseWords(f.Text), facets: newFacets(f)}
-	if m.source, err = parseNetwork("source", f.Source); err != nil {
+	m = &matcher{me: me, filter: f, terms: parseTerms(f.Text), facets: newFacets(f)}
+	m.source, err = parseNetwork("source", f.Source)
+	if err != nil {
 		return m, err
 	}
-	if m.target, err = parseNetwork("target", f.Target); err != nil {
+	m.target, err = parseNetwork("target", f.Target)
+	if err != nil {
 		return m, err
 	}
 	if f.Bucket != "" {
-		m.bucket, err = inBucket(f.Bucket)
+		m.bucket, err = bucketPredicate(f.Bucket)
 	}
 	return m, err
 }
 
-// parseNetwork reads an address or a network; "" is the zero prefix.
+// parseNetwork parses an address or a network. It returns the zero prefix for "".
 func parseNetwork(name, text string) (netip.Prefix, error) {
 	if a, err := netip.ParseAddr(text); err == nil {
 		return netip.PrefixFrom(a.Unmap(), a.Unmap().BitLen()), nil
 	}
 	network, err := netip.ParsePrefix(text)
 	if err != nil && text != "" {
-		return network, fmt.Errorf("%w: %s: %q is no address or network", ErrInvalid, name, text)
+		return network, fmt.Errorf("%w: %s: %q is not an address or network", ErrInvalid, name, text)
 	}
 	return network, nil
 }
@@ -57,41 +60,47 @@ func inNetwork(network netip.Prefix, address string) bool {
 	return err == nil && network.Contains(a)
 }
 
-// matching returns the groups that pass, and shows each to passed while it is in the processor's cache. It overwrites what it is given.
-func (d *Service) matching(m *matcher, groups []*Group, now time.Time, passed func(*Group)) ([]row, error) {
+// filterGroups returns the matching groups, and calls onMatch for each while it is still in the CPU cache. It
+// overwrites groups.
+func (svc *Service) filterGroups(m *matcher, groups []*Group, now time.Time, onMatch func(*Group)) ([]row, error) {
 	f := m.filter
-	systemOf := d.systemFinder()
+	systemOf := svc.systemFinder()
+	// First drop the groups that fail a filter that needs no status: count, source, target, IDs, bucket, text or
+	// business system.
 	groups = slices.DeleteFunc(groups, func(g *Group) bool {
 		return g.Count < f.MinCount || !inNetwork(m.source, g.Source) || !inNetwork(m.target, g.Target) ||
-			len(f.IDs) > 0 && !slices.Contains(f.IDs, string(g.ID)) || m.bucket != nil && !m.bucket(g) || !m.says(g) || f.System != "" && systemOf(g) != f.System
+			len(f.IDs) > 0 && !slices.Contains(f.IDs, string(g.ID)) || m.bucket != nil && !m.bucket(g) ||
+			!m.matchesText(g) || f.System != "" && systemOf(g) != f.System
 	})
-	standings, err := d.standingsOf(groups)
+	statuses, err := svc.statusesOf(groups)
 	if err != nil {
 		return nil, err
 	}
 	rows := make([]row, 0, len(groups))
 	for i, g := range groups {
-		s := standings[i].at(now, g)
-		if (!f.Mine || s.Holder != nil && s.Holder.covers(m.me)) && m.facets.count(g, s.State) {
-			rows = append(rows, row{g, standings[i], s.State})
-			passed(g)
+		s := statuses[i].current(now, g)
+		if (!f.Mine || s.Holder != nil && s.Holder.covers(m.me)) && m.facets.countAndMatch(g, s.State) {
+			rows = append(rows, row{g, statuses[i], s.State})
+			onMatch(g)
 		}
 	}
 	return rows, nil
 }
 
-func (m *matcher) says(g *Group) bool {
-	if len(m.words) == 0 {
+func (m *matcher) matchesText(g *Group) bool {
+	if len(m.terms) == 0 {
 		return true
 	}
 	m.text = m.text[:0]
-	for _, s := range [...]string{g.Msg, g.TitleZH, g.Rule, g.Source, g.Target, g.Indicator, g.Entity, g.Asset, g.AttackerAsset} {
+	for _, s := range [...]string{
+		g.Msg, g.TitleZH, g.Rule, g.Source, g.Target, g.Indicator, g.Entity, g.Asset, g.AttackerAsset,
+	} {
 		m.text = append(appendLower(m.text, s), ' ')
 	}
-	return !slices.ContainsFunc(m.words, func(has word) bool { return !has(g, m.text) })
+	return !slices.ContainsFunc(m.terms, func(has termMatcher) bool { return !has(g, m.text) })
 }
 
-// appendLower allocates nothing for ASCII, which most texts are.
+// appendLower appends s in lower case. It needs no temporary string for ASCII, which most texts are.
 func appendLower(b []byte, s string) []byte {
 	start := len(b)
 	b = append(b, s...)
@@ -106,13 +115,15 @@ func appendLower(b []byte, s string) []byte {
 	return b
 }
 
+// facets holds the fields that a list can be filtered and counted by. newFacets and countAndMatch must list them in the
+// same order.
 type facets [10]facet
 
 type facet struct {
-	name   string
-	chosen []string
-	common []Tally // the first few values: most facets have no more, and comparing is quicker than hashing
-	counts map[string]int
+	name     string
+	selected []string
+	common   []Tally // the first few values: most facets have no more, and comparing is faster than hashing
+	counts   map[string]int
 }
 
 const commonMax = 8
@@ -133,16 +144,16 @@ func (f *facet) add(value string) {
 
 func newFacets(f *Filter) *facets {
 	all := &facets{
-		{name: "level", chosen: f.Levels},
-		{name: "state", chosen: f.States},
-		{name: "kind", chosen: f.Kinds},
-		{name: "site", chosen: f.Sites},
-		{name: "zone", chosen: f.Zones},
-		{name: "threat", chosen: f.Threats},
-		{name: "cause", chosen: f.Causes},
-		{name: "device", chosen: f.Devices},
-		{name: "watch", chosen: f.Watches},
-		{name: "outcome", chosen: f.Outcomes},
+		{name: "level", selected: f.Levels},
+		{name: "state", selected: f.States},
+		{name: "kind", selected: f.Kinds},
+		{name: "site", selected: f.Sites},
+		{name: "zone", selected: f.Zones},
+		{name: "threat", selected: f.Threats},
+		{name: "cause", selected: f.Causes},
+		{name: "device", selected: f.Devices},
+		{name: "watch", selected: f.Watches},
+		{name: "outcome", selected: f.Outcomes},
 	}
 	for i := range all {
 		all[i].counts = map[string]int{}
@@ -150,12 +161,17 @@ func newFacets(f *Filter) *facets {
 	return all
 }
 
-// count tells whether a group passes all facets, and counts it in each for which it passes the others.
-func (f *facets) count(g *Group, state State) bool {
-	values := [...]string{strconv.Itoa(g.Level), string(state), g.Category, g.Origin.String(), g.Zone, g.Threat, g.Cause, g.Device, g.Watch, string(g.Outcome)}
+// countAndMatch reports whether a group matches all facets. It counts the group in each facet for which it matches all
+// the others.
+func (f *facets) countAndMatch(g *Group, state State) bool {
+	values := [...]string{
+		strconv.Itoa(g.Level), string(state), g.Category, g.Origin.String(), g.Zone,
+		g.Threat, g.Cause, g.Device, g.Watch, string(g.Outcome),
+	}
+	// failed is the index of the only facet that rejects the group, or -1.
 	failed := -1
 	for i, v := range values {
-		if len(f[i].chosen) > 0 && !slices.Contains(f[i].chosen, v) {
+		if len(f[i].selected) > 0 && !slices.Contains(f[i].selected, v) {
 			if failed >= 0 {
 				return false
 			}
@@ -177,7 +193,9 @@ func (f *facets) tallies() map[string][]Tally {
 		for value, n := range facet.counts {
 			list = append(list, Tally{value, n})
 		}
-		slices.SortFunc(list, func(a, b Tally) int { return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Value, b.Value)) })
+		slices.SortFunc(list, func(a, b Tally) int {
+			return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Value, b.Value))
+		})
 		out[facet.name] = list[:min(len(list), talliesMax)]
 	}
 	return out

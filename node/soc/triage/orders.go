@@ -14,10 +14,10 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// DocumentPrefix and the code of a site name the documents that hold orders for that site.
+// DocumentPrefix, followed by a site code, is the name of the policy documents that hold the orders for that site.
 const DocumentPrefix = policy.TriagePrefix
 
-// Document names the orders of one kind for one site.
+// Document identifies the policy document with the orders of one kind for one site.
 type Document struct {
 	Kind string // policy.KindBlocklist or policy.KindSuppress
 	Site identity.Site
@@ -25,78 +25,86 @@ type Document struct {
 
 // Publisher issues the documents of this site.
 type Publisher interface {
-	// Issued returns their bodies. That of a version which only sites below hold, since this one was restored, is "".
+	// Issued returns the bodies of the issued documents. A body is "" if only sites below hold its version, because
+	// this site was restored from a backup.
 	Issued(ctx context.Context) (map[Document]string, error)
 	Issue(ctx context.Context, d Document, body string) error
 }
 
-// Orders issues the blocks and suppressions that were ordered at this site, and withdraws those that were undone or have run out. Documents follow from acts,
-// so a click is one commit, and a node that dies after it leaves nothing half done.
+// Orders issues the blocks and suppressions that were ordered at this site, and withdraws those that were undone or
+// have expired. The documents are derived from acts (recorded analyst actions), so a user's action is a single commit,
+// and a node that crashes after it leaves nothing half done.
 type Orders struct {
 	Log       *acts.Log
 	Publisher Publisher
-	Leads     func() bool // only the node that leads issues
+	IsLeader  func() bool // only the leader issues documents
 
-	read     uint64
-	stale    map[ID]bool
-	standing map[ID][]Act
-	issued   map[Document]string
-	compared time.Time       // when issued was read; zero: it is not to be believed
-	judged   int64           // what the clock said when orders were last let run out
-	chart    *topology.Chart // by which they were chosen
+	logPosition     uint64
+	stale           map[ID]bool
+	active          map[ID][]Act
+	issued          map[Document]string
+	issuedReadAt    time.Time          // when issued was last read; zero means that it is stale
+	lastExpiryCheck int64              // Unix time at which orders were last checked for expiry
+	tree            *topology.Document // the topology with which the active orders were selected
 }
 
-// ordersEvery is how soon it is noticed that an order has run out, that this node leads, or that issuing can be tried again.
-const ordersEvery = 5 * time.Second
+// ordersPollInterval is how often Run checks for expired orders and for leadership, and retries a failed issue.
+const ordersPollInterval = 5 * time.Second
 
-// compareEvery is how soon it is noticed that a site below holds other orders than this one has issued.
-const compareEvery = time.Minute
+// compareInterval is how often Run checks whether a site below holds different orders than this site has issued.
+const compareInterval = time.Minute
 
 const documentHead = "# Written from what people have decided about alerts. Change it there, not here.\n"
 
 // Run keeps the documents current until ctx ends.
 func (o *Orders) Run(ctx context.Context) error {
-	o.read, o.stale, o.standing, o.issued = 0, map[ID]bool{}, map[ID][]Act{}, map[Document]string{}
-	o.compared = time.Time{}
+	o.logPosition = 0
+	o.stale = map[ID]bool{}
+	o.active = map[ID][]Act{}
+	o.issued = map[Document]string{}
+	o.issuedReadAt = time.Time{}
 	for {
 		changed := o.Log.Ledger.Watch()
-		if !o.Leads() {
-			o.compared = time.Time{}
+		if !o.IsLeader() {
+			o.issuedReadAt = time.Time{}
 		} else if err := o.publish(ctx); err != nil && ctx.Err() == nil {
-			o.compared = time.Time{}
+			o.issuedReadAt = time.Time{}
 			o.Log.Logger.Warn("blocks and suppressions wait to be issued", "error", err)
 		}
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-changed:
-		case <-time.After(ordersEvery):
+		case <-time.After(ordersPollInterval):
 		}
 	}
 }
 
+// publish renders the active orders as documents and issues those that have changed.
 func (o *Orders) publish(ctx context.Context) error {
-	if time.Since(o.compared) > compareEvery {
+	if time.Since(o.issuedReadAt) > compareInterval {
 		issued, err := o.Publisher.Issued(ctx)
 		if err != nil {
 			return err
 		}
-		maps.Copy(o.issued, issued) // those for a site that has left the tree are known from here alone
-		o.compared = time.Now()
+		maps.Copy(o.issued, issued) // merge: documents for a site that has left the tree are known only from o.issued
+		o.issuedReadAt = time.Now()
 	}
-	if err := o.follow(); err != nil {
+	if err := o.refreshActive(); err != nil {
 		return err
 	}
 	lines := map[Document][]string{}
+	// Start with the documents already issued, so that one whose orders have all ended is reissued empty.
 	for d := range o.issued {
-		if o.chart.Contains(o.Log.Site, d.Site) {
+		if o.tree.Contains(o.Log.Site, d.Site) {
 			lines[d] = nil
 		}
 	}
-	for id, list := range o.standing {
+	for id, list := range o.active {
 		for _, a := range list {
 			d, line := lineOf(id.asCase().Home, &a)
-			if line += " # " + string(id); d.Kind == policy.KindBlocklist {
+			line += " # " + string(id)
+			if d.Kind == policy.KindBlocklist {
 				line += policy.Until(a.Order.Until)
 			}
 			lines[d] = append(lines[d], line+"\n")
@@ -114,47 +122,63 @@ func (o *Orders) publish(ctx context.Context) error {
 	return nil
 }
 
-// follow brings the orders that stand up to date.
-func (o *Orders) follow() (err error) {
+// refreshActive updates the set of orders in force.
+func (o *Orders) refreshActive() (err error) {
 	now := time.Now()
-	if now.Unix() < o.judged { // the clock was ahead: what seemed to have run out may stand
-		o.read = 0
+	if now.Unix() < o.lastExpiryCheck { // the clock was ahead, so orders that seemed expired may still be in force
+		o.logPosition = 0
 	}
-	if chart := o.Log.Tree.Chart(); chart != o.chart {
-		o.chart, o.read = chart, 0
+	if tree := o.Log.Tree.Document(); tree != o.tree {
+		o.tree = tree
+		o.logPosition = 0
 	}
-	o.judged = now.Unix()
-	if o.read, err = o.Log.Changes(o.read, func(c acts.Case, origin identity.Site) {
-		if c.Topic == topic && !topology.Outranks(o.Log.Site, origin) { // sites below neither give nor undo this site's orders
+	o.lastExpiryCheck = now.Unix()
+	o.logPosition, err = o.Log.Changes(o.logPosition, func(c acts.Case, origin identity.Site) {
+		// sites below neither give nor undo this site's orders
+		if c.Topic == topic && !topology.Outranks(o.Log.Site, origin) {
 			o.stale[idOf(c)] = true
 		}
-	}); err != nil {
+	})
+	if err != nil {
 		return err
 	}
-	void := func(a Act) bool { // a city carries on the orders of the one from which it has taken a county over
-		return a.Order == nil || a.Undone || len(a.By.Site.Prefix()) != len(o.Log.Site.Prefix()) || !a.Order.Until.After(now)
+	// Equal prefix lengths mean the same tier. Comparing tiers rather than sites lets a city keep the orders of the
+	// city from which it took over a county.
+	isInactive := func(a Act) bool {
+		return a.Order == nil || a.Undone || len(a.By.Site.Prefix()) != len(o.Log.Site.Prefix()) ||
+			!a.Order.Until.After(now)
 	}
-	for id, list := range o.standing {
-		o.standing[id] = slices.DeleteFunc(list, void)
+	for id, list := range o.active {
+		o.active[id] = slices.DeleteFunc(list, isInactive)
 	}
 	for id := range o.stale {
 		read, err := o.Log.Read(id.asCase())
 		if err != nil {
 			return err
 		}
-		o.standing[id] = slices.DeleteFunc(derive(read[0]).acts, void)
+		o.active[id] = slices.DeleteFunc(deriveHistory(read[0]).acts, isInactive)
 		delete(o.stale, id)
 	}
-	maps.DeleteFunc(o.standing, func(id ID, list []Act) bool { return len(list) == 0 || !o.chart.Contains(o.Log.Site, id.asCase().Home) })
+	maps.DeleteFunc(o.active, func(id ID, list []Act) bool {
+		return len(list) == 0 || !o.tree.Contains(o.Log.Site, id.asCase().Home)
+	})
 	return nil
 }
 
+// lineOf returns the document that an act's order belongs in, and the order's line in it.
 func lineOf(site identity.Site, a *Act) (Document, string) {
 	o := a.Order
 	if a.Verb == Block {
 		return Document{policy.KindBlocklist, site}, o.Source + " at " + site.String()
 	}
 	return Document{policy.KindSuppress, site}, policy.Suppression{
-		Site: site.String(), Detector: o.Detector, Rule: o.Rule, Indicator: o.Indicator, Entity: o.Entity, Source: o.Source, Target: o.Target, Until: o.Until,
+		Site:      site.String(),
+		Detector:  o.Detector,
+		Rule:      o.Rule,
+		Indicator: o.Indicator,
+		Entity:    o.Entity,
+		Source:    o.Source,
+		Target:    o.Target,
+		Until:     o.Until,
 	}.String()
 }

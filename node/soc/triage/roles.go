@@ -11,13 +11,14 @@ import (
 	"fengsui/node/api/parties"
 )
 
-// Roles is who attacks whom in a group, and how it ended.
+// Roles holds the attacker, the victim and the outcome of a group.
 type Roles = parties.Roles
 
-// Parties returns attacker and victim; where neither is known, source and target.
+// Parties returns the attacker and the victim, or the source and the target if neither is known.
 func (g *Group) Parties() (from, to string) { return g.Ends(g.Source, g.Target) }
 
-// OwnHost is the site's host that the group concerns: the victim, or the attacker when a host of the site attacks an outside address. It is "" without roles.
+// OwnHost returns the site's host that the group concerns: the victim, or the attacker when a host of the site attacks
+// an outside address. It returns "" if the roles are unknown.
 func (g *Group) OwnHost() string {
 	if g.Victim != "" && g.AttackerInside && !g.VictimInside {
 		return g.Attacker
@@ -25,8 +26,8 @@ func (g *Group) OwnHost() string {
 	return g.Victim
 }
 
-// sides says the roles as correlate does.
-func (g *Group) sides() correlate.Roles {
+// correlateRoles converts the roles to the form that package correlate uses.
+func (g *Group) correlateRoles() correlate.Roles {
 	side := func(address string) alert.Side {
 		switch address {
 		case "":
@@ -39,8 +40,8 @@ func (g *Group) sides() correlate.Roles {
 	return correlate.Roles{Attacker: side(g.Attacker), Victim: side(g.Victim), Outcome: g.Outcome}
 }
 
-// followSpan is how long after an attempt a success between the same two is taken for its result.
-const followSpan = 10 * time.Minute
+// followUpWindow is how long after an attempt a success between the same two hosts counts as its result.
+const followUpWindow = 10 * time.Minute
 
 // pair is an attacker and a victim at one site.
 type pair struct {
@@ -50,22 +51,27 @@ type pair struct {
 
 func (g *Group) pair() pair { return pair{g.Origin, g.Attacker, g.Victim} }
 
-// undecided tells that what follows may still show that a group has succeeded. A scan succeeds in nothing, and a honeypot is never compromised.
-func (g *Group) undecided() bool {
-	return g.Outcome == alert.OutcomeAttempt && g.Attacker != "" && g.Victim != "" && g.Stage != correlate.Reconnaissance && g.Detector != "decoy"
+// canStillSucceed reports whether later alerts may show that the group's attempt succeeded. That excludes scans, and
+// honeypots, which are never compromised.
+func (g *Group) canStillSucceed() bool {
+	return g.Outcome == alert.OutcomeAttempt && g.Attacker != "" && g.Victim != "" &&
+		g.Stage != correlate.Reconnaissance && g.Detector != "decoy"
 }
 
-// proves tells that a group shows its attacker to have got in: it says so, or the victim calls back. A listed address is contacted for many reasons.
-func (g *Group) proves() bool {
+// provesCompromise reports whether a group shows that its attacker got in: its outcome says so, or the victim calls
+// back. A threat intelligence match is not a callback, because a listed address is contacted for many reasons.
+func (g *Group) provesCompromise() bool {
 	callsBack := g.Stage == correlate.Control && g.Victim == g.Source && g.Detector != alert.Intel
 	return g.Attacker != "" && g.Victim != "" && (g.Outcome == alert.OutcomeSucceeded || callsBack)
 }
 
-// followedBy returns the group as the earliest of the proofs that follow it leaves it. Groups are shared among readers, so it changes none.
-func (g *Group) followedBy(proofs []*Group) *Group {
+// withOutcomeFrom returns the group marked as succeeded by the earliest proof that follows it, or g itself if there is
+// none. Groups are shared among readers, so it modifies a copy.
+func (g *Group) withOutcomeFrom(proofs []*Group) *Group {
 	var found *Group
 	for _, p := range proofs {
-		if p.ID != g.ID && !p.Last.Before(g.First) && p.First.Sub(g.Last) <= followSpan && (found == nil || p.First.Before(found.First)) {
+		if p.ID != g.ID && !p.Last.Before(g.First) && p.First.Sub(g.Last) <= followUpWindow &&
+			(found == nil || p.First.Before(found.First)) {
 			found = p
 		}
 	}
@@ -73,44 +79,46 @@ func (g *Group) followedBy(proofs []*Group) *Group {
 		return g
 	}
 	raised := *g
-	raised.Outcome, raised.OutcomeFrom = alert.OutcomeSucceeded, found.ID
+	raised.Outcome = alert.OutcomeSucceeded
+	raised.OutcomeFrom = found.ID
 	return &raised
 }
 
-// proofsMax bounds the proofs of one pair that are looked at.
+// proofsMax limits the proofs that are examined for one pair.
 const proofsMax = 64
 
-// followUp raises, in place, the outcome of the attempts that a success follows. What somebody has marked false proves nothing.
-func (d *Service) followUp(groups, among []*Group) error {
+// upgradeOutcomes replaces, in groups, each attempt that is followed by a success in among with a copy marked as
+// succeeded. Groups marked as false positives do not count as proof.
+func (svc *Service) upgradeOutcomes(groups, among []*Group) error {
 	var candidates []*Group
 	for _, g := range among {
-		if g.proves() {
+		if g.provesCompromise() {
 			candidates = append(candidates, g)
 		}
 	}
 	if len(candidates) == 0 {
 		return nil
 	}
-	standings, err := d.standingsOf(candidates)
+	statuses, err := svc.statusesOf(candidates)
 	if err != nil {
 		return err
 	}
 	proofs := map[pair][]*Group{}
 	for i, g := range candidates {
-		if s := standings[i]; (s == nil || s.State != StateFalse) && len(proofs[g.pair()]) < proofsMax {
+		if s := statuses[i]; (s == nil || s.State != StateFalsePositive) && len(proofs[g.pair()]) < proofsMax {
 			proofs[g.pair()] = append(proofs[g.pair()], g)
 		}
 	}
 	for i, g := range groups {
-		if g.undecided() {
-			groups[i] = g.followedBy(proofs[g.pair()])
+		if g.canStillSucceed() {
+			groups[i] = g.withOutcomeFrom(proofs[g.pair()])
 		}
 	}
 	return nil
 }
 
-// around returns groups among which are those that may follow one.
-func (d *Service) around(ctx context.Context, g *Group) ([]*Group, error) {
-	groups, _, err := d.gather(ctx, Scope(g.Origin+"!"), dayOf(g.Last), g.Last.Add(followSpan))
+// possibleProofs returns a superset of the groups that may prove that g succeeded.
+func (svc *Service) possibleProofs(ctx context.Context, g *Group) ([]*Group, error) {
+	groups, _, err := svc.gather(ctx, Scope(g.Origin+"!"), dayOf(g.Last), g.Last.Add(followUpWindow))
 	return slices.DeleteFunc(groups, func(other *Group) bool { return other.pair() != g.pair() }), err
 }

@@ -16,7 +16,8 @@ import (
 
 const (
 	similarMax = 20
-	// commonRulesMin keeps two sources apart that have only set off what everybody does.
+	// commonRulesMin prevents two sources from being similar only because they triggered a few rules that every source
+	// triggers.
 	commonRulesMin = 3
 )
 
@@ -27,7 +28,7 @@ const (
 	ByRules   = "rules"
 )
 
-// SimilarGroup is a group of another source that resembles the one that was asked about.
+// SimilarGroup is a group of another source that resembles the queried group.
 type SimilarGroup struct {
 	Group      Group  `json:"group"`
 	Source     string `json:"source" doc:"its attacker; where none is known, its source or entity"`
@@ -36,13 +37,14 @@ type SimilarGroup struct {
 	Tool       string `json:"tool,omitempty"`
 }
 
-// Similar is what resembles a group at other sources.
+// Similar lists the groups of other sources that resemble a group.
 type Similar struct {
 	Groups  []SimilarGroup `json:"groups" doc:"the best of each source, at most 20"`
 	Sources int            `json:"sources" doc:"how many there are in all"`
 }
 
-// actor is who is behind a group. A private address or a host's name means something at one site only.
+// actor identifies the host behind a group. It includes the site for a private address or a host name, which is unique
+// only within a site.
 type actor struct {
 	site identity.Site
 	name string
@@ -56,10 +58,11 @@ func (g *Group) actor() actor {
 	return actor{g.Origin, name}
 }
 
-// toolIndicators are the kinds of indicator that stand for a file or a client program, and not for an address.
+// toolIndicators are the indicator kinds that identify a file or a client program rather than an address.
 var toolIndicators = []string{"yara", "md5", "sha1", "sha256", "sha512", "sm3", "ja3", "ja4", "hassh"}
 
-// tool names what the attacker used: such an indicator, or else what the title or the metadata of the rule says.
+// tool returns the attacker's tool: a tool indicator, or else the name in the rule's metadata or title. byTitle caches
+// the lookups by title.
 func (g *Group) tool(byTitle map[string]string) string {
 	if kind, _, _ := strings.Cut(g.Indicator, ":"); slices.Contains(toolIndicators, kind) {
 		return g.Indicator
@@ -75,31 +78,39 @@ func (g *Group) tool(byTitle map[string]string) string {
 	return name
 }
 
-// Similar finds the groups of other sources that resemble one, among those in memory: each is looked at twice, and none is compared with any but that one.
-func (d *Service) Similar(ctx context.Context, id ID) (Similar, error) {
-	g, err := d.find(ctx, id)
+// Similar finds the in-memory groups of other sources that resemble the given group. It makes two passes and compares
+// each group only with the given one.
+func (svc *Service) Similar(ctx context.Context, id ID) (Similar, error) {
+	g, err := svc.find(ctx, id)
 	if err != nil {
 		return Similar{}, err
 	}
-	all, _, err := d.recent.all(ctx)
+	all, _, err := svc.recent.all(ctx)
 	if err != nil {
 		return Similar{}, err
 	}
-	standings, err := d.standingsOf(all)
+	statuses, err := svc.statusesOf(all)
 	if err != nil {
 		return Similar{}, err
 	}
-	now, rows := time.Now(), make([]row, 0, len(all))
+	now := time.Now()
+	rows := make([]row, 0, len(all))
 	for i, other := range all {
-		if state := standings[i].at(now, other).State; state != StateFalse {
-			rows = append(rows, row{group: other, standing: standings[i], state: state})
+		if state := statuses[i].current(now, other).State; state != StateFalsePositive {
+			rows = append(rows, row{group: other, status: statuses[i], state: state})
 		}
 	}
-	best := resembling(g, rows)
+	best := bestMatches(g, rows)
 	out := Similar{Groups: []SimilarGroup{}, Sources: len(best)}
 	for _, r := range best[:min(len(best), similarMax)] {
-		found := SimilarGroup{Group: *r.group, Source: r.group.actor().name, Reason: r.reason, Similarity: r.similarity, Tool: r.tool}
-		found.Group.Standing = r.standing.at(now, r.group)
+		found := SimilarGroup{
+			Group:      *r.group,
+			Source:     r.group.actor().name,
+			Reason:     r.reason,
+			Similarity: r.similarity,
+			Tool:       r.tool,
+		}
+		found.Group.Status = r.status.current(now, r.group)
 		out.Groups = append(out.Groups, found)
 	}
 	return out, nil
@@ -111,22 +122,27 @@ type resemblance struct {
 	similarity   int
 }
 
-func (a resemblance) compare(b resemblance) int {
+func (r resemblance) compare(b resemblance) int {
 	reasons := []string{ByPayload, ByTool, ByRules}
 	return cmp.Or(
-		slices.Index(reasons, a.reason)-slices.Index(reasons, b.reason), b.similarity-a.similarity, b.group.Last.Compare(a.group.Last), cmp.Compare(a.group.ID, b.group.ID),
+		slices.Index(reasons, r.reason)-slices.Index(reasons, b.reason), b.similarity-r.similarity,
+		b.group.Last.Compare(r.group.Last), cmp.Compare(r.group.ID, b.group.ID),
 	)
 }
 
-// resembling returns the best of each other actor, the best first.
-func resembling(g *Group, rows []row) []resemblance {
-	me, byTitle, best := g.actor(), map[string]string{}, map[actor]resemblance{}
-	tool, byRules := g.tool(byTitle), ruleOverlaps(me, rows)
+// bestMatches returns the most similar group of each other actor, best first.
+func bestMatches(g *Group, rows []row) []resemblance {
+	self := g.actor()
+	byTitle := map[string]string{}
+	best := map[actor]resemblance{}
+	tool := g.tool(byTitle)
+	byRules := ruleOverlaps(self, rows)
 	var payload, theirs correlate.Sketch
 	payload.Set(g.Payload)
 	for _, r := range rows {
-		who, found := r.group.actor(), resemblance{row: r}
-		if who == me || who.name == "" {
+		otherActor := r.group.actor()
+		found := resemblance{row: r}
+		if otherActor == self || otherActor.name == "" {
 			continue
 		}
 		if g.Payload != "" && r.group.Payload != "" {
@@ -134,31 +150,37 @@ func resembling(g *Group, rows []row) []resemblance {
 			found.similarity = payload.Similarity(&theirs)
 		}
 		switch {
+		// SimilarFrom is the lowest percentage that counts as similar.
 		case found.similarity >= correlate.SimilarFrom:
 			found.reason = ByPayload
 		case tool != "" && r.group.tool(byTitle) == tool:
-			found.reason, found.similarity, found.tool = ByTool, 100, tool
-		case byRules[who] > 0 && r.group.Detector == g.Detector && r.group.Rule == g.Rule:
-			found.reason, found.similarity = ByRules, byRules[who]
+			found.reason = ByTool
+			found.similarity = 100
+			found.tool = tool
+		case byRules[otherActor] > 0 && r.group.Detector == g.Detector && r.group.Rule == g.Rule:
+			found.reason = ByRules
+			found.similarity = byRules[otherActor]
 		default:
 			continue
 		}
-		if before, ok := best[who]; !ok || found.compare(before) < 0 {
-			best[who] = found
+		if before, ok := best[otherActor]; !ok || found.compare(before) < 0 {
+			best[otherActor] = found
 		}
 	}
 	return slices.SortedFunc(maps.Values(best), resemblance.compare)
 }
 
-// ruleOverlaps returns the actors that have set off much the same signatures and Sigma rules as one, as two runs of a tool do. Other detectors have
-// too few rules to tell tools apart.
-func ruleOverlaps(me actor, rows []row) map[actor]int {
+// ruleOverlaps returns the actors that triggered nearly the same signatures and Sigma rules as self, as two runs of one
+// tool do, with the overlap in percent. Other detectors have too few rules to distinguish tools.
+func ruleOverlaps(self actor, rows []row) map[actor]int {
 	type hit struct {
 		actor
 		rule string
 	}
 	type tally struct{ all, common int }
-	hits, tallies, out := map[hit]bool{}, map[actor]tally{}, map[actor]int{}
+	hits := map[hit]bool{}
+	tallies := map[actor]tally{}
+	out := map[actor]int{}
 	for _, r := range rows {
 		if g := r.group; g.Detector == alert.Signature || g.Detector == alert.Sigma {
 			hits[hit{g.actor(), g.Rule}] = true
@@ -166,14 +188,16 @@ func ruleOverlaps(me actor, rows []row) map[actor]int {
 	}
 	for h := range hits {
 		t := tallies[h.actor]
-		if t.all++; hits[hit{me, h.rule}] {
+		t.all++
+		if hits[hit{self, h.rule}] {
 			t.common++
 		}
 		tallies[h.actor] = t
 	}
-	for who, t := range tallies {
-		if overlap := correlate.Overlap(t.common, t.all, tallies[me].all); t.common >= commonRulesMin && overlap >= correlate.SimilarFrom {
-			out[who] = overlap
+	for otherActor, t := range tallies {
+		if overlap := correlate.Overlap(t.common, t.all,
+			tallies[self].all); t.common >= commonRulesMin && overlap >= correlate.SimilarFrom {
+			out[otherActor] = overlap
 		}
 	}
 	return out

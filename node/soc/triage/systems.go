@@ -11,10 +11,10 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// NoSystem stands for the alerts that concern no registered business system.
+// NoSystem is the system name for alerts that concern no registered business system.
 const NoSystem = "-"
 
-// Distribution is alerts by business system.
+// Distribution holds alert counts by business system.
 type Distribution struct {
 	Systems []SystemAlerts `json:"systems" doc:"the 200 with most alerts, in that order"`
 	Rest    uint64         `json:"rest" doc:"alerts of further systems"`
@@ -31,15 +31,16 @@ type SystemAlerts struct {
 	Level  int    `json:"level" doc:"of its gravest group"`
 }
 
-// systemFinder returns a function, for one goroutine, that names a group's business system: that of the site's own host, else of the target or the source.
-func (d *Service) systemFinder() func(*Group) string {
+// systemFinder returns a function that looks up a group's business system: that of the site's own host, or else of the
+// target or the source. The function is not safe for concurrent use.
+func (svc *Service) systemFinder() func(*Group) string {
 	sites := map[identity.Site]func(netip.Addr) string{}
 	return func(g *Group) string {
-		if d.cfg.Systems == nil {
+		if svc.cfg.Systems == nil {
 			return NoSystem
 		}
 		if sites[g.Origin] == nil {
-			sites[g.Origin] = d.cfg.Systems(g.Origin)
+			sites[g.Origin] = svc.cfg.Systems(g.Origin)
 		}
 		for _, host := range [...]string{g.OwnHost(), g.Target, g.Source} {
 			if a, err := netip.ParseAddr(host); err == nil {
@@ -52,21 +53,27 @@ func (d *Service) systemFinder() func(*Group) string {
 	}
 }
 
-// BySystem counts all alerts that pass a filter, each under one business system. Systems of the same name at several sites are one.
-func (d *Service) BySystem(ctx context.Context, me Person, f Filter) (Distribution, error) {
+// BySystem counts all alerts that match a filter, each under one business system. Systems with the same name at several
+// sites are merged.
+func (svc *Service) BySystem(ctx context.Context, me Person, f Filter) (Distribution, error) {
 	if f.After != "" {
 		return Distribution{}, errNoPages
 	}
-	rows, l, err := d.choose(ctx, me, &f, time.Now().UTC())
-	out, sums, systemOf := Distribution{Partial: l.Partial}, map[string]SystemAlerts{}, d.systemFinder()
+	rows, l, err := svc.selectRows(ctx, me, &f, time.Now().UTC())
+	out := Distribution{Partial: l.Partial}
+	sums := map[string]SystemAlerts{}
+	systemOf := svc.systemFinder()
 	for _, r := range rows {
 		name := systemOf(r.group)
 		s := cmp.Or(sums[name], SystemAlerts{System: name, Level: r.group.Level})
-		s.Alerts, s.Groups, s.Level = s.Alerts+r.group.Count, s.Groups+1, min(s.Level, r.group.Level)
+		s.Alerts = s.Alerts + r.group.Count
+		s.Groups = s.Groups + 1
+		s.Level = min(s.Level, r.group.Level)
 		if r.state == StateOpen {
 			s.Open++
 		}
-		sums[name], out.Alerts = s, out.Alerts+r.group.Count
+		sums[name] = s
+		out.Alerts = out.Alerts + r.group.Count
 	}
 	all := slices.SortedFunc(maps.Values(sums), func(a, b SystemAlerts) int {
 		return cmp.Or(cmp.Compare(b.Alerts, a.Alerts), cmp.Compare(a.System, b.System))

@@ -48,21 +48,36 @@ func newOffice(t testing.TB) *office {
 	table := fsmtest.OpenTable(t, fsm.Spec{Name: "acts", Kinds: acts.Kinds(), Table: acts.NewTable()})
 	o := &office{documents: map[Document]string{}}
 	o.Service = New(Config{
-		Log:    &acts.Log{Site: city, Ledger: table.Handle, Sealer: must(gmcrypto.NewSealer(make([]byte, 16))), Logger: slog.New(slog.DiscardHandler)},
-		Alerts: o, Settle: func(context.Context) {}, People: func() ([]Person, error) { return []Person{chen, lin}, nil },
-		Blockable: func(_ identity.Site, address string) error { return policy.Blockable(address, nil) },
+		Log: &acts.Log{
+			Site:   city,
+			Ledger: table.Handle,
+			Sealer: must(gmcrypto.NewSealer(make([]byte, 16))),
+			Logger: slog.New(slog.DiscardHandler),
+		},
+		Alerts:      o,
+		WaitApplied: func(context.Context) {},
+		People:      func() ([]Person, error) { return []Person{chen, lin}, nil },
+		Blockable:   func(_ identity.Site, address string) error { return policy.CheckBlockable(address, nil) },
 	})
 	return o
 }
 
 func (o *office) raise(site identity.Site, level int, source string) ID {
 	now := time.Now()
-	g := Group{Origin: site, Likeness: Likeness{Detector: "signature", Rule: "7", Source: source, Target: "10.0.0.1"}, Level: level, Count: 1, First: now, Last: now, Received: now}
+	g := Group{
+		Origin:   site,
+		GroupKey: GroupKey{Detector: "signature", Rule: "7", Source: source, Target: "10.0.0.1"},
+		Level:    level,
+		Count:    1,
+		First:    now,
+		Last:     now,
+		Received: now,
+	}
 	o.alerts = append(o.alerts, g)
-	return g.Identify()
+	return g.ComputeID()
 }
 
-func (o *office) Fresh(_ context.Context, _ time.Time, show func(*Group)) (time.Time, error) {
+func (o *office) ReadNew(_ context.Context, _ time.Time, show func(*Group)) (time.Time, error) {
 	for _, g := range o.alerts[o.shown:] {
 		o.shown++
 		show(&g)
@@ -75,7 +90,7 @@ func (o *office) Stored(_ context.Context, _ Scope, from, to time.Time, _ int, s
 		return ErrNoStore
 	}
 	for _, g := range o.alerts {
-		if g.within(from, to) {
+		if g.hasAlertsIn(from, to) {
 			show(&g)
 		}
 	}
@@ -120,13 +135,18 @@ func TestAGroupFromOpenToDoneAndBack(t *testing.T) {
 		do(chen, Decision{Verb: Take}, "", "taken chen@440100 0")
 		do(lin, Decision{Verb: Close}, "held", "taken chen@440100 0")
 		do(lin, Decision{Verb: Note, Text: "seen before"}, "", "taken chen@440100 0")
-		must(o.Undo(ctx, lin, do(lin, Decision{Verb: Take, Over: true}, "", "taken lin@440100 0")))
-		do(chen, Decision{Verb: Hand, To: &Person{Site: sibling}}, "site", "taken chen@440100 0")
-		do(chen, Decision{Verb: Hand, To: &Person{Name: "lin"}}, "", "handed lin@440100 1")
+		must(o.Undo(ctx, lin, do(lin, Decision{Verb: Take, Override: true}, "", "taken lin@440100 0")))
+		do(chen, Decision{Verb: HandOver, To: &Person{Site: sibling}}, "site", "taken chen@440100 0")
+		do(chen, Decision{Verb: HandOver, To: &Person{Name: "lin"}}, "", "handed lin@440100 1")
 		do(lin, Decision{Verb: Close}, "", "done lin@440100 0")
 		o.raise(county, 1, "127.0.0.1") // late, and no newer
 		expect("open <nil> 1")
-		for _, d := range []Decision{{Verb: False, Text: " "}, {Verb: Hand}, {Verb: Hand, To: &Person{Name: "nobody"}}, {Verb: Take, Suppress: "pair"}} {
+		for _, d := range []Decision{
+			{Verb: MarkFalsePositive, Text: " "},
+			{Verb: HandOver},
+			{Verb: HandOver, To: &Person{Name: "nobody"}},
+			{Verb: Take, Suppress: "pair"},
+		} {
 			if _, err := o.Decide(ctx, chen, d); !errors.Is(err, ErrInvalid) {
 				t.Errorf("%+v: %v", d, err)
 			}
@@ -148,7 +168,8 @@ func TestOfManyAtOnceOneTakesIt(t *testing.T) {
 		t.Fatal(done, err)
 	}
 	for i, out := range outcomes {
-		if won := g.Holder.Name == fmt.Sprint(i); won != (len(out.Done) == 1) || !won && *out.Refused[0].Holder != *g.Holder {
+		if won := g.Holder.Name == fmt.Sprint(i); won != (len(out.Done) == 1) ||
+			!won && *out.Refused[0].Holder != *g.Holder {
 			t.Errorf("%s has it, and %d was told %+v", g.Holder, i, out)
 		}
 	}
@@ -158,26 +179,34 @@ func TestOrdersComeAndGo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o, ctx := newOffice(t), t.Context()
 		var running sync.WaitGroup
-		running.Go(func() { _ = (&Orders{Log: o.cfg.Log, Publisher: o, Leads: func() bool { return true }}).Run(ctx) })
+		running.Go(func() {
+			_ = (&Orders{Log: o.cfg.Log, Publisher: o, IsLeader: func() bool { return true }}).Run(ctx)
+		})
 		t.Cleanup(running.Wait)
 		expect := func(kind, want string) {
 			t.Helper()
 			synctest.Wait()
-			if got, _, _ := strings.Cut(strings.TrimPrefix(must(o.Issued(ctx))[Document{kind, county}], documentHead), " #"); got != want {
+			if got, _, _ := strings.Cut(strings.TrimPrefix(must(o.Issued(ctx))[Document{kind, county}], documentHead),
+				" #"); got != want {
 				t.Errorf("%s is %q, want %q", kind, got, want)
 			}
 		}
 		ids := []ID{o.raise(county, 1, "192.0.2.1")}
 		must(o.Decide(ctx, chen, Decision{Verb: Block, Groups: ids, Hours: 1}))
-		marked := must(o.Decide(ctx, chen, Decision{Verb: False, Groups: ids, Text: "ours", Suppress: "source"}))
+		marked := must(o.Decide(ctx, chen, Decision{
+			Verb:     MarkFalsePositive,
+			Groups:   ids,
+			Text:     "ours",
+			Suppress: "source",
+		}))
 		expect(policy.KindSuppress, "site=440106 detector=signature rule=7 source=192.0.2.1 until=2000-01-31T00:00:00Z")
 		must(o.Undo(ctx, lin, marked.Done))
 		expect(policy.KindSuppress, "")
 		expect(policy.KindBlocklist, "192.0.2.1 at 440106")
-		<-time.After(time.Hour + ordersEvery)
+		<-time.After(time.Hour + ordersPollInterval)
 		expect(policy.KindBlocklist, "")
 		_ = o.Issue(ctx, Document{policy.KindBlocklist, county}, "what a restore has forgotten")
-		<-time.After(2 * compareEvery)
+		<-time.After(2 * compareInterval)
 		expect(policy.KindBlocklist, "")
 	})
 }
@@ -185,20 +214,23 @@ func TestOrdersComeAndGo(t *testing.T) {
 func TestPagesFacetsAndAFlood(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o, ctx := newOffice(t), t.Context()
-		o.recent.most = 100
+		o.recent.maxGroups = 100
 		quiet := o.raise(sibling, 4, "192.0.2.1")
 		for i := range 600 {
 			<-time.After(time.Second)
 			o.raise(county, 1+i%2, fmt.Sprint("source ", i%300))
 		}
-		if l := must(o.List(ctx, chen, Filter{Limit: 1000})); l.Total > 100 || l.Partial.IsZero() || l.Groups[l.Total-1].ID != quiet {
-			t.Errorf("without a store: %d groups, partial before %v; the sibling's must be among them", l.Total, l.Partial)
+		if l := must(o.List(ctx, chen,
+			Filter{Limit: 1000})); l.Total > 100 || l.Partial.IsZero() || l.Groups[l.Total-1].ID != quiet {
+			t.Errorf("without a store: %d groups, partial before %v; the sibling's must be among them", l.Total,
+				l.Partial)
 		}
 		o.hasStore = true
 		seen := map[ID]uint64{}
 		for f := (Filter{Limit: 7, Levels: []string{"1"}}); ; {
 			l := must(o.List(ctx, chen, f))
-			if got := fmt.Sprint(l.Total, l.Facets["level"], l.Facets["site"], l.Bars[59].Levels, l.Partial.IsZero()); got != "150 [{1 150} {2 150} {4 1}] [{440106 150}] [150 0 0 0] true" {
+			if got := fmt.Sprint(l.Total, l.Facets["level"], l.Facets["site"], l.Bars[59].Levels,
+				l.Partial.IsZero()); got != "150 [{1 150} {2 150} {4 1}] [{440106 150}] [150 0 0 0] true" {
 				t.Fatal(got)
 			}
 			for _, g := range l.Groups {
@@ -214,7 +246,8 @@ func TestPagesFacetsAndAFlood(t *testing.T) {
 			t.Errorf("the pages had %d groups", len(seen))
 		}
 		<-time.After(30 * day)
-		if out := must(o.Decide(ctx, chen, Decision{Verb: Take, Groups: []ID{quiet}})); len(out.Done) != 1 || len(o.recent.groups) > 0 {
+		if out := must(o.Decide(ctx, chen,
+			Decision{Verb: Take, Groups: []ID{quiet}})); len(out.Done) != 1 || len(o.recent.groups) > 0 {
 			t.Errorf("a month later: %+v, with %d groups in memory", out, len(o.recent.groups))
 		}
 	})
@@ -236,7 +269,7 @@ func TestAGroupIsInEachBarInWhichItHadAlerts(t *testing.T) {
 
 func TestInventedSitesBuyNoRoomAndAClockMayComeBack(t *testing.T) {
 	o := newOffice(t)
-	o.recent.most, o.recent.since = 20, time.Now().Add(100*day)
+	o.recent.maxGroups, o.recent.since = 20, time.Now().Add(100*day)
 	o.raise(sibling, 2, "192.0.2.1")
 	for i := range 100 {
 		o.raise(identity.Site(fmt.Sprintf("%s%03d", county, i)), 1, "192.0.2.1")
@@ -249,12 +282,26 @@ func TestInventedSitesBuyNoRoomAndAClockMayComeBack(t *testing.T) {
 func TestABlockGoesWithAMovedCounty(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o, tree := newOffice(t), &topology.Lineage{}
-		must(o.Decide(t.Context(), chen, Decision{Verb: Block, Groups: []ID{o.raise(county, 1, "192.0.2.1")}, Text: "why", Hours: 1}))
-		other := &acts.Log{Site: "440300", Tree: tree, Ledger: o.cfg.Log.Ledger, Sealer: o.cfg.Log.Sealer, Logger: o.cfg.Log.Logger} // it holds the same acts
-		go func() { _ = (&Orders{Log: other, Publisher: o, Leads: func() bool { return true }}).Run(t.Context()) }()
+		must(o.Decide(t.Context(), chen, Decision{
+			Verb:   Block,
+			Groups: []ID{o.raise(county, 1, "192.0.2.1")},
+			Text:   "why",
+			Hours:  1,
+		}))
+		// it holds the same acts
+		other := &acts.Log{
+			Site:   "440300",
+			Tree:   tree,
+			Ledger: o.cfg.Log.Ledger,
+			Sealer: o.cfg.Log.Sealer,
+			Logger: o.cfg.Log.Logger,
+		}
+		go func() {
+			_ = (&Orders{Log: other, Publisher: o, IsLeader: func() bool { return true }}).Run(t.Context())
+		}()
 		for _, place := range []topology.Place{{Parent: city, Backup: other.Site}, {Parent: other.Site}} {
-			tree.Set(&topology.Chart{Top: "440000", Places: map[identity.Site]topology.Place{county: place}})
-			<-time.After(2 * ordersEvery)
+			tree.Set(&topology.Document{Top: "440000", Places: map[identity.Site]topology.Place{county: place}})
+			<-time.After(2 * ordersPollInterval)
 			list := must(o.Issued(t.Context()))[Document{policy.KindBlocklist, county}]
 			if strings.Contains(list, "192.0.2.1") != (place.Parent == other.Site) {
 				t.Errorf("%+v: the other city has issued %q", place, list)
@@ -265,8 +312,8 @@ func TestABlockGoesWithAMovedCounty(t *testing.T) {
 
 func TestWrongClocksDoNotChangeTheOrder(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		o, wrong := newOffice(t), Clocks{county: day, sibling: -day}
-		o.cfg.Clocks = func() Clocks { return wrong }
+		o, wrong := newOffice(t), ClockOffsets{county: day, sibling: -day}
+		o.cfg.Clocks = func() ClockOffsets { return wrong }
 		for i, site := range []identity.Site{county, city, sibling} {
 			o.raise(site, 1, "192.0.2.1")
 			o.alerts[i].Last = time.Now().Add(wrong[site])
@@ -289,8 +336,13 @@ func FuzzDerive(f *testing.F) {
 	f.Add([]byte(`{"verb":"block","order":{"until":"2999-01-01T00:00:00+24:00"}}`))
 	block := acts.Act{ID: "a", Origin: city, Body: []byte(`{"verb":"block","order":{"until":"2100-01-01T00:00:00Z"}}`)}
 	f.Fuzz(func(t *testing.T, body []byte) {
-		c := derive([]acts.Act{block, {ID: "b", Origin: county, Body: body}, {ID: "c", Origin: city, Body: []byte(`{"verb":"take"}`)}})
-		if _, err := json.Marshal(c.acts); err != nil || c.standing.Blocked.Year() < 2099 || c.find("b") != nil && c.find("b").By.Site != county {
+		c := deriveHistory([]acts.Act{
+			block,
+			{ID: "b", Origin: county, Body: body},
+			{ID: "c", Origin: city, Body: []byte(`{"verb":"take"}`)},
+		})
+		if _, err := json.Marshal(c.acts); err != nil || c.status.BlockedUntil.Year() < 2099 ||
+			c.find("b") != nil && c.find("b").By.Site != county {
 			t.Errorf("%+v, %v", c.acts, err)
 		}
 	})

@@ -14,7 +14,7 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// Policies is the Publisher of a site's ledger.
+// Policies implements Publisher on a site's ledger.
 type Policies struct {
 	Site      identity.Site
 	Ledger    *ledger.Handle // the table of cascade/issue
@@ -25,19 +25,24 @@ type Policies struct {
 
 // Issue implements Publisher.
 func (p *Policies) Issue(ctx context.Context, d Document, body string) error {
-	_, err := p.Publisher.Issue(ctx, issue.Draft{Kind: d.Kind, Name: DocumentPrefix + d.Site.String(), Targets: []identity.Site{d.Site}, Body: []byte(body)})
+	_, err := p.Publisher.Issue(ctx, issue.Draft{
+		Kind:    d.Kind,
+		Name:    DocumentPrefix + d.Site.String(),
+		Targets: []identity.Site{d.Site},
+		Body:    []byte(body),
+	})
 	return err
 }
 
 // Issued implements Publisher.
 func (p *Policies) Issued(context.Context) (map[Document]string, error) {
-	sum, err := p.Subtree()
+	subtree, err := p.Subtree()
 	if err != nil {
 		return nil, err
 	}
 	issued := map[Document]string{}
 	return issued, p.Ledger.View(func(b *bbolt.Bucket) error {
-		for _, s := range sum.GetSites() {
+		for _, s := range subtree.GetSites() {
 			for _, kind := range []string{policy.KindBlocklist, policy.KindSuppress} {
 				if err := p.read(b, Document{kind, identity.Site(s.GetSite())}, issued); err != nil {
 					return fmt.Errorf("read the %s for %s: %w", kind, s.GetSite(), err)
@@ -48,6 +53,8 @@ func (p *Policies) Issued(context.Context) (map[Document]string, error) {
 	})
 }
 
+// read adds the body of d's latest version to into. It adds nothing if d was never issued, and "" if this site does not
+// hold the highest version.
 func (p *Policies) read(b *bbolt.Bucket, d Document, into map[Document]string) error {
 	key := issue.Key{Issuer: p.Site, Kind: d.Kind, Name: DocumentPrefix + d.Site.String()}
 	highest, err := issue.Highest(b, key)
@@ -63,5 +70,5 @@ func (p *Policies) read(b *bbolt.Bucket, d Document, into map[Document]string) e
 	return err
 }
 
-// Reserved tells whether a name is that of a document which Orders writes.
-func Reserved(name string) bool { return strings.HasPrefix(name, DocumentPrefix) }
+// IsReservedName reports whether name is reserved for the documents that Orders writes.
+func IsReservedName(name string) bool { return strings.HasPrefix(name, DocumentPrefix) }

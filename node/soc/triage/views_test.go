@@ -16,7 +16,8 @@ import (
 
 const intruder, webServer, fileServer, database = "198.51.100.7", "10.0.0.80", "10.0.1.5", "10.0.2.9"
 
-// spreadOverThreeHosts plays an attack that goes from host to host, and a stray alert. The alerts arrive in another order than they happened.
+// spreadOverThreeHosts plays an attack that goes from host to host, and a stray alert. The alerts arrive in another
+// order than they happened.
 func (o *office) spreadOverThreeHosts() {
 	began := time.Now().Add(-time.Hour)
 	for _, a := range []struct {
@@ -34,8 +35,15 @@ func (o *office) spreadOverThreeHosts() {
 	} {
 		at := began.Add(time.Duration(a.minute) * time.Minute)
 		o.alerts = append(o.alerts, Group{
-			Origin: county, Likeness: Likeness{Detector: "signature", Rule: a.msg, Source: a.source, Target: a.target}, Msg: a.msg, Category: a.kind, Stage: a.stage,
-			Level: 3, Count: a.count, First: at, Last: at,
+			Origin:   county,
+			GroupKey: GroupKey{Detector: "signature", Rule: a.msg, Source: a.source, Target: a.target},
+			Msg:      a.msg,
+			Category: a.kind,
+			Stage:    a.stage,
+			Level:    3,
+			Count:    a.count,
+			First:    at,
+			Last:     at,
 		})
 	}
 }
@@ -85,7 +93,7 @@ func TestASpreadOverThreeHostsIsOneAttackInItsTrueOrder(t *testing.T) {
 		o := newOffice(t)
 		o.spreadOverThreeHosts()
 		all := must(o.Attacks(t.Context(), chen, Filter{}))
-		if all.Total != 1 || all.Loose != 1 {
+		if all.Total != 1 || all.Uncorrelated != 1 {
 			t.Fatalf("%+v", all)
 		}
 		a := all.Attacks[0]
@@ -93,7 +101,10 @@ func TestASpreadOverThreeHostsIsOneAttackInItsTrueOrder(t *testing.T) {
 		for _, g := range a.Steps {
 			steps = append(steps, g.Source+">"+g.Target)
 		}
-		if want := []string{intruder + ">" + webServer, intruder + ">" + webServer, webServer + ">" + fileServer, fileServer + ">" + database}; !slices.Equal(steps, want) {
+		if want := []string{
+			intruder + ">" + webServer, intruder + ">" + webServer,
+			webServer + ">" + fileServer, fileServer + ">" + database,
+		}; !slices.Equal(steps, want) {
 			t.Errorf("steps %q, want %q", steps, want)
 		}
 		if got, want := fmt.Sprint(a.Attackers, a.Victims, a.Stages), "[198.51.100.7] [10.0.0.80 10.0.1.5 10.0.2.9] [access foothold movement]"; got != want {
@@ -107,12 +118,17 @@ func TestAllAlertsAreDistributedByBusinessSystem(t *testing.T) {
 		o := newOffice(t)
 		o.cfg.Systems = func(site identity.Site) func(netip.Addr) string {
 			return func(a netip.Addr) string {
-				return map[string]string{county + webServer: "门户", county + fileServer: "档案", county + database: "档案", county + "10.0.0.1": "OA"}[site.String()+a.String()]
+				return map[string]string{
+					county + webServer:  "门户",
+					county + fileServer: "档案",
+					county + database:   "档案",
+					county + "10.0.0.1": "OA",
+				}[site.String()+a.String()]
 			}
 		}
 		o.spreadOverThreeHosts()
 		o.raise(sibling, 1, intruder) // its target is a system of another site
-		must(o.Decide(t.Context(), chen, Decision{Verb: Take, Groups: []ID{o.alerts[0].Identify()}}))
+		must(o.Decide(t.Context(), chen, Decision{Verb: Take, Groups: []ID{o.alerts[0].ComputeID()}}))
 		got := must(o.BySystem(t.Context(), chen, Filter{}))
 		if want := "[{门户 50 2 2 3} {- 10 2 2 1} {档案 4 2 1 3}] 64"; fmt.Sprint(got.Systems, got.Alerts) != want {
 			t.Errorf("got %+v, want %s", got, want)
@@ -133,7 +149,8 @@ func TestSystemsBeyondTheLimitAreSummed(t *testing.T) {
 			o.raise(county, 3, intruder)
 			o.alerts[i].Target = fmt.Sprint("10.0.1.", i)
 		}
-		if got := must(o.BySystem(t.Context(), chen, Filter{})); len(got.Systems) != talliesMax || got.Rest != 3 || got.Alerts != talliesMax+3 {
+		if got := must(o.BySystem(t.Context(), chen,
+			Filter{})); len(got.Systems) != talliesMax || got.Rest != 3 || got.Alerts != talliesMax+3 {
 			t.Errorf("%d systems, the rest %d, in all %d", len(got.Systems), got.Rest, got.Alerts)
 		}
 	})

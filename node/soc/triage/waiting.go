@@ -9,15 +9,16 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Waiting is what of the last seven days waits for a person.
+// Waiting summarizes the groups of the last seven days that need a person's attention.
 type Waiting struct {
-	Count   int       `json:"count" doc:"critical and high groups that nobody has taken, and any that were handed to the caller or to this site"`
+	Count int `json:"count" doc:"critical and high groups that nobody has taken, and any that were handed to the caller or to this site"`
+	// First holds at most ten of the counted groups: the most severe first, then those that have waited longest.
 	First   []Group   `json:"first" doc:"ten of them at most: the gravest, then those that have waited longest"`
 	Sites   []Untaken `json:"sites"`
 	Partial time.Time `json:"partial,omitzero" doc:"before this moment alerts were too many, and not all are counted"`
 }
 
-// Untaken is the groups of one site and level that nobody has taken.
+// Untaken counts the unassigned groups of one site and level.
 type Untaken struct {
 	Site   identity.Site `json:"site"`
 	Level  int           `json:"level"`
@@ -30,10 +31,12 @@ const (
 	waitingShown = 10
 )
 
-// Waiting returns what waits for somebody within a scope. Every open page asks, so it never goes to the event store.
-func (d *Service) Waiting(ctx context.Context, me Person, scope Scope) (Waiting, error) {
-	now, out := time.Now(), Waiting{Sites: []Untaken{}}
-	groups, horizon, err := d.recent.all(ctx)
+// Waiting returns the groups in a scope that need attention. Every open console page calls it, so it never queries the
+// event store.
+func (svc *Service) Waiting(ctx context.Context, me Person, scope Scope) (Waiting, error) {
+	now := time.Now()
+	out := Waiting{Sites: []Untaken{}}
+	groups, horizon, err := svc.recent.all(ctx)
 	if err != nil {
 		return out, err
 	}
@@ -41,31 +44,34 @@ func (d *Service) Waiting(ctx context.Context, me Person, scope Scope) (Waiting,
 	if horizon.After(from) {
 		out.Partial = horizon
 	}
-	groups = slices.DeleteFunc(groups, func(g *Group) bool { return !scope.covers(d.cfg.Log.Tree, g.Origin) || !g.within(from, time.Time{}) })
-	if err := d.followUp(groups, groups); err != nil {
+	groups = slices.DeleteFunc(groups, func(g *Group) bool {
+		return !scope.covers(svc.cfg.Log.Tree, g.Origin) || !g.hasAlertsIn(from, time.Time{})
+	})
+	if err := svc.upgradeOutcomes(groups, groups); err != nil {
 		return out, err
 	}
-	standings, err := d.standingsOf(groups)
+	statuses, err := svc.statusesOf(groups)
 	if err != nil {
 		return out, err
 	}
-	first := top[row]{limit: waitingShown, compare: func(a, b *row) int {
-		return cmp.Or(cmp.Compare(a.group.Level, b.group.Level), a.group.First.Compare(b.group.First), cmp.Compare(a.group.ID, b.group.ID))
+	first := topN[row]{limit: waitingShown, compare: func(a, b *row) int {
+		return cmp.Or(cmp.Compare(a.group.Level, b.group.Level), a.group.First.Compare(b.group.First),
+			cmp.Compare(a.group.ID, b.group.ID))
 	}}
 	for i, g := range groups {
-		s := standings[i].at(now, g)
+		s := statuses[i].current(now, g)
 		if s.State == StateOpen {
 			out.countUntaken(g)
 		}
 		if s.State == StateOpen && g.Level <= urgentLevel || s.State == StateHanded && s.Holder.covers(me) {
 			out.Count++
-			first.offer(row{g, standings[i], s.State})
+			first.offer(row{g, statuses[i], s.State})
 		}
 	}
-	first.cut()
+	first.trim()
 	out.First = make([]Group, len(first.items))
 	for i, r := range first.items {
-		out.First[i] = r.shown(now)
+		out.First[i] = r.withStatus(now)
 	}
 	return out, nil
 }
@@ -78,7 +84,8 @@ func (w *Waiting) countUntaken(g *Group) {
 		w.Sites = slices.Insert(w.Sites, i, Untaken{Site: g.Origin, Level: g.Level, Oldest: g.First})
 	}
 	u := &w.Sites[i]
-	if u.Count++; g.First.Before(u.Oldest) {
+	u.Count++
+	if g.First.Before(u.Oldest) {
 		u.Oldest = g.First
 	}
 }

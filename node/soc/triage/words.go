@@ -8,20 +8,21 @@ import (
 	"golang.org/x/text/width"
 )
 
-// word tells whether a group, whose texts are given in lower case, has one word of a filter.
-type word func(g *Group, text []byte) bool
+// termMatcher reports whether a group matches one search term. text holds the group's text fields in lower case.
+type termMatcher func(g *Group, text []byte) bool
 
-// parseWords reads an address, an address with its port and a network as such: an act on all that match 10.0.0.5 must not reach 10.0.0.52.
-// Any other word matches within a text.
-func parseWords(filter string) (words []word) {
+// parseTerms parses the search terms of a filter. An address, an address with a port, or a network matches as a whole,
+// because a bulk action on 10.0.0.5 must not affect 10.0.0.52. Any other term matches as a substring.
+func parseTerms(filter string) (words []termMatcher) {
 	for _, typed := range strings.Fields(strings.ToLower(filter)) {
-		plain := strings.ReplaceAll(width.Fold.String(typed), "。", ".") // as a Chinese input method writes it
+		// undo the full-width forms of a Chinese input method
+		plain := strings.ReplaceAll(width.Fold.String(typed), "。", ".")
 		if a, err := netip.ParseAddr(plain); err == nil {
-			words = append(words, addressWord(a))
+			words = append(words, addressMatcher(a))
 		} else if end, err := netip.ParseAddrPort(plain); err == nil {
-			words = append(words, endpointWord(end))
+			words = append(words, endpointMatcher(end))
 		} else if network, err := netip.ParsePrefix(plain); err == nil {
-			words = append(words, networkWord(network))
+			words = append(words, networkMatcher(network))
 		} else {
 			part := []byte(typed)
 			words = append(words, func(_ *Group, text []byte) bool { return bytes.Contains(text, part) })
@@ -30,22 +31,25 @@ func parseWords(filter string) (words []word) {
 	return words
 }
 
-func addressWord(a netip.Addr) word {
-	written, continues := []byte(a.Unmap().String()), "0123456789"
+func addressMatcher(a netip.Addr) termMatcher {
+	written := []byte(a.Unmap().String())
+	continues := "0123456789"
 	if a.Unmap().Is6() {
 		continues += "abcdef:"
 	}
 	return func(_ *Group, text []byte) bool { return containsWhole(text, written, continues) }
 }
 
-func endpointWord(end netip.AddrPort) word {
-	host, written := end.Addr().Unmap().String(), []byte(end.String())
+func endpointMatcher(end netip.AddrPort) termMatcher {
+	host := end.Addr().Unmap().String()
+	written := []byte(end.String())
 	return func(g *Group, text []byte) bool {
-		return g.Target == host && g.Port == end.Port() || g.Source == host && g.SourcePort == end.Port() || containsWhole(text, written, "0123456789")
+		return g.Target == host && g.Port == end.Port() || g.Source == host && g.SourcePort == end.Port() ||
+			containsWhole(text, written, "0123456789")
 	}
 }
 
-func networkWord(network netip.Prefix) word {
+func networkMatcher(network netip.Prefix) termMatcher {
 	written := []byte(network.String())
 	has := func(host string) bool {
 		a, err := netip.ParseAddr(host)
@@ -56,7 +60,7 @@ func networkWord(network netip.Prefix) word {
 	}
 }
 
-// containsWhole tells whether part stands in text with none of the continuing characters on either side.
+// containsWhole reports whether part occurs in text with none of the continuing characters on either side.
 func containsWhole(text, part []byte, continuing string) bool {
 	continues := func(at int) bool { return at >= 0 && at < len(text) && strings.IndexByte(continuing, text[at]) >= 0 }
 	for from := 0; ; from++ {
@@ -64,7 +68,8 @@ func containsWhole(text, part []byte, continuing string) bool {
 		if i < 0 {
 			return false
 		}
-		if from += i; !continues(from-1) && !continues(from+len(part)) {
+		from += i
+		if !continues(from-1) && !continues(from+len(part)) {
 			return true
 		}
 	}

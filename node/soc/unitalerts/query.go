@@ -14,7 +14,7 @@ import (
 	"fengsui/node/soc/directory"
 )
 
-// entriesPerDeadlineCheck is how many entries a query reads between two looks at its context.
+// entriesPerDeadlineCheck is how many entries a query reads between checks of its context.
 const entriesPerDeadlineCheck = 4096
 
 // Query asks for one page of alerts, the newest first.
@@ -26,35 +26,41 @@ type Query struct {
 }
 
 // Page returns the alerts of the last Days days whose source or target belongs to one of the owners.
-func (x *Index) Page(ctx context.Context, q Query) (api.OwnAlerts, error) {
+func (in *Index) Page(ctx context.Context, q Query) (api.OwnAlerts, error) {
 	after, err := parsePosition(q.After)
 	if err != nil {
 		return api.OwnAlerts{}, err
 	}
-	upToDate := x.awaitUpdate(ctx)
-	ownership, err := x.cfg.Ownership()
+	upToDate := in.awaitUpdate(ctx)
+	ownership, err := in.cfg.Ownership()
 	if err != nil {
 		return api.OwnAlerts{}, err
 	}
 	since := time.Now().Add(-window).UTC()
-	page := api.OwnAlerts{Networks: listClaims(ownership, q.Owners), Alerts: []api.OwnAlert{}, Days: Days, Since: since}
+	page := api.OwnAlerts{
+		Networks: listNetworks(ownership, q.Owners),
+		Alerts:   []api.OwnAlert{},
+		Days:     Days,
+		Since:    since,
+	}
 	if len(page.Networks) == 0 {
 		return page, nil
 	}
 
-	x.mu.RLock()
-	defer x.mu.RUnlock()
+	in.mu.RLock()
+	defer in.mu.RUnlock()
 	// If the store has yet to follow a change of the directory, its lists may hold alerts that now belong to others.
-	outdated := !ownership.Equal(x.store.ownership)
-	page.Partial = !upToDate || outdated || x.missing
+	outdated := !ownership.Equal(in.store.ownership)
+	page.Partial = !upToDate || outdated || in.incomplete
 
 	search := parseSearch(q.Search)
 	newest := selection{limit: q.Limit + 1} // one more shows whether a page follows
 	for i, owner := range q.Owners {
-		l := x.store.lists[owner]
+		l := in.store.lists[owner]
 		if l == nil {
 			continue
 		}
+		// Entries within the period were evicted, so the page is complete only after the newest of them.
 		if l.dropped != nil && l.dropped.nanos >= page.Since.UnixNano() {
 			page.Truncated = true
 			page.Since = time.Unix(0, l.dropped.nanos+1).UTC()
@@ -65,6 +71,7 @@ func (x *Index) Page(ctx context.Context, q Query) (api.OwnAlerts, error) {
 			}
 			e := &l.entries[n]
 			switch {
+			// The first three cases skip an entry that is too old, has changed owner, or was already counted.
 			case e.nanos < since.UnixNano():
 			case outdated && !e.belongsToAny(ownership, q.Owners[i:i+1]):
 			case i > 0 && e.belongsToAny(ownership, q.Owners[:i]): // it was counted in an earlier list
@@ -84,7 +91,8 @@ func (e *entry) belongsToAny(ownership *directory.Ownership, owners []directory.
 	return ownership.BelongsToAny(e.source, owners) || ownership.BelongsToAny(e.target, owners)
 }
 
-func listClaims(ownership *directory.Ownership, owners []directory.Owner) []string {
+// listNetworks returns the networks that belong to the owners, without duplicates.
+func listNetworks(ownership *directory.Ownership, owners []directory.Owner) []string {
 	texts := []string{}
 	seen := map[netip.Prefix]bool{}
 	for _, owner := range owners {
@@ -127,7 +135,7 @@ func formatAddress(addr netip.Addr) string {
 
 func formatPosition(p position) string { return fmt.Sprintf("%d.%s", p.nanos, p.id) }
 
-// parsePosition reads what formatPosition wrote. It returns nil for an empty text.
+// parsePosition is the inverse of formatPosition. It returns nil for an empty text.
 func parsePosition(text string) (*position, error) {
 	if text == "" {
 		return nil, nil
@@ -136,7 +144,7 @@ func parsePosition(text string) (*position, error) {
 	nanos, errNanos := strconv.ParseInt(nanosText, 10, 64)
 	id, errID := journal.ParseID(idText)
 	if errNanos != nil || errID != nil {
-		return nil, api.Problemf(api.CodeBadRequest, "", "after is not the next of an earlier page: %.80q", text)
+		return nil, api.Problemf(api.CodeBadRequest, "", "after is not the next value of an earlier page: %.80q", text)
 	}
 	return &position{nanos, id}, nil
 }

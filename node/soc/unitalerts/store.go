@@ -12,7 +12,7 @@ import (
 	"fengsui/node/soc/directory"
 )
 
-// Approximate sizes in memory, with the spare room of slices and maps.
+// Approximate sizes in memory, including the spare capacity of slices and maps.
 const (
 	entryBytes = 100
 	titleBytes = 160 // without its texts
@@ -53,36 +53,47 @@ func (t *title) size() int { return titleBytes + len(t.msg) + len(t.msgZH) + len
 // list holds the entries of one owner, in no order.
 type list struct {
 	entries []entry
-	dropped *position // the newest entry that was dropped for lack of room; nil if there is none
+	dropped *position // the newest evicted entry; nil if there is none
 }
 
-// nobody is the owner of alerts whose addresses have none. They are kept in case the directory changes.
-var nobody = directory.Owner{}
+// noOwner is the key for alerts whose addresses have no owner. They are kept in case the directory changes.
+var noOwner = directory.Owner{}
 
 // store holds the entries. It is not safe for concurrent use.
 type store struct {
 	maxBytes  int
 	ownership *directory.Ownership // by which the entries were distributed
-	since     int64                // older alerts are not kept
+	since     int64                // in Unix nanoseconds; older alerts are not kept
 
 	lists  map[directory.Owner]*list
 	titles map[titleKey]*title
 	bytes  int
-	lossy  bool // entries were dropped for lack of room
+	lossy  bool // entries were evicted to stay within maxBytes
 }
 
 func newStore(maxBytes int, ownership *directory.Ownership, since int64) *store {
-	return &store{maxBytes: maxBytes, ownership: ownership, since: since, lists: map[directory.Owner]*list{}, titles: map[titleKey]*title{}}
+	return &store{
+		maxBytes:  maxBytes,
+		ownership: ownership,
+		since:     since,
+		lists:     map[directory.Owner]*list{},
+		titles:    map[titleKey]*title{},
+	}
 }
 
 // summarize makes the entry of an alert, with a title that is not shared yet.
 func summarize(a *api.Alert) entry {
-	// The ledger's reader has written these texts. An alert may lack either address.
+	// Parse errors are ignored, because the ledger's reader formatted these texts. An alert may lack either address.
 	id, _ := journal.ParseID(a.ID)
 	source, _ := netip.ParseAddr(a.SrcIP)
 	target, _ := netip.ParseAddr(a.DestIP)
 	key := titleKey{msg: a.Msg, msgZH: strings.Join(a.Metadata["title_zh"], " ")}
-	return entry{position: position{a.When().UnixNano(), id}, source: source, target: target, title: &title{titleKey: key}}
+	return entry{
+		position: position{a.When().UnixNano(), id},
+		source:   source,
+		target:   target,
+		title:    &title{titleKey: key},
+	}
 }
 
 // add puts an alert into the list of each owner of its addresses.
@@ -92,8 +103,9 @@ func (s *store) add(e entry) {
 	}
 	sourceOwners := s.ownership.OwnersOf(e.source)
 	targetOwners := s.ownership.OwnersOf(e.target)
+	// Alerts without an owner are kept only for redistribute, which a lossy store cannot use.
 	if len(sourceOwners)+len(targetOwners) == 0 && !s.lossy {
-		s.addToList(nobody, e)
+		s.addToList(noOwner, e)
 	}
 	for _, owner := range targetOwners {
 		s.addToList(owner, e)
@@ -152,14 +164,14 @@ func (s *store) removeThrough(l *list, last position) {
 		return true
 	})
 	if len(l.entries) < before {
-		l.entries = append([]entry(nil), l.entries...) // frees the spare room
+		l.entries = append([]entry(nil), l.entries...) // frees the spare capacity
 	}
 }
 
-// evict drops all alerts of nobody or, if there are none, the oldest eighth of the longest list.
+// evict drops all alerts without an owner or, if there are none, the oldest eighth of the longest list.
 func (s *store) evict() {
 	s.lossy = true
-	victim := s.lists[nobody]
+	victim := s.lists[noOwner]
 	count := 0
 	if victim != nil && len(victim.entries) > 0 {
 		count = len(victim.entries)
@@ -191,7 +203,7 @@ func (s *store) expire(since int64) {
 	}
 }
 
-// redistribute returns a store with the same alerts under another ownership. That takes a store which is not lossy.
+// redistribute returns a store with the same alerts under another ownership. s must not be lossy.
 func (s *store) redistribute(ownership *directory.Ownership) *store {
 	next := newStore(s.maxBytes, ownership, s.since)
 	for _, l := range s.lists {

@@ -16,249 +16,311 @@ import (
 	"fengsui/federation/boltfile"
 )
 
-// finding is what is wrong with one file; problem "" if nothing is.
+// finding is the result of checking one file. problem is "" if the file is undamaged.
 type finding struct {
 	name, problem string
 	kind          *Kind
 	period        period
-	stays         bool // what is left of it is of use
-	intact        bool // the damage has hit no data
+	keepInPlace   bool // the rest of the file is still useful
+	intact        bool // the damage affected no data
 }
 
-// comparison is one file with its entry, before and now.
+// comparison holds the recorded and the current entry of one file.
 type comparison struct {
 	finding
-	v        *Inventory
-	was, now entry
-	known    bool
-	left     *int64 // bytes that may still be read
+	inventory *Inventory
+	was, now  entry
+	known     bool
+	budget    *int64 // bytes that may still be read
 }
 
-// visit compares a file with its entry, and brings that up to date. mu is held.
-func (v *Inventory) visit(ctx context.Context, name string, k *Kind, p period, left *int64) finding {
-	c := comparison{finding: finding{name: name, kind: k, period: p, stays: k.Stays}, v: v, left: left}
-	c.was, c.known = v.rec.Files[name]
-	info, err := os.Stat(v.path(name))
+// checkFile compares a file with its inventory entry, and updates the entry. p says what has happened since the entry
+// was recorded: a clean shutdown (stopped), a crash (crashed), another program (foreign), or only the node's own work
+// (running). The caller must hold mu.
+func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p period, budget *int64) finding {
+	c := comparison{
+		finding:   finding{name: name, kind: k, period: p, keepInPlace: k.KeepInPlace},
+		inventory: in,
+		budget:    budget,
+	}
+	c.was, c.known = in.rec.Files[name]
+	info, err := os.Stat(in.path(name))
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return c.missing()
-	case err != nil || info.IsDir() != (k.Form == Folder): // its owner says why it cannot be opened
+		return c.checkMissing()
+	case err != nil || info.IsDir() != (k.Form == Folder): // the file's owner reports why it cannot be opened
 		return c.finding
 	case k.Form != Folder:
 		c.now = entryOf(info)
 	}
-	if c.known && c.now.same(c.was) {
+	if c.known && c.now.sameSizeAndTime(c.was) {
 		c.now = c.was
 	}
 	switch {
-	case c.now.Bad != "" && p != running:
-		c.problem, c.now.Bad = c.now.Bad, ""
-	case c.now.Bad != "":
+	// Damage that was found while the file was in use is reported again at the next start, when it can be repaired.
+	// Until then the file is not checked.
+	case c.now.Problem != "" && p != running:
+		c.problem = c.now.Problem
+		c.now.Problem = ""
+	case c.now.Problem != "":
 	case k.Form == Rewritten:
-		c.rewritten(ctx)
+		c.checkRewritten(ctx)
 	case k.Form == Immutable:
-		c.immutable(ctx)
+		c.checkImmutable(ctx)
 	case k.Form == Appended:
-		c.appended(ctx)
+		c.checkAppended(ctx)
 	case k.Form == Database:
-		c.database(ctx)
+		c.checkDatabase(ctx)
 	}
-	if c.was.Bad == Deleted && p == running { // its owner has made a new one
-		v.restarted(name)
+	if c.was.Problem == Deleted && p == running { // its owner has created a new one
+		in.clearRestart(name)
 	}
-	c.now.Bulk, c.was.Bulk = k.Bulk, k.Bulk
-	v.rec.Files[name] = c.now
-	if !c.known || c.now != c.was && (k.Form == Immutable || k.Form == Appended) { // what else changes says nothing after a crash
-		v.changed(k)
+	c.now.Bulk = k.Bulk
+	c.was.Bulk = k.Bulk
+	in.rec.Files[name] = c.now
+	// Changes to a known file need saving only if it is Immutable or Appended. For the other forms the recorded state
+	// proves nothing after a crash.
+	if !c.known || c.now != c.was && (k.Form == Immutable || k.Form == Appended) {
+		in.markDirty(k)
 	}
 	return c.finding
 }
 
-func (v *Inventory) changed(k *Kind) { v.pending, v.urgent = true, v.urgent || !k.Bulk }
+// markDirty notes that the record (the saved inventory) needs saving. Saving may be delayed for changes to Bulk files,
+// which are numerous or change often.
+func (in *Inventory) markDirty(k *Kind) {
+	in.pending = true
+	in.urgent = in.urgent || !k.Bulk
+}
 
-func (c *comparison) missing() finding {
-	k, p, v := c.kind, c.period, c.v
-	if !c.known || c.was.Bad == Deleted && p == running {
+// checkMissing handles a file that does not exist. It reports a loss unless normal operation could have removed the
+// file.
+func (c *comparison) checkMissing() finding {
+	k := c.kind
+	p := c.period
+	in := c.inventory
+	if !c.known || c.was.Problem == Deleted && p == running {
 		return c.finding
 	}
+	// A Permanent file is never removed in normal operation, and no file may disappear after a clean shutdown.
 	lost := k.Permanent || p == stopped
 	switch {
 	case k.Form == Folder:
 		lost = p != foreign && !k.Expired(c.name)
 	case k.Form == Appended:
 		lost = p != foreign && c.was.Size > 0
-	case k.Queue && !lost: // the older ones, which come first, would have gone before it
-		for name := range v.rec.Files {
-			if lost = name < c.name && path.Dir(name) == path.Dir(c.name) && path.Ext(name) == path.Ext(c.name) && v.exists(name); lost {
+	case k.Queue && !lost: // a queue is removed in name order, so the file is lost if an earlier one still exists
+		for name := range in.rec.Files {
+			lost = name < c.name && path.Dir(name) == path.Dir(c.name) && path.Ext(name) == path.Ext(c.name) &&
+				in.exists(name)
+			if lost {
 				break
 			}
 		}
 	}
-	if delete(v.rec.Files, c.name); lost {
+	delete(in.rec.Files, c.name)
+	if lost {
 		c.problem = Deleted
-		if p == running && k.Open && k.Permanent {
-			v.rec.Files[c.name] = entry{Bad: Deleted}
+		// Keep an entry, so that the next start sees the deletion too.
+		if p == running && k.InUse && k.Permanent {
+			in.rec.Files[c.name] = entry{Problem: Deleted}
 		}
 	}
-	v.changed(k)
+	in.markDirty(k)
 	return c.finding
 }
 
-func (v *Inventory) exists(name string) bool {
-	_, err := os.Stat(v.path(name))
+func (in *Inventory) exists(name string) bool {
+	_, err := os.Stat(in.path(name))
 	return err == nil
 }
 
-// differs says that the file is damaged, and how.
-func (c *comparison) differs() {
-	if c.problem = Changed; c.now.Size < c.was.Size {
-		c.problem = Cut
+// markDamaged records the file as truncated or changed.
+func (c *comparison) markDamaged() {
+	c.problem = Changed
+	if c.now.Size < c.was.Size {
+		c.problem = Truncated
 	}
 }
 
-// afford takes the size of the file from what may be read.
-func (c *comparison) afford() bool {
-	if c.now.Size > *c.left {
+// spendBudget deducts the file's size from the read budget, and reports whether the budget sufficed.
+func (c *comparison) spendBudget() bool {
+	if c.now.Size > *c.budget {
 		return false
 	}
-	*c.left -= c.now.Size
+	*c.budget -= c.now.Size
 	return true
 }
 
-// sumDiffers reads what was summed before, if there is reason to.
-func (c *comparison) sumDiffers(ctx context.Context) bool {
-	if !c.was.Summed || c.now.same(c.was) && (c.kind.Bulk || c.kind.Form == Appended) || !c.afford() {
+// checksumDiffers reports whether the previously checksummed part of the file has changed. It returns false without
+// reading if there is no recorded checksum, if a Bulk or Appended file has the same size and time, or if the read
+// budget does not suffice.
+func (c *comparison) checksumDiffers(ctx context.Context) bool {
+	if !c.was.HasChecksum || c.now.sameSizeAndTime(c.was) && (c.kind.Bulk || c.kind.Form == Appended) ||
+		!c.spendBudget() {
 		return false
 	}
-	got, err := sumOf(ctx, c.v.path(c.name), c.was, false)
-	return err == nil && got.Sum != c.was.Sum
+	got, err := checksumFile(ctx, c.inventory.path(c.name), c.was, false)
+	return err == nil && got.Checksum != c.was.Checksum
 }
 
-func (c *comparison) rewritten(ctx context.Context) {
+// checkRewritten checks a file that may change in any way while the node runs. After a clean shutdown it must be
+// unchanged. Otherwise only the Kind's Valid function can detect damage.
+func (c *comparison) checkRewritten(ctx context.Context) {
 	k := c.kind
 	switch {
-	case c.known && c.period == stopped && !k.Unlocked && (c.now.Size != c.was.Size || c.sumDiffers(ctx)):
-		c.differs()
-	case k.Valid != nil && (!c.now.same(c.was) || c.period == crashed || c.period == foreign):
-		if b, err := os.ReadFile(c.v.path(c.name)); err == nil && !k.Valid(b) {
-			c.differs()
+	case c.known && c.period == stopped && !k.WrittenUnlocked && (c.now.Size != c.was.Size || c.checksumDiffers(ctx)):
+		c.markDamaged()
+	case k.Valid != nil && (!c.now.sameSizeAndTime(c.was) || c.period == crashed || c.period == foreign):
+		if b, err := os.ReadFile(c.inventory.path(c.name)); err == nil && !k.Valid(b) {
+			c.markDamaged()
 		}
 	}
 }
 
-func (c *comparison) appended(ctx context.Context) {
-	if c.known && c.period != foreign && (c.now.Size < c.was.Size || c.sumDiffers(ctx)) {
-		c.differs()
-	} else if !c.now.Summed && c.afford() {
-		c.now, _ = sumOf(ctx, c.v.path(c.name), c.now, false) // else it stays without a sum
+// checkAppended checks a file that only grows: it must not shrink, and its checksummed prefix must not change.
+func (c *comparison) checkAppended(ctx context.Context) {
+	if c.known && c.period != foreign && (c.now.Size < c.was.Size || c.checksumDiffers(ctx)) {
+		c.markDamaged()
+	} else if !c.now.HasChecksum && c.spendBudget() {
+		c.now, _ = checksumFile(ctx, c.inventory.path(c.name), c.now, false) // on error the entry has no checksum
 	}
 }
 
-func (c *comparison) immutable(ctx context.Context) {
+// checkImmutable checks a file whose content never changes. It compares the size, and reads the file if it was modified
+// and has a recorded checksum, or if a periodic recheck is due. It releases mu while it reads.
+func (c *comparison) checkImmutable(ctx context.Context) {
+	// A smaller file is always damaged, but a larger one only after a clean shutdown.
 	if c.known && (c.now.Size < c.was.Size || c.now.Size > c.was.Size && c.period == stopped) {
-		c.differs()
+		c.markDamaged()
 		return
 	}
-	touched, hasSum := !c.now.same(c.was), c.was.Summed && c.now.Size == c.was.Size
-	due := c.period == running && time.Since(time.Unix(c.now.Checked, 0)) > recheck
-	if !due && (!touched || !hasSum) {
+	modified := !c.now.sameSizeAndTime(c.was)
+	hasSum := c.was.HasChecksum && c.now.Size == c.was.Size
+	due := c.period == running && time.Since(time.Unix(c.now.Checked, 0)) > recheckInterval
+	if !due && (!modified || !hasSum) {
 		return
 	}
-	// In the background one file may exceed what is left, or a large one would never be read.
-	if background := c.period == running && *c.left > 0 && ctx.Done() != nil; !c.afford() {
+	// A background scan (recognized by its cancellable context) may exceed the budget for one file, or a large file
+	// would never be read.
+	if background := c.period == running && *c.budget > 0 && ctx.Done() != nil; !c.spendBudget() {
 		if !background {
-			if hasSum && c.period == stopped { // it is read later
-				c.now.Summed, c.now.Sum, c.now.Zeros = true, c.was.Sum, c.was.Zeros
+			if hasSum && c.period == stopped { // keep the old checksum for a later scan to compare
+				c.now.HasChecksum = true
+				c.now.Checksum = c.was.Checksum
+				c.now.ZeroRuns = c.was.ZeroRuns
 			}
 			return
 		}
-		*c.left = 0
+		*c.budget = 0
 	}
-	c.v.mu.Unlock() // the spool must not wait for this
-	got, err := sumOf(ctx, c.v.path(c.name), c.now, true)
-	c.v.mu.Lock()
-	if info, fault := os.Stat(c.v.path(c.name)); err != nil || fault != nil || !entryOf(info).same(c.now) {
+	c.inventory.mu.Unlock() // the spool must not wait for this read
+	got, err := checksumFile(ctx, c.inventory.path(c.name), c.now, true)
+	c.inventory.mu.Lock()
+	// Discard the result if the file changed during the read.
+	if info, statErr := os.Stat(c.inventory.path(c.name)); err != nil || statErr != nil ||
+		!entryOf(info).sameSizeAndTime(c.now) {
 		return
 	}
-	// A file that was fetched again is encrypted anew: it has another sum, but no more zeros.
-	if c.now = got; hasSum && got.Sum != c.was.Sum && (!touched || c.period == stopped || got.Zeros > c.was.Zeros) {
-		c.differs()
+	// A file that was fetched again is re-encrypted, so it has a different checksum but no additional runs of zeros.
+	c.now = got
+	if hasSum && got.Checksum != c.was.Checksum && (!modified || c.period == stopped || got.ZeroRuns > c.was.ZeroRuns) {
+		c.markDamaged()
 	}
 	c.now.Checked = time.Now().Unix()
 }
 
-// database leaves the file of a node that has not stopped in order to its owner, which checks it while opening.
-func (c *comparison) database(ctx context.Context) {
+// checkDatabase checks a bbolt file. After an unclean shutdown it only detects an emptied file, because the owner
+// checks the file when opening it.
+func (c *comparison) checkDatabase(ctx context.Context) {
 	if c.now.Size == 0 && c.was.Size > 0 {
-		c.differs()
-		c.stays = c.kind.Parsed
+		c.markDamaged()
+		c.keepInPlace = c.kind.DetectsDamage
 		return
 	}
 	if !c.known || c.period != stopped {
 		return
 	}
-	unsure := !c.now.same(c.was) && (!c.was.Summed || c.now.Size > *c.left)
-	hit := c.now.Size != c.was.Size || c.sumDiffers(ctx)
-	if !hit && !unsure {
+	// The file was modified, but it has no recorded checksum or is too large for the read budget.
+	unverified := !c.now.sameSizeAndTime(c.was) && (!c.was.HasChecksum || c.now.Size > *c.budget)
+	differs := c.now.Size != c.was.Size || c.checksumDiffers(ctx)
+	if !differs && !unverified {
 		return
 	}
-	found, err := boltfile.Check(c.v.path(c.name), boltfile.Options{})
+	found, err := boltfile.Check(c.inventory.path(c.name), boltfile.Options{})
 	switch {
 	case errors.Is(err, boltfile.ErrDamaged):
-		c.differs()
-		c.stays = c.kind.Parsed
-	case err != nil || !c.was.Summed || found.Tx > c.was.Tx: // somebody has written it through bbolt
-	case found.Tx < c.was.Tx: // only the last write is gone
-		c.differs()
-		c.stays = c.kind.Aside == nil
-	case found.Sum != c.was.Pages:
-		c.differs()
-	case hit:
-		c.differs()
-		c.stays, c.intact = true, true
+		c.markDamaged()
+		c.keepInPlace = c.kind.DetectsDamage
+	case err != nil || !c.was.HasChecksum || found.Tx > c.was.Tx:
+		// Not damage: for example, another program committed a transaction through bbolt.
+	case found.Tx < c.was.Tx: // only the last write is lost
+		c.markDamaged()
+		c.keepInPlace = c.kind.MoveAside == nil
+	case found.Sum != c.was.PagesChecksum:
+		c.markDamaged()
+	// The file differs, but only outside the pages in use.
+	case differs:
+		c.markDamaged()
+		c.keepInPlace = true
+		c.intact = true
 	}
 }
 
-// sumAll gives the files of a stopped node their sums, the Bulk ones last.
-func (v *Inventory) sumAll() {
-	left, names := int64(stopBytes), slices.Sorted(maps.Keys(v.rec.Files))
+// checksumAll computes the checksums of a stopped node's files, the Bulk ones last.
+func (in *Inventory) checksumAll() {
+	budget := int64(stopReadBytes)
+	names := slices.Sorted(maps.Keys(in.rec.Files))
 	for _, bulk := range []bool{false, true} {
 		for _, name := range names {
-			e, k := v.rec.Files[name], v.kindOf(name)
-			if k == nil || k.Bulk != bulk || k.Form != Rewritten && k.Form != Database || e.Bad != "" || e.Summed && bulk {
+			e, k := in.rec.Files[name], in.kindOf(name)
+			// Only undamaged Rewritten and Database files are checksummed here, and Bulk files only if they have no
+			// checksum yet.
+			if k == nil || k.Bulk != bulk || k.Form != Rewritten && k.Form != Database || e.Problem != "" ||
+				e.HasChecksum && bulk {
 				continue
 			}
-			if e.Summed = false; e.Size <= min(left, startBytes/2) {
-				left -= e.Size
-				e, _ = sumOf(context.Background(), v.path(name), e, false) // else it stays without a sum
+			e.HasChecksum = false
+			if e.Size <= min(budget, startReadBytes/2) {
+				budget -= e.Size
+				e, _ = checksumFile(context.Background(), in.path(name), e, false) // on error the entry has no checksum
 			}
-			if e.Summed && k.Form == Database {
-				found, err := boltfile.Check(v.path(name), boltfile.Options{})
-				if e.Tx, e.Pages, e.Summed = found.Tx, found.Sum, err == nil; errors.Is(err, boltfile.ErrDamaged) && e.Size > 0 {
-					e.Bad = Changed
+			if e.HasChecksum && k.Form == Database {
+				found, err := boltfile.Check(in.path(name), boltfile.Options{})
+				e.Tx = found.Tx
+				e.PagesChecksum = found.Sum
+				e.HasChecksum = err == nil
+				if errors.Is(err, boltfile.ErrDamaged) && e.Size > 0 {
+					e.Problem = Changed
 				}
 			}
-			v.rec.Files[name] = e
+			in.rec.Files[name] = e
 		}
 	}
 }
 
-// sumOf returns e with the sum of the file's first e.Size bytes.
-func sumOf(ctx context.Context, path string, e entry, zeros bool) (entry, error) {
+// checksumFile returns e with the checksum of the file's first e.Size bytes. If countZeros is set, it also counts runs
+// of zero bytes.
+func checksumFile(ctx context.Context, path string, e entry, countZeros bool) (entry, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return e, err
 	}
 	defer func() { _ = f.Close() }() // only read
-	out, buf, run := e, make([]byte, min(e.Size, 256<<10)), make([]byte, 32)
-	out.Summed, out.Sum, out.Zeros = true, 0, 0
-	for left := e.Size; left > 0; left -= int64(len(buf)) {
-		buf = buf[:min(left, int64(len(buf)))]
+	out := e
+	buf := make([]byte, min(e.Size, 256<<10))
+	zeroRun := make([]byte, 32)
+	out.HasChecksum = true
+	out.Checksum = 0
+	out.ZeroRuns = 0
+	for remaining := e.Size; remaining > 0; remaining -= int64(len(buf)) {
+		buf = buf[:min(remaining, int64(len(buf)))]
 		if _, err := io.ReadFull(f, buf); err != nil || ctx.Err() != nil {
 			return e, errors.Join(err, ctx.Err())
 		}
-		if out.Sum = crc32.Update(out.Sum, crc32.IEEETable, buf); zeros {
-			out.Zeros += bytes.Count(buf, run)
+		out.Checksum = crc32.Update(out.Checksum, crc32.IEEETable, buf)
+		if countZeros {
+			out.ZeroRuns += bytes.Count(buf, zeroRun)
 		}
 	}
 	return out, nil

@@ -19,18 +19,22 @@ import (
 	"fengsui/federation/durable"
 )
 
-// Limits of what is read for checksums, so that neither start nor stop grows with the stores. Files beyond them are compared by size, and later.
+// These limits bound the bytes read for checksums, so that startup and shutdown times do not grow with the stores.
+// Files beyond the limits are compared by size, and checksummed later.
 const (
-	startBytes = 128 << 20
-	stopBytes  = 256 << 20
-	lookBytes  = 64 << 20 // a minute
-	recheck    = 7 * 24 * time.Hour
+	startReadBytes  = 128 << 20
+	stopReadBytes   = 256 << 20
+	scanReadBytes   = 64 << 20 // per minute
+	recheckInterval = 7 * 24 * time.Hour
 
-	smallRecord = 2000             // files; a larger record is written for changes of Bulk files only every
-	saveEvery   = 10 * time.Minute // so often
+	// for changes to Bulk files, a record with more files than this is saved only every bulkSaveInterval
+	smallRecordFiles = 2000
+	bulkSaveInterval = 10 * time.Minute // see smallRecordFiles
 )
 
-// period says what has happened since the record was written; see the package comment.
+// period describes what has happened to the directory since the record (the saved inventory) was written, and so how
+// strictly files are compared. It is foreign if another program ran here or nothing is known, crashed if this release
+// was killed, stopped after a clean shutdown, and running while the node runs.
 type period int
 
 const (
@@ -40,135 +44,153 @@ const (
 	running
 )
 
-// Config is what an Inventory needs. All is required.
+// Config configures an Inventory. All fields are required.
 type Config struct {
-	Dir     string
-	Kinds   []Kind
-	Starts  func() uint64 // how often any release has started here
-	Another func() bool   // after another program's work: the directory now holds another node, or an earlier format
-	Logger  *slog.Logger
+	Dir        string
+	Kinds      []Kind
+	Starts     func() uint64 // returns how often any release has started here
+	IsReplaced func() bool   // reports whether another program left a different node or an earlier format here
+	Logger     *slog.Logger
 }
 
-// Inventory is the record of one locked data directory. The methods of a nil Inventory that report or remove work without one.
+// Inventory tracks the files of one locked data directory. The methods that report or remove files also work on a nil
+// Inventory.
 type Inventory struct {
-	cfg     Config
-	unlock  func() error
-	witness string // what the lock file held
-	since   period
+	cfg         Config
+	unlock      func() error
+	lockContent string // content of the lock file before it was locked
+	since       period
+	// trusted is set by Trust.
 	trusted bool
 	losses  atomic.Pointer[[]Loss]
 
 	mu              sync.Mutex
 	rec             *record
-	urgent, pending bool // the record has changed; pending alone: in Bulk files only
-	unsaved         bool
-	saved           time.Time
+	urgent, pending bool // the record has unsaved changes; only pending is set if they are all in Bulk files
+	saveFailed      bool
+	savedAt         time.Time
 }
 
-// Lock takes the lock of the directory, and changes nothing else.
+// Lock locks the directory and changes nothing else.
 func Lock(cfg Config) (*Inventory, error) {
-	witness, _ := os.ReadFile(filepath.Join(cfg.Dir, lockFile)) // without it nothing is assumed
+	// if unreadable, nothing is assumed about the last run
+	lockContent, _ := os.ReadFile(filepath.Join(cfg.Dir, lockFile))
 	unlock, err := durable.LockDir(cfg.Dir)
 	if err != nil {
 		return nil, err
 	}
-	return &Inventory{cfg: cfg, unlock: unlock, witness: strings.TrimSpace(string(witness)), rec: &record{Files: map[string]entry{}}}, nil
+	return &Inventory{
+		cfg:         cfg,
+		unlock:      unlock,
+		lockContent: strings.TrimSpace(string(lockContent)),
+		rec:         &record{Files: map[string]entry{}},
+	}, nil
 }
 
-// Inspect compares the directory with the record before anything opens it. It puts damaged files aside and puts back those that have a second copy.
-// The error is a *FatalError, or says that a damaged file could not be moved.
-func (v *Inventory) Inspect() error {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	if err := v.load(); err != nil {
+// Inspect compares the directory with the record, and must be called before any file is opened. It moves damaged files
+// aside and restores those that have a spare copy. The error is a *FatalError, or reports that a damaged file could not
+// be moved.
+func (in *Inventory) Inspect() error {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	if err := in.load(); err != nil {
 		return err
 	}
-	v.takeNotes()
+	in.importEarlyLosses()
 	var found []finding
-	var faults []error
-	left := int64(startBytes)
-	for _, name := range v.names(true) {
-		if k := v.kindOf(name); k.Form == Copied {
-			faults = append(faults, v.mirror(name, k, v.since))
-		} else if f := v.visit(context.Background(), name, k, v.since, &left); f.problem != "" {
+	var errs []error
+	budget := int64(startReadBytes)
+	for _, name := range in.fileNames(true) {
+		if k := in.kindOf(name); k.Form == Copied {
+			errs = append(errs, in.syncSpare(name, k, in.since))
+		} else if f := in.checkFile(context.Background(), name, k, in.since, &budget); f.problem != "" {
 			found = append(found, f)
 		}
 	}
-	for _, f := range found { // only now: one of them may take a whole folder with it
-		faults = append(faults, v.settle(f))
+	for _, f := range found { // only after all checks, because handling one may move a whole folder
+		errs = append(errs, in.handleDamage(f))
 	}
-	if v.publish(); v.urgent && (len(v.rec.Losses) > 0 || v.rec.Number > 0) {
-		v.save()
+	in.publishLosses()
+	// Number counts the writes of the record, so it is 0 if none was ever saved. In that case, create one only to keep
+	// losses.
+	if in.urgent && (len(in.rec.Losses) > 0 || in.rec.Number > 0) {
+		in.save()
 	}
-	for _, err := range faults {
+	for _, err := range errs {
 		if err != nil {
-			return err // one line; the log has all
+			return err // the first error only; the log has all of them
 		}
 	}
 	return nil
 }
 
-// load reads the record and finds out what has happened since.
-func (v *Inventory) load() error {
-	rec, problems := readRecord(v.cfg.Dir)
+// load reads the record and determines the period since it was written.
+func (in *Inventory) load() error {
+	rec, problems := readRecord(in.cfg.Dir)
 	if rec != nil {
-		v.rec = rec
+		in.rec = rec
 		switch {
-		case rec.Token != "" && rec.Token == v.witness:
-			v.since = stopped
-		case rec.Token == "" && v.witness == strconv.Itoa(rec.PID) && v.cfg.Starts() <= rec.Starts+1:
-			v.since = crashed
+		// A clean shutdown leaves the record's token in the lock file, and a crash leaves the process ID.
+		case rec.Token != "" && rec.Token == in.lockContent:
+			in.since = stopped
+		case rec.Token == "" && in.lockContent == strconv.Itoa(rec.PID) && in.cfg.Starts() <= rec.Starts+1:
+			in.since = crashed
 		}
 	}
-	if v.since == foreign && v.cfg.Another() {
-		v.rec = &record{Files: map[string]entry{}}
-		return errors.Join(durable.Remove(v.path(RecordFile)), os.RemoveAll(v.path(SpareDir)))
+	if in.since == foreign && in.cfg.IsReplaced() {
+		in.rec = &record{Files: map[string]entry{}}
+		return errors.Join(durable.Remove(in.path(RecordFile)), os.RemoveAll(in.path(SpareDir)))
 	}
-	for i := range v.rec.Losses {
-		v.rec.Losses[i].Restart = false
+	for i := range in.rec.Losses {
+		in.rec.Losses[i].Restart = false
 	}
-	spares, _ := os.ReadDir(v.path(SpareDir)) // they are written after the first record
-	had := strings.HasPrefix(v.witness, tokenPrefix) || slices.ContainsFunc(spares, func(e os.DirEntry) bool { return !Scratch(e.Name()) })
+	spares, _ := os.ReadDir(in.path(SpareDir)) // spare copies are written after the first record
+	hadRecord := strings.HasPrefix(in.lockContent, tokenPrefix) ||
+		slices.ContainsFunc(spares, func(e os.DirEntry) bool { return !IsScratch(e.Name()) })
 	for i, name := range recordFiles() {
 		switch {
-		case problems[i] == "" || problems[i] == Deleted && (rec == nil && !had || rec != nil && !rec.Twice):
+		// A missing copy of the record is no loss if it may never have been written.
+		case problems[i] == "" ||
+			problems[i] == Deleted && (rec == nil && !hadRecord || rec != nil && !rec.BothCopiesWritten):
 		case rec != nil:
-			v.note(Loss{File: name, Kind: KindCopy, Problem: problems[i], Refilled: time.Now()})
+			// The other copy survived, so the loss counts as repaired.
+			in.recordLoss(Loss{File: name, Kind: KindCopy, Problem: problems[i], Restored: time.Now()})
 		default:
-			v.note(Loss{File: name, Kind: KindRecord, Problem: problems[i]})
+			in.recordLoss(Loss{File: name, Kind: KindRecord, Problem: problems[i]})
 		}
 	}
 	return nil
 }
 
-// names lists what is recorded and what is there, each once and in order.
-func (v *Inventory) names(bulk bool) []string {
-	names := v.list(bulk)
-	for name, e := range v.rec.Files {
-		if e.Bulk && !bulk {
+// fileNames lists the recorded and the existing files, sorted and without duplicates.
+func (in *Inventory) fileNames(includeBulk bool) []string {
+	names := in.listFiles(includeBulk)
+	for name, e := range in.rec.Files {
+		if e.Bulk && !includeBulk {
 			continue
 		}
 		name = strings.TrimPrefix(name, SpareDir+"/")
-		if k := v.kindOf(name); k != nil && (bulk || !k.Bulk) {
+		if k := in.kindOf(name); k != nil && (includeBulk || !k.Bulk) {
 			names = append(names, name)
 		}
 	}
-	for _, k := range v.cfg.Kinds {
+	for _, k := range in.cfg.Kinds {
 		if k.Essential {
 			names = append(names, k.Patterns...)
 		}
 	}
 	slices.Sort(names)
-	return v.watched(slices.Compact(names))
+	return in.limitWatched(slices.Compact(names))
 }
 
-// watched leaves out, and forgets, the files beyond their Kind's Most.
-func (v *Inventory) watched(names []string) []string {
+// limitWatched removes the files beyond their Kind's MaxFiles from names and from the record.
+func (in *Inventory) limitWatched(names []string) []string {
 	counts := map[*Kind]int{}
 	for i, name := range slices.Backward(names) {
-		if k := v.kindOf(name); k.Most > 0 {
-			if counts[k]++; counts[k] > k.Most {
-				delete(v.rec.Files, name)
+		if k := in.kindOf(name); k.MaxFiles > 0 {
+			counts[k]++
+			if counts[k] > k.MaxFiles {
+				delete(in.rec.Files, name)
 				names[i] = ""
 			}
 		}
@@ -176,99 +198,108 @@ func (v *Inventory) watched(names []string) []string {
 	return slices.DeleteFunc(names, func(name string) bool { return name == "" })
 }
 
-// Trust says that the node's keys have been read from this directory: from now on files are copied to spare/, and Close records them.
-func (v *Inventory) Trust() { v.trusted = true }
+// Trust declares that the node's keys have been read from this directory. From then on files are copied to spare/, and
+// Close records them.
+func (in *Inventory) Trust() { in.trusted = true }
 
-// Begin records the directory as the opened node has left it, and that it runs.
-func (v *Inventory) Begin() {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	maps.DeleteFunc(v.rec.Files, func(name string, _ entry) bool { // opening may have tidied them
-		k := v.kindOf(strings.TrimPrefix(name, SpareDir+"/"))
+// Begin records the state of the directory after the node has opened it, and marks the node as running.
+func (in *Inventory) Begin() {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	maps.DeleteFunc(in.rec.Files, func(name string, _ entry) bool { // opening the node may have removed files
+		k := in.kindOf(strings.TrimPrefix(name, SpareDir+"/"))
 		if k == nil || k.Bulk || k.Form == Copied {
 			return k == nil
 		}
-		_, err := os.Stat(v.path(name))
+		_, err := os.Stat(in.path(name))
 		return errors.Is(err, os.ErrNotExist)
 	})
-	v.rec.Token, v.rec.PID, v.rec.Starts = "", os.Getpid(), v.cfg.Starts()
-	if v.rec.Number == 0 {
-		v.save()
+	in.rec.Token, in.rec.PID, in.rec.Starts = "", os.Getpid(), in.cfg.Starts()
+	if in.rec.Number == 0 {
+		in.save()
 	}
-	v.look(context.Background(), false, startBytes)
-	v.saved = time.Now()
-	v.save()
+	in.scanLocked(context.Background(), false, startReadBytes)
+	in.savedAt = time.Now()
+	in.save()
 }
 
-// Look compares the directory of the running node with the record, and records what has changed. bulk includes the Bulk files.
-func (v *Inventory) Look(ctx context.Context, bulk bool) {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	v.look(ctx, bulk, lookBytes)
-	v.expire()
-	if v.urgent || v.pending && (len(v.rec.Files) < smallRecord || time.Since(v.saved) >= saveEvery) {
-		v.saved = time.Now()
-		v.save()
+// Scan compares the directory of the running node with the record, and records any changes. If bulk is set, it includes
+// the Bulk files, which are numerous or change often.
+func (in *Inventory) Scan(ctx context.Context, bulk bool) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.scanLocked(ctx, bulk, scanReadBytes)
+	in.expireLosses()
+	if in.urgent || in.pending && (len(in.rec.Files) < smallRecordFiles || time.Since(in.savedAt) >= bulkSaveInterval) {
+		in.savedAt = time.Now()
+		in.save()
 	}
 }
 
-func (v *Inventory) look(ctx context.Context, bulk bool, left int64) {
-	for _, name := range v.names(bulk) {
+// scanLocked checks the files of the running node and handles any damage, reading about budget bytes for checksums. The
+// caller must hold mu.
+func (in *Inventory) scanLocked(ctx context.Context, includeBulk bool, budget int64) {
+	for _, name := range in.fileNames(includeBulk) {
 		if ctx.Err() != nil {
 			return
 		}
 		var err error
-		if k := v.kindOf(name); k.Form == Copied {
-			err = v.mirror(name, k, running)
-		} else if f := v.visit(ctx, name, k, running, &left); f.problem != "" {
-			err = v.settle(f)
+		if k := in.kindOf(name); k.Form == Copied {
+			err = in.syncSpare(name, k, running)
+		} else if f := in.checkFile(ctx, name, k, running, &budget); f.problem != "" {
+			err = in.handleDamage(f)
 		}
-		if err != nil && !v.unsaved {
-			v.cfg.Logger.Debug("a file of the data directory could not be looked after", "file", name, "error", err)
+		if err != nil && !in.saveFailed {
+			in.cfg.Logger.Debug("a file of the data directory could not be checked or repaired", "file", name,
+				"error", err)
 		}
 	}
 }
 
+// tokenPrefix begins the token that a clean shutdown writes to both the record and the lock file.
 const tokenPrefix = "stopped "
 
-// Close records the files, which everybody else has closed, and releases the lock.
-func (v *Inventory) Close() error {
-	v.mu.Lock()
-	defer v.mu.Unlock()
+// Close records the files and releases the lock. All other users must have closed their files.
+func (in *Inventory) Close() error {
+	in.mu.Lock()
+	defer in.mu.Unlock()
 	token := ""
-	if v.trusted {
-		if v.rec.Number == 0 {
-			v.save()
+	// Leave a token in the lock file if the files were recorded now, or if the record of the previous clean shutdown
+	// still applies.
+	if in.trusted {
+		if in.rec.Number == 0 {
+			in.save()
 		}
-		v.look(context.Background(), true, stopBytes)
-		v.sumAll()
-		v.rec.Token = tokenPrefix + rand.Text()
-		if v.save() {
-			token = v.rec.Token
+		in.scanLocked(context.Background(), true, stopReadBytes)
+		in.checksumAll()
+		in.rec.Token = tokenPrefix + rand.Text()
+		if in.save() {
+			token = in.rec.Token
 		}
-	} else if v.since == stopped && !v.unsaved {
-		token = v.rec.Token
+	} else if in.since == stopped && !in.saveFailed {
+		token = in.rec.Token
 	}
-	if err := v.unlock(); err != nil || token == "" {
+	if err := in.unlock(); err != nil || token == "" {
 		return err
 	}
-	if err := os.WriteFile(v.path(lockFile), fmt.Appendln(nil, token), 0o600); err != nil {
-		v.cfg.Logger.Warn("the orderly stop could not be noted: the next start checks the files less strictly", "error", err)
+	if err := os.WriteFile(in.path(lockFile), fmt.Appendln(nil, token), 0o600); err != nil {
+		in.cfg.Logger.Warn("the clean shutdown could not be recorded: the next start checks the files less strictly",
+			"error", err)
 	}
 	return nil
 }
 
-// Remove deletes a file whose loss would be reported, by its full path.
-func (v *Inventory) Remove(path string) error {
-	if v == nil {
+// Remove deletes a tracked file without reporting it as lost. path is the file's full path.
+func (in *Inventory) Remove(path string) error {
+	if in == nil {
 		return durable.Remove(path)
 	}
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	if name, err := filepath.Rel(v.cfg.Dir, path); err == nil {
-		if _, known := v.rec.Files[filepath.ToSlash(name)]; known {
-			delete(v.rec.Files, filepath.ToSlash(name))
-			v.save()
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	if name, err := filepath.Rel(in.cfg.Dir, path); err == nil {
+		if _, known := in.rec.Files[filepath.ToSlash(name)]; known {
+			delete(in.rec.Files, filepath.ToSlash(name))
+			in.save()
 		}
 	}
 	return durable.Remove(path)

@@ -27,12 +27,28 @@ func TestTable(t *testing.T) {
 	steps := []struct {
 		writes string
 		taken  bool
-	}{{a + "," + a, false}, {a, true}, {b + "," + a, false}, {b, true}, {`{"d":"x","id":"a","from":1}`, true}, {`{"d":"x","id":"a"}`, false}, {`{}`, false}, {`7`, false}}
+	}{
+		{a + "," + a, false},
+		{a, true},
+		{b + "," + a, false},
+		{b, true},
+		{`{"d":"x","id":"a","from":1}`, true},
+		{`{"d":"x","id":"a"}`, false},
+		{`{}`, false},
+		{`7`, false},
+	}
 	var list []ledger.Command
 	for i, s := range steps {
-		list = append(list, ledger.Command{Kind: docstore.KindChange, Version: 1, At: time.Unix(1_800_000_000, 0), ID: [16]byte{1, byte(i)}, Body: []byte(`{"writes":[` + s.writes + `]}`)})
+		list = append(list, ledger.Command{
+			Kind:    docstore.KindChange,
+			Version: 1,
+			At:      time.Unix(1_800_000_000, 0),
+			ID:      [16]byte{1, byte(i)},
+			Body:    []byte(`{"writes":[` + s.writes + `]}`),
+		})
 	}
-	for i, r := range fsmtest.RoundTrip(t, fsm.Spec{Name: "cabinet", Kinds: docstore.Kinds(), Table: docstore.NewTable()}, list...) {
+	for i, r := range fsmtest.RoundTrip(t,
+		fsm.Spec{Name: "cabinet", Kinds: docstore.Kinds(), Table: docstore.NewTable()}, list...) {
 		if (r.Err == nil) != steps[i].taken {
 			t.Errorf("%s: %v", steps[i].writes, r.Err)
 		}
@@ -45,7 +61,12 @@ func TestTheSecondOfTwoEditorsIsTold(t *testing.T) {
 	for i, step := range []struct {
 		card *card
 		want error
-	}{{version("a", 0), nil}, {version("a", 1), nil}, {version("a", 1), docstore.ErrChanged}, {version("b", 0), docstore.ErrFull}} {
+	}{
+		{version("a", 0), nil},
+		{version("a", 1), nil},
+		{version("a", 1), docstore.ErrChanged},
+		{version("b", 0), docstore.ErrFull},
+	} {
 		if err := s.Commit(t.Context(), "", "", d.Put(step.card)); !errors.Is(err, step.want) {
 			t.Errorf("step %d: %v", i, err)
 		}
@@ -78,10 +99,12 @@ func TestAReaderWhoMissedMoreRemovalsThanAreRememberedBeginsAnew(t *testing.T) {
 func TestLenFollowsPutsAndRemovals(t *testing.T) {
 	s := docstoretest.New(t)
 	cards := docstore.Open[*card](s, "cards", 10)
-	if err := s.Commit(t.Context(), "", "", cards.Put(version("a", 0)), cards.Put(version("b", 0))); err != nil || cards.Len() != 2 {
+	if err := s.Commit(t.Context(), "", "", cards.Put(version("a", 0)),
+		cards.Put(version("b", 0))); err != nil || cards.Len() != 2 {
 		t.Fatalf("%d documents: %v", cards.Len(), err)
 	}
-	if err := s.Commit(t.Context(), "", "", cards.Put(version("a", 1)), cards.Remove(version("b", 1))); err != nil || cards.Len() != 1 {
+	if err := s.Commit(t.Context(), "", "", cards.Put(version("a", 1)),
+		cards.Remove(version("b", 1))); err != nil || cards.Len() != 1 {
 		t.Errorf("%d documents: %v", cards.Len(), err)
 	}
 }

@@ -8,98 +8,104 @@ import (
 	"fengsui/node/storage/eventstore/wal"
 )
 
-// errSkip ends the delivery of a batch that the lane is about to skip.
+// errSkip aborts the delivery of a batch that the feeder is about to skip.
 var errSkip = errors.New("the copy is too far behind the other")
 
-// Progress is how far one copy has got with one class.
+// Progress is the delivery progress of one copy for one class of events. A copy is one of the up to two storage engines
+// that each receive every event.
 type Progress struct {
 	Settled   wal.Position // everything before it is on the copy's disks
-	Delivered uint64       // how many events of the class it has taken; some may be in its memory only
+	Delivered uint64       // events of the class that it has accepted; some may be only in its memory
 	Behind    bool         // the other copy has events that this one has yet to get from the journal
 }
 
-// Progress returns how far a copy is. Copy 0 is Config.Engine, and 1 is Config.Mirror.
+// Progress returns the progress of a copy. Copy 0 is Config.Engine, and copy 1 is Config.Mirror.
 func (p *Pump) Progress(copyIndex int, c event.Class) Progress {
-	l := p.lanes[c]
+	f := p.primary[c]
 	if copyIndex > 0 {
-		l = l.peer
+		f = f.peer
 	}
-	progress := Progress{Settled: l.from.SettledAt(), Delivered: l.delivered.Load()}
-	if l.peer != nil {
-		// A copy that works normally may trail the other by a moment, but not after a fault.
-		goal := min(l.catchUpTo.Load(), l.peer.delivered.Load())
-		progress.Behind = progress.Delivered < max(goal, l.peer.from.SettledAt().Before[c])
+	progress := Progress{Settled: f.reader.SettledAt(), Delivered: f.delivered.Load()}
+	if f.peer != nil {
+		// A healthy copy may briefly trail the other without counting as behind. After a fault it must catch up first.
+		goal := min(f.catchUpTo.Load(), f.peer.delivered.Load())
+		progress.Behind = progress.Delivered < max(goal, f.peer.reader.SettledAt().Before[c])
 	}
 	return progress
 }
 
-// Offer inserts a batch into an engine as the pump does: events that the engine refuses for good are left out.
+// Offer inserts a batch into an engine as the pump does, omitting events that the engine permanently refuses.
 func (p *Pump) Offer(ctx context.Context, engine Engine, c event.Class, b *event.Batch) error {
-	l := &lane{Config: p.cfg, class: c, name: p.lanes[c].name}
-	l.Engine = engine
-	_, err := l.offer(ctx, b)
+	f := &feeder{Config: p.cfg, class: c, name: p.primary[c].name}
+	f.Engine = engine
+	_, err := f.insertOrBisect(ctx, b)
 	return err
 }
 
-// leader returns the lane of the copy that has most of a class on its disks.
-func (l *lane) leader() *lane {
-	if l.peer != nil && l.peer.from.SettledAt().Before[l.class] > l.from.SettledAt().Before[l.class] {
-		return l.peer
+// mostAdvanced returns the feeder of the copy that has more of the class on disk.
+func (f *feeder) mostAdvanced() *feeder {
+	if f.peer != nil && f.peer.reader.SettledAt().Before[f.class] > f.reader.SettledAt().Before[f.class] {
+		return f.peer
 	}
-	return l
+	return f
 }
 
-// stall says why no copy takes events. It returns nil while one does.
-func (l *lane) stall() error {
-	if l.peer != nil && l.peer.currentFault() == nil {
+// stallError returns the reason why no copy accepts events, or nil while one does.
+func (f *feeder) stallError() error {
+	if f.peer != nil && f.peer.currentError() == nil {
 		return nil
 	}
-	return l.currentFault()
+	return f.currentError()
 }
 
-func (l *lane) currentFault() error {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.fault
+func (f *feeder) currentError() error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.err
 }
 
-// noteDelivery records that the engine has taken everything before a position.
-func (l *lane) noteDelivery(at wal.Position) {
-	l.delivered.Store(max(l.delivered.Load(), at.Before[l.class]))
-	if l.peer != nil && l.catchUpTo.Load() == noGoalYet {
-		l.catchUpTo.Store(l.peer.delivered.Load())
+// noteDelivery records that the engine has accepted everything before a position.
+func (f *feeder) noteDelivery(at wal.Position) {
+	f.delivered.Store(max(f.delivered.Load(), at.Before[f.class]))
+	if f.peer != nil && f.catchUpTo.Load() == noGoalYet {
+		f.catchUpTo.Store(f.peer.delivered.Load())
 	}
 }
 
-// mustSkip reports whether the lane should leave its backlog to be filled from the other copy. It does so when it is new, when the journal has dropped its
-// backlog, and before that backlog fills the journal and holds up new events.
-func (l *lane) mustSkip() bool {
-	if l.peer == nil {
+// mustSkip reports whether the feeder should skip its backlog and have it filled from the other copy. That is so when
+// its copy is new, when the journal has dropped the backlog, and before the backlog fills the journal and blocks new
+// events.
+func (f *feeder) mustSkip() bool {
+	if f.peer == nil {
 		return false
 	}
-	other, delivered := l.peer.from.SettledAt(), l.delivered.Load()
-	if other.Before[l.class] >= delivered && l.from.SettledAt().Missed > other.Missed {
-		return true // the other copy has events that the journal could not give to this one
+	peerSettled := f.peer.reader.SettledAt()
+	delivered := f.delivered.Load()
+	if peerSettled.Before[f.class] >= delivered && f.reader.SettledAt().Missed > peerSettled.Missed {
+		return true // the other copy has events that the journal could not deliver to this one
 	}
-	if other.Before[l.class] <= delivered {
+	if peerSettled.Before[f.class] <= delivered {
 		return false
 	}
-	if l.from.Reached() == 0 || l.from.Overrun() {
+	// Nothing was ever sent to this copy, or the journal has dropped its backlog.
+	if f.reader.InFlightLimit() == 0 || f.reader.Overrun() {
 		return true
 	}
-	journal := l.Journal.Stats()
-	return journal.Fault != nil || 2*journal.Held > journal.BytesMax
+	journal := f.Journal.Stats()
+	// Also skip if the journal is failing, or if undelivered events take up more than half of it.
+	return journal.Err != nil || 2*journal.PinnedBytes > journal.BytesMax
 }
 
-// skip continues where the other copy has settled, and takes over its counts.
-func (l *lane) skip() error {
-	if err := l.Skipping(l.copyIndex, l.class); err != nil {
+// skip jumps to the position that the other copy has settled, and adopts its counts.
+func (f *feeder) skip() error {
+	if err := f.Skipping(f.copyIndex, f.class); err != nil {
 		return err
 	}
-	at := l.peer.from.SettledAt()
-	l.way = nil
-	l.unsure(l.from.Reached())
-	l.delivered.Store(at.Before[l.class])
-	l.Logger.Info("a copy skips its backlog in the journal, and will be filled from the other copy", "class", l.name, "copy", l.copyIndex+1)
-	return l.from.SkipTo(at)
+	at := f.peer.reader.SettledAt()
+	f.unsettled = nil
+	f.markUncertain(f.reader.InFlightLimit())
+	f.delivered.Store(at.Before[f.class])
+	f.Logger.Info("a copy skips its backlog in the journal, and will be filled from the other copy", "class", f.name,
+		"copy", f.copyIndex+1)
+	return f.reader.SkipTo(at)
 }

@@ -44,7 +44,7 @@ func (e *engine) countLogs() int {
 // steadyLife keeps one life through an outage, as storage nodes do.
 type steadyLife struct{ *engine }
 
-func (steadyLife) Life(event.Class) uint64 { return 1 }
+func (steadyLife) Generation(event.Class) uint64 { return 1 }
 
 func startCopies(t *testing.T, cfg wal.Config, first, mirror Engine) *twoCopies {
 	journal, err := wal.Open(cfg)
@@ -105,7 +105,7 @@ func TestCopyThatWasDownCatchesUpFromTheJournal(t *testing.T) {
 		first.setDown(true)
 		c.addLogs(5)
 		account := c.Accounts()[event.ClassLog]
-		if account.Kept != 15 || account.Fault != nil || !account.Balanced() {
+		if account.Delivered != 15 || account.Err != nil || !account.Balanced() {
 			t.Errorf("with one copy down: %+v", account)
 		}
 		if !c.Progress(0, event.ClassLog).Behind || c.Progress(1, event.ClassLog).Behind {
@@ -113,8 +113,10 @@ func TestCopyThatWasDownCatchesUpFromTheJournal(t *testing.T) {
 		}
 		first.setDown(false)
 		c.addLogs(1)
-		if first.countLogs() != 16 || mirror.countLogs() != 16 || c.Progress(0, event.ClassLog).Behind || c.skips.Load() != 0 {
-			t.Errorf("the copies have %d and %d logs after %d skips", first.countLogs(), mirror.countLogs(), c.skips.Load())
+		if first.countLogs() != 16 || mirror.countLogs() != 16 || c.Progress(0, event.ClassLog).Behind ||
+			c.skips.Load() != 0 {
+			t.Errorf("the copies have %d and %d logs after %d skips", first.countLogs(), mirror.countLogs(),
+				c.skips.Load())
 		}
 	})
 }
@@ -149,9 +151,10 @@ func TestNewCopyBeginsWhereTheOtherHasSettled(t *testing.T) {
 			c = startCopies(t, cfg, first, mirror)
 			c.addLogs(3)
 			if first.countLogs() != 13 || mirror.countLogs() != 3 || c.skips.Load() != 1 {
-				t.Errorf("the copies have %d and %d logs after %d skips", first.countLogs(), mirror.countLogs(), c.skips.Load())
+				t.Errorf("the copies have %d and %d logs after %d skips", first.countLogs(), mirror.countLogs(),
+					c.skips.Load())
 			}
-			if at := c.Progress(1, event.ClassLog).Settled; at.Kept != 13 || at.Missed != 0 {
+			if at := c.Progress(1, event.ClassLog).Settled; at.Delivered != 13 || at.Missed != 0 {
 				t.Errorf("the counts of the new copy: %+v", at)
 			}
 		})

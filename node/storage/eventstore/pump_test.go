@@ -50,7 +50,9 @@ func (e *engine) die() {
 	e.dead = true
 	e.deaths++
 	for c := range e.rows {
-		e.rows[c] = slices.DeleteFunc(e.rows[c], func(r row) bool { return time.Since(r.at) < flushInterval && e.rand.IntN(3) > 0 })
+		e.rows[c] = slices.DeleteFunc(e.rows[c], func(r row) bool {
+			return time.Since(r.at) < flushInterval && e.rand.IntN(3) > 0
+		})
 	}
 	time.AfterFunc(time.Duration(e.rand.IntN(5000))*time.Millisecond, func() {
 		e.mu.Lock()
@@ -60,8 +62,8 @@ func (e *engine) die() {
 	})
 }
 
-// Life implements Engine.
-func (e *engine) Life(event.Class) uint64 {
+// Generation implements Engine.
+func (e *engine) Generation(event.Class) uint64 {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if e.dead {
@@ -70,7 +72,8 @@ func (e *engine) Life(event.Class) uint64 {
 	return e.life
 }
 
-// Insert implements Engine: sometimes it fails before, in or after its work, sometimes it dies in it, and sometimes the program breaks.
+// Insert implements Engine: sometimes it fails before, in or after its work, sometimes it dies in it, and sometimes the
+// program breaks.
 func (e *engine) Insert(_ context.Context, c event.Class, b *event.Batch) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -120,7 +123,8 @@ func (e *engine) Has(_ context.Context, c event.Class, first, last uint64) (held
 	return held, nil
 }
 
-// TestEveryEventArrivesOnce plays deaths of the engine and of the node, panics, errors in every place, and events that the engine refuses. FENGSUI_SEEDS says how often.
+// TestEveryEventArrivesOnce plays deaths of the engine and of the node, panics, errors in every place, and events that
+// the engine refuses. FENGSUI_SEEDS says how often.
 func TestEveryEventArrivesOnce(t *testing.T) {
 	seeds, _ := strconv.Atoi(os.Getenv("FENGSUI_SEEDS"))
 	for seed := range max(seeds, 200) {
@@ -147,7 +151,11 @@ func play(t *testing.T, seed uint64) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		p, err := New(Config{Journal: j, Engine: eng, Refused: func(err error) bool { return errors.Is(err, errRefused) }})
+		p, err := New(Config{
+			Journal:   j,
+			Engine:    eng,
+			IsRefused: func(err error) bool { return errors.Is(err, errRefused) },
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -210,7 +218,7 @@ func check(t *testing.T, seed uint64, p *Pump, eng *engine, want map[string]even
 	t.Helper()
 	var sum uint64
 	for c, a := range p.Accounts() {
-		if sum += a.Refused; !a.Balanced() || a.Waiting != 0 || a.Missed != 0 || a.Fault != nil || a.Taken != taken[c] {
+		if sum += a.Refused; !a.Balanced() || a.Waiting != 0 || a.Missed != 0 || a.Err != nil || a.Taken != taken[c] {
 			t.Errorf("seed %d: %+v of %d", seed, a, taken[c])
 		}
 	}

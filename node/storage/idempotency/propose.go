@@ -16,18 +16,20 @@ import (
 )
 
 var (
-	// ErrDone says that the command was carried out before, and that the answer to it is lost.
+	// ErrDone means that the command was already executed and its result is lost.
 	ErrDone = errors.New("this was carried out before, and its answer is lost")
-	// ErrUnsure says that the site lost its leader over a command, and found no other in time to say what became of it.
-	ErrUnsure = errors.New("the site lost its leader while this was being committed")
+	// ErrOutcomeUnknown means that the site lost its leader while committing a command, and no new leader could report
+	// the outcome in time.
+	ErrOutcomeUnknown = errors.New("the site lost its leader while this was being committed")
 )
 
 const (
-	patience = 15 * time.Second // several elections
-	pause    = 100 * time.Millisecond
+	resolveTimeout = 15 * time.Second // long enough for several elections
+	retryDelay     = 100 * time.Millisecond
 )
 
-// call numbers the commands of one request, each kind for itself: a second attempt need not propose quite the same others.
+// call numbers the commands of one request. Each kind has its own counter, because a second attempt may not propose
+// exactly the same commands of other kinds.
 type call struct {
 	key string
 
@@ -37,11 +39,13 @@ type call struct {
 
 type callKey struct{}
 
-// Call returns a context whose proposals take effect once. key is the same at every attempt at one request, and that of no other.
-func Call(ctx context.Context, key string) context.Context {
+// WithRequestKey returns a context whose proposals take effect once. The request that uses it is a call. key must be
+// unique to the request and the same for every attempt at it.
+func WithRequestKey(ctx context.Context, key string) context.Context {
 	return context.WithValue(ctx, callKey{}, &call{key: key, count: map[uint16]int{}})
 }
 
+// next returns the ID and the number of the call's next command of the given kind.
 func (c *call) next(kind uint16) (id [idSize]byte, number int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -50,8 +54,9 @@ func (c *call) next(kind uint16) (id [idSize]byte, number int) {
 	return [idSize]byte(sum[:idSize]), c.count[kind]
 }
 
-// giveBack frees the number of a command that was refused: another attempt may meet no refusal, and must give the one that counts the same number.
-func (c *call) giveBack(kind uint16, number int) {
+// releaseNumber frees the number of a refused command. Another attempt may not be refused, and the successful command
+// must get the same number in both attempts.
+func (c *call) releaseNumber(kind uint16, number int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.count[kind] == number {
@@ -59,69 +64,77 @@ func (c *call) giveBack(kind uint16, number int) {
 	}
 }
 
-// Proposer sees the commands of a Call through a change of leader, and hands all others on as they are.
+// Proposer retries the commands of a call (see WithRequestKey) across a change of leader, and passes all other commands
+// to Next unchanged.
 type Proposer struct {
-	Site ledger.Proposer
-	// Preparing lists kinds that only lead up to the command that counts. Another attempt at the call makes its own.
-	Preparing []uint16
+	Next ledger.Proposer
+	// PreparatoryKinds lists the kinds that only prepare for a call's main command. They get random IDs, so that every
+	// attempt at the call runs its own.
+	PreparatoryKinds []uint16
 }
 
 // Propose implements ledger.Proposer.
 func (p Proposer) Propose(ctx context.Context, cmds ...ledger.Command) ([]ledger.Result, error) {
-	of, ok := ctx.Value(callKey{}).(*call)
-	if !ok || len(cmds) != 1 || cmds[0].ID != [idSize]byte{} { // who stamps an ID does its own retrying
-		return p.Site.Propose(ctx, cmds...)
+	state, ok := ctx.Value(callKey{}).(*call)
+	if !ok || len(cmds) != 1 || cmds[0].ID != [idSize]byte{} { // a caller that sets an ID does its own retries
+		return p.Next.Propose(ctx, cmds...)
 	}
 	c := cmds[0]
-	id, number := of.next(c.Kind)
-	c.ID, c.Flags = id, c.Flags|flagOnce
-	if slices.Contains(p.Preparing, c.Kind) {
+	id, number := state.next(c.Kind)
+	c.ID = id
+	c.Flags = c.Flags | flagOnce
+	if slices.Contains(p.PreparatoryKinds, c.Kind) {
 		_, _ = rand.Read(c.ID[:]) // never fails
 	}
-	results, err := p.Site.Propose(ctx, c)
+	results, err := p.Next.Propose(ctx, c)
 	if errors.Is(err, cluster.ErrUnknownOutcome) {
-		results, err = p.settle(ctx, c)
+		results, err = p.resolveOutcome(ctx, c)
 	}
 	switch {
+	// The outcome is an error, which is returned below.
 	case err != nil:
-	case known(results[0]):
+	case isDuplicate(results[0]):
 		return nil, ErrDone
 	case results[0].Err != nil:
-		of.giveBack(c.Kind, number)
+		state.releaseNumber(c.Kind, number)
 	}
 	return results, err
 }
 
-// settle brings a command whose outcome is unknown to a known one.
-func (p Proposer) settle(ctx context.Context, c ledger.Command) ([]ledger.Result, error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+// resolveOutcome proposes a command with an unknown outcome again. If it was already executed, it fetches the stored
+// result.
+func (p Proposer) resolveOutcome(ctx context.Context, c ledger.Command) ([]ledger.Result, error) {
+	ctx, cancel := context.WithTimeout(ctx, resolveTimeout)
 	defer cancel()
-	results, err := p.insist(ctx, c)
-	if err != nil || !known(results[0]) {
+	results, err := p.proposeWithRetry(ctx, c)
+	if err != nil || !isDuplicate(results[0]) {
 		return results, err
 	}
-	results, err = p.insist(ctx, ledger.Command{Kind: KindRecall, Body: c.ID[:]})
+	results, err = p.proposeWithRetry(ctx, ledger.Command{Kind: KindRecall, Body: c.ID[:]})
 	if err != nil {
 		return nil, ErrDone
 	}
-	value, ours := bytes.CutPrefix(results[0].Value, mark(&c))
+	// The stored result is ours only if it starts with the fingerprint of our command's body. Otherwise it belongs to
+	// another attempt, or was too large to store.
+	value, ours := bytes.CutPrefix(results[0].Value, bodyFingerprint(&c))
 	if !ours {
 		return nil, ErrDone
 	}
 	return []ledger.Result{{Value: value}}, nil
 }
 
-// insist proposes until a leader answers. It does not pass on errors that promise "no effect": that is true of the last try alone.
-func (p Proposer) insist(ctx context.Context, c ledger.Command) ([]ledger.Result, error) {
+// proposeWithRetry proposes until a leader answers. It does not return errors that promise "no effect", because that
+// holds only for the last attempt.
+func (p Proposer) proposeWithRetry(ctx context.Context, c ledger.Command) ([]ledger.Result, error) {
 	for ctx.Err() == nil {
-		results, err := p.Site.Propose(ctx, c)
+		results, err := p.Next.Propose(ctx, c)
 		if err == nil {
 			return results, nil
 		}
 		if errors.Is(err, cluster.ErrClosed) {
 			break
 		}
-		time.Sleep(pause)
+		time.Sleep(retryDelay)
 	}
-	return nil, fmt.Errorf("%w: %w", ErrUnsure, cluster.ErrUnknownOutcome)
+	return nil, fmt.Errorf("%w: %w", ErrOutcomeUnknown, cluster.ErrUnknownOutcome)
 }

@@ -17,37 +17,39 @@ import (
 
 // The table's commands. The numbers are a file format.
 const (
-	KindRemember uint16 = 522 // ID ‖ mark ‖ answer; follows the command that it is about
-	KindRecall   uint16 = 523 // ID; answers what was remembered behind it
+	KindRemember uint16 = 522 // ID ‖ fingerprint ‖ result; a follow-up of the command that it records
+	KindRecall   uint16 = 523 // ID; returns the fingerprint and result stored for it
 )
 
-// File formats too.
+// These values are file formats too.
 const (
-	tableName = "once"
-	flagOnce  = 1 << 7      // in ledger.Command.Flags
-	codeKnown = 0xFFFF_FF00 // no table's own
+	tableName     = "once"
+	flagOnce      = 1 << 7      // in ledger.Command.Flags
+	codeDuplicate = 0xFFFF_FF00 // not used by any table
 
-	prefixAnswer = 'a' // ID → mark ‖ answer
+	prefixAnswer = 'a' // ID → fingerprint ‖ result
 	prefixQueue  = 'q' // sequence → ID ‖ Unix seconds
 	idSize       = 16
 )
 
-// What is remembered. A retry comes within a minute.
+// Limits on stored results. A retry normally comes within a minute.
 const (
-	keepFor        = 24 * time.Hour
-	keepMax        = 1 << 15
-	answerBytesMax = 4 << 10
-	forgetEach     = 4 // old ones go with each new one: faster than they come, and never many in one command
+	retention       = 24 * time.Hour
+	entriesMax      = 1 << 15
+	answerBytesMax  = 4 << 10
+	prunePerCommand = 4 // old entries pruned per new one: faster than they arrive, but few per command
 )
 
-// Guard returns the tables, made to refuse a command of a Call that they have carried out before, and the table that remembers which those are.
+// Guard wraps the tables so that they refuse a command that was proposed under WithRequestKey and that they have
+// already executed. It appends the table that records those commands.
 func Guard(specs []fsm.Spec) []fsm.Spec {
 	specs = slices.Clone(specs)
 	for i, s := range specs {
-		specs[i].Table = guarded{s.Table}
+		specs[i].Table = guardedTable{s.Table}
+		// Trail builds a command's audit record. A duplicate gets none.
 		if s.Trail != nil {
 			specs[i].Trail = func(c *ledger.Command, answer ledger.Result) *ledger.Command {
-				if known(answer) {
+				if isDuplicate(answer) {
 					return nil
 				}
 				return s.Trail(c, answer)
@@ -57,38 +59,40 @@ func Guard(specs []fsm.Spec) []fsm.Spec {
 	return append(specs, fsm.Spec{Name: tableName, Kinds: []uint16{KindRemember, KindRecall}, Table: table{}})
 }
 
-func known(r ledger.Result) bool { return errors.Is(r.Err, &ledger.Refusal{Code: codeKnown}) }
+func isDuplicate(r ledger.Result) bool { return errors.Is(r.Err, &ledger.Refusal{Code: codeDuplicate}) }
 
 func answerKey(id []byte) []byte { return append([]byte{prefixAnswer}, id...) }
 
-// mark tells the commands of two attempts at one call apart, which have the same ID.
-func mark(c *ledger.Command) []byte {
+// bodyFingerprint distinguishes the commands of two attempts at one call, which have the same ID.
+func bodyFingerprint(c *ledger.Command) []byte {
 	sum := gmcrypto.SM3(c.Body)
 	return sum[:16]
 }
 
-type guarded struct{ fsm.Table }
+type guardedTable struct{ fsm.Table }
 
 // Apply implements fsm.Table.
-func (g guarded) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
+func (g guardedTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Flags&flagOnce == 0 {
 		return g.Table.Apply(tx, c)
 	}
 	if tx.Read(tableName).Get(answerKey(c.ID[:])) != nil {
-		return nil, &ledger.Refusal{Code: codeKnown, Text: "this command was carried out before"}
+		return nil, &ledger.Refusal{Code: codeDuplicate, Text: "this command was carried out before"}
 	}
 	value, err := g.Table.Apply(tx, c)
 	if err != nil {
-		return nil, err // no effect, so a repeat may be judged anew
+		return nil, err // no effect, so a retry may be evaluated again
 	}
-	answer := []byte{0} // no mark: done, but the answer is not kept
+	answer := []byte{0} // no fingerprint: executed, but the result is not stored
 	if len(value) <= answerBytesMax {
-		answer = append(mark(c), value...)
+		answer = append(bodyFingerprint(c), value...)
 	}
+	// Then queues a follow-up command, which records the result in this package's table.
 	tx.Then(ledger.Command{Kind: KindRemember, Body: slices.Concat(c.ID[:], answer)})
 	return value, nil
 }
 
+// table stores the IDs and results of executed commands.
 type table struct{}
 
 // Apply implements fsm.Table.
@@ -106,16 +110,19 @@ func (table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	}
 	return nil, errors.Join(
 		b.Put(answerKey(id), bytes.Clone(c.Body[idSize:])),
-		b.Put(binary.BigEndian.AppendUint64([]byte{prefixQueue}, seq), binary.BigEndian.AppendUint64(bytes.Clone(id), uint64(c.At.Unix()))),
-		forget(b, c.At),
+		b.Put(binary.BigEndian.AppendUint64([]byte{prefixQueue}, seq),
+			binary.BigEndian.AppendUint64(bytes.Clone(id), uint64(c.At.Unix()))),
+		prune(b, c.At),
 	)
 }
 
-func forget(b *bbolt.Bucket, now time.Time) error {
-	for range forgetEach {
-		k, v := b.Cursor().Seek([]byte{prefixQueue}) // there is one: the newest is never forgotten
-		seq, at := binary.BigEndian.Uint64(k[1:]), time.Unix(int64(binary.BigEndian.Uint64(v[idSize:])), 0)
-		if b.Sequence()-seq < keepMax && now.Sub(at) < keepFor {
+// prune removes up to prunePerCommand of the oldest entries, if they exceed the retention or the entry limit.
+func prune(b *bbolt.Bucket, now time.Time) error {
+	for range prunePerCommand {
+		k, v := b.Cursor().Seek([]byte{prefixQueue}) // always found, because the newest entry is never pruned
+		seq := binary.BigEndian.Uint64(k[1:])
+		at := time.Unix(int64(binary.BigEndian.Uint64(v[idSize:])), 0)
+		if b.Sequence()-seq < entriesMax && now.Sub(at) < retention {
 			return nil
 		}
 		if err := errors.Join(b.Delete(answerKey(v[:idSize])), b.Delete(k)); err != nil {

@@ -126,7 +126,14 @@ func spool(t testing.TB, dir string, most int64) *Spool {
 // start runs an intake; the returned function stops it. What is offered before goes into its first proposals.
 func (s *site) start(sp *Spool, before ...func(*Intake)) (*Intake, func()) {
 	s.t.Helper()
-	in, err := New(Config{Site: "440106", Codec: s.codec, Sealer: plain{}, Append: s.append, Permanent: func(err error) bool { return errors.Is(err, errPermanent) }, Spool: sp})
+	in, err := New(Config{
+		Site:        "440106",
+		Codec:       s.codec,
+		Sealer:      plain{},
+		Append:      s.append,
+		IsPermanent: func(err error) bool { return errors.Is(err, errPermanent) },
+		Spool:       sp,
+	})
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -150,7 +157,14 @@ func (s *site) start(sp *Spool, before ...func(*Intake)) (*Intake, func()) {
 }
 
 func record(in *Intake, class wire.Class) Record {
-	return Record{class, journal.Record{ID: in.NewID(), Type: "alert", Parts: []journal.Part{{Tag: journal.What, Data: []byte("ET MALWARE canary")}}}}
+	return Record{
+		class,
+		journal.Record{
+			ID:    in.NewID(),
+			Type:  "alert",
+			Parts: []journal.Part{{Tag: journal.TagEvent, Data: []byte("ET MALWARE canary")}},
+		},
+	}
 }
 
 func TestRecordsAreRetriedUntilTheLedgerAnswers(t *testing.T) {
@@ -255,7 +269,8 @@ func TestBadRecordsAndBatchesStandAlone(t *testing.T) {
 		s.mu.Lock()
 		s.refuse = true
 		s.mu.Unlock()
-		in.Offer(record(in, wire.ClassAlert)) // the ledger refuses the batch: its number is spent, and the next one is taken
+		// the ledger refuses the batch: its number is spent, and the next one is taken
+		in.Offer(record(in, wire.ClassAlert))
 		<-time.After(time.Second)
 		in.Offer(record(in, wire.ClassAlert))
 		<-time.After(time.Second)
@@ -285,12 +300,13 @@ func TestFullSpoolShedsAndCounts(t *testing.T) {
 		if st.Shed == 0 || uint64(taken)+st.Shed != 20_000 || st.Spooled == 0 || st.Queued > QueueDefault {
 			t.Errorf("taken %d, %+v", taken, st)
 		}
-		if st.Exposed == 0 || st.Exposed > uint64(st.Queued) || st.Stall == nil || st.Stall.Err.Error() != "no leader" || time.Since(st.Stall.Since) < 9*time.Second {
+		if st.Unspooled == 0 || st.Unspooled > uint64(st.Queued) || st.Stall == nil ||
+			st.Stall.Err.Error() != "no leader" || time.Since(st.Stall.Since) < 9*time.Second {
 			t.Errorf("does not say what is at stake and why: %+v, %+v", st, st.Stall)
 		}
 		s.set(nil, false)
 		<-time.After(10 * time.Second)
-		if st := in.Stats(); st.Exposed != 0 || st.Stall != nil || s.lost != st.Shed {
+		if st := in.Stats(); st.Unspooled != 0 || st.Stall != nil || s.lost != st.Shed {
 			t.Errorf("with a leader again: %+v, and %d in the books", st, s.lost)
 		}
 		s.check(taken)
@@ -298,8 +314,8 @@ func TestFullSpoolShedsAndCounts(t *testing.T) {
 	})
 }
 
-// The disk is full, the ledger takes nothing, and the process is killed: the next one tells the books what was in memory alone, once, and nothing of
-// what the ledger had taken without being heard.
+// The disk is full, the ledger takes nothing, and the process is killed: the next one tells the books what was in
+// memory alone, once, and nothing of what the ledger had taken without being heard.
 func TestKilledWithAFullDisk(t *testing.T) {
 	for name, heard := range map[string]bool{"nothing was taken": true, "all was taken and nobody heard": false} {
 		t.Run(name, func(t *testing.T) {
@@ -314,7 +330,7 @@ func TestKilledWithAFullDisk(t *testing.T) {
 				})
 				<-time.After(3 * time.Second)
 				st := in.Stats()
-				if st.Exposed == 0 || st.Exposed+st.Spooled != n {
+				if st.Unspooled == 0 || st.Unspooled+st.Spooled != n {
 					t.Fatalf("%+v", st)
 				}
 				left := t.TempDir() // what the disk has at this moment
@@ -323,7 +339,7 @@ func TestKilledWithAFullDisk(t *testing.T) {
 				}
 				stop()
 				s.set(nil, false)
-				want := st.Exposed
+				want := st.Unspooled
 				if !heard {
 					want = 0
 				}
@@ -343,21 +359,22 @@ func TestKilledWithAFullDisk(t *testing.T) {
 
 func FuzzExposures(f *testing.F) {
 	dir := f.TempDir()
-	x, err := openExposed(filepath.Join(dir, exposedFile))
+	x, err := openUnspooledFile(filepath.Join(dir, unspooledFileName))
 	if err != nil {
 		f.Fatal(err)
 	}
-	if err := errors.Join(x.write([]exposure{{wire.ClassAlert, journal.Process{1}, 7, 8}}), x.close()); err != nil {
+	if err := errors.Join(x.write([]unspooledBatch{{wire.ClassAlert, journal.Process{1}, 7, 8}}),
+		x.close()); err != nil {
 		f.Fatal(err)
 	}
-	b, err := os.ReadFile(filepath.Join(dir, exposedFile))
+	b, err := os.ReadFile(filepath.Join(dir, unspooledFileName))
 	if err != nil {
 		f.Fatal(err)
 	}
-	f.Add(b[:exposedHalf])
-	f.Add(b[exposedHalf:])
+	f.Add(b[:unspooledHalfBytes])
+	f.Add(b[unspooledHalfBytes:])
 	f.Fuzz(func(t *testing.T, b []byte) {
-		if list, _, ok := readExposures(b); ok && len(list) > exposuresMax+len(b) {
+		if list, _, ok := parseUnspooled(b); ok && len(list) > unspooledEntriesMax+len(b) {
 			t.Errorf("%d exposures in %d bytes", len(list), len(b))
 		}
 	})

@@ -17,22 +17,22 @@ import (
 )
 
 const (
-	fileEnd = ".logs"
-	markEnd = ".restore"
-	// checkedAtStart is how many of a folder's newest files a crash can have left unfinished.
-	checkedAtStart = 3
+	fileSuffix   = ".logs"
+	markerSuffix = ".restore"
+	// filesCheckedAtStart is how many of a folder's newest files a crash can have left unfinished.
+	filesCheckedAtStart = 3
 )
 
-// sizes are files by name.
-type sizes map[string]int64
+// fileSizes maps file names to their sizes.
+type fileSizes map[string]int64
 
 func fileName(begun time.Time, origin string) string {
-	return fmt.Sprintf("%019d-%s%s", begun.UnixNano(), origin, fileEnd)
+	return fmt.Sprintf("%019d-%s%s", begun.UnixNano(), origin, fileSuffix)
 }
 
-// parseName also decides whether a name that another node sent may become a path.
+// parseName parses a file name. It also validates names received from other nodes before they are used as paths.
 func parseName(name string) (begun time.Time, origin string, ok bool) {
-	stem, ok := strings.CutSuffix(name, fileEnd)
+	stem, ok := strings.CutSuffix(name, fileSuffix)
 	digits, origin, _ := strings.Cut(stem, "-")
 	n, err := strconv.ParseUint(digits, 10, 63)
 	return time.Unix(0, int64(n)), origin, ok && err == nil && isNodeName(origin)
@@ -46,13 +46,13 @@ func isNodeName(s string) bool {
 type folder struct {
 	dir     string
 	freeMin uint64
-	mu      sync.Mutex // a size is told only when its bytes are on disk
+	mu      sync.Mutex // ensures that a size is reported only once its bytes are on disk
 }
 
 func (f *folder) path(name string) string { return filepath.Join(f.dir, name) }
 
-func (f *folder) markPath(name string) string {
-	return f.path(strings.TrimSuffix(name, fileEnd) + markEnd)
+func (f *folder) markerPath(name string) string {
+	return f.path(strings.TrimSuffix(name, fileSuffix) + markerSuffix)
 }
 
 func (f *folder) infos() ([]fs.FileInfo, error) {
@@ -75,30 +75,30 @@ func (f *folder) infos() ([]fs.FileInfo, error) {
 	return list, nil
 }
 
-func (f *folder) list() (sizes, error) {
+func (f *folder) list() (fileSizes, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	infos, err := f.infos()
-	files := sizes{}
+	files := fileSizes{}
 	for _, info := range infos {
 		files[info.Name()] = info.Size()
 	}
 	return files, err
 }
 
-// cutTails removes what a crash left half written, or the rest of the file would be appended behind a hole.
-func (f *folder) cutTails() error {
+// truncatePartialRecords removes partial records left by a crash, so that later data is not appended after a hole.
+func (f *folder) truncatePartialRecords() error {
 	infos, err := f.infos()
 	if err != nil {
 		return err
 	}
 	slices.SortFunc(infos, func(a, b fs.FileInfo) int { return b.ModTime().Compare(a.ModTime()) })
-	for _, info := range infos[:min(len(infos), checkedAtStart)] {
+	for _, info := range infos[:min(len(infos), filesCheckedAtStart)] {
 		file, err := os.ReadFile(f.path(info.Name()))
 		if err != nil {
 			return err
 		}
-		if _, end, _ := split(file); end < len(file) {
+		if _, end, _ := splitRecords(file); end < len(file) {
 			if err := os.Truncate(f.path(info.Name()), int64(end)); err != nil {
 				return err
 			}
@@ -107,7 +107,7 @@ func (f *folder) cutTails() error {
 	return nil
 }
 
-// append writes data if the file ends at offset, and returns the size that is on disk then.
+// append writes data only if the file ends at offset. It returns the resulting size on disk.
 func (f *folder) append(name string, offset int64, data []byte) (size int64, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -125,7 +125,9 @@ func (f *folder) append(name string, offset int64, data []byte) (size int64, err
 		return size, nil
 	}
 	if free, err := durable.FreeSpace(f.dir); err == nil && free < f.freeMin+uint64(len(data)) {
-		return 0, fmt.Errorf("only %d MiB are free on the disk, and copies of logs leave %d MiB to the store: make room", free>>20, f.freeMin>>20)
+		return 0, fmt.Errorf(
+			"only %d MiB are free on the disk, and log copies must leave %d MiB for the store: free up space", free>>20,
+			f.freeMin>>20)
 	}
 	file, err := os.OpenFile(f.path(name), os.O_WRONLY|os.O_CREATE, 0o600)
 	if err != nil {
@@ -168,7 +170,7 @@ func (f *folder) read(name string, offset, n int64) ([]byte, error) {
 func (f *folder) remove(name string) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	for _, path := range []string{f.path(name), f.markPath(name)} {
+	for _, path := range []string{f.path(name), f.markerPath(name)} {
 		if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
@@ -176,23 +178,23 @@ func (f *folder) remove(name string) error {
 	return nil
 }
 
-// mark notes on disk that a file's logs have to be given to the store.
-func (f *folder) mark(name string) error {
+// markForRestore durably records that a file's logs must be inserted into the store.
+func (f *folder) markForRestore(name string) error {
 	if err := f.create(); err != nil {
 		return err
 	}
-	return durable.WriteFile(f.markPath(name), nil, 0o600)
+	return durable.WriteFile(f.markerPath(name), nil, 0o600)
 }
 
-// marked lists the files that have a mark, the newest first.
-func (f *folder) marked() (names []string, err error) {
+// listMarked lists the files marked for restore, newest first.
+func (f *folder) listMarked() (names []string, err error) {
 	entries, err := os.ReadDir(f.dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
 	for _, e := range slices.Backward(entries) {
-		if stem, ok := strings.CutSuffix(e.Name(), markEnd); ok {
-			names = append(names, stem+fileEnd)
+		if stem, ok := strings.CutSuffix(e.Name(), markerSuffix); ok {
+			names = append(names, stem+fileSuffix)
 		}
 	}
 	return names, err

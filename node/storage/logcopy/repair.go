@@ -8,17 +8,17 @@ import (
 	"time"
 )
 
-// repair gives every file of this node one whole copy, and removes what is past its retention.
+// repair ensures that every file of this node has one complete copy, and removes expired files.
 func (s *Service) repair(ctx context.Context) {
-	for pause(ctx, s.wakeRepair, listEvery) {
-		s.expireHeld()
+	for sleepOrWake(ctx, s.wakeRepair, listInterval) {
+		s.expireOrphans()
 		files, err := s.own.list()
 		if err != nil {
 			s.cfg.Logger.Error("the copies of logs cannot be listed", "error", err)
 			continue
 		}
 		s.trim(ctx, files)
-		kick(s.wakeShip) // the node that held the newest file may have lost it
+		notify(s.wakeShip) // the node that held the newest file may have lost it
 		for _, name := range s.uncopied(files) {
 			err := s.send(ctx, name, files[name])
 			if errors.Is(err, errNoPeer) || ctx.Err() != nil {
@@ -35,8 +35,9 @@ func (s *Service) repair(ctx context.Context) {
 	}
 }
 
-// uncopied lists the files that no peer has whole, the newest first, and counts their bytes as the backlog. A peer that is away for a short while still counts.
-func (s *Service) uncopied(files sizes) (names []string) {
+// uncopied lists the files of which no peer has a complete copy, newest first, and sets the backlog to their size. The
+// copies on a peer that is only briefly down still count.
+func (s *Service) uncopied(files fileSizes) (names []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.backlog = 0
@@ -44,24 +45,26 @@ func (s *Service) uncopied(files sizes) (names []string) {
 		return nil
 	}
 	for _, name := range slices.Backward(slices.Sorted(maps.Keys(files))) {
+		// A peer that has not been asked yet is assumed to have the file.
 		held := slices.ContainsFunc(s.peers, func(p *peer) bool {
-			return (p.up || time.Since(p.heard) < absence) && (p.has[name] >= files[name] || !p.tried)
+			return (p.up || time.Since(p.lastSeen) < peerDownGracePeriod) && (p.files[name] >= files[name] || !p.tried)
 		})
-		if !held && files[name] > 0 && !s.expired(name) && !s.isPendingLocked(name) {
-			names, s.backlog = append(names, name), s.backlog+files[name]
+		if !held && files[name] > 0 && !s.isExpired(name) && !s.isPendingLocked(name) {
+			names = append(names, name)
+			s.backlog = s.backlog + files[name]
 		}
 	}
 	return names
 }
 
 func (s *Service) isPendingLocked(name string) bool {
-	return slices.ContainsFunc(s.pending, func(t *tail) bool { return t.name == name })
+	return slices.ContainsFunc(s.pending, func(file *pendingFile) bool { return file.name == name })
 }
 
-// trim removes expired files here and at the peers, and the further copies that were made while a node was away.
-func (s *Service) trim(ctx context.Context, files sizes) {
+// trim removes expired files here and on the peers, and the extra copies that were made while a node was down.
+func (s *Service) trim(ctx context.Context, files fileSizes) {
 	for name := range files {
-		if s.expired(name) {
+		if s.isExpired(name) {
 			if err := s.own.remove(name); err != nil {
 				s.cfg.Logger.Warn("an expired copy of logs cannot be removed", "error", err)
 			}
@@ -69,43 +72,48 @@ func (s *Service) trim(ctx context.Context, files sizes) {
 	}
 	for _, p := range s.peersUp() {
 		s.mu.Lock()
-		has := maps.Clone(p.has)
+		peerFiles := maps.Clone(p.files)
 		s.mu.Unlock()
-		for name, size := range has {
-			if !s.expired(name) && !s.surplus(p, name, size, files[name]) {
+		for name, size := range peerFiles {
+			if !s.isExpired(name) && !s.isRedundant(p, name, size, files[name]) {
 				continue
 			}
-			err := s.call(ctx, p, head{Op: opRemove, Owner: s.cfg.Node, Name: name}, nil, func(head, []byte) error {
-				delete(p.has, name)
+			err := s.call(ctx, p, header{Op: opRemove, Owner: s.cfg.Node, Name: name}, nil, func(header, []byte) error {
+				delete(p.files, name)
 				return nil
 			})
 			if err != nil {
-				break // the next listing shows what is left
+				break // the next listing shows the remaining files
 			}
 		}
 	}
 }
 
-// surplus says whether both this node and a peer before p have all that p has of a finished file.
-func (s *Service) surplus(p *peer, name string, has, own int64) bool {
-	best, size := s.holder(name)
+// isRedundant reports whether p's copy of a finished file can be removed, because both this node and a preferred peer
+// have all of it.
+func (s *Service) isRedundant(p *peer, name string, peerSize, ownSize int64) bool {
+	best, size := s.bestHolder(name)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return best != nil && best != p && size >= own && own >= has && !s.isPendingLocked(name) && !s.restoring[name]
+	return best != nil && best != p && size >= ownSize && ownSize >= peerSize && !s.isPendingLocked(name) &&
+		!s.restoring[name]
 }
 
-// expireHeld counts what lies on this disk, and expires the files of nodes that were removed: other owners do that themselves, by their own retention.
-func (s *Service) expireHeld() {
-	peers, owners := s.cfg.Peers(), map[string]bool{}
+// expireOrphans removes the expired files of removed nodes, and recounts the bytes and owners on this disk. Other
+// owners expire their files themselves, by their own retention.
+func (s *Service) expireOrphans() {
+	peers := s.cfg.Peers()
+	owners := map[string]bool{}
 	var bytes int64
 	for owner, f := range s.foldersOnDisk() {
 		files, err := f.list()
 		for name, size := range files {
-			if owner != s.cfg.Node && !slices.Contains(peers, owner) && s.expired(name) {
+			if owner != s.cfg.Node && !slices.Contains(peers, owner) && s.isExpired(name) {
 				err = errors.Join(err, f.remove(name))
 				continue
 			}
-			if bytes += size; owner != s.cfg.Node {
+			bytes += size
+			if owner != s.cfg.Node {
 				owners[owner] = true
 			}
 		}
@@ -115,5 +123,6 @@ func (s *Service) expireHeld() {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.owners, s.bytes = owners, bytes
+	s.owners = owners
+	s.bytes = bytes
 }

@@ -130,14 +130,31 @@ func (c stallingConn) Write(p []byte) (int, error) {
 
 func (n *node) on(change ...func(*Config)) *node {
 	var err error
-	n.journal, err = wal.Open(wal.Config{Dir: filepath.Join(n.dir, "events"), BytesMax: 4 << 20, SegmentBytes: 256 << 10, FreeMin: 1, Sealer: n.site.sealer})
+	n.journal, err = wal.Open(wal.Config{
+		Dir:          filepath.Join(n.dir, "events"),
+		BytesMax:     4 << 20,
+		SegmentBytes: 256 << 10,
+		FreeMin:      1,
+		Sealer:       n.site.sealer,
+	})
 	n.site.must(err)
 	journal, store := n.journal, n.store
 	cfg := Config{
-		Dir: filepath.Join(n.dir, "copies"), Node: n.name, Journal: journal, Sealer: n.site.sealer, Peers: n.peers, Dial: n.dial,
-		Store: func(origin string) Store { return storeView{store, origin} }, Refused: func(error) bool { return false },
-		Stored: func() uint64 { return journal.Stats().Taken.Sum() },
-		Hold:   15 * time.Second, Keep: keep, Wait: 5 * time.Second, FileBytes: 600, FreeMin: 1, Logger: slog.New(slog.DiscardHandler),
+		Dir:             filepath.Join(n.dir, "copies"),
+		Node:            n.name,
+		Journal:         journal,
+		Sealer:          n.site.sealer,
+		Peers:           n.peers,
+		Dial:            n.dial,
+		Store:           func(origin string) Store { return storeView{store, origin} },
+		IsRejected:      func(error) bool { return false },
+		Stored:          func() uint64 { return journal.Stats().Accepted.Sum() },
+		StoreFlushDelay: 15 * time.Second,
+		Retention:       keep,
+		CopyTimeout:     5 * time.Second,
+		FileBytes:       600,
+		FreeMin:         1,
+		Logger:          slog.New(slog.DiscardHandler),
 	}
 	for _, f := range change {
 		f(&cfg)
@@ -225,7 +242,8 @@ func (s *site) whole() {
 		}
 	}
 	if slices.Sort(found); !slices.Equal(found, s.sent) {
-		s.t.Fatalf("%d logs are found, %d of them different; %d were acknowledged", len(found), len(slices.Compact(found)), len(s.sent))
+		s.t.Fatalf("%d logs are found, %d of them different; %d were acknowledged", len(found),
+			len(slices.Compact(found)), len(s.sent))
 	}
 }
 
@@ -286,7 +304,7 @@ func (v storeView) Has(_ context.Context, class event.Class, first, last uint64)
 	return held, nil
 }
 
-func (v storeView) Life(event.Class) uint64 {
+func (v storeView) Generation(event.Class) uint64 {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	return v.deaths + 1

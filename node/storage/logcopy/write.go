@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	recordBytes = 1 << 20 // batches that wait are joined up to this size, which compresses better
-	settleEvery = 5 * time.Second
+	recordBytes = 1 << 20 // waiting batches are merged up to this size, which compresses better
+	ackInterval = 5 * time.Second
 )
 
 var errNoPeer = errors.New("no other node can be reached")
@@ -23,38 +23,39 @@ var errNoPeer = errors.New("no other node can be reached")
 // writer appends the journal's logs to this node's own files.
 type writer struct {
 	*Service
-	from    *wal.Reader
-	file    *tail
+	source  *wal.Reader
+	file    *pendingFile
 	begun   time.Time
-	at      wal.Position // behind what is written
-	settled time.Time
+	at      wal.Position // journal position after the last record written
+	ackedAt time.Time
 }
 
 func (s *Service) write(ctx context.Context) {
-	if s.cfg.Off {
+	if s.cfg.Disabled {
 		return
 	}
 	w := &writer{Service: s}
 	defer w.close()
 	for s.awaitPeers(ctx) {
-		err := w.step(ctx)
+		err := w.writeRecord(ctx)
 		if ctx.Err() != nil {
 			return
 		}
-		if s.writeFailed(err); err != nil {
-			w.close() // reading begins again behind what is written
-			task.Sleep(ctx, retryEvery)
+		s.setWriteError(err)
+		if err != nil {
+			w.close() // reading resumes after the last record written
+			task.Sleep(ctx, retryInterval)
 		}
 	}
 }
 
-func (s *Service) writeFailed(err error) {
+func (s *Service) setWriteError(err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if err != nil && s.writeFault == nil {
+	if err != nil && s.writeErr == nil {
 		s.cfg.Logger.Error("logs cannot be copied", "error", err)
 	}
-	s.writeFault = err
+	s.writeErr = err
 }
 
 func (s *Service) awaitPeers(ctx context.Context) bool {
@@ -73,57 +74,63 @@ func (s *Service) awaitPeers(ctx context.Context) bool {
 	return false
 }
 
-// open begins to read. The reader does not hold the journal: a full disk for copies must not stop the inputs.
+// open creates the journal reader. It does not pin the journal, because a disk too full for copies must not stop the
+// inputs.
 func (w *writer) open() (err error) {
-	if w.from, err = w.cfg.Journal.Reader(wal.ReaderConfig{Name: "copies", NoTraffic: true}); err != nil {
+	w.source, err = w.cfg.Journal.Reader(wal.ReaderConfig{Name: "copies", NoTraffic: true})
+	if err != nil {
 		return err
 	}
-	taken, account := w.from.Account()
+	// Reconcile returns the number of logs that the journal has ever accepted. Waiting of them are not acknowledged
+	// yet.
+	accepted, counts := w.source.Reconcile()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.reader == nil { // the files of an earlier run are left to repair
-		w.copiedLocked(taken - account.Waiting)
+	if w.reader == nil { // repair handles the files of an earlier run
+		w.setCopiedLocked(accepted - counts.Waiting)
 	}
-	w.reader = w.from
+	w.reader = w.source
 	return nil
 }
 
 func (w *writer) close() {
-	if w.from == nil {
+	if w.source == nil {
 		return
 	}
-	if err := errors.Join(w.settle(), w.from.Close()); err != nil {
+	if err := errors.Join(w.acknowledge(), w.source.Close()); err != nil {
 		w.cfg.Logger.Warn("some logs will be copied twice, and restored once", "error", err)
 	}
-	w.from = nil
+	w.source = nil
 }
 
-func (w *writer) settle() error {
+// acknowledge tells the journal that everything written to files has been handled.
+func (w *writer) acknowledge() error {
 	if w.at.Next == 0 {
 		return nil
 	}
 	at := w.at
-	w.at, w.settled = wal.Position{}, time.Now()
-	return w.from.Settle(at, 0, 0)
+	w.at = wal.Position{}
+	w.ackedAt = time.Now()
+	return w.source.Acknowledge(at, 0, 0)
 }
 
-// step waits for logs, and writes one record.
-func (w *writer) step(ctx context.Context) error {
-	if w.from == nil {
+// writeRecord waits for logs and writes one record.
+func (w *writer) writeRecord(ctx context.Context) error {
+	if w.source == nil {
 		if err := w.open(); err != nil {
 			return err
 		}
 	}
 	var all, more event.Batch
-	at, err := w.from.Next(ctx, &all)
+	at, err := w.source.Next(ctx, &all)
 	if err != nil {
 		return err
 	}
-	ended, end := context.WithCancel(ctx)
-	end() // so Next returns only what is there
+	canceled, cancel := context.WithCancel(ctx)
+	cancel() // makes Next non-blocking
 	var e event.Event
 	for all.Size() < recordBytes {
-		next, err := w.from.Next(ended, &more)
+		next, err := w.source.Next(canceled, &more)
 		if errors.Is(err, context.Canceled) {
 			break
 		}
@@ -140,31 +147,37 @@ func (w *writer) step(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	// A copy of what a power cut takes from the journal would double the logs that their sender then repeats.
+	// Flush the journal first. If a power cut erased copied logs from it, their sender would resend them and they would
+	// be duplicated.
 	if err := w.cfg.Journal.Commit(ctx); err != nil {
 		return err
 	}
-	if err := w.append(record, logsOf(at.Before)); err != nil {
+	// at.Before counts the events that the journal accepted before this position.
+	if err := w.append(record, countLogs(at.Before)); err != nil {
 		return err
 	}
-	if w.at = at; time.Since(w.settled) < settleEvery {
+	w.at = at
+	if time.Since(w.ackedAt) < ackInterval {
 		return nil
 	}
-	return w.settle()
+	return w.acknowledge()
 }
 
+// append adds a record to the current file, or to a new one if that is too large or too old. logs is the number of logs
+// in the journal up to the end of the record.
 func (w *writer) append(record []byte, logs uint64) error {
 	file := w.file
-	if file == nil || file.size >= w.cfg.FileBytes || time.Since(w.begun) >= fileAge {
+	if file == nil || file.size >= w.cfg.FileBytes || time.Since(w.begun) >= fileAgeMax {
 		w.begun = time.Now()
-		file = &tail{name: fileName(w.begun, w.cfg.Node)}
+		file = &pendingFile{name: fileName(w.begun, w.cfg.Node)}
 	}
 	size, err := w.own.append(file.name, file.size, record)
 	if err == nil && size != file.size+int64(len(record)) {
 		err = fmt.Errorf("%s was changed by somebody else", w.own.path(file.name))
 	}
 	if err != nil {
-		if w.file = nil; file.size == 0 && size == 0 {
+		w.file = nil
+		if file.size == 0 && size == 0 {
 			err = errors.Join(err, w.own.remove(file.name))
 		}
 		return err
@@ -174,67 +187,74 @@ func (w *writer) append(record []byte, logs uint64) error {
 	if file != w.file {
 		w.file, w.pending = file, append(w.pending, file)
 	}
-	file.size, file.logs = size, logs
-	w.expectLocked(logs)
-	kick(w.wakeShip)
+	file.size = size
+	file.logs = logs
+	w.startDeadlineLocked(logs)
+	notify(w.wakeShip)
 	return nil
 }
 
-// ship sends what the writer appends, in order, and lets the commits go that waited for it.
+// ship sends newly appended data to a peer, in order, and unblocks the commits that wait for it.
 func (s *Service) ship(ctx context.Context) {
-	for pause(ctx, s.wakeShip, listEvery) {
+	for sleepOrWake(ctx, s.wakeShip, listInterval) {
 		for s.shipOldest(ctx) {
 			continue
 		}
 	}
 }
 
-// shipOldest returns whether there is more to do at once.
+// shipOldest sends the oldest pending file and reports whether there is more to send immediately.
 func (s *Service) shipOldest(ctx context.Context) bool {
 	s.mu.Lock()
 	if len(s.pending) == 0 {
 		s.mu.Unlock()
 		return false
 	}
-	t, finished := *s.pending[0], len(s.pending) > 1
+	oldest := *s.pending[0]
+	// A file is finished once a newer one exists.
+	finished := len(s.pending) > 1
 	s.mu.Unlock()
-	err := s.send(ctx, t.name, t.size)
-	if gone := errors.Is(err, fs.ErrNotExist) || errors.Is(err, io.EOF); err != nil && (!gone || !finished) {
+	err := s.send(ctx, oldest.name, oldest.size)
+	// After an error the file is retried later, unless it is finished and has been deleted or truncated.
+	if deleted := errors.Is(err, fs.ErrNotExist) || errors.Is(err, io.EOF); err != nil && (!deleted || !finished) {
 		return false
-	} else if gone { // it must not hold up all later files
-		s.cfg.Logger.Error("a file of logs was cut or deleted before it was copied", "file", t.name, "error", err)
+	} else if deleted { // skip it, so that it does not block all later files
+		s.cfg.Logger.Error("a file of logs was cut or deleted before it was copied", "file", oldest.name, "error", err)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.copiedLocked(t.logs); finished {
+	s.setCopiedLocked(oldest.logs)
+	if finished {
 		s.pending = s.pending[1:]
 	}
 	return finished
 }
 
-// send sees to it that a reachable peer has the first size bytes of a file. When one fails, the next is taken.
+// send ensures that a reachable peer has the first size bytes of a file. If one peer fails, it tries the next.
 func (s *Service) send(ctx context.Context, name string, size int64) error {
 	for ctx.Err() == nil {
-		p, has := s.holder(name)
+		p, peerSize := s.bestHolder(name)
 		if p == nil {
 			return errNoPeer
 		}
-		if has >= size {
+		if peerSize >= size {
 			return nil
 		}
-		data, err := s.own.read(name, has, min(size-has, pieceBytes))
+		data, err := s.own.read(name, peerSize, min(size-peerSize, chunkBytes))
 		if err != nil {
 			return err
 		}
-		err = s.call(ctx, p, head{Op: opAppend, Owner: s.cfg.Node, Name: name, Offset: has}, data, func(answer head, _ []byte) error {
-			if answer.Size == has || answer.Size < 0 {
-				return fmt.Errorf("it took nothing of %s", name)
-			}
-			p.has[name], p.fault = answer.Size, nil
-			return nil
-		})
+		err = s.call(ctx, p, header{Op: opAppend, Owner: s.cfg.Node, Name: name, Offset: peerSize}, data,
+			func(answer header, _ []byte) error {
+				if answer.Size == peerSize || answer.Size < 0 {
+					return fmt.Errorf("the peer accepted no data for %s", name)
+				}
+				p.files[name] = answer.Size
+				p.err = nil
+				return nil
+			})
 		if err != nil && ctx.Err() == nil {
-			s.cfg.Logger.Debug("a node does not take copies of logs", "error", err)
+			s.cfg.Logger.Debug("a node is not accepting copies of logs", "error", err)
 		}
 	}
 	return ctx.Err()

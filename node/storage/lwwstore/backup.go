@@ -8,37 +8,45 @@ import (
 	"io"
 )
 
-// exportHead precedes a key and its row, both as the file has them. Unchanged items give the same bytes in the same order, so backups can be incremental.
-type exportHead struct{ Key, Row uint32 }
+// exportHeader holds the lengths of the key and row that follow it, both in their on-disk form. Unchanged items produce
+// the same bytes in the same order, so backups can be incremental.
+type exportHeader struct{ Key, Row uint32 }
 
-// Export writes all items, still encrypted. Writers go on meanwhile: each item is whole, and they are not of one moment.
+// Export writes all items, still encrypted. It does not block writers: each item is consistent, but the export is not a
+// point-in-time snapshot.
 func (s *Store) Export(w io.Writer) (err error) {
-	walked := s.walk(nil, func(k []byte, r row) {
+	walkErr := s.walk(nil, func(k []byte, r row) {
 		if err == nil {
-			b, _ := binary.Append(nil, binary.BigEndian, exportHead{uint32(len(k)), uint32(len(r))}) // a type of fixed size never fails
+			// cannot fail for a fixed-size type
+			b, _ := binary.Append(nil, binary.BigEndian, exportHeader{uint32(len(k)), uint32(len(r))})
 			_, err = w.Write(append(append(b, k...), r...))
 		}
 	}, func() bool { return err == nil })
-	return errors.Join(err, walked)
+	return errors.Join(err, walkErr)
 }
 
-// Import fills a store that nobody watches yet from an export, and counts this site's own items by kind. After an error it holds those before it.
-// The file is another one to peers, so they send all that they have again.
+// Import loads an export into a store that has no watchers yet, and returns the number of this site's own items in each
+// collection. After an error, the items read so far remain stored. Peers see a different file ID, so they resend all
+// their items.
 func (s *Store) Import(r io.Reader) (own map[string]int, err error) {
 	own = map[string]int{}
 	for in := bufio.NewReader(r); err == nil; {
 		var page [][2][]byte
 		for size := 0; size < 16*pageBytes && err == nil; {
 			var item [2][]byte
-			if item, err = readExported(in); err == nil {
-				page, size = append(page, item), size+len(item[0])+len(item[1])
+			item, err = readExported(in)
+			if err == nil {
+				page = append(page, item)
+				size = size + len(item[0]) + len(item[1])
 			}
 		}
 		if len(page) == 0 {
 			break
 		}
-		if failed := s.update(func(t tables) ([]entry, error) { return nil, s.importPage(t, page, own) }); failed != nil {
-			return own, failed
+		if updateErr := s.update(func(t tables) ([]entry, error) {
+			return nil, s.importPage(t, page, own)
+		}); updateErr != nil {
+			return own, updateErr
 		}
 	}
 	if errors.Is(err, io.EOF) {
@@ -47,28 +55,32 @@ func (s *Store) Import(r io.Reader) (own map[string]int, err error) {
 	return own, err
 }
 
+// importPage stores pairs of on-disk key and row, and counts this site's items in own. Rows keep their change numbers,
+// and the change log's sequence is raised to the highest of them.
 func (s *Store) importPage(t tables, page [][2][]byte, own map[string]int) error {
 	for _, item := range page {
-		p, r := s.unhide(item[0]), row(item[1])
-		last := max(t.log.Sequence(), binary.BigEndian.Uint64(r.number()))
-		k := s.hide(p)
-		if err := errors.Join(s.replace(t, p, k, t.items.Get(k), r), t.log.SetSequence(last)); err != nil {
+		key := s.decryptKey(item[0])
+		r := row(item[1])
+		lastChange := max(t.log.Sequence(), binary.BigEndian.Uint64(r.changeNumber()))
+		diskKey := s.encryptKey(key)
+		if err := errors.Join(s.replace(t, key, diskKey, t.items.Get(diskKey), r),
+			t.log.SetSequence(lastChange)); err != nil {
 			return err
 		}
-		if r.live() && p.origin == s.cfg.Site {
-			own[p.shelf]++
+		if r.live() && key.origin == s.cfg.Site {
+			own[key.collection]++
 		}
 	}
 	return nil
 }
 
-// readExported returns io.EOF only between two items.
+// readExported reads one key and row. It returns io.EOF only at an item boundary.
 func readExported(r io.Reader) (item [2][]byte, err error) {
-	var h exportHead
+	var h exportHeader
 	if err := binary.Read(r, binary.BigEndian, &h); err != nil {
 		return item, err
 	}
-	if h.Key > 2*placeMax || h.Row < rowHead || h.Row > 2*ValueMax {
+	if h.Key > 2*maxItemKeyBytes || h.Row < rowHeaderBytes || h.Row > 2*ValueMax {
 		return item, fmt.Errorf("an exported item has a key of %d bytes and a row of %d", h.Key, h.Row)
 	}
 	b := make([]byte, h.Key+h.Row)

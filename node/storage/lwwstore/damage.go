@@ -16,83 +16,89 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// guardedDB is the open file. When it turns out damaged, an empty one takes its place and the transaction runs there.
+// guardedDB wraps the open file. If the file turns out to be damaged, it is replaced by an empty one, and the
+// transaction is retried there.
 type guardedDB struct {
-	db    *boltfile.DB
-	store *Store
-	ended sync.Once // by damage or by Close
+	db         *boltfile.DB
+	store      *Store
+	retireOnce sync.Once // triggered by damage or by Close
 }
 
-// View runs a transaction that reads.
+// View runs a read-only transaction.
 func (g *guardedDB) View(f func(*bbolt.Tx) error) error {
 	err := g.db.View(f)
-	if next := g.successor(err); next != nil {
+	if next := g.replaceIfDamaged(err); next != nil {
 		return next.View(f)
 	}
 	return err
 }
 
-// Update runs a transaction that writes.
+// Update runs a read-write transaction.
 func (g *guardedDB) Update(f func(*bbolt.Tx) error) error {
 	change := func(tx *bbolt.Tx) error {
-		if err := f(tx); err != nil || g.store.senders.stale.Load() == 0 {
+		// While sessions of a replaced file are still running, any cursor that they store is wrong for this file, so
+		// the cursors are deleted.
+		if err := f(tx); err != nil || g.store.inbound.stale.Load() == 0 {
 			return err
 		}
-		return forgetMarks(tx)
+		return deleteCursors(tx)
 	}
 	err := g.db.Update(change)
-	if next := g.successor(err); next != nil {
+	if next := g.replaceIfDamaged(err); next != nil {
 		return next.Update(change)
 	}
 	return err
 }
 
-// Close closes the file, and one that has just taken its place.
+// Close closes the file, or its replacement if it has just been replaced.
 func (g *guardedDB) Close() error {
-	g.ended.Do(func() {})
-	if now := g.store.file.Load().db; now != g {
-		return now.Close()
+	// Wait for a replacement that is in progress, and prevent a later one.
+	g.retireOnce.Do(func() {})
+	if current := g.store.file.Load().db; current != g {
+		return current.Close()
 	}
 	return g.db.Close()
 }
 
-// successor returns the file that has replaced this one; nil if err is no damage, or none could be made.
-func (g *guardedDB) successor(err error) *boltfile.DB {
+// replaceIfDamaged replaces the file if err reports damage, and returns the replacement. It returns nil if the file was
+// not replaced or no new one could be created.
+func (g *guardedDB) replaceIfDamaged(err error) *boltfile.DB {
 	s := g.store
 	if errors.Is(err, boltfile.ErrDamaged) {
-		g.ended.Do(func() {
-			s.senders.restart()
-			fault := s.putAside(err)
-			if fault == nil {
-				fault = s.create()
+		g.retireOnce.Do(func() {
+			s.inbound.cancelAll()
+			replaceErr := s.quarantine(err)
+			if replaceErr == nil {
+				replaceErr = s.create()
 			}
-			if fault != nil {
-				s.cfg.Logger.Error("the damaged observation store could not be replaced", "error", fault)
+			if replaceErr != nil {
+				s.cfg.Logger.Error("the damaged observation store could not be replaced", "error", replaceErr)
 				return
 			}
-			_ = g.db.Close() // nothing more is wanted of it
+			_ = g.db.Close() // the damaged file is no longer needed
 		})
 	}
-	if now := s.file.Load().db; err != nil && now != g {
-		return now.db
+	if current := s.file.Load().db; err != nil && current != g {
+		return current.db
 	}
 	return nil
 }
 
-func (s *Store) putAside(why error) error {
-	s.cfg.Logger.Error("the observation store is damaged and begins empty", "file", s.cfg.Path, "error", why)
+func (s *Store) quarantine(cause error) error {
+	s.cfg.Logger.Error("the observation store is damaged and begins empty", "file", s.cfg.Path, "error", cause)
 	if s.cfg.Damaged != nil {
 		return s.cfg.Damaged()
 	}
 	return os.Rename(s.cfg.Path, s.cfg.Path+".damaged")
 }
 
-// forgetMarks makes every peer send all again at its next session.
-func forgetMarks(tx *bbolt.Tx) (err error) {
+// deleteCursors deletes all peer cursors, so that every peer resends everything in its next session.
+func deleteCursors(tx *bbolt.Tx) (err error) {
 	peers := tablesOf(tx).peers
 	var names [][]byte
 	c := peers.Cursor()
 	for k, _ := c.First(); k != nil; k, _ = c.Next() {
+		// The keys of peer cursors have the form site/node. The bucket's other keys have no slash.
 		if bytes.ContainsRune(k, '/') {
 			names = append(names, bytes.Clone(k))
 		}
@@ -103,14 +109,15 @@ func forgetMarks(tx *bbolt.Tx) (err error) {
 	return err
 }
 
-// senders are the sessions in which peers push. They go on from what the file held when they began, so they must end with it.
-type senders struct {
+// inboundSessions tracks the sessions in which peers push changes. Their positions refer to the file that was open when
+// they began, so they must end when that file is replaced.
+type inboundSessions struct {
 	mu    sync.Mutex
 	open  map[*context.CancelFunc]bool
-	stale atomic.Int64 // sessions of an earlier file that have not ended yet: no mark is kept meanwhile
+	stale atomic.Int64 // sessions of a replaced file still running; no cursor is stored meanwhile
 }
 
-func (s *senders) restart() {
+func (s *inboundSessions) cancelAll() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.stale.Add(int64(len(s.open)))
@@ -120,36 +127,40 @@ func (s *senders) restart() {
 	clear(s.open)
 }
 
-// Receive is Serve for a running node: the session ends when the file is replaced, so that the peer begins again and sends everything.
+// Receive wraps Serve for a running node. It ends the session when the file is replaced, so that the peer reconnects
+// and resends everything.
 func (s *Store) Receive(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	all := &s.senders
-	all.mu.Lock()
-	if all.open == nil {
-		all.open = map[*context.CancelFunc]bool{}
+	sessions := &s.inbound
+	sessions.mu.Lock()
+	if sessions.open == nil {
+		sessions.open = map[*context.CancelFunc]bool{}
 	}
-	all.open[&cancel] = true
-	all.mu.Unlock()
+	sessions.open[&cancel] = true
+	sessions.mu.Unlock()
 	defer func() {
-		all.mu.Lock()
-		defer all.mu.Unlock()
-		if !all.open[&cancel] {
-			all.stale.Add(-1)
+		sessions.mu.Lock()
+		defer sessions.mu.Unlock()
+		// cancelAll has removed this session and counted it as stale.
+		if !sessions.open[&cancel] {
+			sessions.stale.Add(-1)
 		}
-		delete(all.open, &cancel)
+		delete(sessions.open, &cancel)
 	}()
 	return s.Serve(ctx, conn, peer)
 }
 
-// Copied is the number of the newest change taken from another node of the site, which follows that node's clock in nanoseconds; 0 if there is none.
-func (s *Store) Copied() (newest uint64) {
+// LastPeerChange returns the number of the newest change received from another node of the site, or 0 if there is none.
+// Change numbers follow that node's clock, in nanoseconds.
+func (s *Store) LastPeerChange() (newest uint64) {
 	prefix := []byte(s.cfg.Site.String() + "/")
-	_ = s.view(func(t tables) { // what cannot be read has not been copied
+	_ = s.view(func(t tables) { // an unreadable store counts as having received nothing
 		c := t.peers.Cursor()
 		for k, v := c.Seek(prefix); bytes.HasPrefix(k, prefix); k, v = c.Next() {
-			if id := len(mark{}.file); len(v) >= id+8 {
-				newest = max(newest, binary.BigEndian.Uint64(v[id:]))
+			// A stored cursor is the peer's file ID followed by the change number.
+			if idLen := len(peerCursor{}.file); len(v) >= idLen+8 {
+				newest = max(newest, binary.BigEndian.Uint64(v[idLen:]))
 			}
 		}
 	})

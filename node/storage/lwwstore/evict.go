@@ -12,70 +12,74 @@ import (
 	"github.com/klauspost/compress/s2"
 )
 
-// Worth says how an item of an evicting collection is treated.
-type Worth int
+// Priority determines the order in which the items of an evicting collection are evicted.
+type Priority int
 
-// An item is evicted only when those of less worth free too little.
+// An item is evicted only if evicting those of lower priority frees too little space.
 const (
-	Transient   Worth = iota // evicted first, oldest first
-	Established              // outlasts a flood of transient ones
-	Referenced               // a person's record refers to it: it is never evicted and does not expire
+	Transient   Priority = iota // evicted first, oldest first
+	Established                 // outlasts a flood of transient ones
+	Referenced                  // a user's record refers to it; never evicted and never expires
 )
 
-// cutoffs is the collection that replicates evictions. The key of an item is a collection's name, and its time is the cutoff: that origin's items up
-// to then are gone, and are not accepted again. Unlike deletions it takes no room for each item. Of two cutoffs the later wins, as of any two writes.
-// Earlier releases keep it and pass it on, and keep the items too.
-const cutoffs = "cutoffs"
+// cutoffCollection is the collection that replicates evictions. An item's key is a collection's name, and its timestamp
+// is the cutoff: the origin's items up to that time are evicted, and are not accepted again. Unlike tombstones, a
+// cutoff needs no space per item. As with any two writes, the later of two cutoffs wins. Earlier releases store and
+// forward cutoffs, but do not evict the items.
+const cutoffCollection = "cutoffs"
 
 const (
-	evictingShare = 6   // one evicting collection may fill this part of Config.Bytes
-	evictEvery    = 512 // items of one write, which therefore never needs much room at once
+	evictingShareDivisor = 6   // one evicting collection may fill 1/6 of Config.Bytes
+	evictBatchSize       = 512 // items per write, so that one write never needs much free space
 )
 
 // evictor keeps this site's part of one collection within its limit.
 type evictor struct {
-	kind    Kind
-	limit   int64
-	worth   func(entry) Worth
-	evicted atomic.Uint64
+	opts     Options
+	limit    int64
+	priority func(entry) Priority
+	evicted  atomic.Uint64
 
-	mu    sync.Mutex
-	stuck Usage // when nothing could be evicted; it is tried again an eighth of the limit later
+	mu      sync.Mutex
+	stuckAt Usage // usage when nothing could be evicted; retried after growth by 1/8 of the limit
 }
 
-// Evict makes the collection drop its oldest items, on all nodes and at the sites above, when this site has limit of them or they fill their share of
-// the store. A quarter goes at a time. worth is called during writes, outside the store's lock. Call Evict before the store runs.
+// Evict makes the collection drop its oldest items, on all nodes and at the sites above, when this site has limit items
+// or they fill their share of the store. A quarter is evicted at a time. priority is called during writes, outside the
+// store's lock. Call Evict before the store runs.
 //
-// Kind.Most should be twice the limit: a peer that catches up gets new items before the cutoff that evicts the old ones.
-func (s *Collection[T]) Evict(limit int, worth func(Item[T]) Worth) {
-	s.store.evictors.Store(s.kind.Name, &evictor{kind: s.kind, limit: int64(limit), worth: func(e entry) Worth {
-		if it := s.item(e); !it.Gone {
-			return worth(it)
+// Options.MaxKeysPerOrigin should be twice the limit, because a peer that is catching up receives new items before the
+// cutoff that evicts the old ones.
+func (c *Collection[T]) Evict(limit int, priority func(Item[T]) Priority) {
+	c.store.evictors.Store(c.opts.Name, &evictor{opts: c.opts, limit: int64(limit), priority: func(e entry) Priority {
+		if it := c.decodeItem(e); !it.Deleted {
+			return priority(it)
 		}
 		return Transient
 	}})
 }
 
 // Evicted counts the items that this node has chosen to evict.
-func (s *Collection[T]) Evicted() uint64 {
-	if v := s.store.evictor(s.kind.Name); v != nil {
-		return v.evicted.Load()
+func (c *Collection[T]) Evicted() uint64 {
+	if ev := c.store.evictor(c.opts.Name); ev != nil {
+		return ev.evicted.Load()
 	}
 	return 0
 }
 
-func (s *Store) evictor(shelf string) *evictor {
-	v, _ := s.evictors.Load(shelf)
-	found, _ := v.(*evictor)
+// evictor returns the collection's evictor, or nil if the collection does not evict.
+func (s *Store) evictor(collection string) *evictor {
+	ev, _ := s.evictors.Load(collection)
+	found, _ := ev.(*evictor)
 	return found
 }
 
-// cutoff returns the time up to which the items of p's collection and origin are evicted; 0 if none are.
-func (s *Store) cutoff(t tables, p place) int64 {
-	where := place{cutoffs, p.origin, p.shelf}
+// cutoff returns the time up to which the items of key's collection and origin are evicted; 0 if none are.
+func (s *Store) cutoff(t tables, key itemKey) int64 {
+	where := itemKey{cutoffCollection, key.origin, key.collection}
 	at, known := t.cutoffs[where]
 	if !known {
-		if r := row(t.items.Get(s.hide(where))); r.live() {
+		if r := row(t.items.Get(s.encryptKey(where))); r.live() {
 			at = r.at()
 		}
 		t.cutoffs[where] = at
@@ -83,106 +87,135 @@ func (s *Store) cutoff(t tables, p place) int64 {
 	return at
 }
 
-func (s *Store) cutOff(t tables, p place, at int64) bool {
-	cutoff := s.cutoff(t, p)
-	return cutoff != 0 && at <= cutoff && p.shelf != cutoffs
+func (s *Store) isEvicted(t tables, key itemKey, at int64) bool {
+	cutoff := s.cutoff(t, key)
+	return cutoff != 0 && at <= cutoff && key.collection != cutoffCollection
 }
 
 // candidate is a row that may be evicted.
 type candidate struct {
-	key   []byte
-	at    int64
-	usage Usage
-	worth Worth
+	key      []byte
+	at       int64
+	usage    Usage
+	priority Priority
 }
 
-// oldestFirst lists this site's rows of a collection, with deletions.
-func (s *Store) oldestFirst(shelf string) (list []candidate, err error) {
-	err = s.walk(place{shelf, s.cfg.Site, ""}.bytes(), func(k []byte, r row) {
-		list = append(list, candidate{key: bytes.Clone(k), at: r.at(), usage: usageOf(s.unhide(k), r), worth: -1})
+// oldestFirst lists this site's rows of a collection, including tombstones, oldest first.
+func (s *Store) oldestFirst(collection string) (list []candidate, err error) {
+	err = s.walk(itemKey{collection, s.cfg.Site, ""}.bytes(), func(k []byte, r row) {
+		list = append(list, candidate{
+			key:      bytes.Clone(k),
+			at:       r.at(),
+			usage:    usageOf(s.decryptKey(k), r),
+			priority: -1,
+		})
 	}, func() bool { return true })
 	slices.SortStableFunc(list, func(a, b candidate) int { return cmp.Compare(a.at, b.at) })
 	return list, err
 }
 
-func (s *Store) worthOf(v *evictor, c *candidate) Worth {
-	if c.worth < 0 {
+// priorityOf returns the candidate's priority, and caches it in c.priority, which is negative until then. If the store
+// cannot be read, the row counts as Referenced and is not evicted.
+func (s *Store) priorityOf(ev *evictor, c *candidate) Priority {
+	if c.priority < 0 {
 		var e entry
 		err := s.view(func(t tables) {
 			if r := row(t.items.Get(c.key)); r != nil {
-				e = s.open(c.key, r)
+				e = s.decodeRow(c.key, r)
 			}
 		})
-		if c.worth = Referenced; err == nil {
-			c.worth = v.worth(e)
+		c.priority = Referenced
+		if err == nil {
+			c.priority = ev.priority(e)
 		}
 	}
-	return c.worth
+	return c.priority
 }
 
-// writeEvicting writes in parts, and evicts between them.
-func (s *Store) writeEvicting(v *evictor, list []entry) (full error) {
-	for part := range slices.Chunk(list, evictEvery) {
+// writeEvicting writes list in batches, and evicts between them.
+func (s *Store) writeEvicting(ev *evictor, list []entry) (fullErr error) {
+	for part := range slices.Chunk(list, evictBatchSize) {
 		if err := s.write(part, nil); errors.Is(err, ErrFull) {
-			full = err
+			fullErr = err
 		} else if err != nil {
 			return err
 		}
-		if err := s.evict(v, time.Now()); err != nil {
+		if err := s.evict(ev, time.Now()); err != nil {
 			return err
 		}
 	}
-	return full
+	return fullErr
 }
 
-// evict brings a collection back to three quarters of its limit, if it has reached that.
-func (s *Store) evict(v *evictor, now time.Time) error {
-	if !v.mu.TryLock() { // another writer does it
+// evict shrinks a collection that has reached its limit to three quarters of that limit. It chooses a cutoff time,
+// moves the timestamps of the items that it spares past the cutoff, and then writes the cutoff, which removes all older
+// items.
+func (s *Store) evict(ev *evictor, now time.Time) error {
+	if !ev.mu.TryLock() { // another writer is already evicting
 		return nil
 	}
-	defer v.mu.Unlock()
-	have, limit := s.usage(v.kind.Name), Usage{Items: v.limit, Bytes: cmp.Or(s.cfg.Bytes, roomOwn) / evictingShare}
-	if have.Items < limit.Items && have.Bytes < limit.Bytes {
-		v.stuck = Usage{}
+	defer ev.mu.Unlock()
+	used := s.usage(ev.opts.Name)
+	limit := Usage{Items: ev.limit, Bytes: cmp.Or(s.cfg.Bytes, ownQuotaBytes) / evictingShareDivisor}
+	if used.Items < limit.Items && used.Bytes < limit.Bytes {
+		ev.stuckAt = Usage{}
 		return nil
 	}
-	if have.minus(v.stuck).within(limit, 1) {
+	// withinEighths(limit, n) reports whether a usage is at most n/8 of limit. After an attempt that could evict
+	// nothing, wait until usage has grown by an eighth.
+	if used.minus(ev.stuckAt).withinEighths(limit, 1) {
 		return nil
 	}
-	list, err := s.oldestFirst(v.kind.Name)
+	list, err := s.oldestFirst(ev.opts.Name)
 	if err != nil {
 		return err
 	}
-	for spared := Established; spared <= Referenced; spared++ {
-		left, n := have, 0
-		for i := 0; i < len(list) && (!left.within(limit, 6) || n > 0 && list[i].at == list[n-1].at); i++ {
-			if s.worthOf(v, &list[i]) < spared {
-				left, n = left.minus(list[i].usage), i+1
+	// Items with a priority of minSpared or higher are spared. The first pass evicts only Transient items, and the
+	// second also Established ones.
+	for minSpared := Established; minSpared <= Referenced; minSpared++ {
+		// Take the oldest items until at most 6/8 of the limit remains, and then any with the same timestamp as the
+		// last. list[n-1] is the newest item to evict.
+		remaining, n := used, 0
+		for i := 0; i < len(list) && (!remaining.withinEighths(limit, 6) || n > 0 && list[i].at == list[n-1].at); i++ {
+			if s.priorityOf(ev, &list[i]) < minSpared {
+				remaining = remaining.minus(list[i].usage)
+				n = i + 1
 			}
 		}
-		// What is spared is written again, which is worth it only for an eighth of the limit.
-		freed := have.minus(left)
-		if n == 0 || !left.within(limit, 7) && (spared < Referenced || freed.within(limit, 1)) {
+		// Spared items must be rewritten, which pays off only if an eighth of the limit is freed. A pass is therefore
+		// used if it brings usage down to 7/8 of the limit or, for the last pass, if it frees more than 1/8.
+		freed := used.minus(remaining)
+		if n == 0 || !remaining.withinEighths(limit, 7) && (minSpared < Referenced || freed.withinEighths(limit, 1)) {
 			continue
 		}
 		cutoff := list[n-1].at
 		for n < len(list) && list[n].at == cutoff {
 			n++
 		}
-		kept := slices.DeleteFunc(list[:n], func(c candidate) bool { return s.worthOf(v, &c) < spared })
-		if err := s.redate(kept, cutoff+1, now); err != nil {
+		kept := slices.DeleteFunc(list[:n], func(c candidate) bool { return s.priorityOf(ev, &c) < minSpared })
+		if err := s.retimestamp(kept, cutoff+1, now); err != nil {
 			return err
 		}
-		v.stuck = Usage{}
-		v.evicted.Add(uint64(freed.Items))
-		return s.write([]entry{{place: place{cutoffs, s.cfg.Site, v.kind.Name}, at: cutoff, climbs: v.kind.Climbs, packed: s2.Encode(nil, []byte("true"))}}, nil)
+		ev.stuckAt = Usage{}
+		ev.evicted.Add(uint64(freed.Items))
+		// Only the timestamp of a cutoff matters. Its value merely keeps it from being a tombstone.
+		return s.write([]entry{
+			{
+				itemKey:     itemKey{cutoffCollection, s.cfg.Site, ev.opts.Name},
+				at:          cutoff,
+				replicateUp: ev.opts.ReplicateUp,
+				compressed:  s2.Encode(nil, []byte("true")),
+			},
+		},
+			nil)
 	}
-	v.stuck = have
+	ev.stuckAt = used
 	return nil
 }
 
-// redate moves rows to times from at on, in their order. That is no later than needed, so that a write which another node has made meanwhile still wins.
-func (s *Store) redate(list []candidate, at int64, now time.Time) error {
+// retimestamp gives the rows consecutive timestamps starting from at, in their order. The timestamps are no later than
+// necessary, so that a concurrent write on another node still wins.
+func (s *Store) retimestamp(list []candidate, at int64, now time.Time) error {
 	for page := range slices.Chunk(list, pageRows) {
 		err := s.update(func(t tables) (done []entry, _ error) {
 			for i, c := range page {
@@ -190,36 +223,42 @@ func (s *Store) redate(list []candidate, at int64, now time.Time) error {
 				if !old.live() || old.at() != c.at {
 					continue
 				}
-				e, next := s.open(c.key, old), t.next(now)
-				if e.gone() { // it cannot be read, and must not travel as a deletion
+				e := s.decodeRow(c.key, old)
+				next := t.nextChangeNumber(now)
+				if e.isTombstone() { // unreadable; must not be replicated as a tombstone
 					continue
 				}
-				e.at, e.unchanged = at+int64(i), true
-				if err := errors.Join(s.replace(t, e.place, c.key, old, s.seal(e, c.key, next, now)), t.log.SetSequence(next)); err != nil {
+				e.at = at + int64(i)
+				e.unchanged = true
+				if err := errors.Join(s.replace(t, e.itemKey, c.key, old, s.encodeRow(e, c.key, next, now)),
+					t.log.SetSequence(next)); err != nil {
 					return nil, err
 				}
 				done = append(done, e)
 			}
 			return done, nil
 		})
-		if at += int64(len(page)); err != nil {
+		at += int64(len(page))
+		if err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// renew keeps referenced items from expiring: those in the last quarter of their time get half of it back.
-func (s *Store) renew(now time.Time) (err error) {
+// renewReferenced keeps referenced items from expiring. Items in the last quarter of their TTL are reset to half of it.
+func (s *Store) renewReferenced(now time.Time) (err error) {
 	s.evictors.Range(func(_, value any) bool {
-		v := value.(*evictor)
-		if v.kind.Keep == 0 {
+		ev := value.(*evictor)
+		if ev.opts.TTL == 0 {
 			return true
 		}
-		list, failed := s.oldestFirst(v.kind.Name)
-		due := now.Add(-v.kind.Keep / 4 * 3).UnixNano()
-		list = slices.DeleteFunc(list, func(c candidate) bool { return c.at > due || s.worthOf(v, &c) < Referenced })
-		err = errors.Join(err, failed, s.redate(list, now.Add(-v.kind.Keep/2).UnixNano(), now))
+		list, listErr := s.oldestFirst(ev.opts.Name)
+		due := now.Add(-ev.opts.TTL / 4 * 3).UnixNano()
+		list = slices.DeleteFunc(list, func(c candidate) bool {
+			return c.at > due || s.priorityOf(ev, &c) < Referenced
+		})
+		err = errors.Join(err, listErr, s.retimestamp(list, now.Add(-ev.opts.TTL/2).UnixNano(), now))
 		return true
 	})
 	return err

@@ -6,53 +6,62 @@ import (
 	"time"
 )
 
-// expired tells whether an item of this site has had its time. That counts from when it was written, which is the same on all nodes however late each
-// got it. Sites below may have wrong clocks, so their items count from their arrival.
-func (s *Store) expired(p place, at int64) bool {
-	k, known := s.kinds.Load(p.shelf)
-	return known && p.origin == s.cfg.Site && k.(Kind).Keep > 0 && s.cfg.Clock.Age(time.Unix(0, at)) > k.(Kind).Keep
+// isExpired reports whether an item of this site has outlived its TTL. Its age counts from the time of the write, which
+// is the same on all nodes however late they received it. Lower sites may have wrong clocks, so the age of their items
+// counts from arrival instead (see sweep).
+func (s *Store) isExpired(key itemKey, at int64) bool {
+	opts, known := s.optionsByName.Load(key.collection)
+	return known && key.origin == s.cfg.Site && opts.(Options).TTL > 0 &&
+		s.cfg.Clock.Age(time.Unix(0, at)) > opts.(Options).TTL
 }
 
-// sweep forgets what has had its time or is evicted, and what belongs to sites that stand below this one no more.
+// sweep removes expired and evicted items, and the items of sites that are no longer below this one.
 func (s *Store) sweep() error {
-	if err := s.renew(s.cfg.Clock.Now()); err != nil {
+	if err := s.renewReferenced(s.cfg.Clock.Now()); err != nil {
 		return err
 	}
-	return s.forget(nil, func(t tables, p place, r row) bool {
-		keep := s.kind(p.shelf).Keep
-		if !r.live() || !s.cfg.Tree.Carries(s.cfg.Site, p.origin) {
-			keep = forgotten
+	return s.removeRows(nil, func(t tables, key itemKey, r row) bool {
+		ttl := s.optionsOf(key.collection).TTL
+		// Tombstones, and items whose origin is no longer in this site's subtree, expire after fallbackTTL.
+		if !r.live() || !s.cfg.Tree.Carries(s.cfg.Site, key.origin) {
+			ttl = fallbackTTL
 		}
-		return keep > 0 && s.cfg.Clock.Age(r.arrived()) > keep || r.live() && s.expired(p, r.at()) || s.cutOff(t, p, r.at())
+		return ttl > 0 && s.cfg.Clock.Age(r.arrived()) > ttl || r.live() && s.isExpired(key, r.at()) ||
+			s.isEvicted(t, key, r.at())
 	})
 }
 
-// enforce removes what the cutoffs among entries have evicted. If the node stops before, the next sweep does it.
-func (s *Store) enforce(list []entry) (err error) {
-	done := map[place]bool{}
+// applyCutoffs removes the items evicted by any cutoff entries in list. A cutoff's key names a collection, and its
+// timestamp is the time up to which that collection's items are evicted. If the node stops first, the next sweep
+// removes them.
+func (s *Store) applyCutoffs(list []entry) (err error) {
+	done := map[itemKey]bool{}
 	for _, e := range list {
-		if e.shelf == cutoffs && !done[e.place] {
-			done[e.place] = true
-			err = errors.Join(err, s.forget(place{e.key, e.origin, ""}.bytes(), func(t tables, p place, r row) bool { return s.cutOff(t, p, r.at()) }))
+		if e.collection == cutoffCollection && !done[e.itemKey] {
+			done[e.itemKey] = true
+			err = errors.Join(err, s.removeRows(itemKey{e.key, e.origin, ""}.bytes(),
+				func(t tables, key itemKey, r row) bool { return s.isEvicted(t, key, r.at()) }))
 		}
 	}
 	return err
 }
 
-// forget removes rows below a prefix, from this file alone. The key of the place that over gets is still encrypted.
-func (s *Store) forget(prefix []byte, over func(tables, place, row) bool) (err error) {
+// removeRows removes the rows under prefix for which shouldRemove returns true, from this file only. The key that
+// shouldRemove receives is still encrypted.
+func (s *Store) removeRows(prefix []byte, shouldRemove func(tables, itemKey, row) bool) (err error) {
 	var page [][]byte
 	remove := func(t tables) (done []entry, err error) {
-		for _, k := range page {
-			if r := row(t.items.Get(k)); r != nil && over(t, placeOf(k), r) { // unless it was written meanwhile
-				p := s.unhide(k)
-				if !bytes.Equal(s.hide(p), k) { // its key cannot be read
+		for _, diskKey := range page {
+			// recheck, because the row may have been rewritten
+			if r := row(t.items.Get(diskKey)); r != nil && shouldRemove(t, parseItemKey(diskKey), r) {
+				key := s.decryptKey(diskKey)
+				if !bytes.Equal(s.encryptKey(key), diskKey) { // its key cannot be decrypted
 					continue
 				}
 				if r.live() {
-					done = append(done, entry{place: p, at: r.at()})
+					done = append(done, entry{itemKey: key, at: r.at()})
 				}
-				err = errors.Join(err, s.replace(t, p, k, r, nil))
+				err = errors.Join(err, s.replace(t, key, diskKey, r, nil))
 			}
 		}
 		return done, err
@@ -63,9 +72,9 @@ func (s *Store) forget(prefix []byte, over func(tables, place, row) bool) (err e
 		}
 		page = nil
 	}
-	walked := s.walkTables(prefix, func(t tables, k []byte, r row) {
-		if over(t, placeOf(k), r) {
-			page = append(page, bytes.Clone(k))
+	walkErr := s.walkTables(prefix, func(t tables, diskKey []byte, r row) {
+		if shouldRemove(t, parseItemKey(diskKey), r) {
+			page = append(page, bytes.Clone(diskKey))
 		}
 	}, func() bool {
 		if len(page) >= pageRows {
@@ -74,5 +83,5 @@ func (s *Store) forget(prefix []byte, over func(tables, place, row) bool) (err e
 		return err == nil
 	})
 	flush()
-	return errors.Join(walked, err)
+	return errors.Join(walkErr, err)
 }

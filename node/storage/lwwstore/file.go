@@ -20,13 +20,13 @@ import (
 
 // Buckets of the file.
 const (
-	bucketItems = "items" // shelf 0 origin 0 sealed key → row
-	bucketLog   = "log"   // number of a change → its item; each item stands there once
-	bucketSums  = "sums"  // what has been charged, by the name of the sum
-	bucketPeers = "peers" // site/node → its mark; "self" → the ID of this file
+	bucketItems    = "items" // collection, origin and encrypted key, separated by zero bytes → row
+	bucketLog      = "log"   // change number → item key; each item appears once
+	bucketCounters = "sums"  // quota counter name → amount charged
+	bucketPeers    = "peers" // site/node → its peerCursor; "self" → the ID of this file
 )
 
-// One transaction reads this much at most, so that no reader holds up the writer.
+// These limits bound one read transaction, so that no reader blocks the writer.
 const (
 	pageRows  = 1024
 	pageBytes = 256 << 10
@@ -34,99 +34,111 @@ const (
 
 type file struct {
 	db *guardedDB
-	id [16]byte // a peer's mark is void when the file is another
+	id [16]byte // random; a peer's cursor is valid only for the same file ID
 
 	totals totals
 }
 
-// mark says how far a peer's changes have been taken.
-type mark struct {
+// peerCursor is the position up to which a peer's changes have been received.
+type peerCursor struct {
 	peer   string
 	child  bool
 	file   [16]byte
 	number uint64
 }
 
-// row is an item on disk: number of its change, time at its origin, time of its arrival, whether it climbs, weight in memory, sealed value.
+// row is an item on disk. Its fields are the change number (8 bytes), the timestamp at the origin (8), the arrival time
+// (8), the replicate-up flag (1), the estimated size in memory (4) and the encrypted value. A tombstone has no value.
 type row []byte
 
-const rowHead = 29
+const rowHeaderBytes = 29
 
-func (r row) number() []byte     { return r[:8] }
-func (r row) at() int64          { return int64(binary.BigEndian.Uint64(r[8:])) }
-func (r row) arrived() time.Time { return time.Unix(0, int64(binary.BigEndian.Uint64(r[16:]))) }
-func (r row) climbs() bool       { return r[24] == 1 }
-func (r row) weight() int        { return int(binary.BigEndian.Uint32(r[25:])) }
-func (r row) live() bool         { return len(r) > rowHead }
+func (r row) changeNumber() []byte { return r[:8] }
+func (r row) at() int64            { return int64(binary.BigEndian.Uint64(r[8:])) }
+func (r row) arrived() time.Time   { return time.Unix(0, int64(binary.BigEndian.Uint64(r[16:]))) }
+func (r row) replicateUp() bool    { return r[24] == 1 }
+func (r row) memorySize() int      { return int(binary.BigEndian.Uint32(r[25:])) }
+func (r row) live() bool           { return len(r) > rowHeaderBytes }
 
-func (p place) bytes() []byte { return []byte(p.shelf + "\x00" + string(p.origin) + "\x00" + p.key) }
-
-func placeOf(k []byte) place {
-	shelf, rest, _ := strings.Cut(string(k), "\x00")
-	origin, key, _ := strings.Cut(rest, "\x00")
-	return place{shelf, identity.Site(origin), key}
+func (k itemKey) bytes() []byte {
+	return []byte(k.collection + "\x00" + string(k.origin) + "\x00" + k.key)
 }
 
-// Keys that are alike up to their first separator lie together, so that such a prefix is found without reading all.
+func parseItemKey(k []byte) itemKey {
+	collection, rest, _ := strings.Cut(string(k), "\x00")
+	origin, key, _ := strings.Cut(rest, "\x00")
+	return itemKey{collection, identity.Site(origin), key}
+}
+
+// Keys that are equal up to their first separator are stored together, so that such a prefix can be found without a
+// full scan.
 const (
 	separators = "/\n"
 	groupBytes = 8
 )
 
-// hide is a place as the file has it. Keys are addresses and names, so they are sealed too: under the site's first key, to be found again.
-func (s *Store) hide(p place) []byte {
+// encryptKey returns the on-disk form of an item's key. Keys contain addresses and names, so they are encrypted too.
+// The encryption is deterministic and always uses the site's first key, so that lookups work.
+func (s *Store) encryptKey(key itemKey) []byte {
 	group := s.plainGroup()
-	if end := strings.IndexAny(p.key, separators); end >= 0 {
-		group = s.group(p.key[:end+1])
+	if end := strings.IndexAny(key.key, separators); end >= 0 {
+		group = s.groupTag(key.key[:end+1])
 	}
-	return s.cfg.Sealer.SealAlikeBy(1, append(place{p.shelf, p.origin, ""}.bytes(), group...), []byte(p.key))
+	return s.cfg.Sealer.SealDeterministicWithKey(1, append(itemKey{key.collection, key.origin, ""}.bytes(), group...),
+		[]byte(key.key))
 }
 
-func (s *Store) group(prefix string) []byte {
+// groupTag returns the keyed hash that precedes, on disk, all encrypted keys with this prefix.
+func (s *Store) groupTag(prefix string) []byte {
 	return s.cfg.Sealer.BlindIndex("shelf", []byte(prefix))[:groupBytes]
 }
 
-func (s *Store) unhide(k []byte) place {
-	p := placeOf(k)
-	key, err := s.cfg.Sealer.OpenAlike(nil, []byte(p.key[min(groupBytes, len(p.key)):]))
-	if p.key = string(key); err != nil {
-		s.unread.Add(1)
+func (s *Store) decryptKey(k []byte) itemKey {
+	p := parseItemKey(k)
+	key, err := s.cfg.Sealer.OpenDeterministic(nil, []byte(p.key[min(groupBytes, len(p.key)):]))
+	p.key = string(key)
+	if err != nil {
+		s.unreadable.Add(1)
 	}
 	return p
 }
 
-func number(n uint64) []byte { return binary.BigEndian.AppendUint64(nil, n) }
+func encodeUint64(n uint64) []byte { return binary.BigEndian.AppendUint64(nil, n) }
 
-// reopen opens the file that is there. One that is no database any more is put aside: what it held can be observed, or copied, again.
+// reopen opens the file if it exists. A file that is no longer a valid database is quarantined, because its content can
+// be observed or replicated again.
 func (s *Store) reopen() error {
 	if _, err := os.Stat(s.cfg.Path); errors.Is(err, os.ErrNotExist) {
 		return nil
 	}
 	err := s.create()
 	if errors.Is(err, boltfile.ErrDamaged) {
-		return s.putAside(err)
+		return s.quarantine(err)
 	}
 	return err
 }
 
+// create opens the file, and creates it with its buckets and a new ID if necessary.
 func (s *Store) create() error {
-	db, err := boltfile.Open(s.cfg.Path, &bbolt.Options{Timeout: time.Second, FreelistType: bbolt.FreelistMapType}, true)
+	// The last argument says that values are encrypted, so a run of zeros in one counts as damage.
+	db, err := boltfile.Open(s.cfg.Path, &bbolt.Options{Timeout: time.Second, FreelistType: bbolt.FreelistMapType},
+		true)
 	if err != nil {
 		return fmt.Errorf("open %s: %w", s.cfg.Path, err)
 	}
 	f := &file{db: &guardedDB{db: db, store: s}}
-	known := false
-	err = db.View(func(tx *bbolt.Tx) error { // a node must start on a full disk, too
+	hasID := false
+	err = db.View(func(tx *bbolt.Tx) error { // read first, because a node must be able to start on a full disk
 		if peers := tx.Bucket([]byte(bucketPeers)); peers != nil {
-			known = copy(f.id[:], peers.Get([]byte("self"))) > 0
-			s.count(tablesOf(tx), &f.totals)
+			hasID = copy(f.id[:], peers.Get([]byte("self"))) > 0
+			s.loadTotals(tablesOf(tx), &f.totals)
 		}
 		return nil
 	})
-	if !known {
+	if !hasID {
 		_, _ = rand.Read(f.id[:]) // never fails
 		err = db.Update(func(tx *bbolt.Tx) error {
-			for _, name := range []string{bucketItems, bucketLog, bucketSums, bucketPeers} {
+			for _, name := range []string{bucketItems, bucketLog, bucketCounters, bucketPeers} {
 				if _, err := tx.CreateBucketIfNotExists([]byte(name)); err != nil {
 					return err
 				}
@@ -143,8 +155,8 @@ func (s *Store) create() error {
 
 // Close closes the file. A second call does nothing.
 func (s *Store) Close() error {
-	s.writing.Lock()
-	defer s.writing.Unlock()
+	s.writeMu.Lock()
+	defer s.writeMu.Unlock()
 	s.closed = true
 	if f := s.file.Load(); f != nil {
 		return f.db.Close()
@@ -152,22 +164,31 @@ func (s *Store) Close() error {
 	return nil
 }
 
-// tables is one transaction.
+// tables holds the buckets and state of one transaction.
 type tables struct {
-	items, log, sums, peers *bbolt.Bucket
+	items, log, counters, peers *bbolt.Bucket
 
-	cutoffs map[place]int64 // those that were read
-	grown   *[2]int64       // what it adds to the totals
+	cutoffs    map[itemKey]int64 // cache of the cutoffs read so far
+	bytesAdded *[2]int64         // bytes that the transaction adds to the totals, indexed by ownSite and sitesBelow
 }
 
 func tablesOf(tx *bbolt.Tx) tables {
 	bucket := func(name string) *bbolt.Bucket { return tx.Bucket([]byte(name)) }
-	return tables{bucket(bucketItems), bucket(bucketLog), bucket(bucketSums), bucket(bucketPeers), map[place]int64{}, new([2]int64)}
+	return tables{
+		bucket(bucketItems), bucket(bucketLog), bucket(bucketCounters),
+		bucket(bucketPeers),
+		map[itemKey]int64{},
+		new([2]int64),
+	}
 }
 
-// next numbers a change. Numbers follow the clock, so that a disk which is set back to a snapshot does not use one twice.
-func (t tables) next(now time.Time) uint64 { return max(t.log.Sequence()+1, uint64(now.UnixNano())) }
+// nextChangeNumber returns the number for a new change. Numbers follow the clock, so that a disk that is rolled back to
+// a snapshot does not reuse one.
+func (t tables) nextChangeNumber(now time.Time) uint64 {
+	return max(t.log.Sequence()+1, uint64(now.UnixNano()))
+}
 
+// view runs read in a read-only transaction. It does nothing if the store has no file yet.
 func (s *Store) view(read func(tables)) error {
 	f := s.file.Load()
 	if f == nil {
@@ -176,10 +197,10 @@ func (s *Store) view(read func(tables)) error {
 	return f.db.View(func(tx *bbolt.Tx) error { read(tablesOf(tx)); return nil })
 }
 
-// update makes changes in one transaction, and tells the watchers of those that change returns.
+// update runs change in one transaction, and notifies watchers of the entries that change returns.
 func (s *Store) update(change func(tables) ([]entry, error)) error {
-	s.writing.Lock()
-	defer s.writing.Unlock()
+	s.writeMu.Lock()
+	defer s.writeMu.Unlock()
 	if s.closed {
 		return fmt.Errorf("write to %s: %w", s.cfg.Path, os.ErrClosed)
 	}
@@ -190,68 +211,86 @@ func (s *Store) update(change func(tables) ([]entry, error)) error {
 	}
 	var done []entry
 	var t tables
-	if err := s.file.Load().db.Update(func(tx *bbolt.Tx) (err error) { t = tablesOf(tx); done, err = change(t); return err }); err != nil {
+	if err := s.file.Load().db.Update(func(tx *bbolt.Tx) (err error) {
+		t = tablesOf(tx)
+		done, err = change(t)
+		return err
+	}); err != nil {
 		return fmt.Errorf("write to %s: %w", s.cfg.Path, err)
 	}
-	for side, n := range t.grown {
+	for side, n := range t.bytesAdded {
 		s.file.Load().totals[side].Add(n)
 	}
-	s.tell(done)
+	s.notifyWatchers(done)
 	return nil
 }
 
-// apply takes entries: this node's own, which it dates, or those of the peer whose mark moves with them.
-func (s *Store) apply(list []entry, from *mark, now time.Time) (left int, err error) {
+// apply stores entries, and returns the number that were refused for lack of space. If from is nil, they are local
+// writes, and apply assigns their timestamps. Otherwise they come from a peer, whose cursor is saved in the same
+// transaction.
+func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused int, err error) {
 	err = s.update(func(t tables) (done []entry, _ error) {
 		for _, e := range list {
-			k := s.hide(e.place)
-			old := row(t.items.Get(k))
-			ahead := from != nil && from.child && e.at > now.Add(aheadMax).UnixNano()
+			diskKey := s.encryptKey(e.itemKey)
+			old := row(t.items.Get(diskKey))
+			inFuture := from != nil && from.child && e.at > now.Add(maxClockSkew).UnixNano()
 			switch {
-			case e.shelf == cutoffs && ahead: // dated on arrival, it would evict everything
+			case e.collection == cutoffCollection && inFuture:
+				// Drop the entry. A cutoff is an eviction time, and replacing it with the arrival time would evict
+				// everything.
 				continue
-			case e.shelf != cutoffs && (from == nil || ahead):
-				e.at = s.date(t, e.place, old, now)
-			case s.cutOff(t, e.place, e.at) || !e.gone() && s.expired(e.place, e.at):
+			case e.collection != cutoffCollection && (from == nil || inFuture):
+				// A local write, or a child's write that is dated too far in the future, gets its timestamp here.
+				e.at = s.assignTimestamp(t, e.itemKey, old, now)
+			// Drop an entry that is already evicted, and a value that has already expired.
+			case s.isEvicted(t, e.itemKey, e.at) || !e.isTombstone() && s.isExpired(e.itemKey, e.at):
 				continue
 			}
+			// A signed copy of a row that is stored unsigned only adds the proof, and keeps the arrival time.
+			// Otherwise, skip a local deletion of an item that does not exist, and any entry that loses to the stored
+			// row.
 			arrived := now
-			if e.unchanged = old != nil && s.gainsProof(t, e, k, old); e.unchanged {
+			e.unchanged = old != nil && s.gainsProof(t, e, diskKey, old)
+			if e.unchanged {
 				arrived = old.arrived()
-			} else if from == nil && e.gone() && !old.live() || old != nil && !s.newer(e, k, old) {
+			} else if from == nil && e.isTombstone() && !old.live() || old != nil && !s.isNewer(e, diskKey, old) {
 				continue
 			}
-			next := t.next(now)
-			r := s.seal(e, k, next, arrived)
-			n, room := s.noteOf(t, e, k, r)
-			if !room || !s.fits(t, e.place, old, r) || !s.withinLimit(t, e.place, old, r, from) {
-				s.refuse(e.place, "has no more room")
-				left++
+			changeNumber := t.nextChangeNumber(now)
+			r := s.encodeRow(e, diskKey, changeNumber, arrived)
+			// For a row of another site, relay records its proof (the origin's signature) and the child whose quota it
+			// uses.
+			relay, fitsQuota := s.newRelayInfo(t, e, diskKey, r)
+			if !fitsQuota || !s.fitsQuotas(t, e.itemKey, old, r) || !s.withinLimit(t, e.itemKey, old, r, from) {
+				s.refuse(e.itemKey, "has no more room")
+				refused++
 				continue
 			}
-			if err := errors.Join(s.replace(t, e.place, k, old, r), t.putNote(k, n), t.log.SetSequence(next)); err != nil {
+			if err := errors.Join(s.replace(t, e.itemKey, diskKey, old, r), t.replaceRelayInfo(diskKey, relay),
+				t.log.SetSequence(changeNumber)); err != nil {
 				return nil, err
 			}
-			delete(t.cutoffs, e.place)
+			delete(t.cutoffs, e.itemKey)
 			done = append(done, e)
 		}
 		if from == nil {
 			return done, nil
 		}
-		return done, t.peers.Put([]byte(from.peer), append(from.file[:], number(from.number)...))
+		return done, t.peers.Put([]byte(from.peer), append(from.file[:], encodeUint64(from.number)...))
 	})
-	return left, err
+	return refused, err
 }
 
-// date gives a write its time: after the row that it replaces, and after the cutoff. In an evicting collection no two get the same, so that a cutoff
-// can fall between any.
-func (s *Store) date(t tables, p place, old row, now time.Time) int64 {
-	at := max(now.UnixNano(), s.cutoff(t, p)+1)
-	if s.evictor(p.shelf) != nil {
-		if at <= s.dated && s.dated-at < int64(time.Second) { // more: the clock was set back
-			at = s.dated + 1
+// assignTimestamp returns a timestamp for a write that is later than both the row it replaces and the cutoff. In an
+// evicting collection timestamps are unique, so that a cutoff can separate any two items.
+func (s *Store) assignTimestamp(t tables, key itemKey, old row, now time.Time) int64 {
+	at := max(now.UnixNano(), s.cutoff(t, key)+1)
+	if s.evictor(key.collection) != nil {
+		// a larger gap means that the clock was set back
+		if at <= s.lastTimestamp && s.lastTimestamp-at < int64(time.Second) {
+			at = s.lastTimestamp + 1
 		}
-		s.dated = at
+		s.lastTimestamp = at
 	}
 	if old != nil {
 		at = max(at, old.at()+1)
@@ -259,84 +298,91 @@ func (s *Store) date(t tables, p place, old row, now time.Time) int64 {
 	return at
 }
 
-// newer orders two writes of a key: by time, and those of one moment by their bytes.
-func (s *Store) newer(e entry, k []byte, old row) bool {
-	return e.at > old.at() || e.at == old.at() && bytes.Compare(e.packed, s.open(k, old).packed) > 0
+// isNewer reports whether e wins over the stored row. It compares timestamps, and breaks ties by the value bytes.
+func (s *Store) isNewer(e entry, k []byte, old row) bool {
+	return e.at > old.at() || e.at == old.at() && bytes.Compare(e.compressed, s.decodeRow(k, old).compressed) > 0
 }
 
-func (s *Store) seal(e entry, k []byte, n uint64, now time.Time) row {
-	r := binary.BigEndian.AppendUint64(number(n), uint64(e.at))
-	r = append(binary.BigEndian.AppendUint64(r, uint64(now.UnixNano())), flag(e.climbs))
-	r = binary.BigEndian.AppendUint32(r, uint32(weigh(e.packed)))
-	if e.gone() {
+func (s *Store) encodeRow(e entry, k []byte, changeNumber uint64, arrived time.Time) row {
+	r := binary.BigEndian.AppendUint64(encodeUint64(changeNumber), uint64(e.at))
+	r = append(binary.BigEndian.AppendUint64(r, uint64(arrived.UnixNano())), boolByte(e.replicateUp))
+	r = binary.BigEndian.AppendUint32(r, uint32(estimateMemory(e.compressed)))
+	if e.isTombstone() {
 		return r
 	}
-	return s.cfg.Sealer.Seal(r, e.packed, k)
+	return s.cfg.Sealer.Seal(r, e.compressed, k)
 }
 
-func (s *Store) open(k []byte, r row) entry {
-	e := entry{place: s.unhide(k), at: r.at(), climbs: r.climbs()}
+func (s *Store) decodeRow(k []byte, r row) entry {
+	e := entry{itemKey: s.decryptKey(k), at: r.at(), replicateUp: r.replicateUp()}
 	if r.live() {
 		var err error
-		if e.packed, err = s.cfg.Sealer.Open(nil, r[rowHead:], k); err != nil {
-			s.unread.Add(1) // as a deletion it loses to every whole copy of the same moment
+		e.compressed, err = s.cfg.Sealer.Open(nil, r[rowHeaderBytes:], k)
+		if err != nil {
+			s.unreadable.Add(1) // treated as a tombstone, it loses to any intact copy with the same timestamp
 		}
 	}
 	return e
 }
 
-func (t tables) sum(name []byte) int64 {
-	n, _ := binary.Varint(t.sums.Get(name))
+func (t tables) counter(name []byte) int64 {
+	n, _ := binary.Varint(t.counters.Get(name))
 	return n
 }
 
-func (t tables) add(name []byte, n int64) error {
-	if n += t.sum(name); n == 0 {
-		return t.sums.Delete(name)
+func (t tables) addToCounter(name []byte, n int64) error {
+	n += t.counter(name)
+	if n == 0 {
+		return t.counters.Delete(name)
 	}
-	return t.sums.Put(name, binary.AppendVarint(nil, n))
+	return t.counters.Put(name, binary.AppendVarint(nil, n))
 }
 
-func (s *Store) replace(t tables, p place, k []byte, old, r row) (err error) {
-	t.grown[s.side(p.origin)] += usageOf(p, r).minus(usageOf(p, old)).Bytes
-	for _, c := range s.charges(p, old, r) {
-		err = errors.Join(err, t.add([]byte(c.sum), c.amount))
+// replace replaces the row old with r, and updates the quota counters and the change log. old is nil for a new item,
+// and a nil r removes the item.
+func (s *Store) replace(t tables, key itemKey, diskKey []byte, old, r row) (err error) {
+	t.bytesAdded[s.totalsIndex(key.origin)] += usageOf(key, r).minus(usageOf(key, old)).Bytes
+	for _, c := range s.charges(key, old, r) {
+		err = errors.Join(err, t.addToCounter([]byte(c.counterKey), c.amount))
 	}
 	if old != nil {
-		err = errors.Join(err, t.log.Delete(old.number()))
+		err = errors.Join(err, t.log.Delete(old.changeNumber()))
 	}
 	if r == nil {
-		return errors.Join(err, t.items.Delete(k), t.putNote(k, nil))
+		return errors.Join(err, t.items.Delete(diskKey), t.replaceRelayInfo(diskKey, nil))
 	}
-	return errors.Join(err, t.items.Put(k, r), t.log.Put(r.number(), k))
+	return errors.Join(err, t.items.Put(diskKey, r), t.log.Put(r.changeNumber(), diskKey))
 }
 
-func (s *Store) get(p place) (e entry, err error) {
+func (s *Store) get(key itemKey) (e entry, err error) {
 	err = s.view(func(t tables) {
-		k := s.hide(p)
+		k := s.encryptKey(key)
 		if r := t.items.Get(k); r != nil {
-			e = s.open(k, r)
+			e = s.decodeRow(k, r)
 		}
 	})
 	return e, err
 }
 
-// walk shows the rows below a prefix to look. After each page, outside the transaction, turn says whether to go on.
-func (s *Store) walk(prefix []byte, look func(k []byte, r row), turn func() bool) error {
-	return s.walkTables(prefix, func(_ tables, k []byte, r row) { look(k, r) }, turn)
+// walk calls visitRow for each row under prefix. After each page it calls afterPage, outside the transaction, and stops
+// if that returns false.
+func (s *Store) walk(prefix []byte, visitRow func(k []byte, r row), afterPage func() bool) error {
+	return s.walkTables(prefix, func(_ tables, k []byte, r row) { visitRow(k, r) }, afterPage)
 }
 
-func (s *Store) walkTables(prefix []byte, look func(t tables, k []byte, r row), turn func() bool) error {
-	for from, more := prefix, true; more; more = turn() && more {
+func (s *Store) walkTables(prefix []byte, visitRow func(t tables, k []byte, r row), afterPage func() bool) error {
+	for from, more := prefix, true; more; more = afterPage() && more {
 		more = false
 		err := s.view(func(t tables) {
 			c, rows := t.items.Cursor(), 0
 			for k, r := c.Seek(from); k != nil && bytes.HasPrefix(k, prefix); k, r = c.Next() {
-				if rows++; rows > pageRows {
-					from, more = bytes.Clone(k), true
+				rows++
+				if rows > pageRows {
+					from = bytes.Clone(k)
+					more = true
 					return
 				}
-				look(t, k, r)
+				visitRow(t, k, r)
 			}
 		})
 		if err != nil {
@@ -346,51 +392,62 @@ func (s *Store) walkTables(prefix []byte, look func(t tables, k []byte, r row), 
 	return nil
 }
 
-// each finds the keys first, for the file does not have them in order.
-func (s *Store) each(p place, yield func(entry) bool) error {
-	prefix := place{p.shelf, p.origin, ""}.bytes()
-	if p.origin == "" {
-		prefix = prefix[:len(p.shelf)+1]
-	} else if strings.ContainsAny(p.key, separators) {
-		prefix = s.hide(p)[:len(prefix)+groupBytes]
+// each yields the entries whose keys begin with query.key, in order. An empty query.origin selects all origins. It
+// collects and sorts the keys first, because encrypted keys are not stored in order.
+func (s *Store) each(query itemKey, yield func(entry) bool) error {
+	prefix := itemKey{query.collection, query.origin, ""}.bytes()
+	// Without an origin, scan the whole collection. If the key contains a separator, scan only the keys that share its
+	// group tag.
+	if query.origin == "" {
+		prefix = prefix[:len(query.collection)+1]
+	} else if strings.ContainsAny(query.key, separators) {
+		prefix = s.encryptKey(query)[:len(prefix)+groupBytes]
 	}
-	var found []place
+	var found []itemKey
 	err := s.walk(prefix, func(k []byte, r row) {
-		if at := s.unhide(k); r.live() && strings.HasPrefix(at.key, p.key) {
-			found = append(found, at)
+		if key := s.decryptKey(k); r.live() && strings.HasPrefix(key.key, query.key) {
+			found = append(found, key)
 		}
 	}, func() bool { return true })
-	slices.SortFunc(found, func(a, b place) int { return cmp.Or(cmp.Compare(a.origin, b.origin), cmp.Compare(a.key, b.key)) })
-	for _, at := range found {
-		if e, err := s.get(at); err != nil || !yield(e) {
+	slices.SortFunc(found, func(a, b itemKey) int {
+		return cmp.Or(cmp.Compare(a.origin, b.origin), cmp.Compare(a.key, b.key))
+	})
+	for _, key := range found {
+		if e, err := s.get(key); err != nil || !yield(e) {
 			return err
 		}
 	}
 	return err
 }
 
-// since reads a page of the changes after a number, and says how far it has looked.
-func (s *Store) since(n uint64, upward bool) (list []entry, last uint64, err error) {
+// changesSince reads a page of the changes after number n, and returns the number of the last change that it examined.
+// If upward is set, the page holds only the items that are replicated to the parent.
+func (s *Store) changesSince(n uint64, upward bool) (list []entry, last uint64, err error) {
 	last = n
 	err = s.view(func(t tables) {
-		c, size, weight := t.log.Cursor(), 0, 0
-		at, k := c.Seek(number(n + 1))
-		for rows := 0; at != nil && rows < pageRows && size < pageBytes && weight < ValueMax; rows++ {
-			if r := row(t.items.Get(k)); !upward || r.climbs() && s.cfg.Tree.Carries(s.cfg.Site, s.unhide(k).origin) {
-				list, size, weight = append(list, s.openRelayed(t, k, r)), size+len(k)+len(r), weight+r.weight()
+		c := t.log.Cursor()
+		size := 0
+		memorySize := 0
+		logKey, k := c.Seek(encodeUint64(n + 1))
+		for rows := 0; logKey != nil && rows < pageRows && size < pageBytes && memorySize < ValueMax; rows++ {
+			// The parent gets only rows that are marked for it, from origins whose data may pass through this site.
+			if r := row(t.items.Get(k)); !upward ||
+				r.replicateUp() && s.cfg.Tree.Carries(s.cfg.Site, s.decryptKey(k).origin) {
+				list, size, memorySize = append(list, s.decodeRowWithProof(t, k, r)), size+len(k)+len(r),
+					memorySize+r.memorySize()
 			}
-			last = binary.BigEndian.Uint64(at)
-			at, k = c.Next()
+			last = binary.BigEndian.Uint64(logKey)
+			logKey, k = c.Next()
 		}
 	})
 	return list, last, err
 }
 
-// recall fills in how far a peer's file has been taken.
-func (s *Store) recall(m *mark) error {
+// loadCursor sets cursor.number to the stored position for the peer's file, if there is one.
+func (s *Store) loadCursor(cursor *peerCursor) error {
 	return s.view(func(t tables) {
-		if n, same := bytes.CutPrefix(t.peers.Get([]byte(m.peer)), m.file[:]); same {
-			m.number = binary.BigEndian.Uint64(n)
+		if n, same := bytes.CutPrefix(t.peers.Get([]byte(cursor.peer)), cursor.file[:]); same {
+			cursor.number = binary.BigEndian.Uint64(n)
 		}
 	})
 }

@@ -8,84 +8,96 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// bucketRelayed has a note for each row of another site, under the row's key. Earlier releases leave it alone, so a note counts only for the change that it names.
+// bucketRelayed holds a relayInfo for each row of another site, under the row's key. Earlier releases do
+// not update this bucket, so a relayInfo is valid only for the change number that it names.
 const bucketRelayed = "relayed"
 
-// Room for all that lies at and below one child, with its proofs. However many sites the child invents, they take no more.
+// These quotas cover all items of one child and its subtree, including proofs. A child gains no space by inventing
+// sites.
 const (
-	roomCounty   = 1 << 30
-	roomCity     = 4 << 30
-	roomProvince = 32 << 30
+	countyQuotaBytes   = 1 << 30
+	cityQuotaBytes     = 4 << 30
+	provinceQuotaBytes = 32 << 30
 )
 
-// note is: number of the change, bytes charged, the child that pays, a zero, and, sealed, the time that was signed and the proof.
-type note []byte
+// relayInfo is the metadata of a row from another site. It is encoded as the change number, the bytes charged, the
+// child that is charged, a zero byte and, encrypted, the signed timestamp and the proof.
+type relayInfo []byte
 
-const noteHead = 16
+const relayInfoHeaderBytes = 16
 
-func (n note) charged() int64 { return int64(binary.BigEndian.Uint64(n[8:])) }
+func (i relayInfo) charged() int64 { return int64(binary.BigEndian.Uint64(i[8:])) }
 
-func (n note) parts() (payer identity.Site, sealed []byte) {
-	name, sealed, _ := bytes.Cut(n[noteHead:], []byte{0})
+func (i relayInfo) parts() (payer identity.Site, sealed []byte) {
+	name, sealed, _ := bytes.Cut(i[relayInfoHeaderBytes:], []byte{0})
 	return identity.Site(name), sealed
 }
 
-func (t tables) note(k []byte) note {
+func (t tables) loadRelayInfo(diskKey []byte) relayInfo {
 	if b := t.items.Tx().Bucket([]byte(bucketRelayed)); b != nil {
-		if n := b.Get(k); len(n) > noteHead {
-			return n
+		if info := b.Get(diskKey); len(info) > relayInfoHeaderBytes {
+			return info
 		}
 	}
 	return nil
 }
 
-func branchSum(child identity.Site) []byte { return []byte("branch " + child) }
+func subtreeCounter(child identity.Site) []byte { return []byte("branch " + child) }
 
-// childOf is the site one tier below this one under which an origin stands: by its code, unless the chart has moved it.
+// childOf returns the site one tier below this one whose subtree contains origin. It follows the site codes, except
+// where the topology document has moved a site.
 func (s *Store) childOf(origin identity.Site) identity.Site {
+	// A site code has two digits per tier and is padded with zeros to six digits. Prefix returns it without the
+	// padding. The loop climbs from origin, one ancestor at a time.
 	const zeros = "000000"
-	chart, digits := s.cfg.Tree.Chart(), len(s.cfg.Site.Prefix())+2
-	for p := origin.Prefix(); len(p) > digits; origin = identity.Site(p + zeros[min(len(p), len(zeros)):]) {
-		switch parent := chart.Place(origin).Parent; parent {
+	doc := s.cfg.Tree.Document()
+	childDigits := len(s.cfg.Site.Prefix()) + 2
+	for prefix := origin.Prefix(); len(prefix) > childDigits; origin = identity.Site(prefix +
+		zeros[min(len(prefix), len(zeros)):]) {
+		switch parent := doc.Place(origin).Parent; parent {
 		case s.cfg.Site:
 			return origin
 		case "":
-			p = p[:len(p)-2]
+			// The document names no parent, so the site code decides.
+			prefix = prefix[:len(prefix)-2]
 		default:
-			p = parent.Prefix() // shorter: a parent is of a higher tier
+			prefix = parent.Prefix() // always shorter, because a parent is of a higher tier
 		}
 	}
 	return origin
 }
 
-// noteOf returns the note for a new row, nil for one of this site, and whether its child has room for it.
-func (s *Store) noteOf(t tables, e entry, k []byte, r row) (n note, fits bool) {
+// newRelayInfo returns the relayInfo for a new row, or nil for a row of this site. It also reports whether the row fits
+// in the child's quota.
+func (s *Store) newRelayInfo(t tables, e entry, diskKey []byte, r row) (info relayInfo, fits bool) {
 	if e.origin == s.cfg.Site {
 		return nil, true
 	}
-	child, room := s.childOf(e.origin), int64(roomCounty)
+	child := s.childOf(e.origin)
+	quota := int64(countyQuotaBytes)
 	if digits := len(child.Prefix()); digits <= 2 {
-		room = roomProvince
+		quota = provinceQuotaBytes
 	} else if digits < countyDigits {
-		room = roomCity
+		quota = cityQuotaBytes
 	}
-	size := int64(max(len(r), r.weight()) + 3*len(k) + len(e.proof))
-	n = bytes.Join([][]byte{r.number(), number(uint64(size)), []byte(child), {0}}, nil)
+	size := int64(max(len(r), r.memorySize()) + 3*len(diskKey) + len(e.proof))
+	info = bytes.Join([][]byte{r.changeNumber(), encodeUint64(uint64(size)), []byte(child), {0}}, nil)
 	if e.proof != nil {
-		n = s.cfg.Sealer.Seal(n, append(number(uint64(e.signedAt)), e.proof...), k)
+		info = s.cfg.Sealer.Seal(info, append(encodeUint64(uint64(e.signedAt)), e.proof...), diskKey)
 	}
-	if old := t.note(k); old != nil {
+	// If the same child was charged for the row that is being replaced, only the growth counts.
+	if old := t.loadRelayInfo(diskKey); old != nil {
 		if payer, _ := old.parts(); payer == child {
 			size -= old.charged()
 		}
 	}
-	return n, size <= 0 || t.sum(branchSum(child))+size <= room>>s.shrink
+	return info, size <= 0 || t.counter(subtreeCounter(child))+size <= quota>>s.quotaShift
 }
 
-// putNote replaces the note of a row; nil removes it.
-func (t tables) putNote(k []byte, n note) error {
-	old := t.note(k)
-	if old == nil && n == nil {
+// replaceRelayInfo replaces the relayInfo of a row, or removes it if info is nil.
+func (t tables) replaceRelayInfo(diskKey []byte, info relayInfo) error {
+	old := t.loadRelayInfo(diskKey)
+	if old == nil && info == nil {
 		return nil
 	}
 	b, err := t.items.Tx().CreateBucketIfNotExists([]byte(bucketRelayed))
@@ -94,22 +106,24 @@ func (t tables) putNote(k []byte, n note) error {
 	}
 	if old != nil {
 		payer, _ := old.parts()
-		err = t.add(branchSum(payer), -old.charged())
+		err = t.addToCounter(subtreeCounter(payer), -old.charged())
 	}
-	if n == nil {
-		return errors.Join(err, b.Delete(k))
+	if info == nil {
+		return errors.Join(err, b.Delete(diskKey))
 	}
-	payer, _ := n.parts()
-	return errors.Join(err, t.add(branchSum(payer), n.charged()), b.Put(k, n))
+	payer, _ := info.parts()
+	return errors.Join(err, t.addToCounter(subtreeCounter(payer), info.charged()), b.Put(diskKey, info))
 }
 
-// openRelayed is open with the row's proof.
-func (s *Store) openRelayed(t tables, k []byte, r row) entry {
-	e := s.open(k, r)
-	if n := t.note(k); bytes.HasPrefix(n, r.number()) {
-		if _, sealed := n.parts(); len(sealed) > 0 {
-			if plain, err := s.cfg.Sealer.Open(nil, sealed, k); err == nil && len(plain) > 8 {
-				e.signedAt, e.proof = int64(binary.BigEndian.Uint64(plain)), plain[8:]
+// decodeRowWithProof is like decodeRow, but also loads the row's proof.
+func (s *Store) decodeRowWithProof(t tables, diskKey []byte, r row) entry {
+	e := s.decodeRow(diskKey, r)
+	// The relayInfo is valid only if it begins with the row's change number.
+	if info := t.loadRelayInfo(diskKey); bytes.HasPrefix(info, r.changeNumber()) {
+		if _, sealed := info.parts(); len(sealed) > 0 {
+			if plain, err := s.cfg.Sealer.Open(nil, sealed, diskKey); err == nil && len(plain) > 8 {
+				e.signedAt = int64(binary.BigEndian.Uint64(plain))
+				e.proof = plain[8:]
 			}
 		}
 	}

@@ -8,23 +8,25 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// rowOverhead is what a row takes in the file beyond what it is charged: its encrypted key twice, headers, and pages that are half empty.
+// rowOverhead is the file space that a row takes beyond its charged bytes: its encrypted key twice, headers, and
+// half-empty pages.
 const rowOverhead = 500
 
-// Usage is how much room items take. Bytes estimates their part of the file.
+// Usage is the space that items take. Bytes is an estimate of their part of the file.
 type Usage struct{ Items, Bytes int64 }
 
+// fileBytes estimates the file space that items take, from their number and the bytes charged to quotas for them.
 func fileBytes(charged, items int64) int64 { return charged*2 + items*rowOverhead }
 
-func usageOf(p place, r row) Usage {
-	items := int64(flag(r.live()))
-	return Usage{items, fileBytes(charged(p, r), items)}
+func usageOf(key itemKey, r row) Usage {
+	items := int64(boolByte(r.live()))
+	return Usage{items, fileBytes(chargedBytes(key, r), items)}
 }
 
-func (u Usage) minus(v Usage) Usage { return Usage{u.Items - v.Items, u.Bytes - v.Bytes} }
+func (u Usage) minus(usage Usage) Usage { return Usage{u.Items - usage.Items, u.Bytes - usage.Bytes} }
 
-// within tells whether u is at most so many eighths of a limit.
-func (u Usage) within(limit Usage, eighths int64) bool {
+// withinEighths reports whether u is at most eighths/8 of limit.
+func (u Usage) withinEighths(limit Usage, eighths int64) bool {
 	return u.Items*8 <= limit.Items*eighths && u.Bytes*8 <= limit.Bytes*eighths
 }
 
@@ -34,27 +36,30 @@ const (
 	sitesBelow
 )
 
-// totals are the bytes of a file's rows. They are summed when it is opened, because an earlier release would not keep them up.
+// totals holds the size in bytes of a file's rows. It is recomputed when the file is opened, because an earlier release
+// would not maintain a stored value.
 type totals [2]atomic.Int64
 
-func (s *Store) side(origin identity.Site) int {
+func (s *Store) totalsIndex(origin identity.Site) int {
 	if origin == s.cfg.Site {
 		return ownSite
 	}
 	return sitesBelow
 }
 
-func (s *Store) count(t tables, into *totals) {
-	c := t.sums.Cursor()
+func (s *Store) loadTotals(t tables, into *totals) {
+	c := t.counters.Cursor()
 	for k, v := c.First(); k != nil; k, v = c.Next() {
-		if strings.Count(string(k), "\x00") < 2 { // not the sum of one collection
+		if strings.Count(string(k), "\x00") < 2 { // not a per-collection counter
 			continue
 		}
+		// A collection has two counters per origin. The one with an empty key counts items, and the other counts
+		// charged bytes.
 		n, _ := binary.Varint(v)
-		if p := placeOf(k); p.key == "" {
-			into[s.side(p.origin)].Add(fileBytes(0, n))
+		if key := parseItemKey(k); key.key == "" {
+			into[s.totalsIndex(key.origin)].Add(fileBytes(0, n))
 		} else {
-			into[s.side(p.origin)].Add(fileBytes(n, 0))
+			into[s.totalsIndex(key.origin)].Add(fileBytes(n, 0))
 		}
 	}
 }
@@ -62,45 +67,47 @@ func (s *Store) count(t tables, into *totals) {
 // Own estimates how much of the file this site's items take, and counts those that Config.Bytes has refused.
 func (s *Store) Own() (bytes int64, refused uint64) { return s.total(ownSite) }
 
-// Below tells the same of the sites below.
+// Below is like Own, for the items of the sites below and Config.BytesBelow.
 func (s *Store) Below() (bytes int64, refused uint64) { return s.total(sitesBelow) }
 
-func (s *Store) total(side int) (bytes int64, refused uint64) {
+func (s *Store) total(totalIndex int) (bytes int64, refused uint64) {
 	if f := s.file.Load(); f != nil {
-		bytes = f.totals[side].Load()
+		bytes = f.totals[totalIndex].Load()
 	}
-	return bytes, s.overLimit[side].Load()
+	return bytes, s.overLimit[totalIndex].Load()
 }
 
-// withinLimit tells whether the configured limit has room for r in place of old. What another node of the site has accepted is not asked: nodes with
-// different limits would diverge.
-func (s *Store) withinLimit(t tables, p place, old, r row, from *mark) bool {
-	side, more := s.side(p.origin), usageOf(p, r).minus(usageOf(p, old)).Bytes
-	limit := [...]int64{ownSite: s.cfg.Bytes, sitesBelow: s.cfg.BytesBelow}[side]
-	exempt := from != nil && !from.child || p.shelf == cutoffs && side == ownSite
-	if exempt || limit == 0 || more <= 0 || s.file.Load().totals[side].Load()+t.grown[side]+more <= limit {
+// withinLimit reports whether replacing old with r stays within the configured limit. Entries that another node of the
+// site has accepted are exempt, because nodes with different limits would otherwise diverge.
+func (s *Store) withinLimit(t tables, key itemKey, old, r row, from *peerCursor) bool {
+	totalIndex := s.totalsIndex(key.origin)
+	growth := usageOf(key, r).minus(usageOf(key, old)).Bytes
+	limit := [...]int64{ownSite: s.cfg.Bytes, sitesBelow: s.cfg.BytesBelow}[totalIndex]
+	exempt := from != nil && !from.child || key.collection == cutoffCollection && totalIndex == ownSite
+	if exempt || limit == 0 || growth <= 0 ||
+		s.file.Load().totals[totalIndex].Load()+t.bytesAdded[totalIndex]+growth <= limit {
 		return true
 	}
-	s.overLimit[side].Add(1)
+	s.overLimit[totalIndex].Add(1)
 	return false
 }
 
-func (s *Store) usage(shelf string) (u Usage) {
-	name := place{shelf, s.cfg.Site, ""}.bytes()
+func (s *Store) usage(collection string) (u Usage) {
+	name := itemKey{collection, s.cfg.Site, ""}.bytes()
 	_ = s.view(func(t tables) { // a closed store holds nothing
-		u.Items = t.sum(name)
-		u.Bytes = fileBytes(t.sum(append(name, "bytes"...)), u.Items)
+		u.Items = t.counter(name)
+		u.Bytes = fileBytes(t.counter(append(name, "bytes"...)), u.Items)
 	})
 	return u
 }
 
 // Len is the number of this site's items.
-func (s *Collection[T]) Len() int64 { return s.store.usage(s.kind.Name).Items }
+func (c *Collection[T]) Len() int64 { return c.store.usage(c.opts.Name).Items }
 
 // Collections returns the usage of this site's part of each collection, by name.
 func (s *Store) Collections() map[string]Usage {
 	all := map[string]Usage{}
-	s.kinds.Range(func(name, _ any) bool {
+	s.optionsByName.Range(func(name, _ any) bool {
 		all[name.(string)] = s.usage(name.(string))
 		return true
 	})

@@ -20,51 +20,71 @@ import (
 	"fengsui/node/infra/clockguard"
 )
 
-// Errors a caller may act on.
+// Errors that callers may check for.
 var (
 	ErrDown = errors.New("the event store's engine does not answer; it is started again by itself")
-	ErrFull = errors.New("the event store takes nothing more: its disk, or its quota, is full")
+	ErrFull = errors.New("the event store no longer accepts writes: its disk, or its quota, is full")
 )
 
-// Refusal is a question that the engine did not accept, in its own words.
-type Refusal struct{ Text string }
+// QueryError is the error for a query that the engine rejected. Text is the engine's message.
+type QueryError struct{ Text string }
 
-// Error gives the engine's words.
-func (r *Refusal) Error() string { return r.Text }
+// Error returns the engine's message.
+func (e *QueryError) Error() string { return e.Text }
 
-// answerMax bounds one answer where none is streamed.
-const answerMax = 64 << 20
+// maxResponseBytes limits the size of a response that is not streamed.
+const maxResponseBytes = 64 << 20
 
-// bodyBytesUsual is the most that is reserved for the rows of a batch.
-const bodyBytesUsual = 16 << 20
+// maxPreallocBytes limits the buffer that is preallocated for the rows of a batch.
+const maxPreallocBytes = 16 << 20
 
-// client speaks to the engine of one class.
+// client sends requests to the engine of one class.
 type client struct {
-	url     string
-	class   class
-	node    string
-	account uint32 // tenant in a cluster
-	proc    *process
-	clock   *clockguard.Guard // nil for a cluster at a URL, which drops rows by its own clock
-	http    *http.Client
-	pool    sync.Pool // *rows
-	streams *streams
-	refused atomic.Uint64
+	url            string
+	class          classConfig
+	node           string
+	account        uint32 // tenant in a cluster
+	proc           *process
+	clock          *clockguard.Guard // nil for a cluster at a URL, which drops rows by its own clock
+	http           *http.Client
+	encoders       sync.Pool // reuses *rowEncoder values
+	streams        *streamAssigner
+	refusedInserts atomic.Uint64
 }
 
-func newClient(base, node string, account uint32, of class, p *process, seal func() Sealing) *client {
-	c := &client{url: strings.TrimSuffix(base, "/"), class: of, node: node, account: account, proc: p, streams: newStreams()}
+// newClient returns a client for one class. p is the embedded engine, which is dialled through its Unix socket, or nil
+// for a cluster at baseURL.
+func newClient(
+	baseURL, node string,
+	account uint32,
+	cls classConfig,
+	p *process,
+	newEncryptor func() ValueEncryptor,
+) *client {
+	c := &client{
+		url:     strings.TrimSuffix(baseURL, "/"),
+		class:   cls,
+		node:    node,
+		account: account,
+		proc:    p,
+		streams: newStreamAssigner(),
+	}
 	if p != nil {
 		c.clock = p.cfg.Clock
 	}
-	c.pool.New = func() any {
-		r := &rows{node: node, account: account, streams: c.streams}
-		if seal != nil {
-			r.seal = seal()
+	c.encoders.New = func() any {
+		r := &rowEncoder{node: node, account: account, streams: c.streams}
+		if newEncryptor != nil {
+			r.encryptor = newEncryptor()
 		}
 		return r
 	}
-	t := &http.Transport{MaxIdleConnsPerHost: 16, IdleConnTimeout: 30 * time.Second, DisableCompression: true, WriteBufferSize: 256 << 10}
+	t := &http.Transport{
+		MaxIdleConnsPerHost: 16,
+		IdleConnTimeout:     30 * time.Second,
+		DisableCompression:  true,
+		WriteBufferSize:     256 << 10,
+	}
 	if p != nil {
 		var dial net.Dialer
 		t.DialContext = func(ctx context.Context, _, _ string) (net.Conn, error) {
@@ -75,14 +95,17 @@ func newClient(base, node string, account uint32, of class, p *process, seal fun
 	return c
 }
 
-// call makes one request. The caller closes the body.
+// call makes one POST request, and the caller closes the response body. If body is nil, form is sent as the body;
+// otherwise form goes into the URL.
 func (c *client) call(ctx context.Context, path string, form url.Values, body []byte) (io.ReadCloser, error) {
-	if c.proc != nil && c.proc.life() == 0 {
+	// Generation 0 means that the embedded engine is not running.
+	if c.proc != nil && c.proc.generation() == 0 {
 		return nil, fmt.Errorf("%s: %w", c.class.name, ErrDown)
 	}
-	kind := "application/octet-stream"
+	contentType := "application/octet-stream"
 	if body == nil {
-		kind, body = "application/x-www-form-urlencoded", []byte(form.Encode())
+		contentType = "application/x-www-form-urlencoded"
+		body = []byte(form.Encode())
 	} else {
 		path += "?" + form.Encode()
 	}
@@ -90,11 +113,11 @@ func (c *client) call(ctx context.Context, path string, form url.Values, body []
 	if err != nil {
 		return nil, fmt.Errorf("ask the event store: %w", err)
 	}
-	r.Header.Set("Content-Type", kind)
+	r.Header.Set("Content-Type", contentType)
 	if c.account != 0 && path[:len("/select")] == "/select" {
 		r.Header.Set("AccountID", strconv.FormatUint(uint64(c.account), 10))
 	}
-	answer, err := c.http.Do(r)
+	resp, err := c.http.Do(r)
 	switch {
 	case err == nil:
 	case ctx.Err() != nil:
@@ -102,35 +125,36 @@ func (c *client) call(ctx context.Context, path string, form url.Values, body []
 	default:
 		return nil, fmt.Errorf("%s: %w (%w)", c.class.name, ErrDown, err)
 	}
-	if answer.StatusCode/100 == 2 {
-		return answer.Body, nil
+	if resp.StatusCode/100 == 2 {
+		return resp.Body, nil
 	}
-	defer answer.Body.Close()
-	said, _ := io.ReadAll(io.LimitReader(answer.Body, 4096))
-	if answer.StatusCode == http.StatusTooManyRequests {
+	defer resp.Body.Close()
+	errorBody, _ := io.ReadAll(io.LimitReader(resp.Body, 4096))
+	if resp.StatusCode == http.StatusTooManyRequests {
 		return nil, fmt.Errorf("%s: %w", c.class.name, ErrFull)
 	}
-	if answer.StatusCode >= http.StatusInternalServerError {
-		return nil, fmt.Errorf("%s: %w (status %d: %s)", c.class.name, ErrDown, answer.StatusCode, said)
+	if resp.StatusCode >= http.StatusInternalServerError {
+		return nil, fmt.Errorf("%s: %w (status %d: %s)", c.class.name, ErrDown, resp.StatusCode, errorBody)
 	}
-	text := strings.TrimSpace(string(said))
-	if _, why, found := strings.Cut(text, "err: "); found {
-		text = why
+	text := strings.TrimSpace(string(errorBody))
+	if _, reason, found := strings.Cut(text, "err: "); found {
+		text = reason
 	}
-	return nil, &Refusal{text}
+	return nil, &QueryError{text}
 }
 
-// do is call for an answer nobody reads.
+// do is like call, but discards the response.
 func (c *client) do(ctx context.Context, path string, form url.Values, body []byte) error {
-	answer, err := c.call(ctx, path, form, body)
+	respBody, err := c.call(ctx, path, form, body)
 	if err != nil {
 		return err
 	}
-	_, _ = io.Copy(io.Discard, io.LimitReader(answer, answerMax)) // so that the connection can be used again
-	return answer.Close()
+	_, _ = io.Copy(io.Discard, io.LimitReader(respBody, maxResponseBytes)) // so that the connection can be reused
+	return respBody.Close()
 }
 
-// insertPath is where rows go. An embedded engine gathers them into full blocks; a cluster has only the engine's own request.
+// insertPath returns the URL path for inserts. An embedded engine has an endpoint that gathers rows into full blocks; a
+// cluster has only the standard one.
 func (c *client) insertPath() string {
 	if c.proc != nil {
 		return "/insert/blocks"
@@ -138,45 +162,49 @@ func (c *client) insertPath() string {
 	return "/internal/insert"
 }
 
-// encode makes rows of a batch. The caller puts them back into the pool.
-func (c *client) encode(b *event.Batch) *rows {
-	r := c.pool.Get().(*rows)
-	r.reset(time.Now(), c.class.kept)
+// encode encodes a batch as rows. The caller returns the encoder to the pool.
+func (c *client) encode(b *event.Batch) *rowEncoder {
+	encoder := c.encoders.Get().(*rowEncoder)
+	encoder.reset(time.Now(), c.class.retention)
 	if !c.clock.Trusted() {
-		r.acceptTimesNear(c.clock.Status().Expected, c.class.kept)
+		encoder.acceptTimesNear(c.clock.Status().Expected, c.class.retention)
 	}
-	r.bytes = slices.Grow(r.bytes, min(2*b.Size(), bodyBytesUsual)) // the pool forgets its buffers, and growing one by steps copies it five times
+	// Preallocate, because the pool may have dropped the buffer, and growing it stepwise would copy it five times.
+	encoder.bytes = slices.Grow(encoder.bytes, min(2*b.Size(), maxPreallocBytes))
 	var e event.Event
 	for i := range b.Len() {
 		b.Event(i, &e)
-		r.add(&e)
+		encoder.add(&e)
 	}
-	return r
+	return encoder
 }
 
-// Insert gives a batch to the engine. All of it is taken, or an error says that perhaps none is.
+// Insert sends a batch to the engine. On success the engine has accepted the whole batch; after an error it may have
+// accepted none of it.
 func (s *Store) Insert(ctx context.Context, c event.Class, b *event.Batch) error {
-	to := s.clients[c]
-	if s.quota.full() {
-		return fmt.Errorf("%s: %w", to.class.name, ErrFull)
+	cl := s.clients[c]
+	if s.quota.isFull() {
+		return fmt.Errorf("%s: %w", cl.class.name, ErrFull)
 	}
-	r := to.encode(b)
-	defer to.pool.Put(r)
-	if len(r.bytes) == 0 {
+	encoder := cl.encode(b)
+	defer cl.encoders.Put(encoder)
+	if len(encoder.bytes) == 0 {
 		return nil
 	}
-	form := url.Values{"version": {protocol}}
-	if c == event.ClassAlert && to.proc != nil { // after a crash, the alert index looks for gaps only near the newest alert that it finds
+	form := url.Values{"version": {protocolVersion}}
+	// Ask the engine to write alerts in order, because after a crash the alert index looks for gaps only near the
+	// newest alert that it finds.
+	if c == event.ClassAlert && cl.proc != nil {
 		form.Set("ordered", "1")
 	}
-	if err := to.do(ctx, to.insertPath(), form, r.bytes); err != nil {
-		to.refused.Add(1)
+	if err := cl.do(ctx, cl.insertPath(), form, encoder.bytes); err != nil {
+		cl.refusedInserts.Add(1)
 		return fmt.Errorf("insert %d events into the store: %w", b.Len(), err)
 	}
 	return nil
 }
 
-// Flush makes visible what was inserted so far. Without it that takes a second.
+// Flush makes all inserted rows visible to queries. Without Flush, that takes a second.
 func (s *Store) Flush(ctx context.Context, c event.Class) error {
 	if err := s.clients[c].do(ctx, "/internal/force_flush", nil, nil); err != nil {
 		return fmt.Errorf("make the store's newest rows visible: %w", err)
@@ -184,22 +212,25 @@ func (s *Store) Flush(ctx context.Context, c event.Class) error {
 	return nil
 }
 
-// Has returns which of this node's events from sequence first to last a class holds, in order. It is how a journal learns, after the engine died,
-// what to send again.
+// Has returns, in order, the sequence numbers from first to last of this node's events that a class holds. After the
+// engine has died, the journal uses it to find the events to resend.
 func (s *Store) Has(ctx context.Context, c event.Class, first, last uint64) ([]uint64, error) {
-	from := s.clients[c]
+	cl := s.clients[c]
 	if err := s.Flush(ctx, c); err != nil {
 		return nil, err
 	}
-	q := Query{Query: fmt.Sprintf("{%s=%q} %s:range[%d,%d] | fields %s | sort by (%s)", event.Node, from.node, columnSequence, first, last, columnSequence, columnSequence)}
-	var held []uint64
+	q := Query{
+		Query: fmt.Sprintf("{%s=%q} %s:range[%d,%d] | fields %s | sort by (%s)", event.Node, cl.node, columnSequence,
+			first, last, columnSequence, columnSequence),
+	}
+	var stored []uint64
 	err := s.Query(ctx, c, q, func(r Row) error {
 		n, err := strconv.ParseUint(r.Get(columnSequence), 10, 64)
 		if err != nil {
 			return fmt.Errorf("read a sequence number from the store: %w", err)
 		}
-		held = append(held, n)
+		stored = append(stored, n)
 		return nil
 	})
-	return held, err
+	return stored, err
 }

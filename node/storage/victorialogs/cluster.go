@@ -9,13 +9,13 @@ import (
 	"time"
 )
 
-// watchCluster asks a cluster, now and every hour, whether it keeps events as long as they have to be kept.
+// watchCluster checks a cluster's retention period at once and then every hour.
 func (s *Store) watchCluster(ctx context.Context) error {
 	tick := time.NewTicker(time.Hour)
 	defer tick.Stop()
 	for {
 		if err := s.CheckCluster(ctx); err != nil && ctx.Err() == nil {
-			s.cfg.Logger.Error("the event store's cluster", "url", s.cfg.URL, "error", err)
+			s.cfg.Logger.Error("the event store's cluster check failed", "url", s.cfg.URL, "error", err)
 		}
 		select {
 		case <-ctx.Done():
@@ -25,53 +25,57 @@ func (s *Store) watchCluster(ctx context.Context) error {
 	}
 }
 
-// CheckCluster reads the retention of a cluster from its own settings: of each storage node, where the URL leads to a front.
+// CheckCluster checks in a cluster's settings that its retention period is long enough. If the URL points to a front
+// end, it checks each storage node behind that.
 func (s *Store) CheckCluster(ctx context.Context) error {
 	if s.pools != nil {
 		return s.checkNodes(ctx)
 	}
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
-	flags, err := s.flags(ctx, s.cfg.URL)
+	flags, err := s.fetchFlags(ctx, s.cfg.URL)
 	if err != nil {
 		return err
 	}
 	if flags["storageNode"] == "" {
-		return s.longEnough(s.cfg.URL, flags)
+		return s.checkRetention(s.cfg.URL, flags)
 	}
 	for _, node := range strings.Split(flags["storageNode"], ",") {
-		of, err := s.flags(ctx, "http://"+node)
+		nodeFlags, err := s.fetchFlags(ctx, "http://"+node)
 		if err != nil {
 			return err
 		}
-		if err := s.longEnough(node, of); err != nil {
+		if err := s.checkRetention(node, nodeFlags); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (s *Store) longEnough(node string, flags map[string]string) error {
-	kept, err := readPeriod(flags["retentionPeriod"])
+func (s *Store) checkRetention(node string, flags map[string]string) error {
+	retention, err := parseRetentionPeriod(flags["retentionPeriod"])
 	if err != nil {
 		return fmt.Errorf("read -retentionPeriod of %s: %w", node, err)
 	}
 	for _, c := range s.clients {
-		if kept < c.class.kept {
-			return fmt.Errorf("%s keeps events for %d days, %s have to be kept for %d: start it with -retentionPeriod=%dd",
-				node, kept/(24*time.Hour), c.class.name, c.class.kept/(24*time.Hour), c.class.kept/(24*time.Hour))
+		if retention < c.class.retention {
+			return fmt.Errorf(
+				"%s keeps events for %d days, %s have to be kept for %d: start it with -retentionPeriod=%dd",
+				node, retention/(24*time.Hour), c.class.name, c.class.retention/(24*time.Hour),
+				c.class.retention/(24*time.Hour))
 		}
 	}
 	return nil
 }
 
-// readPeriod reads a duration as the engine writes it: 8w, 184d, 1y; a number alone means months.
-func readPeriod(s string) (time.Duration, error) {
+// parseRetentionPeriod parses a duration in the engine's format, such as 8w, 184d or 1y. A number without a unit means
+// months.
+func parseRetentionPeriod(s string) (time.Duration, error) {
 	const day = 24 * time.Hour
 	unit := time.Duration(0)
 	switch {
 	case s == "":
-		return 7 * day, nil // its default
+		return 7 * day, nil // the engine's default
 	case strings.HasSuffix(s, "d"):
 		unit = day
 	case strings.HasSuffix(s, "w"):
@@ -85,23 +89,23 @@ func readPeriod(s string) (time.Duration, error) {
 	}
 	var n float64
 	if _, err := fmt.Sscanf(s[:len(s)-1], "%g", &n); err != nil {
-		return 0, fmt.Errorf("%q is no duration: %w", s, err)
+		return 0, fmt.Errorf("%q is not a duration: %w", s, err)
 	}
 	return time.Duration(n * float64(unit)), nil
 }
 
-// flags reads the settings an engine runs with.
-func (s *Store) flags(ctx context.Context, url string) (map[string]string, error) {
+// fetchFlags returns the command-line flags of the engine at url.
+func (s *Store) fetchFlags(ctx context.Context, url string) (map[string]string, error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, strings.TrimSuffix(url, "/")+"/flags", nil)
 	if err != nil {
 		return nil, fmt.Errorf("read the settings of %s: %w", url, err)
 	}
-	answer, err := s.clients[0].http.Do(r)
+	resp, err := s.clients[0].http.Do(r)
 	if err != nil {
 		return nil, fmt.Errorf("read the settings of %s: %w", url, err)
 	}
-	defer answer.Body.Close()
-	text, err := io.ReadAll(io.LimitReader(answer.Body, 1<<20))
+	defer resp.Body.Close()
+	text, err := io.ReadAll(io.LimitReader(resp.Body, 1<<20))
 	if err != nil {
 		return nil, fmt.Errorf("read the settings of %s: %w", url, err)
 	}

@@ -10,18 +10,18 @@ import (
 	"fengsui/capture/event"
 )
 
-// HourLayout names an hour in UTC.
+// HourLayout is the time layout that identifies an hour in UTC.
 const HourLayout = "2006010215"
 
 const (
-	// maxComparedRows is how many sequence numbers of a copy are held in memory at once.
+	// maxComparedRows is how many sequence numbers FindMissing holds in memory at once.
 	maxComparedRows = 200_000
 	// Rows are copied in batches of at most these sizes.
 	copyBatchRows  = 5000
 	copyBatchBytes = 2 << 20
 )
 
-// Span selects events that came through the journal of one node.
+// Span selects a range of the events that came through one node's event journal, the write-ahead log that numbers them.
 type Span struct {
 	Class       event.Class
 	Node        string    // site/node
@@ -31,12 +31,14 @@ type Span struct {
 
 // InHour narrows the span to an hour in HourLayout.
 func (s Span) InHour(hour string) Span {
-	s.Start, _ = time.Parse(HourLayout, hour) // from CountByHour
+	s.Start, _ = time.Parse(HourLayout, hour) // hour comes from CountByHour, so it is valid
 	s.End = s.Start.Add(time.Hour)
 	return s
 }
 
-// journalFilter leaves out the ledger's alerts, which have small numbers of their own. Those of the journal begin at the clock in microseconds.
+// journalFilter returns a LogsQL filter that matches only events from the event journal. It excludes the alerts that
+// come from the ledger (the site's replicated state), which have small sequence numbers of their own. The journal's
+// numbers start at the current time in microseconds, far above 1<<40.
 func journalFilter(c event.Class) string {
 	if c == event.ClassAlert {
 		return fmt.Sprintf(`!(%s:="alert" %s:range[0,%d))`, columnDataset, columnSequence, uint64(1)<<40)
@@ -44,9 +46,11 @@ func journalFilter(c event.Class) string {
 	return "*"
 }
 
-// query uses no stream filter, because a killed engine may have rows whose stream it has not written.
+// query returns a query over the span. It uses no stream filter, because a killed engine may have written rows but not
+// their stream.
 func (s Span) query(pipes string) Query {
-	text := fmt.Sprintf("%s %s:=%q %s:range[%d,%d) | %s", journalFilter(s.Class), event.Node, s.Node, columnSequence, s.First, s.Next, pipes)
+	text := fmt.Sprintf("%s %s:=%q %s:range[%d,%d) | %s", journalFilter(s.Class), event.Node, s.Node, columnSequence,
+		s.First, s.Next, pipes)
 	return Query{Query: text, Start: s.Start, End: s.End}
 }
 
@@ -67,9 +71,10 @@ func (s *Store) CountByHour(ctx context.Context, span Span) (map[string]uint64, 
 	return hours, err
 }
 
-// OtherNodes returns, for each other node of which the store has events, the sequence number after its last.
+// OtherNodes returns, for each other node with events in the store, the sequence number after its last event.
 func (s *Store) OtherNodes(ctx context.Context, c event.Class) (map[string]uint64, error) {
-	text := fmt.Sprintf("%s !%s:=%q %s:* | stats by (%[2]s) max(%[4]s) last", journalFilter(c), event.Node, s.cfg.Node, columnSequence)
+	text := fmt.Sprintf("%s !%s:=%q %s:* | stats by (%[2]s) max(%[4]s) last", journalFilter(c), event.Node, s.cfg.Node,
+		columnSequence)
 	nodes := map[string]uint64{}
 	err := s.Query(ctx, c, Query{Query: text}, func(r Row) error {
 		last, err := strconv.ParseUint(r.Get("last"), 10, 64)
@@ -79,19 +84,19 @@ func (s *Store) OtherNodes(ctx context.Context, c event.Class) (map[string]uint6
 	return nodes, err
 }
 
-// Sequences returns the numbers of the events in a span.
+// Sequences returns the sequence numbers of the events in a span.
 func (s *Store) Sequences(ctx context.Context, span Span) (map[uint64]bool, error) {
-	held := map[uint64]bool{}
+	stored := map[uint64]bool{}
 	err := s.Query(ctx, span.Class, span.query("fields "+columnSequence), func(r Row) error {
 		n, err := strconv.ParseUint(r.Get(columnSequence), 10, 64)
-		held[n] = true
+		stored[n] = true
 		return err
 	})
-	return held, err
+	return stored, err
 }
 
-// narrow returns the smallest span with the same events, and their number.
-func (s *Store) narrow(ctx context.Context, span Span) (Span, uint64, error) {
+// shrinkSpan returns the smallest span with the same events, and their count.
+func (s *Store) shrinkSpan(ctx context.Context, span Span) (Span, uint64, error) {
 	var count uint64
 	q := span.query(fmt.Sprintf("stats count() n, min(%[1]s) low, max(%[1]s) high", columnSequence))
 	err := s.Query(ctx, span.Class, q, func(r Row) error {
@@ -106,12 +111,19 @@ func (s *Store) narrow(ctx context.Context, span Span) (Span, uint64, error) {
 	return span, count, err
 }
 
-// FindMissing calls found for each piece of a span in which target lacks events that s has, with their numbers.
-func (s *Store) FindMissing(ctx context.Context, target *Store, span Span, found func(piece Span, missing map[uint64]bool) error) error {
-	span, count, err := s.narrow(ctx, span)
+// FindMissing calls found for each piece of a span in which target lacks events that s has, with the sequence numbers
+// of those events.
+func (s *Store) FindMissing(
+	ctx context.Context,
+	target *Store,
+	span Span,
+	found func(piece Span, missing map[uint64]bool) error,
+) error {
+	span, count, err := s.shrinkSpan(ctx, span)
 	if err != nil || count == 0 {
 		return err
 	}
+	// Halve a span that has too many events to compare in memory.
 	if width := span.Next - span.First; count > maxComparedRows && width > 1 {
 		lower, upper := span, span
 		lower.Next = span.First + width/2
@@ -133,14 +145,18 @@ func (s *Store) FindMissing(ctx context.Context, target *Store, span Span, found
 	if err != nil || len(missing) == 0 {
 		return err
 	}
-	span.First, span.Next = math.MaxUint64, 0
+	// Narrow the span to the missing events.
+	span.First = math.MaxUint64
+	span.Next = 0
 	for n := range missing {
-		span.First, span.Next = min(span.First, n), max(span.Next, n+1)
+		span.First = min(span.First, n)
+		span.Next = max(span.Next, n+1)
 	}
 	return found(span, missing)
 }
 
-// CopyMissing gives target the events of a span that s has and it lacks, and returns how many. Nobody else may write that span to target meanwhile.
+// CopyMissing copies to target the events of a span that s has and target lacks, and returns their count. There must be
+// no concurrent write of that span to target.
 func (s *Store) CopyMissing(ctx context.Context, target *Store, span Span) (copied uint64, err error) {
 	var batch []Row
 	size := 0
@@ -149,7 +165,8 @@ func (s *Store) CopyMissing(ctx context.Context, target *Store, span Span) (copi
 			return err
 		}
 		copied += uint64(len(batch))
-		batch, size = batch[:0], 0
+		batch = batch[:0]
+		size = 0
 		return nil
 	}
 	err = s.FindMissing(ctx, target, span, func(piece Span, missing map[uint64]bool) error {
@@ -175,15 +192,17 @@ func (s *Store) CopyMissing(ctx context.Context, target *Store, span Span) (copi
 	return copied, err
 }
 
-// StoredTime returns the time under which an event of the journal was stored. It reports false if the event is too old to be stored under that time again.
+// StoredTime returns the time under which an event of the journal was stored. It reports false if the event is too old
+// to be stored under that time again.
 func (s *Store) StoredTime(c event.Class, e *event.Event, now time.Time) (time.Time, bool) {
-	var clock rows
+	// The encoder is used only for its choice of a row's time: first as of the event's arrival, and then as of now.
+	var clock rowEncoder
 	at := e.Time
 	if e.Ingest != 0 {
-		clock.setClock(time.Unix(0, e.Ingest), s.Kept(c))
+		clock.setClock(time.Unix(0, e.Ingest), s.Retention(c))
 		at, _ = clock.timeOf(e)
 	}
-	clock.setClock(now, s.Kept(c))
+	clock.setClock(now, s.Retention(c))
 	atNow, _ := clock.timeOf(e)
 	return time.Unix(0, at), at == atNow
 }

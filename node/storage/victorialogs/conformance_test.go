@@ -29,7 +29,13 @@ func embedded(t *testing.T, dir string) *victorialogs.Store {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return run(t, victorialogs.Config{Node: node, Dir: dir, Command: []string{self, engineWord}, MinFree: 1 << 20, Logger: slog.New(slog.NewTextHandler(t.Output(), nil))})
+	return run(t, victorialogs.Config{
+		Node:    node,
+		Dir:     dir,
+		Command: []string{self, engineWord},
+		MinFree: 1 << 20,
+		Logger:  slog.New(slog.NewTextHandler(t.Output(), nil)),
+	})
 }
 
 func run(t *testing.T, cfg victorialogs.Config) *victorialogs.Store {
@@ -61,7 +67,8 @@ func cluster(t *testing.T) *victorialogs.Store {
 	}
 	dir := t.TempDir()
 	binary := filepath.Join(dir, "victoria-logs")
-	if out, err := testenv.Go(t, "build", "-ldflags", "-s -w", "-o", binary, "github.com/VictoriaMetrics/VictoriaLogs/app/victoria-logs").CombinedOutput(); err != nil {
+	if out, err := testenv.Go(t, "build", "-ldflags", "-s -w", "-o", binary,
+		"github.com/VictoriaMetrics/VictoriaLogs/app/victoria-logs").CombinedOutput(); err != nil {
 		t.Fatalf("build VictoriaLogs: %v: %s", err, out)
 	}
 	start := func(name string, args ...string) string {
@@ -71,7 +78,8 @@ func cluster(t *testing.T) *victorialogs.Store {
 		}
 		addr := l.Addr().String()
 		l.Close()
-		cmd := exec.Command(binary, append(args, "-httpListenAddr="+addr, "-storageDataPath="+filepath.Join(dir, name), "-search.maxQueryLen=1MB", "-defaultMsgValue=-")...)
+		cmd := exec.Command(binary, append(args, "-httpListenAddr="+addr, "-storageDataPath="+filepath.Join(dir, name),
+			"-search.maxQueryLen=1MB", "-defaultMsgValue=-")...)
 		if err := cmd.Start(); err != nil {
 			t.Fatal(err)
 		}
@@ -92,11 +100,19 @@ func cluster(t *testing.T) *victorialogs.Store {
 	}
 	a, b := start("a", "-retentionPeriod=400d"), start("b", "-retentionPeriod=400d")
 	front := start("front", "-storageNode="+a+","+b)
-	s := run(t, victorialogs.Config{Node: node, URL: "http://" + front, Logger: slog.New(slog.NewTextHandler(t.Output(), nil))})
+	s := run(t, victorialogs.Config{
+		Node:   node,
+		URL:    "http://" + front,
+		Logger: slog.New(slog.NewTextHandler(t.Output(), nil)),
+	})
 	if err := s.CheckCluster(t.Context()); err != nil {
 		t.Errorf("a cluster that keeps events for 400 days: %v", err)
 	}
-	short := run(t, victorialogs.Config{Node: node, URL: "http://" + start("short", "-retentionPeriod=8w"), Logger: slog.New(slog.DiscardHandler)})
+	short := run(t, victorialogs.Config{
+		Node:   node,
+		URL:    "http://" + start("short", "-retentionPeriod=8w"),
+		Logger: slog.New(slog.DiscardHandler),
+	})
 	if err := short.CheckCluster(t.Context()); err == nil || !strings.Contains(err.Error(), "56 days") {
 		t.Errorf("a cluster that keeps events for 8 weeks: %v", err)
 	}
@@ -148,17 +164,26 @@ func conform(t *testing.T, s *victorialogs.Store) {
 	count(event.ClassLog, "*", 0)           // the classes are apart
 
 	top, rest, err := s.Top(ctx, event.ClassTraffic, victorialogs.Query{Query: "*"}, "destination.port", 2)
-	if err != nil || !slices.Equal(top, []victorialogs.Many{{Value: "1", Count: 300}, {Value: "2", Count: 200}}) || rest != 200 {
+	if err != nil ||
+		!slices.Equal(top, []victorialogs.ValueCount{{Value: "1", Count: 300}, {Value: "2", Count: 200}}) ||
+		rest != 200 {
 		t.Errorf("top: %v, rest %d, %v", top, rest, err)
 	}
 	q := victorialogs.Query{Query: "*", Start: start, End: start.Add(time.Hour)}
 	steps, err := s.Histogram(ctx, event.ClassTraffic, q, 5*time.Minute, time.Minute)
-	if err != nil || len(steps) != 3 || steps[0].Count != 60 || steps[1].Count != 300 || steps[2].Count != 240 || !steps[1].At.Equal(start.Add(time.Minute)) {
+	if err != nil || len(steps) != 3 || steps[0].Count != 60 || steps[1].Count != 300 || steps[2].Count != 240 ||
+		!steps[1].At.Equal(start.Add(time.Minute)) {
 		t.Errorf("steps of 5 minutes that begin at the first: %v, %v", steps, err)
 	}
 
 	var newest []string
-	q = victorialogs.Query{Query: "destination.port:=3", Limit: 2, End: start.Add(599 * time.Second), Only: []string{"source.ip:=10.0.0.5"}, Hidden: []string{"tags"}}
+	q = victorialogs.Query{
+		Query:        "destination.port:=3",
+		Limit:        2,
+		End:          start.Add(599 * time.Second),
+		ExtraFilters: []string{"source.ip:=10.0.0.5"},
+		HiddenFields: []string{"tags"},
+	}
 	err = s.Query(ctx, event.ClassTraffic, q, func(r victorialogs.Row) error {
 		newest = append(newest, r.Get("event.sequence")+r.Get("tags"))
 		return nil
@@ -168,13 +193,14 @@ func conform(t *testing.T, s *victorialogs.Store) {
 		t.Errorf("the newest two before the last, one field hidden: %v, %v", newest, err)
 	}
 
-	var refusal *victorialogs.Refusal
+	var refusal *victorialogs.QueryError
 	if _, err := s.Count(ctx, event.ClassTraffic, victorialogs.Query{Query: "a:b ("}); !errors.As(err, &refusal) {
 		t.Errorf("a question with an open bracket: %v", err)
 	}
 	cancelled, cancel := context.WithCancel(ctx)
 	cancel()
-	if _, err := s.Count(cancelled, event.ClassTraffic, victorialogs.Query{Query: "*"}); !errors.Is(err, context.Canceled) {
+	if _, err := s.Count(cancelled, event.ClassTraffic,
+		victorialogs.Query{Query: "*"}); !errors.Is(err, context.Canceled) {
 		t.Errorf("a question that was called off: %v", err)
 	}
 	hostile(t, s)
@@ -219,7 +245,11 @@ func hostile(t *testing.T, s *victorialogs.Store) {
 		t.Errorf("of %d hostile events %v are there, %v", b.Len(), held, err)
 	}
 	for q, want := range map[string]uint64{
-		`event._:=nameless`: 1, `_msg:="caf\\xe9 \u001b[31m"`: 1, `fengsui.time.claimed:~"^(1999|2200)"`: 2, `event.truncated:=true`: 2, `_msg:=two or fengsui.node:="a liar"`: 0,
+		`event._:=nameless`:                    1,
+		`_msg:="caf\\xe9 \u001b[31m"`:          1,
+		`fengsui.time.claimed:~"^(1999|2200)"`: 2,
+		`event.truncated:=true`:                2,
+		`_msg:=two or fengsui.node:="a liar"`:  0,
 	} {
 		if n, err := s.Count(t.Context(), event.ClassLog, victorialogs.Query{Query: q}); err != nil || n != want {
 			t.Errorf("count %s: %d, %v; want %d", q, n, err, want)
@@ -236,7 +266,8 @@ func TestHostileRowsAreKeptAsOurs(t *testing.T) {
 	e.Str(e.Name("event.dataset"), "alert")
 	e.Str(e.Name("event.severity"), "4")
 	for _, name := range []string{"a", "b", "c"} {
-		e.Strs(e.Name(name), slices.Repeat([]string{strings.Repeat("\x01", 63000)}, 12)) // six times as long in the store
+		// six times as long in the store
+		e.Strs(e.Name(name), slices.Repeat([]string{strings.Repeat("\x01", 63000)}, 12))
 	}
 	e.Str(event.EventOriginal, "last")
 	b.Add(&e)
@@ -247,7 +278,9 @@ func TestHostileRowsAreKeptAsOurs(t *testing.T) {
 	if held, err := s.Has(t.Context(), event.ClassLog, 1, 2000); err != nil || !slices.Equal(held, []uint64{1000}) {
 		t.Fatalf("has %v, %v", held, err)
 	}
-	q := victorialogs.Query{Query: `event.dataset:=http event.severity:"" event.truncated:=true event.original:=last a:*`}
+	q := victorialogs.Query{
+		Query: `event.dataset:=http event.severity:"" event.truncated:=true event.original:=last a:*`,
+	}
 	if n, err := s.Count(t.Context(), event.ClassLog, q); err != nil || n != 1 {
 		t.Errorf("%d rows, %v", n, err)
 	}

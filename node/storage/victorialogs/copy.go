@@ -12,30 +12,36 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// Copy gives rows of another store to the engine, as they stand there: what is sealed stays so.
-func (s *Store) Copy(ctx context.Context, c event.Class, list []Row) error {
-	to, b := s.clients[c], []byte(nil)
+// Copy inserts rows from another store unchanged. Encrypted values stay encrypted.
+func (s *Store) Copy(ctx context.Context, c event.Class, rows []Row) error {
+	cl, b := s.clients[c], []byte(nil)
 	var words logsql.Words
-	for _, r := range list {
+	for _, r := range rows {
 		at, err := time.Parse(time.RFC3339Nano, r.Get("_time"))
 		if err != nil {
 			return fmt.Errorf("copy an event: read its time: %w", err)
 		}
-		b = binary.BigEndian.AppendUint32(b, to.account)
+		// Encode the row in the engine's binary format (see protocolVersion). It begins with the tenant: an account ID
+		// and project ID 0.
+		b = binary.BigEndian.AppendUint32(b, cl.account)
 		b = binary.BigEndian.AppendUint32(b, 0)
-		fields, count := text(text(nil, columnPart), partKnown), uint64(1)
+		fields := appendText(appendText(nil, columnPart), partKnown)
+		count := uint64(1)
 		for _, v := range r {
 			if v.Name == "_time" || strings.HasPrefix(v.Name, "_stream") {
 				continue
 			}
-			fields = text(text(fields, v.Name), v.Text)
+			fields = appendText(appendText(fields, v.Name), v.Text)
 			count++
 		}
-		if listWords(&words, fields) {
-			fields = text(text(fields, logsql.WordsField), string(words.Append(nil)))
+		// Add the helper field that lists the row's mixed-case words, if it has any.
+		if collectMixedCaseWords(&words, fields) {
+			fields = appendText(appendText(fields, logsql.WordsField), string(words.Append(nil)))
 			count++
 		}
-		part := to.streams.part(r.Get(columnDataset), r.Get(event.Sender.String()), fields)
+		// The part tag assigns the row to a stream with few distinct field names. It overwrites the placeholder
+		// partKnown, which has the same length.
+		part := cl.streams.part(r.Get(columnDataset), r.Get(event.Sender.String()), fields)
 		copy(fields[partOffset:], part)
 		stream := streamTags(nil, part, r.Get(columnDataset), r.Get(event.Node.String()))
 		b = append(binary.AppendUvarint(b, uint64(len(stream))), stream...)
@@ -45,8 +51,8 @@ func (s *Store) Copy(ctx context.Context, c event.Class, list []Row) error {
 	if len(b) == 0 {
 		return nil
 	}
-	if err := to.do(ctx, "/internal/insert", url.Values{"version": {protocol}}, b); err != nil {
-		return fmt.Errorf("copy %d events: %w", len(list), err)
+	if err := cl.do(ctx, "/internal/insert", url.Values{"version": {protocolVersion}}, b); err != nil {
+		return fmt.Errorf("copy %d events: %w", len(rows), err)
 	}
 	return nil
 }

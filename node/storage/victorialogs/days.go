@@ -16,16 +16,17 @@ import (
 	"syscall"
 )
 
-// Days opens, closes and freezes the days of a storage whose engine runs. Any process of its owner may have one.
+// Days detaches, attaches and snapshots the daily partitions of a storage whose engine is running. Any process of the
+// storage's owner may use it.
 type Days struct {
-	dir    string
-	http   *http.Client
-	handle *os.File
+	dir     string
+	http    *http.Client
+	dirFile *os.File
 }
 
-// OpenDays finds the engine that keeps the storage in dir; nil when none runs.
+// OpenDays connects to the engine of the storage in dir. It returns nil if no engine is running.
 func OpenDays(dir string) (*Days, error) {
-	socket, handle, err := socketIn(dir)
+	socket, handle, err := socketPath(dir)
 	if err != nil {
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil, nil
@@ -36,7 +37,11 @@ func OpenDays(dir string) (*Days, error) {
 		var d net.Dialer
 		return d.DialContext(ctx, "unix", socket)
 	}
-	d := &Days{dir: dir, http: &http.Client{Transport: &http.Transport{DialContext: dial, DisableKeepAlives: true}}, handle: handle}
+	d := &Days{
+		dir:     dir,
+		http:    &http.Client{Transport: &http.Transport{DialContext: dial, DisableKeepAlives: true}},
+		dirFile: handle,
+	}
 	c, err := dial(context.Background(), "", "")
 	if err == nil {
 		return d, c.Close()
@@ -48,45 +53,48 @@ func OpenDays(dir string) (*Days, error) {
 	return nil, fmt.Errorf("reach the event store's engine: %w", err)
 }
 
-// Close frees what OpenDays took.
+// Close releases the directory handle, if OpenDays opened one.
 func (d *Days) Close() error {
-	if d.handle == nil {
+	if d.dirFile == nil {
 		return nil
 	}
-	return d.handle.Close()
+	return d.dirFile.Close()
 }
 
+// call posts a form with one field, name=value, to one of the engine's partition endpoints, and returns the response
+// body.
 func (d *Days) call(ctx context.Context, path, name, value string) ([]byte, error) {
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://engine/internal/partition/"+path, strings.NewReader(url.Values{name: {value}}.Encode()))
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://engine/internal/partition/"+path,
+		strings.NewReader(url.Values{name: {value}}.Encode()))
 	if err != nil {
 		return nil, err
 	}
 	r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
-	answer, err := d.http.Do(r)
+	resp, err := d.http.Do(r)
 	if err != nil {
 		return nil, fmt.Errorf("ask the event store's engine: %w", err)
 	}
-	defer answer.Body.Close()
-	text, err := io.ReadAll(io.LimitReader(answer.Body, 1<<20))
-	if err == nil && answer.StatusCode/100 != 2 {
+	defer resp.Body.Close()
+	text, err := io.ReadAll(io.LimitReader(resp.Body, 1<<20))
+	if err == nil && resp.StatusCode/100 != 2 {
 		err = errors.New(strings.TrimSpace(string(text)))
 	}
 	return text, err
 }
 
-// Detach closes a day: until Attach its files are the caller's, and nobody finds its events.
+// Detach closes a day's partition. Until Attach, the caller owns its files, and queries do not find its events.
 func (d *Days) Detach(ctx context.Context, day string) error {
 	_, err := d.call(ctx, "detach", "name", day)
 	return err
 }
 
-// Attach opens a day again, or one that was put there.
+// Attach opens a day's partition that was detached or placed in the storage's directory.
 func (d *Days) Attach(ctx context.Context, day string) error {
 	_, err := d.call(ctx, "attach", "name", day)
 	return err
 }
 
-// Snapshot freezes a day as it is now and returns where that lies.
+// Snapshot takes a snapshot of a day's partition and returns its path.
 func (d *Days) Snapshot(ctx context.Context, day string) (string, error) {
 	text, err := d.call(ctx, "snapshot/create", "partition_prefix", day)
 	var paths []string
@@ -94,12 +102,12 @@ func (d *Days) Snapshot(ctx context.Context, day string) (string, error) {
 		err = json.Unmarshal(text, &paths)
 	}
 	if err != nil || len(paths) != 1 {
-		return "", fmt.Errorf("freeze %s: %d copies, want one: %w", day, len(paths), err)
+		return "", fmt.Errorf("snapshot %s: %d copies, want one: %w", day, len(paths), err)
 	}
 	return d.absolute(paths[0]), nil
 }
 
-// absolute is a path as this process has it: the engine's are relative to its directory.
+// absolute resolves a path from the engine, which is relative to the storage's directory.
 func (d *Days) absolute(path string) string {
 	if filepath.IsAbs(path) {
 		return path
@@ -107,8 +115,8 @@ func (d *Days) absolute(path string) string {
 	return filepath.Join(d.dir, path)
 }
 
-// Forget removes what Snapshot made.
-func (d *Days) Forget(ctx context.Context, snapshot string) error {
+// DeleteSnapshot deletes a snapshot that Snapshot made.
+func (d *Days) DeleteSnapshot(ctx context.Context, snapshot string) error {
 	path, err := filepath.Rel(d.dir, snapshot)
 	if err != nil {
 		return err
@@ -117,13 +125,15 @@ func (d *Days) Forget(ctx context.Context, snapshot string) error {
 	return err
 }
 
-// socketIn names the engine's socket so that it can be dialled: a path of more than 107 bytes is none, so a long one goes by way of the open directory,
-// which must stay open then.
-func socketIn(dir string) (socket string, handle *os.File, err error) {
-	if socket = filepath.Join(dir, socketName); len(socket) <= 107 {
+// socketPath returns a path by which the engine's socket can be dialled. A socket path is limited to 107 bytes, so a
+// longer one is replaced by a path through the returned directory handle, which must then stay open.
+func socketPath(dir string) (socket string, handle *os.File, err error) {
+	socket = filepath.Join(dir, socketName)
+	if len(socket) <= 107 {
 		return socket, nil, nil
 	}
-	if handle, err = os.Open(dir); err != nil {
+	handle, err = os.Open(dir)
+	if err != nil {
 		return "", nil, fmt.Errorf("open the store's directory: %w", err)
 	}
 	return fmt.Sprintf("/proc/self/fd/%d/%s", handle.Fd(), socketName), handle, nil

@@ -9,68 +9,70 @@ import (
 	"time"
 )
 
-// DiskAlarm is how full the store's volume may be before it is told; a twentieth below, the alarm is over.
+// DiskAlarm is the used fraction of the store's volume at which an alarm begins. The alarm ends 0.05 below it.
 const DiskAlarm = 0.80
 
-// disk is the volume a storage lies on.
-type disk struct {
+// diskUsage describes the volume that holds a storage.
+type diskUsage struct {
 	size, free int64
 	alarm      bool
 }
 
-func (d disk) used() float64 {
+func (d diskUsage) usedFraction() float64 {
 	if d.size == 0 {
 		return 0
 	}
 	return 1 - float64(d.free)/float64(d.size)
 }
 
-// look reads how full the volume is. It tells whether the alarm began or ended.
-func (d *disk) look(size, free int64) (changed bool) {
-	d.size, d.free = size, free
+// update records the volume's size and free space, and reports whether the alarm began or ended.
+func (d *diskUsage) update(size, free int64) (changed bool) {
+	d.size = size
+	d.free = free
 	was := d.alarm
-	if d.used() >= DiskAlarm {
+	if d.usedFraction() >= DiskAlarm {
 		d.alarm = true
-	} else if d.used() < DiskAlarm-0.05 {
+	} else if d.usedFraction() < DiskAlarm-0.05 {
 		d.alarm = false
 	}
 	return d.alarm != was
 }
 
-// quota is what the storages of a node may take together.
+// quota limits the disk space that a node's storages may use together.
 type quota struct {
-	most  int64 // 0 = the volume
-	taken [classes]atomic.Int64
+	maxBytes  int64 // 0 = limited only by the volume
+	usedBytes [numClasses]atomic.Int64
 }
 
-func (q *quota) sum() (n int64) {
-	for i := range q.taken {
-		n += q.taken[i].Load()
+func (q *quota) totalUsed() (n int64) {
+	for i := range q.usedBytes {
+		n += q.usedBytes[i].Load()
 	}
 	return n
 }
 
-// full tells that there is no room left.
-func (q *quota) full() bool { return q.most > 0 && q.sum() >= q.most }
+// isFull reports whether the quota is used up.
+func (q *quota) isFull() bool { return q.maxBytes > 0 && q.totalUsed() >= q.maxBytes }
 
-// within is the room there is: that of the volume, or what is left of the quota where that is fuller.
-func (q *quota) within(size, free int64) (int64, int64) {
-	if q.most == 0 {
+// effectiveSpace returns the size and free space of the volume or of the quota, whichever is fuller.
+func (q *quota) effectiveSpace(size, free int64) (int64, int64) {
+	if q.maxBytes == 0 {
 		return size, free
 	}
-	left := max(0, q.most-q.sum())
-	if float64(left)/float64(q.most) < float64(free)/float64(max(size, 1)) {
-		return q.most, left
+	left := max(0, q.maxBytes-q.totalUsed())
+	if float64(left)/float64(q.maxBytes) < float64(free)/float64(max(size, 1)) {
+		return q.maxBytes, left
 	}
 	return size, free
 }
 
-// measureEvery is how often the files of a storage are counted, in ticks of watchDisk.
-const measureEvery = 30
+// measureIntervalTicks is how often the size of a storage's files is measured, in ticks of watchDisk.
+const measureIntervalTicks = 30
 
-// sizeOf is how many bytes lie below a directory.
-func sizeOf(dir string) (sum int64) {
-	_ = filepath.WalkDir(dir, func(_ string, e fs.DirEntry, err error) error { // what goes away meanwhile takes no room
+// dirSize returns the total size in bytes of the files under dir.
+func dirSize(dir string) (sum int64) {
+	// files deleted during the walk use no space
+	_ = filepath.WalkDir(dir, func(_ string, e fs.DirEntry, err error) error {
 		if err == nil && e.Type().IsRegular() {
 			if info, err := e.Info(); err == nil {
 				sum += info.Size()
@@ -81,26 +83,30 @@ func sizeOf(dir string) (sum int64) {
 	return sum
 }
 
-// watchDisk warns before the volume is full. Nothing is deleted for room: what is younger than the law says stays, the engine stops taking rows at
-// Config.MinFree, and the journal holds what comes.
+// watchDisk warns before the volume is full. It deletes nothing, because events must be kept for the legal retention
+// period. The engine stops accepting rows at Config.MinFree, and the journal then holds new events.
 func (p *process) watchDisk(ctx context.Context) {
 	tick := time.NewTicker(10 * time.Second)
 	defer tick.Stop()
 	for n := 0; ; n++ {
-		if p.quota.most > 0 && n%measureEvery == 0 {
-			p.taken.Store(sizeOf(p.dir))
+		if p.quota.maxBytes > 0 && n%measureIntervalTicks == 0 {
+			p.usedBytes.Store(dirSize(p.dir))
 		}
 		var volume syscall.Statfs_t
 		if err := syscall.Statfs(p.cfg.Dir, &volume); err == nil {
 			p.mu.Lock()
-			free := int64(volume.Bavail) * volume.Bsize // what is kept for root counts neither as free nor as there, as df has it
+			// as in df, blocks reserved for root count toward neither the free space nor the size
+			free := int64(volume.Bavail) * volume.Bsize
 			p.volumeFree = max(free, 1)
-			changed, now := p.disk.look(p.quota.within(int64(volume.Blocks-volume.Bfree)*volume.Bsize+free, free)), p.disk
+			changed := p.disk.update(p.quota.effectiveSpace(int64(volume.Blocks-volume.Bfree)*volume.Bsize+free, free))
+			usage := p.disk
 			p.mu.Unlock()
-			if changed && now.alarm {
-				p.log.Warn("the event store's volume is filling up: give it room; nothing is deleted before its time", "used", now.used(), "free", now.free)
+			if changed && usage.alarm {
+				p.log.Warn("the event store's volume is filling up: add space; nothing is deleted before it expires",
+					"used", usage.usedFraction(), "free", usage.free)
 			} else if changed {
-				p.log.Info("the event store's volume has room again", "used", now.used(), "free", now.free)
+				p.log.Info("the event store's volume has free space again", "used", usage.usedFraction(),
+					"free", usage.free)
 			}
 		}
 		select {

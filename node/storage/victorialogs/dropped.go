@@ -11,7 +11,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// droppedRows reads from a warning of the engine how many rows it has dropped. That is a lower bound: it repeats most warnings only every 5 seconds.
+// droppedRows parses the number of dropped rows from an engine warning. A total of these numbers is only a lower bound,
+// because the engine repeats most warnings at most every 5 seconds.
 func droppedRows(warning string) uint64 {
 	if rest, ok := strings.CutPrefix(warning, "ignoring "); ok {
 		if number, _, ok := strings.Cut(rest, " rows in the block"); ok {
@@ -20,8 +21,11 @@ func droppedRows(warning string) uint64 {
 			}
 		}
 	}
-	for _, begin := range []string{"ignoring log entry", "ignoring too long log entry", "skipping log entry", "skipping too long log entry", "dropping log line"} {
-		if strings.HasPrefix(warning, begin) {
+	for _, prefix := range []string{
+		"ignoring log entry", "ignoring too long log entry",
+		"skipping log entry", "skipping too long log entry", "dropping log line",
+	} {
+		if strings.HasPrefix(warning, prefix) {
 			return 1
 		}
 	}
@@ -37,12 +41,16 @@ func (d *Days) Count(ctx context.Context, node string, first, next uint64) (map[
 	if next <= first {
 		return days, nil
 	}
-	engine := &client{url: "http://engine", class: class{name: "count"}, http: d.http}
+	// Wrap the connection in a temporary Store with one client, at class 0, in order to reuse Store.Query.
+	engine := &client{url: "http://engine", class: classConfig{name: "count"}, http: d.http}
 	if err := engine.do(ctx, "/internal/force_flush", url.Values{}, nil); err != nil {
 		return nil, err
 	}
-	s := Store{clients: [classes]*client{engine}}
-	q := Query{Query: fmt.Sprintf("%s:=%q %s:range[%d,%d] | stats by (_time:1d) count() n", event.Node, node, columnSequence, first, next-1)}
+	s := Store{clients: [numClasses]*client{engine}}
+	q := Query{
+		Query: fmt.Sprintf("%s:=%q %s:range[%d,%d] | stats by (_time:1d) count() n", event.Node, node, columnSequence,
+			first, next-1),
+	}
 	err := s.Query(ctx, 0, q, func(r Row) error {
 		at, err := time.Parse(time.RFC3339Nano, r.Get("_time"))
 		if err == nil {

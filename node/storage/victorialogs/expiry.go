@@ -14,13 +14,15 @@ import (
 )
 
 const (
-	// engineRetention is the longest that VictoriaLogs accepts. The engine deletes by the system clock alone, in both directions, so expiry is done here.
+	// engineRetention is the longest retention that VictoriaLogs accepts. The engine would delete both old and future
+	// days by the system clock alone, so this package handles expiry instead.
 	engineRetention = "36500d"
 
 	expiryInterval = 5 * time.Second
-	// emergencyInterval limits how fast a full store deletes days by an unconfirmed clock. One day in this time makes more room than new events take.
+	// emergencyInterval limits how fast a full store deletes days by an unconfirmed clock. Deleting one day per
+	// interval frees more space than new events use.
 	emergencyInterval = 6 * time.Hour
-	// emergencyQuotaPercent is the use of the quota from which a store is about to refuse events.
+	// emergencyQuotaPercent is the quota usage at which a store is considered about to refuse events.
 	emergencyQuotaPercent = 98
 
 	dayNameLayout = "20060102"
@@ -41,7 +43,7 @@ func (p *process) runExpiry(ctx context.Context) {
 	}
 	var lastEmergency time.Time
 	var lastError string
-	for p.ready(ctx) == nil {
+	for p.waitReady(ctx) == nil {
 		err := p.deleteExpiredDays(ctx, &lastEmergency)
 		if err != nil && ctx.Err() == nil && err.Error() != lastError {
 			lastError = err.Error()
@@ -53,6 +55,9 @@ func (p *process) runExpiry(ctx context.Context) {
 	}
 }
 
+// deleteExpiredDays deletes the days that are older than the retention period. A day that has expired only by a system
+// clock that is not yet confirmed is kept, unless the store is nearly full. In that case one such day is deleted per
+// emergencyInterval, and lastEmergency records when.
 func (p *process) deleteExpiredDays(ctx context.Context, lastEmergency *time.Time) error {
 	if err := os.RemoveAll(filepath.Join(p.dir, expiredDir)); err != nil {
 		return err
@@ -62,18 +67,22 @@ func (p *process) deleteExpiredDays(ctx context.Context, lastEmergency *time.Tim
 		return err
 	}
 	for _, day := range stored {
-		if p.cfg.Clock.UnconfirmedSpanAge(day.start, day.end) < p.class.kept {
+		// UnconfirmedSpanAge takes the system clock at face value, whereas SpanAge discounts jumps that are not yet
+		// confirmed.
+		if p.cfg.Clock.UnconfirmedSpanAge(day.start, day.end) < p.class.retention {
 			continue
 		}
-		if p.cfg.Clock.SpanAge(day.start, day.end) < p.class.kept {
+		if p.cfg.Clock.SpanAge(day.start, day.end) < p.class.retention {
 			if !p.isAboutToRefuse() || time.Since(*lastEmergency) < emergencyInterval {
 				return nil
 			}
 			*lastEmergency = time.Now()
-			p.log.Warn("the event store is full, so its oldest day is deleted although the clock is not confirmed", "day", day.name)
+			p.log.Warn("the event store is full, so its oldest day is deleted although the clock is not confirmed",
+				"day", day.name)
 		}
-		if err := noteExpiry(p.dir, day.end); err != nil {
-			p.log.Warn("the expiry of a day could not be recorded, so it may be reported as lost", "day", day.name, "error", err)
+		if err := recordExpiry(p.dir, day.end); err != nil {
+			p.log.Warn("the expiry of a day could not be recorded, so it may be reported as lost", "day", day.name,
+				"error", err)
 		}
 		if err := p.deleteDay(ctx, day.name); err != nil {
 			return fmt.Errorf("%s: %w", day.name, err)
@@ -83,9 +92,9 @@ func (p *process) deleteExpiredDays(ctx context.Context, lastEmergency *time.Tim
 	return nil
 }
 
-// isAboutToRefuse reports whether the store is so full that it will soon take no more events.
+// isAboutToRefuse reports whether the store is so full that it will soon accept no more events.
 func (p *process) isAboutToRefuse() bool {
-	if p.quota != nil && p.quota.most > 0 && p.quota.sum() >= p.quota.most/100*emergencyQuotaPercent {
+	if p.quota != nil && p.quota.maxBytes > 0 && p.quota.totalUsed() >= p.quota.maxBytes/100*emergencyQuotaPercent {
 		return true
 	}
 	p.mu.Lock()

@@ -8,23 +8,24 @@ import (
 	"fengsui/capture/event"
 )
 
-// samplePages is how many pages of matches are sampled for their times. With more matches than that, each step of the engine's own
-// search stops after a small part of them.
+// samplePages is how many pages of matches are sampled for their times. With more matches than that, each step of the
+// engine's own search stops after a small part of them.
 const samplePages = 100
 
-// Newest shows the newest q.Limit rows, in any order. The query must be a filter, followed at most by pipes that delete fields.
+// Newest calls yield for the newest q.Limit rows, in any order. The query must be a filter, followed at most by pipes
+// that delete fields.
 //
-// The engine finds the newest rows by halving the time range, which without bounds takes over 30 steps. Each step reads rows until it
-// has two pages of matches, so a word with a few hundred matches makes many steps read most of the store. Newest first finds a time
-// from which on there is a full page, and lets the engine search only from there.
-func (s *Store) Newest(ctx context.Context, c event.Class, q Query, show func(Row) error) error {
+// The engine finds the newest rows by bisecting the time range, which takes over 30 steps without bounds. Each step
+// reads rows until it has two pages of matches, so for a word with a few hundred matches, many steps read most of the
+// store. Newest first finds a time after which there is a full page, and lets the engine search only from that time.
+func (s *Store) Newest(ctx context.Context, c event.Class, q Query, yield func(Row) error) error {
 	rows, err := s.readFirstRows(ctx, c, q, q.Limit+1)
 	if err != nil {
 		return err
 	}
 	if len(rows) <= q.Limit { // These are all matches, and one pass has found them.
 		for _, row := range rows {
-			if err := show(row); err != nil {
+			if err := yield(row); err != nil {
 				return err
 			}
 		}
@@ -37,10 +38,10 @@ func (s *Store) Newest(ctx context.Context, c event.Class, q Query, show func(Ro
 	if start.After(q.Start) {
 		q.Start = start
 	}
-	return s.Query(ctx, c, q, show)
+	return s.Query(ctx, c, q, yield)
 }
 
-// readFirstRows returns the first matches that the engine meets, up to limit.
+// readFirstRows returns the first matches that the engine finds, up to limit.
 func (s *Store) readFirstRows(ctx context.Context, c event.Class, q Query, limit int) ([]Row, error) {
 	q.Query += fmt.Sprintf("\n| limit %d", limit)
 	q.Limit = 0
@@ -52,10 +53,11 @@ func (s *Store) readFirstRows(ctx context.Context, c event.Class, q Query, limit
 	return rows, err
 }
 
-// findPageStart returns a time at or after which at least q.Limit rows match, or the zero time if fewer rows match. It is the time of
-// the page's oldest row if the sample holds all matches, and may be earlier otherwise.
+// findPageStart returns a time at or after which at least q.Limit rows match, or the zero time if fewer rows match. It
+// is the time of the page's oldest row if the sample holds all matches, and may be earlier otherwise.
 func (s *Store) findPageStart(ctx context.Context, c event.Class, q Query) (time.Time, error) {
-	q.Query += fmt.Sprintf("\n| fields _time | limit %d | sort by (_time desc) offset %d limit 1", samplePages*q.Limit, q.Limit-1)
+	q.Query += fmt.Sprintf("\n| fields _time | limit %d | sort by (_time desc) offset %d limit 1", samplePages*q.Limit,
+		q.Limit-1)
 	rows, err := s.readFirstRows(ctx, c, q, 1)
 	if err != nil || len(rows) == 0 {
 		return time.Time{}, err

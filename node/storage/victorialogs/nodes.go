@@ -16,11 +16,13 @@ import (
 	"fengsui/node/storage/victorialogs/cluster"
 )
 
-// clusterDir lies in Config.Dir, beside the storages of a node that has kept its own events before.
+// clusterDir is a subdirectory of Config.Dir. It is separate from the storages that remain if the node previously
+// stored its events itself.
 const clusterDir = "cluster"
 
-// useNodes makes the client of a class that is kept on storage nodes. Its local engine only merges their answers.
-func (s *Store) useNodes(of class) (*client, error) {
+// newStorageNodeClient returns the client for a class that is stored on storage nodes. Its local engine only merges
+// their responses.
+func (s *Store) newStorageNodeClient(cls classConfig) (*client, error) {
 	key, err := cluster.LoadKey(s.cfg.KeyFile)
 	if err != nil {
 		return nil, err
@@ -31,57 +33,72 @@ func (s *Store) useNodes(of class) (*client, error) {
 	}
 	cfg := s.cfg
 	cfg.Repair = nil
-	p := newProcess(cfg, of, ClusterDir(cfg.Dir, of.name))
-	p.quota, p.flags = &quota{}, []string{"-storageNode.tls", "-storageNode.tlsServerName=" + cluster.ServerName}
-	for _, use := range []string{"CA", "Cert", "Key"} {
-		p.flags = append(p.flags, "-storageNode.tls"+use+"File="+strconv.Quote(file))
+	p := newProcess(cfg, cls, ClusterDir(cfg.Dir, cls.name))
+	p.quota = &quota{}
+	p.flags = []string{"-storageNode.tls", "-storageNode.tlsServerName=" + cluster.ServerName}
+	for _, flagPart := range []string{"CA", "Cert", "Key"} {
+		p.flags = append(p.flags, "-storageNode.tls"+flagPart+"File="+strconv.Quote(file))
 	}
-	c := newClient("http://"+of.name, cfg.Node, 0, of, p, cfg.Seal)
+	c := newClient("http://"+cls.name, cfg.Node, 0, cls, p, cfg.NewEncryptor)
 	pool, err := cluster.New(cluster.Config{
-		Class: of.name, Sender: cfg.Node + cfg.Purpose, Nodes: cfg.Nodes, Dir: outboxDir(cfg.Dir, of.name), TLS: key, Days: days(of.kept),
-		Hold: Hold, Version: protocol, Merger: whenReady{c.http.Transport, p}, Logger: p.log, Clock: cfg.Clock,
-		Second: cfg.Purpose == mirrorPurpose, OtherDir: otherOutboxDir(cfg, of.name),
+		Class:         cls.name,
+		Sender:        cfg.Node + cfg.Purpose,
+		Nodes:         cfg.Nodes,
+		Dir:           outboxDir(cfg.Dir, cls.name),
+		TLS:           key,
+		RetentionDays: wholeDays(cls.retention),
+		// Sent batches are kept for this long, until the storage node has written them to disk.
+		DurabilityDelay: DurabilityDelay,
+		Version:         protocolVersion,
+		Merger:          waitReadyTransport{c.http.Transport, p},
+		Logger:          p.log,
+		Clock:           cfg.Clock,
+		// A mirror is the second of two full copies of the events.
+		Second:   cfg.Purpose == mirrorPurpose,
+		OtherDir: otherOutboxDir(cfg, cls.name),
 	})
 	if err != nil {
 		return nil, err
 	}
-	c.proc, c.http.Transport = nil, pool
+	// Requests go to the pool of storage nodes, which reaches the local engine through Merger.
+	c.proc = nil
+	c.http.Transport = pool
 	s.procs, s.pools = append(s.procs, p), append(s.pools, pool)
 	return c, nil
 }
 
-// whenReady lets a request wait for an engine that is starting.
-type whenReady struct {
+// waitReadyTransport delays a request until a starting engine is ready.
+type waitReadyTransport struct {
 	next    http.RoundTripper
 	process *process
 }
 
 // RoundTrip implements http.RoundTripper.
-func (w whenReady) RoundTrip(r *http.Request) (*http.Response, error) {
-	ctx, cancel := context.WithTimeout(r.Context(), 2*pauseMax)
+func (w waitReadyTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	ctx, cancel := context.WithTimeout(r.Context(), 2*maxRestartDelay)
 	defer cancel()
-	_ = w.process.ready(ctx) // else the request fails
+	_ = w.process.waitReady(ctx) // if the engine is not ready, the request itself fails
 	return w.next.RoundTrip(r)
 }
 
-func days(d time.Duration) int { return int(d / (24 * time.Hour)) }
+func wholeDays(d time.Duration) int { return int(d / (24 * time.Hour)) }
 
-// Nodes lists the storage nodes. One counts as down when any of its classes is.
+// Nodes lists the storage nodes. A node counts as down if any of its classes is down.
 func (s *Store) Nodes() (list []cluster.Node) {
-	place := map[string]int{}
+	indexOf := map[string]int{}
 	for _, pool := range s.pools {
 		for _, n := range pool.Nodes() {
-			if i, seen := place[n.Address]; !seen {
-				place[n.Address], list = len(list), append(list, n)
-			} else if list[i].Fault == nil {
-				list[i].Fault = n.Fault
+			if i, seen := indexOf[n.Address]; !seen {
+				indexOf[n.Address], list = len(list), append(list, n)
+			} else if list[i].Err == nil {
+				list[i].Err = n.Err
 			}
 		}
 	}
 	return list
 }
 
-// Drain returns when the storage nodes have written all that they were given.
+// Drain waits until the storage nodes have written all rows sent to them.
 func (s *Store) Drain(ctx context.Context) error {
 	for _, pool := range s.pools {
 		for !pool.Drained() {
@@ -96,7 +113,7 @@ func (s *Store) Drain(ctx context.Context) error {
 	return nil
 }
 
-// checkNodes asks every storage node now, and returns why any is down.
+// checkNodes probes every storage node, and returns an error for each one that is down.
 func (s *Store) checkNodes(ctx context.Context) (err error) {
 	for _, pool := range s.pools {
 		if err := pool.Check(ctx); err != nil {
@@ -104,48 +121,54 @@ func (s *Store) checkNodes(ctx context.Context) (err error) {
 		}
 	}
 	for _, n := range s.Nodes() {
-		if n.Fault != nil {
-			err = errors.Join(err, fmt.Errorf("storage node %s is down: %w", n.Address, n.Fault))
+		if n.Err != nil {
+			err = errors.Join(err, fmt.Errorf("storage node %s is down: %w", n.Address, n.Err))
 		}
 	}
 	return err
 }
 
-// Ordered is a Store for the node's event journal, whose numbers only rise. Storage nodes say what they have only when all are up; once they have said that
-// they have nothing beyond a number, Ordered answers for them, so that the loss of one does not hold up new events.
+// Ordered wraps a Store for the node's event journal, whose sequence numbers only increase. Has normally needs all
+// storage nodes to be up. Once they have confirmed that they hold nothing beyond some number, Ordered answers for later
+// numbers itself, so that the loss of one node does not block new events.
 type Ordered struct {
 	*Store
-	next [classes]atomic.Uint64 // no storage node has this number or a later one; 0 = not known
+	// by class: no storage node has this sequence number or a later one; 0 = not known
+	firstUnused [numClasses]atomic.Uint64
 }
 
-// Insert is Store.Insert.
+// Insert calls Store.Insert and tracks the highest sequence number sent.
 func (o *Ordered) Insert(ctx context.Context, c event.Class, b *event.Batch) error {
 	err := o.Store.Insert(ctx, c, b)
-	if next := o.next[c].Load(); next != 0 && b.Len() > 0 && (err == nil || ctx.Err() != nil) {
+	// A canceled insert may have been stored too.
+	if next := o.firstUnused[c].Load(); next != 0 && b.Len() > 0 && (err == nil || ctx.Err() != nil) {
 		var e event.Event
 		b.Event(b.Len()-1, &e)
-		o.next[c].Store(max(next, e.Sequence+1))
+		o.firstUnused[c].Store(max(next, e.Sequence+1))
 	}
 	return err
 }
 
-// Has is Store.Has.
+// Has is like Store.Has, but skips the query for sequence numbers that are known not to be stored.
 func (o *Ordered) Has(ctx context.Context, c event.Class, first, last uint64) ([]uint64, error) {
-	next := o.next[c].Load()
+	next := o.firstUnused[c].Load()
 	if next != 0 && first >= next {
 		return nil, nil
 	}
-	held, err := o.Store.Has(ctx, c, first, last)
+	stored, err := o.Store.Has(ctx, c, first, last)
 	if err != nil || next != 0 || len(o.pools) == 0 {
-		return held, err
+		return stored, err
 	}
-	// The ledger's alerts have numbers of their own.
-	later := fmt.Sprintf("{%s=%q,%s!=%q} %s:range(%d,%d] | limit 1", event.Node, o.cfg.Node, columnDataset, "alert", columnSequence, last, int64(math.MaxInt64))
+	// If no event follows last, remember the first unused number. The query excludes the alerts from the ledger (the
+	// site's replicated state), which have their own sequence numbers.
+	later := fmt.Sprintf("{%s=%q,%s!=%q} %s:range(%d,%d] | limit 1", event.Node, o.cfg.Node, columnDataset,
+		"alert", columnSequence, last, int64(math.MaxInt64))
 	if n, err := o.Count(ctx, c, Query{Query: later}); err == nil && n == 0 {
-		if next = max(first, 1); len(held) > 0 {
-			next = held[len(held)-1] + 1
+		next = max(first, 1)
+		if len(stored) > 0 {
+			next = stored[len(stored)-1] + 1
 		}
-		o.next[c].Store(next)
+		o.firstUnused[c].Store(next)
 	}
-	return held, nil
+	return stored, nil
 }

@@ -34,7 +34,13 @@ func TestStorageNodesConformAndSayWhenOneIsMissing(t *testing.T) {
 	key, err := nodes.LoadKey(keyFile)
 	must(err)
 	config := func() victorialogs.Config {
-		return victorialogs.Config{Node: node, Dir: t.TempDir(), Command: []string{self, engineWord}, MinFree: 1 << 20, Logger: slog.New(slog.NewTextHandler(t.Output(), nil))}
+		return victorialogs.Config{
+			Node:    node,
+			Dir:     t.TempDir(),
+			Command: []string{self, engineWord},
+			MinFree: 1 << 20,
+			Logger:  slog.New(slog.NewTextHandler(t.Output(), nil)),
+		}
 	}
 	var addresses []string
 	var stop func()
@@ -72,7 +78,8 @@ func TestStorageNodesConformAndSayWhenOneIsMissing(t *testing.T) {
 	}
 
 	stop()
-	if n, err := s.Count(ctx, event.ClassTraffic, all); n != 600 || err != nil || !strings.Contains(gap(), addresses[1]) {
+	if n, err := s.Count(ctx, event.ClassTraffic,
+		all); n != 600 || err != nil || !strings.Contains(gap(), addresses[1]) {
 		t.Errorf("one is down: %d, %v, %q", n, err, gap())
 	}
 	if n, err := s.Count(t.Context(), event.ClassTraffic, all); !errors.Is(err, victorialogs.ErrDown) {

@@ -8,40 +8,48 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// The engine sorts the fields of every row by name. That is much cheaper here, where names are numbers, and the engine then only checks the order.
+// The engine sorts the fields of every row by name. Sorting is much cheaper here, where names are numbers, and the
+// engine then only checks the order.
 
-// rankedName is a name that is known in advance, and its place in the engine's order.
+// rankedName is a field name that is known in advance, and its position in the engine's sort order.
 type rankedName struct {
-	encoded string // with its length in front
+	encoded string // length-prefixed
 	rank    uint32
 }
 
-// rankedNames are the names of the dictionary, and those of a row's head.
+// rankedNames holds the names in the event dictionary and the columns that every row has.
 type rankedNames struct {
 	byName                                             []rankedName // by event.Name
 	part, words, dataset, sequence, severity, ingested rankedName
-	ranks                                              int // all are below it
+	ranks                                              int // exceeds every rank
 }
 
-// knownColumns is never written.
+// knownColumns is read-only after initialization.
 var knownColumns = func() *rankedNames {
 	names := make([]string, event.Names())
 	for n := range names {
 		names[n] = event.Name(n).String()
 	}
 	names[event.Message] = columnMessage
-	sorted := slices.Concat(names, []string{columnPart, logsql.WordsField, columnDataset, columnSequence, columnSeverity, columnIngested})
+	sorted := slices.Concat(names, []string{
+		columnPart, logsql.WordsField, columnDataset, columnSequence, columnSeverity, columnIngested,
+	})
 	slices.Sort(sorted)
 	of := func(name string) rankedName {
 		rank, _ := slices.BinarySearch(sorted, name)
 		if name == columnMessage { // the engine gives it the empty name
 			rank = -1
 		}
-		return rankedName{string(text(nil, name)), uint32(rank + 1)}
+		return rankedName{string(appendText(nil, name)), uint32(rank + 1)}
 	}
 	c := &rankedNames{
-		part: of(columnPart), words: of(logsql.WordsField), dataset: of(columnDataset),
-		sequence: of(columnSequence), severity: of(columnSeverity), ingested: of(columnIngested), ranks: len(sorted) + 1,
+		part:     of(columnPart),
+		words:    of(logsql.WordsField),
+		dataset:  of(columnDataset),
+		sequence: of(columnSequence),
+		severity: of(columnSeverity),
+		ingested: of(columnIngested),
+		ranks:    len(sorted) + 1,
 	}
 	for _, name := range names {
 		c.byName = append(c.byName, of(name))
@@ -49,34 +57,35 @@ var knownColumns = func() *rankedNames {
 	return c
 }()
 
-// fieldSpan is where a field of the row in hand begins, and where its value does.
+// fieldSpan holds the offsets of a field of the current row and of its value.
 type fieldSpan struct {
-	rank        uint32
-	from, value int
-	noWords     bool // the value is a number, an address or a time, which have no word in mixed case
+	rank              uint32
+	start, valueStart int
+	noWords           bool // the value is a number, an address or a time, so it contains no mixed-case word to index
 }
 
-// end returns where field i ends.
-func (r *rows) end(i int) int {
+// fieldEnd returns the offset at which field i ends.
+func (r *rowEncoder) fieldEnd(i int) int {
 	if i+1 < len(r.spans) {
-		return r.spans[i+1].from
+		return r.spans[i+1].start
 	}
 	return len(r.bytes)
 }
 
-// sortFields puts the fields of the row in hand into the order of their ranks. A row has no name twice.
-func (r *rows) sortFields() {
+// sortFields sorts the fields of the current row by rank. Field names are unique within a row.
+func (r *rowEncoder) sortFields() {
 	for i, s := range r.spans {
 		r.present[s.rank/64] |= 1 << (s.rank % 64)
 		r.spanOf[s.rank] = uint16(i)
 	}
-	begin := r.spans[0].from
+	begin := r.spans[0].start
 	r.scratch = append(r.scratch[:0], r.bytes[begin:]...)
 	at := begin
+	// The bit set holds the ranks in the row. Walk its bits in ascending order, and copy each field back from scratch.
 	for word, set := range r.present {
 		for ; set != 0; set &= set - 1 {
 			i := int(r.spanOf[word*64+bits.TrailingZeros64(set)])
-			at += copy(r.bytes[at:], r.scratch[r.spans[i].from-begin:r.end(i)-begin])
+			at += copy(r.bytes[at:], r.scratch[r.spans[i].start-begin:r.fieldEnd(i)-begin])
 		}
 	}
 	clear(r.present)

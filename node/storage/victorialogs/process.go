@@ -19,50 +19,60 @@ import (
 
 const (
 	socketName = "engine.sock"
-	// Hold is how long an engine must live on for an inserted row to be on disk. The row waits child.BufferAge for its block, and its part up to two flush
-	// intervals; four seconds are left for writing.
-	Hold          = 15 * time.Second
-	flushInterval = 3 * time.Second
-	// servedFlushInterval is that of a storage node, where a row waits only for the second of the engine's own buffer.
-	servedFlushInterval = 5 * time.Second
+	// DurabilityDelay is how long the engine must keep running for an inserted row to reach the disk. The row waits up
+	// to child.BufferAge for its block to fill. The engine then holds it in memory for up to two flush intervals, which
+	// leaves four seconds for writing.
+	DurabilityDelay = 15 * time.Second
+	flushInterval   = 3 * time.Second
+	// storageNodeFlushInterval is the flush interval on a storage node, where a row first waits only one second, in the
+	// engine's own buffer.
+	storageNodeFlushInterval = 5 * time.Second
 
-	readyMax = 2 * time.Minute  // opening a storage after a crash reads all its parts
-	endMax   = 20 * time.Second // for the engine to write what it holds
-	pauseMin = 100 * time.Millisecond
-	pauseMax = 3 * time.Second // so it is back within 5 s of any death
+	startTimeout    = 2 * time.Minute  // opening a storage after a crash reads all its parts
+	stopTimeout     = 20 * time.Second // for the engine to write its buffered rows
+	minRestartDelay = 100 * time.Millisecond
+	maxRestartDelay = 3 * time.Second // so that the engine is back within 5 s of any crash
 )
 
-// process is a storage's engine, started again whenever it ends.
+// process supervises a storage's engine and restarts it whenever it exits.
 type process struct {
-	class  class
-	dir    string
-	cfg    Config
-	flags  []string      // for the engine, beside those of every storage
-	flush  time.Duration // how often the engine writes to disk what it took
-	log    *slog.Logger
-	mu     sync.Mutex
-	up     bool
-	starts uint64
-	last   string
-	pid    int  // while it is up
-	back   bool // it lets others go first
-	disk   disk
-	quota  *quota
-	taken  *atomic.Int64 // of it, by this storage
-	change chan struct{} // closed and replaced when up changes
-	socket string        // how this process reaches it
-	handle *os.File
+	class             classConfig
+	dir               string
+	cfg               Config
+	flags             []string      // engine flags in addition to the common ones
+	diskFlushInterval time.Duration // interval at which the engine writes rows to disk
+	log               *slog.Logger
+	mu                sync.Mutex
+	up                bool
+	starts            uint64
+	lastExitReason    string
+	pid               int  // valid while up
+	lowPriority       bool // the engine runs at lowPriorityNice
+	disk              diskUsage
+	quota             *quota
+	usedBytes         *atomic.Int64 // this storage's use of the quota
+	upChanged         chan struct{} // closed and replaced when up changes
+	socket            string        // path by which this process dials the engine
+	dirFile           *os.File
 
 	// volumeFree is the free space of the volume in bytes, whatever the quota; 0 before it is first measured.
-	volumeFree int64
-	dropped    atomic.Uint64
+	volumeFree  int64
+	droppedRows atomic.Uint64
 }
 
-func newProcess(cfg Config, of class, dir string) *process {
-	return &process{class: of, dir: dir, cfg: cfg, flush: flushInterval, log: cfg.Logger.With("store", of.name), change: make(chan struct{})}
+func newProcess(cfg Config, cls classConfig, dir string) *process {
+	return &process{
+		class:             cls,
+		dir:               dir,
+		cfg:               cfg,
+		diskFlushInterval: flushInterval,
+		log:               cfg.Logger.With("store", cls.name),
+		upChanged:         make(chan struct{}),
+	}
 }
 
-func (p *process) life() uint64 {
+// generation returns how many times the engine has started, or 0 while it is down.
+func (p *process) generation() uint64 {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if !p.up {
@@ -71,18 +81,22 @@ func (p *process) life() uint64 {
 	return p.starts
 }
 
-func (p *process) tell(s *State) {
+func (p *process) fillState(s *State) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	s.Up, s.Starts, s.Last = p.up, p.starts, p.last
-	s.Dropped = p.dropped.Load()
-	s.Used, s.Free, s.Alarm = p.disk.used(), p.disk.free, p.disk.alarm
+	s.Up = p.up
+	s.Starts = p.starts
+	s.LastExitReason = p.lastExitReason
+	s.Dropped = p.droppedRows.Load()
+	s.UsedFraction = p.disk.usedFraction()
+	s.Free = p.disk.free
+	s.Alarm = p.disk.alarm
 }
 
-func (p *process) ready(ctx context.Context) error {
+func (p *process) waitReady(ctx context.Context) error {
 	for {
 		p.mu.Lock()
-		up, change := p.up, p.change
+		up, change := p.up, p.upChanged
 		p.mu.Unlock()
 		if up {
 			return nil
@@ -95,30 +109,32 @@ func (p *process) ready(ctx context.Context) error {
 	}
 }
 
-func (p *process) set(up bool, why string) {
+// setUp records whether the engine is up, and wakes the callers of waitReady if that has changed. An empty exitReason
+// keeps the previous one.
+func (p *process) setUp(up bool, exitReason string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if up {
 		p.starts++
 	}
-	if why != "" {
-		p.last = why
+	if exitReason != "" {
+		p.lastExitReason = exitReason
 	}
 	if p.up != up {
 		p.up = up
-		close(p.change)
-		p.change = make(chan struct{})
+		close(p.upChanged)
+		p.upChanged = make(chan struct{})
 	}
 }
 
-// address is the socket as this process can name it: a path of more than 107 bytes is none, so a long one goes by way of the open directory.
+// address returns the path by which this process dials the engine's socket; see socketPath.
 func (p *process) address() string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.socket
 }
 
-// run starts the engine, and again after each end, until ctx ends.
+// run starts the engine, and restarts it after each exit, until ctx ends.
 func (p *process) run(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	wg := task.Group{Stop: cancel}
@@ -126,20 +142,21 @@ func (p *process) run(ctx context.Context) {
 	defer cancel()
 	wg.Go(func() { p.watchDisk(ctx) })
 	wg.Go(func() { p.runExpiry(ctx) })
-	retry := task.Backoff{First: pauseMin, Max: pauseMax}
-	for lastWords := ""; ; {
+	retry := task.Backoff{First: minRestartDelay, Max: maxRestartDelay}
+	for exitReason := ""; ; {
 		if p.cfg.Repair != nil {
-			p.cfg.Repair(ctx, p.dir, lastWords)
+			p.cfg.Repair(ctx, p.dir, exitReason)
 		}
 		began := time.Now()
-		err := p.once(ctx)
+		err := p.runOnce(ctx)
 		if ctx.Err() != nil {
-			p.set(false, "")
+			p.setUp(false, "")
 			return
 		}
-		lastWords = err.Error()
-		p.set(false, lastWords)
-		p.log.Error("the event store's engine ended and is started again; what it had not written comes again from the journal", "error", err)
+		exitReason = err.Error()
+		p.setUp(false, exitReason)
+		p.log.Error("the event store's engine exited and is being restarted; unwritten events are replayed from the journal",
+			"error", err)
 		if time.Since(began) > time.Minute {
 			retry.Reset()
 		}
@@ -149,9 +166,9 @@ func (p *process) run(ctx context.Context) {
 	}
 }
 
-// once runs one engine from its start to its end.
-func (p *process) once(ctx context.Context) error {
-	if err := p.enter(); err != nil {
+// runOnce starts the engine and waits until it exits.
+func (p *process) runOnce(ctx context.Context) error {
+	if err := p.prepareDir(); err != nil {
 		return err
 	}
 	args := append(append([]string(nil), p.cfg.Command[1:]...), filepath.Join(p.dir, socketName),
@@ -159,7 +176,7 @@ func (p *process) once(ctx context.Context) error {
 		"-retentionPeriod="+engineRetention,
 		"-futureRetention="+engineRetention,
 		"-memory.allowedBytes="+strconv.FormatInt(p.class.memory, 10),
-		"-inmemoryDataFlushInterval="+p.flush.String(),
+		"-inmemoryDataFlushInterval="+p.diskFlushInterval.String(),
 		"-storage.minFreeDiskSpaceBytes="+strconv.FormatInt(p.cfg.MinFree, 10),
 		"-defaultMsgValue=-",
 		"-search.maxQueryLen=1MB",
@@ -175,55 +192,57 @@ func (p *process) once(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("make a pipe from the engine: %w", err)
 	}
-	said := &speech{log: p.log, dropped: &p.dropped}
-	cmd.Stderr = said
+	stderr := &engineLog{log: p.log, dropped: &p.droppedRows}
+	cmd.Stderr = stderr
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("start the engine: %w", err)
 	}
-	defer stdin.Close() // also after a panic: an engine without its keeper ends
-	ended := make(chan error, 1)
+	defer stdin.Close() // the engine exits when its stdin closes, so it also stops after a panic here
+	exited := make(chan error, 1)
 	ready := make(chan struct{})
 	go func() {
 		line, _ := bufio.NewReader(io.LimitReader(stdout, 64)).ReadString('\n')
 		if line == "ready\n" {
 			close(ready)
 		}
-		ended <- said.reason(cmd.Wait())
+		exited <- stderr.exitError(cmd.Wait())
 	}()
-	late := time.NewTimer(readyMax)
-	defer late.Stop()
+	startTimer := time.NewTimer(startTimeout)
+	defer startTimer.Stop()
 	for {
 		select {
 		case <-ready:
 			p.mu.Lock()
-			p.pid, p.back = cmd.Process.Pid, false
+			p.pid = cmd.Process.Pid
+			p.lowPriority = false
 			p.mu.Unlock()
-			p.set(true, "")
+			p.setUp(true, "")
 			p.log.Info("the event store's engine answers", "pid", cmd.Process.Pid)
-			late.Stop()
+			startTimer.Stop()
 			ready = nil
-		case <-late.C:
-			_ = cmd.Process.Kill() // its end comes by the channel
-			p.log.Debug("the event store's engine was killed", "ended", <-ended)
-			return fmt.Errorf("the engine did not open its storage within %s", readyMax)
-		case err := <-ended:
+		case <-startTimer.C:
+			_ = cmd.Process.Kill() // the exit is reported on the exited channel
+			p.log.Debug("the event store's engine was killed", "ended", <-exited)
+			return fmt.Errorf("the engine did not open its storage within %s", startTimeout)
+		case err := <-exited:
 			return err
 		case <-ctx.Done():
-			_ = stdin.Close() // which asks it to end
+			_ = stdin.Close() // asks the engine to exit
 			select {
-			case err := <-ended:
+			case err := <-exited:
 				p.log.Debug("the event store's engine ended", "error", err)
-			case <-time.After(endMax):
+			case <-time.After(stopTimeout):
 				_ = cmd.Process.Kill()
-				p.log.Error("the event store's engine did not end by itself and was killed", "after", endMax, "ended", <-ended)
+				p.log.Error("the event store's engine did not end by itself and was killed", "after", stopTimeout,
+					"ended", <-exited)
 			}
 			return nil
 		}
 	}
 }
 
-// enter makes the storage's directory and finds a name for its socket.
-func (p *process) enter() error {
+// prepareDir creates the storage's directory and determines the path of its socket.
+func (p *process) prepareDir() error {
 	if err := os.MkdirAll(p.dir, 0o700); err != nil {
 		return fmt.Errorf("make the store's directory: %w", err)
 	}
@@ -233,6 +252,6 @@ func (p *process) enter() error {
 		return nil
 	}
 	var err error
-	p.socket, p.handle, err = socketIn(p.dir)
+	p.socket, p.dirFile, err = socketPath(p.dir)
 	return err
 }

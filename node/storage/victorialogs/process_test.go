@@ -27,7 +27,8 @@ func pids(t *testing.T, dir string) (list []int) {
 	}
 	for _, name := range lines {
 		text, _ := os.ReadFile(name) // a process may have ended meanwhile
-		if args := strings.Split(string(text), "\x00"); len(args) > 2 && args[1] == engineWord && strings.HasPrefix(args[2], dir) {
+		if args := strings.Split(string(text),
+			"\x00"); len(args) > 2 && args[1] == engineWord && strings.HasPrefix(args[2], dir) {
 			var pid int
 			for _, c := range strings.Split(name, "/")[2] {
 				pid = 10*pid + int(c-'0')
@@ -47,7 +48,7 @@ func TestKilledEngineComesBackWithWhatWasOnDisk(t *testing.T) {
 	if _, err := s.Has(t.Context(), event.ClassTraffic, 0, 1); err != nil {
 		t.Fatal(err)
 	}
-	before := s.Life(event.ClassTraffic)
+	before := s.Generation(event.ClassTraffic)
 	killed := pids(t, dir)
 	if len(killed) != 3 {
 		t.Fatalf("%d engines run, want 3", len(killed))
@@ -58,7 +59,7 @@ func TestKilledEngineComesBackWithWhatWasOnDisk(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for s.Life(event.ClassTraffic) == before {
+	for s.Generation(event.ClassTraffic) == before {
 		_, err := s.Count(t.Context(), event.ClassTraffic, victorialogs.Query{Query: "*"})
 		if err != nil && !errors.Is(err, victorialogs.ErrDown) {
 			t.Fatalf("while the engine is down a search says: %v", err)
@@ -68,21 +69,27 @@ func TestKilledEngineComesBackWithWhatWasOnDisk(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Logf("back after %s", time.Since(began))
-	if s.Life(event.ClassTraffic) <= before {
+	if s.Generation(event.ClassTraffic) <= before {
 		t.Error("the new process has the old number")
 	}
-	if st := s.States()[0]; !st.Up || st.Starts != 2 || !strings.Contains(st.Last, "killed") {
+	if st := s.States()[0]; !st.Up || st.Starts != 2 || !strings.Contains(st.LastExitReason, "killed") {
 		t.Errorf("state %+v", st)
 	}
 }
 
 func TestRetentionBelowTheFloorIsRefused(t *testing.T) {
-	cfg := victorialogs.Config{Node: node, Dir: t.TempDir(), Command: []string{"x"}, Logger: slog.New(slog.DiscardHandler)}
-	cfg.Kept[event.ClassLog] = 150 * 24 * time.Hour
-	if _, err := victorialogs.New(cfg); err == nil || !strings.Contains(err.Error(), "keep logs for 150 days") || !strings.Contains(err.Error(), "article 21") {
+	cfg := victorialogs.Config{
+		Node:    node,
+		Dir:     t.TempDir(),
+		Command: []string{"x"},
+		Logger:  slog.New(slog.DiscardHandler),
+	}
+	cfg.Retention[event.ClassLog] = 150 * 24 * time.Hour
+	if _, err := victorialogs.New(cfg); err == nil || !strings.Contains(err.Error(), "keep logs for 150 days") ||
+		!strings.Contains(err.Error(), "article 21") {
 		t.Errorf("five months: %v", err)
 	}
-	cfg.Kept[event.ClassLog] = victorialogs.RetentionMin
+	cfg.Retention[event.ClassLog] = victorialogs.RetentionMin
 	if _, err := victorialogs.New(cfg); err != nil {
 		t.Errorf("six months: %v", err)
 	}
@@ -113,7 +120,7 @@ func TestEnginesStepBackAndComeForward(t *testing.T) {
 		return all
 	}
 	before := nice()
-	if err := s.StepBack(true); err != nil {
+	if err := s.SetLowPriority(true); err != nil {
 		if got := nice(); !slices.Equal(got, before) {
 			t.Errorf("%v changed niceness from %v to %v", err, before, got)
 		}
@@ -122,7 +129,7 @@ func TestEnginesStepBackAndComeForward(t *testing.T) {
 	if got := nice(); !slices.Equal(got, []int{19}) {
 		t.Errorf("behind others: %v", got)
 	}
-	if err := s.StepBack(false); err != nil || !slices.Equal(nice(), before) {
+	if err := s.SetLowPriority(false); err != nil || !slices.Equal(nice(), before) {
 		t.Errorf("again: %v, %v", nice(), err)
 	}
 }

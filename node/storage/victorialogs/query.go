@@ -18,19 +18,22 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// Query is what may be asked. Its time is bounded by its context: closing the request ends the work.
+// Query describes a search. Its context bounds its duration, because closing the request stops the engine's work.
 type Query struct {
-	Query      string    // LogsQL
-	Start, End time.Time // from Start on and before End; zero = not bounded
-	Only       []string  // filters every row must pass as well, from the caller's rights
-	Hidden     []string  // fields that can neither be read nor asked for; "x.*" hides all that begin so
-	Limit      int       // the newest rows only; 0 = all, in any order
-	Indexed    bool      // Query is from logsql.Indexed; for all others logsql.WordsField is hidden
+	Query        string    // LogsQL
+	Start, End   time.Time // Start is inclusive, End exclusive; zero = unbounded
+	ExtraFilters []string  // filters that every row must also pass; they enforce the caller's permissions
+	HiddenFields []string  // fields that can be neither read nor searched; "x.*" hides all with that prefix
+	Limit        int       // the newest rows only; 0 = all, in any order
+	// the query was rewritten by logsql.Indexed to use the word index column, logsql.WordsField, which is otherwise
+	// hidden
+	Indexed bool
 }
 
 func (q *Query) form() url.Values {
-	f := url.Values{"query": {q.Query}, "extra_filters": q.Only}
-	f.Set("time", time.Now().UTC().Format(time.RFC3339Nano)) // what "_time:5m" counts from; else it would be End
+	f := url.Values{"query": {q.Query}, "extra_filters": q.ExtraFilters}
+	// Set the reference time for relative filters such as "_time:5m". It would otherwise be End.
+	f.Set("time", time.Now().UTC().Format(time.RFC3339Nano))
 	if !q.Start.IsZero() {
 		f.Set("start", q.Start.UTC().Format(time.RFC3339Nano))
 	}
@@ -40,7 +43,7 @@ func (q *Query) form() url.Values {
 	if q.Limit > 0 {
 		f.Set("limit", strconv.Itoa(q.Limit))
 	}
-	hidden := q.Hidden
+	hidden := q.HiddenFields
 	if !q.Indexed {
 		hidden = append(slices.Clip(hidden), logsql.WordsField)
 	}
@@ -57,10 +60,10 @@ func (q *Query) form() url.Values {
 // Value is one column of a row.
 type Value struct{ Name, Text string }
 
-// Row is what the engine returned of one event, or of a group.
+// Row is one result row: an event or a group.
 type Row []Value
 
-// Get returns a column, "" where there is none.
+// Get returns the value of a column, or "" if the row has none.
 func (r Row) Get(name string) string {
 	for i := range r {
 		if r[i].Name == name {
@@ -70,8 +73,8 @@ func (r Row) Get(name string) string {
 	return ""
 }
 
-// Query shows each row that answers q. An error of show ends the question.
-func (s *Store) Query(ctx context.Context, c event.Class, q Query, show func(Row) error) error {
+// Query calls yield for each row that matches q. An error from yield ends the query.
+func (s *Store) Query(ctx context.Context, c event.Class, q Query, yield func(Row) error) error {
 	body, err := s.clients[c].call(ctx, "/select/logsql/query", q.form(), nil)
 	if err != nil {
 		return fmt.Errorf("search the store: %w", err)
@@ -79,23 +82,24 @@ func (s *Store) Query(ctx context.Context, c event.Class, q Query, show func(Row
 	defer body.Close()
 	lines := bufio.NewReaderSize(body, 64<<10)
 	var p fastjson.Parser
-	var long []byte
+	var overlongLine []byte
 	for {
 		line, err := lines.ReadSlice('\n')
-		if errors.Is(err, bufio.ErrBufferFull) && len(long) < answerMax {
-			long = append(long, line...)
+		// Collect the pieces of a line that exceeds the reader's buffer.
+		if errors.Is(err, bufio.ErrBufferFull) && len(overlongLine) < maxResponseBytes {
+			overlongLine = append(overlongLine, line...)
 			continue
 		}
-		if len(long) > 0 {
-			line = append(long, line...)
-			long = long[:0]
+		if len(overlongLine) > 0 {
+			line = append(overlongLine, line...)
+			overlongLine = overlongLine[:0]
 		}
 		if len(line) > 1 {
-			row, bad := parseRow(&p, line)
-			if bad != nil {
-				return bad
+			row, parseErr := parseRow(&p, line)
+			if parseErr != nil {
+				return parseErr
 			}
-			if err := show(row); err != nil {
+			if err := yield(row); err != nil {
 				return err
 			}
 		}
@@ -122,6 +126,7 @@ func parseRow(p *fastjson.Parser, line []byte) (Row, error) {
 	}
 	row := make(Row, 0, o.Len())
 	o.Visit(func(name []byte, v *fastjson.Value) {
+		// columnPart is an internal tag that assigns the row to a stream.
 		if string(name) != columnPart {
 			row = append(row, Value{string(name), string(v.GetStringBytes())})
 		}
@@ -129,14 +134,14 @@ func parseRow(p *fastjson.Parser, line []byte) (Row, error) {
 	return row, nil
 }
 
-// ask reads a whole answer of JSON.
-func (s *Store) ask(ctx context.Context, c event.Class, path string, form url.Values) (*fastjson.Value, error) {
+// fetchJSON makes a request and parses the entire response as JSON.
+func (s *Store) fetchJSON(ctx context.Context, c event.Class, path string, form url.Values) (*fastjson.Value, error) {
 	body, err := s.clients[c].call(ctx, path, form, nil)
 	if err != nil {
 		return nil, fmt.Errorf("ask the store: %w", err)
 	}
 	defer body.Close()
-	text, err := io.ReadAll(io.LimitReader(body, answerMax))
+	text, err := io.ReadAll(io.LimitReader(body, maxResponseBytes))
 	if err != nil {
 		if ctx.Err() != nil {
 			return nil, context.Cause(ctx)
@@ -150,19 +155,19 @@ func (s *Store) ask(ctx context.Context, c event.Class, path string, form url.Va
 	return v, nil
 }
 
-// Bucket is how many rows there are from At on, for one step.
+// Bucket is the number of rows in the histogram step that begins at At.
 type Bucket struct {
 	At    time.Time
 	Count uint64
 }
 
-// Histogram counts rows by time, in steps that begin at offset after 1970. Steps without rows are left out.
+// Histogram counts rows by time, in steps aligned to the Unix epoch plus offset. It omits steps without rows.
 func (s *Store) Histogram(ctx context.Context, c event.Class, q Query, step, offset time.Duration) ([]Bucket, error) {
 	f := q.form()
 	f.Set("step", strconv.FormatInt(int64(step), 10)+"ns")
 	f.Set("offset", strconv.FormatInt(-int64(offset), 10)+"ns") // the engine shifts the rows, not the steps
 	f.Del("limit")
-	v, err := s.ask(ctx, c, "/select/logsql/hits", f)
+	v, err := s.fetchJSON(ctx, c, "/select/logsql/hits", f)
 	if err != nil {
 		return nil, err
 	}
@@ -182,9 +187,10 @@ func (s *Store) Histogram(ctx context.Context, c event.Class, q Query, step, off
 	return list, nil
 }
 
-// Count tells how many rows answer q.
+// Count returns the number of rows that match q.
 func (s *Store) Count(ctx context.Context, c event.Class, q Query) (n uint64, err error) {
-	q.Query, q.Limit = q.Query+"\n| count() n", 0
+	q.Query = q.Query + "\n| count() n"
+	q.Limit = 0
 	err = s.Query(ctx, c, q, func(r Row) error {
 		n, err = strconv.ParseUint(r.Get("n"), 10, 64)
 		return err
@@ -192,22 +198,26 @@ func (s *Store) Count(ctx context.Context, c event.Class, q Query) (n uint64, er
 	return n, err
 }
 
-// Many is a value and how many rows have it.
-type Many struct {
+// ValueCount is a field value and the number of rows that have it.
+type ValueCount struct {
 	Value string
 	Count uint64
 }
 
-// Top returns the k most frequent values of a field, and the count of the last when there may be more: no other value has a higher one.
-func (s *Store) Top(ctx context.Context, c event.Class, q Query, field string, k int) (list []Many, rest uint64, err error) {
+// Top returns the k most frequent values of a field. If there may be more values, rest is the count of the last one,
+// and so an upper bound for the others.
+func (s *Store) Top(
+	ctx context.Context, c event.Class, q Query, field string, k int,
+) (list []ValueCount, rest uint64, err error) {
 	name := strconv.Quote(field)
-	q.Query, q.Limit = q.Query+"\n| filter "+name+":* | top "+strconv.Itoa(k)+" by ("+name+") hits as n", 0
+	q.Query = q.Query + "\n| filter " + name + ":* | top " + strconv.Itoa(k) + " by (" + name + ") hits as n"
+	q.Limit = 0
 	err = s.Query(ctx, c, q, func(r Row) error {
 		n, err := strconv.ParseUint(r.Get("n"), 10, 64)
 		if err != nil {
 			return fmt.Errorf("read a count of the store: %w", err)
 		}
-		list = append(list, Many{r.Get(field), n})
+		list = append(list, ValueCount{r.Get(field), n})
 		return nil
 	})
 	if err == nil && len(list) == k {

@@ -13,55 +13,58 @@ import (
 )
 
 const (
-	// mirrorDir lies in Config.Dir, and is the Config.Dir of the second copy.
+	// mirrorDir is the subdirectory of Config.Dir that serves as the Config.Dir of the second copy.
 	mirrorDir = "mirror"
 	// mirrorPurpose is the Config.Purpose of the second copy.
 	mirrorPurpose = " mirror"
-	// expiredBeforeFile lies among the engine's files, so that it is restored and lost with them.
+	// expiredBeforeFile is stored among the engine's files, so that it is restored and lost with them.
 	expiredBeforeFile = "data/fengsui-expired-before"
 )
 
-// Replicated is one or two full copies of the events, each on storage nodes of its own.
+// Replicated holds one or two full copies of the events, each on its own storage nodes.
 type Replicated struct {
-	// Store runs all copies, and sends each search to a complete one.
+	// Store runs the engines of all copies, and sends each search to a copy that lacks no events.
 	*Store
-	// Copies answer from one copy each, complete or not. They are not to be run.
+	// Copies has one Store for each copy, which queries that copy even if it lacks events. Do not call Run on them.
 	Copies []*Store
 
-	routers [classes]*cluster.Copies
+	routers [numClasses]*cluster.Copies
 }
 
-// NewReplicated prepares a store on the storage nodes of cfg.Nodes. If mirror is not nil, it lists those of a second copy.
+// NewReplicated prepares a store on the storage nodes of cfg.Nodes. If mirror is not nil, it lists the storage nodes of
+// a second copy.
 func NewReplicated(cfg Config, mirror func() []string) (*Replicated, error) {
 	configs := []Config{cfg}
 	if mirror != nil {
 		second := cfg
-		second.Dir, second.Nodes, second.Purpose = filepath.Join(cfg.Dir, mirrorDir), mirror, mirrorPurpose
+		second.Dir = filepath.Join(cfg.Dir, mirrorDir)
+		second.Nodes = mirror
+		second.Purpose = mirrorPurpose
 		configs = append(configs, second)
 	}
 	r := &Replicated{Store: &Store{cfg: cfg}}
 	for _, cfg := range configs {
-		one, err := New(cfg)
+		store, err := New(cfg)
 		if err != nil {
 			return nil, err
 		}
-		r.Copies = append(r.Copies, one)
-		r.procs = append(r.procs, one.procs...)
-		r.pools = append(r.pools, one.pools...)
+		r.Copies = append(r.Copies, store)
+		r.procs = append(r.procs, store.procs...)
+		r.pools = append(r.pools, store.pools...)
 	}
 	for class, first := range r.Copies[0].clients {
 		var pools []*cluster.Pool
-		for _, one := range r.Copies {
-			pools = append(pools, one.pools[class])
+		for _, store := range r.Copies {
+			pools = append(pools, store.pools[class])
 		}
 		r.routers[class] = cluster.NewCopies(pools...)
-		r.clients[class] = newClient(first.url, cfg.Node, 0, first.class, nil, cfg.Seal)
+		r.clients[class] = newClient(first.url, cfg.Node, 0, first.class, nil, cfg.NewEncryptor)
 		r.clients[class].http.Transport = r.routers[class]
 	}
 	return r, nil
 }
 
-// Router returns what chooses a copy for the searches of a class.
+// Router returns the router that chooses a copy for the searches of a class.
 func (r *Replicated) Router(c event.Class) *cluster.Copies { return r.routers[c] }
 
 // Pool returns the storage nodes of one copy of a class.
@@ -69,12 +72,13 @@ func (r *Replicated) Pool(copyIndex int, c event.Class) *cluster.Pool {
 	return r.Copies[copyIndex].pools[c]
 }
 
-// ClusterDir is where a node with the store directory dir keeps its own files about a class on storage nodes.
+// ClusterDir returns the directory in which a node keeps its local files for a class on storage nodes. dir is the
+// node's store directory.
 func ClusterDir(dir, class string) string { return filepath.Join(dir, clusterDir, class) }
 
 func outboxDir(dir, class string) string { return filepath.Join(ClusterDir(dir, class), "outbox") }
 
-// otherOutboxDir returns the outboxes of the copy that cfg does not describe.
+// otherOutboxDir returns the outbox directory of the copy that cfg does not describe.
 func otherOutboxDir(cfg Config, class string) string {
 	if cfg.Purpose == mirrorPurpose {
 		return outboxDir(filepath.Dir(cfg.Dir), class)
@@ -82,18 +86,20 @@ func otherOutboxDir(cfg Config, class string) string {
 	return outboxDir(filepath.Join(cfg.Dir, mirrorDir), class)
 }
 
-// SuspectMirror tells the node with the store directory dir, running or not, that its second copy lacks events of the first.
-func SuspectMirror(dir string) error {
-	for _, of := range classesOf() {
-		if err := cluster.MarkSuspect(outboxDir(filepath.Join(dir, mirrorDir), of.name)); err != nil {
+// MarkMirrorSuspect records in the store directory dir that the second copy lacks events of the first. The node may be
+// running or stopped.
+func MarkMirrorSuspect(dir string) error {
+	for _, cls := range defaultClasses() {
+		if err := cluster.MarkSuspect(outboxDir(filepath.Join(dir, mirrorDir), cls.name)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// noteExpiry records, before a day of the storage in dir is deleted on purpose, that nobody should miss it or an earlier one.
-func noteExpiry(dir string, dayEnd time.Time) error {
+// recordExpiry records that the day ending at dayEnd and all earlier days have expired, so that they are not treated as
+// missing. Call it before deleting a day of the storage in dir.
+func recordExpiry(dir string, dayEnd time.Time) error {
 	day := dayEnd.UTC().Format("20060102")
 	known, err := readExpiry(dir)
 	if err != nil || day <= known {

@@ -14,154 +14,174 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// Rows travel in the engine's own binary form, a third of the cost of JSON:
+// Rows are sent in the engine's binary format, which costs a third as much as JSON:
 //
 //	row    = tenant(8) text(stream) time(8) count field…
 //	stream = count (text(name) text(value))…     sorted by name, each also a field
 //	field  = text(name) text(value)              text = length, bytes; numbers are varints
-const protocol = "v1"
+const protocolVersion = "v1"
 
-// The engine leaves out whole rows, and answers 200, when they pass these.
+// The engine drops rows that exceed these limits, and still responds with status 200.
 const (
 	nameBytesMax = 128
 	rowBytesMax  = 1500 << 10
 	fieldsMax    = 900
 )
 
-// listBytesMax leaves room in a row for what follows a list.
+// listBytesMax limits the size of a list, so that the row has space for the fields after it.
 const listBytesMax = 1 << 20
 
-// names of the columns every row has.
+// Names of the columns that every row has.
 const (
-	columnMessage  = "_msg"
-	columnDataset  = "event.dataset"
-	columnSequence = "event.sequence"
-	columnSeverity = "event.severity"
-	columnIngested = "event.ingested"
-	columnRest     = "event._"
+	columnMessage      = "_msg"
+	columnDataset      = "event.dataset"
+	columnSequence     = "event.sequence"
+	columnSeverity     = "event.severity"
+	columnIngested     = "event.ingested"
+	reservedNamePrefix = "event._"
 )
 
-// rows encodes events. It is reused.
-type rows struct {
-	node    string
-	account uint32
-	seal    Sealing // nil: in clear
-	streams *streams
-	words   logsql.Words
-	bytes   []byte
-	seen    []uint32 // by name of the dictionary: the row that had it last
-	row     uint32
-	own     []string    // names of this row that the dictionary does not know
-	spans   []fieldSpan // the fields of this row
-	present []uint64    // a bit for each rank among them
-	spanOf  []uint16    // by rank
-	scratch []byte
-	times   timeText
-	cut     bool // something of this row was left out
-	oldest  int64
-	newest  int64
-	now     int64
+// rowEncoder encodes events as rows. It is reused for many batches.
+type rowEncoder struct {
+	node             string
+	account          uint32
+	encryptor        ValueEncryptor // nil = no encryption
+	streams          *streamAssigner
+	words            logsql.Words
+	bytes            []byte
+	lastRowWithField []uint32 // by event.Name: the number of the last row that had the field
+	rowNumber        uint32
+	customNames      []string    // this row's field names that are not in the event dictionary
+	spans            []fieldSpan // the fields of this row
+	// bit set of this row's fields by rank, which is a known column's position in sort order
+	present        []uint64
+	spanOf         []uint16 // index into spans, by rank
+	scratch        []byte
+	times          timeFormatter
+	truncated      bool // part of this row was omitted
+	oldestAccepted int64
+	newestAccepted int64
+	now            int64
 }
 
-// reset begins a body. Times outside (now-kept, now+1h] are replaced: such rows would expire at once, or lie where nobody searches.
-func (r *rows) reset(now time.Time, kept time.Duration) {
+// reset begins a request body. Event times outside (now-retention+24h, now+1h] are replaced, because such rows would
+// expire at once or fall outside the times that users search.
+func (r *rowEncoder) reset(now time.Time, retention time.Duration) {
 	r.bytes = r.bytes[:0]
-	r.setClock(now, kept)
-	if r.seen == nil {
-		r.seen = make([]uint32, event.Names())
-		r.present, r.spanOf = make([]uint64, knownColumns.ranks/64+1), make([]uint16, knownColumns.ranks)
+	r.setClock(now, retention)
+	if r.lastRowWithField == nil {
+		r.lastRowWithField = make([]uint32, event.Names())
+		r.present = make([]uint64, knownColumns.ranks/64+1)
+		r.spanOf = make([]uint16, knownColumns.ranks)
 	}
 }
 
-// acceptTimesNear widens the range of times for a second opinion on what time it is, so that logs keep their true dates while the clock is wrong.
-func (r *rows) acceptTimesNear(expected time.Time, kept time.Duration) {
-	r.oldest = min(r.oldest, expected.Add(24*time.Hour-kept).UnixNano())
-	r.newest = max(r.newest, expected.Add(time.Hour).UnixNano())
+// acceptTimesNear widens the range of accepted times to cover an independent estimate of the current time, so that logs
+// keep their true dates while the system clock is wrong.
+func (r *rowEncoder) acceptTimesNear(expected time.Time, retention time.Duration) {
+	r.oldestAccepted = min(r.oldestAccepted, expected.Add(24*time.Hour-retention).UnixNano())
+	r.newestAccepted = max(r.newestAccepted, expected.Add(time.Hour).UnixNano())
 }
 
-func (r *rows) setClock(now time.Time, kept time.Duration) {
+func (r *rowEncoder) setClock(now time.Time, retention time.Duration) {
 	r.now = now.UnixNano()
-	r.oldest, r.newest = now.Add(24*time.Hour-kept).UnixNano(), now.Add(time.Hour).UnixNano()
+	r.oldestAccepted = now.Add(24*time.Hour - retention).UnixNano()
+	r.newestAccepted = now.Add(time.Hour).UnixNano()
 }
 
-// timeOf returns the time of an event's row, and whether that differs from the time which the event claims.
-func (r *rows) timeOf(e *event.Event) (at int64, claimed bool) {
-	replayed := e.Ingest != 0 && e.Ingest != e.Time && e.Find(event.TimeClaimed) != nil // detection needed the capture's time
-	// This is measured from the arrival, so that every copy of the event gets the same time, however late it is written.
-	early := e.Ingest != 0 && e.Time > e.Ingest+(r.newest-r.now)
+// timeOf returns the time under which an event is stored, and reports whether that replaces the event's own time. It
+// chooses the event's time if that is plausible, otherwise the arrival time, otherwise the current time.
+func (r *rowEncoder) timeOf(e *event.Event) (at int64, replaced bool) {
+	// An event from a replayed capture keeps the capture's original time, which detection used. It is stored at its
+	// arrival time.
+	replayed := e.Ingest != 0 && e.Ingest != e.Time && e.Find(event.TimeClaimed) != nil
+	// The allowed lead is measured from the arrival, so that every copy of the event gets the same time, however late
+	// it is written.
+	inFuture := e.Ingest != 0 && e.Time > e.Ingest+(r.newestAccepted-r.now)
 	switch {
-	case !replayed && !early && e.Time > r.oldest && e.Time <= r.newest:
+	case !replayed && !inFuture && e.Time > r.oldestAccepted && e.Time <= r.newestAccepted:
 		return e.Time, false
-	case e.Ingest > r.oldest && e.Ingest <= r.newest:
+	case e.Ingest > r.oldestAccepted && e.Ingest <= r.newestAccepted:
 		return e.Ingest, true
 	}
 	return r.now, true
 }
 
 // add appends an event as a row.
-func (r *rows) add(e *event.Event) {
-	r.row++
-	r.own, r.spans, r.cut = r.own[:0], r.spans[:0], false
-	begin := len(r.bytes)
+func (r *rowEncoder) add(e *event.Event) {
+	r.rowNumber++
+	r.customNames = r.customNames[:0]
+	r.spans = r.spans[:0]
+	r.truncated = false
+	rowStart := len(r.bytes)
 	b := binary.BigEndian.AppendUint32(r.bytes, r.account)
 	b = binary.BigEndian.AppendUint32(b, 0)
-	b = append(b, 0, 0) // the length of the stream, below 2^14
-	stream := len(b)
+	b = append(b, 0, 0) // placeholder for the length of the stream tags: a two-byte varint, so below 2^14
+	streamStart := len(b)
+	// The part tag divides the rows of one event kind among streams. partKnown is for rows without custom field names.
 	b = streamTags(b, partKnown, e.Kind, r.node)
-	size := len(b) - stream
-	b[stream-2], b[stream-1] = byte(size)|0x80, byte(size>>7)
-	at, claimed := r.timeOf(e)
+	size := len(b) - streamStart
+	b[streamStart-2] = byte(size) | 0x80
+	b[streamStart-1] = byte(size >> 7)
+	at, replaced := r.timeOf(e)
 	b = binary.BigEndian.AppendUint64(b, uint64(at))
-	count := len(b)
-	b = append(b, 0, 0) // the number of fields, below 2^14
+	countOffset := len(b)
+	b = append(b, 0, 0) // placeholder for the number of fields: a two-byte varint, so below 2^14
 	r.bytes = b
 
-	r.text(knownColumns.part, partKnown)
-	r.text(knownColumns.dataset, e.Kind)
-	r.text(knownColumns.byName[event.Node], r.node)
-	r.seen[event.Node] = r.row
-	r.uint(knownColumns.sequence, e.Sequence)
-	r.uint(knownColumns.severity, uint64(e.Severity))
+	r.addText(knownColumns.part, partKnown)
+	r.addText(knownColumns.dataset, e.Kind)
+	r.addText(knownColumns.byName[event.Node], r.node)
+	r.lastRowWithField[event.Node] = r.rowNumber
+	r.addUint(knownColumns.sequence, e.Sequence)
+	r.addUint(knownColumns.severity, uint64(e.Severity))
 	if e.Ingest != 0 && e.Ingest != at {
-		r.time(knownColumns.ingested, e.Ingest)
+		r.addTime(knownColumns.ingested, e.Ingest)
 	}
-	if claimed {
-		r.time(knownColumns.byName[event.TimeClaimed], e.Time)
-		r.seen[event.TimeClaimed] = r.row
+	// If the row is stored under another time, keep the event's own time in the TimeClaimed field.
+	if replaced {
+		r.addTime(knownColumns.byName[event.TimeClaimed], e.Time)
+		r.lastRowWithField[event.TimeClaimed] = r.rowNumber
 	}
-	if r.seal != nil {
-		r.seal.Start(e)
+	if r.encryptor != nil {
+		r.encryptor.Start(e)
 	}
-	r.addFields(e, begin)
+	r.addFields(e, rowStart)
 	r.addWords()
-	r.bytes[count], r.bytes[count+1] = byte(len(r.spans))|0x80, byte(len(r.spans)>>7)
-	if len(r.own) == 0 {
+	r.bytes[countOffset] = byte(len(r.spans)) | 0x80
+	r.bytes[countOffset+1] = byte(len(r.spans) >> 7)
+	// Only names from the event dictionary have a rank, so only such rows can be sorted here.
+	if len(r.customNames) == 0 {
 		r.sortFields()
 		return
 	}
-	fields := r.bytes[count+2:]
+	// A row with custom names goes to a stream that has room for them. Its part tag overwrites the placeholder
+	// partKnown in both the stream tags and the first field.
+	fields := r.bytes[countOffset+2:]
 	part := r.streams.part(e.Kind, e.Text(event.Sender), fields)
-	copy(r.bytes[stream+1+partOffset:], part)
+	copy(r.bytes[streamStart+1+partOffset:], part)
 	copy(fields[partOffset:], part)
 }
 
-// addWords does for the row in hand what listWords does, without reading values that can have no such word.
-func (r *rows) addWords() {
+// addWords adds logsql.WordsField, which lists the mixed-case words of the current row, if there are any. Unlike
+// collectMixedCaseWords, it skips values that cannot contain such a word.
+func (r *rowEncoder) addWords() {
 	r.words.Reset()
 	for _, s := range r.spans {
 		if !s.noWords {
-			value, _ := cutText(r.bytes[s.value:])
+			value, _ := cutText(r.bytes[s.valueStart:])
 			r.words.Add(value)
 		}
 	}
 	if !r.words.Empty() {
-		r.name(knownColumns.words)
-		r.value(r.words.Append)
+		r.beginField(knownColumns.words)
+		r.addValue(r.words.Append)
 	}
 }
 
-// listWords reads the encoded fields of a row, in which personal data is already encrypted, and reports whether the row needs logsql.WordsField.
-func listWords(words *logsql.Words, fields []byte) bool {
+// collectMixedCaseWords reads the encoded fields of a row into words, and reports whether the row needs
+// logsql.WordsField. Personal data in the fields is already encrypted.
+func collectMixedCaseWords(words *logsql.Words, fields []byte) bool {
 	words.Reset()
 	for len(fields) > 0 {
 		var value []byte
@@ -172,67 +192,73 @@ func listWords(words *logsql.Words, fields []byte) bool {
 	return !words.Empty()
 }
 
-// addFields appends what the event says, as far as the row that began at begin has room. Of equal names the first wins. A field is measured when it is
-// written: sealing and escaping make it many times longer.
-func (r *rows) addFields(e *event.Event, begin int) {
+// addFields appends the event's fields, up to the size limit of the row that starts at offset rowStart. If a name
+// repeats, the first field wins. Each field is measured after it is written, because encryption and escaping can make
+// it many times longer.
+func (r *rowEncoder) addFields(e *event.Event, rowStart int) {
 	fields := e.Fields()
 	for i := 0; i < len(fields); {
 		f, end := &fields[i], e.End(i)
-		if len(r.spans) >= fieldsMax || len(r.own) >= fieldsMax {
-			r.cut = true
+		if len(r.spans) >= fieldsMax || len(r.customNames) >= fieldsMax {
+			r.truncated = true
 			break
 		}
 		size, count := len(r.bytes), len(r.spans)
 		if f.Name() == event.EventTruncated {
-			r.cut = r.cut || string(e.AppendValue(nil, f)) == "true"
-		} else if r.first(e, f) {
+			r.truncated = r.truncated || string(e.AppendValue(nil, f)) == "true"
+		} else if r.beginFieldOnce(e, f) {
 			if f.InList() {
-				r.value(func(b []byte) []byte { return r.list(b, e, fields[i:end]) })
+				r.addValue(func(b []byte) []byte { return r.appendList(b, e, fields[i:end]) })
 			} else {
-				r.one(e, f)
+				r.addScalar(e, f)
 			}
 		}
-		if len(r.bytes)-begin > rowBytesMax {
-			r.bytes, r.spans, r.cut = r.bytes[:size], r.spans[:count], true
+		if len(r.bytes)-rowStart > rowBytesMax {
+			r.bytes = r.bytes[:size]
+			r.spans = r.spans[:count]
+			r.truncated = true
 		}
 		i = end
 	}
-	if r.cut {
-		r.text(knownColumns.byName[event.EventTruncated], "true")
+	if r.truncated {
+		r.addText(knownColumns.byName[event.EventTruncated], "true")
 	}
 }
 
-// first writes the name of a field, unless the row has it already.
-func (r *rows) first(e *event.Event, f *event.Field) bool {
+// beginFieldOnce writes the name of a field and returns true, unless the row already has that field.
+func (r *rowEncoder) beginFieldOnce(e *event.Event, f *event.Field) bool {
 	if n := f.Name(); n.Known() {
-		if r.seen[n] == r.row {
+		if r.lastRowWithField[n] == r.rowNumber {
 			return false
 		}
-		r.seen[n] = r.row
-		r.name(knownColumns.byName[n])
+		r.lastRowWithField[n] = r.rowNumber
+		r.beginField(knownColumns.byName[n])
 		return true
 	}
 	name := e.NameOf(f)
-	if reserved(name) {
-		name = columnRest + name
+	if isReservedName(name) {
+		name = reservedNamePrefix + name
 	}
 	if long := name; len(long) > nameBytesMax {
-		if name = clip(long, nameBytesMax); slices.Contains(r.own, name) { // long names that begin alike stay apart
+		name = clip(long, nameBytesMax)
+		if slices.Contains(r.customNames, name) { // keep long names with a common prefix distinct
+			// The suffix takes 9 bytes: a tilde and 8 hex digits.
 			name = fmt.Sprintf("%s~%08x", clip(long, nameBytesMax-9), crc32.ChecksumIEEE([]byte(long)))
 		}
 	}
-	if slices.Contains(r.own, name) {
+	if slices.Contains(r.customNames, name) {
 		return false
 	}
-	r.own = append(r.own, name)
+	r.customNames = append(r.customNames, name)
 	from := len(r.bytes)
-	r.bytes = text(r.bytes, name)
-	r.spans = append(r.spans, fieldSpan{from: from, value: len(r.bytes)})
+	r.bytes = appendText(r.bytes, name)
+	r.spans = append(r.spans, fieldSpan{start: from, valueStart: len(r.bytes)})
 	return true
 }
 
-// reserved tells the names that no field may have: those of an event's head, and the engine's own, which begin with an underscore.
-func reserved(name string) bool {
+// isReservedName reports whether a name belongs to the event's header or to the engine, whose own names begin with an
+// underscore.
+func isReservedName(name string) bool {
 	switch name {
 	case "", "@timestamp", columnDataset, columnSequence, columnSeverity, columnIngested:
 		return true
@@ -240,64 +266,68 @@ func reserved(name string) bool {
 	return name[0] == '_'
 }
 
-// clip shortens s, which is longer than most bytes, between two characters.
-func clip(s string, most int) string {
-	for least := most - utf8.UTFMax + 1; most > least && !utf8.RuneStart(s[most]); {
-		most--
+// clip truncates s, which must be longer than maxBytes, at a character boundary.
+func clip(s string, maxBytes int) string {
+	for minBytes := maxBytes - utf8.UTFMax + 1; maxBytes > minBytes && !utf8.RuneStart(s[maxBytes]); {
+		maxBytes--
 	}
-	return s[:most]
+	return s[:maxBytes]
 }
 
-// name begins a field.
-func (r *rows) name(c rankedName) {
-	r.spans = append(r.spans, fieldSpan{rank: c.rank, from: len(r.bytes), value: len(r.bytes) + len(c.encoded)})
-	r.bytes = append(r.bytes, c.encoded...)
+// beginField writes a field's name.
+func (r *rowEncoder) beginField(name rankedName) {
+	r.spans = append(r.spans, fieldSpan{
+		rank:       name.rank,
+		start:      len(r.bytes),
+		valueStart: len(r.bytes) + len(name.encoded),
+	})
+	r.bytes = append(r.bytes, name.encoded...)
 }
 
-// wordless writes the value of a number, an address or a time.
-func (r *rows) wordless(add func([]byte) []byte) {
+// addWordlessValue writes a number, an address or a time, which addWords can skip.
+func (r *rowEncoder) addWordlessValue(add func([]byte) []byte) {
 	r.spans[len(r.spans)-1].noWords = true
-	r.value(add)
+	r.addValue(add)
 }
 
-func (r *rows) time(c rankedName, nanos int64) {
-	r.name(c)
-	r.wordless(func(b []byte) []byte { return r.times.append(b, nanos) })
+func (r *rowEncoder) addTime(name rankedName, nanos int64) {
+	r.beginField(name)
+	r.addWordlessValue(func(b []byte) []byte { return r.times.append(b, nanos) })
 }
 
-func (r *rows) text(c rankedName, v string) {
-	r.name(c)
-	r.bytes = text(r.bytes, v)
+func (r *rowEncoder) addText(name rankedName, v string) {
+	r.beginField(name)
+	r.bytes = appendText(r.bytes, v)
 }
 
-func (r *rows) uint(c rankedName, v uint64) {
+func (r *rowEncoder) addUint(name rankedName, v uint64) {
 	if v != 0 {
-		r.name(c)
-		r.wordless(func(b []byte) []byte { return strconv.AppendUint(b, v, 10) })
+		r.beginField(name)
+		r.addWordlessValue(func(b []byte) []byte { return strconv.AppendUint(b, v, 10) })
 	}
 }
 
-// one writes a value that is no list.
-func (r *rows) one(e *event.Event, f *event.Field) {
+// addScalar writes a value that is not a list.
+func (r *rowEncoder) addScalar(e *event.Event, f *event.Field) {
 	raw := e.Raw(f)
 	if raw != nil && !utf8.Valid(raw) {
-		raw = escape(nil, raw)
+		raw = escapeInvalidUTF8(nil, raw)
 	}
-	if raw == nil && r.seal != nil && !f.Name().Known() { // a sender's own number may be that of a telephone
+	if raw == nil && r.encryptor != nil && !f.Name().Known() { // a number in a custom field may be a phone number
 		raw = e.AppendValue(nil, f)
 	}
 	switch {
 	case raw == nil:
-		r.wordless(func(b []byte) []byte { return e.AppendValue(b, f) })
-	case r.seal != nil:
-		r.value(func(b []byte) []byte { return r.seal.Text(b, f.Name(), raw) })
+		r.addWordlessValue(func(b []byte) []byte { return e.AppendValue(b, f) })
+	case r.encryptor != nil:
+		r.addValue(func(b []byte) []byte { return r.encryptor.Text(b, f.Name(), raw) })
 	default:
 		r.bytes = append(binary.AppendUvarint(r.bytes, uint64(len(raw))), raw...)
 	}
 }
 
-// value writes what add appends, with its length in front.
-func (r *rows) value(add func([]byte) []byte) {
+// addValue writes the bytes that add appends, with a length prefix.
+func (r *rowEncoder) addValue(add func([]byte) []byte) {
 	at := len(r.bytes)
 	r.bytes = add(append(r.bytes, 0))
 	size := len(r.bytes) - at - 1
@@ -307,17 +337,18 @@ func (r *rows) value(add func([]byte) []byte) {
 	}
 	var head [binary.MaxVarintLen64]byte
 	n := binary.PutUvarint(head[:], uint64(size))
-	r.bytes = append(r.bytes, head[:n-1]...) // room for the rest of the length
+	r.bytes = append(r.bytes, head[:n-1]...) // space for the remaining bytes of the length
 	copy(r.bytes[at+n:], r.bytes[at+1:at+1+size])
 	copy(r.bytes[at:], head[:n])
 }
 
-func text(b []byte, s string) []byte {
+// appendText appends s with a varint length prefix.
+func appendText(b []byte, s string) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
 }
 
-// escape writes bytes that are no text as \xNN.
-func escape(b, raw []byte) []byte {
+// escapeInvalidUTF8 appends raw to b, and writes invalid UTF-8 bytes as \xNN.
+func escapeInvalidUTF8(b, raw []byte) []byte {
 	const hex = "0123456789abcdef"
 	for len(raw) > 0 {
 		c, size := utf8.DecodeRune(raw)
@@ -331,8 +362,8 @@ func escape(b, raw []byte) []byte {
 	return b
 }
 
-// list writes the items of a list as a JSON array, which is what the engine's json_array_contains_any reads.
-func (r *rows) list(b []byte, e *event.Event, items []event.Field) []byte {
+// appendList appends the items of a list as a JSON array, the format that the engine's json_array_contains_any expects.
+func (r *rowEncoder) appendList(b []byte, e *event.Event, items []event.Field) []byte {
 	begin := len(b)
 	b = append(b, '[')
 	for i := range items {
@@ -340,14 +371,15 @@ func (r *rows) list(b []byte, e *event.Event, items []event.Field) []byte {
 		if i > 0 {
 			b = append(b, ',')
 		}
-		if raw := e.Raw(&items[i]); raw != nil && r.seal != nil {
-			r.scratch = r.seal.Text(r.scratch[:0], items[i].Name(), raw)
+		if raw := e.Raw(&items[i]); raw != nil && r.encryptor != nil {
+			r.scratch = r.encryptor.Text(r.scratch[:0], items[i].Name(), raw)
 			b = jsontext.Text(b, r.scratch)
 		} else {
 			b = e.AppendJSONValue(b, &items[i])
 		}
 		if len(b)-begin > listBytesMax {
-			b, r.cut = b[:size], true
+			b = b[:size]
+			r.truncated = true
 			break
 		}
 	}

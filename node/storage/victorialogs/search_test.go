@@ -22,7 +22,10 @@ func searchLine(e *event.Event, i int, at time.Time) {
 	n := uint32(i) * 2654435761
 	from := netip.AddrFrom4([4]byte{10, byte(n >> 24), byte(n >> 16), byte(n >> 8)})
 	text := fmt.Sprintf([]string{
-		"用户admin%d登录失败，来自%s，密码错误", "Accepted password for user%d from %s port 22 ssh2", "会话%d已建立，对端地址%s", "GET /index.php?id=%d from %s 200 Mozilla/5.0",
+		"用户admin%d登录失败，来自%s，密码错误",
+		"Accepted password for user%d from %s port 22 ssh2",
+		"会话%d已建立，对端地址%s",
+		"GET /index.php?id=%d from %s 200 Mozilla/5.0",
 		"用户u%d登录成功，来自 %s", "connection %d closed by %s", "策略%d允许访问，源地址%s", "Error %d reading from %s: timeout",
 	}[i%8], n%5000, from)
 	if i%100_000 == 77 {
@@ -47,7 +50,13 @@ func searchStore(tb testing.TB, dir string, lines int) *victorialogs.Store {
 	self, err := os.Executable()
 	must(err)
 	must(os.MkdirAll(dir, 0o700))
-	s, err := victorialogs.New(victorialogs.Config{Node: node, Dir: dir, Command: []string{self, engineWord}, MinFree: 1 << 20, Logger: slog.New(slog.DiscardHandler)})
+	s, err := victorialogs.New(victorialogs.Config{
+		Node:    node,
+		Dir:     dir,
+		Command: []string{self, engineWord},
+		MinFree: 1 << 20,
+		Logger:  slog.New(slog.DiscardHandler),
+	})
 	must(err)
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
@@ -116,14 +125,23 @@ func TestEngineAndMemoryAgreeOnTypedQueries(t *testing.T) {
 		}
 		return n
 	}
-	for typed, want := range map[string]uint64{"登录失败": 25, "登录": 50, "mimikatz": 1, "172.20.3.4": 1, "172.16.0.0/12": 1, "ERROR": 25, "source.ip=10.0.0.0/8": lines} {
+	for typed, want := range map[string]uint64{
+		"登录失败":                 25,
+		"登录":                   50,
+		"mimikatz":             1,
+		"172.20.3.4":           1,
+		"172.16.0.0/12":        1,
+		"ERROR":                25,
+		"source.ip=10.0.0.0/8": lines,
+	} {
 		if got := count(typed); got != want {
 			t.Errorf("%s finds %d, want %d", typed, got, want)
 		}
 	}
 	r := rand.New(rand.NewPCG(7, 8))
 	terms := []string{
-		"失败", "message：地址", "ADMIN*", "病毒mimi", `"accepted PASSWORD"`, "10.128.0.0/9", "message:10.0.0.0/10", "source.ip!=10.0.0.0/9", "host.name=host7", "HOST7", "source.port>30000",
+		"失败", "message：地址", "ADMIN*", "病毒mimi", `"accepted PASSWORD"`,
+		"10.128.0.0/9", "message:10.0.0.0/10", "source.ip!=10.0.0.0/9", "host.name=host7", "HOST7", "source.port>30000",
 		"“登录成功”", "fe80::/10", "【告警】", "message:MimiKatz", "Mozilla/5.0", "ssh2",
 	}
 	term := func() string { return []string{"", "", "!"}[r.IntN(3)] + terms[r.IntN(len(terms))] }
@@ -140,7 +158,8 @@ func BenchmarkSearch(b *testing.B) {
 	}
 	s := searchStore(b, cmp.Or(os.Getenv("FENGSUI_SEARCH_DIR"), b.TempDir()), lines)
 	for _, typed := range []string{
-		"勒索病毒", "登录失败", "mimikatz", "mimi*", "contains_any(mimikatz)", "i(mimikatz)", "password", "contains_any(password)", "message:MimiKatz", "172.20.3.4", "source.ip=10.0.0.0", "172.16.0.0/12",
+		"勒索病毒", "登录失败", "mimikatz", "mimi*", "contains_any(mimikatz)", "i(mimikatz)",
+		"password", "contains_any(password)", "message:MimiKatz", "172.20.3.4", "source.ip=10.0.0.0", "172.16.0.0/12",
 	} {
 		q := searchQuery(b, typed)
 		b.Run(typed+"/count", func(b *testing.B) {
@@ -155,7 +174,9 @@ func BenchmarkSearch(b *testing.B) {
 		q.Limit = 100
 		b.Run(typed+"/newest", func(b *testing.B) {
 			for b.Loop() {
-				if err := s.Newest(b.Context(), event.ClassLog, q, func(victorialogs.Row) error { return nil }); err != nil {
+				if err := s.Newest(b.Context(), event.ClassLog, q, func(victorialogs.Row) error {
+					return nil
+				}); err != nil {
 					b.Fatal(err)
 				}
 			}

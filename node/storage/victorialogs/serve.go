@@ -18,41 +18,46 @@ import (
 	"fengsui/node/storage/victorialogs/cluster"
 )
 
-// Serve makes an embedded store a storage node until ctx ends. It runs the engines itself.
-func (s *Store) Serve(ctx context.Context, listener net.Listener, key *tls.Config) error {
+// Serve runs an embedded store as a storage node until ctx ends. It starts the engines itself.
+func (s *Store) Serve(ctx context.Context, listener net.Listener, tlsConfig *tls.Config) error {
 	mux := http.NewServeMux()
 	for _, c := range s.clients {
-		c.proc.flush = servedFlushInterval
+		c.proc.diskFlushInterval = storageNodeFlushInterval
 		prefix := "/" + c.class.name
-		handler := cluster.NewServer(&served{RoundTripper: c.http.Transport, process: c.proc})
+		handler := cluster.NewServer(&servedEngine{RoundTripper: c.http.Transport, process: c.proc})
 		handler.Clock = s.cfg.Clock
 		mux.Handle(prefix+"/", http.StripPrefix(prefix, handler))
 	}
-	server := &http.Server{Handler: mux, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute, ErrorLog: slog.NewLogLogger(s.cfg.Logger.Handler(), slog.LevelDebug)}
+	server := &http.Server{
+		Handler:           mux,
+		ReadHeaderTimeout: 10 * time.Second,
+		IdleTimeout:       time.Minute,
+		ErrorLog:          slog.NewLogLogger(s.cfg.Logger.Handler(), slog.LevelDebug),
+	}
 	ctx, cancel := context.WithCancel(ctx)
-	all := task.Group{Stop: cancel}
-	defer all.Wait()
+	group := task.Group{Stop: cancel}
+	defer group.Wait()
 	defer cancel()
-	all.Go(func() { _ = s.Run(ctx) }) // fails only with a URL
+	group.Go(func() { _ = s.Run(ctx) }) // fails only if Config.URL is set
 	defer context.AfterFunc(ctx, func() { _ = server.Close() })()
-	if err := server.Serve(tls.NewListener(listener, key)); ctx.Err() == nil {
+	if err := server.Serve(tls.NewListener(listener, tlsConfig)); ctx.Err() == nil {
 		return err
 	}
 	return nil
 }
 
-// served implements cluster.Engine.
-type served struct {
+// servedEngine implements cluster.Engine.
+type servedEngine struct {
 	http.RoundTripper
 	process *process
-	mu      sync.Mutex // for making the ID
+	mu      sync.Mutex // guards the creation of the ID
 }
 
-// Life implements cluster.Engine.
-func (e *served) Life() uint64 { return e.process.life() }
+// Generation implements cluster.Engine.
+func (e *servedEngine) Generation() uint64 { return e.process.generation() }
 
-// Status implements cluster.Engine. The ID lies among the engine's files, so that it is lost with them.
-func (e *served) Status() (cluster.Status, error) {
+// Status implements cluster.Engine. The ID is stored among the engine's files, so that it is lost with them.
+func (e *servedEngine) Status() (cluster.Status, error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	p := e.process
@@ -65,6 +70,13 @@ func (e *served) Status() (cluster.Status, error) {
 	size, sizeErr := durable.VolumeSize(p.dir)
 	free, freeErr := durable.FreeSpace(p.dir)
 	expiredBefore, expiryErr := readExpiry(p.dir)
-	status := cluster.Status{ID: string(id), Days: days(p.class.kept), Size: size, Free: free, Full: free < uint64(p.cfg.MinFree), ExpiredBefore: expiredBefore}
+	status := cluster.Status{
+		ID:            string(id),
+		RetentionDays: wholeDays(p.class.retention),
+		Size:          size,
+		Free:          free,
+		Full:          free < uint64(p.cfg.MinFree),
+		ExpiredBefore: expiredBefore,
+	}
 	return status, errors.Join(err, sizeErr, freeErr, expiryErr)
 }

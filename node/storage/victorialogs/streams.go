@@ -10,76 +10,83 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// The engine joins the rows of a stream into blocks, also when it merges, and drops rows once the names of a block and the fields of the next row are more
-// than 2 000 together. So a third tag divides the rows of a dataset and node into streams that each have few names.
+// The engine joins the rows of a stream (the rows with equal tags) into blocks, also during merges. It drops a row if
+// the row's fields and the block's field names together exceed 2,000. So besides dataset and node, there is a third
+// tag, "part", which divides the rows into streams that each have few field names.
 const (
-	// columnPart is that tag. The engine wants every tag to be a field too. Searches of every release hide names that begin with _stream.
+	// columnPart is that tag. The engine requires every tag to be a field too. Searches of every release hide names
+	// that begin with _stream.
 	columnPart = logsql.PartField
-	// partKnown is its value for rows that have only names of the dictionary. All values have its length, logsql.PartBytes.
+	// partKnown is the tag's value for rows whose names are all in the event dictionary. All values have the same
+	// length, logsql.PartBytes.
 	partKnown = "-------------"
 
-	streamNamesMax   = 1000 // no row has more fields either
-	streamNamesUsual = 256  // a block costs rows times names, so only wide rows get more
-	senderGroups     = 16   // a sender with ever new names rarely ends the stream of another
-	openStreamsMax   = 1024
+	streamNamesMax   = 1000 // most field names in one stream; no row has more fields than this either
+	streamNamesUsual = 256  // usual limit; a block costs rows times names, so only wide rows get more
+	// senders are hashed into groups, so one that keeps using new names rarely fills another's stream
+	senderGroups   = 16
+	openStreamsMax = 1024
 )
 
-// streams chooses the stream of rows whose names a sender chose. A stream's tag is random and is never used again once the stream is full or forgotten,
-// so nothing has to survive a restart, and no row joins a stream that an earlier release has filled.
-type streams struct {
+// streamAssigner chooses the stream for rows with sender-defined field names. A stream's tag is random and is never
+// reused once the stream is full or evicted. So no state has to survive a restart, and no row joins a stream that an
+// earlier release has filled.
+type streamAssigner struct {
 	seed  maphash.Seed
 	mu    sync.Mutex
 	open  map[streamKey]*stream
-	names []uint64 // of the row in hand
+	names []uint64 // hashed names of the current row
 }
 
-type streamKey struct{ dataset, senders uint64 }
+type streamKey struct{ dataset, senderGroup uint64 }
 
 type stream struct {
 	part  string
 	names map[uint64]struct{} // hashed
 }
 
-func newStreams() *streams {
-	return &streams{seed: maphash.MakeSeed(), open: map[streamKey]*stream{}}
+func newStreamAssigner() *streamAssigner {
+	return &streamAssigner{seed: maphash.MakeSeed(), open: map[streamKey]*stream{}}
 }
 
 // part returns the tag for a row with these encoded fields.
-func (s *streams) part(dataset, sender string, fields []byte) string {
+func (s *streamAssigner) part(dataset, sender string, fields []byte) string {
 	key := streamKey{maphash.String(s.seed, dataset), maphash.String(s.seed, sender) % senderGroups}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	to, added := s.open[key], 0
+	current, newNames := s.open[key], 0
 	s.names = s.names[:0]
 	for len(fields) > 0 {
 		var name []byte
 		name, fields = cutText(fields)
 		_, fields = cutText(fields)
-		sum := maphash.Bytes(s.seed, name)
-		s.names = append(s.names, sum)
-		if to != nil {
-			if _, has := to.names[sum]; !has {
-				added++
+		hash := maphash.Bytes(s.seed, name)
+		s.names = append(s.names, hash)
+		if current != nil {
+			if _, has := current.names[hash]; !has {
+				newNames++
 			}
 		}
 	}
-	if to != nil && added == 0 {
-		return to.part
+	if current != nil && newNames == 0 {
+		return current.part
 	}
-	if to == nil && len(s.open) >= openStreamsMax {
+	if current == nil && len(s.open) >= openStreamsMax {
 		clear(s.open)
 	}
-	if to == nil || len(to.names)+added > min(max(streamNamesUsual, 4*len(s.names)), streamNamesMax) {
-		to = &stream{part: rand.Text()[:len(partKnown)], names: map[uint64]struct{}{}}
-		s.open[key] = to
+	// Start a new stream if this one would get too many names. The limit is four times the row's field count, clamped
+	// between streamNamesUsual and streamNamesMax.
+	if current == nil || len(current.names)+newNames > min(max(streamNamesUsual, 4*len(s.names)), streamNamesMax) {
+		current = &stream{part: rand.Text()[:len(partKnown)], names: map[uint64]struct{}{}}
+		s.open[key] = current
 	}
-	for _, sum := range s.names {
-		to.names[sum] = struct{}{}
+	for _, hash := range s.names {
+		current.names[hash] = struct{}{}
 	}
-	return to.part
+	return current.part
 }
 
-// cutText undoes text.
+// cutText splits off a length-prefixed value, as written by appendText.
 func cutText(b []byte) (value, rest []byte) {
 	size, n := binary.Uvarint(b)
 	return b[n:][:size], b[n:][size:]
@@ -90,7 +97,8 @@ const partOffset = 1 + len(columnPart) + 1
 
 // streamTags appends the tags of a stream, sorted by name.
 func streamTags(b []byte, part, dataset, node string) []byte {
-	b = text(text(append(b, 3), columnPart), part)
-	b = text(text(b, columnDataset), dataset)
-	return text(text(b, event.Node.String()), node)
+	// The 3 is the number of tags.
+	b = appendText(appendText(append(b, 3), columnPart), part)
+	b = appendText(appendText(b, columnDataset), dataset)
+	return appendText(appendText(b, event.Node.String()), node)
 }

@@ -96,7 +96,11 @@ func mixedStore(t *testing.T, r phrases) *victorialogs.Store {
 			earlier = earlierRow(earlier, r.pick("", "------------"), at, "_msg", line, "own", own, "id", id)
 		case 5:
 			copied = append(copied, victorialogs.Row{
-				{Name: "_time", Text: at.Format(time.RFC3339Nano)}, {Name: "event.dataset", Text: "syslog"}, {Name: "fengsui.node", Text: node}, {Name: "_msg", Text: line}, {Name: "id", Text: id},
+				{Name: "_time", Text: at.Format(time.RFC3339Nano)},
+				{Name: "event.dataset", Text: "syslog"},
+				{Name: "fengsui.node", Text: node},
+				{Name: "_msg", Text: line},
+				{Name: "id", Text: id},
 			})
 		default:
 			e.Reset("syslog", at)
@@ -109,7 +113,12 @@ func mixedStore(t *testing.T, r phrases) *victorialogs.Store {
 	}
 	batch.Number(1)
 	ctx := t.Context()
-	for _, err := range []error{s.Insert(ctx, event.ClassLog, &batch), s.Copy(ctx, event.ClassLog, copied), s.Bare(ctx, event.ClassLog, "/internal/insert", nil, earlier), s.Flush(ctx, event.ClassLog)} {
+	for _, err := range []error{
+		s.Insert(ctx, event.ClassLog, &batch),
+		s.Copy(ctx, event.ClassLog, copied),
+		s.RawRequest(ctx, event.ClassLog, "/internal/insert", nil, earlier),
+		s.Flush(ctx, event.ClassLog),
+	} {
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -125,7 +134,8 @@ func TestIndexedWordsFindExactlyWhatTheScanFinds(t *testing.T) {
 	s := mixedStore(t, r)
 	term := func() string {
 		text := strconv.Quote(r.text(1 + r.IntN(4)/3*(1+r.IntN(2))))
-		return r.pick(text, text, text, text, text, text+"*", "!"+text, "!(!"+text+")", "message:"+text, "="+text, `~"[^ -~]"`, `!" "`)
+		return r.pick(text, text, text, text, text, text+"*", "!"+text, "!(!"+text+")", "message:"+text, "="+text,
+			`~"[^ -~]"`, `!" "`)
 	}
 	indexed := 0
 	for range 400 {
@@ -135,7 +145,7 @@ func TestIndexedWordsFindExactlyWhatTheScanFinds(t *testing.T) {
 			continue
 		}
 		if r.IntN(4) == 0 {
-			fast.Hidden, scan.Hidden = []string{"tags", "own"}, []string{"tags", "own"}
+			fast.HiddenFields, scan.HiddenFields = []string{"tags", "own"}, []string{"tags", "own"}
 		}
 		got, want := answer(t, s, fast), answer(t, s, scan)
 		if !slices.Equal(got, want) {
@@ -156,13 +166,25 @@ func TestTheListOfWordsNeverShows(t *testing.T) {
 	if len(answer(t, s, victorialogs.Query{Query: "*:" + listed, Indexed: true})) == 0 {
 		t.Fatal("no row lists its words")
 	}
-	for _, typed := range []string{"*", "admin", "admin;", "admin # remark", "admin | limit 600", "admin | field_names", "admin | pack_json", "admin | facets", "admin | block_stats", "admin | union (*)"} {
+	for _, typed := range []string{
+		"*", "admin", "admin;", "admin # remark", "admin | limit 600",
+		"admin | field_names", "admin | pack_json", "admin | facets", "admin | block_stats", "admin | union (*)",
+	} {
 		rows := answer(t, s, searchQuery(t, typed))
 		if len(rows) == 0 || strings.Contains(strings.Join(rows, ""), logsql.WordsField) {
 			t.Errorf("%s: %d rows, or they show the list", typed, len(rows))
 		}
 	}
-	for _, filter := range []string{listed, "*:" + listed, "_s*:*", "_stream_words:*", `"\x5fstream_words":*`, "\U00017000", "_time:[2020-01-01,2040-01-01) own:in(_s*:x | fields own)", "_msg:in(" + listed + " | fields _msg)"} {
+	for _, filter := range []string{
+		listed,
+		"*:" + listed,
+		"_s*:*",
+		"_stream_words:*",
+		`"\x5fstream_words":*`,
+		"\U00017000",
+		"_time:[2020-01-01,2040-01-01) own:in(_s*:x | fields own)",
+		"_msg:in(" + listed + " | fields _msg)",
+	} {
 		if q := searchQuery(t, "admin "+filter); q.Indexed {
 			t.Errorf("%s can read the list: %s", filter, q.Query)
 		}
@@ -173,7 +195,10 @@ func TestAWordIsFoundWithoutReadingOtherRows(t *testing.T) {
 	s := searchStore(t, t.TempDir(), 70) // before the first rare line
 	read := func(q victorialogs.Query) (values string) {
 		q.Query += "\n| query_stats"
-		if err := s.Query(t.Context(), event.ClassLog, q, func(r victorialogs.Row) error { values = r.Get("ValuesRead"); return nil }); err != nil {
+		if err := s.Query(t.Context(), event.ClassLog, q, func(r victorialogs.Row) error {
+			values = r.Get("ValuesRead")
+			return nil
+		}); err != nil {
 			t.Fatal(err)
 		}
 		return values
@@ -185,7 +210,10 @@ func TestAWordIsFoundWithoutReadingOtherRows(t *testing.T) {
 
 func TestEveryHiddenFieldIsHidden(t *testing.T) {
 	s := searchStore(t, t.TempDir(), 8)
-	rows := strings.Join(answer(t, s, victorialogs.Query{Query: "*", Hidden: []string{"source.port", "source.ip", "host.*"}}), "")
+	rows := strings.Join(answer(t, s, victorialogs.Query{
+		Query:        "*",
+		HiddenFields: []string{"source.port", "source.ip", "host.*"},
+	}), "")
 	if !strings.Contains(rows, "_msg") || strings.Contains(rows, "source.") || strings.Contains(rows, "host.name") {
 		t.Error(rows)
 	}

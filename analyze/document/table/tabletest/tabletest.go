@@ -1,4 +1,5 @@
-// Package tabletest writes a clean sample as offices save it, for the seeded tests of importers.
+// Package tabletest writes a clean sample in the many forms in which office software saves it, for the seeded tests of
+// importers.
 package tabletest
 
 import (
@@ -16,7 +17,7 @@ import (
 	"fengsui/analyze/document/table"
 )
 
-// Options say which changes keep a table's meaning. The others always do.
+// Options specify which optional variations preserve a table's meaning. All other variations always do.
 type Options struct {
 	Fields []table.Field // headings may be replaced by another of their field, the Name or ZH
 	Folded []int         // columns that may be written in full-width characters, or with invisible marks
@@ -33,7 +34,7 @@ func newWriter(seed uint64) *writer {
 	return &writer{Rand: rand.New(rand.NewPCG(seed, 25))} //nolint:gosec // a test must repeat
 }
 
-// chance notes and chooses a form one time in n.
+// chance selects a variation with probability 1/n, and records it if selected.
 func (w *writer) chance(n int, form string) bool {
 	if w.IntN(n) != 0 {
 		return false
@@ -44,7 +45,7 @@ func (w *writer) chance(n int, form string) bool {
 
 func (w *writer) form() string { return strings.Join(w.forms, ", ") }
 
-// Text returns a text with another encoding, other line ends or another last line, and names these.
+// Text returns a text with a varied encoding, line ends or last line, and a description of the variations.
 func Text(seed uint64, text string) (file []byte, form string) {
 	w := newWriter(seed)
 	file = w.encode(text)
@@ -78,7 +79,8 @@ func (w *writer) encode(text string) []byte {
 	return must(to.NewEncoder().Bytes([]byte(text)))
 }
 
-// Table returns a table, given with its headings first, as CSV or XLSX in a combination of forms, and names these.
+// Table encodes rows, the first of which holds the headings, as CSV or XLSX with random variations, and describes the
+// variations.
 func Table(seed uint64, rows [][]string, o Options) (file []byte, form string) {
 	w := newWriter(seed)
 	rows = slices.Clone(rows)
@@ -95,11 +97,12 @@ func Table(seed uint64, rows [][]string, o Options) (file []byte, form string) {
 	if !o.NoXLSX && w.chance(3, "XLSX") {
 		file = w.workbook(rows)
 	} else {
-		file = w.encode(w.csv(w.frame(rows)))
+		file = w.encode(w.csv(w.addExtraRows(rows)))
 	}
 	return file, w.form()
 }
 
+// respell rewrites headings and cells in place, in ways that keep their meaning.
 func (w *writer) respell(rows [][]string, o Options) {
 	translate, mark := len(o.Fields) > 0 && w.chance(3, "other language"), w.chance(4, "marked headings")
 	for i, heading := range rows[0] {
@@ -114,20 +117,24 @@ func (w *writer) respell(rows [][]string, o Options) {
 			rows[0][i] += []string{"*", "（必填）", " ", "\u3000"}[w.IntN(4)]
 		}
 	}
-	wide, unseen := len(o.Folded) > 0 && w.chance(4, "full-width"), len(o.Folded) > 0 && w.chance(4, "invisible marks")
+	fullWidthCells, invisibleMarks := len(o.Folded) > 0 && w.chance(4, "full-width"),
+		len(o.Folded) > 0 && w.chance(4, "invisible marks")
 	dates, padded := len(o.Dates) > 0 && w.chance(2, "other dates"), w.chance(4, "padded cells")
 	for _, row := range rows[1:] {
 		for i, cell := range row {
 			if day, err := time.Parse(time.DateOnly, cell); err == nil && dates && slices.Contains(o.Dates, i) {
-				cell = day.Format([]string{"2006/1/2", "2006.1.2", "2006年1月2日", "20060102", "2006-1-2", "2-Jan-06"}[w.IntN(6)])
+				cell = day.Format([]string{
+					"2006/1/2", "2006.1.2", "2006年1月2日", "20060102", "2006-1-2", "2-Jan-06",
+				}[w.IntN(6)])
 			}
-			if wide && slices.Contains(o.Folded, i) {
+			if fullWidthCells && slices.Contains(o.Folded, i) {
 				cell = strings.Map(fullWidth, cell)
 			}
-			if unseen && cell != "" && slices.Contains(o.Folded, i) {
+			if invisibleMarks && cell != "" && slices.Contains(o.Folded, i) {
 				cell = "\u202d" + cell + "\u200b\u00a0"
 			}
-			if row[i] = cell; padded {
+			row[i] = cell
+			if padded {
 				row[i] = " " + cell + " "
 			}
 		}
@@ -141,8 +148,8 @@ func fullWidth(r rune) rune {
 	return r
 }
 
-// frame adds what stands above, between and below the rows.
-func (w *writer) frame(rows [][]string) [][]string {
+// addExtraRows adds titles, repeated headings, blank rows and notes around and between the rows.
+func (w *writer) addExtraRows(rows [][]string) [][]string {
 	rows = slices.Clone(rows)
 	if len(rows) > 2 && w.chance(5, "headings repeated") {
 		rows = slices.Insert(rows, 2, rows[0])
@@ -165,7 +172,8 @@ func (w *writer) csv(rows [][]string) string {
 	} else if w.chance(4, "semicolons") {
 		separator = ";"
 	}
-	quoteAll, width := w.chance(4, "all quoted"), 0
+	quoteAll := w.chance(4, "all quoted")
+	width := 0
 	if w.chance(2, "rows of one width") {
 		width = len(slices.MaxFunc(rows, func(a, b []string) int { return len(a) - len(b) })) + w.IntN(2)
 	}
@@ -173,7 +181,8 @@ func (w *writer) csv(rows [][]string) string {
 	for _, row := range rows {
 		cells := make([]string, max(len(row), width))
 		for i, cell := range row {
-			if cells[i] = cell; quoteAll || strings.ContainsAny(cell, separator+"\"\n") {
+			cells[i] = cell
+			if quoteAll || strings.ContainsAny(cell, separator+"\"\n") {
 				cells[i] = `"` + strings.ReplaceAll(cell, `"`, `""`) + `"`
 			}
 		}
@@ -190,17 +199,19 @@ func (w *writer) workbook(rows [][]string) []byte {
 	if len(rows) > 2 && w.chance(3, "two sheets") {
 		parts = [][][]string{rows[:2], slices.Concat(rows[:1], rows[2:])}
 	}
-	merge, typed := w.chance(2, "merged cells"), w.chance(2, "numbers and dates")
+	merge := w.chance(2, "merged cells")
+	typed := w.chance(2, "numbers and dates")
 	dateStyle := must(f.NewStyle(&excelize.Style{NumFmt: 14}))
 	for n, part := range parts {
 		sheet := "Sheet" + strconv.Itoa(n+1)
 		must(f.NewSheet(sheet))
-		part = w.frame(part)
+		part = w.addExtraRows(part)
 		for i, row := range part {
 			for j, cell := range row {
 				name := must(excelize.CoordinatesToCellName(j+1, i+1))
 				var value any = cell
 				if day, err := time.Parse(time.DateOnly, cell); typed && err == nil {
+					// 25569 is Excel's day number for 1970-01-01.
 					value = int(day.Unix()/86400) + 25569
 					check(f.SetCellStyle(sheet, name, name, dateStyle))
 				} else if typed && plainNumber.MatchString(cell) {
@@ -209,10 +220,13 @@ func (w *writer) workbook(rows [][]string) []byte {
 				check(f.SetCellValue(sheet, name, value))
 			}
 		}
+		// Merge a non-empty cell with an equal one above it, unless the two rows are identical.
 		for i := 1; merge && i < len(part); i += 2 {
 			for j, cell := range part[i] {
-				if strings.TrimSpace(cell) != "" && j < len(part[i-1]) && part[i-1][j] == cell && !slices.Equal(part[i], part[i-1]) {
-					check(f.MergeCell(sheet, must(excelize.CoordinatesToCellName(j+1, i)), must(excelize.CoordinatesToCellName(j+1, i+1))))
+				if strings.TrimSpace(cell) != "" && j < len(part[i-1]) && part[i-1][j] == cell &&
+					!slices.Equal(part[i], part[i-1]) {
+					check(f.MergeCell(sheet, must(excelize.CoordinatesToCellName(j+1, i)),
+						must(excelize.CoordinatesToCellName(j+1, i+1))))
 				}
 			}
 		}

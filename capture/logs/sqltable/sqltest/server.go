@@ -1,4 +1,5 @@
-// Package sqltest starts Debian's PostgreSQL and MariaDB, unpacked by deploy/unpack, for a test, on loopback, and ends them with it. Each costs a second or two: share one among subtests.
+// Package sqltest runs Debian's PostgreSQL and MariaDB, unpacked by deploy/unpack, on the loopback interface for the
+// duration of a test. Each takes a second or two to start, so share one among subtests.
 package sqltest
 
 import (
@@ -22,9 +23,9 @@ import (
 // Server is a running database.
 type Server struct {
 	Address  string
-	Database string  // one that exists and is empty
-	User     string  // may do everything, without a password
-	DB       *sql.DB // as User, in Database
+	Database string  // name of an existing, empty database
+	User     string  // a superuser without a password
+	DB       *sql.DB // connected to Database as User
 	Log      string  // the file into which the server writes its standard error
 
 	files     testenv.Server
@@ -32,7 +33,7 @@ type Server struct {
 	owner     *syscall.Credential
 }
 
-// PostgreSQL starts one that trusts every user it knows. Settings are like "log_statement=all".
+// PostgreSQL starts a PostgreSQL server that trusts every known user. Settings have the form "log_statement=all".
 func PostgreSQL(t testing.TB, settings ...string) *Server {
 	t.Helper()
 	s := prepare(t, "postgresql", "postgres", "postgres")
@@ -42,18 +43,29 @@ func PostgreSQL(t testing.TB, settings ...string) *Server {
 	for _, setting := range settings {
 		args = append(args, "-c", setting)
 	}
-	s.serve(t, s.command("postgres", args...), syscall.SIGQUIT, "pgx", "postgres://postgres@"+s.Address+"/postgres?sslmode=disable")
+	s.serve(t, s.command("postgres", args...), syscall.SIGQUIT,
+		"pgx", "postgres://postgres@"+s.Address+"/postgres?sslmode=disable")
 	return s
 }
 
-// MariaDB starts one. Options are like "--general-log".
+// MariaDB starts a MariaDB server. Options have the form "--general-log".
 func MariaDB(t testing.TB, options ...string) *Server {
 	t.Helper()
 	s := prepare(t, "mariadb", "root", "test")
-	small := []string{"--no-defaults", "--basedir=" + string(s.files) + "/usr", "--datadir=" + s.dir + "/data", "--tmpdir=" + s.dir, "--innodb-log-file-size=4M", "--innodb-buffer-pool-size=16M", "--skip-name-resolve"}
-	s.run(t, "mariadb-install-db", append(small, "--auth-root-authentication-method=normal")...)
+	commonArgs := []string{
+		"--no-defaults",
+		"--basedir=" + string(s.files) + "/usr",
+		"--datadir=" + s.dir + "/data",
+		"--tmpdir=" + s.dir,
+		"--innodb-log-file-size=4M",
+		"--innodb-buffer-pool-size=16M",
+		"--skip-name-resolve",
+	}
+	s.run(t, "mariadb-install-db", append(commonArgs, "--auth-root-authentication-method=normal")...)
 	s.choosePort(t)
-	args := slices.Concat(small, []string{"--socket=" + s.dir + "/s", "--port=" + s.port, "--bind-address=127.0.0.1", "--character-set-server=utf8mb4"}, options)
+	args := slices.Concat(commonArgs, []string{
+		"--socket=" + s.dir + "/s", "--port=" + s.port, "--bind-address=127.0.0.1", "--character-set-server=utf8mb4",
+	}, options)
 	s.serve(t, s.command("mariadbd", args...), syscall.SIGKILL, "mysql", "root@tcp("+s.Address+")/test")
 	s.Exec(t, "ALTER DATABASE test CHARACTER SET utf8mb4")
 	return s
@@ -86,9 +98,10 @@ func prepare(t testing.TB, server, user, database string) *Server {
 	check(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
 	s := &Server{User: user, Database: database, Log: filepath.Join(dir, "log"), files: files, dir: dir}
-	if os.Getuid() == 0 { // neither runs as root
+	if os.Getuid() == 0 { // neither server will run as root
 		const nobody = 65534
-		s.files, s.owner = files.ForEverybody(t), &syscall.Credential{Uid: nobody, Gid: nobody}
+		s.files = files.WorldAccessible(t)
+		s.owner = &syscall.Credential{Uid: nobody, Gid: nobody}
 		check(t, os.Chown(dir, nobody, nobody))
 	}
 	return s
@@ -104,7 +117,8 @@ func (s *Server) choosePort(t testing.TB) {
 
 func (s *Server) command(program string, args ...string) *exec.Cmd {
 	cmd := s.files.Command(program, args...)
-	cmd.Dir, cmd.SysProcAttr = s.dir, &syscall.SysProcAttr{Credential: s.owner}
+	cmd.Dir = s.dir
+	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: s.owner}
 	return cmd
 }
 
@@ -116,13 +130,13 @@ func (s *Server) run(t testing.TB, program string, args ...string) {
 }
 
 // serve starts the server and waits until it answers.
-func (s *Server) serve(t testing.TB, cmd *exec.Cmd, stop os.Signal, driver, source string) {
+func (s *Server) serve(t testing.TB, cmd *exec.Cmd, stop os.Signal, driver, dsn string) {
 	t.Helper()
 	out, err := os.Create(s.Log)
 	check(t, err)
 	defer out.Close()
 	cmd.Stderr = out
-	s.DB, err = sql.Open(driver, source)
+	s.DB, err = sql.Open(driver, dsn)
 	check(t, err)
 	check(t, cmd.Start())
 	running, ended := context.WithCancel(context.Background())
@@ -141,8 +155,8 @@ func (s *Server) serve(t testing.TB, cmd *exec.Cmd, stop os.Signal, driver, sour
 		select {
 		case <-time.After(50 * time.Millisecond):
 		case <-ctx.Done():
-			said, _ := os.ReadFile(s.Log)
-			t.Fatalf("%s does not answer:\n%s", cmd.Args[1], said)
+			output, _ := os.ReadFile(s.Log)
+			t.Fatalf("%s does not answer:\n%s", cmd.Args[1], output)
 		}
 	}
 }

@@ -19,11 +19,11 @@ const (
 	Deflate
 	Brotli
 	Zstd
-	Other // known by name, not undone: compress, lzma
+	Other // recognised but not decoded: compress, lzma
 )
 
-// Parse reads one word of a Content-Encoding field. known is false for words that are no coding; those that contain the
-// name of one are taken for it, as servers and readers do.
+// Parse parses one token of a Content-Encoding field. known is false for a token that is not a coding. If such a token
+// contains "gzip" or "deflate", that coding is returned, as servers and clients do.
 func Parse(word []byte) (k Kind, known bool) {
 	w := bytes.ToLower(bytes.TrimSpace(word))
 	switch string(w) {
@@ -50,64 +50,66 @@ func Parse(word []byte) (k Kind, known bool) {
 }
 
 const (
-	// BombBytes and RatioMax tell a bomb: output beyond both. DEFLATE alone reaches 1032 times its input.
+	// Output that exceeds both BombBytes and RatioMax times the input is a decompression bomb. DEFLATE alone can reach
+	// 1032 times its input.
 	BombBytes = 1 << 20
 	RatioMax  = 2048
-	// OutputDefault is how much a body may become.
+	// OutputDefault is the default limit on the decoded size of a body.
 	OutputDefault = 64 << 20
 
-	headBytesMax   = 64 << 10 // of a gzip header
-	heldBytesMax   = 4096     // kept until something is decoded, in case it is not encoded at all
-	gatherBytesMax = 512 << 10
-	stepBytes      = 8192
+	headBytesMax      = 64 << 10 // of a gzip header
+	maxRawPrefixBytes = 4096     // input kept until the first output, in case it is not encoded at all
+	maxZstdInputBytes = 512 << 10
+	stepBytes         = 8192
 )
 
-// Outcome says how decoding goes.
+// Outcome is the state of decoding.
 type Outcome uint8
 
 // Outcomes.
 const (
 	Fine   Outcome = iota
-	Plain          // the bytes are in no such coding: they are shown as they are, these and all that follow
-	Failed         // the coding is broken in its middle
-	Bomb           // the output is beyond all proportion, or beyond the limit
+	Plain          // the input is not in this coding, and is passed through from the start
+	Failed         // the data is corrupt after some output
+	Bomb           // the output exceeds the ratio or the size limit
 	Enough         // the sink wants no more
 )
 
-// Decoder undoes one coding.
+// Decoder decodes one content coding.
 type Decoder struct {
-	kind    Kind
-	in, out uint64
-	most    uint64
-	pool    *Pool
-	outcome Outcome
-	ended   bool
-	held    []byte // input until the first output
-	plain   bool   // what comes is passed on as it is
-	form    form   // of DEFLATE
-	trial   []byte // output that may turn out to be none
-	head    []byte // of a gzip member or zlib stream, as far as it has come; what zstd gathers
-	body    bool   // behind that header
-	tail    int    // bytes of a gzip trailer still to skip
+	kind        Kind
+	in, out     uint64
+	maxOutput   uint64
+	pool        *Pool
+	outcome     Outcome
+	ended       bool
+	rawPrefix   []byte   // input received before the first output
+	passthrough bool     // input is passed through unchanged
+	wrapping    wrapping // how the DEFLATE data is wrapped
+	tentative   []byte   // output withheld until the input proves to be raw DEFLATE
+	head        []byte   // partial gzip or zlib header, or buffered zstd input
+	inBody      bool     // the header has been consumed
+	trailerLeft int      // bytes of a gzip trailer still to skip
 
-	inflate *Inflater
-	brotli  *brotli.Reader
-	window  int // of brotli
-	feed    feeder
-	sink    Sink
-	count   Sink
+	inflate     *Inflater
+	brotli      *brotli.Reader
+	window      int // brotli window size
+	feed        feeder
+	sink        Sink
+	limitedSink Sink
 }
 
-// Pool is what the decoders of one worker share: spare inflaters, and the credit for output beyond all use.
+// Pool is shared by the decoders of one worker. It holds spare inflaters, and the credit that limits excessive output.
 type Pool struct {
 	free  []*Inflater
-	spent int64 // of the credit
+	spent int64 // credit used
 }
 
 const poolMax = 16
 
-// Output up to freeRatio times the input, and of each stream up to freeBytes, is free: pages and data come to that. What is
-// more costs credit, of which input earns some back, so that traffic made to unpack cannot keep a worker busy for long.
+// Output up to freeRatio times the input, plus freeBytes for each stream, is free; ordinary pages and data stay within
+// that. Further output costs credit, which input partly earns back, so that traffic crafted to expand cannot keep a
+// worker busy for long.
 const (
 	freeRatio   = 16
 	freeBytes   = 4 << 10
@@ -122,7 +124,7 @@ func (p *Pool) earn(n int) {
 	}
 }
 
-// spend takes credit for n bytes of output; it tells whether there was any left.
+// spend charges n bytes of output to the credit, and reports whether any credit was left.
 func (p *Pool) spend(n int) bool {
 	if p == nil {
 		return true
@@ -144,19 +146,19 @@ func (p *Pool) get() *Inflater {
 	return &Inflater{}
 }
 
-// New returns a decoder; most is the largest output, 0 is OutputDefault. pool may be nil.
-func New(kind Kind, most uint64, pool *Pool) *Decoder {
-	if most == 0 {
-		most = OutputDefault
+// New returns a decoder. maxOutput limits the decoded size; 0 means OutputDefault. pool may be nil.
+func New(kind Kind, maxOutput uint64, pool *Pool) *Decoder {
+	if maxOutput == 0 {
+		maxOutput = OutputDefault
 	}
-	d := &Decoder{kind: kind, most: most, pool: pool}
+	d := &Decoder{kind: kind, maxOutput: maxOutput, pool: pool}
 	switch kind {
 	case Gzip, Deflate:
 		d.inflate = pool.get()
 	case Brotli:
 		d.brotli = brotli.NewReader(&d.feed)
 	}
-	d.count = d.counted
+	d.limitedSink = d.emit
 	return d
 }
 
@@ -165,23 +167,25 @@ func (d *Decoder) Release(pool *Pool) {
 	if d.inflate != nil && pool != nil && len(pool.free) < poolMax {
 		pool.free = append(pool.free, d.inflate)
 	}
-	d.inflate, d.brotli, d.head = nil, nil, nil
+	d.inflate = nil
+	d.brotli = nil
+	d.head = nil
 }
 
-// What decoders hold beside their windows, about.
+// Approximate memory use of decoders, excluding the brotli window.
 const (
-	inflateHeld = 100 << 10
-	brotliHeld  = 64 << 10
+	inflateOverheadBytes = 100 << 10
+	brotliOverheadBytes  = 64 << 10
 )
 
-// Held tells how many bytes the decoder holds.
+// Held returns the number of bytes that the decoder holds.
 func (d *Decoder) Held() int {
 	n := cap(d.head)
 	if d.inflate != nil {
-		n += inflateHeld
+		n += inflateOverheadBytes
 	}
 	if d.brotli != nil {
-		n += brotliHeld + d.window
+		n += brotliOverheadBytes + d.window
 	}
 	return n
 }
@@ -199,22 +203,22 @@ func brotliWindow(b byte) int {
 	return 1 << 17
 }
 
-// Produced tells how many bytes were decoded.
+// Produced returns the number of bytes decoded.
 func (d *Decoder) Produced() uint64 { return d.out }
 
-// counted shows output and watches the limits.
-func (d *Decoder) counted(b []byte) bool {
-	free := freeBytes + freeRatio*d.in
-	had := d.out
+// emit passes output to the sink and enforces the limits. It reports whether decoding may continue.
+func (d *Decoder) emit(b []byte) bool {
+	allowance := freeBytes + freeRatio*d.in
+	outBefore := d.out
 	d.out += uint64(len(b))
-	if d.out > free && !d.pool.spend(len(b)) {
+	if d.out > allowance && !d.pool.spend(len(b)) {
 		d.outcome = Bomb
-		if had < free { // what is free is always shown
-			d.sink(b[:free-had])
+		if outBefore < allowance { // always emit the free allowance
+			d.sink(b[:allowance-outBefore])
 		}
 		return false
 	}
-	if d.out > d.most || d.out > BombBytes && d.out > RatioMax*d.in {
+	if d.out > d.maxOutput || d.out > BombBytes && d.out > RatioMax*d.in {
 		d.outcome = Bomb
 		return false
 	}
@@ -234,33 +238,39 @@ func (d *Decoder) Write(b []byte, sink Sink) Outcome {
 	d.pool.earn(len(b))
 	d.sink = sink
 	defer func() { d.sink = nil }()
-	if d.plain {
-		d.counted(b)
+	if d.passthrough {
+		d.emit(b)
 		return d.outcome
 	}
-	var beyond []byte
+	var overflow []byte
 	if d.out == 0 {
-		n := min(len(b), heldBytesMax-len(d.held))
-		d.held = append(d.held, b[:n]...)
-		beyond = b[n:]
+		n := min(len(b), maxRawPrefixBytes-len(d.rawPrefix))
+		d.rawPrefix = append(d.rawPrefix, b[:n]...)
+		overflow = b[n:]
 	}
-	return d.judge(d.decode(b), beyond)
+	return d.updateOutcome(d.decode(b), overflow)
 }
 
-// judge says how decoding went. Where it failed before it showed anything, the input is shown.
-func (d *Decoder) judge(err error, beyond []byte) Outcome {
+// updateOutcome derives the outcome from a decoding error. If decoding failed before any output, it passes the input
+// through instead: first rawPrefix, and then overflow, the part of the latest input that did not fit into rawPrefix.
+func (d *Decoder) updateOutcome(err error, overflow []byte) Outcome {
 	switch {
 	case d.outcome != Fine:
 	case err == nil && d.out > 0:
-		d.held = nil
+		d.rawPrefix = nil
+	// There is no output yet, so rawPrefix is kept.
 	case err == nil:
 	case d.out > 0:
 		d.outcome = Failed
 	default:
-		held := d.held
-		d.plain, d.ended, d.held, d.head, d.trial = true, false, nil, nil, nil
-		if d.counted(held) && len(beyond) > 0 {
-			d.counted(beyond)
+		prefix := d.rawPrefix
+		d.passthrough = true
+		d.ended = false
+		d.rawPrefix = nil
+		d.head = nil
+		d.tentative = nil
+		if d.emit(prefix) && len(overflow) > 0 {
+			d.emit(overflow)
 		}
 		if d.outcome == Fine {
 			return Plain
@@ -272,56 +282,59 @@ func (d *Decoder) judge(err error, beyond []byte) Outcome {
 func (d *Decoder) decode(b []byte) error {
 	switch d.kind {
 	case Gzip, Deflate:
-		return d.zipped(b)
+		return d.decodeDeflate(b)
 	case Brotli:
-		return d.pull(b)
+		return d.decodeBrotli(b)
 	case Zstd:
-		d.head = append(d.head, b[:min(len(b), gatherBytesMax-len(d.head))]...)
-		if len(d.head) >= gatherBytesMax {
-			return d.zstd()
+		d.head = append(d.head, b[:min(len(b), maxZstdInputBytes-len(d.head))]...)
+		if len(d.head) >= maxZstdInputBytes {
+			return d.decodeZstd()
 		}
 	default:
-		d.counted(b)
+		d.emit(b)
 	}
 	return nil
 }
 
 // Close ends the input.
 func (d *Decoder) Close(sink Sink) Outcome {
-	if d.outcome != Fine || d.ended || d.plain {
+	if d.outcome != Fine || d.ended || d.passthrough {
 		return d.outcome
 	}
 	d.sink = sink
-	defer func() { d.sink, d.ended = nil, true }()
+	defer func() {
+		d.sink = nil
+		d.ended = true
+	}()
 	var err error
 	switch {
 	case d.kind == Zstd:
-		if err = d.zstd(); d.out > 0 {
+		if err = d.decodeZstd(); d.out > 0 {
 			err = nil
 		}
-	case (d.kind == Gzip || d.kind == Deflate) && !d.body && len(d.head) > 0:
+	case (d.kind == Gzip || d.kind == Deflate) && !d.inBody && len(d.head) > 0:
 		err = ErrFormat
-	case d.trial != nil:
-		d.settle()
+	case d.tentative != nil:
+		d.flushTentative()
 	}
-	return d.judge(err, nil)
+	return d.updateOutcome(err, nil)
 }
 
-// feeder hands the brotli reader what has come; errDry says that more will.
+// feeder supplies the brotli reader with the input received so far, and then returns errNeedInput.
 type feeder struct{ b []byte }
 
-var errDry = errors.New("no more input yet")
+var errNeedInput = errors.New("no more input yet")
 
 func (f *feeder) Read(p []byte) (int, error) {
 	if len(f.b) == 0 {
-		return 0, errDry
+		return 0, errNeedInput
 	}
 	n := copy(p, f.b)
 	f.b = f.b[n:]
 	return n, nil
 }
 
-func (d *Decoder) pull(b []byte) error {
+func (d *Decoder) decodeBrotli(b []byte) error {
 	if d.window == 0 && len(b) > 0 {
 		d.window = brotliWindow(b[0])
 	}
@@ -329,11 +342,11 @@ func (d *Decoder) pull(b []byte) error {
 	var buf [stepBytes]byte
 	for {
 		n, err := d.brotli.Read(buf[:])
-		if n > 0 && !d.counted(buf[:n]) {
+		if n > 0 && !d.emit(buf[:n]) {
 			return ErrFull
 		}
 		switch {
-		case errors.Is(err, errDry):
+		case errors.Is(err, errNeedInput):
 			return nil
 		case errors.Is(err, io.EOF):
 			d.ended = true
@@ -344,10 +357,11 @@ func (d *Decoder) pull(b []byte) error {
 	}
 }
 
-// zstd decodes what was gathered.
-func (d *Decoder) zstd() error {
+// decodeZstd decodes the buffered input.
+func (d *Decoder) decodeZstd() error {
 	d.ended = true
-	r, err := zstd.NewReader(bytes.NewReader(d.head), zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(16<<20), zstd.WithDecoderMaxWindow(8<<20))
+	r, err := zstd.NewReader(bytes.NewReader(d.head), zstd.WithDecoderConcurrency(1),
+		zstd.WithDecoderMaxMemory(16<<20), zstd.WithDecoderMaxWindow(8<<20))
 	if err != nil {
 		return ErrFormat
 	}
@@ -356,14 +370,14 @@ func (d *Decoder) zstd() error {
 	var buf [stepBytes]byte
 	for {
 		n, err := r.Read(buf[:])
-		if n > 0 && !d.counted(buf[:n]) {
+		if n > 0 && !d.emit(buf[:n]) {
 			return ErrFull
 		}
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
 		if err != nil {
-			if d.out > 0 { // cut off
+			if d.out > 0 { // the stream is truncated; keep the output so far
 				return nil
 			}
 			return ErrFormat

@@ -8,10 +8,10 @@ import (
 // Sink takes decoded bytes. They are valid during the call only. It returns false when it wants no more.
 type Sink func(b []byte) bool
 
-// ErrFormat says that bytes are not what their coding promises; ErrFull that the sink wants no more.
+// ErrFormat means that the input is not valid in its declared coding. ErrFull means that the sink wants no more output.
 var (
-	ErrFormat = errors.New("not in the promised format")
-	ErrFull   = errors.New("more than is wanted")
+	ErrFormat = errors.New("not in the declared format")
+	ErrFull   = errors.New("output limit reached")
 )
 
 const (
@@ -23,11 +23,11 @@ const (
 	longestMatch = 258
 )
 
-// step is where an Inflater stands in its input.
-type step uint8
+// inflateState is an Inflater's position in the DEFLATE format.
+type inflateState uint8
 
 const (
-	atBlock step = iota
+	atBlock inflateState = iota
 	atStored
 	inStored
 	atCounts
@@ -39,250 +39,276 @@ const (
 
 // Inflater decodes DEFLATE (RFC 1951) fed in pieces of any size.
 type Inflater struct {
-	bits   uint64 // taken from the input, not used yet; the next one is the lowest
-	have   uint
-	step   step
-	final  bool
-	fixed  bool // the tables are the fixed ones
-	stored int  // bytes left of a stored block
+	bits    uint64 // taken from the input, not used yet; the next one is the lowest
+	numBits uint
+	state   inflateState
+	final   bool
+	fixed   bool // the tables are the fixed ones
+	stored  int  // bytes left of a stored block
 
-	// What a dynamic block's header has told so far.
+	// These fields hold the dynamic block header parsed so far: the numbers of literal, distance and code-length codes,
+	// and how many of their lengths have been read. lengths[:19] is for the code-length code, and the literal and
+	// distance lengths begin at lengths[32].
 	literals, distances, codes, read int
 	lengths                          [32 + codesMax + 32]uint8
 
-	literal, distance table
+	literal, distance huffmanTable
 	buf               [bufferBytes + longestMatch]byte
-	used, shown       int // of buf
+	used, flushed     int // bytes of buf that are filled, and that were passed to the sink
 }
 
-// table decodes one Huffman code: codes of up to bits by look-up, longer ones by counting.
-type table struct {
+// huffmanTable decodes one Huffman code: codes of up to bits by look-up, longer ones by counting.
+type huffmanTable struct {
 	bits   uint
 	fast   [1 << literalBits]uint16 // symbol<<4 | length; 0 when the code is longer or does not exist
 	count  [16]uint16               // codes by length
 	symbol [codesMax]uint16         // symbols by code
 }
 
-// Reset makes the decoder as new.
-func (z *Inflater) Reset() {
-	z.bits, z.have, z.step, z.final, z.fixed, z.stored = 0, 0, atBlock, false, false, 0
-	z.used, z.shown = 0, 0
+// Reset restores the decoder's initial state.
+func (in *Inflater) Reset() {
+	in.bits = 0
+	in.numBits = 0
+	in.state = atBlock
+	in.final = false
+	in.fixed = false
+	in.stored = 0
+	in.used = 0
+	in.flushed = 0
 }
 
-// Again begins another message whose matches may reach back into what was decoded before (RFC 7692 7.2.2).
-func (z *Inflater) Again() {
-	z.bits, z.have, z.step, z.final, z.stored = 0, 0, atBlock, false, 0
+// NextMessage starts a new message whose matches may refer to earlier output (RFC 7692 7.2.2).
+func (in *Inflater) NextMessage() {
+	in.bits = 0
+	in.numBits = 0
+	in.state = atBlock
+	in.final = false
+	in.stored = 0
 }
 
-// Done tells whether the last block has ended.
-func (z *Inflater) Done() bool { return z.step == atEnd }
+// Done reports whether the last block has ended.
+func (in *Inflater) Done() bool { return in.state == atEnd }
 
-// Write decodes b and shows what it gives. It returns the bytes of b that lie behind the end of the data.
-func (z *Inflater) Write(b []byte, sink Sink) (rest []byte, err error) {
-	for z.step != atEnd {
-		var more bool
-		if b, more, err = z.advance(b, sink); err != nil || more {
-			if !z.flush(sink) && err == nil {
+// Write decodes b and passes the output to sink. It returns the bytes of b that follow the end of the compressed data.
+func (in *Inflater) Write(b []byte, sink Sink) (rest []byte, err error) {
+	for in.state != atEnd {
+		var needInput bool
+		b, needInput, err = in.advance(b, sink)
+		if err != nil || needInput {
+			if !in.flush(sink) && err == nil {
 				err = ErrFull
 			}
 			return nil, err
 		}
 	}
-	if !z.flush(sink) {
+	if !in.flush(sink) {
 		err = ErrFull
 	}
 	return b, err
 }
 
-// advance takes one step; more tells that it needs more input.
-func (z *Inflater) advance(b []byte, sink Sink) (rest []byte, more bool, err error) {
-	b = z.refill(b)
-	switch z.step {
+// advance performs one decoding step, and reports whether it needs more input.
+func (in *Inflater) advance(b []byte, sink Sink) (rest []byte, needInput bool, err error) {
+	b = in.refill(b)
+	switch in.state {
 	case atBlock:
-		if z.final {
-			z.step = atEnd
-			return z.giveBack(b), false, nil
+		if in.final {
+			in.state = atEnd
+			return in.unreadInput(b), false, nil
 		}
-		if z.have < 3 {
+		if in.numBits < 3 {
 			return b, true, nil
 		}
-		z.final = z.take(1) == 1
-		switch z.take(2) {
+		in.final = in.takeBits(1) == 1
+		// The block type is 0 for stored, 1 for fixed codes and 2 for dynamic codes.
+		switch in.takeBits(2) {
 		case 0:
-			z.take(z.have & 7) // to the next byte
-			z.step = atStored
+			in.takeBits(in.numBits & 7) // to the next byte
+			in.state = atStored
 		case 1:
-			z.useFixed()
-			z.step = inCodes
+			in.useFixed()
+			in.state = inCodes
 		case 2:
-			z.fixed = false
-			z.step = atCounts
+			in.fixed = false
+			in.state = atCounts
 		default:
 			return nil, false, ErrFormat
 		}
 	case atStored:
-		if z.have < 32 {
+		if in.numBits < 32 {
 			return b, true, nil
 		}
-		n, not := uint16(z.take(16)), uint16(z.take(16))
-		if n != ^not {
+		n, complement := uint16(in.takeBits(16)), uint16(in.takeBits(16))
+		if n != ^complement {
 			return nil, false, ErrFormat
 		}
-		z.stored, z.step = int(n), inStored
+		in.stored = int(n)
+		in.state = inStored
 	case inStored:
-		return z.copyStored(b, sink)
+		return in.copyStored(b, sink)
 	case atCounts:
-		if z.have < 14 {
+		if in.numBits < 14 {
 			return b, true, nil
 		}
-		z.literals, z.distances, z.codes, z.read = int(z.take(5))+257, int(z.take(5))+1, int(z.take(4))+4, 0
-		if z.literals > 286 || z.distances > 30 {
+		in.literals, in.distances, in.codes, in.read = int(in.takeBits(5))+257, int(in.takeBits(5))+1,
+			int(in.takeBits(4))+4, 0
+		if in.literals > 286 || in.distances > 30 {
 			return nil, false, ErrFormat
 		}
-		clear(z.lengths[:19])
-		z.step = atCodeLengths
+		clear(in.lengths[:19])
+		in.state = atCodeLengths
 	case atCodeLengths:
-		if z.have < 3 {
+		if in.numBits < 3 {
 			return b, true, nil
 		}
-		z.lengths[codeOrder[z.read]] = uint8(z.take(3))
-		if z.read++; z.read == z.codes {
-			if !z.literal.build(z.lengths[:19], literalBits) {
+		in.lengths[codeOrder[in.read]] = uint8(in.takeBits(3))
+		in.read++
+		if in.read == in.codes {
+			// The literal table temporarily holds the code-length code.
+			if !in.literal.build(in.lengths[:19], literalBits) {
 				return nil, false, ErrFormat
 			}
-			z.read, z.step = 0, atLengths
+			in.read = 0
+			in.state = atLengths
 		}
 	case atLengths:
-		return z.readLengths(b)
+		return in.readLengths(b)
 	case inCodes:
-		return z.decode(b, sink)
+		return in.decode(b, sink)
 	}
 	return b, false, nil
 }
 
-// codeOrder is the order lengths of the code-length code come in (RFC 1951 3.2.7). Never written.
+// codeOrder is the order of the lengths of the code-length code (RFC 1951 3.2.7). It is read-only.
 var codeOrder = [19]uint8{16, 17, 18, 0, 8, 7, 9, 6, 10, 5, 11, 4, 12, 3, 13, 2, 14, 1, 15}
 
 // refill takes input until there are at least 56 bits or no more bytes.
-func (z *Inflater) refill(b []byte) []byte {
-	if len(b) >= 8 && z.have < 56 {
-		z.bits |= binary.LittleEndian.Uint64(b) << z.have
-		n := (63 - z.have) >> 3
-		z.have += n << 3
-		z.bits &= 1<<z.have - 1
+func (in *Inflater) refill(b []byte) []byte {
+	if len(b) >= 8 && in.numBits < 56 {
+		in.bits |= binary.LittleEndian.Uint64(b) << in.numBits
+		// Keep only the n whole bytes that fit into the bit buffer.
+		n := (63 - in.numBits) >> 3
+		in.numBits += n << 3
+		in.bits &= 1<<in.numBits - 1
 		return b[n:]
 	}
-	for z.have < 56 && len(b) > 0 {
-		z.bits |= uint64(b[0]) << z.have
-		z.have += 8
+	for in.numBits < 56 && len(b) > 0 {
+		in.bits |= uint64(b[0]) << in.numBits
+		in.numBits += 8
 		b = b[1:]
 	}
 	return b
 }
 
-func (z *Inflater) take(n uint) uint64 {
-	v := z.bits & (1<<n - 1)
-	z.bits >>= n
-	z.have -= n
+func (in *Inflater) takeBits(n uint) uint64 {
+	v := in.bits & (1<<n - 1)
+	in.bits >>= n
+	in.numBits -= n
 	return v
 }
 
-// giveBack returns the input including the whole bytes that were taken from it and not used.
-func (z *Inflater) giveBack(b []byte) []byte {
-	z.take(z.have & 7)
-	if z.have == 0 {
+// unreadInput returns b preceded by the whole bytes that are in the bit buffer but unused.
+func (in *Inflater) unreadInput(b []byte) []byte {
+	in.takeBits(in.numBits & 7)
+	if in.numBits == 0 {
 		return b
 	}
-	rest := make([]byte, 0, int(z.have/8)+len(b))
-	for z.have > 0 {
-		rest = append(rest, byte(z.take(8)))
+	rest := make([]byte, 0, int(in.numBits/8)+len(b))
+	for in.numBits > 0 {
+		rest = append(rest, byte(in.takeBits(8)))
 	}
 	return append(rest, b...)
 }
 
-func (z *Inflater) copyStored(b []byte, sink Sink) (rest []byte, more bool, err error) {
-	for z.stored > 0 {
-		if z.used >= bufferBytes && !z.slide(sink) {
+func (in *Inflater) copyStored(b []byte, sink Sink) (rest []byte, needInput bool, err error) {
+	for in.stored > 0 {
+		if in.used >= bufferBytes && !in.slide(sink) {
 			return nil, false, ErrFull
 		}
-		if z.have > 0 {
-			z.buf[z.used] = byte(z.take(8))
-			z.used++
-			z.stored--
+		if in.numBits > 0 {
+			in.buf[in.used] = byte(in.takeBits(8))
+			in.used++
+			in.stored--
 			continue
 		}
 		if len(b) == 0 {
 			return b, true, nil
 		}
-		n := min(z.stored, len(b), bufferBytes-z.used)
-		copy(z.buf[z.used:], b[:n])
-		z.used += n
-		z.stored -= n
+		n := min(in.stored, len(b), bufferBytes-in.used)
+		copy(in.buf[in.used:], b[:n])
+		in.used += n
+		in.stored -= n
 		b = b[n:]
 	}
-	z.step = atBlock
+	in.state = atBlock
 	return b, false, nil
 }
 
 // readLengths reads the code lengths of a dynamic block, one symbol a call.
-func (z *Inflater) readLengths(b []byte) (rest []byte, more bool, err error) {
-	all := z.literals + z.distances
-	saved, savedHave := z.bits, z.have
-	symbol, ok := z.literal.next(z)
-	if ok < 0 {
+func (in *Inflater) readLengths(b []byte) (rest []byte, needInput bool, err error) {
+	total := in.literals + in.distances
+	savedBits := in.bits
+	savedNumBits := in.numBits
+	// status is 1 on success, 0 if more bits are needed, and -1 for an invalid code.
+	symbol, status := in.literal.next(in)
+	if status < 0 {
 		return nil, false, ErrFormat
 	}
 	repeat, value := 1, uint8(symbol)
-	if ok > 0 && symbol >= 16 {
+	// Symbol 16 repeats the previous length, and 17 and 18 repeat zero (RFC 1951 3.2.7).
+	if status > 0 && symbol >= 16 {
 		extra, base := uint(2), 3
 		switch symbol {
 		case 16:
-			if z.read == 0 {
+			if in.read == 0 {
 				return nil, false, ErrFormat
 			}
-			value = z.lengths[32+z.read-1]
+			value = in.lengths[32+in.read-1]
 		case 17:
 			extra, value = 3, 0
 		default:
-			extra, base, value = 7, 11, 0
+			extra = 7
+			base = 11
+			value = 0
 		}
-		if z.have < extra {
-			ok = 0
+		if in.numBits < extra {
+			status = 0
 		} else {
-			repeat = base + int(z.take(extra))
+			repeat = base + int(in.takeBits(extra))
 		}
 	}
-	if ok == 0 {
-		z.bits, z.have = saved, savedHave
+	if status == 0 {
+		in.bits = savedBits
+		in.numBits = savedNumBits
 		return b, true, nil
 	}
-	if z.read+repeat > all {
+	if in.read+repeat > total {
 		return nil, false, ErrFormat
 	}
 	for range repeat {
-		z.lengths[32+z.read] = value
-		z.read++
+		in.lengths[32+in.read] = value
+		in.read++
 	}
-	if z.read < all {
+	if in.read < total {
 		return b, false, nil
 	}
-	list := z.lengths[32 : 32+all]
+	list := in.lengths[32 : 32+total]
 	if list[256] == 0 { // no end of block
 		return nil, false, ErrFormat
 	}
-	if !z.literal.build(list[:z.literals], literalBits) || !z.distance.build(list[z.literals:], distanceBits) {
+	if !in.literal.build(list[:in.literals], literalBits) || !in.distance.build(list[in.literals:], distanceBits) {
 		return nil, false, ErrFormat
 	}
-	z.step = inCodes
+	in.state = inCodes
 	return b, false, nil
 }
 
 // useFixed makes the tables of fixed blocks (RFC 1951 3.2.6).
-func (z *Inflater) useFixed() {
-	if z.fixed {
+func (in *Inflater) useFixed() {
+	if in.fixed {
 		return
 	}
-	z.fixed = true
+	in.fixed = true
 	var l [codesMax]uint8
 	for i := range l {
 		switch {
@@ -296,133 +322,152 @@ func (z *Inflater) useFixed() {
 			l[i] = 8
 		}
 	}
-	z.literal.build(l[:], literalBits)
+	in.literal.build(l[:], literalBits)
 	for i := range 32 { // the last two never occur
 		l[i] = 5
 	}
-	z.distance.build(l[:32], distanceBits)
+	in.distance.build(l[:32], distanceBits)
 }
 
-// lengthBase and distanceBase are the least values of length and distance symbols, with the number of extra bits in the
-// array behind each (RFC 1951 3.2.5). Never written.
+// lengthBase and distanceBase are the minimum values of the length and distance symbols; lengthExtra and distanceExtra
+// are their numbers of extra bits (RFC 1951 3.2.5). They are read-only.
 var (
-	lengthBase    = [29]uint16{3, 4, 5, 6, 7, 8, 9, 10, 11, 13, 15, 17, 19, 23, 27, 31, 35, 43, 51, 59, 67, 83, 99, 115, 131, 163, 195, 227, 258}
-	lengthExtra   = [29]uint8{0, 0, 0, 0, 0, 0, 0, 0, 1, 1, 1, 1, 2, 2, 2, 2, 3, 3, 3, 3, 4, 4, 4, 4, 5, 5, 5, 5, 0}
-	distanceBase  = [30]uint16{1, 2, 3, 4, 5, 7, 9, 13, 17, 25, 33, 49, 65, 97, 129, 193, 257, 385, 513, 769, 1025, 1537, 2049, 3073, 4097, 6145, 8193, 12289, 16385, 24577}
-	distanceExtra = [30]uint8{0, 0, 0, 0, 1, 1, 2, 2, 3, 3, 4, 4, 5, 5, 6, 6, 7, 7, 8, 8, 9, 9, 10, 10, 11, 11, 12, 12, 13, 13}
+	lengthBase = [29]uint16{
+		3, 4, 5, 6, 7, 8, 9, 10, 11, 13, 15, 17, 19, 23,
+		27, 31, 35, 43, 51, 59, 67, 83, 99, 115, 131, 163, 195, 227, 258,
+	}
+	lengthExtra  = [29]uint8{0, 0, 0, 0, 0, 0, 0, 0, 1, 1, 1, 1, 2, 2, 2, 2, 3, 3, 3, 3, 4, 4, 4, 4, 5, 5, 5, 5, 0}
+	distanceBase = [30]uint16{
+		1, 2, 3, 4, 5, 7, 9, 13, 17, 25, 33, 49, 65, 97, 129,
+		193, 257, 385, 513, 769, 1025, 1537, 2049, 3073, 4097, 6145, 8193, 12289, 16385, 24577,
+	}
+	distanceExtra = [30]uint8{
+		0, 0, 0, 0, 1, 1, 2, 2, 3, 3, 4, 4, 5, 5, 6, 6, 7, 7, 8, 8, 9, 9, 10, 10, 11, 11, 12, 12, 13, 13,
+	}
 )
 
-// decode reads literals and matches until the block ends or input runs out. A symbol with all that belongs to it is at
-// most 48 bits, so that a refill before each is enough; when bits are missing in the middle of one, it is put back.
-func (z *Inflater) decode(b []byte, sink Sink) (rest []byte, more bool, err error) {
+// decode reads literals and matches until the block ends or the input runs out. A complete match takes at most 48 bits,
+// so one refill before each symbol is enough. If the input ends in the middle of one, the bit buffer is rewound.
+func (in *Inflater) decode(b []byte, sink Sink) (rest []byte, needInput bool, err error) {
 	for {
-		b = z.refill(b)
-		if z.used >= bufferBytes && !z.slide(sink) {
+		b = in.refill(b)
+		if in.used >= bufferBytes && !in.slide(sink) {
 			return nil, false, ErrFull
 		}
-		saved, savedHave := z.bits, z.have
+		savedBits := in.bits
+		savedNumBits := in.numBits
 		var symbol uint
-		if e := z.literal.fast[z.bits&(1<<literalBits-1)]; e != 0 && uint(e&15) <= z.have {
-			z.bits >>= e & 15
-			z.have -= uint(e & 15)
+		// This is huffmanTable.next, inlined. An entry holds the symbol above the four bits of the code's length.
+		if e := in.literal.fast[in.bits&(1<<literalBits-1)]; e != 0 && uint(e&15) <= in.numBits {
+			in.bits >>= e & 15
+			in.numBits -= uint(e & 15)
 			symbol = uint(e >> 4)
 		} else {
-			var ok int
-			if symbol, ok = z.literal.slow(z); ok <= 0 {
-				return z.short(b, ok, saved, savedHave)
+			var status int
+			symbol, status = in.literal.slow(in)
+			if status <= 0 {
+				return in.rewindOrFail(b, status, savedBits, savedNumBits)
 			}
 		}
 		switch {
+		// Symbols below 256 are literals, 256 ends the block, and the others begin a match.
 		case symbol < 256:
-			z.buf[z.used] = byte(symbol)
-			z.used++
+			in.buf[in.used] = byte(symbol)
+			in.used++
 			continue
 		case symbol == 256:
-			z.step = atBlock
+			in.state = atBlock
 			return b, false, nil
 		case symbol > 285:
 			return nil, false, ErrFormat
 		}
 		symbol -= 257
 		extra := uint(lengthExtra[symbol])
-		if z.have < extra {
-			return z.short(b, 0, saved, savedHave)
+		if in.numBits < extra {
+			return in.rewindOrFail(b, 0, savedBits, savedNumBits)
 		}
-		n := int(lengthBase[symbol]) + int(z.take(extra))
-		symbol, ok := z.distance.next(z)
-		if ok <= 0 {
-			return z.short(b, ok, saved, savedHave)
+		n := int(lengthBase[symbol]) + int(in.takeBits(extra))
+		symbol, distanceStatus := in.distance.next(in)
+		if distanceStatus <= 0 {
+			return in.rewindOrFail(b, distanceStatus, savedBits, savedNumBits)
 		}
 		if symbol > 29 {
 			return nil, false, ErrFormat
 		}
-		if extra = uint(distanceExtra[symbol]); z.have < extra {
-			return z.short(b, 0, saved, savedHave)
+		extra = uint(distanceExtra[symbol])
+		if in.numBits < extra {
+			return in.rewindOrFail(b, 0, savedBits, savedNumBits)
 		}
-		back := int(distanceBase[symbol]) + int(z.take(extra))
-		if back > z.used {
+		distance := int(distanceBase[symbol]) + int(in.takeBits(extra))
+		if distance > in.used {
 			return nil, false, ErrFormat
 		}
-		z.repeat(back, n)
+		in.copyMatch(distance, n)
 	}
 }
 
-// short says that a symbol is not whole yet (ok is 0), or does not exist.
-func (z *Inflater) short(b []byte, ok int, bits uint64, have uint) ([]byte, bool, error) {
-	if ok < 0 {
+// rewindOrFail restores the bit buffer and asks for more input if a symbol is incomplete (status is 0). It returns
+// ErrFormat if the symbol is invalid (status is negative).
+func (in *Inflater) rewindOrFail(b []byte, status int, bits uint64, numBits uint) ([]byte, bool, error) {
+	if status < 0 {
 		return nil, false, ErrFormat
 	}
-	z.bits, z.have = bits, have
+	in.bits = bits
+	in.numBits = numBits
 	return b, true, nil
 }
 
-// repeat copies n bytes from back bytes ago; they may overlap.
-func (z *Inflater) repeat(back, n int) {
-	from, to := z.used-back, z.used
-	z.used += n
-	for done := 0; done < n; { // each round doubles what can be copied at once
-		done += copy(z.buf[to+done:to+n], z.buf[from:to+done])
+// copyMatch copies n bytes from distance bytes ago; they may overlap.
+func (in *Inflater) copyMatch(distance, n int) {
+	from, to := in.used-distance, in.used
+	in.used += n
+	for done := 0; done < n; { // each iteration doubles the length that one copy can take
+		done += copy(in.buf[to+done:to+n], in.buf[from:to+done])
 	}
 }
 
-// slide shows what was decoded and keeps the last window of it.
-func (z *Inflater) slide(sink Sink) bool {
-	ok := z.flush(sink)
-	keep := min(z.used, windowBytes)
-	copy(z.buf[:keep], z.buf[z.used-keep:z.used])
-	z.used, z.shown = keep, keep
+// slide flushes the decoded output and keeps only the last window of it.
+func (in *Inflater) slide(sink Sink) bool {
+	ok := in.flush(sink)
+	keep := min(in.used, windowBytes)
+	copy(in.buf[:keep], in.buf[in.used-keep:in.used])
+	in.used = keep
+	in.flushed = keep
 	return ok
 }
 
-func (z *Inflater) flush(sink Sink) bool {
+func (in *Inflater) flush(sink Sink) bool {
 	ok := true
-	if z.used > z.shown {
-		ok = sink(z.buf[z.shown:z.used])
-		z.shown = z.used
+	if in.used > in.flushed {
+		ok = sink(in.buf[in.flushed:in.used])
+		in.flushed = in.used
 	}
 	return ok
 }
 
-// next decodes a symbol: ok is 1, 0 when bits are missing, -1 when there is no such code.
-func (t *table) next(z *Inflater) (symbol uint, ok int) {
-	if e := t.fast[z.bits&(1<<t.bits-1)]; e != 0 && uint(e&15) <= z.have {
-		z.take(uint(e & 15))
+// next decodes a symbol. status is 1 on success, 0 if more bits are needed, and -1 if there is no such code.
+func (t *huffmanTable) next(inflater *Inflater) (symbol uint, status int) {
+	if e := t.fast[inflater.bits&(1<<t.bits-1)]; e != 0 && uint(e&15) <= inflater.numBits {
+		inflater.takeBits(uint(e & 15))
 		return uint(e >> 4), 1
 	}
-	return t.slow(z)
+	return t.slow(inflater)
 }
 
 // slow decodes a symbol bit by bit over the counts of each length.
-func (t *table) slow(z *Inflater) (symbol uint, ok int) {
-	code, first, index := 0, 0, 0
+func (t *huffmanTable) slow(inflater *Inflater) (symbol uint, status int) {
+	code := 0
+	first := 0
+	index := 0
 	for n := uint(1); n <= 15; n++ {
-		if n > z.have {
+		if n > inflater.numBits {
 			return 0, 0
 		}
-		code |= int(z.bits >> (n - 1) & 1)
+		code |= int(inflater.bits >> (n - 1) & 1)
 		count := int(t.count[n])
+		// Codes of one length are consecutive. first is the lowest of length n, and index is its position in symbol.
 		if code-count < first {
-			z.take(n)
+			inflater.takeBits(n)
 			return uint(t.symbol[index+code-first]), 1
 		}
 		index += count
@@ -434,7 +479,7 @@ func (t *table) slow(z *Inflater) (symbol uint, ok int) {
 
 // build makes a table from code lengths. It returns false for lengths that are no code (RFC 1951 3.2.2); a code of a
 // single symbol may be incomplete, as encoders write it.
-func (t *table) build(lengths []uint8, bits uint) bool {
+func (t *huffmanTable) build(lengths []uint8, bits uint) bool {
 	t.bits = bits
 	clear(t.count[:])
 	clear(t.fast[:1<<bits])
@@ -442,38 +487,41 @@ func (t *table) build(lengths []uint8, bits uint) bool {
 		t.count[n]++
 	}
 	t.count[0] = 0
-	left, used := 1, 0
-	var next, at [16]int
+	unusedCodes, used := 1, 0
+	var nextCode, nextIndex [16]int
 	code, index := 0, 0
 	for n := 1; n <= 15; n++ {
-		left = left<<1 - int(t.count[n])
-		if left < 0 {
+		unusedCodes = unusedCodes<<1 - int(t.count[n])
+		if unusedCodes < 0 {
 			return false
 		}
 		used += int(t.count[n])
-		next[n], at[n] = code, index
+		nextCode[n] = code
+		nextIndex[n] = index
 		code = (code + int(t.count[n])) << 1
 		index += int(t.count[n])
 	}
-	if left > 0 && used > 1 {
+	if unusedCodes > 0 && used > 1 {
 		return false
 	}
 	for symbol, n := range lengths {
 		if n == 0 {
 			continue
 		}
-		t.symbol[at[n]] = uint16(symbol)
-		at[n]++
-		code := next[n]
-		next[n]++
+		t.symbol[nextIndex[n]] = uint16(symbol)
+		nextIndex[n]++
+		code := nextCode[n]
+		nextCode[n]++
 		if uint(n) > bits {
 			continue
 		}
-		turned := 0
+		// Codes are packed with their most significant bit first, so the table is indexed by the reversed code,
+		// followed by any bits.
+		reversed := 0
 		for i := range int(n) {
-			turned |= code >> i & 1 << (int(n) - 1 - i)
+			reversed |= code >> i & 1 << (int(n) - 1 - i)
 		}
-		for i := turned; i < 1<<bits; i += 1 << n {
+		for i := reversed; i < 1<<bits; i += 1 << n {
 			t.fast[i] = uint16(symbol)<<4 | uint16(n)
 		}
 	}

@@ -15,23 +15,23 @@ import (
 )
 
 const (
-	// Prefix stands before every pass.
+	// Prefix begins every encoded pass.
 	Prefix = "fsp_"
-	// Life is how long a pass is good, and how far the two sites' clocks may differ.
-	Life = 5 * time.Minute
+	// TTL is how long a pass is valid, and also the maximum clock skew between the two sites.
+	TTL = 5 * time.Minute
 
 	label    gmcrypto.Label = "fengsui visitor pass v1"
 	bytesMax                = 16 << 10
 )
 
-// Pass is what is signed.
+// Pass holds the signed claims about a user.
 type Pass struct {
 	From   identity.Site `json:"from"`
 	To     identity.Site `json:"to"`
 	Name   string        `json:"name"`
 	Full   string        `json:"full,omitempty"`
 	Unit   string        `json:"unit,omitempty"`
-	Roles  []string      `json:"roles"` // held at home
+	Roles  []string      `json:"roles"` // held at the home site
 	Issued time.Time     `json:"issued"`
 }
 
@@ -41,7 +41,7 @@ type Signer interface {
 	Chain() [][]byte
 }
 
-// Trust tells whose a chain of certificates is.
+// Trust verifies a certificate chain and returns its owner.
 type Trust interface {
 	Verify(chain []*identity.Certificate, now time.Time) (identity.Peer, error)
 }
@@ -52,7 +52,7 @@ type envelope struct {
 	Signature []byte   `json:"signature"`
 }
 
-// Sign returns the pass as a text that fits into an address.
+// Sign signs the pass and returns it as URL-safe text.
 func (p *Pass) Sign(s Signer) (string, error) {
 	body, err := json.Marshal(p)
 	if err != nil {
@@ -62,40 +62,43 @@ func (p *Pass) Sign(s Signer) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("sign a pass: %w", err)
 	}
-	whole, err := json.Marshal(envelope{Pass: body, Chain: s.Chain(), Signature: signature})
-	return Prefix + base64.RawURLEncoding.EncodeToString(whole), err
+	encoded, err := json.Marshal(envelope{Pass: body, Chain: s.Chain(), Signature: signature})
+	return Prefix + base64.RawURLEncoding.EncodeToString(encoded), err
 }
 
-var errForm = errors.New("this is no pass, or not the whole of one")
+var errMalformed = errors.New("the pass is malformed or incomplete")
 
-// Verify returns what a pass says, if a site above this one has signed it for this one, just now.
+// Verify decodes a pass, and checks that a site above this one has signed it for this site within TTL.
 func Verify(text string, here identity.Site, tree *topology.Lineage, trust Trust, now time.Time) (*Pass, error) {
 	text, ok := strings.CutPrefix(text, Prefix)
 	if !ok || len(text) > bytesMax {
-		return nil, errForm
+		return nil, errMalformed
 	}
 	var e envelope
 	var p Pass
-	whole, err := base64.RawURLEncoding.DecodeString(text)
-	if err != nil || json.Unmarshal(whole, &e) != nil || json.Unmarshal(e.Pass, &p) != nil {
-		return nil, errForm
+	encoded, err := base64.RawURLEncoding.DecodeString(text)
+	if err != nil || json.Unmarshal(encoded, &e) != nil || json.Unmarshal(e.Pass, &p) != nil {
+		return nil, errMalformed
 	}
 	chain := make([]*identity.Certificate, len(e.Chain))
 	for i, der := range e.Chain {
-		if chain[i], err = identity.ParseDER(der); err != nil {
-			return nil, errForm
+		chain[i], err = identity.ParseDER(der)
+		if err != nil {
+			return nil, errMalformed
 		}
 	}
 	signer, err := trust.Verify(chain, now)
 	switch {
 	case err != nil:
-		return nil, fmt.Errorf("the pass is not of this tree: %w", err)
-	case signer.Role != identity.RoleSite || signer.Site != p.From || !tree.Above(p.From, here) || signer.Key.Verify(label, e.Pass, e.Signature) != nil:
+		return nil, fmt.Errorf("the pass does not belong to this site tree: %w", err)
+	case signer.Role != identity.RoleSite || signer.Site != p.From || !tree.Above(p.From, here) ||
+		signer.Key.Verify(label, e.Pass, e.Signature) != nil:
 		return nil, errors.New("the pass is not signed by a site above this one")
 	case p.To != here:
 		return nil, fmt.Errorf("the pass is for %s, this is %s", p.To, here)
-	case now.Sub(p.Issued).Abs() > Life:
-		return nil, fmt.Errorf("the pass was made at %s and is good for %v: fetch another", beijing.Stamp(p.Issued), Life)
+	case now.Sub(p.Issued).Abs() > TTL:
+		return nil, fmt.Errorf("the pass was made at %s and is good for %v: fetch another", beijing.Stamp(p.Issued),
+			TTL)
 	}
 	return &p, nil
 }

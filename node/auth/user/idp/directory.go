@@ -8,37 +8,38 @@ import (
 	"time"
 )
 
-// patience is how long a directory has for one login.
-const patience = 10 * time.Second
+// loginTimeout is the time that a directory has to answer one login.
+const loginTimeout = 10 * time.Second
 
-// ErrDenied says that the directory has answered, and does not vouch for the person.
+// ErrDenied means that the directory has answered and rejected the user.
 var ErrDenied = errors.New("the directory does not know this name and password")
 
-// Person is somebody as a directory knows them.
+// Person is a user as described by a directory.
 type Person struct {
-	Subject string // tells them from an earlier or later holder of the name
-	Name    string
-	Full    string
-	Unit    string
-	Groups  []string
+	Subject  string // stable ID that distinguishes successive holders of a name
+	Name     string
+	FullName string
+	// Unit is the person's department.
+	Unit   string
+	Groups []string
 }
 
-// Directories are those that a site believes.
+// Directories holds the identity providers that a site trusts.
 type Directories struct {
 	LDAP *LDAP `json:"ldap,omitempty"`
 	OIDC *OIDC `json:"oidc,omitempty"`
 }
 
-// Check says what is wrong with the settings. Nobody is asked.
+// Check validates the settings without contacting any server.
 func (d Directories) Check() error {
-	var faults []error
+	var errs []error
 	if d.LDAP != nil {
-		faults = append(faults, d.LDAP.check())
+		errs = append(errs, d.LDAP.check())
 	}
 	if d.OIDC != nil {
-		faults = append(faults, d.OIDC.check())
+		errs = append(errs, d.OIDC.check())
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
 // Public returns the settings without their secrets.
@@ -54,25 +55,32 @@ func (d Directories) Public() Directories {
 	return d
 }
 
-// KeepSecrets fills in those that were left out, unless they would now go to another server than the one they were given for.
+// KeepSecrets copies omitted secrets from old, unless they would then be sent to a different server than the one they
+// were entered for. The server counts as the same if its URL and its trusted root certificates are unchanged.
 func (d Directories) KeepSecrets(old Directories) {
-	if now, was := d.LDAP, old.LDAP; now != nil && was != nil && now.Password == "" && now.URL == was.URL && now.Root == was.Root {
-		now.Password = was.Password
+	if current, previous := d.LDAP,
+		old.LDAP; current != nil && previous != nil && current.Password == "" && current.URL == previous.URL &&
+		current.RootCAs == previous.RootCAs {
+		current.Password = previous.Password
 	}
-	if now, was := d.OIDC, old.OIDC; now != nil && was != nil && now.Secret == "" && now.Issuer == was.Issuer && now.Root == was.Root {
-		now.Secret = was.Secret
+	if current, previous := d.OIDC,
+		old.OIDC; current != nil && previous != nil && current.Secret == "" && current.Issuer == previous.Issuer &&
+		current.RootCAs == previous.RootCAs {
+		current.Secret = previous.Secret
 	}
 }
 
-// trusting believes the certificates of a PEM text, or without one those of the system.
-func trusting(root string) (*tls.Config, error) {
+// newTLSConfig returns a TLS configuration that trusts the PEM certificates in root, or the system's roots if root is
+// empty.
+func newTLSConfig(rootPEM string) (*tls.Config, error) {
 	c := &tls.Config{MinVersion: tls.VersionTLS12}
-	if root != "" {
-		if c.RootCAs = x509.NewCertPool(); !c.RootCAs.AppendCertsFromPEM([]byte(root)) {
+	if rootPEM != "" {
+		c.RootCAs = x509.NewCertPool()
+		if !c.RootCAs.AppendCertsFromPEM([]byte(rootPEM)) {
 			return nil, errors.New("root holds no certificate in PEM")
 		}
 	}
 	return c, nil
 }
 
-func loopback(host string) bool { return net.ParseIP(host).IsLoopback() }
+func isLoopback(host string) bool { return net.ParseIP(host).IsLoopback() }

@@ -16,39 +16,45 @@ import (
 	"fengsui/node/infra/egress"
 )
 
-// answerBytesMax bounds whatever a provider sends.
-const answerBytesMax = 1 << 20
+// maxResponseBytes limits every response from a provider.
+const maxResponseBytes = 1 << 20
 
-// OIDC says which OpenID provider is believed.
+// OIDC configures a trusted OpenID provider.
 type OIDC struct {
-	Title    string   `json:"title" maxLength:"64" doc:"as the login page calls it"`
-	Issuer   string   `json:"issuer" maxLength:"256"`
-	Root     string   `json:"root,omitempty" maxLength:"16384" doc:"PEM by which the provider is believed; empty: the system's roots"`
-	Client   string   `json:"client" maxLength:"256"`
-	Secret   string   `json:"secret,omitempty" maxLength:"256" doc:"never shown again"`
-	Redirect string   `json:"redirect" maxLength:"256" doc:"the console's /login, as registered with the provider"`
-	Scopes   []string `json:"scopes,omitempty" maxItems:"8" doc:"besides openid and profile, where the claim groups needs one"`
+	// Title is the provider's name on the login page.
+	Title  string `json:"title" maxLength:"64" doc:"as the login page calls it"`
+	Issuer string `json:"issuer" maxLength:"256"`
+	// RootCAs holds the CA certificates, in PEM, against which the provider's certificate is verified.
+	RootCAs string `json:"root,omitempty" maxLength:"16384" doc:"PEM by which the provider is believed; empty: the system's roots"`
+	// Client and Secret are the OAuth client ID and client secret.
+	Client   string `json:"client" maxLength:"256"`
+	Secret   string `json:"secret,omitempty" maxLength:"256" doc:"never shown again"`
+	Redirect string `json:"redirect" maxLength:"256" doc:"the console's /login, as registered with the provider"`
+	// Scopes are requested in addition to openid and profile. Some providers send the groups claim only for a certain
+	// scope.
+	Scopes []string `json:"scopes,omitempty" maxItems:"8" doc:"besides openid and profile, where the claim groups needs one"`
 }
 
-func secureURL(text string) bool {
+func isSecureURL(text string) bool {
 	u, err := url.Parse(text)
-	return err == nil && u.Host != "" && u.User == nil && (u.Scheme == "https" || u.Scheme == "http" && loopback(u.Hostname()))
+	return err == nil && u.Host != "" && u.User == nil &&
+		(u.Scheme == "https" || u.Scheme == "http" && isLoopback(u.Hostname()))
 }
 
 func (o *OIDC) check() error {
 	switch {
-	case !secureURL(o.Issuer) || !secureURL(o.Redirect):
+	case !isSecureURL(o.Issuer) || !isSecureURL(o.Redirect):
 		return fmt.Errorf("oidc.issuer is %q and oidc.redirect %q, want https://… for both", o.Issuer, o.Redirect)
 	case o.Client == "" || o.Title == "":
 		return errors.New("oidc needs a title and the id of its client")
 	}
-	_, err := trusting(o.Root)
+	_, err := newTLSConfig(o.RootCAs)
 	return err
 }
 
-// Flow is a login that is under way at the provider: authorization code with PKCE.
+// Flow is a login in progress at the provider. It uses the authorization code flow with PKCE.
 type Flow struct {
-	URL string // where the browser goes
+	URL string // the URL to redirect the browser to
 
 	state, nonce, verifier string
 	client                 *http.Client
@@ -56,29 +62,36 @@ type Flow struct {
 	provider               *oidc.Provider
 }
 
-// Begin asks the provider where it takes logins.
+// Begin discovers the provider's endpoints and starts a login.
 func (o *OIDC) Begin(ctx context.Context) (*Flow, error) {
-	secure, err := trusting(o.Root)
+	tlsConfig, err := newTLSConfig(o.RootCAs)
 	if err != nil {
 		return nil, err
 	}
 	f := &Flow{state: rand.Text(), nonce: rand.Text(), verifier: oauth2.GenerateVerifier()}
-	f.client = egress.NewClient(egress.Options{Guard: egress.Service, TLS: secure, Redirect: egress.FollowRedirects, Timeout: patience})
-	f.client.Transport = guarded{f.client.Transport}
-	if f.provider, err = oidc.NewProvider(oidc.ClientContext(ctx, f.client), o.Issuer); err != nil {
+	f.client = egress.NewClient(egress.Options{
+		Guard:    egress.Service,
+		TLS:      tlsConfig,
+		Redirect: egress.FollowRedirects,
+		Timeout:  loginTimeout,
+	})
+	f.client.Transport = guardedTransport{f.client.Transport}
+	f.provider, err = oidc.NewProvider(oidc.ClientContext(ctx, f.client), o.Issuer)
+	if err != nil {
 		return nil, fmt.Errorf("reach %s: %w", o.Issuer, err)
 	}
 	f.oauth = oauth2.Config{
 		ClientID: o.Client, ClientSecret: o.Secret, Endpoint: f.provider.Endpoint(), RedirectURL: o.Redirect,
 		Scopes: append([]string{oidc.ScopeOpenID, "profile"}, o.Scopes...),
 	}
-	if f.URL = f.oauth.AuthCodeURL(f.state, oidc.Nonce(f.nonce), oauth2.S256ChallengeOption(f.verifier)); !secureURL(f.URL) {
-		return nil, fmt.Errorf("%s takes logins at %q, want https", o.Issuer, f.oauth.Endpoint.AuthURL)
+	f.URL = f.oauth.AuthCodeURL(f.state, oidc.Nonce(f.nonce), oauth2.S256ChallengeOption(f.verifier))
+	if !isSecureURL(f.URL) {
+		return nil, fmt.Errorf("%s has the login URL %q, want https", o.Issuer, f.oauth.Endpoint.AuthURL)
 	}
 	return f, nil
 }
 
-// Finish takes what the browser has brought back, and asks the provider who it was.
+// Finish exchanges the code that the browser brought back for an ID token, and returns the user that it identifies.
 func (f *Flow) Finish(ctx context.Context, state, code string) (Person, error) {
 	if state != f.state {
 		return Person{}, errors.New("the answer belongs to another login")
@@ -104,13 +117,18 @@ func (f *Flow) Finish(ctx context.Context, state, code string) (Person, error) {
 	if err := token.Claims(&claims); err != nil {
 		return Person{}, fmt.Errorf("read the provider's token: %w", err)
 	}
-	return Person{Subject: token.Issuer + " " + token.Subject, Name: cmp.Or(claims.Name, token.Subject), Full: claims.Full, Groups: claims.Groups}, nil
+	return Person{
+		Subject:  token.Issuer + " " + token.Subject,
+		Name:     cmp.Or(claims.Name, token.Subject),
+		FullName: claims.Full,
+		Groups:   claims.Groups,
+	}, nil
 }
 
-// groups is a claim that is a list of names, or one name: AD FS and others leave out the list around a single value.
+// groups is a claim that is a list of names or a single name. AD FS and others omit the list around a single value.
 type groups []string
 
-// UnmarshalJSON implements json.Unmarshaler. A name is never split, for a DN has commas.
+// UnmarshalJSON implements json.Unmarshaler. A name is never split, because a DN contains commas.
 func (g *groups) UnmarshalJSON(claim []byte) error {
 	if json.Unmarshal(claim, (*[]string)(g)) == nil {
 		return nil
@@ -122,17 +140,18 @@ func (g *groups) UnmarshalJSON(claim []byte) error {
 	return nil
 }
 
-// guarded holds every address that a provider names to the rules for its own.
-type guarded struct{ next http.RoundTripper }
+// guardedTransport refuses every URL that is neither HTTPS nor loopback, including those that the provider names, and
+// limits the size of responses.
+type guardedTransport struct{ next http.RoundTripper }
 
 // RoundTrip implements http.RoundTripper.
-func (g guarded) RoundTrip(r *http.Request) (*http.Response, error) {
-	if !secureURL(r.URL.String()) {
+func (g guardedTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	if !isSecureURL(r.URL.String()) {
 		return nil, errors.New("nothing is sent without TLS")
 	}
 	res, err := g.next.RoundTrip(r)
 	if err == nil {
-		res.Body = http.MaxBytesReader(nil, res.Body, answerBytesMax)
+		res.Body = http.MaxBytesReader(nil, res.Body, maxResponseBytes)
 	}
 	return res, err
 }

@@ -2,8 +2,8 @@ package day
 
 import "fmt"
 
-// flaws are rows of Nessus's CSV, by the host's place in hosts.
-var flaws = []struct {
+// vulnerabilities holds rows of a Nessus CSV report, each with an index into hosts().
+var vulnerabilities = []struct {
 	host int
 	row  string
 }{
@@ -18,10 +18,11 @@ var flaws = []struct {
 	{5, "22,Low,CVE-2008-5161,SSH 启用了 CBC 模式,停用 CBC 模式"},
 }
 
-// Scan is the site's last report of a scanner. Sites with an odd network have fixed every second flaw.
+// Scan returns the site's latest vulnerability scan report. Sites with an odd network number have fixed every second
+// vulnerability.
 func (s *Site) Scan() []byte {
 	table := []byte("Plugin ID,Host,Port,Risk,CVE,Name,Solution\n")
-	for i, f := range flaws {
+	for i, f := range vulnerabilities {
 		if s.network%2 == 0 || i%2 == 1 {
 			table = fmt.Appendf(table, "%d,%s,%s\n", i+1, s.addr(hosts()[f.host]), f.row)
 		}

@@ -1,13 +1,13 @@
 import { computed, onScopeDispose, ref, watchEffect } from 'vue'
-import { kept } from './kept'
+import { storedRef } from './stored-ref'
 
 const system = window.matchMedia('(prefers-color-scheme: dark)')
 const systemDark = ref(system.matches)
-const chosen = kept<'dark' | 'light' | ''>('theme', '')
-const forced = ref(false)
+const chosenTheme = storedRef<'dark' | 'light' | ''>('theme', '')
+const forceDark = ref(false)
 
-/** The theme is the system's until somebody chooses. */
-export const dark = computed(() => forced.value || (chosen.value ? chosen.value === 'dark' : systemDark.value))
+/** The theme follows the system until the user chooses one. */
+export const dark = computed(() => forceDark.value || (chosenTheme.value ? chosenTheme.value === 'dark' : systemDark.value))
 
 export function followTheme() {
   system.addEventListener('change', () => (systemDark.value = system.matches))
@@ -15,10 +15,10 @@ export function followTheme() {
 }
 
 export function chooseTheme(to: 'dark' | 'light') {
-  chosen.value = to
+  chosenTheme.value = to
 }
 
-/** For a page that is printed light whatever was chosen. Returns the way to print it. */
+/** Makes a page print in the light theme, regardless of the chosen theme. Returns a function that prints it. */
 export function useLightPrint() {
   const paint = (e: Event) => document.documentElement.classList.toggle('dark', dark.value && e.type === 'afterprint')
   for (const event of ['beforeprint', 'afterprint']) {
@@ -28,8 +28,8 @@ export function useLightPrint() {
   return () => window.print()
 }
 
-/** For a page that is dark whatever was chosen. */
+/** Forces the dark theme for a page, regardless of the chosen theme. */
 export function useDark() {
-  forced.value = true
-  onScopeDispose(() => (forced.value = false))
+  forceDark.value = true
+  onScopeDispose(() => (forceDark.value = false))
 }

@@ -14,7 +14,7 @@ import (
 	"fengsui/capture/logs/agent"
 )
 
-// Ways to hear the kernel.
+// These values select the source of kernel activity.
 const (
 	Auto  = "auto" // eBPF where the kernel allows, else audit
 	Audit = "audit"
@@ -22,8 +22,8 @@ const (
 	Off   = "off"
 )
 
-// Act is a program that starts or, where To is valid, connects.
-type Act struct {
+// Activity is a process start or, if To is valid, an outgoing connection.
+type Activity struct {
 	PID, Parent, UID uint32
 	Name, Executable string
 	ParentName       string
@@ -31,39 +31,39 @@ type Act struct {
 	To               netip.AddrPort
 }
 
-// Source is one way, opened.
+// Source is an open source of kernel activity.
 type Source interface {
-	// Name is Audit or EBPF.
+	// Name returns Audit or EBPF.
 	Name() string
-	// Run tells of acts until ctx ends, and then frees the source.
-	Run(ctx context.Context, tell func(Act)) error
-	// Lost counts how often the kernel had no room.
+	// Run calls handle for each Activity until ctx ends, and then releases the source.
+	Run(ctx context.Context, handle func(Activity)) error
+	// Lost returns how often the kernel's buffer overflowed.
 	Lost() uint64
 }
 
-// Open begins to listen.
-func Open(way string) (Source, error) {
-	switch way {
+// Open opens the named source. For Auto it tries eBPF first, and then audit.
+func Open(source string) (Source, error) {
+	switch source {
 	case Audit:
 		return openAudit()
 	case EBPF:
-		return openProbes()
+		return openEBPF()
 	}
-	s, first := openProbes()
-	if first == nil {
+	s, ebpfErr := openEBPF()
+	if ebpfErr == nil {
 		return s, nil
 	}
-	s, second := openAudit()
-	if second != nil {
-		return nil, errors.Join(first, second)
+	s, auditErr := openAudit()
+	if auditErr != nil {
+		return nil, errors.Join(ebpfErr, auditErr)
 	}
 	return s, nil
 }
 
-// Event writes the act as an event, with what /proc still knows of the process and its parent.
-func (a Act) Event(e *event.Event, now time.Time) {
+// Event fills e from the activity, adding any details of the process and its parent that /proc still has.
+func (a Activity) Event(e *event.Event, now time.Time) {
 	executable := func(pid uint32) string {
-		path, _ := os.Readlink(fmt.Sprintf("/proc/%d/exe", pid)) // it may have ended
+		path, _ := os.Readlink(fmt.Sprintf("/proc/%d/exe", pid)) // the process may have exited
 		return path
 	}
 	if !filepath.IsAbs(a.Executable) {

@@ -15,13 +15,16 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Rules makes the audit subsystem tell what this package listens for. It is a file for /etc/audit/rules.d.
+// Rules holds the audit rules that produce the records that this package needs. It is the content of a file for
+// /etc/audit/rules.d.
 const Rules = `-a always,exit -F arch=b64 -S execve,execveat -k fengsui-exec
 -a always,exit -F arch=b64 -S connect -k ` + connectKey + "\n"
 
 const (
-	connectKey = "fengsui-connect" // other calls carry addresses too, and their numbers differ by processor
-	pendingMax = 256               // calls whose last record has not come
+	// connectKey is the audit rule key that identifies the connect system call. It is needed because other calls carry
+	// addresses too, and call numbers differ by architecture.
+	connectKey = "fengsui-connect"
+	pendingMax = 256 // system calls whose last record has not arrived
 	commandMax = 4096
 )
 
@@ -37,9 +40,14 @@ func openAudit() (Source, error) {
 		return nil, fmt.Errorf("listen to the audit subsystem: %w", err)
 	}
 	socket := os.NewFile(uintptr(fd), "audit")
-	_ = unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_RCVBUFFORCE, 1<<20) // with less, more is counted as lost
-	if err := unix.Bind(fd, &unix.SockaddrNetlink{Family: unix.AF_NETLINK, Groups: unix.AUDIT_NLGRP_READLOG}); err != nil {
-		return nil, errors.Join(fmt.Errorf("listen to the audit subsystem, which takes CAP_AUDIT_READ: %w", err), socket.Close())
+	// on failure the buffer is smaller, and more is counted as lost
+	_ = unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_RCVBUFFORCE, 1<<20)
+	if err := unix.Bind(fd, &unix.SockaddrNetlink{
+		Family: unix.AF_NETLINK,
+		Groups: unix.AUDIT_NLGRP_READLOG,
+	}); err != nil {
+		return nil, errors.Join(fmt.Errorf("listen to the audit subsystem, which requires CAP_AUDIT_READ: %w", err),
+			socket.Close())
 	}
 	return &auditSource{socket: socket}, nil
 }
@@ -47,10 +55,11 @@ func openAudit() (Source, error) {
 func (*auditSource) Name() string   { return Audit }
 func (s *auditSource) Lost() uint64 { return s.lost.Load() }
 
-func (s *auditSource) Run(ctx context.Context, tell func(Act)) error {
+func (s *auditSource) Run(ctx context.Context, handle func(Activity)) error {
 	defer s.socket.Close()
 	defer context.AfterFunc(ctx, func() { _ = s.socket.Close() })()
-	message, pending := make([]byte, 16<<10), calls{}
+	message := make([]byte, 16<<10)
+	pending := pendingCalls{}
 	for {
 		n, err := s.socket.Read(message)
 		switch {
@@ -61,56 +70,63 @@ func (s *auditSource) Run(ctx context.Context, tell func(Act)) error {
 		case err != nil:
 			return fmt.Errorf("read from the audit subsystem: %w", err)
 		case n > unix.NLMSG_HDRLEN:
-			if act, whole := pending.add(binary.NativeEndian.Uint16(message[4:]), string(message[unix.NLMSG_HDRLEN:n])); whole {
-				tell(act)
+			// The record type is at offset 4 of the netlink header.
+			if act, complete := pending.add(binary.NativeEndian.Uint16(message[4:]),
+				string(message[unix.NLMSG_HDRLEN:n])); complete {
+				handle(act)
 			}
 		}
 	}
 }
 
-// calls joins the records of each system call, by their stamp. Those of several processors come mixed.
-type calls map[string]*call
+// pendingCalls assembles the records of each system call, keyed by their audit stamp. Records from different CPUs
+// arrive interleaved.
+type pendingCalls map[string]*pendingCall
 
-type call struct {
-	Act
-	connects, started bool
+type pendingCall struct {
+	Activity
+	isConnect, hasArguments bool
 }
 
-// add takes a record "audit(TIME:SERIAL): pairs", and returns the act that it completes.
-func (pending calls) add(kind uint16, record string) (Act, bool) {
+// add processes a record of the form "audit(TIME:SERIAL): pairs". If the record completes an Activity, add returns it.
+func (pending pendingCalls) add(kind uint16, record string) (Activity, bool) {
 	stamp, pairs, _ := strings.Cut(strings.TrimRight(record, "\x00\n"), "):")
 	if kind == unix.AUDIT_SYSCALL {
 		if len(pending) >= pendingMax {
-			clear(pending) // their ends were lost, which is counted
+			clear(pending) // their final records were lost, which Lost has counted
 		}
-		pending[stamp] = &call{}
+		pending[stamp] = &pendingCall{}
 	}
 	c := pending[stamp]
 	if c == nil {
-		return Act{}, false
+		return Activity{}, false
 	}
 	for pair := range strings.FieldsSeq(pairs) {
 		switch key, value, _ := strings.Cut(pair, "="); {
 		case kind == unix.AUDIT_SYSCALL:
-			c.describe(key, value)
+			c.setField(key, value)
+		// Arguments arrive as a0, a1 and so on. A long one is split into a1[0], a1[1] and so on, after an a1_len.
 		case kind == unix.AUDIT_EXECVE && key != "argc" && !strings.HasSuffix(key, "_len"):
-			if goesOn := strings.HasSuffix(key, "]") && !strings.HasSuffix(key, "[0]"); c.started && !goesOn {
+			if isContinuation := strings.HasSuffix(key, "]") &&
+				!strings.HasSuffix(key, "[0]"); c.hasArguments && !isContinuation {
 				c.Command += " "
 			}
 			c.Command += unquote(value)
-			c.Command, c.started = c.Command[:min(len(c.Command), commandMax)], true
-		case kind == unix.AUDIT_SOCKADDR && key == "saddr" && c.connects:
+			c.Command = c.Command[:min(len(c.Command), commandMax)]
+			c.hasArguments = true
+		case kind == unix.AUDIT_SOCKADDR && key == "saddr" && c.isConnect:
 			c.To = socketAddress([]byte(unquote(value)))
 		}
 	}
+	// AUDIT_EOE is the last record of a system call.
 	if kind != unix.AUDIT_EOE {
-		return Act{}, false
+		return Activity{}, false
 	}
 	delete(pending, stamp)
-	return c.Act, c.started || c.To.IsValid()
+	return c.Activity, c.hasArguments || c.To.IsValid()
 }
 
-func (c *call) describe(key, value string) {
+func (c *pendingCall) setField(key, value string) {
 	number := func() uint32 {
 		n, _ := strconv.ParseUint(value, 10, 32)
 		return uint32(n)
@@ -127,11 +143,12 @@ func (c *call) describe(key, value string) {
 	case "exe":
 		c.Executable = unquote(value)
 	case "key":
-		c.connects = strings.Contains(unquote(value), connectKey)
+		c.isConnect = strings.Contains(unquote(value), connectKey)
 	}
 }
 
-// unquote reads a value that a process has chosen: in quotes when it is harmless, else in hexadecimal.
+// unquote decodes a process-controlled audit value, which is quoted if it has no special characters, and hex-encoded
+// otherwise.
 func unquote(value string) string {
 	if raw, err := hex.DecodeString(value); err == nil {
 		return string(raw)

@@ -22,34 +22,36 @@ import (
 
 const ringBytes = 512 << 10 // about 380 records
 
-// probes reads what two programs in the kernel write into a ring.
-type probes struct {
-	ring    *ringbuf.Reader
+// ebpfSource reads the records that two eBPF programs write to a ring buffer.
+type ebpfSource struct {
+	ring *ringbuf.Reader
+	// missed holds one counter, of the records for which the ring buffer had no room.
 	missed  *ebpf.Map
 	lost    atomic.Uint64
 	closers []io.Closer
 }
 
-func openProbes() (Source, error) {
-	p := &probes{}
-	if err := p.load(); err != nil {
-		p.close()
+func openEBPF() (Source, error) {
+	source := &ebpfSource{}
+	if err := source.load(); err != nil {
+		source.close()
 		return nil, fmt.Errorf("load eBPF programs: %w", err)
 	}
-	return p, nil
+	return source, nil
 }
 
-func (p *probes) load() error {
+func (s *ebpfSource) load() error {
 	ring, err := ebpf.NewMap(&ebpf.MapSpec{Type: ebpf.RingBuf, MaxEntries: ringBytes})
 	if err != nil {
 		return err
 	}
-	p.closers = append(p.closers, ring)
-	if p.missed, err = ebpf.NewMap(&ebpf.MapSpec{Type: ebpf.Array, KeySize: 4, ValueSize: 8, MaxEntries: 1}); err != nil {
+	s.closers = append(s.closers, ring)
+	s.missed, err = ebpf.NewMap(&ebpf.MapSpec{Type: ebpf.Array, KeySize: 4, ValueSize: 8, MaxEntries: 1})
+	if err != nil {
 		return err
 	}
-	p.closers = append(p.closers, p.missed)
-	a, err := newAssembler(ring.FD(), p.missed.FD())
+	s.closers = append(s.closers, s.missed)
+	a, err := newAssembler(ring.FD(), s.missed.FD())
 	if err != nil {
 		return err
 	}
@@ -62,42 +64,49 @@ func (p *probes) load() error {
 		if err != nil {
 			return err
 		}
-		p.closers = append(p.closers, program)
+		s.closers = append(s.closers, program)
 		attached, err := link.AttachRawTracepoint(link.RawTracepointOptions{Name: point, Program: program})
 		if err != nil {
 			return err
 		}
-		p.closers = append(p.closers, attached)
+		s.closers = append(s.closers, attached)
 	}
-	if p.ring, err = ringbuf.NewReader(ring); err == nil {
-		p.closers = append(p.closers, p.ring)
+	s.ring, err = ringbuf.NewReader(ring)
+	if err == nil {
+		s.closers = append(s.closers, s.ring)
 	}
 	return err
 }
 
 func newProgram(code asm.Instructions) (*ebpf.Program, error) {
-	// The kernel lets only programs under a licence that goes with its own read its memory.
-	return ebpf.NewProgram(&ebpf.ProgramSpec{Name: "fengsui", Type: ebpf.RawTracepoint, Instructions: code, License: "Dual BSD/GPL"})
+	// The kernel lets only programs with a GPL-compatible licence read its memory.
+	return ebpf.NewProgram(&ebpf.ProgramSpec{
+		Name:         "fengsui",
+		Type:         ebpf.RawTracepoint,
+		Instructions: code,
+		License:      "Dual BSD/GPL",
+	})
 }
 
-func (p *probes) close() {
-	for _, c := range slices.Backward(p.closers) {
-		_ = c.Close() // the kernel frees them with the process at the latest
+func (s *ebpfSource) close() {
+	for _, c := range slices.Backward(s.closers) {
+		_ = c.Close() // the kernel frees them at process exit anyway
 	}
 }
 
-func (*probes) Name() string   { return EBPF }
-func (p *probes) Lost() uint64 { return p.lost.Load() }
+func (*ebpfSource) Name() string   { return EBPF }
+func (s *ebpfSource) Lost() uint64 { return s.lost.Load() }
 
-func (p *probes) Run(ctx context.Context, tell func(Act)) error {
-	defer p.close()
-	defer context.AfterFunc(ctx, func() { _ = p.ring.Close() })()
+func (s *ebpfSource) Run(ctx context.Context, handle func(Activity)) error {
+	defer s.close()
+	defer context.AfterFunc(ctx, func() { _ = s.ring.Close() })()
 	var r ringbuf.Record
 	for {
-		p.ring.SetDeadline(time.Now().Add(time.Second))
-		err := p.ring.ReadInto(&r)
-		for ; err == nil; err = p.ring.ReadInto(&r) {
-			tell(decode(r.RawSample))
+		// The deadline interrupts reading about once a second, to refresh the count of lost records.
+		s.ring.SetDeadline(time.Now().Add(time.Second))
+		err := s.ring.ReadInto(&r)
+		for ; err == nil; err = s.ring.ReadInto(&r) {
+			handle(decode(r.RawSample))
 		}
 		if ctx.Err() != nil {
 			return nil
@@ -105,24 +114,28 @@ func (p *probes) Run(ctx context.Context, tell func(Act)) error {
 		if !errors.Is(err, os.ErrDeadlineExceeded) {
 			return fmt.Errorf("read from the eBPF programs: %w", err)
 		}
-		if n := uint64(0); p.missed.Lookup(uint32(0), &n) == nil {
-			p.lost.Store(n)
+		if n := uint64(0); s.missed.Lookup(uint32(0), &n) == nil {
+			s.lost.Store(n)
 		}
 	}
 }
 
-func decode(r []byte) Act {
-	number := func(at int) uint32 { return binary.NativeEndian.Uint32(r[at:]) }
-	a := Act{PID: number(atPID), UID: number(atUID), Name: unix.ByteSliceToString(r[atName:][:nameBytes])}
-	if len(r) == connectBytes {
-		to := netip.AddrFrom4([4]byte(r[atIPv4:]))
-		if binary.NativeEndian.Uint16(r[atFamily:]) == unix.AF_INET6 {
-			to = netip.AddrFrom16([16]byte(r[atIPv6:])).Unmap()
+// decode parses a ring buffer record. Its size distinguishes a connection from a process start. The constants named
+// at... are the byte offsets of its fields.
+func decode(record []byte) Activity {
+	number := func(at int) uint32 { return binary.NativeEndian.Uint32(record[at:]) }
+	a := Activity{PID: number(atPID), UID: number(atUID), Name: unix.ByteSliceToString(record[atName:][:nameBytes])}
+	if len(record) == connectBytes {
+		to := netip.AddrFrom4([4]byte(record[atIPv4:]))
+		if binary.NativeEndian.Uint16(record[atFamily:]) == unix.AF_INET6 {
+			to = netip.AddrFrom16([16]byte(record[atIPv6:])).Unmap()
 		}
-		a.To = netip.AddrPortFrom(to, binary.BigEndian.Uint16(r[atPort:]))
+		a.To = netip.AddrPortFrom(to, binary.BigEndian.Uint16(record[atPort:]))
 		return a
 	}
-	a.Parent, a.ParentName, a.Executable = number(atParent), unix.ByteSliceToString(r[atParentName:][:nameBytes]), unix.ByteSliceToString(r[atFile:atArguments])
-	a.Command = strings.TrimSpace(strings.ReplaceAll(string(r[atArguments:][:number(atLength)]), "\x00", " "))
+	a.Parent = number(atParent)
+	a.ParentName = unix.ByteSliceToString(record[atParentName:][:nameBytes])
+	a.Executable = unix.ByteSliceToString(record[atFile:atArguments])
+	a.Command = strings.TrimSpace(strings.ReplaceAll(string(record[atArguments:][:number(atLength)]), "\x00", " "))
 	return a
 }

@@ -27,15 +27,17 @@ import (
 	"fengsui/node/siem/sensor/governor"
 )
 
-// What an agent may use of its host, in percent: LD/T 6.1.
+// These are the shares of its host's resources that an agent may use, as set by section 6.1 of the LD/T industry
+// standard.
 const (
-	agentMemory = 5
-	agentLink   = 10
+	maxMemoryPercent    = 5
+	maxBandwidthPercent = 10
 )
 
 func agentCommand() command.Command {
 	return command.Command{
-		Name: "agent", Args: "--node HOST:PORT --site CODE --root FINGERPRINT --token-file FILE --data DIR [--files GLOB,…] [--journal] [--link MBIT]",
+		Name:    "agent",
+		Args:    "--node HOST:PORT --site CODE --root FINGERPRINT --token-file FILE --data DIR [--files GLOB,…] [--journal] [--link MBIT]",
 		Summary: "send this host's logs to a node",
 		Help: `Follows files and the systemd journal, and sends each line to the node's listen port. Read positions are kept in --data and advance when the node has
 the lines on disk. The node needs an input of type agent whose tokens_file names this host; --root is the fingerprint that its node status shows.
@@ -57,40 +59,47 @@ func runAgent(ctx context.Context, e command.Env, args []string) error {
 	cfg := agent.Config{Logger: log}
 	f.StringVar(&cfg.Addr, "node", "", "")
 	f.StringVar(&cfg.Data, "data", "", "")
-	site, root, token := f.String("site", "", ""), f.String("root", "", ""), f.String("token-file", "", "")
-	files, journal, line := f.String("files", "", ""), f.Bool("journal", false, ""), f.Int("link", 0, "")
+	site := f.String("site", "", "")
+	root := f.String("root", "", "")
+	tokenFile := f.String("token-file", "", "")
+	files := f.String("files", "", "")
+	journal := f.Bool("journal", false, "")
+	linkMbps := f.Int("link", 0, "")
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
-	if cfg.Addr == "" || cfg.Data == "" || *site == "" || *root == "" || *token == "" || *files == "" && !*journal {
+	if cfg.Addr == "" || cfg.Data == "" || *site == "" || *root == "" || *tokenFile == "" || *files == "" && !*journal {
 		return command.Usagef("want --node, --site, --root, --token-file, --data, and --files or --journal")
 	}
-	if cfg.Root, err = gmcrypto.ParseFingerprint(*root); err != nil {
+	cfg.Root, err = gmcrypto.ParseFingerprint(*root)
+	if err != nil {
 		return command.Usagef("--root: %v", err)
 	}
-	text, err := os.ReadFile(*token)
+	text, err := os.ReadFile(*tokenFile)
 	if err != nil {
 		return fmt.Errorf("read the agent's token: %w", err)
 	}
-	cfg.Site, cfg.Token, cfg.Rate = identity.Site(*site), strings.TrimSpace(string(document.PlainText(text))), uploadRate(*line, os.DirFS("/sys/class/net"))
-	if cfg.Inputs, err = agentInputs(*files, *journal); err != nil {
+	cfg.Site, cfg.Token, cfg.Rate = identity.Site(*site), strings.TrimSpace(string(document.PlainText(text))),
+		uploadRate(*linkMbps, os.DirFS("/sys/class/net"))
+	cfg.Inputs, err = agentInputs(*files, *journal)
+	if err != nil {
 		return err
 	}
-	limitAgent()
+	setMemoryLimit()
 	return agent.Run(ctx, cfg)
 }
 
 func agentInputs(files string, journal bool) (inputs []collector.Input, err error) {
 	if files != "" {
-		t := tail.New()
+		tailer := tail.New()
 		for pattern := range strings.SplitSeq(files, ",") {
 			path, err := filepath.Abs(pattern)
 			if err != nil {
 				return nil, fmt.Errorf("find %s: %w", pattern, err)
 			}
-			t.Paths = append(t.Paths, path)
+			tailer.Paths = append(tailer.Paths, path)
 		}
-		inputs = append(inputs, collector.Input{Name: "files", Kind: "file", Run: t})
+		inputs = append(inputs, collector.Input{Name: "files", Kind: "file", Run: tailer})
 	}
 	if journal {
 		inputs = append(inputs, collector.Input{Name: "journal", Kind: "journald", Run: journald.New()})
@@ -98,19 +107,23 @@ func agentInputs(files string, journal bool) (inputs []collector.Input, err erro
 	return inputs, nil
 }
 
-func limitAgent() {
-	if host, err := governor.Self()(); err == nil { // where the kernel does not say, there is no bound
-		debug.SetMemoryLimit(int64(host.Memory / 100 * agentMemory))
+// setMemoryLimit sets the Go runtime's soft memory limit to maxMemoryPercent of the host's memory. governor.Self
+// returns a function that measures this process and its host.
+func setMemoryLimit() {
+	if host, err := governor.Self()(); err == nil { // if the memory size is unknown, there is no limit
+		debug.SetMemoryLimit(int64(host.Memory / 100 * maxMemoryPercent))
 	}
 }
 
-// agentData is where an enrolled agent keeps its key and what waits to be sent.
-const agentData = "/var/lib/fengsui-agent"
+// defaultDataDir is where an enrolled agent keeps its key and its unsent data.
+const defaultDataDir = "/var/lib/fengsui-agent"
 
 func agentCommands() []command.Command {
 	return []command.Command{
 		{
-			Name: "agent enrol", Args: "TOKEN-FILE [--name NAME] [--node HOST:PORT,…] [--data DIR]", Summary: "enrol this host at a site",
+			Name:    "agent enrol",
+			Args:    "TOKEN-FILE [--name NAME] [--node HOST:PORT,…] [--data DIR]",
+			Summary: "enrol this host at a site",
 			Help: `Creates the host's key and presents the token from fengsui host invite; - is standard input. The name is the host name unless --name is given.
 --node replaces the addresses in the token.
 
@@ -119,7 +132,8 @@ func agentCommands() []command.Command {
 		},
 		{
 			Name: "agent run", Summary: "watch this host, and report to its site",
-			Args: "[--allow isolate,patch,library,samples] [--patch-signed] [--patch-pins FILE] [--libraries DIR] [--watch GLOB,…] [--hear auto|audit|ebpf|off] [--every 1m] [--files GLOB,…] [--journal] [--link MBIT] [--system DIR] [--data DIR]",
+			Args: "[--allow isolate,patch,library,samples] [--patch-signed] [--patch-pins FILE] [--libraries DIR] " +
+				"[--watch GLOB,…] [--hear auto|audit|ebpf|off] [--every 1m] [--files GLOB,…] [--journal] [--link MBIT] [--system DIR] [--data DIR]",
 			Help: `Reports packages, programs, weak configuration, changed files, processes, connections and the named logs. The site can change on this host only what
 --allow names:
 
@@ -134,14 +148,14 @@ installs only files whose SHA-256 is in FILE, as sha256sum prints it. With both,
 --watch adds to the files that are watched by default. --system is the root of the host's files, if not /.
 
     fengsui agent run --allow isolate,library --libraries /var/lib/clamav --watch /var/www --journal`,
-			Run: guardHost,
+			Run: runEnrolledAgent,
 		},
 		{
 			Name: "agent release", Args: "[--data DIR]", Summary: "end this host's isolation, without any network",
 			Help: "It works whether or not the agent runs. The site raises an alert when it is told.\n\n    fengsui agent release",
 			Run: func(_ context.Context, e command.Env, args []string) error {
 				f := command.NewFlags(e)
-				data := f.String("data", agentData, "")
+				data := f.String("data", defaultDataDir, "")
 				if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 					return err
 				}
@@ -150,7 +164,8 @@ installs only files whose SHA-256 is in FILE, as sha256sum prints it. With both,
 		},
 		{
 			Name: "agent rules", Summary: "print the audit rules that the agent listens for",
-			Help: "On a kernel without eBPF, the agent needs these rules to see processes and connections.\n\n    fengsui agent rules > /etc/audit/rules.d/fengsui.rules && augenrules --load",
+			Help: "On a kernel without eBPF, the agent needs these rules to see processes and connections.\n\n    " +
+				"fengsui agent rules > /etc/audit/rules.d/fengsui.rules && augenrules --load",
 			Run: func(_ context.Context, e command.Env, args []string) error {
 				if err := command.NewFlags(e).ParseArgs(args, 0, 0, ""); err != nil {
 					return err
@@ -164,8 +179,9 @@ installs only files whose SHA-256 is in FILE, as sha256sum prints it. With both,
 
 func enrolAgent(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
-	own, _ := os.Hostname() // the site says so if that is no name
-	name, data := f.String("name", strings.ToLower(own), ""), f.String("data", agentData, "")
+	hostname, _ := os.Hostname() // the site rejects an invalid name
+	name := f.String("name", strings.ToLower(hostname), "")
+	data := f.String("data", defaultDataDir, "")
 	var nodes command.List
 	f.Var(&nodes, "node", "")
 	if err := f.ParseArgs(args, 1, 1, "the file of a token"); err != nil {
@@ -182,41 +198,51 @@ func enrolAgent(ctx context.Context, e command.Env, args []string) error {
 	if len(nodes) > 0 {
 		token.Nodes = nodes
 	}
-	if err := agent.Enrol(ctx, agent.OverLink, *data, *name, token); err != nil {
+	if err := agent.Enrol(ctx, agent.DialLink, *data, *name, token); err != nil {
 		return err
 	}
 	e.Printf("%s is a host of %s; next: fengsui agent run\n", *name, token.Site)
 	return nil
 }
 
-func guardHost(ctx context.Context, e command.Env, args []string) (err error) {
+func runEnrolledAgent(ctx context.Context, e command.Env, args []string) (err error) {
 	f := command.NewFlags(e)
-	t := agent.Terms{Watch: integrity.Watched(), Version: e.Version, Dial: agent.OverLink, Firewall: enforce.Isolator{}, Looked: resident.Shrink}
-	f.StringVar(&t.Data, "data", agentData, "")
-	f.StringVar(&t.System, "system", "/", "")
-	f.StringVar(&t.Libraries, "libraries", "", "")
-	f.BoolVar(&t.Patches.Signed, "patch-signed", false, "")
-	f.StringVar(&t.Patches.Pins, "patch-pins", "", "")
-	f.StringVar(&t.Hear, "hear", activity.Auto, "")
-	f.DurationVar(&t.Every, "every", time.Minute, "")
-	f.Var((*command.List)(&t.Allow), "allow", "")
-	f.Var((*command.List)(&t.Watch), "watch", "")
-	files, journal, line := f.String("files", "", ""), f.Bool("journal", false, ""), f.Int("link", 0, "")
+	opts := agent.Options{
+		Watch:     integrity.DefaultPatterns(),
+		Version:   e.Version,
+		Dial:      agent.DialLink,
+		Firewall:  enforce.Isolator{},
+		AfterScan: resident.Shrink,
+	}
+	f.StringVar(&opts.Data, "data", defaultDataDir, "")
+	f.StringVar(&opts.RootDir, "system", "/", "")
+	f.StringVar(&opts.Libraries, "libraries", "", "")
+	f.BoolVar(&opts.Patches.Signed, "patch-signed", false, "")
+	f.StringVar(&opts.Patches.Pins, "patch-pins", "", "")
+	f.StringVar(&opts.ActivitySource, "hear", activity.Auto, "")
+	f.DurationVar(&opts.ScanInterval, "every", time.Minute, "")
+	f.Var((*command.List)(&opts.Allow), "allow", "")
+	f.Var((*command.List)(&opts.Watch), "watch", "")
+	files := f.String("files", "", "")
+	journal := f.Bool("journal", false, "")
+	linkMbps := f.Int("link", 0, "")
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
-	if err := t.Check(); err != nil {
+	if err := opts.Check(); err != nil {
 		return command.Usagef("%v", err)
 	}
-	t.Rate = uploadRate(*line, os.DirFS("/sys/class/net"))
-	if t.Inputs, err = agentInputs(*files, *journal); err != nil {
+	opts.Rate = uploadRate(*linkMbps, os.DirFS("/sys/class/net"))
+	opts.Inputs, err = agentInputs(*files, *journal)
+	if err != nil {
 		return err
 	}
-	if t.Logger, err = telemetry.NewLogger(e.Stderr, "info", "text"); err != nil {
+	opts.Logger, err = telemetry.NewLogger(e.Stderr, "info", "text")
+	if err != nil {
 		return err
 	}
-	limitAgent()
-	runtime.GOMAXPROCS(1) // whatever happens, the host keeps its other cores
+	setMemoryLimit()
+	runtime.GOMAXPROCS(1) // never use more than one of the host's cores
 	debug.SetGCPercent(30)
-	return agent.Guard(ctx, t)
+	return agent.RunEnrolled(ctx, opts)
 }

@@ -1,4 +1,4 @@
-// Package agentmod has the commands that run on a watched host. They need no node in their process.
+// Package agentmod provides the commands that run on a monitored host. They need no node in their process.
 package agentmod
 
 import (
@@ -19,7 +19,7 @@ func (m *Module) Spec() module.Spec { return module.Spec{Name: "agent", Commands
 
 func commands() []command.Command {
 	return slices.Concat(
-		command.At(350, agentCommand()),
-		command.At(370, agentCommands()...),
+		command.WithOrder(350, agentCommand()),
+		command.WithOrder(370, agentCommands()...),
 	)
 }

@@ -19,48 +19,50 @@ import (
 //go:embed shipped.yaml
 var shipped string
 
-// Bounds of a site's own text.
+// These are the limits on a site's own baseline document.
 const (
 	textMax    = 64 << 10
 	checksMax  = 200
 	patternMax = 512
 )
 
-// Words is a text in both languages.
+// Words is a text in Chinese and English.
 type Words struct {
 	ZH string `json:"zh" yaml:"zh"`
 	EN string `json:"en" yaml:"en"`
 }
 
-// Check is one thing that must hold.
+// Check is one requirement on a host's configuration.
 type Check struct {
 	ID       string `json:"id" yaml:"id"`
 	Clause   string `json:"clause,omitempty" yaml:"clause"`
 	Severity string `json:"severity" yaml:"severity" enum:"low,medium,high,critical"`
 	Title    Words  `json:"title" yaml:"title"`
-	Mend     string `json:"mend,omitempty" yaml:"mend" doc:"the line or command that puts it right"`
-	Own      bool   `json:"own,omitempty" yaml:"-"`
+	Fix      string `json:"mend,omitempty" yaml:"mend" doc:"the line or command that puts it right"`
+	// Own marks a check that the site has defined, as opposed to a shipped one.
+	Own bool `json:"own,omitempty" yaml:"-"`
 
-	Files   []string `json:"-" yaml:"files"` // patterns; where none matches, the check does not apply
+	Files   []string `json:"-" yaml:"files"` // glob patterns; if none matches, the check does not apply
 	Setting *Setting `json:"-" yaml:"setting"`
-	Has     string   `json:"-" yaml:"has"`     // some line matches
-	Lacks   string   `json:"-" yaml:"lacks"`   // no line matches
-	Except  string   `json:"-" yaml:"except"`  // lines that do not count
-	Mode    string   `json:"-" yaml:"mode"`    // the most that the files permit, in octal
-	Running []string `json:"-" yaml:"running"` // one of these programs
-	Closed  []uint16 `json:"-" yaml:"closed"`  // ports
+	Has     string   `json:"-" yaml:"has"`     // a pattern that some line must match
+	Lacks   string   `json:"-" yaml:"lacks"`   // a pattern that no line may match
+	Except  string   `json:"-" yaml:"except"`  // a pattern of lines to ignore
+	Mode    string   `json:"-" yaml:"mode"`    // the maximum permissions of the files, in octal
+	Running []string `json:"-" yaml:"running"` // one of these programs must be running
+	Closed  []uint16 `json:"-" yaml:"closed"`  // ports that must not be listening
 
 	pattern, except *regexp.Regexp
 	mode            uint64
 }
 
-// Setting is a line "key value" or "key = value", and what its value may be.
+// Setting describes a "key value" or "key = value" line, and its permitted values.
 type Setting struct {
-	Key     string   `yaml:"key"`    // "": the line is the value
-	First   bool     `yaml:"first"`  // the first line counts, not the last
-	Until   string   `yaml:"until"`  // the key at which a file's general part ends
-	Blocks  string   `yaml:"blocks"` // the key that begins a block of exceptions, whose value must hold too
-	Default string   `yaml:"default"`
+	Key     string `yaml:"key"`    // if empty, the whole line is the value
+	First   bool   `yaml:"first"`  // the first occurrence wins, not the last
+	Until   string `yaml:"until"`  // the key at which a file's general part ends
+	Blocks  string `yaml:"blocks"` // the key that starts a block of overrides, whose values must comply too
+	Default string `yaml:"default"`
+	// Is lists the permitted values. Alternatively, Between gives an inclusive numeric range.
 	Is      []string `yaml:"is"`
 	Between []int64  `yaml:"between"`
 }
@@ -70,7 +72,8 @@ type document struct {
 	Checks []Check  `yaml:"checks"`
 }
 
-// Compile returns the shipped checks, without those that a site's own text skips or replaces, and then its own. The text may be empty.
+// Compile returns the shipped checks, except those that the site's own document skips or replaces, followed by the
+// site's checks. own may be empty.
 func Compile(own string) ([]Check, error) {
 	base, err := parse(shipped)
 	if err != nil {
@@ -89,24 +92,25 @@ func Compile(own string) ([]Check, error) {
 		site.Checks[i].Own = true
 		site.Skip = append(site.Skip, site.Checks[i].ID)
 	}
-	return append(slices.DeleteFunc(base.Checks, func(c Check) bool { return slices.Contains(site.Skip, c.ID) }), site.Checks...), nil
+	return append(slices.DeleteFunc(base.Checks, func(c Check) bool { return slices.Contains(site.Skip, c.ID) }),
+		site.Checks...), nil
 }
 
 func parse(text string) (d document, err error) {
 	if len(text) > textMax {
 		return d, fmt.Errorf("a baseline has at most %d bytes", textMax)
 	}
-	file, wrong := yamltext.Parse([]byte(text))
+	file, parseErr := yamltext.Parse([]byte(text))
 	switch {
-	case wrong != nil:
-		return d, wrong
+	case parseErr != nil:
+		return d, parseErr
 	case len(file.Docs) > 1:
 		return d, errors.New("a baseline is one YAML document")
 	case len(file.Docs) == 0 || file.Docs[0].Body == nil:
 		return d, nil
 	}
 	defer func() {
-		if recover() != nil { // the library's decoder does on some tags
+		if recover() != nil { // the YAML decoder panics on some tags
 			err = errors.New("the baseline is not plain YAML")
 		}
 	}()
@@ -118,7 +122,7 @@ func parse(text string) (d document, err error) {
 	}
 	for i := range d.Checks {
 		c := &d.Checks[i]
-		if slices.ContainsFunc(d.Checks[:i], func(o Check) bool { return o.ID == c.ID }) {
+		if slices.ContainsFunc(d.Checks[:i], func(check Check) bool { return check.ID == c.ID }) {
 			return d, fmt.Errorf("two checks are called %q", c.ID)
 		}
 		if err := c.compile(); err != nil {
@@ -139,6 +143,7 @@ func (c *Check) compile() (err error) {
 		return errors.New("want exactly one of setting, has, lacks, mode, running, closed")
 	case len(c.Files)+len(c.Running)+len(c.Closed) == 0:
 		return errors.New("want files")
+	// A setting must have exactly one of Is and Between.
 	case s != nil && (len(s.Is) > 0) == (len(s.Between) == 2):
 		return errors.New("a setting wants either is, or between with two numbers")
 	case len(c.Has)+len(c.Lacks)+len(c.Except) > patternMax:
@@ -146,14 +151,19 @@ func (c *Check) compile() (err error) {
 	}
 	c.Title = Words{ZH: cmp.Or(c.Title.ZH, c.Title.EN), EN: cmp.Or(c.Title.EN, c.Title.ZH)}
 	for _, f := range c.Files {
-		if _, err := path.Match(f, ""); err != nil || f != path.Clean(f) || !strings.HasPrefix(f, "/etc/") && !strings.HasPrefix(f, "/proc/sys/") {
-			return fmt.Errorf("%q is no pattern of files under /etc or /proc/sys", f)
+		if _, err := path.Match(f, ""); err != nil || f != path.Clean(f) ||
+			!strings.HasPrefix(f, "/etc/") && !strings.HasPrefix(f, "/proc/sys/") {
+			return fmt.Errorf("%q is not a file pattern under /etc or /proc/sys", f)
 		}
 	}
-	if c.mode, err = strconv.ParseUint("0"+c.Mode, 8, 9); err != nil {
+	// The leading zero makes an empty Mode parse as 0. Nine bits hold the permissions.
+	c.mode, err = strconv.ParseUint("0"+c.Mode, 8, 9)
+	if err != nil {
 		return fmt.Errorf("mode %q is not like \"640\"", c.Mode)
 	}
-	if c.pattern, err = regexp.Compile(c.Has + c.Lacks); err == nil && c.Except != "" {
+	// At most one of Has and Lacks is set.
+	c.pattern, err = regexp.Compile(c.Has + c.Lacks)
+	if err == nil && c.Except != "" {
 		c.except, err = regexp.Compile(c.Except)
 	}
 	return err

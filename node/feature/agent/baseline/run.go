@@ -15,7 +15,7 @@ import (
 	"fengsui/node/feature/agent/inventory"
 )
 
-// What a check can come to.
+// These are the possible states of a Result.
 const (
 	Passed     = "passed"
 	Failed     = "failed"
@@ -24,81 +24,88 @@ const (
 )
 
 const (
-	filesMax = 256 // of one check
-	fileMax  = 1 << 20
+	filesMax     = 256 // per check
+	fileBytesMax = 1 << 20
 )
 
-// Result is what one check came to.
+// Result is the outcome of one check.
 type Result struct {
 	Check string `json:"check"`
 	State string `json:"state" doc:"passed, failed, absent or unreadable"`
 	Found string `json:"found,omitempty" doc:"where, and the value of a setting; never a whole line"`
 }
 
-// Run holds the system under root against the checks.
+// Run evaluates the checks against the system under root.
 func Run(checks []Check, root string, programs []inventory.Program) []Result {
 	results := make([]Result, len(checks))
 	for i := range checks {
-		p := probe{Check: &checks[i], root: strings.TrimSuffix(root, "/")}
-		for _, pattern := range p.Files {
-			found, _ := filepath.Glob(p.root + pattern) // Compile has tried the pattern
-			p.paths = append(p.paths, found[:min(len(found), filesMax-len(p.paths))]...)
+		check := checkRun{Check: &checks[i], root: strings.TrimSuffix(root, "/")}
+		for _, pattern := range check.Files {
+			found, _ := filepath.Glob(check.root + pattern) // Compile has validated the pattern
+			check.paths = append(check.paths, found[:min(len(found), filesMax-len(check.paths))]...)
 		}
-		switch holds, found, err := p.run(programs); {
-		case len(p.Files) > 0 && len(p.paths) == 0:
-			results[i] = Result{p.ID, Absent, ""}
+		switch passed, found, err := check.run(programs); {
+		case len(check.Files) > 0 && len(check.paths) == 0:
+			results[i] = Result{check.ID, Absent, ""}
 		case err != nil:
-			results[i] = Result{p.ID, Unreadable, err.Error()}
-		case holds:
-			results[i] = Result{p.ID, Passed, found}
+			results[i] = Result{check.ID, Unreadable, err.Error()}
+		case passed:
+			results[i] = Result{check.ID, Passed, found}
 		default:
-			results[i] = Result{p.ID, Failed, found}
+			results[i] = Result{check.ID, Failed, found}
 		}
 	}
 	return results
 }
 
-// probe is a check on one system.
-type probe struct {
+// checkRun is the evaluation of one check on one system.
+type checkRun struct {
 	*Check
 	root  string
 	paths []string
 }
 
-func (p *probe) run(programs []inventory.Program) (holds bool, found string, err error) {
+// run evaluates the check according to which of its tests is set. found describes the evidence, such as a file and
+// line.
+func (c *checkRun) run(programs []inventory.Program) (passed bool, found string, err error) {
 	switch {
-	case p.Setting != nil:
-		return p.setting()
-	case p.Mode != "":
-		for _, path := range p.paths {
-			if info, err := os.Stat(path); err == nil && uint64(info.Mode().Perm())&^p.mode != 0 {
-				return false, fmt.Sprintf("%s: %o", path[len(p.root):], info.Mode().Perm()), nil
+	case c.Setting != nil:
+		return c.checkSetting()
+	case c.Mode != "":
+		for _, path := range c.paths {
+			if info, err := os.Stat(path); err == nil && uint64(info.Mode().Perm())&^c.mode != 0 {
+				return false, fmt.Sprintf("%s: %o", path[len(c.root):], info.Mode().Perm()), nil
 			}
 		}
 		return true, "", nil
-	case len(p.Running) > 0:
-		if slices.ContainsFunc(programs, func(r inventory.Program) bool { return slices.Contains(p.Running, filepath.Base(r.Path)) }) {
+	case len(c.Running) > 0:
+		if slices.ContainsFunc(programs, func(program inventory.Program) bool {
+			return slices.Contains(c.Running, filepath.Base(program.Path))
+		}) {
 			return true, "", nil
 		}
-		return false, fmt.Sprintf("none of these programs runs: %s", strings.Join(p.Running, ", ")), nil
-	case len(p.Closed) > 0:
+		return false, fmt.Sprintf("none of these programs runs: %s", strings.Join(c.Running, ", ")), nil
+	case len(c.Closed) > 0:
 		for _, r := range programs {
-			if i := slices.IndexFunc(r.Ports, func(o inventory.Port) bool { return slices.Contains(p.Closed, o.Number) }); i >= 0 {
+			if i := slices.IndexFunc(r.Ports, func(port inventory.Port) bool {
+				return slices.Contains(c.Closed, port.Number)
+			}); i >= 0 {
 				return false, fmt.Sprintf("%s: %d/%s", r.Path, r.Ports[i].Number, r.Ports[i].Transport), nil
 			}
 		}
 		return true, "", nil
 	}
-	err = p.lines(func(where, line string) bool {
-		if found == "" && p.pattern.MatchString(line) {
+	err = c.eachLine(func(where, line string) bool {
+		if found == "" && c.pattern.MatchString(line) {
 			found = where
 		}
 		return found == ""
 	})
-	if found == "" && p.Has != "" && len(p.paths) > 0 {
-		return false, fmt.Sprintf("the required line is missing from %s", p.paths[0][len(p.root):]), err
+	if found == "" && c.Has != "" && len(c.paths) > 0 {
+		return false, fmt.Sprintf("the required line is missing from %s", c.paths[0][len(c.root):]), err
 	}
-	return (found != "") == (p.Has != ""), found, err
+	// A Has check passes if a line matched, and a Lacks check passes if none did.
+	return (found != "") == (c.Has != ""), found, err
 }
 
 func (s *Setting) allows(value string) bool {
@@ -114,16 +121,20 @@ type assignment struct{ value, where string }
 // block is the part of a file from one line with Setting.Blocks to the next.
 type block struct {
 	file string
-	all  bool // "Match all": it overrides the general part for everybody
+	all  bool // "Match all": overrides the general part for all users
 	assignment
 }
 
-func (p *probe) setting() (holds bool, found string, err error) {
-	s := p.Setting
+// checkSetting finds the effective value of a setting and reports whether it is allowed. A value in a block of
+// overrides, such as Match in sshd_config, must be allowed too. A "Match all" block replaces the general value.
+func (c *checkRun) checkSetting() (passed bool, found string, err error) {
+	s := c.Setting
 	general := assignment{value: s.Default}
 	var blocks []block
-	err = p.lines(func(where, line string) bool {
-		words, file := strings.FieldsFunc(line, func(r rune) bool { return strings.ContainsRune(" \t=\"';", r) }), where[:strings.LastIndexByte(where, ':')]
+	err = c.eachLine(func(where, line string) bool {
+		words := strings.FieldsFunc(line, func(r rune) bool { return strings.ContainsRune(" \t=\"';", r) })
+		file := where[:strings.LastIndexByte(where, ':')]
+		// Without a key, insert an empty one, so that the line's first word becomes the value.
 		if s.Key == "" {
 			words = slices.Insert(words, 0, "")
 		}
@@ -135,14 +146,15 @@ func (p *probe) setting() (holds bool, found string, err error) {
 			blocks = append(blocks, block{file: file, all: len(words) == 2 && strings.EqualFold(words[1], "all")})
 			return true
 		}
-		to := &general
+		// The line belongs to the latest block if that block began in this file, and otherwise to the general part.
+		target := &general
 		if n := len(blocks); n > 0 && blocks[n-1].file == file {
-			to = &blocks[n-1].assignment
+			target = &blocks[n-1].assignment
 		}
-		// The key may stand anywhere: behind "export", or among the arguments of a PAM module.
+		// The key may appear anywhere in the line, such as after "export" or among the arguments of a PAM module.
 		i := slices.IndexFunc(words, func(w string) bool { return strings.EqualFold(w, s.Key) })
-		if i >= 0 && i+1 < len(words) && (to.where == "" || !s.First) {
-			*to = assignment{words[i+1], where}
+		if i >= 0 && i+1 < len(words) && (target.where == "" || !s.First) {
+			*target = assignment{words[i+1], where}
 		}
 		return true
 	})
@@ -155,7 +167,7 @@ func (p *probe) setting() (holds bool, found string, err error) {
 			return false, fmt.Sprintf("%s: %s %.40s (%s)", b.where, s.Key, b.value, s.Blocks), err
 		}
 	}
-	name := cmp.Or(s.Key, p.Files[0])
+	name := cmp.Or(s.Key, c.Files[0])
 	switch {
 	case general.where != "":
 		found = general.where + ": " + strings.TrimSpace(fmt.Sprintf("%s %.40s", s.Key, general.value))
@@ -167,41 +179,44 @@ func (p *probe) setting() (holds bool, found string, err error) {
 	return s.allows(general.value), found, err
 }
 
-// lines shows the lines of the files without their comments. When each says false, the next file begins.
-func (p *probe) lines(each func(where, line string) bool) error {
-	for _, path := range p.paths {
+// eachLine calls each for the lines of the files, with comments removed. If each returns false, the rest of that file
+// is skipped.
+func (c *checkRun) eachLine(each func(where, line string) bool) error {
+	for _, path := range c.paths {
 		if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 			continue
 		}
-		if p.Own && !p.public(path) {
-			return fmt.Errorf("%s is not for everybody to read, and so not for a site's own check", path[len(p.root):])
+		if c.Own && !c.isWorldReadable(path) {
+			return fmt.Errorf("%s is not world-readable, so a site's custom check cannot read it", path[len(c.root):])
 		}
 		f, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0)
 		if err != nil {
 			return err
 		}
-		s := bufio.NewScanner(io.LimitReader(f, fileMax))
+		s := bufio.NewScanner(io.LimitReader(f, fileBytesMax))
 		for n := 1; s.Scan(); n++ {
 			line, _, _ := strings.Cut(strings.TrimSpace(s.Text()), " #")
-			if line == "" || line[0] == '#' || p.except != nil && p.except.MatchString(line) {
+			if line == "" || line[0] == '#' || c.except != nil && c.except.MatchString(line) {
 				continue
 			}
-			if !each(fmt.Sprintf("%s:%d", path[len(p.root):], n), line) {
+			if !each(fmt.Sprintf("%s:%d", path[len(c.root):], n), line) {
 				break
 			}
 		}
-		_ = f.Close() // only read
+		_ = f.Close() // read-only file
 		if s.Err() != nil {
-			return fmt.Errorf("read %s: %w", path[len(p.root):], s.Err())
+			return fmt.Errorf("read %s: %w", path[len(c.root):], s.Err())
 		}
 	}
 	return nil
 }
 
-// public tells whether every account may read a file and reach it.
-func (p *probe) public(path string) bool {
+// isWorldReadable reports whether every user can read a file and traverse the directories above it.
+func (c *checkRun) isWorldReadable(path string) bool {
 	path, err := filepath.EvalSymlinks(path)
-	for need := os.FileMode(0o004); err == nil && path != p.root && path != "/"; path, need = filepath.Dir(path), 0o001 {
+	// The file needs the read bit for others, and each directory above it the execute bit.
+	for need := os.FileMode(0o004); err == nil && path != c.root &&
+		path != "/"; path, need = filepath.Dir(path), 0o001 {
 		if info, err := os.Stat(path); err != nil || info.Mode()&need == 0 {
 			return false
 		}

@@ -18,135 +18,160 @@ import (
 )
 
 const (
-	filesMax  = 20_000
-	reserved  = filesMax / 10 // of them, for patterns that have few: who floods a directory must not hide what is new elsewhere
-	few       = filesMax / 5
-	hashedMax = 256 << 20 // a larger file is known by its size and time
+	filesMax = 20_000
+	// The last reservedSlots of the index are only for patterns with at most smallPatternMax files, so that flooding
+	// one directory cannot hide new files elsewhere.
+	reservedSlots   = filesMax / 10
+	smallPatternMax = filesMax / 5
+	hashedBytesMax  = 256 << 20 // a larger file is identified by its size and ctime
 
-	// The kernel's clock for files is coarse: one written just before a scan may be written again with the same time.
-	settling = 2 * time.Second
+	// File timestamps are coarse, so a file written just before a scan can be written again with the same ctime.
+	ctimeSettleTime = 2 * time.Second
 )
 
-// Watched is what every agent watches: who may log in, what starts by itself, and the programs.
-func Watched() []string {
+// DefaultPatterns returns the paths that every agent monitors: login configuration, autostart configuration and
+// executables.
+func DefaultPatterns() []string {
 	return []string{
-		"/etc/passwd", "/etc/shadow", "/etc/group", "/etc/sudoers", "/etc/sudoers.d", "/etc/pam.d", "/etc/ssh", "/root/.ssh/authorized_keys", "/home/*/.ssh/authorized_keys",
-		"/etc/ld.so.preload", "/etc/profile", "/etc/profile.d", "/etc/rc.local", "/etc/cron*", "/var/spool/cron", "/etc/systemd/system", "/etc/init.d", "/etc/hosts",
+		"/etc/passwd", "/etc/shadow", "/etc/group", "/etc/sudoers",
+		"/etc/sudoers.d", "/etc/pam.d", "/etc/ssh", "/root/.ssh/authorized_keys", "/home/*/.ssh/authorized_keys",
+		"/etc/ld.so.preload", "/etc/profile", "/etc/profile.d", "/etc/rc.local",
+		"/etc/cron*", "/var/spool/cron", "/etc/systemd/system", "/etc/init.d", "/etc/hosts",
 		"/bin", "/sbin", "/usr/bin", "/usr/sbin", "/usr/local/bin", "/usr/local/sbin",
 	}
 }
 
-// File is what is remembered of one.
+// File is the recorded state of one file.
 type File struct {
 	Digest   gmcrypto.Fingerprint // SM3 of the content, or of a link's target
 	Mode     uint32
 	UID, GID uint32
-	Stamp    int64 // of the inode's last change; 0: read it again
+	Stamp    int64 // ctime in nanoseconds; 0 forces a reread at the next scan
 }
 
 // Index is the outcome of a scan.
 type Index struct {
 	Patterns []string
 	Files    map[string]File
-	Left     int // files beyond the bound, which are not watched
+	Left     int // files beyond the limit, which are not monitored
 }
 
-// Change is a difference between two scans.
+// Change is a difference between two scans. What is "rights" if only the mode or the owner changed. Package names the
+// upgraded package that explains the change, if there is one.
 type Change struct {
-	Path    string    `json:"path"`
-	What    string    `json:"what" doc:"added, removed, content or rights"`
-	Before  string    `json:"before,omitempty" doc:"mode, owner and SM3"`
-	After   string    `json:"after,omitempty"`
-	At      time.Time `json:"at" doc:"when it was noticed"`
-	Package string    `json:"package,omitempty" doc:"whose new version explains it"`
+	Path   string    `json:"path"`
+	What   string    `json:"what" doc:"added, removed, content or rights"`
+	Before string    `json:"before,omitempty" doc:"mode, owner and SM3"`
+	After  string    `json:"after,omitempty"`
+	At     time.Time `json:"at" doc:"when it was noticed"`
+	// Package is the package whose upgrade explains the change.
+	Package string `json:"package,omitempty" doc:"whose new version explains it"`
 }
 
 func (f File) String() string {
 	return fmt.Sprintf("%04o %d:%d %x", f.Mode&0o7777, f.UID, f.GID, f.Digest[:])
 }
 
-// Scan looks at what the patterns name under root, and says how it differs from old. What comes under watch, or leaves it, is no change.
+// Scan indexes the files under root that the patterns match, and returns the differences from old. A file that enters
+// or leaves the index because the patterns changed is not a change.
 func Scan(ctx context.Context, root string, patterns []string, old Index) (Index, []Change, error) {
 	root = strings.TrimSuffix(root, "/")
-	now, index := time.Now(), Index{Patterns: patterns, Files: make(map[string]File, len(old.Files))}
-	room := filesMax - len(old.Files) // a flood of new files must not push known ones out
+	now := time.Now()
+	index := Index{Patterns: patterns, Files: make(map[string]File, len(old.Files))}
+	freeSlots := filesMax - len(old.Files) // a flood of new files must not push known ones out
 	var changes []Change
-	var has int // files of the pattern in hand
-	visit := func(path string, d fs.DirEntry, err error) error {
-		name := readable(path[len(root):])
+	var patternFiles int // files of the current pattern
+	scanEntry := func(path string, d fs.DirEntry, err error) error {
+		name := escapeName(path[len(root):])
 		if _, done := index.Files[name]; done || err != nil || d.IsDir() {
 			return ctx.Err()
 		}
-		was, known := old.Files[name]
+		previous, known := old.Files[name]
 		if !known {
-			if room <= 0 || room <= reserved && has > few {
+			if freeSlots <= 0 || freeSlots <= reservedSlots && patternFiles > smallPatternMax {
 				index.Left++
 				return nil
 			}
-			room, has = room-1, has+1
+			freeSlots = freeSlots - 1
+			patternFiles = patternFiles + 1
 		}
-		is, there := look(path, was, now)
-		if !there {
+		current, exists := inspectFile(path, previous, now)
+		if !exists {
 			return nil
 		}
-		index.Files[name] = is
+		index.Files[name] = current
 		switch {
 		case !known && covers(old.Patterns, name):
-			changes = append(changes, Change{Path: name, What: "added", After: is.String(), At: now})
-		case known && is.Digest != was.Digest:
-			changes = append(changes, Change{Path: name, What: "content", Before: was.String(), After: is.String(), At: now})
-		case known && (is.Mode != was.Mode || is.UID != was.UID || is.GID != was.GID):
-			changes = append(changes, Change{Path: name, What: "rights", Before: was.String(), After: is.String(), At: now})
+			changes = append(changes, Change{Path: name, What: "added", After: current.String(), At: now})
+		case known && current.Digest != previous.Digest:
+			changes = append(changes, Change{
+				Path:   name,
+				What:   "content",
+				Before: previous.String(),
+				After:  current.String(),
+				At:     now,
+			})
+		case known && (current.Mode != previous.Mode || current.UID != previous.UID || current.GID != previous.GID):
+			changes = append(changes, Change{
+				Path:   name,
+				What:   "rights",
+				Before: previous.String(),
+				After:  current.String(),
+				At:     now,
+			})
 		}
 		return ctx.Err()
 	}
 	for _, pattern := range patterns {
-		has = old.count(pattern)
-		tops, err := filepath.Glob(root + pattern)
-		for i := 0; err == nil && i < len(tops); i++ {
-			err = filepath.WalkDir(tops[i], visit)
+		patternFiles = old.count(pattern)
+		matches, err := filepath.Glob(root + pattern)
+		for i := 0; err == nil && i < len(matches); i++ {
+			err = filepath.WalkDir(matches[i], scanEntry)
 		}
 		if err != nil {
 			return old, nil, fmt.Errorf("look at %s: %w", pattern, err)
 		}
 	}
-	for name, was := range old.Files {
-		if _, there := index.Files[name]; !there && covers(patterns, name) {
-			changes = append(changes, Change{Path: name, What: "removed", Before: was.String(), At: now})
+	for name, previous := range old.Files {
+		if _, exists := index.Files[name]; !exists && covers(patterns, name) {
+			changes = append(changes, Change{Path: name, What: "removed", Before: previous.String(), At: now})
 		}
 	}
 	slices.SortFunc(changes, func(a, b Change) int { return cmp.Compare(a.Path, b.Path) })
 	return index, changes, nil
 }
 
-// Idle says which of the owner's patterns watch nothing. Those of Watched need not exist on every host.
-func Idle(root string, patterns []string) error {
-	var idle []string
+// CheckPatternsMatch returns an error that lists the owner's patterns that match nothing to monitor. DefaultPatterns
+// are exempt, because they need not exist on every host.
+func CheckPatternsMatch(root string, patterns []string) error {
+	var unmatched []string
 	for _, pattern := range patterns {
-		if slices.Contains(Watched(), pattern) {
+		if slices.Contains(DefaultPatterns(), pattern) {
 			continue
 		}
-		tops, _ := filepath.Glob(strings.TrimSuffix(root, "/") + pattern) // Scan reports a bad pattern
-		if !slices.ContainsFunc(tops, func(path string) bool { return !linksToDirectory(path) }) {
-			idle = append(idle, pattern)
+		matches, _ := filepath.Glob(strings.TrimSuffix(root, "/") + pattern) // Scan reports a bad pattern
+		if !slices.ContainsFunc(matches, func(path string) bool { return !linksToDirectory(path) }) {
+			unmatched = append(unmatched, pattern)
 		}
 	}
-	if len(idle) > 0 {
-		return fmt.Errorf("--watch matches nothing, or only a link to a directory, which is not followed: %s", strings.Join(idle, ", "))
+	if len(unmatched) > 0 {
+		return fmt.Errorf("--watch matches nothing, or only a link to a directory, which is not followed: %s",
+			strings.Join(unmatched, ", "))
 	}
 	return nil
 }
 
 func linksToDirectory(path string) bool {
-	_, notLink := os.Readlink(path)
+	_, linkErr := os.Readlink(path)
 	info, err := os.Stat(path)
-	return notLink == nil && err == nil && info.IsDir()
+	return linkErr == nil && err == nil && info.IsDir()
 }
 
 // count is how many files a pattern covers.
-func (x Index) count(pattern string) (n int) {
+func (i Index) count(pattern string) (n int) {
+	// The part before the first wildcard is a cheap filter.
 	literal := pattern[:strings.IndexAny(pattern+"*", `*?[\`)]
-	for name := range x.Files {
+	for name := range i.Files {
 		if strings.HasPrefix(name, literal) && covers([]string{pattern}, name) {
 			n++
 		}
@@ -154,8 +179,9 @@ func (x Index) count(pattern string) (n int) {
 	return n
 }
 
-// readable escapes bytes that are no UTF-8, as in names written in GBK: JSON would make all of them alike.
-func readable(name string) string {
+// escapeName escapes bytes that are not valid UTF-8, as in GBK file names. JSON would replace all of them with the same
+// character.
+func escapeName(name string) string {
 	if utf8.ValidString(name) {
 		return name
 	}
@@ -163,7 +189,7 @@ func readable(name string) string {
 	return quoted[1 : len(quoted)-1]
 }
 
-// covers tells whether a pattern names the file or a directory above it.
+// covers reports whether one of the patterns matches the file or a directory above it.
 func covers(patterns []string, name string) bool {
 	for ; len(name) > 1; name = filepath.Dir(name) {
 		for _, pattern := range patterns {
@@ -175,42 +201,45 @@ func covers(patterns []string, name string) bool {
 	return false
 }
 
-func look(path string, was File, now time.Time) (is File, there bool) {
+// inspectFile returns the current state of a file. It reuses the previous digest if the ctime is unchanged.
+func inspectFile(path string, previous File, now time.Time) (current File, exists bool) {
 	var st syscall.Stat_t
 	if syscall.Lstat(path, &st) != nil {
-		return is, false
+		return current, false
 	}
-	is = File{Mode: st.Mode, UID: st.Uid, GID: st.Gid, Stamp: st.Ctim.Nano()}
+	current = File{Mode: st.Mode, UID: st.Uid, GID: st.Gid, Stamp: st.Ctim.Nano()}
 	switch kind := st.Mode & syscall.S_IFMT; {
-	case is.Stamp == was.Stamp:
-		is.Digest = was.Digest
+	case current.Stamp == previous.Stamp:
+		current.Digest = previous.Digest
 	case kind == syscall.S_IFLNK:
 		target, _ := os.Readlink(path)
-		is.Digest = gmcrypto.SM3([]byte(target))
+		current.Digest = gmcrypto.SM3([]byte(target))
 	case kind == syscall.S_IFREG:
 		sum := gmcrypto.NewSM3()
-		if st.Size > hashedMax || read(sum, path, hashedMax, func(*os.File) bool { return true }) != nil {
-			_, _ = fmt.Fprint(sum, st.Size, is.Stamp) // a hash takes everything
+		if st.Size > hashedBytesMax ||
+			copyRegularFile(sum, path, hashedBytesMax, func(*os.File) bool { return true }) != nil {
+			_, _ = fmt.Fprint(sum, st.Size, current.Stamp) // writing to a hash never fails
 		}
-		sum.Sum(is.Digest[:0])
+		sum.Sum(current.Digest[:0])
 	}
-	if now.Sub(time.Unix(0, is.Stamp)).Abs() < settling {
-		is.Stamp = 0
+	if now.Sub(time.Unix(0, current.Stamp)).Abs() < ctimeSettleTime {
+		current.Stamp = 0
 	}
-	return is, true
+	return current, true
 }
 
-// CopyPublic reads at most so much of a file under root, if every account could do so.
-func CopyPublic(to io.Writer, root, name string, most int64) error {
+// CopyPublic copies at most maxBytes of a file under root, provided that every user could read it.
+func CopyPublic(to io.Writer, root, name string, maxBytes int64) error {
 	root, err := filepath.EvalSymlinks(root)
 	if err != nil {
 		return err
 	}
-	return read(to, filepath.Join(root, name), most, func(f *os.File) bool {
+	return copyRegularFile(to, filepath.Join(root, name), maxBytes, func(f *os.File) bool {
 		if info, err := f.Stat(); err != nil || info.Mode()&0o004 == 0 {
 			return false
 		}
-		path, err := os.Readlink(fmt.Sprint("/proc/self/fd/", f.Fd())) // where it really lies: a directory on the way may have become a link
+		// the real path: a parent directory may have been replaced by a link
+		path, err := os.Readlink(fmt.Sprint("/proc/self/fd/", f.Fd()))
 		for dir := filepath.Dir(path); dir != root && len(dir) > 1; dir = filepath.Dir(dir) {
 			if info, err := os.Stat(dir); err != nil || info.Mode()&0o001 == 0 {
 				return false
@@ -220,16 +249,17 @@ func CopyPublic(to io.Writer, root, name string, most int64) error {
 	})
 }
 
-// read copies at most so much of a file that somebody may have turned into a link or a pipe meanwhile.
-func read(to io.Writer, path string, most int64, may func(*os.File) bool) error {
+// copyRegularFile copies at most maxBytes of a file. It guards against the file having been replaced by a link or a
+// pipe.
+func copyRegularFile(to io.Writer, path string, maxBytes int64, allowed func(*os.File) bool) error {
 	f, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NOFOLLOW|syscall.O_NONBLOCK, 0)
 	if err != nil {
 		return err
 	}
 	defer f.Close()
-	if info, err := f.Stat(); err != nil || !info.Mode().IsRegular() || !may(f) {
-		return fmt.Errorf("%s is no plain file, or not to be read", path)
+	if info, err := f.Stat(); err != nil || !info.Mode().IsRegular() || !allowed(f) {
+		return fmt.Errorf("%s is not a regular file, or may not be read", path)
 	}
-	_, err = io.Copy(to, io.LimitReader(f, most))
+	_, err = io.Copy(to, io.LimitReader(f, maxBytes))
 	return err
 }

@@ -16,7 +16,7 @@ import (
 	"fengsui/node/feature/agent/software"
 )
 
-// Inventory is what a host is.
+// Inventory describes a host and its software.
 type Inventory struct {
 	System    string             `json:"system" doc:"ID and VERSION_ID of os-release: debian 12"`
 	OS        string             `json:"os"`
@@ -29,7 +29,9 @@ type Inventory struct {
 	Programs  []Program          `json:"programs,omitempty" maxItems:"500"`
 }
 
-// Program stands for all processes of one executable.
+// Program represents all processes of one executable. Ports lists its externally reachable listening ports, and
+// Packages the packages whose code it has loaded. Stale lists those of the packages that were replaced on disk after it
+// started.
 type Program struct {
 	Path     string   `json:"path"`
 	Ports    []Port   `json:"ports,omitempty" doc:"where others can reach it"`
@@ -43,76 +45,85 @@ type Port struct {
 	Transport string `json:"transport"`
 }
 
-// Taker takes the inventories of one system. It asks the package manager only for what it has not been told.
-type Taker struct {
-	Root string // of the files
-	Proc string // where the kernel shows processes
+// Collector collects the inventories of one system. It caches the results of the package manager.
+type Collector struct {
+	Root string // root of the file system
+	Proc string // mount point of procfs
 
-	read     time.Time
-	packages []software.Package
-	owners   map[string]string
+	dbModTime time.Time
+	packages  []software.Package
+	// owners maps a file to the package that owns it.
+	owners map[string]string
 }
 
-// Take looks at the host now.
-func (t *Taker) Take(ctx context.Context) (Inventory, error) {
-	manager := software.Find(t.Root)
-	if changed := manager.Changed(); t.owners == nil || !changed.Equal(t.read) {
+// Collect returns the host's current inventory.
+func (c *Collector) Collect(ctx context.Context) (Inventory, error) {
+	manager := software.Find(c.Root)
+	if changed := manager.DatabaseModTime(); c.owners == nil || !changed.Equal(c.dbModTime) {
 		packages, err := manager.Installed(ctx)
 		if err != nil {
 			return Inventory{}, err
 		}
-		t.read, t.packages, t.owners = changed, packages, map[string]string{}
+		c.dbModTime = changed
+		c.packages = packages
+		c.owners = map[string]string{}
 	}
-	running := t.processes()
-	if err := t.learnOwners(ctx, manager, running); err != nil {
+	running := c.scanProcesses()
+	if err := c.cacheOwners(ctx, manager, running); err != nil {
 		return Inventory{}, err
 	}
 	release := map[string]string{}
-	for line := range strings.Lines(text(t.Root, "etc/os-release")) {
+	for line := range strings.Lines(readTextFile(c.Root, "etc/os-release")) {
 		key, value, _ := strings.Cut(strings.TrimSpace(line), "=")
 		release[key] = strings.Trim(value, `"'`)
 	}
 	inv := Inventory{
-		System: strings.ToLower(strings.TrimSpace(release["ID"] + " " + release["VERSION_ID"])), OS: cmp.Or(release["PRETTY_NAME"], "Linux"),
-		Kernel: text(t.Proc, "sys/kernel/osrelease"), Arch: runtime.GOARCH, Cores: runtime.NumCPU(), Addresses: addresses(), Format: manager.Format, Packages: t.packages,
+		System:    strings.ToLower(strings.TrimSpace(release["ID"] + " " + release["VERSION_ID"])),
+		OS:        cmp.Or(release["PRETTY_NAME"], "Linux"),
+		Kernel:    readTextFile(c.Proc, "sys/kernel/osrelease"),
+		Arch:      runtime.GOARCH,
+		Cores:     runtime.NumCPU(),
+		Addresses: addresses(),
+		Format:    manager.Format,
+		Packages:  c.packages,
 	}
 	for _, path := range slices.Sorted(maps.Keys(running)) {
-		inv.Programs = append(inv.Programs, running[path].program(path, t.owners))
+		inv.Programs = append(inv.Programs, running[path].program(path, c.owners))
 	}
 	return inv, nil
 }
 
-// Forget makes the next inventory ask the package manager, whatever the time of its database says.
-func (t *Taker) Forget() { t.owners = nil }
+// InvalidateCache makes the next Collect query the package manager, regardless of its database's modification time.
+func (c *Collector) InvalidateCache() { c.owners = nil }
 
-func (t *Taker) learnOwners(ctx context.Context, manager software.Manager, running map[string]*processes) error {
-	const remembered = 10_000
-	if len(t.owners) > remembered {
-		clear(t.owners)
+func (c *Collector) cacheOwners(ctx context.Context, manager software.Manager, running map[string]*processes) error {
+	const maxCachedOwners = 10_000
+	if len(c.owners) > maxCachedOwners {
+		clear(c.owners)
 	}
 	var unknown []string
 	for _, p := range running {
 		for file := range p.code {
-			if _, known := t.owners[file]; !known {
+			if _, known := c.owners[file]; !known {
 				unknown = append(unknown, file)
 			}
 		}
 	}
 	owners, err := manager.Owners(ctx, unknown)
 	if err == nil {
-		maps.Copy(t.owners, owners)
+		maps.Copy(c.owners, owners)
 	}
 	return err
 }
 
-// text is a small file, or nothing where there is none.
-func text(path ...string) string {
+// readTextFile returns the trimmed content of a small file, or "" if it cannot be read.
+func readTextFile(path ...string) string {
 	b, _ := os.ReadFile(filepath.Join(path...))
 	return strings.TrimSpace(string(b))
 }
 
 func addresses() (list []string) {
-	all, _ := net.InterfaceAddrs() // the site sees where the host comes from anyway
+	all, _ := net.InterfaceAddrs() // on failure, the site still sees the host's source address
 	for _, a := range all {
 		if p, err := netip.ParsePrefix(a.String()); err == nil && p.Addr().IsGlobalUnicast() {
 			list = append(list, p.Addr().String())

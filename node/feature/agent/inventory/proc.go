@@ -16,14 +16,14 @@ import (
 )
 
 const (
-	deleted        = " (deleted)"
-	descriptorsMax = 1024  // of one process; listening sockets are among the first
-	ephemeralFirst = 32768 // UDP sockets from here on are clients'
+	deletedSuffix  = " (deleted)"
+	descriptorsMax = 1024  // per process; listening sockets are among the first
+	ephemeralFirst = 32768 // UDP sockets on this port or above are clients
 )
 
-// processes is what those of one executable hold.
+// processes holds the mapped files and the ports of all processes of one executable.
 type processes struct {
-	code  map[string]bool // files mapped to be run; true: replaced or removed since
+	code  map[string]bool // files mapped as executable; true if since replaced or removed
 	ports map[Port]bool
 }
 
@@ -42,15 +42,17 @@ func (p *processes) program(path string, owners map[string]string) Program {
 	return out
 }
 
-// processes walks /proc. What cannot be read has ended meanwhile, or is a thread of the kernel.
-func (t *Taker) processes() map[string]*processes {
-	sockets, all := t.listening(), map[string]*processes{}
-	root, _ := os.Stat(t.Root)
-	dirs, _ := filepath.Glob(filepath.Join(t.Proc, "[0-9]*"))
+// scanProcesses walks /proc, and groups the processes by executable. Entries that cannot be read have exited, or are
+// kernel threads.
+func (c *Collector) scanProcesses() map[string]*processes {
+	sockets := c.listeningSockets()
+	all := map[string]*processes{}
+	root, _ := os.Stat(c.Root)
+	dirs, _ := filepath.Glob(filepath.Join(c.Proc, "[0-9]*"))
 	for _, dir := range dirs {
 		exe, _ := os.Readlink(filepath.Join(dir, "exe"))
-		path, _, ours := t.inside(exe)
-		if !ours {
+		path, _, underRoot := c.pathUnderRoot(exe)
+		if !underRoot {
 			continue
 		}
 		if all[path] == nil {
@@ -58,12 +60,14 @@ func (t *Taker) processes() map[string]*processes {
 		}
 		p := all[path]
 		p.addPorts(filepath.Join(dir, "fd"), sockets)
-		if its, err := os.Stat(filepath.Join(dir, "root")); t.Root == "/" && err == nil && !os.SameFile(root, its) {
+		if procRoot, err := os.Stat(filepath.Join(dir,
+			"root")); c.Root == "/" && err == nil && !os.SameFile(root, procRoot) {
 			continue // a container's files are not those of the host's packages
 		}
-		lines(filepath.Join(dir, "maps"), func(line []byte) {
+		eachLine(filepath.Join(dir, "maps"), func(line []byte) {
+			// The permissions "xp" mark a private executable mapping. The file's path begins at the first slash.
 			if at := bytes.IndexByte(line, '/'); at > 0 && bytes.Contains(line[:at], []byte("xp ")) {
-				if file, replaced, ours := t.inside(string(line[at:])); ours {
+				if file, replaced, underRoot := c.pathUnderRoot(string(line[at:])); underRoot {
 					p.code[file] = p.code[file] || replaced
 				}
 			}
@@ -87,35 +91,40 @@ func (p *processes) addPorts(dir string, sockets map[string]Port) {
 	}
 }
 
-// inside turns the kernel's name of a file into the system's own.
-func (t *Taker) inside(name string) (path string, replaced, ok bool) {
-	name, replaced = strings.CutSuffix(name, deleted)
+// pathUnderRoot converts a file name from /proc to a path relative to Root. It also reports whether the file has been
+// replaced, and whether it is under Root at all.
+func (c *Collector) pathUnderRoot(name string) (path string, replaced, ok bool) {
+	name, replaced = strings.CutSuffix(name, deletedSuffix)
 	if replaced { // older kernels show the name under which the new file was unpacked
 		name, _, _ = strings.Cut(strings.TrimSuffix(name, ".dpkg-new"), ";")
 	}
-	path, ok = strings.CutPrefix(name, strings.TrimSuffix(t.Root, "/")+"/")
+	path, ok = strings.CutPrefix(name, strings.TrimSuffix(c.Root, "/")+"/")
 	return "/" + path, replaced, ok
 }
 
-// listening maps what a descriptor links to onto its port, for sockets that other machines can reach.
-func (t *Taker) listening() map[string]Port {
+// listeningSockets returns the ports of the sockets that other machines can reach, keyed by their link target in
+// /proc/PID/fd.
+func (c *Collector) listeningSockets() map[string]Port {
 	sockets := map[string]Port{}
+	// In /proc/net, state 0A is a listening TCP socket, and 07 is an unconnected UDP socket.
 	for table, state := range map[string]string{"tcp": "0A", "tcp6": "0A", "udp": "07", "udp6": "07"} {
-		lines(filepath.Join(t.Proc, "net", table), func(line []byte) {
-			f := bytes.Fields(line)
-			if len(f) < 10 || string(f[3]) != state {
+		eachLine(filepath.Join(c.Proc, "net", table), func(line []byte) {
+			// Field 1 is the local address, field 3 the state and field 9 the inode.
+			fields := bytes.Fields(line)
+			if len(fields) < 10 || string(fields[3]) != state {
 				return
 			}
-			at, transport := socketAddress(string(f[1])), table[:3]
-			if at.IsValid() && !at.Addr().IsLoopback() && (transport == "tcp" || at.Port() < ephemeralFirst) {
-				sockets["socket:["+string(f[9])+"]"] = Port{at.Port(), transport}
+			local := socketAddress(string(fields[1]))
+			transport := table[:3]
+			if local.IsValid() && !local.Addr().IsLoopback() && (transport == "tcp" || local.Port() < ephemeralFirst) {
+				sockets["socket:["+string(fields[9])+"]"] = Port{local.Port(), transport}
 			}
 		})
 	}
 	return sockets
 }
 
-// socketAddress reads 0100007F:0016, whose address is words in the order of the processor.
+// socketAddress parses an address such as 0100007F:0016, whose IP is made of 32-bit words in host byte order.
 func socketAddress(s string) netip.AddrPort {
 	host, port, _ := strings.Cut(s, ":")
 	raw, _ := hex.DecodeString(host)
@@ -127,7 +136,7 @@ func socketAddress(s string) netip.AddrPort {
 	return netip.AddrPortFrom(addr.Unmap(), uint16(number))
 }
 
-func lines(path string, each func([]byte)) {
+func eachLine(path string, each func([]byte)) {
 	f, err := os.Open(path)
 	if err != nil {
 		return

@@ -15,23 +15,23 @@ import (
 	"fengsui/node/feature/agent/inventory"
 )
 
-// Hello opens a visit.
+// Hello is the first message on a host's connection.
 type Hello struct {
 	Host       string `json:"host"`
-	Invitation string `json:"invitation,omitempty"` // the secret of a token: the host asks to be enrolled, and for nothing else
-	Fetch      string `json:"fetch,omitempty"`      // the order whose file it asks for
+	Invitation string `json:"invitation,omitempty"` // the secret of a token; the host requests only enrolment
+	Fetch      string `json:"fetch,omitempty"`      // id of the order whose file is requested
 	Offset     int64  `json:"offset,omitempty"`
 }
 
 // Welcome answers a Hello.
 type Welcome struct {
 	Refusal  string `json:"refusal,omitempty"`
-	Findings string `json:"findings,omitempty"` // the digest of those that the site has
-	Renew    bool   `json:"renew,omitempty"`    // the key has served its time
-	Events   bool   `json:"events,omitempty"`   // this node takes them
+	Findings string `json:"findings,omitempty"` // digest of the findings that the site has
+	Renew    bool   `json:"renew,omitempty"`    // the host's key is due for renewal
+	Events   bool   `json:"events,omitempty"`   // this node accepts events
 }
 
-// Findings is what a host has found when it looked at itself.
+// Findings is the result of a host's scan of itself.
 type Findings struct {
 	Inventory inventory.Inventory `json:"inventory"`
 	Results   []baseline.Result   `json:"results,omitempty"`
@@ -44,60 +44,69 @@ type SignatureFile struct {
 	Version string `json:"version"`
 }
 
-// Condition is how the agent itself is.
+// Condition is the status of the agent itself.
 type Condition struct {
-	Version   string   `json:"version"`
-	Allows    []string `json:"allows,omitempty" maxItems:"8" doc:"what the host's owner lets the site do: isolate, patch, library, samples"`
-	Hears     string   `json:"hears" doc:"of processes and connections: ebpf, audit or off"`
-	Watched   int      `json:"watched" doc:"files"`
-	Unwatched int      `json:"unwatched,omitempty" doc:"files beyond the bound"`
-	Dropped   uint64   `json:"dropped,omitempty" doc:"events that found no room since the agent started"`
-	Faults    []string `json:"faults,omitempty" maxItems:"8"`
-	Isolated  bool     `json:"isolated,omitempty" doc:"as its kernel says"`
+	Version string   `json:"version"`
+	Allows  []string `json:"allows,omitempty" maxItems:"8" doc:"what the host's owner lets the site do: isolate, patch, library, samples"`
+	// ActivitySource names the source from which the agent learns of process starts and connections.
+	ActivitySource string `json:"hears" doc:"of processes and connections: ebpf, audit or off"`
+	// Watched is the number of files whose integrity is monitored. Unwatched counts those left out because of the
+	// limit.
+	Watched   int    `json:"watched" doc:"files"`
+	Unwatched int    `json:"unwatched,omitempty" doc:"files beyond the bound"`
+	Dropped   uint64 `json:"dropped,omitempty" doc:"events that found no room since the agent started"`
+	// Faults lists the agent's current errors.
+	Faults []string `json:"faults,omitempty" maxItems:"8"`
+	// Isolated reports whether the host's firewall currently enforces a network isolation.
+	Isolated bool `json:"isolated,omitempty" doc:"as its kernel says"`
 }
 
-// Report is what a host says of itself.
+// Report is the status that a host sends at a check-in.
 type Report struct {
-	Nonce     string               `json:"nonce"`
-	Condition Condition            `json:"condition"`
-	Digest    string               `json:"digest"` // of its findings
-	Findings  *Findings            `json:"findings,omitempty"`
-	Baseline  string               `json:"baseline"` // the digest of the site's own checks as it has them
-	Changes   []integrity.Change   `json:"changes,omitempty"`
-	Untold    uint16               `json:"untold,omitempty"` // further changes that nothing explains, for which there was no room
-	Sample    *Sample              `json:"sample,omitempty"`
-	Outcome   *Outcome             `json:"outcome,omitempty"`
-	NextKey   gmcrypto.Fingerprint `json:"next_key,omitzero"`
+	Nonce     string             `json:"nonce"`
+	Condition Condition          `json:"condition"`
+	Digest    string             `json:"digest"` // digest of the host's findings
+	Findings  *Findings          `json:"findings,omitempty"`
+	Baseline  string             `json:"baseline"` // digest of the host's copy of the site's own checks
+	Changes   []integrity.Change `json:"changes,omitempty"`
+	// OmittedChanges is the number of further unexplained changes that did not fit in Changes.
+	OmittedChanges uint16               `json:"untold,omitempty"`
+	Sample         *Sample              `json:"sample,omitempty"`
+	Outcome        *Outcome             `json:"outcome,omitempty"`
+	NextKey        gmcrypto.Fingerprint `json:"next_key,omitzero"`
 }
 
-// Sample is a program that has appeared on the host, to be judged.
+// Sample is a program that has appeared on the host, sent for analysis.
 type Sample struct {
 	Path    string `json:"path"`
 	Content []byte `json:"content"`
 }
 
-// Outcome is what became of an order.
+// Outcome is the result of an order, which is a signed instruction from the site to the host.
 type Outcome struct {
 	Order string    `json:"order"`
 	Error string    `json:"error,omitempty"`
-	At    time.Time `json:"at,omitzero"` // when the site heard of it
+	At    time.Time `json:"at,omitzero"` // when the site received it
 }
 
-// Answer ends the talk.
+// Answer is the site's reply to a Report.
 type Answer struct {
-	Taken    bool                 `json:"taken"`             // the report; not from a key that has lapsed
-	Renewed  bool                 `json:"renewed,omitempty"` // the next key is known
-	Order    *Signed              `json:"order,omitempty"`
-	Baseline *string              `json:"baseline,omitempty"`
-	Next     time.Duration        `json:"next"`
-	Root     gmcrypto.Fingerprint `json:"root"` // the newest root of the tree
-	Nodes    []string             `json:"nodes,omitempty"`
+	// Accepted reports whether the site accepted the report. It is false if the host's key has expired.
+	Accepted bool    `json:"taken"`
+	Renewed  bool    `json:"renewed,omitempty"` // the site has registered Report.NextKey
+	Order    *Signed `json:"order,omitempty"`
+	// Baseline, if not nil, replaces the host's copy of the site's own checks.
+	Baseline *string `json:"baseline,omitempty"`
+	// Next is the delay until the next check-in.
+	Next  time.Duration        `json:"next"`
+	Root  gmcrypto.Fingerprint `json:"root"` // the newest root of the tree
+	Nodes []string             `json:"nodes,omitempty"`
 }
 
-// Digest names a value of this package, or a text.
+// Digest returns a short hash of the JSON encoding of a message or a string.
 func Digest(v any) string {
 	sum := gmcrypto.NewSM3()
-	_ = json.NewEncoder(sum).Encode(v) // plain data, into a hash
+	_ = json.NewEncoder(sum).Encode(v) // plain data written to a hash cannot fail
 	return fmt.Sprintf("%.12x", sum.Sum(nil))
 }
 
@@ -111,18 +120,18 @@ type Token struct {
 
 const tokenPrefix = "fshost1."
 
-// Text is the token as people pass it on.
+// Text returns the token in the form that users copy to a host.
 func (t Token) Text() string {
-	text, _ := json.Marshal(t) // plain data
+	text, _ := json.Marshal(t) // plain data cannot fail
 	return tokenPrefix + base64.RawURLEncoding.EncodeToString(text)
 }
 
-// ParseToken reads what Text writes.
+// ParseToken parses the output of [Token.Text].
 func ParseToken(s string) (t Token, err error) {
-	body, ours := strings.CutPrefix(strings.TrimSpace(s), tokenPrefix)
+	body, hasPrefix := strings.CutPrefix(strings.TrimSpace(s), tokenPrefix)
 	text, err := base64.RawURLEncoding.DecodeString(body)
-	if !ours || err != nil || json.Unmarshal(text, &t) != nil || t.Secret == "" {
-		return t, errors.New("that is no whole token for a host: `fengsui host invite` makes one")
+	if !hasPrefix || err != nil || json.Unmarshal(text, &t) != nil || t.Secret == "" {
+		return t, errors.New("not a complete host token: `fengsui host invite` creates one")
 	}
 	return t, nil
 }

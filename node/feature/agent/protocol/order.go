@@ -11,7 +11,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// All that a site can order. None carries a command.
+// These are all the actions that a site can order: isolate the host from the network, release it again, upgrade a
+// package, and install a signature library for the host's scanner. None carries a command to execute.
 const (
 	DoIsolate = "isolate"
 	DoRelease = "release"
@@ -19,7 +20,8 @@ const (
 	DoLibrary = "library"
 )
 
-// Samples is allowed like an order, and lets the agent send programs that appear on the host.
+// Samples lets the agent send programs that appear on the host to the site. The host's owner grants it with --allow,
+// like the actions above, but it is never a value of Order.Action.
 const Samples = "samples"
 
 // IsolationMax is how long one order may isolate a host.
@@ -27,23 +29,25 @@ const IsolationMax = 7 * 24 * time.Hour
 
 const orderLabel gmcrypto.Label = "host order v1"
 
-// Order is for one host, in one visit.
+// Order is an instruction for one host, valid for one check-in.
 type Order struct {
-	ID    string `json:"id"`
-	Host  string `json:"host"`
-	Nonce string `json:"nonce"` // of the report that it answers: an old order cannot be played again, whatever the clocks say
-	Do    string `json:"do"`
+	ID     string `json:"id"`
+	Host   string `json:"host"`
+	Nonce  string `json:"nonce"` // nonce of the report that it answers; prevents replay without relying on clocks
+	Action string `json:"do"`
 
-	Decided time.Time      `json:"decided,omitzero"` // when the isolation was that it begins or ends
-	For     time.Duration  `json:"for,omitempty"`
-	Allow   []netip.Prefix `json:"allow,omitempty"`
+	Decided time.Time `json:"decided,omitzero"` // when the isolation that this order starts or ends was decided
+	// Duration is the duration of an isolation, and Allow lists the networks that stay reachable during it.
+	Duration time.Duration  `json:"for,omitempty"`
+	Allow    []netip.Prefix `json:"allow,omitempty"`
 
+	// Name, Version and File describe the package of DoPatch or the library of DoLibrary.
 	Name    string   `json:"name,omitempty"`
 	Version string   `json:"version,omitempty"`
 	File    blob.Ref `json:"file,omitzero"`
 }
 
-// Signed is an order with the proof of who gave it. The host keeps it.
+// Signed is an order with its issuer's signature. The host stores it.
 type Signed struct {
 	Order     json.RawMessage `json:"order"`
 	Signature []byte          `json:"signature"`
@@ -60,7 +64,8 @@ func (o *Order) Sign(key *gmcrypto.PrivateKey, chain []*identity.Certificate) (*
 	return &Signed{text, signature, string(identity.MarshalPEM(chain))}, err
 }
 
-// Open returns the order if that site, under that root, has given it to that host in answer to that nonce.
+// Open verifies and returns the order. It must be signed by the given site under the given root, and be addressed to
+// host in answer to nonce.
 func (s *Signed) Open(root gmcrypto.Fingerprint, site identity.Site, host, nonce string) (*Order, error) {
 	chain, err := identity.ParsePEM([]byte(s.Chain))
 	if err != nil {
@@ -81,7 +86,7 @@ func (s *Signed) Open(root gmcrypto.Fingerprint, site identity.Site, host, nonce
 		return nil, err
 	}
 	if o.Host != host || o.Nonce != nonce {
-		return nil, fmt.Errorf("it was given to %q, in another visit", o.Host)
+		return nil, fmt.Errorf("it was issued to %q, in another session", o.Host)
 	}
 	return &o, nil
 }

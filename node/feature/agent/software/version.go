@@ -7,16 +7,16 @@ import (
 
 // Compare orders two versions of the form [epoch:]version[-release] as the package manager does.
 func (f Format) Compare(a, b string) int {
-	part := compareDeb
+	comparePart := compareDeb
 	if f == RPM {
-		part = compareRPM
+		comparePart = compareRPM
 	}
-	epochA, versionA, releaseA := split(a)
-	epochB, versionB, releaseB := split(b)
-	return cmp.Or(compareNumbers(epochA, epochB), part(versionA, versionB), part(releaseA, releaseB))
+	epochA, versionA, releaseA := splitVersion(a)
+	epochB, versionB, releaseB := splitVersion(b)
+	return cmp.Or(compareNumbers(epochA, epochB), comparePart(versionA, versionB), comparePart(releaseA, releaseB))
 }
 
-func split(s string) (epoch, version, release string) {
+func splitVersion(s string) (epoch, version, release string) {
 	if head, rest, ok := strings.Cut(s, ":"); ok {
 		epoch, s = head, rest
 	}
@@ -26,22 +26,24 @@ func split(s string) (epoch, version, release string) {
 	return epoch, s, ""
 }
 
-func digit(c byte) bool  { return '0' <= c && c <= '9' }
-func letter(c byte) bool { return 'a' <= c|0x20 && c|0x20 <= 'z' }
+func isDigit(c byte) bool  { return '0' <= c && c <= '9' }
+func isLetter(c byte) bool { return 'a' <= c|0x20 && c|0x20 <= 'z' }
 
-// take removes the leading run of a class of bytes from *s and returns it.
-func take(s *string, class func(byte) bool) (run string) {
+// cutRun removes the leading bytes that satisfy class from *s, and returns them.
+func cutRun(s *string, class func(byte) bool) (run string) {
 	n := 0
 	for n < len(*s) && class((*s)[n]) {
 		n++
 	}
-	run, *s = (*s)[:n], (*s)[n:]
+	run = (*s)[:n]
+	*s = (*s)[n:]
 	return run
 }
 
-// compareNumbers takes digits of any length.
+// compareNumbers compares decimal numbers of any length.
 func compareNumbers(a, b string) int {
-	a, b = strings.TrimLeft(a, "0"), strings.TrimLeft(b, "0")
+	a = strings.TrimLeft(a, "0")
+	b = strings.TrimLeft(b, "0")
 	return cmp.Or(cmp.Compare(len(a), len(b)), strings.Compare(a, b))
 }
 
@@ -53,20 +55,21 @@ func compareDeb(a, b string) int {
 			return 0
 		case s[i] == '~':
 			return -1
-		case letter(s[i]):
+		case isLetter(s[i]):
 			return int(s[i])
 		}
 		return int(s[i]) + 256
 	}
-	other := func(c byte) bool { return !digit(c) }
+	nonDigit := func(c byte) bool { return !isDigit(c) }
 	for a != "" || b != "" {
-		x, y := take(&a, other), take(&b, other)
+		x := cutRun(&a, nonDigit)
+		y := cutRun(&b, nonDigit)
 		for i := range max(len(x), len(y)) {
 			if c := cmp.Compare(weight(x, i), weight(y, i)); c != 0 {
 				return c
 			}
 		}
-		if c := compareNumbers(take(&a, digit), take(&b, digit)); c != 0 {
+		if c := compareNumbers(cutRun(&a, isDigit), cutRun(&b, isDigit)); c != 0 {
 			return c
 		}
 	}
@@ -75,17 +78,18 @@ func compareDeb(a, b string) int {
 
 // compareRPM follows rpm-version(7): separators do not count, and segments of different kinds sort by kind.
 func compareRPM(a, b string) int {
+	// The kinds of segment, in ascending order.
 	const tilde, end, caret, word, number = 0, 1, 2, 3, 4
 	next := func(s *string) (kind int, segment string) {
-		take(s, func(c byte) bool { return !digit(c) && !letter(c) && c != '~' && c != '^' })
+		cutRun(s, func(c byte) bool { return !isDigit(c) && !isLetter(c) && c != '~' && c != '^' })
 		if *s == "" {
 			return end, ""
 		}
 		switch first := (*s)[0]; {
-		case digit(first):
-			return number, take(s, digit)
-		case letter(first):
-			return word, take(s, letter)
+		case isDigit(first):
+			return number, cutRun(s, isDigit)
+		case isLetter(first):
+			return word, cutRun(s, isLetter)
 		case first == '~':
 			kind = tilde
 		default:

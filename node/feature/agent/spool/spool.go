@@ -17,60 +17,64 @@ import (
 
 const (
 	segmentBytes = 256 << 10
-	gatherBytes  = 64 << 10 // single events are packed together
+	batchBytes   = 64 << 10 // single events are batched up to this size
 )
 
-// Spool is a directory of segments, each a run of batches as agents send them. It is a collector.Journal.
+// Spool is a directory of segment files, each a sequence of batches in the agent's wire format. It implements
+// collector.Journal.
 type Spool struct {
-	dir  string
-	most int64
+	dir      string
+	maxBytes int64
 
-	mu           sync.Mutex
-	segments     []segment
-	open         *os.File // the last of them, or nil
-	size         int64
-	gathered     event.Batch
-	packed, text []byte
-	dropped      uint64
+	mu              sync.Mutex
+	segments        []segment
+	open            *os.File // the last segment, or nil if it is closed
+	size            int64
+	pending         event.Batch
+	packed, scratch []byte
+	dropped         uint64
 }
 
 type segment struct{ number, size int64 }
 
-// Open takes up what dir holds.
-func Open(dir string, most int64) (*Spool, error) {
+// Open opens the spool in dir, including any segments already there.
+func Open(dir string, maxBytes int64) (*Spool, error) {
 	if err := durable.EnsureDir(dir, 0o700); err != nil {
 		return nil, err
 	}
 	entries, err := os.ReadDir(dir)
-	s := &Spool{dir: dir, most: most}
+	s := &Spool{dir: dir, maxBytes: maxBytes}
 	for _, e := range entries {
-		number, foreign := strconv.ParseInt(e.Name(), 10, 64)
-		if info, err := e.Info(); err == nil && foreign == nil {
+		number, parseErr := strconv.ParseInt(e.Name(), 10, 64)
+		if info, err := e.Info(); err == nil && parseErr == nil {
 			s.segments, s.size = append(s.segments, segment{number, info.Size()}), s.size+info.Size()
 		}
 	}
 	return s, err
 }
 
-func (s *Spool) path(g segment) string { return filepath.Join(s.dir, fmt.Sprintf("%016d", g.number)) }
+func (s *Spool) path(seg segment) string {
+	return filepath.Join(s.dir, fmt.Sprintf("%016d", seg.number))
+}
 
-// Add takes an event that cannot wait.
+// Add queues an event without waiting for space. If the spool is full, the event is dropped.
 func (s *Spool) Add(e *event.Event) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.gathered.Add(e); s.gathered.Size() >= gatherBytes {
+	s.pending.Add(e)
+	if s.pending.Size() >= batchBytes {
 		s.flush()
 	}
 }
 
 func (s *Spool) flush() {
-	if s.gathered.Len() > 0 && (s.size >= s.most || s.write(&s.gathered) != nil) {
-		s.dropped += uint64(s.gathered.Len())
+	if s.pending.Len() > 0 && (s.size >= s.maxBytes || s.write(&s.pending) != nil) {
+		s.dropped += uint64(s.pending.Len())
 	}
-	s.gathered.Reset()
+	s.pending.Reset()
 }
 
-// Append takes logs as soon as there is room.
+// Append writes a batch of logs, waiting until there is space.
 func (s *Spool) Append(ctx context.Context, b *event.Batch) error {
 	for !s.Offer(b) {
 		select {
@@ -82,14 +86,15 @@ func (s *Spool) Append(ctx context.Context, b *event.Batch) error {
 	return nil
 }
 
-// Offer takes logs if there is room.
+// Offer writes a batch of logs if there is space, and reports whether it did. Logs are accepted only while the spool is
+// less than half full, which leaves the rest for the events from Add.
 func (s *Spool) Offer(b *event.Batch) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.size < s.most/2 && s.write(b) == nil
+	return s.size < s.maxBytes/2 && s.write(b) == nil
 }
 
-// Commit returns when the logs that were taken are on disk.
+// Commit returns when the logs written so far are on disk.
 func (s *Spool) Commit(context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -105,69 +110,77 @@ func (s *Spool) write(b *event.Batch) (err error) {
 		if n := len(s.segments); n > 0 {
 			next.number = s.segments[n-1].number + 1
 		}
-		if s.open, err = os.OpenFile(s.path(next), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600); err != nil {
+		s.open, err = os.OpenFile(s.path(next), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+		if err != nil {
 			return err
 		}
 		s.segments = append(s.segments, next)
 	}
 	last := &s.segments[len(s.segments)-1]
-	s.packed, s.text = agent.AppendEvents(s.packed[:0], s.text, b)
+	s.packed, s.scratch = agent.AppendEvents(s.packed[:0], s.scratch, b)
 	if _, err := s.open.WriteAt(s.packed, last.size); err != nil {
 		return errors.Join(err, s.open.Truncate(last.size))
 	}
-	last.size, s.size = last.size+int64(len(s.packed)), s.size+int64(len(s.packed))
+	last.size = last.size + int64(len(s.packed))
+	s.size = s.size + int64(len(s.packed))
 	if last.size >= segmentBytes {
-		return s.seal()
+		return s.closeSegment()
 	}
 	return nil
 }
 
-func (s *Spool) seal() error {
+func (s *Spool) closeSegment() error {
 	f := s.open
-	if s.open = nil; f == nil {
+	s.open = nil
+	if f == nil {
 		return nil
 	}
 	return errors.Join(f.Sync(), f.Close())
 }
 
-// Oldest returns the segment whose turn it is, nil when there is none, and whether others wait behind it. It stays until Sent.
+// Oldest returns the oldest segment, or nil if there is none, and whether more segments follow. The segment stays in
+// the spool until RemoveOldest is called.
 func (s *Spool) Oldest() (batches []byte, more bool, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.flush(); len(s.segments) == 0 {
+	s.flush()
+	if len(s.segments) == 0 {
 		return nil, false, nil
 	}
-	if more = len(s.segments) > 1; !more {
-		if err := s.seal(); err != nil {
+	more = len(s.segments) > 1
+	if !more {
+		if err := s.closeSegment(); err != nil {
 			return nil, false, err
 		}
 	}
-	if batches, err = os.ReadFile(s.path(s.segments[0])); errors.Is(err, os.ErrNotExist) { // somebody has made room on the disk
+	batches, err = os.ReadFile(s.path(s.segments[0]))
+	if errors.Is(err, os.ErrNotExist) { // deleted externally to free disk space
 		return []byte{}, more, nil
 	}
 	return batches, more, err
 }
 
-// Sent lets go of what Oldest has returned.
-func (s *Spool) Sent() error {
+// RemoveOldest deletes the segment that Oldest returned.
+func (s *Spool) RemoveOldest() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	first := s.segments[0]
-	s.segments, s.size = s.segments[1:], s.size-first.size
+	s.segments = s.segments[1:]
+	s.size = s.size - first.size
 	return os.RemoveAll(s.path(first))
 }
 
-// Dropped counts the events that found no room since Open.
+// Dropped returns the number of events dropped since Open.
 func (s *Spool) Dropped() uint64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.dropped
 }
 
-// Close writes what is in memory.
+// Close writes the pending events and closes the current segment.
 func (s *Spool) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.flush()
-	return s.seal()
+	return s.closeSegment()
 }

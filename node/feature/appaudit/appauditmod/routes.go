@@ -22,48 +22,81 @@ const (
 // TraceEvidenceRequest asks for a trace as a signed package.
 type TraceEvidenceRequest struct {
 	trace.Query
-	Why   string `json:"why" minLength:"1" maxLength:"500" doc:"stands in the package and in the audit"`
-	Clear bool   `json:"clear,omitempty" doc:"names and numbers unmasked; takes the right raw"`
+	// Why is the reason for the export. It is recorded in the package and in the audit log.
+	Why string `json:"why" minLength:"1" maxLength:"500" doc:"stands in the package and in the audit"`
+	// Unmasked leaves names and numbers in clear text. It requires the permission user.RightRaw.
+	Unmasked bool `json:"clear,omitempty" doc:"names and numbers unmasked; takes the right raw"`
 }
 
-func businessRoutes(s *api.Router, apps *Module) {
+func businessRoutes(router *api.Router, m *Module) {
 	const tag = "business"
 	type Span struct {
+		// Days is the number of days to cover, including today.
 		Days int `query:"days" default:"7" minimum:"1" maximum:"31" doc:"today among them"`
 	}
-	type which struct {
+	type systemParams struct {
 		Span
 		Name string `path:"name" maxLength:"48"`
+		// Site defaults to this site.
 		Site string `query:"site" pattern:"^[0-9]{0,12}$" doc:"this one, without it"`
 	}
-	o := api.Operation{Method: "GET", Path: RouteBusinessSystems, ID: "business-systems", Need: user.RightAlerts, Summary: "Business systems of this site and those below"}
-	api.Handle(s, tag, o, func(ctx context.Context, in *Span) ([]*appaudit.System, error) {
-		return apps.Systems(ctx, in.Days)
+	op := api.Operation{
+		Method:  "GET",
+		Path:    RouteBusinessSystems,
+		ID:      "business-systems",
+		Need:    user.RightAlerts,
+		Summary: "Business systems of this site and those below",
+	}
+	api.Handle(router, tag, op, func(ctx context.Context, in *Span) ([]*appaudit.System, error) {
+		return m.Systems(ctx, in.Days)
 	})
 
-	o = api.Operation{Method: "GET", Path: RouteBusinessSystem, ID: "business-graph", Need: user.RightAlerts, Summary: "Who read what in one system"}
-	api.Handle(s, tag, o, func(ctx context.Context, in *which) (appaudit.Graph, error) {
-		return apps.Graph(ctx, in.Site, in.Name, in.Days)
+	op = api.Operation{
+		Method:  "GET",
+		Path:    RouteBusinessSystem,
+		ID:      "business-graph",
+		Need:    user.RightAlerts,
+		Summary: "Who read what in one system",
+	}
+	api.Handle(router, tag, op, func(ctx context.Context, in *systemParams) (appaudit.Graph, error) {
+		return m.Graph(ctx, in.Site, in.Name, in.Days)
 	})
 
-	o = api.Operation{Method: "POST", Path: RouteTrace, ID: "trace", Reads: true, Need: user.RightAlerts, Summary: "Follow an alert or a clue to session, person and machine"}
-	api.Handle(s, tag, o, func(ctx context.Context, in *api.Body[trace.Query]) (*trace.Trace, error) {
-		return apps.Trace(ctx, in.Body)
+	op = api.Operation{
+		Method:   "POST",
+		Path:     RouteTrace,
+		ID:       "trace",
+		ReadOnly: true,
+		Need:     user.RightAlerts,
+		Summary:  "Follow an alert or a clue to session, person and machine",
+	}
+	api.Handle(router, tag, op, func(ctx context.Context, in *api.Body[trace.Query]) (*trace.Trace, error) {
+		return m.Trace(ctx, in.Body)
 	})
 
 	type archive struct {
 		Type string `header:"Content-Type"`
 		Body []byte
 	}
-	o = api.Operation{
-		Method: "POST", Path: RouteTraceEvidence, ID: "trace-evidence", Reads: true, Approval: user.ApproveRaw, Fetch: true, Need: user.RightTriage,
-		Summary: "A trace with its events as a signed ZIP archive", Text: "`fengsui business verify` checks it without a node. The audit holds its digest.",
+	op = api.Operation{
+		Method:           "POST",
+		Path:             RouteTraceEvidence,
+		ID:               "trace-evidence",
+		ReadOnly:         true,
+		Approval:         user.ApproveRaw,
+		RequesterRepeats: true,
+		Need:             user.RightTriage,
+		Summary:          "A trace with its events as a signed ZIP archive",
+		Description:      "`fengsui business verify` checks it without a node. The audit holds its digest.",
 	}
-	huma.Register(s.Huma, o.Describe(tag), func(ctx context.Context, in *api.Body[TraceEvidenceRequest]) (*archive, error) {
-		file, err := apps.Evidence(ctx, in.Body)
-		if err != nil {
-			return nil, s.Problem(ctx, o.ID, err)
-		}
-		return &archive{"application/zip", file}, nil
-	})
+	// The site's rules may require an approval for this call. The response is only for the requester, who then repeats
+	// the call once it is approved (RequesterRepeats).
+	huma.Register(router.Huma, op.Describe(tag),
+		func(ctx context.Context, in *api.Body[TraceEvidenceRequest]) (*archive, error) {
+			file, err := m.Evidence(ctx, in.Body)
+			if err != nil {
+				return nil, router.Problem(ctx, op.ID, err)
+			}
+			return &archive{"application/zip", file}, nil
+		})
 }

@@ -31,78 +31,94 @@ import (
 func (m *Module) openBusiness() {
 	m.svc = appaudit.New(appaudit.Config{
 		Site: business.Site{
-			Worked: func(day time.Time) bool { return m.cases.Engine.Plans.Calendar().Worked(day) },
+			// Worked reports whether day is a working day.
+			Worked: func(day time.Time) bool { return m.cases.Engine.Plans.Calendar().IsWorkday(day) },
 			Mask: func(account string) string {
-				return masking.Covered(m.masking.Answers(), event.UserName, account)
+				// Answers returns the masking rules for search results.
+				return masking.MaskField(m.masking.Answers(), event.UserName, account)
 			},
 			Table: m.data.Catalog.Table,
 		},
-		Node: m.Config.Node, Observations: m.Observations, File: filepath.Join(m.Config.Data, "business"), Sealer: m.Cred.Sealer, Logger: m.Log.With("part", "business"),
-		Damaged: func() { _ = m.Inventory.PutAside("business") }, // else it is overwritten
-		Use:     func(d engine.Detector) { m.detection.Rules.Use(business.Name, d) },
+		Node:         m.Config.Node,
+		Observations: m.Observations,
+		File:         filepath.Join(m.Config.Data, "business"),
+		Sealer:       m.Cred.Sealer,
+		Logger:       m.Log.With("part", "business"),
+		// A damaged file is moved aside. If that fails, the file is overwritten later.
+		OnDamaged:       func() { _ = m.Inventory.Quarantine("business") },
+		InstallDetector: func(d engine.Detector) { m.detection.Rules.Use(business.Name, d) },
 	})
 	memory := &m.svc.Memory
-	memory.ActorsMax = m.Limits.Of(limits.BusinessActors)
-	m.Limits.Watch(limits.BusinessActors, func() (int64, uint64) { return int64(memory.Actors()), memory.Crowded.Load() })
+	memory.ActorsMax = m.Limits.Value(limits.BusinessActors)
+	// Crowded counts the actors and days of statistics that were evicted because of size limits.
+	m.Limits.Watch(limits.BusinessActors, func() (int64, uint64) {
+		return int64(memory.Actors()), memory.Crowded.Load()
+	})
 	m.BackupFiles = append(m.BackupFiles, m.svc.BackupFiles)
-	m.Counter("fengsui_business_crowded_total", "Accounts and days of business systems that were forgotten for want of room.", m.svc.Memory.Crowded.Load)
-	m.Counter("fengsui_business_withheld_total", "Alerts beyond what one check raises for one system in an hour.", m.svc.Memory.Withheld.Load)
+	m.Counter("fengsui_business_crowded_total",
+		"Accounts and days of business systems that were forgotten for want of room.", m.svc.Memory.Crowded.Load)
+	m.Counter("fengsui_business_withheld_total", "Alerts beyond what one check raises for one system in an hour.",
+		m.svc.Memory.Withheld.Load)
 }
 
-// shown is what people of this site read: what a search would show them, and names masked.
-func (m *Module) shown() func(event.Name, string) string {
-	masks, sealing := m.masking.Builtin.Ways(privacy.Answers, m.masking.Seals), m.masking.Seals.Sealing()
+// displayMasker returns a function that prepares a field's value for this site's users. It applies the same masking as
+// a search, and also masks names.
+func (m *Module) displayMasker() func(event.Name, string) string {
+	// privacy.Answers selects the rules for search results. Seals encrypts and decrypts personal data in fields.
+	masks := m.masking.Builtin.Transforms(privacy.Answers, m.masking.Seals)
+	sealing := m.masking.Seals.Sealing()
 	return func(field event.Name, text string) string {
 		if field == event.UserName && text != "" && m.masking.Seals.Sealed(field) {
 			return string(sealing.Text(nil, field, []byte(text)))
 		}
-		return masking.Covered(masks, field, text)
+		return masking.MaskField(masks, field, text)
 	}
 }
 
-// Systems lists those of this site and below.
+// Systems lists the business systems of this site and the sites below.
 func (m *Module) Systems(_ context.Context, days int) ([]*appaudit.System, error) {
 	return m.svc.List(time.Now(), days)
 }
 
-// Graph tells who read what.
+// Graph returns the usage of one system, with accounts and resources masked.
 func (m *Module) Graph(_ context.Context, site, name string, days int) (appaudit.Graph, error) {
 	g, err := m.svc.Graph(cmp.Or(identity.Site(site), m.Site), name, time.Now(), days)
 	if errors.Is(err, appaudit.ErrUnknown) {
 		return g, api.Problemf(api.CodeNotFound, "`fengsui business list` shows them", "%v", err)
 	}
-	shown := m.shown()
+	mask := m.displayMasker()
 	for i, u := range g.Uses {
-		g.Uses[i].Account, g.Uses[i].Resource = shown(event.UserName, u.Account), shown(event.URLPath, u.Resource)
+		g.Uses[i].Account, g.Uses[i].Resource = mask(event.UserName, u.Account), mask(event.URLPath, u.Resource)
 	}
 	return g, err
 }
 
-// Trace follows a question to sessions, people and machines.
+// Trace follows a query to sessions, people and machines, and masks the result.
 func (m *Module) Trace(ctx context.Context, q trace.Query) (*trace.Trace, error) {
 	t, _, err := m.trace(ctx, q)
 	if err != nil {
 		return nil, err
 	}
-	t.Cover(m.shown())
+	t.MaskFields(m.displayMasker())
 	return t, nil
 }
 
-// trace is in clear. It stands in the audit like any search of logs.
+// trace returns an unmasked trace. It is recorded in the audit log like any search of logs.
 func (m *Module) trace(ctx context.Context, q trace.Query) (t *trace.Trace, a *api.PlacedAlert, err error) {
 	tracer, err := m.tracer(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
-	asked := strings.Fields(fmt.Sprintln(q.Alert, q.System, q.Account, q.Address, q.Clue))
-	m.search.Note(ctx, "traced", &api.QueryRequest{Store: search.Logs, Expr: strings.Join(asked, " ")})
+	terms := strings.Fields(fmt.Sprintln(q.Alert, q.System, q.Account, q.Address, q.Clue))
+	m.search.AuditSearch(ctx, "traced", &api.QueryRequest{Store: search.Logs, Expr: strings.Join(terms, " ")})
 	if q.Alert == "" {
+		// The account may be given in the encrypted form that displayMasker shows, so decrypt it.
 		q.Account = m.masking.Seals.WithoutRaw().Open(q.Account)
-		t, err = tracer.FromQuestion(ctx, q, time.Now())
+		t, err = tracer.FromQuery(ctx, q, time.Now())
 	} else if a, err = m.alert(ctx, q.Alert); err == nil {
 		t, err = tracer.FromAlert(ctx, leadOf(&a.Alert))
 	}
-	if errors.Is(err, trace.ErrQuestion) {
+	if errors.Is(err, trace.ErrNothingToTrace) {
 		err = api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}
 	return t, a, err
@@ -120,15 +136,17 @@ func (m *Module) alert(ctx context.Context, text string) (*api.PlacedAlert, erro
 	case a == nil:
 		return nil, api.Problemf(api.CodeNotFound, "", "there is no alert %s", text)
 	case a.Origin != m.Site.String():
-		return nil, api.Problemf(api.CodeRefused, "trace it there", "the events of this alert, and the people behind it, are known at %s", a.Origin)
+		return nil, api.Problemf(api.CodeRefused,
+			"trace it there", "the events of this alert, and the people involved, are stored at %s", a.Origin)
 	}
 	return a, nil
 }
 
-func leadOf(a *api.Alert) trace.Lead {
-	l := trace.Lead{System: strings.Join(a.Metadata[business.LabelSystem], ""), At: a.Time}
+// leadOf extracts the starting point of a trace from an alert: its system, time, addresses and last event.
+func leadOf(a *api.Alert) trace.AlertOrigin {
+	l := trace.AlertOrigin{System: strings.Join(a.Metadata[business.LabelSystem], ""), At: a.Time}
 	for i, end := range []string{a.SrcIP, a.DestIP} {
-		l.Ends[i], _ = netip.ParseAddr(end) // an alert may lack either
+		l.Addresses[i], _ = netip.ParseAddr(end) // an alert may lack either
 	}
 	if len(a.Events) > 0 {
 		l.Event = fmt.Sprintf("%s/%s/%d", a.Origin, a.Sensor, a.Events[len(a.Events)-1])
@@ -136,33 +154,42 @@ func leadOf(a *api.Alert) trace.Lead {
 	return l
 }
 
+// tracer returns a Tracer that reads this site's events and directory with the caller's rights.
 func (m *Module) tracer(ctx context.Context) (*trace.Tracer, error) {
-	known, err := m.dispatch.Service.Directory.View()
+	directory, err := m.dispatch.Service.Directory.View()
 	if err != nil {
 		return nil, err
 	}
+	// Seals decrypts personal data. For a caller without the right to see raw data, it hides passwords and excerpts.
 	seals := m.masking.Seals
-	if !api.CallerOf(ctx).May(user.RightRaw) {
+	if !api.CallerOf(ctx).HasRight(user.RightRaw) {
 		seals = seals.WithoutRaw()
 	}
 	return &trace.Tracer{
 		Systems: m.svc.Systems(),
 		Search: func(ctx context.Context, s trace.Search) (rows []trace.Row, all bool, err error) {
-			r := api.QueryRequest{Store: s.Store, Expr: s.Expr, Since: s.Since, Until: s.Until, Limit: s.Limit, Deadline: search.Person().Deadline}
-			page, err := m.search.Turn(ctx, r)
+			r := api.QueryRequest{
+				Store:    s.Store,
+				Expr:     s.Expr,
+				Since:    s.Since,
+				Until:    s.Until,
+				Limit:    s.Limit,
+				Deadline: search.InteractiveLimits().Deadline,
+			}
+			page, err := m.search.NextPage(ctx, r)
 			for _, e := range page.Events {
 				rows = append(rows, m.search.Unseal(e, seals))
 			}
 			return rows, page.Complete && !page.Truncated, err
 		},
 		Person: func(system, account string) (name, unit string) {
-			if who := known.ByLogin(system, account); who != nil {
-				return who.Name, known.UnitName(who.Unit)
+			if person := directory.ByLogin(system, account); person != nil {
+				return person.Name, directory.UnitName(person.Unit)
 			}
 			return "", ""
 		},
 		Machine: func(address netip.Addr) (name, place string) {
-			if a := known.AssetAt(address); a != nil {
+			if a := directory.AssetAt(address); a != nil {
 				return a.Name, a.Place
 			}
 			return "", ""
@@ -170,39 +197,49 @@ func (m *Module) tracer(ctx context.Context) (*trace.Tracer, error) {
 	}, nil
 }
 
-// Evidence seals a trace with its events. The audit has the package's digest before anybody has the package.
+// Evidence returns a signed package of a trace and its events. The package's digest is recorded in the audit log before
+// the package is returned.
 func (m *Module) Evidence(ctx context.Context, r TraceEvidenceRequest) ([]byte, error) {
-	if r.Clear && !api.CallerOf(ctx).May(user.RightRaw) {
-		return nil, api.Problemf(api.CodeNotAllowed, "", "evidence in clear takes the right %q, which none of your roles has", user.RightRaw)
+	if r.Unmasked && !api.CallerOf(ctx).HasRight(user.RightRaw) {
+		return nil, api.Problemf(api.CodeNotAllowed,
+			"", "unmasked evidence requires the permission %q, which none of your roles has", user.RightRaw)
 	}
-	t, a, err := m.trace(ctx, r.Query)
+	t, sourceAlert, err := m.trace(ctx, r.Query)
 	if err != nil {
 		return nil, err
 	}
 	if t.Events == 0 {
-		return nil, api.Problemf(api.CodeNotFound, "look at the trace first", "no stored event fits: there is nothing to seal")
+		return nil, api.Problemf(api.CodeNotFound, "look at the trace first",
+			"no stored event matches: cannot create an evidence package")
 	}
 	var mask func(trace.Row) trace.Row
-	how := "in clear"
-	if ways := m.masking.Exports(); !r.Clear {
-		how, mask = "masked", ways.Map
-		t.Cover(func(field event.Name, text string) string { return masking.Covered(ways, field, text) })
+	maskingState := "in clear"
+	if rules := m.masking.Exports(); !r.Unmasked {
+		maskingState = "masked"
+		mask = rules.Map
+		t.MaskFields(func(field event.Name, text string) string { return masking.MaskField(rules, field, text) })
 	}
 	files, err := t.Files(mask)
-	if a != nil && err == nil {
-		if !r.Clear { // the trace says who it was, as the rules for exports allow
-			a.Entity, a.Line, a.SrcIP, a.Roles = "", "", "", triage.Roles{Outcome: a.Outcome}
+	if sourceAlert != nil && err == nil {
+		// Remove the fields that identify the person. The trace identifies them, as far as the export rules allow.
+		if !r.Unmasked {
+			sourceAlert.Entity = ""
+			sourceAlert.Line = ""
+			sourceAlert.SrcIP = ""
+			sourceAlert.Roles = triage.Roles{Outcome: sourceAlert.Outcome}
 		}
-		files["alert.json"], err = json.MarshalIndent(a, "", "  ")
+		files["alert.json"], err = json.MarshalIndent(sourceAlert, "", "  ")
 	}
 	if err != nil {
 		return nil, err
 	}
-	archive, digest, err := bag.Seal(bag.Label{Site: m.Site, At: time.Now(), By: m.By(ctx), Why: r.Why}, files, m.Cred.SiteKey(), m.Cred.SiteChain())
+	archive, digest, err := bag.Seal(bag.Label{Site: m.Site, At: time.Now(), By: m.ActorName(ctx), Why: r.Why}, files,
+		m.Cred.SiteKey(), m.Cred.SiteChain())
 	if err != nil {
 		return nil, err
 	}
-	if err := m.Disclose(ctx, digest.String(), fmt.Sprintf("evidence package of %s, %d events %s", t.System, t.Events, how), r.Why); err != nil {
+	if err := m.AuditDisclosure(ctx, digest.String(),
+		fmt.Sprintf("evidence package of %s, %d events %s", t.System, t.Events, maskingState), r.Why); err != nil {
 		return nil, err
 	}
 	return archive, nil

@@ -12,126 +12,181 @@ import (
 )
 
 const (
-	idle        = 30 * time.Minute // ends a session that has no id
-	machinesMax = 8
-	stepsMax    = 50
+	sessionIdleTimeout = 30 * time.Minute // ends a session that has no ID
+	machinesMax        = 8
+	stepsMax           = 50
 )
 
-// split cuts the acts of one actor into sessions: by the system's own id, and where a line has none by address, logins and pauses.
-func split(deeds []deed) (stays [][]deed) {
-	byID, byAddress := map[string]int{}, map[netip.Addr]int{}
-	for _, d := range deeds {
-		i, known := byID[d.Session]
-		if at, seen := byAddress[d.Address]; !known && seen {
-			last := &stays[at][len(stays[at])-1]
-			anew := d.Verb == business.Login && last.Verb != business.Login || last.Verb == business.Logout || d.At.Sub(last.At) > idle
-			if i, known = at, !anew && (d.Session == "" || last.Session == ""); known {
-				d.Session = cmp.Or(d.Session, last.Session)
+// splitSessions groups the actions of one actor into sessions. It uses the system's own session ID or, where an event
+// has none, the address, logins and pauses.
+func splitSessions(actions []action) (sessions [][]action) {
+	byID := map[string]int{}
+	byAddress := map[netip.Addr]int{}
+	for _, act := range actions {
+		i, known := byID[act.Session]
+		// Without a known session ID, continue the latest session from the same address. A login, a logout, a long
+		// pause or a different ID starts a new one.
+		if lastIndex, seen := byAddress[act.Address]; !known && seen {
+			last := &sessions[lastIndex][len(sessions[lastIndex])-1]
+			startsNew := act.Verb == business.Login && last.Verb != business.Login || last.Verb == business.Logout ||
+				act.At.Sub(last.At) > sessionIdleTimeout
+			i = lastIndex
+			known = !startsNew && (act.Session == "" || last.Session == "")
+			if known {
+				act.Session = cmp.Or(act.Session, last.Session)
 			}
 		}
 		if !known {
-			i, stays = len(stays), append(stays, nil)
+			i = len(sessions)
+			sessions = append(sessions, nil)
 		}
-		if stays[i], byAddress[d.Address] = append(stays[i], d), i; d.Session != "" {
-			byID[d.Session] = i
+		sessions[i] = append(sessions[i], act)
+		byAddress[act.Address] = i
+		if act.Session != "" {
+			byID[act.Session] = i
 		}
 	}
-	return stays
+	return sessions
 }
 
-func rowsRead(deeds []deed) (rows int64) {
-	for i := range deeds {
-		if deeds[i].Reads() {
-			rows += deeds[i].Records()
+// rowsRead sums the rows that the actions read. A read with an unknown row count counts as one row.
+func rowsRead(actions []action) (rows int64) {
+	for i := range actions {
+		if actions[i].Reads() {
+			rows += actions[i].RowsOrOne()
 		}
 	}
 	return rows
 }
 
-func weight(deeds []deed) int64 {
-	if deeds[0].program() || deeds[0].Account == "" {
+// sessionRank ranks a session by the rows that it read. Programs and anonymous sessions rank last.
+func sessionRank(actions []action) int64 {
+	if actions[0].isProgram() || actions[0].Account == "" {
 		return -1
 	}
-	return rowsRead(deeds)
+	return rowsRead(actions)
 }
 
-func (w *walk) session(ctx context.Context, deeds []deed) *Session {
-	first, last := deeds[0], deeds[len(deeds)-1]
+// buildSession summarizes the actions of one session. A seed is an action that the trace started from.
+func (t *traceBuilder) buildSession(ctx context.Context, actions []action) *Session {
+	first := actions[0]
+	last := actions[len(actions)-1]
 	s := &Session{
-		ID: shortID(last.Session), Account: first.Account, Program: first.program(), From: first.At, To: last.At, Acts: len(deeds), Rows: rowsRead(deeds),
-		Inferred: !slices.ContainsFunc(deeds, func(d deed) bool { return d.asked && !d.inferred }), Machines: []*Machine{},
+		ID:        shortID(last.Session),
+		Account:   first.Account,
+		IsProgram: first.isProgram(),
+		From:      first.At,
+		To:        last.At,
+		Acts:      len(actions),
+		Rows:      rowsRead(actions),
+		Inferred:  !slices.ContainsFunc(actions, func(act action) bool { return act.isSeed && !act.inferred }),
+		Machines:  []*Machine{},
 	}
 	if s.ID != last.Session {
-		w.trace.keys[last.Session] = true
+		t.trace.sessionIDs[last.Session] = true
 	}
 	if s.Account != "" {
-		s.Person, s.Unit = w.Person(w.system.Name, s.Account)
+		s.Person, s.Unit = t.Person(t.system.Name, s.Account)
 	}
-	var export *deed // the largest
-	for i, d := range deeds {
-		s.Role, s.Person = cmp.Or(s.Role, d.Role), cmp.Or(s.Person, d.row["user.full_name"])
-		w.step(s, d, false)
-		if d.Address.IsValid() && !slices.ContainsFunc(s.Machines, func(m *Machine) bool { return m.Address == d.Address.String() }) {
-			if w.gap(len(s.Machines) == machinesMax, Cut); len(s.Machines) < machinesMax {
-				s.Machines = append(s.Machines, w.machine(ctx, d))
+	var export *action // the largest export
+	for i, act := range actions {
+		s.Role = cmp.Or(s.Role, act.Role)
+		s.Person = cmp.Or(s.Person, act.row["user.full_name"])
+		// The session's own actions are not inferred.
+		t.addStep(s, act, false)
+		if act.Address.IsValid() &&
+			!slices.ContainsFunc(s.Machines, func(m *Machine) bool { return m.Address == act.Address.String() }) {
+			// The gap Cut marks the trace as truncated.
+			t.addGapIf(len(s.Machines) == machinesMax, Cut)
+			if len(s.Machines) < machinesMax {
+				s.Machines = append(s.Machines, t.identifyMachine(ctx, act))
 			}
 		}
-		if d.Verb == business.Export && d.Reads() && !d.Database && (export == nil || d.Rows > export.Rows) {
-			export = &deeds[i]
+		if act.Verb == business.Export && act.Reads() && !act.Database && (export == nil || act.Rows > export.Rows) {
+			export = &actions[i]
 		}
 	}
+	// Add the database statements that probably served the export: a program's reads at that time that returned as many
+	// rows, or that read a whole table when a row count is unknown.
 	if export != nil {
-		for _, d := range w.find(ctx, "fengsui.db.statement:*", export.At.Add(-near), export.At.Add(same)) {
-			if d.Reads() && d.program() && (d.Rows > 1 && d.Rows == export.Rows || d.Whole && (!d.Counted || !export.Counted)) {
-				w.step(s, d, true)
+		for _, act := range t.find(ctx, "fengsui.db.statement:*", export.At.Add(-requestStatementWindow),
+			export.At.Add(simultaneousWindow)) {
+			if act.Reads() && act.isProgram() &&
+				(act.Rows > 1 && act.Rows == export.Rows || act.Whole && (!act.Counted || !export.Counted)) {
+				t.addStep(s, act, true)
 			}
 		}
 	}
 	slices.SortStableFunc(s.Steps, func(a, b Step) int { return a.At.Compare(b.At) })
-	w.gap(s.Person == "" && !s.Program, NoPerson)
+	t.addGapIf(s.Person == "" && !s.IsProgram, NoPerson)
 	return s
 }
 
-// shortID is enough to find a session in the system, and too little to take it over.
+// shortID truncates a session ID, so that it is enough to find the session in the system but not to hijack it.
 func shortID(id string) string {
-	if letters := []rune(id); len(letters) > 12 {
-		return string(letters[:8]) + "…"
+	if runes := []rune(id); len(runes) > 12 {
+		return string(runes[:8]) + "…"
 	}
 	return id
 }
 
-func (w *walk) step(s *Session, d deed, inferred bool) {
-	w.trace.rows[idOf(d.row)] = d.row
-	i := slices.IndexFunc(s.Steps, func(x Step) bool {
-		return x.Verb == d.Verb && x.Resource == d.Resource && x.Table == d.Database && x.Refused == d.Refused
+// addStep counts an action in the step with the same verb, resource and outcome, and adds that step if it is new.
+// inferred means that the action was linked to the session only by time and row count.
+func (t *traceBuilder) addStep(s *Session, act action, inferred bool) {
+	t.trace.rows[idOf(act.row)] = act.row
+	i := slices.IndexFunc(s.Steps, func(step Step) bool {
+		return step.Verb == act.Verb && step.Resource == act.Resource && step.Table == act.Database &&
+			step.Refused == act.Refused
 	})
-	if i < 0 && len(s.Steps) >= stepsMax && (!d.asked || len(s.Steps) >= 2*stepsMax) {
-		w.gap(true, Cut)
+	// Seeds may exceed the limit, up to twice as many steps.
+	if i < 0 && len(s.Steps) >= stepsMax && (!act.isSeed || len(s.Steps) >= 2*stepsMax) {
+		t.addGapIf(true, Cut)
 		return
 	}
 	if i < 0 {
 		i = len(s.Steps)
-		s.Steps = append(s.Steps, Step{At: d.At, Event: idOf(d.row), Store: d.store, Verb: d.Verb, Resource: d.Resource, Table: d.Database, Refused: d.Refused})
+		s.Steps = append(s.Steps, Step{
+			At:       act.At,
+			Event:    idOf(act.row),
+			Store:    act.store,
+			Verb:     act.Verb,
+			Resource: act.Resource,
+			Table:    act.Database,
+			Refused:  act.Refused,
+		})
 	}
 	x := &s.Steps[i]
-	x.Acts, x.Rows, x.Asked, x.Inferred = x.Acts+1, x.Rows+d.Rows, x.Asked || d.asked, inferred
+	x.Acts = x.Acts + 1
+	x.Rows = x.Rows + act.Rows
+	x.IsSeed = x.IsSeed || act.isSeed
+	x.Inferred = inferred
 }
 
-// machine goes by the last lease before the act: tomorrow the address is another's.
-func (w *walk) machine(ctx context.Context, d deed) *Machine {
-	m := &Machine{Address: d.Address.String(), Host: d.row["fengsui.db.client_host"], Agent: cmp.Or(d.row["user_agent.original"], d.row["fengsui.db.client"])}
-	m.Asset, m.Place = w.Machine(d.Address)
-	granted := fmt.Sprintf("fengsui.dhcp.assigned_ip:=%q (event.action:=dhcpack or fengsui.dhcp.dhcp_type:=ack)", d.Address)
+// identifyMachine identifies the client from the last DHCP lease before the action, because the address may be
+// reassigned later.
+func (t *traceBuilder) identifyMachine(ctx context.Context, act action) *Machine {
+	m := &Machine{
+		Address: act.Address.String(),
+		Host:    act.row["fengsui.db.client_host"],
+		Agent:   cmp.Or(act.row["user_agent.original"], act.row["fengsui.db.client"]),
+	}
+	m.Asset, m.Place = t.Machine(act.Address)
+	leaseFilter := fmt.Sprintf("fengsui.dhcp.assigned_ip:=%q (event.action:=dhcpack or fengsui.dhcp.dhcp_type:=ack)",
+		act.Address)
 	var lease Row
-	for _, store := range []string{logs, traffic} {
-		if rows, _ := w.search(ctx, Search{store, granted, d.At.Add(-2 * week), d.At.Add(time.Second), 1}); len(rows) > 0 && timeOf(rows[0]).After(m.Leased) {
+	// Take the newest lease of the two weeks before the action, reading one row from each store.
+	for _, store := range []string{logStore, trafficStore} {
+		if rows, _ := t.search(ctx, Search{
+			store, leaseFilter, act.At.Add(-2 * week), act.At.Add(time.Second), 1,
+		}); len(rows) > 0 && timeOf(rows[0]).After(m.Leased) {
 			lease, m.Leased = rows[0], timeOf(rows[0])
 		}
 	}
 	if lease != nil {
-		m.Host, m.MAC = cmp.Or(lease["fengsui.dhcp.hostname"], m.Host), cmp.Or(lease["fengsui.dhcp.client_mac"], lease["source.mac"])
-		w.trace.rows[idOf(lease)] = lease
+		m.Host = cmp.Or(lease["fengsui.dhcp.hostname"], m.Host)
+		m.MAC = cmp.Or(lease["fengsui.dhcp.client_mac"], lease["source.mac"])
+		t.trace.rows[idOf(lease)] = lease
 	}
-	w.gap(m.Host+m.MAC+m.Asset == "" && !d.program(), NoMachine)
+	t.addGapIf(m.Host+m.MAC+m.Asset == "" && !act.isProgram(), NoMachine)
 	return m
 }

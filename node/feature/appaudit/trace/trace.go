@@ -16,47 +16,54 @@ import (
 	"fengsui/node/infra/terminal"
 )
 
-// Row is a stored event: texts by the names of their fields.
+// Row is a stored event: its values by field name.
 type Row = map[string]string
 
-// Trace is what was found.
+// Trace lists the sessions in a business system that lie behind an alert or a query, with their accounts, people and
+// machines.
 type Trace struct {
-	System   string     `json:"system"`
-	Title    string     `json:"title"`
+	System string `json:"system"`
+	Title  string `json:"title"`
+	// Sessions lists the sessions of people before those of programs, and those that read the most rows first.
 	Sessions []*Session `json:"sessions" doc:"those of people first, and of them who read most"`
-	Gaps     []Gap      `json:"gaps" enum:"events,cut,person,machine"`
-	Events   int        `json:"events" doc:"how many it rests on"`
+	// Gaps lists what the trace could not determine.
+	Gaps []Gap `json:"gaps" enum:"events,cut,person,machine"`
+	// Events is the number of events that the trace is based on.
+	Events int `json:"events" doc:"how many it rests on"`
 
-	rows map[string]Row  // by their id
-	keys map[string]bool // of the sessions, whole
+	rows       map[string]Row  // the supporting events, by ID
+	sessionIDs map[string]bool // the full IDs of the sessions
 }
 
-// Gap is something that a trace could not tell.
+// Gap names information that a trace could not determine.
 type Gap string
 
-// Gaps.
+// Kinds of gaps; gapMessages explains them.
 const (
-	NoEvents  Gap = "events"
+	NoEvents Gap = "events"
+	// Cut means that the trace is incomplete, because a limit was reached or a node did not answer.
 	Cut       Gap = "cut"
 	NoPerson  Gap = "person"
 	NoMachine Gap = "machine"
 )
 
-var gapWords = map[Gap]string{
+var gapMessages = map[Gap]string{
 	NoEvents:  "no stored event fits: they may not have arrived yet, or are no longer kept",
 	Cut:       "there are more events than were read, or a node has not answered: amounts are at least these",
 	NoPerson:  "neither the directory nor the log says whose an account is",
 	NoMachine: "neither a DHCP lease nor the assets say which machine had an address",
 }
 
-// Session is one stay of one account.
+// Session is one period of activity of one account.
 type Session struct {
-	ID       string     `json:"id,omitempty" doc:"how the system's own begins; without one, acts were joined by address and time"`
-	Account  string     `json:"account,omitempty"`
-	Role     string     `json:"role,omitempty"`
-	Program  bool       `json:"program,omitempty"`
-	Person   string     `json:"person,omitempty"`
-	Unit     string     `json:"unit,omitempty"`
+	// ID is the beginning of the system's own session ID. If it is empty, the actions were grouped by address and time.
+	ID        string `json:"id,omitempty" doc:"how the system's own begins; without one, acts were joined by address and time"`
+	Account   string `json:"account,omitempty"`
+	Role      string `json:"role,omitempty"`
+	IsProgram bool   `json:"program,omitempty"`
+	Person    string `json:"person,omitempty"`
+	Unit      string `json:"unit,omitempty"`
+	// Inferred means that only time and row count link the session to the trace's starting point.
 	Inferred bool       `json:"inferred,omitempty" doc:"tied to the question by time and amount only"`
 	From     time.Time  `json:"from"`
 	To       time.Time  `json:"to"`
@@ -66,7 +73,7 @@ type Session struct {
 	Steps    []Step     `json:"steps"`
 }
 
-// Machine is where a session came from.
+// Machine is a client machine that a session came from.
 type Machine struct {
 	Address string    `json:"address"`
 	Host    string    `json:"host,omitempty"`
@@ -77,47 +84,53 @@ type Machine struct {
 	Agent   string    `json:"agent,omitempty"`
 }
 
-// Step is the like acts of a session.
+// Step aggregates the similar actions of a session.
 type Step struct {
+	// At and Event are the time and the event.id of the first action.
 	At       time.Time     `json:"at" doc:"of the first"`
 	Event    string        `json:"event" doc:"its event.id"`
 	Store    string        `json:"store"`
 	Verb     business.Verb `json:"verb"`
 	Resource string        `json:"resource"`
-	Table    bool          `json:"table,omitempty"`
-	Refused  bool          `json:"refused,omitempty"`
-	Asked    bool          `json:"asked,omitempty" doc:"the question led here"`
-	Inferred bool          `json:"inferred,omitempty" doc:"a statement of the application at the time of an export"`
-	Acts     int           `json:"acts"`
-	Rows     int64         `json:"rows"`
+	// Table means that Resource is a database table.
+	Table   bool `json:"table,omitempty"`
+	Refused bool `json:"refused,omitempty"`
+	// IsSeed means that the step contains an action that the trace started from.
+	IsSeed bool `json:"asked,omitempty" doc:"the question led here"`
+	// Inferred means that the step is a database statement that was linked to an export only by time and row count.
+	Inferred bool  `json:"inferred,omitempty" doc:"a statement of the application at the time of an export"`
+	Acts     int   `json:"acts"`
+	Rows     int64 `json:"rows"`
 }
 
-// Cover changes each text that was taken from an event or the directory, as that of the given field would be.
-func (t *Trace) Cover(as func(field event.Name, text string) string) {
-	cover := func(field event.Name, text *string) {
+// MaskFields replaces each value that came from an event or the directory with the result of mask, which is given the
+// corresponding event field.
+func (t *Trace) MaskFields(mask func(field event.Name, text string) string) {
+	maskField := func(field event.Name, text *string) {
 		if *text != "" {
-			*text = as(field, *text)
+			*text = mask(field, *text)
 		}
 	}
 	for _, s := range t.Sessions {
-		cover(event.UserName, &s.Account)
-		cover(event.UserFullName, &s.Person)
+		maskField(event.UserName, &s.Account)
+		maskField(event.UserFullName, &s.Person)
 		for _, m := range s.Machines {
-			cover(event.SourceIP, &m.Address)
-			cover(event.SourceMAC, &m.MAC)
-			cover(event.DHCPHostname, &m.Host)
-			cover(event.UserAgentOriginal, &m.Agent)
+			maskField(event.SourceIP, &m.Address)
+			maskField(event.SourceMAC, &m.MAC)
+			maskField(event.DHCPHostname, &m.Host)
+			maskField(event.UserAgentOriginal, &m.Agent)
 		}
 		for i := range s.Steps {
-			cover(event.URLPath, &s.Steps[i].Resource)
+			maskField(event.URLPath, &s.Steps[i].Resource)
 		}
 	}
 }
 
-// Files returns those of an evidence package. mask says what an event reads there, and the keys of sessions are then cut short; nil leaves all in clear.
+// Files returns the files of an evidence package. mask is applied to each event, and session IDs are then truncated. If
+// mask is nil, the events are written unmasked.
 func (t *Trace) Files(mask func(Row) Row) (map[string][]byte, error) {
 	var pairs []string
-	for key := range t.keys {
+	for key := range t.sessionIDs {
 		pairs = append(pairs, key, shortID(key))
 	}
 	shorten := strings.NewReplacer(pairs...)
@@ -136,19 +149,23 @@ func (t *Trace) Files(mask func(Row) Row) (map[string][]byte, error) {
 			return nil, fmt.Errorf("write event %s: %w", id, err)
 		}
 	}
-	whole, err := json.MarshalIndent(t, "", "  ")
-	return map[string][]byte{"events.jsonl": events.Bytes(), "trace.json": whole, "report.txt": []byte(t.String())}, err
+	traceJSON, err := json.MarshalIndent(t, "", "  ")
+	return map[string][]byte{
+		"events.jsonl": events.Bytes(),
+		"trace.json":   traceJSON,
+		"report.txt":   []byte(t.String()),
+	}, err
 }
 
-// String is the trace as a person reads it.
+// String returns the trace as a human-readable report.
 func (t *Trace) String() string { return t.Report(func(text string) string { return text }) }
 
-// Report is String with its own words and formats translated.
+// Report is like String, but translates its labels and formats.
 func (t *Trace) Report(translate func(string) string) string {
 	var b strings.Builder
 	line := func(name string, parts ...string) {
 		text := strings.Join(slices.DeleteFunc(parts, func(p string) bool { return p == "" }), ", ")
-		quoted := fmt.Sprintf("%q", text) // a log must not write lines of the report
+		quoted := fmt.Sprintf("%q", text) // escaped, so that log content cannot inject lines into the report
 		fmt.Fprintf(&b, "%s %s\n", terminal.Pad(translate(name), 9), quoted[1:len(quoted)-1])
 	}
 	when := func(at time.Time) string { return beijing.Format(at, time.DateTime) }
@@ -156,25 +173,32 @@ func (t *Trace) Report(translate func(string) string) string {
 	for _, s := range t.Sessions {
 		b.WriteByte('\n')
 		line("session", s.ID, fmt.Sprintf(translate("%s to %s"), when(s.From), when(s.To)),
-			fmt.Sprintf(translate("%d acts, %d rows read"), s.Acts, s.Rows), word(s.Inferred, translate("inferred from time and amount")))
-		line("account", cmp.Or(s.Account, translate("none")), s.Role, word(s.Program, translate("a program")), s.Person, s.Unit)
+			fmt.Sprintf(translate("%d acts, %d rows read"), s.Acts, s.Rows),
+			textIf(s.Inferred, translate("inferred from time and amount")))
+		line("account", cmp.Or(s.Account, translate("none")), s.Role, textIf(s.IsProgram, translate("a program")),
+			s.Person, s.Unit)
 		for _, m := range s.Machines {
-			line("machine", m.Address, m.Host, m.MAC, word(!m.Leased.IsZero(), fmt.Sprintf(translate("leased %s"), when(m.Leased))), m.Asset, m.Place, m.Agent)
+			line("machine", m.Address, m.Host, m.MAC,
+				textIf(!m.Leased.IsZero(), fmt.Sprintf(translate("leased %s"), when(m.Leased))), m.Asset, m.Place,
+				m.Agent)
 		}
-		for _, x := range s.Steps {
-			line(beijing.Format(x.At, time.TimeOnly), word(x.Asked, "▶ ")+translate(string(x.Verb))+" "+word(x.Table, translate("table "))+x.Resource,
-				word(x.Acts > 1, fmt.Sprintf(translate("%d times"), x.Acts)), word(x.Rows > 0, fmt.Sprintf(translate("%d rows"), x.Rows)),
-				word(x.Refused, translate("refused")), word(x.Inferred, translate("inferred")))
+		for _, step := range s.Steps {
+			line(beijing.Format(step.At, time.TimeOnly),
+				textIf(step.IsSeed, "▶ ")+translate(string(step.Verb))+" "+textIf(step.Table, translate("table "))+
+					step.Resource,
+				textIf(step.Acts > 1, fmt.Sprintf(translate("%d times"), step.Acts)),
+				textIf(step.Rows > 0, fmt.Sprintf(translate("%d rows"), step.Rows)),
+				textIf(step.Refused, translate("refused")), textIf(step.Inferred, translate("inferred")))
 		}
 	}
 	for _, g := range t.Gaps {
-		line("gap", translate(gapWords[g]))
+		line("gap", translate(gapMessages[g]))
 	}
 	return b.String()
 }
 
-func word(holds bool, text string) string {
-	if holds {
+func textIf(cond bool, text string) string {
+	if cond {
 		return text
 	}
 	return ""

@@ -15,185 +15,206 @@ import (
 	"fengsui/capture/event"
 )
 
-// The stores of events.
+// Names of the event stores.
 const (
-	logs    = "logs"
-	traffic = "events"
+	logStore     = "logs"
+	trafficStore = "events"
 )
 
 const (
 	pageRows    = 5000
-	rowsMax     = 50_000 // read for one trace
+	rowsMax     = 50_000 // rows read for one trace
 	sessionsMax = 20
-	hiddenMax   = 5 // acts behind which a person is looked for
+	// seeds without a user for which one is inferred; a seed is an action that a trace starts from
+	maxAnonymousSeeds = 5
 
-	week = 7 * 24 * time.Hour
-	stay = 12 * time.Hour   // that a session may last before and after
-	near = 30 * time.Second // between a request and its statement: a log tells of the one when it ends, of the other when it begins
-	same = 2 * time.Second
+	week                = 7 * 24 * time.Hour
+	sessionSearchWindow = 12 * time.Hour // how long a session may extend before and after its seeds
+	// requestStatementWindow is the longest time between a request and its database statement. A request is logged when
+	// it ends, and a statement when it begins.
+	requestStatementWindow = 30 * time.Second
+	simultaneousWindow     = 2 * time.Second
 )
 
-// ErrQuestion means that a question cannot be followed.
-var ErrQuestion = errors.New("nothing to trace")
+// ErrNothingToTrace means that a query or alert gives no valid starting point.
+var ErrNothingToTrace = errors.New("nothing to trace")
 
-// Query says where to begin: at an alert, or in a system at all that is given of account, address and clue.
+// Query gives the starting point of a trace: an alert, or the actions in a system that match all given values of
+// account, address and clue.
 type Query struct {
-	Alert   string    `json:"alert,omitempty" maxLength:"32"`
-	System  string    `json:"system,omitempty" maxLength:"48"`
-	Account string    `json:"account,omitempty" maxLength:"96"`
-	Address string    `json:"address,omitempty" maxLength:"45"`
-	Clue    string    `json:"clue,omitempty" maxLength:"200" doc:"a value of a record that has leaked, such as an identity number"`
-	Since   time.Time `json:"since,omitzero" doc:"a week before until, without it"`
-	Until   time.Time `json:"until,omitzero"`
+	Alert   string `json:"alert,omitempty" maxLength:"32"`
+	System  string `json:"system,omitempty" maxLength:"48"`
+	Account string `json:"account,omitempty" maxLength:"96"`
+	Address string `json:"address,omitempty" maxLength:"45"`
+	Clue    string `json:"clue,omitempty" maxLength:"200" doc:"a value of a record that has leaked, such as an identity number"`
+	// Since defaults to a week before Until.
+	Since time.Time `json:"since,omitzero" doc:"a week before until, without it"`
+	Until time.Time `json:"until,omitzero"`
 }
 
-// Lead is what an alert says.
-type Lead struct {
-	System string // "": the one that has a server at one of the ends
+// AlertOrigin holds the details of an alert from which a trace starts.
+type AlertOrigin struct {
+	System string // if "", the system that has a server at one of the Addresses
 	Event  string // its event.id, if any
 	At     time.Time
-	Ends   [2]netip.Addr
+	// Addresses holds the alert's source and destination.
+	Addresses [2]netip.Addr
 }
 
-// Search asks for the newest events of a store.
+// Search is a request for the newest matching events of a store.
 type Search struct {
 	Store, Expr  string
 	Since, Until time.Time
 	Limit        int
 }
 
-// Tracer knows where to ask.
+// Tracer builds traces from the data sources that its fields provide.
 type Tracer struct {
 	Systems []*business.System
-	// Search returns events in clear, and whether that is all of them.
+	// Search returns decrypted events, and reports whether the result is complete.
 	Search  func(context.Context, Search) (rows []Row, all bool, err error)
 	Person  func(system, account string) (name, unit string)
 	Machine func(netip.Addr) (asset, place string)
 }
 
-// FromAlert traces what an alert is about.
-func (t *Tracer) FromAlert(ctx context.Context, l Lead) (*Trace, error) {
+// FromAlert traces the activity that caused an alert.
+func (t *Tracer) FromAlert(ctx context.Context, origin AlertOrigin) (*Trace, error) {
 	i := slices.IndexFunc(t.Systems, func(s *business.System) bool {
-		return s.Name == l.System || l.System == "" && slices.ContainsFunc(l.Ends[:], s.Serves)
+		return s.Name == origin.System || origin.System == "" && slices.ContainsFunc(origin.Addresses[:], s.Serves)
 	})
 	if i < 0 {
-		return nil, fmt.Errorf("%w: the alert concerns no business system that is described here", ErrQuestion)
+		return nil, fmt.Errorf("%w: the alert concerns no business system that is described here", ErrNothingToTrace)
 	}
-	w := t.begin(t.Systems[i])
-	var seeds []deed
-	if l.Event != "" {
-		seeds = w.find(ctx, fmt.Sprintf("event.id:=%q", l.Event), time.Time{}, time.Time{})
+	builder := t.newBuilder(t.Systems[i])
+	var seeds []action
+	if origin.Event != "" {
+		seeds = builder.find(ctx, fmt.Sprintf("event.id:=%q", origin.Event), time.Time{}, time.Time{})
 	}
-	for _, end := range l.Ends {
-		if len(seeds) == 0 && end.IsValid() && !w.system.Serves(end) {
-			seeds = w.by(ctx, "", end, "", l.At.Add(-same), l.At.Add(same))
+	// If the alert's event gives no seeds, use the actions of its client address at that time.
+	for _, addr := range origin.Addresses {
+		if len(seeds) == 0 && addr.IsValid() && !builder.system.Serves(addr) {
+			seeds = builder.findMatching(ctx, "", addr, "", origin.At.Add(-simultaneousWindow),
+				origin.At.Add(simultaneousWindow))
 		}
 	}
-	return w.follow(ctx, seeds)
+	return builder.follow(ctx, seeds)
 }
 
-// FromQuestion traces an account, an address or a clue.
-func (t *Tracer) FromQuestion(ctx context.Context, q Query, now time.Time) (*Trace, error) {
+// FromQuery traces an account, an address or a clue.
+func (t *Tracer) FromQuery(ctx context.Context, q Query, now time.Time) (*Trace, error) {
 	s := business.Named(t.Systems, q.System)
 	address, err := netip.ParseAddr(q.Address)
 	switch {
 	case s == nil:
-		return nil, fmt.Errorf("%w: no business system %q is described here", ErrQuestion, q.System)
+		return nil, fmt.Errorf("%w: no business system %q is described here", ErrNothingToTrace, q.System)
 	case q.Address != "" && err != nil:
-		return nil, fmt.Errorf("%w: %q is no address", ErrQuestion, q.Address)
+		return nil, fmt.Errorf("%w: %q is not an address", ErrNothingToTrace, q.Address)
 	case q.Account+q.Address+strings.TrimSpace(q.Clue) == "":
-		return nil, fmt.Errorf("%w: name an alert, an account, an address or a clue", ErrQuestion)
+		return nil, fmt.Errorf("%w: name an alert, an account, an address or a clue", ErrNothingToTrace)
 	}
-	w := t.begin(s)
-	return w.follow(ctx, w.by(ctx, strings.ToLower(q.Account), address, q.Clue, cmp.Or(q.Since, cmp.Or(q.Until, now).Add(-week)), q.Until))
+	builder := t.newBuilder(s)
+	return builder.follow(ctx, builder.findMatching(ctx, strings.ToLower(q.Account), address, q.Clue,
+		cmp.Or(q.Since, cmp.Or(q.Until, now).Add(-week)), q.Until))
 }
 
-// walk is one trace being made. It keeps its first error, and finds nothing after it.
-type walk struct {
+// traceBuilder builds one trace. It keeps its first error, after which searches return nothing.
+type traceBuilder struct {
 	*Tracer
-	system *business.System
-	trace  *Trace
-	read   int
-	err    error
+	system   *business.System
+	trace    *Trace
+	rowsRead int
+	err      error
 }
 
-// deed is an act with its stored event.
-type deed struct {
+// action is a business.Act together with its stored event.
+type action struct {
 	business.Act
-	row             Row
-	store           string
-	asked, inferred bool
+	row              Row
+	store            string
+	isSeed, inferred bool
 }
 
 func idOf(r Row) string { return r["fengsui.node"] + "/" + r["event.sequence"] }
 
 func timeOf(r Row) time.Time {
-	at, _ := time.Parse(time.RFC3339Nano, r["@timestamp"]) // the store has written it
+	at, _ := time.Parse(time.RFC3339Nano, r["@timestamp"]) // the store wrote this timestamp, so it is valid
 	return at
 }
 
-// program tells that no person holds the account. Of a database's accounts only the description can say otherwise.
-func (d *deed) program() bool { return d.Program || d.Database && d.Role == "" }
+// isProgram reports whether the account belongs to a program and not to a person. Database accounts count as programs
+// unless the system's description gives them a role.
+func (a *action) isProgram() bool { return a.Program || a.Database && a.Role == "" }
 
-func (t *Tracer) begin(s *business.System) *walk {
-	empty := &Trace{System: s.Name, Title: s.Title, Sessions: []*Session{}, Gaps: []Gap{}, rows: map[string]Row{}, keys: map[string]bool{}}
-	return &walk{Tracer: t, system: s, trace: empty}
+func (t *Tracer) newBuilder(s *business.System) *traceBuilder {
+	empty := &Trace{
+		System:     s.Name,
+		Title:      s.Title,
+		Sessions:   []*Session{},
+		Gaps:       []Gap{},
+		rows:       map[string]Row{},
+		sessionIDs: map[string]bool{},
+	}
+	return &traceBuilder{Tracer: t, system: s, trace: empty}
 }
 
-func (w *walk) gap(is bool, g Gap) {
-	if is && !slices.Contains(w.trace.Gaps, g) {
-		w.trace.Gaps = append(w.trace.Gaps, g)
+func (t *traceBuilder) addGapIf(cond bool, g Gap) {
+	if cond && !slices.Contains(t.trace.Gaps, g) {
+		t.trace.Gaps = append(t.trace.Gaps, g)
 	}
 }
 
-func (w *walk) search(ctx context.Context, s Search) (rows []Row, all bool) {
-	if w.err == nil && w.read < rowsMax {
-		rows, all, w.err = w.Search(ctx, s)
-		w.read += len(rows)
+func (t *traceBuilder) search(ctx context.Context, s Search) (rows []Row, complete bool) {
+	if t.err == nil && t.rowsRead < rowsMax {
+		rows, complete, t.err = t.Search(ctx, s)
+		t.rowsRead += len(rows)
 	}
-	return rows, all
+	return rows, complete
 }
 
-// find returns the acts of the system in the events that expr chooses.
-func (w *walk) find(ctx context.Context, expr string, since, until time.Time) (found []deed) {
+// find returns the system's actions in the events that match expr.
+func (t *traceBuilder) find(ctx context.Context, expr string, since, until time.Time) (found []action) {
 	var e event.Event
-	for _, store := range []string{logs, traffic} {
-		own := filter(w.system, store)
-		if own == "" {
+	for _, store := range []string{logStore, trafficStore} {
+		filter := systemFilter(t.system, store)
+		if filter == "" {
 			continue
 		}
-		rows, all := w.search(ctx, Search{store, "(" + own + ") " + expr, since, until, pageRows})
-		w.gap(!all, Cut)
+		rows, complete := t.search(ctx, Search{store, "(" + filter + ") " + expr, since, until, pageRows})
+		t.addGapIf(!complete, Cut)
 		for _, row := range rows {
-			for _, a := range w.system.Acts(nil, eventOf(&e, row)) {
-				found = append(found, deed{Act: a, row: row, store: store})
+			for _, a := range t.system.Acts(nil, eventOf(&e, row)) {
+				found = append(found, action{Act: a, row: row, store: store})
 			}
 		}
 	}
 	return found
 }
 
-// by finds the acts that have all that is given.
-func (w *walk) by(ctx context.Context, account string, address netip.Addr, clue string, since, until time.Time) []deed {
+// findMatching returns the actions that match all of the given account, address and clue.
+func (t *traceBuilder) findMatching(
+	ctx context.Context, account string, address netip.Addr, clue string, since, until time.Time,
+) []action {
 	var expr string
 	if account != "" {
-		var either []string
-		for _, field := range w.system.AccountFields() {
-			either = append(either, fmt.Sprintf("%q:i(%q) or %[1]q:=%[2]q", field, account)) // what is sealed is found by its exact value alone
+		var alternatives []string
+		for _, field := range t.system.AccountFields() {
+			// an encrypted value is found only by exact match
+			alternatives = append(alternatives, fmt.Sprintf("%q:i(%q) or %[1]q:=%[2]q", field, account))
 		}
-		expr = "(" + strings.Join(either, " or ") + ")"
+		expr = "(" + strings.Join(alternatives, " or ") + ")"
 	}
-	expr += word(address.IsValid(), fmt.Sprintf(" %q", address)) + word(clue != "", fmt.Sprintf(" %q", clue))
-	return slices.DeleteFunc(w.find(ctx, expr, since, until), func(d deed) bool {
-		return account != "" && d.Account != account || address.IsValid() && d.Address != address
+	expr += textIf(address.IsValid(), fmt.Sprintf(" %q", address)) + textIf(clue != "", fmt.Sprintf(" %q", clue))
+	return slices.DeleteFunc(t.find(ctx, expr, since, until), func(act action) bool {
+		return account != "" && act.Account != account || address.IsValid() && act.Address != address
 	})
 }
 
-// filter chooses the events of a system, in LogsQL.
-func filter(s *business.System, store string) string {
-	var either []string
+// systemFilter returns the LogsQL filter that selects the events of a system.
+func systemFilter(s *business.System, store string) string {
+	var alternatives []string
 	for _, server := range s.Servers {
-		either = append(either, fmt.Sprintf("(destination.ip:=%q destination.port:=%d)", server.Addr(), server.Port()))
+		alternatives = append(alternatives,
+			fmt.Sprintf("(destination.ip:=%q destination.port:=%d)", server.Addr(), server.Port()))
 	}
 	for _, selector := range s.Logs {
 		var all []string
@@ -204,13 +225,14 @@ func filter(s *business.System, store string) string {
 			}
 			all = append(all, "("+strings.Join(values, " or ")+")")
 		}
-		if store == logs {
-			either = append(either, "("+strings.Join(all, " ")+")")
+		if store == logStore {
+			alternatives = append(alternatives, "("+strings.Join(all, " ")+")")
 		}
 	}
-	return strings.Join(either, " or ")
+	return strings.Join(alternatives, " or ")
 }
 
+// eventOf fills e from a stored row, in which lists are JSON arrays, and returns e.
 func eventOf(e *event.Event, row Row) *event.Event {
 	e.Reset(row["event.dataset"], timeOf(row))
 	e.Class = event.ClassLog
@@ -224,75 +246,93 @@ func eventOf(e *event.Event, row Row) *event.Event {
 	return e
 }
 
-// behind finds the requests of people that may have caused an act without a person: from the same address at that moment; or, for a statement, those of as many
-// rows, else the exports near it, else all of that moment which do the like.
-func (w *walk) behind(ctx context.Context, seed deed) []deed {
-	requests := slices.DeleteFunc(w.find(ctx, `fengsui.db.statement:""`, seed.At.Add(-near), seed.At.Add(near)), func(d deed) bool { return d.Account == "" })
-	together := func(d deed) bool { return d.At.Sub(seed.At).Abs() <= same }
-	tests := []func(deed) bool{func(d deed) bool { return d.Address == seed.Address && together(d) }}
+// inferRequests returns the user requests that may have caused an action that has no user. These are normally the
+// requests from the same address at the same time. For a database statement, they are the first non-empty set of:
+// requests with the same row count, nearby exports, and simultaneous requests of a similar kind.
+func (t *traceBuilder) inferRequests(ctx context.Context, seed action) []action {
+	// Requests are the nearby events that have an account and no database statement.
+	requests := slices.DeleteFunc(t.find(ctx, `fengsui.db.statement:""`, seed.At.Add(-requestStatementWindow),
+		seed.At.Add(requestStatementWindow)), func(act action) bool { return act.Account == "" })
+	isSimultaneous := func(act action) bool { return act.At.Sub(seed.At).Abs() <= simultaneousWindow }
+	tests := []func(action) bool{func(act action) bool { return act.Address == seed.Address && isSimultaneous(act) }}
 	if seed.Database {
-		tests = []func(deed) bool{
-			func(d deed) bool { return seed.Rows > 1 && d.Rows == seed.Rows },
-			func(d deed) bool { return seed.Reads() && seed.Whole && d.Reads() && d.Verb == business.Export },
-			func(d deed) bool { return together(d) && (d.Reads() == seed.Reads() || seed.Verb == business.Alter) },
+		tests = []func(action) bool{
+			func(act action) bool { return seed.Rows > 1 && act.Rows == seed.Rows },
+			// Whole means that the statement affects all rows of its table.
+			func(act action) bool { return seed.Reads() && seed.Whole && act.Reads() && act.Verb == business.Export },
+			func(act action) bool {
+				return isSimultaneous(act) && (act.Reads() == seed.Reads() || seed.Verb == business.Alter)
+			},
 		}
 	}
-	var found []deed
+	var found []action
 	for i := 0; i < len(tests) && found == nil; i++ {
-		for _, d := range requests {
-			if d.inferred = true; tests[i](d) {
-				found = append(found, d)
+		for _, act := range requests {
+			act.inferred = true
+			if tests[i](act) {
+				found = append(found, act)
 			}
 		}
 	}
 	return found
 }
 
-// follow finds the sessions in which the seeds happened.
-func (w *walk) follow(ctx context.Context, seeds []deed) (*Trace, error) {
-	hidden := slices.DeleteFunc(slices.Clone(seeds), func(d deed) bool { return d.Account != "" && (!d.Database || !d.program()) })
-	for _, seed := range hidden[:min(len(hidden), hiddenMax)] {
-		seeds = append(seeds, w.behind(ctx, seed)...)
+// follow builds the trace from the sessions that contain the seeds, the actions that the query matched.
+func (t *traceBuilder) follow(ctx context.Context, seeds []action) (*Trace, error) {
+	// A seed is anonymous if it has no account, or only a program's database account.
+	anonymous := slices.DeleteFunc(slices.Clone(seeds), func(act action) bool {
+		return act.Account != "" && (!act.Database || !act.isProgram())
+	})
+	for _, seed := range anonymous[:min(len(anonymous), maxAnonymousSeeds)] {
+		seeds = append(seeds, t.inferRequests(ctx, seed)...)
 	}
 	var actors []string
-	of := map[string][]deed{}
-	for _, d := range seeds {
-		if d.asked = true; of[d.Actor()] == nil {
-			actors = append(actors, d.Actor())
+	byActor := map[string][]action{}
+	for _, act := range seeds {
+		act.isSeed = true
+		if byActor[act.Actor()] == nil {
+			actors = append(actors, act.Actor())
 		}
-		of[d.Actor()] = append(of[d.Actor()], d)
+		byActor[act.Actor()] = append(byActor[act.Actor()], act)
 	}
-	var stays [][]deed
+	var sessions [][]action
 	for _, actor := range actors[:min(len(actors), sessionsMax)] {
-		stays = append(stays, split(w.around(ctx, of[actor]))...)
+		sessions = append(sessions, splitSessions(t.addSurrounding(ctx, byActor[actor]))...)
 	}
-	stays = slices.DeleteFunc(stays, func(s []deed) bool { return !slices.ContainsFunc(s, func(d deed) bool { return d.asked }) })
-	slices.SortStableFunc(stays, func(a, b []deed) int { return cmp.Compare(weight(b), weight(a)) })
-	w.gap(len(stays) == 0, NoEvents)
-	w.gap(max(len(stays), len(actors)) > sessionsMax || len(hidden) > hiddenMax, Cut)
-	for _, deeds := range stays[:min(len(stays), sessionsMax)] {
-		w.trace.Sessions = append(w.trace.Sessions, w.session(ctx, deeds))
+	sessions = slices.DeleteFunc(sessions, func(s []action) bool {
+		return !slices.ContainsFunc(s, func(act action) bool { return act.isSeed })
+	})
+	slices.SortStableFunc(sessions, func(a, b []action) int { return cmp.Compare(sessionRank(b), sessionRank(a)) })
+	t.addGapIf(len(sessions) == 0, NoEvents)
+	t.addGapIf(max(len(sessions), len(actors)) > sessionsMax || len(anonymous) > maxAnonymousSeeds, Cut)
+	for _, actions := range sessions[:min(len(sessions), sessionsMax)] {
+		t.trace.Sessions = append(t.trace.Sessions, t.buildSession(ctx, actions))
 	}
-	w.trace.Events = len(w.trace.rows)
-	return w.trace, w.err
+	t.trace.Events = len(t.trace.rows)
+	return t.trace, t.err
 }
 
-// around adds to the seeds of one actor what else he did, in order. A program's other work is other people's, and stays out.
-func (w *walk) around(ctx context.Context, seeds []deed) []deed {
-	inOrder := func(a, b deed) int {
+// addSurrounding adds an actor's other actions around the seeds, and sorts them by time. A program's other actions are
+// left out, because they are made for other users.
+func (t *traceBuilder) addSurrounding(ctx context.Context, seeds []action) []action {
+	inOrder := func(a, b action) int {
 		if !a.At.Equal(b.At) {
 			return a.At.Compare(b.At)
 		}
-		return cmp.Or(cmp.Compare(idOf(a.row), idOf(b.row)), cmp.Compare(a.Resource, b.Resource), cmp.Compare(a.Verb, b.Verb))
+		return cmp.Or(cmp.Compare(idOf(a.row), idOf(b.row)), cmp.Compare(a.Resource, b.Resource),
+			cmp.Compare(a.Verb, b.Verb))
 	}
-	first, last := slices.MinFunc(seeds, inOrder), slices.MaxFunc(seeds, inOrder)
+	first := slices.MinFunc(seeds, inOrder)
+	last := slices.MaxFunc(seeds, inOrder)
+	// Search by account if there is one, and otherwise by address.
 	if first.Account != "" {
 		first.Address = netip.Addr{}
 	}
-	if !first.program() && first.Actor() != "" {
-		more := w.by(ctx, first.Account, first.Address, "", first.At.Add(-stay), last.At.Add(stay))
-		seeds = append(seeds, slices.DeleteFunc(more, func(d deed) bool { return d.Account != first.Account })...)
+	if !first.isProgram() && first.Actor() != "" {
+		more := t.findMatching(ctx, first.Account, first.Address, "", first.At.Add(-sessionSearchWindow),
+			last.At.Add(sessionSearchWindow))
+		seeds = append(seeds, slices.DeleteFunc(more, func(act action) bool { return act.Account != first.Account })...)
 	}
 	slices.SortStableFunc(seeds, inOrder)
-	return slices.CompactFunc(seeds, func(a, b deed) bool { return inOrder(a, b) == 0 })
+	return slices.CompactFunc(seeds, func(a, b action) bool { return inOrder(a, b) == 0 })
 }

@@ -21,26 +21,27 @@ import (
 	"fengsui/capture/logs/logfile"
 )
 
-// headBytes of a file tell whether it is a table.
+// headBytes is how much of a file is read to decide whether it is a table.
 const headBytes = 256 << 10
 
-func namedTable(path string) bool {
-	return slices.Contains([]string{".csv", ".tsv", ".xlsx", ".xls"}, strings.ToLower(filepath.Ext(strings.TrimSuffix(path, ".gz"))))
+func hasTableExtension(path string) bool {
+	return slices.Contains([]string{".csv", ".tsv", ".xlsx", ".xls"},
+		strings.ToLower(filepath.Ext(strings.TrimSuffix(path, ".gz"))))
 }
 
-// export plays a file if it is an exported audit log: a table, or an answer in JSON that holds a list of records. All else is left to the reader of logs.
-// headings are those of the table, also if they were not understood.
-func (p *player) export(path string, take func(*event.Event)) (played bool, headings []string, err error) {
+// playExport replays a file if it is an exported audit log: a table, or a JSON response that holds a list of records.
+// Other files are left to the log reader. headings are the table's headings, even if they were not recognized.
+func (p *player) playExport(path string, emit func(*event.Event)) (played bool, headings []string, err error) {
 	data, err := p.readExport(path)
 	if data == nil && err == nil {
 		return false, nil, nil
 	}
 	if err == nil {
-		if records := p.listIn(data); records != nil {
-			p.playList(path, records, take)
+		if records := p.findRecordList(data); records != nil {
+			p.playList(path, records, emit)
 			return true, nil, nil
 		}
-		played, headings, err = p.playTable(path, data, take)
+		played, headings, err = p.playTable(path, data, emit)
 	}
 	if err != nil {
 		return false, nil, fmt.Errorf("read logs: %s: %w", path, err)
@@ -48,7 +49,7 @@ func (p *player) export(path string, take func(*event.Event)) (played bool, head
 	return played, headings, nil
 }
 
-// readExport returns nil for what cannot be an export, without reading all of it.
+// readExport returns the content of a file, or nil if the beginning of the file shows that it cannot be an export.
 func (p *player) readExport(path string) ([]byte, error) {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		return nil, nil //nolint:nilerr // the reader of logs says what is wrong
@@ -59,33 +60,38 @@ func (p *player) readExport(path string) ([]byte, error) {
 	}
 	defer f.Close()
 	var magic [4]byte
+	// These are the signatures of ZIP (.xlsx) and OLE (.xls) files.
 	if n, _ := f.ReadAt(magic[:], 0); string(magic[:n]) == "PK\x03\x04" || string(magic[:n]) == "\xd0\xcf\x11\xe0" {
 		data, err := io.ReadAll(io.NewSectionReader(f, 0, table.BytesMax+1))
-		if err != nil || table.IsWorkbook(data) || namedTable(path) {
-			return data, cmp.Or(err, tooLarge(data))
+		if err != nil || table.IsWorkbook(data) || hasTableExtension(path) {
+			return data, cmp.Or(err, checkSize(data))
 		}
 	}
 	text, err := logfile.Unpack(f)
 	if err != nil {
 		return nil, nil //nolint:nilerr // it may be a capture
 	}
-	head, _ := io.ReadAll(io.LimitReader(text, headBytes)) // an error comes again below, or to the reader of logs
+	head, _ := io.ReadAll(io.LimitReader(text, headBytes)) // any error recurs below, or in the log reader
 	lines := head
 	if len(head) == headBytes {
 		lines = head[:bytes.LastIndexAny(head, "\r\n")+1]
 	}
-	object := bytes.HasPrefix(bytes.TrimSpace(head), []byte("{"))
-	if object && bytes.Contains(head, []byte("\n{")) || !object && !namedTable(path) && !p.isTable(lines) {
+	isJSONObject := bytes.HasPrefix(bytes.TrimSpace(head), []byte("{"))
+	// One JSON object per line is a log, not an export. So is other text with neither a table's extension nor its
+	// headings.
+	if isJSONObject && bytes.Contains(head, []byte("\n{")) ||
+		!isJSONObject && !hasTableExtension(path) && !p.isTable(lines) {
 		return nil, nil
 	}
 	data, err := io.ReadAll(io.MultiReader(bytes.NewReader(head), io.LimitReader(text, table.BytesMax)))
-	if err == nil && tooLarge(data) != nil && (object || !p.isTable(lines)) {
+	// An oversized file is an error only if it is certainly a table. Otherwise it is left to the log reader.
+	if err == nil && checkSize(data) != nil && (isJSONObject || !p.isTable(lines)) {
 		return nil, nil
 	}
-	return data, cmp.Or(err, tooLarge(data))
+	return data, cmp.Or(err, checkSize(data))
 }
 
-func tooLarge(data []byte) error {
+func checkSize(data []byte) error {
 	if len(data) > table.BytesMax {
 		return fmt.Errorf("%w: the file has more than %d MiB; split it", table.ErrTooLarge, table.BytesMax>>20)
 	}
@@ -98,7 +104,7 @@ func (p *player) areHeadings(names []string) bool {
 
 func (p *player) isTable(head []byte) bool {
 	source, err := table.Open(head, 0)
-	if err != nil || bytes.HasPrefix(head, []byte("#separator")) { // Zeek's logs have a reader of their own
+	if err != nil || bytes.HasPrefix(head, []byte("#separator")) { // Zeek logs have their own reader
 		return false
 	}
 	found := false
@@ -115,9 +121,10 @@ type skipped struct {
 	first error
 }
 
-func (s *skipped) add(place string, why error) {
-	if s.count++; s.first == nil {
-		s.first = fmt.Errorf("%s: %w", place, why)
+func (s *skipped) add(place string, reason error) {
+	s.count++
+	if s.first == nil {
+		s.first = fmt.Errorf("%s: %w", place, reason)
 	}
 }
 
@@ -127,20 +134,24 @@ func (p *player) noteSkipped(path string, s skipped) {
 	}
 }
 
-// record hands on an event whose fields are set, if it has a time.
-func (p *player) record(e *event.Event, take func(*event.Event)) error {
-	e.Time, e.Class = 0, event.ClassLog
-	if err := p.date(e, false); err != nil {
+// emitRecord emits an event whose fields are set. It returns an error if the event has no time, or no system recognizes
+// it.
+func (p *player) emitRecord(e *event.Event, emit func(*event.Event)) error {
+	e.Time = 0
+	e.Class = event.ClassLog
+	if err := p.setTime(e, false); err != nil {
 		return err
 	}
 	if !p.understands(e) {
 		return errors.New("it has no path, and lacks an account or an action")
 	}
-	take(e)
+	emit(e)
 	return nil
 }
 
-func (p *player) playTable(path string, data []byte, take func(*event.Event)) (played bool, headings []string, err error) {
+func (p *player) playTable(
+	path string, data []byte, emit func(*event.Event),
+) (played bool, headings []string, err error) {
 	if bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")) {
 		return false, nil, nil
 	}
@@ -149,20 +160,25 @@ func (p *player) playTable(path string, data []byte, take func(*event.Event)) (p
 		return false, nil, err
 	}
 	var e event.Event
-	var left skipped
-	summary, err := source.Scan(table.Scanner{Options: table.Options{RowsMax: sortedMax}, IsHeader: p.areHeadings}, func(r table.Row) error {
+	var skippedRows skipped
+	summary, err := source.Scan(table.Scanner{
+		Options:  table.Options{RowsMax: sortedMax},
+		IsHeader: p.areHeadings,
+	}, func(r table.Row) error {
+		// Fault is the reason why the row could not be read, and Place describes its position in the file.
 		if r.Fault != "" {
-			left.add(r.Place(), errors.New(r.Fault))
+			skippedRows.add(r.Place(), errors.New(r.Fault))
 			return nil
 		}
 		e.Reset(business.KindRecord, time.Time{})
 		for i, heading := range r.Headings[:min(len(r.Headings), len(r.Cells))] {
-			if key, named := p.columns[heading]; !named || key != "" {
+			// A heading that --column maps to "" is left out.
+			if key, mapped := p.columns[heading]; !mapped || key != "" {
 				e.Str(e.Name(heading), cmp.Or(document.UnescapeFormula(document.Fold(r.Cells[i])), "-"))
 			}
 		}
-		if err := p.record(&e, take); err != nil {
-			left.add(r.Place(), err)
+		if err := p.emitRecord(&e, emit); err != nil {
+			skippedRows.add(r.Place(), err)
 		}
 		return nil
 	})
@@ -173,7 +189,7 @@ func (p *player) playTable(path string, data []byte, take func(*event.Event)) (p
 		if table.IsWorkbook(data) {
 			p.notes = append(p.notes, fmt.Errorf("%s: its headings were not understood", path))
 		}
-		return table.IsWorkbook(data), headings, nil // a database writes its log as CSV without headings
+		return table.IsWorkbook(data), headings, nil // it may be a database log, which is CSV without headings
 	}
 	if err != nil {
 		return false, nil, err
@@ -181,12 +197,13 @@ func (p *player) playTable(path string, data []byte, take func(*event.Event)) (p
 	for _, note := range summary.Notes() {
 		p.notes = append(p.notes, fmt.Errorf("%s: %w", path, errors.New(note)))
 	}
-	p.noteSkipped(path, left)
+	p.noteSkipped(path, skippedRows)
 	return true, headings, nil
 }
 
-// listIn finds the records in an answer such as {"total":2,"data":{"rows":[…]}}: its longest list of objects. It is nil if data is a record itself.
-func (p *player) listIn(data []byte) (records []*fastjson.Value) {
+// findRecordList returns the records of a response such as {"total":2,"data":{"rows":[…]}}, which are its longest list
+// of objects. It returns nil if data is itself a record.
+func (p *player) findRecordList(data []byte) (records []*fastjson.Value) {
 	if !bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")) {
 		return nil
 	}
@@ -196,6 +213,7 @@ func (p *player) listIn(data []byte) (records []*fastjson.Value) {
 	}
 	var top []string
 	root.GetObject().Visit(func(key []byte, _ *fastjson.Value) { top = append(top, string(key)) })
+	// Known field names at the top level mean that data is a single record.
 	if p.areHeadings(top) || root.Exists("event_type") || root.Exists("@timestamp") {
 		return nil
 	}
@@ -210,20 +228,21 @@ func (p *player) listIn(data []byte) (records []*fastjson.Value) {
 	return records
 }
 
-func (p *player) playList(path string, records []*fastjson.Value, take func(*event.Event)) {
+func (p *player) playList(path string, records []*fastjson.Value, emit func(*event.Event)) {
 	var e event.Event
-	var left skipped
+	var skippedRows skipped
 	for i, v := range records {
 		e.Reset(business.KindRecord, time.Time{})
 		e.Class = event.ClassLog
-		if e.Bytes(event.EventOriginal, v.MarshalTo(nil)); i < aheadMax {
+		e.Bytes(event.EventOriginal, v.MarshalTo(nil))
+		if i < lookaheadMax {
 			for name := range business.Members(&e) {
 				p.seen = addName(p.seen, name)
 			}
 		}
-		if err := p.record(&e, take); err != nil {
-			left.add(table.Place("", i+1), err)
+		if err := p.emitRecord(&e, emit); err != nil {
+			skippedRows.add(table.Place("", i+1), err)
 		}
 	}
-	p.noteSkipped(path, left)
+	p.noteSkipped(path, skippedRows)
 }

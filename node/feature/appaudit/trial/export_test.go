@@ -35,7 +35,8 @@ func actsOf(t testing.TB, name, text string, columns Columns) (string, error) {
 	paths := file(t, name, text)
 	err = p.play(t.Context(), paths, func(e *event.Event) {
 		for _, a := range s.Acts(nil, e) {
-			lines = append(lines, fmt.Sprint(beijing.Format(a.At, time.DateTime), " ", a.Account, " ", a.Role, " ", a.Address, " ", a.Verb, " ", a.Resource, " ", a.Refused))
+			lines = append(lines, fmt.Sprint(beijing.Format(a.At, time.DateTime), " ", a.Account, " ", a.Role,
+				" ", a.Address, " ", a.Verb, " ", a.Resource, " ", a.Refused))
 		}
 	})
 	for _, note := range p.notes {
@@ -63,23 +64,34 @@ func TestAuditLogsAreReadByTheirHeadings(t *testing.T) {
 	f("a.txt", "\ufeff"+strings.ReplaceAll(csv, ",", "\t"), actions, nil)
 	f("a.csv", must(simplifiedchinese.GBK.NewEncoder().String(csv)), actions, nil)
 	f("a.csv", "Event Time (CST),User_Name,Role,Client IP,Action,Result\n"+rows, actions, nil)
-	f("a.csv", "日期,时间,姓名,经办人,岗位,来源IP,操作,是否成功\n2026-12-22,15:18:00,张三,li,clerk,10.1.2.3,查看详情(7),是\n20261222,15:19,,wu,clerk,10.1.2.4,导出名册,否\n", actions, nil)
+	f("a.csv",
+		"日期,时间,姓名,经办人,岗位,来源IP,操作,是否成功\n2026-12-22,15:18:00,张三,li,clerk,10.1.2.3,查看详情(7),是\n20261222,15:19,,wu,clerk,10.1.2.4,导出名册,否\n",
+		actions, nil)
 	f("a.csv", "何时,受理人,角色,IP地址,事由,结果\n"+rows, actions, Columns{"何时": "time", "受理人": "account", "事由": "action"})
 	f("a.log", first+"\n"+second+"\n", paths, nil)
 	f("a.json", "[\n"+second+",\n"+first+"]", paths, nil)
 	f("a.json", `{"code":0,"data":{"total":2,"rows":[`+second+","+first+"]}}", paths, nil)
 	both := first + "\n" + second + "\n"
-	f("a.log", strings.NewReplacer(`"time"`, `"operTime"`, "userName", "oper_name", "clientIp", "operIp", "requestUri", "operUrl", `"2026-12-22T07:19:00Z"`, "1797923940000").Replace(both), paths, nil)
-	f("a.log", strings.NewReplacer(`"time"`, `"sj"`, "userName", "czr", "requestUri", "reason").Replace(both), paths, Columns{"sj": "time", "czr": "account", "reason": "path"})
-	f("a.log", `{"auditTime":"2026-12-22 15:18:00,123","target":{"userName":"citizen"},"operator":{"name":"李","loginName":"li","role":"clerk"},`+
-		`"client":{"ipAddress":"10.1.2.3"},"operation":{"code":"PERSON_VIEW"},"success":false}`, "2026-12-22 15:18:00 li clerk 10.1.2.3 view person_view true", nil)
+	f("a.log",
+		strings.NewReplacer(`"time"`, `"operTime"`, "userName", "oper_name", "clientIp", "operIp", "requestUri",
+			"operUrl", `"2026-12-22T07:19:00Z"`, "1797923940000").Replace(both),
+		paths, nil)
+	f("a.log", strings.NewReplacer(`"time"`, `"sj"`, "userName", "czr", "requestUri", "reason").Replace(both), paths,
+		Columns{"sj": "time", "czr": "account", "reason": "path"})
+	f("a.log",
+		`{"auditTime":"2026-12-22 15:18:00,123","target":{"userName":"citizen"},"operator":{"name":"李","loginName":"li","role":"clerk"},`+
+			`"client":{"ipAddress":"10.1.2.3"},"operation":{"code":"PERSON_VIEW"},"success":false}`,
+		"2026-12-22 15:18:00 li clerk 10.1.2.3 view person_view true", nil)
 	f("a.csv", "时间,用户,IP,操作\n2026-12-22 15:18,li,10.1.2.3,审批记录查询\n2026-12-22 15:19,li,10.1.2.3,查看登录日志\n",
 		"2026-12-22 15:18:00 li  10.1.2.3 view 审批记录查询 false\n2026-12-22 15:19:00 li  10.1.2.3 view 查看登录日志 false", nil)
 
-	f("a.csv", csv+"昨天,he,clerk,10.1.2.5,查询,成功\r\n2026-12-22,he,clerk,10.1.2.5,查询,成功\r\n", actions+"\n"+`2 records are left out, the first at row 4: "昨天" is not a date like 2026-01-05`, nil)
-	f("a.log", both+strings.Replace(first, `"time"`, `"sj"`, 1)+"\n", paths+"\n1 records are left out because their time was not understood", nil)
+	f("a.csv", csv+"昨天,he,clerk,10.1.2.5,查询,成功\r\n2026-12-22,he,clerk,10.1.2.5,查询,成功\r\n",
+		actions+"\n"+`2 records are left out, the first at row 4: "昨天" is not a date like 2026-01-05`, nil)
+	f("a.log", both+strings.Replace(first, `"time"`, `"sj"`, 1)+"\n",
+		paths+"\n1 records are left out because their time was not understood", nil)
 	f("a.log", both+`{"status":Infinity}`+"\n", paths+"\n1 damaged records are left out", nil)
-	if got, err := actsOf(t, "a.csv", "低保系统操作日志\r\n\r\n"+csv, nil); err != nil || !strings.HasPrefix(got, actions+"\n") || !strings.Contains(got, "低保系统操作日志") {
+	if got, err := actsOf(t, "a.csv", "低保系统操作日志\r\n\r\n"+csv,
+		nil); err != nil || !strings.HasPrefix(got, actions+"\n") || !strings.Contains(got, "低保系统操作日志") {
 		t.Errorf("below a title: %v\n%s", err, got)
 	}
 }
@@ -91,14 +103,16 @@ func TestWhatIsNotUnderstoodIsNamed(t *testing.T) {
 		list := must(business.Read("a.yaml", []byte("system: a\nlogs: {fengsui.collector: a}")))
 		_, checking := Try(t.Context(), list, business.Site{}, file(t, name, text), columns)
 		for _, err := range []error{learning, checking} {
-			if err == nil || slices.ContainsFunc(want, func(part string) bool { return !strings.Contains(err.Error(), part) }) {
+			if err == nil ||
+				slices.ContainsFunc(want, func(part string) bool { return !strings.Contains(err.Error(), part) }) {
 				t.Errorf("%q: %v, want %q", text, err, want)
 			}
 		}
 	}
 	const csv = "何时,受理人,事由\n2026-12-22 15:18,li,查询\n"
 	f("a.csv", csv, nil, `"何时", "受理人", "事由"`, "--column HEADING=FIELD")
-	f("a.log", `{"sj":"2026-12-22 15:18:00","czr":"li","nr":"查询"}`+"\n", nil, `"sj", "czr", "nr"`, "--column HEADING=FIELD")
+	f("a.log", `{"sj":"2026-12-22 15:18:00","czr":"li","nr":"查询"}`+"\n", nil,
+		`"sj", "czr", "nr"`, "--column HEADING=FIELD")
 	f("a.csv", csv, Columns{"受理员": "account"}, `--column names "受理员"`, `"受理人"`)
 	f("a.csv", csv, Columns{"受理人": "who"}, `"who", which is none of account, role`)
 }
@@ -106,11 +120,13 @@ func TestWhatIsNotUnderstoodIsNamed(t *testing.T) {
 func TestAProposalKeepsTheFieldsAndNoCitizen(t *testing.T) {
 	paths := file(t, "a.csv", "操作时间,受理人,模块,操作内容\n2026-12-22 03:18,li,低保,查看详情：张三\n")
 	p := must(Learn(t.Context(), "a", paths, Columns{"受理人": "account"}))
-	if text := string(p.Text); !strings.Contains(text, "fields: {account: 受理人, module: 模块, action: 操作内容}") || strings.Contains(text, "张三") {
+	if text := string(p.Text); !strings.Contains(text, "fields: {account: 受理人, module: 模块, action: 操作内容}") ||
+		strings.Contains(text, "张三") {
 		t.Fatal(text)
 	}
 	text := strings.NewReplacer(`, hours: "`, `}  # "`).Replace(string(p.Text))
-	if r := must(Try(t.Context(), must(business.Read("a.yaml", []byte(text))), business.Site{}, paths, nil)); r.Acts != 1 || len(r.Findings) != 1 || r.Findings[0].Scenario != "odd-hours" {
+	if r := must(Try(t.Context(), must(business.Read("a.yaml", []byte(text))), business.Site{}, paths,
+		nil)); r.Acts != 1 || len(r.Findings) != 1 || r.Findings[0].Scenario != "odd-hours" {
 		t.Errorf("%+v with\n%s", r, text)
 	}
 }
@@ -121,7 +137,7 @@ func FuzzExport(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		s := business.NewSystem()
 		p := must(newPlayer([]*business.System{s}, nil))
-		_, _, _ = p.export(file(t, "a.csv", text)[0], func(e *event.Event) {
+		_, _, _ = p.playExport(file(t, "a.csv", text)[0], func(e *event.Event) {
 			if e.Time == 0 && !strings.Contains(text, "1970") || !s.Understands(e) {
 				t.Errorf("a record without a time or an act: %s", e.AppendJSON(nil))
 			}

@@ -23,21 +23,21 @@ import (
 )
 
 const (
-	seenMax   = 1000    // names of fields
-	listedMax = 40      // of them in a message
-	aheadMax  = 1000    // events by which a log's order is judged
-	sortedMax = 500_000 // events of a file that must be sorted
+	fieldNamesMax = 1000    // field names that are remembered
+	listedMax     = 40      // field names listed in a message
+	lookaheadMax  = 1000    // events read to detect a log's order
+	sortedMax     = 500_000 // events of a file that needs sorting
 )
 
-// player reads files into events, each file oldest first.
+// player replays files as events, the events of each file oldest first.
 type player struct {
 	systems []*business.System
 	columns Columns
 
-	piped bool     // a file cannot be read twice
-	acted bool     // some record was understood
-	seen  []string // names of fields, as the files have them
-	notes []error
+	piped         bool     // an input is a pipe, and cannot be read twice
+	anyUnderstood bool     // at least one record was understood
+	seen          []string // field names as they appear in the files
+	notes         []error
 }
 
 func newPlayer(systems []*business.System, columns Columns) (*player, error) {
@@ -58,15 +58,16 @@ func (p *player) play(ctx context.Context, paths []string, sink engine.Tap) erro
 	for _, root := range paths {
 		files, err := p.filesIn(root)
 		for i := 0; err == nil && i < len(files); i++ {
-			err = cmp.Or(p.file(ctx, files[i], sink), ctx.Err())
+			err = cmp.Or(p.playFile(ctx, files[i], sink), ctx.Err())
 		}
 		if err != nil {
 			return err
 		}
 	}
 	for _, heading := range slices.Sorted(maps.Keys(p.columns)) {
+		// A heading given with --column must be a standard field or occur in the files.
 		if _, standard := event.Lookup(heading); len(paths) > 0 && !standard && !slices.Contains(p.seen, heading) {
-			return fmt.Errorf("--column names %.60q, but the fields of the files are: %s", heading, list(p.seen))
+			return fmt.Errorf("--column names %.60q, but the fields of the files are: %s", heading, formatNames(p.seen))
 		}
 	}
 	return ctx.Err()
@@ -75,10 +76,10 @@ func (p *player) play(ctx context.Context, paths []string, sink engine.Tap) erro
 func (p *player) filesIn(root string) (files []string, err error) {
 	if info, err := os.Stat(root); err != nil || !info.IsDir() {
 		p.piped = p.piped || err == nil && !info.Mode().IsRegular()
-		return []string{root}, nil // who opens it says what is wrong
+		return []string{root}, nil // the code that opens it reports the error
 	}
 	err = filepath.WalkDir(root+string(filepath.Separator), func(path string, d fs.DirEntry, err error) error {
-		if err == nil && d.Type().IsRegular() && (sigma.IsLog(path) || namedTable(path)) {
+		if err == nil && d.Type().IsRegular() && (sigma.IsLog(path) || hasTableExtension(path)) {
 			files = append(files, path)
 		}
 		return err
@@ -86,66 +87,77 @@ func (p *player) filesIn(root string) (files []string, err error) {
 	return files, err
 }
 
-// file plays one, and notes what of it was not understood.
-func (p *player) file(ctx context.Context, path string, sink engine.Tap) error {
-	var records, acts, undated int
+// playFile replays one file, and adds notes about the records that were not understood.
+func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) error {
+	var records, understood, undated int
 	var names []string
-	began, order := time.Now().UnixNano(), sorter{sink: sink}
-	take := func(e *event.Event) {
+	began := time.Now().UnixNano()
+	sorted := sorter{sink: sink}
+	emit := func(e *event.Event) {
 		if e.Class != event.ClassLog {
 			sink(e)
 			return
 		}
-		if records++; records <= aheadMax || len(p.columns) > 0 {
+		records++
+		if records <= lookaheadMax || len(p.columns) > 0 {
 			for name := range business.Members(e) {
 				names = addName(names, name)
 			}
 		}
-		own := e.Time != 0 && (e.Time < began || e.Time > time.Now().UnixNano()) // a line without a time gets that of its reading
-		if dated := e.Kind == business.KindRecord || p.date(e, own) == nil; p.understands(e) {
-			if acts++; !dated {
+		// A line without a time gets the time at which it was read, so a time within this run is not the event's own.
+		hasOwnTime := e.Time != 0 && (e.Time < began || e.Time > time.Now().UnixNano())
+		// Records from exports already have their time. A record that is understood but has no time is left out.
+		if dated := e.Kind == business.KindRecord || p.setTime(e, hasOwnTime) == nil; p.understands(e) {
+			understood++
+			if !dated {
 				undated++
 				return
 			}
 		}
-		order.add(e)
+		sorted.add(e)
 	}
-	exported, headings, err := p.export(path, func(e *event.Event) { order.all = true; take(e) })
+	exported, headings, err := p.playExport(path, func(e *event.Event) { sorted.mustSort = true; emit(e) })
 	if !exported && err == nil {
-		err = behavior.PlayAsNode(ctx, path, engine.Tap(take))
+		// Read the file as a log or a capture, in the same way as a node would.
+		err = behavior.PlayAsNode(ctx, path, engine.Tap(emit))
 	}
 	if errors.As(err, new(*sigma.DamageError)) {
-		p.notes, err = append(p.notes, err), nil
+		p.notes = append(p.notes, err)
+		err = nil
 	}
 	if err != nil {
 		return err
 	}
-	if order.flush(); order.overflowed {
+	sorted.flush()
+	if sorted.overflowed {
 		return fmt.Errorf("%s has more than %d records that must be sorted by time: split it", path, sortedMax)
 	}
-	if len(headings) > 0 && (exported || acts == 0) {
+	// Use the table's headings as the field names if the file was read as an export, or if no record was understood.
+	if len(headings) > 0 && (exported || understood == 0) {
 		names = headings
 	}
 	for _, name := range names {
 		p.seen = addName(p.seen, name)
 	}
-	switch p.acted = p.acted || acts > undated; {
+	p.anyUnderstood = p.anyUnderstood || understood > undated
+	switch {
 	case undated > 0:
-		p.notes = append(p.notes, fmt.Errorf("%s: %d records are left out because their time was not understood", path, undated))
-	case acts == 0 && records > 0:
+		p.notes = append(p.notes,
+			fmt.Errorf("%s: %d records are left out because their time was not understood", path, undated))
+	case understood == 0 && records > 0:
 		p.notes = append(p.notes, fmt.Errorf("%s: none of its %d records was understood", path, records))
 	}
 	return nil
 }
 
 func addName(names []string, name string) []string {
-	if len(names) < seenMax && !slices.Contains(names, name) {
+	if len(names) < fieldNamesMax && !slices.Contains(names, name) {
 		return append(names, strings.Clone(name))
 	}
 	return names
 }
 
-func list(names []string) string {
+func formatNames(names []string) string {
 	var shown []string
 	for _, name := range names[:min(len(names), listedMax)] {
 		shown = append(shown, fmt.Sprintf("%.40q", name))
@@ -160,15 +172,17 @@ func (p *player) understands(e *event.Event) bool {
 	return slices.ContainsFunc(p.systems, func(s *business.System) bool { return s.Understands(e) })
 }
 
-// date gives a record the time in its own fields, unless it has one and no description names another.
-func (p *player) date(e *event.Event, has bool) (err error) {
+// setTime sets a record's time from its own fields, unless it already has a time and no description names another time
+// field.
+func (p *player) setTime(e *event.Event, hasTime bool) (err error) {
 	for _, s := range p.systems {
 		date, clock, named := s.TimeText(e)
-		if has && !named {
+		if hasTime && !named {
 			continue
 		}
 		var at time.Time
-		if at, err = parseTime(date, clock); err == nil {
+		at, err = parseTime(date, clock)
+		if err == nil {
 			e.Time = at.UnixNano()
 			return nil
 		}
@@ -176,86 +190,97 @@ func (p *player) date(e *event.Event, has bool) (err error) {
 	return err
 }
 
-// parseTime reads a time that may stand in two columns. Without an offset it is Beijing time.
+// parseTime parses a time that may be split over two columns. Without an offset it is Beijing time.
 func parseTime(date, clock string) (time.Time, error) {
-	var first error
+	var firstErr error
 	for _, text := range []string{clock, date + " " + clock, date} {
-		if text = strings.TrimSpace(text); text == "" {
+		text = strings.TrimSpace(text)
+		if text == "" {
 			continue
 		}
 		d, err := document.ParseDate(text, logs.China())
-		if err == nil && d.Year() < 2200 && (d.HasClock || !strings.ContainsAny(text, "-/.年") && len(text) == 5) { // a spreadsheet's whole number is midnight
+		// Accept a date with a time of day, or a five-digit spreadsheet serial number, which means midnight.
+		if err == nil && d.Year() < 2200 && (d.HasClock || !strings.ContainsAny(text, "-/.年") && len(text) == 5) {
 			return d.Time, nil
 		}
 		if err == nil {
 			err = fmt.Errorf("%.40q has no time of day", text)
-		} else if at, _, size := logs.ReadTime([]byte(text), time.Now(), logs.China()); size == len(text) && !numbersFirst(text) {
+		} else if at, _, size := logs.ReadTime([]byte(text), time.Now(),
+			logs.China()); size == len(text) && !isAmbiguousDate(text) {
 			return at, nil
 		}
-		first = cmp.Or(first, err)
+		firstErr = cmp.Or(firstErr, err)
 	}
-	if first == nil {
-		_, first = document.ParseDate("", logs.China())
+	// Both columns are empty, so return the error for an empty date.
+	if firstErr == nil {
+		_, firstErr = document.ParseDate("", logs.China())
 	}
-	return time.Time{}, first
+	return time.Time{}, firstErr
 }
 
-// numbersFirst tells a date like 01/02/2026, whose month must not be guessed.
-func numbersFirst(text string) bool {
+// isAmbiguousDate reports whether text is a date like 01/02/2026, in which day and month cannot be told apart.
+func isAmbiguousDate(text string) bool {
 	i := strings.IndexAny(text, "-/.")
 	return i > 0 && i <= 2 && i+1 < len(text) && text[i+1] >= '0' && text[i+1] <= '9'
 }
 
-// nothingUnderstood adds to err which fields the files have, and how to say what they are.
-func (p *player) nothingUnderstood(err error) error {
-	if p.acted || len(p.seen) == 0 {
+// explainNothingUnderstood returns err or, if no record was understood, an error that lists the files' fields and
+// explains how to map them.
+func (p *player) explainNothingUnderstood(err error) error {
+	if p.anyUnderstood || len(p.seen) == 0 {
 		return err
 	}
 	return fmt.Errorf("no record was understood: each needs a time, and a path or else an account and an action. The fields of the files are: %s. "+
-		"Name them with --column HEADING=FIELD, or under fields in the description; FIELD is one of %s", list(p.seen), strings.Join(business.FieldKeys(), ", "))
+		"Name them with --column HEADING=FIELD, or under fields in the description; FIELD is one of %s",
+		formatNames(p.seen), strings.Join(business.FieldKeys(), ", "))
 }
 
-// sorter hands events on as they come, unless they come newest first, as in most exports: then it sorts them.
+// sorter passes events through in their order, unless they arrive newest first, as in most exports; then it buffers and
+// sorts them.
 type sorter struct {
 	sink       engine.Tap
-	all        bool // they are sorted whatever their order
-	held       []*event.Event
-	judged     bool
+	mustSort   bool // sort the events regardless of their order
+	buffered   []*event.Event
+	orderKnown bool
 	overflowed bool
 }
 
 func (s *sorter) add(e *event.Event) {
 	switch {
-	case s.judged && !s.all:
+	case s.orderKnown && !s.mustSort:
 		s.sink(e)
-	case len(s.held) == sortedMax:
+	case len(s.buffered) == sortedMax:
 		s.overflowed = true
 	default:
-		if s.held = append(s.held, e.Clone()); len(s.held) == aheadMax {
-			if s.judge(); !s.all {
+		s.buffered = append(s.buffered, e.Clone())
+		if len(s.buffered) == lookaheadMax {
+			s.detectOrder()
+			if !s.mustSort {
 				s.flush()
 			}
 		}
 	}
 }
 
-func (s *sorter) judge() {
-	back := 0
-	for i := 1; i < len(s.held); i++ {
-		back += cmp.Compare(s.held[i-1].Time, s.held[i].Time)
+// detectOrder sets mustSort if time goes backward between the buffered events more often than forward.
+func (s *sorter) detectOrder() {
+	netDescents := 0
+	for i := 1; i < len(s.buffered); i++ {
+		netDescents += cmp.Compare(s.buffered[i-1].Time, s.buffered[i].Time)
 	}
-	s.judged, s.all = true, s.all || back > 0
+	s.orderKnown = true
+	s.mustSort = s.mustSort || netDescents > 0
 }
 
 func (s *sorter) flush() {
-	if !s.judged {
-		s.judge()
+	if !s.orderKnown {
+		s.detectOrder()
 	}
-	if s.all {
-		slices.SortStableFunc(s.held, func(a, b *event.Event) int { return cmp.Compare(a.Time, b.Time) })
+	if s.mustSort {
+		slices.SortStableFunc(s.buffered, func(a, b *event.Event) int { return cmp.Compare(a.Time, b.Time) })
 	}
-	for _, e := range s.held {
+	for _, e := range s.buffered {
 		s.sink(e)
 	}
-	s.held = nil
+	s.buffered = nil
 }

@@ -14,82 +14,92 @@ import (
 
 const findingsMax = 100_000
 
-// Result is what descriptions make of files.
+// Result is the outcome of evaluating files against descriptions of business systems.
 type Result struct {
 	Findings     []behavior.Finding
 	Events, Acts int64
-	Notes        []error // what of the files was not read
+	Notes        []error // problems with parts of the files that were not read
 }
 
-// Columns says what the names in a log stand for, as --column does. An empty key leaves the column out.
+// Columns maps the field names in a log to standard fields, as --column does. An empty key leaves the column out.
 type Columns = table.Mapping
 
-// Try plays logs and captures, one after the other. Files do not say which input would have taken them: where there is one system, they are taken for its own.
-func Try(ctx context.Context, list []*business.System, site business.Site, paths []string, columns Columns) (t Result, err error) {
-	in, err := newPlayer(list, columns)
+// Try replays logs and captures in sequence. Files do not show which input would have received them, so if there is
+// only one system, they are assumed to belong to it.
+func Try(
+	ctx context.Context, systems []*business.System, site business.Site, paths []string, columns Columns,
+) (result Result, err error) {
+	replay, err := newPlayer(systems, columns)
 	if err != nil {
-		return t, err
+		return result, err
 	}
 	var memory business.Memory
-	judge := business.NewDetector(list, site, &memory).NewJudge(func(a *alert.Alert) {
-		if len(t.Findings) < findingsMax {
-			t.Findings = append(t.Findings, behavior.FindingOf(a))
+	evaluator := business.NewDetector(systems, site, &memory).NewJudge(func(a *alert.Alert) {
+		if len(result.Findings) < findingsMax {
+			result.Findings = append(result.Findings, behavior.FindingOf(a))
 		}
 	})
-	err = in.play(ctx, paths, func(e *event.Event) {
-		if t.Events++; len(list) == 1 && e.Class == event.ClassLog {
-			stamp(e, list[0])
+	err = replay.play(ctx, paths, func(e *event.Event) {
+		result.Events++
+		if len(systems) == 1 && e.Class == event.ClassLog {
+			addNodeFields(e, systems[0])
 		}
-		judge.Event(e)
+		evaluator.Event(e)
 	})
 	for _, d := range memory.TakeDays() {
 		for _, n := range d.Hours {
-			t.Acts += n
+			result.Acts += n
 		}
 	}
-	if t.Notes = in.notes; err == nil && len(paths) > 0 && t.Acts == 0 && len(t.Findings) == 0 {
-		err = in.nothingUnderstood(fmt.Errorf("none of %d events is an act of a described system: compare logs and servers with `fengsui normalize test auto`", t.Events))
+	result.Notes = replay.notes
+	if err == nil && len(paths) > 0 && result.Acts == 0 && len(result.Findings) == 0 {
+		err = replay.explainNothingUnderstood(fmt.Errorf("none of %d events belongs to a described system: check logs and servers with `fengsui normalize test auto`",
+			result.Events))
 	}
-	if err == nil && len(t.Findings) == findingsMax {
+	if err == nil && len(result.Findings) == findingsMax {
 		err = fmt.Errorf("%d alerts and more: correct the descriptions", findingsMax)
 	}
-	return t, err
+	return result, err
 }
 
-// stamp gives a line the fields that only a node would have given it.
-func stamp(e *event.Event, s *business.System) {
+// addNodeFields adds to an event the fields that only a node would have set.
+func addNodeFields(e *event.Event, s *business.System) {
 	for _, selector := range s.Logs {
 		for _, c := range selector {
-			if name, _ := event.Lookup(c.Field); (name == event.Collector || name == event.Sender || name == event.LogFilePath) && e.Find(name) == nil {
+			if name, _ := event.Lookup(c.Field); (name == event.Collector || name == event.Sender ||
+				name == event.LogFilePath) && e.Find(name) == nil {
 				e.Str(name, c.Values[0])
 			}
 		}
 	}
 }
 
-// Proposal is a description, and what its reader should know.
+// Proposal is a proposed description of a business system, with notes for its reviewer.
 type Proposal struct {
 	Text  []byte
 	Polls []learn.Poll
-	Notes []error // what of the files was not read
+	Notes []error // problems with parts of the files that were not read
 }
 
 // Learn proposes a description from logs and captures.
 func Learn(ctx context.Context, name string, paths []string, columns Columns) (p Proposal, err error) {
-	l := learn.New()
-	in, err := newPlayer([]*business.System{l.System()}, columns)
+	learner := learn.New()
+	replay, err := newPlayer([]*business.System{learner.System()}, columns)
 	if err == nil {
-		err = in.play(ctx, paths, l.Event)
+		err = replay.play(ctx, paths, learner.Event)
 	}
-	if err == nil && !in.piped && l.Again() {
-		err = in.play(ctx, paths, l.Event)
+	// The learner asks for a second pass if it has found polling. A pipe cannot be read twice.
+	if err == nil && !replay.piped && learner.StartSecondPass() {
+		err = replay.play(ctx, paths, learner.Event)
 	}
 	if err != nil {
 		return p, err
 	}
-	p.Polls, p.Notes = l.Polls(), in.notes
-	if p.Text, err = l.Propose(name); l.Acts == 0 {
-		err = in.nothingUnderstood(err)
+	p.Polls = learner.Polls()
+	p.Notes = replay.notes
+	p.Text, err = learner.Propose(name)
+	if learner.Acts == 0 {
+		err = replay.explainNothingUnderstood(err)
 	}
 	return p, err
 }

@@ -1,4 +1,4 @@
-// Package assetsmod finds machines in traffic and by authorised scans.
+// Package assetsmod is the module that discovers machines in traffic and by authorised scans.
 package assetsmod
 
 import (
@@ -19,7 +19,6 @@ import (
 	"fengsui/node/siem/detection/detectionmod"
 	"fengsui/node/siem/enrich/enrichmod"
 	"fengsui/node/siem/eventsmod"
-	"fengsui/node/siem/sensor/sensormod"
 	"fengsui/node/site/policy/policymod"
 	"fengsui/node/soc/cases/casesmod"
 	"fengsui/node/soc/dispatch/dispatchmod"
@@ -33,65 +32,106 @@ type Module struct {
 	enrich    *enrichmod.Module
 	events    *eventsmod.Module
 	detection *detectionmod.Module
-	sensor    *sensormod.Module
 	dispatch  *dispatchmod.Module
 	triage    *triagemod.Module
 	cases     *casesmod.Module
 
 	Service *assets.Service
 
-	// Set by later modules.
-	Survey    vuln.Intake
-	KeyPeriod func() bool
-	Worst     func(identity.Site, netip.Addr) (count, level int) // of an address's vulnerabilities
-	SystemAt  func(netip.Addr) string
+	Hooks Hooks
+}
+
+// Hooks holds the dependencies that later modules provide.
+type Hooks struct {
+	// vulnmgmtmod sets these.
+	Survey    vuln.Intake // takes the findings of a scan
+	KeyPeriod func() bool // reports whether the site is in a period of heightened protection
+	// Vulnerabilities returns the count and the worst level of an address's vulnerabilities.
+	Vulnerabilities func(identity.Site, netip.Addr) (count, level int)
+
+	// appauditmod sets this.
+	SystemAt func(netip.Addr) string // returns the business system at an address
 }
 
 // New returns the module, not yet open.
 func New(
-	policy *policymod.Module, enrich *enrichmod.Module, events *eventsmod.Module, detection *detectionmod.Module, sensor *sensormod.Module,
+	policy *policymod.Module, enrich *enrichmod.Module, events *eventsmod.Module, detection *detectionmod.Module,
 	dispatch *dispatchmod.Module, triage *triagemod.Module, cases *casesmod.Module,
 ) *Module {
-	m := &Module{enrich: enrich, events: events, detection: detection, sensor: sensor, dispatch: dispatch, triage: triage, cases: cases}
-	policy.Registered = m.registered
+	m := &Module{
+		enrich:    enrich,
+		events:    events,
+		detection: detection,
+		dispatch:  dispatch,
+		triage:    triage,
+		cases:     cases,
+	}
+	// The policy module gets the registered assets and the networks of units from this module.
+	policy.Hooks.Registered = m.registered
 	return m
 }
 
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
-	return module.Spec{Name: "assets", Routes: m.routes, Commands: commands, Open: m.open}
+	return module.Spec{Name: "assets", Hooks: &m.Hooks, Routes: m.routes, Commands: commands, Open: m.open}
 }
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	var zones []zone.Zone
 	if m.enrich.Zones != nil {
-		zones = m.enrich.Zones.Own()
+		zones = m.enrich.Zones.BaseZones()
 	}
 	m.Service = assets.New(assets.Config{
-		Site: m.Site, Tree: &m.Lineage, Observations: m.Observations, Directory: m.dispatch.Service.Directory, Leads: m.Cluster.IsLeader, Logger: m.Log.With("part", "assets"),
-		Docs: m.Documents(), Registers: m.cases.Engine, Node: m.Config.Node, Zones: zones,
-		Inside: m.enrich.Inside, MachinesMax: m.Limits.Of(limits.Machines), OutsidersMax: m.Limits.Of(limits.ExternalAddresses),
-		SightingsMax: m.Limits.Of(limits.PendingSightings), UDPOnlyMax: m.Limits.Of(limits.UDPOnlyMachines),
-		Raise: m.sensor.Raise, System: m.SystemAt, Record: m.events.Journal.Offer, Survey: m.Survey, KeyPeriod: m.KeyPeriod, Weaknesses: m.Worst,
+		Site:                 m.Site,
+		Tree:                 &m.Lineage,
+		Observations:         m.Observations,
+		Directory:            m.dispatch.Service.Directory,
+		IsLeader:             m.Cluster.IsLeader,
+		Logger:               m.Log.With("part", "assets"),
+		Docs:                 m.Documents(),
+		Registers:            m.cases.Engine,
+		Node:                 m.Config.Node,
+		Zones:                zones,
+		Inside:               m.enrich.BelongsToSite,
+		MachinesMax:          m.Limits.Value(limits.Machines),
+		ExternalAddressesMax: m.Limits.Value(limits.ExternalAddresses),
+		SightingsMax:         m.Limits.Value(limits.PendingSightings),
+		UDPOnlyMax:           m.Limits.Value(limits.UDPOnlyMachines),
+		Raise:                m.Alerts.Raise,
+		SystemAt:             m.Hooks.SystemAt,
+		Record:               m.events.Journal.Offer,
+		SubmitSurvey:         m.Hooks.Survey,
+		InKeyPeriod:          m.Hooks.KeyPeriod,
+		Vulnerabilities:      m.Hooks.Vulnerabilities,
 		Alerts: func(ctx context.Context, f triage.Filter) (triage.Listing, error) {
 			return m.triage.Service.List(ctx, triage.Person{}, f)
 		},
 	})
 	m.detection.Rules.Use("assets", engine.Tap(m.Service.Listener.Event))
 	m.Limits.Watch(limits.Machines, m.Service.MachinesHeld)
-	m.Limits.Watch(limits.ExternalAddresses, m.Service.OutsidersHeld)
-	m.Limits.Watch(limits.PendingSightings, m.Service.Listener.Held)
+	m.Limits.Watch(limits.ExternalAddresses, m.Service.ExternalAddressesHeld)
+	m.Limits.Watch(limits.PendingSightings, m.Service.Listener.QueueStats)
 	m.Limits.Watch(limits.UDPOnlyMachines, m.Service.UDPOnlyHeld)
-	m.Counter("fengsui_asset_sightings_refused_total", "Sightings of machines that found no room, or came from below and made no sense.", m.Service.Refused)
-	m.Counter("fengsui_asset_leases_ignored_total", "DHCP leases that would have taken an address from a server.", m.Service.LeasesIgnored)
-	m.Lifecycle.Add(lifecycle.Service{Name: "assets", Order: 330, Budget: 4 * time.Second, Run: m.Service.Run, Restart: true, Why: "what the last flows showed is still entered"})
+	m.Counter("fengsui_asset_sightings_refused_total",
+		"Sightings of machines that found no room, or came from below and made no sense.", m.Service.Refused)
+	m.Counter("fengsui_asset_leases_ignored_total", "DHCP leases that would have taken an address from a server.",
+		m.Service.LeasesIgnored)
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "assets",
+		Order:   330,
+		Budget:  4 * time.Second,
+		Run:     m.Service.Run,
+		Restart: true,
+		Why:     "what the last flows showed is still entered",
+	})
 	return nil
 }
 
 func (m *Module) routes(r *api.Router) { inventoryRoutes(r, m.Service) }
 
 func commands() []command.Command {
-	return command.At(300, assetListCommand(), assetShowCommand(), assetClaimCommand(), assetForgetCommand(), assetScanCommand(), assetScansCommand(),
+	return command.WithOrder(300, assetListCommand(), assetShowCommand(), assetClaimCommand(), assetForgetCommand(),
+		assetScanCommand(), assetScansCommand(),
 		assetAuthoriseCommand(), assetAuthorisationsCommand())
 }

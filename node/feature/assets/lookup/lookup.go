@@ -12,41 +12,43 @@ import (
 	"fengsui/node/soc/directory"
 )
 
-// Found knows the machines that were found.
-type Found interface {
+// MachineIndex gives access to the discovered machines.
+type MachineIndex interface {
 	Machines(identity.Site) []*asset.Machine
-	At(identity.Site, netip.Addr) *asset.Machine
+	MachineAt(identity.Site, netip.Addr) *asset.Machine
 }
 
-// Context is the assets of a site and of those below.
+// Context gives access to the assets of a site and of the sites below it.
 type Context struct {
 	Site        identity.Site
-	Tree        *topology.Lineage // nil: sites stand as their codes say
+	Tree        *topology.Lineage // if nil, the hierarchy follows from the site codes
 	Directories func() (map[identity.Site]*directory.View, error)
-	Found       Found // nil: none were
+	Discovered  MachineIndex // nil if no machines were discovered
 }
 
-// Covers tells whether a site lies in a scope: a site with all below it, with "!" behind its code that site alone, "" for this one's subtree.
-func (e *Context) Covers(scope string, site identity.Site) bool {
+// Covers reports whether a site is within a scope. A scope is a site code, which includes the sites below it unless it
+// ends in "!". The empty scope is this site's subtree.
+func (c *Context) Covers(scope string, site identity.Site) bool {
 	code, alone := strings.CutSuffix(scope, "!")
-	return e.Tree.Contains(e.Site, site) && (code == "" || identity.Site(code) == site || !alone && e.Tree.Contains(identity.Site(code), site))
+	return c.Tree.Contains(c.Site, site) &&
+		(code == "" || identity.Site(code) == site || !alone && c.Tree.Contains(identity.Site(code), site))
 }
 
-// View is the estate while one question is answered.
+// View is a snapshot of the directories, used while answering one query.
 type View struct {
 	directories map[identity.Site]*directory.View
-	found       Found
+	discovered  MachineIndex
 }
 
 // View reads the directories.
-func (e *Context) View() (View, error) {
-	directories, err := e.Directories()
-	return View{directories, e.Found}, err
+func (c *Context) View() (View, error) {
+	directories, err := c.Directories()
+	return View{directories, c.Discovered}, err
 }
 
-// Asset is what stands at an address. Either half may be nil.
+// Asset is the directory entry and the discovered machine at an address. Either may be nil.
 type Asset struct {
-	Addr    netip.Addr // the one that it is listed under
+	Addr    netip.Addr // the address under which it is listed
 	Entry   *directory.Asset
 	Machine *asset.Machine
 
@@ -56,23 +58,27 @@ type Asset struct {
 // At finds an asset by any of its addresses.
 func (v View) At(site identity.Site, addr netip.Addr) Asset {
 	a := Asset{Addr: addr, directory: v.directories[site]}
-	if v.found != nil && addr.IsValid() {
-		a.Machine = v.found.At(site, addr)
+	if v.discovered != nil && addr.IsValid() {
+		a.Machine = v.discovered.MachineAt(site, addr)
 	}
-	if !a.registeredAt(addr) && a.Machine != nil && !slices.ContainsFunc(a.Machine.Addresses, a.registeredAt) {
+	// Use the entry at addr, or else at any other address of the machine. Without an entry, the asset is listed under
+	// the machine's main address.
+	if !a.lookUpEntry(addr) && a.Machine != nil && !slices.ContainsFunc(a.Machine.Addresses, a.lookUpEntry) {
 		a.Addr = a.Machine.Addr()
 	}
 	return a
 }
 
-func (a *Asset) registeredAt(addr netip.Addr) bool {
+// lookUpEntry sets a.Addr to addr and a.Entry to the directory entry there, and reports whether there is one.
+func (a *Asset) lookUpEntry(addr netip.Addr) bool {
 	if a.directory != nil {
 		a.Addr, a.Entry = addr, a.directory.AssetAt(addr)
 	}
 	return a.Entry != nil
 }
 
-// All yields each asset of a site once. Machines that nobody has registered count if they serve something: the others are people's desks.
+// All yields each asset of a site once. Unregistered machines are included only if they offer a service; the others are
+// workstations.
 func (v View) All(site identity.Site) iter.Seq[Asset] {
 	return func(yield func(Asset) bool) {
 		if d := v.directories[site]; d != nil {
@@ -82,10 +88,10 @@ func (v View) All(site identity.Site) iter.Seq[Asset] {
 				}
 			}
 		}
-		if v.found == nil {
+		if v.discovered == nil {
 			return
 		}
-		for _, m := range v.found.Machines(site) {
+		for _, m := range v.discovered.Machines(site) {
 			if a := v.At(site, m.Addr()); a.Entry == nil && len(m.Services) > 0 && !m.Offline && !yield(a) {
 				return
 			}
@@ -93,12 +99,15 @@ func (v View) All(site identity.Site) iter.Seq[Asset] {
 	}
 }
 
-// Important tells that it is graded so, or is critical infrastructure.
+// Important reports whether the asset is graded as important, or is critical infrastructure.
 func (a *Asset) Important() bool {
-	return a.Entry != nil && (a.Entry.CII || a.Entry.Importance == directory.Important || a.Entry.Importance == directory.EspeciallyImportant)
+	return a.Entry != nil &&
+		(a.Entry.CII || a.Entry.Importance == directory.Important ||
+			a.Entry.Importance == directory.EspeciallyImportant)
 }
 
-// Exposed tells whether a port, or with 0 any, has served the Internet. Where no probe can see that, a tag in the directory says it of all ports.
+// Exposed reports whether a port, or any port if it is 0, has served the Internet. Where no sensor can observe that, a
+// tag in the directory marks all ports as exposed.
 func (a *Asset) Exposed(port uint16) bool {
 	if a.Entry != nil && (slices.Contains(a.Entry.Tags, "internet") || slices.Contains(a.Entry.Tags, "互联网")) {
 		return true
@@ -113,13 +122,16 @@ func (a *Asset) Exposed(port uint16) bool {
 	return false
 }
 
-// Value grades confidentiality, integrity and availability from 1 to 5: by importance, raised by the data that it holds and by being critical.
+// Value grades confidentiality, integrity and availability from 1 to 5. The grades follow the asset's importance, and
+// are raised by the data that it holds and by its being critical infrastructure.
 func (a *Asset) Value() (confidentiality, integrity, availability int) {
 	if a.Entry == nil {
 		return 2, 2, 2
 	}
 	base := max(2, map[string]int{directory.Important: 4, directory.EspeciallyImportant: 5}[a.Entry.Importance])
-	confidentiality, integrity, availability = base, base, base
+	confidentiality = base
+	integrity = base
+	availability = base
 	for _, data := range a.Entry.Data {
 		confidentiality = max(confidentiality, map[string]int{"sensitive": 3, "key_data": 4, "state_secret": 5}[data])
 	}
@@ -129,14 +141,14 @@ func (a *Asset) Value() (confidentiality, integrity, availability int) {
 	return confidentiality, integrity, availability
 }
 
-// Label is what lists say of an asset.
+// Label identifies an asset in lists.
 type Label struct {
 	Name   string `json:"name,omitempty" doc:"absent: it is not registered"`
 	System string `json:"system,omitempty"`
 	Unit   string `json:"unit,omitempty"`
 }
 
-// Label names it.
+// Label returns the asset's label, which is empty if it is not registered.
 func (a *Asset) Label() Label {
 	if a.Entry == nil {
 		return Label{}

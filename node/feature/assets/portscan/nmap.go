@@ -14,25 +14,31 @@ import (
 	"fengsui/analyze/asset"
 )
 
-// Nmap has that program visit addresses of one family, with at most so many probes a second and its lightest questions. The ports are in order.
+// Nmap scans addresses of one IP family with the nmap program, using its lightest version detection and at most rate
+// probes per second. ports must be sorted.
 func Nmap(ctx context.Context, addrs []netip.Addr, ports []uint16, rate int) ([]asset.Sighting, error) {
-	args := []string{"-oX", "-", "-n", "-Pn", "-sT", "-sV", "--version-light", "--max-retries", "1", "--max-rate", strconv.Itoa(rate), "-p", portRanges(ports)}
+	args := []string{
+		"-oX", "-", "-n", "-Pn", "-sT", "-sV",
+		"--version-light", "--max-retries", "1", "--max-rate", strconv.Itoa(rate), "-p", portRanges(ports),
+	}
 	if addrs[0].Is6() {
 		args = append(args, "-6")
 	}
 	for _, a := range addrs {
 		args = append(args, a.String())
 	}
-	var complaints bytes.Buffer
+	var stderr bytes.Buffer
 	cmd := exec.CommandContext(ctx, "nmap", args...)
-	cmd.Stderr = &complaints
+	cmd.Stderr = &stderr
 	report, err := cmd.Output()
 	if err != nil {
-		return nil, fmt.Errorf("run nmap (install it on every node, or scan without it): %w %.200s", err, complaints.String())
+		return nil, fmt.Errorf("run nmap (install it on every node, or scan without it): %w %.200s", err,
+			stderr.String())
 	}
 	return readNmap(report)
 }
 
+// portRanges formats sorted ports as a list of ranges, such as "22-22,80-82".
 func portRanges(ports []uint16) string {
 	var parts []string
 	for i := 0; i < len(ports); i++ {
@@ -59,6 +65,7 @@ type nmapService struct {
 	CPEs    []string `xml:"cpe"`
 }
 
+// readNmap parses nmap's XML report. A host counts as silent if all its ports are filtered.
 func readNmap(report []byte) (list []asset.Sighting, err error) {
 	var run struct {
 		Hosts []struct {
@@ -77,6 +84,7 @@ func readNmap(report []byte) (list []asset.Sighting, err error) {
 		return nil, fmt.Errorf("read what nmap found: %w", err)
 	}
 	for _, h := range run.Hosts {
+		// Silent means that nothing answered.
 		s := asset.Sighting{Source: asset.Scan, Silent: true}
 		for _, a := range h.Addresses {
 			if addr, err := netip.ParseAddr(a.Addr); err == nil {
@@ -84,30 +92,45 @@ func readNmap(report []byte) (list []asset.Sighting, err error) {
 			}
 		}
 		for _, p := range h.Ports {
-			if h.Others = append(h.Others, p.Is); p.Is.State == "open" {
-				s.Services, s.OS = append(s.Services, p.Service.at(p.Number)), cmp.Or(s.OS, p.Service.OS)
+			// Others holds the states of the ports that nmap only summarizes. Add those of the listed ports.
+			h.Others = append(h.Others, p.Is)
+			if p.Is.State == "open" {
+				s.Services = append(s.Services, p.Service.toOpenPort(p.Number))
+				s.OS = cmp.Or(s.OS, p.Service.OS)
 			}
 		}
-		for _, is := range h.Others {
-			s.Silent = s.Silent && is.State == "filtered"
+		for _, state := range h.Others {
+			s.Silent = s.Silent && state.State == "filtered"
 		}
 		list = append(list, s)
 	}
 	return list, nil
 }
 
-// at puts a service into our words, where we have some.
-func (n *nmapService) at(port uint16) (s asset.OpenPort) {
-	if n.Method == "probed" && n.Name != "tcpwrapped" { // else the name is a guess from the number
-		if s = asset.Recognise("", n.Product+" "+n.Version); s.Product == "" {
-			s.Product, s.Version = n.Product, n.Version
+// toOpenPort converts an nmap service, using our own protocol and product names where they exist.
+func (n *nmapService) toOpenPort(port uint16) (s asset.OpenPort) {
+	if n.Method == "probed" && n.Name != "tcpwrapped" { // otherwise nmap guessed the name from the port number
+		s = asset.Recognise("", n.Product+" "+n.Version)
+		if s.Product == "" {
+			s.Product = n.Product
+			s.Version = n.Version
 			if len(n.CPEs) > 0 {
 				s.CPE = n.CPEs[0]
 			}
 		}
-		ours := map[string]string{"ssl": "tls", "microsoft-ds": "smb", "ms-wbt-server": "rdp", "ms-sql-s": "mssql", "postgresql": "pgsql", "domain": "dns", "vnc": "rfb"}
-		s.Protocol = cmp.Or(ours[n.Tunnel], ours[n.Name], n.Name)
+		protocolNames := map[string]string{
+			"ssl":           "tls",
+			"microsoft-ds":  "smb",
+			"ms-wbt-server": "rdp",
+			"ms-sql-s":      "mssql",
+			"postgresql":    "pgsql",
+			"domain":        "dns",
+			"vnc":           "rfb",
+		}
+		s.Protocol = cmp.Or(protocolNames[n.Tunnel], protocolNames[n.Name], n.Name)
 	}
-	s.Port, s.Transport, s.Source = port, "tcp", "nmap"
+	s.Port = port
+	s.Transport = "tcp"
+	s.Source = "nmap"
 	return s
 }

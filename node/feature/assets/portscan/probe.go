@@ -19,120 +19,129 @@ import (
 )
 
 const (
-	patience = 2 * time.Second
-	abreast  = 4 // connections to one machine
+	probeTimeout       = 2 * time.Second
+	maxConcurrentConns = 4 // per machine
 )
 
 // Prober sends probes.
 type Prober struct {
-	// Pace returns when the next probe may go to an address. Its error ends the visit.
+	// Pace blocks until the next probe may be sent to an address. An error aborts the scan of that address.
 	Pace func(context.Context, netip.Addr) error
-	// Connect uses ordinary connections though raw sockets could be had.
+	// Connect forces ordinary connections even if raw sockets are available.
 	Connect bool
 }
 
-// Target is what to ask of one address.
+// Target describes the scan of one address.
 type Target struct {
-	Addr  netip.Addr
-	Ports []uint16
-	Known []uint16 // were open before: a lost packet must not close them
-	Brief bool     // give up when neither the echo request nor the most usual ports are answered
+	Addr      netip.Addr
+	Ports     []uint16
+	KnownOpen []uint16 // ports that were open before; retried, so that a lost packet does not mark them closed
+	Brief     bool     // give up if neither the echo request nor the most common ports get an answer
 }
 
-// answers says of the ports that have answered whether they are open.
-type answers map[uint16]bool
+// portStates maps each port that has answered to whether it is open.
+type portStates map[uint16]bool
 
-// Visit returns what stands at an address. The sighting has neither its time nor its list of ports yet.
-func (p *Prober) Visit(ctx context.Context, v Target) (asset.Sighting, error) {
-	s := asset.Sighting{Addr: v.Addr, Source: asset.Scan, Silent: true}
-	alive, err := p.echo(ctx, v.Addr)
+// Probe scans one address. The caller must still set the sighting's time and its list of probed ports.
+func (p *Prober) Probe(ctx context.Context, target Target) (asset.Sighting, error) {
+	s := asset.Sighting{Addr: target.Addr, Source: asset.Scan, Silent: true}
+	alive, err := p.ping(ctx, target.Addr)
 	if err != nil {
 		return s, err
 	}
-	if v.Brief && !alive {
-		if got, err := p.knock(ctx, v.Addr, likeliest(v.Ports)); err != nil || len(got) == 0 {
+	if target.Brief && !alive {
+		if states, err := p.scanPorts(ctx, target.Addr, likeliestPorts(target.Ports)); err != nil || len(states) == 0 {
 			return s, err
 		}
 	}
-	got, err := p.knock(ctx, v.Addr, v.Ports)
+	portsSeen, err := p.scanPorts(ctx, target.Addr, target.Ports)
 	if err != nil {
 		return s, err
 	}
-	doubted := slices.DeleteFunc(got.lacking(v.Known), func(port uint16) bool { return !slices.Contains(v.Ports, port) })
-	more, err := p.connect(ctx, v.Addr, doubted)
+	// Scanned ports that were open before and gave no answer are tried again with ordinary connections.
+	unconfirmed := slices.DeleteFunc(portsSeen.unanswered(target.KnownOpen), func(port uint16) bool {
+		return !slices.Contains(target.Ports, port)
+	})
+	more, err := p.connectScan(ctx, target.Addr, unconfirmed)
 	if err != nil {
 		return s, err
 	}
-	maps.Copy(got, more)
-	s.Silent = !alive && len(got) == 0
-	for _, port := range slices.Sorted(maps.Keys(got)) {
-		if !got[port] || len(s.Services) == asset.ServicesMax {
+	maps.Copy(portsSeen, more)
+	s.Silent = !alive && len(portsSeen) == 0
+	for _, port := range slices.Sorted(maps.Keys(portsSeen)) {
+		if !portsSeen[port] || len(s.Services) == asset.ServicesMax {
 			continue
 		}
-		g, err := p.greet(ctx, netip.AddrPortFrom(v.Addr, port))
+		result, err := p.grabBanner(ctx, netip.AddrPortFrom(target.Addr, port))
 		if err != nil {
 			return s, err
 		}
-		g.service.Port, g.service.Transport = port, "tcp"
-		s.Services, s.OS, s.Names = append(s.Services, g.service), cmp.Or(s.OS, g.system), append(s.Names, g.names...)
+		result.service.Port = port
+		result.service.Transport = "tcp"
+		s.Services = append(s.Services, result.service)
+		s.OS = cmp.Or(s.OS, result.osName)
+		s.Names = append(s.Names, result.names...)
 	}
 	return s, ctx.Err()
 }
 
-func (a answers) lacking(ports []uint16) []uint16 {
-	return slices.DeleteFunc(slices.Clone(ports), func(port uint16) bool { _, has := a[port]; return has })
+func (s portStates) unanswered(ports []uint16) []uint16 {
+	return slices.DeleteFunc(slices.Clone(ports), func(port uint16) bool { _, has := s[port]; return has })
 }
 
-// likeliest chooses the few ports by which a machine is looked for.
-func likeliest(ports []uint16) []uint16 {
+// likeliestPorts returns the few ports that are used to test whether a machine is up.
+func likeliestPorts(ports []uint16) []uint16 {
 	usual := []uint16{22, 80, 443, 445, 3389, 8080}
 	few := min(len(ports), len(usual))
 	ranked := slices.Clone(ports)
+	// The usual ports sort first, because all others have the index -1.
 	slices.SortStableFunc(ranked, func(a, b uint16) int { return slices.Index(usual, b) - slices.Index(usual, a) })
 	return ranked[:few]
 }
 
-func (p *Prober) knock(ctx context.Context, to netip.Addr, ports []uint16) (answers, error) {
-	conn := p.raw(to, syscall.IPPROTO_TCP)
+func (p *Prober) scanPorts(ctx context.Context, to netip.Addr, ports []uint16) (portStates, error) {
+	conn := p.openRawSocket(to, syscall.IPPROTO_TCP)
 	if conn == nil {
-		return p.connect(ctx, to, ports)
+		return p.connectScan(ctx, to, ports)
 	}
-	return p.syn(ctx, conn, to, ports)
+	return p.synScan(ctx, conn, to, ports)
 }
 
-func (p *Prober) connect(ctx context.Context, to netip.Addr, ports []uint16) (answers, error) {
+func (p *Prober) connectScan(ctx context.Context, to netip.Addr, ports []uint16) (portStates, error) {
 	var mu sync.Mutex
-	got := answers{}
-	all, running := errgroup.WithContext(ctx)
-	all.SetLimit(abreast)
+	states := portStates{}
+	group, groupCtx := errgroup.WithContext(ctx)
+	group.SetLimit(maxConcurrentConns)
 	for _, port := range ports {
-		if running.Err() != nil {
+		if groupCtx.Err() != nil {
 			break
 		}
-		all.Go(func() error {
-			conn, refused, err := p.dial(running, netip.AddrPortFrom(to, port))
+		group.Go(func() error {
+			conn, refused, err := p.dial(groupCtx, netip.AddrPortFrom(to, port))
 			if conn != nil {
 				_ = conn.Close() // nothing was written
 			}
 			if conn != nil || refused {
 				mu.Lock()
 				defer mu.Unlock()
-				got[port] = !refused
+				states[port] = !refused
 			}
 			return err
 		})
 	}
-	return got, cmp.Or(all.Wait(), ctx.Err())
+	return states, cmp.Or(group.Wait(), ctx.Err())
 }
 
-// dial returns no connection where none is to be had. Its error is trouble at this end, which must not be taken for a closed port.
+// dial returns a nil connection and a nil error if the port is closed or unreachable. An error means a local failure,
+// which must not be mistaken for a closed port.
 func (p *Prober) dial(ctx context.Context, to netip.AddrPort) (conn net.Conn, refused bool, err error) {
 	if err := p.Pace(ctx, to.Addr()); err != nil {
 		return nil, false, err
 	}
-	conn, err = (&net.Dialer{Timeout: patience}).DialContext(ctx, "tcp", to.String())
+	conn, err = (&net.Dialer{Timeout: probeTimeout}).DialContext(ctx, "tcp", to.String())
 	refused = errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, syscall.ECONNRESET)
-	if refused || os.IsTimeout(err) || errors.Is(err, syscall.EHOSTUNREACH) || errors.Is(err, syscall.ENETUNREACH) || errors.Is(err, syscall.EACCES) {
+	if refused || os.IsTimeout(err) || errors.Is(err, syscall.EHOSTUNREACH) || errors.Is(err, syscall.ENETUNREACH) ||
+		errors.Is(err, syscall.EACCES) {
 		err = ctx.Err()
 	}
 	return conn, refused, err

@@ -20,7 +20,6 @@ import (
 	"fengsui/node/siem/enrich/enrichmod"
 	"fengsui/node/siem/eventsmod"
 	"fengsui/node/siem/records/recordsmod"
-	"fengsui/node/siem/sensor/sensormod"
 	"fengsui/node/soc/dispatch/dispatchmod"
 )
 
@@ -31,7 +30,6 @@ type Module struct {
 	enrich    *enrichmod.Module
 	events    *eventsmod.Module
 	detection *detectionmod.Module
-	sensor    *sensormod.Module
 	collector *collectormod.Module
 	dispatch  *dispatchmod.Module
 	assets    *assetsmod.Module
@@ -42,9 +40,17 @@ type Module struct {
 // New returns the module, not yet open.
 func New(
 	records *recordsmod.Module, enrich *enrichmod.Module, events *eventsmod.Module, detection *detectionmod.Module,
-	sensor *sensormod.Module, collector *collectormod.Module, dispatch *dispatchmod.Module, assets *assetsmod.Module,
+	collector *collectormod.Module, dispatch *dispatchmod.Module, assets *assetsmod.Module,
 ) *Module {
-	return &Module{records: records, enrich: enrich, events: events, detection: detection, sensor: sensor, collector: collector, dispatch: dispatch, assets: assets}
+	return &Module{
+		records:   records,
+		enrich:    enrich,
+		events:    events,
+		detection: detection,
+		collector: collector,
+		dispatch:  dispatch,
+		assets:    assets,
+	}
 }
 
 // Spec implements module.Module.
@@ -54,41 +60,65 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
-	const portion = 100_000 // alerts that one caller waits for
+	const alertBatchSize = 100_000 // alerts read per call, while the caller waits
 	sweep := m.records.Reader.Sweep()
 	m.svc = cloud.New(cloud.Config{
-		Site: m.Site, Node: m.Config.Node, Tree: &m.Lineage, Observations: m.Observations, Directory: m.dispatch.Service.Directory.View, Zones: m.enrich.Zones,
-		Docs:  m.Documents(),
-		Leads: m.Cluster.IsLeader, Logger: m.Log.With("part", "clouds"),
-		Use: func(d engine.Detector) { m.detection.Rules.Use("clouds", d) }, Found: m.assets.Service.Take, Record: m.recordCloud, Raise: m.sensor.Raise,
-		Known: func() []*asset.Machine { return m.assets.Service.Machines(m.Site) },
+		Site:          m.Site,
+		Node:          m.Config.Node,
+		Tree:          &m.Lineage,
+		Observations:  m.Observations,
+		Directory:     m.dispatch.Service.Directory.View,
+		Zones:         m.enrich.Zones,
+		Docs:          m.Documents(),
+		IsLeader:      m.Cluster.IsLeader,
+		Logger:        m.Log.With("part", "clouds"),
+		SetDetector:   func(d engine.Detector) { m.detection.Rules.Use("clouds", d) },
+		AddSightings:  m.assets.Service.AddSightings,
+		Record:        m.recordCloud,
+		Raise:         m.Alerts.Raise,
+		KnownMachines: func() []*asset.Machine { return m.assets.Service.Machines(m.Site) },
 		Alerts: func(ctx context.Context, since time.Time, take func(cloud.Threat, map[string][]string)) (bool, error) {
-			return sweep.Next(ctx, since, portion, func(a *api.Alert) {
+			return sweep.Next(ctx, since, alertBatchSize, func(a *api.Alert) {
 				from, to := a.Ends(a.SrcIP, a.DestIP)
-				take(cloud.Threat{ID: a.ID, Origin: identity.Site(a.Origin), At: a.Detected, Level: a.Level, Msg: a.Msg, Source: from, Target: to}, a.Metadata)
+				take(cloud.Threat{
+					ID:     a.ID,
+					Origin: identity.Site(a.Origin),
+					At:     a.Detected,
+					Level:  a.Level,
+					Msg:    a.Msg,
+					Source: from,
+					Target: to,
+				}, a.Metadata)
 			})
 		},
 	})
-	m.Lifecycle.Add(lifecycle.Service{Name: "clouds", Order: 350, Budget: 3 * time.Second, Run: m.svc.Run, Restart: true, Why: "the last flows are still counted"})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "clouds",
+		Order:   350,
+		Budget:  3 * time.Second,
+		Run:     m.svc.Run,
+		Restart: true,
+		Why:     "the last flows are still counted",
+	})
 	return nil
 }
 
 func (m *Module) routes(r *api.Router) { cloudRoutes(r, m.svc, m.dispatch.Service) }
 
 func commands() []command.Command {
-	return command.At(310, cloudSetCommand(), cloudListCommand(), cloudRemoveCommand(), cloudPostureCommand())
+	return command.WithOrder(310, cloudSetCommand(), cloudListCommand(), cloudRemoveCommand(), cloudPostureCommand())
 }
 
-// recordCloud keeps a cloud's logs, and shows them to the rules like any others.
+// recordCloud stores a cloud's logs, and evaluates the detection rules on them as on any other logs.
 func (m *Module) recordCloud(ctx context.Context, b *event.Batch) error {
 	if err := m.events.Journal.Append(ctx, b); err != nil {
 		return err
 	}
 	var e event.Event
-	judge := m.collector.JudgeLogs()
+	evaluator := m.collector.NewLogEvaluator()
 	for i := range b.Len() {
 		b.Event(i, &e)
-		judge.Event(&e)
+		evaluator.Event(&e)
 	}
 	return m.events.Logs().Commit(ctx)
 }

@@ -20,13 +20,13 @@ import (
 )
 
 const (
-	pageSize  = 50 // the most that all calls take
-	itemsMax  = 10_000
-	answerMax = 8 << 20
-	textMax   = 128
+	pageSize         = 50 // the largest that every call accepts
+	itemsMax         = 10_000
+	responseBytesMax = 8 << 20
+	textMax          = 128
 )
 
-// ErrTooMany comes with the first items of a list that does not end.
+// ErrTooMany is returned, with the first items, for a list that exceeds the limit.
 var ErrTooMany = fmt.Errorf("there are more than %d, and the rest is left out", itemsMax)
 
 type client struct {
@@ -35,50 +35,58 @@ type client struct {
 	pace *pacer
 }
 
-// tencentAPI is where Tencent's API hosts lie for a machine inside that cloud.
+// tencentAPI is the range of Tencent's API hosts as seen from a machine inside that cloud.
 var tencentAPI = netip.MustParsePrefix("169.254.0.0/24")
 
 func newHTTP(provider string, roots *x509.CertPool) *http.Client {
 	guard := func(a netip.Addr) error {
-		if provider == "tencent" && tencentAPI.Contains(a) { // egress still refuses the metadata service in it
+		if provider == "tencent" && tencentAPI.Contains(a) { // egress still refuses the metadata service in this range
 			return nil
 		}
 		return egress.Service(a)
 	}
 	return egress.NewClient(egress.Options{
-		Guard: guard, TLS: &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12}, Proxy: http.ProxyFromEnvironment, Timeout: 30 * time.Second,
+		Guard:   guard,
+		TLS:     &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12},
+		Proxy:   http.ProxyFromEnvironment,
+		Timeout: 30 * time.Second,
 	})
 }
 
 func (c *client) key() cloudsign.Key { return cloudsign.Key{ID: c.KeyID, Secret: c.Secret} }
 
-// in returns the client for another region of the same account.
-func (c *client) in(region string) *client {
+// withRegion returns a client for another region of the same account.
+func (c *client) withRegion(region string) *client {
 	other := *c
 	other.Region = region
 	return &other
 }
 
-func (c *client) origin(service, public string) string {
-	return strings.NewReplacer("{service}", service, "{region}", c.Region).Replace(strings.TrimSuffix(cmp.Or(c.Endpoint, public), "/"))
+// baseURL fills in the service and region of a URL template: the configured endpoint, or else public.
+func (c *client) baseURL(service, public string) string {
+	return strings.NewReplacer("{service}", service,
+		"{region}", c.Region).Replace(strings.TrimSuffix(cmp.Or(c.Endpoint, public), "/"))
 }
 
-// pager fetches a page by its number, from 0, or by the token of the one before. No next ends the list.
+// pager fetches a page by its number, counted from 0, or by the token from the previous page. An empty next ends the
+// list.
 type pager func(number int, token string) (items []value, next string, err error)
 
-// whileFull is the next of pages that go by number.
-func whileFull(items []value) string {
+// nextIfFull returns the next token for numbered pages: non-empty if the page is full.
+func nextIfFull(items []value) string {
 	if len(items) < pageSize {
 		return ""
 	}
 	return "more"
 }
 
+// collect fetches all pages and converts each item with read. On an error it also returns the items read so far.
 func collect[T any](page pager, read func(value) T) (all []T, err error) {
 	token := ""
 	for number := range itemsMax / pageSize {
 		var items []value
-		if items, token, err = page(number, token); err != nil {
+		items, token, err = page(number, token)
+		if err != nil {
 			return all, err
 		}
 		for _, item := range items {
@@ -94,7 +102,7 @@ func collect[T any](page pager, read func(value) T) (all []T, err error) {
 	return all, ErrTooMany
 }
 
-// value is a piece of an answer. What it lacks reads as nothing.
+// value is part of a JSON response. Missing members read as zero values.
 type value struct{ v any }
 
 func (v value) members() map[string]any {
@@ -102,7 +110,7 @@ func (v value) members() map[string]any {
 	return m
 }
 
-// at follows names with dots between them.
+// at returns the value at a dot-separated path.
 func (v value) at(path string) value {
 	for name := range strings.FieldsFuncSeq(path, func(r rune) bool { return r == '.' }) {
 		v = value{v.members()[name]}
@@ -132,7 +140,7 @@ func (v value) list(paths ...string) (items []value) {
 	return items
 }
 
-// raw returns a text, number or truth as it stands.
+// raw returns the string, number or boolean at path as unmodified text.
 func (v value) raw(path string) string {
 	switch at := v.at(path).v.(type) {
 	case string, json.Number, bool:
@@ -141,25 +149,26 @@ func (v value) raw(path string) string {
 	return ""
 }
 
-// is says whether one of some texts stands at a path, in either case.
-func (v value) is(path string, texts ...string) bool {
+// equalsAny reports whether the value at path equals one of texts, ignoring case.
+func (v value) equalsAny(path string, texts ...string) bool {
 	return slices.ContainsFunc(texts, func(text string) bool { return strings.EqualFold(v.raw(path), text) })
 }
 
-// quoted reads JSON that stands in a text, as the details of an audited call do.
-func (v value) quoted(path string) value {
+// embeddedJSON parses the JSON in the string at path, such as the details of an audited call.
+func (v value) embeddedJSON(path string) value {
 	inner := v.at(path)
 	in := json.NewDecoder(strings.NewReader(inner.raw("")))
 	in.UseNumber()
-	_ = in.Decode(&inner.v) // what is no such text stays as it is
+	_ = in.Decode(&inner.v) // any other value is returned unchanged
 	return inner
 }
 
-// text returns the first that is there, fit to be shown.
+// text returns the first non-empty value at paths, truncated and sanitized for display.
 func (v value) text(paths ...string) string {
 	for _, path := range paths {
 		if s := v.raw(path); s != "" {
-			return strings.Join(strings.FieldsFunc(strings.ToValidUTF8(s[:min(len(s), textMax)], ""), unicode.IsControl), " ")
+			return strings.Join(strings.FieldsFunc(strings.ToValidUTF8(s[:min(len(s), textMax)], ""),
+				unicode.IsControl), " ")
 		}
 	}
 	return ""
@@ -168,9 +177,10 @@ func (v value) text(paths ...string) string {
 func (v value) addr(path string) netip.Addr { return cmp.Or(v.addrs(path)...) }
 
 func (v value) addrs(paths ...string) (list []netip.Addr) {
-	const most = 16
+	const limit = 16
 	for _, item := range v.list(paths...) {
-		if a, err := netip.ParseAddr(item.raw("")); err == nil && a.Zone() == "" && len(list) < most && !slices.Contains(list, a.Unmap()) {
+		if a, err := netip.ParseAddr(item.raw("")); err == nil && a.Zone() == "" && len(list) < limit &&
+			!slices.Contains(list, a.Unmap()) {
 			list = append(list, a.Unmap())
 		}
 	}
@@ -178,9 +188,10 @@ func (v value) addrs(paths ...string) (list []netip.Addr) {
 }
 
 func (v value) prefixes(paths ...string) (list []netip.Prefix) {
-	const most = 16
+	const limit = 16
 	for _, item := range v.list(paths...) {
-		if p, err := netip.ParsePrefix(item.raw("")); err == nil && len(list) < most && !slices.Contains(list, p.Masked()) {
+		if p, err := netip.ParsePrefix(item.raw("")); err == nil && len(list) < limit &&
+			!slices.Contains(list, p.Masked()) {
 			list = append(list, p.Masked())
 		}
 	}
@@ -190,6 +201,7 @@ func (v value) prefixes(paths ...string) (list []netip.Prefix) {
 // time reads seconds or milliseconds since 1970, RFC 3339, or a date and time without a zone.
 func (v value) time(paths ...string) time.Time {
 	text := v.text(paths...)
+	// A number this large is in milliseconds.
 	if n, err := strconv.ParseInt(text, 10, 64); err == nil && n > 1e11 {
 		return time.UnixMilli(n).UTC()
 	} else if err == nil {
@@ -198,8 +210,8 @@ func (v value) time(paths ...string) time.Time {
 	if t, err := time.ParseInLocation(time.DateTime, text, chinatime.Zone()); err == nil {
 		return t.UTC()
 	}
-	t, _ := time.Parse(time.RFC3339, text) // else there is none
+	t, _ := time.Parse(time.RFC3339, text) // an invalid value gives the zero time
 	return t.UTC()
 }
 
-func local(t time.Time) string { return t.In(chinatime.Zone()).Format(time.DateTime) }
+func formatChinaTime(t time.Time) string { return t.In(chinatime.Zone()).Format(time.DateTime) }

@@ -21,7 +21,11 @@ func (a always) client() *client { return clientOver(a, Access{Region: "r"}) }
 
 // clientOver makes no pauses.
 func clientOver(t http.RoundTripper, a Access) *client {
-	return &client{a, &http.Client{Transport: t}, &pacer{sleep: func(context.Context, time.Duration) bool { return true }}}
+	return &client{
+		a,
+		&http.Client{Transport: t},
+		&pacer{sleep: func(context.Context, time.Duration) bool { return true }},
+	}
 }
 
 func TestWhatIsNoListIsNotAnEmptyOne(t *testing.T) {
@@ -42,8 +46,8 @@ func FuzzAnswers(f *testing.F) {
 		c, at := always(answer).client(), time.Time{}
 		for _, cloud := range []Cloud{alibaba{c}, huawei{c}, tencent{c}} {
 			_, _ = cloud.Networks(t.Context())
-			_, _ = cloud.Acts(t.Context(), at, at)
-			_, _ = cloud.GlobalActs(t.Context(), at, at)
+			_, _ = cloud.AuditEvents(t.Context(), at, at)
+			_, _ = cloud.GlobalAuditEvents(t.Context(), at, at)
 			_, _ = cloud.Findings(t.Context(), at, at)
 			instances, _ := cloud.Instances(t.Context())
 			for _, in := range instances {

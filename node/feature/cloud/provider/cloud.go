@@ -15,13 +15,13 @@ import (
 	"fengsui/federation/task"
 )
 
-// Cloud is one account in one region. With an error comes what was read before it.
+// Cloud is one account in one region. On error, each method also returns the items that it read before the error.
 type Cloud interface {
 	Networks(ctx context.Context) ([]Network, error)
 	Instances(ctx context.Context) ([]Instance, error)
-	Acts(ctx context.Context, from, to time.Time) ([]Act, error)
-	// GlobalActs are the logins and changes of rights that the cloud records in its central region only.
-	GlobalActs(ctx context.Context, from, to time.Time) ([]Act, error)
+	AuditEvents(ctx context.Context, from, to time.Time) ([]AuditEvent, error)
+	// GlobalAuditEvents returns the logins and permission changes that the cloud records only in its central region.
+	GlobalAuditEvents(ctx context.Context, from, to time.Time) ([]AuditEvent, error)
 	Findings(ctx context.Context, from, to time.Time) ([]Finding, error)
 }
 
@@ -42,17 +42,17 @@ type Instance struct {
 	Public  []netip.Addr `json:"public,omitempty"`
 }
 
-// Act is a line of the audit trail: a call to the cloud's management.
-type Act struct {
+// AuditEvent is an entry of the audit trail: a call to the cloud's management API.
+type AuditEvent struct {
 	ID                            string
 	At                            time.Time
 	Name, Service, User, Resource string
 	From                          netip.Addr
 	Failed                        bool
-	StopsTrail                    bool // it switches an audit trail off, or deletes one
+	StopsTrail                    bool // the call disables or deletes an audit trail
 }
 
-// Finding is what the cloud's own security service has found.
+// Finding is a detection by the cloud's own security service.
 type Finding struct {
 	ID           string
 	At           time.Time
@@ -60,44 +60,52 @@ type Finding struct {
 	Level        alert.Level
 	Instance     string
 	Source, Host netip.Addr
-	Settled      bool // somebody has dealt with it there
+	Settled      bool // already handled in the cloud's console
 }
 
-// Access says how an account is reached.
+// Access holds the settings and credentials for reaching an account.
 type Access struct {
+	// Provider is empty for a cloud that is not read through an API, and whose VPCs users describe instead.
 	Provider string `json:"provider,omitempty" enum:",alibaba,huawei,tencent" doc:"none: it is described by hand"`
 	Region   string `json:"region,omitempty" maxLength:"64"`
 	Project  string `json:"project,omitempty" maxLength:"64" doc:"Huawei's project ID"`
+	// Endpoint is the URL template of a dedicated cloud. It defaults to the public cloud.
 	Endpoint string `json:"endpoint,omitempty" maxLength:"256" doc:"of a dedicated cloud, such as https://{service}.{region}.cloud.example.gov.cn; none: the public one"`
-	Roots    string `json:"roots,omitempty" maxLength:"16384" doc:"PEM by which the endpoint is believed, instead of the system's"`
-	KeyID    string `json:"key_id,omitempty" maxLength:"128"`
-	Secret   string `json:"secret,omitempty" maxLength:"256" doc:"is never given out; a change without it keeps it"`
+	// Roots holds the PEM root certificates that verify the endpoint. It defaults to the system's roots.
+	Roots string `json:"roots,omitempty" maxLength:"16384" doc:"PEM by which the endpoint is believed, instead of the system's"`
+	KeyID string `json:"key_id,omitempty" maxLength:"128"`
+	// Secret is never returned by the API. An update that omits it keeps the stored secret.
+	Secret string `json:"secret,omitempty" maxLength:"256" doc:"is never given out; a change without it keeps it"`
 
+	// CentralRegion is where Huawei records the audit events of IAM, and "none" skips them. It defaults to cn-north-4.
+	// On a dedicated cloud they are skipped unless this field or CentralProject is set.
 	CentralRegion  string `json:"central_region,omitempty" maxLength:"64" doc:"where Huawei records IAM's traces; default: cn-north-4, on a dedicated cloud none; 'none' reads none"`
 	CentralProject string `json:"central_project,omitempty" maxLength:"64" doc:"the project ID in that region; default: IAM is asked for it"`
 }
 
-var label = regexp.MustCompile(`^[A-Za-z0-9-]+$`)
+var labelPattern = regexp.MustCompile(`^[A-Za-z0-9-]+$`)
 
-// Open says what is wrong with an Access, or returns its Cloud. It calls nobody.
+// Open validates an Access and returns its Cloud. It makes no network call.
 func Open(a Access) (Cloud, error) {
 	c := &client{Access: a, pace: &pacer{sleep: task.Sleep}}
-	u, err := url.Parse(c.origin("ecs", "https://public"))
+	u, err := url.Parse(c.baseURL("ecs", "https://public"))
 	switch {
-	case !label.MatchString(a.Region):
-		return nil, fmt.Errorf("%.64q is no region: write such as cn-south-1", a.Region)
+	case !labelPattern.MatchString(a.Region):
+		return nil, fmt.Errorf("%.64q is not a region: use a form such as cn-south-1", a.Region)
 	case a.KeyID == "" || a.Secret == "":
-		return nil, errors.New("give the ID and the secret of an access key that may read, and no more")
+		return nil, errors.New("give the ID and the secret of a read-only access key")
 	case err != nil || u.Scheme != "https" || u.Host == "" || u.User != nil || strings.ContainsAny(a.Endpoint, "?#"):
 		return nil, errors.New("the endpoint is a URL that begins with https://, without user and query")
-	case a.Provider == "huawei" && !label.MatchString(a.Project):
+	case a.Provider == "huawei" && !labelPattern.MatchString(a.Project):
 		return nil, errors.New("give the project's ID: it stands under My Credentials (我的凭证)")
-	case a.CentralRegion+a.CentralProject != "" && !label.MatchString(a.CentralRegion+a.CentralProject):
-		return nil, errors.New("central_region is a region such as cn-north-4, or none, and central_project is a project's ID")
+	case a.CentralRegion+a.CentralProject != "" && !labelPattern.MatchString(a.CentralRegion+a.CentralProject):
+		return nil, errors.New(
+			"central_region is a region such as cn-north-4, or none, and central_project is a project's ID")
 	}
 	var roots *x509.CertPool
 	if a.Roots != "" {
-		if roots = x509.NewCertPool(); !roots.AppendCertsFromPEM([]byte(a.Roots)) {
+		roots = x509.NewCertPool()
+		if !roots.AppendCertsFromPEM([]byte(a.Roots)) {
 			return nil, errors.New("roots holds no certificate in PEM")
 		}
 	}

@@ -30,9 +30,19 @@ func TestFurtherNetworksAndInterfacesAreRead(t *testing.T) {
 }
 
 func TestConfirmedIsNotSettled(t *testing.T) {
-	for status, want := range map[int]bool{1: false, 2: true, 4: false, 8: true, 16: false, 32: true, 512: false, 513: true} {
+	for status, want := range map[int]bool{
+		1:   false,
+		2:   true,
+		4:   false,
+		8:   true,
+		16:  false,
+		32:  true,
+		512: false,
+		513: true,
+	} {
 		c := always(fmt.Sprintf(`{"SuspEvents": [{"EventStatus": %d}]}`, status)).client()
-		if got, err := (alibaba{c}).Findings(t.Context(), time.Time{}, time.Time{}); len(got) != 1 || got[0].Settled != want {
+		if got, err := (alibaba{c}).Findings(t.Context(), time.Time{},
+			time.Time{}); len(got) != 1 || got[0].Settled != want {
 			t.Errorf("status %d: %v, %v", status, got, err)
 		}
 	}
@@ -41,7 +51,8 @@ func TestConfirmedIsNotSettled(t *testing.T) {
 func TestMalwareKeepsItsLevel(t *testing.T) {
 	for level, want := range []alert.Level{alert.High, alert.Low, alert.Medium, alert.High, alert.Critical} {
 		c := always(fmt.Sprintf(`{"MalWareList": [{"Level": %d}], "BruteAttackList": null}`, level)).client()
-		if got, err := (tencent{c}).Findings(t.Context(), time.Time{}, time.Time{}); len(got) != 1 || got[0].Level != want {
+		if got, err := (tencent{c}).Findings(t.Context(), time.Time{},
+			time.Time{}); len(got) != 1 || got[0].Level != want {
 			t.Errorf("level %d: %v, %v", level, got, err)
 		}
 	}
@@ -51,7 +62,7 @@ func TestACallThatWasAllowedCanFail(t *testing.T) {
 	c := always(`{"ListOver": true, "Events": [{"ErrorCode": 0, "CloudAuditEvent": "{\"apiErrorCode\": \"ResourceNotFound\"}"}],
 		"traces": [{"trace_rating": "incident", "code": "500"}]}`).client()
 	for _, cloud := range []Cloud{huawei{c}, tencent{c}} {
-		if got, err := cloud.Acts(t.Context(), time.Time{}, time.Time{}); len(got) != 1 || !got[0].Failed {
+		if got, err := cloud.AuditEvents(t.Context(), time.Time{}, time.Time{}); len(got) != 1 || !got[0].Failed {
 			t.Errorf("%T: %v, %v", cloud, got, err)
 		}
 	}
@@ -73,7 +84,11 @@ func TestWhatIsAskedAndWhere(t *testing.T) {
 	c := clientOver(&heard, Access{Region: "cn-north-2-gov-1"})
 	_, _ = alibaba{c}.Networks(t.Context())
 	_, _ = tencent{c}.Findings(t.Context(), time.Time{}, time.Time{})
-	for _, want := range []string{"\nvpc.aliyuncs.com ", `MalWareList{"Filters":[{"Name":"CreateBeginTime"`, `BruteAttackList{"Filters":[{"Name":"ModifyBeginTime"`} {
+	for _, want := range []string{
+		"\nvpc.aliyuncs.com ",
+		`MalWareList{"Filters":[{"Name":"CreateBeginTime"`,
+		`BruteAttackList{"Filters":[{"Name":"ModifyBeginTime"`,
+	} {
 		if !strings.Contains(heard.String(), want) {
 			t.Errorf("no %q in%s", want, &heard)
 		}
@@ -82,15 +97,20 @@ func TestWhatIsAskedAndWhere(t *testing.T) {
 
 func TestAuditTrailsAreAskedAtTheHostsOfTheSDKs(t *testing.T) {
 	for region, want := range map[string]string{
-		"cn-beijing-gov-1": "actiontrail.aliyuncs.com", "cn-hangzhou-finance": "actiontrail.aliyuncs.com", "cn-shenzhen-finance-1": "actiontrail.aliyuncs.com",
-		"cn-north-2-gov-1": "actiontrail.cn-north-2-gov-1.aliyuncs.com", "cn-shanghai-finance-1": "actiontrail.cn-shanghai-finance-1.aliyuncs.com",
-		"cn-shenzhen": "actiontrail.cn-shenzhen.aliyuncs.com", "eu-west-1-oxs": "actiontrail.ap-northeast-1.aliyuncs.com",
-		"ap-beijing": "cloudaudit.tencentcloudapi.com", "ap-shenzhen-fsi": "cloudaudit.ap-shenzhen-fsi.tencentcloudapi.com",
+		"cn-beijing-gov-1":      "actiontrail.aliyuncs.com",
+		"cn-hangzhou-finance":   "actiontrail.aliyuncs.com",
+		"cn-shenzhen-finance-1": "actiontrail.aliyuncs.com",
+		"cn-north-2-gov-1":      "actiontrail.cn-north-2-gov-1.aliyuncs.com",
+		"cn-shanghai-finance-1": "actiontrail.cn-shanghai-finance-1.aliyuncs.com",
+		"cn-shenzhen":           "actiontrail.cn-shenzhen.aliyuncs.com",
+		"eu-west-1-oxs":         "actiontrail.ap-northeast-1.aliyuncs.com",
+		"ap-beijing":            "cloudaudit.tencentcloudapi.com",
+		"ap-shenzhen-fsi":       "cloudaudit.ap-shenzhen-fsi.tencentcloudapi.com",
 	} {
 		var heard overheard
 		c := clientOver(&heard, Access{Region: region})
-		_, _ = alibaba{c}.Acts(t.Context(), time.Time{}, time.Time{})
-		_, _ = tencent{c}.Acts(t.Context(), time.Time{}, time.Time{})
+		_, _ = alibaba{c}.AuditEvents(t.Context(), time.Time{}, time.Time{})
+		_, _ = tencent{c}.AuditEvents(t.Context(), time.Time{}, time.Time{})
 		if !strings.Contains(heard.String(), "\n"+want+" ") {
 			t.Errorf("%s: no %s in%s", region, want, &heard)
 		}
@@ -107,7 +127,7 @@ func TestHuaweisCentralRegionIsAskedOnlyWhereItIsAnother(t *testing.T) {
 		{Region: "r", CentralRegion: "ap-southeast-1", CentralProject: "c"}: "cts.ap-southeast-1.myhuaweicloud.com",
 	} {
 		var heard overheard
-		_, err := huawei{clientOver(&heard, access)}.GlobalActs(t.Context(), time.Time{}, time.Time{})
+		_, err := huawei{clientOver(&heard, access)}.GlobalAuditEvents(t.Context(), time.Time{}, time.Time{})
 		if got := strings.TrimSpace(heard.String()); got != want || (err == nil) != (want == "") {
 			t.Errorf("%+v: asked %q, want %q: %v", access, got, want, err)
 		}

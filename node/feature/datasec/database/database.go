@@ -1,10 +1,11 @@
-// Package database lists the tables of a database and samples their columns, gently: one connection that only reads, a few hundred rows a table, values cut
-// short by the server, and no waiting for locks.
+// Package database lists the tables of a database and samples their columns with little load: one read-only connection,
+// a few hundred rows per table, values truncated by the server, and no waiting for locks.
 //
-// The catalogue is not believed. Names are quoted whatever they hold, every column is read as text whatever its type, and a table that is not what was listed
-// is reported and passed over. Views and foreign tables are not read, because reading them runs somebody's code.
+// The database's catalogue is not trusted. Names are always quoted, every column is read as text regardless of its
+// type, and a table that differs from its listing is reported and skipped. Views and foreign tables are not read,
+// because reading them runs user-defined code.
 //
-// What the values mean is for analyze/dataclass to say.
+// Package analyze/dataclass classifies the values.
 package database
 
 import (
@@ -24,37 +25,37 @@ import (
 	"fengsui/capture/logs/sqltable"
 )
 
-// Why a table was not read. What the server says is not passed on: it may quote a value.
+// Reasons why a table was not read. The server's message is not passed on, because it may quote a value.
 var (
-	ErrLocked = errors.New("the table is locked, or too slow")
-	ErrDenied = errors.New("the account may not read all of the table")
-	ErrUnlike = errors.New("the table is not what the catalogue says")
+	ErrLocked         = errors.New("the table is locked, or too slow")
+	ErrDenied         = errors.New("the account may not read all of the table")
+	ErrSchemaMismatch = errors.New("the table is not what the catalogue says")
 )
 
 const (
 	rowsSampled     = 500
 	sampleBytesMax  = 16 << 20
-	valueMax        = 2048 // bytes, of the 500 characters that are asked for
+	valueMax        = 2048 // bytes, for the 500 characters that are requested
 	nameMax         = 400
 	tableColumnsMax = 1600
 	columnsMax      = 300_000
-	patience        = 30 * time.Second
+	queryTimeout    = 30 * time.Second
 )
 
-// Login says which database is read, and as whom.
+// Login identifies the database and the account to read it with.
 type Login struct {
 	Kind, Address, Database, User, Password string
 	TLS                                     bool
 }
 
-// Table is one as the catalogue has it.
+// Table is a table as listed in the database's catalogue.
 type Table struct {
 	Schema, Name string
 	Rows         int64 // an estimate
 	Columns      []Column
 }
 
-// Column is one of a Table.
+// Column is a column of a Table.
 type Column struct{ Name, Type, Comment string }
 
 // DB is an open database.
@@ -63,7 +64,7 @@ type DB struct {
 	dialect dialect
 }
 
-// Open connects when the database is first asked.
+// Open returns a DB. It connects at the first query.
 func Open(l Login) (*DB, error) {
 	d, known := dialects[l.Kind]
 	var pool *sql.DB
@@ -74,7 +75,13 @@ func Open(l Login) (*DB, error) {
 	case l.Kind == Oracle:
 		pool, err = openOracle(l)
 	default:
-		pool, err = (&sqltable.Config{Driver: l.Kind, Address: l.Address, Database: l.Database, User: l.User, TLS: l.TLS}).Connect(l.Password, time.UTC)
+		pool, err = (&sqltable.Config{
+			Driver:   l.Kind,
+			Address:  l.Address,
+			Database: l.Database,
+			User:     l.User,
+			TLS:      l.TLS,
+		}).Connect(l.Password, time.UTC)
 	}
 	if err != nil {
 		return nil, err
@@ -88,15 +95,16 @@ func (db *DB) Close() error { return db.pool.Close() }
 
 var errEnough = errors.New("enough rows")
 
-// each asks within a time. The session is set up every time, because the last question may have cost the connection.
-func (db *DB) each(ctx context.Context, query string, row func(*sql.Rows) error) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+// forEachRow runs a query with a timeout and calls row for each row. The session is set up every time, because the
+// previous query may have broken the connection.
+func (db *DB) forEachRow(ctx context.Context, query string, row func(*sql.Rows) error) error {
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	conn, err := db.pool.Conn(ctx)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = conn.Close() }() // back into the pool
+	defer func() { _ = conn.Close() }() // returns it to the pool
 	for _, setting := range db.dialect.session {
 		if _, err := conn.ExecContext(ctx, setting); err != nil {
 			return err
@@ -106,20 +114,20 @@ func (db *DB) each(ctx context.Context, query string, row func(*sql.Rows) error)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = rows.Close() }() // only read
+	defer func() { _ = rows.Close() }() // only read from
 	for rows.Next() {
 		if err := row(rows); err != nil {
-			cancel() // or Close would read on
+			cancel() // otherwise Close would read the remaining rows
 			return err
 		}
 	}
 	return rows.Err()
 }
 
-// Tables lists all but the server's own. With an error it returns those that it has got.
+// Tables lists all tables except the server's own. On error, it also returns those that it has read.
 func (db *DB) Tables(ctx context.Context) (tables []Table, err error) {
 	columns := 0
-	err = db.each(ctx, db.dialect.catalogue, func(rows *sql.Rows) error {
+	err = db.forEachRow(ctx, db.dialect.catalogueQuery, func(rows *sql.Rows) error {
 		var t Table
 		var c Column
 		var estimate sql.NullFloat64
@@ -127,6 +135,7 @@ func (db *DB) Tables(ctx context.Context) (tables []Table, err error) {
 		if err := rows.Scan(&t.Schema, &t.Name, &estimate, &c.Name, &c.Type, &comment); err != nil {
 			return err
 		}
+		// Each row describes one column. A different table name begins the next table.
 		if n := len(tables); n == 0 || tables[n-1].Schema != t.Schema || tables[n-1].Name != t.Name {
 			if estimate.Float64 > 0 {
 				t.Rows = int64(min(estimate.Float64, 1e12))
@@ -134,9 +143,13 @@ func (db *DB) Tables(ctx context.Context) (tables []Table, err error) {
 			tables = append(tables, t)
 		}
 		last := &tables[len(tables)-1]
-		if columns++; columns > columnsMax || len(last.Columns) == tableColumnsMax || max(len(t.Schema), len(t.Name), len(c.Name), len(c.Type)) > nameMax {
+		columns++
+		if columns > columnsMax || len(last.Columns) == tableColumnsMax ||
+			max(len(t.Schema), len(t.Name), len(c.Name), len(c.Type)) > nameMax {
 			tables = tables[:len(tables)-1]
-			return fmt.Errorf("it lists more than %d columns, or a table that no database can have: let the account see less", columnsMax)
+			return fmt.Errorf(
+				"it lists more than %d columns, or an invalid table: restrict what the account can see",
+				columnsMax)
 		}
 		c.Comment = strings.Clone(comment.String[:min(len(comment.String), nameMax)])
 		last.Columns = append(last.Columns, c)
@@ -148,42 +161,49 @@ func (db *DB) Tables(ctx context.Context) (tables []Table, err error) {
 	return tables, err
 }
 
-// Sample returns the columns of a table, and how many rows it has: exactly if they are few. With one of this package's errors the columns lack values, and the
-// next table may be asked for; after any other the database is gone.
+// Sample returns sample values for a table's columns, and its row count, which is exact for a small table. After one of
+// this package's errors the columns lack values, and the next table may be sampled. Any other error means that the
+// database is unreachable.
 func (db *DB) Sample(ctx context.Context, t Table) (columns []dataclass.Column, count int64, err error) {
-	cells, into := make([]sql.RawBytes, len(t.Columns)), make([]any, len(t.Columns))
+	cells := make([]sql.RawBytes, len(t.Columns))
+	into := make([]any, len(t.Columns))
 	for i, c := range t.Columns {
-		columns, into[i] = append(columns, dataclass.Column{Name: c.Name, Comment: c.Comment}), &cells[i]
+		columns = append(columns, dataclass.Column{Name: c.Name, Comment: c.Comment})
+		into[i] = &cells[i]
 	}
 	size := 0
-	row := func(rows *sql.Rows) error {
-		if count++; count > 2*rowsSampled || size > sampleBytesMax {
+	addRow := func(rows *sql.Rows) error {
+		count++
+		if count > 2*rowsSampled || size > sampleBytesMax {
 			return errEnough
 		}
 		err := rows.Scan(into...)
 		for i, cell := range cells {
 			cell = cell[:min(len(cell), valueMax)]
 			if text, err := personal.Encoding(cell).NewDecoder().Bytes(cell); err == nil && len(text) > 0 {
-				columns[i].Values, size = append(columns[i].Values, string(text)), size+len(text)
+				columns[i].Values = append(columns[i].Values, string(text))
+				size = size + len(text)
 			}
 		}
 		return err
 	}
-	if err = db.each(ctx, db.dialect.sample(t, false), row); err == nil && count < rowsSampled {
+	if err = db.forEachRow(ctx, db.dialect.sampleQuery(t, false), addRow); err == nil && count < rowsSampled {
 		return columns, count, nil
 	}
-	// The first rows are the oldest, and lack what was added since.
-	if err == nil && db.dialect.spread != "" && t.Rows > 2*rowsSampled {
-		err = db.each(ctx, db.dialect.sample(t, true), row)
+	// The first rows are the oldest and may lack data that was added later, so a large table is also sampled
+	// throughout.
+	if err == nil && db.dialect.sampleClause != "" && t.Rows > 2*rowsSampled {
+		err = db.forEachRow(ctx, db.dialect.sampleQuery(t, true), addRow)
 	}
 	if err == nil || errors.Is(err, errEnough) {
 		return columns, max(count, t.Rows), nil
 	}
-	return columns, t.Rows, db.explain(ctx, err)
+	return columns, t.Rows, db.classifyError(ctx, err)
 }
 
-func (db *DB) explain(ctx context.Context, err error) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+// classifyError maps the error of a sampling query to one of this package's errors, unless the database is unreachable.
+func (db *DB) classifyError(ctx context.Context, err error) error {
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	if err := db.pool.PingContext(ctx); err != nil {
 		return fmt.Errorf("the database has stopped answering: %w", err)
@@ -199,10 +219,12 @@ func (db *DB) explain(ctx context.Context, err error) error {
 		return ErrLocked
 	}
 	switch code {
+	// These codes mean a lock timeout or a cancelled statement. Those without a prefix are PostgreSQL's.
 	case "55P03", "57014", "mysql 1205", "sqlserver 1222":
 		return ErrLocked
 	case "42501", "mysql 1142", "mysql 1143", "sqlserver 229", "sqlserver 230":
 		return ErrDenied
 	}
-	return ErrUnlike
+	// The server still answers, so assume that the table differs from its listing.
+	return ErrSchemaMismatch
 }

@@ -1,4 +1,5 @@
-// Package fileshare walks the files of an SMB share or of a mounted folder, within bounds. It follows no link and opens nothing but regular files.
+// Package fileshare walks the files of an SMB share or a mounted folder, with limits on depth and number. It follows no
+// links and opens only regular files.
 package fileshare
 
 import (
@@ -19,22 +20,23 @@ import (
 )
 
 const (
-	entriesMax = 500_000
-	depthMax   = 32
-	patience   = time.Minute
+	entriesMax  = 500_000
+	depthMax    = 32
+	dialTimeout = time.Minute
 )
 
-// ErrDeep is said of a folder that is not entered. A server that resolves links itself shows a loop as folders without end.
-var ErrDeep = fmt.Errorf("it lies more than %d folders deep", depthMax)
+// ErrTooDeep is reported for a folder that is nested too deeply to be entered. If a server resolves links itself, a
+// loop appears as endlessly nested folders.
+var ErrTooDeep = fmt.Errorf("it lies more than %d folders deep", depthMax)
 
-// Share is an open one.
+// Share is an open SMB share or mounted folder.
 type Share struct {
 	fs.FS
 	io.Closer
 }
 
-// Folder opens dir, which is relative to mount and cannot lead out of it.
-func Folder(mount, dir string) (*Share, error) {
+// OpenFolder opens dir, which is relative to mount and cannot escape it.
+func OpenFolder(mount, dir string) (*Share, error) {
 	outer, err := os.OpenRoot(mount)
 	if err != nil {
 		return nil, err
@@ -47,24 +49,27 @@ func Folder(mount, dir string) (*Share, error) {
 	return &Share{folder{root}, root}, nil
 }
 
-// folder differs from Root.FS in that it opens names in GB 18030, and does not wait at a pipe that has taken a file's place.
+// folder is like os.Root.FS, but it opens names encoded in GB 18030, and does not block on a named pipe that has
+// replaced a file.
 type folder struct{ root *os.Root }
 
 func (f folder) Open(name string) (fs.File, error) {
 	return f.root.OpenFile(name, os.O_RDONLY|syscall.O_NONBLOCK, 0)
 }
 
-// SMB opens a share, or a folder in it ("docs/2024"), for as long as ctx lasts. The user may be DOMAIN\name; none is a guest.
-func SMB(ctx context.Context, address, name, user, password string) (*Share, error) {
-	conn, err := (&net.Dialer{Timeout: patience}).DialContext(ctx, "tcp", address)
+// OpenSMB opens a share, or a folder in it ("docs/2024"), until ctx ends. user may be DOMAIN\name; if it is empty, the
+// guest account is used.
+func OpenSMB(ctx context.Context, address, name, user, password string) (*Share, error) {
+	conn, err := (&net.Dialer{Timeout: dialTimeout}).DialContext(ctx, "tcp", address)
 	if err != nil {
 		return nil, err
 	}
 	login := &smb2.NTLMInitiator{User: cmp.Or(user, "guest"), Password: password}
 	if domain, user, ok := strings.Cut(user, `\`); ok {
-		login.Domain, login.User = domain, user
+		login.Domain = domain
+		login.User = user
 	}
-	session, err := (&smb2.Dialer{Initiator: login}).DialConn(ctx, impatient{conn}, address)
+	session, err := (&smb2.Dialer{Initiator: login}).DialConn(ctx, deadlineConn{conn}, address)
 	if err != nil {
 		_ = conn.Close()
 		return nil, fmt.Errorf("log in at %s: %w", address, err)
@@ -78,17 +83,19 @@ func SMB(ctx context.Context, address, name, user, password string) (*Share, err
 	return &Share{share.WithContext(ctx).DirFS(dir), conn}, nil
 }
 
-// impatient gives up on a server that has been silent for longer after a request than the reading of any one file keeps us from sending the next.
-type impatient struct{ net.Conn }
+// deadlineConn extends its deadline on each request, so that a silent server times out. The timeout is longer than the
+// time that processing any one file can delay the next request.
+type deadlineConn struct{ net.Conn }
 
-func (c impatient) Write(p []byte) (int, error) {
-	if err := c.SetDeadline(time.Now().Add(10 * patience)); err != nil {
+func (c deadlineConn) Write(p []byte) (int, error) {
+	if err := c.SetDeadline(time.Now().Add(10 * dialTimeout)); err != nil {
 		return 0, err
 	}
 	return c.Conn.Write(p)
 }
 
-// Walk calls visit for each file, and with an error for each folder that cannot be read, unless skip says so. It ends at the first error of visit.
+// Walk calls visit for each file, and with an error for each unreadable folder. It omits the names for which skip
+// returns true, and stops at the first error from visit.
 func (s *Share) Walk(skip func(name string) bool, visit func(name string, info fs.FileInfo, err error) error) error {
 	entries := 0
 	for folders := []string{"."}; len(folders) > 0; folders = folders[1:] {
@@ -112,17 +119,18 @@ func (s *Share) Walk(skip func(name string) bool, visit func(name string, info f
 				}
 			}
 		}
-		if entries += len(list); entries > entriesMax {
+		entries += len(list)
+		if entries > entriesMax {
 			return fmt.Errorf("it holds more than %d files: make a source of each of its folders", entriesMax)
 		}
 	}
 	return nil
 }
 
-// list reads a folder until it has more than so many entries.
-func (s *Share) list(dir string, most int) (list []fs.DirEntry, err error) {
+// list reads a folder's entries, and stops once it has more than limit.
+func (s *Share) list(dir string, limit int) (list []fs.DirEntry, err error) {
 	if strings.Count(dir, "/") >= depthMax {
-		return nil, ErrDeep
+		return nil, ErrTooDeep
 	}
 	f, err := s.Open(dir)
 	if err != nil {
@@ -130,12 +138,13 @@ func (s *Share) list(dir string, most int) (list []fs.DirEntry, err error) {
 	}
 	defer func() { _ = f.Close() }() // only read
 	entries, ok := f.(fs.ReadDirFile)
-	for ok && len(list) <= most {
+	for ok && len(list) <= limit {
 		more, err := entries.ReadDir(1000)
 		if err != nil && !errors.Is(err, io.EOF) {
 			return list, err
 		}
-		list, ok = append(list, more...), len(more) > 0
+		list = append(list, more...)
+		ok = len(more) > 0
 	}
 	return list, nil
 }

@@ -13,26 +13,28 @@ import (
 
 const probesMax = 1000
 
-// ProbeAreas says which areas a probe watches.
+// ProbeAreas lists the areas that a probe watches.
 type ProbeAreas struct {
-	Probe string   `json:"probe" minLength:"1" maxLength:"200" doc:"its id"`
+	// Probe is the probe's ID.
+	Probe string `json:"probe" minLength:"1" maxLength:"200" doc:"its id"`
+	// An empty list removes the probe's assignment.
 	Areas []string `json:"areas" maxItems:"3" enum:"wan,man,cloud" doc:"none: forget it"`
 }
 
-type stored struct {
+type assignmentDoc struct {
 	docstore.Head
 	ProbeAreas
 }
 
-// Assignments keeps them in the site's ledger.
+// Assignments stores the areas of each probe in the site's ledger.
 type Assignments struct {
 	store  *docstore.Store
-	probes *docstore.Collection[*stored]
+	probes *docstore.Collection[*assignmentDoc]
 }
 
-// OpenAssignments reads nothing yet.
+// OpenAssignments returns the assignments in store. It reads nothing yet.
 func OpenAssignments(store *docstore.Store) *Assignments {
-	return &Assignments{store, docstore.Open[*stored](store, "probe-areas", probesMax)}
+	return &Assignments{store, docstore.Open[*assignmentDoc](store, "probe-areas", probesMax)}
 }
 
 // All returns the areas by probe.
@@ -45,14 +47,14 @@ func (a *Assignments) All() (map[string][]string, error) {
 	return all, err
 }
 
-// Set replaces the areas of one of a report's probes.
-func (a *Assignments) Set(ctx context.Context, now ProbeCoverage, in ProbeAreas) error {
-	i := slices.IndexFunc(now.Probes, func(p ProbeState) bool { return p.ID == in.Probe })
+// Set replaces the areas of a probe, which must be listed in current.
+func (a *Assignments) Set(ctx context.Context, current ProbeCoverage, in ProbeAreas) error {
+	i := slices.IndexFunc(current.Probes, func(p ProbeState) bool { return p.ID == in.Probe })
 	if i < 0 {
 		return fmt.Errorf("%w: this site has no probe %q", docstore.ErrUnknown, in.Probe)
 	}
 	for _, area := range in.Areas {
-		if region := now.Probes[i].Region; !slices.Contains(areasOf(region), area) {
+		if region := current.Probes[i].Region; !slices.Contains(areasOf(region), area) {
 			return docstore.Invalidf("%s has no area %q", region, area)
 		}
 	}
@@ -60,13 +62,14 @@ func (a *Assignments) Set(ctx context.Context, now ProbeCoverage, in ProbeAreas)
 	sum := gmcrypto.SM3([]byte(in.Probe))
 	id := hex.EncodeToString(sum[:16])
 	return docstore.Retry(func() error {
-		next := &stored{docstore.Head{ID: id}, in}
+		next := &assignmentDoc{docstore.Head{ID: id}, in}
 		before, err := a.probes.Get(id)
 		switch {
 		case err == nil:
 			next.Head = before.Head
 		case !errors.Is(err, docstore.ErrUnknown):
 			return err
+		// The probe has no assignment, so there is nothing to remove.
 		case len(in.Areas) == 0:
 			return nil
 		}

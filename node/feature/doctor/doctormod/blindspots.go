@@ -15,33 +15,40 @@ import (
 	"fengsui/node/infra/telemetry"
 )
 
-// roleIdle is what a node without a source tells the others of its site. Older releases tell nothing, and are taken to have one.
+// roleIdle is the role that a node without a source gossips to the other nodes of its site. Older releases announce no
+// such role, and are assumed to have a source.
 const roleIdle = "idle"
 
+// role returns the role that this node gossips: "voter" if it has a source of packets or logs, and roleIdle otherwise.
 func (m *Module) role() string {
-	if blindspot.Watches(m.sensor.Service.Sources(), m.collector.InputsStatus()) {
+	if blindspot.HasSource(m.sensor.Service.Sources(), m.collector.InputsStatus()) {
 		return "voter"
 	}
 	return roleIdle
 }
 
 func (m *Module) captureFacts() blindspot.Facts {
-	f := blindspot.Facts{Started: m.Started, Capture: m.sensor.Service.Sources(), Health: m.sensor.Service.Health(), Now: time.Now()}
+	f := blindspot.Facts{
+		Started: m.Started,
+		Capture: m.sensor.Service.Sources(),
+		Health:  m.sensor.Service.Health(),
+		Now:     time.Now(),
+	}
 	if slices.ContainsFunc(f.Capture, func(c api.CaptureStatus) bool { return c.Interface != "" }) {
-		f.Interfaces, _ = net.Interfaces() // without them a pulled cable shows as silence
+		f.Interfaces, _ = net.Interfaces() // on error, a pulled cable is reported as silence
 	}
 	return f
 }
 
-const alarmEvery = 5 * time.Second
+const alarmInterval = 5 * time.Second
 
-// alarmCapture raises the alerts of sources that miss packets.
-func (m *Module) alarmCapture(ctx context.Context) error {
+// runCaptureAlarm raises alerts for sources that miss packets, until ctx ends.
+func (m *Module) runCaptureAlarm(ctx context.Context) error {
 	alarm := blindspot.Alarm{Node: m.Config.Node}
-	for task.Sleep(ctx, alarmEvery) {
-		for _, a := range alarm.Look(m.captureFacts()) {
+	for task.Sleep(ctx, alarmInterval) {
+		for _, a := range alarm.Check(m.captureFacts()) {
 			m.Log.Warn("the state of capture has changed", "part", "capture", "alert", a.Msg)
-			m.sensor.Raise(a)
+			m.Alerts.Raise(a)
 		}
 	}
 	return nil
@@ -50,25 +57,27 @@ func (m *Module) alarmCapture(ctx context.Context) error {
 // linksMax keeps a node's vitals within one frame.
 const linksMax = 32
 
-func (m *Module) addSensor(v *api.Vitals) {
+func (m *Module) addSensorVitals(v *api.Vitals) {
 	v.Captures = blindspot.Links(m.captureFacts())
 	v.Captures = v.Captures[:min(len(v.Captures), linksMax)]
-	if kept := m.sensor.EvidenceStatus(); kept != nil {
-		v.EvidenceFiles = kept.Files
+	if evidence := m.sensor.EvidenceStatus(); evidence != nil {
+		v.EvidenceFiles = evidence.Files
 	}
 }
 
-// BlindSpots says why this node may miss attacks.
+// BlindSpots returns the reasons why this node may miss attacks.
 func (m *Module) BlindSpots(ctx context.Context) []api.BlindSpot {
 	f := m.captureFacts()
-	f.Inputs, f.Detection = m.collector.InputsStatus(), m.detection.Status()
-	f.Siblings = slices.ContainsFunc(m.mesh.Gossip.Members(), func(member gossip.Member) bool {
+	f.Inputs = m.collector.InputsStatus()
+	f.Detection = m.detection.Status()
+	f.SiblingHasSource = slices.ContainsFunc(m.mesh.Gossip.Members(), func(member gossip.Member) bool {
 		return member.Name != m.Config.Node && member.Meta.Role != roleIdle && m.mesh.Alive(member.Name)
 	})
-	children, _ := m.tree.Sites(ctx) // a ledger that cannot be read fails a health check of its own
-	f.Children = slices.ContainsFunc(children, func(s api.Site) bool { return s.State == "approved" })
+	children, _ := m.tree.Sites(ctx) // an unreadable ledger fails its own health check
+	f.HasChildren = slices.ContainsFunc(children, func(s api.Site) bool { return s.State == "approved" })
+	// reach describes who would be notified of an alert.
 	if reach, err := m.dispatch.Service.Notifier.Reach(); err == nil && !m.Config.Probe {
-		f.Reach = &reach
+		f.Notifications = &reach
 	}
 	return blindspot.Find(f)
 }
@@ -77,11 +86,15 @@ func (m *Module) replayHints(faults []pipeline.Fault) []api.BlindSpot {
 	return blindspot.OfReplay(faults, m.detection.Status())
 }
 
-// watchBlindSpots publishes them beside the health checks, whose status only those of capture change: an empty roster is no fault of the node.
-func (m *Module) watchBlindSpots() {
+// publishBlindSpots adds the blind spots to the health report and the metrics. Only those of capture change the health
+// status, because a problem such as an empty roster is not a failure of the node.
+func (m *Module) publishBlindSpots() {
 	m.Health.SetBlindSpots(func(ctx context.Context) any { return m.BlindSpots(ctx) })
 	m.AddFamily(telemetry.Family{
-		Name: "fengsui_blind_spots", Help: "Reasons why this node may miss attacks, by severity.", Kind: telemetry.Gauge, Labels: []string{"severity"},
+		Name:   "fengsui_blind_spots",
+		Help:   "Reasons why this node may miss attacks, by severity.",
+		Kind:   telemetry.Gauge,
+		Labels: []string{"severity"},
 		Read: func(emit func(float64, ...string)) {
 			count := map[string]float64{api.SeverityBlind: 0, api.SeverityWarning: 0, api.SeverityNote: 0}
 			for _, s := range m.BlindSpots(context.Background()) {
@@ -93,7 +106,10 @@ func (m *Module) watchBlindSpots() {
 		},
 	})
 	m.AddFamily(telemetry.Family{
-		Name: "fengsui_blind_spot", Help: "1 for each reason why this node may miss attacks.", Kind: telemetry.Gauge, Labels: []string{"id", "source", "severity"},
+		Name:   "fengsui_blind_spot",
+		Help:   "1 for each reason why this node may miss attacks.",
+		Kind:   telemetry.Gauge,
+		Labels: []string{"id", "source", "severity"},
 		Read: func(emit func(float64, ...string)) {
 			seen := map[[3]string]bool{} // an interface and an input may have the same name
 			for _, s := range m.BlindSpots(context.Background()) {
@@ -105,7 +121,10 @@ func (m *Module) watchBlindSpots() {
 		},
 	})
 	m.AddFamily(telemetry.Family{
-		Name: "fengsui_capture_faults_total", Help: "Segments or sessions of a configured source with a fault of the capture.", Kind: telemetry.Counter, Labels: []string{"source", "fault"},
+		Name:   "fengsui_capture_faults_total",
+		Help:   "Segments or sessions of a configured source with a fault of the capture.",
+		Kind:   telemetry.Counter,
+		Labels: []string{"source", "fault"},
 		Read: func(emit func(float64, ...string)) {
 			for name, h := range m.sensor.Service.Health() {
 				for _, f := range h.Total {
@@ -118,7 +137,13 @@ func (m *Module) watchBlindSpots() {
 
 func (m *Module) selfTester() *selftest.Tester {
 	t := &selftest.Tester{
-		Site: m.Site, Node: m.Config.Node, Pipeline: m.sensor.Service.Pipeline(), Intake: m.Intake, Status: m.node.Status, Balance: m.records.Balance, Settle: m.Settle,
+		Site:     m.Site,
+		Node:     m.Config.Node,
+		Pipeline: m.sensor.Service.Pipeline(),
+		Intake:   m.Intake,
+		Status:   m.node.Status,
+		Balance:  m.records.Balance,
+		Settle:   m.WaitApplied,
 	}
 	if !m.Config.Probe {
 		t.Notifier = m.dispatch.Service.Notifier

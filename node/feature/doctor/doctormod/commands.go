@@ -21,7 +21,9 @@ const reportBytesMax = 16 << 20
 
 func nodeDoctorCommand() command.Command {
 	return command.Command{
-		Name: "node doctor", Args: "[--modules] [--compliance] [--export FILE] [--verify FILE] [--lang zh|en] [--json]", Summary: "diagnose a node, or check it for compliance",
+		Name:    "node doctor",
+		Args:    "[--modules] [--compliance] [--export FILE] [--verify FILE] [--lang zh|en] [--json]",
+		Summary: "diagnose a node, or check it for compliance",
 		Help: `Checks disk, clock, time service, buffers, privileges, volume encryption, certificates, links and backups, and blind spots in sources, rules, traffic,
 mirroring, notification and duty. At a parent it names the sites below that are stuck, blind, cannot block or report nothing. Each problem comes with
 a remedy.
@@ -36,65 +38,70 @@ as FILE.html or FILE.csv with the site's signature; --verify checks such a file,
 			f := command.NewFlags(e).ForNode()
 			compliance := f.Bool("compliance", false, "list the clauses of the standards")
 			modules := f.Bool("modules", false, "list the seven modules with their states")
-			export, verify := f.String("export", "", "file for the inspector"), f.String("verify", "", "exported file to check")
+			export := f.String("export", "", "file for the inspector")
+			verify := f.String("verify", "", "exported file to check")
 			lang := f.String("lang", "", "zh or en")
 			if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 				return err
 			}
-			if *lang = cmp.Or(*lang, e.Lang()); *lang != "zh" && *lang != "en" {
+			*lang = cmp.Or(*lang, e.Lang())
+			if *lang != "zh" && *lang != "en" {
 				return command.Usagef("--lang %s: want zh or en", *lang)
 			}
-			v := visit{e, f, *lang}
+			run := doctorRun{e, f, *lang}
 			if *verify != "" {
-				return v.verify(*verify)
+				return run.verify(*verify)
 			}
 			c, err := f.Client()
 			switch {
 			case err != nil:
 				return err
 			case *export != "":
-				return v.export(ctx, c, *export)
+				return run.export(ctx, c, *export)
 			case *compliance:
-				return v.compliance(ctx, c)
+				return run.compliance(ctx, c)
 			}
-			return v.diagnose(ctx, c, *modules)
+			return run.diagnose(ctx, c, *modules)
 		},
 	}
 }
 
-// visit is one run of the doctor.
-type visit struct {
+// doctorRun is one invocation of the doctor command.
+type doctorRun struct {
 	command.Env
 	flags *command.Flags
 	lang  string
 }
 
-func (v visit) diagnose(ctx context.Context, c *api.Client, modules bool) error {
+func (r doctorRun) diagnose(ctx context.Context, c *api.Client, modules bool) error {
 	d, err := Diagnose(ctx, c)
 	if err != nil {
-		dir, _ := v.flags.DataDir() // none for a node elsewhere
-		if _, gone := os.Stat(dir); modules || gone != nil || api.CodeOf(err) != api.CodeNotRunning {
+		dir, _ := r.flags.DataDir() // a remote node has no local directory
+		// If a local node is merely not running, fall back to the checks of the machine. err is still returned at the
+		// end.
+		if _, statErr := os.Stat(dir); modules || statErr != nil || api.CodeOf(err) != api.CodeNotRunning {
 			return err
 		}
 		if err := format.Check(dir); err != nil {
 			return err
 		}
-		d.Findings = doctor.Machine(dir)
+		d.Findings = doctor.DiagnoseMachine(dir)
 	}
 	if modules {
-		if d.Findings = d.Modules; len(d.Modules) == 0 {
+		d.Findings = d.Modules
+		if len(d.Modules) == 0 {
 			return errors.New("this node's release does not report modules")
 		}
 	}
-	if *v.flags.JSON {
-		v.flags.Rows("findings")
-		if err := command.PrintJSON(v.Stdout, d); err != nil {
+	if *r.flags.JSON {
+		r.flags.Rows("findings")
+		if err := command.PrintJSON(r.Stdout, d); err != nil {
 			return err
 		}
 	} else {
 		for _, f := range d.Findings {
-			v.line(f.State, f.ID, f.Evidence)
-			v.advice(f)
+			r.printLine(f.State, f.ID, f.Evidence)
+			r.printAdvice(f)
 		}
 	}
 	if err == nil && slices.ContainsFunc(d.Findings, func(f api.Finding) bool { return f.State == api.Missing }) {
@@ -103,69 +110,71 @@ func (v visit) diagnose(ctx context.Context, c *api.Client, modules bool) error 
 	return err
 }
 
-func (v visit) compliance(ctx context.Context, c *api.Client) error {
+func (r doctorRun) compliance(ctx context.Context, c *api.Client) error {
 	all, err := Compliance(ctx, c)
 	if err != nil {
 		return err
 	}
-	v.flags.Rows("")
-	var missing error
+	r.flags.Rows("")
+	var exitErr error
 	for _, s := range all.Standards {
 		if slices.ContainsFunc(s.Clauses, func(c api.Clause) bool { return c.State == api.Missing }) {
-			missing = command.Exit(1)
+			exitErr = command.Exit(1)
 		}
-		if *v.flags.JSON {
-			if err := command.PrintJSON(v.Stdout, s); err != nil {
+		if *r.flags.JSON {
+			if err := command.PrintJSON(r.Stdout, s); err != nil {
 				return err
 			}
 			continue
 		}
-		fmt.Fprintf(v.Stdout, "%s (%s)\n", s.Title.In(v.lang), s.Number)
+		fmt.Fprintf(r.Stdout, "%s (%s)\n", s.Title.In(r.lang), s.Number)
 		for _, clause := range s.Clauses {
-			v.line(clause.State, clause.Number, clause.Demand)
+			r.printLine(clause.State, clause.Number, clause.Requirement)
 			for _, f := range clause.Findings {
-				v.line("", "", f.Evidence)
-				v.advice(f)
+				r.printLine("", "", f.Evidence)
+				r.printAdvice(f)
 			}
 		}
-		fmt.Fprintf(v.Stdout, "%s\n\n", doctor.Sum(s).In(v.lang))
+		fmt.Fprintf(r.Stdout, "%s\n\n", doctor.Summarize(s).In(r.lang))
 	}
-	return missing
+	return exitErr
 }
 
-func (v visit) line(state, name string, w api.Wording) {
-	verdict := terminal.Pad(doctor.Verdict(state).In(v.lang), max(8, terminal.Width(doctor.Verdict(api.Unknown).In(v.lang))))
-	out := v.Stdout
+// printLine prints three aligned columns: the verdict for a state, a name, and a text.
+func (r doctorRun) printLine(state, name string, w api.Wording) {
+	verdict := terminal.Pad(doctor.Verdict(state).In(r.lang),
+		max(8, terminal.Width(doctor.Verdict(api.Unknown).In(r.lang))))
+	out := r.Stdout
 	if state == api.Missing {
-		verdict = terminal.NewStyle(out, v.Getenv).Bad(verdict)
+		verdict = terminal.NewStyle(out, r.Getenv).Bad(verdict)
 		out = terminal.Unwrap(out)
 	}
-	fmt.Fprintln(out, verdict, terminal.Pad(terminal.Clean(name), 13), terminal.Clean(w.In(v.lang)))
+	fmt.Fprintln(out, verdict, terminal.Pad(terminal.Clean(name), 13), terminal.Clean(w.In(r.lang)))
 }
 
-func (v visit) advice(f api.Finding) {
+func (r doctorRun) printAdvice(f api.Finding) {
 	if f.State != api.Met {
-		v.line("", "", api.Wording{ZH: "→ " + f.Advice.ZH, EN: "→ " + f.Advice.EN})
+		r.printLine("", "", api.Wording{ZH: "→ " + f.Advice.ZH, EN: "→ " + f.Advice.EN})
 	}
 }
 
-func (v visit) export(ctx context.Context, c *api.Client, name string) error {
+func (r doctorRun) export(ctx context.Context, c *api.Client, name string) error {
 	format := strings.TrimPrefix(filepath.Ext(name), ".")
 	if format != "html" && format != "csv" {
 		return command.Usagef("--export %s: want a name that ends in .html or .csv", name)
 	}
-	file, err := ExportCompliance(ctx, c, api.ComplianceRequest{Format: format, Language: v.lang})
+	file, err := ExportCompliance(ctx, c, api.ComplianceRequest{Format: format, Language: r.lang})
 	if err != nil {
 		return err
 	}
 	if err := os.WriteFile(name, []byte(file.Text), 0o600); err != nil {
 		return err
 	}
-	return v.verify(name)
+	return r.verify(name)
 }
 
-func (v visit) verify(name string) error {
-	file, err := command.ReadInput(v.Env, name, reportBytesMax)
+func (r doctorRun) verify(name string) error {
+	file, err := command.ReadInput(r.Env, name, reportBytesMax)
 	if err != nil {
 		return err
 	}
@@ -173,9 +182,9 @@ func (v visit) verify(name string) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
-	if *v.flags.JSON {
-		return command.PrintJSON(v.Stdout, s)
+	if *r.flags.JSON {
+		return command.PrintJSON(r.Stdout, s)
 	}
-	v.Printf("%s was signed by %s at %s, under the root %s\n", name, s.Site, command.When(s.At), s.Root)
+	r.Printf("%s was signed by %s at %s, under the root %s\n", name, s.Site, command.FormatTime(s.At), s.Root)
 	return nil
 }

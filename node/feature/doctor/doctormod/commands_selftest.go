@@ -14,7 +14,9 @@ import (
 
 func selfTestCommand() command.Command {
 	return command.Command{
-		Name: "selftest", Args: "[--strict] [--timeout 20s] [--lang zh|en] [--json]", Summary: "test the alert pipeline with a harmless event",
+		Name:    "selftest",
+		Args:    "[--strict] [--timeout 20s] [--lang zh|en] [--json]",
+		Summary: "test the alert pipeline with a harmless event",
 		Help: `Sends a test event through detection, the ledger, notification and the parent site. Each stage is reported as passed, not set up, or failed with a
 remedy. Everyone who would be notified of an alert gets a message marked as a test. The event is in no list or count of alerts.
 
@@ -33,7 +35,8 @@ func runSelfTest(ctx context.Context, e command.Env, args []string) error {
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
-	if *lang = cmp.Or(*lang, e.Lang()); *lang != "zh" && *lang != "en" {
+	*lang = cmp.Or(*lang, e.Lang())
+	if *lang != "zh" && *lang != "en" {
 		return command.Usagef("--lang %s: want zh or en", *lang)
 	}
 	if *timeout <= 0 || *timeout > time.Minute {
@@ -46,7 +49,8 @@ func runSelfTest(ctx context.Context, e command.Env, args []string) error {
 	progress := e.Progress()
 	progress.Show("following the test event …")
 	r, err := SelfTest(ctx, c, api.SelfTestRequest{Timeout: *timeout})
-	if progress.Done(); err != nil {
+	progress.Done()
+	if err != nil {
 		return err
 	}
 	if *f.JSON {
@@ -55,18 +59,23 @@ func runSelfTest(ctx context.Context, e command.Env, args []string) error {
 	} else {
 		printSelfTest(e, r, *lang)
 	}
-	if err == nil && (!r.Passed || *strict && slices.ContainsFunc(r.BlindSpots, func(s api.BlindSpot) bool { return s.Severity == api.SeverityBlind })) {
+	if err == nil &&
+		(!r.Passed ||
+			*strict &&
+				slices.ContainsFunc(r.BlindSpots, func(s api.BlindSpot) bool {
+					return s.Severity == api.SeverityBlind
+				})) {
 		return command.Exit(1)
 	}
 	return err
 }
 
-func printSelfTest(e command.Env, r api.SelfTest, lang string) {
+func printSelfTest(e command.Env, test api.SelfTest, lang string) {
 	states := map[string]api.Wording{
 		api.StagePassed: {ZH: "通过", EN: "passed"}, api.StageNotSetUp: {ZH: "未设置", EN: "not set up"},
 		api.StageFailed: {ZH: "失败", EN: "FAILED"}, api.StageSkipped: {ZH: "未测", EN: "skipped"},
 	}
-	for _, s := range r.Stages {
+	for _, s := range test.Stages {
 		state := terminal.Pad(states[s.State].In(lang), 11)
 		out := e.Stdout
 		if s.State == api.StageFailed {
@@ -78,5 +87,6 @@ func printSelfTest(e command.Env, r api.SelfTest, lang string) {
 			fmt.Fprintln(e.Stdout, terminal.Pad("", 25), "→", terminal.Clean(advice))
 		}
 	}
-	command.PrintBlindSpots(e.Stdout, slices.DeleteFunc(r.BlindSpots, func(s api.BlindSpot) bool { return s.Severity == api.SeverityNote }), lang)
+	command.PrintBlindSpots(e.Stdout,
+		slices.DeleteFunc(test.BlindSpots, func(s api.BlindSpot) bool { return s.Severity == api.SeverityNote }), lang)
 }

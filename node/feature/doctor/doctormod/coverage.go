@@ -13,9 +13,21 @@ const RouteCoverage = api.Prefix + "/coverage"
 
 func (m *Module) coverageRoutes(r *api.Router) {
 	const tag = "node"
-	api.Handle(r, tag, api.Operation{Method: "GET", Path: RouteCoverage, ID: "coverage", Need: user.RightLook, Summary: "The site's probes, their cables, and the areas that they cover"},
+	api.Handle(r, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteCoverage,
+		ID:      "coverage",
+		Need:    user.RightViewSite,
+		Summary: "The site's probes, their cables, and the areas that they cover",
+	},
 		func(ctx context.Context, _ *api.NoInput) (coverage.ProbeCoverage, error) { return m.coverage(ctx) })
-	api.HandleStored(r, tag, api.Operation{Method: "PUT", Path: RouteCoverage, ID: "set-probe-areas", Need: user.RightSystem, Summary: "Say which areas a probe watches"},
+	api.HandleStored(r, tag, api.Operation{
+		Method:  "PUT",
+		Path:    RouteCoverage,
+		ID:      "set-probe-areas",
+		Need:    user.RightSystem,
+		Summary: "Say which areas a probe watches",
+	},
 		func(ctx context.Context, in *api.Body[coverage.ProbeAreas]) (struct{}, error) {
 			now, err := m.coverage(ctx)
 			if err == nil {
@@ -25,7 +37,7 @@ func (m *Module) coverageRoutes(r *api.Router) {
 		})
 }
 
-// Nodes returns the vitals of the site's nodes that answer, this one first, and whether all have.
+// Nodes returns the vitals of the site's nodes that answer, this one first, and reports whether all answered.
 func (m *Module) Nodes(ctx context.Context) (list []api.Vitals, all bool) {
 	nodes := m.mesh.Status().Nodes
 	list = m.Service.Nodes(ctx, nodes)
@@ -39,5 +51,5 @@ func (m *Module) coverage(ctx context.Context) (coverage.ProbeCoverage, error) {
 	}
 	assigned, err := m.areas.All()
 	nodes, _ := m.Nodes(ctx)
-	return coverage.Judge(tree, nodes, assigned), err
+	return coverage.Evaluate(tree, nodes, assigned), err
 }

@@ -14,15 +14,19 @@ import (
 	"fengsui/node/site/sitehealth"
 )
 
-// nodeHealth is this node's part of what the site reports upward.
+// nodeHealth returns this node's part of the health report that the site sends to its parent.
 func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
-	d, in := m.detection.Status(), m.Intake.Stats()
+	d := m.detection.Status()
+	intake := m.Intake.Stats()
 	h := &wire.SiteHealth{
-		Waiting: in.Spooled + m.storage.OldSpool.Waiting(), Rules: uint32(d.Signatures + d.Sigma + d.Scenarios), Indicators: uint32(d.Indicators), Blocked: uint32(d.Blocked),
+		Waiting:     intake.Spooled + m.storage.OldSpool.Waiting(),
+		Rules:       uint32(d.Signatures + d.Sigma + d.Scenarios),
+		Indicators:  uint32(d.Indicators),
+		Blocked:     uint32(d.Blocked),
 		Enforcement: sitehealth.EnforcementOn,
 	}
-	if in.Waiting { // else they are only on their way
-		h.Waiting += uint64(in.Queued)
+	if intake.Waiting { // otherwise the queued records are merely in transit
+		h.Waiting += uint64(intake.Queued)
 	}
 	if m.Config.Enforce.Mode == config.EnforceOff {
 		h.Enforcement = sitehealth.EnforcementOff
@@ -40,33 +44,41 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 	add := func(id, level, detail string) {
 		h.Problems = append(h.Problems, sitehealth.Problem(id, level, m.Config.Node, detail))
 	}
-	ro := m.storage.Refusal()
+	// refusal is the reason why the ledger accepts no writes, or nil if it does.
+	refusal := m.storage.Refusal()
 	switch {
-	case ro == nil:
-	case errors.Is(ro.Err, cluster.ErrLowSpace):
+	case refusal == nil:
+	case errors.Is(refusal.Err, cluster.ErrLowSpace):
 		add(sitehealth.Ledger, api.SiteStuck, "disk full")
-	case errors.Is(ro.Err, cluster.ErrNoLeader):
+	case errors.Is(refusal.Err, cluster.ErrNoLeader):
 		add(sitehealth.Ledger, api.SiteStuck, "no quorum")
 	default:
-		add(sitehealth.Ledger, api.SiteStuck, ro.Why)
+		add(sitehealth.Ledger, api.SiteStuck, refusal.Why)
 	}
 	for _, f := range m.Health.Report(ctx).Findings {
-		seenAbove := slices.Contains([]string{"parent", "topology", "sites", "clock"}, f.Name) // the summary has links, clocks and the sites below
-		toldBelow := f.Name == "capture" && f.State == telemetry.Degraded                      // as a blind spot
-		if f.State == telemetry.OK || seenAbove || toldBelow || ro != nil && (f.Name == sitehealth.Ledger || f.Name == "intake") {
+		// the site's summary already covers links, clocks and the sites below
+		inSummary := slices.Contains([]string{"parent", "topology", "sites", "clock"}, f.Name)
+		reportedAsBlindSpot := f.Name == "capture" && f.State == telemetry.Degraded // added in the next loop
+		if f.State == telemetry.OK || inSummary || reportedAsBlindSpot ||
+			refusal != nil && (f.Name == sitehealth.Ledger || f.Name == "intake") {
 			continue
 		}
-		if add(f.Name, api.SiteDegraded, f.Detail); f.Name == sitehealth.Firewall {
+		add(f.Name, api.SiteDegraded, f.Detail)
+		if f.Name == sitehealth.Firewall {
 			h.Enforcement = sitehealth.EnforcementFailing
 		}
 	}
-	impaired := m.sensor.Impaired()
+	impaired := m.sensor.Hooks.Impaired()
 	for _, s := range m.BlindSpots(ctx) {
 		switch {
 		case s.Severity == api.SeverityNote:
-		case s.Severity == api.SeverityBlind && s.ID != blindspot.NoNotification && s.ID != blindspot.NobodyOnDuty: // such alerts still reach the sites above
+		case s.Severity == api.SeverityBlind && s.ID != blindspot.NoNotification && s.ID != blindspot.NobodyOnDuty:
+			// Missing notifications or duty officers do not make the site blind, because its alerts still reach the
+			// sites above.
 			add(s.ID, api.SiteBlind, s.Source)
-		case slices.ContainsFunc(impaired, func(c api.BlindSpot) bool { return c.ID == s.ID && c.Source == s.Source }):
+		case slices.ContainsFunc(impaired, func(spot api.BlindSpot) bool {
+			return spot.ID == s.ID && spot.Source == s.Source
+		}):
 			add(s.ID, api.SiteDegraded, s.Source)
 		default:
 			add(s.ID, api.SiteWarning, s.Source)

@@ -1,4 +1,5 @@
-// Package doctormod diagnoses the node, names its blind spots, and tests the path of an alert.
+// Package doctormod diagnoses the node, lists its blind spots (the reasons why it may miss attacks), and tests the path
+// of an alert.
 package doctormod
 
 import (
@@ -54,9 +55,10 @@ type Module struct {
 
 	node    api.Node
 	Service *doctor.Doctor
-	feeds   *inputstats.Watch
-	tester  *selftest.Tester
-	areas   *coverage.Assignments
+	// feeds tracks the statistics of capture sources and log inputs.
+	feeds  *inputstats.Watch
+	tester *selftest.Tester
+	areas  *coverage.Assignments
 }
 
 // New returns the module, not yet open.
@@ -66,13 +68,26 @@ func New(
 	dispatch *dispatchmod.Module, intel *threatintelmod.Module, events *eventsmod.Module, node api.Node,
 ) *Module {
 	m := &Module{
-		mesh: mesh, storage: storage, tree: tree, policy: policy, records: records, enrich: enrich, detection: detection, sensor: sensor, collector: collector,
-		dispatch: dispatch, intel: intel, events: events, node: node,
+		mesh:      mesh,
+		storage:   storage,
+		tree:      tree,
+		policy:    policy,
+		records:   records,
+		enrich:    enrich,
+		detection: detection,
+		sensor:    sensor,
+		collector: collector,
+		dispatch:  dispatch,
+		intel:     intel,
+		events:    events,
+		node:      node,
 	}
-	m.tree.Role, m.tree.Vitals = m.role, func() api.Vitals { return m.Service.Vitals() }
-	m.tree.NodeHealth = m.nodeHealth
-	m.sensor.Hints, m.collector.Notifies = m.replayHints, m.dispatch.CanNotify
-	m.sensor.Impaired = func() []api.BlindSpot { return blindspot.OfCapture(m.captureFacts()) }
+	m.tree.Hooks.Role = m.role
+	m.tree.Hooks.Vitals = func() api.Vitals { return m.Service.Vitals() }
+	m.tree.Hooks.NodeHealth = m.nodeHealth
+	m.sensor.Hooks.Hints = m.replayHints
+	m.collector.Hooks.Notifies = m.dispatch.CanNotify
+	m.sensor.Hooks.Impaired = func() []api.BlindSpot { return blindspot.OfCapture(m.captureFacts()) }
 	return m
 }
 
@@ -84,37 +99,74 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	c := m.Config
-	in := func(dir string) string { return filepath.Join(c.Data, dir) }
+	dataPath := func(dir string) string { return filepath.Join(c.Data, dir) }
 	m.Service = &doctor.Doctor{
-		Config: c, Version: m.Version, Signer: m.Signer(), Node: m.tellDoctor, Peer: m.askVitals, VerifyAudit: m.records.VerifyAudit, AddSensor: m.addSensor,
-		Clock:   m.Clock,
-		Expires: func() time.Time { return m.Cred.Certificate().NotAfter() },
-		Shelves: []doctor.DataLocation{
-			{Kind: "store", Days: min(c.Store.EventDays, c.Store.LogDays), Dirs: []string{in(format.StoreDir)}},
-			{Kind: "archive", Days: c.History.Days, Dirs: []string{in(format.ArchiveDir)}},
+		Config:          c,
+		Version:         m.Version,
+		Signer:          m.Signer(),
+		Node:            m.collectNodeFacts,
+		Peer:            m.fetchVitals,
+		VerifyAudit:     m.records.VerifyAudit,
+		AddSensorVitals: m.addSensorVitals,
+		Clock:           m.Clock,
+		Expires:         func() time.Time { return m.Cred.Certificate().NotAfter() },
+		DataLocations: []doctor.DataLocation{
+			{Kind: "store", Days: min(c.Store.EventDays, c.Store.LogDays), Dirs: []string{dataPath(format.StoreDir)}},
+			{Kind: "archive", Days: c.History.Days, Dirs: []string{dataPath(format.ArchiveDir)}},
 			{Kind: "evidence", Dirs: []string{m.sensor.Evidence.Dir(), c.Files.Store}},
-			{Kind: "ledger", Dirs: []string{in(format.StateDir), in(format.RaftDir)}},
-			{Kind: "waiting", Dirs: []string{in(format.EventsDir), in(format.SpoolDir)}},
+			{Kind: "ledger", Dirs: []string{dataPath(format.StateDir), dataPath(format.RaftDir)}},
+			{Kind: "waiting", Dirs: []string{dataPath(format.EventsDir), dataPath(format.SpoolDir)}},
 		},
 	}
 	zones, err := enrich.ReadZones(c)
 	if err != nil {
 		return err
 	}
-	m.feeds = &inputstats.Watch{Inputs: m.collector.InputsStatus, Assets: m.enrich.Assets, Sources: func() []api.CaptureStatus { return append(m.sensor.Service.Sources(), m.sensor.Service.Replayed()...) }}
+	m.feeds = &inputstats.Watch{
+		Inputs: m.collector.InputsStatus,
+		Assets: m.enrich.Assets,
+		Sources: func() []api.CaptureStatus {
+			return append(m.sensor.Service.Sources(), m.sensor.Service.ReplayTotals()...)
+		},
+	}
 	for _, z := range zones {
-		m.feeds.Names = append(m.feeds.Names, z.Name)
+		m.feeds.ZoneNames = append(m.feeds.ZoneNames, z.Name)
 	}
 	m.feeds.Zones, err = enrich.OpenZones(c)
 	if err != nil {
 		return err
 	}
 	m.tester, m.areas = m.selfTester(), coverage.OpenAssignments(m.Documents())
-	m.watchBlindSpots()
-	m.Lifecycle.Add(lifecycle.Service{Name: "feeds", Order: 500, Budget: time.Second, Run: m.feeds.Run, Restart: true, Why: "it reads the counters of capture and logs"})
-	m.Lifecycle.Add(lifecycle.Service{Name: "capture alarm", Order: 502, Budget: time.Second, Run: m.alarmCapture, Restart: true, Why: "it raises alerts, and capture that is stopping is no outage"})
-	alarm := &diskalarm.Alarm{Full: m.events.FullVolumes, Send: m.dispatch.Service.Notifier.Send, Logger: m.Log.With("part", "disk alarm")}
-	m.Lifecycle.Add(lifecycle.Service{Name: "disk alarm", Order: 501, Budget: time.Second, Run: alarm.Run, Restart: true, Why: "it proposes"})
+	m.publishBlindSpots()
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "feeds",
+		Order:   500,
+		Budget:  time.Second,
+		Run:     m.feeds.Run,
+		Restart: true,
+		Why:     "it reads the counters of capture and logs",
+	})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "capture alarm",
+		Order:   502,
+		Budget:  time.Second,
+		Run:     m.runCaptureAlarm,
+		Restart: true,
+		Why:     "it raises alerts, and capture that is stopping is no outage",
+	})
+	alarm := &diskalarm.Alarm{
+		Full:   m.events.FullVolumes,
+		Send:   m.dispatch.Service.Notifier.Send,
+		Logger: m.Log.With("part", "disk alarm"),
+	}
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "disk alarm",
+		Order:   501,
+		Budget:  time.Second,
+		Run:     alarm.Run,
+		Restart: true,
+		Why:     "it proposes",
+	})
 	return nil
 }
 
@@ -126,40 +178,49 @@ func (m *Module) routes(r *api.Router) {
 
 func commands() []command.Command {
 	return slices.Concat(
-		command.At(20, nodeDoctorCommand()),
-		command.At(340, selfTestCommand()),
+		command.WithOrder(20, nodeDoctorCommand()),
+		command.WithOrder(340, selfTestCommand()),
 	)
 }
 
-func (m *Module) tellDoctor(ctx context.Context) (doctor.Node, error) {
-	out := doctor.Node{Rules: m.People.Rules(), Module: m.Cred.SiteKey().Holder().Module(), Certificates: []api.Expiry{
-		{Kind: "node", Until: m.Cred.Certificate().NotAfter()}, {Kind: "site", Until: m.Cred.SiteCertificate().NotAfter()}, {Kind: "root", Until: m.Cred.Root().NotAfter()},
-	}}
+func (m *Module) collectNodeFacts(ctx context.Context) (doctor.Node, error) {
+	out := doctor.Node{
+		Rules:        m.Users.Rules(),
+		CryptoModule: m.Cred.SiteKey().Holder().Module(),
+		Certificates: []api.Expiry{
+			{Kind: "node", Until: m.Cred.Certificate().NotAfter()},
+			{Kind: "site", Until: m.Cred.SiteCertificate().NotAfter()},
+			{Kind: "root", Until: m.Cred.Root().NotAfter()},
+		},
+	}
 	if c := m.Config.Console; c.Listen != "" && !c.Plain {
-		if until, err := m.CA.Expires(); err == nil { // else the node's health says why
+		if until, err := m.CA.Expires(); err == nil { // on error, the node's health check reports the cause
 			out.Certificates = append(out.Certificates, api.Expiry{Kind: "console", Until: until})
 		}
 	}
 	if offset, known := m.tree.Up.Offset(); known {
 		out.ParentOffset = &offset
 	}
-	out.Learning = m.detection.Watch.Learning()
+	// Learning counts the scenarios in force that learn baselines.
+	out.LearningScenarios = m.detection.Watch.Learning()
 	if directory, err := m.dispatch.Service.Directory.View(); err == nil {
 		out.Assets = len(directory.Assets)
 		for _, a := range directory.Assets {
-			if !a.Complete() {
-				out.Incomplete++
+			if !a.IsComplete() {
+				out.IncompleteAssets++
 			}
 		}
 	} else {
-		out.AssetsError = err // the other checks are needed most when something is broken
+		out.AssetsError = err // not fatal, because the other checks matter most when something is broken
 	}
-	out.Areas, _ = m.areas.All() // likewise: then no area counts as covered
+	out.Areas, _ = m.areas.All() // also not fatal; no area then counts as covered
 	sources, err := m.intel.Service.Sources()
-	if out.IntelSources = len(sources); err != nil {
+	out.IntelSources = len(sources)
+	if err != nil {
 		out.IntelFailing = []string{err.Error()}
 	}
 	for _, s := range sources {
+		// Only the sources that this site manages itself count. A silent source no longer updates.
 		if s.Mine && (s.Error != "" || s.Silent) {
 			out.IntelFailing = append(out.IntelFailing, s.Name)
 		}
@@ -168,14 +229,14 @@ func (m *Module) tellDoctor(ctx context.Context) (doctor.Node, error) {
 	out.Status, errs[0] = m.node.Status(ctx)
 	out.Health, errs[1] = m.node.Health(ctx)
 	out.Tree, errs[2] = m.tree.Topology(ctx)
-	out.Books, errs[3] = m.records.Balance(ctx)
+	out.Reconciliation, errs[3] = m.records.Balance(ctx)
 	out.Receipts, errs[4] = m.records.Receipts(ctx)
 	out.Policies, errs[5] = m.policy.Policies(ctx)
-	out.Accounts, errs[6] = m.People.Accounts()
+	out.Accounts, errs[6] = m.Users.Accounts()
 	return out, errors.Join(errs[:]...)
 }
 
-func (m *Module) askVitals(ctx context.Context, node string) (api.Vitals, error) {
+func (m *Module) fetchVitals(ctx context.Context, node string) (api.Vitals, error) {
 	conn, err := m.mesh.OpenNode(ctx, node, link.KindMember)
 	if err != nil {
 		return api.Vitals{}, err

@@ -1,8 +1,9 @@
-// Package selftest passes a harmless test event along the way of an alert, and says where it stopped.
+// Package selftest sends a harmless test event through the alert pipeline, and reports the stage at which it stopped.
 //
-// A made-up HTTP session goes through a pipeline with the node's settings and meets a test signature. The alert becomes a record in the lane of urgent
-// alerts, which is forwarded to the parent like any other. The record has a type of its own, which every reader of alerts passes over, in older releases too: so it
-// is in no list or count, and cannot cause a block or an incident. A notification that says it is a test goes to whoever would get an alert.
+// A synthetic HTTP session passes through a pipeline with the node's settings and matches a test signature. The alert
+// becomes a record in the stream of urgent alerts, and is forwarded to the parent like any other. The record has its
+// own type, which every reader of alerts skips, also in older releases. So it appears in no list or count, and cannot
+// cause a block or an incident. A notification marked as a test goes to the recipients of real alerts.
 package selftest
 
 import (
@@ -24,7 +25,7 @@ const RecordType = "selftest"
 
 const (
 	timeoutDefault = 20 * time.Second
-	pollEvery      = 50 * time.Millisecond
+	pollInterval   = 50 * time.Millisecond
 )
 
 // Tester tests one node. Notifier is nil at a probe; all other fields are required.
@@ -36,27 +37,27 @@ type Tester struct {
 	Notifier *notify.Notifier
 	Status   func(context.Context) (api.Status, error)
 	Balance  func(context.Context) (api.Balances, error)
-	Settle   func(context.Context) // returns when this node's state holds what was committed
+	Settle   func(context.Context) // waits until this node has applied all committed entries
 
 	running sync.Mutex
 }
 
-// outcome is how a stage ended.
+// outcome is the result of a stage.
 type outcome struct {
 	state          string
 	detail, advice api.Wording
 }
 
-func say(zh, en string, args ...any) api.Wording { return api.Wordingf(zh, en, args...) }
+func wordingf(zh, en string, args ...any) api.Wording { return api.Wordingf(zh, en, args...) }
 
-func run(stage *api.SelfTestStep, f func() outcome) (goOn bool) {
+func runStage(stage *api.SelfTestStep, f func() outcome) (ok bool) {
 	began := time.Now()
 	o := f()
 	stage.State, stage.Detail, stage.Advice, stage.Took = o.state, o.detail, o.advice, time.Since(began)
 	return o.state != api.StageFailed
 }
 
-// Run makes one test. A stage that fails is a result, not an error.
+// Run runs one test. A failed stage is reported in the result, not as an error.
 func (t *Tester) Run(ctx context.Context, r api.SelfTestRequest) (api.SelfTest, error) {
 	if !t.running.TryLock() {
 		return api.SelfTest{}, api.Problemf(api.CodeBusy, "wait for it to end", "a self-test is running")
@@ -68,25 +69,27 @@ func (t *Tester) Run(ctx context.Context, r api.SelfTestRequest) (api.SelfTest, 
 	}
 	ctx, cancel := context.WithTimeout(ctx, cmp.Or(r.Timeout, timeoutDefault))
 	defer cancel()
-	id, skipped := t.Intake.NewID(), say("前序环节未通过，未执行", "the test stopped before")
+	id := t.Intake.NewID()
+	skipped := wordingf("前序环节未通过，未执行", "the test stopped before")
 	stages := []api.SelfTestStep{
-		{ID: "detection", Title: say("检测", "Detection")},
-		{ID: "ledger", Title: say("入库", "Ledger")},
-		{ID: "notification", Title: say("通知", "Notification")},
-		{ID: "parent", Title: say("上报", "Parent site")},
+		{ID: "detection", Title: wordingf("检测", "Detection")},
+		{ID: "ledger", Title: wordingf("入库", "Ledger")},
+		{ID: "notification", Title: wordingf("通知", "Notification")},
+		{ID: "parent", Title: wordingf("上报", "Parent site")},
 	}
 	for i := range stages {
-		stages[i].State, stages[i].Detail = api.StageSkipped, skipped
+		stages[i].State = api.StageSkipped
+		stages[i].Detail = skipped
 	}
 	var record *journal.Record
-	run(&stages[0], func() (o outcome) {
+	runStage(&stages[0], func() (o outcome) {
 		record, o = t.detect(id, &status)
 		return o
 	})
-	if record != nil && run(&stages[1], func() outcome { return t.commit(ctx, record) }) {
+	if record != nil && runStage(&stages[1], func() outcome { return t.commit(ctx, record) }) {
 		var both sync.WaitGroup
-		both.Go(func() { run(&stages[2], func() outcome { return t.notify(ctx, id.String()) }) })
-		both.Go(func() { run(&stages[3], func() outcome { return t.forward(ctx, status.Parent) }) })
+		both.Go(func() { runStage(&stages[2], func() outcome { return t.notify(ctx, id.String()) }) })
+		both.Go(func() { runStage(&stages[3], func() outcome { return t.forward(ctx, status.Parent) }) })
 		both.Wait()
 	}
 	out := api.SelfTest{ID: id.String(), Passed: true, Stages: stages, BlindSpots: status.BlindSpots}
@@ -96,13 +99,13 @@ func (t *Tester) Run(ctx context.Context, r api.SelfTestRequest) (api.SelfTest, 
 	return out, nil
 }
 
-// until asks again and again, and tells whether done said yes before ctx ended.
-func until(ctx context.Context, done func() bool) bool {
+// pollUntil calls done repeatedly, and reports whether it returned true before ctx ended.
+func pollUntil(ctx context.Context, done func() bool) bool {
 	for !done() {
 		select {
 		case <-ctx.Done():
 			return false
-		case <-time.After(pollEvery):
+		case <-time.After(pollInterval):
 		}
 	}
 	return true

@@ -15,24 +15,28 @@ import (
 	"fengsui/node/module/command"
 )
 
-func fileJudgeCommand() command.Command {
+func fileAnalyzeCommand() command.Command {
 	return command.Command{
-		Name: "file judge", Args: "FILE… [--traits FILE | --submit] [--json]", Summary: "analyse files for malware, and explain the verdict",
+		Name:    "file analyse",
+		Args:    "FILE… [--traits FILE | --submit] [--json]",
+		Summary: "analyse files for malware, and explain the verdict",
 		Help: `Each file is parsed in a sandbox that can open nothing, and is never run. No node is needed; --traits adds your own traits to the built-in ones. With
 --submit the node analyses the files with the policies in force, and keeps the report. The exit code is 1 unless all are clean.
 
     fengsui file analyse notice.docm` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			traits, submit := f.String("traits", "", "a file of traits and families"), f.Bool("submit", false, "analyse on the node")
+			// Traits are the rules for analysing files.
+			traits := f.String("traits", "", "a file of traits and families")
+			submit := f.Bool("submit", false, "analyse on the node")
 			if err := f.ParseArgs(args, 1, -1, "files"); err != nil {
 				return err
 			}
-			judge, err := fileJudge(ctx, e, f, *traits, *submit)
+			analyze, err := newFileAnalyzer(ctx, e, f, *traits, *submit)
 			if err != nil {
 				return err
 			}
-			var outcome, unread error
+			var exitStatus, fileErrors error
 			f.Rows("")
 			progress := e.Progress()
 			for i, name := range f.Args {
@@ -40,73 +44,86 @@ func fileJudgeCommand() command.Command {
 				data, err := command.ReadInput(e, name, filescan.BytesMax)
 				if err == nil {
 					progress.Show("analysing %s (%d of %d) …", name, i+1, len(f.Args))
-					r, err = judge(filepath.Base(name), data)
+					r, err = analyze(filepath.Base(name), data)
 					progress.Done()
 				}
 				if r.Verdict != specimen.Clean {
-					outcome = command.Exit(command.ExitFailed)
+					exitStatus = command.Exit(command.ExitFailed)
 				}
 				switch {
+				// The command was interrupted. Print nothing, and return err below.
 				case ctx.Err() != nil:
-				case err != nil && (e.Format() == command.FormatJSON || e.Format() == command.FormatJSONL): // these end with one error object
-					unread, err = errors.Join(unread, fmt.Errorf("%s: %s", name, command.ErrorText(err))), nil
+				case err != nil && (e.Format() == command.FormatJSON || e.Format() == command.FormatJSONL):
+					// These formats end with a single error object, so collect the errors until the end.
+					fileErrors = errors.Join(fileErrors, fmt.Errorf("%s: %s", name, command.ErrorText(err)))
+					err = nil
 				case err != nil:
-					_, err = fmt.Fprintf(e.Stderr, "fengsui: file analyse: %s: %s\n", name, command.OneLine(e.Message(command.ErrorText(err))))
+					_, err = fmt.Fprintf(e.Stderr, "fengsui: file analyse: %s: %s\n", name,
+						command.OneLine(e.Message(command.ErrorText(err))))
 				case *f.JSON:
 					err = command.PrintJSON(e.Stdout, r)
 				default:
-					err = printSpecimen(e, &r)
+					err = printReport(e, &r)
 				}
 				if err != nil {
 					return err
 				}
 			}
-			return cmp.Or(unread, outcome)
+			return cmp.Or(fileErrors, exitStatus)
 		},
 	}
 }
 
-// fileJudge is the node, or a child of this process.
-func fileJudge(ctx context.Context, e command.Env, f *command.Flags, traits string, submit bool) (judge func(string, []byte) (specimen.Report, error), err error) {
+// newFileAnalyzer returns a function that analyses a file, on the node if submit is set, and otherwise in a local child
+// process.
+func newFileAnalyzer(
+	ctx context.Context, e command.Env, f *command.Flags, traitsFile string, submit bool,
+) (analyze func(string, []byte) (specimen.Report, error), err error) {
 	var text []byte
 	switch {
-	case submit && traits != "":
+	case submit && traitsFile != "":
 		return nil, command.Usagef("the node uses the policies in force: issue yours as a policy of the kind traits")
 	case submit:
 		c, err := f.Client()
 		return func(name string, data []byte) (specimen.Report, error) {
-			file, err := JudgeSpecimen(ctx, c, SampleUpload{Name: name, Content: data})
+			file, err := AnalyzeSample(ctx, c, SampleUpload{Name: name, Content: data})
 			return file.Report, err
 		}, err
-	case traits != "":
-		if text, err = command.ReadText(e, traits, filescan.BytesMax); err != nil {
+	case traitsFile != "":
+		text, err = command.ReadText(e, traitsFile, filescan.BytesMax)
+		if err != nil {
 			return nil, err
 		}
-		if _, err := specimen.Learn(string(text)); err != nil {
-			return nil, fmt.Errorf("%s: %w", traits, err)
+		if _, err := specimen.CompileTraits(string(text)); err != nil {
+			return nil, fmt.Errorf("%s: %w", traitsFile, err)
 		}
 	}
 	return func(name string, data []byte) (specimen.Report, error) {
-		return filescan.Judge(ctx, name, data, []string{string(text)})
+		return filescan.AnalyzeInSandbox(ctx, name, data, []string{string(text)})
 	}, nil
 }
 
-func printSpecimen(e command.Env, r *specimen.Report) error {
+func printReport(e command.Env, r *specimen.Report) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s (%d)  %s\n", e.T(r.Verdict), r.Score, r.Parts[0].SHA256)
 	for _, p := range r.Parts {
 		indent := strings.Repeat("  ", p.Depth+1)
 		b.WriteString(e.Sprintf("%s%s: %.60s, %d bytes\n", indent, p.Name, p.Type, p.Size))
+		// Unread is the reason why the part could not be read completely.
 		if p.Unread != "" {
 			b.WriteString(e.Sprintf("%s  not read to its end: %s\n", indent, e.Message(p.Unread)))
 		}
-		for _, why := range p.Reasons {
-			fmt.Fprintf(&b, "%s  +%d %s\n", indent, why.Weight, strings.Join(append([]string{api.Wording{ZH: cmp.Or(why.ZH, why.EN), EN: why.EN}.In(e.Lang())}, why.Words...), " · "))
+		for _, reason := range p.Reasons {
+			fmt.Fprintf(&b, "%s  +%d %s\n", indent, reason.Weight,
+				strings.Join(append([]string{
+					api.Wording{ZH: cmp.Or(reason.ZH, reason.EN), EN: reason.EN}.In(e.Lang()),
+				}, reason.Words...), " · "))
 		}
 		if p.TLSH != "" && (p.Depth == 0 || len(p.Reasons) > 0) {
 			fmt.Fprintf(&b, "%s  %s\n", indent, p.TLSH)
 		}
 	}
+	// Count includes the parts that the report does not list.
 	if more := r.Count - len(r.Parts); more > 0 {
 		b.WriteString(e.Sprintf("  and %d more\n", more))
 	}
@@ -116,31 +133,49 @@ func printSpecimen(e command.Env, r *specimen.Report) error {
 
 func fileListCommand() command.Command {
 	return command.Command{
-		Name: "file list", Args: "[TEXT] [--verdict malicious|suspicious|unknown|clean] [--limit N] [--json]", Summary: "list the files that this site has analysed",
+		Name:    "file list",
+		Args:    "[TEXT] [--verdict malicious|suspicious|unknown|clean] [--limit N] [--json]",
+		Summary: "list the files that this site has analysed",
 		Help: `TEXT is part of a name, a family, a digest or an address.
 
     fengsui file list --verdict malicious` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			verdict, limit := f.String("verdict", "", "only these"), f.Int("limit", 100, "at most so many")
+			verdict := f.String("verdict", "", "only these")
+			limit := f.Int("limit", 100, "at most so many")
 			c, err := f.ParseAndDial(args, 0, 1, "")
 			if err != nil {
 				return err
 			}
-			page, err := Specimens(ctx, c, filescan.Filter{Verdict: *verdict, Text: strings.Join(f.Args, ""), Limit: *limit})
+			page, err := ListSamples(ctx, c, filescan.Filter{
+				Verdict: *verdict,
+				Text:    strings.Join(f.Args, ""),
+				Limit:   *limit,
+			})
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, page.Files, []string{"sha256", "verdict", "last", "from", "seen", "name", "why…"}, func(s filescan.Summary) []any {
-				return []any{s.SHA256[:12], command.Word(s.Verdict), command.When(s.Last.At), command.Word(s.Last.From), s.Seen, s.Last.Name, api.Wording{ZH: cmp.Or(s.Why.ZH, s.Why.EN), EN: s.Why.EN}.In(e.Lang())}
-			})
+			return command.PrintAll(f, page.Files,
+				[]string{"sha256", "verdict", "last", "from", "seen", "name", "why…"}, func(s filescan.Summary) []any {
+					return []any{
+						s.SHA256[:12],
+						command.Word(s.Verdict),
+						command.FormatTime(s.Last.At),
+						command.Word(s.Last.Origin),
+						s.TimesSeen,
+						s.Last.Name,
+						api.Wording{ZH: cmp.Or(s.MainReason.ZH, s.MainReason.EN), EN: s.MainReason.EN}.In(e.Lang()),
+					}
+				})
 		},
 	}
 }
 
 func fileShowCommand() command.Command {
 	return command.Command{
-		Name: "file show", Args: "SHA256 [--json]", Summary: "show the reasons for a file's verdict, where it was seen, and similar files",
+		Name:    "file show",
+		Args:    "SHA256 [--json]",
+		Summary: "show the reasons for a file's verdict, where it was seen, and similar files",
 		Help: `The beginning of the digest is enough.
 
     fengsui file show 275a021bbfb6` + command.NodeFlagsHelp,
@@ -150,7 +185,7 @@ func fileShowCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			file, err := Specimen(ctx, c, f.Args[0])
+			file, err := GetSample(ctx, c, f.Args[0])
 			if err != nil {
 				return err
 			}
@@ -159,15 +194,16 @@ func fileShowCommand() command.Command {
 			}
 			var lines []any
 			for _, s := range file.Sightings {
-				lines = append(lines, "seen", strings.Join([]string{command.When(s.At), e.T(s.From), s.Where, s.Name}, " "))
+				lines = append(lines,
+					"seen", strings.Join([]string{command.FormatTime(s.At), e.T(s.Origin), s.Where, s.Name}, " "))
 			}
-			for _, s := range file.Akin {
+			for _, s := range file.Similar {
 				lines = append(lines, "akin", strings.Join([]string{s.SHA256[:12], e.T(s.Verdict), s.Last.Name}, " "))
 			}
-			if err := printSpecimen(e, &file.Report); err != nil {
+			if err := printReport(e, &file.Report); err != nil {
 				return err
 			}
-			return command.Pairs(e.Stdout, lines...)
+			return command.PrintPairs(e.Stdout, lines...)
 		},
 	}
 }

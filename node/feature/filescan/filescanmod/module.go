@@ -31,8 +31,11 @@ type Module struct {
 // New returns the module, not yet open.
 func New(policy *policymod.Module, sensor *sensormod.Module) *Module {
 	m := &Module{policy: policy, sensor: sensor}
-	m.sensor.ScanFiles = func(c *file.Config, keep *file.StoreConfig) {
-		c.Wanted, keep.Kept, keep.FileBytesMax = dissect.Worth, m.offerKept, filescan.BytesMax
+	// Have the sensor extract from traffic the files that can be analysed, and queue each one after it has been stored.
+	m.sensor.Hooks.ScanFiles = func(c *file.Config, store *file.StoreConfig) {
+		c.Wanted = dissect.Worth
+		store.Kept = m.offerStoredFile
+		store.FileBytesMax = filescan.BytesMax
 	}
 	return m
 }
@@ -44,31 +47,58 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) (err error) {
 	m.Host = h
-	m.Service, err = filescan.New(filescan.Config{Observations: m.Observations, Raise: m.sensor.Raise, Traffic: m.Config.Files.Judge, Logger: m.Log.With("part", "files")})
+	m.Service, err = filescan.New(filescan.Config{
+		Observations: m.Observations,
+		Raise:        m.Alerts.Raise,
+		Traffic:      m.Config.Files.Judge,
+		Logger:       m.Log.With("part", "files"),
+	})
 	if err != nil {
 		return err
 	}
-	m.Counter("fengsui_files_judged_total", "Files that were taken apart and judged.", m.Service.Judged.Load)
+	m.Counter("fengsui_files_judged_total", "Files that were taken apart and judged.", m.Service.Analyzed.Load)
 	m.Counter("fengsui_files_missed_total", "Files that were to be judged and were not.", m.Service.Missed.Load)
 	m.policy.Handle(policy.KindTraits, m.Service)
-	m.Lifecycle.Add(lifecycle.Service{Name: "files", Order: 320, Budget: 3 * time.Second, Run: m.Service.Run, Restart: true, Why: "it raises alerts"})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "files",
+		Order:   320,
+		Budget:  3 * time.Second,
+		Run:     m.Service.Run,
+		Restart: true,
+		Why:     "it raises alerts",
+	})
 	return nil
 }
 
-func (m *Module) routes(r *api.Router) { specimenRoutes(r, m.Service) }
+func (m *Module) routes(r *api.Router) { sampleRoutes(r, m.Service) }
 
 func commands() []command.Command {
 	return slices.Concat(
-		command.At(180, fileJudgeCommand(), fileListCommand(), fileShowCommand()),
-		[]command.Command{{Name: filescan.Word, Hidden: true, Run: func(_ context.Context, e command.Env, _ []string) error { return filescan.Serve(e.Stdin, e.Stdout) }}},
+		command.WithOrder(180, fileAnalyzeCommand(), fileListCommand(), fileShowCommand()),
+		[]command.Command{
+			{
+				Name:   filescan.ChildCommand,
+				Hidden: true,
+				Run: func(_ context.Context, e command.Env, _ []string) error {
+					return filescan.Serve(e.Stdin, e.Stdout)
+				},
+			},
+		},
 	)
 }
 
-// offerKept has a file of the traffic judged. It waits on disk.
-func (m *Module) offerKept(s file.Sighting) {
+// offerStoredFile queues a file from the traffic for analysis. Its content stays on disk while it waits.
+func (m *Module) offerStoredFile(s file.Sighting) {
 	from := filescan.FromTraffic
 	if s.Protocol == "smtp" || s.Protocol == "imap" || s.Protocol == "pop3" {
 		from = filescan.FromMail
 	}
-	m.Service.Offer(filescan.Sample{Name: s.Name, From: from, Where: s.Protocol, Src: s.Src, Dst: s.Dst, Open: func() (io.ReadCloser, error) { return m.sensor.Kept.Open(s.Digest) }})
+	m.Service.Offer(filescan.Sample{
+		Name:   s.Name,
+		Origin: from,
+		Where:  s.Protocol,
+		Src:    s.Src,
+		Dst:    s.Dst,
+		Open:   func() (io.ReadCloser, error) { return m.sensor.FileStore.Open(s.Digest) },
+	})
 }

@@ -1,4 +1,5 @@
-// Package handbackmod gets back from the parent what this site has lost, and does the same for its children.
+// Package handbackmod is the module that recovers this site's lost data from its parent, and serves the same requests
+// from its children.
 package handbackmod
 
 import (
@@ -52,35 +53,59 @@ func (m *Module) Spec() module.Spec { return module.Spec{Name: "hand-back", Open
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.svc = &handback.Service{
-		Site: m.Site, Parent: func() string { return m.Parent().GetSite() }, Docs: m.Documents(), Restores: restores.Open(m.Documents()),
+		Site:         m.Site,
+		Parent:       func() string { return m.Parent().GetSite() },
+		Docs:         m.Documents(),
+		Restores:     restores.Open(m.Documents()),
 		Ledger:       handback.Ledger{Reader: m.records.Reader, Codec: m.Codec, Sealer: m.Cred.Sealer},
-		Observations: m.Observations, People: m.People, Logger: m.Log.With("part", "hand-back"),
-		Observed: m.assets.Service.TakeBack, Directory: m.dispatch.Service.TakeBack,
-		RevokeSite: m.revokeSite, RevokePlatform: m.revokePlatform, RevokeHost: m.revokeHost,
+		Observations: m.Observations,
+		Users:        m.Users,
+		Logger:       m.Log.With("part", "hand-back"),
+		// The assets module must take in the observations that were recovered.
+		OnObservations:   m.assets.Service.TakeBack,
+		RecoverDirectory: m.dispatch.Service.RecoverFilings,
+		RevokeSite:       m.revokeSite,
+		RevokePlatform:   m.revokePlatform,
+		RevokeHost:       m.revokeHost,
 	}
-	m.backups.Uplink = m.svc.Uplink
-	m.backups.Answer(handback.AskRecords, func(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
-		m.Settle(ctx)
-		return m.svc.Ledger.Serve(ctx, conn, child)
-	})
-	m.backups.Answer(handback.AskObservations, func(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
-		return m.Observations.ServeOwn(ctx, conn, child)
-	})
-	if last, _ := m.svc.Restores.Last(); !last.IsZero() { // a ledger that cannot be read is told of elsewhere
+	m.backups.Hooks.Uplink = m.svc.Uplink
+	m.backups.HandleRequest(handback.AskRecords,
+		func(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
+			m.WaitApplied(ctx)
+			return m.svc.Ledger.Serve(ctx, conn, child)
+		})
+	m.backups.HandleRequest(handback.AskObservations,
+		func(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
+			return m.Observations.ServeOwn(ctx, conn, child)
+		})
+	if last, _ := m.svc.Restores.Last(); !last.IsZero() { // an unreadable ledger is reported elsewhere
 		m.Health.Add("restore", m.svc.Check)
-		m.Lifecycle.Add(lifecycle.Service{Name: "restore", Order: 415, Budget: time.Second, Run: m.takeOver, Restart: true, Why: "it proposes"})
+		m.Lifecycle.Add(lifecycle.Service{
+			Name:    "restore",
+			Order:   415,
+			Budget:  time.Second,
+			Run:     m.takeOver,
+			Restart: true,
+			Why:     "it proposes",
+		})
 	}
 	return nil
 }
 
+// takeOver moves the lost node's work to the restored node, and retries until that succeeds. It then waits for ctx to
+// end.
 func (m *Module) takeOver(ctx context.Context) error {
-	for retry := (task.Backoff{First: 200 * time.Millisecond, Max: 10 * time.Second}); m.svc.Move(ctx, m.move) != nil && ctx.Err() == nil; {
+	for retry := (task.Backoff{
+		First: 200 * time.Millisecond,
+		Max:   10 * time.Second,
+	}); m.svc.TakeOver(ctx, m.move) != nil && ctx.Err() == nil; {
 		retry.Wait(ctx)
 	}
 	<-ctx.Done()
 	return nil
 }
 
+// move calls every module's hook that reassigns work from one node to another.
 func (m *Module) move(ctx context.Context, from, to string) (err error) {
 	for _, move := range m.TakeOver {
 		err = errors.Join(err, move(ctx, from, to))
@@ -88,7 +113,7 @@ func (m *Module) move(ctx context.Context, from, to string) (err error) {
 	return err
 }
 
-// revokeSite spares a site that has enrolled anew since the restore.
+// revokeSite revokes a site again, unless it has re-enrolled since the restore.
 func (m *Module) revokeSite(ctx context.Context, code, reason string, restored time.Time) (bool, error) {
 	sites, err := m.tree.Sites(ctx)
 	if err != nil || !slices.ContainsFunc(sites, func(s api.Site) bool {
@@ -101,10 +126,10 @@ func (m *Module) revokeSite(ctx context.Context, code, reason string, restored t
 }
 
 func (m *Module) revokePlatform(ctx context.Context, code, _ string, _ time.Time) (bool, error) {
-	all, err := m.tree.Platforms.Platforms()
+	all, err := m.tree.Hooks.Platforms.Platforms()
 	for _, p := range all {
 		if p.Site.String() == code && p.State != thirdparty.Revoked {
-			return true, m.tree.Platforms.Revoke(ctx, p.Site)
+			return true, m.tree.Hooks.Platforms.Revoke(ctx, p.Site)
 		}
 	}
 	return false, err
@@ -112,7 +137,8 @@ func (m *Module) revokePlatform(ctx context.Context, code, _ string, _ time.Time
 
 func (m *Module) revokeHost(ctx context.Context, name, reason string, _ time.Time) (bool, error) {
 	err := m.hosts.Service.Revoke(ctx, name, reason)
-	if errors.Is(err, docstore.ErrUnknown) || errors.Is(err, docstore.ErrInvalid) { // enrolled after the backup, or revoked already
+	// The host was enrolled after the backup, or is already revoked.
+	if errors.Is(err, docstore.ErrUnknown) || errors.Is(err, docstore.ErrInvalid) {
 		return false, nil
 	}
 	return true, err

@@ -9,58 +9,61 @@ import (
 	"fengsui/node/feature/hosts"
 )
 
-func tellFleet(ctx context.Context, c *api.Client, method, path string, body any) error {
+func callNoResult(ctx context.Context, c *api.Client, method, path string, body any) error {
 	_, err := api.Call[struct{}](ctx, c, method, path, nil, body)
 	return err
 }
 
-// Fleet returns the figures of this site's hosts and of those below.
-func Fleet(ctx context.Context, c *api.Client) (hosts.Overview, error) {
-	return api.Get[hosts.Overview](ctx, c, routeFleet, nil)
+// HostOverview returns the host statistics of this site and of the sites below.
+func HostOverview(ctx context.Context, c *api.Client) (hosts.Overview, error) {
+	return api.Get[hosts.Overview](ctx, c, routeHostOverview, nil)
 }
 
 // Hosts lists hosts, the worst first.
-func Hosts(ctx context.Context, c *api.Client, q hosts.Filter) (hosts.Page, error) {
-	return api.Get[hosts.Page](ctx, c, routeHosts, api.Values("q", q.Text, "state", q.State, "lacks", q.Lacks, "fails", q.Fails, "offset", strconv.Itoa(q.Offset), "limit", strconv.Itoa(q.Limit)))
+func Hosts(ctx context.Context, c *api.Client, filter hosts.Filter) (hosts.Page, error) {
+	return api.Get[hosts.Page](ctx, c, routeHosts,
+		api.Values("q", filter.Text, "state", filter.State, "lacks", filter.MissingUpdate, "fails", filter.FailedCheck,
+			"offset", strconv.Itoa(filter.Offset),
+			"limit", strconv.Itoa(filter.Limit)))
 }
 
-// Host returns all that is known of one.
+// Host returns the details of one host.
 func Host(ctx context.Context, c *api.Client, host string) (hosts.Host, error) {
-	return api.Get[hosts.Host](ctx, c, api.Fill(routeHost, host), nil)
+	return api.Get[hosts.Host](ctx, c, api.FillRoute(routeHost, host), nil)
 }
 
-// IsolateHost cuts a host off its network.
-func IsolateHost(ctx context.Context, c *api.Client, host string, r HostIsolate) error {
-	return tellFleet(ctx, c, http.MethodPost, api.Fill(routeHost, host)+"/isolation", r)
+// IsolateHost isolates a host from its network.
+func IsolateHost(ctx context.Context, c *api.Client, host string, isolate HostIsolate) error {
+	return callNoResult(ctx, c, http.MethodPost, api.FillRoute(routeHost, host)+"/isolation", isolate)
 }
 
-// ReleaseHost lets it back.
+// ReleaseHost ends a host's isolation.
 func ReleaseHost(ctx context.Context, c *api.Client, host string) error {
-	return tellFleet(ctx, c, http.MethodDelete, api.Fill(routeHost, host)+"/isolation", nil)
+	return callNoResult(ctx, c, http.MethodDelete, api.FillRoute(routeHost, host)+"/isolation", nil)
 }
 
-// AcceptHostChanges accepts all changes of a host's files that are known now.
+// AcceptHostChanges accepts all currently known file changes of a host.
 func AcceptHostChanges(ctx context.Context, c *api.Client, host string) error {
 	h, err := Host(ctx, c, host)
 	if err != nil {
 		return err
 	}
-	return tellFleet(ctx, c, http.MethodPost, api.Fill(routeHost, host)+"/accept", HostAccept{h.Counted})
+	return callNoResult(ctx, c, http.MethodPost, api.FillRoute(routeHost, host)+"/accept", HostAccept{h.TotalChanges})
 }
 
-// RevokeHost shuts a host out.
+// RevokeHost revokes a host's enrolment.
 func RevokeHost(ctx context.Context, c *api.Client, host, reason string) error {
-	return tellFleet(ctx, c, http.MethodPost, api.Fill(routeHost, host)+"/revoke", HostRevoke{reason})
+	return callNoResult(ctx, c, http.MethodPost, api.FillRoute(routeHost, host)+"/revoke", HostRevoke{reason})
 }
 
-// RemoveHost forgets a revoked host.
+// RemoveHost deletes a revoked host.
 func RemoveHost(ctx context.Context, c *api.Client, host string) error {
-	return tellFleet(ctx, c, http.MethodDelete, api.Fill(routeHost, host), nil)
+	return callNoResult(ctx, c, http.MethodDelete, api.FillRoute(routeHost, host), nil)
 }
 
-// InviteHosts makes a token.
-func InviteHosts(ctx context.Context, c *api.Client, r HostInvite) (hosts.Invitation, error) {
-	return api.Post[hosts.Invitation](ctx, c, routeHostInvitations, r)
+// InviteHosts creates an enrolment token.
+func InviteHosts(ctx context.Context, c *api.Client, invite HostInvite) (hosts.Invitation, error) {
+	return api.Post[hosts.Invitation](ctx, c, routeHostInvitations, invite)
 }
 
 // HostInvitations lists the tokens that can still be used.
@@ -68,19 +71,19 @@ func HostInvitations(ctx context.Context, c *api.Client) ([]hosts.Invitation, er
 	return api.Get[[]hosts.Invitation](ctx, c, routeHostInvitations, nil)
 }
 
-// UninviteHosts takes a token back.
+// UninviteHosts revokes an enrolment token.
 func UninviteHosts(ctx context.Context, c *api.Client, id string) error {
-	return tellFleet(ctx, c, http.MethodDelete, api.Fill(routeHostInvitations+"/{id}", id), nil)
+	return callNoResult(ctx, c, http.MethodDelete, api.FillRoute(routeHostInvitations+"/{id}", id), nil)
 }
 
-// HostBaseline returns the checks in force.
+// HostBaseline returns the current baseline checks.
 func HostBaseline(ctx context.Context, c *api.Client) (hosts.Baseline, error) {
 	return api.Get[hosts.Baseline](ctx, c, routeHostBaseline, nil)
 }
 
 // SetHostBaseline replaces the site's own checks.
 func SetHostBaseline(ctx context.Context, c *api.Client, own hosts.OwnChecks) error {
-	return tellFleet(ctx, c, http.MethodPut, routeHostBaseline, own)
+	return callNoResult(ctx, c, http.MethodPut, routeHostBaseline, own)
 }
 
 // HostUpdates lists patches and libraries.
@@ -88,22 +91,22 @@ func HostUpdates(ctx context.Context, c *api.Client) ([]hosts.Progress, error) {
 	return api.Get[[]hosts.Progress](ctx, c, routeHostUpdates, nil)
 }
 
-// AnnounceHostUpdate makes one known.
-func AnnounceHostUpdate(ctx context.Context, c *api.Client, r HostAnnounce) (hosts.Update, error) {
-	return api.Post[hosts.Update](ctx, c, routeHostUpdates, r)
+// AnnounceHostUpdate announces an update.
+func AnnounceHostUpdate(ctx context.Context, c *api.Client, announce HostAnnounce) (hosts.Update, error) {
+	return api.Post[hosts.Update](ctx, c, routeHostUpdates, announce)
 }
 
-// PushHostUpdate sends one to hosts.
-func PushHostUpdate(ctx context.Context, c *api.Client, id string, r HostPush) error {
-	return tellFleet(ctx, c, http.MethodPost, api.Fill(routeHostUpdate, id)+"/push", r)
+// PushHostUpdate starts the roll-out of an update.
+func PushHostUpdate(ctx context.Context, c *api.Client, id string, push HostPush) error {
+	return callNoResult(ctx, c, http.MethodPost, api.FillRoute(routeHostUpdate, id)+"/push", push)
 }
 
-// HaltHostUpdate sends it to no further host.
+// HaltHostUpdate stops the roll-out of an update.
 func HaltHostUpdate(ctx context.Context, c *api.Client, id string) error {
-	return tellFleet(ctx, c, http.MethodDelete, api.Fill(routeHostUpdate, id)+"/push", nil)
+	return callNoResult(ctx, c, http.MethodDelete, api.FillRoute(routeHostUpdate, id)+"/push", nil)
 }
 
-// WithdrawHostUpdate takes its announcement back.
+// WithdrawHostUpdate removes an announced update.
 func WithdrawHostUpdate(ctx context.Context, c *api.Client, id string) error {
-	return tellFleet(ctx, c, http.MethodDelete, api.Fill(routeHostUpdate, id), nil)
+	return callNoResult(ctx, c, http.MethodDelete, api.FillRoute(routeHostUpdate, id), nil)
 }

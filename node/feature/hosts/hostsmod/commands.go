@@ -16,32 +16,43 @@ import (
 	"fengsui/node/module/command"
 )
 
-type hostWork = func(context.Context, *api.Client) error
+type hostAction = func(context.Context, *api.Client) error
 
-// hostCommand is one that asks a node. It wants the words of args that stand before the first flag; declare names the flags and returns the work.
-func hostCommand(name, args, summary, help string, declare func(*command.Flags) hostWork) command.Command {
-	want, _, _ := strings.Cut(strings.ReplaceAll(args, "--", "["), "[")
-	return command.Command{Name: "host " + name, Args: args, Summary: summary, Help: help + command.NodeFlagsHelp, Run: func(ctx context.Context, e command.Env, given []string) error {
-		f, words := command.NewFlags(e).ForNode(), len(strings.Fields(want))
-		work := declare(f)
-		c, err := f.ParseAndDial(given, words, words, strings.TrimSpace(want))
-		if err != nil {
-			return err
-		}
-		return work(ctx, c)
-	}}
+// hostCommand returns a "host" subcommand that calls a node. The words of args before the first flag are its required
+// arguments. declare adds the flags and returns the action.
+func hostCommand(name, args, summary, help string, declare func(*command.Flags) hostAction) command.Command {
+	// Keep the part of args before the first "--" or "[".
+	requiredArgs, _, _ := strings.Cut(strings.ReplaceAll(args, "--", "["), "[")
+	return command.Command{
+		Name:    "host " + name,
+		Args:    args,
+		Summary: summary,
+		Help:    help + command.NodeFlagsHelp,
+		Run: func(ctx context.Context, e command.Env, given []string) error {
+			f := command.NewFlags(e).ForNode()
+			requiredCount := len(strings.Fields(requiredArgs))
+			action := declare(f)
+			c, err := f.ParseAndDial(given, requiredCount, requiredCount, strings.TrimSpace(requiredArgs))
+			if err != nil {
+				return err
+			}
+			return action(ctx, c)
+		},
+	}
 }
 
-// withWord is the work of a command that has one word and no flag.
-func withWord(do func(context.Context, *api.Client, string) error) func(*command.Flags) hostWork {
-	return func(f *command.Flags) hostWork {
+// withArg adapts do for a command with one argument and no flags.
+func withArg(do func(context.Context, *api.Client, string) error) func(*command.Flags) hostAction {
+	return func(f *command.Flags) hostAction {
 		return func(ctx context.Context, c *api.Client) error { return do(ctx, c, f.Args[0]) }
 	}
 }
 
-// confirmed is withWord that asks first. The word is the argument of the format.
-func confirmed(format string, do func(context.Context, *api.Client, string) error) func(*command.Flags) hostWork {
-	return func(f *command.Flags) hostWork {
+// withConfirmedArg is like withArg, but asks for confirmation first. The prompt is format applied to the argument.
+func withConfirmedArg(
+	format string, do func(context.Context, *api.Client, string) error,
+) func(*command.Flags) hostAction {
+	return func(f *command.Flags) hostAction {
 		return func(ctx context.Context, c *api.Client) error {
 			if err := f.Confirm(format, f.Args[0]); err != nil {
 				return err
@@ -53,107 +64,165 @@ func confirmed(format string, do func(context.Context, *api.Client, string) erro
 
 func hostCommands() []command.Command {
 	return []command.Command{
-		hostCommand("invite", "[--hosts 1] [--duration 24h] [--group NAME] [--json]", "create an enrolment token for hosts",
-			"It is shown once. On each host: fengsui agent enrol.\n\n    fengsui host invite --hosts 40 --group 财政局 > token", inviteHosts),
-		hostCommand("invites", "[--json]", "list the valid enrolment tokens", "The tokens themselves are not stored.\n\n    fengsui host invites", listHostInvitations),
-		hostCommand("uninvite", "ID [--yes]", "revoke an enrolment token", "Hosts that have used it stay enrolled.\n\n    fengsui host uninvite 5d41402abc4b2a76b9719d911017c592",
-			confirmed("Enrolment token %s will be revoked. No more hosts can enrol with it.", UninviteHosts)),
-		hostCommand("score", "[--json]", "score the hosts of this site and of those below", "100 is best; --json has the trend.\n\n    fengsui host score", scoreHosts),
-		hostCommand("list", "[--find TEXT] [--state STATE] [--lacks UPDATE] [--fails CHECK] [--json]", "list hosts, the worst first",
-			"States are waiting, online, silent, isolating, isolated, releasing, loose and revoked.\n\n    fengsui host list --fails ssh-root", listHosts),
-		hostCommand("show", "HOST [--json]", "show a host's problems", "HOST is a name or an address. --json has its packages and programs too.\n\n    fengsui host show web01", showHost),
-		hostCommand("accept", "HOST [--yes]", "accept the file changes on a host", "They stop lowering its score.\n\n    fengsui host accept web01",
-			confirmed("All file changes on host %s will be accepted as harmless.", AcceptHostChanges)),
-		hostCommand("isolate", "HOST --reason TEXT [--duration 4h] [--allow NETWORK,…] [--yes]", "isolate a host from the network for a time",
+		hostCommand("invite", "[--hosts 1] [--duration 24h] [--group NAME] [--json]",
+			"create an enrolment token for hosts",
+			"It is shown once. On each host: fengsui agent enrol.\n\n    fengsui host invite --hosts 40 --group 财政局 > token",
+			inviteHosts),
+		hostCommand("invites", "[--json]", "list the valid enrolment tokens",
+			"The tokens themselves are not stored.\n\n    fengsui host invites", listHostInvitations),
+		hostCommand("uninvite", "ID [--yes]", "revoke an enrolment token",
+			"Hosts that have used it stay enrolled.\n\n    fengsui host uninvite 5d41402abc4b2a76b9719d911017c592",
+			withConfirmedArg("Enrolment token %s will be revoked. No more hosts can enrol with it.", UninviteHosts)),
+		hostCommand("score", "[--json]", "score the hosts of this site and of those below",
+			"100 is best; --json has the trend.\n\n    fengsui host score", scoreHosts),
+		hostCommand("list", "[--find TEXT] [--state STATE] [--lacks UPDATE] [--fails CHECK] [--json]",
+			"list hosts, the worst first",
+			"States are waiting, online, silent, isolating, isolated, releasing, loose and revoked.\n\n    fengsui host list --fails ssh-root",
+			listHosts),
+		hostCommand("show", "HOST [--json]", "show a host's problems",
+			"HOST is a name or an address. --json has its packages and programs too.\n\n    fengsui host show web01",
+			showHost),
+		hostCommand("accept", "HOST [--yes]", "accept the file changes on a host",
+			"They stop lowering its score.\n\n    fengsui host accept web01",
+			withConfirmedArg("All file changes on host %s will be accepted as harmless.", AcceptHostChanges)),
+		hostCommand("isolate", "HOST --reason TEXT [--duration 4h] [--allow NETWORK,…] [--yes]",
+			"isolate a host from the network for a time",
 			"From its next check-in it can reach only this site's nodes and the allowed networks. Its kernel ends the isolation on time, after 7 days at most.\n\n"+
 				"    fengsui host isolate web01 --reason 'web shell' --allow 10.20.0.5", isolateHost),
-		hostCommand("release", "HOST", "end a host's isolation", "Without a link to the site, run on the host itself: fengsui agent release.\n\n    fengsui host release web01", withWord(ReleaseHost)),
-		hostCommand("revoke", "HOST --reason TEXT [--yes]", "revoke a host's enrolment", "Its key becomes invalid, and it gets no more orders.\n\n    fengsui host revoke web01 --reason 'taken over'", revokeHost),
-		hostCommand("remove", "HOST [--yes]", "remove a revoked host", "Its name can be used again.\n\n    fengsui host remove web01",
-			confirmed("Host %s will be removed with all that it has reported.", RemoveHost)),
-		hostCommand("baseline", "[--set FILE] [--yes] [--json]", "list or change the baseline checks for hosts", "FILE is YAML that skips shipped checks and adds the site's own: docs/en/hosts.md.\n\n    fengsui host baseline --set ours.yaml", hostBaseline),
-		hostCommand("announce", "patch|library NAME VERSION [--file FILE] [--severity high] [--fixes ID,…] [--system NAME] [--arch ARCH] [--note TEXT] [--json]", "announce a patch or a library",
+		hostCommand("release", "HOST", "end a host's isolation",
+			"Without a link to the site, run on the host itself: fengsui agent release.\n\n    fengsui host release web01",
+			withArg(ReleaseHost)),
+		hostCommand("revoke", "HOST --reason TEXT [--yes]", "revoke a host's enrolment",
+			"Its key becomes invalid, and it gets no more orders.\n\n    fengsui host revoke web01 --reason 'taken over'",
+			revokeHost),
+		hostCommand("remove", "HOST [--yes]",
+			"remove a revoked host", "Its name can be used again.\n\n    fengsui host remove web01",
+			withConfirmedArg("Host %s will be removed with all that it has reported.", RemoveHost)),
+		hostCommand("baseline", "[--set FILE] [--yes] [--json]", "list or change the baseline checks for hosts",
+			"FILE is YAML that skips shipped checks and adds the site's own: docs/en/hosts.md.\n\n    fengsui host baseline --set ours.yaml",
+			hostBaseline),
+		hostCommand("announce",
+			"patch|library NAME VERSION [--file FILE] [--severity high] [--fixes ID,…] [--system NAME] [--arch ARCH] [--note TEXT] [--json]",
+			"announce a patch or a library",
 			"Hosts with an older version are listed as lacking it. NAME is a package, or a library's file. It prints the ID; nothing is sent before host push.\n"+
-				"A file of more than 32 MiB must be on the node's machine.\n\n    fengsui host announce patch nginx 1.22.1-9+deb12u1 --file nginx.deb --system 'debian 12'", announceUpdate),
-		hostCommand("updates", "[--json]", "list patches and libraries, and their progress on hosts", "A host declines when its owner does not allow that kind of update.\n\n    fengsui host updates", listUpdates),
+				"A file of more than 32 MiB must be on the node's machine.\n\n    fengsui host announce patch nginx 1.22.1-9+deb12u1 --file nginx.deb --system 'debian 12'",
+			announceUpdate),
+		hostCommand("updates", "[--json]", "list patches and libraries, and their progress on hosts",
+			"A host declines when its owner does not allow that kind of update.\n\n    fengsui host updates",
+			listUpdates),
 		hostCommand("push", "ID [--first HOST,…] [--soak 30m] [--yes]", "send an update to two hosts, and then to all",
-			"The others follow when the first have the new version and, --soak later, still report and serve their ports. Otherwise the roll-out halts.\n\n    fengsui host push k3vq7mzt2xwa --first test01,test02", pushUpdate),
-		hostCommand("halt", "ID", "stop sending an update to hosts", "host push starts it again.\n\n    fengsui host halt k3vq7mzt2xwa", withWord(HaltHostUpdate)),
-		hostCommand("withdraw", "ID [--yes]", "withdraw an announced update", "Hosts keep what they have installed.\n\n    fengsui host withdraw k3vq7mzt2xwa",
-			confirmed("Update %s will be withdrawn. Hosts that lack it will not be listed or get it.", WithdrawHostUpdate)),
+			"The others follow when the first have the new version and, --soak later, still report and serve "+
+				"their ports. Otherwise the roll-out halts.\n\n    fengsui host push k3vq7mzt2xwa --first test01,test02",
+			pushUpdate),
+		hostCommand("halt", "ID", "stop sending an update to hosts",
+			"host push starts it again.\n\n    fengsui host halt k3vq7mzt2xwa", withArg(HaltHostUpdate)),
+		hostCommand("withdraw", "ID [--yes]", "withdraw an announced update",
+			"Hosts keep what they have installed.\n\n    fengsui host withdraw k3vq7mzt2xwa",
+			withConfirmedArg("Update %s will be withdrawn. Hosts that lack it will not be listed or get it.",
+				WithdrawHostUpdate)),
 	}
 }
 
-// printMade prints the one word that a script needs of something new, or all of it as JSON.
-func printMade(f *command.Flags, all any, word string) error {
+// printCreated prints the ID or token of a new object, for scripts, or the whole value with --json.
+func printCreated(f *command.Flags, value any, id string) error {
 	if *f.JSON {
-		return command.PrintJSON(f.Env.Stdout, all)
+		return command.PrintJSON(f.Env.Stdout, value)
 	}
-	_, err := fmt.Fprintln(f.Env.Stdout, word)
+	_, err := fmt.Fprintln(f.Env.Stdout, id)
 	return err
 }
 
-func inviteHosts(f *command.Flags) hostWork {
-	hosts, valid, group := f.Int("hosts", 1, ""), f.Duration("valid", 24*time.Hour, ""), f.String("group", "", "")
+func inviteHosts(f *command.Flags) hostAction {
+	hosts := f.Int("hosts", 1, "")
+	valid := f.Duration("valid", 24*time.Hour, "")
+	group := f.String("group", "", "")
 	f.Alias("duration", "valid")
 	return func(ctx context.Context, c *api.Client) error {
 		in, err := InviteHosts(ctx, c, HostInvite{Group: *group, Hosts: *hosts, Valid: *valid})
 		if err != nil {
 			return err
 		}
-		return printMade(f, in, in.Token)
+		return printCreated(f, in, in.Token)
 	}
 }
 
-func listHostInvitations(f *command.Flags) hostWork {
+func listHostInvitations(f *command.Flags) hostAction {
 	return func(ctx context.Context, c *api.Client) error {
 		all, err := HostInvitations(ctx, c)
 		if err != nil {
 			return err
 		}
-		return command.PrintAll(f, all, []string{"id", "group", "left", "until"}, func(i hosts.Invitation) []any { return []any{i.ID, i.Group, i.Left, command.When(i.Until)} })
+		return command.PrintAll(f, all, []string{"id", "group", "left", "until"}, func(i hosts.Invitation) []any {
+			return []any{i.ID, i.Group, i.UsesLeft, command.FormatTime(i.Until)}
+		})
 	}
 }
 
-// shownScore is empty where there is none yet.
-func shownScore(score int, scored bool) any {
+// scoreCell returns the table cell for a score, which is empty if there is no score yet.
+func scoreCell(score int, scored bool) any {
 	if !scored {
 		return ""
 	}
 	return score
 }
 
-func scoreHosts(f *command.Flags) hostWork {
+func scoreHosts(f *command.Flags) hostAction {
 	return func(ctx context.Context, c *api.Client) error {
-		o, err := Fleet(ctx, c)
+		o, err := HostOverview(ctx, c)
 		if err != nil {
 			return err
 		}
-		return command.PrintAll(f, append([]hosts.Figures{o.Here}, o.Below...), []string{"site", "score", "hosts", "poor", "in use", "silent", "isolated", "as of"}, func(s hosts.Figures) []any {
-			return []any{s.Site, shownScore(s.Score, s.Sound+s.Fair+s.Poor > 0), s.Hosts, s.Poor, s.InUse, s.Silent, s.Isolated, command.When(s.At)}
+		return command.PrintAll(f, append([]hosts.SiteStats{o.Here}, o.Below...), []string{
+			"site", "score", "hosts", "poor", "in use", "silent", "isolated", "as of",
+		}, func(s hosts.SiteStats) []any {
+			return []any{
+				s.Site,
+				scoreCell(s.Score, s.Good+s.Fair+s.Poor > 0),
+				s.Hosts,
+				s.Poor,
+				s.InUse,
+				s.Silent,
+				s.Isolated,
+				command.FormatTime(s.At),
+			}
 		})
 	}
 }
 
-func listHosts(f *command.Flags) hostWork {
-	text, state, lacks, fails := f.String("find", "", ""), f.String("state", "", ""), f.String("lacks", "", ""), f.String("fails", "", "")
+func listHosts(f *command.Flags) hostAction {
+	text := f.String("find", "", "")
+	state := f.String("state", "", "")
+	lacks := f.String("lacks", "", "")
+	fails := f.String("fails", "", "")
 	return func(ctx context.Context, c *api.Client) error {
 		var rows []hosts.Row
 		for more := true; more; {
-			page, err := Hosts(ctx, c, hosts.Filter{Text: *text, State: *state, Lacks: *lacks, Fails: *fails, Offset: len(rows), Limit: 2000})
+			page, err := Hosts(ctx, c, hosts.Filter{
+				Text:          *text,
+				State:         *state,
+				MissingUpdate: *lacks,
+				FailedCheck:   *fails,
+				Offset:        len(rows),
+				Limit:         2000,
+			})
 			if err != nil {
 				return err
 			}
 			rows = append(rows, page.Rows...)
 			more = len(rows) < page.Total
 		}
-		return command.PrintAll(f, rows, []string{"host", "address", "state", "score", "lacks", "in use", "fails", "changed", "system…"}, func(r hosts.Row) []any {
-			return []any{r.Name, r.Address, command.Word(r.State), shownScore(r.Score, r.Scored), r.Lacks, r.InUse, r.Failed, r.Changed, r.OS}
+		return command.PrintAll(f, rows, []string{
+			"host", "address", "state", "score", "lacks", "in use", "fails", "changed", "system…",
+		}, func(r hosts.Row) []any {
+			return []any{
+				r.Name, r.Address, command.Word(r.State), scoreCell(r.Score, r.Scored),
+				r.MissingUpdates, r.InUse, r.FailedChecks, r.UnreviewedChanges, r.OS,
+			}
 		})
 	}
 }
 
-func showHost(f *command.Flags) hostWork {
+func showHost(f *command.Flags) hostAction {
 	return func(ctx context.Context, c *api.Client) error {
 		h, err := Host(ctx, c, f.Args[0])
 		if err != nil {
@@ -162,87 +231,105 @@ func showHost(f *command.Flags) hostWork {
 		if *f.JSON {
 			return command.PrintJSON(f.Env.Stdout, h)
 		}
-		lines := []any{"host", h.Name, "address", h.Address, "system", h.OS, "state", strings.TrimSpace(f.T(h.State) + " " + h.Revoked + f.Env.Message(h.Trouble)), "seen", command.When(h.Seen), "allows", strings.Join(h.Agent.Allows, ", "), "hears", h.Agent.Hears}
-		say := func(name, format string, args ...any) { lines = append(lines, name, f.Sprintf(format, args...)) }
+		lines := []any{
+			"host", h.Name,
+			"address", h.Address,
+			"system", h.OS,
+			"state", strings.TrimSpace(f.T(h.State) + " " + h.Revoked + f.Env.Message(h.IsolationError)),
+			"seen", command.FormatTime(h.Seen),
+			"allows", strings.Join(h.Agent.Allows, ", "),
+			"hears", h.Agent.ActivitySource,
+		}
+		addLine := func(name, format string, args ...any) { lines = append(lines, name, f.Sprintf(format, args...)) }
 		if h.Scored {
-			say("score", "%d: updates cost %d, baseline %d, files %d, silence %d", h.Score, h.Costs.Updates, h.Costs.Baseline, h.Costs.Files, h.Costs.Silence)
+			addLine("score", "%d: updates cost %d, baseline %d, files %d, silence %d", h.Score, h.Penalties.Updates,
+				h.Penalties.Baseline, h.Penalties.Files, h.Penalties.Silence)
 		}
 		if i := h.Isolation; i != nil {
-			say("isolation", "until %s: %s", command.When(i.Until), i.Reason)
+			addLine("isolation", "until %s: %s", command.FormatTime(i.Until), i.Reason)
 		}
 		for _, fault := range h.Agent.Faults {
-			say("cannot", "%s", f.Env.Message(fault))
+			addLine("cannot", "%s", f.Env.Message(fault))
 		}
 		for _, l := range h.Libraries {
-			say("library", "%s %s", l.Name, l.Version)
+			addLine("library", "%s %s", l.Name, l.Version)
 		}
 		for _, m := range h.Missing {
 			switch programs := strings.Join(m.Programs, ", "); {
-			case m.Restart:
-				say("restart", "%s, for %s %s", programs, m.Name, m.To)
+			case m.NeedsRestart:
+				addLine("restart", "%s, for %s %s", programs, m.Name, m.TargetVersion)
 			case programs != "":
-				say("lacks", "%s %s (%s); %s is in use by %s", m.Name, m.To, command.Word(m.Severity), m.Has, programs)
+				addLine("lacks", "%s %s (%s); %s is in use by %s", m.Name, m.TargetVersion, command.Word(m.Severity),
+					m.InstalledVersion,
+					programs)
 			default:
-				say("lacks", "%s %s (%s)", m.Name, m.To, command.Word(m.Severity))
+				addLine("lacks", "%s %s (%s)", m.Name, m.TargetVersion, command.Word(m.Severity))
 			}
 		}
 		for _, check := range h.Checks {
-			switch found := strings.TrimSpace(check.ID + " (" + f.T(check.Severity) + ") " + f.Env.Message(check.Found)); check.State {
+			switch found := strings.TrimSpace(check.ID + " (" + f.T(check.Severity) +
+				") " + f.Env.Message(check.Found)); check.State {
 			case baseline.Failed:
-				say("fails", "%s", found)
+				addLine("fails", "%s", found)
 			case baseline.Unreadable:
-				say("not checked", "%s", found)
+				addLine("not checked", "%s", found)
 			}
 		}
-		return command.Pairs(f.Env.Stdout, append(lines, changeLines(f.Env, &h)...)...)
+		return command.PrintPairs(f.Env.Stdout, append(lines, changeLines(f.Env, &h)...)...)
 	}
 }
 
-const changesShown = 10
+const maxChangesShown = 10
 
-// changeLines begins with the changes that wait for somebody.
+// changeLines returns name-value pairs for a host's file changes, with the unaccepted ones first.
 func changeLines(e command.Env, h *hosts.Host) (lines []any) {
-	open, settled := h.SplitChanges()
-	all := slices.Concat(open, settled)
-	for i, c := range all[:min(len(all), changesShown)] {
+	open, accepted := h.SplitChanges()
+	all := slices.Concat(open, accepted)
+	for i, c := range all[:min(len(all), maxChangesShown)] {
 		what := strings.TrimSpace(e.T(c.What) + " " + c.Package)
 		if i >= len(open) && c.Package == "" {
 			what = e.Sprintf("%s (accepted)", what)
 		}
-		lines = append(lines, "file", e.Sprintf("%s %s: %s", command.When(c.At), c.Path, what))
+		lines = append(lines, "file", e.Sprintf("%s %s: %s", command.FormatTime(c.At), c.Path, what))
 	}
-	waiting := h.Changed - min(len(open), changesShown) // also those that the site no longer keeps
-	if more := max(0, len(all)-changesShown) + h.Changed - len(open); more > 0 {
-		lines = append(lines, "file", e.Sprintf("%d more changes, %d of them not accepted; --json lists the latest %d", more, waiting, len(all)))
+	// includes changes that the site no longer stores
+	unshownOpen := h.UnreviewedChanges - min(len(open), maxChangesShown)
+	if more := max(0, len(all)-maxChangesShown) + h.UnreviewedChanges - len(open); more > 0 {
+		lines = append(lines,
+			"file", e.Sprintf("%d more changes, %d of them not accepted; --json lists the latest %d", more, unshownOpen,
+				len(all)))
 	}
 	return lines
 }
 
-func isolateHost(f *command.Flags) hostWork {
+func isolateHost(f *command.Flags) hostAction {
 	var r HostIsolate
-	f.DurationVar(&r.For, "for", 4*time.Hour, "")
+	f.DurationVar(&r.Duration, "for", 4*time.Hour, "")
 	f.Alias("duration", "for")
 	f.StringVar(&r.Reason, "reason", "", "")
 	f.Var((*command.List)(&r.Allow), "allow", "")
 	return func(ctx context.Context, c *api.Client) error {
-		if err := f.Confirm("Host %s will be isolated from the network for %s. It will reach only this site's nodes and the allowed networks.", f.Args[0], r.For); err != nil {
+		if err := f.Confirm("Host %s will be isolated from the network for %s. It will reach only this site's nodes and the allowed networks.",
+			f.Args[0], r.Duration); err != nil {
 			return err
 		}
 		return IsolateHost(ctx, c, f.Args[0], r)
 	}
 }
 
-func revokeHost(f *command.Flags) hostWork {
+func revokeHost(f *command.Flags) hostAction {
 	reason := f.String("reason", "", "")
 	return func(ctx context.Context, c *api.Client) error {
-		if err := f.Confirm("Host %s will be revoked. It will stop reporting and take no more orders until it enrols again.", f.Args[0]); err != nil {
+		if err := f.Confirm(
+			"Host %s will be revoked. It will stop reporting and take no more orders until it enrols again.",
+			f.Args[0]); err != nil {
 			return err
 		}
 		return RevokeHost(ctx, c, f.Args[0], *reason)
 	}
 }
 
-func hostBaseline(f *command.Flags) hostWork {
+func hostBaseline(f *command.Flags) hostAction {
 	file := f.String("set", "", "")
 	return func(ctx context.Context, c *api.Client) error {
 		b, err := HostBaseline(ctx, c)
@@ -250,17 +337,27 @@ func hostBaseline(f *command.Flags) hostWork {
 			return err
 		}
 		if *file == "" {
-			return command.PrintAll(f, b.Checks, []string{"check", "clause", "severity", "failing", "checked", "what must hold…"}, func(c baseline.Check) []any {
-				failing := shownScore(b.Failing[c.ID], b.Checked[c.ID]+b.Failing[c.ID] > 0)
-				return []any{c.ID, c.Clause, command.Word(c.Severity), failing, b.Checked[c.ID], api.Wording{ZH: cmp.Or(c.Title.ZH, c.Title.EN), EN: c.Title.EN}.In(f.Env.Lang())}
-			})
+			return command.PrintAll(f, b.Checks,
+				[]string{"check", "clause", "severity", "failing", "checked", "what must hold…"},
+				func(c baseline.Check) []any {
+					failing := scoreCell(b.Failing[c.ID], b.Checked[c.ID]+b.Failing[c.ID] > 0)
+					return []any{
+						c.ID,
+						c.Clause,
+						command.Word(c.Severity),
+						failing,
+						b.Checked[c.ID],
+						api.Wording{ZH: cmp.Or(c.Title.ZH, c.Title.EN), EN: c.Title.EN}.In(f.Env.Lang()),
+					}
+				})
 		}
 		text, err := command.ReadText(f.Env, *file, 1<<20)
 		if err != nil {
 			return err
 		}
 		if b.Own.Text != "" {
-			if err := f.Confirm("This site's own baseline will be replaced with %s, for all of its hosts.", *file); err != nil {
+			if err := f.Confirm("This site's own baseline will be replaced with %s, for all of its hosts.",
+				*file); err != nil {
 				return err
 			}
 		}
@@ -269,7 +366,7 @@ func hostBaseline(f *command.Flags) hostWork {
 	}
 }
 
-func announceUpdate(f *command.Flags) hostWork {
+func announceUpdate(f *command.Flags) hostAction {
 	var r HostAnnounce
 	file := f.String("file", "", "")
 	f.StringVar(&r.Severity, "severity", "high", "")
@@ -278,8 +375,11 @@ func announceUpdate(f *command.Flags) hostWork {
 	f.StringVar(&r.Note, "note", "", "")
 	f.Var((*command.List)(&r.Fixes), "fixes", "")
 	return func(ctx context.Context, c *api.Client) (err error) {
-		r.Kind, r.Name, r.To = f.Args[0], f.Args[1], f.Args[2]
-		if info, missing := os.Stat(*file); missing == nil && info.Size() > HostUpdateBytesMax {
+		r.Kind = f.Args[0]
+		r.Name = f.Args[1]
+		r.TargetVersion = f.Args[2]
+		// A file that is too large to upload is passed by path, for the node to read from its own disk.
+		if info, statErr := os.Stat(*file); statErr == nil && info.Size() > HostUpdateBytesMax {
 			r.Path, err = filepath.Abs(*file)
 		} else if *file != "" {
 			r.Content, err = command.ReadInput(f.Env, *file, HostUpdateBytesMax)
@@ -291,25 +391,30 @@ func announceUpdate(f *command.Flags) hostWork {
 		if err != nil {
 			return err
 		}
-		return printMade(f, u, u.ID)
+		return printCreated(f, u, u.ID)
 	}
 }
 
-func listUpdates(f *command.Flags) hostWork {
+func listUpdates(f *command.Flags) hostAction {
 	return func(ctx context.Context, c *api.Client) error {
 		all, err := HostUpdates(ctx, c)
 		if err != nil {
 			return err
 		}
-		return command.PrintAll(f, all, []string{"id", "kind", "name", "version", "state", "done", "pending", "declines", "failed", "why…"}, func(p hosts.Progress) []any {
-			return []any{p.ID, command.Word(p.Kind), p.Name, p.To, command.Word(p.State), p.Done, p.Pending, p.Declines, p.Failed, f.Env.Message(p.Why)}
+		return command.PrintAll(f, all, []string{
+			"id", "kind", "name", "version", "state", "done", "pending", "declines", "failed", "why…",
+		}, func(p hosts.Progress) []any {
+			return []any{
+				p.ID, command.Word(p.Kind), p.Name, p.TargetVersion, command.Word(p.State),
+				p.Done, p.Pending, p.Declined, p.Failed, f.Env.Message(p.HaltReason),
+			}
 		})
 	}
 }
 
-func pushUpdate(f *command.Flags) hostWork {
+func pushUpdate(f *command.Flags) hostAction {
 	var r HostPush
-	f.Var((*command.List)(&r.First), "first", "")
+	f.Var((*command.List)(&r.TrialHosts), "first", "")
 	f.DurationVar(&r.Soak, "soak", 30*time.Minute, "")
 	return func(ctx context.Context, c *api.Client) error {
 		if err := confirmPush(ctx, f, c, r); err != nil {
@@ -319,8 +424,8 @@ func pushUpdate(f *command.Flags) hostWork {
 	}
 }
 
-func confirmPush(ctx context.Context, f *command.Flags, c *api.Client, r HostPush) error {
-	if !f.Asks() {
+func confirmPush(ctx context.Context, f *command.Flags, c *api.Client, push HostPush) error {
+	if !f.WillPrompt() {
 		return nil
 	}
 	all, err := HostUpdates(ctx, c)
@@ -329,8 +434,8 @@ func confirmPush(ctx context.Context, f *command.Flags, c *api.Client, r HostPus
 	}
 	update := f.Args[0]
 	if i := slices.IndexFunc(all, func(p hosts.Progress) bool { return p.ID == update }); i >= 0 {
-		update = all[i].Name + " " + all[i].To
+		update = all[i].Name + " " + all[i].TargetVersion
 	}
 	return f.Confirm("%s will be installed on %s and, %s later, on all hosts that lack it. Services may restart, and it cannot be undone from here.",
-		update, cmp.Or(strings.Join(r.First, ", "), f.T("two hosts")), r.Soak)
+		update, cmp.Or(strings.Join(push.TrialHosts, ", "), f.T("two hosts")), push.Soak)
 }

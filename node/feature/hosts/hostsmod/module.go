@@ -1,4 +1,4 @@
-// Package hostsmod enrols host agents and takes what they report.
+// Package hostsmod is the module that enrols host agents and receives their reports.
 package hostsmod
 
 import (
@@ -20,7 +20,6 @@ import (
 	"fengsui/node/module"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/collector/collectormod"
-	"fengsui/node/siem/sensor/sensormod"
 	"fengsui/node/site/mesh"
 	"fengsui/node/site/tree"
 )
@@ -30,7 +29,6 @@ type Module struct {
 	*module.Host
 	mesh      *mesh.Mesh
 	tree      *tree.Tree
-	sensor    *sensormod.Module
 	collector *collectormod.Module
 	assets    *assetsmod.Module
 	vulns     *vulnmgmtmod.Module
@@ -41,10 +39,17 @@ type Module struct {
 
 // New returns the module, not yet open.
 func New(
-	mesh *mesh.Mesh, tree *tree.Tree, sensor *sensormod.Module, collector *collectormod.Module,
+	mesh *mesh.Mesh, tree *tree.Tree, collector *collectormod.Module,
 	assets *assetsmod.Module, vulns *vulnmgmtmod.Module, files *filescanmod.Module,
 ) *Module {
-	return &Module{mesh: mesh, tree: tree, sensor: sensor, collector: collector, assets: assets, vulns: vulns, files: files}
+	return &Module{
+		mesh:      mesh,
+		tree:      tree,
+		collector: collector,
+		assets:    assets,
+		vulns:     vulns,
+		files:     files,
+	}
 }
 
 // Spec implements module.Module.
@@ -56,45 +61,74 @@ func (m *Module) open(h *module.Host) (err error) {
 	m.Host = h
 	log := m.Log.With("part", "hosts")
 	cfg := hosts.Config{
-		Site: m.Site, Docs: m.Documents(), Observations: m.Observations, Blobs: m.tree.Blobs,
-		Authority: m.Cred, Leads: m.Cluster.IsLeader, Raise: m.sensor.Raise, Survey: m.vulns.Survey, Sighted: m.assets.Service.Take, Logger: log,
+		Site:         m.Site,
+		Docs:         m.Documents(),
+		Observations: m.Observations,
+		Blobs:        m.tree.Blobs,
+		Authority:    m.Cred,
+		IsLeader:     m.Cluster.IsLeader,
+		Raise:        m.Alerts.Raise,
+		AddSurvey:    m.vulns.Survey,
+		AddSightings: m.assets.Service.AddSightings,
+		Logger:       log,
 		Nodes: func() (list []string) {
 			for _, a := range m.mesh.Addrs() {
 				list = append(list, a.GetAddress())
 			}
-			slices.Sort(list) // the same from every node
+			slices.Sort(list) // so that every node returns the same list
 			return list
 		},
 		Sample: func(host string, s *protocol.Sample) {
-			m.files.Service.Offer(filescan.Sample{Name: s.Path, From: "host", Where: host, Data: s.Content})
+			m.files.Service.Offer(filescan.Sample{Name: s.Path, Origin: "host", Where: host, Data: s.Content})
 		},
 	}
-	cfg.Takes = func() bool { return m.collector.AgentInput() != nil }
+	cfg.AcceptsEvents = func() bool { return m.collector.AgentInput() != nil }
 	cfg.Events = func(ctx context.Context, host string, batches []byte) error {
 		if a := m.collector.AgentInput(); a != nil {
 			return a.Take(ctx, host, batches)
 		}
 		return collectormod.ErrNoAgents
 	}
-	if m.Service, err = hosts.Open(cfg); err != nil {
+	m.Service, err = hosts.Open(cfg)
+	if err != nil {
 		return err
 	}
 	m.BackupFiles = append(m.BackupFiles, m.backupFiles)
 	m.mesh.Link.Handle(link.KindHost, func(ctx context.Context, s *link.Stream) {
-		from, _ := netip.ParseAddrPort(s.RemoteAddr().String()) // a guest's is where its packets come from
-		if err := m.Service.Serve(ctx, s, hosts.Guest{Key: s.Peer().Key.Fingerprint(), From: from.Addr().Unmap(), Vouch: s.Vouch}); err != nil {
-			log.Debug("a host was not served to its end", "error", err) // anybody can cause that: it is counted, and the host logs it
+		// for an agent, this is the source address of its packets
+		from, _ := netip.ParseAddrPort(s.RemoteAddr().String())
+		if err := m.Service.Serve(ctx, s, hosts.Client{
+			Key:               s.Peer().Key.Fingerprint(),
+			From:              from.Addr().Unmap(),
+			MarkAuthenticated: s.MarkInvitationVerified,
+		}); err != nil {
+			// debug only, because any client can cause it; it is counted, and the host logs it
+			log.Debug("a host session ended with an error", "error", err)
 		}
 	})
-	m.AddFamily(telemetry.Family{Name: "fengsui_host_visits_total", Help: "Visits of hosts' agents.", Kind: telemetry.Counter, Labels: []string{"outcome"}, Read: func(emit func(float64, ...string)) {
-		emit(float64(m.Service.Visits()), "served")
-		emit(float64(m.Service.Refused()), "refused")
-		emit(float64(m.Service.Ended()), "slow")
-	}})
-	m.Lifecycle.Add(lifecycle.Service{Name: "hosts", Order: 340, Budget: 3 * time.Second, Run: m.Service.Run, Restart: true, Why: "it proposes, and raises alerts"})
+	m.AddFamily(telemetry.Family{
+		Name:   "fengsui_host_visits_total",
+		Help:   "Visits of hosts' agents.",
+		Kind:   telemetry.Counter,
+		Labels: []string{"outcome"},
+		Read: func(emit func(float64, ...string)) {
+			emit(float64(m.Service.CheckIns()), "served")
+			emit(float64(m.Service.Refused()), "refused")
+			emit(float64(m.Service.Preempted()), "slow")
+		},
+	})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:  "hosts",
+		Order: 340,
+		// Budget is the time allowed for stopping.
+		Budget:  3 * time.Second,
+		Run:     m.Service.Run,
+		Restart: true,
+		Why:     "it proposes, and raises alerts",
+	})
 	return nil
 }
 
 func (m *Module) routes(r *api.Router) { hostRoutes(r, m.Service) }
 
-func commands() []command.Command { return command.At(380, hostCommands()...) }
+func commands() []command.Command { return command.WithOrder(380, hostCommands()...) }

@@ -15,153 +15,279 @@ import (
 const (
 	routeHosts           = api.Prefix + "/hosts"
 	routeHost            = routeHosts + "/{host}"
-	routeFleet           = api.Prefix + "/fleet"
-	routeHostInvitations = routeFleet + "/invitations"
-	routeHostUpdates     = routeFleet + "/updates"
+	routeHostOverview    = api.Prefix + "/fleet"
+	routeHostInvitations = routeHostOverview + "/invitations"
+	routeHostUpdates     = routeHostOverview + "/updates"
 	routeHostUpdate      = routeHostUpdates + "/{id}"
-	routeHostBaseline    = routeFleet + "/baseline"
+	routeHostBaseline    = routeHostOverview + "/baseline"
 )
 
-// HostUpdateBytesMax bounds a file that comes within a call.
+// HostUpdateBytesMax is the maximum size of an update file sent in a request body.
 const HostUpdateBytesMax = 32 << 20
 
-// HostInvite asks for a token.
+// HostInvite is a request for an enrolment token.
 type HostInvite struct {
 	Group string        `json:"group,omitempty" maxLength:"64" doc:"that its hosts are listed under"`
 	Hosts int           `json:"hosts"`
 	Valid time.Duration `json:"valid_ns"`
 }
 
-// HostIsolate asks for an isolation.
+// HostIsolate is a request to isolate a host.
 type HostIsolate struct {
-	For    time.Duration `json:"for_ns" doc:"at most 7 days"`
-	Reason string        `json:"reason" maxLength:"500"`
-	Allow  []string      `json:"allow,omitempty" doc:"addresses and networks that it may still speak with"`
+	Duration time.Duration `json:"for_ns" doc:"at most 7 days"`
+	Reason   string        `json:"reason" maxLength:"500"`
+	Allow    []string      `json:"allow,omitempty" doc:"addresses and networks that it may still speak with"`
 }
 
-// HostRevoke says why.
+// HostRevoke is a request to revoke a host.
 type HostRevoke struct {
 	Reason string `json:"reason" maxLength:"500"`
 }
 
-// HostAccept names the changes of files that somebody has looked at.
+// HostAccept is a request to accept the file changes that a user has reviewed.
 type HostAccept struct {
-	Counted int `json:"counted" doc:"as it was read"`
+	// TotalChanges is the value of Host.TotalChanges that the user saw, so that later changes are not accepted unseen.
+	TotalChanges int `json:"counted" doc:"as it was read"`
 }
 
-// HostAnnounce is an update with its file, if it has one.
+// HostAnnounce is a request to announce an update, with its file if it has one.
 type HostAnnounce struct {
 	hosts.Notice
 	Content []byte `json:"content,omitempty" doc:"at most 32 MiB"`
 	Path    string `json:"path,omitempty" doc:"of a larger file, on the node's machine"`
 }
 
-// HostPush starts an update.
+// HostPush is a request to start the roll-out of an update.
 type HostPush struct {
-	First []string      `json:"first,omitempty" maxItems:"16" doc:"hosts that go first; the site makes them two"`
-	Soak  time.Duration `json:"soak_ns" doc:"how long those must be well before the others follow"`
+	// TrialHosts names the hosts that get the update first. If it has fewer than two, the site chooses the rest.
+	TrialHosts []string `json:"first,omitempty" maxItems:"16" doc:"hosts that go first; the site makes them two"`
+	// Soak is how long the trial hosts must stay healthy before the others get the update.
+	Soak time.Duration `json:"soak_ns" doc:"how long those must be well before the others follow"`
 }
 
-type namedHost struct {
+type hostInput struct {
 	Host string `path:"host" maxLength:"64" doc:"its name or address"`
 }
 
-type toHost[T any] struct {
+type hostBodyInput[T any] struct {
 	Host string `path:"host" maxLength:"64" doc:"its name or address"`
 	Body T
 }
 
-type fleetCard struct {
+type idInput struct {
 	ID string `path:"id" maxLength:"64"`
 }
 
-// hostOrder declares a route that answers nothing.
-func hostOrder[I any](s *api.Router, o api.Operation, f func(context.Context, *I) error) {
-	api.HandleStored(s, "hosts", o, func(ctx context.Context, in *I) (struct{}, error) { return struct{}{}, f(ctx, in) })
+// handleNoResult registers a route whose handler returns only an error.
+func handleNoResult[I any](router *api.Router, o api.Operation, f func(context.Context, *I) error) {
+	api.HandleStored(router, "hosts", o, func(ctx context.Context, in *I) (struct{}, error) {
+		return struct{}{}, f(ctx, in)
+	})
 }
 
-func hostRoutes(s *api.Router, svc *hosts.Service) {
-	f := svc
-	api.HandleStored(s, "hosts", api.Operation{Method: "GET", Path: routeFleet, ID: "fleet", Need: user.RightLook, Summary: "Score and trend of the hosts of this site and those below"},
-		func(context.Context, *api.NoInput) (hosts.Overview, error) { return f.Overview() })
-	api.HandleStored(s, "hosts", api.Operation{Method: "GET", Path: routeHosts, ID: "hosts", Need: user.RightAlerts, Summary: "Hosts with an agent, the worst first"},
-		func(_ context.Context, in *hosts.Filter) (hosts.Page, error) { return f.Hosts(*in) })
-	api.HandleStored(s, "hosts", api.Operation{Method: "GET", Path: routeHost, ID: "host", Need: user.RightAlerts, Summary: "All that is known of a host"},
-		func(_ context.Context, in *namedHost) (*hosts.Host, error) { return f.Host(in.Host) })
-	hostOrder(s, api.Operation{Method: "POST", Path: routeHost + "/isolation", ID: "isolate-host", Need: user.RightIssue, Approval: user.ApprovePolicies, Summary: "Cut a host off its network for a time"},
-		func(ctx context.Context, in *toHost[HostIsolate]) error {
-			i := hosts.Isolation{Until: time.Now().Add(in.Body.For), Reason: in.Body.Reason}
+func hostRoutes(router *api.Router, svc *hosts.Service) {
+	api.HandleStored(router, "hosts", api.Operation{
+		Method:  "GET",
+		Path:    routeHostOverview,
+		ID:      "fleet",
+		Need:    user.RightViewSite,
+		Summary: "Score and trend of the hosts of this site and those below",
+	},
+		func(context.Context, *api.NoInput) (hosts.Overview, error) { return svc.Overview() })
+	api.HandleStored(router, "hosts", api.Operation{
+		Method:  "GET",
+		Path:    routeHosts,
+		ID:      "hosts",
+		Need:    user.RightAlerts,
+		Summary: "Hosts with an agent, the worst first",
+	},
+		func(_ context.Context, in *hosts.Filter) (hosts.Page, error) { return svc.Hosts(*in) })
+	api.HandleStored(router, "hosts", api.Operation{
+		Method:  "GET",
+		Path:    routeHost,
+		ID:      "host",
+		Need:    user.RightAlerts,
+		Summary: "All that is known of a host",
+	},
+		func(_ context.Context, in *hostInput) (*hosts.Host, error) { return svc.Host(in.Host) })
+	handleNoResult(router, api.Operation{
+		Method:   "POST",
+		Path:     routeHost + "/isolation",
+		ID:       "isolate-host",
+		Need:     user.RightIssue,
+		Approval: user.ApprovePolicies,
+		Summary:  "Cut a host off its network for a time",
+	},
+		func(ctx context.Context, in *hostBodyInput[HostIsolate]) error {
+			i := hosts.Isolation{Until: time.Now().Add(in.Body.Duration), Reason: in.Body.Reason}
 			for _, text := range in.Body.Allow {
 				p, err := netip.ParsePrefix(text)
-				if a, notAddress := netip.ParseAddr(text); notAddress == nil {
+				if a, addrErr := netip.ParseAddr(text); addrErr == nil {
 					p = netip.PrefixFrom(a, a.BitLen())
 				} else if err != nil {
 					return api.Problemf(api.CodeBadRequest, "", "%.60q is neither an address nor a network", text)
 				}
 				i.Allow = append(i.Allow, p)
 			}
-			return f.Isolate(ctx, in.Host, i)
+			return svc.Isolate(ctx, in.Host, i)
 		})
-	hostOrder(s, api.Operation{Method: "DELETE", Path: routeHost + "/isolation", ID: "release-host", Need: user.RightIssue, Summary: "Let an isolated host back"},
-		func(ctx context.Context, in *namedHost) error { return f.Release(ctx, in.Host) })
-	hostOrder(s, api.Operation{Method: "POST", Path: routeHost + "/accept", ID: "accept-host-changes", Need: user.RightTriage, Summary: "Accept the changes of a host's files"},
-		func(ctx context.Context, in *toHost[HostAccept]) error {
-			return f.Review(ctx, in.Host, in.Body.Counted)
+	handleNoResult(router, api.Operation{
+		Method:  "DELETE",
+		Path:    routeHost + "/isolation",
+		ID:      "release-host",
+		Need:    user.RightIssue,
+		Summary: "Let an isolated host back",
+	},
+		func(ctx context.Context, in *hostInput) error { return svc.Release(ctx, in.Host) })
+	handleNoResult(router, api.Operation{
+		Method:  "POST",
+		Path:    routeHost + "/accept",
+		ID:      "accept-host-changes",
+		Need:    user.RightTriage,
+		Summary: "Accept the changes of a host's files",
+	},
+		func(ctx context.Context, in *hostBodyInput[HostAccept]) error {
+			return svc.AcceptChanges(ctx, in.Host, in.Body.TotalChanges)
 		})
-	hostOrder(s, api.Operation{Method: "POST", Path: routeHost + "/revoke", ID: "revoke-host", Need: user.RightIssue, Summary: "Shut a host out"},
-		func(ctx context.Context, in *toHost[HostRevoke]) error { return f.Revoke(ctx, in.Host, in.Body.Reason) })
-	hostOrder(s, api.Operation{Method: "DELETE", Path: routeHost, ID: "remove-host", Need: user.RightIssue, Summary: "Forget a revoked host"},
-		func(ctx context.Context, in *namedHost) error { return f.Remove(ctx, in.Host) })
+	handleNoResult(router, api.Operation{
+		Method:  "POST",
+		Path:    routeHost + "/revoke",
+		ID:      "revoke-host",
+		Need:    user.RightIssue,
+		Summary: "Shut a host out",
+	},
+		func(ctx context.Context, in *hostBodyInput[HostRevoke]) error {
+			return svc.Revoke(ctx, in.Host, in.Body.Reason)
+		})
+	handleNoResult(router, api.Operation{
+		Method:  "DELETE",
+		Path:    routeHost,
+		ID:      "remove-host",
+		Need:    user.RightIssue,
+		Summary: "Forget a revoked host",
+	},
+		func(ctx context.Context, in *hostInput) error { return svc.Remove(ctx, in.Host) })
 
-	api.HandleStored(s, "hosts", api.Operation{Method: "POST", Path: routeHostInvitations, ID: "invite-hosts", Need: user.RightIssue, Summary: "Make a token with which hosts enrol"},
+	api.HandleStored(router, "hosts", api.Operation{
+		Method:  "POST",
+		Path:    routeHostInvitations,
+		ID:      "invite-hosts",
+		Need:    user.RightIssue,
+		Summary: "Make a token with which hosts enrol",
+	},
 		func(ctx context.Context, in *api.Body[HostInvite]) (*hosts.Invitation, error) {
-			return f.Invite(ctx, in.Body.Group, in.Body.Hosts, in.Body.Valid)
+			return svc.Invite(ctx, in.Body.Group, in.Body.Hosts, in.Body.Valid)
 		})
-	api.HandleStored(s, "hosts", api.Operation{Method: "GET", Path: routeHostInvitations, ID: "host-invitations", Need: user.RightIssue, Summary: "Tokens that hosts can still use"},
-		func(context.Context, *api.NoInput) ([]*hosts.Invitation, error) { return f.Invitations() })
-	hostOrder(s, api.Operation{Method: "DELETE", Path: routeHostInvitations + "/{id}", ID: "uninvite-hosts", Need: user.RightIssue, Summary: "Take a token for hosts back"},
-		func(ctx context.Context, in *fleetCard) error { return f.Uninvite(ctx, in.ID) })
+	api.HandleStored(router, "hosts", api.Operation{
+		Method:  "GET",
+		Path:    routeHostInvitations,
+		ID:      "host-invitations",
+		Need:    user.RightIssue,
+		Summary: "Tokens that hosts can still use",
+	},
+		func(context.Context, *api.NoInput) ([]*hosts.Invitation, error) { return svc.Invitations() })
+	handleNoResult(router, api.Operation{
+		Method:  "DELETE",
+		Path:    routeHostInvitations + "/{id}",
+		ID:      "uninvite-hosts",
+		Need:    user.RightIssue,
+		Summary: "Take a token for hosts back",
+	},
+		func(ctx context.Context, in *idInput) error { return svc.RevokeInvitation(ctx, in.ID) })
 
-	api.HandleStored(s, "hosts", api.Operation{Method: "GET", Path: routeHostBaseline, ID: "host-baseline", Need: user.RightAlerts, Summary: "The checks that hosts are held against"},
-		func(context.Context, *api.NoInput) (*hosts.Baseline, error) { return f.Baseline() })
-	hostOrder(s, api.Operation{Method: "PUT", Path: routeHostBaseline, ID: "set-host-baseline", Need: user.RightIssue, Summary: "Skip shipped checks of hosts, and add the site's own"},
-		func(ctx context.Context, in *api.Body[hosts.OwnChecks]) error { return f.SetBaseline(ctx, in.Body) })
+	api.HandleStored(router, "hosts", api.Operation{
+		Method:  "GET",
+		Path:    routeHostBaseline,
+		ID:      "host-baseline",
+		Need:    user.RightAlerts,
+		Summary: "The checks that hosts are held against",
+	},
+		func(context.Context, *api.NoInput) (*hosts.Baseline, error) { return svc.Baseline() })
+	handleNoResult(router, api.Operation{
+		Method:  "PUT",
+		Path:    routeHostBaseline,
+		ID:      "set-host-baseline",
+		Need:    user.RightIssue,
+		Summary: "Skip shipped checks of hosts, and add the site's own",
+	},
+		func(ctx context.Context, in *api.Body[hosts.OwnChecks]) error { return svc.SetBaseline(ctx, in.Body) })
+	hostUpdateRoutes(router, svc)
+}
 
+// hostUpdateRoutes registers the routes that announce updates and push them to hosts.
+func hostUpdateRoutes(r *api.Router, svc *hosts.Service) {
 	type push struct {
 		ID   string `path:"id" maxLength:"64"`
 		Body HostPush
 	}
-	api.HandleStored(s, "hosts", api.Operation{Method: "GET", Path: routeHostUpdates, ID: "host-updates", Need: user.RightAlerts, Summary: "Patches and libraries, and how far hosts are with them"},
-		func(context.Context, *api.NoInput) ([]*hosts.Progress, error) { return f.Updates() })
-	api.HandleStored(s, "hosts", api.Operation{Method: "POST", Path: routeHostUpdates, ID: "announce-host-update", Need: user.RightIssue, BodyMax: HostUpdateBytesMax * 3 / 2, Summary: "Announce a patch or a library"}, func(ctx context.Context, in *api.Body[HostAnnounce]) (*hosts.Update, error) {
-		return announce(ctx, s, svc, in)
+	api.HandleStored(r, "hosts", api.Operation{
+		Method:  "GET",
+		Path:    routeHostUpdates,
+		ID:      "host-updates",
+		Need:    user.RightAlerts,
+		Summary: "Patches and libraries, and how far hosts are with them",
+	},
+		func(context.Context, *api.NoInput) ([]*hosts.Progress, error) { return svc.Updates() })
+	api.HandleStored(r, "hosts", api.Operation{
+		Method: "POST",
+		Path:   routeHostUpdates,
+		ID:     "announce-host-update",
+		Need:   user.RightIssue,
+		// Leave room for the base64 encoding of the file.
+		BodyMax: HostUpdateBytesMax * 3 / 2,
+		Summary: "Announce a patch or a library",
+	}, func(ctx context.Context, in *api.Body[HostAnnounce]) (*hosts.Update, error) {
+		return announce(ctx, r, svc, in)
 	})
-	hostOrder(s, api.Operation{Method: "POST", Path: routeHostUpdate + "/push", ID: "push-host-update", Need: user.RightIssue, Approval: user.ApprovePolicies, Summary: "Send an update to two hosts, and then to all"},
-		func(ctx context.Context, in *push) error { return f.Push(ctx, in.ID, in.Body.First, in.Body.Soak) })
-	hostOrder(s, api.Operation{Method: "DELETE", Path: routeHostUpdate + "/push", ID: "halt-host-update", Need: user.RightIssue, Summary: "Send an update to no further host"},
-		func(ctx context.Context, in *fleetCard) error { return f.Halt(ctx, in.ID) })
-	hostOrder(s, api.Operation{Method: "DELETE", Path: routeHostUpdate, ID: "withdraw-host-update", Need: user.RightIssue, Summary: "Take the announcement of an update back"},
-		func(ctx context.Context, in *fleetCard) error { return f.Withdraw(ctx, in.ID) })
+	handleNoResult(r, api.Operation{
+		Method:   "POST",
+		Path:     routeHostUpdate + "/push",
+		ID:       "push-host-update",
+		Need:     user.RightIssue,
+		Approval: user.ApprovePolicies,
+		Summary:  "Send an update to two hosts, and then to all",
+	},
+		func(ctx context.Context, in *push) error {
+			return svc.Push(ctx, in.ID, in.Body.TrialHosts, in.Body.Soak)
+		})
+	handleNoResult(r, api.Operation{
+		Method:  "DELETE",
+		Path:    routeHostUpdate + "/push",
+		ID:      "halt-host-update",
+		Need:    user.RightIssue,
+		Summary: "Send an update to no further host",
+	},
+		func(ctx context.Context, in *idInput) error { return svc.Halt(ctx, in.ID) })
+	handleNoResult(r, api.Operation{
+		Method:  "DELETE",
+		Path:    routeHostUpdate,
+		ID:      "withdraw-host-update",
+		Need:    user.RightIssue,
+		Summary: "Take the announcement of an update back",
+	},
+		func(ctx context.Context, in *idInput) error { return svc.Withdraw(ctx, in.ID) })
 }
 
-func announce(ctx context.Context, s *api.Router, hosts *hosts.Service, in *api.Body[HostAnnounce]) (*hosts.Update, error) {
+func announce(
+	ctx context.Context, router *api.Router, svc *hosts.Service, in *api.Body[HostAnnounce],
+) (*hosts.Update, error) {
 	a := &in.Body
 	switch {
 	case a.Content != nil:
-		return hosts.Announce(ctx, a.Notice, bytes.NewReader(a.Content))
+		return svc.Announce(ctx, a.Notice, bytes.NewReader(a.Content))
 	case a.Path == "":
-		return hosts.Announce(ctx, a.Notice, nil)
+		return svc.Announce(ctx, a.Notice, nil)
 	}
-	if err := s.CheckPath(ctx, a.Path); err != nil {
+	if err := router.CheckPath(ctx, a.Path); err != nil {
 		return nil, err
 	}
 	if info, err := os.Stat(a.Path); err != nil || !info.Mode().IsRegular() {
-		return nil, api.Problemf(api.CodeBadRequest, "", "%q is no file on the node's machine", a.Path)
+		return nil, api.Problemf(api.CodeBadRequest, "", "%q is not a file on the node's machine", a.Path)
 	}
 	file, err := os.Open(a.Path)
 	if err != nil {
 		return nil, api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}
 	defer file.Close()
-	return hosts.Announce(ctx, a.Notice, file)
+	return svc.Announce(ctx, a.Notice, file)
 }

@@ -12,28 +12,30 @@ import (
 	"fengsui/node/feature/cloud/throttle"
 )
 
-// ErrBusy says that the device wants the step repeated later. It is no refusal.
+// ErrBusy means that the device asks for the step to be repeated later. It is not a refusal.
 var ErrBusy = errors.New("the device is throttling or busy")
 
 const (
-	busyTries  = 4 // of one step; after them other orders get their turn
-	busyFirst  = 500 * time.Millisecond
-	busyMax    = 2 * time.Second
-	cloudPause = 100 * time.Millisecond // between two calls to a cloud
+	maxBusyAttempts = 4 // per step; then other orders get their turn
+	minBusyDelay    = 500 * time.Millisecond
+	maxBusyDelay    = 2 * time.Second
+	cloudPause      = 100 * time.Millisecond // between two calls to a cloud
 )
 
 // exchange sends a step, and repeats it while the device is busy.
 func (s *Session) exchange(ctx context.Context, e *Exchange, step Step, v Values) (answer string, err error) {
-	retry := task.Backoff{First: busyFirst, Max: busyMax}
+	retry := task.Backoff{First: minBusyDelay, Max: maxBusyDelay}
 	for try := 1; ; try++ {
 		e.Error = ""
-		if answer, err = s.exchangeOnce(ctx, e, step, v); !errors.Is(err, ErrBusy) || try == busyTries || !retry.Wait(ctx) {
+		answer, err = s.exchangeOnce(ctx, e, step, v)
+		if !errors.Is(err, ErrBusy) || try == maxBusyAttempts || !retry.Wait(ctx) {
 			return answer, err
 		}
 	}
 }
 
-// statusError says what an HTTP answer means. A cloud's throttling is known by the way of signing, so that it holds for stored profiles too.
+// statusError converts an HTTP response to an error, or nil. A cloud's throttling is recognised by the profile's
+// signing scheme, so that it also works for stored profiles.
 func (p *Profile) statusError(status int, body []byte) error {
 	switch {
 	case status == http.StatusTooManyRequests, p.cloud() != "" && throttle.Temporary(status, cloudCode(body)):
@@ -46,12 +48,13 @@ func (p *Profile) statusError(status int, body []byte) error {
 	return nil
 }
 
+// cloudCode returns the error code in a response of Alibaba, Huawei or Tencent Cloud. Each sets only one of the fields.
 func cloudCode(body []byte) string {
 	var answer struct {
 		Code      string
 		ErrorCode string `json:"error_code"`
 		Response  struct{ Error struct{ Code string } }
 	}
-	_ = json.Unmarshal(body, &answer) // then there is no code
+	_ = json.Unmarshal(body, &answer) // on error there is no code
 	return answer.Code + answer.ErrorCode + answer.Response.Error.Code
 }

@@ -48,7 +48,7 @@ func TestMistakesInAProfileAreFoundWhenItIsRead(t *testing.T) {
 		{"via: http", "via: &a http", "anchors"},
 		{"undo:", "redo:", "redo"},
 		{"block:", "reboot:", "block and isolate"},
-		{"DELETE /${zone}", "DELETE /${zones}", "${zones}: nothing has this name"},
+		{"DELETE /${zone}", "DELETE /${zones}", "${zones}: this name is not defined"},
 		{`present: "`, `present: "(`, "missing closing )"},
 		{"zone (.*)", "zone", "one group"},
 		{"|json", "|xml", "formats"},
@@ -71,7 +71,10 @@ func TestAnApplianceIsKnownByItsCertificateAndSecretsStayOffTheRecord(t *testing
 		}
 	}))
 	defer server.Close()
-	d := &Device{Profile: must(Read([]byte(appliance))), Access: Access{Address: server.URL, Secret: "wrong", Fingerprint: "SHA256:other"}}
+	d := &Device{
+		Profile: must(Read([]byte(appliance))),
+		Access:  Access{Address: server.URL, Secret: "wrong", Fingerprint: "SHA256:other"},
+	}
 	_, err := d.Open(t.Context(), nil)
 	d.Fingerprint = fingerprint(server.Certificate())
 	wantError(t, err, d.Fingerprint)
@@ -82,7 +85,7 @@ func TestAnApplianceIsKnownByItsCertificateAndSecretsStayOffTheRecord(t *testing
 	d.Secret = `hu"sh`
 	s := must(d.Open(t.Context(), func(e Exchange) { said += e.Answer }))
 	defer s.Close(t.Context())
-	if holds := must(s.Holds(t.Context(), job)); holds || said != `*** of "***": 203.0.113.99` {
+	if holds := must(s.IsInForce(t.Context(), job)); holds || said != `*** of "***": 203.0.113.99` {
 		t.Errorf("holds: %v, by %s", holds, said)
 	}
 }
@@ -91,7 +94,11 @@ func TestAHostileDevice(t *testing.T) {
 	p := must(Read([]byte(appliance)))
 	p.Via, p.Open = ViaAgent, nil
 	for why, answer := range map[string]string{
-		"not fit": "zone a;reboot", "named 2": "zone a\nzone b", "names no zone": "\xff", "longer than": strings.Repeat("x", answerBytesMax+1), "no answer": "",
+		"not safe":      "zone a;reboot",
+		"returned 2":    "zone a\nzone b",
+		"names no zone": "\xff",
+		"longer than":   strings.Repeat("x", answerBytesMax+1),
+		"no answer":     "",
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			d := &Device{Profile: p, Agents: func(ctx context.Context, _ []string) (string, error) {
@@ -107,7 +114,7 @@ func TestAHostileDevice(t *testing.T) {
 }
 
 func FuzzProfile(f *testing.F) {
-	for name, text := range Shipped() {
+	for name, text := range BuiltinProfiles() {
 		if _, err := Read([]byte(text)); err != nil {
 			f.Errorf("%s: %v", name, err)
 		}
@@ -122,20 +129,26 @@ func FuzzProfile(f *testing.F) {
 		d := &Device{Profile: p, Agents: func(context.Context, []string) (string, error) { return answer, nil }}
 		s, j := must(d.Open(t.Context(), func(Exchange) {})), job
 		for j.Act = range p.Acts {
-			j.Kept, _ = s.Find(t.Context(), j)
-			for _, kept := range j.Kept {
+			j.SavedValues, _ = s.Find(t.Context(), j)
+			for _, kept := range j.SavedValues {
 				if strings.ContainsAny(fmt.Sprint(kept), ";'\"`$\n") {
 					t.Errorf("kept %q", kept)
 				}
 			}
-			_, _ = s.Holds(t.Context(), j)
+			_, _ = s.IsInForce(t.Context(), j)
 		}
 	})
 }
 
 func TestAnAddressIsNotFoundInALongerOne(t *testing.T) {
-	for answer, want := range map[string]bool{"deny 2001:db8::1:5": false, "deny 2400:2001:db8::1": false, "2001:db8::1:5, 2001:db8::1/128": true, "2001:db8::1: denied": true} {
-		if got, err := (Check{Present: "${address}"}).judge(Values{"address": {"2001:db8::1"}}, answer, nil); err != nil || got != want {
+	for answer, want := range map[string]bool{
+		"deny 2001:db8::1:5":             false,
+		"deny 2400:2001:db8::1":          false,
+		"2001:db8::1:5, 2001:db8::1/128": true,
+		"2001:db8::1: denied":            true,
+	} {
+		if got, err := (Check{Present: "${address}"}).evaluate(Values{"address": {"2001:db8::1"}}, answer,
+			nil); err != nil || got != want {
 			t.Errorf("%q: %v, %v", answer, got, err)
 		}
 	}

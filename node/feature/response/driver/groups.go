@@ -12,8 +12,9 @@ import (
 
 var errNoRules = errors.New("the answer has no list of rules")
 
-// alibabaGroup makes two calls: the type stands in the list of groups, and the rules in a group's attributes.
-func (s *Session) alibabaGroup(ctx context.Context, v Values) (g securityGroup, err error) {
+// alibabaGroup reads the quarantine group, the security group into which isolated machines are moved. That takes two
+// calls, because its type is in the list of groups and its rules are in its attributes.
+func (s *Session) alibabaGroup(ctx context.Context, values Values) (g securityGroup, err error) {
 	var list struct {
 		SecurityGroups *struct {
 			SecurityGroup []struct {
@@ -22,28 +23,37 @@ func (s *Session) alibabaGroup(ctx context.Context, v Values) (g securityGroup, 
 			}
 		}
 	}
-	step := Step{Send: "POST /?RegionId=${region}&SecurityGroupIds=%5B%22${quarantine}%22%5D", Headers: map[string]string{"x-acs-action": "DescribeSecurityGroups"}}
-	if err := s.ask(ctx, step, v, &list); err != nil || list.SecurityGroups == nil {
+	step := Step{
+		Send:    "POST /?RegionId=${region}&SecurityGroupIds=%5B%22${quarantine}%22%5D",
+		Headers: map[string]string{"x-acs-action": "DescribeSecurityGroups"},
+	}
+	if err := s.queryJSON(ctx, step, values, &list); err != nil || list.SecurityGroups == nil {
 		return g, cmp.Or(err, errNoRules)
 	}
 	found := list.SecurityGroups.SecurityGroup
-	if len(found) != 1 || found[0].VPC != cmp.Or(v.one("vpc"), found[0].VPC) {
-		return g, fmt.Errorf("%w: there is no group %s in %s", ErrLeaks, v.one("quarantine"), v.one("vpc"))
+	// The group must exist and, if the machine's VPC is known, belong to that VPC.
+	if len(found) != 1 || found[0].VPC != cmp.Or(values.scalar("vpc"), found[0].VPC) {
+		return g, fmt.Errorf("%w: there is no group %s in %s", ErrLeaks, values.scalar("quarantine"),
+			values.scalar("vpc"))
 	}
 	g.openOutbound = found[0].Type != "enterprise"
 
-	step = Step{Send: "POST /?RegionId=${region}&SecurityGroupId=${quarantine}&MaxResults=500", Headers: map[string]string{"x-acs-action": "DescribeSecurityGroupAttribute"}}
-	for first, n := step.Send, 0; n < pagesMax; n++ {
+	step = Step{
+		Send:    "POST /?RegionId=${region}&SecurityGroupId=${quarantine}&MaxResults=500",
+		Headers: map[string]string{"x-acs-action": "DescribeSecurityGroupAttribute"},
+	}
+	for firstPageRequest, n := step.Send, 0; n < pagesMax; n++ {
 		var page struct {
 			InnerAccessPolicy, NextToken string
 			Permissions                  *struct{ Permission []alibabaRule }
 		}
-		if err := s.ask(ctx, step, v, &page); err != nil || page.Permissions == nil {
+		if err := s.queryJSON(ctx, step, values, &page); err != nil || page.Permissions == nil {
 			return g, cmp.Or(err, errNoRules)
 		}
-		if g.openOutbound && !strings.EqualFold(page.InnerAccessPolicy, "drop") { // which goes before all rules
+		// this policy takes precedence over all rules
+		if g.openOutbound && !strings.EqualFold(page.InnerAccessPolicy, "drop") {
 			return g, fmt.Errorf("%w: %s is a basic group whose members reach each other: use an enterprise group, or set its inner access policy to Drop "+
-				"and drop all outbound traffic", ErrLeaks, v.one("quarantine"))
+				"and drop all outbound traffic", ErrLeaks, values.scalar("quarantine"))
 		}
 		for _, r := range page.Permissions.Permission {
 			g.rules = append(g.rules, r.rule())
@@ -51,9 +61,10 @@ func (s *Session) alibabaGroup(ctx context.Context, v Values) (g securityGroup, 
 		if page.NextToken == "" {
 			return g, nil
 		}
-		step.Send, v["next"] = first+"&NextToken=${next|query}", []string{page.NextToken}
+		step.Send = firstPageRequest + "&NextToken=${next|query}"
+		values["next"] = []string{page.NextToken}
 	}
-	return g, errors.New("the list of rules does not end")
+	return g, errors.New("the list of rules has too many pages")
 }
 
 type alibabaRule struct {
@@ -72,18 +83,26 @@ type alibabaRule struct {
 }
 
 func (a alibabaRule) rule() rule {
-	r := rule{outbound: a.Direction == "egress", allow: !strings.EqualFold(a.Policy, "drop"), protocol: unless(a.Protocol, "all")}
-	r.priority, _ = strconv.Atoi(a.Priority.String()) // none is the highest
-	peer, own := cmp.Or(a.Source, a.Source6, a.SourceGroup, a.SourceList), cmp.Or(a.Dest, a.Dest6, a.DestGroup, a.DestList)
+	r := rule{
+		outbound: a.Direction == "egress",
+		allow:    !strings.EqualFold(a.Policy, "drop"),
+		protocol: emptyIfAny(a.Protocol, "all"),
+	}
+	r.priority, _ = strconv.Atoi(a.Priority.String()) // a missing priority counts as the highest
+	peer := cmp.Or(a.Source, a.Source6, a.SourceGroup, a.SourceList)
+	own := cmp.Or(a.Dest, a.Dest6, a.DestGroup, a.DestList)
 	if r.outbound {
 		peer, own = own, peer
 	}
-	// A rule that names the machine's own side does not hold for all traffic.
-	r.peer, r.ports = peer, cmp.Or(unless(a.PortRange, "-1/-1"), a.PortList, unless(a.SourcePortRange, "-1/-1"), unless(own, ipv4, ipv6))
+	// Any restriction on the ports or on the machine's own address is recorded in ports, so that the rule does not
+	// count as applying to all traffic.
+	r.peer = peer
+	r.ports = cmp.Or(emptyIfAny(a.PortRange, "-1/-1"), a.PortList, emptyIfAny(a.SourcePortRange, "-1/-1"),
+		emptyIfAny(own, allIPv4, allIPv6))
 	return r
 }
 
-func (s *Session) tencentGroup(ctx context.Context, v Values) (g securityGroup, err error) {
+func (s *Session) tencentGroup(ctx context.Context, values Values) (g securityGroup, err error) {
 	type policy struct {
 		PolicyIndex                                      int
 		Action, Protocol, Port, CidrBlock, Ipv6CidrBlock string
@@ -95,24 +114,35 @@ func (s *Session) tencentGroup(ctx context.Context, v Values) (g securityGroup, 
 			SecurityGroupPolicySet *struct{ Ingress, Egress []policy }
 		}
 	}
-	step := Step{Send: "POST /", Headers: map[string]string{"x-tc-action": "DescribeSecurityGroupPolicies"}, Body: `{"SecurityGroupId": ${quarantine|json}}`, service: "vpc"}
-	if err := s.ask(ctx, step, v, &answer); err != nil || answer.Response.SecurityGroupPolicySet == nil {
+	step := Step{
+		Send:    "POST /",
+		Headers: map[string]string{"x-tc-action": "DescribeSecurityGroupPolicies"},
+		Body:    `{"SecurityGroupId": ${quarantine|json}}`,
+		service: "vpc",
+	}
+	if err := s.queryJSON(ctx, step, values, &answer); err != nil || answer.Response.SecurityGroupPolicySet == nil {
 		return g, cmp.Or(err, errNoRules)
 	}
 	set := answer.Response.SecurityGroupPolicySet
 	for i, p := range append(set.Ingress, set.Egress...) {
 		g.rules = append(g.rules, rule{
-			outbound: i >= len(set.Ingress), allow: !strings.EqualFold(p.Action, "drop"), priority: p.PolicyIndex, protocol: unless(p.Protocol, "all"),
-			ports: cmp.Or(unless(p.Port, "all"), p.ServiceTemplate["ServiceId"], p.ServiceTemplate["ServiceGroupId"]),
-			peer:  cmp.Or(p.CidrBlock, p.Ipv6CidrBlock, p.Group, p.AddressTemplate["AddressId"], p.AddressTemplate["AddressGroupId"]),
+			outbound: i >= len(set.Ingress),
+			allow:    !strings.EqualFold(p.Action, "drop"),
+			priority: p.PolicyIndex,
+			protocol: emptyIfAny(p.Protocol, "all"),
+			ports: cmp.Or(emptyIfAny(p.Port, "all"), p.ServiceTemplate["ServiceId"],
+				p.ServiceTemplate["ServiceGroupId"]),
+			peer: cmp.Or(p.CidrBlock, p.Ipv6CidrBlock, p.Group, p.AddressTemplate["AddressId"],
+				p.AddressTemplate["AddressGroupId"]),
 		})
 	}
 	return g, nil
 }
 
-// huaweiGroup asks version 3 of the API, whose rules have an action and a priority.
-func (s *Session) huaweiGroup(ctx context.Context, v Values) (g securityGroup, err error) {
-	if g.warning, err = s.huaweiPort(ctx, v); err != nil {
+// huaweiGroup reads the quarantine group through version 3 of the API, whose rules have an action and a priority.
+func (s *Session) huaweiGroup(ctx context.Context, values Values) (g securityGroup, err error) {
+	g.warning, err = s.huaweiPort(ctx, values)
+	if err != nil {
 		return g, err
 	}
 	var answer struct {
@@ -127,14 +157,20 @@ func (s *Session) huaweiGroup(ctx context.Context, v Values) (g securityGroup, e
 			} `json:"security_group_rules"`
 		} `json:"security_group"`
 	}
-	if err := s.ask(ctx, Step{Send: "GET /v3/${project}/vpc/security-groups/${quarantine}"}, v, &answer); err != nil || answer.Group == nil {
+	if err := s.queryJSON(ctx, Step{Send: "GET /v3/${project}/vpc/security-groups/${quarantine}"}, values,
+		&answer); err != nil || answer.Group == nil {
 		return g, cmp.Or(err, errNoRules)
 	}
 	for _, r := range answer.Group.Rules {
 		if r.Enabled == nil || *r.Enabled {
 			g.rules = append(g.rules, rule{
-				outbound: r.Direction == "egress", allow: r.Action != "deny", priority: r.Priority, protocol: r.Protocol, ports: r.Multiport,
-				peer: cmp.Or(r.Prefix, r.Group, r.Addresses, map[bool]string{true: ipv6, false: ipv4}[r.Ethertype == "IPv6"]),
+				outbound: r.Direction == "egress",
+				allow:    r.Action != "deny",
+				priority: r.Priority,
+				protocol: r.Protocol,
+				ports:    r.Multiport,
+				peer: cmp.Or(r.Prefix, r.Group, r.Addresses,
+					map[bool]string{true: allIPv6, false: allIPv4}[r.Ethertype == "IPv6"]),
 			})
 		}
 	}

@@ -18,12 +18,12 @@ import (
 	"fengsui/capture/yamltext"
 )
 
-// Ways to a device.
+// These are the values of Profile.Via.
 const (
-	ViaSSH    = "ssh"    // a command at a time, each with its exit status
+	ViaSSH    = "ssh"    // one command per step, each with an exit status
 	ViaShell  = "shell"  // SSH with a terminal and a prompt
-	ViaHTTP   = "http"   // send is a method and a path
-	ViaScript = "script" // send is the arguments of a program on the node
+	ViaHTTP   = "http"   // Send is a method and a path
+	ViaScript = "script" // Send holds the arguments of a program on the node
 	ViaAgent  = "agent"  // the site's own agents
 )
 
@@ -31,65 +31,68 @@ const (
 type Profile struct {
 	Title    string            `yaml:"title"`
 	Via      string            `yaml:"via"`
-	Settings map[string]string `yaml:"settings"` // with their defaults; one without must be given
-	Prompt   string            `yaml:"prompt"`   // what the last line is when a shell waits
-	Error    string            `yaml:"error"`    // an answer with this in it is a refusal
-	Busy     string            `yaml:"busy"`     // an answer with this in it asks for the step again later
+	Settings map[string]string `yaml:"settings"` // with their defaults; a setting without a default is required
+	Prompt   string            `yaml:"prompt"`   // pattern of the last line while a shell waits for input
+	Error    string            `yaml:"error"`    // pattern that marks a response as a refusal
+	Busy     string            `yaml:"busy"`     // pattern that marks a response as "try again later"
 	Sign     string            `yaml:"sign"`     // basic, alibaba, huawei, or tencent/SERVICE
 	Headers  map[string]string `yaml:"headers"`
-	Open     []Step            `yaml:"open"`  // logging in, switching the pager off
-	Close    []Step            `yaml:"close"` // logging out
+	Open     []Step            `yaml:"open"`  // steps that log in and turn off paging
+	Close    []Step            `yaml:"close"` // steps that log out
 	Acts     map[string]Act    `yaml:"acts"`
 
 	prompt, refusal, busy *regexp.Regexp
 }
 
-// Act is one thing that a device can do about an address.
+// Act describes one action that a device can take on an address.
 type Act struct {
-	Find   []Step        `yaml:"find"` // changes nothing; what it keeps is there for all other steps, also after a restart
+	// read-only steps; the values that they keep are available to all other steps, even after a restart
+	Find   []Step        `yaml:"find"`
 	Do     []Step        `yaml:"do"`
 	Check  Check         `yaml:"check"`
 	Undo   []Step        `yaml:"undo"`
-	Lease  time.Duration `yaml:"lease"`  // the most that ${seconds} is: Do is repeated before it runs out
-	Settle time.Duration `yaml:"settle"` // how long a change may take to show
+	Lease  time.Duration `yaml:"lease"`  // upper bound of ${seconds}; Do is repeated before the lease expires
+	Settle time.Duration `yaml:"settle"` // how long a change may take to become visible
 }
 
-// Timed tells that the device is given the time, and must hear of a new one.
-func (a Act) Timed() bool {
+// TakesDuration reports whether the device is given the action's duration, and so must be updated when it changes.
+func (a Act) TakesDuration() bool {
 	return slices.ContainsFunc(a.Do, func(s Step) bool { return strings.Contains(s.String(), "${seconds") })
 }
 
-// Step is one thing sent.
+// Step is one command or request to a device.
 type Step struct {
 	Send    string            `yaml:"send"`
 	Headers map[string]string `yaml:"headers"`
 	Body    string            `yaml:"body"`
-	Keep    map[string]string `yaml:"keep"` // by name: a path into JSON such as $.ports.id, or a pattern with one group
+	// Keep names the values to extract from the response. Each is given as a JSON path such as $.ports.id, or as a
+	// pattern with one group.
+	Keep map[string]string `yaml:"keep"`
 
-	service string // of Tencent Cloud, if it is not the profile's
+	service string // the Tencent Cloud service, if it differs from the profile's
 }
 
-// Check asks a device whether an act is in force.
+// Check is the step that tests whether an action is in force.
 type Check struct {
 	Step    `yaml:",inline"`
-	At      string `yaml:"at"` // Present is matched against what this picks, joined by commas
+	At      string `yaml:"at"` // selects the values that Present is matched against, joined by commas
 	Present string `yaml:"present"`
-	Absent  string `yaml:"absent"` // may be found in a refusal; without it, every answer that is not Present
+	Absent  string `yaml:"absent"` // may also match a refusal; if empty, every response that does not match Present
 }
 
 const (
 	profileBytesMax = 32 << 10
-	leaseLeast      = 30 * time.Second
-	settleMost      = 2 * time.Minute
+	minLease        = 30 * time.Second
+	maxSettle       = 2 * time.Minute
 )
 
 //go:embed profiles
 var shipped embed.FS
 
-// Shipped returns the texts of the profiles that come with the program, by name.
-func Shipped() map[string]string {
+// BuiltinProfiles returns the texts of the built-in profiles, by name.
+func BuiltinProfiles() map[string]string {
 	texts := map[string]string{}
-	files, _ := shipped.ReadDir("profiles") // it is embedded
+	files, _ := shipped.ReadDir("profiles") // cannot fail: the files are embedded
 	for _, f := range files {
 		text, _ := shipped.ReadFile("profiles/" + f.Name())
 		texts[strings.TrimSuffix(f.Name(), ".yaml")] = string(text)
@@ -97,16 +100,17 @@ func Shipped() map[string]string {
 	return texts
 }
 
-// Read reads a profile and checks it whole, so that no mistake in it waits for the undoing.
+// Read parses a profile and validates all of it, so that no mistake first shows when an action must be undone.
 func Read(text []byte) (*Profile, error) {
 	if len(text) > profileBytesMax {
 		return nil, fmt.Errorf("a profile has at most %d bytes", profileBytesMax)
 	}
-	file, wrong := yamltext.Parse(bytes.TrimPrefix(text, []byte("\ufeff")))
-	if wrong != nil {
-		return nil, wrong
+	file, parseErr := yamltext.Parse(bytes.TrimPrefix(text, []byte("\ufeff")))
+	if parseErr != nil {
+		return nil, parseErr
 	}
-	if len(file.Docs) != 1 || file.Docs[0].Body == nil || len(ast.FilterFile(ast.AnchorType, file))+len(ast.FilterFile(ast.TagType, file)) > 0 {
+	if len(file.Docs) != 1 || file.Docs[0].Body == nil ||
+		len(ast.FilterFile(ast.AnchorType, file))+len(ast.FilterFile(ast.TagType, file)) > 0 {
 		return nil, errors.New("a profile is one YAML document, without anchors and tags")
 	}
 	p := &Profile{}
@@ -123,21 +127,26 @@ func (p *Profile) check() (err error) {
 	case !slices.Contains([]string{"", "basic", "alibaba", "huawei"}, p.Sign) && !strings.HasPrefix(p.Sign, "tencent/"):
 		return fmt.Errorf("sign is basic, alibaba, huawei or tencent/SERVICE, not %q", p.Sign)
 	case p.Via == ViaShell && p.Prompt == "":
-		return errors.New("a shell wants its prompt")
+		return errors.New("a shell profile requires prompt")
 	case len(p.Acts) == 0:
 		return errors.New("there are no acts: describe block, isolate or both")
 	}
-	if p.prompt, err = regexp.Compile(`^(?:` + p.Prompt + `)\s*$`); err != nil {
+	p.prompt, err = regexp.Compile(`^(?:` + p.Prompt + `)\s*$`)
+	if err != nil {
 		return fmt.Errorf("prompt: %w", err)
 	}
-	if p.refusal, err = regexp.Compile("(?m)" + p.Error); err != nil {
+	p.refusal, err = regexp.Compile("(?m)" + p.Error)
+	if err != nil {
 		return fmt.Errorf("error: %w", err)
 	}
-	if p.busy, err = regexp.Compile("(?m)" + p.Busy); err != nil {
+	p.busy, err = regexp.Compile("(?m)" + p.Busy)
+	if err != nil {
 		return fmt.Errorf("busy: %w", err)
 	}
 	known := (&Device{Profile: p}).values()
-	if err := rehearse(known, slices.Concat(p.Open, []Step{{Send: "headers", Headers: p.Headers}}, p.Close), len(p.Open)); err != nil {
+	// The profile's headers are validated as a pseudo-step. They may use the values that the Open steps keep.
+	if err := validateSteps(known, slices.Concat(p.Open, []Step{{Send: "headers", Headers: p.Headers}}, p.Close),
+		len(p.Open)); err != nil {
 		return err
 	}
 	for _, name := range slices.Sorted(maps.Keys(p.Acts)) {
@@ -153,35 +162,37 @@ func (a Act) check(name string, known Values) error {
 	case name != "block" && name != "isolate":
 		return errors.New("the acts are block and isolate")
 	case len(a.Do) == 0 || len(a.Undo) == 0 || a.Check.Present == "":
-		return errors.New("an act wants do, undo, and a check with present")
-	case a.Lease != 0 && !a.Timed():
+		return errors.New("an action requires do, undo, and a check with present")
+	case a.Lease != 0 && !a.TakesDuration():
 		return errors.New("a lease wants ${seconds} in a step of do")
-	case a.Lease != 0 && a.Lease < leaseLeast || a.Settle > settleMost:
-		return fmt.Errorf("lease is at least %v, settle at most %v", leaseLeast, settleMost)
+	case a.Lease != 0 && a.Lease < minLease || a.Settle > maxSettle:
+		return fmt.Errorf("lease is at least %v, settle at most %v", minLease, maxSettle)
 	}
-	known = known.with(Job{Target: netip.IPv4Unspecified()}, 0)
-	err := rehearse(known, slices.Concat(a.Find, a.Do, a.Undo, []Step{a.Check.Step}), len(a.Find))
+	// Validate the steps with a dummy job, which defines ${address}, ${seconds} and the other job values.
+	known = known.withJob(Job{Target: netip.IPv4Unspecified()}, 0)
+	err := validateSteps(known, slices.Concat(a.Find, a.Do, a.Undo, []Step{a.Check.Step}), len(a.Find))
 	for _, pattern := range []string{a.Check.Present, a.Check.Absent} {
-		_, wrong := known.pattern(pattern)
-		err = errors.Join(err, wrong)
+		_, patternErr := known.pattern(pattern)
+		err = errors.Join(err, patternErr)
 	}
 	if err == nil && a.Check.At != "" {
-		_, err = known.pick(a.Check.At, "{}")
+		_, err = known.extract(a.Check.At, "{}")
 	}
 	return err
 }
 
-// rehearse fills steps in, and adds to known what the first few keep.
-func rehearse(known Values, steps []Step, keeping int) error {
+// validateSteps checks that the steps' placeholders can be filled. Only the first numKeeping steps may keep values, and
+// their names are added to known.
+func validateSteps(known Values, steps []Step, numKeeping int) error {
 	for i, step := range steps {
-		if strings.TrimSpace(step.Send) == "" || i >= keeping && len(step.Keep) > 0 {
-			return errors.New("each step wants send, and only those of open and find may keep")
+		if strings.TrimSpace(step.Send) == "" || i >= numKeeping && len(step.Keep) > 0 {
+			return errors.New("each step requires send, and only steps of open and find may use keep")
 		}
-		if _, err := known.step(step); err != nil {
+		if _, err := known.fillStep(step); err != nil {
 			return err
 		}
 		for name, where := range step.Keep {
-			if _, err := known.pick(where, "{}"); err != nil {
+			if _, err := known.extract(where, "{}"); err != nil {
 				return fmt.Errorf("keep %s: %w", name, err)
 			}
 			known[name] = []string{name}

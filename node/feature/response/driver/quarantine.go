@@ -10,57 +10,66 @@ import (
 	"strings"
 )
 
-// ErrLeaks says that a cloud's quarantine group would not isolate a host. It is a refusal.
+// ErrLeaks means that a cloud's quarantine group would not isolate a host. It wraps ErrRefused.
 var ErrLeaks = fmt.Errorf("%w: the quarantine group does not isolate", ErrRefused)
 
-// memberships are where the profile of each cloud finds a machine's security groups.
-var memberships = map[string]string{
+// securityGroupPaths holds the JSON path at which each cloud's profile finds a machine's security groups.
+var securityGroupPaths = map[string]string{
 	"alibaba": "$.Instances.Instance.SecurityGroupIds.SecurityGroupId",
 	"huawei":  "$.ports.security_groups",
 	"tencent": "$.Response.InstanceSet.SecurityGroupIds",
 }
 
-// cloud names the cloud that a profile signs for, if any.
+// cloud returns the name of the cloud that a profile signs requests for, or "".
 func (p *Profile) cloud() string {
-	if name, _, _ := strings.Cut(p.Sign, "/"); p.Via == ViaHTTP && memberships[name] != "" {
+	if name, _, _ := strings.Cut(p.Sign, "/"); p.Via == ViaHTTP && securityGroupPaths[name] != "" {
 		return name
 	}
 	return ""
 }
 
-// Quarantines reports whether an act moves a machine into a cloud's security group. Such a profile is recognised, and not marked by a key: devices keep the
-// copy that they were set up with, and nodes of earlier releases refuse keys that they do not know.
+// Quarantines reports whether an action moves a machine into a cloud's security group. Such a profile is recognised by
+// its content instead of a key, because devices keep the copy that they were set up with, and nodes of earlier releases
+// refuse unknown keys.
 func (p *Profile) Quarantines(act string) bool {
 	_, has := p.Settings["quarantine"]
-	return has && p.cloud() != "" && p.Acts[act].Check.At == memberships[p.cloud()]
+	return has && p.cloud() != "" && p.Acts[act].Check.At == securityGroupPaths[p.cloud()]
 }
 
-// Verify reads the quarantine group, and returns ErrLeaks if it lets traffic pass. What could not be read is a warning, because a key without that right
-// must still isolate. It changes nothing, and has nothing to say of other acts.
+// Verify reads the quarantine group, and returns ErrLeaks if it lets traffic pass. A failure to read the group is only
+// a warning, because a key without that permission must still be able to isolate. Verify changes nothing, and returns
+// no result for other actions.
 func (s *Session) Verify(ctx context.Context, j Job) (warning string, err error) {
 	if !s.profile.Quarantines(j.Act) {
 		return "", nil
 	}
-	_, v := s.about(j)
-	read := map[string]func(context.Context, Values) (securityGroup, error){"alibaba": s.alibabaGroup, "huawei": s.huaweiGroup, "tencent": s.tencentGroup}
+	_, v := s.actAndValues(j)
+	read := map[string]func(context.Context, Values) (securityGroup, error){
+		"alibaba": s.alibabaGroup,
+		"huawei":  s.huaweiGroup,
+		"tencent": s.tencentGroup,
+	}
 	g, err := read[s.profile.cloud()](ctx, v)
 	switch {
 	case errors.Is(err, ErrLeaks), ctx.Err() != nil:
 		return "", cmp.Or(err, ctx.Err())
 	case err != nil:
-		return fmt.Sprintf("the rules of %s cannot be read, so it may let traffic pass: %v", v.one("quarantine"), err), nil
+		return fmt.Sprintf("the rules of %s cannot be read, so it may let traffic pass: %v", v.scalar("quarantine"),
+			err), nil
 	}
-	if leak := g.leak(); leak != "" {
-		return "", fmt.Errorf("%w: %s %s", ErrLeaks, v.one("quarantine"), leak)
+	if leak := g.findLeak(); leak != "" {
+		return "", fmt.Errorf("%w: %s %s", ErrLeaks, v.scalar("quarantine"), leak)
 	}
-	if g.openOutbound && !g.denies(rule{outbound: true, priority: lowest}, ipv6) {
-		g.warning = v.one("quarantine") + " allows outbound IPv6, if the VPC has it: add a rule that drops all traffic to ::/0"
+	// Open outbound IPv6 is only a warning, because the VPC may have no IPv6.
+	if g.openOutbound && !g.denies(rule{outbound: true, priority: defaultPriority}, allIPv6) {
+		g.warning = v.scalar("quarantine") +
+			" allows outbound IPv6, if the VPC has it: add a rule that drops all traffic to ::/0"
 	}
 	return g.warning, nil
 }
 
-// ask sends a step that only reads, and decodes its answer.
-func (s *Session) ask(ctx context.Context, step Step, v Values, into any) error {
+// queryJSON sends a read-only step, and decodes its response.
+func (s *Session) queryJSON(ctx context.Context, step Step, v Values, into any) error {
 	answer, err := s.send(ctx, "find", step, v)
 	if err != nil {
 		return err
@@ -72,54 +81,59 @@ func (s *Session) ask(ctx context.Context, step Step, v Values, into any) error 
 }
 
 const (
-	ipv4, ipv6 = "0.0.0.0/0", "::/0"
-	lowest     = 1 << 30 // the priority of what a group does without a rule
-	pagesMax   = 20
+	allIPv4, allIPv6 = "0.0.0.0/0", "::/0"
+	defaultPriority  = 1 << 30 // priority of a group's behaviour when no rule matches
+	pagesMax         = 20
 )
 
-// securityGroup is what the three clouds' groups have in common.
+// securityGroup is the common form of the three clouds' security groups.
 type securityGroup struct {
 	rules        []rule
-	openOutbound bool // what no rule drops may leave
+	openOutbound bool // outbound traffic is allowed unless a rule drops it
 	warning      string
 }
 
 type rule struct {
 	outbound, allow bool
-	priority        int    // the lowest number decides; between equals, a denial
-	protocol, ports string // "" is all
+	priority        int    // the lowest number wins; in a tie, the denial wins
+	protocol, ports string // "" means all
 	peer            string // a network, or the name of a group or list
 }
 
-func (g securityGroup) leak() string {
+// findLeak describes the first way in which the group lets traffic pass, or returns "". An allow rule is harmless only
+// if a denial overrides it for every address family that its peer can have.
+func (g securityGroup) findLeak() string {
 	for _, r := range g.rules {
-		families := []string{ipv4, ipv6}
+		families := []string{allIPv4, allIPv6}
 		if strings.Contains(r.peer, ":") {
 			families = families[1:]
 		} else if strings.Contains(r.peer, ".") {
 			families = families[:1]
 		}
-		if r.allow && slices.ContainsFunc(families, func(all string) bool { return !g.denies(r, all) }) {
-			way := map[bool]string{true: "outbound traffic to", false: "inbound traffic from"}[r.outbound]
-			return fmt.Sprintf("allows %s %.100q: remove that rule", way, strings.Join(strings.Fields(r.peer+" "+r.protocol+" "+r.ports), " "))
+		if r.allow &&
+			slices.ContainsFunc(families, func(wholeFamily string) bool { return !g.denies(r, wholeFamily) }) {
+			direction := map[bool]string{true: "outbound traffic to", false: "inbound traffic from"}[r.outbound]
+			return fmt.Sprintf("allows %s %.100q: remove that rule", direction,
+				strings.Join(strings.Fields(r.peer+" "+r.protocol+" "+r.ports), " "))
 		}
 	}
-	if g.openOutbound && !g.denies(rule{outbound: true, priority: lowest}, ipv4) {
+	if g.openOutbound && !g.denies(rule{outbound: true, priority: defaultPriority}, allIPv4) {
 		return "is a basic group, which allows outbound traffic: use an enterprise group, or drop all traffic to 0.0.0.0/0 and ::/0"
 	}
 	return ""
 }
 
-// denies reports whether a rule that comes before r drops everything of an address family in r's direction.
-func (g securityGroup) denies(r rule, all string) bool {
+// denies reports whether a rule that takes precedence over r drops all traffic of an address family in r's direction.
+func (g securityGroup) denies(r rule, wholeFamily string) bool {
 	return slices.ContainsFunc(g.rules, func(d rule) bool {
-		return !d.allow && d.outbound == r.outbound && d.priority <= r.priority && d.protocol == "" && d.ports == "" && d.peer == all
+		return !d.allow && d.outbound == r.outbound && d.priority <= r.priority && d.protocol == "" && d.ports == "" &&
+			d.peer == wholeFamily
 	})
 }
 
-// unless returns a text, or nothing if it is one of the ways to say "all".
-func unless(text string, all ...string) string {
-	if slices.ContainsFunc(all, func(a string) bool { return strings.EqualFold(a, text) }) {
+// emptyIfAny returns text, or "" if it equals one of the given spellings of "any".
+func emptyIfAny(text string, spellings ...string) string {
+	if slices.ContainsFunc(spellings, func(a string) bool { return strings.EqualFold(a, text) }) {
 		return ""
 	}
 	return text

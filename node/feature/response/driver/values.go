@@ -13,77 +13,86 @@ import (
 	"time"
 )
 
-// Values are what stands for ${name} in a profile.
+// Values holds the substitutions for ${name} in a profile.
 type Values map[string][]string
 
 var (
-	placeholder = regexp.MustCompile(`\$\{(\w+)(?:\|(\w+) ?([\w.]*))?\}`)
-	groups      = regexp.MustCompile(`\b[[:xdigit:]]+:[[:xdigit:]:]+[[:xdigit:]]\b`)
-	harmless    = regexp.MustCompile(`^[\w.:/+=@-]+$`)
+	// placeholder matches ${name}, ${name|format} and ${name|format argument}.
+	placeholder   = regexp.MustCompile(`\$\{(\w+)(?:\|(\w+) ?([\w.]*))?\}`)
+	ipv6Candidate = regexp.MustCompile(`\b[[:xdigit:]]+:[[:xdigit:]:]+[[:xdigit:]]\b`)
+	safeWord      = regexp.MustCompile(`^[\w.:/+=@-]+$`)
 )
 
-// with returns a copy that also knows a job.
-func (v Values) with(j Job, lease time.Duration) Values {
-	left, family := max(time.Until(j.Until), 0)+time.Second, "6"
+// withJob returns a copy of v that also has the job's values.
+func (v Values) withJob(j Job, lease time.Duration) Values {
+	remaining := max(time.Until(j.Until), 0) + time.Second
+	family := "6"
 	if lease > 0 {
-		left = min(left, lease)
+		remaining = min(remaining, lease)
 	}
 	if j.Target.Is4() {
 		family = "4"
 	}
 	all := maps.Clone(v)
-	maps.Copy(all, j.Kept)
+	maps.Copy(all, j.SavedValues)
 	maps.Copy(all, Values{
-		"address": {j.Target.WithZone("").String()}, "family": {family}, "bits": {strconv.Itoa(j.Target.BitLen())}, "seconds": {strconv.Itoa(int(left.Seconds()))},
+		"address": {j.Target.WithZone("").String()},
+		"family":  {family},
+		"bits":    {strconv.Itoa(j.Target.BitLen())},
+		"seconds": {strconv.Itoa(int(remaining.Seconds()))},
 	})
 	return all
 }
 
-// one returns a setting, or a kept value that is no list.
-func (v Values) one(name string) string { return strings.Join(v[name], "") }
+// scalar returns a value that is not a list: a setting, or a value that a step has extracted from a response.
+func (v Values) scalar(name string) string { return strings.Join(v[name], "") }
 
+// fill replaces each placeholder in text with its formatted value, passed through escape.
 func (v Values) fill(text string, escape func(string) string) (_ string, err error) {
 	text = placeholder.ReplaceAllStringFunc(text, func(found string) string {
 		m := placeholder.FindStringSubmatch(found)
-		value, wrong := format(v[m[1]], m[2], m[3])
-		if wrong != nil {
-			err = fmt.Errorf("%s: %w", found, wrong)
+		value, formatErr := format(v[m[1]], m[2], m[3])
+		if formatErr != nil {
+			err = fmt.Errorf("%s: %w", found, formatErr)
 		}
 		return escape(value)
 	})
 	return text, err
 }
 
-func format(list []string, how, argument string) (string, error) {
+// format renders a placeholder's values. "list" gives a JSON array, and "numbered" the query parameters argument.1,
+// argument.2 and so on. The other formats need a single value: "json" quotes it, "query" escapes it for a URL, and ""
+// leaves it as it is.
+func format(list []string, formatName, argument string) (string, error) {
 	switch {
 	case len(list) == 0:
-		return "", errors.New("nothing has this name")
-	case how == "list":
+		return "", errors.New("this name is not defined")
+	case formatName == "list":
 		text, err := json.Marshal(list)
 		return string(text), err
-	case how == "numbered":
+	case formatName == "numbered":
 		query := url.Values{}
 		for i, value := range list {
 			query.Set(argument+"."+strconv.Itoa(i+1), value)
 		}
 		return query.Encode(), nil
 	case len(list) > 1:
-		return "", fmt.Errorf("the device has named %d where one is wanted", len(list))
-	case how == "json":
+		return "", fmt.Errorf("the device returned %d items, want one", len(list))
+	case formatName == "json":
 		text, err := json.Marshal(list[0])
 		return string(text), err
-	case how == "query":
+	case formatName == "query":
 		return url.QueryEscape(list[0]), nil
-	case how == "":
+	case formatName == "":
 		return list[0], nil
 	}
 	return "", errors.New("the formats are json, query, list and numbered NAME")
 }
 
-func (v Values) step(s Step) (_ Step, err error) {
+func (v Values) fillStep(s Step) (_ Step, err error) {
 	fill := func(text string) string {
-		text, wrong := v.fill(text, func(value string) string { return value })
-		err = errors.Join(err, wrong)
+		text, formatErr := v.fill(text, func(value string) string { return value })
+		err = errors.Join(err, formatErr)
 		return strings.TrimSpace(text)
 	}
 	filled := Step{Send: fill(s.Send), Body: fill(s.Body), Headers: map[string]string{}, service: s.service}
@@ -93,10 +102,11 @@ func (v Values) step(s Step) (_ Step, err error) {
 	return filled, err
 }
 
-// pattern compiles a regular expression in which values stand for themselves, as whole words: 10.0.0.1 is not found in 10.0.0.12.
+// pattern compiles a regular expression in which values match literally and as whole words, so 10.0.0.1 is not found in
+// 10.0.0.12.
 func (v Values) pattern(text string) (*regexp.Regexp, error) {
 	text, err := v.fill(text, func(value string) string {
-		if strings.HasSuffix(value, ":") { // 2001:db8::
+		if strings.HasSuffix(value, ":") { // as in 2001:db8::
 			return `\b` + regexp.QuoteMeta(value) + `\B`
 		}
 		return `\b` + regexp.QuoteMeta(value) + `\b`
@@ -107,13 +117,14 @@ func (v Values) pattern(text string) (*regexp.Regexp, error) {
 	return regexp.Compile("(?m)" + text)
 }
 
-// withoutLonger takes IPv6 addresses out of an answer that have the job's inside them: to a pattern, a word ends at each colon.
-func (v Values) withoutLonger(answer string) string {
-	address := v.one("address")
+// maskLongerIPv6 replaces the IPv6 addresses in a response that contain the job's address as a substring. A pattern
+// would match them, because each colon is a word boundary.
+func (v Values) maskLongerIPv6(answer string) string {
+	address := v.scalar("address")
 	if !strings.Contains(address, ":") {
 		return answer
 	}
-	return groups.ReplaceAllStringFunc(answer, func(word string) string {
+	return ipv6Candidate.ReplaceAllStringFunc(answer, func(word string) string {
 		if _, err := netip.ParseAddr(word); err == nil && word != address && strings.Contains(word, address) {
 			return "another"
 		}
@@ -121,31 +132,31 @@ func (v Values) withoutLonger(answer string) string {
 	})
 }
 
-// pick returns what stands at a path of a JSON answer, or what the group of a pattern matches.
-func (v Values) pick(where, answer string) (found []string, err error) {
-	if path, ok := strings.CutPrefix(where, "$."); ok {
+// extract returns the values at a path of a JSON response, or the matches of a pattern's group.
+func (v Values) extract(selector, answer string) (found []string, err error) {
+	if path, ok := strings.CutPrefix(selector, "$."); ok {
 		var root any
 		decoder := json.NewDecoder(strings.NewReader(answer))
 		decoder.UseNumber()
 		if err := decoder.Decode(&root); err != nil {
-			return nil, fmt.Errorf("the answer is no JSON: %w", err)
+			return nil, fmt.Errorf("the response is not JSON: %w", err)
 		}
 		return descend(root, strings.Split(path, ".")), nil
 	}
-	pattern, err := v.pattern(where)
+	pattern, err := v.pattern(selector)
 	if err != nil {
 		return nil, err
 	}
 	if pattern.NumSubexp() != 1 {
-		return nil, fmt.Errorf("%q is neither a path that begins with $. nor a pattern with one group", where)
+		return nil, fmt.Errorf("%q is neither a path that begins with $. nor a pattern with one group", selector)
 	}
-	for _, m := range pattern.FindAllStringSubmatch(v.withoutLonger(answer), -1) {
+	for _, m := range pattern.FindAllStringSubmatch(v.maskLongerIPv6(answer), -1) {
 		found = append(found, m[1])
 	}
 	return found, nil
 }
 
-// descend goes through every element of the arrays on its way.
+// descend returns the values at path, visiting every element of the arrays along it.
 func descend(node any, path []string) (found []string) {
 	switch node := node.(type) {
 	case nil:

@@ -14,9 +14,11 @@ import (
 	"fengsui/node/module/command"
 )
 
-func linkageProfilesCommand() command.Command {
+// profilesCommand lists the built-in profiles. A profile describes how one kind of device blocks or isolates an
+// address.
+func profilesCommand() command.Command {
 	return command.Command{
-		Name: "linkage profiles", Args: "[NAME] [--json]", Summary: "list the supported kinds of response devices",
+		Name: "response profiles", Args: "[NAME] [--json]", Summary: "list the supported kinds of response devices",
 		Help: `With a name it prints that profile, as a template for a device of your own.
 
     fengsui response profiles ios > ours.yaml`,
@@ -30,9 +32,16 @@ func linkageProfilesCommand() command.Command {
 				return err
 			}
 			if len(f.Args) == 0 {
-				return command.PrintAll(f, all, []string{"profile", "via", "acts", "settings", "for"}, func(p response.Profile) []any {
-					return []any{p.Name, p.Via, actsText(e, p.Acts), strings.Join(slices.Sorted(maps.Keys(p.Settings)), ","), p.Title.In(e.Lang())}
-				})
+				return command.PrintAll(f, all, []string{"profile", "via", "acts", "settings", "for"},
+					func(p response.Profile) []any {
+						return []any{
+							p.Name,
+							p.Via,
+							actsText(e, p.Acts),
+							strings.Join(slices.Sorted(maps.Keys(p.Settings)), ","),
+							p.Title.In(e.Lang()),
+						}
+					})
 			}
 			i := slices.IndexFunc(all, func(p response.Profile) bool { return p.Name == f.Args[0] })
 			if i < 0 {
@@ -43,45 +52,61 @@ func linkageProfilesCommand() command.Command {
 	}
 }
 
-func linkageSetCommand() command.Command {
-	return command.ForNode("linkage set",
-		"NAME [SETTING=VALUE…] [--profile NAME | --described FILE] [--at ADDRESS] [--login USER] [--secret FILE] [--fingerprint SHA256:…] [--networks LIST] [--spare LIST] [--dry] [--json]",
+func setCommand() command.Command {
+	return command.ForNode("response set",
+		"NAME [SETTING=VALUE…] [--profile NAME | --described FILE] [--at ADDRESS] [--login USER] [--secret "+
+			"FILE] [--fingerprint SHA256:…] [--networks LIST] [--spare LIST] [--dry] [--json]",
 		1, -1, "add or change a firewall, switch or cloud",
 		`Omitted settings are kept. --secret is a file, or -, with the password, private key or token. --networks lists the networks whose hosts it isolates,
 and --spare what it never acts against. With --dry its orders only show what they would send; --dry=false ends that. The first dry run shows the
 fingerprint to compare.
 
-    fengsui response set border --profile nftables --at 10.0.0.1:22 --login root --secret id_ed25519`, func(f *command.Flags) command.Action {
+    fengsui response set border --profile nftables --at 10.0.0.1:22 --login root --secret id_ed25519`,
+		func(f *command.Flags) command.Action {
+			// --at is the device's address, --login its user name, and --spare lists the addresses that it never acts
+			// on.
 			for _, name := range []string{"profile", "at", "login", "fingerprint", "networks", "spare"} {
 				f.String(name, "", "of the device")
 			}
+			// --dry makes every new order on the device a dry run.
 			f.Bool("dry", false, "on trial")
-			described, secret := f.String("described", "", "a profile of your own"), f.String("secret", "", "a file")
+			profileFile := f.String("described", "", "a profile of your own")
+			secretFile := f.String("secret", "", "a file")
 			return func(ctx context.Context, c *api.Client) error {
-				board, err := Linkage(ctx, c, response.Filter{Limit: 1})
+				overview, err := GetOverview(ctx, c, response.Filter{Limit: 1})
 				if err != nil {
 					return err
 				}
 				var d response.Device
-				if i := slices.IndexFunc(board.Devices, func(d response.Device) bool { return d.ID == f.Args[0] }); i >= 0 {
-					d = board.Devices[i]
+				if i := slices.IndexFunc(overview.Devices, func(d response.Device) bool {
+					return d.ID == f.Args[0]
+				}); i >= 0 {
+					d = overview.Devices[i]
 				}
-				command.Overlay(f, map[string]any{
-					"profile": &d.Profile, "at": &d.Address, "login": &d.User, "fingerprint": &d.Fingerprint, "networks": &d.Networks, "spare": &d.Spare, "dry": &d.Dry,
+				command.ApplyGivenFlags(f, map[string]any{
+					"profile":     &d.Profile,
+					"at":          &d.Address,
+					"login":       &d.User,
+					"fingerprint": &d.Fingerprint,
+					"networks":    &d.Networks,
+					"spare":       &d.Exempt,
+					"dry":         &d.Dry,
 				})
-				if d.ID = f.Args[0]; d.Settings == nil {
+				d.ID = f.Args[0]
+				if d.Settings == nil {
 					d.Settings = map[string]string{}
 				}
 				for _, pair := range f.Args[1:] {
 					name, value, _ := strings.Cut(pair, "=")
-					if d.Settings[name] = value; value == "" {
+					d.Settings[name] = value
+					if value == "" {
 						delete(d.Settings, name)
 					}
 				}
-				if *described != "" {
+				if *profileFile != "" {
 					d.Profile = ""
 				}
-				for field, file := range map[*string]string{&d.Text: *described, &d.Secret: *secret} {
+				for field, file := range map[*string]string{&d.Text: *profileFile, &d.Secret: *secretFile} {
 					if file == "" {
 						continue
 					}
@@ -91,79 +116,97 @@ fingerprint to compare.
 					}
 					*field = strings.TrimRight(string(content), "\r\n")
 				}
-				d, err = SetLinkageDevice(ctx, c, d)
+				d, err = SetDevice(ctx, c, d)
 				return command.Present(f, d, err, func(d response.Device) string {
-					return f.Sprintf("%s is set; try it with: fengsui response %s ADDRESS --on %[1]s --dry\n", d.ID, d.Acts[0])
+					return f.Sprintf("%s is set; try it with: fengsui response %s ADDRESS --on %[1]s --dry\n", d.ID,
+						d.Acts[0])
 				})
 			}
 		})
 }
 
-func linkageDevicesCommand() command.Command {
-	return command.ForNode("linkage devices", "[--json]", 0, 0, "list this site's response devices",
+func devicesCommand() command.Command {
+	return command.ForNode("response devices", "[--json]", 0, 0, "list this site's response devices",
 		`A device with a lease undoes its actions by itself when the connection to it is lost.
 
     fengsui response devices`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				board, err := Linkage(ctx, c, response.Filter{Limit: 1})
+				overview, err := GetOverview(ctx, c, response.Filter{Limit: 1})
 				if err != nil {
 					return err
 				}
-				return command.PrintAll(f, board.Devices, []string{"device", "profile", "at", "acts", "lease", "dry"}, func(d response.Device) []any {
-					return []any{d.ID, cmp.Or(d.Profile, f.T("(own)")), d.Address, actsText(f.Env, d.Acts), command.Word(strconv.FormatBool(d.Leased)), command.Word(strconv.FormatBool(d.Dry))}
-				})
+				return command.PrintAll(f, overview.Devices,
+					[]string{"device", "profile", "at", "acts", "lease", "dry"}, func(d response.Device) []any {
+						return []any{
+							d.ID,
+							cmp.Or(d.Profile, f.T("(own)")),
+							d.Address,
+							actsText(f.Env, d.Acts),
+							command.Word(strconv.FormatBool(d.Leased)),
+							command.Word(strconv.FormatBool(d.Dry)),
+						}
+					})
 			}
 		})
 }
 
-func linkageRemoveCommand() command.Command {
-	return command.ForNode("linkage remove", "NAME [--yes]", 1, 1, "remove a response device", `End its open orders first, with fengsui response lift.
+func removeCommand() command.Command {
+	return command.ForNode("response remove", "NAME [--yes]", 1, 1, "remove a response device",
+		`End its open orders first, with fengsui response lift.
 
     fengsui response remove border`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			if err := f.Confirm("Device %s and its credentials will be removed. It will not block or isolate any more.", f.Args[0]); err != nil {
-				return err
+			return func(ctx context.Context, c *api.Client) error {
+				if err := f.Confirm(
+					"Device %s and its credentials will be removed. It will not block or isolate any more.",
+					f.Args[0]); err != nil {
+					return err
+				}
+				return RemoveDevice(ctx, c, f.Args[0])
 			}
-			return RemoveLinkageDevice(ctx, c, f.Args[0])
-		}
-	})
+		})
 }
 
-func linkageActCommand(act, summary string) command.Command {
-	return command.ForNode("linkage "+act, "ADDRESS [--reason TEXT] [--duration 1h] [--on DEVICE]… [--dry] [--yes] [--json]", 1, 1, summary,
+func responseActCommand(act, summary string) command.Command {
+	return command.ForNode("response "+act,
+		"ADDRESS [--reason TEXT] [--duration 1h] [--on DEVICE]… [--dry] [--yes] [--json]", 1, 1, summary,
 		`It waits for the devices to answer, and fails if one does not comply. --dry logs in, queries the device, and shows what would be sent; anything else needs a reason.
 
-    fengsui response `+act+` 203.0.113.9 --duration 24h --reason 'notice 2026-118'`, func(f *command.Flags) command.Action {
+    fengsui response `+act+` 203.0.113.9 --duration 24h --reason 'notice 2026-118'`,
+		func(f *command.Flags) command.Action {
 			r := response.Request{Act: act}
 			f.StringVar(&r.Reason, "reason", "", "why")
-			f.DurationVar(&r.For, "for", time.Hour, "how long")
+			f.DurationVar(&r.Duration, "for", time.Hour, "how long")
 			f.Alias("duration", "for")
-			f.BoolVar(&r.Dry, "dry", false, "change nothing")
+			f.BoolVar(&r.DryRun, "dry", false, "change nothing")
 			f.Var((*command.List)(&r.Devices), "on", "a device")
 			return func(ctx context.Context, c *api.Client) error {
-				if r.Reason == "" && !r.Dry {
+				if r.Reason == "" && !r.DryRun {
 					return command.Usagef("say why, with --reason")
 				}
-				r.Target, r.Reason = f.Args[0], cmp.Or(r.Reason, "试运行")
+				r.Target = f.Args[0]
+				// A dry run gets the default reason "trial run".
+				r.Reason = cmp.Or(r.Reason, "试运行")
 				if err := confirmAct(f, r); err != nil {
 					return err
 				}
-				orders, err := AskLinkage(ctx, c, r)
+				orders, err := SubmitOrders(ctx, c, r)
 				return followOrders(ctx, f, c, err, orders...)
 			}
 		})
 }
 
-// confirmAct asks before a block or an isolation that is not a dry run.
+// confirmAct asks the user to confirm a block or an isolation that is not a dry run.
 func confirmAct(f *command.Flags, r response.Request) error {
 	devices := cmp.Or(strings.Join(r.Devices, ", "), f.T("every device that can do so"))
 	switch {
-	case r.Dry:
+	case r.DryRun:
 		return nil
 	case r.Act == "isolate":
-		return f.Confirm("Host %s will be isolated from the network for %s, on %s. Its services will be unreachable.", r.Target, r.For, devices)
+		return f.Confirm("Host %s will be isolated from the network for %s, on %s. Its services will be unreachable.",
+			r.Target, r.Duration, devices)
 	}
-	return f.Confirm("Address %s will be blocked for %s, on %s. Everybody behind that address will lose access.", r.Target, r.For, devices)
+	return f.Confirm("Address %s will be blocked for %s, on %s. Everybody behind that address will lose access.",
+		r.Target, r.Duration, devices)
 }
 
 func actsText(e command.Env, acts []string) string {
@@ -174,25 +217,29 @@ func actsText(e command.Env, acts []string) string {
 	return strings.Join(words, ",")
 }
 
-// followOrders prints orders once their devices have answered.
+// followOrders prints orders once their devices have answered, waiting up to three minutes. err is the error of the
+// call that returned the orders.
 func followOrders(ctx context.Context, f *command.Flags, c *api.Client, err error, orders ...response.Order) error {
+	// An order is under way while the device has yet to carry it out, or to undo it after a lift.
 	underWay := func(o response.Order) bool {
-		return o.Ended.IsZero() && o.Trouble == "" && o.State != response.Waiting && (o.State != response.Active || o.Lifted != nil)
+		return o.Ended.IsZero() && o.LastError == "" && o.State != response.Waiting &&
+			(o.State != response.Active || o.Lifted != nil)
 	}
 	var printed []string
-	end := time.Now().Add(3 * time.Minute)
+	deadline := time.Now().Add(3 * time.Minute)
 	progress := f.Env.Progress()
 	for i := range orders {
-		for err == nil && underWay(orders[i]) && time.Now().Before(end) {
+		for err == nil && underWay(orders[i]) && time.Now().Before(deadline) {
 			progress.Count("devices that have answered", int64(i), int64(len(orders)))
 			<-time.After(100 * time.Millisecond)
-			orders[i], err = LinkageOrder(ctx, c, orders[i].ID)
+			orders[i], err = GetOrder(ctx, c, orders[i].ID)
 		}
 		printed = append(printed, orderText(f, orders[i]))
 	}
 	progress.Done()
 	err = command.Present(f, orders, err, func([]response.Order) string { return strings.Join(printed, "\n") })
-	if err == nil && slices.ContainsFunc(orders, func(o response.Order) bool { return o.Trouble != "" || underWay(o) }) {
+	if err == nil &&
+		slices.ContainsFunc(orders, func(o response.Order) bool { return o.LastError != "" || underWay(o) }) {
 		return command.Exit(command.ExitFailed)
 	}
 	return err
@@ -201,84 +248,108 @@ func followOrders(ctx context.Context, f *command.Flags, c *api.Client, err erro
 func orderText(f *command.Flags, o response.Order) string {
 	s := f.Sprintf("%s  %s %s on %s: %s", o.ID, command.Word(o.Act), o.Target, o.Device, command.Word(o.State))
 	if o.Ended.IsZero() {
-		s += f.Sprintf(", until %s", command.When(o.Until))
+		s += f.Sprintf(", until %s", command.FormatTime(o.Until))
 	}
-	s += "\n" + command.Labelled(f.T("reason"), o.Reason) + command.Labelled(f.T("rule"), o.Rule) + command.Labelled(f.T("trouble"), f.Env.Message(o.Trouble))
+	s += "\n" + command.Labelled(f.T("reason"), o.Reason) + command.Labelled(f.T("rule"), o.Rule) +
+		command.Labelled(f.T("trouble"), f.Env.Message(o.LastError))
 	s += command.Labelled(f.T("warning"), f.Env.Message(o.Warning))
 	for _, a := range o.Approvals {
-		s += command.Labelled(f.T("approval"), api.Wording{ZH: a.Role.ZH, EN: a.Role.EN}.In(f.Env.Lang())+": "+cmp.Or(a.Who.Name, f.T("awaited")))
+		s += command.Labelled(f.T("approval"),
+			api.Wording{ZH: a.Role.ZH, EN: a.Role.EN}.In(f.Env.Lang())+": "+cmp.Or(a.Who.Name, f.T("awaited")))
 	}
-	for _, e := range o.Said {
+	for _, e := range o.Exchanges {
 		if e.Dry {
 			e.Phase = "would " + e.Phase
 		}
-		s += command.Labelled(f.T(e.Phase), e.Sent) + command.Labelled("  ← "+f.T(e.Shows), cmp.Or(e.Answer, f.Env.Message(e.Error)))
+		s += command.Labelled(f.T(e.Phase), e.Sent) +
+			command.Labelled("  ← "+f.T(e.Shows), cmp.Or(e.Answer, f.Env.Message(e.Error)))
 	}
 	return s
 }
 
-func linkageListCommand() command.Command {
-	return command.ForNode("linkage list", "[WORD] [--limit N] [--json]", 0, 1, "list the orders sent to response devices",
+func listCommand() command.Command {
+	return command.ForNode("response list", "[WORD] [--limit N] [--json]", 0, 1,
+		"list the orders sent to response devices",
 		`Open orders come first. The word is searched for in address, device, rule, case and reason.
 
     fengsui response list 203.0.113.9`, func(f *command.Flags) command.Action {
 			limit := f.Int("limit", 50, "how many")
 			return func(ctx context.Context, c *api.Client) error {
-				board, err := Linkage(ctx, c, response.Filter{Text: cmp.Or(f.Args...), Limit: *limit})
+				overview, err := GetOverview(ctx, c, response.Filter{Text: cmp.Or(f.Args...), Limit: *limit})
 				if err != nil {
 					return err
 				}
-				return command.PrintAll(f, board.Orders, []string{"order", "act", "address", "device", "state", "until", "by", "why…"}, func(o response.Order) []any {
-					return []any{o.ID, command.Word(o.Act), o.Target, o.Device, command.Word(o.State), command.When(cmp.Or(o.Ended, o.Until)), cmp.Or(o.By.Name, o.Rule), cmp.Or(f.Env.Message(o.Trouble), o.Reason)}
-				})
+				return command.PrintAll(f, overview.Orders,
+					[]string{"order", "act", "address", "device", "state", "until", "by", "why…"},
+					func(o response.Order) []any {
+						return []any{
+							o.ID,
+							command.Word(o.Act),
+							o.Target,
+							o.Device,
+							command.Word(o.State),
+							command.FormatTime(cmp.Or(o.Ended, o.Until)),
+							cmp.Or(o.By.Name, o.Rule),
+							cmp.Or(f.Env.Message(o.LastError), o.Reason),
+						}
+					})
 			}
 		})
 }
 
-func linkageShowCommand() command.Command {
-	return command.ForNode("linkage show", "ORDER [--json]", 1, 1, "show an order and the device's response", `Secrets are left out.
+func showCommand() command.Command {
+	return command.ForNode("response show", "ORDER [--json]", 1, 1, "show an order and the device's response",
+		`Secrets are left out.
 
     fengsui response show k3f7q2m5xw4a`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			o, err := LinkageOrder(ctx, c, f.Args[0])
-			return command.Present(f, o, err, func(o response.Order) string { return orderText(f, o) })
-		}
-	})
+			return func(ctx context.Context, c *api.Client) error {
+				o, err := GetOrder(ctx, c, f.Args[0])
+				return command.Present(f, o, err, func(o response.Order) string { return orderText(f, o) })
+			}
+		})
 }
 
-func linkageApproveCommand() command.Command {
-	return command.ForNode("linkage approve", "ORDER [--yes] [--json]", 1, 1, "approve a pending order", `The emergency plan says who may approve. Nobody can approve their own order.
+func approveCommand() command.Command {
+	return command.ForNode("response approve", "ORDER [--yes] [--json]", 1, 1, "approve a pending order",
+		`The emergency plan says who may approve. Nobody can approve their own order.
 
     fengsui response approve k3f7q2m5xw4a`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			if f.Asks() {
-				o, err := LinkageOrder(ctx, c, f.Args[0])
-				if err == nil {
-					err = confirmAct(f, response.Request{Act: o.Act, Target: o.Target, Devices: []string{o.Device}, For: o.For, Dry: o.Dry})
+			return func(ctx context.Context, c *api.Client) error {
+				if f.WillPrompt() {
+					o, err := GetOrder(ctx, c, f.Args[0])
+					if err == nil {
+						err = confirmAct(f, response.Request{
+							Act:      o.Act,
+							Target:   o.Target,
+							Devices:  []string{o.Device},
+							Duration: o.Duration,
+							DryRun:   o.DryRun,
+						})
+					}
+					if err != nil {
+						return err
+					}
 				}
-				if err != nil {
-					return err
-				}
+				o, err := ApproveOrder(ctx, c, f.Args[0])
+				return followOrders(ctx, f, c, err, o)
 			}
-			o, err := ApproveLinkageOrder(ctx, c, f.Args[0])
-			return followOrders(ctx, f, c, err, o)
-		}
-	})
+		})
 }
 
-func linkageLiftCommand() command.Command {
-	return command.ForNode("linkage lift", "ORDER REASON [--forget] [--yes] [--json]", 2, 2, "end an order early",
+func liftCommand() command.Command {
+	return command.ForNode("response lift", "ORDER REASON [--forget] [--yes] [--json]", 2, 2, "end an order early",
 		`--forget abandons an undo that keeps failing; you must then clean up the device yourself.
 
     fengsui response lift k3f7q2m5xw4a 'it is the bank'`, func(f *command.Flags) command.Action {
 			forget := f.Bool("forget", false, "stop trying")
 			return func(ctx context.Context, c *api.Client) error {
 				if *forget {
-					if err := f.Confirm("Order %s will be closed without being undone. What it has set on the device stays until you remove it.", f.Args[0]); err != nil {
+					if err := f.Confirm("Order %s will be closed without being undone. What it has set on the device stays until you remove it.",
+						f.Args[0]); err != nil {
 						return err
 					}
 				}
-				o, err := LiftLinkageOrder(ctx, c, f.Args[0], response.Lifting{Reason: f.Args[1], Forget: *forget})
+				o, err := LiftOrder(ctx, c, f.Args[0], response.Lifting{Reason: f.Args[1], Abandon: *forget})
 				if *forget {
 					return command.Present(f, o, err, func(o response.Order) string { return orderText(f, o) })
 				}

@@ -1,4 +1,5 @@
-// Package responsemod has firewalls and agents block attackers and isolate hosts.
+// Package responsemod connects package response, which blocks attackers and isolates hosts through devices and agents,
+// to the node.
 package responsemod
 
 import (
@@ -22,7 +23,6 @@ import (
 	"fengsui/node/module"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/records/recordsmod"
-	"fengsui/node/siem/sensor/sensormod"
 	"fengsui/node/site/policy"
 	"fengsui/node/site/policy/policymod"
 	"fengsui/node/site/tree"
@@ -40,7 +40,6 @@ type Module struct {
 	tree     *tree.Tree
 	policy   *policymod.Module
 	records  *recordsmod.Module
-	sensor   *sensormod.Module
 	dispatch *dispatchmod.Module
 	triage   *triagemod.Module
 	cases    *casesmod.Module
@@ -51,10 +50,18 @@ type Module struct {
 
 // New returns the module, not yet open.
 func New(
-	tree *tree.Tree, policy *policymod.Module, records *recordsmod.Module, sensor *sensormod.Module, dispatch *dispatchmod.Module,
+	tree *tree.Tree, policy *policymod.Module, records *recordsmod.Module, dispatch *dispatchmod.Module,
 	triage *triagemod.Module, cases *casesmod.Module, hosts *hostsmod.Module,
 ) *Module {
-	return &Module{tree: tree, policy: policy, records: records, sensor: sensor, dispatch: dispatch, triage: triage, cases: cases, hosts: hosts}
+	return &Module{
+		tree:     tree,
+		policy:   policy,
+		records:  records,
+		dispatch: dispatch,
+		triage:   triage,
+		cases:    cases,
+		hosts:    hosts,
+	}
 }
 
 // Spec implements module.Module.
@@ -65,25 +72,47 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.svc = response.New(response.Config{
-		Site: m.Site, Docs: m.Documents(), Leads: m.Cluster.IsLeader, Logger: m.Log.With("part", "linkage"), Agents: response.Agents(m.hosts.Service),
-		Plan: func() *plan.Plan { return m.cases.Engine.Plans.InForce().Plan }, Incidents: m.cases.Engine, Alerts: m.triage.Service.Service, LastAlert: m.records.Reader.End,
-		Inside:     func(a netip.Addr) bool { _, inside := m.dispatch.Whose(a); return inside },
-		Blockable:  func(a netip.Addr) error { return policy.Blockable(a.String(), m.tree.Protected()) },
-		TwoPersons: func() bool { return m.People.Rules().NeedsSecond(user.ApprovePolicies) }, FromLogs: m.fromLogs,
+		Site:            m.Site,
+		Docs:            m.Documents(),
+		IsLeader:        m.Cluster.IsLeader,
+		Logger:          m.Log.With("part", "linkage"),
+		Agents:          response.Agents(m.hosts.Service),
+		Plan:            func() *plan.Plan { return m.cases.Engine.Plans.InForce().Plan },
+		Incidents:       m.cases.Engine,
+		Alerts:          m.triage.Service.Service,
+		LastAlert:       m.records.Reader.End,
+		Inside:          func(a netip.Addr) bool { _, inside := m.dispatch.LookupAddress(a); return inside },
+		Blockable:       func(a netip.Addr) error { return policy.CheckBlockable(a.String(), m.tree.Protected()) },
+		NeedsTwoPersons: func() bool { return m.Users.Rules().NeedsApproval(user.ApprovePolicies) },
+		FromLogs:        m.fromLogs,
 		Resolve: func(ctx context.Context, host string) ([]netip.Addr, error) {
 			return net.DefaultResolver.LookupNetIP(ctx, "ip", host)
 		},
-		Records: m.cases.Engine.KeyedRecords, UnitAt: func(address string) string { return m.dispatch.Service.Asset(m.Site, address).Unit },
-		Held: m.dispatch.Service.Held, Audit: m.auditAct, Raise: m.sensor.Raise, Notify: m.dispatch.Service.Notifier.Send,
+		Records:   m.cases.Engine.KeyedRecords,
+		UnitAt:    func(address string) string { return m.dispatch.Service.Asset(m.Site, address).Unit },
+		HasHolder: m.dispatch.Service.HasHolder,
+		Audit:     m.auditAct,
+		Raise:     m.Alerts.Raise,
+		Notify:    m.dispatch.Service.Notifier.Send,
 	})
 	m.Counter("fengsui_linkage_acts_total", "Acts that a device has shown to be in force.", m.svc.Done.Load)
-	m.Counter("fengsui_linkage_troubles_total", "Acts that failed, could not be undone, or were held back.", m.svc.Troubles.Load)
-	m.Counter("fengsui_linkage_orders_held_total", "Orders that had to wait because their alert came from logs, or for two-person approval.", m.svc.Held.Load)
-	m.Lifecycle.Add(lifecycle.Service{Name: "linkage", Order: 240, Budget: 3 * time.Second, Run: m.svc.Run, Restart: true, Why: "it proposes, and writes into cases"})
+	m.Counter("fengsui_linkage_troubles_total", "Acts that failed, could not be undone, or were held back.",
+		m.svc.Failures.Load)
+	m.Counter("fengsui_linkage_orders_held_total",
+		"Orders that had to wait because their alert came from logs, or for two-person approval.", m.svc.Held.Load)
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "linkage",
+		Order:   240,
+		Budget:  3 * time.Second,
+		Run:     m.svc.Run,
+		Restart: true,
+		Why:     "it proposes, and writes into cases",
+	})
 	return nil
 }
 
-// fromLogs knows the detectors that read events. Their alert names a flow only where they have inspected its packets.
+// fromLogs reports whether a group's newest alert may come from a log line. Only the detectors that read events can
+// raise such an alert. Their alerts have a flow ID if they come from packets instead.
 func (m *Module) fromLogs(ctx context.Context, g *triage.Group) bool {
 	if !slices.Contains([]string{alert.Sigma, alert.Intel, scenario.Name, webattack.Name, business.Name}, g.Detector) {
 		return false
@@ -93,23 +122,25 @@ func (m *Module) fromLogs(ctx context.Context, g *triage.Group) bool {
 }
 
 func (m *Module) routes(r *api.Router) {
-	linkageRoutes(r, m.cases.Port(), m.svc)
+	registerRoutes(r, m.cases.Port(), m.svc)
 	coverageRoute(r, m.policy.Coverage)
 }
 
 func commands() []command.Command {
-	return command.At(430, linkageProfilesCommand(), linkageSetCommand(), linkageDevicesCommand(), linkageRemoveCommand(),
-		linkageActCommand("block", "have devices block an attacker"), linkageActCommand("isolate", "have devices cut a host off"),
-		linkageListCommand(), linkageShowCommand(), linkageApproveCommand(), linkageLiftCommand())
+	return command.WithOrder(430, profilesCommand(), setCommand(), devicesCommand(), removeCommand(),
+		responseActCommand("block", "have devices block an attacker"),
+		responseActCommand("isolate", "have devices cut a host off"),
+		listCommand(), showCommand(), approveCommand(), liftCommand())
 }
 
-// auditAct goes round the recorder, which folds a crowd of lines, unless the ledger takes nothing.
-func (m *Module) auditAct(ctx context.Context, object, what string) {
-	body, err := audit.Event{Object: object, What: what}.Encode()
+// auditAct writes an audit entry directly to the ledger, bypassing the recorder, which aggregates bursts of entries. It
+// falls back to the recorder if the ledger refuses the entry.
+func (m *Module) auditAct(ctx context.Context, object, action string) {
+	body, err := audit.Event{Object: object, Action: action}.Encode()
 	if err == nil {
 		_, err = m.Table(schema.TableAudit).Propose(ctx, ledger.Command{Kind: audit.KindEvent, Body: body})
 	}
 	if err != nil {
-		m.Recorder.Happened(ctx, object, what)
+		m.Recorder.RecordEvent(ctx, object, action)
 	}
 }

@@ -13,20 +13,28 @@ import (
 	"fengsui/node/soc/cases/casesmod"
 )
 
-// Routes of devices that act.
+// These are the routes for response devices and their orders. The API calls this feature "linkage".
 const (
-	RouteLinkage         = api.Prefix + "/linkage"
-	RouteLinkageProfiles = RouteLinkage + "/profiles"
-	RouteLinkageCoverage = RouteLinkage + "/coverage"
-	RouteLinkageDevices  = RouteLinkage + "/devices"
-	RouteLinkageDevice   = RouteLinkageDevices + "/{id}"
-	RouteLinkageOrders   = RouteLinkage + "/orders"
-	RouteLinkageOrder    = RouteLinkageOrders + "/{id}"
+	RouteResponse = api.Prefix + "/linkage"
+	RouteProfiles = RouteResponse + "/profiles"
+	RouteCoverage = RouteResponse + "/coverage"
+	RouteDevices  = RouteResponse + "/devices"
+	RouteDevice   = RouteDevices + "/{id}"
+	RouteOrders   = RouteResponse + "/orders"
+	RouteOrder    = RouteOrders + "/{id}"
 )
 
-func linkageCall[I, O any](s *api.Router, engine casesmod.CasesPort, tag string, o api.Operation, f func(context.Context, cases.Caller, *I) (O, error)) {
-	casesmod.HandleAsMember(s, engine, tag, o, func(ctx context.Context, who cases.Caller, in *I) (O, error) {
-		out, err := f(ctx, who, in)
+// handleAsMember registers a route whose handler receives the caller's roles in the emergency plan. It converts
+// response.ErrNotAllowed into a problem.
+func handleAsMember[I, O any](
+	router *api.Router,
+	engine casesmod.CasesPort,
+	tag string,
+	o api.Operation,
+	f func(context.Context, cases.Caller, *I) (O, error),
+) {
+	casesmod.HandleAsMember(router, engine, tag, o, func(ctx context.Context, caller cases.Caller, in *I) (O, error) {
+		out, err := f(ctx, caller, in)
 		if errors.Is(err, response.ErrNotAllowed) {
 			err = api.Problemf(api.CodeNotAllowed, "", "%v", err)
 		}
@@ -34,78 +42,149 @@ func linkageCall[I, O any](s *api.Router, engine casesmod.CasesPort, tag string,
 	})
 }
 
-func linkageRoutes(s *api.Router, engine casesmod.CasesPort, linked *response.Service) {
+func registerRoutes(router *api.Router, engine casesmod.CasesPort, svc *response.Service) {
 	const tag = "linkage"
-	type lifting struct {
+	type liftInput struct {
 		ID   string `path:"id" maxLength:"64"`
 		Body response.Lifting
 	}
-	linkageCall(s, engine, tag, api.Operation{Method: "GET", Path: RouteLinkage, ID: "linkage", Need: user.RightAlerts, Summary: "Devices that act, the plan's rules for them, and their orders"},
+	handleAsMember(router, engine, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteResponse,
+		ID:      "linkage",
+		Need:    user.RightAlerts,
+		Summary: "Devices that act, the plan's rules for them, and their orders",
+	},
 		func(_ context.Context, _ cases.Caller, in *response.Filter) (response.Overview, error) {
-			return linked.Board(*in)
+			return svc.Overview(*in)
 		})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteLinkageProfiles, ID: "linkage-profiles", Need: user.RightAlerts, Summary: "Kinds of devices that the program knows"},
+	api.Handle(router, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteProfiles,
+		ID:      "linkage-profiles",
+		Need:    user.RightAlerts,
+		Summary: "Kinds of devices that the program knows",
+	},
 		func(context.Context, *api.NoInput) ([]response.Profile, error) { return response.Profiles() })
-	linkageCall(s, engine, tag, api.Operation{Method: "POST", Path: RouteLinkageDevices, ID: "set-linkage-device", Need: user.RightIssue, Recent: true, Summary: "Add or change a device"},
+	handleAsMember(router, engine, tag, api.Operation{
+		Method:          "POST",
+		Path:            RouteDevices,
+		ID:              "set-linkage-device",
+		Need:            user.RightIssue,
+		NeedsRecentAuth: true,
+		Summary:         "Add or change a device",
+	},
 		func(ctx context.Context, _ cases.Caller, in *api.Body[response.Device]) (response.Device, error) {
-			return linked.SetDevice(ctx, in.Body, api.CallerOf(ctx).Session == nil)
+			// A caller without a session uses the local socket, and so owns the machine.
+			return svc.SetDevice(ctx, in.Body, api.CallerOf(ctx).Session == nil)
 		})
-	linkageCall(s, engine, tag, api.Operation{Method: "DELETE", Path: RouteLinkageDevice, ID: "remove-linkage-device", Need: user.RightIssue, Summary: "Forget a device without open orders"},
+	handleAsMember(router, engine, tag, api.Operation{
+		Method:  "DELETE",
+		Path:    RouteDevice,
+		ID:      "remove-linkage-device",
+		Need:    user.RightIssue,
+		Summary: "Forget a device without open orders",
+	},
 		func(ctx context.Context, _ cases.Caller, in *api.PathName) (struct{}, error) {
-			return struct{}{}, linked.RemoveDevice(ctx, in.ID)
+			return struct{}{}, svc.RemoveDevice(ctx, in.ID)
 		})
-	linkageCall(s, engine, tag, api.Operation{Method: "POST", Path: RouteLinkageDevice + "/trials", ID: "try-linkage-device", Need: user.RightIssue, Summary: "Give one device a dry order"},
-		func(ctx context.Context, who cases.Caller, in *linkageTrial) ([]*response.Order, error) {
-			in.Body.Dry, in.Body.Devices = true, []string{in.ID}
-			return linked.Ask(ctx, who, in.Body)
+	handleAsMember(router, engine, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteDevice + "/trials",
+		ID:      "try-linkage-device",
+		Need:    user.RightIssue,
+		Summary: "Give one device a dry order",
+	},
+		func(ctx context.Context, caller cases.Caller, in *trialInput) ([]*response.Order, error) {
+			in.Body.DryRun = true
+			in.Body.Devices = []string{in.ID}
+			return svc.Submit(ctx, caller, in.Body)
 		})
-	linkageCall(s, engine, tag, api.Operation{Method: "POST", Path: RouteLinkageOrders, ID: "give-linkage-order", Need: user.RightTriage, Summary: "Have devices block or isolate an address"},
-		func(ctx context.Context, who cases.Caller, in *api.Body[response.Request]) ([]*response.Order, error) {
-			return linked.Ask(ctx, who, in.Body)
+	handleAsMember(router, engine, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteOrders,
+		ID:      "give-linkage-order",
+		Need:    user.RightTriage,
+		Summary: "Have devices block or isolate an address",
+	},
+		func(ctx context.Context, caller cases.Caller, in *api.Body[response.Request]) ([]*response.Order, error) {
+			return svc.Submit(ctx, caller, in.Body)
 		})
-	linkageCall(s, engine, tag, api.Operation{Method: "GET", Path: RouteLinkageOrder, ID: "linkage-order", Need: user.RightAlerts, Summary: "An order, with what the device answered"},
+	handleAsMember(router, engine, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteOrder,
+		ID:      "linkage-order",
+		Need:    user.RightAlerts,
+		Summary: "An order, with what the device answered",
+	},
 		func(_ context.Context, _ cases.Caller, in *api.PathName) (*response.Order, error) {
-			return linked.Order(in.ID)
+			return svc.Order(in.ID)
 		})
-	linkageCall(s, engine, tag, api.Operation{Method: "POST", Path: RouteLinkageOrder + "/approve", ID: "approve-linkage-order", Need: user.RightCases, Recent: true, Summary: "Agree to an order"},
-		func(ctx context.Context, who cases.Caller, in *api.PathName) (*response.Order, error) {
-			return linked.Approve(ctx, who, in.ID)
+	handleAsMember(router, engine, tag, api.Operation{
+		Method:          "POST",
+		Path:            RouteOrder + "/approve",
+		ID:              "approve-linkage-order",
+		Need:            user.RightCases,
+		NeedsRecentAuth: true,
+		Summary:         "Agree to an order",
+	},
+		func(ctx context.Context, caller cases.Caller, in *api.PathName) (*response.Order, error) {
+			return svc.Approve(ctx, caller, in.ID)
 		})
-	linkageCall(s, engine, tag, api.Operation{Method: "POST", Path: RouteLinkageOrder + "/decline", ID: "decline-linkage-order", Need: user.RightCases, Summary: "Refuse an order"},
-		func(ctx context.Context, who cases.Caller, in *lifting) (*response.Order, error) {
-			return linked.Decline(ctx, who, in.ID, in.Body.Reason)
+	handleAsMember(router, engine, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteOrder + "/decline",
+		ID:      "decline-linkage-order",
+		Need:    user.RightCases,
+		Summary: "Refuse an order",
+	},
+		func(ctx context.Context, caller cases.Caller, in *liftInput) (*response.Order, error) {
+			return svc.Decline(ctx, caller, in.ID, in.Body.Reason)
 		})
-	linkageCall(s, engine, tag, api.Operation{Method: "POST", Path: RouteLinkageOrder + "/lift", ID: "lift-linkage-order", Need: user.RightTriage, Summary: "End an order before its time"},
-		func(ctx context.Context, who cases.Caller, in *lifting) (*response.Order, error) {
-			in.Body.Who = who.Person
-			return linked.Lift(ctx, in.ID, in.Body)
+	handleAsMember(router, engine, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteOrder + "/lift",
+		ID:      "lift-linkage-order",
+		Need:    user.RightTriage,
+		Summary: "End an order before its time",
+	},
+		func(ctx context.Context, caller cases.Caller, in *liftInput) (*response.Order, error) {
+			in.Body.Who = caller.Person
+			return svc.Lift(ctx, in.ID, in.Body)
 		})
 }
 
-// TargetCoverage is what an order would cut off.
+// TargetCoverage lists the assets and home networks that an order would cut off.
 type TargetCoverage struct {
 	Covers *api.Coverage `json:"covers,omitempty" doc:"absent: the address is not known as the site's own"`
 }
 
-func coverageRoute(s *api.Router, own func() (*coverage.Index, error)) {
+func coverageRoute(router *api.Router, loadIndex func() (*coverage.Index, error)) {
 	type target struct {
 		Target string `query:"target" required:"true" maxLength:"64" doc:"one address"`
 	}
-	api.Handle(s, "linkage", api.Operation{Method: "GET", Path: RouteLinkageCoverage, ID: "linkage-coverage", Need: user.RightAlerts, Summary: "The assets and home networks that an order would cut off"},
+	api.Handle(router, "linkage", api.Operation{
+		Method:  "GET",
+		Path:    RouteCoverage,
+		ID:      "linkage-coverage",
+		Need:    user.RightAlerts,
+		Summary: "The assets and home networks that an order would cut off",
+	},
 		func(_ context.Context, in *target) (out TargetCoverage, err error) {
 			a, err := netip.ParseAddr(in.Target)
 			if err != nil || a.Zone() != "" {
 				return out, api.Problemf(api.CodeBadRequest, "", "%.64q is not the address of one host", in.Target)
 			}
-			index, err := own()
-			if a = a.Unmap(); err == nil {
+			index, err := loadIndex()
+			a = a.Unmap()
+			if err == nil {
 				out.Covers = index.Check([]coverage.Entry{{Prefix: netip.PrefixFrom(a, a.BitLen())}})
 			}
 			return out, err
 		})
 }
 
-type linkageTrial struct {
+type trialInput struct {
 	ID   string `path:"id" maxLength:"128"`
 	Body response.Request
 }

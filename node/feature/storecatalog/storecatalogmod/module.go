@@ -32,7 +32,8 @@ type Module struct {
 	catalog storecatalog.Catalog
 }
 
-// New returns the module, not yet open.
+// New returns the module, not yet open. Most counters request a page of one item, because they need only the totals
+// that come with it.
 func New(
 	records *recordsmod.Module, search *searchmod.Module, incidents *casesmod.Module, intel *threatintelmod.Module,
 	inventory *assetsmod.Module, vulns *vulnmgmtmod.Module, doctor *doctormod.Module,
@@ -40,8 +41,8 @@ func New(
 	return &Module{storecatalog.Catalog{
 		Nodes: doctor.Nodes, Events: search.CountByNode,
 		Alerts: func(ctx context.Context) (n int, err error) {
-			books, err := records.Balance(ctx)
-			for _, l := range books.Lanes {
+			balance, err := records.Balance(ctx)
+			for _, l := range balance.Streams {
 				if l.Class == "alert" || l.Class == "alarm" {
 					n += int(l.Produced)
 				}
@@ -49,7 +50,11 @@ func New(
 			return n, err
 		},
 		Incidents: func(ctx context.Context) (int, error) {
-			l, err := incidents.Engine.List(ctx, cases.Caller{Staff: true}, cases.Filter{Kind: cases.KindIncident, State: "open", Limit: 1})
+			l, err := incidents.Engine.List(ctx, cases.Caller{Staff: true}, cases.Filter{
+				Kind:  cases.KindIncident,
+				State: "open",
+				Limit: 1,
+			})
 			return l.Open, err
 		},
 		Knowledge: func(context.Context) (int, error) {
@@ -61,6 +66,7 @@ func New(
 			return page.InForce, err
 		},
 		Assets: func(ctx context.Context) (int, error) {
+			// The last argument leaves out the assets' vulnerabilities and attacks.
 			l, err := inventory.Service.Search(ctx, assets.Filter{Limit: 1}, false)
 			return l.Total, err
 		},
@@ -82,7 +88,13 @@ func (m *Module) open(h *module.Host) error {
 }
 
 func (m *Module) routes(r *api.Router) {
-	api.Handle(r, "node", api.Operation{Method: "GET", Path: RouteStores, ID: "stores", Need: user.RightLook, Summary: "Each class of data: its store, its retention, and its count by node"},
+	api.Handle(r, "node", api.Operation{
+		Method:  "GET",
+		Path:    RouteStores,
+		ID:      "stores",
+		Need:    user.RightViewSite,
+		Summary: "Each class of data: its store, its retention, and its count by node",
+	},
 		func(ctx context.Context, _ *api.NoInput) ([]storecatalog.StoredClass, error) {
 			return m.catalog.List(ctx), nil
 		})
@@ -94,7 +106,7 @@ func Stores(ctx context.Context, c *api.Client) ([]storecatalog.StoredClass, err
 }
 
 func commands() []command.Command {
-	return command.At(390, command.Command{
+	return command.WithOrder(390, command.Command{
 		Name: "store list", Args: "[--json]", Summary: "count each class of data, by store and node",
 		Help: `Traffic, logs, telemetry and devices' alerts are counted over the last 24 hours, incidents and vulnerabilities while they are open.
 A replicated class is whole on every node, and is counted on this one. The exit code is 1 when a node or a store did not answer.
@@ -117,17 +129,18 @@ func runList(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	if err := command.PrintAll(f, list, []string{"class", "store", "placement", "days", "count", "by node…"}, func(d storecatalog.StoredClass) []any {
-		var nodes []string
-		for _, n := range d.Nodes {
-			nodes = append(nodes, fmt.Sprint(n.Node, "=", n.Count))
-		}
-		var days any = ""
-		if d.Days > 0 {
-			days = d.Days
-		}
-		return []any{d.Class, d.Store, d.Placement, days, d.Count, strings.Join(nodes, " ")}
-	}); err != nil {
+	if err := command.PrintAll(f, list, []string{"class", "store", "placement", "days", "count", "by node…"},
+		func(class storecatalog.StoredClass) []any {
+			var nodes []string
+			for _, n := range class.Nodes {
+				nodes = append(nodes, fmt.Sprint(n.Node, "=", n.Count))
+			}
+			var days any = ""
+			if class.Days > 0 {
+				days = class.Days
+			}
+			return []any{class.Class, class.Store, class.Placement, days, class.Count, strings.Join(nodes, " ")}
+		}); err != nil {
 		return err
 	}
 	for _, d := range list {

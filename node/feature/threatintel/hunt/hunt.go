@@ -17,34 +17,46 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// Few is how many values the store is told of.
-const Few = 2000
+// MaxFilterValues is the largest number of values that are named in a query. With more, Search scans all groups.
+const MaxFilterValues = 2000
 
 const (
 	week           = 7 * claim.Day
 	filterBytesMax = 12 << 10 // the engine refuses long queries
 )
 
-// Store keeps events; *engine.Store is one.
+// Store is an event store.
 type Store interface {
 	Flush(context.Context, event.Class) error
 	Query(context.Context, event.Class, victorialogs.Query, func(victorialogs.Row) error) error
-	Kept(event.Class) time.Duration
+	Retention(event.Class) time.Duration
 }
 
-// Group is events that agree at one place.
+// Group is a set of events that have the same value in one indicator field.
 type Group struct {
+	// Place names the event field and the kind of indicator that it holds.
 	Place       intel.Place
-	Event       event.Event // what they agree in
+	Event       event.Event // holds the fields that the events share
 	Count       uint32
 	First, Last time.Time
 }
 
-// Can tells whether values of a kind are found in stored events. Mail addresses lie sealed, and a pattern needs whole events in their order.
-func Can(kind string) bool { return kind != claim.KindPattern && kind != "email" && kind != "sha512" }
+// IsSearchable reports whether values of a kind can be found in stored events. Mail addresses are stored encrypted, and
+// a pattern needs complete events in order.
+func IsSearchable(kind string) bool {
+	return kind != claim.KindPattern && kind != "email" && kind != "sha512"
+}
 
-// Search shows the groups of a node's events before a moment in which the claims may stand. The group is used again.
-func Search(ctx context.Context, store Store, node string, claims []claim.Claim, before time.Time, show func(*Group)) error {
+// Search calls yield for each group of a node's events, before the given time, that may match the claims. The Group is
+// reused between calls.
+func Search(
+	ctx context.Context,
+	store Store,
+	node string,
+	claims []claim.Claim,
+	before time.Time,
+	yield func(*Group),
+) error {
 	if len(claims) == 0 {
 		return nil
 	}
@@ -53,14 +65,21 @@ func Search(ctx context.Context, store Store, node string, claims []claim.Claim,
 			return err
 		}
 		for _, p := range intel.Places() {
-			q, span := victorialogs.Query{Query: filter(p, claims), End: before, Only: []string{fmt.Sprintf("{%s=%q}", event.Node, node)}}, store.Kept(class)+week
+			q := victorialogs.Query{
+				Query:        filter(p, claims),
+				End:          before,
+				ExtraFilters: []string{fmt.Sprintf("{%s=%q}", event.Node, node)},
+			}
+			span := store.Retention(class) + week
 			oldest := before.Add(-span)
-			if len(claims) > Few || len(q.Query) > filterBytesMax {
-				q.Query, span = p.Field.String()+":*", week
+			// The values are too many to name, so read every group, a week at a time.
+			if len(claims) > MaxFilterValues || len(q.Query) > filterBytesMax {
+				q.Query = p.Field.String() + ":*"
+				span = week
 			}
 			for ; q.Query != "" && q.End.After(oldest); q.End = q.Start {
 				q.Start = q.End.Add(-span)
-				if err := groups(ctx, store, class, q, p, show); err != nil {
+				if err := queryGroups(ctx, store, class, q, p, yield); err != nil {
 					return err
 				}
 			}
@@ -69,7 +88,14 @@ func Search(ctx context.Context, store Store, node string, claims []claim.Claim,
 	return nil
 }
 
-func groups(ctx context.Context, store Store, class event.Class, q victorialogs.Query, p intel.Place, show func(*Group)) error {
+func queryGroups(
+	ctx context.Context,
+	store Store,
+	class event.Class,
+	q victorialogs.Query,
+	p intel.Place,
+	yield func(*Group),
+) error {
 	by := []string{p.Field.String()}
 	if p.Port {
 		by = append(by, event.DestinationPort.String())
@@ -81,22 +107,26 @@ func groups(ctx context.Context, store Store, class event.Class, q victorialogs.
 	g := Group{Place: p}
 	return store.Query(ctx, class, q, func(r victorialogs.Row) error {
 		count, err := strconv.ParseUint(r.Get("events"), 10, 64)
-		first, badFirst := time.Parse(time.RFC3339Nano, r.Get("earliest"))
-		last, badLast := time.Parse(time.RFC3339Nano, r.Get("latest"))
-		if err = errors.Join(err, badFirst, badLast); err != nil {
+		first, firstErr := time.Parse(time.RFC3339Nano, r.Get("earliest"))
+		last, lastErr := time.Parse(time.RFC3339Nano, r.Get("latest"))
+		if err = errors.Join(err, firstErr, lastErr); err != nil {
 			return fmt.Errorf("read what the store has counted: %w", err)
 		}
-		g.Count, g.First, g.Last = uint32(min(count, math.MaxUint32)), first, last
+		g.Count = uint32(min(count, math.MaxUint32))
+		g.First = first
+		g.Last = last
 		g.Event.Reset("", last)
 		for _, name := range by {
+			// Set the field in the group's event.
 			g.Event.Str(g.Event.Name(name), r.Get(name))
 		}
-		show(&g)
+		yield(&g)
 		return nil
 	})
 }
 
-// filter lets pass the events that have one of the claims at a place, and maybe more. It is empty where none of them can stand.
+// filter returns a LogsQL filter that matches at least the events that have one of the claims in p's field. It returns
+// "" if none of the claims can occur there.
 func filter(p intel.Place, claims []claim.Claim) string {
 	var terms []string
 	for _, c := range claims {
@@ -109,7 +139,8 @@ func filter(p intel.Place, claims []claim.Claim) string {
 			terms = append(terms, fmt.Sprintf("ipv4_range(%q)", c.Value))
 		case p.Kind == intel.IP && network.IsValid():
 			terms = append(terms, fmt.Sprintf("ipv6_range(%q)", c.Value))
-		case p.Kind == intel.URL && c.Kind == threat.URL, (p.Kind == intel.URL || p.Kind == intel.Domain) && strings.HasPrefix(c.Kind, threat.Domain):
+		case p.Kind == intel.URL && c.Kind == threat.URL,
+			(p.Kind == intel.URL || p.Kind == intel.Domain) && strings.HasPrefix(c.Kind, threat.Domain):
 			terms = append(terms, fmt.Sprintf("i(%q)", host))
 		case p.Kind.String() == c.Kind:
 			terms = append(terms, fmt.Sprintf("i(%q)", c.Value))
@@ -121,11 +152,12 @@ func filter(p intel.Place, claims []claim.Claim) string {
 	return p.Field.String() + ":(" + strings.Join(terms, " or ") + ")"
 }
 
-// Query is the search by which a person finds the events around a claim; empty for a kind that has none.
+// Query returns a search with which a user can find the events that match a claim, or "" if there is none for its kind.
 func Query(c claim.Claim) string {
 	var terms []string
 	for _, p := range intel.Places() {
 		if term := filter(p, []claim.Claim{c}); term != "" {
+			// With a single claim, "field:(term)" can be shortened to "field:term".
 			terms = append(terms, strings.TrimSuffix(strings.Replace(term, ":(", ":", 1), ")"))
 		}
 	}

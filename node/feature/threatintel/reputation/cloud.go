@@ -19,15 +19,15 @@ import (
 )
 
 const (
-	askTime   = 20 * time.Second
-	askBytes  = 8 << 20
-	valuesMax = 20 // of a topic
+	queryTimeout     = 20 * time.Second
+	maxResponseBytes = 8 << 20
+	valuesMax        = 20 // per topic
 )
 
-// errIncomplete is an answer whose facts count, though the service has left some out or is still analysing.
+// errIncomplete marks an answer whose facts are valid, although the service has omitted some or is still analysing.
 var errIncomplete = errors.New("incomplete")
 
-// Answer is that of one service.
+// Answer is the result from one service.
 type Answer struct {
 	Source string `json:"source"`
 	State  string `json:"state" enum:"answered,partial,unknown,refused,offline"`
@@ -35,42 +35,54 @@ type Answer struct {
 	Facts  []Fact `json:"facts,omitempty"`
 }
 
-// Fact is what a service says on one topic.
+// Fact holds a service's values for one topic.
 type Fact struct {
 	Topic  string   `json:"topic" enum:"type,detections,popularity,created,updated,expires,osint,samples,pivots,addresses,registration,domains,certificate"`
 	Values []string `json:"values"`
 }
 
-// Home is where a service is, unless a site says otherwise; empty for what is no service.
-func Home(service string) string { return adapters[service].home }
+// DefaultURL returns a service's default base URL, or "" if the service is unknown.
+func DefaultURL(service string) string { return adapters[service].baseURL }
 
-// Ask asks one service.
-func Ask(ctx context.Context, source, service string, at client.Endpoint, x threat.Observable) Answer {
-	a, key := adapters[service], ""
-	calls := a.calls[x.Kind]
-	if slices.Contains([]string{"md5", "sha1", "sha256"}, x.Kind) {
+// Ask queries one service about an observable. service selects the adapter, and source is the name under which the
+// answer is reported.
+func Ask(ctx context.Context, source, service string, endpoint client.Endpoint, observable threat.Observable) Answer {
+	a, keyParam := adapters[service], ""
+	calls := a.calls[observable.Kind]
+	if slices.Contains([]string{"md5", "sha1", "sha256"}, observable.Kind) {
 		calls = a.calls["file"]
 	}
 	if calls == nil {
-		return Answer{Source: source, State: "refused", Why: "it is not asked about values of the kind " + x.Kind}
+		return Answer{
+			Source: source,
+			State:  "refused",
+			Why:    "it is not asked about values of the kind " + observable.Kind,
+		}
 	}
-	if at.Header = a.header; a.parameter != "" {
-		key, at.Secret = "&"+a.parameter+"="+url.QueryEscape(at.Secret), ""
+	endpoint.Header = a.header
+	if a.parameter != "" {
+		keyParam = "&" + a.parameter + "=" + url.QueryEscape(endpoint.Secret)
+		endpoint.Secret = ""
 	}
-	ctx, cancel := context.WithTimeout(ctx, askTime)
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
-	conn := at.Open(askBytes)
+	conn := endpoint.Open(maxResponseBytes)
 	defer conn.Close()
-	answer, said := Answer{Source: source, State: "answered"}, map[string][]string{}
+	answer := Answer{Source: source, State: "answered"}
+	facts := map[string][]string{}
 	for i, c := range calls {
-		body, _, err := conn.Get(ctx, strings.TrimSuffix(at.URL, "/")+strings.Replace(c.path, "{}", url.QueryEscape(x.Value), 1)+key, "application/json")
+		body, _, err := conn.Get(ctx,
+			strings.TrimSuffix(endpoint.URL, "/")+strings.Replace(c.path, "{}", url.QueryEscape(observable.Value), 1)+
+				keyParam,
+			"application/json")
 		if err == nil {
-			err = a.read(c, body, said)
+			err = a.read(c, body, facts)
 		}
 		switch {
 		case err == nil:
 		case i > 0 || errors.Is(err, errIncomplete): // many licences cover only the first call
-			answer.State, answer.Why = "partial", cmp.Or(answer.Why, err.Error())
+			answer.State = "partial"
+			answer.Why = cmp.Or(answer.Why, err.Error())
 		case errors.Is(err, client.ErrOffline):
 			return Answer{Source: source, State: "offline", Why: err.Error()}
 		case errors.Is(err, client.ErrNotFound):
@@ -80,8 +92,8 @@ func Ask(ctx context.Context, source, service string, at client.Endpoint, x thre
 		}
 	}
 	for _, topic := range topics {
-		if said[topic] != nil {
-			answer.Facts = append(answer.Facts, Fact{topic, said[topic]})
+		if facts[topic] != nil {
+			answer.Facts = append(answer.Facts, Fact{topic, facts[topic]})
 		}
 	}
 	if answer.Facts == nil && answer.Why == "" {
@@ -90,38 +102,43 @@ func Ask(ctx context.Context, source, service string, at client.Endpoint, x thre
 	return answer
 }
 
-func (a adapter) read(c call, body []byte, said map[string][]string) error {
+// read adds the values in the response to one call to facts, by topic.
+func (a adapter) read(c call, body []byte, facts map[string][]string) error {
 	var tree any
 	if err := json.Unmarshal(body, &tree); err != nil {
 		return errors.New("the answer is not JSON")
 	}
-	status := strings.Join(leaves(tree, a.status), "")
-	words := fmt.Sprintf("the service says %s: %s", status, strings.Join(leaves(tree, a.complaint), ""))
+	status := strings.Join(valuesAtPath(tree, a.statusPath), "")
+	message := fmt.Sprintf("the service says %s: %s", status, strings.Join(valuesAtPath(tree, a.messagePath), ""))
 	if object, _ := tree.(map[string]any); object == nil || status == "" && object["data"] == nil {
-		return errors.New("the answer is not that of this service")
+		return errors.New("the response is not in this service's format")
 	} else if strings.HasPrefix(status, "-") {
-		return errors.New(words)
+		return errors.New(message)
 	}
-	for topic, paths := range c.places {
+	for topic, paths := range c.topicPaths {
 		for path := range strings.FieldsSeq(paths) {
-			for _, text := range leaves(tree, c.root+"."+path) {
+			for _, text := range valuesAtPath(tree, c.root+"."+path) {
 				if seconds, err := strconv.ParseInt(text, 10, 64); err == nil && strings.HasSuffix(path, "_date") {
 					text = beijing.Format(time.Unix(seconds, 0), time.DateOnly)
 				}
-				if text != "" && text != "-1" && len(said[topic]) < valuesMax && !slices.Contains(said[topic], text) { // -1: it has no rank
-					said[topic] = append(said[topic], text)
+				// -1 means that the domain has no rank
+				if text != "" && text != "-1" && len(facts[topic]) < valuesMax && !slices.Contains(facts[topic], text) {
+					facts[topic] = append(facts[topic], text)
 				}
 			}
 		}
 	}
+	// A negative status was rejected above. Any other nonzero status means an incomplete answer, unless it is the
+	// service's code for "no data".
 	if status != "" && status != "0" && !slices.Contains(a.noData, status) {
-		return fmt.Errorf("%w: %s", errIncomplete, words)
+		return fmt.Errorf("%w: %s", errIncomplete, message)
 	}
 	return nil
 }
 
-// leaves are the texts and numbers at a path.
-func leaves(tree any, path string) (found []string) {
+// valuesAtPath returns the strings and numbers at a path in a decoded JSON value. The path is a list of member names
+// separated by dots, in which "*" selects all members or elements. Long strings are truncated.
+func valuesAtPath(tree any, path string) (found []string) {
 	step, rest, _ := strings.Cut(path, ".")
 	var members []any
 	switch t := tree.(type) {
@@ -140,12 +157,13 @@ func leaves(tree any, path string) (found []string) {
 			}
 		}
 	}
+	// A scalar counts only at the end of the path.
 	if path == "" {
 		return found
 	}
 	found = nil
 	for _, member := range members {
-		found = append(found, leaves(member, rest)...)
+		found = append(found, valuesAtPath(member, rest)...)
 	}
 	return found
 }

@@ -17,15 +17,16 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// The rules that adopt.
+// Rules by which a candidate is adopted automatically: enough independent sites report it, or a trusted site does.
 const (
 	RuleSites   = "sites"
 	RuleTrusted = "trusted"
 )
 
-const rejectedMax = 10_000 // the oldest are forgotten
+const rejectedMax = 10_000 // beyond this, the oldest rejections are forgotten
 
-// adoptionLimits says how many of a kind a site adopts in all, by rules, and on the word of the trusted sites of one child.
+// adoptionLimits returns how many items of a kind a site may adopt in total, by rules, and from the trusted sites of
+// one child.
 func (k kind) adoptionLimits() (all, byRules, byOneChild int) {
 	if k == lessons {
 		return 500, 400, 100
@@ -33,8 +34,12 @@ func (k kind) adoptionLimits() (all, byRules, byOneChild int) {
 	return 5000, 4000, 1000
 }
 
-// SharingRules says what a site shares and adopts without a person.
+// SharingRules configures automatic sharing and adoption at a site. A candidate is an indicator or a lesson (advice
+// from a closed incident) that sites below have reported. Adopting it puts it into force here and passes it to the
+// sites below.
 type SharingRules struct {
+	// Sites is the number of independent sites that must report an indicator before it is adopted. Sites below the same
+	// direct child count as one.
 	Sites    int      `json:"sites" minimum:"0" maximum:"100" doc:"adopt what so many independent sites report: at least 2, or 0 for never"`
 	Trusted  []string `json:"trusted,omitempty" maxItems:"200" doc:"adopt what one of these sites reports; its alerts trigger no automatic response"`
 	Withhold []string `json:"withhold,omitempty" maxItems:"3" doc:"findings that are not shared automatically: alert, honeypot, file"`
@@ -45,20 +50,21 @@ type storedRules struct {
 	SharingRules
 }
 
-// Rules returns those in force.
+// Rules returns the sharing rules in force.
 func (s *Service) Rules() (SharingRules, error) {
 	all, err := s.rules.All()
 	return cmp.Or(all["rules"], &storedRules{}).SharingRules, err
 }
 
-// SetRules replaces them. What the old rules have adopted and the new ones would not is withdrawn.
+// SetRules replaces the sharing rules. Adoptions that the old rules made and the new ones would not are withdrawn.
 func (s *Service) SetRules(ctx context.Context, r SharingRules) error {
 	if r.Sites == 1 || r.Sites < 0 {
-		return docstore.Invalidf("independent sites are at least 2; to adopt what one site reports, name it as trusted")
+		return docstore.Invalidf(
+			"at least 2 independent sites are required; to adopt what one site reports, name it as trusted")
 	}
 	for _, code := range r.Trusted {
 		if site, err := identity.ParseSite(code); err != nil || !s.cfg.Tree.Above(s.cfg.Site, site) {
-			return docstore.Invalidf("%.20q is no site below %s", code, s.cfg.Site)
+			return docstore.Invalidf("%.20q is not a site below %s", code, s.cfg.Site)
 		}
 	}
 	for _, basis := range r.Withhold {
@@ -72,21 +78,26 @@ func (s *Service) SetRules(ctx context.Context, r SharingRules) error {
 			return err
 		}
 		next := &storedRules{cmp.Or(all["rules"], &storedRules{Head: docstore.Head{ID: "rules"}}).Head, r}
-		return s.cfg.Docs.Commit(ctx, "rules of sharing", fmt.Sprintf("set: sites %d, trusted %.300s, withheld %v", r.Sites, fmt.Sprint(r.Trusted), r.Withhold), s.rules.Put(next))
+		return s.cfg.Docs.Commit(ctx,
+			"rules of sharing",
+			fmt.Sprintf("set: sites %d, trusted %.300s, withheld %v", r.Sites, fmt.Sprint(r.Trusted), r.Withhold),
+			s.rules.Put(next))
 	})
 }
 
-// decision is the adoption or rejection of a candidate, under the ID of its item.
+// decision is the adoption or rejection of a candidate. It is stored under the ID of the candidate's item.
 type decision struct {
 	docstore.Head
 	Rejected  bool          `json:"rejected,omitempty"`
 	By        string        `json:"by,omitempty"`
 	Rule      string        `json:"rule,omitempty"`
 	Via       identity.Site `json:"via,omitempty"`    // the child whose trusted site has reported it
-	Origin    identity.Site `json:"origin,omitempty"` // of a lesson
+	Origin    identity.Site `json:"origin,omitempty"` // set for a lesson
 	Indicator *claim.Claim  `json:"indicator,omitempty"`
 	Lesson    *Lesson       `json:"lesson,omitempty"`
-	Added     time.Time     `json:"added"` // later than all before: nodes search their stored events for what is newer than they know
+	// Added is strictly increasing, because nodes search their stored events only for indicators newer than those that
+	// they know.
+	Added time.Time `json:"added"`
 }
 
 func (d *decision) state() string {
@@ -96,7 +107,7 @@ func (d *decision) state() string {
 	return StateAdopted
 }
 
-// Decisions is what a site has adopted and rejected. It opens before the intelligence service, which reads it.
+// Decisions holds a site's adoptions and rejections. It is opened before the intelligence service, which reads it.
 type Decisions struct {
 	all *docstore.Collection[*decision]
 
@@ -105,7 +116,7 @@ type Decisions struct {
 	adopted []threatintel.Adopted
 }
 
-// OpenDecisions returns those of a site.
+// OpenDecisions opens the decisions of a site.
 func OpenDecisions(docs *docstore.Store) *Decisions {
 	return &Decisions{all: docstore.Open[*decision](docs, "decisions on candidates", 2*rejectedMax)}
 }
@@ -119,10 +130,15 @@ func (d *Decisions) Indicators() ([]threatintel.Adopted, uint64, error) {
 	defer d.mu.Unlock()
 	all, change, err := d.all.Read()
 	if change != d.change {
-		d.change, d.adopted = change, nil
-		for _, one := range slices.SortedFunc(maps.Values(all), oldestFirst) {
-			if one.Indicator != nil {
-				d.adopted = append(d.adopted, threatintel.Adopted{Claim: *one.Indicator, Added: one.Added, AlertOnly: one.Rule == RuleTrusted})
+		d.change = change
+		d.adopted = nil
+		for _, adoption := range slices.SortedFunc(maps.Values(all), oldestFirst) {
+			if adoption.Indicator != nil {
+				d.adopted = append(d.adopted, threatintel.Adopted{
+					Claim:     *adoption.Indicator,
+					Added:     adoption.Added,
+					AlertOnly: adoption.Rule == RuleTrusted,
+				})
 			}
 		}
 	}
@@ -133,22 +149,26 @@ func oldestFirst(a, b *decision) int {
 	return cmp.Or(a.Added.Compare(b.Added), cmp.Compare(a.ID, b.ID))
 }
 
-// agreed makes one claim of some reports. Each figure is the rank-th best among the independent sites: with 2, no single one can raise it.
-func (v *survey) agreed(list []*report, rank int) *claim.Claim {
-	ranked := func(figure func(*claim.Claim) int64) int64 {
+// mergeReports merges reports into one claim. Each value is the rank-th best among the branches (a branch is a direct
+// child with all sites below it), so with rank 2 no single branch can raise it.
+func (s *snapshot) mergeReports(list []*report, rank int) *claim.Claim {
+	ranked := func(metric func(*claim.Claim) int64) int64 {
 		best := map[identity.Site]int64{}
 		for _, r := range list {
-			if old, known := best[v.branch(r.Origin)]; !known || figure(r.Item.Indicator) > old {
-				best[v.branch(r.Origin)] = figure(r.Item.Indicator)
+			if old, known := best[s.branch(r.Origin)]; !known || metric(r.Item.Indicator) > old {
+				best[s.branch(r.Origin)] = metric(r.Item.Indicator)
 			}
 		}
 		return slices.Sorted(maps.Values(best))[len(best)-rank]
 	}
 	c := *list[0].Item.Indicator
 	c.Confidence = int(ranked(func(c *claim.Claim) int64 { return int64(c.Confidence) }))
+	// A smaller severity is more severe, so rank the negated values. An unset severity counts as 2.
 	c.Severity = int(-ranked(func(c *claim.Claim) int64 { return -int64(cmp.Or(c.Severity, 2)) }))
-	// Whole days, so that a finding that goes on does not change the catalogue every hour.
-	c.Seen, c.Until = time.Unix(ranked(func(c *claim.Claim) int64 { return c.Seen.Unix() }), 0).UTC().Truncate(claim.Day), time.Time{}
+	// Round to whole days, so that an ongoing finding does not change the catalogue every hour.
+	c.Seen = time.Unix(ranked(func(c *claim.Claim) int64 { return c.Seen.Unix() }), 0).UTC().Truncate(claim.Day)
+	c.Until = time.Time{}
+	// MaxInt64 stands for a claim that never expires.
 	if end := ranked(func(c *claim.Claim) int64 {
 		if c.Expires().IsZero() {
 			return math.MaxInt64
@@ -157,54 +177,72 @@ func (v *survey) agreed(list []*report, rank int) *claim.Claim {
 	}); end != math.MaxInt64 {
 		c.Until = time.Unix(min(end, c.Seen.AddDate(10, 0, 0).Unix()), 0).UTC().Truncate(claim.Day).Add(claim.Day)
 	}
-	voices := make([]claim.Voice, len(list))
+	// Combine the TLP labels of all reports, and tag the claim with its first three origins. A claim.WeightedClaim is
+	// one source's claim, and serves here only to pass the labels to claim.Join.
+	labels := make([]claim.WeightedClaim, len(list))
 	c.Tags = slices.Clone(c.Tags)
 	for i, r := range list {
-		if voices[i].TLP = r.Item.Indicator.TLP; i < 3 {
+		labels[i].TLP = r.Item.Indicator.TLP
+		if i < 3 {
 			c.Tags = append(c.Tags, "from:"+r.Origin.String())
 		}
 	}
-	c.TLP = claim.Join(voices).TLP
+	c.TLP = claim.Join(labels).TLP
 	return &c
 }
 
-// wide tells a network that no rule adopts.
-func wide(c *claim.Claim) bool {
+// isWideNetwork reports whether c is a network that is too large for a rule to adopt.
+func isWideNetwork(c *claim.Claim) bool {
 	p, err := netip.ParsePrefix(c.Value)
 	return err == nil && (p.Bits() < 24 || p.Addr().Is6() && p.Bits() < 48)
 }
 
-// byRules is the adoption that the rules call for; nil for none.
-func (v *survey) byRules(rules SharingRules, list []*report) *decision {
-	list = slices.DeleteFunc(list, func(r *report) bool { return r.Item.Indicator != nil && r.Item.Indicator.Confidence < claim.Medium })
-	trusted := slices.IndexFunc(list, func(r *report) bool { return slices.Contains(rules.Trusted, r.Origin.String()) })
+// decideByRules returns the adoption that the rules call for, or nil.
+func (s *snapshot) decideByRules(rules SharingRules, list []*report) *decision {
+	list = slices.DeleteFunc(list, func(r *report) bool {
+		return r.Item.Indicator != nil && r.Item.Indicator.Confidence < claim.Medium
+	})
+	trustedIndex := slices.IndexFunc(list, func(r *report) bool {
+		return slices.Contains(rules.Trusted, r.Origin.String())
+	})
 	var d *decision
 	switch {
-	case rules.Sites >= 2 && v.independent(list) >= rules.Sites && list[0].Item.Indicator != nil:
-		d = &decision{Rule: RuleSites, Indicator: v.agreed(list, 2)}
-	case trusted < 0:
+	// Only indicators, not lessons, are adopted by the number of independent reports.
+	case rules.Sites >= 2 && s.countIndependent(list) >= rules.Sites && list[0].Item.Indicator != nil:
+		d = &decision{Rule: RuleSites, Indicator: s.mergeReports(list, 2)}
+	case trustedIndex < 0:
 		return nil
-	case list[trusted].Item.Lesson != nil:
-		return &decision{Rule: RuleTrusted, Via: v.branch(list[trusted].Origin), Origin: list[trusted].Origin, Lesson: list[trusted].Item.Lesson}
+	case list[trustedIndex].Item.Lesson != nil:
+		return &decision{
+			Rule:   RuleTrusted,
+			Via:    s.branch(list[trustedIndex].Origin),
+			Origin: list[trustedIndex].Origin,
+			Lesson: list[trustedIndex].Item.Lesson,
+		}
 	default:
-		d = &decision{Rule: RuleTrusted, Via: v.branch(list[trusted].Origin), Indicator: v.agreed(list[trusted:trusted+1], 1)}
+		d = &decision{
+			Rule:      RuleTrusted,
+			Via:       s.branch(list[trustedIndex].Origin),
+			Indicator: s.mergeReports(list[trustedIndex:trustedIndex+1], 1),
+		}
 	}
-	if wide(d.Indicator) || v.guard(d.Indicator) != "" {
+	// guard returns the reason why an indicator must not be used, for example because it is the site's own address.
+	if isWideNetwork(d.Indicator) || s.guard(d.Indicator) != "" {
 		return nil
 	}
 	d.Indicator.Platform = "" // it would notify every unit that runs the product
 	return d
 }
 
-// quota counts adoptions.
+// quota counts adoptions against their limits.
 type quota struct {
 	used   map[string]int
 	newest time.Time
 }
 
-func (v *survey) quota() *quota {
-	q := &quota{used: map[string]int{}, newest: v.now.Truncate(time.Microsecond)}
-	for _, d := range v.decisions {
+func (s *snapshot) quota() *quota {
+	q := &quota{used: map[string]int{}, newest: s.now.Truncate(time.Microsecond)}
+	for _, d := range s.decisions {
 		q.count(d, 1)
 		if d.Added.After(q.newest) {
 			q.newest = d.Added
@@ -213,6 +251,8 @@ func (v *survey) quota() *quota {
 	return q
 }
 
+// count adds n to the counters of an adoption: those for its kind, for adoptions by rule, and for its child. The first
+// character of an ID is the prefix of its kind.
 func (q *quota) count(d *decision, n int) {
 	if d != nil && !d.Rejected {
 		q.used[d.ID[:1]] += n
@@ -223,11 +263,15 @@ func (q *quota) count(d *decision, n int) {
 	}
 }
 
-// replace dates a decision and counts it instead of old, which may be nil; false when there is no room.
+// replace timestamps d and counts it instead of old, which may be nil. It returns false if that would exceed a limit.
 func (q *quota) replace(k kind, old, d *decision) bool {
 	q.count(old, -1)
 	all, byRules, byOneChild := k.adoptionLimits()
-	if !d.Rejected && (q.used[k.letter] >= all || d.Rule != "" && q.used[k.letter+" rules"] >= byRules || d.Via != "" && q.used[k.letter+" via "+d.Via.String()] >= byOneChild) {
+	// An adoption must fit the total limit and, where they apply, the limits for rules and for one child. A rejection
+	// uses no quota.
+	if !d.Rejected &&
+		(q.used[k.idPrefix] >= all || d.Rule != "" && q.used[k.idPrefix+" rules"] >= byRules ||
+			d.Via != "" && q.used[k.idPrefix+" via "+d.Via.String()] >= byOneChild) {
 		q.count(old, 1)
 		return false
 	}
@@ -237,30 +281,37 @@ func (q *quota) replace(k kind, old, d *decision) bool {
 	return true
 }
 
-// applyRules adopts what the rules call for, and ends the adoptions that have lost their reports.
+// applyRules makes the adoptions that the rules call for, and ends those that no longer have reports.
 func (l *leader) applyRules(ctx context.Context) error {
 	rules, err := l.Rules()
 	if err != nil {
 		return err
 	}
 	changed := l.cfg.Intel.Changed()
-	v, err := l.survey()
-	if err != nil || len(v.byID)+len(v.decisions) == 0 {
+	snap, err := l.takeSnapshot()
+	if err != nil || len(snap.byID)+len(snap.decisions) == 0 {
 		return err
 	}
-	return l.unless("rules", [...]any{v.changes, v.decided, changed, l.cfg.Tree.Chart(), fmt.Sprint(rules, v.children), period()}, func() error {
-		return l.commit(ctx, "candidates", "decided by rule", v.ruled(rules))
+	return l.runIfChanged("rules", [...]any{
+		snap.changes, snap.decisionsChange, changed,
+		l.cfg.Tree.Document(), fmt.Sprint(rules, snap.children), currentPeriod(),
+	}, func() error {
+		return l.commit(ctx, "candidates", "decided by rule", snap.ruleChanges(rules))
 	})
 }
 
-func (v *survey) ruled(rules SharingRules) (changes []docstore.Change) {
-	q, store := v.quota(), v.s.decisions
+// ruleChanges returns the changes that bring the decisions in line with the rules. It removes adoptions without support
+// and the oldest excess rejections, and then adds or updates adoptions by rule.
+func (s *snapshot) ruleChanges(rules SharingRules) (changes []docstore.Change) {
+	quotas, store := s.quota(), s.s.decisions
 	var rejected []*decision
-	for id, old := range v.decisions {
+	for id, old := range s.decisions {
 		if old.Rejected {
 			rejected = append(rejected, old)
-		} else if list := v.standing(id); list == nil || old.Rule != "" && v.byRules(rules, list) == nil {
-			q.count(old, -1)
+			// An adoption ends when it has no reports left or, if a rule made it, when no rule calls for it any more.
+		} else if reports := s.activeReports(id); reports == nil ||
+			old.Rule != "" && s.decideByRules(rules, reports) == nil {
+			quotas.count(old, -1)
 			changes = append(changes, store.Remove(old))
 		}
 	}
@@ -271,31 +322,36 @@ func (v *survey) ruled(rules SharingRules) (changes []docstore.Change) {
 	if rules.Sites == 0 && len(rules.Trusted) == 0 {
 		return changes
 	}
-	for _, id := range slices.Sorted(maps.Keys(v.byID)) {
-		old, k := v.decisions[id], indicators
-		d := v.byRules(rules, v.standing(id))
+	for _, id := range slices.Sorted(maps.Keys(s.byID)) {
+		old, k := s.decisions[id], indicators
+		d := s.decideByRules(rules, s.activeReports(id))
+		// A decision without a rule was made by a user, and no rule overrides it.
 		if d == nil || old != nil && old.Rule == "" {
 			continue
 		}
-		if d.ID = id; old != nil {
-			d.Head, d.Added = old.Head, old.Added
+		d.ID = id
+		if old != nil {
+			d.Head = old.Head
+			d.Added = old.Added
 		}
-		if lessons.has(id) {
+		if lessons.ownsID(id) {
 			k = lessons
 		}
 		switch {
 		case old != nil && sameJSON(d, old):
-		case old != nil && old.Rule == d.Rule && old.Via == d.Via, q.replace(k, old, d):
+		// An update under the same rule and child keeps its quota slot. Any other needs a new one.
+		case old != nil && old.Rule == d.Rule && old.Via == d.Via, quotas.replace(k, old, d):
 			changes = append(changes, store.Put(d))
-		case old != nil: // it no longer has the rule by which it was adopted, and has no room under the other
-			q.count(old, -1)
+		case old != nil: // its original rule no longer applies, and the other rule's quota is full
+			quotas.count(old, -1)
 			changes = append(changes, store.Remove(old))
 		}
 	}
 	return changes
 }
 
-// Decide adopts or rejects a candidate for a person, and returns its key. No rule overrides that. An adoption ends when all its reports do.
+// Decide records a user's adoption or rejection of a candidate, and returns its key. No rule overrides it. An adoption
+// ends when all its reports do.
 func (s *Service) Decide(ctx context.Context, value string, adopt bool, by string) (string, error) {
 	c, err := threatintel.ParseValue(value)
 	if err != nil {
@@ -304,14 +360,16 @@ func (s *Service) Decide(ctx context.Context, value string, adopt bool, by strin
 	return c.Key(), s.decide(ctx, indicators, "indicator", c.Key(), adopt, by)
 }
 
-func (s *Service) decide(ctx context.Context, k kind, word, key string, adopt bool, by string) error {
+func (s *Service) decide(ctx context.Context, k kind, noun, key string, adopt bool, by string) error {
 	return docstore.Retry(func() error {
-		v, err := s.survey()
+		snap, err := s.takeSnapshot()
 		if err != nil {
 			return err
 		}
-		id, what := k.id(key), "rejected"
-		list, old, d := v.standing(id), v.decisions[id], &decision{Head: docstore.Head{ID: id}, By: by, Rejected: !adopt}
+		id, action := k.id(key), "rejected"
+		list := snap.activeReports(id)
+		old := snap.decisions[id]
+		d := &decision{Head: docstore.Head{ID: id}, By: by, Rejected: !adopt}
 		if list == nil {
 			return fmt.Errorf("%w: no site below reports %.200s", docstore.ErrUnknown, key)
 		}
@@ -321,18 +379,22 @@ func (s *Service) decide(ctx context.Context, k kind, word, key string, adopt bo
 		switch {
 		case !adopt:
 		case k == lessons:
-			what, d.Origin, d.Lesson = "adopted", list[0].Origin, list[0].Item.Lesson
+			action = "adopted"
+			d.Origin = list[0].Origin
+			d.Lesson = list[0].Item.Lesson
 		default:
-			what, d.Indicator = "adopted", v.agreed(list, 1)
-			d.Indicator.Confidence, d.Indicator.Seen = max(d.Indicator.Confidence, claim.High), v.now
-			if why := v.guard(d.Indicator); why != "" {
-				return docstore.Invalidf("%.200s is %s", d.Indicator.Value, why)
+			action = "adopted"
+			d.Indicator = snap.mergeReports(list, 1)
+			d.Indicator.Confidence = max(d.Indicator.Confidence, claim.High)
+			d.Indicator.Seen = snap.now
+			if reason := snap.guard(d.Indicator); reason != "" {
+				return docstore.Invalidf("%.200s is %s", d.Indicator.Value, reason)
 			}
 		}
-		if !v.quota().replace(k, old, d) {
+		if !snap.quota().replace(k, old, d) {
 			all, _, _ := k.adoptionLimits()
 			return fmt.Errorf("%w: a site adopts at most %d of these; reject some", docstore.ErrFull, all)
 		}
-		return s.cfg.Docs.Commit(ctx, fmt.Sprintf("%s %.200s", word, key), what, s.decisions.Put(d))
+		return s.cfg.Docs.Commit(ctx, fmt.Sprintf("%s %.200s", noun, key), action, s.decisions.Put(d))
 	})
 }

@@ -16,134 +16,166 @@ import (
 	"fengsui/node/infra/paging"
 )
 
-// States of a candidate or a lesson.
+// States of a candidate or a lesson. A candidate is an indicator or lesson that sites below have reported, and that
+// this site may adopt.
 const (
 	StateNew      = "new"
 	StateAdopted  = "adopted"
 	StateRejected = "rejected"
-	StateHeld     = "held"     // by a guard
+	// held back by a guard, which keeps protected values, such as the site's own, from being marked as malicious
+	StateHeld     = "held"
 	StateOwn      = "own"      // a lesson of this site
 	StateReceived = "received" // a lesson from above
 )
 
-// index is the reports by the ID of their item, the first first. The site's own follow those from below.
+// index groups the reports by the ID of their item, oldest first. The site's own report follows those from below.
 type index struct {
-	changes [2]uint64 // of the reports and of the outbox
-	byID    map[string][]*report
-	bits    []int // the lengths of reported networks
+	changes       [2]uint64 // change numbers of the reports and of the outbox
+	byID          map[string][]*report
+	prefixLengths []int // prefix lengths of the reported networks
 }
 
 func (s *Service) currentIndex() (*index, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	reports, a, badReports := s.reports.Read()
-	own, b, badOutbox := s.outbox.Read()
-	if err := errors.Join(badReports, badOutbox); err != nil {
+	reports, reportsChange, reportsErr := s.reports.Read()
+	own, outboxChange, outboxErr := s.outbox.Read()
+	if err := errors.Join(reportsErr, outboxErr); err != nil {
 		return nil, err
 	}
-	if s.index != nil && s.index.changes == [2]uint64{a, b} {
+	if s.index != nil && s.index.changes == [2]uint64{reportsChange, outboxChange} {
 		return s.index, nil
 	}
-	x := &index{changes: [2]uint64{a, b}, byID: map[string][]*report{}}
+	idx := &index{changes: [2]uint64{reportsChange, outboxChange}, byID: map[string][]*report{}}
 	for _, r := range reports {
 		if r.Item.Withdrawn {
 			continue
 		}
-		x.byID[r.Item.ID] = append(x.byID[r.Item.ID], r)
+		idx.byID[r.Item.ID] = append(idx.byID[r.Item.ID], r)
 		if c := r.Item.Indicator; c != nil && c.Kind == threat.Network {
-			if p, _ := netip.ParsePrefix(c.Value); !slices.Contains(x.bits, p.Bits()) {
-				x.bits = append(x.bits, p.Bits())
+			if p, _ := netip.ParsePrefix(c.Value); !slices.Contains(idx.prefixLengths, p.Bits()) {
+				idx.prefixLengths = append(idx.prefixLengths, p.Bits())
 			}
 		}
 	}
-	for id, list := range x.byID {
-		slices.SortFunc(list, func(a, b *report) int { return cmp.Or(a.Received.Compare(b.Received), cmp.Compare(a.Origin, b.Origin)) })
+	for id, list := range idx.byID {
+		slices.SortFunc(list, func(reportsChange, outboxChange *report) int {
+			return cmp.Or(reportsChange.Received.Compare(outboxChange.Received),
+				cmp.Compare(reportsChange.Origin, outboxChange.Origin))
+		})
 		if o := own[id]; o != nil {
-			x.byID[id] = append(list, &report{Origin: s.cfg.Site, Item: o.Item, Received: o.Since})
+			idx.byID[id] = append(list, &report{Origin: s.cfg.Site, Item: o.Item, Received: o.Since})
 		}
 	}
-	s.index = x
-	return x, nil
+	s.index = idx
+	return idx, nil
 }
 
-// survey is all that is known of the candidates at one moment. It belongs to one goroutine.
-type survey struct {
+// snapshot holds the candidates and decisions at one point in time. It is not safe for concurrent use.
+type snapshot struct {
 	*index
-	s         *Service
-	now       time.Time
-	decisions map[string]*decision
-	decided   uint64 // their change
-	children  []identity.Site
-	branch    func(identity.Site) identity.Site
-	guard     func(*claim.Claim) string
+	s               *Service
+	now             time.Time
+	decisions       map[string]*decision
+	decisionsChange uint64 // change number of the decisions
+	children        []identity.Site
+	// branch maps a site to the direct child that is responsible for it, or to "" if the site is not below this one.
+	// guard returns the reason why an indicator must not be used, or "".
+	branch func(identity.Site) identity.Site
+	guard  func(*claim.Claim) string
 }
 
-func (s *Service) survey() (v *survey, err error) {
-	v = &survey{s: s, now: s.cfg.Docs.Clock.Now().UTC(), guard: s.cfg.Intel.Guards()}
-	if v.decisions, v.decided, err = s.decisions.Read(); err != nil { // before the reports, or a fresh adoption would seem to have none
+func (s *Service) takeSnapshot() (snap *snapshot, err error) {
+	snap = &snapshot{s: s, now: s.cfg.Docs.Clock.Now().UTC(), guard: s.cfg.Intel.GuardFunc()}
+	snap.decisions, snap.decisionsChange, err = s.decisions.Read()
+	if err != nil { // read before the reports, or a fresh adoption would seem to have none
 		return nil, err
 	}
-	if v.index, err = s.currentIndex(); err == nil && len(v.byID) > 0 {
-		v.branch, v.children, err = s.branches()
+	snap.index, err = s.currentIndex()
+	if err == nil && len(snap.byID) > 0 {
+		snap.branch, snap.children, err = s.branches()
 	}
-	return v, err
+	return snap, err
 }
 
-// standing lists the reports on an item that count now; none, unless one is from below.
-func (v *survey) standing(id string) []*report {
-	list := slices.DeleteFunc(slices.Clone(v.byID[id]), func(r *report) bool { return !r.Item.live(v.now) || v.branch(r.Origin) == "" })
-	if len(list) == 0 || list[0].Origin == v.s.cfg.Site {
+// activeReports returns the currently valid reports on an item, or nil if none of them is from a site below.
+func (s *snapshot) activeReports(id string) []*report {
+	list := slices.DeleteFunc(slices.Clone(s.byID[id]), func(r *report) bool {
+		return !r.Item.isLive(s.now) || s.branch(r.Origin) == ""
+	})
+	if len(list) == 0 || list[0].Origin == s.s.cfg.Site {
 		return nil
 	}
 	return list
 }
 
-func (v *survey) independent(list []*report) int {
+// countIndependent counts the independent sources of the reports. All sites below one direct child count as one.
+func (s *snapshot) countIndependent(list []*report) int {
 	branches := map[identity.Site]bool{}
 	for _, r := range list {
-		branches[v.branch(r.Origin)] = true
+		branches[s.branch(r.Origin)] = true
 	}
 	return len(branches)
 }
 
-func (v *survey) candidate(list []*report) threatintel.Candidate {
+func (s *snapshot) candidate(list []*report) threatintel.Candidate {
 	first := list[0].Item.Indicator
-	c := threatintel.Candidate{Key: first.Key(), Value: first.Value, Profile: first.Profile, State: StateNew, Independent: v.independent(list)}
+	c := threatintel.Candidate{
+		Key:         first.Key(),
+		Value:       first.Value,
+		Profile:     first.Profile,
+		State:       StateNew,
+		Independent: s.countIndependent(list),
+	}
 	for _, r := range list {
-		said := r.Item.Indicator
-		c.Confidence = max(c.Confidence, said.Confidence)
+		reported := r.Item.Indicator
+		c.Confidence = max(c.Confidence, reported.Confidence)
 		c.Reports = append(c.Reports, threatintel.Report{
-			Origin: r.Origin, Via: v.branch(r.Origin), Confidence: said.Confidence, Description: said.Description, Received: r.Received, Evidence: r.Item.Evidence,
+			Origin:      r.Origin,
+			Via:         s.branch(r.Origin),
+			Confidence:  reported.Confidence,
+			Description: reported.Description,
+			Received:    r.Received,
+			Evidence:    r.Item.Evidence,
 		})
 	}
-	if d := v.decisions[list[0].Item.ID]; d != nil {
-		c.State, c.By, c.Rule, c.AlertOnly = d.state(), d.By, d.Rule, d.Rule == RuleTrusted
+	if d := s.decisions[list[0].Item.ID]; d != nil {
+		c.State = d.state()
+		c.By = d.By
+		c.Rule = d.Rule
+		c.AlertOnly = d.Rule == RuleTrusted
 	}
 	if c.State != StateRejected {
-		if c.Why = v.guard(first); c.Why != "" {
+		c.HoldReason = s.guard(first)
+		if c.HoldReason != "" {
 			c.State = StateHeld
 		}
 	}
 	return c
 }
 
-// CandidateFilter chooses candidates, shared indicators or lessons.
+// CandidateFilter selects candidates, shared indicators or lessons.
 type CandidateFilter struct {
 	Text  string `query:"q" maxLength:"1100" doc:"words, all of which must occur"`
 	State string `query:"state" enum:",new,adopted,rejected,held,own,received"`
 	Skip  int    `query:"skip" minimum:"0" maximum:"1000000"`
-	Limit int    `query:"limit" minimum:"0" maximum:"1000" doc:"none: 100"`
+	// Limit defaults to 100.
+	Limit int `query:"limit" minimum:"0" maximum:"1000" doc:"none: 100"`
 }
 
+// matches reports whether every word of query occurs in one of the texts, ignoring case.
 func matches(query string, texts ...string) bool {
 	if query == "" {
 		return true
 	}
 	all := strings.ToLower(strings.Join(texts, "\n"))
-	return !slices.ContainsFunc(strings.Fields(strings.ToLower(query)), func(word string) bool { return !strings.Contains(all, word) })
+	return !slices.ContainsFunc(strings.Fields(strings.ToLower(query)), func(word string) bool {
+		return !strings.Contains(all, word)
+	})
 }
 
-// CandidatePage is some candidates: those with the most independent reports first, then the newest of each origin by turns.
+// CandidatePage is a page of candidates. Those with the most independent reports come first; after that the origins
+// take turns, newest first.
 type CandidatePage struct {
 	Rows    []threatintel.Candidate `json:"rows"`
 	Total   int                     `json:"total" doc:"that fit the filter"`
@@ -151,24 +183,26 @@ type CandidatePage struct {
 	Refused []RefusedReports        `json:"refused,omitempty"`
 }
 
-// Candidates lists what the sites below have reported.
+// Candidates lists the indicators that the sites below have reported.
 func (s *Service) Candidates(f CandidateFilter) (CandidatePage, error) {
 	p := CandidatePage{Rows: []threatintel.Candidate{}, States: map[string]int{}}
-	v, err := s.survey()
+	snap, err := s.takeSnapshot()
 	if err != nil {
 		return p, err
 	}
-	for id := range v.byID {
-		list := v.standing(id)
-		if list == nil || !indicators.has(id) {
+	for id := range snap.byID {
+		list := snap.activeReports(id)
+		if list == nil || !indicators.ownsID(id) {
 			continue
 		}
-		c := v.candidate(list)
+		c := snap.candidate(list)
 		texts := []string{c.Key, c.Value, c.Name, c.Family, c.Actor}
 		for _, r := range c.Reports {
 			texts = append(texts, r.Origin.String(), r.Description)
 		}
-		if p.States[c.State]++; cmp.Or(f.State, c.State) == c.State && matches(f.Text, texts...) {
+		p.States[c.State]++
+		// An empty f.State matches every state.
+		if cmp.Or(f.State, c.State) == c.State && matches(f.Text, texts...) {
 			p.Rows = append(p.Rows, c)
 		}
 	}
@@ -181,19 +215,22 @@ func (s *Service) Candidates(f CandidateFilter) (CandidatePage, error) {
 	return p, err
 }
 
-// sortFairly gives the children turns, so that the flood of one does not bury the reports of the others.
+// sortFairly interleaves the children's candidates, so that a flood from one does not hide the reports of the others.
 func sortFairly(list []threatintel.Candidate) {
 	slices.SortFunc(list, func(a, b threatintel.Candidate) int {
 		return cmp.Or(b.Reports[0].Received.Compare(a.Reports[0].Received), cmp.Compare(a.Key, b.Key))
 	})
+	// A candidate's turn is its position among those of the same group. Sort round-robin by origin first, and then by
+	// child.
 	turn := map[string]int{}
-	for _, by := range []func(threatintel.Report) identity.Site{
-		func(r threatintel.Report) identity.Site { return r.Origin }, func(r threatintel.Report) identity.Site { return r.Via },
+	for _, groupOf := range []func(threatintel.Report) identity.Site{
+		func(r threatintel.Report) identity.Site { return r.Origin },
+		func(r threatintel.Report) identity.Site { return r.Via },
 	} {
 		taken := map[identity.Site]int{}
 		for _, c := range list {
-			turn[c.Key] = taken[by(c.Reports[0])]
-			taken[by(c.Reports[0])]++
+			turn[c.Key] = taken[groupOf(c.Reports[0])]
+			taken[groupOf(c.Reports[0])]++
 		}
 		slices.SortStableFunc(list, func(a, b threatintel.Candidate) int {
 			return cmp.Or(b.Independent-a.Independent, turn[a.Key]-turn[b.Key])
@@ -201,8 +238,10 @@ func sortFairly(list []threatintel.Candidate) {
 	}
 }
 
+// refusals sums the counts of refused reports for each child. They are stored with the bookmarks, which record how far
+// each kind of report has been read.
 func (s *Service) refusals() ([]RefusedReports, error) {
-	marks, err := s.marks.All()
+	marks, err := s.bookmarks.All()
 	sums := map[identity.Site]RefusedReports{}
 	for _, mark := range marks {
 		for _, r := range mark.Refused {
@@ -210,19 +249,22 @@ func (s *Service) refusals() ([]RefusedReports, error) {
 			sums[r.Child] = RefusedReports{r.Child, sum.Forged + r.Forged, sum.Invalid + r.Invalid, sum.Full + r.Full}
 		}
 	}
-	return slices.SortedFunc(maps.Values(sums), func(a, b RefusedReports) int { return cmp.Compare(a.Child, b.Child) }), err
+	return slices.SortedFunc(maps.Values(sums), func(a, b RefusedReports) int {
+		return cmp.Compare(a.Child, b.Child)
+	}), err
 }
 
-// AddCandidates adds to each finding the candidates for its value, and for the host, domains and networks around it.
+// AddCandidates adds to each finding the candidates for its value, and for the host, domains and networks that contain
+// it.
 func (s *Service) AddCandidates(findings []threatintel.Finding) error {
-	v, err := s.survey()
-	if err != nil || len(v.byID) == 0 {
+	snap, err := s.takeSnapshot()
+	if err != nil || len(snap.byID) == 0 {
 		return err
 	}
 	for i := range findings {
-		for _, key := range v.around(findings[i].Value) {
-			if list := v.standing(indicators.id(key)); list != nil {
-				c := v.candidate(list)
+		for _, key := range snap.relatedKeys(findings[i].Value) {
+			if list := snap.activeReports(indicators.id(key)); list != nil {
+				c := snap.candidate(list)
 				c.Sightings = s.cfg.Intel.Sightings(key)
 				findings[i].Candidates = append(findings[i].Candidates, c)
 			}
@@ -231,19 +273,22 @@ func (s *Service) AddCandidates(findings []threatintel.Finding) error {
 	return nil
 }
 
-func (x *index) around(value string) (keys []string) {
+// relatedKeys returns the keys under which a value may have been reported: its own, and those of its host and of the
+// networks or parent domains that contain it.
+func (i *index) relatedKeys(value string) (keys []string) {
 	c, err := threatintel.ParseValue(value)
 	if err != nil {
 		return nil
 	}
 	keys = []string{c.Key()}
-	for _, alike := range map[string][]string{"md5": {"ja3", "hassh"}, "sha256": {"sm3"}}[c.Kind] {
-		keys = append(keys, alike+":"+c.Value)
+	// A bare digest may also be of another kind that has the same length.
+	for _, otherKind := range map[string][]string{"md5": {"ja3", "hassh"}, "sha256": {"sm3"}}[c.Kind] {
+		keys = append(keys, otherKind+":"+c.Value)
 	}
 	host := c.Observable().Host()
 	if a, err := netip.ParseAddr(host); err == nil {
 		keys = append(keys, threat.IP+":"+host)
-		for _, bits := range x.bits {
+		for _, bits := range i.prefixLengths {
 			if p, err := a.Prefix(bits); err == nil {
 				keys = append(keys, threat.Network+":"+p.String())
 			}

@@ -16,20 +16,20 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// RuleForged is the rule of the alert on a record whose signature is not its origin's.
+// RuleForged is the rule of the alert about a record that its origin has not signed.
 const RuleForged = "intel-report-forged"
 
-const collectRecords = 16 // at a time
+const collectBatchSize = 16 // records read at a time
 
-// report is the newest version of an item of a site below. Its ID is origin/item.
+// report is the newest version of an item from a site below. Its ID is origin/item.
 type report struct {
 	docstore.Head
 	Origin   identity.Site `json:"origin"`
 	Item     item          `json:"item"`
-	Received time.Time     `json:"received"` // its first version since the last withdrawal
+	Received time.Time     `json:"received"` // arrival of its first version since the last withdrawal
 }
 
-// RefusedReports counts what was not accepted from one direct child and the sites below it.
+// RefusedReports counts the refused records and items from one direct child and the sites below it.
 type RefusedReports struct {
 	Child   identity.Site `json:"child"`
 	Forged  int           `json:"forged" doc:"records that their origin has not signed"`
@@ -37,19 +37,26 @@ type RefusedReports struct {
 	Full    int           `json:"full" doc:"items over the limit"`
 }
 
-// branches returns what names the direct child that answers for a site; "" for a site that is not below this one. That is the child which could certify the
-// site, by its code, even if the site has moved to another since.
+// branches returns the direct children, and a function that maps a site to the child that is responsible for it, or to
+// "" if the site is not below this one. The responsible child is the one whose code allows it to certify the site, even
+// if the site has since moved to another child.
 func (s *Service) branches() (func(identity.Site) identity.Site, []identity.Site, error) {
 	children, err := s.cfg.Children()
-	slices.SortFunc(children, func(a, b identity.Site) int { return cmp.Or(len(a.Prefix())-len(b.Prefix()), cmp.Compare(a, b)) })
+	slices.SortFunc(children, func(a, b identity.Site) int {
+		return cmp.Or(len(a.Prefix())-len(b.Prefix()), cmp.Compare(a, b))
+	})
 	known := map[identity.Site]identity.Site{s.cfg.Site: s.cfg.Site}
 	return func(origin identity.Site) identity.Site {
 		branch, ok := known[origin]
 		if ok {
 			return branch
 		}
-		if i := slices.IndexFunc(children, func(c identity.Site) bool { return s.cfg.Tree.Contains(c, origin) }); i >= 0 {
-			if certifier := slices.IndexFunc(children, func(c identity.Site) bool { return c.Contains(origin) }); certifier >= 0 {
+		if i := slices.IndexFunc(children, func(site identity.Site) bool {
+			return s.cfg.Tree.Contains(site, origin)
+		}); i >= 0 {
+			if certifier := slices.IndexFunc(children, func(site identity.Site) bool {
+				return site.Contains(origin)
+			}); certifier >= 0 {
 				i = certifier
 			}
 			branch = children[i]
@@ -59,7 +66,7 @@ func (s *Service) branches() (func(identity.Site) identity.Site, []identity.Site
 	}, children, err
 }
 
-// collect takes in the records of the sites below, until there are no more.
+// collect stores the reports in all new records from the sites below.
 func (l *leader) collect(ctx context.Context, k kind) error {
 	for name := "read " + k.class.Word(); ; {
 		mark, err := l.bookmark(name)
@@ -71,8 +78,9 @@ func (l *leader) collect(ctx context.Context, k kind) error {
 			body   []byte
 		}
 		var records []record
+		// The bookmark holds the committed position. l.positions may be ahead of it, if there was nothing to commit.
 		from := max(mark.Position, l.positions[name], 1)
-		next, err := l.cfg.Ledger.Read(ctx, k.class, from, collectRecords, func(origin identity.Site, body []byte) {
+		next, err := l.cfg.Ledger.Read(ctx, k.class, from, collectBatchSize, func(origin identity.Site, body []byte) {
 			if origin != l.cfg.Site {
 				records = append(records, record{origin, slices.Clone(body)})
 			}
@@ -81,16 +89,18 @@ func (l *leader) collect(ctx context.Context, k kind) error {
 			return err
 		}
 		if len(records) > 0 {
-			in, err := l.intake(k, mark.Refused)
+			in, err := l.newIntake(k, mark.Refused)
 			if err != nil {
 				return err
 			}
 			for _, r := range records {
-				in.record(r.origin, r.body)
+				in.addRecord(r.origin, r.body)
 			}
-			mark.Position, mark.Refused = next, in.refused
-			in.alarm() // before the commit: better twice than never
-			if err := l.commit(ctx, "reports from below", "collected", append(in.changes(), l.marks.Put(&mark))); err != nil {
+			mark.Position = next
+			mark.Refused = in.refused
+			in.raiseForgeryAlerts() // before the commit: a duplicate alert is better than a lost one
+			if err := l.commit(ctx, "reports from below",
+				"collected", append(in.changes(), l.bookmarks.Put(&mark))); err != nil {
 				return err
 			}
 		}
@@ -98,97 +108,107 @@ func (l *leader) collect(ctx context.Context, k kind) error {
 	}
 }
 
-// intake is some records on their way into the collection.
+// intake accumulates the changes that a batch of records makes to the reports.
 type intake struct {
-	s             *Service
-	k             kind
-	now           time.Time
-	branch        func(identity.Site) identity.Site
-	present, next map[string]*report // in next, nil is removed
-	used          map[account]int
-	dead          map[account][]*report // withdrawn or expired, the oldest first
-	refused       []RefusedReports
-	forged        map[identity.Site]string // by child
+	s      *Service
+	k      kind
+	now    time.Time
+	branch func(identity.Site) identity.Site
+	// stored holds the committed reports and pending the changes to them, both by ID.
+	stored, pending map[string]*report // in pending, nil means removed
+	used            map[quotaKey]int
+	dead            map[quotaKey][]*report // withdrawn or expired, the oldest first
+	refused         []RefusedReports
+	forged          map[identity.Site]string // reason of the last forgery, by child
 }
 
-// account is a child, or one county of it.
-type account struct{ child, county identity.Site }
+// quotaKey identifies the quota of a child, or of one of its counties. A county is the first six digits of a site code.
+type quotaKey struct{ child, county identity.Site }
 
-func (s *Service) intake(k kind, refused []RefusedReports) (*intake, error) {
-	in := &intake{s: s, k: k, now: time.Now().UTC(), next: map[string]*report{}, refused: slices.Clone(refused), forged: map[identity.Site]string{}}
-	var badTree, badReports error
-	in.branch, _, badTree = s.branches()
-	in.present, badReports = s.reports.All()
-	return in, errors.Join(badTree, badReports)
+func (s *Service) newIntake(k kind, refused []RefusedReports) (*intake, error) {
+	in := &intake{
+		s:       s,
+		k:       k,
+		now:     time.Now().UTC(),
+		pending: map[string]*report{},
+		refused: slices.Clone(refused),
+		forged:  map[identity.Site]string{},
+	}
+	var treeErr, reportsErr error
+	in.branch, _, treeErr = s.branches()
+	in.stored, reportsErr = s.reports.All()
+	return in, errors.Join(treeErr, reportsErr)
 }
 
-func (in *intake) accounts(origin identity.Site) (county, child account) {
-	child = account{child: cmp.Or(in.branch(origin), origin[:min(len(origin), 4)]+"00")} // one that only passes through pays as its city
-	return account{child.child, triage.County(origin)}, child
+func (in *intake) quotaKeys(origin identity.Site) (county, child quotaKey) {
+	// A site that only relays through this one is counted under its city, which is the first four digits of its code.
+	child = quotaKey{child: cmp.Or(in.branch(origin), origin[:min(len(origin), 4)]+"00")}
+	return quotaKey{child.child, triage.County(origin)}, child
 }
 
-func (in *intake) tally(origin identity.Site) *RefusedReports {
-	_, a := in.accounts(origin)
-	i := slices.IndexFunc(in.refused, func(r RefusedReports) bool { return r.Child == a.child })
+func (in *intake) refusalsFor(origin identity.Site) *RefusedReports {
+	_, key := in.quotaKeys(origin)
+	i := slices.IndexFunc(in.refused, func(r RefusedReports) bool { return r.Child == key.child })
 	if i < 0 {
-		i, in.refused = len(in.refused), append(in.refused, RefusedReports{Child: a.child})
+		i, in.refused = len(in.refused), append(in.refused, RefusedReports{Child: key.child})
 	}
 	return &in.refused[i]
 }
 
-func (in *intake) record(origin identity.Site, record []byte) {
+func (in *intake) addRecord(origin identity.Site, record []byte) {
 	items, err := unpack(origin, in.s.cfg.Trust, record)
 	if err != nil {
-		t := in.tally(origin)
-		t.Forged++
+		refused := in.refusalsFor(origin)
+		refused.Forged++
 		in.s.Forged.Add(1)
-		in.forged[t.Child] = fmt.Sprintf("a report in the name of %s was refused: %.300s", origin, err)
+		in.forged[refused.Child] = fmt.Sprintf("a report in the name of %s was refused: %.300s", origin, err)
 		return
 	}
 	for _, text := range items {
 		var it item
 		switch {
 		case json.Unmarshal(text, &it) != nil || it.check(in.k, origin) != nil:
-			in.tally(origin).Invalid++
+			in.refusalsFor(origin).Invalid++
 			in.s.Refused.Add(1)
-		case !in.take(origin, it):
-			in.tally(origin).Full++
+		case !in.addItem(origin, it):
+			in.refusalsFor(origin).Full++
 			in.s.Refused.Add(1)
 		}
 	}
 }
 
-// take keeps an item if it is the newest of its origin; false when there is no room.
-func (in *intake) take(origin identity.Site, it item) bool {
+// addItem keeps an item if it is the newest version from its origin. It returns false if the quota is full.
+func (in *intake) addItem(origin identity.Site, it item) bool {
 	r := &report{Head: docstore.Head{ID: origin.String() + "/" + it.ID}, Origin: origin, Item: it, Received: in.now}
-	old, changed := in.next[r.ID]
+	old, changed := in.pending[r.ID]
 	if !changed {
-		old = in.present[r.ID]
+		old = in.stored[r.ID]
 	}
 	switch {
 	case old != nil && old.Item.Version >= it.Version:
 		return true
-	case old == nil && !in.room(origin):
+	case old == nil && !in.reserveSlot(origin):
 		return false
 	case old != nil && !old.Item.Withdrawn:
 		r.Received = old.Received
 	}
-	if stored := in.present[r.ID]; stored != nil {
+	if stored := in.stored[r.ID]; stored != nil {
 		r.Head = stored.Head
 	}
-	if c := it.Indicator; c != nil && c.Seen.After(in.now) { // it would never age
+	if c := it.Indicator; c != nil && c.Seen.After(in.now) { // a time in the future would never age
 		c.Seen = in.now
 	}
-	in.next[r.ID] = r
+	in.pending[r.ID] = r
 	return true
 }
 
-// room takes one place of a county and of its child. What is withdrawn or expired gives way.
-func (in *intake) room(origin identity.Site) bool {
+// reserveSlot takes one slot from the quotas of a county and of its child. It evicts a withdrawn or expired report if
+// necessary.
+func (in *intake) reserveSlot(origin identity.Site) bool {
 	if in.used == nil {
-		in.survey()
+		in.countUsage()
 	}
-	county, child := in.accounts(origin)
+	county, child := in.quotaKeys(origin)
 	if in.used[county] >= in.k.perCounty && !in.evict(county) || in.used[child] >= in.k.perChild && !in.evict(child) {
 		return false
 	}
@@ -197,16 +217,17 @@ func (in *intake) room(origin identity.Site) bool {
 	return true
 }
 
-func (in *intake) survey() {
-	in.used, in.dead = map[account]int{}, map[account][]*report{}
-	for _, r := range in.present {
-		if !in.k.has(r.Item.ID) {
+func (in *intake) countUsage() {
+	in.used = map[quotaKey]int{}
+	in.dead = map[quotaKey][]*report{}
+	for _, r := range in.stored {
+		if !in.k.ownsID(r.Item.ID) {
 			continue
 		}
-		county, child := in.accounts(r.Origin)
+		county, child := in.quotaKeys(r.Origin)
 		in.used[county]++
 		in.used[child]++
-		if !r.Item.live(in.s.cfg.Docs.Clock.Now()) {
+		if !r.Item.isLive(in.s.cfg.Docs.Clock.Now()) {
 			in.dead[county], in.dead[child] = append(in.dead[county], r), append(in.dead[child], r)
 		}
 	}
@@ -215,13 +236,15 @@ func (in *intake) survey() {
 	}
 }
 
-func (in *intake) evict(a account) bool {
-	for len(in.dead[a]) > 0 {
-		r := in.dead[a][0]
-		in.dead[a] = in.dead[a][1:]
-		if _, changed := in.next[r.ID]; !changed {
-			county, child := in.accounts(r.Origin)
-			in.next[r.ID] = nil
+// evict removes the oldest withdrawn or expired report under a quota, skipping those that this batch has changed. It
+// reports whether it removed one.
+func (in *intake) evict(key quotaKey) bool {
+	for len(in.dead[key]) > 0 {
+		r := in.dead[key][0]
+		in.dead[key] = in.dead[key][1:]
+		if _, changed := in.pending[r.ID]; !changed {
+			county, child := in.quotaKeys(r.Origin)
+			in.pending[r.ID] = nil
 			in.used[county]--
 			in.used[child]--
 			return true
@@ -231,23 +254,27 @@ func (in *intake) evict(a account) bool {
 }
 
 func (in *intake) changes() (list []docstore.Change) {
-	for _, id := range slices.Sorted(maps.Keys(in.next)) {
-		if r := in.next[id]; r != nil {
+	for _, id := range slices.Sorted(maps.Keys(in.pending)) {
+		if r := in.pending[id]; r != nil {
 			list = append(list, in.s.reports.Put(r))
 		} else {
-			list = append(list, in.s.reports.Remove(in.present[id]))
+			list = append(list, in.s.reports.Remove(in.stored[id]))
 		}
 	}
 	return list
 }
 
-func (in *intake) alarm() {
-	for child, why := range in.forged {
-		in.s.cfg.Logger.Warn("shared intelligence is forged or altered", "child", child, "reason", why)
+func (in *intake) raiseForgeryAlerts() {
+	for child, reason := range in.forged {
+		in.s.cfg.Logger.Warn("shared intelligence is forged or altered", "child", child, "reason", reason)
 		in.s.cfg.Raise(&alert.Alert{
-			Detector: alert.Collection, Rule: RuleForged, Class: "Intelligence report forged", Severity: 1, Entity: "site:" + child.String(),
+			Detector: alert.Collection,
+			Rule:     RuleForged,
+			Class:    "Intelligence report forged",
+			Severity: 1,
+			Entity:   "site:" + child.String(),
 			Msg:      "forged or altered intelligence has come through " + child.String(),
-			Metadata: map[string][]string{"title_zh": {"经 " + child.String() + " 上报的情报被伪造或篡改"}, "error": {why}},
+			Metadata: map[string][]string{"title_zh": {"经 " + child.String() + " 上报的情报被伪造或篡改"}, "error": {reason}},
 		})
 	}
 }

@@ -17,25 +17,28 @@ import (
 )
 
 const (
-	findingsMax  = 1500           // of honeypots and file analysis, so that scanners leave room for what people confirm
-	findingAge   = 7 * claim.Day  // older alerts and acts share nothing
-	addressLife  = 30 * claim.Day // after an attacker was last seen
-	refreshAfter = time.Hour      // a finding that goes on is reported again
-	rereadMax    = 5000           // alerts or acts that a new leader reads again
+	// findingsMax limits the shared findings from honeypots and file analysis, so that scanners leave space for
+	// findings that users confirm.
+	findingsMax     = 1500
+	maxFindingAge   = 7 * claim.Day  // older alerts and triage actions are not shared
+	addressTTL      = 30 * claim.Day // counted from when an attacker was last seen
+	refreshInterval = time.Hour      // an ongoing finding is reported again after this
+	rereadMax       = 5000           // alerts or triage actions that a new leader reads again
 )
 
-// Finding is an alert of a honeypot or of file analysis, as a group of one.
+// Finding is an alert from a honeypot or from file analysis, represented as a group of one alert.
 type Finding struct {
 	triage.Group
 	Family string
 }
 
-// BasisOf says which findings a detector makes; "" for none. Detectors are known by name, so that a build may leave either out.
+// BasisOf returns the basis of a detector's findings, which records how the site obtained them, or "" if they are not
+// shared. Detectors are identified by name, so that a build may leave out either one.
 func BasisOf(detector string) string {
 	return map[string]string{"decoy": BasisHoneypot, "file": BasisFile}[detector]
 }
 
-// indicator is what a group shows to be malicious: a file's digest, or the attacker's address.
+// indicator returns the malicious value that a group identifies: a file's digest, or the attacker's address.
 func (f *Finding) indicator() (claim.Claim, error) {
 	address, _ := f.Parties()
 	switch {
@@ -49,40 +52,60 @@ func (f *Finding) indicator() (claim.Claim, error) {
 	return claim.Parse(threat.IP, address)
 }
 
-// outgoing makes an item of a finding, if it may leave the site.
-func (s *Service) outgoing(f *Finding, basis string, guard func(*claim.Claim) string) (o outgoing, err error) {
+// outgoingFromFinding converts a finding to an outbox item. It returns an error if the finding must not leave the site.
+func (s *Service) outgoingFromFinding(
+	f *Finding, basis string, guard func(*claim.Claim) string,
+) (o outgoing, err error) {
 	c, err := f.indicator()
 	if err != nil {
 		return o, docstore.Invalidf("%v", err)
 	}
-	if s.cfg.Intel.Stays(c.Key()) {
+	if s.cfg.Intel.IsPrivate(c.Key()) {
 		return o, docstore.Invalidf("it is TLP:RED or in a private source, and stays at this site")
 	}
-	if why := guard(&c); why != "" {
-		return o, docstore.Invalidf("%s is %s", c.Value, why)
+	if reason := guard(&c); reason != "" {
+		return o, docstore.Invalidf("%s is %s", c.Value, reason)
 	}
-	c.Name, c.Family, c.Severity, c.Seen = cmp.Or(f.TitleZH, f.Msg), f.Family, min(max(f.Level, 2), 4), f.Last
+	c.Name = cmp.Or(f.TitleZH, f.Msg)
+	c.Family = f.Family
+	c.Severity = min(max(f.Level, 2), 4)
+	c.Seen = f.Last
 	c.Confidence = map[string]int{BasisHoneypot: 80, BasisFile: 85, BasisAlert: 90}[basis]
 	if c.Kind == threat.IP {
-		c.Until = f.Last.Add(addressLife)
+		c.Until = f.Last.Add(addressTTL)
 	}
-	evidence := threatintel.Evidence{Basis: basis, Alert: string(f.ID), Title: f.Msg, TitleZH: f.TitleZH, First: f.First, Last: f.Last}
+	evidence := threatintel.Evidence{
+		Basis:   basis,
+		Alert:   string(f.ID),
+		Title:   f.Msg,
+		TitleZH: f.TitleZH,
+		First:   f.First,
+		Last:    f.Last,
+	}
 	return outgoing{Item: item{Indicator: &c, Evidence: evidence}, Since: f.Last}, nil
 }
 
-// found adds an automatic finding. It never replaces what people have said.
-func (e *edit) found(o outgoing) {
-	old, basis := e.get(indicators.id(o.Item.key())), o.Item.Evidence.Basis
-	was, live := old.Item.Evidence, old.Item.live(e.now)
+// addFinding adds an automatic finding. It never overrides a user's decision.
+func (e *outboxEdit) addFinding(o outgoing) {
+	old := e.get(indicators.id(o.Item.key()))
+	basis := o.Item.Evidence.Basis
+	oldEvidence, live := old.Item.Evidence, old.Item.isLive(e.now)
 	switch {
-	case old.Person && (live || old.Item.Withdrawn), live && (was.Basis == BasisHand || was.Basis == BasisImport || was.Basis == BasisAlert):
+	// Keep an item that a user has shared or withdrawn, and a live one that rests on a user's action.
+	case old.ByUser && (live || old.Item.Withdrawn),
+		live &&
+			(oldEvidence.Basis == BasisManual || oldEvidence.Basis == BasisImport || oldEvidence.Basis == BasisAlert):
 		return
+	// A blocked attacker replaces an automatic finding, and is not subject to findingsMax.
 	case basis == BasisAlert:
-	case live && o.Since.Sub(was.Last) < refreshAfter, old.Item.Withdrawn && o.Since.UnixNano() <= old.Item.Version:
+	// Skip a finding that was reported recently, or that is older than its withdrawal. Version is a timestamp.
+	case live && o.Since.Sub(oldEvidence.Last) < refreshInterval,
+		old.Item.Withdrawn && o.Since.UnixNano() <= old.Item.Version:
 		return
 	case live:
-		o.Since, o.Item.Evidence.First = old.Since, was.First
-	case e.live[BasisHoneypot]+e.live[BasisFile] >= findingsMax:
+		o.Since = old.Since
+		o.Item.Evidence.First = oldEvidence.First
+	case e.liveCounts[BasisHoneypot]+e.liveCounts[BasisFile] >= findingsMax:
 		e.s.Unshared.Add(1)
 		return
 	}
@@ -91,16 +114,22 @@ func (e *edit) found(o outgoing) {
 	}
 }
 
-// follow lets read go on from a bookmark, and commits its changes with the new position.
-func (l *leader) follow(ctx context.Context, name string, read func(from uint64, e func() (*edit, error)) (uint64, error)) error {
+// advanceBookmark calls read with the position of a bookmark, and commits the changes of read together with the new
+// position. read receives a function that begins an edit of the outbox on first use, and returns that edit. Without
+// changes, the position is committed only when it has advanced by more than rereadMax/2.
+func (l *leader) advanceBookmark(
+	ctx context.Context,
+	name string,
+	read func(from uint64, e func() (*outboxEdit, error)) (uint64, error),
+) error {
 	mark, err := l.bookmark(name)
 	if err != nil {
 		return err
 	}
-	var e *edit
-	next, err := read(max(mark.Position, l.positions[name]), func() (_ *edit, err error) {
+	var e *outboxEdit
+	next, err := read(max(mark.Position, l.positions[name]), func() (_ *outboxEdit, err error) {
 		if e == nil {
-			e, err = l.edit()
+			e, err = l.beginEdit()
 		}
 		return e, err
 	})
@@ -113,7 +142,7 @@ func (l *leader) follow(ctx context.Context, name string, read func(from uint64,
 	}
 	if len(changes) > 0 || next > mark.Position+rereadMax/2 {
 		mark.Position = next
-		err = l.commit(ctx, "shared intelligence", "updated", append(changes, l.marks.Put(&mark)))
+		err = l.commit(ctx, "shared intelligence", "updated", append(changes, l.bookmarks.Put(&mark)))
 	}
 	if err == nil {
 		l.positions[name] = next
@@ -127,37 +156,43 @@ func (l *leader) gatherFindings(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return l.follow(ctx, "findings", func(from uint64, outbox func() (*edit, error)) (uint64, error) {
-		var failed error
-		guard, most := l.cfg.Intel.Guards(), uint64(0)
+	return l.advanceBookmark(ctx, "findings", func(from uint64, outbox func() (*outboxEdit, error)) (uint64, error) {
+		var editErr error
+		guard := l.cfg.Intel.GuardFunc()
+		limit := uint64(0)
 		if from == 0 { // a site that has just been upgraded does not read its whole history
-			most = rereadMax
+			limit = rereadMax
 		}
-		next, err := l.cfg.Ledger.Findings(ctx, from, most, func(f Finding) {
+		next, err := l.cfg.Ledger.Findings(ctx, from, limit, func(f Finding) {
 			basis := BasisOf(f.Detector)
-			if failed != nil || slices.Contains(rules.Withhold, basis) || l.cfg.Docs.Clock.Age(f.Last) > findingAge {
+			if editErr != nil || slices.Contains(rules.Withhold, basis) ||
+				l.cfg.Docs.Clock.Age(f.Last) > maxFindingAge {
 				return
 			}
-			if o, stays := l.outgoing(&f, basis, guard); stays == nil {
-				var e *edit
-				if e, failed = outbox(); failed == nil {
-					e.found(o)
+			if o, notShareable := l.outgoingFromFinding(&f, basis, guard); notShareable == nil {
+				var e *outboxEdit
+				e, editErr = outbox()
+				if editErr == nil {
+					e.addFinding(o)
 				}
 			}
 		})
-		return next, errors.Join(err, failed)
+		return next, errors.Join(err, editErr)
 	})
 }
 
-// gatherVerdicts shares the attackers that people have blocked, and withdraws what they have undone or marked false.
+// gatherVerdicts shares the attackers that users have blocked, and withdraws those that they have unblocked or marked
+// as false positives.
 func (l *leader) gatherVerdicts(ctx context.Context) error {
 	rules, err := l.Rules()
 	if err != nil {
 		return err
 	}
-	return l.follow(ctx, "verdicts", func(from uint64, outbox func() (*edit, error)) (uint64, error) {
+	return l.advanceBookmark(ctx, "verdicts", func(from uint64, outbox func() (*outboxEdit, error)) (uint64, error) {
 		verdicts, next, err := l.cfg.Triage.Verdicts(from)
-		verdicts = slices.DeleteFunc(verdicts, func(v triage.Verdict) bool { return l.cfg.Docs.Clock.Age(v.At) > findingAge })
+		verdicts = slices.DeleteFunc(verdicts, func(v triage.Verdict) bool {
+			return l.cfg.Docs.Clock.Age(v.At) > maxFindingAge
+		})
 		if err != nil || len(verdicts) == 0 {
 			return next, err
 		}
@@ -165,43 +200,56 @@ func (l *leader) gatherVerdicts(ctx context.Context) error {
 		if err != nil {
 			return next, err
 		}
-		byAlert, guard := map[triage.ID]*outgoing{}, l.cfg.Intel.Guards()
-		for _, o := range e.present {
-			byAlert[triage.ID(o.Item.Evidence.Alert)] = o
+		// A verdict is users' decision on an alert group. Its Blocked field is the address that is blocked for the
+		// group, or "".
+		sharedByGroup := map[triage.ID]*outgoing{}
+		guard := l.cfg.Intel.GuardFunc()
+		for _, o := range e.stored {
+			sharedByGroup[triage.ID(o.Item.Evidence.Alert)] = o
 		}
 		for _, v := range verdicts {
-			if o := byAlert[v.Group]; o != nil && (v.False && !v.At.Before(o.Since) || v.Blocked == "" && o.Item.Evidence.Basis == BasisAlert && !o.Person) {
-				e.withdraw(o.ID, v.False)
-			} else if v.False && e.live[BasisHoneypot]+e.live[BasisFile] > 0 || !v.False && v.Blocked != "" && !slices.Contains(rules.Withhold, BasisAlert) {
-				err = errors.Join(err, e.judged(ctx, v, guard))
+			// Withdraw an item if its alert group was marked as a false positive after it was shared, or if it was
+			// shared automatically for a block that has been lifted. Otherwise a false positive may concern an
+			// automatic finding from another group, and a block may be a new finding.
+			if o := sharedByGroup[v.Group]; o != nil &&
+				(v.FalsePositive && !v.At.Before(o.Since) ||
+					v.Blocked == "" && o.Item.Evidence.Basis == BasisAlert && !o.ByUser) {
+				e.withdraw(o.ID, v.FalsePositive)
+			} else if v.FalsePositive && e.liveCounts[BasisHoneypot]+e.liveCounts[BasisFile] > 0 ||
+				!v.FalsePositive && v.Blocked != "" && !slices.Contains(rules.Withhold, BasisAlert) {
+				err = errors.Join(err, e.applyVerdict(ctx, v, guard))
 			}
 		}
 		return next, err
 	})
 }
 
-func (e *edit) judged(ctx context.Context, v triage.Verdict, guard func(*claim.Claim) string) error {
+// applyVerdict loads the alert group of a user's verdict. It withdraws the group's indicator after a false positive,
+// and shares it after a block.
+func (e *outboxEdit) applyVerdict(ctx context.Context, v triage.Verdict, guard func(*claim.Claim) string) error {
 	g, _, err := e.s.cfg.Triage.Group(ctx, v.Group)
 	if errors.Is(err, triage.ErrUnknown) {
 		return nil
 	} else if err != nil {
 		return err
 	}
-	o, stays := e.s.outgoing(&Finding{Group: g}, BasisAlert, guard)
+	o, notShareable := e.s.outgoingFromFinding(&Finding{Group: g}, BasisAlert, guard)
 	switch {
-	case stays != nil:
-	case v.False: // another group of a finding that goes on
-		if old := e.get(indicators.id(o.Item.key())); g.Origin == e.s.cfg.Site && old.Item.live(e.now) && old.Item.Evidence.Basis == BasisOf(g.Detector) {
+	case notShareable != nil:
+	case v.FalsePositive: // another group of the same ongoing finding
+		if old := e.get(indicators.id(o.Item.key())); g.Origin == e.s.cfg.Site && old.Item.isLive(e.now) &&
+			old.Item.Evidence.Basis == BasisOf(g.Detector) {
 			e.withdraw(old.ID, true)
 		}
-	case g.Detector != alert.Intel && o.Item.Indicator.Value == v.Blocked: // a hit on an indicator is no second witness for it
+	case g.Detector != alert.Intel && o.Item.Indicator.Value == v.Blocked:
+		// a hit on an indicator is not independent evidence for it
 		o.Since = v.At
-		e.found(o)
+		e.addFinding(o)
 	}
 	return nil
 }
 
-// Confirm shares the attacker or the file of a group of alerts, on a person's word, and returns its key.
+// Confirm shares the attacker or the file of a group of alerts at a user's request, and returns its key.
 func (s *Service) Confirm(ctx context.Context, id triage.ID) (string, error) {
 	g, _, err := s.cfg.Triage.Group(ctx, id)
 	switch {
@@ -209,21 +257,23 @@ func (s *Service) Confirm(ctx context.Context, id triage.ID) (string, error) {
 		return "", fmt.Errorf("%w: %w", docstore.ErrUnknown, err)
 	case err != nil:
 		return "", err
-	case g.State == triage.StateFalse:
-		return "", docstore.Invalidf("these alerts are marked false")
+	case g.State == triage.StateFalsePositive:
+		return "", docstore.Invalidf("these alerts are marked as false positives")
 	case g.Detector == alert.Intel:
-		return "", docstore.Invalidf("these alerts are hits on a known indicator, and the sites above see them as sightings")
+		return "", docstore.Invalidf(
+			"these alerts are hits on a known indicator, and the sites above see them as sightings")
 	}
-	o, err := s.outgoing(&Finding{Group: g}, BasisAlert, s.cfg.Intel.Guards())
+	o, err := s.outgoingFromFinding(&Finding{Group: g}, BasisAlert, s.cfg.Intel.GuardFunc())
 	if err != nil {
 		return "", err
 	}
-	if !o.Item.live(time.Now()) {
+	if !o.Item.isLive(time.Now()) {
 		return "", docstore.Invalidf("the attacker was last seen more than 30 days ago")
 	}
-	o.Since, o.Person = time.Now().UTC(), true
+	o.Since = time.Now().UTC()
+	o.ByUser = true
 	return o.Item.key(), docstore.Retry(func() error {
-		e, err := s.edit()
+		e, err := s.beginEdit()
 		if err == nil {
 			err = e.put(indicators, o)
 		}

@@ -16,16 +16,16 @@ import (
 	"fengsui/node/feature/threatintel"
 )
 
-// How a site has come by an indicator.
+// Bases of an indicator, which say how a site obtained it.
 const (
-	BasisHand     = "hand"
+	BasisManual   = "hand"
 	BasisImport   = "import"
 	BasisAlert    = "alert"
 	BasisHoneypot = "honeypot"
 	BasisFile     = "file"
 )
 
-// Lesson is what a closed incident has taught (知识案例).
+// Lesson records the lessons learned from a closed incident (知识案例). Title and Class default to those of the incident.
 type Lesson struct {
 	Case     string `json:"case" maxLength:"100" doc:"the number of the incident"`
 	Title    string `json:"title,omitempty" maxLength:"130" doc:"none: that of the incident"`
@@ -36,38 +36,41 @@ type Lesson struct {
 	Advice   string `json:"advice" minLength:"1" maxLength:"2000" doc:"what others should do"`
 }
 
-// item is one version of an indicator or a lesson, as it travels. Fields are only ever added.
+// item is the wire format of one version of an indicator or a lesson. Fields may only be added.
 type item struct {
-	ID        string               `json:"id"`      // its kind's letter and a digest of its key: a withdrawal does not repeat the value
-	Version   int64                `json:"version"` // the origin's clock in ns, and higher than the one before
+	// its kind's prefix and a digest of its key, so that a withdrawal does not repeat the value
+	ID        string               `json:"id"`
+	Version   int64                `json:"version"` // the origin's clock in ns; always higher than the previous version
 	Withdrawn bool                 `json:"withdrawn,omitempty"`
 	Indicator *claim.Claim         `json:"indicator,omitempty"`
 	Evidence  threatintel.Evidence `json:"evidence,omitzero"`
 	Lesson    *Lesson              `json:"lesson,omitempty"`
 }
 
-// kind is indicators or lessons, with the limits of a site above. A county pays for all sites below its code, and a child for all that it answers for.
+// kind describes indicators or lessons, with the quotas that a site above applies. A county's quota covers all sites
+// below its code, and a child's covers its whole branch.
 type kind struct {
-	letter              string
+	idPrefix            string
 	class               wire.Class
-	own                 int // that a site shares at one time
+	maxOwn              int // items that a site may share at one time
 	perCounty, perChild int
 }
 
 var (
-	indicators = kind{letter: "i", class: wire.ClassIntel, own: 5000, perCounty: 6000, perChild: 60_000}
-	lessons    = kind{letter: "l", class: wire.ClassKnowledge, own: 200, perCounty: 250, perChild: 2500}
+	indicators = kind{idPrefix: "i", class: wire.ClassIntel, maxOwn: 5000, perCounty: 6000, perChild: 60_000}
+	lessons    = kind{idPrefix: "l", class: wire.ClassKnowledge, maxOwn: 200, perCounty: 250, perChild: 2500}
 )
 
+// idLength is the length of an item's ID: the kind's prefix and 32 hex digits.
 const idLength = 1 + 32
 
 func (k kind) id(key string) string {
-	return fmt.Sprintf("%s%.16x", k.letter, gmcrypto.SM3([]byte(key)))
+	return fmt.Sprintf("%s%.16x", k.idPrefix, gmcrypto.SM3([]byte(key)))
 }
 
-func (k kind) has(id string) bool { return strings.HasPrefix(id, k.letter) }
+func (k kind) ownsID(id string) bool { return strings.HasPrefix(id, k.idPrefix) }
 
-// key is "" for a withdrawal.
+// key returns the indicator's key or the lesson's case number, or "" for a withdrawal.
 func (it *item) key() string {
 	switch {
 	case it.Indicator != nil:
@@ -78,28 +81,31 @@ func (it *item) key() string {
 	return ""
 }
 
-func (it *item) live(now time.Time) bool {
+// isLive reports whether the item is neither withdrawn nor expired. Lessons do not expire.
+func (it *item) isLive(now time.Time) bool {
 	return it.Lesson != nil || it.Indicator != nil && it.Indicator.Freshness(now) > 0
 }
 
-// sameJSON compares values that hold times.
+// sameJSON compares values by their JSON encoding, which suits values that contain times.
 func sameJSON(a, b any) bool {
 	x, errA := json.Marshal(a)
 	y, errB := json.Marshal(b)
 	return errA == nil && errB == nil && bytes.Equal(x, y)
 }
 
-// rewrite passes each text through f, and cuts it to its limit. The item gets its own copies first.
-func (it *item) rewrite(f func(string) string) {
-	limit := func(most int, texts ...*string) {
+// rewriteTexts passes each text through f, and truncates it to its limit. It first copies the indicator or lesson,
+// which may be shared.
+func (it *item) rewriteTexts(f func(string) string) {
+	limit := func(maxBytes int, texts ...*string) {
 		for _, text := range texts {
 			s := strings.TrimSpace(f(*text))
-			*text = strings.ToValidUTF8(s[:min(len(s), most)], "")
+			*text = strings.ToValidUTF8(s[:min(len(s), maxBytes)], "")
 		}
 	}
 	if it.Indicator != nil {
 		c, e := *it.Indicator, &it.Evidence
-		it.Indicator, c.Tags = &c, slices.Clone(c.Tags[:min(len(c.Tags), 4)])
+		it.Indicator = &c
+		c.Tags = slices.Clone(c.Tags[:min(len(c.Tags), 4)])
 		limit(100, &c.Family, &c.Actor, &c.Stage, &c.Platform, &e.Source)
 		limit(200, &c.Name, &e.Title, &e.TitleZH)
 		limit(600, &c.Description)
@@ -115,9 +121,10 @@ func (it *item) rewrite(f func(string) string) {
 	}
 }
 
-// check brings an item into its stored form, or says why it has none. Sender and receiver both use it.
+// check validates an item and normalizes it for storage. Both sender and receiver use it.
 func (it *item) check(k kind, origin identity.Site) (err error) {
-	if len(it.ID) != idLength || !k.has(it.ID) || strings.Trim(it.ID[1:], "0123456789abcdef") != "" || it.Version <= 0 {
+	if len(it.ID) != idLength || !k.ownsID(it.ID) || strings.Trim(it.ID[1:], "0123456789abcdef") != "" ||
+		it.Version <= 0 {
 		return errors.New("it has no valid ID and version")
 	}
 	switch {
@@ -126,12 +133,14 @@ func (it *item) check(k kind, origin identity.Site) (err error) {
 		return nil
 	case k == indicators && it.Indicator != nil:
 		it.Lesson = nil
-		it.rewrite(strings.Clone)
+		it.rewriteTexts(strings.Clone)
 		err = it.checkIndicator()
 	case k == lessons && it.Lesson != nil:
-		it.Indicator, it.Evidence = nil, threatintel.Evidence{}
-		if it.rewrite(strings.Clone); !strings.HasPrefix(it.Lesson.Case, origin.String()+"-") || len(it.Lesson.Case) > 100 {
-			err = fmt.Errorf("%.100q is no incident of %s", it.Lesson.Case, origin)
+		it.Indicator = nil
+		it.Evidence = threatintel.Evidence{}
+		it.rewriteTexts(strings.Clone)
+		if !strings.HasPrefix(it.Lesson.Case, origin.String()+"-") || len(it.Lesson.Case) > 100 {
+			err = fmt.Errorf("%.100q is not an incident of %s", it.Lesson.Case, origin)
 		} else if it.Lesson.Advice == "" {
 			err = errors.New("a lesson needs advice")
 		}
@@ -139,10 +148,10 @@ func (it *item) check(k kind, origin identity.Site) (err error) {
 		return errors.New("it is empty")
 	}
 	if err == nil && it.ID != k.id(it.key()) {
-		err = errors.New("its ID is that of another value")
+		err = errors.New("its ID does not match its value")
 	}
 	if err == nil {
-		_, err = json.Marshal(it) // some times can be read and not written
+		_, err = json.Marshal(it) // some times can be parsed but not marshaled
 	}
 	return err
 }
@@ -161,9 +170,9 @@ func (it *item) checkIndicator() error {
 	case c.Confidence > 100 || c.Severity < 0 || c.Severity > 4 || c.Seen.IsZero() || len(e.Alert) > 64:
 		return errors.New("its confidence, severity, time or alert is out of range")
 	case !slices.Contains([]string{"", "tlp:clear", "tlp:white", "tlp:green", "tlp:amber", claim.Strict}, c.TLP):
-		return fmt.Errorf("%.40q is no TLP label", c.TLP)
-	case !slices.Contains([]string{BasisHand, BasisImport, BasisAlert, BasisHoneypot, BasisFile}, e.Basis):
-		return fmt.Errorf("%.40q is no basis", e.Basis)
+		return fmt.Errorf("%.40q is not a TLP label", c.TLP)
+	case !slices.Contains([]string{BasisManual, BasisImport, BasisAlert, BasisHoneypot, BasisFile}, e.Basis):
+		return fmt.Errorf("%.40q is not a valid basis", e.Basis)
 	}
 	if !slices.Contains(claim.Types(), c.Type) {
 		c.Type = claim.Classify(c.Family, c.Name)

@@ -21,26 +21,26 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// The document in which a site passes its own and its adopted lessons to the sites below.
+// Kind and name of the policy in which a site passes its own and its adopted lessons to the sites below.
 const (
 	DocumentKind = "lessons"
 	DocumentName = "adopted"
 )
 
-// published is a lesson in that document, which is a list of them as JSON, packed with gzip.
-type published struct {
+// publishedLesson is a lesson in that policy, whose body is a gzipped JSON list of them.
+type publishedLesson struct {
 	Lesson
 	Origin identity.Site `json:"origin"`
 	Added  time.Time     `json:"added"`
 }
 
-// lessonDocument is one from above, as it was read.
+// lessonDocument is a parsed lessons policy from a site above.
 type lessonDocument struct {
 	report  issue.Report
-	lessons []published
+	lessons []publishedLesson
 }
 
-// LessonEntry is a lesson as this site has it.
+// LessonEntry is a lesson with its state at this site.
 type LessonEntry struct {
 	Lesson
 	Origin  identity.Site `json:"origin"`
@@ -51,18 +51,19 @@ type LessonEntry struct {
 	Added   time.Time     `json:"added"`
 }
 
-// LessonPage is some lessons, the newest first.
+// LessonPage is a page of lessons, newest first.
 type LessonPage struct {
 	Rows  []LessonEntry `json:"rows"`
 	Total int           `json:"total"`
 }
 
-// AddLesson keeps or replaces the lesson of an incident that the caller has found closed. It is masked, and goes up and down.
+// AddLesson stores or replaces the lesson of an incident; the caller must have checked that the incident is closed. The
+// lesson is masked, and sent to the sites above and below.
 func (s *Service) AddLesson(ctx context.Context, lesson Lesson) error {
 	return docstore.Retry(func() error {
-		e, err := s.edit()
+		e, err := s.beginEdit()
 		if err == nil {
-			err = e.put(lessons, outgoing{Item: item{Lesson: &lesson}, Since: e.now, Person: true})
+			err = e.put(lessons, outgoing{Item: item{Lesson: &lesson}, Since: e.now, ByUser: true})
 		}
 		if err != nil {
 			return err
@@ -71,31 +72,34 @@ func (s *Service) AddLesson(ctx context.Context, lesson Lesson) error {
 	})
 }
 
-// RemoveLesson withdraws one of this site, above and below.
+// RemoveLesson withdraws one of this site's lessons from the sites above and below.
 func (s *Service) RemoveLesson(ctx context.Context, number string) error {
 	return s.withdraw(ctx, lessons, number, "lesson", false)
 }
 
-// DecideLesson adopts or rejects one from below.
+// DecideLesson adopts or rejects a lesson from a site below.
 func (s *Service) DecideLesson(ctx context.Context, number string, adopt bool, by string) error {
 	return s.decide(ctx, lessons, "lesson", number, adopt, by)
 }
 
-// Lessons searches those of this site, from below and from above.
+// Lessons searches the lessons of this site and those from below and above.
 func (s *Service) Lessons(f CandidateFilter) (LessonPage, error) {
 	p := LessonPage{Rows: []LessonEntry{}}
 	all, err := s.allLessons()
 	for _, l := range all {
-		if cmp.Or(f.State, l.State) == l.State && matches(f.Text, l.Case, l.Title, l.Class, l.Summary, l.Cause, l.Handling, l.Advice) {
+		if cmp.Or(f.State, l.State) == l.State &&
+			matches(f.Text, l.Case, l.Title, l.Class, l.Summary, l.Cause, l.Handling, l.Advice) {
 			p.Rows = append(p.Rows, l)
 		}
 	}
-	slices.SortFunc(p.Rows, func(a, b LessonEntry) int { return cmp.Or(b.Added.Compare(a.Added), cmp.Compare(a.Case, b.Case)) })
+	slices.SortFunc(p.Rows, func(a, b LessonEntry) int {
+		return cmp.Or(b.Added.Compare(a.Added), cmp.Compare(a.Case, b.Case))
+	})
 	p.Rows, p.Total = paging.Slice(p.Rows, f.Skip, cmp.Or(f.Limit, paging.DefaultLimit))
 	return p, err
 }
 
-// Lesson returns that of an incident.
+// Lesson returns the lesson of an incident.
 func (s *Service) Lesson(number string) (LessonEntry, error) {
 	all, err := s.allLessons()
 	l, ok := all[number]
@@ -105,26 +109,41 @@ func (s *Service) Lesson(number string) (LessonEntry, error) {
 	return l, err
 }
 
+// allLessons returns the lessons by incident number. A report from below replaces a lesson from above, and this site's
+// own replaces both.
 func (s *Service) allLessons() (map[string]LessonEntry, error) {
-	above, badDocuments := s.fromAbove()
-	own, badOutbox := s.outbox.All()
-	v, err := s.survey()
-	if err = errors.Join(err, badDocuments, badOutbox); err != nil {
+	above, documentsErr := s.receivedDocuments()
+	own, outboxErr := s.outbox.All()
+	snap, err := s.takeSnapshot()
+	if err = errors.Join(err, documentsErr, outboxErr); err != nil {
 		return nil, err
 	}
 	all := map[string]LessonEntry{}
 	for _, d := range above {
 		for _, l := range d.lessons {
-			all[l.Case] = LessonEntry{Lesson: l.Lesson, Origin: l.Origin, State: StateReceived, From: d.report.Issuer, Added: l.Added}
+			all[l.Case] = LessonEntry{
+				Lesson: l.Lesson,
+				Origin: l.Origin,
+				State:  StateReceived,
+				From:   d.report.Issuer,
+				Added:  l.Added,
+			}
 		}
 	}
-	for id := range v.byID {
-		if !lessons.has(id) || v.standing(id) == nil {
+	for id := range snap.byID {
+		if !lessons.ownsID(id) || snap.activeReports(id) == nil {
 			continue
 		}
-		r := v.standing(id)[0]
-		l := LessonEntry{Lesson: *r.Item.Lesson, Origin: r.Origin, State: StateNew, From: all[r.Item.key()].From, Added: r.Received}
-		if d := v.decisions[id]; d != nil {
+		r := snap.activeReports(id)[0]
+		l := LessonEntry{
+			Lesson: *r.Item.Lesson,
+			Origin: r.Origin,
+			State:  StateNew,
+			From:   all[r.Item.key()].From,
+			Added:  r.Received,
+		}
+		if d := snap.decisions[id]; d != nil {
+			// A lesson is revised if its origin's text differs from the one that was adopted.
 			l.State, l.By, l.Revised = d.state(), d.By, d.Lesson != nil && *d.Lesson != l.Lesson
 		} else if l.From != "" && all[l.Case].Lesson == l.Lesson {
 			l.State = StateReceived
@@ -133,44 +152,63 @@ func (s *Service) allLessons() (map[string]LessonEntry, error) {
 	}
 	for _, o := range own {
 		if l := o.Item.Lesson; l != nil {
-			all[l.Case] = LessonEntry{Lesson: *l, Origin: s.cfg.Site, State: StateOwn, From: all[l.Case].From, Added: o.Since}
+			all[l.Case] = LessonEntry{
+				Lesson: *l,
+				Origin: s.cfg.Site,
+				State:  StateOwn,
+				From:   all[l.Case].From,
+				Added:  o.Since,
+			}
 		}
 	}
 	return all, nil
 }
 
-// fromAbove reads the documents that are meant for this site, its own among them, the nearest issuer last.
-func (s *Service) fromAbove() (list []*lessonDocument, err error) {
-	here := issue.Place{Site: s.cfg.Site, Tree: s.cfg.Tree, Now: s.cfg.Docs.Clock.Now(), Runs: func(issue.Key) uint64 { return 0 }}
-	standings, err := s.cfg.Documents.Standings(here, func(kind string) bool { return kind == DocumentKind })
+// receivedDocuments returns the lessons policies that apply to this site, including its own, with the nearest issuer
+// last.
+func (s *Service) receivedDocuments() (list []*lessonDocument, err error) {
+	// here is the site and time for which the policies' terms are evaluated. Runs gives the version in force, and 0
+	// means none.
+	here := issue.Place{
+		Site: s.cfg.Site,
+		Tree: s.cfg.Tree,
+		Now:  s.cfg.Docs.Clock.Now(),
+		Runs: func(issue.Key) uint64 { return 0 },
+	}
+	policies, err := s.cfg.Documents.EvaluateTerms(here, func(kind string) bool { return kind == DocumentKind })
 	if err != nil {
 		return nil, err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	read := map[issue.Key]*lessonDocument{}
-	for _, st := range standings {
-		if !issue.Meant(s.cfg.Tree, st.Newest, s.cfg.Site) || len(st.Versions) == 0 {
+	parsed := map[issue.Key]*lessonDocument{}
+	for _, st := range policies {
+		if !issue.AppliesTo(s.cfg.Tree, st.Newest, s.cfg.Site) || len(st.Versions) == 0 {
 			continue
 		}
 		d := s.received[st.Key]
 		if version := st.Versions[0].GetHeader().GetVersion(); d == nil || d.report.Version != version {
-			d = &lessonDocument{report: issue.Report{Key: st.Key, Version: version, InForce: version, State: wire.StateApplied}}
-			if d.lessons, err = s.readLessons(st.Versions[0]); err != nil {
+			d = &lessonDocument{
+				report: issue.Report{Key: st.Key, Version: version, InForce: version, State: wire.StateApplied},
+			}
+			d.lessons, err = s.readLessons(st.Versions[0])
+			if err != nil {
 				d.report.State, d.report.InForce, d.report.Reason = wire.StateRefused, 0, fmt.Sprintf("%.300s", err)
 			}
-			if st.Issuer == s.cfg.Site { // the documents of the store say the same, and sooner
+			if st.Issuer == s.cfg.Site { // the document store has the same lessons, and has them sooner
 				d.lessons = nil
 			}
 		}
-		read[st.Key], list = d, append(list, d)
+		parsed[st.Key], list = d, append(list, d)
 	}
-	s.received = read
-	slices.SortFunc(list, func(a, b *lessonDocument) int { return len(a.report.Issuer.Prefix()) - len(b.report.Issuer.Prefix()) })
+	s.received = parsed
+	slices.SortFunc(list, func(a, b *lessonDocument) int {
+		return len(a.report.Issuer.Prefix()) - len(b.report.Issuer.Prefix())
+	})
 	return list, nil
 }
 
-func (s *Service) text(d *wire.StoredDocument) (string, error) {
+func (s *Service) documentText(d *wire.StoredDocument) (string, error) {
 	body, err := s.cfg.Documents.Body(d)
 	if err != nil {
 		return "", err
@@ -178,21 +216,21 @@ func (s *Service) text(d *wire.StoredDocument) (string, error) {
 	return policy.Text(body)
 }
 
-func (s *Service) readLessons(d *wire.StoredDocument) (list []published, err error) {
-	text, err := s.text(d)
+func (s *Service) readLessons(d *wire.StoredDocument) (list []publishedLesson, err error) {
+	text, err := s.documentText(d)
 	if err == nil {
 		err = json.Unmarshal([]byte(text), &list)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read the lessons: %w", err)
 	}
-	if adopted, _, _ := lessons.adoptionLimits(); len(list) > lessons.own+adopted {
-		return nil, fmt.Errorf("it has %d lessons, at most %d", len(list), lessons.own+adopted)
+	if adopted, _, _ := lessons.adoptionLimits(); len(list) > lessons.maxOwn+adopted {
+		return nil, fmt.Errorf("it has %d lessons, at most %d", len(list), lessons.maxOwn+adopted)
 	}
 	for i, l := range list {
 		it := item{ID: lessons.id(l.Case), Version: 1, Lesson: &l.Lesson}
-		_, unwritable := l.Added.MarshalJSON()
-		if err := errors.Join(it.check(lessons, l.Origin), unwritable); err != nil {
+		_, marshalErr := l.Added.MarshalJSON()
+		if err := errors.Join(it.check(lessons, l.Origin), marshalErr); err != nil {
 			return nil, fmt.Errorf("lesson %d: %w", i+1, err)
 		}
 		list[i].Lesson = *it.Lesson
@@ -200,76 +238,90 @@ func (s *Service) readLessons(d *wire.StoredDocument) (list []published, err err
 	return list, nil
 }
 
-// acknowledge tells the issuers what has become of their documents on this node.
-func (s *Service) acknowledge(ctx context.Context, told map[issue.Key]issue.Report) error {
-	list, err := s.fromAbove()
+// acknowledge reports to the issuers whether this node has applied their policies.
+func (s *Service) acknowledge(ctx context.Context, reported map[issue.Key]issue.Report) error {
+	list, err := s.receivedDocuments()
 	for _, d := range list {
-		if r := d.report; told[r.Key] != r {
+		if r := d.report; reported[r.Key] != r {
 			r.At = time.Now()
 			if err := s.cfg.Report(ctx, r); err != nil {
 				return err
 			}
-			told[r.Key] = d.report
+			reported[r.Key] = d.report
 		}
 	}
 	return err
 }
 
-// publish issues the lessons when they have changed. After a restore, sites below may hold later versions of the lessons and of the catalogue, with
-// adoptions that have ended since: then both are issued again.
+// publish issues the lessons when they have changed. After a restore, sites below may hold later versions of the
+// lessons and of the catalogue, with adoptions that have since ended. In that case both are issued again.
 func (l *leader) publish(ctx context.Context) error {
-	states := l.cfg.Documents.Ledger.Watch()
-	reports, _, badReports := l.reports.Read()
-	_, decided, badDecisions := l.decisions.Read()
-	_, shared, badOutbox := l.outbox.Read()
-	if err := errors.Join(badReports, badDecisions, badOutbox); err != nil || len(reports) == 0 && shared == 0 {
+	ledgerChanged := l.cfg.Documents.Ledger.Watch()
+	reports, _, reportsErr := l.reports.Read()
+	_, decisionsChange, decisionsErr := l.decisions.Read()
+	_, outboxChange, outboxErr := l.outbox.Read()
+	if err := errors.Join(reportsErr, decisionsErr, outboxErr); err != nil || len(reports) == 0 && outboxChange == 0 {
 		return err
 	}
-	return l.unless("publish", [...]any{states, decided, shared, len(reports) > 0}, func() error {
-		behind, err := l.behind(issue.Key{Issuer: l.cfg.Site, Kind: threatintel.DocumentKind, Name: threatintel.DocumentName})
-		if behind && len(reports) > 0 {
-			err = l.cfg.Intel.Republish(ctx)
-		}
-		key := issue.Key{Issuer: l.cfg.Site, Kind: DocumentKind, Name: DocumentName}
-		behind, failed := l.behind(key)
-		if behind {
-			return errors.Join(err, l.publishLessons(ctx, key, true))
-		}
-		return errors.Join(err, failed, l.unless("lessons", [...]uint64{decided, shared}, func() error { return l.publishLessons(ctx, key, false) }))
-	})
+	return l.runIfChanged("publish", [...]any{ledgerChanged, decisionsChange, outboxChange, len(reports) > 0},
+		func() error {
+			// isBehind reports whether a site below holds a later version of a policy than this site. The catalogue is
+			// checked first, and then the lessons.
+			needsReissue, err := l.isBehind(issue.Key{
+				Issuer: l.cfg.Site,
+				Kind:   threatintel.DocumentKind,
+				Name:   threatintel.DocumentName,
+			})
+			if needsReissue && len(reports) > 0 {
+				err = l.cfg.Intel.Republish(ctx)
+			}
+			key := issue.Key{Issuer: l.cfg.Site, Kind: DocumentKind, Name: DocumentName}
+			needsReissue, lessonsErr := l.isBehind(key)
+			if needsReissue {
+				return errors.Join(err, l.publishLessons(ctx, key, true))
+			}
+			return errors.Join(err, lessonsErr,
+				l.runIfChanged("lessons", [...]uint64{decisionsChange, outboxChange}, func() error {
+					return l.publishLessons(ctx, key, false)
+				}))
+		})
 }
 
-func (s *Service) publishLessons(ctx context.Context, key issue.Key, always bool) error {
-	signed, err := s.cfg.Documents.Dossier(key)
+// publishLessons issues this site's own and adopted lessons as a policy, if they differ from its newest version or
+// force is set.
+func (s *Service) publishLessons(ctx context.Context, key issue.Key, force bool) error {
+	signed, err := s.cfg.Documents.DocumentInfo(key)
 	if err != nil {
 		return err
 	}
-	draft, before := issue.Draft{Kind: key.Kind, Name: key.Name, First: len(signed.Versions) == 0}, "[]"
+	// First means that the policy has no earlier version.
+	draft := issue.Draft{Kind: key.Kind, Name: key.Name, First: len(signed.Versions) == 0}
+	before := "[]"
 	if !draft.First {
 		draft.Replaces = signed.Newest().GetVersion()
-		before, _ = s.text(signed.Versions[0]) // one that cannot be read is replaced
+		before, _ = s.documentText(signed.Versions[0]) // an unreadable version is replaced
 	}
-	own, badOutbox := s.outbox.All() // after the document, or an older list could replace a newer one
-	decisions, badDecisions := s.decisions.All()
-	all := map[string]published{}
+	own, outboxErr := s.outbox.All() // read after the policy, or an older list could replace a newer one
+	decisions, decisionsErr := s.decisions.All()
+	all := map[string]publishedLesson{}
 	for _, d := range decisions {
 		if d.Lesson != nil {
-			all[d.ID] = published{*d.Lesson, d.Origin, d.Added}
+			all[d.ID] = publishedLesson{*d.Lesson, d.Origin, d.Added}
 		}
 	}
 	for _, o := range own {
 		if o.Item.Lesson != nil {
-			all[o.ID] = published{*o.Item.Lesson, s.cfg.Site, o.Since}
+			all[o.ID] = publishedLesson{*o.Item.Lesson, s.cfg.Site, o.Since}
 		}
 	}
-	list := slices.AppendSeq([]published{}, maps.Values(all))
-	slices.SortFunc(list, func(a, b published) int { return cmp.Compare(a.Case, b.Case) })
+	list := slices.AppendSeq([]publishedLesson{}, maps.Values(all))
+	slices.SortFunc(list, func(a, b publishedLesson) int { return cmp.Compare(a.Case, b.Case) })
 	var text, packed bytes.Buffer
 	enc := json.NewEncoder(&text)
 	enc.SetEscapeHTML(false)
-	err = errors.Join(enc.Encode(list), badOutbox, badDecisions)
+	err = errors.Join(enc.Encode(list), outboxErr, decisionsErr)
 	body := bytes.TrimSpace(text.Bytes())
-	if err != nil || string(body) == before && !always {
+	if err != nil || string(body) == before && !force {
 		return err
 	}
 	z := gzip.NewWriter(&packed)

@@ -18,139 +18,159 @@ import (
 )
 
 const (
-	withdrawnMax = 5000           // withdrawn and expired items that a site remembers
-	resendEvery  = 30 * claim.Day // all is sent again, which repairs what a full or damaged archive has lost on the way
+	withdrawnMax = 5000 // withdrawn and expired items that a site remembers
+	// resendInterval is how often the whole outbox is sent again, to replace records that a full or damaged archive
+	// lost in transit.
+	resendInterval = 30 * claim.Day
 )
 
-// outgoing is an item of this site.
+// outgoing is an item in this site's outbox.
 type outgoing struct {
 	docstore.Head
 	Item   item      `json:"item"`
-	Since  time.Time `json:"since"`            // it is shared
-	Person bool      `json:"person,omitempty"` // a person has shared or withdrawn it: nothing automatic undoes that
+	Since  time.Time `json:"since"`            // when it was first shared
+	ByUser bool      `json:"person,omitempty"` // a user shared or withdrew it, so no automatic step may undo that
 }
 
-// edit is changes to the outbox.
-type edit struct {
-	s             *Service
-	now           time.Time
-	present, next map[string]*outgoing
-	live          map[string]int // by the letter of a kind, and by basis
+// outboxEdit is a set of pending changes to the outbox.
+type outboxEdit struct {
+	s               *Service
+	now             time.Time
+	stored, pending map[string]*outgoing
+	liveCounts      map[string]int // live items, by ID prefix of the kind and by basis
 }
 
-func (s *Service) edit() (*edit, error) {
-	present, err := s.outbox.All()
-	e := &edit{s: s, now: s.cfg.Docs.Clock.Now().UTC(), present: present, next: map[string]*outgoing{}, live: map[string]int{}}
-	for _, o := range present {
+func (s *Service) beginEdit() (*outboxEdit, error) {
+	stored, err := s.outbox.All()
+	e := &outboxEdit{
+		s:          s,
+		now:        s.cfg.Docs.Clock.Now().UTC(),
+		stored:     stored,
+		pending:    map[string]*outgoing{},
+		liveCounts: map[string]int{},
+	}
+	for _, o := range stored {
 		e.count(o, 1)
 	}
 	return e, err
 }
 
-func (e *edit) count(o *outgoing, n int) {
-	if o.Item.live(e.now) {
-		e.live[o.ID[:1]] += n
-		e.live[o.Item.Evidence.Basis] += n
+func (e *outboxEdit) count(o *outgoing, n int) {
+	if o.Item.isLive(e.now) {
+		e.liveCounts[o.ID[:1]] += n
+		e.liveCounts[o.Item.Evidence.Basis] += n
 	}
 }
 
-// get returns an empty item where there is none.
-func (e *edit) get(id string) *outgoing {
-	return cmp.Or(e.next[id], e.present[id], &outgoing{Head: docstore.Head{ID: id}})
+// get returns the current version of an item, or an empty item if there is none.
+func (e *outboxEdit) get(id string) *outgoing {
+	return cmp.Or(e.pending[id], e.stored[id], &outgoing{Head: docstore.Head{ID: id}})
 }
 
-func (e *edit) set(old *outgoing, o outgoing) {
-	o.Head, o.Item.ID, o.Item.Version = old.Head, old.ID, max(e.now.UnixNano(), old.Item.Version+1)
-	e.next[o.ID] = &o
+func (e *outboxEdit) set(old *outgoing, o outgoing) {
+	o.Head = old.Head
+	o.Item.ID = old.ID
+	o.Item.Version = max(e.now.UnixNano(), old.Item.Version+1)
+	e.pending[o.ID] = &o
 	e.count(old, -1)
 	e.count(&o, 1)
 }
 
-// put masks an item and makes it the next version, unless nothing has changed.
-func (e *edit) put(k kind, o outgoing) error {
+// put masks an item and stores it as the next version, unless nothing has changed.
+func (e *outboxEdit) put(k kind, o outgoing) error {
 	old := e.get(k.id(o.Item.key()))
-	o.Item.ID, o.Item.Version = old.ID, max(old.Item.Version, 1)
+	o.Item.ID = old.ID
+	o.Item.Version = max(old.Item.Version, 1)
 	if c := o.Item.Indicator; c != nil && c.Kind == threat.URL && e.s.cfg.Mask(c.Value) != c.Value {
 		return docstore.Invalidf("the URL holds personal data or a secret, and stays at this site")
 	}
-	o.Item.rewrite(e.s.cfg.Mask)
+	o.Item.rewriteTexts(e.s.cfg.Mask)
 	if err := o.Item.check(k, e.s.cfg.Site); err != nil {
 		return docstore.Invalidf("%v", err)
 	}
-	if !old.Item.live(e.now) && e.live[k.letter] >= k.own {
-		return fmt.Errorf("%w: a site shares at most %d of these; withdraw some", docstore.ErrFull, k.own)
+	if !old.Item.isLive(e.now) && e.liveCounts[k.idPrefix] >= k.maxOwn {
+		return fmt.Errorf("%w: a site shares at most %d of these; withdraw some", docstore.ErrFull, k.maxOwn)
 	}
-	if o.Person != old.Person || !sameJSON(o.Item, old.Item) {
+	if o.ByUser != old.ByUser || !sameJSON(o.Item, old.Item) {
 		e.set(old, o)
 	}
 	return nil
 }
 
-func (e *edit) withdraw(id string, person bool) {
-	e.set(e.get(id), outgoing{Item: item{Withdrawn: true}, Person: person})
+func (e *outboxEdit) withdraw(id string, byUser bool) {
+	e.set(e.get(id), outgoing{Item: item{Withdrawn: true}, ByUser: byUser})
 }
 
-func (e *edit) changes() (list []docstore.Change) {
-	for _, id := range slices.Sorted(maps.Keys(e.next)) {
-		list = append(list, e.s.outbox.Put(e.next[id]))
+func (e *outboxEdit) changes() (list []docstore.Change) {
+	for _, id := range slices.Sorted(maps.Keys(e.pending)) {
+		list = append(list, e.s.outbox.Put(e.pending[id]))
 	}
 	return list
 }
 
-// gatherMarked makes the outbox agree with what is marked in the library.
+// gatherMarked synchronizes the outbox with the indicators that are marked for sharing in the intelligence store.
 func (l *leader) gatherMarked(ctx context.Context) error {
 	_, change, err := l.outbox.Read()
 	if err != nil {
 		return err
 	}
-	return l.unless("marked", [...]any{change, l.cfg.Intel.Changed(), period() / 60}, func() error {
-		e, err := l.edit() // before the library: whoever changes both changes the library first
-		marked, unread, failed := l.cfg.Intel.Marked()
-		if err = errors.Join(err, failed); err != nil {
+	// The last input changes once an hour, which forces a periodic run.
+	return l.runIfChanged("marked", [...]any{change, l.cfg.Intel.Changed(), currentPeriod() / 60}, func() error {
+		e, err := l.beginEdit() // read before the intelligence store, because writers change that store first
+		marked, unreadableSources, readErr := l.cfg.Intel.Marked()
+		if err = errors.Join(err, readErr); err != nil {
 			return err
 		}
 		marked = marked[:min(len(marked), threatintel.MarkedMax)]
-		e.withdrawUnmarked(marked, unread)
+		e.withdrawUnmarked(marked, unreadableSources)
 		for _, m := range marked {
-			if o := outgoingOf(m); m.Source == claim.Hand || !e.get(indicators.id(m.Key())).Person {
-				_ = e.put(indicators, o) // Shared lists it as left out
+			// A manual entry is always stored. An imported one does not override what a user has shared or withdrawn.
+			if o := outgoingOf(m); m.Source == claim.ManualSource || !e.get(indicators.id(m.Key())).ByUser {
+				_ = e.put(indicators, o) // on error, Shared counts it as left out
 			}
 		}
-		return l.commit(ctx, "shared intelligence", "updated", append(e.surplus(), e.changes()...))
+		return l.commit(ctx, "shared intelligence", "updated", append(e.pruneDead(), e.changes()...))
 	})
 }
 
 func outgoingOf(m threatintel.Marked) outgoing {
 	evidence := threatintel.Evidence{Basis: BasisImport, Source: m.Source, First: m.Seen, Last: m.Seen}
-	if m.Source == claim.Hand {
-		evidence = threatintel.Evidence{Basis: BasisHand, First: m.Seen, Last: m.Since}
+	if m.Source == claim.ManualSource {
+		evidence = threatintel.Evidence{Basis: BasisManual, First: m.Seen, Last: m.Since}
 	}
 	return outgoing{Item: item{Indicator: &m.Claim, Evidence: evidence}, Since: evidence.Last}
 }
 
-func (e *edit) withdrawUnmarked(marked []threatintel.Marked, unread []string) {
+// withdrawUnmarked withdraws the manual and imported indicators that are no longer marked for sharing, and other
+// unmarked ones that have become private or protected by a guard.
+func (e *outboxEdit) withdrawUnmarked(marked []threatintel.Marked, unreadableSources []string) {
 	wanted := map[string]bool{}
 	for _, m := range marked {
 		wanted[m.Key()] = true
 	}
-	guard := e.s.cfg.Intel.Guards()
-	for id, o := range e.present {
-		c, basis := o.Item.Indicator, o.Item.Evidence.Basis
+	guard := e.s.cfg.Intel.GuardFunc()
+	for id, o := range e.stored {
+		c := o.Item.Indicator
+		basis := o.Item.Evidence.Basis
 		switch {
-		case c == nil || !o.Item.live(e.now) || wanted[c.Key()]:
-		case basis == BasisImport && slices.Contains(unread, o.Item.Evidence.Source):
-		case basis == BasisHand || basis == BasisImport || e.s.cfg.Intel.Stays(c.Key()) || guard(c) != "":
+		case c == nil || !o.Item.isLive(e.now) || wanted[c.Key()]:
+		// The source could not be read, so the indicator may still be marked.
+		case basis == BasisImport && slices.Contains(unreadableSources, o.Item.Evidence.Source):
+		case basis == BasisManual || basis == BasisImport || e.s.cfg.Intel.IsPrivate(c.Key()) || guard(c) != "":
+			// This withdrawal is automatic, not by a user.
 			e.withdraw(id, false)
 		}
 	}
 }
 
-// surplus removes the oldest of what is withdrawn or expired.
-func (e *edit) surplus() (list []docstore.Change) {
-	if len(e.present) <= withdrawnMax {
+// pruneDead returns the changes that remove the oldest withdrawn or expired items beyond withdrawnMax.
+func (e *outboxEdit) pruneDead() (list []docstore.Change) {
+	if len(e.stored) <= withdrawnMax {
 		return nil
 	}
-	dead := slices.DeleteFunc(slices.Collect(maps.Values(e.present)), func(o *outgoing) bool { return o.Item.live(e.now) || e.next[o.ID] != nil })
+	dead := slices.DeleteFunc(slices.Collect(maps.Values(e.stored)), func(o *outgoing) bool {
+		return o.Item.isLive(e.now) || e.pending[o.ID] != nil
+	})
 	slices.SortFunc(dead, func(a, b *outgoing) int { return cmp.Compare(a.Item.Version, b.Item.Version) })
 	for _, o := range dead[:max(0, len(dead)-withdrawnMax)] {
 		list = append(list, e.s.outbox.Remove(o))
@@ -158,11 +178,11 @@ func (e *edit) surplus() (list []docstore.Change) {
 	return list
 }
 
-// send appends what has changed in the outbox to the ledger; for a new parent or a new key, everything.
+// send appends the outbox's changes to the ledger. After a change of parent or key, it sends the whole outbox.
 func (l *leader) send(ctx context.Context) error {
 	mark, err := l.bookmark("sent")
-	_, change, failed := l.outbox.Read()
-	if err = errors.Join(err, failed); err != nil || change == 0 {
+	_, change, readErr := l.outbox.Read()
+	if err = errors.Join(err, readErr); err != nil || change == 0 {
 		return err
 	}
 	parent := l.cfg.Parent()
@@ -170,8 +190,10 @@ func (l *leader) send(ctx context.Context) error {
 		return nil
 	}
 	route := fmt.Sprintf("%s %.8x", parent, gmcrypto.SM3(l.cfg.Signer.Chain()...))
-	if route != mark.Route || time.Since(mark.Began).Abs() > resendEvery {
-		mark.Position, mark.Route, mark.Began = 0, route, time.Now()
+	if route != mark.Route || time.Since(mark.Began).Abs() > resendInterval {
+		mark.Position = 0
+		mark.Route = route
+		mark.Began = time.Now()
 	}
 	if change == mark.Position {
 		return nil
@@ -181,11 +203,11 @@ func (l *leader) send(ctx context.Context) error {
 		return err
 	}
 	for _, k := range []kind{indicators, lessons} {
-		var withdrawn, live []item // withdrawals go first: they make room above
+		var withdrawn, live []item // withdrawals go first, because they free quota at the sites above
 		for _, o := range diff.Put {
-			if k.has(o.ID) && o.Item.Withdrawn {
+			if k.ownsID(o.ID) && o.Item.Withdrawn {
 				withdrawn = append(withdrawn, o.Item)
-			} else if k.has(o.ID) {
+			} else if k.ownsID(o.ID) {
 				live = append(live, o.Item)
 			}
 		}
@@ -198,10 +220,10 @@ func (l *leader) send(ctx context.Context) error {
 		}
 	}
 	mark.Position = diff.Change
-	return l.cfg.Docs.Commit(ctx, "shared intelligence", "sent", l.marks.Put(&mark))
+	return l.cfg.Docs.Commit(ctx, "shared intelligence", "sent", l.bookmarks.Put(&mark))
 }
 
-// Share marks a manual entry for the sites above, and returns its key.
+// Share marks a manually added entry for sharing with the sites above, and returns its key.
 func (s *Service) Share(ctx context.Context, value string) (string, error) {
 	c, err := threatintel.ParseValue(value)
 	if err != nil {
@@ -226,48 +248,51 @@ func (s *Service) Unshare(ctx context.Context, value string) (string, error) {
 	return c.Key(), s.withdraw(ctx, indicators, c.Key(), "indicator", err == nil)
 }
 
-// withdraw does so for a person; anyway, also if the outbox does not have the item.
-func (s *Service) withdraw(ctx context.Context, k kind, key, word string, anyway bool) error {
+// withdraw withdraws an item on behalf of a user. With force, it does so even if the outbox does not have the item.
+func (s *Service) withdraw(ctx context.Context, k kind, key, noun string, force bool) error {
 	return docstore.Retry(func() error {
-		e, err := s.edit()
+		e, err := s.beginEdit()
 		if err != nil {
 			return err
 		}
-		if !anyway && !e.get(k.id(key)).Item.live(e.now) {
+		if !force && !e.get(k.id(key)).Item.isLive(e.now) {
 			return fmt.Errorf("%w: this site does not share %.200s", docstore.ErrUnknown, key)
 		}
 		e.withdraw(k.id(key), true)
-		return s.commit(ctx, fmt.Sprintf("%s %.200s", word, key), "withdrawn from the sites above", e.changes())
+		return s.commit(ctx, fmt.Sprintf("%s %.200s", noun, key), "withdrawn from the sites above", e.changes())
 	})
 }
 
-// SharedIndicator is one that this site reports to the sites above.
+// SharedIndicator is an indicator that this site reports to the sites above.
 type SharedIndicator struct {
 	Key string `json:"key"`
 	claim.Claim
 	Evidence threatintel.Evidence `json:"evidence"`
 }
 
-// SharedPage lists them, the newest first.
+// SharedPage is a page of shared indicators, newest first.
 type SharedPage struct {
-	Rows    []SharedIndicator `json:"rows"`
-	Total   int               `json:"total"`
-	Parent  string            `json:"parent,omitempty" doc:"none: they are sent when the site has one"`
-	LeftOut int               `json:"left_out,omitempty" doc:"at least so many are marked and not shared: over the limit, a URL with personal data, or not processed yet"`
+	Rows  []SharedIndicator `json:"rows"`
+	Total int               `json:"total"`
+	// Parent is empty if the site has no parent. The indicators are then sent once it has one.
+	Parent string `json:"parent,omitempty" doc:"none: they are sent when the site has one"`
+	// LeftOut is a lower bound on the number of indicators that are marked for sharing but not shared.
+	LeftOut int `json:"left_out,omitempty" doc:"at least so many are marked and not shared: over the limit, a URL with personal data, or not processed yet"`
 }
 
-// Shared lists what this site shares, as it goes up.
+// Shared lists the indicators that this site shares, in the form in which they are sent.
 func (s *Service) Shared(f CandidateFilter) (SharedPage, error) {
-	e, err := s.edit()
-	marked, _, failed := s.cfg.Intel.Marked()
+	e, err := s.beginEdit()
+	marked, _, readErr := s.cfg.Intel.Marked()
 	p := SharedPage{Rows: []SharedIndicator{}, Parent: s.cfg.Parent()}
 	for _, m := range marked {
-		if o := e.get(indicators.id(m.Key())); !o.Item.live(e.now) && !o.Person {
+		if o := e.get(indicators.id(m.Key())); !o.Item.isLive(e.now) && !o.ByUser {
 			p.LeftOut++
 		}
 	}
-	for _, o := range e.present {
-		if c := o.Item.Indicator; c != nil && o.Item.live(e.now) && matches(f.Text, c.Key(), c.Name, c.Family, c.Description) {
+	for _, o := range e.stored {
+		if c := o.Item.Indicator; c != nil && o.Item.isLive(e.now) &&
+			matches(f.Text, c.Key(), c.Name, c.Family, c.Description) {
 			p.Rows = append(p.Rows, SharedIndicator{c.Key(), *c, o.Item.Evidence})
 		}
 	}
@@ -275,5 +300,5 @@ func (s *Service) Shared(f CandidateFilter) (SharedPage, error) {
 		return cmp.Or(b.Evidence.Last.Compare(a.Evidence.Last), cmp.Compare(a.Key, b.Key))
 	})
 	p.Rows, p.Total = paging.Slice(p.Rows, f.Skip, cmp.Or(f.Limit, paging.DefaultLimit))
-	return p, errors.Join(err, failed)
+	return p, errors.Join(err, readErr)
 }

@@ -17,12 +17,12 @@ import (
 const RecordType = "shared"
 
 const (
-	label          gmcrypto.Label = "fengsui shared intelligence v1"
+	signatureLabel gmcrypto.Label = "fengsui shared intelligence v1"
 	recordItemsMax                = 100
-	bodyBytesMost                 = 48 << 10 // a record is closed before an item would take it beyond this
+	bodyBytesMax                  = 48 << 10 // a new record is started before an item would exceed this
 )
 
-// statement is what an origin signs.
+// statement is the content that an origin signs.
 type statement struct {
 	Origin identity.Site     `json:"origin"`
 	At     time.Time         `json:"at"`
@@ -31,13 +31,13 @@ type statement struct {
 
 // envelope is the payload of a record.
 type envelope struct {
-	Body      []byte   `json:"body"` // a statement, as it was signed
+	Body      []byte   `json:"body"` // the exact bytes of the signed statement
 	Signature []byte   `json:"signature"`
 	Chain     [][]byte `json:"chain"`
 }
 
 // pack signs items, in as many records as they need.
-func pack(origin identity.Site, by journal.Signer, items []item) (records [][]byte, err error) {
+func pack(origin identity.Site, signer journal.Signer, items []item) (records [][]byte, err error) {
 	var statements []statement
 	size := 0
 	for _, it := range items {
@@ -45,14 +45,16 @@ func pack(origin identity.Site, by journal.Signer, items []item) (records [][]by
 		if err != nil {
 			return nil, fmt.Errorf("encode %s: %w", it.ID, err)
 		}
-		if size += len(text); len(statements) == 0 || size > bodyBytesMost || len(statements[len(statements)-1].Items) == recordItemsMax {
-			statements, size = append(statements, statement{Origin: origin, At: time.Now().UTC()}), len(text)
+		size += len(text)
+		if len(statements) == 0 || size > bodyBytesMax || len(statements[len(statements)-1].Items) == recordItemsMax {
+			statements = append(statements, statement{Origin: origin, At: time.Now().UTC()})
+			size = len(text)
 		}
 		last := &statements[len(statements)-1]
 		last.Items = append(last.Items, text)
 	}
 	for _, s := range statements {
-		record, err := s.sign(by)
+		record, err := s.sign(signer)
 		if err != nil {
 			return nil, fmt.Errorf("sign shared intelligence: %w", err)
 		}
@@ -61,19 +63,21 @@ func pack(origin identity.Site, by journal.Signer, items []item) (records [][]by
 	return records, nil
 }
 
-func (s *statement) sign(by journal.Signer) ([]byte, error) {
+func (s *statement) sign(signer journal.Signer) ([]byte, error) {
 	body, err := json.Marshal(s)
 	sum := gmcrypto.SM3(body)
 	for err == nil {
-		e := envelope{Body: body, Chain: by.Chain()}
-		if e.Signature, err = by.Sign(label, sum[:]); err == nil && slices.EqualFunc(e.Chain, by.Chain(), bytes.Equal) { // else the key has just changed
+		e := envelope{Body: body, Chain: signer.Chain()}
+		e.Signature, err = signer.Sign(signatureLabel, sum[:])
+		// otherwise the key has just changed, so retry
+		if err == nil && slices.EqualFunc(e.Chain, signer.Chain(), bytes.Equal) {
 			return json.Marshal(e)
 		}
 	}
 	return nil, err
 }
 
-// unpack returns the items of a record, unread, if the site in whose name it came has signed it.
+// unpack verifies that origin has signed a record, and returns its items without decoding them.
 func unpack(origin identity.Site, trust journal.Verifier, record []byte) ([]json.RawMessage, error) {
 	var e envelope
 	var s statement
@@ -86,10 +90,12 @@ func unpack(origin identity.Site, trust journal.Verifier, record []byte) ([]json
 	if len(e.Chain) > wire.ChainCertsMax || len(s.Items) > recordItemsMax {
 		return nil, fmt.Errorf("it has %d certificates and %d items", len(e.Chain), len(s.Items))
 	}
-	chain, at := make([]*identity.Certificate, len(e.Chain)), s.At
+	chain := make([]*identity.Certificate, len(e.Chain))
+	at := s.At
 	for i, der := range e.Chain {
 		var err error
-		if chain[i], err = identity.ParseDER(der); err != nil {
+		chain[i], err = identity.ParseDER(der)
+		if err != nil {
 			return nil, fmt.Errorf("certificate %d: %w", i+1, err)
 		}
 		if from := chain[i].NotBefore(); from.After(at) { // the origin's clock is behind its parent's
@@ -104,7 +110,7 @@ func unpack(origin identity.Site, trust journal.Verifier, record []byte) ([]json
 		return nil, fmt.Errorf("it is signed by %s, in the name of %.20s", peer, s.Origin)
 	}
 	sum := gmcrypto.SM3(e.Body)
-	if err := peer.Key.Verify(label, sum[:], e.Signature); err != nil {
+	if err := peer.Key.Verify(signatureLabel, sum[:], e.Signature); err != nil {
 		return nil, fmt.Errorf("its signature: %w", err)
 	}
 	return s.Items, nil

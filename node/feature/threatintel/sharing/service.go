@@ -23,36 +23,46 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Intel is the site's threat intelligence.
+// Intel gives access to the site's threat intelligence.
 type Intel interface {
+	// Marked lists the indicators that are marked for sharing, and the sources that could not be read.
 	Marked() (list []threatintel.Marked, unread []string, err error)
 	Mark(ctx context.Context, key string, shared bool) error
-	Stays(key string) bool
-	Guards() func(*claim.Claim) string
+	IsPrivate(key string) bool
+	// GuardFunc returns a function that gives the reason why an indicator must not be used, or "".
+	GuardFunc() func(*claim.Claim) string
 	Sightings(key string) []threatintel.Sighting
 	Changed() <-chan struct{}
 	Republish(context.Context) error
 }
 
-// Ledger is the site's records.
+// Ledger gives access to the site's records.
 type Ledger interface {
-	// Append returns when the records are committed.
+	// Append commits the records, and returns when they are committed.
 	Append(ctx context.Context, class wire.Class, records [][]byte) error
-	// Read shows at most so many records of RecordType from a position on, and returns where to go on.
-	Read(ctx context.Context, class wire.Class, from uint64, most int, show func(origin identity.Site, record []byte)) (uint64, error)
-	// Findings shows what the site's honeypots and file analysis have raised from a position on, among the latest most alerts unless that is 0.
-	Findings(ctx context.Context, from, most uint64, show func(Finding)) (uint64, error)
+	// Read calls visit for up to limit records of RecordType from a position on, and returns the position at which to
+	// continue.
+	Read(
+		ctx context.Context,
+		class wire.Class,
+		from uint64,
+		limit int,
+		visit func(origin identity.Site, record []byte),
+	) (uint64, error)
+	// Findings calls visit for the alerts of the site's honeypots and file analysis from a position on. If limit is not
+	// 0, it considers only that many of the latest alerts.
+	Findings(ctx context.Context, from, limit uint64, visit func(Finding)) (uint64, error)
 	Watch() <-chan struct{}
 }
 
-// Triage is what people decide about alerts.
+// Triage gives access to users' decisions about alerts.
 type Triage interface {
 	Verdicts(after uint64) ([]triage.Verdict, uint64, error)
 	Group(context.Context, triage.ID) (triage.Group, []triage.Act, error)
 	Changed() <-chan struct{}
 }
 
-// Config is what a Service needs.
+// Config holds the dependencies of a Service.
 type Config struct {
 	Site      identity.Site
 	Tree      *topology.Lineage
@@ -66,19 +76,20 @@ type Config struct {
 	Trust     journal.Verifier
 	Logger    *slog.Logger
 
-	Leads       func() bool
-	LeadChanged func() <-chan struct{}
-	Parent      func() string                   // "" at the top
-	Children    func() ([]identity.Site, error) // direct and approved
-	Mask        func(string) string             // hides personal data in a text that leaves the site
-	Raise       func(*alert.Alert)
-	Issue       func(context.Context, issue.Draft) (*wire.Document, error)
-	Report      func(context.Context, ...issue.Report) error
+	IsLeader      func() bool
+	LeaderChanged func() <-chan struct{}
+	Parent        func() string                   // "" at the top site
+	Children      func() ([]identity.Site, error) // the approved direct children
+	Mask          func(string) string             // hides personal data in a text that leaves the site
+	Raise         func(*alert.Alert)
+	Issue         func(context.Context, issue.Draft) (*wire.Document, error)
+	Report        func(context.Context, ...issue.Report) error
 }
 
-// Service is that of one node.
+// Service implements sharing on one node.
 type Service struct {
-	// Since this node started: records with a false signature, signed items that are invalid or found no room, and own findings that found no room.
+	// Counters since this node started: records with an invalid signature, signed items that were invalid or over
+	// quota, and this site's findings that were over quota.
 	Forged, Refused, Unshared atomic.Uint64
 
 	cfg       Config
@@ -86,39 +97,41 @@ type Service struct {
 	reports   *docstore.Collection[*report]
 	decisions *docstore.Collection[*decision]
 	rules     *docstore.Collection[*storedRules]
-	marks     *docstore.Collection[*bookmark]
+	bookmarks *docstore.Collection[*bookmark]
 
 	mu       sync.Mutex
 	index    *index
 	received map[issue.Key]*lessonDocument
 }
 
-// New returns a Service. It reads nothing before it is asked.
+// New returns a Service. It loads its data on first use.
 func New(cfg Config) *Service {
 	return &Service{
 		cfg: cfg, decisions: cfg.Decisions.all,
-		outbox:  docstore.Open[*outgoing](cfg.Docs, "shared items", 20_000),
-		reports: docstore.Open[*report](cfg.Docs, "reports from below", 3_000_000),
-		rules:   docstore.Open[*storedRules](cfg.Docs, "rules of sharing", 1),
-		marks:   docstore.Open[*bookmark](cfg.Docs, "bookmarks of sharing", 16),
+		// The last argument of Open is the maximum number of documents in the collection.
+		outbox:    docstore.Open[*outgoing](cfg.Docs, "shared items", 20_000),
+		reports:   docstore.Open[*report](cfg.Docs, "reports from below", 3_000_000),
+		rules:     docstore.Open[*storedRules](cfg.Docs, "rules of sharing", 1),
+		bookmarks: docstore.Open[*bookmark](cfg.Docs, "bookmarks of sharing", 16),
 	}
 }
 
-// bookmark is how far the site has sent or read.
+// bookmark records how far the site has sent or read.
 type bookmark struct {
 	docstore.Head
 	Position uint64           `json:"position,omitempty"`
-	Route    string           `json:"route,omitempty"` // the parent and the certificate with which all was last sent
-	Began    time.Time        `json:"began,omitzero"`  // … and when
+	Route    string           `json:"route,omitempty"` // the parent and the certificate of the last full send
+	Began    time.Time        `json:"began,omitzero"`  // the time of the last full send
 	Refused  []RefusedReports `json:"refused,omitempty"`
 }
 
 func (s *Service) bookmark(id string) (bookmark, error) {
-	all, err := s.marks.All()
+	all, err := s.bookmarks.All()
 	return *cmp.Or(all[id], &bookmark{Head: docstore.Head{ID: id}}), err
 }
 
-// commit makes changes in order, a few at a time, so that alerts do not wait behind them. Each may be repeated.
+// commit applies changes in order and in small batches, so that alerts do not wait behind them. Each change must be
+// safe to repeat.
 func (s *Service) commit(ctx context.Context, object, what string, changes []docstore.Change) error {
 	for batch := range slices.Chunk(changes, 40) {
 		if err := s.cfg.Docs.Commit(ctx, object, what, batch...); err != nil {
@@ -128,21 +141,22 @@ func (s *Service) commit(ctx context.Context, object, what string, changes []doc
 	return nil
 }
 
-// leader does the site's work. What it remembers only saves time: any node can take over from the bookmarks.
+// leader performs the site's sharing work on the Raft leader. Its fields are only caches, so any node can take over
+// from the bookmarks.
 type leader struct {
 	*Service
-	positions map[string]uint64 // by bookmark: read further than committed, and nothing was there
-	done      map[string]any    // by step: the inputs of its last success
+	positions  map[string]uint64 // by bookmark: position reached without finding anything to commit
+	lastInputs map[string]any    // by step: the inputs of its last successful run
 }
 
-// unless runs a step if its inputs have changed.
-func (l *leader) unless(step string, inputs any, run func() error) error {
-	if l.done[step] == inputs {
+// runIfChanged runs a step if its inputs have changed since it last succeeded.
+func (l *leader) runIfChanged(step string, inputs any, run func() error) error {
+	if l.lastInputs[step] == inputs {
 		return nil
 	}
 	err := run()
 	if err == nil {
-		l.done[step] = inputs
+		l.lastInputs[step] = inputs
 	}
 	return err
 }
@@ -155,44 +169,53 @@ func (l *leader) work(ctx context.Context) error {
 }
 
 const (
-	restTime = 100 * time.Millisecond // between two rounds, however busy the ledger is
-	lookTime = time.Minute            // how soon it is noticed that something has expired
+	minRoundInterval    = 100 * time.Millisecond // pause between rounds, however busy the ledger is
+	expiryCheckInterval = time.Minute            // how soon expired items are noticed
 )
 
-func period() int64 { return time.Now().UnixNano() / int64(lookTime) }
+// currentPeriod returns a number that changes once per expiryCheckInterval. As an input of runIfChanged, it forces a
+// periodic run.
+func currentPeriod() int64 { return time.Now().UnixNano() / int64(expiryCheckInterval) }
 
-// Run works until ctx ends.
+// Run performs the sharing work until ctx ends.
 func (s *Service) Run(ctx context.Context) {
-	l := &leader{Service: s, positions: map[string]uint64{}, done: map[string]any{}}
-	retry, told := task.Backoff{First: 200 * time.Millisecond, Max: lookTime}, map[issue.Key]issue.Report{}
-	for failing := false; ctx.Err() == nil; task.Sleep(ctx, restTime) {
-		lead, issued := s.cfg.LeadChanged(), s.cfg.Documents.Ledger.WatchTopic(issue.TopicDocuments)
-		var records, docs, library, acts, moved, states <-chan struct{}
-		err := l.unless("acknowledge", issued, func() error { return s.acknowledge(ctx, told) })
-		if s.cfg.Leads() {
-			records, docs, library = s.cfg.Ledger.Watch(), s.cfg.Docs.Ledger.Watch(), s.cfg.Intel.Changed()
-			acts, moved, states = s.cfg.Triage.Changed(), s.cfg.Tree.Changed(), s.cfg.Documents.Ledger.Watch()
+	l := &leader{Service: s, positions: map[string]uint64{}, lastInputs: map[string]any{}}
+	retry := task.Backoff{First: 200 * time.Millisecond, Max: expiryCheckInterval}
+	reported := map[issue.Key]issue.Report{}
+	for failing := false; ctx.Err() == nil; task.Sleep(ctx, minRoundInterval) {
+		leaderChanged := s.cfg.LeaderChanged()
+		issued := s.cfg.Documents.Ledger.WatchTopic(issue.TopicDocuments)
+		var records, docs, intel, verdicts, treeChanged, policyStates <-chan struct{}
+		err := l.runIfChanged("acknowledge", issued, func() error { return s.acknowledge(ctx, reported) })
+		if s.cfg.IsLeader() {
+			records = s.cfg.Ledger.Watch()
+			docs = s.cfg.Docs.Ledger.Watch()
+			intel = s.cfg.Intel.Changed()
+			verdicts = s.cfg.Triage.Changed()
+			treeChanged = s.cfg.Tree.Changed()
+			policyStates = s.cfg.Documents.Ledger.Watch()
 			err = errors.Join(err, l.work(ctx))
 		}
 		if err != nil && !failing && ctx.Err() == nil && !errors.Is(err, docstore.ErrChanged) {
-			s.cfg.Logger.Warn("sharing of intelligence has failed, and is tried again", "error", err)
+			s.cfg.Logger.Warn("intelligence sharing failed and will be retried", "error", err)
 		}
-		pause := lookTime
-		if failing = err != nil; failing {
+		pause := expiryCheckInterval
+		failing = err != nil
+		if failing {
 			pause = retry.Next()
 		} else {
 			retry.Reset()
 		}
 		select {
 		case <-ctx.Done():
-		case <-lead:
+		case <-leaderChanged:
 		case <-issued:
 		case <-records:
 		case <-docs:
-		case <-library:
-		case <-acts:
-		case <-moved:
-		case <-states:
+		case <-intel:
+		case <-verdicts:
+		case <-treeChanged:
+		case <-policyStates:
 		case <-time.After(pause):
 		}
 	}

@@ -13,25 +13,33 @@ import (
 	"fengsui/node/feature/threatintel/client"
 )
 
-// Poll hands take the objects that were added to a collection after the cursor, page by page and each as a bundle, until there are no more or take has
-// enough. It returns the cursor to go on from.
-func Poll(ctx context.Context, client *client.Client, collection, cursor string, take func(bundle []byte) (enough bool, err error)) (string, error) {
+// Poll fetches the objects that were added to a collection after the cursor. It passes each page to handle as a bundle,
+// until there are no more pages or handle reports that it has enough. It returns the cursor from which to continue.
+func Poll(
+	ctx context.Context,
+	client *client.Client,
+	collection, cursor string,
+	handle func(bundle []byte) (enough bool, err error),
+) (string, error) {
 	u, err := url.Parse(collection)
 	if err != nil || !strings.Contains(u.Path, "/collections/") {
 		return "", errors.New("the URL is not that of a collection: want …/collections/ID/")
 	}
 	u.Path = strings.TrimSuffix(strings.TrimSuffix(u.Path, "/"), "/objects") + "/objects/"
-	query, asked := u.Query(), map[string]bool{}
+	query := u.Query()
+	requested := map[string]bool{}
 	for next := ""; ; {
-		if query.Del("next"); next != "" { // it counts only with the filters that it was given for
+		query.Del("next")
+		if next != "" { // next is valid only with the filters that it was issued for
 			query.Set("next", next)
 		} else if cursor != "" {
 			query.Set("added_after", cursor)
 		}
-		if u.RawQuery = query.Encode(); asked[u.RawQuery] {
+		u.RawQuery = query.Encode()
+		if requested[u.RawQuery] {
 			return "", errors.New("the server says that there is more, and gives the same page again")
 		}
-		asked[u.RawQuery] = true
+		requested[u.RawQuery] = true
 		body, header, err := client.Get(ctx, u.String(), mediaType)
 		if err != nil {
 			return "", err
@@ -42,17 +50,21 @@ func Poll(ctx context.Context, client *client.Client, collection, cursor string,
 			Objects json.RawMessage
 		}
 		if err := json.Unmarshal(body, &page); err != nil {
-			return "", fmt.Errorf("the answer is no envelope of TAXII 2.1: %w", err)
+			return "", fmt.Errorf("the response is not a TAXII 2.1 envelope: %w", err)
 		}
-		enough, err := take(fmt.Appendf(nil, `{"type":"bundle","objects":%s}`, cmp.Or(string(page.Objects), "[]")))
-		last, undated := time.Parse(time.RFC3339Nano, header.Get(addedLast))
-		if enough = enough && undated == nil && page.More; enough { // the next page may have more of that moment
+		enough, err := handle(fmt.Appendf(nil, `{"type":"bundle","objects":%s}`, cmp.Or(string(page.Objects), "[]")))
+		last, dateErr := time.Parse(time.RFC3339Nano, header.Get(addedLast))
+		// Stopping early requires a timestamp from which to resume, and matters only if there are more pages. An error
+		// from handle is returned below, with the updated cursor.
+		enough = enough && dateErr == nil && page.More
+		if enough { // the next page may have more objects with the same timestamp
 			last = last.Add(-time.Microsecond)
 		}
-		if undated == nil {
-			cursor = stamp(last)
+		if dateErr == nil {
+			cursor = formatTimestamp(last)
 		}
-		if next = page.Next; err != nil || enough || !page.More {
+		next = page.Next
+		if err != nil || enough || !page.More {
 			return cursor, err
 		}
 	}

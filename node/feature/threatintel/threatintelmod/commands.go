@@ -24,11 +24,12 @@ import (
 	"fengsui/node/module/command"
 )
 
-// importIntoNode sends each file to the library, as the source of its own name unless one is given.
+// importIntoNode sends each file to the node's intelligence store. Unless a source is given, each file goes to a source
+// named after it.
 func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) error {
 	switch {
-	case len(f.own)+len(f.lists) > 0 || f.guard.Private:
-		return command.Usagef("a node has its own guards: `intel source set NAME own VALUE…` and `intel import --as warninglist FILE`")
+	case len(f.own)+len(f.warningLists) > 0 || f.guard.Private:
+		return command.Usagef("a node uses its own allowlists: `intel source set NAME own VALUE…` and `intel import --as warninglist FILE`")
 	case in.Source != "" && len(f.Args) > 1 && (in.Replace || in.As == threatintel.KindWarnings):
 		return command.Usagef("each file would replace the one before: name one, or leave --source out")
 	}
@@ -40,50 +41,57 @@ func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) 
 	progress := f.Env.Progress()
 	defer progress.Done()
 	for i, name := range f.Args {
-		one := in
-		one.File = filepath.Base(name)
-		stem, _, _ := strings.Cut(strings.ReplaceAll(one.File, " ", "-"), ".")
-		one.Source = cmp.Or(in.Source, fmt.Sprintf("%.48s", stem))
-		if in.Replace && !in.Trial {
-			if err := f.Confirm("The entries of source %s that are not in %s will be removed.", one.Source, name); err != nil {
+		request := in
+		request.File = filepath.Base(name)
+		stem, _, _ := strings.Cut(strings.ReplaceAll(request.File, " ", "-"), ".")
+		request.Source = cmp.Or(in.Source, fmt.Sprintf("%.48s", stem))
+		if in.Replace && !in.DryRun {
+			if err := f.Confirm("The entries of source %s that are not in %s will be removed.", request.Source,
+				name); err != nil {
 				return err
 			}
 		}
 		progress.Show("importing %s (%d of %d) …", name, i+1, len(f.Args))
 		var folder feed.Reading
-		if one.Content, folder, err = intelContent(f.Env, name, in.As != "sample"); err != nil {
+		// Everything except a sample may be compressed for sending.
+		request.Content, folder, err = intelContent(f.Env, name, in.As != "sample")
+		if err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
 		if in.Replace && folder.Incomplete {
 			return fmt.Errorf("%s was not read completely, so it replaces nothing: %s", name, folder.FirstFault())
 		}
-		u, err := ImportIntel(ctx, c, one)
+		update, err := ImportIntel(ctx, c, request)
 		progress.Done()
-		u.Losses = append(folder.Losses, u.Losses...)
-		if err := command.Present(f.Flags, u, err, func(u threatintel.Update) string {
-			if u.Refusal != "" {
-				return accountLines(f.Env, u.Account, u.Table)
+		update.Losses = append(folder.Losses, update.Losses...)
+		if err := command.Present(f.Flags, update, err, func(update threatintel.Update) string {
+			if update.Refusal != "" {
+				return rowSummaryLines(f.Env, update.Account, update.Table)
 			}
-			return inteltext.For(f.Flags).Update(one.Source, u, in.Trial) + accountLines(f.Env, u.Account, u.Table) + LossLines(f.Env, u.Losses)
+			return inteltext.For(f.Flags).Update(request.Source, update, in.DryRun) +
+				rowSummaryLines(f.Env, update.Account, update.Table) +
+				LossLines(f.Env, update.Losses)
 		}); err != nil {
 			return err
 		}
-		if u.Refusal != "" {
-			return fmt.Errorf("%s: %s", name, u.Refusal)
+		if update.Refusal != "" {
+			return fmt.Errorf("%s: %s", name, update.Refusal)
 		}
 	}
 	return nil
 }
 
-// intelContent makes one file of a folder, and packs one that is too large to be sent.
+// intelContent reads a file, or converts a folder into one file. If pack is set, it compresses content that is too
+// large to send.
 func intelContent(e command.Env, name string, pack bool) (content []byte, reading feed.Reading, err error) {
-	if command.IsFolder(name) {
+	if command.IsDir(name) {
 		all := threat.NewCollection(time.Now())
-		if reading, err = feed.ReadFolder(os.DirFS(name), all); err == nil {
+		reading, err = feed.ReadFolder(os.DirFS(name), all)
+		if err == nil {
 			content, _, err = feed.Write(feed.STIX, all, nil)
 		}
 	} else {
-		content, err = command.ReadInput(e, name, document.Foreign().Bytes)
+		content, err = command.ReadInput(e, name, document.UntrustedLimits().Bytes)
 	}
 	if err == nil && pack && len(content) > IntelFileBytesMax {
 		var packed bytes.Buffer
@@ -98,13 +106,15 @@ func intelContent(e command.Env, name string, pack bool) (content []byte, readin
 	return content, reading, err
 }
 
-// decideIntel is the errand that decides the same about each of some values.
+// decideIntel returns the action that applies the same decision to each of the values.
 func decideIntel(f *command.Flags, d *threatintel.Decision, done string, values func() []string) command.Action {
 	return func(ctx context.Context, c *api.Client) error {
 		f.Rows("")
 		for _, d.Value = range values() {
 			key, err := DecideIntel(ctx, c, *d)
-			if err := command.Present(f, key, err, func(k IntelKey) string { return inteltext.For(f).Line("%s %s", command.Word(done), k.Key) }); err != nil {
+			if err := command.Present(f, key, err, func(k IntelKey) string {
+				return inteltext.For(f).Line("%s %s", command.Word(done), k.Key)
+			}); err != nil {
 				return err
 			}
 		}
@@ -113,16 +123,26 @@ func decideIntel(f *command.Flags, d *threatintel.Decision, done string, values 
 }
 
 func intelAddCommand() command.Command {
-	return command.ForNode("intel add", "VALUE… [--name TEXT] [--type TYPE] [--tag TAG] [--confidence N] [--duration D] [--share] [--json]", 1, -1, "add indicators by hand",
+	return command.ForNode("intel add",
+		"VALUE… [--name TEXT] [--type TYPE] [--tag TAG] [--confidence N] [--duration D] [--share] [--json]", 1, -1,
+		"add indicators by hand",
 		`A VALUE is an address, a network, a domain, one of them with a port, a URL, a digest, or a STIX pattern. It is matched here and at every site below,
 against new traffic and logs and against stored data. TYPE is `+strings.Join(claim.Types(), ", ")+`.
 Also: --family --actor --stage --platform --description TEXT, --severity 1…4, --tlp LIGHT (red stays at this site), --kind ja3|hassh|sm3.
 --share also reports it to the sites above.
 
-    fengsui intel add 203.0.113.150:3333 --name 矿池 --family Kinsing --type botnet --duration 720h`, func(f *command.Flags) command.Action {
+    fengsui intel add 203.0.113.150:3333 --name 矿池 --family Kinsing --type botnet --duration 720h`,
+		func(f *command.Flags) command.Action {
 			d := &threatintel.Decision{Act: threatintel.Add}
 			for name, to := range map[string]*string{
-				"kind": &d.Kind, "name": &d.Name, "type": &d.Type, "family": &d.Family, "actor": &d.Actor, "stage": &d.Stage, "platform": &d.Platform, "description": &d.Description,
+				"kind":        &d.Kind,
+				"name":        &d.Name,
+				"type":        &d.Type,
+				"family":      &d.Family,
+				"actor":       &d.Actor,
+				"stage":       &d.Stage,
+				"platform":    &d.Platform,
+				"description": &d.Description,
 			} {
 				f.StringVar(to, name, "", "")
 			}
@@ -131,13 +151,15 @@ Also: --family --actor --stage --platform --description TEXT, --severity 1…4, 
 			f.IntVar(&d.Severity, "severity", 0, "")
 			f.Func("tlp", "", func(light string) error {
 				var understood bool
-				if d.TLP, understood = threat.ParseMark(light); !understood {
+				d.TLP, understood = threat.ParseMark(light)
+				if !understood {
 					return errors.New("want clear, white, green, amber, amber+strict or red")
 				}
 				return nil
 			})
 			f.BoolVar(&d.Share, "share", false, "")
-			days, duration := f.Int("days", 0, ""), f.Duration("duration", 0, "")
+			days := f.Int("days", 0, "")
+			duration := f.Duration("duration", 0, "")
 			f.Hide("days")
 			return decideIntel(f, d, "added", func() []string {
 				if *duration != 0 {
@@ -151,13 +173,18 @@ Also: --family --actor --stage --platform --description TEXT, --severity 1…4, 
 }
 
 func intelRemoveCommand() command.Command {
-	return command.ForNode("intel remove", "VALUE… [--yes] [--json]", 1, -1, "withdraw what was added, tagged or dismissed by hand",
+	return command.ForNode("intel remove", "VALUE… [--yes] [--json]", 1, -1,
+		"withdraw what was added, tagged or dismissed by hand",
 		`What sources report about the value is kept; "intel dismiss" overrides them.
 
     fengsui intel remove 203.0.113.150:3333`, func(f *command.Flags) command.Action {
-			withdraw := decideIntel(f, &threatintel.Decision{Act: threatintel.Withdraw}, "withdrawn", func() []string { return f.Args })
+			withdraw := decideIntel(f, &threatintel.Decision{Act: threatintel.Withdraw}, "withdrawn", func() []string {
+				return f.Args
+			})
 			return func(ctx context.Context, c *api.Client) error {
-				if err := f.Confirm("What was added, tagged or dismissed by hand for %s will be withdrawn, here and at every site below.", strings.Join(f.Args, ", ")); err != nil {
+				if err := f.Confirm(
+					"What was added, tagged or dismissed by hand for %s will be withdrawn, here and at every site below.",
+					strings.Join(f.Args, ", ")); err != nil {
 					return err
 				}
 				return withdraw(ctx, c)
@@ -166,7 +193,8 @@ func intelRemoveCommand() command.Command {
 }
 
 func intelDismissCommand() command.Command {
-	return command.ForNode("intel dismiss", "VALUE… --reason TEXT [--json]", 1, -1, "mark indicators as false positives, overriding their sources",
+	return command.ForNode("intel dismiss", "VALUE… --reason TEXT [--json]", 1, -1,
+		"mark indicators as false positives, overriding their sources",
 		`It applies here and at every site below, until "intel remove".
 
     fengsui intel dismiss cdn.example.com --reason 'our supplier of updates'`, func(f *command.Flags) command.Action {
@@ -188,12 +216,20 @@ func intelTagCommand() command.Command {
 }
 
 func intelListCommand() command.Command {
-	return command.ForNode("intel list", "[TEXT] [--only today|met|blocked|expiring|disputed] [--type TYPE] [--tag TAG] [--source NAME] [--limit N] [--json]", 0, 1,
-		"list and count the indicators in the library", `The nine types follow the entries, with their counts and sources.
+	return command.ForNode("intel list",
+		"[TEXT] [--only today|met|blocked|expiring|disputed] [--type TYPE] [--tag TAG] [--source NAME] [--limit N] [--json]",
+		0, 1,
+		"list and count the indicators in the library",
+		`The nine types follow the entries, with their counts and sources.
 
     fengsui intel list --only today`, func(f *command.Flags) command.Action {
 			var filter threatintel.Filter
-			for name, to := range map[string]*string{"only": &filter.View, "type": &filter.Type, "tag": &filter.Tag, "source": &filter.Source} {
+			for name, to := range map[string]*string{
+				"only":   &filter.View,
+				"type":   &filter.Type,
+				"tag":    &filter.Tag,
+				"source": &filter.Source,
+			} {
 				f.StringVar(to, name, "", "")
 			}
 			f.IntVar(&filter.Limit, "limit", 30, "")
@@ -207,7 +243,8 @@ func intelListCommand() command.Command {
 }
 
 func intelShowCommand() command.Command {
-	return command.ForNode("intel show", "VALUE [--cloud] [--json]", 1, 1, "show an indicator, its sources, and where it was seen",
+	return command.ForNode("intel show", "VALUE [--cloud] [--json]", 1, 1,
+		"show an indicator, its sources, and where it was seen",
 		`With --cloud the cloud services among the sources are queried instead, which discloses the value to them.
 
     fengsui intel show 198.51.100.88`, func(f *command.Flags) command.Action {
@@ -218,7 +255,7 @@ func intelShowCommand() command.Command {
 					return command.Present(f, answers, err, inteltext.For(f).Cloud)
 				}
 				d, err := IntelEntry(ctx, c, f.Args[0])
-				return command.Present(f, d, err, inteltext.For(f).Dossier)
+				return command.Present(f, d, err, inteltext.For(f).Details)
 			}
 		})
 }
@@ -242,7 +279,8 @@ What sites below have reported is listed as a candidate, with its origin.
 					return command.Usagef("want a VALUE, or --file")
 				}
 				var all []threatintel.Finding
-				began, progress := time.Now(), f.Env.Progress()
+				began := time.Now()
+				progress := f.Env.Progress()
 				defer progress.Done()
 				for values := range slices.Chunk(f.Args, IntelValuesMax) {
 					progress.Count("values looked up", int64(len(all)), int64(len(f.Args)))
@@ -253,44 +291,53 @@ What sites below have reported is listed as a candidate, with its origin.
 					all = append(all, found...)
 				}
 				progress.Done()
-				return command.Present(f, all, nil, func(all []threatintel.Finding) string { return inteltext.For(f).Findings(all, time.Since(began)) })
+				return command.Present(f, all, nil, func(all []threatintel.Finding) string {
+					return inteltext.For(f).Findings(all, time.Since(began))
+				})
 			}
 		})
 }
 
 func intelExportCommand() command.Command {
-	return command.ForNode("intel export", "FILE [--to stix|gbt36643|misp|csv] [--source NAME] [--json]", 1, 1, "export the library to a file",
+	return command.ForNode("intel export", "FILE [--to stix|gbt36643|misp|csv] [--source NAME] [--json]", 1, 1,
+		"export the library to a file",
 		`Indicators that are marked TLP:RED or AMBER+STRICT, dismissed, or held back by a safeguard are left out.
 
     fengsui intel export ours.json --to gbt36643 --source hand`, func(f *command.Flags) command.Action {
-			to, source := f.String("to", feed.STIX, ""), f.String("source", "", "")
+			to := f.String("to", feed.STIX, "")
+			source := f.String("source", "", "")
 			return func(ctx context.Context, c *api.Client) error {
 				x, err := ExportIntel(ctx, c, threatintel.Export{Format: *to, Source: *source})
 				if err == nil {
 					err = os.WriteFile(f.Args[0], x.Content, 0o640)
 				}
 				x.Content = nil
-				return command.Present(f, x, err, func(x threatintel.Exported) string {
-					return inteltext.For(f).Line("%d indicators written as %s", x.Indicators, *to) + LossLines(f.Env, x.Losses)
+				return command.Present(f, x, err, func(exported threatintel.Exported) string {
+					return inteltext.For(f).Line("%d indicators written as %s", exported.Indicators, *to) +
+						LossLines(f.Env, exported.Losses)
 				})
 			}
 		})
 }
 
 func intelSourcesCommand() command.Command {
-	return command.ForNode("intel sources", "[--json]", 0, 0, "list the threat intelligence sources and their status", `This site's sources come first, then those from above.
+	return command.ForNode("intel sources", "[--json]", 0, 0, "list the threat intelligence sources and their status",
+		`This site's sources come first, then those from above.
 
     fengsui intel sources`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			list, err := IntelSources(ctx, c)
-			return command.Present(f, list, err, inteltext.For(f).Sources)
-		}
-	})
+			return func(ctx context.Context, c *api.Client) error {
+				list, err := IntelSources(ctx, c)
+				return command.Present(f, list, err, inteltext.For(f).Sources)
+			}
+		})
 }
 
 func intelSourceCommand() command.Command {
-	return command.ForNode("intel source", "set|pull|undo|remove NAME [KIND [URL | VALUE…]] [--trust N] [--hours N] [--secret FILE] [--private] [--yes]", 2, -1,
-		"add a feed, pull it, undo its last update, or remove it", `KIND is taxii (a collection), misp-feed, url (one file with the complete list), warninglist, file, the cloud services threatbook and virustotal,
+	return command.ForNode("intel source",
+		"set|pull|undo|remove NAME [KIND [URL | VALUE…]] [--trust N] [--hours N] [--secret FILE] [--private] [--yes]",
+		2, -1,
+		"add a feed, pull it, undo its last update, or remove it",
+		`KIND is taxii (a collection), misp-feed, url (one file with the complete list), warninglist, file, the cloud services threatbook and virustotal,
 or own: names and networks that are never indicators. --trust is its reliability, out of 100. --private keeps it from the sites below.
 The secret is read from a file, or with - from standard input. It is the password of --user U, else the value of --header NAME, else a bearer token.
 Also: --roots FILE, --proxy URL, and --local for a server on the node's own machine.
@@ -313,9 +360,11 @@ Also: --roots FILE, --proxy URL, and --local for a server on the node's own mach
 			f.BoolVar(&s.Private, "private", false, "")
 			f.BoolVar(&s.Local, "local", false, "")
 			return func(ctx context.Context, c *api.Client) error {
-				switch s.Name = f.Args[1]; {
+				s.Name = f.Args[1]
+				switch {
 				case f.Args[0] == "set":
 					return setIntelSource(ctx, c, f, s)
+				// Only "set" takes further arguments, so fall through to the usage error.
 				case len(f.Args) > 2:
 				case f.Args[0] == "pull":
 					progress := f.Env.Progress()
@@ -331,7 +380,9 @@ Also: --roots FILE, --proxy URL, and --local for a server on the node's own mach
 					}
 					return UndoIntelSource(ctx, c, s.Name)
 				case f.Args[0] == "remove":
-					if err := f.Confirm("Source %s will be removed with its indicators, here and at the sites below that receive it.", s.Name); err != nil {
+					if err := f.Confirm(
+						"Source %s will be removed with its indicators, here and at the sites below that receive it.",
+						s.Name); err != nil {
 						return err
 					}
 					return RemoveIntelSource(ctx, c, s.Name)
@@ -343,7 +394,8 @@ Also: --roots FILE, --proxy URL, and --local for a server on the node's own mach
 
 func setIntelSource(ctx context.Context, c *api.Client, f *command.Flags, s threatintel.Source) error {
 	if len(f.Args) > 2 {
-		if s.Kind = f.Args[2]; s.Kind == threatintel.KindOwn {
+		s.Kind = f.Args[2]
+		if s.Kind == threatintel.KindOwn {
 			s.Own = f.Args[3:]
 		} else {
 			s.URL = strings.Join(f.Args[3:], " ")
@@ -353,8 +405,13 @@ func setIntelSource(ctx context.Context, c *api.Client, f *command.Flags, s thre
 	if err != nil {
 		return err
 	}
-	said := false // a private source must not go down because somebody has changed its trust
-	f.Visit(func(given *flag.Flag) { said = said || given.Name == "private" })
-	s.Private = s.Private || !said && slices.ContainsFunc(known, func(k threatintel.SourceState) bool { return k.Mine && k.Name == s.Name && k.Private })
+	privateGiven := false // changing another setting, such as trust, must not send a private source to the sites below
+	f.Visit(func(given *flag.Flag) { privateGiven = privateGiven || given.Name == "private" })
+	// Unless --private was given, an existing private source of this site stays private.
+	s.Private = s.Private ||
+		!privateGiven &&
+			slices.ContainsFunc(known, func(source threatintel.SourceState) bool {
+				return source.Mine && source.Name == s.Name && source.Private
+			})
 	return SetIntelSource(ctx, c, s)
 }

@@ -36,31 +36,32 @@ Sensors do not get networks as wide as 0.0.0.0/0, reserved and private addresses
 --warninglist PATH      a MISP warning list, a text file with one value per line, or a folder of *.json; may be repeated
 --private               allows private addresses`
 
-// intelFlags are those of the commands that read intelligence.
+// intelFlags holds the flags of the commands that read intelligence files.
 type intelFlags struct {
 	*command.Flags
-	own, lists command.List
-	guard      guard.Guard
-	columns    table.Mapping
+	own, warningLists command.List
+	guard             guard.Guard
+	columns           table.Mapping
 }
 
 func newIntelFlags(e command.Env) *intelFlags {
 	f := &intelFlags{Flags: command.NewFlags(e)}
 	f.Var(&f.own, "own", "")
 	f.Var(&f.columns, "column", "")
-	f.Var(&f.lists, "warninglist", "")
+	f.Var(&f.warningLists, "warninglist", "")
 	f.BoolVar(&f.guard.Private, "private", false, "")
 	return f
 }
 
-// read fills the guard and reads every file.
+// read loads the allowlists into the guard, which keeps the user's own and known benign values out of indicator lists.
+// It then reads every file into one collection.
 func (f *intelFlags) read(ctx context.Context) (*threat.Collection, []feed.Reading, error) {
 	for _, value := range f.own {
-		if err := f.guard.Own(value); err != nil {
+		if err := f.guard.Protect(value); err != nil {
 			return nil, nil, command.Usagef("--own: %v", err)
 		}
 	}
-	for _, name := range f.lists {
+	for _, name := range f.warningLists {
 		if err := f.readWarningLists(ctx, name); err != nil {
 			return nil, nil, err
 		}
@@ -72,7 +73,7 @@ func (f *intelFlags) read(ctx context.Context) (*threat.Collection, []feed.Readi
 	for i, name := range f.Args {
 		progress.Show("reading %s (%d of %d) …", name, i+1, len(f.Args))
 		if err := command.WithInput(ctx, f.Env, name, func(r io.Reader) (err error) {
-			if command.IsFolder(name) {
+			if command.IsDir(name) {
 				readings[i], err = feed.ReadFolder(os.DirFS(name), c)
 			} else {
 				readings[i], err = feed.ReadFile(r, c, f.columns)
@@ -88,15 +89,18 @@ func (f *intelFlags) read(ctx context.Context) (*threat.Collection, []feed.Readi
 
 func (f *intelFlags) readWarningLists(ctx context.Context, top string) error {
 	names := []string{top}
-	if command.IsFolder(top) {
+	if command.IsDir(top) {
 		here, _ := filepath.Glob(filepath.Join(top, "*.json")) // a bad pattern finds nothing
 		below, _ := filepath.Glob(filepath.Join(top, "*", "list.json"))
-		if names = slices.Concat(here, below); len(names) == 0 {
+		names = slices.Concat(here, below)
+		if len(names) == 0 {
 			return fmt.Errorf("%s holds no warning list: want *.json or */list.json", top)
 		}
 	}
 	for _, name := range names {
-		if err := command.WithInput(ctx, f.Env, name, func(r io.Reader) error { return f.guard.Read(filepath.Base(name), r) }); err != nil {
+		if err := command.WithInput(ctx, f.Env, name, func(r io.Reader) error {
+			return f.guard.Read(filepath.Base(name), r)
+		}); err != nil {
 			return err
 		}
 	}
@@ -105,7 +109,8 @@ func (f *intelFlags) readWarningLists(ctx context.Context, top string) error {
 
 func intelImportCommand() command.Command {
 	return command.Command{
-		Name: "intel import", Args: "FILE… [--source NAME] [--replace] [--column HEADING=FIELD] [--as warninglist|sample] [--share] [--dry-run] [--yes] [--json]",
+		Name:    "intel import",
+		Args:    "FILE… [--source NAME] [--replace] [--column HEADING=FIELD] [--as warninglist|sample] [--share] [--dry-run] [--yes] [--json]",
 		Summary: "import threat intelligence, or preview the import",
 		Help: `Each file adds to a source, named after the file unless --source is given. --replace removes the source's entries that are not in the file,
 and is refused unless all of the file can be read. --share reports the source to the sites above, until "intel unshare --source".
@@ -122,7 +127,7 @@ func runIntelImport(ctx context.Context, e command.Env, args []string) error {
 	f := newIntelFlags(e)
 	f.ForNode()
 	var in threatintel.Import
-	f.BoolVar(&in.Trial, "dry-run", false, "")
+	f.BoolVar(&in.DryRun, "dry-run", false, "")
 	f.BoolVar(&in.Share, "share", false, "")
 	f.BoolVar(&in.Replace, "replace", false, "")
 	f.StringVar(&in.Source, "source", "", "")
@@ -130,15 +135,17 @@ func runIntelImport(ctx context.Context, e command.Env, args []string) error {
 	if err := f.ParseArgs(args, 1, -1, "FILE…"); err != nil {
 		return err
 	}
-	if in.Columns = f.columns; !in.Trial || in.Source != "" || in.As != "" {
+	in.Columns = f.columns
+	// A plain dry run needs no node and is done locally below.
+	if !in.DryRun || in.Source != "" || in.As != "" {
 		return f.importIntoNode(ctx, in)
 	}
 	c, readings, err := f.read(ctx)
 	if err != nil {
 		return err
 	}
-	var left document.Losses
-	values, err := flat.WriteList(io.Discard, c, &f.guard, &left)
+	var omitted document.Losses
+	values, err := flat.WriteList(io.Discard, c, &f.guard, &omitted)
 	if err != nil {
 		return err
 	}
@@ -147,19 +154,27 @@ func runIntelImport(ctx context.Context, e command.Env, args []string) error {
 		objects[o.Type()]++
 	}
 	if *f.JSON {
-		return command.PrintJSON(e.Stdout, map[string]any{"files": readings, "objects": objects, "for_sensors": values, "not_for_sensors": left.List(), "stored": false})
+		return command.PrintJSON(e.Stdout, map[string]any{
+			"files":           readings,
+			"objects":         objects,
+			"for_sensors":     values,
+			"not_for_sensors": omitted.List(),
+			"stored":          false,
+		})
 	}
 	e.Printf("%sobjects: %s\nfor sensors: %s\n%sNothing was stored.\n",
-		readingLines(e, readings), CountsByName(e, objects), CountsByName(e, values), LossLines(e, left.List()))
+		readingLines(e, readings), CountsByName(e, objects), CountsByName(e, values), LossLines(e, omitted.List()))
 	return nil
 }
 
 func intelConvertCommand() command.Command {
 	return command.Command{
-		Name: "intel convert", Args: "--to FORMAT FILE… [--out PATH] [--column HEADING=FIELD] [--own NAME…] [--warninglist PATH] [--private] [--json]",
+		Name:    "intel convert",
+		Args:    "--to FORMAT FILE… [--out PATH] [--column HEADING=FIELD] [--own NAME…] [--warninglist PATH] [--private] [--json]",
 		Summary: "convert threat intelligence to another format, or to a list for sensors",
 		Help: `FORMAT is stix, misp, misp-feed (--out is a folder), gbt36643, csv, or list: what "policy issue indicators" takes.
-The result goes to --out and the report of what was lost to standard output; without --out they go to standard output and standard error.` + intelHelp + `
+The result goes to --out and the report of what was lost to standard output; without --out they go to standard output and standard error.` +
+			intelHelp + `
 
     fengsui intel convert --to list apt1.json --own gd.gov.cn --out apt1.list
     fengsui policy issue indicators apt1 apt1.list`,
@@ -169,7 +184,8 @@ The result goes to --out and the report of what was lost to standard output; wit
 
 func runIntelConvert(ctx context.Context, e command.Env, args []string) error {
 	f := newIntelFlags(e)
-	to, out := f.String("to", "", ""), f.String("out", "", "")
+	to := f.String("to", "", "")
+	out := f.String("out", "", "")
 	if err := f.ParseArgs(args, 1, -1, "FILE…"); err != nil {
 		return err
 	}
@@ -178,8 +194,9 @@ func runIntelConvert(ctx context.Context, e command.Env, args []string) error {
 		return command.Usagef("--to wants one of %s", strings.Join(formats, ", "))
 	case *to == feed.MISPFeed && *out == "":
 		return command.Usagef("--to misp-feed wants --out FOLDER")
-	case *to != feed.List && len(f.own)+len(f.lists) > 0:
-		return command.Usagef("--own and --warninglist guard --to list only: the other formats pass on what the source said")
+	case *to != feed.List && len(f.own)+len(f.warningLists) > 0:
+		return command.Usagef(
+			"--own and --warninglist apply to --to list only: the other formats output the source unfiltered")
 	}
 	c, readings, err := f.read(ctx)
 	if err != nil {
@@ -206,7 +223,7 @@ func (f *intelFlags) write(c *threat.Collection, format, out string) ([]document
 		if err == nil {
 			err = os.MkdirAll(out, 0o750)
 		}
-		for _, name := range slices.Sorted(maps.Keys(files)) { // the manifest sorts behind the events that it lists
+		for _, name := range slices.Sorted(maps.Keys(files)) { // the manifest sorts after the events that it lists
 			if err == nil {
 				err = os.WriteFile(filepath.Join(out, name), files[name], 0o640)
 			}
@@ -227,17 +244,20 @@ func (f *intelFlags) write(c *threat.Collection, format, out string) ([]document
 func readingLines(e command.Env, readings []feed.Reading) string {
 	var b strings.Builder
 	for _, r := range readings {
-		b.WriteString(e.Sprintf("%s: %s, %s, objects: %d\n%s%s", terminal.Clean(r.File), r.Format, r.Encoding, r.Objects, accountLines(e, r.Account, r.Table), LossLines(e, r.Losses)))
+		b.WriteString(e.Sprintf("%s: %s, %s, objects: %d\n%s%s", terminal.Clean(r.File), r.Format, r.Encoding,
+			r.Objects, rowSummaryLines(e, r.Account, r.Table), LossLines(e, r.Losses)))
 	}
 	return b.String()
 }
 
-// accountLines says how many rows were read, from which columns, and which were skipped.
-func accountLines(e command.Env, a flat.Account, summary *table.Summary) string {
+// rowSummaryLines reports how many rows were read, from which columns, and which were skipped.
+func rowSummaryLines(e command.Env, a flat.Account, summary *table.Summary) string {
 	if a.Rows == 0 {
 		return ""
 	}
-	lines := []string{e.Sprintf("rows: %d, read: %d, skipped in whole or in part: %d", a.Rows, a.Rows-a.Skipped, a.Skipped)}
+	lines := []string{
+		e.Sprintf("rows: %d, read: %d, skipped in whole or in part: %d", a.Rows, a.Rows-a.Skipped, a.Skipped),
+	}
 	if summary != nil {
 		var headings []string
 		for _, c := range summary.Columns {
@@ -251,7 +271,8 @@ func accountLines(e command.Env, a flat.Account, summary *table.Summary) string 
 		}
 	}
 	for _, f := range a.Faults {
-		lines = append(lines, fmt.Sprintf("%s: %s: %s", e.Message(f.Place), terminal.Cut(f.Value, 100), e.Message(f.Text)))
+		lines = append(lines,
+			fmt.Sprintf("%s: %s: %s", e.Message(f.Place), terminal.Cut(f.Value, 100), e.Message(f.Text)))
 	}
 	var b strings.Builder
 	for _, line := range lines {
@@ -260,7 +281,7 @@ func accountLines(e command.Env, a flat.Account, summary *table.Summary) string 
 	return b.String()
 }
 
-// LossLines is command.LossLines in the user's language.
+// LossLines lists, in the user's language, the data that was lost in reading or converting a file.
 func LossLines(e command.Env, losses []document.Loss) string {
 	if len(losses) == 0 {
 		return e.T("         nothing lost\n")
@@ -272,7 +293,7 @@ func LossLines(e command.Env, losses []document.Loss) string {
 	return command.LossLines(losses)
 }
 
-// CountsByName prints counts in the order of their names.
+// CountsByName formats counts, sorted by name.
 func CountsByName(e command.Env, counts map[string]int) string {
 	var parts []string
 	for _, name := range slices.Sorted(maps.Keys(counts)) {

@@ -1,4 +1,5 @@
-// Package threatintelmod keeps indicators and their sources, matches them, shares them between sites, and serves them over TAXII.
+// Package threatintelmod is the module that stores indicators and their sources, matches them, shares them between
+// sites, and serves them over TAXII.
 package threatintelmod
 
 import (
@@ -8,8 +9,6 @@ import (
 
 	"fengsui/analyze/engine"
 	"fengsui/cascade/blob"
-	"fengsui/cascade/issue"
-	"fengsui/cascade/wire"
 	"fengsui/node/api"
 	"fengsui/node/feature/threatintel"
 	"fengsui/node/feature/threatintel/sharing"
@@ -21,7 +20,6 @@ import (
 	"fengsui/node/siem/eventsmod"
 	"fengsui/node/siem/masking/maskingmod"
 	"fengsui/node/siem/records/recordsmod"
-	"fengsui/node/siem/sensor/sensormod"
 	"fengsui/node/site/policy/policymod"
 	"fengsui/node/site/tree"
 	"fengsui/node/soc/cases/casesmod"
@@ -36,26 +34,36 @@ type Module struct {
 	policy    *policymod.Module
 	events    *eventsmod.Module
 	detection *detectionmod.Module
-	sensor    *sensormod.Module
 	dispatch  *dispatchmod.Module
 	masking   *maskingmod.Module
 	records   *recordsmod.Module
 	triage    *triagemod.Module
 	cases     *casesmod.Module
 
-	Service *threatintel.Service
-	Sharing *sharing.Service
-	Own     []func(below bool) []string // see entered; later modules add theirs
+	Service         *threatintel.Service
+	Sharing         *sharing.Service
+	OwnValueSources []func(below bool) []string // see registeredValues; later modules add their own
 }
 
 // New returns the module, not yet open.
 func New(
 	tree *tree.Tree, policy *policymod.Module, events *eventsmod.Module, detection *detectionmod.Module,
-	sensor *sensormod.Module, dispatch *dispatchmod.Module,
+	dispatch *dispatchmod.Module,
 	masking *maskingmod.Module, records *recordsmod.Module, triage *triagemod.Module, cases *casesmod.Module,
 ) *Module {
-	m := &Module{tree: tree, policy: policy, events: events, detection: detection, sensor: sensor, dispatch: dispatch, masking: masking, records: records, triage: triage, cases: cases}
-	m.tree.KeptBlob = func(ref blob.Ref) []byte { return m.Service.Part(ref) }
+	m := &Module{
+		tree:      tree,
+		policy:    policy,
+		events:    events,
+		detection: detection,
+		dispatch:  dispatch,
+		masking:   masking,
+		records:   records,
+		triage:    triage,
+		cases:     cases,
+	}
+	// Let other nodes fetch the parts of the intelligence store that this node holds.
+	m.tree.Hooks.KeptBlob = func(ref blob.Ref) []byte { return m.Service.Part(ref) }
 	return m
 }
 
@@ -66,23 +74,40 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) (err error) {
 	m.Host = h
-	m.BackupFiles = append(m.BackupFiles, func() ([]string, error) { return []string{filepath.Join(m.Config.Data, "intel")}, nil })
+	m.BackupFiles = append(m.BackupFiles, func() ([]string, error) {
+		return []string{filepath.Join(m.Config.Data, "intel")}, nil
+	})
 	rules, decisions := m.detection.Rules, sharing.OpenDecisions(m.Documents())
 	cfg := threatintel.Config{
-		Site: m.Site, Node: m.Config.Node, Tree: &m.Lineage, Dir: filepath.Join(m.Config.Data, "intel"), Observations: m.Observations, Documents: m.PolicyStore(),
-		Docs: m.Documents(), Adoptions: decisions, BytesMax: m.Limits.Of(limits.IntelMemory), Logger: m.Log.With("part", "intel"),
-		Leads: m.Cluster.IsLeader, LeadChanged: m.Cluster.LeaderWatch, Report: m.policy.Reporter.Report, Fetch: m.takeBlob,
-		Issue: func(ctx context.Context, d issue.Draft) (*wire.Document, error) {
-			return m.tree.Publisher.Issue(ctx, d)
-		},
-		Use:   func(d engine.Detector) { rules.Use("library", d) },
-		Raise: m.sensor.Raise, Own: m.ownValues, Directory: m.dispatch.Service.Directory.View, Tell: m.dispatch.Service.Notifier.Send,
+		Site:          m.Site,
+		Node:          m.Config.Node,
+		Tree:          &m.Lineage,
+		Dir:           filepath.Join(m.Config.Data, "intel"),
+		Observations:  m.Observations,
+		Documents:     m.PolicyStore(),
+		Docs:          m.Documents(),
+		Adoptions:     decisions,
+		BytesMax:      m.Limits.Value(limits.IntelMemory),
+		Logger:        m.Log.With("part", "intel"),
+		IsLeader:      m.Cluster.IsLeader,
+		LeaderChanged: m.Cluster.LeaderWatch,
+		Report:        m.policy.Reporter.Report,
+		Fetch:         m.fetchBlob,
+		Issue:         m.policy.IssueDraft,
+		// Use installs the detector that matches events against the indicators.
+		SetDetector: func(d engine.Detector) { rules.Use("library", d) },
+		Raise:       m.Alerts.Raise,
+		OwnHosts:    m.ownValues,
+		Directory:   m.dispatch.Service.Directory.View,
+		Notify:      m.dispatch.Service.Notifier.Send,
 	}
-	cfg.Below = func() []string { return m.entered(true) }
+	// HostsBelow lists the addresses and names that the sites below claim as theirs.
+	cfg.HostsBelow = func() []string { return m.registeredValues(true) }
 	if m.events.Store != nil {
 		cfg.Events = m.events.Store
 	}
-	if m.Service, err = threatintel.Open(cfg); err != nil {
+	m.Service, err = threatintel.Open(cfg)
+	if err != nil {
 		return err
 	}
 	m.openSharing(cfg, decisions)
@@ -90,8 +115,16 @@ func (m *Module) open(h *module.Host) (err error) {
 	m.Gauge("fengsui_intel_claims", "Claims of the library that are in memory.", m.Service.Claims)
 	m.Gauge("fengsui_intel_bytes", "Memory that they take.", m.Service.Bytes)
 	m.Counter("fengsui_intel_sightings_lost_total", "Sightings of indicators that found no room.", m.Service.Unrecorded)
-	m.Counter("fengsui_intel_patterns_skipped_total", "Times that a costly pattern has sat an event out.", m.Service.Skipped)
-	m.Lifecycle.Add(lifecycle.Service{Name: "library", Order: 300, Budget: 10 * time.Second, Run: m.run, Restart: true, Why: "it proposes, and stores the last sightings"})
+	m.Counter("fengsui_intel_patterns_skipped_total", "Times that a costly pattern has sat an event out.",
+		m.Service.Skipped)
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "library",
+		Order:   300,
+		Budget:  10 * time.Second,
+		Run:     m.run,
+		Restart: true,
+		Why:     "it proposes, and stores the last sightings",
+	})
 	return nil
 }
 
@@ -103,31 +136,37 @@ func (m *Module) routes(r *api.Router) {
 }
 
 func commands() []command.Command {
-	return command.At(200, intelListCommand(), intelShowCommand(), intelLookupCommand(), intelAddCommand(), intelRemoveCommand(), intelDismissCommand(),
-		intelTagCommand(), intelSourcesCommand(), intelSourceCommand(), intelExportCommand(), intelImportCommand(), intelConvertCommand(),
-		intelShareCommand(), intelUnshareCommand(), intelSharedCommand(), intelCandidatesCommand(), intelAdoptCommand(), intelRejectCommand(), intelSharingCommand(),
-		lessonListCommand(), lessonShowCommand(), lessonAddCommand(), lessonRemoveCommand(), lessonAdoptCommand(), lessonRejectCommand())
+	return command.WithOrder(200, intelListCommand(), intelShowCommand(), intelLookupCommand(), intelAddCommand(),
+		intelRemoveCommand(), intelDismissCommand(),
+		intelTagCommand(), intelSourcesCommand(), intelSourceCommand(), intelExportCommand(), intelImportCommand(),
+		intelConvertCommand(),
+		intelShareCommand(), intelUnshareCommand(), intelSharedCommand(), intelCandidatesCommand(),
+		intelAdoptCommand(), intelRejectCommand(), intelSharingCommand(),
+		lessonListCommand(), lessonShowCommand(), lessonAddCommand(), lessonRemoveCommand(), lessonAdoptCommand(),
+		lessonRejectCommand())
 }
 
-// takeBlob fetches a part of the library.
-func (m *Module) takeBlob(ctx context.Context, ref blob.Ref) ([]byte, error) {
+// fetchBlob fetches a part of the intelligence store.
+func (m *Module) fetchBlob(ctx context.Context, ref blob.Ref) ([]byte, error) {
 	return m.tree.Blobs.Bytes(ctx, ref)
 }
 
-// ownValues lists what no feed may accuse: the nodes around this one, and the websites and assets that were not entered by a site below.
+// ownValues lists the values that no feed may mark as malicious: the neighbouring nodes, and the websites and assets
+// that were not registered by a site below.
 func (m *Module) ownValues() (values []string) {
 	for _, a := range m.tree.Protected() {
 		values = append(values, a.String())
 	}
-	return append(values, m.entered(false)...)
+	return append(values, m.registeredValues(false)...)
 }
 
-// entered lists the websites and assets that the sites below have entered, or the others.
-func (m *Module) entered(below bool) (values []string) {
-	for _, more := range m.Own {
-		values = append(values, more(below)...)
+// registeredValues lists the websites and assets that the sites below have registered or, if below is false, all the
+// others.
+func (m *Module) registeredValues(below bool) (values []string) {
+	for _, source := range m.OwnValueSources {
+		values = append(values, source(below)...)
 	}
-	views, _ := m.dispatch.Service.Directory.Views() // a ledger that cannot be read fails the import itself
+	views, _ := m.dispatch.Service.Directory.Views() // if the ledger is unreadable, the import itself fails
 	for site, v := range views {
 		if below == (site != m.Site) {
 			for _, a := range v.Assets {

@@ -13,117 +13,210 @@ import (
 	"fengsui/node/feature/threatintel/taxii"
 )
 
-// Routes of threat intelligence. TAXII has its own place and its own words, and is not in the OpenAPI document.
+// Routes of threat intelligence. TAXII has its own path and conventions, and is not in the OpenAPI document.
 const (
 	RouteIntel        = api.Prefix + "/intel"
 	RouteIntelSources = RouteIntel + "/sources"
 	RouteIntelSource  = RouteIntelSources + "/{name}"
 )
 
-// Bounds of one call.
+// Limits of one call.
 const (
 	IntelFileBytesMax = 32 << 20
 	IntelValuesMax    = 10_000
 )
 
-// IntelValues are looked up together.
+// IntelValues is a batch of values to look up.
 type IntelValues struct {
 	Values []string `json:"values" maxItems:"10000" doc:"addresses, names, URLs, digests, or keys"`
 }
 
-// IntelKey names an entry.
+// IntelKey names an entry of the intelligence store by its key (kind:value) or by the bare value.
 type IntelKey struct {
 	Key string `json:"key" maxLength:"4200" doc:"or a bare value"`
 }
 
-// intelCall is api.HandleStored for the service.
-func intelCall[I, O any](s *api.Router, library *threatintel.Service, o api.Operation, f func(context.Context, *threatintel.Service, *I) (O, error)) {
-	api.HandleStored(s, "intel", o, func(ctx context.Context, in *I) (O, error) {
-		out, err := f(ctx, library, in)
+// handleIntel is like api.HandleStored, but passes the service to f and converts feed errors.
+func handleIntel[I, O any](
+	r *api.Router,
+	svc *threatintel.Service,
+	o api.Operation,
+	f func(context.Context, *threatintel.Service, *I) (O, error),
+) {
+	api.HandleStored(r, "intel", o, func(ctx context.Context, in *I) (O, error) {
+		out, err := f(ctx, svc, in)
 		if errors.Is(err, threatintel.ErrFeed) {
-			err = api.Problemf(api.CodeRefused, "what it has said before stays in force", "%v", err)
+			err = api.Problemf(api.CodeRefused, "the source's previous content stays in force", "%v", err)
 		}
 		return out, err
 	})
 }
 
-func intelRoutes(s *api.Router, library *threatintel.Service, shared *sharing.Service) {
-	type which struct {
+func intelRoutes(r *api.Router, svc *threatintel.Service, shared *sharing.Service) {
+	type entryInput struct {
+		// Key is an entry's key (kind:value) or its bare value.
 		Key   string `query:"key" required:"true" maxLength:"4200" doc:"or a bare value"`
 		Scope string `query:"scope" pattern:"^([0-9]{6,12}!?)?$"`
 	}
-	intelCall(s, library, api.Operation{Method: "GET", Path: RouteIntel, ID: "intel", Need: user.RightAlerts, Summary: "Entries of the library, and its counts"},
-		func(ctx context.Context, l *threatintel.Service, in *threatintel.Filter) (threatintel.Page, error) {
-			return l.List(ctx, *in)
+	handleIntel(r, svc, api.Operation{
+		Method:  "GET",
+		Path:    RouteIntel,
+		ID:      "intel",
+		Need:    user.RightAlerts,
+		Summary: "Entries of the library, and its counts",
+	},
+		func(ctx context.Context, intel *threatintel.Service, in *threatintel.Filter) (threatintel.Page, error) {
+			return intel.List(ctx, *in)
 		})
-	intelCall(s, library, api.Operation{Method: "GET", Path: RouteIntel + "/issued", ID: "intel-issued", Need: user.RightAlerts, Summary: "The indicators of policies, which are no part of the library"},
-		func(ctx context.Context, l *threatintel.Service, in *threatintel.IssuedFilter) (threatintel.IssuedPage, error) {
-			return l.Issued(ctx, *in)
+	handleIntel(r, svc, api.Operation{
+		Method:  "GET",
+		Path:    RouteIntel + "/issued",
+		ID:      "intel-issued",
+		Need:    user.RightAlerts,
+		Summary: "The indicators of policies, which are no part of the library",
+	},
+		func(
+			ctx context.Context, intel *threatintel.Service, in *threatintel.IssuedFilter,
+		) (threatintel.IssuedPage, error) {
+			return intel.Issued(ctx, *in)
 		})
-	intelCall(s, library, api.Operation{Method: "GET", Path: RouteIntel + "/entry", ID: "intel-entry", Need: user.RightAlerts, Summary: "An indicator: who says so, and where it was seen"},
-		func(_ context.Context, l *threatintel.Service, in *which) (threatintel.Details, error) {
-			return l.Dossier(in.Key, in.Scope)
+	handleIntel(r, svc, api.Operation{
+		Method:  "GET",
+		Path:    RouteIntel + "/entry",
+		ID:      "intel-entry",
+		Need:    user.RightAlerts,
+		Summary: "An indicator: who says so, and where it was seen",
+	},
+		func(_ context.Context, intel *threatintel.Service, in *entryInput) (threatintel.Details, error) {
+			return intel.Details(in.Key, in.Scope)
 		})
-	intelCall(s, library, api.Operation{Method: "POST", Path: RouteIntel + "/lookup", ID: "intel-lookup", Reads: true, Need: user.RightAlerts, BodyMax: 4 << 20, Summary: "Look values up"},
-		func(_ context.Context, l *threatintel.Service, in *api.Body[IntelValues]) ([]threatintel.Finding, error) {
-			findings := l.LookupAll(in.Body.Values)
+	handleIntel(r, svc, api.Operation{
+		Method:   "POST",
+		Path:     RouteIntel + "/lookup",
+		ID:       "intel-lookup",
+		ReadOnly: true,
+		Need:     user.RightAlerts,
+		BodyMax:  4 << 20,
+		Summary:  "Look values up",
+	},
+		func(_ context.Context, intel *threatintel.Service, in *api.Body[IntelValues]) ([]threatintel.Finding, error) {
+			findings := intel.LookupAll(in.Body.Values)
 			return findings, shared.AddCandidates(findings)
 		})
-	intelCall(s, library, api.Operation{Method: "POST", Path: RouteIntel + "/cloud", ID: "intel-cloud", Reads: true, Audited: true, Need: user.RightTriage, Summary: "Ask the cloud services"},
-		func(ctx context.Context, l *threatintel.Service, in *api.Body[IntelKey]) ([]reputation.Answer, error) {
-			return l.Ask(ctx, in.Body.Key)
+	handleIntel(r, svc, api.Operation{
+		Method:   "POST",
+		Path:     RouteIntel + "/cloud",
+		ID:       "intel-cloud",
+		ReadOnly: true,
+		Audited:  true,
+		Need:     user.RightTriage,
+		Summary:  "Ask the cloud services",
+	},
+		func(ctx context.Context, intel *threatintel.Service, in *api.Body[IntelKey]) ([]reputation.Answer, error) {
+			return intel.QueryCloud(ctx, in.Body.Key)
 		})
-	intelCall(s, library, api.Operation{Method: "POST", Path: RouteIntel, ID: "intel-decide", Need: user.RightTriage, Approval: user.ApprovePolicies, Summary: "Add, tag, dismiss or withdraw an indicator"},
-		func(ctx context.Context, l *threatintel.Service, in *api.Body[threatintel.Decision]) (IntelKey, error) {
-			key, err := l.Decide(ctx, in.Body)
+	handleIntel(r, svc, api.Operation{
+		Method:   "POST",
+		Path:     RouteIntel,
+		ID:       "intel-decide",
+		Need:     user.RightTriage,
+		Approval: user.ApprovePolicies,
+		Summary:  "Add, tag, dismiss or withdraw an indicator",
+	},
+		func(ctx context.Context, intel *threatintel.Service, in *api.Body[threatintel.Decision]) (IntelKey, error) {
+			key, err := intel.Decide(ctx, in.Body)
 			return IntelKey{key}, err
 		})
-	intelCall(s, library, api.Operation{
-		Method: "POST", Path: RouteIntel + "/import", ID: "intel-import", Need: user.RightTriage, Approval: user.ApprovePolicies, Waits: true,
-		BodyMax: IntelFileBytesMax*4/3 + 4<<10, Summary: "Take a file into the library",
-	}, func(ctx context.Context, l *threatintel.Service, in *api.Body[threatintel.Import]) (threatintel.Update, error) {
-		return l.Import(ctx, in.Body)
-	})
-	intelCall(s, library, api.Operation{Method: "POST", Path: RouteIntel + "/export", ID: "intel-export", Reads: true, Audited: true, Need: user.RightAlerts, Summary: "The library as a file"},
-		func(ctx context.Context, l *threatintel.Service, in *api.Body[threatintel.Export]) (threatintel.Exported, error) {
-			return l.Export(ctx, in.Body)
+	handleIntel(r, svc, api.Operation{
+		Method:      "POST",
+		Path:        RouteIntel + "/import",
+		ID:          "intel-import",
+		Need:        user.RightTriage,
+		Approval:    user.ApprovePolicies,
+		LongRunning: true,
+		// The file is base64-encoded, and 4 KiB are left for the other fields.
+		BodyMax: IntelFileBytesMax*4/3 + 4<<10,
+		Summary: "Take a file into the library",
+	},
+		func(
+			ctx context.Context, intel *threatintel.Service, in *api.Body[threatintel.Import],
+		) (threatintel.Update, error) {
+			return intel.Import(ctx, in.Body)
 		})
-	templateRoute(s)
-	intelSourceRoutes(s, library)
+	handleIntel(r, svc, api.Operation{
+		Method:   "POST",
+		Path:     RouteIntel + "/export",
+		ID:       "intel-export",
+		ReadOnly: true,
+		Audited:  true,
+		Need:     user.RightAlerts,
+		Summary:  "The library as a file",
+	},
+		func(
+			ctx context.Context, intel *threatintel.Service, in *api.Body[threatintel.Export],
+		) (threatintel.Exported, error) {
+			return intel.Export(ctx, in.Body)
+		})
+	templateRoute(r)
+	intelSourceRoutes(r, svc)
 }
 
-func intelSourceRoutes(s *api.Router, library *threatintel.Service) {
-	type which struct {
+func intelSourceRoutes(r *api.Router, svc *threatintel.Service) {
+	type sourceInput struct {
 		Name string `path:"name" maxLength:"48"`
 	}
 	change := func(method, path, id, summary string) api.Operation {
-		return api.Operation{Method: method, Path: path, ID: id, Summary: summary, Need: user.RightIssue, Approval: user.ApprovePolicies}
+		return api.Operation{
+			Method:   method,
+			Path:     path,
+			ID:       id,
+			Summary:  summary,
+			Need:     user.RightIssue,
+			Approval: user.ApprovePolicies,
+		}
 	}
-	intelCall(s, library, api.Operation{Method: "GET", Path: RouteIntelSources, ID: "intel-sources", Need: user.RightAlerts, Summary: "Sources of intelligence, and how they fare"},
-		func(_ context.Context, l *threatintel.Service, _ *api.NoInput) ([]threatintel.SourceState, error) {
-			return l.Sources()
+	handleIntel(r, svc, api.Operation{
+		Method:  "GET",
+		Path:    RouteIntelSources,
+		ID:      "intel-sources",
+		Need:    user.RightAlerts,
+		Summary: "Sources of intelligence, and how they fare",
+	},
+		func(_ context.Context, intel *threatintel.Service, _ *api.NoInput) ([]threatintel.SourceState, error) {
+			return intel.Sources()
 		})
-	intelCall(s, library, change("POST", RouteIntelSources, "set-intel-source", "Enter or change a source of intelligence"),
-		func(ctx context.Context, l *threatintel.Service, in *api.Body[threatintel.Source]) (struct{}, error) {
-			return struct{}{}, l.SetSource(ctx, in.Body, api.CallerOf(ctx).Local())
+	handleIntel(r, svc,
+		change("POST", RouteIntelSources, "set-intel-source", "Enter or change a source of intelligence"),
+		func(ctx context.Context, intel *threatintel.Service, in *api.Body[threatintel.Source]) (struct{}, error) {
+			return struct{}{}, intel.SetSource(ctx, in.Body, api.CallerOf(ctx).Local())
 		})
-	intelCall(s, library, change("DELETE", RouteIntelSource, "remove-intel-source", "Remove a source with all that it has said"),
-		func(ctx context.Context, l *threatintel.Service, in *which) (struct{}, error) {
-			return struct{}{}, l.RemoveSource(ctx, in.Name)
+	handleIntel(r, svc,
+		change("DELETE", RouteIntelSource, "remove-intel-source", "Remove a source with all that it has said"),
+		func(ctx context.Context, intel *threatintel.Service, in *sourceInput) (struct{}, error) {
+			return struct{}{}, intel.RemoveSource(ctx, in.Name)
 		})
-	intelCall(s, library, change("POST", RouteIntelSource+"/undo", "undo-intel-source", "Take back the last update of a source"),
-		func(ctx context.Context, l *threatintel.Service, in *which) (struct{}, error) {
-			return struct{}{}, l.Undo(ctx, in.Name)
+	handleIntel(r, svc,
+		change("POST", RouteIntelSource+"/undo", "undo-intel-source", "Take back the last update of a source"),
+		func(ctx context.Context, intel *threatintel.Service, in *sourceInput) (struct{}, error) {
+			return struct{}{}, intel.Undo(ctx, in.Name)
 		})
-	intelCall(s, library, api.Operation{Method: "POST", Path: RouteIntelSource + "/pull", ID: "pull-intel-source", Need: user.RightIssue, Waits: true, Summary: "Ask a feed now"},
-		func(ctx context.Context, l *threatintel.Service, in *which) (threatintel.Update, error) {
-			return l.Pull(ctx, in.Name)
+	handleIntel(r, svc, api.Operation{
+		Method:      "POST",
+		Path:        RouteIntelSource + "/pull",
+		ID:          "pull-intel-source",
+		Need:        user.RightIssue,
+		LongRunning: true,
+		Summary:     "Ask a feed now",
+	},
+		func(ctx context.Context, intel *threatintel.Service, in *sourceInput) (threatintel.Update, error) {
+			return intel.Pull(ctx, in.Name)
 		})
 }
 
-// taxiiHandler takes the right to read policies, so that a token made for a partner opens no alert.
-func taxiiHandler(s *api.Router, library *threatintel.Service) http.Handler {
-	server := taxii.Handler(library, "Fengsui "+s.Core.Site)
+// taxiiHandler serves TAXII. It requires the right to read policies, so that a token made for a partner gives no access
+// to alerts.
+func taxiiHandler(router *api.Router, svc *threatintel.Service) http.Handler {
+	server := taxii.Handler(svc, "Fengsui "+router.Core.Site)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if p := api.CallerOf(r.Context()).Refusal(&api.Operation{Need: user.RightPolicies}); p != nil {
 			taxii.Refuse(w, p.GetStatus(), p.Error())

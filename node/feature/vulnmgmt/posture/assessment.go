@@ -18,19 +18,20 @@ import (
 
 const (
 	entriesMax = 2000
-	// rateEvery is how long a rating is believed (M-6.2.2).
-	rateEvery = 7 * day
-	// reported is how many assets a report lists.
-	reported = 50
+	// ratingValidity is how long a rating stays current (M-6.2.2).
+	ratingValidity = 7 * day
+	// reportAssetsMax is how many assets a report lists.
+	reportAssetsMax = 50
 )
 
-// Entry is a risk that an assessor has found: a cellar that floods, a backup that nobody has tried.
+// Entry is a risk entered by an assessor, such as a basement that floods or an untested backup.
 type Entry struct {
 	docstore.Head
-	Asset     string       `json:"asset" minLength:"1" maxLength:"100"`
-	Threat    string       `json:"threat" enum:"people,system,environment,nature"`
-	Kind      string       `json:"kind" enum:"technical,operational,managerial" doc:"of the weakness"`
-	Weakness  string       `json:"weakness" minLength:"1" maxLength:"300"`
+	Asset         string `json:"asset" minLength:"1" maxLength:"100"`
+	Threat        string `json:"threat" enum:"people,system,environment,nature"`
+	Kind          string `json:"kind" enum:"technical,operational,managerial" doc:"of the weakness"`
+	Vulnerability string `json:"weakness" minLength:"1" maxLength:"300"`
+	// Controls describes the safeguards that are already in place.
 	Controls  string       `json:"controls,omitempty" maxLength:"300" doc:"what is in place"`
 	Factors   risk.Factors `json:"factors"`
 	Treatment string       `json:"treatment" enum:"reduce,avoid,transfer,accept"`
@@ -38,18 +39,20 @@ type Entry struct {
 	Owner     string       `json:"owner,omitempty" maxLength:"100"`
 }
 
-// Rated is an entry with its risk.
+// Rated is an entry with its risk rating.
 type Rated struct {
 	Entry  *Entry      `json:"entry"`
 	Rating risk.Rating `json:"rating"`
 	Stale  bool        `json:"stale,omitempty" doc:"nobody has rated it anew for 7 days"`
 }
 
-func (e *Entry) rated() Rated { return Rated{e, e.Factors.Rate(), time.Since(e.Changed) > rateEvery} }
+func (e *Entry) rated() Rated {
+	return Rated{e, e.Factors.Rate(), time.Since(e.Changed) > ratingValidity}
+}
 
-// Entries lists those of this site, the greatest risk first.
-func (d *Service) Entries() ([]Rated, error) {
-	all, err := d.entries.All()
+// Entries lists this site's entries, highest risk first.
+func (svc *Service) Entries() ([]Rated, error) {
+	all, err := svc.entries.All()
 	list := []Rated{}
 	for _, e := range all {
 		list = append(list, e.rated())
@@ -60,106 +63,140 @@ func (d *Service) Entries() ([]Rated, error) {
 	return list, err
 }
 
-// Save enters a risk or, with its ID and version, rates it anew.
-func (d *Service) Save(ctx context.Context, e Entry) (Rated, error) {
+// Save adds a risk, or re-rates an existing one if e has its ID and version.
+func (svc *Service) Save(ctx context.Context, e Entry) (Rated, error) {
 	if e.Factors.Controls > 0 && strings.TrimSpace(e.Controls) == "" {
-		return Rated{}, docstore.Invalidf("controls that lessen a weakness are to be named")
+		return Rated{}, docstore.Invalidf("name the controls that mitigate the vulnerability")
 	}
 	if e.Version == 0 {
 		e.ID = docstore.NewID()
-	} else if _, err := d.entries.Get(e.ID); err != nil {
+	} else if _, err := svc.entries.Get(e.ID); err != nil {
 		return Rated{}, err
 	}
-	if err := d.cfg.Docs.Commit(ctx, "risk "+e.ID, "rated", d.entries.Put(&e)); err != nil {
+	if err := svc.cfg.Docs.Commit(ctx, "risk "+e.ID, "rated", svc.entries.Put(&e)); err != nil {
 		return Rated{}, err
 	}
-	saved, err := d.entries.Get(e.ID)
+	saved, err := svc.entries.Get(e.ID)
 	if err != nil {
 		return Rated{}, err
 	}
 	return saved.rated(), nil
 }
 
-// Remove takes an entry off the list.
-func (d *Service) Remove(ctx context.Context, id string) error {
-	e, err := d.entries.Get(id)
+// Remove deletes an entry.
+func (svc *Service) Remove(ctx context.Context, id string) error {
+	e, err := svc.entries.Get(id)
 	if err != nil {
 		return err
 	}
-	return d.cfg.Docs.Commit(ctx, "risk "+id, "removed", d.entries.Remove(e))
+	return svc.cfg.Docs.Commit(ctx, "risk "+id, "removed", svc.entries.Remove(e))
 }
 
 var (
 	gradesZH = [...]string{"很低", "低", "中", "高", "很高"}
 	wordsZH  = map[string]string{
-		"people": "人为", "system": "系统", "environment": "环境", "nature": "自然", "technical": "技术", "operational": "运行", "managerial": "管理",
-		"reduce": "降低", "avoid": "规避", "transfer": "转移", "accept": "接受",
+		"people":      "人为",
+		"system":      "系统",
+		"environment": "环境",
+		"nature":      "自然",
+		"technical":   "技术",
+		"operational": "运行",
+		"managerial":  "管理",
+		"reduce":      "降低",
+		"avoid":       "规避",
+		"transfer":    "转移",
+		"accept":      "接受",
 	}
 )
 
-// Report words the risk assessment (信息安全风险评估报告) of the assets that a filter chooses. Entries are in it if this site is, and they name its text.
-func (d *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, error) {
-	f.Offset, f.Limit = 0, reported
-	entries, errEntries := d.Entries()
-	assets, err := d.Assets(ctx, f)
+// Report builds the risk assessment report (信息安全风险评估报告) for the assets that match f. It includes the entries whose
+// asset contains f.Text, if the scope covers this site.
+func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, error) {
+	f.Offset = 0
+	f.Limit = reportAssetsMax
+	entries, errEntries := svc.Entries()
+	assets, err := svc.Assets(ctx, f)
 	if err := errors.Join(errEntries, err); err != nil {
 		return nil, err
 	}
+	// The columns of risks are number, asset, vulnerability, value, threat, severity and risk. Those of plan are
+	// number, treatment, measure and owner.
 	risks := &printdoc.Table{Columns: []string{"序号", "资产", "脆弱性", "价值", "威胁", "严重", "风险"}}
 	plan := &printdoc.Table{Columns: []string{"序号", "方式", "措施", "责任"}}
-	add := func(asset, what string, r risk.Rating, treatment, measure, owner string) {
+	add := func(asset, description string, r risk.Rating, treatment, measure, owner string) {
 		n := strconv.Itoa(len(risks.Rows) + 1)
 		risks.Rows = append(risks.Rows, []string{
-			n, asset, what, strconv.Itoa(r.Value), strconv.Itoa(r.Threat), strconv.Itoa(r.Weakness), fmt.Sprint(r.Risk.Value, " ", gradesZH[r.Risk.Grade-1]),
+			n,
+			asset,
+			description,
+			strconv.Itoa(r.Value),
+			strconv.Itoa(r.Threat),
+			// Weakness is the severity of the vulnerability.
+			strconv.Itoa(r.Weakness),
+			fmt.Sprint(r.Risk.Value, " ", gradesZH[r.Risk.Grade-1]),
 		})
 		plan.Rows = append(plan.Rows, []string{n, wordsZH[treatment], cmp.Or(measure, "待定"), cmp.Or(owner, "待定")})
 	}
 	for _, a := range assets.Rows {
 		if a.Rating.Risk.Grade > 0 {
-			what, treatment, measure := a.treatment()
-			add(strings.TrimSpace(a.Name+" "+a.Host), "技术："+what, a.Rating, treatment, measure, a.Unit)
+			description, treatment, measure := a.treatment()
+			add(strings.TrimSpace(a.Name+" "+a.Host), "技术："+description, a.Rating, treatment, measure, a.Unit)
 		}
 	}
-	computed := len(risks.Rows)
+	assetRisks := len(risks.Rows)
 	for _, r := range entries {
-		if e := r.Entry; d.cfg.Covers(f.Scope, d.cfg.Site) && strings.Contains(e.Asset, f.Text) {
+		if e := r.Entry; svc.cfg.Covers(f.Scope, svc.cfg.Site) && strings.Contains(e.Asset, f.Text) {
 			assets.Grades[r.Rating.Risk.Grade-1]++
-			what := fmt.Sprintf("%s：%s（%s威胁；已有措施：%s）", wordsZH[e.Kind], e.Weakness, wordsZH[e.Threat], cmp.Or(e.Controls, "无"))
-			add(e.Asset, what, r.Rating, e.Treatment, e.Plan, e.Owner)
+			description := fmt.Sprintf("%s：%s（%s威胁；已有措施：%s）", wordsZH[e.Kind], e.Vulnerability, wordsZH[e.Threat],
+				cmp.Or(e.Controls, "无"))
+			add(e.Asset, description, r.Rating, e.Treatment, e.Plan, e.Owner)
 		}
 	}
 	var grades []string
 	for i, n := range slices.Backward(assets.Grades[:]) {
 		grades = append(grades, fmt.Sprintf("%s %d 项", gradesZH[i], n))
 	}
-	scope := strings.Join(strings.Fields(cmp.Or(strings.Replace(f.Scope, "!", " 本级", 1), d.cfg.Name)+" "+f.Text+" "+f.Only), "，")
-	return &printdoc.Document{Marking: "内部资料", Issuer: d.cfg.Name, Date: printdoc.Date(assets.At), Title: "信息安全风险评估报告", Blocks: []printdoc.Block{
-		{Heading: "一、评估范围"},
-		{Text: fmt.Sprintf("%s：资产 %d 项，另有评估人员登记的风险 %d 项。", scope, assets.Total, len(risks.Rows)-computed)},
-		{Heading: "二、评估方法"},
-		{Text: "采用矩阵法，各项均分五级。资产价值取保密性、完整性、可用性中最高的一项；由威胁频率和脆弱性严重程度得出可能性，由资产价值和严重程度得出损失，再由二者得出风险值。无已知脆弱性的资产不评级，但不代表无风险。"},
-		{Heading: "三、风险分析"},
-		{Text: fmt.Sprintf("风险等级为%s。下表列出风险最高的 %d 项资产和登记的风险。", strings.Join(grades, "、"), computed)},
-		{Table: risks},
-		{Heading: "四、风险处置计划"},
-		{Table: plan},
-	}}, nil
+	scope := strings.Join(strings.Fields(cmp.Or(strings.Replace(f.Scope, "!", " 本级", 1), svc.cfg.Name)+" "+f.Text+
+		" "+f.Only), "，")
+	return &printdoc.Document{
+		Marking: "内部资料",
+		Issuer:  svc.cfg.Name,
+		Date:    printdoc.Date(assets.At),
+		Title:   "信息安全风险评估报告",
+		Blocks: []printdoc.Block{
+			{Heading: "一、评估范围"},
+			{Text: fmt.Sprintf("%s：资产 %d 项，另有评估人员登记的风险 %d 项。", scope, assets.Total, len(risks.Rows)-assetRisks)},
+			{Heading: "二、评估方法"},
+			{
+				Text: "采用矩阵法，各项均分五级。资产价值取保密性、完整性、可用性中最高的一项；由威胁频率和脆弱性严重程度得出可能性，由资产价值和严重程度得出损失，再由二者得出风险值。无已知脆弱性的资产不评级，但不代表无风险。",
+			},
+			{Heading: "三、风险分析"},
+			{Text: fmt.Sprintf("风险等级为%s。下表列出风险最高的 %d 项资产和登记的风险。", strings.Join(grades, "、"), assetRisks)},
+			{Table: risks},
+			{Heading: "四、风险处置计划"},
+			{Table: plan},
+		},
+	}, nil
 }
 
-func (a *Asset) treatment() (what, treatment, measure string) {
-	w := a.Worst
+// treatment returns, for the report, an asset's main risk and the measure to take, both in Chinese, and the kind of
+// treatment. The mark "fallen" means compromised. An asset without a vulnerability is listed because it lies on an
+// attack path.
+func (a *Asset) treatment() (description, treatment, measure string) {
+	worst := a.Worst
 	switch {
 	case slices.Contains(a.Marks, "fallen"):
 		return "已失陷", "reduce", "按安全事件处置"
-	case w == nil:
+	case worst == nil:
 		return "位于攻击路径上", "reduce", "修复路径入口的漏洞，收紧访问控制"
 	}
-	what, measure = cmp.Or(w.Number, w.TitleZH, w.Title), cmp.Or(w.Advice(""), "修复后复测")
-	if w.State == vulnmgmt.Accepted {
-		return what, "accept", "接受至 " + printdoc.Date(w.Until)
+	description = cmp.Or(worst.Number, worst.TitleZH, worst.Title)
+	measure = cmp.Or(worst.Advice(""), "修复后复测")
+	if worst.State == vulnmgmt.Accepted {
+		return description, "accept", "接受至 " + printdoc.Date(worst.Until)
 	}
-	if w.Ticket != "" {
-		measure += "，工单 " + w.Ticket
+	if worst.Ticket != "" {
+		measure += "，工单 " + worst.Ticket
 	}
-	return what, "reduce", measure
+	return description, "reduce", measure
 }

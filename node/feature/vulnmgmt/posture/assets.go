@@ -15,29 +15,32 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Filter chooses assets.
+// Filter selects assets.
 type Filter struct {
-	Scope  string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
-	Text   string `query:"q" maxLength:"256" doc:"in address, name, system or unit"`
+	Scope string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
+	Text  string `query:"q" maxLength:"256" doc:"in address, name, system or unit"`
+	// Only selects the assets with one risk mark, or those counted by one input of the posture score.
 	Only   string `query:"only" maxLength:"32" doc:"a mark, or the name of an input of the posture"`
 	Offset int    `query:"offset" minimum:"0"`
 	Limit  int    `query:"limit" default:"100" minimum:"1" maximum:"1000"`
 }
 
-// Who names an asset.
-type Who struct {
+// AssetRef identifies an asset, with its label and risk marks.
+type AssetRef struct {
 	Site identity.Site `json:"site"`
 	Host string        `json:"host"`
 	lookup.Label
 	Marks []string `json:"marks"`
 }
 
-func (s *standing) who() Who { return Who{s.site, s.host(), s.Label(), s.marks.Names()} }
+func (s *assetState) ref() AssetRef { return AssetRef{s.site, s.host(), s.Label(), s.marks.Names()} }
 
-// Asset is one with its risk and its attack surface.
+// Asset is an asset with its risk and its attack surface.
 type Asset struct {
-	Who
-	Rating   risk.Rating      `json:"rating,omitzero" doc:"absent: nothing is known against it"`
+	AssetRef
+	// Rating is zero if no risk is known.
+	Rating risk.Rating `json:"rating,omitzero" doc:"absent: nothing is known against it"`
+	// Levels counts the asset's vulnerabilities by level, critical first.
 	Levels   [4]int           `json:"levels" doc:"its weaknesses, critical first"`
 	Worst    *vulnmgmt.Row    `json:"worst,omitempty" doc:"the most urgent of them"`
 	Alerts   int              `json:"alerts" doc:"groups of the last 7 days"`
@@ -51,7 +54,7 @@ type ExposedService struct {
 	Exposed  bool   `json:"exposed,omitempty"`
 }
 
-// Assets is a page of them.
+// Assets is a page of assets.
 type Assets struct {
 	Rows   []Asset     `json:"rows" doc:"the greatest risk first"`
 	Total  int         `json:"total"`
@@ -60,41 +63,43 @@ type Assets struct {
 	Method risk.Method `json:"method"`
 }
 
-// Assets ranks them by risk.
-func (d *Service) Assets(ctx context.Context, f Filter) (Assets, error) {
-	chosen, known := risk.Chooser(f.Only)
+// Assets returns a page of assets, ranked by risk.
+func (svc *Service) Assets(ctx context.Context, f Filter) (Assets, error) {
+	isSelected, known := risk.Selector(f.Only)
 	if !known {
-		return Assets{}, docstore.Invalidf("%q is neither an input of the posture nor one of %s", f.Only, strings.Join((^risk.Marks(0)).Names(), ", "))
+		return Assets{}, docstore.Invalidf("%q is neither an input of the posture nor one of %s", f.Only,
+			strings.Join((^risk.Marks(0)).Names(), ", "))
 	}
-	p, err := d.picture(ctx, f.Scope)
+	snap, err := svc.getSnapshot(ctx, f.Scope)
 	if err != nil {
 		return Assets{}, err
 	}
-	out, text := Assets{Rows: []Asset{}, At: p.at, Method: risk.Matrices()}, strings.ToLower(strings.TrimSpace(f.Text))
-	for _, s := range p.assets {
-		if !chosen(s.marks) || text != "" && !s.says(text) {
+	out := Assets{Rows: []Asset{}, At: snap.at, Method: risk.Matrices()}
+	text := strings.ToLower(strings.TrimSpace(f.Text))
+	for _, s := range snap.assets {
+		if !isSelected(s.marks) || text != "" && !s.matches(text) {
 			continue
 		}
 		if grade := s.rating.Risk.Grade; grade > 0 {
 			out.Grades[grade-1]++
 		}
 		if paging.Contains(out.Total, f.Offset, f.Limit) {
-			out.Rows = append(out.Rows, p.asset(s))
+			out.Rows = append(out.Rows, snap.asset(s))
 		}
 		out.Total++
 	}
 	return out, nil
 }
 
-func (s *standing) says(text string) bool {
+func (s *assetState) matches(text string) bool {
 	l := s.Label()
 	return strings.Contains(strings.ToLower(s.host()+" "+l.Name+" "+l.System+" "+l.Unit), text)
 }
 
-func (p *picture) asset(s *standing) Asset {
-	a := Asset{Who: s.who(), Rating: s.rating, Levels: s.levels, Alerts: len(s.alerts)}
-	if s.worst.Known != nil {
-		a.Worst = new(p.ranking.Row(s.worst))
+func (sn *snapshot) asset(s *assetState) Asset {
+	a := Asset{AssetRef: s.ref(), Rating: s.rating, Levels: s.levels, Alerts: len(s.alerts)}
+	if s.worst.EnrichedDefinition != nil {
+		a.Worst = new(sn.ranking.Row(s.worst))
 	}
 	if s.Machine != nil {
 		for _, open := range s.Machine.Services {
@@ -106,48 +111,61 @@ func (p *picture) asset(s *standing) Asset {
 
 // Step is a machine on an attack path, and how the attacker gets there.
 type Step struct {
-	Who
-	How      string        `json:"how" enum:"outside,fallen,client,neighbour,access"`
-	Port     uint16        `json:"port,omitempty"`
-	Weakness *vulnmgmt.Row `json:"weakness,omitempty"`
-	Others   int           `json:"others,omitempty" doc:"further weaknesses by which the machine can be taken"`
-	Paths    int           `json:"paths" doc:"how many go through it"`
+	AssetRef
+	How                  string        `json:"how" enum:"outside,fallen,client,neighbour,access"`
+	Port                 uint16        `json:"port,omitempty"`
+	Vulnerability        *vulnmgmt.Row `json:"weakness,omitempty"`
+	OtherVulnerabilities int           `json:"others,omitempty" doc:"further weaknesses by which the machine can be taken"`
+	Paths                int           `json:"paths" doc:"how many go through it"`
 }
 
-// Graph is the ways to important assets.
+// Graph holds the attack paths to important assets.
 type Graph struct {
-	Paths      [][]Step  `json:"paths" doc:"to each a shortest; the first 100, by how many paths their first machine opens"`
-	Total      int       `json:"total"`
-	Important  int       `json:"important"`
-	Unsurveyed int       `json:"unsurveyed" doc:"assets at which nobody has lately looked: there may be paths through them"`
-	At         time.Time `json:"at"`
+	// Paths holds one shortest path to each reachable important asset, at most 100. Paths whose first machine lies on
+	// the most paths come first.
+	Paths     [][]Step `json:"paths" doc:"to each a shortest; the first 100, by how many paths their first machine opens"`
+	Total     int      `json:"total"`
+	Important int      `json:"important"`
+	// Unscanned counts the assets without a recent vulnerability scan. There may be unknown paths through them.
+	Unscanned int       `json:"unsurveyed" doc:"assets at which nobody has lately looked: there may be paths through them"`
+	At        time.Time `json:"at"`
 }
 
 const pathsMax = 100
 
 // Paths lists the attack paths of a scope.
-func (d *Service) Paths(ctx context.Context, scope string) (Graph, error) {
-	p, err := d.picture(ctx, scope)
+func (svc *Service) Paths(ctx context.Context, scope string) (Graph, error) {
+	snap, err := svc.getSnapshot(ctx, scope)
 	if err != nil {
 		return Graph{}, err
 	}
-	g := Graph{Paths: [][]Step{}, Total: len(p.paths), Important: p.count(risk.Important), Unsurveyed: len(p.assets) - p.count(risk.Surveyed), At: p.at}
-	through := map[*standing]int{}
-	for _, path := range p.paths {
+	g := Graph{
+		Paths:     [][]Step{},
+		Total:     len(snap.paths),
+		Important: snap.count(risk.Important),
+		Unscanned: len(snap.assets) - snap.count(risk.Scanned),
+		At:        snap.at,
+	}
+	pathsThrough := map[*assetState]int{}
+	for _, path := range snap.paths {
 		for _, h := range path {
-			through[h.standing]++
+			pathsThrough[h.assetState]++
 		}
 	}
-	paths := slices.SortedFunc(slices.Values(p.paths), func(a, b []hop) int {
-		return slices.CompareFunc(a, b, func(x, y hop) int { return cmp.Or(through[y.standing]-through[x.standing], x.compare(y.place)) })
+	paths := slices.SortedFunc(slices.Values(snap.paths), func(a, b []hop) int {
+		return slices.CompareFunc(a, b, func(x, y hop) int {
+			return cmp.Or(pathsThrough[y.assetState]-pathsThrough[x.assetState], x.compare(y.assetKey))
+		})
 	})
 	for _, path := range paths[:min(len(paths), pathsMax)] {
 		steps := make([]Step, len(path))
 		for i, h := range path {
-			steps[i] = Step{Who: h.who(), How: h.How, Port: h.Port, Paths: through[h.standing]}
-			for w := range p.weaknesses(h.standing) {
-				if w.ID() == h.Opening {
-					steps[i].Weakness, steps[i].Others = new(p.ranking.Row(w)), len(h.openings)-1
+			steps[i] = Step{AssetRef: h.ref(), How: h.How, Port: h.Port, Paths: pathsThrough[h.assetState]}
+			for vulnerability := range snap.vulnerabilities(h.assetState) {
+				// Opening is the ID of the vulnerability through which the attacker enters this machine.
+				if vulnerability.ID() == h.Opening {
+					steps[i].Vulnerability = new(snap.ranking.Row(vulnerability))
+					steps[i].OtherVulnerabilities = len(h.openings) - 1
 				}
 			}
 		}
@@ -156,8 +174,8 @@ func (d *Service) Paths(ctx context.Context, scope string) (Graph, error) {
 	return g, nil
 }
 
-func (p *picture) count(marks risk.Marks) (n int) {
-	for _, c := range p.censuses {
+func (sn *snapshot) count(marks risk.Marks) (n int) {
+	for _, c := range sn.censuses {
 		n += c.Count(marks)
 	}
 	return n

@@ -14,60 +14,67 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Query asks who is exposed. What its parts name is taken together.
+// Query selects the vulnerabilities for an exposure report. Those named by its fields are combined.
 type Query struct {
-	Scope   string `query:"scope" pattern:"^[0-9]{6,12}!?$"`
+	Scope string `query:"scope" pattern:"^[0-9]{6,12}!?$"`
+	// Package names a warning package that is in force: a policy that lists vulnerabilities, and the rules and
+	// indicators that detect attacks on them.
 	Package string `query:"package" maxLength:"100" doc:"the name of a warning's package that is in force"`
 	Warning string `query:"warning" maxLength:"40" doc:"the number of a warning: its packages, and the flaws that its text names"`
 	Text    string `query:"q" maxLength:"2000" doc:"any text with numbers of CVE, CNVD or CNNVD"`
 }
 
-// Exposure is whom some flaws concern, and how that has gone.
+// Exposure lists the assets affected by some vulnerabilities, and the history of their states.
 type Exposure struct {
-	Numbers    []string  `json:"numbers"`
-	Assets     []Exposed `json:"assets" doc:"the first 500, the greatest risk first"`
-	Total      int       `json:"total"`
-	Now        Hour      `json:"now"`
-	Hours      []Hour    `json:"hours" doc:"since the first asset was concerned: from one day to seven"`
-	Unsurveyed int       `json:"unsurveyed" doc:"assets at which nobody has lately looked: they may be exposed too"`
-	Partial    bool      `json:"partial,omitempty" doc:"some of the week's alerts could not be counted"`
+	Numbers []string  `json:"numbers"`
+	Assets  []Exposed `json:"assets" doc:"the first 500, the greatest risk first"`
+	Total   int       `json:"total"`
+	Now     Hour      `json:"now"`
+	// Hours holds the hourly counts since the first asset was affected, covering at least one day and at most seven.
+	Hours []Hour `json:"hours" doc:"since the first asset was concerned: from one day to seven"`
+	// Unscanned counts the assets without a recent vulnerability scan, which may be affected too.
+	Unscanned int  `json:"unsurveyed" doc:"assets at which nobody has lately looked: they may be exposed too"`
+	Partial   bool `json:"partial,omitempty" doc:"some of the week's alerts could not be counted"`
 }
 
-// Exposed is an asset that has one of the flaws, or was attacked for it.
+// Exposed is an asset that has one of the vulnerabilities, or was attacked through one.
 type Exposed struct {
-	Who
-	Weakness *vulnmgmt.Row `json:"weakness,omitempty"`
-	Fate
+	AssetRef
+	Vulnerability *vulnmgmt.Row `json:"weakness,omitempty"`
+	Timeline
 }
 
-// Fate says since when each thing is so.
-type Fate struct {
-	Weak     time.Time `json:"weak,omitzero"`
-	Attacked time.Time `json:"attacked,omitzero"`
-	Fell     time.Time `json:"fell,omitzero"`
-	Mended   time.Time `json:"mended,omitzero" doc:"the last of the flaws"`
+// Timeline records when an asset entered each state. A zero time means never.
+type Timeline struct {
+	Vulnerable  time.Time `json:"weak,omitzero"`
+	Attacked    time.Time `json:"attacked,omitzero"`
+	Compromised time.Time `json:"fell,omitzero"`
+	// Fixed is when the last of the vulnerabilities was fixed.
+	Fixed time.Time `json:"mended,omitzero" doc:"the last of the flaws"`
 }
 
-// Hour counts assets by how they stood at its end.
+// Hour counts assets by their state at the end of an hour.
 type Hour struct {
-	At       time.Time `json:"at"`
-	Weak     int       `json:"weak" doc:"and not yet mended"`
-	Attacked int       `json:"attacked"`
-	Fallen   int       `json:"fallen"`
-	Mended   int       `json:"mended"`
+	At          time.Time `json:"at"`
+	Vulnerable  int       `json:"weak" doc:"and not yet mended"`
+	Attacked    int       `json:"attacked"`
+	Compromised int       `json:"fallen"`
+	Fixed       int       `json:"mended"`
 }
 
 const exposedMax = 500
 
 var publicNumber = regexp.MustCompile(`(CVE|CNVD|CNNVD)-\d{4,6}-\d{3,8}`)
 
-// subject is the numbers of flaws, and the rules and indicators by which attacks on them are known.
-type subject struct{ numbers, signs []string }
+// exposureTarget holds vulnerability numbers, and the rules and indicators that detect attacks on them.
+type exposureTarget struct{ numbers, signatures []string }
 
-func (d *Service) subjectOf(ctx context.Context, q Query) (s subject, err error) {
-	texts, found := []string{q.Text}, q.Package == ""
+// subjectOf collects the vulnerability numbers and signatures that q refers to, each sorted.
+func (svc *Service) subjectOf(ctx context.Context, q Query) (s exposureTarget, err error) {
+	texts := []string{q.Text}
+	found := q.Package == ""
 	if q.Warning != "" {
-		v, err := d.cfg.Cases.View(ctx, staff, q.Warning)
+		v, err := svc.cfg.Cases.View(ctx, staffCaller, q.Warning)
 		if err != nil {
 			return s, err
 		}
@@ -79,9 +86,11 @@ func (d *Service) subjectOf(ctx context.Context, q Query) (s subject, err error)
 		}
 	}
 	s.numbers = append([]string{}, publicNumber.FindAllString(strings.ToUpper(strings.Join(texts, " ")), 1000)...)
-	for _, p := range d.cfg.Weaknesses.Packages() {
+	for _, p := range svc.cfg.Vulnerabilities.Packages() {
 		if p.Name == q.Package || q.Warning != "" && p.Warning == q.Warning {
-			found, s.signs = true, slices.Concat(s.signs, p.Rules, p.Indicators)
+			found = true
+			s.signatures = slices.Concat(s.signatures, p.Rules, p.Indicators)
+			// Flaws lists the package's vulnerabilities.
 			for _, f := range p.Flaws {
 				s.numbers = append(s.numbers, f.ID)
 			}
@@ -91,93 +100,111 @@ func (d *Service) subjectOf(ctx context.Context, q Query) (s subject, err error)
 		return s, fmt.Errorf("%w: no package %q is in force here", docstore.ErrUnknown, q.Package)
 	}
 	slices.Sort(s.numbers)
-	slices.Sort(s.signs)
+	slices.Sort(s.signatures)
 	s.numbers = slices.Compact(s.numbers)
 	return s, nil
 }
 
-func among(sorted []string, texts ...string) bool {
+func containsAny(sorted []string, texts ...string) bool {
 	return slices.ContainsFunc(texts, func(text string) bool {
 		_, found := slices.BinarySearch(sorted, text)
 		return found && text != ""
 	})
 }
 
-func (s subject) shownBy(g *triage.Group) bool {
-	return among(s.signs, g.Rule, g.Indicator, g.Source, g.Target) || among(s.numbers, publicNumber.FindAllString(g.Msg, 8)...)
+func (t exposureTarget) matchesAlert(g *triage.Group) bool {
+	return containsAny(t.signatures, g.Rule, g.Indicator, g.Source, g.Target) ||
+		containsAny(t.numbers, publicNumber.FindAllString(g.Msg, 8)...)
 }
 
-// Exposure holds flaws against the assets of a scope.
-func (d *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
-	about, err := d.subjectOf(ctx, q)
-	out := Exposure{Numbers: about.numbers, Assets: []Exposed{}, Hours: []Hour{}}
-	if err != nil || len(about.numbers) == 0 {
+// Exposure matches vulnerabilities against the assets of a scope.
+func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
+	target, err := svc.subjectOf(ctx, q)
+	out := Exposure{Numbers: target.numbers, Assets: []Exposed{}, Hours: []Hour{}}
+	if err != nil || len(target.numbers) == 0 {
 		return out, err
 	}
-	p, err := d.picture(ctx, q.Scope)
+	snap, err := svc.getSnapshot(ctx, q.Scope)
 	if err != nil {
 		return out, err
 	}
-	var fates []Fate
-	began, bearing := p.at.Add(-day), map[*standing]bool{}
-	for h := range p.ranking.Bearing(func(k *vulnmgmt.Known) bool { return among(about.numbers, k.Number, k.Alias) }) {
-		bearing[p.find(h.Site, h.Host)] = true
+	var timelines []Timeline
+	began := snap.at.Add(-day)
+	affected := map[*assetState]bool{}
+	for h := range snap.ranking.HostsWith(func(def *vulnmgmt.EnrichedDefinition) bool {
+		return containsAny(target.numbers, def.Number, def.Alias)
+	}) {
+		affected[snap.find(h.Site, h.Host)] = true
 	}
-	for _, s := range p.assets {
-		if !bearing[s] && len(s.alerts) == 0 {
+	for _, s := range snap.assets {
+		if !affected[s] && len(s.alerts) == 0 {
 			continue
 		}
-		fate, w := p.fate(s, about)
-		if fate == (Fate{}) {
+		timeline, worst := snap.timeline(s, target)
+		if timeline == (Timeline{}) {
 			continue
 		}
-		if fates, began = append(fates, fate), earlier(began, earlier(fate.Weak, fate.Attacked)); len(fates) <= exposedMax {
-			e := Exposed{Who: s.who(), Fate: fate}
-			if w.Known != nil {
-				e.Weakness = new(p.ranking.Row(w))
+		timelines = append(timelines, timeline)
+		began = earlier(began, earlier(timeline.Vulnerable, timeline.Attacked))
+		if len(timelines) <= exposedMax {
+			e := Exposed{AssetRef: s.ref(), Timeline: timeline}
+			if worst.EnrichedDefinition != nil {
+				e.Vulnerability = new(snap.ranking.Row(worst))
 			}
 			out.Assets = append(out.Assets, e)
 		}
 	}
-	for at := p.at.Add(-min(p.at.Sub(began), alertsOf)).Truncate(time.Hour); at.Before(p.at) && len(fates) > 0; at = at.Add(time.Hour) {
-		out.Hours = append(out.Hours, tally(fates, at))
+	// Count hourly from when the first asset was affected, but no further back than alertWindow.
+	for at := snap.at.Add(-min(snap.at.Sub(began),
+		alertWindow)).Truncate(time.Hour); at.Before(snap.at) && len(timelines) > 0; at = at.Add(time.Hour) {
+		out.Hours = append(out.Hours, countAt(timelines, at))
 	}
-	out.Total, out.Now, out.Unsurveyed, out.Partial = len(fates), tally(fates, p.at), len(p.assets)-p.count(risk.Surveyed), p.partial
+	out.Total = len(timelines)
+	out.Now = countAt(timelines, snap.at)
+	out.Unscanned = len(snap.assets) - snap.count(risk.Scanned)
+	out.Partial = snap.partial
 	out.Hours = append(out.Hours, out.Now)
 	return out, nil
 }
 
-// fate also returns the vulnerability that matters most. No moment of it is later than the picture, whatever the clock of a site below says.
-func (p *picture) fate(s *standing, about subject) (f Fate, worst vulnmgmt.Ranked) {
-	for w := range p.weaknesses(s) {
-		if w.State == vulnmgmt.False || !among(about.numbers, w.Number, w.Alias) {
+// timeline returns an asset's Timeline and its most urgent matching vulnerability. Times are capped at the snapshot's
+// time, in case the clock of a site below is ahead.
+func (sn *snapshot) timeline(s *assetState, target exposureTarget) (times Timeline, worst vulnmgmt.Ranked) {
+	for w := range sn.vulnerabilities(s) {
+		if w.State == vulnmgmt.FalsePositive || !containsAny(target.numbers, w.Number, w.Alias) {
 			continue
 		}
-		first, mended := w.Span()
-		if f.Weak = earlier(f.Weak, earlier(first, p.at)); mended.After(f.Mended) {
-			f.Mended = earlier(mended, p.at)
+		first, fixed := w.Span()
+		times.Vulnerable = earlier(times.Vulnerable, earlier(first, sn.at))
+		if fixed.After(times.Fixed) {
+			times.Fixed = earlier(fixed, sn.at)
 		}
-		if worst.Known == nil || w.State.Exists() && (!worst.State.Exists() || w.Priority > worst.Priority) {
+		// Prefer a vulnerability that still exists, and among those the highest priority.
+		if worst.EnrichedDefinition == nil ||
+			w.State.Exists() && (!worst.State.Exists() || w.Priority > worst.Priority) {
 			worst = w
 		}
 	}
-	if worst.State != vulnmgmt.Mended {
-		f.Mended = time.Time{}
+	// An unfixed vulnerability takes precedence as worst, so the asset is fixed only if worst is.
+	if worst.State != vulnmgmt.Fixed {
+		times.Fixed = time.Time{}
 	}
 	for _, g := range s.alerts {
-		if about.shownBy(g) {
-			f.Attacked = earlier(f.Attacked, earlier(g.First, p.at))
+		if target.matchesAlert(g) {
+			times.Attacked = earlier(times.Attacked, earlier(g.First, sn.at))
 		}
 	}
 	for _, g := range s.alerts {
-		if !f.Attacked.IsZero() && !g.First.Before(f.Attacked) && breach(g, p.find(g.Origin, g.Source) == s) {
-			f.Fell = earlier(f.Fell, earlier(g.First, p.at))
+		// Any sign of a breach after the first attack counts, whichever rule raised it.
+		if !times.Attacked.IsZero() && !g.First.Before(times.Attacked) &&
+			indicatesBreach(g, sn.find(g.Origin, g.Source) == s) {
+			times.Compromised = earlier(times.Compromised, earlier(g.First, sn.at))
 		}
 	}
-	return f, worst
+	return times, worst
 }
 
-// earlier takes a missing moment for never.
+// earlier returns the earlier of two times, treating a zero time as never.
 func earlier(a, b time.Time) time.Time {
 	if a.IsZero() || !b.IsZero() && b.Before(a) {
 		return b
@@ -185,17 +212,19 @@ func earlier(a, b time.Time) time.Time {
 	return a
 }
 
-func tally(fates []Fate, at time.Time) Hour {
+func countAt(timelines []Timeline, at time.Time) Hour {
 	h := Hour{At: at}
-	by := func(t time.Time) int {
+	happened := func(t time.Time) int {
 		if t.IsZero() || t.After(at) {
 			return 0
 		}
 		return 1
 	}
-	for _, f := range fates {
-		h.Weak, h.Mended = h.Weak+max(0, by(f.Weak)-by(f.Mended)), h.Mended+by(f.Mended)
-		h.Attacked, h.Fallen = h.Attacked+by(f.Attacked), h.Fallen+by(f.Fell)
+	for _, timeline := range timelines {
+		h.Vulnerable = h.Vulnerable + max(0, happened(timeline.Vulnerable)-happened(timeline.Fixed))
+		h.Fixed = h.Fixed + happened(timeline.Fixed)
+		h.Attacked = h.Attacked + happened(timeline.Attacked)
+		h.Compromised = h.Compromised + happened(timeline.Compromised)
 	}
 	return h
 }

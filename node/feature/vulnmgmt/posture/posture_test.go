@@ -29,8 +29,8 @@ const county = "440106"
 
 type found map[netip.Addr]*asset.Machine
 
-func (f found) At(_ identity.Site, a netip.Addr) *asset.Machine { return f[a] }
-func (f found) Machines(identity.Site) []*asset.Machine         { return slices.Collect(maps.Values(f)) }
+func (f found) MachineAt(_ identity.Site, a netip.Addr) *asset.Machine { return f[a] }
+func (f found) Machines(identity.Site) []*asset.Machine                { return slices.Collect(maps.Values(f)) }
 
 func (f found) add(host string, services ...asset.OpenPort) {
 	a := netip.MustParseAddr(host)
@@ -46,39 +46,59 @@ type site struct {
 
 func newSite(t testing.TB, code identity.Site) *site {
 	s, cfg := &site{t: t, found: found{}}, vulnmgmttest.Config(t, code)
-	cfg.Found = s.found
+	cfg.Discovered = s.found
 	s.Service = New(Config{
-		Context: cfg.Context, Name: "天河区", Weaknesses: vulnmgmt.New(cfg), Cases: cfg.Cases, Observations: cfg.Observations, Docs: cfg.Docs, Leads: cfg.Leads, Logger: cfg.Logger,
-		Listed: func(host string) (string, bool) { return "botnet", host == vulnmgmttest.Printer },
+		Context:         cfg.Context,
+		Name:            "天河区",
+		Vulnerabilities: vulnmgmt.New(cfg),
+		Cases:           cfg.Cases,
+		Observations:    cfg.Observations,
+		Docs:            cfg.Docs,
+		IsLeader:        cfg.IsLeader,
+		Logger:          cfg.Logger,
+		Listed:          func(host string) (string, bool) { return "botnet", host == vulnmgmttest.Printer },
 		Alerts: func(context.Context, triage.Filter) (triage.Listing, error) {
 			return triage.Listing{Groups: s.alerts}, nil
 		},
 	})
-	vulnmgmttest.Know(t, s.cfg.Weaknesses, vulnmgmttest.Log4Shell)
+	vulnmgmttest.InstallCatalogs(t, s.cfg.Vulnerabilities, vulnmgmttest.Log4Shell)
 	return s
 }
 
 func (s *site) take(survey vuln.Survey) {
-	vulnmgmttest.Must(s.cfg.Weaknesses.Take(s.t.Context(), survey))
+	vulnmgmttest.Must(s.cfg.Vulnerabilities.Ingest(s.t.Context(), survey))
 }
 
 func (s *site) alert(rule, source, target string, stage correlate.Stage) {
 	s.alerts = append(s.alerts, triage.Group{
-		Origin: county, Likeness: triage.Likeness{Rule: rule, Source: source, Target: target}, Level: 1, Category: string(stage), Stage: stage, First: time.Now(),
-		Standing: triage.Standing{State: triage.StateOpen},
+		Origin:   county,
+		GroupKey: triage.GroupKey{Rule: rule, Source: source, Target: target},
+		Level:    1,
+		Category: string(stage),
+		Stage:    stage,
+		First:    time.Now(),
+		Status:   triage.Status{State: triage.StateOpen},
 	})
 }
 
 func TestAPathIsGoneWhenItsWeaknessIsMendedNotWhenAccepted(t *testing.T) {
 	s := newSite(t, county)
-	s.found.add(vulnmgmttest.Database, asset.OpenPort{Port: 3306, Clients: []netip.Addr{netip.MustParseAddr(vulnmgmttest.Portal)}})
+	s.found.add(vulnmgmttest.Database, asset.OpenPort{
+		Port:    3306,
+		Clients: []netip.Addr{netip.MustParseAddr(vulnmgmttest.Portal)},
+	})
 	s.take(vulnmgmttest.Log4j(vulnmgmttest.Portal, "2.14.1"))
 	path := vulnmgmttest.Must(s.Paths(t.Context(), "")).Paths[0]
-	vulnmgmttest.Is(t, "outside 门户 CVE-2021-44228 access 学籍库", path[0].How, path[0].Name, path[0].Weakness.Number, path[1].How, path[1].Name)
-	vulnmgmttest.Must(s.cfg.Weaknesses.Decide(t.Context(), "huang", path[0].Weakness.ID, vulnmgmt.Verdict{State: vulnmgmt.Accepted, Reason: "-", Until: time.Now().Add(day)}))
-	vulnmgmttest.Is(t, "1", vulnmgmttest.Must(s.Paths(t.Context(), "")).Total)
+	vulnmgmttest.AssertPrints(t, "outside 门户 CVE-2021-44228 access 学籍库", path[0].How, path[0].Name,
+		path[0].Vulnerability.Number, path[1].How, path[1].Name)
+	vulnmgmttest.Must(s.cfg.Vulnerabilities.Decide(t.Context(), "huang", path[0].Vulnerability.ID, vulnmgmt.Verdict{
+		State:  vulnmgmt.Accepted,
+		Reason: "-",
+		Until:  time.Now().Add(day),
+	}))
+	vulnmgmttest.AssertPrints(t, "1", vulnmgmttest.Must(s.Paths(t.Context(), "")).Total)
 	s.take(vulnmgmttest.Log4j(vulnmgmttest.Portal, "2.17.1"))
-	vulnmgmttest.Is(t, "0", vulnmgmttest.Must(s.Paths(t.Context(), "")).Total)
+	vulnmgmttest.AssertPrints(t, "0", vulnmgmttest.Must(s.Paths(t.Context(), "")).Total)
 }
 
 func TestEveryInputOpensTheAssetsThatItCounts(t *testing.T) {
@@ -92,14 +112,17 @@ func TestEveryInputOpensTheAssetsThatItCounts(t *testing.T) {
 	var counted []string
 	for _, part := range vulnmgmttest.Must(s.Overview(t.Context(), "")).Parts {
 		for _, in := range part.Inputs {
-			if vulnmgmttest.Is(t, fmt.Sprint(in.Count), vulnmgmttest.Must(s.Assets(t.Context(), Filter{Only: in.Name})).Total); in.Count > 0 {
+			if vulnmgmttest.AssertPrints(t, fmt.Sprint(in.Count),
+				vulnmgmttest.Must(s.Assets(t.Context(), Filter{Only: in.Name})).Total); in.Count > 0 {
 				counted = append(counted, fmt.Sprint(in.Name, " ", in.Count, "/", in.Among))
 			}
 		}
 	}
-	vulnmgmttest.Is(t, "[attacked 1/4 fallen 1/4 unregistered 1/4 important_reachable 1/1 unsurveyed 2/4 surveyed_weak 2/2 data_weak 1/1 unanswered 1/1]", counted)
+	vulnmgmttest.AssertPrints(t,
+		"[attacked 1/4 fallen 1/4 unregistered 1/4 important_reachable 1/1 unsurveyed 2/4 surveyed_weak 2/2 data_weak 1/1 unanswered 1/1]",
+		counted)
 	for i, a := range vulnmgmttest.Must(s.Assets(t.Context(), Filter{Limit: 4})).Rows {
-		vulnmgmttest.Is(t, []string{"23 门户", "16 学籍库", "13 打印机", "0"}[i], a.Rating.Risk.Value, a.Name)
+		vulnmgmttest.AssertPrints(t, []string{"23 门户", "16 学籍库", "13 打印机", "0"}[i], a.Rating.Risk.Value, a.Name)
 	}
 }
 
@@ -109,36 +132,48 @@ func TestTheCityGivesACountyTheScoreThatItGivesItself(t *testing.T) {
 		city.cfg.Directories, city.cfg.Cases.Tree = home.cfg.Directories, home.cfg.Cases.Tree
 		lwwstoretest.Join(t, home.cfg.Observations, city.cfg.Observations)
 		home.take(vulnmgmttest.Log4j(vulnmgmttest.Portal, "2.14.1"))
-		vulnmgmttest.Pass(time.Minute)
-		vulnmgmttest.Is(t, "81 81", *vulnmgmttest.Must(home.Overview(t.Context(), "")).Score, *vulnmgmttest.Must(city.Overview(t.Context(), "")).Sites[0].Score)
+		vulnmgmttest.AdvanceTime(time.Minute)
+		vulnmgmttest.AssertPrints(t, "81 81", *vulnmgmttest.Must(home.Overview(t.Context(), "")).Score,
+			*vulnmgmttest.Must(city.Overview(t.Context(), "")).Sites[0].Score)
 	})
 }
 
 func TestAPackageShowsWhoIsExposedAndWhoFellWhen(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSite(t, county)
-		vulnmgmttest.Know(t, s.cfg.Weaknesses)
-		vulnmgmttest.Run(t, s.cfg.Weaknesses.Run)
-		for host, version := range map[string]string{vulnmgmttest.Portal: "2.14.1", vulnmgmttest.Database: "2.3", vulnmgmttest.Printer: "1.2"} {
+		vulnmgmttest.InstallCatalogs(t, s.cfg.Vulnerabilities)
+		vulnmgmttest.Run(t, s.cfg.Vulnerabilities.Run)
+		for host, version := range map[string]string{
+			vulnmgmttest.Portal:   "2.14.1",
+			vulnmgmttest.Database: "2.3",
+			vulnmgmttest.Printer:  "1.2",
+		} {
 			s.take(vulnmgmttest.Log4j(host, version))
 		}
-		vulnmgmttest.Pass(time.Minute)
-		vulnmgmttest.Know(t, s.cfg.Weaknesses, vulnmgmttest.Log4Shell)
-		vulnmgmttest.Pass(time.Second)
-		vulnmgmttest.Is(t, "2", vulnmgmttest.Must(s.Exposure(t.Context(), Query{Package: "0"})).Now.Weak)
+		vulnmgmttest.AdvanceTime(time.Minute)
+		vulnmgmttest.InstallCatalogs(t, s.cfg.Vulnerabilities, vulnmgmttest.Log4Shell)
+		vulnmgmttest.AdvanceTime(time.Second)
+		vulnmgmttest.AssertPrints(t,
+			"2", vulnmgmttest.Must(s.Exposure(t.Context(), Query{Package: "0"})).Now.Vulnerable)
 		s.alert("9001", "203.0.113.9", vulnmgmttest.Portal, correlate.Access)
 		s.alert("7", "203.0.113.9", vulnmgmttest.Printer, correlate.Execution) // another story
-		vulnmgmttest.Pass(time.Hour)
+		vulnmgmttest.AdvanceTime(time.Hour)
 		s.alert("8", vulnmgmttest.Portal, "203.0.113.9", correlate.Control)
-		vulnmgmttest.Pass(time.Hour)
+		vulnmgmttest.AdvanceTime(time.Hour)
 		s.take(vulnmgmttest.Log4j(vulnmgmttest.Database, "2.17.1"))
 		var hours []string
 		for _, h := range vulnmgmttest.Must(s.Exposure(t.Context(), Query{Package: "0"})).Hours {
-			hours = append(hours, fmt.Sprint(h.Weak, h.Attacked, h.Fallen, h.Mended))
+			hours = append(hours, fmt.Sprint(h.Vulnerable, h.Attacked, h.Compromised, h.Fixed))
 		}
-		vulnmgmttest.Is(t, "0 0 0 0, 2 0 0 0, 2 1 0 0, 2 1 1 0, 1 1 1 1", strings.Join(slices.Compact(hours), ", "))
-		warning := vulnmgmttest.Must(s.cfg.Cases.Open(t.Context(), staff, cases.Opening{Kind: cases.KindWarning, Colour: "yellow", Title: "关于CNNVD-202112-799的预警"}))
-		vulnmgmttest.Is(t, "2", vulnmgmttest.Must(s.Exposure(t.Context(), Query{Warning: warning.Number})).Total)
+		vulnmgmttest.AssertPrints(t, "0 0 0 0, 2 0 0 0, 2 1 0 0, 2 1 1 0, 1 1 1 1",
+			strings.Join(slices.Compact(hours), ", "))
+		warning := vulnmgmttest.Must(s.cfg.Cases.Open(t.Context(), staffCaller, cases.Opening{
+			Kind:   cases.KindWarning,
+			Colour: "yellow",
+			Title:  "关于CNNVD-202112-799的预警",
+		}))
+		vulnmgmttest.AssertPrints(t,
+			"2", vulnmgmttest.Must(s.Exposure(t.Context(), Query{Warning: warning.Number})).Total)
 	})
 }
 
@@ -150,23 +185,27 @@ func TestThreatsSufferedAndNotYet(t *testing.T) {
 	s.alert("9001", "203.0.113.9", vulnmgmttest.Portal, correlate.Access)
 	all := vulnmgmttest.Must(s.Threats(t.Context(), ""))
 	var got []any
-	for _, x := range slices.Concat(all.Suffered, all.Looming) {
+	for _, x := range slices.Concat(all.Observed, all.Potential) {
 		got = append(got, x.Kind, x.Value, x.Assets, x.Important)
 	}
-	vulnmgmttest.Is(t, "category access 1 0 flaw CVE-2021-44228 1 1 indicator 10.1.9.3 1 0", got...)
+	vulnmgmttest.AssertPrints(t, "category access 1 0 flaw CVE-2021-44228 1 1 indicator 10.1.9.3 1 0", got...)
 }
 
 func TestAKeyPeriodShortensTheCycle(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSite(t, county)
 		vulnmgmttest.Run(t, s.Run)
-		vulnmgmttest.Pass(day)
+		vulnmgmttest.AdvanceTime(day)
 		o := vulnmgmttest.Must(s.Overview(t.Context(), ""))
-		vulnmgmttest.Is(t, "24h0m0s 2 3", o.Cycle.Every, len(o.Trend), o.Yesterday.Assets)
-		vulnmgmttest.Must(s.cfg.Cases.Open(t.Context(), staff, cases.Opening{Kind: cases.KindPeriod, Title: "两会", Until: time.Now().Add(day)}))
-		vulnmgmttest.Pass(5 * time.Hour)
+		vulnmgmttest.AssertPrints(t, "24h0m0s 2 3", o.Cycle.Every, len(o.Trend), o.Yesterday.Assets)
+		vulnmgmttest.Must(s.cfg.Cases.Open(t.Context(), staffCaller, cases.Opening{
+			Kind:  cases.KindPeriod,
+			Title: "两会",
+			Until: time.Now().Add(day),
+		}))
+		vulnmgmttest.AdvanceTime(5 * time.Hour)
 		o = vulnmgmttest.Must(s.Overview(t.Context(), ""))
-		vulnmgmttest.Is(t, "1h0m0s 6 两会", o.Cycle.Every, len(o.Trend), o.Cycle.Title)
+		vulnmgmttest.AssertPrints(t, "1h0m0s 6 两会", o.Cycle.Every, len(o.Trend), o.Cycle.Title)
 	})
 }
 
@@ -175,18 +214,28 @@ func TestTheReportHasRisksAndTheirTreatment(t *testing.T) {
 		s := newSite(t, county)
 		s.take(vulnmgmttest.Log4j(vulnmgmttest.Portal, "2.14.1"))
 		saved := vulnmgmttest.Must(s.Save(t.Context(), Entry{
-			Asset: "机房", Threat: "nature", Kind: "operational", Weakness: "位于地下", Treatment: "avoid", Plan: "迁入政务云", Owner: "信息中心",
-			Factors: risk.Factors{Availability: 5, Threat: 1, Weakness: 4},
+			Asset:         "机房",
+			Threat:        "nature",
+			Kind:          "operational",
+			Vulnerability: "位于地下",
+			Treatment:     "avoid",
+			Plan:          "迁入政务云",
+			Owner:         "信息中心",
+			Factors:       risk.Factors{Availability: 5, Threat: 1, Weakness: 4},
 		}))
-		vulnmgmttest.Pass(8 * day)
-		vulnmgmttest.Is(t, "true false", vulnmgmttest.Must(s.Entries())[0].Stale, vulnmgmttest.Must(s.Save(t.Context(), *saved.Entry)).Stale)
+		vulnmgmttest.AdvanceTime(8 * day)
+		vulnmgmttest.AssertPrints(t, "true false", vulnmgmttest.Must(s.Entries())[0].Stale,
+			vulnmgmttest.Must(s.Save(t.Context(), *saved.Entry)).Stale)
 		blocks := vulnmgmttest.Must(s.Report(t.Context(), Filter{})).Blocks
-		vulnmgmttest.Is(t, "[[1 门户 10.1.0.1 技术：CVE-2021-44228 2 4 5 23 高] [2 机房 运行：位于地下（自然威胁；已有措施：无） 5 1 4 14 中]]", blocks[6].Table.Rows)
-		vulnmgmttest.Is(t, "[[1 降低 升级到 2.15.0 或更高版本 教育局] [2 规避 迁入政务云 信息中心]]", blocks[8].Table.Rows)
+		vulnmgmttest.AssertPrints(t,
+			"[[1 门户 10.1.0.1 技术：CVE-2021-44228 2 4 5 23 高] [2 机房 运行：位于地下（自然威胁；已有措施：无） 5 1 4 14 中]]",
+			blocks[6].Table.Rows)
+		vulnmgmttest.AssertPrints(t, "[[1 降低 升级到 2.15.0 或更高版本 教育局] [2 规避 迁入政务云 信息中心]]", blocks[8].Table.Rows)
 	})
 }
 
-// BenchmarkAMillion takes in ten vulnerabilities, of 5000 flaws, on each of 100 000 machines. Run it with -benchtime 3x -v.
+// BenchmarkAMillion takes in ten vulnerabilities, of 5000 flaws, on each of 100 000 machines. Run it with -benchtime 3x
+// -v.
 func BenchmarkAMillion(b *testing.B) {
 	s, ctx, began := newSite(b, county), b.Context(), cpu()
 	for thousand := range 100 {
@@ -201,8 +250,11 @@ func BenchmarkAMillion(b *testing.B) {
 			for i := range 10 {
 				flaw := (n*7919 + i*(1+n%499)) % 5000
 				survey.Findings = append(survey.Findings, vuln.Finding{
-					Host: vuln.Host{Address: addr.String()}, Port: 443, IDs: []string{fmt.Sprint("CVE-2024-", flaw)},
-					Title: fmt.Sprint("Remote code execution in product ", flaw), Severity: vuln.Low + vuln.Severity(flaw%4),
+					Host:     vuln.Host{Address: addr.String()},
+					Port:     443,
+					IDs:      []string{fmt.Sprint("CVE-2024-", flaw)},
+					Title:    fmt.Sprint("Remote code execution in product ", flaw),
+					Severity: vuln.Low + vuln.Severity(flaw%4),
 				})
 			}
 		}
@@ -211,8 +263,12 @@ func BenchmarkAMillion(b *testing.B) {
 	var memory runtime.MemStats
 	runtime.GC()
 	runtime.ReadMemStats(&memory)
-	list := func(f vulnmgmt.Filter) int { f.Limit = 100; return vulnmgmttest.Must(s.cfg.Weaknesses.List(f)).Total }
-	b.Logf("%d weaknesses taken in with %v of CPU; heap %d MB", list(vulnmgmt.Filter{}), cpu()-began, memory.HeapAlloc>>20)
+	list := func(f vulnmgmt.Filter) int {
+		f.Limit = 100
+		return vulnmgmttest.Must(s.cfg.Vulnerabilities.List(f)).Total
+	}
+	b.Logf("%d weaknesses taken in with %v of CPU; heap %d MB", list(vulnmgmt.Filter{}), cpu()-began,
+		memory.HeapAlloc>>20)
 	measure := func(name string, ask func()) {
 		b.Run(name, func(b *testing.B) {
 			ask()
@@ -227,7 +283,7 @@ func BenchmarkAMillion(b *testing.B) {
 	measure("page 100", func() { list(vulnmgmt.Filter{Offset: 10_000}) })
 	measure("words", func() { list(vulnmgmt.Filter{Text: "remote 10.1."}) })
 	measure("by asset", func() { list(vulnmgmt.Filter{By: "asset"}) })
-	measure("risk anew", func() { vulnmgmttest.Must(s.draw(ctx, "")) })
+	measure("risk anew", func() { vulnmgmttest.Must(s.buildSnapshot(ctx, "")) })
 	measure("assets", func() { vulnmgmttest.Must(s.Assets(ctx, Filter{Text: "10.1.", Limit: 100})) })
 	measure("exposure", func() { vulnmgmttest.Must(s.Exposure(ctx, Query{Text: "CVE-2024-4711"})) })
 }

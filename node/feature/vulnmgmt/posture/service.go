@@ -19,78 +19,82 @@ import (
 
 const day = 24 * time.Hour
 
-// Config is what a Service needs.
+// Config configures a Service.
 type Config struct {
 	*lookup.Context
-	Name         string // of the site
-	Weaknesses   *vulnmgmt.Service
-	Cases        *cases.Engine
-	Alerts       func(context.Context, triage.Filter) (triage.Listing, error)
-	Listed       func(host string) (name string, listed bool) // asks intelligence
-	Observations *lwwstore.Store
-	Docs         *docstore.Store
-	Leads        func() bool
-	Logger       *slog.Logger
+	Name            string // the site's display name
+	Vulnerabilities *vulnmgmt.Service
+	Cases           *cases.Engine
+	Alerts          func(context.Context, triage.Filter) (triage.Listing, error)
+	Listed          func(host string) (name string, listed bool) // looks a host up in threat intelligence
+	Observations    *lwwstore.Store
+	Docs            *docstore.Store
+	IsLeader        func() bool
+	Logger          *slog.Logger
 }
 
-// Service answers questions about risk.
+// Service answers queries about risk.
 type Service struct {
 	cfg         Config
 	days, hours *lwwstore.Collection[censuses]
 	entries     *docstore.Collection[*Entry]
 
 	mu   sync.Mutex
-	last *picture
+	last *snapshot
 }
 
+// censuses holds, for each site, the number of assets with each combination of risk marks.
 type censuses map[identity.Site]risk.Census
 
-// New returns a Service. It reads nothing before it is asked.
+// New returns a Service. It loads no data until the first query.
 func New(cfg Config) *Service {
 	return &Service{
 		cfg: cfg, entries: docstore.Open[*Entry](cfg.Docs, "risks", entriesMax),
-		days:  lwwstore.Of[censuses](cfg.Observations, lwwstore.Kind{Name: "posture-days", Keep: 30 * day}),
-		hours: lwwstore.Of[censuses](cfg.Observations, lwwstore.Kind{Name: "posture-hours", Keep: 2 * day}),
+		days: lwwstore.NewCollection[censuses](cfg.Observations,
+			lwwstore.Options{Name: "posture-days", TTL: 30 * day}),
+		hours: lwwstore.NewCollection[censuses](cfg.Observations,
+			lwwstore.Options{Name: "posture-hours", TTL: 2 * day}),
 	}
 }
 
-// Run writes down the census of each cycle while the node leads its site, until ctx ends.
-func (d *Service) Run(ctx context.Context) error {
+// Run records a census once a day, or every hour during a key period (a time of heightened protection), while the node
+// is its site's leader. It returns when ctx ends.
+func (svc *Service) Run(ctx context.Context) error {
 	for hourly := time.Tick(time.Hour); ; {
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-hourly:
 		}
-		if !d.cfg.Leads() {
+		if !svc.cfg.IsLeader() {
 			continue
 		}
-		if err := d.record(ctx); err != nil && ctx.Err() == nil {
-			d.cfg.Logger.Warn("the posture was not written down, and will be tried again in an hour", "error", err)
+		if err := svc.record(ctx); err != nil && ctx.Err() == nil {
+			svc.cfg.Logger.Warn("the posture was not saved; will retry in an hour", "error", err)
 		}
 	}
 }
 
-func (d *Service) record(ctx context.Context) error {
-	cycle, err := d.cfg.Weaknesses.Cycle(ctx)
+func (svc *Service) record(ctx context.Context) error {
+	cycle, err := svc.cfg.Vulnerabilities.Cycle(ctx)
 	if err != nil {
 		return err
 	}
 	now := time.Now()
-	_, done, err := d.days.Get(d.cfg.Site, dayOf(now))
+	_, done, err := svc.days.Get(svc.cfg.Site, dayOf(now))
 	if err != nil || done && cycle.Period == "" {
 		return err
 	}
-	p, err := d.picture(ctx, "")
-	if err != nil || len(p.assets) == 0 {
+	snap, err := svc.getSnapshot(ctx, "")
+	if err != nil || len(snap.assets) == 0 {
 		return err
 	}
 	if cycle.Period != "" {
-		if err := d.hours.Put(now.UTC().Format(time.RFC3339), p.censuses); err != nil {
+		if err := svc.hours.Put(now.UTC().Format(time.RFC3339), snap.censuses); err != nil {
 			return err
 		}
 	}
-	return d.days.Put(dayOf(now), p.censuses)
+	return svc.days.Put(dayOf(now), snap.censuses)
 }
 
 func dayOf(t time.Time) string { return beijing.Format(t, time.DateOnly) }

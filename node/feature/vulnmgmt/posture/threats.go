@@ -9,13 +9,16 @@ import (
 	"fengsui/node/feature/vulnmgmt"
 )
 
-// Threats is what the assets of a scope have suffered in the last 7 days, and what they have not yet (LD/T 04-2022 §5.3 b).
+// Threats lists the threats that hit a scope's assets in the last 7 days, and potential ones that have not yet (LD/T
+// 04-2022 §5.3 b).
 type Threats struct {
-	Suffered []Threat `json:"suffered" doc:"by the category of the alerts"`
-	Looming  []Threat `json:"looming" doc:"flaws under attack elsewhere on assets where no alert names them, and indicators that name an asset"`
+	Observed []Threat `json:"suffered" doc:"by the category of the alerts"`
+	// Potential lists vulnerabilities that are exploited elsewhere but have no alert on the asset, and threat
+	// indicators that name an asset.
+	Potential []Threat `json:"looming" doc:"flaws under attack elsewhere on assets where no alert names them, and indicators that name an asset"`
 }
 
-// Threat is one of the 20 that concern the most assets.
+// Threat is one of the 20 threats that affect the most assets.
 type Threat struct {
 	Kind      string `json:"kind" enum:"category,flaw,indicator"`
 	Value     string `json:"value"`
@@ -24,28 +27,30 @@ type Threat struct {
 	Assets    int    `json:"assets"`
 	Important int    `json:"important"`
 
-	last *standing
+	last *assetState
 }
 
 const threatsMax = 20
 
 type threats map[string]*Threat
 
-// add counts an asset once, for assets come one after the other.
-func (all threats) add(s *standing, t Threat) {
-	if all[t.Value] == nil {
-		all[t.Value] = new(t)
+// add counts an asset for a threat, at most once. It relies on all calls for one asset being consecutive.
+func (th threats) add(s *assetState, t Threat) {
+	if th[t.Value] == nil {
+		th[t.Value] = new(t)
 	}
-	if known := all[t.Value]; known.last != s {
-		if known.last, known.Assets = s, known.Assets+1; s.marks.Has(risk.Important) {
+	if known := th[t.Value]; known.last != s {
+		known.last = s
+		known.Assets = known.Assets + 1
+		if s.marks.Has(risk.Important) {
 			known.Important++
 		}
 	}
 }
 
-func (all threats) widest() []Threat {
+func (th threats) top() []Threat {
 	list := []Threat{}
-	for _, t := range all {
+	for _, t := range th {
 		list = append(list, *t)
 	}
 	slices.SortFunc(list, func(a, b Threat) int {
@@ -54,38 +59,41 @@ func (all threats) widest() []Threat {
 	return list[:min(len(list), threatsMax)]
 }
 
-// Threats holds alerts, catalogue and intelligence against the assets.
-func (d *Service) Threats(ctx context.Context, scope string) (Threats, error) {
-	p, err := d.picture(ctx, scope)
+// Threats matches alerts, the catalogue and threat intelligence against the assets of a scope.
+func (svc *Service) Threats(ctx context.Context, scope string) (Threats, error) {
+	snap, err := svc.getSnapshot(ctx, scope)
 	if err != nil {
 		return Threats{}, err
 	}
-	signs := map[string][]string{}
-	for _, pack := range d.cfg.Weaknesses.Packages() {
+	signatures := map[string][]string{}
+	for _, pack := range svc.cfg.Vulnerabilities.Packages() {
 		for _, f := range pack.Flaws {
-			signs[f.ID] = slices.Sorted(slices.Values(slices.Concat(signs[f.ID], pack.Rules, pack.Indicators)))
+			signatures[f.ID] = slices.Sorted(slices.Values(slices.Concat(signatures[f.ID], pack.Rules,
+				pack.Indicators)))
 		}
 	}
-	suffered, looming := threats{}, threats{}
-	for _, s := range p.assets {
+	observed, potential := threats{}, threats{}
+	for _, s := range snap.assets {
 		for _, g := range s.alerts {
-			suffered.add(s, Threat{Kind: "category", Value: g.Category})
+			observed.add(s, Threat{Kind: "category", Value: g.Category})
 		}
-		if name, listed := d.cfg.Listed(s.host()); listed {
-			looming.add(s, Threat{Kind: "indicator", Value: s.host(), Title: name})
+		if name, listed := svc.cfg.Listed(s.host()); listed {
+			potential.add(s, Threat{Kind: "indicator", Value: s.host(), Title: name})
 		}
 		if !s.marks.Has(risk.Exploitable) {
 			continue
 		}
-		for w := range p.weaknesses(s) {
-			if looms(w, s, signs[w.Number]) {
-				looming.add(s, Threat{Kind: "flaw", Value: w.Number, Title: w.Title, TitleZH: w.TitleZH})
+		for w := range snap.vulnerabilities(s) {
+			if isPotentialThreat(w, s, signatures[w.Number]) {
+				potential.add(s, Threat{Kind: "flaw", Value: w.Number, Title: w.Title, TitleZH: w.TitleZH})
 			}
 		}
 	}
-	return Threats{suffered.widest(), looming.widest()}, nil
+	return Threats{observed.top(), potential.top()}, nil
 }
 
-func looms(w vulnmgmt.Ranked, s *standing, signs []string) bool {
-	return w.Exploited && w.State.Exists() && !slices.ContainsFunc(s.alerts, subject{[]string{w.Number}, signs}.shownBy)
+// isPotentialThreat reports whether an asset has a vulnerability that is known to be exploited, and no alert for it.
+func isPotentialThreat(w vulnmgmt.Ranked, s *assetState, signatures []string) bool {
+	return w.Exploited && w.State.Exists() &&
+		!slices.ContainsFunc(s.alerts, exposureTarget{[]string{w.Number}, signatures}.matchesAlert)
 }

@@ -24,9 +24,10 @@ import (
 	"fengsui/node/site/policy/policymod"
 )
 
-func weaknessImportCommand() command.Command {
+func vulnImportCommand() command.Command {
 	return command.Command{
-		Name: "weakness import", Args: "FILE… [--retest] [--tool NAME] [--host HOST…] [--column HEADING=FIELD…] [--dry-run] [--catalog FILE] [--exposed HOST…] [--important HOST…] [--all] [--json]",
+		Name:    "vulnerability import",
+		Args:    "FILE… [--retest] [--tool NAME] [--host HOST…] [--column HEADING=FIELD…] [--dry-run] [--catalog FILE] [--exposed HOST…] [--important HOST…] [--all] [--json]",
 		Summary: "import vulnerability scanner reports, or preview them",
 		Help: `Reads reports of Acunetix, masscan, Nessus, Nexpose, Nikto, nmap, nuclei, OpenVAS, Qualys, SSLyze, testssl, Trivy, WPScan and ZAP, recognised by their
 content, and plain tables of vulnerabilities (CSV, XLSX). A file that cannot be read is named, the others are read, and the exit code is 1.
@@ -43,12 +44,13 @@ content, and plain tables of vulnerabilities (CSV, XLSX). A file that cannot be 
 --important HOST,…   the most important hosts
 --all                every vulnerability, not the first 20, and the name of every field that was not read; --json always has all
 
-    fengsui vulnerability import --dry-run office.nessus openvas.xml --catalog kev.json --exposed 203.0.113.0/24` + command.NodeFlagsHelp,
-		Run: runWeaknessImport,
+    fengsui vulnerability import --dry-run office.nessus openvas.xml --catalog kev.json --exposed 203.0.113.0/24` +
+			command.NodeFlagsHelp,
+		Run: runVulnImport,
 	}
 }
 
-// scanFile is what became of one report.
+// scanFile is the result of reading one report.
 type scanFile struct {
 	File  string `json:"file"`
 	Error string `json:"error,omitempty"`
@@ -56,10 +58,12 @@ type scanFile struct {
 	*scan.Report
 }
 
-func runWeaknessImport(ctx context.Context, e command.Env, args []string) error {
+func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
-	dry, all := f.Bool("dry-run", false, ""), f.Bool("all", false, "")
-	retest, tool := f.Bool("retest", false, ""), f.String("tool", "", "")
+	dry := f.Bool("dry-run", false, "")
+	all := f.Bool("all", false, "")
+	retest := f.Bool("retest", false, "")
+	tool := f.String("tool", "", "")
 	var hosts, catalogs, exposed, important command.List
 	var columns table.Mapping
 	f.Var(&columns, "column", "")
@@ -74,24 +78,29 @@ func runWeaknessImport(ctx context.Context, e command.Env, args []string) error 
 		return command.Usagef("--catalog, --exposed and --important go with --dry-run: a node knows these by itself")
 	}
 	if !*dry {
-		return keepReports(ctx, f, vulnmgmt.Upload{Retest: *retest, Tool: *tool, Hosts: hosts, Columns: columns}, *all)
+		return uploadReports(ctx, f, vulnmgmt.Upload{Retest: *retest, Tool: *tool, Hosts: hosts, Columns: columns},
+			*all)
 	}
-	known, err := policymod.ReadCatalogs(ctx, e, catalogs)
+	catalog, err := policymod.ReadCatalogs(ctx, e, catalogs)
 	if err != nil {
 		return err
 	}
-	files, findings := make([]scanFile, len(f.Args)), []vuln.Finding{}
-	var unread []error
+	files := make([]scanFile, len(f.Args))
+	findings := []vuln.Finding{}
+	var readErrs []error
 	progress := e.Progress()
 	for i, name := range f.Args {
 		progress.Show("reading %s (%d of %d) …", name, i+1, len(f.Args))
 		file := &files[i]
 		file.File = name
 		err := command.WithInput(ctx, e, name, func(r io.Reader) (err error) {
-			if file.Report, err = scan.ReadWith(r, scan.Options{Columns: columns, Tool: *tool}); err != nil {
+			file.Report, err = scan.ReadWith(r, scan.Options{Columns: columns, Tool: *tool})
+			if err != nil {
 				return err
 			}
 			file.Count, findings = len(file.Findings), append(findings, file.Findings...)
+			// A report of which nothing could be read is dropped. A retest also needs a complete report, because the
+			// absence of a finding must be trustworthy.
 			if err = file.Usable(); err != nil && file.Count == 0 {
 				file.Report = nil
 			} else if err == nil && *retest {
@@ -104,33 +113,47 @@ func runWeaknessImport(ctx context.Context, e command.Env, args []string) error 
 		case ctx.Err() != nil:
 			return ctx.Err()
 		case err != nil:
-			file.Error, unread = err.Error(), append(unread, err)
+			file.Error, readErrs = err.Error(), append(readErrs, err)
 		}
 	}
-	matches, err := known.Match(findings)
+	matches, err := catalog.Match(findings)
 	if err != nil {
 		return err
 	}
 	findings = append(findings, matches...)
-	weaknesses := vuln.Merge(findings)
-	isExposed, isImportant := vuln.Among(exposed, findings), vuln.Among(important, findings)
-	vuln.Rank(weaknesses, func(w vuln.Weakness) vuln.Circumstances {
-		entry := known.Entry(w.ID)
-		return vuln.Circumstances{Exploited: entry.Exploited, EPSS: entry.EPSS, Exposed: isExposed[w.Host], Important: isImportant[w.Host]}
+	vulns := vuln.Merge(findings)
+	isExposed := vuln.Among(exposed, findings)
+	isImportant := vuln.Among(important, findings)
+	vuln.Rank(vulns, func(vulnerability vuln.Vulnerability) vuln.Circumstances {
+		entry := catalog.Entry(vulnerability.ID)
+		return vuln.Circumstances{
+			Exploited: entry.Exploited,
+			EPSS:      entry.EPSS,
+			Exposed:   isExposed[vulnerability.Host],
+			Important: isImportant[vulnerability.Host],
+		}
 	})
 	if *f.JSON {
-		err = command.PrintJSON(e.Stdout, map[string]any{"files": files, "findings": findings, "weaknesses": weaknesses, "stored": false})
-	} else if len(unread) < len(files) || len(findings) > 0 {
-		err = printWeaknesses(e, files, findings, weaknesses, *all)
+		err = command.PrintJSON(e.Stdout, map[string]any{
+			"files":      files,
+			"findings":   findings,
+			"weaknesses": vulns,
+			"stored":     false,
+		})
+	} else if len(readErrs) < len(files) || len(findings) > 0 {
+		err = printVulnerabilities(e, files, findings, vulns, *all)
 	}
-	return errors.Join(append(unread, err)...)
+	return errors.Join(append(readErrs, err)...)
 }
 
+// scanLosses describes the parts of a report that were not imported. Unless all is set, the unread fields are merged
+// into one line.
 func scanLosses(e command.Env, list []document.Loss, all bool) string {
 	var losses document.Losses
 	for _, l := range list {
 		if l.Why == document.NotRead && !all {
-			l.What, l.Example = "values", e.T("--all names their fields")
+			l.What = "values"
+			l.Example = e.T("--all names their fields")
 		}
 		losses.Merge([]document.Loss{l})
 	}
@@ -145,14 +168,16 @@ func fieldNames() string {
 	return strings.Join(names, ", ")
 }
 
-// tableLines tells how a table was read, if the file was one.
+// tableLines describes how the file was read as a table. It returns "" for other files.
 func tableLines(e command.Env, s *table.Summary) string {
 	if s == nil {
 		return ""
 	}
 	lines := e.Sprintf("%7d  rows read\n", s.Rows)
-	if ignored := s.Ignored(); len(s.Fields) > 0 && ignored != nil { // a scanner's own columns are among the losses
-		lines += e.Sprintf("         columns left out (see --column): %s\n", terminal.Clean(strings.Join(ignored, ", ")))
+	// a scanner's own columns are already listed as losses
+	if ignored := s.Ignored(); len(s.Fields) > 0 && ignored != nil {
+		lines += e.Sprintf("         columns left out (see --column): %s\n",
+			terminal.Clean(strings.Join(ignored, ", ")))
 	}
 	for _, note := range s.Notes() {
 		lines += "         " + terminal.Clean(e.Message(note)) + "\n"
@@ -160,88 +185,107 @@ func tableLines(e command.Env, s *table.Summary) string {
 	return lines
 }
 
+// lines returns the summary of one report for the terminal.
 func (f scanFile) lines(e command.Env, all bool) string {
 	return e.Sprintf("%s: %s %s, %s, hosts: %d, findings: %d\n%s",
-		terminal.Clean(f.File), cmp.Or(f.Tool, e.T("empty")), f.Syntax, f.Encoding, len(f.Hosts), f.Count, tableLines(e, f.Table)+scanLosses(e, f.Losses, all))
+		terminal.Clean(f.File), cmp.Or(f.Tool, e.T("empty")), f.Syntax, f.Encoding, len(f.Hosts), f.Count,
+		tableLines(e, f.Table)+scanLosses(e, f.Losses, all))
 }
 
-func printWeaknesses(e command.Env, files []scanFile, findings []vuln.Finding, weaknesses []vuln.Weakness, all bool) error {
+func printVulnerabilities(
+	e command.Env, files []scanFile, findings []vuln.Finding, vulns []vuln.Vulnerability, all bool,
+) error {
 	for _, f := range files {
 		if f.Report != nil {
 			e.Printf("%s", f.lines(e, all))
 		}
 	}
-	statuses, severities := map[string]int{}, map[string]int{}
+	statuses := map[string]int{}
+	severities := map[string]int{}
 	for _, f := range findings {
 		statuses[string(f.Status)]++
 	}
 	t := terminal.NewTable("priority>", "where…", "id", "title…", "tools", "why")
-	for i, w := range weaknesses {
-		severities[w.Severity.String()]++
+	for i, vulnerability := range vulns {
+		severities[vulnerability.Severity.String()]++
 		if all || i < 20 {
-			t.Row(w.Priority, command.Endpoint(w.Host, w.Port), w.ID, terminal.Cut(terminal.Clean(w.Title), 80), strings.Join(w.Tools, ","), risktext.Text{Env: e}.Reasons(w.Reasons))
+			t.Row(vulnerability.Priority, command.Endpoint(vulnerability.Host, vulnerability.Port), vulnerability.ID,
+				terminal.Cut(terminal.Clean(vulnerability.Title), 80),
+				strings.Join(vulnerability.Tools, ","), risktext.Text{Env: e}.Reasons(vulnerability.Reasons))
 		}
 	}
-	e.Printf("findings: %s\nweaknesses: %s\n", threatintelmod.CountsByName(e, statuses), threatintelmod.CountsByName(e, severities))
+	e.Printf("findings: %s\nweaknesses: %s\n", threatintelmod.CountsByName(e, statuses),
+		threatintelmod.CountsByName(e, severities))
 	if err := t.Print(e.Stdout); err != nil {
 		return err
 	}
-	e.Printf("%d of %d shown. Nothing was stored.\n", t.Len(), len(weaknesses))
+	e.Printf("%d of %d shown. Nothing was stored.\n", t.Len(), len(vulns))
 	return nil
 }
 
-// compressed is a file as it is sent. It is not decoded here, so that the node sees all that is wrong with it.
-func compressed(r io.Reader) ([]byte, error) {
-	in, limit := bufio.NewReader(r), document.Foreign().Bytes
-	var sent bytes.Buffer
-	var to io.Writer = &sent
-	z := gzip.NewWriter(&sent)
-	if magic, _ := in.Peek(2); string(magic) != "\x1f\x8b" { // an error comes again below
-		to = z
+// compressReport returns a file gzipped for upload. The file is not parsed here, so that the node sees all of its
+// errors.
+func compressReport(r io.Reader) ([]byte, error) {
+	in := bufio.NewReader(r)
+	limit := document.UntrustedLimits().Bytes
+	var out bytes.Buffer
+	var to io.Writer = &out
+	gz := gzip.NewWriter(&out)
+	if magic, _ := in.Peek(2); string(magic) != "\x1f\x8b" { // a read error recurs below
+		to = gz
 	}
-	for read := int64(0); read <= limit && sent.Len() <= ScanBytesMax; {
+	// Copy 1 MiB at a time until the input ends, or until the input or the output exceeds its limit. Input that is
+	// already gzipped is copied unchanged.
+	for read := int64(0); read <= limit && out.Len() <= ScanBytesMax; {
 		n, err := io.CopyN(to, in, 1<<20)
-		if read += n; err == nil {
+		read += n
+		if err == nil {
 			continue
 		}
 		if errors.Is(err, io.EOF) {
-			if err = nil; to == z {
-				err = z.Close()
+			if err = nil; to == gz {
+				err = gz.Close()
 			}
 		}
-		if err != nil || sent.Len() <= ScanBytesMax {
-			return sent.Bytes(), err
+		if err != nil || out.Len() <= ScanBytesMax {
+			return out.Bytes(), err
 		}
 	}
-	return nil, fmt.Errorf("more than %d MiB, or %d MiB when compressed: export it in parts", limit>>20, ScanBytesMax>>20)
+	return nil, fmt.Errorf("more than %d MiB, or %d MiB when compressed: export it in parts", limit>>20,
+		ScanBytesMax>>20)
 }
 
-// keepReports sends each file to the node. One that is refused does not hold back the others.
-func keepReports(ctx context.Context, f *command.Flags, u vulnmgmt.Upload, all bool) error {
+// uploadReports sends each file to the node. A refused file does not stop the others.
+func uploadReports(ctx context.Context, f *command.Flags, u vulnmgmt.Upload, all bool) error {
 	c, err := f.Client()
 	if err != nil {
 		return err
 	}
-	var faults []error
+	var errs []error
+	// The output is a list whose rows are the printed objects themselves.
 	f.Rows("")
 	progress := f.Env.Progress()
 	for i, name := range f.Args {
-		faults = append(faults, command.WithInput(ctx, f.Env, name, func(r io.Reader) error {
+		errs = append(errs, command.WithInput(ctx, f.Env, name, func(r io.Reader) error {
 			progress.Show("importing %s (%d of %d) …", name, i+1, len(f.Args))
 			defer progress.Done()
-			if u.Content, err = compressed(r); err != nil {
+			u.Content, err = compressReport(r)
+			if err != nil {
 				return err
 			}
-			done, err := ImportWeaknesses(ctx, c, u)
+			imported, err := ImportVulnerabilities(ctx, c, u)
 			progress.Done()
 			if api.CodeOf(err) == api.CodeBadRequest {
-				return errors.New(err.Error()) // a Problem would be printed alone, without the name of its file
+				return errors.New(err.Error()) // a Problem would be printed without the file's name
 			}
-			return command.Present(f, done, err, func(d vulnmgmt.Imported) string {
+			return command.Present(f, imported, err, func(imported vulnmgmt.Imported) string {
 				return f.Sprintf("%s: %s, hosts: %d, findings: %d (%d information, %d older than the last retest, %d dropped)\n%sweaknesses: %d new, %d mended\n",
-					terminal.Clean(name), d.Tool, d.Hosts, d.Findings, d.Information, d.Stale, d.Dropped, tableLines(f.Env, d.Table)+scanLosses(f.Env, d.Losses, all), d.New, d.Mended)
+					terminal.Clean(name), imported.Tool, imported.Hosts, imported.Findings, imported.Information,
+					imported.Stale, imported.Dropped,
+					tableLines(f.Env, imported.Table)+scanLosses(f.Env, imported.Losses, all), imported.New,
+					imported.Fixed)
 			})
 		}))
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }

@@ -1,4 +1,4 @@
-// Package vulnmgmtmod keeps vulnerabilities, and rates the risk of assets and sites.
+// Package vulnmgmtmod is the module for vulnerability management and for the risk rating of assets and sites.
 package vulnmgmtmod
 
 import (
@@ -53,9 +53,21 @@ func New(
 	policy *policymod.Module, enrich *enrichmod.Module, detection *detectionmod.Module, dispatch *dispatchmod.Module,
 	triage *triagemod.Module, cases *casesmod.Module, intel *threatintelmod.Module, assets *assetsmod.Module,
 ) *Module {
-	m := &Module{policy: policy, enrich: enrich, detection: detection, dispatch: dispatch, triage: triage, cases: cases, intel: intel, assets: assets}
-	m.assets.Survey, m.assets.KeyPeriod = m.Survey, m.KeyPeriod
-	m.assets.Worst = func(site identity.Site, a netip.Addr) (count, level int) { return m.svc.Worst(site, a) }
+	m := &Module{
+		policy:    policy,
+		enrich:    enrich,
+		detection: detection,
+		dispatch:  dispatch,
+		triage:    triage,
+		cases:     cases,
+		intel:     intel,
+		assets:    assets,
+	}
+	m.assets.Hooks.Survey = m.Survey
+	m.assets.Hooks.KeyPeriod = m.KeyPeriod
+	m.assets.Hooks.Vulnerabilities = func(site identity.Site, a netip.Addr) (count, level int) {
+		return m.svc.Worst(site, a)
+	}
 	return m
 }
 
@@ -66,44 +78,82 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
-	assets := &lookup.Context{Site: m.Site, Tree: &m.Lineage, Directories: m.dispatch.Service.Directory.Views, Found: m.assets.Service}
-	cards, log := m.Documents(), m.Log.With("part", "risk")
-	weaknesses := vulnmgmt.New(vulnmgmt.Config{
-		Context: assets, Observations: m.Observations, Docs: cards, Cases: m.cases.Engine, Mask: m.cases.Engine.Mask, Rescan: m.rescan,
-		Leads: m.Cluster.IsLeader, Logger: log, Inside: m.enrich.Inside,
+	assets := &lookup.Context{
+		Site:        m.Site,
+		Tree:        &m.Lineage,
+		Directories: m.dispatch.Service.Directory.Views,
+		Discovered:  m.assets.Service,
+	}
+	docs := m.Documents()
+	log := m.Log.With("part", "risk")
+	vulns := vulnmgmt.New(vulnmgmt.Config{
+		Context:      assets,
+		Observations: m.Observations,
+		Docs:         docs,
+		Cases:        m.cases.Engine,
+		Mask:         m.cases.Engine.Mask,
+		Rescan:       m.rescan,
+		IsLeader:     m.Cluster.IsLeader,
+		Logger:       log,
+		Inside:       m.enrich.BelongsToSite,
 		Zone: func(a netip.Addr) string {
+			// The zone of an address is found as one end of a path from the address to itself.
 			name, _ := m.enrich.Zones.Path(a, a, 0, 0).Names()
 			return name
 		},
 	})
-	m.svc, m.posture = weaknesses, posture.New(posture.Config{
-		Context: assets, Name: m.SiteName(), Weaknesses: weaknesses, Cases: m.cases.Engine, Observations: m.Observations, Docs: cards, Leads: m.Cluster.IsLeader, Logger: log,
-		Listed: m.listedByIntel,
+	m.svc, m.posture = vulns, posture.New(posture.Config{
+		Context:         assets,
+		Name:            m.SiteName(),
+		Vulnerabilities: vulns,
+		Cases:           m.cases.Engine,
+		Observations:    m.Observations,
+		Docs:            docs,
+		IsLeader:        m.Cluster.IsLeader,
+		Logger:          log,
+		Listed:          m.listedByIntel,
 		Alerts: func(ctx context.Context, f triage.Filter) (triage.Listing, error) {
 			return m.triage.Service.List(ctx, triage.Person{}, f)
 		},
 	})
-	m.Counter("fengsui_weaknesses_dropped_total", "Findings and weaknesses that found no room, or came from below and made no sense.", weaknesses.Dropped)
+	m.Counter("fengsui_weaknesses_dropped_total",
+		"Findings and weaknesses that found no room, or came from below and made no sense.", vulns.Dropped)
 	m.policy.Handle(policy.KindCatalog, m.svc)
-	m.svc.Traffic.Limit(m.Limits.Of(limits.TrafficVulnerabilities))
+	m.svc.Traffic.Limit(m.Limits.Value(limits.TrafficVulnerabilities))
 	m.Limits.Watch(limits.TrafficVulnerabilities, m.svc.Traffic.Held)
 	m.detection.Rules.Use("weaknesses", engine.Tap(m.svc.Traffic.Event))
 	m.Lifecycle.Add(
-		lifecycle.Service{Name: "weaknesses", Order: 190, Budget: 10 * time.Second, Run: m.svc.Run, Restart: true, Why: "it enters retests into tickets"},
-		lifecycle.Service{Name: "posture", Order: 200, Budget: 3 * time.Second, Run: m.posture.Run, Restart: true, Why: "it reads cases and alerts"},
+		lifecycle.Service{
+			Name:    "weaknesses",
+			Order:   190,
+			Budget:  10 * time.Second,
+			Run:     m.svc.Run,
+			Restart: true,
+			Why:     "it enters retests into tickets",
+		},
+		lifecycle.Service{
+			Name:    "posture",
+			Order:   200,
+			Budget:  3 * time.Second,
+			Run:     m.posture.Run,
+			Restart: true,
+			Why:     "it reads cases and alerts",
+		},
 	)
 	return nil
 }
 
 func (m *Module) routes(r *api.Router) {
-	risk := RiskPort{Weaknesses: m.svc, Posture: m.posture}
-	weaknessRoutes(r, m.cases.Port(), risk)
+	risk := RiskPort{Vulnerabilities: m.svc, Posture: m.posture}
+	vulnerabilityRoutes(r, m.cases.Port(), risk)
 	riskRoutes(r, m.cases.Port(), risk)
 }
 
 func commands() []command.Command {
-	return command.At(190, weaknessImportCommand(), weaknessListCommand(), weaknessShowCommand(), weaknessTicketCommand(), weaknessRetestCommand(),
-		weaknessDecideCommand(), weaknessForgetCommand(), riskPostureCommand(), riskAssetsCommand(), riskThreatsCommand(), riskPathsCommand(),
+	return command.WithOrder(190, vulnImportCommand(), vulnListCommand(), vulnShowCommand(), vulnTicketCommand(),
+		vulnRetestCommand(),
+		vulnDecideCommand(), vulnForgetCommand(), riskPostureCommand(), riskAssetsCommand(), riskThreatsCommand(),
+		riskPathsCommand(),
 		riskExposureCommand(), riskEntriesCommand())
 }
 
@@ -116,23 +166,25 @@ func (m *Module) rescan(ctx context.Context, a netip.Addr, ports []uint16) error
 	return err
 }
 
-// listedByIntel counts an indicator that is held back too: that is what becomes of one that names the site's own.
+// listedByIntel reports whether threat intelligence lists host. A suppressed indicator counts too, because indicators
+// that name the site's own assets are suppressed.
 func (m *Module) listedByIntel(host string) (name string, listed bool) {
 	for _, e := range m.intel.Service.Lookup(host) {
-		if e.Value == host && (e.InForce() || e.Why != "") {
+		if e.Value == host && (e.InForce() || e.HoldReason != "") {
 			return e.Name, true
 		}
 	}
 	return "", false
 }
 
-// Survey is the vuln.Intake of all who find vulnerabilities.
+// Survey is the vuln.Intake for every module that finds vulnerabilities.
 func (m *Module) Survey(ctx context.Context, s vuln.Survey) error {
-	_, err := m.svc.Take(ctx, s)
+	_, err := m.svc.Ingest(ctx, s)
 	return err
 }
 
-// KeyPeriod tells whether one is in force. In doubt cycles stay as they are.
+// KeyPeriod reports whether a key period, a time of heightened protection, is in force. On error it returns false, so
+// that the usual scan cycles apply.
 func (m *Module) KeyPeriod() bool {
 	cycle, err := m.svc.Cycle(context.Background())
 	return err == nil && cycle.Period != ""

@@ -21,18 +21,18 @@ import (
 
 // Routes of vulnerabilities and of risk.
 const (
-	RouteWeaknesses = api.Prefix + "/weaknesses"
-	RouteWeakness   = RouteWeaknesses + "/{id}"
-	RouteRisk       = api.Prefix + "/risk"
+	RouteVulnerabilities = api.Prefix + "/weaknesses"
+	RouteVulnerability   = RouteVulnerabilities + "/{id}"
+	RouteRisk            = api.Prefix + "/risk"
 )
 
-// ScanBytesMax is the largest report that an import takes, as it is sent.
+// ScanBytesMax is the size limit of an imported report, as uploaded.
 const ScanBytesMax = 32 << 20
 
-// RiskPort is the vulnerabilities of a node, and what follows from them.
+// RiskPort holds a node's vulnerability service and the posture service built on it.
 type RiskPort struct {
-	Weaknesses *vulnmgmt.Service
-	Posture    *posture.Service
+	Vulnerabilities *vulnmgmt.Service
+	Posture         *posture.Service
 }
 
 // ForgottenHost names a host that is out of service.
@@ -40,118 +40,234 @@ type ForgottenHost struct {
 	Host string `json:"host" minLength:"1" maxLength:"255"`
 }
 
-// riskCall is answers, with the errors of cards and cases in the API's words. Who reads alerts reads vulnerabilities; who decides about those decides about these.
-func riskCall[I, O any](s *api.Router, o api.Operation, f func(context.Context, *I) (O, error)) {
+// handleRisk registers a route, and converts errors from the document store and from cases into problems. By default,
+// reading needs the right to read alerts. Changes need the triage right.
+func handleRisk[I, O any](r *api.Router, o api.Operation, f func(context.Context, *I) (O, error)) {
 	if o.Method != http.MethodGet {
 		o.Need = user.RightTriage
 	}
 	o.Need = cmp.Or(o.Need, user.RightAlerts)
-	api.HandleStored(s, "risk", o, func(ctx context.Context, in *I) (O, error) {
+	api.HandleStored(r, "risk", o, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, in)
 		return out, casesmod.CaseProblem(err)
 	})
 }
 
-func weaknessRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
-	r := risk.Weaknesses
-	riskCall(s, api.Operation{Method: "GET", Path: RouteWeaknesses, ID: "weaknesses", Summary: "Vulnerabilities of this site and of those below, the most urgent first"},
-		func(_ context.Context, in *vulnmgmt.Filter) (vulnmgmt.Listing, error) { return r.List(*in) })
-	riskCall(s, api.Operation{Method: "GET", Path: RouteWeakness, ID: "weakness", Summary: "A vulnerability, and what each tool says of it"},
+func vulnerabilityRoutes(r *api.Router, engine casesmod.CasesPort, risk RiskPort) {
+	vulns := risk.Vulnerabilities
+	handleRisk(r, api.Operation{
+		Method:  "GET",
+		Path:    RouteVulnerabilities,
+		ID:      "weaknesses",
+		Summary: "Vulnerabilities of this site and of those below, the most urgent first",
+	},
+		func(_ context.Context, in *vulnmgmt.Filter) (vulnmgmt.Listing, error) { return vulns.List(*in) })
+	handleRisk(r, api.Operation{
+		Method:  "GET",
+		Path:    RouteVulnerability,
+		ID:      "weakness",
+		Summary: "A vulnerability, and what each tool says of it",
+	},
 		func(ctx context.Context, in *api.PathID) (vulnmgmt.Detail, error) {
-			return r.Show(in.ID, api.CallerOf(ctx).May(user.RightRaw))
+			// The scanners' raw output is included only for callers with the right to see raw data.
+			return vulns.Show(in.ID, api.CallerOf(ctx).HasRight(user.RightRaw))
 		})
-	riskCall(s, api.Operation{
-		Method: "POST", Path: RouteWeaknesses + "/import", ID: "import-weaknesses", Audited: true, Waits: true, BodyMax: ScanBytesMax*4/3 + 1<<20, Summary: "Keep what a scanner's report says",
+	handleRisk(r, api.Operation{
+		Method:      "POST",
+		Path:        RouteVulnerabilities + "/import",
+		ID:          "import-weaknesses",
+		Audited:     true,
+		LongRunning: true,
+		// The report is base64-encoded inside JSON.
+		BodyMax: ScanBytesMax*4/3 + 1<<20,
+		Summary: "Keep what a scanner's report says",
 	}, func(ctx context.Context, in *api.Body[vulnmgmt.Upload]) (vulnmgmt.Imported, error) {
-		return r.Import(ctx, in.Body)
+		return vulns.Import(ctx, in.Body)
 	})
 	type template struct {
 		Format   string `query:"format" enum:"csv,xlsx" default:"xlsx"`
 		Language string `query:"language" enum:"zh,en" default:"zh"`
 	}
-	casesmod.HandleFile(s, engine, api.Operation{Path: RouteWeaknesses + "/template", ID: "weakness-template", Need: user.RightAlerts, Summary: "An example table of vulnerabilities to fill in and import"},
+	casesmod.HandleFile(r, engine, api.Operation{
+		Path:    RouteVulnerabilities + "/template",
+		ID:      "weakness-template",
+		Need:    user.RightAlerts,
+		Summary: "An example table of vulnerabilities to fill in and import",
+	},
 		func(_ context.Context, _ cases.Caller, in *template) (string, []byte, error) {
 			rows := table.Template(scan.TableFields(), in.Language == "zh")
-			t := spreadsheet.Table{Name: map[string]string{"zh": "漏洞导入模板", "en": "vulnerabilities"}[in.Language], Columns: rows[0], Rows: rows[1:]}
+			t := spreadsheet.Table{
+				Name:    map[string]string{"zh": "漏洞导入模板", "en": "vulnerabilities"}[in.Language],
+				Columns: rows[0],
+				Rows:    rows[1:],
+			}
 			var file bytes.Buffer
 			err := spreadsheet.Write(&file, in.Format, t)
 			return t.Name + "." + in.Format, file.Bytes(), err
 		})
-	riskCall(s, api.Operation{Method: "POST", Path: RouteWeaknesses + "/forget", ID: "forget-weaknesses", Audited: true, Summary: "Forget all vulnerabilities of a host"},
+	handleRisk(r, api.Operation{
+		Method:  "POST",
+		Path:    RouteVulnerabilities + "/forget",
+		ID:      "forget-weaknesses",
+		Audited: true,
+		Summary: "Forget all vulnerabilities of a host",
+	},
 		func(_ context.Context, in *api.Body[ForgottenHost]) (struct{}, error) {
-			return struct{}{}, r.Forget(in.Body.Host)
+			return struct{}{}, vulns.Forget(in.Body.Host)
 		})
-	riskCall(s, api.Operation{Method: "POST", Path: RouteWeaknesses + "/ticket", ID: "ticket-weaknesses", Summary: "Send vulnerabilities to the unit that owns their host"},
-		func(ctx context.Context, in *api.Body[vulnmgmt.Order]) (cases.Row, error) {
-			who, err := engine.Caller(ctx)
+	handleRisk(r, api.Operation{
+		Method:  "POST",
+		Path:    RouteVulnerabilities + "/ticket",
+		ID:      "ticket-weaknesses",
+		Summary: "Send vulnerabilities to the unit that owns their host",
+	},
+		func(ctx context.Context, in *api.Body[vulnmgmt.TicketRequest]) (cases.Row, error) {
+			caller, err := engine.Caller(ctx)
 			if err != nil {
 				return cases.Row{}, err
 			}
-			return r.Ticket(ctx, who, in.Body)
+			return vulns.CreateTicket(ctx, caller, in.Body)
 		})
 	type verdict struct {
 		ID   string `path:"id" maxLength:"64"`
 		Body vulnmgmt.Verdict
 	}
-	riskCall(s, api.Operation{Method: "POST", Path: RouteWeakness + "/decision", ID: "decide-weakness", Summary: "Accept a vulnerability, call it false or fixed, or take that back"},
+	handleRisk(r, api.Operation{
+		Method:  "POST",
+		Path:    RouteVulnerability + "/decision",
+		ID:      "decide-weakness",
+		Summary: "Accept a vulnerability, call it false or fixed, or take that back",
+	},
 		func(ctx context.Context, in *verdict) (vulnmgmt.Row, error) {
-			who, err := engine.Caller(ctx)
+			caller, err := engine.Caller(ctx)
 			if err != nil {
 				return vulnmgmt.Row{}, err
 			}
-			return r.Decide(ctx, cmp.Or(who.Full, who.Name), in.ID, in.Body)
+			return vulns.Decide(ctx, cmp.Or(caller.FullName, caller.Name), in.ID, in.Body)
 		})
-	riskCall(s, api.Operation{Method: "POST", Path: RouteWeakness + "/retest", ID: "retest-weakness", Audited: true, Summary: "Scan the port of a vulnerability again, under an authorisation on file"},
-		func(ctx context.Context, in *api.PathID) (vulnmgmt.Row, error) { return r.Retest(ctx, in.ID) })
+	handleRisk(r, api.Operation{
+		Method:  "POST",
+		Path:    RouteVulnerability + "/retest",
+		ID:      "retest-weakness",
+		Audited: true,
+		Summary: "Scan the port of a vulnerability again, under an authorisation on file",
+	},
+		func(ctx context.Context, in *api.PathID) (vulnmgmt.Row, error) { return vulns.Retest(ctx, in.ID) })
 	type export struct {
 		vulnmgmt.Filter
 		Format string `query:"format" enum:"csv,xlsx" default:"xlsx"`
 	}
-	casesmod.HandleFile(s, engine, api.Operation{Path: RouteWeaknesses + "/table", ID: "export-weaknesses", Need: user.RightAlerts, Summary: "All vulnerabilities that a filter chooses, as a table"},
+	casesmod.HandleFile(r, engine, api.Operation{
+		Path:    RouteVulnerabilities + "/table",
+		ID:      "export-weaknesses",
+		Need:    user.RightAlerts,
+		Summary: "All vulnerabilities that a filter chooses, as a table",
+	},
 		func(_ context.Context, _ cases.Caller, in *export) (string, []byte, error) {
 			var file bytes.Buffer
-			t, err := r.Table(in.Filter)
+			t, err := vulns.Table(in.Filter)
 			if err == nil {
 				err = spreadsheet.Write(&file, in.Format, t)
 			}
 			return t.Name + "." + in.Format, file.Bytes(), api.StoreProblem(err)
 		})
-	riskCall(s, api.Operation{Method: "GET", Path: RouteRisk + "/packages", ID: "warning-packages", Summary: "The packages of warnings that are in force"},
+	handleRisk(r, api.Operation{
+		Method:  "GET",
+		Path:    RouteRisk + "/packages",
+		ID:      "warning-packages",
+		Summary: "The packages of warnings that are in force",
+	},
 		func(context.Context, *api.NoInput) ([]vulnmgmt.Package, error) {
-			return append([]vulnmgmt.Package{}, r.Packages()...), nil
+			return append([]vulnmgmt.Package{}, vulns.Packages()...), nil
 		})
 }
 
-func riskRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
-	d := risk.Posture
+func riskRoutes(r *api.Router, engine casesmod.CasesPort, risk RiskPort) {
+	postures := risk.Posture
 	type scoped struct {
 		Scope string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 	}
-	riskCall(s, api.Operation{Method: "GET", Path: RouteRisk + "/posture", ID: "posture", Need: user.RightLook, Summary: "The posture in five parts, its inputs, its trend, and that of each site"},
-		func(ctx context.Context, in *scoped) (posture.Overview, error) { return d.Overview(ctx, in.Scope) })
-	riskCall(s, api.Operation{Method: "GET", Path: RouteRisk + "/assets", ID: "risk-assets", Summary: "Assets by risk, with their attack surface"},
-		func(ctx context.Context, in *posture.Filter) (posture.Assets, error) { return d.Assets(ctx, *in) })
-	riskCall(s, api.Operation{Method: "GET", Path: RouteRisk + "/threats", ID: "risk-threats", Summary: "Threats that assets have suffered, and those that they have not yet"},
-		func(ctx context.Context, in *scoped) (posture.Threats, error) { return d.Threats(ctx, in.Scope) })
-	riskCall(s, api.Operation{Method: "GET", Path: RouteRisk + "/paths", ID: "attack-paths", Summary: "Possible paths of attack to important assets"},
-		func(ctx context.Context, in *scoped) (posture.Graph, error) { return d.Paths(ctx, in.Scope) })
-	riskCall(s, api.Operation{Method: "GET", Path: RouteRisk + "/exposure", ID: "exposure", Summary: "Who has the flaws of a warning, who was attacked and who fell, hour by hour"},
-		func(ctx context.Context, in *posture.Query) (posture.Exposure, error) { return d.Exposure(ctx, *in) })
-	riskCall(s, api.Operation{Method: "GET", Path: RouteRisk + "/entries", ID: "risks", Summary: "The risks that assessors have entered"},
-		func(context.Context, *api.NoInput) ([]posture.Rated, error) { return d.Entries() })
-	riskCall(s, api.Operation{Method: "POST", Path: RouteRisk + "/entries", ID: "save-risk", Summary: "Enter a risk, or with its id and version rate it anew"},
-		func(ctx context.Context, in *api.Body[posture.Entry]) (posture.Rated, error) {
-			return d.Save(ctx, in.Body)
+	handleRisk(r, api.Operation{
+		Method:  "GET",
+		Path:    RouteRisk + "/posture",
+		ID:      "posture",
+		Need:    user.RightViewSite,
+		Summary: "The posture in five parts, its inputs, its trend, and that of each site",
+	},
+		func(ctx context.Context, in *scoped) (posture.Overview, error) {
+			return postures.Overview(ctx, in.Scope)
 		})
-	riskCall(s, api.Operation{Method: "DELETE", Path: RouteRisk + "/entries/{id}", ID: "remove-risk", Summary: "Remove a risk that was entered"},
-		func(ctx context.Context, in *api.PathID) (struct{}, error) { return struct{}{}, d.Remove(ctx, in.ID) })
+	handleRisk(r, api.Operation{
+		Method:  "GET",
+		Path:    RouteRisk + "/assets",
+		ID:      "risk-assets",
+		Summary: "Assets by risk, with their attack surface",
+	},
+		func(ctx context.Context, in *posture.Filter) (posture.Assets, error) {
+			return postures.Assets(ctx, *in)
+		})
+	handleRisk(r, api.Operation{
+		Method:  "GET",
+		Path:    RouteRisk + "/threats",
+		ID:      "risk-threats",
+		Summary: "Threats that assets have suffered, and those that they have not yet",
+	},
+		func(ctx context.Context, in *scoped) (posture.Threats, error) { return postures.Threats(ctx, in.Scope) })
+	handleRisk(r, api.Operation{
+		Method:  "GET",
+		Path:    RouteRisk + "/paths",
+		ID:      "attack-paths",
+		Summary: "Possible paths of attack to important assets",
+	},
+		func(ctx context.Context, in *scoped) (posture.Graph, error) { return postures.Paths(ctx, in.Scope) })
+	handleRisk(r, api.Operation{
+		Method: "GET",
+		Path:   RouteRisk + "/exposure",
+		ID:     "exposure",
+		// The result shows which assets have the vulnerabilities named in a warning, and which were attacked or
+		// compromised.
+		Summary: "Who has the flaws of a warning, who was attacked and who fell, hour by hour",
+	},
+		func(ctx context.Context, in *posture.Query) (posture.Exposure, error) {
+			return postures.Exposure(ctx, *in)
+		})
+	handleRisk(r, api.Operation{
+		Method:  "GET",
+		Path:    RouteRisk + "/entries",
+		ID:      "risks",
+		Summary: "The risks that assessors have entered",
+	},
+		func(context.Context, *api.NoInput) ([]posture.Rated, error) { return postures.Entries() })
+	handleRisk(r, api.Operation{
+		Method:  "POST",
+		Path:    RouteRisk + "/entries",
+		ID:      "save-risk",
+		Summary: "Enter a risk, or with its id and version rate it anew",
+	},
+		func(ctx context.Context, in *api.Body[posture.Entry]) (posture.Rated, error) {
+			return postures.Save(ctx, in.Body)
+		})
+	handleRisk(r, api.Operation{
+		Method:  "DELETE",
+		Path:    RouteRisk + "/entries/{id}",
+		ID:      "remove-risk",
+		Summary: "Remove a risk that was entered",
+	},
+		func(ctx context.Context, in *api.PathID) (struct{}, error) {
+			return struct{}{}, postures.Remove(ctx, in.ID)
+		})
 	type printed struct {
 		posture.Filter
 		Format string `query:"format" enum:"pdf,docx" default:"pdf"`
 	}
-	casesmod.HandleFile(s, engine, api.Operation{Path: RouteRisk + "/report", ID: "risk-report", Need: user.RightAlerts, Summary: "The risk assessment with its plan of treatment"},
+	casesmod.HandleFile(r, engine, api.Operation{
+		Path:    RouteRisk + "/report",
+		ID:      "risk-report",
+		Need:    user.RightAlerts,
+		Summary: "The risk assessment with its plan of treatment",
+	},
 		func(ctx context.Context, _ cases.Caller, in *printed) (string, []byte, error) {
-			report, err := d.Report(ctx, in.Filter)
+			report, err := postures.Report(ctx, in.Filter)
 			if err != nil {
 				return "", nil, api.StoreProblem(err)
 			}
@@ -160,7 +276,8 @@ func riskRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 		})
 }
 
-func weaknessValues(f vulnmgmt.Filter, format string) url.Values {
-	return api.Values("scope", f.Scope, "q", f.Text, "host", f.Host, "zone", f.Zone, "system", f.System, "state", f.State, "only", f.Only, "by", f.By,
+func filterValues(f vulnmgmt.Filter, format string) url.Values {
+	return api.Values("scope", f.Scope, "q", f.Text, "host", f.Host, "zone", f.Zone, "system", f.System,
+		"state", f.State, "only", f.Only, "by", f.By,
 		"offset", strconv.Itoa(f.Offset), "limit", strconv.Itoa(f.Limit), "format", format)
 }

@@ -37,13 +37,13 @@ const (
 	Printer  = "10.1.9.3"
 )
 
-// Log4Shell is a warning's package.
+// Log4Shell is a catalog policy that describes the vulnerability of one warning.
 const Log4Shell = `{"title":"Log4Shell","rules":["9001"],"flaws":[{"id":"CVE-2021-44228","alias":"CNNVD-202112-799","title_zh":"Log4j 远程执行代码",
 "severity":"critical","exploited":true,"affects":[{"product":"log4j","from":"2.0","before":"2.15.0"}]}]}`
 
 var defaultPlans = sync.OnceValues(func() (*activeplan.Service, error) { return activeplan.Open("") })
 
-// Must returns a value that cannot fail to come.
+// Must returns v, and panics if err is not nil.
 func Must[T any](v T, err error) T {
 	if err != nil {
 		panic(err)
@@ -51,76 +51,100 @@ func Must[T any](v T, err error) T {
 	return v
 }
 
-// Is compares values, as they print with spaces between.
-func Is(t testing.TB, want string, got ...any) {
+// AssertPrints checks that the values, printed with spaces between them, equal want.
+func AssertPrints(t testing.TB, want string, got ...any) {
 	t.Helper()
 	if text := strings.TrimSpace(fmt.Sprintln(got...)); text != want {
 		t.Errorf("got  %s\nwant %s", text, want)
 	}
 }
 
-// Config is that of a site that leads.
+// Config returns the configuration for the leader of a site.
 func Config(t testing.TB, site identity.Site) vulnmgmt.Config {
-	cards, log, leads := docstoretest.New(t), slog.New(slog.DiscardHandler), func() bool { return true }
-	book, mask := directorytest.Empty(cards, site), strings.NewReplacer("13812345678", "138****5678").Replace
-	Must(book.Units.Import(t.Context(), directorytest.Rows("id,name", "school,教育局"), false))
-	Must(book.Assets.Import(t.Context(), directorytest.Rows("ip,name,type,system,place,owner,unit,importance,data,tags",
-		Portal+",门户,server,学籍,cloud,lin,教育局,,,internet", Database+",学籍库,server,学籍,cloud,lin,教育局,important,sensitive", Printer+",打印机,device,办公,office,lin,教育局"), false))
+	docs := docstoretest.New(t)
+	log := slog.New(slog.DiscardHandler)
+	isLeader := func() bool { return true }
+	dir := directorytest.Empty(docs, site)
+	mask := strings.NewReplacer("13812345678", "138****5678").Replace
+	Must(dir.Units.Import(t.Context(), directorytest.Rows("id,name", "school,教育局"), false))
+	Must(dir.Assets.Import(t.Context(), directorytest.Rows("ip,name,type,system,place,owner,unit,importance,data,tags",
+		Portal+",门户,server,学籍,cloud,lin,教育局,,,internet", Database+",学籍库,server,学籍,cloud,lin,教育局,important,sensitive",
+		Printer+",打印机,device,办公,office,lin,教育局"),
+		false))
 	table := fsmtest.OpenTable(t, fsm.Spec{Name: "cases", Kinds: acts.LastingKinds(), Table: acts.NewLastingTable()})
 	engine := cases.New(cases.Config{
-		Log:   &acts.Log{Site: site, Ledger: table.Handle, Sealer: cards.Sealer, Logger: log, Lasting: true},
-		Vault: archive.New(filepath.Join(t.TempDir(), "cases.db"), noArchive{}, cards.Sealer), Plans: Must(defaultPlans()), Directory: &dispatch.Service{Directory: book},
-		Leads: leads, Settle: cards.Settle, Offset: func() time.Duration { return 0 }, Mask: mask,
-		Tree: func() (cases.Tree, error) { return cases.Tree{Sites: []identity.Site{site}}, nil },
+		Log:         &acts.Log{Site: site, Ledger: table.Handle, Sealer: docs.Sealer, Logger: log, Lasting: true},
+		Vault:       archive.New(filepath.Join(t.TempDir(), "cases.db"), noArchive{}, docs.Sealer),
+		Plans:       Must(defaultPlans()),
+		Directory:   &dispatch.Service{Directory: dir},
+		IsLeader:    isLeader,
+		WaitApplied: docs.WaitApplied,
+		ClockOffset: func() time.Duration { return 0 },
+		Mask:        mask,
+		Tree:        func() (cases.Tree, error) { return cases.Tree{Sites: []identity.Site{site}}, nil },
 	})
 	t.Cleanup(func() { _ = engine.Vault.Close() })
 	return vulnmgmt.Config{
-		Context: &lookup.Context{Site: site, Directories: book.Views}, Observations: lwwstoretest.New(t, site), Docs: cards, Cases: engine, Inside: netip.Addr.IsPrivate,
-		Zone: func(a netip.Addr) string { return map[string]string{Portal: "dmz"}[a.String()] }, Mask: mask, Leads: leads, Logger: log,
+		Context:      &lookup.Context{Site: site, Directories: dir.Views},
+		Observations: lwwstoretest.New(t, site),
+		Docs:         docs,
+		Cases:        engine,
+		Inside:       netip.Addr.IsPrivate,
+		Zone:         func(a netip.Addr) string { return map[string]string{Portal: "dmz"}[a.String()] },
+		Mask:         mask,
+		IsLeader:     isLeader,
+		Logger:       log,
 	}
 }
 
+// noArchive is an archive journal that has no records.
 type noArchive struct{ archive.Journal }
 
 func (noArchive) Read(_ context.Context, from uint64, _ func(uint64, []byte) bool) (uint64, error) {
 	return from, nil
 }
 
-// Run runs a part until the test ends.
+// Run runs a service until the test ends.
 func Run(t testing.TB, run func(context.Context) error) {
 	var running sync.WaitGroup
 	running.Go(func() { _ = run(t.Context()) })
 	t.Cleanup(running.Wait)
 }
 
-// Pass lets time go by in a bubble, and all that follows from it happen.
-func Pass(d time.Duration) {
+// AdvanceTime advances the clock of a synctest bubble, and waits until its goroutines are idle.
+func AdvanceTime(d time.Duration) {
 	<-time.After(d)
 	synctest.Wait()
 }
 
-// Know puts documents into force, called 0, 1 and so on.
-func Know(t testing.TB, r *vulnmgmt.Service, bodies ...string) {
+// InstallCatalogs puts policies into force, named 0, 1 and so on.
+func InstallCatalogs(t testing.TB, svc *vulnmgmt.Service, bodies ...string) {
 	t.Helper()
 	var docs []policy.Document
 	for i, body := range bodies {
 		docs = append(docs, policy.Document{Key: policy.Key{Name: fmt.Sprint(i)}, Body: []byte(body)})
 	}
-	install, refused := r.Build(docs)
-	Is(t, "map[]", refused)
+	install, refused := svc.Build(docs)
+	AssertPrints(t, "map[]", refused)
 	Must(install(t.Context()))
 }
 
-// Scan is a full look at a host that finds high flaws of some numbers on port 443.
-func Scan(tool, host string, numbers ...string) vuln.Survey {
+// Scan returns a full scan of a host that finds high-severity vulnerabilities with the given IDs on port 443.
+func Scan(tool, host string, ids ...string) vuln.Survey {
 	s := vuln.Survey{Source: tool, Covered: []vuln.Host{{Address: host}}}
-	for _, number := range numbers {
-		s.Findings = append(s.Findings, vuln.Finding{Host: s.Covered[0], Port: 443, Title: number, IDs: []string{number}, Severity: vuln.High})
+	for _, id := range ids {
+		s.Findings = append(s.Findings, vuln.Finding{
+			Host:     s.Covered[0],
+			Port:     443,
+			Title:    id,
+			IDs:      []string{id},
+			Severity: vuln.High,
+		})
 	}
 	return s
 }
 
-// Log4j is a full look at a host that runs a version of it.
+// Log4j returns a full scan of a host that runs the given version of Log4j.
 func Log4j(host, version string) vuln.Survey {
 	s := Scan("agent", host)
 	s.Products = []vuln.Product{{Host: s.Covered[0], Port: 8080, Name: "log4j", Version: version}}

@@ -28,18 +28,18 @@ import (
 	"fengsui/node/feature/website/fetch"
 )
 
-// Bounds of a visit.
+// Limits of a page load.
 const (
-	visitMax     = 2 * time.Minute
-	loadingMax   = 25 * time.Second // then the page is taken as it is
-	quiet        = time.Second      // without a request, after which it counts as finished
-	requestsMax  = 300
-	bytesMax     = 48 << 20
-	pictureMax   = 512 << 10
-	requestsOpen = 6
+	pageLoadTimeout    = 2 * time.Minute
+	loadingMax         = 25 * time.Second // after this, the page is captured as it is
+	idleThreshold      = time.Second      // without a request, after which loading counts as finished
+	requestsMax        = 300
+	bytesMax           = 48 << 20
+	screenshotBytesMax = 512 << 10
+	concurrentRequests = 6
 )
 
-// Types of steps beside the browser's own, which are such as image and xhr.
+// Step types in addition to the browser's own, such as image and xhr.
 const (
 	Navigation = "navigation"
 	Socket     = "websocket"
@@ -50,30 +50,33 @@ var appearance string
 
 // Step is a request that a page made.
 type Step struct {
-	Type    string `json:"type"`
-	URL     string `json:"url"`
-	Status  int    `json:"status,omitempty"`
-	Bytes   int    `json:"bytes,omitempty"`
-	Error   string `json:"error,omitempty"`
-	Framed  bool   `json:"framed,omitempty" doc:"made by a frame within the page"`
-	Inward  bool   `json:"inward,omitempty" doc:"refused, for it went to an inner address"`
-	Program bool   `json:"program,omitempty" doc:"what came is executable"`
+	Type      string `json:"type"`
+	URL       string `json:"url"`
+	Status    int    `json:"status,omitempty"`
+	Bytes     int    `json:"bytes,omitempty"`
+	Error     string `json:"error,omitempty"`
+	FromFrame bool   `json:"framed,omitempty" doc:"made by a frame within the page"`
+	// RefusedNonPublic means that the request was refused because its address is not public.
+	RefusedNonPublic bool `json:"inward,omitempty" doc:"refused, for it went to an inner address"`
+	// Executable means that the response is a program.
+	Executable bool `json:"program,omitempty" doc:"what came is executable"`
 }
 
-// PageLoad is what a page did and became.
+// PageLoad is the behaviour and the final content of a page.
 type PageLoad struct {
-	HTML    string // for webpage.ParseRendered
-	Picture []byte // JPEG of the first screen
-	Trace   []Step
-	Code    []string // the scripts that it loaded
-	Dialogs []string // what it said in them
+	HTML       string // for webpage.ParseRendered
+	Screenshot []byte // JPEG of the first screen
+	Trace      []Step
+	Code       []string // the scripts that it loaded
+	Dialogs    []string // the messages of its dialogs
 }
 
-// Open visits the client's website with a program that Find has found. With an error, the trace is what happened until then.
+// Open loads the client's website in a browser that Find returned. On error, the trace covers the events up to the
+// error.
 func Open(ctx context.Context, program string, client fetch.Client) (PageLoad, error) {
-	ctx, end := context.WithCancelCause(ctx)
-	defer end(nil)
-	defer time.AfterFunc(visitMax, func() { end(errors.New("its time is over")) }).Stop()
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	defer time.AfterFunc(pageLoadTimeout, func() { cancel(errors.New("it timed out")) }).Stop()
 	p, err := start(ctx, program)
 	if err != nil {
 		return PageLoad{}, err
@@ -81,17 +84,21 @@ func Open(ctx context.Context, program string, client fetch.Client) (PageLoad, e
 	defer p.stop()
 	allocated, free := chromedp.NewAllocatorContext(ctx, p)
 	defer free()
-	window, shut := chromedp.NewContext(allocated, chromedp.WithRuntimeDisabled())
-	defer shut()
+	window, closeWindow := chromedp.NewContext(allocated, chromedp.WithRuntimeDisabled())
+	defer closeWindow()
 
-	t := &tab{client: client, events: make(chan any, requestsMax), crashed: func() { end(errors.New("it took too much memory or processor time")) }}
-	if err := chromedp.Listen(window, t.hear); err != nil {
+	t := &tab{
+		client:  client,
+		events:  make(chan any, requestsMax),
+		crashed: func() { cancel(errors.New("it took too much memory or processor time")) },
+	}
+	if err := chromedp.Listen(window, t.onEvent); err != nil {
 		p.stop()
-		return PageLoad{}, fmt.Errorf("the browser did not start: %w: %s", err, p.complaint)
+		return PageLoad{}, fmt.Errorf("the browser did not start: %w: %s", err, p.stderr)
 	}
 	t.frame = cdp.FrameID(chromedp.FromContext(window).Target.TargetID)
 	var servers task.Group
-	for range requestsOpen {
+	for range concurrentRequests {
 		servers.Go(func() { t.serve(window) })
 	}
 	if err = t.load(window); err == nil {
@@ -100,9 +107,9 @@ func Open(ctx context.Context, program string, client fetch.Client) (PageLoad, e
 	if err != nil {
 		err = fmt.Errorf("the browser could not finish the page: %w", cmp.Or(context.Cause(ctx), err))
 	}
-	end(nil)
+	cancel(nil)
 	servers.Wait()
-	return t.visit, err
+	return t.result, err
 }
 
 type tab struct {
@@ -111,29 +118,31 @@ type tab struct {
 	events  chan any
 	crashed func()
 
-	heard, served, bytes atomic.Int64
-	loading              atomic.Bool
+	received, served, bytes atomic.Int64
+	loading                 atomic.Bool
 
-	mu    sync.Mutex
-	visit PageLoad
+	mu     sync.Mutex
+	result PageLoad
 }
 
-// hear runs in chromedp's reader, and must not wait. Requests beyond the bound stay unanswered.
-func (t *tab) hear(event any) {
+// onEvent runs in chromedp's reader goroutine, and must not block. Requests beyond the limit stay unanswered.
+func (t *tab) onEvent(event any) {
 	switch event.(type) {
 	case *page.EventLoadEventFired:
 		t.loading.Store(false)
 	case *inspector.EventTargetCrashed:
 		t.crashed()
-	case *intercept.EventRequestPaused, *page.EventJavascriptDialogOpening, *page.EventWindowOpen, *network.EventWebSocketCreated:
-		if t.heard.Load() < requestsMax {
-			t.heard.Add(1)
+	case *intercept.EventRequestPaused, *page.EventJavascriptDialogOpening, *page.EventWindowOpen,
+		*network.EventWebSocketCreated:
+		if t.received.Load() < requestsMax {
+			t.received.Add(1)
 			t.events <- event
 		}
 	}
 }
 
-// serve ignores what the browser says to its answers: it refuses those that the page no longer waits for.
+// serve handles the tab's events. It ignores errors from its replies, because the browser rejects replies to requests
+// that the page no longer waits for.
 func (t *tab) serve(ctx context.Context) {
 	for {
 		select {
@@ -144,34 +153,41 @@ func (t *tab) serve(ctx context.Context) {
 			case *intercept.EventRequestPaused:
 				if answer := t.fetch(ctx, e); answer != nil {
 					_, _ = chromedp.Call(ctx, intercept.FulfillRequest, *answer)
-				} else { // "aborted" leaves the page standing, where any other reason shows the browser's own
-					_, _ = chromedp.Call(ctx, intercept.FailRequest, intercept.FailRequestParams{RequestID: e.RequestID, ErrorReason: network.ErrorReasonAborted})
+				} else { // "aborted" keeps the page, whereas any other reason shows the browser's error page
+					_, _ = chromedp.Call(ctx, intercept.FailRequest, intercept.FailRequestParams{
+						RequestID:   e.RequestID,
+						ErrorReason: network.ErrorReasonAborted,
+					})
 				}
 			case *page.EventJavascriptDialogOpening:
 				t.mu.Lock()
-				t.visit.Dialogs = append(t.visit.Dialogs, webpage.Clip(e.Message))
+				t.result.Dialogs = append(t.result.Dialogs, webpage.Clip(e.Message))
 				t.mu.Unlock()
 				_, _ = chromedp.Call(ctx, page.HandleJavaScriptDialog, page.HandleJavaScriptDialogParams{Accept: true})
 			case *page.EventWindowOpen:
-				t.note(Step{Type: Navigation, URL: e.URL}, nil)
+				t.recordStep(Step{Type: Navigation, URL: e.URL}, nil)
 			case *network.EventWebSocketCreated:
-				t.note(Step{Type: Socket, URL: e.URL}, nil)
+				t.recordStep(Step{Type: Socket, URL: e.URL}, nil)
 			}
 			t.served.Add(1)
 		}
 	}
 }
 
-func (t *tab) note(s Step, body []byte) {
+func (t *tab) recordStep(s Step, body []byte) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	s.URL, s.Error = webpage.Clip(s.URL), webpage.Clip(s.Error)
-	if t.visit.Trace = append(t.visit.Trace, s); s.Type == "script" || s.Type == "other" && strings.Contains(s.URL, ".js") || bytes.HasPrefix(body, []byte("\x00asm")) {
-		t.visit.Code = append(t.visit.Code, string(body))
+	s.URL = webpage.Clip(s.URL)
+	s.Error = webpage.Clip(s.Error)
+	t.result.Trace = append(t.result.Trace, s)
+	// Keep the code of scripts and WebAssembly modules for analysis.
+	if s.Type == "script" || s.Type == "other" && strings.Contains(s.URL, ".js") ||
+		bytes.HasPrefix(body, []byte("\x00asm")) {
+		t.result.Code = append(t.result.Code, string(body))
 	}
 }
 
-// fetch returns nil for what the browser shall not have.
+// fetch performs an intercepted request. It returns nil if the browser must not get the response.
 func (t *tab) fetch(ctx context.Context, e *intercept.EventRequestPaused) *intercept.FulfillRequestParams {
 	if e.Request == nil || e.ResourceType == network.ResourceTypeMedia || t.bytes.Load() > bytesMax {
 		return nil
@@ -189,40 +205,55 @@ func (t *tab) fetch(ctx context.Context, e *intercept.EventRequestPaused) *inter
 			r.Body = append(r.Body, part.Bytes...)
 		}
 	}
-	a := t.client.Do(ctx, r)
-	t.bytes.Add(int64(len(a.Body)))
+	response := t.client.Do(ctx, r)
+	t.bytes.Add(int64(len(response.Body)))
 	step := Step{
-		Type: strings.ToLower(string(e.ResourceType)), URL: to.String(), Status: a.Status, Bytes: len(a.Body), Inward: errors.Is(a.Err, fetch.ErrInward), Program: IsProgram(a),
+		Type:             strings.ToLower(string(e.ResourceType)),
+		URL:              to.String(),
+		Status:           response.Status,
+		Bytes:            len(response.Body),
+		RefusedNonPublic: errors.Is(response.Err, fetch.ErrNotPublic),
+		Executable:       IsProgram(response),
 	}
-	if step.Framed = e.FrameID != t.frame; e.ResourceType == network.ResourceTypeDocument && !step.Framed {
+	step.FromFrame = e.FrameID != t.frame
+	if e.ResourceType == network.ResourceTypeDocument && !step.FromFrame {
 		step.Type = Navigation
 	}
-	if a.Err != nil {
-		step.Error = a.Err.Error()
+	if response.Err != nil {
+		step.Error = response.Err.Error()
 	}
-	if t.note(step, a.Body); a.Err != nil || step.Program {
+	t.recordStep(step, response.Body)
+	if response.Err != nil || step.Executable {
 		return nil
 	}
-	answer := &intercept.FulfillRequestParams{RequestID: e.RequestID, ResponseCode: int64(a.Status), ResponsePhrase: "-", Body: a.Body}
-	if len(a.Body) == 0 {
-		answer.Body = []byte{'\n'} // none would mean "ask the network"
+	reply := &intercept.FulfillRequestParams{
+		RequestID:      e.RequestID,
+		ResponseCode:   int64(response.Status),
+		ResponsePhrase: "-",
+		Body:           response.Body,
 	}
-	for name, values := range a.Header {
+	if len(response.Body) == 0 {
+		reply.Body = []byte{'\n'} // an empty body would mean "ask the network"
+	}
+	for name, values := range response.Header {
 		for _, value := range values {
-			answer.ResponseHeaders = append(answer.ResponseHeaders, &intercept.HeaderEntry{Name: name, Value: strings.ToValidUTF8(value, "")})
+			reply.ResponseHeaders = append(reply.ResponseHeaders, &intercept.HeaderEntry{
+				Name:  name,
+				Value: strings.ToValidUTF8(value, ""),
+			})
 		}
 	}
-	return answer
+	return reply
 }
 
-// IsProgram tells an answer that is executable, by its first bytes or the name under which it wants to be saved.
+// IsProgram reports whether a response is an executable, by its first bytes or its download file name.
 func IsProgram(a *fetch.Answer) bool {
-	_, disposition, _ := mime.ParseMediaType(a.Header.Get("Content-Disposition")) // none: no name
-	windows := bytes.HasPrefix(a.Body, []byte("MZ")) && bytes.IndexByte(a.Body, 0) > 0
-	return windows || bytes.HasPrefix(a.Body, []byte("\x7fELF")) || webpage.IsProgram(disposition["filename"])
+	_, disposition, _ := mime.ParseMediaType(a.Header.Get("Content-Disposition")) // without the header there is no name
+	isPE := bytes.HasPrefix(a.Body, []byte("MZ")) && bytes.IndexByte(a.Body, 0) > 0
+	return isPE || bytes.HasPrefix(a.Body, []byte("\x7fELF")) || webpage.IsProgram(disposition["filename"])
 }
 
-// load returns when the page has come to rest, or has had its time.
+// load returns when the page has become idle, or after loadingMax.
 func (t *tab) load(ctx context.Context) error {
 	if _, err := chromedp.Call(ctx, intercept.Enable, intercept.EnableParams{}); err != nil {
 		return err
@@ -232,22 +263,24 @@ func (t *tab) load(ctx context.Context) error {
 		return err
 	}
 	t.loading.Store(true)
-	went, err := chromedp.Call(ctx, page.Navigate, page.NavigateParams{URL: t.client.Site.String()})
+	navigated, err := chromedp.Call(ctx, page.Navigate, page.NavigateParams{URL: t.client.Site.String()})
 	if err != nil {
 		return err
 	}
-	if went.ErrorText != "" {
-		return errors.New(webpage.Clip(went.ErrorText))
+	if navigated.ErrorText != "" {
+		return errors.New(webpage.Clip(navigated.ErrorText))
 	}
 	for end := time.After(loadingMax); ; {
-		served, loading := t.served.Load(), t.loading.Load()
+		served := t.served.Load()
+		loading := t.loading.Load()
 		select {
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		case <-end:
 			return nil
-		case <-time.After(quiet):
-			if !loading && t.heard.Load() == served {
+		case <-time.After(idleThreshold):
+			// The page is idle if it had loaded, no event was pending, and none has arrived during the wait.
+			if !loading && t.received.Load() == served {
 				return nil
 			}
 		}
@@ -255,18 +288,23 @@ func (t *tab) load(ctx context.Context) error {
 }
 
 func (t *tab) capture(ctx context.Context) error {
-	shot, err := chromedp.Call(ctx, page.CaptureScreenshot, page.CaptureScreenshotParams{Format: page.CaptureScreenshotFormatJpeg, Quality: new(int64(60))})
+	shot, err := chromedp.Call(ctx, page.CaptureScreenshot, page.CaptureScreenshotParams{
+		Format:  page.CaptureScreenshotFormatJpeg,
+		Quality: new(int64(60)),
+	})
 	if err != nil {
 		return err
 	}
-	if len(shot.Data) <= pictureMax {
-		t.visit.Picture = shot.Data
+	if len(shot.Data) <= screenshotBytesMax {
+		t.result.Screenshot = shot.Data
 	}
 	world, err := chromedp.Call(ctx, page.CreateIsolatedWorld, page.CreateIsolatedWorldParams{FrameID: t.frame})
 	if err != nil {
 		return err
 	}
 	call := fmt.Sprintf("(%s)(%q, %d)", appearance, webpage.Attribute, fetch.BodyMax)
-	t.visit.HTML, err = chromedp.Run(ctx, chromedp.Evaluate[string](call, func(p *runtime.EvaluateParams) { p.ContextID = world.ExecutionContextID }))
+	t.result.HTML, err = chromedp.Run(ctx, chromedp.Evaluate[string](call, func(p *runtime.EvaluateParams) {
+		p.ContextID = world.ExecutionContextID
+	}))
 	return err
 }

@@ -21,32 +21,34 @@ import (
 	"fengsui/node/infra/textextract"
 )
 
-// Bounds of attachments.
+// Limits for attachments.
 const (
-	attachmentsMax = 500      // of a website that are remembered
-	fileMax        = 16 << 20 // of one, as it is sent
-	filesAtOnce    = 24       // in one pass
-	recheckBytes   = 8 << 20  // in one pass, for those that were read before
+	attachmentsMax = 500      // tracked per website
+	fileMax        = 16 << 20 // bytes of one file, as transferred
+	filesPerPass   = 24       // in one pass
+	recheckBytes   = 8 << 20  // per pass, for files that were read before
 )
 
-// Why an attachment is not read, beside the reasons of textextract.
+// Reasons why an attachment is not read, besides those of textextract.
 var (
-	errWaiting   = errors.New("it waits for its turn")
-	errElsewhere = errors.New("it is on another domain")
-	errFileSize  = errors.New("it is larger than 16 MiB")
-	errTooMany   = errors.New("it has more attachments than are remembered")
+	errWaiting     = errors.New("it is queued for reading")
+	errOtherDomain = errors.New("it is on another domain")
+	errFileSize    = errors.New("it is larger than 16 MiB")
+	errTooMany     = errors.New("the number of attachments exceeds the limit")
 )
 
 // Attachment is a file that a page links to, as it was last read.
 type Attachment struct {
-	URL    string    `json:"url"`
-	Page   string    `json:"page"`
-	Name   string    `json:"name,omitempty"`  // by which it is called a document
-	Guess  bool      `json:"guess,omitempty"` // nothing says so far that it is a file
-	Tried  time.Time `json:"tried,omitzero"`
-	Sum    []byte    `json:"sum,omitempty"`   // of the content that need not be read again
-	Holds  string    `json:"holds,omitempty"` // numbers of people, counted
-	Unread string    `json:"unread,omitempty"`
+	URL         string    `json:"url"`
+	Page        string    `json:"page"`
+	Name        string    `json:"name,omitempty"`  // the extension that marks it as a document
+	Unconfirmed bool      `json:"guess,omitempty"` // not yet known to be a file
+	LastAttempt time.Time `json:"tried,omitzero"`
+	Sum         []byte    `json:"sum,omitempty"` // hash of content that need not be read again
+	// counts of the personal data (such as ID numbers) found in it; "" if it leaks nothing
+	LeakCounts string `json:"holds,omitempty"`
+	// UnreadReason says why the file was not read completely, and is "" otherwise.
+	UnreadReason string `json:"unread,omitempty"`
 }
 
 // UnreadFile is an attachment that was not read, or only in part.
@@ -55,38 +57,41 @@ type UnreadFile struct {
 	Why string `json:"why"`
 }
 
-// Unread lists the attachments that may hold more than was found.
-func (s *Surroundings) Unread() (list []UnreadFile) {
-	if s.Overflow != "" {
-		list = append(list, UnreadFile{personal.Redact(webpage.Clip(s.Overflow)), errTooMany.Error()})
+// UnreadAttachments lists the attachments that were not read completely, and so may leak more than was found.
+func (s *Surroundings) UnreadAttachments() (list []UnreadFile) {
+	if s.OverflowPage != "" {
+		list = append(list, UnreadFile{personal.Redact(webpage.Clip(s.OverflowPage)), errTooMany.Error()})
 	}
 	for _, a := range s.Attachments {
-		if a.Unread != "" && !a.Guess {
-			list = append(list, UnreadFile{personal.Redact(webpage.Clip(a.URL)), a.Unread})
+		if a.UnreadReason != "" && !a.Unconfirmed {
+			list = append(list, UnreadFile{personal.Redact(webpage.Clip(a.URL)), a.UnreadReason})
 		}
 	}
 	return list
 }
 
-// Waiting tells whether an attachment has not had its turn.
-func (s *Surroundings) Waiting() bool {
-	return slices.ContainsFunc(s.Attachments, func(a Attachment) bool { return a.Unread == errWaiting.Error() })
+// HasQueuedAttachments reports whether an attachment is still queued to be read.
+func (s *Surroundings) HasQueuedAttachments() bool {
+	return slices.ContainsFunc(s.Attachments, func(a Attachment) bool { return a.UnreadReason == errWaiting.Error() })
 }
 
 var (
-	fileName = regexp.MustCompile(`\.[A-Za-z7][A-Za-z0-9]{1,3}\b`)
-	handler  = regexp.MustCompile(`(?i)down|attach|annex|accessor|upload|fujian|export|file|blob`)
-	roster   = regexp.MustCompile(`公示|名单|名册|明细`)
-	offer    = regexp.MustCompile(`附件|下载|名单|名册|明细|清单|台账|[一-龥]表$`)
+	extensionPattern   = regexp.MustCompile(`\.[A-Za-z7][A-Za-z0-9]{1,3}\b`)
+	downloadURLPattern = regexp.MustCompile(`(?i)down|attach|annex|accessor|upload|fujian|export|file|blob`)
+	// rosterPattern matches words for published lists of people: public notice, name list, register, details.
+	rosterPattern = regexp.MustCompile(`公示|名单|名册|明细`)
+	// downloadTextPattern matches link texts that suggest a file, such as attachment, download, list or form.
+	downloadTextPattern = regexp.MustCompile(`附件|下载|名单|名册|明细|清单|台账|[一-龥]表$`)
 )
 
-// documentName returns the ending by which a link is called a document, in its path, its query or its text.
-func documentName(r webpage.Ref) string {
-	if namesPage(r.URL) {
+// documentExtension returns the extension that marks a link as a document, found in its path, its query or its text.
+func documentExtension(r webpage.Ref) string {
+	if isPageURL(r.URL) {
 		return ""
 	}
-	query, _ := url.QueryUnescape(r.URL.RawQuery) // a broken one names nothing
-	for _, ending := range append([]string{path.Ext(r.URL.Path)}, fileName.FindAllString(query+" "+r.Text, 8)...) {
+	query, _ := url.QueryUnescape(r.URL.RawQuery) // a malformed query yields no name
+	for _, ending := range append([]string{path.Ext(r.URL.Path)},
+		extensionPattern.FindAllString(query+" "+r.Text, 8)...) {
 		if textextract.IsDocumentName(ending) {
 			return ending
 		}
@@ -94,20 +99,24 @@ func documentName(r webpage.Ref) string {
 	return ""
 }
 
-func namesPage(u *url.URL) bool {
-	return u.RawQuery == "" && (slices.Contains([]string{".html", ".htm", ".shtml"}, path.Ext(u.Path)) || strings.HasSuffix(u.Path, "/"))
+func isPageURL(u *url.URL) bool {
+	return u.RawQuery == "" &&
+		(slices.Contains([]string{".html", ".htm", ".shtml"}, path.Ext(u.Path)) || strings.HasSuffix(u.Path, "/"))
 }
 
-// mayBeFile tells the links that are worth a request. What they are, only their content says.
+// mayBeFile reports whether a link may be a file and is worth a request. Only its content can confirm that.
 func mayBeFile(r webpage.Ref) bool {
-	return documentName(r) != "" || !namesPage(r.URL) && (handler.MatchString(r.URL.RequestURI()) || offer.MatchString(r.Text))
+	return documentExtension(r) != "" ||
+		!isPageURL(r.URL) &&
+			(downloadURLPattern.MatchString(r.URL.RequestURI()) || downloadTextPattern.MatchString(r.Text))
 }
 
 // quotedFile matches the address of a document in a script, which is how several CMSs write their list of attachments.
-var quotedFile = regexp.MustCompile(`(?i)['"]([^'"\s<>|\\+]{1,300}\.(?:docx?|xlsx?|pdf|ofd|wps|et|csv|zip|rar|7z))\\?['"|]`)
+var quotedFile = regexp.MustCompile(
+	`(?i)['"]([^'"\s<>|\\+]{1,300}\.(?:docx?|xlsx?|pdf|ofd|wps|et|csv|zip|rar|7z))\\?['"|]`)
 
-// offers returns the references of a page, with the files that its scripts name and that a viewer is given.
-func offers(p *webpage.Page) []webpage.Ref {
+// collectRefs returns the references of a page, including files that its scripts name and files passed to a viewer.
+func collectRefs(p *webpage.Page) []webpage.Ref {
 	const perScript = 50
 	refs := slices.Clone(p.Refs)
 	for i, r := range refs {
@@ -127,129 +136,175 @@ func offers(p *webpage.Page) []webpage.Ref {
 	return refs
 }
 
-// discover notes the attachments of a page, and forgets those that it has no more. One that leaks stays until the server stops serving it.
-// Of a linked page, a few links that do not say what they are and that the front page lacks are noted too, as guesses.
-func (l Looker) discover(address string, p *webpage.Page, front map[string]bool, known *Surroundings) {
+// discoverAttachments records the attachments of a page, and removes those that it no longer links to. One that leaks
+// data is kept until the server stops serving it. For a linked page, a few links of unknown type that the front page
+// lacks are recorded too, as guesses.
+func (c Checker) discoverAttachments(address string, p *webpage.Page, frontLinks map[string]bool, known *Surroundings) {
 	const guessesMax = 8
-	linked, inner, guesses := map[string]bool{}, address != l.Client.Site.String(), 0
-	lists := inner && roster.MatchString(p.Title)
-	for _, r := range offers(p) {
-		at, own := r.URL.String(), webpage.SameOwner(l.Client.Site, r.URL)
-		if len(at) >= 1000 || at == address || linked[at] || !readable(r.URL) || !strings.HasPrefix(r.URL.Scheme, "http") {
+	linked := map[string]bool{}
+	isLinkedPage := address != c.Client.Site.String()
+	guesses := 0
+	isRosterPage := isLinkedPage && rosterPattern.MatchString(p.Title)
+	for _, r := range collectRefs(p) {
+		target := r.URL.String()
+		sameOwner := webpage.SameOwner(c.Client.Site, r.URL)
+		if len(target) >= 1000 || target == address || linked[target] || !isSafeToFetch(r.URL) ||
+			!strings.HasPrefix(r.URL.Scheme, "http") {
 			continue
 		}
-		offered := (r.Use == webpage.Link || r.Use == webpage.Frame) && mayBeFile(r) && (own || documentName(r) != "")
-		scan := r.Use == webpage.Image && own && (lists || roster.MatchString(r.Text)) // OCR of every photograph of the news would cost too much
-		guess := !offered && !scan
-		if guess && (r.Use != webpage.Link || !inner || r.URL.Host != p.URL.Host || namesPage(r.URL) || front[at] || guesses == guessesMax) {
+		// An image counts as an attachment only if it may be a scanned list of people. OCR of every news photograph
+		// would cost too much.
+		isScannedRoster := r.Use == webpage.Image && sameOwner && (isRosterPage || rosterPattern.MatchString(r.Text))
+		guess := !isOfferedFile(r, sameOwner) && !isScannedRoster
+		// Guess only at a few same-host links of a linked page, and not at obvious pages or at links that the front
+		// page has too.
+		if guess &&
+			(r.Use != webpage.Link || !isLinkedPage || r.URL.Host != p.URL.Host || isPageURL(r.URL) ||
+				frontLinks[target] ||
+				guesses == guessesMax) {
 			continue
 		}
-		if linked[at] = true; guess {
+		linked[target] = true
+		if guess {
 			guesses++
 		}
-		if a := known.attachment(at, address); a != nil && a.Tried.IsZero() && (!guess || a.Page == address) {
-			if a.Name, a.Guess = documentName(r), guess; !own {
-				a.Unread = errElsewhere.Error()
+		// Describe an attachment that has not been fetched yet. A guess does not overwrite what another page has
+		// recorded.
+		if a := known.findOrAddAttachment(target,
+			address); a != nil && a.LastAttempt.IsZero() && (!guess || a.Page == address) {
+			a.Name = documentExtension(r)
+			a.Unconfirmed = guess
+			if !sameOwner {
+				a.UnreadReason = errOtherDomain.Error()
 			}
 		}
-		if len(linked) > 2*attachmentsMax { // the overflow has been noted
+		if len(linked) > 2*attachmentsMax { // the overflow has been recorded
 			break
 		}
 	}
-	known.forget(func(a Attachment) bool { return a.Page == address && a.URL != address && !linked[a.URL] })
+	known.removeAttachments(func(a Attachment) bool { return a.Page == address && a.URL != address && !linked[a.URL] })
 }
 
-func (s *Surroundings) forget(gone func(Attachment) bool) {
-	s.Attachments = slices.DeleteFunc(s.Attachments, func(a Attachment) bool { return a.Holds == "" && gone(a) })
+// isOfferedFile reports whether a link or frame seems to lead to a file. At another owner, it must name a document.
+func isOfferedFile(r webpage.Ref, sameOwner bool) bool {
+	isLink := r.Use == webpage.Link || r.Use == webpage.Frame
+	return isLink && mayBeFile(r) && (sameOwner || documentExtension(r) != "")
 }
 
-// attachment finds or adds one. Where there is no room, one that was read and held nothing gives way; without such a one it returns nil.
-func (s *Surroundings) attachment(address, page string) *Attachment {
+// removeAttachments removes the matching attachments, except those that leak data.
+func (s *Surroundings) removeAttachments(shouldRemove func(Attachment) bool) {
+	s.Attachments = slices.DeleteFunc(s.Attachments, func(a Attachment) bool {
+		return a.LeakCounts == "" && shouldRemove(a)
+	})
+}
+
+// findOrAddAttachment finds or adds an attachment. If the list is full, it evicts one that leaks nothing and was either
+// read completely or is unconfirmed. If there is none, it returns nil.
+func (s *Surroundings) findOrAddAttachment(address, page string) *Attachment {
 	if i := slices.IndexFunc(s.Attachments, func(a Attachment) bool { return a.URL == address }); i >= 0 {
 		return &s.Attachments[i]
 	}
 	if len(s.Attachments) >= attachmentsMax {
-		i := slices.IndexFunc(s.Attachments, func(a Attachment) bool { return a.Holds == "" && (a.Unread == "" || a.Guess) })
+		i := slices.IndexFunc(s.Attachments, func(a Attachment) bool {
+			return a.LeakCounts == "" && (a.UnreadReason == "" || a.Unconfirmed)
+		})
 		if i < 0 {
-			s.Overflow = page
+			s.OverflowPage = page
 			return nil
 		}
 		s.Attachments = slices.Delete(s.Attachments, i, i+1)
 	}
-	s.Attachments = append(s.Attachments, Attachment{URL: address, Page: page, Unread: errWaiting.Error()})
+	s.Attachments = append(s.Attachments, Attachment{URL: address, Page: page, UnreadReason: errWaiting.Error()})
 	return &s.Attachments[len(s.Attachments)-1]
 }
 
-// Attachments reads those that Links has found, new ones first, and returns the signs of all that are known to leak.
-func (l Looker) Attachments(ctx context.Context, known *Surroundings) (signs []webpage.Sign) {
+// Attachments reads the attachments that Links has found, new ones first, and returns the signs of all that are known
+// to leak.
+func (c Checker) Attachments(ctx context.Context, known *Surroundings) (signs []webpage.Sign) {
 	var order []*Attachment
 	for i := range known.Attachments {
-		if a := &known.Attachments[i]; a.Unread != errElsewhere.Error() && (!a.Guess || a.Tried.IsZero()) {
+		if a := &known.Attachments[i]; a.UnreadReason != errOtherDomain.Error() &&
+			(!a.Unconfirmed || a.LastAttempt.IsZero()) {
 			order = append(order, a)
 		}
 	}
-	turn := func(a *Attachment) int64 { // a leak that was mended should close soon
-		if a.Holds != "" {
-			return a.Tried.Add(-24 * time.Hour).UnixMilli()
+	priority := func(a *Attachment) int64 { // leaks come first, so that a fixed one closes soon
+		if a.LeakCounts != "" {
+			return a.LastAttempt.Add(-24 * time.Hour).UnixMilli()
 		}
-		if a.Guess {
+		if a.Unconfirmed {
 			return 0 // after the files that were never read, before the others
 		}
-		return a.Tried.UnixMilli()
+		return a.LastAttempt.UnixMilli()
 	}
-	slices.SortStableFunc(order, func(a, b *Attachment) int { return cmp.Compare(turn(a), turn(b)) })
-	again := 0
-	for _, a := range order[:min(len(order), filesAtOnce)] {
+	slices.SortStableFunc(order, func(a, b *Attachment) int { return cmp.Compare(priority(a), priority(b)) })
+	recheckedBytes := 0
+	for _, a := range order[:min(len(order), filesPerPass)] {
 		u, err := url.Parse(a.URL)
-		if err != nil || ctx.Err() != nil || again > recheckBytes && a.Holds == "" {
+		if err != nil || ctx.Err() != nil || recheckedBytes > recheckBytes && a.LeakCounts == "" {
 			continue
 		}
-		answer := l.getFile(ctx, u)
-		if !a.Tried.IsZero() {
-			again += len(answer.Body)
+		answer := c.getFile(ctx, u)
+		if !a.LastAttempt.IsZero() {
+			recheckedBytes += len(answer.Body)
 		}
-		l.readAttachment(ctx, a, answer)
+		c.readAttachment(ctx, a, answer)
 	}
 	for _, a := range known.Attachments {
-		if u, err := url.Parse(a.URL); err == nil && a.Holds != "" {
-			signs = append(signs, leakSign(u, a.Holds))
+		if u, err := url.Parse(a.URL); err == nil && a.LeakCounts != "" {
+			signs = append(signs, leakSign(u, a.LeakCounts))
 		}
 	}
 	return signs
 }
 
-func (l Looker) getFile(ctx context.Context, u *url.URL) *fetch.Answer {
-	l.Client.BodyMax = fileMax
-	return l.Client.Get(ctx, u, http.Header{"Referer": {l.Client.Site.String()}}) // handlers refuse links from elsewhere
+func (c Checker) getFile(ctx context.Context, u *url.URL) *fetch.Answer {
+	c.Client.BodyMax = fileMax
+	// download handlers refuse other referrers
+	return c.Client.Get(ctx, u, http.Header{"Referer": {c.Client.Site.String()}})
 }
 
-// readAttachment changes nothing if ctx ends meanwhile. What was found stays while the file cannot be fetched.
-func (l Looker) readAttachment(ctx context.Context, a *Attachment, answer *fetch.Answer) {
-	now, sum := *a, sha256.Sum256(answer.Body)
+// readAttachment updates a from the response, unless ctx ends meanwhile. Earlier findings are kept while the file
+// cannot be fetched.
+func (c Checker) readAttachment(ctx context.Context, a *Attachment, answer *fetch.Answer) {
+	updated, sum := *a, sha256.Sum256(answer.Body)
 	var err error
-	now.Guess = a.Guess && (answer.Status/100 != 2 || isPage(answer))
+	// A guess is confirmed as a file only by a successful response that is not a page.
+	updated.Unconfirmed = a.Unconfirmed && (answer.Status/100 != 2 || isPage(answer))
 	switch {
-	case now.Guess, answer.Status == http.StatusNotFound || answer.Status == http.StatusGone:
-		now.Sum, now.Holds, now.Unread = nil, "", ""
+	case updated.Unconfirmed, answer.Status == http.StatusNotFound || answer.Status == http.StatusGone:
+		updated.Sum = nil
+		updated.LeakCounts = ""
+		updated.UnreadReason = ""
 	case answer.Status/100 != 2 && answer.Err == nil:
-		now.Sum, now.Holds, err = nil, "", fmt.Errorf("the server answers with status %d", answer.Status)
+		updated.Sum = nil
+		updated.LeakCounts = ""
+		err = fmt.Errorf("the server answers with status %d", answer.Status)
+		// A temporary failure does not show that the leak is fixed.
 		if answer.Status/100 == 5 || answer.Status == http.StatusTooManyRequests {
-			now.Holds = a.Holds
+			updated.LeakCounts = a.LeakCounts
 		}
 	case answer.Status/100 != 2:
-		now.Sum, err = nil, fetchError(answer.Err)
+		updated.Sum = nil
+		err = fetchError(answer.Err)
+	// The file is unchanged, so the earlier result stands.
 	case answer.Err == nil && bytes.Equal(a.Sum, sum[:]):
 	default:
-		now.Holds, err = l.readFile(ctx, a.Name, answer)
-		if now.Sum, now.Unread = sum[:], ""; answer.Err != nil || errors.Is(err, textextract.ErrNoTool) {
-			now.Sum, now.Holds = nil, cmp.Or(now.Holds, a.Holds)
+		updated.LeakCounts, err = c.readFile(ctx, a.Name, answer)
+		updated.Sum = sum[:]
+		updated.UnreadReason = ""
+		// The read was incomplete: keep earlier findings, and read the file again next time.
+		if answer.Err != nil || errors.Is(err, textextract.ErrNoTool) {
+			updated.Sum = nil
+			updated.LeakCounts = cmp.Or(updated.LeakCounts, a.LeakCounts)
 		}
 	}
 	if err != nil {
-		now.Unread = personal.Redact(webpage.Clip(err.Error()))
+		updated.UnreadReason = personal.Redact(webpage.Clip(err.Error()))
 	}
-	if now.Tried = time.Now(); ctx.Err() == nil {
-		*a = now
+	updated.LastAttempt = time.Now()
+	if ctx.Err() == nil {
+		*a = updated
 	}
 }
 
@@ -262,34 +317,40 @@ func fetchError(err error) error {
 
 var errPageInstead = errors.New("the server answers with a page, such as a login, instead of the file")
 
-// readFile counts the numbers of people in as much of a file as has come.
-func (l Looker) readFile(ctx context.Context, name string, answer *fetch.Answer) (holds string, err error) {
+// readFile counts the personal numbers in the received part of a file.
+func (c Checker) readFile(ctx context.Context, extension string, answer *fetch.Answer) (leakCounts string, err error) {
 	if textextract.IsMedia(answer.Body) {
 		return "", nil
 	}
-	if !l.Parsers.acquireReader(ctx) {
+	if !c.Parsers.acquireReader(ctx) {
 		return "", ctx.Err()
 	}
-	defer l.Parsers.releaseReader()
+	defer c.Parsers.releaseReader()
 	var numbers personal.Counter
-	// Whatever else is offered for download counts as a document, so that content which nothing reads is reported.
-	err = textextract.Extract(ctx, &numbers, "attachment.doc", bytes.NewReader(answer.Body), textextract.Limits{Unpacked: 128 << 20, Time: 2 * time.Minute})
+	// Any other download counts as a document, so that content without a parser is reported.
+	err = textextract.Extract(ctx, &numbers, "attachment.doc", bytes.NewReader(answer.Body), textextract.Limits{
+		Unpacked: 128 << 20,
+		Time:     2 * time.Minute,
+	})
 	if tally := numbers.Tally(); tally.Serious() {
-		holds = tally.String()
+		leakCounts = tally.String()
 	}
 	switch {
 	case answer.Err != nil:
 		err = fetchError(answer.Err)
-	case err == nil && holds == "" && name != "" && isPage(answer) && strings.Contains(answer.Header.Get("Content-Type"), "html"):
+	// The link named a document, but the server sent an HTML page that leaks nothing.
+	case err == nil && leakCounts == "" && extension != "" && isPage(answer) &&
+		strings.Contains(answer.Header.Get("Content-Type"), "html"):
 		err = errPageInstead
 	}
-	return holds, err
+	return leakCounts, err
 }
 
-// isPage tells what a browser shows from what it saves.
+// isPage reports whether a browser would display the response rather than save it.
 func isPage(a *fetch.Answer) bool {
 	if strings.HasPrefix(strings.ToLower(a.Header.Get("Content-Disposition")), "attachment") {
 		return false
 	}
-	return textextract.IsPage(a.Body) || strings.HasPrefix(a.Header.Get("Content-Type"), "text/html") && textextract.IsText(a.Body)
+	return textextract.IsPage(a.Body) ||
+		strings.HasPrefix(a.Header.Get("Content-Type"), "text/html") && textextract.IsText(a.Body)
 }

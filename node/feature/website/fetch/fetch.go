@@ -24,33 +24,35 @@ import (
 	"fengsui/node/infra/egress"
 )
 
-// Bounds of an answer.
+// Limits of a response.
 const (
 	BodyMax      = 4 << 20
 	redirectsMax = 10
 )
 
-// Agent is how every request introduces itself unless it says otherwise: a site that is in other hands shows its good face to robots.
-const Agent = "Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 Safari/537.36"
+// UserAgent is the default User-Agent header. It imitates a browser, because a compromised website may serve clean
+// pages to bots.
+const UserAgent = "Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 Safari/537.36"
 
-// What a site can do wrong beside not answering.
+// These errors report a website that responds, but exceeds a limit.
 var (
 	ErrTooLarge  = errors.New("the page is larger than 4 MiB")
-	ErrRedirects = errors.New("the redirects do not end")
+	ErrRedirects = errors.New("too many redirects")
 	ErrTimeout   = errors.New("the answer did not end in time")
 )
 
-// Client asks on behalf of one website.
+// Client makes requests for the monitoring of one website.
 type Client struct {
 	*Network
-	Site   *url.URL
-	Inside bool
-	At     []netip.Addr // where the website's name leads; none: it is resolved
+	Site *url.URL
+	// Inside means that the website is registered as internal, so that it may have a private address.
+	Inside    bool
+	Addresses []netip.Addr // addresses of the website's name; empty: use DNS
 
-	BodyMax int // of an answer, if not the usual
+	BodyMax int // overrides the default BodyMax if not 0
 }
 
-// Request is a GET unless it says otherwise.
+// Request is an HTTP request. The default method is GET.
 type Request struct {
 	Method string
 	URL    *url.URL
@@ -59,7 +61,7 @@ type Request struct {
 	MaxTLS uint16
 }
 
-// Phases is where the time went, over all redirects.
+// Phases holds the time spent in each phase of a request, summed over all redirects.
 type Phases struct {
 	DNS      time.Duration `json:"dns_ns"`
 	Connect  time.Duration `json:"connect_ns"`
@@ -68,36 +70,37 @@ type Phases struct {
 	Transfer time.Duration `json:"transfer_ns"`
 }
 
-// Total is their sum.
+// Total returns the sum of all phases.
 func (p Phases) Total() time.Duration { return p.DNS + p.Connect + p.TLS + p.Wait + p.Transfer }
 
-// Certificate is what a server proved itself with.
+// Certificate describes a server's TLS certificate.
 type Certificate struct {
-	Issuer string    `json:"issuer"`
-	Until  time.Time `json:"until"`
-	Fault  string    `json:"fault,omitempty" doc:"why browsers refuse it"`
+	Issuer        string    `json:"issuer"`
+	Until         time.Time `json:"until"`
+	InvalidReason string    `json:"fault,omitempty" doc:"why browsers refuse it"`
 }
 
-// Answer is as much as came, also where Err is set.
+// Answer is the result of a request. If Err is set, it holds the part that was received.
 type Answer struct {
-	URL         *url.URL // the last that was asked
+	URL         *url.URL // the last URL requested
 	Status      int
 	Header      http.Header
 	Body        []byte
 	Address     netip.AddrPort // of the first server
-	Certificate *Certificate   // of the first that had one
+	Certificate *Certificate   // of the first server that had one
 	Phases      Phases
 	Err         error
 }
 
-// OK tells whether a whole page came.
+// OK reports whether a complete response with a 2xx status was received.
 func (a *Answer) OK() bool { return a.Err == nil && a.Status/100 == 2 }
 
-// ParseURL reads the address of a page as a person gives it.
+// ParseURL parses and validates an HTTP or HTTPS URL entered by a user.
 func ParseURL(s string) (*url.URL, error) {
 	u, err := url.Parse(s)
 	if err != nil || len(s) > 2000 || u.Hostname() == "" || u.User != nil || u.Scheme != "http" && u.Scheme != "https" {
-		return nil, fmt.Errorf("%.80q is no address of a page: write it as https://www.example.gov.cn/, without a password", s)
+		return nil, fmt.Errorf(
+			"%.80q is not a page URL: write it as https://www.example.gov.cn/, without a password", s)
 	}
 	if name, err := idna.Lookup.ToASCII(u.Hostname()); err == nil {
 		u.Host = strings.Replace(u.Host, u.Hostname(), name, 1)
@@ -105,21 +108,23 @@ func ParseURL(s string) (*url.URL, error) {
 	return u, nil
 }
 
-func (c Client) limit(ctx context.Context) (context.Context, context.CancelFunc) {
+func (c Client) withTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeoutCause(ctx, cmp.Or(c.Timeout, 20*time.Second), ErrTimeout)
 }
 
-// Get follows redirects, with the cookies that they set.
+// Get requests u and follows redirects, keeping the cookies that they set.
 func (c Client) Get(ctx context.Context, u *url.URL, header http.Header) *Answer {
-	ctx, cancel := c.limit(ctx)
+	ctx, cancel := c.withTimeout(ctx)
 	defer cancel()
 	jar, _ := cookiejar.New(nil) // never fails
 	a := &Answer{}
 	for range redirectsMax {
-		if c.ask(ctx, Request{URL: u, Header: header}, jar, a); a.Err != nil || a.Status/100 != 3 || a.Header.Get("Location") == "" {
+		c.roundTrip(ctx, Request{URL: u, Header: header}, jar, a)
+		if a.Err != nil || a.Status/100 != 3 || a.Header.Get("Location") == "" {
 			return a
 		}
-		if u, a.Err = u.Parse(a.Header.Get("Location")); a.Err != nil {
+		u, a.Err = u.Parse(a.Header.Get("Location"))
+		if a.Err != nil {
 			return a
 		}
 	}
@@ -127,54 +132,70 @@ func (c Client) Get(ctx context.Context, u *url.URL, header http.Header) *Answer
 	return a
 }
 
-// Do makes one request, and follows nothing.
+// Do makes one request, without following redirects.
 func (c Client) Do(ctx context.Context, r Request) *Answer {
-	ctx, cancel := c.limit(ctx)
+	ctx, cancel := c.withTimeout(ctx)
 	defer cancel()
 	a := &Answer{}
-	c.ask(ctx, r, nil, a)
+	c.roundTrip(ctx, r, nil, a)
 	return a
 }
 
-func (c Client) ask(ctx context.Context, r Request, jar http.CookieJar, a *Answer) {
-	a.URL, a.Status, a.Header, a.Body = r.URL, 0, nil, nil
+func (c Client) roundTrip(ctx context.Context, r Request, jar http.CookieJar, a *Answer) {
+	a.URL = r.URL
+	a.Status = 0
+	a.Header = nil
+	a.Body = nil
 	conn, err := c.connect(ctx, r, a)
 	if err == nil {
 		defer conn.Close()
 		err = exchange(ctx, conn, r, jar, cmp.Or(c.BodyMax, BodyMax), a)
 	}
-	if a.Err = err; err != nil && ctx.Err() != nil {
+	a.Err = err
+	if err != nil && ctx.Err() != nil {
 		a.Err = context.Cause(ctx)
 	}
 }
 
-// timed adds to a phase the time until its result is called.
-func timed(phase *time.Duration) func() {
+// startTimer returns a function that adds the elapsed time to phase.
+func startTimer(phase *time.Duration) func() {
 	began := time.Now()
 	return func() { *phase += time.Since(began) }
 }
 
 func (c Client) connect(ctx context.Context, r Request, a *Answer) (conn net.Conn, err error) {
-	usual, known := map[string]string{"http": "80", "https": "443"}[r.URL.Scheme]
+	defaultPort, known := map[string]string{"http": "80", "https": "443"}[r.URL.Scheme]
 	if !known {
-		return nil, fmt.Errorf("%.20q is not the web", r.URL.Scheme)
+		return nil, fmt.Errorf("%.20q is not a web protocol", r.URL.Scheme)
 	}
-	host, port := r.URL.Hostname(), cmp.Or(r.URL.Port(), usual)
-	own := strings.EqualFold(host, c.Site.Hostname()) && (port == c.Site.Port() || port == usual && c.Site.Port() == "")
-	addresses := c.At
-	if !own || len(addresses) == 0 {
-		done := timed(&a.Phases.DNS)
+	host := r.URL.Hostname()
+	port := cmp.Or(r.URL.Port(), defaultPort)
+	// The request goes to the monitored website itself if both host and port match.
+	isOwnSite := strings.EqualFold(host, c.Site.Hostname()) &&
+		(port == c.Site.Port() || port == defaultPort && c.Site.Port() == "")
+	addresses := c.Addresses
+	if !isOwnSite || len(addresses) == 0 {
+		done := startTimer(&a.Phases.DNS)
 		addresses, err = c.Resolve(ctx, "", host)
-		if done(); err != nil {
+		done()
+		if err != nil {
 			return nil, err
 		}
 	}
-	if conn, err = c.dial(ctx, addresses, port, own, a); err != nil || r.URL.Scheme == "http" {
+	conn, err = c.dial(ctx, addresses, port, isOwnSite, a)
+	if err != nil || r.URL.Scheme == "http" {
 		return conn, err
 	}
-	defer timed(&a.Phases.TLS)()
-	config := &tls.Config{ServerName: host, InsecureSkipVerify: true, MinVersion: tls.VersionTLS10, MaxVersion: r.MaxTLS}
-	for _, suite := range slices.Concat(tls.CipherSuites(), tls.InsecureCipherSuites()) { // an old server is weak, not down
+	defer startTimer(&a.Phases.TLS)()
+	config := &tls.Config{
+		ServerName: host,
+		// The certificate is verified separately below, so that the page is read even if it is invalid.
+		InsecureSkipVerify: true,
+		MinVersion:         tls.VersionTLS10,
+		MaxVersion:         r.MaxTLS,
+	}
+	// a server with old ciphers must not be reported as down
+	for _, suite := range slices.Concat(tls.CipherSuites(), tls.InsecureCipherSuites()) {
 		config.CipherSuites = append(config.CipherSuites, suite.ID)
 	}
 	secure := tls.Client(conn, config)
@@ -183,19 +204,25 @@ func (c Client) connect(ctx context.Context, r Request, a *Answer) (conn net.Con
 		return nil, fmt.Errorf("TLS handshake: %w", err)
 	}
 	if a.Certificate == nil {
-		a.Certificate = c.verify(host, secure.ConnectionState().PeerCertificates)
+		a.Certificate = c.verifyCertificate(host, secure.ConnectionState().PeerCertificates)
 	}
 	return secure, nil
 }
 
 // dial tries the addresses in turn, and returns the first one's error when none answers.
-func (c Client) dial(ctx context.Context, addresses []netip.Addr, port string, own bool, a *Answer) (_ net.Conn, first error) {
-	defer timed(&a.Phases.Connect)()
-	dialer := egress.Dialer{Guard: func(to netip.Addr) error { return c.admit(to, own, c.Inside) }, Timeout: 6 * time.Second}
+func (c Client) dial(
+	ctx context.Context, addresses []netip.Addr, port string, isOwnSite bool, a *Answer,
+) (_ net.Conn, firstErr error) {
+	defer startTimer(&a.Phases.Connect)()
+	dialer := egress.Dialer{
+		Guard:   func(to netip.Addr) error { return c.checkAddress(to, isOwnSite, c.Inside) },
+		Timeout: 6 * time.Second,
+	}
 	for _, address := range addresses {
 		to, err := netip.ParseAddrPort(net.JoinHostPort(address.String(), port))
-		if err = cmp.Or(err, dialer.Guard.Check(address)); err != nil { // a refusal is reported as such, not as a failed dial
-			first = cmp.Or(first, err)
+		// a refusal is reported as such, not as a failed dial
+		if err = cmp.Or(err, dialer.Guard.Check(address)); err != nil {
+			firstErr = cmp.Or(firstErr, err)
 			continue
 		}
 		conn, err := dialer.DialContext(ctx, "tcp", to.String())
@@ -203,45 +230,57 @@ func (c Client) dial(ctx context.Context, addresses []netip.Addr, port string, o
 			a.Address = cmp.Or(a.Address, to)
 			return conn, nil
 		}
-		first = cmp.Or(first, err)
+		firstErr = cmp.Or(firstErr, err)
 	}
-	return nil, cmp.Or(first, errors.New("the name has no address"))
+	return nil, cmp.Or(firstErr, errors.New("the name has no address"))
 }
 
-func (c Client) verify(host string, chain []*x509.Certificate) *Certificate {
-	between := x509.NewCertPool()
+func (c Client) verifyCertificate(host string, chain []*x509.Certificate) *Certificate {
+	intermediates := x509.NewCertPool()
 	for _, cert := range chain[1:] {
-		between.AddCert(cert)
+		intermediates.AddCert(cert)
 	}
-	out := &Certificate{Issuer: fmt.Sprintf("%.100s", cmp.Or(chain[0].Issuer.CommonName, chain[0].Issuer.String())), Until: chain[0].NotAfter}
-	_, err := chain[0].Verify(x509.VerifyOptions{DNSName: host, Roots: c.Roots, Intermediates: between})
+	out := &Certificate{
+		Issuer: fmt.Sprintf("%.100s", cmp.Or(chain[0].Issuer.CommonName, chain[0].Issuer.String())),
+		Until:  chain[0].NotAfter,
+	}
+	_, err := chain[0].Verify(x509.VerifyOptions{DNSName: host, Roots: c.Roots, Intermediates: intermediates})
 	if invalid, ok := errors.AsType[x509.CertificateInvalidError](err); ok {
-		err = x509.CertificateInvalidError{Reason: invalid.Reason} // without the present time, it is the same fault in every round
+		// omit the current time, so that the message is the same in every round
+		err = x509.CertificateInvalidError{Reason: invalid.Reason}
 	}
 	if err != nil {
-		out.Fault = fmt.Sprintf("%.200s", strings.TrimRight(strings.TrimPrefix(err.Error(), "x509: "), ": "))
+		out.InvalidReason = fmt.Sprintf("%.200s", strings.TrimRight(strings.TrimPrefix(err.Error(), "x509: "), ": "))
 	}
 	return out
 }
 
-// exchange speaks HTTP over a connection that the guard has let through, and can make no other.
-func exchange(ctx context.Context, conn net.Conn, r Request, jar http.CookieJar, most int, a *Answer) error {
+// exchange sends one HTTP request over a connection that the guard has allowed. It cannot open any other connection.
+func exchange(ctx context.Context, conn net.Conn, r Request, jar http.CookieJar, maxBodyBytes int, a *Answer) error {
 	request, err := http.NewRequestWithContext(ctx, r.Method, r.URL.String(), bytes.NewReader(r.Body))
 	if err != nil {
 		return err
 	}
-	request.Header = http.Header{"User-Agent": {Agent}, "Accept": {"text/html,application/xhtml+xml,*/*;q=0.8"}, "Accept-Language": {"zh-CN,zh;q=0.9"}}
+	request.Header = http.Header{
+		"User-Agent":      {UserAgent},
+		"Accept":          {"text/html,application/xhtml+xml,*/*;q=0.8"},
+		"Accept-Language": {"zh-CN,zh;q=0.9"},
+	}
 	maps.Copy(request.Header, r.Header)
-	request.Header.Del("Accept-Encoding") // so that the transport unpacks, and the bound is on what that gives
-	done := timed(&a.Phases.Wait)
+	// lets the transport decompress, so that the limit applies to the decompressed size
+	request.Header.Del("Accept-Encoding")
+	done := startTimer(&a.Phases.Wait)
 	response, err := egress.OverConn(conn, jar, 64<<10).Do(request)
-	if done(); err != nil {
+	done()
+	if err != nil {
 		return errors.Unwrap(err) // the caller knows the URL
 	}
 	defer response.Body.Close()
-	defer timed(&a.Phases.Transfer)()
-	a.Status, a.Header = response.StatusCode, response.Header
-	if a.Body, err = io.ReadAll(io.LimitReader(response.Body, int64(most)+1)); len(a.Body) > most {
+	defer startTimer(&a.Phases.Transfer)()
+	a.Status = response.StatusCode
+	a.Header = response.Header
+	a.Body, err = io.ReadAll(io.LimitReader(response.Body, int64(maxBodyBytes)+1))
+	if len(a.Body) > maxBodyBytes {
 		return ErrTooLarge
 	}
 	return err

@@ -14,19 +14,20 @@ import (
 	"fengsui/node/infra/egress"
 )
 
-// ErrInward is the guard's refusal.
-var ErrInward = errors.New("the address is not public")
+// ErrNotPublic is returned when the address guard refuses a connection.
+var ErrNotPublic = errors.New("the address is not public")
 
-// Network is how a node reaches websites.
+// Network holds a node's network settings for reaching websites.
 type Network struct {
-	Resolver string                // address and port; "": the machine's
-	Home     func(netip.Addr) bool // inner addresses, beside the private ones; may be nil
-	Loopback bool                  // a website may lie on this machine
-	Roots    *x509.CertPool        // nil: the machine's
-	Timeout  time.Duration         // of one request with its redirects; 0: 20 seconds
+	Resolver   string                // address and port; "": the system resolver
+	IsInternal func(netip.Addr) bool // identifies internal addresses outside the private ranges; may be nil
+	Loopback   bool                  // allow websites on this machine
+	Roots      *x509.CertPool        // nil: the system roots
+	Timeout    time.Duration         // of one request with its redirects; 0: 20 seconds
 }
 
-// Resolve asks one resolver for the addresses of a name, IPv4 first. "" is the node's own.
+// Resolve queries a resolver for the addresses of a name, and returns IPv4 addresses first. An empty resolver means the
+// node's own.
 func (n *Network) Resolve(ctx context.Context, resolver, name string) ([]netip.Addr, error) {
 	if a, err := netip.ParseAddr(name); err == nil {
 		return []netip.Addr{a.Unmap()}, nil
@@ -34,7 +35,7 @@ func (n *Network) Resolve(ctx context.Context, resolver, name string) ([]netip.A
 	if resolver == "" {
 		resolver = n.Resolver
 	} else if at, err := ResolverAddress(resolver); err != nil || at.Port() != portDNS && !n.Loopback {
-		return nil, fmt.Errorf("%s is no address of a resolver on port %d", resolver, portDNS)
+		return nil, fmt.Errorf("%s is not the address of a resolver on port %d", resolver, portDNS)
 	}
 	r := &net.Resolver{PreferGo: true}
 	if at, err := ResolverAddress(resolver); err == nil {
@@ -46,8 +47,9 @@ func (n *Network) Resolve(ctx context.Context, resolver, name string) ([]netip.A
 	ctx, cancel := context.WithTimeout(ctx, 6*time.Second)
 	defer cancel()
 	found, err := r.LookupNetIP(ctx, "ip", name)
-	if failed, ok := errors.AsType[*net.DNSError](err); ok {
-		return nil, &net.DNSError{Name: name, Err: failed.Err, IsTimeout: failed.IsTimeout} // its own text names the machine's resolver, whoever was asked
+	if dnsErr, ok := errors.AsType[*net.DNSError](err); ok {
+		// the original error names the system resolver, even if another was queried
+		return nil, &net.DNSError{Name: name, Err: dnsErr.Err, IsTimeout: dnsErr.IsTimeout}
 	}
 	for i := range found {
 		found[i] = found[i].Unmap()
@@ -58,7 +60,7 @@ func (n *Network) Resolve(ctx context.Context, resolver, name string) ([]netip.A
 
 const portDNS = 53
 
-// ResolverAddress reads an address with or without a port.
+// ResolverAddress parses an address with or without a port.
 func ResolverAddress(s string) (netip.AddrPort, error) {
 	if a, err := netip.ParseAddr(s); err == nil {
 		return netip.AddrPortFrom(a, portDNS), nil
@@ -66,18 +68,19 @@ func ResolverAddress(s string) (netip.AddrPort, error) {
 	return netip.ParseAddrPort(s)
 }
 
-// admit is the guard. own: it is the watched website's name and port; inside: that website is said to lie in an inner network.
-func (n *Network) admit(a netip.Addr, own, inside bool) error {
+// checkAddress is the address guard. isOwnSite means that the target is the monitored website's host and port. inside
+// means that the website is registered as being in an internal network.
+func (n *Network) checkAddress(a netip.Addr, isOwnSite, inside bool) error {
 	a = a.Unmap().WithZone("")
 	switch class := egress.Classify(a); {
 	case class == egress.Machine:
-		if !own || !n.Loopback {
-			return fmt.Errorf("%w: %s is the node's own machine (see websites.loopback)", ErrInward, a)
+		if !isOwnSite || !n.Loopback {
+			return fmt.Errorf("%w: %s is the node's own machine (see websites.loopback)", ErrNotPublic, a)
 		}
 	case class != egress.Public && class != egress.Private:
-		return fmt.Errorf("%w: %s", ErrInward, a)
-	case (class == egress.Private || n.Home != nil && n.Home(a)) && (!own || !inside):
-		return fmt.Errorf("%w: %s is reached only for a website that is entered as inside", ErrInward, a)
+		return fmt.Errorf("%w: %s", ErrNotPublic, a)
+	case (class == egress.Private || n.IsInternal != nil && n.IsInternal(a)) && (!isOwnSite || !inside):
+		return fmt.Errorf("%w: %s is allowed only for a website that is registered as internal", ErrNotPublic, a)
 	}
 	return nil
 }

@@ -21,50 +21,75 @@ import (
 
 func websiteAddCommand() command.Command {
 	return command.Command{
-		Name: "website add", Args: "ID URL [--name TEXT] [--unit TEXT] [--from SITE,…] [--every 5m] [--expect TEXT] [--addresses NET,…] [--resolvers IP,…] [--trusted DOMAIN,…] [--inside] [--paused]",
+		Name: "website add",
+		Args: "ID URL [--name TEXT] [--unit TEXT] [--from SITE,…] [--every 5m] [--expect TEXT] [--addresses " +
+			"NET,…] [--resolvers IP,…] [--trusted DOMAIN,…] [--inside] [--paused]",
 		Summary: "monitor a website, from here or from sites below",
 		Help: `ID is the website's official ID or any short name; an entry of the same ID is replaced. To add many at once, issue a policy of kind websites.
 
-    fengsui website add 4401060001 https://www.example.gov.cn/ --from 440106,440111 --resolvers 114.114.114.114` + command.NodeFlagsHelp,
+    fengsui website add 4401060001 https://www.example.gov.cn/ --from 440106,440111 --resolvers 114.114.114.114` +
+			command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			name, unit, expect := f.String("name", "", "what people call it"), f.String("unit", "", "who answers for it"), f.String("expect", "", "words that it must show")
-			from, every := f.String("from", "", "the sites that look"), f.Duration("every", 5*time.Minute, "between rounds")
-			addresses, resolvers := f.String("addresses", "", "where its name may lead"), f.String("resolvers", "", "asked beside the node's own")
+			// --unit is the responsible organization, --from lists the sites that check the website, --every is the
+			// check interval, and --addresses lists the networks that its name may resolve to.
+			name := f.String("name", "", "what people call it")
+			unit := f.String("unit", "", "who answers for it")
+			expect := f.String("expect", "", "words that it must show")
+			from := f.String("from", "", "the sites that look")
+			every := f.Duration("every", 5*time.Minute, "between rounds")
+			addresses := f.String("addresses", "", "where its name may lead")
+			resolvers := f.String("resolvers", "", "asked beside the node's own")
 			trusted := f.String("trusted", "", "domains that are not foreign to it")
-			inside, paused := f.Bool("inside", false, "it lies in an inner network"), f.Bool("paused", false, "do not look for now")
+			inside := f.Bool("inside", false, "it lies in an inner network")
+			paused := f.Bool("paused", false, "do not look for now")
 			c, err := f.ParseAndDial(args, 2, 2, "an ID and a URL")
 			if err != nil {
 				return err
 			}
 			split := func(s *string) []string { return strings.Fields(strings.ReplaceAll(*s, ",", " ")) }
 			entry := website.Entry{
-				ID: f.Args[0], URL: f.Args[1], Name: *name, Unit: *unit, Expect: *expect, Every: max(1, int(every.Seconds())),
-				Addresses: split(addresses), Resolvers: split(resolvers), Trusted: split(trusted), Inside: *inside, Paused: *paused,
+				ID:              f.Args[0],
+				URL:             f.Args[1],
+				Name:            *name,
+				Unit:            *unit,
+				Expect:          *expect,
+				IntervalSeconds: max(1, int(every.Seconds())),
+				Addresses:       split(addresses),
+				Resolvers:       split(resolvers),
+				Trusted:         split(trusted),
+				Inside:          *inside,
+				Paused:          *paused,
 			}
 			for _, site := range split(from) {
-				entry.From = append(entry.From, identity.Site(site))
+				entry.ProbeFrom = append(entry.ProbeFrom, identity.Site(site))
 			}
-			return websiteDone(f, "is saved", SaveWebsites(ctx, c, entry))
+			return reportDone(f, "is saved", SaveWebsites(ctx, c, entry))
 		},
 	}
 }
 
-func websiteDone(f *command.Flags, what string, err error) error {
+func reportDone(f *command.Flags, status string, err error) error {
 	if err == nil {
-		f.Notef("%s %s\n", f.Args[0], command.Word(what))
+		f.Notef("%s %s\n", f.Args[0], command.Word(status))
 	}
 	return err
 }
 
-// websiteOrder is a command about one website. With a warning, a format for its ID, it asks first.
-func websiteOrder(verb, summary, help, done, warning string, do func(context.Context, *api.Client, string) error) command.Command {
+// websiteActionCommand returns a command that acts on one website. If warning is not empty, it is a format for the
+// website's ID, and the command asks for confirmation with it.
+func websiteActionCommand(
+	verb, summary, help, doneMessage, warning string, do func(context.Context, *api.Client, string) error,
+) command.Command {
 	args := "ID"
 	if warning != "" {
 		args += " [--yes]"
 	}
 	return command.Command{
-		Name: "website " + verb, Args: args, Summary: summary, Help: help + "\n\n    fengsui website " + verb + " 4401060001" + command.NodeFlagsHelp,
+		Name:    "website " + verb,
+		Args:    args,
+		Summary: summary,
+		Help:    help + "\n\n    fengsui website " + verb + " 4401060001" + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			c, err := f.ParseAndDial(args, 1, 1, "the ID of a website")
@@ -74,64 +99,82 @@ func websiteOrder(verb, summary, help, done, warning string, do func(context.Con
 			if err != nil {
 				return err
 			}
-			return websiteDone(f, done, do(ctx, c, f.Args[0]))
+			return reportDone(f, doneMessage, do(ctx, c, f.Args[0]))
 		},
 	}
 }
 
 func websiteRemoveCommand() command.Command {
-	return websiteOrder("remove", "stop monitoring a website", "Its alerts and evidence stay.", "is removed",
+	return websiteActionCommand("remove", "stop monitoring a website", "Its alerts and evidence stay.", "is removed",
 		"Website %s will be removed, and no site will monitor it any more.", RemoveWebsite)
 }
 
 func websiteCheckCommand() command.Command {
-	return websiteOrder("check", "check a website from every probe site now", "If an authorisation is on file, it is also checked for vulnerabilities.",
+	return websiteActionCommand("check", "check a website from every probe site now",
+		"If an authorisation is on file, it is also checked for vulnerabilities.",
 		"is being checked: see fengsui website show", "", CheckWebsite)
 }
 
 func websiteAcceptCommand() command.Command {
-	return websiteOrder("accept", "accept a website's current changes as harmless", "Review them first with `fengsui website show`.", "is accepted as it is now",
+	return websiteActionCommand("accept", "accept a website's current changes as harmless",
+		"Review them first with `fengsui website show`.", "is accepted as it is now",
 		"The current changes of website %s will be accepted as harmless, and will raise no more alerts.",
 		func(ctx context.Context, c *api.Client, id string) error {
 			row, err := Website(ctx, c, "", id)
 			if err != nil {
 				return err
 			}
-			return AcceptWebsite(ctx, c, id, append([]string{}, row.Acceptable()...))
+			return AcceptWebsite(ctx, c, id, append([]string{}, row.AcceptableFindings()...))
 		})
 }
 
 func websiteListCommand() command.Command {
 	return command.Command{
-		Name: "website list", Args: "[WORD] [--site SITE] [--only unreachable|unsafe] [--limit N] [--json]", Summary: "list availability and safety of websites, the worst first",
-		Help: "A website is up, down for all probe sites, or partly down. Availability covers the last 30 days.\n\n    fengsui website list --only unsafe" + command.NodeFlagsHelp,
+		Name:    "website list",
+		Args:    "[WORD] [--site SITE] [--only unreachable|unsafe] [--limit N] [--json]",
+		Summary: "list availability and safety of websites, the worst first",
+		Help: "A website is up, down for all probe sites, or partly down. Availability covers the last 30 days.\n" +
+			"\n    fengsui website list --only unsafe" + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			scope, only, limit := f.String("scope", "", "this site and all below it"), f.String("only", "", "only these"), f.Int("limit", 1000, "how many at most")
+			scope := f.String("scope", "", "this site and all below it")
+			only := f.String("only", "", "only these")
+			limit := f.Int("limit", 1000, "how many at most")
 			f.Alias("site", "scope")
 			c, err := f.ParseAndDial(args, 0, 1, "")
 			if err != nil {
 				return err
 			}
-			b, err := Websites(ctx, c, website.Filter{Scope: *scope, Only: *only, Limit: *limit, Text: strings.Join(f.Args, "")})
+			overview, err := Websites(ctx, c, website.Filter{
+				Scope: *scope,
+				Only:  *only,
+				Limit: *limit,
+				Text:  strings.Join(f.Args, ""),
+			})
 			if err != nil {
 				return err
 			}
-			defer f.Notef("%d of %d websites\n", len(b.Rows), b.All)
-			return command.PrintAll(f, b.Rows, []string{"id", "owner", "reach", "available", "troubles", "url…"}, func(r website.Row) []any {
-				var troubles []string
-				for _, kind := range r.Troubles {
-					troubles = append(troubles, e.T(string(kind)))
-				}
-				if r.Unread > 0 {
-					troubles = append(troubles, e.Sprintf("(%d unread)", r.Unread))
-				}
-				return []any{r.ID, string(r.Owner), command.Word(r.Reach), availability(r), strings.Join(troubles, " "), r.URL}
-			})
+			defer f.Notef("%d of %d websites\n", len(overview.Rows), overview.All)
+			return command.PrintAll(f, overview.Rows, []string{"id", "owner", "reach", "available", "troubles", "url…"},
+				func(r website.Row) []any {
+					var problems []string
+					for _, kind := range r.Problems {
+						problems = append(problems, e.T(string(kind)))
+					}
+					// This counts the attachments that could not be analysed.
+					if r.UnreadAttachments > 0 {
+						problems = append(problems, e.Sprintf("(%d unread)", r.UnreadAttachments))
+					}
+					return []any{
+						r.ID, string(r.Owner), command.Word(r.Reach),
+						availability(r), strings.Join(problems, " "), r.URL,
+					}
+				})
 		},
 	}
 }
 
+// availability formats the share of checks that succeeded, rounded down to a hundredth of a percent.
 func availability(r website.Row) string {
 	if r.Rounds == 0 {
 		return ""
@@ -142,7 +185,8 @@ func availability(r website.Row) string {
 func websiteShowCommand() command.Command {
 	return command.Command{
 		Name: "website show", Args: "ID [--site SITE] [--json]", Summary: "show a website as each probe site sees it",
-		Help: "Shows timings by phase, certificate, resolvers, findings, evidence, and the last two vulnerability checks.\n\n    fengsui website show 4401060001" + command.NodeFlagsHelp,
+		Help: "Shows timings by phase, certificate, resolvers, findings, evidence, and the last two " +
+			"vulnerability checks.\n\n    fengsui website show 4401060001" + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			owner := f.String("owner", "", "the site that has entered it")
@@ -158,62 +202,71 @@ func websiteShowCommand() command.Command {
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, r)
 			}
-			err = command.Pairs(e.Stdout, "website", r.ID+" "+r.Name, "url", r.URL, "reach", command.Word(r.Reach), "available", availability(r))
-			for _, v := range r.Vantages {
+			err = command.PrintPairs(e.Stdout, "website", r.ID+" "+r.Name, "url", r.URL,
+				"reach", command.Word(r.Reach), "available", availability(r))
+			for _, probe := range r.ProbeSites {
 				fmt.Fprintln(e.Stdout)
-				err = errors.Join(err, command.Pairs(e.Stdout, vantageLines(e, v)...))
+				err = errors.Join(err, command.PrintPairs(e.Stdout, probeSiteLines(e, probe)...))
 			}
 			return err
 		},
 	}
 }
 
-func vantageLines(e command.Env, v website.ProbeSite) (lines []any) {
+// probeSiteLines returns name-value pairs for one probe site (a site that checks the website).
+func probeSiteLines(e command.Env, probe website.ProbeSite) (lines []any) {
 	add := func(name, format string, args ...any) {
 		lines = append(lines, name, strings.TrimSpace(e.Sprintf(format, args...)))
 	}
-	add("from", "%s: %s", v.Site, command.Word(v.Reach))
-	s := v.Sighting
-	if s == nil {
+	add("from", "%s: %s", probe.Site, command.Word(probe.Reach))
+	// Print the probe site's latest observation, including its vulnerability scans.
+	observation := probe.Sighting
+	if observation == nil {
 		return lines
 	}
-	p := s.Phases
-	add("round", "%s, status %d %s", command.When(s.At), s.Status, s.Address)
+	p := observation.Phases
+	add("round", "%s, status %d %s", command.FormatTime(observation.At), observation.Status, observation.Address)
 	add("took", "dns %d, connect %d, tls %d, wait %d, transfer %d ms",
-		p.DNS.Milliseconds(), p.Connect.Milliseconds(), p.TLS.Milliseconds(), p.Wait.Milliseconds(), p.Transfer.Milliseconds())
-	if c := s.Certificate; c != nil {
-		add("certificate", "of %s, until %s", c.Issuer, command.When(c.Until))
+		p.DNS.Milliseconds(), p.Connect.Milliseconds(), p.TLS.Milliseconds(), p.Wait.Milliseconds(),
+		p.Transfer.Milliseconds())
+	if c := observation.Certificate; c != nil {
+		add("certificate", "of %s, until %s", c.Issuer, command.FormatTime(c.Until))
 	}
-	for _, r := range s.Names {
-		add("resolver", "%s: %s%s", cmp.Or(r.Resolver, e.T("local")), strings.Join(r.Addresses, " "), e.Message(r.Error))
+	for _, r := range observation.Names {
+		add("resolver", "%s: %s%s", cmp.Or(r.Resolver, e.T("local")), strings.Join(r.Addresses, " "),
+			e.Message(r.Error))
 	}
-	add("browser", "%s %s", command.When(s.Browser.At), e.Message(s.Browser.Error))
+	add("browser", "%s %s", command.FormatTime(observation.Browser.At), e.Message(observation.Browser.Error))
 	var signs []webpage.Sign
-	for _, f := range s.Findings {
+	for _, f := range observation.Findings {
 		signs = append(signs, f.Sign)
 	}
-	lines = append(lines, signLines(e, webpage.Gravest(signs, len(signs)))...)
-	for _, file := range s.Unread {
+	lines = append(lines, signLines(e, webpage.MostSuspicious(signs, len(signs)))...)
+	for _, file := range observation.Unread {
 		add("unread", "%s: %s", file.URL, e.Message(file.Why))
 	}
-	if more := s.Unreads - len(s.Unread); more > 0 {
+	if more := observation.UnreadCount - len(observation.Unread); more > 0 {
 		add("unread", "%d more attachments", more)
 	}
-	for _, episode := range s.Episodes {
+	for _, episode := range observation.Episodes {
 		if episode.Evidence != "" {
-			add("evidence", "%s %s (%s, %s)", v.Site, episode.Evidence, command.Word(episode.Kind), command.When(episode.Since))
+			add("evidence", "%s %s (%s, %s)", probe.Site, episode.Evidence, command.Word(episode.Kind),
+				command.FormatTime(episode.Since))
 		}
 	}
-	for _, c := range s.Checkups {
-		add("checkup", "%s under %s: %d vulnerabilities in %d requests %s", command.When(c.At), c.Permit, len(c.Weaknesses), c.Requests, e.Message(c.Error))
-		for _, w := range c.Weaknesses {
-			add("  "+e.T(w.Grade().String()), "%s %s", w.Title, w.Path)
+	for _, c := range observation.Scans {
+		add("checkup", "%s under %s: %d vulnerabilities in %d requests %s", command.FormatTime(c.At), c.Permit,
+			len(c.Vulnerabilities), c.Requests, e.Message(c.Error))
+		for _, vuln := range c.Vulnerabilities {
+			add("  "+e.T(vuln.Grade().String()), "%s %s", vuln.Title, vuln.Path)
 		}
 	}
-	add("next checkup", "%s", cmp.Or(e.Message(s.Forbidden), command.When(s.Next)))
+	add("next checkup", "%s",
+		cmp.Or(e.Message(observation.ScanBlockedReason), command.FormatTime(observation.NextScan)))
 	return lines
 }
 
+// signLines returns a name-value pair for each indication that a page is harmful or was tampered with.
 func signLines(e command.Env, signs []webpage.Sign) (lines []any) {
 	for _, s := range signs {
 		lines = append(lines, terminal.Clean(string(s.Kind)), e.Message(s.Why)+": "+s.Subject)
@@ -224,7 +277,8 @@ func signLines(e command.Env, signs []webpage.Sign) (lines []any) {
 func websiteEvidenceCommand() command.Command {
 	return command.Command{
 		Name: "website evidence", Args: "SITE ID [--out DIR] [--json]", Summary: "show how a page had changed",
-		Help: "`fengsui website show` names SITE and ID. --out writes the source and the screenshots.\n\n    fengsui website evidence 440106 k3qzt7m2xw4a --out case-17" + command.NodeFlagsHelp,
+		Help: "`fengsui website show` names SITE and ID. --out writes the source and the screenshots.\n\n    " +
+			"fengsui website evidence 440106 k3qzt7m2xw4a --out case-17" + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			dir := f.String("out", "", "a directory for source.txt, before.jpg and after.jpg")
@@ -232,8 +286,12 @@ func websiteEvidenceCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			kept, err := WebsiteEvidence(ctx, c, f.Args[0], f.Args[1])
-			for name, data := range map[string][]byte{"source.txt": []byte(kept.Source), "before.jpg": kept.Before, "after.jpg": kept.After} {
+			evidence, err := WebsiteEvidence(ctx, c, f.Args[0], f.Args[1])
+			for name, data := range map[string][]byte{
+				"source.txt": []byte(evidence.Source),
+				"before.jpg": evidence.Before,
+				"after.jpg":  evidence.After,
+			} {
 				if *dir != "" && len(data) > 0 {
 					err = cmp.Or(err, os.MkdirAll(*dir, 0o700), os.WriteFile(filepath.Join(*dir, name), data, 0o600))
 				}
@@ -242,25 +300,34 @@ func websiteEvidenceCommand() command.Command {
 				return err
 			}
 			if *f.JSON {
-				return command.PrintJSON(e.Stdout, kept)
+				return command.PrintJSON(e.Stdout, evidence)
 			}
-			gone := f.Sprintf("structure %d%%, text %d%%, picture %d%%", kept.Change.Structure, kept.Change.Text, kept.Change.Picture)
-			lines := append([]any{"url", kept.URL, "seen", command.When(kept.At), "sm3", kept.SM3, "changed", gone}, signLines(e, kept.Signs)...)
-			for _, line := range kept.Removed {
+			changed := f.Sprintf("structure %d%%, text %d%%, picture %d%%", evidence.Change.Structure,
+				evidence.Change.Text, evidence.Change.Picture)
+			lines := append([]any{
+				"url", evidence.URL,
+				"seen", command.FormatTime(evidence.At),
+				"sm3", evidence.SM3,
+				"changed", changed,
+			}, signLines(e, evidence.Signs)...)
+			for _, line := range evidence.Removed {
 				lines = append(lines, "-", line)
 			}
-			for _, line := range kept.Added {
+			for _, line := range evidence.Added {
 				lines = append(lines, "+", line)
 			}
-			return command.Pairs(e.Stdout, lines...)
+			return command.PrintPairs(e.Stdout, lines...)
 		},
 	}
 }
 
-func websiteJudgeCommand() command.Command {
+func websiteEvaluateCommand() command.Command {
 	return command.Command{
-		Name: "website judge", Args: "URL [--json]", Summary: "open any URL in a sandboxed browser and report whether it is harmful",
-		Help: "The verdict comes with its reasons and every request that the page made. Its server sees the node's address.\n\n    fengsui website analyse https://example.com/" + command.NodeFlagsHelp,
+		Name:    "website analyse",
+		Args:    "URL [--json]",
+		Summary: "open any URL in a sandboxed browser and report whether it is harmful",
+		Help: "The verdict comes with its reasons and every request that the page made. Its server sees the " +
+			"node's address.\n\n    fengsui website analyse https://example.com/" + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			c, err := f.ParseAndDial(args, 1, 1, "a URL")
@@ -269,24 +336,27 @@ func websiteJudgeCommand() command.Command {
 			}
 			progress := e.Progress()
 			progress.Show("opening %s …", f.Args[0])
-			j, err := JudgeURL(ctx, c, f.Args[0])
+			result, err := EvaluateURL(ctx, c, f.Args[0])
 			progress.Done()
 			if err != nil {
 				return err
 			}
 			if *f.JSON {
-				return command.PrintJSON(e.Stdout, j)
+				return command.PrintJSON(e.Stdout, result)
 			}
-			if j.Partial != "" {
-				f.Notef("analysed in part: %q\n", e.Message(j.Partial))
+			if result.Partial != "" {
+				f.Notef("analysed in part: %q\n", e.Message(result.Partial))
 			}
-			if err := command.Pairs(e.Stdout, append([]any{"verdict", command.Word(j.Verdict), "url", j.URL}, signLines(e, j.Signs)...)...); err != nil || len(j.Trace) == 0 {
+			if err := command.PrintPairs(e.Stdout,
+				append([]any{"verdict", command.Word(result.Verdict), "url", result.URL},
+					signLines(e, result.Signs)...)...); err != nil || len(result.Trace) == 0 {
 				return err
 			}
 			fmt.Fprintln(e.Stdout)
-			return command.PrintAll(f, j.Trace, []string{"request", "status", "bytes", "url…"}, func(s browser.Step) []any {
-				return []any{s.Type, s.Status, s.Bytes, strings.TrimSpace(s.URL + " " + s.Error)}
-			})
+			return command.PrintAll(f, result.Trace, []string{"request", "status", "bytes", "url…"},
+				func(s browser.Step) []any {
+					return []any{s.Type, s.Status, s.Bytes, strings.TrimSpace(s.URL + " " + s.Error)}
+				})
 		},
 	}
 }

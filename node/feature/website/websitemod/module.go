@@ -1,17 +1,13 @@
-// Package websitemod watches websites for outages, defacement and vulnerabilities.
+// Package websitemod is the module that monitors websites for outages, defacement and vulnerabilities.
 package websitemod
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"math"
 	"slices"
 	"time"
 
 	"fengsui/analyze/intel/claim"
-	"fengsui/cascade/issue"
-	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/feature/scanpermit"
@@ -25,11 +21,9 @@ import (
 	"fengsui/node/module"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/enrich/enrichmod"
-	"fengsui/node/siem/sensor/sensormod"
 	"fengsui/node/site/policy"
 	"fengsui/node/site/policy/policymod"
 	"fengsui/node/site/tree"
-	"fengsui/node/storage/docstore"
 )
 
 // Module implements module.Module.
@@ -38,7 +32,6 @@ type Module struct {
 	tree   *tree.Tree
 	policy *policymod.Module
 	enrich *enrichmod.Module
-	sensor *sensormod.Module
 	intel  *threatintelmod.Module
 	vulns  *vulnmgmtmod.Module
 
@@ -47,11 +40,12 @@ type Module struct {
 
 // New returns the module, not yet open.
 func New(
-	tree *tree.Tree, policy *policymod.Module, enrich *enrichmod.Module, sensor *sensormod.Module,
+	tree *tree.Tree, policy *policymod.Module, enrich *enrichmod.Module,
 	intel *threatintelmod.Module, vulns *vulnmgmtmod.Module,
 ) *Module {
-	m := &Module{tree: tree, policy: policy, enrich: enrich, sensor: sensor, intel: intel, vulns: vulns}
-	m.intel.Own = append(m.intel.Own, m.urls)
+	m := &Module{tree: tree, policy: policy, enrich: enrich, intel: intel, vulns: vulns}
+	// Register the monitored URLs with threat intelligence as the site's own.
+	m.intel.OwnValueSources = append(m.intel.OwnValueSources, m.monitoredURLs)
 	return m
 }
 
@@ -62,35 +56,60 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) (err error) {
 	m.Host = h
-	network := fetch.Network{Home: m.enrich.Home, Loopback: m.Config.Websites.Loopback}
+	network := fetch.Network{IsInternal: m.enrich.InHomeNet, Loopback: m.Config.Websites.Loopback}
 	permits := scanpermit.New(m.Documents())
 	m.Service, err = website.New(website.Config{
-		Site: m.Site, Tree: &m.Lineage, Sites: m.subtreeSites, Leads: m.Cluster.IsLeader, Documents: m, Observations: m.Observations, Network: network, Browser: browser.Find,
-		Listed: m.listed, Allows: permits.Allows, KeyPeriod: m.vulns.KeyPeriod, Survey: m.vulns.Survey, Raise: m.sensor.Raise, Logger: m.Log.With("part", "websites"),
+		Site:         m.Site,
+		Tree:         &m.Lineage,
+		Sites:        m.subtreeSites,
+		IsLeader:     m.Cluster.IsLeader,
+		Documents:    m,
+		Observations: m.Observations,
+		Network:      network,
+		Browser:      browser.Find,
+		Listed:       m.isKnownMalicious,
+		Allows:       permits.Allows,
+		KeyPeriod:    m.vulns.KeyPeriod,
+		Survey:       m.vulns.Survey,
+		Raise:        m.Alerts.Raise,
+		Logger:       m.Log.With("part", "websites"),
 	})
 	if err != nil {
 		return err
 	}
 	m.Counter("fengsui_website_rounds_total", "Rounds over websites.", m.Service.Rounds.Load)
-	m.Counter("fengsui_website_rounds_failed_total", "Rounds in which a website gave no whole page.", m.Service.Failed.Load)
+	m.Counter("fengsui_website_rounds_failed_total", "Rounds in which a website gave no whole page.",
+		m.Service.Failed.Load)
 	m.Counter("fengsui_website_rounds_late_total", "Rounds that began more than an interval late.", m.Service.Late.Load)
-	m.Counter("fengsui_website_faults_total", "Looks at websites that were not finished or not kept.", m.Service.Faults.Load)
-	m.Counter("fengsui_website_parse_waits_total", "Pages that had to wait for one of the parsers.", m.Service.Parsers.Waits)
+	m.Counter("fengsui_website_faults_total", "Looks at websites that were not finished or not kept.",
+		m.Service.Faults.Load)
+	m.Counter("fengsui_website_parse_waits_total", "Pages that had to wait for one of the parsers.",
+		m.Service.Parsers.Waits)
 	m.policy.Handle(policy.KindWebsites, m.Service)
 	m.policy.Convert(policy.KindWebsites, website.Format())
-	m.Lifecycle.Add(lifecycle.Service{Name: "websites", Order: 430, Budget: 4 * time.Second, Run: m.Service.Run, Restart: true, Why: "its alerts leave through the sensor"})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "websites",
+		Order:   430,
+		Budget:  4 * time.Second,
+		Run:     m.Service.Run,
+		Restart: true,
+		Why:     "its alerts leave through the sensor",
+	})
 	return nil
 }
 
 func (m *Module) routes(r *api.Router) { websiteRoutes(r, m.Service) }
 
 func commands() []command.Command {
-	return command.At(230, websiteAddCommand(), websiteListCommand(), websiteShowCommand(), websiteEvidenceCommand(), websiteCheckCommand(),
-		websiteAcceptCommand(), websiteRemoveCommand(), websiteJudgeCommand())
+	return command.WithOrder(230, websiteAddCommand(), websiteListCommand(), websiteShowCommand(),
+		websiteEvidenceCommand(), websiteCheckCommand(),
+		websiteAcceptCommand(), websiteRemoveCommand(), websiteEvaluateCommand())
 }
 
-func (m *Module) urls(below bool) (list []string) {
-	for _, site := range m.Service.Board(website.Filter{Limit: math.MaxInt}).Rows {
+// monitoredURLs returns the URLs of the monitored websites that sites below this one own if below is set, and of all
+// the others if it is not.
+func (m *Module) monitoredURLs(below bool) (list []string) {
+	for _, site := range m.Service.Overview(website.Filter{Limit: math.MaxInt}).Rows {
 		if below == m.Lineage.Above(m.Site, site.Owner) {
 			list = append(list, site.URL)
 		}
@@ -99,46 +118,25 @@ func (m *Module) urls(below bool) (list []string) {
 }
 
 func (m *Module) subtreeSites() (list []identity.Site, err error) {
-	sum, err := m.tree.Subtree()
-	for _, s := range sum.GetSites() {
+	subtree, err := m.tree.Subtree()
+	for _, s := range subtree.GetSites() {
 		list = append(list, identity.Site(s.GetSite()))
 	}
 	return list, err
 }
 
-func (m *Module) listed(url string) bool {
-	return slices.ContainsFunc(m.intel.Service.Lookup(url), func(e threatintel.Entry) bool { return e.State == claim.Active })
-}
-
-func (m *Module) dossier(name string) (*issue.Dossier, error) {
-	return m.policy.Rollouts().Shelf.Dossier(issue.Key{Issuer: m.Site, Kind: policy.KindWebsites, Name: name})
+func (m *Module) isKnownMalicious(url string) bool {
+	return slices.ContainsFunc(m.intel.Service.Lookup(url), func(e threatintel.Entry) bool {
+		return e.State == claim.Active
+	})
 }
 
 // Read implements website.Documents.
 func (m *Module) Read(name string) ([]byte, uint64, error) {
-	d, err := m.dossier(name)
-	if err != nil || d.Newest() == nil {
-		return nil, 0, err
-	}
-	body, err := m.policy.Rollouts().Shelf.Body(d.Versions[0])
-	text, errText := policy.Text(body)
-	return []byte(text), d.Newest().Version, errors.Join(err, errText)
+	return m.policy.ReadOwn(policy.KindWebsites, name)
 }
 
 // Write implements website.Documents.
 func (m *Module) Write(ctx context.Context, name string, body []byte, replaces uint64) error {
-	d, err := m.dossier(name)
-	if err != nil {
-		return err
-	}
-	draft := issue.Draft{Kind: policy.KindWebsites, Name: name, Body: body, Replaces: replaces, First: replaces == 0}
-	for _, target := range d.Newest().GetTargets() {
-		draft.Targets = append(draft.Targets, identity.Site(target))
-	}
-	_, err = m.tree.Publisher.Issue(ctx, draft)
-	if wire.CodeOf(err) == wire.CodeConflict {
-		m.Settle(ctx)
-		return fmt.Errorf("%w: %w", docstore.ErrChanged, err)
-	}
-	return m.policy.Rollouts().Committed(ctx, err)
+	return m.policy.ReplaceOwn(ctx, policy.KindWebsites, name, body, replaces)
 }

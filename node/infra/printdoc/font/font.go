@@ -1,8 +1,10 @@
-// Package font carries the two typefaces of printed documents, so that Chinese shows on a machine that has none, and cuts from them what one document uses.
+// Package font embeds the two typefaces of printed documents, so that Chinese text displays on a machine without
+// Chinese fonts, and builds the subset that one document uses.
 //
-// They are made from Noto CJK by make.py (licence: OFL.txt). Song has all of GB 2312, Hei its 3755 common characters. It reads no other font.
+// make.py derives them from Noto CJK (licence: OFL.txt). Song covers all of GB 2312, and Hei its 3755 common
+// characters. The package reads no other font.
 //
-// Concurrency: a Face is unpacked when it is first asked for, and never changes.
+// A Face is decompressed on first use and is immutable, so it is safe for concurrent use.
 package font
 
 import (
@@ -28,10 +30,10 @@ var (
 	hei  = sync.OnceValue(func() *Face { return unpack("FengsuiHei", heiFile) })
 )
 
-// Song is for texts and titles (宋体).
+// Song returns the face for body text and titles (宋体).
 func Song() *Face { return song() }
 
-// Hei is for headings (黑体).
+// Hei returns the face for headings (黑体).
 func Hei() *Face { return hei() }
 
 // Face is a TrueType font.
@@ -47,7 +49,7 @@ type glyph struct {
 	outline          []byte
 }
 
-// Places of fields in the tables of a font.
+// Offsets of fields in TrueType tables.
 const (
 	headAdjustment = 8
 	headEm         = 18
@@ -58,20 +60,27 @@ const (
 func u16(b []byte, at int) int { return int(binary.BigEndian.Uint16(b[at:])) }
 func u32(b []byte, at int) int { return int(binary.BigEndian.Uint32(b[at:])) }
 
+// unpack decompresses and parses an embedded font. It does not validate the file.
 func unpack(name, packed string) *Face {
 	file, err := io.ReadAll(brotli.NewReader(strings.NewReader(packed)))
 	if err != nil {
 		panic("font: the program's own " + name + " is damaged: " + err.Error())
 	}
 	f := &Face{Name: name, tables: map[string][]byte{}, glyphs: map[rune]glyph{}}
+	// The table directory follows a 12-byte header. Each 16-byte entry has a tag, a checksum, an offset and a length.
 	for entry := range slices.Chunk(file[12:][:16*u16(file, 4)], 16) {
 		f.tables[string(entry[:4])] = file[u32(entry, 8):][:u32(entry, 12)]
 	}
 	f.em = float64(u16(f.tables["head"], headEm))
-	cmap, loca, metrics := f.tables["cmap"], f.tables["loca"], u16(f.tables["hhea"], hheaMetrics)
+	cmap, loca, numMetrics := f.tables["cmap"], f.tables["loca"], u16(f.tables["hhea"], hheaMetrics)
+	// The first cmap subtable has format 12: a 16-byte header, then groups of first character, last character and first
+	// glyph ID.
 	for group := range slices.Chunk(cmap[u32(cmap, 8)+16:], 12) {
-		for r, n := u32(group, 0), u32(group, 8); r <= u32(group, 4); r, n = r+1, n+1 {
-			g := glyph{advance: uint16(u16(f.tables["hmtx"], 4*min(n, metrics-1))), outline: f.tables["glyf"][u32(loca, 4*n):u32(loca, 4*n+4)]}
+		for r, glyphID := u32(group, 0), u32(group, 8); r <= u32(group, 4); r, glyphID = r+1, glyphID+1 {
+			g := glyph{
+				advance: uint16(u16(f.tables["hmtx"], 4*min(glyphID, numMetrics-1))),
+				outline: f.tables["glyf"][u32(loca, 4*glyphID):u32(loca, 4*glyphID+4)],
+			}
 			if len(g.outline) > 0 {
 				g.bearing = uint16(u16(g.outline, 2)) // its leftmost point
 			}
@@ -81,20 +90,23 @@ func unpack(name, packed string) *Face {
 	return f
 }
 
-// Has tells whether the face can print a letter.
+// Has reports whether the face has a glyph for r.
 func (f *Face) Has(r rune) bool {
 	_, ok := f.glyphs[r]
 	return ok
 }
 
-// Advance is the width of a letter, in ems.
+// Advance returns the width of a character, in ems.
 func (f *Face) Advance(r rune) float64 { return float64(f.glyphs[r].advance) / f.em }
 
-// Subset returns a font for a PDF in which letters[i] is glyph i+1.
-func (f *Face) Subset(letters []rune) []byte {
+// Subset returns a font for a PDF in which chars[i] is glyph i+1.
+func (f *Face) Subset(chars []rune) []byte {
 	be := binary.BigEndian
-	glyf, loca, hmtx := []byte{}, make([]byte, 8), make([]byte, 4) // glyph 0 is blank
-	for _, r := range letters {
+	// glyph 0 is blank
+	glyf := []byte{}
+	loca := make([]byte, 8)
+	hmtx := make([]byte, 4)
+	for _, r := range chars {
 		g := f.glyphs[r]
 		glyf = padded(append(glyf, g.outline...))
 		loca = be.AppendUint32(loca, uint32(len(glyf)))
@@ -105,12 +117,15 @@ func (f *Face) Subset(letters []rune) []byte {
 		tables[tag] = slices.Clone(f.tables[tag])
 	}
 	be.PutUint32(tables["head"][headAdjustment:], 0)
-	be.PutUint16(tables["hhea"][hheaMetrics:], uint16(len(letters)+1))
-	be.PutUint16(tables["maxp"][maxpGlyphs:], uint16(len(letters)+1))
+	be.PutUint16(tables["hhea"][hheaMetrics:], uint16(len(chars)+1))
+	be.PutUint16(tables["maxp"][maxpGlyphs:], uint16(len(chars)+1))
 
-	index, body := []byte{0, 1, 0, 0, 0, 7, 0, 64, 0, 2, 0, 48}, []byte{} // version 1.0; seven tables, and how to search among seven
+	// version 1.0, seven tables, and the binary search parameters for seven
+	index := []byte{0, 1, 0, 0, 0, 7, 0, 64, 0, 2, 0, 48}
+	body := []byte{}
 	for _, tag := range slices.Sorted(maps.Keys(tables)) {
-		table, sum := padded(tables[tag]), uint32(0)
+		table := padded(tables[tag])
+		sum := uint32(0)
 		for word := range slices.Chunk(table, 4) {
 			sum += be.Uint32(word)
 		}
@@ -122,4 +137,5 @@ func (f *Face) Subset(letters []rune) []byte {
 	return append(index, body...)
 }
 
+// padded pads b with zeros to a multiple of four bytes.
 func padded(b []byte) []byte { return append(b, make([]byte, -len(b)&3)...) }

@@ -1,7 +1,8 @@
-// Package scanpage prepares a scan for OCR. Tesseract reads the rules of a table as characters, and mixes the lines of cells that wrap. So the page is
-// straightened, cut along its rules, and shown as one column with each cell on a line of its own.
+// Package scanpage prepares a scan for OCR. Tesseract reads the ruling lines of a table as characters, and mixes up the
+// lines of cells that wrap. The page is therefore deskewed, cut along its ruling lines, and rearranged as one column
+// with each cell on its own line.
 //
-// Decoders of pictures allocate what a file claims: call it in a confined process.
+// Image decoders allocate as much memory as a file's header claims, so call this package only in a sandboxed process.
 package scanpage
 
 import (
@@ -21,35 +22,35 @@ import (
 	_ "golang.org/x/image/webp"
 )
 
-// SideMin is how many pixels the longer side of a picture has at least that can show a number.
+// SideMin is the minimum longer side, in pixels, of an image that can show a number.
 const SideMin = 160
 
 const (
 	pixelsMax = 80 << 20
-	sideMax   = 3600 // a larger picture is reduced
+	sideMax   = 3600 // a larger image is scaled down
 	pagesMax  = 1000
 )
 
-// Why a picture is not prepared. Any other error means that it is damaged.
+// These errors explain why an image was not prepared. Any other error means that it is damaged.
 var (
-	ErrTooLarge = errors.New("the picture has too many pixels or pages")
-	ErrFormat   = errors.New("this variant of a picture is not decoded")
+	ErrTooLarge = errors.New("the image has too many pixels or pages")
+	ErrFormat   = errors.New("this image encoding is not supported")
 )
 
-// Page is what OCR is shown.
+// Page is the input for OCR.
 type Page struct {
 	Image []byte // PGM; nil for an empty page or an icon
-	Lines []Line // from top to bottom, if it has a ruled table; without, Image is the page itself
-	Rows  int    // that look like text, on a page without such a table
+	Lines []Line // top to bottom, if the page has a ruled table; otherwise Image is the page itself
+	Rows  int    // rows that look like text, on a page without such a table
 }
 
 // Line is one line of text.
 type Line struct {
-	Shown, Place image.Rectangle // in Image, and on the page
-	Cell         bool            // it is all lines of a cell, with spaces between them
+	Shown, Place image.Rectangle // position in Image, and on the original page
+	Cell         bool            // it holds all lines of a cell, separated by spaces
 }
 
-// Each prepares the pages of a picture, turned clockwise by so many quarters.
+// Each prepares each page of an image, rotated clockwise by turns quarter turns, and passes it to page.
 func Each(file []byte, turns int, page func(Page)) error {
 	for range pagesMax {
 		config, kind, err := image.DecodeConfig(bytes.NewReader(file))
@@ -61,102 +62,125 @@ func Each(file []byte, turns int, page func(Page)) error {
 			picture, _, err = image.Decode(bytes.NewReader(file))
 		}
 		if err != nil {
-			if kind == "bmp" || errors.As(err, new(tiff.UnsupportedError)) || errors.As(err, new(jpeg.UnsupportedError)) {
+			if kind == "bmp" || errors.As(err, new(tiff.UnsupportedError)) ||
+				errors.As(err, new(jpeg.UnsupportedError)) {
 				return ErrFormat
 			}
 			return err
 		}
-		if page(prepare(picture, turns)); kind != "tiff" || !nextDirectory(file) {
+		page(prepare(picture, turns))
+		if kind != "tiff" || !nextDirectory(file) {
 			return nil
 		}
 	}
 	return ErrTooLarge
 }
 
-// nextDirectory makes the next page of a TIFF its first, which is the one that the decoder reads.
+// nextDirectory modifies a TIFF so that its next page becomes the first, which is the one that the decoder reads. It
+// reports whether there is a next page.
 func nextDirectory(file []byte) bool {
 	var order binary.ByteOrder = binary.LittleEndian
 	if file[0] == 'M' {
 		order = binary.BigEndian
 	}
-	at := int(order.Uint32(file[4:]))
-	if at += 2 + 12*int(order.Uint16(file[at:])); at+4 > len(file) || order.Uint32(file[at:]) == 0 {
+	ifdOffset := int(order.Uint32(file[4:]))
+	// Skip the directory's entry count and its 12-byte entries to reach the offset of the next directory.
+	ifdOffset += 2 + 12*int(order.Uint16(file[ifdOffset:]))
+	if ifdOffset+4 > len(file) || order.Uint32(file[ifdOffset:]) == 0 {
 		return false
 	}
-	copy(file[4:8], file[at:])
+	copy(file[4:8], file[ifdOffset:])
 	return true
 }
 
+// prepare scales, rotates, whitens and deskews one image, and rearranges it if it has a ruled table. It returns an
+// empty Page for an icon or a blank page.
 func prepare(picture image.Image, turns int) Page {
 	size := picture.Bounds().Size()
 	if max(size.X, size.Y) < SideMin || min(size.X, size.Y) < 10 {
 		return Page{}
 	}
-	g := white(size.X, size.Y)
+	g := newWhiteImage(size.X, size.Y)
 	draw.Draw(g, g.Rect, picture, picture.Bounds().Min, draw.Over)
 	for max(g.Rect.Dx(), g.Rect.Dy()) > sideMax {
-		g = resample(g, (g.Rect.Dx()+1)/2, (g.Rect.Dy()+1)/2, func(x, y float64) (float64, float64) { return 2*x + 0.5, 2*y + 0.5 })
+		g = resample(g, (g.Rect.Dx()+1)/2, (g.Rect.Dy()+1)/2, func(x, y float64) (float64, float64) {
+			return 2*x + 0.5, 2*y + 0.5
+		})
 	}
 	for range turns {
 		last := float64(g.Rect.Dy() - 1)
 		g = resample(g, g.Rect.Dy(), g.Rect.Dx(), func(x, y float64) (float64, float64) { return y, last - x })
 	}
 	whiten(g)
-	slope, ink := slopeOf(g)
+	slope, ink := estimateSkew(g)
 	if ink < 50 {
 		return Page{}
 	}
 	if slope != 0 {
 		cx, cy := float64(g.Rect.Dx())/2, float64(g.Rect.Dy())/2
-		g = resample(g, g.Rect.Dx(), g.Rect.Dy(), func(x, y float64) (float64, float64) { return x - slope*(y-cy), y + slope*(x-cx) })
+		g = resample(g, g.Rect.Dx(), g.Rect.Dy(), func(x, y float64) (float64, float64) {
+			return x - slope*(y-cy), y + slope*(x-cx)
+		})
 	}
 	if column, lines := cutTable(g); column != nil {
-		return Page{Image: pgm(column), Lines: lines}
+		return Page{Image: encodePGM(column), Lines: lines}
 	}
-	rows := rowsOf(g)
+	rows := countTextRows(g)
 	if w, h := g.Rect.Dx(), g.Rect.Dy(); max(w, h) <= sideMax/2 { // a screenshot, or a coarse scan
 		g = resample(g, 2*w, 2*h, func(x, y float64) (float64, float64) { return x / 2, y / 2 })
 	}
-	return Page{Image: pgm(g), Rows: rows}
+	return Page{Image: encodePGM(g), Rows: rows}
 }
 
-// rowsOf counts the low bands of ink between empty rows. A photograph has next to none, and nor does it matter if OCR finds nothing in it.
-func rowsOf(g *image.Gray) (rows int) {
-	const least = 4
-	w, h, band := g.Rect.Dx(), g.Rect.Dy(), 0
+// countTextRows counts the thin bands of ink between empty rows. A photograph has almost none, so it does not matter if
+// OCR finds nothing in it.
+func countTextRows(g *image.Gray) (rows int) {
+	const minRows = 4
+	w := g.Rect.Dx()
+	h := g.Rect.Dy()
+	bandHeight := 0
 	for y := range h {
 		ink := 0
 		for _, v := range g.Pix[y*w : (y+1)*w] {
+			// This threshold also counts light grey as ink.
 			if v <= 215 {
 				ink++
 			}
 		}
+		// A row belongs to a band if more than 2 % of it is ink.
 		if ink*50 > w {
-			band++
+			bandHeight++
 			continue
 		}
-		if band >= 3 && band*15 < w {
+		// A band is text if it is at least 3 pixels high and less than a fifteenth of the page's width.
+		if bandHeight >= 3 && bandHeight*15 < w {
 			rows++
 		}
-		band = 0
+		bandHeight = 0
 	}
-	if rows < least {
+	if rows < minRows {
 		return 0
 	}
 	return rows
 }
 
-func white(width, height int) *image.Gray {
-	return &image.Gray{Pix: bytes.Repeat([]byte{0xff}, width*height), Stride: width, Rect: image.Rect(0, 0, width, height)}
+func newWhiteImage(width, height int) *image.Gray {
+	return &image.Gray{
+		Pix:    bytes.Repeat([]byte{0xff}, width*height),
+		Stride: width,
+		Rect:   image.Rect(0, 0, width, height),
+	}
 }
 
-func pgm(g *image.Gray) []byte {
+func encodePGM(g *image.Gray) []byte {
 	return append(fmt.Appendf(nil, "P5\n%d %d\n255\n", g.Rect.Dx(), g.Rect.Dy()), g.Pix...)
 }
 
-// resample makes a picture of which each pixel is interpolated at the place that source gives.
+// resample returns an image whose pixels are interpolated from g at the positions that source returns.
 func resample(g *image.Gray, width, height int, source func(x, y float64) (float64, float64)) *image.Gray {
-	out, w, h := white(width, height), g.Rect.Dx(), g.Rect.Dy()
+	out := newWhiteImage(width, height)
+	w := g.Rect.Dx()
+	h := g.Rect.Dy()
 	for y := range height {
 		for x := range width {
 			sx, sy := source(float64(x), float64(y))
@@ -164,25 +188,33 @@ func resample(g *image.Gray, width, height int, source func(x, y float64) (float
 			if sx < 0 || sy < 0 || ix >= w || iy >= h {
 				continue
 			}
-			fx, fy, right, upper, lower := sx-float64(ix), sy-float64(iy), min(ix+1, w-1), g.Pix[iy*w:], g.Pix[min(iy+1, h-1)*w:]
-			out.Pix[y*width+x] = uint8((float64(upper[ix])*(1-fx)+float64(upper[right])*fx)*(1-fy) + (float64(lower[ix])*(1-fx)+float64(lower[right])*fx)*fy + 0.5)
+			fx := sx - float64(ix)
+			fy := sy - float64(iy)
+			right := min(ix+1, w-1)
+			upper := g.Pix[iy*w:]
+			lower := g.Pix[min(iy+1, h-1)*w:]
+			out.Pix[y*width+x] = uint8((float64(upper[ix])*(1-fx)+float64(upper[right])*fx)*(1-fy) +
+				(float64(lower[ix])*(1-fx)+float64(lower[right])*fx)*fy + 0.5)
 		}
 	}
 	return out
 }
 
-// inkMax is the lightest grey that is ink, on whitened paper.
+// inkMax is the lightest grey that counts as ink on a whitened background.
 const inkMax = 190
 
-// whiten makes the paper white, also where it is grey or in shadow. Light text on a dark screen is inverted.
+// whiten makes the background white, even where it is grey or in shadow. Light text on a dark screen is inverted.
 func whiten(g *image.Gray) {
 	const block = 48
-	w, h, dark := g.Rect.Dx(), g.Rect.Dy(), 0
+	w := g.Rect.Dx()
+	h := g.Rect.Dy()
+	dark := 0
 	for _, v := range g.Pix {
 		if v < 80 {
 			dark++
 		}
 	}
+	// Invert the image if more than two thirds of it is dark.
 	if dark*3 > len(g.Pix)*2 {
 		for i := range g.Pix {
 			g.Pix[i] ^= 0xff
@@ -190,28 +222,30 @@ func whiten(g *image.Gray) {
 	}
 	for top := 0; top < h; top += block {
 		for left := 0; left < w; left += block {
-			right, bottom := min(w, left+block), min(h, top+block)
+			right := min(w, left+block)
+			bottom := min(h, top+block)
 			var levels [256]int
 			for y := top; y < bottom; y++ {
 				for _, v := range g.Pix[y*w+left : y*w+right] {
 					levels[v]++
 				}
 			}
-			paper := 255 // the level that the lightest third reaches
-			for n := levels[paper]; n*3 < (right-left)*(bottom-top) && paper > 110; n += levels[paper] {
-				paper--
+			background := 255 // the level that the lightest third reaches
+			for n := levels[background]; n*3 < (right-left)*(bottom-top) && background > 110; n += levels[background] {
+				background--
 			}
-			for y := top; y < bottom && paper < 255; y++ {
+			for y := top; y < bottom && background < 255; y++ {
 				for x := left; x < right; x++ {
-					g.Pix[y*w+x] = uint8(min(255, int(g.Pix[y*w+x])*255/paper))
+					g.Pix[y*w+x] = uint8(min(255, int(g.Pix[y*w+x])*255/background))
 				}
 			}
 		}
 	}
 }
 
-// slopeOf finds the slope, up to five degrees, along which the ink lies in the sharpest rows. It also counts a third of the ink.
-func slopeOf(g *image.Gray) (best float64, ink int) {
+// estimateSkew finds the slope, up to five degrees, along which the ink forms the sharpest rows. It also counts the ink
+// in a sample of a third of the pixels.
+func estimateSkew(g *image.Gray) (best float64, ink int) {
 	const slopeMax, pointsMax = 0.09, 60_000
 	w, h := g.Rect.Dx(), g.Rect.Dy()
 	var points [][2]int32
@@ -222,7 +256,10 @@ func slopeOf(g *image.Gray) (best float64, ink int) {
 			}
 		}
 	}
-	rows, stride, sharpest := make([]int, h+2*w), 1+len(points)/pointsMax, 0
+	rows := make([]int, h+2*w)
+	stride := 1 + len(points)/pointsMax
+	sharpest := 0
+	// try projects the ink along slope. Sharpness is the number of pairs of points that fall into the same row.
 	try := func(slope float64) {
 		clear(rows)
 		sharpness := 0
@@ -238,6 +275,7 @@ func slopeOf(g *image.Gray) (best float64, ink int) {
 	for slope := -slopeMax; slope <= slopeMax; slope += 0.002 {
 		try(slope)
 	}
+	// Refine the best slope in smaller steps.
 	for around, step := best, -4.0; step <= 4; step++ {
 		try(around + step*0.0004)
 	}

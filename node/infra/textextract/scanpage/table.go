@@ -5,56 +5,59 @@ import (
 	"slices"
 )
 
-// rule marks a pixel of a rule among the numbers of areas.
-const rule = -1
+// ruleArea is the area number of the pixels of a table's ruling lines.
+const ruleArea = -1
 
-// grid is a page with the area that each pixel belongs to: a cell, or what lies around the tables.
+// grid is a page with the area number of each pixel. An area is a cell, or the space around the tables.
 type grid struct {
 	*image.Gray
 	w, h int
 	area []int32
 }
 
-// cutTable returns nil if the page has no ruled table. Rules that run only across it are erased from the page.
+// cutTable rearranges a page with a ruled table as one column of lines. It returns nil if there is no such table, and
+// then erases any ruling lines, such as purely horizontal ones, from the page.
 func cutTable(page *image.Gray) (*image.Gray, []Line) {
 	g := grid{Gray: page, w: page.Rect.Dx(), h: page.Rect.Dy(), area: make([]int32, len(page.Pix))}
-	across := g.runs(g.h, g.w, g.w, 1, max(70, g.w/12))
-	g.mark(across, g.w, 1)
-	// A stroke of a large character is as long as a short rule, but meets no other.
-	down := slices.DeleteFunc(g.runs(g.w, g.h, 1, g.w, max(36, max(g.w, g.h)/40)), func(r run) bool {
+	// The same functions find horizontal and vertical lines, with rows and columns swapped in their arguments.
+	horizontal := g.findRuns(g.h, g.w, g.w, 1, max(70, g.w/12))
+	g.markRules(horizontal, g.w, 1)
+	// A stroke of a large character can be as long as a short ruling line, but it meets no other one.
+	vertical := slices.DeleteFunc(g.findRuns(g.w, g.h, 1, g.w, max(36, max(g.w, g.h)/40)), func(r run) bool {
 		for i := range r.length {
-			if g.area[r.start+i*g.w] == rule {
+			if g.area[r.start+i*g.w] == ruleArea {
 				return false
 			}
 		}
 		return true
 	})
-	g.mark(down, 1, g.w)
+	g.markRules(vertical, 1, g.w)
 	rules := 0
 	for _, a := range g.area {
-		if a == rule {
+		if a == ruleArea {
 			rules++
 		}
 	}
 	if rules*5 > len(g.area) { // a photograph
 		return nil, nil
 	}
-	var lines []cut
+	var lines []textLine
 	cells := 0
 	for i := range g.area {
 		if g.area[i] == 0 {
-			if found := g.fill(i); len(found) > 0 {
-				lines, cells = append(lines, found...), cells+1
+			if found := g.floodFill(i); len(found) > 0 {
+				lines = append(lines, found...)
+				cells = cells + 1
 			}
 		}
 	}
-	if cells >= 4 && len(down) > 0 {
-		if column, shown := g.column(lines); column != nil {
+	if cells >= 4 && len(vertical) > 0 {
+		if column, shown := g.stackLines(lines); column != nil {
 			return column, shown
 		}
 	}
 	for i, a := range g.area {
-		if a == rule {
+		if a == ruleArea {
 			g.Pix[i] = 0xff
 		}
 	}
@@ -64,22 +67,29 @@ func cutTable(page *image.Gray) (*image.Gray, []Line) {
 // run is a straight stretch of ink.
 type run struct{ start, length int }
 
-// runs finds those of a least length in count lines of size pixels. Lines are pitch apart, and their pixels step. A run may waver by a pixel, and have small gaps.
-func (g grid) runs(count, size, pitch, step, least int) (found []run) {
-	const thin = 215 // a hairline is lighter than text
+// findRuns finds the runs of at least minLength in count lines of size pixels. pitch is the offset between lines, and
+// step the offset between their pixels. A run may deviate by a pixel and have small gaps.
+func (g grid) findRuns(count, size, pitch, step, minLength int) (found []run) {
+	const hairlineGrey = 215 // a hairline is lighter than text
 	for line := 1; line < count-1; line++ {
-		start, last, exact := -1, 0, 0
+		start := -1
+		last := 0
+		onLine := 0
 		for i := 0; i <= size; i++ {
 			at := line*pitch + i*step
-			if i < size && min(g.Pix[at], g.Pix[at-pitch], g.Pix[at+pitch]) <= thin {
-				if last = i; start < 0 {
-					start, exact = i, 0
+			if i < size && min(g.Pix[at], g.Pix[at-pitch], g.Pix[at+pitch]) <= hairlineGrey {
+				last = i
+				if start < 0 {
+					start, onLine = i, 0
 				}
-				if g.Pix[at] <= thin {
-					exact++
+				if g.Pix[at] <= hairlineGrey {
+					onLine++
 				}
 			} else if start >= 0 && (i == size || i-last > 1) {
-				if length := last - start + 1; length >= least && exact*2 >= length && g.solid(line*pitch+start*step, length, pitch, step) {
+				// The run has ended. Keep it if it is long enough, at least half of it lies on this line itself, and it
+				// is solid.
+				if length := last - start + 1; length >= minLength && onLine*2 >= length &&
+					g.isSolid(line*pitch+start*step, length, pitch, step) {
 					found = append(found, run{line*pitch + start*step, length})
 				}
 				start = -1
@@ -89,50 +99,57 @@ func (g grid) runs(count, size, pitch, step, least int) (found []run) {
 	return found
 }
 
-// solid tells a rule from a row of characters that touch: along a rule the darkness hardly changes.
-func (g grid) solid(start, length, pitch, step int) bool {
-	sum, change, before := 0, 0, 0
+// isSolid distinguishes a ruling line, whose darkness hardly changes along its length, from a row of joined characters.
+func (g grid) isSolid(start, length, pitch, step int) bool {
+	sum := 0
+	change := 0
+	previous := 0
 	for i := range length {
 		at := start + i*step
 		dark := 255 - int(min(g.Pix[at], g.Pix[at-pitch], g.Pix[at+pitch]))
-		if sum += dark; i > 0 {
-			change += max(dark-before, before-dark)
+		sum += dark
+		if i > 0 {
+			change += max(dark-previous, previous-dark)
 		}
-		before = dark
+		previous = dark
 	}
+	// The darkness must change by less than an eighth from pixel to pixel, on average.
 	return change*8 < sum
 }
 
-// mark takes a pixel on either side too, where a rule has its blur, and some beyond the ends, so that corners close.
-func (g grid) mark(runs []run, pitch, step int) {
+// markRules marks runs as ruling lines. It includes a pixel of blur on either side, and a few beyond the ends, so that
+// corners close.
+func (g grid) markRules(runs []run, pitch, step int) {
 	for _, r := range runs {
 		for i := -2; i < r.length+2; i++ {
 			for side := -1; side <= 1; side++ {
 				if at := r.start + i*step + side*pitch; at >= 0 && at < len(g.area) {
-					g.area[at] = rule
+					g.area[at] = ruleArea
 				}
 			}
 		}
 	}
 }
 
-// cut is what is shown as one line: a line of text, or all lines of a cell.
-type cut struct {
+// textLine is the content of one line for OCR: a line of text, or all lines of a cell.
+type textLine struct {
 	bands  []image.Rectangle
 	area   int32
-	middle int // of the cell; 0 for text outside of one
+	middle int // vertical middle of the cell; 0 for text outside a cell
 }
 
-// fill numbers the area around a pixel, and returns its text: the bands of rows that have ink.
-func (g grid) fill(start int) (lines []cut) {
+// floodFill numbers the area around a pixel, and returns its text as the bands of rows that have ink.
+func (g grid) floodFill(start int) (lines []textLine) {
 	const cellLinesMax = 5
-	const textMax = 160 // darker than what is left of a rule
+	const textMax = 160 // darker than the remains of a ruling line
 	type row struct{ ink, left, right int }
+	// This is a scanline fill. For each row from top down, rows records the amount and the extent of the ink.
 	id, top := int32(start+1), start/g.w
 	var rows []row
 	for stack := []int{start}; len(stack) > 0; {
 		at := stack[len(stack)-1]
-		if stack = stack[:len(stack)-1]; g.area[at] != 0 {
+		stack = stack[:len(stack)-1]
+		if g.area[at] != 0 {
 			continue
 		}
 		y := at / g.w
@@ -143,7 +160,8 @@ func (g grid) fill(start int) (lines []cut) {
 			rows = append(rows, row{left: g.w})
 		}
 		for first := at; at < (y+1)*g.w && g.area[at] == 0; at++ {
-			if g.area[at] = id; g.Pix[at] <= textMax {
+			g.area[at] = id
+			if g.Pix[at] <= textMax {
 				r := &rows[y-top]
 				*r = row{r.ink + 1, min(r.left, at-y*g.w), max(r.right, at-y*g.w+1)}
 			}
@@ -167,39 +185,47 @@ func (g grid) fill(start int) (lines []cut) {
 		}
 	}
 	bands = slices.DeleteFunc(bands, func(b image.Rectangle) bool { return b.Dx() < 2 || b.Dy() < 5 })
-	if n := len(bands); n > 0 && n <= cellLinesMax && top > 0 && top+len(rows) < g.h && !slices.ContainsFunc(bands, func(b image.Rectangle) bool { return b.Dx() > g.w/2 }) {
-		return []cut{{bands, id, top + len(rows)/2}}
+	// The area is a cell if it has few bands, none wider than half the page, and touches neither the top nor the bottom
+	// of the page.
+	if n := len(bands); n > 0 && n <= cellLinesMax && top > 0 && top+len(rows) < g.h &&
+		!slices.ContainsFunc(bands, func(b image.Rectangle) bool { return b.Dx() > g.w/2 }) {
+		return []textLine{{bands, id, top + len(rows)/2}}
 	}
 	for _, b := range bands {
-		lines = append(lines, cut{bands: []image.Rectangle{b}, area: id})
+		lines = append(lines, textLine{bands: []image.Rectangle{b}, area: id})
 	}
 	return lines
 }
 
-// column sets the cuts one below the other, at the size that OCR reads best. It is nil if they are too many for one picture.
-func (g grid) column(cuts []cut) (*image.Gray, []Line) {
+// stackLines stacks the lines into one image, at the size that OCR reads best. It returns nil if they do not fit in one
+// image.
+func (g grid) stackLines(textLines []textLine) (*image.Gray, []Line) {
 	const bestHeight, margin, sizeMax = 26.0, 16, 32_000
-	heights := make([]int, len(cuts))
-	for i, c := range cuts {
+	heights := make([]int, len(textLines))
+	for i, c := range textLines {
 		heights[i] = c.bands[0].Dy()
 	}
 	slices.Sort(heights)
-	usual := heights[len(heights)/2]
-	scale, size := min(3, max(1, bestHeight/float64(usual))), image.Pt(0, margin)
+	medianHeight := heights[len(heights)/2]
+	scale, size := min(3, max(1, bestHeight/float64(medianHeight))), image.Pt(0, margin)
 	var lines []Line
 	var texts []*image.Gray
-	for _, c := range cuts {
-		if c.bands = slices.DeleteFunc(c.bands, func(b image.Rectangle) bool { return b.Dy()*2 < usual }); len(c.bands) == 0 { // specks
+	for _, c := range textLines {
+		c.bands = slices.DeleteFunc(c.bands, func(b image.Rectangle) bool { return b.Dy()*2 < medianHeight })
+		if len(c.bands) == 0 { // specks
 			continue
 		}
-		text, place := g.setInLine(c, usual*2/3)
-		shown := image.Rect(margin, size.Y, margin+int(scale*float64(text.Rect.Dx())), size.Y+int(scale*float64(text.Rect.Dy())))
-		lines, texts, size = append(lines, Line{shown, place, c.middle > 0}), append(texts, text), image.Pt(max(size.X, shown.Max.X+margin), shown.Max.Y+margin)
+		text, place := g.joinBands(c, medianHeight*2/3)
+		shown := image.Rect(margin, size.Y, margin+int(scale*float64(text.Rect.Dx())),
+			size.Y+int(scale*float64(text.Rect.Dy())))
+		lines = append(lines, Line{shown, place, c.middle > 0})
+		texts = append(texts, text)
+		size = image.Pt(max(size.X, shown.Max.X+margin), shown.Max.Y+margin)
 		if max(size.X, size.Y) > sizeMax || size.X*size.Y > pixelsMax {
 			return nil, nil
 		}
 	}
-	column := white(size.X, size.Y)
+	column := newWhiteImage(size.X, size.Y)
 	for i, text := range texts {
 		at := lines[i].Shown
 		text = resample(text, at.Dx(), at.Dy(), func(x, y float64) (float64, float64) { return x / scale, y / scale })
@@ -210,24 +236,28 @@ func (g grid) column(cuts []cut) (*image.Gray, []Line) {
 	return column, lines
 }
 
-// setInLine copies the bands of a cut side by side. Its place is one line high and, for a cell, in the middle of its row.
-func (g grid) setInLine(c cut, gap int) (text *image.Gray, place image.Rectangle) {
+// joinBands copies the bands of a line side by side. place is one line high and, for a cell, centred in its row.
+func (g grid) joinBands(line textLine, gap int) (text *image.Gray, place image.Rectangle) {
 	const blur = 2
 	width, height := -gap, 0
-	for _, b := range c.bands {
-		width, height, place = width+gap+b.Dx(), max(height, b.Dy()), place.Union(b)
+	for _, b := range line.bands {
+		width = width + gap + b.Dx()
+		height = max(height, b.Dy())
+		place = place.Union(b)
 	}
-	if c.middle > 0 {
-		place.Min.Y, place.Max.Y = c.middle-gap*3/4, c.middle+gap*3/4+1
+	if line.middle > 0 {
+		place.Min.Y = line.middle - gap*3/4
+		place.Max.Y = line.middle + gap*3/4 + 1
 	}
-	text = white(width+2*blur, height+2*blur)
+	text = newWhiteImage(width+2*blur, height+2*blur)
 	left := 0
-	for _, b := range c.bands {
+	for _, b := range line.bands {
 		padded := b.Inset(-blur)
-		shift, from := image.Pt(left, (height-b.Dy())/2).Sub(padded.Min), padded.Intersect(g.Rect)
+		shift := image.Pt(left, (height-b.Dy())/2).Sub(padded.Min)
+		from := padded.Intersect(g.Rect)
 		for y := from.Min.Y; y < from.Max.Y; y++ {
 			for x := from.Min.X; x < from.Max.X; x++ {
-				if g.area[y*g.w+x] == c.area {
+				if g.area[y*g.w+x] == line.area {
 					text.Pix[text.PixOffset(x+shift.X, y+shift.Y)] = g.Pix[y*g.w+x]
 				}
 			}

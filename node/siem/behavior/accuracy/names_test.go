@@ -58,7 +58,7 @@ func above(scores []float64, threshold float64) (s share) {
 
 // entropy is the usual rule for generated names: bits a character of the label.
 func entropy(n dnswatch.Name) (bits float64) {
-	for i := 0; i < len(n.Label) && n.Spelt(); i++ {
+	for i := 0; i < len(n.Label) && n.IsScorable(); i++ {
 		bits -= math.Log2(float64(strings.Count(n.Label, n.Label[i:i+1]))/float64(len(n.Label))) / float64(len(n.Label))
 	}
 	return bits
@@ -66,15 +66,16 @@ func entropy(n dnswatch.Name) (bits float64) {
 
 func TestGeneratedNames(t *testing.T) {
 	c, m := begin(t), must(dnswatch.Shipped())
-	ruleName, ruleBatch := corpus.Threshold(corpus.Scores(c.Calibrate.All(), entropy), 0.005), corpus.Threshold(c.Calibrate.Batches(entropy), 0.005)
+	ruleName, ruleBatch := corpus.Threshold(corpus.Scores(c.Calibrate.All(), entropy), 0.005),
+		corpus.Threshold(c.Calibrate.Batches(entropy), 0.005)
 	type result struct{ names, batches, ruleNames, ruleBatches share }
 	measure := func(title string, l corpus.Lists) result {
-		all, batches := l.All(), l.Batches(m.Judge)
+		all, batches := l.All(), l.Batches(m.ScoreName)
 		r := result{
-			above(corpus.Scores(all, m.Judge), m.NameAbove), above(batches, m.BatchAbove),
+			above(corpus.Scores(all, m.ScoreName), m.NameAbove), above(batches, m.BatchAbove),
 			above(corpus.Scores(all, entropy), ruleName), above(l.Batches(entropy), ruleBatch),
 		}
-		row(title, len(all), r.names, r.batches, above(batches, m.FailingAbove()), r.ruleNames, r.ruleBatches)
+		row(title, len(all), r.names, r.batches, above(batches, m.FailedBatchThreshold()), r.ruleNames, r.ruleBatches)
 		return r
 	}
 	each := func(note string, l corpus.Lists) {
@@ -82,7 +83,8 @@ func TestGeneratedNames(t *testing.T) {
 			measure(source+note, corpus.Lists{source: l[source]})
 		}
 	}
-	head("taken for generated", "names", "one name", "20 names", "20 that failed", "entropy: one name", "entropy: 20 names")
+	head("taken for generated", "names", "one name", "20 names", "20 that failed", "entropy: one name",
+		"entropy: 20 names")
 	ordinary := measure("**ordinary names**", c.Test)
 	each("", c.Test)
 	left := measure("**families left out of training**", c.LeftOut)

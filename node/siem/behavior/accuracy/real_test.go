@@ -51,7 +51,13 @@ var recordings = []struct{ file, scenario string }{
 // foundBefore is how many of them scenarios are known to find.
 const foundBefore = 20
 
-var harmless = []string{"ndpi-1kxun.pcap", "ndpi-wechat.pcap", "ndpi-alexa-app.pcapng", "zeek-postgresql-greenhouse-app.pcap", "zeek-redis-django-cloud.pcapng"}
+var harmless = []string{
+	"ndpi-1kxun.pcap",
+	"ndpi-wechat.pcap",
+	"ndpi-alexa-app.pcapng",
+	"zeek-postgresql-greenhouse-app.pcap",
+	"zeek-redis-django-cloud.pcapng",
+}
 
 type sink func(*event.Event)
 
@@ -94,7 +100,7 @@ func replay(t *testing.T, list []*scenario.Scenario, rules *engine.Engine, file 
 		host   netip.Addr
 		minute int64
 	}
-	active, beside := map[hostMinute]bool{}, rules.NewJudge(emit)
+	active, beside := map[hostMinute]bool{}, rules.NewEvaluator(emit)
 	if err := behavior.Play(t.Context(), shared+file, sink(func(e *event.Event) {
 		judge.Event(e)
 		beside.Event(e)
@@ -110,7 +116,7 @@ func replay(t *testing.T, list []*scenario.Scenario, rules *engine.Engine, file 
 
 func TestRealRecordings(t *testing.T) {
 	begin(t)
-	list, rules := scenario.On(must(behavior.Load(nil, rule.Options{}))), others()
+	list, rules := scenario.Enabled(must(behavior.Load(nil, rule.Options{}))), others()
 	found, vain, hostDays := map[string]int{}, map[string]int{}, 0.0
 	head("recording", "meant for", "result", "other detectors and scenarios that fired")
 	for _, r := range recordings {
@@ -141,7 +147,8 @@ func TestRealRecordings(t *testing.T) {
 	head("detector", "found", "missed", "false alarms", "a day for 1000 hosts")
 	for _, detector := range []string{scenario.Name, alert.Sigma, alert.Signature, alert.Intel} {
 		if detector != alert.Signature || !testing.Short() {
-			row(detector, found[detector], len(recordings)-found[detector], vain[detector], rate(vain[detector], hostDays))
+			row(detector, found[detector], len(recordings)-found[detector], vain[detector],
+				rate(vain[detector], hostDays))
 		}
 	}
 	if vain[alert.Intel] > 0 {

@@ -9,7 +9,7 @@ import (
 	"fengsui/federation/link"
 )
 
-// AgentInput is the input that takes what hosts send, nil while there is none.
+// AgentInput returns the input that receives the logs of host agents, or nil if there is none.
 func (m *Module) AgentInput() (found *agent.Config) {
 	for _, in := range m.svc.Inputs() {
 		if a, ok := in.Run.(*agent.Config); ok {
@@ -19,21 +19,22 @@ func (m *Module) AgentInput() (found *agent.Config) {
 	return found
 }
 
-// agents brings streams of agents from the secure port to the input that takes them.
-type agents struct {
+// agentRouter passes the streams of agents from the secure port to the agent input.
+type agentRouter struct {
 	mu      sync.Mutex
-	handle  agent.Handler // nil while no input takes agents
+	handle  agent.Handler // nil while no agent input is running
 	ctx     context.Context
 	serving sync.WaitGroup
 }
 
-// ErrNoAgents says that no input takes what agents send.
+// ErrNoAgents means that the node has no input for agents.
 var ErrNoAgents = errors.New("this node has no input of type agent")
 
-// run is the input's time to take streams.
-func (a *agents) run(ctx context.Context, handle agent.Handler) error {
+// run routes streams to handle until ctx ends, and then waits for the active ones.
+func (a *agentRouter) run(ctx context.Context, handle agent.Handler) error {
 	a.mu.Lock()
-	a.handle, a.ctx = handle, ctx
+	a.handle = handle
+	a.ctx = ctx
 	a.mu.Unlock()
 	<-ctx.Done()
 	a.mu.Lock()
@@ -43,10 +44,10 @@ func (a *agents) run(ctx context.Context, handle agent.Handler) error {
 	return nil
 }
 
-// serve hands one stream on.
-func (a *agents) serve(ctx context.Context, s *link.Stream) error {
+// serve passes one stream to the agent input.
+func (a *agentRouter) serve(ctx context.Context, s *link.Stream) error {
 	a.mu.Lock()
-	handle, input := a.handle, a.ctx
+	handle, inputCtx := a.handle, a.ctx
 	if handle != nil {
 		a.serving.Add(1)
 	}
@@ -55,6 +56,6 @@ func (a *agents) serve(ctx context.Context, s *link.Stream) error {
 		return ErrNoAgents
 	}
 	defer a.serving.Done()
-	defer context.AfterFunc(input, func() { _ = s.Close() })()
-	return handle(ctx, s, s.Vouch)
+	defer context.AfterFunc(inputCtx, func() { _ = s.Close() })()
+	return handle(ctx, s, s.MarkInvitationVerified)
 }

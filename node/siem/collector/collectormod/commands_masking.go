@@ -19,7 +19,9 @@ import (
 
 func maskingTestCommand() command.Command {
 	return command.Command{
-		Name: "masking test", Args: "[RULES] [--on answers|sharing|exports] [--json]", Summary: "show how log lines are masked when they leave the site",
+		Name:    "masking test",
+		Args:    "[RULES] [--on answers|sharing|exports] [--json]",
+		Summary: "show how log lines are masked when they leave the site",
 		Help: `Reads lines from standard input, parses them as a node does, and prints the line and the fields that masking changes in answers to sites above, in
 sharing with other systems, or in exports. RULES is a file of masking rules, which override the built-in ones; without it only those are tested. Apply
 it with masking_file in the configuration, or for sites below: fengsui policy issue masking NAME RULES
@@ -36,7 +38,7 @@ func runMaskingTest(ctx context.Context, e command.Env, args []string) error {
 	if err := f.ParseArgs(args, 0, 1, "at most one file of rules"); err != nil {
 		return err
 	}
-	where, ok := privacy.ParseWhere(*on)
+	where, ok := privacy.ParseDestination(*on)
 	if !ok {
 		return command.Usagef("--on %s: want answers, sharing or exports", *on)
 	}
@@ -45,11 +47,11 @@ func runMaskingTest(ctx context.Context, e command.Env, args []string) error {
 		return err
 	}
 	if len(f.Args) > 0 {
-		said, err := os.ReadFile(f.Args[0])
+		content, err := os.ReadFile(f.Args[0])
 		if err != nil {
 			return fmt.Errorf("read rules: %w", err)
 		}
-		more, err := privacy.Parse(f.Args[0], string(document.PlainText(said)))
+		more, err := privacy.Parse(f.Args[0], string(document.PlainText(content)))
 		if err != nil {
 			return command.Usagef("%v", err)
 		}
@@ -59,7 +61,8 @@ func runMaskingTest(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	reader, cover := normalize.NewReader(normalize.NewPacks(set)), privacy.NewMasker(rules.Ways(where, nil))
+	reader := normalize.NewReader(normalize.NewPacks(set))
+	masker := privacy.NewMasker(rules.Transforms(where, nil))
 	in := bufio.NewScanner(e.Stdin)
 	in.Buffer(nil, logs.FrameMax)
 	for in.Scan() && ctx.Err() == nil {
@@ -74,7 +77,7 @@ func runMaskingTest(ctx context.Context, e command.Env, args []string) error {
 		ev.Bytes(event.EventOriginal, line)
 		reader.Line(line, &h, normalize.Hints{Received: time.Now()}, &ev)
 		out := ev.Clone()
-		cover.Event(out)
+		masker.Event(out)
 		if *f.JSON {
 			_, err = fmt.Fprintf(e.Stdout, "%s\n", out.AppendJSON(nil))
 		} else {
@@ -87,18 +90,18 @@ func runMaskingTest(ctx context.Context, e command.Env, args []string) error {
 	return in.Err()
 }
 
-// showMasked prints the line, and which fields read otherwise.
+// showMasked prints the masked line, and the fields that masking has changed.
 func showMasked(e command.Env, in, out *event.Event) error {
 	rows := []any{"line", terminal.Clean(out.Text(event.EventOriginal))}
 	fields := in.Fields()
 	for i := 0; i < len(fields); i = in.End(i) {
 		name := in.NameOf(&fields[i])
-		if now := out.TextOf(name); fields[i].Name() != event.EventOriginal && now != in.TextOf(name) {
-			if now == "" {
-				now = e.T("(left out)")
+		if masked := out.TextOf(name); fields[i].Name() != event.EventOriginal && masked != in.TextOf(name) {
+			if masked == "" {
+				masked = e.T("(left out)")
 			}
-			rows = append(rows, name, terminal.Clean(now))
+			rows = append(rows, name, terminal.Clean(masked))
 		}
 	}
-	return command.Pairs(e.Stdout, rows...)
+	return command.PrintPairs(e.Stdout, rows...)
 }

@@ -24,7 +24,9 @@ import (
 
 func normalizeTestCommand() command.Command {
 	return command.Command{
-		Name: "normalize test", Args: "PACK|auto [--packs DIR] [--encoding NAME] [--json]", Summary: "show step by step how a log line is parsed into an event",
+		Name:    "normalize test",
+		Args:    "PACK|auto [--packs DIR] [--encoding NAME] [--json]",
+		Summary: "show step by step how a log line is parsed into an event",
 		Help: `Reads lines from standard input and shows for each: the packs that were tried, where each parser stopped and what it expected, the slots that were
 filled, the resulting fields, and the unused parts of the line. PACK is the name of one pack; auto chooses as a node does. --packs DIR adds the packs
 of a directory, or replaces built-in ones with them. --encoding is as for an input. --json prints the events.
@@ -37,7 +39,9 @@ of a directory, or replaces built-in ones with them. --encoding is as for an inp
 
 func normalizeSamplesCommand() command.Command {
 	return command.Command{
-		Name: "normalize samples", Args: "FILE|DIR… [--packs DIR] [--all] [--json]", Summary: "test mapping packs against sample lines",
+		Name:    "normalize samples",
+		Args:    "FILE|DIR… [--packs DIR] [--all] [--json]",
+		Summary: "test mapping packs against sample lines",
 		Help: `Reads sample files: one JSON object per line, {"raw": "the line", "expect": {"source.ip": "…"}, "severity": "高危"}, "raw_b64" for bytes that
 are not UTF-8. Prints a row for each file, followed by its mismatches; --all names every line. Exit code 1 when fewer than
 nine lines in ten have all their fields and their severity.
@@ -49,7 +53,9 @@ nine lines in ten have all their fields and their severity.
 
 func normalizePacksCommand() command.Command {
 	return command.Command{
-		Name: "normalize packs", Args: "[--packs DIR] [--json]", Summary: "list the mapping packs, and how each is selected",
+		Name:    "normalize packs",
+		Args:    "[--packs DIR] [--json]",
+		Summary: "list the mapping packs, and how each is selected",
 		Help: `A pack is selected by the program in a line's header, then by a marker in the line. Some packs guess at lines that no other pack reads.
 --packs DIR adds those of a directory.
 
@@ -64,32 +70,34 @@ func normalizePacksCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, set.About(), []string{"pack", "programs", "markers"}, func(p normalize.About) []any {
-				markers := few(p.Markers, "  ")
-				if markers == "" && p.Guesses {
-					markers = e.T("(guesses)")
-				}
-				return []any{p.Name, few(p.Programs, ", "), markers}
-			})
+			return command.PrintAll(f, set.Describe(), []string{"pack", "programs", "markers"},
+				func(about normalize.About) []any {
+					markers := joinFirstFew(about.Markers, "  ")
+					// Such a pack is tried when no other pack matches.
+					if markers == "" && about.Guesses {
+						markers = e.T("(guesses)")
+					}
+					return []any{about.Name, joinFirstFew(about.Programs, ", "), markers}
+				})
 		},
 	}
 }
 
-// few joins the first of a list; --json has them all.
-func few(list []string, sign string) string {
+// joinFirstFew joins the first items of a list; --json shows them all.
+func joinFirstFew(list []string, sep string) string {
 	const shown = 3
-	s := strings.Join(list[:min(len(list), shown)], sign)
+	s := strings.Join(list[:min(len(list), shown)], sep)
 	if len(list) > shown {
-		s += sign + "…"
+		s += sep + "…"
 	}
 	return s
 }
 
-// packSet compiles the packs that come with the program, and those of a directory.
+// packSet compiles the built-in packs, and those of a directory.
 func packSet(dir string) (*normalize.Set, error) {
 	sources := normalize.Builtin()
 	if dir != "" {
-		more, err := normalize.Directory(dir)
+		more, err := normalize.ReadDirectory(dir)
 		if err != nil {
 			return nil, err
 		}
@@ -123,7 +131,7 @@ func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 	var ev event.Event
 	var b strings.Builder
 	show := func(*logs.Sender) {
-		if ev.Time == 0 { // a node takes the time of arrival
+		if ev.Time == 0 { // a node would use the time of arrival
 			ev.Time = time.Now().UnixNano()
 		}
 		if *f.JSON {
@@ -132,18 +140,20 @@ func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 		}
 		t := r.Trace()
 		ev.Remove(event.EventOriginal)
-		explain(e.Translating(&b), t.Line, &t.Header, &t.Packs, &ev)
+		printExplanation(e.TranslatingWriter(&b), t.Line, &t.Header, &t.Packs, &ev)
 	}
 	in, err := logfile.NewReader(e.Stdin)
 	for err == nil && ctx.Err() == nil {
 		var line []byte
-		then := time.Time{}
-		if line, err = in.Next(); err != nil {
-			then = time.Now()
+		cutoff := time.Time{}
+		line, err = in.Next()
+		if err != nil {
+			// At the end of the input, flush all incomplete entries. Before that, the zero cutoff flushes none.
+			cutoff = time.Now()
 		} else if r.Line(from, line, time.Now(), &ev).IsEvent() || r.Trace().Packs.Fate == normalize.Dropped {
 			show(from)
 		}
-		r.Flush(then, time.Now(), &ev, show)
+		r.Flush(cutoff, time.Now(), &ev, show)
 		if _, err := fmt.Fprint(e.Stdout, b.String()); err != nil {
 			return err
 		}
@@ -155,49 +165,56 @@ func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 	return err
 }
 
-// explain writes how one line was read.
-func explain(b io.Writer, line []byte, h *logs.Header, x *normalize.Explanation, ev *event.Event) {
-	localize.Fprintf(b, "line     %s\n", terminal.Clean(string(line)))
-	localize.Fprintf(b, "header   host %s, program %s, pid %s, time %s\n", orDash(h.Host), orDash(h.Program), orDash(h.PID), command.When(h.Time))
-	for _, t := range x.Tries {
+// printExplanation writes the steps by which one line was parsed.
+func printExplanation(w io.Writer, line []byte, h *logs.Header, explanation *normalize.Explanation, ev *event.Event) {
+	localize.Fprintf(w, "line     %s\n", terminal.Clean(string(line)))
+	localize.Fprintf(w, "header   host %s, program %s, pid %s, time %s\n", orDash(h.Host), orDash(h.Program),
+		orDash(h.PID), command.FormatTime(h.Time))
+	// Each try is one mapping pack. Its steps extract slots, the named parts of the line; Fits means that a pack or
+	// step matched.
+	for _, t := range explanation.Tries {
 		verdict := "does not read it"
 		if t.Fits {
 			verdict = "reads it"
 		}
-		localize.Fprintf(b, "pack     %s %s\n", t.Pack, localize.T(b, verdict))
+		localize.Fprintf(w, "pack     %s %s\n", t.Pack, localize.T(w, verdict))
 		for _, s := range t.Steps {
 			switch {
 			case s.Fits:
-				localize.Fprintf(b, "  fits   %s\n", terminal.Clean(localize.Sprintf(b, "%s on %s", s.Reader, s.Slot)))
+				localize.Fprintf(w, "  fits   %s\n", terminal.Clean(localize.Sprintf(w, "%s on %s", s.Reader, s.Slot)))
 			case s.Want != "":
-				localize.Fprintf(b, "  stops  %s\n", terminal.Clean(localize.Sprintf(b, "%s at column %d: expected %q", s.Reader, s.At+1, s.Want)))
+				localize.Fprintf(w, "  stops  %s\n",
+					terminal.Clean(localize.Sprintf(w, "%s at column %d: expected %q", s.Reader, s.At+1, s.Want)))
 			default:
-				localize.Fprintf(b, "  stops  %s\n", terminal.Clean(localize.Sprintf(b, "%s on %s: nothing found", s.Reader, s.Slot)))
+				localize.Fprintf(w, "  stops  %s\n",
+					terminal.Clean(localize.Sprintf(w, "%s on %s: nothing found", s.Reader, s.Slot)))
 			}
 		}
 		if t.Fits {
-			slots(b, "slot", t.Slots)
+			printSlots(w, "slot", t.Slots)
 		}
 	}
-	if x.Fate == normalize.Dropped {
-		localize.Fprintf(b, "dropped  the pack says that nobody needs this line\n")
+	if explanation.Fate == normalize.Dropped {
+		localize.Fprintf(w, "dropped  the pack says that nobody needs this line\n")
 	}
-	localize.Fprintf(b, "event    %s, severity %s, %s\n", ev.Kind, sample.Grades[ev.Severity], command.When(ev.When()))
+	localize.Fprintf(w, "event    %s, severity %s, %s\n", ev.Kind, sample.Grades[ev.Severity],
+		command.FormatTime(ev.When()))
 	list := ev.Fields()
+	// A field with several values occupies consecutive entries. End returns the index after them.
 	for i := 0; i < len(list); i = ev.End(i) {
 		value := string(ev.AppendValue(nil, &list[i]))
 		for j := i + 1; j < ev.End(i); j++ {
 			value += ", " + string(ev.AppendValue(nil, &list[j]))
 		}
-		localize.Fprintf(b, "  %s = %s\n", terminal.Clean(ev.NameOf(&list[i])), terminal.Clean(value))
+		localize.Fprintf(w, "  %s = %s\n", terminal.Clean(ev.NameOf(&list[i])), terminal.Clean(value))
 	}
-	if n := len(x.Tries); n > 0 && x.Tries[n-1].Fits {
-		slots(b, "unused", x.Tries[n-1].Unused)
+	if n := len(explanation.Tries); n > 0 && explanation.Tries[n-1].Fits {
+		printSlots(w, "unused", explanation.Tries[n-1].Unused)
 	}
-	fmt.Fprintln(b)
+	fmt.Fprintln(w)
 }
 
-func slots(b io.Writer, title string, list []normalize.Slot) {
+func printSlots(b io.Writer, title string, list []normalize.Slot) {
 	for _, s := range list {
 		localize.Fprintf(b, "  %s %s = %s\n", localize.T(b, title), terminal.Clean(s.Name), terminal.Clean(s.Value))
 	}
@@ -238,11 +255,12 @@ func runNormalizeSamples(_ context.Context, e command.Env, args []string) error 
 		for _, l := range lines {
 			res := sample.Check(r, l, time.Now())
 			c.add(&res)
-			if *all || !res.Whole() || !res.Graded() {
-				note(e.Translating(&notes), file, &res)
+			if *all || !res.FieldsCorrect() || !res.SeverityCorrect() {
+				printSampleResult(e.TranslatingWriter(&notes), file, &res)
 			}
 		}
-		table.Row(filepath.Base(file), c.Lines, c.Whole, c.Graded, c.Right, c.Expected)
+		table.Row(filepath.Base(file), c.Lines, c.AllFieldsCorrect, c.SeverityCorrect, c.CorrectFields,
+			c.ExpectedFields)
 		total.merge(c)
 	}
 	if *f.JSON {
@@ -250,7 +268,8 @@ func runNormalizeSamples(_ context.Context, e command.Env, args []string) error 
 			return err
 		}
 	} else {
-		table.Row(command.Word("all"), total.Lines, total.Whole, total.Graded, total.Right, total.Expected)
+		table.Row(command.Word("all"), total.Lines, total.AllFieldsCorrect, total.SeverityCorrect, total.CorrectFields,
+			total.ExpectedFields)
 		if err := table.Print(e.Stdout); err != nil {
 			return err
 		}
@@ -258,59 +277,60 @@ func runNormalizeSamples(_ context.Context, e command.Env, args []string) error 
 			return err
 		}
 	}
-	if 10*total.Whole < 9*total.Lines || 10*total.Graded < 9*total.Lines {
+	// Fail unless at least 90% of the lines have all fields correct, and 90% have the correct severity.
+	if 10*total.AllFieldsCorrect < 9*total.Lines || 10*total.SeverityCorrect < 9*total.Lines {
 		return command.Exit(command.ExitFailed)
 	}
 	return nil
 }
 
-// sampleCount counts lines of samples, and expected fields.
+// sampleCount counts sample lines and their expected fields.
 type sampleCount struct {
-	Lines    int `json:"lines"`
-	Whole    int `json:"whole"`    // lines with all their fields
-	Graded   int `json:"graded"`   // lines with their severity
-	Expected int `json:"expected"` // fields
-	Right    int `json:"right"`
+	Lines            int `json:"lines"`
+	AllFieldsCorrect int `json:"whole"`    // lines with all fields correct
+	SeverityCorrect  int `json:"graded"`   // lines with the correct severity
+	ExpectedFields   int `json:"expected"` // fields
+	CorrectFields    int `json:"right"`
 }
 
 func (c *sampleCount) add(r *sample.Result) {
 	c.merge(sampleCount{1, 0, 0, r.Fields, r.Fields - len(r.Wrong)})
-	if r.Whole() {
-		c.Whole++
+	if r.FieldsCorrect() {
+		c.AllFieldsCorrect++
 	}
-	if r.Graded() {
-		c.Graded++
+	if r.SeverityCorrect() {
+		c.SeverityCorrect++
 	}
 }
 
-func (c *sampleCount) merge(o sampleCount) {
-	c.Lines += o.Lines
-	c.Whole += o.Whole
-	c.Graded += o.Graded
-	c.Expected += o.Expected
-	c.Right += o.Right
+func (c *sampleCount) merge(count sampleCount) {
+	c.Lines += count.Lines
+	c.AllFieldsCorrect += count.AllFieldsCorrect
+	c.SeverityCorrect += count.SeverityCorrect
+	c.ExpectedFields += count.ExpectedFields
+	c.CorrectFields += count.CorrectFields
 }
 
-// note says of one line what holds and what does not.
-func note(b io.Writer, file string, r *sample.Result) {
+// printSampleResult writes whether a sample line was parsed as expected, and lists the differences.
+func printSampleResult(b io.Writer, file string, r *sample.Result) {
 	pack := r.Pack
 	if pack == "" {
 		pack = localize.T(b, "no pack")
 	}
 	verdict := "differs"
-	if r.Whole() && r.Graded() {
+	if r.FieldsCorrect() && r.SeverityCorrect() {
 		verdict = "holds"
 	}
 	localize.Fprintf(b, "%s:%d: %s, read by %s\n", filepath.Base(file), r.Line.Number, localize.T(b, verdict), pack)
 	for _, d := range r.Wrong {
 		localize.Fprintf(b, "  %s: expected %s, found %s\n", d.Field, terminal.Clean(d.Want), terminal.Clean(d.Got))
 	}
-	if !r.Graded() {
+	if !r.SeverityCorrect() {
 		localize.Fprintf(b, "  severity: expected %s, found %s\n", r.Line.Severity, r.Severity)
 	}
 }
 
-// sampleFiles lists the files of samples below the arguments.
+// sampleFiles lists the sample files that the arguments name or contain.
 func sampleFiles(args []string) ([]string, error) {
 	var files []string
 	for _, arg := range args {

@@ -10,9 +10,15 @@ import (
 
 func (m *Module) openFailover() {
 	m.failover = failover.New(failover.Config{
-		Site: m.Site, Node: m.Config.Node, Docs: m.Documents(), Positions: m.Observations, Alive: m.mesh.Alive, Grace: failover.Grace, Logger: m.Log.With("part", "logs"),
-		Current: func(ctx context.Context) error {
-			if n := len(m.mesh.Voters()); n == 1 || n == 2 { // no quorum has been without this node
+		Site:      m.Site,
+		Node:      m.Config.Node,
+		Docs:      m.Documents(),
+		Positions: m.Observations,
+		Alive:     m.mesh.Alive,
+		Grace:     failover.Grace,
+		Logger:    m.Log.With("part", "logs"),
+		WaitCurrent: func(ctx context.Context) error {
+			if n := len(m.mesh.Voters()); n == 1 || n == 2 { // with one or two voters, every quorum included this node
 				return nil
 			}
 			return m.Cluster.Catchup(ctx)
@@ -28,9 +34,9 @@ func (m *Module) openFailover() {
 
 func (m *Module) run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
-	beside := task.Group{Stop: cancel}
-	defer beside.Wait()
+	background := task.Group{Stop: cancel}
+	defer background.Wait()
 	defer cancel()
-	beside.Go(func() { m.failover.Run(ctx) })
+	background.Go(func() { m.failover.Run(ctx) })
 	return m.svc.Run(ctx)
 }

@@ -13,15 +13,17 @@ import (
 func (m *Module) checkInputs(context.Context) (telemetry.State, string) {
 	var failed []string
 	for _, in := range m.svc.Status() {
-		if in.State == collector.StateFailed && in.Fault != nil {
-			failed = append(failed, in.Name+": "+in.Fault.Error())
+		if in.State == collector.StateFailed && in.Err != nil {
+			failed = append(failed, in.Name+": "+in.Err.Error())
 		}
 		if n := len(in.Unreadable); n > 0 {
 			more := ""
 			if n > 1 {
 				more = fmt.Sprintf(" and %d more files", n-1)
 			}
-			failed = append(failed, fmt.Sprintf("%s: cannot read %q (%s)%s: make it readable, or name it in the input's exclude", in.Name, in.Unreadable[0].Path, in.Unreadable[0].Reason, more))
+			failed = append(failed, fmt.Sprintf(
+				"%s: cannot read %q (%s)%s: make it readable, or name it in the input's exclude", in.Name,
+				in.Unreadable[0].Path, in.Unreadable[0].Reason, more))
 		}
 	}
 	if len(failed) > 0 {

@@ -1,4 +1,5 @@
-// Package collectormod collects logs, and lets operators change sources and inputs while the node runs.
+// Package collectormod is the module that collects logs, and lets operators change sources and inputs while the node
+// runs.
 package collectormod
 
 import (
@@ -34,12 +35,18 @@ type Module struct {
 	detection *detectionmod.Module
 	sensor    *sensormod.Module
 
-	Notifies func() (bool, error) // whether anybody would be told of an alert; set by a later module
+	Hooks Hooks
 
 	svc      *collector.Collector
 	Packs    *MappingPacks
-	agents   agents
+	agents   agentRouter
 	failover *failover.Service
+}
+
+// Hooks holds the dependencies that later modules provide.
+type Hooks struct {
+	// doctormod sets this.
+	Notifies func() (bool, error) // reports whether an alert would notify any person
 }
 
 // New returns the module, not yet open.
@@ -47,17 +54,34 @@ func New(
 	mesh *mesh.Mesh, policy *policymod.Module, masking *maskingmod.Module, settings *settingsmod.Module,
 	enrich *enrichmod.Module, events *eventsmod.Module, detection *detectionmod.Module, sensor *sensormod.Module,
 ) *Module {
-	return &Module{mesh: mesh, policy: policy, masking: masking, settings: settings, enrich: enrich, events: events, detection: detection, sensor: sensor}
+	return &Module{
+		mesh:      mesh,
+		policy:    policy,
+		masking:   masking,
+		settings:  settings,
+		enrich:    enrich,
+		events:    events,
+		detection: detection,
+		sensor:    sensor,
+	}
 }
 
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
-	return module.Spec{Name: "logs", Routes: m.routes, Commands: commands, Open: m.open, Ready: m.ready}
+	return module.Spec{
+		Name:     "logs",
+		Hooks:    &m.Hooks,
+		Routes:   m.routes,
+		Commands: commands,
+		Open:     m.open,
+		Ready:    m.ready,
+	}
 }
 
 func (m *Module) open(h *module.Host) (err error) {
 	m.Host = h
-	if m.Packs, err = OpenPacks(m.Config); err != nil {
+	m.Packs, err = OpenPacks(m.Config)
+	if err != nil {
 		return err
 	}
 	m.policy.Handle(policy.KindPacks, m.Packs)
@@ -66,23 +90,28 @@ func (m *Module) open(h *module.Host) (err error) {
 	}
 	m.openFailover()
 	m.Lifecycle.Add(lifecycle.Service{
-		Name: "logs", Order: 370, Budget: 18 * time.Second, Run: m.run, Restart: true, Why: "no more logs are taken; those in hand go into the journal, and their senders get an answer",
+		Name:    "logs",
+		Order:   370,
+		Budget:  18 * time.Second,
+		Run:     m.run,
+		Restart: true,
+		Why:     "no more logs are taken; those in hand go into the journal, and their senders get an answer",
 	})
-	m.countInputs()
+	m.registerInputMetrics()
 	m.Health.Add("inputs", m.checkInputs)
 	return nil
 }
 
 func (m *Module) ready() error {
-	return m.attachSettings() // now, because an input may name a pack that a policy brings
+	return m.attachSettings() // not earlier, because an input may name a pack that comes from a policy
 }
 
 func (m *Module) routes(r *api.Router) { settingsRoutes(r, settingsPort{m.settings.Manager, m}) }
 
 func commands() []command.Command {
 	return slices.Concat(
-		command.At(270, maskingTestCommand()),
-		command.At(360, collectCommands()...),
-		command.At(470, normalizePacksCommand(), normalizeTestCommand(), normalizeSamplesCommand()),
+		command.WithOrder(270, maskingTestCommand()),
+		command.WithOrder(360, collectCommands()...),
+		command.WithOrder(470, normalizePacksCommand(), normalizeTestCommand(), normalizeSamplesCommand()),
 	)
 }

@@ -9,27 +9,28 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// MappingPacks keeps the mapping packs in use: those that come with the program, then those of the directory in the configuration, then the site's
-// documents. Of several packs with one name the last counts.
+// MappingPacks holds the mapping packs in use: the built-in ones, then those in the configured directory, then those
+// from the site's policies. Of several packs with the same name, the last wins.
 type MappingPacks struct {
 	Packs *normalize.Packs
-	own   []normalize.Source // of the directory
+	local []normalize.Source // from the configured directory
 }
 
-// OpenPacks compiles the packs of this node alone. A pack that is wrong keeps the node from starting: its logs would be read by none.
+// OpenPacks compiles this node's local packs. An invalid pack prevents the node from starting, because no other pack
+// would parse its logs.
 func OpenPacks(cfg *config.Config) (*MappingPacks, error) {
 	b := &MappingPacks{Packs: normalize.NewPacks(nil)}
 	if cfg.Packs != "" {
-		more, err := normalize.Directory(cfg.Packs)
+		more, err := normalize.ReadDirectory(cfg.Packs)
 		if err != nil {
 			return nil, err
 		}
-		b.own = more
+		b.local = more
 	}
-	if len(b.own) == 0 { // the built-in ones are compiled for the first input
+	if len(b.local) == 0 { // the built-in packs are compiled when the first input is added
 		return b, nil
 	}
-	set, err := normalize.CompileOverBuiltin(b.own)
+	set, err := normalize.CompileOverBuiltin(b.local)
 	if err != nil {
 		return nil, fmt.Errorf("packs: %w", err)
 	}
@@ -37,13 +38,14 @@ func OpenPacks(cfg *config.Config) (*MappingPacks, error) {
 	return b, nil
 }
 
-// Build compiles each document beside the node's own packs, to name the one that is wrong, and then all together.
-func (b *MappingPacks) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
+// Build compiles each policy separately with the node's own packs, to identify an invalid one, and then compiles all
+// together.
+func (p *MappingPacks) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	refused := map[policy.Key]string{}
-	sources := b.own
+	sources := p.local
 	for _, d := range docs {
 		s := normalize.Source{File: d.Name, Text: d.Body}
-		if _, err := normalize.CompileOverBuiltin(append(b.own[:len(b.own):len(b.own)], s)); err != nil {
+		if _, err := normalize.CompileOverBuiltin(append(p.local[:len(p.local):len(p.local)], s)); err != nil {
 			refused[d.Key] = err.Error()
 		}
 		sources = append(sources[:len(sources):len(sources)], s)
@@ -53,7 +55,7 @@ func (b *MappingPacks) Build(docs []policy.Document) (func(context.Context) (int
 	}
 	if len(sources) == 0 {
 		return func(context.Context) (int, error) {
-			b.Packs.Use(nil)
+			p.Packs.Use(nil)
 			return 0, nil
 		}, nil
 	}
@@ -62,7 +64,7 @@ func (b *MappingPacks) Build(docs []policy.Document) (func(context.Context) (int
 		if err != nil {
 			return 0, err
 		}
-		b.Packs.Use(set) // readers take it up with their next line
+		p.Packs.Use(set) // readers switch to it with their next line
 		return len(set.Names()), nil
 	}, nil
 }

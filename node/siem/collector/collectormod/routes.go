@@ -10,7 +10,7 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// Routes of what a node collects. They are about the node that answers, not about its site.
+// Routes of a node's capture sources, log inputs and setup. They apply to the node that answers, not to its site.
 const (
 	RouteSettings     = api.Prefix + "/settings"
 	RouteInterfaces   = RouteSettings + "/interfaces"
@@ -21,12 +21,12 @@ const (
 	RouteSetup        = api.Prefix + "/setup"
 )
 
-// HomeNetworksRequest replaces them.
+// HomeNetworksRequest replaces the home networks.
 type HomeNetworksRequest struct {
 	Networks []string `json:"networks" maxItems:"1024" doc:"addresses, networks and ranges (a-b); none: the default"`
 }
 
-// KeepEvidenceRequest changes that.
+// KeepEvidenceRequest sets whether the packets that cause alerts are kept.
 type KeepEvidenceRequest struct {
 	Keep bool `json:"keep"`
 }
@@ -38,102 +38,189 @@ type LastLine struct {
 	Text   string    `json:"text"`
 }
 
-// SkipRequest says that a step does not apply at this node, or that it does.
+// SkipRequest sets whether a setup step is skipped at this node.
 type SkipRequest struct {
 	Skipped bool `json:"skipped"`
 }
 
-// auditTextMax bounds what the audit says of a change.
+// auditTextMax is the maximum length of a change's description in the audit trail.
 const auditTextMax = 500
 
-// changed writes a change of settings into the audit, with what was asked for, and returns its error.
-func changed(ctx context.Context, s *api.Router, call, name string, to any, err error) error {
+// auditChange records a change of settings in the audit trail, with the request and any refusal, and returns the
+// change's error.
+func auditChange(ctx context.Context, r *api.Router, call, name string, request any, err error) error {
 	object, refused := name, ""
-	if text, bad := json.Marshal(to); to != nil && bad == nil {
+	if text, marshalErr := json.Marshal(request); request != nil && marshalErr == nil {
 		object = strings.TrimSpace(name + " " + string(text))
 	}
 	if len(object) > auditTextMax {
 		object = strings.ToValidUTF8(object[:auditTextMax], "") + "…"
 	}
 	if err != nil {
-		p := s.Problem(ctx, call, err)
-		err, refused = p, string(p.Code)
+		p := r.Problem(ctx, call, err)
+		err = p
+		refused = string(p.Code)
 	}
-	if s.Core.Recorder != nil {
-		s.Core.Recorder.Called(ctx, call, object, refused)
+	if r.Core.Recorder != nil {
+		r.Core.Recorder.RecordCall(ctx, call, object, refused)
 	}
 	return err
 }
 
-type collectedName struct {
+type nameInput struct {
 	Name string `path:"name" maxLength:"256"`
 }
 
-func settingsRoutes(s *api.Router, settings settingsPort) {
+func settingsRoutes(r *api.Router, settings settingsPort) {
 	const tag = "settings"
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteSettings, ID: "settings", Need: user.RightSystem, Summary: "What this node collects, and where each setting comes from"},
+	api.Handle(r, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteSettings,
+		ID:      "settings",
+		Need:    user.RightSystem,
+		Summary: "What this node collects, and where each setting comes from",
+	},
 		func(context.Context, *api.NoInput) (api.Settings, error) { return settings.Settings(), nil })
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteInterfaces, ID: "interfaces", Need: user.RightSystem, Summary: "The network interfaces of this node's machine"},
+	api.Handle(r, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteInterfaces,
+		ID:      "interfaces",
+		Need:    user.RightSystem,
+		Summary: "The network interfaces of this node's machine",
+	},
 		func(context.Context, *api.NoInput) ([]api.NetworkInterface, error) { return settings.Interfaces() })
-	collectRoutes(s, settings, tag, RouteSources, "source", "a capture source", settingsPort.PutSource, settingsPort.RemoveSource)
-	collectRoutes(s, settings, tag, RouteInputs, "input", "a log input", settingsPort.PutInput, settingsPort.RemoveInput)
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteSources + "/{name}/packets", ID: "last-packets", Audited: true, Need: user.RightAlerts, Summary: "Headers of some of a source's newest packets"},
-		func(_ context.Context, in *collectedName) ([]api.LastPacket, error) {
+	collectRoutes(r, settings, tag, RouteSources, "source", "a capture source", settingsPort.PutSource,
+		settingsPort.RemoveSource)
+	collectRoutes(r, settings, tag, RouteInputs, "input", "a log input", settingsPort.PutInput,
+		settingsPort.RemoveInput)
+	api.Handle(r, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteSources + "/{name}/packets",
+		ID:      "last-packets",
+		Audited: true,
+		Need:    user.RightAlerts,
+		Summary: "Headers of some of a source's newest packets",
+	},
+		func(_ context.Context, in *nameInput) ([]api.LastPacket, error) {
 			return settings.LastPackets(in.Name)
 		})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteInputs + "/{name}/lines", ID: "last-lines", Need: user.RightAlerts, Summary: "The newest logs of an input, masked"},
-		func(ctx context.Context, in *collectedName) ([]LastLine, error) {
+	api.Handle(r, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteInputs + "/{name}/lines",
+		ID:      "last-lines",
+		Need:    user.RightAlerts,
+		Summary: "The newest logs of an input, masked",
+	},
+		func(ctx context.Context, in *nameInput) ([]LastLine, error) {
 			return settings.LastLines(ctx, in.Name)
 		})
-	api.Handle(s, tag, api.Operation{Method: "PUT", Path: RouteHomeNetworks, ID: "set-home-networks", Need: user.RightSystem, Summary: "Say which addresses are inside"},
+	api.Handle(r, tag, api.Operation{
+		Method:  "PUT",
+		Path:    RouteHomeNetworks,
+		ID:      "set-home-networks",
+		Need:    user.RightSystem,
+		Summary: "Say which addresses are inside",
+	},
 		func(ctx context.Context, in *api.Body[HomeNetworksRequest]) (api.HomeNetworks, error) {
 			out, err := settings.SetHomeNetworks(ctx, in.Body.Networks)
-			return out, changed(ctx, s, "set-home-networks", "", in.Body, err)
+			return out, auditChange(ctx, r, "set-home-networks", "", in.Body, err)
 		})
-	api.Handle(s, tag, api.Operation{Method: "PUT", Path: RouteKeepEvidence, ID: "keep-evidence", Need: user.RightSystem, Summary: "Say whether the packets behind alerts are kept"},
+	api.Handle(r, tag, api.Operation{
+		Method:  "PUT",
+		Path:    RouteKeepEvidence,
+		ID:      "keep-evidence",
+		Need:    user.RightSystem,
+		Summary: "Say whether the packets behind alerts are kept",
+	},
 		func(ctx context.Context, in *api.Body[KeepEvidenceRequest]) (api.EvidenceSetting, error) {
 			out, err := settings.KeepEvidence(ctx, in.Body.Keep)
-			return out, changed(ctx, s, "keep-evidence", "", in.Body, err)
+			return out, auditChange(ctx, r, "keep-evidence", "", in.Body, err)
 		})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteSetup, ID: "setup", Need: user.RightLook, Summary: "How far the first steps at this node are"},
+	api.Handle(r, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteSetup,
+		ID:      "setup",
+		Need:    user.RightViewSite,
+		Summary: "How far the first steps at this node are",
+	},
 		func(context.Context, *api.NoInput) (api.Setup, error) { return settings.Setup() })
-	type skip struct {
+	type skipInput struct {
 		Step string `path:"step" maxLength:"32"`
 		Body SkipRequest
 	}
-	api.Handle(s, tag, api.Operation{Method: "PUT", Path: RouteSetup + "/{step}", ID: "skip-setup-step", Need: user.RightSystem, Summary: "Say that a step does not apply at this node"},
-		func(ctx context.Context, in *skip) (api.Setup, error) {
-			if err := changed(ctx, s, "skip-setup-step", in.Step, in.Body, settings.Skip(ctx, in.Step, in.Body.Skipped)); err != nil {
+	api.Handle(r, tag, api.Operation{
+		Method:  "PUT",
+		Path:    RouteSetup + "/{step}",
+		ID:      "skip-setup-step",
+		Need:    user.RightSystem,
+		Summary: "Say that a step does not apply at this node",
+	},
+		func(ctx context.Context, in *skipInput) (api.Setup, error) {
+			if err := auditChange(ctx, r, "skip-setup-step", in.Step, in.Body,
+				settings.Skip(ctx, in.Step, in.Body.Skipped)); err != nil {
 				return api.Setup{}, err
 			}
 			return settings.Setup()
 		})
 }
 
-func collectRoutes(s *api.Router, settings settingsPort, tag, path, word, what string, put func(settingsPort, context.Context, api.CollectChange) (api.Collected, error), remove func(settingsPort, context.Context, string) error) {
+// collectRoutes registers the routes that add, change and remove either capture sources or log inputs.
+func collectRoutes(
+	router *api.Router,
+	settings settingsPort,
+	tag, path, idSuffix, noun string,
+	put func(settingsPort, context.Context, api.CollectorChange) (api.CollectorItem, error),
+	remove func(settingsPort, context.Context, string) error,
+) {
 	const text = "It takes effect at once and is kept over a restart. What cannot be opened is refused, and nothing changes."
-	save := func(ctx context.Context, call, name string, r api.CollectRequest) (api.Collected, error) {
-		out, err := put(settings, ctx, api.CollectChange{Name: name, Operator: api.CallerOf(ctx).Local(), CollectRequest: r})
-		var asked any = r.Settings
-		if api.CodeOf(err) == api.CodeBadRequest { // an unknown key may be a password
-			asked = nil
-		}
-		return out, changed(ctx, s, call, name, asked, err)
-	}
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: path, ID: "add-" + word, Need: user.RightSystem, Status: 201, Summary: "Add " + what, Text: text},
-		func(ctx context.Context, in *api.Body[api.CollectRequest]) (api.Collected, error) {
-			return save(ctx, "add-"+word, "", in.Body)
+	save := func(ctx context.Context, call, name string, r api.CollectRequest) (api.CollectorItem, error) {
+		out, err := put(settings, ctx, api.CollectorChange{
+			Name:           name,
+			Operator:       api.CallerOf(ctx).Local(),
+			CollectRequest: r,
 		})
-	type change struct {
+		var audited any = r.Settings
+		if api.CodeOf(err) == api.CodeBadRequest { // an unknown key may be a password
+			audited = nil
+		}
+		return out, auditChange(ctx, router, call, name, audited, err)
+	}
+	api.Handle(router, tag, api.Operation{
+		Method:      "POST",
+		Path:        path,
+		ID:          "add-" + idSuffix,
+		Need:        user.RightSystem,
+		Status:      201,
+		Summary:     "Add " + noun,
+		Description: text,
+	},
+		func(ctx context.Context, in *api.Body[api.CollectRequest]) (api.CollectorItem, error) {
+			return save(ctx, "add-"+idSuffix, "", in.Body)
+		})
+	type changeInput struct {
 		Name string `path:"name" maxLength:"256"`
 		Body api.CollectRequest
 	}
-	api.Handle(s, tag, api.Operation{Method: "PUT", Path: path + "/{name}", ID: "change-" + word, Need: user.RightSystem, Summary: "Replace the settings of " + what, Text: text},
-		func(ctx context.Context, in *change) (api.Collected, error) {
-			return save(ctx, "change-"+word, in.Name, in.Body)
+	api.Handle(router, tag, api.Operation{
+		Method:      "PUT",
+		Path:        path + "/{name}",
+		ID:          "change-" + idSuffix,
+		Need:        user.RightSystem,
+		Summary:     "Replace the settings of " + noun,
+		Description: text,
+	},
+		func(ctx context.Context, in *changeInput) (api.CollectorItem, error) {
+			return save(ctx, "change-"+idSuffix, in.Name, in.Body)
 		})
-	api.Handle(s, tag, api.Operation{Method: "DELETE", Path: path + "/{name}", ID: "remove-" + word, Need: user.RightSystem, Summary: "Remove " + what + "; what it has collected stays"},
-		func(ctx context.Context, in *collectedName) (struct{}, error) {
-			return struct{}{}, changed(ctx, s, "remove-"+word, in.Name, nil, remove(settings, ctx, in.Name))
+	api.Handle(router, tag, api.Operation{
+		Method:  "DELETE",
+		Path:    path + "/{name}",
+		ID:      "remove-" + idSuffix,
+		Need:    user.RightSystem,
+		Summary: "Remove " + noun + "; what it has collected stays",
+	},
+		func(ctx context.Context, in *nameInput) (struct{}, error) {
+			return struct{}{}, auditChange(ctx, router, "remove-"+idSuffix, in.Name, nil,
+				remove(settings, ctx, in.Name))
 		})
 }

@@ -24,12 +24,12 @@ import (
 )
 
 const (
-	positionsDir    = "positions"
-	sendersShown    = 100   // of an input, in its status
-	positionDaysMax = 36500 // more would overflow a duration
+	positionsDir       = "positions"
+	maxSendersInStatus = 100   // per input
+	positionDaysMax    = 36500 // more would overflow a duration
 )
 
-// inputZone is the zone of an input, nil when it says none.
+// inputZone parses the time zone of an input. It returns nil if none is set.
 func inputZone(s string) (*time.Location, error) {
 	if s == "" {
 		return nil, nil
@@ -37,27 +37,35 @@ func inputZone(s string) (*time.Location, error) {
 	return config.ParseZone(s)
 }
 
-// openLogs joins inputs with mapping packs, the event journal and the ledger.
+// openLogs connects the inputs to the mapping packs, the event journal and the ledger.
 func (m *Module) openLogs() error {
 	cfg := collector.Config{
-		Clock:   m.Clock,
-		Journal: m.events.Logs(), Packs: m.Packs.Packs, Dir: filepath.Join(m.Config.Data, positionsDir),
-		Kept: time.Duration(m.Config.History.Days) * 24 * time.Hour, Silent: m.senderSilent, Judge: m.JudgeLogs, Logger: m.Log.With("part", "logs"),
-		SendersMax: m.Limits.Of(limits.InputSenders), MultilineMax: m.Limits.Of(limits.MultilineLogs),
-		PositionsKept: time.Duration(min(max(m.Config.History.Days, m.Config.Store.LogDays), positionDaysMax)) * 24 * time.Hour,
-		Configured:    m.settings.Manager.HasInput, RemoveFile: m.Inventory.Remove,
+		Clock:        m.Clock,
+		Journal:      m.events.Logs(),
+		Packs:        m.Packs.Packs,
+		Dir:          filepath.Join(m.Config.Data, positionsDir),
+		Retention:    time.Duration(m.Config.History.Days) * 24 * time.Hour,
+		OnSilence:    m.senderSilent,
+		NewEvaluator: m.NewLogEvaluator,
+		Logger:       m.Log.With("part", "logs"),
+		SendersMax:   m.Limits.Value(limits.InputSenders),
+		MultilineMax: m.Limits.Value(limits.MultilineLogs),
+		PositionRetention: time.Duration(min(max(m.Config.History.Days, m.Config.Store.LogDays),
+			positionDaysMax)) * 24 * time.Hour,
+		Configured: m.settings.Manager.HasInput,
+		RemoveFile: m.Inventory.Remove,
 	}
 	cfg.History = m.events.Journal
-	cfg.TLS = func() (*tls.Config, error) { return m.CA.TLS() } // it needs the ledger, which has no leader yet
+	cfg.TLS = func() (*tls.Config, error) { return m.CA.TLS() } // lazily: it needs the ledger, which has no leader yet
 	cfg.Address = func(e *event.Event) {
 		m.enrich.Zones.Tag(e)
 		m.enrich.Places.Tag(e)
 		m.enrich.Tag(e)
-		m.detection.Rules.Mark(e)
+		m.detection.Rules.MarkIndicator(e)
 	}
 	m.mesh.Link.Handle(link.KindAgent, func(ctx context.Context, s *link.Stream) {
 		if err := m.agents.serve(ctx, s); err != nil && ctx.Err() == nil {
-			m.Log.Info("an agent was not served to its end", "error", err)
+			m.Log.Info("an agent session ended with an error", "error", err)
 		}
 	})
 	m.svc = collector.New(cfg)
@@ -66,7 +74,7 @@ func (m *Module) openLogs() error {
 	return nil
 }
 
-// checkInput finds what the configuration alone cannot tell of an input.
+// checkInput validates the settings of an input that the configuration package cannot check by itself.
 func (m *Module) checkInput(in config.Input) error {
 	if in.Pack != "" && !m.Packs.Packs.Has(in.Pack) {
 		return fmt.Errorf("there is no mapping pack %q; `fengsui normalize packs` lists them", in.Pack)
@@ -82,25 +90,47 @@ func (m *Module) addInput(ctx context.Context, in config.Input) error {
 	if in.Failover {
 		in.Run = m.failover.Share(in.Name, in.Run)
 	}
-	m.Packs.Packs.Has(in.Pack)                     // compiles the built-in packs now, so that the first lines do not wait for it
-	zone, _ := inputZone(in.Zone)                  // checkInput has seen it
-	encoding, _ := logs.ParseEncoding(in.Encoding) // the configuration has checked it
-	return m.svc.Add(ctx, collector.Input{Name: in.Name, Kind: in.Type, Unit: in.Unit, Pack: in.Pack, Zone: zone, Encoding: encoding, Run: in.Run})
+	// compiles the built-in packs now, so that the first lines do not wait for it
+	m.Packs.Packs.Has(in.Pack)
+	zone, _ := inputZone(in.Zone)                  // validated by checkInput
+	encoding, _ := logs.ParseEncoding(in.Encoding) // validated with the configuration
+	return m.svc.Add(ctx, collector.Input{
+		Name:     in.Name,
+		Kind:     in.Type,
+		Unit:     in.Unit,
+		Pack:     in.Pack,
+		Zone:     zone,
+		Encoding: encoding,
+		Run:      in.Run,
+	})
 }
 
-// JudgeLogs makes what looks at collected events: the same rules and the same way out as for traffic.
-func (m *Module) JudgeLogs() collector.Judge { return m.sensor.Service.NewJudge() }
+// NewLogEvaluator returns an evaluator for collected events. It uses the same rules and the same alert path as traffic
+// does.
+func (m *Module) NewLogEvaluator() collector.Evaluator { return m.sensor.Service.NewEvaluator() }
 
-// senderSilent raises an alert: a device that has stopped logging is broken, or somebody has silenced it.
+// senderSilent raises an alert, because a device that has stopped logging is either broken or has been silenced by an
+// attacker.
 func (m *Module) senderSilent(s collector.Silence) {
-	now, from, since := time.Now(), s.From, s.Since
+	now := time.Now()
+	from := s.From
+	since := s.Since
 	who := from.Name
 	if s.Others > 0 {
 		who = fmt.Sprintf("%s and %d others", who, s.Others)
 	}
 	a := &alert.Alert{
-		ID: m.Intake.NewID(), Time: now, Detector: alert.Collection, Msg: fmt.Sprintf("no logs from %s (%s) since %s", who, from.Input, beijing.Format(since, time.DateTime)),
-		Class: "Log source silent", Severity: 2, Action: "allowed", Src: netip.AddrPortFrom(from.Addr, 0), Count: 1, First: since, Last: now,
+		ID:       m.Intake.NewID(),
+		Time:     now,
+		Detector: alert.Collection,
+		Msg:      fmt.Sprintf("no logs from %s (%s) since %s", who, from.Input, beijing.Format(since, time.DateTime)),
+		Class:    "Log source silent",
+		Severity: 2,
+		Action:   "allowed",
+		Src:      netip.AddrPortFrom(from.Addr, 0),
+		Count:    1,
+		First:    since,
+		Last:     now,
 	}
 	class, r, err := alertcodec.AlertRecord(a, m.Site, m.Config.Node, now)
 	if err != nil || !m.Intake.Offer(ingest.Record{Class: class, Record: r}) {
@@ -108,32 +138,67 @@ func (m *Module) senderSilent(s collector.Silence) {
 	}
 }
 
+// InputsStatus returns the state and counters of every input, in the API's form.
 func (m *Module) InputsStatus() []api.InputStatus {
 	out := []api.InputStatus{}
 	for _, in := range m.svc.Status() {
-		s := api.InputStatus{Name: in.Name, Type: in.Kind, State: in.State, Listens: in.At, Count: len(in.Senders), Senders: []api.SenderStatus{}}
-		if in.Fault != nil {
-			s.Error = in.Fault.Error()
+		s := api.InputStatus{
+			Name:        in.Name,
+			Type:        in.Kind,
+			State:       in.State,
+			Listens:     in.ListenAddrs,
+			SenderCount: len(in.Senders),
+			Senders:     []api.SenderStatus{},
+		}
+		if in.Err != nil {
+			s.Error = in.Err.Error()
 		}
 		s.UnreadableCount = len(in.Unreadable)
-		for _, f := range in.Unreadable[:min(len(in.Unreadable), sendersShown)] {
+		for _, f := range in.Unreadable[:min(len(in.Unreadable), maxSendersInStatus)] {
 			s.UnreadableFiles = append(s.UnreadableFiles, api.UnreadableFile(f))
 		}
 		for _, from := range in.Silent {
-			s.Silent = append(s.Silent, api.SenderStatus{Name: from.Name, Lines: from.Lines, Shed: from.Shed, Unread: from.Unread, Last: from.Last})
+			s.Silent = append(s.Silent, api.SenderStatus{
+				Name:   from.Name,
+				Lines:  from.Lines,
+				Shed:   from.Shed,
+				Unread: from.Unread,
+				Last:   from.Last,
+			})
 		}
 		for _, from := range in.Senders {
-			s.Lines, s.Bytes, s.Shed, s.Cut, s.Unread = s.Lines+from.Lines, s.Bytes+from.Bytes, s.Shed+from.Shed, s.Cut+from.Cut, s.Unread+from.Unread
-			one := api.SenderStatus{Name: from.Name, Lines: from.Lines, Shed: from.Shed, Unread: from.Unread, Last: from.Last}
-			if from.Clock.Hours != 0 && len(s.ClockOffsets) < sendersShown {
-				s.ClockOffsets = append(s.ClockOffsets, api.SenderClockOffset{Sender: from.Name, Hours: from.Clock.Hours, TimeZone: from.Clock.Zone})
+			s.Lines = s.Lines + from.Lines
+			s.Bytes = s.Bytes + from.Bytes
+			// The next three counters are the lines dropped for lack of capacity, those that were too long, and those
+			// that no mapping pack matched.
+			s.Shed = s.Shed + from.Shed
+			s.Cut = s.Cut + from.Cut
+			s.Unparsed = s.Unparsed + from.Unread
+			senderStatus := api.SenderStatus{
+				Name:   from.Name,
+				Lines:  from.Lines,
+				Shed:   from.Shed,
+				Unread: from.Unread,
+				Last:   from.Last,
+			}
+			if from.Clock.Hours != 0 && len(s.ClockOffsets) < maxSendersInStatus {
+				s.ClockOffsets = append(s.ClockOffsets, api.SenderClockOffset{
+					Sender:   from.Name,
+					Hours:    from.Clock.Hours,
+					TimeZone: from.Clock.Zone,
+				})
 			}
 			for _, f := range from.Faults {
 				s.Malformed += f.Count
-				one.Malformed = append(one.Malformed, api.Malformed{Kind: f.Kind, Count: f.Count, Sample: f.Sample, At: f.At})
+				senderStatus.Malformed = append(senderStatus.Malformed, api.Malformed{
+					Kind:   f.Kind,
+					Count:  f.Count,
+					Sample: f.Sample,
+					At:     f.At,
+				})
 			}
-			if len(s.Senders) < sendersShown {
-				s.Senders = append(s.Senders, one)
+			if len(s.Senders) < maxSendersInStatus {
+				s.Senders = append(s.Senders, senderStatus)
 			}
 		}
 		out = append(out, s)
@@ -141,8 +206,8 @@ func (m *Module) InputsStatus() []api.InputStatus {
 	return out
 }
 
-// countInputs publishes what every input has taken and given up.
-func (m *Module) countInputs() {
+// registerInputMetrics registers the metrics of the logs that each input has accepted and dropped.
+func (m *Module) registerInputMetrics() {
 	m.Gauge("fengsui_input_positions", "Files with read positions, also of removed inputs.", m.svc.Positions)
 	for _, c := range []struct {
 		name, help string
@@ -150,14 +215,32 @@ func (m *Module) countInputs() {
 	}{
 		{"fengsui_log_lines_total", "Logs taken by an input.", func(s api.InputStatus) uint64 { return s.Lines }},
 		{"fengsui_log_bytes_total", "Their size.", func(s api.InputStatus) uint64 { return s.Bytes }},
-		{"fengsui_log_shed_total", "Logs of an input that found no room.", func(s api.InputStatus) uint64 { return s.Shed }},
-		{"fengsui_log_malformed_total", "What came to an input and was no log.", func(s api.InputStatus) uint64 { return s.Malformed }},
-		{"fengsui_log_unread_total", "Logs of an input that no mapping pack knew.", func(s api.InputStatus) uint64 { return s.Unread }},
+		{
+			"fengsui_log_shed_total",
+			"Logs of an input that found no room.",
+			func(s api.InputStatus) uint64 { return s.Shed },
+		},
+		{
+			"fengsui_log_malformed_total",
+			"What came to an input and was no log.",
+			func(s api.InputStatus) uint64 { return s.Malformed },
+		},
+		{
+			"fengsui_log_unread_total",
+			"Logs of an input that no mapping pack knew.",
+			func(s api.InputStatus) uint64 { return s.Unparsed },
+		},
 	} {
-		m.AddFamily(telemetry.Family{Name: c.name, Help: c.help, Kind: telemetry.Counter, Labels: []string{"input"}, Read: func(emit func(float64, ...string)) {
-			for _, s := range m.InputsStatus() {
-				emit(float64(c.read(s)), s.Name)
-			}
-		}})
+		m.AddFamily(telemetry.Family{
+			Name:   c.name,
+			Help:   c.help,
+			Kind:   telemetry.Counter,
+			Labels: []string{"input"},
+			Read: func(emit func(float64, ...string)) {
+				for _, s := range m.InputsStatus() {
+					emit(float64(c.read(s)), s.Name)
+				}
+			},
+		})
 	}
 }

@@ -27,14 +27,14 @@ func (m *Module) attachSettings() error {
 		RemoveSource: func(c config.Capture) { m.sensor.Service.Remove(sensormod.SensorSource(c)) },
 		Sources:      m.sensor.Service.Sources,
 		CheckInput:   m.checkInput, AddInput: m.addInput, RemoveInput: m.svc.Remove, Inputs: m.InputsStatus,
-		HomeNet: m.setHomeNet, Evidence: m.sensor.Service.KeepEvidence,
+		SetHomeNet: m.setHomeNet, KeepEvidence: m.sensor.Service.KeepEvidence,
 	})
 }
 
-// setHomeNet tells everything that asks which addresses are inside. Rules are compiled anew in the background.
+// setHomeNet updates every component that depends on the home networks. Rules are recompiled in the background.
 func (m *Module) setHomeNet(rule string) {
-	if err := m.enrich.SetHome(rule, m.Config.Vars); err != nil { // it was checked
-		m.Log.Error("the home network stays as it was", "error", err)
+	if err := m.enrich.SetHome(rule, m.Config.Vars); err != nil { // it was validated before
+		m.Log.Error("the home network could not be updated and is unchanged", "error", err)
 		return
 	}
 	m.detection.Rules.HomeNet.Store(&rule)
@@ -47,7 +47,7 @@ type settingsPort struct {
 	m *Module
 }
 
-// LastPackets shows that a source works.
+// LastPackets returns the headers of a source's newest packets, to show that it works.
 func (p settingsPort) LastPackets(name string) ([]api.LastPacket, error) {
 	list, ok := p.m.sensor.Service.Last(name)
 	if !ok {
@@ -56,55 +56,68 @@ func (p settingsPort) LastPackets(name string) ([]api.LastPacket, error) {
 	return list, nil
 }
 
-// lineRunesMax is how much of a log is shown among the last.
+// lineRunesMax is the maximum length of a log in the result of LastLines.
 const lineRunesMax = 2000
 
-// LastLines shows that an input works. They are masked as alerts quote them, sealed as searches show them, and noted in the audit like a search.
+// LastLines returns the newest logs of an input, to show that it works. They are masked as in alerts, personal data is
+// encrypted as in search results, and the call is audited like a search.
 func (p settingsPort) LastLines(ctx context.Context, name string) ([]LastLine, error) {
 	events, ok := p.m.svc.Last(name)
 	if !ok {
 		return nil, api.Problemf(api.CodeNotFound, "", "this node has no input %q", name)
 	}
-	p.m.Recorder.Searched(ctx, audit.Search{Where: search.Logs, What: "read the last lines of", Query: p.m.masking.Quote(name)})
-	masks, seals := privacy.NewMasker(p.m.masking.Answers()), p.m.masking.Seals.Sealing()
+	p.m.Recorder.RecordSearch(ctx, audit.Search{
+		Where: search.Logs,
+		What:  "read the last lines of",
+		Query: p.m.masking.Quote(name),
+	})
+	masks := privacy.NewMasker(p.m.masking.Answers())
+	seals := p.m.masking.Seals.Sealing()
 	out := []LastLine{}
 	for _, e := range events {
 		masks.Start(e)
 		seals.Start(e)
-		show := func(name event.Name, text string) string {
+		protect := func(name event.Name, text string) string {
 			return strings.ToValidUTF8(string(seals.Text(nil, name, masks.Text(nil, name, []byte(text)))), "\ufffd")
 		}
-		text := show(event.EventOriginal, e.Text(event.EventOriginal))
-		if text == "" { // it came in fields, as a flow record does
+		text := protect(event.EventOriginal, e.Text(event.EventOriginal))
+		if text == "" { // a structured event, such as a flow record
 			text = flowText(e)
 		}
 		if runes := []rune(text); len(runes) > lineRunesMax {
 			text = string(runes[:lineRunesMax]) + "…"
 		}
-		out = append(out, LastLine{Time: time.Unix(0, e.Ingest), Sender: show(event.Sender, e.Text(event.Sender)), Text: text})
+		out = append(out, LastLine{
+			Time:   time.Unix(0, e.Ingest),
+			Sender: protect(event.Sender, e.Text(event.Sender)),
+			Text:   text,
+		})
 	}
 	return out, nil
 }
 
 func flowText(e *event.Event) string {
-	from, to := e.Find(event.SourceIP), e.Find(event.DestinationIP)
+	from := e.Find(event.SourceIP)
+	to := e.Find(event.DestinationIP)
 	if from == nil || to == nil {
 		return e.Kind
 	}
 	return e.Address(from).String() + " → " + e.Address(to).String()
 }
 
-// Setup tells how far the first steps are.
+// Setup returns the progress of the initial setup.
 func (p settingsPort) Setup() (api.Setup, error) {
-	accounts, err := p.m.People.Accounts()
+	accounts, err := p.m.Users.Accounts()
 	if err != nil {
 		return api.Setup{}, err
 	}
+	// The site is staffed if each of these rights is held by some enabled account.
 	staffed := true
 	for _, right := range []user.Right{user.RightSystem, user.RightIssue, user.RightTriage} {
-		staffed = staffed && slices.ContainsFunc(accounts, func(a user.Account) bool { return a.Stopped == "" && a.May(right) })
+		staffed = staffed &&
+			slices.ContainsFunc(accounts, func(a user.Account) bool { return a.Stopped == "" && a.HasRight(right) })
 	}
-	notifies, err := p.m.Notifies()
+	notifies, err := p.m.Hooks.Notifies()
 	if err != nil {
 		return api.Setup{}, err
 	}

@@ -49,7 +49,8 @@ func TestStorageNodeLossUnderLoadWithTwoCopies(t *testing.T) {
 	awaitMoreLines()
 	during, err := s.tally("clusterproof", "count()")
 	if err != nil || !during.complete || during.lines < early {
-		t.Errorf("with one storage node gone, want a complete answer with at least %d lines: %+v, %v", early, during, err)
+		t.Errorf("with one storage node gone, want a complete answer with at least %d lines: %+v, %v", early, during,
+			err)
 	}
 	if health := s.health(); !strings.Contains(health, "degraded") {
 		t.Errorf("health with one storage node gone: %s", health)
@@ -173,7 +174,8 @@ func TestStorageNodeLossBeyondTheJournalIsReported(t *testing.T) {
 		t.Errorf("health: %s", health)
 	}
 	s.await("alert", func() error {
-		if out, err := s.cli("alert", "list", "--json"); !bytes.Contains(out, []byte("store-lost-events")) || !bytes.Contains(out, []byte("has lost 2000 logs")) {
+		if out, err := s.cli("alert", "list", "--json"); !bytes.Contains(out, []byte("store-lost-events")) ||
+			!bytes.Contains(out, []byte("has lost 2000 logs")) {
 			return fmt.Errorf("%s: %w", out, err)
 		}
 		return nil
@@ -247,7 +249,10 @@ func TestStorageNodeLossInASiteOfTwoNodes(t *testing.T) {
 	s.startNode()
 	s.awaitComplete(2)
 
-	other := &storageSite{node: &node{t: t, binary: s.binary, data: filepath.Join(t.TempDir(), "node")}, running: map[string]*exec.Cmd{}}
+	other := &storageSite{
+		node:    &node{t: t, binary: s.binary, data: filepath.Join(t.TempDir(), "node")},
+		running: map[string]*exec.Cmd{},
+	}
 	other.dir, other.input, other.metrics = s.dir, free(t), free(t)
 	other.writeConfig = other.configure("--invite", write(t, "token", string(s.must("node", "invite", "n2")), 0o600))
 	other.useStorage(s.addresses[:1], s.addresses[1:])

@@ -1,10 +1,12 @@
-// Package failover runs an input that several nodes of a site have on one of them.
+// Package failover runs a log input that is configured on several nodes of a site on only one of them at a time.
 //
-// Who runs it is a document of the site, so a change takes a quorum and is audited. The first node to have the input is its home. When the owner has been dead
-// for Config.Grace, another takes it; when the home is back, it asks for the input, and the owner stops before it hands it over.
+// The owner of an input is recorded in the site's document store, so a change needs a quorum and is audited. The first
+// node to have the input is its home. When the owner has been down for Config.Grace, another node takes over. When the
+// home is back, it requests the input, and the owner stops reading before it hands the input over.
 //
-// Read positions are observations, which reach the other nodes a moment after the logs are on disk. So a takeover loses nothing, and may read the last logs
-// of a dead owner again. A handover names the last position, so only a read that it interrupts is repeated.
+// Read positions are kept in the observation store, and reach the other nodes shortly after the logs are on disk. A
+// takeover therefore loses nothing, but may read the last logs of a failed owner again. A handover names the last
+// position, so only a read that it interrupts is repeated.
 package failover
 
 import (
@@ -24,80 +26,87 @@ import (
 )
 
 const (
-	inputsMax = 1000
-	lookEvery = time.Second
-	// Grace is how long an owner may be dead before it is replaced: a restart takes less.
+	inputsMax    = 1000
+	pollInterval = time.Second
+	// Grace is how long an owner may be down before it is replaced. It is longer than a restart takes.
 	Grace = 15 * time.Second
-	// positionWait is how long a handover waits for its position. With an older one some logs are read again.
-	positionWait = 30 * time.Second
+	// positionTimeout is how long a handover waits for its position to arrive. With an older position, some logs are
+	// read again.
+	positionTimeout = 30 * time.Second
 )
 
-// Config is what a Service needs.
+// Config holds the dependencies of a Service.
 type Config struct {
 	Site      identity.Site
 	Node      string
 	Docs      *docstore.Store
 	Positions *lwwstore.Store
 	Alive     func(node string) bool
-	// Current returns when this node knows who owns what: after a restart its own documents may be out of date.
-	Current func(ctx context.Context) error
-	Inputs  func() []logs.Input // all that this node has
-	Grace   time.Duration
-	Logger  *slog.Logger
+	// WaitCurrent blocks until this node's view of the assignments is up to date. After a restart its documents may be
+	// stale.
+	WaitCurrent func(ctx context.Context) error
+	Inputs      func() []logs.Input // all inputs of this node
+	Grace       time.Duration
+	Logger      *slog.Logger
 }
 
-// assignment says which node runs an input.
+// assignment says which node runs an input. Home is the preferred node, and Owner is the node that runs it now.
 type assignment struct {
 	docstore.Head
-	Name   string `json:"name"`
-	Home   string `json:"home"`
-	Owner  string `json:"owner"`            // "" = whoever has it may take it
-	Wanted bool   `json:"wanted,omitempty"` // the home is back
-	Serial uint64 `json:"serial,omitempty"` // of the position at the last handover
+	Name            string `json:"name"`
+	Home            string `json:"home"`
+	Owner           string `json:"owner"`            // "" = any node that has the input may take it
+	ReturnRequested bool   `json:"wanted,omitempty"` // the home is back and requests the input
+	Serial          uint64 `json:"serial,omitempty"` // serial of the position at the last handover
 }
 
-// positions are all that an input keeps.
+// positions holds all read positions of an input.
 type positions struct {
-	Node   string            `json:"node"` // who wrote them
+	Node string `json:"node"` // the node that wrote them
+	// Serial increases with every write, so that a new owner can recognize the latest positions.
 	Serial uint64            `json:"serial"`
 	Values map[string][]byte `json:"values"`
 }
 
-// Service shares the inputs of one node.
+// Service coordinates the shared inputs of one node.
 type Service struct {
 	cfg         Config
 	assignments *docstore.Collection[*assignment]
 	positions   *lwwstore.Collection[positions]
 }
 
-// New returns the service. Call it before the observations run.
+// New returns the service. It must be called before the observation store starts running.
 func New(cfg Config) *Service {
 	return &Service{
 		cfg: cfg, assignments: docstore.Open[*assignment](cfg.Docs, "input assignments", inputsMax),
-		positions: lwwstore.Of[positions](cfg.Positions, lwwstore.Kind{Name: "input positions", Most: inputsMax}),
+		positions: lwwstore.NewCollection[positions](cfg.Positions, lwwstore.Options{
+			Name:             "input positions",
+			MaxKeysPerOrigin: inputsMax,
+		}),
 	}
 }
 
 // Share returns an input that runs only while this node owns its name.
 func (s *Service) Share(name string, in logs.Input) logs.Input {
 	sum := gmcrypto.SM3([]byte(name)) // a name may be longer than an ID
-	return &shared{Input: in, s: s, name: name, id: hex.EncodeToString(sum[:16])}
+	return &sharedInput{Input: in, s: s, name: name, id: hex.EncodeToString(sum[:16])}
 }
 
-// Run gives up the inputs that this node no longer has, until ctx ends.
+// Run releases the assignments of inputs that this node no longer has, until ctx ends.
 func (s *Service) Run(ctx context.Context) {
-	for task.Sleep(ctx, 5*lookEvery) {
-		all, _ := s.assignments.All() // the inputs report it
+	for task.Sleep(ctx, 5*pollInterval) {
+		all, _ := s.assignments.All() // the inputs report the error
 		for _, a := range all {
 			if me := s.cfg.Node; (a.Owner == me || a.Home == me) && !s.has(a.ID) {
 				next := *a
 				if a.Home == me {
-					next.Home, next.Wanted = "", false
+					next.Home = ""
+					next.ReturnRequested = false
 				}
 				if a.Owner == me {
-					next.Owner, next.Serial = "", s.read(a.ID).Serial
+					next.Owner, next.Serial = "", s.readPositions(a.ID).Serial
 				}
-				_ = s.commit(ctx, &next, "removed from node "+me) // tried again
+				_ = s.commit(ctx, &next, "removed from node "+me) // retried in the next round
 			}
 		}
 	}
@@ -105,36 +114,36 @@ func (s *Service) Run(ctx context.Context) {
 
 func (s *Service) has(id string) bool {
 	for _, in := range s.cfg.Inputs() {
-		if one, ok := in.(*shared); ok && one.id == id {
+		if one, ok := in.(*sharedInput); ok && one.id == id {
 			return true
 		}
 	}
 	return false
 }
 
-func (s *Service) read(id string) positions {
-	p, _, _ := s.positions.Get(s.cfg.Site, id) // only its serial is wanted; intake.Position reports the error
+func (s *Service) readPositions(id string) positions {
+	p, _, _ := s.positions.Get(s.cfg.Site, id) // only the serial is needed; intake.Position reports the error
 	return p
 }
 
-func (s *Service) commit(ctx context.Context, a *assignment, what string) error {
+func (s *Service) commit(ctx context.Context, a *assignment, description string) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
-	return s.cfg.Docs.Commit(ctx, "input "+a.Name, what, s.assignments.Put(a))
+	return s.cfg.Docs.Commit(ctx, "input "+a.Name, description, s.assignments.Put(a))
 }
 
-// shared implements logs.Input.
-type shared struct {
+// sharedInput implements logs.Input.
+type sharedInput struct {
 	logs.Input
 	s        *Service
 	name, id string
 }
 
-// Standby is an intake that shows whether its input waits for its turn.
+// Standby is implemented by intakes that can show whether their input is on standby.
 type Standby interface{ Standby(waits bool) }
 
 // Run implements logs.Input.
-func (in *shared) Run(ctx context.Context, to logs.Intake) error {
+func (in *sharedInput) Run(ctx context.Context, to logs.Intake) error {
 	standby := func(bool) {}
 	if s, ok := to.(Standby); ok {
 		standby = s.Standby
@@ -144,13 +153,13 @@ func (in *shared) Run(ctx context.Context, to logs.Intake) error {
 			return err
 		}
 		standby(false)
-		if err := in.own(ctx, to); err != nil || ctx.Err() != nil {
+		if err := in.runAsOwner(ctx, to); err != nil || ctx.Err() != nil {
 			return err
 		}
 	}
 }
 
-func (in *shared) assignment() (assignment, error) {
+func (in *sharedInput) assignment() (assignment, error) {
 	a, err := in.s.assignments.Get(in.id)
 	if errors.Is(err, docstore.ErrUnknown) {
 		return assignment{Head: docstore.Head{ID: in.id}, Name: in.name}, nil
@@ -161,86 +170,98 @@ func (in *shared) assignment() (assignment, error) {
 }
 
 // acquire returns when this node owns the input and has its position, or when ctx ends.
-func (in *shared) acquire(ctx context.Context, standby func(bool)) error {
+func (in *sharedInput) acquire(ctx context.Context, standby func(bool)) error {
 	s, me := in.s, in.s.cfg.Node
-	for s.cfg.Current(ctx) != nil {
-		if standby(true); !task.Sleep(ctx, lookEvery) {
+	for s.cfg.WaitCurrent(ctx) != nil {
+		standby(true)
+		if !task.Sleep(ctx, pollInterval) {
 			return nil
 		}
 	}
-	seen, owned := time.Now(), time.Time{} // when the owner last lived; since when it is this node
+	// when the owner was last seen alive; since when this node is the owner
+	ownerLastSeen := time.Now()
+	ownedSince := time.Time{}
 	for {
 		a, err := in.assignment()
 		if err != nil {
 			return err
 		}
 		if a.Owner == me || s.cfg.Alive(a.Owner) {
-			seen = time.Now()
+			ownerLastSeen = time.Now()
 		}
-		what := ""
+		description := ""
 		switch {
-		case a.Owner == me && in.dueHome(a):
-			a.Owner, a.Wanted, a.Serial, what = a.Home, false, max(a.Serial, s.read(in.id).Serial), "handed back to node "+a.Home
+		case a.Owner == me && in.shouldReturnHome(a):
+			a.Owner, a.ReturnRequested, a.Serial, description = a.Home, false,
+				max(a.Serial, s.readPositions(in.id).Serial),
+				"handed back to node "+a.Home
 		case a.Owner == me:
-			if owned.IsZero() {
-				owned = time.Now()
+			if ownedSince.IsZero() {
+				ownedSince = time.Now()
 			}
-			if s.read(in.id).Serial >= a.Serial || time.Since(owned) > positionWait {
+			// Start once the previous owner's last position has arrived, or after the timeout.
+			if s.readPositions(in.id).Serial >= a.Serial || time.Since(ownedSince) > positionTimeout {
 				return nil
 			}
-		case a.Owner == "" || !s.cfg.Alive(a.Owner) && time.Since(seen) >= s.cfg.Grace:
-			if a.Owner, a.Wanted, what = me, false, "taken by node "+me; a.Home == "" {
+		case a.Owner == "" || !s.cfg.Alive(a.Owner) && time.Since(ownerLastSeen) >= s.cfg.Grace:
+			a.Owner = me
+			a.ReturnRequested = false
+			description = "taken by node " + me
+			if a.Home == "" {
 				a.Home = me
 			}
-		case a.Home == me && !a.Wanted:
-			a.Wanted, what = true, "wanted back by node "+me
+		case a.Home == me && !a.ReturnRequested:
+			a.ReturnRequested = true
+			description = "wanted back by node " + me
 		}
-		if what != "" && s.commit(ctx, &a, what) == nil { // else another node was first, or there is no quorum
-			s.cfg.Logger.Info("the assignment of an input has changed", "input", in.name, "change", what)
+		// If the commit fails, another node was first or there is no quorum, so wait and retry.
+		if description != "" && s.commit(ctx, &a, description) == nil {
+			s.cfg.Logger.Info("the assignment of an input has changed", "input", in.name, "change", description)
 			continue
 		}
-		if standby(true); !task.Sleep(ctx, lookEvery) {
+		standby(true)
+		if !task.Sleep(ctx, pollInterval) {
 			return nil
 		}
 	}
 }
 
-func (in *shared) dueHome(a assignment) bool {
-	return a.Wanted && a.Home != in.s.cfg.Node && in.s.cfg.Alive(a.Home)
+func (in *sharedInput) shouldReturnHome(a assignment) bool {
+	return a.ReturnRequested && a.Home != in.s.cfg.Node && in.s.cfg.Alive(a.Home)
 }
 
-// own runs the input until it fails, or belongs to another node.
-func (in *shared) own(ctx context.Context, to logs.Intake) error {
+// runAsOwner runs the input until it fails, or is assigned to another node.
+func (in *sharedInput) runAsOwner(ctx context.Context, to logs.Intake) error {
 	ctx, cancel := context.WithCancel(ctx)
 	watch := task.Group{Stop: cancel}
 	defer watch.Wait()
 	defer cancel()
 	watch.Go(func() {
-		for task.Sleep(ctx, lookEvery) {
-			if a, err := in.assignment(); err == nil && (a.Owner != in.s.cfg.Node || in.dueHome(a)) {
+		for task.Sleep(ctx, pollInterval) {
+			if a, err := in.assignment(); err == nil && (a.Owner != in.s.cfg.Node || in.shouldReturnHome(a)) {
 				cancel()
 			}
 		}
 	})
 	positions := &intake{Intake: to, in: in}
-	run := ctx
+	runCtx := ctx
 	if own := logs.ReceiptsOf(ctx); own != nil {
-		run = logs.WithReceipts(ctx, receipts{own, positions})
+		runCtx = logs.WithReceipts(ctx, receipts{own, positions})
 	}
-	if err := in.Input.Run(run, positions); ctx.Err() == nil {
+	if err := in.Input.Run(runCtx, positions); ctx.Err() == nil {
 		return err
 	}
 	return nil
 }
 
-// intake keeps positions where all nodes find them. Its input reads and writes them from one goroutine.
+// intake stores positions where all nodes can read them. Its input reads and writes them from one goroutine.
 type intake struct {
 	logs.Intake
-	in      *shared
-	foreign bool // the position that was read is another node's
+	in            *sharedInput
+	fromOtherNode bool // the last position read was written by another node
 }
 
-// Position implements logs.Intake. An input that was not shared before goes on from its own.
+// Position implements logs.Intake. An input that was not shared before continues from its local position.
 func (i *intake) Position(key string) ([]byte, error) {
 	s := i.in.s
 	p, _, err := s.positions.Get(s.cfg.Site, i.in.id)
@@ -248,7 +269,7 @@ func (i *intake) Position(key string) ([]byte, error) {
 		return nil, fmt.Errorf("read the position of %s: %w", key, err)
 	}
 	if value, ok := p.Values[key]; ok {
-		i.foreign = p.Node != s.cfg.Node
+		i.fromOtherNode = p.Node != s.cfg.Node
 		return value, nil
 	}
 	return i.Intake.Position(key)
@@ -263,16 +284,18 @@ func (i *intake) Keep(key string, position []byte) error {
 			p.Values = map[string][]byte{}
 		}
 		a, _ := i.in.assignment() // the serial of a handover whose position has not arrived
-		p.Node, p.Serial, p.Values[key] = s.cfg.Node, max(p.Serial, a.Serial)+1, position
+		p.Node = s.cfg.Node
+		p.Serial = max(p.Serial, a.Serial) + 1
+		p.Values[key] = position
 		err = s.positions.Put(i.in.id, p)
 	}
 	if err != nil {
-		return fmt.Errorf("keep the position of %s: %w", key, err)
+		return fmt.Errorf("save the position of %s: %w", key, err)
 	}
-	return i.Intake.Keep(key, position) // for a day when it is no longer shared
+	return i.Intake.Keep(key, position) // also stored locally, in case the input stops being shared
 }
 
-// receipts knows that a point in another node's journal means nothing here.
+// receipts wraps logs.Receipts to ignore positions in another node's journal, which are meaningless here.
 type receipts struct {
 	logs.Receipts
 	positions *intake
@@ -280,7 +303,7 @@ type receipts struct {
 
 // Since implements logs.Receipts.
 func (r receipts) Since(point uint64) ([]uint64, error) {
-	if r.positions.foreign {
+	if r.positions.fromOtherNode {
 		return nil, nil
 	}
 	return r.Receipts.Since(point)

@@ -32,15 +32,24 @@ func builtinListCommand() command.Command {
 			case err != nil:
 				return err
 			case len(f.Args) > 0:
-				return command.PrintAll(f, b.Detections, []string{"id", "category", "state", "level", "title…"}, func(d api.BuiltinDetection) []any {
-					return []any{d.ID, d.Part + "/" + d.Category, command.Word(onOff(d.On)), command.Word(alert.Level(d.Level).String()), api.Wording{ZH: d.Title.ZH, EN: d.Title.ZH + " · " + d.Title.EN}.In(e.Lang())}
-				})
+				return command.PrintAll(f, b.Detections, []string{"id", "category", "state", "level", "title…"},
+					func(d api.BuiltinDetection) []any {
+						return []any{
+							d.ID,
+							d.Part + "/" + d.Category,
+							command.Word(onOff(d.On)),
+							command.Word(alert.Level(d.Level).String()),
+							api.Wording{ZH: d.Title.ZH, EN: d.Title.ZH + " · " + d.Title.EN}.In(e.Lang()),
+						}
+					})
 			case *f.JSON:
 				f.Rows("groups")
 				return command.PrintJSON(e.Stdout, b)
 			}
 			e.Printf("built-in detection of %s (%s): %s\n", b.Version, b.Digest, command.Word(BuiltinState(b.State)))
-			return command.PrintAll(f, b.Groups, []string{"category", "on", "all"}, func(g api.BuiltinGroup) []any { return []any{g.Part + "/" + g.Category, g.On, g.Total} })
+			return command.PrintAll(f, b.Groups, []string{"category", "on", "all"}, func(g api.BuiltinGroup) []any {
+				return []any{g.Part + "/" + g.Category, g.On, g.Total}
+			})
 		},
 	}
 }
@@ -52,7 +61,7 @@ func onOff(on bool) string {
 	return "off"
 }
 
-// BuiltinState prints whether built-in detection is on.
+// BuiltinState describes whether built-in detection is on.
 func BuiltinState(state string) string {
 	if state == api.BuiltinOffered {
 		return "not switched on yet; to do so: fengsui builtin on"
@@ -62,7 +71,9 @@ func BuiltinState(state string) string {
 
 func builtinShowCommand() command.Command {
 	return command.Command{
-		Name: "builtin show", Args: "ID [--json]", Summary: "explain a built-in detection, and what to do about its alerts",
+		Name:    "builtin show",
+		Args:    "ID [--json]",
+		Summary: "explain a built-in detection, and what to do about its alerts",
 		Help: `ID is the sid or the rule of an alert.
 
     fengsui builtin show password-guessing` + command.NodeFlagsHelp,
@@ -84,30 +95,42 @@ func builtinShowCommand() command.Command {
 				state += e.Sprintf(", by the policy %s", d.OffBy)
 			}
 			pairs := []any{
-				"id", d.ID, "category", d.Part + "/" + d.Category, "state", state, "level", command.Word(alert.Level(d.Level).String()),
+				"id", d.ID,
+				"category", d.Part + "/" + d.Category,
+				"state", state,
+				"level", command.Word(alert.Level(d.Level).String()),
 				"ATT&CK", strings.Join(d.Techniques, " "), "名称", d.Title.ZH, "含义", d.Meaning.ZH, "处置建议", d.Advice.ZH,
 			}
 			if e.Lang() != "zh" {
 				pairs = append(pairs, "title", d.Title.EN, "meaning", d.Meaning.EN, "what to do", d.Advice.EN)
 			}
-			return command.Pairs(e.Stdout, pairs...)
+			return command.PrintPairs(e.Stdout, pairs...)
 		},
 	}
 }
 
-// isWholePart tells whether a selector is all, or a part such as every signature.
+// isWholePart reports whether a selector selects all detections, or a whole part such as all signatures.
 func isWholePart(selector string) bool {
-	return selector == builtin.All || slices.Contains([]builtin.Part{builtin.Signatures, builtin.Web, builtin.Scenarios, builtin.Sigma}, builtin.Part(selector))
+	return selector == builtin.All ||
+		slices.Contains([]builtin.Part{
+			builtin.Signatures, builtin.Web, builtin.Scenarios, builtin.Sigma,
+		}, builtin.Part(selector))
 }
 
-// builtinSwitchCommand is `builtin on` or `builtin off`.
+// builtinSwitchCommand returns the command `builtin on` or `builtin off`.
 func builtinSwitchCommand(on bool) command.Command {
-	args, least, example := "SELECTOR… [--yes]", 1, "fengsui builtin off port-scan signatures/mining"
+	args := "SELECTOR… [--yes]"
+	minArgs := 1
+	example := "fengsui builtin off port-scan signatures/mining"
 	if on {
-		args, least, example = "[SELECTOR…]", 0, "fengsui builtin on --subtree"
+		args = "[SELECTOR…]"
+		minArgs = 0
+		example = "fengsui builtin on --subtree"
 	}
 	return command.Command{
-		Name: "builtin " + onOff(on), Args: args + " [--subtree] [--json]", Summary: "switch built-in detections " + onOff(on),
+		Name:    "builtin " + onOff(on),
+		Args:    args + " [--subtree] [--json]",
+		Summary: "switch built-in detections " + onOff(on),
 		Help: selectorHelp + `
 The change is the next version of this site's policy "builtin site", or with --subtree of "builtin subtree", which also holds at every site below.
 A detection runs when some policy switches it on and none switches it off.
@@ -116,7 +139,7 @@ A detection runs when some policy switches it on and none switches it off.
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			subtree := f.Bool("subtree", false, "also at every site below")
-			c, err := f.ParseAndDial(args, least, -1, "what to switch: all, a part, PART/CATEGORY or an id")
+			c, err := f.ParseAndDial(args, minArgs, -1, "what to switch: all, a part, PART/CATEGORY or an id")
 			if err != nil {
 				return err
 			}
@@ -129,7 +152,8 @@ A detection runs when some policy switches it on and none switches it off.
 				if *subtree {
 					where = "at this site and at every site below"
 				}
-				if err := f.Confirm("These built-in detections will raise no more alerts %s: %s.", command.Word(where), strings.Join(r.Select, " ")); err != nil {
+				if err := f.Confirm("These built-in detections will raise no more alerts %s: %s.", command.Word(where),
+					strings.Join(r.Select, " ")); err != nil {
 					return err
 				}
 			}
@@ -140,10 +164,13 @@ A detection runs when some policy switches it on and none switches it off.
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, b)
 			}
-			held := slices.DeleteFunc(slices.Clone(b.Detections), func(d api.BuiltinDetection) bool { return d.On == on })
-			e.Printf("detections switched %s: %d\n", command.Word(onOff(on)), len(b.Detections)-len(held))
-			if len(held) > 0 {
-				e.Printf("still off: %d, such as %s by the policy %s\n", len(held), held[0].ID, held[0].OffBy)
+			unchanged := slices.DeleteFunc(slices.Clone(b.Detections), func(d api.BuiltinDetection) bool {
+				return d.On == on
+			})
+			e.Printf("detections switched %s: %d\n", command.Word(onOff(on)), len(b.Detections)-len(unchanged))
+			if len(unchanged) > 0 {
+				e.Printf("still off: %d, such as %s by the policy %s\n", len(unchanged), unchanged[0].ID,
+					unchanged[0].OffBy)
 			}
 			return nil
 		},
@@ -170,7 +197,8 @@ A gap is a time in which another program had removed or changed the blocks. The 
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, s)
 			}
-			e.Notef("mode %s, %s since %s, %d packets (%d bytes) dropped\n", command.Word(s.Mode), command.Word(s.State), command.When(s.Since), s.Packets, s.Bytes)
+			e.Notef("mode %s, %s since %s, %d packets (%d bytes) dropped\n", command.Word(s.Mode),
+				command.Word(s.State), command.FormatTime(s.Since), s.Packets, s.Bytes)
 			if s.Reason != "" {
 				e.Notef("%s\n", terminal.Clean(e.Message(s.Reason)))
 			}

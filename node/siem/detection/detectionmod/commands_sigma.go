@@ -20,18 +20,20 @@ import (
 	"fengsui/node/siem/offline/sigma"
 )
 
-// spread lets several folders and files of rules follow --rules, and several logs --logs, as a pattern of the shell gives them.
-func spread(args []string) []string {
+// repeatListFlags inserts --rules or --logs before each further path that follows that flag, so that shell globs work.
+func repeatListFlags(args []string) []string {
 	var out []string
-	under := ""
+	listFlag := ""
 	for i, a := range args {
 		switch {
 		case a == "--rules" || a == "--logs":
-			under = a
+			listFlag = a
 		case strings.HasPrefix(a, "-"):
-			under = ""
-		case under == "--logs" && args[i-1] != under, under == "--rules" && args[i-1] != under && (sigma.IsRule(a) || command.IsFolder(a)):
-			out = append(out, under)
+			listFlag = ""
+		// The first path after a flag already has it. After --rules, only rule files and directories get the flag.
+		case listFlag == "--logs" && args[i-1] != listFlag,
+			listFlag == "--rules" && args[i-1] != listFlag && (sigma.IsRule(a) || command.IsDir(a)):
+			out = append(out, listFlag)
 		}
 		out = append(out, a)
 	}
@@ -40,7 +42,8 @@ func spread(args []string) []string {
 
 func sigmaCommand() command.Command {
 	return command.Command{
-		Name: "sigma", Args: "--rules DIR… [--logs FILE… | --in logs,events] [--coverage] [--profile] [--events] [--json]",
+		Name:    "sigma",
+		Args:    "--rules DIR… [--logs FILE… | --in logs,events] [--coverage] [--profile] [--events] [--json]",
 		Summary: "run Sigma rules over log files, or over what a node has stored",
 		Help: `Reads Sigma rules in SigmaHQ's format (files, or folders with all their *.yml) and lists the rejected ones: file:line:column, reason. Without
 --logs that is all, and the exit code is 1 when something is rejected.
@@ -63,52 +66,62 @@ Each rule that matched is one line: level, events, files, id, title.
     fengsui sigma --rules hunt.yml --in logs --since 168h --scope subtree` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			c := sigma.Config{Stdout: e.Stdout, Stderr: e.Stderr}
+			cfg := sigma.Config{Stdout: e.Stdout, Stderr: e.Stderr}
 			f.Rows("")
 			var rules, files, stores command.List
 			f.Var(&stores, "in", "")
-			since, until := f.String("since", "", ""), f.String("until", "", "")
-			scope, deadline := f.String("scope", "site", ""), f.Duration("deadline", 30*time.Second, "")
+			since := f.String("since", "", "")
+			until := f.String("until", "", "")
+			scope := f.String("scope", "site", "")
+			deadline := f.Duration("deadline", 30*time.Second, "")
 			f.Var(&rules, "rules", "")
 			f.Var(&files, "logs", "")
-			f.StringVar(&c.LogSource, "logsource", "", "")
-			f.StringVar(&c.Values, "values", "", "")
-			f.Func("encoding", "", func(name string) (err error) { c.Encoding, err = logs.ParseEncoding(name); return err })
-			f.BoolVar(&c.Events, "events", false, "")
-			f.BoolVar(&c.Coverage, "coverage", false, "")
-			f.BoolVar(&c.Profile, "profile", false, "")
-			if err := f.ParseArgs(spread(args), 0, -1, ""); err != nil {
+			f.StringVar(&cfg.LogSource, "logsource", "", "")
+			f.StringVar(&cfg.Values, "values", "", "")
+			f.Func("encoding", "", func(name string) (err error) {
+				cfg.Encoding, err = logs.ParseEncoding(name)
+				return err
+			})
+			f.BoolVar(&cfg.Events, "events", false, "")
+			f.BoolVar(&cfg.Coverage, "coverage", false, "")
+			f.BoolVar(&cfg.Profile, "profile", false, "")
+			if err := f.ParseArgs(repeatListFlags(args), 0, -1, ""); err != nil {
 				return err
 			}
-			c.Rules, c.Logs, c.JSON = rules, files, *f.JSON
-			for _, path := range f.Args { // a pattern of the shell gives many
+			cfg.Rules, cfg.Logs, cfg.JSON = rules, files, *f.JSON
+			// A shell glob yields many paths. Each is a rule or a log, depending on its name.
+			for _, path := range f.Args {
 				if sigma.IsRule(path) {
-					c.Rules = append(c.Rules, path)
+					cfg.Rules = append(cfg.Rules, path)
 				} else {
-					c.Logs = append(c.Logs, path)
+					cfg.Logs = append(cfg.Logs, path)
 				}
 			}
-			if len(c.Rules) == 0 {
+			if len(cfg.Rules) == 0 {
 				return command.Usagef("want --rules DIR")
 			}
 			if len(stores) > 0 {
-				asked := &sigma.Stored{In: stores, Scope: *scope, Deadline: *deadline}
+				stored := &sigma.Stored{Stores: stores, Scope: *scope, Deadline: *deadline}
 				var err error
-				if asked.Since, err = command.ParseTime(*since); err != nil {
+				stored.Since, err = command.ParseTime(*since)
+				if err != nil {
 					return command.Usagef("--since: %v", err)
 				}
-				if asked.Until, err = command.ParseTime(*until); err != nil {
+				stored.Until, err = command.ParseTime(*until)
+				if err != nil {
 					return command.Usagef("--until: %v", err)
 				}
-				if slices.ContainsFunc(stores, func(s string) bool { return s != "logs" && s != "events" }) || len(c.Logs) > 0 {
+				if slices.ContainsFunc(stores, func(s string) bool { return s != "logs" && s != "events" }) ||
+					len(cfg.Logs) > 0 {
 					return command.Usagef("--in wants logs, events or both, and no --logs")
 				}
-				if asked.Ask, err = f.Client(); err != nil {
+				stored.Querier, err = f.Client()
+				if err != nil {
 					return err
 				}
-				c.Stored = asked
+				cfg.Stored = stored
 			}
-			err := sigma.Run(ctx, c)
+			err := sigma.Run(ctx, cfg)
 			if errors.Is(err, sigma.ErrRefused) {
 				return command.Exit(command.ExitFailed)
 			}
@@ -136,7 +149,9 @@ func scenarioShippedCommand() command.Command {
 
 func scenarioTryCommand() command.Command {
 	return command.Command{
-		Name: "scenario try", Args: "[FILE…] [--scenarios FILE|DIR] [--home NETWORKS] [--values FILE] [--json]", Summary: "check scenarios, and run them over captures and logs",
+		Name:    "scenario try",
+		Args:    "[FILE…] [--scenarios FILE|DIR] [--home NETWORKS] [--values FILE] [--json]",
+		Summary: "check scenarios, and run them over captures and logs",
 		Help: `FILEs are captures, logs or folders of logs, read one after the other; without any, the scenarios are only checked. Without --scenarios the shipped ones run.
 --home sets the internal networks, as capture.home_net does; --values gives the values of placeholders.
 
@@ -146,13 +161,15 @@ func scenarioTryCommand() command.Command {
 			f.Rows("")
 			var paths command.List
 			f.Var(&paths, "scenarios", "")
-			home, values := f.String("home", "[10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,fc00::/7]", ""), f.String("values", "", "")
+			home := f.String("home", "[10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,fc00::/7]", "")
+			values := f.String("values", "", "")
 			if err := f.ParseArgs(args, 0, -1, ""); err != nil {
 				return err
 			}
 			options := rule.Options{Check: len(f.Args) == 0}
 			if *values != "" {
-				if options.Values, err = sigma.ReadValues(*values); err != nil {
+				options.Values, err = sigma.ReadValues(*values)
+				if err != nil {
 					return err
 				}
 			}
@@ -161,31 +178,41 @@ func scenarioTryCommand() command.Command {
 				return err
 			}
 			for _, s := range all {
+				// Off is the reason why the scenario is disabled.
 				if s.Off != "" {
 					fmt.Fprintln(e.Stderr, terminal.Clean(e.Sprintf("%s is off: %s", s.Name, e.Message(s.Off))))
 				}
 			}
-			found, events, err := behavior.Try(ctx, scenario.On(all), *home, f.Args)
+			found, events, err := behavior.Try(ctx, scenario.Enabled(all), *home, f.Args)
 			if err != nil {
 				return err
 			}
-			defer e.Notef("%d scenarios, %d events, %d alerts\n", len(scenario.On(all)), events, len(found))
+			defer e.Notef("%d scenarios, %d events, %d alerts\n", len(scenario.Enabled(all)), events, len(found))
 			if len(found) == 0 {
 				return nil
 			}
-			return command.PrintAll(f, found, []string{"time", "scenario", "source", "about", "why…"}, func(x behavior.Finding) []any {
-				return []any{command.When(x.Time), x.Scenario, x.Source, cmp.Or(x.Entity, x.Target), x.Why}
-			})
+			return command.PrintAll(f, found, []string{"time", "scenario", "source", "about", "why…"},
+				func(finding behavior.Finding) []any {
+					return []any{
+						command.FormatTime(finding.Time),
+						finding.Scenario,
+						finding.Source,
+						cmp.Or(finding.Entity, finding.Target),
+						finding.Why,
+					}
+				})
 		},
 	}
 }
 
-// namesBytesMax bounds a file of names: some three million.
+// namesBytesMax limits a file of domain names, to about three million names.
 const namesBytesMax = 64 << 20
 
 func dnsNamesCommand() command.Command {
 	return command.Command{
-		Name: "dns names", Args: "FILE [--batches] [--model FILE] [--json]", Summary: "check a file of domain names for generated (DGA) names",
+		Name:    "dns names",
+		Args:    "FILE [--batches] [--model FILE] [--json]",
+		Summary: "check a file of domain names for generated (DGA) names",
 		Help: `FILE has a name in the first column of each line; - is standard input. Prints name, verdict, score (log odds) and reasons, separated by tabs.
 --batches evaluates each 20 consecutive names together, as one host's lookups. Fewer than 1 in 200 ordinary names, or batches, are flagged as generated.
 
@@ -193,7 +220,8 @@ func dnsNamesCommand() command.Command {
 		Run: func(_ context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
 			f.Rows("")
-			batches, path := f.Bool("batches", false, ""), f.String("model", "", "")
+			batches := f.Bool("batches", false, "")
+			path := f.String("model", "", "")
 			if err := f.ParseArgs(args, 1, 1, "a file of names"); err != nil {
 				return err
 			}
@@ -205,21 +233,24 @@ func dnsNamesCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			out, counts := bufio.NewWriter(e.Stdout), map[bool]int{}
-			rest, err := behavior.JudgeNames(model, names, *batches, func(v behavior.Verdict) error {
-				if counts[v.Generated]++; *f.JSON {
+			out := bufio.NewWriter(e.Stdout)
+			counts := map[bool]int{}
+			leftOver, err := behavior.ScoreNames(model, names, *batches, func(v behavior.Verdict) error {
+				counts[v.Generated]++
+				if *f.JSON {
 					return command.PrintJSON(out, v)
 				}
 				verdict := map[bool]string{true: "generated", false: "ordinary"}[v.Generated]
-				_, err := fmt.Fprintf(out, "%s\t%s\t%.2f\t%s\n", terminal.Clean(v.Name), e.T(verdict), v.Score, strings.Join(v.Reasons, ", "))
+				_, err := fmt.Fprintf(out, "%s\t%s\t%.2f\t%s\n", terminal.Clean(v.Name), e.T(verdict), v.Score,
+					strings.Join(v.Reasons, ", "))
 				return err
 			})
 			if err := errors.Join(err, out.Flush()); err != nil {
 				return err
 			}
 			e.Notef("%d of %d look generated\n", counts[true], counts[true]+counts[false])
-			if rest > 0 {
-				e.Notef("the last %d names are too few for a batch\n", rest)
+			if leftOver > 0 {
+				e.Notef("the last %d names are too few for a batch\n", leftOver)
 			}
 			return nil
 		},

@@ -20,43 +20,60 @@ import (
 	"fengsui/node/site/policy/dryrun"
 )
 
-// openEngine makes the engine, the behaviour detectors and the firewall.
+// openEngine creates the engine, the behaviour detectors and the firewall.
 func (m *Module) openEngine() error {
-	m.Rules, m.Suppressions = detection.NewRules(m.Config), &policy.Suppressions{Site: m.Config.Site}
-	m.bench = &dryrun.Runner{Options: m.Rules.Opt, HomeNet: m.settings.Manager.HomeNet}
-	m.bench.Options.Names = nil
-	mesh, _ := netip.ParseAddrPort(m.mesh.Link.Addr().String()) // a socket that is not UDP needs no exemption
+	m.Rules = detection.NewRules(m.Config)
+	m.Suppressions = &policy.Suppressions{Site: m.Config.Site}
+	m.dryRunner = &dryrun.Runner{Options: m.Rules.Opt, HomeNet: m.settings.Manager.HomeNet}
+	m.dryRunner.Options.Names = nil
+	// A socket that is not UDP leaves the address zero, and then nothing is exempt from the blocks.
+	mesh, _ := netip.ParseAddrPort(m.mesh.Link.Addr().String())
 	var err error
 	if file := m.Config.SigmaValuesFile; file != "" {
-		if m.Rules.Values, err = sigma.ReadValues(file); err != nil {
+		m.Rules.Values, err = sigma.ReadValues(file)
+		if err != nil {
 			return err
 		}
 	}
+	// Watch is the service that runs the behaviour scenarios.
 	m.Watch = &behavior.Service{
-		HomeNet: m.Config.HomeNet, Vars: m.Config.Vars, Values: m.Rules.Values, Places: m.enrich.Places,
-		File: filepath.Join(m.Config.Data, "baselines"), Sealer: m.Cred.Sealer, Use: func(scenarios engine.Detector) { m.Rules.Use("scenarios", scenarios) },
+		HomeNet:         m.Config.HomeNet,
+		Vars:            m.Config.Vars,
+		Values:          m.Rules.Values,
+		Places:          m.enrich.Places,
+		File:            filepath.Join(m.Config.Data, "baselines"),
+		Sealer:          m.Cred.Sealer,
+		InstallDetector: func(scenarios engine.Detector) { m.Rules.Use("scenarios", scenarios) },
 	}
 	m.applyLimits()
 	if err := m.Watch.Restore(); err != nil {
-		m.Log.Warn("baselines have to be learnt again", "error", errors.Join(err, m.Inventory.PutAside("baselines")))
+		m.Log.Warn("baselines have to be learnt again", "error", errors.Join(err, m.Inventory.Quarantine("baselines")))
 	}
 	m.BackupFiles = append(m.BackupFiles, m.Watch.BackupFiles)
-	if m.enforcer, err = enforce.New(enforce.Config{
-		Mode: m.Config.Enforce.Mode, Namespace: m.Config.Enforce.Namespace, Site: m.Config.Site, Node: m.Config.Node, Mesh: mesh, Logger: m.Log.With("part", "enforce"),
-		Now: m.policy.ExpiryClock, OnGap: m.raiseGap, Reapply: func() { m.policy.Reconciler.Rebuild(policy.KindBlocklist) },
-	}); err != nil {
+	m.enforcer, err = enforce.New(enforce.Config{
+		Mode:      m.Config.Enforce.Mode,
+		Namespace: m.Config.Enforce.Namespace,
+		Site:      m.Config.Site,
+		Node:      m.Config.Node,
+		Mesh:      mesh,
+		Logger:    m.Log.With("part", "enforce"),
+		Now:       m.policy.ExpiryClock,
+		OnGap:     m.raiseGap,
+		Reapply:   func() { m.policy.Reconciler.Rebuild(policy.KindBlocklist) },
+	})
+	if err != nil {
 		return err
 	}
 	m.Builtin = m.openBuiltin()
 	return nil
 }
 
-// Worker makes the judge of one pipeline.
+// Worker returns the inspector for one packet pipeline.
 func (m *Module) Worker(emit func(*alert.Alert)) pipeline.Inspector {
 	return m.Rules.Worker(m.Suppressions.Gate(emit))
 }
 
-// close releases what talks to the kernel. A second call does nothing.
+// close releases the firewall's connection to the kernel. A second call does nothing.
 func (m *Module) close() error {
 	var err error
 	m.closeOnce.Do(func() {
@@ -67,29 +84,44 @@ func (m *Module) close() error {
 	return err
 }
 
-// Status tells what judges traffic now.
+// Status returns the detectors and policies that are currently in force.
 func (m *Module) Status() api.Detection {
-	sum := m.policy.Applier.Summary()
+	summary := m.policy.Applier.Summary()
 	out := api.Detection{
 		Generation: m.Rules.Generation(), Scenarios: m.Watch.Running(), Builtin: m.Builtin.State(),
-		Indicators: sum.Sizes[policy.KindIndicators],
-		Blocked:    sum.Sizes[policy.KindBlocklist], Documents: []api.AppliedDocument{},
+		Indicators: summary.Sizes[policy.KindIndicators],
+		Blocked:    summary.Sizes[policy.KindBlocklist], Documents: []api.AppliedDocument{},
 	}
 	out.Signatures, out.Sigma, out.Web = m.Rules.InForce()
-	for _, v := range sum.Verdicts {
+	for _, v := range summary.Verdicts {
 		state := "refused"
 		if v.Applied {
 			state = "applied"
 		}
-		out.Documents = append(out.Documents, api.AppliedDocument{Issuer: v.Issuer, Kind: v.Kind, Name: v.Name, Version: v.Version, State: state, Reason: v.Reason})
+		out.Documents = append(out.Documents, api.AppliedDocument{
+			Issuer:  v.Issuer,
+			Kind:    v.Kind,
+			Name:    v.Name,
+			Version: v.Version,
+			State:   state,
+			Reason:  v.Reason,
+		})
 	}
 	return out
 }
 
-// enforcementStatus tells what the block lists do.
+// enforcementStatus returns the firewall's state and its blocked entries.
 func (m *Module) enforcementStatus() api.Enforcement {
 	st := m.enforcer.Status()
-	out := api.Enforcement{Mode: st.Mode, State: st.State, Reason: st.Reason, Entries: []string{}, Packets: st.Packets, Bytes: st.Bytes, Since: st.Since}
+	out := api.Enforcement{
+		Mode:    st.Mode,
+		State:   st.State,
+		Reason:  st.Reason,
+		Entries: []string{},
+		Packets: st.Packets,
+		Bytes:   st.Bytes,
+		Since:   st.Since,
+	}
 	for _, p := range st.Entries {
 		out.Entries = append(out.Entries, p.String())
 	}
@@ -99,14 +131,19 @@ func (m *Module) enforcementStatus() api.Enforcement {
 	return out
 }
 
-// Enforcement tells what the block lists do on this node.
+// Enforcement returns the state of the block lists on this node.
 func (m *Module) Enforcement(context.Context) (api.Enforcement, error) {
 	return m.enforcementStatus(), nil
 }
 
 func (m *Module) openBuiltin() *builtin.Service {
 	return builtin.New(builtin.Config{
-		Site: m.Site, Version: m.Version, Data: m.Config.Data, Founder: m.Cred.Member.First, Policies: m.policy.Rollouts, Logger: m.Log.With("part", "built-in detection"),
+		Site:     m.Site,
+		Version:  m.Version,
+		Data:     m.Config.Data,
+		Founder:  m.Cred.Member.First,
+		Policies: m.policy.Rollouts,
+		Logger:   m.Log.With("part", "built-in detection"),
 		Install: func(set catalog.Set) error {
 			m.Rules.SetBuiltin(set)
 			return m.Watch.SetBuiltin(set.Scenarios)

@@ -17,39 +17,52 @@ func (m *Module) checkEnforcement(context.Context) (telemetry.State, string) {
 	return telemetry.OK, ""
 }
 
-// checkBlockLists is degraded while a block list is refused, unless the firewall refused it and nothing is to be blocked.
+// checkBlockLists reports a degraded state while a block list is refused, unless the firewall refused it and nothing
+// needs to be blocked.
 func (m *Module) checkBlockLists(context.Context) (telemetry.State, string) {
-	for _, v := range m.policy.Applier.Summary().Verdicts {
-		if v.Kind == policy.KindBlocklist && !v.Applied && (m.lists.Wanted() > 0 || v.Reason != m.enforcer.Status().Reason) {
-			return telemetry.Degraded, fmt.Sprintf("block list %s of %s is refused: %s", v.Name, v.Issuer, v.Reason)
+	for _, verdict := range m.policy.Applier.Summary().Verdicts {
+		if verdict.Kind == policy.KindBlocklist && !verdict.Applied &&
+			(m.blocklists.Wanted() > 0 || verdict.Reason != m.enforcer.Status().Reason) {
+			return telemetry.Degraded, fmt.Sprintf("block list %s of %s is refused: %s", verdict.Name, verdict.Issuer,
+				verdict.Reason)
 		}
 	}
 	return telemetry.OK, ""
 }
 
-// applyLimits bounds what detectors remember, before any is built.
+// applyLimits sets the memory limits of the detectors. It must run before any detector is built.
 func (m *Module) applyLimits() {
-	m.Watch.Limit(m.Limits.Of(limits.ScenarioKeys))
+	m.Watch.SetMaxKeys(m.Limits.Value(limits.ScenarioKeys))
 	m.Limits.Watch(limits.ScenarioKeys, m.Watch.Keys)
-	m.Rules.SigmaGroupsMax = m.Limits.Of(limits.SigmaGroups)
+	m.Rules.SigmaGroupsMax = m.Limits.Value(limits.SigmaGroups)
 	m.Limits.Watch(limits.SigmaGroups, m.Rules.SigmaGroups)
-	m.Rules.WebAttacksMax = m.Limits.Of(limits.PendingWebAttacks)
+	m.Rules.WebAttacksMax = m.Limits.Value(limits.PendingWebAttacks)
 	m.Limits.Watch(limits.PendingWebAttacks, m.Rules.WebAttacks)
 	shared := m.Rules.Shared
-	shared.Limit(m.Limits.Of(limits.RuleCounters))
-	m.Limits.Watch(limits.RuleCounters, func() (int64, uint64) { return int64(shared.Held()), shared.Lost() })
+	shared.SetLimit(m.Limits.Value(limits.RuleCounters))
+	m.Limits.Watch(limits.RuleCounters, func() (int64, uint64) { return int64(shared.Held()), shared.Evicted() })
 }
 
-func (m *Module) countDetection() {
+func (m *Module) registerMetrics() {
 	m.Gauge("fengsui_sigma_rules", "Sigma rules in force.", func() uint64 { return uint64(m.Status().Sigma) })
-	m.Gauge("fengsui_sigma_crowded", "Events that every Sigma rule looked at, since there were too many log sources.", m.Rules.Crowded)
-	m.Counter("fengsui_scenario_crowded_total", "Addresses, accounts and names that scenarios forgot for want of room.", m.Watch.Crowded)
-	m.Counter("fengsui_scenario_backdated_total", "Times that a scenario counted a log event apart, because it was dated long before the newest of its key.", m.Watch.Backdated)
-	m.Counter("fengsui_web_requests_cut_total", "HTTP requests too large for the web attack detector to read whole.", func() uint64 { return m.Rules.WebStats().Partly })
-	m.Counter("fengsui_web_attacks_unawaited_total", "Web attacks reported without their response, since too many were waiting.", func() uint64 { return m.Rules.WebStats().Hurried })
+	m.Gauge("fengsui_sigma_crowded", "Events that every Sigma rule looked at, since there were too many log sources.",
+		m.Rules.SigmaOverflows)
+	m.Counter("fengsui_scenario_crowded_total",
+		"Addresses, accounts and names that scenarios forgot for want of room.", m.Watch.EvictedKeys)
+	m.Counter("fengsui_scenario_backdated_total",
+		"Times that a scenario counted a log event apart, because it was dated long before the newest of its key.",
+		m.Watch.Backdated)
+	m.Counter("fengsui_web_requests_cut_total", "HTTP requests too large for the web attack detector to read whole.",
+		func() uint64 { return m.Rules.WebStats().Partly })
+	m.Counter("fengsui_web_attacks_unawaited_total",
+		"Web attacks reported without their response, since too many were waiting.", func() uint64 {
+			return m.Rules.WebStats().Hurried
+		})
 	m.Gauge("fengsui_rules", "Signatures in force.", func() uint64 { return uint64(m.Status().Signatures) })
-	m.Counter("fengsui_rule_searches_cut_total", "Searches of rules cut short because they would have taken too long.", m.Rules.Shared.Cut)
-	m.Counter("fengsui_rule_memory_lost_total", "Counts and bits of hosts forgotten early because there were too many.", m.Rules.Shared.Lost)
+	m.Counter("fengsui_rule_searches_cut_total", "Searches of rules cut short because they would have taken too long.",
+		m.Rules.Shared.Cut)
+	m.Counter("fengsui_rule_memory_lost_total",
+		"Counts and bits of hosts forgotten early because there were too many.", m.Rules.Shared.Evicted)
 	m.Gauge("fengsui_indicators", "Indicators in force.", func() uint64 { return uint64(m.Status().Indicators) })
 	m.Gauge("fengsui_blocked", "Block list entries in force.", func() uint64 { return uint64(m.Status().Blocked) })
 }

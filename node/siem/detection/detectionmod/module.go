@@ -1,4 +1,5 @@
-// Package detectionmod runs the detection engine and the firewall, and builds the policies that feed them.
+// Package detectionmod is the module that runs the detection engine and the firewall, and builds the policies that feed
+// them.
 package detectionmod
 
 import (
@@ -6,7 +7,6 @@ import (
 	"sync"
 	"time"
 
-	"fengsui/analyze/alert"
 	"fengsui/node/api"
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
@@ -36,22 +36,27 @@ type Module struct {
 
 	Rules        *detection.Rules
 	Suppressions *policy.Suppressions
-	Watch        *behavior.Service
-	Builtin      *builtin.Service
+	// Watch runs the behaviour detectors: scenarios and their learnt baselines.
+	Watch   *behavior.Service
+	Builtin *builtin.Service
 
-	// Raise is set by the sensor.
-	Raise func(*alert.Alert)
-
-	enforcer  *enforce.Enforcer
-	lists     *policy.Blocklists
-	bench     *dryrun.Runner // tries drafts of rules
-	closeOnce sync.Once
+	enforcer   *enforce.Enforcer
+	blocklists *policy.Blocklists
+	dryRunner  *dryrun.Runner // tests drafts of rules
+	closeOnce  sync.Once
 }
 
 // New returns the module, not yet open.
-func New(mesh *mesh.Mesh, tree *tree.Tree, policy *policymod.Module, settings *settingsmod.Module, enrich *enrichmod.Module) *Module {
+func New(
+	mesh *mesh.Mesh,
+	tree *tree.Tree,
+	policy *policymod.Module,
+	settings *settingsmod.Module,
+	enrich *enrichmod.Module,
+) *Module {
 	m := &Module{mesh: mesh, tree: tree, policy: policy, settings: settings, enrich: enrich}
-	m.policy.Fault, m.policy.Runner = m.fault, m.benchFor
+	m.policy.Hooks.Fault = m.enforcementProblem
+	m.policy.Hooks.Runner = m.dryRunnerFor
 	return m
 }
 
@@ -65,7 +70,12 @@ func (m *Module) open(h *module.Host) error {
 	if err := m.openEngine(); err != nil {
 		return err
 	}
-	m.lists = &policy.Blocklists{Site: m.Config.Site, Enforcer: m.enforcer, Protected: m.tree.Protected, Logger: m.Log}
+	m.blocklists = &policy.Blocklists{
+		Site:      m.Config.Site,
+		Enforcer:  m.enforcer,
+		Protected: m.tree.Protected,
+		Logger:    m.Log,
+	}
 	for kind, builder := range map[string]policy.Builder{
 		policy.KindBuiltin:    m.Builtin,
 		policy.KindOverrides:  overridesBuilder{m},
@@ -74,7 +84,7 @@ func (m *Module) open(h *module.Host) error {
 		policy.KindScenario:   behavior.Scenarios{Service: m.Watch},
 		policy.KindModel:      behavior.Models{Service: m.Watch},
 		policy.KindIndicators: m.Rules.Indicators(),
-		policy.KindBlocklist:  m.lists,
+		policy.KindBlocklist:  m.blocklists,
 		policy.KindSuppress:   m.Suppressions,
 	} {
 		m.policy.Handle(kind, builder)
@@ -82,13 +92,37 @@ func (m *Module) open(h *module.Host) error {
 	m.policy.Check(policy.KindIndicators, detection.CheckIndicators)
 	m.policy.Check(policy.KindSigma, detection.CheckSigma)
 	m.policy.Check(policy.KindBuiltin, func(_ string, body []byte) error { return builtin.Check(body) })
-	m.policy.Trials, m.policy.BuiltinRules, m.policy.SigmaValues = m.bench, m.Rules.BuiltinRules, m.Rules.Values
+	m.policy.Hooks.Trials = m.dryRunner
+	m.policy.Hooks.BuiltinRules = m.Rules.BuiltinRules
+	m.policy.Hooks.SigmaValues = m.Rules.Values
 	m.Lifecycle.Add(
-		lifecycle.Service{Name: "firewall", Order: 275, Budget: time.Second, Run: m.enforcer.Run, Restart: true, Close: m.close, Why: "policies write to it"},
-		lifecycle.Service{Name: "built-in detection", Order: 290, Budget: time.Second, Run: m.Builtin.Run, Restart: true, Why: "it issues a policy"},
-		lifecycle.Service{Name: "baselines", Order: 440, Budget: 4 * time.Second, Run: m.Watch.Run, Restart: true, Why: "nothing more is learnt"},
+		lifecycle.Service{
+			Name:    "firewall",
+			Order:   275,
+			Budget:  time.Second,
+			Run:     m.enforcer.Run,
+			Restart: true,
+			Close:   m.close,
+			Why:     "policies write to it",
+		},
+		lifecycle.Service{
+			Name:    "built-in detection",
+			Order:   290,
+			Budget:  time.Second,
+			Run:     m.Builtin.Run,
+			Restart: true,
+			Why:     "it issues a policy",
+		},
+		lifecycle.Service{
+			Name:    "baselines",
+			Order:   440,
+			Budget:  4 * time.Second,
+			Run:     m.Watch.Run,
+			Restart: true,
+			Why:     "nothing more is learnt",
+		},
 	)
-	m.countDetection()
+	m.registerMetrics()
 	m.Health.Add(sitehealth.Firewall, m.checkEnforcement)
 	m.Health.Add(sitehealth.BlockLists, m.checkBlockLists)
 	return nil
@@ -101,9 +135,10 @@ func (m *Module) routes(r *api.Router) {
 
 func commands() []command.Command {
 	return slices.Concat(
-		command.At(420, enforceShowCommand(), enforceRemoveCommand()),
-		command.At(450, builtinListCommand(), builtinShowCommand(), builtinSwitchCommand(true), builtinSwitchCommand(false), detectCommand(), sigmaCommand(),
+		command.WithOrder(420, enforceShowCommand(), enforceRemoveCommand()),
+		command.WithOrder(450, builtinListCommand(), builtinShowCommand(), builtinSwitchCommand(true),
+			builtinSwitchCommand(false), detectCommand(), sigmaCommand(),
 			scenarioShippedCommand(), scenarioTryCommand(), dnsNamesCommand()),
-		command.At(480, rulesCheckCommand(), rulesExplainCommand(), rulesProfileCommand()),
+		command.WithOrder(480, rulesCheckCommand(), rulesExplainCommand(), rulesProfileCommand()),
 	)
 }

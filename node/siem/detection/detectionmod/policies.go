@@ -16,7 +16,8 @@ import (
 // overridesBuilder builds the local changes to signatures and Sigma rules.
 type overridesBuilder struct{ m *Module }
 
-// Build reads all lists in the order in which they apply. A line that cannot be read refuses its list.
+// Build parses all override lists in the order in which they apply. A line that cannot be parsed causes its list to be
+// refused.
 func (b overridesBuilder) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	docs = slices.Clone(docs)
 	edit.SortOverrides(docs, b.m.PolicyStore(), &b.m.Lineage)
@@ -42,28 +43,40 @@ func (b overridesBuilder) Build(docs []policy.Document) (func(context.Context) (
 	}, detection.JoinReasons(reasons)
 }
 
-// fault asks the kernel: the firewall is the one place where what was applied can be undone behind the node's back.
-func (m *Module) fault(kind string) string {
+// enforcementProblem returns the reason why policies of a kind are not in effect, or "". Only the kernel's firewall can
+// be changed without the node's knowledge, so only block lists are checked.
+func (m *Module) enforcementProblem(kind string) string {
 	if kind == policy.KindBlocklist {
-		if st := m.enforcer.Status(); st.State != enforce.StateRefused || len(st.Entries) == 0 { // else only the last list was refused
+		// If the latest list was refused while an earlier one still blocks something, enforcement itself has no
+		// problem.
+		if st := m.enforcer.Status(); st.State != enforce.StateRefused || len(st.Entries) == 0 {
 			return st.Reason
 		}
 	}
 	return ""
 }
 
-// benchFor gives the kinds that judge packets an engine or a firewall of their own.
-func (m *Module) benchFor(kind string) reconciler.Runner {
-	book, wall := detection.NewRules(m.Config), &dryrun.Firewall{}
-	book.HomeNet.Store(m.Rules.HomeNet.Load())
+// dryRunnerFor returns the runner for dry runs of a policy kind. The kinds that evaluate packets get a separate engine
+// or firewall.
+func (m *Module) dryRunnerFor(kind string) reconciler.Runner {
+	rules := detection.NewRules(m.Config)
+	firewall := &dryrun.Firewall{}
+	rules.HomeNet.Store(m.Rules.HomeNet.Load())
 	switch kind {
 	case policy.KindRuleset:
-		_, book.SignatureSet.Overrides = m.Rules.SignatureSet.Layers()
-		return reconciler.Runner{Builder: book.Signatures(), Worker: book.Worker, Cost: func(ctx context.Context) (uint64, error) { return dryrun.Cost(ctx, book.Rules) }}
+		_, rules.SignatureSet.Overrides = m.Rules.SignatureSet.Layers()
+		return reconciler.Runner{
+			Builder: rules.Signatures(),
+			Worker:  rules.Worker,
+			Cost:    func(ctx context.Context) (uint64, error) { return dryrun.Cost(ctx, rules.Rules) },
+		}
 	case policy.KindIndicators:
-		return reconciler.Runner{Builder: book.Indicators(), Worker: book.Worker}
+		return reconciler.Runner{Builder: rules.Indicators(), Worker: rules.Worker}
 	case policy.KindBlocklist:
-		return reconciler.Runner{Builder: &policy.Blocklists{Site: m.Config.Site, Enforcer: wall, Protected: m.tree.Protected}, Worker: wall.Worker}
+		return reconciler.Runner{
+			Builder: &policy.Blocklists{Site: m.Config.Site, Enforcer: firewall, Protected: m.tree.Protected},
+			Worker:  firewall.Worker,
+		}
 	}
 	return reconciler.Runner{Builder: m.policy.Applier.Builder(kind)}
 }

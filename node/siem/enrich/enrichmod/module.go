@@ -1,4 +1,4 @@
-// Package enrichmod loads what the site knows of addresses.
+// Package enrichmod is the module that loads the site's zones, locations and assets of addresses.
 package enrichmod
 
 import (
@@ -24,15 +24,23 @@ func (m *Module) Spec() module.Spec { return module.Spec{Name: "enrichment", Ope
 
 func (m *Module) open(h *module.Host) (err error) {
 	m.Host = h
-	if m.Addresses, err = enrich.Open(m.Config, m.Log); err != nil {
+	m.Addresses, err = enrich.Open(m.Config, m.Log)
+	if err != nil {
 		return err
 	}
-	m.Seen().Limit(m.Limits.Of(limits.FirstSeen))
+	m.Seen().Limit(m.Limits.Value(limits.FirstSeen))
 	m.Limits.Watch(limits.FirstSeen, func() (int64, uint64) {
 		known, full := m.Seen().Stats()
 		return int64(known), full
 	})
 	h.BackupFiles = append(h.BackupFiles, m.Addresses.BackupFiles)
-	m.Lifecycle.Add(lifecycle.Service{Name: "addresses", Order: 450, Budget: 4 * time.Second, Run: m.Run, Restart: true, Why: "no more addresses are seen"})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "addresses",
+		Order:   450,
+		Budget:  4 * time.Second,
+		Run:     m.Run,
+		Restart: true,
+		Why:     "no more addresses are seen",
+	})
 	return nil
 }

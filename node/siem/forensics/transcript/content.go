@@ -14,10 +14,10 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 )
 
-// budget is how many bytes may still be shown.
+// budget is the number of bytes that may still be shown.
 type budget int
 
-// charset is a way to read bytes as text. Without an encoding it is UTF-8.
+// charset is a character set. A nil encoding means UTF-8.
 type charset struct {
 	name     string
 	encoding encoding.Encoding
@@ -28,11 +28,11 @@ func gb18030() charset { return charset{"gb18030", simplifiedchinese.GB18030} }
 // declaration finds the character set in a Content-Type, an HTML meta element or an XML declaration.
 var declaration = regexp.MustCompile(`(?i)(?:charset|<\?xml[^>]*encoding)\s*=\s*["']?([\w.:-]+)`)
 
-// declared lists the character sets that a body claims, in the order in which a browser believes them.
-func declared(data []byte, contentType string) (list []charset) {
+// declaredCharsets lists the character sets that a body declares, in a browser's order of precedence.
+func declaredCharsets(data []byte, contentType string) (list []charset) {
 	var names []string
-	for mark, name := range map[string]string{"\xef\xbb\xbf": "utf-8", "\xff\xfe": "utf-16le", "\xfe\xff": "utf-16be"} {
-		if bytes.HasPrefix(data, []byte(mark)) {
+	for bom, name := range map[string]string{"\xef\xbb\xbf": "utf-8", "\xff\xfe": "utf-16le", "\xfe\xff": "utf-16be"} {
+		if bytes.HasPrefix(data, []byte(bom)) {
 			names = append(names, name)
 		}
 	}
@@ -46,13 +46,16 @@ func declared(data []byte, contentType string) (list []charset) {
 		if err != nil {
 			continue
 		}
-		switch name, _ = htmlindex.Name(e); {
+		name, _ = htmlindex.Name(e)
+		switch {
 		case name == "utf-8":
 			list = append(list, charset{name: name})
 		case name == "gbk":
 			list = append(list, charset{name, simplifiedchinese.GB18030})
-		case strings.HasPrefix(name, "utf-16") && !wide(data, charset{name, e}), name == "replacement": // would hide ASCII from the reader
-		case name == "windows-1252" && (utf8.Valid(data) || allHan(data)): // servers say ISO-8859-1 by default, whatever they send
+		case strings.HasPrefix(name, "utf-16") && !isUTF16(data, charset{name, e}), name == "replacement":
+			// The declaration is ignored, because decoding by it would hide ASCII text from the reader.
+		case name == "windows-1252" && (utf8.Valid(data) || looksLikeGB2312(data)):
+			// The declaration is ignored, because servers declare ISO-8859-1 by default, regardless of the content.
 		default:
 			list = append(list, charset{name, e})
 		}
@@ -60,14 +63,15 @@ func declared(data []byte, contentType string) (list []charset) {
 	return list
 }
 
-// wide tells that data is UTF-16. Nearly all bytes can be read as that, and Telnet begins like its byte order mark.
-func wide(data []byte, c charset) bool {
-	invalid, controls := c.faults(data)
+// isUTF16 reports whether data really is UTF-16. Almost any bytes decode as UTF-16, and Telnet traffic begins like its
+// byte order mark.
+func isUTF16(data []byte, c charset) bool {
+	invalid, controls := c.countNonText(data)
 	return invalid+controls == 0 && bytes.Contains(data, []byte{0})
 }
 
-// allHan tells that all bytes beyond ASCII pair up as in GB 2312, which accented letters hardly do.
-func allHan(data []byte) bool {
+// looksLikeGB2312 reports whether all non-ASCII bytes form pairs as in GB 2312, which accented Latin letters rarely do.
+func looksLikeGB2312(data []byte) bool {
 	for i := 0; i < len(data); i++ {
 		if data[i] >= 0x80 {
 			if data[i] < 0xa1 || i+1 < len(data) && data[i+1] < 0xa1 {
@@ -79,16 +83,17 @@ func allHan(data []byte) bool {
 	return true
 }
 
-// faults counts what text does not have: bytes that are no character, and control characters.
-func (c charset) faults(data []byte) (invalid, controls int) {
+// countNonText counts the invalid sequences and the control characters in data.
+func (c charset) countNonText(data []byte) (invalid, controls int) {
 	if c.encoding != nil {
-		data, _ = c.encoding.NewDecoder().Bytes(data) // these decoders replace, and do not fail
+		data, _ = c.encoding.NewDecoder().Bytes(data) // these decoders substitute U+FFFD instead of failing
 		data = bytes.TrimSuffix(data, []byte("\ufffd"))
 		invalid = bytes.Count(data, []byte("\ufffd"))
 	}
 	for len(data) > 0 && utf8.FullRune(data) { // the last character may be cut off
 		r, n := utf8.DecodeRune(data)
-		switch data = data[n:]; {
+		data = data[n:]
+		switch {
 		case r == utf8.RuneError && n == 1:
 			invalid++
 		case r < ' ' && r != '\t' && r != '\n' && r != '\r' && r != 0x1b:
@@ -98,44 +103,54 @@ func (c charset) faults(data []byte) (invalid, controls int) {
 	return invalid, controls
 }
 
-// detect chooses the character set: the declared one, else UTF-8, else GB 18030, as far as the bytes fit it. It also tells whether they are text.
-func detect(data []byte, contentType string) (best charset, text bool) {
-	least, controls := 0, 0
-	for i, c := range append(declared(data, contentType), charset{name: "utf-8"}, gb18030()) {
-		invalid, n := c.faults(data)
-		if c.name == "gb18030" && invalid > 0 { // nearly any two bytes are a character of it
+// detectCharset chooses the character set that fits data best, preferring the declared one, then UTF-8, then GB 18030.
+// It also reports whether data is text.
+func detectCharset(data []byte, contentType string) (best charset, isText bool) {
+	fewestInvalid, controls := 0, 0
+	for i, c := range append(declaredCharsets(data, contentType), charset{name: "utf-8"}, gb18030()) {
+		invalid, controlCount := c.countNonText(data)
+		if c.name == "gb18030" && invalid > 0 { // penalize it, because almost any two bytes are valid GB 18030
 			invalid *= 4
 		}
-		if i == 0 || invalid < least {
-			best, least, controls = c, invalid, n
+		if i == 0 || invalid < fewestInvalid {
+			best = c
+			fewestInvalid = invalid
+			controls = controlCount
 		}
-		if least == 0 {
+		if fewestInvalid == 0 {
 			break
 		}
 	}
-	return best, (least+controls)*20 <= len(data) // a stray byte in twenty: an exploit's null byte, an old page's bad character
+	// tolerate one stray byte in twenty, such as an exploit's null byte or an old page's bad character
+	return best, (fewestInvalid+controls)*20 <= len(data)
 }
 
-// spans decodes data, and cuts it at the marks. A mark takes in whole characters.
+// spans decodes data and splits it at the marks, which are the byte ranges of matches. A mark is extended to whole
+// characters.
 func (c charset) spans(data []byte, marks [][2]int) []Span {
 	var decoder *encoding.Decoder
 	if c.encoding != nil {
 		decoder = c.encoding.NewDecoder()
 	}
 	at := 0
-	return cut(len(data), marks, func(to int, match bool) string {
+	return splitSpans(len(data), marks, func(to int, match bool) string {
 		var text []byte
+		// For a match, read beyond its end one byte at a time until the last character is complete. Other text stops
+		// before an incomplete character.
 		for end := to; at < to && end <= len(data); end++ {
 			n := 0
 			if decoder != nil {
+				// One input byte decodes to at most three bytes of UTF-8.
 				out := make([]byte, 3*(end-at)+8)
 				var written int
-				written, n, _ = decoder.Transform(out, data[at:end], end == len(data)) // the error is that of a character that goes on
+				// the only error is an incomplete character
+				written, n, _ = decoder.Transform(out, data[at:end], end == len(data))
 				text = append(text, out[:written]...)
 			} else {
 				text, n = appendUTF8(text, data[at:end], end == len(data))
 			}
-			if at += n; !match {
+			at += n
+			if !match {
 				break
 			}
 		}
@@ -143,7 +158,8 @@ func (c charset) spans(data []byte, marks [][2]int) []Span {
 	})
 }
 
-// appendUTF8 writes bytes that are no character as \xNN. Unless last is set, it leaves a character that goes on.
+// appendUTF8 appends data to text, with invalid bytes written as \xNN. Unless last is set, it stops before an
+// incomplete character.
 func appendUTF8(text, data []byte, last bool) (_ []byte, read int) {
 	for read < len(data) && (last || utf8.FullRune(data[read:])) {
 		r, n := utf8.DecodeRune(data[read:])
@@ -157,11 +173,13 @@ func appendUTF8(text, data []byte, last bool) (_ []byte, read int) {
 	return text, read
 }
 
-// cut makes the spans of size bytes. upTo returns the text from where it last ended to a position. The marks are sorted.
-func cut(size int, marks [][2]int, upTo func(to int, match bool) string) []Span {
+// splitSpans splits size bytes into spans at the sorted marks. upTo returns the text from the end of its previous
+// result to the given position.
+func splitSpans(size int, marks [][2]int, upTo func(to int, match bool) string) []Span {
 	spans, at := []Span{}, 0
 	add := func(to int, match bool) {
-		if to = min(to, size); to <= at {
+		to = min(to, size)
+		if to <= at {
 			return
 		}
 		at = to
@@ -181,9 +199,9 @@ func cut(size int, marks [][2]int, upTo func(to int, match bool) string) []Span 
 	return spans
 }
 
-// plain is a short value as text.
-func plain(data []byte) string {
-	c, _ := detect(data, "")
+// decodeText converts a short value to text.
+func decodeText(data []byte) string {
+	c, _ := detectCharset(data, "")
 	var text strings.Builder
 	for _, s := range c.spans(data, nil) {
 		text.WriteString(s.Text)
@@ -191,45 +209,49 @@ func plain(data []byte) string {
 	return text.String()
 }
 
-// window returns at most so many bytes, from the beginning or else around the first mark, with the marks in them.
-func (f *field) window(most int, left *budget) (data []byte, offset int, marks [][2]int) {
-	most = max(min(most, int(*left)), shownMin)
+// window returns at most limit bytes of the field, from the beginning or else around the first mark, with the marks
+// relative to that window.
+func (f *field) window(limit int, remaining *budget) (data []byte, offset int, marks [][2]int) {
+	limit = max(min(limit, int(*remaining)), shownMin)
 	slices.SortFunc(f.marks, func(a, b [2]int) int { return a[0] - b[0] })
-	if len(f.marks) > 0 && f.marks[0][1] > most {
-		offset = max(f.marks[0][0]-most/4, 0) &^ 15
+	if len(f.marks) > 0 && f.marks[0][1] > limit {
+		// Start a quarter of the window before the mark, rounded down to a multiple of 16 bytes.
+		offset = max(f.marks[0][0]-limit/4, 0) &^ 15
 	}
-	data = f.data[offset:min(offset+most, len(f.data))]
+	data = f.data[offset:min(offset+limit, len(f.data))]
 	for _, m := range f.marks {
 		marks = append(marks, [2]int{m[0] - offset, m[1] - offset})
 	}
-	*left -= budget(len(data))
+	*remaining -= budget(len(data))
 	return data, offset, marks
 }
 
-// text shows a field as text, whatever it holds.
-func (f *field) text(left *budget) Content {
-	c, _ := detect(f.data, "")
-	return f.as(c, left)
+// renderText renders a field as text, even if it is binary.
+func (f *field) renderText(remaining *budget) Content {
+	c, _ := detectCharset(f.data, "")
+	return f.decodeAs(c, remaining)
 }
 
-func (f *field) as(c charset, left *budget) Content {
-	data, offset, marks := f.window(textMax, left)
+func (f *field) decodeAs(c charset, remaining *budget) Content {
+	data, offset, marks := f.window(textMax, remaining)
 	out := Content{Spans: c.spans(data, marks), Bytes: int64(len(f.data)), Offset: offset, Shown: len(data)}
-	if len(out.Spans) > 0 && (c.encoding != nil || slices.ContainsFunc(data, func(b byte) bool { return b >= utf8.RuneSelf })) {
+	// The character set is not named for empty text or plain ASCII.
+	if len(out.Spans) > 0 &&
+		(c.encoding != nil || slices.ContainsFunc(data, func(b byte) bool { return b >= utf8.RuneSelf })) {
 		out.Charset = c.name
 	}
 	return out
 }
 
-// show shows a field as text, or as hex when it is none.
-func (f *field) show(contentType string, left *budget) Content {
-	if c, text := detect(f.data, contentType); text {
-		return f.as(c, left)
+// render renders a field as text, or as hex if it is binary.
+func (f *field) render(contentType string, remaining *budget) Content {
+	if c, isText := detectCharset(f.data, contentType); isText {
+		return f.decodeAs(c, remaining)
 	}
-	data, offset, marks := f.window(binaryMax, left)
-	*left -= budget(3 * len(data)) // a dump takes four characters for a byte
+	data, offset, marks := f.window(binaryMax, remaining)
+	*remaining -= budget(3 * len(data)) // a hex dump takes four characters per byte
 	at := 0
-	spans := cut(len(data), marks, func(to int, _ bool) string {
+	spans := splitSpans(len(data), marks, func(to int, _ bool) string {
 		from := at
 		at = to
 		return hex.EncodeToString(data[from:to])

@@ -13,7 +13,7 @@ import (
 	"fengsui/capture/proto/http2"
 )
 
-// httpOf returns the request and response of a transaction, nil when it has neither.
+// httpOf returns the HTTP part of a transaction, or nil if it has neither a request nor a response.
 func httpOf(tx proto.Transaction) (t *http.Transaction) {
 	switch tx := tx.(type) {
 	case *http.Transaction:
@@ -27,94 +27,108 @@ func httpOf(tx proto.Transaction) (t *http.Transaction) {
 	return t
 }
 
-// message is a copy of one side of a transaction: the parser's own is valid only during a call.
+// message is a copy of one side of a transaction. The parser's own data is valid only during a callback.
 type message struct {
 	line, headers, body field
 	contentType         string
 	encoding            string
 	total               uint64
 	notes               []Note
-	judged              time.Time // when the rules last saw it before the alert, or at it
+	inspectedAt         time.Time // when the rules last saw it, at or before the alert
 }
 
+// exchange is one HTTP transaction that is being collected. sides is indexed by flow.Direction.
 type exchange struct {
 	Exchange
-	of                *http.Transaction
+	tx                *http.Transaction
 	sides             [2]*message
-	method, url, host []byte // decoded only when shown: a slow request advances with each of its packets
+	method, url, host []byte // decoded only when shown, because a slow request is updated with every packet
 }
 
 // exchanges keeps the transactions around an alert.
 type exchanges struct {
-	alert time.Time
-	list  []*exchange
-	seen  int
+	alertTime time.Time
+	list      []*exchange
+	seen      int
 }
 
-// take copies what is new of a side.
-func (x *exchanges) take(t *http.Transaction, dir flow.Direction, now time.Time) {
+// record copies the new data of one side of a transaction.
+func (ex *exchanges) record(t *http.Transaction, dir flow.Direction, now time.Time) {
 	if t.Ext == nil {
-		x.seen++
-		e := &exchange{Exchange: Exchange{Number: x.seen}, of: t}
+		ex.seen++
+		e := &exchange{Exchange: Exchange{Number: ex.seen}, tx: t}
 		t.Ext = e
-		if len(x.list) == exchangesMax && !t.Begun.After(x.alert) { // the alert's own may still be to come
-			*x.list[0] = exchange{}
-			x.list = slices.Delete(x.list, 0, 1)
+		// the alert's transaction may still follow, so drop the oldest
+		if len(ex.list) == exchangesMax && !t.Begun.After(ex.alertTime) {
+			*ex.list[0] = exchange{}
+			ex.list = slices.Delete(ex.list, 0, 1)
 		}
-		if len(x.list) < exchangesMax {
-			x.list = append(x.list, e)
+		if len(ex.list) < exchangesMax {
+			ex.list = append(ex.list, e)
 		} else {
-			e.of = nil
+			e.tx = nil
 		}
 	}
+	// Ext is the parser's slot for the caller's own data. An exchange whose tx is nil was dropped because of
+	// exchangesMax.
 	e := t.Ext.(*exchange)
-	if e.of == nil || dir == flow.ToServer && !t.RequestSeen || dir == flow.ToClient && !t.ResponseSeen {
+	if e.tx == nil || dir == flow.ToServer && !t.RequestSeen || dir == flow.ToClient && !t.ResponseSeen {
 		return
 	}
 	if e.sides[dir] == nil {
 		e.sides[dir] = &message{}
 	}
 	m := e.sides[dir]
-	if m.copy(t, dir); !now.After(x.alert) {
-		m.judged = now
+	m.copy(t, dir)
+	if !now.After(ex.alertTime) {
+		m.inspectedAt = now
 	}
 	if dir == flow.ToServer {
 		r := &t.Request
-		e.method, e.url, e.host = append(e.method[:0], r.Method...), append(e.url[:0], r.RawURI...), append(e.host[:0], r.HostRaw...)
+		e.method, e.url, e.host = append(e.method[:0], r.Method...), append(e.url[:0], r.RawURI...),
+			append(e.host[:0], r.HostRaw...)
 	} else {
 		e.Status = t.Response.Status
 	}
 }
 
+// copy updates m from one side of t, and notes whether the body could not be decompressed, is incomplete or exceeds the
+// limit. Body.Wire counts the bytes as sent, and Body.Total the bytes after decompression.
 func (m *message) copy(t *http.Transaction, dir flow.Direction) {
-	from := t.Side(dir)
-	m.line.data = append(m.line.data[:0], bytes.TrimRight(from.Line, "\r\n")...)
-	m.headers.data = append(m.headers.data[:0], bytes.TrimRight(from.RawHeaders, "\r\n")...)
-	have := min(len(m.body.data), len(from.Body.Data))
-	m.body.data = append(m.body.data[:have], from.Body.Data[have:]...)
-	m.contentType, m.total, m.encoding, m.notes = string(from.Get("content-type")), from.Body.Total, "", nil
+	parsed := t.Side(dir)
+	m.line.data = append(m.line.data[:0], bytes.TrimRight(parsed.Line, "\r\n")...)
+	m.headers.data = append(m.headers.data[:0], bytes.TrimRight(parsed.RawHeaders, "\r\n")...)
+	have := min(len(m.body.data), len(parsed.Body.Data))
+	m.body.data = append(m.body.data[:have], parsed.Body.Data[have:]...)
+	m.contentType = string(parsed.Get("content-type"))
+	m.total = parsed.Body.Total
+	m.encoding = ""
+	m.notes = nil
 
-	encoding, undone := from.Get("content-encoding"), true
+	encoding := parsed.Get("content-encoding")
+	decodable := true
 	for word := range bytes.SplitSeq(encoding, []byte{','}) {
 		kind, known := coding.Parse(word)
-		undone = undone && (len(encoding) == 0 || known && kind != coding.Other)
+		decodable = decodable && (len(encoding) == 0 || known && kind != coding.Other)
 	}
-	failed := slices.Contains(t.Anomalies, "gzip_decompression_failed") || slices.Contains(t.Anomalies, "too_many_encoding_layers")
+	failed := slices.Contains(t.Anomalies, "gzip_decompression_failed") ||
+		slices.Contains(t.Anomalies, "too_many_encoding_layers")
 	switch {
-	case len(encoding) == 0 || from.Body.Wire == 0:
-	case !undone || failed || from.Body.Total == 0 && from.Body.Wire > emptyArchiveMax:
+	case len(encoding) == 0 || parsed.Body.Wire == 0:
+	// The encoding is unsupported, decompression failed, or a body too large to be empty decompressed to nothing.
+	case !decodable || failed || parsed.Body.Total == 0 && parsed.Body.Wire > emptyCompressedBytesMax:
 		m.notes = append(m.notes, Note{Code: "not_unpacked"})
 	case !bytes.EqualFold(encoding, []byte("identity")):
-		m.encoding = strings.ToLower(plain(encoding))
+		m.encoding = strings.ToLower(decodeText(encoding))
 	}
-	limited := from.Body.Total > bodyMax || m.encoding != "" && slices.Contains(t.Anomalies, "compression_bomb")
-	short := from.ContentLength - int64(from.Body.Wire)
+	limited := parsed.Body.Total > bodyMax || m.encoding != "" && slices.Contains(t.Anomalies, "compression_bomb")
+	missing := parsed.ContentLength - int64(parsed.Body.Wire)
 	switch {
-	case from.Gap:
+	case parsed.Gap:
 		m.notes = append(m.notes, Note{Code: "gap"})
-	case !from.Chunked && short > 0 && expectsBody(t, dir):
-		m.notes = append(m.notes, Note{"incomplete", short})
-	case !t.Complete(dir), from.Body.Truncated && !limited:
+	case !parsed.Chunked && missing > 0 && expectsBody(t, dir):
+		m.notes = append(m.notes, Note{"incomplete", missing})
+	case !t.Complete(dir), parsed.Body.Truncated && !limited:
 		m.notes = append(m.notes, Note{Code: "incomplete"})
 	}
 	if limited {
@@ -122,16 +136,16 @@ func (m *message) copy(t *http.Transaction, dir flow.Direction) {
 	}
 }
 
-// emptyArchiveMax is how many bytes it takes at most to compress nothing.
-const emptyArchiveMax = 32
+// emptyCompressedBytesMax is the largest size of a compressed empty body.
+const emptyCompressedBytesMax = 32
 
-// expectsBody tells whether Content-Length announces a body (RFC 9112 6.3).
+// expectsBody reports whether Content-Length announces a body (RFC 9112 6.3).
 func expectsBody(t *http.Transaction, dir flow.Direction) bool {
 	s := t.Response.Status
 	return dir == flow.ToServer || string(t.Request.Method) != "HEAD" && s >= 200 && s != 204 && s != 304
 }
 
-// fields lists where a buffer of the rule language may be found.
+// fields lists the fields that may contain the named buffer of the rule language.
 func (m *message) fields(buffer string) []*field {
 	has := func(words ...string) bool {
 		return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(buffer, w) })
@@ -149,64 +163,77 @@ func (m *message) fields(buffer string) []*field {
 	return []*field{&m.line, &m.headers, &m.body}
 }
 
-// own returns the transaction that holds most of the match; among equals, the one that the rules saw last before the alert.
-func (x *exchanges) own(side flow.Direction, hits []Hit) (best *exchange, places []place) {
-	var top int
+// findAlertExchange returns the transaction that matches the hits (the matches of the rule's options) best, and their
+// locations in it. Ties go to the one that the rules saw last before the alert.
+func (ex *exchanges) findAlertExchange(side flow.Direction, hits []Hit) (best *exchange, locations []location) {
+	var bestScore int
 	var latest time.Time
-	for _, e := range x.list {
+	for _, e := range ex.list {
 		m, score := e.sides[side], 0
-		var found []place
+		var found []location
 		for _, h := range hits {
-			if p := locate(h, m.fields(h.Buffer)); p.in != nil {
-				found, score = append(found, p), score+p.score
+			if p := locate(h, m.fields(h.Buffer)); p.field != nil {
+				found = append(found, p)
+				score = score + p.score
 			}
 		}
-		var judged time.Time
+		var inspectedAt time.Time
 		if m != nil {
-			judged = m.judged
+			inspectedAt = m.inspectedAt
 		}
-		if best == nil || score > top || score == top && judged.After(latest) {
-			best, places, top, latest = e, found, score, judged
+		if best == nil || score > bestScore || score == bestScore && inspectedAt.After(latest) {
+			best = e
+			locations = found
+			bestScore = score
+			latest = inspectedAt
 		}
 	}
-	return best, places
+	return best, locations
 }
 
-// write adds the transactions to t, and tells whether it has marked a match.
-func (x *exchanges) write(t *Transcript, side flow.Direction, hits []Hit) bool {
-	own, places := x.own(side, hits)
-	if own == nil {
+// write adds the transactions to t, and reports whether it marked a match.
+func (ex *exchanges) write(t *Transcript, side flow.Direction, hits []Hit) bool {
+	alertExchange, locations := ex.findAlertExchange(side, hits)
+	if alertExchange == nil {
 		return false
 	}
-	for _, p := range places {
+	for _, p := range locations {
 		p.mark()
 	}
-	left := budget(shownMax)
-	for _, e := range append([]*exchange{own}, slices.DeleteFunc(x.list, func(e *exchange) bool { return e == own })...) {
-		e.Request, e.Response = e.sides[flow.ToServer].show(&left), e.sides[flow.ToClient].show(&left)
-		e.URL, e.Host, e.Method = clip(plain(e.url)), clip(plain(e.host)), clip(plain(e.method))
+	remaining := budget(shownMax)
+	// The alert's transaction comes first, so that it has the first claim on the bytes that may be shown.
+	for _, e := range append([]*exchange{alertExchange},
+		slices.DeleteFunc(ex.list, func(e *exchange) bool { return e == alertExchange })...) {
+		e.Request, e.Response = e.sides[flow.ToServer].render(&remaining), e.sides[flow.ToClient].render(&remaining)
+		e.URL, e.Host, e.Method = clip(decodeText(e.url)), clip(decodeText(e.host)), clip(decodeText(e.method))
 		t.Exchanges = append(t.Exchanges, e.Exchange)
 	}
-	if x.seen > exchangesMax {
-		t.note("exchanges_limit", int64(x.seen-exchangesMax))
+	if ex.seen > exchangesMax {
+		t.note("exchanges_limit", int64(ex.seen-exchangesMax))
 	}
-	return len(places) > 0
+	return len(locations) > 0
 }
 
-func (m *message) show(left *budget) *Message {
+func (m *message) render(remaining *budget) *Message {
 	if m == nil {
 		return nil
 	}
-	out := &Message{Line: m.line.text(left), Headers: m.headers.text(left), Body: m.body.show(m.contentType, left), Encoding: clip(m.encoding), Notes: m.notes}
+	out := &Message{
+		Line:     m.line.renderText(remaining),
+		Headers:  m.headers.renderText(remaining),
+		Body:     m.body.render(m.contentType, remaining),
+		Encoding: clip(m.encoding),
+		Notes:    m.notes,
+	}
 	out.Body.Bytes = max(out.Body.Bytes, int64(m.total))
 	return out
 }
 
-// clip bounds a value that is repeated from a message's head.
+// clip truncates a value that is copied from a message's header.
 func clip(s string) string {
-	const most = 2048
-	if len(s) <= most {
+	const maxBytes = 2048
+	if len(s) <= maxBytes {
 		return s
 	}
-	return strings.ToValidUTF8(s[:most], "") + "…"
+	return strings.ToValidUTF8(s[:maxBytes], "") + "…"
 }

@@ -7,35 +7,39 @@ import (
 	"strings"
 )
 
-// field is bytes that are shown as one piece.
+// field is a run of bytes that is shown as a unit, with the matches marked in it.
 type field struct {
-	data  []byte
+	data []byte
+	// Each mark is a half-open range of data.
 	marks [][2]int
 }
 
-// place is where a hit lies. Its score is how many bytes agree, of the match and around it.
-type place struct {
-	in       *field
+// location is the position of a hit in a field. Its score is the number of bytes that agree, in the match and around
+// it.
+type location struct {
+	field    *field
 	from, to int
 	score    int
 }
 
-func (p place) mark() { p.in.marks = append(p.in.marks, [2]int{p.from, p.to}) }
+func (l location) mark() { l.field.marks = append(l.field.marks, [2]int{l.from, l.to}) }
 
-// usable leaves out hits that point at nothing: they come from another site.
-func usable(hits []Hit) []Hit {
-	hits = slices.DeleteFunc(slices.Clone(hits), func(h Hit) bool { return h.From < 0 || h.To <= h.From || h.To > len(h.Data) || len(h.Data) > 1024 })
+// validHits drops hits with invalid bounds. Hits come from another site, so they are untrusted.
+func validHits(hits []Hit) []Hit {
+	hits = slices.DeleteFunc(slices.Clone(hits), func(h Hit) bool {
+		return h.From < 0 || h.To <= h.From || h.To > len(h.Data) || len(h.Data) > 1024
+	})
 	return hits[:min(len(hits), hitsMax)]
 }
 
 // triesMax bounds the occurrences of a match that are compared in one field.
 const triesMax = 4096
 
-// locate finds a hit in bytes as they were sent. A rule sees normalised buffers, so offsets do not carry over: the match is sought by its bytes, and
-// told from equal bytes elsewhere by those around it.
-func locate(h Hit, fields []*field) (best place) {
-	around := lower(h.Data)
-	match := around[h.From:h.To]
+// locate finds a hit in the bytes as they were sent. A rule sees normalised buffers, so its offsets do not apply. The
+// match is searched for by its bytes, and the surrounding bytes distinguish it from other occurrences.
+func locate(h Hit, fields []*field) (best location) {
+	excerpt := lowerASCII(h.Data)
+	match := excerpt[h.From:h.To]
 	for _, f := range fields {
 		for _, v := range views(f.data, h.Buffer) {
 			for at, tries := 0, 0; tries < triesMax; at, tries = at+1, tries+1 {
@@ -45,10 +49,11 @@ func locate(h Hit, fields []*field) (best place) {
 				}
 				at += i
 				end := at + len(match)
-				if score := len(match) + commonSuffix(v.data[:at], around[:h.From]) + commonPrefix(v.data[end:], around[h.To:]); score > best.score {
-					best = place{f, v.sent(at), v.sent(end), score}
+				if score := len(match) + commonSuffix(v.data[:at], excerpt[:h.From]) +
+					commonPrefix(v.data[end:], excerpt[h.To:]); score > best.score {
+					best = location{f, v.wireOffset(at), v.wireOffset(end), score}
 				}
-				if best.score == len(around) {
+				if best.score == len(excerpt) {
 					return best
 				}
 			}
@@ -63,17 +68,19 @@ type view struct {
 	escapes []int // positions in data of the bytes that were sent as %XX
 }
 
-// sent turns a position in the view into one in the bytes as they were sent.
-func (v view) sent(at int) int {
+// wireOffset converts a position in the view to a position in the bytes as sent.
+func (v view) wireOffset(at int) int {
 	n, _ := slices.BinarySearch(v.escapes, at)
+	// Each earlier escape was two bytes longer as sent.
 	return at + 2*n
 }
 
+// views returns data unchanged except for case, and in each normalised form that the named rule buffer may have.
 func views(data []byte, buffer string) []view {
-	list := []view{{data: lower(data)}}
+	list := []view{{data: lowerASCII(data)}}
 	switch {
 	case strings.HasPrefix(buffer, "dns"): // on the wire a name has lengths in place of its dots
-		dotted := lower(data)
+		dotted := lowerASCII(data)
 		for i, c := range dotted {
 			if c < '-' {
 				dotted[i] = '.'
@@ -81,29 +88,31 @@ func views(data []byte, buffer string) []view {
 		}
 		list = append(list, view{data: dotted})
 	case strings.Contains(buffer, "url_decode"):
-		list = append(list, unescaped(data), unescaped(bytes.ReplaceAll(data, []byte("+"), []byte(" "))))
+		list = append(list, percentDecodedView(data),
+			percentDecodedView(bytes.ReplaceAll(data, []byte("+"), []byte(" "))))
 	case strings.Contains(buffer, "uri") || strings.Contains(buffer, "_line"):
-		list = append(list, unescaped(data))
+		list = append(list, percentDecodedView(data))
 	}
 	return list
 }
 
-func unescaped(data []byte) (v view) {
+func percentDecodedView(data []byte) (v view) {
 	for i := 0; i < len(data); i++ {
 		c := [1]byte{data[i]}
 		if c[0] == '%' && i+2 < len(data) {
 			if _, err := hex.Decode(c[:], data[i+1:i+3]); err == nil {
-				v.escapes, i = append(v.escapes, len(v.data)), i+2
+				v.escapes = append(v.escapes, len(v.data))
+				i = i + 2
 			}
 		}
 		v.data = append(v.data, c[0])
 	}
-	v.data = lower(v.data)
+	v.data = lowerASCII(v.data)
 	return v
 }
 
-// lower returns a copy with ASCII in lower case; bytes.ToLower would change the length of what is not UTF-8.
-func lower(data []byte) []byte {
+// lowerASCII returns a copy with ASCII letters in lower case. bytes.ToLower would change the length of invalid UTF-8.
+func lowerASCII(data []byte) []byte {
 	out := bytes.Clone(data)
 	for i, c := range out {
 		if 'A' <= c && c <= 'Z' {

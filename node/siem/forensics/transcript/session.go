@@ -13,93 +13,103 @@ import (
 	"fengsui/capture/stream"
 )
 
-// session is what is known of a flow at its end.
+// session summarizes a flow at its end.
 type session struct {
 	id             uint64
 	client, server netip.AddrPort
 	kind           packet.Kind
 	app            flow.App
-	community      string
+	communityID    string
 	count          [2]flow.Counters
 	flags          [2]uint8
 	encrypted      bool
-	fit            int
+	matchScore     int
 }
 
-// finder chooses the alert's flow: in a tunnel the same packets are of two.
+// finder chooses the alert's flow. There can be several, because tunnelled packets belong to two flows.
 type finder struct {
-	alert Alert
-	best  session
-	bytes uint64
-	open  map[*http.Message]uint64 // what is counted of bodies that go on
+	alert      Alert
+	best       session
+	bodyBytes  uint64
+	openBodies map[*http.Message]uint64 // bytes counted so far of unfinished bodies
 }
 
-func newFinder(a Alert) *finder { return &finder{alert: a, open: map[*http.Message]uint64{}} }
+func newFinder(a Alert) *finder { return &finder{alert: a, openBodies: map[*http.Message]uint64{}} }
 
 func (*finder) frame(*source.Frame)                                              {}
 func (*finder) Packet(*packet.Packet, *flow.Flow, flow.Direction)                {}
 func (*finder) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Chunk) {}
-func (n *finder) unpacked() uint64                                               { return n.bytes }
+func (fi *finder) unpacked() uint64                                              { return fi.bodyBytes }
 
-// Transaction implements pipeline.Inspector. A body counts as it grows: HTTP/2 can keep hundreds open, and end none.
-func (n *finder) Transaction(_ *packet.Packet, _ *flow.Flow, dir flow.Direction, tx proto.Transaction) {
+// Transaction implements pipeline.Inspector. Bodies are counted as they grow, because HTTP/2 can keep hundreds open
+// without finishing any.
+func (fi *finder) Transaction(_ *packet.Packet, _ *flow.Flow, dir flow.Direction, tx proto.Transaction) {
 	t := httpOf(tx)
 	if t == nil {
 		return
 	}
 	m := t.Side(dir)
-	n.bytes += m.Body.Total - min(n.open[m], m.Body.Total)
+	fi.bodyBytes += m.Body.Total - min(fi.openBodies[m], m.Body.Total)
 	if t.Complete(dir) {
-		delete(n.open, m)
+		delete(fi.openBodies, m)
 	} else if m.Body.Total > 0 {
-		n.open[m] = m.Body.Total
+		fi.openBodies[m] = m.Body.Total
 	}
 }
 
 // FlowEnd implements pipeline.Inspector.
-func (n *finder) FlowEnd(f *flow.Flow) {
+func (fi *finder) FlowEnd(f *flow.Flow) {
+	// The match score starts at 1, so that any flow beats none. Each endpoint of the alert adds 2 if its address and
+	// port match, and 1 if only its address does.
 	s := session{f.ID, f.Client, f.Server, f.Kind, f.App, f.CommunityID(0), f.Count, f.TCPFlags, f.NoPayload, 1}
-	for _, end := range [...]netip.AddrPort{n.alert.Source, n.alert.Destination} {
-		if end == f.Client || end == f.Server {
-			s.fit += 2
-		} else if end.Addr() == f.Client.Addr() || end.Addr() == f.Server.Addr() {
-			s.fit++
+	for _, alertEndpoint := range [...]netip.AddrPort{fi.alert.Source, fi.alert.Destination} {
+		if alertEndpoint == f.Client || alertEndpoint == f.Server {
+			s.matchScore += 2
+		} else if alertEndpoint.Addr() == f.Client.Addr() || alertEndpoint.Addr() == f.Server.Addr() {
+			s.matchScore++
 		}
 	}
-	if s.fit > n.best.fit || s.fit == n.best.fit && s.packets() > n.best.packets() {
-		n.best = s
+	if s.matchScore > fi.best.matchScore || s.matchScore == fi.best.matchScore && s.packets() > fi.best.packets() {
+		fi.best = s
 	}
 }
 
 func (s *session) packets() uint64 { return s.count[0].Packets + s.count[1].Packets }
 
-// reader gathers what is shown of one session.
+// reader collects the packets, transactions and stream of one session.
 type reader struct {
 	finder
-	session session
-	side    flow.Direction // that raised the alert
-	packets []Packet
-	frames  int
-	snapped int
-	http    exchanges
-	stream  chunks
+	session         session
+	side            flow.Direction // the direction that raised the alert
+	packets         []Packet
+	frames          int
+	truncatedFrames int
+	http            exchanges
+	stream          chunks
 }
 
 func newReader(a Alert, s session) *reader {
 	r := &reader{finder: *newFinder(a), session: s, packets: []Packet{}}
+	// The alert is on the server's side if its source is the server's endpoint, or has the server's address while the
+	// client has another.
 	if a.Source == s.server || a.Source.Addr() == s.server.Addr() && s.client.Addr() != s.server.Addr() {
 		r.side = flow.ToClient
 	}
-	r.http.alert = a.Time
+	r.http.alertTime = a.Time
 	return r
 }
 
 func (r *reader) frame(f *source.Frame) {
 	if len(f.Data) < f.OrigLen {
-		r.snapped++
+		r.truncatedFrames++
 	}
-	if r.frames++; r.frames <= packetsMax {
-		r.packets = append(r.packets, Packet{Time: showable(f.Time), Bytes: max(f.OrigLen, len(f.Data)), Alert: f.Time.Equal(r.alert.Time)})
+	r.frames++
+	if r.frames <= packetsMax {
+		r.packets = append(r.packets, Packet{
+			Time:  jsonSafeTime(f.Time),
+			Bytes: max(f.OrigLen, len(f.Data)),
+			Alert: f.Time.Equal(r.alert.Time),
+		})
 	}
 }
 
@@ -108,10 +118,13 @@ func (r *reader) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
 	if p.Pseudo {
 		return
 	}
+	// The current frame has a row only if it is within packetsMax.
 	if r.frames == len(r.packets) && p.IPVersion != 0 {
 		row := &r.packets[r.frames-1]
 		row.Source, row.Destination = endpoint(p.Src, p.SrcPort), endpoint(p.Dst, p.DstPort)
-		row.Protocol, row.Payload, row.Flags = flow.TransportName(p.Proto), len(p.Payload), ""
+		row.Protocol = flow.TransportName(p.Proto)
+		row.Payload = len(p.Payload)
+		row.Flags = ""
 		if p.Kind == packet.KindTCP {
 			row.Flags = flagNames(p.TCP.Flags)
 		}
@@ -130,36 +143,38 @@ func (r *reader) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
 func (r *reader) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction) {
 	r.finder.Transaction(p, f, dir, tx)
 	if t := httpOf(tx); t != nil && f.ID == r.session.id {
-		r.http.take(t, dir, p.Time)
+		r.http.record(t, dir, p.Time)
 	}
 }
 
 // FlowEnd implements pipeline.Inspector.
 func (*reader) FlowEnd(*flow.Flow) {}
 
-// describe names the session, and says what the capture lacks of it.
+// describe fills in the session's endpoints and protocol, and adds notes on the parts missing from the capture.
 func (r *reader) describe(t *Transcript) {
 	s := &r.session
-	if s.fit > 0 {
-		t.Client, t.Server, t.CommunityID = endpoint(s.client.Addr(), s.client.Port()), endpoint(s.server.Addr(), s.server.Port()), s.community
+	if s.matchScore > 0 {
+		t.Client, t.Server, t.CommunityID = endpoint(s.client.Addr(), s.client.Port()),
+			endpoint(s.server.Addr(), s.server.Port()), s.communityID
 	}
 	if s.app.Known() {
 		t.Protocol = s.app.String()
 	}
-	tcp, flags := s.kind == packet.KindTCP, s.flags[0]|s.flags[1]
-	for _, n := range [...]struct {
+	tcp := s.kind == packet.KindTCP
+	flags := s.flags[0] | s.flags[1]
+	for _, check := range [...]struct {
 		holds bool
 		Note
 	}{
 		{tcp && flags&packet.SYN == 0, Note{Code: "no_start"}},
 		{tcp && flags&(packet.FIN|packet.RST) == 0, Note{Code: "no_end"}},
-		{s.fit > 0 && min(s.count[0].Packets, s.count[1].Packets) == 0, Note{Code: "one_sided"}},
+		{s.matchScore > 0 && min(s.count[0].Packets, s.count[1].Packets) == 0, Note{Code: "one_sided"}},
 		{s.encrypted || s.app == flow.AppTLS || s.app == flow.AppSSH, Note{Code: "encrypted"}},
-		{r.snapped > 0, Note{"snapped", int64(r.snapped)}},
+		{r.truncatedFrames > 0, Note{"snapped", int64(r.truncatedFrames)}},
 		{r.frames > packetsMax, Note{"packets_limit", int64(r.frames - packetsMax)}},
 	} {
-		if n.holds {
-			t.Notes = append(t.Notes, n.Note)
+		if check.holds {
+			t.Notes = append(t.Notes, check.Note)
 		}
 	}
 }
@@ -181,5 +196,5 @@ func flagNames(flags uint8) string {
 	return strings.Join(set, " ")
 }
 
-// showable keeps a time within the years that JSON can hold.
-func showable(t time.Time) time.Time { return time.Unix(0, t.UnixNano()).UTC() }
+// jsonSafeTime keeps a time within the years that JSON can encode.
+func jsonSafeTime(t time.Time) time.Time { return time.Unix(0, t.UnixNano()).UTC() }

@@ -9,6 +9,7 @@ import (
 	"fengsui/capture/stream"
 )
 
+// chunk is a run of data in one direction. missing is the number of bytes before it that the capture lacks.
 type chunk struct {
 	field
 	dir     flow.Direction
@@ -16,130 +17,148 @@ type chunk struct {
 	missing int64
 }
 
-// chunks reassembles a session by itself: the pipeline's stream ends where encryption begins, and is not in the order of the conversation.
+// chunks reassembles a session itself, because the pipeline's stream ends where encryption begins and does not
+// interleave the two directions in order.
 type chunks struct {
-	assembler *stream.Assembler
-	tcp       *stream.Session
-	list      []*chunk
-	segments  []*chunk     // as they came, for a session that cannot be reassembled
-	since     [2]time.Time // of the first packet whose bytes wait
-	missing   [2]int64
+	assembler    *stream.Assembler
+	tcp          *stream.Session
+	list         []*chunk
+	segments     []*chunk     // raw payloads in arrival order, for a session that cannot be reassembled
+	pendingSince [2]time.Time // per direction, the time of the first packet with pending bytes
+	missing      [2]int64
 }
 
-func (s *chunks) packet(p *packet.Packet, dir flow.Direction) {
-	if len(p.Payload) > 0 && (p.Kind != packet.KindTCP || len(s.list) == 0) {
-		s.segments = append(s.segments, &chunk{field: field{data: bytes.Clone(p.Payload)}, dir: dir, at: p.Time})
+func (c *chunks) packet(p *packet.Packet, dir flow.Direction) {
+	if len(p.Payload) > 0 && (p.Kind != packet.KindTCP || len(c.list) == 0) {
+		c.segments = append(c.segments, &chunk{field: field{data: bytes.Clone(p.Payload)}, dir: dir, at: p.Time})
 	}
 	if p.Kind != packet.KindTCP {
 		return
 	}
-	if s.tcp == nil {
-		s.assembler = stream.NewAssembler(stream.Config{
-			Depth: -1, DirBytesMax: 8 << 20, Midstream: true, Repairs: stream.Repairs{SynAckFirst: true, OneSided: true, Midstream: true},
+	if c.tcp == nil {
+		// Reassemble the whole stream, and tolerate captures that begin midstream or have only one direction.
+		c.assembler = stream.NewAssembler(stream.Config{
+			Depth:       -1,
+			DirBytesMax: 8 << 20,
+			Midstream:   true,
+			Repairs:     stream.Repairs{SynAckFirst: true, OneSided: true, Midstream: true},
 		})
-		s.tcp = s.assembler.New()
+		c.tcp = c.assembler.New()
 	}
-	own := *p // the assembler writes into it
-	if s.assembler.Packet(s.tcp, &own, dir) && len(p.Payload) > 0 && s.since[dir].IsZero() {
-		s.since[dir] = p.Time
+	own := *p // a copy, because the assembler modifies it
+	if c.assembler.Packet(c.tcp, &own, dir) && len(p.Payload) > 0 && c.pendingSince[dir].IsZero() {
+		c.pendingSince[dir] = p.Time
 	}
-	s.pull(dir.Other(), p.Time) // what this packet acknowledges came before it
-	s.pull(dir, p.Time)
+	c.drain(dir.Other(), p.Time) // data that this packet acknowledges precedes it
+	c.drain(dir, p.Time)
 }
 
-// pull takes what has become visible of a direction.
-func (s *chunks) pull(dir flow.Direction, now time.Time) {
+// drain appends the reassembled data that is available for a direction.
+func (c *chunks) drain(dir flow.Direction, now time.Time) {
 	for {
-		if data := s.tcp.Ready(dir); len(data) > 0 {
-			s.add(dir, data, now)
-			s.assembler.Consume(s.tcp, dir, len(data))
+		if data := c.tcp.Ready(dir); len(data) > 0 {
+			c.add(dir, data, now)
+			c.assembler.Consume(c.tcp, dir, len(data))
 			continue
 		}
-		hole := s.tcp.Hole(dir)
+		hole := c.tcp.Hole(dir)
 		if hole == 0 {
 			return
 		}
-		s.assembler.Skip(s.tcp, dir, hole)
-		s.missing[dir] += hole
+		c.assembler.Skip(c.tcp, dir, hole)
+		c.missing[dir] += hole
 	}
 }
 
-func (s *chunks) add(dir flow.Direction, data []byte, now time.Time) {
-	if n := len(s.list); n == 0 || s.list[n-1].dir != dir || s.missing[dir] > 0 {
-		if !s.since[dir].IsZero() {
-			now = s.since[dir]
+// add appends data to the last chunk. It starts a new chunk if the direction changes or bytes are missing before data.
+func (c *chunks) add(dir flow.Direction, data []byte, now time.Time) {
+	if n := len(c.list); n == 0 || c.list[n-1].dir != dir || c.missing[dir] > 0 {
+		if !c.pendingSince[dir].IsZero() {
+			now = c.pendingSince[dir]
 		}
-		s.list = append(s.list, &chunk{dir: dir, at: now, missing: s.missing[dir]})
+		c.list = append(c.list, &chunk{dir: dir, at: now, missing: c.missing[dir]})
 	}
-	last := s.list[len(s.list)-1]
+	last := c.list[len(c.list)-1]
 	last.data = append(last.data, data...)
-	s.since[dir], s.missing[dir] = time.Time{}, 0
+	c.pendingSince[dir], c.missing[dir] = time.Time{}, 0
 }
 
-// finish adds what nobody has acknowledged by the end of the capture.
-func (s *chunks) finish(t *Transcript, now time.Time) {
-	if s.tcp != nil {
-		s.tcp.Flush()
+// finish adds the data that is still unacknowledged at the end of the capture.
+func (c *chunks) finish(t *Transcript, now time.Time) {
+	if c.tcp != nil {
+		c.tcp.Flush()
 		first := flow.ToServer
-		if s.since[flow.ToClient].Before(s.since[flow.ToServer]) {
+		if c.pendingSince[flow.ToClient].Before(c.pendingSince[flow.ToServer]) {
 			first = flow.ToClient
 		}
-		s.pull(first, now)
-		s.pull(first.Other(), now)
-		for dir, n := range s.missing {
+		c.drain(first, now)
+		c.drain(first.Other(), now)
+		for dir, n := range c.missing {
 			if n > 0 {
-				s.add(flow.Direction(dir), nil, now)
+				c.add(flow.Direction(dir), nil, now)
 			}
 		}
 	}
-	if len(s.list) == 0 {
-		if s.list = s.segments; s.tcp != nil && len(s.list) > 0 {
+	if len(c.list) == 0 {
+		c.list = c.segments
+		if c.tcp != nil && len(c.list) > 0 {
 			t.note("not_reassembled", 0)
 		}
 	}
 }
 
-// write adds the chunks around the alert to t, and tells whether it has marked a match.
-func (s *chunks) write(t *Transcript, alert time.Time, side flow.Direction, hits []Hit) (marked bool) {
-	s.finish(t, alert)
-	if len(s.list) == 0 {
+// write adds the chunks around the alert to t, and reports whether it marked a match.
+func (c *chunks) write(t *Transcript, alertTime time.Time, side flow.Direction, hits []Hit) (marked bool) {
+	c.finish(t, alertTime)
+	if len(c.list) == 0 {
 		return false
 	}
-	// The nearest first: of equal places, locate takes the first.
+	// Order the chunks by distance from the alert, because locate prefers the first of equal matches.
 	var before, after []*field
 	index := map[*field]int{}
-	for i := range s.list {
-		if u := s.list[len(s.list)-1-i]; u.dir == side && !u.at.After(alert) {
-			before = append(before, &u.field)
+	for i := range c.list {
+		if ch := c.list[len(c.list)-1-i]; ch.dir == side && !ch.at.After(alertTime) {
+			before = append(before, &ch.field)
 		}
-		if u := s.list[i]; u.dir == side && u.at.After(alert) {
-			after = append(after, &u.field)
+		if ch := c.list[i]; ch.dir == side && ch.at.After(alertTime) {
+			after = append(after, &ch.field)
 		}
-		index[&s.list[i].field] = i
+		index[&c.list[i].field] = i
 	}
-	fields, own, top := append(before, after...), 0, 0
+	fields := append(before, after...)
+	alertIndex := 0
+	bestScore := 0
 	if len(fields) > 0 {
-		own = index[fields[0]]
+		alertIndex = index[fields[0]]
 	}
 	for _, h := range hits {
-		if p := locate(h, fields); p.in != nil {
-			if p.mark(); p.score > top {
-				own, top = index[p.in], p.score
+		if p := locate(h, fields); p.field != nil {
+			p.mark()
+			if p.score > bestScore {
+				alertIndex = index[p.field]
+				bestScore = p.score
 			}
 		}
 	}
 
-	from := max(min(own-chunksMax/2, len(s.list)-chunksMax), 0)
-	shown := s.list[from:min(from+chunksMax, len(s.list))]
+	// Show at most chunksMax chunks, centred on the alert's chunk.
+	from := max(min(alertIndex-chunksMax/2, len(c.list)-chunksMax), 0)
+	shown := c.list[from:min(from+chunksMax, len(c.list))]
 	t.Stream = make([]Chunk, len(shown))
-	left := budget(shownMax)
+	remaining := budget(shownMax)
 	for n := range shown {
-		i := (own - from + n) % len(shown) // the alert's chunk and what follows it get their room first
-		u := shown[i]
-		t.Stream[i] = Chunk{FromClient: u.dir == flow.ToServer, Time: showable(u.at), Missing: u.missing, Alert: n == 0, Content: u.show("", &left)}
+		i := (alertIndex - from + n) % len(shown) // the alert's chunk and those after it use the budget first
+		ch := shown[i]
+		t.Stream[i] = Chunk{
+			FromClient: ch.dir == flow.ToServer,
+			Time:       jsonSafeTime(ch.at),
+			Missing:    ch.missing,
+			Alert:      n == 0,
+			Content:    ch.render("", &remaining),
+		}
 	}
-	if len(shown) < len(s.list) {
-		t.note("stream_limit", int64(len(s.list)-len(shown)))
+	if len(shown) < len(c.list) {
+		t.note("stream_limit", int64(len(c.list)-len(shown)))
 	}
-	return top > 0
+	return bestScore > 0
 }

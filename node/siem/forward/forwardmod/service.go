@@ -22,10 +22,10 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// openShare makes the targets that alerts and events are shared with.
-func (m *Module) openShare() error {
+// openTargets creates the configured forwarding targets.
+func (m *Module) openTargets() error {
 	for _, c := range m.Config.Share {
-		t, err := m.shareTarget(&c)
+		t, err := m.newTarget(&c)
 		if err != nil {
 			return fmt.Errorf("share with %s: %w", c.Name, err)
 		}
@@ -34,35 +34,51 @@ func (m *Module) openShare() error {
 	return nil
 }
 
-func (m *Module) shareTarget(c *config.Share) (*forward.Target, error) {
-	cfg := forward.Config{Name: c.Name, Node: m.Site.String() + "/" + m.Config.Node, Form: forward.JSON, Logger: m.Log.With("part", "share")}
+// newTarget creates a forwarding target from its configuration, where forwarding is called sharing.
+func (m *Module) newTarget(c *config.Share) (*forward.Target, error) {
+	cfg := forward.Config{
+		Name:      c.Name,
+		Node:      m.Site.String() + "/" + m.Config.Node,
+		Formatter: forward.JSON,
+		Logger:    m.Log.With("part", "share"),
+	}
 	var err error
 	if c.Filter != "" {
-		if cfg.Filter, err = logsql.ParseFilter(c.Filter, time.Now()); err != nil {
+		cfg.Filter, err = logsql.ParseFilter(c.Filter, time.Now())
+		if err != nil {
 			return nil, err
 		}
 	}
-	rules, err := privacy.Parse("share", strings.Join(append(lines(c.Hide, " hide"), lines(c.Mask, " mask")...), "\n"))
+	rules, err := privacy.Parse("share",
+		strings.Join(append(ruleLines(c.Hide, " hide"), ruleLines(c.Mask, " mask")...), "\n"))
 	if err != nil {
 		return nil, err
 	}
-	cfg.Ways = m.masking.Ways(privacy.Sharing, rules...)
+	cfg.Masking = m.masking.TransformsFor(privacy.Sharing, rules...)
 	if c.Format == "cef" {
-		cfg.Form = forward.CEF(m.Version)
+		cfg.Formatter = forward.CEF(m.Version)
 	}
 	if c.Type == "syslog" {
-		cfg.Form = forward.Syslog(cfg.Form)
+		cfg.Formatter = forward.Syslog(cfg.Formatter)
 	}
-	if cfg.Open, err = shareWire(c); err != nil {
+	cfg.Open, err = transportFactory(c)
+	if err != nil {
 		return nil, err
 	}
-	classes := map[string]event.Class{"third-party": event.ClassAlert, "logs": event.ClassLog, "events": event.ClassTraffic}
-	for _, what := range c.What {
+	classes := map[string]event.Class{
+		"third-party": event.ClassAlert,
+		"logs":        event.ClassLog,
+		"events":      event.ClassTraffic,
+	}
+	// What names the data to forward. The classes above are read from the event journal, and the site's own alerts from
+	// the ledger.
+	for _, sourceName := range c.What {
 		var s forward.Source
-		if class, ok := classes[what]; ok {
+		if class, ok := classes[sourceName]; ok {
 			s, err = forward.FromJournal(m.events.Journal, c.Name, class)
 		} else {
-			s = forward.FromLedger(m.records.Reader, filepath.Join(m.Config.Data, format.EventsDir, "share-"+c.Name+".alerts"))
+			s = forward.FromLedger(m.records.Reader,
+				filepath.Join(m.Config.Data, format.EventsDir, "share-"+c.Name+".alerts"))
 		}
 		if err != nil {
 			return nil, err
@@ -72,22 +88,24 @@ func (m *Module) shareTarget(c *config.Share) (*forward.Target, error) {
 	return forward.New(cfg), nil
 }
 
-func lines(names []string, how string) (list []string) {
+func ruleLines(names []string, suffix string) (list []string) {
 	for _, name := range names {
-		list = append(list, name+how)
+		list = append(list, name+suffix)
 	}
 	return list
 }
 
-// shareWire says how a target is reached. Its files are read now, so that a mistake is found at the start.
-func shareWire(c *config.Share) (func() forward.Wire, error) {
-	secure := &tls.Config{MinVersion: tls.VersionTLS12}
+// transportFactory returns a function that creates a target's transport. It reads the target's files immediately, so
+// that mistakes are found at startup.
+func transportFactory(c *config.Share) (func() forward.Transport, error) {
+	tlsConfig := &tls.Config{MinVersion: tls.VersionTLS12}
 	if c.Authorities != "" {
 		text, err := os.ReadFile(c.Authorities)
 		if err != nil {
 			return nil, err
 		}
-		if secure.RootCAs = x509.NewCertPool(); !secure.RootCAs.AppendCertsFromPEM(document.PlainText(text)) {
+		tlsConfig.RootCAs = x509.NewCertPool()
+		if !tlsConfig.RootCAs.AppendCertsFromPEM(document.PlainText(text)) {
 			return nil, fmt.Errorf("%s holds no certificate", c.Authorities)
 		}
 	}
@@ -100,50 +118,70 @@ func shareWire(c *config.Share) (func() forward.Wire, error) {
 			}
 			token = strings.TrimSpace(string(document.PlainText(text)))
 		}
-		return func() forward.Wire { return forward.Webhook(c.To, token, secure) }, nil
+		return func() forward.Transport { return forward.Webhook(c.To, token, tlsConfig) }, nil
 	}
 	if !c.TLS {
-		secure = nil
+		tlsConfig = nil
 	}
 	if c.Type == "kafka" {
-		return func() forward.Wire { return forward.Kafka(c.Brokers, c.Topic, secure) }, nil
+		return func() forward.Transport { return forward.Kafka(c.Brokers, c.Topic, tlsConfig) }, nil
 	}
-	return func() forward.Wire { return forward.SyslogWire(c.To, secure) }, nil
+	return func() forward.Transport { return forward.SyslogTransport(c.To, tlsConfig) }, nil
 }
 
-// runShare tells all targets until ctx ends.
-func (m *Module) runShare(ctx context.Context) error {
+// runTargets runs all targets until ctx ends.
+func (m *Module) runTargets(ctx context.Context) error {
 	var all task.Group
 	for _, t := range m.targets {
-		all.Go(func() { _ = t.Run(ctx) }) // it ends with ctx alone
+		all.Go(func() { _ = t.Run(ctx) }) // Run returns only when ctx ends
 	}
 	<-ctx.Done()
 	all.Wait()
 	return nil
 }
 
+// ShareStatus returns the counters and the current error of each forwarding target.
 func (m *Module) ShareStatus() []api.ShareStatus {
 	list := []api.ShareStatus{}
 	for i, t := range m.targets {
 		c, st := &m.Config.Share[i], t.Stats()
-		s := api.ShareStatus{Name: c.Name, Type: c.Type, Sent: st.Sent, Left: st.Left, Refused: st.Refused, Missed: st.Missed}
-		if st.Fault != nil {
-			s.Error = st.Fault.Error()
+		s := api.ShareStatus{
+			Name:     c.Name,
+			Type:     c.Type,
+			Sent:     st.Sent,
+			Filtered: st.Filtered,
+			Refused:  st.Refused,
+			Missed:   st.Missed,
+		}
+		if st.Err != nil {
+			s.Error = st.Err.Error()
 		}
 		list = append(list, s)
 	}
 	return list
 }
 
-// countShare publishes what was told to whom.
-func (m *Module) countShare() {
+// registerMetrics exports each target's counters.
+func (m *Module) registerMetrics() {
 	for _, f := range []struct {
 		name, help string
 		read       func(api.ShareStatus) uint64
 	}{
-		{"fengsui_share_sent_total", "Alerts and events that a target has.", func(s api.ShareStatus) uint64 { return s.Sent }},
-		{"fengsui_share_refused_total", "Alerts and events that a target refused for good.", func(s api.ShareStatus) uint64 { return s.Refused }},
-		{"fengsui_share_missed_total", "Events that were gone before a target was there to take them.", func(s api.ShareStatus) uint64 { return s.Missed }},
+		{
+			"fengsui_share_sent_total",
+			"Alerts and events that a target has.",
+			func(s api.ShareStatus) uint64 { return s.Sent },
+		},
+		{
+			"fengsui_share_refused_total",
+			"Alerts and events that a target refused for good.",
+			func(s api.ShareStatus) uint64 { return s.Refused },
+		},
+		{
+			"fengsui_share_missed_total",
+			"Events that were gone before a target was there to take them.",
+			func(s api.ShareStatus) uint64 { return s.Missed },
+		},
 	} {
 		m.AddFamily(telemetry.Family{
 			Name: f.name, Help: f.help, Kind: telemetry.Counter, Labels: []string{"target"},
@@ -156,8 +194,8 @@ func (m *Module) countShare() {
 	}
 }
 
-// checkShare says whether everybody who is to be told can be.
-func (m *Module) checkShare(context.Context) (telemetry.State, string) {
+// checkHealth reports a degraded state if sending to any target fails.
+func (m *Module) checkHealth(context.Context) (telemetry.State, string) {
 	for _, s := range m.ShareStatus() {
 		if s.Error != "" {
 			return telemetry.Degraded, s.Name + ": " + s.Error

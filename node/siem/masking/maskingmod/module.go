@@ -1,4 +1,5 @@
-// Package maskingmod puts the site's rules for personal data into force. It opens before anything that stores or shows events.
+// Package maskingmod puts the site's rules for personal data into force. It opens before anything that stores or shows
+// events.
 package maskingmod
 
 import (
@@ -20,7 +21,7 @@ type Module struct {
 // New returns the module, not yet open.
 func New(platforms *thirdpartymod.Module, policy *policymod.Module) *Module {
 	m := &Module{platforms: platforms, policy: policy}
-	m.platforms.Mask = func(e map[string]string) map[string]string { return m.Answers().Map(e) }
+	m.platforms.Hooks.Mask = func(e map[string]string) map[string]string { return m.Answers().Map(e) }
 	return m
 }
 
@@ -29,10 +30,11 @@ func (m *Module) Spec() module.Spec { return module.Spec{Name: "masking", Open: 
 
 func (m *Module) open(h *module.Host) (err error) {
 	m.Host = h
-	if m.Service, err = masking.Open(m.Config, m.Cred.Sealer); err != nil {
+	m.Service, err = masking.Open(m.Config, m.Cred.Sealer)
+	if err != nil {
 		return err
 	}
 	m.policy.Handle(policy.KindMasking, m.Service)
-	m.policy.MaskTraffic = m.Traffic
+	m.policy.Hooks.MaskTraffic = m.Traffic
 	return nil
 }

@@ -16,36 +16,42 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// load reads what judges beside the rules: indicators, the web attack detector and YARA rules.
-func (j *job) load() error {
-	wanted := maps.Clone(j.s.digests) // by filemd5 and its like
+// loadDetectors loads the detectors besides the signature rules: indicators, the web attack detector and YARA rules.
+func (j *job) loadDetectors() error {
+	wanted := maps.Clone(j.opts.digests) // digests needed by filemd5 and similar keywords
 	if wanted == nil {
 		wanted = map[string]bool{}
 	}
-	if j.s.eve != "" && j.s.types.Has("fileinfo") || j.s.extract != "" {
-		wanted["md5"], wanted["sha256"] = true, true
+	if j.opts.eve != "" && j.opts.eveTypes.Has("fileinfo") || j.opts.extract != "" {
+		wanted["md5"] = true
+		wanted["sha256"] = true
 	}
-	if len(j.s.indicators) > 0 {
-		set, err := readIndicators(j.s.indicators)
+	if len(j.opts.indicators) > 0 {
+		set, err := readIndicators(j.opts.indicators)
 		if err != nil {
 			return err
 		}
 		for _, name := range set.Digests() {
 			wanted[name] = true
 		}
-		j.more = append(j.more, intel.NewDetector(set))
+		j.extraDetectors = append(j.extraDetectors, intel.NewDetector(set))
 	}
-	if j.s.builtin {
-		j.more = append(j.more, webattack.New(nil))
+	if j.opts.builtin {
+		j.extraDetectors = append(j.extraDetectors, webattack.New(nil))
 	}
-	if len(j.s.yara) > 0 {
-		set, err := readYARA(j.s.yara)
+	if len(j.opts.yara) > 0 {
+		set, err := readYARA(j.opts.yara)
 		if err != nil {
 			return err
 		}
-		j.more = append(j.more, yara.NewDetector(set))
+		j.extraDetectors = append(j.extraDetectors, yara.NewDetector(set))
 	}
-	for _, d := range []file.Digest{{Name: "md5", New: md5.New}, {Name: "sha1", New: sha1.New}, {Name: "sha256", New: sha256.New}, {Name: "sm3", New: newSM3}} {
+	for _, d := range []file.Digest{
+		{Name: "md5", New: md5.New},
+		{Name: "sha1", New: sha1.New},
+		{Name: "sha256", New: sha256.New},
+		{Name: "sm3", New: newSM3},
+	} {
 		if wanted[d.Name] {
 			j.digests = append(j.digests, d)
 		}
@@ -55,7 +61,8 @@ func (j *job) load() error {
 
 func newSM3() hash.Hash { return gmcrypto.NewSM3() }
 
-// readIndicators reads indicator lists: a line each, as `fengsui policy issue indicators` takes them. A line that cannot be read is an error with its place.
+// readIndicators reads indicator lists with one indicator per line, the format of `fengsui policy issue indicators`. An
+// invalid line is an error that gives its position.
 func readIndicators(names []string) (*intel.Set, error) {
 	var sets []*intel.Set
 	for _, name := range names {
@@ -65,21 +72,21 @@ func readIndicators(names []string) (*intel.Set, error) {
 		}
 		set, problems := intel.Parse(name, string(text))
 		if len(problems) > 0 {
-			return nil, fmt.Errorf("indicators: %w%s", &problems[0], others(len(problems)))
+			return nil, fmt.Errorf("indicators: %w%s", &problems[0], moreProblemsSuffix(len(problems)))
 		}
 		sets = append(sets, set)
 	}
 	return intel.Merge(sets...), nil
 }
 
-func others(n int) string {
+func moreProblemsSuffix(n int) string {
 	if n < 2 {
 		return ""
 	}
 	return fmt.Sprintf(" (and %d further lines)", n-1)
 }
 
-// readYARA compiles YARA rules; a build without them says so.
+// readYARA compiles YARA rules. It returns an error in a build without YARA support.
 func readYARA(names []string) (*yara.Set, error) {
 	var sources []yara.Source
 	for _, name := range names {
@@ -96,7 +103,7 @@ func readYARA(names []string) (*yara.Set, error) {
 	case err != nil:
 		return nil, err
 	case len(problems) > 0:
-		return nil, fmt.Errorf("yara: %v%s", problems[0], others(len(problems)))
+		return nil, fmt.Errorf("yara: %v%s", problems[0], moreProblemsSuffix(len(problems)))
 	}
 	return set, nil
 }

@@ -16,23 +16,23 @@ import (
 	"fengsui/node/site/policy/rulefile"
 )
 
-// Limits on what is read.
+// Size limits of input files.
 const (
 	ruleFileBytesMax = 256 << 20
 	dataFileBytesMax = 64 << 20
 )
 
-// files are the rule files of a run, and what rules may read beside them.
+// files holds the rule files of a run, and the data files that the rules may refer to.
 type files struct {
-	sources  []signature.Source
-	classes  []signature.Source // of classification.config
-	packed   map[string][]byte  // files of archives by the name their rules have
-	archives map[string]string  // by the names of their rule files
+	sources         []signature.Source
+	classifications []signature.Source // from classification.config
+	archivedData    map[string][]byte  // data files in archives, by archive:name
+	archives        map[string]string  // the archive that each rule file came from
 }
 
 // readRules loads every path: a rule file, a folder of *.rules, an archive of them, or a classification.config.
 func readRules(paths []string) (*files, error) {
-	f := &files{packed: map[string][]byte{}, archives: map[string]string{}}
+	f := &files{archivedData: map[string][]byte{}, archives: map[string]string{}}
 	for _, p := range paths {
 		info, err := os.Stat(p)
 		switch {
@@ -41,9 +41,9 @@ func readRules(paths []string) (*files, error) {
 		case err != nil:
 			return nil, fmt.Errorf("rules: %w", err)
 		case info.IsDir():
-			err = f.folder(p)
+			err = f.addFolder(p)
 		default:
-			err = f.file(p)
+			err = f.addFile(p)
 		}
 		if err != nil {
 			return nil, err
@@ -52,23 +52,24 @@ func readRules(paths []string) (*files, error) {
 	return f, nil
 }
 
-func (f *files) file(name string) error {
+func (f *files) addFile(name string) error {
 	content, err := readLimited(name, ruleFileBytesMax)
 	if err != nil {
 		return fmt.Errorf("rules: %w", err)
 	}
-	inner, packed, err := rulefile.Unpack(rulefile.File{Name: name, Content: content})
+	inner, isArchive, err := rulefile.Unpack(rulefile.File{Name: name, Content: content})
 	if err != nil {
 		return fmt.Errorf("rules: %w", err)
 	}
-	if !packed {
+	if !isArchive {
 		return f.add(name, inner[0].Content)
 	}
 	before := len(f.sources)
 	for _, file := range inner {
 		full := name + ":" + file.Name
+		// Anything other than rules or a classification.config is a data file.
 		if !strings.HasSuffix(full, ".rules") && override.ConfKind(file.Name) != override.Class {
-			f.packed[full] = file.Content
+			f.archivedData[full] = file.Content
 			continue
 		}
 		f.archives[full] = name
@@ -91,17 +92,17 @@ func (f *files) add(name string, content []byte) error {
 	if err != nil {
 		return fmt.Errorf("rules: %w", err)
 	}
-	f.classes = append(f.classes, signature.Source{Name: name, Text: lines})
+	f.classifications = append(f.classifications, signature.Source{Name: name, Text: lines})
 	return nil
 }
 
-func (f *files) folder(dir string) error {
+func (f *files) addFolder(dir string) error {
 	before := len(f.sources)
 	err := filepath.WalkDir(dir, func(p string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() || !strings.HasSuffix(p, ".rules") && override.ConfKind(p) != override.Class {
 			return err
 		}
-		return f.file(p)
+		return f.addFile(p)
 	})
 	if err != nil {
 		return fmt.Errorf("rules: %w", err)
@@ -112,11 +113,11 @@ func (f *files) folder(dir string) error {
 	return nil
 }
 
-// read gives a file that a rule names; the name is relative to the rule's file.
-func (f *files) read(ruleFile, name string) ([]byte, error) {
+// readDataFile reads a file that a rule refers to. The name is relative to the rule's file.
+func (f *files) readDataFile(ruleFile, name string) ([]byte, error) {
 	if archive, ok := f.archives[ruleFile]; ok {
 		full := archive + ":" + path.Join(path.Dir(ruleFile[len(archive)+1:]), name)
-		if text, ok := f.packed[full]; ok {
+		if text, ok := f.archivedData[full]; ok {
 			return document.PlainText(text), nil
 		}
 		return nil, fmt.Errorf("%s is not in the archive", name)
@@ -127,7 +128,7 @@ func (f *files) read(ruleFile, name string) ([]byte, error) {
 	return readText(name)
 }
 
-// readText reads a list or a file of settings, in whatever encoding an editor saved it.
+// readText reads a list or settings file, and converts it from the encoding in which it was saved.
 func readText(name string) ([]byte, error) {
 	raw, err := readLimited(name, dataFileBytesMax)
 	return document.PlainText(raw), err

@@ -23,81 +23,81 @@ import (
 	"fengsui/capture/source"
 )
 
-// job is one run of the command: an engine, its workers, and where results go.
+// job is one run of the command: an engine, its workers and its outputs.
 type job struct {
-	s      *settings
+	opts   *settings
 	eng    *engine.Engine
 	set    atomic.Pointer[signature.Set]
 	names  *signature.Names
 	shared *signature.Shared
 	stderr io.Writer
 
-	alertsTo *bufio.Writer // nil when EVE has standard output
-	alertsMu sync.Mutex
-	eveOut   *eve.Output
-	eveFile  *os.File
-	store    *file.Store
-	evidence *evidence.Store
-	more     []engine.Detector // beside the rules: indicators, YARA
-	digests  []file.Digest
-	budget   *budget.Budget // of all workers
-	lanesMu  sync.Mutex
-	lanes    []*lane
-	sources  []source.Source
-	alerts   atomic.Uint64
-	refused  int
-	begun    time.Time
-	elapsed  time.Duration
-	cutOff   []string
+	alertsTo          *bufio.Writer // nil when EVE, Suricata's JSON log format, is written to standard output
+	alertsMu          sync.Mutex
+	eveOut            *eve.Output
+	eveFile           *os.File
+	fileStore         *file.Store
+	evidence          *evidence.Store
+	extraDetectors    []engine.Detector // in addition to the signature rules, such as indicators and YARA
+	digests           []file.Digest
+	budget            *budget.Budget // shared by all workers
+	workersMu         sync.Mutex
+	workers           []*worker
+	sources           []source.Source
+	alerts            atomic.Uint64
+	refusedRules      int
+	begun             time.Time
+	elapsed           time.Duration
+	truncatedCaptures []string
 
 	errMu sync.Mutex
-	err   error // of writing results
+	err   error // first error writing results
 
-	broken atomic.Bool // err is set
+	failed atomic.Bool // err is set
 }
 
-// lane is one worker.
-type lane struct {
-	j      *job
-	judge  *engine.Worker
-	pipe   *pipeline.Pipeline
-	log    *eve.Logger
-	record *evidence.Recorder
-	line   []byte
-	stop   func()       // ends the source, where several workers share it
-	now    atomic.Int64 // packet time reached, Unix nanoseconds
+// worker is one packet pipeline with its detectors and loggers.
+type worker struct {
+	job      *job
+	detector *engine.Worker
+	pipe     *pipeline.Pipeline
+	log      *eve.Logger
+	recorder *evidence.Recorder
+	line     []byte
+	stop     func()       // stops the source, if several workers share it
+	now      atomic.Int64 // packet time reached, Unix nanoseconds
 }
 
-// newJob opens what results go to. Nothing runs yet.
-func newJob(s *settings, set *signature.Set, names *signature.Names, stdout, stderr io.Writer) (*job, error) {
-	j := &job{s: s, names: names, shared: &signature.Shared{}, stderr: stderr, budget: budget.New(0)}
+// newJob loads the detectors and opens the outputs. It starts nothing.
+func newJob(opts *settings, set *signature.Set, names *signature.Names, stdout, stderr io.Writer) (*job, error) {
+	j := &job{opts: opts, names: names, shared: &signature.Shared{}, stderr: stderr, budget: budget.New(0)}
 	j.set.Store(set)
-	if err := j.load(); err != nil {
+	if err := j.loadDetectors(); err != nil {
 		return nil, err
 	}
 	j.eng = engine.New(j.ruleset(set))
 	switch {
-	case s.eve == "-":
+	case opts.eve == "-":
 		j.eveOut = eve.NewOutput(bufio.NewWriterSize(stdout, 1<<18))
-	case s.eve != "":
-		f, err := os.OpenFile(s.eve, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o640) //nolint:gosec // named by the operator; readable by the group that collects logs
+	case opts.eve != "":
+		f, err := os.OpenFile(opts.eve, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o640) //nolint:gosec // named by the operator; readable by the group that collects logs
 		if err != nil {
 			return nil, fmt.Errorf("EVE file: %w", err)
 		}
 		j.eveFile, j.eveOut = f, eve.NewOutput(bufio.NewWriterSize(f, 1<<18))
 	}
-	if s.eve != "-" {
+	if opts.eve != "-" {
 		j.alertsTo = bufio.NewWriterSize(stdout, 1<<16)
 	}
-	if s.extract != "" {
-		store, err := file.OpenStore(file.StoreConfig{Dir: s.extract})
+	if opts.extract != "" {
+		store, err := file.OpenStore(file.StoreConfig{Dir: opts.extract})
 		if err != nil {
 			return nil, fmt.Errorf("extract: %w", err)
 		}
-		j.store = store
+		j.fileStore = store
 	}
-	if s.evidence != "" {
-		store, err := evidence.NewStore(evidence.StoreConfig{Dir: s.evidence})
+	if opts.evidence != "" {
+		store, err := evidence.NewStore(evidence.StoreConfig{Dir: opts.evidence})
 		if err != nil {
 			return nil, err
 		}
@@ -107,70 +107,84 @@ func newJob(s *settings, set *signature.Set, names *signature.Names, stdout, std
 }
 
 func (j *job) ruleset(set *signature.Set) *engine.Ruleset {
-	return &engine.Ruleset{Detectors: append([]engine.Detector{signature.NewDetector(set, j.shared)}, j.more...)}
+	return &engine.Ruleset{
+		Detectors: append([]engine.Detector{signature.NewDetector(set, j.shared)}, j.extraDetectors...),
+	}
 }
 
-// config is what each worker's pipeline gets.
+// config returns the configuration of each worker's pipeline.
 func (j *job) config() pipeline.Config {
-	cfg := j.s.pipeline()
-	cfg.Budget, cfg.Frames = j.budget, j.eng.Frames
-	if len(j.digests) > 0 || j.store != nil {
-		cfg.Files = &file.Config{Store: j.store, StoreAll: j.store != nil, Digests: j.digests}
+	cfg := j.opts.pipeline()
+	cfg.Budget = j.budget
+	cfg.Frames = j.eng.Frames
+	if len(j.digests) > 0 || j.fileStore != nil {
+		cfg.Files = &file.Config{Store: j.fileStore, StoreAll: j.fileStore != nil, Digests: j.digests}
 	}
 	return cfg
 }
 
-// newLane makes a worker.
-func (j *job) newLane() *lane {
-	l := &lane{j: j}
-	l.judge = j.eng.NewWorker(l.alert)
-	insp := []pipeline.Inspector{l.judge}
+// newWorker creates a worker and adds it to the job.
+func (j *job) newWorker() *worker {
+	w := &worker{job: j}
+	w.detector = j.eng.NewWorker(w.handleAlert)
+	inspectors := []pipeline.Inspector{w.detector}
 	if j.evidence != nil {
-		l.record = j.evidence.NewRecorder()
-		insp = []pipeline.Inspector{l.record, l.judge}
+		w.recorder = j.evidence.NewRecorder()
+		inspectors = []pipeline.Inspector{w.recorder, w.detector}
 	}
 	if j.eveOut != nil {
-		l.log = eve.NewLogger(eve.Config{Types: j.s.types, Interface: j.s.iface, Payload: j.s.payload, Packet: j.s.packet}, j.eveOut)
-		insp = append(insp, l.log)
+		w.log = eve.NewLogger(eve.Config{
+			Types:     j.opts.eveTypes,
+			Interface: j.opts.iface,
+			Payload:   j.opts.payload,
+			Packet:    j.opts.packet,
+		}, j.eveOut)
+		inspectors = append(inspectors, w.log)
 	}
 	var sink pipeline.Sink
-	if j.store != nil {
-		sink = nothing{} // files go to the store with their event
+	if j.fileStore != nil {
+		sink = discardSink{} // files are stored only when their event is emitted, which needs a sink
 	}
-	l.pipe = pipeline.New(j.config(), insp, sink)
-	j.lanesMu.Lock()
-	j.lanes = append(j.lanes, l)
-	j.lanesMu.Unlock()
-	return l
+	w.pipe = pipeline.New(j.config(), inspectors, sink)
+	j.workersMu.Lock()
+	j.workers = append(j.workers, w)
+	j.workersMu.Unlock()
+	return w
 }
 
-// nothing is a sink for events that nobody reads.
-type nothing struct{}
+// discardSink discards events.
+type discardSink struct{}
 
-func (nothing) Event(*event.Event) {}
+func (discardSink) Event(*event.Event) {}
 
-// alert takes an alert of this worker.
-func (l *lane) alert(a *alert.Alert) {
-	j := l.j
+// handleAlert writes one of this worker's alerts to the outputs.
+func (w *worker) handleAlert(a *alert.Alert) {
+	j := w.job
 	j.alerts.Add(1)
-	if l.log != nil {
-		l.log.Alert(eveAlert(a))
+	if w.log != nil {
+		w.log.Alert(eveAlert(a))
 	}
-	if l.record != nil {
-		l.record.Cut(evidence.Request{
-			ID: a.ID, Rule: uint64(a.GID)<<32 | uint64(a.SID), FlowID: a.FlowID, Time: a.Time, Comment: fmt.Sprintf("[%d:%d:%d] %s", a.GID, a.SID, a.Rev, a.Msg),
-			Level: evidence.Level(a.Level()), Source: a.Src.Addr().String(),
+	if w.recorder != nil {
+		// Save the packets of the alert's flow as evidence.
+		w.recorder.Cut(evidence.Request{
+			ID:      a.ID,
+			Rule:    uint64(a.GID)<<32 | uint64(a.SID),
+			FlowID:  a.FlowID,
+			Time:    a.Time,
+			Comment: fmt.Sprintf("[%d:%d:%d] %s", a.GID, a.SID, a.Rev, a.Msg),
+			Level:   evidence.Level(a.Level()),
+			Source:  a.Src.Addr().String(),
 		})
 	}
 	if j.alertsTo == nil {
 		return
 	}
-	line, err := appendAlert(l.line[:0], a, j.s.json)
-	l.line = line
+	line, err := appendAlert(w.line[:0], a, j.opts.json)
+	w.line = line
 	if err == nil {
 		j.alertsMu.Lock()
 		_, err = j.alertsTo.Write(line)
-		if err == nil && j.s.iface != "" { // somebody is looking
+		if err == nil && j.opts.iface != "" { // a user is watching the live capture
 			err = j.alertsTo.Flush()
 		}
 		j.alertsMu.Unlock()
@@ -186,11 +200,11 @@ func (j *job) fail(err error) {
 	if j.err == nil {
 		j.err = err
 	}
-	j.broken.Store(true)
+	j.failed.Store(true)
 }
 
-// problem is the first error of writing results.
-func (j *job) problem() error {
+// outputError returns the first error from writing results.
+func (j *job) outputError() error {
 	j.errMu.Lock()
 	defer j.errMu.Unlock()
 	if j.err == nil && j.eveOut != nil {
@@ -199,44 +213,44 @@ func (j *job) problem() error {
 	return j.err
 }
 
-// run takes the traffic through the workers until it ends or ctx does. Interrupting a live capture is its regular end.
+// run processes the traffic until it ends or ctx does. For a live capture, an interrupt is the normal end.
 func (j *job) run(ctx context.Context) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	var beside sync.WaitGroup
+	var background sync.WaitGroup
 	j.begun = time.Now()
-	if j.store != nil {
-		beside.Go(func() {
-			if err := j.store.Run(ctx); err != nil && !errors.Is(err, context.Canceled) {
+	if j.fileStore != nil {
+		background.Go(func() {
+			if err := j.fileStore.Run(ctx); err != nil && !errors.Is(err, context.Canceled) {
 				j.fail(fmt.Errorf("extract: %w", err))
 			}
 		})
 	}
 	ready := make(chan struct{})
-	beside.Go(func() { j.reloads(ctx, ready) })
+	background.Go(func() { j.reloadOnSignal(ctx, ready) })
 	<-ready
-	beside.Go(func() { j.reports(ctx) })
-	err := j.traffic(ctx)
+	background.Go(func() { j.reportStats(ctx) })
+	err := j.processTraffic(ctx)
 	j.elapsed = time.Since(j.begun)
 	interrupted := ctx.Err()
 	stop()
-	beside.Wait()
-	if j.s.iface != "" {
+	background.Wait()
+	if j.opts.iface != "" {
 		interrupted = nil
 	}
 	return errors.Join(err, interrupted)
 }
 
-// close writes what has gathered.
+// close flushes and closes all outputs.
 func (j *job) close() error {
-	for _, l := range j.lanes {
-		if l.log != nil {
-			if err := l.log.Flush(); err != nil {
+	for _, w := range j.workers {
+		if w.log != nil {
+			if err := w.log.Flush(); err != nil {
 				j.fail(err)
 			}
 		}
-		if l.record != nil {
-			j.evidence.Release(l.record)
+		if w.recorder != nil {
+			j.evidence.Release(w.recorder)
 		}
 	}
 	if j.evidence != nil {
@@ -244,8 +258,8 @@ func (j *job) close() error {
 			j.fail(err)
 		}
 	}
-	if j.eveOut != nil && j.s.types.Has("stats") {
-		eve.WriteStats(j.eveOut, j.s.iface, j.totals())
+	if j.eveOut != nil && j.opts.eveTypes.Has("stats") {
+		eve.WriteStats(j.eveOut, j.opts.iface, j.totals())
 	}
 	if err := j.saveState(); err != nil {
 		j.fail(err)
@@ -265,16 +279,16 @@ func (j *job) close() error {
 			j.fail(fmt.Errorf("EVE file: %w", err))
 		}
 	}
-	return j.problem()
+	return j.outputError()
 }
 
-// locked lets the workers and the reports share standard error.
-type locked struct {
+// lockedWriter lets the workers and the periodic reports share standard error.
+type lockedWriter struct {
 	mu sync.Mutex
 	w  io.Writer
 }
 
-func (l *locked) Write(b []byte) (int, error) {
+func (l *lockedWriter) Write(b []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.w.Write(b)

@@ -13,7 +13,8 @@ import (
 	"fengsui/node/infra/terminal/localize"
 )
 
-// RuleFiles say which rules are meant and what they need beside their text. Zero fields leave the defaults of package signature.
+// RuleFiles names the rule files to load, with their variables and supporting files. Zero fields keep the defaults of
+// package signature.
 type RuleFiles struct {
 	Files       []string // rule files, folders of *.rules, archives of them, classification.config
 	HomeNet     string
@@ -22,23 +23,31 @@ type RuleFiles struct {
 	Thresholds  string // path of a threshold.config
 	Categories  string // path of iprep categories
 	Reputation  []string
-	State       string // folder of data sets that are kept from run to run
+	State       string // folder of data sets that persist between runs
 }
 
-// Read reads all of it. names keeps the meaning of flowbits from an earlier set; nil makes a fresh one.
+// Read reads the rules and their supporting files. names preserves the flowbit names of an earlier rule set; nil starts
+// afresh.
 func (r *RuleFiles) Read(names *signature.Names) ([]signature.Source, signature.Options, error) {
 	f, err := readRules(r.Files)
 	if err != nil {
 		return nil, signature.Options{}, err
 	}
-	opt := signature.Options{HomeNet: r.HomeNet, ExternalNet: r.ExternalNet, Vars: r.Vars, ReadFile: f.read, Names: names}
-	opt.Classes = override.Classes(slices.Concat(f.sources, f.classes), nil)
+	opt := signature.Options{
+		HomeNet:     r.HomeNet,
+		ExternalNet: r.ExternalNet,
+		Vars:        r.Vars,
+		ReadFile:    f.readDataFile,
+		Names:       names,
+	}
+	opt.Classes = override.Classes(slices.Concat(f.sources, f.classifications), nil)
 	if r.Thresholds != "" {
 		text, err := readText(r.Thresholds)
 		if err != nil {
 			return nil, opt, fmt.Errorf("threshold file: %w", err)
 		}
-		opt.Thresholds, opt.ThresholdName = string(text), r.Thresholds
+		opt.Thresholds = string(text)
+		opt.ThresholdName = r.Thresholds
 	}
 	if r.Categories != "" {
 		rep, err := readReputation(r.Categories, r.Reputation)
@@ -55,15 +64,21 @@ func (r *RuleFiles) Read(names *signature.Names) ([]signature.Source, signature.
 
 func (s *settings) ruleFiles() *RuleFiles {
 	return &RuleFiles{
-		Files: s.rules, HomeNet: s.homeNet, ExternalNet: s.external, Vars: s.vars, Thresholds: s.thresholds, Categories: s.categories, Reputation: s.reputation,
-		State: s.state,
+		Files:       s.rules,
+		HomeNet:     s.homeNet,
+		ExternalNet: s.externalNet,
+		Vars:        s.vars,
+		Thresholds:  s.thresholds,
+		Categories:  s.categories,
+		Reputation:  s.reputation,
+		State:       s.stateDir,
 	}
 }
 
 // load reads everything rules need and compiles them.
 func load(s *settings) (*signature.Set, []signature.Refusal, error) { return loadNamed(s, nil) }
 
-// loadNamed does so with the names of an earlier set.
+// loadNamed is like load, but reuses the flowbit names of an earlier rule set.
 func loadNamed(s *settings, names *signature.Names) (*signature.Set, []signature.Refusal, error) {
 	sources, opt, err := s.ruleFiles().Read(names)
 	if err != nil {
@@ -76,18 +91,23 @@ func loadNamed(s *settings, names *signature.Names) (*signature.Set, []signature
 		s.digests = map[string]bool{}
 	}
 	for _, digest := range []string{"md5", "sha1", "sha256"} {
-		s.digests[digest] = s.digests[digest] || slices.ContainsFunc(sources, func(x signature.Source) bool { return strings.Contains(x.Text, "file"+digest+":") })
+		s.digests[digest] = s.digests[digest] ||
+			slices.ContainsFunc(sources, func(source signature.Source) bool {
+				return strings.Contains(source.Text, "file"+digest+":")
+			})
 	}
 	set, refusals := signature.Compile(sources, opt)
 	return set, refusals, nil
 }
 
-// WarnOfClasses names the classtypes that nothing defines.
-func WarnOfClasses(w io.Writer, set *signature.Set) {
+// WarnUnknownClasses prints a warning that lists the undefined classtypes.
+func WarnUnknownClasses(w io.Writer, set *signature.Set) {
 	if names := override.UnknownClasses(set); len(names) > 0 {
-		localize.Fprintf(w, "warning: unknown classtype %.300s: priority 3 is used; give a classification.config with the rules\n", strings.Join(names, ", "))
+		localize.Fprintf(w,
+			"warning: unknown classtype %.300s: priority 3 is used; give a classification.config with the rules\n",
+			strings.Join(names, ", "))
 	}
 }
 
-// ReadVars reads a vars file: a line each, "NAME: VALUE".
+// ReadVars reads a file of variables, one "NAME: VALUE" per line.
 func ReadVars(name string) (map[string]string, error) { return readVars(name) }

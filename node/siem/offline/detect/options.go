@@ -13,118 +13,124 @@ import (
 	"fengsui/capture/pipeline"
 )
 
-// settings are the command line, read.
+// settings holds the parsed command line.
 type settings struct {
-	rules      []string
-	pcaps      []string
-	iface      string
-	filter     string
-	workers    int
-	unordered  bool
-	json       bool
-	refused    bool
-	homeNet    string
-	external   string
-	vars       map[string]string
-	checksums  bool
-	midstream  bool
-	async      bool
-	repairs    pipeline.Repairs
-	builtin    bool
-	thresholds string
-	categories string
-	reputation []string
-	indicators []string
-	yara       []string
-	state      string
-	digests    map[string]bool // of files, that rules ask for
-	eve        string
-	types      eve.Types
-	payload    bool
-	packet     bool
-	evidence   string
-	extract    string
-	stats      time.Duration
-	top        int
+	rules     []string
+	pcaps     []string
+	iface     string
+	filter    string
+	workers   int
+	unordered bool
+	json      bool
+	// listRefused lists every refused rule instead of a summary.
+	listRefused   bool
+	homeNet       string
+	externalNet   string
+	vars          map[string]string
+	checksums     bool
+	midstream     bool
+	async         bool
+	repairs       pipeline.Repairs
+	builtin       bool
+	thresholds    string
+	categories    string
+	reputation    []string
+	indicators    []string
+	yara          []string
+	stateDir      string
+	digests       map[string]bool // file digests that the rules need
+	eve           string
+	eveTypes      eve.Types
+	payload       bool
+	packet        bool
+	evidence      string
+	extract       string
+	statsInterval time.Duration
+	top           int
 }
 
-// workersMax is more than any machine this runs on has use for.
+// workersMax exceeds the useful number of workers on any supported machine.
 const workersMax = 256
 
-// raw are the flags that need more than the flag package to be understood.
-type raw struct {
+// rawFlags holds the flags that need further parsing after package flag.
+type rawFlags struct {
 	rules, pcaps, reputation List
 	indicators, yara         List
-	vars, types              string
-	seconds                  int
+	varsFile, types          string
+	statsSeconds             int
 }
 
-func (s *settings) flags(x *raw) *flag.FlagSet {
+func (s *settings) flags(raw *rawFlags) *flag.FlagSet {
 	set := flag.NewFlagSet("detect", flag.ContinueOnError)
 	set.SetOutput(io.Discard)
 	set.Usage = func() {}
-	set.Var(&x.rules, "rules", "")
-	set.Var(&x.pcaps, "pcap", "")
+	set.Var(&raw.rules, "rules", "")
+	set.Var(&raw.pcaps, "pcap", "")
 	set.StringVar(&s.iface, "interface", "", "")
 	set.StringVar(&s.filter, "filter", "", "")
 	set.IntVar(&s.workers, "workers", 1, "")
 	set.BoolVar(&s.unordered, "unordered", false, "")
 	set.BoolVar(&s.json, "json", false, "")
-	set.BoolVar(&s.refused, "refused", false, "")
+	set.BoolVar(&s.listRefused, "refused", false, "")
 	set.BoolVar(&s.builtin, "builtin", false, "")
 	set.StringVar(&s.homeNet, "home-net", "", "")
-	set.StringVar(&s.external, "external-net", "!$HOME_NET", "")
+	set.StringVar(&s.externalNet, "external-net", "!$HOME_NET", "")
 	set.Var(Pairs(s.vars), "var", "")
-	set.StringVar(&x.vars, "vars", "", "")
+	set.StringVar(&raw.varsFile, "vars", "", "")
 	set.BoolVar(&s.checksums, "checksum-validation", true, "")
 	set.BoolVar(&s.midstream, "midstream", false, "")
 	set.BoolVar(&s.async, "async-oneside", false, "")
 	set.Var(repairFlag{&s.repairs}, "repair", "")
 	set.StringVar(&s.thresholds, "threshold-file", "", "")
 	set.StringVar(&s.categories, "reputation-categories", "", "")
-	set.Var(&x.reputation, "reputation", "")
-	set.Var(&x.indicators, "indicators", "")
-	set.Var(&x.yara, "yara", "")
-	set.StringVar(&s.state, "state-dir", "", "")
+	set.Var(&raw.reputation, "reputation", "")
+	set.Var(&raw.indicators, "indicators", "")
+	set.Var(&raw.yara, "yara", "")
+	set.StringVar(&s.stateDir, "state-dir", "", "")
 	set.StringVar(&s.eve, "eve", "", "")
-	set.StringVar(&x.types, "eve-types", "all", "")
+	set.StringVar(&raw.types, "eve-types", "all", "")
 	set.BoolVar(&s.payload, "eve-payload", false, "")
 	set.BoolVar(&s.packet, "eve-packet", false, "")
 	set.StringVar(&s.evidence, "evidence", "", "")
 	set.StringVar(&s.extract, "extract", "", "")
-	set.IntVar(&x.seconds, "stats", 0, "")
+	set.IntVar(&raw.statsSeconds, "stats", 0, "")
 	set.IntVar(&s.top, "top", 10, "")
 	return set
 }
 
-// parse reads the command line. A flag.ErrHelp means that help was asked for and printed.
+// parse parses the command line. flag.ErrHelp means that help was requested and printed.
 func parse(args []string, stdout io.Writer) (*settings, error) {
 	s := &settings{vars: Pairs{}}
-	var x raw
-	set := s.flags(&x)
+	var raw rawFlags
+	set := s.flags(&raw)
 	if err := set.Parse(args); err != nil {
 		if errors.Is(err, flag.ErrHelp) {
-			_, _ = io.WriteString(stdout, usageFor(stdout)) // nobody to tell
+			_, _ = io.WriteString(stdout, usageFor(stdout)) // there is nowhere to report an error
 			return nil, err
 		}
 		return nil, errors.New(strings.Replace(err.Error(), "flag provided but not defined: ", "unknown flag -", 1))
 	}
-	s.rules, s.pcaps, s.reputation, s.indicators, s.yara = x.rules, x.pcaps, x.reputation, x.indicators, x.yara
-	s.repairs.ZeroLength = s.repairs.ZeroLength || !s.checksums // both come from capturing on the sending host
-	s.stats = time.Duration(x.seconds) * time.Second
+	s.rules = raw.rules
+	s.pcaps = raw.pcaps
+	s.reputation = raw.reputation
+	s.indicators = raw.indicators
+	s.yara = raw.yara
+	s.repairs.ZeroLength = s.repairs.ZeroLength || !s.checksums // both result from capturing on the sending host
+	s.statsInterval = time.Duration(raw.statsSeconds) * time.Second
 	if set.NArg() > 0 {
 		return nil, fmt.Errorf("argument %q is not understood; files are given by --rules and --pcap", set.Arg(0))
 	}
 	var err error
-	if s.types, err = eve.ParseTypes(x.types); err != nil {
+	s.eveTypes, err = eve.ParseTypes(raw.types)
+	if err != nil {
 		return nil, fmt.Errorf("--eve-types: %w", err)
 	}
-	if err := s.check(x.types != "all", x.seconds); err != nil {
+	if err := s.check(raw.types != "all", raw.statsSeconds); err != nil {
 		return nil, err
 	}
-	if x.vars != "" {
-		err = s.readVars(x.vars)
-		set.Visit(func(f *flag.Flag) { // what was said on the command line wins
+	if raw.varsFile != "" {
+		err = s.readVars(raw.varsFile)
+		set.Visit(func(f *flag.Flag) { // the command line overrides the file
 			switch f.Name {
 			case "home-net":
 				delete(s.vars, "HOME_NET")
@@ -136,10 +142,11 @@ func parse(args []string, stdout io.Writer) (*settings, error) {
 	return s, err
 }
 
-// check finds options that contradict each other.
-func (s *settings) check(typesGiven bool, seconds int) error {
+// check rejects missing, contradictory and out-of-range options.
+func (s *settings) check(typesGiven bool, statsSeconds int) error {
 	switch {
-	case len(s.rules) == 0 && !s.builtin && len(s.indicators) == 0 && len(s.yara) == 0 && s.eve == "" && s.extract == "":
+	case len(s.rules) == 0 && !s.builtin && len(s.indicators) == 0 && len(s.yara) == 0 && s.eve == "" &&
+		s.extract == "":
 		return errors.New("no rules: give --rules FILE or --builtin (or only --eve FILE to write what is seen)")
 	case len(s.pcaps) == 0 && s.iface == "":
 		return errors.New("no traffic: give --pcap FILE or --interface NAME")
@@ -150,18 +157,19 @@ func (s *settings) check(typesGiven bool, seconds int) error {
 	case s.eve == "" && (typesGiven || s.payload || s.packet):
 		return errors.New("--eve-types, --eve-payload and --eve-packet say what --eve FILE writes: give it too")
 	case s.eve == "-" && s.json:
-		return errors.New("--json and --eve - both write to standard output: leave out --json, --eve writes the alerts too")
+		return errors.New(
+			"--json and --eve - both write to standard output: leave out --json, --eve writes the alerts too")
 	case s.workers < 1 || s.workers > workersMax:
 		return fmt.Errorf("--workers %d: want 1 to %d", s.workers, workersMax)
-	case seconds < 0 || seconds > 86400:
-		return fmt.Errorf("--stats %d: want seconds, 1 to 86400", seconds)
+	case statsSeconds < 0 || statsSeconds > 86400:
+		return fmt.Errorf("--stats %d: want seconds, 1 to 86400", statsSeconds)
 	case s.top < 0:
 		return fmt.Errorf("--top %d: want 0 or more", s.top)
 	}
 	return nil
 }
 
-// readVars joins a vars file with the variables of the command line, which win.
+// readVars merges a vars file with the command line's variables, which take precedence.
 func (s *settings) readVars(name string) error {
 	vars, err := readVars(name)
 	if err != nil {
@@ -172,7 +180,7 @@ func (s *settings) readVars(name string) error {
 	return nil
 }
 
-// fileError marks an error of reading, which ends with exit code 1, not 2.
+// fileError marks a failure to read a file, which gives exit code 1 instead of 2.
 type fileError struct{ err error }
 
 func (e *fileError) Error() string { return e.err.Error() }

@@ -15,13 +15,14 @@ import (
 	"fengsui/node/infra/terminal/localize"
 )
 
-// refusalsListed is how many refused rules are listed one by one without being asked for.
+// refusalsListed is how many refused rules are listed individually without --refused.
 const refusalsListed = 20
 
 // appendAlert appends an alert as a line of text, or of EVE.
 func appendAlert(line []byte, a *alert.Alert, asJSON bool) ([]byte, error) {
 	if !asJSON {
-		return fmt.Appendf(line, "%s  [%d:%d:%d] %s  [priority %d]  %s%s %s -> %s\n", a.Time.UTC().Format("2006-01-02T15:04:05.000000Z"),
+		return fmt.Appendf(line, "%s  [%d:%d:%d] %s  [priority %d]  %s%s %s -> %s\n",
+			a.Time.UTC().Format("2006-01-02T15:04:05.000000Z"),
 			a.GID, a.SID, a.Rev, a.Msg, a.Severity, a.Proto, appText(a), a.Src, a.Dst), nil
 	}
 	line, err := a.AppendEVE(line)
@@ -35,33 +36,47 @@ func appText(a *alert.Alert) string {
 	return "/" + a.AppProto
 }
 
-// eveAlert is an alert as package eve takes it.
+// eveAlert converts an alert to the type of package eve.
 func eveAlert(a *alert.Alert) eve.Alert {
 	extra := append(make([]byte, 0, 80), `{"id":"`...)
 	extra = hex.AppendEncode(extra, a.ID[:])
 	extra = append(extra, `","detector":`...)
 	extra = strconv.AppendQuote(extra, a.Detector)
 	return eve.Alert{
-		Time: a.Time, Action: a.Action, GID: a.GID, SID: a.SID, Rev: a.Rev, Signature: a.Msg, Category: a.Class, Severity: a.Severity,
-		Metadata: a.Metadata, Src: a.Src, Dst: a.Dst, TxID: a.TxID, HasTx: a.HasTx, Extra: append(extra, '}'),
+		Time:      a.Time,
+		Action:    a.Action,
+		GID:       a.GID,
+		SID:       a.SID,
+		Rev:       a.Rev,
+		Signature: a.Msg,
+		Category:  a.Class,
+		Severity:  a.Severity,
+		Metadata:  a.Metadata,
+		Src:       a.Src,
+		Dst:       a.Dst,
+		TxID:      a.TxID,
+		HasTx:     a.HasTx,
+		Extra:     append(extra, '}'),
 	}
 }
 
-// printRefusals lists refused rules: each of them when they are few or asked for, else a table by keyword.
+// printRefusals lists refused rules individually if they are few or all is set, and otherwise as a table by keyword.
 func printRefusals(w io.Writer, refusals []signature.Refusal, all bool) {
 	if len(refusals) == 0 {
 		return
 	}
 	if all || len(refusals) <= refusalsListed {
 		for _, r := range refusals {
-			localize.Fprintf(w, "refused %s:%d:%d: sid %d: %s%s\n", r.File, r.Line, r.Column, r.SID, keywordText(r.Keyword), localize.Message(w, r.Reason))
+			localize.Fprintf(w, "refused %s:%d:%d: sid %d: %s%s\n", r.File, r.Line, r.Column, r.SID,
+				keywordText(r.Keyword), localize.Message(w, r.Reason))
 		}
 		return
 	}
 	counts := map[string]int{}
 	first := map[string]signature.Refusal{}
 	for _, r := range refusals {
-		if counts[r.Keyword]++; counts[r.Keyword] == 1 {
+		counts[r.Keyword]++
+		if counts[r.Keyword] == 1 {
 			first[r.Keyword] = r
 		}
 	}
@@ -69,11 +84,14 @@ func printRefusals(w io.Writer, refusals []signature.Refusal, all bool) {
 	for name := range counts {
 		names = append(names, name)
 	}
-	slices.SortFunc(names, func(a, b string) int { return cmp.Or(cmp.Compare(counts[b], counts[a]), cmp.Compare(a, b)) })
+	slices.SortFunc(names, func(a, b string) int {
+		return cmp.Or(cmp.Compare(counts[b], counts[a]), cmp.Compare(a, b))
+	})
 	localize.Fprintf(w, "refused rules by keyword (--refused lists each):\n")
 	for _, name := range names {
 		r := first[name]
-		localize.Fprintf(w, "%6d  %-22s first: %s:%d: %s\n", counts[name], cmp.Or(name, localize.T(w, "(form)")), r.File, r.Line, localize.Message(w, r.Reason))
+		localize.Fprintf(w, "%6d  %-22s first: %s:%d: %s\n", counts[name], cmp.Or(name, localize.T(w, "(form)")),
+			r.File, r.Line, localize.Message(w, r.Reason))
 	}
 }
 
@@ -91,21 +109,23 @@ type ruleCount struct {
 	alerts uint64
 }
 
-// topRules lists the rules that alerted most. Rules that a reload has taken away have no text any more.
-func (j *job) topRules() (list []ruleCount, all int) {
+// topRules lists the rules with the most alerts, and returns the total number of rules that alerted. Rules removed by a
+// reload have no message.
+func (j *job) topRules() (list []ruleCount, total int) {
 	hits := j.eng.Hits()
-	wanted := map[[2]uint32]int{}
-	for _, h := range hits[:min(len(hits), j.s.top)] {
-		wanted[[2]uint32{h.Rule.GID, h.Rule.SID}] = len(list)
+	indexByRule := map[[2]uint32]int{}
+	for _, h := range hits[:min(len(hits), j.opts.top)] {
+		indexByRule[[2]uint32{h.Rule.GID, h.Rule.SID}] = len(list)
 		list = append(list, ruleCount{id: fmt.Sprintf("%d:%d", h.Rule.GID, h.Rule.SID), alerts: h.Alerts})
 	}
 	j.set.Load().Rules(func(m *signature.Meta) {
-		if i, ok := wanted[[2]uint32{m.GID, m.SID}]; ok {
-			list[i].id, list[i].msg = fmt.Sprintf("%d:%d:%d", m.GID, m.SID, m.Rev), m.Msg
+		if i, ok := indexByRule[[2]uint32{m.GID, m.SID}]; ok {
+			list[i].id = fmt.Sprintf("%d:%d:%d", m.GID, m.SID, m.Rev)
+			list[i].msg = m.Msg
 		}
 	})
 	return list, len(hits)
 }
 
-// since is a run's length for people.
-func since(d time.Duration) string { return fmt.Sprintf("%.3f s", d.Seconds()) }
+// formatElapsed formats the duration of a run for display.
+func formatElapsed(d time.Duration) string { return fmt.Sprintf("%.3f s", d.Seconds()) }

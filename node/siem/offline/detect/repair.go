@@ -10,7 +10,7 @@ import (
 	"fengsui/node/infra/terminal/localize"
 )
 
-// repairFlag is --repair: kinds of faults, separated by commas.
+// repairFlag implements --repair, a comma-separated list of capture defects to work around.
 type repairFlag struct{ *pipeline.Repairs }
 
 func (repairFlag) String() string { return "" }
@@ -33,15 +33,16 @@ func (r repairFlag) Set(list string) error {
 		case pipeline.FaultMidstream:
 			r.Midstream = true
 		default:
-			return fmt.Errorf("%q is not one of all, checksum_offload, zero_length, vlan_mismatch, synack_first, one_direction, midstream", name)
+			return fmt.Errorf("%q is not one of all, checksum_offload, zero_length, vlan_mismatch, synack_first, one_direction, midstream",
+				name)
 		}
 	}
 	return nil
 }
 
-// writeFaults names the faults of the capture, and for those that hid traffic the flag that helps.
+// writeFaults prints the capture's defects. For those that hid traffic, it suggests the flag that works around them.
 func writeFaults(w io.Writer, faults []pipeline.Fault) {
-	what := map[pipeline.FaultKind]string{
+	descriptions := map[pipeline.FaultKind]string{
 		pipeline.FaultOffload:     "TCP segments have checksums that were left to the network card",
 		pipeline.FaultZeroLength:  "TCP segments have an IP length of 0 (segmentation offload)",
 		pipeline.FaultVLAN:        "flows have different VLAN tags in their two directions",
@@ -51,11 +52,13 @@ func writeFaults(w io.Writer, faults []pipeline.Fault) {
 	}
 	for _, f := range faults {
 		switch {
-		case f.Count == 0 || what[f.Kind] == "":
+		case f.Count == 0 || descriptions[f.Kind] == "":
 		case f.Handled:
-			localize.Fprintf(w, "%d of %d %s; they were inspected\n", f.Count, f.Of, localize.T(w, what[f.Kind]))
+			localize.Fprintf(w, "%d of %d %s; they were inspected\n", f.Count, f.Of,
+				localize.T(w, descriptions[f.Kind]))
 		default:
-			localize.Fprintf(w, "%d of %d %s; to inspect them, give --repair %s\n", f.Count, f.Of, localize.T(w, what[f.Kind]), f.Kind)
+			localize.Fprintf(w, "%d of %d %s; to inspect them, give --repair %s\n", f.Count, f.Of,
+				localize.T(w, descriptions[f.Kind]), f.Kind)
 		}
 	}
 }

@@ -25,17 +25,18 @@ const (
 	exitUsage  = 2
 )
 
-// pace keeps the large capture with 23 000 rules below 400 MB; more garbage would be a little faster.
-func pace() gctune.Pace { return gctune.Pace{Percent: 60, Bytes: 128 << 20} }
+// gcPace keeps memory below 400 MB for the large capture with 23 000 rules. Collecting less often would be slightly
+// faster.
+func gcPace() gctune.Pace { return gctune.Pace{Percent: 60, Bytes: 128 << 20} }
 
-// Run is the command. Alerts go to stdout, everything else to stderr; the result is the exit code.
+// Run runs the command and returns its exit code. Alerts go to stdout, and everything else to stderr.
 func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	s, err := parse(args, stdout)
-	var file *fileError
+	var fileErr *fileError
 	switch {
 	case errors.Is(err, flag.ErrHelp):
 		return exitDone
-	case errors.As(err, &file):
+	case errors.As(err, &fileErr):
 		localize.Fprintf(stderr, "fengsui detect: %v\n", err)
 		return exitFailed
 	case err != nil:
@@ -43,18 +44,18 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		return exitUsage
 	}
 	if os.Getenv("GOGC") == "" {
-		pace().Keep()
+		gcPace().Install()
 	}
-	if err := run(ctx, s, stdout, localize.Like(stderr, &locked{w: stderr})); err != nil {
+	if err := run(ctx, s, stdout, localize.WithLanguageOf(stderr, &lockedWriter{w: stderr})); err != nil {
 		localize.Fprintf(stderr, "fengsui detect: %v\n", err)
 		return exitFailed
 	}
 	return exitDone
 }
 
-// run does what the settings ask.
+// run loads the rules, processes the traffic and prints the summary.
 func run(ctx context.Context, s *settings, stdout, stderr io.Writer) error {
-	if err := checkTraffic(s); err != nil { // a wrong file is told before minutes of work
+	if err := checkTraffic(s); err != nil { // report a bad file before minutes of work
 		return err
 	}
 	names := &signature.Names{}
@@ -66,15 +67,15 @@ func run(ctx context.Context, s *settings, stdout, stderr io.Writer) error {
 	if err != nil {
 		return err
 	}
-	j.refused = len(refusals)
-	printRefusals(stderr, refusals, s.refused)
-	WarnOfClasses(stderr, set)
+	j.refusedRules = len(refusals)
+	printRefusals(stderr, refusals, s.listRefused)
+	WarnUnknownClasses(stderr, set)
 	err = j.run(ctx)
 	if closeErr := j.close(); err == nil {
 		err = closeErr
 	}
-	sum := j.summary()
-	sum.print(stderr)
+	summary := j.summary()
+	summary.print(stderr)
 	return err
 }
 
@@ -104,18 +105,29 @@ func checkTraffic(s *settings) error {
 }
 
 func (s *settings) pipeline() pipeline.Config {
-	return pipeline.Config{IgnoreChecksums: !s.checksums, Midstream: s.midstream, AsyncOneside: s.async, Repairs: s.repairs}
+	return pipeline.Config{
+		IgnoreChecksums: !s.checksums,
+		Midstream:       s.midstream,
+		AsyncOneside:    s.async,
+		Repairs:         s.repairs,
+	}
 }
 
 // Traffic runs captures through a rule set, in one worker. emit is called for each alert, in order.
-func Traffic(ctx context.Context, set *signature.Set, pcaps []string, cfg pipeline.Config, emit func(*alert.Alert) error) (Summary, error) {
-	var sum Summary
-	var failed error
+func Traffic(
+	ctx context.Context,
+	set *signature.Set,
+	pcaps []string,
+	cfg pipeline.Config,
+	emit func(*alert.Alert) error,
+) (Summary, error) {
+	var summary Summary
+	var firstErr error
 	eng := engine.New(&engine.Ruleset{Detectors: []engine.Detector{signature.NewDetector(set, &signature.Shared{})}})
 	worker := eng.NewWorker(func(a *alert.Alert) {
-		sum.Alerts++
-		if err := emit(a); err != nil && failed == nil {
-			failed = err
+		summary.Alerts++
+		if err := emit(a); err != nil && firstErr == nil {
+			firstErr = err
 		}
 	})
 	cfg.Frames = eng.Frames
@@ -125,13 +137,13 @@ func Traffic(ctx context.Context, set *signature.Set, pcaps []string, cfg pipeli
 		src := source.PcapFile(name, source.FileOptions{})
 		err := pipe.Run(ctx, src)
 		if src.Counters().Truncated > 0 {
-			sum.CutOff = append(sum.CutOff, name)
+			summary.Truncated = append(summary.Truncated, name)
 		}
 		if err != nil {
-			failed = errors.Join(failed, err)
+			firstErr = errors.Join(firstErr, err)
 			break
 		}
 	}
-	sum.take(cfg, pipe.Stats(), time.Since(begun))
-	return sum, errors.Join(failed, ctx.Err())
+	summary.addPipelineStats(cfg, pipe.Stats(), time.Since(begun))
+	return summary, errors.Join(firstErr, ctx.Err())
 }

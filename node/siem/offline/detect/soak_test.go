@@ -17,16 +17,17 @@ import (
 	"fengsui/capture/source"
 )
 
-// heapGrowthMax and rssGrowthMax are how much more memory the second half of a soak may hold than the first quarter showed.
+// heapGrowthMax and rssGrowthMax are how much more memory the second half of a soak may hold than the first quarter
+// showed.
 const (
 	heapGrowthMax = 0.10
 	rssGrowthMax  = 0.10
 	growthSlack   = 24 << 20 // bytes; below it growth is noise
 )
 
-// TestReplayKeepsMemoryFlat replays real captures over and over at full speed, through all rules and with full EVE output, for the time in
-// FENGSUI_SOAK (10m), and fails when heap or resident memory grow. Packet time goes on from round to round, so flows, thresholds and marks
-// are made and let go as in a long run.
+// TestReplayKeepsMemoryFlat replays real captures over and over at full speed, through all rules and with full EVE
+// output, for the time in FENGSUI_SOAK (10m), and fails when heap or resident memory grow. Packet time goes on from
+// round to round, so flows, thresholds and marks are made and let go as in a long run.
 func TestReplayKeepsMemoryFlat(t *testing.T) {
 	length, err := time.ParseDuration(os.Getenv("FENGSUI_SOAK"))
 	if err != nil || length <= 0 {
@@ -36,7 +37,7 @@ func TestReplayKeepsMemoryFlat(t *testing.T) {
 	pcaps := soakCaptures(t)
 	ctx, stop := context.WithTimeout(t.Context(), length)
 	defer stop()
-	s := &settings{external: "any", workers: 1, eve: "-", types: eve.All()}
+	s := &settings{externalNet: "any", workers: 1, eve: "-", eveTypes: eve.All()}
 	var log bytes.Buffer
 	j, err := newJob(s, set, &signature.Names{}, discard{}, &log)
 	if err != nil {
@@ -44,10 +45,10 @@ func TestReplayKeepsMemoryFlat(t *testing.T) {
 	}
 	j.begun = time.Now()
 	src := source.PcapFiles(pcaps, source.FileOptions{Repeat: -1})
-	j.listen(src)
+	j.setSources(src)
 	samples := make(chan sample, 1<<16)
 	done := make(chan error, 1)
-	go func() { done <- j.newLane().run(ctx, src) }()
+	go func() { done <- j.newWorker().run(ctx, src) }()
 	tick := time.NewTicker(max(length/60, 200*time.Millisecond))
 	defer tick.Stop()
 	for ctx.Err() == nil {
@@ -120,7 +121,8 @@ func soakCaptures(t *testing.T) []string {
 	return list
 }
 
-// judgeSoak compares the first quarter (after the first samples, in which tables fill) with the last half, peak with peak.
+// judgeSoak compares the first quarter (after the first samples, in which tables fill) with the last half, peak with
+// peak.
 func judgeSoak(t *testing.T, all []sample, j *job, length time.Duration) {
 	t.Helper()
 	if len(all) < 8 {
@@ -137,7 +139,8 @@ func judgeSoak(t *testing.T, all []sample, j *job, length time.Duration) {
 	early, late := all[:len(all)/4], all[len(all)/2:]
 	last := all[len(all)-1]
 	t.Logf("%s: %d packets (%.0f/s), %d EVE records; heap held %s early, %s late; resident %s early, %s late",
-		length, last.packets, float64(last.packets)/length.Seconds(), j.eveOut.Lines(), mib(peak(early, heap)), mib(peak(late, heap)), mib(peak(early, rss)), mib(peak(late, rss)))
+		length, last.packets, float64(last.packets)/length.Seconds(), j.eveOut.Lines(), mib(peak(early, heap)),
+		mib(peak(late, heap)), mib(peak(early, rss)), mib(peak(late, rss)))
 	if a, b := peak(early, heap), peak(late, heap); float64(b) > float64(a)*(1+heapGrowthMax) && b-a > growthSlack {
 		t.Errorf("the heap grew from %s to %s", mib(a), mib(b))
 	}

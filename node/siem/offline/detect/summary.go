@@ -16,36 +16,41 @@ import (
 	"fengsui/node/infra/terminal/localize"
 )
 
-// Summary is what a run amounted to.
+// Summary holds the totals of a run.
 type Summary struct {
 	Packets, Bytes, Flows, Alerts uint64
 	Loaded, Refused               int
 	Elapsed                       time.Duration
 	Invalid, BadChecksum          uint64
-	CutOff                        []string // captures that end inside a packet
+	Truncated                     []string // captures that end inside a packet
 
-	kernelDrops, filtered uint64
-	evicted, txLost       uint64
-	cut, forgotten        uint64 // by rules
-	budget                budget.Stats
-	faults                []pipeline.Fault
-	records               uint64 // of EVE
-	eveFile               string
-	rules                 []ruleCount
-	ruleCount             int
-	protocols             []string
-	malformed             map[string]uint64
-	store                 *file.StoreStats
-	storeDir              string
-	evidence              *evidence.Stats
-	evidenceDir           string
+	kernelDrops, filtered         uint64
+	evicted, txLost               uint64
+	searchesCut, hostStateEvicted uint64 // rule searches cut short; hosts' counters and bits evicted early
+	budget                        budget.Stats
+	faults                        []pipeline.Fault
+	records                       uint64 // EVE records written
+	eveFile                       string
+	rules                         []ruleCount
+	ruleCount                     int
+	protocols                     []string
+	malformed                     map[string]uint64
+	store                         *file.StoreStats
+	storeDir                      string
+	evidence                      *evidence.Stats
+	evidenceDir                   string
 }
 
-func (s *Summary) take(cfg pipeline.Config, st pipeline.Stats, elapsed time.Duration) {
+func (s *Summary) addPipelineStats(cfg pipeline.Config, st pipeline.Stats, elapsed time.Duration) {
 	s.faults = cfg.Faults(&st)
-	s.Packets, s.Bytes, s.Flows, s.Elapsed = st.Packets, st.Bytes, st.Flows.Created, elapsed
-	s.Invalid, s.BadChecksum = st.Invalid, st.BadChecksum
-	s.evicted, s.txLost = st.Flows.Evicted, st.TxLost
+	s.Packets = st.Packets
+	s.Bytes = st.Bytes
+	s.Flows = st.Flows.Created
+	s.Elapsed = elapsed
+	s.Invalid = st.Invalid
+	s.BadChecksum = st.BadChecksum
+	s.evicted = st.Flows.Evicted
+	s.txLost = st.TxLost
 	s.malformed, s.budget = st.InvalidBy(), st.Shed.Budget
 	type count struct {
 		name     string
@@ -53,11 +58,14 @@ func (s *Summary) take(cfg pipeline.Config, st pipeline.Stats, elapsed time.Dura
 	}
 	var list []count
 	for i, n := range st.FlowsByApp {
+		// The first two entries are not protocols: they count flows whose protocol is unknown or was not recognized.
 		if name := appName(i); n > 0 && i > 1 {
 			list = append(list, count{name, n, st.Transactions[i]})
 		}
 	}
-	slices.SortFunc(list, func(a, b count) int { return cmp.Or(cmp.Compare(b.flows, a.flows), cmp.Compare(a.name, b.name)) })
+	slices.SortFunc(list, func(a, b count) int {
+		return cmp.Or(cmp.Compare(b.flows, a.flows), cmp.Compare(a.name, b.name))
+	})
 	for _, c := range list {
 		if c.n > 0 {
 			s.protocols = append(s.protocols, fmt.Sprintf("%s %d (%d transactions)", c.name, c.flows, c.n))
@@ -67,32 +75,39 @@ func (s *Summary) take(cfg pipeline.Config, st pipeline.Stats, elapsed time.Dura
 	}
 }
 
-// summary is what the run amounted to.
+// summary returns the totals of the run.
 func (j *job) summary() Summary {
 	t := j.totals()
 	var s Summary
-	s.take(j.s.pipeline(), t.Pipeline, j.elapsed)
-	s.Alerts, s.Loaded, s.Refused, s.CutOff, s.kernelDrops = t.Alerts, t.RulesLoaded, t.RulesRefused, j.cutOff, t.KernelDrops
+	s.addPipelineStats(j.opts.pipeline(), t.Pipeline, j.elapsed)
+	s.Alerts = t.Alerts
+	s.Loaded = t.RulesLoaded
+	s.Refused = t.RulesRefused
+	s.Truncated = j.truncatedCaptures
+	s.kernelDrops = t.KernelDrops
 	for _, src := range j.sources {
 		s.filtered += src.Counters().Filtered
 	}
-	s.cut, s.forgotten = j.shared.Cut(), j.shared.Lost()
+	s.searchesCut, s.hostStateEvicted = j.shared.Cut(), j.shared.Evicted()
 	if j.eveOut != nil {
-		s.records, s.eveFile = j.eveOut.Lines(), j.s.eve
+		s.records = j.eveOut.Lines()
+		s.eveFile = j.opts.eve
 	}
 	s.rules, s.ruleCount = j.topRules()
-	if j.store != nil {
-		st := j.store.Stats()
-		s.store, s.storeDir = &st, j.s.extract
+	if j.fileStore != nil {
+		st := j.fileStore.Stats()
+		s.store = &st
+		s.storeDir = j.opts.extract
 	}
 	if j.evidence != nil {
 		st := j.evidence.Stats()
-		s.evidence, s.evidenceDir = &st, j.s.evidence
+		s.evidence = &st
+		s.evidenceDir = j.opts.evidence
 	}
 	return s
 }
 
-// print writes the summary, what matters to everyone first.
+// print writes the summary, with the most important totals first.
 func (s *Summary) print(w io.Writer) {
 	seconds := s.Elapsed.Seconds()
 	rate := 0.0
@@ -100,53 +115,59 @@ func (s *Summary) print(w io.Writer) {
 		rate = float64(s.Packets) / seconds
 	}
 	var text strings.Builder
-	b := localize.Like(w, &text)
-	localize.Fprintf(b, "packets %d, bytes %d, flows %d, alerts %d, rules %d loaded %d refused, %s, %.0f packets/s\n",
-		s.Packets, s.Bytes, s.Flows, s.Alerts, s.Loaded, s.Refused, since(s.Elapsed), rate)
+	out := localize.WithLanguageOf(w, &text)
+	localize.Fprintf(out, "packets %d, bytes %d, flows %d, alerts %d, rules %d loaded %d refused, %s, %.0f packets/s\n",
+		s.Packets, s.Bytes, s.Flows, s.Alerts, s.Loaded, s.Refused, formatElapsed(s.Elapsed), rate)
 	if len(s.rules) > 0 {
-		localize.Fprintf(b, "rules that alerted: %d", s.ruleCount)
+		localize.Fprintf(out, "rules that alerted: %d", s.ruleCount)
 		if len(s.rules) < s.ruleCount {
-			localize.Fprintf(b, ", the first %d", len(s.rules))
+			localize.Fprintf(out, ", the first %d", len(s.rules))
 		}
 		text.WriteString("\n")
 		for _, r := range s.rules {
-			localize.Fprintf(b, "%8d  [%s] %s\n", r.alerts, r.id, r.msg)
+			localize.Fprintf(out, "%8d  [%s] %s\n", r.alerts, r.id, r.msg)
 		}
 	}
 	if len(s.protocols) > 0 {
-		localize.Fprintf(b, "flows by protocol: %s\n", strings.ReplaceAll(strings.Join(s.protocols, ", "), " transactions)", localize.T(b, " transactions)")))
+		localize.Fprintf(out, "flows by protocol: %s\n",
+			strings.ReplaceAll(strings.Join(s.protocols, ", "), " transactions)", localize.T(out, " transactions)")))
 	}
 	if s.eveFile != "" && s.eveFile != "-" {
-		localize.Fprintf(b, "%d EVE records in %s\n", s.records, s.eveFile)
+		localize.Fprintf(out, "%d EVE records in %s\n", s.records, s.eveFile)
 	}
 	if s.store != nil {
-		localize.Fprintf(b, "files kept in %s: %d written, %d known already, %d not kept (incomplete, too large, or faster than the disk)\n",
+		localize.Fprintf(out,
+			"files kept in %s: %d written, %d known already, %d not kept (incomplete, too large, or faster than the disk)\n",
 			s.storeDir, s.store.Written, s.store.Known, s.store.Refused)
 		if s.store.Failed > 0 {
-			localize.Fprintf(b, "%d files could not be written to %s: look at its space and rights\n", s.store.Failed, s.storeDir)
+			localize.Fprintf(out, "%d files could not be written to %s: look at its space and rights\n", s.store.Failed,
+				s.storeDir)
 		}
 	}
 	if s.evidence != nil {
-		localize.Fprintf(b, "evidence in %s: %d files written, %d alerts share another's file, %d could not be kept (too many at once, or the disk)\n",
+		localize.Fprintf(out,
+			"evidence in %s: %d files written, %d alerts share another's file, %d could not be kept (too many at once, or the disk)\n",
 			s.evidenceDir, s.evidence.Written, s.evidence.Joined, s.evidence.Refused+s.evidence.Lost+s.evidence.Failed)
 	}
-	s.troubles(b)
-	_, _ = io.WriteString(w, text.String()) // nobody to tell
+	s.printLosses(out)
+	_, _ = io.WriteString(w, text.String()) // there is nowhere to report an error
 }
 
-// troubles says what was not seen, and why.
-func (s *Summary) troubles(b io.Writer) {
-	for _, name := range s.CutOff {
-		localize.Fprintf(b, "%s ends inside a packet: the file is cut off; everything before was read\n", name)
+// printLosses reports the traffic that was not inspected, and why.
+func (s *Summary) printLosses(out io.Writer) {
+	for _, name := range s.Truncated {
+		localize.Fprintf(out, "%s ends inside a packet: the file is cut off; everything before was read\n", name)
 	}
 	if s.filtered > 0 {
-		localize.Fprintf(b, "%d packets were left out by the filter\n", s.filtered)
+		localize.Fprintf(out, "%d packets were left out by the filter\n", s.filtered)
 	}
 	if s.kernelDrops > 0 {
-		localize.Fprintf(b, "%d packets were dropped by the kernel before they could be read: give more --workers or a narrower --filter\n", s.kernelDrops)
+		localize.Fprintf(out,
+			"%d packets were dropped by the kernel before they could be read: give more --workers or a narrower --filter\n",
+			s.kernelDrops)
 	}
 	if s.Invalid > 0 {
-		localize.Fprintf(b, "%d packets could not be decoded\n", s.Invalid)
+		localize.Fprintf(out, "%d packets could not be decoded\n", s.Invalid)
 	}
 	if len(s.malformed) > 0 {
 		names := slices.SortedFunc(maps.Keys(s.malformed), func(x, y string) int {
@@ -155,26 +176,33 @@ func (s *Summary) troubles(b io.Writer) {
 		for i, name := range names {
 			names[i] = fmt.Sprintf("%s %d", name, s.malformed[name])
 		}
-		localize.Fprintf(b, "anomalies in packets: %s\n", strings.Join(names, ", "))
+		localize.Fprintf(out, "anomalies in packets: %s\n", strings.Join(names, ", "))
 	}
 	if s.evicted > 0 {
-		localize.Fprintf(b, "%d flows were evicted early because the flow table was full\n", s.evicted)
+		localize.Fprintf(out, "%d flows were evicted early because the flow table was full\n", s.evicted)
 	}
 	if s.txLost > 0 {
-		localize.Fprintf(b, "%d transactions were dropped early because their flow had too many open or held too much\n", s.txLost)
+		localize.Fprintf(out,
+			"%d transactions were dropped early because their flow had too many open or held too much\n", s.txLost)
 	}
-	if s.cut > 0 {
-		localize.Fprintf(b, "%d searches of rules were cut short because they would have taken too long; their rules were taken not to match\n", s.cut)
+	if s.searchesCut > 0 {
+		localize.Fprintf(out,
+			"%d searches of rules were cut short because they would have taken too long; their rules were taken not to match\n",
+			s.searchesCut)
 	}
-	if s.forgotten > 0 {
-		localize.Fprintf(b, "%d counts and bits of hosts were forgotten early because there were too many\n", s.forgotten)
+	if s.hostStateEvicted > 0 {
+		localize.Fprintf(out, "%d counts and bits of hosts were forgotten early because there were too many\n",
+			s.hostStateEvicted)
 	}
+	// Times counts how often flows had to release memory, and Most is the memory limit.
 	if s.budget.Times > 0 {
-		localize.Fprintf(b, "memory for traffic was full (%d MB): flows gave way %d times, with %d MB in all\n", s.budget.Most>>20, s.budget.Times, s.budget.Bytes>>20)
+		localize.Fprintf(out, "memory for traffic was full (%d MB): flows gave way %d times, with %d MB in all\n",
+			s.budget.Most>>20, s.budget.Times, s.budget.Bytes>>20)
 	}
 	if s.BadChecksum > 0 {
-		localize.Fprintf(b, "%d TCP segments with a wrong checksum were not used; if the capture was taken on a host that leaves checksums to its card, "+
-			"give --checksum-validation=false\n", s.BadChecksum)
+		localize.Fprintf(out,
+			"%d TCP segments with a wrong checksum were not used; if the capture was taken on a host that leaves checksums to its card, "+
+				"give --checksum-validation=false\n", s.BadChecksum)
 	}
-	writeFaults(b, s.faults)
+	writeFaults(out, s.faults)
 }

@@ -21,57 +21,60 @@ import (
 	"fengsui/node/infra/terminal/localize"
 )
 
-// traffic runs the captures, or the interface, through the workers.
-func (j *job) traffic(ctx context.Context) error {
-	if j.s.iface != "" {
-		return j.live(ctx)
+// processTraffic runs the captures, or the interface's traffic, through the workers.
+func (j *job) processTraffic(ctx context.Context) error {
+	if j.opts.iface != "" {
+		return j.runLive(ctx)
 	}
-	src := source.PcapFiles(j.s.pcaps, source.FileOptions{Filter: j.s.filter})
-	j.listen(src)
+	src := source.PcapFiles(j.opts.pcaps, source.FileOptions{Filter: j.opts.filter})
+	j.setSources(src)
 	var err error
-	if j.s.workers == 1 {
-		err = j.newLane().run(ctx, src)
+	if j.opts.workers == 1 {
+		err = j.newWorker().run(ctx, src)
 	} else {
-		err = j.spread(ctx, src)
+		err = j.runParallel(ctx, src)
 	}
 	if src.Counters().Truncated > 0 {
-		j.cutOff = []string{strings.Join(j.s.pcaps, ", ")}
+		j.truncatedCaptures = []string{strings.Join(j.opts.pcaps, ", ")}
 	}
 	return err
 }
 
-// spread parts captures over workers. What hosts share (thresholds, marks) is changed in the order of the packets, so the alerts are those of
-// one worker, unless --unordered lets workers go their own ways.
-func (j *job) spread(ctx context.Context, src source.Source) error {
+// runParallel distributes the captures' packets over several workers. Shared host state (thresholds, marks) is updated
+// in packet order, so the alerts are the same as with one worker, unless --unordered lets the workers run
+// independently.
+func (j *job) runParallel(ctx context.Context, src source.Source) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	lanes := make([]*lane, lanesFor(j.s.workers, j.s.unordered))
-	workers := make([]spread.Worker, len(lanes))
-	for i := range lanes {
-		lanes[i] = j.newLane()
-		lanes[i].stop = stop
-		workers[i] = lanes[i]
+	jobWorkers := make([]*worker, workerCount(j.opts.workers, j.opts.unordered))
+	workers := make([]spread.Worker, len(jobWorkers))
+	for i := range jobWorkers {
+		jobWorkers[i] = j.newWorker()
+		jobWorkers[i].stop = stop
+		workers[i] = jobWorkers[i]
 	}
-	s, err := spread.New(workers)
+	spreader, err := spread.New(workers)
 	if err != nil {
 		return err
 	}
-	s.Limit(j.s.workers)
-	if j.s.unordered {
-		s.Unordered()
+	// There may be more workers than threads, so limit how many run at once.
+	spreader.Limit(j.opts.workers)
+	if j.opts.unordered {
+		spreader.Unordered()
 	} else {
-		for i, l := range lanes {
-			l.judge.Gate(s.Gate(i))
+		for i, w := range jobWorkers {
+			// The gate makes a worker wait for its turn, in packet order, before it uses shared host state.
+			w.detector.Gate(spreader.Gate(i))
 		}
 	}
-	if err := s.Run(ctx, src); err != nil {
+	if err := spreader.Run(ctx, src); err != nil {
 		return err
 	}
-	return j.problem()
+	return j.outputError()
 }
 
-// lanesFor is into how many parts captures are divided for so many threads.
-func lanesFor(threads int, unordered bool) int {
+// workerCount returns the number of workers to use for the given number of threads.
+func workerCount(threads int, unordered bool) int {
 	if unordered || threads == 1 {
 		return threads
 	}
@@ -79,102 +82,106 @@ func lanesFor(threads int, unordered bool) int {
 }
 
 // FrameAt implements spread.Worker.
-func (l *lane) FrameAt(number uint64, f *source.Frame) {
-	if l.j.writing() != nil { // nobody can take the results any more
-		l.stop()
+func (w *worker) FrameAt(number uint64, f *source.Frame) {
+	if w.job.checkOutput() != nil { // the output has failed
+		w.stop()
 		return
 	}
-	if l.record != nil {
-		l.record.Frame(f)
+	if w.recorder != nil {
+		w.recorder.Frame(f)
 	}
-	l.pipe.FrameAt(number, f)
-	l.now.Store(f.Time.UnixNano())
+	w.pipe.FrameAt(number, f)
+	w.now.Store(f.Time.UnixNano())
 }
 
 // Tick implements spread.Worker.
-func (l *lane) Tick(now time.Time) { l.pipe.Tick(now) }
+func (w *worker) Tick(now time.Time) { w.pipe.Tick(now) }
 
 // Flush implements spread.Worker.
-func (l *lane) Flush() { l.pipe.Flush() }
+func (w *worker) Flush() { w.pipe.Flush() }
 
-// listen notes the sources whose counters are shown.
-func (j *job) listen(sources ...source.Source) {
-	j.lanesMu.Lock()
-	defer j.lanesMu.Unlock()
+// setSources records the sources whose counters are reported.
+func (j *job) setSources(sources ...source.Source) {
+	j.workersMu.Lock()
+	defer j.workersMu.Unlock()
 	j.sources = sources
 }
 
-// live has one worker for each ring of the interface.
-func (j *job) live(ctx context.Context) error {
-	sources := source.Live(j.s.iface, j.s.workers, source.LiveOptions{Filter: j.s.filter, Notice: j.notice})
-	j.listen(sources...)
+// runLive captures from the interface, with one worker for each ring.
+func (j *job) runLive(ctx context.Context) error {
+	sources := source.Live(j.opts.iface, j.opts.workers, source.LiveOptions{
+		Filter: j.opts.filter,
+		Notice: j.reportInterfaceState,
+	})
+	j.setSources(sources...)
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	errs := make([]error, len(sources))
 	var group sync.WaitGroup
 	for i, src := range sources {
-		l := j.newLane()
+		w := j.newWorker()
 		group.Go(func() {
-			if errs[i] = l.run(ctx, src); errs[i] != nil {
-				stop() // one ring that fails ends the others
+			errs[i] = w.run(ctx, src)
+			if errs[i] != nil {
+				stop() // a failed ring stops the others
 			}
 		})
 	}
-	localize.Fprintf(j.stderr, "listening on %s with %d worker(s); Ctrl-C ends\n", j.s.iface, len(sources))
+	localize.Fprintf(j.stderr, "listening on %s with %d worker(s); Ctrl-C ends\n", j.opts.iface, len(sources))
 	group.Wait()
 	return errors.Join(errs...)
 }
 
-// notice tells that the interface has gone, or is captured again.
-func (j *job) notice(why error) {
-	if why != nil {
-		localize.Fprintf(j.stderr, "%v: waiting for it to come back\n", why)
+// reportInterfaceState prints that the interface has disappeared, or, if err is nil, that capture has resumed.
+func (j *job) reportInterfaceState(err error) {
+	if err != nil {
+		localize.Fprintf(j.stderr, "%v: waiting for it to come back\n", err)
 		return
 	}
-	localize.Fprintf(j.stderr, "%s is captured again\n", j.s.iface)
+	localize.Fprintf(j.stderr, "%s is captured again\n", j.opts.iface)
 }
 
 // run feeds the worker until the source ends, then ends all flows.
-func (l *lane) run(ctx context.Context, src source.Source) error {
-	live := l.j.s.iface != ""
-	var written time.Time
+func (w *worker) run(ctx context.Context, src source.Source) error {
+	live := w.job.opts.iface != ""
+	var lastFlush time.Time
 	err := src.Run(ctx, func(f *source.Frame) error {
-		if l.record != nil {
-			l.record.Frame(f)
+		if w.recorder != nil {
+			w.recorder.Frame(f)
 		}
-		l.pipe.Frame(f)
-		l.now.Store(f.Time.UnixNano())
-		if live && l.log != nil && f.Time.Sub(written) >= time.Second { // somebody follows the file
-			written = f.Time
-			if err := errors.Join(l.log.Flush(), l.j.eveOut.Flush()); err != nil {
-				l.j.fail(err)
+		w.pipe.Frame(f)
+		w.now.Store(f.Time.UnixNano())
+		if live && w.log != nil && f.Time.Sub(lastFlush) >= time.Second { // a reader may be following the EVE file
+			lastFlush = f.Time
+			if err := errors.Join(w.log.Flush(), w.job.eveOut.Flush()); err != nil {
+				w.job.fail(err)
 			}
 		}
-		return l.j.writing()
+		return w.job.checkOutput()
 	})
-	l.pipe.Flush()
+	w.pipe.Flush()
 	if err != nil && !errors.Is(err, errWriting) {
 		return fmt.Errorf("reading packets: %w", err)
 	}
-	return l.j.problem()
+	return w.job.outputError()
 }
 
-// errWriting stops a source whose results nobody can take any more.
+// errWriting stops a source after the output has failed.
 var errWriting = errors.New("results cannot be written")
 
-// writing fails once results could not be written.
-func (j *job) writing() error {
-	if j.broken.Load() {
+// checkOutput returns errWriting once writing results has failed.
+func (j *job) checkOutput() error {
+	if j.failed.Load() {
 		return errWriting
 	}
 	return nil
 }
 
-// reloads reads the rules again on SIGHUP and puts them in force between two packets. Rules that cannot be read change nothing.
-// It closes ready when it listens.
-func (j *job) reloads(ctx context.Context, ready chan<- struct{}) {
+// reloadOnSignal reloads the rules on SIGHUP and switches to them between two packets. If they cannot be read, the old
+// rules stay. It closes ready once the signal handler is installed.
+func (j *job) reloadOnSignal(ctx context.Context, ready chan<- struct{}) {
 	hup := make(chan os.Signal, 1)
-	if len(j.s.rules) > 0 {
+	if len(j.opts.rules) > 0 {
 		signal.Notify(hup, syscall.SIGHUP)
 		defer signal.Stop(hup)
 	}
@@ -194,23 +201,24 @@ func (j *job) reload() {
 	if err := j.saveState(); err != nil {
 		localize.Fprintf(j.stderr, "fengsui detect: %v\n", err)
 	}
-	set, refusals, err := loadNamed(j.s, j.names)
+	set, refusals, err := loadNamed(j.opts, j.names)
 	if err != nil {
 		localize.Fprintf(j.stderr, "fengsui detect: rules not reloaded, the old ones stay in force: %v\n", err)
 		return
 	}
 	j.eng.Swap(j.ruleset(set))
 	j.set.Store(set)
-	localize.Fprintf(j.stderr, "rules reloaded: %d loaded, %d refused, in %s\n", set.Len(), len(refusals), time.Since(begun).Round(time.Millisecond))
-	printRefusals(j.stderr, refusals, j.s.refused)
+	localize.Fprintf(j.stderr, "rules reloaded: %d loaded, %d refused, in %s\n", set.Len(), len(refusals),
+		time.Since(begun).Round(time.Millisecond))
+	printRefusals(j.stderr, refusals, j.opts.listRefused)
 }
 
-// reports says every so often how it goes.
-func (j *job) reports(ctx context.Context) {
-	if j.s.stats <= 0 {
+// reportStats prints statistics periodically.
+func (j *job) reportStats(ctx context.Context) {
+	if j.opts.statsInterval <= 0 {
 		return
 	}
-	tick := time.NewTicker(j.s.stats)
+	tick := time.NewTicker(j.opts.statsInterval)
 	defer tick.Stop()
 	var before uint64
 	for {
@@ -220,24 +228,32 @@ func (j *job) reports(ctx context.Context) {
 		case <-tick.C:
 		}
 		t := j.totals()
-		rate := float64(t.Pipeline.Packets-before) / j.s.stats.Seconds()
+		rate := float64(t.Pipeline.Packets-before) / j.opts.statsInterval.Seconds()
 		before = t.Pipeline.Packets
-		localize.Fprintf(j.stderr, "stats: %s up, packet time %s, packets %d (%.0f/s), flows %d now, alerts %d, not decoded %d, dropped by kernel %d\n",
-			t.Uptime.Round(time.Second), beijing.Format(t.At, time.DateTime), t.Pipeline.Packets, rate, t.Pipeline.Flows.Now, t.Alerts, t.Pipeline.Invalid, t.KernelDrops)
-		if j.eveOut != nil && j.s.types.Has("stats") {
-			eve.WriteStats(j.eveOut, j.s.iface, t)
+		localize.Fprintf(j.stderr,
+			"stats: %s up, packet time %s, packets %d (%.0f/s), flows %d now, alerts %d, not decoded %d, dropped by kernel %d\n",
+			t.Uptime.Round(time.Second), beijing.Format(t.At, time.DateTime), t.Pipeline.Packets, rate,
+			t.Pipeline.Flows.Now, t.Alerts, t.Pipeline.Invalid, t.KernelDrops)
+		if j.eveOut != nil && j.opts.eveTypes.Has("stats") {
+			eve.WriteStats(j.eveOut, j.opts.iface, t)
 		}
 	}
 }
 
-// totals adds up what the workers have counted.
+// totals sums the counters of all workers.
 func (j *job) totals() *eve.Totals {
-	t := &eve.Totals{Uptime: time.Since(j.begun), Alerts: j.alerts.Load(), RulesLoaded: j.set.Load().Len(), RulesRefused: j.refused, At: j.begun}
-	j.lanesMu.Lock()
-	defer j.lanesMu.Unlock()
-	for i, l := range j.lanes {
-		t.Pipeline = pipeline.Sum(t.Pipeline, l.pipe.Stats())
-		if at := l.now.Load(); at != 0 && (i == 0 || at > t.At.UnixNano()) {
+	t := &eve.Totals{
+		Uptime:       time.Since(j.begun),
+		Alerts:       j.alerts.Load(),
+		RulesLoaded:  j.set.Load().Len(),
+		RulesRefused: j.refusedRules,
+		At:           j.begun,
+	}
+	j.workersMu.Lock()
+	defer j.workersMu.Unlock()
+	for i, w := range j.workers {
+		t.Pipeline = pipeline.Sum(t.Pipeline, w.pipe.Stats())
+		if at := w.now.Load(); at != 0 && (i == 0 || at > t.At.UnixNano()) {
 			t.At = time.Unix(0, at)
 		}
 	}
@@ -252,7 +268,7 @@ func (j *job) totals() *eve.Totals {
 // appName is the name of an application protocol by its number in the counters.
 func appName(i int) string { return flow.App(i).String() }
 
-// checkFilter tells what is wrong with a filter before anything is read.
+// checkFilter validates a filter expression before any traffic is read.
 func checkFilter(text string) error {
 	if text == "" {
 		return nil

@@ -17,14 +17,15 @@ func TestEveryOptionIsDocumented(t *testing.T) {
 		t.Error("docs/reference/commands.md does not show the usage text as it is printed")
 	}
 	s := &settings{vars: Pairs{}}
-	var x raw
+	var x rawFlags
 	n := 0
 	s.flags(&x).VisitAll(func(f *flag.Flag) {
 		n++
 		if !strings.Contains(usageChinese, "  --"+f.Name+" ") && !strings.Contains(usageChinese, "  --"+f.Name+"=") {
 			t.Errorf("--%s is not in the Chinese usage text", f.Name)
 		}
-		if !strings.Contains(usage, "  --"+f.Name+" ") && !strings.Contains(usage, "  --"+f.Name+"=") && !strings.Contains(usage, "  --"+f.Name+"\n") {
+		if !strings.Contains(usage, "  --"+f.Name+" ") && !strings.Contains(usage, "  --"+f.Name+"=") &&
+			!strings.Contains(usage, "  --"+f.Name+"\n") {
 			t.Errorf("--%s is not in the usage text", f.Name)
 		}
 	})

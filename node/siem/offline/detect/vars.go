@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// readVars reads rule variables: a line each, "NAME: VALUE", as in the vars section of a suricata.yaml without its indentation and quotes. Empty
-// lines and lines that begin with # are passed over; quotes around a value are taken off.
+// readVars reads rule variables, one "NAME: VALUE" per line, as in the vars section of a suricata.yaml without its
+// indentation and quotes. Empty lines and lines that begin with # are skipped, and quotes around a value are removed.
 //
 //	HOME_NET: [192.168.0.0/16,10.0.0.0/8]
 //	HTTP_PORTS: 80
@@ -22,12 +22,13 @@ func readVars(name string) (map[string]string, error) {
 			continue
 		}
 		key, value, ok := strings.Cut(line, ":")
-		key, value = strings.TrimPrefix(strings.TrimSpace(key), "$"), strings.TrimSpace(value)
+		key = strings.TrimPrefix(strings.TrimSpace(key), "$")
+		value = strings.TrimSpace(value)
 		if n := len(value); n >= 2 && (value[0] == '"' || value[0] == '\'') && value[n-1] == value[0] {
 			value = value[1 : n-1]
 		}
 		switch {
-		case !ok || !isName(key):
+		case !ok || !isVarName(key):
 			return nil, fmt.Errorf("vars file: %s:%d: want NAME: VALUE, for example HTTP_PORTS: [80,8080]", name, i+1)
 		case value == "":
 			return nil, fmt.Errorf("vars file: %s:%d: %s has no value", name, i+1, key)
@@ -40,7 +41,7 @@ func readVars(name string) (map[string]string, error) {
 	return vars, nil
 }
 
-func isName(s string) bool {
+func isVarName(s string) bool {
 	for _, c := range s {
 		if c != '_' && c != '-' && (c < '0' || c > '9') && (c < 'A' || c > 'Z') && (c < 'a' || c > 'z') {
 			return false

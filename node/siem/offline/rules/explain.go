@@ -16,15 +16,16 @@ import (
 	"fengsui/node/infra/terminal/localize"
 )
 
-// Explain is `fengsui rules explain`: it runs the rules over captures and tells of one of them where it matched or failed.
+// Explain implements `fengsui rules explain`. It runs the rules over captures and shows where one of them matched or
+// failed.
 func Explain(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	f := newFlags().withTraffic()
 	attempts := f.Int("attempts", 3, "")
 	if err := f.parse(args); err != nil {
-		return end("explain", stderr, usageError{err})
+		return exitCode("explain", stderr, usageError{err})
 	}
 	err := explain(ctx, f, *attempts, stdout)
-	return end("explain", stderr, err)
+	return exitCode("explain", stderr, err)
 }
 
 func explain(ctx context.Context, f *flags, attempts int, stdout io.Writer) error {
@@ -38,7 +39,7 @@ func explain(ctx context.Context, f *flags, attempts int, stdout io.Writer) erro
 	case attempts < 1:
 		return usagef("--attempts %d: want 1 or more", attempts)
 	}
-	gid, sid, err := ruleID(f.args[0])
+	gid, sid, err := parseRuleID(f.args[0])
 	if err != nil {
 		return err
 	}
@@ -50,25 +51,26 @@ func explain(ctx context.Context, f *flags, attempts int, stdout io.Writer) erro
 	if err != nil {
 		return err
 	}
-	e, err := signature.NewExplainer(sources, opt, gid, sid)
+	explainer, err := signature.NewExplainer(sources, opt, gid, sid)
 	if err != nil {
 		return err
 	}
-	stats, err := f.run(ctx, e)
+	stats, err := f.run(ctx, explainer)
 	if err != nil {
 		return err
 	}
 	out := bufio.NewWriter(stdout)
-	x := e.Explain()
+	explanation := explainer.Explain()
 	if f.json {
 		enc := json.NewEncoder(out)
 		enc.SetEscapeHTML(false)
-		err = enc.Encode(x)
+		err = enc.Encode(explanation)
 	} else {
-		p := &printer{w: localize.Like(stdout, out)}
-		p.explanation(x, attempts)
+		p := &printer{w: localize.WithLanguageOf(stdout, out)}
+		p.explanation(explanation, attempts)
 		if stats.BadChecksum > 0 {
-			p.line("\n%d TCP segments with a wrong checksum were not used; if the capture was taken on the sending host, give --checksum-validation=false", stats.BadChecksum)
+			p.line("\n%d TCP segments with a wrong checksum were not used; if the capture was taken on the sending host, give --checksum-validation=false",
+				stats.BadChecksum)
 		}
 	}
 	if err != nil {
@@ -80,15 +82,20 @@ func explain(ctx context.Context, f *flags, attempts int, stdout io.Writer) erro
 	return nil
 }
 
-// judge is an inspector that knows which frames its rules look at.
-type judge interface {
+// ruleInspector is an inspector that also lists the protocol frames that its rules inspect.
+type ruleInspector interface {
 	pipeline.Inspector
 	Frames(flow.App) []string
 }
 
-// run takes the captures through an inspector.
-func (f *flags) run(ctx context.Context, insp judge) (pipeline.Stats, error) {
-	cfg := pipeline.Config{IgnoreChecksums: !f.checksums, Midstream: f.midstream, AsyncOneside: f.async, Frames: insp.Frames}
+// run runs the captures through an inspector.
+func (f *flags) run(ctx context.Context, insp ruleInspector) (pipeline.Stats, error) {
+	cfg := pipeline.Config{
+		IgnoreChecksums: !f.checksums,
+		Midstream:       f.midstream,
+		AsyncOneside:    f.async,
+		Frames:          insp.Frames,
+	}
 	w := pipeline.New(cfg, []pipeline.Inspector{insp}, nil)
 	if err := w.Run(ctx, source.PcapFiles(f.pcaps, source.FileOptions{})); err != nil {
 		return pipeline.Stats{}, err
@@ -96,16 +103,16 @@ func (f *flags) run(ctx context.Context, insp judge) (pipeline.Stats, error) {
 	return w.Stats(), ctx.Err()
 }
 
-// ruleID reads SID or GID:SID.
-func ruleID(text string) (gid, sid uint32, err error) {
-	g, s, both := strings.Cut(text, ":")
+// parseRuleID parses SID or GID:SID.
+func parseRuleID(text string) (gid, sid uint32, err error) {
+	gidText, sidText, both := strings.Cut(text, ":")
 	if !both {
-		g, s = "1", text
+		gidText, sidText = "1", text
 	}
-	x, err1 := strconv.ParseUint(g, 10, 32)
-	y, err2 := strconv.ParseUint(s, 10, 32)
-	if err1 != nil || err2 != nil || y == 0 {
+	parsedGID, err1 := strconv.ParseUint(gidText, 10, 32)
+	parsedSID, err2 := strconv.ParseUint(sidText, 10, 32)
+	if err1 != nil || err2 != nil || parsedSID == 0 {
 		return 0, 0, usagef("%q is no rule: want its SID, such as 2028765, or GID:SID", text)
 	}
-	return uint32(x), uint32(y), nil
+	return uint32(parsedGID), uint32(parsedSID), nil
 }

@@ -10,7 +10,8 @@ import (
 	"fengsui/node/infra/terminal/localize"
 )
 
-// printer writes an explanation for people.
+// printer writes, in human-readable form, the explanation of why a rule did or did not match. An attempt is one
+// evaluation of the rule, and a step is one of its options.
 type printer struct{ w io.Writer }
 
 func (p *printer) line(format string, args ...any) { fmt.Fprintln(p.w, p.sprintf(format, args...)) }
@@ -21,62 +22,72 @@ func (p *printer) sprintf(format string, args ...any) string {
 
 func (p *printer) message(text string) string { return localize.Message(p.w, text) }
 
-func (p *printer) explanation(x *signature.Explanation, attempts int) {
-	p.line("%s", p.verdict(x))
-	m := &x.Meta
+func (p *printer) explanation(ex *signature.Explanation, maxAttempts int) {
+	p.line("%s", p.verdict(ex))
+	m := &ex.Meta
 	p.line("")
 	p.line("rule %d:%d:%d  %s", m.GID, m.SID, m.Rev, m.Msg)
 	p.line("     %s:%d", m.File, m.Line)
-	p.wrap(x.Rule, 5, 150)
-	for i := range x.Attempts[:min(len(x.Attempts), attempts)] {
+	p.wrap(ex.Rule, 5, 150)
+	for i := range ex.Attempts[:min(len(ex.Attempts), maxAttempts)] {
 		p.line("")
-		p.attempt(i+1, &x.Attempts[i])
+		p.attempt(i+1, &ex.Attempts[i])
 	}
-	if more := uint64(max(len(x.Attempts)-attempts, 0)) + x.Overlooked; more > 0 {
+	// Overlooked counts further attempts that the explanation does not list.
+	if more := uint64(max(len(ex.Attempts)-maxAttempts, 0)) + ex.Overlooked; more > 0 {
 		p.line("")
 		p.line("%d further attempts got no further than these; --attempts N shows more", more)
 	}
-	if len(x.Misfits) > 0 {
+	// Misfits are the reasons why packets did not match the rule's header.
+	if len(ex.Misfits) > 0 {
 		p.line("")
 		p.line("not tried, because the header does not fit:")
-		for i, f := range x.Misfits {
+		for i, mismatch := range ex.Misfits {
 			if i == 10 {
-				p.line("          … and %d other reasons", len(x.Misfits)-i)
+				p.line("          … and %d other reasons", len(ex.Misfits)-i)
 				break
 			}
-			p.line("%8d  %s", f.Packets, p.message(f.Reason))
+			p.line("%8d  %s", mismatch.Packets, p.message(mismatch.Reason))
 		}
 	}
 }
 
-// verdict is the answer in one line.
-func (p *printer) verdict(x *signature.Explanation) string {
-	m := &x.Meta
+// verdict summarizes the explanation in one line.
+func (p *printer) verdict(ex *signature.Explanation) string {
+	m := &ex.Meta
 	id := p.sprintf("rule %d:%d", m.GID, m.SID)
 	switch {
-	case x.Alerts > 0 && x.Alerts == x.Matches:
-		return p.sprintf("MATCHED: %s alerted %s in %d packets", id, p.times(x.Alerts), x.Packets)
-	case x.Alerts > 0:
-		return p.sprintf("MATCHED: %s matched %s in %d packets and alerted %s", id, p.times(x.Matches), x.Packets, p.times(x.Alerts))
-	case x.Matches > 0:
-		return p.sprintf("MATCHED, NO ALERT: %s matched %s in %d packets; %s", id, p.times(x.Matches), x.Packets, p.quiet(x))
-	case x.Packets == 0:
+	case ex.Alerts > 0 && ex.Alerts == ex.Matches:
+		return p.sprintf("MATCHED: %s alerted %s in %d packets", id, p.times(ex.Alerts), ex.Packets)
+	case ex.Alerts > 0:
+		return p.sprintf("MATCHED: %s matched %s in %d packets and alerted %s", id, p.times(ex.Matches), ex.Packets,
+			p.times(ex.Alerts))
+	case ex.Matches > 0:
+		return p.sprintf("MATCHED, NO ALERT: %s matched %s in %d packets; %s", id, p.times(ex.Matches), ex.Packets,
+			p.noAlertReason(ex))
+	case ex.Packets == 0:
 		return localize.T(p.w, "NO PACKETS: the capture is empty")
-	case len(x.Attempts) == 0 && x.TxRule && x.Looked == 0 && len(x.Misfits) == 0:
-		return p.sprintf("MISSED: %s looks at transactions, and none of its protocol was seen in %d packets", id, x.Packets)
-	case len(x.Attempts) == 0:
-		if len(x.Misfits) == 1 {
-			return p.sprintf("MISSED: %s was tried on none of %d packets: %s", id, x.Packets, p.message(x.Misfits[0].Reason))
+	// The rule inspects transactions, but was never given one, and its header rejected no packet.
+	case len(ex.Attempts) == 0 && ex.TxRule && ex.Looked == 0 && len(ex.Misfits) == 0:
+		return p.sprintf("MISSED: %s looks at transactions, and none of its protocol was seen in %d packets", id,
+			ex.Packets)
+	case len(ex.Attempts) == 0:
+		if len(ex.Misfits) == 1 {
+			return p.sprintf("MISSED: %s was tried on none of %d packets: %s", id, ex.Packets,
+				p.message(ex.Misfits[0].Reason))
 		}
-		return p.sprintf("MISSED: %s was tried on none of %d packets: its header or its buffers fit none of them", id, x.Packets)
+		return p.sprintf("MISSED: %s was tried on none of %d packets: its header or its buffers fit none of them", id,
+			ex.Packets)
 	}
-	a := &x.Attempts[0]
+	// The first attempt is the one that got furthest, and its last step is the one that failed.
+	a := &ex.Attempts[0]
 	s := a.Steps[len(a.Steps)-1]
 	where := s.What
 	if s.Buffer != "" {
 		where = p.sprintf("%s in %s", where, s.Buffer)
 	}
-	return p.sprintf("MISSED: %s did not match in %d packets; it got furthest on %s, where it failed at %s: %s", id, x.Packets, p.packetName(a), where, p.message(s.Detail))
+	return p.sprintf("MISSED: %s did not match in %d packets; it got furthest on %s, where it failed at %s: %s", id,
+		ex.Packets, p.packetName(a), where, p.message(s.Detail))
 }
 
 func (p *printer) times(n uint64) string {
@@ -86,10 +97,10 @@ func (p *printer) times(n uint64) string {
 	return p.sprintf("%d times", n)
 }
 
-// quiet says what kept a match from becoming an alert.
-func (p *printer) quiet(x *signature.Explanation) string {
-	for i := range x.Attempts {
-		if a := &x.Attempts[i]; a.Matched && len(a.Steps) > 0 {
+// noAlertReason explains why a match raised no alert.
+func (p *printer) noAlertReason(ex *signature.Explanation) string {
+	for i := range ex.Attempts {
+		if a := &ex.Attempts[i]; a.Matched && len(a.Steps) > 0 {
 			s := a.Steps[len(a.Steps)-1]
 			return s.What + ": " + p.message(s.Detail)
 		}
@@ -105,21 +116,22 @@ func (p *printer) packetName(a *signature.Attempt) string {
 }
 
 func (p *printer) attempt(n int, a *signature.Attempt) {
-	what := "failed"
+	outcome := "failed"
 	switch {
 	case a.Alerted:
-		what = "matched, alerted"
+		outcome = "matched, alerted"
 	case a.Matched:
-		what = "matched, no alert"
+		outcome = "matched, no alert"
 	}
-	head := p.sprintf("%d. %s  %s  %s %s -> %s", n, p.packetName(a), a.At.UTC().Format(time.RFC3339Nano), a.Proto, a.Src, a.Dst)
+	head := p.sprintf("%d. %s  %s  %s %s -> %s", n, p.packetName(a), a.At.UTC().Format(time.RFC3339Nano), a.Proto,
+		a.Src, a.Dst)
 	if a.Tx != "" {
 		head += ", " + a.Tx
 	}
 	if a.Tried > 1 {
 		head += p.sprintf(" (the best of %d tries)", a.Tried)
 	}
-	p.line("%s: %s", head, localize.T(p.w, what))
+	p.line("%s: %s", head, localize.T(p.w, outcome))
 	buffer := ""
 	for i := range a.Steps {
 		s := &a.Steps[i]
@@ -132,9 +144,10 @@ func (p *printer) attempt(n int, a *signature.Attempt) {
 }
 
 func (p *printer) step(s *signature.ExplainStep) {
-	mark := "  ok  "
+	status := "  ok  "
+	// Held reports whether the step's condition was met.
 	if !s.Held {
-		mark = "FAILED"
+		status = "FAILED"
 	}
 	indent := ""
 	if s.Buffer != "" {
@@ -144,20 +157,21 @@ func (p *printer) step(s *signature.ExplainStep) {
 	if s.Detail != "" {
 		text += " -- " + p.message(s.Detail)
 	}
-	p.line("   %s  %s%s", localize.T(p.w, mark), indent, text)
+	p.line("   %s  %s%s", localize.T(p.w, status), indent, text)
 	if len(s.Data) > 0 {
 		p.data(s)
 	}
 }
 
-// data shows the bytes round a place: as text and in hexadecimal, the place itself in brackets.
+// data prints the bytes around a step's position as text and in hexadecimal, with the marked bytes in brackets.
 func (p *printer) data(s *signature.ExplainStep) {
 	const hexMax = 32
 	var text, hex strings.Builder
 	from := 0
-	if s.Mark[1] > hexMax { // keep the place in sight
+	if s.Mark[1] > hexMax { // keep the marked bytes visible
 		from = max(s.Mark[0]-4, 0)
 	}
+	// Mark is the half-open range of the bytes to highlight.
 	marked := s.Mark[1] > s.Mark[0]
 	for i, c := range s.Data {
 		if marked && i == s.Mark[0] {
@@ -199,7 +213,7 @@ func (p *printer) data(s *signature.ExplainStep) {
 	p.line("             %8s %s%s", "", strings.TrimSpace(hex.String()), more)
 }
 
-// wrap writes a long line in several, at blanks where there are some.
+// wrap prints a long text on several lines, breaking at spaces where possible.
 func (p *printer) wrap(text string, indent, width int) {
 	pad := strings.Repeat(" ", indent)
 	for len(text) > width {

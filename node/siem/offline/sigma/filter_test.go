@@ -34,7 +34,7 @@ func TestFiltersMissNothing(t *testing.T) {
 			t.Fatalf("%s: %v\n%s", r.File, err, text)
 		}
 	}
-	logs, err := newReader(source{})
+	logs, err := newReader(logSource{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -42,13 +42,13 @@ func TestFiltersMissNothing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	judge := set.NewJudge()
+	judge := set.NewEvaluator()
 	matched, passed, all := 0, 0, 0
 	for _, path := range paths {
-		err := logs.file(path, func(e *event.Event) {
+		err := logs.readFile(path, func(e *event.Event) {
 			var row logsql.Row
 			row.Set(e, "440106/n1")
-			judge.Judge(e, func(r *sigma.Rule) {
+			judge.Evaluate(e, func(r *sigma.Rule) {
 				if matched++; !filters[r].Match(&row) {
 					t.Errorf("%s matches, but its filter does not: %s", r.File, filters[r])
 				}
@@ -63,7 +63,8 @@ func TestFiltersMissNothing(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if t.Logf("%d matches; %d of %d pairs of rule and event pass", matched, passed, all); matched == 0 || passed*20 > all {
+	if t.Logf("%d matches; %d of %d pairs of rule and event pass", matched, passed,
+		all); matched == 0 || passed*20 > all {
 		t.Error("the filters do not filter")
 	}
 }

@@ -26,19 +26,22 @@ import (
 	"fengsui/capture/windows/evtx"
 )
 
-// IsLog tells the files of a folder that are read, by their names: auth.log, auth.log.2.gz, syslog. A file that is named itself may be called anything.
+// IsLog reports whether a file in a folder should be read as a log, based on its name, such as auth.log, auth.log.2.gz
+// or syslog. A file that is given explicitly may have any name.
 func IsLog(path string) bool {
 	name := strings.ToLower(filepath.Base(path))
-	for _, packed := range []string{".gz", ".xz", ".bz2", ".zst"} {
-		name = strings.TrimSuffix(name, packed)
+	for _, compressionExt := range []string{".gz", ".xz", ".bz2", ".zst"} {
+		name = strings.TrimSuffix(name, compressionExt)
 	}
-	if ext := filepath.Ext(name); strings.Trim(ext, ".0123456789") == "" { // rotated
+	if ext := filepath.Ext(name); strings.Trim(ext, ".0123456789") == "" { // a rotated log
 		name = strings.TrimSuffix(name, ext)
 	}
-	return slices.Contains([]string{"", ".log", ".json", ".jsonl", ".ndjson", ".evtx", ".txt", ".raw", ".xml"}, filepath.Ext(name))
+	return slices.Contains([]string{
+		"", ".log", ".json", ".jsonl", ".ndjson", ".evtx", ".txt", ".raw", ".xml",
+	}, filepath.Ext(name))
 }
 
-// logFiles lists the files that paths name, folders with all below them.
+// logFiles lists the files that paths name, searching folders recursively.
 func logFiles(paths []string) ([]string, error) {
 	var all []string
 	for _, root := range paths {
@@ -63,11 +66,11 @@ func logFiles(paths []string) ([]string, error) {
 	return all, nil
 }
 
-// ReadLogs calls do for each event of a log, or of the logs in a folder. The event is good until do returns.
+// ReadLogs calls do for each event of a log, or of the logs in a folder. The event is valid only until do returns.
 func ReadLogs(path string, do func(*event.Event)) error { return readLogs(path, false, do) }
 
-// ReadLogsAsNode is ReadLogs, but takes for finished events only those that name the node that stored them. It ends with a DamageError if
-// records could not be read.
+// ReadLogsAsNode is like ReadLogs, but treats a JSON object as an already parsed event only if it names the node that
+// stored it. It returns a DamageError if some records could not be read.
 func ReadLogsAsNode(path string, do func(*event.Event)) error { return readLogs(path, true, do) }
 
 func readLogs(path string, asNode bool, do func(*event.Event)) error {
@@ -75,18 +78,18 @@ func readLogs(path string, asNode bool, do func(*event.Event)) error {
 	if err != nil {
 		return err
 	}
-	l, err := newReader(source{})
+	r, err := newReader(logSource{})
 	for i := 0; err == nil && i < len(paths); i++ {
-		l.asNode = asNode
-		err = l.file(paths[i], do)
+		r.asNode = asNode
+		err = r.readFile(paths[i], do)
 	}
-	if err == nil && asNode && l.bad > 0 {
-		return &DamageError{Path: path, Records: l.bad}
+	if err == nil && asNode && r.unreadable > 0 {
+		return &DamageError{Path: path, Records: r.unreadable}
 	}
 	return err
 }
 
-// DamageError says that all was read but for some records.
+// DamageError reports that the logs were read, except for some damaged records.
 type DamageError struct {
 	Path    string
 	Records uint64
@@ -96,16 +99,20 @@ func (e *DamageError) Error() string {
 	return fmt.Sprintf("%s: %d damaged records are left out", e.Path, e.Records)
 }
 
-// source is what --logsource says of events that do not say it themselves.
-type source struct{ product, category, service string }
+// logSource is the Sigma log source that --logsource assigns to events.
+type logSource struct{ product, category, service string }
 
-func parseSource(text string) (s source, err error) {
+func parseSource(text string) (s logSource, err error) {
 	if text == "" {
 		return s, nil
 	}
 	for part := range strings.SplitSeq(text, ",") {
 		key, value, _ := strings.Cut(part, "=")
-		to := map[string]*string{"product": &s.product, "category": &s.category, "service": &s.service}[strings.TrimSpace(key)]
+		to := map[string]*string{
+			"product":  &s.product,
+			"category": &s.category,
+			"service":  &s.service,
+		}[strings.TrimSpace(key)]
 		if to == nil || value == "" {
 			return s, fmt.Errorf("--logsource %q: write product=linux,service=auditd, or category=webserver", text)
 		}
@@ -116,34 +123,41 @@ func parseSource(text string) (s source, err error) {
 
 // reader reads files into events.
 type reader struct {
-	source   source
-	lines    *logread.Reader
-	from     *logs.Sender // the file being read
-	encoding string
-	zeek     func(file string, line []byte, e *event.Event) error
-	eve      func(line []byte, e *event.Event) error
-	path     string // being read
-	asNode   bool   // see ReadLogsAsNode
-	tabs     bool   // it is a log of Zeek: it says so in its first line
-	parser   fastjson.Parser
-	object   event.Reader
-	event    event.Event
-	bad      uint64
+	source     logSource
+	lines      *logread.Reader
+	sender     *logs.Sender // the file being read
+	encoding   string
+	zeek       func(readFile string, parseLine []byte, e *event.Event) error
+	eve        func(parseLine []byte, e *event.Event) error
+	path       string // path of the file being read
+	asNode     bool   // see ReadLogsAsNode
+	isZeekTSV  bool   // the file has a Zeek #separator header
+	parser     fastjson.Parser
+	object     event.Reader
+	event      event.Event
+	unreadable uint64
 }
 
-func newReader(s source) (*reader, error) {
+func newReader(s logSource) (*reader, error) {
 	set, err := normalize.CompileOverBuiltin(nil)
 	if err != nil {
 		return nil, err
 	}
-	return &reader{source: s, lines: logread.New(normalize.NewPacks(set), &logread.Memory{}), from: &logs.Sender{}, zeek: zeek.NewReader(), eve: suricata.NewReader()}, nil
+	return &reader{
+		source: s,
+		lines:  logread.New(normalize.NewPacks(set), &logread.Memory{}),
+		sender: &logs.Sender{},
+		zeek:   zeek.NewReader(),
+		eve:    suricata.NewReader(),
+	}, nil
 }
 
-// jsonBegins tells an object, or a list of them, from a line that begins with a time in brackets.
-var jsonBegins = regexp.MustCompile(`^\s*(\[\s*)?\{`)
+// jsonStart matches the start of a JSON object or an array of objects, but not a line that begins with a time in
+// brackets.
+var jsonStart = regexp.MustCompile(`^\s*(\[\s*)?\{`)
 
-// file calls do for each event of a file. The event is good until do returns.
-func (l *reader) file(path string, do func(*event.Event)) error {
+// readFile calls do for each event of a file. The event is valid only until do returns.
+func (r *reader) readFile(path string, do func(*event.Event)) error {
 	f, err := os.Open(path)
 	if err != nil {
 		return fmt.Errorf("read logs: %w", err)
@@ -154,13 +168,14 @@ func (l *reader) file(path string, do func(*event.Event)) error {
 		return fmt.Errorf("read logs: %s: %w", path, err)
 	}
 	in := bufio.NewReaderSize(text, 1<<16)
-	l.path, l.from = path, &logs.Sender{Name: path, Encoding: l.encoding}
-	defer func() { l.flush(time.Now(), do) }()
-	read := l.text
+	r.path = path
+	r.sender = &logs.Sender{Name: path, Encoding: r.encoding}
+	defer func() { r.flush(time.Now(), do) }()
+	read := r.readText
 	if head, _ := in.Peek(8); evtx.Is(head) {
-		read = l.evtx
-	} else if head, _ := in.Peek(64); jsonBegins.Match(head) {
-		read = l.json
+		read = r.readEVTX
+	} else if head, _ := in.Peek(64); jsonStart.Match(head) {
+		read = r.readJSON
 	}
 	if err := read(in, do); err != nil {
 		return fmt.Errorf("read logs: %s: %w", path, err)
@@ -168,20 +183,21 @@ func (l *reader) file(path string, do func(*event.Event)) error {
 	return nil
 }
 
-func (l *reader) evtx(in *bufio.Reader, do func(*event.Event)) error {
-	bad, err := evtx.Read(in, &l.event, func() { do(&l.event) })
-	l.bad += bad
+func (r *reader) readEVTX(in *bufio.Reader, do func(*event.Event)) error {
+	bad, err := evtx.Read(in, &r.event, func() { do(&r.event) })
+	r.unreadable += bad
 	return err
 }
 
-// text reads lines, or Windows events in XML, as a node does.
-func (l *reader) text(in *bufio.Reader, do func(*event.Event)) error {
-	l.tabs = false
+// readText reads lines of text, or Windows events in XML, in the same way as a node.
+func (r *reader) readText(in *bufio.Reader, do func(*event.Event)) error {
+	r.isZeekTSV = false
 	records, err := logfile.NewReader(in)
 	for err == nil {
 		var line []byte
-		if line, err = records.Next(); err == nil {
-			l.line(line, do)
+		line, err = records.Next()
+		if err == nil {
+			r.parseLine(line, do)
 		}
 	}
 	if errors.Is(err, io.EOF) {
@@ -190,67 +206,72 @@ func (l *reader) text(in *bufio.Reader, do func(*event.Event)) error {
 	return err
 }
 
-// flush gives the events that have waited to be joined since before then, or for which there is no more room.
-func (l *reader) flush(then time.Time, do func(*event.Event)) {
-	l.lines.Flush(then, time.Now(), &l.event, func(*logs.Sender) { do(&l.event) })
+// flush emits the pending multi-line events that are older than before, or that must be evicted for lack of space.
+func (r *reader) flush(before time.Time, do func(*event.Event)) {
+	r.lines.Flush(before, time.Now(), &r.event, func(*logs.Sender) { do(&r.event) })
 }
 
-func (l *reader) line(line []byte, do func(*event.Event)) {
-	e := &l.event
+func (r *reader) parseLine(line []byte, do func(*event.Event)) {
+	e := &r.event
 	e.Reset("", e.When())
-	e.Time, e.Class = 0, event.ClassLog
-	if l.tabs = l.tabs || bytes.HasPrefix(line, []byte("#separator")); l.tabs {
-		if l.zeek(l.path, line, e) == nil {
+	e.Time = 0
+	e.Class = event.ClassLog
+	r.isZeekTSV = r.isZeekTSV || bytes.HasPrefix(line, []byte("#separator"))
+	if r.isZeekTSV {
+		if r.zeek(r.path, line, e) == nil {
 			do(e)
 		}
 		return
 	}
-	if l.lines.Line(l.from, line, time.Now(), e).IsEvent() {
-		if l.source != (source{}) && e.Find(event.WinlogChannel) == nil {
-			l.place(e)
+	if r.lines.Line(r.sender, line, time.Now(), e).IsEvent() {
+		if r.source != (logSource{}) && e.Find(event.WinlogChannel) == nil {
+			r.setLogSource(e)
 		}
 		do(e)
 	}
-	l.flush(time.Time{}, do)
+	r.flush(time.Time{}, do)
 }
 
-func (l *reader) json(in *bufio.Reader, do func(*event.Event)) error {
-	l.tabs = false
-	all := values{in: in, text: func(line []byte) { l.line(line, do) }}
-	defer func() { l.bad += all.bad }()
+func (r *reader) readJSON(in *bufio.Reader, do func(*event.Event)) error {
+	r.isZeekTSV = false
+	scanner := objectScanner{in: in, onText: func(line []byte) { r.parseLine(line, do) }}
+	defer func() { r.unreadable += scanner.bad }()
 	for {
-		text, err := all.next()
+		text, err := scanner.next()
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
 		if err != nil {
 			return err
 		}
-		if l.value(text, do) != nil {
-			all.bad++
+		if r.parseObject(text, do) != nil {
+			scanner.bad++
 		}
 	}
 }
 
-// value makes an event of a JSON object.
-func (l *reader) value(text []byte, do func(*event.Event)) error {
-	e := &l.event
+// parseObject converts a JSON object to an event.
+func (r *reader) parseObject(text []byte, do func(*event.Event)) error {
+	e := &r.event
 	e.Reset("", e.When())
-	e.Time, e.Class = 0, event.ClassLog
-	v, err := l.parser.ParseBytes(text)
+	e.Time = 0
+	e.Class = event.ClassLog
+	v, err := r.parser.ParseBytes(text)
 	if err != nil {
 		return err
 	}
 	switch {
+	// Recognize Suricata's EVE records and Zeek's JSON logs by their fields.
 	case v.Exists("event_type") && v.Exists("timestamp"):
-		err = l.eve(text, e)
+		err = r.eve(text, e)
 	case v.Exists("ts") && (v.Exists("_path") || v.Exists("@stream")):
-		err = l.zeek(l.path, text, e)
-	case v.Exists("fengsui.node") || !l.asNode && v.Exists("event.dataset") && !v.Exists("ecs.version"): // this program wrote it
-		err = l.object.Object(e, text)
-		l.place(e)
+		err = r.zeek(r.path, text, e)
+	case v.Exists("fengsui.node") || !r.asNode && v.Exists("event.dataset") && !v.Exists("ecs.version"):
+		// The object is an event that this program has already parsed and exported.
+		err = r.object.Object(e, text)
+		r.setLogSource(e)
 	default:
-		l.line(text, do)
+		r.parseLine(text, do)
 		return nil
 	}
 	if err == nil {
@@ -259,19 +280,21 @@ func (l *reader) value(text []byte, do func(*event.Event)) error {
 	return err
 }
 
-// place says where an event comes from that is not of Windows.
-func (l *reader) place(e *event.Event) {
+// setLogSource sets the log source of an event that is not a Windows event.
+func (r *reader) setLogSource(e *event.Event) {
 	switch {
-	case l.source != source{}: // who says it knows better
+	case r.source != logSource{}: // --logsource overrides the event's own fields
 		for _, n := range []event.Name{event.LogsourceProduct, event.LogsourceCategory, event.LogsourceService} {
 			e.Remove(n)
 		}
-		e.Str(event.LogsourceProduct, l.source.product)
-		e.Str(event.LogsourceCategory, l.source.category)
-		e.Str(event.LogsourceService, l.source.service)
+		e.Str(event.LogsourceProduct, r.source.product)
+		e.Str(event.LogsourceCategory, r.source.category)
+		e.Str(event.LogsourceService, r.source.service)
+	// The event already names its log source.
 	case e.Find(event.LogsourceProduct) != nil || e.Find(event.LogsourceCategory) != nil:
-	case l.asNode && e.Find(event.FlowID) == nil:
-	case e.Kind != "": // the sensor's own, by its kind
+	// In node mode, only an event with a flow ID counts as traffic.
+	case r.asNode && e.Find(event.FlowID) == nil:
+	case e.Kind != "": // an event with a kind comes from the sensor
 		e.Class = event.ClassTraffic
 	}
 }

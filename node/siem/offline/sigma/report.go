@@ -14,8 +14,8 @@ import (
 	"fengsui/node/infra/terminal/localize"
 )
 
-// line writes one JSON object.
-func (r *run) line(v any) error {
+// printJSON writes one JSON object on a line.
+func (r *run) printJSON(v any) error {
 	enc := json.NewEncoder(r.Stdout)
 	enc.SetEscapeHTML(false)
 	if err := enc.Encode(v); err != nil {
@@ -30,7 +30,13 @@ func (r *run) printRefused() error {
 			localize.Fprintf(r.Stderr, "%s\n", terminal.Clean(localize.Sprintf(r.Stderr, "refused: %v", e)))
 			continue
 		}
-		if err := r.line(map[string]any{"kind": "refused", "file": e.File, "line": e.Line, "column": e.Column, "reason": e.Reason}); err != nil {
+		if err := r.printJSON(map[string]any{
+			"kind":   "refused",
+			"file":   e.File,
+			"line":   e.Line,
+			"column": e.Column,
+			"reason": e.Reason,
+		}); err != nil {
 			return err
 		}
 	}
@@ -38,8 +44,8 @@ func (r *run) printRefused() error {
 	return nil
 }
 
-// matched is the line of one rule.
-type matched struct {
+// matchSummary is the report row for one rule that matched.
+type matchSummary struct {
 	Kind       string            `json:"kind"`
 	ID         string            `json:"id"`
 	Title      string            `json:"title"`
@@ -53,19 +59,22 @@ type matched struct {
 var levels = []string{"critical", "high", "medium", "low", "informational", ""}
 
 func (r *run) report(took time.Duration) error {
-	var all []matched
-	for i, one := range r.set.Rules() {
+	var all []matchSummary
+	for i, rule := range r.set.Rules() {
 		if h := &r.hits[i]; h.events > 0 {
-			all = append(all, matched{"match", one.ID, one.Title, one.Level, one.File, one.Techniques(), h.events, h.byFile})
+			all = append(all, matchSummary{
+				"match", rule.ID, rule.Title, rule.Level, rule.File, rule.Techniques(), h.events, h.byFile,
+			})
 		}
 	}
-	slices.SortStableFunc(all, func(a, b matched) int {
-		return cmp.Or(cmp.Compare(slices.Index(levels, a.Level), slices.Index(levels, b.Level)), cmp.Compare(b.Events, a.Events))
+	slices.SortStableFunc(all, func(a, b matchSummary) int {
+		return cmp.Or(cmp.Compare(slices.Index(levels, a.Level), slices.Index(levels, b.Level)),
+			cmp.Compare(b.Events, a.Events))
 	})
 	table := terminal.NewTable("level", "events>", "files>", "id", "rule…")
 	for _, m := range all {
 		if r.JSON {
-			if err := r.line(m); err != nil {
+			if err := r.printJSON(m); err != nil {
 				return err
 			}
 			continue
@@ -76,12 +85,12 @@ func (r *run) report(took time.Duration) error {
 		return err
 	}
 	if r.Coverage {
-		if err := r.coverage(); err != nil {
+		if err := r.printCoverage(); err != nil {
 			return err
 		}
 	}
 	if r.Profile {
-		if err := r.profile(); err != nil {
+		if err := r.printProfile(); err != nil {
 			return err
 		}
 	}
@@ -90,8 +99,8 @@ func (r *run) report(took time.Duration) error {
 		where = localize.T(r.Stderr, "fetched")
 	}
 	localize.Fprintf(r.Stderr, "%d events %s, %.1f s; %d rules matched", r.events, where, took.Seconds(), len(all))
-	if r.logs.bad > 0 {
-		localize.Fprintf(r.Stderr, "; %d pieces could not be read", r.logs.bad)
+	if r.logs.unreadable > 0 {
+		localize.Fprintf(r.Stderr, "; %d pieces could not be read", r.logs.unreadable)
 	}
 	if r.undated > 0 {
 		localize.Fprintf(r.Stderr, "; %d events name no time and were not counted", r.undated)
@@ -100,35 +109,37 @@ func (r *run) report(took time.Duration) error {
 		localize.Fprintf(r.Stderr, "; %d groups of correlations made room for others", n)
 	}
 	fmt.Fprintln(r.Stderr)
-	for _, site := range slices.Sorted(maps.Keys(r.missing)) {
-		localize.Fprintf(r.Stderr, "%s is missing, wholly or in part: %s\n", site, terminal.Clean(localize.Message(r.Stderr, r.missing[site])))
+	for _, site := range slices.Sorted(maps.Keys(r.incompleteSites)) {
+		localize.Fprintf(r.Stderr, "%s is missing, wholly or in part: %s\n", site,
+			terminal.Clean(localize.Message(r.Stderr, r.incompleteSites[site])))
 	}
 	return nil
 }
 
-// covered is what the rules and logs say of one technique.
-type covered struct {
-	Kind      string `json:"kind"`
-	Technique string `json:"technique"`
-	Rules     int    `json:"rules"`   // that look for it
-	Fed       int    `json:"fed"`     // of these, whose log source is among the logs
-	Matched   int    `json:"matched"` // of these
-	Events    uint64 `json:"events"`
+// techniqueCoverage is the report row for one ATT&CK technique.
+type techniqueCoverage struct {
+	Kind          string `json:"kind"`
+	Technique     string `json:"technique"`
+	Rules         int    `json:"rules"`   // rules that detect the technique
+	WithLogSource int    `json:"fed"`     // those rules whose log source occurs in the logs
+	Matched       int    `json:"matched"` // those rules that matched
+	Events        uint64 `json:"events"`
 }
 
-func (r *run) coverage() error {
-	by := map[string]*covered{}
-	fed := r.judge.Fed()
-	for i, one := range r.set.Rules() {
-		for _, t := range one.Techniques() {
-			c := by[t]
+func (r *run) printCoverage() error {
+	byTechnique := map[string]*techniqueCoverage{}
+	// hasLogSource reports, for each rule, whether its log source occurred in the logs.
+	hasLogSource := r.evaluator.SourcesSeen()
+	for i, rule := range r.set.Rules() {
+		for _, t := range rule.Techniques() {
+			c := byTechnique[t]
 			if c == nil {
-				c = &covered{Kind: "technique", Technique: t}
-				by[t] = c
+				c = &techniqueCoverage{Kind: "technique", Technique: t}
+				byTechnique[t] = c
 			}
 			c.Rules++
-			if fed[i] || r.hits[i].events > 0 {
-				c.Fed++
+			if hasLogSource[i] || r.hits[i].events > 0 {
+				c.WithLogSource++
 			}
 			if r.hits[i].events > 0 {
 				c.Matched++
@@ -137,21 +148,21 @@ func (r *run) coverage() error {
 		}
 	}
 	table := terminal.NewTable("technique", "rules>", "fed>", "matched>", "events>")
-	for _, t := range slices.Sorted(maps.Keys(by)) {
-		c := by[t]
+	for _, t := range slices.Sorted(maps.Keys(byTechnique)) {
+		c := byTechnique[t]
 		if r.JSON {
-			if err := r.line(c); err != nil {
+			if err := r.printJSON(c); err != nil {
 				return err
 			}
 			continue
 		}
-		table.Row(t, c.Rules, c.Fed, c.Matched, c.Events)
+		table.Row(t, c.Rules, c.WithLogSource, c.Matched, c.Events)
 	}
-	return r.print(table)
+	return r.printTable(table)
 }
 
-// print writes a further table, apart from the one before.
-func (r *run) print(t *terminal.Table) error {
+// printTable writes an additional table, preceded by a blank line.
+func (r *run) printTable(t *terminal.Table) error {
 	if t.Len() == 0 {
 		return nil
 	}
@@ -161,42 +172,53 @@ func (r *run) print(t *terminal.Table) error {
 	return t.Print(r.Stdout)
 }
 
-// costsShown is how many rules the table of costs has. JSON has all.
-const costsShown = 20
+// maxCostRows is the number of rules in the table of costs. JSON output has all rules.
+const maxCostRows = 20
 
-func (r *run) profile() error {
-	costs := r.judge.Costs()
+func (r *run) printProfile() error {
+	costs := r.evaluator.Costs()
 	order := make([]int, 0, len(costs))
 	total := time.Duration(0)
 	for i, c := range costs {
-		if total += c.Time; c.Judged > 0 || c.Time > 0 {
+		total += c.Time
+		// Judged counts the events on which the rule was evaluated.
+		if c.Judged > 0 || c.Time > 0 {
 			order = append(order, i)
 		}
 	}
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(costs[b].Time, costs[a].Time) })
 	table := terminal.NewTable("time>", "share>", "judged>", "matched>", "woken by", "rule…")
 	for n, i := range order {
-		c, one := costs[i], r.set.Rules()[i]
+		c, rule := costs[i], r.set.Rules()[i]
 		if r.JSON {
-			if err := r.line(map[string]any{
-				"kind": "cost", "id": one.ID, "title": one.Title, "nanoseconds": c.Time.Nanoseconds(), "judged": c.Judged, "matched": c.Matched, "always": c.Always,
+			if err := r.printJSON(map[string]any{
+				"kind":        "cost",
+				"id":          rule.ID,
+				"title":       rule.Title,
+				"nanoseconds": c.Time.Nanoseconds(),
+				"judged":      c.Judged,
+				"matched":     c.Matched,
+				"always":      c.Always,
 			}); err != nil {
 				return err
 			}
 			continue
 		}
-		if n < costsShown {
-			woken := "its text"
+		if n < maxCostRows {
+			trigger := "its text"
+			// Always means that the rule is evaluated on every event, rather than only on those that contain its text.
 			if c.Always {
-				woken = "every event"
+				trigger = "every event"
 			}
-			table.Row(c.Time.Round(time.Microsecond), fmt.Sprintf("%.1f %%", 100*float64(c.Time)/float64(max(total, 1))), c.Judged, c.Matched, terminal.Word(woken), one.Title)
+			table.Row(c.Time.Round(time.Microsecond),
+				fmt.Sprintf("%.1f %%", 100*float64(c.Time)/float64(max(total, 1))), c.Judged, c.Matched,
+				terminal.Word(trigger), rule.Title)
 		}
 	}
-	return r.print(table)
+	return r.printTable(table)
 }
 
-// printEvent shows a finding as it comes.
+// printEvent prints a finding immediately.
 func (r *run) printEvent(f sigma.Finding) {
 	event := []byte("null")
 	if f.Event != nil {
@@ -205,14 +227,16 @@ func (r *run) printEvent(f sigma.Finding) {
 	if r.JSON {
 		v := map[string]any{"kind": "event", "id": f.Rule.ID, "title": f.Rule.Title, "event": json.RawMessage(event)}
 		if f.Match != nil {
-			v["group"], v["count"] = f.Group, f.Match.Count
+			// Only the finding of a correlation has a Match.
+			v["group"] = f.Group
+			v["count"] = f.Match.Count
 		}
-		_ = r.line(v) // the report after it tells of a writer that fails
+		_ = r.printJSON(v) // the final report detects a failing writer
 		return
 	}
-	what := f.Rule.Title
+	heading := f.Rule.Title
 	if f.Match != nil {
-		what += fmt.Sprintf(" [%s: %g]", strings.Join(f.Group, ", "), f.Match.Count)
+		heading += fmt.Sprintf(" [%s: %g]", strings.Join(f.Group, ", "), f.Match.Count)
 	}
-	localize.Fprintf(r.Stdout, "%s\n    %s\n", terminal.Clean(what), terminal.Clean(string(event)))
+	localize.Fprintf(r.Stdout, "%s\n    %s\n", terminal.Clean(heading), terminal.Clean(string(event)))
 }

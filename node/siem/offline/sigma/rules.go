@@ -11,7 +11,7 @@ import (
 	"fengsui/analyze/sigma"
 )
 
-// rulesMax bounds all rule files together.
+// rulesMax limits the total size of all rule files, in bytes.
 const rulesMax = 256 << 20
 
 // ReadRules reads rule files, and folders with all their *.yml and *.yaml.
@@ -23,7 +23,8 @@ func ReadRules(paths []string) ([]sigma.File, error) {
 		if err != nil {
 			return fmt.Errorf("read rules: %w", err)
 		}
-		if total += len(text); total > rulesMax {
+		total += len(text)
+		if total > rulesMax {
 			return fmt.Errorf("read rules: more than %d MiB", rulesMax>>20)
 		}
 		files = append(files, sigma.File{Name: filepath.ToSlash(name), Text: text})
@@ -57,7 +58,7 @@ func ReadRules(paths []string) ([]sigma.File, error) {
 	return files, nil
 }
 
-// IsRule tells a file of rules by its name.
+// IsRule reports whether path has the extension of a rule file.
 func IsRule(path string) bool {
 	return slices.Contains([]string{".yml", ".yaml"}, filepath.Ext(path))
 }

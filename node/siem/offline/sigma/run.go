@@ -18,61 +18,63 @@ import (
 	"fengsui/node/infra/terminal/localize"
 )
 
-// Config says what is run over what, and what is told of it.
+// Config selects the rules, the logs and the output of a run.
 type Config struct {
 	Rules     []string // files and folders
-	Logs      []string // likewise; none: the rules are only checked
-	LogSource string   // of events that do not say it: "product=linux,service=auditd"
+	Logs      []string // files and folders; empty: only check the rules
+	LogSource string   // assigned to events, such as "product=linux,service=auditd"
 	Encoding  string   // of the logs, as logs.ParseEncoding returns it
-	Values    string   // file with what placeholders of rules mean
+	Values    string   // file that defines the rules' placeholders
 	Events    bool     // show each event that matched
-	Coverage  bool     // by ATT&CK technique
-	Profile   bool     // what each rule cost
-	Stored    *Stored  // instead of files: what a node and those below it have stored
+	Coverage  bool     // report coverage by ATT&CK technique
+	Profile   bool     // report the time spent on each rule
+	Stored    *Stored  // instead of files, use the events stored by a node and the sites below
 	JSON      bool
 	Stdout    io.Writer
 	Stderr    io.Writer
 }
 
-// ErrRefused ends a check of rules of which some are refused.
+// ErrRefused is returned when a check of rules finds invalid ones.
 var ErrRefused = errors.New("some rules are refused")
 
-// run is one call at work.
+// run holds the state of one call of Run.
 type run struct {
 	Config
-	set     *sigma.Set
-	refused []*rule.Error
-	judge   *sigma.Judge
-	counter *sigma.Counter
-	kept    event.Batch // events that count for correlations
-	events  uint64
-	files   int
-	undated uint64 // events left out of correlations
-	unread  int    // files that could not be read to their end
-	logs    *reader
-	hits    []hits            // by Rule.Number
-	file    string            // being read, or the node that stored the event
-	counted map[string]bool   // stored events in kept
-	missing map[string]string // sites that did not answer in full, and why
+	set             *sigma.Set
+	refused         []*rule.Error
+	evaluator       *sigma.Evaluator
+	counter         *sigma.Counter
+	buffered        event.Batch // events that count for correlations
+	events          uint64
+	files           int
+	undated         uint64 // events left out of correlations for lack of a timestamp
+	unreadableFiles int    // files that could not be read to their end
+	logs            *reader
+	hits            []ruleHits        // by Rule.Number
+	file            string            // the file being read, or the node that stored the event
+	bufferedIDs     map[string]bool   // IDs of the stored events already buffered
+	incompleteSites map[string]string // sites that did not answer in full, and why
 }
 
-// hits are those of one rule.
-type hits struct {
+// ruleHits counts the matches of one rule.
+type ruleHits struct {
 	events uint64
 	byFile map[string]uint64
 }
 
-// Run reads rules and logs and prints what matches.
+// Run evaluates the rules over the logs and prints the matches.
 func Run(ctx context.Context, c Config) error {
-	c.Stdout, c.Stderr = localize.Within(c.Stdout, "sigma"), localize.Within(c.Stderr, "sigma")
+	c.Stdout = localize.WithContext(c.Stdout, "sigma")
+	c.Stderr = localize.WithContext(c.Stderr, "sigma")
 	r := &run{Config: c}
-	from, err := parseSource(c.LogSource)
+	source, err := parseSource(c.LogSource)
 	if err != nil {
 		return err
 	}
 	var options rule.Options
 	if c.Values != "" {
-		if options.Values, err = ReadValues(c.Values); err != nil {
+		options.Values, err = ReadValues(c.Values)
+		if err != nil {
 			return err
 		}
 	}
@@ -90,49 +92,51 @@ func Run(ctx context.Context, c Config) error {
 		}
 		return nil
 	}
-	if r.logs, err = newReader(from); err != nil {
+	r.logs, err = newReader(source)
+	if err != nil {
 		return err
 	}
 	r.logs.encoding = c.Encoding
-	r.judge, r.counter, r.hits = r.set.NewJudge(), r.set.NewCounter(), make([]hits, len(r.set.Rules()))
+	r.evaluator, r.counter, r.hits = r.set.NewEvaluator(), r.set.NewCounter(), make([]ruleHits, len(r.set.Rules()))
 	if c.Profile {
-		r.judge.Measure()
+		r.evaluator.Measure()
 	}
 	start := time.Now()
 	if c.Stored != nil {
-		r.counted, r.missing = map[string]bool{}, map[string]string{}
-		err = r.stored(ctx)
+		r.bufferedIDs = map[string]bool{}
+		r.incompleteSites = map[string]string{}
+		err = r.evaluateStored(ctx)
 	} else {
-		err = r.read(ctx)
+		err = r.evaluateFiles(ctx)
 	}
 	if err != nil {
 		return err
 	}
 	r.replay()
-	r.counter.End(r.set, r.found)
-	if err := r.report(time.Since(start)); err != nil || r.unread == 0 {
+	r.counter.End(r.set, r.recordFinding)
+	if err := r.report(time.Since(start)); err != nil || r.unreadableFiles == 0 {
 		return err
 	}
-	return fmt.Errorf("%d of %d files could not be read; the result is incomplete", r.unread, r.files)
+	return fmt.Errorf("%d of %d files could not be read; the result is incomplete", r.unreadableFiles, r.files)
 }
 
-// read judges files.
-func (r *run) read(ctx context.Context) error {
+// evaluateFiles evaluates the rules over the log files.
+func (r *run) evaluateFiles(ctx context.Context) error {
 	paths, err := logFiles(r.Logs)
 	if err != nil {
 		return err
 	}
-	var faults []error
+	var errs []error
 	progress := terminal.NewProgress(r.Stderr)
 	defer progress.Done()
 	for _, path := range paths {
 		r.file = path
-		if !r.Events { // those are printed as they come
+		if !r.Events { // with Events, findings are printed as they occur, so show no progress
 			progress.Count("reading files", int64(r.files), int64(len(paths)))
 		}
 		r.files++
-		if err := r.logs.file(path, r.one); err != nil {
-			faults = append(faults, err)
+		if err := r.logs.readFile(path, r.evaluateEvent); err != nil {
+			errs = append(errs, err)
 			progress.Done()
 			localize.Fprintf(r.Stderr, "fengsui sigma: %v\n", err)
 		}
@@ -140,58 +144,64 @@ func (r *run) read(ctx context.Context) error {
 			return ctx.Err()
 		}
 	}
-	if r.unread = len(faults); r.unread == len(paths) && r.events == 0 {
-		return errors.Join(faults...)
+	r.unreadableFiles = len(errs)
+	if r.unreadableFiles == len(paths) && r.events == 0 {
+		return errors.Join(errs...)
 	}
 	return nil
 }
 
-// keptMax is how much memory the events for correlations may take before they are played.
-const keptMax = 64 << 20
+// maxBufferedBytes is the memory that the events for correlations may take before they are replayed.
+const maxBufferedBytes = 64 << 20
 
-// one judges an event. Those that count for a correlation are played later, by their time: files of several hosts tell of the same hours.
-func (r *run) one(e *event.Event) {
+// evaluateEvent evaluates the rules on one event. An event that counts towards a correlation is buffered and replayed
+// later in time order, because files from several hosts cover the same hours.
+func (r *run) evaluateEvent(e *event.Event) {
 	r.events++
-	keep := false
-	r.judge.Judge(e, func(one *sigma.Rule) {
-		keep = keep || one.Counted()
-		if !one.Silent && one.Window == nil {
-			r.found(sigma.Finding{Rule: one, Event: e})
+	countsForCorrelation := false
+	r.evaluator.Evaluate(e, func(matched *sigma.Rule) {
+		countsForCorrelation = countsForCorrelation || matched.FeedsCorrelation()
+		// Report plain rules at once. A rule with a Window is a correlation, and a Silent rule only feeds correlations.
+		if !matched.Silent && matched.Window == nil {
+			r.recordFinding(sigma.Finding{Rule: matched, Event: e})
 		}
 	})
-	if keep && e.Time == 0 {
+	if countsForCorrelation && e.Time == 0 {
 		r.undated++
-	} else if keep {
+	} else if countsForCorrelation {
 		e.Sequence = r.events
-		if r.kept.Add(e); r.kept.Size() > keptMax {
+		r.buffered.Add(e)
+		if r.buffered.Size() > maxBufferedBytes {
 			r.replay()
 		}
 	}
 }
 
+// replay feeds the buffered events to the correlations in time order, records their findings, and empties the buffer.
 func (r *run) replay() {
-	order := make([]int, r.kept.Len())
-	times := make([]int64, r.kept.Len())
+	order := make([]int, r.buffered.Len())
+	times := make([]int64, r.buffered.Len())
 	var e event.Event
 	for i := range order {
-		r.kept.Event(i, &e)
-		order[i], times[i] = i, e.Time
+		r.buffered.Event(i, &e)
+		order[i] = i
+		times[i] = e.Time
 	}
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(times[a], times[b]) })
-	judge := r.set.NewJudge()
+	evaluator := r.set.NewEvaluator()
 	r.file = ""
 	for _, i := range order {
-		r.kept.Event(i, &e)
-		judge.Find(&e, r.counter, func(f sigma.Finding) {
+		r.buffered.Event(i, &e)
+		evaluator.Find(&e, r.counter, func(f sigma.Finding) {
 			if f.Match != nil {
-				r.found(f)
+				r.recordFinding(f)
 			}
 		})
 	}
-	r.kept.Reset()
+	r.buffered.Reset()
 }
 
-func (r *run) found(f sigma.Finding) {
+func (r *run) recordFinding(f sigma.Finding) {
 	h := &r.hits[f.Rule.Number]
 	h.events++
 	if r.file != "" {
@@ -205,7 +215,7 @@ func (r *run) found(f sigma.Finding) {
 	}
 }
 
-// ReadValues reads a file that says what placeholders of rules mean.
+// ReadValues reads a file that defines the values of the rules' placeholders.
 func ReadValues(path string) (map[string][]string, error) {
 	text, err := os.ReadFile(path)
 	if err != nil {

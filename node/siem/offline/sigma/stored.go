@@ -14,96 +14,107 @@ import (
 	"fengsui/node/api"
 )
 
-// Asker answers questions about stored events; the client of a node is one.
-type Asker interface {
+// Querier answers queries about stored events. A node's API client implements it.
+type Querier interface {
 	Query(ctx context.Context, r api.QueryRequest) (api.QueryResult, error)
 }
 
-// Stored says which stored events are judged.
+// Stored selects the stored events to evaluate.
 type Stored struct {
-	Ask          Asker
-	In           []string // logs, events
+	Querier      Querier
+	Stores       []string // logs, events
 	Since, Until time.Time
 	Scope        string // site, subtree, or a site
 	Deadline     time.Duration
 }
 
-// classes are the stores by name.
+// classes maps store names to event classes.
 var classes = map[string]event.Class{"logs": event.ClassLog, "events": event.ClassTraffic}
 
 // pageRows is how many events are fetched at once.
 const pageRows = 1000
 
-// stored asks for the events that each rule could match, and judges them.
-func (r *run) stored(ctx context.Context) error {
-	for _, one := range r.set.Rules() {
-		for _, store := range r.Stored.In {
-			filter, ok := one.Filter(classes[store])
+// evaluateStored queries the events that each rule could match, and evaluates them.
+func (r *run) evaluateStored(ctx context.Context) error {
+	for _, rule := range r.set.Rules() {
+		for _, store := range r.Stored.Stores {
+			filter, ok := rule.Filter(classes[store])
 			if !ok {
 				continue
 			}
-			if err := r.ask(ctx, one, store, filter); err != nil {
-				return fmt.Errorf("rule %s: %w", one.Key(), err)
+			if err := r.queryRule(ctx, rule, store, filter); err != nil {
+				return fmt.Errorf("rule %s: %w", rule.Key(), err)
 			}
 		}
 	}
 	return nil
 }
 
-func (r *run) ask(ctx context.Context, one *sigma.Rule, store, filter string) error {
+func (r *run) queryRule(ctx context.Context, rule *sigma.Rule, store, filter string) error {
 	q := api.QueryRequest{
-		Expr: filter, Store: store, Since: r.Stored.Since, Until: r.Stored.Until, Scope: r.Stored.Scope, Deadline: r.Stored.Deadline, Limit: pageRows,
+		Expr:     filter,
+		Store:    store,
+		Since:    r.Stored.Since,
+		Until:    r.Stored.Until,
+		Scope:    r.Stored.Scope,
+		Deadline: r.Stored.Deadline,
+		Limit:    pageRows,
 	}
 	for {
-		answer, err := r.Stored.Ask.Query(ctx, q)
+		answer, err := r.Stored.Querier.Query(ctx, q)
 		if err != nil {
 			return err
 		}
 		for _, s := range answer.Sites {
 			if s.Status != "answered" {
-				r.missing[s.Site] = strings.TrimSpace(s.Status + " " + s.Reason)
+				r.incompleteSites[s.Site] = strings.TrimSpace(s.Status + " " + s.Reason)
 			}
 		}
 		for _, row := range answer.Events {
 			r.events++
 			r.file = row[event.Node.String()]
-			r.row(one, store, row)
+			r.evaluateRow(rule, store, row)
 		}
-		if q.After = answer.Next; q.After == "" || len(answer.Events) == 0 {
+		q.After = answer.Next
+		if q.After == "" || len(answer.Events) == 0 {
 			return nil
 		}
 	}
 }
 
-// row judges a stored event by the rule it was fetched for. Others that it meets fetch it themselves.
-func (r *run) row(one *sigma.Rule, store string, row api.Event) {
+// evaluateRow evaluates a stored event against the rule that it was fetched for. Matches of other rules are ignored,
+// because those rules fetch the event themselves.
+func (r *run) evaluateRow(rule *sigma.Rule, store string, row api.Event) {
 	e := &r.logs.event
-	fill(e, row)
+	fillEvent(e, row)
 	e.Class = classes[store]
-	r.judge.Judge(e, func(hit *sigma.Rule) {
-		if hit != one {
+	r.evaluator.Evaluate(e, func(hit *sigma.Rule) {
+		if hit != rule {
 			return
 		}
-		if !one.Silent && one.Window == nil {
-			r.found(sigma.Finding{Rule: one, Event: e})
+		// Report plain rules at once. A rule with a Window is a correlation, and a Silent rule only feeds correlations.
+		if !rule.Silent && rule.Window == nil {
+			r.recordFinding(sigma.Finding{Rule: rule, Event: e})
 		}
+		// Several rules may fetch the same event, so buffer it for correlations only once.
 		id := r.file + "/" + strconv.FormatUint(e.Sequence, 10)
-		if one.Counted() && !r.counted[id] {
-			r.counted[id] = true
-			if r.kept.Add(e); r.kept.Size() > keptMax {
+		if rule.FeedsCorrelation() && !r.bufferedIDs[id] {
+			r.bufferedIDs[id] = true
+			r.buffered.Add(e)
+			if r.buffered.Size() > maxBufferedBytes {
 				r.replay()
 			}
 		}
 	})
 }
 
-// fill makes an event of a stored one.
-func fill(e *event.Event, row api.Event) {
-	at, _ := time.Parse(time.RFC3339Nano, row["@timestamp"]) // the store writes no other
+// fillEvent sets e from a stored event.
+func fillEvent(e *event.Event, row api.Event) {
+	at, _ := time.Parse(time.RFC3339Nano, row["@timestamp"]) // the store writes only this format
 	e.Reset(row["event.dataset"], at)
 	e.Sequence, _ = strconv.ParseUint(row["event.sequence"], 10, 64)
 	for name, value := range row {
-		if items := listed(value); items != nil {
+		if items := parseList(value); items != nil {
 			e.Strs(e.Name(name), items)
 		} else {
 			e.Str(e.Name(name), value)
@@ -111,22 +122,22 @@ func fill(e *event.Event, row api.Event) {
 	}
 }
 
-// listed reads a list, which the store keeps as JSON; nil when value is none.
-func listed(value string) (items []string) {
+// parseList parses a list, which the store keeps as JSON. It returns nil if value is not a list.
+func parseList(value string) (items []string) {
 	if !strings.HasPrefix(value, "[") {
 		return nil
 	}
 	list, err := fastjson.Parse(value)
 	if err != nil {
-		return nil // a text that begins with a bracket
+		return nil // plain text that begins with a bracket
 	}
 	for _, item := range list.GetArray() {
-		items = append(items, plain(item))
+		items = append(items, valueText(item))
 	}
 	return items
 }
 
-func plain(v *fastjson.Value) string {
+func valueText(v *fastjson.Value) string {
 	if v.Type() == fastjson.TypeString {
 		return string(v.GetStringBytes())
 	}

@@ -7,50 +7,57 @@ import (
 	"io"
 )
 
-// valueMax is the longest JSON object.
-const valueMax = 16 << 20
+// maxObjectBytes is the maximum size of one JSON object.
+const maxObjectBytes = 16 << 20
 
-// values finds the JSON objects of a text, wherever they stand: one a line, over many lines, in a list.
-type values struct {
-	in    *bufio.Reader
-	value []byte
-	bad   uint64            // pieces that are no object
-	text  func(line []byte) // is given the lines of text between objects; nil: they are bad
+// objectScanner finds the JSON objects in a text, whether they are one per line, spread over several lines, or in an
+// array.
+type objectScanner struct {
+	in     *bufio.Reader
+	value  []byte
+	bad    uint64            // number of fragments that are not objects
+	onText func(line []byte) // receives the text lines between objects; nil: they count as bad
 }
 
-// next returns the next object, good until the following call. io.EOF ends the text.
-func (v *values) next() ([]byte, error) {
-	v.value = v.value[:0]
-	depth, quoted, escaped, junk := 0, false, false, false
+// next returns the next object, which is valid until the following call. It returns io.EOF at the end of the text.
+func (s *objectScanner) next() ([]byte, error) {
+	s.value = s.value[:0]
+	depth := 0
+	quoted := false
+	escaped := false
+	junk := false
 	last := byte(0)
 	for {
-		c, err := v.in.ReadByte()
+		c, err := s.in.ReadByte()
 		if err != nil {
 			if depth > 0 || junk {
-				v.bad++
+				s.bad++
 			}
 			return nil, err
 		}
-		begins := last == '\n'
-		if last = c; depth == 0 {
+		atLineStart := last == '\n'
+		last = c
+		if depth == 0 {
 			switch c {
 			case '{':
 				if junk {
-					v.bad++
+					s.bad++
 				}
-				depth, v.value = 1, append(v.value[:0], c)
+				depth = 1
+				s.value = append(s.value[:0], c)
 				junk = false
 			case ' ', '\t', '\r', ',', '[', ']':
 			case '\n':
 				if junk {
-					v.bad++
+					s.bad++
 				}
 				junk = false
 			default:
-				if v.text != nil && begins && c != '"' && c != '}' {
-					rest, _ := v.in.ReadSlice('\n') // an error comes again with the next byte
-					v.value = append(append(v.value[:0], c), bytes.TrimRight(rest, "\r\n")...)
-					v.text(v.value)
+				// Pass on a line of plain text, unless it looks like the rest of a damaged object.
+				if s.onText != nil && atLineStart && c != '"' && c != '}' {
+					rest, _ := s.in.ReadSlice('\n') // any error recurs on the next read
+					s.value = append(append(s.value[:0], c), bytes.TrimRight(rest, "\r\n")...)
+					s.onText(s.value)
 					last = '\n'
 					continue
 				}
@@ -58,12 +65,14 @@ func (v *values) next() ([]byte, error) {
 			}
 			continue
 		}
-		if len(v.value) >= valueMax || c == '\n' && v.broken(quoted) {
-			v.bad++
-			depth, quoted, escaped = 0, false, false
+		if len(s.value) >= maxObjectBytes || c == '\n' && s.isTruncated(quoted) {
+			s.bad++
+			depth = 0
+			quoted = false
+			escaped = false
 			continue
 		}
-		v.value = append(v.value, c)
+		s.value = append(s.value, c)
 		switch {
 		case escaped:
 			escaped = false
@@ -74,19 +83,20 @@ func (v *values) next() ([]byte, error) {
 		case c == '{':
 			depth++
 		case c == '}':
-			if depth--; depth == 0 {
-				return v.value, nil
+			depth--
+			if depth == 0 {
+				return s.value, nil
 			}
 		}
 	}
 }
 
-// broken tells at the end of a line that an object can no longer become one: text does not go over lines, and where the next line begins with a bracket
-// at its very start, another object begins.
-func (v *values) broken(quoted bool) bool {
+// isTruncated reports, at the end of a line, whether the current object cannot be completed: either a string is still
+// open, or the next line starts with a brace in its first column, which begins another object.
+func (s *objectScanner) isTruncated(quoted bool) bool {
 	if quoted {
 		return true
 	}
-	ahead, err := v.in.Peek(2)
+	ahead, err := s.in.Peek(2)
 	return (err == nil || errors.Is(err, io.EOF) && len(ahead) > 0) && ahead[0] == '{'
 }

@@ -14,7 +14,7 @@ import (
 func TestValues(t *testing.T) {
 	f := func(text, want string, bad uint64) {
 		t.Helper()
-		v := values{in: bufio.NewReader(strings.NewReader(text))}
+		v := objectScanner{in: bufio.NewReader(strings.NewReader(text))}
 		var got []string
 		for {
 			one, err := v.next()
@@ -41,7 +41,7 @@ func TestValues(t *testing.T) {
 func FuzzValues(f *testing.F) {
 	f.Add([]byte("[{\"a\":\"\\\"}\"},\n{\"b\n{\"c\":1}"))
 	f.Fuzz(func(t *testing.T, text []byte) {
-		v := values{in: bufio.NewReader(bytes.NewReader(text))}
+		v := objectScanner{in: bufio.NewReader(bytes.NewReader(text))}
 		taken := 0
 		for {
 			one, err := v.next()
@@ -52,7 +52,8 @@ func FuzzValues(f *testing.F) {
 				t.Fatalf("%q of %q", one, text)
 			}
 		}
-		if fastjson.ValidateBytes(text) == nil && v.bad > 0 && bytes.HasPrefix(text, []byte("{")) && !bytes.Contains(text, []byte("\n")) {
+		if fastjson.ValidateBytes(text) == nil && v.bad > 0 && bytes.HasPrefix(text, []byte("{")) &&
+			!bytes.Contains(text, []byte("\n")) {
 			t.Errorf("%q is one object", text)
 		}
 	})

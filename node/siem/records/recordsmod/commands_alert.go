@@ -22,7 +22,8 @@ import (
 
 func alertListCommand() command.Command {
 	return command.Command{
-		Name: "alert list", Args: "[EXPR] [--site SITE] [--since TIME] [--until TIME] [--limit N | --all] [--oldest] [--json]",
+		Name:    "alert list",
+		Args:    "[EXPR] [--site SITE] [--since TIME] [--until TIME] [--limit N | --all] [--oldest] [--json]",
 		Summary: "list alerts of this site's ledger, own and received",
 		Help: `Lists the newest alerts in ledger order, newest last; --oldest starts from the beginning instead. EXPR is a filter, such as
 'event.severity:>=高危 source.ip:ipv4_range(198.51.100.0/24)', 'sid=1000001 and dest_port=80', or a word.
@@ -47,12 +48,19 @@ func runAlertList(ctx context.Context, e command.Env, args []string) error {
 	if err := f.ParseArgs(args, 0, -1, ""); err != nil {
 		return err
 	}
-	filter := api.AlertFilter{Origin: *origin, Expr: strings.Join(f.Args, " "), Limit: *limit, Newest: !*oldest && !*all}
+	filter := api.AlertFilter{
+		Origin: *origin,
+		Expr:   strings.Join(f.Args, " "),
+		Limit:  *limit,
+		Newest: !*oldest && !*all,
+	}
 	var err error
-	if filter.Since, err = command.ParseTime(*sinceText); err != nil {
+	filter.Since, err = command.ParseTime(*sinceText)
+	if err != nil {
 		return command.Usagef("--since: %v", err)
 	}
-	if filter.Until, err = command.ParseTime(*untilText); err != nil {
+	filter.Until, err = command.ParseTime(*untilText)
+	if err != nil {
 		return command.Usagef("--until: %v", err)
 	}
 	if *limit < 1 || *limit > alertPageMax {
@@ -66,29 +74,34 @@ func runAlertList(ctx context.Context, e command.Env, args []string) error {
 		filter.Limit = alertPageMax
 	}
 	var shown int
-	var unread uint64
+	var unreadable uint64
 	for more := true; more; more = *all && filter.After != "" {
 		page, err := c.Alerts(ctx, filter)
 		if err != nil {
 			return err
 		}
-		leftOut := !*all && len(page.Alerts) == filter.Limit && hasMore(ctx, c, filter, page.Alerts[filter.Limit-1])
+		truncated := !*all && len(page.Alerts) == filter.Limit && hasMore(ctx, c, filter, page.Alerts[filter.Limit-1])
 		if filter.Newest {
-			slices.Reverse(page.Alerts) // the newest next to the prompt
+			slices.Reverse(page.Alerts) // print the newest next to the prompt
 		}
-		if err := command.PrintAll(f, page.Alerts, command.AlertHeader, func(a api.Alert) []any { return AlertRow(e, a) }); err != nil {
+		if err := command.PrintAll(f, page.Alerts, command.AlertHeader, func(a api.Alert) []any {
+			return AlertRow(e, a)
+		}); err != nil {
 			return err
 		}
-		if leftOut {
+		if truncated {
 			e.Notef("only %d alerts are shown: --all prints the rest too\n", filter.Limit)
 		}
-		shown, unread, filter.After = shown+len(page.Alerts), unread+page.Unread, page.Next
+		// Unreadable counts the records that could not be read because their files are damaged.
+		shown = shown + len(page.Alerts)
+		unreadable = unreadable + page.Unreadable
+		filter.After = page.Next
 	}
 	for _, w := range alertWarnings(ctx, c, filter.Expr) {
 		e.Notef("warning: %s\n", e.Message(w.Text))
 	}
-	if unread > 0 {
-		e.Notef("%d records are missing here: their files are damaged (see: fengsui node status)\n", unread)
+	if unreadable > 0 {
+		e.Notef("%d records are missing here: their files are damaged (see: fengsui node status)\n", unreadable)
 	}
 	if shown == 0 && !*f.JSON {
 		e.Notef("no alerts\n")
@@ -98,18 +111,22 @@ func runAlertList(ctx context.Context, e command.Env, args []string) error {
 
 const alertPageMax = 1000
 
-// hasMore tells whether alerts follow the last of a page: then another is at the far end of the list. If a second does not tell, they are assumed to.
+// hasMore reports whether more alerts follow the last one of a page, by checking whether a different alert is at the
+// far end of the list. If that takes more than a second, it assumes that there are more.
 func hasMore(ctx context.Context, c *api.Client, filter api.AlertFilter, last api.Alert) bool {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
-	filter.Newest, filter.Limit = !filter.Newest, 1
+	filter.Newest = !filter.Newest
+	filter.Limit = 1
 	end, err := c.Alerts(ctx, filter)
 	return err != nil || len(end.Alerts) > 0 && end.Alerts[0].ID != last.ID
 }
 
-// AlertRow is command.AlertRow for the reader. In Chinese it has the alert's Chinese title, and its level in the place of the rule's priority.
+// AlertRow is a localized command.AlertRow. In Chinese it shows the alert's Chinese title, and its level instead of the
+// rule's priority.
 func AlertRow(e command.Env, a api.Alert) []any {
-	a.Msg, a.Outcome = alertTitle(e, a), alert.Outcome(outcomeWord(e, a.Outcome))
+	a.Msg = alertTitle(e, a)
+	a.Outcome = alert.Outcome(outcomeWord(e, a.Outcome))
 	row := command.AlertRow(a)
 	if e.Lang() == "zh" {
 		row[slices.Index(command.AlertHeader, "severity>")] = levelWord(e, a)
@@ -122,28 +139,31 @@ func alertTitle(e command.Env, a api.Alert) string {
 }
 
 func outcomeWord(e command.Env, o alert.Outcome) string {
-	return localize.T(localize.Within(e.Stdout, "alert"), string(o))
+	return localize.T(localize.WithContext(e.Stdout, "alert"), string(o))
 }
 
 func levelWord(e command.Env, a api.Alert) string {
 	level := (&alert.Alert{Grade: alert.Level(a.Level), Severity: a.Severity, Metadata: a.Metadata}).Level()
-	return localize.T(localize.Within(e.Stdout, "alert"), level.String())
+	return localize.T(localize.WithContext(e.Stdout, "alert"), level.String())
 }
 
-// alertWarnings says why a list may not be what was meant. A field counts as unknown if a search of at most a second shows that no alert has it.
+// alertWarnings returns warnings about likely mistakes in expr. A field counts as unknown if a search of at most one
+// second shows that no alert has it.
 func alertWarnings(ctx context.Context, c *api.Client, expr string) []logsql.Warning {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	return records.Expand(expr).Warnings(func(name string) bool {
 		page, err := c.Alerts(ctx, api.AlertFilter{Expr: logsql.HasField(name), Limit: 1, Newest: true})
-		return err == nil && len(page.Alerts) == 0 && page.Unread == 0
+		return err == nil && len(page.Alerts) == 0 && page.Unreadable == 0
 	})
 }
 
 func alertShowCommand() command.Command {
 	return command.Command{
 		Name: "alert show", Args: "ID [--json]", Summary: "show the details of an alert",
-		Help: `ID is the record's, as ` + "`alert list --json`" + ` prints it. Alerts of Sigma rules show their subject, the stored events they are based on (event.sequence at the
+		Help: `ID is the record's, as ` +
+			"`alert list --json`" +
+			` prints it. Alerts of Sigma rules show their subject, the stored events they are based on (event.sequence at the
 sensor) and the content of the last of these.
 
     fengsui alert show 0199c2f07c3b7a5e9d41f2a86b0c7d15` + command.NodeFlagsHelp,
@@ -153,7 +173,11 @@ sensor) and the content of the last of these.
 			if err != nil {
 				return err
 			}
-			page, err := c.Alerts(ctx, api.AlertFilter{Expr: "event.id:=" + strconv.Quote(strings.ToLower(f.Args[0])), Limit: 1, Newest: true})
+			page, err := c.Alerts(ctx, api.AlertFilter{
+				Expr:   "event.id:=" + strconv.Quote(strings.ToLower(f.Args[0])),
+				Limit:  1,
+				Newest: true,
+			})
 			if err != nil {
 				return err
 			}
@@ -168,7 +192,7 @@ sensor) and the content of the last of these.
 	}
 }
 
-// showAlert prints what an alert has, and leaves out what it has not.
+// showAlert prints the non-empty fields of an alert.
 func showAlert(e command.Env, a api.Alert) error {
 	rule := a.Rule
 	if a.SID != 0 {
@@ -193,15 +217,15 @@ func showAlert(e command.Env, a api.Alert) error {
 		add("severity", fmt.Sprint(a.Severity))
 	}
 	add("sensor", a.Origin+"/"+a.Sensor)
-	add("time", command.When(a.Time))
-	add("detected", command.When(a.Detected))
+	add("time", command.FormatTime(a.Time))
+	add("detected", command.FormatTime(a.Detected))
 	if a.Count > 1 {
-		add("repeats", e.Sprintf("%d from %s to %s", a.Count, command.When(a.First), command.When(a.Last)))
+		add("repeats", e.Sprintf("%d from %s to %s", a.Count, command.FormatTime(a.First), command.FormatTime(a.Last)))
 	}
 	add("source", command.Endpoint(a.SrcIP, a.SrcPort))
 	add("destination", command.Endpoint(a.DestIP, a.DestPort))
-	add("attacker", command.WithName(a.Attacker, a.AttackerAsset))
-	add("victim", command.WithName(a.Victim, a.VictimAsset))
+	add("attacker", command.WithAssetName(a.Attacker, a.AttackerAsset))
+	add("victim", command.WithAssetName(a.Victim, a.VictimAsset))
 	a.Outcome = alert.Outcome(outcomeWord(e, a.Outcome))
 	add("outcome", command.OutcomeText(a.Roles))
 	add("about", a.Entity)
@@ -214,12 +238,14 @@ func showAlert(e command.Env, a api.Alert) error {
 		add("events", strings.Trim(fmt.Sprint(a.Events), "[]"))
 	}
 	add("line", a.Line)
-	return command.Pairs(e.Stdout, rows...)
+	return command.PrintPairs(e.Stdout, rows...)
 }
 
 func alertTailCommand() command.Command {
 	return command.Command{
-		Name: "alert tail", Args: "[EXPR] [--site SITE] [--from-start] [--json]", Summary: "print alerts as they are committed, until Ctrl-C",
+		Name:    "alert tail",
+		Args:    "[EXPR] [--site SITE] [--from-start] [--json]",
+		Summary: "print alerts as they are committed, until Ctrl-C",
 		Help: `Each alert is printed once, when this site's ledger has it. --from-start prints what is already there first.
 
     fengsui alert tail 'event.severity:>=中危'` + command.NodeFlagsHelp,
@@ -241,7 +267,9 @@ func alertTailCommand() command.Command {
 					return command.PrintJSON(e.Stdout, a)
 				}
 				row := AlertRow(e, a)
-				_, err := fmt.Fprintf(e.Stdout, "%s  %s  %v  %s → %s  %s\n", row[0], row[1], row[2], row[3], row[4], terminal.Clean(fmt.Sprint(row[len(row)-1])))
+				// Print the time, sensor, severity, source, destination and message.
+				_, err := fmt.Fprintf(e.Stdout, "%s  %s  %v  %s → %s  %s\n", row[0], row[1], row[2], row[3], row[4],
+					terminal.Clean(fmt.Sprint(row[len(row)-1])))
 				return err
 			})
 		},

@@ -15,7 +15,9 @@ import (
 
 func auditListCommand() command.Command {
 	return command.Command{
-		Name: "audit list", Args: "[--since TIME] [--until TIME] [--site CODE] [--topic TOPIC] [--actor TEXT] [--text TEXT] [--kind KIND] [--limit N] [--json]", Summary: "list the audit log, the newest first",
+		Name:    "audit list",
+		Args:    "[--since TIME] [--until TIME] [--site CODE] [--topic TOPIC] [--actor TEXT] [--text TEXT] [--kind KIND] [--limit N] [--json]",
+		Summary: "list the audit log, the newest first",
 		Help: `Every user command that reaches the ledger has an entry, also one that is refused there. So has every change to keys, members, policies in force and
 retention. The entry is written in the command's own transaction. Entries of the sites below are included, without their users' names.
 A kind is a number or words of its name. Topics: login, rights, policy, data, export, refused, notable.
@@ -24,9 +26,10 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			filter := api.AuditFilter{}
-			auditRange(f, &filter.Since, &filter.Until, &filter.Site)
+			addAuditRangeFlags(f, &filter.Since, &filter.Until, &filter.Site)
 			f.StringVar(&filter.Topic, "topic", "", "only lines of this topic")
-			f.StringVar(&filter.Text, "text", "", "only lines with this in a name, an address, the object or what was done")
+			f.StringVar(&filter.Text, "text",
+				"", "only lines with this in a name, an address, the object or what was done")
 			f.StringVar(&filter.Actor, "actor", "", "only by these: a kind, a number or a name")
 			kind := f.String("kind", "", "only commands of this kind")
 			f.IntVar(&filter.Limit, "limit", 100, "lines at most")
@@ -34,7 +37,8 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 				return err
 			}
 			var err error
-			if filter.Kind, err = kindOf(*kind); err != nil {
+			filter.Kind, err = parseKind(*kind)
+			if err != nil {
 				return err
 			}
 			c, err := f.Client()
@@ -45,29 +49,45 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, list, []string{"at", "site", "actor", "name", "from", "command", "about", "what", "refused"}, func(l api.AuditLine) []any {
+			return command.PrintAll(f, list, []string{
+				"at", "site", "actor", "name", "from", "command", "about", "what", "refused",
+			}, func(l api.AuditLine) []any {
 				kind := kindName(l.Kind)
 				if e.Lang() == "zh" {
-					l.Name, l.Object, l.Refused = audit.ChineseName(l.Actor, l.Name), audit.ChineseObject(l.Object), audit.ChineseRefusal(l.Refused)
+					l.Name = audit.ChineseName(l.Actor, l.Name)
+					l.Object = audit.ChineseObject(l.Object)
+					l.Refused = audit.ChineseRefusal(l.Refused)
 					if action, detail := audit.ChineseAction(l.Kind, l.What); action != "" {
-						kind, l.What = action, detail
+						kind = action
+						l.What = detail
 					}
 					who, number, _ := strings.Cut(l.Actor, " ")
 					l.Actor = strings.TrimSpace(e.T(who) + " " + number)
 				}
-				return []any{command.When(l.At), l.Site, l.Actor, l.Name, l.From, kind, strings.TrimSpace(l.Object + " " + l.Whom), l.What, l.Refused}
+				return []any{
+					command.FormatTime(l.At),
+					l.Site,
+					l.Actor,
+					l.Name,
+					l.From,
+					kind,
+					strings.TrimSpace(l.Object + " " + l.ObjectName),
+					l.What,
+					l.Refused,
+				}
 			})
 		},
 	}
 }
 
-// kindOf finds a command by its number or by words of its name.
-func kindOf(text string) (uint16, error) {
+// parseKind finds a ledger command kind by its number or by a part of its name.
+func parseKind(text string) (uint16, error) {
 	var found []string
 	var number uint16
 	for _, k := range schema.Kinds() {
 		if text != "" && (text == fmt.Sprint(k.Number) || strings.Contains(k.Name, text)) {
-			found, number = append(found, k.Name), k.Number
+			found = append(found, k.Name)
+			number = k.Number
 		}
 	}
 	if text != "" && len(found) != 1 {
@@ -87,7 +107,9 @@ func kindName(number uint16) string {
 
 func auditVerifyCommand() command.Command {
 	return command.Command{
-		Name: "audit verify", Args: "[--json]", Summary: "check that no entry of this site's audit log was changed or removed",
+		Name:    "audit verify",
+		Args:    "[--json]",
+		Summary: "check that no entry of this site's audit log was changed or removed",
 		Help: `Checks every entry against its hash, every hash against the chain, and the chain against the site's signatures. To have it checked by others,
 export it: fengsui audit export --format fsx --reason TEXT.
 
@@ -104,47 +126,50 @@ export it: fengsui audit export --format fsx --reason TEXT.
 			}
 			if *f.JSON {
 				err = command.PrintJSON(e.Stdout, p)
-			} else if p.Holds {
+			} else if p.Valid {
 				e.Printf("%d lines hold, %d were given up\nroot of trust: %s\n", p.Lines, p.GivenUp, p.Root)
 			}
-			if !p.Holds {
-				err = errors.Join(err, fmt.Errorf("the audit does not hold: %s", p.Fault))
+			if !p.Valid {
+				err = errors.Join(err, fmt.Errorf("audit verification failed: %s", p.Mismatch))
 			}
 			return err
 		},
 	}
 }
 
-// auditRange adds the flags that say which part of the audit is meant.
-func auditRange(f *command.Flags, since, until *time.Time, site *string) {
-	moment := func(to *time.Time) func(string) error {
+// addAuditRangeFlags adds the flags that select a part of the audit trail.
+func addAuditRangeFlags(f *command.Flags, since, until *time.Time, site *string) {
+	timeFlag := func(to *time.Time) func(string) error {
 		return func(text string) (err error) {
-			if *to, err = time.Parse(time.RFC3339, text); err != nil {
-				return errors.New("it is no time like 2027-01-01T00:00:00+08:00")
+			*to, err = time.Parse(time.RFC3339, text)
+			if err != nil {
+				return errors.New("it is not a time like 2027-01-01T00:00:00+08:00")
 			}
 			return nil
 		}
 	}
-	f.Func("since", "only lines from then on", moment(since))
-	f.Func("until", "only lines before", moment(until))
+	f.Func("since", "only lines from then on", timeFlag(since))
+	f.Func("until", "only lines before", timeFlag(until))
 	f.StringVar(site, "site", "", "only the lines of this site")
 }
 
 func auditExportCommand() command.Command {
 	return command.AtNode(command.Command{
-		Name: "audit export", Args: "--reason TEXT [--format csv|jsonl|fsx] [--since TIME] [--until TIME] [--site CODE]", Summary: "export the audit log to standard output, for an assessor",
+		Name:    "audit export",
+		Args:    "--reason TEXT [--format csv|jsonl|fsx] [--since TIME] [--until TIME] [--site CODE]",
+		Summary: "export the audit log to standard output, for an assessor",
 		Help: `csv and jsonl are for reading. fsx can be checked with fengsui ledger verify on any machine, and therefore always runs to the newest entry. The export
 is itself audited.
 
     fengsui audit export --reason "annual inspection" > audit.csv`,
 	}, "", func(f *command.Flags) command.Action {
 		var r AuditExport
-		auditRange(f, &r.Since, &r.Until, &r.Site)
+		addAuditRangeFlags(f, &r.Since, &r.Until, &r.Site)
 		f.StringVar(&r.Format, "format", "csv", "csv, jsonl or fsx")
-		f.StringVar(&r.Why, "why", "", "written into the audit")
+		f.StringVar(&r.Reason, "why", "", "written into the audit")
 		f.Alias("reason", "why")
 		return func(ctx context.Context, c *api.Client) error {
-			if r.Why == "" {
+			if r.Reason == "" {
 				return command.Usagef("want --reason")
 			}
 			return ExportAudit(ctx, c, r, f.Env.Stdout)

@@ -18,7 +18,9 @@ import (
 
 func ledgerBalanceCommand() command.Command {
 	return command.Command{
-		Name: "ledger balance", Args: "[--json]", Summary: "reconcile records: produced = delivered + shed + pending, for every epoch of every origin",
+		Name:    "ledger reconcile",
+		Args:    "[--json]",
+		Summary: "reconcile records: produced = delivered + shed + pending, for every epoch of every origin",
 		Help: `Prints one row for each origin, class and epoch (the column "life"). An epoch begins when a site starts with an empty ledger, or finds that another
 runs under its name; it is named by its first second. Signed is how far the origin has signed its records, produced what this site holds, delivered
 what its parent holds, shed what was dropped, and pending the rest. More than one branch (the column "strands") means that records are still missing
@@ -43,26 +45,33 @@ standard error, and is "alerts" with --json.
 			if b.Root {
 				e.Notef("%s is the top of the tree: it delivers to nobody\n", b.Site)
 			}
-			var total api.AlertTotal // summed here: a node of an earlier release sends none
-			for _, l := range b.Lanes {
-				total.Add(l)
+			var total api.AlertTotal // summed here, because a node of an earlier release sends no total
+			for _, stream := range b.Streams {
+				total.Add(stream)
 			}
-			e.Notef("total of alerts (classes alert and alarm): %d produced, %d delivered, %d shed, %d pending\n", total.Produced, total.Delivered, total.Shed, total.Pending)
-			for _, l := range b.Lanes {
-				if l.Halted {
-					e.Notef("%s/%d/%s is halted: its origin signed another head at record %d than the one here (see: fengsui help ledger resume)\n", l.Origin, l.Epoch, l.Class, l.Disputed)
+			e.Notef("total of alerts (classes alert and alarm): %d produced, %d delivered, %d shed, %d pending\n",
+				total.Produced, total.Delivered, total.Shed, total.Pending)
+			for _, stream := range b.Streams {
+				if stream.Halted {
+					e.Notef("%s/%d/%s is halted: its origin signed another head at record %d than the one here (see: fengsui help ledger resume)\n",
+						stream.Origin, stream.Epoch, stream.Class, stream.Disputed)
 				}
 			}
-			return command.PrintAll(f, b.Lanes, []string{"origin", "class", "life", "signed>", "produced>", "delivered>", "shed>", "pending>", "strands>"}, func(l api.Balance) []any {
-				return []any{l.Origin, command.Word(l.Class), life(e, l.Epoch), l.Signed, l.Produced, l.Delivered, l.Shed, l.Pending, l.Strands}
+			return command.PrintAll(f, b.Streams, []string{
+				"origin", "class", "life", "signed>", "produced>", "delivered>", "shed>", "pending>", "strands>",
+			}, func(stream api.Balance) []any {
+				return []any{
+					stream.Origin, command.Word(stream.Class), formatEpoch(e, stream.Epoch), stream.Signed,
+					stream.Produced, stream.Delivered, stream.Shed, stream.Pending, stream.Branches,
+				}
 			})
 		},
 	}
 }
 
-// life is how an epoch is written for people: the second in which it began.
-func life(e command.Env, epoch uint32) string {
-	if epoch < 1<<16 { // format 1 counted its lives
+// formatEpoch formats an epoch for display. An epoch's number is the Unix time at which it began.
+func formatEpoch(e command.Env, epoch uint32) string {
+	if epoch < 1<<16 { // in format 1, epochs were numbered consecutively
 		return e.Sprintf("epoch %d", epoch)
 	}
 	return beijing.Format(time.Unix(int64(epoch), 0), time.DateTime)
@@ -70,7 +79,9 @@ func life(e command.Env, epoch uint32) string {
 
 func ledgerResumeCommand() command.Command {
 	return command.Command{
-		Name: "ledger resume", Args: "LANE --reason TEXT [--yes] [--json]", Summary: "resume a record stream that was halted because it was altered in transit",
+		Name:    "ledger resume",
+		Args:    "LANE --reason TEXT [--yes] [--json]",
+		Summary: "resume a record stream that was halted because it was altered in transit",
 		Help: `LANE names the stream. Origins sign what they send. When a site above finds that a stream's records differ from the signed ones, they were altered in
 between: it accepts no more of the stream, and every site on the path reports that. Compare the sites' exports (fengsui ledger export, ledger verify),
 investigate the site that altered them, and resume the stream. The altered records stay marked in the reconciliation.
@@ -78,23 +89,24 @@ investigate the site that altered them, and resume the stream. The altered recor
     fengsui ledger resume 440106/1797498479/alert --reason "the disk of 440100 was broken"` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			why := f.String("why", "", "the reason, for the audit")
+			reason := f.String("why", "", "the reason, for the audit")
 			f.Alias("reason", "why")
 			c, err := f.ParseAndDial(args, 1, 1, "a record stream")
 			if err != nil {
 				return err
 			}
-			if err := f.Confirm("The stream %s will be accepted again, although records of it were altered in transit. Those stay marked.", f.Args[0]); err != nil {
+			if err := f.Confirm("The stream %s will be accepted again, although records of it were altered in transit. Those stay marked.",
+				f.Args[0]); err != nil {
 				return err
 			}
-			l, err := Resume(ctx, c, ResumeRequest{Lane: f.Args[0], Why: *why})
+			stream, err := Resume(ctx, c, ResumeRequest{Stream: f.Args[0], Reason: *reason})
 			if err != nil {
 				return err
 			}
 			if *f.JSON {
-				return command.PrintJSON(e.Stdout, l)
+				return command.PrintJSON(e.Stdout, stream)
 			}
-			e.Printf("%s resumes after record %d\n", terminal.Clean(f.Args[0]), l.Produced)
+			e.Printf("%s resumes after record %d\n", terminal.Clean(f.Args[0]), stream.Produced)
 			return nil
 		},
 	}
@@ -117,16 +129,22 @@ sixteen of each stream are kept.
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, list, []string{"origin", "class", "life", "through>", "by", "at", "head"}, func(r api.Receipt) []any {
-				return []any{r.Origin, command.Word(r.Class), life(e, r.Epoch), r.Through, r.By, command.When(r.At), r.Head[:min(len(r.Head), 16)]}
-			})
+			return command.PrintAll(f, list, []string{"origin", "class", "life", "through>", "by", "at", "head"},
+				func(r api.Receipt) []any {
+					return []any{
+						r.Origin, command.Word(r.Class), formatEpoch(e, r.Epoch),
+						r.Through, r.By, command.FormatTime(r.At), r.Head[:min(len(r.Head), 16)],
+					}
+				})
 		},
 	}
 }
 
 func ledgerExportCommand() command.Command {
 	return command.Command{
-		Name: "ledger export", Args: "FILE --reason TEXT [--site SITE] [--class CLASS] [--since TIME] [--withhold who] [--json]", Summary: "export records with their proofs to a file",
+		Name:    "ledger export",
+		Args:    "FILE --reason TEXT [--site SITE] [--class CLASS] [--since TIME] [--withhold who] [--json]",
+		Summary: "export records with their proofs to a file",
 		Help: `The file holds the records, the hashes that chain them, and the signatures of origins and sites above. Anyone can check it without this site:
 fengsui ledger verify FILE. With --withhold who, addresses, accounts and excerpts are replaced by their hashes, so the rest can still be verified. The
 audit log records who exported what, and why.
@@ -138,7 +156,7 @@ audit log records who exported what, and why.
 			f.StringVar(&r.Origin, "origin", "", "only records of this site")
 			f.Alias("site", "origin")
 			f.StringVar(&r.Class, "class", "", "only records of this class")
-			f.StringVar(&r.Why, "why", "", "the reason, for the audit")
+			f.StringVar(&r.Reason, "why", "", "the reason, for the audit")
 			f.Alias("reason", "why")
 			since := f.String("since", "", "only what was received here since then")
 			withhold := f.String("withhold", "", "who: keep back whom it happened to")
@@ -146,15 +164,18 @@ audit log records who exported what, and why.
 				return err
 			}
 			var err error
-			if r.To, err = filepath.Abs(f.Args[0]); err != nil {
+			r.To, err = filepath.Abs(f.Args[0])
+			if err != nil {
 				return err
 			}
 			if *since != "" {
-				if r.Since, err = time.Parse(time.RFC3339, *since); err != nil {
-					return command.Usagef("--since: %q is no time like 2027-01-01T00:00:00+08:00", *since)
+				r.Since, err = time.Parse(time.RFC3339, *since)
+				if err != nil {
+					return command.Usagef("--since: %q is not a time like 2027-01-01T00:00:00+08:00", *since)
 				}
 			}
-			if r.Withhold = *withhold == "who"; *withhold != "" && !r.Withhold {
+			r.Withhold = *withhold == "who"
+			if *withhold != "" && !r.Withhold {
 				return command.Usagef("--withhold: %q can not be kept back, only: who", *withhold)
 			}
 			c, err := f.Client()
@@ -171,7 +192,8 @@ audit log records who exported what, and why.
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, out)
 			}
-			e.Printf("%d records of %d streams in %s, %d bytes\n", out.Records, out.Lanes, terminal.Clean(out.File), out.Bytes)
+			e.Printf("%d records of %d streams in %s, %d bytes\n", out.Records, out.Streams, terminal.Clean(out.File),
+				out.Bytes)
 			return nil
 		},
 	}
@@ -179,7 +201,9 @@ audit log records who exported what, and why.
 
 func ledgerVerifyCommand() command.Command {
 	return command.Command{
-		Name: "ledger verify", Args: "FILE [--root FINGERPRINT] [--json]", Summary: "check an export, without a node and without a network",
+		Name:    "ledger verify",
+		Args:    "FILE [--root FINGERPRINT] [--json]",
+		Summary: "check an export, without a node and without a network",
 		Help: `Checks every record against its hash, every hash against the chain of its stream, the chain against the signatures of its origin and the sites above,
 and their certificates against the root of trust. The first record that fails is named. Compare the root's fingerprint with the one that the top site
 printed when it was created, or give it with --root.
@@ -205,26 +229,34 @@ printed when it was created, or give it with --root.
 			}
 			r, err := proof.Verify(in, pinned)
 			if err = errors.Join(err, in.Close()); err != nil {
-				return fmt.Errorf("%s does not hold: %w", terminal.Clean(f.Args[0]), err)
+				return fmt.Errorf("%s failed verification: %w", terminal.Clean(f.Args[0]), err)
 			}
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, r)
 			}
-			if err := command.PrintAll(f, r.Lanes, []string{"origin", "class", "life", "from>", "to>", "records>", "given up>", "signed to>", "receipts"}, func(l *proof.LaneReport) []any {
-				return []any{l.Origin, command.Word(l.Class.Word()), life(e, l.Epoch), l.First, l.Last, l.Records, l.GivenUp, l.Signed, receipts(e, l)}
+			// Lanes has one report for each stream. The column "life" is the epoch, and "given up" counts discarded
+			// records.
+			if err := command.PrintAll(f, r.Lanes, []string{
+				"origin", "class", "life", "from>", "to>", "records>", "given up>", "signed to>", "receipts",
+			}, func(stream *proof.StreamReport) []any {
+				return []any{
+					stream.Origin, command.Word(stream.Class.Word()), formatEpoch(e, stream.Epoch), stream.First,
+					stream.Last, stream.Records, stream.GivenUp, stream.Signed, formatLastReceipt(e, stream),
+				}
 			}); err != nil {
 				return err
 			}
-			e.Printf("%d records hold; written by %s at %s\nroot of trust: %s\n", r.Records, r.Site, command.When(r.At), r.Root)
+			e.Printf("%d records hold; written by %s at %s\nroot of trust: %s\n", r.Records, r.Site,
+				command.FormatTime(r.At), r.Root)
 			return nil
 		},
 	}
 }
 
-func receipts(e command.Env, l *proof.LaneReport) string {
-	if len(l.Receipts) == 0 {
+func formatLastReceipt(e command.Env, stream *proof.StreamReport) string {
+	if len(stream.Receipts) == 0 {
 		return "-"
 	}
-	last := l.Receipts[len(l.Receipts)-1]
-	return e.Sprintf("%s to %d, %s", last.By, last.Seq, command.When(last.At))
+	last := stream.Receipts[len(stream.Receipts)-1]
+	return e.Sprintf("%s to %d, %s", last.By, last.Seq, command.FormatTime(last.At))
 }

@@ -1,4 +1,5 @@
-// Package recordsmod reads the ledger for people: alerts, balances, receipts, exports and the audit trail.
+// Package recordsmod is the module that gives users read access to the ledger: alerts, reconciliation, receipts,
+// exports and the audit trail.
 package recordsmod
 
 import (
@@ -25,7 +26,7 @@ type Module struct {
 
 // New returns the module, not yet open.
 func New(tree *tree.Tree, masking *maskingmod.Module, platforms *thirdpartymod.Module) *Module {
-	platforms.Record = alertcodec.AlertRecord
+	platforms.Hooks.Record = alertcodec.AlertRecord
 	return &Module{tree: tree, masking: masking}
 }
 
@@ -39,7 +40,7 @@ func (m *Module) open(h *module.Host) error {
 	if err := m.openReaders(); err != nil {
 		return err
 	}
-	m.countRecords()
+	m.registerMetrics()
 	return nil
 }
 
@@ -50,8 +51,9 @@ func (m *Module) routes(r *api.Router) {
 
 func commands() []command.Command {
 	return slices.Concat(
-		command.At(210, alertListCommand(), alertShowCommand(), alertTailCommand()),
-		command.At(400, ledgerBalanceCommand(), ledgerReceiptsCommand(), ledgerExportCommand(), ledgerVerifyCommand(), ledgerResumeCommand(),
+		command.WithOrder(210, alertListCommand(), alertShowCommand(), alertTailCommand()),
+		command.WithOrder(400, ledgerBalanceCommand(), ledgerReceiptsCommand(), ledgerExportCommand(),
+			ledgerVerifyCommand(), ledgerResumeCommand(),
 			auditListCommand(), auditVerifyCommand(), auditExportCommand()),
 	)
 }

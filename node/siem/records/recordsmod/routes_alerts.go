@@ -17,12 +17,12 @@ import (
 type AlertService interface {
 	Alerts(ctx context.Context, f api.AlertFilter) (api.AlertPage, error)
 	AlertIDs(ctx context.Context, f api.AlertFilter) (api.AlertIDPage, error)
-	// Tail calls emit with nothing as soon as its position is fixed, then with what is committed, in order, until ctx ends (nil) or emit
-	// returns an error (that error).
+	// Tail calls emit with nil as soon as its start position is fixed, and then with alerts as they are committed, in
+	// order. It returns nil when ctx ends, or the first error from emit.
 	Tail(ctx context.Context, r api.TailRequest, emit func([]api.Alert) error) error
 }
 
-// AlertParams are an AlertFilter as it travels in a URL.
+// AlertParams is an AlertFilter in the form of URL query parameters.
 type AlertParams struct {
 	Origin string    `query:"origin" doc:"site code"`
 	Expr   string    `query:"q" maxLength:"4096" doc:"query expression"`
@@ -32,64 +32,95 @@ type AlertParams struct {
 	Newest bool      `query:"newest" doc:"the newest first, without a next page"`
 }
 
-func (f *AlertParams) filter(limit int) (api.AlertFilter, error) {
-	if f.Newest && f.After != "" {
+func (p *AlertParams) filter(limit int) (api.AlertFilter, error) {
+	if p.Newest && p.After != "" {
 		return api.AlertFilter{}, api.Problemf(api.CodeBadRequest, "", "newest and after exclude each other")
 	}
-	return api.AlertFilter{Newest: f.Newest, Origin: f.Origin, Expr: f.Expr, Since: f.Since, Until: f.Until, After: f.After, Limit: limit}, nil
+	return api.AlertFilter{
+		Newest: p.Newest,
+		Origin: p.Origin,
+		Expr:   p.Expr,
+		Since:  p.Since,
+		Until:  p.Until,
+		After:  p.After,
+		Limit:  limit,
+	}, nil
 }
 
 // AlertRoutes declares the routes that list and tail alerts.
-func AlertRoutes(s *api.Router, alerts AlertService) {
+func AlertRoutes(r *api.Router, alerts AlertService) {
 	const tag = "alerts"
-	type page struct {
+	type pageInput struct {
 		AlertParams
 		Limit int `query:"limit" default:"100" minimum:"1" maximum:"1000"`
 	}
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RouteAlerts, ID: "alerts", Need: user.RightAlerts, Summary: "One page of alerts"}, func(ctx context.Context, in *page) (api.AlertPage, error) {
+	api.Handle(r, tag, api.Operation{
+		Method:  "GET",
+		Path:    api.RouteAlerts,
+		ID:      "alerts",
+		Need:    user.RightAlerts,
+		Summary: "One page of alerts",
+	}, func(ctx context.Context, in *pageInput) (api.AlertPage, error) {
 		f, err := in.filter(in.Limit)
 		if err != nil {
 			return api.AlertPage{}, err
 		}
 		return alerts.Alerts(ctx, f)
 	})
-	type ids struct {
+	type idsInput struct {
 		AlertParams
 		Limit int `query:"limit" default:"100" minimum:"1" maximum:"50000"`
 	}
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RouteAlertIDs, ID: "alert-ids", Need: user.RightAlerts, Summary: "One page of what makes records the same everywhere, for counting"}, func(ctx context.Context, in *ids) (api.AlertIDPage, error) {
+	api.Handle(r, tag, api.Operation{
+		Method:  "GET",
+		Path:    api.RouteAlertIDs,
+		ID:      "alert-ids",
+		Need:    user.RightAlerts,
+		Summary: "One page of what makes records the same everywhere, for counting",
+	}, func(ctx context.Context, in *idsInput) (api.AlertIDPage, error) {
 		f, err := in.filter(in.Limit)
 		if err != nil {
 			return api.AlertIDPage{}, err
 		}
 		return alerts.AlertIDs(ctx, f)
 	})
-	tailRoute(s, alerts, tag)
+	tailRoute(r, alerts, tag)
 }
 
-// tailRoute streams alerts as they are committed: one JSON value a line, or server-sent events for who asks for those.
-func tailRoute(s *api.Router, alerts AlertService, tag string) {
-	type from struct {
+// tailRoute registers the route that streams alerts as they are committed: one JSON value per line, or server-sent
+// events if the client asks for them.
+func tailRoute(r *api.Router, alerts AlertService, tag string) {
+	type tailInput struct {
+		// After is the position after which to continue. "start" begins with the oldest alert, and "" with the next new
+		// one.
 		After  string `query:"after" doc:"position to go on behind; \"start\": the oldest; nothing: from now on"`
 		Origin string `query:"origin"`
 		Expr   string `query:"q" maxLength:"4096"`
 		Last   string `header:"Last-Event-ID" doc:"position of the last event that a browser saw"`
 		Accept string `header:"Accept"`
 	}
-	o := api.Operation{Method: "GET", Path: api.RouteAlertTail, ID: "tail-alerts", Need: user.RightAlerts, Waits: true, Summary: "Alerts as they are committed, until the caller hangs up"}
-	huma.Register(s.Huma, o.Describe(tag), func(_ context.Context, in *from) (*huma.StreamResponse, error) {
+	op := api.Operation{
+		Method:      "GET",
+		Path:        api.RouteAlertTail,
+		ID:          "tail-alerts",
+		Need:        user.RightAlerts,
+		LongRunning: true,
+		Summary:     "Alerts as they are committed, until the caller hangs up",
+	}
+	huma.Register(r.Huma, op.Describe(tag), func(_ context.Context, in *tailInput) (*huma.StreamResponse, error) {
 		return &huma.StreamResponse{Body: func(ctx huma.Context) {
 			_, w := humago.Unwrap(ctx)
 			if in.Last != "" {
 				in.After = in.Last
 			}
-			out := stream{w: w, events: in.Accept == eventStream}
-			err := alerts.Tail(ctx.Context(), api.TailRequest{After: in.After, Origin: in.Origin, Expr: in.Expr}, out.send)
+			out := alertStream{w: w, isSSE: in.Accept == eventStream}
+			err := alerts.Tail(ctx.Context(), api.TailRequest{After: in.After, Origin: in.Origin, Expr: in.Expr},
+				out.send)
 			switch {
-			case err != nil && !out.stands:
-				api.Refuse(w, s.Problem(ctx.Context(), o.ID, err))
+			case err != nil && !out.started:
+				api.Refuse(w, r.Problem(ctx.Context(), op.ID, err))
 			case err != nil && ctx.Context().Err() == nil:
-				s.Log.Debug("alert tail ended", "error", err)
+				r.Log.Debug("alert tail ended", "error", err)
 			}
 		}}, nil
 	})
@@ -97,21 +128,21 @@ func tailRoute(s *api.Router, alerts AlertService, tag string) {
 
 const eventStream = "text/event-stream"
 
-// stream writes alerts to somebody who goes on listening.
-type stream struct {
-	w      http.ResponseWriter
-	events bool
-	stands bool
+// alertStream writes alerts to a long-lived HTTP response.
+type alertStream struct {
+	w       http.ResponseWriter
+	isSSE   bool
+	started bool
 }
 
-func (s *stream) send(list []api.Alert) error {
-	if !s.stands {
-		s.stands = true
-		kind := "application/x-ndjson"
-		if s.events {
-			kind = eventStream
+func (s *alertStream) send(list []api.Alert) error {
+	if !s.started {
+		s.started = true
+		contentType := "application/x-ndjson"
+		if s.isSSE {
+			contentType = eventStream
 		}
-		s.w.Header().Set("Content-Type", kind)
+		s.w.Header().Set("Content-Type", contentType)
 		s.w.Header().Set("Cache-Control", "no-store")
 		s.w.WriteHeader(http.StatusOK)
 	}
@@ -122,14 +153,14 @@ func (s *stream) send(list []api.Alert) error {
 		if err != nil {
 			return err
 		}
-		if s.events {
+		if s.isSSE {
 			b = append([]byte("id: "+list[i].Position+"\ndata: "), b...)
 			b = append(b, '\n')
 		}
 		batch = append(batch, b...)
 		batch = append(batch, '\n')
 	}
-	if len(list) == 0 && s.events { // a browser sees at once that the stream stands
+	if len(list) == 0 && s.isSSE { // a comment line shows a browser immediately that the stream is open
 		batch = []byte(":\n\n")
 	}
 	if _, err := s.w.Write(batch); err != nil {

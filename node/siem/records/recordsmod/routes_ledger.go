@@ -11,73 +11,133 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// ResumeRequest lets a halted lane go on.
+// ResumeRequest is a request to resume a halted stream.
 type ResumeRequest struct {
-	Lane string `json:"lane"` // origin/life/class, as the reason of the halt names it
-	Why  string `json:"why"`  // written into the audit
+	Stream string `json:"lane"` // origin/epoch/class, as given in the reason for the halt
+	Reason string `json:"why"`  // written into the audit
 }
 
 // LedgerRoutes declares the routes of balances, receipts, exports and the audit.
-func LedgerRoutes(s *api.Router, balance func(context.Context) (api.Balances, error), books LedgerService, trail *Module) {
+func LedgerRoutes(
+	r *api.Router,
+	balance func(context.Context) (api.Balances, error),
+	svc LedgerService,
+	trail *Module,
+) {
 	const tag = "books"
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RouteBalance, ID: "balance", Need: user.RightLook, Summary: "The ledger's accounts: produced = delivered + shed + pending"}, func(ctx context.Context, _ *api.NoInput) (api.Balances, error) {
+	api.Handle(r, tag, api.Operation{
+		Method:  "GET",
+		Path:    api.RouteBalance,
+		ID:      "balance",
+		Need:    user.RightViewSite,
+		Summary: "The ledger's accounts: produced = delivered + shed + pending",
+	}, func(ctx context.Context, _ *api.NoInput) (api.Balances, error) {
 		return balance(ctx)
 	})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RouteReceipts, ID: "receipts", Need: user.RightLook, Summary: "What the sites above have signed for"}, func(ctx context.Context, _ *api.NoInput) ([]api.Receipt, error) {
-		return books.Receipts(ctx)
+	api.Handle(r, tag, api.Operation{
+		Method:  "GET",
+		Path:    api.RouteReceipts,
+		ID:      "receipts",
+		Need:    user.RightViewSite,
+		Summary: "What the sites above have signed for",
+	}, func(ctx context.Context, _ *api.NoInput) ([]api.Receipt, error) {
+		return svc.Receipts(ctx)
 	})
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: api.RouteExports, ID: "export-records", Need: user.RightAudit, Waits: true, Summary: "Write records with their proofs into a file on the node's machine"}, func(ctx context.Context, in *api.Body[api.ExportRequest]) (api.Export, error) {
-		if err := s.CheckPath(ctx, in.Body.To); err != nil {
+	api.Handle(r, tag, api.Operation{
+		Method:      "POST",
+		Path:        api.RouteExports,
+		ID:          "export-records",
+		Need:        user.RightAudit,
+		LongRunning: true,
+		Summary:     "Write records with their proofs into a file on the node's machine",
+	}, func(ctx context.Context, in *api.Body[api.ExportRequest]) (api.Export, error) {
+		if err := r.CheckPath(ctx, in.Body.To); err != nil {
 			return api.Export{}, err
 		}
-		return books.Export(ctx, in.Body)
+		return svc.Export(ctx, in.Body)
 	})
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: api.RouteResume, ID: "resume-lane", Need: user.RightSites, Summary: "Let a disputed lane go on"}, func(ctx context.Context, in *api.Body[ResumeRequest]) (api.Balance, error) {
-		return books.Resume(ctx, in.Body)
+	api.Handle(r, tag, api.Operation{
+		Method:  "POST",
+		Path:    api.RouteResume,
+		ID:      "resume-lane",
+		Need:    user.RightSites,
+		Summary: "Let a disputed lane go on",
+	}, func(ctx context.Context, in *api.Body[ResumeRequest]) (api.Balance, error) {
+		return svc.Resume(ctx, in.Body)
 	})
-	auditRoutes(s, books, trail)
+	auditRoutes(r, svc, trail)
 }
 
-// LedgerService proves what the ledger says.
+// LedgerService provides the ledger's receipts, exports and audit trail.
 type LedgerService interface {
 	Receipts(ctx context.Context) ([]api.Receipt, error)
 	Export(ctx context.Context, r api.ExportRequest) (api.Export, error)
-	// Resume lets a lane go on that was halted because its origin signed another head than the one here.
+	// Resume resumes a stream that was halted because its origin signed a chain head that differs from the one stored
+	// here.
 	Resume(ctx context.Context, r ResumeRequest) (api.Balance, error)
 	Audit(ctx context.Context, f api.AuditFilter) ([]api.AuditLine, error)
 	VerifyAudit(ctx context.Context) (api.AuditProof, error)
 }
 
-// AuditExport asks for lines as a file.
+// AuditExport is a request to export audit entries as a file.
 type AuditExport struct {
+	// The format fsx carries proofs for `fengsui ledger verify`. It ignores Until, because a proof must extend to the
+	// newest entry.
 	Format string    `json:"format" enum:"csv,jsonl,fsx" doc:"fsx proves itself to fengsui ledger verify, and so goes on to the newest line"`
 	Since  time.Time `json:"since,omitzero"`
 	Until  time.Time `json:"until,omitzero"`
 	Site   string    `json:"site,omitempty" maxLength:"16"`
-	Why    string    `json:"why"` // written into the audit
+	Reason string    `json:"why"` // written into the audit
 }
 
-func auditRoutes(s *api.Router, books LedgerService, trail *Module) {
+func auditRoutes(r *api.Router, svc LedgerService, trail *Module) {
 	const tag = "audit"
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RouteAudit, ID: "audit", Need: user.RightAudit, Audited: true, Summary: "Who asked for what, the newest first"}, func(ctx context.Context, in *api.AuditFilter) ([]api.AuditLine, error) {
-		return books.Audit(ctx, *in)
+	api.Handle(r, tag, api.Operation{
+		Method:  "GET",
+		Path:    api.RouteAudit,
+		ID:      "audit",
+		Need:    user.RightAudit,
+		Audited: true,
+		Summary: "Who asked for what, the newest first",
+	}, func(ctx context.Context, in *api.AuditFilter) ([]api.AuditLine, error) {
+		return svc.Audit(ctx, *in)
 	})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RouteAuditSummary, ID: "audit-summary", Need: user.RightAudit, Summary: "Lines counted by topic, and how far each chain is signed for"}, func(ctx context.Context, in *api.AuditFilter) (api.AuditSummary, error) {
+	api.Handle(r, tag, api.Operation{
+		Method:  "GET",
+		Path:    api.RouteAuditSummary,
+		ID:      "audit-summary",
+		Need:    user.RightAudit,
+		Summary: "Lines counted by topic, and how far each chain is signed for",
+	}, func(ctx context.Context, in *api.AuditFilter) (api.AuditSummary, error) {
 		return trail.AuditSummary(ctx, *in)
 	})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RouteAuditProof, ID: "verify-audit", Need: user.RightAudit, Summary: "Check the site's audit from the first line to the last"}, func(ctx context.Context, _ *api.NoInput) (api.AuditProof, error) {
-		return books.VerifyAudit(ctx)
+	api.Handle(r, tag, api.Operation{
+		Method:  "GET",
+		Path:    api.RouteAuditProof,
+		ID:      "verify-audit",
+		Need:    user.RightAudit,
+		Summary: "Check the site's audit from the first line to the last",
+	}, func(ctx context.Context, _ *api.NoInput) (api.AuditProof, error) {
+		return svc.VerifyAudit(ctx)
 	})
-	o := api.Operation{Method: "POST", Path: api.RouteAuditExport, ID: "export-audit", Need: user.RightAudit, Waits: true, Summary: "Lines as a file, for who says why"}
-	huma.Register(s.Huma, o.Describe(tag), func(ctx context.Context, in *api.Body[AuditExport]) (*huma.StreamResponse, error) {
-		write, err := trail.ExportAudit(ctx, in.Body)
-		if err != nil {
-			return nil, s.Problem(ctx, o.ID, err)
-		}
-		return &huma.StreamResponse{Body: func(ctx huma.Context) {
-			_, w := humago.Unwrap(ctx)
-			w.Header().Set("Content-Disposition", `attachment; filename="audit.`+in.Body.Format+`"`)
-			api.Stream(w, "application/octet-stream", func() error { return write(w) })
-		}}, nil
-	})
+	o := api.Operation{
+		Method:      "POST",
+		Path:        api.RouteAuditExport,
+		ID:          "export-audit",
+		Need:        user.RightAudit,
+		LongRunning: true,
+		Summary:     "Lines as a file, for who says why",
+	}
+	huma.Register(r.Huma, o.Describe(tag),
+		func(ctx context.Context, in *api.Body[AuditExport]) (*huma.StreamResponse, error) {
+			write, err := trail.ExportAudit(ctx, in.Body)
+			if err != nil {
+				return nil, r.Problem(ctx, o.ID, err)
+			}
+			return &huma.StreamResponse{Body: func(ctx huma.Context) {
+				_, w := humago.Unwrap(ctx)
+				w.Header().Set("Content-Disposition", `attachment; filename="audit.`+in.Body.Format+`"`)
+				api.Stream(w, "application/octet-stream", func() error { return write(w) })
+			}}, nil
+		})
 }

@@ -15,53 +15,64 @@ import (
 )
 
 func (m *Module) openReaders() (err error) {
-	m.Reader, err = records.New(records.Config{Site: m.Site, Ledger: m.Table(schema.TableJournal), Codec: m.Codec, Sealer: m.Cred.Sealer, Archive: m.History, Signer: m.Signer(), Trust: m.Cred.Trust.Present(), Logger: m.Log})
+	m.Reader, err = records.New(records.Config{
+		Site:    m.Site,
+		Ledger:  m.Table(schema.TableJournal),
+		Codec:   m.Codec,
+		Sealer:  m.Cred.Sealer,
+		Archive: m.History,
+		Signer:  m.Signer(),
+		Trust:   m.Cred.Trust.Present(),
+		Logger:  m.Log,
+	})
 	return err
 }
 
-// Balance returns the accounts.
+// Balance returns the reconciliation counts of all streams.
 func (m *Module) Balance(context.Context) (api.Balances, error) {
 	return m.Reader.Balance(m.Parent() == nil)
 }
 
-// Receipts returns what the sites above have signed for.
+// Receipts returns the signed receipts from the sites above.
 func (m *Module) Receipts(context.Context) ([]api.Receipt, error) { return m.Reader.Receipts() }
 
-// Audit says who asked for what.
+// Audit returns the audit entries that match f, newest first.
 func (m *Module) Audit(ctx context.Context, f api.AuditFilter) ([]api.AuditLine, error) {
-	return m.lines(ctx, f).First(f.Limit)
+	return m.auditLines(ctx, f).First(f.Limit)
 }
 
-// lines reads the audit with what this site can open of its own: whom somebody has looked for, and whose a number is.
-func (m *Module) lines(ctx context.Context, f api.AuditFilter) records.AuditLines {
-	whom := m.People.Whom()
+// auditLines reads the audit trail. In this site's own entries it decrypts the values that users searched for, and
+// resolves account numbers to names.
+func (m *Module) auditLines(ctx context.Context, f api.AuditFilter) records.AuditLines {
+	nameOf := m.Users.AuditNameResolver()
 	return m.Reader.AuditLines(ctx, f, func(l *api.AuditLine) {
 		if l.Site == m.Site.String() {
-			l.What, l.Whom = m.masking.Seals.Open(l.What), whom(l.Object)
+			l.What, l.ObjectName = m.masking.Seals.Open(l.What), nameOf(l.Object)
 		}
 	})
 }
 
-// AuditSummary counts lines, and says how the chains stand.
+// AuditSummary counts the audit entries, and returns the state of each site's audit chain.
 func (m *Module) AuditSummary(ctx context.Context, f api.AuditFilter) (api.AuditSummary, error) {
-	sum, uncounted := m.lines(ctx, f).Count()
-	chains, unchained := m.Reader.AuditChains(m.Parent() == nil)
-	tree, unnamed := m.tree.Subtree()
+	summary, countErr := m.auditLines(ctx, f).Count()
+	chains, chainsErr := m.Reader.AuditChains(m.Parent() == nil)
+	tree, treeErr := m.tree.Subtree()
 	for _, s := range tree.GetSites() {
 		if i := slices.IndexFunc(chains, func(c api.AuditChain) bool { return c.Site == s.GetSite() }); i >= 0 {
 			chains[i].Name = cmp.Or(s.GetName(), s.GetSite())
 		}
 	}
-	sum.Chains = chains
-	return sum, errors.Join(uncounted, unchained, unnamed)
+	summary.Chains = chains
+	return summary, errors.Join(countErr, chainsErr, treeErr)
 }
 
-// ExportAudit writes down who takes the audit away, and returns what writes the file.
+// ExportAudit records the export in the audit trail, and returns a function that writes the file.
 func (m *Module) ExportAudit(ctx context.Context, r AuditExport) (func(io.Writer) error, error) {
-	if err := m.Disclose(ctx, cmp.Or(r.Site, "all sites"), "exported the audit as "+r.Format, r.Why); err != nil {
+	if err := m.AuditDisclosure(ctx, cmp.Or(r.Site, "all sites"), "exported the audit as "+r.Format,
+		r.Reason); err != nil {
 		return nil, err
 	}
-	switch lines := m.lines(ctx, api.AuditFilter{Since: r.Since, Until: r.Until, Site: r.Site}); r.Format {
+	switch lines := m.auditLines(ctx, api.AuditFilter{Since: r.Since, Until: r.Until, Site: r.Site}); r.Format {
 	case "csv":
 		return lines.WriteCSV, nil
 	case "jsonl":
@@ -70,28 +81,31 @@ func (m *Module) ExportAudit(ctx context.Context, r AuditExport) (func(io.Writer
 	return func(w io.Writer) error { return m.Reader.ProveAudit(ctx, w, r.Site, r.Since) }, nil
 }
 
-// VerifyAudit checks it.
+// VerifyAudit verifies this site's audit trail.
 func (m *Module) VerifyAudit(ctx context.Context) (api.AuditProof, error) {
 	return m.Reader.VerifyAudit(ctx)
 }
 
-// Resume lets a halted lane go on.
+// Resume resumes a halted stream.
 func (m *Module) Resume(ctx context.Context, r ResumeRequest) (out api.Balance, err error) {
-	lane, err := journal.ParseLane(r.Lane)
+	stream, err := journal.ParseStream(r.Stream)
 	if err != nil {
 		return out, api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}
-	if _, err := m.Table(schema.TableJournal).Propose(ctx, ledger.Command{Kind: journal.KindResume, Body: journal.ResumeBody(lane, r.Why)}); err != nil {
-		var no *ledger.Refusal
-		if errors.As(err, &no) {
-			return out, api.Problemf(api.CodeConflict, "look at: fengsui ledger balance", "%v", no)
+	if _, err := m.Table(schema.TableJournal).Propose(ctx, ledger.Command{
+		Kind: journal.KindResume,
+		Body: journal.ResumeBody(stream, r.Reason),
+	}); err != nil {
+		var refusal *ledger.Refusal
+		if errors.As(err, &refusal) {
+			return out, api.Problemf(api.CodeConflict, "look at: fengsui ledger reconcile", "%v", refusal)
 		}
 		return out, api.LedgerProblem(err)
 	}
-	m.Settle(ctx)
+	m.WaitApplied(ctx)
 	all, err := m.Reader.Balance(m.Parent() == nil)
-	for _, l := range all.Lanes {
-		if l.Origin == lane.Origin.String() && l.Epoch == lane.Epoch && l.Class == lane.Class.Word() {
+	for _, l := range all.Streams {
+		if l.Origin == stream.Origin.String() && l.Epoch == stream.Epoch && l.Class == stream.Class.Word() {
 			out = l
 		}
 	}
@@ -104,12 +118,13 @@ func (m *Module) Export(ctx context.Context, r api.ExportRequest) (api.Export, e
 	if r.Withhold {
 		what = "records without whom they are about, written to " + r.To
 	}
-	if err := m.Disclose(ctx, cmp.Or(r.Origin, "all sites"), what, r.Why); err != nil {
+	if err := m.AuditDisclosure(ctx, cmp.Or(r.Origin, "all sites"), what, r.Reason); err != nil {
 		return api.Export{}, err
 	}
 	return m.Reader.Export(ctx, r)
 }
 
-func (m *Module) countRecords() {
-	m.Counter("fengsui_records_unread_total", "Records left out of answers because their files are damaged.", m.Reader.Unread)
+func (m *Module) registerMetrics() {
+	m.Counter("fengsui_records_unread_total", "Records left out of answers because their files are damaged.",
+		m.Reader.UnreadableCount)
 }

@@ -19,7 +19,8 @@ import (
 
 func queryCommand() command.Command {
 	return command.Command{
-		Name: "query", Args: "QUERY [--in alerts|events|logs] [--scope site|subtree|SITE] [--count | --top FIELD | --each 1h] [--strict] [--format csv|jsonl|parquet | --json]",
+		Name:    "query",
+		Args:    "QUERY [--in alerts|events|logs] [--scope site|subtree|SITE] [--count | --top FIELD | --each 1h] [--strict] [--format csv|jsonl|parquet | --json]",
 		Summary: "search alerts, flows and logs of this site and those below it, and see who answered",
 		Help: `QUERY is LogsQL: a word is searched for everywhere, 'source.ip:=10.0.0.7 destination.port:>1024' in fields (docs/fields.md lists them),
 '*' matches all. docs/en/search.md explains it with examples. Alerts can also be chosen as 'severity=1 and src_ip=10.0.0.0/8'
@@ -45,12 +46,12 @@ With --defer 24h the query stays open that long for offline sites, and their ans
 	}
 }
 
-// queryFlags are what the command line may say.
+// queryFlags holds the command-line flags of a query.
 type queryFlags struct {
 	*command.Flags
 	in, scope, since, until, top, zone, format *string
-	why, saved                                 *string
-	deadline, each, later                      *time.Duration
+	reason, saved                              *string
+	deadline, each, deferFor                   *time.Duration
 	limit                                      *int
 	count, all, clear, strict, excel           *bool
 }
@@ -62,7 +63,7 @@ func newQueryFlags(e command.Env) *queryFlags {
 	f.since = f.String("since", "", "not older than this: a time, or an age such as 15m")
 	f.until = f.String("until", "", "older than this")
 	f.deadline = f.Duration("deadline", 5*time.Second, "when to answer with what there is")
-	f.later = f.Duration("defer", 0, "for how long sites that are away may still answer")
+	f.deferFor = f.Duration("defer", 0, "for how long sites that are away may still answer")
 	f.limit = f.Int("limit", 0, "rows at most (100), or values (10)")
 	f.count = f.Bool("count", false, "only how many match")
 	f.strict = f.Bool("strict", false, "fail unless every site answers in full")
@@ -73,19 +74,30 @@ func newQueryFlags(e command.Env) *queryFlags {
 	f.all = f.Bool("all", false, "with --format: all rows, not the newest only")
 	f.excel = f.Bool("excel", false, "with --format csv: a byte order mark and Beijing time, for a spreadsheet")
 	f.clear = f.Bool("clear", false, "decrypt encrypted values; needs --reason")
-	f.why = f.String("why", "", "why you ask: stands in the audit")
+	f.reason = f.String("why", "", "why you ask: stands in the audit")
 	f.Alias("reason", "why")
 	f.saved = f.String("saved", "", "run the saved search of this name")
 	return f
 }
 
-// request turns flags into a question.
+// request converts the flags into a query request.
 func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err error) {
-	r = api.QueryRequest{Why: *f.why, Expr: strings.Join(f.Args, " "), Store: *f.in, Scope: *f.scope, Deadline: *f.deadline, Limit: *f.limit, Count: *f.count, Top: *f.top, Step: *f.each}
+	r = api.QueryRequest{
+		Reason:   *f.reason,
+		Expr:     strings.Join(f.Args, " "),
+		Store:    *f.in,
+		Scope:    *f.scope,
+		Deadline: *f.deadline,
+		Limit:    *f.limit,
+		Count:    *f.count,
+		Top:      *f.top,
+		Step:     *f.each,
+	}
 	zone = beijing.Zone()
 	if *f.zone != "" {
-		f.Env.OwnZone()
-		if zone, err = time.LoadLocation(*f.zone); err != nil {
+		f.Env.MarkCustomZone()
+		zone, err = time.LoadLocation(*f.zone)
+		if err != nil {
 			return r, nil, command.Usagef("--zone: %v", err)
 		}
 	}
@@ -95,14 +107,16 @@ func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err err
 			r.Limit = 10
 		}
 	}
-	if r.Since, err = command.ParseTime(*f.since); err != nil {
+	r.Since, err = command.ParseTime(*f.since)
+	if err != nil {
 		return r, nil, command.Usagef("--since: %v", err)
 	}
-	if r.Until, err = command.ParseTime(*f.until); err != nil {
+	r.Until, err = command.ParseTime(*f.until)
+	if err != nil {
 		return r, nil, command.Usagef("--until: %v", err)
 	}
-	_, east := time.Now().In(zone).Zone()
-	r.Offset = -time.Duration(east) * time.Second // so that days begin at midnight
+	_, utcOffset := time.Now().In(zone).Zone()
+	r.Offset = -time.Duration(utcOffset) * time.Second // so that days begin at midnight
 	switch {
 	case !slices.Contains([]string{"alerts", "events", "logs"}, r.Store):
 		return r, nil, command.Usagef("--in %s: want alerts, events or logs", r.Store)
@@ -112,13 +126,13 @@ func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err err
 		return r, nil, command.Usagef("--deadline %s: want more than 0 and at most 1m", r.Deadline)
 	case r.Step < 0 || r.Step > 0 && r.Step < time.Millisecond:
 		return r, nil, command.Usagef("--each %s: want at least 1ms", r.Step)
-	case *f.later != 0 && (*f.format != "" || *f.clear):
+	case *f.deferFor != 0 && (*f.format != "" || *f.clear):
 		return r, nil, command.Usagef("--defer goes with neither --format nor --clear")
-	case *f.later != 0 && *f.strict:
+	case *f.deferFor != 0 && *f.strict:
 		return r, nil, command.Usagef("--strict does not go with --defer")
 	case *f.all && *f.format == "":
 		return r, nil, command.Usagef("--all goes with --format")
-	case *f.clear && (*f.why == "" || r.Store == "alerts"):
+	case *f.clear && (*f.reason == "" || r.Store == "alerts"):
 		return r, nil, command.Usagef("--clear goes with --reason and with events or logs")
 	}
 	return r, zone, nil
@@ -142,21 +156,22 @@ func runQuery(ctx context.Context, e command.Env, args []string) error {
 		return err
 	}
 	if *f.saved != "" {
-		if err := f.fill(ctx, c, &request); err != nil {
+		if err := f.applySavedSearch(ctx, c, &request); err != nil {
 			return err
 		}
 	}
 	if *f.format != "" {
 		return f.export(ctx, c, request)
 	}
-	if *f.later != 0 {
-		q, err := Defer(ctx, c, DeferRequest{QueryRequest: request, Wait: *f.later})
+	if *f.deferFor != 0 {
+		q, err := Defer(ctx, c, DeferRequest{QueryRequest: request, Wait: *f.deferFor})
 		if err != nil {
 			return err
 		}
-		return showQuestion(f.Flags, q, zone)
+		return showDeferred(f.Flags, q, zone)
 	}
 	if member := rowsMember(&request); member != "" {
+		// Declare which member of the JSON output holds the rows.
 		f.Rows(member)
 	}
 	progress := e.Progress()
@@ -177,13 +192,13 @@ func runQuery(ctx context.Context, e command.Env, args []string) error {
 	if err == nil && e.Format() != "" && !request.Count { // -o prints only the rows, so a partial answer must show here
 		err = showSites(e, &request, &r)
 	}
-	if err == nil && *f.strict { // judged here, so that what was found is still shown
-		err = incomplete(&r)
+	if err == nil && *f.strict { // checked here rather than by the node, so that the results are still shown
+		err = incompleteError(&r)
 	}
 	return err
 }
 
-// rowsMember names the member of api.QueryResult that holds what was asked for; "" for a count.
+// rowsMember returns the JSON member of api.QueryResult that holds the requested data, or "" for a count.
 func rowsMember(r *api.QueryRequest) string {
 	switch {
 	case r.Count:
@@ -198,7 +213,7 @@ func rowsMember(r *api.QueryRequest) string {
 	return "rows"
 }
 
-// showAnswer prints what was asked for as a table.
+// showAnswer prints the requested data as a table.
 func showAnswer(env command.Env, request *api.QueryRequest, r *api.QueryResult, zone *time.Location) error {
 	var t *terminal.Table
 	switch {
@@ -214,7 +229,7 @@ func showAnswer(env command.Env, request *api.QueryRequest, r *api.QueryResult, 
 		t = terminal.NewTable(request.Top, "count>")
 		for _, v := range r.Top {
 			count := fmt.Sprint(v.Count)
-			if v.More > 0 { // some site did not say how many it has
+			if v.More > 0 { // some site did not report its count
 				count = fmt.Sprintf("%d–%d", v.Count, v.Count+v.More)
 			}
 			t.Row(v.Value, count)
@@ -227,7 +242,7 @@ func showAnswer(env command.Env, request *api.QueryRequest, r *api.QueryResult, 
 			if err == nil {
 				shown = at.In(zone).Format("2006-01-02 15:04:05.000")
 			}
-			t.Row(shown, e["fengsui.site"], e["event.dataset"], summary(e))
+			t.Row(shown, e["fengsui.site"], e["event.dataset"], eventSummary(e))
 		}
 	default:
 		t = terminal.NewTable(command.AlertHeader...)
@@ -238,21 +253,24 @@ func showAnswer(env command.Env, request *api.QueryRequest, r *api.QueryResult, 
 	return t.Print(env.Stdout)
 }
 
-// summary is an event in one line: what it says, or its fields.
-func summary(e api.Event) string {
+// eventSummary formats an event as one line: its message, or else its fields.
+func eventSummary(e api.Event) string {
 	if m := e["message"]; m != "" {
 		return m
 	}
 	var parts []string
 	for _, name := range slices.Sorted(maps.Keys(e)) {
-		if !slices.Contains([]string{"@timestamp", "event.dataset", "event.sequence", "event.ingested", "fengsui.node", "fengsui.site", "fengsui.collector"}, name) {
+		if !slices.Contains([]string{
+			"@timestamp", "event.dataset", "event.sequence",
+			"event.ingested", "fengsui.node", "fengsui.site", "fengsui.collector",
+		}, name) {
 			parts = append(parts, name+"="+e[name])
 		}
 	}
 	return strings.Join(parts, " ")
 }
 
-// showSites says how many matched, and who answered.
+// showSites prints how many rows matched, and each site's answer status.
 func showSites(e command.Env, request *api.QueryRequest, r *api.QueryResult) error {
 	for _, warning := range r.Warnings {
 		e.Notef("warning: %s\n", e.Message(warning.Text))
@@ -273,35 +291,47 @@ func showSites(e command.Env, request *api.QueryRequest, r *api.QueryResult) err
 	return err
 }
 
-// export writes rows for other programs. A site that did not answer is an error: nobody reads the list of sites then.
+// export writes rows for other programs. A site that did not answer is an error, because the list of sites is not
+// shown.
 func (f *queryFlags) export(ctx context.Context, c *api.Client, request api.QueryRequest) error {
 	if !slices.Contains(eventexport.Formats(), *f.format) {
 		return command.Usagef("--format %s: want %s", *f.format, strings.Join(eventexport.Formats(), ", "))
 	}
 	warn := func(text string) { f.Notef("warning: %s\n", f.Env.Message(text)) }
-	return ExportEvents(ctx, c, ExportEventsRequest{QueryRequest: request, Format: *f.format, All: *f.all, Clear: *f.clear, Excel: *f.excel, Warn: warn}, f.Env.Stdout)
+	return ExportEvents(ctx, c, ExportEventsRequest{
+		QueryRequest: request,
+		Format:       *f.format,
+		All:          *f.all,
+		Clear:        *f.clear,
+		Excel:        *f.excel,
+		Warn:         warn,
+	}, f.Env.Stdout)
 }
 
-// unmaskMost is how many events are asked for at once.
-const unmaskMost = 100
+// unmaskBatchSize is how many events are requested at once.
+const unmaskBatchSize = 100
 
-// unmask puts events of this site as they came in into the place of those that were found.
+// unmask replaces this site's events in the result with their decrypted form.
 func unmask(ctx context.Context, c *api.Client, request *api.QueryRequest, r *api.QueryResult) error {
 	id := func(e api.Event) string { return e["fengsui.node"] + "/" + e["event.sequence"] }
-	at := map[string]int{}
+	indexByID := map[string]int{}
 	var ids []string
 	for i, e := range r.Events {
-		if strings.HasPrefix(e["fengsui.node"], e["fengsui.site"]+"/") && slices.ContainsFunc(slices.Collect(maps.Values(e)), func(s string) bool { return strings.Contains(s, "<sealed_") }) {
-			ids, at[id(e)] = append(ids, id(e)), i
+		// Select the events that were received at the site that returned them and that contain an encrypted value.
+		if strings.HasPrefix(e["fengsui.node"], e["fengsui.site"]+"/") &&
+			slices.ContainsFunc(slices.Collect(maps.Values(e)), func(s string) bool {
+				return strings.Contains(s, "<sealed_")
+			}) {
+			ids, indexByID[id(e)] = append(ids, id(e)), i
 		}
 	}
-	for some := range slices.Chunk(ids, unmaskMost) {
-		clear, err := Unmask(ctx, c, UnmaskRequest{Store: request.Store, Events: some, Why: request.Why})
+	for batch := range slices.Chunk(ids, unmaskBatchSize) {
+		unmasked, err := Unmask(ctx, c, UnmaskRequest{Store: request.Store, Events: batch, Why: request.Reason})
 		if err != nil {
 			return err
 		}
-		for _, e := range clear.Events {
-			if i, ok := at[id(e)]; ok {
+		for _, e := range unmasked.Events {
+			if i, ok := indexByID[id(e)]; ok {
 				r.Events[i] = e
 			}
 		}
@@ -309,15 +339,15 @@ func unmask(ctx context.Context, c *api.Client, request *api.QueryRequest, r *ap
 	return nil
 }
 
-// questionDigits is how much of a question's id is shown, and enough to name it.
-const questionDigits = 8
+// shortIDDigits is how many digits of a deferred query's id are shown. They are enough to identify it.
+const shortIDDigits = 8
 
-func showQuestion(f *command.Flags, q DeferredQuery, zone *time.Location) error {
+func showDeferred(f *command.Flags, q DeferredQuery, zone *time.Location) error {
 	if *f.JSON {
 		return command.PrintJSON(f.Env.Stdout, q)
 	}
 	err := errors.Join(showAnswer(f.Env, &q.Request, &q.Result, zone), showSites(f.Env, &q.Request, &q.Result))
-	f.Notef("question %s is %s", fmt.Sprintf("%.*s", questionDigits, q.Result.ID), command.Word(q.State))
+	f.Notef("question %s is %s", fmt.Sprintf("%.*s", shortIDDigits, q.Result.ID), command.Word(q.State))
 	if q.State == "open" {
 		f.Notef(" until %s for %s", q.Until.In(zone).Format(time.DateTime), strings.Join(q.Missing, " "))
 	}
@@ -325,9 +355,9 @@ func showQuestion(f *command.Flags, q DeferredQuery, zone *time.Location) error 
 	return err
 }
 
-func questionListCommand() command.Command {
+func deferredListCommand() command.Command {
 	return command.Command{
-		Name: "question list", Args: "[--json]", Summary: "list deferred queries (those run with --defer)",
+		Name: "deferred list", Args: "[--json]", Summary: "list deferred queries (those run with --defer)",
 		Help: `Lists the open ones, and the others for a week after they expire.
 
     fengsui deferred list` + command.NodeFlagsHelp,
@@ -337,20 +367,30 @@ func questionListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			list, err := Questions(ctx, c)
+			list, err := ListDeferred(ctx, c)
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, list, []string{"id", "asked", "state", "matched>", "missing>", "query…"}, func(q DeferredQuery) []any {
-				return []any{fmt.Sprintf("%.*s", questionDigits, q.Result.ID), command.When(q.Asked), command.Word(q.State), q.Result.Matched, len(q.Missing), q.Request.Expr}
-			})
+			return command.PrintAll(f, list, []string{"id", "asked", "state", "matched>", "missing>", "query…"},
+				func(q DeferredQuery) []any {
+					return []any{
+						fmt.Sprintf("%.*s", shortIDDigits, q.Result.ID),
+						command.FormatTime(q.Asked),
+						command.Word(q.State),
+						q.Result.Matched,
+						len(q.Missing),
+						q.Request.Expr,
+					}
+				})
 		},
 	}
 }
 
-func questionShowCommand() command.Command {
+func deferredShowCommand() command.Command {
 	return command.Command{
-		Name: "question show", Args: "ID [--wait] [--json]", Summary: "print the results that a deferred query has so far",
+		Name:    "deferred show",
+		Args:    "ID [--wait] [--json]",
+		Summary: "print the results that a deferred query has so far",
 		Help: `--wait waits until all sites have answered or the query expires.
 
     fengsui deferred show 3fa85f64` + command.NodeFlagsHelp,
@@ -362,22 +402,23 @@ func questionShowCommand() command.Command {
 				return err
 			}
 			var q DeferredQuery
-			if err := command.LookAgain(ctx, e, *wait, func() (awaited string, err error) {
-				if q, err = Question(ctx, c, f.Args[0]); q.State == "open" {
+			if err := command.Poll(ctx, e, *wait, func() (awaited string, err error) {
+				q, err = GetDeferred(ctx, c, f.Args[0])
+				if q.State == "open" {
 					awaited = e.Sprintf("%d matched, %d sites missing", q.Result.Matched, len(q.Missing))
 				}
 				return awaited, err
 			}); err != nil {
 				return err
 			}
-			return showQuestion(f, q, beijing.Zone())
+			return showDeferred(f, q, beijing.Zone())
 		},
 	}
 }
 
-func questionCancelCommand() command.Command {
+func deferredCancelCommand() command.Command {
 	return command.Command{
-		Name: "question cancel", Args: "ID [--yes]", Summary: "cancel a deferred query and delete its results",
+		Name: "deferred cancel", Args: "ID [--yes]", Summary: "cancel a deferred query and delete its results",
 		Help: `Sites that are still offline will not be queried.
 
     fengsui deferred cancel 3fa85f64` + command.NodeFlagsHelp,
@@ -387,10 +428,12 @@ func questionCancelCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			if err := f.Confirm("The deferred query %s will be cancelled, and the results that it has so far will be deleted.", f.Args[0]); err != nil {
+			if err := f.Confirm(
+				"The deferred query %s will be cancelled, and the results that it has so far will be deleted.",
+				f.Args[0]); err != nil {
 				return err
 			}
-			return CancelQuestion(ctx, c, f.Args[0])
+			return CancelDeferred(ctx, c, f.Args[0])
 		},
 	}
 }

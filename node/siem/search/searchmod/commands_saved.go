@@ -12,12 +12,14 @@ import (
 
 func searchSaveCommand() command.Command {
 	return command.Command{
-		Name: "search save", Args: "NAME QUERY [--in alerts|events|logs] [--scope site|subtree|SITE] [--last 24h] [--top FIELD | --each 1h] [--shared] [--yes] [--json]",
+		Name:    "search save",
+		Args:    "NAME QUERY [--in alerts|events|logs] [--scope site|subtree|SITE] [--last 24h] [--top FIELD | --each 1h] [--shared] [--yes] [--json]",
 		Summary: "save a search, for yourself or for everybody at this site",
 		Help: `Saving under the same NAME again replaces it. --last is how far back it looks from the moment it is run. With --shared everybody
 of the site who may search sees it, also in the console.
 
-    fengsui search save 'logins at night' 'event.category:authentication' --in logs --last 12h --shared` + command.NodeFlagsHelp,
+    fengsui search save 'logins at night' 'event.category:authentication' --in logs --last 12h --shared` +
+			command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := newQueryFlags(e)
 			last := f.Duration("last", 0, "how far back to look")
@@ -35,8 +37,17 @@ of the site who may search sees it, also in the console.
 			if err != nil {
 				return err
 			}
-			s := SavedSearch{Name: name, Expr: r.Expr, Store: r.Store, Scope: r.Scope, Span: *last, Top: r.Top, Step: r.Step, Shared: *shared}
-			if old, err := savedSearch(ctx, c, name, true); err != nil {
+			s := SavedSearch{
+				Name:   name,
+				Expr:   r.Expr,
+				Store:  r.Store,
+				Scope:  r.Scope,
+				Span:   *last,
+				Top:    r.Top,
+				Step:   r.Step,
+				Shared: *shared,
+			}
+			if old, err := findSavedSearch(ctx, c, name, true); err != nil {
 				return err
 			} else if old != nil {
 				if err := f.Confirm("The saved search %q (%s) will be replaced.", name, old.Expr); err != nil {
@@ -44,7 +55,8 @@ of the site who may search sees it, also in the console.
 				}
 				s.ID = old.ID
 			}
-			if s, err = SaveSearch(ctx, c, s); err != nil {
+			s, err = SaveSearch(ctx, c, s)
+			if err != nil {
 				return err
 			}
 			if *f.JSON {
@@ -72,15 +84,23 @@ func searchListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, list, []string{"name", "in", "last", "shared", "changed", "query…"}, func(s SavedSearch) []any {
-				return []any{s.Name, command.Word(s.Store), age(s.Span), command.Word(fmt.Sprint(s.Shared)), command.When(s.Changed), s.Expr}
-			})
+			return command.PrintAll(f, list, []string{"name", "in", "last", "shared", "changed", "query…"},
+				func(s SavedSearch) []any {
+					return []any{
+						s.Name,
+						command.Word(s.Store),
+						formatSpan(s.Span),
+						command.Word(fmt.Sprint(s.Shared)),
+						command.FormatTime(s.Changed),
+						s.Expr,
+					}
+				})
 		},
 	}
 }
 
-// age writes how far back a search looks; nothing for all there is.
-func age(d time.Duration) string {
+// formatSpan formats how far back a search looks. It returns "" for no limit.
+func formatSpan(d time.Duration) string {
 	if d == 0 {
 		return ""
 	}
@@ -99,7 +119,7 @@ func searchRemoveCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			s, err := savedSearch(ctx, c, f.Args[0], false)
+			s, err := findSavedSearch(ctx, c, f.Args[0], false)
 			if err != nil {
 				return err
 			}
@@ -111,41 +131,46 @@ func searchRemoveCommand() command.Command {
 	}
 }
 
-// savedSearch finds a search by its name, one's own before those of others. With maybe it is nil when there is none of one's own.
-func savedSearch(ctx context.Context, c *api.Client, name string, maybe bool) (*SavedSearch, error) {
+// findSavedSearch finds a search by name, preferring the caller's own. With ownOrNil, it considers only the caller's
+// own searches and returns nil if none matches.
+func findSavedSearch(ctx context.Context, c *api.Client, name string, ownOrNil bool) (*SavedSearch, error) {
 	list, err := SavedSearches(ctx, c)
 	if err != nil {
 		return nil, err
 	}
 	var found *SavedSearch
 	for i := range list {
-		if list[i].Name == name && (list[i].Mine || found == nil && !maybe) {
+		if list[i].Name == name && (list[i].Mine || found == nil && !ownOrNil) {
 			found = &list[i]
 		}
 	}
-	if found == nil && !maybe {
+	if found == nil && !ownOrNil {
 		return nil, api.Problemf(api.CodeNotFound, "`fengsui search list` shows them", "no search is saved as %q", name)
 	}
 	return found, nil
 }
 
-// fill takes a question from a saved search. What the command line says besides narrows it.
-func (f *queryFlags) fill(ctx context.Context, c *api.Client, r *api.QueryRequest) error {
-	s, err := savedSearch(ctx, c, *f.saved, false)
+// applySavedSearch fills in a request from a saved search. A query on the command line narrows it further.
+func (f *queryFlags) applySavedSearch(ctx context.Context, c *api.Client, r *api.QueryRequest) error {
+	s, err := findSavedSearch(ctx, c, *f.saved, false)
 	if err != nil {
 		return err
 	}
 	switch {
 	case r.Expr == "":
 		r.Expr = s.Expr
+	// A query without a pipe is only a filter, so another filter can be added to it.
 	case s.Expr != "" && !strings.Contains(s.Expr, "|"):
 		r.Expr = "(" + s.Expr + ") " + r.Expr
 	default:
-		return command.Usagef("%q computes something itself: run it without a further query", s.Name)
+		return command.Usagef("%q already contains an aggregation: run it without a further query", s.Name)
 	}
-	r.Store, r.Scope = s.Store, s.Scope
+	r.Store = s.Store
+	r.Scope = s.Scope
 	if r.Top == "" && r.Step == 0 && !r.Count && *f.format == "" {
-		if r.Top, r.Step = s.Top, s.Step; r.Top != "" && *f.limit == 0 {
+		r.Top = s.Top
+		r.Step = s.Step
+		if r.Top != "" && *f.limit == 0 {
 			r.Limit = 10
 		}
 	}

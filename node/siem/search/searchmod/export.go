@@ -17,34 +17,47 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// Note writes into the audit who searches raw logs, and who takes events into a file. A search does not wait for a ledger that takes nothing.
-func (m *Module) Note(ctx context.Context, what string, r *api.QueryRequest) {
+// AuditSearch records a search of raw logs, or an export of events, in the audit. It does not wait for a ledger that
+// accepts no commands.
+func (m *Module) AuditSearch(ctx context.Context, action string, r *api.QueryRequest) {
 	where := r.Store
 	if r.Scope != "" && r.Scope != "site" {
 		where += ", " + r.Scope
 	}
-	m.Recorder.Searched(ctx, audit.Search{Where: where, What: what, Query: m.masking.Quote(r.Expr), Why: r.Why})
+	m.Recorder.RecordSearch(ctx, audit.Search{
+		Where: where,
+		What:  action,
+		Query: m.masking.Quote(r.Expr),
+		Why:   r.Reason,
+	})
 }
 
-// hiddenFrom lists the fields that a caller may neither read nor ask for.
-func hiddenFrom(c *api.Caller) []string {
-	if c.May(user.RightRaw) {
+// hiddenFields lists the fields that a caller may neither read nor query.
+func hiddenFields(c *api.Caller) []string {
+	if c.HasRight(user.RightRaw) {
 		return nil
 	}
 	return privacy.RawFields()
 }
 
-// Unmask gives events of this site as they came in. They are looked for first, so that the audit tells of nothing that was not shown.
+// Unmask returns events of this site with their encrypted values in clear. It looks them up first, so that the audit
+// records only events that were shown.
 func (m *Module) Unmask(ctx context.Context, r UnmaskRequest) (Unmasked, error) {
 	out := Unmasked{Events: []api.Event{}}
-	var ids []string
+	var filters []string
 	for _, id := range r.Events {
 		if !strings.HasPrefix(id, m.Site.String()+"/") {
-			return out, api.Problemf(api.CodeRefused, "ask at the site that keeps it", "%q is no event of %s", id, m.Site)
+			return out, api.Problemf(api.CodeRefused, "ask at the site that keeps it", "%q is not an event of %s", id,
+				m.Site)
 		}
-		ids = append(ids, fmt.Sprintf("event.id:=%q", id))
+		filters = append(filters, fmt.Sprintf("event.id:=%q", id))
 	}
-	found, err := m.ask(ctx, api.QueryRequest{Expr: strings.Join(ids, " or "), Store: r.Store, Deadline: search.Person().Deadline, Limit: len(ids)})
+	found, err := m.runQuery(ctx, api.QueryRequest{
+		Expr:     strings.Join(filters, " or "),
+		Store:    r.Store,
+		Deadline: search.InteractiveLimits().Deadline,
+		Limit:    len(filters),
+	})
 	if err != nil {
 		return out, err
 	}
@@ -54,7 +67,9 @@ func (m *Module) Unmask(ctx context.Context, r UnmaskRequest) (Unmasked, error) 
 	if len(found.Events) == 0 {
 		return out, nil
 	}
-	if err := m.Disclose(ctx, strings.Join(r.Events, " "), fmt.Sprintf("%d events of %s in clear", len(found.Events), r.Store), r.Why); err != nil {
+	// AuditDisclosure writes the audit entry, before anything is shown.
+	if err := m.AuditDisclosure(ctx, strings.Join(r.Events, " "),
+		fmt.Sprintf("%d events of %s in clear", len(found.Events), r.Store), r.Why); err != nil {
 		return out, err
 	}
 	for _, e := range found.Events {
@@ -63,43 +78,46 @@ func (m *Module) Unmask(ctx context.Context, r UnmaskRequest) (Unmasked, error) 
 	return out, nil
 }
 
-// Unseal gives back what was sealed in an event of this site.
+// Unseal decrypts the encrypted values in an event of this site.
 func (m *Module) Unseal(e api.Event, seals *privacy.Seals) api.Event {
-	if site := e["fengsui.site"]; site != "" && site != m.Site.String() { // a seal of ours in another's event was put there to have it opened
+	// Never decrypt another site's event: any of this site's ciphertext in it was planted to get it decrypted.
+	if site := e["fengsui.site"]; site != "" && site != m.Site.String() {
 		return e
 	}
-	clear := make(api.Event, len(e))
+	plain := make(api.Event, len(e))
 	for name, text := range e {
-		clear[name] = seals.OpenValue(text)
+		plain[name] = seals.OpenValue(text)
 	}
-	return clear
+	return plain
 }
 
-// exportPage is how many rows of a file are asked for at once.
-const exportPage = 5000
+// exportPageRows is how many rows of an export are requested at once.
+const exportPageRows = 5000
 
-// ExportEvents writes what a question finds as a file.
+// ExportEvents checks an export request, and returns a function that writes the query's results as a file.
 func (m *Module) ExportEvents(ctx context.Context, r ExportEventsRequest) (func(io.Writer) error, error) {
-	limits, _ := limitsOf(api.CallerOf(ctx))
+	limits, _ := limitsFor(api.CallerOf(ctx))
 	switch {
 	case r.Count || r.Top != "" || r.Step > 0:
-		return nil, api.Problemf(api.CodeBadRequest, "", "files are written of rows, not of counts")
-	case r.Clear && !api.CallerOf(ctx).May(user.RightRaw):
-		return nil, api.Problemf(api.CodeNotAllowed, "", "events in clear take the right %q, which none of your roles has", user.RightRaw)
+		return nil, api.Problemf(api.CodeBadRequest, "", "only rows can be exported to a file, not counts")
+	case r.Clear && !api.CallerOf(ctx).HasRight(user.RightRaw):
+		return nil, api.Problemf(api.CodeNotAllowed,
+			"", "unmasked events require the permission %q, which none of your roles has", user.RightRaw)
 	}
 	r.Store = cmp.Or(r.Store, search.Alerts)
-	what := "taken as " + r.Format + ":"
+	action := "taken as " + r.Format + ":"
 	if r.Clear {
-		if err := m.Disclose(ctx, r.Store, "events in clear, "+what+" "+m.masking.Quote(r.Expr), r.Why); err != nil {
+		if err := m.AuditDisclosure(ctx, r.Store, "events in clear, "+action+" "+m.masking.Quote(r.Expr),
+			r.Reason); err != nil {
 			return nil, err
 		}
 	} else {
-		m.Note(ctx, what, &r.QueryRequest)
+		m.AuditSearch(ctx, action, &r.QueryRequest)
 	}
 	if r.All {
-		r.Limit = min(exportPage, limits.Rows)
+		r.Limit = min(exportPageRows, limits.Rows)
 	}
-	first, err := m.ask(ctx, r.QueryRequest) // a mistake is told before the file begins
+	first, err := m.runQuery(ctx, r.QueryRequest) // an error is reported before the file begins
 	if err != nil {
 		return nil, err
 	}
@@ -108,10 +126,10 @@ func (m *Module) ExportEvents(ctx context.Context, r ExportEventsRequest) (func(
 			r.Warn(w.Text)
 		}
 	}
-	return func(w io.Writer) error { return m.write(ctx, w, r, first) }, nil
+	return func(w io.Writer) error { return m.writeExport(ctx, w, r, first) }, nil
 }
 
-func (m *Module) write(ctx context.Context, w io.Writer, r ExportEventsRequest, page api.QueryResult) error {
+func (m *Module) writeExport(ctx context.Context, w io.Writer, r ExportEventsRequest, page api.QueryResult) error {
 	out, err := eventexport.New(r.Format, w)
 	if err != nil {
 		return err
@@ -123,7 +141,7 @@ func (m *Module) write(ctx context.Context, w io.Writer, r ExportEventsRequest, 
 		return m.writeAlerts(ctx, out, r, page)
 	}
 	seals := m.masking.Seals
-	if !api.CallerOf(ctx).May(user.RightRaw) {
+	if !api.CallerOf(ctx).HasRight(user.RightRaw) {
 		seals = seals.WithoutRaw()
 	}
 	parsed, err := logsql.Parse(logsql.Expand(r.Expr).Text, time.Now(), nil)
@@ -136,28 +154,32 @@ func (m *Module) write(ctx context.Context, w io.Writer, r ExportEventsRequest, 
 			switch {
 			case r.Clear:
 				rows[i] = m.Unseal(e, seals)
-			case parsed.Piped: // masking goes by names and surroundings, which the asker has chosen here: seals stay shut
+			case parsed.Piped:
+				// masking relies on field names and context, which a piped query controls, so values stay encrypted
 				rows[i] = m.masking.Exports().Map(e)
 			default:
 				rows[i] = m.masking.Exports().Map(m.Unseal(e, seals))
 			}
 		}
-		if err := cmp.Or(out.Write(rows), gapIn(&page)); err != nil {
+		if err := cmp.Or(out.Write(rows), checkComplete(&page)); err != nil {
 			return err
 		}
-		if r.After = page.Next; !r.All || r.After == "" {
+		r.After = page.Next
+		if !r.All || r.After == "" {
 			return out.Close()
 		}
-		if page, err = m.Turn(ctx, r.QueryRequest); err != nil {
+		page, err = m.NextPage(ctx, r.QueryRequest)
+		if err != nil {
 			return err
 		}
 	}
 }
 
-// Turn asks for the next page. Others of the same caller may be in its way for a moment.
-func (m *Module) Turn(ctx context.Context, r api.QueryRequest) (page api.QueryResult, err error) {
+// NextPage requests the next page. It retries briefly while the caller's other queries use up the concurrency limit.
+func (m *Module) NextPage(ctx context.Context, r api.QueryRequest) (page api.QueryResult, err error) {
 	for range 50 {
-		if page, err = m.ask(ctx, r); api.CodeOf(err) != api.CodeBusy {
+		page, err = m.runQuery(ctx, r)
+		if api.CodeOf(err) != api.CodeBusy {
 			break
 		}
 		select {

@@ -1,4 +1,5 @@
-// Package searchmod answers queries over alerts, events and logs, of this site and of those below, and keeps saved searches.
+// Package searchmod answers queries over alerts, events and logs, of this site and of those below, and keeps saved
+// searches.
 package searchmod
 
 import (
@@ -29,7 +30,7 @@ type Module struct {
 	records *recordsmod.Module
 	events  *eventsmod.Module
 
-	turns search.ConcurrencyLimit
+	concurrency search.ConcurrencyLimit
 }
 
 // New returns the module, not yet open.
@@ -46,7 +47,12 @@ func (m *Module) Spec() module.Spec {
 		Name: "search",
 		Tables: []module.Table{
 			{Name: schema.TableDeferred, Kinds: deferred.Kinds(), Table: deferred.Table{}},
-			{Name: schema.TableSearches, Kinds: savedsearch.Kinds(), Table: savedsearch.NewTable(), Audit: map[uint16]audit.Subject{savedsearch.KindSaved: {About: savedsearch.About}}},
+			{
+				Name:  schema.TableSearches,
+				Kinds: savedsearch.Kinds(),
+				Table: savedsearch.NewTable(),
+				Audit: map[uint16]audit.Subject{savedsearch.KindSaved: {Describe: savedsearch.Describe}},
+			},
 		},
 		Routes: m.routes, Commands: commands, Open: m.open, Ready: m.ready,
 	}
@@ -54,18 +60,29 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
-	m.tree.Searcher, m.tree.Holdings = search.Partial{Site: m.answers()}, m.records.Reader.Holdings
+	m.tree.Hooks.Searcher = search.Partial{Site: m.localSearcher()}
+	m.tree.Hooks.Holdings = m.records.Reader.Holdings
 	return nil
 }
 
 func (m *Module) ready() error {
-	m.Lifecycle.Add(lifecycle.Service{Name: "questions", Order: 260, Budget: 3 * time.Second, Run: m.deferredQueries().Run, Restart: true, Why: "it asks the cascade, and proposes"})
+	// This service runs the deferred queries. Services stop in descending Order, and Why gives the reason for this
+	// one's.
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "questions",
+		Order:   260,
+		Budget:  3 * time.Second,
+		Run:     m.deferredQueries().Run,
+		Restart: true,
+		Why:     "it asks the cascade, and proposes",
+	})
 	return nil
 }
 
 func (m *Module) routes(r *api.Router) { QueryRoutes(r, m, m, m) }
 
 func commands() []command.Command {
-	return command.At(260, queryCommand(), questionListCommand(), questionShowCommand(), questionCancelCommand(), searchSaveCommand(), searchListCommand(),
+	return command.WithOrder(260, queryCommand(), deferredListCommand(), deferredShowCommand(),
+		deferredCancelCommand(), searchSaveCommand(), searchListCommand(),
 		searchRemoveCommand())
 }

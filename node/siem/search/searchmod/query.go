@@ -20,49 +20,62 @@ import (
 	"fengsui/node/siem/search"
 )
 
-// answers is what this node says of its site when it is asked.
-func (m *Module) answers() *search.Site {
-	s := &search.Site{Records: m.records.Reader, Store: m.events.Store, Node: m.Site.String() + "/" + m.Config.Node, Seals: m.masking.Seals, Leaving: m.masking.Answers}
-	if m.events.Pump != nil {
-		s.Stuck, s.Missing = m.events.Pump.Stuck, m.events.MissingLogs
+// localSearcher returns the searcher with which this node answers queries for its site. Seals encrypts values in the
+// event store, and Masking supplies the masking rules for queries from other sites.
+func (m *Module) localSearcher() *search.Site {
+	s := &search.Site{
+		Records: m.records.Reader,
+		Store:   m.events.Store,
+		Node:    m.Site.String() + "/" + m.Config.Node,
+		Seals:   m.masking.Seals,
+		Masking: m.masking.Answers,
 	}
+	// The pump moves events from the journal into the store. It counts the events that the store has not accepted yet,
+	// and MissingLogs says why some logs cannot be searched.
+	if m.events.Pump != nil {
+		s.Backlog = m.events.Pump.Stuck
+		s.MissingLogsReason = m.events.MissingLogs
+	}
+	// Mirror reports whether the event store has all alerts of the ledger.
 	if m.events.Index != nil {
 		s.Mirror = m.events.Index
 	}
 	return s
 }
 
-// limitsOf says what a caller may ask for, and under which name its questions are counted.
-func limitsOf(c *api.Caller) (search.Limits, string) {
+// limitsFor returns a caller's query limits, and the key under which its concurrent queries are counted.
+func limitsFor(c *api.Caller) (search.Limits, string) {
 	switch {
 	case c == nil:
-		return search.Person(), ""
+		return search.InteractiveLimits(), ""
 	case c.Session == nil:
-		return search.Person(), "uid " + strconv.Itoa(c.UID)
-	case c.Session.Token != "":
-		return search.Program(), c.Session.Account.Name + " " + c.Session.Token
+		return search.InteractiveLimits(), "uid " + strconv.Itoa(c.UID)
+	case c.Session.TokenName != "":
+		return search.ProgramLimits(), c.Session.Account.Name + " " + c.Session.TokenName
 	}
-	return search.Person(), c.Session.Account.Name
+	return search.InteractiveLimits(), c.Session.Account.Name
 }
 
-// Query asks the tree. Who looks through raw logs stands in the audit.
+// Query runs a query on the tree. A search of raw logs is audited.
 func (m *Module) Query(ctx context.Context, r api.QueryRequest) (api.QueryResult, error) {
 	if r.Store == search.Logs {
-		m.Note(ctx, "searched for", &r)
+		m.AuditSearch(ctx, "searched for", &r)
 	}
-	out, err := m.ask(ctx, r)
+	out, err := m.runQuery(ctx, r)
 	if err == nil {
 		out.Warnings = m.warnings(ctx, &r, &out)
 	}
 	return out, err
 }
 
-func (m *Module) ask(ctx context.Context, r api.QueryRequest) (api.QueryResult, error) {
-	out, err := m.askBy(ctx, r, func(ctx context.Context, q *wire.Query) (*query.Answer, error) {
-		return m.tree.Hub.AskWithCopies(ctx, q, m.answers())
+// runQuery runs a query without auditing it. For a site below that cannot answer, it uses this site's copies of that
+// site's alerts.
+func (m *Module) runQuery(ctx context.Context, r api.QueryRequest) (api.QueryResult, error) {
+	out, err := m.runQueryWith(ctx, r, func(ctx context.Context, q *wire.Query) (*query.Answer, error) {
+		return m.tree.Hub.AskWithCopies(ctx, q, m.localSearcher())
 	})
 	if err == nil && r.Strict {
-		err = incomplete(&out)
+		err = incompleteError(&out)
 	}
 	return out, err
 }
@@ -74,8 +87,8 @@ func timedOut(r *api.QueryResult) bool {
 	return slices.ContainsFunc(r.Sites, func(s api.SiteAnswer) bool { return s.TimedOut })
 }
 
-// incomplete names the first sites that have not answered in full; nil when all have.
-func incomplete(r *api.QueryResult) error {
+// incompleteError returns an error that names the first sites that did not answer in full, or nil if all did.
+func incompleteError(r *api.QueryResult) error {
 	const namedMax = 5
 	var missing []string
 	for _, s := range r.Sites {
@@ -94,18 +107,34 @@ func incomplete(r *api.QueryResult) error {
 		len(missing), len(r.Sites), strings.Join(missing[:min(len(missing), namedMax)], ", "))
 }
 
-func (m *Module) askBy(ctx context.Context, r api.QueryRequest, ask func(context.Context, *wire.Query) (*query.Answer, error)) (api.QueryResult, error) {
-	limits, who := limitsOf(api.CallerOf(ctx))
-	done, ok := m.turns.Take(who, limits.AtOnce)
+// runQueryWith applies the caller's limits to a request, converts it to a wire query, and runs that with ask.
+func (m *Module) runQueryWith(
+	ctx context.Context,
+	r api.QueryRequest,
+	ask func(context.Context, *wire.Query) (*query.Answer, error),
+) (api.QueryResult, error) {
+	limits, callerKey := limitsFor(api.CallerOf(ctx))
+	release, ok := m.concurrency.Acquire(callerKey, limits.Concurrent)
 	if !ok {
-		return api.QueryResult{}, api.Problemf(api.CodeBusy, "wait for their answers", "%d questions are under way already", limits.AtOnce)
+		return api.QueryResult{}, api.Problemf(api.CodeBusy, "wait for those queries to finish",
+			"%d queries are already running", limits.Concurrent)
 	}
-	defer done()
-	r.Deadline, r.Limit = min(r.Deadline, limits.Deadline), min(r.Limit, limits.Rows)
+	defer release()
+	r.Deadline = min(r.Deadline, limits.Deadline)
+	r.Limit = min(r.Limit, limits.Rows)
 	q := &wire.Query{
-		Asker: m.Site.String(), Expr: plainExpr(&r), Scope: m.Site.String(), Limit: uint32(r.Limit), BudgetBytes: wire.QueryBytesMax, User: m.By(ctx),
-		RemainingMs: uint32(r.Deadline.Milliseconds()), Store: r.Store, Since: nanos(r.Since), Until: nanos(r.Until), Figure: figureOf(r),
-		Hidden: hiddenFrom(api.CallerOf(ctx)),
+		Asker:       m.Site.String(),
+		Expr:        expandedExpr(&r),
+		Scope:       m.Site.String(),
+		Limit:       uint32(r.Limit),
+		BudgetBytes: wire.QueryBytesMax,
+		User:        m.ActorName(ctx),
+		RemainingMs: uint32(r.Deadline.Milliseconds()),
+		Store:       r.Store,
+		Since:       nanos(r.Since),
+		Until:       nanos(r.Until),
+		Figure:      aggregateOf(r),
+		Hidden:      hiddenFields(api.CallerOf(ctx)),
 	}
 	if q.Figure != nil || r.Count {
 		q.Limit = 0
@@ -115,17 +144,21 @@ func (m *Module) askBy(ctx context.Context, r api.QueryRequest, ask func(context
 	case "subtree":
 		q.Subtree = true
 	default:
+		// A site code selects that site and all below it, or with a trailing "!" that site alone.
 		code, alone := strings.CutSuffix(r.Scope, "!")
 		site, err := identity.ParseSite(code)
 		if err != nil {
-			return api.QueryResult{}, api.Problemf(api.CodeBadRequest, "write site, subtree, or the code of a site", "scope: %v", err)
+			return api.QueryResult{}, api.Problemf(api.CodeBadRequest, "write site, subtree, or the code of a site",
+				"scope: %v", err)
 		}
-		q.Scope, q.Subtree = site.String(), !alone
+		q.Scope = site.String()
+		q.Subtree = !alone
 	}
 	if r.After != "" {
-		after, err := parseRowPlace(r.After)
+		after, err := parseRowCursor(r.After)
 		if err != nil {
-			return api.QueryResult{}, api.Problemf(api.CodeBadRequest, "use the \"next\" of the page before", "after: %v", err)
+			return api.QueryResult{}, api.Problemf(api.CodeBadRequest, "use the \"next\" of the page before",
+				"after: %v", err)
 		}
 		q.After = after
 	}
@@ -137,14 +170,17 @@ func (m *Module) askBy(ctx context.Context, r api.QueryRequest, ask func(context
 		return api.QueryResult{}, err
 	}
 	q.Id = id[:]
-	a, err := ask(ctx, q)
-	if refusal := new(wire.Error); errors.As(err, &refusal) && refusal.Code == wire.CodeUnavailable { // the store: a question needs no quorum
-		return api.QueryResult{}, api.Problemf(api.CodeUnavailable, "look at: fengsui node status, fengsui store verify", "%s", refusal.Text)
+	answer, err := ask(ctx, q)
+	// CodeUnavailable means here that the event store is down. It is handled separately from ledger errors, because a
+	// query needs no quorum.
+	if refusal := new(wire.Error); errors.As(err, &refusal) && refusal.Code == wire.CodeUnavailable {
+		return api.QueryResult{}, api.Problemf(api.CodeUnavailable,
+			"look at: fengsui node status, fengsui store verify", "%s", refusal.Text)
 	}
 	if err != nil {
 		return api.QueryResult{}, api.LedgerProblem(err)
 	}
-	return resultOf(a, q), nil
+	return resultOf(answer, q), nil
 }
 
 func nanos(t time.Time) int64 {
@@ -154,51 +190,63 @@ func nanos(t time.Time) int64 {
 	return t.UnixNano()
 }
 
-// figureOf is what a request wants computed, nil when it wants rows.
-func figureOf(r api.QueryRequest) *wire.Figure {
+// aggregateOf returns the aggregation (a wire.Figure) that a request asks for, or nil if it asks for rows.
+func aggregateOf(r api.QueryRequest) *wire.Figure {
 	switch {
 	case r.Step > 0:
 		return &wire.Figure{Step: int64(r.Step), Offset: int64(r.Offset)}
 	case r.Top != "":
-		return &wire.Figure{Field: r.Top, Top: uint32(min(r.Limit, wire.FigureValuesMax/10))}
+		return &wire.Figure{Field: r.Top, Top: uint32(min(r.Limit, wire.AggregateValuesMax/10))}
 	}
 	return nil
 }
 
-// rowPlace is where a row stands in an answer, as the API gives it away; parseRowPlace reads it.
-func rowPlace(r *wire.Row) string {
+// rowCursor encodes a row's position as the API's paging cursor. parseRowCursor decodes it.
+func rowCursor(r *wire.Row) string {
 	return fmt.Sprintf("%d.%s.%x", r.GetAt(), r.GetOrigin(), r.GetId())
 }
 
-func parseRowPlace(s string) (*wire.Row, error) {
+func parseRowCursor(s string) (*wire.Row, error) {
 	at, rest, _ := strings.Cut(s, ".")
 	origin, id, _ := strings.Cut(rest, ".")
 	r := &wire.Row{Origin: origin, Type: search.TypeEvent}
 	var err error
-	if r.At, err = strconv.ParseInt(at, 10, 64); err == nil {
+	r.At, err = strconv.ParseInt(at, 10, 64)
+	if err == nil {
 		r.Id, err = hex.DecodeString(id)
 	}
 	if err == nil {
 		err = r.Check()
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%q is no place in an answer: %w", s, err)
+		return nil, fmt.Errorf("%q is not a valid page cursor: %w", s, err)
 	}
 	return r, nil
 }
 
-func resultOf(a *query.Answer, q *wire.Query) api.QueryResult {
-	words := map[wire.Completeness]string{
-		wire.Answered: "answered", wire.Partial: "partial", wire.Late: "late", wire.Offline: "offline", wire.Refused: "refused",
+// resultOf converts the answer to query q into its API form. The answer's Figures hold the results of an aggregation.
+func resultOf(answer *query.Answer, q *wire.Query) api.QueryResult {
+	statusNames := map[wire.Completeness]string{
+		wire.Answered: "answered",
+		wire.Partial:  "partial",
+		wire.Late:     "late",
+		wire.Offline:  "offline",
+		wire.Refused:  "refused",
 	}
 	out := api.QueryResult{
-		ID: hex.EncodeToString(a.ID[:]), Rows: []api.Alert{}, Matched: a.Matched, Complete: a.Complete(), Sites: []api.SiteAnswer{}, Elapsed: a.Took,
-		Truncated: a.Matched > uint64(len(a.Rows)),
+		ID:        hex.EncodeToString(answer.ID[:]),
+		Rows:      []api.Alert{},
+		Matched:   answer.Matched,
+		Complete:  answer.Complete(),
+		Sites:     []api.SiteAnswer{},
+		Elapsed:   answer.Took,
+		Truncated: answer.Matched > uint64(len(answer.Rows)),
 	}
-	for _, r := range a.Rows {
+	for _, r := range answer.Rows {
 		if r.GetType() == search.TypeEvent || r.GetType() == search.TypeGroup {
 			var e api.Event
-			if json.Unmarshal(r.GetPayload(), &e) == nil && e != nil { // a newer site may write what is none
+			// a newer site may send a payload that is not an event
+			if json.Unmarshal(r.GetPayload(), &e) == nil && e != nil {
 				if r.GetType() == search.TypeEvent {
 					e["fengsui.site"] = r.GetOrigin()
 				}
@@ -208,28 +256,36 @@ func resultOf(a *query.Answer, q *wire.Query) api.QueryResult {
 			out.Rows = append(out.Rows, row)
 		}
 	}
-	// Alerts of a subtree are shared out among sites while they are short, so they have no next page: a site's own list has.
-	exact := !q.GetSubtree() || q.GetStore() == search.Events || q.GetStore() == search.Logs
-	if n := len(a.Rows); exact && n > 0 && n >= int(q.GetLimit()) && a.Rows[n-1].GetType() != search.TypeGroup {
-		out.Next = rowPlace(a.Rows[n-1])
+	// The row limit for a subtree's alerts is divided among the sites, so that result has no next page. A single site's
+	// list has one.
+	pageable := !q.GetSubtree() || q.GetStore() == search.Events || q.GetStore() == search.Logs
+	if n := len(answer.Rows); pageable && n > 0 && n >= int(q.GetLimit()) &&
+		answer.Rows[n-1].GetType() != search.TypeGroup {
+		out.Next = rowCursor(answer.Rows[n-1])
 	}
-	for _, v := range a.Figures.GetValues() {
+	for _, v := range answer.Figures.GetValues() {
 		out.Top = append(out.Top, api.ValueCount{Value: v.GetValue(), Count: v.GetCount(), More: v.GetMore()})
 	}
-	for _, s := range a.Figures.GetSteps() {
+	for _, s := range answer.Figures.GetSteps() {
 		out.Steps = append(out.Steps, api.StepCount{At: time.Unix(0, s.GetAt()).UTC(), Count: s.GetCount()})
 	}
-	for _, s := range a.Sites {
-		copied, fromCopy := a.Copied[identity.Site(s.GetSite())]
+	for _, s := range answer.Sites {
+		copied, fromCopy := answer.Copied[identity.Site(s.GetSite())]
 		out.Sites = append(out.Sites, api.SiteAnswer{
-			Site: s.GetSite(), Status: words[s.GetCompleteness()], Rows: s.GetMatched(), Elapsed: time.Duration(s.GetTookMs()) * time.Millisecond, Reason: s.GetText(),
-			FromCopy: fromCopy, CopyRows: copied, TimedOut: s.GetCode() == wire.CodeDeadline,
+			Site:     s.GetSite(),
+			Status:   statusNames[s.GetCompleteness()],
+			Rows:     s.GetMatched(),
+			Elapsed:  time.Duration(s.GetTookMs()) * time.Millisecond,
+			Reason:   s.GetText(),
+			FromCopy: fromCopy,
+			CopyRows: copied,
+			TimedOut: s.GetCode() == wire.CodeDeadline,
 		})
 	}
 	return out
 }
 
-// accountOf is the number of who calls; 0 is the command line.
+// accountOf returns the caller's account number, or 0 for the command line.
 func accountOf(ctx context.Context) uint32 {
 	if c := api.CallerOf(ctx); c != nil && c.Session != nil {
 		return c.Session.Account.Number

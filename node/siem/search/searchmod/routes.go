@@ -13,14 +13,16 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// UnmaskRequest asks for events of this site as they came in.
+// UnmaskRequest requests events of this site with their encrypted values in clear.
 type UnmaskRequest struct {
-	Store  string   `json:"store" enum:"events,logs" doc:"which store they were found in"`
+	Store string `json:"store" enum:"events,logs" doc:"which store they were found in"`
+	// Events holds the IDs of the events, each in the form fengsui.node/event.sequence.
 	Events []string `json:"events" minItems:"1" maxItems:"100" doc:"which: of each its fengsui.node, a slash and its event.sequence, such as 440106/n1/1734422400000001"`
-	Why    string   `json:"why" minLength:"1" maxLength:"500" doc:"the reason in the words of whoever asks; it is in the audit before anything is shown"`
+	// Why is the caller's reason. It is recorded in the audit before anything is shown.
+	Why string `json:"why" minLength:"1" maxLength:"500" doc:"the reason in the words of whoever asks; it is in the audit before anything is shown"`
 }
 
-// Unmasked are events as they came in.
+// Unmasked holds events with their encrypted values in clear.
 type Unmasked struct {
 	Events []api.Event `json:"events" doc:"in clear, the newest first; those that are no longer kept are missing"`
 }
@@ -30,8 +32,9 @@ type ExportEventsRequest struct {
 	api.QueryRequest
 	Format string `json:"format" enum:"csv,jsonl,parquet"`
 	All    bool   `json:"all,omitempty" doc:"everything that matches; else the newest rows up to limit"`
-	Clear  bool   `json:"clear,omitempty" doc:"without masks: takes the right raw, and a reason"`
-	Excel  bool   `json:"excel,omitempty" doc:"csv only: with a byte order mark and Beijing time, for a spreadsheet"`
+	// Clear exports the values unmasked. It requires the permission "raw" and a reason.
+	Clear bool `json:"clear,omitempty" doc:"without masks: takes the right raw, and a reason"`
+	Excel bool `json:"excel,omitempty" doc:"csv only: with a byte order mark and Beijing time, for a spreadsheet"`
 
 	Warn func(text string) `json:"-"` // gets each warning about the query before the file begins; optional
 }
@@ -39,110 +42,175 @@ type ExportEventsRequest struct {
 // headerWarning carries a warning of an export, percent-encoded.
 const headerWarning = "Fengsui-Warning"
 
-// unmaskText describes the call to those who build pages.
-const unmaskText = `Searches show passwords, names of people, telephone numbers, identity and bank cards, mail addresses and excerpts of transfers sealed: as ` + "`<sealed_…>`" + `,
+// unmaskText is the OpenAPI description of the unmask operation.
+const unmaskText = `Searches show passwords, names of people, telephone numbers, identity and bank cards, mail addresses and excerpts of transfers sealed: as ` +
+	"`<sealed_…>`" + `,
 equal values as equal texts, in fields and inside the message alike. They can be compared and searched for so.
 
 This call gives the events back as they came in, to the byte. Ask the person for a reason first: the audit names who asked, for which events, and why, before
-anything is shown; without a ledger that takes the line nothing is. Events of sites below cannot be opened here (their values read ` + "`138****5678`" + `): ask there.`
+anything is shown; without a ledger that takes the line nothing is. Events of sites below cannot be opened here (their values read ` +
+	"`138****5678`" + `): ask there.`
 
-// exportText describes the other one.
+// exportText is the OpenAPI description of the export operation.
 const exportText = `The answer is the file. Personal data in it is masked as the site's rules for exports say (policy document of kind masking). The audit names who took
 what, and why. A site that does not answer in full ends the file early; the trailer Fengsui-End then says why, and is empty behind a whole file.
 Each warning about the query is a percent-encoded header Fengsui-Warning.`
 
-// QueryService asks the tree.
+// QueryService runs queries on the tree.
 type QueryService interface {
 	Query(ctx context.Context, r api.QueryRequest) (api.QueryResult, error)
-	// Unmask gives events of this site as they came in. Who asked, and why, is in the audit before it returns.
+	// Unmask returns events of this site in clear. The caller and the reason are audited before it returns.
 	Unmask(ctx context.Context, r UnmaskRequest) (Unmasked, error)
-	// ExportEvents checks a request for a file; what it returns writes it.
+	// ExportEvents checks an export request, and returns a function that writes the file.
 	ExportEvents(ctx context.Context, r ExportEventsRequest) (func(io.Writer) error, error)
 }
 
-// QueryRoutes declares the routes of queries, exports and saved searches.
-func QueryRoutes(s *api.Router, deferred *Module, queries QueryService, saved SavedService) {
+// QueryRoutes declares the routes of queries, exports and saved searches. Unmasking and exporting may need a second
+// person's approval. RequesterRepeats means that the requester then repeats the call to get the response.
+func QueryRoutes(router *api.Router, deferred *Module, queries QueryService, saved SavedService) {
 	const tag = "search"
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: api.RouteQuery, ID: "query", Reads: true, Need: user.RightAlerts, Summary: "Ask this site and those below it"}, func(ctx context.Context, in *api.Body[api.QueryRequest]) (api.QueryResult, error) {
-		if err := in.Body.Complete(); err != nil {
+	api.Handle(router, tag, api.Operation{
+		Method:   "POST",
+		Path:     api.RouteQuery,
+		ID:       "query",
+		ReadOnly: true,
+		Need:     user.RightAlerts,
+		Summary:  "Ask this site and those below it",
+	}, func(ctx context.Context, in *api.Body[api.QueryRequest]) (api.QueryResult, error) {
+		if err := in.Body.Normalize(); err != nil {
 			return api.QueryResult{}, err
 		}
 		return queries.Query(ctx, in.Body)
 	})
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: api.RouteUnmask, ID: "unmask-events", Approval: user.ApproveRaw, Fetch: true, Reads: true, Need: user.RightRaw, Summary: "Events as they came in, for who says why", Text: unmaskText}, func(ctx context.Context, in *api.Body[UnmaskRequest]) (Unmasked, error) {
+	api.Handle(router, tag, api.Operation{
+		Method:           "POST",
+		Path:             api.RouteUnmask,
+		ID:               "unmask-events",
+		Approval:         user.ApproveRaw,
+		RequesterRepeats: true,
+		ReadOnly:         true,
+		Need:             user.RightRaw,
+		Summary:          "Events as they came in, for who says why",
+		Description:      unmaskText,
+	}, func(ctx context.Context, in *api.Body[UnmaskRequest]) (Unmasked, error) {
 		return queries.Unmask(ctx, in.Body)
 	})
-	o := api.Operation{Method: "POST", Path: api.RouteEventExport, ID: "export-events", Approval: user.ApproveRaw, Fetch: true, Need: user.RightAlerts, Waits: true, Summary: "Events, logs or alerts as a file: CSV, JSON lines or Parquet", Text: exportText}
-	huma.Register(s.Huma, o.Describe(tag), func(_ context.Context, in *api.Body[ExportEventsRequest]) (*huma.StreamResponse, error) {
-		return &huma.StreamResponse{Body: func(ctx huma.Context) {
-			_, w := humago.Unwrap(ctx)
-			in.Body.Warn = func(text string) { w.Header().Add(headerWarning, url.PathEscape(text)) }
-			err := in.Body.Complete()
-			var write func(io.Writer) error
-			if err == nil {
-				write, err = queries.ExportEvents(ctx.Context(), in.Body)
-			}
-			if err != nil {
-				api.Refuse(w, s.Problem(ctx.Context(), o.ID, err))
-				return
-			}
-			w.Header().Set("Content-Disposition", `attachment; filename="events.`+in.Body.Format+`"`)
-			api.Stream(w, map[string]string{"csv": "text/csv; charset=utf-8", "jsonl": "application/x-ndjson", "parquet": "application/vnd.apache.parquet"}[in.Body.Format], func() error { return write(w) })
-		}}, nil
-	})
-	SavedRoutes(s, saved, tag)
-	questionRoutes(s, deferred, tag)
+	exportOp := api.Operation{
+		Method:           "POST",
+		Path:             api.RouteEventExport,
+		ID:               "export-events",
+		Approval:         user.ApproveRaw,
+		RequesterRepeats: true,
+		Need:             user.RightAlerts,
+		LongRunning:      true,
+		Summary:          "Events, logs or alerts as a file: CSV, JSON lines or Parquet",
+		Description:      exportText,
+	}
+	huma.Register(router.Huma, exportOp.Describe(tag),
+		func(_ context.Context, in *api.Body[ExportEventsRequest]) (*huma.StreamResponse, error) {
+			return &huma.StreamResponse{Body: func(ctx huma.Context) {
+				_, w := humago.Unwrap(ctx)
+				in.Body.Warn = func(text string) { w.Header().Add(headerWarning, url.PathEscape(text)) }
+				err := in.Body.Normalize()
+				var write func(io.Writer) error
+				if err == nil {
+					write, err = queries.ExportEvents(ctx.Context(), in.Body)
+				}
+				if err != nil {
+					api.Refuse(w, router.Problem(ctx.Context(), exportOp.ID, err))
+					return
+				}
+				w.Header().Set("Content-Disposition", `attachment; filename="events.`+in.Body.Format+`"`)
+				api.Stream(w,
+					map[string]string{
+						"csv":     "text/csv; charset=utf-8",
+						"jsonl":   "application/x-ndjson",
+						"parquet": "application/vnd.apache.parquet",
+					}[in.Body.Format],
+					func() error { return write(w) })
+			}}, nil
+		})
+	SavedRoutes(router, saved, tag)
+	deferredRoutes(router, deferred, tag)
 }
 
-// Routes of deferred questions.
+// Routes of deferred queries.
 const (
-	RouteQuestions = api.Prefix + "/questions"
-	RouteQuestion  = RouteQuestions + "/{id}"
+	RouteDeferredQueries = api.Prefix + "/questions"
+	RouteDeferredQuery   = RouteDeferredQueries + "/{id}"
 )
 
-// DeferRequest asks a question that stays open for the sites that are away.
+// DeferRequest starts a query that stays open for the sites that are offline.
 type DeferRequest struct {
 	api.QueryRequest
+	// Wait is how long the offline sites may still answer.
 	Wait time.Duration `json:"wait_ns" doc:"how long they are waited for; at most 7 days"`
 }
 
-// DeferredQuery is such a question with its answer so far.
+// DeferredQuery is a deferred query with its results so far.
 type DeferredQuery struct {
 	Request api.QueryRequest `json:"request"`
 	Asked   time.Time        `json:"asked"`
 	Until   time.Time        `json:"until"`
 	State   string           `json:"state" enum:"open,answered,expired"`
-	Missing []string         `json:"missing,omitempty" doc:"sites"`
-	Result  api.QueryResult  `json:"result" doc:"its id is that of the question; in lists it has no rows"`
+	// Missing lists the sites that have not answered yet.
+	Missing []string `json:"missing,omitempty" doc:"sites"`
+	// Result.ID is the ID of the deferred query. In a list of queries, Result has no rows.
+	Result api.QueryResult `json:"result" doc:"its id is that of the question; in lists it has no rows"`
 }
 
-func questionRoutes(s *api.Router, deferred *Module, tag string) {
-	type which struct {
+func deferredRoutes(router *api.Router, deferred *Module, tag string) {
+	type pathID struct {
 		ID string `path:"id" minLength:"8" doc:"or the first 8 digits of it"`
 	}
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: RouteQuestions, ID: "defer-question", Need: user.RightAlerts, Summary: "Ask, and let sites that are away answer later"},
+	api.Handle(router, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteDeferredQueries,
+		ID:      "defer-question",
+		Need:    user.RightAlerts,
+		Summary: "Ask, and let sites that are away answer later",
+	},
 		func(ctx context.Context, in *api.Body[DeferRequest]) (DeferredQuery, error) {
-			if err := in.Body.Complete(); err != nil {
+			if err := in.Body.Normalize(); err != nil {
 				return DeferredQuery{}, err
 			}
 			return deferred.Defer(ctx, in.Body)
 		})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteQuestions, ID: "questions", Need: user.RightAlerts, Summary: "One's deferred questions"},
+	api.Handle(router, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteDeferredQueries,
+		ID:      "questions",
+		Need:    user.RightAlerts,
+		Summary: "One's deferred questions",
+	},
 		func(ctx context.Context, _ *api.NoInput) ([]DeferredQuery, error) {
-			return deferred.Questions(ctx)
+			return deferred.ListDeferred(ctx)
 		})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteQuestion, ID: "question", Need: user.RightAlerts, Summary: "A deferred question with its answer so far"},
-		func(ctx context.Context, in *which) (DeferredQuery, error) {
-			return deferred.Question(ctx, in.ID)
+	api.Handle(router, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteDeferredQuery,
+		ID:      "question",
+		Need:    user.RightAlerts,
+		Summary: "A deferred question with its answer so far",
+	},
+		func(ctx context.Context, in *pathID) (DeferredQuery, error) {
+			return deferred.GetDeferred(ctx, in.ID)
 		})
-	api.Handle(s, tag, api.Operation{Method: "DELETE", Path: RouteQuestion, ID: "cancel-question", Need: user.RightAlerts, Summary: "End a deferred question and forget its answer"},
-		func(ctx context.Context, in *which) (struct{}, error) {
+	api.Handle(router, tag, api.Operation{
+		Method:  "DELETE",
+		Path:    RouteDeferredQuery,
+		ID:      "cancel-question",
+		Need:    user.RightAlerts,
+		Summary: "End a deferred question and forget its answer",
+	},
+		func(ctx context.Context, in *pathID) (struct{}, error) {
 			return struct{}{}, deferred.Cancel(ctx, in.ID)
 		})
 }
 
-// SavedSearch is a search that somebody has kept: their own, or one that is shared with the site.
+// SavedSearch is a stored search. It is private to its owner, or shared with the site.
 type SavedSearch struct {
+	// ID is generated by the site.
 	ID      string        `json:"id,omitempty" doc:"32 hex digits; the site draws it"`
 	Name    string        `json:"name" minLength:"1" maxLength:"100"`
 	Expr    string        `json:"expr" maxLength:"16384" doc:"LogsQL"`
@@ -156,26 +224,44 @@ type SavedSearch struct {
 	Changed time.Time     `json:"changed,omitzero" readOnly:"true"`
 }
 
-// SavedService keeps searches for whoever calls.
+// SavedService stores searches on behalf of the caller.
 type SavedService interface {
 	Saved(ctx context.Context) ([]SavedSearch, error)
-	// Save keeps a search, or with an ID changes one, and returns it.
-	Save(ctx context.Context, s SavedSearch) (SavedSearch, error)
+	// Save saves a new search or, if s has an ID, updates one. It returns the saved search.
+	Save(ctx context.Context, router SavedSearch) (SavedSearch, error)
 	Forget(ctx context.Context, id string) error
 }
 
 // SavedRoutes declares the routes of saved searches.
-func SavedRoutes(s *api.Router, saved SavedService, tag string) {
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RouteSavedSearches, ID: "saved-searches", Need: user.RightAlerts, Summary: "Searches one has saved, and those shared with the site"}, func(ctx context.Context, _ *api.NoInput) ([]SavedSearch, error) {
+func SavedRoutes(router *api.Router, saved SavedService, tag string) {
+	api.Handle(router, tag, api.Operation{
+		Method:  "GET",
+		Path:    api.RouteSavedSearches,
+		ID:      "saved-searches",
+		Need:    user.RightAlerts,
+		Summary: "Searches one has saved, and those shared with the site",
+	}, func(ctx context.Context, _ *api.NoInput) ([]SavedSearch, error) {
 		return saved.Saved(ctx)
 	})
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: api.RouteSavedSearches, ID: "save-search", Need: user.RightAlerts, Summary: "Save a search; with the id of one, change it"}, func(ctx context.Context, in *api.Body[SavedSearch]) (SavedSearch, error) {
+	api.Handle(router, tag, api.Operation{
+		Method:  "POST",
+		Path:    api.RouteSavedSearches,
+		ID:      "save-search",
+		Need:    user.RightAlerts,
+		Summary: "Save a search; with the id of one, change it",
+	}, func(ctx context.Context, in *api.Body[SavedSearch]) (SavedSearch, error) {
 		return saved.Save(ctx, in.Body)
 	})
-	type which struct {
+	type pathID struct {
 		ID string `path:"id"`
 	}
-	api.Handle(s, tag, api.Operation{Method: "DELETE", Path: api.RouteSavedSearch, ID: "forget-search", Need: user.RightAlerts, Summary: "Forget a saved search"}, func(ctx context.Context, in *which) (struct{}, error) {
+	api.Handle(router, tag, api.Operation{
+		Method:  "DELETE",
+		Path:    api.RouteSavedSearch,
+		ID:      "forget-search",
+		Need:    user.RightAlerts,
+		Summary: "Forget a saved search",
+	}, func(ctx context.Context, in *pathID) (struct{}, error) {
 		return struct{}{}, saved.Forget(ctx, in.ID)
 	})
 }

@@ -11,10 +11,10 @@ import (
 )
 
 func (m *Module) savedSearches() *savedsearch.Service {
-	return &savedsearch.Service{Ledger: m.Table(schema.TableSearches), Sealer: m.Cred.Sealer, Settle: m.Settle}
+	return &savedsearch.Service{Ledger: m.Table(schema.TableSearches), Sealer: m.Cred.Sealer, Settle: m.WaitApplied}
 }
 
-// Saved lists what the caller has saved, and what is shared.
+// Saved lists the caller's saved searches, and the shared ones.
 func (m *Module) Saved(ctx context.Context) ([]SavedSearch, error) {
 	me := accountOf(ctx)
 	list, err := m.savedSearches().List(me)
@@ -24,17 +24,25 @@ func (m *Module) Saved(ctx context.Context) ([]SavedSearch, error) {
 		if err := json.Unmarshal(s.Body, &one); err != nil {
 			return nil, err
 		}
-		one.ID, one.Name, one.Shared, one.Mine, one.Changed = s.ID, s.Name, s.Shared, s.Owner == me, s.Changed
+		one.ID = s.ID
+		one.Name = s.Name
+		one.Shared = s.Shared
+		one.Mine = s.Owner == me
+		one.Changed = s.Changed
 		out = append(out, one)
 	}
 	return out, err
 }
 
-// Save keeps a search in the caller's name.
+// Save saves a search in the caller's name.
 func (m *Module) Save(ctx context.Context, s SavedSearch) (SavedSearch, error) {
-	kept := s
-	kept.ID, kept.Name, kept.Shared, kept.Mine = "", "", false, false
-	body, err := json.Marshal(kept)
+	// The body omits the fields that are stored separately or depend on the reader.
+	stored := s
+	stored.ID = ""
+	stored.Name = ""
+	stored.Shared = false
+	stored.Mine = false
+	body, err := json.Marshal(stored)
 	if err != nil {
 		return s, err
 	}

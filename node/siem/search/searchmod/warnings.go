@@ -11,43 +11,52 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-const probeTime = time.Second // to find out whether the fields of a query exist
+const fieldProbeTimeout = time.Second // to find out whether the fields of a query exist
 
-// plainExpr is a query as it is sent to all sites, so that those of older releases find the same. One with a mistake, or one that would grow too long,
-// goes as typed, and each site reads it itself.
-func plainExpr(r *api.QueryRequest) string {
-	if x := search.Expand(r.Store, r.Expr); len(x.Text) <= wire.QueryExprBytesMax {
-		return x.Text
+// expandedExpr returns the expanded query that is sent to all sites, so that older releases find the same rows. A query
+// that has an error, or would grow too long, is sent as typed, and each site parses it itself.
+func expandedExpr(r *api.QueryRequest) string {
+	if expanded := search.Expand(r.Store, r.Expr); len(expanded.Text) <= wire.QueryExprBytesMax {
+		return expanded.Text
 	}
 	return r.Expr
 }
 
-// warnings says why a result may not be what was meant.
+// warnings returns the reasons why a result may differ from the one intended.
 func (m *Module) warnings(ctx context.Context, r *api.QueryRequest, result *api.QueryResult) []api.QueryWarning {
-	until := time.Now().Add(probeTime)
+	until := time.Now().Add(fieldProbeTimeout)
 	lacks := func(name string) bool {
-		return !slices.ContainsFunc(result.Events, func(e api.Event) bool { return e[name] != "" }) && m.lacks(ctx, r, name, time.Until(until))
+		return !slices.ContainsFunc(result.Events, func(e api.Event) bool { return e[name] != "" }) &&
+			m.lacksField(ctx, r, name, time.Until(until))
 	}
 	var list []api.QueryWarning
-	x := search.Expand(r.Store, r.Expr)
-	if r.Top != "" && len(result.Top) == 0 && !slices.Contains(x.Unknown, r.Top) {
-		x.Unknown = append(x.Unknown, search.Expand(r.Store, logsql.HasField(r.Top)).Unknown...)
+	expanded := search.Expand(r.Store, r.Expr)
+	if r.Top != "" && len(result.Top) == 0 && !slices.Contains(expanded.UnknownFields, r.Top) {
+		expanded.UnknownFields = append(expanded.UnknownFields,
+			search.Expand(r.Store, logsql.HasField(r.Top)).UnknownFields...)
 	}
-	for _, w := range x.Warnings(lacks) {
+	for _, w := range expanded.Warnings(lacks) {
 		list = append(list, api.QueryWarning(w))
 	}
 	return list
 }
 
-// lacks reports that no site in the scope has a field, at any time. It asks with the caller's rights, and says false when in doubt.
-func (m *Module) lacks(ctx context.Context, r *api.QueryRequest, name string, within time.Duration) bool {
+// lacksField reports whether no site in the scope has the field, at any time. It queries with the caller's rights, and
+// returns false if unsure.
+func (m *Module) lacksField(ctx context.Context, r *api.QueryRequest, name string, within time.Duration) bool {
 	if within < time.Millisecond {
 		return false
 	}
-	probe := api.QueryRequest{Expr: logsql.HasField(name), Store: r.Store, Scope: r.Scope, Count: true, Deadline: within}
+	probe := api.QueryRequest{
+		Expr:     logsql.HasField(name),
+		Store:    r.Store,
+		Scope:    r.Scope,
+		Count:    true,
+		Deadline: within,
+	}
 	if (r.Scope == "" || r.Scope == "site") && (r.Store == search.Events || r.Store == search.Logs) {
 		probe.Expr += " | limit 1"
 	}
-	found, err := m.ask(ctx, probe)
+	found, err := m.runQuery(ctx, probe)
 	return err == nil && found.Complete && found.Matched == 0
 }

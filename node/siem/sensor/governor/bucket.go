@@ -12,13 +12,13 @@ import (
 	"fengsui/federation/task"
 )
 
-// Clock is how time passes; the zero value is real time.
+// Clock is a replaceable source of time. The zero value is real time.
 type Clock struct {
 	Now   func() time.Time
 	Sleep func(ctx context.Context, d time.Duration)
 }
 
-func (c *Clock) fill() {
+func (c *Clock) setDefaults() {
 	if c.Now == nil {
 		c.Now = time.Now
 	}
@@ -30,11 +30,11 @@ func (c *Clock) fill() {
 // burstMin lets one batch of records pass at once, however slow the link.
 const burstMin = 16 << 10
 
-// Bucket limits bytes a second over everybody who takes from it.
+// Bucket is a token bucket that limits the bytes per second of all its users together.
 type Bucket struct {
 	clock Clock
 
-	mu      sync.Mutex // also keeps reservations in the order of their times
+	mu      sync.Mutex // also keeps reservations in time order
 	limiter *rate.Limiter
 	taken   uint64
 	waited  time.Duration
@@ -42,7 +42,7 @@ type Bucket struct {
 
 // NewBucket returns a bucket of perSecond bytes a second; 0 is no limit.
 func NewBucket(perSecond int64, clock Clock) *Bucket {
-	clock.fill()
+	clock.setDefaults()
 	return &Bucket{clock: clock, limiter: rate.NewLimiter(limitOf(perSecond))}
 }
 
@@ -53,7 +53,7 @@ func limitOf(perSecond int64) (limit rate.Limit, burst int) {
 	return rate.Limit(perSecond), int(min(max(perSecond, burstMin), math.MaxInt))
 }
 
-// Set changes the rate for everything that is taken from now on; 0 is no limit.
+// Set changes the rate for all later calls of Take; 0 is no limit.
 func (b *Bucket) Set(perSecond int64) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -63,12 +63,13 @@ func (b *Bucket) Set(perSecond int64) {
 	b.limiter.SetBurstAt(now, burst)
 }
 
-// Take returns when n bytes may go, or when ctx ends.
+// Take blocks until n bytes may be sent, or ctx ends.
 func (b *Bucket) Take(ctx context.Context, n int) error {
 	b.mu.Lock()
 	b.taken += uint64(n)
 	var wait time.Duration
-	for now, burst := b.clock.Now(), b.limiter.Burst(); n > 0; n -= burst { // a limiter refuses more than its burst at once
+	// a limiter refuses more than its burst at once
+	for now, burst := b.clock.Now(), b.limiter.Burst(); n > 0; n -= burst {
 		wait = b.limiter.ReserveN(now, min(n, burst)).DelayFrom(now)
 	}
 	b.waited += wait
@@ -85,26 +86,26 @@ func (b *Bucket) counts() (bytes uint64, waited float64) {
 	return b.taken, b.waited.Seconds()
 }
 
-// pieceMax is how much of one write goes at once: a batch must not keep others waiting for seconds.
-const pieceMax = 16 << 10
+// chunkBytesMax is how much of one write is sent at once, so that a batch does not block other writers for seconds.
+const chunkBytesMax = 16 << 10
 
-// Conn returns a connection whose writes take their turns; ctx ends the waiting.
-func (b *Bucket) Conn(ctx context.Context, c net.Conn) net.Conn { return &slowed{c, b, ctx} }
+// Conn returns a connection whose writes are limited by the bucket. Cancelling ctx ends the waiting.
+func (b *Bucket) Conn(ctx context.Context, c net.Conn) net.Conn { return &limitedConn{c, b, ctx} }
 
-type slowed struct {
+type limitedConn struct {
 	net.Conn
 	b   *Bucket
 	ctx context.Context
 }
 
 // Write implements net.Conn.
-func (s *slowed) Write(p []byte) (n int, err error) {
+func (c *limitedConn) Write(p []byte) (n int, err error) {
 	for len(p) > 0 {
-		piece := p[:min(len(p), pieceMax)]
-		if err := s.b.Take(s.ctx, len(piece)); err != nil {
+		piece := p[:min(len(p), chunkBytesMax)]
+		if err := c.b.Take(c.ctx, len(piece)); err != nil {
 			return n, err
 		}
-		k, err := s.Conn.Write(piece)
+		k, err := c.Conn.Write(piece)
 		n += k
 		if err != nil {
 			return n, err

@@ -32,7 +32,7 @@ func (s *stage) pass(d time.Duration) {
 func (s *stage) governor(l Limits) *Governor {
 	s.now = time.Unix(1_700_000_000, 0)
 	return New(Config{
-		Limits: l, Clock: s.clock(), Memory: func(n int64) { s.soft = n }, Free: func() { s.freed++ },
+		Limits: l, Clock: s.clock(), SetMemoryLimit: func(n int64) { s.soft = n }, FreeMemory: func() { s.freed++ },
 		Read: func() (Reading, error) {
 			return Reading{CPU: s.used, Processors: 4, Resident: s.rss, Memory: 1000}, s.fail
 		},
@@ -43,11 +43,12 @@ func (s *stage) governor(l Limits) *Governor {
 func (s *stage) seconds(g *Governor, n int) {
 	for range n {
 		g.measure()
-		s.pass(tick)
+		s.pass(sampleInterval)
 	}
 }
 
-// TestLevelFollowsUse: up after two seconds above the limit, level by level; down slowly; not by one burst; not in between.
+// TestLevelFollowsUse: up after two seconds above the limit, level by level; down slowly; not by one burst; not in
+// between.
 func TestLevelFollowsUse(t *testing.T) {
 	s := &stage{cpu: 50}
 	g := s.governor(Limits{CPU: 20})
@@ -158,9 +159,9 @@ func (c *pipeConn) Write(b []byte) (int, error) {
 // TestUpwardRate: 100 Mbit/s, of which a tenth is 1.25 MB a second.
 func TestUpwardRate(t *testing.T) {
 	s := &stage{}
-	g := s.governor(Limits{Link: 100, Upward: 10})
-	if g.Status().UpwardMax != 1_250_000 {
-		t.Fatalf("rate %d", g.Status().UpwardMax)
+	g := s.governor(Limits{Link: 100, UploadPercent: 10})
+	if g.Status().UploadRateLimit != 1_250_000 {
+		t.Fatalf("rate %d", g.Status().UploadRateLimit)
 	}
 	c := &pipeConn{s: s}
 	conn := g.Bucket().Conn(context.Background(), c)
@@ -171,10 +172,11 @@ func TestUpwardRate(t *testing.T) {
 		}
 	}
 	took := c.last.Sub(begun)
-	if want := 7 * time.Second; took < want-50*time.Millisecond || took > want+50*time.Millisecond { // 10 MB, of which one second's worth at once
+	// 10 MB, of which one second's worth at once
+	if want := 7 * time.Second; took < want-50*time.Millisecond || took > want+50*time.Millisecond {
 		t.Errorf("10 MB took %v", took)
 	}
-	if st := g.Status(); st.Upward != 10_000_000 || st.Waited < 6.9 || c.got.Len() != 10_000_000 {
+	if st := g.Status(); st.UploadedBytes != 10_000_000 || st.Waited < 6.9 || c.got.Len() != 10_000_000 {
 		t.Errorf("%+v", st)
 	}
 	s.pass(time.Hour) // an idle bucket does not fill beyond a second
@@ -231,19 +233,19 @@ func TestReadings(t *testing.T) {
 	if p, m := cgroupLimits("max 100000\n", "max\n"); p != 0 || m != 0 {
 		t.Errorf("cgroup without limits: %v, %d", p, m)
 	}
-	if p, m := limits("MemTotal:       2048 kB\n", "50000 100000", "1048576"); p != 0.5 || m != 1<<20 {
+	if p, m := effectiveLimits("MemTotal:       2048 kB\n", "50000 100000", "1048576"); p != 0.5 || m != 1<<20 {
 		t.Errorf("cgroup below the machine: %v, %d", p, m)
 	}
-	if _, m := limits("MemTotal:       2048 kB\n", "", "1073741824"); m != 2<<20 {
+	if _, m := effectiveLimits("MemTotal:       2048 kB\n", "", "1073741824"); m != 2<<20 {
 		t.Errorf("machine below the cgroup: %d", m)
 	}
-	if n, ok := resident("100 7 3 1 0 9 0"); !ok || n == 0 {
+	if n, ok := parseResident("100 7 3 1 0 9 0"); !ok || n == 0 {
 		t.Error("statm")
 	}
-	if _, ok := resident(""); ok {
+	if _, ok := parseResident(""); ok {
 		t.Error("an empty statm was read")
 	}
-	if g := ownGroup("12:cpu:/x\n0::/user.slice/a\n"); g != "/sys/fs/cgroup/user.slice/a" {
+	if g := cgroupDir("12:cpu:/x\n0::/user.slice/a\n"); g != "/sys/fs/cgroup/user.slice/a" {
 		t.Errorf("group %s", g)
 	}
 }

@@ -7,11 +7,11 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// limitsEvery is after how many readings the limits are read again: machine and cgroup rarely change them, and the kernel counts all of its memory to
-// answer.
-const limitsEvery = 60
+// readingsPerLimitRefresh is how many readings pass before the limits are read again. They rarely change, and the
+// kernel has to count all its memory to answer.
+const readingsPerLimitRefresh = 60
 
-// Self returns a function that reads what this process uses, for one goroutine.
+// Self returns a function that measures this process's resource usage. The function is not safe for concurrent use.
 func Self() func() (Reading, error) {
 	var limit Reading
 	readings := 0
@@ -20,17 +20,19 @@ func Self() func() (Reading, error) {
 		if err := unix.Getrusage(unix.RUSAGE_SELF, &u); err != nil {
 			return Reading{}, fmt.Errorf("reading processor time: %w", err)
 		}
-		rss, ok := resident(text("/proc/self/statm"))
+		rss, ok := parseResident(readFileOrEmpty("/proc/self/statm"))
 		if !ok {
 			return Reading{}, errors.New("reading /proc/self/statm: no resident memory in it")
 		}
-		if readings%limitsEvery == 0 {
-			group := ownGroup(text("/proc/self/cgroup"))
-			limit.Processors, limit.Memory = limits(text("/proc/meminfo"), text(group+"/cpu.max"), text(group+"/memory.max"))
+		if readings%readingsPerLimitRefresh == 0 {
+			group := cgroupDir(readFileOrEmpty("/proc/self/cgroup"))
+			limit.Processors, limit.Memory = effectiveLimits(readFileOrEmpty("/proc/meminfo"),
+				readFileOrEmpty(group+"/cpu.max"), readFileOrEmpty(group+"/memory.max"))
 		}
 		readings++
 		r := limit
-		r.CPU, r.Resident = processorTime(u.Utime.Sec, u.Utime.Usec, u.Stime.Sec, u.Stime.Usec), rss
+		r.CPU = processorTime(u.Utime.Sec, u.Utime.Usec, u.Stime.Sec, u.Stime.Usec)
+		r.Resident = rss
 		return r, nil
 	}
 }

@@ -16,7 +16,9 @@ import (
 
 func alertPacketsCommand() command.Command {
 	return command.Command{
-		Name: "alert packets", Args: "NAME --reason TEXT [--out FILE]", Summary: "export an alert's packets to a capture file",
+		Name:    "alert packets",
+		Args:    "NAME --reason TEXT [--out FILE]",
+		Summary: "export an alert's packets to a capture file",
 		Help: `NAME is the evidence name in the alert's metadata, or the alert's id. The packets are stored encrypted on the node that raised the alert. They are
 written as pcapng to FILE ("-": standard output; default: NAME in the current directory). The audit log records who exported them, and why.
 
@@ -29,7 +31,9 @@ written as pcapng to FILE ("-": standard output; default: NAME in the current di
 
 func alertFileCommand() command.Command {
 	return command.Command{
-		Name: "alert file", Args: "SHA256 --reason TEXT [--out FILE]", Summary: "export a file that was extracted from traffic",
+		Name:    "alert file",
+		Args:    "SHA256 --reason TEXT [--out FILE]",
+		Summary: "export a file that was extracted from traffic",
 		Help: `When files.store is set, files are stored encrypted on the node that saw them. The file may be malware: it is written unchanged to FILE ("-": standard
 output; default: SHA256.kept in the current directory). The audit log records who exported it, and why.
 
@@ -40,18 +44,19 @@ output; default: SHA256.kept in the current directory). The audit log records wh
 	}
 }
 
-// writeEvidence writes what was recorded under a name, to which the ending is added when it has none.
-func writeEvidence(ctx context.Context, e command.Env, args []string, want, ending string) error {
+// writeEvidence downloads the evidence that args name to a file. It adds extension to a name that has none.
+func writeEvidence(ctx context.Context, e command.Env, args []string, argDescription, extension string) error {
 	f := command.NewFlags(e).ForNode()
 	var r EvidenceRequest
 	f.StringVar(&r.Why, "why", "", "the reason, for the audit")
 	f.Alias("reason", "why")
 	to := f.String("out", "", "file to write")
-	if err := f.ParseArgs(args, 1, 1, want); err != nil {
+	if err := f.ParseArgs(args, 1, 1, argDescription); err != nil {
 		return err
 	}
-	if r.Name = f.Args[0]; !strings.Contains(r.Name, ".") {
-		r.Name += ending
+	r.Name = f.Args[0]
+	if !strings.Contains(r.Name, ".") {
+		r.Name += extension
 	}
 	c, err := f.Client()
 	if err != nil {
@@ -61,7 +66,9 @@ func writeEvidence(ctx context.Context, e command.Env, args []string, want, endi
 		return Evidence(ctx, c, r, e.Stdout)
 	}
 	if *to == "" {
-		if *to = r.Name; ending == "" {
+		*to = r.Name
+		if extension == "" {
+			// An extracted file gets an extension that no program opens by default.
 			*to += ".kept"
 		}
 	}
@@ -75,7 +82,9 @@ func writeEvidence(ctx context.Context, e command.Env, args []string, want, endi
 
 func uplinkLimitCommand() command.Command {
 	return command.Command{
-		Name: "uplink limit", Args: "MBITS|off [--json]", Summary: "limit the bandwidth that records use on the link to the parent, at once",
+		Name:    "uplink limit",
+		Args:    "MBITS|off [--json]",
+		Summary: "limit the bandwidth that records use on the link to the parent, at once",
 		Help: `The limit lasts until the site's leader restarts; then the configuration applies (governor.link, governor.upward).
 
     fengsui uplink limit 2.5` + command.NodeFlagsHelp,
@@ -84,6 +93,7 @@ func uplinkLimitCommand() command.Command {
 			if err := f.ParseArgs(args, 1, 1, "megabits a second, or off"); err != nil {
 				return err
 			}
+			// Upward holds the upload limit in bytes per second. Zero means no limit.
 			var u api.Upward
 			if f.Args[0] != "off" {
 				mbits, err := strconv.ParseFloat(f.Args[0], 64)
@@ -96,7 +106,8 @@ func uplinkLimitCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			if u, err = c.SetUpward(ctx, u); err != nil {
+			u, err = c.SetUpward(ctx, u)
+			if err != nil {
 				return err
 			}
 			if *f.JSON {
@@ -114,7 +125,9 @@ func uplinkLimitCommand() command.Command {
 
 func captureReplayCommand() command.Command {
 	return command.Command{
-		Name: "capture replay", Args: "FILE [--speed N] [--repeat N] [--own-time] [--wait] [--json]", Summary: "run a capture file through a running node's detection",
+		Name:    "capture replay",
+		Args:    "FILE [--speed N] [--repeat N] [--own-time] [--wait] [--json]",
+		Summary: "run a capture file through a running node's detection",
 		Help: `The alerts are real: they are committed and forwarded to the parent. --speed 1 replays as captured, 0 as fast as possible. Each pass counts
 afresh. The file is read by the node, on the node's machine. --wait returns when all alerts are in the ledger; it shows the
 counts meanwhile, and says why when alerts cannot be committed.
@@ -134,6 +147,7 @@ func runCaptureReplay(ctx context.Context, e command.Env, args []string) error {
 	if err := f.ParseArgs(args, 1, 1, "one capture file"); err != nil {
 		return err
 	}
+	// The negated comparison also rejects NaN.
 	if *repeat < 1 || !(*speed >= 0) {
 		return command.Usagef("--repeat wants at least 1 and --speed at least 0")
 	}
@@ -160,12 +174,14 @@ func runCaptureReplay(ctx context.Context, e command.Env, args []string) error {
 		return nil
 	}
 	e.Printf("replay %s %s: %d packets, %d flows, %d alerts, %d committed, %s\n",
-		r.ID, command.Word(r.State), r.Packets, r.Flows, r.Alerts, r.Committed, r.Ended.Sub(r.Started).Round(time.Millisecond))
+		r.ID, command.Word(r.State), r.Packets, r.Flows, r.Alerts, r.Committed,
+		r.Ended.Sub(r.Started).Round(time.Millisecond))
 	if !r.First.IsZero() {
-		e.Notef("captured from %s to %s; alerts and events are listed under the time of this replay\n", command.When(r.First), command.When(r.Last))
+		e.Notef("captured from %s to %s; alerts and events are listed under the time of this replay\n",
+			command.FormatTime(r.First), command.FormatTime(r.Last))
 	}
 	command.PrintBlindSpots(e.Stderr, r.Hints, e.Lang())
-	if r.CutOff {
+	if r.Truncated {
 		e.Notef("%s ends inside a packet: the file is cut off; everything before was read\n", terminal.Clean(r.Path))
 	}
 	if r.State != "done" {

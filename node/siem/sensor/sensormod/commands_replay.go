@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	replayPollEvery = 250 * time.Millisecond
-	stalledPolls    = 8 // without a commit, before the node's health is asked for
+	replayPollInterval = 250 * time.Millisecond
+	stalledPolls       = 8 // polls without a commit before the node's health is checked
 )
 
 // replayWatcher is the part of api.Client that awaitReplay needs.
@@ -20,17 +20,19 @@ type replayWatcher interface {
 	Health(ctx context.Context) (api.Health, error)
 }
 
-// awaitReplay waits for the end of a replay. It shows the counts, and says what is wrong with the node while alerts are not committed.
-func awaitReplay(ctx context.Context, e command.Env, c replayWatcher, id string) (ended api.Replay, err error) {
+// awaitReplay waits for a replay to end. It shows the counts and, while alerts are not being committed, the node's
+// failing health checks.
+func awaitReplay(ctx context.Context, e command.Env, watcher replayWatcher, id string) (ended api.Replay, err error) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		ended, err = c.Replay(ctx, id, true)
+		ended, err = watcher.Replay(ctx, id, true)
 	}()
-	progress, tick := e.Progress(), time.NewTicker(replayPollEvery)
+	progress := e.Progress()
+	tick := time.NewTicker(replayPollInterval)
 	defer progress.Done()
 	defer tick.Stop()
-	told := map[string]bool{}
+	reported := map[string]bool{}
 	var committed uint64
 	for stalled := 0; ; {
 		select {
@@ -38,24 +40,27 @@ func awaitReplay(ctx context.Context, e command.Env, c replayWatcher, id string)
 			return ended, err
 		case <-tick.C:
 		}
-		r, fault := c.Replay(ctx, id, false)
-		if fault != nil { // the waiting call reports it
+		r, pollErr := watcher.Replay(ctx, id, false)
+		if pollErr != nil { // the blocking call above reports the error
 			continue
 		}
 		progress.Show("replaying: %d packets, %d alerts, %d committed", r.Packets, r.Alerts, r.Committed)
 		if r.Committed > committed || r.Committed >= r.Alerts {
-			stalled, committed = 0, r.Committed
+			stalled = 0
+			committed = r.Committed
 			continue
 		}
-		if stalled++; stalled%stalledPolls != 0 {
+		stalled++
+		if stalled%stalledPolls != 0 {
 			continue
 		}
-		health, _ := c.Health(ctx) // without it there is no reason to give
+		health, _ := watcher.Health(ctx) // on error, no reason is shown
 		for _, check := range health.Checks {
-			if check.Status == "failing" && !told[check.Name] {
-				told[check.Name] = true
+			if check.Status == "failing" && !reported[check.Name] {
+				reported[check.Name] = true
 				progress.Done()
-				e.Notef("%d alerts wait to be committed; the health check %s fails: %s\n", r.Alerts-r.Committed, terminal.Clean(check.Name), terminal.Clean(e.Message(check.Detail)))
+				e.Notef("%d alerts wait to be committed; the health check %s fails: %s\n", r.Alerts-r.Committed,
+					terminal.Clean(check.Name), terminal.Clean(e.Message(check.Detail)))
 			}
 		}
 	}

@@ -14,19 +14,24 @@ import (
 	"fengsui/node/infra/beijing"
 )
 
-// digestDigits is how long the name of a kept file is.
-const digestDigits = 64
+// digestHexLen is the length of a stored file's name, its SHA-256 in hex.
+const digestHexLen = 64
 
-// Open opens what was recorded: the packets behind an alert, or a file that was kept.
+// Open opens recorded evidence: the packets behind an alert, or a stored file. It audits the access first.
 func (m *Module) Open(ctx context.Context, r EvidenceRequest) (found io.ReadCloser, err error) {
-	what := "packets"
+	kind := "packets"
 	switch {
-	case len(r.Name) == digestDigits:
-		if what = "file"; m.Kept == nil {
-			return nil, api.Problemf(api.CodeNotFound, "set files.store to keep files from now on", "this node keeps no files")
+	case len(r.Name) == digestHexLen:
+		kind = "file"
+		if m.FileStore == nil {
+			return nil, api.Problemf(api.CodeNotFound, "set files.store to keep files from now on",
+				"this node keeps no files")
 		}
-		if found, err = m.Kept.Open(r.Name); errors.Is(err, fs.ErrNotExist) {
-			return nil, api.Problemf(api.CodeNotFound, "ask the node that saw it; the oldest files give way to new ones", "nothing under the name %q is on this node", r.Name)
+		found, err = m.FileStore.Open(r.Name)
+		if errors.Is(err, fs.ErrNotExist) {
+			return nil, api.Problemf(api.CodeNotFound,
+				"query the node that captured it; the oldest files are evicted by new ones",
+				"nothing under the name %q is on this node", r.Name)
 		}
 	default:
 		found, r.Name, err = m.openPackets(ctx, r.Name)
@@ -34,30 +39,35 @@ func (m *Module) Open(ctx context.Context, r EvidenceRequest) (found io.ReadClos
 	if err != nil {
 		return nil, err
 	}
-	if err := m.Disclose(ctx, r.Name, what, r.Why); err != nil {
+	// AuditDisclosure writes the access and its reason to the audit trail. If that fails, nothing may be shown.
+	if err := m.AuditDisclosure(ctx, r.Name, kind, r.Why); err != nil {
 		return nil, errors.Join(err, found.Close())
 	}
 	return found, nil
 }
 
-// openPackets opens a file by its name, or that which the alert of this id names: a count of repeats has none of its own. It returns the file's name.
+// openPackets opens a packet file by its name, or by the ID of an alert that refers to it, since an aggregated alert
+// has no file of its own. It also returns the file's name.
 func (m *Module) openPackets(ctx context.Context, name string) (io.ReadCloser, string, error) {
 	found, err := m.Evidence.Open(name)
 	if !errors.Is(err, fs.ErrNotExist) {
 		return found, name, err
 	}
+	// There is no file of that name. Treat the name as an alert's ID, and try the file that the alert refers to.
 	id, _, _ := strings.Cut(name, ".")
 	var a *api.PlacedAlert
 	missing := &evidence.MissingError{}
-	if errors.As(err, &missing) && missing.Cause == evidence.Unknown && m.AlertByID != nil {
-		record, _ := journal.ParseID(id) // the store has checked the name
-		if a, err = m.AlertByID(ctx, record); err != nil {
+	if errors.As(err, &missing) && missing.Cause == evidence.Unknown && m.Hooks.AlertByID != nil {
+		record, _ := journal.ParseID(id) // the store has already validated the name
+		a, err = m.Hooks.AlertByID(ctx, record)
+		if err != nil {
 			return nil, "", api.LedgerProblem(err)
 		}
 	}
 	if a != nil && len(a.Metadata[api.LabelEvidence]) > 0 {
 		name = a.Metadata[api.LabelEvidence][0]
-		if found, err = m.Evidence.Open(name); !errors.Is(err, fs.ErrNotExist) {
+		found, err = m.Evidence.Open(name)
+		if !errors.Is(err, fs.ErrNotExist) {
 			return found, name, err
 		}
 		errors.As(err, &missing)
@@ -65,59 +75,80 @@ func (m *Module) openPackets(ctx context.Context, name string) (io.ReadCloser, s
 	if p := explainLoss(id, missing); p != nil {
 		return nil, "", p
 	}
-	return nil, "", m.explainAlert(id, name, a)
+	return nil, "", m.explainMissingPackets(id, name, a)
 }
 
 const (
-	hintFlood = "another alert of its group may have packets; suppress noisy rules"
-	hintRoom  = "close alert groups that are dealt with (`fengsui triage act`), suppress noisy rules, or raise evidence.bytes"
-	hintFull  = "the first alert of an open group keeps its packets for 30 days; to keep more, raise evidence.bytes"
+	hintFlood   = "another alert of its group may have packets; suppress noisy rules"
+	hintNoSpace = "close alert groups that are dealt with (`fengsui triage act`), suppress noisy rules, or raise evidence.bytes"
+	hintFull    = "the first alert of an open group keeps its packets for 30 days; to keep more, raise evidence.bytes"
 )
 
-// explainLoss returns nil when the store does not know the cause.
+// explainLoss returns the API error for the cause in e, or nil if the store does not know the cause.
 func explainLoss(id string, e *evidence.MissingError) *api.Problem {
 	switch e.Cause {
 	case evidence.Recording:
-		return api.Problemf(api.CodeNotFound, "try again in a few seconds", "the packets of %s are still being recorded", id)
+		return api.Problemf(api.CodeNotFound, "try again in a few seconds",
+			"the packets of %s are still being recorded", id)
 	case evidence.TooMany:
-		return api.Problemf(api.CodeNotFound, hintFlood, "the packets of %s were not kept: too many alerts came at once", id)
+		return api.Problemf(api.CodeNotFound, hintFlood,
+			"the packets of %s were not kept: too many alerts came at once", id)
 	case evidence.DiskSlow:
 		return api.Problemf(api.CodeNotFound, hintFlood, "the packets of %s were not kept: the disk was too slow", id)
 	case evidence.DiskError:
-		return api.Problemf(api.CodeNotFound, "`fengsui node status` shows the disk's error", "the packets of %s were not kept: the disk refused them", id)
-	case evidence.NoRoom:
-		return api.Problemf(api.CodeNotFound, hintRoom, "the packets of %s were not kept: open alert groups and incidents hold the room that its level, rule or source may use", id)
-	case evidence.GaveWay:
-		return api.Problemf(api.CodeNotFound, hintFull, "the packets of %s were deleted at %s: evidence was full", id, beijing.Stamp(e.At))
+		return api.Problemf(api.CodeNotFound, "`fengsui node status` shows the disk's error",
+			"the packets of %s were not kept: the disk write failed", id)
+	case evidence.NoSpace:
+		return api.Problemf(api.CodeNotFound, hintNoSpace,
+			"the packets of %s were not kept: open alert groups and incidents occupy the space that its level, rule or source may use",
+			id)
+	case evidence.Evicted:
+		return api.Problemf(api.CodeNotFound, hintFull, "the packets of %s were deleted at %s: evidence was full", id,
+			beijing.Stamp(e.At))
 	case evidence.Flooded:
 		return api.Problemf(api.CodeNotFound, hintFlood,
-			"the packets of %s were deleted at %s: evidence was full, and their rule or source held more than its share", id, beijing.Stamp(e.At))
+			"the packets of %s were deleted at %s: evidence was full, and their rule or source held more than its share",
+			id, beijing.Stamp(e.At))
 	case evidence.Vanished:
-		return api.Problemf(api.CodeNotFound, "", "the packets of %s were written, but something other than this node has deleted the file", id)
+		return api.Problemf(api.CodeNotFound,
+			"", "the packets of %s were written, but something other than this node has deleted the file", id)
 	default:
 		return nil
 	}
 }
 
-// explainAlert says what the alert tells of its missing packets; a is nil when the ledger has none of that id.
-func (m *Module) explainAlert(id, name string, a *api.PlacedAlert) *api.Problem {
-	switch named := a != nil && len(a.Metadata[api.LabelEvidence]) > 0; {
-	case a != nil && a.Proto == "" && !named:
-		return api.Problemf(api.CodeNotFound, "`fengsui triage evidence ID` shows the events behind an alert", "alert %s was not raised on a packet, so it has none", id)
-	case named && (a.Origin != m.Site.String() || a.Sensor != m.Config.Node):
-		return api.Problemf(api.CodeNotFound, "fetch them with `fengsui triage evidence ID`", "alert %s was raised on %s/%s, and its packets stay there", id, a.Origin, a.Sensor)
-	case named:
-		// A file is begun a moment before its first alert is recorded, and a window before the count of its repeats is.
+// explainMissingPackets infers from the alert why its packets are missing. a is nil if the ledger has no alert with
+// that ID.
+func (m *Module) explainMissingPackets(id, name string, a *api.PlacedAlert) *api.Problem {
+	switch hasEvidenceName := a != nil && len(a.Metadata[api.LabelEvidence]) > 0; {
+	case a != nil && a.Proto == "" && !hasEvidenceName:
+		return api.Problemf(api.CodeNotFound, "`fengsui triage evidence ID` shows the events behind an alert",
+			"alert %s was not raised on a packet, so it has none", id)
+	case hasEvidenceName && (a.Origin != m.Site.String() || a.Sensor != m.Config.Node):
+		return api.Problemf(api.CodeNotFound, "fetch them with `fengsui triage evidence ID`",
+			"alert %s was raised on %s/%s, and its packets stay there", id, a.Origin, a.Sensor)
+	case hasEvidenceName:
+		// A file is created shortly before its first alert is recorded, and one aggregation window before the alert
+		// that counts the repeats.
 		upTo := m.Evidence.Stats().Levels[min(max(a.Level, 1), 4)-1].RemovedUpTo
 		if !a.Detected.After(upTo.Add(m.Config.FoldWindow + time.Minute)) {
-			return api.Problemf(api.CodeNotFound, hintFull, "the packets of %s are gone: evidence was full, and files of its level were deleted up to %s", id, beijing.Stamp(upTo))
+			return api.Problemf(api.CodeNotFound, hintFull,
+				"the packets of %s are gone: evidence was full, and files of its level were deleted up to %s", id,
+				beijing.Stamp(upTo))
 		}
 		return api.Problemf(api.CodeNotFound, "see this node's log at the time of the alert",
-			"the packets of %s are not on the disk, and did not give way to others: evidence had no room, their write failed or was interrupted, or the file was removed", id)
+			"the packets of %s are not on the disk, and were not evicted: evidence storage had no space, their write failed or was interrupted, or the file was removed",
+			id)
 	case !m.settings.Manager.Evidence() && (a == nil || a.Origin == m.Site.String() && a.Sensor == m.Config.Node):
-		return api.Problemf(api.CodeNotFound, "to keep them from now on: fengsui capture evidence on", "this node keeps no packets")
+		return api.Problemf(api.CodeNotFound, "to keep them from now on: fengsui capture evidence on",
+			"this node keeps no packets")
 	case a != nil:
-		return api.Problemf(api.CodeNotFound, "", "no packets were recorded for alert %s: evidence was switched off, too many alerts came at once, or it rests on events", id)
+		return api.Problemf(api.CodeNotFound,
+			"",
+			"no packets were recorded for alert %s: evidence was switched off, too many alerts came at once, or it is based on events",
+			id)
 	}
-	return api.Problemf(api.CodeNotFound, "give an alert's id, or the evidence name in its metadata; `fengsui alert list` shows alerts", "nothing under the name %q is on this node", name)
+	return api.Problemf(api.CodeNotFound,
+		"give an alert's id, or the evidence name in its metadata; `fengsui alert list` shows alerts",
+		"nothing under the name %q is on this node", name)
 }

@@ -1,4 +1,4 @@
-// Package sensormod captures and replays packets, keeps their evidence, and is the way out for the alerts of all modules.
+// Package sensormod captures and replays packets and stores their evidence. All modules raise their alerts through it.
 package sensormod
 
 import (
@@ -39,20 +39,27 @@ type Module struct {
 	events    *eventsmod.Module
 	detection *detectionmod.Module
 
-	Service  *sensor.Sensor
-	Evidence *evidence.Store
-	Kept     *file.Store // files carried by traffic; nil when none are kept
-	Governor *governor.Governor
+	Service   *sensor.Sensor
+	Evidence  *evidence.Store
+	FileStore *file.Store // files extracted from traffic; nil if none are stored
+	Governor  *governor.Governor
 
-	// Set by later modules.
-	Hints     func([]pipeline.Fault) []api.BlindSpot // why a replay may have missed attacks
-	Impaired  func() []api.BlindSpot                 // why the configured sources miss packets
-	ScanFiles func(*file.Config, *file.StoreConfig)  // subscribes to kept files
+	Hooks Hooks
+}
 
-	// Set by triage and cases: what protects evidence, and what explains its absence.
+// Hooks holds the dependencies that later modules provide.
+type Hooks struct {
+	// doctormod sets these.
+	Hints    func([]pipeline.Fault) []api.BlindSpot // why a replay may have missed attacks
+	Impaired func() []api.BlindSpot                 // why the configured sources miss packets
+
+	// filescanmod sets this.
+	ScanFiles func(*file.Config, *file.StoreConfig) // subscribes to stored files
+
+	// triagemod sets these. They protect evidence from deletion and explain why it is missing.
 	GroupOf        func(*api.Alert) string
 	ClosedGroups   func() (map[string]time.Time, error)
-	IncidentGroups func(context.Context) ([]string, error)
+	IncidentGroups func(context.Context) ([]string, error) // on behalf of casesmod
 	AlertByID      func(context.Context, journal.ID) (*api.PlacedAlert, error)
 }
 
@@ -61,24 +68,32 @@ func New(
 	tree *tree.Tree, policy *policymod.Module, masking *maskingmod.Module, settings *settingsmod.Module,
 	enrich *enrichmod.Module, events *eventsmod.Module, detection *detectionmod.Module,
 ) *Module {
-	m := &Module{tree: tree, policy: policy, masking: masking, settings: settings, enrich: enrich, events: events, detection: detection}
-	m.tree.Throttle = func(ctx context.Context, c net.Conn) net.Conn { return m.Governor.Bucket().Conn(ctx, c) }
-	m.detection.Raise = m.Raise
-	m.policy.Counters = m.counters
-	m.policy.Traffic = func() recent.Traffic { return m.Service.Recent() }
+	m := &Module{
+		tree:      tree,
+		policy:    policy,
+		masking:   masking,
+		settings:  settings,
+		enrich:    enrich,
+		events:    events,
+		detection: detection,
+	}
+	m.tree.Hooks.Throttle = func(ctx context.Context, c net.Conn) net.Conn { return m.Governor.Bucket().Conn(ctx, c) }
+	m.policy.Hooks.Counters = m.counters
+	m.policy.Hooks.Traffic = func() recent.Traffic { return m.Service.Recent() }
 	return m
 }
 
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
-	return module.Spec{Name: "sensor", Routes: m.routes, Commands: commands, Open: m.open}
+	return module.Spec{Name: "sensor", Hooks: &m.Hooks, Routes: m.routes, Commands: commands, Open: m.open}
 }
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
+	m.Alerts = m
 	m.Lifecycle.OnClose(func() error {
 		if m.Evidence != nil {
-			_ = m.Evidence.Close() // a sensor that has run has closed it, and reported its faults
+			_ = m.Evidence.Close() // a sensor that has run has already closed it and reported any error
 		}
 		return nil
 	})
@@ -86,23 +101,41 @@ func (m *Module) open(h *module.Host) error {
 		return err
 	}
 	m.Lifecycle.Add(
-		lifecycle.Service{Name: "repeats", Order: 110, Budget: time.Second, Close: m.flushRepeats, Why: "nobody raises an alert any more, and the intake still takes the counts"},
-		lifecycle.Service{Name: "capture", Order: 380, Budget: 5 * time.Second, Run: m.Service.Run, Why: "no new packets: flows end and their alerts come out"},
+		lifecycle.Service{
+			Name:   "repeats",
+			Order:  110,
+			Budget: time.Second,
+			Close:  m.flushRepeats,
+			Why:    "nobody raises an alert any more, and the intake still takes the counts",
+		},
+		lifecycle.Service{
+			Name:   "capture",
+			Order:  380,
+			Budget: 5 * time.Second,
+			Run:    m.Service.Run,
+			Why:    "no new packets: flows end and their alerts come out",
+		},
 	)
 	if m.events.Store != nil {
-		m.Lifecycle.Add(lifecycle.Service{Name: "priority of the store", Order: 150, Budget: time.Second, Run: m.givePriority, Why: "it only looks at the store"})
+		m.Lifecycle.Add(lifecycle.Service{
+			Name:   "priority of the store",
+			Order:  150,
+			Budget: time.Second,
+			Run:    m.prioritizeCapture,
+			Why:    "it only looks at the store",
+		})
 	}
-	m.countEvidence()
+	m.registerEvidenceMetrics()
 	m.Health.Add("evidence", m.checkEvidence)
-	m.countAlerts()
-	m.countLoad()
+	m.registerAlertMetrics()
+	m.registerLoadMetrics()
 	m.Limits.Watch(limits.Flows, m.Service.Flows)
 	m.Limits.Watch(limits.FoldedAlerts, m.Service.Folds)
 	m.Gauge("fengsui_file_store_bytes", "Disk that the files extracted from traffic take.", func() uint64 {
-		if m.Kept == nil {
+		if m.FileStore == nil {
 			return 0
 		}
-		return uint64(m.Kept.Size())
+		return uint64(m.FileStore.Size())
 	})
 	m.Health.Add("capture", m.checkCapture)
 	return nil
@@ -116,8 +149,8 @@ func (m *Module) routes(r *api.Router) {
 
 func commands() []command.Command {
 	return slices.Concat(
-		command.At(220, alertPacketsCommand(), alertFileCommand()),
-		command.At(330, captureReplayCommand()),
-		command.At(410, uplinkLimitCommand()),
+		command.WithOrder(220, alertPacketsCommand(), alertFileCommand()),
+		command.WithOrder(330, captureReplayCommand()),
+		command.WithOrder(410, uplinkLimitCommand()),
 	)
 }

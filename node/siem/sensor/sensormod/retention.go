@@ -16,27 +16,37 @@ import (
 	"fengsui/node/infra/telemetry"
 )
 
-// EvidenceDir holds the packets behind alerts where the configuration names no other place.
+// EvidenceDir holds the packets behind alerts unless the configuration names another directory.
 const EvidenceDir = "evidence"
 
 const (
-	reviewEvery = time.Minute      // incidents are looked up, and losses are logged
-	decideWait  = 3 * time.Second  // the writer of evidence waits so long for triage and cases
-	warnFor     = 20 * time.Minute // after a loss; longer than monitoring waits before it reports a degraded check
+	reviewInterval      = time.Minute      // for looking up incidents and logging losses
+	decisionsTimeout    = 3 * time.Second  // how long the evidence writer waits for triage and cases
+	lossWarningDuration = 20 * time.Minute // longer than monitoring waits before it reports a degraded check
 )
 
-const noRoom = "evidence has no room: close alert groups, or raise evidence.bytes"
+const noSpaceMessage = "evidence has no room: close alert groups, or raise evidence.bytes"
 
 func (m *Module) openEvidence() (err error) {
-	e := m.Config.Evidence
-	if e.Dir = cmp.Or(e.Dir, filepath.Join(m.Config.Data, EvidenceDir)); e.Bytes == 0 && os.MkdirAll(e.Dir, 0o700) == nil { // else the store says why
-		if size, err := durable.VolumeSize(e.Dir); err == nil {
-			e.Bytes = defaultEvidenceBytes(size)
+	cfg := m.Config.Evidence
+	cfg.Dir = cmp.Or(cfg.Dir, filepath.Join(m.Config.Data, EvidenceDir))
+	if cfg.Bytes == 0 && os.MkdirAll(cfg.Dir, 0o700) == nil { // on error, NewStore reports the cause
+		if size, err := durable.VolumeSize(cfg.Dir); err == nil {
+			cfg.Bytes = defaultEvidenceBytes(size)
 		}
 	}
 	m.Evidence, err = evidence.NewStore(evidence.StoreConfig{
-		Vault: sealfile.Vault{Sealer: m.Cred.Sealer}, Dir: e.Dir, FilesMax: e.Files, BytesMax: e.Bytes, Hooks: &evidence.Hooks{Decisions: m.decisions, ExpiryNow: m.Clock.Now},
-		Limits: evidence.Limits{RingBytes: int(e.RingBytes), Before: e.Before, After: e.After, Bytes: int(e.CutBytes)},
+		Vault:    sealfile.Vault{Sealer: m.Cred.Sealer},
+		Dir:      cfg.Dir,
+		FilesMax: cfg.Files,
+		BytesMax: cfg.Bytes,
+		Hooks:    &evidence.Hooks{Decisions: m.decisions, ExpiryNow: m.Clock.Now},
+		Limits: evidence.Limits{
+			RingBytes: int(cfg.RingBytes),
+			Before:    cfg.Before,
+			After:     cfg.After,
+			Bytes:     int(cfg.CutBytes),
+		},
 	})
 	return err
 }
@@ -46,89 +56,116 @@ func defaultEvidenceBytes(volume uint64) int64 {
 	return int64(min(max(volume/20, 1<<30), volume/10, 4<<30))
 }
 
+// decisions returns the closed alert groups and the groups that belong to incidents. The store uses them to decide
+// which evidence to delete first.
 func (m *Module) decisions() (d evidence.Decisions, err error) {
-	ctx, cancel := context.WithTimeout(context.Background(), decideWait)
+	ctx, cancel := context.WithTimeout(context.Background(), decisionsTimeout)
 	defer cancel()
-	if m.ClosedGroups != nil {
-		d.Closed, err = m.ClosedGroups()
+	if m.Hooks.ClosedGroups != nil {
+		d.Closed, err = m.Hooks.ClosedGroups()
 	}
-	if m.IncidentGroups != nil && err == nil {
-		d.Incidents, err = m.IncidentGroups(ctx)
+	if m.Hooks.IncidentGroups != nil && err == nil {
+		d.Incidents, err = m.Hooks.IncidentGroups(ctx)
 	}
 	return d, err
 }
 
-// watchEvidence keeps the store's knowledge of incidents fresh, and logs losses.
+// watchEvidence periodically refreshes the store's list of incidents, and logs lost evidence.
 func (m *Module) watchEvidence(ctx context.Context) error {
-	tick := time.NewTicker(reviewEvery)
+	tick := time.NewTicker(reviewInterval)
 	defer tick.Stop()
-	var told evidence.Stats
+	var logged evidence.Stats
 	for {
 		if m.Evidence.Stats().Files > 0 {
+			// Review reloads the closed groups and the incidents, and enforces the store's limits.
 			if err := m.Evidence.Review(); err != nil && ctx.Err() == nil {
-				m.Log.Warn("evidence is ranked by earlier decisions: groups and incidents could not be read", "error", err)
+				m.Log.Warn("evidence is ranked by earlier decisions: groups and incidents could not be read",
+					"error", err)
 			}
 		}
 		select {
 		case <-ctx.Done():
-			m.logLosses(told, m.Evidence.Stats())
+			m.logLosses(logged, m.Evidence.Stats())
 			return nil
 		case <-tick.C:
 		}
 		st := m.Evidence.Stats()
-		m.logLosses(told, st)
-		told = st
+		m.logLosses(logged, st)
+		logged = st
 	}
 }
 
-func (m *Module) logLosses(was, st evidence.Stats) {
-	if st.NoRoom > was.NoRoom {
-		m.Log.Warn(noRoom, "alerts", st.NoRoom-was.NoRoom, "bytes_max", st.BytesMax, "files_max", st.FilesMax)
+// logLosses logs the evidence lost between two readings. NoRoom counts the files for which protected files left no
+// space, Refused those skipped in a flood of alerts, Lost those that a slow disk missed, and Failed those with a disk
+// error. Displaced counts protected files that were evicted.
+func (m *Module) logLosses(previous, st evidence.Stats) {
+	if st.NoRoom > previous.NoRoom {
+		m.Log.Warn(noSpaceMessage, "alerts", st.NoRoom-previous.NoRoom, "bytes_max", st.BytesMax,
+			"files_max", st.FilesMax)
 	}
-	if missed(st) > missed(was) {
+	if countNotStored(st) > countNotStored(previous) {
 		m.Log.Warn("the packets of some alerts were not kept",
-			"too_many", st.Refused-was.Refused, "disk_slow", st.Lost-was.Lost, "disk_errors", st.Failed-was.Failed, "error", st.Error)
+			"too_many", st.Refused-previous.Refused, "disk_slow", st.Lost-previous.Lost,
+			"disk_errors", st.Failed-previous.Failed, "error", st.Error)
 	}
-	if st.Displaced > was.Displaced {
+	if st.Displaced > previous.Displaced {
 		m.Log.Warn("evidence of open alert groups or incidents was deleted: it exceeded evidence.bytes or evidence.files",
-			"files", st.Displaced-was.Displaced, "bytes_max", st.BytesMax, "files_max", st.FilesMax)
+			"files", st.Displaced-previous.Displaced, "bytes_max", st.BytesMax, "files_max", st.FilesMax)
 	}
 }
 
-// missed counts the alerts whose packets were not kept although there was room.
-func missed(st evidence.Stats) uint64 { return st.Refused + st.Lost + st.Failed }
+// countNotStored counts the alerts whose packets were not stored although there was space.
+func countNotStored(st evidence.Stats) uint64 { return st.Refused + st.Lost + st.Failed }
 
 func (m *Module) checkEvidence(context.Context) (telemetry.State, string) {
-	return judgeEvidence(m.Evidence.Stats(), time.Now())
+	return evidenceHealth(m.Evidence.Stats(), time.Now())
 }
 
-func judgeEvidence(st evidence.Stats, now time.Time) (telemetry.State, string) {
+// evidenceHealth reports a degraded state if evidence was recently lost. Lack of space is reported unless another kind
+// of failure to store is more recent.
+func evidenceHealth(st evidence.Stats, now time.Time) (telemetry.State, string) {
 	switch {
-	case now.Sub(st.LastNoRoom) < warnFor && !st.LastNotKept.After(st.LastNoRoom):
-		return telemetry.Degraded, fmt.Sprintf("evidence has no room: the packets of %d alerts were not kept; close alert groups, or raise evidence.bytes", st.NoRoom)
-	case now.Sub(st.LastNotKept) < warnFor:
-		return telemetry.Degraded, fmt.Sprintf("the packets of %d alerts were not kept: %d came too fast, %d met a slow disk, %d a disk error", missed(st), st.Refused, st.Lost, st.Failed)
-	case now.Sub(st.LastDisplaced) < warnFor:
-		return telemetry.Degraded, fmt.Sprintf("evidence is full: %d files of open alert groups or incidents were deleted; raise evidence.bytes, or suppress noisy rules", st.Displaced)
+	case now.Sub(st.LastNoRoom) < lossWarningDuration && !st.LastNotKept.After(st.LastNoRoom):
+		return telemetry.Degraded, fmt.Sprintf("evidence has no room: the packets of %d alerts were not kept; close alert groups, or raise evidence.bytes",
+			st.NoRoom)
+	case now.Sub(st.LastNotKept) < lossWarningDuration:
+		return telemetry.Degraded, fmt.Sprintf(
+			"the packets of %d alerts were not kept: %d came too fast, %d met a slow disk, %d a disk error",
+			countNotStored(st), st.Refused, st.Lost, st.Failed)
+	case now.Sub(st.LastDisplaced) < lossWarningDuration:
+		return telemetry.Degraded, fmt.Sprintf("evidence is full: %d files of open alert groups or incidents were deleted; raise evidence.bytes, or suppress noisy rules",
+			st.Displaced)
 	}
 	return telemetry.OK, ""
 }
 
-// EvidenceStatus is nil when no packets are kept.
+// EvidenceStatus returns the state of the evidence store, or nil if no packets are stored.
 func (m *Module) EvidenceStatus() *api.EvidenceStatus {
 	st, on := m.Service.Evidence()
 	if !on {
 		return nil
 	}
 	out := &api.EvidenceStatus{
-		Files: st.Files, Bytes: st.Bytes, Written: st.Written, Removed: st.Removed, NotKept: missed(st) + st.NoRoom, Error: st.Error,
-		FilesMax: st.FilesMax, BytesMax: st.BytesMax, Displaced: st.Displaced,
+		Files:     st.Files,
+		Bytes:     st.Bytes,
+		Written:   st.Written,
+		Removed:   st.Removed,
+		NotKept:   countNotStored(st) + st.NoRoom,
+		Error:     st.Error,
+		FilesMax:  st.FilesMax,
+		BytesMax:  st.BytesMax,
+		Displaced: st.Displaced,
 	}
-	if out.Error == "" && time.Since(st.LastNoRoom) < warnFor {
-		out.Error = noRoom
+	if out.Error == "" && time.Since(st.LastNoRoom) < lossWarningDuration {
+		out.Error = noSpaceMessage
 	}
 	for i, l := range st.Levels {
-		out.Levels = append(out.Levels, api.EvidenceReach{Level: alert.Level(i + 1).String(), Files: l.Files, Oldest: l.Oldest, RemovedUpTo: l.RemovedUpTo})
+		out.Levels = append(out.Levels, api.EvidenceReach{
+			Level:       alert.Level(i + 1).String(),
+			Files:       l.Files,
+			Oldest:      l.Oldest,
+			RemovedUpTo: l.RemovedUpTo,
+		})
 		if l.Files > 0 && (out.Oldest.IsZero() || l.Oldest.Before(out.Oldest)) {
 			out.Oldest = l.Oldest
 		}
@@ -136,23 +173,37 @@ func (m *Module) EvidenceStatus() *api.EvidenceStatus {
 	return out
 }
 
-func (m *Module) countEvidence() {
-	number := func(kind telemetry.Kind, name, help string, read func(*api.EvidenceStatus) uint64) {
+func (m *Module) registerEvidenceMetrics() {
+	addMetric := func(kind telemetry.Kind, name, help string, read func(*api.EvidenceStatus) uint64) {
 		m.AddFamily(telemetry.Family{Name: name, Help: help, Kind: kind, Read: func(emit func(float64, ...string)) {
 			if st := m.EvidenceStatus(); st != nil {
 				emit(float64(read(st)))
 			}
 		}})
 	}
-	number(telemetry.Gauge, "fengsui_evidence_files", "Files of alerts' packets on disk.", func(e *api.EvidenceStatus) uint64 { return e.Files })
-	number(telemetry.Gauge, "fengsui_evidence_bytes", "Size of those files.", func(e *api.EvidenceStatus) uint64 { return e.Bytes })
-	number(telemetry.Gauge, "fengsui_evidence_bytes_max", "Limit of that size.", func(e *api.EvidenceStatus) uint64 { return e.BytesMax })
-	number(telemetry.Counter, "fengsui_evidence_written_total", "Files of alerts' packets written.", func(e *api.EvidenceStatus) uint64 { return e.Written })
-	number(telemetry.Counter, "fengsui_evidence_removed_total", "Files of alerts' packets removed to make room.", func(e *api.EvidenceStatus) uint64 { return e.Removed })
-	number(telemetry.Counter, "fengsui_evidence_displaced_total", "Removed files that an open alert group or an incident protected.", func(e *api.EvidenceStatus) uint64 { return e.Displaced })
-	number(telemetry.Counter, "fengsui_evidence_not_kept_total", "Alerts whose packets were not kept.", func(e *api.EvidenceStatus) uint64 { return e.NotKept })
+	addMetric(telemetry.Gauge, "fengsui_evidence_files", "Files of alerts' packets on disk.",
+		func(e *api.EvidenceStatus) uint64 { return e.Files })
+	addMetric(telemetry.Gauge, "fengsui_evidence_bytes", "Size of those files.", func(e *api.EvidenceStatus) uint64 {
+		return e.Bytes
+	})
+	addMetric(telemetry.Gauge, "fengsui_evidence_bytes_max", "Limit of that size.", func(e *api.EvidenceStatus) uint64 {
+		return e.BytesMax
+	})
+	addMetric(telemetry.Counter, "fengsui_evidence_written_total", "Files of alerts' packets written.",
+		func(e *api.EvidenceStatus) uint64 { return e.Written })
+	addMetric(telemetry.Counter, "fengsui_evidence_removed_total", "Files of alerts' packets removed to make room.",
+		func(e *api.EvidenceStatus) uint64 { return e.Removed })
+	addMetric(telemetry.Counter, "fengsui_evidence_displaced_total",
+		"Removed files that an open alert group or an incident protected.", func(e *api.EvidenceStatus) uint64 {
+			return e.Displaced
+		})
+	addMetric(telemetry.Counter, "fengsui_evidence_not_kept_total", "Alerts whose packets were not kept.",
+		func(e *api.EvidenceStatus) uint64 { return e.NotKept })
 	m.AddFamily(telemetry.Family{
-		Name: "fengsui_evidence_reach_seconds", Help: "How far back no file of a level was removed.", Kind: telemetry.Gauge, Labels: []string{"level"},
+		Name:   "fengsui_evidence_reach_seconds",
+		Help:   "How far back no file of a level was removed.",
+		Kind:   telemetry.Gauge,
+		Labels: []string{"level"},
 		Read: func(emit func(float64, ...string)) {
 			if st := m.EvidenceStatus(); st != nil {
 				for _, l := range st.Levels {

@@ -12,7 +12,8 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// EvidenceService shows what was recorded. Who asked, and why, is in the audit before anything is shown.
+// EvidenceService opens recorded evidence. It writes the requester and the reason to the audit trail before it returns
+// anything.
 type EvidenceService interface {
 	Open(ctx context.Context, r EvidenceRequest) (io.ReadCloser, error)
 }
@@ -26,39 +27,63 @@ type ReplayService interface {
 	Cancel(ctx context.Context, id string) (api.Replay, error)
 }
 
-// EvidenceRequest asks for what was recorded: the packets behind an alert, or a file that was kept.
+// EvidenceRequest requests recorded evidence: the packets behind an alert, or a stored file.
 type EvidenceRequest struct {
-	Name string `json:"name"` // of packets as the alert's metadata says (evidence), of a file its SHA-256
-	Why  string `json:"why"`  // written into the audit
+	Name string `json:"name"` // for packets, the alert's "evidence" metadata; for a file, its SHA-256
+	Why  string `json:"why"`  // the reason, for the audit trail
 }
 
-// EvidenceRoutes declares the route that gives out kept packets and files.
-func EvidenceRoutes(s *api.Router, evidence EvidenceService) {
-	o := api.Operation{Method: "POST", Path: api.RouteEvidence, ID: "evidence", Approval: user.ApproveRaw, Fetch: true, Need: user.RightRaw, Waits: true, Summary: "The packets behind an alert, as pcapng, or a file that was kept"}
-	huma.Register(s.Huma, o.Describe("evidence"), func(_ context.Context, in *api.Body[EvidenceRequest]) (*huma.StreamResponse, error) {
-		return &huma.StreamResponse{Body: func(ctx huma.Context) {
-			_, w := humago.Unwrap(ctx)
-			what, err := evidence.Open(ctx.Context(), in.Body)
-			if err != nil {
-				api.Refuse(w, s.Problem(ctx.Context(), o.ID, err))
-				return
-			}
-			defer func() { _ = what.Close() }()
-			api.Stream(w, "application/octet-stream", func() error {
-				_, err := io.Copy(w, what)
-				return err
-			})
-		}}, nil
-	})
+// EvidenceRoutes declares the route that serves stored packets and files.
+func EvidenceRoutes(r *api.Router, evidence EvidenceService) {
+	o := api.Operation{
+		Method:   "POST",
+		Path:     api.RouteEvidence,
+		ID:       "evidence",
+		Approval: user.ApproveRaw,
+		// If the call needs approval, the requester repeats it afterwards, because only the requester may see the
+		// response.
+		RequesterRepeats: true,
+		Need:             user.RightRaw,
+		LongRunning:      true,
+		Summary:          "The packets behind an alert, as pcapng, or a file that was kept",
+	}
+	huma.Register(r.Huma, o.Describe("evidence"),
+		func(_ context.Context, in *api.Body[EvidenceRequest]) (*huma.StreamResponse, error) {
+			return &huma.StreamResponse{Body: func(ctx huma.Context) {
+				_, w := humago.Unwrap(ctx)
+				content, err := evidence.Open(ctx.Context(), in.Body)
+				if err != nil {
+					api.Refuse(w, r.Problem(ctx.Context(), o.ID, err))
+					return
+				}
+				defer func() { _ = content.Close() }()
+				api.Stream(w, "application/octet-stream", func() error {
+					_, err := io.Copy(w, content)
+					return err
+				})
+			}}, nil
+		})
 }
 
 // ReplayRoutes declares the routes that replay captures.
-func ReplayRoutes(s *api.Router, replay func(ctx context.Context, name string, capture io.Reader) (api.Replay, error), replays ReplayService) {
+func ReplayRoutes(
+	router *api.Router,
+	replayUploaded func(ctx context.Context, name string, capture io.Reader) (api.Replay, error),
+	replays ReplayService,
+) {
 	const tag = "replays"
-	uploadRoutes(s, replay)
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: api.RouteReplays, ID: "start-replay", Audited: true, Need: user.RightSystem, Waits: true, Summary: "Run a capture file through the node's detection"}, func(ctx context.Context, in *api.Body[api.ReplayRequest]) (api.Replay, error) {
+	uploadRoutes(router, replayUploaded)
+	api.Handle(router, tag, api.Operation{
+		Method:      "POST",
+		Path:        api.RouteReplays,
+		ID:          "start-replay",
+		Audited:     true,
+		Need:        user.RightSystem,
+		LongRunning: true,
+		Summary:     "Run a capture file through the node's detection",
+	}, func(ctx context.Context, in *api.Body[api.ReplayRequest]) (api.Replay, error) {
 		r := in.Body
-		if err := s.CheckPath(ctx, r.Path); err != nil {
+		if err := router.CheckPath(ctx, r.Path); err != nil {
 			return api.Replay{}, err
 		}
 		if r.Speed < 0 || math.IsNaN(r.Speed) || math.IsInf(r.Speed, 0) || r.Repeat < 0 {
@@ -70,14 +95,27 @@ func ReplayRoutes(s *api.Router, replay func(ctx context.Context, name string, c
 		}
 		return replays.Wait(ctx, job.ID)
 	})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RouteReplays, ID: "replays", Need: user.RightSystem, Summary: "The replay jobs since the node started, newest first"}, func(ctx context.Context, _ *api.NoInput) ([]api.Replay, error) {
+	api.Handle(router, tag, api.Operation{
+		Method:  "GET",
+		Path:    api.RouteReplays,
+		ID:      "replays",
+		Need:    user.RightSystem,
+		Summary: "The replay jobs since the node started, newest first",
+	}, func(ctx context.Context, _ *api.NoInput) ([]api.Replay, error) {
 		return replays.Replays(ctx)
 	})
-	type one struct {
+	type replayParams struct {
 		ID   string `path:"id"`
 		Wait bool   `query:"wait" doc:"answer when the job has ended"`
 	}
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RouteReplay, ID: "replay", Need: user.RightSystem, Waits: true, Summary: "One replay job"}, func(ctx context.Context, in *one) (api.Replay, error) {
+	api.Handle(router, tag, api.Operation{
+		Method:      "GET",
+		Path:        api.RouteReplay,
+		ID:          "replay",
+		Need:        user.RightSystem,
+		LongRunning: true,
+		Summary:     "One replay job",
+	}, func(ctx context.Context, in *replayParams) (api.Replay, error) {
 		if in.Wait {
 			return replays.Wait(ctx, in.ID)
 		}
@@ -86,13 +124,27 @@ func ReplayRoutes(s *api.Router, replay func(ctx context.Context, name string, c
 	type job struct {
 		ID string `path:"id"`
 	}
-	api.Handle(s, tag, api.Operation{Method: "DELETE", Path: api.RouteReplay, ID: "cancel-replay", Need: user.RightSystem, Summary: "Stop a replay; what it has raised stays"}, func(ctx context.Context, in *job) (api.Replay, error) {
+	api.Handle(router, tag, api.Operation{
+		Method:  "DELETE",
+		Path:    api.RouteReplay,
+		ID:      "cancel-replay",
+		Need:    user.RightSystem,
+		Summary: "Stop a replay; what it has raised stays",
+	}, func(ctx context.Context, in *job) (api.Replay, error) {
 		return replays.Cancel(ctx, in.ID)
 	})
 }
 
-func upwardRoutes(s *api.Router, setUpward func(context.Context, api.Upward) (api.Upward, error)) {
-	api.Handle(s, "node", api.Operation{Method: "PUT", Path: api.RouteUpward, ID: "set-upward", Audited: true, Need: user.RightSystem, Summary: "Change what records may use of the line upward"}, func(ctx context.Context, in *api.Body[api.Upward]) (api.Upward, error) {
+// upwardRoutes declares the route that sets the bandwidth limit for uploads to the parent site.
+func upwardRoutes(r *api.Router, setUpward func(context.Context, api.Upward) (api.Upward, error)) {
+	api.Handle(r, "node", api.Operation{
+		Method:  "PUT",
+		Path:    api.RouteUpward,
+		ID:      "set-upward",
+		Audited: true,
+		Need:    user.RightSystem,
+		Summary: "Change what records may use of the line upward",
+	}, func(ctx context.Context, in *api.Body[api.Upward]) (api.Upward, error) {
 		return setUpward(ctx, in.Body)
 	})
 }

@@ -29,83 +29,113 @@ import (
 	"fengsui/node/site/policy/reconciler"
 )
 
-// flushRepeats sends what folding has held back of the alerts that no packet set off.
+// flushRepeats emits the repeats that aggregation still holds for alerts from Raise.
 func (m *Module) flushRepeats() error {
 	m.Service.Flush()
 	return nil
 }
 
-// Raise sends an alert that no packet or event has set off the way of all others: suppressed, folded, labelled. It never waits.
+// Raise raises an alert that no packet or event triggered. Like any other alert, it is suppressed, aggregated and
+// labelled. Raise never blocks.
 func (m *Module) Raise(a *alert.Alert) {
-	a.Time, a.Action, a.Count = cmp.Or(a.Time, time.Now()), cmp.Or(a.Action, "allowed"), max(a.Count, 1)
-	a.First, a.Last = cmp.Or(a.First, a.Time), cmp.Or(a.Last, a.Time)
+	a.Time = cmp.Or(a.Time, time.Now())
+	a.Action = cmp.Or(a.Action, "allowed")
+	a.Count = max(a.Count, 1)
+	a.First = cmp.Or(a.First, a.Time)
+	a.Last = cmp.Or(a.Last, a.Time)
+	// Gate wraps Raise so that a suppressed alert is dropped.
 	m.detection.Suppressions.Gate(m.Service.Raise)(a)
 }
 
-// SetUpward changes what records may use of the line upward, until the node starts again.
+// SetUpward changes the bandwidth limit for records on the link to the parent, until the node restarts.
 func (m *Module) SetUpward(_ context.Context, u api.Upward) (api.Upward, error) {
 	m.Governor.Bucket().Set(u.Limit)
-	m.Log.Info("what records may use of the line upward was changed", "bytes a second", u.Limit)
+	m.Log.Info("the uplink bandwidth limit for records was changed", "bytes a second", u.Limit)
 	return u, nil
 }
 
-// keepPace sets how much garbage may gather, once for the process. A busy node with a small heap would otherwise collect ten times a second.
-// A larger share than 60 % saves 4 % of the CPU for the packet benchmark, but lets its heap grow by hundreds of MB.
-var keepPace = sync.OnceFunc(gctune.Adaptive{Quiet: gctune.Pace{Percent: 60}, Busy: gctune.Pace{Percent: 60, Bytes: 48 << 20}}.Keep)
+// tuneGC sets the garbage collector's pace, once per process. A busy node with a small heap would otherwise collect ten
+// times a second. A share above 60% saves 4% of the CPU in the packet benchmark, but lets the heap grow by hundreds of
+// MB.
+var tuneGC = sync.OnceFunc(gctune.Adaptive{
+	Quiet: gctune.Pace{Percent: 60},
+	Busy:  gctune.Pace{Percent: 60, Bytes: 48 << 20},
+}.Install)
 
-// openSensor joins sources and replays with detection and the way into the ledger.
+// openSensor connects capture sources and replays to detection and to the ledger's intake.
 func (m *Module) openSensor() error {
 	log := m.Log.With("part", "capture")
-	files, beside, err := m.openFiles()
+	files, tasks, err := m.openFiles()
 	if err != nil {
 		return err
 	}
 	g := m.Config.Governor
 	if g.Memory == 0 && os.Getenv("GOGC") == "" {
-		keepPace()
+		tuneGC()
 	}
 	m.Governor = governor.New(governor.Config{
-		Limits: governor.Limits{CPU: g.CPU, Memory: g.Memory, Link: g.Link, Upward: g.Upward}, Logger: m.Log.With("part", "governor"),
-		Alarm: m.overloaded,
+		Limits: governor.Limits{CPU: g.CPU, Memory: g.Memory, Link: g.Link, UploadPercent: g.Upward},
+		Logger: m.Log.With("part", "governor"),
+		Alarm:  m.raiseOverloadAlert,
 	})
 	cfg := sensor.Config{
-		Site: m.Site, Node: m.Config.Node, Intake: m.Intake, FoldWindow: m.Config.FoldWindow, FoldsMax: m.Limits.Of(limits.FoldedAlerts), Logger: log,
+		Site:       m.Site,
+		Node:       m.Config.Node,
+		Intake:     m.Intake,
+		FoldWindow: m.Config.FoldWindow,
+		FoldsMax:   m.Limits.Value(limits.FoldedAlerts),
+		Logger:     log,
 		Pipeline: pipeline.Config{
-			IgnoreChecksums: !m.Config.ChecksumValidation, Repairs: repairs(m.Config.Mirror), Files: files, Budget: m.trafficMemory(),
-			Flow:   flow.Config{FlowsMax: m.Limits.Of(limits.Flows)},
-			Frames: func(app flow.App) []string { return m.detection.Rules.Engine.Frames(app) },
+			IgnoreChecksums: !m.Config.ChecksumValidation,
+			Repairs:         mirrorRepairs(m.Config.Mirror),
+			Files:           files,
+			Budget:          m.trafficMemory(),
+			Flow:            flow.Config{FlowsMax: m.Limits.Value(limits.Flows)},
+			Frames:          func(app flow.App) []string { return m.detection.Rules.Engine.Frames(app) },
 		},
 		Inspector: func(emit func(*alert.Alert)) pipeline.Inspector { return m.detection.Worker(emit) },
-		Judge: func(emit func(*alert.Alert)) sensor.Judge {
-			j := m.detection.Rules.Engine.NewJudge(m.detection.Suppressions.Gate(emit))
-			j.Cover = m.masking.Cover
-			return j
+		NewEvaluator: func(emit func(*alert.Alert)) sensor.Evaluator {
+			evaluator := m.detection.Rules.Engine.NewEvaluator(m.detection.Suppressions.Gate(emit))
+			// Cover masks the parts of the triggering event that an alert quotes.
+			evaluator.Cover = m.masking.MaskAlert
+			return evaluator
 		},
-		Hints:    m.Hints,
-		OpenFile: openFile, OpenInterface: openInterface(m.Config.Limits.Workers),
-		Events: m.events.Journal, Zones: m.enrich.Zones, Assets: m.enrich.Assets, Home: m.enrich.Inside, Enrich: m.enrich.TagTraffic, Governor: m.Governor, Beside: beside,
+		Hints:         m.Hooks.Hints,
+		OpenFile:      openFile,
+		OpenInterface: openInterface(m.Config.Limits.Workers),
+		Events:        m.events.Journal,
+		Zones:         m.enrich.Zones,
+		Assets:        m.enrich.Assets,
+		Home:          m.enrich.BelongsToSite,
+		Enrich:        m.enrich.TagTraffic,
+		Governor:      m.Governor,
+		Background:    tasks,
 	}
 	if err := m.openEvidence(); err != nil {
 		return err
 	}
-	cfg.Beside, cfg.Group = append(cfg.Beside, m.watchEvidence), m.GroupOf
+	cfg.Background = append(cfg.Background, m.watchEvidence)
+	cfg.GroupOf = m.Hooks.GroupOf
 	cfg.Evidence, cfg.EvidenceOff = m.Evidence, !m.settings.Manager.Evidence()
 	m.Service, err = sensor.New(cfg)
 	return err
 }
 
-// trafficMemory is one budget for all sources and replays.
+// trafficMemory returns the memory budget that all sources and replays share.
 func (m *Module) trafficMemory() *budget.Budget {
-	machine, _ := governor.Self()() // unknown is 0, which gives the smallest default
+	machine, _ := governor.Self()() // 0 if unknown, which gives the smallest default
 	if percent := m.Config.Governor.Memory; percent > 0 {
 		machine.Memory = uint64(float64(machine.Memory) * percent / 100)
 	}
 	return budget.New(budget.Size(m.Config.Limits.TrafficBytes, machine.Memory))
 }
 
-func repairs(m config.Mirror) pipeline.Repairs {
+// mirrorRepairs converts the mirror settings to the pipeline's workarounds for the defects of mirrored traffic.
+func mirrorRepairs(m config.Mirror) pipeline.Repairs {
 	r := pipeline.Repairs{Offload: m.ChecksumAuto, ZeroLength: m.ZeroLength}
-	r.SynAckFirst, r.OneSided, r.Midstream = m.SynAckFirst, m.AsyncOneside, m.Midstream
+	r.SynAckFirst = m.SynAckFirst
+	r.OneSided = m.AsyncOneside
+	r.Midstream = m.Midstream
 	switch {
 	case m.VLANAuto:
 		r.VLAN = flow.VLANAuto
@@ -115,7 +145,7 @@ func repairs(m config.Mirror) pipeline.Repairs {
 	return r
 }
 
-// SensorSource converts a source of the configuration.
+// SensorSource converts a configured capture source to a sensor.Source.
 func SensorSource(c config.Capture) sensor.Source {
 	return sensor.Source{
 		Name: c.Name, Path: c.Pcap, Speed: c.Speed, Repeat: c.Repeat, Interface: c.Interface, Filter: c.Filter,
@@ -123,7 +153,7 @@ func SensorSource(c config.Capture) sensor.Source {
 	}
 }
 
-// openFiles says what is done with files, and what must run beside the workers for it.
+// openFiles returns the configuration for files extracted from traffic, and the background tasks that it needs.
 func (m *Module) openFiles() (*file.Config, []sensor.Task, error) {
 	c := &m.Config.Files
 	out := &file.Config{Keep: int(c.KeepBytes)}
@@ -144,90 +174,114 @@ func (m *Module) openFiles() (*file.Config, []sensor.Task, error) {
 	if c.Store == "" {
 		return out, nil, nil
 	}
-	keep := file.StoreConfig{Vault: sealfile.Vault{Sealer: m.Cred.Sealer}, Dir: c.Store, BytesMax: c.StoreBytes, FilesMax: c.StoreFiles}
-	if c.Judge && m.ScanFiles != nil {
-		m.ScanFiles(out, &keep)
+	storeConfig := file.StoreConfig{
+		Vault:    sealfile.Vault{Sealer: m.Cred.Sealer},
+		Dir:      c.Store,
+		BytesMax: c.StoreBytes,
+		FilesMax: c.StoreFiles,
 	}
-	store, err := file.OpenStore(keep)
+	// Judge enables the scanning of extracted files.
+	if c.Judge && m.Hooks.ScanFiles != nil {
+		m.Hooks.ScanFiles(out, &storeConfig)
+	}
+	store, err := file.OpenStore(storeConfig)
 	if err != nil {
 		return nil, nil, fmt.Errorf("files.store: %w", err)
 	}
-	out.Store, m.Kept = store, store
+	out.Store = store
+	m.FileStore = store
 	return out, []sensor.Task{store.Run}, nil
 }
 
-// blockTimeout is how long packets may wait for a worker. The kernel closes a block after it however empty it is, so the 32 blocks of a ring bridge a stall
-// of 1.6 s; with the default it would be 0.3 s, at any rate.
+// blockTimeout is how long packets may wait for a worker. The kernel closes a block after this time however empty it
+// is, so the 32 blocks of a ring cover a stall of 1.6 s. With the default timeout they would cover 0.3 s, regardless of
+// the packet rate.
 const blockTimeout = 50 * time.Millisecond
 
-// openInterface opens the rings of an interface: as many as the source says, else as limits.workers says, else one a core.
-func openInterface(workers int) func(c sensor.Source, notice func(error)) ([]source.Source, error) {
-	return func(c sensor.Source, notice func(error)) ([]source.Source, error) {
-		if err := source.CheckInterface(c.Interface); err != nil {
+// openInterface returns a function that opens the rings of an interface. Their number is the source's own setting, or
+// else limits.workers, or else one per CPU.
+func openInterface(workers int) func(s sensor.Source, notice func(error)) ([]source.Source, error) {
+	return func(s sensor.Source, notice func(error)) ([]source.Source, error) {
+		if err := source.CheckInterface(s.Interface); err != nil {
 			return nil, err
 		}
-		rings := c.Workers
+		rings := s.Workers
 		if rings == 0 {
 			rings = workers
 		}
 		if rings == 0 {
 			rings = runtime.NumCPU()
 		}
-		return source.Live(c.Interface, rings, source.LiveOptions{
-			SnapLen: c.SnapLen, RingBytes: int(c.RingBytes), NoPromisc: !c.Promiscuous, Filter: c.Filter, Notice: notice, BlockTimeout: blockTimeout,
+		return source.Live(s.Interface, rings, source.LiveOptions{
+			SnapLen:      s.SnapLen,
+			RingBytes:    int(s.RingBytes),
+			NoPromisc:    !s.Promiscuous,
+			Filter:       s.Filter,
+			Notice:       notice,
+			BlockTimeout: blockTimeout,
 		}), nil
 	}
 }
 
-func openFile(c sensor.Source, rebase bool) (source.Source, error) {
-	if err := source.CheckPcapFile(c.Path); err != nil {
+// openFile opens a capture file. With rebase, the packets' timestamps are shifted to the present.
+func openFile(s sensor.Source, rebase bool) (source.Source, error) {
+	if err := source.CheckPcapFile(s.Path); err != nil {
 		return nil, err
 	}
-	opts := source.FileOptions{Speed: c.Speed, Repeat: max(c.Repeat, 1) - 1, Filter: c.Filter}
+	opts := source.FileOptions{Speed: s.Speed, Repeat: max(s.Repeat, 1) - 1, Filter: s.Filter}
 	if rebase {
 		opts.Rebase = time.Now
 	}
-	return source.PcapFile(c.Path, opts), nil
+	return source.PcapFile(s.Path, opts), nil
 }
 
-// overloaded raises an alert: a node beyond its limits inspects less, which is what an attacker may be after.
-func (m *Module) overloaded(s governor.Status) {
+// raiseOverloadAlert raises an alert because an overloaded node inspects less, which may be an attacker's goal.
+func (m *Module) raiseOverloadAlert(s governor.Status) {
 	m.Raise(&alert.Alert{
-		Detector: alert.Collection, Rule: "overloaded", Class: "Sensor overloaded", Grade: alert.Medium, Indicator: m.Config.Node,
-		Msg:      fmt.Sprintf("node %s is beyond its limits and inspects less: processors %.0f %%, memory %.0f %%", m.Config.Node, s.CPU, s.Memory),
+		Detector:  alert.Collection,
+		Rule:      "overloaded",
+		Class:     "Sensor overloaded",
+		Grade:     alert.Medium,
+		Indicator: m.Config.Node,
+		Msg: fmt.Sprintf("node %s is beyond its limits and inspects less: processors %.0f %%, memory %.0f %%",
+			m.Config.Node, s.CPU, s.Memory),
 		Metadata: map[string][]string{"title_zh": {"节点负载超限，检测已降级：" + m.Config.Node}},
 	})
 }
 
-// priorityEvery is how often it is looked at who goes first.
-const priorityEvery = 2 * time.Second
+// priorityCheckInterval is how often the event store's CPU priority is reconsidered.
+const priorityCheckInterval = 2 * time.Second
 
-// givePriority lets packets go before the store while some are read: a packet cannot wait, and an event can, in the journal. When that is half full the
-// store gets its share again, until a quarter is left.
-func (m *Module) givePriority(ctx context.Context) error {
-	tick := time.NewTicker(priorityEvery)
+// prioritizeCapture lowers the event store's CPU priority while packets are being read, because packets cannot wait and
+// events can, in the journal. When the journal is half full, the store has normal priority again until the journal is
+// only a quarter full.
+func (m *Module) prioritizeCapture(ctx context.Context) error {
+	tick := time.NewTicker(priorityCheckInterval)
 	defer tick.Stop()
 	full := false
-	for told := false; ; {
+	for logged := false; ; {
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-tick.C:
 		}
 		st := m.events.Journal.Stats()
-		full = st.Held > st.BytesMax/2 || full && st.Held > st.BytesMax/4
-		if err := m.events.Store.StepBack(m.Service.Reads() && !full); err != nil && !told {
-			told = true
-			m.Log.Info("packets and the event store share the processors alike", "reason", err)
+		// PinnedBytes is the part of the journal that the store still needs.
+		full = st.PinnedBytes > st.BytesMax/2 || full && st.PinnedBytes > st.BytesMax/4
+		if err := m.events.Store.SetLowPriority(m.Service.IsReading() && !full); err != nil && !logged {
+			logged = true
+			m.Log.Info("packet processing and the event store run at the same CPU priority", "reason", err)
 		}
 	}
 }
 
+// counters returns the totals of alerts and packets, and the CPU time used per processor.
 func (m *Module) counters() reconciler.Counters {
 	c := reconciler.Counters{At: time.Now()}
 	c.Alerts, _ = m.Service.Counts()
 	for _, s := range m.Service.Sources() {
-		c.Packets, c.Dropped = c.Packets+s.Packets, c.Dropped+s.Dropped
+		c.Packets = c.Packets + s.Packets
+		c.Dropped = c.Dropped + s.Dropped
 	}
 	if r, err := governor.Self()(); err == nil && r.Processors > 0 {
 		c.Busy = time.Duration(float64(r.CPU) / r.Processors)

@@ -1,4 +1,5 @@
-// Package settingsmod reads the settings that were made through the API. Later modules open with the home network that is in force.
+// Package settingsmod loads the settings that were made through the API, so that later modules open with the home
+// networks that are in force.
 package settingsmod
 
 import (
@@ -21,7 +22,8 @@ func (m *Module) Spec() module.Spec { return module.Spec{Name: "settings", Open:
 
 func (m *Module) open(h *module.Host) (err error) {
 	m.Host = h
-	if m.Manager, err = settings.Open(m.Live.Load(), m.Log.With("part", "settings")); err != nil {
+	m.Manager, err = settings.Open(m.Live.Load(), m.Log.With("part", "settings"))
+	if err != nil {
 		return err
 	}
 	m.Config.HomeNet = m.Manager.HomeNet()

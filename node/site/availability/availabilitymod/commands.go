@@ -13,7 +13,7 @@ import (
 )
 
 func commands() []command.Command {
-	return command.At(395, reportCommand(), announceCommand(), cancelCommand())
+	return command.WithOrder(395, reportCommand(), announceCommand(), cancelCommand())
 }
 
 func reportCommand() command.Command {
@@ -26,12 +26,15 @@ func reportCommand() command.Command {
 				if err != nil || *f.JSON {
 					return command.Present(f, r, err, nil)
 				}
-				if r.Year.Month = f.T("12 months"); len(r.Months) > 0 {
+				r.Year.Month = f.T("12 months")
+				if len(r.Months) > 0 {
 					r.Months = append(r.Months, r.Year)
 				}
-				table := terminal.NewTable("month", "availability", "planned downtime", "unplanned downtime", "target met")
+				table := terminal.NewTable("month", "availability", "planned downtime", "unplanned downtime",
+					"target met")
 				for _, p := range r.Months {
-					table.Row(p.Month, fmt.Sprintf("%.3f %%", p.Percent), seconds(p.Planned), seconds(p.Unplanned), command.YesNo(p.Met))
+					table.Row(p.Month, fmt.Sprintf("%.3f %%", p.Percent), seconds(p.Planned), seconds(p.Unplanned),
+						command.YesNo(p.Met))
 				}
 				err = table.Print(f.Env.Stdout)
 				for _, w := range r.Windows {
@@ -45,28 +48,34 @@ func reportCommand() command.Command {
 func seconds(n int64) string { return (time.Duration(n) * time.Second).String() }
 
 func describe(f *command.Flags, w availability.MaintenanceWindow) string {
-	return f.Sprintf("maintenance %s from %s to %s: %s", w.ID, command.When(w.From), command.When(w.To), command.OneLine(w.Reason)) + "\n"
+	return f.Sprintf("maintenance %s from %s to %s: %s", w.ID, command.FormatTime(w.From), command.FormatTime(w.To),
+		command.OneLine(w.Reason)) + "\n"
 }
 
 func announceCommand() command.Command {
-	return command.ForNode("availability announce", "REASON --for DURATION [--from TIME]", 1, 1, "announce a maintenance window",
+	return command.ForNode("availability announce", "REASON --for DURATION [--from TIME]", 1, 1,
+		"announce a maintenance window",
 		`Downtime inside the window is reported as planned. It begins now, or at a later --from, and lasts at most 7 days.
 
     fengsui availability announce 'new power supply' --for 2h`, func(f *command.Flags) command.Action {
-			from, length := f.String("from", "", "when it begins"), f.Duration("for", 0, "how long it lasts")
+			from := f.String("from", "", "when it begins")
+			length := f.Duration("for", 0, "how long it lasts")
 			return func(ctx context.Context, c *api.Client) (err error) {
 				w := availability.MaintenanceWindow{From: time.Now(), Reason: f.Args[0]}
 				if *length <= 0 {
 					return command.Usagef("want --for, such as --for 2h")
 				}
 				if *from != "" {
-					if w.From, err = command.ParseTime(*from); err != nil {
+					w.From, err = command.ParseTime(*from)
+					if err != nil {
 						return err
 					}
 				}
 				w.To = w.From.Add(*length)
 				w, err = api.Post[availability.MaintenanceWindow](ctx, c, RouteWindows, w)
-				return command.Present(f, w, err, func(w availability.MaintenanceWindow) string { return describe(f, w) })
+				return command.Present(f, w, err, func(w availability.MaintenanceWindow) string {
+					return describe(f, w)
+				})
 			}
 		})
 }
@@ -77,8 +86,11 @@ func cancelCommand() command.Command {
 
     fengsui availability cancel 7f3a9c2e`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				done, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.Fill(RouteWindow, f.Args[0]), nil, nil)
-				return command.Present(f, done, err, func(struct{}) string { return f.Sprintf("maintenance %s is cancelled", f.Args[0]) + "\n" })
+				done, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.FillRoute(RouteWindow, f.Args[0]), nil,
+					nil)
+				return command.Present(f, done, err, func(struct{}) string {
+					return f.Sprintf("maintenance %s is cancelled", f.Args[0]) + "\n"
+				})
 			}
 		})
 }

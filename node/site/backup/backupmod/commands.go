@@ -33,16 +33,20 @@ func runNodeBackup(ctx context.Context, e command.Env, args []string) error {
 	progress := e.Progress()
 	progress.Show("backing up and test-restoring …")
 	b, err := c.Backup(ctx, api.BackupRequest{To: dir})
-	if progress.Done(); err != nil {
+	progress.Done()
+	if err != nil {
 		return err
 	}
 	if *f.JSON {
 		return command.PrintJSON(e.Stdout, b)
 	}
 	trial := e.T("restored on trial")
-	if b.Untried != "" {
-		trial = e.Sprintf("not tried: %s", e.Message(b.Untried))
+	if b.UnverifiedReason != "" {
+		trial = e.Sprintf("not tried: %s", e.Message(b.UnverifiedReason))
 	}
-	e.Printf("%s: state of %d bytes through entry %d, %d segments, %d of them new; %s\n", terminal.Clean(b.Note), b.StateBytes, b.Index, b.Segments, b.Copied, trial)
+	// b.ManifestPath is the path of the backup's manifest.
+	e.Printf("%s: state of %d bytes through entry %d, %d segments, %d of them new; %s\n",
+		terminal.Clean(b.ManifestPath),
+		b.StateBytes, b.Index, b.Segments, b.Copied, trial)
 	return nil
 }

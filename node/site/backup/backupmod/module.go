@@ -1,4 +1,4 @@
-// Package backupmod makes backups, on request and by plan, and keeps those of child sites.
+// Package backupmod makes backups, on request and on a schedule, and stores those of child sites.
 package backupmod
 
 import (
@@ -21,11 +21,16 @@ type Module struct {
 	storage *storagemod.Module
 	tree    *tree.Tree
 
-	// Uplink is set by a later module. It runs on the leader, with streams on which the parent can be asked (backup.Ask).
-	Uplink tree.Uplink
+	Hooks Hooks
 
 	svc   *backup.Manager
 	store *backup.Store
+}
+
+// Hooks holds the dependencies that later modules provide.
+type Hooks struct {
+	// handbackmod sets this. It runs on the leader, with streams for requests to the parent (backup.Ask).
+	Uplink tree.Uplink
 }
 
 // New returns the module, not yet open.
@@ -35,7 +40,7 @@ func New(mesh *mesh.Mesh, storage *storagemod.Module, tree *tree.Tree) *Module {
 
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
-	return module.Spec{Name: "backups", Routes: m.routes, Commands: commands, Open: m.open}
+	return module.Spec{Name: "backups", Hooks: &m.Hooks, Routes: m.routes, Commands: commands, Open: m.open}
 }
 
 func (m *Module) open(h *module.Host) error {
@@ -43,14 +48,21 @@ func (m *Module) open(h *module.Host) error {
 	if err := m.openBackups(); err != nil {
 		return err
 	}
-	m.countBackups()
+	m.registerMetrics()
 	m.Health.Add("backup", m.svc.Check)
 	if m.Standalone {
-		m.Lifecycle.Add(lifecycle.Service{Name: "backup", Order: 460, Budget: 10 * time.Second, Run: m.svc.Run, Restart: true, Why: "it reads the ledger and uses the uplink"})
+		m.Lifecycle.Add(lifecycle.Service{
+			Name:    "backup",
+			Order:   460,
+			Budget:  10 * time.Second,
+			Run:     m.svc.Run,
+			Restart: true,
+			Why:     "it reads the ledger and uses the uplink",
+		})
 	}
 	return nil
 }
 
 func (m *Module) routes(r *api.Router) { backupRoutes(r, m) }
 
-func commands() []command.Command { return command.At(60, nodeBackupCommand()) }
+func commands() []command.Command { return command.WithOrder(60, nodeBackupCommand()) }

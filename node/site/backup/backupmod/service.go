@@ -19,11 +19,13 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// segments lists what the state names of the archive, the newest first.
+// segments lists the archive segments that the state refers to, newest first.
 func (m *Module) segments() (list []archive.Digest, err error) {
 	runs, err := m.mesh.Runs()
+	// The difference is clamped to -1, 0 or 1, so that it fits an int.
 	slices.SortFunc(runs, func(a, b *journal.Run) int { return int(min(max(b.Newest-a.Newest, -1), 1)) })
 	for _, r := range runs {
+		// A run is a range of journal records. Once it is sealed, it is stored in an archive segment.
 		if r.Sealed && !r.Expired {
 			list = append(list, r.Segment)
 		}
@@ -31,74 +33,100 @@ func (m *Module) segments() (list []archive.Digest, err error) {
 	return list, err
 }
 
-// pieces are those of this node's archive, which asks others for what it lacks.
-type pieces struct{ m *Module }
+// segmentSource reads segments from this node's archive, which fetches missing ones from other nodes.
+type segmentSource struct{ m *Module }
 
-// Pieces makes a segment whole here before it gives it.
-func (p pieces) Pieces(ctx context.Context, d archive.Digest, first, count int, take func([]byte) error) error {
-	if err := p.m.storage.Archive.Ensure(ctx, d); err != nil {
+// Pieces ensures that the whole segment is on this node, and then passes the requested pieces to take.
+func (s segmentSource) Pieces(ctx context.Context, d archive.Digest, first, count int, take func([]byte) error) error {
+	if err := s.m.storage.Archive.Ensure(ctx, d); err != nil {
 		return err
 	}
-	return p.m.storage.Archive.Pieces(ctx, d, first, count, take)
+	return s.m.storage.Archive.Pieces(ctx, d, first, count, take)
 }
 
-// Backup copies the site to a directory on this machine, or where planned backups go.
+// Backup copies the site to a directory on this machine, or to the destination of scheduled backups.
 func (m *Module) Backup(ctx context.Context, r api.BackupRequest) (api.Backup, error) {
 	if within, err := filepath.Rel(m.Config.Data, r.To); err == nil && filepath.IsLocal(within) {
-		return api.Backup{}, api.Problemf(api.CodeBadRequest, "a backup should survive the disk", "%s lies inside the data directory", r.To)
+		return api.Backup{}, api.Problemf(api.CodeBadRequest, "store backups on another disk",
+			"%s lies inside the data directory", r.To)
 	}
 	made, err := m.svc.Take(ctx, r.To)
 	if err != nil {
-		return api.Backup{}, api.Problemf(api.CodeRefused, "", "no backup was made: %v", err) // no recovery key, another site's directory, a full disk: for who asked to mend
+		// the caller can fix these: no recovery key, another site's directory, a full disk
+		return api.Backup{}, api.Problemf(api.CodeRefused, "", "no backup was made: %v", err)
 	}
 	return made, nil
 }
 
-// depotDir holds the backups of children.
-const depotDir = "backups"
+// childBackupsDir holds the backups of child sites.
+const childBackupsDir = "backups"
 
 func (m *Module) openBackups() error {
 	m.svc = &backup.Manager{
 		Site: backup.Site{
-			Node: m.Config.Node, Version: m.Version, Credentials: m.Cred, State: m.mesh.State.Copy, Named: m.segments, Pieces: pieces{m},
-			Tables: func() []fsm.Spec { return m.mesh.Tables(m.Site) }, Contents: m.contents,
+			Node:          m.Config.Node,
+			Version:       m.Version,
+			Credentials:   m.Cred,
+			State:         m.mesh.State.Copy,
+			ListSegments:  m.segments,
+			SegmentSource: segmentSource{m},
+			Tables:        func() []fsm.Spec { return m.mesh.Tables(m.Site) },
+			Contents:      m.contents,
 		},
-		Data: m.Config.Data, Archive: filepath.Join(m.Config.Data, format.ArchiveDir), Ensure: m.storage.Archive.Ensure, Plan: m.backupPlan, Logger: m.Log.With("part", "backup"),
+		Data:          m.Config.Data,
+		ArchiveDir:    filepath.Join(m.Config.Data, format.ArchiveDir),
+		EnsureSegment: m.storage.Archive.Ensure,
+		Plan:          m.backupPlan,
+		Logger:        m.Log.With("part", "backup"),
 		Open: func(ctx context.Context) (net.Conn, error) {
 			conn, err := m.tree.Up.Open(ctx, link.KindBackup)
 			if err != nil {
 				return nil, err
 			}
-			return m.tree.Throttle(ctx, conn), nil
+			return m.tree.Hooks.Throttle(ctx, conn), nil
 		},
 	}
-	m.store = &backup.Store{Dir: filepath.Join(m.Config.Data, depotDir), Name: m.Config.Site + "/" + m.Config.Node, Quota: func() int64 { return m.Live.Load().Backup.Quota }}
+	m.store = &backup.Store{
+		Dir:   filepath.Join(m.Config.Data, childBackupsDir),
+		Name:  m.Config.Site + "/" + m.Config.Node,
+		Quota: func() int64 { return m.Live.Load().Backup.Quota },
+	}
 	m.store.Handlers = map[string]backup.Handler{}
-	m.tree.Replicate(link.KindBackup, m.store.Serve, func(ctx context.Context, parent identity.Site, open func(context.Context) (net.Conn, error)) error {
-		return m.Uplink(ctx, parent, open)
-	})
+	m.tree.Replicate(link.KindBackup, m.store.Serve,
+		func(ctx context.Context, parent identity.Site, open func(context.Context) (net.Conn, error)) error {
+			return m.Hooks.Uplink(ctx, parent, open)
+		})
 	return nil
 }
 
-// Answer lets a module serve one kind of request of children. Call it from Open.
-func (m *Module) Answer(what string, h backup.Handler) { m.store.Handlers[what] = h }
+// HandleRequest registers a module's handler for one kind of request from children. Call it from Open.
+func (m *Module) HandleRequest(kind string, h backup.Handler) { m.store.Handlers[kind] = h }
 
 func (m *Module) contents(w *backup.Writer) (any, error) {
-	return nodefiles.Node{Config: m.Live.Load(), Observations: m.Observations, Files: m.BackupFiles, ChildBackups: m.store.Dir}.Save(w)
+	return nodefiles.Node{
+		Config:       m.Live.Load(),
+		Observations: m.Observations,
+		Files:        m.BackupFiles,
+		ChildBackups: m.store.Dir,
+	}.Save(w)
 }
 
 func (m *Module) backupPlan() backup.Plan {
 	c := m.Live.Load().Backup
 	plan := backup.Plan{Every: c.Every, Dir: c.Dir}
+	// Only a site of one node sends its backups to the parent.
 	if c.Parent && len(m.Cluster.Servers()) == 1 {
 		plan.Parent = m.Parent().GetSite()
 	}
 	return plan
 }
 
-func (m *Module) countBackups() {
+func (m *Module) registerMetrics() {
 	m.AddFamily(telemetry.Family{
-		Name: "fengsui_child_backup_bytes", Help: "Disk that the backups of a child take of backup.quota.", Kind: telemetry.Gauge, Labels: []string{"site"},
+		Name:   "fengsui_child_backup_bytes",
+		Help:   "Disk that the backups of a child take of backup.quota.",
+		Kind:   telemetry.Gauge,
+		Labels: []string{"site"},
 		Read: func(emit func(float64, ...string)) {
 			used := m.store.Used()
 			for _, site := range slices.Sorted(maps.Keys(used)) {
@@ -107,7 +135,7 @@ func (m *Module) countBackups() {
 		},
 	})
 	m.Gauge("fengsui_backup_timestamp_seconds", "When this node last made a backup; 0 = never.", func() uint64 {
-		if made := backup.Made(m.Config.Data); len(made) > 0 {
+		if made := backup.History(m.Config.Data); len(made) > 0 {
 			return uint64(made[0].At.Unix())
 		}
 		return 0

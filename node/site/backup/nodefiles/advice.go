@@ -6,26 +6,34 @@ import (
 	"fengsui/node/config"
 )
 
-// Place is where a restored site stands in the tree, by its ledger.
-type Place struct {
+// TreePosition is the position of a restored site in the tree, according to its ledger.
+type TreePosition struct {
 	Parent   string
 	Children []string
-	Others   []string // its nodes besides the one that made the backup
-	Address  string   // of that one; "" if the backup does not tell
+	Others   []string // its nodes other than the one that made the backup
+	Address  string   // of the node that made the backup; "" if unknown
 }
 
-// MissLater notes what was done after a backup and does not come back, and who will not find the restored node.
-func (r *Result) MissLater(p Place, cfg *config.Config) {
+// AddMissingSinceBackup adds notes about the changes made after a backup, which are not restored, and about the
+// children that will not find the restored node.
+func (r *Result) AddMissingSinceBackup(p TreePosition, cfg *config.Config) {
 	if p.Parent == "" {
-		r.Miss("later changes", "all that was done here after the backup, since this site has no parent: stop accounts and revoke sites again")
+		r.AddMissing("later changes",
+			"all that was done here after the backup, since this site has no parent: stop accounts and revoke sites again")
 	} else {
-		r.Miss("later alerts", "those raised after the backup stay at %s and above, as far as they had arrived", p.Parent)
-		r.Miss("later changes", "accounts, policies, orders and settings made after the backup; /healthz and the log list them once %s is reached", p.Parent)
+		r.AddMissing("later alerts", "those raised after the backup stay at %s and above, as far as they had arrived",
+			p.Parent)
+		r.AddMissing("later changes",
+			"accounts, policies, orders and settings made after the backup; /healthz and the log list them once %s is reached",
+			p.Parent)
 	}
 	if len(p.Others) > 0 {
-		r.Miss("nodes", "the configuration and learnt baselines of %s: a backup holds those of the node that made it", strings.Join(p.Others, ", "))
+		r.AddMissing("nodes",
+			"the configuration and learnt baselines of %s: a backup holds those of the node that made it",
+			strings.Join(p.Others, ", "))
 	}
-	if now := reachedAt(cfg.Listen, cfg.Advertise); len(p.Children) > 0 && now != p.Address {
-		r.Miss("children", "%s look for this site where it was: set parent.via to %s there, and reload", strings.Join(p.Children, ", "), now)
+	if now := reachableAddr(cfg.Listen, cfg.Advertise); len(p.Children) > 0 && now != p.Address {
+		r.AddMissing("children", "%s look for this site where it was: set parent.via to %s there, and reload",
+			strings.Join(p.Children, ", "), now)
 	}
 }

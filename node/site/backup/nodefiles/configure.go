@@ -30,51 +30,65 @@ func indexOf(list []config.Setting, key string) int {
 	return slices.IndexFunc(list, func(s config.Setting) bool { return s.Key == key })
 }
 
-func reachedAt(listen, advertise string) string { return cmp.Or(advertise, listen) }
+func reachableAddr(listen, advertise string) string { return cmp.Or(advertise, listen) }
 
-// configure writes the configuration file: the backup's settings as far as they fit this machine, under those that the file has already.
+// configure writes the configuration file. It takes the backup's settings that suit this machine, and the file's
+// existing settings take precedence.
 func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
-	path, given := cmp.Or(cfg.Path, filepath.Join(r.dir, config.FileName)), cfg.Portable()
+	path := cmp.Or(cfg.Path, filepath.Join(r.dir, config.FileName))
+	// Portable returns the settings as a list of keys and values that can be merged and written as YAML.
+	existing := cfg.Portable()
 	before, err := os.ReadFile(path)
 	if err == nil {
-		given = config.Peek(path, config.Overrides{}).Portable() // without the environment
+		existing = config.Peek(path, config.Overrides{}).Portable() // without the environment
 	}
-	if bytes.Contains(before, []byte(config.NewSiteDefaults)) && textOf(given.Keys, "capture.external_net") == "any" { // nobody has chosen it
-		given.Keys = slices.DeleteFunc(given.Keys, func(s config.Setting) bool { return s.Key == "capture.external_net" })
+	// This value was written as a default for new sites and is not a user's choice, so it must not override the backup.
+	if bytes.Contains(before, []byte(config.NewSiteDefaults)) &&
+		textOf(existing.Keys, "capture.external_net") == "any" {
+		existing.Keys = slices.DeleteFunc(existing.Keys, func(s config.Setting) bool {
+			return s.Key == "capture.external_net"
+		})
 	}
-	if _, held := r.contents.Items[itemConfig]; held {
-		if _, err := r.lay(itemConfig, filepath.Join(r.dir, originalFile)); err != nil {
+	if _, inBackup := r.contents.Items[itemConfig]; inBackup {
+		if _, err := r.restoreItem(itemConfig, filepath.Join(r.dir, originalFile)); err != nil {
 			return nil, err
 		}
 	}
-	taken, err := r.fitKeys(given)
+	fromBackup, err := r.adaptKeys(existing)
 	if err != nil {
 		return nil, err
 	}
-	lists, err := r.fitLists(given)
+	lists, err := r.adaptLists(existing)
 	if err != nil {
 		return nil, err
 	}
-	for i, s := range given.Keys {
+	for i, s := range existing.Keys {
 		if s.File {
-			given.Keys[i].Value = r.quote(path, s.Text())
+			existing.Keys[i].Value = r.quotePath(path, s.Text())
 		}
 	}
+	// Drop settings from the backup, one at a time, until the configuration is valid.
 	var text string
 	for {
-		text = header + config.Portable{Keys: slices.Concat(given.Keys, taken), Lists: lists, Zones: cmp.Or(given.Zones, r.Config.Zones)}.YAML()
+		text = header +
+			config.Portable{
+				Keys:  slices.Concat(existing.Keys, fromBackup),
+				Lists: lists,
+				Zones: cmp.Or(existing.Zones, r.Config.Zones),
+			}.YAML()
 		_, err := config.Parse(path, filepath.Dir(path), []byte(text))
 		if err == nil {
 			break
 		}
 		var problems config.Problems
-		if !errors.As(err, &problems) || !r.giveUp(&taken, lists, problems[0]) {
-			r.Miss("configuration", "nothing was taken over, see %s: %v", originalFile, err)
+		if !errors.As(err, &problems) || !r.dropSetting(&fromBackup, lists, problems[0]) {
+			r.AddMissing("configuration", "nothing was taken over, see %s: %v", originalFile, err)
 			return cfg, nil
 		}
 	}
-	r.Settings += len(taken)
-	if len(before) > 0 && !bytes.HasPrefix(before, []byte("# Written by `fengsui node ")) { // a person's file, with their comments
+	r.Settings += len(fromBackup)
+	// Keep a copy of a hand-written file, because it may have comments.
+	if len(before) > 0 && !bytes.HasPrefix(before, []byte("# Written by `fengsui node ")) {
 		if err := durable.WriteFile(filepath.Join(r.dir, previousFile), before, 0o600); err != nil {
 			return nil, err
 		}
@@ -87,124 +101,148 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 	return &merged, nil
 }
 
-// giveUp leaves out the setting that a problem is about, and tells whether it was one of the backup's.
-func (r *restorer) giveUp(taken *[]config.Setting, lists map[string][][]config.Setting, p config.Problem) bool {
-	if i := indexOf(*taken, p.Key); i >= 0 {
-		r.Miss(p.Key, "was %s, and %s", (*taken)[i].Value, p.Text)
-		*taken = slices.Delete(*taken, i, i+1)
+// dropSetting removes the setting that a problem is about, and reports whether that setting came from the backup.
+func (r *restorer) dropSetting(
+	fromBackup *[]config.Setting, lists map[string][][]config.Setting, p config.Problem,
+) bool {
+	if i := indexOf(*fromBackup, p.Key); i >= 0 {
+		r.AddMissing(p.Key, "was %s, and %s", (*fromBackup)[i].Value, p.Text)
+		*fromBackup = slices.Delete(*fromBackup, i, i+1)
 		return true
 	}
+	// Otherwise the key may name a list entry, as in inputs[2].listen.
 	name, rest, _ := strings.Cut(p.Key, "[")
-	place, _, _ := strings.Cut(rest, "]")
-	if i, err := strconv.Atoi(place); err == nil && i < len(lists[name]) {
-		r.Miss(name, "%s: %s: %s", textOf(lists[name][i], "name"), p.Key, p.Text)
-		lists[name], r.Settings = slices.Delete(lists[name], i, i+1), r.Settings-1
+	index, _, _ := strings.Cut(rest, "]")
+	if i, err := strconv.Atoi(index); err == nil && i < len(lists[name]) {
+		r.AddMissing(name, "%s: %s: %s", textOf(lists[name][i], "name"), p.Key, p.Text)
+		lists[name] = slices.Delete(lists[name], i, i+1)
+		r.Settings = r.Settings - 1
 		return true
 	}
 	return false
 }
 
-// quote writes a path inside the directory of the configuration file relative to it, so that the directory can be moved.
-func (r *restorer) quote(file, path string) string {
-	if within, err := filepath.Rel(filepath.Dir(file), path); err == nil && filepath.IsLocal(within) && filepath.Dir(file) == r.dir {
+// quotePath returns a path in quotes. A path inside the configuration file's directory is made relative, so that the
+// directory can be moved.
+func (r *restorer) quotePath(file, path string) string {
+	if within, err := filepath.Rel(filepath.Dir(file),
+		path); err == nil && filepath.IsLocal(within) && filepath.Dir(file) == r.dir {
 		path = within
 	}
 	return strconv.Quote(path)
 }
 
-func (r *restorer) fitKeys(given config.Portable) (taken []config.Setting, err error) {
+// adaptKeys returns the backup's single-valued settings that suit this machine and are not already set. It reports the
+// others in the result.
+func (r *restorer) adaptKeys(existing config.Portable) (adapted []config.Setting, err error) {
 	var certificates []config.Setting
 	complete := true
 	for _, s := range r.Config.Keys {
 		switch {
-		case slices.Contains([]string{"site", "node", "data", "listen"}, s.Key), indexOf(given.Keys, s.Key) >= 0:
+		// The node's identity and location, and settings that the file already has, are never taken from the backup.
+		case slices.Contains([]string{"site", "node", "data", "listen"}, s.Key), indexOf(existing.Keys, s.Key) >= 0:
 		case s.Key == "advertise" && r.listen != textOf(r.Config.Keys, "listen"):
-			r.Changed = append(r.Changed, Note{s.Key, fmt.Sprintf("was %s; left out, since listen is another", s.Text())})
-		case s.File && strings.HasPrefix(s.Key, "console."): // they go together
+			r.Changed = append(r.Changed, Note{
+				s.Key, fmt.Sprintf("was %s; left out, since listen is another", s.Text()),
+			})
+		case s.File && strings.HasPrefix(s.Key, "console."): // these are restored together or not at all
 			s.Value = strconv.Quote(r.rebase(s.Text()))
 			certificates, complete = append(certificates, s), complete && exists(s.Text())
 		default:
-			why, err := r.fit(s.Key, &s)
+			reason, err := r.adaptSetting(s.Key, &s)
 			if err != nil {
 				return nil, err
 			}
-			if why == "" {
-				taken = append(taken, s)
+			if reason == "" {
+				adapted = append(adapted, s)
 			} else if s.Key == "passphrase_file" {
-				r.Miss(s.Key, "%s, so this node's key is not encrypted; to have that, put the file there and restore again", why)
+				r.AddMissing(s.Key,
+					"%s, so this node's key is not encrypted; to have that, put the file there and restore again",
+					reason)
 			} else {
-				r.Miss(s.Key, "%s", why)
+				r.AddMissing(s.Key, "%s", reason)
 			}
 		}
 	}
 	if complete {
-		return append(taken, certificates...), nil
+		return append(adapted, certificates...), nil
 	}
 	for _, s := range certificates {
-		r.Miss(s.Key, "was %s; backups hold no keys of the console, which now has a certificate of the site's own authority", s.Text())
+		r.AddMissing(s.Key,
+			"was %s; backups hold no keys of the console, which now has a certificate of the site's own authority",
+			s.Text())
 	}
-	return taken, nil
+	return adapted, nil
 }
 
-func (r *restorer) fitLists(given config.Portable) (map[string][][]config.Setting, error) {
-	lists := given.Lists
+// adaptLists returns the existing lists, extended by the backup's entries that have new names and suit this machine.
+func (r *restorer) adaptLists(existing config.Portable) (map[string][][]config.Setting, error) {
+	lists := existing.Lists
 	for _, name := range []string{"capture.sources", "inputs", "share"} {
 		own := lists[name]
 		for _, entry := range r.Config.Lists[name] {
-			called, why := textOf(entry, "name"), ""
-			if slices.ContainsFunc(own, func(e []config.Setting) bool { return textOf(e, "name") == called }) {
+			entryName := textOf(entry, "name")
+			reason := ""
+			if slices.ContainsFunc(own, func(e []config.Setting) bool { return textOf(e, "name") == entryName }) {
 				continue
 			}
-			for i := 0; i < len(entry) && why == ""; i++ {
+			for i := 0; i < len(entry) && reason == ""; i++ {
 				var err error
-				if why, err = r.fit(name+" "+called+": "+entry[i].Key, &entry[i]); err != nil {
+				reason, err = r.adaptSetting(name+" "+entryName+": "+entry[i].Key, &entry[i])
+				if err != nil {
 					return nil, err
 				}
 			}
-			if why != "" {
-				r.Miss(name, "%s: %s", called, why)
+			if reason != "" {
+				r.AddMissing(name, "%s: %s", entryName, reason)
 				continue
 			}
 			if device := textOf(entry, "interface"); !hasInterface(device) {
-				r.Miss(name, "%s: this machine has no interface %s; the source stays in %s, and is tried again and again", called, device, config.FileName)
+				r.AddMissing(name,
+					"%s: this machine has no interface %s; the source stays in %s, and is tried again and again",
+					entryName, device, config.FileName)
 			}
-			lists[name], r.Settings = append(lists[name], entry), r.Settings+1
+			lists[name] = append(lists[name], entry)
+			r.Settings = r.Settings + 1
 		}
 	}
 	return lists, nil
 }
 
-// fit adapts a setting to this machine, or says why it cannot be used here.
-func (r *restorer) fit(label string, s *config.Setting) (why string, err error) {
-	was := s.Text()
+// adaptSetting adapts a setting to this machine, or returns the reason why it cannot be used here.
+func (r *restorer) adaptSetting(label string, s *config.Setting) (reason string, err error) {
+	oldValue := s.Text()
 	switch {
 	case s.File:
-		path := r.rebase(was)
+		path := r.rebase(oldValue)
 		if !isOutput(s.Key) && !exists(path) {
-			if path, err = r.layNamed(was, path); path == "" {
-				return was + " is not on this machine, and not in the backup", err
+			path, err = r.restoreReferencedFile(oldValue, path)
+			if path == "" {
+				return oldValue + " is not on this machine, and not in the backup", err
 			}
-			if path != r.rebase(was) {
-				r.Changed = append(r.Changed, Note{label, fmt.Sprintf("%s is now %s", was, path)})
+			if path != r.rebase(oldValue) {
+				r.Changed = append(r.Changed, Note{label, fmt.Sprintf("%s is now %s", oldValue, path)})
 			}
 		}
 		s.Value = strconv.Quote(path)
-	case (s.Key == "listen" || strings.HasSuffix(s.Key, ".listen")) && !isLocal(was):
-		host, port, _ := net.SplitHostPort(was) // isLocal has read it
-		old, _, _ := net.SplitHostPort(reachedAt(textOf(r.Config.Keys, "listen"), textOf(r.Config.Keys, "advertise")))
-		now, _, _ := net.SplitHostPort(r.listen)
-		if ip, _ := netip.ParseAddr(now); host != old || !ip.IsValid() || ip.IsUnspecified() {
-			return was + " is no address of this machine", nil
+	// This machine cannot listen on the address. If it was the old node's own host, the new node's host replaces it.
+	case (s.Key == "listen" || strings.HasSuffix(s.Key, ".listen")) && !isLocal(oldValue):
+		host, port, _ := net.SplitHostPort(oldValue) // isLocal has already parsed it
+		oldHost, _, _ := net.SplitHostPort(reachableAddr(textOf(r.Config.Keys, "listen"),
+			textOf(r.Config.Keys, "advertise")))
+		newHost, _, _ := net.SplitHostPort(r.listen)
+		if ip, _ := netip.ParseAddr(newHost); host != oldHost || !ip.IsValid() || ip.IsUnspecified() {
+			return oldValue + " is no address of this machine", nil
 		}
-		if now != host { // else the machine is yet to get the node's address
-			s.Value = strconv.Quote(net.JoinHostPort(now, port))
-			r.Changed = append(r.Changed, Note{label, fmt.Sprintf("%s is now %s", was, s.Text())})
+		if newHost != host { // otherwise the machine has yet to be given the node's address
+			s.Value = strconv.Quote(net.JoinHostPort(newHost, port))
+			r.Changed = append(r.Changed, Note{label, fmt.Sprintf("%s is now %s", oldValue, s.Text())})
 		}
 	}
 	return "", nil
 }
 
-// rebase moves a path inside the old data directory into the new one.
+// rebase maps a path inside the old data directory to the new one.
 func (r *restorer) rebase(path string) string {
 	if within, err := filepath.Rel(r.Data, path); err == nil && filepath.IsLocal(within) {
 		return filepath.Join(r.dir, within)
@@ -212,17 +250,17 @@ func (r *restorer) rebase(path string) string {
 	return path
 }
 
-// layNamed writes a file or directory that the configuration named to path, or below config.d if that lies outside the data directory. It returns where;
-// "" if the backup does not have it.
-func (r *restorer) layNamed(was, path string) (string, error) {
+// restoreReferencedFile restores a file or directory that the configuration referred to. It writes to path, or below
+// config.d if path is outside the data directory. It returns the path used, or "" if the backup does not have the file.
+func (r *restorer) restoreReferencedFile(oldPath, path string) (string, error) {
 	if within, err := filepath.Rel(r.dir, path); err != nil || !filepath.IsLocal(within) {
-		path = filepath.Join(r.dir, namedDir, filepath.Clean(string(filepath.Separator)+was))
+		path = filepath.Join(r.dir, referencedDir, filepath.Clean(string(filepath.Separator)+oldPath))
 	}
 	found := ""
 	for item := range r.contents.Items {
-		name, named := strings.CutPrefix(item, prefixNamed)
-		if within, err := filepath.Rel(was, name); named && err == nil && filepath.IsLocal(within) {
-			if whole, err := r.lay(item, filepath.Join(path, within)); !whole {
+		name, named := strings.CutPrefix(item, prefixReferenced)
+		if within, err := filepath.Rel(oldPath, name); named && err == nil && filepath.IsLocal(within) {
+			if complete, err := r.restoreItem(item, filepath.Join(path, within)); !complete {
 				return "", err
 			}
 			found = path
@@ -244,7 +282,7 @@ func hasInterface(name string) bool {
 	return err == nil
 }
 
-// isLocal is false for an address with a port on which this machine cannot listen.
+// isLocal reports false only for an address and port on which this machine cannot listen.
 func isLocal(addr string) bool {
 	at, err := netip.ParseAddrPort(addr)
 	if err != nil || at.Addr().IsUnspecified() || at.Addr().IsLoopback() {

@@ -19,47 +19,50 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// Note is something that a person has to know after a restore.
+// Note is a message for the operator after a restore.
 type Note struct {
-	What string `json:"what"` // a word, or a key of the configuration
+	What string `json:"what"` // a topic, or a key of the configuration
 	Text string `json:"text"`
 }
 
-// Result says what was taken over, and what was not.
+// Result lists the items that were restored and those that were not.
 type Result struct {
 	Observations int    `json:"observations"` // of this site
 	Files        int    `json:"files"`
 	Settings     int    `json:"settings"`
-	Changed      []Note `json:"changed,omitempty"` // taken over with another value
+	Changed      []Note `json:"changed,omitempty"` // restored with a different value
 	Missing      []Note `json:"missing,omitempty"`
 }
 
-// Miss notes that something is missing.
-func (r *Result) Miss(what, format string, args ...any) {
+// AddMissing adds a note about an item that was not restored.
+func (r *Result) AddMissing(what, format string, args ...any) {
 	r.Missing = append(r.Missing, Note{what, fmt.Sprintf(format, args...)})
 }
 
 type restorer struct {
 	*Result
-	facts
+	nodeInfo
 	contents *backup.Contents
 	dir      string // the new data directory
 	listen   string // of the new node
 }
 
-func read(c *backup.Copy, sealer *gmcrypto.Sealer) (*restorer, error) {
+// openBackup opens the files of a backup. It returns nil without an error if the backup is from a release that stored
+// none.
+func openBackup(c *backup.Copy, sealer *gmcrypto.Sealer) (*restorer, error) {
 	contents, err := c.OpenContents(sealer)
 	if contents == nil {
 		return nil, err
 	}
 	r := &restorer{contents: contents}
-	return r, json.Unmarshal(contents.Facts, &r.facts)
+	return r, json.Unmarshal(contents.Metadata, &r.nodeInfo)
 }
 
-// Addresses returns listen and advertise of the node that made a backup, as far as the backup tells.
+// Addresses returns the listen and advertise addresses of the node that made a backup, as far as the backup records
+// them.
 func Addresses(c *backup.Copy, sealer *gmcrypto.Sealer) map[string]string {
 	known := map[string]string{}
-	if r, err := read(c, sealer); r != nil && err == nil {
+	if r, err := openBackup(c, sealer); r != nil && err == nil {
 		for _, key := range []string{"listen", "advertise"} {
 			if text := textOf(r.Config.Keys, key); text != "" {
 				known[key] = text
@@ -69,79 +72,91 @@ func Addresses(c *backup.Copy, sealer *gmcrypto.Sealer) map[string]string {
 	return known
 }
 
-// Restore lays a backup's files into cfg.Data and adds its settings to the configuration file there, whose own values stand. It returns that
-// configuration. What is damaged in the backup is noted in out; an error is about the data directory.
+// Restore writes a backup's files into cfg.Data, and adds its settings to the configuration file there, whose existing
+// values take precedence. It returns that configuration. Damage in the backup is noted in out. A returned error
+// concerns the data directory.
 func Restore(c *backup.Copy, sealer *gmcrypto.Sealer, cfg *config.Config, out *Result) (*config.Config, error) {
 	const lost = "vulnerabilities, found assets, host data, website baselines, intelligence files, learnt baselines and the configuration"
-	r, err := read(c, sealer)
+	r, err := openBackup(c, sealer)
 	if err != nil {
-		out.Miss("files", "%s: %v; an older backup may lie beside this one", lost, err)
+		out.AddMissing("files", "%s: %v; an older backup may lie beside this one", lost, err)
 		return cfg, nil
 	} else if r == nil {
-		out.Miss("files", "%s: release %s, which made this backup, left them out. Import reports and intelligence files (--replace) again; "+
-			"set enforce.mode, console.listen, passphrase_file, sources and inputs in %s; events need fengsui store restore", lost, c.Version, config.FileName)
+		out.AddMissing("files",
+			"%s: release %s, which made this backup, left them out. Import reports and intelligence files (--replace) again; "+
+				"set enforce.mode, console.listen, passphrase_file, sources and inputs in %s; events need fengsui store restore",
+			lost, c.Version, config.FileName)
 		return cfg, nil
 	}
-	if r.dir, err = filepath.Abs(cfg.Data); err != nil {
+	r.dir, err = filepath.Abs(cfg.Data)
+	if err != nil {
 		return nil, err
 	}
-	r.Result, r.listen = out, cfg.Listen
-	if err := r.observations(identity.Site(cfg.Site), sealer, cfg); err != nil {
+	r.Result = out
+	r.listen = cfg.Listen
+	if err := r.restoreObservations(identity.Site(cfg.Site), sealer, cfg); err != nil {
 		return nil, err
 	}
 	for _, item := range slices.Sorted(maps.Keys(r.contents.Items)) {
 		if within, ok := strings.CutPrefix(item, prefixData); ok && filepath.IsLocal(within) {
-			if _, err := r.lay(item, filepath.Join(r.dir, within)); err != nil {
+			if _, err := r.restoreItem(item, filepath.Join(r.dir, within)); err != nil {
 				return nil, err
 			}
 		}
 	}
-	r.notInBackups()
+	r.noteExcluded()
 	r.checkSettingsFile()
 	return r.configure(cfg)
 }
 
-// source remembers why reading failed, which tells a damaged backup from a full disk.
-type source struct {
+// errTrackingReader records read errors, to distinguish a damaged backup from a full disk.
+type errTrackingReader struct {
 	io.Reader
 	err error
 }
 
 // Read implements io.Reader.
-func (s *source) Read(p []byte) (int, error) {
-	n, err := s.Reader.Read(p)
+func (r *errTrackingReader) Read(p []byte) (int, error) {
+	n, err := r.Reader.Read(p)
 	if err != nil && !errors.Is(err, io.EOF) {
-		s.err = err
+		r.err = err
 	}
 	return n, err
 }
 
-func (r *restorer) observations(site identity.Site, sealer *gmcrypto.Sealer, cfg *config.Config) error {
+func (r *restorer) restoreObservations(site identity.Site, sealer *gmcrypto.Sealer, cfg *config.Config) error {
 	path := filepath.Join(r.dir, observationsFile)
-	if err := durable.Remove(path); err != nil { // of a restore that was interrupted
+	if err := durable.Remove(path); err != nil { // left by an interrupted restore
 		return err
 	}
 	store, err := lwwstore.Open(lwwstore.Config{Site: site, Path: path, Sealer: sealer})
 	if err != nil {
 		return err
 	}
-	from := &source{Reader: r.contents.Open(itemObservations)}
-	own, err := store.Import(from)
-	for _, n := range own {
+	from := &errTrackingReader{Reader: r.contents.Open(itemObservations)}
+	countByCollection, err := store.Import(from)
+	for _, n := range countByCollection {
 		r.Observations += n
 	}
 	if from.err != nil {
-		r.Miss("observations", "all observations after the first %d: %v; an older backup may lie beside this one", r.Observations, from.err)
+		r.AddMissing("observations",
+			"all observations after the first %d: %v; an older backup may lie beside this one", r.Observations,
+			from.err)
 		err = nil
 	}
-	if old := reachedAt(textOf(r.Config.Keys, "listen"), textOf(r.Config.Keys, "advertise")); own["hosts"] > 0 && old != reachedAt(cfg.Listen, cfg.Advertise) {
-		r.Miss("hosts", "the agents of %d hosts look for the site at %s: give this node that address, or enrol each again (fengsui agent enrol)", own["hosts"], old)
+	// Host agents know the site by its old address, so warn if that has changed.
+	if old := reachableAddr(textOf(r.Config.Keys, "listen"),
+		textOf(r.Config.Keys,
+			"advertise")); countByCollection["hosts"] > 0 && old != reachableAddr(cfg.Listen, cfg.Advertise) {
+		r.AddMissing("hosts",
+			"the agents of %d hosts look for the site at %s: give this node that address, or enrol each again (fengsui agent enrol)",
+			countByCollection["hosts"], old)
 	}
 	return errors.Join(err, store.Close())
 }
 
-// lay writes an item into a file, and tells whether the backup had it whole.
-func (r *restorer) lay(item, path string) (whole bool, err error) {
+// restoreItem writes an item of the backup to a file, and reports whether the item was complete.
+func (r *restorer) restoreItem(item, path string) (complete bool, err error) {
 	if err := durable.EnsureDir(filepath.Dir(path), 0o700); err != nil {
 		return false, err
 	}
@@ -149,10 +164,10 @@ func (r *restorer) lay(item, path string) (whole bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	from := &source{Reader: r.contents.Open(item)}
+	from := &errTrackingReader{Reader: r.contents.Open(item)}
 	_, err = io.Copy(f, from)
 	if err = errors.Join(err, f.Sync(), f.Close()); from.err != nil {
-		r.Miss("files", "%s: %v", path, from.err)
+		r.AddMissing("files", "%s: %v", path, from.err)
 		return false, durable.Remove(f.Name())
 	} else if err != nil {
 		return false, err
@@ -161,25 +176,29 @@ func (r *restorer) lay(item, path string) (whole bool, err error) {
 	return true, durable.Replace(f.Name(), path)
 }
 
-func (r *restorer) notInBackups() {
-	if r.Events {
-		r.Miss("events", "flows and logs have a backup of their own: bring them back before the first start (fengsui store restore)")
+// noteExcluded adds notes about the data that the node had but that backups do not include.
+func (r *restorer) noteExcluded() {
+	if r.StoredEvents {
+		r.AddMissing("events",
+			"flows and logs have a backup of their own: bring them back before the first start (fengsui store restore)")
 	}
-	if r.Evidence > 0 {
-		r.Miss("evidence", "%d files with the packets behind alerts", r.Evidence)
+	if r.EvidenceFiles > 0 {
+		r.AddMissing("evidence", "%d files with the packets behind alerts", r.EvidenceFiles)
 	}
-	if r.Samples > 0 {
-		r.Miss("files.store", "%d files kept from the traffic; the reports about them are back", r.Samples)
+	if r.SampleFiles > 0 {
+		r.AddMissing("files.store", "%d files kept from the traffic; the reports about them are back", r.SampleFiles)
 	}
 	if len(r.Children) > 0 {
-		r.Miss("backups", "the backups that %s kept here: run fengsui node backup there", strings.Join(r.Children, ", "))
+		r.AddMissing("backups", "the backups that %s kept here: run fengsui node backup there",
+			strings.Join(r.Children, ", "))
 	}
-	for _, why := range r.Unread {
-		r.Miss("files", "could not be read when the backup was made: %s", why)
+	for _, reason := range r.ReadErrors {
+		r.AddMissing("files", "could not be read when the backup was made: %s", reason)
 	}
 }
 
-// checkSettingsFile tells of the sources and inputs set at the console that do not fit this machine. They stay, and the node tries them again and again.
+// checkSettingsFile adds notes about the sources and inputs, set in the console, that do not suit this machine. They
+// are kept, and the node retries them.
 func (r *restorer) checkSettingsFile() {
 	var stored struct {
 		Sources, Inputs []struct {
@@ -187,17 +206,20 @@ func (r *restorer) checkSettingsFile() {
 			Settings config.Values
 		}
 	}
-	if text, err := os.ReadFile(filepath.Join(r.dir, settingsFile)); err != nil || json.Unmarshal(text, &stored) != nil {
+	if text, err := os.ReadFile(filepath.Join(r.dir,
+		settingsFile)); err != nil || json.Unmarshal(text, &stored) != nil {
 		return // most nodes have none
 	}
 	for _, s := range stored.Sources {
 		if name := s.Settings.Text("interface"); !hasInterface(name) {
-			r.Miss("capture", "the source %s: this machine has no interface %s (fengsui capture change)", s.Name, name)
+			r.AddMissing("capture", "the source %s: this machine has no interface %s (fengsui capture change)", s.Name,
+				name)
 		}
 	}
 	for _, in := range stored.Inputs {
 		if addr := in.Settings.Text("listen"); !isLocal(addr) {
-			r.Miss("inputs", "the input %s: %s is no address of this machine (fengsui input change)", in.Name, addr)
+			r.AddMissing("inputs", "the input %s: %s is no address of this machine (fengsui input change)", in.Name,
+				addr)
 		}
 	}
 }

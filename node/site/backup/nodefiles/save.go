@@ -1,7 +1,8 @@
-// Package nodefiles puts what a node keeps outside the ledger into a backup, and lays it into the data directory of a restored node: the observation
-// store, the files that modules name, and the configuration with the files that it names. It says exactly what it could not take over.
+// Package nodefiles backs up and restores the state that a node keeps outside the ledger: the observation store, the
+// files that modules list, and the configuration with the files that it refers to. It reports exactly which items it
+// could not restore.
 //
-// It writes only inside the data directory. Passphrases and the console's keys stay out of backups.
+// It writes only inside the data directory. Passphrases and the console's keys are never backed up.
 package nodefiles
 
 import (
@@ -22,99 +23,108 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// Names of items, and in the data directory.
+// Names of backup items, and of files in the data directory.
 const (
 	itemObservations = "observations"
 	itemConfig       = "configuration"
-	prefixData       = "data/" // then a path inside the data directory
-	prefixNamed      = "file:" // then the absolute path of a file that the configuration names
+	prefixData       = "data/" // followed by a path inside the data directory
+	prefixReferenced = "file:" // followed by the absolute path of a file that the configuration refers to
 
 	observationsFile = "shelves.db"
 	settingsFile     = "settings.json"
-	namedDir         = "config.d"
+	referencedDir    = "config.d"
 	originalFile     = config.FileName + ".backup"
 	previousFile     = config.FileName + ".before-restore"
 
-	namedBytesMax = 256 << 20
+	referencedBytesMax = 256 << 20
 )
 
-// facts is what a backup says of its node. Fields are only ever added.
-type facts struct {
-	Data     string          `json:"data"` // the node's directory
-	Config   config.Portable `json:"config"`
-	Events   bool            `json:"events,omitempty"` // the node kept events itself
-	Evidence int             `json:"evidence,omitempty"`
-	Samples  int             `json:"samples,omitempty"`
-	Children []string        `json:"children,omitempty"` // whose backups it kept
-	Unread   []string        `json:"unread,omitempty"`   // files that could not be read, each with the reason
+// nodeInfo is a backup's metadata about its node. Fields may only be added.
+type nodeInfo struct {
+	Data          string          `json:"data"` // the node's data directory
+	Config        config.Portable `json:"config"`
+	StoredEvents  bool            `json:"events,omitempty"` // the node stored events itself
+	EvidenceFiles int             `json:"evidence,omitempty"`
+	SampleFiles   int             `json:"samples,omitempty"`
+	Children      []string        `json:"children,omitempty"` // the children whose backups it kept
+	ReadErrors    []string        `json:"unread,omitempty"`   // files that could not be read, each with the reason
 }
 
-// Node is a running node as a backup needs it.
+// Node holds the parts of a running node that a backup needs.
 type Node struct {
 	Config       *config.Config
 	Observations *lwwstore.Store
-	Files        []func() ([]string, error) // files and directories in the data directory; those that are not there are passed over
-	ChildBackups string                     // directory
+	// Files holds functions that list further files and directories in the data directory. Missing ones are skipped.
+	Files        []func() ([]string, error)
+	ChildBackups string // directory
 }
 
-// Save adds a node's files to a backup and returns the facts about it. A file that cannot be read is noted, and does not cost the backup.
+// Save adds a node's files to a backup and returns metadata about the node. An unreadable file is recorded there, and
+// does not fail the backup.
 func (n Node) Save(w *backup.Writer) (any, error) {
-	c := n.Config
-	data, err := filepath.Abs(c.Data)
+	cfg := n.Config
+	data, err := filepath.Abs(cfg.Data)
 	if err != nil {
 		return nil, err
 	}
-	f := &facts{Data: data, Config: c.Portable(), Samples: countFiles(c.Files.Store), Evidence: countFiles(c.Evidence.Dir)}
-	if c.Evidence.Dir == "" {
-		f.Evidence = countFiles(filepath.Join(data, "evidence"))
+	info := &nodeInfo{
+		Data:          data,
+		Config:        cfg.Portable(),
+		SampleFiles:   countFiles(cfg.Files.Store),
+		EvidenceFiles: countFiles(cfg.Evidence.Dir),
+	}
+	if cfg.Evidence.Dir == "" {
+		info.EvidenceFiles = countFiles(filepath.Join(data, "evidence"))
 	}
 	_, err = os.Stat(filepath.Join(data, format.StoreDir))
-	f.Events = err == nil && !c.Store.Off && !c.Store.External()
+	info.StoredEvents = err == nil && !cfg.Store.Off && !cfg.Store.IsExternal()
 	children, _ := os.ReadDir(n.ChildBackups) // most sites keep none
 	for _, child := range children {
-		if notes, _ := filepath.Glob(filepath.Join(n.ChildBackups, child.Name(), "*.backup")); len(notes) > 0 {
-			f.Children = append(f.Children, child.Name())
+		if manifests, _ := filepath.Glob(filepath.Join(n.ChildBackups, child.Name(), "*.backup")); len(manifests) > 0 {
+			info.Children = append(info.Children, child.Name())
 		}
 	}
 	if err := w.Add(itemObservations, n.Observations.Export); err != nil {
 		return nil, err
 	}
-	paths := []string{filepath.Join(c.Data, settingsFile), filepath.Join(c.Data, "settings.d")}
+	paths := []string{filepath.Join(cfg.Data, settingsFile), filepath.Join(cfg.Data, "settings.d")}
 	for _, list := range n.Files {
 		more, err := list()
-		if paths = append(paths, more...); err != nil {
-			f.Unread = append(f.Unread, err.Error())
+		paths = append(paths, more...)
+		if err != nil {
+			info.ReadErrors = append(info.ReadErrors, err.Error())
 		}
 	}
 	files := map[string]string{} // paths by item
 	for _, path := range filesIn(paths...) {
-		if within, err := filepath.Rel(c.Data, path); err == nil && filepath.IsLocal(within) {
+		if within, err := filepath.Rel(cfg.Data, path); err == nil && filepath.IsLocal(within) {
 			files[prefixData+filepath.ToSlash(within)] = path
 		}
 	}
-	if c.Path != "" {
-		files[itemConfig] = c.Path
+	if cfg.Path != "" {
+		files[itemConfig] = cfg.Path
 	}
-	f.named(files)
+	info.addReferencedFiles(files)
 	for _, item := range slices.Sorted(maps.Keys(files)) {
-		if err := f.addFile(w, item, files[item]); err != nil {
+		if err := info.addFile(w, item, files[item]); err != nil {
 			return nil, err
 		}
 	}
-	return f, nil
+	return info, nil
 }
 
-// Keys of the configuration that name a file which no backup holds: secrets, and what a node writes or replays.
+// isSecret and isOutput identify the configuration keys whose files are never backed up: secrets, and the node's own
+// output.
 func isSecret(key string) bool { return key == "passphrase_file" || strings.HasPrefix(key, "console.") }
 
 func isOutput(key string) bool {
 	return slices.Contains([]string{"data", "files.store", "evidence.dir", "backup.dir"}, key)
 }
 
-// named adds the files that the configuration names.
-func (f *facts) named(files map[string]string) {
-	all := slices.Clone(f.Config.Keys)
-	for _, list := range f.Config.Lists {
+// addReferencedFiles adds the files that the configuration refers to.
+func (i *nodeInfo) addReferencedFiles(files map[string]string) {
+	all := slices.Clone(i.Config.Keys)
+	for _, list := range i.Config.Lists {
 		all = append(all, slices.Concat(list...)...)
 	}
 	for _, s := range all {
@@ -126,22 +136,22 @@ func (f *facts) named(files map[string]string) {
 			paths = filesIn(s.Text())
 		}
 		for _, path := range paths {
-			if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && info.Size() <= namedBytesMax {
-				files[prefixNamed+path] = path
+			if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && info.Size() <= referencedBytesMax {
+				files[prefixReferenced+path] = path
 			}
 		}
 	}
 }
 
-func (f *facts) addFile(w *backup.Writer, item, path string) error {
+func (i *nodeInfo) addFile(w *backup.Writer, item, path string) error {
 	file, err := os.Open(path)
 	if err != nil {
-		if !errors.Is(err, fs.ErrNotExist) { // else it has just been replaced by a newer one
-			f.Unread = append(f.Unread, err.Error())
+		if !errors.Is(err, fs.ErrNotExist) { // a missing file has just been replaced by a newer one
+			i.ReadErrors = append(i.ReadErrors, err.Error())
 		}
 		return nil
 	}
-	defer func() { _ = file.Close() }() // only read
+	defer func() { _ = file.Close() }() // opened read-only
 	return w.Add(item, func(to io.Writer) error {
 		if _, err := io.Copy(to, file); err != nil {
 			return fmt.Errorf("%s: %w", path, err)
@@ -150,7 +160,7 @@ func (f *facts) addFile(w *backup.Writer, item, path string) error {
 	})
 }
 
-// filesIn lists the regular files at and below some paths, without those that are being written.
+// filesIn lists the regular files at and below the roots, except those still being written.
 func filesIn(roots ...string) (list []string) {
 	for _, root := range roots {
 		_ = filepath.WalkDir(root, func(path string, e fs.DirEntry, err error) error { // the function returns no error
@@ -167,5 +177,7 @@ func countFiles(dir string) int {
 	if dir == "" {
 		return 0
 	}
-	return len(slices.DeleteFunc(filesIn(dir), func(path string) bool { return path == filepath.Join(dir, evidence.IndexFile) }))
+	return len(slices.DeleteFunc(filesIn(dir), func(path string) bool {
+		return path == filepath.Join(dir, evidence.IndexFile)
+	}))
 }

@@ -1,6 +1,8 @@
-// Package blockfile reads block lists as notices and spreadsheets have them, and writes one address or prefix a line.
+// Package blockfile converts block lists from notices and spreadsheets into the canonical form of one address or prefix
+// per line.
 //
-// Blocking the wrong address cuts a service off. So nothing is widened by a guess, and a line that may name a victim is refused.
+// Blocking the wrong address cuts off a service. So no entry is widened by guessing, and a line that may name a victim
+// is refused.
 //
 // Concurrency: there is no shared state.
 package blockfile
@@ -20,24 +22,24 @@ import (
 // rowsMax bounds the rows of a table, and the lines that need converting.
 const rowsMax = 200_000
 
-// Format reads block lists. Rows of a table that have expired at now are left out.
+// Format returns the list format of block lists. Table rows that have expired at now are left out.
 func Format(now func() time.Time) listfile.Format {
 	return listfile.Format{
-		Fields: fields(), RowsMax: rowsMax, Template: []string{"address", "remark"}, Canonical: canonical,
+		Fields: fields(), RowsMax: rowsMax, Template: []string{"address", "remark"}, Canonical: isCanonical,
 		Convert: func(r *listfile.Reading) []byte {
-			l := &list{Reading: r, now: now(), seen: map[netip.Prefix]bool{}}
+			l := &listBuilder{Reading: r, now: now(), seen: map[netip.Prefix]bool{}}
 			for s := range r.Files {
-				l.file(s)
+				l.convertFile(s)
 			}
 			return l.body.Bytes()
 		},
 	}
 }
 
-func canonical(text []byte) bool {
+func isCanonical(text []byte) bool {
 	entries := 0
 	for line := range bytes.Lines(text) {
-		entry, ok := policy.BlocklistLine(string(line))
+		entry, ok := policy.ClassifyBlocklistLine(string(line))
 		if entry {
 			entries++
 		}
@@ -48,8 +50,8 @@ func canonical(text []byte) bool {
 	return true
 }
 
-// list is the block list that is being written.
-type list struct {
+// listBuilder accumulates the canonical block list.
+type listBuilder struct {
 	*listfile.Reading
 	now  time.Time
 	body bytes.Buffer
@@ -57,79 +59,84 @@ type list struct {
 	full bool
 }
 
-func (l *list) file(s listfile.Source) {
+// convertFile converts one file, either line by line or as a table. s.Text is nil for a spreadsheet, and l.Columns
+// holds the user's column mappings.
+func (l *listBuilder) convertFile(s listfile.Source) {
 	if !l.withinLimits(s.Text) {
 		return
 	}
 	if s.Text != nil && len(l.Columns) == 0 && beginsWithAddress(s.Text) {
-		l.lines(s.Text, false)
+		l.convertLines(s.Text, false)
 		return
 	}
 	switch t, text := l.Table(s); {
 	case t == nil:
-		l.lines(text, s.Text == nil)
+		l.convertLines(text, s.Text == nil)
 	case s.Text != nil && len(t.Summary.Columns) == 1 && len(l.Columns) == 0:
-		l.lines(s.Text, false) // a list below a title: its commas separate no columns
+		l.convertLines(s.Text, false) // a list below a title: its commas separate no columns
 	default:
-		l.table(t)
+		l.convertTable(t)
 	}
 }
 
-// beginsWithAddress tells that a text has no heading above its first entry.
+// beginsWithAddress reports whether a text has no heading above its first entry.
 func beginsWithAddress(text []byte) bool {
 	for _, line := range listfile.Lines(text) {
-		if line = normal(line); !isComment(line) {
-			e, _ := parse(line)
+		line = normalizeLine(line)
+		if !isComment(line) {
+			e, _ := parseLine(line)
 			return e.count > 0
 		}
 	}
 	return true
 }
 
-// withinLimits counts lines, before any is converted.
-func (l *list) withinLimits(text []byte) bool {
+// withinLimits reports whether the number of lines is within the limits. It runs before any line is converted.
+func (l *listBuilder) withinLimits(text []byte) bool {
 	if bytes.Count(text, []byte("\n")) <= rowsMax {
 		return true
 	}
 	entries, others := 0, 0
 	for _, line := range listfile.Lines(text) {
-		if entry, ok := policy.BlocklistLine(line); !ok {
+		if entry, ok := policy.ClassifyBlocklistLine(line); !ok {
 			others++
 		} else if entry {
 			entries++
 		}
 		if others > rowsMax {
-			l.Fault("", "more than %d lines are not a plain address or prefix: split the file", rowsMax)
+			l.AddError("", "more than %d lines are not a plain address or prefix: split the file", rowsMax)
 			return false
 		}
 		if entries+others > policy.PrefixesMax {
-			l.Fault("", "more than %d entries", policy.PrefixesMax)
+			l.AddError("", "more than %d entries", policy.PrefixesMax)
 			return false
 		}
 	}
 	return true
 }
 
-// lines reads a list without columns. With cells it is a sheet.
-func (l *list) lines(text []byte, cells bool) {
-	pairs, glued := pairs{columns: cells}, gluedNumbers(text)
+// convertLines converts a list that has no known columns. isSheet is true if the text comes from a spreadsheet.
+func (l *listBuilder) convertLines(text []byte, isSheet bool) {
+	pairs := pairDetector{looksTabular: isSheet}
+	glued := gluedNumbers(text)
 	for number, line := range listfile.Lines(text) {
 		if l.Stopped() || l.full {
 			return
 		}
-		if isComment(line) && pairs.lines == 0 { // feeds comment their headings out
-			pairs.columns = pairs.columns || victim.MatchString(line) || target.MatchString(line)
+		if isComment(line) && pairs.pairLines == 0 { // feeds put their headings in comments
+			pairs.looksTabular = pairs.looksTabular || victimWords.MatchString(line) || targetWords.MatchString(line)
 		}
-		if entry, ok := policy.BlocklistLine(line); ok {
+		if entry, ok := policy.ClassifyBlocklistLine(line); ok {
 			if entry {
-				l.Row()
-				l.count()
-				pairs.others++
+				l.CountRow()
+				l.countEntry()
+				pairs.otherLines++
 			}
 			l.body.WriteString(line + "\n")
 			continue
 		}
-		place, s := listfile.Line(number), normal(line)
+		place := listfile.Line(number)
+		s := normalizeLine(line)
 		if isComment(s) {
 			l.body.WriteString("# " + listfile.Remark(strings.TrimLeft(s, "#/; ")) + "\n")
 			continue
@@ -137,32 +144,37 @@ func (l *list) lines(text []byte, cells bool) {
 		if glued[number] {
 			_, s, _ = strings.Cut(s, ".")
 		}
-		l.Row()
-		e, err := parse(s)
+		l.CountRow()
+		e, err := parseLine(s)
 		switch {
 		case err != nil:
-			l.Fault(place, "%v", err)
+			l.AddError(place, "%v", err)
+		// The line has no address. If it is short, has several words and precedes all pairs, it may be a table's
+		// heading.
 		case e.count == 0:
-			pairs.columns = pairs.columns || pairs.lines == 0 && len(strings.Fields(strings.ReplaceAll(s, ",", " "))) > 1 && len(s) < 80
-			l.noAddress(place, s)
+			pairs.looksTabular = pairs.looksTabular ||
+				pairs.pairLines == 0 && len(strings.Fields(strings.ReplaceAll(s, ",", " "))) > 1 && len(s) < 80
+			l.handleTitle(place, s)
 		default:
 			pairs.add(number, line, e)
 			l.add(place, e, "")
 		}
 	}
 	if pairs.ambiguous() {
-		l.Fault(listfile.Line(pairs.first), "there are two columns of addresses, of which one may be the victims': give them headings, and name one with --column HEADING=address")
+		l.AddError(listfile.Line(pairs.firstLine),
+			"there are two columns of addresses, of which one may be the victims': give them headings, and name one with --column HEADING=address")
 	}
 }
 
-// gluedNumbers finds lines such as 1.192.0.2.7 and 2.192.0.2.9. One alone may be a mistyped address; numbers that count up are not.
+// gluedNumbers finds lines whose list number is joined to the address, such as 1.192.0.2.7 and 2.192.0.2.9. A single
+// such line may be a mistyped address, but consecutive numbers are not.
 func gluedNumbers(text []byte) map[int]bool {
 	lines := map[int]bool{}
 	for number, line := range listfile.Lines(text) {
 		if strings.Count(line, ".")+strings.Count(line, "．") < 4 {
 			continue
 		}
-		if rest, ok := strings.CutPrefix(normal(line), strconv.Itoa(len(lines)+1)+"."); ok {
+		if rest, ok := strings.CutPrefix(normalizeLine(line), strconv.Itoa(len(lines)+1)+"."); ok {
 			if _, n := addressAt(rest); n > 0 {
 				lines[number] = true
 			}
@@ -174,67 +186,80 @@ func gluedNumbers(text []byte) map[int]bool {
 	return lines
 }
 
-// noAddress skips a title, unless it says that what follows is not to be blocked.
-func (l *list) noAddress(place, s string) {
-	switch word := cmp.Or(spared.FindString(s), victim.FindString(s), target.FindString(s)); {
+// handleTitle skips a line without an address, but refuses one that says that the following addresses are not to be
+// blocked, or that looks like a malformed address.
+func (l *listBuilder) handleTitle(place, s string) {
+	switch word := cmp.Or(doNotBlockWords.FindString(s), victimWords.FindString(s), targetWords.FindString(s)); {
 	case word != "":
-		l.Fault(place, "%q announces addresses that may not be meant for blocking: remove them, or name the column to block with --column HEADING=address", word)
-	case valueLike.MatchString(s) && strings.Count(s, ".") > 2, len(l.seen) > 0 && len(s) == len([]rune(s)) && strings.ContainsAny(s, "0123456789"):
-		l.Fault(place, "%v", neither(s))
+		l.AddError(place,
+			"%q announces addresses that may not be meant for blocking: remove them, or name the column to block with --column HEADING=address",
+			word)
+	// The line resembles an address, or it is an ASCII line with digits that follows some entries.
+	case valueLike.MatchString(s) && strings.Count(s, ".") > 2,
+		len(l.seen) > 0 && len(s) == len([]rune(s)) && strings.ContainsAny(s, "0123456789"):
+		l.AddError(place, "%v", notAddressError(s))
 	default:
 		l.Skip(place, "%.40q has no address", s)
 	}
 }
 
-func (l *list) add(place string, e entries, remark string) {
-	if e.port {
+func (l *listBuilder) add(place string, line parsedLine, remark string) {
+	if line.port {
 		l.Note(place, "the port is left out: the address is blocked on all ports")
 	}
-	own := e.remark()
-	if strings.Count(own, ".") > 2 && valueLike.MatchString(own) {
-		l.Note(place, "an address in the remark %.40q is not blocked", own)
+	lineRemark := line.remark()
+	if strings.Count(lineRemark, ".") > 2 && valueLike.MatchString(lineRemark) {
+		l.Note(place, "an address in the remark %.40q is not blocked", lineRemark)
 	}
-	if remark = listfile.Remark(own + " " + remark); remark != "" {
+	remark = listfile.Remark(lineRemark + " " + remark)
+	if remark != "" {
 		remark = " # " + remark
 	}
-	for _, p := range e.prefixes {
+	for _, p := range line.prefixes {
 		text := entryText(p)
-		switch err := policy.Blockable(text, nil); {
+		switch err := policy.CheckBlockable(text, nil); {
 		case err != nil:
-			l.Fault(place, "%v", err)
+			l.AddError(place, "%v", err)
 		case l.seen[p]:
 			l.Skip(place, "%s is listed already", text)
-		case l.count():
+		case l.countEntry():
 			l.seen[p] = true
 			l.body.WriteString(text + remark + "\n")
 		}
 	}
 }
 
-// count tells whether there is room for one more entry.
-func (l *list) count() bool {
-	if !l.full && l.Entry() > policy.PrefixesMax {
+// countEntry counts an entry, and reports whether it is within the limit.
+func (l *listBuilder) countEntry() bool {
+	if !l.full && l.CountEntry() > policy.PrefixesMax {
 		l.full = true
-		l.Fault("", "more than %d entries", policy.PrefixesMax)
+		l.AddError("", "more than %d entries", policy.PrefixesMax)
 	}
 	return !l.full
 }
 
-// pairs watches for a table of attackers and victims that has no known heading.
-type pairs struct {
-	first, lines, others int
-	columns              bool // tabs, cells or a heading divide the lines, or the second addresses repeat or are the inner ones
-	last                 netip.Prefix
+// pairDetector detects a table of attackers and victims that has no known heading.
+type pairDetector struct {
+	firstLine, pairLines, otherLines int
+	// looksTabular is set if tabs, cells or a heading divide the lines, the second addresses repeat, or only one
+	// address of a pair is private.
+	looksTabular bool
+	lastSecond   netip.Prefix
 }
 
-func (p *pairs) add(number int, line string, e entries) {
-	if e.count != 2 {
-		p.others++
+func (p *pairDetector) add(number int, line string, l parsedLine) {
+	if l.count != 2 {
+		p.otherLines++
 		return
 	}
-	a, b := e.prefixes[0], e.prefixes[len(e.prefixes)-1]
-	p.columns = p.columns || strings.Contains(line, "\t") || b == p.last || a.Addr().IsPrivate() != b.Addr().IsPrivate()
-	p.first, p.lines, p.last = cmp.Or(p.first, number), p.lines+1, b
+	a := l.prefixes[0]
+	b := l.prefixes[len(l.prefixes)-1]
+	p.looksTabular = p.looksTabular || strings.Contains(line, "\t") || b == p.lastSecond ||
+		a.Addr().IsPrivate() != b.Addr().IsPrivate()
+	p.firstLine = cmp.Or(p.firstLine, number)
+	p.pairLines = p.pairLines + 1
+	p.lastSecond = b
 }
 
-func (p *pairs) ambiguous() bool { return p.columns && p.lines > p.others }
+// ambiguous reports whether the text looks like a table, and most of its entries are pairs of addresses.
+func (p *pairDetector) ambiguous() bool { return p.looksTabular && p.pairLines > p.otherLines }

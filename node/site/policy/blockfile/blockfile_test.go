@@ -25,7 +25,7 @@ func read(content string, columns table.Mapping) (listfile.Result, error) {
 // blocked lists the entries of a body, which must be canonical.
 func blocked(t testing.TB, body []byte) string {
 	t.Helper()
-	if !canonical(body) {
+	if !isCanonical(body) {
 		t.Fatalf("not canonical: %q", body)
 	}
 	var list []string
@@ -39,7 +39,7 @@ func blocked(t testing.TB, body []byte) string {
 
 func TestCanonicalTextKeepsItsBytes(t *testing.T) {
 	const text = "# 标题\n\n  45.33.10.7   # 受害 59.41.1.7\n45.33.10.7\n2001:DB8::/32\n45.33.10.9 at 440106"
-	if got, err := read(text, nil); err != nil || string(got.Body) != text || got.Account != nil {
+	if got, err := read(text, nil); err != nil || string(got.Body) != text || got.Report != nil {
 		t.Errorf("%q, %v", got.Body, err)
 	}
 }
@@ -117,20 +117,20 @@ func TestNothingIsGuessed(t *testing.T) {
 		"http://45.33.10.7/a.exe":                    "is neither",
 		"45.33.10.7/24":                              "host bits",
 		"45.33.10.7 255.255.255.0":                   "host bits",
-		"45.33.10.0/255.0.255.0":                     "no mask",
-		"45.33.10.0/33":                              "no mask",
+		"45.33.10.0/255.0.255.0":                     "not a valid mask",
+		"45.33.10.0/33":                              "not a valid mask",
 		"45.33.10.*":                                 "wildcard",
 		"45.33.10.0 24":                              "not understood",
 		"45.33.10.7、8、9":                             "not understood",
 		"45.33.10.7 所在C段":                            "write a network as a prefix",
 		"45.33.10.20-4":                              "ends before",
-		"45.33.10.7-2026":                            "no range",
-		"45.33.10.7 - 20 attempts":                   "no range",
-		"45.33.10.7-20次":                             "no range",
+		"45.33.10.7-2026":                            "not a range",
+		"45.33.10.7 - 20 attempts":                   "not a range",
+		"45.33.10.7-20次":                             "not a range",
 		"45.33.10.7 - 59.41.1.7":                     "too far apart",
 		"45.33.10.7 -> 59.41.1.7":                    "--column",
 		"45.33.10.7 攻击 59.41.1.7":                    "--column",
-		"45.33.10.7 ; 59.41.1.7":                     "may be a remark",
+		"45.33.10.7 ; 59.41.1.7":                     "may be a comment",
 		"45.33.10.7,59.41.1.7,SQL注入":                 "--column",
 		"45.33.10.7\t59.41.1.7":                      "--column",
 		"45.33.10.7,59.41.1.7\n45.33.10.8,59.41.1.7": "--column",
@@ -165,10 +165,14 @@ func TestNothingIsGuessed(t *testing.T) {
 
 func TestColumnsAreNamed(t *testing.T) {
 	for text, heading := range map[string]string{
-		"甲方,乙方\n59.41.1.7,45.33.10.7\n": "乙方", "IP,对端\n59.41.1.7,45.33.10.7\n": "对端", "源IP,目的IP\n10.1.1.7,45.33.10.7\n": "目的IP",
-		"攻击IP,恶意IP\n45.33.10.8,45.33.10.7\n": "恶意IP", "封禁IP,实际\n45.33.10.8,45.33.10.7\n": "实际",
+		"甲方,乙方\n59.41.1.7,45.33.10.7\n":      "乙方",
+		"IP,对端\n59.41.1.7,45.33.10.7\n":      "对端",
+		"源IP,目的IP\n10.1.1.7,45.33.10.7\n":    "目的IP",
+		"攻击IP,恶意IP\n45.33.10.8,45.33.10.7\n": "恶意IP",
+		"封禁IP,实际\n45.33.10.8,45.33.10.7\n":   "实际",
 	} {
-		if got, err := read(text, table.Mapping{heading: "address"}); err != nil || blocked(t, got.Body) != "45.33.10.7" {
+		if got, err := read(text,
+			table.Mapping{heading: "address"}); err != nil || blocked(t, got.Body) != "45.33.10.7" {
 			t.Errorf("%q: %q, %v", text, got.Body, err)
 		}
 	}
@@ -186,18 +190,30 @@ func TestWorkbooks(t *testing.T) {
 		sheets        []spreadsheet.Table
 		want, refusal string
 	}{
-		{sheets: []spreadsheet.Table{sheet("a", []string{"45.33.10.7"}, []string{"45.33.10.8"})}, want: "45.33.10.7 45.33.10.8"},
-		{sheets: []spreadsheet.Table{first, sheet("二月", []string{"受害IP", "攻击源"}, []string{"59.41.1.7", "45.33.10.8"})}, want: "45.33.10.7 45.33.10.8"},
+		{
+			sheets: []spreadsheet.Table{sheet("a", []string{"45.33.10.7"}, []string{"45.33.10.8"})},
+			want:   "45.33.10.7 45.33.10.8",
+		},
+		{
+			sheets: []spreadsheet.Table{
+				first, sheet("二月", []string{"受害IP", "攻击源"}, []string{"59.41.1.7", "45.33.10.8"}),
+			},
+			want: "45.33.10.7 45.33.10.8",
+		},
 		{sheets: []spreadsheet.Table{first, sheet("白名单", []string{"IP地址"}, []string{"59.41.1.7"})}, want: "45.33.10.7"},
 		{sheets: []spreadsheet.Table{sheet("a", []string{"45.33.10.7", "59.41.1.7"})}, refusal: "--column"},
-		{sheets: []spreadsheet.Table{sheet("封禁", []string{"45.33.10.7"}), sheet("白名单", []string{"59.41.1.7"})}, refusal: "heading"},
+		{
+			sheets:  []spreadsheet.Table{sheet("封禁", []string{"45.33.10.7"}), sheet("白名单", []string{"59.41.1.7"})},
+			refusal: "heading",
+		},
 	} {
 		var file bytes.Buffer
 		if err := spreadsheet.Write(&file, spreadsheet.XLSX, c.sheets...); err != nil {
 			t.Fatal(err)
 		}
 		got, err := read(file.String(), nil)
-		if blocked(t, got.Body) != c.want || (err != nil) != (c.refusal != "") || err != nil && !strings.Contains(err.Error(), c.refusal) {
+		if blocked(t, got.Body) != c.want || (err != nil) != (c.refusal != "") ||
+			err != nil && !strings.Contains(err.Error(), c.refusal) {
 			t.Errorf("%d: %q, %v", i, got.Body, err)
 		}
 	}
@@ -208,7 +224,8 @@ func TestAccount(t *testing.T) {
 	if err != nil || string(got.Body) != "45.33.10.4/30 # 扫描 器\n" {
 		t.Fatalf("%q, %v", got.Body, err)
 	}
-	if a := got.Account; a.Rows != 3 || a.Entries != 1 || a.Skipped != 2 || a.Notes[1] != "line 3: skipped: 45.33.10.4/30 is listed already" {
+	if a := got.Report; a.Rows != 3 || a.Entries != 1 || a.Skipped != 2 ||
+		a.Notes[1] != "line 3: skipped: 45.33.10.4/30 is listed already" {
 		t.Errorf("%+v", a)
 	}
 }
@@ -230,13 +247,14 @@ func TestRangesAreCoveredExactly(t *testing.T) {
 	for range 2000 {
 		x, y := random.IntN(1<<16), random.IntN(1<<16)
 		next, last := at(min(x, y)), at(max(x, y))
-		list, err := between(next, last)
+		list, err := rangeToPrefixes(next, last)
 		for i, p := range list {
-			mergeable := i > 0 && list[i-1].Bits() == p.Bits() && netip.PrefixFrom(p.Addr(), p.Bits()-1).Contains(list[i-1].Addr())
+			mergeable := i > 0 && list[i-1].Bits() == p.Bits() &&
+				netip.PrefixFrom(p.Addr(), p.Bits()-1).Contains(list[i-1].Addr())
 			if p.Addr() != next || p.Masked() != p || mergeable {
 				t.Fatalf("%d to %d: %v", x, y, list)
 			}
-			next = lastOf(p).Next()
+			next = lastAddress(p).Next()
 		}
 		if err != nil || next != last.Next() {
 			t.Fatalf("%d to %d: %v, %v", x, y, list, err)
@@ -245,7 +263,12 @@ func TestRangesAreCoveredExactly(t *testing.T) {
 }
 
 func TestOfficeForms(t *testing.T) {
-	rows := [][]string{{"攻击源", "受害IP", "备注"}, {"45.33.10.7", "59.41.1.7", "扫描"}, {"45.33.16.0/20", "59.41.1.7", "爆破"}, {"45.33.10.8-11", "59.41.1.8", "注入"}}
+	rows := [][]string{
+		{"攻击源", "受害IP", "备注"},
+		{"45.33.10.7", "59.41.1.7", "扫描"},
+		{"45.33.16.0/20", "59.41.1.7", "爆破"},
+		{"45.33.10.8-11", "59.41.1.8", "注入"},
+	}
 	const seeds, want = 200, "45.33.10.7 45.33.16.0/20 45.33.10.8/30"
 	refused := 0
 	for seed := range uint64(seeds) {
@@ -266,7 +289,11 @@ func TestOfficeForms(t *testing.T) {
 }
 
 func FuzzRead(f *testing.F) {
-	for _, seed := range []string{"1. 45.33.10.4-20（x）;[2001:db8::1]:80", "攻击源,受害IP,掩码\n45.33.10.0,59.41.1.7,24\n", "45.33.10.0 0.0.0.255 // x"} {
+	for _, seed := range []string{
+		"1. 45.33.10.4-20（x）;[2001:db8::1]:80",
+		"攻击源,受害IP,掩码\n45.33.10.0,59.41.1.7,24\n",
+		"45.33.10.0 0.0.0.255 // x",
+	} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
@@ -277,7 +304,9 @@ func FuzzRead(f *testing.F) {
 }
 
 func BenchmarkImportBlocklist(b *testing.B) {
-	for _, form := range []struct{ name, head, row string }{{"list", "", "%s ; 扫描\n"}, {"table", "攻击源,受害IP,备注\n", "%s,59.41.1.7,扫描\n"}} {
+	for _, form := range []struct{ name, head, row string }{
+		{"list", "", "%s ; 扫描\n"}, {"table", "攻击源,受害IP,备注\n", "%s,59.41.1.7,扫描\n"},
+	} {
 		for _, rows := range []int{10_000, 100_000, rowsMax + 1} {
 			text := []byte(form.head)
 			for i := range rows {

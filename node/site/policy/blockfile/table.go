@@ -18,19 +18,20 @@ import (
 
 const (
 	chooseColumn = "name the column to block with --column HEADING=address"
-	roleBytesMax = 24 // a longer cell is a description, which may well speak of the victim
+	roleBytesMax = 24 // a longer cell is a description, which may well mention the victim
 )
 
-// Words in a column of statuses.
+// Patterns for the words in a status column.
 var (
-	lifted = regexp.MustCompile(`(?i)解[封禁除]|白名单|加白|放行|误报|[勿不][要予需用]?[封阻拦]|无需|暂不|忽略|^(?:持续|继续)?(?:观察|监控|关注)$|失效|过期|撤销|取消|unblock|allow|permit|whitelist|expired|lifted`)
-	// retraction holds in any column, so it has no word for what a device did with the attack, such as 放行.
-	retraction = regexp.MustCompile(`(?i)(?:^|[^未非不])(?:解[封禁除]|白名单|加白|误报)|(?:勿|不[要予需用]?|无需)(?:封|阻断|拦截)|unblock|whitelist|false positive`)
-	enforced   = regexp.MustCompile(`(?i)封|阻断|拦截|屏蔽|拉黑|黑名单|生效|有效|启用|block|deny|drop|active`)
+	liftedStatusWords = regexp.MustCompile(`(?i)解[封禁除]|白名单|加白|放行|误报|[勿不][要予需用]?[封阻拦]|无需|暂不|忽略|^(?:持续|继续)?(?:观察|监控|关注)$|失效|过期|撤销|取消|unblock|allow|permit|whitelist|expired|lifted`)
+	// retractionWords applies to any column, so it omits words for a device's reaction to the attack, such as 放行.
+	retractionWords = regexp.MustCompile(
+		`(?i)(?:^|[^未非不])(?:解[封禁除]|白名单|加白|误报)|(?:勿|不[要予需用]?|无需)(?:封|阻断|拦截)|unblock|whitelist|false positive`)
+	enforcedStatusWords = regexp.MustCompile(`(?i)封|阻断|拦截|屏蔽|拉黑|黑名单|生效|有效|启用|block|deny|drop|active`)
 )
 
-// named lists every heading that is made of a word and a name for an address.
-func named(words ...string) (list []string) {
+// addressHeadings returns every heading that combines one of the words with a term for an address.
+func addressHeadings(words ...string) (list []string) {
 	for _, word := range words {
 		for _, address := range []string{"IP", "IP地址", "地址", "网段", "IP段", "IP/网段", "_ip", "address"} {
 			list = append(list, word+address)
@@ -39,19 +40,55 @@ func named(words ...string) (list []string) {
 	return list
 }
 
+// fields lists the columns that a block list table may have, with the headings by which each is recognized.
 func fields() []table.Field {
 	return []table.Field{
-		{Name: "address", ZH: "封禁IP", Example: "198.51.100.0/24", Aliases: append(named("封禁", "封堵", "阻断", "拦截", "屏蔽", "黑名单", "待封禁", "需封禁", "建议封禁", "block", "blocked"),
-			"封禁对象", "封堵对象", "黑名单", "blocklist", "blacklist")},
-		{Name: "attacker", ZH: "攻击源", Aliases: append(named("攻击", "攻击源", "攻击者", "攻击方", "攻击来源", "恶意", "威胁", "可疑", "扫描源", "C2", "attacker", "malicious"), "攻击者", "攻击来源")},
-		{Name: "source", ZH: "源IP", Aliases: append(named("源", "来源", "source", "src"), "src", "sip")},
-		{Name: "ip", ZH: "IP地址", Aliases: []string{"地址", "网段", "IP段", "IP/网段", "IP地址段", "IP地址/段", "地址段", "IP范围", "IPv4", "IPv6", "IPv4地址", "IPv6地址", "ip address", "ip_address", "cidr", "prefix", "network"}},
-		{Name: "first", ZH: "起始IP", Aliases: named("起始", "开始", "start", "first")},
-		{Name: "last", ZH: "结束IP", Aliases: named("结束", "终止", "截止", "end", "last")},
+		{
+			Name:    "address",
+			ZH:      "封禁IP",
+			Example: "198.51.100.0/24",
+			Aliases: append(addressHeadings("封禁", "封堵", "阻断", "拦截", "屏蔽", "黑名单", "待封禁", "需封禁", "建议封禁", "block",
+				"blocked"),
+				"封禁对象", "封堵对象", "黑名单", "blocklist", "blacklist"),
+		},
+		{
+			Name: "attacker",
+			ZH:   "攻击源",
+			Aliases: append(addressHeadings("攻击", "攻击源", "攻击者", "攻击方", "攻击来源", "恶意", "威胁", "可疑", "扫描源", "C2",
+				"attacker", "malicious"), "攻击者", "攻击来源"),
+		},
+		{Name: "source", ZH: "源IP", Aliases: append(addressHeadings("源", "来源", "source", "src"), "src", "sip")},
+		{
+			Name: "ip",
+			ZH:   "IP地址",
+			Aliases: []string{
+				"地址", "网段", "IP段", "IP/网段", "IP地址段", "IP地址/段", "地址段", "IP范围",
+				"IPv4", "IPv6", "IPv4地址", "IPv6地址", "ip address", "ip_address", "cidr", "prefix", "network",
+			},
+		},
+		{Name: "first", ZH: "起始IP", Aliases: addressHeadings("起始", "开始", "start", "first")},
+		{Name: "last", ZH: "结束IP", Aliases: addressHeadings("结束", "终止", "截止", "end", "last")},
 		{Name: "mask", ZH: "掩码", Aliases: []string{"子网掩码", "掩码长度", "掩码位数", "前缀长度", "netmask", "prefix length"}},
-		{Name: "victim", ZH: "受害IP", Aliases: append(named("受害", "受害者", "受害主机", "受害资产", "被攻击", "受攻击", "受影响", "资产", "攻击目标", "victim"), "受害者", "受害主机", "受害资产", "攻击目标")},
-		{Name: "destination", ZH: "目的IP", Aliases: append(named("目的", "目标", "destination", "dest", "dst", "target"), "dst", "dip", "target")},
-		{Name: "status", ZH: "状态", Aliases: []string{"封禁状态", "处置状态", "处置", "处置方式", "处置措施", "处置建议", "处置结果", "处置情况", "处理情况", "处理结果", "处理状态", "封禁情况", "当前状态", "动作", "操作", "action"}},
+		{
+			Name: "victim",
+			ZH:   "受害IP",
+			Aliases: append(addressHeadings("受害", "受害者", "受害主机", "受害资产", "被攻击", "受攻击", "受影响", "资产", "攻击目标", "victim"),
+				"受害者", "受害主机", "受害资产", "攻击目标"),
+		},
+		{
+			Name: "destination",
+			ZH:   "目的IP",
+			Aliases: append(addressHeadings("目的", "目标", "destination", "dest", "dst", "target"), "dst", "dip",
+				"target"),
+		},
+		{
+			Name: "status",
+			ZH:   "状态",
+			Aliases: []string{
+				"封禁状态", "处置状态", "处置", "处置方式", "处置措施", "处置建议", "处置结果", "处置情况",
+				"处理情况", "处理结果", "处理状态", "封禁情况", "当前状态", "动作", "操作", "action",
+			},
+		},
 		{Name: "blocked", ZH: "是否封禁", Aliases: []string{"是否封堵", "是否阻断", "是否需要封禁"}},
 		{Name: "until", ZH: "解封时间", Aliases: []string{"解封日期", "到期时间", "到期日期", "失效时间", "过期时间", "有效期至", "expires"}},
 		{Name: "remark", ZH: "备注", Example: "scanner", Aliases: []string{"说明", "note", "comment"}},
@@ -59,7 +96,7 @@ func fields() []table.Field {
 	}
 }
 
-// blockedField is the field of a row that is blocked: the one whose heading says so most clearly.
+// blockedField returns the field of a row that is to be blocked: the one whose heading says so most clearly.
 func blockedField(row table.Row) string {
 	for _, field := range []string{"address", "attacker", "source", "first", "ip"} {
 		if _, has := row.Cell(field); has {
@@ -70,102 +107,124 @@ func blockedField(row table.Row) string {
 }
 
 func hasAddress(text string) bool {
-	e, _ := parse(normal(text))
+	e, _ := parseLine(normalizeLine(text))
 	return e.count > 0
 }
 
-func (l *list) table(t *table.Table) {
-	rows, victims := l.Use(t), victimsOf(t)
-	if err := l.ambiguity(t); err != nil {
-		l.Fault("", "%v", err)
+func (l *listBuilder) convertTable(t *table.Table) {
+	rows := l.ValidRows(t)
+	victims := victimsOf(t)
+	if err := l.checkUnambiguous(t); err != nil {
+		l.AddError("", "%v", err)
 		return
 	}
-	timed, unknown := false, l.unknownColumns(t)
+	hasExpiry := false
+	unknown := l.unknownColumns(t)
 	for row := range rows {
-		place, field := row.Place(), blockedField(row)
-		if title := strings.Join(row.Cells, ""); listfile.Cell(row, field) == "" && !valueLike.MatchString(title) && title != "" {
-			l.noAddress(place, normal(title)) // it may be the title of a second table
+		place := row.Place()
+		field := blockedField(row)
+		// A non-empty row with no address anywhere is treated as a title.
+		if title := strings.Join(row.Cells,
+			""); listfile.Cell(row, field) == "" && !valueLike.MatchString(title) && title != "" {
+			l.handleTitle(place, normalizeLine(title)) // it may be the title of a second table
 			continue
 		}
-		if why := l.leftOut(row, field); why != "" {
-			l.Skip(place, "%s", why)
+		if reason := l.skipReason(row, field); reason != "" {
+			l.Skip(place, "%s", reason)
 			continue
 		}
 		e, err := entriesOf(row, field)
 		if err == nil {
-			err = cmp.Or(harmless(row, field, e, victims), role(row, field), retracted(row, field, unknown))
+			err = cmp.Or(checkNoVictim(row, field, e, victims), checkRole(row, field),
+				checkNotRetracted(row, field, unknown))
 		}
 		switch {
 		case err != nil:
-			l.Fault(place, "%v", err)
+			l.AddError(place, "%v", err)
 		case e.count == 0:
-			l.noAddress(place, listfile.Cell(row, field))
+			l.handleTitle(place, listfile.Cell(row, field))
 		default:
 			l.add(place, e, listfile.Cell(row, "reason")+" "+listfile.Cell(row, "remark"))
-			timed = timed || !listfile.Blank(listfile.Cell(row, "until"))
+			hasExpiry = hasExpiry || !listfile.Blank(listfile.Cell(row, "until"))
 		}
 	}
-	if timed {
+	if hasExpiry {
 		l.Note("", "entries do not expire by themselves: issue the list again, or with --until")
 	}
 }
 
-// ambiguity refuses a table in which it is not clear what is to be blocked.
-func (l *list) ambiguity(t *table.Table) error {
-	used := map[string]bool{}
+// checkUnambiguous refuses a table in which it is not clear which addresses are to be blocked.
+func (l *listBuilder) checkUnambiguous(t *table.Table) error {
+	blockedFields := map[string]bool{}
 	for _, row := range t.Rows {
-		used[blockedField(row)] = true
+		blockedFields[blockedField(row)] = true
 	}
 	var chosen, others []string
 	for _, c := range t.Summary.Columns {
-		_, decided := l.Columns[c.Heading]
+		_, mappedByUser := l.Columns[c.Heading]
 		switch {
-		case c.Field != "" && used[c.Field] && !decided && (victim.MatchString(c.Heading) || spared.MatchString(c.Heading)):
+		case c.Field != "" && blockedFields[c.Field] && !mappedByUser &&
+			(victimWords.MatchString(c.Heading) || doNotBlockWords.MatchString(c.Heading)):
 			return fmt.Errorf("the column %q does not seem meant for blocking: %s", c.Heading, chooseColumn)
-		case c.Field != "" && used[c.Field]:
+		case c.Field != "" && blockedFields[c.Field]:
 			chosen = append(chosen, c.Heading)
-		case decided || !slices.ContainsFunc(c.Examples, hasAddress):
-		case c.Field == "" && (used["ip"] || used[""] || used["source"] || label.MatchString(normal(c.Heading))) && !victim.MatchString(c.Heading) && !target.MatchString(c.Heading):
+		// Ignore a column that the user has mapped, or that holds no addresses.
+		case mappedByUser || !slices.ContainsFunc(c.Examples, hasAddress):
+		// An unrecognized column of addresses competes with the chosen one if the chosen heading is vague, or if its
+		// own heading reads like a label for blocking. A column of victims or targets does not compete.
+		case c.Field == "" &&
+			(blockedFields["ip"] || blockedFields[""] || blockedFields["source"] ||
+				labelPattern.MatchString(normalizeLine(c.Heading))) &&
+			!victimWords.MatchString(c.Heading) && !targetWords.MatchString(c.Heading):
 			others = append(others, c.Heading)
 		}
 	}
 	explicit := slices.Contains(slices.Collect(maps.Values(l.Columns)), "address")
 	switch {
-	case used[""]:
+	// Some row has no column that could be blocked.
+	case blockedFields[""]:
 		return fmt.Errorf("no heading says which addresses are to be blocked: %s", chooseColumn)
 	case len(others) > 0 && !explicit:
 		return fmt.Errorf("the columns %.200q all hold addresses: %s", append(chosen, others...), chooseColumn)
 	}
 	for _, skip := range t.Summary.Skipped {
-		text := normal(skip.Text)
-		if e, err := parse(text); err == nil && e.count > 0 && len(e.words) == 0 {
-			return fmt.Errorf("%s has an address, but no known heading above it", strings.TrimSuffix(table.Place(skip.Sheet, skip.Row), ", row 0"))
+		text := normalizeLine(skip.Text)
+		if e, err := parseLine(text); err == nil && e.count > 0 && len(e.words) == 0 {
+			return fmt.Errorf("%s has an address, but no known heading above it",
+				strings.TrimSuffix(table.Place(skip.Sheet, skip.Row), ", row 0"))
 		}
-		if word := cmp.Or(spared.FindString(text), victim.FindString(text)); word != "" && used["ip"] && skip.Row > 0 {
-			return fmt.Errorf("row %d speaks of %q, and the heading does not say whose addresses these are: %s", skip.Row, word, chooseColumn)
+		if word := cmp.Or(doNotBlockWords.FindString(text),
+			victimWords.FindString(text)); word != "" && blockedFields["ip"] && skip.Row > 0 {
+			return fmt.Errorf("row %d speaks of %q, and the heading does not say whose addresses these are: %s",
+				skip.Row, word, chooseColumn)
 		}
 	}
 	return nil
 }
 
-// role refuses a row whose heading says only "IP", while another cell says that it is no attacker's, or asks for something else than a block.
-func role(row table.Row, field string) error {
+// checkRole refuses a row whose heading says only "IP", if another cell says that the address is not an attacker's, or
+// asks for an action other than a block.
+func checkRole(row table.Row, field string) error {
 	if field != "ip" {
 		return nil
 	}
-	if status := listfile.Cell(row, "status"); !listfile.Blank(status) && !enforced.MatchString(status) {
-		return fmt.Errorf("the status %.20q does not say whether to block it: write 封禁 or 解封, or %s", status, chooseColumn)
+	if status := listfile.Cell(row, "status"); !listfile.Blank(status) && !enforcedStatusWords.MatchString(status) {
+		return fmt.Errorf("the status %.20q does not say whether to block it: write 封禁 or 解封, or %s", status,
+			chooseColumn)
 	}
 	for _, cell := range row.Cells {
-		if len(cell) <= roleBytesMax && (victim.MatchString(cell) || target.MatchString(cell) || spared.MatchString(cell)) {
-			return fmt.Errorf("%.40q is marked %q: remove the row, or %s", listfile.Cell(row, field), cell, chooseColumn)
+		if len(cell) <= roleBytesMax &&
+			(victimWords.MatchString(cell) || targetWords.MatchString(cell) || doNotBlockWords.MatchString(cell)) {
+			return fmt.Errorf("%.40q is marked %q: remove the row, or %s", listfile.Cell(row, field), cell,
+				chooseColumn)
 		}
 	}
 	return nil
 }
 
-// unknownColumns returns the comparable headings of the columns that stand for no field, unless the user has left them out.
-func (l *list) unknownColumns(t *table.Table) map[string]bool {
+// unknownColumns returns the normalized headings of the columns that map to no field, except those that the user has
+// left out.
+func (l *listBuilder) unknownColumns(t *table.Table) map[string]bool {
 	unknown := map[string]bool{}
 	for _, heading := range t.Summary.Ignored() {
 		unknown[document.Heading(heading)] = true
@@ -176,38 +235,45 @@ func (l *list) unknownColumns(t *table.Table) map[string]bool {
 	return unknown
 }
 
-// retracted refuses a row whose block is taken back in a column that was not understood: by a word there, or by a yes below 是否解封.
-func retracted(row table.Row, field string, unknown map[string]bool) error {
+// checkNotRetracted refuses a row whose block is retracted in an unrecognized column: by a word in the cell, or by a
+// yes under a heading such as 是否解封.
+func checkNotRetracted(row table.Row, field string, unknown map[string]bool) error {
 	if len(unknown) == 0 {
 		return nil
 	}
 	for i, cell := range row.Cells[:min(len(row.Cells), len(row.Headings))] {
 		heading := row.Headings[i]
-		says := cell
+		text := cell
 		if slices.Contains([]string{"是", "√", "y", "yes", "true", "1"}, strings.ToLower(cell)) {
-			says = heading
+			text = heading
 		}
-		if len(says) <= 2*roleBytesMax && retraction.MatchString(says) && unknown[document.Heading(heading)] {
-			return fmt.Errorf("%.40q has %q in the column %.40q: remove the row, or leave that column out with --column HEADING=", listfile.Cell(row, field), cell, heading)
+		if len(text) <= 2*roleBytesMax && retractionWords.MatchString(text) && unknown[document.Heading(heading)] {
+			return fmt.Errorf(
+				"%.40q has %q in the column %.40q: remove the row, or leave that column out with --column HEADING=",
+				listfile.Cell(row, field), cell, heading)
 		}
 	}
 	return nil
 }
 
-// leftOut says why a row is not blocked; "" if it is.
-func (l *list) leftOut(row table.Row, field string) string {
-	status, blocked := listfile.Cell(row, "status"), strings.ToLower(listfile.Cell(row, "blocked"))
+// skipReason returns the reason why a row is not blocked, or "" if it is.
+func (l *listBuilder) skipReason(row table.Row, field string) string {
+	status := listfile.Cell(row, "status")
+	blocked := strings.ToLower(listfile.Cell(row, "blocked"))
 	switch {
 	case listfile.Blank(listfile.Cell(row, field)):
 		return "it has no address to block"
-	case field != "address" && (spared.MatchString(row.Sheet) || field == "ip" && victim.MatchString(row.Sheet)):
+	case field != "address" &&
+		(doNotBlockWords.MatchString(row.Sheet) || field == "ip" && victimWords.MatchString(row.Sheet)):
 		return "the name of its sheet says that it is not to be blocked"
-	case lifted.MatchString(status) && !strings.Contains(status, "未"):
+	// 未 ("not yet") negates the status.
+	case liftedStatusWords.MatchString(status) && !strings.Contains(status, "未"):
 		return fmt.Sprintf("its status is %.20q", status)
 	case slices.Contains([]string{"否", "no", "n", "false", "0", "×"}, blocked):
 		return fmt.Sprintf("it is marked %q for blocking", blocked)
 	}
-	if until, err := document.ParseDate(listfile.Cell(row, "until"), chinatime.Zone()); err == nil && until.Year() >= 2000 {
+	if until, err := document.ParseDate(listfile.Cell(row, "until"),
+		chinatime.Zone()); err == nil && until.Year() >= 2000 {
 		end := until.Time
 		if !until.HasClock {
 			end = end.AddDate(0, 0, 1)
@@ -219,30 +285,34 @@ func (l *list) leftOut(row table.Row, field string) string {
 	return ""
 }
 
-// entriesOf reads the cell of a field, with the mask or last address beside it.
-func entriesOf(row table.Row, field string) (all entries, err error) {
+// entriesOf parses the cell of a field, together with the row's mask or last address.
+func entriesOf(row table.Row, field string) (all parsedLine, err error) {
 	cell, _ := row.Cell(field)
 	for line := range strings.Lines(cell) {
-		e, err := parse(normal(line))
+		e, err := parseLine(normalizeLine(line))
 		if err != nil {
 			return all, err
 		}
-		all.prefixes, all.count, all.port = append(all.prefixes, e.prefixes...), all.count+e.count, all.port || e.port
+		all.prefixes = append(all.prefixes, e.prefixes...)
+		all.count = all.count + e.count
+		all.port = all.port || e.port
 		if remark := e.remark(); remark != "" {
 			all.remarks = append(all.remarks, remark)
 		}
 	}
-	mask, last := listfile.Cell(row, "mask"), normal(listfile.Cell(row, "last"))
+	mask := listfile.Cell(row, "mask")
+	last := normalizeLine(listfile.Cell(row, "last"))
 	switch single := len(all.prefixes) == 1 && all.prefixes[0].IsSingleIP(); {
+	// Without an address, or without a mask or last address, there is nothing to combine.
 	case all.count == 0 || listfile.Blank(mask) && listfile.Blank(last):
 	case !listfile.Blank(last):
 		end, n := addressAt(last)
 		if n != len(last) || !single {
-			return all, fmt.Errorf("%.40q to %.40q is no range", cell, last)
+			return all, fmt.Errorf("%.40q to %.40q is not a range", cell, last)
 		}
-		all.prefixes, err = between(all.prefixes[0].Addr(), end)
+		all.prefixes, err = rangeToPrefixes(all.prefixes[0].Addr(), end)
 	case single:
-		all.prefixes[0], err = masked(all.prefixes[0].Addr(), mask)
+		all.prefixes[0], err = applyMask(all.prefixes[0].Addr(), mask)
 	}
 	return all, err
 }
@@ -258,7 +328,9 @@ func victimsOf(t *table.Table) (list []netip.Addr) {
 
 // addressesIn finds the addresses in any text.
 func addressesIn(text string) (list []netip.Addr) {
-	for word := range strings.FieldsFuncSeq(normal(text), func(r rune) bool { return !strings.ContainsRune("0123456789abcdefABCDEF:.", r) }) {
+	for word := range strings.FieldsFuncSeq(normalizeLine(text), func(r rune) bool {
+		return !strings.ContainsRune("0123456789abcdefABCDEF:.", r)
+	}) {
 		if a, n := addressAt(strings.TrimPrefix(word, ":")); n > 0 {
 			list = append(list, a)
 		}
@@ -266,19 +338,25 @@ func addressesIn(text string) (list []netip.Addr) {
 	return list
 }
 
-// harmless refuses a row that would block a victim.
-func harmless(row table.Row, field string, e entries, victims []netip.Addr) error {
-	if word := cmp.Or(spared.FindString(listfile.Cell(row, "remark")), retraction.FindString(listfile.Cell(row, "reason"))); word != "" && e.count > 0 {
-		return fmt.Errorf("%s is marked %q: remove the row, or leave that column out with --column HEADING=", entryText(e.prefixes[0]), word)
+// checkNoVictim refuses a row that would block a victim.
+func checkNoVictim(row table.Row, field string, line parsedLine, victims []netip.Addr) error {
+	if word := cmp.Or(doNotBlockWords.FindString(listfile.Cell(row, "remark")),
+		retractionWords.FindString(listfile.Cell(row, "reason"))); word != "" && line.count > 0 {
+		return fmt.Errorf("%s is marked %q: remove the row, or leave that column out with --column HEADING=",
+			entryText(line.prefixes[0]), word)
 	}
-	for _, p := range e.prefixes {
-		if i, _ := slices.BinarySearchFunc(victims, p.Addr(), netip.Addr.Compare); i < len(victims) && p.Contains(victims[i]) {
-			return fmt.Errorf("%s would block the victim %s: remove the row, or leave the victims' column out with --column HEADING=", entryText(p), victims[i])
+	for _, p := range line.prefixes {
+		if i, _ := slices.BinarySearchFunc(victims, p.Addr(),
+			netip.Addr.Compare); i < len(victims) && p.Contains(victims[i]) {
+			return fmt.Errorf(
+				"%s would block the victim %s: remove the row, or leave the victims' column out with --column HEADING=",
+				entryText(p), victims[i])
 		}
 		if (field == "source" || field == "ip") && p.Addr().IsPrivate() {
 			for _, to := range addressesIn(listfile.Cell(row, "destination")) {
 				if !to.IsPrivate() {
-					return fmt.Errorf("%s is an inner address that called %s, so it may be the victim: %s", entryText(p), to, chooseColumn)
+					return fmt.Errorf("%s is an internal address that connected to %s, so it may be the victim: %s",
+						entryText(p), to, chooseColumn)
 				}
 			}
 		}

@@ -1,6 +1,6 @@
-// Package coverage tells which of a site's own networks and registered assets a block would cut off.
+// Package coverage reports which of a site's own networks and registered assets a block would cut off.
 //
-// Concurrency: an Index does not change after New.
+// Concurrency: an Index is immutable after New.
 package coverage
 
 import (
@@ -11,49 +11,51 @@ import (
 	"fengsui/node/api"
 )
 
-// Bounds of a report.
+// Size limits of a report.
 const (
-	entriesMax = 100
-	namedMax   = 10 // assets, and networks, of one entry
+	entriesMax       = 100
+	maxNamedPerEntry = 10 // assets, and separately networks
 )
 
-// Registered is an asset, or with an empty Asset a network of a unit.
+// Registered is a registered asset or, if Asset is empty, a network of a unit.
 type Registered struct {
 	Prefix            netip.Prefix
 	Site, Asset, Unit string
 }
 
-// Config is what a site knows of its own addresses and of those below it.
+// Config lists the known addresses of a site and of the sites below it.
 type Config struct {
 	Site       string
-	HomeNet    string            // in the language of rules
-	Vars       map[string]string // that HomeNet may name
+	HomeNet    string            // in the address syntax of signatures
+	Vars       map[string]string // variables that HomeNet may refer to
 	Registered []Registered
-	// Find looks a single address up in what cannot be listed. It may be nil.
+	// Find looks up a single address in sources that cannot be listed. It may be nil.
 	Find func(netip.Addr) (asset, unit string)
 }
 
-// Index answers for any number of entries.
+// Index checks block entries against a site's addresses.
 type Index struct {
 	cfg      Config
-	home     home
-	assets   []Registered // by address
-	networks []Registered // by address
+	home     homeNet
+	assets   []Registered // sorted by address
+	networks []Registered // sorted by address
 	byPrefix map[netip.Prefix]Registered
-	lengths  []int // of networks, the longest first
+	lengths  []int // prefix lengths of the networks, longest first
 }
 
 // New indexes a Config.
 func New(cfg Config) *Index {
 	x := &Index{cfg: cfg, home: readHome(cfg.HomeNet, cfg.Vars), byPrefix: map[netip.Prefix]Registered{}}
 	for _, r := range slices.SortedFunc(slices.Values(cfg.Registered), func(a, b Registered) int {
-		return cmp.Or(a.Prefix.Addr().Compare(b.Prefix.Addr()), a.Prefix.Bits()-b.Prefix.Bits(), cmp.Compare(a.Site, b.Site), cmp.Compare(a.Unit, b.Unit))
+		return cmp.Or(a.Prefix.Addr().Compare(b.Prefix.Addr()), a.Prefix.Bits()-b.Prefix.Bits(),
+			cmp.Compare(a.Site, b.Site), cmp.Compare(a.Unit, b.Unit))
 	}) {
 		if r.Asset != "" {
 			x.assets = append(x.assets, r)
 			continue
 		}
-		if x.networks = append(x.networks, r); !x.byPrefix[r.Prefix].Prefix.IsValid() {
+		x.networks = append(x.networks, r)
+		if !x.byPrefix[r.Prefix].Prefix.IsValid() {
 			x.byPrefix[r.Prefix] = r
 		}
 		if !slices.Contains(x.lengths, r.Prefix.Bits()) {
@@ -64,9 +66,11 @@ func New(cfg Config) *Index {
 	return x
 }
 
-// within returns the bounds of those of a sorted list that begin inside p.
-func within(list []Registered, p netip.Prefix) (from, to int) {
-	from, _ = slices.BinarySearchFunc(list, p.Addr(), func(r Registered, a netip.Addr) int { return r.Prefix.Addr().Compare(a) })
+// indexRangeWithin returns the index range of the items of a sorted list that begin inside p.
+func indexRangeWithin(list []Registered, p netip.Prefix) (from, to int) {
+	from, _ = slices.BinarySearchFunc(list, p.Addr(), func(r Registered, a netip.Addr) int {
+		return r.Prefix.Addr().Compare(a)
+	})
 	n, _ := slices.BinarySearchFunc(list[from:], p, func(r Registered, p netip.Prefix) int {
 		if p.Contains(r.Prefix.Addr()) {
 			return -1
@@ -76,29 +80,31 @@ func within(list []Registered, p netip.Prefix) (from, to int) {
 	return from, from + n
 }
 
-// networksOf names the networks of units that p holds, or else the narrowest that holds p, and then the home network.
-func (x *Index) networksOf(p netip.Prefix) (list []api.CoveredNetwork) {
+// networksOf lists the networks of units that p contains, or else the narrowest one that contains p, followed by the
+// home network.
+func (in *Index) networksOf(p netip.Prefix) (list []api.CoveredNetwork) {
 	add := func(r Registered) {
 		list = append(list, api.CoveredNetwork{Kind: "unit", Network: r.Prefix.String(), Site: r.Site, Unit: r.Unit})
 	}
-	from, to := within(x.networks, p)
-	for _, r := range x.networks[from:to] {
-		if len(list) == namedMax-1 {
+	from, to := indexRangeWithin(in.networks, p)
+	for _, r := range in.networks[from:to] {
+		if len(list) == maxNamedPerEntry-1 {
 			break
 		}
 		if r.Prefix.Bits() >= p.Bits() {
 			add(r)
 		}
 	}
-	for _, bits := range x.lengths {
-		if r, found := x.byPrefix[netip.PrefixFrom(p.Addr(), bits).Masked()]; found && bits < p.Bits() && list == nil {
+	for _, bits := range in.lengths {
+		if r, found := in.byPrefix[netip.PrefixFrom(p.Addr(), bits).Masked()]; found && bits < p.Bits() && list == nil {
 			add(r)
 		}
 	}
-	if name := x.home.meets(p); name != "" {
-		return append(list, api.CoveredNetwork{Kind: "home", Network: name, Site: x.cfg.Site})
+	if name := in.home.overlappingMember(p); name != "" {
+		return append(list, api.CoveredNetwork{Kind: "home", Network: name, Site: in.cfg.Site})
 	}
-	if n := private(p); list == nil && n.IsValid() { // the home networks of other sites are not known here
+	// The home networks of other sites are not known here, so report any private network that p overlaps.
+	if n := overlappingPrivateNetwork(p); list == nil && n.IsValid() {
 		return []api.CoveredNetwork{{Kind: "private", Network: n.String()}}
 	}
 	return list
@@ -110,48 +116,63 @@ type Entry struct {
 	Line   int
 }
 
-// Check reports the entries that cover something of the site's own; nil when none does.
-func (x *Index) Check(entries []Entry) *api.Coverage {
-	out, seen, counted := &api.Coverage{}, map[netip.Prefix]bool{}, make([]bool, len(x.assets))
+// Check reports the entries that cover any of the site's own addresses. It returns nil if none does.
+func (in *Index) Check(entries []Entry) *api.Coverage {
+	out := &api.Coverage{}
+	seen := map[netip.Prefix]bool{}
+	counted := make([]bool, len(in.assets))
 	for _, e := range entries {
 		if seen[e.Prefix] {
 			continue
 		}
-		from, to := within(x.assets, e.Prefix)
-		c := api.CoveredEntry{Line: e.Line, Networks: x.networksOf(e.Prefix), AssetCount: to - from}
-		for i, r := range x.assets[from:to] {
-			if i < namedMax {
-				c.Assets = append(c.Assets, api.CoveredAsset{Site: r.Site, Address: r.Prefix.Addr().String(), Name: r.Asset, Unit: r.Unit})
+		from, to := indexRangeWithin(in.assets, e.Prefix)
+		c := api.CoveredEntry{Line: e.Line, Networks: in.networksOf(e.Prefix), AssetCount: to - from}
+		for i, r := range in.assets[from:to] {
+			if i < maxNamedPerEntry {
+				c.Assets = append(c.Assets, api.CoveredAsset{
+					Site:    r.Site,
+					Address: r.Prefix.Addr().String(),
+					Name:    r.Asset,
+					Unit:    r.Unit,
+				})
 			}
 			if !counted[from+i] {
-				counted[from+i], out.AssetCount = true, out.AssetCount+1
+				counted[from+i] = true
+				out.AssetCount = out.AssetCount + 1
 			}
 		}
-		if c.AssetCount == 0 && e.Prefix.IsSingleIP() && x.cfg.Find != nil {
-			if asset, unit := x.cfg.Find(e.Prefix.Addr()); asset != "" {
-				c.Assets = []api.CoveredAsset{{Site: x.cfg.Site, Address: e.Prefix.Addr().String(), Name: asset, Unit: unit}}
-				c.AssetCount, out.AssetCount = 1, out.AssetCount+1
+		if c.AssetCount == 0 && e.Prefix.IsSingleIP() && in.cfg.Find != nil {
+			if asset, unit := in.cfg.Find(e.Prefix.Addr()); asset != "" {
+				c.Assets = []api.CoveredAsset{
+					{Site: in.cfg.Site, Address: e.Prefix.Addr().String(), Name: asset, Unit: unit},
+				}
+				c.AssetCount = 1
+				out.AssetCount = out.AssetCount + 1
 			}
 		}
 		if c.AssetCount == 0 && c.Networks == nil {
 			continue
 		}
-		if c.Entry = e.Prefix.String(); e.Prefix.IsSingleIP() {
+		c.Entry = e.Prefix.String()
+		if e.Prefix.IsSingleIP() {
 			c.Entry = e.Prefix.Addr().String()
 		}
-		seen[e.Prefix], out.EntryCount = true, out.EntryCount+1
-		if out.Entries = append(out.Entries, c); len(out.Entries) == 2*entriesMax {
-			out.Entries = worst(out.Entries)
+		seen[e.Prefix] = true
+		out.EntryCount = out.EntryCount + 1
+		out.Entries = append(out.Entries, c)
+		if len(out.Entries) == 2*entriesMax {
+			out.Entries = mostAffected(out.Entries)
 		}
 	}
 	if out.EntryCount == 0 {
 		return nil
 	}
-	out.Entries = worst(out.Entries)
+	out.Entries = mostAffected(out.Entries)
 	return out
 }
 
-func worst(list []api.CoveredEntry) []api.CoveredEntry {
+// mostAffected keeps the entriesMax entries that cover the most assets.
+func mostAffected(list []api.CoveredEntry) []api.CoveredEntry {
 	slices.SortStableFunc(list, func(a, b api.CoveredEntry) int { return b.AssetCount - a.AssetCount })
 	return list[:min(len(list), entriesMax)]
 }

@@ -12,42 +12,42 @@ import (
 	"fengsui/node/config"
 )
 
-// Runner is where drafts are judged.
+// Runner checks and tests drafts of rules.
 type Runner struct {
 	Options signature.Options // the site's variables; without Names, which would be shared
-	HomeNet func() string     // takes the place of that in Options; may be nil
+	HomeNet func() string     // overrides the HomeNet of Options; may be nil
 	running sync.Mutex
 }
 
-// Current returns the options as they are now.
-func (b *Runner) Current() signature.Options {
-	o := b.Options
-	if b.HomeNet != nil {
-		o.HomeNet = b.HomeNet()
+// CurrentOptions returns Options with the current home network.
+func (ru *Runner) CurrentOptions() signature.Options {
+	o := ru.Options
+	if ru.HomeNet != nil {
+		o.HomeNet = ru.HomeNet()
 	}
 	return o
 }
 
-// OneLine writes a draft as it stands in a rule set.
+// OneLine joins the lines of a draft into the single line that a rule set would contain.
 func OneLine(draft string) string {
 	var parts []string
 	for line := range strings.Lines(draft) {
-		if part := content(line); part != "" {
+		if part := lineContent(line); part != "" {
 			parts = append(parts, part)
 		}
 	}
 	return strings.Join(parts, " ")
 }
 
-func content(line string) string {
+func lineContent(line string) string {
 	return strings.TrimSpace(strings.TrimSuffix(strings.TrimSpace(line), `\`))
 }
 
-// position finds in a draft the byte at offset of OneLine(draft).
-func position(draft string, offset int) (line, column int) {
+// draftPosition maps a byte offset in OneLine(draft) to a line and column of draft.
+func draftPosition(draft string, offset int) (line, column int) {
 	for text := range strings.Lines(draft) {
 		line++
-		part := content(text)
+		part := lineContent(text)
 		if part == "" {
 			continue
 		}
@@ -64,30 +64,31 @@ func sources(draft string) []signature.Source {
 	return []signature.Source{{Name: "draft", Text: OneLine(draft)}}
 }
 
-// Check lists what a node would refuse the rule for.
-func (b *Runner) Check(draft string) []api.RuleMistake {
-	set, refusals := signature.Compile(sources(draft), b.Current())
+// Check lists the errors for which a node would refuse the rule.
+func (ru *Runner) Check(draft string) []api.RuleMistake {
+	set, refusals := signature.Compile(sources(draft), ru.CurrentOptions())
 	if set.Len() == 0 && len(refusals) == 0 {
 		return []api.RuleMistake{{Line: 1, Column: 1, Reason: "there is no rule here"}}
 	}
 	list := []api.RuleMistake{}
 	for _, r := range refusals {
 		m := api.RuleMistake{Keyword: r.Keyword, Reason: r.Reason}
-		m.Line, m.Column = position(draft, r.Column-1)
+		m.Line, m.Column = draftPosition(draft, r.Column-1)
 		if r.Reason == signature.NotSupported {
-			m.Instead = config.Nearest(r.Keyword, slices.Sorted(slices.Values(signature.Keywords())))
+			m.Suggestion = config.Nearest(r.Keyword, slices.Sorted(slices.Values(signature.Keywords())))
 		}
 		list = append(list, m)
 	}
 	return list
 }
 
-// Refusal is the first mistake of a draft as an error, nil when it has none.
-func (b *Runner) Refusal(draft string) error {
-	list := b.Check(draft)
+// Refusal returns the first error of a draft, or nil if it has none.
+func (ru *Runner) Refusal(draft string) error {
+	list := ru.Check(draft)
 	if len(list) == 0 {
 		return nil
 	}
 	m := list[0]
-	return api.Problemf(api.CodeBadRequest, "", "line %d, column %d: %s", m.Line, m.Column, strings.TrimPrefix(m.Keyword+": "+m.Reason, ": "))
+	return api.Problemf(api.CodeBadRequest, "", "line %d, column %d: %s", m.Line, m.Column,
+		strings.TrimPrefix(m.Keyword+": "+m.Reason, ": "))
 }

@@ -18,7 +18,7 @@ import (
 	"fengsui/node/api"
 )
 
-// What one trial may cost.
+// Resource limits of one trial.
 const (
 	captureBytesMax = 8 << 20
 	memoryMax       = 64 << 20 // for streams and transactions
@@ -26,86 +26,110 @@ const (
 	hitsMax         = 200
 )
 
-// Try runs the draft, and the rule as it was, over a capture.
-func (b *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, err error) {
-	if !b.running.TryLock() {
-		return out, api.Problemf(api.CodeBusy, "try again in a few seconds", "another trial runs on this node")
+// Try runs the draft, and the previous version of the rule, over a capture.
+func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, err error) {
+	if !ru.running.TryLock() {
+		return out, api.Problemf(api.CodeBusy, "try again in a few seconds",
+			"another dry run is in progress on this node")
 	}
-	defer b.running.Unlock()
-	if err := b.Refusal(r.Text); err != nil {
+	defer ru.running.Unlock()
+	// Refusal returns the draft's first error, or nil if it has none.
+	if err := ru.Refusal(r.Text); err != nil {
 		return out, err
 	}
-	capture, err := unpack(r.Capture)
+	capture, err := decompressCapture(r.Capture)
 	if err != nil {
 		return out, err
 	}
-	set, draft, err := b.watch(r.Text)
+	set, draft, err := ru.compileWithExplainer(r.Text)
 	if err != nil {
 		return out, err
 	}
-	timed := signature.NewWorker(set, &signature.Shared{}, func(*alert.Alert) {})
-	timed.Profile(true)
-	inspectors := []pipeline.Inspector{draft, timed}
-	_, before, err := b.watch(r.Before)
-	if err == nil { // else there was none, or it was refused: it has matched nothing
+	profiler := signature.NewWorker(set, &signature.Shared{}, func(*alert.Alert) {})
+	profiler.Profile(true)
+	inspectors := []pipeline.Inspector{draft, profiler}
+	_, before, err := ru.compileWithExplainer(r.Before)
+	if err == nil { // otherwise there was no previous version, or it was refused, so it matched nothing
 		inspectors = append(inspectors, before)
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, timeMax)
 	defer cancel()
 	src := source.PcapBytes("the capture", capture)
-	cfg := pipeline.Config{IgnoreChecksums: true, Midstream: true, Repairs: pipeline.AllRepairs(), Budget: budget.New(memoryMax)} // excerpts seldom begin with a handshake
+	// Accept flows in midstream, because excerpts seldom begin with a handshake.
+	cfg := pipeline.Config{
+		IgnoreChecksums: true,
+		Midstream:       true,
+		Repairs:         pipeline.AllRepairs(),
+		Budget:          budget.New(memoryMax),
+	}
 	if err := pipeline.New(cfg, inspectors, nil).Run(ctx, src); err != nil {
 		return out, api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}
+	// Cut means that the result is truncated, here by the time limit.
 	out = api.Trial{Packets: src.Counters().Frames, Cut: ctx.Err() != nil, Hits: []api.TrialHit{}}
-	timed.EachCost(func(_ *signature.Meta, c signature.Cost) {
-		out.Checks, out.Matches, out.Time = out.Checks+c.Checks, out.Matches+c.Matches, out.Time+c.Time
+	profiler.EachCost(func(_ *signature.Meta, c signature.Cost) {
+		out.Checks = out.Checks + c.Checks
+		out.Matches = out.Matches + c.Matches
+		out.Time = out.Time + c.Time
 	})
-	if note(&out, draft, func(h *api.TrialHit) { h.Draft = true }); len(out.Hits) == 0 {
-		out.Miss = miss(draft.Explain())
+	addHits(&out, draft, func(h *api.TrialHit) { h.Draft = true })
+	if len(out.Hits) == 0 {
+		out.Miss = missReason(draft.Explain())
 	}
 	if before != nil {
-		note(&out, before, func(h *api.TrialHit) { h.Before = true })
+		addHits(&out, before, func(h *api.TrialHit) { h.Before = true })
 	}
 	slices.SortStableFunc(out.Hits, func(a, b api.TrialHit) int { return cmp.Compare(a.Packet, b.Packet) })
 	if len(out.Hits) > hitsMax {
-		out.Hits, out.Cut = out.Hits[:hitsMax], true
+		out.Hits = out.Hits[:hitsMax]
+		out.Cut = true
 	}
 	return out, nil
 }
 
-func (b *Runner) watch(draft string) (*signature.Set, *signature.Explainer, error) {
+func (ru *Runner) compileWithExplainer(draft string) (*signature.Set, *signature.Explainer, error) {
 	var gid, sid uint32
-	set, _ := signature.Compile(sources(draft), b.Current()) // the explainer says the same
-	set.Rules(func(m *signature.Meta) { gid, sid = m.GID, m.SID })
-	e, err := signature.NewExplainer(sources(draft), b.Current(), gid, sid)
+	set, _ := signature.Compile(sources(draft), ru.CurrentOptions()) // the explainer reports the same errors
+	set.Rules(func(m *signature.Meta) {
+		gid = m.GID
+		sid = m.SID
+	})
+	e, err := signature.NewExplainer(sources(draft), ru.CurrentOptions(), gid, sid)
 	return set, e, err
 }
 
-func unpack(capture []byte) ([]byte, error) {
+func decompressCapture(capture []byte) ([]byte, error) {
 	if z, err := gzip.NewReader(bytes.NewReader(capture)); err == nil {
-		if capture, err = io.ReadAll(io.LimitReader(z, captureBytesMax+1)); err != nil {
+		capture, err = io.ReadAll(io.LimitReader(z, captureBytesMax+1))
+		if err != nil {
 			return nil, api.Problemf(api.CodeBadRequest, "", "the capture is damaged gzip: %v", err)
 		}
 	}
 	if len(capture) > captureBytesMax {
-		return nil, api.Problemf(api.CodeTooLarge, "cut out the flows that matter, or use: fengsui rules explain", "the capture is over %d MiB", captureBytesMax>>20)
+		return nil, api.Problemf(api.CodeTooLarge, "cut out the flows that matter, or use: fengsui rules explain",
+			"the capture is over %d MiB", captureBytesMax>>20)
 	}
 	return capture, nil
 }
 
-// note marks the hits of one rule; one that the other rule has too stays one row.
-func note(t *api.Trial, e *signature.Explainer, mark func(*api.TrialHit)) {
-	hits, all := e.Hits()
-	t.Cut = t.Cut || !all
+// addHits adds the hits of one version of the rule to t, and calls mark on each. A hit that both versions have stays
+// one row. t.Cut is set if the hits are incomplete.
+func addHits(t *api.Trial, e *signature.Explainer, mark func(*api.TrialHit)) {
+	hits, complete := e.Hits()
+	t.Cut = t.Cut || !complete
 	for _, a := range hits {
 		h := api.TrialHit{Packet: a.Packet, Src: a.Src.String(), Dest: a.Dst.String()}
-		i := slices.IndexFunc(t.Hits, func(o api.TrialHit) bool { return o.Packet == h.Packet && o.Src == h.Src && o.Dest == h.Dest })
+		i := slices.IndexFunc(t.Hits, func(hit api.TrialHit) bool {
+			return hit.Packet == h.Packet && hit.Src == h.Src && hit.Dest == h.Dest
+		})
 		if i < 0 {
 			for _, s := range a.Steps {
-				if from, to := s.Mark[0], min(s.Mark[1], len(s.Data)); to-from > len(h.Matched) { // the longest says most
-					h.Lead, h.Matched, h.Trail = printable(s.Data[:from]), printable(s.Data[from:to]), printable(s.Data[to:])
+				// Keep the longest match, which is the most informative. Mark is the matched range of Data, and Lead
+				// and Trail are the bytes before and after it.
+				if from, to := s.Mark[0], min(s.Mark[1], len(s.Data)); to-from > len(h.Matched) {
+					h.Lead, h.Matched, h.Trail = printable(s.Data[:from]), printable(s.Data[from:to]),
+						printable(s.Data[to:])
 				}
 			}
 			i, t.Hits = len(t.Hits), append(t.Hits, h)
@@ -114,14 +138,16 @@ func note(t *api.Trial, e *signature.Explainer, mark func(*api.TrialHit)) {
 	}
 }
 
-func miss(x *signature.Explanation) string {
-	for _, a := range x.Attempts {
+// missReason explains why a rule did not match. It returns the last step of the first attempt that has any, or else the
+// first reason why the rule did not apply.
+func missReason(explanation *signature.Explanation) string {
+	for _, a := range explanation.Attempts {
 		if n := len(a.Steps); n > 0 {
 			return fmt.Sprintf("packet %d: %s: %s", a.Packet, a.Steps[n-1].What, a.Steps[n-1].Detail)
 		}
 	}
-	if len(x.Misfits) > 0 {
-		return x.Misfits[0].Reason
+	if len(explanation.Misfits) > 0 {
+		return explanation.Misfits[0].Reason
 	}
 	return ""
 }

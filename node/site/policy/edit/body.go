@@ -15,7 +15,7 @@ import (
 	"fengsui/node/site/policy/rulefile"
 )
 
-// Unpacked tells how the body of a request was made.
+// Unpacked describes how the body of a request was produced.
 type Unpacked struct {
 	Skipped *api.SkippedRules
 	Account *api.PolicyAccount
@@ -24,17 +24,20 @@ type Unpacked struct {
 	Refusal string
 }
 
-// Unpack makes the canonical body of a request: it opens archives, decodes text, converts tables and loose lists, and leaves refused rules out if the
-// request says so. Every policy that is previewed, checked or issued passes here.
+// Unpack converts the body of a request to its canonical form. It opens archives, decodes text, converts tables and
+// loose lists, and leaves out refused rules if the request says so. Every policy that is previewed, checked or issued
+// passes through it.
 func (e *Editor) Unpack(ctx context.Context, r *api.PolicyRequest) (out Unpacked, err error) {
 	format, isList := e.Formats[r.Kind]
 	switch {
 	case len(r.Files) > 0 && len(r.Body) > 0:
 		return out, api.Problemf(api.CodeBadRequest, "", "a policy has a body or files, not both")
 	case len(r.Columns) > 0 && !isList:
-		return out, api.Problemf(api.CodeBadRequest, "", "a policy of kind %s is not read from a table, so it has no columns", r.Kind)
+		return out, api.Problemf(api.CodeBadRequest,
+			"", "a policy of kind %s is not read from a table, so it has no columns", r.Kind)
 	case rulefile.IsArchive(r.Body):
-		r.Files, r.Body = []api.PolicyFile{{Name: "archive", Content: r.Body}}, nil
+		r.Files = []api.PolicyFile{{Name: "archive", Content: r.Body}}
+		r.Body = nil
 	}
 	switch {
 	case isList:
@@ -42,7 +45,7 @@ func (e *Editor) Unpack(ctx context.Context, r *api.PolicyRequest) (out Unpacked
 	case len(r.Files) > 0:
 		r.Body, err = rulefile.Join(r.Kind, inputsOf(r.Files))
 	default:
-		r.Body, err = decoded(r.Kind, r.Body)
+		r.Body, err = decodeBody(r.Kind, r.Body)
 	}
 	if err != nil {
 		return out, api.Problemf(api.CodeBadRequest, "", "%v", err)
@@ -50,11 +53,13 @@ func (e *Editor) Unpack(ctx context.Context, r *api.PolicyRequest) (out Unpacked
 	if r.SkipRefused {
 		r.Body, out.Skipped, err = e.SkipRefused(ctx, r.Kind, r.Name, r.Body)
 	}
-	r.Files, r.Columns, r.SkipRefused = nil, nil, false
+	r.Files = nil
+	r.Columns = nil
+	r.SkipRefused = false
 	return out, err
 }
 
-// bodyFile is a body without its gzip.
+// bodyFile returns a body as a file, decompressed.
 func bodyFile(body []byte) (rulefile.File, error) {
 	files, _, err := rulefile.Unpack(rulefile.File{Name: "the file", Content: body})
 	if err != nil || len(files) != 1 {
@@ -63,8 +68,9 @@ func bodyFile(body []byte) (rulefile.File, error) {
 	return files[0], nil
 }
 
-// decoded returns a body as UTF-8 text. One that needs no change keeps its bytes, and its gzip.
-func decoded(kind string, body []byte) ([]byte, error) {
+// decodeBody returns a body as UTF-8 text. A body that needs no change is returned as it is, including its gzip
+// compression.
+func decodeBody(kind string, body []byte) ([]byte, error) {
 	file, err := bodyFile(body)
 	if err != nil {
 		return nil, err
@@ -84,6 +90,8 @@ func decoded(kind string, body []byte) ([]byte, error) {
 	return text, nil
 }
 
+// convert replaces the request's body with the canonical list that its tables or loose lists describe. If they cannot
+// be converted, the reason is in out.Refusal.
 func convert(format listfile.Format, r *api.PolicyRequest) (out Unpacked, err error) {
 	files := make([]rulefile.File, 1)
 	if len(r.Files) > 0 {
@@ -95,9 +103,11 @@ func convert(format listfile.Format, r *api.PolicyRequest) (out Unpacked, err er
 		return out, err
 	}
 	read, err := format.Read(files, r.Columns)
-	out.Account, out.Table = read.Account, read.Table
-	switch isOffice := func(f rulefile.File) bool { return rulefile.IsOffice(f.Content) }; {
-	case err != nil && r.Force && !slices.ContainsFunc(files, isOffice): // signed as it is, for the sites to judge
+	out.Account = read.Report
+	out.Table = read.Table
+	switch isOfficeDocument := func(f rulefile.File) bool { return rulefile.IsOOXMLOrODF(f.Content) }; {
+	case err != nil && r.Force && !slices.ContainsFunc(files, isOfficeDocument):
+		// The request is forced, so sign the text unconverted, and let the sites accept or refuse it.
 		inputs := make([]rulefile.Input, len(files))
 		for i, f := range files {
 			inputs[i].File = f

@@ -12,54 +12,67 @@ import (
 
 const (
 	changesMax = 500
-	titleMax   = 60 // letters
+	titleMax   = 60 // characters
 )
 
-// line is a line of a document, with those that a backslash joins to it.
+// line is a logical line of a document, including any lines that a backslash joins to it.
 type line struct {
-	text       string // without space at its end
+	text       string // without trailing whitespace
 	number     int
-	start, end int // in the document, with the line break
+	start, end int // byte offsets in the document, including the line break
 }
 
-func (l line) entry() bool {
+func (l line) isEntry() bool {
 	text := strings.TrimSpace(l.text)
 	return text != "" && text[0] != '#'
 }
 
+// lines yields the logical lines of a document. Only in a rule set does a trailing backslash continue a line.
 func lines(kind, text string) iter.Seq[line] {
 	return func(yield func(line) bool) {
 		l, number := line{number: 1}, 1
 		var parts []string
 		for raw := range strings.Lines(text) {
 			number++
-			l.end, l.text = l.end+len(raw), strings.TrimRight(raw, " \t\r\n")
-			if head, more := strings.CutSuffix(l.text, `\`); more && kind == policy.KindRuleset && l.end < len(text) && (parts != nil || l.entry()) {
+			l.end = l.end + len(raw)
+			l.text = strings.TrimRight(raw, " \t\r\n")
+			// A backslash continues the line unless it ends the document, or ends a comment that is not itself a
+			// continuation.
+			if head, more := strings.CutSuffix(l.text, `\`); more && kind == policy.KindRuleset && l.end < len(text) &&
+				(parts != nil || l.isEntry()) {
 				parts = append(parts, head)
 				continue
 			}
-			if l.text = strings.Join(parts, "") + l.text; !yield(l) {
+			l.text = strings.Join(parts, "") + l.text
+			if !yield(l) {
 				return
 			}
-			l, parts = line{number: number, start: l.end, end: l.end}, nil
+			l = line{number: number, start: l.end, end: l.end}
+			parts = nil
 		}
 	}
 }
 
-// entries counts what a person would: rules, packs, or lines that say something.
-func entries(kind, text string) (n int) {
-	begins := map[string]string{policy.KindSigma: "title:", policy.KindScenario: "scenario:", policy.KindBusiness: "system:", policy.KindPacks: "pack:"}[kind]
+// countEntries counts the entries of a document as a user would: rules, packs, or lines other than blanks and comments.
+func countEntries(kind, text string) (n int) {
+	entryPrefix := map[string]string{
+		policy.KindSigma:    "title:",
+		policy.KindScenario: "scenario:",
+		policy.KindBusiness: "system:",
+		policy.KindPacks:    "pack:",
+	}[kind]
 	for l := range lines(kind, text) {
-		if l.entry() && strings.HasPrefix(l.text, begins) {
+		if l.isEntry() && strings.HasPrefix(l.text, entryPrefix) {
 			n++
 		}
 	}
 	return n
 }
 
+// shrinks reports whether half or more of the entries would be removed.
 func shrinks(before, after int) bool { return before > 0 && 2*after <= before }
 
-// sidOf is 0 for what is no rule.
+// sidOf returns the sid of a rule, or 0 if text is not a rule.
 func sidOf(text string) uint32 {
 	var word string
 	rule.Read("", text, func(r *rule.Rule) { word, _ = r.First("sid") }, func(p *rule.Problem) { word = p.SID })
@@ -70,16 +83,16 @@ func sidOf(text string) uint32 {
 	return uint32(sid)
 }
 
-// only yields the lines of a that b has not, each with its sid if it is a rule.
-func only(kind, a, b string) iter.Seq2[line, uint32] {
-	has := map[string]int{}
+// linesOnlyIn yields the lines of a that are not in b, each with its sid if it is a rule.
+func linesOnlyIn(kind, a, b string) iter.Seq2[line, uint32] {
+	countInB := map[string]int{}
 	for l := range lines(kind, b) {
-		has[l.text]++
+		countInB[l.text]++
 	}
 	return func(yield func(line, uint32) bool) {
 		for l := range lines(kind, a) {
-			if has[l.text] > 0 || !l.entry() {
-				has[l.text]--
+			if countInB[l.text] > 0 || !l.isEntry() {
+				countInB[l.text]--
 				continue
 			}
 			var sid uint32
@@ -93,42 +106,57 @@ func only(kind, a, b string) iter.Seq2[line, uint32] {
 	}
 }
 
-// compare takes documents as sets of lines, which is how feeds change: order and comments are no difference, and a rule is known again by its sid.
+// compare diffs two documents as sets of lines, which suits the way feeds change. Order and comments are ignored, and a
+// changed rule is recognized by its sid.
 func compare(kind, before, after string) api.PolicyChanges {
-	out := api.PolicyChanges{Title: title(kind, after), Before: entries(kind, before), After: entries(kind, after), Changes: []api.PolicyChange{}}
+	out := api.PolicyChanges{
+		Title:   title(kind, after),
+		Before:  countEntries(kind, before),
+		After:   countEntries(kind, after),
+		Changes: []api.PolicyChange{},
+	}
 	out.Shrinks = shrinks(out.Before, out.After)
-	list := func(c api.PolicyChange, count *int) {
-		if *count++; len(out.Changes) < changesMax {
+	addChange := func(c api.PolicyChange, count *int) {
+		*count++
+		if len(out.Changes) < changesMax {
 			out.Changes = append(out.Changes, c)
 		}
 	}
-	var gone []api.PolicyChange
+	var removed []api.PolicyChange
 	bySID := map[uint32]int{}
-	for l, sid := range only(kind, before, after) {
-		bySID[sid] = len(gone)
-		gone = append(gone, api.PolicyChange{SID: sid, Line: l.number, Old: l.text})
+	for l, sid := range linesOnlyIn(kind, before, after) {
+		bySID[sid] = len(removed)
+		removed = append(removed, api.PolicyChange{SID: sid, Line: l.number, Old: l.text})
 	}
-	for l, sid := range only(kind, after, before) {
-		c, count := api.PolicyChange{SID: sid, Line: l.number, New: l.text}, &out.Added
+	for l, sid := range linesOnlyIn(kind, after, before) {
+		c := api.PolicyChange{SID: sid, Line: l.number, New: l.text}
+		count := &out.Added
 		if i, was := bySID[sid]; was && sid != 0 {
-			c.Old, gone[i].Old, count = gone[i].Old, "", &out.Changed
+			c.Old = removed[i].Old
+			// The rule was changed, so it is no longer listed as removed.
+			removed[i].Old = ""
+			count = &out.Changed
 			delete(bySID, sid)
 		}
-		list(c, count)
+		addChange(c, count)
 	}
-	for _, c := range gone {
+	for _, c := range removed {
 		if c.Old != "" {
-			list(c, &out.Removed)
+			addChange(c, &out.Removed)
 		}
 	}
 	return out
 }
 
-// title is a short comment in the first line. That of a Sigma bundle only names a file.
+// title returns the comment in the first line, if it is short. In a Sigma bundle that comment only names a file, so it
+// is ignored.
 func title(kind, text string) string {
 	first, _, _ := strings.Cut(text, "\n")
 	comment, ok := strings.CutPrefix(first, "#")
-	if !ok || kind == policy.KindSigma || kind == policy.KindScenario || kind == policy.KindBusiness || strings.HasSuffix(comment, ".rules") || len([]rune(comment)) > titleMax || sidOf(comment) != 0 {
+	// Scenarios and business descriptions are bundled like Sigma rules. A file name or a commented-out rule is not a
+	// title either.
+	if !ok || kind == policy.KindSigma || kind == policy.KindScenario || kind == policy.KindBusiness ||
+		strings.HasSuffix(comment, ".rules") || len([]rune(comment)) > titleMax || sidOf(comment) != 0 {
 		return ""
 	}
 	return strings.Trim(comment, "#*-= \t\r")

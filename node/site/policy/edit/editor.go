@@ -28,34 +28,36 @@ type Editor struct {
 	Issue    func(context.Context, api.PolicyRequest) (api.Policy, error)
 	// Builtin returns the built-in rules that are in force.
 	Builtin func() ([]signature.Source, []sigma.File)
-	Values  map[string][]string                             // of placeholders in Sigma rules
-	Formats map[string]listfile.Format                      // of the kinds that may come as tables
-	Checks  map[string]func(name string, body []byte) error // what refuses a kind before it is signed, even with force
-	// Coverage returns the addresses that are the site's own.
+	Values  map[string][]string        // values of placeholders in Sigma rules
+	Formats map[string]listfile.Format // for the kinds that may be given as tables
+	// by kind: checks before signing, which force does not override
+	Checks map[string]func(name string, body []byte) error
+	// Coverage returns the index of the site's own addresses.
 	Coverage func() (*coverage.Index, error)
 
 	mu    sync.Mutex
-	layer *layer // the last that was worked out
+	layer *layer // the most recently computed effect of the overrides
 }
 
-// text is empty for a body that no node can read: such a document has no entries, and must not stand in the way of its replacement.
+// text returns the text of a version. It is empty for a body that no node can read, so that such a document has no
+// entries and does not block its replacement.
 func (e *Editor) text(d *wire.StoredDocument) (string, error) {
-	body, err := e.Rollouts.Shelf.Body(d)
+	body, err := e.Rollouts.Store.Body(d)
 	text, _ := policy.Text(body)
 	return text, err
 }
 
-// history lists the versions kept, the newest first.
+// history lists the retained versions, newest first.
 func (e *Editor) history(key issue.Key) ([]*wire.StoredDocument, error) {
-	d, err := e.Rollouts.Shelf.Dossier(key)
+	d, err := e.Rollouts.Store.DocumentInfo(key)
 	if err != nil {
 		return nil, err
 	}
 	return d.Versions, nil
 }
 
-// own returns the newest version of a document of this site with its text; nil when there is none.
-func (e *Editor) own(kind, name string) (*wire.Document, string, error) {
+// newestOwn returns the newest version of one of this site's documents with its text, or nil if there is none.
+func (e *Editor) newestOwn(kind, name string) (*wire.Document, string, error) {
 	list, err := e.history(issue.Key{Issuer: e.Rollouts.Site, Kind: kind, Name: name})
 	if err != nil || len(list) == 0 {
 		return nil, "", err
@@ -64,51 +66,57 @@ func (e *Editor) own(kind, name string) (*wire.Document, string, error) {
 	return list[0].GetHeader(), text, err
 }
 
-// Guard refuses a request that would take half of a document's entries or more out of force without saying so: mostly a file was cut off, or is the wrong one.
-func (e *Editor) Guard(r api.PolicyRequest) error {
+// CheckShrink refuses a request that would remove half or more of a document's entries, unless it confirms that.
+// Usually the file was truncated, or is the wrong one.
+func (e *Editor) CheckShrink(r api.PolicyRequest) error {
 	if r.Shrink || r.Empty && policy.Empty(r.Body) {
 		return nil
 	}
-	_, old, err := e.own(r.Kind, r.Name)
+	_, old, err := e.newestOwn(r.Kind, r.Name)
 	if err != nil {
 		return err
 	}
 	text, _ := policy.Text(r.Body) // see Editor.text
-	if before, after := entries(r.Kind, old), entries(r.Kind, text); shrinks(before, after) {
-		return api.Problemf(api.CodeShrinks, `if that is meant, add --shrink (in the API "shrink": true)`, "%s %s would shrink from %d entries to %d", r.Kind, r.Name, before, after)
+	if before, after := countEntries(r.Kind, old), countEntries(r.Kind, text); shrinks(before, after) {
+		return api.Problemf(api.CodeShrinks, `if that is meant, add --shrink (in the API "shrink": true)`,
+			"%s %s would shrink from %d entries to %d", r.Kind, r.Name, before, after)
 	}
 	return nil
 }
 
-// Preview compares a request with what it would replace, and checks the rules that are listed as new.
+// Preview compares a request with the version that it would replace, and checks the rules that are listed as new.
 func (e *Editor) Preview(ctx context.Context, r api.PolicyRequest) (out api.PolicyChanges, err error) {
 	text, err := policy.Text(r.Body)
 	if err != nil {
 		return out, api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}
-	d, old, err := e.own(r.Kind, r.Name)
+	d, old, err := e.newestOwn(r.Kind, r.Name)
 	if err != nil {
 		return out, err
 	}
 	out = compare(r.Kind, old, text)
 	out.From = d.GetVersion()
-	out.Leaves, _ = e.Rollouts.Leaves(ctx, r) // what is wrong with its terms is said by the check, and by issuing
+	// List the sites that would lose the document. An error in the request's terms (its roll-out conditions) is ignored
+	// here, because checking and issuing report it.
+	out.DroppedSites, _ = e.Rollouts.DroppedSites(ctx, r)
 	if r.Kind == policy.KindRuleset {
-		out.Mistakes = e.mistakes(out.Changes)
+		out.Mistakes = e.ruleErrors(out.Changes)
 	}
-	if out.Covers, err = e.covers(r.Kind, text); err == nil {
-		err = e.markHeld(ctx, r, text, out.Changes)
+	out.Covers, err = e.covers(r.Kind, text)
+	if err == nil {
+		// Mark the changes that have no effect, because another list covers the same entry.
+		err = e.markCoveredElsewhere(ctx, r, text, out.Changes)
 	}
 	return out, cmp.Or(err, ctx.Err())
 }
 
-// mistakes compiles the new rules together, and looks closer only at those that are refused.
-func (e *Editor) mistakes(changes []api.PolicyChange) (list []api.RuleMistake) {
+// ruleErrors compiles the new rules together, and then checks only the refused ones individually.
+func (e *Editor) ruleErrors(changes []api.PolicyChange) (list []api.RuleMistake) {
 	var text strings.Builder
 	for _, c := range changes {
 		text.WriteString(strings.TrimRight(c.New, "\\ \t\f\v\r") + "\n")
 	}
-	_, refusals := signature.Compile([]signature.Source{{Text: text.String()}}, e.Runner.Current())
+	_, refusals := signature.Compile([]signature.Source{{Text: text.String()}}, e.Runner.CurrentOptions())
 	for _, f := range refusals {
 		c := changes[f.Line-1]
 		for _, m := range e.Runner.Check(c.New) {
@@ -119,16 +127,19 @@ func (e *Editor) mistakes(changes []api.PolicyChange) (list []api.RuleMistake) {
 	return list
 }
 
-// versions finds two versions of a document. Without to it is the newest; without from the last before it that differs, nil if none does: a change of
-// keys issues everything anew, and that is no change to take back.
-func (e *Editor) versions(key issue.Key, from, to uint64) (older, newer *wire.StoredDocument, err error) {
+// findVersions finds two versions of a document. If to is 0, the newer one is the newest. If from is 0, the older one
+// is the latest before it that differs, or nil if none does. Identical versions are skipped because a change of keys
+// reissues every document.
+func (e *Editor) findVersions(key issue.Key, from, to uint64) (older, newer *wire.StoredDocument, err error) {
 	list, err := e.history(key)
 	if err != nil {
 		return nil, nil, err
 	}
 	if len(list) == 0 {
-		return nil, nil, api.Problemf(api.CodeNotFound, "see: fengsui policy list", "%s has issued no policy %s/%s", key.Issuer, key.Kind, key.Name)
+		return nil, nil, api.Problemf(api.CodeNotFound, "see: fengsui policy list", "%s has issued no policy %s/%s",
+			key.Issuer, key.Kind, key.Name)
 	}
+	// The list is newest first, so newer is found before older.
 	for _, d := range list {
 		h := d.GetHeader()
 		if h.GetVersion() == from || from == 0 && older == nil && newer != nil && differ(h, newer.GetHeader()) {
@@ -139,14 +150,17 @@ func (e *Editor) versions(key issue.Key, from, to uint64) (older, newer *wire.St
 		}
 	}
 	if newer == nil || older == nil && from != 0 {
-		return nil, nil, notKept(list)
+		return nil, nil, versionNotKeptError(list)
 	}
 	return older, newer, nil
 }
 
-// Changes compares two versions. Without an issuer it is the nearest site that has issued one of that name.
-func (e *Editor) Changes(_ context.Context, issuer, kind, name string, from, to uint64) (out api.PolicyChanges, err error) {
-	all, err := e.Rollouts.Shelf.Documents()
+// Changes compares two versions. If issuer is empty, it uses the nearest site that has issued a document with that
+// name.
+func (e *Editor) Changes(
+	_ context.Context, issuer, kind, name string, from, to uint64,
+) (out api.PolicyChanges, err error) {
+	all, err := e.Rollouts.Store.Documents()
 	if err != nil {
 		return out, err
 	}
@@ -159,7 +173,7 @@ func (e *Editor) Changes(_ context.Context, issuer, kind, name string, from, to 
 	if issuer != "" {
 		key.Issuer = identity.Site(issuer)
 	}
-	older, newer, err := e.versions(key, from, to)
+	older, newer, err := e.findVersions(key, from, to)
 	if err != nil {
 		return out, err
 	}
@@ -172,50 +186,56 @@ func (e *Editor) Changes(_ context.Context, issuer, kind, name string, from, to 
 		return out, err
 	}
 	out = compare(kind, before, after)
-	out.From, out.To = older.GetHeader().GetVersion(), newer.GetHeader().GetVersion()
+	out.From = older.GetHeader().GetVersion()
+	out.To = newer.GetHeader().GetVersion()
 	out.Covers, err = e.covers(kind, after)
 	return out, err
 }
 
-// differ tells whether two versions put anything else into force, or anywhere else; by which waves is no difference.
+// differ reports whether two versions differ in content, targets or terms. The waves of the roll-out are ignored.
 func differ(a, b *wire.Document) bool {
-	x, y := rollout.PolicyOf(a), rollout.PolicyOf(b)
+	x := rollout.PolicyOf(a)
+	y := rollout.PolicyOf(b)
 	return x.Digest != y.Digest || !slices.Equal(x.Targets, y.Targets) || !reflect.DeepEqual(x.Terms, y.Terms)
 }
 
-// Rollback issues the content, targets and terms of an earlier version as the next one: versions never go backwards. A roll-out that is under way goes back to
-// what the other sites still have. One that was given up is never gone back to, unless it is named.
+// Rollback issues the content, targets and terms of an earlier version as the next one, because version numbers never
+// decrease. A roll-out in progress is rolled back to the version that the other sites still have. An abandoned version
+// is restored only if the request names it.
 func (e *Editor) Rollback(ctx context.Context, kind, name string, r api.RollbackRequest) (none api.Policy, err error) {
-	d, err := e.Rollouts.Own(kind, name, r.Replaces)
+	d, err := e.Rollouts.OwnPolicy(kind, name, r.Replaces)
 	if err != nil {
 		return none, err
 	}
-	newest, older := d.Newest(), d.Version(r.To)
+	newest := d.Newest()
+	older := d.Version(r.To)
 	if r.To == 0 && issue.Unfinished(newest, d.Progress) {
 		return e.Rollouts.Restore(ctx, d, d.Version(issue.TermsOf(newest).Base))
 	}
+	// If no version was named, take the newest one that differs and whose roll-out was finished.
 	for _, v := range d.Versions {
 		if r.To == 0 && older == nil && differ(v.GetHeader(), newest) && !issue.Unfinished(v.GetHeader(), d.Progress) {
 			older = v
 		}
 	}
 	if older == nil && r.To != 0 {
-		return none, notKept(d.Versions)
+		return none, versionNotKeptError(d.Versions)
 	}
 	if older == nil {
-		return none, api.Problemf(api.CodeConflict, "to put it out of force: fengsui policy withdraw", "%s %s has no earlier content", kind, name)
+		return none, api.Problemf(api.CodeConflict, "to deactivate it: fengsui policy withdraw",
+			"%s %s has no earlier content", kind, name)
 	}
-	body, err := e.Rollouts.Shelf.Body(older)
+	body, err := e.Rollouts.Store.Body(older)
 	if err != nil {
 		return none, err
 	}
-	if err := e.Guard(api.PolicyRequest{Kind: kind, Name: name, Body: body, Shrink: r.Shrink}); err != nil {
+	if err := e.CheckShrink(api.PolicyRequest{Kind: kind, Name: name, Body: body, Shrink: r.Shrink}); err != nil {
 		return none, err
 	}
 	return e.Rollouts.Restore(ctx, d, older)
 }
 
-func notKept(list []*wire.StoredDocument) error {
+func versionNotKeptError(list []*wire.StoredDocument) error {
 	return api.Problemf(api.CodeNotFound, "", "that version of %s is not here: the oldest kept is %d, the newest %d",
 		issue.KeyOf(list[0].GetHeader()), list[len(list)-1].GetHeader().GetVersion(), list[0].GetHeader().GetVersion())
 }

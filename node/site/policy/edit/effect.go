@@ -15,19 +15,19 @@ import (
 	"fengsui/node/site/policy/coverage"
 )
 
-// listEntry is an entry of a list, as far as two lists can agree on it.
+// listEntry is the part of a list's line by which it is compared with the lines of other lists.
 type listEntry struct {
-	prefix netip.Prefix // of a block list
-	text   string       // of other kinds
-	site   string       // the only one for which the line is
+	prefix netip.Prefix // for a block list
+	text   string       // for other kinds
+	site   string       // the site that the line is restricted to
 }
 
-// isList tells whether documents of a kind add up, and may repeat each other.
+// isList reports whether the documents of a kind are merged, so that they may have entries in common.
 func isList(kind string) bool {
 	return kind == policy.KindBlocklist || kind == policy.KindIndicators || kind == policy.KindSuppress
 }
 
-func readListed(kind, line string) (e listEntry, ok bool) {
+func parseListEntry(kind, line string) (e listEntry, ok bool) {
 	if kind == policy.KindBlocklist {
 		e.prefix, e.site = policy.BlocklistEntry(line)
 		return e, e.prefix.IsValid()
@@ -36,15 +36,16 @@ func readListed(kind, line string) (e listEntry, ok bool) {
 	if i := slices.IndexFunc(words, func(w string) bool { return w[0] == '#' }); i >= 0 {
 		words = words[:i]
 	}
-	if kind == policy.KindIndicators && len(words) >= 2 { // the rest describes it
-		if words = []string{strings.ToLower(words[0]), words[1]}; words[0] != "url" {
+	if kind == policy.KindIndicators && len(words) >= 2 { // the remaining words are a description
+		words = []string{strings.ToLower(words[0]), words[1]}
+		if words[0] != "url" {
 			words[1] = strings.ToLower(words[1])
 		}
 	}
 	return listEntry{text: strings.Join(words, " ")}, len(words) > 0
 }
 
-// covers reports what a block list cuts off of the site's own.
+// covers reports which of the site's own addresses a block list would cut off.
 func (e *Editor) covers(kind, text string) (*api.Coverage, error) {
 	if kind != policy.KindBlocklist {
 		return nil, nil
@@ -62,46 +63,56 @@ func (e *Editor) covers(kind, text string) (*api.Coverage, error) {
 	return own.Check(entries), nil
 }
 
-// wanted finds the changes whose entry a line of another list holds too: the same one, or a network around it.
-type wanted map[listEntry][]int
+// changeIndex maps a list entry to the changes that it covers: those with the same entry, or with a network inside it.
+type changeIndex map[listEntry][]int
 
-func wantedOf(kind string, changes []api.PolicyChange) wanted {
-	w := wanted{}
+func newChangeIndex(kind string, changes []api.PolicyChange) changeIndex {
+	index := changeIndex{}
 	for i, c := range changes {
-		entry, ok := readListed(kind, c.Old+c.New) // only rules have both
-		if entry.site = ""; ok {
-			w[entry] = append(w[entry], i)
+		entry, ok := parseListEntry(kind, c.Old+c.New) // only changed rules have both Old and New
+		entry.site = ""
+		if ok {
+			index[entry] = append(index[entry], i)
 		}
 		for bits := entry.prefix.Bits() - 1; bits > 0; bits-- {
 			wider := listEntry{prefix: netip.PrefixFrom(entry.prefix.Addr(), bits).Masked()}
-			w[wider] = append(w[wider], i)
+			index[wider] = append(index[wider], i)
 		}
 	}
-	return w
+	return index
 }
 
-// in returns the changes that a list holds, by the site for which its line is; "" stands for all.
-func (w wanted) in(kind, text string) map[string][]int {
-	found, seen := map[string][]int{}, map[listEntry]bool{}
+// findIn returns the changes that a list covers, grouped by the site that the covering line is restricted to; "" means
+// all sites.
+func (i changeIndex) findIn(kind, text string) map[string][]int {
+	found := map[string][]int{}
+	seen := map[listEntry]bool{}
 	for l := range lines(kind, text) {
-		entry, ok := readListed(kind, l.text)
-		if changes := w[listEntry{prefix: entry.prefix, text: entry.text}]; ok && changes != nil && !seen[entry] {
-			found[entry.site], seen[entry] = append(found[entry.site], changes...), true
+		entry, ok := parseListEntry(kind, l.text)
+		if changes := i[listEntry{prefix: entry.prefix, text: entry.text}]; ok && changes != nil && !seen[entry] {
+			found[entry.site] = append(found[entry.site], changes...)
+			seen[entry] = true
 		}
 	}
 	return found
 }
 
-// markHeld notes the changes that make no difference at some sites, since lists add up. It knows the lists of this site and of those above.
-func (e *Editor) markHeld(ctx context.Context, r api.PolicyRequest, text string, changes []api.PolicyChange) error {
+// markCoveredElsewhere marks the changes that have no effect at some sites, because another list there covers the same
+// entry. It considers the lists of this site and of the sites above. It sets HeldBy to the covering lists, and HeldAt
+// to the affected sites, or to nil if all sites are affected.
+func (e *Editor) markCoveredElsewhere(
+	ctx context.Context, r api.PolicyRequest, text string, changes []api.PolicyChange,
+) error {
 	if !isList(r.Kind) || len(changes) == 0 {
 		return nil
 	}
 	sites, _ := e.Rollouts.Sites(ctx, r) // see Preview
-	own, now, w := issue.Key{Issuer: e.Rollouts.Site, Kind: r.Kind, Name: r.Name}, time.Now(), wantedOf(r.Kind, changes)
-	note := func(site string, by issue.Key, found map[string][]int) {
+	own, now, index := issue.Key{Issuer: e.Rollouts.Site, Kind: r.Kind, Name: r.Name}, time.Now(),
+		newChangeIndex(r.Kind, changes)
+	recordCovered := func(site string, by issue.Key, found map[string][]int) {
 		for _, i := range slices.Concat(found[""], found[site]) {
 			c := &changes[i]
+			// The draft always covers its own additions, so it matters only for removals.
 			if by == own && c.Old == "" {
 				continue
 			}
@@ -117,10 +128,17 @@ func (e *Editor) markHeld(ctx context.Context, r api.PolicyRequest, text string,
 		issue.Key
 		number uint64
 	}
-	draft, read := w.in(r.Kind, text), map[version]map[string][]int{}
+	draft := index.findIn(r.Kind, text)
+	foundByVersion := map[version]map[string][]int{}
 	for _, site := range sites {
-		note(site, own, draft)
-		all, err := e.Rollouts.Shelf.Standings(issue.Place{Site: identity.Site(site), Tree: e.Rollouts.Tree, Now: now}, func(kind string) bool { return kind == r.Kind })
+		recordCovered(site, own, draft)
+		// Find the versions of each list of this kind that may be enforced at the site now.
+		all, err := e.Rollouts.Store.EvaluateTerms(issue.Place{
+			Site: identity.Site(site),
+			Tree: e.Rollouts.Tree,
+			Now:  now,
+		},
+			func(kind string) bool { return kind == r.Kind })
 		if err != nil {
 			return err
 		}
@@ -129,14 +147,14 @@ func (e *Editor) markHeld(ctx context.Context, r api.PolicyRequest, text string,
 				continue
 			}
 			v := version{s.Key, s.Versions[0].GetHeader().GetVersion()}
-			if read[v] == nil {
+			if foundByVersion[v] == nil {
 				other, err := e.unexpired(s.Versions[0], now)
 				if err != nil {
 					return err
 				}
-				read[v] = w.in(r.Kind, other)
+				foundByVersion[v] = index.findIn(r.Kind, other)
 			}
-			note(site, s.Key, read[v])
+			recordCovered(site, s.Key, foundByVersion[v])
 		}
 	}
 	for i := range changes {
@@ -147,12 +165,13 @@ func (e *Editor) markHeld(ctx context.Context, r api.PolicyRequest, text string,
 	return nil
 }
 
-// overrides tells whether a document of this site takes the place of a default from above.
+// overrides reports whether this site's document replaces a default from a site above.
 func (e *Editor) overrides(own issue.Key, s issue.Standing) bool {
-	return s.Name == own.Name && e.Rollouts.Tree.Above(s.Issuer, own.Issuer) && issue.TermsOf(s.Versions[0].GetHeader()).Default
+	return s.Name == own.Name && e.Rollouts.Tree.Above(s.Issuer, own.Issuer) &&
+		issue.TermsOf(s.Versions[0].GetHeader()).Default
 }
 
-// unexpired is the text of a version without the lines that have run out.
+// unexpired returns the text of a version without its expired lines.
 func (e *Editor) unexpired(d *wire.StoredDocument, now time.Time) (string, error) {
 	text, err := e.text(d)
 	key := policy.Key{Kind: d.GetHeader().GetKind(), Name: d.GetHeader().GetName()}

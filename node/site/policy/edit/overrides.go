@@ -23,19 +23,21 @@ import (
 // overridesName is the policy that holds a site's overrides, unless another is named.
 const overridesName = "local"
 
-// SortOverrides puts policies of overrides into the order in which they apply, so that the last wins: the nearer site after the one above it, and
-// mandatory ones after all others, the highest site's last.
-func SortOverrides(docs []policy.Document, shelf issue.Store, tree *topology.Lineage) {
+// SortOverrides sorts override policies into the order in which they apply, so that the last wins. A nearer site comes
+// after the sites above it. Mandatory policies come after all others, that of the highest site last.
+func SortOverrides(docs []policy.Document, store issue.Store, tree *topology.Lineage) {
 	rank := map[policy.Key]int{}
 	for _, d := range docs {
 		issuer := identity.Site(d.Issuer)
 		for _, other := range docs {
 			if other.Issuer != d.Issuer && tree.Above(identity.Site(other.Issuer), issuer) {
+				// The rank is the number of documents from sites above the issuer.
 				rank[d.Key]++
 			}
 		}
-		dossier, err := shelf.Dossier(issue.Key{Issuer: issuer, Kind: d.Kind, Name: d.Name})
-		if err == nil && issue.TermsOf(dossier.Version(d.Version).GetHeader()).Mandatory { // a draft has no terms yet
+		history, err := store.DocumentInfo(issue.Key{Issuer: issuer, Kind: d.Kind, Name: d.Name})
+		if err == nil && issue.TermsOf(history.Version(d.Version).GetHeader()).Mandatory { // a draft has no terms yet
+			// This moves mandatory policies after all others, and reverses their order.
 			rank[d.Key] = 2*len(docs) - rank[d.Key]
 		}
 	}
@@ -52,7 +54,7 @@ type ruleSet struct {
 }
 
 func (e *Editor) ruleSets() (sets []ruleSet, err error) {
-	all, err := e.Rollouts.Shelf.Documents()
+	all, err := e.Rollouts.Store.Documents()
 	if err != nil {
 		return nil, err
 	}
@@ -62,7 +64,12 @@ func (e *Editor) ruleSets() (sets []ruleSet, err error) {
 			if err != nil {
 				return nil, err
 			}
-			sets = append(sets, ruleSet{signature.Source{Name: issue.KeyOf(h).String(), Text: text}, h.GetIssuer(), h.GetName(), h.GetVersion()})
+			sets = append(sets, ruleSet{
+				signature.Source{Name: issue.KeyOf(h).String(), Text: text},
+				h.GetIssuer(),
+				h.GetName(),
+				h.GetVersion(),
+			})
 		}
 	}
 	builtin, _ := e.Builtin()
@@ -72,7 +79,7 @@ func (e *Editor) ruleSets() (sets []ruleSet, err error) {
 	return sets, nil
 }
 
-// inForce opens the documents of a kind that are to be in force at this site.
+// inForce loads the documents of a kind that apply to this site.
 func (e *Editor) inForce(ctx context.Context, kind string) (docs []policy.Document, err error) {
 	heads, err := e.Rollouts.Reconciler.Heads()
 	if err != nil {
@@ -92,7 +99,7 @@ func (e *Editor) inForce(ctx context.Context, kind string) (docs []policy.Docume
 	return docs, nil
 }
 
-// sigmaFiles lists the built-in Sigma rules and those in force, without one document.
+// sigmaFiles lists the built-in Sigma rules and those in force, except for one document.
 func (e *Editor) sigmaFiles(ctx context.Context, without policy.Key) ([]sigma.File, error) {
 	docs, err := e.inForce(ctx, policy.KindSigma)
 	_, files := e.Builtin()
@@ -107,64 +114,79 @@ func (e *Editor) sigmaFiles(ctx context.Context, without policy.Key) ([]sigma.Fi
 	return files, err
 }
 
-// layer is the site's overrides with what they do to its signatures.
+// layer holds the site's overrides and their effects on its signatures.
 type layer struct {
-	of      string // the versions that it was worked out for
-	changes []override.Change
-	list    []api.RuleOverride // one for each change
-	effects map[override.Place]override.Effect
-	options signature.Options
+	cacheKey string // the versions for which it was computed
+	changes  []override.Change
+	list     []api.RuleOverride // one for each change
+	effects  map[override.Place]override.Effect
+	options  signature.Options
 }
 
-// layerOver applies the overrides in force. The last result is kept: the console searches rules at every key.
-func (e *Editor) layerOver(ctx context.Context, sets []ruleSet) (*layer, error) {
+// overrideLayer applies the overrides in force to the rule sets. The last result is cached, because the console
+// searches rules on every keystroke.
+func (e *Editor) overrideLayer(ctx context.Context, sets []ruleSet) (*layer, error) {
 	docs, err := e.inForce(ctx, policy.KindOverrides)
 	if err != nil {
 		return nil, err
 	}
-	SortOverrides(docs, e.Rollouts.Shelf, e.Rollouts.Tree)
+	SortOverrides(docs, e.Rollouts.Store, e.Rollouts.Tree)
 	l := &layer{}
 	var sources []signature.Source
 	for _, s := range sets {
-		sources, l.of = append(sources, s.Source), l.of+fmt.Sprintln(s.Name, s.version, len(s.Text))
+		sources = append(sources, s.Source)
+		l.cacheKey = l.cacheKey + fmt.Sprintln(s.Name, s.version, len(s.Text))
 	}
 	for _, d := range docs {
-		l.of += fmt.Sprintln(d.Key, d.Version)
+		l.cacheKey += fmt.Sprintln(d.Key, d.Version)
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.layer != nil && e.layer.of == l.of {
+	if e.layer != nil && e.layer.cacheKey == l.cacheKey {
 		return e.layer, nil
 	}
 	for _, d := range docs {
-		changes, _ := override.Parse(string(d.Body)) // nodes say what is wrong with it
+		changes, _ := override.Parse(string(d.Body)) // the nodes report its errors
 		for _, c := range changes {
-			l.changes, l.list = append(l.changes, c), append(l.list, listed(d.Key, c))
+			l.changes, l.list = append(l.changes, c), append(l.list, toRuleOverride(d.Key, c))
 		}
 	}
-	res := override.Apply(sources, e.Runner.Current(), l.changes)
+	res := override.Apply(sources, e.Runner.CurrentOptions(), l.changes)
 	for i, o := range res.Outcomes {
-		count(&l.list[i], o)
+		setOutcome(&l.list[i], o)
 	}
 	l.effects, l.options, e.layer = res.Effects, res.Options, l
 	return l, nil
 }
 
-func listed(key policy.Key, c override.Change) api.RuleOverride {
-	return api.RuleOverride{Issuer: key.Issuer, Name: key.Name, Text: c.String(), Action: c.Action, Selector: c.Selector, Value: c.Value, With: c.With, Note: c.Note}
+func toRuleOverride(key policy.Key, c override.Change) api.RuleOverride {
+	return api.RuleOverride{
+		Issuer:   key.Issuer,
+		Name:     key.Name,
+		Text:     c.String(),
+		Action:   c.Action,
+		Selector: c.Selector,
+		Value:    c.Value,
+		With:     c.With,
+		Note:     c.Note,
+	}
 }
 
-func count(into *api.RuleOverride, o override.Outcome) {
-	into.Matched, into.Kept, into.Failed, into.Reason = o.Matched, o.Kept, o.Failed, o.Reason
+func setOutcome(into *api.RuleOverride, o override.Outcome) {
+	into.Matched = o.Matched
+	into.Kept = o.Kept
+	into.Failed = o.Failed
+	into.Reason = o.Reason
 }
 
-// Overrides lists those in force at this site, in the order in which they apply, each with the number of rules that it selects.
+// Overrides lists the overrides in force at this site, in the order in which they apply, each with the number of rules
+// that it selects.
 func (e *Editor) Overrides(ctx context.Context) ([]api.RuleOverride, error) {
 	sets, err := e.ruleSets()
 	if err != nil {
 		return nil, err
 	}
-	l, err := e.layerOver(ctx, sets)
+	l, err := e.overrideLayer(ctx, sets)
 	if err != nil {
 		return nil, err
 	}
@@ -173,40 +195,52 @@ func (e *Editor) Overrides(ctx context.Context) ([]api.RuleOverride, error) {
 		return list, nil
 	}
 	files, err := e.sigmaFiles(ctx, policy.Key{})
-	set, _ := sigma.Compile(files, sigmarule.Options{Values: e.Values}) // nodes say what is refused
+	set, _ := sigma.Compile(files, sigmarule.Options{Values: e.Values}) // the nodes report refused rules
 	for i, o := range override.ApplySigma(set, l.changes) {
 		if l.changes[i].ForSigma() {
-			count(&list[i], o)
+			setOutcome(&list[i], o)
 		}
 	}
 	return list, err
 }
 
-// ChangeOverrides issues the next version of a list of this site's overrides. Comments and other lines of it stay.
+// ChangeOverrides issues the next version of one of this site's override lists. Comments and other lines are preserved.
 func (e *Editor) ChangeOverrides(ctx context.Context, r api.OverrideRequest) (out api.OverrideResult, err error) {
 	r.Name = cmp.Or(r.Name, overridesName)
-	added, err := toAdd(r)
+	added, err := parseAdded(r)
 	if err != nil {
 		return out, api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}
 	if len(added)+len(r.Remove) == 0 {
 		return out, api.Problemf(api.CodeBadRequest, "", "there is no override to add or to remove")
 	}
-	d, text, err := e.own(policy.KindOverrides, r.Name)
+	d, text, err := e.newestOwn(policy.KindOverrides, r.Name)
 	if err != nil {
 		return out, err
 	}
-	if dossier, err := e.Rollouts.Shelf.Dossier(issue.KeyOf(d)); err != nil {
+	if history, err := e.Rollouts.Store.DocumentInfo(issue.KeyOf(d)); err != nil {
 		return out, err
-	} else if issue.Unfinished(d, dossier.Progress) { // the next version would bring all of it to everybody at once
-		return out, api.Problemf(api.CodeConflict, "let it finish, or roll it back", "version %d of the overrides %s is rolling out", d.GetVersion(), r.Name)
+	} else if issue.Unfinished(d, history.Progress) {
+		// a new version would send the unfinished one's changes to all sites at once
+		return out, api.Problemf(api.CodeConflict, "let it finish, or roll it back",
+			"version %d of the overrides %s is rolling out", d.GetVersion(), r.Name)
 	}
-	if text, out.Removed, err = edited(text, added, r.Remove); err != nil {
+	text, out.Removed, err = editOverrideList(text, added, r.Remove)
+	if err != nil {
 		return out, err
 	}
-	if out.Policy, err = e.Issue(ctx, api.PolicyRequest{
-		Kind: policy.KindOverrides, Name: r.Name, Body: []byte(text), Targets: d.GetTargets(), Terms: rollout.PolicyOf(d).Terms, Replaces: d.GetVersion(), Shrink: true, Empty: true,
-	}); err != nil {
+	out.Policy, err = e.Issue(ctx, api.PolicyRequest{
+		Kind:     policy.KindOverrides,
+		Name:     r.Name,
+		Body:     []byte(text),
+		Targets:  d.GetTargets(),
+		Terms:    rollout.PolicyOf(d).Terms,
+		Replaces: d.GetVersion(),
+		// Shrink and Empty confirm that the list may lose half or all of its entries.
+		Shrink: true,
+		Empty:  true,
+	})
+	if err != nil {
 		return out, err
 	}
 	out.Added = []api.RuleOverride{}
@@ -214,20 +248,23 @@ func (e *Editor) ChangeOverrides(ctx context.Context, r api.OverrideRequest) (ou
 		return out, nil
 	}
 	all, err := e.Overrides(ctx)
-	key, counted := policy.Key{Issuer: out.Policy.Issuer, Name: r.Name}, map[string]api.RuleOverride{}
+	key := policy.Key{Issuer: out.Policy.Issuer, Name: r.Name}
+	counted := map[string]api.RuleOverride{}
 	for _, o := range all {
 		if o.Issuer == key.Issuer && o.Name == key.Name {
 			counted[o.Text] = o
 		}
 	}
 	for _, c := range added {
-		out.Added = append(out.Added, cmp.Or(counted[c.String()], listed(key, c))) // the list may be meant for other sites
+		// An added override is not in force here if the list is meant for other sites. It is then listed without
+		// counts.
+		out.Added = append(out.Added, cmp.Or(counted[c.String()], toRuleOverride(key, c)))
 	}
 	return out, err
 }
 
-// toAdd reads the overrides of a request. Of several with one subject the last stays.
-func toAdd(r api.OverrideRequest) ([]override.Change, error) {
+// parseAdded parses the overrides that a request adds. Of several with the same subject, the last is kept.
+func parseAdded(r api.OverrideRequest) ([]override.Change, error) {
 	changes, err := rulefile.Overrides(inputsOf(r.Files))
 	if err != nil {
 		return nil, err
@@ -240,43 +277,48 @@ func toAdd(r api.OverrideRequest) ([]override.Change, error) {
 		changes = append(changes, c)
 	}
 	seen := map[string]bool{}
-	var last []override.Change
+	var kept []override.Change
 	for _, c := range slices.Backward(changes) {
 		if !seen[c.Subject()] {
-			seen[c.Subject()], last = true, append(last, c)
+			seen[c.Subject()], kept = true, append(kept, c)
 		}
 	}
-	slices.Reverse(last)
-	return last, nil
+	slices.Reverse(kept)
+	return kept, nil
 }
 
-// edited is a list without the lines that are removed or replaced, and with the new ones at its end.
-func edited(text string, added []override.Change, remove []string) (after string, removed int, err error) {
-	replaced, found := map[string]bool{}, make([]bool, len(remove))
+// editOverrideList returns a list without the removed or replaced lines, and with the added ones at its end.
+func editOverrideList(text string, added []override.Change, remove []string) (after string, removed int, err error) {
+	replaced := map[string]bool{}
+	found := make([]bool, len(remove))
 	for _, c := range added {
 		replaced[c.Subject()] = true
 	}
 	var matchers []func(override.Change) bool
 	for _, what := range remove {
-		matchers = append(matchers, override.Naming(what))
+		// MatcherFor returns a predicate for the overrides that the text refers to.
+		matchers = append(matchers, override.MatcherFor(what))
 	}
 	var b strings.Builder
 	for line := range strings.Lines(text) {
 		c, err := override.ParseLine(strings.TrimPrefix(line, "\ufeff"))
-		gone := false
-		for i, names := range matchers {
-			if err == nil && names(c) {
-				found[i], gone = true, true
+		isRemoved := false
+		for i, matches := range matchers {
+			if err == nil && matches(c) {
+				found[i] = true
+				isRemoved = true
 			}
 		}
-		if gone {
+		if isRemoved {
 			removed++
 		} else if err != nil || !replaced[c.Subject()] {
 			b.WriteString(strings.TrimRight(line, "\r\n") + "\n")
 		}
 	}
 	if i := slices.Index(found, false); i >= 0 {
-		return "", 0, api.Problemf(api.CodeNotFound, "see: fengsui override list; one from a site above is undone by adding its opposite", "this site has no override %.200q", remove[i])
+		return "", 0, api.Problemf(api.CodeNotFound,
+			"see: fengsui override list; one from a site above is undone by adding its opposite",
+			"this site has no override %.200q", remove[i])
 	}
 	for _, c := range added {
 		b.WriteString(c.String() + "\n")

@@ -18,9 +18,10 @@ import (
 	"fengsui/node/site/policy/rollout"
 )
 
-const rulesListed = 200
+const maxRulesListed = 200
 
-// rule returns the rule that a line is, or that it comments out. It only glances: sets have tens of thousands.
+// rule returns the rule on a line, even if it is commented out. The test is superficial, because sets have tens of
+// thousands of lines.
 func (l line) rule() (text string, ok bool) {
 	text = strings.TrimLeft(l.text, "# \t")
 	return text, strings.HasSuffix(text, ")") && strings.Contains(text, "sid:")
@@ -30,14 +31,15 @@ func hasSID(text string, sid uint32) bool {
 	return strings.Contains(text, strconv.FormatUint(uint64(sid), 10)) && sidOf(text) == sid
 }
 
-// Rules looks through the built-in signatures and the newest version of every rule set that this site holds, with the overrides applied.
+// Rules searches the built-in signatures and the newest version of every rule set that this site holds, with the
+// overrides applied.
 func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, error) {
 	out := api.RuleList{Rules: []api.TrafficRule{}}
 	sets, err := e.ruleSets()
 	if err != nil {
 		return out, err
 	}
-	layer, err := e.layerOver(ctx, sets)
+	layer, err := e.overrideLayer(ctx, sets)
 	if err != nil {
 		return out, err
 	}
@@ -49,7 +51,7 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 		text = strings.ToLower(text)
 		return !slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(text, w) })
 	}
-	var compiled []signature.Source
+	var toCompile []signature.Source
 	for i, set := range sets {
 		r := api.TrafficRule{Issuer: set.issuer, Name: set.name, Version: set.version, Builtin: set.issuer == ""}
 		for l := range lines(policy.KindRuleset, set.Text) {
@@ -57,7 +59,9 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 				r.Group = strings.TrimSuffix(path.Base(file), ".rules")
 			}
 			effect, overridden := layer.effects[override.Place{Source: i, Line: l.number}]
-			if r.Off = overridden && !effect.On || !overridden && !l.entry(); !r.Off {
+			// An override decides whether the rule is on. Without one, a commented-out rule is off.
+			r.Off = overridden && !effect.On || !overridden && !l.isEntry()
+			if !r.Off {
 				out.Total++
 			}
 			text, ok := l.rule()
@@ -66,19 +70,29 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 			}
 			state, count := "on", &out.On
 			if r.Off {
-				state, count = "off", &out.Off
+				state = "off"
+				count = &out.Off
 			}
-			if *count++; len(out.Rules) < rulesListed && (f.State == "" || f.State == state) {
-				r.SID, r.Text, r.Commented, r.Silent, r.Overrides = sidOf(text), text, !l.entry(), effect.Silent, nil
+			*count++
+			if len(out.Rules) < maxRulesListed && (f.State == "" || f.State == state) {
+				r.SID = sidOf(text)
+				r.Text = text
+				r.Commented = !l.isEntry()
+				r.Silent = effect.Silent
+				r.Overrides = nil
 				for _, n := range effect.Changes {
 					r.Overrides = append(r.Overrides, layer.list[n])
 				}
 				out.Rules = append(out.Rules, r)
-				compiled = append(compiled, signature.Source{Name: strconv.Itoa(len(compiled)), Text: cmp.Or(effect.Text, text)})
+				// Each listed rule is its own source, named after its index in out.Rules.
+				toCompile = append(toCompile, signature.Source{
+					Name: strconv.Itoa(len(toCompile)),
+					Text: cmp.Or(effect.Text, text),
+				})
 			}
 		}
 	}
-	set, _ := signature.Compile(compiled, layer.options) // a refused rule stays without a level
+	set, _ := signature.Compile(toCompile, layer.options) // a refused rule is listed without a level
 	set.Rules(func(m *signature.Meta) {
 		i, _ := strconv.Atoi(m.File)
 		r := &out.Rules[i]
@@ -88,7 +102,8 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 	return out, ctx.Err()
 }
 
-// PutRule issues an own rule set with one rule added or replaced. Every other byte of it stays.
+// PutRule issues the next version of one of this site's rule sets, with one rule added or replaced. The rest of the
+// text is unchanged.
 func (e *Editor) PutRule(ctx context.Context, r api.RuleEdit) (none api.Policy, err error) {
 	text := dryrun.OneLine(r.Text)
 	sid := sidOf(text)
@@ -97,42 +112,57 @@ func (e *Editor) PutRule(ctx context.Context, r api.RuleEdit) (none api.Policy, 
 			return none, err
 		}
 	}
-	if sid != r.SID { // nodes would refuse the whole set for a sid that is taken
+	if sid != r.SID { // nodes would refuse the whole set for a duplicate sid
 		taken, err := e.Rules(ctx, api.RuleFilter{SID: sid})
 		if err != nil {
 			return none, err
 		}
 		if len(taken.Rules) > 0 {
-			return none, api.Problemf(api.CodeConflict, "choose another", "sid %d is taken in the rule set %s of %s", sid, taken.Rules[0].Name, taken.Rules[0].Issuer)
+			return none, api.Problemf(api.CodeConflict, "choose another", "sid %d is taken in the rule set %s of %s",
+				sid, taken.Rules[0].Name, taken.Rules[0].Issuer)
 		}
 	}
-	d, set, err := e.own(policy.KindRuleset, r.Name)
+	d, set, err := e.newestOwn(policy.KindRuleset, r.Name)
 	if err != nil {
 		return none, err
 	}
-	if dossier, err := e.Rollouts.Shelf.Dossier(issue.KeyOf(d)); err != nil {
+	if history, err := e.Rollouts.Store.DocumentInfo(issue.KeyOf(d)); err != nil {
 		return none, err
-	} else if issue.Unfinished(d, dossier.Progress) { // the next version would bring all of it to everybody at once
-		return none, api.Problemf(api.CodeConflict, "let it finish, or roll it back", "version %d of the rule set %s is rolling out", d.GetVersion(), r.Name)
+	} else if issue.Unfinished(d, history.Progress) {
+		// a new version would send the unfinished one's changes to all sites at once
+		return none, api.Problemf(api.CodeConflict, "let it finish, or roll it back",
+			"version %d of the rule set %s is rolling out", d.GetVersion(), r.Name)
 	}
 	if r.Off {
 		text = "# " + text
 	}
-	set, ok := replace(set, r.SID, text)
+	set, ok := replaceRule(set, r.SID, text)
 	if !ok {
-		return none, api.Problemf(api.CodeNotFound, "a rule from above is changed by the site that issued it", "this site's rule set %s has no rule %d", r.Name, r.SID)
+		return none, api.Problemf(api.CodeNotFound, "a rule from above is changed by the site that issued it",
+			"this site's rule set %s has no rule %d", r.Name, r.SID)
 	}
 	if r.Replaces == 0 {
 		r.Replaces = d.GetVersion()
 	}
 	return e.Issue(ctx, api.PolicyRequest{
-		Kind: policy.KindRuleset, Name: r.Name, Targets: d.GetTargets(), Body: []byte(set), Replaces: r.Replaces, Shrink: true, Empty: true,
-		Terms: rollout.PolicyOf(d).Terms, Force: r.Off, // a set with two bad rules is mended one by one
+		Kind:     policy.KindRuleset,
+		Name:     r.Name,
+		Targets:  d.GetTargets(),
+		Body:     []byte(set),
+		Replaces: r.Replaces,
+		// Shrink and Empty confirm that the set may lose half or all of its entries.
+		Shrink: true,
+		Empty:  true,
+		// Force, below, is set when a rule is switched off, so that a set with two bad rules can be fixed one rule at a
+		// time.
+		Terms: rollout.PolicyOf(d).Terms,
+		Force: r.Off,
 	})
 }
 
-// replace puts text in the place of the rule sid, the one in force rather than a copy in a comment; for sid 0, at the end.
-func replace(set string, sid uint32, text string) (string, bool) {
+// replaceRule replaces the rule sid with text, preferring an active rule to a commented-out copy. If sid is 0, it
+// appends text.
+func replaceRule(set string, sid uint32, text string) (string, bool) {
 	if sid == 0 {
 		if set != "" && !strings.HasSuffix(set, "\n") {
 			set += "\n"
@@ -141,7 +171,7 @@ func replace(set string, sid uint32, text string) (string, bool) {
 	}
 	var at line
 	for l := range lines(policy.KindRuleset, set) {
-		if old, ok := l.rule(); ok && !at.entry() && hasSID(old, sid) {
+		if old, ok := l.rule(); ok && !at.isEntry() && hasSID(old, sid) {
 			at = l
 		}
 	}

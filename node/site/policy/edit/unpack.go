@@ -18,7 +18,7 @@ import (
 	"fengsui/node/site/policy/rulefile"
 )
 
-const reasonsListed = 20
+const maxReasonsListed = 20
 
 func inputsOf(files []api.PolicyFile) (inputs []rulefile.Input) {
 	for _, f := range files {
@@ -27,11 +27,12 @@ func inputsOf(files []api.PolicyFile) (inputs []rulefile.Input) {
 	return inputs
 }
 
-// Refusal says why a request would not be signed; "" if it would, or if its sender only has to confirm that it shrinks.
+// Refusal returns the reason why a request would not be signed. It returns "" if it would be, or if its sender only has
+// to confirm that the document shrinks.
 func (e *Editor) Refusal(ctx context.Context, r api.PolicyRequest) (string, error) {
-	err := e.Rollouts.Editable(r.Kind, r.Name)
+	err := e.Rollouts.CheckEditable(r.Kind, r.Name)
 	if err == nil && !r.Force {
-		err = e.Rollouts.Vet(ctx, r)
+		err = e.Rollouts.CheckLocally(ctx, r)
 	}
 	if p := new(api.Problem); errors.As(err, &p) {
 		return p.Message, nil
@@ -41,7 +42,7 @@ func (e *Editor) Refusal(ctx context.Context, r api.PolicyRequest) (string, erro
 	return e.CheckBody(r), nil
 }
 
-// CheckBody says what the check of its kind has against a body; "" if nothing.
+// CheckBody runs the check of the request's kind, and returns its error message, or "" if the body passes.
 func (e *Editor) CheckBody(r api.PolicyRequest) string {
 	if check := e.Checks[r.Kind]; check != nil {
 		if err := check(r.Name, r.Body); err != nil {
@@ -51,18 +52,22 @@ func (e *Editor) CheckBody(r api.PolicyRequest) string {
 	return ""
 }
 
-// Entries counts the rules or other entries of a body.
-func Entries(kind string, body []byte) int {
+// CountEntries counts the rules or other entries of a body.
+func CountEntries(kind string, body []byte) int {
 	text, _ := policy.Text(body) // see Editor.text
-	return entries(kind, text)
+	return countEntries(kind, text)
 }
 
-// SkipRefused leaves the rules out of a draft that this node would refuse it for, also those whose id another policy has. skipped is nil if there is none.
-func (e *Editor) SkipRefused(ctx context.Context, kind, name string, body []byte) (kept []byte, skipped *api.SkippedRules, err error) {
+// SkipRefused removes from a draft the rules for which this node would refuse it, including those whose ID another
+// policy uses. skipped is nil if there are none.
+func (e *Editor) SkipRefused(
+	ctx context.Context, kind, name string, body []byte,
+) (kept []byte, skipped *api.SkippedRules, err error) {
 	if kind != policy.KindRuleset && kind != policy.KindSigma {
-		return nil, nil, api.Problemf(api.CodeBadRequest, "", "rules are skipped in the kinds ruleset and sigma, not in %s", kind)
+		return nil, nil, api.Problemf(api.CodeBadRequest,
+			"", "rules are skipped in the kinds ruleset and sigma, not in %s", kind)
 	}
-	if !utf8.Valid(body) { // gzip, or lines that are left out below
+	if !utf8.Valid(body) { // the body is gzip, or has invalid lines that are left out below
 		file, err := bodyFile(body)
 		if err != nil {
 			return nil, nil, api.Problemf(api.CodeBadRequest, "", "%v", err)
@@ -72,7 +77,8 @@ func (e *Editor) SkipRefused(ctx context.Context, kind, name string, body []byte
 	key := policy.Key{Issuer: e.Rollouts.Site.String(), Kind: kind, Name: name}
 	skipped = &api.SkippedRules{}
 	skip := func(reason string) {
-		if skipped.Count++; len(skipped.Reasons) < reasonsListed {
+		skipped.Count++
+		if len(skipped.Reasons) < maxReasonsListed {
 			skipped.Reasons = append(skipped.Reasons, fmt.Sprintf("%.300s", reason))
 		}
 	}
@@ -89,7 +95,7 @@ func (e *Editor) SkipRefused(ctx context.Context, kind, name string, body []byte
 
 // skipSignatures comments the refused rules out.
 func (e *Editor) skipSignatures(ctx context.Context, key policy.Key, body []byte, skip func(string)) ([]byte, error) {
-	if refused := policy.TooMany([]policy.Document{{Key: key, Body: body}}); len(refused) > 0 {
+	if refused := policy.RefuseExcessRules([]policy.Document{{Key: key, Body: body}}); len(refused) > 0 {
 		return nil, api.Problemf(api.CodeBadRequest, "", "%s", refused[key])
 	}
 	docs, err := e.inForce(ctx, policy.KindRuleset)
@@ -106,21 +112,24 @@ func (e *Editor) skipSignatures(ctx context.Context, key policy.Key, body []byte
 	taken := map[uint32]string{}
 	for _, s := range others {
 		for l := range lines(policy.KindRuleset, s.Text) {
-			if l.entry() {
+			if l.isEntry() {
 				taken[sidOf(l.text)] = s.Name
 			}
 		}
 	}
 	text := string(body)
-	_, refusals := signature.Compile([]signature.Source{{Text: text}}, e.Runner.Current())
+	_, refusals := signature.Compile([]signature.Source{{Text: text}}, e.Runner.CurrentOptions())
 	slices.SortStableFunc(refusals, func(a, b signature.Refusal) int { return cmp.Compare(a.Line, b.Line) })
 	var out bytes.Buffer
 	for l := range lines(policy.KindRuleset, text) {
 		raw, reason := text[l.start:l.end], ""
-		for last := l.number + strings.Count(strings.TrimSuffix(raw, "\n"), "\n"); len(refusals) > 0 && refusals[0].Line <= last; refusals = refusals[1:] {
+		// Consume the refusals for all physical lines of this logical line.
+		for last := l.number +
+			strings.Count(strings.TrimSuffix(raw, "\n"),
+				"\n"); len(refusals) > 0 && refusals[0].Line <= last; refusals = refusals[1:] {
 			reason = strings.TrimPrefix(refusals[0].Keyword+": "+refusals[0].Reason, ": ")
 		}
-		if !l.entry() {
+		if !l.isEntry() {
 			out.WriteString(strings.ToValidUTF8(raw, "?"))
 			continue
 		}
@@ -140,7 +149,7 @@ func (e *Editor) skipSignatures(ctx context.Context, key policy.Key, body []byte
 	return out.Bytes(), ctx.Err()
 }
 
-// skipSigma leaves out the files with a refused rule, then those that needed them.
+// skipSigma leaves out the files that have a refused rule, and then the files that depend on them.
 func (e *Editor) skipSigma(ctx context.Context, key policy.Key, body []byte, skip func(string)) ([]byte, error) {
 	others, err := e.sigmaFiles(ctx, key)
 	if err != nil {

@@ -1,7 +1,8 @@
-// Package listfile turns tables and loosely typed lists into the canonical text of a policy, which sites of every release apply. It holds what the
-// kinds share: the choice between canonical text and conversion, the account, and the limits. Each kind brings a Format.
+// Package listfile converts tables and loosely formatted lists into the canonical text of a policy, which sites of
+// every release can apply. It holds the logic that the kinds share: the choice between canonical text and conversion,
+// the conversion report, and the limits. Each kind supplies a Format.
 //
-// A policy replaces its last version whole, so one row that is not understood refuses the files.
+// A policy replaces its previous version completely, so the files are refused if even one row is not understood.
 //
 // Concurrency: there is no shared state.
 package listfile
@@ -21,35 +22,35 @@ import (
 
 const (
 	notesMax   = 20
-	faultsMax  = 100 // reading stops here
+	errorsMax  = 100 // reading stops at this number of errors
 	remarkMax  = 120 // characters
 	reasonsMax = 3
 )
 
-// Format reads the files of one kind of policy.
+// Format describes how to read the files of one kind of policy.
 type Format struct {
 	Fields  []table.Field // the columns of its tables
 	RowsMax int
-	// Template names the fields of the template, in its order.
+	// Template lists the fields of the template table, in order.
 	Template []string
-	// Canonical tells whether a text needs no conversion.
+	// Canonical reports whether a text needs no conversion.
 	Canonical func(text []byte) bool
-	// Convert makes one body of r.Files. It reports what it does not understand to r.
+	// Convert builds one body from r.Files, and reports any errors to r.
 	Convert func(r *Reading) []byte
 }
 
-// Source is one file.
+// Source is one input file.
 type Source struct {
 	Name    string
 	Content []byte
 	Text    []byte // decoded; nil for a workbook
 }
 
-// Result is a body, and how it was made.
+// Result is a converted body, with a report of the conversion.
 type Result struct {
-	Body    []byte
-	Account *api.PolicyAccount // nil for canonical text
-	Table   *table.Summary     // of the first file that is a table
+	Body   []byte
+	Report *api.PolicyAccount // nil for canonical text
+	Table  *table.Summary     // of the first file that is a table
 }
 
 // Reading is a conversion in progress.
@@ -58,19 +59,19 @@ type Reading struct {
 	Columns table.Mapping
 
 	files   []Source
-	current string // what precedes a place, where there are several files
-	account api.PolicyAccount
+	current string // name of the current file, which prefixes messages if there are several
+	report  api.PolicyAccount
 	summary *table.Summary
 	guessed *table.Summary // the likeliest headings of a file without known ones
-	faults  []string
+	errs    []string
 }
 
-// Read makes the body of a policy. With an error the result still describes the table, so that its columns can be corrected.
+// Read builds the body of a policy. Even on error the result describes the table, so that its columns can be corrected.
 func (f Format) Read(files []rulefile.File, columns table.Mapping) (Result, error) {
 	r := &Reading{Format: f, Columns: columns}
 	for _, file := range files {
 		s := Source{Name: file.Name, Content: file.Content}
-		if !rulefile.IsOffice(file.Content) {
+		if !rulefile.IsOOXMLOrODF(file.Content) {
 			text, _, err := document.Decode(file.Content)
 			if err != nil {
 				return Result{}, fmt.Errorf("%s: %w", file.Name, err)
@@ -83,23 +84,23 @@ func (f Format) Read(files []rulefile.File, columns table.Mapping) (Result, erro
 		r.files = append(r.files, s)
 	}
 	body := f.Convert(r)
-	result := Result{Account: &r.account, Table: r.summary}
-	if r.summary == nil && len(r.faults) > 0 {
+	result := Result{Report: &r.report, Table: r.summary}
+	if r.summary == nil && len(r.errs) > 0 {
 		result.Table = r.guessed
 	}
 	switch {
 	case r.Stopped():
-		return result, errors.New(policy.Reasons(r.faults[:reasonsMax]) + "; and many more")
-	case len(r.faults) > 0:
-		return result, errors.New(policy.Reasons(r.faults))
-	case r.account.Entries == 0 && r.account.Skipped > 0:
-		return result, errors.New("no entry was read: " + policy.Reasons(r.account.Notes))
+		return result, errors.New(policy.JoinReasons(r.errs[:reasonsMax]) + "; and many more")
+	case len(r.errs) > 0:
+		return result, errors.New(policy.JoinReasons(r.errs))
+	case r.report.Entries == 0 && r.report.Skipped > 0:
+		return result, errors.New("no entry was read: " + policy.JoinReasons(r.report.Notes))
 	}
 	result.Body = body
 	return result, nil
 }
 
-// Files yields the files. Places that are reported meanwhile are in the current one.
+// Files yields the input files. Messages that are reported meanwhile refer to the current file.
 func (r *Reading) Files(yield func(Source) bool) {
 	for _, s := range r.files {
 		if len(r.files) > 1 {
@@ -111,10 +112,14 @@ func (r *Reading) Files(yield func(Source) bool) {
 	}
 }
 
-// Table reads a file as a table. It is nil if the file has no known heading, and then lines is its text, for a workbook the cells as CSV. Both are nil
-// after a fault. Call Use when the table is taken.
+// Table reads a file as a table. If the file has no known heading, t is nil and lines is its text, or for a workbook
+// its cells as CSV. Both are nil after an error. Call ValidRows to process the table.
 func (r *Reading) Table(s Source) (t *table.Table, lines []byte) {
-	t, err := table.Read(s.Content, table.Options{Fields: r.Format.Fields, Mapping: r.Columns, RowsMax: r.Format.RowsMax})
+	t, err := table.Read(s.Content, table.Options{
+		Fields:  r.Format.Fields,
+		Mapping: r.Columns,
+		RowsMax: r.Format.RowsMax,
+	})
 	if err == nil {
 		return t, nil
 	}
@@ -122,35 +127,41 @@ func (r *Reading) Table(s Source) (t *table.Table, lines []byte) {
 		r.guessed = &t.Summary
 	}
 	if errors.Is(err, table.ErrNoHeader) && len(r.Columns) == 0 {
-		if lines, err = s.Text, nil; lines == nil {
+		lines = s.Text
+		err = nil
+		if lines == nil {
 			lines, err = r.onlySheet(s.Content)
 		}
 	}
 	if err != nil {
-		r.Fault("", "%v", err)
+		r.AddError("", "%v", err)
 	}
 	return nil, lines
 }
 
-// onlySheet returns a workbook without headings as CSV. Of several sheets nothing tells which are meant.
+// onlySheet returns a workbook without headings as CSV. It refuses one with several sheets, because it cannot tell
+// which are meant.
 func (r *Reading) onlySheet(content []byte) ([]byte, error) {
-	book, err := table.Open(content, r.Format.RowsMax)
+	workbook, err := table.Open(content, r.Format.RowsMax)
 	if err != nil {
 		return nil, err
 	}
 	sheets := 0
-	summary, _ := book.Scan(table.Scanner{IsHeader: func([]string) bool { sheets++; return true }}, func(table.Row) error { return nil }) // only counts
+	// The scan only counts the sheets, by accepting the first row of each as its header.
+	summary, _ := workbook.Scan(table.Scanner{IsHeader: func([]string) bool { sheets++; return true }},
+		func(table.Row) error { return nil })
 	if sheets > 1 {
 		return nil, errors.New("the workbook has several sheets, and none has a known heading: begin with the template, or name the columns with --column HEADING=FIELD")
 	}
+	// Whole is false if a sheet with rows was left out.
 	if !summary.Whole() {
 		r.Skip("", "a hidden sheet")
 	}
-	return book.Text(), nil
+	return workbook.Text(), nil
 }
 
-// Use yields the sound rows of a table, and counts them.
-func (r *Reading) Use(t *table.Table) func(yield func(table.Row) bool) {
+// ValidRows yields the valid rows of a table, and counts all rows.
+func (r *Reading) ValidRows(t *table.Table) func(yield func(table.Row) bool) {
 	if r.summary == nil {
 		r.summary = &t.Summary
 	} else {
@@ -160,8 +171,9 @@ func (r *Reading) Use(t *table.Table) func(yield func(table.Row) bool) {
 	}
 	return func(yield func(table.Row) bool) {
 		for _, row := range t.Rows {
-			if r.account.Rows++; row.Fault != "" {
-				r.Fault(row.Place(), "%s", row.Fault)
+			r.report.Rows++
+			if row.Fault != "" {
+				r.AddError(row.Place(), "%s", row.Fault)
 			} else if r.Stopped() || !yield(row) {
 				return
 			}
@@ -175,68 +187,69 @@ func Lines(text []byte) func(yield func(number int, line string) bool) {
 		number := 0
 		for line := range strings.Lines(string(text)) {
 			number++
-			if line = strings.TrimSpace(line); strings.Trim(line, ",\t \"") != "" && !yield(number, line) {
+			line = strings.TrimSpace(line)
+			if strings.Trim(line, ",\t \"") != "" && !yield(number, line) {
 				return
 			}
 		}
 	}
 }
 
-// Line is the place of a line.
+// Line formats a line number as a place for messages.
 func Line(number int) string { return fmt.Sprintf("line %d", number) }
 
-// Cell is the folded text of a field, "" without such a column.
+// Cell returns the normalized text of a field, or "" if the table has no such column.
 func Cell(row table.Row, field string) string {
 	text, _ := row.Cell(field)
 	return document.Fold(text)
 }
 
-// Blank tells whether a folded cell says that there is nothing.
+// Blank reports whether a normalized cell is empty or holds a placeholder such as "-" or "n/a".
 func Blank(cell string) bool {
 	return strings.Trim(cell, "-—–/\\ ") == "" || cell == "无" || cell == "暂无" || strings.EqualFold(cell, "n/a")
 }
 
-// Remark makes one short line of a text, to stand in a comment.
+// Remark reduces a text to one short line, for use in a comment.
 func Remark(text string) string {
 	words := strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) })
 	return fmt.Sprintf("%.*s", remarkMax, strings.Join(words, " "))
 }
 
-// Row counts a line that was read.
-func (r *Reading) Row() { r.account.Rows++ }
+// CountRow counts a line that was read.
+func (r *Reading) CountRow() { r.report.Rows++ }
 
-// Entry counts an entry of the body, and returns how many there are.
-func (r *Reading) Entry() int {
-	r.account.Entries++
-	return r.account.Entries
+// CountEntry counts an entry of the body, and returns the total.
+func (r *Reading) CountEntry() int {
+	r.report.Entries++
+	return r.report.Entries
 }
 
-// Skip counts something that is left out, and says why.
+// Skip counts an item that is left out, and notes the reason.
 func (r *Reading) Skip(place, format string, args ...any) {
-	r.account.Skipped++
+	r.report.Skipped++
 	r.Note(place, "skipped: "+format, args...)
 }
 
-// Note tells how something was understood.
+// Note adds a remark on how an item was interpreted.
 func (r *Reading) Note(place, format string, args ...any) {
-	if len(r.account.Notes) < notesMax {
-		r.account.Notes = append(r.account.Notes, r.at(place, format, args))
+	if len(r.report.Notes) < notesMax {
+		r.report.Notes = append(r.report.Notes, r.formatMessage(place, format, args))
 	} else {
-		r.account.MoreNotes++
+		r.report.MoreNotes++
 	}
 }
 
-// Fault refuses the files.
-func (r *Reading) Fault(place, format string, args ...any) {
+// AddError records an error, which causes the files to be refused.
+func (r *Reading) AddError(place, format string, args ...any) {
 	if !r.Stopped() {
-		r.faults = append(r.faults, r.at(place, format, args))
+		r.errs = append(r.errs, r.formatMessage(place, format, args))
 	}
 }
 
-// Stopped tells that there are so many faults that reading on is of no use.
-func (r *Reading) Stopped() bool { return len(r.faults) >= faultsMax }
+// Stopped reports whether there are so many errors that reading should stop.
+func (r *Reading) Stopped() bool { return len(r.errs) >= errorsMax }
 
-func (r *Reading) at(place, format string, args []any) string {
+func (r *Reading) formatMessage(place, format string, args []any) string {
 	text := fmt.Sprintf(format, args...)
 	for _, before := range []string{place, r.current} {
 		if before != "" {

@@ -24,12 +24,15 @@ import (
 	"fengsui/node/site/policy/rulefile"
 )
 
-// policyBytesMax bounds what one document may hold; the node has the final say.
+// policyBytesMax is the size above which a policy's content is compressed before it is sent. The node enforces the
+// actual limit.
 const policyBytesMax = 32 << 20
 
 func policyIssueCommand() command.Command {
 	return command.Command{
-		Name: "policy issue", Args: "KIND NAME FILE… [--site SITE…] [--canary SITE…] [--share PERCENT…] [--column HEADING=FIELD…] [--empty] [--shrink] [--skip-refused] [--force] [--yes] [--json]", Summary: "issue a policy, such as a rule set, indicator list or block list, to the sites below",
+		Name:    "policy issue",
+		Args:    "KIND NAME FILE… [--site SITE…] [--canary SITE…] [--share PERCENT…] [--column HEADING=FIELD…] [--empty] [--shrink] [--skip-refused] [--force] [--yes] [--json]",
+		Summary: "issue a policy, such as a rule set, indicator list or block list, to the sites below",
 		Help: `KIND is ruleset (Suricata rules), sigma (Sigma rules over logs and flows; files, or a folder with all its *.yml), scenario (behaviour over time),
 business (descriptions of systems), model (of generated names), traits (of files), packs (mapping packs for logs), indicators (one per line, such as
 "ip 203.0.113.7") or blocklist (addresses and prefixes, one per line; enforced by nodes that are allowed to). FILE "-" is standard input; files may
@@ -47,7 +50,7 @@ Each site verifies, commits and applies it, and reports the result: ` + "`fengsu
     fengsui policy issue blocklist campaign-42 bad-addresses.txt --site 440100` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			r, err := readDraft(f, args)
+			r, err := parsePolicyRequest(f, args)
 			if err != nil {
 				return err
 			}
@@ -58,7 +61,7 @@ Each site verifies, commits and applies it, and reports the result: ` + "`fengsu
 			if err := confirmBlocks(ctx, f, c, r); err != nil {
 				return err
 			}
-			return issueAsking(e, f, r.Shrink, func(shrink bool) (api.Policy, error) {
+			return issueWithShrinkPrompt(e, f, r.Shrink, func(shrink bool) (api.Policy, error) {
 				r.Shrink = shrink
 				return c.IssuePolicy(ctx, r)
 			})
@@ -66,7 +69,7 @@ Each site verifies, commits and applies it, and reports the result: ` + "`fengsu
 	}
 }
 
-// readFiles puts the files behind KIND and NAME into a request.
+// readFiles reads the files named after KIND and NAME into a request.
 func readFiles(e command.Env, r *api.PolicyRequest, names []string) error {
 	if kinds := policy.Kinds(); !slices.Contains(kinds, r.Kind) {
 		return command.Usagef("unknown kind %q; kinds are %s", r.Kind, strings.Join(kinds, ", "))
@@ -75,27 +78,34 @@ func readFiles(e command.Env, r *api.PolicyRequest, names []string) error {
 	if err != nil || len(names) == 0 {
 		return err
 	}
+	// Most kinds are joined into one body here. These three may be tables, so their files are sent separately.
 	if !slices.Contains([]string{policy.KindBlocklist, policy.KindCalendar, policy.KindWebsites}, r.Kind) {
 		r.Body, err = joinBody(e, r.Kind, names, inputs)
 		return err
 	}
 	files, err := rulefile.Files(r.Kind, inputs) // the node converts them, as it does for the console
 	for _, file := range files {
-		if len(file.Content) > policyBytesMax/len(files) && !rulefile.IsOffice(file.Content) {
-			file.Content = Squeezed(file.Content)
+		if len(file.Content) > policyBytesMax/len(files) && !rulefile.IsOOXMLOrODF(file.Content) {
+			file.Content = Gzip(file.Content)
 		}
 		r.Files = append(r.Files, api.PolicyFile{Name: fmt.Sprintf("%.255s", file.Name), Content: file.Content})
 	}
-	if len(r.Files) == 1 { // older nodes take only a body
-		r.Body, r.Files = r.Files[0].Content, nil
+	if len(r.Files) == 1 { // older nodes accept only Body, not Files
+		r.Body = r.Files[0].Content
+		r.Files = nil
 	}
 	return err
 }
 
-// joinBody joins files into one document.
+// joinBody joins files into the body of one policy.
 func joinBody(e command.Env, kind string, names []string, inputs []rulefile.Input) ([]byte, error) {
-	if kind == policy.KindCatalog && !slices.ContainsFunc(inputs, func(in rulefile.Input) bool { return in.Content == nil || rulefile.IsArchive(in.Content) }) && !slices.Contains(names, "-") {
-		return condensedCatalog(e, names) // it says what was not read
+	// A catalog is compacted if all its inputs are plain files, not folders, archives or standard input.
+	if kind == policy.KindCatalog &&
+		!slices.ContainsFunc(inputs, func(in rulefile.Input) bool {
+			return in.Content == nil || rulefile.IsArchive(in.Content)
+		}) &&
+		!slices.Contains(names, "-") {
+		return compactCatalogBody(e, names) // compactCatalogBody reports the entries that could not be read
 	}
 	body, err := rulefile.Join(kind, inputs)
 	if kind == policy.KindRuleset {
@@ -104,8 +114,8 @@ func joinBody(e command.Env, kind string, names []string, inputs []rulefile.Inpu
 				strings.Join(unknown, ", "))
 		}
 	}
-	if len(body) > policyBytesMax && kind != policy.KindSigma { // nodes read gzip
-		body = Squeezed(body)
+	if len(body) > policyBytesMax && kind != policy.KindSigma { // nodes accept gzip
+		body = Gzip(body)
 	}
 	return body, err
 }
@@ -128,14 +138,17 @@ func readInputs(e command.Env, kind string, names []string) ([]rulefile.Input, e
 	return inputs, nil
 }
 
-// issueAsking issues a document. Where it would shrink by half or more, a person at a terminal is asked; a script has to say --shrink, for which --yes does not stand.
-func issueAsking(e command.Env, f *command.Flags, shrink bool, issue func(shrink bool) (api.Policy, error)) error {
+// issueWithShrinkPrompt issues a policy. If it would shrink by half or more, a user at a terminal is asked to confirm.
+// A script must pass --shrink, because --yes does not imply it.
+func issueWithShrinkPrompt(
+	e command.Env, f *command.Flags, shrink bool, issue func(shrink bool) (api.Policy, error),
+) error {
 	p, err := issue(shrink)
 	var refusal *api.Problem
 	if in, ok := e.Stdin.(*os.File); ok && terminal.IsTerminal(in) {
-		f.Env.Terminal = true // this question is asked also when the output goes through a pipe
+		f.Env.Terminal = true // prompt even if the output goes to a pipe
 	}
-	if f.Asks() && errors.As(err, &refusal) && refusal.Code == api.CodeShrinks {
+	if f.WillPrompt() && errors.As(err, &refusal) && refusal.Code == api.CodeShrinks {
 		if err := f.Confirm("%s", e.Message(refusal.Message)); err != nil {
 			return err
 		}
@@ -149,31 +162,33 @@ func issueAsking(e command.Env, f *command.Flags, shrink bool, issue func(shrink
 		return command.PrintJSON(e.Stdout, p)
 	}
 	e.Printf("%s %s version %d issued by %s\n", p.Kind, p.Name, p.Version, p.Issuer)
-	printAccount(e, p.Account, p.Table)
+	printConversionSummary(e, p.Account, p.Table)
 	return nil
 }
 
-// printAccount tells what was made of a table or a loose list.
-func printAccount(e command.Env, a *api.PolicyAccount, t *table.Summary) {
-	if a == nil {
+// printConversionSummary prints how a table or a free-form list was converted to policy entries.
+func printConversionSummary(e command.Env, report *api.PolicyAccount, tableSummary *table.Summary) {
+	if report == nil {
 		return
 	}
-	e.Notef("rows read: %d; entries: %d; skipped: %d\n", a.Rows, a.Entries, a.Skipped)
-	notes := a.Notes
-	if t != nil {
-		notes = slices.Concat(t.Notes(), notes)
+	e.Notef("rows read: %d; entries: %d; skipped: %d\n", report.Rows, report.Entries, report.Skipped)
+	notes := report.Notes
+	if tableSummary != nil {
+		notes = slices.Concat(tableSummary.Notes(), notes)
 	}
 	for _, note := range notes {
 		fmt.Fprintln(e.Stderr, " ", terminal.Clean(e.Message(note)))
 	}
-	if a.MoreNotes > 0 {
-		e.Notef("  and %d more\n", a.MoreNotes)
+	if report.MoreNotes > 0 {
+		e.Notef("  and %d more\n", report.MoreNotes)
 	}
 }
 
 func policyRollbackCommand() command.Command {
 	return command.Command{
-		Name: "policy rollback", Args: "KIND NAME [--to VERSION] [--shrink] [--yes] [--json]", Summary: "roll a policy back to its previous content",
+		Name:    "policy rollback",
+		Args:    "KIND NAME [--to VERSION] [--shrink] [--yes] [--json]",
+		Summary: "roll a policy back to its previous content",
 		Help: `Issues the content and the targets of an earlier version as the next one: versions never go backwards. Without --to it is the last version
 that differs from the newest, so a second rollback undoes the first. Eight versions are kept. Only the issuer can do this.
 A roll-out in progress reverts at once to the version that the other sites still have.
@@ -181,19 +196,23 @@ A roll-out in progress reverts at once to the version that the other sites still
     fengsui policy rollback ruleset base` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			to, shrink := f.Uint64("to", 0, "version whose content is wanted"), f.Bool("shrink", false, "losing half of the entries or more is meant")
+			to := f.Uint64("to", 0, "version whose content is wanted")
+			shrink := f.Bool("shrink", false, "losing half of the entries or more is meant")
 			c, err := f.ParseAndDial(args, 2, 2, "a kind and a name")
 			if err != nil {
 				return err
 			}
-			question := f.Sprintf("Policy %s %s will go back to its previous content and targets, at every site.", f.Args[0], f.Args[1])
+			prompt := f.Sprintf("Policy %s %s will go back to its previous content and targets, at every site.",
+				f.Args[0], f.Args[1])
 			if *to != 0 {
-				question = f.Sprintf("Policy %s %s will go back to the content and targets of version %d, at every site.", f.Args[0], f.Args[1], *to)
+				prompt = f.Sprintf(
+					"Policy %s %s will go back to the content and targets of version %d, at every site.", f.Args[0],
+					f.Args[1], *to)
 			}
-			if err := f.Confirm("%s", question); err != nil {
+			if err := f.Confirm("%s", prompt); err != nil {
 				return err
 			}
-			return issueAsking(e, f, *shrink, func(shrink bool) (api.Policy, error) {
+			return issueWithShrinkPrompt(e, f, *shrink, func(shrink bool) (api.Policy, error) {
 				return RollbackPolicy(ctx, c, f.Args[0], f.Args[1], api.RollbackRequest{To: *to, Shrink: shrink})
 			})
 		},
@@ -202,13 +221,17 @@ A roll-out in progress reverts at once to the version that the other sites still
 
 func policyDiffCommand() command.Command {
 	return command.Command{
-		Name: "policy diff", Args: "KIND NAME [--from VERSION] [--to VERSION] [--issuer SITE] [--json]", Summary: "show what changed between two versions of a policy",
+		Name:    "policy diff",
+		Args:    "KIND NAME [--from VERSION] [--to VERSION] [--issuer SITE] [--json]",
+		Summary: "show what changed between two versions of a policy",
 		Help: `Shows removed and added lines, ignoring order and comments; the first 500 changes. Without versions it shows the last change.
 
     fengsui policy diff ruleset base` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			from, to, issuer := f.Uint64("from", 0, "the older version"), f.Uint64("to", 0, "the newer version"), f.String("issuer", "", "site that issued it")
+			from := f.Uint64("from", 0, "the older version")
+			to := f.Uint64("to", 0, "the newer version")
+			issuer := f.String("issuer", "", "site that issued it")
 			c, err := f.ParseAndDial(args, 2, 2, "a kind and a name")
 			if err != nil {
 				return err
@@ -251,14 +274,24 @@ func policyListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, all, []string{"kind", "name", "version>", "issuer", "created", "targets", "states"}, func(p api.Policy) []any {
-				return []any{p.Kind, p.Name, p.Version, p.Issuer, command.When(p.Created), cmp.Or(rollouttext.Terms(e.Printer(), p), e.T("all below")), stateText(e, p.States)}
-			})
+			return command.PrintAll(f, all,
+				[]string{"kind", "name", "version>", "issuer", "created", "targets", "states"},
+				func(p api.Policy) []any {
+					return []any{
+						p.Kind,
+						p.Name,
+						p.Version,
+						p.Issuer,
+						command.FormatTime(p.Created),
+						cmp.Or(rollouttext.Terms(e.Printer(), p), e.T("all below")),
+						stateText(e, p.States),
+					}
+				})
 		},
 	}
 }
 
-// stateText lists counts by state, in a fixed order.
+// stateText formats the counts by state, in a fixed order.
 func stateText(e command.Env, states map[string]int) string {
 	var out []string
 	for _, s := range []string{"applied", "refused", "received", "waiting", "held", "ended", "ahead"} {
@@ -269,7 +302,7 @@ func stateText(e command.Env, states map[string]int) string {
 	return strings.Join(out, e.T(", "))
 }
 
-// policyArgs reads KIND NAME and the issuer.
+// policyArgs parses KIND, NAME and the --issuer flag.
 func policyArgs(e command.Env, args []string) (*command.Flags, *string, error) {
 	f := command.NewFlags(e).ForNode()
 	issuer := f.String("issuer", "", "site that issued it, where several have one of that name")
@@ -298,28 +331,30 @@ func policyShowCommand() command.Command {
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, p)
 			}
-			e.Notef("%s %s version %d issued by %s at %s, digest %s\n", p.Kind, p.Name, p.Version, p.Issuer, command.When(p.Created), p.Digest)
+			e.Notef("%s %s version %d issued by %s at %s, digest %s\n", p.Kind, p.Name, p.Version, p.Issuer,
+				command.FormatTime(p.Created), p.Digest)
 			_, err = e.Stdout.Write(p.Body)
 			return err
 		},
 	}
 }
 
-// Squeezed returns the bytes compressed.
-func Squeezed(plain []byte) []byte {
+// Gzip returns plain compressed with gzip.
+func Gzip(plain []byte) []byte {
 	var b bytes.Buffer
 	w := gzip.NewWriter(&b)
-	_, _ = w.Write(plain) // a Buffer takes everything
+	_, _ = w.Write(plain) // writing to a bytes.Buffer never fails
 	_ = w.Close()
 	return b.Bytes()
 }
 
 // ReadCatalogs reads and joins files of vulnerability data.
 func ReadCatalogs(ctx context.Context, e command.Env, names []string) (*catalog.Catalog, error) {
-	known := catalog.New()
+	merged := catalog.New()
 	for _, name := range names {
 		if err := command.WithInput(ctx, e, name, func(r io.Reader) error {
-			losses, err := known.Read(r)
+			// losses describes the entries that could not be read.
+			losses, err := merged.Read(r)
 			if len(losses) > 0 {
 				e.Notef("%s:\n%s", name, command.LossLines(losses))
 			}
@@ -328,21 +363,22 @@ func ReadCatalogs(ctx context.Context, e command.Env, names []string) (*catalog.
 			return nil, err
 		}
 	}
-	return known, nil
+	return merged, nil
 }
 
-// condensedCatalog is the body of a document: of the files only what nodes use.
-func condensedCatalog(e command.Env, names []string) ([]byte, error) {
-	known, err := ReadCatalogs(context.Background(), e, names)
+// compactCatalogBody builds the body of a vulnerability catalog policy from files, keeping only the data that nodes
+// use.
+func compactCatalogBody(e command.Env, names []string) ([]byte, error) {
+	merged, err := ReadCatalogs(context.Background(), e, names)
 	switch {
 	case err != nil:
 		return nil, err
-	case len(known.Packages) > 0 && len(names) > 1:
-		return nil, command.Usagef("the package of a warning is a document of its own")
-	case len(known.Packages) > 0:
-		return json.MarshalIndent(known.Packages[0], "", "  ")
+	case len(merged.Packages) > 0 && len(names) > 1:
+		return nil, command.Usagef("a warning's package must be issued as a separate document")
+	case len(merged.Packages) > 0:
+		return json.MarshalIndent(merged.Packages[0], "", "  ")
 	}
 	var b bytes.Buffer
-	err = known.Write(&b)
-	return Squeezed(b.Bytes()), err
+	err = merged.Write(&b)
+	return Gzip(b.Bytes()), err
 }

@@ -14,7 +14,8 @@ import (
 )
 
 func overrideAddCommand() command.Command {
-	return command.ForNode("override add", "ACTION SELECTOR [VALUE…] [--reason TEXT] [--name NAME] [--json]", 2, -1, "disable or change rules in a way that survives their updates",
+	return command.ForNode("override add", "ACTION SELECTOR [VALUE…] [--reason TEXT] [--name NAME] [--json]", 2, -1,
+		"disable or change rules in a way that survives their updates",
 		`The override applies at this site and below, to built-in rules too. In a conflict the later one wins, and a site's own wins over one from above.
 
 ACTION    disable | enable | level SELECTOR critical|high|medium|low | threshold SELECTOR "type limit, track by_src, count 1, seconds 60"
@@ -24,7 +25,8 @@ SELECTOR  2019401,2019402 | 2019400-2019499 | group:FILE | classtype:NAME | "met
 
     fengsui override add disable 2029994 --reason "our own scanner"
     fengsui override add level group:emerging-info low`, func(f *command.Flags) command.Action {
-			note, name := f.String("note", "", "why"), overridesFlag(f)
+			note := f.String("note", "", "why")
+			name := overridesFlag(f)
 			f.Alias("reason", "note")
 			return func(ctx context.Context, c *api.Client) error {
 				change, err := override.New(f.Args, *note)
@@ -41,24 +43,28 @@ func overridesFlag(f *command.Flags) *string {
 }
 
 func overrideRemoveCommand() command.Command {
-	return command.ForNode("override remove", "SELECTOR [--action ACTION] [--name NAME] [--json]", 1, -1, "remove overrides of this site",
+	return command.ForNode("override remove", "SELECTOR [--action ACTION] [--name NAME] [--json]", 1, -1,
+		"remove overrides of this site",
 		`Removes every override with that selector, or only that of one action. A line of "override list" is understood too.
 
     fengsui override remove 2029994`, func(f *command.Flags) command.Action {
-			action, name := f.String("action", "", "only the override with this action"), overridesFlag(f)
+			action := f.String("action", "", "only the override with this action")
+			name := overridesFlag(f)
 			return func(ctx context.Context, c *api.Client) error {
-				what := strings.TrimSpace(*action + " " + strings.Join(f.Args, " "))
-				return changeOverrides(ctx, c, f, api.OverrideRequest{Name: *name, Remove: []string{what}})
+				selector := strings.TrimSpace(*action + " " + strings.Join(f.Args, " "))
+				return changeOverrides(ctx, c, f, api.OverrideRequest{Name: *name, Remove: []string{selector}})
 			}
 		})
 }
 
 func overrideImportCommand() command.Command {
-	return command.ForNode("override import", "FILE… [--name NAME] [--json]", 1, -1, "add suricata-update's disable.conf, enable.conf and modify.conf to the overrides",
+	return command.ForNode("override import", "FILE… [--name NAME] [--json]", 1, -1,
+		"add suricata-update's disable.conf, enable.conf and modify.conf to the overrides",
 		`Files are recognised by their names, and applied in that order; classification.config is read too. FILE may be a folder or an archive of them. A file of any other
 name holds overrides as "override list" prints them. If a line cannot be read, nothing is added.
 
-    fengsui override import /etc/suricata/disable.conf /etc/suricata/modify.conf`, func(f *command.Flags) command.Action {
+    fengsui override import /etc/suricata/disable.conf /etc/suricata/modify.conf`,
+		func(f *command.Flags) command.Action {
 			name := overridesFlag(f)
 			return func(ctx context.Context, c *api.Client) error {
 				inputs, err := readInputs(f.Env, policy.KindOverrides, f.Args)
@@ -69,7 +75,10 @@ name holds overrides as "override list" prints them. If a line cannot be read, n
 				if err != nil {
 					return err
 				}
-				return changeOverrides(ctx, c, f, api.OverrideRequest{Name: *name, Files: []api.PolicyFile{{Name: "overrides", Content: append(list, '\n')}}})
+				return changeOverrides(ctx, c, f, api.OverrideRequest{
+					Name:  *name,
+					Files: []api.PolicyFile{{Name: "overrides", Content: append(list, '\n')}},
+				})
 			}
 		})
 }
@@ -82,10 +91,13 @@ func changeOverrides(ctx context.Context, c *api.Client, f *command.Flags, r api
 			fmt.Fprintf(&b, "%s: %s\n", terminal.Clean(o.Text), terminal.Clean(overrideEffect(f, o)))
 		}
 		p := out.Policy
-		return b.String() + f.Sprintf("%d added, %d removed; %s %s version %d issued by %s\n", len(out.Added), out.Removed, p.Kind, p.Name, p.Version, p.Issuer)
+		return b.String() +
+			f.Sprintf("%d added, %d removed; %s %s version %d issued by %s\n", len(out.Added), out.Removed, p.Kind,
+				p.Name, p.Version, p.Issuer)
 	})
 }
 
+// overrideEffect describes how many rules an override matches, and how many it could not fully apply to.
 func overrideEffect(f *command.Flags, o api.RuleOverride) string {
 	effect := f.Sprintf("%d rules", o.Matched)
 	switch o.Matched {
@@ -113,14 +125,15 @@ func overrideListCommand() command.Command {
 				if err != nil {
 					return err
 				}
-				return command.PrintAll(f, all, []string{"issuer", "policy", "override", "effect…"}, func(o api.RuleOverride) []any {
-					return []any{o.Issuer, o.Name, o.Text, overrideEffect(f, o)}
-				})
+				return command.PrintAll(f, all, []string{"issuer", "policy", "override", "effect…"},
+					func(o api.RuleOverride) []any {
+						return []any{o.Issuer, o.Name, o.Text, overrideEffect(f, o)}
+					})
 			}
 		})
 }
 
-// PrintSkipped tells of the rules that were left out of a policy.
+// PrintSkipped prints the rules that were left out of a policy.
 func PrintSkipped(e command.Env, s *api.SkippedRules) {
 	if s == nil {
 		return

@@ -23,21 +23,22 @@ In waves: --canary SITE or LABEL, then --share 25,50 per cent of the sites, then
 --limit alerts=3,drops=0.1,cpu=10,refused=0,ailing=0; otherwise --on-failure pause (the default) or rollback. See docs/en/rollout.md.
 `
 
-// readDraft reads the command line that issuing and checking share.
-func readDraft(f *command.Flags, args []string) (r api.PolicyRequest, err error) {
+// parsePolicyRequest parses the flags and arguments that `policy issue` and `policy check` share.
+func parsePolicyRequest(f *command.Flags, args []string) (r api.PolicyRequest, err error) {
 	f.Var((*command.List)(&r.Targets), "target", "site the policy is for")
 	f.Alias("site", "target")
 	f.Var((*command.List)(&r.Terms.Tiers), "tier", "province, city or county")
 	f.Var((*command.List)(&r.Terms.Labels), "label", "only sites with this label")
 	f.Var((*command.List)(&r.Terms.Needs), "needs", "KIND/NAME that must be in force first")
-	f.Func("from", "in force from this time", timeAhead(&r.Terms.From))
-	f.Func("until", "in force until this time", timeAhead(&r.Terms.Until))
+	f.Func("from", "in force from this time", timeFlagParser(&r.Terms.From))
+	f.Func("until", "in force until this time", timeFlagParser(&r.Terms.Until))
 	f.BoolVar(&r.Empty, "empty", false, "a document without any entry is meant")
 	f.BoolVar(&r.Shrink, "shrink", false, "losing half of the entries or more, or sites, is meant")
 	f.BoolVar(&r.Force, "force", false, "sign what this node would refuse")
 	f.BoolVar(&r.SkipRefused, "skip-refused", false, "leave out the rules that the engine refuses")
 	f.Var(&r.Columns, "column", "HEADING=FIELD: what a column of a table holds")
-	mandatory, fallback := f.Bool("mandatory", false, "no site may hold it"), f.Bool("default", false, "a nearer site's own replaces it")
+	mandatory := f.Bool("mandatory", false, "no site may hold it")
+	isDefault := f.Bool("default", false, "a nearer site's own replaces it")
 	plan := WaveFlags(f)
 	const want = "a kind, a name and at least one file"
 	switch err := f.ParseArgs(args, 2, -1, want); {
@@ -45,19 +46,21 @@ func readDraft(f *command.Flags, args []string) (r api.PolicyRequest, err error)
 		return r, err
 	case len(f.Args) == 2 && !r.Empty:
 		return r, command.Usagef("want %s", want)
-	case *mandatory && *fallback:
+	case *mandatory && *isDefault:
 		return r, command.Usagef("a document is --mandatory or --default, not both")
 	case *mandatory:
 		r.Terms.Binding = "mandatory"
-	case *fallback:
+	case *isDefault:
 		r.Terms.Binding = "default"
 	}
+	// The policy is rolled out in waves only if one of the wave flags was given.
 	f.Visit(func(given *flag.Flag) {
 		if slices.Contains([]string{"canary", "share", "watch", "limit", "on-failure"}, given.Name) {
 			r.Rollout = plan
 		}
 	})
-	r.Kind, r.Name = f.Args[0], f.Args[1]
+	r.Kind = f.Args[0]
+	r.Name = f.Args[1]
 	err = readFiles(f.Env, &r, f.Args[2:])
 	return r, err
 }
@@ -66,7 +69,7 @@ func readDraft(f *command.Flags, args []string) (r api.PolicyRequest, err error)
 func WaveFlags(f *command.Flags) *api.RolloutPlan {
 	plan := &api.RolloutPlan{Limits: map[string]float64{}}
 	f.Var((*command.List)(&plan.Canaries), "canary", "site or label that gets it first")
-	f.DurationVar(&plan.Watch, "watch", 0, "for how long each wave has to stay healthy")
+	f.DurationVar(&plan.ObservationPeriod, "watch", 0, "for how long each wave has to stay healthy")
 	f.Alias("observe", "watch")
 	f.StringVar(&plan.OnFailure, "on-failure", "", "pause or rollback")
 	f.Func("share", "per cent of the sites", func(s string) error {
@@ -82,7 +85,8 @@ func WaveFlags(f *command.Flags) *api.RolloutPlan {
 	f.Func("limit", "MEASURE=NUMBER of the gate", func(s string) (err error) {
 		for item := range strings.SplitSeq(s, ",") {
 			measure, number, _ := strings.Cut(item, "=")
-			if plan.Limits[measure], err = strconv.ParseFloat(number, 64); err != nil {
+			plan.Limits[measure], err = strconv.ParseFloat(number, 64)
+			if err != nil {
 				return errors.New("want MEASURE=NUMBER, such as alerts=5")
 			}
 		}
@@ -91,7 +95,8 @@ func WaveFlags(f *command.Flags) *api.RolloutPlan {
 	return plan
 }
 
-func timeAhead(into *time.Time) func(string) error {
+// timeFlagParser returns a flag parser that accepts an RFC 3339 time or a duration from now.
+func timeFlagParser(into *time.Time) func(string) error {
 	return func(s string) error {
 		if d, err := time.ParseDuration(s); err == nil {
 			*into = time.Now().Add(d)
@@ -104,7 +109,9 @@ func timeAhead(into *time.Time) func(string) error {
 
 func policyCheckCommand() command.Command {
 	return command.Command{
-		Name: "policy check", Args: "KIND NAME FILE… [--column HEADING=FIELD…] [--dry-run] [--json]", Summary: "check a policy at every site, without issuing it",
+		Name:    "policy check",
+		Args:    "KIND NAME FILE… [--column HEADING=FIELD…] [--dry-run] [--json]",
+		Summary: "check a policy at every site, without issuing it",
 		Help: `Takes the arguments of "policy issue". Reports how many entries are added and removed, which site would refuse it and why, and what the rules cost. With --dry-run each
 site also tries it on a sample of its own recent traffic, beside what it runs now. Fails when a site would refuse it or the cost is over the limit.
 ` + termsHelp + `
@@ -112,7 +119,7 @@ site also tries it on a sample of its own recent traffic, beside what it runs no
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			dryRun := f.Bool("dry-run", false, "try it on each site's recent traffic")
-			r, err := readDraft(f, args)
+			r, err := parsePolicyRequest(f, args)
 			if err != nil {
 				return err
 			}
@@ -123,24 +130,27 @@ site also tries it on a sample of its own recent traffic, beside what it runs no
 			progress := terminal.NewProgress(e.Stderr)
 			progress.Show("the sites are trying it …")
 			out, err := CheckPolicy(ctx, c, api.PolicyCheckRequest{PolicyRequest: r, DryRun: *dryRun})
-			if progress.Done(); err != nil {
+			progress.Done()
+			if err != nil {
 				return err
 			}
 			PrintSkipped(e, out.Changes.Skipped)
 			if *f.JSON {
 				f.Rows("sites")
-				return errors.Join(command.PrintJSON(e.Stdout, out), rollouttext.Objection(out))
+				return errors.Join(command.PrintJSON(e.Stdout, out), rollouttext.CheckError(out))
 			}
 			err = rollouttext.Check(e.Stdout, out, *dryRun)
-			printAccount(e, out.Changes.Account, out.Table)
-			return errors.Join(err, rollouttext.Objection(out))
+			printConversionSummary(e, out.Changes.Account, out.Table)
+			return errors.Join(err, rollouttext.CheckError(out))
 		},
 	}
 }
 
 func policyStatusCommand() command.Command {
 	return command.Command{
-		Name: "policy status", Args: "KIND NAME [--wait] [--nodes] [--issuer SITE] [--json]", Summary: "show a policy's status at every site",
+		Name:    "policy status",
+		Args:    "KIND NAME [--wait] [--nodes] [--issuer SITE] [--json]",
+		Summary: "show a policy's status at every site",
 		Help: `Prints one row for each target site: issued, received, waiting, applied, refused, held, ended, or unknown since its link went down; with the version
 that runs there. --nodes prints one row per node. --wait returns when a roll-out has ended and every reachable site has reported; it fails when the
 roll-out was stopped, a site has refused, or no site is targeted.
@@ -149,19 +159,21 @@ roll-out was stopped, a site has refused, or no site is targeted.
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			issuer := f.String("issuer", "", "site that issued it, where several have one of that name")
-			wait, nodes := f.Bool("wait", false, "until nothing is under way"), f.Bool("nodes", false, "one line a node")
+			wait := f.Bool("wait", false, "until nothing is under way")
+			nodes := f.Bool("nodes", false, "one line a node")
 			c, err := f.ParseAndDial(args, 2, 2, "a kind and a name; `fengsui policy list` shows them")
 			if err != nil {
 				return err
 			}
 			var s api.PolicyStatus
-			if err := command.LookAgain(ctx, e, *wait, func() (_ string, err error) {
+			if err := command.Poll(ctx, e, *wait, func() (_ string, err error) {
 				s, err = c.PolicyStatus(ctx, *issuer, f.Args[0], f.Args[1])
-				return rollouttext.Awaited(s), err
+				return rollouttext.Pending(s), err
 			}); err != nil {
 				return err
 			}
-			if f.Rows("sites"); *nodes {
+			f.Rows("sites")
+			if *nodes {
 				f.Rows("nodes")
 			}
 			if *f.JSON {
@@ -179,21 +191,25 @@ roll-out was stopped, a site has refused, or no site is targeted.
 }
 
 func policyPauseCommand() command.Command {
-	return policyAct("pause", "paused", "pause a roll-out before its next wave", "Sites that have the new version keep it.")
+	return policyActionCommand("pause", "paused", "pause a roll-out before its next wave",
+		"Sites that have the new version keep it.")
 }
 
 func policyResumeCommand() command.Command {
-	return policyAct("resume", "resumed", "resume a roll-out", "If a failed health check had stopped it, the sites that failed are excluded from the measures that they failed.")
+	return policyActionCommand("resume", "resumed",
+		"resume a roll-out",
+		"If a failed health check had stopped it, the sites that failed are excluded from the measures that they failed.")
 }
 
 func policyWithdrawCommand() command.Command {
-	c := policyAct("withdraw", "withdrawn", "withdraw a policy from all sites", `It is also withdrawn at sites that hold it. "policy rollback" brings it back.`)
+	c := policyActionCommand("withdraw", "withdrawn", "withdraw a policy from all sites",
+		`It is also withdrawn at sites that hold it. "policy rollback" brings it back.`)
 	c.Args = "KIND NAME [--yes] [--json]"
 	return c
 }
 
 func policyHoldCommand() command.Command {
-	c := policyAct("hold", "held", "keep this site on its current version of a policy", "")
+	c := policyActionCommand("hold", "held", "keep this site on its current version of a policy", "")
 	c.Args = "KIND NAME --reason TEXT [--version N] [--issuer SITE] [--json]"
 	c.Help = `--version pins an earlier one. Later versions are kept and passed on, but not applied here; the issuer sees the reason. A mandatory version ends the hold.
 
@@ -202,34 +218,40 @@ func policyHoldCommand() command.Command {
 }
 
 func policyReleaseCommand() command.Command {
-	return policyAct("release", "released", "end this site's hold on a policy", "The newest version comes into force.")
+	return policyActionCommand("release", "released", "end this site's hold on a policy",
+		"The newest version comes into force.")
 }
 
-func policyAct(verb, done, summary, help string) command.Command {
+// policyActionCommand returns the command `policy VERB KIND NAME`, which performs one action on a policy.
+func policyActionCommand(verb, pastTense, summary, help string) command.Command {
 	return command.Command{
-		Name: "policy " + verb, Args: "KIND NAME [--json]", Summary: summary, Help: help + "\n\n    fengsui policy " + verb + " ruleset base" + command.NodeFlagsHelp,
+		Name:    "policy " + verb,
+		Args:    "KIND NAME [--json]",
+		Summary: summary,
+		Help:    help + "\n\n    fengsui policy " + verb + " ruleset base" + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			var r api.PolicyAct
+			var request api.PolicyAct
 			switch verb {
 			case "hold":
-				f.StringVar(&r.Why, "why", "", "the reason")
+				f.StringVar(&request.Why, "why", "", "the reason")
 				f.Alias("reason", "why")
-				f.Uint64Var(&r.Version, "version", 0, "the version to stay on")
+				f.Uint64Var(&request.Version, "version", 0, "the version to stay on")
 				fallthrough
 			case "release":
-				f.StringVar(&r.Issuer, "issuer", "", "site that issued it, where several have one of that name")
+				f.StringVar(&request.Issuer, "issuer", "", "site that issued it, where several have one of that name")
 			}
 			c, err := f.ParseAndDial(args, 2, 2, "a kind and a name")
 			if err != nil {
 				return err
 			}
 			if verb == "withdraw" {
-				if err := f.Confirm("Policy %s %s will be withdrawn from every site: what it detects or blocks is no longer detected or blocked.", f.Args[0], f.Args[1]); err != nil {
+				if err := f.Confirm("Policy %s %s will be withdrawn from every site: what it detects or blocks is no longer detected or blocked.",
+					f.Args[0], f.Args[1]); err != nil {
 					return err
 				}
 			}
-			p, err := ActOnPolicy(ctx, c, verb, f.Args[0], f.Args[1], r)
+			p, err := ActOnPolicy(ctx, c, verb, f.Args[0], f.Args[1], request)
 			switch {
 			case err != nil:
 				return err
@@ -238,7 +260,7 @@ func policyAct(verb, done, summary, help string) command.Command {
 			case p.Hold != nil:
 				p.Version = p.Hold.Version
 			}
-			e.Printf("%s %s %s at version %d\n", p.Kind, terminal.Clean(p.Name), command.Word(done), p.Version)
+			e.Printf("%s %s %s at version %d\n", p.Kind, terminal.Clean(p.Name), command.Word(pastTense), p.Version)
 			return nil
 		},
 	}
@@ -246,7 +268,9 @@ func policyAct(verb, done, summary, help string) command.Command {
 
 func policyDriftCommand() command.Command {
 	return command.Command{
-		Name: "policy drift", Args: "[--repair] [--json]", Summary: "compare the policies that nodes really run with those issued",
+		Name:    "policy drift",
+		Args:    "[--repair] [--json]",
+		Summary: "compare the policies that nodes really run with those issued",
 		Help: `untrue: the node has reported something else, or its firewall was changed externally. behind: it holds, has refused, or has not received the newest
 version. stray: it runs a policy that is not meant for it. unknown: it did not answer. --repair makes the listed sites apply their policies again;
 without it the command fails when anything is untrue or stray.
@@ -264,21 +288,28 @@ without it the command fails when anything is untrue or stray.
 				return err
 			}
 			e.Notef("nodes that answered: %d; findings: %d\n", d.Nodes, len(d.Findings))
-			if err := command.PrintAll(f, d.Findings, []string{"site", "node", "policy", "finding", "detail…"}, func(x api.DriftFinding) []any {
-				return []any{x.Site, x.Node, x.Document, command.Word(x.Finding), e.Message(x.Detail)}
-			}); err != nil {
+			if err := command.PrintAll(f, d.Findings, []string{"site", "node", "policy", "finding", "detail…"},
+				func(finding api.DriftFinding) []any {
+					return []any{
+						finding.Site, finding.Node,
+						finding.Document, command.Word(finding.Finding), e.Message(finding.Detail),
+					}
+				}); err != nil {
 				return err
 			}
 			var sites []string
-			for _, x := range d.Findings {
-				if !*repair && (x.Finding == "untrue" || x.Finding == "stray") {
+			for _, finding := range d.Findings {
+				// "untrue" means that a node does not run the version that it reported, and "stray" that it runs one
+				// that it should not.
+				if !*repair && (finding.Finding == "untrue" || finding.Finding == "stray") {
 					return errors.New("not everything is as it was reported: try --repair")
 				}
-				if *repair && x.Finding != "unknown" {
-					sites = append(sites, x.Site)
+				if *repair && finding.Finding != "unknown" {
+					sites = append(sites, finding.Site)
 				}
 			}
-			if sites = slices.Compact(sites); len(sites) == 0 {
+			sites = slices.Compact(sites)
+			if len(sites) == 0 {
 				return nil
 			}
 			e.Notef("applying anew at %s\n", strings.Join(sites, " "))
@@ -289,7 +320,9 @@ without it the command fails when anything is untrue or stray.
 
 func policyLabelCommand() command.Command {
 	return command.Command{
-		Name: "policy label", Args: "[LABEL SITE… | LABEL --remove] [--json]", Summary: "label sites, for --label and --canary",
+		Name:    "policy label",
+		Args:    "[LABEL SITE… | LABEL --remove] [--json]",
+		Summary: "label sites, for --label and --canary",
 		Help: `Gives the label to these sites and no others, and lists all labels. A policy that is already signed keeps its sites.
 
     fengsui policy label pilot 440106 440305` + command.NodeFlagsHelp,
@@ -300,6 +333,7 @@ func policyLabelCommand() command.Command {
 			if err != nil {
 				return err
 			}
+			// --remove takes exactly one argument, and a label without sites needs --remove.
 			if *remove != (len(f.Args) == 1) {
 				return command.Usagef("want a label with its sites, or with --remove")
 			}
@@ -312,7 +346,9 @@ func policyLabelCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, labels, []string{"label", "sites"}, func(l api.PolicyLabel) []any { return []any{l.Label, strings.Join(l.Sites, " ")} })
+			return command.PrintAll(f, labels, []string{"label", "sites"}, func(l api.PolicyLabel) []any {
+				return []any{l.Label, strings.Join(l.Sites, " ")}
+			})
 		},
 	}
 }

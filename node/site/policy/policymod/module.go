@@ -1,4 +1,5 @@
-// Package policymod issues policies, and puts those that concern this site into force through the builders that other modules register.
+// Package policymod is the module that issues policies. It also applies the policies that target this site, using the
+// builders that other modules register.
 package policymod
 
 import (
@@ -34,22 +35,12 @@ type Module struct {
 
 	Reporter *issue.Reporter
 
-	// Made when all modules are open.
+	// These fields are set once all modules are open.
 	Applier    *policy.Applier
 	Reconciler *reconciler.Manager
 	Editor     *edit.Editor
 
-	// Set by later modules.
-	Reserved     func(name string) bool // names that people may not issue by hand
-	Counters     func() reconciler.Counters
-	Traffic      func() recent.Traffic
-	MaskTraffic  func(recent.Traffic) recent.Traffic
-	Fault        func(kind string) string
-	Runner       func(kind string) reconciler.Runner
-	Trials       *dryrun.Runner
-	BuiltinRules func() ([]signature.Source, []sigma.File)
-	SigmaValues  map[string][]string
-	Registered   func() (coverage.Config, error) // the assets and networks of the directory
+	Hooks Hooks
 
 	rollouts *rollout.Service
 	builders map[string]policy.Builder
@@ -57,22 +48,59 @@ type Module struct {
 	checks   map[string]func(name string, body []byte) error
 }
 
+// Hooks holds the dependencies that later modules provide.
+type Hooks struct {
+	// detectionmod sets these.
+	Fault        func(kind string) string            // why this node does not enforce policies of a kind, or ""
+	Runner       func(kind string) reconciler.Runner // for dry runs of a kind of policy
+	Trials       *dryrun.Runner                      // tests drafts of rules
+	BuiltinRules func() ([]signature.Source, []sigma.File)
+	SigmaValues  map[string][]string // may be nil
+
+	// sensormod sets these.
+	Counters func() reconciler.Counters
+	Traffic  func() recent.Traffic // a sample for dry runs
+
+	// maskingmod sets this.
+	MaskTraffic func(recent.Traffic) recent.Traffic
+
+	// triagemod sets this.
+	Reserved func(name string) bool // names that users may not issue manually
+
+	// assetsmod sets this.
+	Registered func() (coverage.Config, error) // the assets and networks of the directory
+}
+
 // New returns the module, not yet open.
 func New(tree *tree.Tree) *Module {
 	m := &Module{tree: tree}
-	m.builders, m.checks = map[string]policy.Builder{}, map[string]func(string, []byte) error{}
+	m.builders = map[string]policy.Builder{}
+	m.checks = map[string]func(string, []byte) error{}
 	m.formats = map[string]listfile.Format{policy.KindBlocklist: blockfile.Format(time.Now)}
 	return m
 }
 
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
-	return module.Spec{Name: "policies", Routes: m.routes, Commands: commands, Open: m.open, Ready: m.ready}
+	return module.Spec{
+		Name:     "policies",
+		Hooks:    &m.Hooks,
+		Routes:   m.routes,
+		Commands: commands,
+		Open:     m.open,
+		Ready:    m.ready,
+	}
 }
 
 func (m *Module) open(h *module.Host) (err error) {
 	m.Host = h
-	m.Reporter, err = issue.NewReporter(issue.ReporterConfig{Site: m.Site, Node: m.Config.Node, Ledger: m.Table(schema.TableIssue), Sealer: m.Cred.Sealer})
+	m.rollouts = m.newRolloutService()
+	m.Reporter, err = issue.NewReporter(issue.ReporterConfig{
+		Site:   m.Site,
+		Node:   m.Config.Node,
+		Ledger: m.Table(schema.TableIssue),
+		Sealer: m.Cred.Sealer,
+	})
 	return err
 }
 
@@ -80,42 +108,73 @@ func (m *Module) ready() error {
 	log := m.Log.With("part", "documents")
 	m.Applier = policy.New(m.builders, log)
 	m.Applier.Now = m.ExpiryClock
-	m.Reconciler = reconciler.New(context.Background(), reconciler.Config{ // applies what the ledger holds, before the first packet is read
-		Site: m.Site, Node: m.Config.Node, Tree: &m.Lineage, Shelf: m.PolicyStore(), Applier: m.Applier, Reporter: m.Reporter, Logger: log,
-		Counters: m.Counters, Fault: m.Fault, Bench: m.Runner, Traffic: m.Traffic, Blob: m.tree.Blobs.Bytes,
-		Mask: m.MaskTraffic, Disclose: m.Disclose, Clock: m.Clock,
-		Failing: func(ctx context.Context) bool { return m.Health.Report(ctx).State == telemetry.Failing },
+	// applies the policies in the ledger before the first packet is read
+	m.Reconciler = reconciler.New(context.Background(), reconciler.Config{
+		Site:      m.Site,
+		Node:      m.Config.Node,
+		Tree:      &m.Lineage,
+		Store:     m.PolicyStore(),
+		Applier:   m.Applier,
+		Reporter:  m.Reporter,
+		Logger:    log,
+		Counters:  m.Hooks.Counters,
+		Fault:     m.Hooks.Fault,
+		NewRunner: m.Hooks.Runner,
+		Traffic:   m.Hooks.Traffic,
+		Blob:      m.tree.Blobs.Bytes,
+		Mask:      m.Hooks.MaskTraffic,
+		Disclose:  m.AuditDisclosure,
+		Clock:     m.Clock,
+		Failing:   func(ctx context.Context) bool { return m.Health.Report(ctx).State == telemetry.Failing },
 	})
-	m.tree.Searcher = reconciler.Searcher{Keeper: m.Reconciler, Next: m.tree.Searcher}
+	// Answer other sites' queries about this node's policies, and pass the remaining queries to the previous searcher.
+	m.tree.Hooks.Searcher = reconciler.Searcher{Manager: m.Reconciler, Next: m.tree.Hooks.Searcher}
 	m.Editor = &edit.Editor{
-		Rollouts: m.Rollouts(), Runner: m.Trials, Issue: m.Issue, Builtin: m.BuiltinRules, Values: m.SigmaValues, Formats: m.formats, Checks: m.checks,
+		Rollouts: m.rollouts,
+		Runner:   m.Hooks.Trials,
+		Issue:    m.Issue,
+		Builtin:  m.Hooks.BuiltinRules,
+		Values:   m.Hooks.SigmaValues,
+		Formats:  m.formats,
+		Checks:   m.checks,
 		Coverage: m.Coverage,
 	}
-	m.rollouts = m.Rollouts()
+	m.rollouts.Reconciler = m.Reconciler
+	// Why gives the reason for each service's position in the start and stop order.
 	m.Lifecycle.Add(
 		lifecycle.Service{
 			Name: "roll-outs", Order: 250, Budget: 3 * time.Second, Run: m.rollouts.Run, Restart: true,
 			Why: "it issues policies, and must not take closing links for sites that fail",
 		},
-		lifecycle.Service{Name: "documents", Order: 280, Budget: 10 * time.Second, Run: m.Reconciler.Run, Restart: true, Why: "detection keeps its rules until the last packet"},
+		lifecycle.Service{
+			Name:    "documents",
+			Order:   280,
+			Budget:  10 * time.Second,
+			Run:     m.Reconciler.Run,
+			Restart: true,
+			Why:     "detection keeps its rules until the last packet",
+		},
 	)
 	return nil
 }
 
-// Coverage returns the addresses that are the site's own, as they are now.
+// Coverage returns an index of the addresses that currently belong to the site.
 func (m *Module) Coverage() (*coverage.Index, error) {
-	cfg, err := m.Registered()
+	cfg, err := m.Hooks.Registered()
 	if err != nil {
 		return nil, err
 	}
-	options := m.Trials.Current()
-	cfg.Site, cfg.HomeNet, cfg.Vars = m.Site.String(), options.HomeNet, options.Vars
+	options := m.Hooks.Trials.CurrentOptions()
+	cfg.Site = m.Site.String()
+	cfg.HomeNet = options.HomeNet
+	cfg.Vars = options.Vars
 	return coverage.New(cfg), nil
 }
 
-// ExpiryClock is the earlier of this node's guarded clock and its parent's, as last measured: a clock that is hours ahead must not void new blocks.
+// ExpiryClock returns the time by which blocks expire: the earlier of this node's guarded clock and its parent's clock,
+// as last measured. A local clock that is hours ahead must not expire new blocks.
 func (m *Module) ExpiryClock() time.Time {
-	offset, _ := m.tree.Up.Offset() // the last measurement stands while the link is down
+	offset, _ := m.tree.Up.Offset() // while the link is down, this is the last measurement
 	now := m.Clock.Now()
 	parentTime := time.Now().Add(offset)
 	if offset < -reparent.OffsetMax && parentTime.Before(now) {
@@ -126,42 +185,47 @@ func (m *Module) ExpiryClock() time.Time {
 
 func (m *Module) routes(r *api.Router) {
 	PolicyRoutes(r, m.Editor, m, m.rollouts)
-	editingRoutes(r, m.Editor, m.Trials)
+	editingRoutes(r, m.Editor, m.Hooks.Trials)
 	templateRoutes(r, m.formats)
 }
 
 func commands() []command.Command {
-	return command.At(150, policyIssueCommand(), policyListCommand(), policyStatusCommand(), policyShowCommand(), policyDiffCommand(), policyRollbackCommand(),
-		policyCheckCommand(), policyPauseCommand(), policyResumeCommand(), policyWithdrawCommand(), policyHoldCommand(), policyReleaseCommand(),
-		policyDriftCommand(), policyLabelCommand(), overrideAddCommand(), overrideListCommand(), overrideRemoveCommand(),
+	return command.WithOrder(150, policyIssueCommand(), policyListCommand(), policyStatusCommand(),
+		policyShowCommand(), policyDiffCommand(), policyRollbackCommand(),
+		policyCheckCommand(), policyPauseCommand(), policyResumeCommand(), policyWithdrawCommand(),
+		policyHoldCommand(), policyReleaseCommand(),
+		policyDriftCommand(), policyLabelCommand(), overrideAddCommand(), overrideListCommand(),
+		overrideRemoveCommand(),
 		overrideImportCommand())
 }
 
 // Handle registers the builder of a kind of policy. Call it from Open.
 func (m *Module) Handle(kind string, b policy.Builder) { m.builders[kind] = b }
 
-// Convert registers how tables and loose lists become a policy of a kind. Call it from Open.
+// Convert registers how tables and free-form lists are converted to a policy of a kind. Call it from Open.
 func (m *Module) Convert(kind string, f listfile.Format) { m.formats[kind] = f }
 
-// Check registers what refuses a policy of a kind before it is signed.
+// Check registers a function that validates a policy of a kind before it is signed.
 func (m *Module) Check(kind string, check func(name string, body []byte) error) {
 	m.checks[kind] = check
 }
 
-// Issue signs and commits a document.
+// Issue signs and commits a policy.
 func (m *Module) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, error) {
-	if err := m.editable(r.Kind, r.Name); err != nil {
+	if err := m.checkEditable(r.Kind, r.Name); err != nil {
 		return api.Policy{}, err
 	}
-	read, err := m.Editor.Unpack(ctx, &r)
+	unpacked, err := m.Editor.Unpack(ctx, &r)
 	if err != nil {
 		return api.Policy{}, err
 	}
-	if read.Refusal != "" {
-		return api.Policy{}, api.Problemf(api.CodeBadRequest, "nothing was signed", "%s %s would be refused: %s", r.Kind, r.Name, read.Refusal)
+	if unpacked.Refusal != "" {
+		return api.Policy{}, api.Problemf(api.CodeBadRequest, "nothing was signed", "%s %s would be refused: %s",
+			r.Kind, r.Name, unpacked.Refusal)
 	}
 	if !r.Empty && policy.Empty(r.Body) {
-		return api.Policy{}, api.Problemf(api.CodeBadRequest, "look at the file; to put out of force what this name held, add --empty (in the API \"empty\": true)",
+		return api.Policy{}, api.Problemf(api.CodeBadRequest,
+			`check the file; to clear the existing content under this name, add --empty (in the API "empty": true)`,
 			"%s %s has no entry, only empty lines or comments", r.Kind, r.Name)
 	}
 	if check := m.checks[r.Kind]; check != nil {
@@ -169,18 +233,21 @@ func (m *Module) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, er
 			return api.Policy{}, err
 		}
 	}
-	if err := m.Editor.Guard(r); err != nil {
+	if err := m.Editor.CheckShrink(r); err != nil {
 		return api.Policy{}, err
 	}
-	issued, err := m.Rollouts().Issue(ctx, r)
-	issued.Skipped, issued.Account, issued.Table = read.Skipped, read.Account, read.Table
+	issued, err := m.rollouts.Issue(ctx, r)
+	issued.Skipped = unpacked.Skipped
+	issued.Account = unpacked.Account
+	issued.Table = unpacked.Table
 	return issued, err
 }
 
-// editable refuses the documents that people do not issue by hand.
-func (m *Module) editable(kind, name string) error {
-	if m.Reserved(name) {
-		return api.Problemf(api.CodeRefused, "undo the decision at its alert, or choose another name", "%s is written from what people decide about alerts", name)
+// checkEditable returns an error for a policy that users may not issue manually.
+func (m *Module) checkEditable(kind, name string) error {
+	if m.Hooks.Reserved(name) {
+		return api.Problemf(api.CodeRefused, "undo the decision at its alert, or choose another name",
+			"%s is generated from alert triage decisions", name)
 	}
 	if !policy.Known(kind) {
 		return api.Problemf(api.CodeBadRequest, "", "kind is %q, want one of %v", kind, policy.Kinds())
@@ -188,25 +255,38 @@ func (m *Module) editable(kind, name string) error {
 	return nil
 }
 
-// Policies lists the newest version of every document.
+// Policies lists the newest version of every policy.
 func (m *Module) Policies(ctx context.Context) ([]api.Policy, error) {
-	return m.Rollouts().Policies(ctx)
+	return m.rollouts.Policies(ctx)
 }
 
-// Policy returns one document with its body.
+// Policy returns one policy with its body.
 func (m *Module) Policy(_ context.Context, issuer, kind, name string) (api.Policy, error) {
-	return m.Rollouts().Policy(issuer, kind, name)
+	return m.rollouts.Policy(issuer, kind, name)
 }
 
-// PolicyStatus returns what every site and node did with a document.
+// PolicyStatus returns the state of a policy at every site and node.
 func (m *Module) PolicyStatus(ctx context.Context, issuer, kind, name string) (api.PolicyStatus, error) {
-	return m.Rollouts().Status(ctx, issuer, kind, name)
+	return m.rollouts.Status(ctx, issuer, kind, name)
 }
 
-func (m *Module) Rollouts() *rollout.Service {
+// Rollouts returns the service that issues policies and rolls them out.
+func (m *Module) Rollouts() *rollout.Service { return m.rollouts }
+
+func (m *Module) newRolloutService() *rollout.Service {
 	return &rollout.Service{
-		Site: m.Site, Tree: &m.Lineage, Shelf: m.PolicyStore(), Publisher: m.tree.Publisher, Reconciler: m.Reconciler, Hub: m.tree.Hub, Blobs: m.tree.Blobs,
-		Topology: m.tree.Topology, Departed: m.tree.Departed, Editable: m.editable, Committed: m.Committed,
-		Leads: m.Cluster.IsLeader, LeadChanged: m.Cluster.LeaderWatch, Logger: m.Log.With("part", "roll-outs"),
+		Site:          m.Site,
+		Tree:          &m.Lineage,
+		Store:         m.PolicyStore(),
+		Publisher:     m.tree.Publisher,
+		Hub:           m.tree.Hub,
+		Blobs:         m.tree.Blobs,
+		Topology:      m.tree.Topology,
+		Departed:      m.tree.Departed,
+		CheckEditable: m.checkEditable,
+		Committed:     m.FinishProposal,
+		IsLeader:      m.Cluster.IsLeader,
+		LeaderChanged: m.Cluster.LeaderWatch,
+		Logger:        m.Log.With("part", "roll-outs"),
 	}
 }

@@ -10,30 +10,56 @@ import (
 )
 
 // PolicyRoutes declares the routes that issue, list and roll out policies.
-func PolicyRoutes(s *api.Router, editor *edit.Editor, policies PolicyService, rollouts *rollout.Service) {
-	rolloutRoutes(s, editor, rollouts)
-	overrideRoutes(s, editor)
+func PolicyRoutes(r *api.Router, editor *edit.Editor, policies PolicyService, rollouts *rollout.Service) {
+	rolloutRoutes(r, editor, rollouts)
+	overrideRoutes(r, editor)
 	const tag = "policies"
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: api.RoutePolicies, ID: "issue-policy", Approval: user.ApprovePolicies, Need: user.RightIssue, BodyMax: api.BodyBytesMax, Summary: "Sign and commit a document, or a newer version of one"}, func(ctx context.Context, in *api.Body[api.PolicyRequest]) (api.Policy, error) {
+	api.Handle(r, tag, api.Operation{
+		Method:   "POST",
+		Path:     api.RoutePolicies,
+		ID:       "issue-policy",
+		Approval: user.ApprovePolicies,
+		Need:     user.RightIssue,
+		BodyMax:  api.BodyBytesMax,
+		Summary:  "Sign and commit a document, or a newer version of one",
+	}, func(ctx context.Context, in *api.Body[api.PolicyRequest]) (api.Policy, error) {
 		return policies.Issue(ctx, in.Body)
 	})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RoutePolicies, ID: "policies", Need: user.RightPolicies, Summary: "The newest version of every document, own and received"}, func(ctx context.Context, _ *api.NoInput) ([]api.Policy, error) {
+	api.Handle(r, tag, api.Operation{
+		Method:  "GET",
+		Path:    api.RoutePolicies,
+		ID:      "policies",
+		Need:    user.RightPolicies,
+		Summary: "The newest version of every document, own and received",
+	}, func(ctx context.Context, _ *api.NoInput) ([]api.Policy, error) {
 		return policies.Policies(ctx)
 	})
-	type which struct {
+	type policyParams struct {
 		Kind   string `path:"kind"`
 		Name   string `path:"name"`
 		Issuer string `query:"issuer" doc:"site that issued it; needed where several did"`
 	}
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RoutePolicy, ID: "policy", Need: user.RightPolicies, Summary: "One document with its body"}, func(ctx context.Context, in *which) (api.Policy, error) {
+	api.Handle(r, tag, api.Operation{
+		Method:  "GET",
+		Path:    api.RoutePolicy,
+		ID:      "policy",
+		Need:    user.RightPolicies,
+		Summary: "One document with its body",
+	}, func(ctx context.Context, in *policyParams) (api.Policy, error) {
 		return policies.Policy(ctx, in.Issuer, in.Kind, in.Name)
 	})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RoutePolicyStatus, ID: "policy-status", Need: user.RightPolicies, Summary: "What every node of the subtree did with a document"}, func(ctx context.Context, in *which) (api.PolicyStatus, error) {
+	api.Handle(r, tag, api.Operation{
+		Method:  "GET",
+		Path:    api.RoutePolicyStatus,
+		ID:      "policy-status",
+		Need:    user.RightPolicies,
+		Summary: "What every node of the subtree did with a document",
+	}, func(ctx context.Context, in *policyParams) (api.PolicyStatus, error) {
 		return policies.PolicyStatus(ctx, in.Issuer, in.Kind, in.Name)
 	})
 }
 
-// PolicyService issues documents and tells what became of them. issuer may be "" where kind and name are unambiguous.
+// PolicyService issues policies and reports their status. issuer may be "" if kind and name are unambiguous.
 type PolicyService interface {
 	Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, error)
 	Policies(ctx context.Context) ([]api.Policy, error)
@@ -41,26 +67,44 @@ type PolicyService interface {
 	PolicyStatus(ctx context.Context, issuer, kind, name string) (api.PolicyStatus, error)
 }
 
-// RouteOverrides lists and changes the local changes to rules.
+// RouteOverrides is the route that lists and changes rule overrides.
 const RouteOverrides = api.Prefix + "/rule-overrides"
 
-// preview makes the body of a request, and compares it with what it would replace. Files that cannot be converted are no error here: the answer
-// describes their columns.
-func preview(ctx context.Context, s *api.Router, editor *edit.Editor, r *api.PolicyRequest) (api.PolicyChanges, error) {
-	read, err := editor.Unpack(ctx, r)
-	out := api.PolicyChanges{Changes: []api.PolicyChange{}, Refusal: read.Refusal}
-	if err == nil && read.Refusal == "" {
+// preview builds the policy body of a request, and compares it with the version that it would replace. Files that
+// cannot be converted are not an error here. Instead, the result describes their columns.
+func preview(
+	ctx context.Context, router *api.Router, editor *edit.Editor, r *api.PolicyRequest,
+) (api.PolicyChanges, error) {
+	unpacked, err := editor.Unpack(ctx, r)
+	out := api.PolicyChanges{Changes: []api.PolicyChange{}, Refusal: unpacked.Refusal}
+	if err == nil && unpacked.Refusal == "" {
 		out, err = editor.Preview(ctx, *r)
 	}
-	out.Skipped, out.Account, out.Table = read.Skipped, read.Account, read.Table
+	out.Skipped = unpacked.Skipped
+	out.Account = unpacked.Account
+	out.Table = unpacked.Table
 	return out, err
 }
 
-func overrideRoutes(s *api.Router, editor *edit.Editor) {
+func overrideRoutes(r *api.Router, editor *edit.Editor) {
 	const tag = "policies"
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteOverrides, ID: "rule-overrides", Need: user.RightPolicies, Summary: "The overrides in force at this site, in the order in which they apply"},
+	api.Handle(r, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteOverrides,
+		ID:      "rule-overrides",
+		Need:    user.RightPolicies,
+		Summary: "The overrides in force at this site, in the order in which they apply",
+	},
 		func(ctx context.Context, _ *api.NoInput) ([]api.RuleOverride, error) { return editor.Overrides(ctx) })
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: RouteOverrides, ID: "change-rule-overrides", Approval: user.ApprovePolicies, Need: user.RightIssue, BodyMax: 8 << 20, Summary: "Add and remove overrides of rules"},
+	api.Handle(r, tag, api.Operation{
+		Method:   "POST",
+		Path:     RouteOverrides,
+		ID:       "change-rule-overrides",
+		Approval: user.ApprovePolicies,
+		Need:     user.RightIssue,
+		BodyMax:  8 << 20,
+		Summary:  "Add and remove overrides of rules",
+	},
 		func(ctx context.Context, in *api.Body[api.OverrideRequest]) (api.OverrideResult, error) {
 			return editor.ChangeOverrides(ctx, in.Body)
 		})

@@ -8,82 +8,89 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// Below these, a rate is chance.
+// Rates measured over less than these minimums are not meaningful.
 const (
-	usualMin   = 10 * time.Minute
-	cpuMin     = 30 * time.Second
-	packetsMin = 1000
+	minBaselineSpan = 10 * time.Minute
+	minCPUSpan      = 30 * time.Second
+	minPackets      = 1000
 )
 
-// Counters count since the node started. They are read when a document changes and when somebody asks, never by a timer.
+// Counters holds totals since the node started. They are read when a policy changes and on a query, never on a timer.
 type Counters struct {
 	At                       time.Time
 	Alerts, Packets, Dropped uint64
 	Busy                     time.Duration // processor time, divided by the number of processors
 }
 
-// since makes rates of the time from an earlier reading to this one.
-func (c Counters) since(from Counters) *wire.Usual {
-	grown := func(now, then uint64) float64 { return float64(now - min(now, then)) } // a source that is opened again counts anew
-	span, dropped := c.At.Sub(from.At), grown(c.Dropped, from.Dropped)
-	rates := &wire.Usual{Alerts: grown(c.Alerts, from.Alerts) / max(span, time.Second).Seconds()}
-	if all := grown(c.Packets, from.Packets) + dropped; all >= packetsMin {
+// ratesSince returns the rates between an earlier reading and this one. wire.Usual holds any set of rates, not only the
+// baseline.
+func (c Counters) ratesSince(from Counters) *wire.Usual {
+	// A reopened source restarts its counters, so a decrease counts as zero.
+	increase := func(now, then uint64) float64 { return float64(now - min(now, then)) }
+	span := c.At.Sub(from.At)
+	dropped := increase(c.Dropped, from.Dropped)
+	rates := &wire.Usual{Alerts: increase(c.Alerts, from.Alerts) / max(span, time.Second).Seconds()}
+	if all := increase(c.Packets, from.Packets) + dropped; all >= minPackets {
 		rates.Drops = 100 * dropped / all
 	}
-	if span >= cpuMin {
+	if span >= minCPUSpan {
 		rates.Cpu = 100 * (c.Busy - from.Busy).Seconds() / span.Seconds()
 	}
 	return rates
 }
 
-// mark is the moment at which a version came into force.
-type mark struct {
+// versionMark holds the counters at the time when a version came into force.
+type versionMark struct {
 	Counters
-	version uint64
-	usual   *wire.Usual // before the latest roll-out
+	version  uint64
+	baseline *wire.Usual // the rates before the latest roll-out
 }
 
-// note marks a change of the version in force. For one that rolls out it returns what was usual before, which the ledger keeps over a restart.
-func (k *Manager) note(ctx context.Context, o outcome, last issue.Report) *wire.Usual {
+// markVersion records a change of the version in force. For a version that is being rolled out, it returns the baseline
+// rates from before the roll-out, which the ledger keeps across restarts.
+func (mgr *Manager) markVersion(ctx context.Context, o outcome, last issue.Report) *wire.Usual {
 	terms := issue.TermsOf(o.Newest)
-	rolls := terms.Rollout != nil && o.State == wire.StateApplied
-	k.mu.Lock()
-	m, known := k.marks[o.Key]
-	k.mu.Unlock()
+	isRollout := terms.Rollout != nil && o.State == wire.StateApplied
+	mgr.mu.Lock()
+	m, known := mgr.marks[o.Key]
+	mgr.mu.Unlock()
 	if !known {
-		m = mark{k.started, last.InForce, last.Usual}
+		m = versionMark{mgr.countersAtStart, last.InForce, last.Usual}
 	}
 	if m.version != o.inForce {
-		now := k.cfg.Counters()
-		// What a version that was given up did to the node is no measure for its successor, and neither are the few minutes after it.
-		if rolls && (m.usual == nil || m.version == terms.Base && now.At.Sub(m.At) >= usualMin) {
-			m.usual = now.since(m.Counters)
-			m.usual.Failing = k.cfg.Failing(ctx)
+		now := mgr.cfg.Counters()
+		// The rates under an abandoned version, or in the few minutes after it, are not a valid baseline for its
+		// successor.
+		if isRollout && (m.baseline == nil || m.version == terms.Base && now.At.Sub(m.At) >= minBaselineSpan) {
+			m.baseline = now.ratesSince(m.Counters)
+			m.baseline.Failing = mgr.cfg.Failing(ctx)
 		}
-		m.Counters, m.version = now, o.inForce
+		m.Counters = now
+		m.version = o.inForce
 	}
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if k.marks[o.Key] = m; !rolls {
+	mgr.mu.Lock()
+	defer mgr.mu.Unlock()
+	mgr.marks[o.Key] = m
+	if !isRollout {
 		return nil
 	}
-	return m.usual
+	return m.baseline
 }
 
-// Vitals is how a node has fared with a version, beside how it did before.
+// Vitals holds a node's rates under a version (Now), and its baseline rates from before (Usual).
 type Vitals struct {
 	Version uint64        `json:"version"`
-	For     time.Duration `json:"for_ns"` // since it came into force, or the node started
+	For     time.Duration `json:"for_ns"` // time since the version came into force, or since the node started
 	Now     *wire.Usual   `json:"now"`
 	Usual   *wire.Usual   `json:"usual"`
 }
 
-func (k *Manager) vitals(ctx context.Context, key issue.Key) Vitals {
-	k.mu.Lock()
-	m := k.marks[key]
-	k.mu.Unlock()
-	now := k.cfg.Counters()
-	v := Vitals{Version: m.version, For: now.At.Sub(m.At), Now: now.since(m.Counters), Usual: m.usual}
-	v.Now.Failing = k.cfg.Failing(ctx)
+func (mgr *Manager) vitals(ctx context.Context, key issue.Key) Vitals {
+	mgr.mu.Lock()
+	m := mgr.marks[key]
+	mgr.mu.Unlock()
+	now := mgr.cfg.Counters()
+	v := Vitals{Version: m.version, For: now.At.Sub(m.At), Now: now.ratesSince(m.Counters), Usual: m.baseline}
+	v.Now.Failing = mgr.cfg.Failing(ctx)
 	return v
 }

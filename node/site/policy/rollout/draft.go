@@ -18,159 +18,175 @@ import (
 )
 
 const (
-	watchDefault = 5 * time.Minute
-	watchMax     = 7 * 24 * time.Hour
-	yearsMax     = 100 // ahead: times are kept in nanoseconds
+	defaultWatchPeriod = 5 * time.Minute
+	maxWatchPeriod     = 7 * 24 * time.Hour
+	maxYearsAhead      = 100 // limited because times are stored in nanoseconds
 )
 
-// tiers names what issue.Tier numbers from 1.
+// tiers returns the names of the tiers, which issue.Tier numbers from 1.
 func tiers() []string { return []string{"province", "city", "county"} }
 
-// draft turns a request into what is signed, and lists the sites that it is meant for.
-func (d *Service) draft(ctx context.Context, r api.PolicyRequest) (draft issue.Draft, sites []api.TopologySite, err error) {
-	if err := d.Editable(r.Kind, r.Name); err != nil {
+// buildDraft converts a request to the draft that is signed, and lists its target sites.
+func (svc *Service) buildDraft(
+	ctx context.Context, r api.PolicyRequest,
+) (draft issue.Draft, sites []api.TopologySite, err error) {
+	if err := svc.CheckEditable(r.Kind, r.Name); err != nil {
 		return draft, nil, err
 	}
 	draft = issue.Draft{Kind: r.Kind, Name: r.Name, Body: r.Body, Replaces: r.Replaces}
 	for _, t := range r.Targets {
-		site, err := d.below("target", strings.TrimSuffix(t, "/*")) // a target means its subtree, however it is written
+		// a target always includes its subtree, with or without "/*"
+		site, err := svc.parseSubtreeSite("target", strings.TrimSuffix(t, "/*"))
 		if err != nil {
 			return draft, nil, err
 		}
 		draft.Targets = append(draft.Targets, site)
 	}
-	labels, err := d.Shelf.Labels()
+	labels, err := svc.Store.Labels()
 	if err != nil {
 		return draft, nil, err
 	}
-	if draft.Terms, err = d.terms(d.key(r.Kind, r.Name), r.Terms, labels); err != nil {
-		return draft, nil, err
-	}
-	header, err := draft.Header(d.Site)
-	if err != nil {
-		return draft, nil, wrong("%v", err)
-	}
-	all, err := d.sites(ctx)
+	draft.Terms, err = svc.buildTerms(svc.key(r.Kind, r.Name), r.Terms, labels)
 	if err != nil {
 		return draft, nil, err
 	}
-	if sites = d.meant(header, all); len(sites) == 0 && (len(r.Terms.Labels)+len(r.Terms.Tiers) > 0 || r.Rollout != nil) {
-		return draft, nil, wrong("no site of the subtree of %s meets all of these targets, tiers and labels", d.Site)
+	header, err := draft.Header(svc.Site)
+	if err != nil {
+		return draft, nil, badRequestf("%v", err)
+	}
+	all, err := svc.subtreeSites(ctx)
+	if err != nil {
+		return draft, nil, err
+	}
+	sites = svc.targetSites(header, all)
+	if len(sites) == 0 && (len(r.Terms.Labels)+len(r.Terms.Tiers) > 0 || r.Rollout != nil) {
+		return draft, nil, badRequestf("no site of the subtree of %s meets all of these targets, tiers and labels",
+			svc.Site)
 	}
 	if r.Rollout != nil {
-		if draft.Terms.Rollout, err = d.plan(r.Rollout, sites, labels); err != nil {
+		draft.Terms.Rollout, err = svc.planWaves(r.Rollout, sites, labels)
+		if err != nil {
 			return draft, nil, err
 		}
 		draft.Terms.Rollout.Begins = max(time.Now().UnixNano(), draft.Terms.NotBefore)
 	}
-	dossier, err := d.Shelf.Dossier(d.key(r.Kind, r.Name))
+	history, err := svc.Store.DocumentInfo(svc.key(r.Kind, r.Name))
 	if err == nil {
-		draft.Terms.Base = baseFor(draft.Terms, dossier, time.Now())
+		draft.Terms.Base = baseFor(draft.Terms, history, time.Now())
 	}
 	return draft, sites, err
 }
 
-// Sites lists those that a request is meant for.
-func (d *Service) Sites(ctx context.Context, r api.PolicyRequest) (codes []string, err error) {
-	_, sites, err := d.draft(ctx, r)
+// Sites lists the target sites of a request.
+func (svc *Service) Sites(ctx context.Context, r api.PolicyRequest) (codes []string, err error) {
+	_, sites, err := svc.buildDraft(ctx, r)
 	for _, s := range sites {
 		codes = append(codes, s.Site)
 	}
 	return codes, err
 }
 
-// Leaves lists the sites that the newest version of a document is meant for, and a request is not: there it would go out of force.
-func (d *Service) Leaves(ctx context.Context, r api.PolicyRequest) ([]string, error) {
-	draft, _, err := d.draft(ctx, r)
+// DroppedSites lists the sites that the newest version of a policy targets but the request does not. The policy would
+// go out of force there.
+func (svc *Service) DroppedSites(ctx context.Context, r api.PolicyRequest) ([]string, error) {
+	draft, _, err := svc.buildDraft(ctx, r)
 	if err != nil {
 		return nil, err
 	}
-	return d.leaves(ctx, draft)
+	return svc.droppedSites(ctx, draft)
 }
 
-func (d *Service) leaves(ctx context.Context, draft issue.Draft) (left []string, err error) {
-	dossier, err := d.Shelf.Dossier(d.key(draft.Kind, draft.Name))
-	if err != nil || dossier.Newest() == nil {
+func (svc *Service) droppedSites(ctx context.Context, draft issue.Draft) (dropped []string, err error) {
+	history, err := svc.Store.DocumentInfo(svc.key(draft.Kind, draft.Name))
+	if err != nil || history.Newest() == nil {
 		return nil, err
 	}
-	if t := issue.TermsOf(dossier.Newest()); t.Withdrawn || t.NotAfter != 0 && t.NotAfter <= time.Now().UnixNano() {
+	if t := issue.TermsOf(history.Newest()); t.Withdrawn || t.NotAfter != 0 && t.NotAfter <= time.Now().UnixNano() {
 		return nil, nil
 	}
-	next, err := draft.Header(d.Site)
+	next, err := draft.Header(svc.Site)
 	if err != nil {
 		return nil, err
 	}
-	all, err := d.sites(ctx)
-	for _, s := range d.meant(dossier.Newest(), all) {
-		if !issue.Meant(d.Tree, next, identity.Site(s.Site)) {
-			left = append(left, s.Site)
+	all, err := svc.subtreeSites(ctx)
+	for _, s := range svc.targetSites(history.Newest(), all) {
+		if !issue.AppliesTo(svc.Tree, next, identity.Site(s.Site)) {
+			dropped = append(dropped, s.Site)
 		}
 	}
-	return left, err
+	return dropped, err
 }
 
-// baseFor is the version that stays in force while one with these terms waits: the newest that everybody was to have. It is 0 for terms without waiting.
-func baseFor(t *wire.Terms, dossier *issue.Dossier, now time.Time) uint64 {
+// baseFor returns the version that stays in force while a version with these terms is waiting: the newest one that had
+// been released to all its targets. It returns 0 if the terms involve no waiting.
+func baseFor(t *wire.Terms, history *issue.DocumentInfo, now time.Time) uint64 {
 	if t.Rollout == nil && t.NotBefore <= now.UnixNano() && len(t.Needs) == 0 {
 		return 0
 	}
-	for _, v := range dossier.Versions {
-		if h := v.GetHeader(); !issue.Unfinished(h, dossier.Progress) && issue.TermsOf(h).NotBefore <= now.UnixNano() {
+	for _, v := range history.Versions {
+		if h := v.GetHeader(); !issue.Unfinished(h, history.Progress) && issue.TermsOf(h).NotBefore <= now.UnixNano() {
 			return h.GetVersion()
 		}
 	}
 	return 0
 }
 
-func (d *Service) terms(key issue.Key, r api.PolicyTerms, labels map[string][]string) (*wire.Terms, error) {
-	t := &wire.Terms{Labels: r.Labels, Mandatory: r.Binding == "mandatory", Default: r.Binding == "default"}
-	for _, name := range r.Tiers {
+// buildTerms converts the requested terms, which say where and when a policy applies and which other policies it needs,
+// to their signed form.
+func (svc *Service) buildTerms(key issue.Key, terms api.PolicyTerms, labels map[string][]string) (*wire.Terms, error) {
+	t := &wire.Terms{Labels: terms.Labels, Mandatory: terms.Binding == "mandatory", Default: terms.Binding == "default"}
+	for _, name := range terms.Tiers {
 		if !slices.Contains(tiers(), name) {
-			return nil, wrong("tier %q: want %s", name, strings.Join(tiers(), ", "))
+			return nil, badRequestf("tier %q: want %s", name, strings.Join(tiers(), ", "))
 		}
 		t.Tiers = append(t.Tiers, uint32(slices.Index(tiers(), name)+1))
 	}
-	for _, label := range r.Labels {
+	for _, label := range terms.Labels {
 		if labels[label] == nil {
 			return nil, api.Problemf(api.CodeBadRequest, "see: fengsui policy label", "no site has the label %q", label)
 		}
 		t.Sites = distinct(append(t.Sites, labels[label]...))
 	}
-	now := time.Now()
-	if horizon := now.AddDate(yearsMax, 0, 0); r.From.After(horizon) || r.Until.After(horizon) {
-		return nil, wrong("its validity is more than %d years ahead", yearsMax)
+	validFrom := time.Now()
+	if horizon := validFrom.AddDate(maxYearsAhead, 0, 0); terms.From.After(horizon) || terms.Until.After(horizon) {
+		return nil, badRequestf("its validity is more than %d years ahead", maxYearsAhead)
 	}
-	if r.From.After(now) {
-		now, t.NotBefore = r.From, r.From.UnixNano()
+	if terms.From.After(validFrom) {
+		validFrom = terms.From
+		t.NotBefore = terms.From.UnixNano()
 	}
-	if !r.Until.IsZero() {
-		if t.NotAfter = r.Until.UnixNano(); !r.Until.After(now) {
-			return nil, wrong("it would expire at %s, before it is in force", beijing.Stamp(r.Until))
+	if !terms.Until.IsZero() {
+		t.NotAfter = terms.Until.UnixNano()
+		if !terms.Until.After(validFrom) {
+			return nil, badRequestf("it would expire at %s, before it is in force", beijing.Stamp(terms.Until))
 		}
 	}
-	for _, need := range r.Needs {
+	for _, need := range terms.Needs {
 		kind, name, _ := strings.Cut(need, "/")
-		if err := d.Editable(kind, name); err != nil {
-			return nil, wrong("it needs %q, which is no KIND/NAME of a policy", need)
+		if err := svc.CheckEditable(kind, name); err != nil {
+			return nil, badRequestf("it needs %q, which is no KIND/NAME of a policy", need)
 		}
-		other, err := d.Own(kind, name, 0)
+		other, err := svc.OwnPolicy(kind, name, 0)
 		if err != nil {
-			if other, err = d.find("", kind, name); err != nil {
+			// This site has issued no such policy, so look for one from another issuer.
+			other, err = svc.find("", kind, name)
+			if err != nil {
 				return nil, err
 			}
 		}
 		h := other.Newest()
 		if issue.TermsOf(h).Withdrawn {
-			return nil, wrong("it needs %s, which is withdrawn", need)
+			return nil, badRequestf("it needs %s, which is withdrawn", need)
 		}
 		t.Needs = append(t.Needs, &wire.DocumentVersion{Issuer: h.Issuer, Kind: kind, Name: name, Version: h.Version})
 	}
-	return t, d.checkNeeds(key, t)
+	return t, svc.checkNeeds(key, t)
 }
 
-// checkNeeds refuses terms with which some document would wait for ever: in a circle, or for one that is withdrawn.
-func (d *Service) checkNeeds(key issue.Key, t *wire.Terms) error {
-	all, err := d.Shelf.Documents()
+// checkNeeds refuses terms that would make some policy wait forever, through a dependency cycle or a dependency on a
+// withdrawn policy.
+func (svc *Service) checkNeeds(key issue.Key, t *wire.Terms) error {
+	all, err := svc.Store.Documents()
 	if err != nil {
 		return err
 	}
@@ -178,19 +194,25 @@ func (d *Service) checkNeeds(key issue.Key, t *wire.Terms) error {
 	for _, doc := range all {
 		other := issue.KeyOf(doc.GetHeader())
 		needs[other] = issue.TermsOf(doc.GetHeader()).Needs
-		if t.Withdrawn && slices.ContainsFunc(needs[other], func(n *wire.DocumentVersion) bool { return issue.KeyOf(n) == key }) {
-			return api.Problemf(api.CodeConflict, "withdraw that first, or issue it without the need", "%s %s is needed by %s %s", key.Kind, key.Name, other.Kind, other.Name)
+		if t.Withdrawn &&
+			slices.ContainsFunc(needs[other], func(version *wire.DocumentVersion) bool {
+				return issue.KeyOf(version) == key
+			}) {
+			return api.Problemf(api.CodeConflict,
+				"withdraw the dependent policy first, or reissue it without the dependency",
+				"%s %s is needed by %s %s", key.Kind, key.Name, other.Kind, other.Name)
 		}
 	}
 	needs[key] = t.Needs
 	var walk func(from issue.Key, path string) error
 	walk = func(from issue.Key, path string) error {
 		next := needs[from]
+		// Deleting the entry marks the policy as already walked.
 		delete(needs, from)
 		for _, n := range next {
 			longer := path + " needs " + n.Kind + "/" + n.Name
 			if issue.KeyOf(n) == key {
-				return wrong("a circle of dependencies: %s", longer)
+				return badRequestf("a circle of dependencies: %s", longer)
 			}
 			if err := walk(issue.KeyOf(n), longer); err != nil {
 				return err
@@ -201,15 +223,24 @@ func (d *Service) checkNeeds(key issue.Key, t *wire.Terms) error {
 	return walk(key, key.Kind+"/"+key.Name)
 }
 
-// plan shares the sites out among waves.
-func (d *Service) plan(r *api.RolloutPlan, sites []api.TopologySite, labels map[string][]string) (*wire.Rollout, error) {
-	plan := &wire.Rollout{Id: rand.Uint64() | 1, Watch: int64(cmp.Or(r.Watch, watchDefault)), RollBack: r.OnFailure == "rollback", Limits: defaultLimits()}
-	if w := time.Duration(plan.Watch); w < time.Second || w > watchMax {
-		return nil, wrong("a wave is watched for %s: want 1s to %s", w, watchMax)
+// planWaves distributes the sites among the waves of a roll-out.
+func (svc *Service) planWaves(
+	r *api.RolloutPlan, sites []api.TopologySite, labels map[string][]string,
+) (*wire.Rollout, error) {
+	plan := &wire.Rollout{
+		// The low bit keeps the ID from being zero.
+		Id:       rand.Uint64() | 1,
+		Watch:    int64(cmp.Or(r.ObservationPeriod, defaultWatchPeriod)),
+		RollBack: r.OnFailure == "rollback",
+		Limits:   defaultLimits(),
+	}
+	if w := time.Duration(plan.Watch); w < time.Second || w > maxWatchPeriod {
+		return nil, badRequestf("a wave is watched for %s: want 1s to %s", w, maxWatchPeriod)
 	}
 	for measure, limit := range r.Limits {
 		if _, known := plan.Limits[measure]; !known || limit < 0 {
-			return nil, wrong("limit %.20q=%v: want alerts, drops, cpu, refused or ailing, and 0 or more", measure, limit)
+			return nil, badRequestf("limit %.20q=%v: want alerts, drops, cpu, refused or ailing, and 0 or more",
+				measure, limit)
 		}
 		plan.Limits[measure] = limit
 	}
@@ -217,42 +248,52 @@ func (d *Service) plan(r *api.RolloutPlan, sites []api.TopologySite, labels map[
 	for _, name := range r.Canaries {
 		before := len(canaries)
 		for _, s := range sites {
-			if !s.Foreign && (s.Site == name || slices.Contains(labels[name], s.Site)) {
+			if !s.ThirdParty && (s.Site == name || slices.Contains(labels[name], s.Site)) {
 				canaries = append(canaries, s.Site)
 			}
 		}
 		if len(canaries) == before {
-			return nil, wrong("canary %.40q is no site in the subtree of %s that this document is meant for, and no label of one", name, d.Site)
+			return nil, badRequestf(
+				"canary %.40q is no site in the subtree of %s that this document is meant for, and no label of one",
+				name, svc.Site)
 		}
 	}
-	if canaries = distinct(canaries); len(canaries) > 0 {
+	canaries = distinct(canaries)
+	if len(canaries) > 0 {
 		plan.Waves = append(plan.Waves, &wire.Wave{Sites: canaries})
 	}
-	queue, reached, last := d.queue(sites, canaries), len(canaries), 0
+	queue := svc.waveOrder(sites, canaries)
+	reached := len(canaries)
+	previousShare := 0
 	for _, share := range r.Shares {
-		if share <= last || share > 100 {
-			return nil, wrong("shares are per cent of all sites, each more than the one before: %v", r.Shares)
+		if share <= previousShare || share > 100 {
+			return nil, badRequestf("shares are per cent of all sites, each more than the one before: %v", r.Shares)
 		}
+		// Shares are cumulative, so a wave gets the sites that are still needed to reach its share, rounded up. The
+		// last wave takes the rest.
 		if n := min((len(sites)*share+99)/100-reached, len(queue)); n > 0 && share < 100 {
 			plan.Waves = append(plan.Waves, &wire.Wave{Sites: distinct(queue[:n]), Share: uint32(share)})
-			queue, reached = queue[n:], reached+n
+			queue = queue[n:]
+			reached = reached + n
 		}
-		last = share
+		previousShare = share
 	}
 	plan.Waves = append(plan.Waves, &wire.Wave{Share: 100})
 	return plan, nil
 }
 
-// queue is the order in which shares take sites: scattered over the tree, and the same from one check to the next. Those that cannot be watched stay for the
-// last wave, and so does the issuer, who has to remain able to take the version back.
-func (d *Service) queue(sites []api.TopologySite, canaries []string) (queue []string) {
+// waveOrder returns the order in which sites are assigned to waves. It is spread across the tree, and is the same for
+// each check. Sites that cannot be monitored are left for the last wave. So is the issuer, which must remain able to
+// roll the version back.
+func (svc *Service) waveOrder(sites []api.TopologySite, canaries []string) (queue []string) {
 	for _, s := range sites {
-		if reachable(s) && !s.Foreign && s.Site != d.Site.String() && !slices.Contains(canaries, s.Site) {
+		if isReachable(s) && !s.ThirdParty && s.Site != svc.Site.String() && !slices.Contains(canaries, s.Site) {
 			queue = append(queue, s.Site)
 		}
 	}
 	slices.SortFunc(queue, func(a, b string) int {
-		x, y := gmcrypto.SM3([]byte(a)), gmcrypto.SM3([]byte(b))
+		x := gmcrypto.SM3([]byte(a))
+		y := gmcrypto.SM3([]byte(b))
 		return bytes.Compare(x[:], y[:])
 	})
 	return queue

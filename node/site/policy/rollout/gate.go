@@ -10,66 +10,80 @@ import (
 	"fengsui/node/site/policy/reconciler"
 )
 
-// The measures of a gate.
+// These are the measures that a gate checks. A gate is the health check that a wave of sites must pass before the next
+// wave gets the version.
 const (
-	alerts  = "alerts"  // of all sites that run the version, in times the usual
-	drops   = "drops"   // rise at the worst node, in per cent of its packets
-	cpu     = "cpu"     // rise at the worst node, in per cent of its processors
-	refused = "refused" // sites
-	ailing  = "ailing"  // sites with a node that has begun to fail, or has fallen silent with the version in force
-	stalled = "stalled" // sites that a wave has waited for in vain
+	measureAlerts  = "alerts"  // alerts of all sites that run the version, as a multiple of the baseline
+	measureDrops   = "drops"   // increase at the worst node, in per cent of its packets
+	measureCPU     = "cpu"     // increase at the worst node, in per cent of its processors
+	measureRefused = "refused" // number of sites that refused the version
+	// sites with a node that has started failing, or stopped responding after applying the version
+	measureUnhealthy = "ailing"
+	measureStalled   = "stalled" // sites for which a wave has waited too long
 )
 
 const (
-	alertsQuiet = 10               // so many in a watch are usual anywhere: three alerts after one are no flood
-	weightMax   = 10               // of one site's alerts, in times those of the middle site
-	patience    = 15 * time.Minute // beyond the watch, until a wave has stalled
+	// minimum baseline per watch period, so that three alerts after one is not a flood
+	minBaselineAlerts = 10
+	maxSiteWeight     = 10               // cap on one site's baseline, as a multiple of the median site's
+	stallTimeout      = 15 * time.Minute // time after the watch period until a wave counts as stalled
 )
 
 func defaultLimits() map[string]float64 {
-	return map[string]float64{alerts: 3, drops: 0.1, cpu: 10, refused: 0, ailing: 0}
+	return map[string]float64{
+		measureAlerts:    3,
+		measureDrops:     0.1,
+		measureCPU:       10,
+		measureRefused:   0,
+		measureUnhealthy: 0,
+	}
 }
 
-// sane bounds a figure that another site has told, so that no sum or JSON text fails on it.
-func sane(v float64) float64 {
+// clampReading limits a value reported by another site, so that sums and JSON encoding cannot fail on it.
+func clampReading(v float64) float64 {
 	if math.IsNaN(v) {
 		return 0
 	}
 	return min(max(v, 0), 1e12)
 }
 
-// failures picks the readings that are over their limits, but for those of one measure.
-func failures(readings []*wire.Reading, except string) []*wire.Reading {
-	return slices.DeleteFunc(slices.Clone(readings), func(r *wire.Reading) bool { return r.Value <= r.Limit || r.Measure == except })
+// failuresExcept returns the readings that are over their limits, except those of one measure. If except is "", it
+// returns all of them.
+func failuresExcept(readings []*wire.Reading, except string) []*wire.Reading {
+	return slices.DeleteFunc(slices.Clone(readings), func(r *wire.Reading) bool {
+		return r.Value <= r.Limit || r.Measure == except
+	})
 }
 
-// excuse leaves out from now on what has stopped a roll-out: these sites, in these measures. Everything else still counts.
-func excuse(p *wire.Progress) {
-	p.Excused, p.Readings = append(p.Excused, failures(p.Readings, "")...), nil
+// excuseFailures makes the gate ignore the failures that stopped a roll-out, for those sites and those measures only.
+func excuseFailures(p *wire.Progress) {
+	p.Excused = append(p.Excused, failuresExcept(p.Readings, "")...)
+	p.Readings = nil
 }
 
-// gate is everything from which a wave is judged.
+// gate holds the inputs from which the health of a wave is evaluated.
 type gate struct {
 	version  uint64
 	plan     *wire.Rollout
 	progress *wire.Progress
-	sites    []api.PolicySite // of the waves that are open
+	sites    []api.PolicySite // sites of the open waves
 	nodes    []api.PolicyState
 	replies  map[string][]reconciler.Reply // by site
 	now      time.Time
 }
 
-// excused tells whether a site is left out of a measure; "" stands for any.
-func (g *gate) excused(measure, site string) bool {
+// isExcused reports whether a site is excluded from a measure. An empty measure matches any.
+func (g *gate) isExcused(measure, site string) bool {
 	return slices.ContainsFunc(g.progress.Excused, func(r *wire.Reading) bool {
 		return (measure == "" || r.Measure == measure) && slices.Contains(r.Sites, site)
 	})
 }
 
-// latest tells whether a site is of the wave that opened last.
-func (g *gate) latest(s api.PolicySite) bool { return s.Wave == len(g.progress.Passed)+1 }
+// isInLatestWave reports whether a site belongs to the most recently opened wave.
+func (g *gate) isInLatestWave(s api.PolicySite) bool { return s.Wave == len(g.progress.Passed)+1 }
 
-// vitals are those of a site's nodes that run the version.
+// vitals returns the rates of the site's nodes that run the version. In each, Now holds the current rates, Usual the
+// baseline, and For the time since the version came into force.
 func (g *gate) vitals(site string) (list []reconciler.Vitals) {
 	for _, r := range g.replies[site] {
 		if r.Vitals.Version == g.version {
@@ -79,98 +93,114 @@ func (g *gate) vitals(site string) (list []reconciler.Vitals) {
 	return list
 }
 
-// read takes all measures. The wave may pass when it is ripe and none of them fails.
-func (g *gate) read() (readings []*wire.Reading, ripe bool) {
+// read computes all measures. The wave may pass if it is ready, meaning that it waits for no site, and no measure
+// fails.
+func (g *gate) read() (readings []*wire.Reading, ready bool) {
 	readings = []*wire.Reading{
 		g.alertRate(),
-		g.rise(drops, (*wire.Usual).GetDrops),
-		g.rise(cpu, (*wire.Usual).GetCpu),
-		g.count(refused, func(s api.PolicySite) bool { return s.State == "refused" }),
-		g.count(ailing, g.ails),
+		g.maxIncrease(measureDrops, (*wire.Usual).GetDrops),
+		g.maxIncrease(measureCPU, (*wire.Usual).GetCpu),
+		g.countSites(measureRefused, func(s api.PolicySite) bool { return s.State == "refused" }),
+		g.countSites(measureUnhealthy, g.isUnhealthy),
 	}
-	awaited := g.awaited()
-	if len(awaited.Sites) > 0 && g.now.Sub(timeOf(max(g.progress.Changed, g.plan.Begins))) > time.Duration(g.plan.Watch)+patience {
+	awaited := g.pendingSites()
+	if len(awaited.Sites) > 0 &&
+		g.now.Sub(timeOf(max(g.progress.Changed, g.plan.Begins))) > time.Duration(g.plan.Watch)+stallTimeout {
 		readings = append(readings, awaited)
 	}
 	return readings, len(awaited.Sites) == 0
 }
 
-func (g *gate) count(measure string, holds func(api.PolicySite) bool) *wire.Reading {
+// countSites returns a reading that counts and lists the matching sites, other than those excused from the measure.
+func (g *gate) countSites(measure string, matches func(api.PolicySite) bool) *wire.Reading {
 	r := &wire.Reading{Measure: measure, Limit: g.plan.Limits[measure]}
 	for _, s := range g.sites {
-		if !g.excused(measure, s.Site) && holds(s) {
+		if !g.isExcused(measure, s.Site) && matches(s) {
 			r.Value, r.Sites = r.Value+1, append(r.Sites, s.Site)
 		}
 	}
 	return r
 }
 
-func (g *gate) rise(measure string, of func(*wire.Usual) float64) *wire.Reading {
+// maxIncrease returns a reading whose value is the largest increase of a rate over its baseline at any node. It lists
+// the sites that exceed the limit.
+func (g *gate) maxIncrease(measure string, rate func(*wire.Usual) float64) *wire.Reading {
 	worst := 0.0
-	r := g.count(measure, func(s api.PolicySite) bool {
-		here := 0.0
+	r := g.countSites(measure, func(s api.PolicySite) bool {
+		siteIncrease := 0.0
 		for _, v := range g.vitals(s.Site) {
-			here = max(here, sane(of(v.Now)-of(v.Usual)))
+			siteIncrease = max(siteIncrease, clampReading(rate(v.Now)-rate(v.Usual)))
 		}
-		worst = max(worst, here)
-		return here > g.plan.Limits[measure]
+		worst = max(worst, siteIncrease)
+		return siteIncrease > g.plan.Limits[measure]
 	})
 	r.Value = worst
 	return r
 }
 
-// alertRate sets what came against what is usual in a whole watch, so that a flood fails at once and a burst in the first second does not. It sums over the
-// sites: that one of a hundred is attacked says nothing about the version.
+// alertRate compares the alerts so far with the baseline for a whole watch period, so that a flood fails at once but a
+// burst in the first second does not. It sums over the sites, because an attack on one site of a hundred says nothing
+// about the version.
 func (g *gate) alertRate() *wire.Reading {
-	var allSeen, allUsual []float64
-	r := g.count(alerts, func(s api.PolicySite) bool {
-		var seen, usual, quiet float64
+	var allSeen, allBaselines []float64
+	r := g.countSites(measureAlerts, func(s api.PolicySite) bool {
+		var seen, baseline, minBaseline float64
 		for _, v := range g.vitals(s.Site) {
 			span := max(v.For, time.Duration(g.plan.Watch))
-			seen += sane(v.Now.GetAlerts()) * max(v.For, time.Second).Seconds()
-			usual += sane(v.Usual.GetAlerts()) * span.Seconds()
-			quiet = max(quiet, alertsQuiet*float64(span)/float64(g.plan.Watch))
+			seen += clampReading(v.Now.GetAlerts()) * max(v.For, time.Second).Seconds()
+			baseline += clampReading(v.Usual.GetAlerts()) * span.Seconds()
+			minBaseline = max(minBaseline, minBaselineAlerts*float64(span)/float64(g.plan.Watch))
 		}
-		if quiet > 0 { // it runs the version
-			allSeen, allUsual = append(allSeen, seen), append(allUsual, max(usual, quiet))
+		if minBaseline > 0 { // the site runs the version
+			allSeen, allBaselines = append(allSeen, seen), append(allBaselines, max(baseline, minBaseline))
 		}
-		return seen > g.plan.Limits[alerts]*max(usual, quiet)
+		return seen > g.plan.Limits[measureAlerts]*max(baseline, minBaseline)
 	})
-	if len(allUsual) > 0 { // a site that is loud, or says that it is, must not hide a flood at the others
-		middle := slices.Sorted(slices.Values(allUsual))[(len(allUsual)-1)/2]
-		r.Value = max(timesUsual(allSeen, allUsual, math.Inf(1)), timesUsual(allSeen, allUsual, weightMax*middle))
+	if len(allBaselines) > 0 { // a site with a high baseline, real or claimed, must not hide a flood at the others
+		median := slices.Sorted(slices.Values(allBaselines))[(len(allBaselines)-1)/2]
+		r.Value = max(ratioToBaseline(allSeen, allBaselines, math.Inf(1)),
+			ratioToBaseline(allSeen, allBaselines, maxSiteWeight*median))
 	}
 	return r
 }
 
-// timesUsual divides the sums over all sites. One for which more than most is usual is scaled down to that.
-func timesUsual(seen, usual []float64, most float64) float64 {
-	var sumSeen, sumUsual float64
-	for i := range usual {
-		scale := min(most/usual[i], 1)
-		sumSeen, sumUsual = sumSeen+scale*seen[i], sumUsual+scale*usual[i]
+// ratioToBaseline returns the sum of seen divided by the sum of baselines. A site whose baseline exceeds maxBaseline is
+// scaled down to that.
+func ratioToBaseline(seen, baselines []float64, maxBaseline float64) float64 {
+	var sumSeen, sumBaselines float64
+	for i := range baselines {
+		scale := min(maxBaseline/baselines[i], 1)
+		sumSeen = sumSeen + scale*seen[i]
+		sumBaselines = sumBaselines + scale*baselines[i]
 	}
-	return sumSeen / sumUsual
+	return sumSeen / sumBaselines
 }
 
-// ails takes silence for illness in the latest wave alone: lines of sites that have passed are cut for other reasons.
-func (g *gate) ails(s api.PolicySite) bool {
+// isUnhealthy reports whether a site has a newly failing node. A missing reply counts only in the latest wave, because
+// sites that have already passed lose their links for other reasons.
+func (g *gate) isUnhealthy(s api.PolicySite) bool {
 	vitals, applied := g.vitals(s.Site), 0
 	for _, n := range g.nodes {
 		if n.Site == s.Site && n.Version == g.version && n.State == "applied" {
 			applied++
 		}
 	}
-	return g.latest(s) && len(vitals) < applied || slices.ContainsFunc(vitals, func(v reconciler.Vitals) bool { return v.Now.GetFailing() && !v.Usual.GetFailing() })
+	return g.isInLatestWave(s) && len(vitals) < applied ||
+		slices.ContainsFunc(vitals, func(v reconciler.Vitals) bool {
+			return v.Now.GetFailing() && !v.Usual.GetFailing()
+		})
 }
 
-// awaited names whom the latest wave waits for. A site that is away or holds is not waited for, unless then nobody would have tried the version.
-func (g *gate) awaited() *wire.Reading {
-	young := func(v reconciler.Vitals) bool { return v.For < time.Duration(g.plan.Watch) }
+// pendingSites returns the sites for which the latest wave is still waiting. It does not wait for a site that is
+// offline or on hold, unless no site would then have tried the version.
+func (g *gate) pendingSites() *wire.Reading {
+	watchedTooBriefly := func(v reconciler.Vitals) bool { return v.For < time.Duration(g.plan.Watch) }
+	// The version counts as tried in the last wave, or once a site of the latest wave runs it or is excused.
 	tried := len(g.progress.Passed)+1 == len(g.plan.Waves) || slices.ContainsFunc(g.sites, func(s api.PolicySite) bool {
-		return g.latest(s) && (len(g.vitals(s.Site)) > 0 || g.excused("", s.Site))
+		return g.isInLatestWave(s) && (len(g.vitals(s.Site)) > 0 || g.isExcused("", s.Site))
 	})
-	return g.count(stalled, func(s api.PolicySite) bool {
-		return g.latest(s) && (!tried || underWay(s.State) || slices.ContainsFunc(g.vitals(s.Site), young))
+	return g.countSites(measureStalled, func(s api.PolicySite) bool {
+		return g.isInLatestWave(s) &&
+			(!tried || isPending(s.State) || slices.ContainsFunc(g.vitals(s.Site), watchedTooBriefly))
 	})
 }

@@ -24,15 +24,22 @@ func timeOf(ns int64) time.Time {
 	return time.Unix(0, ns)
 }
 
-func wordOf(s wire.State) string { return strings.ToLower(strings.TrimPrefix(s.String(), "STATE_")) }
+func stateName(s wire.State) string { return strings.ToLower(strings.TrimPrefix(s.String(), "STATE_")) }
 
-// PolicyOf is a version as the API shows it.
+// PolicyOf converts a version of a policy to its API form.
 func PolicyOf(d *wire.Document) api.Policy {
 	t := issue.TermsOf(d)
 	out := api.Policy{
-		Issuer: d.GetIssuer(), Kind: d.GetKind(), Name: d.GetName(), Version: d.GetVersion(), Targets: append([]string{}, d.GetTargets()...),
-		Created: time.Unix(0, d.GetCreated()), Bytes: int(d.GetBodySize()), Digest: hex.EncodeToString(d.GetBodyDigest()),
-		Withdrawn: t.Withdrawn, Terms: api.PolicyTerms{Labels: t.Labels, From: timeOf(t.NotBefore), Until: timeOf(t.NotAfter)},
+		Issuer:    d.GetIssuer(),
+		Kind:      d.GetKind(),
+		Name:      d.GetName(),
+		Version:   d.GetVersion(),
+		Targets:   append([]string{}, d.GetTargets()...),
+		Created:   time.Unix(0, d.GetCreated()),
+		Bytes:     int(d.GetBodySize()),
+		Digest:    hex.EncodeToString(d.GetBodyDigest()),
+		Withdrawn: t.Withdrawn,
+		Terms:     api.PolicyTerms{Labels: t.Labels, From: timeOf(t.NotBefore), Until: timeOf(t.NotAfter)},
 	}
 	for i, name := range tiers() {
 		if slices.Contains(t.Tiers, uint32(i+1)) {
@@ -50,8 +57,8 @@ func PolicyOf(d *wire.Document) api.Policy {
 	return out
 }
 
-// sites lists this site and all below it, each before its children.
-func (d *Service) sites(ctx context.Context) (list []api.TopologySite, err error) {
+// subtreeSites lists this site and all sites below it, each before its children.
+func (svc *Service) subtreeSites(ctx context.Context) (list []api.TopologySite, err error) {
 	var walk func(api.TopologySite)
 	walk = func(s api.TopologySite) {
 		list = append(list, s)
@@ -59,32 +66,33 @@ func (d *Service) sites(ctx context.Context) (list []api.TopologySite, err error
 			walk(c)
 		}
 	}
-	top, err := d.Topology(ctx)
+	top, err := svc.Topology(ctx)
 	walk(top)
 	return list, err
 }
 
-func reachable(s api.TopologySite) bool { return s.Link == "online" || s.Link == "self" }
+func isReachable(s api.TopologySite) bool { return s.Link == "online" || s.Link == "self" }
 
-// Online tells which sites can be reached now.
-func (d *Service) Online(ctx context.Context) map[string]bool {
+// Online returns which sites are currently reachable.
+func (svc *Service) Online(ctx context.Context) map[string]bool {
 	online := map[string]bool{}
-	all, _ := d.sites(ctx) // none, while the tree cannot be read
+	all, _ := svc.subtreeSites(ctx) // on error, no site counts as online
 	for _, s := range all {
-		online[s.Site] = reachable(s)
+		online[s.Site] = isReachable(s)
 	}
 	return online
 }
 
-func (d *Service) meant(doc *wire.Document, all []api.TopologySite) []api.TopologySite {
+func (svc *Service) targetSites(doc *wire.Document, all []api.TopologySite) []api.TopologySite {
 	return slices.DeleteFunc(slices.Clone(all), func(s api.TopologySite) bool {
-		return !issue.Meant(d.Tree, doc, identity.Site(s.Site)) || s.Foreign && !thirdparty.Takes(doc.GetKind())
+		return !issue.AppliesTo(svc.Tree, doc, identity.Site(s.Site)) ||
+			s.ThirdParty && !thirdparty.IsSupportedKind(doc.GetKind())
 	})
 }
 
-// find returns the one document meant.
-func (d *Service) find(issuer, kind, name string) (*issue.Dossier, error) {
-	docs, err := d.Shelf.Documents()
+// find returns the version history of the one policy that matches. issuer may be empty.
+func (svc *Service) find(issuer, kind, name string) (*issue.DocumentInfo, error) {
+	docs, err := svc.Store.Documents()
 	if err != nil {
 		return nil, err
 	}
@@ -93,87 +101,95 @@ func (d *Service) find(issuer, kind, name string) (*issue.Dossier, error) {
 		return h.GetKind() != kind || h.GetName() != name || issuer != "" && h.GetIssuer() != issuer
 	})
 	if len(docs) == 1 {
-		return d.Shelf.Dossier(issue.KeyOf(docs[0].GetHeader()))
+		return svc.Store.DocumentInfo(issue.KeyOf(docs[0].GetHeader()))
 	}
 	if len(docs) > 1 {
-		return nil, api.Problemf(api.CodeConflict, "say which issuer", "%s and %s have both issued %s/%s", docs[0].Header.Issuer, docs[1].Header.Issuer, kind, name)
+		return nil, api.Problemf(api.CodeConflict, "specify the issuer", "%s and %s have both issued %s/%s",
+			docs[0].Header.Issuer, docs[1].Header.Issuer, kind, name)
 	}
-	if v, err := d.Shelf.Highest(issue.Key{Issuer: cmp.Or(identity.Site(issuer), d.Site), Kind: kind, Name: name}); err != nil || v > 0 {
+	if v, err := svc.Store.Highest(issue.Key{
+		Issuer: cmp.Or(identity.Site(issuer), svc.Site),
+		Kind:   kind,
+		Name:   name,
+	}); err != nil || v > 0 {
 		return nil, api.Problemf(api.CodeNotFound, "issue it again: those below take the next version",
-			"%s/%s is not at this site, but others hold it up to version %d: it came after the backup this site was restored from", kind, name, v)
+			"%s/%s is not at this site, but others hold it up to version %d: it came after the backup this site was restored from",
+			kind, name, v)
 	}
 	return nil, api.Problemf(api.CodeNotFound, "see: fengsui policy list", "no policy %s/%s at this site", kind, name)
 }
 
-// Policy returns one document with its body.
-func (d *Service) Policy(issuer, kind, name string) (out api.Policy, err error) {
-	dossier, err := d.find(issuer, kind, name)
+// Policy returns one policy with its body.
+func (svc *Service) Policy(issuer, kind, name string) (out api.Policy, err error) {
+	history, err := svc.find(issuer, kind, name)
 	if err == nil {
-		out = PolicyOf(dossier.Newest())
-		out.Body, err = d.Shelf.Body(dossier.Versions[0])
+		out = PolicyOf(history.Newest())
+		out.Body, err = svc.Store.Body(history.Versions[0])
 	}
 	return out, err
 }
 
-// Status returns what every site and node did with a document.
-func (d *Service) Status(ctx context.Context, issuer, kind, name string) (none api.PolicyStatus, err error) {
-	dossier, err := d.find(issuer, kind, name)
+// Status returns the state of a policy at every site and node.
+func (svc *Service) Status(ctx context.Context, issuer, kind, name string) (none api.PolicyStatus, err error) {
+	history, err := svc.find(issuer, kind, name)
 	if err != nil {
 		return none, err
 	}
-	s, err := d.survey(ctx)
+	s, err := svc.statusReader(ctx)
 	if err != nil {
 		return none, err
 	}
-	return s.status(dossier)
+	return s.status(history)
 }
 
-// Policies lists the newest version of every document.
-func (d *Service) Policies(ctx context.Context) ([]api.Policy, error) {
-	s, err := d.survey(ctx)
+// Policies lists the newest version of every policy.
+func (svc *Service) Policies(ctx context.Context) ([]api.Policy, error) {
+	s, err := svc.statusReader(ctx)
 	if err != nil {
 		return nil, err
 	}
 	list := []api.Policy{}
-	err = s.each(func(_ *issue.Dossier, st api.PolicyStatus) { list = append(list, st.Policy) })
+	err = s.eachPolicy(func(_ *issue.DocumentInfo, st api.PolicyStatus) { list = append(list, st.Policy) })
 	return list, err
 }
 
-// survey is a desk with the tree as it is now.
-type survey struct {
+// statusReader computes the status of policies from a snapshot of the tree of sites.
+type statusReader struct {
 	*Service
-	all  []api.TopologySite
-	gone func(site, node string) bool
+	all        []api.TopologySite
+	isDeparted func(site, node string) bool
 
-	// There may be a document for each site, so the status of one does not look at all sites.
-	unheard map[string]bool         // sites that report no policies
-	below   map[identity.Site][]int // by code, the positions in all of those that may be below it
+	// These indexes avoid scanning all sites for each policy, because there may be one policy per site.
+	nonReporting map[string]bool         // sites that cannot currently report policy states
+	below        map[identity.Site][]int // for each code, the indexes in all of the sites that may be below it
 }
 
-func (d *Service) survey(ctx context.Context) (s survey, err error) {
-	s.Service = d
-	all, err := d.sites(ctx)
+func (svc *Service) statusReader(ctx context.Context) (s statusReader, err error) {
+	s.Service = svc
+	all, err := svc.subtreeSites(ctx)
 	if err == nil {
-		s.gone, err = d.Departed()
+		s.isDeparted, err = svc.Departed()
 	}
-	return s.of(all), err
+	return s.withSites(all), err
 }
 
-// of is the survey of some sites.
-func (s survey) of(sites []api.TopologySite) survey {
-	s.all, s.unheard, s.below = sites, map[string]bool{}, map[identity.Site][]int{}
-	chart := s.Tree.Chart()
+// withSites returns a copy of s that covers only the given sites.
+func (s statusReader) withSites(sites []api.TopologySite) statusReader {
+	s.all = sites
+	s.nonReporting = map[string]bool{}
+	s.below = map[identity.Site][]int{}
+	topo := s.Tree.Document()
 	for i, site := range s.all {
-		s.unheard[site.Site] = !reportsPolicies(site)
-		for _, above := range chart.Ancestors(identity.Site(site.Site)) {
+		s.nonReporting[site.Site] = !canReportPolicies(site)
+		for _, above := range topo.Ancestors(identity.Site(site.Site)) {
 			s.below[above] = append(s.below[above], i)
 		}
 	}
 	return s
 }
 
-// candidates lists, in the order of all, the sites that a document's targets may include.
-func (s survey) candidates(doc *wire.Document) (list []api.TopologySite) {
+// candidates lists the sites that a policy's targets may include, in the order of s.all.
+func (s statusReader) candidates(doc *wire.Document) (list []api.TopologySite) {
 	if len(doc.GetTargets()) == 0 {
 		return s.all
 	}
@@ -191,111 +207,146 @@ func (s survey) candidates(doc *wire.Document) (list []api.TopologySite) {
 	return list
 }
 
-func (s survey) each(visit func(*issue.Dossier, api.PolicyStatus)) error {
-	docs, err := s.Shelf.Documents()
+func (s statusReader) eachPolicy(yield func(*issue.DocumentInfo, api.PolicyStatus)) error {
+	docs, err := s.Store.Documents()
 	for _, doc := range docs {
 		if strings.HasPrefix(doc.GetHeader().GetKind(), issue.ProgressPrefix) {
 			continue
 		}
-		dossier, err := s.Shelf.Dossier(issue.KeyOf(doc.GetHeader()))
+		history, err := s.Store.DocumentInfo(issue.KeyOf(doc.GetHeader()))
 		if err != nil {
 			return err
 		}
-		st, err := s.status(dossier)
+		st, err := s.status(history)
 		if err != nil {
 			return err
 		}
-		visit(dossier, st)
+		yield(history, st)
 	}
 	return err
 }
 
-func (s survey) status(dossier *issue.Dossier) (api.PolicyStatus, error) {
-	newest := dossier.Newest()
+func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, error) {
+	newest := history.Newest()
 	out := api.PolicyStatus{Policy: PolicyOf(newest), Nodes: []api.PolicyState{}, Sites: []api.PolicySite{}}
-	out.Policy.States, out.Policy.Sites, out.Policy.Rollout = map[string]int{}, map[string]int{}, rolloutOf(dossier)
-	if h := dossier.Hold; h != nil {
+	out.Policy.States = map[string]int{}
+	out.Policy.Sites = map[string]int{}
+	out.Policy.Rollout = rolloutOf(history)
+	if h := history.Hold; h != nil {
 		out.Policy.Hold = &api.PolicyAct{Version: h.Version, Why: h.Why}
 	}
-	for _, v := range dossier.Versions {
+	for _, v := range history.Versions {
 		out.Versions = append(out.Versions, PolicyOf(v.GetHeader()))
 	}
-	states, err := s.Shelf.States(issue.KeyOf(newest))
-	told := map[string][]*wire.DocumentState{}
+	states, err := s.Store.States(issue.KeyOf(newest))
+	reports := map[string][]*wire.DocumentState{}
 	for _, st := range states {
-		told[st.Site] = append(told[st.Site], st)
+		reports[st.Site] = append(reports[st.Site], st)
 	}
 	for _, st := range states {
-		if st.Node == "" && len(told[st.Site]) > 1 || s.gone(st.Site, st.Node) { // a site's own line only says that it has the document
+		// a site-level state says only that the site has received the policy
+		if st.Node == "" && len(reports[st.Site]) > 1 || s.isDeparted(st.Site, st.Node) {
 			continue
 		}
-		word := wordOf(st.State)
-		if st.State == wire.StateApplied && st.Version == newest.Version && expired(newest) && s.unheard[st.Site] {
-			word = "unknown"
+		state := stateName(st.State)
+		// The policy has expired, but the site cannot report whether it has stopped applying it.
+		if st.State == wire.StateApplied && st.Version == newest.Version && isExpired(newest) &&
+			s.nonReporting[st.Site] {
+			state = "unknown"
 		}
-		out.Nodes = append(out.Nodes, api.PolicyState{Site: st.Site, Node: st.Node, Version: st.Version, State: word, Reason: st.Reason, At: timeOf(st.At)})
-		if !issue.Meant(s.Tree, newest, identity.Site(st.Site)) { // it has moved since, and reports on this document no more
-			word = wordOf(wire.StateEnded)
+		out.Nodes = append(out.Nodes, api.PolicyState{
+			Site:    st.Site,
+			Node:    st.Node,
+			Version: st.Version,
+			State:   state,
+			Reason:  st.Reason,
+			At:      timeOf(st.At),
+		})
+		// the site has moved since, and no longer reports on this policy
+		if !issue.AppliesTo(s.Tree, newest, identity.Site(st.Site)) {
+			state = stateName(wire.StateEnded)
 		}
-		out.Policy.States[[]string{"pending", word, "ahead"}[1+cmp.Compare(st.Version, newest.Version)]]++
+		// A node counts as "pending" if it reported an older version, as "ahead" if it reported a newer one, and
+		// otherwise under its state.
+		out.Policy.States[[]string{"pending", state, "ahead"}[1+cmp.Compare(st.Version, newest.Version)]]++
 	}
 	plan := issue.TermsOf(newest).Rollout
-	for _, site := range s.meant(newest, s.candidates(newest)) {
-		one := reached(site, newest.Version, slices.DeleteFunc(told[site.Site], func(st *wire.DocumentState) bool { return s.gone(st.Site, st.Node) }))
-		explain(&one, site, newest)
+	for _, site := range s.targetSites(newest, s.candidates(newest)) {
+		siteStatus := siteState(site, newest.Version,
+			slices.DeleteFunc(reports[site.Site], func(st *wire.DocumentState) bool {
+				return s.isDeparted(st.Site, st.Node)
+			}))
+		addHealth(&siteStatus, site, newest)
 		if plan != nil {
-			one.Wave = issue.WaveOf(plan, identity.Site(site.Site)) + 1
+			siteStatus.Wave = issue.WaveOf(plan, identity.Site(site.Site)) + 1
 		}
-		out.Sites = append(out.Sites, one)
-		out.Policy.Sites[one.State]++
+		out.Sites = append(out.Sites, siteStatus)
+		out.Policy.Sites[siteStatus.State]++
 	}
 	out.Notice = aheadNotice(out, s.Site.String())
 	return out, err
 }
 
-// reached makes one state of what the nodes of a site have told: that of the living node which is furthest behind.
-func reached(site api.TopologySite, version uint64, told []*wire.DocumentState) api.PolicySite {
+// siteState combines the reports of a site's nodes into one state: that of the live node that is furthest behind.
+func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentState) api.PolicySite {
 	out := api.PolicySite{Site: site.Site, Name: site.Name, State: "issued"}
-	order := []wire.State{wire.StateRefused, wire.StateHeld, wire.StateWaiting, wire.StateReceived, wire.StateEnded, wire.StateApplied}
+	order := []wire.State{
+		wire.StateRefused, wire.StateHeld, wire.StateWaiting, wire.StateReceived, wire.StateEnded, wire.StateApplied,
+	}
 	var worst *wire.DocumentState
-	heard := map[string]bool{}
-	for _, s := range told {
-		if reachable(site) && slices.ContainsFunc(site.Nodes, func(n api.TopologyNode) bool { return n.Name == s.Node && !n.Alive }) {
+	reported := map[string]bool{}
+	for _, s := range reports {
+		if isReachable(site) &&
+			slices.ContainsFunc(site.Nodes, func(n api.TopologyNode) bool { return n.Name == s.Node && !n.Alive }) {
 			continue
 		}
-		if out.Holds = max(out.Holds, s.InForce); s.State == wire.StateApplied { // platforms and older releases tell no more than this
-			out.Holds = max(out.Holds, s.Version)
+		// The version in force at the site starts as the highest that a node reports.
+		out.VersionInForce = max(out.VersionInForce, s.InForce)
+		if s.State == wire.StateApplied { // third-party platforms and older releases do not report InForce
+			out.VersionInForce = max(out.VersionInForce, s.Version)
 		}
 		switch {
+		// Ignore reports on other versions, and unknown states.
 		case s.Version != version || !slices.Contains(order, s.State):
 		case s.Node == "" && s.State == wire.StateReceived:
-			out.State, out.Received = "received", timeOf(s.At)
+			out.State = "received"
+			out.Received = timeOf(s.At)
 		default:
-			heard[s.Node] = true
-			if worst == nil || cmp.Or(cmp.Compare(slices.Index(order, s.State), slices.Index(order, worst.State)), cmp.Compare(worst.At, s.At)) < 0 {
+			reported[s.Node] = true
+			// The worst report is the one whose state comes first in order. Among equal states it is the latest.
+			if worst == nil ||
+				cmp.Or(cmp.Compare(slices.Index(order, s.State), slices.Index(order, worst.State)),
+					cmp.Compare(worst.At, s.At)) < 0 {
 				worst = s
 			}
 		}
 	}
-	if out.At = out.Received; worst != nil {
-		out.State, out.Reason, out.At, out.Holds = wordOf(worst.State), worst.Reason, timeOf(worst.At), cmp.Or(worst.InForce, out.Holds)
-		silent := slices.ContainsFunc(site.Nodes, func(n api.TopologyNode) bool { return n.Alive && !heard[n.Name] })
-		if silent && (worst.State == wire.StateApplied || worst.State == wire.StateEnded) {
+	out.At = out.Received
+	if worst != nil {
+		out.State, out.Reason, out.At, out.VersionInForce = stateName(worst.State), worst.Reason, timeOf(worst.At),
+			cmp.Or(worst.InForce, out.VersionInForce)
+		hasUnreportedNode := slices.ContainsFunc(site.Nodes, func(n api.TopologyNode) bool {
+			return n.Alive && !reported[n.Name]
+		})
+		if hasUnreportedNode && (worst.State == wire.StateApplied || worst.State == wire.StateEnded) {
 			out.State = "received"
 		}
 	}
-	if !reachable(site) && underWay(out.State) {
-		out.State, out.At, out.Reason = "unknown", site.Since, ""
+	if !isReachable(site) && isPending(out.State) {
+		out.State = "unknown"
+		out.At = site.Since
+		out.Reason = ""
 	}
 	return out
 }
 
-// underWay tells that a site's last word on a version is still to come.
-func underWay(state string) bool {
+// isPending reports whether a site has yet to report its final state for a version.
+func isPending(state string) bool {
 	return state == "issued" || state == "received" || state == "waiting"
 }
 
-// aheadNotice says when others hold versions that this site does not know. They keep those until a newer one comes.
+// aheadNotice returns a notice if other nodes hold versions that this site does not know, or "". They keep those
+// versions until a newer one arrives.
 func aheadNotice(s api.PolicyStatus, site string) string {
 	n := s.Policy.States["ahead"]
 	if n == 0 {
@@ -305,36 +356,54 @@ func aheadNotice(s api.PolicyStatus, site string) string {
 	for _, state := range s.Nodes {
 		highest = max(highest, state.Version)
 	}
-	what := "its issuer sends it again when the link to the site above is up"
+	advice := "its issuer sends it again when the link to the site above is up"
 	if s.Policy.Issuer == site {
-		what = "they keep it until you issue this document again"
+		advice = "they keep it until you issue this document again"
 	}
-	return fmt.Sprintf("%d of these hold a version up to %d that this site does not know, as after restoring a backup: %s", n, highest, what)
+	return fmt.Sprintf("%d of these hold a version up to %d that this site does not know, as after restoring a backup: %s",
+		n, highest, advice)
 }
 
-// rolloutOf is the roll-out of the newest version, or the one that the newest version has cut short; nil when there is neither.
-func rolloutOf(d *issue.Dossier) *api.Rollout {
-	of := d
+// rolloutOf returns the roll-out of the newest version, or the roll-out that the newest version interrupted. It returns
+// nil if there is neither.
+func rolloutOf(d *issue.DocumentInfo) *api.Rollout {
+	rolledOut := d
 	if issue.TermsOf(d.Newest()).Rollout == nil {
-		if of = (&issue.Dossier{Versions: d.Versions[1:], Progress: d.Progress}); !issue.Unfinished(of.Newest(), d.Progress) {
+		rolledOut = (&issue.DocumentInfo{Versions: d.Versions[1:], Progress: d.Progress})
+		if !issue.Unfinished(rolledOut.Newest(), d.Progress) {
 			return nil
 		}
 	}
-	terms, progress := issue.TermsOf(of.Newest()), of.Current()
+	terms := issue.TermsOf(rolledOut.Newest())
+	progress := rolledOut.Current()
 	out := &api.Rollout{
-		Version: of.Newest().Version, Base: terms.Base, State: "running", Watch: time.Duration(terms.Rollout.Watch), OnFailure: "pause", Gate: readingsOf(progress.Readings),
+		Version:           rolledOut.Newest().Version,
+		Base:              terms.Base,
+		State:             "running",
+		ObservationPeriod: time.Duration(terms.Rollout.Watch),
+		OnFailure:         "pause",
+		Gate:              readingsOf(progress.Readings),
 	}
 	if terms.Rollout.RollBack {
 		out.OnFailure = "rollback"
 	}
+	// Each wave opens when the previous one passes. The zeros pad the times of waves that have not passed.
 	times := slices.Concat([]int64{terms.Rollout.Begins}, progress.Passed, make([]int64, len(terms.Rollout.Waves)))
 	for i, w := range terms.Rollout.Waves {
-		out.Waves = append(out.Waves, api.RolloutWave{Share: int(w.Share), Opened: timeOf(times[i]), Passed: timeOf(times[i+1])})
+		out.Waves = append(out.Waves, api.RolloutWave{
+			Share:  int(w.Share),
+			Opened: timeOf(times[i]),
+			Passed: timeOf(times[i+1]),
+		})
 	}
 	switch {
-	case of != d && (issue.TermsOf(d.Newest()).Withdrawn || bytes.Equal(d.Newest().BodyDigest, d.Version(terms.Base).GetHeader().GetBodyDigest())):
+	// The newest version interrupted the roll-out. That is a rollback if it withdraws the policy or restores the
+	// content of the base version.
+	case rolledOut != d &&
+		(issue.TermsOf(d.Newest()).Withdrawn ||
+			bytes.Equal(d.Newest().BodyDigest, d.Version(terms.Base).GetHeader().GetBodyDigest())):
 		out.State = "rolled-back"
-	case of != d:
+	case rolledOut != d:
 		out.State = "replaced"
 	case !issue.Unfinished(d.Newest(), progress):
 		out.State = "finished"
@@ -347,7 +416,12 @@ func rolloutOf(d *issue.Dossier) *api.Rollout {
 func readingsOf(readings []*wire.Reading) []api.GateReading {
 	list := []api.GateReading{}
 	for _, r := range readings {
-		list = append(list, api.GateReading{Measure: r.Measure, Value: sane(r.Value), Limit: sane(r.Limit), Sites: r.Sites})
+		list = append(list, api.GateReading{
+			Measure: r.Measure,
+			Value:   clampReading(r.Value),
+			Limit:   clampReading(r.Limit),
+			Sites:   r.Sites,
+		})
 	}
 	return list
 }

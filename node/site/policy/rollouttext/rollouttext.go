@@ -22,92 +22,100 @@ func orDash[T int | uint64](n T) any {
 	return n
 }
 
-// translator has the words of the policy commands in the language of w's reader.
+// translator returns the printer for the policy commands, in the language of w.
 func translator(w io.Writer) i18n.Printer {
 	return i18n.Printer{Language: terminal.PrinterOf(w).Language, Context: "policy"}
 }
 
-// Terms says where and when a document is in force; "" for everywhere and always.
-func Terms(say i18n.Printer, p api.Policy) string {
+// Terms describes where and when a policy is in force. It returns "" for everywhere and always.
+func Terms(printer i18n.Printer, p api.Policy) string {
 	if p.Withdrawn {
-		return say.T("withdrawn")
+		return printer.T("withdrawn")
 	}
 	var parts []string
 	add := func(word string, values ...string) {
 		if joined := strings.Join(values, " "); joined != "" && joined != "-" {
-			parts = append(parts, say.T(word)+joined)
+			parts = append(parts, printer.T(word)+joined)
 		}
 	}
 	add("", p.Targets...)
 	add("tier ", p.Terms.Tiers...)
 	add("label ", p.Terms.Labels...)
-	add("", say.T(p.Terms.Binding))
-	add("from ", command.When(p.Terms.From))
-	add("until ", command.When(p.Terms.Until))
+	add("", printer.T(p.Terms.Binding))
+	add("from ", command.FormatTime(p.Terms.From))
+	add("until ", command.FormatTime(p.Terms.Until))
 	add("needs ", p.Terms.Needs...)
 	return terminal.Clean(strings.Join(parts, ", "))
 }
 
-// Heading prints what a status says of the document as a whole.
+// Heading prints the summary of a policy's status.
 func Heading(w io.Writer, s api.PolicyStatus) {
-	p, say := s.Policy, translator(w)
-	fmt.Fprint(w, say.Sprintf("%s version %d issued by %s at %s\n", terminal.Clean(p.Kind+" "+p.Name), p.Version, p.Issuer, command.When(p.Created)))
-	for _, line := range []string{Terms(say, p), say.Message(s.Notice)} {
+	p, printer := s.Policy, translator(w)
+	fmt.Fprint(w, printer.Sprintf("%s version %d issued by %s at %s\n", terminal.Clean(p.Kind+" "+p.Name), p.Version,
+		p.Issuer, command.FormatTime(p.Created)))
+	for _, line := range []string{Terms(printer, p), printer.Message(s.Notice)} {
 		if line != "" {
 			fmt.Fprintln(w, line)
 		}
 	}
 	if len(s.Sites) == 0 {
-		fmt.Fprintln(w, say.T("it is meant for no site here or below"))
+		fmt.Fprintln(w, printer.T("it is meant for no site here or below"))
 	}
 	if r := p.Rollout; r != nil {
-		fmt.Fprint(w, say.Sprintf("roll-out of version %d: %s\n", r.Version, say.Message(stage(r))))
-		for _, failure := range failed(say, r) {
-			fmt.Fprintln(w, say.T("the gate failed:"), failure)
+		fmt.Fprint(w, printer.Sprintf("roll-out of version %d: %s\n", r.Version, printer.Message(describeStage(r))))
+		for _, failure := range gateFailures(printer, r) {
+			fmt.Fprintln(w, printer.T("the gate failed:"), failure)
 		}
 	}
 }
 
-func stage(r *api.Rollout) string {
-	open := slices.IndexFunc(r.Waves, func(w api.RolloutWave) bool { return w.Passed.IsZero() })
-	if open < 0 {
+func describeStage(r *api.Rollout) string {
+	currentWave := slices.IndexFunc(r.Waves, func(w api.RolloutWave) bool { return w.Passed.IsZero() })
+	if currentWave < 0 {
 		return r.State
 	}
-	return fmt.Sprintf("%s in wave %d of %d", strings.ReplaceAll(r.State, "-", " "), open+1, len(r.Waves))
+	return fmt.Sprintf("%s in wave %d of %d", strings.ReplaceAll(r.State, "-", " "), currentWave+1, len(r.Waves))
 }
 
-func failed(say i18n.Printer, r *api.Rollout) (list []string) {
+// gateFailures describes the measures that exceed their limits at the gate, the health check that a wave of sites must
+// pass.
+func gateFailures(printer i18n.Printer, r *api.Rollout) (list []string) {
 	units := map[string]string{"alerts": " times the usual", "drops": " points more", "cpu": " points more"}
 	for _, g := range r.Gate {
 		if g.Value > g.Limit {
-			list = append(list, terminal.Clean(say.Sprintf("%s %g%s, limit %g, at %s", g.Measure, math.Round(g.Value*100)/100, say.T(units[g.Measure]), g.Limit, strings.Join(g.Sites, " "))))
+			list = append(list, terminal.Clean(printer.Sprintf("%s %g%s, limit %g, at %s", g.Measure,
+				math.Round(g.Value*100)/100, printer.T(units[g.Measure]), g.Limit, strings.Join(g.Sites, " "))))
 		}
 	}
 	return list
 }
 
-// goesBack tells that the gate has failed in a way that takes the version back by itself.
-func goesBack(r *api.Rollout) bool {
-	return r.OnFailure == "rollback" && slices.ContainsFunc(r.Gate, func(g api.GateReading) bool { return g.Value > g.Limit && g.Measure != "stalled" })
+// triggersRollback reports whether the gate has failed in a way that rolls the version back automatically.
+func triggersRollback(r *api.Rollout) bool {
+	return r.OnFailure == "rollback" &&
+		slices.ContainsFunc(r.Gate, func(g api.GateReading) bool { return g.Value > g.Limit && g.Measure != "stalled" })
 }
 
-// Status prints one line a site, or a node.
+// Status prints one line per site or, if nodes is set, per node.
 func Status(w io.Writer, s api.PolicyStatus, nodes bool) error {
 	if nodes {
 		t := terminal.NewTable("site", "node", "version>", "state", "at", "reason…")
 		for _, n := range s.Nodes {
-			t.Row(n.Site, n.Node, n.Version, command.Word(n.State), command.When(n.At), reason(w, n.State, n.Reason))
+			t.Row(n.Site, n.Node, n.Version, command.Word(n.State), command.FormatTime(n.At),
+				reason(w, n.State, n.Reason))
 		}
 		return t.Print(w)
 	}
 	t := terminal.NewTable("site", "wave>", "runs>", "state", "since", "health", "reason…")
 	for _, site := range s.Sites {
-		t.Row(site.Site, orDash(site.Wave), orDash(site.Holds), command.Word(site.State), command.When(site.At), command.Word(site.Health), reason(w, site.State, site.Reason))
+		t.Row(site.Site, orDash(site.Wave), orDash(site.VersionInForce), command.Word(site.State),
+			command.FormatTime(site.At),
+			command.Word(site.Health), reason(w, site.State, site.Reason))
 	}
 	return t.Print(w)
 }
 
-// reason translates what a node says. The reason for a hold is a user's text.
+// reason translates a reason reported by a node. The reason for a hold is a user's text, and is not translated.
 func reason(w io.Writer, state, text string) string {
 	if state == "held" || state == "holds" {
 		return text
@@ -115,10 +123,10 @@ func reason(w io.Writer, state, text string) string {
 	return translator(w).Message(text)
 }
 
-// Awaited says what is still under way; "" when nothing is.
-func Awaited(s api.PolicyStatus) string {
-	if r := s.Policy.Rollout; r != nil && (r.State == "running" || r.State == "paused" && goesBack(r)) {
-		return fmt.Sprintf("%s, applied at %d of %d sites", stage(r), s.Policy.Sites["applied"], len(s.Sites))
+// Pending describes the work that is still in progress, or returns "" if there is none.
+func Pending(s api.PolicyStatus) string {
+	if r := s.Policy.Rollout; r != nil && (r.State == "running" || r.State == "paused" && triggersRollback(r)) {
+		return fmt.Sprintf("%s, applied at %d of %d sites", describeStage(r), s.Policy.Sites["applied"], len(s.Sites))
 	}
 	if n := s.Policy.Sites["issued"] + s.Policy.Sites["received"]; n > 0 {
 		return fmt.Sprintf("%d of %d sites to go", n, len(s.Sites))
@@ -126,11 +134,11 @@ func Awaited(s api.PolicyStatus) string {
 	return ""
 }
 
-// Failure says why a document has not gone where it should; nil when it has.
+// Failure returns an error if a policy has failed to reach its targets.
 func Failure(s api.PolicyStatus) error {
 	r := s.Policy.Rollout
-	if r != nil && (r.State == "paused" || r.State == "rolled-back" && goesBack(r)) {
-		return fmt.Errorf("the roll-out of version %d was %s", r.Version, stage(r))
+	if r != nil && (r.State == "paused" || r.State == "rolled-back" && triggersRollback(r)) {
+		return fmt.Errorf("the roll-out of version %d was %s", r.Version, describeStage(r))
 	}
 	if n := s.Policy.Sites["refused"]; n > 0 {
 		return fmt.Errorf("%d of %d sites have refused it", n, len(s.Sites))
@@ -141,17 +149,19 @@ func Failure(s api.PolicyStatus) error {
 	return nil
 }
 
-// Check prints what would come of a draft.
+// Check prints the result of checking a draft.
 func Check(w io.Writer, c api.PolicyCheck, dryRun bool) error {
-	d, say := c.Changes, translator(w)
-	if d.Refusal == "" {
-		fmt.Fprint(w, say.Sprintf("%d entries, %d before: %d added, %d changed, %d removed\n", d.After, d.Before, d.Added, d.Changed, d.Removed))
+	changes, printer := c.Changes, translator(w)
+	if changes.Refusal == "" {
+		fmt.Fprint(w, printer.Sprintf("%d entries, %d before: %d added, %d changed, %d removed\n", changes.After,
+			changes.Before,
+			changes.Added, changes.Changed, changes.Removed))
 	}
-	if d.Shrinks {
-		fmt.Fprintln(w, say.T("it shrinks by half or more"))
+	if changes.Shrinks {
+		fmt.Fprintln(w, printer.T("it shrinks by half or more"))
 	}
-	if len(d.Leaves) > 0 {
-		fmt.Fprintln(w, say.T("it goes out of force at"), terminal.Clean(strings.Join(d.Leaves, " ")))
+	if len(changes.DroppedSites) > 0 {
+		fmt.Fprintln(w, printer.T("it goes out of force at"), terminal.Clean(strings.Join(changes.DroppedSites, " ")))
 	}
 	header := []string{"site", "wave>", "verdict", "cost>"}
 	if dryRun {
@@ -162,7 +172,8 @@ func Check(w io.Writer, c api.PolicyCheck, dryRun bool) error {
 	for _, s := range c.Sites {
 		row := []any{s.Site, orDash(s.Wave), command.Word(s.State), orDash(s.Cost)}
 		if run := s.DryRun; dryRun && run != nil && run.Packets > 0 {
-			if row, hits = append(row, run.Packets, run.Before, run.After, "-"), append(hits, run.Hits...); run.PerDay != nil {
+			row, hits = append(row, run.Packets, run.Before, run.After, "-"), append(hits, run.Hits...)
+			if run.PerDay != nil {
 				row[len(row)-1] = *run.PerDay
 			}
 		} else if dryRun {
@@ -176,19 +187,20 @@ func Check(w io.Writer, c api.PolicyCheck, dryRun bool) error {
 	fmt.Fprintln(w)
 	t = terminal.NewTable("now>", "then>", "changes most…")
 	for _, h := range reconciler.MostChanged(hits) {
-		t.Row(h.Before, h.After, h.What)
+		t.Row(h.Before, h.After, h.RuleOrEntry)
 	}
 	return t.Print(w)
 }
 
-// Objection says why a draft should not be issued as it is; nil when nothing speaks against it.
-func Objection(c api.PolicyCheck) error {
+// CheckError returns an error if the check shows that a draft should not be issued as it is.
+func CheckError(c api.PolicyCheck) error {
 	if c.Changes.Refusal != "" {
 		return fmt.Errorf("every site would refuse it: %s", terminal.Clean(c.Changes.Refusal))
 	}
 	refusing, cost := 0, uint64(0)
 	for _, s := range c.Sites {
-		if cost = max(cost, s.Cost); s.State == "refuses" {
+		cost = max(cost, s.Cost)
+		if s.State == "refuses" {
 			refusing++
 		}
 	}
@@ -196,7 +208,8 @@ func Objection(c api.PolicyCheck) error {
 		return fmt.Errorf("%d of %d sites would refuse it", refusing, len(c.Sites))
 	}
 	if cost > c.CostMax {
-		return fmt.Errorf("the rules would cost %d steps a packet, over the limit of %d; `fengsui rules profile` names the costly ones", cost, c.CostMax)
+		return fmt.Errorf("the rules would cost %d steps a packet, over the limit of %d; `fengsui rules profile` names the costly ones",
+			cost, c.CostMax)
 	}
 	return nil
 }

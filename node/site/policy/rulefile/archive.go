@@ -1,7 +1,7 @@
-// Package rulefile makes the body of a policy of files as people have them: single files, folders, and .tar.gz, .tar and .zip archives. The command line,
-// the API and rule updates all read through it, so they take the same files.
+// Package rulefile builds the body of a policy from users' files: single files, folders, and .tar.gz, .tar and .zip
+// archives. The command line, the API and rule updates all use it, so they accept the same files.
 //
-// An archive is known by its content, and unpacked in memory: its names never reach a file system.
+// An archive is recognised by its content and unpacked in memory, so the names in it never reach a file system.
 package rulefile
 
 import (
@@ -17,13 +17,13 @@ import (
 	"strings"
 )
 
-// Limits of all files that are read together.
+// These limits apply to the total of all files that are read together.
 const (
 	BytesMax = 256 << 20 // unpacked
 	FilesMax = 20_000
 )
 
-// ErrDamaged is the error of an archive that is cut off or corrupt.
+// ErrDamaged means that an archive is truncated or corrupt.
 var ErrDamaged = errors.New("is cut off or damaged")
 
 // File is a file with its content.
@@ -37,12 +37,14 @@ func isZip(b []byte) bool {
 	return bytes.HasPrefix(b, []byte("PK\x03\x04")) || bytes.HasPrefix(b, []byte("PK\x05\x06"))
 }
 
+// isTar looks for the "ustar" magic at offset 257 of a tar header.
 func isTar(b []byte) bool {
 	return len(b) >= 263 && (string(b[257:263]) == "ustar\x00" || string(b[257:263]) == "ustar ")
 }
 
-// IsOffice tells whether content is a workbook or another office document: a zip that is one file.
-func IsOffice(content []byte) bool {
+// IsOOXMLOrODF reports whether content is a workbook or another zip-based office document, which is treated as one file
+// and not as an archive.
+func IsOOXMLOrODF(content []byte) bool {
 	if !isZip(content) {
 		return false
 	}
@@ -52,7 +54,7 @@ func IsOffice(content []byte) bool {
 	})
 }
 
-// IsArchive tells whether content holds several files.
+// IsArchive reports whether content is a tar, tar.gz or zip archive.
 func IsArchive(content []byte) bool {
 	if isGzip(content) {
 		z, err := gzip.NewReader(bytes.NewReader(content))
@@ -60,26 +62,28 @@ func IsArchive(content []byte) bool {
 			return false
 		}
 		head := make([]byte, 512)
-		n, _ := io.ReadFull(z, head) // what is shorter is no archive
+		n, _ := io.ReadFull(z, head) // a short read means that it is not an archive
 		return isTar(head[:n])
 	}
-	return isZip(content) && !IsOffice(content) || isTar(content)
+	return isZip(content) && !IsOOXMLOrODF(content) || isTar(content)
 }
 
-// budget is what has been unpacked so far.
-type budget struct{ bytes, files int }
+// unpackBudget counts the bytes and files unpacked so far, to enforce the limits.
+type unpackBudget struct{ bytes, files int }
 
-// read reads one file to its end. Its errors follow the name of the archive.
-func (b *budget) read(r io.Reader) ([]byte, error) {
+// read reads one file to its end. Its error messages are worded to follow the archive's name.
+func (b *unpackBudget) read(r io.Reader) ([]byte, error) {
 	content, err := io.ReadAll(io.LimitReader(r, int64(BytesMax-b.bytes)+1))
-	if b.bytes += len(content); b.bytes > BytesMax {
+	b.bytes += len(content)
+	if b.bytes > BytesMax {
 		return nil, fmt.Errorf("unpacks to more than %d MiB", BytesMax>>20)
 	}
 	return content, damaged(err)
 }
 
-func (b *budget) count() error {
-	if b.files++; b.files > FilesMax {
+func (b *unpackBudget) countFile() error {
+	b.files++
+	if b.files > FilesMax {
 		return fmt.Errorf("holds more than %d files", FilesMax)
 	}
 	return nil
@@ -92,53 +96,60 @@ func damaged(err error) error {
 	return fmt.Errorf("%w: %w", ErrDamaged, err)
 }
 
-// Unpack lists the files of an archive, sorted by their paths. Any other file is returned alone, without its gzip, and packed is false.
-func Unpack(f File) (files []File, packed bool, err error) { return new(budget).unpack(f) }
+// Unpack returns the files of an archive, sorted by path. Any other file is returned alone, decompressed if it is
+// gzipped, and isArchive is false.
+func Unpack(f File) (files []File, isArchive bool, err error) { return new(unpackBudget).unpack(f) }
 
-func (b *budget) unpack(f File) (files []File, packed bool, err error) {
+func (b *unpackBudget) unpack(f File) (files []File, isArchive bool, err error) {
 	var r io.Reader = bytes.NewReader(f.Content)
 	name := f.Name
 	if isGzip(f.Content) {
 		name = strings.TrimSuffix(name, ".gz")
-		if r, err = gzip.NewReader(r); err != nil {
+		r, err = gzip.NewReader(r)
+		if err != nil {
 			return nil, false, fmt.Errorf("%s %w", f.Name, damaged(err))
 		}
 	}
-	switch packed = IsArchive(f.Content); {
-	case packed && isZip(f.Content):
+	isArchive = IsArchive(f.Content)
+	switch {
+	case isArchive && isZip(f.Content):
 		files, err = b.unzip(f.Content)
-	case packed:
+	case isArchive:
 		files, err = b.untar(r)
-	case bytes.HasPrefix(f.Content, []byte("Rar!\x1a")), bytes.HasPrefix(f.Content, []byte("7z\xbc\xaf")), bytes.HasPrefix(f.Content, []byte("\xfd7zXZ")),
+	// These are the signatures of RAR, 7z, xz, zstd and bzip2.
+	case bytes.HasPrefix(f.Content, []byte("Rar!\x1a")), bytes.HasPrefix(f.Content, []byte("7z\xbc\xaf")),
+		bytes.HasPrefix(f.Content, []byte("\xfd7zXZ")),
 		bytes.HasPrefix(f.Content, []byte("\x28\xb5\x2f\xfd")), bytes.HasPrefix(f.Content, []byte("BZh9")):
 		err = errors.New("is packed in a format that is not read: use .zip or .tar.gz")
 	default:
 		files = []File{{Name: name}}
-		if files[0].Content, err = b.read(r); err == nil && slices.Contains([]string{".tar", ".tgz", ".zip"}, path.Ext(strings.TrimSuffix(name, ".gz"))) {
-			err = fmt.Errorf("%w: it is no gzip, tar or zip archive, although its name says so", ErrDamaged)
+		files[0].Content, err = b.read(r)
+		if err == nil && slices.Contains([]string{".tar", ".tgz", ".zip"}, path.Ext(strings.TrimSuffix(name, ".gz"))) {
+			err = fmt.Errorf("%w: it is not a gzip, tar or zip archive, despite its extension", ErrDamaged)
 		}
 	}
 	if err != nil {
-		return nil, packed, fmt.Errorf("%s %w", f.Name, err)
+		return nil, isArchive, fmt.Errorf("%s %w", f.Name, err)
 	}
-	if packed {
-		files = slices.DeleteFunc(files, func(f File) bool { return strings.HasPrefix(path.Base(f.Name), "._") }) // macOS adds one to every file
+	if isArchive {
+		// macOS adds such a metadata file for every file
+		files = slices.DeleteFunc(files, func(f File) bool { return strings.HasPrefix(path.Base(f.Name), "._") })
 		slices.SortStableFunc(files, func(x, y File) int { return strings.Compare(x.Name, y.Name) })
 	}
-	return files, packed, nil
+	return files, isArchive, nil
 }
 
-func (b *budget) untar(r io.Reader) (files []File, err error) {
+func (b *unpackBudget) untar(r io.Reader) (files []File, err error) {
 	for archive := tar.NewReader(r); ; {
 		h, err := archive.Next()
 		if errors.Is(err, io.EOF) {
-			_, err = b.read(r) // gzip's checksum stands at the very end
+			_, err = b.read(r) // read to the end, where gzip verifies its checksum
 			return files, err
 		}
 		if err != nil {
 			return nil, damaged(err)
 		}
-		if err := b.count(); err != nil {
+		if err := b.countFile(); err != nil {
 			return nil, err
 		}
 		content, err := b.read(archive)
@@ -151,18 +162,19 @@ func (b *budget) untar(r io.Reader) (files []File, err error) {
 	}
 }
 
-func (b *budget) unzip(content []byte) (files []File, err error) {
+func (b *unpackBudget) unzip(content []byte) (files []File, err error) {
 	archive, err := zip.NewReader(bytes.NewReader(content), int64(len(content)))
 	if err != nil {
 		return nil, damaged(err)
 	}
 	for _, f := range archive.File {
-		if err := b.count(); err != nil {
+		if err := b.countFile(); err != nil {
 			return nil, err
 		}
 		if !f.Mode().IsRegular() {
 			continue
 		}
+		// Bit 0 marks an encrypted entry.
 		if f.Flags&1 != 0 {
 			return nil, errors.New("is protected by a password: pack it without one")
 		}

@@ -20,67 +20,77 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// ErrEmpty is the error of an archive or a folder without a file of the wanted kind.
+// ErrEmpty means that an archive or a folder has no file of the wanted kind.
 var ErrEmpty = errors.New("holds no")
 
 // Input is a file or an archive, or a folder with its files.
 type Input struct {
 	File
-	Folder []File // by their paths in it; nil for a file
+	Folder []File // named by their paths in the folder; nil for a file
 }
 
-// part is one file of a document.
+// part is one input file of a policy.
 type part struct {
 	File
-	within string // the archive or folder
+	container string // name of the archive or folder
 }
 
-func (p part) fullName() string { return strings.TrimPrefix(p.within+":"+p.Name, ":") }
+func (p part) fullName() string { return strings.TrimPrefix(p.container+":"+p.Name, ":") }
 
-// Wanted tells whether a file of an archive or folder belongs into a policy of that kind. Of a kind without a usual ending every file does.
-func Wanted(kind, name string) bool {
-	ending := strings.ToLower(path.Ext(name))
+// IsWanted reports whether a file in an archive or folder belongs in a policy of the given kind. For a kind without a
+// usual extension, every file does, except hidden and lock files.
+func IsWanted(kind, name string) bool {
+	ext := strings.ToLower(path.Ext(name))
 	switch kind {
 	case policy.KindRuleset:
-		return ending == ".rules" || override.ConfKind(name) == override.Class
+		// ConfKind recognizes configuration files by name, and returns "" for other files. Class stands for
+		// classification.config.
+		return ext == ".rules" || override.ConfKind(name) == override.Class
 	case policy.KindOverrides:
-		return ending == ".overrides" || override.ConfKind(name) != ""
+		return ext == ".overrides" || override.ConfKind(name) != ""
 	case policy.KindSigma, policy.KindScenario, policy.KindBusiness, policy.KindPacks:
-		return ending == ".yml" || ending == ".yaml"
+		return ext == ".yml" || ext == ".yaml"
 	}
-	return !strings.HasPrefix(path.Base(name), ".") && !strings.HasPrefix(path.Base(name), "~$") // the lock of a workbook that is open
+	// "~$" marks the lock file of an open workbook
+	return !strings.HasPrefix(path.Base(name), ".") && !strings.HasPrefix(path.Base(name), "~$")
 }
 
-func parts(kind string, inputs []Input) (all []part, err error) {
-	b := &budget{}
+func collectParts(kind string, inputs []Input) (all []part, err error) {
+	b := &unpackBudget{}
 	for _, in := range inputs {
-		files, several := in.Folder, in.Folder != nil
-		if !several {
-			if files, several, err = b.unpack(in.File); err != nil {
+		files := in.Folder
+		isContainer := in.Folder != nil
+		if !isContainer {
+			files, isContainer, err = b.unpack(in.File)
+			if err != nil {
 				return nil, err
 			}
 		}
-		if !several {
+		if !isContainer {
 			all = append(all, part{File: files[0]})
 			continue
 		}
 		before := len(all)
 		for _, f := range files {
-			if Wanted(kind, f.Name) {
+			if IsWanted(kind, f.Name) {
 				all = append(all, part{f, in.Name})
 			}
 		}
 		if len(all) == before {
-			what := map[string]string{policy.KindRuleset: "*.rules file", policy.KindSigma: "*.yml file", policy.KindOverrides: "disable.conf, enable.conf or modify.conf"}[kind]
+			what := map[string]string{
+				policy.KindRuleset:   "*.rules file",
+				policy.KindSigma:     "*.yml file",
+				policy.KindOverrides: "disable.conf, enable.conf or modify.conf",
+			}[kind]
 			return nil, fmt.Errorf("%s %w %s", in.Name, ErrEmpty, cmp.Or(what, "file for a policy of the kind "+kind))
 		}
 	}
 	return all, nil
 }
 
-// Join makes the body of a policy. One plain file of rules stays as it is.
+// Join builds the body of a policy. A single plain file of rules is left unchanged.
 func Join(kind string, inputs []Input) ([]byte, error) {
-	all, err := parts(kind, inputs)
+	all, err := collectParts(kind, inputs)
 	if err != nil {
 		return nil, err
 	}
@@ -111,7 +121,8 @@ func Join(kind string, inputs []Input) ([]byte, error) {
 			files = append(files, sigma.File{Name: p.Name, Text: []byte(text)})
 			continue
 		}
-		if body = endLine(body); len(body) > 0 && kind == policy.KindPacks {
+		body = endLine(body)
+		if len(body) > 0 && kind == policy.KindPacks {
 			body = append(body, "---\n"...)
 		}
 		body = append(body, text...)
@@ -134,29 +145,34 @@ func decode(content []byte) (string, error) {
 	return string(text), err
 }
 
-// Files lists the files of the inputs that belong into a policy of that kind, with archives and gzip opened.
+// Files lists the input files that belong in a policy of the given kind, with archives unpacked and gzip decompressed.
 func Files(kind string, inputs []Input) (files []File, err error) {
-	all, err := parts(kind, inputs)
+	all, err := collectParts(kind, inputs)
 	for _, p := range all {
 		files = append(files, File{p.fullName(), p.Content})
 	}
 	return files, err
 }
 
+// indicatorLine matches the start of a line such as "ip 203.0.113.7": a type and a value, separated by spaces or a tab.
 var indicatorLine = regexp.MustCompile(`^(?:[\w-]+ +[^\s,]|(?:ip|cidr|domain|url|ja3|ja4)\t\S*[.:\d])`)
 
-// Indicators decodes a list of indicators. A table is refused: it may carry sharing marks and dates, which only an import of intelligence honours.
+// Indicators decodes a list of indicators. It refuses a table, which may carry sharing markings and dates that only an
+// intelligence import honours.
 func Indicators(f File) ([]byte, error) {
-	isTable := fmt.Errorf("%s is a table or a workbook, not a list of lines such as \"ip 203.0.113.7\": load it with `fengsui intel import`", f.Name)
+	errTable := fmt.Errorf("%s is a table or a workbook, not a list of lines such as \"ip 203.0.113.7\": load it with `fengsui intel import`",
+		f.Name)
 	text, _, err := document.Decode(f.Content)
-	if err != nil && IsOffice(f.Content) {
-		return nil, isTable
+	if err != nil && IsOOXMLOrODF(f.Content) {
+		return nil, errTable
 	} else if err != nil {
 		return nil, fmt.Errorf("%s: %w", f.Name, err)
 	}
+	// The text counts as a table if its start has several lines with separators and no indicator line.
 	rows := 0
 	for line := range bytes.Lines(text[:min(len(text), 4096)]) {
-		switch line = bytes.TrimSpace(line); {
+		line = bytes.TrimSpace(line)
+		switch {
 		case indicatorLine.Match(line):
 			return text, nil
 		case bytes.ContainsAny(line, ",;\t") && line[0] != '#':
@@ -164,12 +180,12 @@ func Indicators(f File) ([]byte, error) {
 		}
 	}
 	if rows > 1 {
-		return nil, isTable
+		return nil, errTable
 	}
 	return text, nil
 }
 
-// ClassLines makes lines of a rule set of a classification.config.
+// ClassLines converts a classification.config to lines of a rule set.
 func ClassLines(f File) (string, error) {
 	text, err := decode(f.Content)
 	if err != nil {
@@ -182,8 +198,9 @@ func ClassLines(f File) (string, error) {
 	return lines, nil
 }
 
+// joinRules concatenates rule files, marking where each begins, and appends the classifications.
 func joinRules(all []part) (body []byte, err error) {
-	var classes [2]string // one that is given by itself wins over that of an archive
+	var classes [2]string // [0] from archives, [1] from files given directly, which take precedence
 	for _, p := range all {
 		switch kind := override.ConfKind(p.Name); {
 		case kind == override.Class:
@@ -191,15 +208,16 @@ func joinRules(all []part) (body []byte, err error) {
 			if err != nil {
 				return nil, err
 			}
-			if p.within == "" {
+			if p.container == "" {
 				classes[1] += lines
 			} else {
 				classes[0] += lines
 			}
 			continue
 		case kind != "" && !strings.HasSuffix(p.Name, ".rules"):
-			return nil, fmt.Errorf("%s holds overrides, not rules: issue it as a policy of the kind overrides, or run `fengsui override import`", p.Name)
-		case len(all) > 1 || p.within != "":
+			return nil, fmt.Errorf("%s holds overrides, not rules: issue it as a policy of the kind overrides, or run `fengsui override import`",
+				p.Name)
+		case len(all) > 1 || p.container != "":
 			body = append(endLine(body), override.FileLine(p.fullName())...)
 		}
 		text, err := Rules(File{p.fullName(), p.Content})
@@ -214,7 +232,7 @@ func joinRules(all []part) (body []byte, err error) {
 	return body, nil
 }
 
-// Rules is RuleText, with an error for a file that is no text at all.
+// Rules is like RuleText, but returns an error for a file that is not text.
 func Rules(f File) ([]byte, error) {
 	text := RuleText(f.Content)
 	if bytes.IndexByte(text[:min(len(text), 512)], 0) >= 0 {
@@ -225,9 +243,12 @@ func Rules(f File) ([]byte, error) {
 	return text, nil
 }
 
-// RuleText makes UTF-8 of a file of rules, but for a rule with other bytes in a pattern: converted, it would match something else.
+// RuleText converts a file of rules to UTF-8. A rule with non-UTF-8 bytes in a pattern is left unchanged, because
+// conversion would change what it matches.
 func RuleText(content []byte) []byte {
-	if bytes.HasPrefix(content, []byte("\xff\xfe")) || bytes.HasPrefix(content, []byte("\xfe\xff")) || bytes.IndexByte(content[:min(len(content), 512)], 0) >= 0 {
+	// A byte order mark or an early NUL byte suggests UTF-16.
+	if bytes.HasPrefix(content, []byte("\xff\xfe")) || bytes.HasPrefix(content, []byte("\xfe\xff")) ||
+		bytes.IndexByte(content[:min(len(content), 512)], 0) >= 0 {
 		if text, err := decode(content); err == nil {
 			return []byte(text)
 		}
@@ -235,12 +256,15 @@ func RuleText(content []byte) []byte {
 	if !bytes.Contains(content, []byte("\n")) {
 		content = bytes.ReplaceAll(content, []byte("\r"), []byte("\n"))
 	}
-	if content = bytes.TrimPrefix(content, []byte("\ufeff")); utf8.Valid(content) {
+	content = bytes.TrimPrefix(content, []byte("\ufeff"))
+	if utf8.Valid(content) {
 		return content
 	}
 	var out []byte
 	for line := range bytes.Lines(content) {
-		if !utf8.Valid(line) && (bytes.HasPrefix(bytes.TrimSpace(line), []byte("#")) || utf8.Valid(wordOptions.ReplaceAll(line, nil))) {
+		// Convert a line only if it is a comment, or if all its invalid bytes are in text options.
+		if !utf8.Valid(line) &&
+			(bytes.HasPrefix(bytes.TrimSpace(line), []byte("#")) || utf8.Valid(textOptions.ReplaceAll(line, nil))) {
 			if text, err := decode(line); err == nil {
 				line = []byte(text)
 			}
@@ -250,12 +274,14 @@ func RuleText(content []byte) []byte {
 	return out
 }
 
-// wordOptions finds the options of a rule that hold words for people or names, and no bytes to be matched.
-var wordOptions = regexp.MustCompile(`(?:^|[(;])\s*(?:msg|metadata|reference|classtype|iprep|dataset|datarep)\s*:(?:\\;|[^;])*`)
+// textOptions matches the rule options that hold human-readable text or names, and not bytes to be matched.
+var textOptions = regexp.MustCompile(
+	`(?:^|[(;])\s*(?:msg|metadata|reference|classtype|iprep|dataset|datarep)\s*:(?:\\;|[^;])*`)
 
-// Overrides reads lists of overrides, suricata-update's files and classification.config, in the order in which suricata-update applies them.
+// Overrides reads lists of overrides, suricata-update's files and classification.config, in the order in which
+// suricata-update applies them.
 func Overrides(inputs []Input) ([]override.Change, error) {
-	all, err := parts(policy.KindOverrides, inputs)
+	all, err := collectParts(policy.KindOverrides, inputs)
 	if err != nil {
 		return nil, err
 	}
@@ -263,7 +289,9 @@ func Overrides(inputs []Input) ([]override.Change, error) {
 }
 
 func overridesOf(all []part) (changes []override.Change, err error) {
-	slices.SortStableFunc(all, func(a, b part) int { return cmp.Compare(override.ConfOrder(a.Name), override.ConfOrder(b.Name)) })
+	slices.SortStableFunc(all, func(a, b part) int {
+		return cmp.Compare(override.ConfOrder(a.Name), override.ConfOrder(b.Name))
+	})
 	for _, p := range all {
 		if path.Base(p.Name) == "drop.conf" {
 			return nil, errors.New("drop.conf is not read: sensors watch a copy of the traffic, and drop nothing")
@@ -272,22 +300,23 @@ func overridesOf(all []part) (changes []override.Change, err error) {
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", p.fullName(), err)
 		}
-		some, problems := override.ParseFile(p.Name, text)
+		parsed, problems := override.ParseFile(p.Name, text)
 		if len(problems) > 0 {
 			var reasons []string
 			for _, problem := range problems {
 				reasons = append(reasons, problem.Error())
 			}
-			return nil, fmt.Errorf("%s: %s", p.fullName(), policy.Reasons(reasons))
+			return nil, fmt.Errorf("%s: %s", p.fullName(), policy.JoinReasons(reasons))
 		}
-		changes = append(changes, some...)
+		changes = append(changes, parsed...)
 	}
 	return changes, nil
 }
 
 func joinOverrides(all []part) (body []byte, err error) {
 	changes, err := overridesOf(all)
-	if err == nil && len(all) == 1 && override.ConfKind(all[0].Name) == "" { // with its comments
+	// A single list in our own format is kept as it is, with its comments.
+	if err == nil && len(all) == 1 && override.ConfKind(all[0].Name) == "" {
 		text, err := decode(all[0].Content)
 		return []byte(text), err
 	}
@@ -298,22 +327,22 @@ func joinOverrides(all []part) (body []byte, err error) {
 }
 
 func joinCatalog(all []part) ([]byte, error) {
-	known := catalog.New()
+	merged := catalog.New()
 	for _, p := range all {
-		if _, err := known.Read(bytes.NewReader(p.Content)); err != nil {
+		if _, err := merged.Read(bytes.NewReader(p.Content)); err != nil {
 			return nil, fmt.Errorf("%s: %w", p.fullName(), err)
 		}
 	}
 	switch {
-	case len(known.Packages) > 0 && len(all) > 1:
-		return nil, errors.New("the package of a warning is a document of its own")
-	case len(known.Packages) > 0:
-		return json.MarshalIndent(known.Packages[0], "", "  ")
-	case known.Len() == 0:
+	case len(merged.Packages) > 0 && len(all) > 1:
+		return nil, errors.New("a warning's package must be issued as a separate document")
+	case len(merged.Packages) > 0:
+		return json.MarshalIndent(merged.Packages[0], "", "  ")
+	case merged.Len() == 0:
 		return nil, fmt.Errorf("%s %w vulnerability", all[0].fullName(), ErrEmpty)
 	}
 	var b bytes.Buffer
 	z := gzip.NewWriter(&b)
-	err := errors.Join(known.Write(z), z.Close())
+	err := errors.Join(merged.Write(z), z.Close())
 	return b.Bytes(), err
 }

@@ -23,7 +23,8 @@ import (
 
 func upgradeCommand() command.Command {
 	return command.Command{
-		Name: "upgrade", Args: "BUNDLE… [--scope site|subtree] [--site SITE] [--settle 30s] [--within 5m] [--older] [--wait] [--timeout 1h] [--yes] [--json]",
+		Name:    "upgrade",
+		Args:    "BUNDLE… [--scope site|subtree] [--site SITE] [--settle 30s] [--within 5m] [--older] [--wait] [--timeout 1h] [--yes] [--json]",
 		Summary: "upgrade to another version, one node of a site at a time",
 		Help: `Give one bundle for each processor architecture. Each node checks it against upgrade.keys of its own configuration, waits for its turn, and starts the
 new program. The upgrade is kept when no health check is worse than before for --settle. If that is not reached --within the time, or the program
@@ -41,16 +42,18 @@ they reconnect.
 func runUpgrade(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
 	var r rollingupgrade.Request
-	scope, show := f.String("scope", "site", "site or subtree"), upgradePrinter(f, true)
+	scope := f.String("scope", "site", "site or subtree")
+	show := upgradePrinter(f, true)
 	f.Var((*command.List)(&r.Targets), "target", "only this site and those below it")
 	f.Alias("site", "target")
-	f.DurationVar(&r.Settle, "settle", 30*time.Second, "how long a node must be healthy")
+	f.DurationVar(&r.HealthyFor, "settle", 30*time.Second, "how long a node must be healthy")
 	f.DurationVar(&r.Within, "within", 5*time.Minute, "after this it goes back")
-	f.BoolVar(&r.Older, "older", false, "allow an earlier version, or one whose order is unknown")
+	f.BoolVar(&r.AllowOlder, "older", false, "allow an earlier version, or one whose order is unknown")
 	if err := f.ParseArgs(args, 1, -1, "a bundle, or status, or cancel"); err != nil {
 		return err
 	}
-	if r.Below = *scope == "subtree"; !r.Below && *scope != "site" {
+	r.IncludeSubtree = *scope == "subtree"
+	if !r.IncludeSubtree && *scope != "site" {
 		return command.Usagef("--scope %s: want site or subtree", *scope)
 	}
 	c, err := f.Client()
@@ -86,20 +89,23 @@ func confirmUpgrade(f *command.Flags, r rollingupgrade.Request) error {
 	where := f.T("this site")
 	if len(r.Targets) > 0 {
 		where = f.Sprintf("%s and the sites below", strings.Join(r.Targets, ", "))
-	} else if r.Below {
+	} else if r.IncludeSubtree {
 		where = f.T("this site and all sites below")
 	}
-	return f.Confirm("The nodes of %s will restart with the program of %s, one node of a site at a time.", where, strings.Join(f.Args, ", "))
+	return f.Confirm("The nodes of %s will restart with the program of %s, one node of a site at a time.", where,
+		strings.Join(f.Args, ", "))
 }
 
 func upgradeStatusCommand() command.Command {
 	return command.Command{
-		Name: "upgrade status", Args: "[--wait] [--timeout 1h] [--json]", Summary: "show each node's progress with the newest upgrade",
+		Name:    "upgrade status",
+		Args:    "[--wait] [--timeout 1h] [--json]",
+		Summary: "show each node's progress with the newest upgrade",
 		Help: `A node is fetching, ready, trying, done, or has failed, which makes the exit code 1; unknown is one that has not answered.
 An order is overtaken on a node that was installed, reinstalled or restored after it was given; that node stays as it is.
 
     fengsui upgrade status --wait` + command.NodeFlagsHelp,
-		Run: askUpgrade(UpgradeStatus),
+		Run: runUpgradeCall(UpgradeStatus),
 	}
 }
 
@@ -109,11 +115,13 @@ func upgradeCancelCommand() command.Command {
 		Help: `Nodes that have not begun stay as they are, whoever ordered it. Those that are done keep the new version.
 
     fengsui upgrade cancel` + command.NodeFlagsHelp,
-		Run: askUpgrade(CancelUpgrade),
+		Run: runUpgradeCall(CancelUpgrade),
 	}
 }
 
-func askUpgrade(ask func(context.Context, *api.Client) (rollingupgrade.Status, error)) func(context.Context, command.Env, []string) error {
+func runUpgradeCall(
+	call func(context.Context, *api.Client) (rollingupgrade.Status, error),
+) func(context.Context, command.Env, []string) error {
 	return func(ctx context.Context, e command.Env, args []string) error {
 		f := command.NewFlags(e).ForNode()
 		show := upgradePrinter(f, false)
@@ -121,7 +129,7 @@ func askUpgrade(ask func(context.Context, *api.Client) (rollingupgrade.Status, e
 		if err != nil {
 			return err
 		}
-		s, err := ask(ctx, c)
+		s, err := call(ctx, c)
 		if err != nil {
 			return err
 		}
@@ -129,10 +137,12 @@ func askUpgrade(ask func(context.Context, *api.Client) (rollingupgrade.Status, e
 	}
 }
 
-// upgradePrinter adds the flags of waiting, and returns what waits by them and prints the outcome. A new order that is overtaken has not done
-// what was asked for, which is an error.
+// upgradePrinter adds the flags for waiting, and returns a function that waits accordingly and prints the outcome. A
+// node is overtaken if its program was installed after the order. For a new order that is an error, because the
+// requested upgrade did not happen.
 func upgradePrinter(f *command.Flags, isNewOrder bool) func(context.Context, *api.Client, rollingupgrade.Status) error {
-	wait, timeout := f.Bool("wait", false, "follow it to its end"), f.Duration("timeout", time.Hour, "of waiting")
+	wait := f.Bool("wait", false, "follow it to its end")
+	timeout := f.Duration("timeout", time.Hour, "of waiting")
 	return func(ctx context.Context, c *api.Client, s rollingupgrade.Status) error {
 		if *wait {
 			ctx, cancel := context.WithTimeout(ctx, *timeout)
@@ -142,12 +152,14 @@ func upgradePrinter(f *command.Flags, isNewOrder bool) func(context.Context, *ap
 		switch err := printUpgrade(f, s); {
 		case err != nil:
 			return err
-		case slices.ContainsFunc(s.Nodes, func(p rollingupgrade.Progress) bool { return p.Stage == rollingupgrade.Failed }):
+		case slices.ContainsFunc(s.Nodes, func(p rollingupgrade.Progress) bool {
+			return p.Stage == rollingupgrade.Failed
+		}):
 			return errors.New("it has failed on some nodes; fix the cause and order it again")
 		case isNewOrder && slices.ContainsFunc(s.Nodes, func(p rollingupgrade.Progress) bool { return p.Overtaken }):
 			return errors.New("some nodes were installed after this order, or their clocks are ahead; check the clocks and order it again")
 		case *wait && !s.Ended():
-			return errors.New("it has not ended, and goes on; see `fengsui upgrade status`")
+			return errors.New("the upgrade is still in progress; see `fengsui upgrade status`")
 		}
 		return nil
 	}
@@ -161,12 +173,13 @@ func followUpgrade(ctx context.Context, e command.Env, c *api.Client, s rollingu
 		case <-time.After(500 * time.Millisecond):
 		}
 		next, err := UpgradeStatus(ctx, c)
-		if err != nil { // the node that is asked has its own turn
+		if err != nil { // the queried node restarts during its own turn
 			continue
 		}
 		for i, p := range next.Nodes {
 			if i >= len(s.Nodes) || p.Stage != s.Nodes[i].Stage || p.Detail != s.Nodes[i].Detail {
-				fmt.Fprintln(e.Stderr, terminal.Clean(strings.TrimSuffix(e.Sprintf("%s/%s %s: %s", p.Site, p.Node, stageWord(p), e.Message(p.Detail)), ": ")))
+				fmt.Fprintln(e.Stderr, terminal.Clean(strings.TrimSuffix(e.Sprintf("%s/%s %s: %s", p.Site, p.Node,
+					stageWord(p), e.Message(p.Detail)), ": ")))
 			}
 		}
 		s = next
@@ -183,13 +196,15 @@ func printUpgrade(f *command.Flags, s rollingupgrade.Status) error {
 		f.Printf("no upgrade has been ordered\n")
 		return nil
 	case s.Version == "":
-		f.Printf("called off by %s at %s\n", s.Issuer, command.When(s.Ordered))
+		f.Printf("called off by %s at %s\n", s.Issuer, command.FormatTime(s.Ordered))
 	default:
-		f.Printf("version %s, ordered by %s at %s\n", terminal.Clean(release.Describe(s.Version)), s.Issuer, command.When(s.Ordered))
+		f.Printf("version %s, ordered by %s at %s\n", terminal.Clean(release.Describe(s.Version)), s.Issuer,
+			command.FormatTime(s.Ordered))
 	}
-	return command.PrintAll(f, s.Nodes, []string{"site", "node", "reached", "stage", "detail"}, func(p rollingupgrade.Progress) []any {
-		return []any{p.Site, p.Node, command.YesNo(p.Alive), stageWord(p), f.Env.Message(p.Detail)}
-	})
+	return command.PrintAll(f, s.Nodes, []string{"site", "node", "reached", "stage", "detail"},
+		func(p rollingupgrade.Progress) []any {
+			return []any{p.Site, p.Node, command.YesNo(p.Alive), stageWord(p), f.Env.Message(p.Detail)}
+		})
 }
 
 func stageWord(p rollingupgrade.Progress) command.Word {
@@ -201,7 +216,9 @@ func stageWord(p rollingupgrade.Progress) command.Word {
 
 func bundleKeyCommand() command.Command {
 	return command.Command{
-		Name: "bundle key", Args: "FILE [--passphrase-file FILE] [--json]", Summary: "create the release signing key, or show its fingerprint",
+		Name:    "bundle key",
+		Args:    "FILE [--passphrase-file FILE] [--json]",
+		Summary: "create the release signing key, or show its fingerprint",
 		Help: `Creates an SM2 key if FILE does not exist, and prints the fingerprint for upgrade.keys. The key's holder controls what nodes run: keep it
 off the nodes.
 
@@ -218,7 +235,8 @@ off the nodes.
 			}
 			key, err := gmcrypto.LoadKey(f.Args[0], pass)
 			if errors.Is(err, os.ErrNotExist) {
-				if key, err = gmcrypto.GenerateKey(); err == nil {
+				key, err = gmcrypto.GenerateKey()
+				if err == nil {
 					err = gmcrypto.SaveKey(f.Args[0], key, pass)
 				}
 			}
@@ -236,7 +254,9 @@ off the nodes.
 
 func bundleMakeCommand() command.Command {
 	return command.Command{
-		Name: "bundle make", Args: "--key FILE --out FILE [--program FILE] [--version V] [--with DIR] [--passphrase-file FILE]", Summary: "pack and sign a release",
+		Name:    "bundle make",
+		Args:    "--key FILE --out FILE [--program FILE] [--version V] [--with DIR] [--passphrase-file FILE]",
+		Summary: "pack and sign a release",
 		Help: `Packs this program or another, the files of --with, and their checksums. Nodes that run it take their version from the bundle's --version.
 
     fengsui bundle make --key release.key --program bin/fengsui --version 0.3.0 --out fengsui-0.3.0-amd64.tar.zst`,
@@ -247,7 +267,9 @@ func bundleMakeCommand() command.Command {
 func runBundleMake(_ context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
 	var c bundle.Content
-	keyFile, passphrase, out := f.String("key", "", "release key"), command.PassphraseFlag(f), f.String("out", "", "file to write")
+	keyFile := f.String("key", "", "release key")
+	passphrase := command.PassphraseFlag(f)
+	out := f.String("out", "", "file to write")
 	program := f.String("program", "", "program to pack")
 	f.StringVar(&c.Version, "version", "", "its version")
 	f.Func("with", "directory of more files", func(dir string) error { c.With = os.DirFS(dir); return nil })
@@ -266,10 +288,12 @@ func runBundleMake(_ context.Context, e command.Env, args []string) error {
 		return err
 	}
 	c.Version = cmp.Or(c.Version, e.Version)
-	if c.Program, err = command.ReadInput(e, cmp.Or(*program, "/proc/self/exe"), bundle.BytesMax); err != nil {
+	c.Program, err = command.ReadInput(e, cmp.Or(*program, "/proc/self/exe"), bundle.BytesMax)
+	if err != nil {
 		return err
 	}
-	if c.Arch, err = bundle.ArchOf(c.Program); err != nil {
+	c.Arch, err = bundle.ArchOf(c.Program)
+	if err != nil {
 		return err
 	}
 	data, err := bundle.Make(c, key)

@@ -43,43 +43,79 @@ func (m *Module) open(h *module.Host) error {
 		return err
 	}
 	releases, err := m.svc.Dir.State()
-	m.mesh.State.AvoidRedo(err != nil || releases.Trial != nil) // the follower reports the error
-	starts, err := m.Cred.Starts()                              // this start is counted later, when the node has joined its cluster
+	// The redo file is disabled during a trial, because a rollback may start an earlier release that cannot read it.
+	// The follower reports any error.
+	m.mesh.State.AvoidRedo(err != nil || releases.Trial != nil)
+	// Starts does not include this start yet. It is counted when the node has joined its cluster.
+	starts, err := m.Cred.Starts()
 	if err != nil {
 		return err
 	}
 	follower := &rollingupgrade.Follower{
-		Node: m.Config.Node, Version: m.Version, Dir: m.svc.Dir, Site: m.svc, Health: m.trialHealth, Logger: m.Log.With("part", "upgrade"),
-		Confirmed: func() { m.mesh.State.AvoidRedo(false) },
-		Coverage:  func(ctx context.Context) (upgrade.Coverage, error) { return ReadCoverage(ctx, m.Config.Socket()) },
-		Started:   m.Started, FirstStart: starts == 0,
+		Node:       m.Config.Node,
+		Version:    m.Version,
+		Dir:        m.svc.Dir,
+		Site:       m.svc,
+		Health:     m.trialHealth,
+		Logger:     m.Log.With("part", "upgrade"),
+		Confirmed:  func() { m.mesh.State.AvoidRedo(false) },
+		Coverage:   func(ctx context.Context) (upgrade.Coverage, error) { return ReadCoverage(ctx, m.Config.Socket()) },
+		Started:    m.Started,
+		FirstStart: starts == 0,
 	}
-	m.Lifecycle.Add(lifecycle.Service{Name: "upgrade", Order: 470, Budget: 10 * time.Second, Run: follower.Run, Restart: true, Why: "a node that stops would look unhealthy to it"})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "upgrade",
+		Order:   470,
+		Budget:  10 * time.Second,
+		Run:     follower.Run,
+		Restart: true,
+		Why:     "a node that stops would look unhealthy to it",
+	})
 	return nil
 }
 
 func (m *Module) routes(r *api.Router) { upgradeRoutes(r, m.svc) }
 
 func commands() []command.Command {
-	return command.At(50, upgradeCommand(), upgradeStatusCommand(), upgradeCancelCommand(), bundleKeyCommand(), bundleMakeCommand(), bundleVerifyCommand())
+	return command.WithOrder(50, upgradeCommand(), upgradeStatusCommand(), upgradeCancelCommand(), bundleKeyCommand(),
+		bundleMakeCommand(), bundleVerifyCommand())
 }
 
 func (m *Module) openReleases() error {
-	reporter, err := issue.NewReporter(issue.ReporterConfig{Site: m.Site, Node: m.Config.Node, Ledger: m.Table(schema.TableIssue), Sealer: m.Cred.Sealer})
+	reporter, err := issue.NewReporter(issue.ReporterConfig{
+		Site:   m.Site,
+		Node:   m.Config.Node,
+		Ledger: m.Table(schema.TableIssue),
+		Sealer: m.Cred.Sealer,
+	})
 	m.svc = &rollingupgrade.Service{
-		Site: m.Site, Node: m.Config.Node, Version: m.Version, Dir: upgrade.In(m.Config.Data), Keys: func() []string { return m.Live.Load().UpgradeKeys },
-		Blobs: m.tree.Blobs, Ledger: m.Table(schema.TableIssue), Sealer: m.Cred.Sealer, Publisher: m.tree.Publisher, Reporter: reporter, Catchup: m.Cluster.Catchup,
-		Tree: &m.Lineage,
+		Site:      m.Site,
+		Node:      m.Config.Node,
+		Version:   m.Version,
+		Dir:       upgrade.In(m.Config.Data),
+		Keys:      func() []string { return m.Live.Load().UpgradeKeys },
+		Blobs:     m.tree.Blobs,
+		Ledger:    m.Table(schema.TableIssue),
+		Sealer:    m.Cred.Sealer,
+		Publisher: m.tree.Publisher,
+		Reporter:  reporter,
+		Catchup:   m.Cluster.Catchup,
+		Tree:      &m.Lineage,
 		Members: func() (list []rollingupgrade.Progress) {
 			for _, member := range m.mesh.Status().Nodes {
-				list = append(list, rollingupgrade.Progress{Site: m.Config.Site, Node: member.Name, Alive: member.Alive})
+				list = append(list, rollingupgrade.Progress{
+					Site:  m.Config.Site,
+					Node:  member.Name,
+					Alive: member.Alive,
+				})
 			}
 			return list
 		},
 		Subtree: func(ctx context.Context) ([]rollingupgrade.Progress, error) {
 			tree, err := m.tree.Topology(ctx)
-			if err == nil && len(tree.Nodes) == 0 { // an upgrade would seem to be over
-				err = api.Problemf(api.CodeUnavailable, "ask again", "this node has just started and does not know its site yet")
+			if err == nil && len(tree.Nodes) == 0 { // an empty list would make an upgrade seem finished
+				err = api.Problemf(api.CodeUnavailable,
+					"ask again", "this node has just started and does not know its site yet")
 			}
 			return nodesToUpgrade(tree), err
 		},
@@ -88,12 +124,17 @@ func (m *Module) openReleases() error {
 }
 
 func nodesToUpgrade(s api.TopologySite) (list []rollingupgrade.Progress) {
-	if s.Foreign {
+	if s.ThirdParty {
 		return nil
 	}
 	for _, m := range s.Nodes {
 		version, _, _ := strings.Cut(m.Version, " ") // the first release is shown with a remark
-		list = append(list, rollingupgrade.Progress{Site: s.Site, Node: m.Name, Alive: m.Alive && s.Reached(), Version: version})
+		list = append(list, rollingupgrade.Progress{
+			Site:    s.Site,
+			Node:    m.Name,
+			Alive:   m.Alive && s.IsReachable(),
+			Version: version,
+		})
 	}
 	slices.SortFunc(list, func(a, b rollingupgrade.Progress) int { return strings.Compare(a.Node, b.Node) })
 	for _, child := range s.Children {
@@ -102,12 +143,17 @@ func nodesToUpgrade(s api.TopologySite) (list []rollingupgrade.Progress) {
 	return list
 }
 
-// trialHealth is what a new version is judged by: it keeps up with its site, and passes the checks that depend on the program.
+// trialHealth returns the checks that decide the trial of a new version: it must keep up with its site, and pass the
+// health checks that depend on the program.
 func (m *Module) trialHealth(ctx context.Context) []telemetry.Finding {
+	// Leave out the checks that depend on circumstances rather than on the program.
 	checks := slices.DeleteFunc(m.Health.Report(ctx).Findings, func(f telemetry.Finding) bool {
-		return slices.Contains([]string{"backup", "clock", "clock jump", "topology", "sites", "keys", "block lists", "signatures", "copies", "evidence"}, f.Name)
+		return slices.Contains([]string{
+			"backup", "clock", "clock jump", "topology", "sites",
+			"keys", "block lists", "signatures", "copies", "evidence",
+		}, f.Name)
 	})
-	ctx, cancel := context.WithTimeout(ctx, module.SettleBudget)
+	ctx, cancel := context.WithTimeout(ctx, module.WaitAppliedTimeout)
 	defer cancel()
 	if err := m.Cluster.Catchup(ctx); err != nil {
 		checks = append(checks, telemetry.Finding{Name: "site", State: telemetry.Failing, Detail: err.Error()})

@@ -11,9 +11,12 @@ import (
 
 func siteInviteCommand() command.Command {
 	return command.Command{
-		Name: "site invite", Args: "CODE [--name NAME] [--approve] [--duration 24h] [--json]", Summary: "create a one-time token for a site below this one",
+		Name:    "site invite",
+		Args:    "CODE [--name NAME] [--approve] [--duration 24h] [--json]",
+		Summary: "create a one-time token for a site below this one",
 		Help: `Prints the token on standard output. Its holder can ask once to become site CODE below this site, so protect it like a
-key. Without --approve the request then waits for ` + "`fengsui site approve`" + `; with it the site is admitted at once.
+key. Without --approve the request then waits for ` + "`fengsui site approve`" +
+			`; with it the site is admitted at once.
 At the new site: fengsui node init --invite FILE.
 
     fengsui site invite 440106 --name 天河区 --duration 2h > tianhe.token` + command.NodeFlagsHelp,
@@ -26,26 +29,32 @@ At the new site: fengsui node init --invite FILE.
 			if err := f.ParseArgs(args, 1, 1, "one site code, such as 440106"); err != nil {
 				return err
 			}
-			return invite(ctx, f, api.InviteRequest{Purpose: "site", Site: f.Args[0], Name: *name, Approve: *approve, TTL: *ttl})
+			return invite(ctx, f, api.InviteRequest{
+				Purpose: "site",
+				Site:    f.Args[0],
+				Name:    *name,
+				Approve: *approve,
+				TTL:     *ttl,
+			})
 		},
 	}
 }
 
-// invite asks for a token and prints it alone on standard output.
+// invite requests a token and prints only the token on standard output.
 func invite(ctx context.Context, f *command.Flags, r api.InviteRequest) error {
 	c, err := f.Client()
 	if err != nil {
 		return err
 	}
-	v, err := c.Invite(ctx, r)
+	issued, err := c.Invite(ctx, r)
 	if err != nil {
 		return err
 	}
 	if *f.JSON {
-		return command.PrintJSON(f.Env.Stdout, v)
+		return command.PrintJSON(f.Env.Stdout, issued)
 	}
-	f.Notef("good once, until %s\n", command.When(v.Expires))
-	_, err = fmt.Fprintln(f.Env.Stdout, v.Token)
+	f.Notef("good once, until %s\n", command.FormatTime(issued.Expires))
+	_, err = fmt.Fprintln(f.Env.Stdout, issued.Token)
 	return err
 }
 
@@ -79,7 +88,8 @@ func siteRevokeCommand() command.Command {
 
     fengsui site revoke 440106 --reason "keys lost"` + command.NodeFlagsHelp,
 		Run: decide((*api.Client).RevokeSite, true, func(f *command.Flags) error {
-			return f.Confirm("Site %s will be revoked. Its link closes at once, and nothing more arrives from it or through it.\nIt needs a new invitation to join again.", f.Args[0])
+			return f.Confirm("Site %s will be revoked. Its link closes at once, and nothing more arrives from it or through it.\nIt needs a new invitation to join again.",
+				f.Args[0])
 		}),
 	}
 }
@@ -98,7 +108,8 @@ signed by the old one and sent down the tree. Both are trusted for a year; every
 			if err != nil {
 				return err
 			}
-			if err := f.Confirm("The root of trust of the whole tree will be replaced, and every site gets a new certificate.\nThe old root stays trusted for a year. This cannot be undone."); err != nil {
+			if err := f.Confirm("The root of trust of the whole tree will be replaced, and every site gets a new certificate.\nThe " +
+				"old root stays trusted for a year. This cannot be undone."); err != nil {
 				return err
 			}
 			roots, err := c.RenewRoot(ctx)
@@ -106,18 +117,23 @@ signed by the old one and sent down the tree. Both are trusted for a year; every
 				return err
 			}
 			return command.PrintAll(f, roots, []string{"root", "since", "trusted until"}, func(r api.Root) []any {
-				return []any{r.Fingerprint, command.When(r.Since), command.When(r.Until)}
+				return []any{r.Fingerprint, command.FormatTime(r.Since), command.FormatTime(r.Until)}
 			})
 		},
 	}
 }
 
-// decide is the shared body of approve, reject and revoke.
-func decide(call func(*api.Client, context.Context, string, string) (api.Site, error), reasoned bool, confirm func(*command.Flags) error) func(context.Context, command.Env, []string) error {
+// decide returns the Run function of approve, reject and revoke. call gets the site code and the reason. hasReason adds
+// the --reason flag, and confirm, if not nil, asks the user first.
+func decide(
+	call func(*api.Client, context.Context, string, string) (api.Site, error),
+	hasReason bool,
+	confirm func(*command.Flags) error,
+) func(context.Context, command.Env, []string) error {
 	return func(ctx context.Context, e command.Env, args []string) error {
 		f := command.NewFlags(e).ForNode()
 		reason := new(string)
-		if reasoned {
+		if hasReason {
 			reason = f.String("reason", "", "told to the site")
 		}
 		c, err := f.ParseAndDial(args, 1, 1, "one site code, such as 440106")
@@ -144,7 +160,8 @@ func decide(call func(*api.Client, context.Context, string, string) (api.Site, e
 func siteListCommand() command.Command {
 	return command.Command{
 		Name: "site list", Args: "[--json]", Summary: "list the sites directly below this one",
-		Help: `Every site that ever asked to join, with its state and its link. ` + "`fengsui topology show`" + ` shows the whole subtree.
+		Help: `Every site that ever asked to join, with its state and its link. ` + "`fengsui topology show`" +
+			` shows the whole subtree.
 
     fengsui site list` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -157,18 +174,23 @@ func siteListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, sites, []string{"site", "name", "state", "link", "since", "requested", "note…"}, func(s api.Site) []any {
-				return []any{s.Site, s.Name, command.Word(s.State), command.Word(s.Link), command.When(s.Since), command.When(s.Requested), noteOn(e, s)}
-			})
+			return command.PrintAll(f, sites, []string{"site", "name", "state", "link", "since", "requested", "note…"},
+				func(s api.Site) []any {
+					return []any{
+						s.Site, s.Name, command.Word(s.State),
+						command.Word(s.Link), command.FormatTime(s.Since),
+						command.FormatTime(s.Requested), siteRemark(e, s),
+					}
+				})
 		},
 	}
 }
 
-func noteOn(e command.Env, s api.Site) string {
+func siteRemark(e command.Env, s api.Site) string {
 	if s.KeyRefused {
 		return e.T("it connects with a replaced key, as after restoring an older backup: if that is your site, revoke it and invite it again")
 	}
-	if s.Reason == "approved with the invite" { // the node's words; any other reason is a user's
+	if s.Reason == "approved with the invite" { // the node's own text is translated; any other reason is a user's
 		return e.T(s.Reason)
 	}
 	return s.Reason
@@ -197,10 +219,13 @@ func siteShowCommand() command.Command {
 				if *f.JSON {
 					return command.PrintJSON(e.Stdout, s)
 				}
-				return command.Pairs(e.Stdout, "site", s.Site, "name", s.Name, "state", command.Word(s.State), "reason", noteOn(e, s), "fingerprint", s.Fingerprint,
-					"requested", command.When(s.Requested), "decided", command.When(s.Decided), "link", command.Word(s.Link), "since", command.When(s.Since), "held by", s.Holder)
+				return command.PrintPairs(e.Stdout, "site", s.Site, "name", s.Name, "state", command.Word(s.State),
+					"reason", siteRemark(e, s), "fingerprint", s.Fingerprint,
+					"requested", command.FormatTime(s.Requested), "decided", command.FormatTime(s.Decided),
+					"link", command.Word(s.Link), "since", command.FormatTime(s.Since), "held by", s.Holder)
 			}
-			return api.Problemf(api.CodeNotFound, "`fengsui site list` shows those there are", "no site %s below this one", f.Args[0])
+			return api.Problemf(api.CodeNotFound, "`fengsui site list` shows those there are",
+				"no site %s below this one", f.Args[0])
 		},
 	}
 }

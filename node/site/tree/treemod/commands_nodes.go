@@ -8,7 +8,8 @@ import (
 	"fengsui/node/module/command"
 )
 
-// Three ways in which a node leaves its site. In each its key is revoked, every node refuses it, and the others create new keys.
+// There are three ways for a node to leave its site. In each, its key is revoked, every node refuses it, and the others
+// create new keys.
 
 func nodeRemoveCommand() command.Command {
 	return command.Command{
@@ -30,31 +31,33 @@ The node can rejoin only with a new key and a new invitation.
 	}
 }
 
-// confirmRemoval asks before a node is removed, and tells whether this is the top site.
-func confirmRemoval(ctx context.Context, f *command.Flags, c *api.Client, name string) (top bool, err error) {
+// confirmRemoval asks for confirmation before a node is removed, and reports whether this is the top site.
+func confirmRemoval(ctx context.Context, f *command.Flags, c *api.Client, name string) (isTopSite bool, err error) {
 	s, err := c.Status(ctx)
 	if err != nil {
-		if f.Asks() {
+		if f.WillPrompt() {
 			return false, err
 		}
 		return false, nil // a script's token may remove nodes without the right to read the status
 	}
 	if s.Parent == nil {
 		return true, f.Confirm("Node %s will be removed from site %s for good, and the site's keys will be replaced.\n"+
-			"This is the top site: the root of trust of the whole tree will be replaced too, and every site gets a new certificate.", name, s.Site)
+			"This is the top site: the root of trust of the whole tree will be replaced too, and every site gets a new certificate.",
+			name, s.Site)
 	}
-	return false, f.Confirm("Node %s will be removed from site %s for good, and the site's keys will be replaced.", name, s.Site)
+	return false, f.Confirm("Node %s will be removed from site %s for good, and the site's keys will be replaced.",
+		name, s.Site)
 }
 
-func noteNewKeys(f *command.Flags, top bool) {
+func printNewKeysNotice(f *command.Flags, isTopSite bool) {
 	f.Notef("take a new backup in a minute (fengsui node backup): older ones hold the key that is being replaced, which the tree will refuse\n")
-	if top {
+	if isTopSite {
 		f.Notef("this is the top site: the root of trust of the whole tree is being replaced; the old one stays trusted for a year\n")
 	}
 }
 
 func removeNode(ctx context.Context, f *command.Flags, c *api.Client, name, reason string) error {
-	top, err := confirmRemoval(ctx, f, c, name)
+	isTopSite, err := confirmRemoval(ctx, f, c, name)
 	if err != nil {
 		return err
 	}
@@ -62,7 +65,7 @@ func removeNode(ctx context.Context, f *command.Flags, c *api.Client, name, reas
 	if err != nil {
 		return err
 	}
-	noteNewKeys(f, top)
+	printNewKeysNotice(f, isTopSite)
 	if *f.JSON {
 		return command.PrintJSON(f.Env.Stdout, r)
 	}
@@ -72,8 +75,13 @@ func removeNode(ctx context.Context, f *command.Flags, c *api.Client, name, reas
 
 func nodeReplaceCommand() command.Command {
 	return command.Command{
-		Name: "node replace", Args: "NAME [--reason TEXT] [--duration 24h] [--yes] [--json]", Summary: "remove a node and invite a new machine under its name",
-		Help: `Replaces keys as ` + "`fengsui node remove`" + ` does, at the top site the root of trust too. Prints the token on standard output, as ` + "`fengsui node invite`" + ` does.
+		Name:    "node replace",
+		Args:    "NAME [--reason TEXT] [--duration 24h] [--yes] [--json]",
+		Summary: "remove a node and invite a new machine under its name",
+		Help: `Replaces keys as ` +
+			"`fengsui node remove`" +
+			` does, at the top site the root of trust too. Prints the token on standard output, as ` +
+			"`fengsui node invite`" + ` does.
 
     fengsui node replace n2 --reason "disk broken" > n2.token` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -85,14 +93,15 @@ func nodeReplaceCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			top, err := confirmRemoval(ctx, f, c, f.Args[0])
+			isTopSite, err := confirmRemoval(ctx, f, c, f.Args[0])
 			if err != nil {
 				return err
 			}
-			if _, err := c.RemoveNode(ctx, f.Args[0], *reason); err != nil && api.CodeOf(err) != api.CodeNotFound { // a second try
+			// on a retry, the node is already gone
+			if _, err := c.RemoveNode(ctx, f.Args[0], *reason); err != nil && api.CodeOf(err) != api.CodeNotFound {
 				return err
 			}
-			noteNewKeys(f, top)
+			printNewKeysNotice(f, isTopSite)
 			return invite(ctx, f, api.InviteRequest{Purpose: "node", Name: f.Args[0], TTL: *ttl})
 		},
 	}
@@ -100,8 +109,12 @@ func nodeReplaceCommand() command.Command {
 
 func nodeLeaveCommand() command.Command {
 	return command.Command{
-		Name: "node leave", Args: "[--yes] [--json]", Summary: "take this node out of its site, before it is switched off for good",
-		Help: `The same as ` + "`fengsui node remove`" + ` for the node that is asked. Stop it afterwards and delete its data directory. The last node of a site cannot leave.
+		Name:    "node leave",
+		Args:    "[--yes] [--json]",
+		Summary: "take this node out of its site, before it is switched off for good",
+		Help: `The same as ` +
+			"`fengsui node remove`" +
+			` for the node that is asked. Stop it afterwards and delete its data directory. The last node of a site cannot leave.
 
     fengsui node leave` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -119,12 +132,14 @@ func nodeLeaveCommand() command.Command {
 	}
 }
 
-// defaultTTL is how long an invitation is good for unless told otherwise.
+// defaultTTL is the default validity of an invite.
 const defaultTTL = 24 * time.Hour
 
 func nodeInviteCommand() command.Command {
 	return command.Command{
-		Name: "node invite", Args: "[NAME] [--duration 24h] [--json]", Summary: "create a one-time token for another node of this site",
+		Name:    "node invite",
+		Args:    "[NAME] [--duration 24h] [--json]",
+		Summary: "create a one-time token for another node of this site",
 		Help: `Prints the token on standard output. At the new machine: fengsui node init --data DIR --site CODE --node NAME --invite FILE.
 
     fengsui node invite n2 > n2.token` + command.NodeFlagsHelp,

@@ -17,12 +17,14 @@ import (
 	"fengsui/node/site/tree/treeview"
 )
 
-// treeEvery is how often the tree is asked for while it is watched, or an order waited for.
-const treeEvery = 500 * time.Millisecond
+// treePollInterval is how often the tree is fetched while it is watched, or while an order is awaited.
+const treePollInterval = 500 * time.Millisecond
 
 func topologyShowCommand() command.Command {
 	return command.Command{
-		Name: "topology show", Args: "[SITE] [--all] [--health] [--watch] [--json]", Summary: "show this site and everything below it",
+		Name:    "topology show",
+		Args:    "[SITE] [--all] [--health] [--watch] [--json]",
+		Summary: "show this site and everything below it",
 		Help: `Shows the sites as a tree, as last reported. Offset is a site's clock minus its parent's; backlog is the records that its parent lacks. Sites below an
 offline site are "unknown" from then on. With more than 40 sites, healthy ones at the bottom are only counted, unless --all is given. --watch prints
 the tree again whenever it changes.
@@ -37,7 +39,8 @@ and log inputs that run; blocks says whether block lists are enforced. --health 
 
 func runTopologyShow(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
-	all, watch := f.Bool("all", false, "fold nothing"), f.Bool("watch", false, "go on until interrupted")
+	all := f.Bool("all", false, "fold nothing")
+	watch := f.Bool("watch", false, "go on until interrupted")
 	f.Stream("watch")
 	health := f.Bool("health", false, "every site's figures and problems")
 	c, err := f.ParseAndDial(args, 0, 1, "one SITE at most")
@@ -50,7 +53,8 @@ func runTopologyShow(ctx context.Context, e command.Env, args []string) error {
 			return err
 		}
 		if len(f.Args) > 0 {
-			if root = root.Find(f.Args[0]); root.Site == "" {
+			root = root.Find(f.Args[0])
+			if root.Site == "" {
 				return fmt.Errorf("no site %q is known here", f.Args[0])
 			}
 		}
@@ -65,12 +69,14 @@ func runTopologyShow(ctx context.Context, e command.Env, args []string) error {
 	if !*watch {
 		return show(e.Stdout)
 	}
-	return Watch(ctx, f, treeEvery, show)
+	return Watch(ctx, f, treePollInterval, show)
 }
 
 func topologyMoveCommand() command.Command {
 	return command.Command{
-		Name: "topology move", Args: "SITE --to PARENT [--timeout 2m] [--force] [--yes] [--key HEX] [--json]", Summary: "move a site to another parent",
+		Name:    "topology move",
+		Args:    "SITE --to PARENT [--timeout 2m] [--force] [--yes] [--key HEX] [--json]",
+		Summary: "move a site to another parent",
 		Help: `Run it at the top site. The site keeps its code, and its link until the new parent accepts it; no record is lost or duplicated. The new parent gets
 its history and its cases, and its policies replace the old parent's. Moving it to its present parent cancels a move.
 
@@ -81,33 +87,39 @@ its history and its cases, and its policies replace the old parent's. Moving it 
 			o := newTreeOrder(e, topology.Move)
 			o.StringVar((*string)(&o.To), "to", "", "the new parent")
 			o.StringVar(&o.Key, "key", "", "fingerprint of the site's key")
-			if err := o.read(args); err != nil {
+			if err := o.parseArgs(args); err != nil {
 				return err
 			}
 			if o.To == "" {
 				return command.Usagef("want --to PARENT")
 			}
-			question := o.Sprintf("Site %s and the sites below it will move to %s. The new parent gets its history and cases, and its policies replace the old parent's.", o.Site, o.To)
-			done := o.Sprintf("%s is below %s now; both parents know", o.Site, o.To)
+			prompt := o.Sprintf("Site %s and the sites below it will move to %s. The new parent gets its history and cases, and its policies replace the old parent's.",
+				o.Site, o.To)
+			doneMessage := o.Sprintf("%s is below %s now; both parents know", o.Site, o.To)
 			if o.Force {
-				question += "\n" + o.T("The old parent is excluded at once and hands nothing over.")
-				done = o.Sprintf("%s is below %s now", o.Site, o.To)
+				prompt += "\n" + o.T("The old parent is excluded at once and hands nothing over.")
+				doneMessage = o.Sprintf("%s is below %s now", o.Site, o.To)
 			}
-			if err := o.Confirm("%s", question); err != nil {
+			if err := o.Confirm("%s", prompt); err != nil {
 				return err
 			}
-			return o.give(ctx, done, func(tree api.TopologySite) string { return unsettled(tree, o.Site, o.To) })
+			return o.submit(ctx, doneMessage, func(tree api.TopologySite) string {
+				return moveBlocker(tree, o.Site, o.To)
+			})
 		},
 	}
 }
 
-// unsettled says what a move waits for; empty when it is done.
-func unsettled(tree api.TopologySite, site, to identity.Site) string {
+// moveBlocker returns the reason why a move is not complete, or "" if it is.
+func moveBlocker(tree api.TopologySite, site, to identity.Site) string {
 	switch s := tree.Find(site.String()); {
-	case s.Trouble != "":
-		return s.Trouble
-	case s.Parent != to.String() || !s.Reached() || s.Place != nil && s.Place.Next != "":
+	case s.MoveError != "":
+		return s.MoveError
+	// Place is the site's entry in the topology document. Its Next field names the new parent until the site has
+	// arrived there.
+	case s.Parent != to.String() || !s.IsReachable() || s.Place != nil && s.Place.Next != "":
 		return fmt.Sprintf("%s has not been heard at %s yet", site, to)
+	// Former is the old parent, which stays set until it has handed over the site's data.
 	case s.Place != nil && s.Place.Former != "":
 		return fmt.Sprintf("%s has arrived; %s has yet to hand over what it holds", site, s.Place.Former)
 	}
@@ -116,7 +128,9 @@ func unsettled(tree api.TopologySite, site, to identity.Site) string {
 
 func topologyBackupCommand() command.Command {
 	return command.Command{
-		Name: "topology backup", Args: "SITE [--children] (--to PARENT | --direct | --none) [--timeout 2m] [--json]", Summary: "set the backup parent that a site uses while its parent is down",
+		Name:    "topology backup",
+		Args:    "SITE [--children] (--to PARENT | --direct | --none) [--timeout 2m] [--json]",
+		Summary: "set the backup parent that a site uses while its parent is down",
 		Help: `Run it at the top site. After 8 seconds without its parent, the site links to the one given with --to. With --direct, alone or as well, it sends cases
 and the most severe alerts straight to the top site when no other answers. It switches back automatically, and the parent is sent what it has missed.
 --children applies the setting to each child of SITE. A setting replaces the one before.
@@ -128,16 +142,17 @@ and the most severe alerts straight to the top site when no other answers. It sw
 			o.BoolVar(&o.Direct, "direct", false, "what is urgent may skip the parent")
 			o.BoolVar(&o.Children, "children", false, "for each child of the site")
 			none := o.Bool("none", false, "take both back")
-			if err := o.read(args); err != nil {
+			if err := o.parseArgs(args); err != nil {
 				return err
 			}
+			// Either --none or at least one of --to and --direct must be given, but not both.
 			if *none == (o.To != "" || o.Direct) {
 				return command.Usagef("want --to PARENT, --direct or both; or --none")
 			}
-			return o.give(ctx, "", func(tree api.TopologySite) string {
+			return o.submit(ctx, "", func(tree api.TopologySite) string {
 				site := tree.Find(o.Site.String())
 				for _, s := range append(site.Children, site, tree.Find(o.To.String())) {
-					if s.Site != "" && !s.Foreign && s.Chart < o.given.Version {
+					if s.Site != "" && !s.ThirdParty && s.TopologyVersion < o.result.Version {
 						return s.Site + " has not heard of it yet"
 					}
 				}
@@ -149,7 +164,9 @@ and the most severe alerts straight to the top site when no other answers. It sw
 
 func topologyDrainCommand() command.Command {
 	return command.Command{
-		Name: "topology drain", Args: "SITE [--to PARENT] [--undo] [--timeout 2m] [--force] [--yes] [--json]", Summary: "move all children away from a site, and wait until it has no backlog",
+		Name:    "topology drain",
+		Args:    "SITE [--to PARENT] [--undo] [--timeout 2m] [--force] [--yes] [--json]",
+		Summary: "move all children away from a site, and wait until it has no backlog",
 		Help: `Run it at the top site. SITE accepts no more children, and is no site's backup parent. --undo lets it accept children again, but moves none back.
 
     fengsui topology drain 440100 --to 440300` + command.NodeFlagsHelp,
@@ -157,52 +174,58 @@ func topologyDrainCommand() command.Command {
 			o := newTreeOrder(e, topology.Drain)
 			o.StringVar((*string)(&o.To), "to", "", "the new parent of its children")
 			undo := o.Bool("undo", false, "take children again")
-			if err := o.read(args); err != nil {
+			if err := o.parseArgs(args); err != nil {
 				return err
 			}
 			if *undo {
 				o.Verb = topology.Reopen
-			} else if err := o.Confirm("All children of site %s will move to another parent, and it will accept no new ones.\n--undo does not move them back.", o.Site); err != nil {
+			} else if err := o.Confirm("All children of site %s will move to another parent, and it will accept no new ones.\n--undo does not move them back.",
+				o.Site); err != nil {
 				return err
 			}
 			if *undo || o.Force {
-				return o.give(ctx, "", func(api.TopologySite) string { return "" })
+				return o.submit(ctx, "", func(api.TopologySite) string { return "" })
 			}
-			return o.give(ctx, o.Sprintf("%s is drained: no children, no backlog", o.Site), func(tree api.TopologySite) string {
-				for s := range tree.All() {
-					if p := s.Place; p != nil && !p.Settled() && (p.Parent == o.Site || p.Former == o.Site) {
-						return unsettled(tree, identity.Site(s.Site), cmp.Or(p.Next, p.Parent))
+			return o.submit(ctx, o.Sprintf("%s is drained: no children, no backlog", o.Site),
+				func(tree api.TopologySite) string {
+					for s := range tree.All() {
+						// A child is still moving away from the drained site.
+						if p := s.Place; p != nil && !p.NotMoving() && (p.Parent == o.Site || p.Former == o.Site) {
+							return moveBlocker(tree, identity.Site(s.Site), cmp.Or(p.Next, p.Parent))
+						}
 					}
-				}
-				if s := tree.Find(o.Site.String()); s.Chart != tree.Chart || s.Chart < o.given.Version || s.Backlog > 0 {
-					return fmt.Sprintf("%s has yet to say that all is delivered (backlog %d)", o.Site, s.Backlog)
-				}
-				return ""
-			})
+					if s := tree.Find(o.Site.String()); s.TopologyVersion != tree.TopologyVersion ||
+						s.TopologyVersion < o.result.Version || s.Backlog > 0 {
+						return fmt.Sprintf("%s has yet to say that all is delivered (backlog %d)", o.Site, s.Backlog)
+					}
+					return ""
+				})
 		},
 	}
 }
 
 func topologyRetireCommand() command.Command {
 	return command.Command{
-		Name: "topology retire", Args: "SITE [--timeout 2m] [--force] [--yes] [--json]", Summary: "remove a drained site from the tree permanently",
+		Name:    "topology retire",
+		Args:    "SITE [--timeout 2m] [--force] [--yes] [--json]",
+		Summary: "remove a drained site from the tree permanently",
 		Help: `Run it at the top site. The site's key becomes invalid; its records stay at the sites above. Stop its sensors first: later detections are not
 forwarded. --force retires a site that is not drained or cannot be reached, and abandons its backlog.
 
     fengsui topology retire 440100` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			o := newTreeOrder(e, topology.Retire)
-			if err := o.read(args); err != nil {
+			if err := o.parseArgs(args); err != nil {
 				return err
 			}
-			question := o.Sprintf("Site %s will leave the tree for good, and its key becomes invalid.", o.Site)
+			prompt := o.Sprintf("Site %s will leave the tree for good, and its key becomes invalid.", o.Site)
 			if o.Force {
-				question += "\n" + o.T("Records that it has not delivered yet are abandoned.")
+				prompt += "\n" + o.T("Records that it has not delivered yet are abandoned.")
 			}
-			if err := o.Confirm("%s", question); err != nil {
+			if err := o.Confirm("%s", prompt); err != nil {
 				return err
 			}
-			return o.give(ctx, o.Sprintf("%s is retired", o.Site), func(tree api.TopologySite) string {
+			return o.submit(ctx, o.Sprintf("%s is retired", o.Site), func(tree api.TopologySite) string {
 				if s := tree.Find(o.Site.String()); s.Site != "" {
 					return s.Parent + " has not shut it out yet"
 				}
@@ -212,26 +235,28 @@ forwarded. --force retires a site that is not drained or cannot be reached, and 
 	}
 }
 
-// treeOrder is an order as flags give it.
+// treeOrder is a topology order with its command-line flags.
 type treeOrder struct {
 	*command.Flags
 	topology.Order
-	wait  *time.Duration
-	given topology.Chart // the first that has it
+	wait   *time.Duration
+	result topology.Document // the first topology document that contains the order
 }
 
 func newTreeOrder(e command.Env, verb topology.Verb) *treeOrder {
 	o := &treeOrder{Flags: command.NewFlags(e).ForNode(), Order: topology.Order{Verb: verb}}
 	o.wait = o.WaitFor(2*time.Minute, 2*time.Minute)
+	// --force carries out the order without waiting for the sites involved to confirm it.
 	o.BoolVar(&o.Force, "force", false, "wait for no site's word")
 	return o
 }
 
-func (o *treeOrder) read(args []string) (err error) {
+func (o *treeOrder) parseArgs(args []string) (err error) {
 	if err := o.ParseArgs(args, 1, 1, "one SITE"); err != nil {
 		return err
 	}
-	if o.Site, err = identity.ParseSite(o.Args[0]); err == nil && o.To != "" {
+	o.Site, err = identity.ParseSite(o.Args[0])
+	if err == nil && o.To != "" {
 		_, err = identity.ParseSite(o.To.String())
 	}
 	if err != nil {
@@ -240,43 +265,45 @@ func (o *treeOrder) read(args []string) (err error) {
 	return nil
 }
 
-// give gives the order, waits until open has nothing more to say, and prints done, or else what the chart notes.
-func (o *treeOrder) give(ctx context.Context, done string, open func(api.TopologySite) string) error {
+// submit issues the order and waits until blocker, which returns the reason why the order is not complete, returns "".
+// It then prints doneMessage or, if that is empty, the topology document's note.
+func (o *treeOrder) submit(ctx context.Context, doneMessage string, blocker func(api.TopologySite) string) error {
 	c, err := o.Client()
 	if err != nil {
 		return err
 	}
-	if o.given, err = Steer(ctx, c, o.Order); err != nil {
+	o.result, err = Steer(ctx, c, o.Order)
+	if err != nil {
 		return err
 	}
 	progress := terminal.NewProgress(o.Env.Stderr)
 	defer progress.Done()
-	for end := time.Now().Add(*o.wait); *o.wait > 0; task.Sleep(ctx, treeEvery) {
+	for end := time.Now().Add(*o.wait); *o.wait > 0; task.Sleep(ctx, treePollInterval) {
 		tree, err := c.Topology(ctx)
 		if err != nil {
-			return fmt.Errorf("the order stands; looking at what becomes of it: %w", err)
+			return fmt.Errorf("the order remains in effect; checking its progress: %w", err)
 		}
-		why := terminal.Clean(open(tree))
-		if why == "" {
+		reason := terminal.Clean(blocker(tree))
+		if reason == "" {
 			break
 		}
 		if time.Now().After(end) {
-			return fmt.Errorf("not done within %v: %s. The order stands: see fengsui topology show", *o.wait, why)
+			return fmt.Errorf("not done within %v: %s. The order stands: see fengsui topology show", *o.wait, reason)
 		}
-		progress.Show("%s", o.Env.Message(why))
+		progress.Show("%s", o.Env.Message(reason))
 	}
 	progress.Done()
 	if *o.JSON {
-		chart, err := Chart(ctx, c)
+		topo, err := GetTopologyDocument(ctx, c)
 		if err != nil {
 			return err
 		}
-		return command.PrintJSON(o.Env.Stdout, chart)
+		return command.PrintJSON(o.Env.Stdout, topo)
 	}
-	if done == "" || *o.wait <= 0 {
-		done = strings.ReplaceAll(terminal.Clean(o.given.Note), "; ", "\n")
+	if doneMessage == "" || *o.wait <= 0 {
+		doneMessage = strings.ReplaceAll(terminal.Clean(o.result.Note), "; ", "\n")
 	}
-	_, err = fmt.Fprintln(o.Env.Stdout, done)
+	_, err = fmt.Fprintln(o.Env.Stdout, doneMessage)
 	return err
 }
 
@@ -292,7 +319,7 @@ func topologyExportCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			signed, err := ExportChart(ctx, c)
+			signed, err := ExportTopology(ctx, c)
 			if err != nil {
 				return err
 			}
@@ -316,7 +343,7 @@ func topologyImportCommand() command.Command {
 			if err := f.ParseArgs(args, 1, 1, "one FILE"); err != nil {
 				return err
 			}
-			pem, err := command.ReadInput(e, f.Args[0], 2*topology.ChartBytesMax)
+			pem, err := command.ReadInput(e, f.Args[0], 2*topology.MaxDocumentBytes)
 			if err != nil {
 				return err
 			}
@@ -324,14 +351,14 @@ func topologyImportCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			chart, err := ImportChart(ctx, c, api.SignedChart{PEM: string(pem)})
+			topo, err := ImportTopology(ctx, c, api.SignedTopology{PEM: string(pem)})
 			if err != nil {
 				return err
 			}
 			if *f.JSON {
-				return command.PrintJSON(e.Stdout, chart)
+				return command.PrintJSON(e.Stdout, topo)
 			}
-			e.Printf("chart %d of %s is in force: %s\n", chart.Version, chart.Top, terminal.Clean(chart.Note))
+			e.Printf("chart %d of %s is in force: %s\n", topo.Version, topo.Top, terminal.Clean(topo.Note))
 			return nil
 		},
 	}

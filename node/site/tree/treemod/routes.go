@@ -9,7 +9,7 @@ import (
 	"fengsui/node/site/tree"
 )
 
-// SiteService admits children and further nodes.
+// SiteService admits child sites and additional nodes.
 type SiteService interface {
 	Invite(ctx context.Context, r api.InviteRequest) (api.Invite, error)
 	Invites(ctx context.Context) ([]api.Invite, error)
@@ -18,33 +18,58 @@ type SiteService interface {
 	Decide(ctx context.Context, site, state, reason string) (api.Site, error)
 	// RemoveNode takes a node of this site out of the cluster and ends its enrolment.
 	RemoveNode(ctx context.Context, node, reason string) (api.NodeRemoval, error)
-	// RenewRoot draws a new root of trust, at the topmost site, and returns those believed from now on.
+	// RenewRoot generates a new root of trust at the top site, and returns the roots that are trusted from now on.
 	RenewRoot(ctx context.Context) ([]api.Root, error)
 }
 
 // TopologyRoutes declares the route that shows the tree.
-func TopologyRoutes(s *api.Router, topologyOf func(context.Context) (api.TopologySite, error)) {
-	api.Handle(s, "node", api.Operation{Method: "GET", Path: api.RouteTopology, ID: "topology", Need: user.RightLook, Summary: "This site and everything below it"}, func(ctx context.Context, _ *api.NoInput) (api.TopologySite, error) {
+func TopologyRoutes(r *api.Router, topologyOf func(context.Context) (api.TopologySite, error)) {
+	api.Handle(r, "node", api.Operation{
+		Method:  "GET",
+		Path:    api.RouteTopology,
+		ID:      "topology",
+		Need:    user.RightViewSite,
+		Summary: "This site and everything below it",
+	}, func(ctx context.Context, _ *api.NoInput) (api.TopologySite, error) {
 		return topologyOf(ctx)
 	})
 }
 
 // SiteRoutes declares the routes that invite, admit and remove sites and nodes.
-func SiteRoutes(s *api.Router, sites SiteService) {
+func SiteRoutes(r *api.Router, sites SiteService) {
 	const tag = "sites"
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: api.RouteInvites, ID: "invite", Need: user.RightSites, Summary: "Make a one-time enrolment token"}, func(ctx context.Context, in *api.Body[api.InviteRequest]) (api.Invite, error) {
-		if err := in.Body.Complete(); err != nil {
+	api.Handle(r, tag, api.Operation{
+		Method:  "POST",
+		Path:    api.RouteInvites,
+		ID:      "invite",
+		Need:    user.RightSites,
+		Summary: "Make a one-time enrolment token",
+	}, func(ctx context.Context, in *api.Body[api.InviteRequest]) (api.Invite, error) {
+		if err := in.Body.Normalize(); err != nil {
 			return api.Invite{}, err
 		}
 		if in.Body.Purpose == "node" && api.CallerOf(ctx).Session != nil {
-			return api.Invite{}, api.Problemf(api.CodeRefused, "ask the node's operator: fengsui node invite", "whoever runs a node holds the site's keys, which no role gives")
+			return api.Invite{}, api.Problemf(api.CodeRefused, "ask the node's operator: fengsui node invite",
+				"running a node gives access to the site's keys, which no role grants")
 		}
 		return sites.Invite(ctx, in.Body)
 	})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RouteInvites, ID: "invites", Need: user.RightSites, Summary: "The tokens made and not forgotten yet, without their secrets"}, func(ctx context.Context, _ *api.NoInput) ([]api.Invite, error) {
+	api.Handle(r, tag, api.Operation{
+		Method:  "GET",
+		Path:    api.RouteInvites,
+		ID:      "invites",
+		Need:    user.RightSites,
+		Summary: "The tokens made and not forgotten yet, without their secrets",
+	}, func(ctx context.Context, _ *api.NoInput) ([]api.Invite, error) {
 		return sites.Invites(ctx)
 	})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RouteSites, ID: "sites", Need: user.RightLook, Summary: "The child sites in the register"}, func(ctx context.Context, _ *api.NoInput) ([]api.Site, error) {
+	api.Handle(r, tag, api.Operation{
+		Method:  "GET",
+		Path:    api.RouteSites,
+		ID:      "sites",
+		Need:    user.RightViewSite,
+		Summary: "The child sites in the register",
+	}, func(ctx context.Context, _ *api.NoInput) ([]api.Site, error) {
 		return sites.Sites(ctx)
 	})
 	type decision struct {
@@ -60,46 +85,73 @@ func SiteRoutes(s *api.Router, sites SiteService) {
 		if d.state == "revoked" {
 			o.Approval = user.ApproveSites
 		}
-		api.Handle(s, tag, o, func(ctx context.Context, in *decision) (api.Site, error) {
+		api.Handle(r, tag, o, func(ctx context.Context, in *decision) (api.Site, error) {
 			return sites.Decide(ctx, in.Site, d.state, in.Body.Reason)
 		})
 	}
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: api.RouteRoots, ID: "renew-root", Approval: user.ApproveSites, Need: user.RightSites, Summary: "Draw a new root of trust, at the topmost site"}, func(ctx context.Context, _ *api.NoInput) ([]api.Root, error) {
+	api.Handle(r, tag, api.Operation{
+		Method:   "POST",
+		Path:     api.RouteRoots,
+		ID:       "renew-root",
+		Approval: user.ApproveSites,
+		Need:     user.RightSites,
+		Summary:  "Draw a new root of trust, at the topmost site",
+	}, func(ctx context.Context, _ *api.NoInput) ([]api.Root, error) {
 		return sites.RenewRoot(ctx)
 	})
 	type removal struct {
 		Node   string `path:"node"`
 		Reason string `query:"reason"`
 	}
-	api.Handle(s, tag, api.Operation{Method: "DELETE", Path: api.RouteNode, ID: "remove-node", Approval: user.ApproveSystem, Need: user.RightSystem, Summary: "Take a node out of the site for good"}, func(ctx context.Context, in *removal) (api.NodeRemoval, error) {
+	api.Handle(r, tag, api.Operation{
+		Method:   "DELETE",
+		Path:     api.RouteNode,
+		ID:       "remove-node",
+		Approval: user.ApproveSystem,
+		Need:     user.RightSystem,
+		Summary:  "Take a node out of the site for good",
+	}, func(ctx context.Context, in *removal) (api.NodeRemoval, error) {
 		return sites.RemoveNode(ctx, in.Node, in.Reason)
 	})
 }
 
-// Routes by which the tree is changed.
+// Routes that change the topology. Their paths and summaries call the topology document a chart.
 const (
-	RouteChart       = api.RouteTopology + "/chart"
-	RouteSignedChart = api.RouteTopology + "/chart/signed"
-	RouteTreeOrders  = api.RouteTopology + "/orders"
+	RouteTopologyDocument = api.RouteTopology + "/chart"
+	RouteSignedTopology   = api.RouteTopology + "/chart/signed"
+	RouteTreeOrders       = api.RouteTopology + "/orders"
 )
 
-func treeRoutes(s *api.Router, tree tree.Steering) {
+func treeRoutes(r *api.Router, tree tree.Steering) {
 	const tag = "sites"
-	api.Handle(s, tag, api.Operation{
-		Method: "GET", Path: RouteChart, ID: "chart", Need: user.RightLook, Summary: "Where the tree departs from its codes: moves, backup parents, retired sites",
-	}, func(context.Context, *api.NoInput) (topology.Chart, error) { return tree.Chart() })
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteTopologyDocument,
+		ID:      "chart",
+		Need:    user.RightViewSite,
+		Summary: "Where the tree departs from its codes: moves, backup parents, retired sites",
+	}, func(context.Context, *api.NoInput) (topology.Document, error) { return tree.Document() })
+	api.Handle(r, tag, api.Operation{
 		Method: "POST", Path: RouteTreeOrders, ID: "steer", Need: user.RightSites, Approval: user.ApproveSites,
 		Summary: "Move, drain or retire a site, or name its backup parent, at the topmost site",
-	}, func(ctx context.Context, in *api.Body[topology.Order]) (topology.Chart, error) {
+	}, func(ctx context.Context, in *api.Body[topology.Order]) (topology.Document, error) {
 		return tree.Steer(ctx, in.Body)
 	})
-	api.Handle(s, tag, api.Operation{
-		Method: "GET", Path: RouteSignedChart, ID: "export-chart", Need: user.RightSites, Summary: "The signed chart, for a site that no line reaches",
-	}, func(context.Context, *api.NoInput) (api.SignedChart, error) { return tree.Export() })
-	api.Handle(s, tag, api.Operation{
-		Method: "POST", Path: RouteSignedChart, ID: "import-chart", Need: user.RightSites, Approval: user.ApproveSites, Summary: "Take a chart that was carried here",
-	}, func(ctx context.Context, in *api.Body[api.SignedChart]) (topology.Chart, error) {
+	api.Handle(r, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteSignedTopology,
+		ID:      "export-chart",
+		Need:    user.RightSites,
+		Summary: "The signed chart, for a site that no line reaches",
+	}, func(context.Context, *api.NoInput) (api.SignedTopology, error) { return tree.Export() })
+	api.Handle(r, tag, api.Operation{
+		Method:   "POST",
+		Path:     RouteSignedTopology,
+		ID:       "import-chart",
+		Need:     user.RightSites,
+		Approval: user.ApproveSites,
+		Summary:  "Take a chart that was carried here",
+	}, func(ctx context.Context, in *api.Body[api.SignedTopology]) (topology.Document, error) {
 		return tree.Import(ctx, in.Body)
 	})
 }

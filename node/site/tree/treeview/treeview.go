@@ -17,75 +17,85 @@ import (
 )
 
 const (
-	foldFrom     = 40   // sites: more do not fit a screen
-	backlogQuiet = 1000 // records that may be under way on a line that is well
+	collapseAbove    = 40   // sites; more do not fit on a screen
+	normalBacklogMax = 1000 // records that may be in transit on a healthy link
 )
 
 type printer struct {
 	*terminal.Table
-	say     i18n.Printer
-	version string // of the site at the top
-	fold    bool
+	tr       i18n.Printer
+	version  string // version of the site at the top
+	collapse bool
 }
 
-// translator has the words of the topology commands in the language of w's reader.
+// translator returns the printer for the topology commands' terms, in the language of w's reader.
 func translator(w io.Writer) i18n.Printer {
 	return i18n.Printer{Language: cmp.Or(terminal.PrinterOf(w).Language, i18n.English), Context: "topology"}
 }
 
-// Print writes the tree and its sum. Unless all is set, a large one leaves out the lowest sites of which there is nothing to say.
+// Print writes the tree and its summary. Unless all is set, a large tree omits the lowest sites that need no attention.
 func Print(w io.Writer, root api.TopologySite, all bool) error {
 	sites := slices.Collect(root.All())
 	p := printer{
-		Table: terminal.NewTable("site", "name", "link", "since", "offset>", "backlog>", "alerts>", "version", "nodes", "health", "sources>", "blocks", "notes"),
-		say:   translator(w), version: root.Version, fold: !all && len(sites) > foldFrom,
+		Table: terminal.NewTable("site", "name", "link", "since", "offset>", "backlog>", "alerts>", "version", "nodes",
+			"health", "sources>", "blocks", "notes"),
+		tr: translator(w), version: root.Version, collapse: !all && len(sites) > collapseAbove,
 	}
-	p.site(root, "", "")
+	p.addSite(root, "", "")
 	if err := p.Print(w); err != nil || len(sites) == 1 {
 		return err
 	}
-	line := sum(p.say, sites) + "\n" + sumHealth(p.say, sites)
+	line := treeSummary(p.tr, sites) + "\n" + healthSummary(p.tr, sites)
 	if hidden := len(sites) - p.Len(); hidden > 0 {
-		line += p.say.Sprintf("\n%d are counted in their parents' rows: name a site, or add --all", hidden)
+		line += p.tr.Sprintf("\n%d are counted in their parents' rows: name a site, or add --all", hidden)
 	}
 	_, err := fmt.Fprintf(w, "\n%s\n", line)
 	return err
 }
 
-func (p *printer) site(s api.TopologySite, branch, stem string) {
-	shown, notes := s.Children, notesOf(p.say, s)
-	if p.fold && branch != "" {
-		shown = slices.DeleteFunc(slices.Clone(shown), p.quiet)
+// addSite adds the rows of a site and its subtree. branch is the tree drawing before the site's own code, and is empty
+// for the root. stem is the drawing that its children's rows begin with.
+func (p *printer) addSite(s api.TopologySite, branch, stem string) {
+	shown := s.Children
+	notes := notesOf(p.tr, s)
+	if p.collapse && branch != "" {
+		shown = slices.DeleteFunc(slices.Clone(shown), p.isUnremarkable)
 	}
-	if folded := len(s.Children) - len(shown); folded > 0 && s.Reached() {
-		notes = append(notes, p.say.Sprintf("+%d online", folded))
-	} else if folded > 0 {
-		notes = append(notes, p.say.Sprintf("+%d unknown since then", folded))
+	if hidden := len(s.Children) - len(shown); hidden > 0 && s.IsReachable() {
+		notes = append(notes, p.tr.Sprintf("+%d online", hidden))
+	} else if hidden > 0 {
+		notes = append(notes, p.tr.Sprintf("+%d unknown since then", hidden))
 	}
 	since := "-"
 	if !s.Since.IsZero() {
 		since = beijing.Format(s.Since, "01-02 15:04:05")
 	}
-	alerts := s.Counts["alert"] + s.Counts["alarm"] // the gravest have a class of their own
-	p.Row(branch+s.Site, s.Name, terminal.Word(s.Link), since, offset(s.Offset), s.Backlog, alerts, s.Version, nodes(p.say, s),
-		terminal.Word(s.Health.State), figure(s.Health, s.Health.Captures+s.Health.Inputs), terminal.Word(s.Health.Enforcement), strings.Join(notes, "; "))
+	alerts := s.Counts["alert"] + s.Counts["alarm"] // the most severe alerts have a separate class
+	p.Row(branch+s.Site, s.Name, terminal.Word(s.Link), since, formatOffset(s.ClockOffset), s.Backlog, alerts,
+		s.Version,
+		formatNodes(p.tr, s),
+		terminal.Word(s.Health.State), statOrDash(s.Health, s.Health.Captures+s.Health.Inputs),
+		terminal.Word(s.Health.Enforcement), strings.Join(notes, "; "))
 	for i, child := range shown {
 		if i < len(shown)-1 {
-			p.site(child, stem+"├ ", stem+"│ ")
+			p.addSite(child, stem+"├ ", stem+"│ ")
 		} else {
-			p.site(child, stem+"└ ", stem+"  ")
+			p.addSite(child, stem+"└ ", stem+"  ")
 		}
 	}
 }
 
-// quiet tells a site without children that is well, or shares the fate of its parent.
-func (p *printer) quiet(s api.TopologySite) bool {
-	odd := func(n api.TopologyNode) bool { return !n.Alive || n.Version != p.version }
-	well := s.Link == "online" && (s.Health.State == api.SiteOK || s.Foreign) && !s.ClockOff && !s.TooOld && s.Backlog < backlogQuiet && !slices.ContainsFunc(s.Nodes, odd)
-	return len(s.Children) == 0 && (well || s.Link == "unknown") && (s.Place == nil || s.Place.Settled() && s.Role == topology.Parent)
+// isUnremarkable reports whether a site has no children and is healthy, or is unknown only because a site above it is
+// offline.
+func (p *printer) isUnremarkable(s api.TopologySite) bool {
+	isDownOrOtherVersion := func(n api.TopologyNode) bool { return !n.Alive || n.Version != p.version }
+	healthy := s.Link == "online" && (s.Health.State == api.SiteOK || s.ThirdParty) && !s.ClockSkewed && !s.TooOld &&
+		s.Backlog < normalBacklogMax && !slices.ContainsFunc(s.Nodes, isDownOrOtherVersion)
+	return len(s.Children) == 0 && (healthy || s.Link == "unknown") &&
+		(s.Place == nil || s.Place.NotMoving() && s.Role == topology.Parent)
 }
 
-func offset(d *time.Duration) string {
+func formatOffset(d *time.Duration) string {
 	switch {
 	case d == nil:
 		return "-"
@@ -97,14 +107,14 @@ func offset(d *time.Duration) string {
 	return d.Round(time.Second).String()
 }
 
-func nodes(say i18n.Printer, s api.TopologySite) string {
+func formatNodes(tr i18n.Printer, s api.TopologySite) string {
 	var list []string
 	for _, n := range s.Nodes {
 		if n.Leader {
 			n.Name += "*"
 		}
 		if !n.Alive {
-			n.Name += say.T(" (down)")
+			n.Name += tr.T(" (down)")
 		} else if n.Version != s.Version {
 			n.Name += " (" + n.Version + ")"
 		}
@@ -113,51 +123,55 @@ func nodes(say i18n.Printer, s api.TopologySite) string {
 	return strings.Join(list, " ")
 }
 
-// notesOf says what is special about a site.
-func notesOf(say i18n.Printer, s api.TopologySite) (list []string) {
-	note := func(is bool, format string, args ...any) {
-		if is {
-			list = append(list, say.Sprintf(format, args...))
+// notesOf lists the special conditions of a site.
+func notesOf(tr i18n.Printer, s api.TopologySite) (list []string) {
+	addIf := func(cond bool, format string, args ...any) {
+		if cond {
+			list = append(list, tr.Sprintf(format, args...))
 		}
 	}
-	note(s.TooOld, "too old: upgrade it, its alerts wait there")
-	note(s.ClockOff, "clock is off")
-	note(s.Probe, "probe")
-	note(s.Foreign, "third-party")
+	addIf(s.TooOld, "too old: upgrade it, its alerts wait there")
+	addIf(s.ClockSkewed, "clock is off")
+	addIf(s.Probe, "probe")
+	addIf(s.ThirdParty, "third-party")
 	if p := s.Place; p != nil {
-		note(s.Role == topology.Backup, "here while %s is offline", p.Parent)
-		note(s.Role == topology.Direct, "urgent only, while %s is offline", p.Parent)
-		note(p.Next != "", "moving to %s", p.Next)
-		note(s.Trouble != "", "%s", say.Message(s.Trouble))
-		note(p.Former != "", "%s hands over", p.Former)
-		note(p.Backup != "" && s.Role != topology.Backup, "backup %s", p.Backup)
-		note(p.Direct && s.Role != topology.Direct, "may report directly")
-		note(p.Drained, "drained")
-		note(p.Retired, "retired")
+		addIf(s.Role == topology.Backup, "here while %s is offline", p.Parent)
+		addIf(s.Role == topology.Direct, "urgent only, while %s is offline", p.Parent)
+		addIf(p.Next != "", "moving to %s", p.Next)
+		addIf(s.MoveError != "", "%s", tr.Message(s.MoveError))
+		addIf(p.Former != "", "%s hands over", p.Former)
+		addIf(p.Backup != "" && s.Role != topology.Backup, "backup %s", p.Backup)
+		addIf(p.Direct && s.Role != topology.Direct, "may report directly")
+		addIf(p.Drained, "drained")
+		addIf(p.Retired, "retired")
 	}
-	why := problems(say, s, api.SiteStuck, api.SiteBlind, api.SiteDegraded, api.SiteUnknown)
-	note(why != "", "%s", why)
+	text := problems(tr, s, api.SiteStuck, api.SiteBlind, api.SiteDegraded, api.SiteUnknown)
+	addIf(text != "", "%s", text)
 	return list
 }
 
-func sum(say i18n.Printer, sites []api.TopologySite) string {
-	links, versions := map[string]int{}, map[string]int{}
+func treeSummary(tr i18n.Printer, sites []api.TopologySite) string {
+	links := map[string]int{}
+	versions := map[string]int{}
 	var backlog uint64
 	for _, s := range sites {
+		// This site's own link state is "self", which counts as online.
 		links[strings.Replace(s.Link, "self", "online", 1)]++
-		if backlog += s.Backlog; s.Version != "" {
+		backlog += s.Backlog
+		if s.Version != "" {
 			versions[terminal.Clean(s.Version)]++
 		}
 	}
-	return say.Sprintf("%d sites: %s; %s; backlog %d", len(sites), tally(say, "%d %s", links), tally(say, "%d on %s", versions), backlog)
+	return tr.Sprintf("%d sites: %s; %s; backlog %d", len(sites), tally(tr, "%d %s", links),
+		tally(tr, "%d on %s", versions), backlog)
 }
 
 // tally lists counts, the largest first.
-func tally(say i18n.Printer, format string, counts map[string]int) string {
-	words := slices.Sorted(maps.Keys(counts))
-	slices.SortStableFunc(words, func(a, b string) int { return counts[b] - counts[a] })
-	for i, word := range words {
-		words[i] = say.Sprintf(format, counts[word], say.T(word))
+func tally(tr i18n.Printer, format string, counts map[string]int) string {
+	labels := slices.Sorted(maps.Keys(counts))
+	slices.SortStableFunc(labels, func(a, b string) int { return counts[b] - counts[a] })
+	for i, word := range labels {
+		labels[i] = tr.Sprintf(format, counts[word], tr.T(word))
 	}
-	return strings.Join(words, say.T(", "))
+	return strings.Join(labels, tr.T(", "))
 }

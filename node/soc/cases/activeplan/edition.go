@@ -15,83 +15,94 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Bounds of an edition.
+// Size limits of an edition.
 const (
 	textsMax     = 6
-	textBytesMax = 1 << 20 // all together
+	textBytesMax = 1 << 20 // for all texts together
 )
 
-// Edition is a plan with the texts of those it is based on, so that it reads the same at every site and in every later version of the program.
+// Edition is a plan together with the texts of the plans that it is based on, so that every site and every later
+// release interprets it in the same way.
 type Edition struct {
 	*plan.Plan
 	Digest string
-	Issuer string // "": configured
+	Issuer string // "" for the configured plan
 
-	texts [][]byte   // its own first
-	key   policy.Key // of the document in which it came
-	issue uint64     // the version of that
-	above []*Edition // that it was held to
+	texts         [][]byte   // its own text first
+	key           policy.Key // the policy that delivered it
+	policyVersion uint64     // the version of that policy
+	above         []*Edition // the higher plans that it was checked against
 }
 
-func read(file string, text []byte, base func(id string) (*Edition, error)) (*Edition, error) {
+// readEdition parses a plan. base resolves the ID of the plan that it is based on, whose texts become part of the
+// edition.
+func readEdition(file string, text []byte, base func(id string) (*Edition, error)) (*Edition, error) {
 	e := &Edition{texts: [][]byte{text}}
 	var err error
-	if e.Plan, err = plan.Read(file, text, func(id string) (*plan.Plan, error) {
+	e.Plan, err = plan.Read(file, text, func(id string) (*plan.Plan, error) {
 		b, err := base(id)
 		if err != nil {
 			return nil, err
 		}
 		e.texts = slices.Concat(e.texts[:1], b.texts)
 		return b.Plan, nil
-	}); err != nil {
+	})
+	if err != nil {
 		return nil, err
 	}
-	all := e.joined()
-	if len(e.texts) > textsMax || len(all) > textBytesMax || bytes.IndexByte(text, 0) >= 0 || len(e.Pack()) > wire.ActBodyBytesMax {
-		return nil, fmt.Errorf("%s cannot travel with a case: it may stand on %d plans, and take %d KiB with them when compressed", file, textsMax-1, wire.ActBodyBytesMax>>10)
+	all := e.joinedTexts()
+	if len(e.texts) > textsMax || len(all) > textBytesMax || bytes.IndexByte(text, 0) >= 0 ||
+		len(e.Pack()) > wire.ActBodyBytesMax {
+		return nil, fmt.Errorf(
+			"%s cannot be sent with a case: it may be based on at most %d plans, and take %d KiB with them when compressed",
+			file,
+			textsMax-1, wire.ActBodyBytesMax>>10)
 	}
-	if e.Digest = digest(all); e.Zone == nil {
+	e.Digest = digest(all)
+	if e.Zone == nil {
 		e.Zone = chinatime.Zone()
 	}
 	return e, nil
 }
 
-func shipped(id string) (*Edition, error) {
+func shippedEdition(id string) (*Edition, error) {
 	text, err := plan.ShippedText(id)
 	if err != nil {
 		return nil, err
 	}
-	return read(id+".yaml", text, shipped)
+	return readEdition(id+".yaml", text, shippedEdition)
 }
 
 func digest(joined []byte) string { return fmt.Sprintf("%x", gmcrypto.SM3(joined)) }
 
-func (e *Edition) joined() []byte { return bytes.Join(e.texts, []byte{0}) }
+func (e *Edition) joinedTexts() []byte { return bytes.Join(e.texts, []byte{0}) }
 
-// Pack returns what Unpack reads.
+// Pack returns the edition's texts, compressed, for Unpack.
 func (e *Edition) Pack() []byte {
 	var b bytes.Buffer
-	w, _ := flate.NewWriter(&b, flate.DefaultCompression) // the level is valid, and a buffer takes everything
-	_, _ = w.Write(e.joined())
+	// no errors: the level is valid, and writes to a buffer cannot fail
+	w, _ := flate.NewWriter(&b, flate.DefaultCompression)
+	_, _ = w.Write(e.joinedTexts())
 	_ = w.Close()
 	return b.Bytes()
 }
 
-// Unpack reads an edition that is to have a digest.
+// Unpack decodes the output of Pack, and checks that it has the digest want.
 func Unpack(packed []byte, want string) (*Edition, error) {
 	all, err := io.ReadAll(io.LimitReader(flate.NewReader(bytes.NewReader(packed)), textBytesMax))
 	if err != nil {
 		return nil, fmt.Errorf("unpack a plan: %w", err)
 	}
 	if digest(all) != want {
-		return nil, fmt.Errorf("unpack a plan: it has not the digest %.64s", want)
+		return nil, fmt.Errorf("unpack a plan: it does not match the digest %.64s", want)
 	}
-	return stacked(bytes.SplitN(all, []byte{0}, textsMax))
+	return readTextChain(bytes.SplitN(all, []byte{0}, textsMax))
 }
 
-func stacked(texts [][]byte) (*Edition, error) {
+// readTextChain parses texts[0] as a plan that is based on texts[1], and so on.
+func readTextChain(texts [][]byte) (*Edition, error) {
 	if len(texts) == 0 {
 		return nil, errors.New("it did not come with the plan")
 	}
-	return read("plan", texts[0], func(string) (*Edition, error) { return stacked(texts[1:]) })
+	return readEdition("plan", texts[0], func(string) (*Edition, error) { return readTextChain(texts[1:]) })
 }

@@ -15,7 +15,7 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Service is the plan and the calendar of a site.
+// Service holds the emergency plan and the calendar of a site.
 type Service struct {
 	configured func() *Edition
 	issued     atomic.Pointer[Edition]
@@ -23,83 +23,94 @@ type Service struct {
 	calendar   atomic.Pointer[plan.Calendar]
 }
 
-// Open returns a library whose plan is one that comes with the program ("" is the default one), or a file.
+// Open returns a Service with the given configured plan. name is either a built-in plan ("" for the default one) or the
+// path of a file.
 func Open(name string) (*Service, error) {
 	holidays, err := plan.Holidays()
 	if err != nil {
 		return nil, err
 	}
-	l := &Service{holidays: holidays}
-	if name = cmp.Or(name, "default"); slices.Contains(plan.Shipped(), name) {
-		l.configured = sync.OnceValue(func() *Edition {
-			e, _ := shipped(name) // a test reads each
+	s := &Service{holidays: holidays}
+	name = cmp.Or(name, "default")
+	if slices.Contains(plan.Shipped(), name) {
+		s.configured = sync.OnceValue(func() *Edition {
+			e, _ := shippedEdition(name) // a test verifies that every built-in plan parses
 			return e
 		})
-		return l, nil
+		return s, nil
 	}
 	text, err := os.ReadFile(name)
 	if err != nil {
 		return nil, fmt.Errorf("read the plan, which is none of %v: %w", plan.Shipped(), err)
 	}
-	e, err := read(name, text, shipped)
-	l.configured = func() *Edition { return e }
-	return l, err
+	e, err := readEdition(name, text, shippedEdition)
+	s.configured = func() *Edition { return e }
+	return s, err
 }
 
-// InForce returns the plan under which cases are opened now.
-func (l *Service) InForce() *Edition {
-	if e := l.issued.Load(); e != nil {
+// InForce returns the plan under which new cases are opened.
+func (s *Service) InForce() *Edition {
+	if e := s.issued.Load(); e != nil {
 		return e
 	}
-	return l.configured()
+	return s.configured()
 }
 
-// Calendar returns the one by which all cases count.
-func (l *Service) Calendar() *plan.Calendar { return cmp.Or(l.calendar.Load(), l.holidays) }
+// Calendar returns the calendar by which the deadlines of all cases are computed.
+func (s *Service) Calendar() *plan.Calendar { return cmp.Or(s.calendar.Load(), s.holidays) }
 
-// Plans builds documents of policy.KindPlan.
-func (l *Service) Plans() policy.Builder { return nearest[Edition]{&l.issued, readIssued} }
+// Plans returns the builder for policies of kind policy.KindPlan.
+func (s *Service) Plans() policy.Builder { return nearestIssuerBuilder[Edition]{&s.issued, readIssued} }
 
-// Calendars builds documents of policy.KindCalendar.
-func (l *Service) Calendars() policy.Builder {
-	return nearest[plan.Calendar]{&l.calendar, func(d policy.Document, _ []*plan.Calendar) (*plan.Calendar, error) {
+// Calendars returns the builder for policies of kind policy.KindCalendar.
+func (s *Service) Calendars() policy.Builder {
+	return nearestIssuerBuilder[plan.Calendar]{&s.calendar, func(
+		d policy.Document, _ []*plan.Calendar,
+	) (*plan.Calendar, error) {
 		return plan.ReadCalendar(d.Name, bytes.NewReader(d.Body))
 	}}
 }
 
+// readIssued parses an issued plan. above lists the plans accepted so far, highest issuer first. The plan may be based
+// on one of them or on a built-in plan, and must respect the constraints of those from other issuers.
 func readIssued(d policy.Document, above []*Edition) (*Edition, error) {
-	e, err := read(d.Name, d.Body, func(id string) (*Edition, error) {
+	e, err := readEdition(d.Name, d.Body, func(id string) (*Edition, error) {
 		for _, a := range slices.Backward(above) {
 			if a.ID == id {
 				return a, nil
 			}
 		}
-		return shipped(id)
+		return shippedEdition(id)
 	})
 	if err != nil {
 		return nil, err
 	}
-	e.Issuer, e.key, e.issue, e.above = d.Issuer, d.Key, d.Version, above
+	e.Issuer, e.key, e.policyVersion, e.above = d.Issuer, d.Key, d.Version, above
 	for _, a := range above {
-		if err := e.Against(a.Plan); err != nil && a.Issuer != d.Issuer {
+		if err := e.CheckAgainst(a.Plan); err != nil && a.Issuer != d.Issuer {
 			return nil, fmt.Errorf("the plan of %s does not allow it: %w", a.Issuer, err)
 		}
 	}
 	return e, nil
 }
 
-// nearest puts the document of the lowest issuer into force; of several of one issuer, the last by name.
-type nearest[T any] struct {
+// nearestIssuerBuilder activates the policy of the issuer that is lowest in the tree. Among several from one issuer,
+// the last by name wins.
+type nearestIssuerBuilder[T any] struct {
 	inForce *atomic.Pointer[T]
 	read    func(d policy.Document, above []*T) (*T, error)
 }
 
-func (n nearest[T]) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
+func (n nearestIssuerBuilder[T]) Build(
+	docs []policy.Document,
+) (func(context.Context) (int, error), map[policy.Key]string) {
 	var all []*T
 	var last *T
 	refused := map[policy.Key]string{}
+	// Read the policies from the top of the tree down. A shorter code prefix means a higher issuer.
 	for _, d := range slices.SortedFunc(slices.Values(docs), func(a, b policy.Document) int {
-		return cmp.Or(cmp.Compare(len(identity.Site(a.Issuer).Prefix()), len(identity.Site(b.Issuer).Prefix())), cmp.Compare(a.Name, b.Name))
+		return cmp.Or(cmp.Compare(len(identity.Site(a.Issuer).Prefix()), len(identity.Site(b.Issuer).Prefix())),
+			cmp.Compare(a.Name, b.Name))
 	}) {
 		if policy.Empty(d.Body) {
 			continue
@@ -107,7 +118,8 @@ func (n nearest[T]) Build(docs []policy.Document) (func(context.Context) (int, e
 		if v, err := n.read(d, all); err != nil {
 			refused[d.Key] = err.Error()
 		} else {
-			all, last = append(all, v), v
+			all = append(all, v)
+			last = v
 		}
 	}
 	return func(context.Context) (int, error) {

@@ -21,22 +21,23 @@ func TestTheNearestCalendarCounts(t *testing.T) {
 	for _, docs := range [][]policy.Document{docs, docs[2:]} {
 		install, refused := l.Calendars().Build(docs)
 		n, err := install(t.Context())
-		if worked := l.Calendar().Worked(time.Date(2030, 1, 5, 0, 0, 0, 0, time.UTC)); err != nil || len(refused) != 1 || worked != (n > 0) {
+		if worked := l.Calendar().IsWorkday(time.Date(2030, 1, 5, 0, 0, 0, 0,
+			time.UTC)); err != nil || len(refused) != 1 || worked != (n > 0) {
 			t.Errorf("%d calendars: worked %v, refused %v, %v", n, worked, refused, err)
 		}
 	}
 }
 
 func FuzzUnpack(f *testing.F) {
-	e, err := shipped("l")
+	e, err := shippedEdition("l")
 	if err != nil {
 		f.Fatal(err)
 	}
-	f.Add(e.joined())
+	f.Add(e.joinedTexts())
 	f.Add(e.Document) // without the plan it is based on
 	f.Fuzz(func(t *testing.T, joined []byte) {
 		packed := (&Edition{texts: [][]byte{joined}}).Pack()
-		if _, err := Unpack(packed, digest(joined)); err != nil && bytes.Equal(joined, e.joined()) {
+		if _, err := Unpack(packed, digest(joined)); err != nil && bytes.Equal(joined, e.joinedTexts()) {
 			t.Error(err)
 		}
 		if _, err := Unpack(packed, "another"); err == nil {

@@ -15,80 +15,96 @@ import (
 	"fengsui/node/soc/plan/outline"
 )
 
-// Reader shows a site's plan to people.
+// Reader presents a site's plan for display.
 type Reader struct {
 	*Service
 	Site      identity.Site
 	Documents *ledger.Handle
 	Sealer    issue.Sealer
-	Held      func(role string) bool // by somebody in the directory
+	HasHolder func(role string) bool // reports whether a person in the directory holds the role
 }
 
-// Study lays out a draft beside the plan in force, or an issue of that beside the one before.
+// Study returns an outline of an emergency plan and its changes. It compares a draft with the plan in force, or an
+// issued version of that plan with the previous version. A plan that does not parse is reported in Mistakes, and the
+// plan in force is shown instead.
 func (r *Reader) Study(q outline.Query) (outline.Study, error) {
-	now := r.InForce()
-	s := outline.Study{Issuer: now.Issuer, Name: now.key.Name, Calendar: r.Calendar().Last()}
-	versions, bodies, err := r.issues(now.key)
+	current := r.InForce()
+	study := outline.Study{Issuer: current.Issuer, Name: current.key.Name, Calendar: r.Calendar().Last()}
+	versions, bodies, err := r.versionHistory(current.key)
 	if err != nil {
-		return s, err
+		return study, err
 	}
-	asked := slices.IndexFunc(versions, func(v outline.Version) bool { return v.Version == cmp.Or(q.Version, now.issue) })
-	shown, before := now, now
+	requested := slices.IndexFunc(versions, func(v outline.Version) bool {
+		return v.Version == cmp.Or(q.Version, current.policyVersion)
+	})
+	shown, before := current, current
 	switch {
 	case q.Draft != "":
-		above := now.above
-		if now.Issuer != "" && now.Issuer != r.Site.String() {
-			above = append(slices.Clip(above), now)
+		above := current.above
+		if current.Issuer != "" && current.Issuer != r.Site.String() {
+			above = append(slices.Clip(above), current)
 		}
-		shown, err = readIssued(policy.Document{Key: policy.Key{Issuer: r.Site.String(), Name: "draft"}, Body: []byte(q.Draft)}, above)
+		shown, err = readIssued(policy.Document{
+			Key:  policy.Key{Issuer: r.Site.String(), Name: "draft"},
+			Body: []byte(q.Draft),
+		}, above)
 		if err == nil && len(shown.Notify.Problems) > 0 {
 			err = shown.Notify.Problems
 		}
-	case asked >= 0:
-		shown, err = readIssued(policy.Document{Key: now.key, Body: bodies[asked]}, now.above)
-		before = r.predecessor(now, bodies[asked+1:])
+	case requested >= 0:
+		shown, err = readIssued(policy.Document{Key: current.key, Body: bodies[requested]}, current.above)
+		before = r.predecessor(current, bodies[requested+1:])
 	}
 	if err != nil {
-		s.Mistakes, shown, before = outline.Mistakes(err), now, now
+		study.Mistakes = outline.Mistakes(err)
+		shown = current
+		before = current
 	}
-	s.Versions, s.Outline, s.InForce = versions, outline.Of(shown.Plan), shown.Digest == now.Digest
+	study.Versions = versions
+	study.Outline = outline.Of(shown.Plan)
+	study.InForce = shown.Digest == current.Digest
 	if before != shown {
-		s.Before, s.Changes = before.Version, outline.Changes(before.Plan, shown.Plan)
+		study.Before, study.Changes = before.Version, outline.Changes(before.Plan, shown.Plan)
 	}
 	if q.Example.Facts != nil {
-		s.Trial = outline.Try(shown.Plan, r.Calendar(), q.Example)
+		study.Trial = outline.Try(shown.Plan, r.Calendar(), q.Example)
 	}
 	for _, role := range shown.Roles {
-		if role.Tier == "here" && role.EN != plan.NoticeApprover && !r.Held(role.EN) {
-			s.Vacant = append(s.Vacant, outline.Word(role.Word))
+		// List the roles of this site that nobody holds. The notice approver is optional.
+		if role.Tier == "here" && role.EN != plan.NoticeApprover && !r.HasHolder(role.EN) {
+			study.Vacant = append(study.Vacant, outline.Word(role.Word))
 		}
 	}
-	return s, nil
+	return study, nil
 }
 
-// predecessor is the newest earlier issue that can be read, or what would be in force without the document.
-func (r *Reader) predecessor(now *Edition, earlier [][]byte) *Edition {
+// predecessor returns the newest earlier version that can be parsed, or else the plan that would be in force without
+// this policy.
+func (r *Reader) predecessor(current *Edition, earlier [][]byte) *Edition {
 	for _, body := range earlier {
-		if e, err := readIssued(policy.Document{Key: now.key, Body: body}, now.above); err == nil {
+		if e, err := readIssued(policy.Document{Key: current.key, Body: body}, current.above); err == nil {
 			return e
 		}
 	}
-	if len(now.above) > 0 {
-		return now.above[len(now.above)-1]
+	if len(current.above) > 0 {
+		return current.above[len(current.above)-1]
 	}
 	return r.configured()
 }
 
-// issues returns what the ledger keeps of a document, the newest first.
-func (r *Reader) issues(key policy.Key) (versions []outline.Version, bodies [][]byte, err error) {
+// versionHistory returns the versions of a policy that the ledger retains, newest first.
+func (r *Reader) versionHistory(key policy.Key) (versions []outline.Version, bodies [][]byte, err error) {
 	err = r.Documents.View(func(b *bbolt.Bucket) error {
-		kept, err := issue.History(b, issue.Key{Issuer: identity.Site(key.Issuer), Kind: key.Kind, Name: key.Name})
-		for _, d := range kept {
+		history, err := issue.History(b, issue.Key{Issuer: identity.Site(key.Issuer), Kind: key.Kind, Name: key.Name})
+		for _, d := range history {
 			body, err := issue.Body(b, r.Sealer, d)
 			if err != nil {
 				return err
 			}
-			versions = append(versions, outline.Version{Version: d.GetHeader().GetVersion(), At: time.Unix(0, d.GetHeader().GetCreated())})
+			versions = append(versions, outline.Version{
+				Version: d.GetHeader().GetVersion(),
+				At:      time.Unix(0, d.GetHeader().GetCreated()),
+			})
 			bodies = append(bodies, body)
 		}
 		return err

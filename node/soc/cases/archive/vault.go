@@ -11,61 +11,66 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// pieceBytes leaves room for the label in a record of the journal.
+// pieceBytes is the maximum size of one piece of an item's content. It leaves space for the pieceHeader in a journal
+// record.
 const pieceBytes = 160 << 10
 
-// ErrUnknown says that nothing of that name is kept, or no longer.
+// ErrUnknown means that the archive has no item with that name, or no longer has it.
 var ErrUnknown = errors.New("it is not in the archive")
 
-// Journal is the site's own records of one type.
+// Journal stores this site's own records of one type.
 type Journal interface {
-	// Append returns when the records are committed, in their order.
+	// Append commits the records in order, and returns when they are committed.
 	Append(ctx context.Context, records [][]byte) error
-	// Read shows the records from a position on, the first being 1, while each returns true. It returns where to go on.
+	// Read calls each for the records from a position on, until it returns false. The first position is 1. Read returns
+	// the position at which to continue.
 	Read(ctx context.Context, from uint64, each func(position uint64, record []byte) bool) (uint64, error)
 }
 
-// Item is what is put in the vault. It replaces an earlier one of its name.
+// Item is an entry of the vault. It replaces any earlier item with the same name.
 type Item struct {
 	Name    string          `json:"name"`
-	Order   string          `json:"order,omitempty"` // its place in lists; "": it is in none
+	Order   string          `json:"order,omitempty"` // sort key in lists; "" keeps the item out of them
 	Tags    []string        `json:"tags,omitempty"`
-	Card    json.RawMessage `json:"card,omitempty"` // what lists show
+	Summary json.RawMessage `json:"card,omitempty"` // the data shown in lists
 	Content []byte          `json:"-"`
 }
 
-// label stands before each piece of an item's content.
-type label struct {
+// pieceHeader precedes each piece of an item's content.
+type pieceHeader struct {
 	Item
 	Digest []byte `json:"digest"`
 	Piece  int    `json:"piece"`
 	Pieces int    `json:"pieces"`
 }
 
-// Vault is the archive as one node sees it.
+// Vault gives one node access to the archive. Items are stored, encrypted, in the journal. The catalogue is this node's
+// index of them.
 type Vault struct {
 	journal Journal
 	sealer  *gmcrypto.Sealer
 	catalogue
 
+	// updating is a lock that lets only one Update run at a time.
 	updating chan struct{}
-	next     uint64 // in the journal; 0 until the catalogue was compared with it
+	next     uint64 // next journal position to index; 0 until the catalogue has been checked against the journal
 }
 
-// New returns a vault whose catalogue lies in file. That is made when there is something to list.
+// New returns a vault whose catalogue is stored in file. The file is created when there is something to list.
 func New(file string, journal Journal, sealer *gmcrypto.Sealer) *Vault {
 	return &Vault{journal: journal, sealer: sealer, catalogue: catalogue{file: file}, updating: make(chan struct{}, 1)}
 }
 
 const sealContext = "fengsui vault v1"
 
-// Put commits items, whose content is not empty.
+// Put commits items. Their content must not be empty.
 func (v *Vault) Put(ctx context.Context, items ...Item) error {
 	var records [][]byte
 	for _, item := range items {
-		sum, pieces := gmcrypto.SM3(item.Content), slices.Collect(slices.Chunk(item.Content, pieceBytes))
+		sum := gmcrypto.SM3(item.Content)
+		pieces := slices.Collect(slices.Chunk(item.Content, pieceBytes))
 		for i, piece := range pieces {
-			head, err := json.Marshal(label{item, sum[:], i, len(pieces)})
+			head, err := json.Marshal(pieceHeader{item, sum[:], i, len(pieces)})
 			if err != nil {
 				return fmt.Errorf("label %s: %w", item.Name, err)
 			}
@@ -78,14 +83,14 @@ func (v *Vault) Put(ctx context.Context, items ...Item) error {
 	return v.Update(ctx)
 }
 
-func (v *Vault) open(record []byte) (l label, piece []byte, err error) {
+func (v *Vault) decodeRecord(record []byte) (header pieceHeader, piece []byte, err error) {
 	plain, err := v.sealer.Open(nil, record, []byte(sealContext))
 	if err != nil {
-		return l, nil, err
+		return header, nil, err
 	}
 	head, piece, _ := bytes.Cut(plain, []byte("\n"))
-	err = json.Unmarshal(head, &l)
-	return l, piece, err
+	err = json.Unmarshal(head, &header)
+	return header, piece, err
 }
 
 // Get returns the content of an item, checked against its digest.
@@ -95,16 +100,17 @@ func (v *Vault) Get(ctx context.Context, name string) ([]byte, error) {
 		return nil, err
 	}
 	var content, want []byte
-	for _, at := range positions {
-		record, err := v.record(ctx, at)
+	for _, position := range positions {
+		record, err := v.recordAt(ctx, position)
 		if err != nil {
 			return nil, err
 		}
-		l, piece, err := v.open(record)
+		header, piece, err := v.decodeRecord(record)
 		if err != nil {
 			return nil, fmt.Errorf("read %s in the archive: %w", name, err)
 		}
-		content, want = append(content, piece...), l.Digest
+		content = append(content, piece...)
+		want = header.Digest
 	}
 	if sum := gmcrypto.SM3(content); !bytes.Equal(sum[:], want) {
 		return nil, ErrUnknown
@@ -112,21 +118,21 @@ func (v *Vault) Get(ctx context.Context, name string) ([]byte, error) {
 	return content, nil
 }
 
-func (v *Vault) record(ctx context.Context, at uint64) (found []byte, err error) {
+func (v *Vault) recordAt(ctx context.Context, at uint64) (result []byte, err error) {
 	_, err = v.journal.Read(ctx, at, func(position uint64, record []byte) bool {
 		if position == at {
-			found = bytes.Clone(record)
+			result = bytes.Clone(record)
 		}
 		return false
 	})
-	if err == nil && found == nil {
+	if err == nil && result == nil {
 		err = ErrUnknown
 	}
-	return found, err
+	return result, err
 }
 
-// entriesAtOnce go into the catalogue in one transaction.
-const entriesAtOnce = 5000
+// catalogueBatchSize is the number of entries written to the catalogue in one transaction.
+const catalogueBatchSize = 5000
 
 // Update brings the catalogue up to the end of the journal.
 func (v *Vault) Update(ctx context.Context) error {
@@ -141,7 +147,7 @@ func (v *Vault) Update(ctx context.Context) error {
 			return err
 		}
 	}
-	for again := true; ; {
+	for canRetry := true; ; {
 		if v.broken.Load() {
 			v.next = 1
 			if err := v.discard(); err != nil {
@@ -150,38 +156,49 @@ func (v *Vault) Update(ctx context.Context) error {
 		}
 		var batch []entry
 		next, err := v.journal.Read(ctx, v.next, func(position uint64, record []byte) bool {
-			if l, _, err := v.open(record); err == nil { // else of an earlier life of the site, whose key is gone
-				batch = append(batch, entry{l, position, markOf(record), v.blind(l.Tags), v.sealer.Seal(nil, l.Card, []byte(l.Order))})
+			// A record that does not decode is from an earlier epoch of the site, whose key is lost. It is skipped.
+			if header, _, err := v.decodeRecord(record); err == nil {
+				// An entry holds the header, the position, the fingerprint, the blinded tags and the encrypted summary.
+				batch = append(batch, entry{
+					header,
+					position,
+					recordFingerprint(record),
+					v.blindTags(header.Tags),
+					v.sealer.Seal(nil, header.Summary, []byte(header.Order)),
+				})
 			}
-			return len(batch) < entriesAtOnce
+			return len(batch) < catalogueBatchSize
 		})
 		if err == nil && len(batch) > 0 {
-			err = v.enter(batch)
+			err = v.addEntries(batch)
 		}
-		if again && v.broken.Load() {
-			again = false
+		// If the catalogue turns out to be damaged, rebuild it once.
+		if canRetry && v.broken.Load() {
+			canRetry = false
 			continue
 		}
 		if err != nil {
 			return fmt.Errorf("catalogue the archive: %w", err)
 		}
-		if v.next = next; len(batch) < entriesAtOnce {
+		v.next = next
+		if len(batch) < catalogueBatchSize {
 			return nil
 		}
 	}
 }
 
-// markOf tells a record from all others by the end of its seal.
-func markOf(record []byte) []byte { return bytes.Clone(record[max(0, len(record)-16):]) }
+// recordFingerprint returns the last 16 bytes of an encrypted record, which identify it uniquely.
+func recordFingerprint(record []byte) []byte { return bytes.Clone(record[max(0, len(record)-16):]) }
 
-// resume goes on where the catalogue ends if the journal has the same record there. After a restore it has not.
+// resume continues at the end of the catalogue if the journal has the same record there. Otherwise, as after a restore,
+// it discards the catalogue.
 func (v *Vault) resume(ctx context.Context) error {
-	if position, mark := v.last(); position > 0 {
-		record, err := v.record(ctx, position)
+	if position, fingerprint := v.lastIndexed(); position > 0 {
+		record, err := v.recordAt(ctx, position)
 		if err != nil && !errors.Is(err, ErrUnknown) {
 			return err
 		}
-		if bytes.Equal(markOf(record), mark) {
+		if bytes.Equal(recordFingerprint(record), fingerprint) {
 			v.next = position + 1
 			return nil
 		}
@@ -192,7 +209,9 @@ func (v *Vault) resume(ctx context.Context) error {
 
 const tagBytes = 4
 
-func (v *Vault) blind(tags []string) []byte {
+// blindTags concatenates a short keyed hash of each tag, so that the catalogue can be searched without storing the tags
+// in clear.
+func (v *Vault) blindTags(tags []string) []byte {
 	var b []byte
 	for _, tag := range tags {
 		b = append(b, v.sealer.BlindIndex("vault", []byte(tag))[:tagBytes]...)
@@ -200,13 +219,14 @@ func (v *Vault) blind(tags []string) []byte {
 	return b
 }
 
-// Cards shows the cards with from <= order < before that have all the tags, the last first, while each returns true. Rarely one without them is among these.
-func (v *Vault) Cards(from, before string, tags []string, each func(card []byte) bool) error {
-	var failed error
-	err := v.scan([]byte(from), []byte(before), v.blind(tags), func(order, sealed []byte) bool {
-		var card []byte
-		card, failed = v.sealer.Open(nil, sealed, order)
-		return failed == nil && each(card)
+// ScanSummaries calls each with the summaries of the items that have from <= Order < before and all the tags, in
+// descending order, until each returns false. Tags are matched by short hashes, so false positives occur rarely.
+func (v *Vault) ScanSummaries(from, before string, tags []string, each func(summary []byte) bool) error {
+	var openErr error
+	err := v.scan([]byte(from), []byte(before), v.blindTags(tags), func(order, sealed []byte) bool {
+		var summary []byte
+		summary, openErr = v.sealer.Open(nil, sealed, order)
+		return openErr == nil && each(summary)
 	})
-	return errors.Join(err, failed)
+	return errors.Join(err, openErr)
 }

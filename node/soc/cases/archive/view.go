@@ -14,30 +14,34 @@ import (
 	"fengsui/federation/boltfile"
 )
 
-// The catalogue's one bucket. Tags lie apart from cards, so that a search reads few pages.
+// The catalogue's single bucket and its key prefixes. "Order" is an item's sort key, "position" is a journal position,
+// and blinded tags are short keyed hashes of an item's tags. Tags are stored separately from summaries, so that a
+// search reads few pages.
 const (
-	bucket      = "catalogue"
-	prefixName  = "n" // name → digest of the newest whole content
-	prefixPiece = "p" // name, digest, piece → position
-	prefixTags  = "t" // order → blinded tags
-	prefixCard  = "c" // order → sealed card
-	keyLast     = "l" // → position and mark of the last record
+	bucket        = "catalogue"
+	prefixName    = "n" // name → digest of the newest complete content
+	prefixPiece   = "p" // name, digest, piece → position
+	prefixTags    = "t" // order → blinded tags
+	prefixSummary = "c" // order → encrypted summary
+	keyLast       = "l" // → position and fingerprint of the last record
 )
 
+// catalogue is a local index of the archived items. It can be rebuilt from the journal.
 type catalogue struct {
-	// Damaged, if set before the first use, is called when the file cannot be read. It may move the file away; the catalogue is then made anew.
+	// Damaged, if set before the first use, is called when the file cannot be read. It may move the file away; the
+	// catalogue is then rebuilt.
 	Damaged func()
 
 	file   string
 	db     atomic.Pointer[boltfile.DB] // nil while there is no file
-	broken atomic.Bool                 // until the next Update
+	broken atomic.Bool                 // the file is damaged; cleared by the next Update
 }
 
-// entry is what the catalogue keeps of a record.
+// entry is the catalogue's data for one journal record.
 type entry struct {
-	label
-	position         uint64
-	mark, tags, card []byte
+	pieceHeader
+	position                   uint64
+	fingerprint, tags, summary []byte
 }
 
 func (c *catalogue) openFile() error {
@@ -46,11 +50,11 @@ func (c *catalogue) openFile() error {
 	}
 	db, err := boltfile.Open(c.file, &bbolt.Options{Timeout: time.Second}, true)
 	c.db.Store(db)
-	return c.noted(err)
+	return c.trackDamage(err)
 }
 
-// noted returns err, and remembers if it is damage.
-func (c *catalogue) noted(err error) error {
+// trackDamage returns err, and marks the catalogue as broken if err reports a damaged file.
+func (c *catalogue) trackDamage(err error) error {
 	if errors.Is(err, boltfile.ErrDamaged) {
 		c.broken.Store(true)
 	}
@@ -78,7 +82,7 @@ func (c *catalogue) view(f func(b *bbolt.Bucket)) error {
 	if db == nil {
 		return nil
 	}
-	return c.noted(db.View(func(tx *bbolt.Tx) error {
+	return c.trackDamage(db.View(func(tx *bbolt.Tx) error {
 		if b := tx.Bucket([]byte(bucket)); b != nil {
 			f(b)
 		}
@@ -86,28 +90,32 @@ func (c *catalogue) view(f func(b *bbolt.Bucket)) error {
 	}))
 }
 
-// last is 0 where there is no catalogue that can be read.
-func (c *catalogue) last() (position uint64, mark []byte) {
+// lastIndexed returns the position and fingerprint of the last indexed record. The position is 0 if there is no
+// readable catalogue.
+func (c *catalogue) lastIndexed() (position uint64, fingerprint []byte) {
 	if _, err := os.Stat(c.file); err != nil || c.openFile() != nil {
 		return 0, nil
 	}
-	_ = c.view(func(b *bbolt.Bucket) { // it is made anew
+	_ = c.view(func(b *bbolt.Bucket) { // on error the catalogue is rebuilt
 		if v := b.Get([]byte(keyLast)); len(v) > 8 {
-			position, mark = binary.BigEndian.Uint64(v), bytes.Clone(v[8:])
+			position = binary.BigEndian.Uint64(v)
+			fingerprint = bytes.Clone(v[8:])
 		}
 	})
-	return position, mark
+	return position, fingerprint
 }
 
+// piecesKey returns the key prefix of the pieces of one version of an item. It includes the first 8 bytes of the
+// digest.
 func piecesKey(name string, digest []byte) []byte {
 	return fmt.Appendf(nil, "%s%s\x00%.8x/", prefixPiece, name, digest)
 }
 
-func (c *catalogue) enter(batch []entry) error {
+func (c *catalogue) addEntries(batch []entry) error {
 	if err := c.openFile(); err != nil {
 		return err
 	}
-	return c.noted(c.db.Load().Update(func(tx *bbolt.Tx) error {
+	return c.trackDamage(c.db.Load().Update(func(tx *bbolt.Tx) error {
 		b, err := tx.CreateBucketIfNotExists([]byte(bucket))
 		if err != nil {
 			return err
@@ -117,22 +125,26 @@ func (c *catalogue) enter(batch []entry) error {
 		for _, e := range batch {
 			position := binary.BigEndian.AppendUint64(nil, e.position)
 			put(fmt.Sprintf("%s%05d", piecesKey(e.Name, e.Digest), e.Piece), position)
-			put(keyLast, append(position, e.mark...))
+			put(keyLast, append(position, e.fingerprint...))
+			// An item becomes visible only with its last piece.
 			if e.Piece < e.Pieces-1 {
 				continue
 			}
-			if put(prefixName+e.Name, e.Digest); e.Order != "" {
+			put(prefixName+e.Name, e.Digest)
+			if e.Order != "" {
 				put(prefixTags+e.Order, e.tags)
-				put(prefixCard+e.Order, e.card)
+				put(prefixSummary+e.Order, e.summary)
 			}
 		}
 		return err
 	}))
 }
 
+// positions returns the journal positions of the pieces of an item's newest content, in order.
 func (c *catalogue) positions(name string) (list []uint64, err error) {
 	err = c.view(func(b *bbolt.Bucket) {
-		prefix, cursor := piecesKey(name, b.Get([]byte(prefixName+name))), b.Cursor()
+		prefix := piecesKey(name, b.Get([]byte(prefixName+name)))
+		cursor := b.Cursor()
 		for k, v := cursor.Seek(prefix); bytes.HasPrefix(k, prefix); k, v = cursor.Next() {
 			list = append(list, binary.BigEndian.Uint64(v))
 		}
@@ -140,24 +152,30 @@ func (c *catalogue) positions(name string) (list []uint64, err error) {
 	return list, err
 }
 
-func (c *catalogue) scan(from, before, tags []byte, each func(order, card []byte) bool) error {
+// scan calls each for the items that have from <= order < before and all the blinded tags, in descending order, until
+// each returns false.
+func (c *catalogue) scan(from, before, tags []byte, each func(order, summary []byte) bool) error {
 	return c.view(func(b *bbolt.Bucket) {
-		cursor, first := b.Cursor(), append([]byte(prefixTags), from...)
-		back := cursor.Prev
+		cursor := b.Cursor()
+		first := append([]byte(prefixTags), from...)
+		stepBack := cursor.Prev
+		// Start at the last key below before. If no key follows before, that is the last key of the bucket.
 		if k, _ := cursor.Seek(append([]byte(prefixTags), before...)); k == nil {
-			back = cursor.Last
+			stepBack = cursor.Last
 		}
-		for k, v := back(); bytes.Compare(k, first) >= 0; k, v = cursor.Prev() {
-			if order := k[len(prefixTags):]; hasAll(v, tags) && !each(order, b.Get(append([]byte(prefixCard), order...))) {
+		for k, v := stepBack(); bytes.Compare(k, first) >= 0; k, v = cursor.Prev() {
+			if order := k[len(prefixTags):]; hasAll(v, tags) &&
+				!each(order, b.Get(append([]byte(prefixSummary), order...))) {
 				return
 			}
 		}
 	})
 }
 
-func hasAll(has, tags []byte) bool {
-	for ; len(tags) > 0; tags = tags[tagBytes:] {
-		if !bytes.Contains(has, tags[:tagBytes]) {
+// hasAll reports whether itemTags contains every wanted tag. Both are concatenated hashes of tagBytes bytes each.
+func hasAll(itemTags, wanted []byte) bool {
+	for ; len(wanted) > 0; wanted = wanted[tagBytes:] {
+		if !bytes.Contains(itemTags, wanted[:tagBytes]) {
 			return false
 		}
 	}

@@ -1,7 +1,8 @@
-// Package casefile is the file in which a case leaves the program: its export, signed by the site that gave it out. No verdict is in it, since anybody can
-// compute them (cases.Export.Judge). The signature is that site's word on what its ledger holds; each receipt in it is signed by the site that gave it.
+// Package casefile reads and writes the export file of a case, which is signed by the exporting site. The file holds no
+// verdicts on deadlines, because any reader can compute them from the [cases.Export]. The signature attests to the
+// content of that site's ledger. Each receipt in the file is signed by the site that issued it.
 //
-// Concurrency: there is no state.
+// Concurrency: the package has no state.
 package casefile
 
 import (
@@ -17,11 +18,11 @@ import (
 	"fengsui/node/soc/cases"
 )
 
-// BytesMax bounds a file.
+// BytesMax is the maximum size of an export file.
 const BytesMax = 64 << 20
 
 const (
-	label        gmcrypto.Label = "fengsui case dossier v1"
+	exportLabel  gmcrypto.Label = "fengsui case dossier v1"
 	receiptLabel gmcrypto.Label = "fengsui report receipt v1"
 )
 
@@ -31,20 +32,21 @@ type envelope struct {
 	Signature []byte          `json:"signature"`
 }
 
-// Seal returns the file.
-func Seal(x *cases.Export, site assertion.Signer) (file []byte, err error) {
+// Seal signs an export and returns the content of its file.
+func Seal(export *cases.Export, site assertion.Signer) (file []byte, err error) {
 	e := envelope{Chain: site.Chain()}
-	if e.Case, err = json.Marshal(x); err == nil {
-		e.Signature, err = site.Sign(label, e.Case)
+	e.Case, err = json.Marshal(export)
+	if err == nil {
+		e.Signature, err = site.Sign(exportLabel, e.Case)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("sign the export of %s: %w", x.Number, err)
+		return nil, fmt.Errorf("sign the export of %s: %w", export.Number, err)
 	}
 	return json.Marshal(e)
 }
 
-// Vouch returns a site's signature under a receipt, which Open checks.
-func Vouch(receipt []byte, site assertion.Signer) ([]byte, error) {
+// SignReceipt returns the site's signature of a receipt, in the form that Open verifies.
+func SignReceipt(receipt []byte, site assertion.Signer) ([]byte, error) {
 	signature, err := site.Sign(receiptLabel, receipt)
 	if err != nil {
 		return nil, fmt.Errorf("sign a receipt: %w", err)
@@ -52,42 +54,47 @@ func Vouch(receipt []byte, site assertion.Signer) ([]byte, error) {
 	return json.Marshal(envelope{Chain: site.Chain(), Signature: signature})
 }
 
-// Open checks a file against the root that it brings, and returns that root's fingerprint: whether it is the tree's, the reader has to know.
-func Open(file []byte) (x *cases.Export, root gmcrypto.Fingerprint, err error) {
+// Open verifies a file against the root certificate that it contains, and returns that root's fingerprint. The caller
+// must check that it is the expected root of trust.
+func Open(file []byte) (export *cases.Export, root gmcrypto.Fingerprint, err error) {
 	var e envelope
-	if json.Unmarshal(file, &e) != nil || json.Unmarshal(e.Case, &x) != nil || x == nil {
-		return nil, root, errors.New("this is no export of a case, or not the whole of one")
+	if json.Unmarshal(file, &e) != nil || json.Unmarshal(e.Case, &export) != nil || export == nil {
+		return nil, root, errors.New("this is not a case export, or it is incomplete")
 	}
-	roots, err := e.verify(label, e.Case, x.Site, x.At)
+	roots, err := e.verify(exportLabel, e.Case, export.Site, export.At)
 	if err != nil {
 		return nil, root, err
 	}
-	if err := x.CheckReceipts(func(by identity.Site, at time.Time, text, voucher []byte) error {
-		var v envelope
-		if json.Unmarshal(voucher, &v) != nil {
+	if err := export.CheckReceipts(func(by identity.Site, at time.Time, text, signedReceipt []byte) error {
+		var receipt envelope
+		if json.Unmarshal(signedReceipt, &receipt) != nil {
 			return fmt.Errorf("site %.12q has not signed it", by)
 		}
-		theirs, err := v.verify(receiptLabel, text, by, at)
-		if err == nil && !slices.Contains(roots, theirs[0]) {
+		receiptRoots, err := receipt.verify(receiptLabel, text, by, at)
+		if err == nil && !slices.Contains(roots, receiptRoots[0]) {
 			err = fmt.Errorf("site %.12q has signed it in another tree", by)
 		}
 		return err
 	}); err != nil {
 		return nil, root, err
 	}
-	return x, roots[0], nil
+	return export, roots[0], nil
 }
 
-// verify returns the root that the signer stands under, and behind it those that it has succeeded.
-func (e *envelope) verify(as gmcrypto.Label, text []byte, site identity.Site, at time.Time) (roots []gmcrypto.Fingerprint, err error) {
+// verify checks the signature, and returns the signer's root of trust followed by the earlier roots that it replaced.
+func (e *envelope) verify(
+	label gmcrypto.Label, text []byte, site identity.Site, at time.Time,
+) (roots []gmcrypto.Fingerprint, err error) {
 	if len(e.Chain) == 0 || len(e.Chain) > identity.ChainMax {
 		return nil, fmt.Errorf("site %.12q has not signed it", site)
 	}
 	chain := make([]*identity.Certificate, len(e.Chain))
 	for i, der := range e.Chain {
-		if chain[i], err = identity.ParseDER(der); err != nil {
+		chain[i], err = identity.ParseDER(der)
+		if err != nil {
 			return nil, fmt.Errorf("read who has signed it: %w", err)
 		}
+		// The roots are the certificates of the last site in the chain, so start again at each change of site.
 		if i > 0 && chain[i].Site() != chain[i-1].Site() {
 			roots = nil
 		}
@@ -97,11 +104,12 @@ func (e *envelope) verify(as gmcrypto.Label, text []byte, site identity.Site, at
 	if err != nil {
 		return nil, fmt.Errorf("read who has signed it: %w", err)
 	}
-	if signer.Role != identity.RoleSite || signer.Site != site || signer.Key.Verify(as, text, e.Signature) != nil {
-		return nil, fmt.Errorf("it was changed after site %.12q gave it out", site)
+	if signer.Role != identity.RoleSite || signer.Site != site || signer.Key.Verify(label, text, e.Signature) != nil {
+		return nil, fmt.Errorf("it was changed after site %.12q exported it", site)
 	}
-	return slices.DeleteFunc(roots, func(r gmcrypto.Fingerprint) bool { // anybody can append a certificate
-		_, err := identity.NewPinned(r).Verify(chain, at)
+	// an attacker could append any certificate, so check each root
+	return slices.DeleteFunc(roots, func(fingerprint gmcrypto.Fingerprint) bool {
+		_, err := identity.NewPinned(fingerprint).Verify(chain, at)
 		return err != nil && !errors.Is(err, identity.ErrExpired)
 	}), nil
 }

@@ -19,7 +19,8 @@ import (
 	"fengsui/node/soc/cases/casetext"
 )
 
-// caseKind gives incidents, tickets and warnings the same commands.
+// caseKind builds the commands that incidents, tickets and warnings have in common. These three kinds of case follow
+// the site's emergency response plan ("the plan"), which defines their classes, roles, forms and deadlines.
 type caseKind cases.Kind
 
 const (
@@ -30,7 +31,7 @@ const (
 	exampleCase = "440106-2026-0042"
 )
 
-// command names a command for the kind, and ends its help with an example.
+// command prefixes the name of c with the kind, and appends an example to its help.
 func (k caseKind) command(c command.Command, example string) command.Command {
 	c.Name = string(k) + " " + c.Name
 	c.Help += "\n\n    fengsui " + c.Name + " " + example + command.NodeFlagsHelp
@@ -39,7 +40,9 @@ func (k caseKind) command(c command.Command, example string) command.Command {
 
 func (k caseKind) list() command.Command {
 	return k.command(command.Command{
-		Name: "list", Args: "[WORD] [--state open|closed] [--site SITE] [--unit ID] [--class CLASS] [--level RANK] [--source NET] [--target NET] [--asset NAME] [--since TIME] [--until TIME] [--drill] [--limit N] [--json]",
+		Name: "list",
+		Args: "[WORD] [--state open|closed] [--site SITE] [--unit ID] [--class CLASS] [--level RANK] [--source " +
+			"NET] [--target NET] [--asset NAME] [--since TIME] [--until TIME] [--drill] [--limit N] [--json]",
 		Summary: fmt.Sprintf("list %ss, each with what is due next", k),
 		Help:    "The newest first, of this site and all below it. WORD must occur in number, title, unit or address. --drill lists drills instead.",
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -65,7 +68,8 @@ func (k caseKind) list() command.Command {
 				if err != nil {
 					return err
 				}
-				rows, filter.After = append(rows, page.Rows...), page.Next
+				rows = append(rows, page.Rows...)
+				filter.After = page.Next
 			}
 			if filter.After != "" {
 				defer e.Notef("there are more: raise --limit\n")
@@ -77,10 +81,14 @@ func (k caseKind) list() command.Command {
 	}, "--state open")
 }
 
+// lateness returns the command that shows how punctually each office has reported. A delayed report was sent in time
+// but arrived late. False and withheld reports are those that a higher site has found to be so.
 func (k caseKind) lateness() command.Command {
 	return k.command(command.Command{
-		Name: "lateness", Args: "[--site SITE] [--unit ID] [--since TIME] [--until TIME] [--drill] [--json]", Summary: "count late, missing, false and withheld reports by office",
-		Help: "Only reports for which the plan sets a time limit count. Delayed ones were sent in time and received late; false and withheld are findings from above.",
+		Name:    "lateness",
+		Args:    "[--site SITE] [--unit ID] [--since TIME] [--until TIME] [--drill] [--json]",
+		Summary: "count late, missing, false and withheld reports by office",
+		Help:    "Only reports for which the plan sets a time limit count. Delayed ones were sent in time and received late; false and withheld are findings from above.",
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			filter := k.filterFlags(f)
@@ -88,11 +96,11 @@ func (k caseKind) lateness() command.Command {
 			if err != nil {
 				return err
 			}
-			all, err := CaseConduct(ctx, c, *filter)
+			all, err := CasePunctuality(ctx, c, *filter)
 			if err != nil {
 				return err
 			}
-			return printRows(f, all, casetext.Conduct)
+			return printRows(f, all, casetext.Punctuality)
 		},
 	}, "--since 720h")
 }
@@ -103,35 +111,39 @@ func (k caseKind) filterFlags(f *command.Flags) *cases.Filter {
 	f.Alias("site", "scope")
 	f.StringVar(&filter.Unit, "unit", "", "ID of a unit")
 	f.BoolVar(&filter.Drill, "drill", false, "drills in the place of live cases")
-	f.Func("since", "opened then or later", intoTime(&filter.From))
-	f.Func("until", "opened before then", intoTime(&filter.To))
+	f.Func("since", "opened then or later", parseTimeFlag(&filter.From))
+	f.Func("until", "opened before then", parseTimeFlag(&filter.To))
 	return filter
 }
 
 func (k caseKind) show() command.Command {
 	return k.command(command.Command{
-		Name: "show", Args: "NUMBER [--json]", Summary: fmt.Sprintf("show one %s: deadlines, tasks, timeline, and possible actions", k),
-		Help: "The last table lists the events that the plan allows now, as typed after `enter`, and why others must wait.",
+		Name:    "show",
+		Args:    "NUMBER [--json]",
+		Summary: fmt.Sprintf("show one %s: deadlines, tasks, timeline, and possible actions", k),
+		Help:    "The last table lists the events that the plan allows now, as typed after `enter`, and why others must wait.",
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			_, v, err := k.load(ctx, f, args, 1, 1, "the number of a case")
 			if err != nil {
 				return err
 			}
-			return printCase(f, &v, casetext.Whole)
+			return printCase(f, &v, casetext.Full)
 		},
 	}, exampleCase)
 }
 
 func (k caseKind) open() command.Command {
-	own := map[caseKind]struct{ args, summary, help, example string }{
+	text := map[caseKind]struct{ args, summary, help, example string }{
 		incidents: {
-			"[--group ID]… [--site SITE] [--unit UNIT] [--address IP] [--source SOURCE] [--informant TEXT] [--occurred TIME]", "open an incident, from alerts or by hand",
+			"[--group ID]… [--site SITE] [--unit UNIT] [--address IP] [--source SOURCE] [--informant TEXT] [--occurred TIME]",
+			"open an incident, from alerts or by hand",
 			"Alert groups supply title, address and time. SOURCE is hand, unit, public, department or above. TIME may be an age: 25m.",
 			`"门户网站被篡改" --unit 教育局 --source public --occurred 25m`,
 		},
 		tickets: {
-			"[--group ID]… [--site SITE] [--unit UNIT] [--address IP] [--source weakness|check] [--severity 1…4]", "ask a unit to fix something",
+			"[--group ID]… [--site SITE] [--unit UNIT] [--address IP] [--source weakness|check] [--severity 1…4]",
+			"ask a unit to fix something",
 			"It goes to --unit, or to the owner of the address, as soon as its notice has all fields: `ticket form` shows them.",
 			`"后台弱口令" --address 10.106.8.12 --source check --class 网络漏洞事件 --text "admin 用的是默认口令" --task "改口令" --field 影响程度=后台可被登录`,
 		},
@@ -142,16 +154,20 @@ func (k caseKind) open() command.Command {
 		},
 	}[k]
 	return k.command(command.Command{
-		Name: "open", Args: "[TITLE] " + own.args + " [--class CLASS] [--text TEXT] [--task TEXT]… [--field NAME=VALUE]… [--drill] [--json]", Summary: own.summary, Help: own.help,
+		Name: "open",
+		Args: "[TITLE] " + text.args +
+			" [--class CLASS] [--text TEXT] [--task TEXT]… [--field NAME=VALUE]… [--drill] [--json]",
+		Summary: text.summary,
+		Help:    text.help,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			o := k.openingFlags(f)
+			opening := k.openingFlags(f)
 			c, err := caseClient(f, args, 0, 1, "one title, in quotes")
 			if err != nil {
 				return err
 			}
-			o.Title = strings.Join(f.Args, "")
-			v, err := OpenCase(ctx, c, *o)
+			opening.Title = strings.Join(f.Args, "")
+			v, err := OpenCase(ctx, c, *opening)
 			if err != nil {
 				return err
 			}
@@ -160,78 +176,87 @@ func (k caseKind) open() command.Command {
 			}
 			return printCase(f, &v, casetext.Brief)
 		},
-	}, own.example)
+	}, text.example)
 }
 
+// openingFlags declares the flags of "open", and returns the request that they fill in. --drill marks an exercise,
+// which no statistics count. --field sets a field of the case's form, and --group links an alert group.
 func (k caseKind) openingFlags(f *command.Flags) *cases.Opening {
-	o := &cases.Opening{Kind: cases.Kind(k), Fields: map[string]string{}}
-	f.StringVar(&o.Text, "text", "", "what was found")
-	f.StringVar(&o.Class, "class", "", "one of the plan's")
-	f.BoolVar(&o.Drill, "drill", false, "it counts nowhere")
-	f.Func("task", "what is to be done", intoList(&o.Tasks))
-	f.Func("field", "of its form", func(s string) error { return assign(o.Fields, s) })
+	opening := &cases.Opening{Kind: cases.Kind(k), Fields: map[string]string{}}
+	f.StringVar(&opening.Text, "text", "", "what was found")
+	f.StringVar(&opening.Class, "class", "", "one of the plan's")
+	f.BoolVar(&opening.Drill, "drill", false, "it counts nowhere")
+	f.Func("task", "what is to be done", appendFlagValue(&opening.Tasks))
+	f.Func("field", "of its form", func(s string) error { return parseAssignments(opening.Fields, s) })
 	switch k {
 	case warnings:
-		f.StringVar(&o.Colour, "colour", "", "blue, yellow, orange or red")
-		f.StringVar(&o.Indicators, "indicators", "", "name of an issued list")
-		f.Func("target", "a site with all below it", intoList(&o.Targets))
+		f.StringVar(&opening.Colour, "colour", "", "blue, yellow, orange or red")
+		f.StringVar(&opening.Indicators, "indicators", "", "name of an issued list")
+		f.Func("target", "a site with all below it", appendFlagValue(&opening.Targets))
 		f.Alias("site", "target")
-		return o
+		return opening
 	case tickets:
-		f.IntVar(&o.Severity, "severity", 0, "1 critical to 4 low")
+		f.IntVar(&opening.Severity, "severity", 0, "1 critical to 4 low")
 	case incidents:
-		f.StringVar(&o.Informant, "informant", "", "who told of it")
-		f.Func("occurred", "when", intoTime(&o.Occurred))
+		f.StringVar(&opening.Informant, "informant", "", "who told of it")
+		f.Func("occurred", "when", parseTimeFlag(&opening.Occurred))
 	}
-	f.Func("group", "of alerts", intoList(&o.Groups))
-	f.StringVar((*string)(&o.Site), "site", "", "whose case it is")
-	f.StringVar(&o.Unit, "unit", "", "ID or name")
-	f.StringVar(&o.Address, "address", "", "of the asset")
-	f.StringVar(&o.Source, "source", "", "how it became known")
-	return o
+	f.Func("group", "of alerts", appendFlagValue(&opening.Groups))
+	f.StringVar((*string)(&opening.Site), "site", "", "whose case it is")
+	f.StringVar(&opening.Unit, "unit", "", "ID or name")
+	f.StringVar(&opening.Address, "address", "", "of the asset")
+	f.StringVar(&opening.Source, "source", "", "how it became known")
+	return opening
 }
 
+// enter returns the command that records an event in a case. --by names the role that acted, and --stated the person in
+// that role's office on whose word the event is entered.
 func (k caseKind) enter() command.Command {
-	own := map[caseKind]struct{ deeds, example string }{
+	texts := map[caseKind]struct{ events, example string }{
 		incidents: {"verified, reported, approved, closed", `reported via=phone answered=周敏 --by 县政府 --at 3m`},
 		tickets:   {"retested, extended, closed", `retested result=passed --text "已是 2.17.1"`},
 		warnings:  {"proposed, issued, confirmed, cleared", "confirmed"},
 	}[k]
 	return k.command(command.Command{
-		Name: "enter", Args: "NUMBER EVENT [KEY=VALUE…] [--by ROLE] [--to ROLE]… [--at TIME] [--text TEXT] [--stated NAME] [--group ID]… [--json]",
-		Summary: "record an event in a case: " + own.deeds + " …",
+		Name:    "enter",
+		Args:    "NUMBER EVENT [KEY=VALUE…] [--by ROLE] [--to ROLE]… [--at TIME] [--text TEXT] [--stated NAME] [--group ID]… [--json]",
+		Summary: "record an event in a case: " + texts.events + " …",
 		Help: `The plan's terms may be Chinese or English; "show" lists what can be entered now, and "noted" with --text always can. --at is when it happened, such
 as 3m for three minutes ago. --stated names the person of another office who reported it. An approval entered here must still be signed by that person
 in the console.`,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			in := cases.Entry{Said: map[string]string{}}
-			f.StringVar(&in.By, "by", "", "in which role")
-			f.StringVar(&in.Text, "text", "", "what there is to say")
-			f.StringVar(&in.Stated, "stated", "", "who of that office said so")
-			f.Func("to", "a role", intoList(&in.To))
-			f.Func("group", `of alerts, with "alerts added"`, intoList(&in.Groups))
-			f.Func("at", "when it happened", intoTime(&in.At))
+			entry := cases.Entry{Attrs: map[string]string{}}
+			f.StringVar(&entry.By, "by", "", "in which role")
+			f.StringVar(&entry.Text, "text", "", "what there is to say")
+			f.StringVar(&entry.DecidedBy, "stated", "", "who of that office said so")
+			f.Func("to", "a role", appendFlagValue(&entry.To))
+			f.Func("group", `of alerts, with "alerts added"`, appendFlagValue(&entry.Groups))
+			f.Func("at", "when it happened", parseTimeFlag(&entry.At))
+			// A maximum of -1 allows any number of arguments.
 			c, v, err := k.load(ctx, f, args, 2, -1, "the number of a case, and an event")
 			if err != nil {
 				return err
 			}
-			in.What = f.Args[1]
-			if err := assign(in.Said, f.Args[2:]...); err != nil {
+			entry.What = f.Args[1]
+			if err := parseAssignments(entry.Attrs, f.Args[2:]...); err != nil {
 				return err
 			}
-			if v, err = EnterCase(ctx, c, v.Number, in); err != nil {
+			v, err = EnterCase(ctx, c, v.Number, entry)
+			if err != nil {
 				return err
 			}
 			return printCase(f, &v, casetext.Brief)
 		},
-	}, exampleCase+" "+own.example)
+	}, exampleCase+" "+texts.example)
 }
 
 func (k caseKind) form() command.Command {
 	return k.command(command.Command{
-		Name: "form", Args: "NUMBER [FIELD=VALUE…] [--form NAME] [--json]", Summary: "show or fill in the draft of a case's official document",
-		Help: "The draft is prefilled from the case, and cannot be sent while a field is MISSING. Without --form it is the plan's first form.",
+		Name:    "form",
+		Args:    "NUMBER [FIELD=VALUE…] [--form NAME] [--json]",
+		Summary: "show or fill in the draft of a case's official document",
+		Help:    "The draft is prefilled from the case, and cannot be sent while a field is MISSING. Without --form it is the plan's first form.",
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			name := f.String("form", "", "its name in the plan")
@@ -254,6 +279,7 @@ func (k caseKind) form() command.Command {
 	}, exampleCase)
 }
 
+// draftOf returns the case's draft form with the given Chinese or English name, or its first form if name is "".
 func draftOf(v *cases.View, name string) (*cases.Form, error) {
 	var names []string
 	for _, form := range v.Forms {
@@ -268,11 +294,14 @@ func draftOf(v *cases.View, name string) (*cases.Form, error) {
 	return nil, command.Usagef("no form %q; forms are %s", name, strings.Join(names, ", "))
 }
 
-func fillDraft(ctx context.Context, c *api.Client, number string, form *cases.Form, values []string) (*cases.Form, error) {
+func fillDraft(
+	ctx context.Context, c *api.Client, number string, form *cases.Form, values []string,
+) (*cases.Form, error) {
 	edit := cases.Edit{Fields: map[string]string{}, Seen: map[string]int{}}
-	if err := assign(edit.Fields, values...); err != nil {
+	if err := parseAssignments(edit.Fields, values...); err != nil {
 		return nil, err
 	}
+	// Send the version of each field that the edit is based on.
 	for _, field := range form.Fields {
 		edit.Seen[field.Name] = field.Version
 	}
@@ -302,50 +331,59 @@ func (k caseKind) attach() command.Command {
 				return fmt.Errorf("read the file: %w", err)
 			}
 			u.Text = *note
-			if v, err = AddCaseFile(ctx, c, v.Number, u); err != nil {
+			v, err = AddCaseFile(ctx, c, v.Number, u)
+			if err != nil {
 				return err
 			}
 			if u.Bytes > cases.FileBytesMax {
 				e.Notef("too large to be kept: only digest and size are entered, so keep the original\n")
 			}
 			added := slices.DeleteFunc(v.Files, func(file cases.File) bool { return file.SM3 != u.SM3 })
-			return command.PrintAll(f, added, []string{"file", "bytes>", "SM3"}, func(file cases.File) []any { return []any{file.Name, file.Bytes, file.SM3} })
+			// A trailing ">" aligns a column to the right.
+			return command.PrintAll(f, added, []string{"file", "bytes>", "SM3"}, func(file cases.File) []any {
+				return []any{file.Name, file.Bytes, file.SM3}
+			})
 		},
 	}, exampleCase+` disk.img --text "原件在机房保险柜"`)
 }
 
+// readUpload hashes the whole file. It includes the content only if the file is small enough for the site to keep.
 func readUpload(path string) (cases.Upload, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return cases.Upload{}, err
 	}
 	defer file.Close()
-	var head bytes.Buffer
+	var content bytes.Buffer
 	digest := gmcrypto.NewSM3()
-	n, err := io.Copy(digest, io.MultiReader(io.TeeReader(io.LimitReader(file, cases.FileBytesMax), &head), file))
+	// Copy the first FileBytesMax bytes to content while hashing them, and then hash the rest.
+	n, err := io.Copy(digest, io.MultiReader(io.TeeReader(io.LimitReader(file, cases.FileBytesMax), &content), file))
 	u := cases.Upload{Name: filepath.Base(path), SM3: hex.EncodeToString(digest.Sum(nil)), Bytes: n}
 	if n <= cases.FileBytesMax {
-		u.Content = head.Bytes()
+		u.Content = content.Bytes()
 	}
 	return u, err
 }
 
-func caseClient(f *command.Flags, args []string, least, most int, want string) (*api.Client, error) {
-	if err := f.ParseArgs(args, least, most, want); err != nil {
+func caseClient(f *command.Flags, args []string, minArgs, maxArgs int, want string) (*api.Client, error) {
+	if err := f.ParseArgs(args, minArgs, maxArgs, want); err != nil {
 		return nil, err
 	}
 	return f.Client()
 }
 
-// load fetches the case that the first argument names. All kinds share one series of numbers, so a slip of the finger must not close an incident for a ticket.
-func (k caseKind) load(ctx context.Context, f *command.Flags, args []string, least, most int, want string) (*api.Client, cases.View, error) {
-	c, err := caseClient(f, args, least, most, want)
+// load fetches the case that the first argument names, and checks its kind. All kinds share one series of numbers, so a
+// typo could otherwise close an incident instead of a ticket.
+func (k caseKind) load(
+	ctx context.Context, f *command.Flags, args []string, minArgs, maxArgs int, want string,
+) (*api.Client, cases.View, error) {
+	c, err := caseClient(f, args, minArgs, maxArgs, want)
 	if err != nil {
 		return nil, cases.View{}, err
 	}
 	v, err := Case(ctx, c, f.Args[0])
 	if err == nil && caseKind(v.Kind) != k {
-		err = command.Usagef("%s is no %s: it is the %s %q", v.Number, k, v.Kind, v.Title)
+		err = command.Usagef("%s is not a %s: it is the %s %q", v.Number, k, v.Kind, v.Title)
 	}
 	return c, v, err
 }
@@ -364,7 +402,7 @@ func printRows[T any](f *command.Flags, rows []T, write func(io.Writer, []T) err
 	return write(f.Env.Stdout, rows)
 }
 
-func assign(to map[string]string, assignments ...string) error {
+func parseAssignments(to map[string]string, assignments ...string) error {
 	for _, a := range assignments {
 		key, value, ok := strings.Cut(a, "=")
 		if !ok {
@@ -375,14 +413,14 @@ func assign(to map[string]string, assignments ...string) error {
 	return nil
 }
 
-func intoList[S ~string](list *[]S) func(string) error {
+func appendFlagValue[S ~string](list *[]S) func(string) error {
 	return func(s string) error {
 		*list = append(*list, S(s))
 		return nil
 	}
 }
 
-func intoTime(t *time.Time) func(string) error {
+func parseTimeFlag(t *time.Time) func(string) error {
 	return func(s string) (err error) {
 		*t, err = command.ParseTime(s)
 		return err

@@ -17,49 +17,65 @@ import (
 	"fengsui/node/storage/schema"
 )
 
+// Sites lists this site and the sites below it.
 func (m *Module) Sites() (list []stats.Site, _ error) {
-	sum, err := m.tree.Subtree()
-	for _, s := range sum.GetSites() {
-		list = append(list, stats.Site{Code: identity.Site(s.GetSite()), Parent: identity.Site(s.GetParent()), Name: s.GetName()})
+	subtree, err := m.tree.Subtree()
+	for _, s := range subtree.GetSites() {
+		list = append(list, stats.Site{
+			Code:   identity.Site(s.GetSite()),
+			Parent: identity.Site(s.GetParent()),
+			Name:   s.GetName(),
+		})
 	}
 	return list, err
 }
 
-func (m *Module) Sign(ctx context.Context, what signature.Statement) (*signature.Signature, error) {
+// Sign signs a statement in the name of the calling user.
+func (m *Module) Sign(ctx context.Context, statement signature.Statement) (*signature.Signature, error) {
 	if c := api.CallerOf(ctx); c != nil {
-		return m.People.Sign(ctx, c.Session, what)
+		return m.Users.Sign(ctx, c.Session, statement)
 	}
 	return nil, user.ErrNotEntitled
 }
 
-func (m *Module) signPaper(ctx context.Context, _ cases.Caller, paper cases.Document) (cases.Signature, error) {
-	return render.Sign(&paper, func(what signature.Statement) (*signature.Signature, error) { return m.Sign(ctx, what) })
+func (m *Module) signDocument(ctx context.Context, _ cases.Caller, doc cases.Document) (cases.Signature, error) {
+	return render.Sign(&doc, func(statement signature.Statement) (*signature.Signature, error) {
+		return m.Sign(ctx, statement)
+	})
 }
 
-func (m *Module) verifyPaper(paper cases.Document, s *cases.Signature) error {
-	_, err := render.Verify(&paper, paper.By.EN, s, m.Cred.Trust)
+func (m *Module) verifyDocument(doc cases.Document, s *cases.Signature) error {
+	_, err := render.Verify(&doc, doc.By.EN, s, m.Cred.Trust)
 	return err
 }
 
-// Document words a paper in the name of the site that sent it.
+// Document lays out a case document for printing, in the name of the site that sent it.
 func (m *Module) Document(sent *cases.Document) *printdoc.Document {
 	var from render.Sender
-	sites, _ := m.Sites() // without its site's name a paper still has its office and number
+	sites, _ := m.Sites() // without its site's name, a document still has its office and number
 	for _, s := range sites {
 		if s.Code == sent.Site {
 			from.Site = s.Name
 		}
 	}
-	if a, err := m.People.Named(sent.Who.Name); err == nil && sent.Site == m.Site {
+	if a, err := m.Users.AccountByName(sent.Who.Name); err == nil && sent.Site == m.Site {
 		from.Phone = a.Phone
 	}
 	return render.Document(sent, from, m.Cred.Trust)
 }
 
-// Seal signs an export with the site's key.
-func (m *Module) Seal(x *cases.Export) ([]byte, error) { return casefile.Seal(x, m.Signer()) }
+// SignExport signs an export with the site's key.
+func (m *Module) SignExport(export *cases.Export) ([]byte, error) {
+	return casefile.Seal(export, m.Signer())
+}
 
-// Study shows the plan.
+// Study returns an outline of the plan, compared with a draft or another version as q requests.
 func (m *Module) Study(q outline.Query) (outline.Study, error) {
-	return (&activeplan.Reader{Service: m.Engine.Plans, Site: m.Site, Documents: m.Table(schema.TableIssue), Sealer: m.Cred.Sealer, Held: m.Engine.Directory.Held}).Study(q)
+	return (&activeplan.Reader{
+		Service:   m.Engine.Plans,
+		Site:      m.Site,
+		Documents: m.Table(schema.TableIssue),
+		Sealer:    m.Cred.Sealer,
+		HasHolder: m.Engine.Directory.HasHolder,
+	}).Study(q)
 }

@@ -1,4 +1,5 @@
-// Package casesmod handles incidents, tickets, warnings and registers by the emergency plan.
+// Package casesmod is the module that handles incidents, tickets, warnings and registers according to the emergency
+// plan.
 package casesmod
 
 import (
@@ -44,7 +45,7 @@ func New(
 	dispatch *dispatchmod.Module, triage *triagemod.Module,
 ) *Module {
 	m := &Module{tree: tree, policy: policy, masking: masking, records: records, dispatch: dispatch, triage: triage}
-	m.dispatch.Plan = func() *plan.Plan { return m.Engine.Plans.InForce().Plan }
+	m.dispatch.Hooks.Plan = func() *plan.Plan { return m.Engine.Plans.InForce().Plan }
 	return m
 }
 
@@ -58,7 +59,8 @@ func (m *Module) Spec() module.Spec {
 }
 
 func (m *Module) open(h *module.Host) error {
-	m.Host, m.opened = h, time.Now()
+	m.Host = h
+	m.opened = time.Now()
 	if err := m.openCases(); err != nil {
 		return err
 	}
@@ -68,8 +70,13 @@ func (m *Module) open(h *module.Host) error {
 	m.policy.Convert(policy.KindCalendar, calendarfile.Format())
 	m.tree.Replicate(link.KindCases, m.Engine.Log.Serve, m.Engine.Log.Uplink)
 	m.Lifecycle.Add(lifecycle.Service{
-		Name: "cases", Order: 180, Budget: 3 * time.Second, Run: m.Engine.Run, Restart: true, Close: m.Engine.Vault.Close,
-		Why: "it proposes, and archives through the intake",
+		Name:    "cases",
+		Order:   180,
+		Budget:  3 * time.Second,
+		Run:     m.Engine.Run,
+		Restart: true,
+		Close:   m.Engine.Vault.Close,
+		Why:     "it proposes, and archives through the intake",
 	})
 	return nil
 }
@@ -77,18 +84,21 @@ func (m *Module) open(h *module.Host) error {
 func (m *Module) routes(r *api.Router) {
 	caseRoutes(r, m.Port())
 	registerRoutes(r, m.Port())
-	paperRoutes(r, m.Port(), m)
+	documentRoutes(r, m.Port(), m)
 }
 
 func commands() []command.Command {
 	return slices.Concat(
-		command.At(120, planExportCommand(), planJudgeCommand()),
-		command.At(140, registerListCommand(), registerShowCommand(), registerAddCommand(), registerExportCommand()),
-		command.At(250, incidents.list(), incidents.show(), incidents.open(), incidents.enter(), incidents.form(), incidents.attach(), incidents.lateness(),
-			tickets.list(), tickets.show(), tickets.open(), tickets.enter(), tickets.form(), tickets.attach(), warnings.list(), warnings.show(),
+		command.WithOrder(120, planExportCommand(), planEvaluateCommand()),
+		command.WithOrder(140, registerListCommand(), registerShowCommand(), registerAddCommand(),
+			registerExportCommand()),
+		command.WithOrder(250, incidents.list(), incidents.show(), incidents.open(), incidents.enter(),
+			incidents.form(), incidents.attach(), incidents.lateness(),
+			tickets.list(), tickets.show(), tickets.open(), tickets.enter(), tickets.form(), tickets.attach(),
+			warnings.list(), warnings.show(),
 			warnings.open(), warnings.enter(), warnings.form()),
 	)
 }
 
-// Port is what routes need that act for a person with roles in the plan.
+// Port returns the dependencies of routes that act for a user with roles in the plan.
 func (m *Module) Port() CasesPort { return CasesPort{Engine: m.Engine, Caller: m.caseCaller} }

@@ -7,38 +7,40 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The register is read again after so long; sooner when a site is missing in it.
+// Cached site names are reloaded after siteNamesTTL, or sooner when a site is missing from them.
 const (
-	namesFresh = time.Minute
-	namesRetry = 5 * time.Second
+	siteNamesTTL          = time.Minute
+	missingNameRetryDelay = 5 * time.Second
 )
 
-// siteNames spares the register a reading for each office of each case.
+// siteNames caches the names of sites, so that the register of sites is not read again for every office that a case
+// names.
 type siteNames struct {
 	load func() map[identity.Site]string
 
-	mu    sync.Mutex
-	names map[identity.Site]string
-	read  time.Time
+	mu       sync.Mutex
+	names    map[identity.Site]string
+	loadedAt time.Time
 }
 
-func (n *siteNames) of(site identity.Site) string {
+func (n *siteNames) lookup(site identity.Site) string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if age := time.Since(n.read); age > namesFresh || n.names[site] == "" && age > namesRetry {
-		n.names, n.read = n.load(), time.Now()
+	if age := time.Since(n.loadedAt); age > siteNamesTTL || n.names[site] == "" && age > missingNameRetryDelay {
+		n.names = n.load()
+		n.loadedAt = time.Now()
 	}
 	return n.names[site]
 }
 
-// siteNames returns those of this site, the sites above it and the sites below.
+// siteNames returns the names of this site and of the sites above and below it.
 func (m *Module) siteNames() map[identity.Site]string {
 	names := map[identity.Site]string{}
 	for _, c := range m.Cred.SiteChain() {
 		names[c.Site()] = c.Name()
 	}
-	sum, _ := m.tree.Subtree() // without it the offices below are named by their tier alone
-	for _, s := range sum.GetSites() {
+	subtree, _ := m.tree.Subtree() // on error, the offices below are named by their tier alone
+	for _, s := range subtree.GetSites() {
 		names[identity.Site(s.GetSite())] = s.GetName()
 	}
 	return names

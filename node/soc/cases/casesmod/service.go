@@ -27,71 +27,105 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// catalogueFile lists the archived cases. It follows from the ledger and needs no backup.
+// catalogueFile is the index of archived cases. It can be rebuilt from the ledger and needs no backup.
 const catalogueFile = "cases.db"
 
+// openCases creates the case engine, and connects it to the ledger, the archive and the other modules.
 func (m *Module) openCases() error {
-	library, err := activeplan.Open(m.Config.Plan)
+	plans, err := activeplan.Open(m.Config.Plan)
 	if err != nil {
 		return err
 	}
 	vault := archive.New(filepath.Join(m.Config.Data, catalogueFile), caseJournal{m}, m.Cred.Sealer)
-	vault.Damaged = func() { _ = m.Inventory.PutAside(catalogueFile) } // else it is deleted
+	vault.Damaged = func() { _ = m.Inventory.Quarantine(catalogueFile) } // if this fails, the file is deleted
 	m.Engine = cases.New(cases.Config{
-		Log:   &acts.Log{Site: m.Site, Tree: &m.Lineage, Ledger: m.Table(schema.TableCases), Sealer: m.Cred.Sealer, Logger: m.Log.With("part", "cases"), Lasting: true},
-		Vault: vault,
-		Clock: m.Clock,
-		Plans: library, Lineage: &m.Lineage, Tree: m.caseTree, Leads: m.Cluster.IsLeader, Settle: m.Settle, Alerts: m.hopOf,
-		Directory: m.dispatch.Service, Notify: m.dispatch.Service.Notify, Messenger: m.dispatch.Service, Notified: m.dispatch.Service.Notified,
-		Groups:   m.groups,
-		SiteName: (&siteNames{load: m.siteNames}).of, Installed: m.Cred.SiteCertificate().NotBefore(),
-		Restored: restores.Open(m.Documents()).Last,
-		Sign:     m.signPaper, Verify: m.verifyPaper,
-		Vouch: func(receipt []byte) ([]byte, error) { return casefile.Vouch(receipt, m.Signer()) },
+		// The log holds the events of all cases, and is exchanged with other sites. Lasting means that its entries
+		// never expire.
+		Log: &acts.Log{
+			Site:    m.Site,
+			Tree:    &m.Lineage,
+			Ledger:  m.Table(schema.TableCases),
+			Sealer:  m.Cred.Sealer,
+			Logger:  m.Log.With("part", "cases"),
+			Lasting: true,
+		},
+		Vault:            vault,
+		Clock:            m.Clock,
+		Plans:            plans,
+		Lineage:          &m.Lineage,
+		Tree:             m.caseTree,
+		IsLeader:         m.Cluster.IsLeader,
+		WaitApplied:      m.WaitApplied,
+		Alerts:           m.hopOf,
+		Directory:        m.dispatch.Service,
+		Notify:           m.dispatch.Service.Notify,
+		Messenger:        m.dispatch.Service,
+		NoticeRecipients: m.dispatch.Service.Notified,
+		Groups:           m.groups,
+		SiteName:         (&siteNames{load: m.siteNames}).lookup,
+		// Installed is the time when the site was set up, and Restored looks up its last restore.
+		Installed:   m.Cred.SiteCertificate().NotBefore(),
+		Restored:    restores.Open(m.Documents()).Last,
+		Sign:        m.signDocument,
+		Verify:      m.verifyDocument,
+		SignReceipt: func(receipt []byte) ([]byte, error) { return casefile.SignReceipt(receipt, m.Signer()) },
 		Mask: func(text string) string {
+			// Mask personal data in the text by the rules for query answers.
 			return string(privacy.NewMasker(m.masking.Answers()).Text(nil, 0, []byte(text)))
 		},
-		Offset: func() time.Duration {
-			offset, _ := m.tree.Up.Offset() // the last that was measured
+		ClockOffset: func() time.Duration {
+			// This is the difference between this site's clock and its parent's.
+			offset, _ := m.tree.Up.Offset() // the most recent measurement
 			return offset
 		},
 	})
 	m.Engine.Log.Signatures = m.tree.Signatures
-	m.Counter("fengsui_case_events_refused_total", "Events and sessions of other sites that could not be read or were not theirs to say.",
-		func() uint64 { return m.Engine.Log.Refused() + m.Engine.Doubted() })
+	m.Counter("fengsui_case_events_refused_total",
+		"Events and sessions of other sites that could not be read or were not theirs to say.",
+		func() uint64 { return m.Engine.Log.Refused() + m.Engine.IgnoredEvents() })
 	return nil
 }
 
+// caseCaller returns the caller's identity, units and roles. A caller without a session is the operator on the local
+// socket.
 func (m *Module) caseCaller(ctx context.Context) (cases.Caller, error) {
 	c := api.CallerOf(ctx)
 	if c == nil || c.Session == nil {
 		return cases.Caller{Person: cases.Person{Name: cases.Operator}, Staff: true}, nil
 	}
 	a := c.Session.Account
-	units, roles, err := m.dispatch.Service.Place(&a)
+	units, roles, err := m.dispatch.Service.UnitsAndRoles(&a)
 	return cases.Caller{
-		Person: cases.Person{Name: a.Name, Full: a.Full}, Staff: a.May(user.RightAlerts), Signs: c.Session.Token == "", Units: units, Roles: roles,
+		Person: cases.Person{Name: a.Name, FullName: a.FullName},
+		Staff:  a.HasRight(user.RightAlerts),
+		// A caller that uses an API token cannot sign.
+		CanSign:     c.Session.TokenName == "",
+		Units:       units,
+		Roles:       roles,
 		OwnsAddress: func(addr netip.Addr) (bool, error) { return m.dispatch.Service.OwnsAddress(&a, addr) },
 	}, err
 }
 
-// caseTree leaves out the platforms of other makers, which keep no cases.
+// caseTree returns the sites that cases are exchanged with. Third-party platforms keep no cases, and are listed
+// separately.
 func (m *Module) caseTree() (t cases.Tree, err error) {
-	sum, err := m.tree.Subtree()
+	subtree, err := m.tree.Subtree()
 	if err != nil {
 		return t, err
 	}
-	platforms, err := m.tree.Platforms.Platforms()
-	foreign := map[identity.Site]bool{}
+	platforms, err := m.tree.Hooks.Platforms.Platforms()
+	thirdParty := map[identity.Site]bool{}
 	for _, p := range platforms {
-		foreign[p.Site], t.Platforms = true, append(t.Platforms, p.Site)
+		thirdParty[p.Site] = true
+		t.Platforms = append(t.Platforms, p.Site)
 	}
 	if parent := m.Parent().GetSite(); parent != "" {
 		t.Neighbours = append(t.Neighbours, identity.Site(parent))
 	}
-	for _, s := range sum.GetSites() {
-		if site := identity.Site(s.GetSite()); !foreign[site] {
-			if t.Sites = append(t.Sites, site); s.GetParent() == m.Site.String() {
+	for _, s := range subtree.GetSites() {
+		if site := identity.Site(s.GetSite()); !thirdParty[site] {
+			t.Sites = append(t.Sites, site)
+			if s.GetParent() == m.Site.String() {
 				t.Neighbours = append(t.Neighbours, site)
 			}
 		}
@@ -99,6 +133,7 @@ func (m *Module) caseTree() (t cases.Tree, err error) {
 	return t, err
 }
 
+// hopOf returns an alert group as a hop (one step of an attack), and the site that the group comes from.
 func (m *Module) hopOf(ctx context.Context, group string) (cases.Hop, identity.Site, error) {
 	g, _, err := m.triage.Service.Group(ctx, triage.ID(group))
 	if errors.Is(err, triage.ErrUnknown) || errors.Is(err, triage.ErrInvalid) {
@@ -107,38 +142,52 @@ func (m *Module) hopOf(ctx context.Context, group string) (cases.Hop, identity.S
 	return asHop(g), g.Origin, err
 }
 
-// groupsMax is how many alert groups, the newest, are looked through for tickets and exercises.
+// groupsMax is the number of newest alert groups that are searched for tickets and exercises.
 const groupsMax = 10_000
 
+// groups returns the alert groups that match q. If q.Waiting is set, it returns only this site's groups that have been
+// open for that long.
 func (m *Module) groups(ctx context.Context, q cases.GroupQuery) (hops []cases.Hop, err error) {
 	f := triage.Filter{From: q.From, To: q.To, Limit: groupsMax}
 	for _, severity := range q.Severities {
 		f.Levels = append(f.Levels, strconv.Itoa(severity))
 	}
 	if q.Waiting > 0 {
-		f.Scope, f.States = triage.Scope(m.Site+"!"), []string{string(triage.StateOpen)}
+		// The suffix "!" selects this site without its subtree.
+		f.Scope = triage.Scope(m.Site + "!")
+		f.States = []string{string(triage.StateOpen)}
 	}
 	found, err := m.triage.Service.List(ctx, triage.Person{}, f)
 	for _, g := range found.Groups {
-		if q.Waiting == 0 || time.Since(g.First) >= q.Waiting && time.Since(m.opened) >= q.Waiting { // nobody could take them while the node was down
+		// The node must also have been running for that long, because nobody could triage the groups while it was down.
+		if q.Waiting == 0 || time.Since(g.First) >= q.Waiting && time.Since(m.opened) >= q.Waiting {
 			hops = append(hops, asHop(g))
 		}
 	}
 	return hops, err
 }
 
+// asHop converts an alert group to one step of an attack. Own is the site's own address, if the alerts identify it.
 func asHop(g triage.Group) cases.Hop {
 	from, to := g.Parties()
 	if g.Victim != "" {
 		g.Asset = g.VictimAsset
 	}
 	return cases.Hop{
-		At: g.First, Source: from, Target: cmp.Or(to, g.Entity), Asset: g.Asset, How: cmp.Or(g.TitleZH, g.Msg), Count: g.Count, Level: g.Level, Group: string(g.ID),
-		Outcome: string(g.Outcome), Own: g.OwnHost(),
+		At:      g.First,
+		Source:  from,
+		Target:  cmp.Or(to, g.Entity),
+		Asset:   g.Asset,
+		How:     cmp.Or(g.TitleZH, g.Msg),
+		Count:   g.Count,
+		Level:   g.Level,
+		Group:   string(g.ID),
+		Outcome: string(g.Outcome),
+		Own:     g.OwnHost(),
 	}
 }
 
-// caseJournal holds archived cases, in a class that is kept for years.
+// caseJournal stores archived cases in the journal, in a class that is retained for years.
 type caseJournal struct{ m *Module }
 
 const archivedCase = "archived-case"
@@ -146,7 +195,12 @@ const archivedCase = "archived-case"
 func (j caseJournal) Append(ctx context.Context, records [][]byte) error {
 	var job ingest.Job
 	for _, body := range records {
-		r := journal.Record{ID: j.m.Intake.NewID(), At: time.Now().UnixNano(), Type: archivedCase, Parts: []journal.Part{{Tag: journal.What, Data: body}}}
+		r := journal.Record{
+			ID:    j.m.Intake.NewID(),
+			At:    time.Now().UnixNano(),
+			Type:  archivedCase,
+			Parts: []journal.Part{{Tag: journal.TagEvent, Data: body}},
+		}
 		if err := j.m.Intake.Put(ctx, ingest.Record{Class: wire.ClassTicket, Record: r}, &job); err != nil {
 			return err
 		}

@@ -18,62 +18,68 @@ import (
 	"fengsui/node/soc/cases"
 )
 
-// List writes cases, each with what is due next.
+// List writes a table of cases, each with its next deadline. In column titles, a trailing ">" aligns the column to the
+// right, and a trailing "…" lets it be truncated.
 func List(w io.Writer, rows []cases.Row) error {
-	p, t := printerFor(w), terminal.NewTable("number", "opened", "level", "stage", "next due", "late>", "unit", "title…")
+	p := printerFor(w)
+	t := terminal.NewTable("number", "opened", "level", "stage", "next due", "late>", "unit", "title…")
 	for _, r := range rows {
 		next := ""
-		if r.Urgent != nil {
-			next = p.due(r.Urgent)
+		if r.NextDeadline != nil {
+			next = p.due(r.NextDeadline)
 		}
-		t.Row(r.Number, minute(r.Opened), p.level(&r), p.stage(&r), next, r.Late, r.Unit.Name, r.Title)
+		t.Row(r.Number, formatMinute(r.Opened), p.level(&r), p.stage(&r), next, r.Late, r.Unit.Name, r.Title)
 	}
 	return t.Print(p.w)
 }
 
-// Conduct writes how punctually each office has reported.
-func Conduct(w io.Writer, rows []cases.Conduct) error {
-	p, t := printerFor(w), terminal.NewTable("site", "who", "on time>", "delayed>", "late>", "missing>", "false>", "withheld>", "in…")
+// Punctuality writes how punctually each office has reported.
+func Punctuality(w io.Writer, rows []cases.ReportingStats) error {
+	p := printerFor(w)
+	t := terminal.NewTable("site", "who", "on time>", "delayed>", "late>", "missing>", "false>", "withheld>", "in…")
 	for _, r := range rows {
-		t.Row(r.Site, p.word(r.Who), r.OnTime, r.Delayed, r.Late, r.Missing, r.False, r.Withheld, strings.Join(r.Cases, " "))
+		t.Row(r.Site, p.term(r.Who), r.OnTime, r.Delayed, r.Late, r.Missing, r.False, r.Withheld,
+			strings.Join(r.Cases, " "))
 	}
 	return t.Print(p.w)
 }
 
-// Brief writes where a case stands, and its clocks.
+// Brief writes the state of a case and its deadlines.
 func Brief(w io.Writer, v *cases.View) error {
 	p := printerFor(w)
-	return p.write(v, p.clocks(v))
+	return p.write(v, p.deadlines(v))
 }
 
-// Whole writes all of a case.
-func Whole(w io.Writer, v *cases.View) error {
+// Full writes all details of a case.
+func Full(w io.Writer, v *cases.View) error {
 	p := printerFor(w)
-	return p.write(v, p.clocks(v), p.tasks(v), p.approvals(v), receivers(v), files(v), p.timeline(v), p.next(v))
+	return p.write(v, p.deadlines(v), p.tasks(v), p.approvals(v), receivers(v), files(v), p.timeline(v),
+		p.nextActions(v))
 }
 
-// Fields writes a form.
+// Fields writes the fields of a form.
 func Fields(w io.Writer, fields []cases.FormItem) error {
-	p, t := printerFor(w), terminal.NewTable("field", "from", "value")
+	p := printerFor(w)
+	t := terminal.NewTable("field", "from", "value")
 	for _, f := range fields {
 		t.Row(f.Name, cmp.Or(p.name(f.Who), p.T(f.Source)), cmp.Or(f.Value, p.T("MISSING")))
 	}
 	return t.Print(p.w)
 }
 
-// printer writes for one reader. All kinds of case share their translations.
+// printer writes in the language of one reader. All kinds of case share their translations.
 type printer struct {
 	i18n.Printer
 	w io.Writer
 }
 
 func printerFor(w io.Writer) printer {
-	w = localize.Within(w, "case")
+	w = localize.WithContext(w, "case")
 	return printer{terminal.PrinterOf(w), w}
 }
 
-// word is a term of the plan in the reader's language.
-func (p printer) word(w cases.Word) string {
+// term returns a bilingual term of the emergency plan in the reader's language.
+func (p printer) term(w cases.Word) string {
 	if p.Language == i18n.Chinese {
 		return cmp.Or(w.ZH, w.EN)
 	}
@@ -85,13 +91,14 @@ func (p printer) write(v *cases.View, tables ...*terminal.Table) error {
 	if v.Drill {
 		title = "【演练】" + title
 	}
-	if _, err := fmt.Fprintln(p.w, terminal.Clean(join("  ", v.Number, title, p.level(&v.Row), p.word(v.Class), v.Unit.Name, p.Sprintf("stage: %s", p.word(v.Stage))))); err != nil {
+	if _, err := fmt.Fprintln(p.w, terminal.Clean(joinNonEmpty("  ", v.Number, title, p.level(&v.Row), p.term(v.Class),
+		v.Unit.Name, p.Sprintf("stage: %s", p.term(v.Stage))))); err != nil {
 		return err
 	}
 	if v.Plan.Conflict != "" {
 		fmt.Fprintln(p.w, terminal.Clean(p.Sprintf("its plan is not allowed here: %s", p.Message(v.Plan.Conflict))))
 	}
-	if line := p.reach(v); line != "" {
+	if line := p.notificationSummary(v); line != "" {
 		fmt.Fprintln(p.w, terminal.Clean(line))
 	}
 	for _, t := range tables {
@@ -105,41 +112,50 @@ func (p printer) write(v *cases.View, tables ...*terminal.Table) error {
 	return nil
 }
 
+// stage returns the stage of a case, with a warning if it is still open and its notification has reached nobody.
 func (p printer) stage(r *cases.Row) string {
-	if r.Reach.Missed() && r.Closed.IsZero() {
-		return p.word(r.Stage) + p.T(", nobody notified")
+	if r.Delivery.Missed() && r.Closed.IsZero() {
+		return p.term(r.Stage) + p.T(", nobody notified")
 	}
-	return p.word(r.Stage)
+	return p.term(r.Stage)
 }
 
-// reach says whom a ticket has reached, or before it is sent whom it would.
-func (p printer) reach(v *cases.View) string {
-	says := map[string]string{
-		cases.Reached: "notified", cases.ReachPending: "notification pending", cases.ReachFailed: "nobody was notified: every channel has failed",
-		cases.ReachNobody: "nobody was notified: the unit has no person with an account or a channel",
+// notificationSummary describes who was notified of a ticket or, before it is sent, who would be.
+func (p printer) notificationSummary(v *cases.View) string {
+	messages := map[string]string{
+		cases.DeliveryReached: "notified",
+		cases.DeliveryPending: "notification pending",
+		cases.DeliveryFailed:  "nobody was notified: every channel has failed",
+		cases.DeliveryNobody:  "nobody was notified: the unit has no person with an account or a channel",
 	}
-	r := v.Reach
+	// r is the delivery status of the notification.
+	r := v.Delivery
 	if v.Sent.IsZero() {
-		r, says = v.Preview, map[string]string{cases.ReachPending: "would notify", cases.ReachNobody: "would notify nobody: the unit has no person with an account or a channel"}
+		r = v.DeliveryPreview
+		messages = map[string]string{
+			cases.DeliveryPending: "would notify",
+			cases.DeliveryNobody:  "would notify nobody: the unit has no person with an account or a channel",
+		}
 	}
 	var people []string
 	for _, person := range r.People {
-		var ways []string
-		for _, way := range person.Via {
-			ways = append(ways, p.T(way))
+		var channels []string
+		for _, channel := range person.Via {
+			channels = append(channels, p.T(channel))
 		}
-		for _, way := range person.Waiting {
-			ways = append(ways, p.Sprintf("%s to be sent", p.T(way)))
+		for _, channel := range person.Waiting {
+			channels = append(channels, p.Sprintf("%s to be sent", p.T(channel)))
 		}
-		for _, way := range person.Failed {
-			ways = append(ways, p.Sprintf("%s failed", p.T(way)))
+		for _, channel := range person.Failed {
+			channels = append(channels, p.Sprintf("%s failed", p.T(channel)))
 		}
-		people = append(people, person.Name+" ("+cmp.Or(join(", ", ways...), p.T("no channel"))+")")
+		people = append(people, person.Name+" ("+cmp.Or(joinNonEmpty(", ", channels...), p.T("no channel"))+")")
 	}
-	return join(": ", p.T(says[r.State]), join(", ", people...))
+	return joinNonEmpty(": ", p.T(messages[r.State]), joinNonEmpty(", ", people...))
 }
 
-func (p printer) clocks(v *cases.View) *terminal.Table {
+// deadlines lists the deadlines of a case (its clocks): the action that is due, its state, and who owes it to whom.
+func (p printer) deadlines(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("owed", "due", "state", "by whom, to whom…")
 	for _, c := range v.Clocks {
 		state := p.T(c.State)
@@ -152,7 +168,8 @@ func (p printer) clocks(v *cases.View) *terminal.Table {
 		if c.Unproven {
 			state += p.T(", no receipt")
 		}
-		t.Row(join(" ", p.word(c.Via), p.word(c.What)), p.due(&c), state, join(" → ", p.word(c.From), p.words(c.To)))
+		t.Row(joinNonEmpty(" ", p.term(c.Via), p.term(c.What)), p.due(&c), state,
+			joinNonEmpty(" → ", p.term(c.From), p.terms(c.To)))
 	}
 	return t
 }
@@ -160,20 +177,22 @@ func (p printer) clocks(v *cases.View) *terminal.Table {
 func (p printer) tasks(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("done", "who", "task…")
 	for _, task := range v.Tasks {
-		t.Row(minute(task.Done), cmp.Or(p.name(task.Who), task.Owner), p.word(task.Do))
+		t.Row(formatMinute(task.Done), cmp.Or(p.name(task.Who), task.Owner), p.term(task.Description))
 	}
 	return t
 }
 
+// approvals lists the steps of each approval chain. DecidedBy names the approver if another user entered the step for
+// them.
 func (p printer) approvals(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("approval", "step", "role", "at", "who")
 	for _, chain := range v.Chains {
 		for _, s := range chain.Steps {
-			who := cmp.Or(s.Stated, p.name(s.Who))
+			who := cmp.Or(s.DecidedBy, p.name(s.Who))
 			if s.Unsigned {
 				who += p.T(" (owes the signature)")
 			}
-			t.Row(p.word(chain.Subject), p.word(s.What), p.word(s.Role), minute(s.At), who)
+			t.Row(p.term(chain.Subject), p.term(s.What), p.term(s.Role), formatMinute(s.At), who)
 		}
 	}
 	return t
@@ -182,7 +201,8 @@ func (p printer) approvals(v *cases.View) *terminal.Table {
 func receivers(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("receiver", "delivered", "confirmed", "by", "tasks done>")
 	for _, r := range v.Receivers {
-		t.Row(join(" ", string(r.Site), r.Unit.Name), minute(r.Delivered), minute(r.Confirmed), join(", ", r.Who, r.Via), len(r.Done))
+		t.Row(joinNonEmpty(" ", string(r.Site), r.Unit.Name), formatMinute(r.Delivered), formatMinute(r.Confirmed),
+			joinNonEmpty(", ", r.Who, r.Via), len(r.Done))
 	}
 	return t
 }
@@ -198,22 +218,25 @@ func files(v *cases.View) *terminal.Table {
 func (p printer) timeline(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("at", "site", "who", "what")
 	for _, l := range v.Timeline {
-		what := []string{join(p.T(" to "), p.word(l.What), p.words(l.To))}
-		for _, key := range slices.Sorted(maps.Keys(l.Said)) {
+		what := []string{joinNonEmpty(p.T(" to "), p.term(l.What), p.terms(l.To))}
+		for _, key := range slices.Sorted(maps.Keys(l.Attrs)) {
+			// IDs and hashes mean nothing to a reader.
 			if !slices.Contains([]string{"event", "digest", "sm3"}, key) {
-				what = append(what, p.T(key)+"="+p.word(l.Said[key]))
+				what = append(what, p.T(key)+"="+p.term(l.Attrs[key]))
 			}
 		}
-		t.Row(minute(l.At), l.Site, join(p.T(" for "), p.name(l.Who), l.Stated), join(": ", join(", ", what...), l.Text))
+		t.Row(formatMinute(l.At), l.Site, joinNonEmpty(p.T(" for "), p.name(l.Who), l.DecidedBy),
+			joinNonEmpty(": ", joinNonEmpty(", ", what...), l.Text))
 	}
 	return t
 }
 
-func (p printer) next(v *cases.View) *terminal.Table {
+// nextActions lists the actions that the case currently offers to the user, as arguments of the "enter" command.
+func (p printer) nextActions(v *cases.View) *terminal.Table {
 	t := terminal.NewTable(p.Sprintf("next: fengsui %s enter %s", v.Kind, terminal.Clean(v.Number)))
 	seen := map[string]bool{}
 	add := func(o *cases.Offer) {
-		if o == nil || o.Entry.What == cases.Signed { // a signature is given in the console
+		if o == nil || o.Entry.What == cases.Signed { // signing is possible only in the console
 			return
 		}
 		if line := p.arguments(o); !seen[line] {
@@ -244,15 +267,16 @@ func (p printer) next(v *cases.View) *terminal.Table {
 	return t
 }
 
-// arguments writes an offer as it is typed; … is for the person to fill.
+// arguments formats an offered action as command-line arguments. The user must replace each "…".
 func (p printer) arguments(o *cases.Offer) string {
-	args := []string{quote(o.Entry.What)}
-	for _, key := range slices.Sorted(maps.Keys(o.Entry.Said)) {
-		if !slices.Contains(o.Ask, key) {
-			args = append(args, quote(key)+"="+quote(o.Entry.Said[key]))
+	args := []string{shellQuote(o.Entry.What)}
+	for _, key := range slices.Sorted(maps.Keys(o.Entry.Attrs)) {
+		if !slices.Contains(o.Prompts, key) {
+			args = append(args, shellQuote(key)+"="+shellQuote(o.Entry.Attrs[key]))
 		}
 	}
-	for _, key := range o.Ask {
+	// Prompts names the values that the user must supply. The key "facts" is shown as the placeholder FACT.
+	for _, key := range o.Prompts {
 		if key == "text" {
 			args = append(args, "--text …")
 		} else {
@@ -260,23 +284,27 @@ func (p printer) arguments(o *cases.Offer) string {
 		}
 	}
 	if o.Entry.By != "" {
-		args = append(args, "--by", quote(o.Entry.By))
+		args = append(args, "--by", shellQuote(o.Entry.By))
 	}
 	for _, to := range o.Entry.To {
-		args = append(args, "--to", quote(to))
+		args = append(args, "--to", shellQuote(to))
 	}
-	if o.Foreign {
+	// The role is not the user's own, so the user must name the person of that office who made the statement.
+	if o.OnBehalf {
 		args = append(args, "--stated …")
 	}
 	if o.Refusal != nil {
-		args = append(args, p.Sprintf(" # not yet: %s", p.word(cases.Word{ZH: o.Refusal.Chinese(), EN: o.Refusal.Error()})))
+		args = append(args,
+			p.Sprintf(" # not yet: %s", p.term(cases.Word{ZH: o.Refusal.Chinese(), EN: o.Refusal.Error()})))
 	}
 	return strings.Join(args, " ")
 }
 
-// quote keeps a shell from reading anything into a word of a plan, which may be another site's.
-func quote(word string) string {
-	if !strings.ContainsFunc(word, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '.' }) {
+// shellQuote quotes a word of a plan for the shell. The plan may come from another site, so its words are untrusted.
+func shellQuote(word string) string {
+	if !strings.ContainsFunc(word, func(r rune) bool {
+		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '.'
+	}) {
 		return word
 	}
 	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
@@ -286,12 +314,12 @@ func (p printer) level(r *cases.Row) string {
 	if r.Kind == cases.KindTicket {
 		return p.T(alert.Level(r.Severity).String())
 	}
-	return cmp.Or(p.word(r.Colour), r.Level.Key)
+	return cmp.Or(p.term(r.Colour), r.Level.Key)
 }
 
-func (p printer) due(c *cases.Clock) string { return cmp.Or(minute(c.Due), p.word(c.Within)) }
+func (p printer) due(c *cases.Clock) string { return cmp.Or(formatMinute(c.Due), p.term(c.Within)) }
 
-func minute(t time.Time) string {
+func formatMinute(t time.Time) string {
 	if t.IsZero() {
 		return ""
 	}
@@ -302,18 +330,18 @@ func (p printer) name(who cases.Person) string {
 	if who.Name == "(operator)" {
 		return p.T(who.Name)
 	}
-	return cmp.Or(who.Full, who.Name)
+	return cmp.Or(who.FullName, who.Name)
 }
 
-func (p printer) words(list []cases.Word) string {
+func (p printer) terms(list []cases.Word) string {
 	names := make([]string, len(list))
 	for i, w := range list {
-		names[i] = p.word(w)
+		names[i] = p.term(w)
 	}
-	return join(p.word(cases.Word{ZH: "、", EN: ", "}), names...)
+	return joinNonEmpty(p.term(cases.Word{ZH: "、", EN: ", "}), names...)
 }
 
-// join leaves out what is empty.
-func join(between string, parts ...string) string {
-	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), between)
+// joinNonEmpty joins the non-empty parts with sep.
+func joinNonEmpty(sep string, parts ...string) string {
+	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), sep)
 }

@@ -1,7 +1,8 @@
-// Package render puts the papers of cases on paper: forms, warnings, notices and approvals by the plan's texts, and registers as tables. It also says what of
-// a paper is signed, and checks a signature before it prints it.
+// Package render lays out the documents of cases for printing: forms, warnings, notices and approvals from the plan's
+// templates, and registers as tables. It also defines which parts of a document are signed, and verifies a signature
+// before printing it.
 //
-// Concurrency: there is no state.
+// Concurrency: the package has no state.
 package render
 
 import (
@@ -22,21 +23,33 @@ import (
 	"fengsui/node/soc/stats"
 )
 
-func form(p *cases.Document) (b printdoc.Block) {
-	for _, f := range p.Fields {
+func formBlock(doc *cases.Document) (b printdoc.Block) {
+	for _, f := range doc.Fields {
 		b.Fields = append(b.Fields, printdoc.FormRow{Name: f.Name, Value: f.Value})
 	}
 	return b
 }
 
-// digest covers the case, the form, the plan's text for it and every field. Date and addressees are left out: one approved text goes to several, and later.
-func digest(p *cases.Document) gmcrypto.Fingerprint {
-	return (&printdoc.Document{Number: p.Case.Number, Title: p.Form.ZH, Drill: p.Case.Drill, Blocks: []printdoc.Block{{Text: p.Template}, form(p)}}).Digest()
+// digest hashes the case number, the form, its template and every field. Date and addressees are left out, because one
+// approved text may be sent later and to several addressees.
+func digest(doc *cases.Document) gmcrypto.Fingerprint {
+	return (&printdoc.Document{
+		Number: doc.Case.Number,
+		Title:  doc.Form.ZH,
+		Drill:  doc.Case.Drill,
+		Blocks: []printdoc.Block{{Text: doc.Template}, formBlock(doc)},
+	}).Digest()
 }
 
-// Sign has a paper signed by who approves it in the role p.By.
-func Sign(p *cases.Document, sign func(signature.Statement) (*signature.Signature, error)) (cases.Signature, error) {
-	s, err := sign(signature.Statement{Case: p.Case.Number, Subject: p.Form.EN, Role: p.By.EN, Level: p.Case.Level.Key, Document: digest(p)})
+// Sign uses sign to obtain the signature of the person who approves the document in the role doc.By.
+func Sign(doc *cases.Document, sign func(signature.Statement) (*signature.Signature, error)) (cases.Signature, error) {
+	s, err := sign(signature.Statement{
+		Case:     doc.Case.Number,
+		Subject:  doc.Form.EN,
+		Role:     doc.By.EN,
+		Level:    doc.Case.Level.Key,
+		Document: digest(doc),
+	})
 	if err != nil {
 		return cases.Signature{}, err
 	}
@@ -44,13 +57,13 @@ func Sign(p *cases.Document, sign func(signature.Statement) (*signature.Signatur
 	return cases.Signature{Digest: s.Document.String(), Proof: proof}, err
 }
 
-// Verify returns who has signed a paper in a role.
-func Verify(p *cases.Document, role string, given *cases.Signature, trust assertion.Trust) (*signature.Claim, error) {
+// Verify checks that a signature was given for this document in the given role, and returns the signer's claim.
+func Verify(doc *cases.Document, role string, given *cases.Signature, trust assertion.Trust) (*signature.Claim, error) {
 	var s signature.Signature
 	if err := json.Unmarshal(given.Proof, &s); err != nil {
 		return nil, fmt.Errorf("read a signature: %w", err)
 	}
-	if s.Document != digest(p) || s.Role != role {
+	if s.Document != digest(doc) || s.Role != role {
 		return nil, errors.New("the signature was given for another text, or in another role")
 	}
 	return &s.Claim, s.Verify(trust)
@@ -58,81 +71,101 @@ func Verify(p *cases.Document, role string, given *cases.Signature, trust assert
 
 var (
 	placeholder = regexp.MustCompile(`\{[^{}]+\}`)
-	gap         = regexp.MustCompile(`\s{2,}`)
+	columnGap   = regexp.MustCompile(`\s{2,}`)
 )
 
-// Sender is who sends a paper.
+// Sender holds the site name and phone number of a document's sender.
 type Sender struct{ Site, Phone string }
 
-// named puts the site in the place of the tier with which a plan's roles begin: 县政府 becomes 天河区政府.
-func (o Sender) named(role string) string {
-	if o.Site != "" && strings.HasPrefix(role, o.Site) {
+// qualifyRole replaces the tier that begins a plan's role name with the site's name: 县政府 becomes 天河区政府.
+func (s Sender) qualifyRole(role string) string {
+	if s.Site != "" && strings.HasPrefix(role, s.Site) {
 		return role
 	}
+	// sameTier maps the tier word of a role (province, city, county and their equivalents) to the characters in which
+	// the name of a site of that tier may end.
 	sameTier := map[string]string{"省": "省", "自治区": "区", "市": "市州盟", "州": "州", "盟": "盟", "县": "县区旗", "区": "区", "旗": "旗"}
 	for tier, endings := range sameTier {
-		if rest, ok := strings.CutPrefix(role, tier); ok && strings.TrimRight(o.Site, endings) != o.Site {
-			return o.Site + rest
+		// The role must begin with the tier word, and the site's name must end in one of the tier's characters.
+		if rest, ok := strings.CutPrefix(role, tier); ok && strings.TrimRight(s.Site, endings) != s.Site {
+			return s.Site + rest
 		}
 	}
-	return strings.TrimSpace(o.Site + " " + role)
+	return strings.TrimSpace(s.Site + " " + role)
 }
 
-// Document words a paper by the plan's text: "# " is the title, [表格] the form, {名称} a field, and what stands apart in one line is spread over it.
-func Document(p *cases.Document, from Sender, trust assertion.Trust) *printdoc.Document {
-	d := &printdoc.Document{
-		Title: p.Form.ZH, Number: p.Case.Number, Drill: p.Case.Drill, Draft: p.Draft, Signed: digest(p),
-		Issuer: from.named(p.By.ZH), Date: printdoc.Date(p.At),
+// Document lays out a case document from the plan's template. In a template, "# " begins the title, [表格] inserts the
+// form and {名称} inserts a field. Parts of a line that are separated by several spaces are spread across the line.
+func Document(doc *cases.Document, from Sender, trust assertion.Trust) *printdoc.Document {
+	printed := &printdoc.Document{
+		Title: doc.Form.ZH, Number: doc.Case.Number, Drill: doc.Case.Drill, Draft: doc.Draft, Signed: digest(doc),
+		Issuer: from.qualifyRole(doc.By.ZH), Date: printdoc.Date(doc.At),
 	}
-	if p.Version > 1 {
-		d.Number += fmt.Sprintf("（第 %d 版，改动：%s）", p.Version, strings.Join(p.Changed, "、"))
+	if doc.Version > 1 {
+		printed.Number += fmt.Sprintf("（第 %d 版，改动：%s）", doc.Version, strings.Join(doc.Changed, "、"))
 	}
-	if p.Case.Kind != cases.KindIncident && p.Template == "" { // warnings and notices go out under a red head
-		d.Masthead, d.Title = "网络安全"+p.Form.ZH, p.Case.Title
+	// warnings and notices get the red masthead of official documents
+	if doc.Case.Kind != cases.KindIncident && doc.Template == "" {
+		printed.Masthead = "网络安全" + doc.Form.ZH
+		printed.Title = doc.Case.Title
 	}
-	values := map[string]string{"收件": addressees(p), "日期": d.Date, "填报人": cmp.Or(p.Who.Full, p.Who.Name), "电话": from.Phone, "发文机关": d.Issuer, "编号": p.Case.Number}
-	for _, step := range p.Approvals {
-		who, line := approval(p, step, trust)
-		values["签发人"], d.Signatures = who, append(d.Signatures, step.What.ZH+"（"+step.Role.ZH+"）："+line)
+	// The built-in placeholders are the addressees, date, author, phone, issuing office and number. The loop below adds
+	// the signer (签发人).
+	values := map[string]string{
+		"收件":   addressees(doc),
+		"日期":   printed.Date,
+		"填报人":  cmp.Or(doc.Who.FullName, doc.Who.Name),
+		"电话":   from.Phone,
+		"发文机关": printed.Issuer,
+		"编号":   doc.Case.Number,
 	}
-	for _, f := range p.Fields {
+	for _, step := range doc.Approvals {
+		who, line := describeApproval(doc, step, trust)
+		values["签发人"], printed.Signatures = who, append(printed.Signatures, step.What.ZH+"（"+step.Role.ZH+"）："+line)
+	}
+	for _, f := range doc.Fields {
 		values[f.Name] = f.Value
 	}
-	for line := range strings.Lines(cmp.Or(p.Template, "送：{收件}\n[表格]")) {
+	// The default template is a "To:" line followed by the form.
+	for line := range strings.Lines(cmp.Or(doc.Template, "送：{收件}\n[表格]")) {
 		line = strings.TrimSpace(line)
-		switch parts := filled(line, values); {
+		switch parts := fillLine(line, values); {
 		case line == "[表格]":
-			d.Blocks = append(d.Blocks, form(p))
-		case parts == nil, line == "{发文机关}": // that closes every paper
+			printed.Blocks = append(printed.Blocks, formBlock(doc))
+		case parts == nil, line == "{发文机关}": // the issuer is printed at the end of every document anyway
 		case strings.HasPrefix(line, "# "):
-			d.Title = strings.TrimPrefix(strings.Join(parts, " "), "# ")
-		case gap.MatchString(line), p.Template == "":
-			d.Blocks = append(d.Blocks, printdoc.Block{Line: parts})
+			printed.Title = strings.TrimPrefix(strings.Join(parts, " "), "# ")
+		case columnGap.MatchString(line), doc.Template == "":
+			printed.Blocks = append(printed.Blocks, printdoc.Block{Line: parts})
 		default:
-			d.Blocks = append(d.Blocks, printdoc.Block{Text: parts[0]})
+			printed.Blocks = append(printed.Blocks, printdoc.Block{Text: parts[0]})
 		}
 	}
-	d.Blocks = append(d.Blocks, annex(p)...)
-	return d
+	printed.Blocks = append(printed.Blocks, annex(doc)...)
+	return printed
 }
 
-// filled returns the parts of a line, without labels that nothing follows.
-func filled(line string, values map[string]string) (parts []string) {
-	for _, part := range gap.Split(line, -1) {
-		text := placeholder.ReplaceAllStringFunc(part, func(name string) string { return values[strings.Trim(name, "{}")] })
-		if bare := text != part && text == placeholder.ReplaceAllString(part, "") && strings.HasSuffix(text, "："); text != "" && !bare {
+// fillLine substitutes the placeholders of a line and returns its parts, omitting labels whose value is empty.
+func fillLine(line string, values map[string]string) (parts []string) {
+	for _, part := range columnGap.Split(line, -1) {
+		text := placeholder.ReplaceAllStringFunc(part, func(name string) string {
+			return values[strings.Trim(name, "{}")]
+		})
+		// A part is an empty label if all its placeholders were empty and only text ending in a colon remains.
+		if emptyLabel := text != part && text == placeholder.ReplaceAllString(part, "") &&
+			strings.HasSuffix(text, "："); text != "" && !emptyLabel {
 			parts = append(parts, text)
 		}
 	}
 	return parts
 }
 
-func addressees(p *cases.Document) string {
-	if p.Case.Kind == cases.KindTicket {
-		return p.Case.Unit.Name
+func addressees(doc *cases.Document) string {
+	if doc.Case.Kind == cases.KindTicket {
+		return doc.Case.Unit.Name
 	}
 	var names []string
-	for _, to := range p.To {
+	for _, to := range doc.To {
 		if !slices.Contains(names, to.ZH) {
 			names = append(names, to.ZH)
 		}
@@ -140,31 +173,38 @@ func addressees(p *cases.Document) string {
 	return strings.Join(names, "、")
 }
 
-// approval says who took a step, and what proves it.
-func approval(p *cases.Document, step cases.Step, trust assertion.Trust) (who, line string) {
+// describeApproval returns the person who performed an approval step, and the line that describes the signature. The
+// Chinese texts mean "to be signed" (待签), "signature still owed" (待补签) and "signature invalid" (签名无效).
+func describeApproval(doc *cases.Document, step cases.Step, trust assertion.Trust) (who, line string) {
 	if step.At.IsZero() {
 		return "待签", "待签"
 	}
 	if step.Signature == nil {
-		who = cmp.Or(step.Stated, step.Who.Full, step.Who.Name) + "（待补签）"
+		who = cmp.Or(step.DecidedBy, step.Who.FullName, step.Who.Name) + "（待补签）"
 		return who, who
 	}
-	claim, err := Verify(p, step.Role.EN, step.Signature, trust)
+	claim, err := Verify(doc, step.Role.EN, step.Signature, trust)
 	if err != nil {
 		return "签名无效", "签名无效"
 	}
 	return cmp.Or(claim.Full, claim.Name), claim.Line(stats.Beijing())
 }
 
-// Register returns the records of one as a table.
+// Register returns the records of a register as a table.
 func Register(r *cases.RecordList) spreadsheet.Table {
-	t := spreadsheet.Table{Name: r.What.ZH, Columns: slices.Concat([]string{"登记时间"}, r.Fields, []string{"说明", "责任单位", "登记人", "迟"})}
+	t := spreadsheet.Table{
+		Name: r.What.ZH,
+		// The columns are the time of entry, the register's fields, a note, the responsible unit, the author, and "yes"
+		// (是) if the record was late.
+		Columns: slices.Concat([]string{"登记时间"}, r.Fields, []string{"说明", "责任单位", "登记人", "迟"}),
+	}
 	for _, record := range r.Records {
 		row := []string{record.At.In(stats.Beijing()).Format("2006-01-02 15:04")}
 		for _, name := range r.Fields {
 			row = append(row, record.Fields[name])
 		}
-		t.Rows = append(t.Rows, append(row, record.Text, record.By.ZH, cmp.Or(record.Who.Full, record.Who.Name), map[bool]string{true: "是"}[record.Late]))
+		t.Rows = append(t.Rows, append(row, record.Text, record.By.ZH, cmp.Or(record.Who.FullName, record.Who.Name),
+			map[bool]string{true: "是"}[record.Late]))
 	}
 	return t
 }

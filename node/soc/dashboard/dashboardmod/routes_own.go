@@ -14,20 +14,22 @@ import (
 	"fengsui/node/soc/unitalerts"
 )
 
-// ownAlertParams can only narrow the list. Whose alerts it holds follows from the caller's account.
+// ownAlertParams can only narrow the list. The caller's account determines whose alerts it holds.
 type ownAlertParams struct {
 	Search string `query:"q" maxLength:"200" doc:"words of the message, addresses or networks, which must all match"`
-	After  string `query:"after" maxLength:"64" doc:"the next of the page before"`
-	Limit  int    `query:"limit" default:"100" minimum:"1" maximum:"1000"`
+	// After is the cursor that the previous page returned.
+	After string `query:"after" maxLength:"64" doc:"the next of the page before"`
+	Limit int    `query:"limit" default:"100" minimum:"1" maximum:"1000"`
 }
 
 // ownAlerts returns a page of the caller's own alerts, within the limits of a search.
 func (m *Module) ownAlerts(ctx context.Context, in *ownAlertParams) (api.OwnAlerts, error) {
 	account := &api.CallerOf(ctx).Session.Account
-	limits := search.Person()
-	done, ok := m.ownAlertCalls.Take(account.Name, limits.AtOnce)
+	limits := search.InteractiveLimits()
+	done, ok := m.ownAlertCalls.Acquire(account.Name, limits.Concurrent)
 	if !ok {
-		return api.OwnAlerts{}, api.Problemf(api.CodeBusy, "wait for their answers", "%d questions are under way already", limits.AtOnce)
+		return api.OwnAlerts{}, api.Problemf(api.CodeBusy, "wait for those queries to finish",
+			"%d queries are already running", limits.Concurrent)
 	}
 	defer done()
 	ctx, cancel := context.WithTimeout(ctx, limits.Deadline)
@@ -40,48 +42,80 @@ func (m *Module) ownAlerts(ctx context.Context, in *ownAlertParams) (api.OwnAler
 	return m.unitAlerts.Page(ctx, unitalerts.Query{Owners: owners, Search: in.Search, After: in.After, Limit: in.Limit})
 }
 
-func (m *Module) ownAlertRoutes(s *api.Router) {
-	api.Handle(s, "me", api.Operation{
-		Method: "GET", Path: api.RouteMyAlerts, ID: "my-alerts", Person: true, Need: user.RightOwn,
+func (m *Module) ownAlertRoutes(r *api.Router) {
+	api.Handle(r, "me", api.Operation{
+		Method: "GET", Path: api.RouteMyAlerts, ID: "my-alerts", OwnAccount: true, Need: user.RightOwnAlerts,
 		Summary: "One page of the alerts about the networks and assets of one's unit",
 	}, m.ownAlerts)
 }
 
-func glimpse(ctx context.Context, s *api.Router, alerts recordsmod.AlertService, balance func(context.Context) (api.Balances, error), policies policymod.PolicyService, topologyOf func(context.Context) (api.TopologySite, error), _ *api.NoInput) (api.Glimpse, error) {
+// glimpse returns a brief overview of the tree: its sites, alert totals, the median delivery latency and the newest
+// policy. It is empty unless the session was started from a link and the account has the right to view.
+func glimpse(
+	ctx context.Context,
+	r *api.Router,
+	alerts recordsmod.AlertService,
+	balance func(context.Context) (api.Balances, error),
+	policies policymod.PolicyService,
+	topologyOf func(context.Context) (api.TopologySite, error),
+	_ *api.NoInput,
+) (api.Glimpse, error) {
 	out := api.Glimpse{Sites: []api.GlimpseSite{}}
-	if who := api.CallerOf(ctx).Session; !who.ByLink() || !who.Account.May(user.RightLook) {
+	if who := api.CallerOf(ctx).Session; !who.ByLink() || !who.Account.HasRight(user.RightViewSite) {
 		return out, nil
 	}
-	top, noTree := topologyOf(ctx)
+	top, treeErr := topologyOf(ctx)
 	for queue := []api.TopologySite{top}; len(queue) > 0; queue = append(queue[1:], queue[0].Children...) {
 		t := queue[0]
-		out.Sites = append(out.Sites, api.GlimpseSite{Site: t.Site, Name: t.Name, Parent: t.Parent, Online: t.Link == "online" || t.Link == "self"})
+		out.Sites = append(out.Sites, api.GlimpseSite{
+			Site:   t.Site,
+			Name:   t.Name,
+			Parent: t.Parent,
+			Online: t.Link == "online" || t.Link == "self",
+		})
 	}
-	books, noBooks := balance(ctx)
-	for _, l := range books.Lanes {
+	balances, balanceErr := balance(ctx)
+	for _, l := range balances.Streams {
 		if l.Class == "alert" || l.Class == "alarm" {
-			out.Alerts, out.Shed = out.Alerts+l.Produced-l.Shed, out.Shed+l.Shed
+			out.Alerts = out.Alerts + l.Produced - l.Shed
+			out.Shed = out.Shed + l.Shed
 		}
 	}
-	newest, noAlerts := alerts.Alerts(ctx, api.AlertFilter{Newest: true, Limit: api.PageDefault})
-	var climbs []time.Duration
+	newest, alertsErr := alerts.Alerts(ctx, api.AlertFilter{Newest: true, Limit: api.DefaultPageSize})
+	var latencies []time.Duration
 	for _, a := range newest.Alerts {
-		climbs = append(climbs, a.Received.Sub(a.Detected))
+		latencies = append(latencies, a.Received.Sub(a.Detected))
 	}
-	if slices.Sort(climbs); len(climbs) > 0 {
-		out.Origin, out.Detected, out.Climb = newest.Alerts[0].Origin, newest.Alerts[0].Detected, climbs[len(climbs)/2].Seconds()*1000
+	slices.Sort(latencies)
+	if len(latencies) > 0 {
+		out.Origin = newest.Alerts[0].Origin
+		out.Detected = newest.Alerts[0].Detected
+		out.LatencyMillis = latencies[len(latencies)/2].Seconds() * 1000
 	}
-	issued, noPolicies := policies.Policies(ctx)
+	issued, policiesErr := policies.Policies(ctx)
 	for _, p := range issued {
 		if p.Created.After(out.Issued) {
-			out.Issued, out.Applied = p.Created, p.States["applied"]
+			out.Issued = p.Created
+			out.Applied = p.States["applied"]
 		}
 	}
-	return out, errors.Join(noTree, noBooks, noAlerts, noPolicies)
+	return out, errors.Join(treeErr, balanceErr, alertsErr, policiesErr)
 }
 
-func ownRoutes(s *api.Router, alerts recordsmod.AlertService, balance func(context.Context) (api.Balances, error), policies policymod.PolicyService, topologyOf func(context.Context) (api.TopologySite, error)) {
-	api.Handle(s, "me", api.Operation{Method: "GET", Path: api.RouteGlimpse, ID: "glimpse", Person: true, Summary: "The tree at work, for who came by a link and will have the right to look"}, func(ctx context.Context, in *api.NoInput) (api.Glimpse, error) {
-		return glimpse(ctx, s, alerts, balance, policies, topologyOf, in)
+func ownRoutes(
+	r *api.Router,
+	alerts recordsmod.AlertService,
+	balance func(context.Context) (api.Balances, error),
+	policies policymod.PolicyService,
+	topologyOf func(context.Context) (api.TopologySite, error),
+) {
+	api.Handle(r, "me", api.Operation{
+		Method:     "GET",
+		Path:       api.RouteGlimpse,
+		ID:         "glimpse",
+		OwnAccount: true,
+		Summary:    "The tree at work, for who came by a link and will have the right to look",
+	}, func(ctx context.Context, in *api.NoInput) (api.Glimpse, error) {
+		return glimpse(ctx, r, alerts, balance, policies, topologyOf, in)
 	})
 }

@@ -18,7 +18,13 @@ var defaultPlan = sync.OnceValues(func() (*plan.Plan, error) { return plan.Load(
 // Empty returns the directory of a site that has the accounts chen, zheng, luo and lin.
 func Empty(s *docstore.Store, site identity.Site) *directory.Service {
 	accounts := func() ([]string, error) { return []string{"chen", "zheng", "luo", "lin"}, nil }
-	return directory.New(directory.Config{Site: site, Docs: s, Plan: defaultPlan, Accounts: accounts, Logger: slog.New(slog.DiscardHandler)})
+	return directory.New(directory.Config{
+		Site:     site,
+		Docs:     s,
+		Plan:     defaultPlan,
+		Accounts: accounts,
+		Logger:   slog.New(slog.DiscardHandler),
+	})
 }
 
 // Rows makes a CSV file of lines.
@@ -29,14 +35,15 @@ func Rows(lines ...string) directory.Upload {
 // County returns a directory with two units and five persons.
 func County(t testing.TB, s *docstore.Store) *directory.Service {
 	t.Helper()
-	whole := func(done directory.Imported, err error) {
+	mustImport := func(done directory.Imported, err error) {
 		if err != nil || done.Bad > 0 {
 			t.Fatal(done.Faults, err)
 		}
 	}
-	b := Empty(s, "440106")
-	whole(b.Units.Import(t.Context(), Rows("id,name,roles,group,networks", "office,网信办,县委网信办", "school,教育局,成员单位,teachers,10.1.0.0/16"), false))
-	whole(b.Persons.Import(t.Context(), Rows(
+	svc := Empty(s, "440106")
+	mustImport(svc.Units.Import(t.Context(),
+		Rows("id,name,roles,group,networks", "office,网信办,县委网信办", "school,教育局,成员单位,teachers,10.1.0.0/16"), false))
+	mustImport(svc.Persons.Import(t.Context(), Rows(
 		"id,name,unit,account,phone,mail,filed,deputy,roles,language",
 		"chen,陈志远,网信办,chen,10000000001,chen@example.cn,responder,郑凯",
 		"zheng,郑凯,网信办,zheng,10000000002,,,陈志远,,en",
@@ -44,5 +51,5 @@ func County(t testing.TB, s *docstore.Store) *directory.Service {
 		"lin,林楚珊,教育局,lin,10000000004,,responder",
 		"zhou,周建民,教育局,,10000000005,,leader,,县委",
 	), false))
-	return b
+	return svc
 }

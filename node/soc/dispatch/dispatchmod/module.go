@@ -1,4 +1,4 @@
-// Package dispatchmod keeps the directory and the duty roster, and notifies people.
+// Package dispatchmod keeps the directory of units, persons and assets and the duty roster, and notifies people.
 package dispatchmod
 
 import (
@@ -37,8 +37,15 @@ type Module struct {
 
 	Service *dispatch.Service
 
-	// Set by later modules.
-	Plan   func() *plan.Plan
+	Hooks Hooks
+}
+
+// Hooks holds the dependencies that later modules provide.
+type Hooks struct {
+	// casesmod sets this.
+	Plan func() *plan.Plan // returns the emergency plan in force
+
+	// triagemod sets this.
 	Alerts func() *triage.Service
 }
 
@@ -49,32 +56,57 @@ func New(masking *maskingmod.Module, records *recordsmod.Module, enrich *enrichm
 
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
-	return module.Spec{Name: "directory, duty and notification", Routes: m.routes, Commands: commands, Open: m.open}
+	return module.Spec{
+		Name:     "directory, duty and notification",
+		Hooks:    &m.Hooks,
+		Routes:   m.routes,
+		Commands: commands,
+		Open:     m.open,
+	}
 }
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.Service = dispatch.New(dispatch.Config{
-		Site: m.Site, Name: m.SiteName(), Tree: &m.Lineage, Leads: m.Cluster.IsLeader, Logger: m.Log.With("part", "office"),
+		Site:          m.Site,
+		Name:          m.SiteName(),
+		Tree:          &m.Lineage,
+		IsLeader:      m.Cluster.IsLeader,
+		Logger:        m.Log.With("part", "office"),
 		Docs:          m.Documents(),
-		Plan:          func() (*plan.Plan, error) { return m.Plan(), nil },
-		Accounts:      func() ([]user.Account, error) { return m.People.Accounts() },
-		GroupNetworks: func() (map[string][]netip.Prefix, error) { return m.People.GroupNetworks() },
-		Alerts:        m.Alerts, Alarms: m.records.Reader.Alarms, Addresses: m.enrich.Assets.Set,
-		Parent: func() string { return m.Parent().GetSite() },
+		Plan:          func() (*plan.Plan, error) { return m.Hooks.Plan(), nil },
+		Accounts:      func() ([]user.Account, error) { return m.Users.Accounts() },
+		GroupNetworks: func() (map[string][]netip.Prefix, error) { return m.Users.GroupNetworks() },
+		Alerts:        m.Hooks.Alerts,
+		AlarmCount:    m.records.Reader.AlarmSequence,
+		SetAddresses:  m.enrich.Assets.Set,
+		Parent:        func() string { return m.Parent().GetSite() },
 		Mask: func(name string) string {
 			return string(privacy.NewMasker(m.masking.Answers()).Text(nil, event.DestinationOwner, []byte(name)))
 		},
-		File: m.fileDirectory, Filed: m.records.Reader.OfType(wire.ClassAsset, directory.RecordType),
+		// Filings are records of directory entries, which a site sends to the sites above it.
+		SendFilings: m.commitDirectory,
+		ReadFilings: m.records.Reader.OfType(wire.ClassAsset, directory.RecordType),
 	})
-	tell := m.Service.Notifier
-	m.Counter("fengsui_deliveries_accepted_total", "Messages to people that a gateway has taken.", tell.Accepted.Load)
-	m.Counter("fengsui_deliveries_failed_total", "Messages to people that were given up on one channel.", tell.Failed.Load)
-	m.Counter("fengsui_notices_unreached_total", "Notices that nobody confirmed, or for which the directory knows nobody.", tell.Unreached.Load)
-	m.Gauge("fengsui_notices", "Notices that this site keeps.", tell.Len)
+	notifier := m.Service.Notifier
+	m.Counter("fengsui_deliveries_accepted_total", "Messages to people that a gateway has taken.",
+		notifier.Accepted.Load)
+	m.Counter("fengsui_deliveries_failed_total", "Messages to people that were given up on one channel.",
+		notifier.Failed.Load)
+	m.Counter("fengsui_notices_unreached_total",
+		"Notices that nobody confirmed, or for which the directory knows nobody.", notifier.Unreached.Load)
+	m.Gauge("fengsui_notices", "Notices that this site keeps.", notifier.Len)
 	m.Gauge("fengsui_registered_assets", "Assets in this site's directory.", m.Service.Directory.AssetCount)
-	m.Counter("fengsui_filings_refused_total", "Entries of directories below that were left out.", m.Service.Directory.Refused)
-	m.Lifecycle.Add(lifecycle.Service{Name: "office", Order: 230, Budget: 3 * time.Second, Run: m.Service.Run, Restart: true, Why: "it proposes, and files through the intake"})
+	m.Counter("fengsui_filings_refused_total", "Entries of directories below that were left out.",
+		m.Service.Directory.Refused)
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "office",
+		Order:   230,
+		Budget:  3 * time.Second,
+		Run:     m.Service.Run,
+		Restart: true,
+		Why:     "it proposes, and files through the intake",
+	})
 	return nil
 }
 
@@ -87,36 +119,45 @@ func (m *Module) routes(r *api.Router) {
 
 func commands() []command.Command {
 	return slices.Concat(
-		command.At(290, directoryListCommand(), directorySetCommand(), directoryRemoveCommand(), directoryImportCommand(), directoryExportCommand(),
+		command.WithOrder(290, directoryListCommand(), directorySetCommand(), directoryRemoveCommand(),
+			directoryImportCommand(), directoryExportCommand(),
 			directoryUndoCommand(), directoryTemplateCommand(), directoryRolesCommand()),
-		command.At(320, dutyShowCommand(), dutyRosterCommand(), dutySwapCommand(), dutyNoteCommand(), channelSetCommand(), channelListCommand(),
-			channelRemoveCommand(), notifyRulesCommand(), notifyTestCommand(), notifyListCommand(), notifyConfirmCommand()),
+		command.WithOrder(320, dutyShowCommand(), dutyRosterCommand(), dutySwapCommand(), dutyNoteCommand(),
+			channelSetCommand(), channelListCommand(),
+			channelRemoveCommand(), notifyRulesCommand(), notifyTestCommand(), notifyListCommand(),
+			notifyConfirmCommand()),
 	)
 }
 
-// Whose tells what stands at an address, and whether it is the site's own.
-func (m *Module) Whose(a netip.Addr) (asset string, inside bool) {
+// LookupAddress returns the name of the asset at an address, and reports whether the address belongs to the site.
+func (m *Module) LookupAddress(a netip.Addr) (asset string, inside bool) {
 	known := m.Service.Asset(m.Site, a.String())
-	return known.Name, known.Name != "" || known.Unit != "" || a.IsPrivate() || a.IsLoopback() || m.enrich.Home(a)
+	return known.Name, known.Name != "" || known.Unit != "" || a.IsPrivate() || a.IsLoopback() || m.enrich.InHomeNet(a)
 }
 
-// fileDirectory returns when the records are in the ledger, from where they climb like any other.
-func (m *Module) fileDirectory(ctx context.Context, filings [][]byte) error {
+// commitDirectory writes directory records to the ledger and waits for the commit. From there they are replicated
+// upward like any other record.
+func (m *Module) commitDirectory(ctx context.Context, filings [][]byte) error {
 	var job ingest.Job
 	for _, body := range filings {
-		r := journal.Record{ID: m.Intake.NewID(), At: time.Now().UnixNano(), Type: directory.RecordType, Parts: []journal.Part{{Tag: journal.What, Data: body}}}
+		r := journal.Record{
+			ID:    m.Intake.NewID(),
+			At:    time.Now().UnixNano(),
+			Type:  directory.RecordType,
+			Parts: []journal.Part{{Tag: journal.TagEvent, Data: body}},
+		}
 		if err := m.Intake.Put(ctx, ingest.Record{Class: wire.ClassAsset, Record: r}, &job); err != nil {
 			return err
 		}
 	}
 	err := job.Wait(ctx)
 	if put, committed := job.Counts(); err == nil && committed < put {
-		err = fmt.Errorf("the ledger took %d of %d records", committed, put)
+		err = fmt.Errorf("the ledger committed %d of %d records", committed, put)
 	}
 	return err
 }
 
-// CanNotify tells whether the site has a duty roster and a channel that is on.
+// CanNotify reports whether the site has a duty roster and an enabled channel.
 func (m *Module) CanNotify() (bool, error) {
 	channels, err := m.Service.Notifier.Channels()
 	if err != nil {
@@ -126,5 +167,6 @@ func (m *Module) CanNotify() (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	return roster != nil && slices.ContainsFunc(channels, func(s notify.Standing) bool { return !s.Channel.Off }), nil
+	return roster != nil &&
+		slices.ContainsFunc(channels, func(s notify.ChannelStatus) bool { return !s.Channel.Off }), nil
 }

@@ -31,36 +31,43 @@ const (
 type RosterImport struct {
 	Content []byte        `json:"content" doc:"CSV or XLSX; or JSON, as for PUT /api/v1/duty/roster"`
 	Columns table.Mapping `json:"columns,omitempty" maxProperties:"128" doc:"the field for a heading; an empty one leaves the column out"`
-	Trial   bool          `json:"trial,omitempty" doc:"only say what would become of it"`
+	// DryRun validates the file and shows the result without applying it.
+	DryRun bool `json:"trial,omitempty" doc:"only say what would become of it"`
 }
 
-// rosterJSON decodes a file that is JSON and no table; it returns nil for any other.
+// rosterJSON decodes a roster file in JSON. It returns nil for any other file, such as a table.
 func rosterJSON(content []byte) (*duty.Roster, error) {
-	if start := document.Fold(fmt.Sprintf("%.64s", document.PlainText(content))); !strings.HasPrefix(start, "{") && !strings.HasPrefix(start, "[") {
+	if start := document.Fold(fmt.Sprintf("%.64s",
+		document.PlainText(content))); !strings.HasPrefix(start, "{") && !strings.HasPrefix(start, "[") {
 		return nil, nil
 	}
 	r := &duty.Roster{From: beijing.Format(time.Now(), time.DateOnly)}
 	return r, command.DecodeJSON(content, r)
 }
 
-func rosterRoutes(s *api.Router, disp *dispatch.Service) {
+func rosterRoutes(router *api.Router, disp *dispatch.Service) {
 	const tag = "duty"
-	HandleWithService(s, disp, tag, api.Operation{
-		Method: "POST", Path: RouteRosterImport, ID: "import-roster", Need: user.RightTriage, BodyMax: duty.TableBytesMax*4/3 + 64<<10,
+	HandleWithService(router, disp, tag, api.Operation{
+		Method: "POST",
+		Path:   RouteRosterImport,
+		ID:     "import-roster",
+		Need:   user.RightTriage,
+		// The limit leaves room for base64 encoding and for the other fields.
+		BodyMax: duty.TableBytesMax*4/3 + 64<<10,
 		Summary: "Put a roster table in force, unless a row is bad",
-	}, func(ctx context.Context, o *dispatch.Service, in *api.Body[RosterImport]) (duty.Imported, error) {
+	}, func(ctx context.Context, svc *dispatch.Service, in *api.Body[RosterImport]) (duty.Imported, error) {
 		r, err := rosterJSON(in.Body.Content)
 		switch {
 		case err != nil:
 			return duty.Imported{}, api.Problemf(api.CodeBadRequest, "", "%v", err)
 		case r != nil:
-			return o.Duty.ImportRoster(ctx, *r, in.Body.Trial)
+			return svc.Duty.ImportRoster(ctx, *r, in.Body.DryRun)
 		}
-		return o.Duty.Import(ctx, in.Body.Content, in.Body.Columns, in.Body.Trial)
+		return svc.Duty.Import(ctx, in.Body.Content, in.Body.Columns, in.Body.DryRun)
 	})
 
 	type (
-		wanted struct {
+		templateParams struct {
 			Format   string `query:"format" enum:"xlsx,csv" default:"xlsx"`
 			Language string `query:"language" enum:"zh,en" default:"zh"`
 		}
@@ -70,16 +77,32 @@ func rosterRoutes(s *api.Router, disp *dispatch.Service) {
 			Body        []byte
 		}
 	)
-	template := api.Operation{Method: "GET", Path: RouteRosterTemplate, ID: "roster-template", Need: user.RightLook, Summary: "A roster table to fill in"}
+	template := api.Operation{
+		Method:  "GET",
+		Path:    RouteRosterTemplate,
+		ID:      "roster-template",
+		Need:    user.RightViewSite,
+		Summary: "A roster table to fill in",
+	}
 	described := template.Describe(tag)
-	described.Responses = map[string]*huma.Response{"200": {Content: map[string]*huma.MediaType{"application/octet-stream": {}}}}
-	huma.Register(s.Huma, described, func(ctx context.Context, in *wanted) (*file, error) {
+	described.Responses = map[string]*huma.Response{
+		"200": {Content: map[string]*huma.MediaType{"application/octet-stream": {}}},
+	}
+	huma.Register(router.Huma, described, func(ctx context.Context, in *templateParams) (*file, error) {
 		var out bytes.Buffer
 		rows := duty.Template(in.Language != "en")
-		if err := spreadsheet.Write(&out, in.Format, spreadsheet.Table{Name: "roster", Columns: rows[0], Rows: rows[1:]}); err != nil {
-			return nil, s.Problem(ctx, template.ID, err)
+		if err := spreadsheet.Write(&out, in.Format, spreadsheet.Table{
+			Name:    "roster",
+			Columns: rows[0],
+			Rows:    rows[1:],
+		}); err != nil {
+			return nil, router.Problem(ctx, template.ID, err)
 		}
-		return &file{spreadsheet.MediaType(in.Format), `attachment; filename="roster.` + in.Format + `"`, out.Bytes()}, nil
+		return &file{
+			spreadsheet.MediaType(in.Format),
+			`attachment; filename="roster.` + in.Format + `"`,
+			out.Bytes(),
+		}, nil
 	})
 }
 
@@ -89,7 +112,8 @@ func ImportRoster(ctx context.Context, c *api.Client, r RosterImport) (duty.Impo
 }
 
 func dutyRosterCommand() command.Command {
-	return command.ForNode("duty roster", "FILE [--dry-run] [--column HEADING=FIELD]… [--yes] [--json]", 1, 1, "apply a duty roster",
+	return command.ForNode("duty roster", "FILE [--dry-run] [--column HEADING=FIELD]… [--yes] [--json]", 1, 1,
+		"apply a duty roster",
 		`FILE is a table (CSV or XLSX) with headings such as 日期, 星期, 班次, 时间, 带班领导 and 值班员. One with dates sets those days; one with only
 weekdays repeats every week. If a row is bad, nothing is applied. --column says what a heading means: date, until, weekday, shift, hours, start, end,
 post, leader, officer, analyst, backup, day_shift or night_shift.
@@ -99,30 +123,34 @@ FILE may also be JSON. A shift lasts until the next begins; the persons of a pos
 
     fengsui duty roster 值班表.xlsx --dry-run`, func(f *command.Flags) command.Action {
 			var request RosterImport
-			f.BoolVar(&request.Trial, "dry-run", false, "only say what would become of it")
+			f.BoolVar(&request.DryRun, "dry-run", false, "only say what would become of it")
 			f.Var(&request.Columns, "column", "HEADING=FIELD; without a field the column is left out")
 			return func(ctx context.Context, c *api.Client) (err error) {
-				if request.Content, err = command.ReadInput(f.Env, f.Args[0], duty.TableBytesMax); err != nil {
+				request.Content, err = command.ReadInput(f.Env, f.Args[0], duty.TableBytesMax)
+				if err != nil {
 					return err
 				}
 				r, err := rosterJSON(request.Content)
 				if err != nil {
 					return command.Usagef("read %s: %v", f.Args[0], err)
 				}
-				if f.Asks() && !request.Trial && f.Args[0] != "-" { // standard input has ended, and holds no answer
-					board, err := Duty(ctx, c, time.Now())
-					if err == nil && board.Roster != nil {
-						err = f.Confirm("%s will replace the present duty roster for the days that it covers.", f.Args[0])
+				// standard input has been consumed, so it cannot hold a confirmation
+				if f.WillPrompt() && !request.DryRun && f.Args[0] != "-" {
+					overview, err := Duty(ctx, c, time.Now())
+					if err == nil && overview.Roster != nil {
+						err = f.Confirm("%s will replace the present duty roster for the days that it covers.",
+							f.Args[0])
 					}
 					if err != nil {
 						return err
 					}
 				}
-				if r != nil && !request.Trial { // nodes of earlier releases take this too
+				if r != nil && !request.DryRun { // nodes of earlier releases support this route too
 					return SetRoster(ctx, c, *r)
 				}
-				done, err := ImportRoster(ctx, c, request)
-				if err = command.Present(f, done, err, dispatchtext.For(f.Env.Stdout).RosterImported); err == nil && len(done.Faults) > 0 {
+				result, err := ImportRoster(ctx, c, request)
+				if err = command.Present(f, result, err,
+					dispatchtext.For(f.Env.Stdout).RosterImported); err == nil && len(result.Faults) > 0 {
 					return command.Exit(command.ExitFailed)
 				}
 				return err

@@ -16,13 +16,14 @@ import (
 	"fengsui/node/soc/dispatch"
 )
 
-// Routes of the directory. Below RouteDirectory lie /units, /persons and /assets, each with /{id}, /import, /import/undo, /export and /template.
+// These are the routes of the directory. RouteDirectory has /units, /persons and /assets below it, each with /{id},
+// /import, /import/undo, /export and /template.
 const (
 	RouteDirectory = api.Prefix + "/directory"
 	RouteAssets    = api.Prefix + "/assets"
 )
 
-// TableBytesMax is the largest file that an import takes.
+// TableBytesMax is the size limit of an imported file.
 const TableBytesMax = 12 << 20
 
 // TableImport is a file with entries of the directory.
@@ -31,96 +32,194 @@ type TableImport struct {
 	Columns    table.Mapping `json:"columns,omitempty" maxProperties:"256" doc:"the field for a heading of the file; empty leaves the column out"`
 	Overwrite  bool          `json:"overwrite,omitempty" doc:"rows may turn an entry into a different thing"`
 	ClearEmpty bool          `json:"clear_empty,omitempty" doc:"an empty cell clears the stored value"`
-	Typed      bool          `json:"typed,omitempty" doc:"one entry that somebody has typed: it overwrites and clears, and cannot be undone"`
-	Trial      bool          `json:"trial,omitempty" doc:"only say what would become of it"`
+	// Typed marks a single entry that a user has typed. It implies Overwrite and ClearEmpty, and cannot be undone.
+	Typed bool `json:"typed,omitempty" doc:"one entry that somebody has typed: it overwrites and clears, and cannot be undone"`
+	// DryRun validates the file and shows the result without applying it.
+	DryRun bool `json:"trial,omitempty" doc:"only say what would become of it"`
 }
 
-// ImportUndo names an import.
+// ImportUndo identifies the import to undo.
 type ImportUndo struct {
+	// ID is the Undo field of the import's result. It defaults to the latest import of this kind.
 	ID string `json:"id,omitempty" maxLength:"64" doc:"the undo of its answer; none: the latest of this kind"`
 }
 
-// TableExport asks for a file with the entries.
+// TableExport is a request to export entries as a file.
 type TableExport struct {
 	Format   string `json:"format" enum:"csv,xlsx"`
 	Language string `json:"language,omitempty" enum:"zh,en"`
-	Site     string `json:"site,omitempty" maxLength:"12" doc:"one below, instead of this one"`
+	// Site selects the directory of a site below. It defaults to this site.
+	Site string `json:"site,omitempty" maxLength:"12" doc:"one below, instead of this one"`
 }
 
-// HandleWithService is answers, with the office at hand and its errors in the API's words.
-func HandleWithService[I, O any](s *api.Router, disp *dispatch.Service, tag string, o api.Operation, f func(context.Context, *dispatch.Service, *I) (O, error)) {
-	api.Handle(s, tag, o, func(ctx context.Context, in *I) (O, error) {
+// HandleWithService is like api.Handle, but passes the dispatch service to f and converts store errors to API problems.
+func HandleWithService[I, O any](
+	r *api.Router,
+	disp *dispatch.Service,
+	tag string,
+	o api.Operation,
+	f func(context.Context, *dispatch.Service, *I) (O, error),
+) {
+	api.Handle(r, tag, o, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, disp, in)
 		return out, api.StoreProblem(err)
 	})
 }
 
-// HandleOrder is HandleWithService for a route that answers nothing.
-func HandleOrder[I any](s *api.Router, disp *dispatch.Service, tag string, o api.Operation, f func(context.Context, *dispatch.Service, *I) error) {
-	HandleWithService(s, disp, tag, o, func(ctx context.Context, o *dispatch.Service, in *I) (struct{}, error) {
-		return struct{}{}, f(ctx, o, in)
+// HandleNoContent is like HandleWithService, for a route without a response body.
+func HandleNoContent[I any](
+	r *api.Router,
+	disp *dispatch.Service,
+	tag string,
+	o api.Operation,
+	f func(context.Context, *dispatch.Service, *I) error,
+) {
+	HandleWithService(r, disp, tag, o, func(ctx context.Context, svc *dispatch.Service, in *I) (struct{}, error) {
+		return struct{}{}, f(ctx, svc, in)
 	})
 }
 
-func directoryRoutes(s *api.Router, disp *dispatch.Service) {
+func directoryRoutes(r *api.Router, disp *dispatch.Service) {
 	const tag = "directory"
-	type whose struct {
+	type siteParams struct {
+		// Site selects the directory of a site below. It defaults to this site.
 		Site string `query:"site" pattern:"^[0-9]{6,12}$" doc:"one below, instead of this one"`
 	}
-	HandleWithService(s, disp, tag, api.Operation{Method: "GET", Path: RouteDirectory, ID: "directory", Need: user.RightLook, Summary: "Units, persons, and who holds which role of the plan"},
-		func(_ context.Context, o *dispatch.Service, in *whose) (dispatch.Contacts, error) {
-			return o.Contacts(identity.Site(in.Site))
+	HandleWithService(r, disp, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteDirectory,
+		ID:      "directory",
+		Need:    user.RightViewSite,
+		Summary: "Units, persons, and who holds which role of the plan",
+	},
+		func(_ context.Context, svc *dispatch.Service, in *siteParams) (dispatch.Contacts, error) {
+			return svc.Contacts(identity.Site(in.Site))
 		})
-	HandleWithService(s, disp, tag, api.Operation{Method: "GET", Path: RouteAssets, ID: "assets", Need: user.RightLook, Summary: "Assets of this site and of those below"},
-		func(_ context.Context, o *dispatch.Service, in *directory.Filter) (directory.Inventory, error) {
-			return o.Directory.Search(*in, time.Now())
+	HandleWithService(r, disp, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteAssets,
+		ID:      "assets",
+		Need:    user.RightViewSite,
+		Summary: "Assets of this site and of those below",
+	},
+		func(_ context.Context, svc *dispatch.Service, in *directory.Filter) (directory.Inventory, error) {
+			return svc.Directory.Search(*in, time.Now())
 		})
-	HandleWithService(s, disp, tag, api.Operation{Method: "GET", Path: RouteAssets + "/mine", ID: "own-assets", Need: user.RightOwn, Person: true, Summary: "The assets of one's own unit"},
-		func(ctx context.Context, o *dispatch.Service, _ *api.NoInput) (directory.Inventory, error) {
-			return o.OwnAssets(&api.CallerOf(ctx).Session.Account)
+	HandleWithService(r, disp, tag, api.Operation{
+		Method:     "GET",
+		Path:       RouteAssets + "/mine",
+		ID:         "own-assets",
+		Need:       user.RightOwnAlerts,
+		OwnAccount: true,
+		Summary:    "The assets of one's own unit",
+	},
+		func(ctx context.Context, svc *dispatch.Service, _ *api.NoInput) (directory.Inventory, error) {
+			return svc.OwnAssets(&api.CallerOf(ctx).Session.Account)
 		})
-	// Units and persons say who may sign and who sees whose tickets, so they are kept by who keeps the accounts.
-	entryRoutes(s, disp, tag, "unit", user.RightUsers, func(o *dispatch.Service) *directory.Units { return o.Directory.Units })
-	entryRoutes(s, disp, tag, "person", user.RightUsers, func(o *dispatch.Service) *directory.Persons { return o.Directory.Persons })
-	entryRoutes(s, disp, tag, "asset", user.RightTriage, func(o *dispatch.Service) *directory.Assets { return o.Directory.Assets })
+	// Units and persons determine who may sign and who sees which tickets, so changing them needs the right to manage
+	// accounts.
+	entryRoutes(r, disp, tag, "unit", user.RightUsers, func(svc *dispatch.Service) *directory.Units {
+		return svc.Directory.Units
+	})
+	entryRoutes(r, disp, tag, "person", user.RightUsers, func(svc *dispatch.Service) *directory.Persons {
+		return svc.Directory.Persons
+	})
+	entryRoutes(r, disp, tag, "asset", user.RightTriage, func(svc *dispatch.Service) *directory.Assets {
+		return svc.Directory.Assets
+	})
 }
 
-func entryRoutes[E any, P directory.Pointer[E]](s *api.Router, disp *dispatch.Service, tag, word string, need user.Right, list func(*dispatch.Service) *directory.List[E, P]) {
-	words := word + "s"
-	path := RouteDirectory + "/" + words
-	HandleWithService(s, disp, tag, api.Operation{Method: "POST", Path: path, ID: "save-" + word, Need: need, Summary: "Enter one of the " + words + ", or with its id and version change it"},
-		func(ctx context.Context, o *dispatch.Service, in *api.Body[E]) (P, error) {
-			return list(o).Save(ctx, in.Body)
+// entryRoutes adds the routes that save, remove, import and export one kind of directory entry.
+func entryRoutes[E any, P directory.Pointer[E]](
+	r *api.Router,
+	disp *dispatch.Service,
+	tag, noun string,
+	need user.Right,
+	list func(*dispatch.Service) *directory.List[E, P],
+) {
+	plural := noun + "s"
+	path := RouteDirectory + "/" + plural
+	HandleWithService(r, disp, tag, api.Operation{
+		Method:  "POST",
+		Path:    path,
+		ID:      "save-" + noun,
+		Need:    need,
+		Summary: "Enter one of the " + plural + ", or with its id and version change it",
+	},
+		func(ctx context.Context, svc *dispatch.Service, in *api.Body[E]) (P, error) {
+			return list(svc).Save(ctx, in.Body)
 		})
-	HandleOrder(s, disp, tag, api.Operation{Method: "DELETE", Path: path + "/{id}", ID: "remove-" + word, Need: need, Summary: "Remove one of the " + words},
-		func(ctx context.Context, o *dispatch.Service, in *api.PathID) error {
-			return list(o).Remove(ctx, in.ID)
+	HandleNoContent(r, disp, tag, api.Operation{
+		Method:  "DELETE",
+		Path:    path + "/{id}",
+		ID:      "remove-" + noun,
+		Need:    need,
+		Summary: "Remove one of the " + plural,
+	},
+		func(ctx context.Context, svc *dispatch.Service, in *api.PathID) error {
+			return list(svc).Remove(ctx, in.ID)
 		})
-	HandleWithService(s, disp, tag, api.Operation{Method: "POST", Path: path + "/import", ID: "import-" + words, Need: need, BodyMax: TableBytesMax*4/3 + 1<<16, Summary: "Enter a table of " + words},
-		func(ctx context.Context, o *dispatch.Service, in *api.Body[TableImport]) (directory.Imported, error) {
+	HandleWithService(r, disp, tag, api.Operation{
+		Method: "POST",
+		Path:   path + "/import",
+		ID:     "import-" + plural,
+		Need:   need,
+		// The limit leaves room for base64 encoding and for the other fields.
+		BodyMax: TableBytesMax*4/3 + 1<<16,
+		Summary: "Enter a table of " + plural,
+	},
+		func(ctx context.Context, svc *dispatch.Service, in *api.Body[TableImport]) (directory.Imported, error) {
 			t := in.Body
-			return list(o).Import(ctx, directory.Upload{Content: t.Content, Columns: t.Columns, Overwrite: t.Overwrite, ClearEmpty: t.ClearEmpty, Typed: t.Typed}, t.Trial)
+			return list(svc).Import(ctx, directory.Upload{
+				Content:    t.Content,
+				Columns:    t.Columns,
+				Overwrite:  t.Overwrite,
+				ClearEmpty: t.ClearEmpty,
+				Manual:     t.Typed,
+			}, t.DryRun)
 		})
-	HandleWithService(s, disp, tag, api.Operation{Method: "POST", Path: path + "/import/undo", ID: "undo-import-" + words, Need: need, Summary: "Undo an import of " + words},
-		func(ctx context.Context, o *dispatch.Service, in *api.Body[ImportUndo]) (directory.Undone, error) {
-			return list(o).Undo(ctx, in.Body.ID)
+	HandleWithService(r, disp, tag, api.Operation{
+		Method:  "POST",
+		Path:    path + "/import/undo",
+		ID:      "undo-import-" + plural,
+		Need:    need,
+		Summary: "Undo an import of " + plural,
+	},
+		func(ctx context.Context, svc *dispatch.Service, in *api.Body[ImportUndo]) (directory.Undone, error) {
+			return list(svc).Undo(ctx, in.Body.ID)
 		})
-	type form struct {
+	type templateParams struct {
 		Format   string `query:"format" enum:"csv,xlsx" default:"xlsx"`
 		Language string `query:"language" enum:"zh,en" default:"zh"`
 	}
-	template := api.Operation{Method: "GET", Path: path + "/template", ID: "template-" + words, Need: user.RightLook, Summary: "A table of " + words + " to fill in"}
-	huma.Register(s.Huma, template.Describe(tag), func(_ context.Context, in *form) (*huma.StreamResponse, error) {
-		return tableResponse(words, in.Format, list(disp).Template(in.Language != "en")), nil
-	})
-	export := api.Operation{Method: "POST", Path: path + "/export", ID: "export-" + words, Need: need, Audited: true, Reads: true, Summary: "All " + words + " as a table"}
-	huma.Register(s.Huma, export.Describe(tag), func(ctx context.Context, in *api.Body[TableExport]) (*huma.StreamResponse, error) {
-		rows, err := list(disp).Export(identity.Site(in.Body.Site), in.Body.Language != "en")
-		if err != nil {
-			return nil, s.Problem(ctx, export.ID, err)
-		}
-		return tableResponse(words, in.Body.Format, rows), nil
-	})
+	template := api.Operation{
+		Method:  "GET",
+		Path:    path + "/template",
+		ID:      "template-" + plural,
+		Need:    user.RightViewSite,
+		Summary: "A table of " + plural + " to fill in",
+	}
+	huma.Register(r.Huma, template.Describe(tag),
+		func(_ context.Context, in *templateParams) (*huma.StreamResponse, error) {
+			return tableResponse(plural, in.Format, list(disp).Template(in.Language != "en")), nil
+		})
+	export := api.Operation{
+		Method:   "POST",
+		Path:     path + "/export",
+		ID:       "export-" + plural,
+		Need:     need,
+		Audited:  true,
+		ReadOnly: true,
+		Summary:  "All " + plural + " as a table",
+	}
+	huma.Register(r.Huma, export.Describe(tag),
+		func(ctx context.Context, in *api.Body[TableExport]) (*huma.StreamResponse, error) {
+			rows, err := list(disp).Export(identity.Site(in.Body.Site), in.Body.Language != "en")
+			if err != nil {
+				return nil, r.Problem(ctx, export.ID, err)
+			}
+			return tableResponse(plural, in.Body.Format, rows), nil
+		})
 }
 
 // tableResponse sends rows, headings first, as a file.

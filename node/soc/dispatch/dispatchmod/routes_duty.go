@@ -13,7 +13,7 @@ import (
 	"fengsui/node/soc/notify/gateway"
 )
 
-// Routes of the duty room, and of how people are told.
+// These are the routes for duty and notification.
 const (
 	RouteDuty         = api.Prefix + "/duty"
 	RouteRoster       = RouteDuty + "/roster"
@@ -30,118 +30,221 @@ const (
 	RouteInbox         = api.Prefix + "/me/inbox"
 )
 
-// DutyLine is what somebody writes into the duty log.
+// DutyLine is a new entry of the duty log.
 type DutyLine struct {
 	Kind string `json:"kind" enum:"log,handover,takeover"`
 	Text string `json:"text,omitempty" maxLength:"1000"`
 }
 
-// DutyRemark says how a matter or a call has ended.
+// DutyRemark describes how a handover item or a call has ended. A call is a notification that is pursued until somebody
+// confirms it.
 type DutyRemark struct {
 	Text string `json:"text" minLength:"1" maxLength:"500"`
 }
 
-// InboxSeen names notices that somebody has seen.
+// InboxSeen lists the notices that a user has read.
 type InboxSeen struct {
 	IDs []string `json:"ids" maxItems:"200"`
 }
 
-type remarkOn struct {
+type remarkInput struct {
 	ID   string `path:"id" maxLength:"64"`
 	Body DutyRemark
 }
 
-// writerOf is the caller, as a line of a log names them.
-func writerOf(ctx context.Context) string {
+// callerName returns the caller's name as it appears in the duty log.
+func callerName(ctx context.Context) string {
 	if s := api.CallerOf(ctx).Session; s != nil {
-		return cmp.Or(s.Account.Full, s.Account.Name)
+		return cmp.Or(s.Account.FullName, s.Account.Name)
 	}
 	return "(operator)"
 }
 
-func dutyRoutes(s *api.Router, disp *dispatch.Service) {
+func dutyRoutes(r *api.Router, disp *dispatch.Service) {
 	const tag = "duty"
 	type week struct {
+		// Within is any moment of the requested week. It defaults to the current week.
 		Within time.Time `query:"week" doc:"any moment of it; without one, this week"`
 	}
-	HandleWithService(s, disp, tag, api.Operation{Method: "GET", Path: RouteDuty, ID: "duty", Need: user.RightLook, Summary: "Who is on duty now and in a week, and the log"},
-		func(ctx context.Context, o *dispatch.Service, in *week) (dispatch.Overview, error) {
-			b, err := o.Board(in.Within)
-			if !api.CallerOf(ctx).May(user.RightAlerts) {
-				b.Notes = []*duty.Note{}
+	HandleWithService(r, disp, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteDuty,
+		ID:      "duty",
+		Need:    user.RightViewSite,
+		Summary: "Who is on duty now and in a week, and the log",
+	},
+		func(ctx context.Context, svc *dispatch.Service, in *week) (dispatch.Overview, error) {
+			overview, err := svc.DutyOverview(in.Within)
+			// Only users with the right to read alerts may see the duty log.
+			if !api.CallerOf(ctx).HasRight(user.RightAlerts) {
+				overview.Notes = []*duty.Note{}
 			}
-			return b, err
+			return overview, err
 		})
-	HandleOrder(s, disp, tag, api.Operation{Method: "PUT", Path: RouteRoster, ID: "set-roster", Need: user.RightTriage, Summary: "Put a roster in force from a day on"},
-		func(ctx context.Context, o *dispatch.Service, in *api.Body[duty.Roster]) error {
-			return o.Duty.SetRoster(ctx, in.Body)
+	HandleNoContent(r, disp, tag, api.Operation{
+		Method:  "PUT",
+		Path:    RouteRoster,
+		ID:      "set-roster",
+		Need:    user.RightTriage,
+		Summary: "Put a roster in force from a day on",
+	},
+		func(ctx context.Context, svc *dispatch.Service, in *api.Body[duty.Roster]) error {
+			return svc.Duty.SetRoster(ctx, in.Body)
 		})
-	HandleOrder(s, disp, tag, api.Operation{Method: "POST", Path: RouteSwaps, ID: "swap-duty", Need: user.RightTriage, Summary: "Give one post of one watch to somebody else"},
-		func(ctx context.Context, o *dispatch.Service, in *api.Body[duty.Swap]) error {
-			return o.Duty.Swap(ctx, in.Body)
+	HandleNoContent(r, disp, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteSwaps,
+		ID:      "swap-duty",
+		Need:    user.RightTriage,
+		Summary: "Give one post of one watch to somebody else",
+	},
+		func(ctx context.Context, svc *dispatch.Service, in *api.Body[duty.Swap]) error {
+			return svc.Duty.Swap(ctx, in.Body)
 		})
-	HandleOrder(s, disp, tag, api.Operation{Method: "POST", Path: RouteDutyNotes, ID: "write-duty-note", Need: user.RightTriage, Summary: "Write into the log, hand over, take over"},
-		func(ctx context.Context, o *dispatch.Service, in *api.Body[DutyLine]) error {
-			return o.Duty.Write(ctx, writerOf(ctx), in.Body.Kind, in.Body.Text)
+	HandleNoContent(r, disp, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteDutyNotes,
+		ID:      "write-duty-note",
+		Need:    user.RightTriage,
+		Summary: "Write into the log, hand over, take over",
+	},
+		func(ctx context.Context, svc *dispatch.Service, in *api.Body[DutyLine]) error {
+			return svc.Duty.Write(ctx, callerName(ctx), in.Body.Kind, in.Body.Text)
 		})
-	HandleOrder(s, disp, tag, api.Operation{Method: "POST", Path: RouteDutyNoteDone, ID: "finish-duty-note", Need: user.RightTriage, Summary: "Say that what was handed over is done"},
-		func(ctx context.Context, o *dispatch.Service, in *remarkOn) error {
-			return o.Duty.Finish(ctx, writerOf(ctx), in.ID, in.Body.Text)
+	HandleNoContent(r, disp, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteDutyNoteDone,
+		ID:      "finish-duty-note",
+		Need:    user.RightTriage,
+		Summary: "Say that what was handed over is done",
+	},
+		func(ctx context.Context, svc *dispatch.Service, in *remarkInput) error {
+			return svc.Duty.Finish(ctx, callerName(ctx), in.ID, in.Body.Text)
 		})
 }
 
-func notifyRoutes(s *api.Router, disp *dispatch.Service) {
+func notifyRoutes(r *api.Router, disp *dispatch.Service) {
 	const tag = "notification"
-	HandleWithService(s, disp, tag, api.Operation{Method: "GET", Path: RouteChannels, ID: "channels", Need: user.RightSystem, Summary: "Channels without their secrets, and how they fare"},
-		func(_ context.Context, o *dispatch.Service, _ *api.NoInput) ([]notify.Standing, error) {
-			return o.Notifier.Channels()
+	HandleWithService(r, disp, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteChannels,
+		ID:      "channels",
+		Need:    user.RightSystem,
+		Summary: "Channels without their secrets, and how they fare",
+	},
+		func(_ context.Context, svc *dispatch.Service, _ *api.NoInput) ([]notify.ChannelStatus, error) {
+			return svc.Notifier.Channels()
 		})
-	HandleOrder(s, disp, tag, api.Operation{Method: "POST", Path: RouteChannels, ID: "save-channel", Need: user.RightSystem, Summary: "Enter a channel, or with its version change it"},
-		func(ctx context.Context, o *dispatch.Service, in *api.Body[notify.Channel]) error {
+	HandleNoContent(r, disp, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteChannels,
+		ID:      "save-channel",
+		Need:    user.RightSystem,
+		Summary: "Enter a channel, or with its version change it",
+	},
+		func(ctx context.Context, svc *dispatch.Service, in *api.Body[notify.Channel]) error {
 			if in.Body.Kind == gateway.File {
-				if err := s.CheckPath(ctx, in.Body.Address); err != nil {
+				if err := r.CheckPath(ctx, in.Body.Address); err != nil {
 					return err
 				}
 			}
-			return o.Notifier.SetChannel(ctx, in.Body, api.CallerOf(ctx).Local())
+			return svc.Notifier.SetChannel(ctx, in.Body, api.CallerOf(ctx).Local())
 		})
-	HandleOrder(s, disp, tag, api.Operation{Method: "DELETE", Path: RouteChannel, ID: "remove-channel", Need: user.RightSystem, Summary: "Remove a channel"},
-		func(ctx context.Context, o *dispatch.Service, in *api.PathID) error {
-			return o.Notifier.RemoveChannel(ctx, in.ID)
+	HandleNoContent(r, disp, tag, api.Operation{
+		Method:  "DELETE",
+		Path:    RouteChannel,
+		ID:      "remove-channel",
+		Need:    user.RightSystem,
+		Summary: "Remove a channel",
+	},
+		func(ctx context.Context, svc *dispatch.Service, in *api.PathID) error {
+			return svc.Notifier.RemoveChannel(ctx, in.ID)
 		})
-	HandleWithService(s, disp, tag, api.Operation{Method: "GET", Path: RouteNotifyRules, ID: "notify-rules", Need: user.RightLook, Summary: "What goes which way, and when"},
-		func(_ context.Context, o *dispatch.Service, _ *api.NoInput) (*notify.Rules, error) {
-			return o.Notifier.Rules()
+	HandleWithService(r, disp, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteNotifyRules,
+		ID:      "notify-rules",
+		Need:    user.RightViewSite,
+		Summary: "What goes which way, and when",
+	},
+		func(_ context.Context, svc *dispatch.Service, _ *api.NoInput) (*notify.Rules, error) {
+			return svc.Notifier.Rules()
 		})
-	HandleOrder(s, disp, tag, api.Operation{Method: "PUT", Path: RouteNotifyRules, ID: "set-notify-rules", Need: user.RightSystem, Summary: "Change what goes which way, and when"},
-		func(ctx context.Context, o *dispatch.Service, in *api.Body[notify.Rules]) error {
-			return o.Notifier.SetRules(ctx, in.Body)
+	HandleNoContent(r, disp, tag, api.Operation{
+		Method:  "PUT",
+		Path:    RouteNotifyRules,
+		ID:      "set-notify-rules",
+		Need:    user.RightSystem,
+		Summary: "Change what goes which way, and when",
+	},
+		func(ctx context.Context, svc *dispatch.Service, in *api.Body[notify.Rules]) error {
+			return svc.Notifier.SetRules(ctx, in.Body)
 		})
-	HandleWithService(s, disp, tag, api.Operation{Method: "POST", Path: RouteNotifyTests, ID: "test-call", Need: user.RightTriage, OrNeed: user.RightSystem, Summary: "Try whether people can be reached, or a channel"},
-		func(ctx context.Context, o *dispatch.Service, in *api.Body[dispatch.Test]) ([]*notify.Notice, error) {
-			return o.Test(ctx, writerOf(ctx), in.Body)
+	HandleWithService(r, disp, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteNotifyTests,
+		ID:      "test-call",
+		Need:    user.RightTriage,
+		OrNeed:  user.RightSystem,
+		Summary: "Try whether people can be reached, or a channel",
+	},
+		func(ctx context.Context, svc *dispatch.Service, in *api.Body[dispatch.TestRequest]) ([]*notify.Notice, error) {
+			return svc.SendTest(ctx, callerName(ctx), in.Body)
 		})
-	HandleWithService(s, disp, tag, api.Operation{Method: "GET", Path: RouteNotices, ID: "notices", Need: user.RightLook, Summary: "What became of messages; all of them for who may read alerts"},
-		func(ctx context.Context, o *dispatch.Service, in *dispatch.Filter) (dispatch.Receipts, error) {
-			return o.Receipts(*in, api.CallerOf(ctx).May(user.RightAlerts))
+	HandleWithService(r, disp, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteNotices,
+		ID:      "notices",
+		Need:    user.RightViewSite,
+		Summary: "What became of messages; all of them for who may read alerts",
+	},
+		func(ctx context.Context, svc *dispatch.Service, in *dispatch.Filter) (dispatch.Receipts, error) {
+			return svc.ListReceipts(*in, api.CallerOf(ctx).HasRight(user.RightAlerts))
 		})
-	HandleOrder(s, disp, tag, api.Operation{Method: "POST", Path: RouteNoticeConfirm, ID: "end-call", Need: user.RightTriage, Summary: "End a call, and say who was reached how"},
-		func(ctx context.Context, o *dispatch.Service, in *remarkOn) error {
-			_, err := o.Notifier.Confirm(ctx, in.ID, "", notify.Answer{By: writerOf(ctx), Note: in.Body.Text})
+	HandleNoContent(r, disp, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteNoticeConfirm,
+		ID:      "end-call",
+		Need:    user.RightTriage,
+		Summary: "End a call, and say who was reached how",
+	},
+		func(ctx context.Context, svc *dispatch.Service, in *remarkInput) error {
+			_, err := svc.Notifier.Confirm(ctx, in.ID, "", notify.Answer{By: callerName(ctx), Note: in.Body.Text})
 			return err
 		})
 
 	me := func(ctx context.Context) *user.Account { return &api.CallerOf(ctx).Session.Account }
-	HandleWithService(s, disp, tag, api.Operation{Method: "GET", Path: RouteInbox, ID: "inbox", Person: true, Whole: true, Summary: "What one has been told"},
-		func(ctx context.Context, o *dispatch.Service, _ *api.NoInput) (notify.Inbox, error) {
-			return o.Notifier.Inbox(me(ctx).Name)
+	HandleWithService(r, disp, tag, api.Operation{
+		Method:         "GET",
+		Path:           RouteInbox,
+		ID:             "inbox",
+		OwnAccount:     true,
+		NeedsSetupDone: true,
+		Summary:        "What one has been told",
+	},
+		func(ctx context.Context, svc *dispatch.Service, _ *api.NoInput) (notify.Inbox, error) {
+			return svc.Notifier.Inbox(me(ctx).Name)
 		})
-	HandleOrder(s, disp, tag, api.Operation{Method: "POST", Path: RouteInbox + "/read", ID: "read-inbox", Person: true, Whole: true, Summary: "Mark notices as seen"},
-		func(ctx context.Context, o *dispatch.Service, in *api.Body[InboxSeen]) error {
-			return o.Notifier.MarkRead(ctx, me(ctx).Name, in.Body.IDs)
+	HandleNoContent(r, disp, tag, api.Operation{
+		Method:         "POST",
+		Path:           RouteInbox + "/read",
+		ID:             "read-inbox",
+		OwnAccount:     true,
+		NeedsSetupDone: true,
+		Summary:        "Mark notices as seen",
+	},
+		func(ctx context.Context, svc *dispatch.Service, in *api.Body[InboxSeen]) error {
+			return svc.Notifier.MarkRead(ctx, me(ctx).Name, in.Body.IDs)
 		})
-	HandleOrder(s, disp, tag, api.Operation{Method: "POST", Path: RouteInbox + "/{id}/confirm", ID: "confirm-notice", Person: true, Whole: true, Summary: "Confirm a notice, which ends its call"},
-		func(ctx context.Context, o *dispatch.Service, in *api.PathID) error {
-			return o.Confirm(ctx, in.ID, me(ctx))
+	HandleNoContent(r, disp, tag, api.Operation{
+		Method:         "POST",
+		Path:           RouteInbox + "/{id}/confirm",
+		ID:             "confirm-notice",
+		OwnAccount:     true,
+		NeedsSetupDone: true,
+		Summary:        "Confirm a notice, which ends its call",
+	},
+		func(ctx context.Context, svc *dispatch.Service, in *api.PathID) error {
+			return svc.Confirm(ctx, in.ID, me(ctx))
 		})
 }

@@ -1,4 +1,5 @@
-// Package dispatchtext writes a site's directory, duty roster and receipts for a terminal. It asks no node.
+// Package dispatchtext formats a site's directory, duty roster and delivery receipts for a terminal. It does not
+// contact a node.
 package dispatchtext
 
 import (
@@ -20,7 +21,8 @@ import (
 	"fengsui/node/soc/notify/gateway"
 )
 
-// Printer writes for one reader. The commands of directory, duty and notification share their translations.
+// Printer formats text in one reader's language. The directory, duty and notification commands share their
+// translations.
 type Printer struct {
 	i18n.Printer
 	out io.Writer
@@ -28,24 +30,24 @@ type Printer struct {
 
 // For returns the Printer for the reader of w.
 func For(w io.Writer) Printer {
-	w = localize.Within(w, "dispatch")
+	w = localize.WithContext(w, "dispatch")
 	return Printer{terminal.PrinterOf(w), w}
 }
 
-func (p Printer) written(t *terminal.Table) string {
+func (p Printer) render(t *terminal.Table) string {
 	if t.Len() == 0 {
-		_ = t.Print(p.out) // it writes nothing, and notes that the list is empty
+		_ = t.Print(p.out) // prints nothing, but records that the list is empty
 		return ""
 	}
 	var b strings.Builder
-	_ = t.Print(localize.Like(p.out, &b)) // a Builder takes everything
+	_ = t.Print(localize.WithLanguageOf(p.out, &b)) // writing to a Builder cannot fail
 	return b.String()
 }
 
-func minute(t time.Time) string { return beijing.Format(t, "01-02 15:04") }
+func formatMinute(t time.Time) string { return beijing.Format(t, "01-02 15:04") }
 
-// namer returns what puts names in the place of IDs and stored roles.
-func namer(c dispatch.Contacts) func(kind string, ids ...string) string {
+// nameResolver returns a function that replaces IDs and stored role names with display names.
+func nameResolver(c dispatch.Contacts) func(kind string, ids ...string) string {
 	names := map[[2]string]string{}
 	for _, u := range c.Units {
 		names[[2]string{"unit", u.ID}] = u.Name
@@ -65,83 +67,96 @@ func namer(c dispatch.Contacts) func(kind string, ids ...string) string {
 	}
 }
 
-// Units lists them.
+// Units formats the list of units.
 func (p Printer) Units(c dispatch.Contacts) string {
-	t, name := terminal.NewTable("id", "version", "unit", "within", "filing", "networks", "roles"), namer(c)
+	t := terminal.NewTable("id", "version", "unit", "within", "filing", "networks", "roles")
+	name := nameResolver(c)
 	for _, u := range c.Units {
 		filing := "whole"
+		// Unfiled lists the units whose registration details are incomplete.
 		if slices.Contains(c.Unfiled, u.ID) {
 			filing = "incomplete"
 		}
-		t.Row(u.ID, u.Version, u.Name, name("unit", u.Parent), terminal.Word(filing), strings.Join(u.Networks, ", "), name("role", u.Roles...))
+		t.Row(u.ID, u.Version, u.Name, name("unit", u.Parent), terminal.Word(filing), strings.Join(u.Networks, ", "),
+			name("role", u.Roles...))
 	}
-	return p.written(t)
+	return p.render(t)
 }
 
-// Persons lists them.
+// Persons formats the list of persons.
 func (p Printer) Persons(c dispatch.Contacts) string {
-	t, name := terminal.NewTable("id", "version", "name", "unit", "phone", "mail", "account", "filed", "deputy", "roles"), namer(c)
-	for _, x := range c.Persons {
-		t.Row(x.ID, x.Version, x.Name, name("unit", x.Unit), x.Phone, x.Mail, x.Account, p.filed(x.Filed), name("person", x.Deputy), name("role", x.Roles...))
+	t := terminal.NewTable("id", "version", "name", "unit", "phone", "mail", "account", "filed", "deputy", "roles")
+	name := nameResolver(c)
+	for _, person := range c.Persons {
+		t.Row(person.ID, person.Version, person.Name, name("unit", person.Unit), person.Phone, person.Mail,
+			person.Account, p.filingRole(person.FiledRole),
+			name("person", person.Deputy), name("role", person.Roles...))
 	}
-	return p.written(t)
+	return p.render(t)
 }
 
-// filed words what a person is filed as. A unit's leader is not the leader of a shift.
-func (p Printer) filed(as string) string {
-	return i18n.Printer{Language: p.Language, Context: "directory"}.T(as)
+// filingRole translates the role under which a person is filed. It uses its own context, because a unit's leader is not
+// the leader of a shift.
+func (p Printer) filingRole(role string) string {
+	return i18n.Printer{Language: p.Language, Context: "directory"}.T(role)
 }
 
-// Roles lists those that the site has to fill, or that somebody holds.
+// Roles formats the roles that the site must fill or that have a holder.
 func (p Printer) Roles(c dispatch.Contacts) string {
-	t, name := terminal.NewTable("role", "stored as", "lacks", "held by"), namer(c)
+	t := terminal.NewTable("role", "stored as", "lacks", "held by")
+	name := nameResolver(c)
 	for _, r := range c.Roles {
-		if r.Ours || len(r.Persons) > 0 {
-			t.Row(r.ZH, r.Role, map[string]terminal.Word{"nobody": "a holder", "deputy": "a deputy"}[r.Lack], terminal.Cut(name("person", r.Persons...), 60))
+		// MustFill means that this site must fill the role. Shortfall is set if a holder or a deputy is missing.
+		if r.MustFill || len(r.Persons) > 0 {
+			t.Row(r.ZH, r.Role, map[string]terminal.Word{"nobody": "a holder", "deputy": "a deputy"}[r.Shortfall],
+				terminal.Cut(name("person", r.Persons...), 60))
 		}
 	}
-	return p.written(t)
+	return p.render(t)
 }
 
-// Assets lists a page of them.
+// Assets formats a page of assets.
 func (p Printer) Assets(found directory.Inventory) string {
 	t := terminal.NewTable("site", "id", "ip", "name", "type", "system", "place", "unit", "owner", "marks")
 	for _, f := range found.Assets {
 		a := f.Asset
-		marks := slices.Concat([]string{p.T(a.Importance)}, a.Data, a.Tags)
+		labels := slices.Concat([]string{p.T(a.Importance)}, a.Data, a.Tags)
 		for i, kind := range a.Data {
-			marks[1+i] = p.T(kind)
+			labels[1+i] = p.T(kind)
 		}
 		if a.CII {
-			marks = append(marks, p.T("CII"))
+			labels = append(labels, p.T("CII"))
 		}
-		t.Row(f.Site.String(), a.ID, a.IP, a.Name, a.Type, a.System, a.Place, f.Unit, a.Owner, strings.Join(marks, ", "))
+		t.Row(f.Site.String(), a.ID, a.IP, a.Name, a.Type, a.System, a.Place, f.Unit, a.Owner,
+			strings.Join(labels, ", "))
 	}
-	return p.written(t) + p.Sprintf("%d of %d\n", len(found.Assets), found.Total)
+	return p.render(t) + p.Sprintf("%d of %d\n", len(found.Assets), found.Total)
 }
 
-// Board writes the week's watches and the log.
-func (p Printer) Board(b dispatch.Overview) string {
-	watches := b.Watches
-	if b.Now != nil && b.Now.Start.Before(b.Monday) {
-		watches = append([]duty.Watch{*b.Now}, watches...)
+// Overview formats the week's shifts and the duty log.
+func (p Printer) Overview(overview dispatch.Overview) string {
+	watches := overview.Watches
+	// A Watch is one occurrence of a shift. Include the current one if it began before the week that is shown.
+	if overview.Now != nil && overview.Now.Start.Before(overview.Monday) {
+		watches = append([]duty.Watch{*overview.Now}, watches...)
 	}
-	out := p.watchTable(watches, b.Now)
-	if b.Roster == nil {
+	out := p.watchTable(watches, overview.Now)
+	if overview.Roster == nil {
 		out = p.T("nobody is on duty: there is no roster (see: fengsui help duty roster)\n")
 	}
 	log := terminal.NewTable("id", "at", "kind", "by", "text", "done")
-	for _, n := range b.Notes {
-		log.Row(n.ID, minute(n.At), terminal.Word(n.Kind), n.By, n.Text, n.Outcome)
+	for _, n := range overview.Notes {
+		log.Row(n.ID, formatMinute(n.At), terminal.Word(n.Kind), n.By, n.Text, n.Outcome)
 	}
 	if log.Len() > 0 {
-		out += "\n" + p.written(log)
+		out += "\n" + p.render(log)
 	}
 	return out
 }
 
 func (p Printer) weekday(t time.Time) string {
-	if t = t.In(duty.Zone); p.Language == i18n.Chinese {
+	t = t.In(duty.Zone)
+	if p.Language == i18n.Chinese {
 		return "周" + string([]rune("日一二三四五六")[t.Weekday()])
 	}
 	return beijing.Format(t, "Mon")
@@ -150,38 +165,42 @@ func (p Printer) weekday(t time.Time) string {
 func (p Printer) watchTable(watches []duty.Watch, now *duty.Watch) string {
 	week := terminal.NewTable(append([]string{"", "from", "shift"}, duty.Posts()...)...)
 	for _, w := range watches {
-		row := []any{" ", p.weekday(w.Start) + " " + minute(w.Start), w.Shift, "", "", "", ""}
+		// A row has a marker for the current shift, the start, the shift's name, and then one column for each post.
+		row := []any{" ", p.weekday(w.Start) + " " + formatMinute(w.Start), w.Shift, "", "", "", ""}
 		if now != nil && w.Start.Equal(now.Start) {
 			row[0] = p.T("now")
 		}
-		for _, s := range w.Seats {
+		for _, s := range w.Holders {
 			row[3+slices.Index(duty.Posts(), s.Post)] = cmp.Or(s.Name, p.T("NOBODY"))
 		}
 		week.Row(row...)
 	}
-	return p.written(week)
+	return p.render(week)
 }
 
-// Channels lists them.
-func (p Printer) Channels(list []notify.Standing) string {
+// Channels formats the list of channels.
+func (p Printer) Channels(list []notify.ChannelStatus) string {
 	t := terminal.NewTable("name", "way", "address", "on", "accepted", "waiting", "failed", "last error")
 	for _, s := range list {
-		if s.Error = p.Message(s.Error); s.Error == "" && s.Unchecked > 0 {
+		s.Error = p.Message(s.Error)
+		if s.Error == "" && s.Unchecked > 0 {
 			s.Error = p.Sprintf("%d %v", s.Unchecked, gateway.ErrUnchecked)
 		}
-		t.Row(s.Channel.ID, terminal.Word(s.Channel.Kind), s.Channel.Address, terminal.Word(fmt.Sprint(!s.Channel.Off)), s.Accepted, s.Waiting, s.Failed, s.Error)
+		t.Row(s.Channel.ID, terminal.Word(s.Channel.Kind), s.Channel.Address,
+			terminal.Word(fmt.Sprint(!s.Channel.Off)), s.Accepted, s.Waiting, s.Failed, s.Error)
 	}
-	return p.written(t)
+	return p.render(t)
 }
 
-// Receipts writes each notice, and below it whom it reached how.
+// Receipts formats each notice, followed by its deliveries.
 func (p Printer) Receipts(r dispatch.Receipts) string {
 	var b strings.Builder
 	line := func(format string, args ...any) {
 		b.WriteString(strings.TrimRight(terminal.Clean(p.Sprintf(format, args...)), " ") + "\n")
 	}
-	way := func(at time.Time, who, channel, state, why string) {
-		line("  %s  %s %s %s  %s", minute(at), terminal.Pad(who, 10), terminal.Pad(channel, 10), terminal.Pad(p.T(state), 8), p.Message(why))
+	deliveryLine := func(at time.Time, who, channel, state, why string) {
+		line("  %s  %s %s %s  %s", formatMinute(at), terminal.Pad(who, 10), terminal.Pad(channel, 10),
+			terminal.Pad(p.T(state), 8), p.Message(why))
 	}
 	inbox := p.T("inbox")
 	for _, n := range r.Notices {
@@ -193,24 +212,26 @@ func (p Printer) Receipts(r dispatch.Receipts) string {
 		for _, round := range n.Rounds {
 			names := map[string]string{}
 			for _, p := range round.People {
-				if names[p.Person] = p.Name; !p.Read.IsZero() {
-					way(p.Read, p.Name, inbox, "read", "")
+				names[p.Person] = p.Name
+				if !p.Read.IsZero() {
+					deliveryLine(p.Read, p.Name, inbox, "read", "")
 				} else if p.Account != "" && !round.At.IsZero() {
-					way(round.At, p.Name, inbox, "unread", "")
+					deliveryLine(round.At, p.Name, inbox, "unread", "")
 				}
 			}
 			names[""] = p.T("all")
 			for _, d := range round.Deliveries {
 				if d.State == notify.Unchecked {
 					d.Error = gateway.ErrUnchecked.Error()
+					// Summary means that the message was combined with others.
 				} else if d.Summary {
 					d.Error = "in a summary"
 				}
-				way(d.At, names[d.Person], d.Channel, d.State, d.Error)
+				deliveryLine(d.At, names[d.Person], d.Channel, d.State, d.Error)
 			}
 		}
 		if a := n.Answer; a != nil {
-			line("  %s  confirmed by %s  %s", minute(a.At), a.By, a.Note)
+			line("  %s  confirmed by %s  %s", formatMinute(a.At), a.By, a.Note)
 		}
 	}
 	if len(r.Notices) < r.Total || r.Total == 0 {

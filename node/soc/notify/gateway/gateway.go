@@ -29,34 +29,37 @@ const (
 	File     = "file"
 )
 
-// Kinds lists them.
+// Kinds returns all kinds of gateways.
 func Kinds() []string { return []string{SMS, Mail, WeCom, DingTalk, Webhook, File} }
 
 const timeout = 10 * time.Second
 
-// ErrRefused is wrapped by errors that another try would only repeat, the address guard's among them.
+// ErrRefused is wrapped by permanent errors, for which a retry is pointless. These include rejections by the address
+// guard.
 var ErrRefused = egress.ErrRefused
 
-// Gateway says where letters go, and how.
+// Gateway holds the address and settings of an external system that accepts messages.
 type Gateway struct {
 	Kind    string `json:"kind" enum:"sms,mail,wecom,dingtalk,webhook,file"`
 	Address string `json:"address" maxLength:"1024" doc:"a URL; for mail smtp:// (STARTTLS), smtps:// or smtp+plain://host:port; for file a directory"`
 	From    string `json:"from,omitempty" maxLength:"128" doc:"mail: the sender"`
 	User    string `json:"user,omitempty" maxLength:"128" doc:"mail, sms: logs in with the secret"`
 	Secret  string `json:"secret,omitempty" maxLength:"512" doc:"password, token or signing key; never shown again"`
-	Body    string `json:"body,omitempty" maxLength:"2048" doc:"sms: JSON, XML or a form, with {phone}, {text}, {id} and {secret}; none: a GET, with these in the query"`
-	Expect  string `json:"expect,omitempty" maxLength:"128" doc:"sms: text that only a successful answer contains, or HTTP 2xx if the status alone tells"`
-	Roots   string `json:"roots,omitempty" maxLength:"16384" doc:"PEM: who signs the gateway's certificate, instead of the system's roots"`
-	Local   bool   `json:"local,omitempty" doc:"may be on the node's own machine; only the node's operator says so"`
+	// Body is the request template of an SMS gateway. If it is empty, the request is a GET and the placeholders are in
+	// the query of Address.
+	Body   string `json:"body,omitempty" maxLength:"2048" doc:"sms: JSON, XML or a form, with {phone}, {text}, {id} and {secret}; none: a GET, with these in the query"`
+	Expect string `json:"expect,omitempty" maxLength:"128" doc:"sms: text that only a successful answer contains, or HTTP 2xx if the status alone tells"`
+	Roots  string `json:"roots,omitempty" maxLength:"16384" doc:"PEM: who signs the gateway's certificate, instead of the system's roots"`
+	Local  bool   `json:"local,omitempty" doc:"may be on the node's own machine; only the node's operator says so"`
 
 	Protocol string `json:"protocol,omitempty" enum:",mas" doc:"sms: mas is China Mobile's cloud MAS, with user as apId and secret as secretKey; none: the template in body"`
 	Company  string `json:"company,omitempty" maxLength:"128" doc:"mas: ecName"`
 	Sign     string `json:"sign,omitempty" maxLength:"64" doc:"mas: the code of the SMS signature"`
 }
 
-// Message is one message on its way. Webhooks and files get it as JSON.
+// Message is an outgoing message. Webhooks and files get it as JSON.
 type Message struct {
-	ID     string    `json:"id"` // the same at every try
+	ID     string    `json:"id"` // the same on every attempt
 	Site   string    `json:"site"`
 	Kind   string    `json:"kind"`
 	At     time.Time `json:"at"`
@@ -65,24 +68,25 @@ type Message struct {
 	Title  string    `json:"title"`
 	Text   string    `json:"text"`
 	Link   string    `json:"link,omitempty"`
-	To     []Contact `json:"to"` // one, for a gateway that is Personal
+	To     []Contact `json:"to"` // exactly one if the gateway IsPerRecipient
 }
 
-// Contact is how somebody is reached.
+// Contact holds a recipient's contact details.
 type Contact struct {
 	Name  string `json:"name"`
 	Phone string `json:"phone,omitempty"`
 	Mail  string `json:"mail,omitempty"`
 }
 
-// Personal tells that each person gets a letter of their own. The other kinds post one for all.
-func (g *Gateway) Personal() bool { return g.Kind == Mail || g.Kind == SMS }
+// IsPerRecipient reports whether each recipient gets a separate message. The other kinds post one message for all
+// recipients.
+func (g *Gateway) IsPerRecipient() bool { return g.Kind == Mail || g.Kind == SMS }
 
-// Check says what is wrong with a gateway, without calling it.
+// Check validates the gateway's settings without contacting it.
 func (g *Gateway) Check() error {
 	if g.Kind == File {
 		if !filepath.IsAbs(g.Address) {
-			return errors.New("the address of a file drop is the whole path of a directory")
+			return errors.New("the address of a file drop must be an absolute directory path")
 		}
 		return nil
 	}
@@ -95,7 +99,8 @@ func (g *Gateway) Check() error {
 	case !slices.Contains(Kinds(), g.Kind):
 		return fmt.Errorf("the kind is one of %s", strings.Join(Kinds(), ", "))
 	case err != nil || u.Hostname() == "" || u.User != nil || !slices.Contains(schemes, u.Scheme):
-		return fmt.Errorf("the address is a URL without user and password that begins with %s://", strings.Join(schemes, ":// or "))
+		return fmt.Errorf("the address is a URL without user and password that begins with %s://",
+			strings.Join(schemes, ":// or "))
 	case g.Roots != "" && !x509.NewCertPool().AppendCertsFromPEM([]byte(g.Roots)):
 		return errors.New("roots holds no certificate in PEM")
 	case g.Kind == Mail && (u.Port() == "" || !isMailbox(g.From)):
@@ -108,31 +113,32 @@ func (g *Gateway) Check() error {
 	return nil
 }
 
-// Send returns nil when the gateway has said that it took the letter. Whether anybody gets it is not known by that.
-func (g *Gateway) Send(ctx context.Context, l Message) error {
+// Send returns nil if the gateway reports that it accepted the message. That does not prove that a person received it.
+func (g *Gateway) Send(ctx context.Context, msg Message) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	l.Title = document.EscapeControls(l.Title)
-	l.Text = document.EscapeControls(strings.NewReplacer("\r\n", "\r\n", "\r", "\n").Replace(l.Text)) // A lone CR is a line end too.
+	msg.Title = document.EscapeControls(msg.Title)
+	// Convert a lone CR to LF, and leave CRLF as it is.
+	msg.Text = document.EscapeControls(strings.NewReplacer("\r\n", "\r\n", "\r", "\n").Replace(msg.Text))
 	switch g.Kind {
 	case Mail:
-		return g.mail(ctx, l)
+		return g.sendMail(ctx, msg)
 	case SMS:
-		return g.sms(ctx, l)
+		return g.sendSMS(ctx, msg)
 	case WeCom, DingTalk:
-		return g.robot(ctx, l)
+		return g.sendRobot(ctx, msg)
 	}
-	body, err := json.Marshal(l)
+	body, err := json.Marshal(msg)
 	if err != nil {
-		return fmt.Errorf("write the letter: %w", err)
+		return fmt.Errorf("write the email: %w", err)
 	}
 	if g.Kind == File {
-		return durable.WriteFile(filepath.Join(g.Address, l.ID+".json"), append(body, '\n'), 0o640)
+		return durable.WriteFile(filepath.Join(g.Address, msg.ID+".json"), append(body, '\n'), 0o640)
 	}
-	return g.webhook(ctx, l.ID, body)
+	return g.sendWebhook(ctx, msg.ID, body)
 }
 
-func (g *Gateway) tls(host string) *tls.Config {
+func (g *Gateway) tlsConfig(host string) *tls.Config {
 	c := &tls.Config{ServerName: host, MinVersion: tls.VersionTLS12}
 	if g.Roots != "" {
 		c.RootCAs = x509.NewCertPool()
@@ -141,13 +147,14 @@ func (g *Gateway) tls(host string) *tls.Config {
 	return c
 }
 
-// discreet keeps of an error what helps to mend a channel. Others quote the URL, or what was answered by something that is no gateway.
-func discreet(err error) error {
-	if line, ok := errors.AsType[*net.OpError](err); ok {
-		return line
+// sanitizeError keeps only the part of an error that helps to fix a channel. Other errors may quote the URL, or the
+// response of a server that is not a gateway.
+func sanitizeError(err error) error {
+	if opErr, ok := errors.AsType[*net.OpError](err); ok {
+		return opErr
 	}
-	if proof, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
-		return proof
+	if certErr, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
+		return certErr
 	}
 	if errors.Is(err, context.DeadlineExceeded) {
 		return fmt.Errorf("no answer within %v", timeout)

@@ -16,11 +16,11 @@ import (
 )
 
 const (
-	jsonType       = "application/json"
-	answerBytesMax = 64 << 10
+	jsonType         = "application/json"
+	maxResponseBytes = 64 << 10
 )
 
-// call posts a body, or without one gets, and returns the answer.
+// call sends a POST with body, or a GET if body is empty, and returns the response body.
 func (g *Gateway) call(ctx context.Context, address string, header http.Header, body []byte) ([]byte, error) {
 	method := http.MethodPost
 	if len(body) == 0 {
@@ -28,16 +28,21 @@ func (g *Gateway) call(ctx context.Context, address string, header http.Header, 
 	}
 	r, err := http.NewRequestWithContext(ctx, method, address, bytes.NewReader(body))
 	if err != nil {
-		return nil, fmt.Errorf("%w: the address is no URL", ErrRefused)
+		return nil, fmt.Errorf("%w: the address is not a valid URL", ErrRefused)
 	}
 	r.Header = header
-	client := egress.NewClient(egress.Options{Guard: egress.Remote(g.Local), TLS: g.tls(""), MaxHeaderBytes: answerBytesMax})
-	answer, err := client.Transport.RoundTrip(r) // a redirect is refused by its status, whatever its Location holds
+	client := egress.NewClient(egress.Options{
+		Guard:          egress.Remote(g.Local),
+		TLS:            g.tlsConfig(""),
+		MaxHeaderBytes: maxResponseBytes,
+	})
+	// a redirect is rejected by its status code, regardless of its Location
+	resp, err := client.Transport.RoundTrip(r)
 	if err != nil {
-		return nil, discreet(err)
+		return nil, sanitizeError(err)
 	}
-	defer answer.Body.Close()
-	switch code := answer.StatusCode; {
+	defer resp.Body.Close()
+	switch code := resp.StatusCode; {
 	case code == http.StatusTooManyRequests && g.IsRobot():
 		return nil, fmt.Errorf("%w: the gateway answers %d", ErrRateLimited, code)
 	case code >= 500 || code == http.StatusTooManyRequests || code == http.StatusRequestTimeout:
@@ -45,20 +50,22 @@ func (g *Gateway) call(ctx context.Context, address string, header http.Header, 
 	case code/100 != 2:
 		return nil, fmt.Errorf("%w: the gateway answers %d", ErrRefused, code)
 	}
-	if body, err = io.ReadAll(io.LimitReader(answer.Body, answerBytesMax)); err != nil {
-		return nil, discreet(err)
+	body, err = io.ReadAll(io.LimitReader(resp.Body, maxResponseBytes))
+	if err != nil {
+		return nil, sanitizeError(err)
 	}
 	return body, nil
 }
 
-// sign uses SHA-256 and not SM3, for that is what DingTalk asks, and what every receiver of webhooks can check.
+// sign returns the HMAC of text. It uses SHA-256 rather than SM3, because DingTalk requires it and every webhook
+// receiver can verify it.
 func (g *Gateway) sign(text string) []byte {
 	mac := hmac.New(sha256.New, []byte(g.Secret))
 	mac.Write([]byte(text))
 	return mac.Sum(nil)
 }
 
-func (g *Gateway) webhook(ctx context.Context, id string, body []byte) error {
+func (g *Gateway) sendWebhook(ctx context.Context, id string, body []byte) error {
 	header := http.Header{"Content-Type": {jsonType}, "Idempotency-Key": {id}}
 	if now := strconv.FormatInt(time.Now().Unix(), 10); g.Secret != "" {
 		header.Set("X-Fengsui-Timestamp", now)

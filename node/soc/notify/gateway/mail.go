@@ -33,19 +33,19 @@ func isMailbox(text string) bool {
 	return err == nil && a.Address == text
 }
 
-// capped is a connection from which only so much is read: net/smtp takes an answer of any length.
-type capped struct {
+// limitedConn is a connection with a limit on the bytes read, because net/smtp accepts a response of any length.
+type limitedConn struct {
 	net.Conn
 	rest io.Reader
 }
 
-func (c capped) Read(b []byte) (int, error) { return c.rest.Read(b) }
+func (c limitedConn) Read(b []byte) (int, error) { return c.rest.Read(b) }
 
-func (g *Gateway) mail(ctx context.Context, l Message) error {
-	if len(l.To) != 1 || !isMailbox(l.To[0].Mail) {
+func (g *Gateway) sendMail(ctx context.Context, msg Message) error {
+	if len(msg.To) != 1 || !isMailbox(msg.To[0].Mail) {
 		return fmt.Errorf("%w: the directory has no mail address", ErrRefused)
 	}
-	step, err := g.submit(ctx, l.To[0].Mail, g.compose(l))
+	step, err := g.submit(ctx, msg.To[0].Mail, g.compose(msg))
 	answer, answered := errors.AsType[*textproto.Error](err)
 	switch {
 	case err == nil:
@@ -55,10 +55,10 @@ func (g *Gateway) mail(ctx context.Context, l Message) error {
 	case answered:
 		return fmt.Errorf("the server answers %s with %d", step, answer.Code)
 	}
-	return discreet(err)
+	return sanitizeError(err)
 }
 
-// submit returns the step at which it failed.
+// submit runs the SMTP exchange. On failure, step names the step that failed.
 func (g *Gateway) submit(ctx context.Context, to string, message []byte) (step string, err error) {
 	u, err := url.Parse(g.Address)
 	if err != nil {
@@ -68,27 +68,27 @@ func (g *Gateway) submit(ctx context.Context, to string, message []byte) (step s
 	if err != nil {
 		return "", err
 	}
-	defer func() { _ = raw.Close() }()                                         // all is said
-	defer context.AfterFunc(ctx, func() { _ = raw.SetDeadline(time.Now()) })() // fails only when it is closed
-	var conn net.Conn = capped{raw, io.LimitReader(raw, answerBytesMax)}
+	defer func() { _ = raw.Close() }()                                         // the exchange is over
+	defer context.AfterFunc(ctx, func() { _ = raw.SetDeadline(time.Now()) })() // fails only if the connection is closed
+	var conn net.Conn = limitedConn{raw, io.LimitReader(raw, maxResponseBytes)}
 	if u.Scheme == "smtps" {
-		conn = tls.Client(conn, g.tls(u.Hostname()))
+		conn = tls.Client(conn, g.tlsConfig(u.Hostname()))
 	}
 	c, err := smtp.NewClient(conn, u.Hostname())
 	if err != nil {
 		return "the call", err
 	}
-	host, _ := os.Hostname() // without one, another name is taken
-	if err := c.Hello(greeting(host, g.From, raw.LocalAddr())); err != nil {
+	host, _ := os.Hostname() // on error, ehloName falls back to another name
+	if err := c.Hello(ehloName(host, g.From, raw.LocalAddr())); err != nil {
 		return "the greeting", err
 	}
 	if u.Scheme == "smtp" {
-		if err := c.StartTLS(g.tls(u.Hostname())); err != nil {
+		if err := c.StartTLS(g.tlsConfig(u.Hostname())); err != nil {
 			return "STARTTLS", err
 		}
 	}
 	if g.User != "" {
-		if err := c.Auth(&login{answers: []string{g.User, g.Secret}}); err != nil {
+		if err := c.Auth(&smtpAuth{answers: []string{g.User, g.Secret}}); err != nil {
 			return "the login", err
 		}
 	}
@@ -103,54 +103,61 @@ func (g *Gateway) submit(ctx context.Context, to string, message []byte) (step s
 		_, err = w.Write(message)
 		err = errors.Join(err, w.Close())
 	}
-	_ = c.Quit() // it has been taken, or not
+	_ = c.Quit() // the outcome is already decided
 	return "the message", err
 }
 
-var qualifiedName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^([a-z0-9][a-z0-9-]*\.)+[a-z][a-z0-9-]*$`) })
+var qualifiedName = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^([a-z0-9][a-z0-9-]*\.)+[a-z][a-z0-9-]*$`)
+})
 
-// greeting is the name for EHLO. RFC 5321 §4.1.1.1 wants a fully qualified one or an address, and many servers refuse anything else.
-func greeting(host, from string, local net.Addr) string {
+// ehloName returns the name for EHLO. RFC 5321 §4.1.1.1 requires a fully qualified name or an address literal, and many
+// servers reject anything else.
+func ehloName(host, from string, local net.Addr) string {
 	for _, name := range []string{host, from[strings.LastIndex(from, "@")+1:]} {
 		name = strings.ToLower(name)
-		if qualifiedName().MatchString(name) && !strings.HasPrefix(name, "localhost.") && !slices.Contains([]string{".localdomain", ".local", ".novalocal"}, path.Ext(name)) {
+		if qualifiedName().MatchString(name) && !strings.HasPrefix(name, "localhost.") &&
+			!slices.Contains([]string{".localdomain", ".local", ".novalocal"}, path.Ext(name)) {
 			return name
 		}
 	}
-	at, _ := netip.ParseAddrPort(local.String()) // that of a TCP connection
+	at, _ := netip.ParseAddrPort(local.String()) // a TCP address always parses
 	if ip := at.Addr().Unmap().WithZone(""); ip.Is6() {
 		return "[IPv6:" + ip.String() + "]"
 	}
 	return "[" + at.Addr().Unmap().String() + "]"
 }
 
-// login is AUTH PLAIN, or LOGIN for the many servers that know only that.
-type login struct{ answers []string }
+// smtpAuth implements AUTH PLAIN, or LOGIN for the many servers that support only that.
+type smtpAuth struct{ answers []string }
 
-func (a *login) Start(server *smtp.ServerInfo) (string, []byte, error) {
+func (a *smtpAuth) Start(server *smtp.ServerInfo) (string, []byte, error) {
 	if slices.Contains(server.Auth, "PLAIN") {
 		return "PLAIN", []byte("\x00" + strings.Join(a.answers, "\x00")), nil
 	}
 	return "LOGIN", nil, nil
 }
 
-func (a *login) Next(_ []byte, more bool) (answer []byte, err error) {
+func (a *smtpAuth) Next(_ []byte, more bool) (answer []byte, err error) {
 	switch {
 	case !more:
 	case len(a.answers) == 0:
 		err = errors.New("the server asks for more than user and password")
 	default:
-		answer, a.answers = []byte(a.answers[0]), a.answers[1:]
+		answer = []byte(a.answers[0])
+		a.answers = a.answers[1:]
 	}
 	return answer, err
 }
 
-// subject writes a title as a header's value. mime.WordEncoder would pass the 76 characters that RFC 2047 §2 allows a line, and leave an ASCII title that
-// looks like an encoded word for the reader's program to decode.
-func subject(title string) string {
-	const plainBytes, wordBytes = 69, 39 // what fits behind "Subject: "
+// encodeSubject encodes a title as a header value. mime.WordEncoder would exceed the 76 characters per line that RFC
+// 2047 §2 allows, and would not encode an ASCII title that looks like an encoded word, which the mail client would then
+// decode.
+func encodeSubject(title string) string {
+	const plainBytes, wordBytes = 69, 39 // the lengths that fit after "Subject: "
 	title = fmt.Sprintf("%.200s", strings.Join(strings.Fields(strings.ToValidUTF8(title, "\uFFFD")), " "))
-	if len(title) <= plainBytes && !strings.Contains(title, "=?") && !strings.ContainsFunc(title, func(r rune) bool { return r < ' ' || r > '~' }) {
+	if len(title) <= plainBytes && !strings.Contains(title, "=?") &&
+		!strings.ContainsFunc(title, func(r rune) bool { return r < ' ' || r > '~' }) {
 		return title
 	}
 	var words []string
@@ -159,21 +166,22 @@ func subject(title string) string {
 		for end < len(title) && !utf8.RuneStart(title[end]) {
 			end--
 		}
-		words, title = append(words, "=?utf-8?b?"+base64.StdEncoding.EncodeToString([]byte(title[:end]))+"?="), title[end:]
+		words = append(words, "=?utf-8?b?"+base64.StdEncoding.EncodeToString([]byte(title[:end]))+"?=")
+		title = title[end:]
 	}
 	return strings.Join(words, "\r\n ")
 }
 
-func (g *Gateway) compose(l Message) []byte {
+func (g *Gateway) compose(msg Message) []byte {
 	const lineBytes = 57 // 76 in base64
 	_, domain, _ := strings.Cut(g.From, "@")
 	var b bytes.Buffer
 	for _, header := range [][2]string{
 		{"From", g.From},
-		{"To", l.To[0].Mail},
-		{"Subject", subject(l.Title)},
-		{"Date", l.At.Format(time.RFC1123Z)},
-		{"Message-ID", "<" + l.ID + "@" + domain + ">"},
+		{"To", msg.To[0].Mail},
+		{"Subject", encodeSubject(msg.Title)},
+		{"Date", msg.At.Format(time.RFC1123Z)},
+		{"Message-ID", "<" + msg.ID + "@" + domain + ">"},
 		{"Auto-Submitted", "auto-generated"},
 		{"MIME-Version", "1.0"},
 		{"Content-Type", "text/plain; charset=utf-8"},
@@ -182,7 +190,9 @@ func (g *Gateway) compose(l Message) []byte {
 		b.WriteString(header[0] + ": " + header[1] + "\r\n")
 	}
 	b.WriteString("\r\n")
-	for line := range slices.Chunk([]byte(strings.NewReplacer("\r\n", "\r\n", "\r", "\r\n", "\n", "\r\n").Replace(l.Text)), lineBytes) {
+	// Convert all line endings to CRLF, and write the text as lines of base64.
+	for line := range slices.Chunk([]byte(strings.NewReplacer("\r\n", "\r\n", "\r", "\r\n", "\n",
+		"\r\n").Replace(msg.Text)), lineBytes) {
 		b.WriteString(base64.StdEncoding.EncodeToString(line) + "\r\n")
 	}
 	return b.Bytes()

@@ -14,19 +14,20 @@ import (
 	"time"
 )
 
-// RobotLetters is how much of a text a robot is sent. WeCom takes 2048 bytes.
-const RobotLetters = 500
+// MaxRobotRunes is the maximum number of characters sent to a robot. WeCom accepts 2048 bytes.
+const MaxRobotRunes = 500
 
-// ErrRateLimited says that a robot takes nothing until its Cooldown has passed.
+// ErrRateLimited means that a robot rejects all messages until its Cooldown has passed.
 var ErrRateLimited = errors.New("rate limit")
 
 // rateLimitCodes are the values of errcode for too many messages.
 var rateLimitCodes = map[string][]int{DingTalk: {130101, 410100}, WeCom: {45009, 45033}}
 
-// IsRobot tells a group robot. Both kinds take 20 messages a minute.
+// IsRobot reports whether the gateway is a group chat robot (WeCom or DingTalk). Both kinds accept 20 messages a
+// minute.
 func (g *Gateway) IsRobot() bool { return g.Kind == WeCom || g.Kind == DingTalk }
 
-// Cooldown is how long a robot refuses messages once its limit was passed.
+// Cooldown returns how long a robot rejects messages after its rate limit is exceeded.
 func (g *Gateway) Cooldown() time.Duration {
 	if g.Kind == DingTalk {
 		return 10 * time.Minute
@@ -34,22 +35,24 @@ func (g *Gateway) Cooldown() time.Duration {
 	return time.Minute
 }
 
-// robot posts plain text to a group, and mentions those it is for.
-func (g *Gateway) robot(ctx context.Context, l Message) error {
+// sendRobot posts plain text to a group chat and mentions the recipients.
+func (g *Gateway) sendRobot(ctx context.Context, msg Message) error {
 	phones := []string{}
-	for _, c := range l.To {
+	for _, c := range msg.To {
 		if number := domesticNumber(c.Phone); number != "" && !slices.Contains(phones, number) {
 			phones = append(phones, number)
 		}
 	}
-	// Even in plain text these make links and mentions.
-	content := strings.NewReplacer("<", "＜", "@", "＠").Replace(fmt.Sprintf("%.*s", RobotLetters, l.Text))
+	// These characters create links and mentions even in plain text.
+	content := strings.NewReplacer("<", "＜", "@", "＠").Replace(fmt.Sprintf("%.*s", MaxRobotRunes, msg.Text))
 	text := map[string]any{"content": content}
-	message, address := map[string]any{"msgtype": "text", "text": text}, g.Address
+	message := map[string]any{"msgtype": "text", "text": text}
+	address := g.Address
 	if g.Kind == WeCom {
 		text["mentioned_mobile_list"] = phones
 	} else {
-		if message["at"] = map[string]any{"atMobiles": phones}; len(phones) > 0 { // DingTalk wants each number in the text too
+		message["at"] = map[string]any{"atMobiles": phones}
+		if len(phones) > 0 { // DingTalk wants each number in the text too
 			text["content"] = content + "\n@" + strings.Join(phones, " @")
 		}
 		address = g.signedAddress()
@@ -58,16 +61,16 @@ func (g *Gateway) robot(ctx context.Context, l Message) error {
 	if err == nil {
 		body, err = g.call(ctx, address, http.Header{"Content-Type": {jsonType + "; charset=utf-8"}}, body)
 	}
-	var answer struct{ Errcode *int } // robots say no with 200
+	var answer struct{ Errcode *int } // robots report errors with HTTP status 200
 	switch {
 	case err != nil:
 		return err
 	case json.Unmarshal(body, &answer) != nil || answer.Errcode == nil:
-		return errors.New("the answer is not that of a robot")
+		return errors.New("the response is not in the chat bot format")
 	case slices.Contains(rateLimitCodes[g.Kind], *answer.Errcode):
-		return fmt.Errorf("%w: the robot answers errcode %d", ErrRateLimited, *answer.Errcode)
+		return fmt.Errorf("%w: the chat bot returned errcode %d", ErrRateLimited, *answer.Errcode)
 	case *answer.Errcode != 0:
-		return fmt.Errorf("the robot answers errcode %d", *answer.Errcode)
+		return fmt.Errorf("the chat bot returned errcode %d", *answer.Errcode)
 	}
 	return nil
 }
@@ -77,9 +80,14 @@ func (g *Gateway) signedAddress() string {
 	if g.Secret == "" {
 		return g.Address
 	}
-	now, joint := strconv.FormatInt(time.Now().UnixMilli(), 10), "?"
+	now := strconv.FormatInt(time.Now().UnixMilli(), 10)
+	separator := "?"
 	if strings.Contains(g.Address, "?") {
-		joint = "&"
+		separator = "&"
 	}
-	return g.Address + joint + url.Values{"timestamp": {now}, "sign": {base64.StdEncoding.EncodeToString(g.sign(now + "\n" + g.Secret))}}.Encode()
+	return g.Address + separator +
+		url.Values{
+			"timestamp": {now},
+			"sign":      {base64.StdEncoding.EncodeToString(g.sign(now + "\n" + g.Secret))},
+		}.Encode()
 }

@@ -16,36 +16,39 @@ import (
 )
 
 const (
-	// MAS is the protocol of China Mobile's cloud MAS.
+	// MAS is the protocol of China Mobile's cloud MAS, an SMS gateway service.
 	MAS = "mas"
-	// ExpectMAS is stored with a MAS gateway, so that a release without that protocol does not take a refusal for a success.
+	// ExpectMAS is stored with a MAS gateway, so that a release without that protocol does not mistake a rejection for
+	// a success.
 	ExpectMAS = `"rspcod":"success"`
 	// ExpectStatus is the Expect of a gateway that reports every refusal by its HTTP status.
 	ExpectStatus = "HTTP 2xx"
 
-	smsLetters = 300
+	maxSMSRunes = 300
 )
 
-// ErrUnchecked says that an SMS gateway has answered, and that its settings do not say what a success looks like. Check refuses such settings; stored ones are
-// still used.
+// ErrUnchecked means that an SMS gateway responded, but its settings define no success response. Check rejects such
+// settings, but settings that are already stored are still used.
 var ErrUnchecked = errors.New("sent, but the gateway's answer is not checked: set expect for this channel")
 
 func (g *Gateway) checkSMS(query string) error {
 	switch {
 	case g.Protocol == MAS && (g.Company == "" || g.User == "" || g.Secret == "" || g.Sign == ""):
 		return errors.New("a MAS gateway needs company (ecName), user (apId), secret (secretKey) and sign")
+	// A MAS gateway with all of its credentials needs no further checks.
 	case g.Protocol == MAS:
 	case g.Protocol != "":
 		return fmt.Errorf("the protocol is %.20q: want %s, or none for a template", g.Protocol, MAS)
 	case !strings.Contains(query+g.Body, "{phone}") || !strings.Contains(query+g.Body, "{text}"):
-		return errors.New("the body or the query of an SMS gateway names {phone} and {text}")
+		return errors.New("the body or the query of an SMS gateway must contain {phone} and {text}")
 	case strings.TrimSpace(g.Expect) == "":
-		return fmt.Errorf(`an SMS gateway needs expect: text that only a successful answer contains, like "code":0, or %s if it refuses by HTTP status`, ExpectStatus)
+		return fmt.Errorf(`an SMS gateway needs expect: text that only a successful answer contains, like "code":0, or %s if it refuses by HTTP status`,
+			ExpectStatus)
 	}
 	return nil
 }
 
-// plainNumber is a telephone number without the marks that group its digits.
+// plainNumber removes spaces and dashes from a phone number.
 func plainNumber(phone string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsSpace(r) || unicode.Is(unicode.Dash, r) {
@@ -55,7 +58,8 @@ func plainNumber(phone string) string {
 	}, phone)
 }
 
-// domesticNumber also drops the country code of a mainland mobile number, which MAS and the robots know by its 11 digits.
+// domesticNumber is like plainNumber, but also drops the country code of a mainland mobile number, because MAS and the
+// robots expect 11 digits.
 func domesticNumber(phone string) string {
 	number := plainNumber(phone)
 	for _, code := range []string{"+86", "0086", "86"} {
@@ -67,24 +71,31 @@ func domesticNumber(phone string) string {
 }
 
 func escapeJSON(text string) string {
-	quoted, _ := json.Marshal(text) // a string always can
+	quoted, _ := json.Marshal(text) // marshaling a string cannot fail
 	return string(quoted[1 : len(quoted)-1])
 }
 
-func (g *Gateway) sms(ctx context.Context, l Message) error {
-	if len(l.To) != 1 || l.To[0].Phone == "" {
+func (g *Gateway) sendSMS(ctx context.Context, msg Message) error {
+	if len(msg.To) != 1 || msg.To[0].Phone == "" {
 		return fmt.Errorf("%w: the directory has no telephone number", ErrRefused)
 	}
-	number, text := plainNumber(l.To[0].Phone), fmt.Sprintf("%.*s", smsLetters, l.Text)
+	number := plainNumber(msg.To[0].Phone)
+	text := fmt.Sprintf("%.*s", maxSMSRunes, msg.Text)
 	if g.Protocol == MAS {
-		return g.mas(ctx, domesticNumber(number), text)
+		return g.sendMAS(ctx, domesticNumber(number), text)
 	}
-	fill := func(template string, escape func(string) string) string { // in one pass: a text that says {secret} gets nothing
-		return strings.NewReplacer("{phone}", escape(number), "{text}", escape(text), "{id}", escape(l.ID), "{secret}", escape(g.Secret)).Replace(template)
+	// one pass, so that {secret} in the message text is not expanded
+	fill := func(template string, escape func(string) string) string {
+		return strings.NewReplacer("{phone}", escape(number), "{text}", escape(text), "{id}", escape(msg.ID),
+			"{secret}", escape(g.Secret)).Replace(template)
 	}
-	body, mediaType, escape := strings.TrimSpace(g.Body), "application/x-www-form-urlencoded", url.QueryEscape
+	// The template's first character selects the encoding: XML, JSON, or else a form.
+	body := strings.TrimSpace(g.Body)
+	mediaType := "application/x-www-form-urlencoded"
+	escape := url.QueryEscape
 	if strings.HasPrefix(body, "<") {
-		mediaType, escape = "text/xml", html.EscapeString
+		mediaType = "text/xml"
+		escape = html.EscapeString
 	} else if strings.IndexAny(body, "{[") == 0 {
 		mediaType, escape = jsonType, escapeJSON
 	}
@@ -95,28 +106,30 @@ func (g *Gateway) sms(ctx context.Context, l Message) error {
 		header.Set("Authorization", "Bearer "+g.Secret)
 	}
 	address := g.Address
-	if place, query, ok := strings.Cut(address, "?"); ok {
-		address = place + "?" + fill(query, url.QueryEscape)
+	if baseURL, query, ok := strings.Cut(address, "?"); ok {
+		address = baseURL + "?" + fill(query, url.QueryEscape)
 	}
 	switch answer, err := g.call(ctx, address, header, []byte(fill(body, escape))); {
 	case err != nil:
 		return err
 	case strings.TrimSpace(g.Expect) == "":
 		return ErrUnchecked
-	case g.Expect != ExpectStatus && !says(answer, g.Expect):
-		return fmt.Errorf("the gateway's answer does not say %q", g.Expect)
+	case g.Expect != ExpectStatus && !responseContains(answer, g.Expect):
+		return fmt.Errorf("the gateway's response does not contain %q", g.Expect)
 	}
 	return nil
 }
 
-// says tells whether an answer contains the expected text, however its JSON is spaced.
-func says(answer []byte, expect string) bool {
+// responseContains reports whether a response contains the expected text, ignoring JSON whitespace.
+func responseContains(answer []byte, expect string) bool {
 	var compact bytes.Buffer
 	return containsWhole(string(answer), expect) ||
-		json.Compact(&compact, answer) == nil && containsWhole(compact.String(), strings.NewReplacer(`" : `, `":`, `": `, `":`, `, "`, `,"`).Replace(expect))
+		json.Compact(&compact, answer) == nil &&
+			containsWhole(compact.String(), strings.NewReplacer(`" : `, `":`, `": `, `":`, `, "`, `,"`).Replace(expect))
 }
 
-// containsWhole does not match part of a number: the result code 1 is neither 103 nor -1.
+// containsWhole reports whether text contains part, without matching inside a number: the result code 1 matches neither
+// 103 nor -1.
 func containsWhole(text, part string) bool {
 	digit := func(s string, i int) bool { return i >= 0 && i < len(s) && '0' <= s[i] && s[i] <= '9' }
 	for at := 0; at < len(text); at++ {
@@ -125,15 +138,16 @@ func containsWhole(text, part string) bool {
 			break
 		}
 		at += skip
-		before := digit(part, 0) && (digit(text, at-1) || strings.HasSuffix(text[:at], "-"))
-		if after := digit(part, len(part)-1) && digit(text, at+len(part)); !before && !after {
+		continuesBefore := digit(part, 0) && (digit(text, at-1) || strings.HasSuffix(text[:at], "-"))
+		if continuesAfter := digit(part, len(part)-1) &&
+			digit(text, at+len(part)); !continuesBefore && !continuesAfter {
 			return true
 		}
 	}
 	return false
 }
 
-// masRefusals explains the documented values of rspcod. Another try would repeat each.
+// masRefusals explains the documented values of rspcod. All of them are permanent errors.
 var masRefusals = map[string]string{
 	"IllegalMac":      "check the secret",
 	"InvalidUsrOrPwd": "check company, user and secret",
@@ -143,17 +157,25 @@ var masRefusals = map[string]string{
 	"TooManyMobiles":  "too many telephone numbers",
 }
 
-// mas submits a plain message: JSON in base64, with an MD5 over its fields and the secret, which is not sent.
-func (g *Gateway) mas(ctx context.Context, number, text string) error {
+// sendMAS submits a plain message: JSON in base64, with an MD5 over its fields and the secret. The secret itself is not
+// sent.
+func (g *Gateway) sendMAS(ctx context.Context, number, text string) error {
 	text = strings.ToValidUTF8(text, "\uFFFD")                                     // as JSON will carry it
 	mac := md5.Sum([]byte(g.Company + g.User + g.Secret + number + text + g.Sign)) //nolint:gosec // MAS prescribes it
 	request, err := json.Marshal(map[string]string{
-		"ecName": g.Company, "apId": g.User, "mobiles": number, "content": text, "sign": g.Sign, "addSerial": "", "mac": fmt.Sprintf("%x", mac),
+		"ecName":    g.Company,
+		"apId":      g.User,
+		"mobiles":   number,
+		"content":   text,
+		"sign":      g.Sign,
+		"addSerial": "",
+		"mac":       fmt.Sprintf("%x", mac),
 	})
 	if err != nil {
 		return fmt.Errorf("write the request: %w", err)
 	}
-	body, err := g.call(ctx, g.Address, http.Header{"Content-Type": {jsonType + "; charset=utf-8"}}, base64.StdEncoding.AppendEncode(nil, request))
+	body, err := g.call(ctx, g.Address, http.Header{"Content-Type": {jsonType + "; charset=utf-8"}},
+		base64.StdEncoding.AppendEncode(nil, request))
 	var answer struct {
 		Rspcod  string
 		Success bool

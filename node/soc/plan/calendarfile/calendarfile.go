@@ -1,4 +1,4 @@
-// Package calendarfile reads holiday calendars as spreadsheets save them, and writes the lines that plan.ReadCalendar reads.
+// Package calendarfile converts holiday calendars saved by spreadsheets into the lines that plan.ReadCalendar parses.
 //
 // Concurrency: there is no shared state.
 package calendarfile
@@ -20,33 +20,56 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// rowsMax bounds rows, and days: every day of 50 years fits.
-const rowsMax = 20_000
+// maxRows limits both rows and days. It is enough for every day of 50 years.
+const maxRows = 20_000
 
 const (
-	off  = "off"
-	work = "work"
+	kindOff  = "off"
+	kindWork = "work"
 )
 
-// Format reads calendars.
+// Format returns the list file format for holiday calendars.
 func Format() listfile.Format {
 	return listfile.Format{
-		RowsMax: rowsMax, Template: []string{"date", "weekday", "day", "occasion"},
+		RowsMax: maxRows, Template: []string{"date", "weekday", "day", "occasion"},
 		Fields: []table.Field{
-			{Name: "date", ZH: "日期", Example: "2027-01-01", Aliases: []string{"时间", "起止日期", "起止时间", "开始日期", "起始日期", "开始时间", "公历日期", "start", "from", "dates"}},
+			{
+				Name:    "date",
+				ZH:      "日期",
+				Example: "2027-01-01",
+				Aliases: []string{"时间", "起止日期", "起止时间", "开始日期", "起始日期", "开始时间", "公历日期", "start", "from", "dates"},
+			},
 			{Name: "end", ZH: "结束日期", Aliases: []string{"截止日期", "终止日期", "结束时间", "to", "until"}},
 			{Name: "year", ZH: "年份", Aliases: []string{"年度", "年"}},
 			{Name: "weekday", ZH: "星期", Example: "Fri", Aliases: []string{"星期几", "周几", "周", "week"}},
-			{Name: "day", ZH: "安排", Example: off, Aliases: []string{"类型", "日期类型", "类别", "状态", "性质", "休/班", "班/休", "放假/上班", "上班/放假", "上班/休息", "休息/上班", "工作安排", "type", "status"}},
-			{Name: "occasion", ZH: "节日", Example: "元旦", Aliases: []string{"节假日", "节日名称", "节假日名称", "假期", "假期名称", "名称", "事由", "holiday", "name"}},
+			{
+				Name:    "day",
+				ZH:      "安排",
+				Example: kindOff,
+				Aliases: []string{
+					"类型", "日期类型", "类别", "状态", "性质", "休/班", "班/休",
+					"放假/上班", "上班/放假", "上班/休息", "休息/上班", "工作安排", "type", "status",
+				},
+			},
+			{
+				Name:    "occasion",
+				ZH:      "节日",
+				Example: "元旦",
+				Aliases: []string{"节假日", "节日名称", "节假日名称", "假期", "假期名称", "名称", "事由", "holiday", "name"},
+			},
 			{Name: "remark", ZH: "备注", Aliases: []string{"说明", "note"}},
 			{Name: "days_off", ZH: "放假日期", Aliases: []string{"放假时间", "放假安排", "休息日期", "放假调休日期", "放假起止日期", "放假开始日期"}},
-			{Name: "days_worked", ZH: "上班日期", Aliases: []string{"调休上班", "调休上班日期", "调休上班时间", "调休上班日", "补班", "补班日期", "补班时间", "上班时间"}},
+			{
+				Name:    "days_worked",
+				ZH:      "上班日期",
+				Aliases: []string{"调休上班", "调休上班日期", "调休上班时间", "调休上班日", "补班", "补班日期", "补班时间", "上班时间"},
+			},
 			{Name: "is_off", ZH: "是否放假", Aliases: []string{"是否休息", "是否节假日", "是否休息日", "isOffDay", "is_holiday"}},
 			{Name: "is_worked", ZH: "是否上班", Aliases: []string{"是否工作日", "is_workday"}},
 		},
+		// A file is canonical if plan.ReadCalendar accepts it without conversion.
 		Canonical: func(text []byte) bool {
-			if bytes.Count(text, []byte("\n")) > rowsMax+1 {
+			if bytes.Count(text, []byte("\n")) > maxRows+1 {
 				return false
 			}
 			_, err := plan.ReadCalendar("", bytes.NewReader(text))
@@ -56,28 +79,30 @@ func Format() listfile.Format {
 	}
 }
 
-type day struct{ kind, occasion, place string }
+// day is one calendar entry. kind is kindOff or kindWork, and position locates it in the input, for error messages.
+type day struct{ kind, occasion, position string }
 
 type calendar struct {
 	*listfile.Reading
 	days map[time.Time]day
-	year int // that a title names; 0: none
+	year int // year named in a title; 0 if none
 }
 
 func convert(r *listfile.Reading) []byte {
 	c := &calendar{Reading: r, days: map[time.Time]day{}}
 	for s := range r.Files {
-		if bytes.Count(s.Text, []byte("\n")) > 2*rowsMax { // blank lines may be between the rows
-			r.Fault("", "a calendar has at most %d rows", rowsMax)
+		if bytes.Count(s.Text, []byte("\n")) > 2*maxRows { // blank lines may be between the rows
+			r.AddError("", "a calendar has at most %d rows", maxRows)
 			break
 		}
 		c.year = 0
-		if beginsWithDate.MatchString(document.Fold(string(s.Text[:min(len(s.Text), 64)]))) { // 节假日 in its first row is no heading
-			c.lines(s.Text)
+		// a first row that begins with a date is no header, even if it contains 节假日
+		if beginsWithDate.MatchString(document.Fold(string(s.Text[:min(len(s.Text), 64)]))) {
+			c.readLines(s.Text)
 		} else if t, text := r.Table(s); t != nil {
-			c.table(t)
+			c.readTable(t)
 		} else {
-			c.lines(text)
+			c.readLines(text)
 		}
 	}
 	var body []byte
@@ -87,21 +112,29 @@ func convert(r *listfile.Reading) []byte {
 	return body
 }
 
-func (c *calendar) table(t *table.Table) {
+// readTable reads the rows of a table with headings. It reports an error for a skipped row that looks like a calendar
+// entry.
+func (c *calendar) readTable(t *table.Table) {
 	for _, skip := range t.Summary.Skipped {
-		if words := strings.Fields(document.Fold(skip.Text)); len(words) > 1 && beginsWithDate.MatchString(words[0]) && slices.ContainsFunc(words, func(w string) bool { return kindOf(w) != "" }) {
-			c.Fault(table.Place(skip.Sheet, skip.Row), "%.40q is a day, but was not read as a row: begin with the template", skip.Text)
+		if words := strings.Fields(document.Fold(skip.Text)); len(words) > 1 && beginsWithDate.MatchString(words[0]) &&
+			slices.ContainsFunc(words, func(w string) bool { return kindOf(w) != "" }) {
+			c.AddError(table.Place(skip.Sheet, skip.Row),
+				"%.40q is a day, but was not read as a row: begin with the template", skip.Text)
 		}
 	}
 	years := map[string]int{} // by sheet
-	for row := range c.Use(t) {
+	for row := range c.ValidRows(t) {
 		if _, known := years[row.Sheet]; !known {
 			years[row.Sheet] = cmp.Or(yearIn(row.Sheet), titleYear(t, row.Sheet))
 		}
 		cell := func(field string) string { return listfile.Cell(row, field) }
-		place, occasion := row.Place(), cmp.Or(cell("occasion"), cell("remark"))
+		place := row.Place()
+		occasion := cmp.Or(cell("occasion"), cell("remark"))
 		year := cmp.Or(yearIn(cell("year")), years[row.Sheet])
-		date, daysOff, daysWorked := cell("date"), cell("days_off"), cell("days_worked")
+		date := cell("date")
+		daysOff := cell("days_off")
+		daysWorked := cell("days_worked")
+		// An end date turns the date, or else the first day off, into a range.
 		if end := cell("end"); !listfile.Blank(end) && listfile.Blank(date) {
 			daysOff += "~" + end
 		} else if !listfile.Blank(end) {
@@ -111,25 +144,27 @@ func (c *calendar) table(t *table.Table) {
 		case strings.HasPrefix(date, "#"):
 			continue
 		case listfile.Blank(date) && listfile.Blank(daysOff) && listfile.Blank(daysWorked):
-			c.Fault(place, "it has no date; if the dates are in a column that was not recognised, name it with --column HEADING=date")
+			c.AddError(place,
+				"it has no date; if the dates are in a column that was not recognised, name it with --column HEADING=date")
 		case !listfile.Blank(date):
 			kind, err := kindOfRow(row)
 			if err != nil {
-				c.Fault(place, "%v", err)
+				c.AddError(place, "%v", err)
 				continue
 			}
 			c.add(day{kind, occasion, place}, date, cell("weekday"), year)
 		}
 		if !listfile.Blank(daysOff) {
-			c.add(day{off, occasion, place}, daysOff, "", year)
+			c.add(day{kindOff, occasion, place}, daysOff, "", year)
 		}
 		if !listfile.Blank(daysWorked) {
-			c.add(day{work, occasion, place}, daysWorked, "", year)
+			c.add(day{kindWork, occasion, place}, daysWorked, "", year)
 		}
 	}
 }
 
-// titleYear is the one year that the titles of a sheet name. A date among them is when the table was made.
+// titleYear returns the year named in the titles of a sheet, or 0 unless there is exactly one. A full date in a title
+// is the table's creation date, and is ignored.
 func titleYear(t *table.Table, sheet string) (year int) {
 	for _, skip := range t.Summary.Skipped {
 		if y := yearIn(document.Fold(skip.Text)); y != 0 && skip.Sheet == sheet {
@@ -143,26 +178,33 @@ func titleYear(t *table.Table, sheet string) (year int) {
 }
 
 func kindOf(word string) string {
-	switch word = strings.ToLower(strings.ReplaceAll(word, " ", "")); word {
-	case off, "holiday", "dayoff", "rest", "休", "假", "休息", "休息日", "放假", "休假", "假日", "假期", "节假日", "法定节假日", "法定假日", "放假调休", "调休放假", "补休", "补假", "周末", "公休", "公休日":
-		return off
-	case work, "workday", "workingday", "班", "上班", "工作", "工作日", "补班", "调班", "调休上班", "调休补班", "调休工作日", "上班(调休)", "调休(上班)", "正常上班":
-		return work
+	word = strings.ToLower(strings.ReplaceAll(word, " ", ""))
+	switch word {
+	case kindOff, "holiday", "dayoff", "rest", "休", "假", "休息", "休息日", "放假", "休假", "假日", "假期", "节假日", "法定节假日", "法定假日",
+		"放假调休", "调休放假", "补休", "补假", "周末", "公休", "公休日":
+		return kindOff
+	case kindWork, "workday", "workingday", "班", "上班", "工作", "工作日", "补班", "调班", "调休上班", "调休补班", "调休工作日", "上班(调休)",
+		"调休(上班)", "正常上班":
+		return kindWork
 	}
 	return ""
 }
 
+// kindOfRow returns off or work for a row. It tries the day column, the yes/no columns, and then the remark and the
+// occasion.
 func kindOfRow(row table.Row) (string, error) {
 	word := listfile.Cell(row, "day")
 	if kind := kindOf(word); kind != "" {
 		return kind, nil
 	}
-	for _, question := range []struct{ field, yes, no string }{{"is_off", off, work}, {"is_worked", work, off}} {
-		switch strings.ToLower(listfile.Cell(row, question.field)) {
+	for _, column := range []struct{ field, yes, no string }{
+		{"is_off", kindOff, kindWork}, {"is_worked", kindWork, kindOff},
+	} {
+		switch strings.ToLower(listfile.Cell(row, column.field)) {
 		case "是", "yes", "y", "true", "1", "√":
-			return question.yes, nil
+			return column.yes, nil
 		case "否", "no", "n", "false", "0", "×":
-			return question.no, nil
+			return column.no, nil
 		}
 	}
 	if _, has := row.Cell("day"); has {
@@ -171,8 +213,8 @@ func kindOfRow(row table.Row) (string, error) {
 	if kind := cmp.Or(kindOf(listfile.Cell(row, "remark")), kindOf(listfile.Cell(row, "occasion"))); kind != "" {
 		return kind, nil
 	}
-	if _, has := row.Cell("days_worked"); has && row.Heading("days_off") == "" { // the days to work have their own column
-		return off, nil
+	if _, has := row.Cell("days_worked"); has && row.Heading("days_off") == "" { // working days have their own column
+		return kindOff, nil
 	}
 	return "", errors.New("no column says whether the day is off or worked: name it with --column HEADING=day, or the dates with --column HEADING=days_off")
 }
@@ -182,64 +224,71 @@ var (
 	beginsWithDate = regexp.MustCompile(`^"?20\d\d[-/.年]\d\d?[-/.月]\d`)
 )
 
-// lines reads rows without headings: the dates, then in any order a weekday, off or work, and the occasion.
-func (c *calendar) lines(text []byte) {
+// readLines reads rows without headings: the dates, then in any order a weekday, "off" or "work", and the occasion.
+func (c *calendar) readLines(text []byte) {
 	for number, line := range listfile.Lines(text) {
 		place := listfile.Line(number)
-		if line = document.Fold(strings.ReplaceAll(line, "\t", ",")); strings.HasPrefix(line, "#") || c.Stopped() {
+		line = document.Fold(strings.ReplaceAll(line, "\t", ","))
+		if strings.HasPrefix(line, "#") || c.Stopped() {
 			continue
 		}
-		c.Row()
+		c.CountRow()
+		// A line without a date before the first entry is a title, which may name the year.
 		if !hasDate.MatchString(line) && len(c.days) == 0 {
 			c.year = cmp.Or(yearIn(line), c.year)
 			c.Skip(place, "%.40q has no date", line)
 			continue
 		}
 		var dates, words []string
-		d, weekday := day{place: place}, ""
+		d, weekday := day{position: place}, ""
 		for word := range strings.FieldsFuncSeq(line, func(r rune) bool { return strings.ContainsRune(`,;" `, r) }) {
-			_, isWeekday := weekdayOf(word)
+			_, isWeekday := parseWeekday(word)
 			switch kind := kindOf(word); {
 			case kind != "" && d.kind != "" && kind != d.kind:
-				c.Fault(place, "it says both off and work: write one of them a line")
+				c.AddError(place, "it says both off and work: write one of them a line")
 			case kind != "":
 				d.kind = kind
+			// A date begins with a digit and comes before "off" or "work". A range mark belongs to the dates too.
 			case word[0] >= '0' && word[0] <= '9' && d.kind == "" || rangeMark.FindString(word) == word:
 				dates = append(dates, word)
 			case isWeekday:
 				weekday = word
 			case hasDate.MatchString(word):
-				c.Fault(place, "%.20q stands behind off or work: write the dates first", word)
+				c.AddError(place, "%.20q stands behind off or work: write the dates first", word)
 			default:
 				words = append(words, word)
 			}
 		}
-		if d.occasion = strings.Join(words, " "); d.kind == "" || dates == nil {
-			c.Fault(place, "%.60q is no day of the calendar; write date,weekday,off or work,occasion", line)
+		d.occasion = strings.Join(words, " ")
+		if d.kind == "" || dates == nil {
+			c.AddError(place, "%.60q is no day of the calendar; write date,weekday,off or work,occasion", line)
 			continue
 		}
 		c.add(d, strings.Join(dates, " "), weekday, c.year)
 	}
 }
 
+// add records d for each date in text. If text is a single date, it must fall on weekday. year is the default for dates
+// without one.
 func (c *calendar) add(d day, text, weekday string, year int) {
-	dates, err := datesOf(text, year)
+	dates, err := parseDates(text, year)
 	if err == nil && len(dates) == 1 && !listfile.Blank(weekday) {
 		err = checkWeekday(dates[0], weekday)
 	}
 	if err != nil {
-		c.Fault(d.place, "%v", err)
+		c.AddError(d.position, "%v", err)
 		return
 	}
 	d.occasion = strings.ReplaceAll(listfile.Remark(d.occasion), ",", " ")
 	for _, date := range dates {
 		switch other, known := c.days[date]; {
 		case known && other.kind != d.kind:
-			c.Fault(d.place, "%s is %s here, and %s in %s", date.Format(time.DateOnly), d.kind, other.kind, other.place)
+			c.AddError(d.position, "%s is %s here, and %s in %s", date.Format(time.DateOnly), d.kind, other.kind,
+				other.position)
 		case known:
-			c.Skip(d.place, "%s stands in %s already", date.Format(time.DateOnly), other.place)
-		case c.Entry() > rowsMax:
-			c.Fault(d.place, "a calendar has at most %d days", rowsMax)
+			c.Skip(d.position, "%s stands in %s already", date.Format(time.DateOnly), other.position)
+		case c.CountEntry() > maxRows:
+			c.AddError(d.position, "a calendar has at most %d days", maxRows)
 		default:
 			c.days[date] = d
 		}

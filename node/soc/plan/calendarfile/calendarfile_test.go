@@ -50,7 +50,8 @@ func TestOrdinaryFiles(t *testing.T) {
 		"日期,类型\n2026年12月31日至1月1日,休\n":                                 "2026-12-31off " + one,
 		"节日,开始日期,结束日期,补班日期\n元旦,2027/1/1,2027/1/1,2027/1/9\n":          both,
 		"年份,日期,类型\n2027,1月1日,休\n":                                     one,
-		"2027年部分节假日安排,,\n节日,放假时间,调休上班日期\n元旦,1月1日（周五）至3日（周日），共3天,1月9日（周六）、10日\n清明,4月5日,无\n": three + " 01-09work 01-10work 04-05off",
+		"2027年部分节假日安排,,\n节日,放假时间,调休上班日期\n元旦,1月1日（周五）至3日（周日），共3天,1月9日（周六）、10日\n清明,4月5日,无\n": three +
+			" 01-09work 01-10work 04-05off",
 	} {
 		if got, err := read(t, text); err != nil || got != want {
 			t.Errorf("%q: %q, %v; want %s", text, got, err, want)
@@ -67,14 +68,14 @@ func TestRefusals(t *testing.T) {
 		"2027年安排,\n日期,类型\n12月31日,休\n":                  "has no year",
 		"日期,类型\n01/02/2027,休\n":                        "01/02/2027",
 		"日期,类型\n2027/2/30,休\n":                         "row 2",
-		"日期,类型\n2027/1/1-2028/1/3,休\n":                 "no range",
-		"日期,类型\n2027/1/3至2027/1/1,休\n":                 "no range",
+		"日期,类型\n2027/1/1-2028/1/3,休\n":                 "not a range",
+		"日期,类型\n2027/1/3至2027/1/1,休\n":                 "not a range",
 		"日期,类型\n2027/1/1~3,休\n2027/1/2,班\n":            "row 3: 2027-01-02 is work here, and off in row 2",
 		"日期,节日\n2027/1/1,元旦\n":                         "--column",
 		"节日,放假安排\n元旦,2027年1月1日放假，1月9日上班\n":             "together",
 		"2027/1/1,Fri,maybe\n":                         "line 1",
 		"放假安排待定\n":                                     "no entry",
-		strings.Repeat("2027/1/1,,off\n", 2*rowsMax+1): "at most 20000 rows",
+		strings.Repeat("2027/1/1,,off\n", 2*maxRows+1): "at most 20000 rows",
 	} {
 		if got, err := read(t, text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%.80q: %q, %v; want %s", text, got, err, want)
@@ -83,11 +84,20 @@ func TestRefusals(t *testing.T) {
 }
 
 func TestOfficeForms(t *testing.T) {
-	rows := [][]string{{"日期", "星期", "安排", "节日"}, {"2027-01-01", "Fri", "休", "元旦"}, {"2027-02-06", "Sat", "休", "春节"}, {"2027-02-14", "Sun", "班", "春节"}}
+	rows := [][]string{
+		{"日期", "星期", "安排", "节日"},
+		{"2027-01-01", "Fri", "休", "元旦"},
+		{"2027-02-06", "Sat", "休", "春节"},
+		{"2027-02-14", "Sun", "班", "春节"},
+	}
 	const seeds = 200
 	refused := 0
 	for seed := range uint64(seeds) {
-		file, form := tabletest.Table(seed, rows, tabletest.Options{Fields: Format().Fields, Folded: []int{0}, Dates: []int{0}})
+		file, form := tabletest.Table(seed, rows, tabletest.Options{
+			Fields: Format().Fields,
+			Folded: []int{0},
+			Dates:  []int{0},
+		})
 		if got, err := read(t, string(file)); err != nil {
 			refused++
 			t.Logf("%s: %v", form, err)

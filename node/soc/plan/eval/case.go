@@ -9,10 +9,10 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Events that the program itself knows; every other word is the plan's.
+// Built-in events. All others are defined by the plan.
 const (
 	reported  = "reported"
-	told      = "told"
+	notified  = "told"
 	approved  = "approved"
 	extended  = "extended"
 	corrected = "corrected"
@@ -27,122 +27,133 @@ const (
 	warningCleared  = "warning cleared"
 )
 
-// Event is something that happened.
+// Event is an entry in the timeline of a case.
 type Event struct {
-	ID     string // at its origin
-	Origin string // the site that entered it
-	Number uint64 // there
-	At     time.Time
-	Error  time.Duration // how far the origin's clock may have been off
-	What   string
-	By     string
-	To     []string
-	Said   map[string]string // what else it says: level, via, subject, step, until, reason, facts …
-	Lacks  []string          // fields of its form that were left empty
+	ID          string // assigned by the origin
+	Origin      string // the site that entered it
+	Number      uint64 // sequence number at the origin
+	At          time.Time
+	Error       time.Duration // how far the origin's clock may have been off
+	Kind        string
+	By          string
+	To          []string
+	Attrs       map[string]string // further attributes: level, via, subject, step, until, reason, facts …
+	EmptyFields []string          // fields of its form that were left empty
 }
 
-// Span of days in which a mode holds, such as a key period. Both ends are within it.
+// Span is the inclusive range of days in which a mode, such as a period of heightened protection, is active.
 type Span struct{ From, Until time.Time }
 
-// Case is everything known of one incident, warning or ticket.
+// Case holds the facts and events of one incident, warning or ticket.
 type Case struct {
-	Facts  map[string]string // answers known from the start, by the stored names
-	Units  []string          // the units of which each owes its own
+	Facts  map[string]string // initial facts, by stored name
+	Units  []string          // the units that each have their own obligations
 	Modes  map[string]Span
 	Events []Event
-	Since  time.Time // no register owes what was due before; zero: from the period of the first event on
+	Since  time.Time // register deadlines before this are waived; zero means from the period of the first event
 }
 
-// game is a plan, a calendar and a case in order of time.
-type game struct {
+// evaluator holds an emergency plan, a calendar and the events of a case, sorted by time. The plan's terms have an
+// English name, EN, under which they are stored, and a Chinese name, ZH.
+type evaluator struct {
 	*plan.Plan
-	calendar *plan.Calendar
-	given    map[string]string
-	units    []string
-	since    time.Time
-	modes    map[string]Span
-	events   []Event
-	facts    []map[string]string // known after each event
+	calendar     *plan.Calendar
+	initialFacts map[string]string
+	units        []string
+	since        time.Time
+	modes        map[string]Span
+	events       []Event
+	facts        []map[string]string // facts known after each event
 }
 
-func play(p *plan.Plan, c *plan.Calendar, k Case) *game {
-	g := &game{Plan: p, calendar: c, given: k.Facts, units: k.Units, since: k.Since, modes: k.Modes, events: correct(k.Events)}
-	slices.SortStableFunc(g.events, func(a, b Event) int {
+func newEvaluator(p *plan.Plan, calendar *plan.Calendar, kase Case) *evaluator {
+	ev := &evaluator{
+		Plan:         p,
+		calendar:     calendar,
+		initialFacts: kase.Facts,
+		units:        kase.Units,
+		since:        kase.Since,
+		modes:        kase.Modes,
+		events:       applyCorrections(kase.Events),
+	}
+	slices.SortStableFunc(ev.events, func(a, b Event) int {
 		return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Origin, b.Origin), cmp.Compare(a.Number, b.Number))
 	})
-	known := k.Facts
-	for _, e := range g.events {
-		if slices.ContainsFunc(p.Facts, func(f plan.Fact) bool { _, ok := e.Said[f.EN]; return ok }) {
+	known := kase.Facts
+	for _, e := range ev.events {
+		// Events share one map of facts, which is copied when an event sets a fact.
+		if slices.ContainsFunc(p.Facts, func(f plan.Fact) bool { _, ok := e.Attrs[f.EN]; return ok }) {
 			next := map[string]string{}
 			for name, v := range known {
 				next[name] = v
 			}
 			for _, f := range p.Facts {
-				if v, ok := e.Said[f.EN]; ok {
+				if v, ok := e.Attrs[f.EN]; ok {
 					next[f.EN] = v
 				}
 			}
 			known = next
 		}
-		g.facts = append(g.facts, known)
+		ev.facts = append(ev.facts, known)
 	}
-	return g
+	return ev
 }
 
-// correct puts what corrections say over the events that they name. Both stay on the timeline; only what follows is derived anew.
-func correct(events []Event) []Event {
+// applyCorrections returns a copy of events with each correction applied to the event that it names. Both stay in the
+// timeline, and only the derived results change.
+func applyCorrections(events []Event) []Event {
 	all := slices.Clone(events)
-	for _, c := range events {
-		if c.What != corrected {
+	for _, correction := range events {
+		if correction.Kind != corrected {
 			continue
 		}
-		i := slices.IndexFunc(all, func(e Event) bool { return e.ID != "" && e.ID == c.Said["event"] })
+		i := slices.IndexFunc(all, func(e Event) bool { return e.ID != "" && e.ID == correction.Attrs["event"] })
 		if i < 0 {
 			continue
 		}
-		said := map[string]string{}
-		for k, v := range all[i].Said {
-			said[k] = v
+		attrs := map[string]string{}
+		for k, v := range all[i].Attrs {
+			attrs[k] = v
 		}
-		for k, v := range c.Said {
-			switch at, err := parseMoment(v, c.At.Location()); {
+		for k, v := range correction.Attrs {
+			switch at, err := parseTime(v, correction.At.Location()); {
 			case k == "at" && err == nil:
 				all[i].At = at
 			case k == "by":
 				all[i].By = v
 			case k != "event" && k != "reason" && k != "at":
-				said[k] = v
+				attrs[k] = v
 			}
 		}
-		all[i].Said = said
+		all[i].Attrs = attrs
 	}
 	return all
 }
 
-// last is the index of the newest event.
-func (g *game) last() int { return len(g.events) - 1 }
+// last returns the index of the newest event.
+func (ev *evaluator) last() int { return len(ev.events) - 1 }
 
-// known returns the answers known after event i.
-func (g *game) known(i int) map[string]string {
-	if i < 0 || len(g.facts) == 0 {
-		return g.given
+// factsAt returns the facts known after event i.
+func (ev *evaluator) factsAt(i int) map[string]string {
+	if i < 0 || len(ev.facts) == 0 {
+		return ev.initialFacts
 	}
-	return g.facts[min(i, len(g.facts)-1)]
+	return ev.facts[min(i, len(ev.facts)-1)]
 }
 
-// holds tells whether conditions on the case hold after event i.
-func (g *game) holds(conds []plan.Cond, i int) bool {
-	facts := g.known(i)
+// holds reports whether the case's facts meet conds after event i.
+func (ev *evaluator) holds(conds []plan.Cond, i int) bool {
+	facts := ev.factsAt(i)
 	for _, c := range conds {
 		given := facts[c.Key]
-		class, ok := g.Class(facts["class"])
+		class, ok := ev.Class(facts["class"])
 		switch {
 		case c.Key == "class" && ok:
 			given = class.EN
 		case c.Key == "code" && given == "" && ok:
 			given = class.Code
 		}
-		if given == "" && slices.Contains(c.In, "false") { // what nobody says is not so
+		if given == "" && slices.Contains(c.In, "false") { // an unanswered fact counts as false
 			continue
 		}
 		if !c.Holds(given) {
@@ -152,70 +163,72 @@ func (g *game) holds(conds []plan.Cond, i int) bool {
 	return true
 }
 
-// is tells whether somebody holds a role. A unit may be named by its own name.
-func (g *game) is(name, role string) bool {
+// hasRole reports whether the actor called name has the role. If the role is a kind of unit, name may be a unit's own
+// name.
+func (ev *evaluator) hasRole(name, role string) bool {
 	if name == role {
 		return true
 	}
-	r, _ := g.Role(role)
+	r, _ := ev.Role(role)
 	if r.ZH == name {
 		return true
 	}
-	_, other := g.Role(name)
-	return r.Units() && !other && name != ""
+	_, isOtherRole := ev.Role(name)
+	return r.IsUnitKind() && !isOtherRole && name != ""
 }
 
-func (g *game) isOne(name string, roles []string) bool {
-	return slices.ContainsFunc(roles, func(r string) bool { return g.is(name, r) })
+func (ev *evaluator) hasAnyRole(name string, roles []string) bool {
+	return slices.ContainsFunc(roles, func(r string) bool { return ev.hasRole(name, r) })
 }
 
-// fits tells whether event i is one of those that a pattern means.
-func (g *game) fits(p plan.Pattern, i int) bool {
-	e := &g.events[i]
-	if e.What != p.Event && (p.Event != plan.StepDone || e.Said["step"] == "") {
+// matches reports whether event i matches the pattern.
+func (ev *evaluator) matches(p plan.Pattern, i int) bool {
+	e := &ev.events[i]
+	// Any event that has a step number also counts as a StepDone event.
+	if e.Kind != p.Event && (p.Event != plan.StepDone || e.Attrs["step"] == "") {
 		return false
 	}
-	return !slices.ContainsFunc(p.Where, func(c plan.Cond) bool { return !g.says(e, c, i) })
+	return !slices.ContainsFunc(p.Where, func(c plan.Cond) bool { return !ev.satisfies(e, c, i) })
 }
 
-// says tells whether an event fulfils a condition on itself.
-func (g *game) says(e *Event, c plan.Cond, i int) bool {
+// satisfies reports whether e, the event at index i, meets the condition.
+func (ev *evaluator) satisfies(e *Event, c plan.Cond, i int) bool {
 	switch c.Key {
 	case "by":
-		return g.isOne(e.By, c.In)
+		return ev.hasAnyRole(e.By, c.In)
 	case "to":
-		return slices.ContainsFunc(e.To, func(name string) bool { return g.isOne(name, c.In) })
+		return slices.ContainsFunc(e.To, func(name string) bool { return ev.hasAnyRole(name, c.In) })
 	case "level":
-		l, ok := g.Level(e.Said["level"])
-		return ok && c.Holds(g.LevelKey(l))
+		l, ok := ev.Level(e.Attrs["level"])
+		return ok && c.Holds(ev.LevelKey(l))
 	case "change":
-		return c.Holds(g.change(e, i))
+		return c.Holds(ev.levelChange(e, i))
 	}
-	if v, ok := e.Said[c.Key]; ok {
-		return c.Holds(v, g.Named(c.Key, v))
+	if v, ok := e.Attrs[c.Key]; ok {
+		return c.Holds(v, ev.StoredName(c.Key, v))
 	}
-	if _, ok := g.Fact(c.Key); ok {
-		return g.holds([]plan.Cond{c}, i)
+	if _, ok := ev.Fact(c.Key); ok {
+		return ev.holds([]plan.Cond{c}, i)
 	}
 	return false
 }
 
-func (g *game) fitsAny(all []plan.Pattern, i int) bool {
-	return slices.ContainsFunc(all, func(p plan.Pattern) bool { return g.fits(p, i) })
+func (ev *evaluator) matchesAny(all []plan.Pattern, i int) bool {
+	return slices.ContainsFunc(all, func(p plan.Pattern) bool { return ev.matches(p, i) })
 }
 
-// latest returns the newest event up to i that fits, or -1.
-func (g *game) latest(all []plan.Pattern, i int) int {
+// latestMatch returns the index of the newest event up to i that matches one of the patterns, or -1.
+func (ev *evaluator) latestMatch(all []plan.Pattern, i int) int {
 	for ; i >= 0; i-- {
-		if g.fitsAny(all, i) {
+		if ev.matchesAny(all, i) {
 			return i
 		}
 	}
 	return -1
 }
 
-// parseMoment reads a day or a minute.
-func parseMoment(text string, zone *time.Location) (time.Time, error) {
+// parseTime parses a date, optionally with hours and minutes.
+func parseTime(text string, zone *time.Location) (time.Time, error) {
 	form := "2006-01-02"
 	if strings.Contains(text, ":") {
 		form += " 15:04"

@@ -7,96 +7,99 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Clock is something that is owed, or was.
+// Clock is a current or past deadline of a case.
 type Clock struct {
-	ID     string
-	What   plan.Word
-	From   string   // who owes it
-	To     []string // who must have it
-	Any    bool     // one of them is enough
-	Open   []string // who has not
-	Via    string
-	Start  time.Time
-	Due    plan.Due
-	Remind plan.Due
-	May    bool      // a right, not a duty
-	Met    time.Time // when the last of it was done
-	Paused bool
-	Period string // 2026-03 of a monthly report
-	Clause string
-	Tell   []string // who is told when it runs out
+	ID           string
+	Obligation   plan.Word
+	From         string   // the responsible role or unit
+	To           []string // required recipients
+	AnyRecipient bool     // one of them is enough
+	Open         []string // recipients still outstanding
+	Via          string
+	Start        time.Time
+	Due          plan.Due
+	Remind       plan.Due
+	Optional     bool      // the action is permitted but not required
+	MetAt        time.Time // when the last part was fulfilled
+	Paused       bool
+	Period       string // such as 2026-03 for a monthly report
+	Clause       string
+	EscalateTo   []string // roles notified when it expires
 
-	Rule  *plan.Clock // nil for a register
+	Rule  *plan.Clock // nil for the deadline of a register (a list of records that the site must keep)
 	After string      // the kind of event that started it
-	MetBy string      // ID of the event that did the last of it
-	Ended time.Time   // when it was started anew, or ended for good
+	MetBy string      // ID of the event that fulfilled the last part
+	Ended time.Time   // when it was restarted or permanently ended
 
-	provisional bool // the calendar of the due day is not known yet
+	provisional bool // the holidays of the due day's year are not known yet
 }
 
-// Done tells that nothing is open any more.
+// Done reports whether no recipient is outstanding.
 func (c *Clock) Done() bool { return len(c.Open) == 0 }
 
-// Late tells whether it is owed and its time is over.
+// Late reports whether the obligation is still open after its deadline.
 func (c *Clock) Late(now time.Time) bool {
-	end := c.Due.Ends()
-	return !c.Done() && !c.May && !c.Paused && !end.IsZero() && now.After(end)
+	end := c.Due.LastInstant()
+	return !c.Done() && !c.Optional && !c.Paused && !end.IsZero() && now.After(end)
 }
 
-// Provisional tells that the due day was counted without next year's holidays.
+// Provisional reports whether the due day was computed without next year's holidays.
 func (c *Clock) Provisional() bool { return c.provisional }
 
-// run is a clock from one start to the next.
-type run struct {
+// clockRun is one instance of a deadline. It lasts from the event that starts it until the deadline is restarted.
+type clockRun struct {
 	Clock
-	rule  *plan.Clock
-	start int   // event
-	end   int   // the last event that belongs to it
-	met   []int // event by receiver, -1 where none
-	over  bool  // the plan ended it for good
+	rule       *plan.Clock
+	start      int   // index of the starting event
+	end        int   // index of its last event
+	metIndexes []int // index of the fulfilling event for each recipient, or -1
+	ended      bool  // permanently ended by an Until event
 }
 
-// runs returns every time that a clock was started; the last one counts, the others are history.
-func (g *game) runs(rule *plan.Clock) []run {
-	if !g.concerns(rule.Procedure) {
+// clockRuns returns the runs of a deadline rule, for each start and each responsible role. The last start is current,
+// and the others are history.
+func (ev *evaluator) clockRuns(rule *plan.Clock) []clockRun {
+	if !ev.procedureApplies(rule.Procedure) {
 		return nil
 	}
 	var starts []int
-	for i := range g.events {
-		if g.fitsAny(rule.After, i) && (starts == nil || !g.toldAgain(rule, starts[len(starts)-1], i)) {
+	for i := range ev.events {
+		if ev.matchesAny(rule.After, i) && (starts == nil || !ev.isFollowUp(rule, starts[len(starts)-1], i)) {
 			starts = append(starts, i)
 		}
 	}
-	var all []run
+	var all []clockRun
 	for n, start := range starts {
-		end := g.last()
+		end := ev.last()
 		if n+1 < len(starts) {
 			end = starts[n+1] - 1
 		}
-		if !among(g.levelOf(start, end), rule.Levels) || !g.holds(rule.If, end) {
+		if !levelMatches(ev.ruleLevel(start, end), rule.Levels) || !ev.holds(rule.If, end) {
 			continue
 		}
 		for _, from := range owners(rule.From) {
-			all = append(all, g.run(rule, from, start, end))
+			all = append(all, ev.newRun(rule, from, start, end))
 		}
 	}
 	return all
 }
 
-// toldAgain tells that event i only follows up the report that started a printed time, as the paper follows the call. That buys its receiver no time,
-// unless the level has changed.
-func (g *game) toldAgain(rule *plan.Clock, start, i int) bool {
-	if rule.Within.N == 0 || g.events[start].What != reported || g.events[i].What != reported {
+// isFollowUp reports whether event i only repeats the report that started a numeric deadline, as a written report
+// follows a call. Such an event does not restart the recipient's deadline, unless the level has changed.
+func (ev *evaluator) isFollowUp(rule *plan.Clock, start, i int) bool {
+	if rule.Within.N == 0 || ev.events[start].Kind != reported || ev.events[i].Kind != reported {
 		return false
 	}
 	for j := start + 1; j <= i; j++ {
-		if g.change(&g.events[j], j) != "" {
+		if ev.levelChange(&ev.events[j], j) != "" {
 			return false
 		}
 	}
 	return true
 }
 
+// owners returns roles, or a single empty name if there are none, so that a rule without a responsible role still has
+// one run.
 func owners(roles []string) []string {
 	if len(roles) == 0 {
 		return []string{""}
@@ -104,86 +107,106 @@ func owners(roles []string) []string {
 	return roles
 }
 
-func (g *game) run(rule *plan.Clock, from string, start, end int) run {
-	began := g.events[start].At
-	r := run{rule: rule, start: start, end: end, Clock: Clock{
-		ID: rule.ID, What: rule.What, From: from, To: rule.To, Any: rule.Any, Via: rule.Via, Start: began, Due: g.calendar.After(began, rule.Within),
-		May: rule.May, Clause: rule.Clause, Tell: rule.Tell, Rule: rule, After: g.events[start].What,
+func (ev *evaluator) newRun(rule *plan.Clock, from string, start, end int) clockRun {
+	began := ev.events[start].At
+	r := clockRun{rule: rule, start: start, end: end, Clock: Clock{
+		ID:           rule.ID,
+		Obligation:   rule.What,
+		From:         from,
+		To:           rule.To,
+		AnyRecipient: rule.Any,
+		Via:          rule.Via,
+		Start:        began,
+		Due:          ev.calendar.After(began, rule.Within),
+		Optional:     rule.May,
+		Clause:       rule.Clause,
+		EscalateTo:   rule.Tell,
+		Rule:         rule,
+		After:        ev.events[start].Kind,
 	}}
-	if end < g.last() {
-		r.Ended = g.events[end+1].At
+	if end < ev.last() {
+		r.Ended = ev.events[end+1].At
 	}
 	if !rule.Remind.IsZero() {
-		r.Remind = g.calendar.After(began, rule.Remind)
+		r.Remind = ev.calendar.After(began, rule.Remind)
 	}
-	r.provisional = rule.Within.Unit == plan.Workdays && !g.calendar.Settled(r.Due.At)
-	g.moved(&r)
+	r.provisional = rule.Within.Unit == plan.Workdays && !ev.calendar.Covers(r.Due.At)
+	ev.applyAdjustments(&r)
 	receivers := rule.To
 	if len(receivers) == 0 {
 		receivers = []string{""}
 	}
 	for _, to := range receivers {
-		met := g.fulfilled(&r, to)
-		r.met = append(r.met, met)
+		met := ev.fulfillingEvent(&r, to)
+		r.metIndexes = append(r.metIndexes, met)
 		if met < 0 {
 			r.Open = append(r.Open, to)
-		} else if at := g.events[met].At; at.After(r.Met) {
-			r.Met, r.MetBy = at, g.events[met].ID
+		} else if at := ev.events[met].At; at.After(r.MetAt) {
+			r.MetAt = at
+			r.MetBy = ev.events[met].ID
 		}
 	}
 	if rule.Any && len(r.Open) < len(receivers) {
 		r.Open = nil
 	}
 	if len(rule.Until) > 0 {
-		for i := start + 1; i <= end && !r.over; i++ {
-			if r.over = g.fitsAny(rule.Until, i); r.over {
-				r.Ended = g.events[i].At
+		for i := start + 1; i <= end && !r.ended; i++ {
+			r.ended = ev.matchesAny(rule.Until, i)
+			if r.ended {
+				r.Ended = ev.events[i].At
 			}
 		}
 	}
 	return r
 }
 
-// moved applies what people did to a clock: a time set from above, an extension, a pause.
-func (g *game) moved(r *run) {
+// applyAdjustments applies manual changes to a deadline: a due time set by a higher authority, an extension, or a
+// pause.
+func (ev *evaluator) applyAdjustments(r *clockRun) {
 	zone := r.Start.Location()
 	var paused time.Time
 	for i := r.start; i <= r.end; i++ {
-		e := &g.events[i]
-		until, err := parseMoment(e.Said["until"], zone)
-		due := plan.Due{At: until, Dated: len(e.Said["until"]) == len("2006-01-02")}
+		e := &ev.events[i]
+		until, err := parseTime(e.Attrs["until"], zone)
+		due := plan.Due{At: until, WholeDay: len(e.Attrs["until"]) == len("2006-01-02")}
 		switch {
-		case err == nil && g.fitsAny(r.rule.SetBy, i):
-			r.Start, r.Due = e.At, due
-		case err == nil && e.What == extended && r.rule.Extend != nil && g.means(e, r.rule):
+		// SetBy matches the events by which a higher authority sets the due time.
+		case err == nil && ev.matchesAny(r.rule.SetBy, i):
+			r.Start = e.At
 			r.Due = due
-		case paused.IsZero() && g.fitsAny(r.rule.PauseFrom, i):
+		case err == nil && e.Kind == extended && r.rule.Extend != nil && ev.refersTo(e, r.rule):
+			r.Due = due
+		case paused.IsZero() && ev.matchesAny(r.rule.PauseFrom, i):
 			paused = e.At
-		case !paused.IsZero() && g.fitsAny(r.rule.PauseTo, i):
-			r.Due, paused = g.later(r.Due, r.rule.Within, paused, e.At), time.Time{}
+		case !paused.IsZero() && ev.matchesAny(r.rule.PauseTo, i):
+			r.Due = ev.extendByPause(r.Due, r.rule.Within, paused, e.At)
+			paused = time.Time{}
 		}
 	}
 	r.Paused = !paused.IsZero()
 }
 
-// means tells whether an event that names a clock, by id or name, names this one.
-func (g *game) means(e *Event, rule *plan.Clock) bool {
-	name := e.Said["clock"]
-	return name == "" || name == rule.ID || g.Named("clock", name) == rule.What.EN
+// refersTo reports whether an event names this deadline rule, by id or by name. An event that names none refers to all.
+func (ev *evaluator) refersTo(e *Event, rule *plan.Clock) bool {
+	name := e.Attrs["clock"]
+	return name == "" || name == rule.ID || ev.StoredName("clock", name) == rule.What.EN
 }
 
-// later moves a due time by a pause: hours by its length, days by those that it took away.
-func (g *game) later(d plan.Due, s plan.Span, from, until time.Time) plan.Due {
+// extendByPause postpones a due time. A deadline in hours moves by the length of the pause, and one in days by the days
+// that were lost.
+func (ev *evaluator) extendByPause(d plan.Due, s plan.Span, from, until time.Time) plan.Due {
+	// A deadline that is given in words, such as "at once", has no time to move.
 	if d.Word != "" {
 		return d
 	}
-	if !d.Dated {
+	// WholeDay means that the deadline is a whole day rather than an exact time.
+	if !d.WholeDay {
 		d.At = d.At.Add(until.Sub(from))
 		return d
 	}
 	lost := 0
 	for day := plan.Midnight(from).AddDate(0, 0, 1); !day.After(plan.Midnight(until)); day = day.AddDate(0, 0, 1) {
-		if s.Unit != plan.Workdays || g.calendar.Worked(day) {
+		if s.Unit != plan.Workdays || ev.calendar.IsWorkday(day) {
 			lost++
 		}
 	}
@@ -191,45 +214,52 @@ func (g *game) later(d plan.Due, s plan.Span, from, until time.Time) plan.Due {
 	if s.Unit == plan.Workdays {
 		unit = plan.Workdays
 	}
-	return g.calendar.After(d.At, plan.Span{N: lost, Unit: unit})
+	return ev.calendar.After(d.At, plan.Span{N: lost, Unit: unit})
 }
 
-// fulfilled returns the first event of a run that gave a receiver what it is owed, or -1.
-func (g *game) fulfilled(r *run, to string) int {
-	for i := range g.events[:r.end+1] {
-		e := &g.events[i]
-		if i == r.start || i < r.start && !e.At.Equal(g.events[r.start].At) {
+// fulfillingEvent returns the index of the first event that fulfils a run for the recipient to, or -1.
+func (ev *evaluator) fulfillingEvent(r *clockRun, to string) int {
+	for i := range ev.events[:r.end+1] {
+		e := &ev.events[i]
+		// The starting event does not count. An earlier event counts only if it has the same timestamp.
+		if i == r.start || i < r.start && !e.At.Equal(ev.events[r.start].At) {
 			continue
 		}
+		// Done lists the events that fulfil the rule. A rule without any is fulfilled by a report.
 		if len(r.rule.Done) > 0 {
-			if g.fitsAny(r.rule.Done, i) && g.doneBy(e, r.rule, r.From) && (to == "" || len(e.To) == 0 || g.reaches(e, to)) {
+			if ev.matchesAny(r.rule.Done, i) && ev.countsFor(e, r.rule, r.From) &&
+				(to == "" || len(e.To) == 0 || ev.isAddressedTo(e, to)) {
 				return i
 			}
 			continue
 		}
-		if e.What == reported && (r.From == "" || g.is(e.By, r.From)) && (to == "" || g.reaches(e, to)) && carries(e.Said["via"], r.Via) {
+		if e.Kind == reported && (r.From == "" || ev.hasRole(e.By, r.From)) && (to == "" || ev.isAddressedTo(e, to)) &&
+			viaSatisfies(e.Attrs["via"], r.Via) {
 			return i
 		}
 	}
 	return -1
 }
 
-func (g *game) reaches(e *Event, to string) bool {
-	return slices.ContainsFunc(e.To, func(name string) bool { return g.is(name, to) })
+func (ev *evaluator) isAddressedTo(e *Event, to string) bool {
+	return slices.ContainsFunc(e.To, func(name string) bool { return ev.hasRole(name, to) })
 }
 
-// carries tells whether a way of reporting is the one that is asked for. A telephone call is also oral; a letter is no call.
-func carries(via, asked string) bool {
-	return asked == "" || via == "" || via == asked || asked == "oral" && via == "phone"
+// viaSatisfies reports whether a reporting channel satisfies the required one. A telephone call counts as oral, but a
+// letter does not count as a call.
+func viaSatisfies(via, required string) bool {
+	return required == "" || via == "" || via == required || required == "oral" && via == "phone"
 }
 
-// doneBy tells whether what was done counts for this clock. Two offices may owe the same thing, an arrival say: then each does its own. Where nobody
-// else owes it, whoever did it did it for the one who owes it, as the retest of a repair.
-func (g *game) doneBy(e *Event, rule *plan.Clock, from string) bool {
-	if from == "" || e.By == "" || g.is(e.By, from) {
+// countsFor reports whether e counts as done by the role from. If two roles have the same obligation, such as to arrive
+// on site, each must fulfil its own. An actor without such an obligation acts on behalf of the responsible role, as in
+// the retest of a fix.
+func (ev *evaluator) countsFor(e *Event, rule *plan.Clock, from string) bool {
+	if from == "" || e.By == "" || ev.hasRole(e.By, from) {
 		return true
 	}
-	return !slices.ContainsFunc(g.Clocks, func(c plan.Clock) bool {
-		return len(c.Done) > 0 && c.Done[0].Event == rule.Done[0].Event && c.Procedure == rule.Procedure && g.isOne(e.By, c.From)
+	return !slices.ContainsFunc(ev.Clocks, func(c plan.Clock) bool {
+		return len(c.Done) > 0 && c.Done[0].Event == rule.Done[0].Event && c.Procedure == rule.Procedure &&
+			ev.hasAnyRole(e.By, c.From)
 	})
 }

@@ -6,116 +6,132 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Why says for what kind of reason something was refused.
-type Why string
+// Reason classifies a refusal.
+type Reason string
 
-// Reasons. A gate of the plan may bring one of its own.
+// Reasons for a refusal. A gate of the plan may define its own.
 const (
-	WrongRole      Why = "wrong role"
-	WrongIssuer    Why = "wrong issuer"
-	WrongOrder     Why = "wrong order"
-	FieldMissing   Why = "field missing"
-	NotApproved    Why = "not approved"
-	NoReason       Why = "no reason given"
-	NotExtendable  Why = "not extendable"
-	NotOpen        Why = "not open at this level"
-	CriterionUnmet Why = "criterion not met"
+	WrongRole      Reason = "wrong role"
+	WrongIssuer    Reason = "wrong issuer"
+	WrongOrder     Reason = "wrong order"
+	FieldMissing   Reason = "field missing"
+	NotApproved    Reason = "not approved"
+	NoReason       Reason = "no reason given"
+	NotExtendable  Reason = "not extendable"
+	NotOpen        Reason = "not open at this level"
+	CriterionUnmet Reason = "criterion not met"
 )
 
-// Refusal says why something may not happen, in the words of the plan.
+// Refusal explains, in the plan's terms, why an event is not allowed.
 type Refusal struct {
-	Why     Why
-	Say     string   // in Chinese, where the plan has words for it
-	Missing []string // fields
-	Needs   string   // what must come first: 中文 | English
-	Clause  string
-	Step    string // of a step out of order: its own clause, while Clause is that of the step that is missing
+	Reason     Reason
+	Message    string   // in Chinese, if the plan defines one
+	Missing    []string // names of empty fields
+	Needs      string   // the missing precondition, as "中文 | English"
+	Clause     string
+	StepClause string // clause of the step taken out of order; Clause is then that of the missing step
 }
 
-func refuse(why Why, clause, needs string) *Refusal {
-	return &Refusal{Why: why, Clause: clause, Needs: needs}
+func newRefusal(reason Reason, clause, needs string) *Refusal {
+	return &Refusal{Reason: reason, Clause: clause, Needs: needs}
 }
 
-// Refuse judges whether an event may happen in a case, by what is known when it is entered; nil lets it through. The first event of a case is never
-// refused: whatever had to come before it was done elsewhere.
-func Refuse(p *plan.Plan, c *plan.Calendar, k Case, e Event) *Refusal {
-	if len(k.Events) == 0 {
+// Refuse checks whether an event is allowed in a case, given the events known when it is entered, and returns nil if
+// so. The first event of a case is never refused, because its preconditions were met elsewhere.
+func Refuse(p *plan.Plan, calendar *plan.Calendar, c Case, e Event) *Refusal {
+	if len(c.Events) == 0 {
 		return nil
 	}
-	k.Events = append(slices.Clone(k.Events), e)
-	for i := range k.Events[:len(k.Events)-1] { // judged as the last, whatever its time
-		if k.Events[i].At.After(e.At) {
-			k.Events[len(k.Events)-1].At = k.Events[i].At
+	c.Events = append(slices.Clone(c.Events), e)
+	for i := range c.Events[:len(c.Events)-1] { // evaluate e as the last event, regardless of its time
+		if c.Events[i].At.After(e.At) {
+			c.Events[len(c.Events)-1].At = c.Events[i].At
 		}
 	}
-	k.Events[len(k.Events)-1].Origin = "\xff"
-	g := play(p, c, k)
-	i := g.last()
-	var role, order *Refusal
-	if isWarning(e.What) || e.What == warningProposed {
-		role, order = g.refuseWarning(i)
+	// Events with the same time are sorted by origin, and this origin sorts last.
+	c.Events[len(c.Events)-1].Origin = "\xff"
+	ev := newEvaluator(p, calendar, c)
+	i := ev.last()
+	var roleRefusal, orderRefusal *Refusal
+	if isWarning(e.Kind) || e.Kind == warningProposed {
+		roleRefusal, orderRefusal = ev.refuseWarning(i)
 	} else {
-		role, order = g.refuseChain(i)
+		roleRefusal, orderRefusal = ev.refuseChain(i)
 	}
-	for _, judge := range []func(int) *Refusal{
-		func(int) *Refusal { return role }, g.refuseStepRole, g.refuseClosed, g.refuseExtension, g.refuseSetting, g.refuseGates,
-		func(int) *Refusal { return order }, g.refuseStepOrder, g.refuseForm,
+	// The first refusal wins, so the checks are in order of priority.
+	for _, check := range []func(int) *Refusal{
+		func(int) *Refusal { return roleRefusal },
+		ev.refuseStepRole,
+		ev.refuseDisallowedReport,
+		ev.refuseExtension,
+		ev.refuseDueTime,
+		ev.refuseGates,
+		func(int) *Refusal { return orderRefusal }, ev.refuseStepOrder, ev.refuseForm,
 	} {
-		if r := judge(i); r != nil {
+		if r := check(i); r != nil {
 			return r
 		}
 	}
 	return nil
 }
 
-// refuseClosed refuses a report that is a right, at a level at which the right does not hold.
-func (g *game) refuseClosed(i int) *Refusal {
-	e := &g.events[i]
-	if e.What != reported {
+// refuseDisallowedReport refuses an optional report at a level at which the plan does not allow it.
+func (ev *evaluator) refuseDisallowedReport(i int) *Refusal {
+	e := &ev.events[i]
+	if e.Kind != reported {
 		return nil
 	}
-	closed := func(c *plan.Clock) bool {
-		return len(c.Done) == 0 && g.isOne(e.By, c.From) && slices.ContainsFunc(c.To, func(to string) bool { return g.reaches(e, to) }) && carries(e.Said["via"], c.Via)
+	matchesReport := func(c *plan.Clock) bool {
+		return len(c.Done) == 0 && ev.hasAnyRole(e.By, c.From) &&
+			slices.ContainsFunc(c.To, func(to string) bool { return ev.isAddressedTo(e, to) }) &&
+			viaSatisfies(e.Attrs["via"], c.Via)
 	}
-	var first *plan.Clock
-	for n := range g.Clocks {
-		c := &g.Clocks[n]
+	var disallowed *plan.Clock
+	for n := range ev.Clocks {
+		c := &ev.Clocks[n]
 		switch {
-		case !closed(c):
-		case !c.May || among(g.level(i), c.Levels):
+		// A rule for another report is ignored.
+		case !matchesReport(c):
+		case !c.May || levelMatches(ev.level(i), c.Levels):
 			return nil
-		case first == nil:
-			first = c
+		case disallowed == nil:
+			disallowed = c
 		}
 	}
-	if first == nil {
+	if disallowed == nil {
 		return nil
 	}
-	return refuse(NotOpen, first.Clause, "")
+	return newRefusal(NotOpen, disallowed.Clause, "")
 }
 
-// refuseExtension refuses more time where the plan gives none, or not to this person, or not without a reason.
-func (g *game) refuseExtension(i int) *Refusal {
-	e := &g.events[i]
-	if e.What != extended {
+// refuseExtension refuses to extend a deadline that the plan makes fixed, or if the actor lacks the role or gives no
+// required reason.
+func (ev *evaluator) refuseExtension(i int) *Refusal {
+	e := &ev.events[i]
+	if e.Kind != extended {
 		return nil
 	}
 	var fixed *plan.Clock
-	for n := range g.Clocks {
-		c := &g.Clocks[n]
-		runs := g.runs(c)
-		if n := len(runs) - 1; n < 0 || runs[n].end != g.last() || runs[n].Done() || !g.means(e, c) {
+	for n := range ev.Clocks {
+		c := &ev.Clocks[n]
+		runs := ev.clockRuns(c)
+		// Only a deadline that is current, still open and named by the event can be extended.
+		if n := len(runs) - 1; n < 0 || runs[n].end != ev.last() || runs[n].Done() || !ev.refersTo(e, c) {
 			continue
 		}
 		switch {
 		case c.Extend == nil:
-			if fixed == nil && slices.ContainsFunc(g.Clocks, func(o plan.Clock) bool { return o.Extend != nil && o.What.EN == c.What.EN }) {
+			// A deadline counts as fixed only if another rule for the same obligation allows extensions.
+			if fixed == nil &&
+				slices.ContainsFunc(ev.Clocks, func(clock plan.Clock) bool {
+					return clock.Extend != nil && clock.What.EN == c.What.EN
+				}) {
 				fixed = c
 			}
-		case len(c.Extend.By) > 0 && e.By != "" && !g.isOne(e.By, c.Extend.By):
-			return refuse(WrongRole, c.Clause, c.Extend.By[0])
-		case c.Extend.Reason && e.Said["reason"] == "":
-			return refuse(NoReason, c.Clause, "")
+		case len(c.Extend.By) > 0 && e.By != "" && !ev.hasAnyRole(e.By, c.Extend.By):
+			return newRefusal(WrongRole, c.Clause, c.Extend.By[0])
+		case c.Extend.Reason && e.Attrs["reason"] == "":
+			return newRefusal(NoReason, c.Clause, "")
 		default:
 			return nil
 		}
@@ -123,59 +139,67 @@ func (g *game) refuseExtension(i int) *Refusal {
 	if fixed == nil {
 		return nil
 	}
-	return refuse(NotExtendable, fixed.Clause, "")
+	return newRefusal(NotExtendable, fixed.Clause, "")
 }
 
-// refuseSetting refuses a time that somebody sets whose word does not set it: they would believe in a date that no clock has.
-func (g *game) refuseSetting(i int) (r *Refusal) {
-	e := &g.events[i]
-	if e.By == "" || e.Said["until"] == "" {
+// refuseDueTime refuses a due time from an actor whose role may not set it. Otherwise the actor would rely on a date
+// that no deadline has.
+func (ev *evaluator) refuseDueTime(i int) (r *Refusal) {
+	e := &ev.events[i]
+	if e.By == "" || e.Attrs["until"] == "" {
 		return nil
 	}
-	for n := range g.Clocks {
-		for _, p := range g.Clocks[n].SetBy {
-			if p.Event != e.What {
+	for n := range ev.Clocks {
+		for _, p := range ev.Clocks[n].SetBy {
+			if p.Event != e.Kind {
 				continue
 			}
-			by := slices.IndexFunc(p.Where, func(c plan.Cond) bool { return c.Key == "by" && len(c.In) > 0 && !g.isOne(e.By, c.In) })
+			by := slices.IndexFunc(p.Where, func(c plan.Cond) bool {
+				return c.Key == "by" && len(c.In) > 0 && !ev.hasAnyRole(e.By, c.In)
+			})
 			if by < 0 {
 				return nil
 			}
-			r = refuse(WrongRole, g.Clocks[n].Clause, p.Where[by].In[0])
+			r = newRefusal(WrongRole, ev.Clocks[n].Clause, p.Where[by].In[0])
 		}
 	}
 	return r
 }
 
-func (g *game) refuseGates(i int) *Refusal {
-	e := &g.events[i]
-	for n := range g.Gates {
-		gate := &g.Gates[n]
-		if !g.concerns(gate.Procedure) || !g.fitsAny(gate.For, i) || !among(g.levelOf(i, i), gate.Levels) ||
-			len(gate.After) > 0 && g.latest(gate.After, i-1) < 0 {
+// refuseGates refuses event i if it fails a gate, which is a precondition that the plan sets for such events.
+func (ev *evaluator) refuseGates(i int) *Refusal {
+	e := &ev.events[i]
+	for n := range ev.Gates {
+		gate := &ev.Gates[n]
+		// Skip a gate that is for another procedure, event or level, or whose prerequisite (After) has not happened.
+		if !ev.procedureApplies(gate.Procedure) || !ev.matchesAny(gate.For, i) ||
+			!levelMatches(ev.ruleLevel(i, i), gate.Levels) ||
+			len(gate.After) > 0 && ev.latestMatch(gate.After, i-1) < 0 {
 			continue
 		}
-		if len(gate.By) > 0 && e.By != "" && !g.isOne(e.By, gate.By) {
-			return refuse(WrongRole, gate.Clause, gate.By[0])
+		if len(gate.By) > 0 && e.By != "" && !ev.hasAnyRole(e.By, gate.By) {
+			return newRefusal(WrongRole, gate.Clause, gate.By[0])
 		}
-		if gate.Reason && e.Said["reason"] == "" {
-			return refuse(NoReason, gate.Clause, "")
+		if gate.Reason && e.Attrs["reason"] == "" {
+			return newRefusal(NoReason, gate.Clause, "")
 		}
-		since := g.latest(gate.Since, i-1)
-		missing := g.missing(gate.Needs, since, i)
+		since := ev.latestMatch(gate.Since, i-1)
+		missing := ev.unmetNeeds(gate.Needs, since, i)
+		// Report the alternative with the fewest unmet needs.
 		for k, needs := range gate.NeedsAny {
-			if m := g.missing(needs, since, i); k == 0 || len(m) < len(missing) {
+			if m := ev.unmetNeeds(needs, since, i); k == 0 || len(m) < len(missing) {
 				missing = m
 			}
 		}
 		if len(missing) == 0 {
 			continue
 		}
-		r := refuse(Why(gate.Say.EN), gate.Clause, missing[0].ZH+" | "+missing[0].EN)
-		r.Say = gate.Say.ZH
-		if r.Why == "" {
-			if r.Why = CriterionUnmet; missing[0].Event != nil {
-				r.Why = WrongOrder
+		r := newRefusal(Reason(gate.Say.EN), gate.Clause, missing[0].ZH+" | "+missing[0].EN)
+		r.Message = gate.Say.ZH
+		if r.Reason == "" {
+			r.Reason = CriterionUnmet
+			if missing[0].Event != nil {
+				r.Reason = WrongOrder
 			}
 		}
 		return r
@@ -183,27 +207,29 @@ func (g *game) refuseGates(i int) *Refusal {
 	return nil
 }
 
-// missing returns what a gate still waits for at event i. Of events the newest of its kind counts: a retest that failed undoes one that passed.
-// Events up to since, which is -1 for none, do not count.
-func (g *game) missing(needs []plan.Need, since, i int) []plan.Need {
+// unmetNeeds returns the needs of a gate that are not met at event i. Only the newest event of a kind counts, so a
+// failed retest cancels a passed one. Events up to index since (-1 for none) do not count.
+func (ev *evaluator) unmetNeeds(needs []plan.Need, since, i int) []plan.Need {
 	var all []plan.Need
 	for _, n := range needs {
 		if n.Event == nil {
-			if g.known(i)[n.Fact] != "true" {
+			if ev.factsAt(i)[n.Fact] != "true" {
 				all = append(all, n)
 			}
 			continue
 		}
-		who, how := plan.Pattern{Event: n.Event.Event}, plan.Pattern{Event: n.Event.Event}
+		// The identity conditions select the newest event of the kind, which must then meet the outcome conditions.
+		identity := plan.Pattern{Event: n.Event.Event}
+		outcome := plan.Pattern{Event: n.Event.Event}
 		for _, c := range n.Event.Where {
 			if slices.Contains([]string{"by", "to", "subject", "step", "form"}, c.Key) {
-				who.Where = append(who.Where, c)
+				identity.Where = append(identity.Where, c)
 			} else {
-				how.Where = append(how.Where, c)
+				outcome.Where = append(outcome.Where, c)
 			}
 		}
-		if at := g.latest([]plan.Pattern{who}, i-1); at <= since || !g.fits(how, at) {
-			if !g.before(n.Event) {
+		if at := ev.latestMatch([]plan.Pattern{identity}, i-1); at <= since || !ev.matches(outcome, at) {
+			if !ev.precedesFirstStep(n.Event) {
 				all = append(all, n)
 			}
 		}
@@ -211,21 +237,23 @@ func (g *game) missing(needs []plan.Need, since, i int) []plan.Need {
 	return all
 }
 
-// before tells that a step of a procedure lies before the one that the case began with.
-func (g *game) before(p *plan.Pattern) bool {
-	return p.Event == plan.StepDone && len(p.Where) == 1 && len(p.Where[0].In) == 1 && stepOf(&g.events[0]) > number(p.Where[0].In[0])
+// precedesFirstStep reports whether p names a procedure step earlier than the one with which the case began.
+func (ev *evaluator) precedesFirstStep(p *plan.Pattern) bool {
+	return p.Event == plan.StepDone && len(p.Where) == 1 && len(p.Where[0].In) == 1 &&
+		stepOf(&ev.events[0]) > atoiOrZero(p.Where[0].In[0])
 }
 
-// refuseForm refuses a paper with gaps, and names them all.
-func (g *game) refuseForm(i int) *Refusal {
-	e := &g.events[i]
-	if len(e.Lacks) == 0 {
+// refuseForm refuses a form with empty fields, and names them all.
+func (ev *evaluator) refuseForm(i int) *Refusal {
+	e := &ev.events[i]
+	if len(e.EmptyFields) == 0 {
 		return nil
 	}
 	var form *plan.Form
-	for n := range g.Forms {
-		f := &g.Forms[n]
-		if named := e.Said["form"]; named != "" && named != f.EN && named != f.ZH || !g.fitsAny(f.For, i) {
+	for n := range ev.Forms {
+		f := &ev.Forms[n]
+		// Find the first form for this kind of event, with the name that the event gives, if any.
+		if named := e.Attrs["form"]; named != "" && named != f.EN && named != f.ZH || !ev.matchesAny(f.For, i) {
 			continue
 		}
 		form = f
@@ -234,14 +262,14 @@ func (g *game) refuseForm(i int) *Refusal {
 	if form == nil {
 		return nil
 	}
-	var gaps []string
+	var emptyFields []string
 	for _, f := range form.Fields {
-		if slices.Contains(e.Lacks, f.Name) {
-			gaps = append(gaps, f.Name)
+		if slices.Contains(e.EmptyFields, f.Name) {
+			emptyFields = append(emptyFields, f.Name)
 		}
 	}
-	if gaps == nil {
+	if emptyFields == nil {
 		return nil
 	}
-	return &Refusal{Why: FieldMissing, Missing: gaps, Clause: form.Clause}
+	return &Refusal{Reason: FieldMissing, Missing: emptyFields, Clause: form.Clause}
 }

@@ -7,176 +7,183 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// View is everything that follows from a case at one moment.
+// View is the state derived from a case at one point in time.
 type View struct {
-	Level      plan.Level
-	Because    string // clause of the row that the answers call for
-	Code, Sub  string // letters of LD/T 04-2022
-	State      plan.Word
-	Next       plan.Word
-	Clocks     []Clock // running, and those that were met
-	Past       []Clock // started anew since, or ended for good
-	Registers  []Clock
-	Verdicts   map[string]Verdict // by event
-	Told       []Told             // who was told by itself when a time ran out
-	Duties     []Duty
-	Procedures []Procedure
-	Chains     []Chain
-	Warning    Warning
-	Moment     time.Time // when the view changes next without anybody doing anything; zero: never
+	Level       plan.Level
+	LevelClause string // clause of the decision table row that matches the facts
+	Code, Sub   string // letter codes from LD/T 04-2022
+	State       plan.Word
+	Next        plan.Word
+	Clocks      []Clock // the deadlines that are running, and those that were met
+	Past        []Clock // restarted or permanently ended
+	Registers   []Clock
+	Verdicts    map[string]Verdict // by event ID
+	Escalations []Escalation       // automatic notifications of expired deadlines
+	Duties      []Duty
+	Procedures  []Procedure
+	Chains      []Chain
+	Warning     Warning
+	NextChange  time.Time // when the view next changes through time alone; zero means never
 }
 
-// Verdict says whether something was done in time.
+// Verdict records whether an event met its deadline.
 type Verdict struct {
 	Late    bool
-	By      time.Duration // how much
-	Days    int           // where the time ended with a day
-	Unclear bool          // the due time lies within the error of the clocks
-	Clock   string
+	LateBy  time.Duration // how late
+	Days    int           // days late, for a deadline that ends with a day
+	Unclear bool          // the difference is within the origin's clock error
+	ClockID string
 }
 
-// Told is an escalation.
-type Told struct {
-	At      time.Time
-	To      []string
-	Because string
-}
-
-// Duty is a task that opened.
-type Duty struct {
-	plan.Word
-	Since  time.Time
-	Over   bool
+// Escalation is the automatic notification of some roles that a deadline has expired.
+type Escalation struct {
+	At     time.Time
+	To     []string
 	Clause string
 }
 
-// Procedure is a list of steps, and which were taken.
+// Duty is a task of the plan that has become active.
+type Duty struct {
+	plan.Word
+	Since  time.Time
+	Ended  bool
+	Clause string
+}
+
+// Procedure is a procedure of the plan, with the steps that were taken.
 type Procedure struct {
 	*plan.Procedure
 	Done map[int]bool
 }
 
-// Chain is a list of signatures, and how far it has got.
+// Chain is an approval chain, with the steps that were signed.
 type Chain struct {
 	*plan.Chain
 	Signed []bool
 }
 
-// Derive says how a case stands at some moment. Nothing in it depends on when or where it is asked.
-func Derive(p *plan.Plan, c *plan.Calendar, k Case, now time.Time) *View {
-	k.Events = slices.DeleteFunc(slices.Clone(k.Events), func(e Event) bool { return e.At.After(now) })
-	g := play(p, c, k)
-	v := &View{Level: g.level(g.last()), Verdicts: map[string]Verdict{}, Warning: g.warning()}
-	if row := g.advised(p.Levels.Tables, g.last()); row != nil {
-		v.Because = row.Clause
+// Derive computes the state of a case at the time now. The result depends only on the arguments.
+func Derive(p *plan.Plan, calendar *plan.Calendar, c Case, now time.Time) *View {
+	c.Events = slices.DeleteFunc(slices.Clone(c.Events), func(e Event) bool { return e.At.After(now) })
+	ev := newEvaluator(p, calendar, c)
+	v := &View{Level: ev.level(ev.last()), Verdicts: map[string]Verdict{}, Warning: ev.warning()}
+	if row := ev.advisedRow(p.Levels.Tables, ev.last()); row != nil {
+		v.LevelClause = row.Clause
 	}
-	facts := g.known(g.last())
+	facts := ev.factsAt(ev.last())
 	v.Code = facts["code"]
 	if class, ok := p.Class(facts["class"]); ok {
-		v.Code, v.Sub = class.Code, class.Sub
+		v.Code = class.Code
+		v.Sub = class.Sub
 	}
 	for _, s := range p.Flow {
-		if g.latest(s.After, g.last()) >= 0 {
+		if ev.latestMatch(s.After, ev.last()) >= 0 {
 			v.State, v.Next = s.State, s.Next
 		}
 	}
 	for i := range p.Clocks {
-		g.show(v, g.runs(&p.Clocks[i]), now)
+		ev.addClocks(v, ev.clockRuns(&p.Clocks[i]), now)
 	}
-	for _, r := range g.registers(now) {
-		g.judge(v, &r)
+	for _, r := range ev.registerRuns(now) {
+		ev.addVerdicts(v, &r)
 		v.Registers = append(v.Registers, r.Clock)
-		v.next(now, r.Clock)
+		v.updateNextChange(now, r.Clock)
 	}
-	g.duties(v, now)
-	for _, procedure := range g.procedures(g.last()) {
-		v.Procedures = append(v.Procedures, Procedure{procedure, g.stepsDone(g.last())})
+	ev.addDuties(v, now)
+	for _, procedure := range ev.procedures(ev.last()) {
+		v.Procedures = append(v.Procedures, Procedure{procedure, ev.stepsDone(ev.last())})
 	}
-	g.chains(v)
+	ev.addChains(v)
 	return v
 }
 
-// show adds the newest run of a clock for each who owes it; the earlier ones only judge what was done then.
-func (g *game) show(v *View, runs []run, now time.Time) {
+// addClocks adds the newest run of a deadline for each responsible role to v.Clocks. Earlier runs go to v.Past, and
+// still give verdicts on their events.
+func (ev *evaluator) addClocks(v *View, runs []clockRun, now time.Time) {
 	for n := range runs {
 		r := &runs[n]
-		g.judge(v, r)
-		if r.end != g.last() || r.over {
+		ev.addVerdicts(v, r)
+		if r.end != ev.last() || r.ended {
 			v.Past = append(v.Past, r.Clock)
 			continue
 		}
-		if end := r.Due.Ends(); len(r.Tell) > 0 {
+		// Escalate if the deadline has passed and was not met in time. An "at once" deadline passes when it starts.
+		if end := r.Due.LastInstant(); len(r.EscalateTo) > 0 {
 			if r.Due.Word == plan.AtOnce {
 				end = r.Start
 			}
-			if !end.IsZero() && !now.Before(end) && (!r.Done() || r.Met.After(end)) {
-				v.Told = append(v.Told, Told{end, r.Tell, r.Clause})
+			if !end.IsZero() && !now.Before(end) && (!r.Done() || r.MetAt.After(end)) {
+				v.Escalations = append(v.Escalations, Escalation{end, r.EscalateTo, r.Clause})
 			}
 		}
 		v.Clocks = append(v.Clocks, r.Clock)
-		v.next(now, r.Clock)
+		v.updateNextChange(now, r.Clock)
 	}
 }
 
-// next notes when a clock will next change what is shown.
-func (v *View) next(now time.Time, c Clock) {
+// updateNextChange moves NextChange forward to c's due or reminder time, if that comes sooner.
+func (v *View) updateNextChange(now time.Time, c Clock) {
 	if c.Done() || c.Paused {
 		return
 	}
-	for _, t := range []time.Time{c.Due.Ends(), c.Remind.At} {
-		if t.After(now) && (v.Moment.IsZero() || t.Before(v.Moment)) {
-			v.Moment = t
+	for _, t := range []time.Time{c.Due.LastInstant(), c.Remind.At} {
+		if t.After(now) && (v.NextChange.IsZero() || t.Before(v.NextChange)) {
+			v.NextChange = t
 		}
 	}
 }
 
-// judge gives what was done its verdict. Where no number is printed nobody is ever called late.
-func (g *game) judge(v *View, r *run) {
-	for _, i := range r.met {
-		if i < 0 || r.May {
+// addVerdicts adds a verdict for each event that fulfilled the run. A deadline without a number is never late.
+func (ev *evaluator) addVerdicts(v *View, r *clockRun) {
+	for _, i := range r.metIndexes {
+		if i < 0 || r.Optional {
 			continue
 		}
-		e := &g.events[i]
-		verdict := Verdict{Clock: r.ID}
-		if end := r.Due.Ends(); !end.IsZero() {
-			verdict.By = e.At.Sub(end)
-			verdict.Unclear = e.Error > 0 && verdict.By.Abs() <= e.Error
-			if verdict.Late = verdict.By > 0 && !verdict.Unclear; verdict.Late && r.Due.Dated {
+		e := &ev.events[i]
+		verdict := Verdict{ClockID: r.ID}
+		if end := r.Due.LastInstant(); !end.IsZero() {
+			verdict.LateBy = e.At.Sub(end)
+			verdict.Unclear = e.Error > 0 && verdict.LateBy.Abs() <= e.Error
+			verdict.Late = verdict.LateBy > 0 && !verdict.Unclear
+			if verdict.Late && r.Due.WholeDay {
 				verdict.Days = int(plan.Midnight(e.At).Sub(r.Due.At).Hours()) / 24
 			}
 		}
 		if !verdict.Late {
-			verdict.By = 0
+			verdict.LateBy = 0
 		}
-		if old, ok := v.Verdicts[e.ID]; e.ID != "" && (!ok || verdict.By > old.By) {
+		if old, ok := v.Verdicts[e.ID]; e.ID != "" && (!ok || verdict.LateBy > old.LateBy) {
 			v.Verdicts[e.ID] = verdict
 		}
 	}
 }
 
-func (g *game) duties(v *View, now time.Time) {
-	for i := range g.Tasks {
-		t := &g.Tasks[i]
+func (ev *evaluator) addDuties(v *View, now time.Time) {
+	for i := range ev.Tasks {
+		t := &ev.Tasks[i]
 		d := Duty{Clause: t.Clause}
 		if t.During != "" {
-			if !g.during(t.During, now) {
+			if !ev.modeStarted(t.During, now) {
 				continue
 			}
-			d.Since, d.Over = g.modes[t.During].From, now.After(g.modes[t.During].Until.AddDate(0, 0, 1))
+			d.Since = ev.modes[t.During].From
+			d.Ended = now.After(ev.modes[t.During].Until.AddDate(0, 0, 1))
 		} else {
-			at := g.latest(t.After, g.last())
-			if at < 0 || !among(g.levelOf(at, g.last()), t.Levels) {
+			at := ev.latestMatch(t.After, ev.last())
+			if at < 0 || !levelMatches(ev.ruleLevel(at, ev.last()), t.Levels) {
 				continue
 			}
-			d.Since, d.Over = g.events[at].At, g.latest(t.Until, g.last()) > at
+			d.Since, d.Ended = ev.events[at].At, ev.latestMatch(t.Until, ev.last()) > at
 		}
+		// Add a copy of d for each duty of the task.
 		for _, d.Word = range t.Do {
 			v.Duties = append(v.Duties, d)
 		}
 	}
 }
 
-func (g *game) chains(v *View) {
+// addChains adds the approval chains that apply now: that of the latest warning, and one for each subject.
+func (ev *evaluator) addChains(v *View) {
 	seen := map[*plan.Chain]bool{}
 	add := func(c *plan.Chain, signed func(step int) bool) {
 		if c == nil || seen[c] {
@@ -189,15 +196,17 @@ func (g *game) chains(v *View) {
 		}
 		v.Chains = append(v.Chains, chain)
 	}
-	if at := g.inForce(g.last()); at >= 0 {
-		c := g.warningChain(at)
+	if at := ev.latestWarning(ev.last()); at >= 0 {
+		c := ev.warningChain(at)
 		add(c, func(n int) bool {
-			return slices.ContainsFunc(g.events, func(e Event) bool { return e.What == c.Steps[n].Event.EN && g.is(e.By, c.Steps[n].Who) })
+			return slices.ContainsFunc(ev.events, func(e Event) bool {
+				return e.Kind == c.Steps[n].Event.EN && ev.hasRole(e.By, c.Steps[n].Who)
+			})
 		})
 	}
-	for n := range g.Plan.Chains {
-		subject := g.Plan.Chains[n].Subject.EN
-		c := g.chainFor(subject, g.last())
-		add(c, func(step int) bool { return g.signed(c, subject, step, len(g.events)) })
+	for n := range ev.Plan.Chains {
+		subject := ev.Plan.Chains[n].Subject.EN
+		c := ev.chainFor(subject, ev.last())
+		add(c, func(step int) bool { return ev.isSigned(c, subject, step, len(ev.events)) })
 	}
 }

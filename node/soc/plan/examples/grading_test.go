@@ -9,7 +9,8 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// The rows are written from C-1.4, L-8.1 and J1-2.2, not from the plans: the answers to one question, the gravest first, and the level of each.
+// The rows are written from C-1.4, L-8.1 and J1-2.2, not from the plans: the answers to one question, the gravest
+// first, and the level of each.
 func TestEveryRowOfTheTablesOfLevels(t *testing.T) {
 	const losses, threats = "系统损失=特别严重,严重,较大,较小", "威胁=特别严重,严重,较严重,一定"
 	const spread, worst = "扩散性=很强,强,基本无,无", "范围=全市重要信息系统大面积瘫痪 影响社会稳定=true 衍生其他重大安全事件=true"
@@ -54,7 +55,8 @@ func TestEveryRowOfTheTablesOfLevels(t *testing.T) {
 	for _, c := range plans["default"].Classes {
 		groups[c.Group.ZH], codes[c.Code] = true, true
 	}
-	if n := len(plans["default"].Classes); len(groups) != 10 || n != 76+1 || len(codes) != 7 || codes[""] { // the tenth class has none, and stands for itself
+	// the tenth class has none, and stands for itself
+	if n := len(plans["default"].Classes); len(groups) != 10 || n != 76+1 || len(codes) != 7 || codes[""] {
 		t.Errorf("%d classes with %d sub-classes, and the codes %v", len(groups), n, codes)
 	}
 }
@@ -67,7 +69,7 @@ func TestAnUnknownAnswerIsRefused(t *testing.T) {
 		"facts: {social_stability_affected: perhaps}":                       "it has: 是 (true), 否 (false)",
 		"facts: {may_affect: {important_systems: two}}":                     "takes a whole number",
 		"facts: {class: 病毒}":                                                "it has: 计算机病毒事件 (computer virus)",
-		`events: [{at: "2026-01-05 10:00", what: graded, level: V}]`:        "event 1: \"V\" is no level",
+		`events: [{at: "2026-01-05 10:00", what: graded, level: V}]`:        "event 1: \"V\" is not a value of level",
 		`events: [{at: "2026-01-05 10:00", what: graded, scope: the city}]`: "个别单位 (single unit)",
 	} {
 		s, err := Read("story.yaml", strings.NewReader("title: x\nplan: J1\nexpect: {}\n"+story))
@@ -88,7 +90,12 @@ func TestScopeAndLevelDecideOnReportAndWarning(t *testing.T) {
 		"several regions": {"upward warning", "upward warning", "upward warning", "upward warning"},
 	} {
 		for i, level := range []string{"I", "II", "III", "IV"} {
-			course, err := Play(plans["l"], calendar, &Story{Events: []map[string]any{{"at": "2026-08-24 09:00", "what": "verified", "level": level, "reach": reach}}})
+			course, err := Play(plans["l"], calendar,
+				&Scenario{
+					Events: []map[string]any{
+						{"at": "2026-08-24 09:00", "what": "verified", "level": level, "reach": reach},
+					},
+				})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -10,67 +10,76 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// Course is what came of a story: the case with what was let through, what was refused, and how the case stands after the last event.
-type Course struct {
+// Result is the outcome of playing a scenario: the case with its accepted events, the refused events, and the case's
+// state after the last event.
+type Result struct {
 	Case    eval.Case
 	Refused map[string]*eval.Refusal
 	Now     time.Time
 	View    *eval.View
 }
 
-// nothing happens in this event but that time passes.
-const nothing = "now"
+// idleEvent is an event in which only time passes.
+const idleEvent = "now"
 
-// Play enters the events one after the other, as people would.
-func Play(p *plan.Plan, c *plan.Calendar, s *Story) (*Course, error) {
-	k, err := given(s.Facts)
+// Play enters a scenario's events one after another, as users would.
+func Play(p *plan.Plan, calendar *plan.Calendar, s *Scenario) (*Result, error) {
+	initial, err := initialCase(s.Facts)
 	if err == nil {
-		k.Facts, err = p.Answers(k.Facts)
+		initial.Facts, err = p.Answers(initial.Facts)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: facts: %w", s.File, err)
 	}
-	course := &Course{Case: k, Refused: map[string]*eval.Refusal{}, Now: time.Date(2026, 1, 1, 0, 0, 0, 0, chinatime.Zone())}
-	for n, said := range s.Events {
-		e, err := event(p, said, n+1)
+	result := &Result{
+		Case:    initial,
+		Refused: map[string]*eval.Refusal{},
+		Now:     time.Date(2026, 1, 1, 0, 0, 0, 0, chinatime.Zone()),
+	}
+	for n, fields := range s.Events {
+		e, err := parseEvent(p, fields, n+1)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", s.File, err)
 		}
-		course.Now = e.At
-		if e.What == nothing {
+		result.Now = e.At
+		if e.Kind == idleEvent {
 			continue
 		}
 		if e.ID == "" {
 			e.ID = fmt.Sprintf("event %d", n+1)
 		}
-		if r := eval.Refuse(p, c, course.Case, e); r != nil {
-			course.Refused[e.ID] = r
+		if r := eval.Refuse(p, calendar, result.Case, e); r != nil {
+			result.Refused[e.ID] = r
 			continue
 		}
-		course.Case.Events = append(course.Case.Events, e)
+		result.Case.Events = append(result.Case.Events, e)
 	}
-	course.View = eval.Derive(p, c, course.Case, course.Now)
-	return course, nil
+	result.View = eval.Derive(p, calendar, result.Case, result.Now)
+	return result, nil
 }
 
-// Check plays a story and says in which points the plan demands something else; none means that it holds.
-func Check(p *plan.Plan, c *plan.Calendar, s *Story) ([]string, error) {
-	var differs []string
+// Check plays a scenario and returns the differences between its expectations and the plan. No differences means that
+// the example passes.
+func Check(p *plan.Plan, calendar *plan.Calendar, s *Scenario) ([]string, error) {
+	var diffs []string
 	if s.Expect != nil {
-		course, err := Play(p, c, s)
+		result, err := Play(p, calendar, s)
 		if err != nil {
 			return nil, err
 		}
-		if differs = compare(p, s.Expect, course); differs != nil {
-			differs = append(differs, unknownEvents(p, course)...)
+		diffs = compare(p, s.Expect, result)
+		if diffs != nil {
+			diffs = append(diffs, unknownEvents(p, result)...)
 		}
 	}
 	for n, row := range s.Rows {
-		course, err := Play(p, c, &Story{File: s.File, Facts: row.Facts})
+		result, err := Play(p, calendar, &Scenario{File: s.File, Facts: row.Facts})
 		if err != nil {
 			return nil, err
 		}
 		e := &Expect{Steps: row.Steps, Procedure: row.Procedure, Code: row.Code, Warning: row.Warning}
+		// A row's Clause is the clause of its procedure if the row lists steps. Otherwise it is the default for
+		// Because.
 		if row.Level != "" {
 			e.Level = &Level{Is: row.Level, Because: row.Because}
 			if e.Level.Because == "" && row.Steps == nil {
@@ -80,18 +89,20 @@ func Check(p *plan.Plan, c *plan.Calendar, s *Story) ([]string, error) {
 		if row.Steps != nil && row.Clause != "" && e.Procedure == nil {
 			e.Procedure = &Procedure{Clause: row.Clause}
 		}
-		for _, d := range compare(p, e, course) {
-			differs = append(differs, fmt.Sprintf("row %d: %s", n+1, d))
+		for _, d := range compare(p, e, result) {
+			diffs = append(diffs, fmt.Sprintf("row %d: %s", n+1, d))
 		}
 	}
-	return differs, nil
+	return diffs, nil
 }
 
-// unknownEvents names what no rule can see, as a likely cause of a failure. It is none by itself: a story may tell more than its plan regulates.
-func unknownEvents(p *plan.Plan, course *Course) (list []string) {
-	for _, e := range course.Case.Events {
-		known := slices.ContainsFunc(p.Events, func(w plan.Word) bool { return w.EN == e.What })
-		if line := fmt.Sprintf("the plan has no event %q, so no rule applies to it", e.What); !known && !slices.Contains(list, line) {
+// unknownEvents lists the events that no rule applies to, as a likely cause of a failure. Such an event is no failure
+// by itself, because a scenario may contain more than its plan regulates.
+func unknownEvents(p *plan.Plan, result *Result) (list []string) {
+	for _, e := range result.Case.Events {
+		known := slices.ContainsFunc(p.Events, func(w plan.Word) bool { return w.EN == e.Kind })
+		if line := fmt.Sprintf("the plan has no event %q, so no rule applies to it",
+			e.Kind); !known && !slices.Contains(list, line) {
 			list = append(list, line)
 		}
 	}

@@ -19,8 +19,8 @@ import (
 // sizeMax bounds the text of an example.
 const sizeMax = 1 << 20
 
-// Story is one example. The form is described in docs/en/plan.md.
-type Story struct {
+// Scenario is one example. Its format is described in docs/en/plan.md.
+type Scenario struct {
 	File    string           `yaml:"-"`
 	Title   string           `yaml:"title"`
 	Plan    string           `yaml:"plan"`
@@ -32,7 +32,7 @@ type Story struct {
 	Rows    []Row            `yaml:"rows"`
 }
 
-// Row is one line of a table: answers, and what they lead to.
+// Row is one row of a table of examples: facts and their expected results.
 type Row struct {
 	Facts     map[string]any `yaml:"facts"`
 	Level     string         `yaml:"level"`
@@ -44,12 +44,15 @@ type Row struct {
 	Warning   *Warning       `yaml:"warning"`
 }
 
-// Expect is what the plan demands after the last event. Refused, escalations and unconfirmed are complete; of the others only what is written is claimed.
+// Expect holds the expected state after the last event. Refused, Escalations and Unconfirmed must be complete. For the
+// other fields, only the listed values are checked.
 type Expect struct {
-	Level       *Level        `yaml:"level"`
-	Clocks      []Clock       `yaml:"clocks"`
-	Absent      []Clock       `yaml:"absent"`
-	Judged      []Judged      `yaml:"judged"`
+	Level  *Level  `yaml:"level"`
+	Clocks []Clock `yaml:"clocks"`
+	// Absent lists clocks that must not exist.
+	Absent   []Clock   `yaml:"absent"`
+	Verdicts []Verdict `yaml:"judged"`
+	// Missing lists clocks whose deadline must have been missed, and NotMissing those whose deadline must not.
 	Missing     []Clock       `yaml:"missing"`
 	NotMissing  []Clock       `yaml:"not_missing"`
 	Refused     *[]Refused    `yaml:"refused"`
@@ -65,13 +68,13 @@ type Expect struct {
 	Code        *Code         `yaml:"code"`
 }
 
-// Level that is expected, and the row that gives it.
+// Level is the expected level, and the table row that yields it.
 type Level struct {
 	Is      string `yaml:"is"`
 	Because string `yaml:"because"`
 }
 
-// Clock that is expected; each names only what matters.
+// Clock is an expected obligation with its deadline. Only the fields that are set are compared.
 type Clock struct {
 	What     string `yaml:"what"`
 	From     string `yaml:"from"`
@@ -88,14 +91,14 @@ type Clock struct {
 	Year     string `yaml:"year"`
 }
 
-// Judged is the verdict on an event.
-type Judged struct {
+// Verdict is the expected timeliness of an event.
+type Verdict struct {
 	Event  string `yaml:"event"`
 	Is     string `yaml:"is"`
 	LateBy string `yaml:"late_by"`
 }
 
-// Refused is an event that may not happen. Needs is for people and not compared.
+// Refused is an event that must be refused. Needs is only for human readers and is not compared.
 type Refused struct {
 	Event   string `yaml:"event"`
 	Why     string `yaml:"why"`
@@ -104,33 +107,33 @@ type Refused struct {
 	Clause  string `yaml:"clause"`
 }
 
-// Sign is one step of a chain.
+// Sign is one step of an approval chain.
 type Sign struct {
 	Who  string `yaml:"who"`
 	Does string `yaml:"does"`
 }
 
-// Escalation tells people when a time has run out.
+// Escalation is an expected notification after a deadline has passed.
 type Escalation struct {
 	At      string `yaml:"at"`
 	To      names  `yaml:"to"`
 	Because string `yaml:"because"`
 }
 
-// Warning that is in force, or advised.
+// Warning is the warning that is expected to be in force or advised.
 type Warning struct {
 	Is     string `yaml:"is"`
 	Colour string `yaml:"colour"`
 	Level  string `yaml:"level"`
 }
 
-// Procedure that opens, and how many steps it prints.
+// Procedure is the procedure that is expected to open, with its number of steps.
 type Procedure struct {
 	Clause string `yaml:"clause"`
 	Steps  int    `yaml:"steps"`
 }
 
-// Code is the class in letters.
+// Code is the expected class of the incident, as letter codes.
 type Code struct {
 	Class string `yaml:"class"`
 	Sub   string `yaml:"sub"`
@@ -139,7 +142,7 @@ type Code struct {
 // names is one name or several.
 type names []string
 
-// UnmarshalYAML takes both.
+// UnmarshalYAML accepts one name or a list of names.
 func (n *names) UnmarshalYAML(text []byte) error {
 	var many []string
 	if err := yaml.Unmarshal(text, &many); err == nil {
@@ -155,18 +158,18 @@ func (n *names) UnmarshalYAML(text []byte) error {
 }
 
 // Read reads one example.
-func Read(file string, r io.Reader) (*Story, error) {
+func Read(file string, r io.Reader) (*Scenario, error) {
 	text, err := io.ReadAll(io.LimitReader(r, sizeMax+1))
 	if err != nil {
 		return nil, fmt.Errorf("read the example %s: %w", file, err)
 	}
 	if len(text) > sizeMax {
-		return nil, fmt.Errorf("%s is larger than %d bytes: an example is one small story", file, sizeMax)
+		return nil, fmt.Errorf("%s is larger than %d bytes: an example should be one short scenario", file, sizeMax)
 	}
-	if _, err := yamltext.Parse(text); err != nil { // the decoder knows no bounds
+	if _, err := yamltext.Parse(text); err != nil { // enforces limits that the decoder lacks
 		return nil, fmt.Errorf("%s:%w", file, err)
 	}
-	s := &Story{File: file}
+	s := &Scenario{File: file}
 	if err := yaml.NewDecoder(bytes.NewReader(text), yaml.Strict()).Decode(s); err != nil {
 		first, _, _ := strings.Cut(err.Error(), "\n")
 		return nil, fmt.Errorf("%s: %s", file, first)
@@ -177,103 +180,105 @@ func Read(file string, r io.Reader) (*Story, error) {
 	return s, nil
 }
 
-// PlanID is the shipped plan that a story's short name means.
-func (s *Story) PlanID() string {
+// PlanID returns the id of the shipped plan that the scenario's short plan name refers to.
+func (s *Scenario) PlanID() string {
 	if id := map[string]string{"C": "default", "J1": "j1", "J2": "j2", "L": "l"}[s.Plan]; id != "" {
 		return id
 	}
 	return s.Plan
 }
 
-// given are the answers known from the start; members of members are joined by dots.
-func given(facts map[string]any) (eval.Case, error) {
-	k := eval.Case{Facts: map[string]string{}, Modes: map[string]eval.Span{}}
+// initialCase builds a case from the facts known at the start. A map with the keys "from" and "until" is the period of
+// a mode. The keys of any other map are joined to its name by a dot. A list names the case's units.
+func initialCase(facts map[string]any) (eval.Case, error) {
+	c := eval.Case{Facts: map[string]string{}, Modes: map[string]eval.Span{}}
 	for name, v := range facts {
 		switch v := v.(type) {
 		case map[string]any:
 			if from, until := v["from"], v["until"]; from != nil && until != nil {
 				span, err := readSpan(fmt.Sprint(from), fmt.Sprint(until))
 				if err != nil {
-					return k, fmt.Errorf("%s: %w", name, err)
+					return c, fmt.Errorf("%s: %w", name, err)
 				}
-				k.Modes[name] = span
+				c.Modes[name] = span
 				continue
 			}
 			for sub, w := range v {
-				k.Facts[name+"."+sub] = fmt.Sprint(w)
+				c.Facts[name+"."+sub] = fmt.Sprint(w)
 			}
 		case []any:
 			for _, unit := range v {
-				k.Units = append(k.Units, fmt.Sprint(unit))
+				c.Units = append(c.Units, fmt.Sprint(unit))
 			}
 		default:
-			k.Facts[name] = fmt.Sprint(v)
+			c.Facts[name] = fmt.Sprint(v)
 		}
 	}
-	return k, nil
+	return c, nil
 }
 
 func readSpan(from, until string) (eval.Span, error) {
-	a, err := moment(from)
-	b, e := moment(until)
+	a, err := parseTime(from)
+	b, e := parseTime(until)
 	return eval.Span{From: a, Until: b}, errors.Join(err, e)
 }
 
-func moment(text string) (time.Time, error) {
+func parseTime(text string) (time.Time, error) {
 	for _, form := range []string{"2006-01-02 15:04", "2006-01-02 15:04:05", "2006-01-02"} {
 		if t, err := time.ParseInLocation(form, text, chinatime.Zone()); err == nil {
 			return t, nil
 		}
 	}
-	return time.Time{}, fmt.Errorf("%q is no time; write \"2026-05-09 14:00\"", text)
+	return time.Time{}, fmt.Errorf(`%q is not a time; write "2026-05-09 14:00"`, text)
 }
 
-// event reads what happened. Words that the plan defines may stand in either language.
-func event(p *plan.Plan, said map[string]any, number int) (eval.Event, error) {
-	e := eval.Event{Number: uint64(number), Said: map[string]string{}}
+// parseEvent parses one event. Terms that the plan defines may be in either language.
+func parseEvent(p *plan.Plan, fields map[string]any, number int) (eval.Event, error) {
+	e := eval.Event{Number: uint64(number), Attrs: map[string]string{}}
 	var err error
-	for key, v := range said {
+	for key, v := range fields {
 		text := fmt.Sprint(v)
 		switch key {
 		case "at":
-			e.At, err = moment(text)
+			e.At, err = parseTime(text)
 		case "what":
-			e.What = p.Named("event", text)
+			e.Kind = p.StoredName("event", text)
 		case "id":
 			e.ID = text
 		case "by":
-			e.By = role(p, text)
+			e.By = roleName(p, text)
 		case "to":
-			for _, to := range many(v) {
-				e.To = append(e.To, role(p, to))
+			for _, to := range stringList(v) {
+				e.To = append(e.To, roleName(p, to))
 			}
 		case "lacks":
-			e.Lacks = many(v)
+			e.EmptyFields = stringList(v)
 		default:
-			e.Said[p.Named("fact", key)], err = p.Answer(key, text)
+			e.Attrs[p.StoredName("fact", key)], err = p.Answer(key, text)
 		}
 		if err != nil {
 			return e, fmt.Errorf("event %d: %w", number, err)
 		}
 	}
-	if e.What == "" || e.At.IsZero() {
+	if e.Kind == "" || e.At.IsZero() {
 		return e, fmt.Errorf("event %d says neither what happened nor when", number)
 	}
 	return e, nil
 }
 
-// role returns the stored name of a role. A kind of units may stand in the plural. Any other name is that of a unit or a person.
-func role(p *plan.Plan, name string) string {
-	name = p.Named("role", name)
+// roleName returns the stored name of a role. A kind of unit may be given in the plural. Any other name is that of a
+// unit or a person.
+func roleName(p *plan.Plan, name string) string {
+	name = p.StoredName("role", name)
 	if _, ok := p.Role(name); !ok {
-		if r, ok := p.Role(strings.TrimSuffix(name, "s")); ok && r.Units() {
+		if r, ok := p.Role(strings.TrimSuffix(name, "s")); ok && r.IsUnitKind() {
 			return r.EN
 		}
 	}
 	return name
 }
 
-func many(v any) []string {
+func stringList(v any) []string {
 	list, ok := v.([]any)
 	if !ok {
 		return []string{fmt.Sprint(v)}

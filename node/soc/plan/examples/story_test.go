@@ -14,7 +14,7 @@ import (
 )
 
 // examples are those of the project, and those that lie beside it.
-func examples(t *testing.T) []*Story {
+func examples(t *testing.T) []*Scenario {
 	t.Helper()
 	own, err := filepath.Glob("testdata/*/*.yaml")
 	if err != nil || len(own) < 30 {
@@ -24,7 +24,7 @@ func examples(t *testing.T) []*Story {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var all []*Story
+	var all []*Scenario
 	for _, file := range append(own, shared...) {
 		f, err := os.Open(file)
 		if err != nil {
@@ -77,7 +77,7 @@ func TestExamples(t *testing.T) {
 func TestEveryRuleIsGuarded(t *testing.T) {
 	plans, calendar := shipped(t)
 	whole := plans["default"]
-	var stories []*Story
+	var stories []*Scenario
 	for _, s := range examples(t) {
 		if s.PlanID() == "default" && strings.HasPrefix(s.File, "default/") {
 			stories = append(stories, s)
@@ -88,7 +88,7 @@ func TestEveryRuleIsGuarded(t *testing.T) {
 		rules++
 		p := *whole
 		cut(&p)
-		if !slices.ContainsFunc(stories, func(s *Story) bool {
+		if !slices.ContainsFunc(stories, func(s *Scenario) bool {
 			differs, err := Check(&p, calendar, s)
 			return err != nil || len(differs) > 0
 		}) {
@@ -108,7 +108,9 @@ func TestEveryRuleIsGuarded(t *testing.T) {
 		without("the chain for "+c.Subject.EN+" "+c.Clause, func(p *plan.Plan) { p.Chains = but(p.Chains, i) })
 	}
 	for i, c := range whole.Warning.Chains {
-		without("the chain of warnings "+whole.LevelKey(c.Levels[0]), func(p *plan.Plan) { p.Warning.Chains = but(p.Warning.Chains, i) })
+		without("the chain of warnings "+whole.LevelKey(c.Levels[0]), func(p *plan.Plan) {
+			p.Warning.Chains = but(p.Warning.Chains, i)
+		})
 	}
 	for i, task := range whole.Tasks {
 		without("the task "+task.Do[0].EN, func(p *plan.Plan) { p.Tasks = but(p.Tasks, i) })
@@ -132,7 +134,8 @@ func TestEveryRuleIsGuarded(t *testing.T) {
 
 func but[T any](all []T, i int) []T { return slices.Delete(slices.Clone(all), i, i+1) }
 
-// TestOrderOfArrivalDoesNotMatter gives the events of every example in other orders, as lines that were cut would: the case is the same.
+// TestOrderOfArrivalDoesNotMatter gives the events of every example in other orders, as lines that were cut would: the
+// case is the same.
 func TestOrderOfArrivalDoesNotMatter(t *testing.T) {
 	plans, calendar := shipped(t)
 	for _, s := range examples(t) {
@@ -163,7 +166,7 @@ func TestNothingChangesBeforeTheNextMoment(t *testing.T) {
 			t.Fatal(err)
 		}
 		late := func(v *eval.View, k eval.Case) int {
-			n := len(v.Told)
+			n := len(v.Escalations)
 			for _, c := range v.Clocks {
 				if c.Late(k.Events[len(k.Events)-1].At) {
 					n++
@@ -174,13 +177,14 @@ func TestNothingChangesBeforeTheNextMoment(t *testing.T) {
 		now := course.Now
 		for range 20 {
 			v := eval.Derive(p, calendar, course.Case, now)
-			if v.Moment.IsZero() || len(course.Case.Events) == 0 {
+			if v.NextChange.IsZero() || len(course.Case.Events) == 0 {
 				break
 			}
-			if again := eval.Derive(p, calendar, course.Case, v.Moment.Add(-1)); late(again, course.Case) != late(v, course.Case) {
-				t.Errorf("%s: something changed between %s and %s", s.File, now, v.Moment)
+			if again := eval.Derive(p, calendar, course.Case,
+				v.NextChange.Add(-1)); late(again, course.Case) != late(v, course.Case) {
+				t.Errorf("%s: something changed between %s and %s", s.File, now, v.NextChange)
 			}
-			now = v.Moment.Add(1)
+			now = v.NextChange.Add(1)
 		}
 	}
 }

@@ -1,7 +1,7 @@
-// Package outline lays a plan out for people who will not read its file: criteria and times by level, steps by class, and what an example would set going.
-// It decides nothing: that is package judge.
+// Package outline presents a plan as tables, for people who will not read its file: criteria and time limits by level,
+// steps by class, and the obligations that an example would trigger. It makes no decisions; package eval does.
 //
-// Concurrency: there is no state.
+// The package has no state, and is safe for concurrent use.
 package outline
 
 import (
@@ -20,12 +20,13 @@ type Word struct {
 
 // Outline is a plan as tables.
 type Outline struct {
-	Name       Word        `json:"name"`
-	Version    int         `json:"version"`
-	Text       string      `json:"text" doc:"as it is written"`
-	Levels     []Word      `json:"levels,omitempty" doc:"from the gravest down"`
-	Criteria   []Row       `json:"criteria,omitempty"`
-	Times      []Row       `json:"times,omitempty"`
+	Name     Word   `json:"name"`
+	Version  int    `json:"version"`
+	Text     string `json:"text" doc:"as it is written"`
+	Levels   []Word `json:"levels,omitempty" doc:"from the gravest down"`
+	Criteria []Row  `json:"criteria,omitempty"`
+	Times    []Row  `json:"times,omitempty"`
+	// Chains names, for each approval chain and level, the role that makes the final decision.
 	Chains     []Row       `json:"chains,omitempty" doc:"who takes the last decision of each"`
 	Procedures []Procedure `json:"procedures,omitempty"`
 	Classes    []Choice    `json:"classes,omitempty"`
@@ -34,17 +35,19 @@ type Outline struct {
 
 // Row has a column for each level.
 type Row struct {
-	Name  Word      `json:"name"`
-	Note  Word      `json:"note"`
+	Name Word `json:"name"`
+	Note Word `json:"note"`
+	// Timed is set if the plan gives a numeric time limit for at least one cell.
 	Timed bool      `json:"timed,omitempty" doc:"the plan prints a number somewhere in it"`
 	Cells []Outcome `json:"cells"`
 }
 
-// Outcome is what one rule says for one level.
+// Outcome is the result of one rule for one level.
 type Outcome struct {
-	Level  int    `json:"level"`
+	Level int `json:"level"`
+	// Rule is set for criteria only. It numbers the rows of all the plan's decision tables, starting at 1.
 	Rule   int    `json:"rule,omitempty" doc:"of a criterion: its place among the rows of all tables, from 1"`
-	Say    Word   `json:"say"`
+	Text   Word   `json:"say"`
 	Clause string `json:"clause,omitempty"`
 }
 
@@ -56,38 +59,42 @@ type Procedure struct {
 	Steps  []Word `json:"steps,omitempty"`
 }
 
-// Choice is a question with its answers. Without any, a number answers it.
+// Choice is a fact with its possible values. A fact without values is a number.
 type Choice struct {
 	Name   Word   `json:"name"`
 	Values []Word `json:"values,omitempty"`
 }
 
-// Of lays a plan out.
+// Of returns the outline of a plan.
 func Of(p *plan.Plan) *Outline {
 	o := &Outline{Name: Word(p.Name), Version: p.Version, Text: string(p.Document)}
 	for _, l := range p.Levels.Names {
 		o.Levels = append(o.Levels, Word(l.Word))
 	}
 	for i, r := range slices.Concat(p.Levels.Tables...) {
-		o.criterion(p, r, i+1)
+		o.addCriterion(p, r, i+1)
 	}
+	// Each deadline rule that belongs to no procedure becomes a row of Times.
 	for _, c := range p.Clocks {
-		row := Row{Name: duty(p, c.What, c.Via), Timed: c.Within.Word == ""}
+		row := Row{Name: dutyText(p, c.What, c.Via), Timed: c.Within.Word == ""}
 		if len(c.After) > 0 {
-			after := say(p, "event", c.After[0].Event)
-			row.Note = join("，", ", ", Word{after.ZH + "后", "once " + after.EN}, say(p, "role", c.From...))
+			after := localize(p, "event", c.After[0].Event)
+			row.Note = join("，", ", ", Word{after.ZH + "后", "once " + after.EN}, localize(p, "role", c.From...))
 		}
 		if c.May {
-			row.Note = join("，可报", ", may report to ", row.Note, say(p, "role", c.To...))
+			row.Note = join("，可报", ", may report to ", row.Note, localize(p, "role", c.To...))
 		}
 		if c.Procedure == "" {
-			o.put(&o.Times, row, c.Levels, Outcome{Say: span(p, c.Within), Clause: c.Clause})
+			o.addCell(&o.Times, row, c.Levels, Outcome{Text: spanText(p, c.Within), Clause: c.Clause})
 		}
 	}
 	for _, c := range p.Chains {
 		steps := slices.Concat(c.Steps, c.Then)
-		if i := slices.IndexFunc(steps, func(s plan.Sign) bool { return s.Event.EN == c.Event }); i >= 0 {
-			o.put(&o.Chains, Row{Name: Word(c.Subject)}, c.Levels, Outcome{Say: say(p, "role", steps[i].Who), Clause: c.Clause})
+		if i := slices.IndexFunc(steps, func(s plan.ApprovalStep) bool { return s.Event.EN == c.Event }); i >= 0 {
+			o.addCell(&o.Chains, Row{Name: Word(c.Subject)}, c.Levels, Outcome{
+				Text:   localize(p, "role", steps[i].Who),
+				Clause: c.Clause,
+			})
 		}
 	}
 	for _, x := range p.Procedures {
@@ -97,6 +104,7 @@ func Of(p *plan.Plan) *Outline {
 		}
 		o.Procedures = append(o.Procedures, procedure)
 	}
+	// Consecutive classes of the same group become the values of one Choice.
 	for _, c := range p.Classes {
 		if group := Word(cmp.Or(c.Group, c.Word)); len(o.Classes) == 0 || o.Classes[len(o.Classes)-1].Name != group {
 			o.Classes = append(o.Classes, Choice{Name: group})
@@ -107,8 +115,8 @@ func Of(p *plan.Plan) *Outline {
 	return o
 }
 
-// put writes a cell under some levels, or under all, into the row of the same name and note.
-func (o *Outline) put(rows *[]Row, row Row, levels []plan.Level, cell Outcome) {
+// addCell adds a cell for the given levels, or for all if none are given, to the row with the same name and note.
+func (o *Outline) addCell(rows *[]Row, row Row, levels []plan.Level, cell Outcome) {
 	i := slices.IndexFunc(*rows, func(r Row) bool { return r.Name == row.Name && r.Note == row.Note })
 	if i < 0 {
 		i, *rows = len(*rows), append(*rows, row)
@@ -116,71 +124,85 @@ func (o *Outline) put(rows *[]Row, row Row, levels []plan.Level, cell Outcome) {
 	r := &(*rows)[i]
 	r.Timed = r.Timed || row.Timed
 	for n := range o.Levels {
-		if cell.Level = n + 1; len(levels) == 0 || slices.Contains(levels, plan.Level(cell.Level)) {
+		cell.Level = n + 1
+		if len(levels) == 0 || slices.Contains(levels, plan.Level(cell.Level)) {
 			r.Cells = append(r.Cells, cell)
 		}
 	}
 }
 
-// criterion files a row of a decision table under its last question; the others become the note.
-func (o *Outline) criterion(p *plan.Plan, r plan.Row, rule int) {
-	row, answer := Row{Name: Word{"以上都不是", "none of these"}}, Word{"其余情形", "all else"}
+// addCriterion adds a row of a decision table under its last condition. The other conditions become the note.
+func (o *Outline) addCriterion(p *plan.Plan, r plan.Row, rule int) {
+	row := Row{Name: Word{"以上都不是", "none of these"}}
+	answer := Word{"其余情形", "all else"}
 	for i, c := range r.If {
 		if i > 0 {
 			row.Note = join("；", "; ", row.Note, join("：", ": ", row.Name, answer))
 		}
-		q := question(p, c.Key)
-		if !slices.ContainsFunc(o.Facts, func(x Choice) bool { return x.Name == q.Name }) {
-			o.Facts = append(o.Facts, q)
+		fact := factChoice(p, c.Key)
+		if !slices.ContainsFunc(o.Facts, func(choice Choice) bool { return choice.Name == fact.Name }) {
+			o.Facts = append(o.Facts, fact)
 		}
-		row.Name, answer = q.Name, Word{fmt.Sprint(c.Least, " 以上"), fmt.Sprint(c.Least, " or more")}
+		row.Name, answer = fact.Name, Word{fmt.Sprint(c.Least, " 以上"), fmt.Sprint(c.Least, " or more")}
 		if len(c.In) > 0 {
-			answer = join("或", " or ", slices.DeleteFunc(slices.Clone(q.Values), func(v Word) bool { return !c.Holds(v.EN) })...)
+			answer = join("或",
+				" or ",
+				slices.DeleteFunc(slices.Clone(fact.Values), func(word Word) bool { return !c.Holds(word.EN) })...)
 		}
 	}
-	o.put(&o.Criteria, row, []plan.Level{r.Level}, Outcome{Rule: rule, Say: answer, Clause: r.Clause})
+	o.addCell(&o.Criteria, row, []plan.Level{r.Level}, Outcome{Rule: rule, Text: answer, Clause: r.Clause})
 }
 
-func question(p *plan.Plan, key string) Choice {
+func factChoice(p *plan.Plan, key string) Choice {
 	f, _ := p.Fact(key)
-	q := Choice{Name: cmp.Or(Word(f.Word), Word{key, key})}
+	fact := Choice{Name: cmp.Or(Word(f.Word), Word{key, key})}
 	for _, v := range f.Values {
-		q.Values = append(q.Values, Word(v))
+		fact.Values = append(fact.Values, Word(v))
 	}
 	if f.Kind == plan.FactBool {
-		q.Values = []Word{{"是", "true"}, {"否", "false"}}
+		fact.Values = []Word{{"是", "true"}, {"否", "false"}}
 	}
-	return q
+	return fact
 }
 
-func join(zh, en string, words ...Word) (all Word) {
+// join concatenates the non-empty words, with a separator for each language.
+func join(sepZH, sepEN string, words ...Word) (all Word) {
 	for _, w := range words {
 		if all != (Word{}) && w != (Word{}) {
-			w = Word{zh + w.ZH, en + w.EN}
+			w = Word{sepZH + w.ZH, sepEN + w.EN}
 		}
 		all = Word{all.ZH + w.ZH, all.EN + w.EN}
 	}
 	return all
 }
 
-func say(p *plan.Plan, chapter string, names ...string) (all Word) {
+// localize joins the names into one text in both languages. kind is the kind of name, such as "role" or "event".
+func localize(p *plan.Plan, kind string, names ...string) (all Word) {
 	for _, name := range names {
-		all = join("、", ", ", all, Word{p.Say(chapter, name), name})
+		all = join("、", ", ", all, Word{p.ChineseName(kind, name), name})
 	}
 	return all
 }
 
-func duty(p *plan.Plan, what plan.Word, via string) Word {
-	return join("", " ", say(p, "via", via), Word(what))
+func dutyText(p *plan.Plan, what plan.Word, via string) Word {
+	return join("", " ", localize(p, "via", via), Word(what))
 }
 
-func span(p *plan.Plan, s plan.Span) Word {
+func spanText(p *plan.Plan, s plan.Span) Word {
 	if s.Word != "" {
-		return say(p, "due", s.Word)
+		return localize(p, "due", s.Word)
 	}
-	units := map[plan.Unit]string{plan.Minutes: "分钟", plan.Hours: "小时", plan.Days: "天", plan.Workdays: "个工作日", plan.Months: "个月", plan.Years: "年"}
+	units := map[plan.Unit]string{
+		plan.Minutes:  "分钟",
+		plan.Hours:    "小时",
+		plan.Days:     "天",
+		plan.Workdays: "个工作日",
+		plan.Months:   "个月",
+		plan.Years:    "年",
+	}
 	w := Word{fmt.Sprint(s.N, " ", units[s.Unit]), s.String()}
 	if s.N == 1 {
+		// Drop the plural "s".
 		w.EN = w.EN[:len(w.EN)-1]
 	}
 	return w

@@ -20,7 +20,7 @@ func TestPlansAsTables(t *testing.T) {
 		for _, r := range slices.Concat(o.Criteria, o.Times, o.Chains) {
 			line := id + " " + r.Name.ZH
 			for _, c := range r.Cells {
-				if line += "|" + c.Say.ZH; c.Say.ZH == "" || c.Say.EN == "" {
+				if line += "|" + c.Text.ZH; c.Text.ZH == "" || c.Text.EN == "" {
 					t.Errorf("%s: the cell of %s is blank", line, c.Clause)
 				}
 			}
@@ -44,12 +44,17 @@ func TestAnExample(t *testing.T) {
 		t.Fatal(err)
 	}
 	at := time.Date(2026, 12, 17, 14, 18, 0, 0, p.Zone)
-	got := Try(p, nil, Example{map[string]string{"class": "backdoor implantation", "object": "important", "loss": "fairly_large"}, at.Add(-54 * time.Minute), at})
+	got := Try(p, nil, Example{
+		map[string]string{"class": "backdoor implantation", "object": "important", "loss": "fairly_large"},
+		at.Add(-54 * time.Minute),
+		at,
+	})
 	var due []string
 	for _, c := range got.Clocks[1:] {
 		due = append(due, c.Due.Format("02 15:04"))
 	}
-	if got.Level != 3 || got.Rule != 7 || got.Clause != "C-1.4 (3)①" || !slices.Equal(got.Procedures, []string{"NAI"}) ||
+	if got.Level != 3 || got.Rule != 7 || got.Clause != "C-1.4 (3)①" ||
+		!slices.Equal(got.Procedures, []string{"NAI"}) ||
 		!slices.Equal(slices.Compact(due), []string{"17 14:24", "17 14:38", "17 15:18", "20 14:18"}) {
 		t.Errorf("got %+v", got)
 	}

@@ -9,58 +9,72 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// Example is an incident that might be.
+// Example is a hypothetical incident.
 type Example struct {
 	Facts    map[string]string `json:"facts" maxProperties:"32" doc:"answers by their English names, and the class"`
 	Occurred time.Time         `json:"occurred"`
 	Verified time.Time         `json:"verified"`
 }
 
-// Trial is what a plan demands at the moment an Example is verified.
+// Trial lists the plan's requirements at the time when an Example is verified.
 type Trial struct {
-	Level      int      `json:"level" doc:"0: the tables give none"`
-	Rule       int      `json:"rule,omitempty" doc:"of the cell that decided"`
-	Clause     string   `json:"clause,omitempty"`
-	Clocks     []Owed   `json:"clocks,omitempty" doc:"the soonest first"`
-	Procedures []string `json:"procedures,omitempty"`
-	Refused    string   `json:"refused,omitempty" doc:"an answer that the plan does not list; nothing else is given then"`
+	// Level is 0 if the plan's decision tables yield no level.
+	Level      int          `json:"level" doc:"0: the tables give none"`
+	Rule       int          `json:"rule,omitempty" doc:"of the cell that decided"`
+	Clause     string       `json:"clause,omitempty"`
+	Clocks     []Obligation `json:"clocks,omitempty" doc:"the soonest first"`
+	Procedures []string     `json:"procedures,omitempty"`
+	Refused    string       `json:"refused,omitempty" doc:"an answer that the plan does not list; nothing else is given then"`
 }
 
-// Owed is a clock that would run.
-type Owed struct {
+// Obligation is a deadline that the example would start.
+type Obligation struct {
 	What Word      `json:"what"`
 	From Word      `json:"from"`
 	To   Word      `json:"to"`
 	Due  time.Time `json:"due,omitzero"`
-	Soon Word      `json:"soon" doc:"what the plan prints in the place of a number"`
+	// Soon is the plan's wording for a deadline without a fixed time, such as "at once".
+	Soon Word `json:"soon" doc:"what the plan prints in the place of a number"`
 }
 
-// Try plays an example. Registers are no part of it.
-func Try(p *plan.Plan, c *plan.Calendar, e Example) *Trial {
+// Try evaluates an example against a plan. It ignores the plan's registers, whose deadlines are periodic.
+func Try(p *plan.Plan, calendar *plan.Calendar, e Example) *Trial {
 	var err error
-	if e.Facts, err = p.Answers(e.Facts); err != nil {
+	e.Facts, err = p.Answers(e.Facts)
+	if err != nil {
 		return &Trial{Refused: err.Error()}
 	}
 	p = new(*p)
 	p.Registers = nil
-	k, now := eval.Case{Facts: e.Facts}, e.Verified.In(p.Zone)
-	level := eval.Derive(p, c, k, now).Level
-	k.Events = []eval.Event{
-		{Number: 1, At: e.Occurred.In(p.Zone), What: "occurred"},
-		{Number: 2, At: now, What: "verified", Said: map[string]string{"level": p.LevelKey(level)}},
+	example := eval.Case{Facts: e.Facts}
+	now := e.Verified.In(p.Zone)
+	// Derive twice: the first pass finds the level, which the "verified" event must carry.
+	level := eval.Derive(p, calendar, example, now).Level
+	example.Events = []eval.Event{
+		{Number: 1, At: e.Occurred.In(p.Zone), Kind: "occurred"},
+		{Number: 2, At: now, Kind: "verified", Attrs: map[string]string{"level": p.LevelKey(level)}},
 	}
-	v := eval.Derive(p, c, k, now)
-	t := &Trial{Level: int(v.Level), Clause: v.Because}
+	v := eval.Derive(p, calendar, example, now)
+	t := &Trial{Level: int(v.Level), Clause: v.LevelClause}
+	// Find the first row of that level whose conditions all hold. An unanswered fact counts as "false". Rule is 0 if
+	// there is no such row.
 	t.Rule = 1 + slices.IndexFunc(slices.Concat(p.Levels.Tables...), func(r plan.Row) bool {
-		return r.Level == v.Level && !slices.ContainsFunc(r.If, func(c plan.Cond) bool { return !c.Holds(cmp.Or(e.Facts[c.Key], "false")) })
+		return r.Level == v.Level &&
+			!slices.ContainsFunc(r.If, func(calendar plan.Cond) bool {
+				return !calendar.Holds(cmp.Or(e.Facts[calendar.Key], "false"))
+			})
 	})
 	for _, x := range v.Clocks {
-		if year := x.Due.Ends().Year(); year < 1 || year > 9999 { // no calendar shows it, and JSON cannot say it
+		// such a year cannot be shown or encoded as JSON
+		if year := x.Due.LastInstant().Year(); year < 1 || year > 9999 {
 			continue
 		}
-		t.Clocks = append(t.Clocks, Owed{duty(p, x.What, x.Via), say(p, "role", x.From), say(p, "role", x.To...), x.Due.Ends(), say(p, "due", x.Due.Word)})
+		t.Clocks = append(t.Clocks, Obligation{
+			dutyText(p, x.Obligation, x.Via), localize(p, "role", x.From),
+			localize(p, "role", x.To...), x.Due.LastInstant(), localize(p, "due", x.Due.Word),
+		})
 	}
-	slices.SortStableFunc(t.Clocks, func(a, b Owed) int { return a.Due.Compare(b.Due) })
+	slices.SortStableFunc(t.Clocks, func(a, b Obligation) int { return a.Due.Compare(b.Due) })
 	for _, x := range v.Procedures {
 		t.Procedures = append(t.Procedures, x.ID)
 	}

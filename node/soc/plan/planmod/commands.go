@@ -35,6 +35,8 @@ func planListCommand() command.Command {
 			if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 				return err
 			}
+			// row counts a plan's clocks (deadline rules), gates (preconditions for events) and registers (lists of
+			// records that a site must keep).
 			type row struct {
 				ID     string `json:"id"`
 				Name   string `json:"name"`
@@ -50,7 +52,8 @@ func planListCommand() command.Command {
 				}
 				all = append(all, row{id, p.Name.ZH, len(p.Clocks), len(p.Gates), len(p.Registers)})
 			}
-			return command.PrintAll(f, all, []string{"id", "plan", "clocks>", "gates>", "registers>"}, func(r row) []any { return []any{r.ID, r.Name, r.Clocks, r.Gates, r.Lists} })
+			return command.PrintAll(f, all, []string{"id", "plan", "clocks>", "gates>", "registers>"},
+				func(r row) []any { return []any{r.ID, r.Name, r.Clocks, r.Gates, r.Lists} })
 		},
 	}
 }
@@ -90,10 +93,10 @@ the same, and time limits may only be shorter. Exit code 1 when something is wro
 			if err := f.ParseArgs(args, 1, 100, "plans"); err != nil {
 				return err
 			}
-			wrong := false
-			say := func(name string, err error) error {
-				wrong = true
-				_, err = fmt.Fprintln(e.Stdout, e.Message(planText(name, err)))
+			failed := false
+			reportProblem := func(name string, err error) error {
+				failed = true
+				_, err = fmt.Fprintln(e.Stdout, e.Message(errorText(name, err)))
 				return err
 			}
 			for _, name := range f.Args {
@@ -103,12 +106,13 @@ the same, and time limits may only be shorter. Exit code 1 when something is wro
 				}
 				if err == nil && *above != "" {
 					var up *plan.Plan
-					if up, err = plan.Open(*above); err == nil {
-						err = p.Against(up)
+					up, err = plan.Open(*above)
+					if err == nil {
+						err = p.CheckAgainst(up)
 					}
 				}
 				if err != nil {
-					if err := say(name, err); err != nil {
+					if err := reportProblem(name, err); err != nil {
 						return err
 					}
 					continue
@@ -116,7 +120,7 @@ the same, and time limits may only be shorter. Exit code 1 when something is wro
 				e.Printf("%s: %s is sound: %d clocks, %d gates, %d chains, %d registers\n",
 					name, p.Name.ZH, len(p.Clocks), len(p.Gates), len(p.Chains)+len(p.Warning.Chains), len(p.Registers))
 			}
-			if wrong {
+			if failed {
 				return command.Exit(command.ExitFailed)
 			}
 			return nil
@@ -124,8 +128,8 @@ the same, and time limits may only be shorter. Exit code 1 when something is wro
 	}
 }
 
-// planText is an error as it is printed: the problems of a plan carry their places already.
-func planText(name string, err error) string {
+// errorText formats an error for printing. A plan's problems already include their positions.
+func errorText(name string, err error) string {
 	var problems plan.Problems
 	if errors.As(err, &problems) {
 		return problems.Error()
@@ -133,6 +137,7 @@ func planText(name string, err error) string {
 	return name + ": " + err.Error()
 }
 
+// planError shortens a list of problems in a plan to the first one and a count.
 func planError(err error) error {
 	var problems plan.Problems
 	if errors.As(err, &problems) && len(problems) > 1 {
@@ -144,7 +149,8 @@ func planError(err error) error {
 func planDiffCommand() command.Command {
 	return command.Command{
 		Name: "plan diff", Args: "OLD NEW [--json]", Summary: "compare two emergency plans",
-		Help: `Rules are matched by their ids, so their order and formatting do not matter. + was added, - removed, ~ changed.` + planNameHelp + `
+		Help: `Rules are matched by their ids, so their order and formatting do not matter. + was added, - removed, ~ changed.` +
+			planNameHelp + `
 
     fengsui plan diff default 440106.yaml`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
@@ -178,41 +184,45 @@ func planDiffCommand() command.Command {
 
 func planTryCommand() command.Command {
 	return command.Command{
-		Name: "plan try", Args: "EXAMPLE [--plan PLAN] [--at TIME]", Summary: "run an example case: who must do what by when, what is refused, who signs",
+		Name:    "plan try",
+		Args:    "EXAMPLE [--plan PLAN] [--at TIME]",
+		Summary: "run an example case: who must do what by when, what is refused, who signs",
 		Help: `An example is a text file: what is known of a case, and what happened when (docs/en/plan.md). Prints what the plan demands after the last event, or
 --at another time. --plan takes another plan than the one that the example names.` + planNameHelp + `
 
     fengsui plan try tax-hall.yaml --at "2026-11-16 10:00"`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
-			name, at := f.String("plan", "", ""), f.String("at", "", "")
+			name := f.String("plan", "", "")
+			at := f.String("at", "", "")
 			if err := f.ParseArgs(args, 1, 1, "an example"); err != nil {
 				return err
 			}
-			s, err := readStory(f.Args[0])
+			s, err := readScenario(f.Args[0])
 			if err != nil {
 				return err
 			}
-			p, c, err := planOf(s, *name, nil)
+			p, calendar, err := planOf(s, *name, nil)
 			if err != nil {
 				return err
 			}
-			course, err := examples.Play(p, c, s)
+			result, err := examples.Play(p, calendar, s)
 			if err != nil {
 				return err
 			}
 			if *at != "" {
-				if course.Now, err = time.ParseInLocation("2006-01-02 15:04", *at, p.Zone); err != nil {
-					return command.Usagef("--at %q is no time; write \"2026-11-16 10:00\"", *at)
+				result.Now, err = time.ParseInLocation("2006-01-02 15:04", *at, p.Zone)
+				if err != nil {
+					return command.Usagef(`--at %q is not a time; write "2026-11-16 10:00"`, *at)
 				}
-				course.View = eval.Derive(p, c, course.Case, course.Now)
+				result.View = eval.Derive(p, calendar, result.Case, result.Now)
 			}
-			return printCourse(e, p, course)
+			return printResult(e, p, result)
 		},
 	}
 }
 
-func readStory(file string) (*examples.Story, error) {
+func readScenario(file string) (*examples.Scenario, error) {
 	in, err := os.Open(file)
 	if err != nil {
 		return nil, fmt.Errorf("open the example: %w", err)
@@ -221,47 +231,52 @@ func readStory(file string) (*examples.Story, error) {
 	return s, errors.Join(err, in.Close())
 }
 
-// planOf returns the plan that an example is played by, and the calendar. known keeps those that were read before.
-func planOf(s *examples.Story, name string, known map[string]*plan.Plan) (*plan.Plan, *plan.Calendar, error) {
-	c, err := plan.Holidays()
+// planOf returns the plan that an example is played against, and the calendar. cache holds plans that were read before.
+func planOf(s *examples.Scenario, name string, cache map[string]*plan.Plan) (*plan.Plan, *plan.Calendar, error) {
+	calendar, err := plan.Holidays()
 	if err != nil {
 		return nil, nil, err
 	}
 	if name == "" {
 		name = s.PlanID()
 	}
-	if p := known[name]; p != nil {
-		return p, c, nil
+	if p := cache[name]; p != nil {
+		return p, calendar, nil
 	}
 	p, err := plan.Open(name)
 	if err != nil {
 		return nil, nil, planError(err)
 	}
-	if known != nil {
-		known[name] = p
+	if cache != nil {
+		cache[name] = p
 	}
-	return p, c, nil
+	return p, calendar, nil
 }
 
-func printCourse(e command.Env, p *plan.Plan, c *examples.Course) error {
-	v := c.View
+func printResult(e command.Env, p *plan.Plan, result *examples.Result) error {
+	v := result.View
 	level := "-"
 	if v.Level != 0 {
 		level = p.LevelKey(v.Level) + " " + p.Levels.Names[v.Level-1].ZH
 	}
-	if err := command.Pairs(e.Stdout, "time", c.Now.Format("2006-01-02 15:04"), "level", level+"  "+v.Because, "state", v.State.ZH); err != nil {
+	if err := command.PrintPairs(e.Stdout, "time", result.Now.Format("2006-01-02 15:04"),
+		"level", level+"  "+v.LevelClause,
+		"state", v.State.ZH); err != nil {
 		return err
 	}
 	clocks := terminal.NewTable("what", "who", "to", "how", "from", "due", "state", "clause")
-	for _, k := range slices.Concat(v.Clocks, v.Registers) {
-		if k.Done() && k.Period != "" {
+	for _, clock := range slices.Concat(v.Clocks, v.Registers) {
+		// Leave out periodic obligations that are already met.
+		if clock.Done() && clock.Period != "" {
 			continue
 		}
 		start := "-"
-		if !k.Start.IsZero() {
-			start = k.Start.Format("01-02 15:04")
+		if !clock.Start.IsZero() {
+			start = clock.Start.Format("01-02 15:04")
 		}
-		clocks.Row(k.What.ZH, cmp.Or(p.Say("role", k.From), "-"), roleNames(p, k.To), p.Say("via", k.Via), start, dueText(p, k.Due), clockState(e, k, c.Now), k.Clause)
+		clocks.Row(clock.Obligation.ZH, cmp.Or(p.ChineseName("role", clock.From), "-"), roleNames(p, clock.To),
+			p.ChineseName("via", clock.Via), start, dueText(p, clock.Due), clockState(e, clock, result.Now),
+			clock.Clause)
 	}
 	if _, err := fmt.Fprintln(e.Stdout); err != nil {
 		return err
@@ -270,17 +285,19 @@ func printCourse(e command.Env, p *plan.Plan, c *examples.Course) error {
 		return err
 	}
 	var b strings.Builder
-	for _, event := range c.Case.Events {
+	for _, event := range result.Case.Events {
 		if verdict, ok := v.Verdicts[event.ID]; ok && verdict.Late {
-			b.WriteString(e.Sprintf("late     %s %s: %s\n", event.At.Format("01-02 15:04"), p.Say("event", event.What), verdict.By.Round(time.Minute)))
+			b.WriteString(e.Sprintf("late     %s %s: %s\n", event.At.Format("01-02 15:04"),
+				p.ChineseName("event", event.Kind), verdict.LateBy.Round(time.Minute)))
 		}
 	}
-	for _, id := range slices.Sorted(maps.Keys(c.Refused)) {
-		r := c.Refused[id]
-		b.WriteString(e.Sprintf("refused  %s: %s %s %s %s\n", id, e.T(string(r.Why)), r.Needs, strings.Join(r.Missing, ", "), r.Clause))
+	for _, id := range slices.Sorted(maps.Keys(result.Refused)) {
+		r := result.Refused[id]
+		b.WriteString(e.Sprintf("refused  %s: %s %s %s %s\n", id, e.T(string(r.Reason)), r.Needs,
+			strings.Join(r.Missing, ", "), r.Clause))
 	}
-	for _, t := range v.Told {
-		b.WriteString(e.Sprintf("told     %s %s %s\n", t.At.Format("01-02 15:04"), roleNames(p, t.To), t.Because))
+	for _, t := range v.Escalations {
+		b.WriteString(e.Sprintf("told     %s %s %s\n", t.At.Format("01-02 15:04"), roleNames(p, t.To), t.Clause))
 	}
 	for _, d := range v.Duties {
 		b.WriteString(e.Sprintf("task     %s  %s\n", d.ZH, d.Clause))
@@ -302,7 +319,7 @@ func printCourse(e command.Env, p *plan.Plan, c *examples.Course) error {
 func roleNames(p *plan.Plan, names []string) string {
 	var all []string
 	for _, n := range names {
-		all = append(all, p.Say("role", n))
+		all = append(all, p.ChineseName("role", n))
 	}
 	return strings.Join(all, "、")
 }
@@ -310,22 +327,22 @@ func roleNames(p *plan.Plan, names []string) string {
 func dueText(p *plan.Plan, d plan.Due) string {
 	switch {
 	case d.Word != "":
-		return p.Say("due", d.Word)
-	case d.Dated:
+		return p.ChineseName("due", d.Word)
+	case d.WholeDay:
 		return d.At.Format("2006-01-02")
 	}
 	return d.At.Format("2006-01-02 15:04")
 }
 
-func clockState(e command.Env, k eval.Clock, now time.Time) string {
+func clockState(e command.Env, clock eval.Clock, now time.Time) string {
 	switch {
-	case k.Done():
-		return e.Sprintf("done %s", k.Met.Format("01-02 15:04"))
-	case k.Late(now):
+	case clock.Done():
+		return e.Sprintf("done %s", clock.MetAt.Format("01-02 15:04"))
+	case clock.Late(now):
 		return e.T("late")
-	case k.Paused:
+	case clock.Paused:
 		return e.T("paused")
-	case k.May:
+	case clock.Optional:
 		return e.T("may")
 	}
 	return e.T("owed")
@@ -333,7 +350,9 @@ func clockState(e command.Env, k eval.Clock, now time.Time) string {
 
 func planExamplesCommand() command.Command {
 	return command.Command{
-		Name: "plan examples", Args: "FILE|DIR… [--plan PLAN] [--json]", Summary: "test an emergency plan against worked examples",
+		Name:    "plan examples",
+		Args:    "FILE|DIR… [--plan PLAN] [--json]",
+		Summary: "test an emergency plan against worked examples",
 		Help: `Runs every example against the plan that it names, or against --plan, and prints for each failure what the plan demands instead. Exit code 1 when an
 example fails. An unreadable example counts as a failure.` + planNameHelp + `
 
@@ -349,20 +368,21 @@ example fails. An unreadable example counts as a failure.` + planNameHelp + `
 			if err != nil {
 				return err
 			}
-			held, known := 0, map[string]*plan.Plan{}
+			passed := 0
+			planCache := map[string]*plan.Plan{}
 			for _, file := range files {
-				differs := playExample(file, *name, known)
-				if len(differs) == 0 {
-					held++
+				diffs := playExample(file, *name, planCache)
+				if len(diffs) == 0 {
+					passed++
 				}
-				if err := printExample(f, file, differs); err != nil {
+				if err := printExample(f, file, diffs); err != nil {
 					return err
 				}
 			}
 			if !*f.JSON {
-				e.Printf("%d of %d examples hold\n", held, len(files))
+				e.Printf("%d of %d examples hold\n", passed, len(files))
 			}
-			if held < len(files) {
+			if passed < len(files) {
 				return command.Exit(command.ExitFailed)
 			}
 			return nil
@@ -370,38 +390,38 @@ example fails. An unreadable example counts as a failure.` + planNameHelp + `
 	}
 }
 
-func playExample(file, name string, known map[string]*plan.Plan) []string {
-	s, err := readStory(file)
+func playExample(file, name string, planCache map[string]*plan.Plan) []string {
+	s, err := readScenario(file)
 	if err != nil {
 		return []string{err.Error()}
 	}
-	p, c, err := planOf(s, name, known)
+	p, calendar, err := planOf(s, name, planCache)
 	if err != nil {
 		return []string{err.Error()}
 	}
-	differs, err := examples.Check(p, c, s)
+	diffs, err := examples.Check(p, calendar, s)
 	if err != nil {
 		return []string{err.Error()}
 	}
-	return differs
+	return diffs
 }
 
-func printExample(f *command.Flags, file string, differs []string) error {
+func printExample(f *command.Flags, file string, diffs []string) error {
 	if *f.JSON {
 		return command.PrintJSON(f.Env.Stdout, struct {
 			File    string   `json:"file"`
 			Holds   bool     `json:"holds"`
 			Differs []string `json:"differs,omitempty"`
-		}{file, len(differs) == 0, differs})
+		}{file, len(diffs) == 0, diffs})
 	}
 	mark := "✓"
-	if len(differs) > 0 {
+	if len(diffs) > 0 {
 		mark = "✗"
 	}
 	if _, err := fmt.Fprintf(f.Env.Stdout, "%s %s\n", mark, filepath.Base(file)); err != nil {
 		return err
 	}
-	for _, d := range differs {
+	for _, d := range diffs {
 		if _, err := fmt.Fprintf(f.Env.Stdout, "    %s\n", terminal.Clean(f.Env.Message(d))); err != nil {
 			return err
 		}
@@ -409,12 +429,13 @@ func printExample(f *command.Flags, file string, differs []string) error {
 	return nil
 }
 
-// exampleFiles finds the *.yaml files of folders.
+// exampleFiles returns the given files, and the YAML files in the given folders.
 func exampleFiles(args []string) ([]string, error) {
 	var files []string
 	for _, arg := range args {
 		err := filepath.WalkDir(arg, func(path string, d fs.DirEntry, err error) error {
-			if err == nil && !d.IsDir() && (path == arg || filepath.Ext(path) == ".yaml" || filepath.Ext(path) == ".yml") {
+			if err == nil && !d.IsDir() &&
+				(path == arg || filepath.Ext(path) == ".yaml" || filepath.Ext(path) == ".yml") {
 				files = append(files, path)
 			}
 			return err

@@ -17,57 +17,65 @@ const periodHelp = `PERIOD is 2026-12, 2026-W51, 2026-H2, 2026, the days of a ke
 2026-12-26 is a daily report. _first or _accept after two days makes a first threat analysis or an acceptance report.`
 
 func reportStatsCommand() command.Command {
-	return command.ForNode("report stats", "PERIOD [--units] [--json]", 1, 1, "count a period's alerts, tickets and incidents, by region or unit", periodHelp+`
+	return command.ForNode("report stats", "PERIOD [--units] [--json]", 1, 1,
+		"count a period's alerts, tickets and incidents, by region or unit", periodHelp+`
 
     fengsui report stats month --units`, func(f *command.Flags) command.Action {
-		units := f.Bool("units", false, "")
-		return func(ctx context.Context, c *api.Client) error {
-			figures, err := Statistics(ctx, c, f.Args[0])
-			if err != nil {
-				return err
-			}
-			if f.Rows("regions"); *units {
-				f.Rows("units")
-			}
-			if *f.JSON {
-				return command.PrintJSON(f.Env.Stdout, figures)
-			}
-			rows, total := figures.Regions, stats.Row{Name: f.T("total"), Counts: figures.Total}
-			if *units {
-				rows = figures.Units
-			}
-			if figures.Missing != nil {
-				total.Name += f.Sprintf(", without answers of %d sites", len(figures.Missing))
-			}
-			return command.PrintAll(f, append(rows, total), strings.Fields("name "+strings.Join(stats.Measures(), "> ")+">"), func(r stats.Row) []any {
-				cells := []any{cmp.Or(r.Name, f.T("others"))}
-				for _, m := range stats.Measures() {
-					cells = append(cells, r.Counts[m])
+			units := f.Bool("units", false, "")
+			return func(ctx context.Context, c *api.Client) error {
+				summary, err := Statistics(ctx, c, f.Args[0])
+				if err != nil {
+					return err
 				}
-				return cells
-			})
-		}
-	})
+				f.Rows("regions")
+				if *units {
+					f.Rows("units")
+				}
+				if *f.JSON {
+					return command.PrintJSON(f.Env.Stdout, summary)
+				}
+				rows := summary.Regions
+				total := stats.Row{Name: f.T("total"), Counts: summary.Total}
+				if *units {
+					rows = summary.Units
+				}
+				if summary.Missing != nil {
+					total.Name += f.Sprintf(", without answers of %d sites", len(summary.Missing))
+				}
+				return command.PrintAll(f, append(rows, total),
+					// A trailing ">" aligns a column to the right.
+					strings.Fields("name "+strings.Join(stats.Measures(), "> ")+">"), func(r stats.Row) []any {
+						cells := []any{cmp.Or(r.Name, f.T("others"))}
+						for _, m := range stats.Measures() {
+							cells = append(cells, r.Counts[m])
+						}
+						return cells
+					})
+			}
+		})
 }
 
 func reportListCommand() command.Command {
-	return command.ForNode("report list", "[--below] [--json]", 0, 0, "list weekly, monthly and other periodic reports", `Lists the site's own reports and those from above; with --below, those of the sites below.
+	return command.ForNode("report list", "[--below] [--json]", 0, 0,
+		"list weekly, monthly and other periodic reports",
+		`Lists the site's own reports and those from above; with --below, those of the sites below.
 
     fengsui report list`, func(f *command.Flags) command.Action {
-		below := f.Bool("below", false, "")
-		return func(ctx context.Context, c *api.Client) error {
-			list, err := Reports(ctx, c, *below)
-			if err != nil {
-				return err
+			below := f.Bool("below", false, "")
+			return func(ctx context.Context, c *api.Client) error {
+				list, err := Reports(ctx, c, *below)
+				if err != nil {
+					return err
+				}
+				return command.PrintAll(f, list, []string{"report", "state", "read>", "title…"},
+					func(e periodic.Entry) []any {
+						return []any{e.ID, command.Word(e.State), fmt.Sprint(e.Receipts, "/", e.Receivers), e.Title.ZH}
+					})
 			}
-			return command.PrintAll(f, list, []string{"report", "state", "read>", "title…"}, func(e periodic.Entry) []any {
-				return []any{e.ID, command.Word(e.State), fmt.Sprint(e.Receipts, "/", e.Receivers), e.Title.ZH}
-			})
-		}
-	})
+		})
 }
 
-// showingReport prints the report that a call returns.
+// showingReport returns an action that prints the report that call returns.
 func showingReport(f *command.Flags, call func(context.Context, *api.Client) (periodic.View, error)) command.Action {
 	return func(ctx context.Context, c *api.Client) error {
 		v, err := call(ctx, c)
@@ -77,53 +85,69 @@ func showingReport(f *command.Flags, call func(context.Context, *api.Client) (pe
 		if *f.JSON {
 			return command.PrintJSON(f.Env.Stdout, v)
 		}
-		may := make([]string, len(v.May))
-		for i, action := range v.May {
-			if may[i] = action; f.T(action) != action { // it is typed in English
-				may[i] += "（" + f.T(action) + "）"
+		// AllowedActions lists the workflow actions that the caller may take.
+		actions := make([]string, len(v.AllowedActions))
+		for i, action := range v.AllowedActions {
+			actions[i] = action
+			if f.T(action) != action { // the English name is still shown, because users type it
+				actions[i] += "（" + f.T(action) + "）"
 			}
 		}
-		lines := []any{"report", v.ID + "  " + v.Title.ZH, "state", command.Word(v.State), "you may", strings.Join(may, ", "), "digest", v.Digest}
-		if v.Figures.Missing != nil {
-			lines = append(lines, "no answer", strings.Join(v.Figures.Missing, ", "))
+		lines := []any{
+			"report", v.ID + "  " + v.Title.ZH,
+			"state", command.Word(v.State),
+			"you may", strings.Join(actions, ", "),
+			"digest", v.Digest,
+		}
+		if v.Stats.Missing != nil {
+			lines = append(lines, "no answer", strings.Join(v.Stats.Missing, ", "))
 		}
 		for _, s := range v.Sections {
-			lines = append(lines, sectionName(f, &s), cmp.Or(api.Wording{ZH: s.Gap.ZH, EN: s.Gap.EN}.In(f.Env.Lang()), strings.ReplaceAll(periodic.Fill(s.Body, v.Numbers), "\n", " "), "-"))
+			lines = append(lines, sectionName(f, &s),
+				cmp.Or(api.Wording{ZH: s.Incomplete.ZH, EN: s.Incomplete.EN}.In(f.Env.Lang()),
+					strings.ReplaceAll(periodic.Fill(s.Body, v.Numbers), "\n", " "), "-"))
 		}
 		for _, s := range v.Steps {
-			lines = append(lines, s.Action, command.When(s.At)+"  "+s.Who.Name)
+			lines = append(lines, s.Action, command.FormatTime(s.At)+"  "+s.Who.Name)
 		}
 		for _, r := range v.Receivers {
-			lines = append(lines, "read", r.Name+"  "+command.When(r.Read)+"  "+r.Who)
+			lines = append(lines, "read", r.Name+"  "+command.FormatTime(r.Read)+"  "+r.Who)
 		}
-		return command.Pairs(f.Env.Stdout, lines...)
+		return command.PrintPairs(f.Env.Stdout, lines...)
 	}
 }
 
-// sectionName keeps the ID, which is typed after `report write`.
+// sectionName returns a section's label. It includes the ID, which users type after `report write`.
 func sectionName(f *command.Flags, s *periodic.Section) string {
 	return api.Wording{ZH: s.ID + "（" + s.Title.ZH + "）", EN: s.ID}.In(f.Env.Lang())
 }
 
 func reportNewCommand() command.Command {
-	return command.ForNode("report new", "PERIOD [--json]", 1, 1, "draft the report of a period, with its numbers and suggested texts", periodHelp+`
+	return command.ForNode("report new", "PERIOD [--json]", 1, 1,
+		"draft the report of a period, with its numbers and suggested texts", periodHelp+`
 If the period already has a report, that one is shown.
 
     fengsui report new month`, func(f *command.Flags) command.Action {
-		return showingReport(f, func(ctx context.Context, c *api.Client) (periodic.View, error) { return BeginReport(ctx, c, f.Args[0]) })
-	})
+			return showingReport(f, func(ctx context.Context, c *api.Client) (periodic.View, error) {
+				return BeginReport(ctx, c, f.Args[0])
+			})
+		})
 }
 
 func reportShowCommand() command.Command {
-	return command.ForNode("report show", "REPORT [--json]", 1, 1, "show a report: texts, signatures, receipts", `Its tables are in: report print REPORT tables.xlsx.
+	return command.ForNode("report show", "REPORT [--json]", 1, 1, "show a report: texts, signatures, receipts",
+		`Its tables are in: report print REPORT tables.xlsx.
 
     fengsui report show 440106-2026-12`, func(f *command.Flags) command.Action {
-		return showingReport(f, func(ctx context.Context, c *api.Client) (periodic.View, error) { return Report(ctx, c, f.Args[0]) })
-	})
+			return showingReport(f, func(ctx context.Context, c *api.Client) (periodic.View, error) {
+				return Report(ctx, c, f.Args[0])
+			})
+		})
 }
 
 func reportWriteCommand() command.Command {
-	return command.ForNode("report write", "REPORT SECTION TEXT [--replace] [--yes] [--json]", 3, 3, "write the text of a section of a draft",
+	return command.ForNode("report write", "REPORT SECTION TEXT [--replace] [--yes] [--json]", 3, 3,
+		"write the text of a section of a draft",
 		`SECTION is overview, regions, units, incidents, risks, fixes or next. {告警}, {事件} and the like are placeholders for numbers. A suggested text is
 replaced; what a person has written stays above the new text, unless you --replace it.
 
@@ -137,10 +161,12 @@ replaced; what a person has written stays above the new text, unless you --repla
 				edit := periodic.Edit{Body: f.Args[2]}
 				for _, s := range v.Sections {
 					if s.ID == f.Args[1] && *replace {
-						if err := f.Confirm("The text of the section %s of report %s will be replaced.", s.ID, v.ID); err != nil {
+						if err := f.Confirm("The text of the section %s of report %s will be replaced.", s.ID,
+							v.ID); err != nil {
 							return v, err
 						}
-						edit.Seen = s.Version
+						// BaseVersion is the version of the section that this edit replaces.
+						edit.BaseVersion = s.Version
 					}
 				}
 				return WriteReport(ctx, c, v.ID, f.Args[1], edit)
@@ -149,55 +175,70 @@ replaced; what a person has written stays above the new text, unless you --repla
 }
 
 func reportActCommand() command.Command {
-	return command.ForNode("report act", "REPORT ACTION [--reason TEXT] [--issuer OFFICE] [--units] [--yes] [--json]", 2, 2, "move a report forward or back in its workflow",
+	return command.ForNode("report act", "REPORT ACTION [--reason TEXT] [--issuer OFFICE] [--units] [--yes] [--json]",
+		2, 2, "move a report forward or back in its workflow",
 		`ACTION is recount, discard, submit, return, send, read or correct. Reviewing and issuing are done in the console, where people sign with their own keys.
 With submit, --issuer names the office under the masthead and --units sends it to the site's units too.
 
     fengsui report act 440106-2026-12 submit --issuer 天河区委网信办`, func(f *command.Flags) command.Action {
-			reason, issuer, units := f.String("reason", "", ""), f.String("issuer", "", ""), f.Bool("units", false, "")
+			reason := f.String("reason", "", "")
+			issuer := f.String("issuer", "", "")
+			units := f.Bool("units", false, "")
 			return showingReport(f, func(ctx context.Context, c *api.Client) (periodic.View, error) {
-				question := map[string]string{
+				prompt := map[string]string{
 					periodic.Discard: "The draft %s will be deleted, with the texts written for it.",
 					periodic.Send:    "The report %s will be sent to its receivers, and cannot be taken back.",
 				}[f.Args[1]]
-				if question != "" {
-					if err := f.Confirm(question, f.Args[0]); err != nil {
+				if prompt != "" {
+					if err := f.Confirm(prompt, f.Args[0]); err != nil {
 						return periodic.View{}, err
 					}
 				}
-				return ActOnReport(ctx, c, f.Args[0], periodic.Request{Action: f.Args[1], Reason: *reason, Issuer: *issuer, Units: *units})
+				return ActOnReport(ctx, c, f.Args[0], periodic.Request{
+					Action:  f.Args[1],
+					Reason:  *reason,
+					Issuer:  *issuer,
+					ToUnits: *units,
+				})
 			})
 		})
 }
 
 func reportCheckCommand() command.Command {
-	return command.ForNode("report check", "REPORT [--json]", 1, 1, "rerun the queries behind a report's numbers", `Lists the numbers that differ now. Exit code 1 when there is one.
+	return command.ForNode("report check", "REPORT [--json]", 1, 1, "rerun the queries behind a report's numbers",
+		`Lists the numbers that differ now. Exit code 1 when there is one.
 
     fengsui report check 440106-2026-12`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			check, err := CheckReport(ctx, c, f.Args[0])
-			switch {
-			case err != nil:
-				return err
-			case *f.JSON:
-				err = command.PrintJSON(f.Env.Stdout, check)
-			default:
-				lines := []any{"equal", f.Sprintf("%d of %d numbers", check.Numbers-len(check.Differ), check.Numbers), "totals tie", command.Word(fmt.Sprint(check.Ties))}
-				for _, d := range check.Differ {
-					lines = append(lines, d.Measure, f.Sprintf("%s: %d, now %d", cmp.Or(d.Row, f.T("total")), d.Was, d.Is))
+			return func(ctx context.Context, c *api.Client) error {
+				check, err := CheckReport(ctx, c, f.Args[0])
+				switch {
+				case err != nil:
+					return err
+				case *f.JSON:
+					err = command.PrintJSON(f.Env.Stdout, check)
+				default:
+					lines := []any{
+						"equal", f.Sprintf("%d of %d numbers", check.Numbers-len(check.Differ), check.Numbers),
+						"totals tie", command.Word(fmt.Sprint(check.TotalsAgree)),
+					}
+					for _, d := range check.Differ {
+						lines = append(lines, d.Measure,
+							f.Sprintf("%s: %d, now %d", cmp.Or(d.Row, f.T("total")), d.Was, d.Is))
+					}
+					err = command.PrintPairs(f.Env.Stdout,
+						append(lines, "no answer", cmp.Or(strings.Join(check.Missing, ", "), "-"))...)
 				}
-				err = command.Pairs(f.Env.Stdout, append(lines, "no answer", cmp.Or(strings.Join(check.Missing, ", "), "-"))...)
+				if err == nil && (check.Differ != nil || !check.TotalsAgree) {
+					return command.Exit(command.ExitFailed)
+				}
+				return err
 			}
-			if err == nil && (check.Differ != nil || !check.Ties) {
-				return command.Exit(command.ExitFailed)
-			}
-			return err
-		}
-	})
+		})
 }
 
 func reportPrintCommand() command.Command {
-	return command.ForNode("report print", "REPORT|CASE FILE [--form FORM] [--yes]", 2, 2, "print a periodic report, or a form of a case, as an official document",
+	return command.ForNode("report print", "REPORT|CASE FILE [--form FORM] [--yes]", 2, 2,
+		"print a periodic report, or a form of a case, as an official document",
 		`FILE ends in .pdf or .docx, or in .xlsx for the tables of a periodic report. With --form it is a case's: the name of a form for its draft, or the ID
 of a report or approval.
 
@@ -206,9 +247,13 @@ of a report or approval.
 			form := f.String("form", "", "")
 			return func(ctx context.Context, c *api.Client) error {
 				if *form != "" {
-					return casesmod.SavePaper(f, func(format string) ([]byte, error) { return casesmod.PrintCasePaper(ctx, c, f.Args[0], *form, format) }, "pdf", "docx")
+					return casesmod.SaveDocument(f, func(format string) ([]byte, error) {
+						return casesmod.PrintCaseDocument(ctx, c, f.Args[0], *form, format)
+					}, "pdf", "docx")
 				}
-				return casesmod.SavePaper(f, func(format string) ([]byte, error) { return PrintReport(ctx, c, f.Args[0], format) }, "pdf", "docx", "xlsx")
+				return casesmod.SaveDocument(f,
+					func(format string) ([]byte, error) { return PrintReport(ctx, c, f.Args[0], format) }, "pdf",
+					"docx", "xlsx")
 			}
 		})
 }

@@ -33,13 +33,18 @@ type Module struct {
 	triage   *triagemod.Module
 	cases    *casesmod.Module
 
-	// Risk is set before the module opens: vulnerabilities are a later module's.
-	Risk Risk
+	Hooks Hooks
 
 	svc *report.Service
 }
 
-// Risk tells how a scope stands now.
+// Hooks holds the dependencies that later modules provide.
+type Hooks struct {
+	// The node sets this to vulnmgmtmod, before the module opens.
+	Risk Risk
+}
+
+// Risk provides the current vulnerabilities and posture score of a scope.
 type Risk interface {
 	Findings(scope string) (open, fixed int, err error)
 	EachFinding(each func(site identity.Site, unit string, level int)) error
@@ -54,8 +59,16 @@ func New(tree *tree.Tree, dispatch *dispatchmod.Module, triage *triagemod.Module
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
 	return module.Spec{
-		Name:   "reports",
-		Tables: []module.Table{{Name: schema.TableReports, Kinds: report.Kinds(), Table: report.NewTable(), Audit: map[uint16]audit.Subject{report.KindWrite: {About: report.About}}}},
+		Name:  "reports",
+		Hooks: &m.Hooks,
+		Tables: []module.Table{
+			{
+				Name:  schema.TableReports,
+				Kinds: report.Kinds(),
+				Table: report.NewTable(),
+				Audit: map[uint16]audit.Subject{report.KindWrite: {Describe: report.DescribeCommand}},
+			},
+		},
 		Routes: m.routes, Commands: commands, Open: m.open,
 	}
 }
@@ -63,7 +76,14 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.svc = m.newService()
-	m.Lifecycle.Add(lifecycle.Service{Name: "reports", Order: 210, Budget: 3 * time.Second, Run: m.runReports, Restart: true, Why: "it hands messages to notification"})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "reports",
+		Order:   210,
+		Budget:  3 * time.Second,
+		Run:     m.runReports,
+		Restart: true,
+		Why:     "it hands messages to notification",
+	})
 	return nil
 }
 
@@ -73,40 +93,59 @@ func (m *Module) routes(r *api.Router) {
 }
 
 func commands() []command.Command {
-	return command.At(130, reportStatsCommand(), reportListCommand(), reportNewCommand(), reportShowCommand(), reportWriteCommand(), reportCheckCommand(),
+	return command.WithOrder(130, reportStatsCommand(), reportListCommand(), reportNewCommand(), reportShowCommand(),
+		reportWriteCommand(), reportCheckCommand(),
 		reportActCommand(), reportPrintCommand())
 }
 
 func (m *Module) newService() *report.Service {
 	return &report.Service{
 		Counter: &stats.Counter{
-			Site: m.Site, Tree: &m.Lineage, KeptDays: min(m.Config.History.Days, m.Config.Store.AlertDays), Sites: m.cases.Sites, Cases: m.cases.Engine.Each,
-			Workload: m.triage.Service.Workloads, Findings: m.Risk.Findings, EachFinding: m.Risk.EachFinding, Score: m.Risk.Score,
+			Site:          m.Site,
+			Tree:          &m.Lineage,
+			RetentionDays: min(m.Config.History.Days, m.Config.Store.AlertDays),
+			Sites:         m.cases.Sites,
+			Cases:         m.cases.Engine.Each,
+			Workload:      m.triage.Service.Workloads,
+			Findings:      m.Hooks.Risk.Findings,
+			EachFinding:   m.Hooks.Risk.EachFinding,
+			Score:         m.Hooks.Risk.Score,
 			Ask: func(ctx context.Context, q *wire.Query) (*query.Answer, error) {
-				q.User = m.By(ctx)
+				q.User = m.ActorName(ctx)
 				return m.tree.Hub.Ask(ctx, q)
 			},
 		},
-		Clock:    m.Clock,
-		Restored: restores.Open(m.Documents()).Last,
-		Name:     m.SiteName(), Ledger: m.Table(schema.TableReports), Sealer: m.Cred.Sealer, Settle: m.Settle, Post: m.cases.Engine.Log, Trust: m.Cred.Trust,
-		Mask: m.cases.Engine.Mask, Units: func() []cases.Unit { return m.cases.Engine.Directory.Units(m.Site) }, Sign: m.cases.Sign, Issued: m.register,
-		Registers: m.cases.Engine, Directory: m.dispatch.Service.Directory.View,
+		Clock:       m.Clock,
+		Restored:    restores.Open(m.Documents()).Last,
+		Name:        m.SiteName(),
+		Ledger:      m.Table(schema.TableReports),
+		Sealer:      m.Cred.Sealer,
+		WaitApplied: m.WaitApplied,
+		ActLog:      m.cases.Engine.Log,
+		Trust:       m.Cred.Trust,
+		Mask:        m.cases.Engine.Mask,
+		Units:       func() []cases.Unit { return m.cases.Engine.Directory.Units(m.Site) },
+		Sign:        m.cases.Sign,
+		OnIssued:    m.recordInRegister,
+		Registers:   m.cases.Engine,
+		Directory:   m.dispatch.Service.Directory.View,
 	}
 }
 
-// runReports tells people of reports until ctx ends.
+// runReports notifies users of reports until ctx ends.
 func (m *Module) runReports(ctx context.Context) error {
 	return m.svc.Run(ctx, m.Cluster.IsLeader, m.dispatch.Service.Notifier.Send)
 }
 
-// register meets the plan's clock for a report, if the plan has a register that is named like its kind of period.
-func (m *Module) register(ctx context.Context, who report.Caller, h report.Head) {
+// recordInRegister records an issued report, which meets the plan's deadline for it, if the plan has a register named
+// after the report's kind of period.
+func (m *Module) recordInRegister(ctx context.Context, who report.Caller, h report.Head) {
 	entry := cases.Entry{Text: h.Title.ZH}
 	if h.Period.Kind == stats.Month {
-		entry.Said = map[string]string{stats.Month: h.Period.Name}
+		entry.Attrs = map[string]string{stats.Month: h.Period.Name}
 	}
-	if _, err := m.cases.Engine.Record(ctx, who.Caller, h.Period.Kind, entry); err != nil && !errors.Is(err, cases.ErrUnknown) {
+	if _, err := m.cases.Engine.Record(ctx, who.Caller, h.Period.Kind,
+		entry); err != nil && !errors.Is(err, cases.ErrUnknown) {
 		m.Log.Warn("a report is issued but not in the plan's register: enter it there", "report", h.ID, "error", err)
 	}
 }

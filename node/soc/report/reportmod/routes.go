@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/danielgtaylor/huma/v2"
+
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
@@ -33,13 +35,31 @@ const (
 
 // NewReport asks for the report of a period.
 type NewReport struct {
-	Period string `json:"period" maxLength:"30" doc:"2026-12, 2026-W51, 2026-H2, 2026, 2026-12-26, 2026-10-01_2026-10-07, the same with _first or _accept; week, month, half or year for the present one"`
+	Period string `json:"period" maxLength:"30"`
 }
 
-func reportCall[I, O any](s *api.Router, engine casesmod.CasesPort, o api.Operation, f func(context.Context, report.Caller, *I) (O, error)) {
-	casesmod.HandleCase(s, engine, o, func(ctx context.Context, who cases.Caller, in *I) (O, error) {
+// TransformSchema implements huma.SchemaTransformer. It describes Period, which takes too many words for a doc tag.
+func (NewReport) TransformSchema(_ huma.Registry, schema *huma.Schema) *huma.Schema {
+	schema.Properties["period"].Description = "2026-12, 2026-W51, 2026-H2, 2026, 2026-12-26, 2026-10-01_2026-10-07, the" +
+		" same with _first or _accept; week, month, half or year for the present " +
+		"one"
+	return schema
+}
+
+// handleReport registers a route whose handler needs to know if the caller has the leader role, which may issue
+// reports.
+func handleReport[I, O any](
+	r *api.Router,
+	engine casesmod.CasesPort,
+	o api.Operation,
+	f func(context.Context, report.Caller, *I) (O, error),
+) {
+	casesmod.HandleCase(r, engine, o, func(ctx context.Context, who cases.Caller, in *I) (O, error) {
 		session := api.CallerOf(ctx).Session
-		out, err := f(ctx, report.Caller{Caller: who, Leader: session != nil && slices.Contains(session.Account.Roles, user.RoleLeader)}, in)
+		out, err := f(ctx, report.Caller{
+			Caller: who,
+			Leader: session != nil && slices.Contains(session.Account.Roles, user.RoleLeader),
+		}, in)
 		return out, reportProblem(err)
 	})
 }
@@ -56,7 +76,7 @@ func reportProblem(err error) error {
 	return err
 }
 
-// forStaff keeps a unit's user from what is about all units.
+// forStaff restricts a handler to the site's staff, so that a unit's user cannot see data about all units.
 func forStaff[I, O any](f func(context.Context, *I) (O, error)) func(context.Context, cases.Caller, *I) (O, error) {
 	return func(ctx context.Context, who cases.Caller, in *I) (out O, err error) {
 		if !who.Staff {
@@ -67,9 +87,10 @@ func forStaff[I, O any](f func(context.Context, *I) (O, error)) func(context.Con
 	}
 }
 
-func assessmentRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.Service) {
+func assessmentRoutes(r *api.Router, engine casesmod.CasesPort, reports *report.Service) {
 	type (
 		trend struct {
+			// The trend covers twelve months, up to the month in which Period ends.
 			Period string `query:"period" default:"month" maxLength:"30" doc:"the last month is the one in which it ends"`
 			Scope  string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 		}
@@ -82,7 +103,12 @@ func assessmentRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.
 			Site   identity.Site `query:"site" maxLength:"12" doc:"default: this one"`
 		}
 	)
-	casesmod.HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteTrend, ID: "statistics-trend", Summary: "Incidents, and the times to detect and respond, over twelve months"},
+	casesmod.HandleCase(r, engine, api.Operation{
+		Method:  "GET",
+		Path:    RouteTrend,
+		ID:      "statistics-trend",
+		Summary: "Incidents, and the times to detect and respond, over twelve months",
+	},
 		forStaff(func(ctx context.Context, in *trend) ([]stats.TrendMonth, error) {
 			p, err := stats.ParsePeriod(in.Period, time.Now())
 			if err != nil {
@@ -90,34 +116,48 @@ func assessmentRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.
 			}
 			return reports.Trend(ctx, in.Scope, p, time.Now())
 		}))
-	casesmod.HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteIndicators, ID: "indicators-sheet", Summary: "The computed indicators of a performance assessment"},
+	casesmod.HandleCase(r, engine, api.Operation{
+		Method:  "GET",
+		Path:    RouteIndicators,
+		ID:      "indicators-sheet",
+		Summary: "The computed indicators of a performance assessment",
+	},
 		forStaff(func(ctx context.Context, in *sheet) (report.Indicators, error) {
 			return reports.Indicators(ctx, in.Period)
 		}))
-	casesmod.HandleCase(s, engine, api.Operation{Method: "POST", Path: RouteIndicators, ID: "record-indicators", Summary: "Enter the indicators of a period into the register kpi"},
+	casesmod.HandleCase(r, engine, api.Operation{
+		Method:  "POST",
+		Path:    RouteIndicators,
+		ID:      "record-indicators",
+		Summary: "Enter the indicators of a period into the register kpi",
+	},
 		func(ctx context.Context, who cases.Caller, in *api.Body[NewReport]) (cases.RecordList, error) {
 			return forStaff(func(ctx context.Context, in *NewReport) (cases.RecordList, error) {
 				return reports.Assess(ctx, who, in.Period)
 			})(ctx, who, &in.Body)
 		})
-	casesmod.HandleFile(s, engine, api.Operation{Path: RouteFiledPlan, ID: "filed-plan", Summary: "The text of a plan that a site has filed"},
+	casesmod.HandleFile(r, engine, api.Operation{
+		Path:    RouteFiledPlan,
+		ID:      "filed-plan",
+		Summary: "The text of a plan that a site has filed",
+	},
 		func(ctx context.Context, who cases.Caller, in *filing) (string, []byte, error) {
 			text, err := engine.FiledPlan(ctx, who, in.Site, in.ID, in.Record)
 			return "plan.yaml", text, err
 		})
 }
 
-func reportRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.Service) {
-	desk := reports
+func reportRoutes(r *api.Router, engine casesmod.CasesPort, reports *report.Service) {
+	svc := reports
 	type (
 		period struct {
 			Period string `query:"period" default:"month" maxLength:"30"`
 			Scope  string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 		}
-		whose struct {
+		listInput struct {
 			Below bool `query:"below" doc:"those of the sites below, in the place of the site's own and those from above"`
 		}
-		which struct {
+		idInput struct {
 			ID string `path:"id" maxLength:"64"`
 		}
 		edit struct {
@@ -134,49 +174,100 @@ func reportRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.Serv
 			Format string `query:"format" enum:"pdf,docx,xlsx" default:"pdf"`
 		}
 	)
-	casesmod.HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteStatistics, ID: "statistics", Summary: "Alerts and cases of a period, by region and unit"},
-		forStaff(func(ctx context.Context, in *period) (*stats.Figures, error) {
+	casesmod.HandleCase(r, engine, api.Operation{
+		Method:  "GET",
+		Path:    RouteStatistics,
+		ID:      "statistics",
+		Summary: "Alerts and cases of a period, by region and unit",
+	},
+		forStaff(func(ctx context.Context, in *period) (*stats.Summary, error) {
 			p, err := stats.ParsePeriod(in.Period, time.Now())
 			if err != nil {
 				return nil, err
 			}
-			return desk.Statistics(ctx, in.Scope, p, time.Now())
+			return svc.Statistics(ctx, in.Scope, p, time.Now())
 		}))
-	casesmod.HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteOverview, ID: "statistics-overview", Summary: "A period beside the one before, with the response and posture of each region"},
+	casesmod.HandleCase(r, engine, api.Operation{
+		Method:  "GET",
+		Path:    RouteOverview,
+		ID:      "statistics-overview",
+		Summary: "A period beside the one before, with the response and posture of each region",
+	},
 		forStaff(func(ctx context.Context, in *period) (*stats.Overview, error) {
 			p, err := stats.ParsePeriod(in.Period, time.Now())
 			if err != nil {
 				return nil, err
 			}
-			return desk.Overview(ctx, in.Scope, p, time.Now())
+			return svc.Overview(ctx, in.Scope, p, time.Now())
 		}))
-	casesmod.HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteStatisticCases, ID: "statistic-cases", Summary: "The cases behind a number"},
-		forStaff(func(ctx context.Context, in *stats.Selector) (stats.Behind, error) { return desk.Behind(ctx, *in) }))
-	casesmod.HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteReportCheck, ID: "check-report", Summary: "Ask the questions behind a report's numbers again"},
-		forStaff(func(ctx context.Context, in *which) (stats.Check, error) { return desk.Check(ctx, in.ID) }))
-	reportCall(s, engine, api.Operation{Method: "GET", Path: RouteReports, ID: "reports", Summary: "The newest 300 periodic reports"},
-		func(_ context.Context, who report.Caller, in *whose) ([]report.Entry, error) {
-			return desk.List(who, in.Below)
+	casesmod.HandleCase(r, engine, api.Operation{
+		Method:  "GET",
+		Path:    RouteStatisticCases,
+		ID:      "statistic-cases",
+		Summary: "The cases behind a number",
+	},
+		forStaff(func(ctx context.Context, in *stats.Selector) (stats.CaseList, error) {
+			return svc.CasesFor(ctx, *in)
+		}))
+	casesmod.HandleCase(r, engine, api.Operation{
+		Method:  "GET",
+		Path:    RouteReportCheck,
+		ID:      "check-report",
+		Summary: "Ask the questions behind a report's numbers again",
+	},
+		forStaff(func(ctx context.Context, in *idInput) (stats.Check, error) { return svc.Check(ctx, in.ID) }))
+	handleReport(r, engine, api.Operation{
+		Method:  "GET",
+		Path:    RouteReports,
+		ID:      "reports",
+		Summary: "The newest 300 periodic reports",
+	},
+		func(_ context.Context, who report.Caller, in *listInput) ([]report.Entry, error) {
+			return svc.List(who, in.Below)
 		})
-	reportCall(s, engine, api.Operation{Method: "POST", Path: RouteReports, ID: "begin-report", Summary: "Draft the report of a period, unless there is one"},
+	handleReport(r, engine, api.Operation{
+		Method:  "POST",
+		Path:    RouteReports,
+		ID:      "begin-report",
+		Summary: "Draft the report of a period, unless there is one",
+	},
 		func(ctx context.Context, who report.Caller, in *api.Body[NewReport]) (report.View, error) {
-			return desk.Begin(ctx, who, in.Body.Period)
+			return svc.Begin(ctx, who, in.Body.Period)
 		})
-	reportCall(s, engine, api.Operation{Method: "GET", Path: RouteReport, ID: "report", Summary: "A periodic report, and what can be done"},
-		func(_ context.Context, who report.Caller, in *which) (report.View, error) {
-			return desk.View(who, in.ID)
+	handleReport(r, engine, api.Operation{
+		Method:  "GET",
+		Path:    RouteReport,
+		ID:      "report",
+		Summary: "A periodic report, and what can be done",
+	},
+		func(_ context.Context, who report.Caller, in *idInput) (report.View, error) {
+			return svc.View(who, in.ID)
 		})
-	reportCall(s, engine, api.Operation{Method: "PUT", Path: RouteReportSection, ID: "write-report", Summary: "Write the text of a section"},
+	handleReport(r, engine, api.Operation{
+		Method:  "PUT",
+		Path:    RouteReportSection,
+		ID:      "write-report",
+		Summary: "Write the text of a section",
+	},
 		func(ctx context.Context, who report.Caller, in *edit) (report.View, error) {
-			return desk.Write(ctx, who, in.ID, in.Section, in.Body)
+			return svc.Write(ctx, who, in.ID, in.Section, in.Body)
 		})
-	reportCall(s, engine, api.Operation{Method: "POST", Path: RouteReportActions, ID: "act-on-report", Summary: "Submit, sign, return, correct or receipt a report"},
+	handleReport(r, engine, api.Operation{
+		Method:  "POST",
+		Path:    RouteReportActions,
+		ID:      "act-on-report",
+		Summary: "Submit, sign, return, correct or receipt a report",
+	},
 		func(ctx context.Context, who report.Caller, in *action) (report.View, error) {
-			return desk.Act(ctx, who, in.ID, in.Body)
+			return svc.Act(ctx, who, in.ID, in.Body)
 		})
-	casesmod.HandleFile(s, engine, api.Operation{Path: RouteReportPrint, ID: "print-report", Summary: "A report as an official document, or its tables"},
+	casesmod.HandleFile(r, engine, api.Operation{
+		Path:    RouteReportPrint,
+		ID:      "print-report",
+		Summary: "A report as an official document, or its tables",
+	},
 		func(_ context.Context, who cases.Caller, in *printing) (string, []byte, error) {
-			file, err := desk.Print(report.Caller{Caller: who}, in.ID, in.Format)
+			file, err := svc.Print(report.Caller{Caller: who}, in.ID, in.Format)
 			return in.ID + "." + in.Format, file, reportProblem(err)
 		})
 }

@@ -30,58 +30,89 @@ import (
 )
 
 const (
-	// backlogMax is how many alerts are read at once by default: whoever looks first after a flood waits seconds, not minutes.
+	// backlogMax is the default limit on alerts read at once, so that the first query after a flood takes seconds
+	// rather than minutes.
 	backlogMax = 300_000
-	// countedMax is among how many of each journal those are chosen.
+	// countedMax is how many of the newest alerts in each journal are considered for the backlog.
 	countedMax = 3_000_000
-	// lateMax is how long before its detection an alert's own time is believed. Beyond it, a device's clock is wrong or an old capture is replayed.
-	lateMax = 7 * 24 * time.Hour
+	// maxDetectionDelay is how far an alert's own time may precede its detection and still be trusted. Beyond that, a
+	// device's clock is wrong or an old capture is being replayed.
+	maxDetectionDelay = 7 * 24 * time.Hour
 )
 
 // Feed implements triage.Alerts.
 type Feed struct {
 	Tree    *topology.Lineage
 	Records *records.Reader
-	Store   *victorialogs.Store // nil: there is none
-	Node    string              // site/node, as the store names this one
-	Unseal  func(string) string // opens what the store keeps sealed
+	Store   *victorialogs.Store // nil without an event store
+	Node    string              // this node's name in the store, as site/node
+	Unseal  func(string) string // decrypts a value that the store keeps encrypted
 
-	BacklogMax int // alerts that Fresh reads at once; 0: the default
+	BacklogMax int // alerts that ReadNew reads at once; 0: the default
 
-	next  records.Place
+	next  records.Position
 	since time.Time
 
 	reading atomic.Int64
 	skipped atomic.Uint64
 }
 
-// Part makes a group of one alert.
-func Part(a *api.Alert) *triage.Group {
+// PartialGroup converts one alert to a group.
+func PartialGroup(a *api.Alert) *triage.Group {
 	g := &triage.Group{
-		Origin:   identity.Site(a.Origin),
-		Likeness: triage.Likeness{Detector: a.Detector, Rule: a.Rule, Indicator: a.Indicator, Entity: a.Entity, Source: a.SrcIP, Target: a.DestIP},
-		Level:    min(max(a.Level, 1), 4), Msg: a.Msg, Category: a.Category, Port: a.DestPort, Zone: a.Zone, Asset: a.Asset, Count: max(a.Count, 1),
-		TitleZH: strings.Join(a.Metadata["title_zh"], " "), Last: a.Detected, Received: a.Received, SourcePort: a.SrcPort, Packet: a.Time,
-		Roles: a.Roles, Stage: stageOf(a), Techniques: strings.Join(a.Metadata[correlate.LabelTechnique], " "),
-		Payload: correlate.PayloadOf(a.Detector, a.Metadata, a.Line), Family: correlate.FamilyOf(a.Metadata),
+		Origin: identity.Site(a.Origin),
+		GroupKey: triage.GroupKey{
+			Detector:  a.Detector,
+			Rule:      a.Rule,
+			Indicator: a.Indicator,
+			Entity:    a.Entity,
+			Source:    a.SrcIP,
+			Target:    a.DestIP,
+		},
+		Level:      min(max(a.Level, 1), 4),
+		Msg:        a.Msg,
+		Category:   a.Category,
+		Port:       a.DestPort,
+		Zone:       a.Zone,
+		Asset:      a.Asset,
+		Count:      max(a.Count, 1),
+		TitleZH:    strings.Join(a.Metadata["title_zh"], " "),
+		Last:       a.Detected,
+		Received:   a.Received,
+		SourcePort: a.SrcPort,
+		Packet:     a.Time,
+		Roles:      a.Roles,
+		Stage:      stageOf(a),
+		Techniques: strings.Join(a.Metadata[correlate.LabelTechnique], " "),
+		Payload:    correlate.PayloadOf(a.Detector, a.Metadata, a.Line),
+		Family:     correlate.FamilyOf(a.Metadata),
 	}
-	g.Buckets = category.Of(category.Signs{Detector: g.Detector, Class: g.Category, Stage: string(g.Stage), Techniques: g.Techniques, Port: g.Port})
+	g.Buckets = category.Of(category.Signs{
+		Detector:   g.Detector,
+		Class:      g.Category,
+		Stage:      string(g.Stage),
+		Techniques: g.Techniques,
+		Port:       g.Port,
+	})
 	if a.SID != 0 {
 		g.Rule = strconv.FormatUint(uint64(a.SID), 10)
 	}
-	if late := a.Detected.Sub(a.When()); late > 0 && late < lateMax {
+	// Use the alert's own time if it precedes the detection by a plausible delay.
+	if late := a.Detected.Sub(a.When()); late > 0 && late < maxDetectionDelay {
 		g.Last = a.Time
 	}
-	if g.First = g.Last; !a.Received.IsZero() {
-		g.Climb = a.Received.Sub(a.Detected)
+	g.First = g.Last
+	if !a.Received.IsZero() {
+		g.ReplicationDelay = a.Received.Sub(a.Detected)
 	}
 	return g
 }
 
-// stageOf knows besides what rules say that a machine which turns to a listed address or name is calling home.
+// stageOf returns the attack stage of an alert. Besides the stages that rules declare, it treats a host that contacts a
+// listed address or name as command and control.
 func stageOf(a *api.Alert) correlate.Stage {
 	if a.SrcIP != "" && a.Detector == alert.Intel {
-		if a.Victim == a.SrcIP && a.SrcPort > a.DestPort { // as a client: a server answers listed scanners all day
+		if a.Victim == a.SrcIP && a.SrcPort > a.DestPort { // only as a client: a server answers listed scanners all day
 			return correlate.Control
 		}
 		return ""
@@ -89,7 +120,7 @@ func stageOf(a *api.Alert) correlate.Stage {
 	return correlate.StageOf(a.Category, a.Metadata)
 }
 
-// sender is a county in one of the journals.
+// sender identifies one county's alerts in one journal.
 type sender struct {
 	county identity.Site
 	class  wire.Class
@@ -97,47 +128,55 @@ type sender struct {
 
 func senderOf(e *journal.Entry) sender { return sender{triage.County(e.Origin), e.Class} }
 
-// fairShare is how many each sender may have so that all fit into room. What one leaves free goes to the others.
-func fairShare(waiting map[sender]int, room int) int {
+// fairShare returns the max-min fair limit per sender at which the total fits into capacity. Capacity that one sender
+// leaves unused goes to the others.
+func fairShare(waiting map[sender]int, capacity int) int {
 	for i, n := range slices.Sorted(maps.Values(waiting)) {
-		if share := room / (len(waiting) - i); n > share {
+		if share := capacity / (len(waiting) - i); n > share {
 			return share
 		}
-		room -= n
+		capacity -= n
 	}
 	return math.MaxInt
 }
 
-// skip moves on to where batches can be counted in a moment, and returns up to when it has passed over any.
-func (f *Feed) skip(ctx context.Context, end records.Place) (missed time.Time, err error) {
-	for i := range end {
-		if f.next[i] = max(f.next[i], 1); end[i] <= f.next[i]+countedMax {
+// skipExcess advances the read position until the remaining batches can be counted quickly. It returns the time up to
+// which it skipped alerts, if any.
+func (f *Feed) skipExcess(ctx context.Context, end records.Position) (missed time.Time, err error) {
+	for journalIndex := range end {
+		f.next[journalIndex] = max(f.next[journalIndex], 1)
+		if end[journalIndex] <= f.next[journalIndex]+countedMax {
 			continue
 		}
-		first, err := f.Records.ByNumber(ctx, (end[i]-countedMax)<<1|uint64(i))
+		// An alert's number is its position shifted left by one, with the index of its journal in the lowest bit.
+		first, err := f.Records.ByNumber(ctx, (end[journalIndex]-countedMax)<<1|uint64(journalIndex))
 		if err != nil {
 			return missed, err
 		}
-		if f.next[i] = end[i] - countedMax; first != nil && first.Received.After(missed) {
+		f.next[journalIndex] = end[journalIndex] - countedMax
+		if first != nil && first.Received.After(missed) {
 			missed = first.Received
 		}
 	}
 	return missed, nil
 }
 
-// Fresh implements triage.Alerts. It counts what waits before it opens any of it, so that a flood costs only its sender's oldest alerts.
-func (f *Feed) Fresh(ctx context.Context, since time.Time, show func(*triage.Group)) (missed time.Time, err error) {
+// ReadNew implements triage.Alerts. It counts the backlog before decoding any of it, so that a flood drops only its own
+// sender's oldest alerts.
+func (f *Feed) ReadNew(ctx context.Context, since time.Time, visit func(*triage.Group)) (missed time.Time, err error) {
 	if since.Before(f.since) {
-		f.next = records.Place{}
+		f.next = records.Position{}
 	}
 	f.since = since
-	end, err := f.Records.Place()
+	end, err := f.Records.EndPosition()
 	if err != nil || end == f.next {
 		return missed, err
 	}
-	if missed, err = f.skip(ctx, end); err != nil {
+	missed, err = f.skipExcess(ctx, end)
+	if err != nil {
 		return missed, err
 	}
+	// The first pass only counts: it declines every batch, so nothing is decoded.
 	waiting := map[sender]int{}
 	if _, err := f.Records.Each(ctx, f.next, func(e *journal.Entry) bool {
 		if e.Received >= since.UnixNano() {
@@ -147,13 +186,15 @@ func (f *Feed) Fresh(ctx context.Context, since time.Time, show func(*triage.Gro
 	}, nil); err != nil {
 		return missed, err
 	}
-	most, all := cmp.Or(f.BacklogMax, backlogMax), 0
+	limit := cmp.Or(f.BacklogMax, backlogMax)
+	all := 0
 	for _, n := range waiting {
 		all += n
 	}
-	f.reading.Store(int64(min(all, most)))
+	f.reading.Store(int64(min(all, limit)))
 	defer f.reading.Store(0)
-	share := fairShare(waiting, most)
+	share := fairShare(waiting, limit)
+	// The second pass skips a sender's batches until fewer than share of its alerts remain after them.
 	wanted := func(e *journal.Entry) bool {
 		if e.Received < since.UnixNano() {
 			return false
@@ -168,23 +209,25 @@ func (f *Feed) Fresh(ctx context.Context, since time.Time, show func(*triage.Gro
 		}
 		return !over
 	}
-	f.next, err = f.Records.Each(ctx, f.next, wanted, func(w *wire.Alert, in *journal.Entry, number uint64) {
-		a := alertcodec.Local(w, in.Origin.String(), nil)
-		if a.Received = in.ReceivedTime().UTC(); a.Detected.IsZero() {
-			a.Detected = in.IngestTime().UTC()
+	f.next, err = f.Records.Each(ctx, f.next, wanted, func(w *wire.Alert, entry *journal.Entry, number uint64) {
+		a := alertcodec.ToAPI(w, entry.Origin.String(), nil)
+		a.Received = entry.ReceivedTime().UTC()
+		if a.Detected.IsZero() {
+			a.Detected = entry.IngestTime().UTC()
 		}
-		g := Part(&a)
+		g := PartialGroup(&a)
 		g.Newest = number
-		show(g)
+		visit(g)
 	})
 	return missed, err
 }
 
-// Backlog tells how many alerts Fresh is reading now, and how many it has left to the event store. Any goroutine may call it.
+// Backlog returns how many alerts ReadNew is reading, and how many it has skipped and left to the event store. It is
+// safe for concurrent use.
 func (f *Feed) Backlog() (reading int64, skipped uint64) { return f.reading.Load(), f.skipped.Load() }
 
-// gathering adds up by likeness, outcome and day, and keeps of each group what its newest alert says.
-const gathering = `| math floor((_time + %s) / 1d) as day
+// groupingQuery aggregates alerts by group key, outcome and day, and keeps the fields of each group's newest alert.
+const groupingQuery = `| math floor((_time + %s) / 1d) as day
 | stats by (fengsui.site, rule.ruleset, rule.id, threat.indicator.name, %s, source.ip, destination.ip, rule.metadata.fengsui_outcome, day)
 	sum(event.count) matches, min(_time) oldest, max(_time) latest,
 	row_max(_time, _msg, event.sequence, event.severity, event.ingested, rule.category, source.port, destination.port, network.transport, network.protocol,
@@ -193,7 +236,9 @@ const gathering = `| math floor((_time + %s) / 1d) as day
 | sort by (latest desc) limit %d`
 
 // Stored implements triage.Alerts.
-func (f *Feed) Stored(ctx context.Context, scope triage.Scope, from, to time.Time, most int, show func(*triage.Group)) error {
+func (f *Feed) Stored(
+	ctx context.Context, scope triage.Scope, from, to time.Time, limit int, visit func(*triage.Group),
+) error {
 	if f.Store == nil {
 		return triage.ErrNoStore
 	}
@@ -202,68 +247,88 @@ func (f *Feed) Stored(ctx context.Context, scope triage.Scope, from, to time.Tim
 		query += fmt.Sprintf("%s:=%q ", event.Site, site)
 	} else if site != "" {
 		query += fmt.Sprintf("(%s:=%q*", event.Site, site.Prefix())
-		for _, ward := range f.Tree.Chart().Wards(site) {
-			query += fmt.Sprintf(" OR %s:=%q*", event.Site, ward.Prefix())
+		// Include the sites under this one whose codes lack its prefix.
+		for _, adopted := range f.Tree.Document().CarriedOutsideCode(site) {
+			query += fmt.Sprintf(" OR %s:=%q*", event.Site, adopted.Prefix())
 		}
 		query += ") "
 	}
-	query += fmt.Sprintf(gathering, triage.DayOffset, event.AlertEntity, most)
-	return f.Store.Query(ctx, event.ClassAlert, victorialogs.Query{Query: query, Start: from, End: to}, func(r victorialogs.Row) error {
-		row := stored{}
-		if err := json.Unmarshal([]byte(r.Get("newest")), &row); err != nil {
-			return fmt.Errorf("read a group from the event store: %w", err)
-		}
-		for _, v := range r {
-			row[v.Name] = strings.Clone(v.Text)
-		}
-		for name, text := range row {
-			row[name] = f.Unseal(text)
-		}
-		show(row.part())
-		return nil
-	})
+	query += fmt.Sprintf(groupingQuery, triage.DayOffset, event.AlertEntity, limit)
+	return f.Store.Query(ctx, event.ClassAlert, victorialogs.Query{Query: query, Start: from, End: to},
+		func(r victorialogs.Row) error {
+			row := storedRow{}
+			if err := json.Unmarshal([]byte(r.Get("newest")), &row); err != nil {
+				return fmt.Errorf("read a group from the event store: %w", err)
+			}
+			for _, v := range r {
+				row[v.Name] = strings.Clone(v.Text)
+			}
+			for name, text := range row {
+				row[name] = f.Unseal(text)
+			}
+			visit(row.partialGroup())
+			return nil
+		})
 }
 
-// stored is a row of the store. What it lacks reads as zero.
-type stored map[string]string
+// storedRow is a result row of the event store. Missing fields read as zero values.
+type storedRow map[string]string
 
-func (s stored) number(name string) uint64 {
+func (s storedRow) number(name string) uint64 {
 	n, _ := strconv.ParseUint(s[name], 10, 64)
 	return n
 }
 
-func (s stored) time(name string) time.Time {
+func (s storedRow) time(name string) time.Time {
 	t, _ := time.Parse(time.RFC3339Nano, s[name])
 	return t
 }
 
-func (s stored) labels(name string) (values []string) {
+func (s storedRow) labels(name string) (values []string) {
 	_ = json.Unmarshal([]byte(s["rule.metadata."+name]), &values)
 	return values
 }
 
-func (s stored) label(name string) string { return strings.Join(s.labels(name), " ") }
+func (s storedRow) label(name string) string { return strings.Join(s.labels(name), " ") }
 
-func (s stored) part() *triage.Group {
+func (s storedRow) partialGroup() *triage.Group {
 	a := api.Alert{
-		Origin: s["fengsui.site"], Detector: s["rule.ruleset"], Rule: s["rule.id"], Indicator: s["threat.indicator.name"], Entity: s[event.AlertEntity.String()],
-		SrcIP: s["source.ip"], DestIP: s["destination.ip"], DestPort: uint16(s.number("destination.port")), Msg: s["_msg"], Category: s["rule.category"],
-		Level: 5 - int(s.number("event.severity")), Count: s.number("matches"), Time: s.time("latest"), Detected: s.time("event.ingested"),
-		Zone: s.label("fengsui_zone"), Asset: s.label("fengsui_asset"), SrcPort: uint16(s.number("source.port")), Metadata: map[string][]string{},
+		Origin:    s["fengsui.site"],
+		Detector:  s["rule.ruleset"],
+		Rule:      s["rule.id"],
+		Indicator: s["threat.indicator.name"],
+		Entity:    s[event.AlertEntity.String()],
+		SrcIP:     s["source.ip"],
+		DestIP:    s["destination.ip"],
+		DestPort:  uint16(s.number("destination.port")),
+		Msg:       s["_msg"],
+		Category:  s["rule.category"],
+		// Severity rises from 1 to 4, whereas level 1 is the most severe.
+		Level:    5 - int(s.number("event.severity")),
+		Count:    s.number("matches"),
+		Time:     s.time("latest"),
+		Detected: s.time("event.ingested"),
+		Zone:     s.label("fengsui_zone"),
+		Asset:    s.label("fengsui_asset"),
+		SrcPort:  uint16(s.number("source.port")),
+		Metadata: map[string][]string{},
 	}
 	for _, name := range []string{correlate.LabelStage, correlate.LabelTactic, correlate.LabelTechnique} {
 		a.Metadata[name] = strings.Fields(s.label(name))
 	}
-	for _, name := range append(alertcodec.RoleLabels(), correlate.LabelTarget, alert.LabelOutcome, zone.LabelSource, zone.LabelDestination) {
+	for _, name := range append(alertcodec.RoleLabels(), correlate.LabelTarget, alert.LabelOutcome, zone.LabelSource,
+		zone.LabelDestination) {
 		a.Metadata[name] = s.labels(name)
 	}
-	a.Proto, a.AppProto = strings.ToUpper(s["network.transport"]), s["network.protocol"]
+	a.Proto = strings.ToUpper(s["network.transport"])
+	a.AppProto = s["network.protocol"]
 	alertcodec.SetRoles(&a)
-	if a.Detected.IsZero() { // the store leaves it out where both are the same
+	if a.Detected.IsZero() { // the store omits it when both times are equal
 		a.Detected = a.Time
 	}
-	g := Part(&a)
-	if g.Newest, g.TitleZH = s.number("event.sequence"), s.label("title_zh"); g.Last.Equal(a.Time) {
+	g := PartialGroup(&a)
+	g.Newest, g.TitleZH = s.number("event.sequence"), s.label("title_zh")
+	if g.Last.Equal(a.Time) {
 		g.First = s.time("oldest")
 	}
 	return g

@@ -9,7 +9,7 @@ import (
 	"fengsui/analyze/signature/rule"
 )
 
-// Reference is where a rule's author points for more.
+// Reference is a rule author's pointer to more information.
 type Reference struct {
 	Kind string `json:"kind" doc:"cve, url, md5, bugtraq and so on"`
 	Name string `json:"name"`
@@ -17,8 +17,8 @@ type Reference struct {
 }
 
 const (
-	referencesMax = 32
-	referenceMax  = 2048 // bytes
+	referencesMax     = 32
+	maxReferenceBytes = 2048
 )
 
 var (
@@ -26,10 +26,11 @@ var (
 	cveValue  = regexp.MustCompile(`^(?i:CVE-|CAN-)?(\d{4}-\d{4,7})$`)
 	digits    = regexp.MustCompile(`^\d{1,10}$`)
 	digest    = regexp.MustCompile(`^[0-9a-fA-F]{32,64}$`)
-	scheme    = regexp.MustCompile(`^[a-zA-Z][a-zA-Z0-9+.-]*:(\D|$)`) // a colon before digits begins a port
+	// a colon followed by a digit begins a port, so it does not end a scheme
+	scheme = regexp.MustCompile(`^[a-zA-Z][a-zA-Z0-9+.-]*:(\D|$)`)
 )
 
-// catalogues are the kinds whose value is the number of a page.
+// catalogues holds the reference kinds whose value is an ID that is appended to a base URL.
 var catalogues = map[string]struct {
 	value *regexp.Regexp
 	base  string
@@ -43,7 +44,7 @@ var catalogues = map[string]struct {
 	"sha256":    {digest, "https://www.virustotal.com/gui/file/"},
 }
 
-func reference(kind, value string) Reference {
+func newReference(kind, value string) Reference {
 	r := Reference{Kind: strings.ToLower(strings.TrimSpace(kind)), Name: strings.TrimSpace(value)}
 	if r.Kind == "url" {
 		r.URL = webAddress(r.Name)
@@ -56,13 +57,15 @@ func reference(kind, value string) Reference {
 	return r
 }
 
-// webAddress returns an http or https URL, or "". Rules leave out "http://". A user name is refused, since it makes a link look like another host's.
+// webAddress returns an http or https URL, or "". Rules omit "http://". A URL with a user name is rejected, because it
+// can disguise the link's host.
 func webAddress(s string) string {
 	if !scheme.MatchString(s) {
 		s = "http://" + s
 	}
 	u, err := url.Parse(s)
-	if err != nil || u.Scheme != "http" && u.Scheme != "https" || !strings.Contains(u.Hostname(), ".") || u.User != nil {
+	if err != nil || u.Scheme != "http" && u.Scheme != "https" || !strings.Contains(u.Hostname(), ".") ||
+		u.User != nil {
 		return ""
 	}
 	return u.String()
@@ -70,14 +73,16 @@ func webAddress(s string) string {
 
 type references []Reference
 
-func (list *references) add(kind, value string) {
-	if r := reference(kind, value); r.Name != "" && len(kind)+len(value) <= referenceMax && len(*list) < referencesMax && !slices.Contains(*list, r) {
-		*list = append(*list, r)
+func (re *references) add(kind, value string) {
+	if r := newReference(kind, value); r.Name != "" && len(kind)+len(value) <= maxReferenceBytes &&
+		len(*re) < referencesMax && !slices.Contains(*re, r) {
+		*re = append(*re, r)
 	}
 }
 
-// ofTitle begins a list with the vulnerabilities that a title names: a site above may have the alert and not the rule.
-func ofTitle(title string) references {
+// referencesFromTitle starts a list with the CVEs that a title names, because a site above may have the alert but not
+// the rule.
+func referencesFromTitle(title string) references {
 	list := references{}
 	for _, id := range cveInText.FindAllString(title, referencesMax) {
 		list.add("cve", id)
@@ -86,20 +91,20 @@ func ofTitle(title string) references {
 }
 
 func signatureReferences(msg, text string) []Reference {
-	list := ofTitle(msg)
+	list := referencesFromTitle(msg)
 	rule.Read("", text, func(r *rule.Rule) {
 		for _, o := range r.Options {
 			if kind, value, _ := strings.Cut(rule.Text(o.Value), ","); o.Name == "reference" {
 				list.add(kind, value)
 			}
 		}
-	}, func(*rule.Problem) {}) // what cannot be read has raised no alert
+	}, func(*rule.Problem) {}) // a rule that does not parse cannot have raised an alert
 	return list
 }
 
-// sigmaReferences reads the items under "references:", one a line as Sigma rules have them.
+// sigmaReferences reads the items under "references:", which Sigma rules list one per line.
 func sigmaReferences(title, text string) []Reference {
-	list := ofTitle(title)
+	list := referencesFromTitle(title)
 	_, items, _ := strings.Cut("\n"+text, "\nreferences:")
 	for line := range strings.Lines(items) {
 		line, _, _ = strings.Cut(line, " #")

@@ -20,7 +20,9 @@ const exampleGroup = "440106-20261225-9f2c41d07be3a6558c10"
 
 func triageListCommand() command.Command {
 	return command.Command{
-		Name: "triage list", Args: "[WORD…] [--site SITE] [--attack ID] [--state STATE,…] [--level 1,…] [--threat KIND,…] [--outcome OUTCOME,…] [--source NET] [--target NET] [--system NAME] [--min-count N] [--since TIME] [--until TIME] [--limit N] [--json]",
+		Name: "triage list",
+		Args: "[WORD…] [--site SITE] [--attack ID] [--state STATE,…] [--level 1,…] [--threat KIND,…] [--outcome " +
+			"OUTCOME,…] [--source NET] [--target NET] [--system NAME] [--min-count N] [--since TIME] [--until TIME] [--limit N] [--json]",
 		Summary: "list alert groups and their assignees",
 		Help: `A group is the alerts of one rule between one source and one target, at one site on one day. WORDs must occur in message, rule or addresses.
 States are open, taken, handed, false and done; levels go from 1 (critical) to 4 (low). A level is not the rule's priority, which
@@ -31,23 +33,39 @@ NET is an address or a network. --system takes a business system of the director
     fengsui triage list --state open --level 1,2` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) (err error) {
 			f := command.NewFlags(e).ForNode()
-			scope, states, levels := f.String("scope", "", "this site and all below it"), f.String("state", "", "only these"), f.String("level", "", "only these")
-			from, to, limit := f.String("since", "", "not older than this"), f.String("until", "", "older than this"), f.Int("limit", 100, "how many at most")
-			attack, threats := f.String("attack", "", "only the groups of this attack"), f.String("threat", "", "only these")
+			scope := f.String("scope", "", "this site and all below it")
+			states := f.String("state", "", "only these")
+			levels := f.String("level", "", "only these")
+			from := f.String("since", "", "not older than this")
+			to := f.String("until", "", "older than this")
+			limit := f.Int("limit", 100, "how many at most")
+			attack := f.String("attack", "", "only the groups of this attack")
+			threats := f.String("threat", "", "only these")
 			f.Alias("site", "scope")
-			outcomes, least := f.String("outcome", "", "only these"), f.Uint64("min-count", 0, "only groups of at least so many matches")
-			source, target, system := f.String("source", "", "address or network"), f.String("target", "", "address or network"), f.String("system", "", "business system")
+			outcomes := f.String("outcome", "", "only these")
+			minCount := f.Uint64("min-count", 0, "only groups of at least so many matches")
+			source := f.String("source", "", "address or network")
+			target := f.String("target", "", "address or network")
+			system := f.String("system", "", "business system")
 			if err := f.ParseArgs(args, 0, -1, ""); err != nil {
 				return err
 			}
 			split := func(s string) []string { return strings.Fields(strings.ReplaceAll(s, ",", " ")) }
-			filter := triage.Filter{Scope: triage.Scope(*scope), Text: strings.Join(f.Args, " "), States: split(*states), Levels: split(*levels), Limit: *limit}
+			filter := triage.Filter{
+				Scope:  triage.Scope(*scope),
+				Text:   strings.Join(f.Args, " "),
+				States: split(*states),
+				Levels: split(*levels),
+				Limit:  *limit,
+			}
 			filter.Attack, filter.Threats, filter.Outcomes = triage.ID(*attack), split(*threats), split(*outcomes)
-			filter.MinCount, filter.Source, filter.Target, filter.System = *least, *source, *target, *system
-			if filter.From, err = command.ParseTime(*from); err != nil {
+			filter.MinCount, filter.Source, filter.Target, filter.System = *minCount, *source, *target, *system
+			filter.From, err = command.ParseTime(*from)
+			if err != nil {
 				return command.Usagef("--since: %v", err)
 			}
-			if filter.To, err = command.ParseTime(*to); err != nil {
+			filter.To, err = command.ParseTime(*to)
+			if err != nil {
 				return command.Usagef("--until: %v", err)
 			}
 			c, err := f.Client()
@@ -59,11 +77,26 @@ NET is an address or a network. --system takes a business system of the director
 				return err
 			}
 			defer e.Notef("%d of %d groups\n", len(list.Groups), list.Total)
+			// Partial is the time before which the list is incomplete.
 			if !list.Partial.IsZero() {
-				e.Notef("groups before %s are missing: they are too many, or the event store does not answer\n", command.When(list.Partial))
+				e.Notef("groups before %s are missing: they are too many, or the event store does not answer\n",
+					command.FormatTime(list.Partial))
 			}
-			return command.PrintAll(f, list.Groups, []string{"group", "last", "level", "count", "source", "attacker", "victim", "outcome", "state", "alert…"}, func(g triage.Group) []any {
-				return []any{string(g.ID), command.When(g.Last), command.Word(alert.Level(g.Level).String()), g.Count, g.Source, g.Attacker, g.Victim, command.Word(g.Outcome), standing(e, g.Standing), title(e, &g)}
+			return command.PrintAll(f, list.Groups, []string{
+				"group", "last", "level", "count", "source", "attacker", "victim", "outcome", "state", "alert…",
+			}, func(g triage.Group) []any {
+				return []any{
+					string(g.ID),
+					command.FormatTime(g.Last),
+					command.Word(alert.Level(g.Level).String()),
+					g.Count,
+					g.Source,
+					g.Attacker,
+					g.Victim,
+					command.Word(g.Outcome),
+					formatStatus(e, g.Status),
+					groupTitle(e, &g),
+				}
 			})
 		},
 	}
@@ -71,13 +104,16 @@ NET is an address or a network. --system takes a business system of the director
 
 func triageAttacksCommand() command.Command {
 	return command.Command{
-		Name: "triage attacks", Args: "[--site SITE] [--since TIME] [--json]", Summary: "show alert groups correlated into attacks, in order",
+		Name:    "triage attacks",
+		Args:    "[--site SITE] [--since TIME] [--json]",
+		Summary: "show alert groups correlated into attacks, in order",
 		Help: `Groups are one attack when the same attacker, or a machine that it has reached, goes through several stages. Breaches come first.
 
     fengsui triage attacks --since 72h` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			scope, since := f.String("scope", "", "this site and all below it"), f.String("since", "", "not older than this")
+			scope := f.String("scope", "", "this site and all below it")
+			since := f.String("since", "", "not older than this")
 			f.Alias("site", "scope")
 			f.Rows("attacks")
 			if err := f.ParseArgs(args, 0, 0, ""); err != nil {
@@ -102,7 +138,8 @@ func triageAttacksCommand() command.Command {
 				err = errors.Join(err, printAttack(f, &a))
 			}
 			e.Printf("%d alerts in %d groups: %d attacks, and %d groups beside them (%.1f : 1)\n",
-				all.Alerts, all.Groups, all.Total, all.Loose, float64(all.Alerts)/float64(max(all.Total+all.Loose, 1)))
+				all.Alerts, all.Groups, all.Total, all.Uncorrelated,
+				float64(all.Alerts)/float64(max(all.Total+all.Uncorrelated, 1)))
 			return err
 		},
 	}
@@ -111,19 +148,27 @@ func triageAttacksCommand() command.Command {
 func printAttack(f *command.Flags, a *triage.Attack) error {
 	defer fmt.Fprintln(f.Env.Stdout)
 	return errors.Join(
-		command.Pairs(f.Env.Stdout, "attack", f.Sprintf("%s: %s, %d alerts in %d groups", a.ID, command.Word(alert.Level(a.Level).String()), a.Alerts, a.Groups),
-			"attackers", strings.Join(a.Attackers, " "), "victims", strings.Join(a.Victims, " "), "outcome", command.Word(a.Outcome),
+		command.PrintPairs(f.Env.Stdout,
+			"attack", f.Sprintf("%s: %s, %d alerts in %d groups", a.ID, command.Word(alert.Level(a.Level).String()),
+				a.Alerts, a.Groups),
+			"attackers", strings.Join(a.Attackers, " "), "victims", strings.Join(a.Victims, " "),
+			"outcome", command.Word(a.Outcome),
 			"techniques", strings.Join(a.Techniques, " ")),
-		command.PrintAll(f, a.Steps, []string{"first", "stage", "source", "target", "count", "outcome", "alert…"}, func(g triage.Group) []any {
-			return []any{command.When(g.First), command.Word(g.Stage), g.Source, cmp.Or(g.Target, g.Entity), g.Count, command.Word(g.Outcome), title(f.Env, &g)}
-		}))
+		command.PrintAll(f, a.Steps, []string{"first", "stage", "source", "target", "count", "outcome", "alert…"},
+			func(g triage.Group) []any {
+				return []any{
+					command.FormatTime(g.First), command.Word(g.Stage), g.Source,
+					cmp.Or(g.Target, g.Entity), g.Count, command.Word(g.Outcome), groupTitle(f.Env, &g),
+				}
+			}))
 }
 
-func title(e command.Env, g *triage.Group) string {
+func groupTitle(e command.Env, g *triage.Group) string {
 	return cmp.Or(api.Wording{ZH: g.TitleZH}.In(e.Lang()), g.Msg)
 }
 
-func standing(e command.Env, s triage.Standing) string {
+func formatStatus(e command.Env, s triage.Status) string {
+	// Holder is the analyst to whom the group is assigned.
 	if s.Holder == nil {
 		return e.T(string(s.State))
 	}
@@ -133,7 +178,8 @@ func standing(e command.Env, s triage.Standing) string {
 func triageShowCommand() command.Command {
 	return command.Command{
 		Name: "triage show", Args: "ID [--json]", Summary: "show a group, and who did what about it at any tier",
-		Help: "ID is a group's, or that of one of its alerts.\n\n    fengsui triage show " + exampleGroup + command.NodeFlagsHelp,
+		Help: "ID is a group's, or that of one of its alerts.\n\n    fengsui triage show " + exampleGroup +
+			command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			c, err := f.ParseAndDial(args, 1, 1, "the id of a group")
@@ -148,10 +194,14 @@ func triageShowCommand() command.Command {
 				return command.PrintJSON(e.Stdout, found)
 			}
 			g := found.Group
-			if err := command.Pairs(e.Stdout, "group", string(g.ID), "alert", title(e, &g), "source", g.Source, "target", cmp.Or(g.Target, g.Entity),
-				"attacker", cmp.Or(command.WithName(g.Attacker, g.AttackerAsset), e.T("unknown")), "victim", cmp.Or(command.WithName(g.Victim, g.VictimAsset), e.T("unknown")),
+			if err := command.PrintPairs(e.Stdout, "group", string(g.ID), "alert", groupTitle(e, &g),
+				"source", g.Source, "target", cmp.Or(g.Target, g.Entity),
+				"attacker", cmp.Or(command.WithAssetName(g.Attacker, g.AttackerAsset), e.T("unknown")),
+				"victim", cmp.Or(command.WithAssetName(g.Victim, g.VictimAsset), e.T("unknown")),
 				"outcome", cmp.Or(groupOutcome(e, g), e.T("unknown")),
-				"matches", e.Sprintf("%d from %s to %s", g.Count, command.When(g.First), command.When(g.Last)), "state", standing(e, g.Standing)); err != nil {
+				"matches",
+				e.Sprintf("%d from %s to %s", g.Count, command.FormatTime(g.First), command.FormatTime(g.Last)),
+				"state", formatStatus(e, g.Status)); err != nil {
 				return err
 			}
 			if d := found.Builtin; d != nil && e.Lang() == "zh" {
@@ -161,28 +211,35 @@ func triageShowCommand() command.Command {
 			}
 			fmt.Fprintln(e.Stdout)
 			return command.PrintAll(f, found.Acts, []string{"act", "at", "by", "what…"}, func(a triage.Act) []any {
-				return []any{a.ID, command.When(a.At), a.By.String(), deed(e, &a) + refusal(ctx, e, c, &g, &a)}
+				return []any{
+					a.ID,
+					command.FormatTime(a.At),
+					a.By.String(),
+					describeAction(e, &a) + blockRefusalNote(ctx, e, c, &g, &a),
+				}
 			})
 		},
 	}
 }
 
-func deed(e command.Env, a *triage.Act) string {
+// describeAction formats an analyst's action as one line. Its Order, if set, is the block, isolation or suppression
+// that it caused.
+func describeAction(e command.Env, a *triage.Act) string {
 	s := strings.TrimSpace(e.T(string(a.Verb)) + " " + a.Undoes)
 	switch {
 	case a.To != nil:
 		s += e.Sprintf(" to %s", a.To)
-	case a.Order != nil && a.Verb == triage.False:
-		s += e.Sprintf(", suppressed until %s", command.When(a.Order.Until))
+	case a.Order != nil && a.Verb == triage.MarkFalsePositive:
+		s += e.Sprintf(", suppressed until %s", command.FormatTime(a.Order.Until))
 	case a.Order != nil && a.Isolate:
-		s = e.Sprintf("isolate %s until %s", a.Order.Source, command.When(a.Order.Until))
+		s = e.Sprintf("isolate %s until %s", a.Order.Source, command.FormatTime(a.Order.Until))
 	case a.Order != nil:
-		s += e.Sprintf(" %s until %s", a.Order.Source, command.When(a.Order.Until))
+		s += e.Sprintf(" %s until %s", a.Order.Source, command.FormatTime(a.Order.Until))
 	}
 	switch {
 	case a.Undone:
 		s += e.T(" (undone)")
-	case a.Late:
+	case a.Preempted:
 		s += e.T(" (somebody else was first)")
 	}
 	if a.Text != "" {
@@ -191,12 +248,14 @@ func deed(e command.Env, a *triage.Act) string {
 	return s
 }
 
-// refusal says that a node does not carry out the block of an act, as far as this site knows.
-func refusal(ctx context.Context, e command.Env, c *api.Client, g *triage.Group, a *triage.Act) string {
+// blockRefusalNote returns a note if a node has refused to enforce the block of an action, as far as this site knows.
+// Otherwise it returns "".
+func blockRefusalNote(ctx context.Context, e command.Env, c *api.Client, g *triage.Group, a *triage.Act) string {
 	if a.Verb != triage.Block || a.Undone {
 		return ""
 	}
-	st, _ := c.PolicyStatus(ctx, a.By.Site.String(), "blocklist", triage.DocumentPrefix+string(g.Origin)) // a site above the one that decided has no such document
+	// The error is ignored, because a site above the one that ordered the block has no such policy.
+	st, _ := c.PolicyStatus(ctx, a.By.Site.String(), "blocklist", triage.DocumentPrefix+string(g.Origin))
 	for _, n := range st.Nodes {
 		if n.State == "refused" && n.Site == string(g.Origin) {
 			return e.Sprintf(" (NOT IN FORCE: %s)", e.Message(n.Reason))
@@ -207,7 +266,9 @@ func refusal(ctx context.Context, e command.Env, c *api.Client, g *triage.Group,
 
 func triageActCommand() command.Command {
 	return command.Command{
-		Name: "triage act", Args: "VERB GROUP… [--reason TEXT | --text TEXT] [--to NAME|SITE] [--suppress pair|source|target] [--duration 48h] [--address IP] [--confirm IP,…] [--over] [--yes] [--json]",
+		Name: "triage act",
+		Args: "VERB GROUP… [--reason TEXT | --text TEXT] [--to NAME|SITE] [--suppress pair|source|target] " +
+			"[--duration 48h] [--address IP] [--confirm IP,…] [--over] [--yes] [--json]",
 		Summary: "claim groups, mark false positives, block the attacker, isolate the victim, or hand groups over",
 		Help: `VERB is take, false, block, isolate, hand, note, close or reopen. false needs --reason, note needs --text, hand needs --to. With false, --suppress also silences
 the rule at the group's site, for 720 hours. block makes that site drop the attacker's traffic for 24 hours, isolate the victim's; --duration changes the
@@ -221,17 +282,19 @@ else are skipped without --over. On a terminal, a block, an isolation and a supp
 			f.StringVar(&d.Text, "text", "", "the reason, or the note")
 			f.StringVar(&d.Suppress, "suppress", "", "silence the rule for the pair, the source or the target")
 			f.IntVar(&d.Hours, "hours", 0, "how long a block or suppression lasts")
-			f.Func("duration", "how long a block or suppression lasts", intoHours(&d.Hours))
+			f.Func("duration", "how long a block or suppression lasts", parseHoursFlag(&d.Hours))
 			f.Hide("hours")
 			f.StringVar(&d.Text, "reason", "", "why it is done")
-			f.BoolVar(&d.Over, "over", false, "also what somebody else has")
+			f.BoolVar(&d.Override, "over", false, "also what somebody else has")
 			f.StringVar(&d.Address, "address", "", "the end to block or isolate, instead of the attacker or the victim")
 			confirm := f.String("confirm", "", "addresses of the site's own that may be dropped")
 			to := f.String("to", "", "an account of this site, or the code of a site")
 			if err := f.ParseArgs(args, 2, -1, "a verb and the id of a group"); err != nil {
 				return err
 			}
-			d.Verb, d.Confirm = triage.Verb(f.Args[0]), strings.FieldsFunc(*confirm, func(r rune) bool { return strings.ContainsRune(",，、 ", r) })
+			d.Verb, d.Confirm = triage.Verb(f.Args[0]), strings.FieldsFunc(*confirm, func(r rune) bool {
+				return strings.ContainsRune(",，、 ", r)
+			})
 			for _, id := range f.Args[1:] {
 				d.Groups = append(d.Groups, triage.ID(id))
 			}
@@ -251,8 +314,8 @@ else are skipped without --over. On a terminal, a block, an isolation and a supp
 			if err != nil {
 				return err
 			}
-			if dropped := addressesOf(out.Done); dropped != "" {
-				e.Notef("the block is ordered for %s; a site that does not enforce refuses it, which `fengsui triage show` tells\n", terminal.Clean(dropped))
+			if blocked := addressesOf(out.Done); blocked != "" {
+				e.Notef("the block is ordered for %s; a site that does not enforce refuses it, which `fengsui triage show` tells\n", terminal.Clean(blocked))
 			}
 			return printOutcome(e, f, out)
 		},
@@ -262,7 +325,8 @@ else are skipped without --over. On a terminal, a block, an isolation and a supp
 func triageUndoCommand() command.Command {
 	return command.Command{
 		Name: "triage undo", Args: "GROUP ACT [--json]", Summary: "undo a triage action, with its block or suppression",
-		Help: "ACT is as `triage act` and `triage show` print it. A site undoes what was done there or below.\n\n    fengsui triage undo " + exampleGroup +
+		Help: "ACT is as `triage act` and `triage show` print it. A site undoes what was done there or below.\n\n    fengsui triage undo " +
+			exampleGroup +
 			" 5d1c09e2b7a84f36c0d9e1f2a3b4c5d6" + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
@@ -281,12 +345,15 @@ func triageUndoCommand() command.Command {
 
 func printOutcome(e command.Env, f *command.Flags, out triage.Outcome) error {
 	for _, r := range out.Refused {
-		if r.Text = e.Message(r.Text); r.Code == "confirm" {
+		r.Text = e.Message(r.Text)
+		if r.Code == "confirm" {
 			r.Text += " (--confirm " + r.Address + ")"
 		}
 		fmt.Fprintln(e.Stderr, terminal.Clean(string(r.Group)+": "+r.Text))
 	}
-	err := command.PrintAll(f, out.Done, []string{"group", "act"}, func(r triage.Receipt) []any { return []any{string(r.Group), r.Act} })
+	err := command.PrintAll(f, out.Done, []string{"group", "act"}, func(r triage.Receipt) []any {
+		return []any{string(r.Group), r.Act}
+	})
 	switch {
 	case len(out.Refused) > 0:
 		return errors.Join(err, fmt.Errorf("%d done, %d refused", len(out.Done), len(out.Refused)))
@@ -298,52 +365,61 @@ func printOutcome(e command.Env, f *command.Flags, out triage.Outcome) error {
 
 func triageEvidenceCommand() command.Command {
 	return command.Command{
-		Name: "triage evidence", Args: "ID --reason TEXT [--out FILE] [--json]", Summary: "fetch an alert's evidence from the site that raised it",
+		Name:    "triage evidence",
+		Args:    "ID --reason TEXT [--out FILE] [--json]",
+		Summary: "fetch an alert's evidence from the site that raised it",
 		Help: `Prints the rule, the bytes it matched and the log lines it is based on; --out writes the packets as pcapng. ID is an alert's, or a group's for its newest.
 The audit logs of both sites record who asked, and why.
 
-    fengsui triage evidence ` + exampleGroup + ` --reason "incident 2026-17" --out attack.pcapng` + command.NodeFlagsHelp,
+    fengsui triage evidence ` + exampleGroup + ` --reason "incident 2026-17" --out attack.pcapng` +
+			command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			why, to := f.String("why", "", "the reason, for the audit"), f.String("out", "", "file for the packets")
+			reason := f.String("why", "", "the reason, for the audit")
+			outPath := f.String("out", "", "file for the packets")
 			f.Alias("reason", "why")
 			if err := f.ParseArgs(args, 1, 1, "the id of an alert or a group"); err != nil {
 				return err
 			}
-			if *why == "" {
+			if *reason == "" {
 				return command.Usagef("say why with --reason: it is written into the audit")
 			}
 			c, err := f.Client()
 			if err != nil {
 				return err
 			}
-			x, err := Exhibit(ctx, c, f.Args[0], *why)
-			if err == nil && *to != "" && x.Capture != nil {
-				out := &command.LazyFile{Path: *to}
-				_, err = out.Write(x.Capture)
+			evidence, err := FetchEvidence(ctx, c, f.Args[0], *reason)
+			if err == nil && *outPath != "" && evidence.Capture != nil {
+				out := &command.LazyFile{Path: *outPath}
+				_, err = out.Write(evidence.Capture)
 				err = errors.Join(err, out.Close())
 			}
 			if err != nil {
 				return err
 			}
 			if *f.JSON {
-				return command.PrintJSON(e.Stdout, x)
+				return command.PrintJSON(e.Stdout, evidence)
 			}
-			for line := range strings.Lines(x.Rule) {
+			for line := range strings.Lines(evidence.Rule) {
 				fmt.Fprintln(e.Stdout, terminal.Clean(strings.TrimRight(line, "\r\n")))
 			}
-			rows := []any{"packets", fmt.Sprint(x.Packets[0] + x.Packets[1])}
-			for _, h := range x.Hits {
-				rows = append(rows, "matched", e.Sprintf("%s at byte %d of %s: %q", h.Option, h.Offset+h.From, h.Buffer, h.Data))
+			rows := []any{"packets", fmt.Sprint(evidence.Packets[0] + evidence.Packets[1])}
+			for _, h := range evidence.Hits {
+				rows = append(rows,
+					"matched", e.Sprintf("%s at byte %d of %s: %q", h.Option, h.Offset+h.From, h.Buffer, h.Data))
 			}
-			for _, one := range x.Events {
-				rows = append(rows, "event", one["@timestamp"]+" "+cmp.Or(one["event.original"], one["message"], one["event.id"]))
+			for _, event := range evidence.Events {
+				rows = append(rows,
+					"event",
+					event["@timestamp"]+" "+cmp.Or(event["event.original"], event["message"], event["event.id"]))
 			}
-			return command.Pairs(e.Stdout, rows...)
+			return command.PrintPairs(e.Stdout, rows...)
 		},
 	}
 }
 
+// groupOutcome describes whether the attack succeeded, and names the later activity from which that was inferred, if
+// any.
 func groupOutcome(e command.Env, g triage.Group) string {
 	g.Outcome = alert.Outcome(e.T(string(g.Outcome)))
 	if g.OutcomeFrom != "" {
@@ -352,7 +428,7 @@ func groupOutcome(e command.Env, g triage.Group) string {
 	return command.OutcomeText(g.Roles)
 }
 
-// addressesOf lists what acts have blocked or isolated.
+// addressesOf lists the addresses that the actions blocked or isolated.
 func addressesOf(done []triage.Receipt) string {
 	var list []string
 	for _, r := range done {

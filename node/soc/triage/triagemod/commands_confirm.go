@@ -13,15 +13,17 @@ import (
 	"fengsui/node/soc/triage"
 )
 
-// confirmDecision names the addresses that a block or an isolation cuts off, or says what is suppressed, and asks.
+// confirmDecision asks the user to confirm a block, an isolation or a suppression, and shows the addresses or the scope
+// affected.
 func confirmDecision(ctx context.Context, f *command.Flags, c *api.Client, d *triage.Decision) error {
 	switch {
-	case !f.Asks() || !d.Orders():
+	case !f.WillPrompt() || !d.CreatesOrder():
 		return nil
-	case d.Verb == triage.Isolate && len(d.Confirm) == 0: // the node refuses it, and names the address
+	case d.Verb == triage.Isolate && len(d.Confirm) == 0: // the node rejects it with an error that names the address
 		return nil
 	case d.Verb != triage.Block && d.Verb != triage.Isolate:
-		return f.Confirm("The rules of %d groups will raise no more alerts for the same %s for %d hours.", len(d.Groups), command.Word(d.Suppress), cmp.Or(d.Hours, triage.SuppressHours))
+		return f.Confirm("The rules of %d groups will raise no more alerts for the same %s for %d hours.",
+			len(d.Groups), command.Word(d.Suppress), cmp.Or(d.Hours, triage.SuppressHours))
 	}
 	var lines []string
 	for _, id := range d.Groups {
@@ -29,22 +31,23 @@ func confirmDecision(ctx context.Context, f *command.Flags, c *api.Client, d *tr
 		if err != nil {
 			return err
 		}
-		if line := consequence(f, d, &found.Group); !slices.Contains(lines, line) {
+		if line := describeEffect(f, d, &found.Group); !slices.Contains(lines, line) {
 			lines = append(lines, line)
 		}
 	}
 	return f.Confirm("%s", strings.Join(lines, "\n"))
 }
 
-func consequence(f *command.Flags, d *triage.Decision, g *triage.Group) string {
-	address, hours := d.AddressIn(g), cmp.Or(d.Hours, triage.BlockHours)
+func describeEffect(f *command.Flags, d *triage.Decision, g *triage.Group) string {
+	address := d.AddressIn(g)
+	hours := cmp.Or(d.Hours, triage.BlockHours)
 	switch address {
 	case "":
 		return f.Sprintf("The group %s names no such address and will be skipped.", g.ID)
 	case g.Attacker:
-		address = command.WithName(address, g.AttackerAsset)
+		address = command.WithAssetName(address, g.AttackerAsset)
 	case g.Victim:
-		address = command.WithName(address, g.VictimAsset)
+		address = command.WithAssetName(address, g.VictimAsset)
 	}
 	if d.Verb == triage.Isolate {
 		return f.Sprintf("Site %s will cut the host %s off the network for %d hours.", g.Origin, address, hours)
@@ -52,8 +55,8 @@ func consequence(f *command.Flags, d *triage.Decision, g *triage.Group) string {
 	return f.Sprintf("Site %s will block all traffic of %s for %d hours.", g.Origin, address, hours)
 }
 
-// intoHours reads --duration.
-func intoHours(hours *int) func(string) error {
+// parseHoursFlag returns the parser for --duration, which stores whole hours in hours.
+func parseHoursFlag(hours *int) func(string) error {
 	return func(text string) error {
 		d, err := time.ParseDuration(text)
 		if err != nil || d < time.Hour || d%time.Hour != 0 {

@@ -1,4 +1,5 @@
-// Package triagemod groups alerts, records what people decide about them, and fetches their evidence.
+// Package triagemod is the triage module. It groups alerts, records analysts' decisions about them, and fetches their
+// evidence.
 package triagemod
 
 import (
@@ -49,10 +50,21 @@ func New(
 	records *recordsmod.Module, enrich *enrichmod.Module, events *eventsmod.Module, detection *detectionmod.Module,
 	sensor *sensormod.Module, dispatch *dispatchmod.Module,
 ) *Module {
-	m := &Module{mesh: mesh, tree: tree, policy: policy, masking: masking, records: records, enrich: enrich, events: events, detection: detection, sensor: sensor, dispatch: dispatch}
-	m.policy.Reserved = triage.Reserved
-	m.sensor.GroupOf = func(a *api.Alert) string { return string(feed.Part(a).Identify()) }
-	m.dispatch.Alerts = func() *triage.Service { return m.Service.Service }
+	m := &Module{
+		mesh:      mesh,
+		tree:      tree,
+		policy:    policy,
+		masking:   masking,
+		records:   records,
+		enrich:    enrich,
+		events:    events,
+		detection: detection,
+		sensor:    sensor,
+		dispatch:  dispatch,
+	}
+	m.policy.Hooks.Reserved = triage.IsReservedName
+	m.sensor.Hooks.GroupOf = func(a *api.Alert) string { return string(feed.PartialGroup(a).ComputeID()) }
+	m.dispatch.Hooks.Alerts = func() *triage.Service { return m.Service.Service }
 	return m
 }
 
@@ -70,17 +82,24 @@ func (m *Module) open(h *module.Host) error {
 	if err := m.openTriage(); err != nil {
 		return err
 	}
-	m.sensor.ClosedGroups = func() (map[string]time.Time, error) { return m.Service.Closed(m.Config.FoldWindow) }
-	m.sensor.AlertByID = m.records.Reader.ByID
-	m.tree.Searcher = m.keeper()
+	m.sensor.Hooks.ClosedGroups = func() (map[string]time.Time, error) { return m.Service.Closed(m.Config.FoldWindow) }
+	m.sensor.Hooks.AlertByID = m.records.Reader.ByID
+	m.tree.Hooks.Searcher = m.evidenceSearcher()
 	m.tree.Replicate(link.KindActs, m.Service.acts.Serve, m.Service.acts.Uplink)
-	m.Lifecycle.Add(lifecycle.Service{Name: "orders", Order: 220, Budget: 3 * time.Second, Run: m.runOrders, Restart: true, Why: "it issues policies"})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "orders",
+		Order:   220,
+		Budget:  3 * time.Second,
+		Run:     m.runOrders,
+		Restart: true,
+		Why:     "it issues policies",
+	})
 	return nil
 }
 
-// ProtectEvidence names who lists the groups of incidents, whose packets are deleted last.
+// ProtectEvidence sets the function that lists the alert groups of incidents. Their packets are deleted last.
 func (m *Module) ProtectEvidence(groups func(context.Context) ([]string, error)) {
-	m.sensor.IncidentGroups = groups
+	m.sensor.Hooks.IncidentGroups = groups
 }
 
 func (m *Module) routes(r *api.Router) {
@@ -90,5 +109,6 @@ func (m *Module) routes(r *api.Router) {
 }
 
 func commands() []command.Command {
-	return command.At(240, triageListCommand(), triageAttacksCommand(), triageShowCommand(), triageActCommand(), triageUndoCommand(), triageEvidenceCommand())
+	return command.WithOrder(240, triageListCommand(), triageAttacksCommand(), triageShowCommand(), triageActCommand(),
+		triageUndoCommand(), triageEvidenceCommand())
 }

@@ -11,32 +11,45 @@ import (
 
 // EvidenceRequest asks for an alert's evidence.
 type EvidenceRequest struct {
+	// Why is the reason for the access. It is audited at this site and at the site that stores the evidence.
 	Why string `json:"why" minLength:"1" maxLength:"160" doc:"written into the audit here and where it lies"`
 }
 
-func evidenceRoutes(s *api.Router, groups *Adapter) {
-	type reasoned struct {
+func evidenceRoutes(router *api.Router, svc *Adapter) {
+	type evidenceInput struct {
 		ID   string `path:"id" maxLength:"64"`
 		Body EvidenceRequest
 	}
 	o := api.Operation{
-		Method: "POST", Path: RouteAlertEvidence, ID: "alert-evidence", Reads: true, Approval: user.ApproveRaw, Fetch: true, Need: user.RightRaw,
-		Summary: "Packets with their transcript, matched bytes and log lines, from the site that raised it",
+		Method:   "POST",
+		Path:     RouteAlertEvidence,
+		ID:       "alert-evidence",
+		ReadOnly: true,
+		Approval: user.ApproveRaw,
+		// Only the requester may see the response, so the requester repeats the call after approval.
+		RequesterRepeats: true,
+		Need:             user.RightRaw,
+		Summary:          "Packets with their transcript, matched bytes and log lines, from the site that raised it",
 	}
-	api.Handle(s, "triage", o, func(ctx context.Context, in *reasoned) (forensics.Evidence, error) {
-		return Triaged(groups.Exhibit(ctx, in.ID, in.Body.Why))
+	api.Handle(router, "triage", o, func(ctx context.Context, in *evidenceInput) (forensics.Evidence, error) {
+		return MapError(svc.FetchEvidence(ctx, in.ID, in.Body.Why))
 	})
 }
 
-// Exhibit fetches an alert's evidence. It is shown only when both audits say so.
-func (p *Adapter) Exhibit(ctx context.Context, id, why string) (forensics.Evidence, error) {
-	a, err := p.alert(ctx, id)
+// FetchEvidence fetches an alert's evidence. It returns it only after both this site and the alert's origin have
+// audited the access.
+func (ad *Adapter) FetchEvidence(ctx context.Context, id, reason string) (forensics.Evidence, error) {
+	a, err := ad.alert(ctx, id)
 	if err != nil {
 		return forensics.Evidence{}, err
 	}
-	e, err := forensics.Fetch(ctx, p.m.tree.Hub, forensics.Asker{Site: p.m.Site.String(), User: p.m.By(ctx), Why: strings.TrimSpace(why)}, a)
+	e, err := forensics.Fetch(ctx, ad.m.tree.Hub, forensics.Requester{
+		Site: ad.m.Site.String(),
+		User: ad.m.ActorName(ctx),
+		Why:  strings.TrimSpace(reason),
+	}, a)
 	if err == nil {
-		err = p.m.Disclose(ctx, a.ID, "evidence from "+a.Origin, why)
+		err = ad.m.AuditDisclosure(ctx, a.ID, "evidence from "+a.Origin, reason)
 	}
 	if err != nil {
 		return forensics.Evidence{}, api.LedgerProblem(err)
@@ -44,7 +57,7 @@ func (p *Adapter) Exhibit(ctx context.Context, id, why string) (forensics.Eviden
 	return forensics.Read(ctx, a, e)
 }
 
-// Exhibit fetches an alert's evidence from the site that raised it.
-func Exhibit(ctx context.Context, c *api.Client, id, why string) (forensics.Evidence, error) {
-	return api.Post[forensics.Evidence](ctx, c, api.Fill(RouteAlertEvidence, id), EvidenceRequest{why})
+// FetchEvidence fetches an alert's evidence from the site that raised it.
+func FetchEvidence(ctx context.Context, c *api.Client, id, reason string) (forensics.Evidence, error) {
+	return api.Post[forensics.Evidence](ctx, c, api.FillRoute(RouteAlertEvidence, id), EvidenceRequest{reason})
 }

@@ -21,12 +21,13 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-func (m *Module) clocks() triage.Clocks {
-	view, _ := m.tree.View() // as above
-	return reparent.Ahead(view)
+func (m *Module) clockOffsets() triage.ClockOffsets {
+	view, _ := m.tree.View() // without a view, no site's clock is known to be ahead
+	return reparent.ClockOffsets(view)
 }
 
-// systemsAt looks business systems up in a site's directory. While that cannot be read, which its own service reports, none is known.
+// systemsAt returns a function that looks up the business system of an address in a site's directory. If the directory
+// cannot be read, no system is found; the directory's own service reports that error.
 func (m *Module) systemsAt(site identity.Site) func(netip.Addr) string {
 	view, err := m.dispatch.Service.Directory.Below(site)
 	return func(a netip.Addr) string {
@@ -39,7 +40,7 @@ func (m *Module) systemsAt(site identity.Site) func(netip.Addr) string {
 	}
 }
 
-// Adapter is what people do about alerts at this node.
+// Adapter connects the triage service to this node's accounts, records and evidence.
 type Adapter struct {
 	*triage.Service
 	m     *Module
@@ -48,116 +49,162 @@ type Adapter struct {
 }
 
 func (m *Module) openTriage() error {
-	p := &Adapter{m: m, rules: &forensics.Rules{Heads: func() ([]policy.Head, error) { return m.policy.Reconciler.Heads() }, Options: m.detection.Rules.Options}}
-	p.acts = &acts.Log{Site: m.Site, Tree: &m.Lineage, Ledger: m.Table(schema.TableActs), Sealer: m.Cred.Sealer, Logger: m.Log.With("part", "triage")}
-	p.acts.Signatures = m.tree.Signatures
+	adapter := &Adapter{
+		m: m,
+		rules: &forensics.Rules{
+			Heads:   func() ([]policy.Head, error) { return m.policy.Reconciler.Heads() },
+			Options: m.detection.Rules.Options,
+		},
+	}
+	adapter.acts = &acts.Log{
+		Site:   m.Site,
+		Tree:   &m.Lineage,
+		Ledger: m.Table(schema.TableActs),
+		Sealer: m.Cred.Sealer,
+		Logger: m.Log.With("part", "triage"),
+	}
+	adapter.acts.Signatures = m.tree.Signatures
 	alerts := m.AlertFeed()
-	alerts.BacklogMax = m.Limits.Of(limits.TriageBacklog)
+	alerts.BacklogMax = m.Limits.Value(limits.TriageBacklog)
 	m.Limits.Watch(limits.TriageBacklog, alerts.Backlog)
-	p.Service = triage.New(triage.Config{
-		Log: p.acts, Alerts: alerts, Settle: m.Settle, Blockable: p.blockable, Owner: p.owner, People: p.people, Clocks: m.clocks, Systems: m.systemsAt,
-		GroupsMax: m.Limits.Of(limits.AlertGroups),
+	adapter.Service = triage.New(triage.Config{
+		Log:         adapter.acts,
+		Alerts:      alerts,
+		WaitApplied: m.WaitApplied,
+		Blockable:   adapter.checkBlockable,
+		Owner:       adapter.owner,
+		People:      adapter.people,
+		Clocks:      m.clockOffsets,
+		Systems:     m.systemsAt,
+		GroupsMax:   m.Limits.Value(limits.AlertGroups),
 	})
-	m.Limits.Watch(limits.AlertGroups, p.Service.Held)
-	m.Service = p
-	m.Counter("fengsui_alerts_suppressed_total", "Alerts that a suppression has held back.", m.detection.Suppressions.Held)
-	m.Counter("fengsui_acts_refused_total", "Acts and sessions of other sites that were not believed.", p.acts.Refused)
-	m.Counter("fengsui_acts_shed_total", "Acts that found no room, or gave way before their time.", p.acts.Shed)
+	m.Limits.Watch(limits.AlertGroups, adapter.Service.CacheStats)
+	m.Service = adapter
+	m.Counter("fengsui_alerts_suppressed_total", "Alerts that a suppression has held back.",
+		m.detection.Suppressions.SuppressedCount)
+	m.Counter("fengsui_acts_refused_total", "Acts and sessions of other sites that were not believed.",
+		adapter.acts.Refused)
+	m.Counter("fengsui_acts_shed_total", "Acts that found no room, or gave way before their time.",
+		adapter.acts.Dropped)
 	return nil
 }
 
+// AlertFeed returns a new feed of the alerts in this node's ledger and event store.
 func (m *Module) AlertFeed() *feed.Feed {
-	return &feed.Feed{Tree: &m.Lineage, Records: m.records.Reader, Store: m.events.Store, Node: m.Site.String() + "/" + m.Config.Node, Unseal: m.masking.Seals.OpenValue}
+	return &feed.Feed{
+		Tree:    &m.Lineage,
+		Records: m.records.Reader,
+		Store:   m.events.Store,
+		Node:    m.Site.String() + "/" + m.Config.Node,
+		Unseal:  m.masking.Seals.OpenValue,
+	}
 }
 
-// keeper answers the tree's questions, those for evidence among them.
-func (m *Module) keeper() *forensics.Searcher {
+// evidenceSearcher returns the handler for queries from other sites. It answers those for evidence, and passes on the
+// rest.
+func (m *Module) evidenceSearcher() *forensics.Searcher {
 	return &forensics.Searcher{
-		Site: m.Site.String(), Next: m.tree.Searcher, Packets: m.sensor.Evidence, Rules: m.Service.rules,
-		Disclose: func(ctx context.Context, alert, user, why string) error {
-			return m.Disclose(ledger.By(ctx, ledger.Actor{Type: ledger.ActorSite}, m.records.Reader.SealActor(user)), alert, "evidence given out", why)
+		Site: m.Site.String(), Next: m.tree.Hooks.Searcher, Packets: m.sensor.Evidence, Rules: m.Service.rules,
+		AuditDisclosure: func(ctx context.Context, alert, user, reason string) error {
+			return m.AuditDisclosure(ledger.WithActor(ctx, ledger.Actor{Type: ledger.ActorSite},
+				m.records.Reader.SealActor(user)), alert, "evidence given out", reason)
 		},
 	}
 }
 
-// Me is who calls.
-func (p *Adapter) Me(ctx context.Context) triage.Person {
+// Caller returns the person who made the request.
+func (ad *Adapter) Caller(ctx context.Context) triage.Person {
 	if c := api.CallerOf(ctx); c != nil && c.Session != nil {
-		return triage.Person{Site: p.m.Site, Name: c.Session.Account.Name, Full: c.Session.Account.Full}
+		return triage.Person{Site: ad.m.Site, Name: c.Session.Account.Name, FullName: c.Session.Account.FullName}
 	}
-	return triage.Person{Site: p.m.Site, Name: "(operator)"}
+	return triage.Person{Site: ad.m.Site, Name: "(operator)"}
 }
 
-func (p *Adapter) people() ([]triage.Person, error) {
-	accounts, err := p.m.People.Accounts()
+// people returns the active accounts that may triage alerts.
+func (ad *Adapter) people() ([]triage.Person, error) {
+	accounts, err := ad.m.Users.Accounts()
 	list := []triage.Person{}
 	for _, a := range accounts {
-		if a.May(user.RightTriage) && a.Stopped == "" && (a.Until.IsZero() || a.Until.After(time.Now())) {
-			list = append(list, triage.Person{Site: p.m.Site, Name: a.Name, Full: a.Full})
+		// Keep the accounts that have the right, are not disabled and have not expired.
+		if a.HasRight(user.RightTriage) && a.Stopped == "" && (a.Until.IsZero() || a.Until.After(time.Now())) {
+			list = append(list, triage.Person{Site: ad.m.Site, Name: a.Name, FullName: a.FullName})
 		}
 	}
 	return list, err
 }
 
-// blockable refuses what a site would refuse, and its other blocks with it: among that the addresses of the nodes on the way down to it.
-func (p *Adapter) blockable(at identity.Site, address string) error {
-	sum, err := p.m.tree.Subtree()
+// checkBlockable rejects an address that site would refuse to block, because site would then refuse its other blocks
+// too. Such addresses include those of the nodes through which site's data may pass.
+func (ad *Adapter) checkBlockable(site identity.Site, address string) error {
+	subtree, err := ad.m.tree.Subtree()
 	if err != nil {
 		return err
 	}
 	var nodes []string
-	for _, s := range sum.GetSites() {
+	for _, s := range subtree.GetSites() {
 		for _, node := range s.GetNodes() {
-			if p.m.Lineage.Carries(identity.Site(s.GetSite()), at) {
+			if ad.m.Lineage.Carries(identity.Site(s.GetSite()), site) {
 				nodes = append(nodes, node.GetAddress())
 			}
 		}
 	}
-	return policy.Blockable(address, append(p.m.tree.Protected(), p.m.mesh.Protected(nodes)...))
+	return policy.CheckBlockable(address, append(ad.m.tree.Protected(), ad.m.mesh.Protected(nodes)...))
 }
 
-// owner asks the directory of a site, and of this one also its home network and its file of assets.
-func (p *Adapter) owner(at identity.Site, address string) (asset string, own bool) {
-	registered := p.m.dispatch.Service.Asset(at, address)
-	asset, own = registered.Name, registered.Unit != ""
-	if a, err := netip.ParseAddr(address); err == nil && at == p.m.Site {
-		listed, _ := p.m.enrich.Assets.Find(a)
-		asset, own = cmp.Or(asset, listed.Name), own || p.m.enrich.Inside(a)
+// owner returns the asset name of an address, and whether the address belongs to site. It consults that site's asset
+// directory and, for the local site, also the home network and the asset file.
+func (ad *Adapter) owner(site identity.Site, address string) (asset string, own bool) {
+	registered := ad.m.dispatch.Service.Asset(site, address)
+	asset = registered.Name
+	// The address is the site's own if the directory assigns it to a unit, an organisation that the site looks after.
+	own = registered.Unit != ""
+	if a, err := netip.ParseAddr(address); err == nil && site == ad.m.Site {
+		listed, _ := ad.m.enrich.Assets.Find(a)
+		asset = cmp.Or(asset, listed.Name)
+		own = own || ad.m.enrich.BelongsToSite(a)
 	}
 	return asset, own
 }
 
 // runOrders issues blocks and suppressions until ctx ends.
 func (m *Module) runOrders(ctx context.Context) error {
-	orders := triage.Orders{Log: m.Service.acts, Leads: m.Cluster.IsLeader, Publisher: &triage.Policies{
-		Site: m.Site, Ledger: m.Table(schema.TableIssue), Sealer: m.Cred.Sealer, Publisher: m.tree.Publisher, Subtree: m.tree.Subtree,
+	orders := triage.Orders{Log: m.Service.acts, IsLeader: m.Cluster.IsLeader, Publisher: &triage.Policies{
+		Site:      m.Site,
+		Ledger:    m.Table(schema.TableIssue),
+		Sealer:    m.Cred.Sealer,
+		Publisher: m.tree.Publisher,
+		Subtree:   m.tree.Subtree,
 	}}
 	return orders.Run(ctx)
 }
 
-// Open returns a group with one of its alerts: the one that id names, or the newest.
-func (p *Adapter) Open(ctx context.Context, id string) (out AlertGroup, err error) {
-	out.Parent = p.m.Parent().GetSite()
-	if record, wrong := journal.ParseID(id); wrong == nil {
-		if out.Alert, err = p.m.records.Reader.ByID(ctx, record); err != nil {
+// Open returns a group with one of its alerts: the one that id names, or the newest. id is the ID of a group or of an
+// alert.
+func (ad *Adapter) Open(ctx context.Context, id string) (out AlertGroup, err error) {
+	out.Parent = ad.m.Parent().GetSite()
+	if record, parseErr := journal.ParseID(id); parseErr == nil {
+		out.Alert, err = ad.m.records.Reader.ByID(ctx, record)
+		if err != nil {
 			return out, err
 		}
 		if out.Alert != nil {
-			id = string(feed.Part(&out.Alert.Alert).Identify())
+			id = string(feed.PartialGroup(&out.Alert.Alert).ComputeID())
 		}
 	}
-	if out.Group, out.Acts, err = p.Group(ctx, triage.ID(id)); err != nil || out.Alert != nil {
+	out.Group, out.Acts, err = ad.Group(ctx, triage.ID(id))
+	if err != nil || out.Alert != nil {
 		return out, err
 	}
-	newest, err := p.m.records.Reader.ByNumber(ctx, out.Group.Newest)
-	if newest != nil && feed.Part(&newest.Alert).Identify() == out.Group.ID { // a store may have numbered by an earlier ledger
+	newest, err := ad.m.records.Reader.ByNumber(ctx, out.Group.Newest)
+	// The event store may hold record numbers from an earlier ledger, so check that the alert belongs to this group.
+	if newest != nil && feed.PartialGroup(&newest.Alert).ComputeID() == out.Group.ID {
 		out.Alert = newest
 	}
 	return out, err
 }
 
-func (p *Adapter) alert(ctx context.Context, id string) (*api.Alert, error) {
-	g, err := p.Open(ctx, id)
+func (ad *Adapter) alert(ctx context.Context, id string) (*api.Alert, error) {
+	g, err := ad.Open(ctx, id)
 	if err != nil {
 		return nil, err
 	}
@@ -167,11 +214,11 @@ func (p *Adapter) alert(ctx context.Context, id string) (*api.Alert, error) {
 	return &g.Alert.Alert, nil
 }
 
-// Rule returns the rule of an alert as this site's policies have it.
-func (p *Adapter) Rule(ctx context.Context, id string) (out AlertRule, err error) {
-	a, err := p.alert(ctx, id)
+// Rule returns the text of an alert's rule from this site's policies.
+func (ad *Adapter) Rule(ctx context.Context, id string) (out AlertRule, err error) {
+	a, err := ad.alert(ctx, id)
 	if err == nil {
-		out.Text, err = p.rules.Text(ctx, forensics.RuleOf(a))
+		out.Text, err = ad.rules.Text(ctx, forensics.RuleOf(a))
 	}
 	return out, err
 }

@@ -18,51 +18,57 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// Config says what to measure.
+// Config configures a benchmark run.
 type Config struct {
 	Rows        int
-	Dir         string   // for the storages; emptied by nobody
-	Command     []string // starts this program as an engine
-	CommunityID bool     // flows carry one
+	Dir         string   // holds the storages; not cleaned up afterwards
+	Command     []string // command that starts this program as an engine
+	CommunityID bool     // give each flow a community ID
 	Progress    func(string)
 }
 
-// Result is what was measured. Ratios compare with the bare engine in the same run, which gets prepared requests and whose answers are thrown away: of
-// inserts by processor time, of questions by the fastest of each, because other programs disturb both.
+// Result holds the measurements. Ratios are relative to the bare engine in the same run, which receives prepared
+// requests and whose responses are discarded. Because other programs disturb timings, inserts are compared by CPU time
+// and queries by their fastest round.
 type Result struct {
 	Rows         int     `json:"rows"`
 	PerSecond    float64 `json:"inserted_per_second"`
 	InsertRatio  float64 `json:"insert_ratio"`
-	SenderMicros float64 `json:"sender_cpu_us_a_row"` // making, copying and encoding an event
+	SenderMicros float64 `json:"sender_cpu_us_a_row"` // generating, copying and encoding an event
 	EngineMicros float64 `json:"engine_cpu_us_a_row"`
-	BytesARow    float64 `json:"bytes_a_row"`
+	BytesPerRow  float64 `json:"bytes_a_row"`
 	Resident     float64 `json:"engine_resident_bytes"`
-	Questions    []Query `json:"questions"`
+	Queries      []Query `json:"questions"`
 }
 
-// Query is one search, warm: the median of at least five.
+// Query is the result of one search with warm caches: the median of at least five rounds.
 type Query struct {
 	Name    string  `json:"name"`
 	Seconds float64 `json:"seconds"`
-	CPU     float64 `json:"engine_cpu_seconds"` // on idle cores it takes this by their number
+	CPU     float64 `json:"engine_cpu_seconds"` // on idle cores, the elapsed time is this divided by their number
 	Ratio   float64 `json:"ratio"`
 	Found   uint64  `json:"found"`
 }
 
 const (
-	batchRows = 4096
-	rounds    = 5
-	roundsMax = 50 // of quick questions
-	enough    = time.Second
-	spare     = event.ClassLog // whose storage takes the prepared requests
+	batchRows    = 4096
+	minRounds    = 5
+	roundsMax    = 50 // for fast queries
+	repeatBudget = time.Second
+	spareClass   = event.ClassLog // the class whose otherwise unused storage serves as the bare engine for inserts
 
-	engineCPU  = "engine_cpu_seconds_total"
-	metricsAge = 1100 * time.Millisecond // the engine repeats its other metrics for a second
+	engineCPU       = "engine_cpu_seconds_total"
+	metricsCacheTTL = 1100 * time.Millisecond // the engine caches its other metrics for a second
 )
 
-// Run measures.
-func Run(ctx context.Context, b Config) (r *Result, err error) {
-	s, err := victorialogs.New(victorialogs.Config{Node: "000000/bench", Dir: b.Dir, Command: b.Command, Logger: slog.New(slog.DiscardHandler)})
+// Run runs the benchmark.
+func Run(ctx context.Context, cfg Config) (r *Result, err error) {
+	s, err := victorialogs.New(victorialogs.Config{
+		Node:    "000000/bench",
+		Dir:     cfg.Dir,
+		Command: cfg.Command,
+		Logger:  slog.New(slog.DiscardHandler),
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -76,8 +82,8 @@ func Run(ctx context.Context, b Config) (r *Result, err error) {
 	if err := s.Ready(ctx); err != nil {
 		return nil, err
 	}
-	m := &measurement{Config: b, store: s, end: time.Now(), result: Result{Rows: b.Rows}}
-	for _, step := range []func(context.Context) error{m.insert, m.size, m.ask} {
+	m := &measurement{Config: cfg, store: s, end: time.Now(), result: Result{Rows: cfg.Rows}}
+	for _, step := range []func(context.Context) error{m.measureInserts, m.measureSize, m.measureQueries} {
 		if err := step(ctx); err != nil {
 			return nil, err
 		}
@@ -92,76 +98,82 @@ type measurement struct {
 	result Result
 }
 
-// insert sends all rows, and then the same rows as prepared requests to the spare storage. With fewer rows that one would merge less, and
-// write shorter blocks.
-func (m *measurement) insert(ctx context.Context) error {
-	r, began, cpu := &m.result, time.Now(), processorTime()
-	if err := m.batches(func(b *event.Batch) error { return m.store.Insert(ctx, event.ClassTraffic, b) }); err != nil {
+// measureInserts inserts all rows, and then sends the same rows as prepared requests to the spare storage. With fewer
+// rows, that storage would merge less and write shorter blocks.
+func (m *measurement) measureInserts(ctx context.Context) error {
+	r, began, cpu := &m.result, time.Now(), cpuTime()
+	if err := m.forEachBatch(func(b *event.Batch) error {
+		return m.store.Insert(ctx, event.ClassTraffic, b)
+	}); err != nil {
 		return err
 	}
 	r.PerSecond = float64(m.Rows) / time.Since(began).Seconds()
-	r.SenderMicros = (processorTime() - cpu).Seconds() * 1e6 / float64(m.Rows)
+	r.SenderMicros = (cpuTime() - cpu).Seconds() * 1e6 / float64(m.Rows)
 	m.Progress("merging")
-	if err := m.settle(ctx, event.ClassTraffic); err != nil {
+	if err := m.waitForMerges(ctx, event.ClassTraffic); err != nil {
 		return err
 	}
 	var encoding time.Duration
-	if err := m.batches(func(b *event.Batch) error {
-		before := processorTime()
-		body := m.store.Prepare(spare, b)
-		encoding += processorTime() - before
-		return m.store.Bare(ctx, spare, "/internal/insert", nil, body)
+	if err := m.forEachBatch(func(b *event.Batch) error {
+		before := cpuTime()
+		body := m.store.EncodeInsert(spareClass, b)
+		encoding += cpuTime() - before
+		return m.store.RawRequest(ctx, spareClass, "/internal/insert", nil, body)
 	}); err != nil {
 		return err
 	}
 	m.Progress("merging")
-	if err := m.settle(ctx, spare); err != nil {
+	if err := m.waitForMerges(ctx, spareClass); err != nil {
 		return err
 	}
-	used, err := m.store.Metric(ctx, event.ClassTraffic, engineCPU)
+	viaClientCPU, err := m.store.Metric(ctx, event.ClassTraffic, engineCPU)
 	if err != nil {
 		return err
 	}
-	alone, err := m.store.Metric(ctx, spare, engineCPU)
-	r.EngineMicros = used * 1e6 / float64(m.Rows)
-	r.InsertRatio = (used + encoding.Seconds()) / alone
+	bareCPU, err := m.store.Metric(ctx, spareClass, engineCPU)
+	r.EngineMicros = viaClientCPU * 1e6 / float64(m.Rows)
+	r.InsertRatio = (viaClientCPU + encoding.Seconds()) / bareCPU
 	return err
 }
 
-// batches makes all rows, the same ones at each call.
-func (m *measurement) batches(send func(*event.Batch) error) error {
+// forEachBatch generates all rows and passes them to send. Every call generates the same rows.
+func (m *measurement) forEachBatch(send func(*event.Batch) error) error {
 	g := newGenerator(m.Rows, m.end, m.CommunityID)
 	var b event.Batch
-	for n := 0; g.made < m.Rows; n++ {
-		g.fill(&b, min(batchRows, m.Rows-g.made))
+	for n := 0; g.generated < m.Rows; n++ {
+		g.fill(&b, min(batchRows, m.Rows-g.generated))
 		if err := send(&b); err != nil {
 			return err
 		}
 		if n%256 == 255 {
-			m.Progress(fmt.Sprintf("%d rows", g.made))
+			m.Progress(fmt.Sprintf("%d rows", g.generated))
 		}
 	}
 	return nil
 }
 
-func processorTime() time.Duration {
+func cpuTime() time.Duration {
 	var u syscall.Rusage
-	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u) // cannot fail for oneself
+	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u) // cannot fail for the own process
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// settle waits until a storage has written all its rows to disk and has ended the merges that it starts by itself. During a merge, rows are on disk twice.
-func (m *measurement) settle(ctx context.Context, c event.Class) error {
+// waitForMerges waits until a storage has flushed all rows and finished its automatic merges. During a merge, rows are
+// on disk twice.
+func (m *measurement) waitForMerges(ctx context.Context, c event.Class) error {
 	if err := m.store.Flush(ctx, c); err != nil {
 		return err
 	}
+	// Wait for two consecutive samples without in-memory parts or active merges.
 	for quiet := 0; quiet < 2; {
-		if !task.Sleep(ctx, metricsAge) {
+		if !task.Sleep(ctx, metricsCacheTTL) {
 			return context.Cause(ctx)
 		}
 		quiet++
 		for _, name := range []string{
-			`vl_storage_parts{type="storage/inmemory"}`, `vl_active_merges{type="storage/small"}`, `vl_active_merges{type="storage/big"}`,
+			`vl_storage_parts{type="storage/inmemory"}`,
+			`vl_active_merges{type="storage/small"}`,
+			`vl_active_merges{type="storage/big"}`,
 		} {
 			n, err := m.store.Metric(ctx, c, name)
 			if err != nil {
@@ -175,8 +187,8 @@ func (m *measurement) settle(ctx context.Context, c event.Class) error {
 	return nil
 }
 
-// size counts the bytes on disk as the engine leaves them: a node forces no merge.
-func (m *measurement) size(ctx context.Context) (err error) {
+// measureSize counts the bytes on disk without forcing a merge, because a node forces none either.
+func (m *measurement) measureSize(ctx context.Context) (err error) {
 	var bytes int64
 	err = filepath.WalkDir(filepath.Join(m.Dir, "events", "data"), func(_ string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
@@ -188,7 +200,7 @@ func (m *measurement) size(ctx context.Context) (err error) {
 		}
 		return err
 	})
-	m.result.BytesARow = float64(bytes) / float64(m.Rows)
+	m.result.BytesPerRow = float64(bytes) / float64(m.Rows)
 	if err != nil {
 		return fmt.Errorf("measure the store's size: %w", err)
 	}
@@ -196,65 +208,79 @@ func (m *measurement) size(ctx context.Context) (err error) {
 	return err
 }
 
-// search is a question our way, and the request the bare engine gets for it.
+// search is a query through our client, with the equivalent request to the bare engine.
 type search struct {
-	name string
-	ours func(ctx context.Context) (uint64, error)
-	path string
-	form url.Values
+	name      string
+	viaClient func(ctx context.Context) (uint64, error)
+	path      string
+	form      url.Values
 }
 
-// ask puts each question to both, in turns: quick ones more often.
-func (m *measurement) ask(ctx context.Context) error {
+// measureQueries runs each query alternately through our client and on the bare engine. Fast queries get more rounds.
+func (m *measurement) measureQueries(ctx context.Context) error {
 	for _, q := range m.searches() {
 		m.Progress(q.name)
 		var ours, bare []time.Duration
 		var found uint64
 		var cpu float64
-		for first := time.Now(); len(ours) <= rounds || len(ours) <= roundsMax && time.Since(first) < enough; {
+		// After one warm-up round, run at least minRounds, and up to roundsMax while repeatBudget lasts.
+		for first := time.Now(); len(ours) <= minRounds || len(ours) <= roundsMax && time.Since(first) < repeatBudget; {
 			before, err := m.store.Metric(ctx, event.ClassTraffic, engineCPU)
 			if err != nil {
 				return err
 			}
 			began := time.Now()
-			n, err := q.ours(ctx)
+			n, err := q.viaClient(ctx)
 			if err != nil {
 				return fmt.Errorf("%s: %w", q.name, err)
 			}
-			ours, found = append(ours, time.Since(began)), n
+			ours = append(ours, time.Since(began))
+			found = n
 			after, err := m.store.Metric(ctx, event.ClassTraffic, engineCPU)
 			if err != nil {
 				return err
 			}
 			cpu += after - before
 			began = time.Now()
-			if err := m.store.Bare(ctx, event.ClassTraffic, q.path, q.form, nil); err != nil {
+			if err := m.store.RawRequest(ctx, event.ClassTraffic, q.path, q.form, nil); err != nil {
 				return fmt.Errorf("%s: %w", q.name, err)
 			}
 			bare = append(bare, time.Since(began))
 		}
-		slices.Sort(ours[1:]) // the first of each warms the caches
-		m.result.Questions = append(m.result.Questions, Query{q.name, ours[len(ours)/2].Seconds(), cpu / float64(len(ours)), ours[1].Seconds() / slices.Min(bare[1:]).Seconds(), found})
+		slices.Sort(ours[1:]) // the first round only warms the caches
+		m.result.Queries = append(m.result.Queries, Query{
+			q.name,
+			// Seconds is the median, CPU the mean, and Ratio compares the fastest rounds after the warm-up.
+			ours[len(ours)/2].Seconds(),
+			cpu / float64(len(ours)),
+			ours[1].Seconds() / slices.Min(bare[1:]).Seconds(),
+			found,
+		})
 	}
 	return nil
 }
 
 func (m *measurement) searches() []search {
 	const traffic = event.ClassTraffic
-	rfc := func(t time.Time) string { return t.UTC().Format(time.RFC3339Nano) }
+	formatTime := func(t time.Time) string { return t.UTC().Format(time.RFC3339Nano) }
 	start, end := m.end.Add(-span), m.end
 	within := func(query string) victorialogs.Query {
 		return victorialogs.Query{Query: query, Start: start, End: end}
 	}
 	form := func(query string, more ...string) url.Values {
-		f := url.Values{"query": {query}, "start": {rfc(start)}, "end": {rfc(end)}}
+		f := url.Values{"query": {query}, "start": {formatTime(start)}, "end": {formatTime(end)}}
 		for i := 0; i < len(more); i += 2 {
 			f.Set(more[i], more[i+1])
 		}
 		return f
 	}
 	count := func(name, query string) search {
-		return search{name, func(ctx context.Context) (uint64, error) { return m.store.Count(ctx, traffic, within(query)) }, "/select/logsql/query", form(query + " | count() n")}
+		return search{
+			name,
+			func(ctx context.Context) (uint64, error) { return m.store.Count(ctx, traffic, within(query)) },
+			"/select/logsql/query",
+			form(query + " | count() n"),
+		}
 	}
 	top := func(name, field string) search {
 		return search{name, func(ctx context.Context) (uint64, error) {

@@ -1,7 +1,9 @@
-// Package counts compares how many events a storage holds with how many it has acknowledged.
+// Package counts detects lost events by comparing how many a storage holds with how many it has acknowledged.
 //
-// The journal knows only a total, and the store expires whole days. So each stretch of sequence numbers is counted soon after it was stored: the sum is
-// compared with the journal's, and the count of each day is recorded. Later a day must hold no fewer until it expires. More is no loss: a restore adds events.
+// The journal knows only a total, and the store expires whole days. Each range of sequence numbers is therefore counted
+// soon after it was stored: the sum is compared with the journal's, and each day's count is recorded. From then on a
+// day must hold at least that many events until it expires. A higher count is not an error, because a restore adds
+// events.
 package counts
 
 import (
@@ -27,19 +29,19 @@ const (
 	acceptFile = "counts/accepted.json" // written by store verify --mend
 )
 
-// Counter counts a node's events from sequence number first to before next, by day.
+// Counter counts a node's events with sequence numbers in [first, next), by day.
 type Counter interface {
 	Count(ctx context.Context, node string, first, next uint64) (map[string]uint64, error)
 }
 
-// Mark says that the store had acknowledged Stored of the events before the sequence number Next.
+// Mark records that the store had acknowledged Stored events before the sequence number Next.
 type Mark struct {
 	Next   uint64    `json:"next"`
 	Stored uint64    `json:"stored"`
 	At     time.Time `json:"at"`
 }
 
-// Day is what a day should hold, and what it held when it was last counted.
+// Day holds the expected number of events of a day, and the number found at the last count.
 type Day struct {
 	Acknowledged uint64 `json:"acknowledged"`
 	Found        uint64 `json:"found"`
@@ -53,15 +55,17 @@ type Record struct {
 	Recounted time.Time      `json:"recounted"`
 	Days      map[string]Day `json:"days"` // nil before the first count
 
-	// Hourly says that the keys of Days, and of the Counter's results, are hours (2006010215).
+	// Hourly means that the keys of Days, and of the Counter's results, are hours (2006010215).
 	Hourly bool `json:"hourly,omitempty"`
-	// ExpiredBefore is a day before which the store has deleted on purpose, whatever this machine's clock says.
+	// ExpiredBefore is the day before which the store has deliberately deleted events, regardless of this machine's
+	// clock.
 	ExpiredBefore string `json:"expired_before,omitempty"`
 	// LostEarlier counts the events that were missing from days which have since expired.
 	LostEarlier uint64 `json:"lost_earlier,omitempty"`
 }
 
-// Lost returns how many acknowledged events have gone missing since the record began, whether or not the loss was accepted.
+// Lost returns how many acknowledged events have gone missing since the record began, whether or not the loss was
+// accepted.
 func (r *Record) Lost() uint64 {
 	lost := r.LostEarlier
 	for _, d := range r.Days {
@@ -70,7 +74,8 @@ func (r *Record) Lost() uint64 {
 	return lost
 }
 
-// Gap is a day that lacks events. Events that were gone before their first count belong to the day of that count.
+// Gap is a day that lacks events. Events that were lost before their first count are attributed to the day of that
+// count.
 type Gap struct {
 	Day string `json:"day"`
 	// Acknowledged leaves out losses that an operator has accepted.
@@ -81,40 +86,42 @@ type Gap struct {
 // Load reads the record of the storage in dir. Without one it returns an empty record.
 func Load(dir string) (Record, error) {
 	var r Record
-	if err := read(filepath.Join(dir, recordFile), &r); err != nil {
+	if err := readJSON(filepath.Join(dir, recordFile), &r); err != nil {
 		return Record{}, err
 	}
 	return r, nil
 }
 
 // Save writes the record.
-func (r *Record) Save(dir string) error { return write(filepath.Join(dir, recordFile), r) }
+func (r *Record) Save(dir string) error { return writeJSON(filepath.Join(dir, recordFile), r) }
 
-// Advance counts what was stored between the record's mark and to. After an error the record is as it was.
+// Advance counts the events stored between the record's mark and to. On error the record is unchanged.
 func (r *Record) Advance(ctx context.Context, c Counter, to Mark) error {
 	from, days := r.Mark, maps.Clone(r.Days)
-	if to.Next < from.Next || to.Stored < from.Stored { // a new journal numbers its events anew
+	if to.Next < from.Next || to.Stored < from.Stored { // a new journal restarts its numbering
 		from, days = to, nil
 	}
-	if days == nil { // what is older than the record, such as the days of an earlier release, counts as it is found
+	if days == nil { // events older than the record, such as those of an earlier release, are accepted as found
 		days = map[string]Day{}
-		if _, err := r.add(ctx, c, days, 0, from.Next); err != nil {
+		if _, err := r.addCounts(ctx, c, days, 0, from.Next); err != nil {
 			return err
 		}
 	}
-	found, err := r.add(ctx, c, days, from.Next, to.Next)
+	found, err := r.addCounts(ctx, c, days, from.Next, to.Next)
 	if err != nil {
 		return err
 	}
-	// An event with an old time may expire a day after it was stored, so an older stretch can be short without a loss if it has events of that age.
+	// An event with an old timestamp may expire a day after it was stored. A range older than that can therefore be
+	// short without any loss.
 	if want := to.Stored - from.Stored; found < want && to.At.Sub(from.At) < day {
-		today := to.At.UTC().Format(dayLayout)
+		current := to.At.UTC().Format(dayLayout)
 		if r.Hourly {
-			today = to.At.UTC().Format(hourLayout)
+			current = to.At.UTC().Format(hourLayout)
 		}
-		days[today] = Day{days[today].Acknowledged + want - found, days[today].Found}
+		days[current] = Day{days[current].Acknowledged + want - found, days[current].Found}
 	}
-	r.Mark, r.Days = to, days
+	r.Mark = to
+	r.Days = days
 	for name, d := range r.Days {
 		if r.Expired(name, to.At) {
 			r.LostEarlier += d.Acknowledged - d.Found
@@ -124,7 +131,9 @@ func (r *Record) Advance(ctx context.Context, c Counter, to Mark) error {
 	return nil
 }
 
-func (r *Record) add(ctx context.Context, c Counter, days map[string]Day, first, next uint64) (sum uint64, err error) {
+func (r *Record) addCounts(
+	ctx context.Context, c Counter, days map[string]Day, first, next uint64,
+) (sum uint64, err error) {
 	found, err := c.Count(ctx, r.Node, first, next)
 	if err != nil {
 		return 0, fmt.Errorf("count new events: %w", err)
@@ -136,7 +145,7 @@ func (r *Record) add(ctx context.Context, c Counter, days map[string]Day, first,
 	return sum, nil
 }
 
-// Expired tells whether the engine may delete a day within the next hour, or has.
+// Expired reports whether the engine has deleted a day or may do so within the next hour.
 func (r *Record) Expired(name string, now time.Time) bool {
 	return name < r.ExpiredBefore || name < now.Add(time.Hour-r.Retention).UTC().Format(dayLayout)
 }
@@ -167,7 +176,7 @@ func (r *Record) Recount(ctx context.Context, c Counter, now time.Time) error {
 // Gaps lists the days that lack events, oldest first, without losses that were accepted.
 func (r *Record) Gaps(dir string, now time.Time) ([]Gap, error) {
 	var accepted map[string]uint64
-	err := read(filepath.Join(dir, acceptFile), &accepted)
+	err := readJSON(filepath.Join(dir, acceptFile), &accepted)
 	var gaps []Gap
 	for _, name := range slices.Sorted(maps.Keys(r.Days)) {
 		if d := r.Days[name]; d.Found+accepted[name] < d.Acknowledged && !r.Expired(name, now) {
@@ -177,7 +186,7 @@ func (r *Record) Gaps(dir string, now time.Time) ([]Gap, error) {
 	return gaps, err
 }
 
-// Accept notes that the events which are missing now will not come back. A further loss is reported again.
+// Accept marks the currently missing events as accepted losses. Any further loss is reported again.
 func (r *Record) Accept(dir string) error {
 	accepted := map[string]uint64{}
 	for name, d := range r.Days {
@@ -185,10 +194,10 @@ func (r *Record) Accept(dir string) error {
 			accepted[name] = d.Acknowledged - d.Found
 		}
 	}
-	return write(filepath.Join(dir, acceptFile), accepted)
+	return writeJSON(filepath.Join(dir, acceptFile), accepted)
 }
 
-func read(path string, into any) error {
+func readJSON(path string, into any) error {
 	text, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -202,7 +211,7 @@ func read(path string, into any) error {
 	return nil
 }
 
-func write(path string, v any) error {
+func writeJSON(path string, v any) error {
 	text, err := json.Marshal(v)
 	if err != nil {
 		return err

@@ -6,39 +6,45 @@ import (
 	"time"
 )
 
-// marker before an expression says that it is in this language. To LogsQL it is a comment.
+// marker is a prefix that declares an expression to be in this language. LogsQL reads it as a comment.
 const marker = "#v1\n"
 
-// Mark makes sure that an expression is read in this language, also where LogsQL would read it otherwise: a lone word is a part of a text here.
+// Mark forces an expression to be read in this language even if it is also valid LogsQL. The meanings can differ: here
+// a lone word matches a substring.
 func Mark(source string) string { return marker + source }
 
 var (
 	quoted = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|'[^']*'`)
-	// ownSigns finds what only LogsQL has: a pipe, a stream filter, or a name with a colon.
-	ownSigns = regexp.MustCompile(`[|{]|(?:^|[\s(!-])[\pL_@*][\pL\pN_.*]*\s*:`)
+	// logsQLSyntax matches syntax that only LogsQL has: a pipe, a stream filter, or a name with a colon.
+	logsQLSyntax = regexp.MustCompile(`[|{]|(?:^|[\s(!-])[\pL_@*][\pL\pN_.*]*\s*:`)
 )
 
-// Choose returns the expression if source is meant in this language, and nil if it is to be read as LogsQL. isLogsQL says whether LogsQL accepts it.
+// Choose returns the parsed expression if source is in this language, and nil if it should be read as LogsQL. isLogsQL
+// indicates whether LogsQL accepts source.
 //
-// What compares a field of this language is meant in it. Anything else is LogsQL if that accepts it, or if it has LogsQL's own signs.
+// An expression that compares a field of this language is in this language. Any other is LogsQL if LogsQL accepts it,
+// or if it contains syntax that only LogsQL has.
 func Choose(source string, now time.Time, isLogsQL bool) (*Expr, error) {
 	if text, marked := strings.CutPrefix(source, marker); marked {
 		return Parse(text, now)
 	}
-	bare := quoted.ReplaceAllString(source, `""`)
+	withoutStrings := quoted.ReplaceAllString(source, `""`)
 	e, err := Parse(source, now)
 	switch {
-	case err == nil && e.compares && !e.foreign:
+	case err == nil && e.hasComparison && !e.hasLogsQLWord:
 		return e, nil
-	case isLogsQL || ownSigns.MatchString(bare):
+	case isLogsQL || logsQLSyntax.MatchString(withoutStrings):
 		return nil, nil
-	case err == nil && !e.foreign:
+	// LogsQL rejects the source, but it is a valid search for words in this language.
+	case err == nil && !e.hasLogsQLWord:
 		return e, nil
-	case err != nil && strings.ContainsAny(bare, "=<>~"):
+	// Neither language accepts the source. It looks like a comparison, so report this language's error.
+	case err != nil && strings.ContainsAny(withoutStrings, "=<>~"):
 		return nil, err
 	}
 	return nil, nil
 }
 
-// foreignWord tells a bare word that is a piece of LogsQL. Read as a word to look for, it would silently match nothing.
-func foreignWord(text string) bool { return ownSigns.MatchString(text) }
+// looksLikeLogsQL reports whether a bare word is a fragment of LogsQL. As a search word it would silently match
+// nothing.
+func looksLikeLogsQL(text string) bool { return logsQLSyntax.MatchString(text) }

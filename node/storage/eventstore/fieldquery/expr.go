@@ -11,38 +11,39 @@ type Expr struct {
 	source string
 	root   node
 
-	compares bool // it has a comparison
-	foreign  bool // it has a bare word that looks like LogsQL
+	hasComparison bool
+	hasLogsQLWord bool // a bare word looks like LogsQL
 }
 
-// Match says whether the row is chosen.
+// Match reports whether the expression matches r.
 func (e *Expr) Match(r *Row) bool {
 	return e.root == nil || e.root.match(r)
 }
 
-// All says whether the expression chooses everything.
-func (e *Expr) All() bool { return e.root == nil }
+// MatchesAll reports whether the expression matches every row.
+func (e *Expr) MatchesAll() bool { return e.root == nil }
 
 // String returns the expression as it was written.
 func (e *Expr) String() string { return e.source }
 
-// node is one piece of the tree.
+// node is a node of the syntax tree.
 type node interface{ match(r *Row) bool }
 
 type (
-	both   struct{ a, b node }
-	either struct{ a, b node }
-	negate struct{ a node }
-	word   struct{ lower string }
+	andNode  struct{ a, b node }
+	orNode   struct{ a, b node }
+	notNode  struct{ a node }
+	bareWord struct{ lower string }
 )
 
-func (n both) match(r *Row) bool   { return n.a.match(r) && n.b.match(r) }
-func (n either) match(r *Row) bool { return n.a.match(r) || n.b.match(r) }
-func (n negate) match(r *Row) bool { return !n.a.match(r) }
+func (n andNode) match(r *Row) bool { return n.a.match(r) && n.b.match(r) }
+func (n orNode) match(r *Row) bool  { return n.a.match(r) || n.b.match(r) }
+func (n notNode) match(r *Row) bool { return !n.a.match(r) }
 
-func (n word) match(r *Row) bool {
+// match reports whether any of the row's searchable texts contains the word, ignoring case.
+func (w bareWord) match(r *Row) bool {
 	for _, h := range haystack(r) {
-		if strings.Contains(strings.ToLower(h), n.lower) {
+		if strings.Contains(strings.ToLower(h), w.lower) {
 			return true
 		}
 	}
@@ -52,8 +53,8 @@ func (n word) match(r *Row) bool {
 // anyOf is field in (a, b, …).
 type anyOf []node
 
-func (n anyOf) match(r *Row) bool {
-	for _, m := range n {
+func (o anyOf) match(r *Row) bool {
+	for _, m := range o {
 		if m.match(r) {
 			return true
 		}
@@ -79,23 +80,23 @@ type textMatch struct {
 	lower string
 }
 
-func (n textMatch) match(r *Row) bool {
-	have := strings.ToLower(n.get(r))
-	switch n.op {
+func (m textMatch) match(r *Row) bool {
+	have := strings.ToLower(m.get(r))
+	switch m.op {
 	case opEqual:
-		return glob(n.lower, have)
+		return glob(m.lower, have)
 	case opNotEqual:
-		return !glob(n.lower, have)
+		return !glob(m.lower, have)
 	case opContains:
-		return strings.Contains(have, n.lower)
+		return strings.Contains(have, m.lower)
 	case opGreater:
-		return have > n.lower
+		return have > m.lower
 	case opGreaterEqual:
-		return have >= n.lower
+		return have >= m.lower
 	case opLess:
-		return have < n.lower
+		return have < m.lower
 	default:
-		return have <= n.lower
+		return have <= m.lower
 	}
 }
 
@@ -118,7 +119,8 @@ func glob(pattern, have string) bool {
 		if i < 0 {
 			return false
 		}
-		have, rest = have[i+len(part):], more
+		have = have[i+len(part):]
+		rest = more
 	}
 }
 
@@ -128,7 +130,7 @@ type numberMatch struct {
 	want uint64
 }
 
-// match is true when either value fits; != is true when neither is equal.
+// match reports whether either of the field's values satisfies the comparison. != requires that neither is equal.
 func (n numberMatch) match(r *Row) bool {
 	a, b := n.get(r)
 	switch n.op {
@@ -148,14 +150,15 @@ func (n numberMatch) match(r *Row) bool {
 }
 
 type addrMatch struct {
-	get  func(*Row) (netip.Addr, netip.Addr)
-	not  bool
-	want netip.Prefix
+	get     func(*Row) (netip.Addr, netip.Addr)
+	negated bool
+	want    netip.Prefix
 }
 
-func (n addrMatch) match(r *Row) bool {
-	a, b := n.get(r)
-	return (n.want.Contains(a) || n.want.Contains(b)) != n.not
+// match reports whether either of the field's addresses is in the prefix, or neither if the comparison is negated.
+func (m addrMatch) match(r *Row) bool {
+	a, b := m.get(r)
+	return (m.want.Contains(a) || m.want.Contains(b)) != m.negated
 }
 
 type timeMatch struct {
@@ -164,9 +167,9 @@ type timeMatch struct {
 	want time.Time
 }
 
-func (n timeMatch) match(r *Row) bool {
-	c := n.get(r).Compare(n.want)
-	switch n.op {
+func (m timeMatch) match(r *Row) bool {
+	c := m.get(r).Compare(m.want)
+	switch m.op {
 	case opEqual:
 		return c == 0
 	case opNotEqual:

@@ -17,16 +17,16 @@ const (
 	termsMax       = 500
 )
 
-// Error is a mistake in an expression.
+// Error is a syntax error in an expression.
 type Error struct {
 	Column int // in characters, from 1
 	Reason string
 }
 
-// Error says where and what.
+// Error returns the column and the reason.
 func (e *Error) Error() string { return fmt.Sprintf("expression, column %d: %s", e.Column, e.Reason) }
 
-// Parse reads an expression; now is what relative times count from. The error is an *Error.
+// Parse parses an expression. Relative times are resolved against now. Any error is an *Error.
 func Parse(source string, now time.Time) (*Expr, error) {
 	p := &parser{src: source, now: now}
 	if len(source) > sourceBytesMax {
@@ -41,17 +41,17 @@ func Parse(source string, now time.Time) (*Expr, error) {
 	if p.tok.kind == tokEnd {
 		return &Expr{source: source}, nil
 	}
-	root, err := p.or(0)
+	root, err := p.parseOr(0)
 	if err != nil {
 		return nil, err
 	}
 	if p.tok.kind != tokEnd {
-		return nil, p.fail(p.tok.pos, "%s does not belong here", p.tok)
+		return nil, p.errorAt(p.tok.pos, "%s does not belong here", p.tok)
 	}
 	if _, all := root.(everything); all {
 		root = nil
 	}
-	return &Expr{source: source, root: root, compares: p.compares, foreign: p.foreign}, nil
+	return &Expr{source: source, root: root, hasComparison: p.hasComparison, hasLogsQLWord: p.hasLogsQLWord}, nil
 }
 
 // everything is a lone "*".
@@ -84,7 +84,7 @@ func (t token) String() string {
 	return strconv.Quote(t.text)
 }
 
-// is says whether the token is a bare keyword.
+// is reports whether the token is the given unquoted keyword.
 func (t token) is(keyword string) bool {
 	return t.kind == tokWord && strings.EqualFold(t.text, keyword)
 }
@@ -96,10 +96,10 @@ type parser struct {
 	terms int
 	now   time.Time
 
-	compares, foreign bool // see Expr
+	hasComparison, hasLogsQLWord bool // see Expr
 }
 
-func (p *parser) fail(pos int, format string, args ...any) error {
+func (p *parser) errorAt(pos int, format string, args ...any) error {
 	return &Error{utf8.RuneCountInString(p.src[:pos]) + 1, fmt.Sprintf(format, args...)}
 }
 
@@ -122,17 +122,18 @@ func (p *parser) next() error {
 	case ',':
 		kind = tokComma
 	case '"':
-		return p.quoted()
+		return p.scanQuoted()
 	case '=', '~':
 	case '!', '>', '<':
 		if strings.HasPrefix(p.src[start+1:], "=") {
 			n = 2
 		} else if c == '!' {
-			return p.fail(start, "write != or not")
+			return p.errorAt(start, "write != or not")
 		}
 	default:
 		kind = tokWord
-		if n = strings.IndexAny(p.src[start:], " \t\r\n(),\"=~!><"); n < 0 {
+		n = strings.IndexAny(p.src[start:], " \t\r\n(),\"=~!><")
+		if n < 0 {
 			n = len(p.src) - start
 		}
 	}
@@ -141,8 +142,8 @@ func (p *parser) next() error {
 	return nil
 }
 
-// quoted reads text in double quotes; \" and \\ stand for themselves.
-func (p *parser) quoted() error {
+// scanQuoted reads text in double quotes, with \" and \\ as escapes.
+func (p *parser) scanQuoted() error {
 	var b strings.Builder
 	start := p.pos
 	for i := start + 1; i < len(p.src); i++ {
@@ -158,28 +159,30 @@ func (p *parser) quoted() error {
 			b.WriteByte(c)
 		}
 	}
-	return p.fail(start, "the quote is not closed")
+	return p.errorAt(start, "the quote is not closed")
 }
 
-func (p *parser) or(depth int) (node, error) {
+func (p *parser) parseOr(depth int) (node, error) {
 	if depth > depthMax {
-		return nil, p.fail(p.tok.pos, "nested deeper than %d", depthMax)
+		return nil, p.errorAt(p.tok.pos, "nested deeper than %d", depthMax)
 	}
-	left, err := p.and(depth)
+	left, err := p.parseAnd(depth)
 	for err == nil && p.tok.is("or") {
 		if err = p.next(); err != nil {
 			break
 		}
 		var right node
-		if right, err = p.and(depth); err == nil {
-			left = either{left, right}
+		right, err = p.parseAnd(depth)
+		if err == nil {
+			left = orNode{left, right}
 		}
 	}
 	return left, err
 }
 
-func (p *parser) and(depth int) (node, error) {
-	left, err := p.not(depth)
+// parseAnd parses terms joined by "and". The keyword is optional between adjacent terms.
+func (p *parser) parseAnd(depth int) (node, error) {
+	left, err := p.parseNot(depth)
 	for err == nil && p.tok.kind != tokEnd && p.tok.kind != tokClose && !p.tok.is("or") {
 		if p.tok.is("and") {
 			if err = p.next(); err != nil {
@@ -187,19 +190,22 @@ func (p *parser) and(depth int) (node, error) {
 			}
 		}
 		var right node
-		if right, err = p.not(depth); err == nil {
-			left = both{left, right}
+		right, err = p.parseNot(depth)
+		if err == nil {
+			left = andNode{left, right}
 		}
 	}
 	return left, err
 }
 
-func (p *parser) not(depth int) (node, error) {
+// parseNot parses one term: a negation, an expression in brackets, a comparison, or a bare or quoted word.
+func (p *parser) parseNot(depth int) (node, error) {
 	if depth > depthMax {
-		return nil, p.fail(p.tok.pos, "nested deeper than %d", depthMax)
+		return nil, p.errorAt(p.tok.pos, "nested deeper than %d", depthMax)
 	}
-	if p.terms++; p.terms > termsMax {
-		return nil, p.fail(p.tok.pos, "more than %d terms", termsMax)
+	p.terms++
+	if p.terms > termsMax {
+		return nil, p.errorAt(p.tok.pos, "more than %d terms", termsMax)
 	}
 	t := p.tok
 	if err := p.next(); err != nil {
@@ -207,58 +213,61 @@ func (p *parser) not(depth int) (node, error) {
 	}
 	switch {
 	case t.is("not"):
-		n, err := p.not(depth + 1)
-		return negate{n}, err
+		n, err := p.parseNot(depth + 1)
+		return notNode{n}, err
 	case t.is("and"), t.is("or"):
-		return nil, p.fail(t.pos, "%s has nothing on its left", t)
+		return nil, p.errorAt(t.pos, "%s has nothing on its left", t)
 	case t.kind == tokOpen:
-		n, err := p.or(depth + 1)
+		n, err := p.parseOr(depth + 1)
 		if err != nil {
 			return nil, err
 		}
 		if p.tok.kind != tokClose {
-			return nil, p.fail(t.pos, "the bracket is not closed")
+			return nil, p.errorAt(t.pos, "the bracket is not closed")
 		}
 		return n, p.next()
 	case t.kind == tokQuoted:
-		return word{strings.ToLower(t.text)}, nil
+		return bareWord{strings.ToLower(t.text)}, nil
 	case t.kind != tokWord:
-		return nil, p.fail(t.pos, "a field or a word must stand here, not %s", t)
+		return nil, p.errorAt(t.pos, "a field or a word must stand here, not %s", t)
 	case p.tok.kind == tokOp || p.tok.is("in"):
-		return p.comparison(t)
+		return p.parseComparison(t)
 	case t.text == "*":
 		return everything{}, nil
 	default:
-		p.foreign = p.foreign || foreignWord(t.text)
-		return word{strings.ToLower(t.text)}, nil
+		p.hasLogsQLWord = p.hasLogsQLWord || looksLikeLogsQL(t.text)
+		return bareWord{strings.ToLower(t.text)}, nil
 	}
 }
 
-func (p *parser) comparison(name token) (node, error) {
+// parseComparison parses the rest of "name op value" or "name in (a, b)". The current token is the operator.
+func (p *parser) parseComparison(name token) (node, error) {
 	f, ok := fields[strings.ToLower(name.text)]
 	if !ok {
-		return nil, p.fail(name.pos, "no field %q; there are %s", name.text, strings.Join(slices.Sorted(maps.Keys(fields)), ", "))
+		return nil, p.errorAt(name.pos, "no field %q; there are %s", name.text,
+			strings.Join(slices.Sorted(maps.Keys(fields)), ", "))
 	}
 	operator := p.tok
-	p.compares = true
+	p.hasComparison = true
 	if err := p.next(); err != nil {
 		return nil, err
 	}
 	if operator.kind == tokOp {
-		return p.value(f, name, operator)
+		return p.parseValue(f, name, operator)
 	}
 	if p.tok.kind != tokOpen {
-		return nil, p.fail(p.tok.pos, "in wants a list in brackets")
+		return nil, p.errorAt(p.tok.pos, "in wants a list in brackets")
 	}
 	var list anyOf
 	for {
 		if err := p.next(); err != nil {
 			return nil, err
 		}
-		if p.terms++; p.terms > termsMax {
-			return nil, p.fail(p.tok.pos, "more than %d terms", termsMax)
+		p.terms++
+		if p.terms > termsMax {
+			return nil, p.errorAt(p.tok.pos, "more than %d terms", termsMax)
 		}
-		n, err := p.value(f, name, token{tokOp, "=", operator.pos})
+		n, err := p.parseValue(f, name, token{tokOp, "=", operator.pos})
 		if err != nil {
 			return nil, err
 		}
@@ -268,51 +277,58 @@ func (p *parser) comparison(name token) (node, error) {
 		case tokClose:
 			return list, p.next()
 		default:
-			return nil, p.fail(p.tok.pos, "a comma or a closing bracket must stand here, not %s", p.tok)
+			return nil, p.errorAt(p.tok.pos, "a comma or a closing bracket must stand here, not %s", p.tok)
 		}
 	}
 }
 
-// operators by how they are written. Never written after the package is loaded.
+// operators maps each operator's text to its op. It is read-only.
 var operators = map[string]op{
-	"=": opEqual, "!=": opNotEqual, ">": opGreater, ">=": opGreaterEqual, "<": opLess, "<=": opLessEqual, "~": opContains,
+	"=":  opEqual,
+	"!=": opNotEqual,
+	">":  opGreater,
+	">=": opGreaterEqual,
+	"<":  opLess,
+	"<=": opLessEqual,
+	"~":  opContains,
 }
 
-// value reads the right side of a comparison and builds its matcher.
-func (p *parser) value(f field, name, operator token) (node, error) {
+// parseValue reads the right side of a comparison and builds its matcher.
+func (p *parser) parseValue(f field, name, operator token) (node, error) {
 	v := p.tok
 	if v.kind != tokWord && v.kind != tokQuoted {
-		return nil, p.fail(v.pos, "a value must stand here, not %s", v)
+		return nil, p.errorAt(v.pos, "a value must stand here, not %s", v)
 	}
-	o := operators[operator.text]
-	if o == opContains && f.kind != kindText {
-		return nil, p.fail(operator.pos, "~ is for text, and %s is not", name.text)
+	operation := operators[operator.text]
+	if operation == opContains && f.kind != kindText {
+		return nil, p.errorAt(operator.pos, "~ is for text, and %s is not", name.text)
 	}
 	var n node
 	switch f.kind {
 	case kindText:
-		n = textMatch{f.text, o, strings.ToLower(v.text)}
+		n = textMatch{f.text, operation, strings.ToLower(v.text)}
 	case kindNumber:
 		want, err := strconv.ParseUint(v.text, 10, 64)
 		if err != nil {
-			return nil, p.fail(v.pos, "%s is a number, and %q is not", name.text, v.text)
+			return nil, p.errorAt(v.pos, "%s is a number, and %q is not", name.text, v.text)
 		}
-		n = numberMatch{f.number, o, want}
+		n = numberMatch{f.number, operation, want}
 	case kindAddr:
 		want, ok := parsePrefix(v.text)
 		if !ok {
-			return nil, p.fail(v.pos, "%s is an address or a prefix, and %q is not", name.text, v.text)
+			return nil, p.errorAt(v.pos, "%s is an address or a prefix, and %q is not", name.text, v.text)
 		}
-		if o != opEqual && o != opNotEqual {
-			return nil, p.fail(operator.pos, "%s takes = and != only", name.text)
+		if operation != opEqual && operation != opNotEqual {
+			return nil, p.errorAt(operator.pos, "%s takes = and != only", name.text)
 		}
-		n = addrMatch{f.addr, o == opNotEqual, want}
+		n = addrMatch{f.addr, operation == opNotEqual, want}
 	default:
-		want, ok := parseInstant(v.text, p.now)
+		want, ok := parseTime(v.text, p.now)
 		if !ok {
-			return nil, p.fail(v.pos, "%s is a time (2026-11-21T08:00:00+08:00, now-15m), and %q is not", name.text, v.text)
+			return nil, p.errorAt(v.pos, "%s is a time (2026-11-21T08:00:00+08:00, now-15m), and %q is not", name.text,
+				v.text)
 		}
-		n = timeMatch{f.time, o, want}
+		n = timeMatch{f.time, operation, want}
 	}
 	return n, p.next()
 }

@@ -10,44 +10,49 @@ import (
 	"fengsui/capture/event"
 )
 
-// typedMark begins the comment in which an expanded query keeps what was typed. It also prevents a second expansion.
-const typedMark = "#typed: "
+// typedPrefix begins the comment in which an expanded query keeps the user's original input. It also prevents a second
+// expansion.
+const typedPrefix = "#typed: "
 
-// Expansion is a query as people type it, written in the plain LogsQL that Parse and every release understand.
+// Expansion is a user's query translated into plain LogsQL, which Parse understands in every release.
 type Expansion struct {
-	Text    string   // for Parse and ParseFilter; what was typed, if that needs no change or has a mistake
-	Signs   string   // what was typed, with ASCII signs for full-width ones
-	Unknown []string // fields it names that are not standard
-	Narrow  []string // Chinese words and networks after a negation, which exclude whole words only
-	Err     error    // an *Error, with its column in what was typed
+	Text            string   // for Parse and ParseFilter; the original input if it needs no change or is invalid
+	Normalized      string   // the input with full-width punctuation replaced by ASCII
+	UnknownFields   []string // non-standard fields that the query names
+	NarrowNegations []string // Chinese words and networks after a negation, which exclude whole words only
+	Err             error    // an *Error, whose column refers to the original input
 
-	valid bool // what was typed is LogsQL as it stands
+	valid bool // the input is valid LogsQL without changes
 }
 
-// Expand makes a query find what people expect. It finds at least what Parse makes of the same text: every term stays as one alternative, and negated
-// terms are not widened.
+// Expand rewrites a query so that it matches as users expect. The result matches at least the events that the original
+// text does: every term stays as one alternative, and negated terms are not widened.
 func Expand(text string) Expansion {
-	x := Expansion{Text: text, Signs: text}
-	if strings.HasPrefix(text, typedMark) {
+	x := Expansion{Text: text, Normalized: text}
+	if strings.HasPrefix(text, typedPrefix) {
 		return x
 	}
 	_, x.Err = Parse(text, time.Now(), nil)
 	if len(text) > textMax {
 		return x
 	}
-	valid, signs := x.Err == nil, &rewriter{src: text}
+	valid := x.Err == nil
+	normalized := &rewriter{src: text}
 	if !valid {
-		signs = asciiSigns(text)
-		x.Signs = signs.out.String()
-		x.Err = mistake(x.Signs, valid, signs)
+		normalized = normalizePunctuation(text)
+		x.Normalized = normalized.out.String()
+		x.Err = remainingError(x.Normalized, valid, normalized)
 	}
 	if x.Err != nil {
 		return x
 	}
-	e := expand(x.Signs, valid, true)
-	x.Unknown, x.Narrow, x.valid = e.unknown, e.narrow, valid
+	// The corrected query is valid, so expand it again, this time widening its search terms.
+	e := expand(x.Normalized, valid, true)
+	x.UnknownFields = e.unknown
+	x.NarrowNegations = e.narrowNegations
+	x.valid = valid
 	if plain := e.out.String(); plain != text {
-		x.Text = typedMark + strconv.Quote(text) + "\n" + plain
+		x.Text = typedPrefix + strconv.Quote(text) + "\n" + plain
 		if _, err := Parse(x.Text, time.Now(), nil); err != nil { // it has grown too long or too deep
 			x.Text = text
 			if !valid {
@@ -58,23 +63,23 @@ func Expand(text string) Expansion {
 	return x
 }
 
-// mistake returns what is still wrong with a query when its signs and comparisons are put right.
-func mistake(text string, valid bool, signs *rewriter) error {
+// remainingError returns the error that a query still has after its punctuation and comparisons are corrected.
+func remainingError(text string, valid bool, normalized *rewriter) error {
 	e := expand(text, valid, false)
 	plain := e.out.String()
 	_, err := Parse(plain, time.Now(), nil)
-	var wrong *Error
-	if !errors.As(err, &wrong) {
+	var queryErr *Error
+	if !errors.As(err, &queryErr) {
 		return err
 	}
 	runes := []rune(plain)
-	at := len(string(runes[:min(wrong.Column-1, len(runes))]))
-	return &Error{column(signs.src, signs.origin(e.origin(at))), wrong.Reason}
+	at := len(string(runes[:min(queryErr.Column-1, len(runes))]))
+	return &Error{column(normalized.src, normalized.sourceOffset(e.sourceOffset(at))), queryErr.Reason}
 }
 
-// Typed returns what was typed for the Text of an Expansion, and any other query as it is.
-func Typed(text string) string {
-	if rest, ok := strings.CutPrefix(text, typedMark); ok {
+// OriginalInput returns the user's original input if text is the Text of an Expansion, and otherwise text itself.
+func OriginalInput(text string) string {
+	if rest, ok := strings.CutPrefix(text, typedPrefix); ok {
 		line, _, _ := strings.Cut(rest, "\n")
 		if typed, err := strconv.Unquote(line); err == nil {
 			return typed
@@ -83,173 +88,192 @@ func Typed(text string) string {
 	return text
 }
 
-// expander walks over the filters before the first "|".
+// expander rewrites the filters before the first "|" for Expand.
 type expander struct {
 	rewriter
-	valid   bool // the source is LogsQL as it stands, so its meaning must be kept
-	widen   bool // false: only put right what is not LogsQL
-	unknown []string
-	narrow  []string
+	validSource     bool // the source is already valid LogsQL, so its meaning must be kept
+	widen           bool // if false, only invalid syntax is corrected
+	unknown         []string
+	narrowNegations []string
 
-	ipv6Texts int // IPv6 networks so far that apply to text
+	ipv6Texts int // number of IPv6 networks so far that are also matched inside text
 
-	index    bool // put candidates before each word that is searched in any case
-	indexed  bool // that was done at least once
-	anyValue bool // a filter on several fields is more than a text, so it might match WordsField
+	useIndex bool // put a bloom filter lookup (see bloomPrefilter) before each case-insensitive word
+	indexed  bool // at least one such lookup was added
+	// a filter on several fields is not plain text, so it might match the internal column WordsField
+	mayMatchWordsField bool
 }
 
+// expand runs an expander over src. valid means that src is already valid LogsQL. With widen, search terms also get the
+// alternatives of widenedFilter; without it, only invalid syntax is corrected.
 func expand(src string, valid, widen bool) *expander {
-	e := &expander{rewriter: rewriter{src: src, tok: tokens(src)}, valid: valid, widen: widen}
-	e.filters()
+	e := &expander{rewriter: rewriter{src: src, tok: tokenize(src)}, validSource: valid, widen: widen}
+	e.expandFilters()
 	return e
 }
 
-func (e *expander) filters() {
-	if e.next().is("options") && e.look(1).is("(") {
-		e.at++
-		e.balanced()
+func (e *expander) expandFilters() {
+	if e.current().is("options") && e.peek(1).is("(") {
+		e.pos++
+		e.skipBrackets()
 	}
-	e.terms("", false, "|", ";")
+	e.expandTerms("", false, "|", ";")
+	// Copy the rest of the source to the output.
 	e.replace(len(e.src), len(e.src), "")
 }
 
-// terms passes over filters up to one of the signs. name is their field, "" any.
-func (e *expander) terms(name string, negated bool, until ...string) {
-	for e.at < len(e.tok) && !e.next().is(until...) {
-		before := e.at
-		if !e.next().is("and", "or", ")") {
-			e.term(name, negated)
+// expandTerms expands filters until it reaches one of the tokens in until. name is their field, or "" for any field.
+func (e *expander) expandTerms(name string, negated bool, until ...string) {
+	for e.pos < len(e.tok) && !e.current().is(until...) {
+		before := e.pos
+		if !e.current().is("and", "or", ")") {
+			e.expandTerm(name, negated)
 		}
-		if e.at == before {
-			e.at++
+		if e.pos == before {
+			e.pos++
 		}
 	}
 }
 
-func (e *expander) term(name string, negated bool) {
+// expandTerm consumes and expands one filter. name is its field, or "" if none has been read yet. negated is true under
+// an odd number of negations.
+func (e *expander) expandTerm(name string, negated bool) {
 	if e.depth >= depthMax { // Parse refuses it
-		e.at = len(e.tok)
+		e.pos = len(e.tok)
 		return
 	}
 	e.depth++
 	defer func() { e.depth-- }()
-	switch first := e.next(); {
+	switch first := e.current(); {
 	case first.is("not", "!", "-"):
-		e.at++
-		e.term(name, !negated)
+		e.pos++
+		e.expandTerm(name, !negated)
 	case first.is("{"):
-		e.balanced()
+		e.skipBrackets()
 	case first.is("("):
-		e.at++
-		e.terms(name, negated, ")")
-		e.at++
-	case e.address(name, negated):
-	case name != "" || !e.named(negated):
-		e.word(name, negated)
+		e.pos++
+		e.expandTerms(name, negated, ")")
+		e.pos++
+	// expandIPv6 and expandFieldFilter do the rewriting themselves, and return true if they consumed the term.
+	case e.expandIPv6(name, negated):
+	case name != "" || !e.expandFieldFilter(negated):
+		e.expandValue(name, negated)
 	}
 }
 
-// address takes an IPv6 address or network without quotes, in which LogsQL sees a field name or a mistake.
-func (e *expander) address(name string, negated bool) bool {
-	begin, start := e.at, e.next().start
-	text := e.run()
+// expandIPv6 rewrites an unquoted IPv6 address or network, which LogsQL would read as a field name or reject. It
+// reports whether it found one.
+func (e *expander) expandIPv6(name string, negated bool) bool {
+	begin, start := e.pos, e.current().start
+	text := e.readAddress()
 	if !isIPv6(text) {
-		e.at = begin
+		e.pos = begin
 		return false
 	}
-	own := strconv.Quote(text)
-	_, network := networkOf(text)
+	filter := strconv.Quote(text)
+	_, isNetwork := networkOf(text)
+	// In a valid query, the unquoted text already has a meaning in LogsQL, which must be kept.
 	switch _, err := Parse(text, time.Time{}, nil); {
-	case e.valid && negated:
-		e.noteNarrow(text)
+	case e.validSource && negated:
+		e.recordNarrowNegation(text)
 		return true
-	case e.valid && name != "":
-		own = text
-	case e.valid && err == nil:
-		own = text + " or " + own
+	case e.validSource && name != "":
+		filter = text
+	case e.validSource && err == nil:
+		filter = text + " or " + filter
 	}
-	if e.widen || network {
-		own = either(own, e.wider(name, text, false))
+	if e.widen || isNetwork {
+		filter = joinOr(filter, e.widenedFilter(name, text, false))
 	}
-	e.replace(start, e.look(-1).end, own)
+	e.replace(start, e.peek(-1).end, filter)
 	return true
 }
 
-// run passes over words and the signs of addresses that touch each other.
-func (e *expander) run() string {
-	begin := e.at
-	for e.at < len(e.tok) && (e.at == begin || !e.next().space) && (e.next().word() || e.next().is(":", ".", "/")) {
-		e.at++
+// readAddress consumes and returns a run of words and address punctuation without spaces between them.
+func (e *expander) readAddress() string {
+	begin := e.pos
+	for e.pos < len(e.tok) && (e.pos == begin || !e.current().spaceBefore) &&
+		(e.current().isWord() || e.current().is(":", ".", "/")) {
+		e.pos++
 	}
-	if e.at == begin {
+	if e.pos == begin {
 		return ""
 	}
-	return e.src[e.tok[begin].start:e.look(-1).end]
+	return e.src[e.tok[begin].start:e.peek(-1).end]
 }
 
-// named takes a filter that begins with a field, and reports whether there is one.
-func (e *expander) named(negated bool) bool {
-	begin := e.at
-	name := e.compound(true)
-	if e.next().is("*") && (name == "" || !e.next().space) {
-		e.at++
+// expandFieldFilter expands a filter that begins with a field name, and reports whether it found one.
+func (e *expander) expandFieldFilter(negated bool) bool {
+	begin := e.pos
+	name := e.readCompound(true)
+	if e.current().is("*") && (name == "" || !e.current().spaceBefore) {
+		e.pos++
 		name += "*"
 	}
-	sign := e.next()
+	operator := e.current()
 	switch {
-	case e.at == begin:
-	case sign.is(":"):
-		e.at++
-		e.noteField(name)
-		e.anyValue = e.anyValue || strings.HasSuffix(name, "*")
+	// There is no name.
+	case e.pos == begin:
+	case operator.is(":"):
+		e.pos++
+		e.recordUnknownField(name)
+		e.mayMatchWordsField = e.mayMatchWordsField || strings.HasSuffix(name, "*")
 		if name == "_time" {
-			e.time()
+			e.skipTimeRange()
 		} else {
-			e.term(Column(name), negated)
+			e.expandTerm(Column(name), negated)
 		}
 		return true
-	case !sign.is("=", "!=", ">", "<") || strings.HasSuffix(name, "*"):
-	case !e.valid && (!sign.space || e.look(1).space || standard(name)),
-		e.valid && !negated && standard(name) && (begin == 0 || !e.tok[begin-1].is("not", "!", "-")): // in LogsQL, "not a = b" negates a alone
-		e.comparison(name, e.tok[begin].start)
+	// No comparison follows, or the name has a wildcard.
+	case !operator.is("=", "!=", ">", "<") || strings.HasSuffix(name, "*"):
+	// In an invalid query, "name = value" is a comparison, unless the name is unknown and the operator is attached only
+	// to the value, as in "word =value".
+	case !e.validSource && (!operator.spaceBefore || e.peek(1).spaceBefore || isStandardField(name)),
+		// In a valid query, it is a comparison only for a standard field that is not negated. In LogsQL, "not a = b"
+		// negates a alone.
+		e.validSource && !negated && isStandardField(name) && (begin == 0 || !e.tok[begin-1].is("not", "!", "-")):
+		e.expandComparison(name, e.tok[begin].start)
 		return true
 	}
-	e.at = begin
+	e.pos = begin
 	return false
 }
 
-// comparison writes field=value, field!=value and field>value as LogsQL. start is where the field begins.
-func (e *expander) comparison(name string, start int) {
-	e.noteField(name)
-	field, sign := e.src[start:e.look(-1).end], e.next().text
-	if e.at++; e.next().is("=") && !e.next().space {
-		if e.at++; sign == ">" || sign == "<" {
-			sign += "="
+// expandComparison rewrites field=value, field!=value and field>value as LogsQL. start is the offset of the field name.
+func (e *expander) expandComparison(name string, start int) {
+	e.recordUnknownField(name)
+	field, operator := e.src[start:e.peek(-1).end], e.current().text
+	e.pos++
+	if e.current().is("=") && !e.current().spaceBefore {
+		e.pos++
+		if operator == ">" || operator == "<" {
+			operator += "="
 		}
 	}
-	begin := e.at
-	if e.next().quoted() {
-		e.at++
+	begin := e.pos
+	if e.current().isQuoted() {
+		e.pos++
 	} else {
-		for e.at < len(e.tok) && (e.at == begin || !e.next().space) && !e.next().is("(", ")", "|", ";") && !e.next().quoted() {
-			e.at++
+		for e.pos < len(e.tok) && (e.pos == begin || !e.current().spaceBefore) && !e.current().is("(", ")", "|", ";") &&
+			!e.current().isQuoted() {
+			e.pos++
 		}
 	}
-	if e.at == begin { // no value: Parse says so
+	if e.pos == begin { // no value: Parse reports the error
 		return
 	}
-	end := e.look(-1).end
-	text, quoted := e.src[e.tok[begin].start:end], e.tok[begin].quoted()
+	end := e.peek(-1).end
+	text, quoted := e.src[e.tok[begin].start:end], e.tok[begin].isQuoted()
 	if quoted {
 		text = e.tok[begin].value()
 	}
 	var filter string
 	inner := strings.Trim(text, "*")
 	switch {
-	case sign != "=" && sign != "!=":
-		filter = sign + e.src[e.tok[begin].start:end]
+	case operator != "=" && operator != "!=":
+		filter = operator + e.src[e.tok[begin].start:end]
 	case quoted || !strings.HasSuffix(text, "*"):
-		filter = either("="+strconv.Quote(text), e.inNetwork(name, text, true))
+		filter = joinOr("="+strconv.Quote(text), e.networkFilter(name, text, true))
 	case inner == "":
 		filter = "*"
 	case strings.HasPrefix(text, "*"):
@@ -257,87 +281,102 @@ func (e *expander) comparison(name string, start int) {
 	default:
 		filter = "=" + strconv.Quote(inner) + "*"
 	}
-	if filter = field + ":" + filter; sign == "!=" {
+	filter = field + ":" + filter
+	if operator == "!=" {
 		filter = "!(" + filter + ")"
 	}
-	if e.valid { // "a = b" also is the word a and the value b
-		e.anyValue = true
-		filter = either(e.src[start:end], filter)
+	if e.validSource { // in LogsQL, "a = b" also means the word a and the value b
+		e.mayMatchWordsField = true
+		filter = joinOr(e.src[start:end], filter)
 	}
 	e.replace(start, end, filter)
 }
 
-// word passes over what is asked of a field, and widens it if it is a word, a phrase, a prefix or a network.
-func (e *expander) word(name string, negated bool) {
-	if e.look(1).is("(", "[") && e.next().is(functions()...) { // also with a space between them
-		e.anyValue = e.anyValue || name == ""
-		e.at++
-		e.balanced()
+// expandValue consumes the condition on a field, and widens it if it is a word, a phrase, a prefix or a network.
+func (e *expander) expandValue(name string, negated bool) {
+	if e.peek(1).is("(", "[") && e.current().is(filterFunctions()...) { // also with a space between them
+		e.mayMatchWordsField = e.mayMatchWordsField || name == ""
+		e.pos++
+		e.skipBrackets()
 		return
 	}
-	begin, start := e.at, e.next().start
-	e.value()
-	end := e.at
-	e.at = begin
-	exact := e.next().is("=")
+	begin, start := e.pos, e.current().start
+	// rewriteValue is used only to find the end of the condition. The condition is then read again from its start.
+	e.rewriteValue()
+	end := e.pos
+	e.pos = begin
+	exact := e.current().is("=")
 	if exact {
-		e.at++
+		e.pos++
 	}
-	text := e.compound(false)
-	prefix := e.at == end-1 && e.next().is("*")
-	whole := e.at == end || prefix
-	e.anyValue = e.anyValue || name == "" && (!whole || strings.TrimSpace(text) == "") && (end != begin+1 || !e.tok[begin].is("*"))
-	if e.at = end; !whole || text == "" || !e.widen {
+	text := e.readCompound(false)
+	prefix := e.pos == end-1 && e.current().is("*")
+	// The value is plain text if the word or phrase, with an optional trailing "*", is the whole condition. A filter on
+	// all fields might match WordsField if it is blank or not plain text, unless it is a bare "*".
+	isPlainText := e.pos == end || prefix
+	e.mayMatchWordsField = e.mayMatchWordsField ||
+		name == "" && (!isPlainText || strings.TrimSpace(text) == "") && (end != begin+1 || !e.tok[begin].is("*"))
+	e.pos = end
+	if !isPlainText || text == "" || !e.widen {
 		return
 	}
-	more := e.wider(name, text, prefix)
+	widened := e.widenedFilter(name, text, prefix)
 	if exact {
-		if more = ""; !prefix {
-			more = e.inNetwork(name, text, true)
+		widened = ""
+		if !prefix {
+			widened = e.networkFilter(name, text, true)
 		}
 	}
 	switch {
-	case more == "":
+	case widened == "":
 	case negated:
-		e.noteNarrow(text)
+		e.recordNarrowNegation(text)
 	default:
-		if _, network := networkOf(text); e.index && name == "" && !network {
-			if first := candidates(text, prefix); first != "" {
-				more, e.indexed = first+" "+more, true
+		if _, isNetwork := networkOf(text); e.useIndex && name == "" && !isNetwork {
+			if prefilter := bloomPrefilter(text, prefix); prefilter != "" {
+				widened = prefilter + " " + widened
+				e.indexed = true
 			}
 		}
-		e.replace(start, e.look(-1).end, either(e.src[start:e.look(-1).end], more))
+		e.replace(start, e.peek(-1).end, joinOr(e.src[start:e.peek(-1).end], widened))
 	}
 }
 
-// functions are the engine's filters that take arguments.
-func functions() []string {
+// filterFunctions returns the names of the engine's filters that take arguments.
+func filterFunctions() []string {
 	return strings.Fields(`contains_all contains_any contains_common_case eq_field equals_common_case exact i in ipv4_range ipv6_range json_array_contains_any
 		le_field len_range lt_field pattern_match pattern_match_full pattern_match_prefix pattern_match_suffix range re seq string_range value_type`)
 }
 
-func (e *expander) noteNarrow(text string) {
-	if _, network := networkOf(text); (network || hasHan(text)) && !slices.Contains(e.narrow, text) {
-		e.narrow = append(e.narrow, text)
+// recordNarrowNegation records a negated Chinese word or network for Expansion.NarrowNegations. Negated terms are not
+// widened, so they exclude fewer events than the user may expect.
+func (e *expander) recordNarrowNegation(text string) {
+	if _, isNetwork := networkOf(text); (isNetwork || hasHan(text)) && !slices.Contains(e.narrowNegations, text) {
+		e.narrowNegations = append(e.narrowNegations, text)
 	}
 }
 
-func (e *expander) noteField(name string) {
-	// Most logs have no message, only their line.
-	if (!standard(name) || name == "message") && !strings.HasSuffix(name, "*") && !slices.Contains(e.unknown, name) {
+// recordUnknownField records name for Expansion.UnknownFields if stored events may not have that field.
+func (e *expander) recordUnknownField(name string) {
+	// Most logs have no message field, only their original line.
+	if (!isStandardField(name) || name == "message") && !strings.HasSuffix(name, "*") &&
+		!slices.Contains(e.unknown, name) {
 		e.unknown = append(e.unknown, name)
 	}
 }
 
-// standard reports whether a field is one of the field list or of the engine.
-func standard(name string) bool {
+// isStandardField reports whether name is in the standard field list or is built into the engine.
+func isStandardField(name string) bool {
 	_, known := event.Lookup(name)
-	return known || slices.Contains([]string{"_time", "_msg", "_stream", "_stream_id", "event.id", "event.dataset", "event.sequence", "event.severity"}, name)
+	return known ||
+		slices.Contains([]string{
+			"_time", "_msg", "_stream", "_stream_id", "event.id", "event.dataset", "event.sequence", "event.severity",
+		}, name)
 }
 
-func either(own, more string) string {
-	if more == "" {
-		return own
+func joinOr(filter, alternative string) string {
+	if alternative == "" {
+		return filter
 	}
-	return "(" + own + " or " + more + ")"
+	return "(" + filter + " or " + alternative + ")"
 }

@@ -35,34 +35,53 @@ func TestTypedQueriesFindWhatIsThere(t *testing.T) {
 			if p, err := ParseFilter(x.Text, now()); x.Err != nil || err != nil || p.Match(row) != want {
 				t.Errorf("%s: want %t (%v, %v) as %s", q, want, x.Err, err, x.Text)
 			}
-			if Typed(x.Text) != q || Expand(x.Text).Text != x.Text {
+			if OriginalInput(x.Text) != q || Expand(x.Text).Text != x.Text {
 				t.Errorf("%s is lost or expanded twice in %s", q, x.Text)
 			}
 		}
 	}
-	f(true, "登录失败", `"登录失败"`, "message:失败", "登录*", "ADMIN登录", "admin", "message:admin", "powershell", "power*", "UNION", `"Union Select"`, "172.20.3.4",
-		`message:"/etc/passwd"`, "192.168.10.0/24", "172.16.0.0/12", "source.ip:192.168.0.0/16", "source.ip=192.168.0.0/16", "2001:db8::/32", "destination.ip:2001:db8::/32",
-		"destination.ip=2001:db8::5", "2001:db8::5", "source.ip=192.168.10.7", "source.ip = 192.168.10.7", "source.ip!=10.0.0.0/8", "source.port>=4711", "own=a=b/c", "tags=night",
-		"event.severity=高危", "event.severity>=medium", "message=用户*", "source.ip：192.168.10.7", "“union select”　（没有 or 失败）", "失败，来自", "错误：密码（3次）",
+	f(true, "登录失败", `"登录失败"`, "message:失败", "登录*", "ADMIN登录", "admin", "message:admin", "powershell", "power*",
+		"UNION", `"Union Select"`, "172.20.3.4",
+		`message:"/etc/passwd"`, "192.168.10.0/24", "172.16.0.0/12", "source.ip:192.168.0.0/16",
+		"source.ip=192.168.0.0/16", "2001:db8::/32", "destination.ip:2001:db8::/32",
+		"destination.ip=2001:db8::5", "2001:db8::5", "source.ip=192.168.10.7", "source.ip = 192.168.10.7",
+		"source.ip!=10.0.0.0/8", "source.port>=4711", "own=a=b/c", "tags=night",
+		"event.severity=高危", "event.severity>=medium", "message=用户*", "source.ip：192.168.10.7",
+		"“union select”　（没有 or 失败）", "失败，来自", "错误：密码（3次）",
 		"source.port：in（1，4711）", "source.port！＝1", "message：“登录”", "!(!失败)", "!失败", "!UNION", "！没有")
-	f(true, "destination.ip=2001:DB8::5", "destination.ip=2001:db8:0:0:0:0:0:5", `destination.ip:="2001:0db8::0005"`, "destination.ip:2001:DB8:0::5",
+	f(true, "destination.ip=2001:DB8::5", "destination.ip=2001:db8:0:0:0:0:0:5", `destination.ip:="2001:0db8::0005"`,
+		"destination.ip:2001:DB8:0::5",
 		"2001:db8:0:0:0:0:0:5", `"2001:db8:0::5"`, "source.ip=::ffff:192.168.10.7")
 	f(false, "destination.ip=2001:DB8::50", "destination.ip!=2001:DB8:0::5", "2001:db8:0:0:0:0:0:6")
-	f(false, "登录成功", "admi", "dmin", "message:ADMIN", "72.20.3.4", "172.20.3.0/30", "192.168.11.0/24", "fe80::/10", "source.ip=192.168.10.70", "source.ip!=192.168.10.7",
+	f(false, "登录成功", "admi", "dmin", "message:ADMIN", "72.20.3.4", "172.20.3.0/30", "192.168.11.0/24",
+		"fe80::/10", "source.ip=192.168.10.70", "source.ip!=192.168.10.7",
 		"source.ip!=192.168.0.0/16", "tags!=night", "source.port<4711", `!*"失败"*`, "!union", "message=用户")
 }
 
 func TestTermsWithChinesePunctuation(t *testing.T) {
-	for _, text := range []string{"【告警】登录失败", "【ERROR】", "【WARN】：disk", "sshd【22】", "《通知》", "〔2026〕12号", "（一）登录", "……失败", "，来自", "、失败", "『x』", "—失败", "张·三", "￥100", "失败】"} {
-		for q, want := range map[string]bool{text: true, "message:" + text: true, "message：" + text + " source.port=4711": true, "(x or " + text + ")": true, "!" + text: false} {
+	for _, text := range []string{
+		"【告警】登录失败", "【ERROR】", "【WARN】：disk", "sshd【22】", "《通知》", "〔2026〕12号", "（一）登录",
+		"……失败", "，来自", "、失败", "『x』", "—失败", "张·三", "￥100", "失败】",
+	} {
+		for q, want := range map[string]bool{
+			text:              true,
+			"message:" + text: true,
+			"message：" + text + " source.port=4711": true,
+			"(x or " + text + ")":                   true,
+			"!" + text:                              false,
+		} {
 			x := Expand(q)
 			f, err := ParseFilter(x.Text, now())
-			if x.Err != nil || err != nil || f.Match(lineRow("a "+text+" b")) != want || f.Match(lineRow("告警 登录 ERROR")) == want {
+			if x.Err != nil || err != nil || f.Match(lineRow("a "+text+" b")) != want ||
+				f.Match(lineRow("告警 登录 ERROR")) == want {
 				t.Errorf("%s: %v, %v as %s", q, x.Err, err, x.Text)
 			}
 		}
 	}
-	for _, q := range []string{"source.port：range【1，4711】", "source.port:range【1， 4712）", "source.port:range（1，4711】 【a】", "_time：【2020-01-01，2040-01-01】", "（a）", "source.ip：192。168。10。7"} {
+	for _, q := range []string{
+		"source.port：range【1，4711】", "source.port:range【1， 4712）", "source.port:range（1，4711】 【a】",
+		"_time：【2020-01-01，2040-01-01】", "（a）", "source.ip：192。168。10。7",
+	} {
 		x := Expand(q)
 		if f, err := ParseFilter(x.Text, now()); x.Err != nil || err != nil || !f.Match(lineRow("【a】")) {
 			t.Errorf("%s: %v, %v as %s", q, x.Err, err, x.Text)
@@ -89,7 +108,9 @@ func TestIPv6NetworksMatchInsideText(t *testing.T) {
 		}
 		for range 40 {
 			a := netip.AddrFrom16(change(base, r.IntN(4)))
-			line := pick("来自", "from [", "src:", "a=", "x ") + pick(a.String(), strings.ToUpper(a.String()), a.StringExpanded()) + pick("", "的", "]:443", ": refused", ".443 >", ".", "%eth0")
+			line := pick("来自", "from [", "src:", "a=", "x ") +
+				pick(a.String(), strings.ToUpper(a.String()), a.StringExpanded()) +
+				pick("", "的", "]:443", ": refused", ".443 >", ".", "%eth0")
 			if f.Match(lineRow(line)) != network.Contains(a) {
 				t.Fatalf("%s in %q: want %t", network, line, network.Contains(a))
 			} else if network.Contains(a) {
@@ -104,7 +125,13 @@ func TestIPv6NetworksMatchInsideText(t *testing.T) {
 	if f, err := ParseFilter(Expand(many).Text, now()); err != nil || !f.Match(lineRow("x")) {
 		t.Errorf("the last of many networks does not match a field: %v", err)
 	}
-	for line, want := range map[string]bool{"to 64:ff9b::10.0.0.1 ok": true, "/64:ff9b:0:0:0:0:0:1:8080": true, "1:64:ff9b::1": false, "64:ff9b::1:2:3": false, "64:ff9b:00": false} {
+	for line, want := range map[string]bool{
+		"to 64:ff9b::10.0.0.1 ok":   true,
+		"/64:ff9b:0:0:0:0:0:1:8080": true,
+		"1:64:ff9b::1":              false,
+		"64:ff9b::1:2:3":            false,
+		"64:ff9b:00":                false,
+	} {
 		if f, err := ParseFilter(Expand("64:ff9b::/96").Text, now()); err != nil || f.Match(lineRow(line)) != want {
 			t.Errorf("%s: want %t (%v)", line, want, err)
 		}
@@ -113,10 +140,11 @@ func TestIPv6NetworksMatchInsideText(t *testing.T) {
 
 func TestExpansionNamesWhatMayMislead(t *testing.T) {
 	x := Expand("sorce.ip:1 own=2 source.ip:3 x*:4 _time:5m !失败 !word -source.ip:10.0.0.0/8")
-	if !slices.Equal(x.Unknown, []string{"sorce.ip", "own"}) || !slices.Equal(x.Narrow, []string{"失败", "10.0.0.0/8"}) {
+	if !slices.Equal(x.UnknownFields, []string{"sorce.ip", "own"}) ||
+		!slices.Equal(x.NarrowNegations, []string{"失败", "10.0.0.0/8"}) {
 		t.Errorf("%+v", x)
 	}
-	if near, far := Nearest("sorce.ip"), Nearest("qqqq"); near != "source.ip" || far != "" {
+	if near, far := NearestField("sorce.ip"), NearestField("qqqq"); near != "source.ip" || far != "" {
 		t.Errorf("nearest: %q and %q", near, far)
 	}
 	for q, column := range map[string]int{"source.ip=1 (b": 14, "a：b （c": 6, `a"b"`: 2} {
@@ -138,7 +166,8 @@ func TestExpansionFindsAllThatPlainLogsQLFinds(t *testing.T) {
 			return not + "(" + filter(depth-1) + pick(" ", " or ", " and ") + filter(depth-1) + ")"
 		}
 		w := pick(words...)
-		return not + pick("", "", "message:", "message:!", "source.ip:", "*:", "source.ip ") + pick(w, w, `"`+w+`"`, w+"*", "="+w, "!="+w, "i("+w+")", "in ("+w+")")
+		return not + pick("", "", "message:", "message:!", "source.ip:", "*:", "source.ip ") +
+			pick(w, w, `"`+w+`"`, w+"*", "="+w, "!="+w, "i("+w+")", "in ("+w+")")
 	}
 	var rows []*Row
 	for range 30 {
@@ -170,14 +199,17 @@ func TestExpansionFindsAllThatPlainLogsQLFinds(t *testing.T) {
 
 func TestExpansionKeepsSealedForms(t *testing.T) {
 	for _, typed := range []string{"zhang", "user.name:zhang", "user.name=zhang", "user.name!=zhang"} {
-		if q, err := Parse(Expand(typed).Text, now(), shouted{}); err != nil || !strings.Contains(q.Text, `"ZHANG"`) || q.Anywhere != (typed == "zhang") || !q.Selective {
+		if q, err := Parse(Expand(typed).Text, now(), shouted{}); err != nil || !strings.Contains(q.Text, `"ZHANG"`) ||
+			q.ReadsOtherFields != (typed == "zhang") || !q.Selective {
 			t.Errorf("%s: %+v, %v", typed, q, err)
 		}
 	}
 }
 
 func FuzzExpand(f *testing.F) {
-	for _, s := range []string{"登录 a=b", "a：“b” （c）", "fe80::/10 !x*", "a != 1.0.0.0/9", "a:(b", "错误：密码，", "【a】 （一）二 range【1，2）"} {
+	for _, s := range []string{
+		"登录 a=b", "a：“b” （c）", "fe80::/10 !x*", "a != 1.0.0.0/9", "a:(b", "错误：密码，", "【a】 （一）二 range【1，2）",
+	} {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, s string) {

@@ -8,24 +8,32 @@ import (
 	"unicode/utf8"
 )
 
-// indexedWordsMax is how many words of a phrase are looked up.
+// indexedWordsMax is the maximum number of words of a phrase that are looked up in the bloom filters.
 const indexedWordsMax = 4
 
-// Indexed returns a query for the engine that finds the same as Parse makes of the Text of an Expansion, but skips the rows that the bloom filters rule
-// out. It needs WordsField visible, so there is none for a query that could read that field or match it.
+// Indexed rewrites the Text of an Expansion into an engine query that has the same results as that from Parse, but
+// skips the rows that the bloom filters rule out. The query needs WordsField to be visible, so ok is false for a query
+// that could read or match that field.
 func Indexed(text string, now time.Time, sealed Sealed) (query string, ok bool) {
-	typed := Typed(text)
+	typed := OriginalInput(text)
 	x := Expand(typed)
 	if typed == text || x.Text != text { // nothing was widened, or another release did it differently
 		return "", false
 	}
-	e := &expander{rewriter: rewriter{src: x.Signs, tok: tokens(x.Signs)}, valid: x.valid, widen: true, index: true}
-	e.filters()
-	if !e.indexed || e.anyValue || slices.ContainsFunc(e.tok, reachesWords) || !plainPipes(e.tok) {
+	e := &expander{
+		rewriter:    rewriter{src: x.Normalized, tok: tokenize(x.Normalized)},
+		validSource: x.valid,
+		widen:       true,
+		useIndex:    true,
+	}
+	e.expandFilters()
+	if !e.indexed || e.mayMatchWordsField || slices.ContainsFunc(e.tok, mayAccessWordsField) ||
+		!hasOnlyPlainPipes(e.tok) {
 		return "", false
 	}
 	plain := e.out.String()
-	at := len(plain) - len(x.Signs) + e.next().start // where the filters end
+	// the offset in plain at which the filters end and the pipes begin
+	at := len(plain) - len(x.Normalized) + e.current().start
 	q, err := Parse(plain[:at]+"\n| delete "+WordsField+" "+plain[at:], now, sealed)
 	if err != nil { // it has grown too long or too deep
 		return "", false
@@ -33,24 +41,29 @@ func Indexed(text string, now time.Time, sealed Sealed) (query string, ok bool) 
 	return q.Text, true
 }
 
-func reachesWords(t token) bool {
+// mayAccessWordsField reports whether t could name WordsField, which begins with "_stream", or match the hashes in it,
+// or set query options.
+func mayAccessWordsField(t token) bool {
 	return t.is("options") || strings.Contains(t.value(), "_stream") || hasHashLetter(t.value())
 }
 
-// plainPipes reports that every pipe works on nothing but the rows that it is given: subqueries and some pipes read the store themselves.
-func plainPipes(list []token) bool {
-	open := 0
+// hasOnlyPlainPipes reports whether every pipe works only on its input rows. Subqueries and some pipes read the store
+// themselves.
+func hasOnlyPlainPipes(list []token) bool {
+	depth := 0
 	for i, t := range list {
 		switch {
 		case t.is("(", "["):
-			open++
+			depth++
 		case t.is(")", "]"):
-			open--
+			depth--
 		case t.is("join", "union"):
 			return false
 		case t.is("|"):
-			if open != 0 || i+1 == len(list) || !list[i+1].is("stats", "count", "sort", "top", "uniq", "fields", "keep", "delete", "rename", "limit", "head",
-				"first", "last", "filter", "math", "extract", "format") {
+			if depth != 0 || i+1 == len(list) ||
+				!list[i+1].is("stats", "count", "sort", "top", "uniq", "fields", "keep", "delete", "rename", "limit",
+					"head",
+					"first", "last", "filter", "math", "extract", "format") {
 				return false
 			}
 		}
@@ -58,26 +71,34 @@ func plainPipes(list []token) bool {
 	return true
 }
 
-// candidates returns a filter that the bloom filters answer and that passes every row in which wider finds the text; "" if the text has no whole Latin word.
-func candidates(text string, prefix bool) string {
+// bloomPrefilter returns a prefilter that the bloom filters can answer, and that passes every row in which the widened
+// filter finds the text. It returns "" if the text has no whole Latin word.
+func bloomPrefilter(text string, prefix bool) string {
 	if strings.ContainsAny(text, kelvin+longS) {
 		return ""
 	}
 	words := strings.FieldsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf || !isWordRune(r) })
-	if len(words) > 0 && hasHan(text) && asciiWord(text[0]) { // it may be the end of a longer word
+	if len(words) > 0 && hasHan(text) && isASCIIWordByte(text[0]) { // the first word may be the end of a longer one
 		words = words[1:]
 	}
-	if len(words) > 0 && (prefix || hasHan(text)) && asciiWord(text[len(text)-1]) {
+	// Likewise, the last word may be only the beginning of a longer one.
+	if len(words) > 0 && (prefix || hasHan(text)) && isASCIIWordByte(text[len(text)-1]) {
 		words = words[:len(words)-1]
 	}
-	var all []string
+	var lookups []string
 	for _, word := range words {
-		if lower, upper := strings.ToLower(word), strings.ToUpper(word); lower != upper && len(all) < indexedWordsMax {
-			all = append(all, fmt.Sprintf(`(%s:"%s" or contains_any(%q,%q,%q))`, WordsField, appendHash(nil, wordHash([]byte(word))), lower, upper, upper[:1]+lower[1:]))
+		// A row has the word either as a hash in WordsField, or in lower case, upper case or capitalised (see
+		// words.go). Words without letters are skipped.
+		if lower, upper := strings.ToLower(word),
+			strings.ToUpper(word); lower != upper && len(lookups) < indexedWordsMax {
+			lookups = append(lookups, fmt.Sprintf(`(%s:"%s" or contains_any(%q,%q,%q))`, WordsField,
+				appendHash(nil, wordHash([]byte(word))), lower, upper, upper[:1]+lower[1:]))
 		}
 	}
-	if len(all) == 0 {
+	if len(lookups) == 0 {
 		return ""
 	}
-	return fmt.Sprintf(`(!%s:len_range(%d,%[2]d) or %s:"%s" or %s)`, PartField, PartBytes, WordsField, unlisted, strings.Join(all, " "))
+	// A row passes if its stream has no word lists, if it is marked for scanning, or if it has all the words.
+	return fmt.Sprintf(`(!%s:len_range(%d,%[2]d) or %s:"%s" or %s)`, PartField, PartBytes, WordsField, scanMarker,
+		strings.Join(lookups, " "))
 }

@@ -9,61 +9,70 @@ import (
 )
 
 const (
-	// ipv6TextsMax is how many IPv6 networks of a query are also matched inside text: the pattern of each is about a kilobyte, and slow to compile.
+	// ipv6TextsMax is the maximum number of IPv6 networks in a query that are also matched inside text. Each pattern is
+	// about a kilobyte, and slow to compile.
 	ipv6TextsMax = 8
 
 	hexDigits = "0123456789abcdef"
 	anyGroup  = `[0-9a-fA-F]{1,4}`
 
-	// A colon before an address belongs to a label such as "src:"; after it may come a colon, or a full stop with a port.
-	// No (?i) here: with negated classes it makes the engine's parser many times slower.
+	// beforeIPv6 and afterIPv6 match the text around an address. A colon before the address must belong to a label such
+	// as "src:". A colon, or a full stop with a port, may follow it. The patterns avoid (?i), which makes the engine's
+	// parser many times slower when combined with negated classes.
 	beforeIPv6 = `(?:^|[^\w:]:?|[g-zG-Z_]\w*:)`
 	afterIPv6  = `(?:$|[^\w:.]|:(?:$|[^\w:])|\.\d*(?:$|[^\d.]))`
 )
 
-// ipv6InText returns a filter for text with an address of the network, in any of its spellings.
+// ipv6InText returns a filter that matches text containing an address of the network, in any notation.
 func ipv6InText(p netip.Prefix) string {
 	var groups [8]string
-	var zero [8]bool // the group can be 0, so "::" can stand for it
+	var canBeZero [8]bool // the group can be 0, so "::" can replace it
 	bytes := p.Addr().As16()
 	for i := range groups {
 		value := int(bytes[2*i])<<8 | int(bytes[2*i+1])
-		groups[i], zero[i] = groupPattern(value, min(max(p.Bits()-16*i, 0), 16)), value == 0
+		groups[i] = groupPattern(value, min(max(p.Bits()-16*i, 0), 16))
+		canBeZero[i] = value == 0
 	}
-	tail := func(from int) string { // the groups from here on
+	// matches the groups from this index on; the last two may be written as an IPv4 address
+	tail := func(from int) string {
 		if from > 6 || p.Bits() > 96 {
 			return joinGroups(groups[from:])
 		}
 		return joinGroups(append(slices.Clone(groups[from:6]), `(?:`+anyGroup+`:`+anyGroup+`|\d{1,3}(?:\.\d{1,3}){3})`))
 	}
-	forms := []string{tail(0) + `(?::\d{1,5})?`} // with all eight groups, a port is no part of it
+	forms := []string{tail(0) + `(?::\d{1,5})?`} // after all eight groups, a further number is a port
+	// Add the compressed forms, in which "::" replaces the zero groups from head to last.
 	for head := range groups {
 		var tails []string
-		for last := head; last < len(groups) && zero[last]; last++ {
+		for last := head; last < len(groups) && canBeZero[last]; last++ {
 			tails = append(tails, tail(last+1))
 		}
 		if len(tails) > 0 {
 			forms = append(forms, joinGroups(groups[:head])+"::(?:"+strings.Join(tails, "|")+")")
 		}
 	}
-	gate := substring(":")
-	if p.Bits() >= 16 && !zero[0] {
+	prefilter := substring(":")
+	if p.Bits() >= 16 && !canBeZero[0] {
 		first, _, _ := strings.Cut(p.Addr().String(), ":")
-		gate = gateOf(first + ":")
+		prefilter = caseInsensitivePrefilter(first + ":")
 	}
-	return "(" + gate + " ~" + strconv.Quote(beforeIPv6+"(?:"+strings.Join(forms, "|")+")"+afterIPv6) + ")"
+	return "(" + prefilter + " ~" + strconv.Quote(beforeIPv6+"(?:"+strings.Join(forms, "|")+")"+afterIPv6) + ")"
 }
 
-// groupPattern matches the groups whose first bits are those of value, with or without leading zeros.
+// groupPattern returns a pattern for the 16-bit groups whose first bits are those of value, with or without leading
+// zeros.
 func groupPattern(value, bits int) string {
 	if bits == 0 {
 		return anyGroup
 	}
 	pattern := ""
 	for i := range 4 {
-		digit, free := value>>(12-4*i)&15, min(max(4*(i+1)-bits, 0), 4)
-		digits := hexDigits[digit : digit+1<<free]
+		// Each hex digit becomes a character class of the values that its bits outside the prefix allow, in both cases.
+		digit := value >> (12 - 4*i) & 15
+		freeBits := min(max(4*(i+1)-bits, 0), 4)
+		digits := hexDigits[digit : digit+1<<freeBits]
 		pattern += "[" + digits + strings.ToUpper(strings.TrimLeft(digits, "0123456789")) + "]"
+		// The digits so far may all be zero, so they are optional.
 		if i < 3 && value>>(12-4*i) == 0 {
 			pattern = "(?:" + pattern + ")?"
 		}
@@ -71,7 +80,7 @@ func groupPattern(value, bits int) string {
 	return pattern
 }
 
-// joinGroups puts colons between patterns, and counts those that repeat.
+// joinGroups joins patterns with colons, using a repeat count for consecutive equal ones.
 func joinGroups(groups []string) string {
 	var b strings.Builder
 	for len(groups) > 1 {

@@ -44,7 +44,8 @@ func TestQueriesBecomeTheEngines(t *testing.T) {
 	f("message:x", "_msg:x")
 	f("event.id:=440106/n1/17 a", `(fengsui.node:="440106/n1" event.sequence:=17) *:a`)
 	f("event.severity:>=高危 or event.severity:in(low, 4)", "event.severity:>=3 or event.severity:in(1, 4)")
-	f("tags:=a tags:in(a,b) tags:a tags:=a*", `tags:json_array_contains_any("a") tags:json_array_contains_any(a,b) tags:a tags:=a*`)
+	f("tags:=a tags:in(a,b) tags:a tags:=a*",
+		`tags:json_array_contains_any("a") tags:json_array_contains_any(a,b) tags:a tags:=a*`)
 	f("烽燧 日志:警", "*:烽燧 日志:警")
 }
 
@@ -64,8 +65,8 @@ func TestSealedValuesAreAskedForAsTheyStand(t *testing.T) {
 		q, err := Parse(in, now(), shouted{})
 		if err != nil {
 			t.Errorf("%s: %v", in, err)
-		} else if q.Text != want || q.Parts != parts {
-			t.Errorf("%s\n got %s (parts %t)\nwant %s", in, q.Text, q.Parts, want)
+		} else if q.Text != want || q.MatchesSubstring != parts {
+			t.Errorf("%s\n got %s (parts %t)\nwant %s", in, q.Text, q.MatchesSubstring, want)
 		}
 	}
 	f(`a !"b c"`, `*:(a or "A") !*:("b c" or "B C")`, false)
@@ -108,9 +109,11 @@ func TestRewritingChangesNothingElse(t *testing.T) {
 			return pick("", "!", "not ") + "(" + filter(depth-1) + pick(" ", " or ", " and ") + filter(depth-1) + ")"
 		}
 		name := pick("a", "source.ip", `"odd name"`, "x*", "_stream_id", "_msg")
-		value := pick("b", `"c d"`, "'e'", "=f", `="g"`, ">5", "<=7", "~h", `!~"i.*"`, "j*", "*k*", "in(l, m)", "range(1, 5]", "i(n)", "len_range(1, 2)", "(o or p)", "!q", "10.0.0.1:80", "*", `""`, "eq_field(r)")
+		value := pick("b", `"c d"`, "'e'", "=f", `="g"`, ">5", "<=7", "~h", `!~"i.*"`, "j*", "*k*", "in(l, m)",
+			"range(1, 5]", "i(n)", "len_range(1, 2)", "(o or p)", "!q", "10.0.0.1:80", "*", `""`, "eq_field(r)")
 		if name == "_stream_id" {
-			return pick("_time:5m", "_time:[2026-01-01Z,2026-01-02Z)", "_time:2026-01-01T01:02:03Z offset 5h", `{s="t"}`, "_time:day_range[08:00, 18:00] offset 2h")
+			return pick("_time:5m", "_time:[2026-01-01Z,2026-01-02Z)", "_time:2026-01-01T01:02:03Z offset 5h",
+				`{s="t"}`, "_time:day_range[08:00, 18:00] offset 2h")
 		}
 		return name + ":" + value
 	}
@@ -123,7 +126,7 @@ func TestRewritingChangesNothingElse(t *testing.T) {
 		}
 		parsed++
 		got, err := ParseFilter(text, now())
-		if err != nil || got.time == nil && got.filter.String() != want.String() {
+		if err != nil || got.timeFilter == nil && got.filter.String() != want.String() {
 			t.Fatalf("%s: %v, want %s (%v)", text, got, want, err)
 		}
 	}
@@ -133,7 +136,10 @@ func TestRewritingChangesNothingElse(t *testing.T) {
 }
 
 func FuzzParse(f *testing.F) {
-	for _, s := range []string{"a", "a:b (c or d)", "event.id:=1/2/3", "_time:5m offset 1h", "tags:in(a", "event.severity:>高危", "'", "a:(b", "{", "*x*", "a | stats count()"} {
+	for _, s := range []string{
+		"a", "a:b (c or d)", "event.id:=1/2/3", "_time:5m offset 1h", "tags:in(a",
+		"event.severity:>高危", "'", "a:(b", "{", "*x*", "a | stats count()",
+	} {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, s string) {
@@ -153,7 +159,8 @@ func FuzzParse(f *testing.F) {
 			t.Fatalf("%q is a query, but not when rewritten: %v", s, err)
 		}
 		if err == nil {
-			if _, err := logstorage.ParseQueryAtTimestamp(q.Text+"\n| count()", now().UnixNano()); err != nil && !strings.Contains(s, ";") {
+			if _, err := logstorage.ParseQueryAtTimestamp(q.Text+"\n| count()",
+				now().UnixNano()); err != nil && !strings.Contains(s, ";") {
 				t.Fatalf("%q cannot be counted: %v", s, err)
 			}
 		}
@@ -178,15 +185,33 @@ func TestFiltersJudgeEvents(t *testing.T) {
 		}
 	}
 	for _, text := range []string{
-		"", "password", "root 10.1.2.3", "message:failed*", "message:i(failed)", "source.ip:ipv4_range(10.0.0.0/8)", "source.port:>4000", "event.severity:>=高危", "event.id:=440106/n1/17",
-		"tags:=night", "tags:in(day, \"ssh brute\")", "own.name:=value", `{event.dataset="sshd"}`, "_time:5m", "not absent", "event.dataset:sshd or x", "_time:5m or x", "_time:2026-03-12 root", "!_time:10s root",
+		"",
+		"password",
+		"root 10.1.2.3",
+		"message:failed*",
+		"message:i(failed)",
+		"source.ip:ipv4_range(10.0.0.0/8)",
+		"source.port:>4000",
+		"event.severity:>=高危",
+		"event.id:=440106/n1/17",
+		"tags:=night", "tags:in(day, \"ssh brute\")", "own.name:=value", `{event.dataset="sshd"}`, "_time:5m",
+		"not absent", "event.dataset:sshd or x", "_time:5m or x", "_time:2026-03-12 root", "!_time:10s root",
 	} {
 		f(text, text != "message:failed*")
 	}
-	for _, text := range []string{"absent", "source.port:<4000", "event.severity:危急", "event.id:=440106/n2/17", "tags:=ssh", `{event.dataset="cron"}`, "_time:10s", "!password", "2026", "_time:5m 08", "_time:10s or absent"} {
+	for _, text := range []string{
+		"absent", "source.port:<4000", "event.severity:危急", "event.id:=440106/n2/17", "tags:=ssh",
+		`{event.dataset="cron"}`, "_time:10s", "!password", "2026", "_time:5m 08", "_time:10s or absent",
+	} {
 		f(text, false)
 	}
-	for text, want := range map[string]string{"event.id:=ab12": "ab12", "a event.id:ab12": "ab12", "a or event.id:=ab12": "", "not event.id:ab12": "", "(event.id:ab12)": ""} {
+	for text, want := range map[string]string{
+		"event.id:=ab12":      "ab12",
+		"a event.id:ab12":     "ab12",
+		"a or event.id:=ab12": "",
+		"not event.id:ab12":   "",
+		"(event.id:ab12)":     "",
+	} {
 		if f, err := ParseFilter(text, now()); err != nil || f.ID() != want {
 			t.Errorf("%s asks only for %q, %v; want %q", text, f.ID(), err, want)
 		}

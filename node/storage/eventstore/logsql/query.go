@@ -13,43 +13,54 @@ import (
 	_ "fengsui/node/storage/eventstore/logsql/quietinit" // or logstorage's imports print in every command
 )
 
-// textMax is the longest query.
+// textMax is the maximum length of a query in bytes.
 const textMax = 64 << 10
 
-// Error is a mistake in a query.
+// Error describes an invalid query.
 type Error struct {
 	Column int // in characters, from 1
 	Reason string
 }
 
-// Error says where and what.
+// Error returns the column and the reason.
 func (e *Error) Error() string { return fmt.Sprintf("query, column %d: %s", e.Column, e.Reason) }
 
+// column converts a byte offset in s to a column, counted in characters from 1.
 func column(s string, at int) int { return utf8.RuneCountInString(s[:at]) + 1 }
 
-// Query is a query the engine will accept.
+// Query is a validated query, rewritten for the engine.
 type Query struct {
-	Text      string // as the engine wants it
-	Piped     bool   // something is computed from the rows
-	Selective bool   // it asks for something besides a time
-	From, To  int64  // the time it asks for, ns; the least and the greatest number where it does not say
+	Text      string // the text to send to the engine
+	Piped     bool   // it has pipes, which compute something from the rows
+	Selective bool   // it filters on something other than time
+	From, To  int64  // its time range in ns; the minimum and maximum int64 where it is unbounded
 
-	Names    []string // fields it asks for by name, before the first "|"; "x*" are all that begin so
-	Anywhere bool     // it may look into other fields than these: by a lone word, a query within, or a comparison of fields
-	Parts    bool     // it asks for parts of values, or for their order: in a sealed one nothing is found so
+	FieldNames       []string // fields that it names before the first "|"; "x*" means all with that prefix
+	ReadsOtherFields bool     // it may read other fields too, through a bare word, a subquery or a comparison of fields
+	MatchesSubstring bool     // it matches substrings or compares order, which cannot work on encrypted values
 }
 
-// Parse checks a query. Relative times count from now; sealed is nil where the store has everything in clear. The error is an *Error.
+// Parse validates a query and rewrites it for the engine. Relative times count from now. sealed is nil if the store
+// encrypts no values. The error is an *Error.
 func Parse(text string, now time.Time, sealed Sealed) (*Query, error) {
 	w, err := prepare(text, sealed)
 	if err != nil {
 		return nil, err
 	}
-	q := &Query{Text: addChinaZone(w.out.String()), Piped: w.next().is("|"), Selective: w.selective, Names: w.names, Parts: w.parts}
-	q.Anywhere = w.anywhere || slices.ContainsFunc(w.tok, func(t token) bool { return t.is("|", "options", "eq_field", "le_field", "lt_field") })
+	q := &Query{
+		Text:             addChinaZone(w.out.String()),
+		Piped:            w.current().is("|"),
+		Selective:        w.selective,
+		FieldNames:       w.fieldNames,
+		MatchesSubstring: w.matchesSubstring,
+	}
+	q.ReadsOtherFields = w.hasBareWord ||
+		slices.ContainsFunc(w.tok, func(t token) bool {
+			return t.is("|", "options", "eq_field", "le_field", "lt_field")
+		})
 	parsed, err := logstorage.ParseQueryAtTimestamp(q.Text, now.UnixNano())
 	if err != nil {
-		return nil, w.explain(q.Text, err)
+		return nil, w.locateError(q.Text, err)
 	}
 	if err := checkTimeRanges(w.src, now); err != nil {
 		return nil, err
@@ -58,7 +69,7 @@ func Parse(text string, now time.Time, sealed Sealed) (*Query, error) {
 	return q, nil
 }
 
-// prepare rewrites a query; an empty one asks for everything.
+// prepare rewrites a query. An empty query matches everything.
 func prepare(text string, sealed Sealed) (*rewriter, error) {
 	switch {
 	case len(text) > textMax:
@@ -69,78 +80,82 @@ func prepare(text string, sealed Sealed) (*rewriter, error) {
 		text = "*"
 	}
 	w := rewrite(text, false, sealed)
-	if w.bad != nil {
-		return nil, w.bad
+	if w.syntaxErr != nil {
+		return nil, w.syntaxErr
 	}
 	return w, nil
 }
 
-// explain finds where the engine's parser stopped: it quotes what it had read, at most 50 bytes of it.
-func (w *rewriter) explain(text string, err error) error {
-	if text != w.src { // the message must not quote signs that the rewriting added
-		if _, own := logstorage.ParseQuery(w.src); own != nil {
-			return (&rewriter{src: w.src}).explain(w.src, own)
+// locateError converts an error of the engine's parser into an *Error with a column. It finds the column from the
+// parser's message, which quotes up to 50 bytes of the text read last.
+func (r *rewriter) locateError(text string, err error) error {
+	if text != r.src { // the message must not quote text that the rewriting added
+		if _, srcErr := logstorage.ParseQuery(r.src); srcErr != nil {
+			return (&rewriter{src: r.src}).locateError(r.src, srcErr)
 		}
 	}
 	reason := err.Error()
-	said, rest, found := strings.Cut(reason, "; context: [")
-	read := strings.TrimSuffix(rest, "]")
+	message, rest, found := strings.Cut(reason, "; context: [")
+	lastRead := strings.TrimSuffix(rest, "]")
 	if i := strings.LastIndex(reason, "context: ["); found && i >= 0 {
-		read = reason[i+len("context: ["):]
-		if tail := strings.Index(read, "]; tail: ["); tail >= 0 {
-			read = read[:tail]
+		lastRead = reason[i+len("context: ["):]
+		if tail := strings.Index(lastRead, "]; tail: ["); tail >= 0 {
+			lastRead = lastRead[:tail]
 		}
-		read = strings.TrimSuffix(read, "]")
+		lastRead = strings.TrimSuffix(lastRead, "]")
 	}
-	at := len(read)
-	if i := strings.Index(text, read); i > 0 {
+	at := len(lastRead)
+	if i := strings.Index(text, lastRead); i > 0 {
 		at += i
 	}
-	for _, t := range tokens(text) { // what it stumbled over is the last token it had read
+	for _, t := range tokenize(text) { // the offending token is the last one that the parser read
 		if t.end >= at {
 			at = t.start
 			break
 		}
 	}
-	if before, _, long := strings.Cut(said, "; see https://"); long {
-		said = before
+	if before, _, long := strings.Cut(message, "; see https://"); long {
+		message = before
 	}
-	return &Error{column(w.src, w.origin(min(at, len(text)))), said}
+	return &Error{column(r.src, r.sourceOffset(min(at, len(text)))), message}
 }
 
-// Filter judges events in memory.
+// Filter evaluates a query against events in memory.
 type Filter struct {
-	source string
-	filter *logstorage.Filter
-	time   *logstorage.Filter // what is asked of the time alone; nil when it is part of filter, or nothing
-	timed  bool               // filter asks for a time among other things
-	id     string
+	source     string
+	filter     *logstorage.Filter
+	timeFilter *logstorage.Filter // the condition on time; nil if there is none, or it is part of filter
+	hasTime    bool               // the query has a condition on time
+	id         string
 }
 
-// errPiped is what a filter may not have.
+// errPiped reports a pipe in a filter, where none is allowed.
 var errPiped = errors.New("a filter is wanted here, without \"|\"")
 
-// ParseFilter reads a filter. Relative times count from now. The error is an *Error.
+// ParseFilter parses a query without pipes. Relative times count from now. The error is an *Error.
 func ParseFilter(text string, now time.Time) (*Filter, error) {
 	w, err := prepare(text, nil)
 	if err != nil {
 		return nil, err
 	}
-	if pipe := w.next(); pipe.is("|") {
+	if pipe := w.current(); pipe.is("|") {
 		return nil, &Error{column(w.src, pipe.start), errPiped.Error()}
 	}
 	f, err := logstorage.ParseFilterAtTimestamp(addChinaZone(w.out.String()), now.UnixNano())
 	if err != nil {
-		return nil, w.explain(w.out.String(), err)
+		return nil, w.locateError(w.out.String(), err)
 	}
 	if err := checkTimeRanges(w.src, now); err != nil {
 		return nil, err
 	}
-	out := &Filter{source: text, filter: f, timed: w.timed, id: w.id()}
-	if split := rewrite(w.src, true, nil); !w.either && split.times != "" {
-		// The engine finds no words in a time, which is no column there. In memory it is, so it is judged apart.
-		if out.filter, err = logstorage.ParseFilterAtTimestamp(addChinaZone(split.out.String()), now.UnixNano()); err == nil {
-			out.time, err = logstorage.ParseFilterAtTimestamp(addChinaZone(split.times), now.UnixNano())
+	out := &Filter{source: text, filter: f, hasTime: w.hasTimeFilter, id: w.requiredEventID()}
+	// Rewrite again, this time with the top-level time filters split off.
+	if split := rewrite(w.src, true, nil); !w.hasTopLevelOr && split.timeFilters != "" {
+		// In the engine the time is not a column, so words never match it. In memory it is one, so the time condition
+		// is evaluated separately.
+		out.filter, err = logstorage.ParseFilterAtTimestamp(addChinaZone(split.out.String()), now.UnixNano())
+		if err == nil {
+			out.timeFilter, err = logstorage.ParseFilterAtTimestamp(addChinaZone(split.timeFilters), now.UnixNano())
 		}
 	}
 	return out, err
@@ -149,16 +164,18 @@ func ParseFilter(text string, now time.Time) (*Filter, error) {
 // String returns the filter as it was written.
 func (f *Filter) String() string { return f.source }
 
-// All says whether everything is chosen.
-func (f *Filter) All() bool { return f.time == nil && f.filter.String() == "*" }
+// MatchesAll reports whether the filter matches every event.
+func (f *Filter) MatchesAll() bool { return f.timeFilter == nil && f.filter.String() == "*" }
 
-// ID returns the event.id that every match must have, "" when there is none: a reader can then pass over what cannot hold it.
+// ID returns the event.id that every match must have, or "" if there is none. Readers use it to skip data that cannot
+// contain that event.
 func (f *Filter) ID() string { return f.id }
 
-// Match says whether the row is chosen.
+// Match reports whether the row matches the filter.
 func (f *Filter) Match(r *Row) bool {
-	if f.time == nil && f.timed {
+	// r.fields[0] is _time. filter sees that field only if it contains the time condition itself.
+	if f.timeFilter == nil && f.hasTime {
 		return f.filter.MatchRow(r.fields)
 	}
-	return f.filter.MatchRow(r.fields[1:]) && (f.time == nil || f.time.MatchRow(r.fields[:1]))
+	return f.filter.MatchRow(r.fields[1:]) && (f.timeFilter == nil || f.timeFilter.MatchRow(r.fields[:1]))
 }

@@ -11,40 +11,48 @@ import (
 	"fengsui/capture/event"
 )
 
-// Row is an event as a Filter sees it, which is how the engine would have stored it. One row serves any number of filters.
+// Row is an event in the form in which the engine would store it, for evaluation by a Filter. One row can be matched
+// against any number of filters.
 type Row struct {
 	fields []logstorage.Field
 	text   []byte
-	ends   []int
+	// ends holds a pair for each value in text: the index of its field, and the offset at which the value ends.
+	ends []int
 }
 
-// Set makes the row that of an event which a node (site/node) took. The row is good until e or the row changes.
+// Set fills the row from an event that the given node (site/node) received. The row is valid until e or the row
+// changes.
 func (r *Row) Set(e *event.Event, node string) {
-	r.fields, r.text, r.ends = r.fields[:0], r.text[:0], r.ends[:0]
-	r.made("_time", func(b []byte) []byte { return e.When().AppendFormat(b, time.RFC3339Nano) }) // the first: see Match
+	r.fields = r.fields[:0]
+	r.text = r.text[:0]
+	r.ends = r.ends[:0]
+	// _time must be the first field; see Filter.Match.
+	r.addFormatted("_time", func(b []byte) []byte { return e.When().AppendFormat(b, time.RFC3339Nano) })
 	r.add("event.dataset", e.Kind)
 	r.add(event.Node.String(), node)
-	r.made("_stream", func(b []byte) []byte {
+	r.addFormatted("_stream", func(b []byte) []byte {
 		b = strconv.AppendQuote(append(b, `{event.dataset=`...), e.Kind)
 		return append(strconv.AppendQuote(append(b, `,fengsui.node=`...), node), '}')
 	})
 	if e.Sequence != 0 {
-		r.made("event.sequence", func(b []byte) []byte { return strconv.AppendUint(b, e.Sequence, 10) })
+		r.addFormatted("event.sequence", func(b []byte) []byte { return strconv.AppendUint(b, e.Sequence, 10) })
 	}
 	if e.Severity != 0 {
-		r.made("event.severity", func(b []byte) []byte { return strconv.AppendUint(b, uint64(e.Severity), 10) })
+		r.addFormatted("event.severity", func(b []byte) []byte { return strconv.AppendUint(b, uint64(e.Severity), 10) })
 	}
 	fields := e.Fields()
 	for i := 0; i < len(fields); {
+		// A list occupies several fields of the event, from i up to end.
 		f, end := &fields[i], e.End(i)
 		name := e.NameOf(f)
 		if f.Name() == event.Message {
 			name = "_msg"
 		}
 		switch raw := e.Raw(f); {
+		// The first field of a name wins.
 		case r.has(name):
 		case f.InList():
-			r.made(name, func(b []byte) []byte {
+			r.addFormatted(name, func(b []byte) []byte {
 				b = append(b, '[')
 				for j := i; j < end; j++ {
 					if j > i {
@@ -57,11 +65,11 @@ func (r *Row) Set(e *event.Event, node string) {
 		case raw != nil:
 			r.add(name, unsafe.String(unsafe.SliceData(raw), len(raw)))
 		default:
-			r.made(name, func(b []byte) []byte { return e.AppendValue(b, f) })
+			r.addFormatted(name, func(b []byte) []byte { return e.AppendValue(b, f) })
 		}
 		i = end
 	}
-	r.point()
+	r.resolveFormatted()
 }
 
 func (r *Row) has(name string) bool {
@@ -77,15 +85,16 @@ func (r *Row) add(name, value string) {
 	r.fields = append(r.fields, logstorage.Field{Name: name, Value: value})
 }
 
-// made adds a value that has to be written first; where it lies is known when all are.
-func (r *Row) made(name string, write func([]byte) []byte) {
+// addFormatted adds a field whose value write appends to r.text. The buffer may still move, so resolveFormatted sets
+// the value later.
+func (r *Row) addFormatted(name string, write func([]byte) []byte) {
 	r.text = write(r.text)
 	r.ends = append(r.ends, len(r.fields), len(r.text))
 	r.add(name, "")
 }
 
-// point gives made values their text, which no longer moves.
-func (r *Row) point() {
+// resolveFormatted points the fields from addFormatted at their values, once r.text is complete.
+func (r *Row) resolveFormatted() {
 	begin := 0
 	for i := 0; i < len(r.ends); i += 2 {
 		piece := r.text[begin:r.ends[i+1]]
@@ -94,7 +103,7 @@ func (r *Row) point() {
 	}
 }
 
-// Get returns a field's text, "" when there is none. It is good as long as the row.
+// Get returns a field's value, or "" if it has none. The string is valid only as long as the row is.
 func (r *Row) Get(name string) string {
 	name = Column(name)
 	for i := range r.fields {
@@ -105,7 +114,7 @@ func (r *Row) Get(name string) string {
 	return ""
 }
 
-// Column is the engine's name of a field.
+// Column returns the engine's name for a field.
 func Column(name string) string {
 	switch name {
 	case "message":
@@ -116,7 +125,7 @@ func Column(name string) string {
 	return name
 }
 
-// String shows the row for tests and logs.
+// String formats the row for tests and logs.
 func (r *Row) String() string {
 	var b strings.Builder
 	for _, f := range r.fields {

@@ -19,28 +19,28 @@ type span struct{ start, end int }
 
 // timeFilter is a filter on _time, before or after a pipe.
 type timeFilter struct {
-	start     int
-	values    []span // one time or duration, or the two ends of a range
-	repeats   bool   // it is a day_range or a week_range
-	end       int
-	hasOffset bool
+	start       int
+	values      []span // one time or duration, or the two ends of a range
+	isRecurring bool   // it is a day_range or a week_range
+	end         int
+	hasOffset   bool
 }
 
-// findTimeFilters returns the filters on _time in a query. It passes over malformed ones, which the engine's parser reports.
+// findTimeFilters returns the filters on _time in a query. It skips malformed ones, which the engine's parser reports.
 func findTimeFilters(query string) []timeFilter {
 	if !strings.Contains(query, "_time") {
 		return nil
 	}
 	var filters []timeFilter
-	w := &rewriter{src: query, tok: tokens(query)}
-	for w.at < len(w.tok) {
-		name := w.next()
-		startsFilter := w.at == 0 || name.space || w.look(-1).is("(", ")", "!", "-", "|")
-		w.at++
-		if name.value() != "_time" || !startsFilter || !w.next().is(":") {
+	w := &rewriter{src: query, tok: tokenize(query)}
+	for w.pos < len(w.tok) {
+		name := w.current()
+		startsFilter := w.pos == 0 || name.spaceBefore || w.peek(-1).is("(", ")", "!", "-", "|")
+		w.pos++
+		if name.value() != "_time" || !startsFilter || !w.current().is(":") {
 			continue
 		}
-		w.at++
+		w.pos++
 		if filter, ok := w.readTimeFilter(name.start); ok {
 			filters = append(filters, filter)
 		}
@@ -49,42 +49,43 @@ func findTimeFilters(query string) []timeFilter {
 }
 
 // readTimeFilter reads the part of a filter that follows "_time:".
-func (w *rewriter) readTimeFilter(start int) (timeFilter, bool) {
-	filter := timeFilter{start: start, repeats: w.next().is("day_range", "week_range")}
-	if filter.repeats {
-		w.at++
+func (r *rewriter) readTimeFilter(start int) (timeFilter, bool) {
+	filter := timeFilter{start: start, isRecurring: r.current().is("day_range", "week_range")}
+	if filter.isRecurring {
+		r.pos++
 	}
-	for w.next().is(">", "<", "=") {
-		w.at++
+	for r.current().is(">", "<", "=") {
+		r.pos++
 	}
-	if !w.next().is("[", "(") {
-		filter.values = []span{w.readTimeValue()}
-		return filter, !filter.repeats
+	if !r.current().is("[", "(") {
+		filter.values = []span{r.readTimeValue()}
+		return filter, !filter.isRecurring
 	}
+	// Read the two ends of the range: the first is followed by a comma, and the second by a closing bracket.
 	for _, separators := range [][]string{{","}, {"]", ")"}} {
-		w.at++
-		filter.values = append(filter.values, w.readTimeValue())
-		if !w.next().is(separators...) {
+		r.pos++
+		filter.values = append(filter.values, r.readTimeValue())
+		if !r.current().is(separators...) {
 			return filter, false
 		}
 	}
-	filter.end = w.next().end
-	filter.hasOffset = w.look(1).is("offset")
+	filter.end = r.current().end
+	filter.hasOffset = r.peek(1).is("offset")
 	return filter, true
 }
 
-// readTimeValue returns the place of the next value, without its quotes.
-func (w *rewriter) readTimeValue() span {
-	first := w.next()
-	text := w.compound(false)
-	if first.quoted() && len(first.text) > 1 {
+// readTimeValue returns the span of the next value, without its quotes.
+func (r *rewriter) readTimeValue() span {
+	first := r.current()
+	text := r.readCompound(false)
+	if first.isQuoted() && len(first.text) > 1 {
 		return span{first.start + 1, first.end - 1}
 	}
 	return span{first.start, first.start + len(text)}
 }
 
-// addChinaZone adds UTC+8 to each time filter that names no zone. The engine would use the zone of its machine, so that the nodes of
-// one search could mean different days.
+// addChinaZone adds UTC+8 to each time filter that names no zone. The engine would use the zone of its machine, so that
+// the nodes of one search could mean different days.
 func addChinaZone(query string) string {
 	var out strings.Builder
 	copied := 0
@@ -94,11 +95,11 @@ func addChinaZone(query string) string {
 		copied = at
 	}
 	for _, filter := range findTimeFilters(query) {
-		if filter.repeats && !filter.hasOffset {
+		if filter.isRecurring && !filter.hasOffset {
 			insert(filter.end, fmt.Sprintf(" offset %ds ", chinatime.OffsetSeconds))
 		}
 		for _, value := range filter.values {
-			if !filter.repeats && timeWithoutZone.MatchString(query[value.start:value.end]) {
+			if !filter.isRecurring && timeWithoutZone.MatchString(query[value.start:value.end]) {
 				insert(value.end, time.Time{}.In(chinatime.Zone()).Format("-07:00"))
 			}
 		}
@@ -106,10 +107,11 @@ func addChinaZone(query string) string {
 	return out.String() + query[copied:]
 }
 
-// checkTimeRanges refuses a range that ends before it begins, because its empty answer would read as "nothing happened".
+// checkTimeRanges refuses a range that ends before it begins, because its empty answer would read as "nothing
+// happened".
 func checkTimeRanges(query string, now time.Time) error {
 	for _, filter := range findTimeFilters(query) {
-		if filter.repeats || len(filter.values) != 2 {
+		if filter.isRecurring || len(filter.values) != 2 {
 			continue
 		}
 		start := query[filter.values[0].start:filter.values[0].end]
@@ -120,7 +122,10 @@ func checkTimeRanges(query string, now time.Time) error {
 			continue // It only looks like a range, as in the arguments of a pipe.
 		}
 		if from, to := parsed.GetFilterTimeRange(); from > to {
-			return &Error{column(query, filter.start), fmt.Sprintf("the time range is reversed: it starts at %s and ends at %s", start, end)}
+			return &Error{
+				column(query, filter.start),
+				fmt.Sprintf("the time range is reversed: it starts at %s and ends at %s", start, end),
+			}
 		}
 	}
 	return nil

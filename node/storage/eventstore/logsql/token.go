@@ -7,14 +7,14 @@ import (
 	"unicode/utf8"
 )
 
-// token is a piece of a query as the engine's lexer cuts it.
+// token is a lexical token of a query, split as the engine's lexer does.
 type token struct {
-	text       string // as written
-	start, end int
-	space      bool // stands before it
+	text        string // as written
+	start, end  int
+	spaceBefore bool // whitespace precedes the token
 }
 
-// is tells whether the token is one of some words or signs, not in quotes.
+// is reports whether the token is unquoted and equals one of words, ignoring case.
 func (t token) is(words ...string) bool {
 	for _, w := range words {
 		if strings.EqualFold(t.text, w) {
@@ -24,14 +24,14 @@ func (t token) is(words ...string) bool {
 	return false
 }
 
-func (t token) quoted() bool { return t.text != "" && strings.IndexByte("\"'`", t.text[0]) >= 0 }
+func (t token) isQuoted() bool { return t.text != "" && strings.IndexByte("\"'`", t.text[0]) >= 0 }
 
-func (t token) word() bool {
+func (t token) isWord() bool {
 	r, _ := utf8.DecodeRuneInString(t.text)
 	return isWordRune(r) && t.text != ""
 }
 
-// value is the text without quotes.
+// value returns the text without quotes.
 func (t token) value() string {
 	if len(t.text) > 1 && t.text[0] == '\'' {
 		var b strings.Builder
@@ -45,18 +45,19 @@ func (t token) value() string {
 		}
 		return b.String()
 	}
-	if s, err := strconv.Unquote(t.text); err == nil && t.quoted() {
+	if s, err := strconv.Unquote(t.text); err == nil && t.isQuoted() {
 		return s
 	}
 	return t.text
 }
 
 func isWordRune(r rune) bool {
-	return r == '_' || r < utf8.RuneSelf && (r >= '0' && r <= '9' || r|0x20 >= 'a' && r|0x20 <= 'z') || r >= utf8.RuneSelf && r != utf8.RuneError && (unicode.IsLetter(r) || unicode.IsDigit(r))
+	return r == '_' || r < utf8.RuneSelf && (r >= '0' && r <= '9' || r|0x20 >= 'a' && r|0x20 <= 'z') ||
+		r >= utf8.RuneSelf && r != utf8.RuneError && (unicode.IsLetter(r) || unicode.IsDigit(r))
 }
 
-// tokens cuts a query.
-func tokens(s string) []token {
+// tokenize splits a query into tokens.
+func tokenize(s string) []token {
 	var list []token
 	space := false
 	for i := 0; i < len(s); {
@@ -65,7 +66,7 @@ func tokens(s string) []token {
 		case unicode.IsSpace(r):
 			space, i = true, i+size
 			continue
-		case r == '#': // a remark, to the end of its line
+		case r == '#': // a comment, to the end of the line
 			if n := strings.IndexByte(s[i:], '\n'); n >= 0 {
 				i += n + 1
 			} else {
@@ -80,6 +81,8 @@ func tokens(s string) []token {
 	return list
 }
 
+// tokenLen returns the length in bytes of the token at the start of s. r is the first rune of s, and size is its
+// length.
 func tokenLen(s string, r rune, size int) int {
 	n := 0
 	for c, w := r, size; n < len(s) && isWordRune(c); c, w = utf8.DecodeRuneInString(s[n:]) {

@@ -7,42 +7,45 @@ import (
 
 const warningsMax = 5 // of each kind
 
-// Warning says why a result may not be what was meant.
+// Warning explains why a query may not return the intended results.
 type Warning struct {
 	Code       string // unknown_field or narrow_negation
 	Term       string
-	Suggestion string // what to write in its place
+	Suggestion string // a suggested replacement for Term
 	Text       string
 }
 
-// HasField is a filter for the records that have a field.
+// HasField returns a filter that matches the records that have the named field.
 func HasField(name string) string { return "!" + strconv.Quote(name) + `:""` }
 
-// Warnings lists the unknown fields and narrow negations of a query. lacks reports that no stored record has a field; it is nil for records yet to come.
-func (x Expansion) Warnings(lacks func(name string) bool) []Warning {
+// Warnings lists the unknown fields and narrow negations of a query. lacks reports whether no stored record has a
+// field; it is nil if the query is for future records.
+func (e Expansion) Warnings(lacks func(name string) bool) []Warning {
 	var list []Warning
-	for _, name := range x.Unknown[:min(len(x.Unknown), warningsMax)] {
+	for _, name := range e.UnknownFields[:min(len(e.UnknownFields), warningsMax)] {
 		w := Warning{Code: "unknown_field", Term: name, Text: fmt.Sprintf("no stored record has the field %q", name)}
-		if lacks == nil && standard(name) {
+		if lacks == nil && isStandardField(name) {
 			continue
 		} else if lacks == nil {
 			w.Text = fmt.Sprintf("%q is not a standard field", name)
 		} else if !lacks(name) {
 			continue
 		}
-		if w.Suggestion = Nearest(name); w.Suggestion != "" {
+		w.Suggestion = NearestField(name)
+		if w.Suggestion != "" {
 			w.Text += "; did you mean " + w.Suggestion + "?"
 		}
 		list = append(list, w)
 	}
-	for _, term := range x.Narrow[:min(len(x.Narrow), warningsMax)] {
+	for _, term := range e.NarrowNegations[:min(len(e.NarrowNegations), warningsMax)] {
 		wide := substring(term)
 		if p, ok := networkOf(term); ok && p.Addr().Is4() {
 			wide = "ipv4_range(" + strconv.Quote(term) + ")"
 		} else if ok {
 			wide = "ipv6_range(" + strconv.Quote(term) + ")"
 		}
-		text := fmt.Sprintf("negated, %q excludes only that whole word; to exclude every match, write %s in its place", term, wide)
+		text := fmt.Sprintf("negated, %q excludes only that whole word; to exclude every match, write %s in its place",
+			term, wide)
 		list = append(list, Warning{Code: "narrow_negation", Term: term, Suggestion: wide, Text: text})
 	}
 	return list

@@ -11,20 +11,22 @@ import (
 	"fengsui/capture/event"
 )
 
-// gateLetters is how many letters of a word are looked for in every mix of cases before a regular expression reads the row.
-const gateLetters = 3
+// maxPrefilterLetters is the number of letters of a word that are searched as a substring, in every combination of
+// cases, before a regular expression reads the row.
+const maxPrefilterLetters = 3
 
 func hasHan(text string) bool {
 	return strings.ContainsFunc(text, func(r rune) bool { return unicode.Is(unicode.Han, r) })
 }
 
-func cased(r rune) bool { return unicode.ToLower(r) != unicode.ToUpper(r) }
+func hasCase(r rune) bool { return unicode.ToLower(r) != unicode.ToUpper(r) }
 
-func asciiWord(b byte) bool { return b < 0x80 && isWordRune(rune(b)) }
+func isASCIIWordByte(b byte) bool { return b < 0x80 && isWordRune(rune(b)) }
 
-// holdsText reports whether a field ("" is any) may hold running text.
+// holdsText reports whether a field may hold free text. The name "" means any field.
 func holdsText(name string) bool {
-	if name == "event.id" || name == "event.severity" || name == "event.dataset" || name == "event.sequence" || strings.HasPrefix(name, "_stream") {
+	if name == "event.id" || name == "event.severity" || name == "event.dataset" || name == "event.sequence" ||
+		strings.HasPrefix(name, "_stream") {
 		return false
 	}
 	n, known := event.Lookup(name)
@@ -32,65 +34,74 @@ func holdsText(name string) bool {
 	return !known || typ == event.TypeText
 }
 
-// wider returns a filter for what a word should find besides itself, "" if nothing.
-func (e *expander) wider(name, text string, prefix bool) string {
-	if _, network := networkOf(text); network && !prefix {
-		return e.inNetwork(name, text, false)
+// widenedFilter returns a filter for the additional matches of a search term, or "" if there are none.
+func (e *expander) widenedFilter(name, text string, prefix bool) string {
+	if _, isNetwork := networkOf(text); isNetwork && !prefix {
+		return e.networkFilter(name, text, false)
 	}
-	more := inText(name, text, prefix)
+	filter := wordInTextFilter(name, text, prefix)
 	if stored := storedIPv6(text); stored != "" && !prefix {
-		if more != "" {
-			more += " or "
+		if filter != "" {
+			filter += " or "
 		}
-		more += either(strconv.Quote(stored), inText(name, stored, false))
+		filter += joinOr(strconv.Quote(stored), wordInTextFilter(name, stored, false))
 	}
-	return more
+	return filter
 }
 
-// inText returns a filter for a word inside running text, "" if the field holds none. The engine's words end at spaces and signs only, so it sees one
-// word in 用户admin登录失败. Its substring filter is many times faster than its regular expressions, and therefore comes first.
-func inText(name, text string, prefix bool) string {
+// wordInTextFilter returns a filter for a word inside free text, or "" if the field holds no text. The engine splits
+// words only at spaces and punctuation, so it sees one word in 用户admin登录失败. Its substring filter is many times faster
+// than its regular expressions, and therefore comes first.
+func wordInTextFilter(name, text string, prefix bool) string {
 	if !holdsText(name) || !strings.ContainsFunc(text, isWordRune) {
 		return ""
 	}
-	anyCase := name == "" && strings.ContainsFunc(text, cased)
-	pattern, gate := regexp.QuoteMeta(text), substring(text)
+	anyCase := name == "" && strings.ContainsFunc(text, hasCase)
+	pattern := regexp.QuoteMeta(text)
+	prefilter := substring(text)
 	if anyCase {
-		pattern, gate = "(?i:"+pattern+")", gateOf(text)
+		pattern = "(?i:" + pattern + ")"
+		prefilter = caseInsensitivePrefilter(text)
 	}
 	switch {
+	// Text without Chinese characters must match at word boundaries.
 	case !hasHan(text):
-		if asciiWord(text[0]) {
+		if isASCIIWordByte(text[0]) {
 			pattern = `\b` + pattern
 		}
-		if asciiWord(text[len(text)-1]) && !prefix {
-			pattern += `(?:\W|$)` // not \b: the engine matches what follows a literal prefix on its own
+		if isASCIIWordByte(text[len(text)-1]) && !prefix {
+			pattern += `(?:\W|$)` // not \b: the engine matches the rest after a literal prefix separately
 		}
+	// Chinese text has no word boundaries, so the substring filter is enough unless case is ignored.
 	case !anyCase:
-		return gate
+		return prefilter
 	}
-	return "(" + gate + " ~" + strconv.Quote(pattern) + ")"
+	return "(" + prefilter + " ~" + strconv.Quote(pattern) + ")"
 }
 
 func substring(text string) string { return "*" + strconv.Quote(text) + "*" }
 
-// gateOf returns substring filters, one of which matches the text in whichever case it is written.
-func gateOf(text string) string {
+// caseInsensitivePrefilter returns a disjunction of substring filters that matches text in any combination of cases.
+func caseInsensitivePrefilter(text string) string {
 	runes := []rune(text)
+	// Choose the most selective piece of text with at most maxPrefilterLetters letters, and then list all its
+	// spellings.
 	var best []rune
 	score := 0
 	for i := range runes {
 		letters, size := 0, 0
 		for j := i; j < len(runes) && j < i+16; j++ {
-			if cased(runes[j]) {
-				if letters++; letters > gateLetters {
+			if hasCase(runes[j]) {
+				letters++
+				if letters > maxPrefilterLetters {
 					break
 				}
 			}
 			size += len(string(runes[j]))
-			// Five bytes are rare enough; beyond them, fewer letters mean fewer passes.
-			if s := min(size, 5)*(gateLetters+1) - letters; s > score {
-				best, score = runes[i:j+1], s
+			// Five bytes are selective enough. Beyond that, prefer fewer letters, because each spelling costs one pass.
+			if s := min(size, 5)*(maxPrefilterLetters+1) - letters; s > score {
+				best = runes[i : j+1]
+				score = s
 			}
 		}
 	}
@@ -121,7 +132,8 @@ func isIPv6(text string) bool {
 	return err == nil && a.Is6()
 }
 
-// storedIPv6 returns an IPv6 address as fields hold it, "" if the text is that already or no such address.
+// storedIPv6 returns the canonical form in which fields store an IPv6 address. It returns "" if text is already
+// canonical, or is not such an address.
 func storedIPv6(text string) string {
 	if a, err := netip.ParseAddr(text); err == nil && a.Unmap().String() != text {
 		return a.Unmap().String()
@@ -129,9 +141,9 @@ func storedIPv6(text string) string {
 	return ""
 }
 
-// inNetwork returns a filter for the addresses of a network, or for an address in another spelling; "" if the text is neither. Unless whole,
-// addresses inside text count too.
-func (e *expander) inNetwork(name, text string, whole bool) string {
+// networkFilter returns a filter for the addresses of a network, or for an address in non-canonical form. It returns ""
+// if text is neither. Unless wholeValue is set, addresses inside text match too.
+func (e *expander) networkFilter(name, text string, wholeValue bool) string {
 	if stored := storedIPv6(text); stored != "" {
 		return "=" + strconv.Quote(stored)
 	}
@@ -144,40 +156,44 @@ func (e *expander) inNetwork(name, text string, whole bool) string {
 		filter = "ipv6_range(" + strconv.Quote(p.String()) + ")"
 	}
 	n, _ := event.Lookup(name)
-	if _, list := n.Type(); !list && (whole || !holdsText(name)) {
+	if _, list := n.Type(); !list && (wholeValue || !holdsText(name)) {
 		return filter
 	}
 	if p.Addr().Is6() {
-		if e.ipv6Texts++; e.ipv6Texts > ipv6TextsMax {
+		e.ipv6Texts++
+		if e.ipv6Texts > ipv6TextsMax {
 			return filter
 		}
 		return filter + " or " + ipv6InText(p)
 	}
+	// For IPv4 addresses inside text, build a pattern for each octet. The literal prefix that all addresses share
+	// serves as a fast substring prefilter.
 	var octets []string
-	fixed := ""
+	literalPrefix := ""
 	for i, b := range p.Addr().As4() {
-		switch free := 8*(i+1) - p.Bits(); {
-		case free <= 0:
+		switch freeBits := 8*(i+1) - p.Bits(); {
+		case freeBits <= 0:
 			octets = append(octets, strconv.Itoa(int(b)))
-			fixed = strings.Join(octets, ".")
-		case free >= 8:
+			literalPrefix = strings.Join(octets, ".")
+		case freeBits >= 8:
 			octets = append(octets, `\d{1,3}`)
 		default:
 			var values []string
-			for v := range 1 << free {
+			for v := range 1 << freeBits {
 				values = append(values, strconv.Itoa(int(b)+v))
 			}
 			octets = append(octets, "(?:"+strings.Join(values, "|")+")")
 		}
 	}
 	if p.Bits() < 32 {
-		fixed += "."
+		literalPrefix += "."
 	}
-	return filter + " or (" + substring(fixed) + " ~" + strconv.Quote(`(?:^|[^\w.])`+strings.Join(octets, `\.`)+`(?:\W|$)`) + ")"
+	return filter + " or (" + substring(literalPrefix) +
+		" ~" + strconv.Quote(`(?:^|[^\w.])`+strings.Join(octets, `\.`)+`(?:\W|$)`) + ")"
 }
 
-// Nearest returns the standard field that a name was probably meant to be, "" if none is close.
-func Nearest(name string) string {
+// NearestField returns the standard field that a name was probably meant to be, or "" if none is close.
+func NearestField(name string) string {
 	if name == "message" {
 		return event.EventOriginal.String()
 	}
@@ -187,18 +203,18 @@ func Nearest(name string) string {
 	if len(name) > 64 {
 		return ""
 	}
-	best, least := "", len(name)/3+1
+	best, minDistance := "", len(name)/3+1
 	for i := 1; i < event.Names(); i++ {
 		known := event.Name(i).String()
-		if d := distance(strings.ToLower(name), known); d < least {
-			best, least = known, d
+		if d := editDistance(strings.ToLower(name), known); d < minDistance {
+			best, minDistance = known, d
 		}
 	}
 	return best
 }
 
-// distance counts the bytes to insert, delete or replace to make b of a.
-func distance(a, b string) int {
+// editDistance returns the Levenshtein distance between a and b, in bytes.
+func editDistance(a, b string) int {
 	row := make([]int, len(b)+1)
 	for j := range row {
 		row[j] = j

@@ -6,36 +6,42 @@ import (
 	"unicode/utf8"
 )
 
-// The engine's bloom filters know whole words in one spelling. A search in any case can ask them for the lower-case, upper-case and capitalised one. A stored
-// row lists its other words, those in mixed case or next to non-ASCII text, in WordsField. What follows is a format on disk.
+// The engine's bloom filters index whole words, case-sensitively. A case-insensitive search can look up the lower-case,
+// upper-case and capitalised spellings. Each stored row lists its other words, those in mixed case or next to non-ASCII
+// text, in WordsField. The following constants are part of the on-disk format.
 const (
 	// WordsField holds a hash of each such word.
 	WordsField = "_stream_words"
-	// PartField is a tag of every stream. It is PartBytes long in the streams whose rows have their words listed; earlier releases wrote a shorter one, or none.
+	// PartField is a tag of every stream. It is PartBytes long in the streams whose rows have their words listed;
+	// earlier releases wrote a shorter one, or none.
 	PartField = "_stream_part"
 	PartBytes = 13
 
-	wordsMax = 128 // of a row; one with more is always scanned
+	wordsMax = 128 // per row; a row with more is always scanned
 
-	// A hash is two of 4 096 Tangut letters: the engine takes them for a word, and a search for ordinary text in every field cannot match them.
-	hashFirst = 0x17000
-	hashBits  = 12
-	unlisted  = string(rune(hashFirst)) // in place of the list of a row that must be scanned
+	// A hash is written as two of 4 096 Tangut letters. The engine treats them as a word, and a search for ordinary
+	// text in every field cannot match them.
+	firstHashLetter = 0x17000
+	hashBits        = 12
+	scanMarker      = string(rune(firstHashLetter)) // replaces the list in a row that must be scanned
 
-	// Regular expressions take these two for k and s when they ignore case.
+	// Case-insensitive regular expressions match these two characters as k and s.
 	kelvin, longS = "\u212a", "\u017f"
 )
 
-// Words collects the value of WordsField for one row after another.
+// Words builds the value of WordsField for a row. It can be reused after Reset.
 type Words struct {
-	hashes []uint32
-	scan   bool
+	hashes   []uint32
+	mustScan bool
 }
 
-// Reset begins a row.
-func (w *Words) Reset() { w.hashes, w.scan = w.hashes[:0], false }
+// Reset starts a new row.
+func (w *Words) Reset() {
+	w.hashes = w.hashes[:0]
+	w.mustScan = false
+}
 
-// What a byte is to a word.
+// Character classes of a byte, as bit flags.
 const (
 	inWord = 1 << iota
 	lowerCase
@@ -43,7 +49,7 @@ const (
 	notASCII
 )
 
-// byteKinds is never written.
+// byteKinds maps each byte to its character classes. It is read-only.
 var byteKinds = func() (kinds [256]uint8) {
 	for c := range kinds {
 		switch {
@@ -53,39 +59,43 @@ var byteKinds = func() (kinds [256]uint8) {
 			kinds[c] = inWord | lowerCase
 		case c >= 'A' && c <= 'Z':
 			kinds[c] = inWord | upperCase
-		case asciiWord(byte(c)):
+		case isASCIIWordByte(byte(c)):
 			kinds[c] = inWord
 		}
 	}
 	return kinds
 }()
 
-// Add reads a value of the row as it is stored.
+// Add collects the words of one of the row's values, which must be in its stored form.
 func (w *Words) Add(value []byte) {
-	var all uint8
+	var classes uint8
 	for _, c := range value {
-		all |= byteKinds[c]
+		classes |= byteKinds[c]
 	}
-	if all&notASCII == 0 && all&(lowerCase|upperCase) != lowerCase|upperCase {
+	// ASCII text in a single case has no words to list.
+	if classes&notASCII == 0 && classes&(lowerCase|upperCase) != lowerCase|upperCase {
 		return
 	}
-	for i := 0; i < len(value) && !w.scan; {
+	for i := 0; i < len(value) && !w.mustScan; {
 		first := byteKinds[value[i]]
 		if first&inWord == 0 {
-			w.scan = first == notASCII && (startsWith(value[i:], kelvin) || startsWith(value[i:], longS))
+			w.mustScan = first == notASCII && (startsWith(value[i:], kelvin) || startsWith(value[i:], longS))
 			i++
 			continue
 		}
-		begin, later := i, uint8(0)
+		// first holds the classes of the word's first byte, and rest those of all its other bytes.
+		begin, rest := i, uint8(0)
 		for i++; i < len(value) && byteKinds[value[i]]&inWord != 0; i++ {
-			later |= byteKinds[value[i]]
+			rest |= byteKinds[value[i]]
 		}
-		letters := (first | later) & (lowerCase | upperCase)
-		joined := begin > 0 && value[begin-1] >= utf8.RuneSelf || i < len(value) && value[i] >= utf8.RuneSelf
-		if letters&lowerCase != 0 && later&upperCase != 0 || joined && letters != 0 {
-			if sum := wordHash(value[begin:i]); !slices.Contains(w.hashes, sum) {
-				w.hashes = append(w.hashes, sum)
-				w.scan = len(w.hashes) > wordsMax
+		letters := (first | rest) & (lowerCase | upperCase)
+		nextToNonASCII := begin > 0 && value[begin-1] >= utf8.RuneSelf || i < len(value) && value[i] >= utf8.RuneSelf
+		// List a word in mixed case, other than a capitalised one, and any word with letters that touches non-ASCII
+		// text.
+		if letters&lowerCase != 0 && rest&upperCase != 0 || nextToNonASCII && letters != 0 {
+			if hash := wordHash(value[begin:i]); !slices.Contains(w.hashes, hash) {
+				w.hashes = append(w.hashes, hash)
+				w.mustScan = len(w.hashes) > wordsMax
 			}
 		}
 	}
@@ -93,36 +103,39 @@ func (w *Words) Add(value []byte) {
 
 func startsWith(b []byte, s string) bool { return len(b) >= len(s) && string(b[:len(s)]) == s }
 
-// Empty reports that the row needs no WordsField.
-func (w *Words) Empty() bool { return len(w.hashes) == 0 && !w.scan }
+// Empty reports whether the row needs no WordsField.
+func (w *Words) Empty() bool { return len(w.hashes) == 0 && !w.mustScan }
 
 // Append appends the value of WordsField.
 func (w *Words) Append(b []byte) []byte {
-	if w.scan {
-		return append(b, unlisted...)
+	if w.mustScan {
+		return append(b, scanMarker...)
 	}
-	for i, sum := range w.hashes {
+	for i, hash := range w.hashes {
 		if i > 0 {
 			b = append(b, ' ')
 		}
-		b = appendHash(b, sum)
+		b = appendHash(b, hash)
 	}
 	return b
 }
 
-// wordHash is FNV-1a of an ASCII word without its case, folded to the bits of two letters.
+// wordHash returns the case-insensitive FNV-1a hash of an ASCII word, folded to the bits of two Tangut letters.
 func wordHash(word []byte) uint32 {
-	sum := uint32(2166136261)
+	hash := uint32(2166136261)
 	for _, c := range word {
-		sum = (sum ^ uint32(c|0x20)) * 16777619
+		hash = (hash ^ uint32(c|0x20)) * 16777619
 	}
-	return (sum ^ sum>>(2*hashBits)) & (1<<(2*hashBits) - 1)
+	return (hash ^ hash>>(2*hashBits)) & (1<<(2*hashBits) - 1)
 }
 
-func appendHash(b []byte, sum uint32) []byte {
-	return utf8.AppendRune(utf8.AppendRune(b, hashFirst+rune(sum>>hashBits)), hashFirst+rune(sum&(1<<hashBits-1)))
+func appendHash(b []byte, hash uint32) []byte {
+	return utf8.AppendRune(utf8.AppendRune(b, firstHashLetter+rune(hash>>hashBits)),
+		firstHashLetter+rune(hash&(1<<hashBits-1)))
 }
 
 func hasHashLetter(text string) bool {
-	return strings.ContainsFunc(text, func(r rune) bool { return r >= hashFirst && r < hashFirst+1<<hashBits })
+	return strings.ContainsFunc(text, func(r rune) bool {
+		return r >= firstHashLetter && r < firstHashLetter+1<<hashBits
+	})
 }

@@ -21,29 +21,37 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// Ends of names in a backup.
+// File names in a backup.
 const (
-	sealedEnd = ".sealed"
-	noteName  = "day" + sealedEnd
+	encryptedSuffix = ".sealed"
+	dayIndexFile    = "day" + encryptedSuffix
 )
 
-// Copied counts what a backup or its way back has moved.
-type Copied struct {
-	Days    int      `json:"days"`
-	Parts   int      `json:"parts"`             // copied now
-	Had     int      `json:"had"`               // were there already
-	Bytes   int64    `json:"bytes"`             // of those copied
-	Skipped []string `json:"skipped,omitempty"` // days of which something was left out, because the store may have it
-	Kept    []string `json:"kept,omitempty"`    // earlier copies of days that hold more than the store does now
-	Damaged []string `json:"damaged,omitempty"` // what a backup has lost, and why
+// CopySummary summarizes a backup or a restore. The engine stores each day of events as a set of immutable directories,
+// called parts.
+type CopySummary struct {
+	Days           int   `json:"days"`
+	Parts          int   `json:"parts"` // parts copied by this run
+	AlreadyPresent int   `json:"had"`   // parts that were already present
+	Bytes          int64 `json:"bytes"` // size of the copied parts
+	// Skipped lists the days that were not fully restored, because the store may already have the events.
+	Skipped []string `json:"skipped,omitempty"`
+	// Archived lists earlier backups of days that were kept under another name, because they may hold events that the
+	// store no longer has.
+	Archived []string `json:"kept,omitempty"`
+	Damaged  []string `json:"damaged,omitempty"` // damaged items in the backup, each with the reason
 }
 
-// Backup copies the days of a storage to a directory, sealed. name says whose they are: files of one storage do not open as those of another.
-func Backup(ctx context.Context, dir, to, name string, engine Engine, vault sealfile.Vault) (out Copied, err error) {
+// Backup copies the days of the storage in dir to the directory to, encrypted. A storage is the data directory of one
+// engine, and engine is nil if that is not running. storageName identifies the storage; the files of one storage cannot
+// be decrypted as those of another.
+func Backup(
+	ctx context.Context, dir, to, storageName string, engine Engine, vault sealfile.Vault,
+) (out CopySummary, err error) {
 	days, err := Days(dir)
 	for _, day := range days {
 		if err = ctx.Err(); err == nil {
-			err = backupDay(ctx, dir, to, name, day, engine, vault, &out)
+			err = backupDay(ctx, dir, to, storageName, day, engine, vault, &out)
 		}
 		if err != nil {
 			return out, fmt.Errorf("copy the events of %s: %w", day, err)
@@ -53,99 +61,115 @@ func Backup(ctx context.Context, dir, to, name string, engine Engine, vault seal
 	return out, err
 }
 
-func backupDay(ctx context.Context, dir, to, name, day string, engine Engine, vault sealfile.Vault, out *Copied) (err error) {
-	from, target := dayPath(dir, day), filepath.Join(to, day)
+func backupDay(
+	ctx context.Context, dir, to, storageName, day string, engine Engine, vault sealfile.Vault, out *CopySummary,
+) (err error) {
+	from := dayPath(dir, day)
+	target := filepath.Join(to, day)
 	if engine != nil {
-		if from, err = engine.Snapshot(ctx, day); err != nil {
+		from, err = engine.Snapshot(ctx, day)
+		if err != nil {
 			return err
 		}
-		defer func() { err = errors.Join(err, engine.Forget(context.WithoutCancel(ctx), from)) }()
+		defer func() { err = errors.Join(err, engine.DeleteSnapshot(context.WithoutCancel(ctx), from)) }()
 	}
-	now, err := describe(dir, from, day)
+	current, err := newDayIndex(dir, from, day)
 	if err != nil {
 		return err
 	}
-	old, err := readNote(target, name, day, vault)
+	old, err := readDayIndex(target, storageName, day, vault)
 	if _, newer := errors.AsType[*format.NewerError](err); newer {
 		return err
 	}
-	if !errors.Is(err, fs.ErrNotExist) && (err != nil || !now.covers(old)) { // it may be the only copy of what the store has lost
-		aside := day + "." + strconv.FormatInt(time.Now().UnixNano(), 10)
-		if err := durable.Move(target, filepath.Join(to, aside)); err != nil {
+	// An old backup that is unreadable, or that the current day does not cover, is kept under another name. It may be
+	// the only copy of events that the store has lost.
+	if !errors.Is(err, fs.ErrNotExist) && (err != nil || !current.covers(old)) {
+		archivedName := day + "." + strconv.FormatInt(time.Now().UnixNano(), 10)
+		if err := durable.Move(target, filepath.Join(to, archivedName)); err != nil {
 			return err
 		}
-		out.Kept = append(out.Kept, aside)
+		out.Archived = append(out.Archived, archivedName)
 	}
 	if err := os.MkdirAll(target, 0o700); err != nil {
 		return err
 	}
-	kept := []string{noteName}
-	for p := range now.Parts {
-		file := strings.ReplaceAll(p, "/", "-") + sealedEnd
-		kept = append(kept, file)
-		// Parts never change, and a name appears when all of it is there.
-		if info, err := os.Stat(filepath.Join(target, file)); err == nil && info.Size() == cmp.Or(old.Parts[p], info.Size()) {
-			now.Parts[p] = info.Size()
-			out.Had++
+	wantedFiles := []string{dayIndexFile}
+	for p := range current.Parts {
+		file := strings.ReplaceAll(p, "/", "-") + encryptedSuffix
+		wantedFiles = append(wantedFiles, file)
+		// Skip a part whose file exists and has the size that the old index gives, if any. Parts are immutable, and a
+		// file gets its final name only when it is complete.
+		if info, err := os.Stat(filepath.Join(target,
+			file)); err == nil && info.Size() == cmp.Or(old.Parts[p], info.Size()) {
+			current.Parts[p] = info.Size()
+			out.AlreadyPresent++
 			continue
 		}
-		now.Parts[p], err = write(filepath.Join(target, file), vault, purpose(name, day, p), func(w io.Writer) error { return pack(w, filepath.Join(from, p)) })
+		current.Parts[p], err = writeEncrypted(filepath.Join(target, file), vault,
+			encryptionPurpose(storageName, day, p),
+			func(w io.Writer) error { return packPart(w, filepath.Join(from, p)) })
 		if err != nil {
 			return err
 		}
 		out.Parts++
-		out.Bytes += now.Parts[p]
+		out.Bytes += current.Parts[p]
 	}
-	text, err := json.Marshal(now)
+	text, err := json.Marshal(current)
 	if err == nil {
-		_, err = write(filepath.Join(target, noteName), vault, purpose(name, day, ""), func(w io.Writer) error {
-			_, err := w.Write(text)
-			return err
-		})
+		_, err = writeEncrypted(filepath.Join(target, dayIndexFile), vault, encryptionPurpose(storageName, day, ""),
+			func(w io.Writer) error {
+				_, err := w.Write(text)
+				return err
+			})
 	}
 	if err != nil {
 		return err
 	}
 	entries, err := os.ReadDir(target)
-	for _, e := range entries { // parts that were merged since the last time
-		if !slices.Contains(kept, e.Name()) {
+	for _, e := range entries { // remove parts that were merged since the last backup
+		if !slices.Contains(wantedFiles, e.Name()) {
 			err = errors.Join(err, os.Remove(filepath.Join(target, e.Name())))
 		}
 	}
 	return err
 }
 
-// describe begins the note of a day whose parts lie in from.
-func describe(dir, from, day string) (note, error) {
-	n := note{Format: format.Current, Parts: map[string]int64{}}
-	list, err := parts(from)
+// newDayIndex returns the backup index of the day whose parts are in from. The file sizes are filled in later.
+func newDayIndex(dir, from, day string) (dayIndex, error) {
+	index := dayIndex{Format: format.Current, Parts: map[string]int64{}}
+	list, err := listParts(from)
 	if err != nil {
-		return n, err
+		return index, err
 	}
 	for _, p := range list {
-		n.Parts[p] = 0
-		if a, err := readAbout(filepath.Join(from, p)); err == nil { // what cannot be read counts as lost
-			n.Rows += a.RowsCount
+		index.Parts[p] = 0
+		// the rows of an unreadable part count as lost
+		if meta, err := readMetadata(filepath.Join(from, p)); err == nil {
+			index.Rows += meta.RowsCount
 		}
 	}
-	n.Sources, err = sources(dir, day)
-	return n, err
+	index.Sources, err = sources(dir, day)
+	return index, err
 }
 
-// purpose says what a sealed file is.
-func purpose(name, day, part string) string { return "event store " + name + " " + day + " " + part }
+// encryptionPurpose returns the string that binds an encrypted file to its storage, day and part.
+func encryptionPurpose(storageName, day, part string) string {
+	return "event store " + storageName + " " + day + " " + part
+}
 
-// write makes a sealed file that is there whole or not at all.
-func write(path string, vault sealfile.Vault, what string, fill func(io.Writer) error) (size int64, err error) {
+// writeEncrypted writes an encrypted file atomically.
+func writeEncrypted(
+	path string, vault sealfile.Vault, purpose string, fill func(io.Writer) error,
+) (size int64, err error) {
 	f, err := os.OpenFile(path+".new", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return 0, err
 	}
-	w, err := vault.Create(f, what)
+	w, err := vault.Create(f, purpose)
 	if err == nil {
 		err = errors.Join(fill(w), w.Close(), f.Sync())
 	}
-	if info, bad := f.Stat(); bad == nil {
+	if info, statErr := f.Stat(); statErr == nil {
 		size = info.Size()
 	}
 	if err = errors.Join(err, f.Close()); err != nil {
@@ -154,21 +178,21 @@ func write(path string, vault sealfile.Vault, what string, fill func(io.Writer) 
 	return size, durable.Replace(path+".new", path)
 }
 
-func pack(w io.Writer, part string) error {
-	names, err := files(part)
+func packPart(w io.Writer, part string) error {
+	names, err := listFiles(part)
 	if err != nil {
 		return err
 	}
 	out := tar.NewWriter(w)
-	for _, name := range names {
-		if err := packFile(out, filepath.Join(part, name), name); err != nil {
+	for _, fileName := range names {
+		if err := packFile(out, filepath.Join(part, fileName), fileName); err != nil {
 			return err
 		}
 	}
 	return out.Close()
 }
 
-func packFile(out *tar.Writer, path, name string) error {
+func packFile(out *tar.Writer, path, fileName string) error {
 	f, err := os.Open(path)
 	if err != nil {
 		return err
@@ -176,7 +200,7 @@ func packFile(out *tar.Writer, path, name string) error {
 	defer f.Close()
 	info, err := f.Stat()
 	if err == nil {
-		err = out.WriteHeader(&tar.Header{Name: name, Mode: 0o600, Size: info.Size(), Typeflag: tar.TypeReg})
+		err = out.WriteHeader(&tar.Header{Name: fileName, Mode: 0o600, Size: info.Size(), Typeflag: tar.TypeReg})
 	}
 	if err == nil {
 		_, err = io.Copy(out, f)

@@ -16,81 +16,91 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// Sizes of what is moved at once.
+// Sizes of the units in which events are moved.
 const (
-	chunkRows = 200_000 // between two notes in the plan
-	batchRows = 2000
-	batchSize = 1 << 20
+	chunkRows  = 200_000 // rows between two checkpoints
+	batchRows  = 2000
+	batchBytes = 1 << 20
 )
 
-// Move copies the events of one node's own store to a cluster, the oldest first. Its plan lies on disk: after an interruption it goes on where it was, and
-// asks the cluster what it has of the piece that was under way, so nothing is there twice.
+// Move copies the events of one node's local store to a cluster, oldest first. It saves checkpoints on disk. After an
+// interruption it resumes from the last one, and asks the cluster which events of the unfinished chunk it already has,
+// so that none is duplicated.
 type Move struct {
-	Dir  string // of the plan
-	Node string // site/node
-	From *victorialogs.Store
-	To   *victorialogs.Store
-	Tell func(class string, day time.Time, rows uint64) // called when a day is done
+	Dir       string // directory of the checkpoint file
+	Node      string // site/node
+	From      *victorialogs.Store
+	To        *victorialogs.Store
+	OnDayDone func(class string, moveDay time.Time, rows uint64) // called when a day is done
 }
 
-// plan says up to when each class has arrived.
-type plan struct {
+// moveCheckpoint records the time up to which each class has been moved.
+type moveCheckpoint struct {
 	Done map[string]time.Time `json:"done"`
 }
 
-const planFile = "move.json"
+const checkpointFile = "move.json"
 
-// wanted is what is moved of a class. Alerts of the ledger are not: the node itself copies them to any store it has.
-func wanted(class event.Class) string {
+// moveFilter returns the query that selects the events of a class to move. It excludes the ledger's alerts, which the
+// node itself copies to whichever store it uses.
+func moveFilter(class event.Class) string {
 	if class == event.ClassAlert {
 		return `{event.dataset!="alert"}`
 	}
 	return "*"
 }
 
-// Run moves everything, or goes on. days are those of each class.
-func (m *Move) Run(ctx context.Context, classes map[event.Class]string, days func(class string) ([]string, error)) (rows uint64, err error) {
-	p := plan{Done: map[string]time.Time{}}
-	text, err := os.ReadFile(filepath.Join(m.Dir, planFile))
+// Run moves all events, or resumes an interrupted move. days lists the stored days of a class.
+func (m *Move) Run(
+	ctx context.Context, classNames map[event.Class]string, days func(class string) ([]string, error),
+) (rows uint64, err error) {
+	checkpoint := moveCheckpoint{Done: map[string]time.Time{}}
+	text, err := os.ReadFile(filepath.Join(m.Dir, checkpointFile))
 	if err == nil {
-		err = json.Unmarshal(text, &p)
+		err = json.Unmarshal(text, &checkpoint)
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return 0, fmt.Errorf("read how far the events have moved: %w", err)
+		return 0, fmt.Errorf("read the event migration progress: %w", err)
 	}
 	for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
-		name := classes[class]
-		list, err := days(name)
+		className := classNames[class]
+		list, err := days(className)
 		if err != nil {
 			return rows, err
 		}
-		_, check := p.Done[name] // it was interrupted, or is done
+		_, dedupe := checkpoint.Done[className] // an earlier run was interrupted, or has finished
 		for _, day := range list {
-			at, err := time.Parse(dayForm, day)
+			at, err := time.Parse(dayLayout, day)
 			if err != nil {
 				return rows, err
 			}
-			n, err := m.day(ctx, class, name, at, &p, &check)
-			if rows += n; err != nil {
-				return rows, fmt.Errorf("move the %s of %s: %w", name, at.Format(time.DateOnly), err)
+			n, err := m.moveDay(ctx, class, className, at, &checkpoint, &dedupe)
+			rows += n
+			if err != nil {
+				return rows, fmt.Errorf("move the %s of %s: %w", className, at.Format(time.DateOnly), err)
 			}
-			if m.Tell != nil {
-				m.Tell(name, at, n)
+			if m.OnDayDone != nil {
+				m.OnDayDone(className, at, n)
 			}
 		}
 	}
 	return rows, nil
 }
 
-func (m *Move) day(ctx context.Context, class event.Class, name string, day time.Time, p *plan, check *bool) (rows uint64, err error) {
+// moveDay moves one day in chunks of whole minutes, each with about chunkRows rows, and saves a checkpoint after each.
+// *dedupe applies only to the first chunk, which an earlier run may have moved in part.
+func (m *Move) moveDay(
+	ctx context.Context, class event.Class, className string, day time.Time, checkpoint *moveCheckpoint, dedupe *bool,
+) (rows uint64, err error) {
 	begin, end := day, day.Add(24*time.Hour)
-	if done := p.Done[name]; done.After(begin) {
+	if done := checkpoint.Done[className]; done.After(begin) {
 		begin = done
 	}
 	if !begin.Before(end) {
 		return 0, nil
 	}
-	minutes, err := m.From.Histogram(ctx, class, victorialogs.Query{Query: wanted(class), Start: begin, End: end}, time.Minute, 0)
+	minutes, err := m.From.Histogram(ctx, class, victorialogs.Query{Query: moveFilter(class), Start: begin, End: end},
+		time.Minute, 0)
 	if err != nil {
 		return 0, err
 	}
@@ -98,45 +108,56 @@ func (m *Move) day(ctx context.Context, class event.Class, name string, day time
 		count += minutes[i].Count
 		next := end
 		if i+1 < len(minutes) {
-			if next = minutes[i].At.Add(time.Minute); count < chunkRows {
+			next = minutes[i].At.Add(time.Minute)
+			if count < chunkRows {
 				continue
 			}
 		}
-		n, err := m.chunk(ctx, class, begin, next, *check)
-		if rows += n; err != nil {
+		n, err := m.moveChunk(ctx, class, begin, next, *dedupe)
+		rows += n
+		if err != nil {
 			return rows, err
 		}
-		*check, begin, count = false, next, 0
-		if err := m.note(p, name, next); err != nil {
+		*dedupe = false
+		begin = next
+		count = 0
+		if err := m.saveCheckpoint(checkpoint, className, next); err != nil {
 			return rows, err
 		}
 	}
-	return rows, m.note(p, name, end)
+	return rows, m.saveCheckpoint(checkpoint, className, end)
 }
 
-func (m *Move) note(p *plan, name string, done time.Time) error {
-	p.Done[name] = done
-	text, err := json.Marshal(p)
+// saveCheckpoint records that the class has been moved up to the time done.
+func (m *Move) saveCheckpoint(checkpoint *moveCheckpoint, className string, done time.Time) error {
+	checkpoint.Done[className] = done
+	text, err := json.Marshal(checkpoint)
 	if err != nil {
 		return err
 	}
-	return durable.WriteFile(filepath.Join(m.Dir, planFile), text, 0o600)
+	return durable.WriteFile(filepath.Join(m.Dir, checkpointFile), text, 0o600)
 }
 
-// chunk moves what lies between two moments; with check, what the cluster lacks of it.
-func (m *Move) chunk(ctx context.Context, class event.Class, from, to time.Time, check bool) (rows uint64, err error) {
-	q, has := victorialogs.Query{Query: wanted(class) + " | delete _stream, _stream_id", Start: from, End: to}, map[uint64]bool{}
-	number := func(r victorialogs.Row) uint64 {
+// moveChunk moves the events between from and to. With dedupe, it skips those that the cluster already has.
+func (m *Move) moveChunk(
+	ctx context.Context, class event.Class, from, to time.Time, dedupe bool,
+) (rows uint64, err error) {
+	q := victorialogs.Query{Query: moveFilter(class) + " | delete _stream, _stream_id", Start: from, End: to}
+	inCluster := map[uint64]bool{}
+	sequenceOf := func(r victorialogs.Row) uint64 {
 		n, _ := strconv.ParseUint(r.Get("event.sequence"), 10, 64)
 		return n
 	}
-	if check {
+	if dedupe {
 		if err := m.To.Flush(ctx, class); err != nil {
 			return 0, err
 		}
-		there := q
-		there.Query = fmt.Sprintf("{%s=%q} | fields event.sequence", event.Node, m.Node)
-		if err := m.To.Query(ctx, class, there, func(r victorialogs.Row) error { has[number(r)] = true; return nil }); err != nil {
+		targetQuery := q
+		targetQuery.Query = fmt.Sprintf("{%s=%q} | fields event.sequence", event.Node, m.Node)
+		if err := m.To.Query(ctx, class, targetQuery, func(r victorialogs.Row) error {
+			inCluster[sequenceOf(r)] = true
+			return nil
+		}); err != nil {
 			return 0, err
 		}
 	}
@@ -145,18 +166,19 @@ func (m *Move) chunk(ctx context.Context, class event.Class, from, to time.Time,
 	send := func() error {
 		err := m.To.Copy(ctx, class, batch)
 		rows += uint64(len(batch))
-		batch, size = batch[:0], 0
+		batch = batch[:0]
+		size = 0
 		return err
 	}
 	err = m.From.Query(ctx, class, q, func(r victorialogs.Row) error {
-		if has[number(r)] {
+		if inCluster[sequenceOf(r)] {
 			return nil
 		}
 		batch = append(batch, r)
 		for _, v := range r {
 			size += len(v.Name) + len(v.Text)
 		}
-		if len(batch) >= batchRows || size >= batchSize {
+		if len(batch) >= batchRows || size >= batchBytes {
 			return send()
 		}
 		return nil

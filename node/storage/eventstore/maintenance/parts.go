@@ -16,21 +16,22 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// Names in a storage.
+// File names in a storage directory.
 const (
-	partitions = "data/partitions"
-	partsFile  = "parts.json"
-	aboutFile  = "metadata.json"
-	sourcesDir = "sources"
-	dayForm    = "20060102"
+	partitionsDir = "data/partitions"
+	partsFile     = "parts.json"
+	metadataFile  = "metadata.json"
+	sourcesDir    = "sources"
+	dayLayout     = "20060102"
 )
 
-// halves are the directories of a day that hold parts: the events, and which streams there are.
-func halves() []string { return []string{"datadb", "indexdb"} }
+// partDirs returns the subdirectories of a day that hold parts: the events, and the index of streams. A part is an
+// immutable directory of files that the storage engine has written.
+func partDirs() []string { return []string{"datadb", "indexdb"} }
 
 // Days lists the days that a storage has, the oldest first.
 func Days(dir string) ([]string, error) {
-	entries, err := os.ReadDir(filepath.Join(dir, partitions))
+	entries, err := os.ReadDir(filepath.Join(dir, partitionsDir))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
@@ -39,42 +40,42 @@ func Days(dir string) ([]string, error) {
 	}
 	var days []string
 	for _, e := range entries {
-		if _, err := time.Parse(dayForm, e.Name()); err == nil && e.IsDir() {
+		if _, err := time.Parse(dayLayout, e.Name()); err == nil && e.IsDir() {
 			days = append(days, e.Name())
 		}
 	}
 	return days, nil
 }
 
-func dayPath(dir, day string) string { return filepath.Join(dir, partitions, day) }
+func dayPath(dir, day string) string { return filepath.Join(dir, partitionsDir, day) }
 
-// parts lists the parts of a day by their path below it: datadb/18A2….
-func parts(day string) (list []string, err error) {
-	for _, half := range halves() {
-		text, err := os.ReadFile(filepath.Join(day, half, partsFile))
+// listParts lists the parts of a day by their path relative to the day's directory, such as datadb/18A2….
+func listParts(dayDir string) (list []string, err error) {
+	for _, partDir := range partDirs() {
+		text, err := os.ReadFile(filepath.Join(dayDir, partDir, partsFile))
 		if errors.Is(err, fs.ErrNotExist) {
-			continue // the engine was stopped while it began the day
+			continue // the engine was stopped while it was creating the day
 		}
 		var names []string
 		if err == nil {
 			err = json.Unmarshal(text, &names)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("list the parts of %s: %w", day, err)
+			return nil, fmt.Errorf("list the parts of %s: %w", dayDir, err)
 		}
 		for _, n := range names {
 			if n != filepath.Base(n) {
-				return nil, fmt.Errorf("list the parts of %s: %q is no name", day, n)
+				return nil, fmt.Errorf("list the parts of %s: %q is not a valid name", dayDir, n)
 			}
-			list = append(list, half+"/"+n)
+			list = append(list, partDir+"/"+n)
 		}
 	}
 	slices.Sort(list)
 	return list, nil
 }
 
-// files lists the files of a part by name.
-func files(part string) ([]string, error) {
+// listFiles returns the names of a part's files, sorted.
+func listFiles(part string) ([]string, error) {
 	entries, err := os.ReadDir(part)
 	if err != nil {
 		return nil, err
@@ -82,16 +83,16 @@ func files(part string) ([]string, error) {
 	var names []string
 	for _, e := range entries {
 		if !e.Type().IsRegular() {
-			return nil, fmt.Errorf("%s holds %s, which is no file", part, e.Name())
+			return nil, fmt.Errorf("%s holds %s, which is not a file", part, e.Name())
 		}
 		names = append(names, e.Name())
 	}
 	return names, nil
 }
 
-// digest is the SM3 over names, lengths and contents of a part's files.
-func digest(part string) (sum string, size int64, err error) {
-	names, err := files(part)
+// partDigest returns the SM3 digest of the names, lengths and contents of a part's files, and their total size.
+func partDigest(part string) (sum string, size int64, err error) {
+	names, err := listFiles(part)
 	if err != nil {
 		return "", 0, err
 	}
@@ -114,62 +115,64 @@ func digest(part string) (sum string, size int64, err error) {
 	return fmt.Sprintf("%x", h.Sum(nil)), size, nil
 }
 
-// about is what the engine says of a part with events.
-type about struct {
+// partMetadata is the content of the engine's metadata.json for a part that holds events.
+type partMetadata struct {
 	RowsCount                  uint64
-	CompressedSizeBytes        int64 // of all its other files
+	CompressedSizeBytes        int64 // total size of the part's other files
 	MinTimestamp, MaxTimestamp int64
 }
 
-func readAbout(part string) (a about, err error) {
-	text, err := os.ReadFile(filepath.Join(part, aboutFile))
+func readMetadata(part string) (meta partMetadata, err error) {
+	text, err := os.ReadFile(filepath.Join(part, metadataFile))
 	if err == nil {
-		err = json.Unmarshal(text, &a)
+		err = json.Unmarshal(text, &meta)
 	}
-	return a, err
+	return meta, err
 }
 
-// holdsEvents tells a part with events from one that lists streams.
+// holdsEvents reports whether a part holds events, as opposed to the index of streams.
 func holdsEvents(part string) bool { return strings.HasPrefix(part, "datadb/") }
 
-// checkSize is what can be checked of a part with events that nobody has signed yet: that it is as long as it says.
+// checkSize verifies that a part with events has the size that its metadata gives. This is the only check possible
+// before the part is signed.
 func checkSize(part string) error {
-	a, err := readAbout(part)
+	meta, err := readMetadata(part)
 	if err != nil {
 		return err
 	}
-	names, err := files(part)
+	names, err := listFiles(part)
 	var size int64
 	for _, name := range names {
 		info, err := os.Stat(filepath.Join(part, name))
 		if err != nil {
 			return err
 		}
-		if name != aboutFile {
+		if name != metadataFile {
 			size += info.Size()
 		}
 	}
-	if err == nil && size != a.CompressedSizeBytes {
-		return fmt.Errorf("it has %d bytes, and was written with %d", size, a.CompressedSizeBytes)
+	if err == nil && size != meta.CompressedSizeBytes {
+		return fmt.Errorf("it has %d bytes, and was written with %d", size, meta.CompressedSizeBytes)
 	}
 	return err
 }
 
-// writeParts tells the engine which parts a day has: those that list streams first, for events without their stream are not found.
-func writeParts(day string, list []string) error {
-	for _, half := range slices.Backward(halves()) {
+// writeParts writes the engine's lists of a day's parts. The index list is written first, because events cannot be
+// found without their stream's index entry.
+func writeParts(dayDir string, list []string) error {
+	for _, partDir := range slices.Backward(partDirs()) {
 		names := []string{}
 		for _, p := range list {
-			if name, ours := strings.CutPrefix(p, half+"/"); ours {
+			if name, ours := strings.CutPrefix(p, partDir+"/"); ours {
 				names = append(names, name)
 			}
 		}
 		text, err := json.Marshal(names)
 		if err == nil {
-			err = os.MkdirAll(filepath.Join(day, half), 0o700)
+			err = os.MkdirAll(filepath.Join(dayDir, partDir), 0o700)
 		}
 		if err == nil {
-			err = durable.WriteFile(filepath.Join(day, half, partsFile), text, 0o600)
+			err = durable.WriteFile(filepath.Join(dayDir, partDir, partsFile), text, 0o600)
 		}
 		if err != nil {
 			return err

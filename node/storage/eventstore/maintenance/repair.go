@@ -16,113 +16,127 @@ import (
 	"fengsui/federation/durable"
 )
 
-// repairBytes bounds what one Repair reads of files that were written after their part was finished.
-const repairBytes = 256 << 20
+// maxRepairReadBytes limits how much one Repair reads of files that were modified after their part was finished.
+const maxRepairReadBytes = 256 << 20
 
 var (
-	namedPart = regexp.MustCompile(`partitions/(\d{8})/((?:datadb|indexdb)/[0-9A-F]{16})`)
-	noDamage  = regexp.MustCompile(`no space|quota|too many open files|permission denied|cannot allocate|read-only file system|cannot (create|write|flush|remove|sync)`)
+	partPathPattern      = regexp.MustCompile(`partitions/(\d{8})/((?:datadb|indexdb)/[0-9A-F]{16})`)
+	resourceErrorPattern = regexp.MustCompile(`no space|quota|too many open files|permission denied|cannot allocate|read-only file system|cannot (create|write|flush|remove|sync)`)
 )
 
-// Repaired is damage that Repair has dealt with.
+// Repaired describes damage that Repair has handled.
 type Repaired struct {
-	Path  string // of the part or the list of parts
-	Aside string // where it lies now; "" if nothing was left of it
-	Why   string
+	Path           string // of the part or the list of parts
+	QuarantinePath string // its path in quarantine; "" if nothing was left of it
+	Why            string
 }
 
-// Repair puts aside what would end the engine of a storage at every start or query. It looks at sizes and times, and reads only files that were written
-// after their part. lastWords is what the engine said when it ended by itself: a part named there is damaged too. It does nothing while an engine runs.
-func Repair(ctx context.Context, dir, lastWords string, signed Signed) (done []Repaired, err error) {
+// Repair quarantines the parts that would crash the engine at every start or query. It checks sizes and modification
+// times, and reads only files that were modified after their part was finished. crashOutput is the engine's output from
+// its last crash; a part named there also counts as damaged. Repair does nothing while an engine is running.
+func Repair(ctx context.Context, dir, crashOutput string, verify VerifyFunc) (done []Repaired, err error) {
 	release, free := lockEngine(filepath.Join(dir, "data", "flock.lock"))
 	if !free {
 		return nil, nil
 	}
 	defer release()
 	days, err := Days(dir)
-	r := &repair{dir: dir, signed: signed, left: repairBytes}
-	if m := namedPart.FindStringSubmatch(lastWords); m != nil && !noDamage.MatchString(lastWords) {
-		r.blamed = m[1] + "/" + m[2]
+	r := &repair{dir: dir, verify: verify, readBudget: maxRepairReadBytes}
+	// A crash for lack of space, memory or permissions does not mean that the named part is damaged.
+	if m := partPathPattern.FindStringSubmatch(crashOutput); m != nil &&
+		!resourceErrorPattern.MatchString(crashOutput) {
+		r.crashPart = m[1] + "/" + m[2]
 	}
 	for _, day := range slices.Backward(days) {
 		if ctx.Err() != nil {
 			break
 		}
-		err = errors.Join(err, r.day(ctx, day))
+		err = errors.Join(err, r.repairDay(ctx, day))
 	}
 	return r.done, err
 }
 
 type repair struct {
-	dir    string
-	signed Signed
-	blamed string // day/part
-	left   int64
-	done   []Repaired
+	dir        string
+	verify     VerifyFunc
+	crashPart  string // day/part
+	readBudget int64
+	done       []Repaired
 }
 
-func (r *repair) day(ctx context.Context, day string) error {
+func (r *repair) repairDay(ctx context.Context, day string) error {
 	path := dayPath(r.dir, day)
-	for _, half := range halves() {
-		if err := r.relist(day, half); err != nil {
+	for _, partDir := range partDirs() {
+		if err := r.rebuildPartList(day, partDir); err != nil {
 			return err
 		}
 	}
-	list, err := parts(path)
+	list, err := listParts(path)
 	if err != nil {
 		return err
 	}
-	for _, part := range slices.Backward(list) { // the index first: without it the whole day goes
-		why := r.check(day, part)
-		if why == nil {
+	for _, part := range slices.Backward(list) { // the index first: without it the whole day is quarantined
+		damageErr := r.check(day, part)
+		if damageErr == nil {
 			continue
 		}
-		found := Repaired{Path: filepath.Join(path, part), Why: why.Error()}
-		if _, gone := os.Stat(found.Path); errors.Is(gone, fs.ErrNotExist) {
-			if err := os.MkdirAll(found.Path, 0o700); err != nil { // so that it goes the way of the others
+		found := Repaired{Path: filepath.Join(path, part), Why: damageErr.Error()}
+		if _, statErr := os.Stat(found.Path); errors.Is(statErr, fs.ErrNotExist) {
+			// Create an empty directory, so that a missing part is quarantined like any other.
+			if err := os.MkdirAll(found.Path, 0o700); err != nil {
 				return err
 			}
 		}
 		if earlier := filepath.Join(r.dir, "quarantine", day); !holdsEvents(part) {
-			_ = os.Rename(earlier, earlier+"-"+time.Now().UTC().Format("20060102T150405")) // there is seldom one
+			// A damaged index part moves the whole day to quarantine. Rename any earlier quarantined copy of the day
+			// first; usually there is none, so the error is ignored.
+			_ = os.Rename(earlier, earlier+"-"+time.Now().UTC().Format("20060102T150405"))
 		}
-		if found.Aside, err = Quarantine(ctx, r.dir, nil, Damage{Day: day, Part: part}); err != nil {
+		found.QuarantinePath, err = Quarantine(ctx, r.dir, nil, Damage{Day: day, Part: part})
+		if err != nil {
 			return err
 		}
-		if r.done = append(r.done, found); !holdsEvents(part) {
+		r.done = append(r.done, found)
+		if !holdsEvents(part) {
 			break
 		}
 	}
 	return nil
 }
 
-// relist writes a lost list of parts again, from the whole parts that are there.
-func (r *repair) relist(day, half string) error {
-	dir := filepath.Join(dayPath(r.dir, day), half)
+// rebuildPartList rewrites a lost list of parts from the intact parts on disk.
+func (r *repair) rebuildPartList(day, partDir string) error {
+	dir := filepath.Join(dayPath(r.dir, day), partDir)
 	text, err := os.ReadFile(filepath.Join(dir, partsFile))
+	// Return if the list is valid, or cannot be read for another reason. Only a missing or malformed list is rebuilt.
 	if err != nil && !errors.Is(err, fs.ErrNotExist) || err == nil && json.Unmarshal(text, new([]string)) == nil {
 		return err
 	}
 	names := []string{}
-	entries, _ := os.ReadDir(dir) // the engine may have been stopped while it began the day
+	entries, _ := os.ReadDir(dir) // the engine may have been stopped while it was creating the day
 	for _, e := range entries {
-		if e.IsDir() && r.check(day, half+"/"+e.Name()) == nil {
+		if e.IsDir() && r.check(day, partDir+"/"+e.Name()) == nil {
 			names = append(names, e.Name())
 		}
 	}
+	// The list is missing, but there are no parts to list.
 	if err != nil && len(names) == 0 {
 		return nil
 	}
-	if text, err = json.Marshal(names); err != nil {
+	text, err = json.Marshal(names)
+	if err != nil {
 		return err
 	}
-	r.done = append(r.done, Repaired{Path: filepath.Join(dir, partsFile), Why: "the list of parts was lost and is made anew"})
+	r.done = append(r.done, Repaired{
+		Path: filepath.Join(dir, partsFile),
+		Why:  "the list of parts was lost and is made anew",
+	})
 	return durable.WriteFile(filepath.Join(dir, partsFile), text, 0o600)
 }
 
-// check says what is wrong with a part. What the operating system refuses is no damage.
+// check returns an error if a part is damaged. File system errors other than a missing file do not count as damage.
 func (r *repair) check(day, part string) error {
-	if r.blamed == day+"/"+part {
+	if r.crashPart == day+"/"+part {
 		return errors.New("the engine cannot read it")
 	}
 	err := r.inspect(day, part)
@@ -132,46 +146,54 @@ func (r *repair) check(day, part string) error {
 	return err
 }
 
+// inspect checks a part's size against its metadata. If the directory or a file was modified more than a second after
+// the metadata, inspect also checks the content, within the read budget. It compares a signed part with its digest, and
+// searches the modified files of an unsigned part for runs of zeros.
 func (r *repair) inspect(day, part string) error {
 	path := filepath.Join(dayPath(r.dir, day), part)
-	a, err := readAbout(path)
+	meta, err := readMetadata(path)
 	if err != nil {
 		return err
 	}
-	finished, err := os.Stat(filepath.Join(path, aboutFile))
+	metaInfo, err := os.Stat(filepath.Join(path, metadataFile))
 	if err != nil {
 		return err
 	}
-	names, err := files(path)
+	names, err := listFiles(path)
 	if err != nil {
 		return err
 	}
 	var size int64
-	var later []string
+	var modifiedLater []string
 	for _, name := range append(names, ".") {
 		info, err := os.Stat(filepath.Join(path, name))
 		if err != nil {
 			return err
 		}
-		if name != aboutFile && name != "." {
+		if name != metadataFile && name != "." {
 			size += info.Size()
 		}
-		if info.ModTime().Sub(finished.ModTime()) > time.Second {
-			later = append(later, name)
+		if info.ModTime().Sub(metaInfo.ModTime()) > time.Second {
+			modifiedLater = append(modifiedLater, name)
 		}
 	}
-	if holdsEvents(part) && size != a.CompressedSizeBytes {
-		return fmt.Errorf("it has %d bytes, and was written with %d", size, a.CompressedSizeBytes)
+	if holdsEvents(part) && size != meta.CompressedSizeBytes {
+		return fmt.Errorf("it has %d bytes, and was written with %d", size, meta.CompressedSizeBytes)
 	}
-	if len(later) == 0 || size > r.left {
+	if len(modifiedLater) == 0 || size > r.readBudget {
 		return nil
 	}
-	r.left -= size
-	if known, _ := manifest(r.dir, day, r.signed); known[part] != "" { // without a good manifest it counts as unsigned
-		return new(Findings).check(path, part, known[part])
+	r.readBudget -= size
+	// without a valid manifest the part counts as unsigned
+	if digests, _ := readManifest(r.dir, day, r.verify); digests[part] != "" {
+		// Only the error is needed, so the counts in Findings are discarded.
+		return new(Findings).check(path, part, digests[part])
 	}
-	for _, name := range later {
-		if b, _ := os.ReadFile(filepath.Join(path, name)); len(b) >= 8 && bytes.Contains(b, make([]byte, min(len(b), 512))) {
+	// A file counts as zeroed if it has 512 zero bytes in a row, or if it is shorter, has at least 8 bytes, and is all
+	// zeros.
+	for _, name := range modifiedLater {
+		if b, _ := os.ReadFile(filepath.Join(path,
+			name)); len(b) >= 8 && bytes.Contains(b, make([]byte, min(len(b), 512))) {
 			return fmt.Errorf("%s is zeroed", name)
 		}
 	}

@@ -20,18 +20,21 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// Restore brings back the days of a backup that the storage has not and, while no engine runs, what it lacks of the others. What is damaged in
-// the backup is named and keeps nothing else back.
-func Restore(ctx context.Context, from, dir, name string, engine Engine, vault sealfile.Vault) (out Copied, err error) {
+// Restore restores the days of a backup that the storage lacks. If no engine is running, it also adds missing parts to
+// existing days. Damaged items in the backup are reported, and do not prevent the rest from being restored.
+func Restore(
+	ctx context.Context, from, dir, storageName string, engine Engine, vault sealfile.Vault,
+) (out CopySummary, err error) {
 	entries, err := os.ReadDir(from)
 	if err != nil {
 		return out, fmt.Errorf("read the backup: %w", err)
 	}
 	for _, e := range entries {
+		// An earlier backup of a day that Backup kept is named day.timestamp.
 		day, _, _ := strings.Cut(e.Name(), ".")
-		n, err := readNote(filepath.Join(from, e.Name()), name, day, vault)
+		index, err := readDayIndex(filepath.Join(from, e.Name()), storageName, day, vault)
 		if !e.IsDir() || errors.Is(err, fs.ErrNotExist) {
-			continue // a copy that was interrupted, or no day
+			continue // an interrupted backup, or not a day
 		}
 		if _, newer := errors.AsType[*format.NewerError](err); newer {
 			return out, err
@@ -40,119 +43,135 @@ func Restore(ctx context.Context, from, dir, name string, engine Engine, vault s
 			out.Damaged = append(out.Damaged, fmt.Sprintf("%s: %v", e.Name(), err))
 			continue
 		}
-		if _, err := os.Stat(dayPath(dir, day)); err == nil && engine != nil { // it would have to be closed, and the engine drops what comes for such a day
+		// A running engine cannot gain parts for an existing day. The day would have to be detached, and the engine
+		// drops events for a detached day.
+		if _, err := os.Stat(dayPath(dir, day)); err == nil && engine != nil {
 			out.Skipped = append(out.Skipped, day)
 			continue
 		}
-		fresh, foreign := filepath.Join(dir, "restored", day), false
+		stagingDir := filepath.Join(dir, "restored", day)
+		disjoint := false
 		if err = ctx.Err(); err == nil {
-			err = unpackDay(filepath.Join(from, e.Name()), fresh, name, day, n, vault, &out)
+			err = unpackDay(filepath.Join(from, e.Name()), stagingDir, storageName, day, index, vault, &out)
 		}
 		if err == nil {
-			foreign, err = addSources(dir, day, n.Sources)
+			// A day's sources are the storages that its events came from. Days with disjoint sources share no event.
+			disjoint, err = addSources(dir, day, index.Sources)
 		}
 		if err == nil {
-			err = bringIn(fresh, dayPath(dir, day), foreign, &out)
+			err = mergeDay(stagingDir, dayPath(dir, day), disjoint, &out)
 		}
 		if err == nil && engine != nil {
 			err = engine.Attach(ctx, day)
 		}
 		if err != nil {
-			return out, fmt.Errorf("bring back the events of %s: %w", day, err)
+			return out, fmt.Errorf("restore the events of %s: %w", day, err)
 		}
 	}
 	return out, nil
 }
 
-// bringIn makes an unpacked day the store's. Where that has the day already, such as that of a disaster, it gains all parts of a foreign storage, and
-// otherwise those from whose hours it has nothing: no event comes twice.
-func bringIn(fresh, day string, foreign bool, out *Copied) error {
-	offered, err := parts(fresh)
+// mergeDay moves an unpacked day into the store. The store may already have that day, for example the day of a
+// disaster. It then gains all parts if the sources are disjoint, and otherwise only the parts whose time range overlaps
+// none of its own, so that no event is duplicated.
+func mergeDay(stagingDir, dayDir string, disjoint bool, out *CopySummary) error {
+	candidates, err := listParts(stagingDir)
 	if err != nil {
 		return err
 	}
-	if _, err := os.Stat(day); errors.Is(err, fs.ErrNotExist) {
-		out.Days, out.Parts = out.Days+1, out.Parts+len(offered)
-		if err := os.MkdirAll(filepath.Dir(day), 0o700); err != nil {
+	if _, err := os.Stat(dayDir); errors.Is(err, fs.ErrNotExist) {
+		out.Days = out.Days + 1
+		out.Parts = out.Parts + len(candidates)
+		if err := os.MkdirAll(filepath.Dir(dayDir), 0o700); err != nil {
 			return err
 		}
-		return durable.Move(fresh, day)
+		return durable.Move(stagingDir, dayDir)
 	}
-	have, err := parts(day)
+	have, err := listParts(dayDir)
 	if err != nil {
 		return err
 	}
-	offered = slices.DeleteFunc(offered, func(p string) bool { return slices.Contains(have, p) })
-	gained := slices.DeleteFunc(slices.Clone(offered), func(p string) bool { return !foreign && holdsEvents(p) && overlaps(filepath.Join(fresh, p), day, have) })
-	if len(gained) < len(offered) {
-		out.Skipped = append(out.Skipped, filepath.Base(day))
+	candidates = slices.DeleteFunc(candidates, func(p string) bool { return slices.Contains(have, p) })
+	added := slices.DeleteFunc(slices.Clone(candidates), func(p string) bool {
+		return !disjoint && holdsEvents(p) && overlaps(filepath.Join(stagingDir, p), dayDir, have)
+	})
+	if len(added) < len(candidates) {
+		out.Skipped = append(out.Skipped, filepath.Base(dayDir))
 	}
-	if slices.ContainsFunc(gained, holdsEvents) {
-		for _, p := range gained {
-			if err := errors.Join(os.RemoveAll(filepath.Join(day, p)), durable.Move(filepath.Join(fresh, p), filepath.Join(day, p))); err != nil {
+	if slices.ContainsFunc(added, holdsEvents) {
+		for _, p := range added {
+			if err := errors.Join(os.RemoveAll(filepath.Join(dayDir, p)),
+				durable.Move(filepath.Join(stagingDir, p), filepath.Join(dayDir, p))); err != nil {
 				return err
 			}
 		}
-		if err := writeParts(day, append(have, gained...)); err != nil {
+		if err := writeParts(dayDir, append(have, added...)); err != nil {
 			return err
 		}
-		out.Days, out.Parts = out.Days+1, out.Parts+len(gained)
+		out.Days = out.Days + 1
+		out.Parts = out.Parts + len(added)
 	}
-	return os.RemoveAll(fresh)
+	return os.RemoveAll(stagingDir)
 }
 
-// overlaps tells whether one of a day's parts may hold events of another part.
-func overlaps(part, day string, have []string) bool {
-	a, err := readAbout(part)
+// overlaps reports whether any of the day's parts in have may hold the same events as part.
+func overlaps(part, dayDir string, have []string) bool {
+	a, err := readMetadata(part)
 	return err != nil || slices.ContainsFunc(have, func(p string) bool {
-		b, err := readAbout(filepath.Join(day, p))
+		b, err := readMetadata(filepath.Join(dayDir, p))
 		return holdsEvents(p) && (err != nil || a.MinTimestamp <= b.MaxTimestamp && b.MinTimestamp <= a.MaxTimestamp)
 	})
 }
 
-func unpackDay(from, fresh, name, day string, n note, vault sealfile.Vault, out *Copied) error {
-	if err := os.RemoveAll(fresh); err != nil {
+// unpackDay decrypts the parts of a day into stagingDir. It leaves out damaged parts and reports them in out.
+func unpackDay(
+	from, stagingDir, storageName, day string, index dayIndex, vault sealfile.Vault, out *CopySummary,
+) error {
+	if err := os.RemoveAll(stagingDir); err != nil {
 		return err
 	}
-	var whole []string
-	for _, p := range slices.Sorted(maps.Keys(n.Parts)) {
-		half, part, ok := strings.Cut(p, "/")
-		if !ok || !slices.Contains(halves(), half) || part != filepath.Base(part) {
-			return fmt.Errorf("%q is no part", p)
+	var intact []string
+	for _, p := range slices.Sorted(maps.Keys(index.Parts)) {
+		partDir, part, ok := strings.Cut(p, "/")
+		if !ok || !slices.Contains(partDirs(), partDir) || part != filepath.Base(part) {
+			return fmt.Errorf("%q is not a part", p)
 		}
-		size, err := unpack(filepath.Join(from, half+"-"+part+sealedEnd), filepath.Join(fresh, p), vault, purpose(name, day, p))
+		size, err := unpackPart(filepath.Join(from, partDir+"-"+part+encryptedSuffix), filepath.Join(stagingDir, p),
+			vault, encryptionPurpose(storageName, day, p))
 		if err == nil {
-			whole, out.Bytes = append(whole, p), out.Bytes+size
+			intact = append(intact, p)
+			out.Bytes = out.Bytes + size
 			continue
 		}
-		if gone := os.RemoveAll(filepath.Join(fresh, p)); gone != nil || errors.Is(err, syscall.ENOSPC) { // no fault of the backup
-			return errors.Join(err, gone)
+		// A full disk or a failed removal is a local failure, not damage in the backup.
+		if removeErr := os.RemoveAll(filepath.Join(stagingDir, p)); removeErr != nil || errors.Is(err, syscall.ENOSPC) {
+			return errors.Join(err, removeErr)
 		}
 		out.Damaged = append(out.Damaged, fmt.Sprintf("%s %s: %v", day, p, err))
 	}
-	return writeParts(fresh, whole)
+	return writeParts(stagingDir, intact)
 }
 
-func read(path string, vault sealfile.Vault, what string) ([]byte, error) {
+func readEncrypted(path string, vault sealfile.Vault, purpose string) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
 	defer f.Close()
-	r, err := vault.Unseal(bufio.NewReader(f), what)
+	r, err := vault.Unseal(bufio.NewReader(f), purpose)
 	if err != nil {
 		return nil, err
 	}
 	return io.ReadAll(r)
 }
 
-func unpack(path, to string, vault sealfile.Vault, what string) (size int64, err error) {
+func unpackPart(path, to string, vault sealfile.Vault, purpose string) (size int64, err error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return 0, err
 	}
 	defer f.Close()
-	r, err := vault.Unseal(bufio.NewReaderSize(f, 256<<10), what)
+	r, err := vault.Unseal(bufio.NewReaderSize(f, 256<<10), purpose)
 	if err == nil {
 		err = os.MkdirAll(to, 0o700)
 	}
@@ -168,7 +187,7 @@ func unpack(path, to string, vault sealfile.Vault, what string) (size int64, err
 			return size, err
 		}
 		if h.Name != filepath.Base(h.Name) {
-			return size, fmt.Errorf("%q is no file of a part", h.Name)
+			return size, fmt.Errorf("%q is not a file of a part", h.Name)
 		}
 		out, err := os.OpenFile(filepath.Join(to, h.Name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 		if err != nil {

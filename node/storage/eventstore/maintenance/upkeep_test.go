@@ -42,7 +42,13 @@ func open(t *testing.T, dir string) (s *victorialogs.Store, stop func()) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s, err = victorialogs.New(victorialogs.Config{Node: node, Dir: dir, Command: []string{self, engineWord}, MinFree: 1 << 20, Logger: slog.New(slog.DiscardHandler)}); err != nil {
+	if s, err = victorialogs.New(victorialogs.Config{
+		Node:    node,
+		Dir:     dir,
+		Command: []string{self, engineWord},
+		MinFree: 1 << 20,
+		Logger:  slog.New(slog.DiscardHandler),
+	}); err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
@@ -83,7 +89,8 @@ func filled(t *testing.T) (dir string, today time.Time) {
 	var e event.Event
 	for day := range 3 {
 		for i := range lines / 3 {
-			e.Reset("sshd", today.Truncate(24*time.Hour).Add(-time.Duration(day)*24*time.Hour+time.Duration(i)*time.Millisecond))
+			e.Reset("sshd",
+				today.Truncate(24*time.Hour).Add(-time.Duration(day)*24*time.Hour+time.Duration(i)*time.Millisecond))
 			e.Str(event.Message, fmt.Sprintf("day %d line %d", day, i))
 			b.Add(&e)
 		}
@@ -112,15 +119,16 @@ func signed(text, signature []byte) error {
 func TestDamageIsFoundNamedAndPutAside(t *testing.T) {
 	root, today := filled(t)
 	dir := filepath.Join(root, "logs")
-	if err := Attest(t.Context(), dir, today.Add(26*time.Hour), sign, signed); err != nil {
+	if err := SignDays(t.Context(), dir, today.Add(26*time.Hour), sign, signed); err != nil {
 		t.Fatal(err)
 	}
 	found, err := Verify(t.Context(), dir, signed)
-	if err != nil || found.Days != 3 || found.Parts < 6 || found.Unsigned != 0 || len(found.Damaged)+len(found.Changed) != 0 {
+	if err != nil || found.Days != 3 || found.Parts < 6 || found.Unsigned != 0 ||
+		len(found.Damaged)+len(found.BadManifests) != 0 {
 		t.Fatalf("%+v, %v", found, err)
 	}
-	day := today.Add(-48 * time.Hour).Format(dayForm) // yesterday is still open for an hour after midnight
-	list, err := parts(dayPath(dir, day))
+	day := today.Add(-48 * time.Hour).Format(dayLayout) // yesterday is still open for an hour after midnight
+	list, err := listParts(dayPath(dir, day))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -133,11 +141,13 @@ func TestDamageIsFoundNamedAndPutAside(t *testing.T) {
 	if err := os.WriteFile(file, text, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if err := Attest(t.Context(), dir, today.Add(26*time.Hour), sign, signed); err != nil { // it does not sign the damage
+	// it does not sign the damage
+	if err := SignDays(t.Context(), dir, today.Add(26*time.Hour), sign, signed); err != nil {
 		t.Fatal(err)
 	}
 	found, err = Verify(t.Context(), dir, signed)
-	if err != nil || len(found.Damaged) != 1 || found.Damaged[0].Day != day || found.Damaged[0].Rows != lines/3 || found.Damaged[0].From.Format(dayForm) != day {
+	if err != nil || len(found.Damaged) != 1 || found.Damaged[0].Day != day || found.Damaged[0].Rows != lines/3 ||
+		found.Damaged[0].From.Format(dayLayout) != day {
 		t.Fatalf("%+v, %v", found, err)
 	}
 	s, stop := open(t, root)
@@ -162,7 +172,8 @@ func TestDamageIsFoundNamedAndPutAside(t *testing.T) {
 	if err := os.WriteFile(manifest, []byte(day+"\nsignature AAAA\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if found, err = Verify(t.Context(), dir, signed); err != nil || len(found.Changed) != 1 || found.Changed[0] != day {
+	if found, err = Verify(t.Context(), dir,
+		signed); err != nil || len(found.BadManifests) != 1 || found.BadManifests[0] != day {
 		t.Errorf("a forged manifest: %+v, %v", found, err)
 	}
 }
@@ -177,18 +188,19 @@ func TestABackupBringsBackWhatIsLost(t *testing.T) {
 		t.Fatalf("the engine runs: %v, %v", days, err)
 	}
 	first, err := Backup(t.Context(), filepath.Join(root, "logs"), to, "logs", days, vault)
-	if err != nil || first.Days != 3 || first.Parts < 6 || first.Had != 0 {
+	if err != nil || first.Days != 3 || first.Parts < 6 || first.AlreadyPresent != 0 {
 		t.Fatalf("%+v, %v", first, err)
 	}
 	again, err := Backup(t.Context(), filepath.Join(root, "logs"), to, "logs", days, vault)
-	if err != nil || again.Parts != 0 || again.Had != first.Parts {
+	if err != nil || again.Parts != 0 || again.AlreadyPresent != first.Parts {
 		t.Fatalf("a second one copies %+v, %v", again, err)
 	}
 	stop()
 	if found := grep(t, to, "day 1 line"); found != "" {
 		t.Errorf("%s can be read", found)
 	}
-	if left, err := filepath.Glob(filepath.Join(root, "logs", partitions, "*", "snapshots", "*")); err != nil || len(left) > 0 {
+	if left, err := filepath.Glob(filepath.Join(root, "logs", partitionsDir, "*", "snapshots",
+		"*")); err != nil || len(left) > 0 {
 		t.Errorf("frozen copies are left: %v, %v", left, err)
 	}
 	other := t.TempDir()
@@ -196,14 +208,16 @@ func TestABackupBringsBackWhatIsLost(t *testing.T) {
 	if days, err = victorialogs.OpenDays(filepath.Join(other, "logs")); err != nil || days == nil {
 		t.Fatalf("the engine runs: %v, %v", days, err)
 	}
-	if back, _ := Restore(t.Context(), to, filepath.Join(other, "logs"), "alerts", days, vault); back.Days > 0 || len(back.Damaged) != 3 {
+	if back, _ := Restore(t.Context(), to, filepath.Join(other, "logs"), "alerts", days,
+		vault); back.Days > 0 || len(back.Damaged) != 3 {
 		t.Error("logs were brought back as alerts")
 	}
 	back, err := Restore(t.Context(), to, filepath.Join(other, "logs"), "logs", days, vault)
 	if err != nil || back.Days != 3 || count(t, s) != lines {
 		t.Errorf("%+v, %v: %d lines", back, err, count(t, s))
 	}
-	if back, err = Restore(t.Context(), to, filepath.Join(other, "logs"), "logs", days, vault); err != nil || len(back.Skipped) != 3 {
+	if back, err = Restore(t.Context(), to, filepath.Join(other, "logs"), "logs", days,
+		vault); err != nil || len(back.Skipped) != 3 {
 		t.Errorf("once more: %+v, %v", back, err)
 	}
 }
@@ -223,16 +237,19 @@ func TestTheDayOfTheDisasterComesBackBesideWhatCameSince(t *testing.T) {
 		t.Fatal(err)
 	}
 	stop()
-	if hasty, err := Backup(t.Context(), filepath.Join(anew, "logs"), to, "logs", nil, vault); err != nil || len(hasty.Kept) != 1 {
+	if hasty, err := Backup(t.Context(), filepath.Join(anew, "logs"), to, "logs", nil,
+		vault); err != nil || len(hasty.Archived) != 1 {
 		t.Fatalf("a backup of the new machine, before anything is back: %+v, %v", hasty, err)
 	}
 	for _, days := range []int{3, 0} {
-		if back, err := Restore(t.Context(), to, filepath.Join(anew, "logs"), "logs", nil, vault); err != nil || back.Days != days || len(back.Skipped) > 0 {
+		if back, err := Restore(t.Context(), to, filepath.Join(anew, "logs"), "logs", nil,
+			vault); err != nil || back.Days != days || len(back.Skipped) > 0 {
 			t.Fatalf("%+v, %v", back, err)
 		}
 	}
 	s, _ = open(t, anew)
-	if old, err := s.Count(t.Context(), event.ClassLog, victorialogs.Query{Query: `{event.dataset="sshd"}`}); err != nil || old != lines || count(t, s) != lines+1 {
+	if old, err := s.Count(t.Context(), event.ClassLog,
+		victorialogs.Query{Query: `{event.dataset="sshd"}`}); err != nil || old != lines || count(t, s) != lines+1 {
 		t.Errorf("%d lines, %d of them from the backup: %v", count(t, s), old, err)
 	}
 }
@@ -247,10 +264,12 @@ func TestDamageInABackupKeepsNothingElseBackAndIsMended(t *testing.T) {
 	if err := os.Truncate(files[0], 100); err != nil {
 		t.Fatal(err)
 	}
-	if back, err := Restore(t.Context(), to, t.TempDir(), "logs", nil, vault); err != nil || back.Days != 3 || len(back.Damaged) != 1 {
+	if back, err := Restore(t.Context(), to, t.TempDir(), "logs", nil,
+		vault); err != nil || back.Days != 3 || len(back.Damaged) != 1 {
 		t.Errorf("%+v, %v", back, err)
 	}
-	if again, err := Backup(t.Context(), dir, to, "logs", nil, vault); err != nil || again.Parts != 1 || len(again.Kept) > 0 {
+	if again, err := Backup(t.Context(), dir, to, "logs", nil,
+		vault); err != nil || again.Parts != 1 || len(again.Archived) > 0 {
 		t.Errorf("the next backup: %+v, %v", again, err)
 	}
 }
@@ -258,8 +277,9 @@ func TestDamageInABackupKeepsNothingElseBackAndIsMended(t *testing.T) {
 func TestAPartCutShortIsFoundBeforeItIsSigned(t *testing.T) {
 	root, today := filled(t)
 	dir := filepath.Join(root, "logs")
-	files, _ := filepath.Glob(filepath.Join(dayPath(dir, today.Format(dayForm)), "datadb", "*", "timestamps.bin"))
-	if err := errors.Join(os.Truncate(files[0], 1), Attest(t.Context(), dir, today.Add(26*time.Hour), sign, signed)); err != nil {
+	files, _ := filepath.Glob(filepath.Join(dayPath(dir, today.Format(dayLayout)), "datadb", "*", "timestamps.bin"))
+	if err := errors.Join(os.Truncate(files[0], 1),
+		SignDays(t.Context(), dir, today.Add(26*time.Hour), sign, signed)); err != nil {
 		t.Fatal(err)
 	}
 	if found, err := Verify(t.Context(), dir, signed); err != nil || len(found.Damaged) != 1 {
@@ -304,7 +324,7 @@ func TestEventsMoveOnceHoweverOftenThatIsInterrupted(t *testing.T) {
 	m := &Move{Dir: t.TempDir(), Node: node, From: from, To: to}
 	for stops := 0; ; stops++ {
 		ctx, cancel := context.WithCancel(t.Context())
-		m.Tell = func(class string, _ time.Time, rows uint64) {
+		m.OnDayDone = func(class string, _ time.Time, rows uint64) {
 			if class == "logs" && rows > 0 && stops < 2 { // after each of the first two days
 				cancel()
 			}
@@ -318,8 +338,9 @@ func TestEventsMoveOnceHoweverOftenThatIsInterrupted(t *testing.T) {
 			t.Fatal(err)
 		}
 		if stops == 1 { // as if the note of the second day had not reached the disk
-			plan := fmt.Sprintf(`{"done":{"events":%q,"logs":%q}}`, time.Now().Format(time.RFC3339), time.Now().UTC().Truncate(24*time.Hour).Add(-24*time.Hour).Format(time.RFC3339))
-			if err := os.WriteFile(filepath.Join(m.Dir, planFile), []byte(plan), 0o600); err != nil {
+			plan := fmt.Sprintf(`{"done":{"events":%q,"logs":%q}}`, time.Now().Format(time.RFC3339),
+				time.Now().UTC().Truncate(24*time.Hour).Add(-24*time.Hour).Format(time.RFC3339))
+			if err := os.WriteFile(filepath.Join(m.Dir, checkpointFile), []byte(plan), 0o600); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -329,13 +350,14 @@ func TestEventsMoveOnceHoweverOftenThatIsInterrupted(t *testing.T) {
 	}
 	all := func(s *victorialogs.Store) map[string]string {
 		out := map[string]string{}
-		if err := s.Query(t.Context(), event.ClassLog, victorialogs.Query{Query: "* | delete _stream, _stream_id"}, func(r victorialogs.Row) error {
-			if out[r.Get("event.sequence")] != "" {
-				t.Errorf("event %s is there twice", r.Get("event.sequence"))
-			}
-			out[r.Get("event.sequence")] = fmt.Sprint(r.Get("_time"), r.Get("_msg"), len(r))
-			return nil
-		}); err != nil {
+		if err := s.Query(t.Context(), event.ClassLog, victorialogs.Query{Query: "* | delete _stream, _stream_id"},
+			func(r victorialogs.Row) error {
+				if out[r.Get("event.sequence")] != "" {
+					t.Errorf("event %s is there twice", r.Get("event.sequence"))
+				}
+				out[r.Get("event.sequence")] = fmt.Sprint(r.Get("_time"), r.Get("_msg"), len(r))
+				return nil
+			}); err != nil {
 			t.Fatal(err)
 		}
 		return out

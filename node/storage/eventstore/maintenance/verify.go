@@ -18,19 +18,19 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// Label says what a node signs of its store.
+// Label is the signature label of the event store's manifests.
 const Label gmcrypto.Label = "fengsui event store v1"
 
-// Sign signs what is said of a day; Signed checks that.
+// SignFunc signs the manifest of a day, and VerifyFunc checks such a signature.
 type (
-	Sign   func(text []byte) ([]byte, error)
-	Signed func(text, signature []byte) error
+	SignFunc   func(text []byte) ([]byte, error)
+	VerifyFunc func(text, signature []byte) error
 )
 
 var errManifest = errors.New("its manifest is not as the node signed it")
 
-// manifest is what was said of the parts of a day: their digests.
-func manifest(dir, day string, signed Signed) (map[string]string, error) {
+// readManifest verifies the manifest of a day, and returns the digests of its parts by name.
+func readManifest(dir, day string, verify VerifyFunc) (map[string]string, error) {
 	b, err := os.ReadFile(filepath.Join(dir, "manifests", day))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -38,9 +38,10 @@ func manifest(dir, day string, signed Signed) (map[string]string, error) {
 	if err != nil {
 		return nil, err
 	}
+	// A manifest has a line with the day, a line "sm3 DIGEST PART" for each part, and then "signature BASE64".
 	text, rest, ok := bytes.Cut(b, []byte("signature "))
 	signature, err := base64.StdEncoding.DecodeString(string(bytes.TrimSpace(rest)))
-	if !ok || err != nil || signed(text, signature) != nil || !bytes.HasPrefix(text, []byte(day+"\n")) {
+	if !ok || err != nil || verify(text, signature) != nil || !bytes.HasPrefix(text, []byte(day+"\n")) {
 		return nil, errManifest
 	}
 	out := map[string]string{}
@@ -52,57 +53,62 @@ func manifest(dir, day string, signed Signed) (map[string]string, error) {
 	return out, nil
 }
 
-// Attest signs the parts of every day that is over. What a manifest says already stays as it is: a part that was damaged since is not signed anew.
-func Attest(ctx context.Context, dir string, now time.Time, sign Sign, signed Signed) error {
+// SignDays signs the parts of every finished day. Digests that are already in a manifest are kept, so that a part that
+// has been damaged since is not signed again.
+func SignDays(ctx context.Context, dir string, now time.Time, sign SignFunc, verify VerifyFunc) error {
 	days, err := Days(dir)
-	var faults []error
+	var errs []error
 	for _, day := range days {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		if written(day, now) {
+		if isStillWritten(day, now) {
 			continue
 		}
-		if err := attest(dir, day, sign, signed); err != nil {
-			faults = append(faults, fmt.Errorf("sign the events of %s: %w", day, err))
+		if err := signDay(dir, day, sign, verify); err != nil {
+			errs = append(errs, fmt.Errorf("sign the events of %s: %w", day, err))
 		}
 	}
-	return errors.Join(append(faults, err)...)
+	return errors.Join(append(errs, err)...)
 }
 
-// written tells that a day is still written to.
-func written(day string, now time.Time) bool { return day >= now.UTC().Add(-time.Hour).Format(dayForm) }
+// isStillWritten reports whether the engine may still be writing to a day.
+func isStillWritten(day string, now time.Time) bool {
+	return day >= now.UTC().Add(-time.Hour).Format(dayLayout)
+}
 
-func attest(dir, day string, sign Sign, signed Signed) error {
-	known, err := manifest(dir, day, signed)
+func signDay(dir, day string, sign SignFunc, verify VerifyFunc) error {
+	signedDigests, err := readManifest(dir, day, verify)
 	if err != nil {
 		return err
 	}
-	list, err := parts(dayPath(dir, day))
+	list, err := listParts(dayPath(dir, day))
 	if err != nil {
 		return err
 	}
-	now := map[string]string{}
+	digests := map[string]string{}
 	for _, p := range list {
-		if now[p] = known[p]; now[p] != "" {
+		digests[p] = signedDigests[p]
+		if digests[p] != "" {
 			continue
 		}
 		if holdsEvents(p) && checkSize(filepath.Join(dayPath(dir, day), p)) != nil {
-			delete(now, p) // signed, it would pass for whole
+			delete(digests, p) // a signature would make the damaged part look intact
 			continue
 		}
-		if now[p], _, err = digest(filepath.Join(dayPath(dir, day), p)); errors.Is(err, fs.ErrNotExist) {
-			return nil // merged meanwhile: the next round sees what came of it
+		digests[p], _, err = partDigest(filepath.Join(dayPath(dir, day), p))
+		if errors.Is(err, fs.ErrNotExist) {
+			return nil // merged in the meantime; the next run signs the resulting part
 		} else if err != nil {
 			return err
 		}
 	}
-	if known != nil && maps.Equal(known, now) {
+	if signedDigests != nil && maps.Equal(signedDigests, digests) {
 		return nil
 	}
 	text := []byte(day + "\n")
-	for _, p := range slices.Sorted(maps.Keys(now)) {
-		text = fmt.Appendf(text, "sm3 %s  %s\n", now[p], p)
+	for _, p := range slices.Sorted(maps.Keys(digests)) {
+		text = fmt.Appendf(text, "sm3 %s  %s\n", digests[p], p)
 	}
 	signature, err := sign(text)
 	if err != nil {
@@ -111,46 +117,47 @@ func attest(dir, day string, sign Sign, signed Signed) error {
 	if err := durable.EnsureDir(filepath.Join(dir, "manifests"), 0o700); err != nil {
 		return err
 	}
-	return durable.WriteFile(filepath.Join(dir, "manifests", day), fmt.Appendf(text, "signature %s\n", base64.StdEncoding.EncodeToString(signature)), 0o600)
+	return durable.WriteFile(filepath.Join(dir, "manifests", day),
+		fmt.Appendf(text, "signature %s\n", base64.StdEncoding.EncodeToString(signature)), 0o600)
 }
 
-// Damage is a part that is not as it was written.
+// Damage describes a part that has changed since it was written.
 type Damage struct {
 	Day  string    `json:"day"`
 	Part string    `json:"part"`
-	Rows uint64    `json:"events"` // it held; 0: that cannot be read
+	Rows uint64    `json:"events"` // events that it held; 0 if unknown
 	From time.Time `json:"from,omitzero"`
 	To   time.Time `json:"to,omitzero"`
 	Why  string    `json:"why"`
 }
 
-// Findings are what Verify finds in one storage.
+// Findings is the result of Verify for one storage.
 type Findings struct {
-	Days     int      `json:"days"`
-	Parts    int      `json:"parts"`    // that are as the node signed them
-	Unsigned int      `json:"unsigned"` // too young for that, or merged since: only their size is checked
-	Bytes    int64    `json:"bytes"`
-	Damaged  []Damage `json:"damaged,omitempty"`
-	Changed  []string `json:"changed,omitempty"` // days whose manifest is not the node's
+	Days         int      `json:"days"`
+	Parts        int      `json:"parts"`    // parts that match their signed digest
+	Unsigned     int      `json:"unsigned"` // parts not yet signed, or merged since; only their size is checked
+	Bytes        int64    `json:"bytes"`
+	Damaged      []Damage `json:"damaged,omitempty"`
+	BadManifests []string `json:"changed,omitempty"` // days whose manifest fails the signature check
 }
 
-// Verify compares every part with what the node has signed. It changes nothing, and the engine may be at work.
-func Verify(ctx context.Context, dir string, signed Signed) (out Findings, err error) {
+// Verify compares every part with the node's signed manifests. It changes nothing, and may run while the engine does.
+func Verify(ctx context.Context, dir string, verify VerifyFunc) (out Findings, err error) {
 	days, err := Days(dir)
 	if err != nil {
 		return out, err
 	}
 	for _, day := range days {
 		out.Days++
-		known, err := manifest(dir, day, signed)
+		signedDigests, err := readManifest(dir, day, verify)
 		if errors.Is(err, errManifest) {
-			out.Changed = append(out.Changed, day)
+			out.BadManifests = append(out.BadManifests, day)
 			continue
 		}
 		if err != nil {
 			return out, fmt.Errorf("verify the events of %s: %w", day, err)
 		}
-		list, err := parts(dayPath(dir, day))
+		list, err := listParts(dayPath(dir, day))
 		if err != nil {
 			return out, err
 		}
@@ -159,9 +166,10 @@ func Verify(ctx context.Context, dir string, signed Signed) (out Findings, err e
 				return out, ctx.Err()
 			}
 			path := filepath.Join(dayPath(dir, day), p)
-			if err := out.check(path, p, known[p]); err != nil {
-				if still, _ := parts(dayPath(dir, day)); slices.Contains(still, p) { // else it was merged meanwhile
-					out.Damaged = append(out.Damaged, damage(day, p, path, err))
+			if err := out.check(path, p, signedDigests[p]); err != nil {
+				// A part that is no longer listed was merged in the meantime, and is not damaged.
+				if still, _ := listParts(dayPath(dir, day)); slices.Contains(still, p) {
+					out.Damaged = append(out.Damaged, newDamage(day, p, path, err))
 				}
 			}
 		}
@@ -169,9 +177,9 @@ func Verify(ctx context.Context, dir string, signed Signed) (out Findings, err e
 	return out, nil
 }
 
-// check counts a part that is as it should be; signed is its digest, "" when it has none yet.
-func (f *Findings) check(path, part, signed string) error {
-	if signed == "" {
+// check verifies a part, and counts it if it is intact. signedDigest is "" if the part has not been signed yet.
+func (f *Findings) check(path, part, signedDigest string) error {
+	if signedDigest == "" {
 		if holdsEvents(part) {
 			if err := checkSize(path); err != nil {
 				return err
@@ -180,67 +188,74 @@ func (f *Findings) check(path, part, signed string) error {
 		f.Unsigned++
 		return nil
 	}
-	sum, size, err := digest(path)
+	sum, size, err := partDigest(path)
 	if err != nil {
 		return err
 	}
-	if f.Bytes += size; sum != signed {
+	f.Bytes += size
+	if sum != signedDigest {
 		return errors.New("it was changed after it was signed")
 	}
 	f.Parts++
 	return nil
 }
 
-func damage(day, part, path string, why error) Damage {
-	d := Damage{Day: day, Part: part, Why: why.Error()}
-	if a, err := readAbout(path); err == nil && a.MinTimestamp > 0 {
-		d.Rows, d.From, d.To = a.RowsCount, time.Unix(0, a.MinTimestamp).UTC(), time.Unix(0, a.MaxTimestamp).UTC()
+func newDamage(day, part, path string, cause error) Damage {
+	d := Damage{Day: day, Part: part, Why: cause.Error()}
+	if meta, err := readMetadata(path); err == nil && meta.MinTimestamp > 0 {
+		d.Rows = meta.RowsCount
+		d.From = time.Unix(0, meta.MinTimestamp).UTC()
+		d.To = time.Unix(0, meta.MaxTimestamp).UTC()
 	}
 	return d
 }
 
-// Engine is the engine of a storage, or nobody where none runs: then days are opened and closed by nobody.
+// Engine controls the running engine of a storage. Callers pass nil if none is running; days are then neither attached
+// nor detached.
 type Engine interface {
 	Detach(ctx context.Context, day string) error
 	Attach(ctx context.Context, day string) error
-	// Snapshot freezes a day and returns where that lies; Forget removes it.
+	// Snapshot creates a snapshot of a day and returns its directory. DeleteSnapshot removes the snapshot.
 	Snapshot(ctx context.Context, day string) (string, error)
-	Forget(ctx context.Context, snapshot string) error
+	DeleteSnapshot(ctx context.Context, snapshot string) error
 }
 
-// Quarantine takes a damaged part out of its day, which goes on without it. Without its list of streams nothing of a day is found: then the whole day goes.
-func Quarantine(ctx context.Context, dir string, engine Engine, d Damage) (where string, err error) {
-	day, aside := dayPath(dir, d.Day), filepath.Join(dir, "quarantine")
-	if err := durable.EnsureDir(aside, 0o700); err != nil {
+// Quarantine moves a damaged part out of its day, which stays usable without it. If the part belongs to the index of
+// streams, without which no event can be found, the whole day is moved.
+func Quarantine(ctx context.Context, dir string, engine Engine, d Damage) (movedTo string, err error) {
+	day := dayPath(dir, d.Day)
+	quarantineDir := filepath.Join(dir, "quarantine")
+	if err := durable.EnsureDir(quarantineDir, 0o700); err != nil {
 		return "", err
 	}
 	if engine != nil {
-		if written(d.Day, time.Now()) { // the engine drops what comes for a day that is closed
-			return "", fmt.Errorf("put %s of %s aside: events of that day still come in: stop the node first", d.Part, d.Day)
+		if isStillWritten(d.Day, time.Now()) { // the engine drops events that arrive for a detached day
+			return "", fmt.Errorf("put %s of %s aside: events of that day still come in: stop the node first", d.Part,
+				d.Day)
 		}
 		if err := engine.Detach(ctx, d.Day); err != nil {
 			return "", fmt.Errorf("take %s out of the store: %w", d.Day, err)
 		}
 	}
-	half, name := filepath.Split(d.Part)
-	if half == "indexdb/" {
-		where = filepath.Join(aside, d.Day)
-		return where, durable.Move(day, where)
+	partDir, name := filepath.Split(d.Part)
+	if partDir == "indexdb/" {
+		movedTo = filepath.Join(quarantineDir, d.Day)
+		return movedTo, durable.Move(day, movedTo)
 	}
-	list, err := parts(day)
+	list, err := listParts(day)
 	if err == nil {
-		// Before the part goes: the engine does not start with one that is missing.
+		// Update the list before moving the part, because the engine does not start if a listed part is missing.
 		err = writeParts(day, slices.DeleteFunc(list, func(p string) bool { return p == d.Part }))
 	}
 	if err == nil {
-		where = filepath.Join(aside, d.Day+"-"+name)
-		err = durable.Move(filepath.Join(day, d.Part), where)
+		movedTo = filepath.Join(quarantineDir, d.Day+"-"+name)
+		err = durable.Move(filepath.Join(day, d.Part), movedTo)
 	}
 	if engine != nil {
 		err = errors.Join(err, engine.Attach(context.WithoutCancel(ctx), d.Day))
 	}
 	if err != nil {
-		return where, fmt.Errorf("put %s of %s aside: %w", d.Part, d.Day, err)
+		return movedTo, fmt.Errorf("put %s of %s aside: %w", d.Part, d.Day, err)
 	}
-	return where, nil
+	return movedTo, nil
 }

@@ -14,9 +14,11 @@ import (
 )
 
 const (
-	// maxCopyPasses allows for two copies that each have events which the other lacks, and for a last pass that finds nothing to do.
+	// maxCopyPasses limits the passes that copy events between the two replicas. It allows for each replica having
+	// events that the other lacks, and for a last pass that finds nothing to do.
 	maxCopyPasses = 3
-	// deliveryGrace is how long another node gets to deliver to one copy what it has delivered to the other.
+	// deliveryGrace is the time that another node has to deliver to one replica the events that it has delivered to the
+	// other.
 	deliveryGrace = 3 * time.Second
 )
 
@@ -30,33 +32,36 @@ func (h hourCounts) sum() (total uint64) {
 	return total
 }
 
-// expectation is what a span should hold: a total if it was never counted, and otherwise a number for each hour.
+// expectation is the expected number of events in a span of sequence numbers. For new events, only the total that the
+// store acknowledged is known. For events that were counted before, hours holds the recorded counts of each hour;
+// counts.Day is used for hours too. The zero value expects nothing.
 type expectation struct {
 	total uint64
 	hours map[string]counts.Day
 }
 
-// lacks reports whether an hour may lack acknowledged events.
-func (e expectation) lacks(found hourCounts, total uint64, hour string) bool {
-	return total < e.total || found[hour] < e.hours[hour].Acknowledged
+// lacks reports whether an hour may lack acknowledged events. foundTotal is the sum of found. If it is below the
+// expected total, any hour may be the short one.
+func (e expectation) lacks(found hourCounts, foundTotal uint64, hour string) bool {
+	return foundTotal < e.total || found[hour] < e.hours[hour].Acknowledged
 }
 
-// isKept reports whether an hour is young enough to be missed.
-func (r *round) isKept(hour string) bool {
-	for _, one := range r.all {
-		if hour < one.pool.ExpiredBefore() {
+// isRetained reports whether an hour is still within the retention period, so that its events should exist.
+func (r *round) isRetained(hour string) bool {
+	for _, rep := range r.all {
+		if hour < rep.pool.ExpiredBefore() {
 			return false
 		}
 	}
 	return !r.state.Record.Expired(hour, r.Clock.Now())
 }
 
-// count makes a copy's newest rows visible, and counts a span there.
-func (r *round) count(ctx context.Context, one *replica, span victorialogs.Span) (hourCounts, error) {
-	if err := one.store.Flush(ctx, r.class); err != nil {
+// count makes a replica's newest rows visible, and counts a span there.
+func (r *round) count(ctx context.Context, rep *replica, span victorialogs.Span) (hourCounts, error) {
+	if err := rep.store.Flush(ctx, r.class); err != nil {
 		return nil, err
 	}
-	return one.store.CountByHour(ctx, span)
+	return rep.store.CountByHour(ctx, span)
 }
 
 func (r *round) countSources(ctx context.Context, span victorialogs.Span) (map[*replica]hourCounts, error) {
@@ -82,7 +87,9 @@ func highestCounts(found map[*replica]hourCounts) hourCounts {
 	return highest
 }
 
-// reconcile refills a span in the suspect targets, and returns what the best copy then holds.
+// reconcile refills a span in the suspect targets, and returns the highest resulting count of each hour. Sources are
+// the reachable replicas, and targets are the sources that are not behind the journal. A target with an empty suspicion
+// is trusted and is not refilled.
 func (r *round) reconcile(ctx context.Context, span victorialogs.Span, want expectation) (hourCounts, error) {
 	found, err := r.countSources(ctx, span)
 	if err != nil {
@@ -96,9 +103,9 @@ func (r *round) reconcile(ctx context.Context, span victorialogs.Span, want expe
 			return nil, err
 		}
 	}
-	// A copy that was refilled first may lack what the other has got since.
+	// A replica that was refilled first may lack events that the other has received since.
 	for pass := 1; ; pass++ {
-		copied, err := r.levelCopies(ctx, span, found)
+		copied, err := r.equalizeReplicas(ctx, span, found)
 		if err != nil {
 			return nil, err
 		}
@@ -109,14 +116,22 @@ func (r *round) reconcile(ctx context.Context, span victorialogs.Span, want expe
 			return nil, errors.New("the storage nodes do not keep the events that are sent again")
 		}
 	}
-	return highestCounts(found), r.suspectShortCopies(want, found)
+	return highestCounts(found), r.markShortReplicasSuspect(want, found)
 }
 
-// refill gives a target what it lacks of the acknowledged events: from the other copy, and then from the journal.
-func (r *round) refill(ctx context.Context, target *replica, span victorialogs.Span, want expectation, found map[*replica]hourCounts) error {
+// refill sends target the acknowledged events that it lacks, first from the other replica and then from the journal.
+func (r *round) refill(
+	ctx context.Context,
+	target *replica,
+	span victorialogs.Span,
+	want expectation,
+	found map[*replica]hourCounts,
+) error {
 	total := found[target].sum()
-	isShort := func(hour string) bool { return want.lacks(found[target], total, hour) && r.isKept(hour) }
-	if _, err := r.copyHours(ctx, target, span, found, func(_ *replica, hour string) bool { return isShort(hour) }); err != nil {
+	isShort := func(hour string) bool { return want.lacks(found[target], total, hour) && r.isRetained(hour) }
+	if _, err := r.copyHours(ctx, target, span, found, func(_ *replica, hour string) bool {
+		return isShort(hour)
+	}); err != nil {
 		return err
 	}
 	total = found[target].sum()
@@ -127,19 +142,22 @@ func (r *round) refill(ctx context.Context, target *replica, span victorialogs.S
 	if err != nil || sent == 0 {
 		return err
 	}
-	r.Logger.Info("events were sent again from the journal", "class", r.state.Class, "copy", target.index+1, "events", sent)
+	r.Logger.Info("events were sent again from the journal", "class", r.state.Class, "copy", target.index+1,
+		"events", sent)
 	found[target], err = r.count(ctx, target, span)
 	return err
 }
 
-// levelCopies fills each hour of a suspect target in which the other copy has more.
-func (r *round) levelCopies(ctx context.Context, span victorialogs.Span, found map[*replica]hourCounts) (copied uint64, err error) {
+// equalizeReplicas fills each hour of a suspect target in which the other replica has more events.
+func (r *round) equalizeReplicas(
+	ctx context.Context, span victorialogs.Span, found map[*replica]hourCounts,
+) (copied uint64, err error) {
 	for _, target := range r.targets {
 		if target.suspicion == "" {
 			continue
 		}
 		n, err := r.copyHours(ctx, target, span, found, func(source *replica, hour string) bool {
-			return found[target][hour] < found[source][hour] && r.isKept(hour)
+			return found[target][hour] < found[source][hour] && r.isRetained(hour)
 		})
 		if err != nil {
 			return 0, err
@@ -149,8 +167,14 @@ func (r *round) levelCopies(ctx context.Context, span victorialogs.Span, found m
 	return copied, nil
 }
 
-// copyHours copies what a target lacks in the wanted hours, the newest first, and updates its counts.
-func (r *round) copyHours(ctx context.Context, target *replica, span victorialogs.Span, found map[*replica]hourCounts, wanted func(*replica, string) bool) (copied uint64, err error) {
+// copyHours copies the events that target lacks in the wanted hours, newest first, and updates its counts.
+func (r *round) copyHours(
+	ctx context.Context,
+	target *replica,
+	span victorialogs.Span,
+	found map[*replica]hourCounts,
+	wanted func(*replica, string) bool,
+) (copied uint64, err error) {
 	for _, source := range r.sources {
 		for _, hour := range slices.Backward(slices.Sorted(maps.Keys(found[source]))) {
 			if source == target || !wanted(source, hour) {
@@ -166,13 +190,15 @@ func (r *round) copyHours(ctx context.Context, target *replica, span victorialog
 	if copied == 0 {
 		return 0, nil
 	}
-	r.Logger.Info("events were copied from the other copy", "class", r.state.Class, "copy", target.index+1, "node", span.Node, "events", copied)
+	r.Logger.Info("events were copied from the other copy", "class", r.state.Class, "copy", target.index+1,
+		"node", span.Node, "events", copied)
 	found[target], err = r.count(ctx, target, span)
 	return copied, err
 }
 
-// suspectShortCopies marks each trusted target that has fewer events than it had, or than the other copy has. The next round refills it.
-func (r *round) suspectShortCopies(want expectation, found map[*replica]hourCounts) error {
+// markShortReplicasSuspect marks each trusted target as suspect if it has fewer events than it had, or than the other
+// replica has. It then returns errStartOver, and the next round refills the target.
+func (r *round) markShortReplicasSuspect(want expectation, found map[*replica]hourCounts) error {
 	known := highestCounts(found)
 	for hour, counted := range want.hours {
 		known[hour] = max(known[hour], counted.Found)
@@ -181,7 +207,7 @@ func (r *round) suspectShortCopies(want expectation, found map[*replica]hourCoun
 	for _, target := range r.targets {
 		short := found[target].sum() < want.total
 		for hour, n := range known {
-			short = short || found[target][hour] < n && r.isKept(hour)
+			short = short || found[target][hour] < n && r.isRetained(hour)
 		}
 		if !short || target.suspicion != "" {
 			continue
@@ -194,12 +220,13 @@ func (r *round) suspectShortCopies(want expectation, found map[*replica]hourCoun
 	return result
 }
 
-// otherNodes is how far the events of the site's other nodes reached at some moment.
+// otherNodes is a snapshot of the next sequence number of each of the site's other nodes.
 type otherNodes struct {
 	next map[string]uint64 // by site/node
 	seen time.Time
 }
 
+// findOtherNodes looks for other nodes only in a full round in which both replicas are reachable.
 func (r *round) findOtherNodes(ctx context.Context) (otherNodes, error) {
 	others := otherNodes{next: map[string]uint64{}}
 	if !r.full || len(r.sources) < 2 {
@@ -218,8 +245,10 @@ func (r *round) findOtherNodes(ctx context.Context) (otherNodes, error) {
 	return others, nil
 }
 
-// compareOtherNodes fails if a target lacks events of another node that the other copy has. Searches at this node cover those events too.
-func (r *round) compareOtherNodes(ctx context.Context, others otherNodes) error {
+// checkOtherNodes compares the replicas for the events that other nodes received, because searches at this node cover
+// those too. One member of the site (see ownsFormerNodes) refills the events of nodes that have left. Any other node
+// refills its own events, so a gap in them is only reported as an error.
+func (r *round) checkOtherNodes(ctx context.Context, others otherNodes) error {
 	if len(others.next) > 0 && !task.Sleep(ctx, max(0, deliveryGrace-time.Since(others.seen))) {
 		return context.Cause(ctx)
 	}
@@ -237,25 +266,28 @@ func (r *round) compareOtherNodes(ctx context.Context, others otherNodes) error 
 	return result
 }
 
-// compareOnly checks a span that another node has to refill.
+// compareOnly checks a span that another node has to refill. It returns an error while a suspect target lacks events
+// that the other replica has. Trusted targets are only compared by count, and become suspect if they are short.
 func (r *round) compareOnly(ctx context.Context, span victorialogs.Span) error {
 	found, err := r.countSources(ctx, span)
 	if err != nil {
 		return err
 	}
 	for _, target := range r.targets {
+		// There are two replicas, and the source is the other one.
 		source := r.all[1-target.index]
 		for hour, n := range found[source] {
-			if target.suspicion == "" || found[target][hour] >= n || !r.isKept(hour) {
+			if target.suspicion == "" || found[target][hour] >= n || !r.isRetained(hour) {
 				continue
 			}
-			err := source.store.FindMissing(ctx, target.store, span.InHour(hour), func(victorialogs.Span, map[uint64]bool) error {
-				return fmt.Errorf("the storage nodes do not have all events of node %s yet", span.Node)
-			})
+			err := source.store.FindMissing(ctx, target.store, span.InHour(hour),
+				func(victorialogs.Span, map[uint64]bool) error {
+					return fmt.Errorf("the storage nodes do not have all events of node %s yet", span.Node)
+				})
 			if err != nil {
 				return err
 			}
 		}
 	}
-	return r.suspectShortCopies(expectation{}, found)
+	return r.markShortReplicasSuspect(expectation{}, found)
 }

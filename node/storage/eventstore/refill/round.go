@@ -16,7 +16,8 @@ import (
 	"fengsui/node/storage/victorialogs/cluster"
 )
 
-// settleTimeout is how long a round waits for the pump to settle the events that a suspect copy has taken.
+// settleTimeout is how long a round waits until the events that a suspect copy has accepted are settled, that is, on
+// its disks. A copy is one replica of the event store, and is suspect while it may lack events.
 const settleTimeout = 2 * time.Minute
 
 var (
@@ -25,12 +26,12 @@ var (
 	errUnsettled = errors.New("the storage nodes are catching up with the journal")
 )
 
-// replica is one copy as a round sees it.
+// replica is a round's view of one copy of the store.
 type replica struct {
 	index     int
 	store     *victorialogs.Store
 	pool      *cluster.Pool
-	suspicion string // at the start of the round
+	suspicion string // token for the pool's suspect state at the start of the round; "" if trusted
 }
 
 // round is one check of one class.
@@ -39,43 +40,43 @@ type round struct {
 	full bool // all events are counted, not only new ones
 
 	all     []*replica
-	sources []*replica // all their storage nodes are up
+	sources []*replica // copies whose storage nodes are all up
 	targets []*replica // sources that are not behind the journal
-	// excluded says why a copy is no target.
+	// excluded is the reason why a copy is not a target.
 	excluded error
 }
 
 func (c *checker) newRound() *round {
 	r := &round{checker: c}
 	for i, store := range c.Store.Copies {
-		one := &replica{index: i, store: store, pool: c.Store.Pool(i, c.class)}
-		one.suspicion = one.pool.Suspicion()
-		r.all = append(r.all, one)
-		if err := one.pool.Unreachable(); err != nil {
+		rep := &replica{index: i, store: store, pool: c.Store.Pool(i, c.class)}
+		rep.suspicion = rep.pool.Suspicion()
+		r.all = append(r.all, rep)
+		if err := rep.pool.Unreachable(); err != nil {
 			r.excluded = err
 			continue
 		}
-		r.sources = append(r.sources, one)
+		r.sources = append(r.sources, rep)
 		if c.Pump.Progress(i, c.class).Behind {
 			r.excluded = errUnsettled
 			continue
 		}
-		r.targets = append(r.targets, one)
+		r.targets = append(r.targets, rep)
 	}
 	return r
 }
 
-// situation changes when a round that failed is worth another try.
-func (r *round) situation() string {
+// stateKey summarizes the copies and members. When it changes, a failed round is worth retrying.
+func (r *round) stateKey() string {
 	text := fmt.Sprint(len(r.sources), len(r.targets), r.Members())
-	for _, one := range r.targets {
-		text += one.suspicion + r.Store.Router(r.class).ReportedBy(one.index)
+	for _, rep := range r.targets {
+		text += rep.suspicion + r.Store.Router(r.class).ReportedBy(rep.index)
 	}
 	return text
 }
 
 func (r *round) hasSuspect() bool {
-	return slices.ContainsFunc(r.targets, func(one *replica) bool { return one.suspicion != "" })
+	return slices.ContainsFunc(r.targets, func(rep *replica) bool { return rep.suspicion != "" })
 }
 
 // run counts, refills suspect copies, and records the result.
@@ -102,15 +103,15 @@ func (r *round) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for _, one := range r.sources {
-		if one.pool.Suspicion() != one.suspicion {
+	for _, rep := range r.sources {
+		if rep.pool.Suspicion() != rep.suspicion {
 			return errStartOver
 		}
 	}
 	if err := r.commit(record); err != nil {
 		return err
 	}
-	if err := r.compareOtherNodes(ctx, others); err != nil {
+	if err := r.checkOtherNodes(ctx, others); err != nil {
 		return err
 	}
 	if err := r.clearSuspects(ctx); err != nil {
@@ -119,26 +120,30 @@ func (r *round) run(ctx context.Context) error {
 	return r.excluded
 }
 
-// awaitSettled returns a mark before which the pump sends nothing more to any target. The mark covers all that a suspect copy has taken, and may have lost.
+// awaitSettled returns a mark, a position in the journal, before which the pump (which delivers the journal to the
+// store) sends nothing more to any target, because those events are settled (on the target's disks). The mark covers
+// all events that a suspect copy has accepted, and may have lost.
 func (r *round) awaitSettled(ctx context.Context) (counts.Mark, error) {
-	var taken uint64
+	var delivered uint64
 	for _, target := range r.targets {
 		if target.suspicion != "" {
-			taken = max(taken, r.Pump.Progress(target.index, r.class).Delivered)
+			delivered = max(delivered, r.Pump.Progress(target.index, r.class).Delivered)
 		}
 	}
 	last := r.state.Record.Mark
 	_, stored := r.Pump.Settled(r.class)
+	// A count below the recorded one means that the journal was replaced, so the last mark does not apply to it.
 	newJournal := stored < last.Stored
 	ctx, cancel := context.WithTimeoutCause(ctx, settleTimeout, errUnsettled)
 	defer cancel()
 	for {
 		at := r.oldestSettled()
 		if newJournal {
-			return counts.Mark{Next: at.Next, Stored: at.Kept, At: r.Clock.Now()}, nil
+			return counts.Mark{Next: at.Next, Stored: at.Delivered, At: r.Clock.Now()}, nil
 		}
-		if at.Before[r.class] >= taken && at.Kept >= last.Stored {
-			return counts.Mark{Next: max(at.Next, last.Next), Stored: at.Kept, At: r.Clock.Now()}, nil
+		// Wait until the settled position covers both the events that suspect copies have accepted and the last mark.
+		if at.Before[r.class] >= delivered && at.Delivered >= last.Stored {
+			return counts.Mark{Next: max(at.Next, last.Next), Stored: at.Delivered, At: r.Clock.Now()}, nil
 		}
 		if !task.Sleep(ctx, pollInterval) {
 			return counts.Mark{}, context.Cause(ctx)
@@ -160,22 +165,24 @@ func (r *round) oldestSettled() wal.Position {
 type counter func(first, next uint64) (map[string]uint64, error)
 
 // Count implements counts.Counter.
-func (f counter) Count(_ context.Context, _ string, first, next uint64) (map[string]uint64, error) {
-	return f(first, next)
+func (c counter) Count(_ context.Context, _ string, first, next uint64) (map[string]uint64, error) {
+	return c(first, next)
 }
 
-// countOwnEvents returns the record as it is after the refill.
+// countOwnEvents counts and refills the events that this node received: those since the last mark and, in a full round,
+// all earlier ones. It returns the updated record.
 func (r *round) countOwnEvents(ctx context.Context, mark counts.Mark) (counts.Record, error) {
 	record := r.state.Record
 	last := record.Mark
-	for _, one := range r.all {
-		record.ExpiredBefore = max(record.ExpiredBefore, one.pool.ExpiredBefore())
+	for _, rep := range r.all {
+		record.ExpiredBefore = max(record.ExpiredBefore, rep.pool.ExpiredBefore())
 	}
 	span := func(first, next uint64) victorialogs.Span {
 		return victorialogs.Span{Class: r.class, Node: r.Node, First: first, Next: next}
 	}
 	err := record.Advance(ctx, counter(func(first, next uint64) (map[string]uint64, error) {
 		var want expectation
+		// The expected total is known only for the exact span between the two marks.
 		if first == last.Next && next == mark.Next && mark.Stored > last.Stored {
 			want.total = mark.Stored - last.Stored
 		}
@@ -190,21 +197,29 @@ func (r *round) countOwnEvents(ctx context.Context, mark counts.Mark) (counts.Re
 	return record, err
 }
 
-// commit reports new losses and saves the record. While a copy cannot be read, nothing counts as lost: that copy may have it.
+// commit reports new losses and saves the record. While a copy cannot be read, no event counts as lost, because that
+// copy may have it.
 func (r *round) commit(record counts.Record) error {
 	var lost []counts.Gap
+	// Despite their names, Days and Gap.Day refer to hours here.
 	for _, hour := range slices.Sorted(maps.Keys(record.Days)) {
-		was, is := r.state.Record.Days[hour], record.Days[hour]
-		lacked, lacks := was.Acknowledged-was.Found, is.Acknowledged-is.Found
-		if lacks > lacked && !record.Expired(hour, record.Mark.At) {
-			lost = append(lost, counts.Gap{Day: hour, Acknowledged: is.Acknowledged - lacked, Found: is.Found})
+		before := r.state.Record.Days[hour]
+		after := record.Days[hour]
+		missingBefore := before.Acknowledged - before.Found
+		missingNow := after.Acknowledged - after.Found
+		if missingNow > missingBefore && !record.Expired(hour, record.Mark.At) {
+			lost = append(lost, counts.Gap{
+				Day:          hour,
+				Acknowledged: after.Acknowledged - missingBefore,
+				Found:        after.Found,
+			})
 		}
 	}
 	if len(lost) > 0 {
 		if len(r.sources) < len(r.all) {
 			return r.excluded
 		}
-		r.Lost(r.class, lost)
+		r.OnLoss(r.class, lost)
 	}
 	r.mu.Lock()
 	r.state.Record = record
@@ -212,7 +227,7 @@ func (r *round) commit(record counts.Record) error {
 	return record.Save(r.state.Dir)
 }
 
-// clearSuspects lets the refilled copies answer as complete again.
+// clearSuspects marks the refilled copies as trusted, so that their search results count as complete again.
 func (r *round) clearSuspects(ctx context.Context) error {
 	if len(r.sources) < len(r.all) { // the other copy may have events that this node has never counted
 		return r.excluded

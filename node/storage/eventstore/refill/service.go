@@ -21,14 +21,15 @@ const (
 	pollInterval    = 250 * time.Millisecond
 	countInterval   = time.Hour      // for new events
 	recountInterval = 24 * time.Hour // for all events
-	// minCountInterval limits the counts that a journal which turns over quickly asks for.
+	// minCountInterval limits how often events are counted when the journal turns over quickly.
 	minCountInterval = 10 * time.Second
-	// reportedInterval is how often the events of former nodes are compared while another node says that a copy is lacking.
-	reportedInterval = 5 * time.Minute
-	maxRetryDelay    = 5 * time.Minute
+	// reportedRecountInterval is how often the events of former nodes are compared while another node reports a copy as
+	// incomplete.
+	reportedRecountInterval = 5 * time.Minute
+	maxRetryDelay           = 5 * time.Minute
 )
 
-// Config is what a Service needs.
+// Config holds the dependencies of a Service.
 type Config struct {
 	Node    string // site/node
 	Dir     string // the node's store directory
@@ -40,24 +41,25 @@ type Config struct {
 	Members func() []string
 	// RefillAlerts returns when a copy has all alerts of the ledger.
 	RefillAlerts func(ctx context.Context, copyIndex int) error
-	// Lost is called with the hours that lack more events than before. Each gap holds only that increase.
-	Lost   func(c event.Class, gaps []counts.Gap)
+	// OnLoss is called with the hours that lack more events than before. Each gap holds only that increase.
+	OnLoss func(c event.Class, gaps []counts.Gap)
 	Logger *slog.Logger
 }
 
-// Service checks and refills the copies of all classes.
+// Service checks the copies (replicas) of the event store for every class of events, and refills them with the events
+// that they have lost.
 type Service struct{ classes []*checker }
 
 // State is the result of the checks of one class.
 type State struct {
 	Class   string
-	Dir     string // of the record
+	Dir     string // directory of the record
 	Record  counts.Record
-	Pending bool  // a check that was asked for has not ended
-	Fault   error // why the last check was not complete
+	Pending bool  // a requested check has not finished
+	Err     error // why the last check was not complete
 }
 
-// checker looks after one class.
+// checker checks and refills one class.
 type checker struct {
 	Config
 	class event.Class
@@ -79,9 +81,13 @@ func New(cfg Config) (*Service, error) {
 		}
 		if record.Node != cfg.Node {
 			next, stored := cfg.Pump.Settled(c.class)
-			record = counts.Record{Node: cfg.Node, Hourly: true, Mark: counts.Mark{Next: next, Stored: stored, At: cfg.Clock.Now()}}
+			record = counts.Record{
+				Node:   cfg.Node,
+				Hourly: true,
+				Mark:   counts.Mark{Next: next, Stored: stored, At: cfg.Clock.Now()},
+			}
 		}
-		record.Retention = storage.Kept
+		record.Retention = storage.Retention
 		if err := record.Save(c.state.Dir); err != nil {
 			return nil, err
 		}
@@ -105,11 +111,12 @@ func (s *Service) Run(ctx context.Context) {
 	all.Wait()
 }
 
-// Request asks for a check of all events. States tells when it has ended.
+// Request schedules a check of all events. State.Pending is true until it has finished.
 func (s *Service) Request() {
 	for _, c := range s.classes {
 		c.mu.Lock()
-		c.requested, c.state.Pending = true, true
+		c.requested = true
+		c.state.Pending = true
 		c.mu.Unlock()
 	}
 }
@@ -128,19 +135,23 @@ func (s *Service) States() []State {
 func (c *checker) run(ctx context.Context) {
 	retry := task.Backoff{First: 2 * time.Second, Max: maxRetryDelay}
 	var retryAt time.Time
-	var lastSituation string
+	var lastKey string
 	for task.Sleep(ctx, pollInterval) {
 		c.mu.Lock()
-		requested, failed := c.requested, c.state.Fault != nil
+		requested := c.requested
+		failed := c.state.Err != nil
 		c.requested = false
 		c.mu.Unlock()
 
 		r := c.newRound()
-		if situation := r.situation(); situation != lastSituation {
-			lastSituation, retryAt = situation, time.Time{}
+		if key := r.stateKey(); key != lastKey {
+			lastKey = key
+			retryAt = time.Time{}
 			retry.Reset()
 		}
 		r.full = requested || c.isRecountDue()
+		// A requested round runs at once. Any other waits for the retry delay, and needs a reason: a recount or count
+		// that is due, an earlier failure, or a suspect copy.
 		if !requested && (time.Now().Before(retryAt) || !r.full && !failed && !r.hasSuspect() && !c.isCountDue()) {
 			continue
 		}
@@ -158,7 +169,8 @@ func (c *checker) run(ctx context.Context) {
 			c.Logger.Debug("the check of the storage nodes is not complete", "class", c.state.Class, "error", err)
 		}
 		c.mu.Lock()
-		c.state.Fault, c.state.Pending = err, c.requested
+		c.state.Err = err
+		c.state.Pending = c.requested
 		c.mu.Unlock()
 	}
 }
@@ -167,7 +179,7 @@ func (c *checker) isCountDue() bool {
 	mark := c.state.Record.Mark
 	age := c.Clock.Now().Sub(mark.At).Abs() // a clock that was set back must not suspend the checks
 	// Events are counted while the journal has them, so that a later loss is known with its hours.
-	return age >= countInterval || age >= minCountInterval && c.Journal.HalfwayOut(mark.Next) && c.hasUncounted()
+	return age >= countInterval || age >= minCountInterval && c.Journal.IsNearEviction(mark.Next) && c.hasUncounted()
 }
 
 func (c *checker) hasUncounted() bool {
@@ -175,12 +187,14 @@ func (c *checker) hasUncounted() bool {
 	return stored > c.state.Record.Mark.Stored
 }
 
+// isRecountDue reports whether all events should be counted again. That is due daily, and sooner on the node that
+// refills for former nodes while another node reports a copy as incomplete.
 func (c *checker) isRecountDue() bool {
 	age := c.Clock.Now().Sub(c.state.Record.Recounted).Abs()
 	if age >= recountInterval {
 		return true
 	}
-	if age < reportedInterval || len(c.Store.Copies) == 1 || !c.ownsFormerNodes() {
+	if age < reportedRecountInterval || len(c.Store.Copies) == 1 || !c.ownsFormerNodes() {
 		return false
 	}
 	router := c.Store.Router(c.class)

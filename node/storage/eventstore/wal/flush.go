@@ -9,23 +9,24 @@ import (
 	"fengsui/federation/durable"
 )
 
-// Commit returns nil when everything that was appended before the call is on disk. Many share one flush. When the disk does not flush, nobody can say what
-// it holds: the journal takes nothing more until the node starts again, and nothing of what is in doubt is acknowledged.
+// Commit returns nil once everything appended before the call is on disk. Concurrent calls share one flush. After a
+// failed flush the disk's contents are unknown, so the journal accepts no more events until the node restarts, and no
+// event in doubt is acknowledged.
 func (j *Journal) Commit(ctx context.Context) error {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	for want := j.next; j.flushed < want; {
-		if j.broken != nil {
-			return j.broken
+		if j.flushErr != nil {
+			return j.flushErr
 		}
-		r := j.round
-		if r == nil {
+		flushDone := j.flushDone
+		if flushDone == nil {
 			j.flush()
 			continue
 		}
 		j.mu.Unlock()
 		select {
-		case <-r:
+		case <-flushDone:
 		case <-ctx.Done():
 		}
 		j.mu.Lock()
@@ -36,17 +37,18 @@ func (j *Journal) Commit(ctx context.Context) error {
 	return nil
 }
 
-// flush brings to disk what is written now; called with mu held, which it gives up meanwhile.
+// flush syncs everything written so far to disk. The caller holds mu, which flush releases while it syncs.
 func (j *Journal) flush() {
-	j.round = make(chan struct{})
+	j.flushDone = make(chan struct{})
 	end := j.next
 	var open []*segment
-	var files []*os.File // they stay open: only a round closes them
-	list := false
+	var files []*os.File // they stay open, because only a flush closes them
+	syncDir := false
 	for _, s := range j.segments {
 		if s.file != nil {
-			open, files = append(open, s), append(files, s.file)
-			list = list || !s.listed
+			open = append(open, s)
+			files = append(files, s.file)
+			syncDir = syncDir || !s.dirSynced
 		}
 	}
 	j.mu.Unlock()
@@ -54,24 +56,25 @@ func (j *Journal) flush() {
 	for i := 0; i < len(files) && err == nil; i++ {
 		err = files[i].Sync()
 	}
-	if err == nil && list {
+	if err == nil && syncDir {
 		err = durable.SyncDir(filepath.Clean(j.cfg.Dir))
 	}
 	j.mu.Lock()
 	if err != nil {
-		j.broken = fmt.Errorf("flush the event journal: %w: the disk may be failing; events are taken again when the node has been restarted", err)
-		j.cfg.Logger.Error("the event journal takes nothing more", "error", err)
+		j.flushErr = fmt.Errorf("flush the event journal: %w: the disk may be failing; events are accepted again after the node is restarted",
+			err)
+		j.cfg.Logger.Error("the event journal no longer accepts writes", "error", err)
 	} else {
 		j.flushed = end
 		for i, s := range open {
-			s.listed = true
-			if i < len(open)-1 { // a newer one is written to
-				if err := j.finish(s); err != nil {
-					j.cfg.Logger.Warn("a file of the event journal was not closed well", "error", err)
+			s.dirSynced = true
+			if i < len(open)-1 { // a newer segment is being written
+				if err := j.closeSegment(s); err != nil {
+					j.cfg.Logger.Warn("a file of the event journal was not closed cleanly", "error", err)
 				}
 			}
 		}
 	}
-	close(j.round)
-	j.round = nil
+	close(j.flushDone)
+	j.flushDone = nil
 }

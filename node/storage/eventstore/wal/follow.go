@@ -11,19 +11,27 @@ import (
 	"fengsui/capture/event"
 )
 
-// followEvery is how often a follower looks for more.
-const followEvery = 100 * time.Millisecond
+// followPollInterval is how often a follower checks for new batches.
+const followPollInterval = 100 * time.Millisecond
 
-// Follow shows the batches in dir without having part in the journal: a node may be writing there, and does not notice. It begins with the newest batches that
-// hold last events together, shows what comes until ctx ends, and returns ctx's error then. With wait false it returns nil when it has shown what is there.
-func Follow(ctx context.Context, dir string, key Sealer, last uint64, wait bool, show func(*event.Batch) error) error {
-	f := &follower{dir: dir, show: show, p: packing{sealer: key}}
+// Follow passes the batches in dir to emit, like tail -f. It only reads the files, so a node may be writing to them. It
+// starts with the newest batches that together hold tailEvents events, continues until ctx ends, and then returns ctx's
+// error. If wait is false, it returns nil after the existing batches.
+func Follow(
+	ctx context.Context,
+	dir string,
+	sealer Sealer,
+	tailEvents uint64,
+	wait bool,
+	emit func(*event.Batch) error,
+) error {
+	f := &follower{dir: dir, emit: emit, codec: batchCodec{sealer: sealer}}
 	defer f.close()
-	if err := f.back(last); err != nil {
+	if err := f.seekToLast(tailEvents); err != nil {
 		return fmt.Errorf("follow the event journal: %w", err)
 	}
 	for {
-		err := f.more()
+		err := f.emitNext()
 		switch {
 		case errors.Is(err, io.EOF) && !wait:
 			return nil
@@ -31,7 +39,7 @@ func Follow(ctx context.Context, dir string, key Sealer, last uint64, wait bool,
 			select {
 			case <-ctx.Done():
 				return ctx.Err()
-			case <-time.After(followEvery):
+			case <-time.After(followPollInterval):
 			}
 		case err != nil:
 			return fmt.Errorf("follow the event journal: %w", err)
@@ -39,11 +47,12 @@ func Follow(ctx context.Context, dir string, key Sealer, last uint64, wait bool,
 	}
 }
 
+// follower reads segment files directly, without a Journal. first is the first sequence number of the open segment.
 type follower struct {
-	dir  string
-	show func(*event.Batch) error
-	p    packing
-	b    event.Batch
+	dir   string
+	emit  func(*event.Batch) error
+	codec batchCodec
+	batch event.Batch
 
 	file   *os.File
 	first  uint64
@@ -63,20 +72,22 @@ func (f *follower) open(s *segment) error {
 		return err
 	}
 	f.close()
-	f.file, f.first, f.offset = file, s.first, 0
+	f.file = file
+	f.first = s.first
+	f.offset = 0
 	return nil
 }
 
-// back opens the file that holds the last events, and goes to the first of them.
-func (f *follower) back(last uint64) error {
-	list, err := segmentsIn(f.dir)
+// seekToLast moves to the oldest of the newest batches that together hold the given number of events.
+func (f *follower) seekToLast(remaining uint64) error {
+	list, err := listSegments(f.dir)
 	for i := len(list) - 1; i >= 0 && err == nil; i-- {
 		if err = f.open(list[i]); err != nil {
 			return err
 		}
-		var ends []int64
-		var events []uint64
-		r := records{f.file, f.first, list[i].size}
+		var offsets []int64
+		var eventCounts []uint64
+		r := segmentFile{f.file, f.first, list[i].size}
 		for at := int64(0); ; {
 			h, found, err := r.find(at)
 			if errors.Is(err, io.EOF) {
@@ -85,24 +96,28 @@ func (f *follower) back(last uint64) error {
 			if err != nil {
 				return err
 			}
-			at = found + headBytes + int64(h.size)
-			ends, events = append(ends, found), append(events, h.events.Sum())
+			at = found + headerBytes + int64(h.size)
+			offsets = append(offsets, found)
+			eventCounts = append(eventCounts, h.events.Sum())
 			f.offset = at
 		}
-		for ; len(ends) > 0 && last > 0; ends, events = ends[:len(ends)-1], events[:len(events)-1] {
-			f.offset = ends[len(ends)-1]
-			last -= min(last, events[len(events)-1])
+		// Step back from the end of the segment, one batch at a time, until enough events follow the offset.
+		for ; len(offsets) > 0 &&
+			remaining > 0; offsets, eventCounts = offsets[:len(offsets)-1], eventCounts[:len(eventCounts)-1] {
+			f.offset = offsets[len(offsets)-1]
+			remaining -= min(remaining, eventCounts[len(eventCounts)-1])
 		}
-		if last == 0 {
+		if remaining == 0 {
 			return nil
 		}
 	}
 	return err
 }
 
-// more shows the next batch, or returns io.EOF when there is none yet.
-func (f *follower) more() error {
-	list, err := segmentsIn(f.dir)
+// emitNext emits the available batches of the current segment and then opens the next segment. It returns io.EOF when
+// there is nothing more to read yet.
+func (f *follower) emitNext() error {
+	list, err := listSegments(f.dir)
 	if err != nil {
 		return err
 	}
@@ -118,24 +133,26 @@ func (f *follower) more() error {
 		if err != nil {
 			return err
 		}
-		r := records{f.file, f.first, info.Size()}
+		r := segmentFile{f.file, f.first, info.Size()}
 		for err == nil {
-			var h head
-			if h, f.offset, err = f.find(r, next != nil); err != nil {
+			var h header
+			h, f.offset, err = f.find(r, next != nil)
+			if err != nil {
 				break
 			}
-			f.b.Reset()
-			if err = f.p.unpack(r, f.offset, &h, &f.b); errors.Is(err, errDamaged) {
+			f.batch.Reset()
+			if err = f.codec.unpack(r, f.offset, &h, &f.batch); errors.Is(err, errDamaged) {
 				if next == nil {
-					return io.EOF // it is being written
+					return io.EOF // the record is still being written
 				}
+				// The segment is finished, so the record is damaged. Look for the next header.
 				f.offset++
 				err = nil
 				continue
 			}
 			if err == nil {
-				f.offset += headBytes + int64(h.size)
-				err = f.show(&f.b)
+				f.offset += headerBytes + int64(h.size)
+				err = f.emit(&f.batch)
 			}
 		}
 		if !errors.Is(err, io.EOF) || next == nil {
@@ -148,19 +165,20 @@ func (f *follower) more() error {
 	return f.open(next)
 }
 
-// find looks for the next record; in the newest file only where it must begin, since nothing may be there yet.
-func (f *follower) find(r records, finished bool) (h head, at int64, err error) {
+// find returns the next record header. In an unfinished segment it checks only the current offset, because the record
+// may not be written yet.
+func (f *follower) find(file segmentFile, finished bool) (h header, at int64, err error) {
 	if finished {
-		return r.find(f.offset)
+		return file.find(f.offset)
 	}
-	var b [headBytes]byte
-	if f.offset+headBytes > r.size {
+	var b [headerBytes]byte
+	if f.offset+headerBytes > file.size {
 		return h, f.offset, io.EOF
 	}
-	if _, err := r.ReadAt(b[:], f.offset); err != nil {
+	if _, err := file.ReadAt(b[:], f.offset); err != nil {
 		return h, f.offset, err
 	}
-	if h, ok := readHead(b[:], r.segment, f.offset); ok {
+	if h, ok := parseHeader(b[:], file.segment, f.offset); ok {
 		return h, f.offset, nil
 	}
 	return h, f.offset, io.EOF

@@ -19,57 +19,59 @@ import (
 const (
 	BytesDefault   = 4 << 30
 	SegmentDefault = 64 << 20
-	// freeBytesMin is left on the disk for everything else: the ledger takes nothing below 256 MiB.
+	// freeBytesMin is the disk space left free for everything else. The ledger stops accepting writes below 256 MiB.
 	freeBytesMin = 512 << 20
-	// step is how much of a file is allocated at a time.
-	step = 4 << 20
-	// skip is how far numbers jump at a start: more than what a power cut can take back, so that a number somebody has seen is not given again.
-	skip = 1 << 24
-	// flushEvery bounds what a power cut costs of events that nobody commits, and how long a full disk is not looked at again.
-	flushEvery = time.Second
-	kindsMax   = 256 // of events shed; the others are counted together
+	// allocStepBytes is how much of a segment is preallocated at a time.
+	allocStepBytes = 4 << 20
+	// restartSequenceGap is how far sequence numbers jump at startup. It exceeds the number of events that a power cut
+	// can lose, so a number that was already visible is never reused.
+	restartSequenceGap = 1 << 24
+	// flushInterval bounds how long uncommitted events can be lost to a power cut. It is also the interval at which a
+	// full disk is checked again.
+	flushInterval   = time.Second
+	droppedKindsMax = 256 // kinds with their own counter of dropped events; the rest are counted as "other"
 )
 
-// Errors of a journal that takes nothing.
+// Errors returned when the journal does not accept events.
 var (
-	// ErrFull means that there is no room now; Append waits instead of returning it.
+	// ErrFull means that the journal currently has no space. Append waits instead of returning it.
 	ErrFull   = errors.New("the event journal is full")
 	ErrClosed = errors.New("the event journal is closed")
 )
 
-// Config is what a Journal needs.
+// Config configures a Journal.
 type Config struct {
 	Dir          string
-	BytesMax     int64                             // of all its files; 0 = BytesDefault
-	SegmentBytes int64                             // of one file; 0 = SegmentDefault
+	BytesMax     int64                             // total size of all segments; 0 = BytesDefault
+	SegmentBytes int64                             // size of one segment; 0 = SegmentDefault
 	FreeMin      uint64                            // bytes left on the disk for others; 0 = 512 MiB
-	Sign         func(text []byte) ([]byte, error) // manifests of finished files; nil = there are none
-	Sealer       Sealer                            // of batches; nil = they lie in clear
+	Sign         func(text []byte) ([]byte, error) // signs the manifests of finished segments; nil = no manifests
+	Sealer       Sealer                            // encrypts batches; nil = stored in plaintext
 	Logger       *slog.Logger
 }
 
 // Journal is the queue of events on disk.
 type Journal struct {
-	cfg      Config
-	packings sync.Pool // *packing
+	cfg    Config
+	codecs sync.Pool // *batchCodec
 
 	mu       sync.Mutex
-	segments []*segment // oldest first; only the last is written to, and only if this process began it
-	next     uint64     // the next event's number
-	total    Totals     // events taken since the journal began
+	segments []*segment // oldest first; only the last is written to, and only if this process created it
+	next     uint64     // the next event's sequence number
+	total    Totals     // events accepted since the journal was created
 	bytes    int64      // allocated on disk
 	readers  map[*Reader]bool
-	changed  chan struct{} // closed and replaced when there is something new to read, or new room
-	shed     map[string]uint64
-	full     error // why the last batch was not taken; nil when it was
-	broken   error // why nothing is taken any more
+	changed  chan struct{} // closed and replaced when there is new data or free space
+	dropped  map[string]uint64
+	fullErr  error // why the last batch was rejected; nil if it was accepted
+	flushErr error // set by a failed flush; no more events are accepted
 	closed   bool
 
-	flushed uint64        // everything below this number is on disk
-	round   chan struct{} // the flush under way, closed when it ends; shared by everybody who waits for one
+	flushed   uint64        // all events below this sequence number are on disk
+	flushDone chan struct{} // closed when the current flush ends; nil if none is running
 }
 
-// Open reads what the directory holds, and cuts off what a crash has left half written.
+// Open loads the journal in cfg.Dir and truncates any partial record left by a crash.
 func Open(cfg Config) (*Journal, error) {
 	if cfg.BytesMax == 0 {
 		cfg.BytesMax = BytesDefault
@@ -84,23 +86,25 @@ func Open(cfg Config) (*Journal, error) {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
 	if cfg.BytesMax < 4*cfg.SegmentBytes {
-		return nil, fmt.Errorf("open event journal: %d bytes are too few: at least %d", cfg.BytesMax, 4*cfg.SegmentBytes)
+		return nil, fmt.Errorf("open event journal: %d bytes are too few: at least %d", cfg.BytesMax,
+			4*cfg.SegmentBytes)
 	}
-	j := &Journal{cfg: cfg, readers: map[*Reader]bool{}, changed: make(chan struct{}), shed: map[string]uint64{}}
-	j.packings.New = func() any { return &packing{sealer: cfg.Sealer} }
+	j := &Journal{cfg: cfg, readers: map[*Reader]bool{}, changed: make(chan struct{}), dropped: map[string]uint64{}}
+	j.codecs.New = func() any { return &batchCodec{sealer: cfg.Sealer} }
 	if err := durable.EnsureDir(cfg.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("open event journal: %w", err)
 	}
 	if err := j.load(); err != nil {
 		return nil, fmt.Errorf("open event journal: %w", err)
 	}
-	j.next = max(j.next+skip, uint64(time.Now().UnixMicro()))
+	// Sequence numbers start no lower than the current time in microseconds.
+	j.next = max(j.next+restartSequenceGap, uint64(time.Now().UnixMicro()))
 	j.flushed = j.next
 	return j, nil
 }
 
-// Append writes a batch, whose events know their numbers then. While there is no room it waits, and returns ctx's error if that ends first: then nothing was
-// taken. The batch is the caller's again.
+// Append writes a batch and assigns sequence numbers to its events. It blocks while the journal is full. If ctx ends
+// first, it returns ctx's error and nothing was written. The caller may reuse the batch afterwards.
 func (j *Journal) Append(ctx context.Context, b *event.Batch) error {
 	for {
 		changed, err := j.put(b)
@@ -109,13 +113,14 @@ func (j *Journal) Append(ctx context.Context, b *event.Batch) error {
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("%w, and did not get room in time: %w", err, ctx.Err())
+			return fmt.Errorf("%w, and no space was freed in time: %w", err, ctx.Err())
 		case <-changed:
 		}
 	}
 }
 
-// Offer is Append for those who cannot wait: what it does not take is counted by kind, and gone.
+// Offer is the non-blocking form of Append, and reports whether the batch was written. Otherwise its events are dropped
+// and counted by kind.
 func (j *Journal) Offer(b *event.Batch) bool {
 	_, err := j.put(b)
 	if err == nil {
@@ -126,33 +131,34 @@ func (j *Journal) Offer(b *event.Batch) bool {
 	var e event.Event
 	for i := range b.Len() {
 		b.Event(i, &e)
-		j.shedLocked(e.Kind, 1)
+		j.countDroppedLocked(e.Kind, 1)
 	}
 	return false
 }
 
-// Shed counts events that were given up before they came here.
-func (j *Journal) Shed(kind string, n uint64) {
+// CountDropped counts events that were dropped before they reached the journal.
+func (j *Journal) CountDropped(kind string, n uint64) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	j.shedLocked(kind, n)
+	j.countDroppedLocked(kind, n)
 }
 
-func (j *Journal) shedLocked(kind string, n uint64) {
-	if _, known := j.shed[kind]; !known && len(j.shed) >= kindsMax {
+func (j *Journal) countDroppedLocked(kind string, n uint64) {
+	if _, known := j.dropped[kind]; !known && len(j.dropped) >= droppedKindsMax {
 		kind = "other"
 	}
-	j.shed[kind] += n
+	j.dropped[kind] += n
 }
 
-// put packs a batch in the caller's goroutine and writes it in its turn. When there is no room, changed tells when to try again.
+// put encodes a batch without holding the lock, and then writes it under the lock. If the journal is full, changed is
+// closed when it is worth retrying.
 func (j *Journal) put(b *event.Batch) (changed <-chan struct{}, err error) {
 	if b.Len() == 0 {
 		return nil, nil
 	}
-	p := j.packings.Get().(*packing)
-	defer j.packings.Put(p)
-	h, err := p.pack(b)
+	codec := j.codecs.Get().(*batchCodec)
+	defer j.codecs.Put(codec)
+	h, err := codec.pack(b)
 	if err != nil {
 		return nil, err
 	}
@@ -161,16 +167,17 @@ func (j *Journal) put(b *event.Batch) (changed <-chan struct{}, err error) {
 	if j.closed {
 		return nil, ErrClosed
 	}
-	if j.broken != nil {
-		return nil, j.broken
+	if j.flushErr != nil {
+		return nil, j.flushErr
 	}
 	h.first, h.before = j.next, j.total
-	hadRoom := j.full == nil
-	if j.full = j.write(&h, p.packed); j.full != nil {
-		if hadRoom {
-			j.wake() // Run may sleep, and nobody else notices when somebody makes room on the disk
+	wasAccepting := j.fullErr == nil
+	j.fullErr = j.write(&h, codec.packed)
+	if j.fullErr != nil {
+		if wasAccepting {
+			j.wake() // Run may be idle, and only Run polls for space freed on the disk
 		}
-		return j.changed, j.full
+		return j.changed, j.fullErr
 	}
 	b.Number(h.first)
 	j.next, j.total = h.next(), j.total.plus(h.events)
@@ -178,9 +185,9 @@ func (j *Journal) put(b *event.Batch) (changed <-chan struct{}, err error) {
 	return nil, nil
 }
 
-// write puts a record at the end of the newest file, or begins one. An error leaves nothing behind that would be read.
-func (j *Journal) write(h *head, record []byte) error {
-	s, err := j.room(h, int64(len(record)))
+// write appends a record to the newest segment, or starts a new segment. An error leaves no readable partial record.
+func (j *Journal) write(h *header, record []byte) error {
+	s, err := j.reserveSpace(h, int64(len(record)))
 	if err == nil {
 		h.write(record, s.first, s.size)
 		_, err = s.file.WriteAt(record, s.size)
@@ -192,26 +199,28 @@ func (j *Journal) write(h *head, record []byte) error {
 	case errors.Is(err, ErrFull):
 		return err
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
-		return fmt.Errorf("%w: the disk of %s has no room: make some, nothing that was taken is lost", ErrFull, j.cfg.Dir)
+		return fmt.Errorf("%w: the disk of %s is full: free up space, nothing accepted is lost", ErrFull,
+			j.cfg.Dir)
 	}
 	return fmt.Errorf("write to the event journal: %w", err)
 }
 
-// wake tells everybody who waits to look again.
+// wake notifies all goroutines that wait on j.changed.
 func (j *Journal) wake() {
 	close(j.changed)
 	j.changed = make(chan struct{})
 }
 
-// Run flushes what nobody commits, writes manifests, and looks again for room while there is none, until ctx ends. While nothing happens it sleeps.
+// Run flushes uncommitted events, writes manifests, and polls for free space while the journal is full, until ctx ends.
+// It sleeps while the journal is idle.
 func (j *Journal) Run(ctx context.Context) error {
 	for {
-		if ctx.Err() == nil && j.attest() {
+		if ctx.Err() == nil && j.writeNextManifest() {
 			continue
 		}
 		j.mu.Lock()
 		changed := j.changed
-		idle := j.flushed == j.next && j.full == nil
+		idle := j.flushed == j.next && j.fullErr == nil
 		j.mu.Unlock()
 		if idle {
 			select {
@@ -224,18 +233,18 @@ func (j *Journal) Run(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(flushEvery):
+		case <-time.After(flushInterval):
 		}
-		_ = j.Commit(ctx) // a journal that is broken says so in its Stats: the node goes on
+		_ = j.Commit(ctx) // Stats reports a failed flush; the node keeps running
 		j.mu.Lock()
-		if j.full != nil {
+		if j.fullErr != nil {
 			j.wake()
 		}
 		j.mu.Unlock()
 	}
 }
 
-// Close flushes and takes nothing more. Readers can go on. A second call returns nil.
+// Close flushes the journal and rejects further events. Readers can continue. A second call returns nil.
 func (j *Journal) Close() error {
 	j.mu.Lock()
 	if j.closed {
@@ -250,52 +259,61 @@ func (j *Journal) Close() error {
 	defer j.mu.Unlock()
 	for _, s := range j.segments {
 		if s.file != nil {
-			err = errors.Join(err, j.finish(s))
+			err = errors.Join(err, j.closeSegment(s))
 		}
 	}
 	return err
 }
 
-// Stats say how the journal is doing.
+// Stats describes the state of the journal.
 type Stats struct {
-	Taken    Totals            // events since it began
-	Next     uint64            // number of the next event
-	Bytes    int64             // on disk
-	Held     int64             // … of files that the store still needs
-	BytesMax int64             //
-	Segments int               //
-	Shed     map[string]uint64 // events given up since the start, by kind
-	Fault    error             // why it takes nothing now; nil when it does
+	Accepted    Totals            // events accepted since the journal was created
+	Next        uint64            // sequence number of the next event
+	Bytes       int64             // on disk
+	PinnedBytes int64             // size of the segments that the store still needs
+	BytesMax    int64             //
+	Segments    int               //
+	Dropped     map[string]uint64 // events dropped since Open, by kind
+	Err         error             // why the journal currently rejects events; nil if it accepts them
 }
 
-// Stats returns the present numbers.
+// Stats returns the current statistics.
 func (j *Journal) Stats() Stats {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	st := Stats{Taken: j.total, Next: j.next, Bytes: j.bytes, BytesMax: j.cfg.BytesMax, Segments: len(j.segments), Shed: maps.Clone(j.shed), Fault: j.broken}
-	if st.Fault == nil {
-		st.Fault = j.full
+	st := Stats{
+		Accepted: j.total,
+		Next:     j.next,
+		Bytes:    j.bytes,
+		BytesMax: j.cfg.BytesMax,
+		Segments: len(j.segments),
+		Dropped:  maps.Clone(j.dropped),
+		Err:      j.flushErr,
 	}
-	for i, s := range j.segments { // who needs a file needs all after it
+	if st.Err == nil {
+		st.Err = j.fullErr
+	}
+	for i, s := range j.segments { // a reader that needs one segment also needs all later ones
 		end := j.total
 		if i+1 < len(j.segments) {
 			end = j.segments[i+1].start
 		}
-		if j.needed(end) {
-			st.Held += s.allocated
+		if j.isPinned(end) {
+			st.PinnedBytes += s.allocated
 		}
 	}
 	return st
 }
 
-// Dir is where the files lie.
+// Dir returns the journal's directory.
 func (j *Journal) Dir() string { return j.cfg.Dir }
 
-// finish closes a file at its true length; called with mu held, when it is flushed.
-func (j *Journal) finish(s *segment) error {
+// closeSegment truncates a flushed segment to its used size and closes it. The caller holds mu.
+func (j *Journal) closeSegment(s *segment) error {
 	err := errors.Join(s.file.Truncate(s.size), s.file.Close())
 	j.bytes -= s.allocated - s.size
-	s.file, s.allocated = nil, s.size
+	s.file = nil
+	s.allocated = s.size
 	if err != nil && !errors.Is(err, os.ErrClosed) {
 		return fmt.Errorf("finish %s: %w", s.path, err)
 	}

@@ -93,7 +93,7 @@ func rest(t testing.TB, r *Reader) (kinds string, at Position) {
 	}
 }
 
-func books(r *Reader) Reconciliation { _, b := r.Account(); return b }
+func books(r *Reader) Reconciliation { _, b := r.Reconcile(); return b }
 
 func TestReadersGetWhatWasAppended(t *testing.T) {
 	dir := t.TempDir()
@@ -117,7 +117,7 @@ func TestReadersGetWhatWasAppended(t *testing.T) {
 	if again, _ := rest(t, r); again != got {
 		t.Errorf("after going back: %q", again)
 	}
-	if err := errors.Join(r.Settle(at, 5, 1), r.Close(), l.Close()); err != nil {
+	if err := errors.Join(r.Acknowledge(at, 5, 1), r.Close(), l.Close()); err != nil {
 		t.Fatal(err)
 	}
 	add(t, j, "e")
@@ -131,13 +131,13 @@ func TestReadersGetWhatWasAppended(t *testing.T) {
 	j = open(t, Config{Dir: dir})
 	add(t, j, "f")
 	r, l = reader(t, j, pump), reader(t, j, logs)
-	if got, _ := rest(t, r); got != "e f" || books(r) != (Reconciliation{Kept: 5, Refused: 1, Waiting: 2}) {
+	if got, _ := rest(t, r); got != "e f" || books(r) != (Reconciliation{Delivered: 5, Refused: 1, Waiting: 2}) {
 		t.Errorf("after a restart: %q, %+v", got, books(r))
 	}
 	if got, _ := rest(t, l); got != "log1 log2" {
 		t.Errorf("of logs after a restart: %q", got)
 	}
-	fresh := ReaderConfig{Name: "fresh", Fresh: true}
+	fresh := ReaderConfig{Name: "fresh", StartAtEnd: true}
 	reader(t, j, fresh)
 	add(t, j, "g")
 	if got, _ := rest(t, reader(t, j, fresh)); got != "g" { // the first one was killed before it had read anything
@@ -182,7 +182,8 @@ func TestAFileCutAnywhereReadsBackToTheLastWholeBatch(t *testing.T) {
 	}
 	for cut := range len(whole) + 1 {
 		dir := t.TempDir()
-		if err := os.WriteFile(filepath.Join(dir, filepath.Base(j.segments[0].path)), append(whole[:cut:cut], make([]byte, cut%3*100)...), 0o600); err != nil {
+		if err := os.WriteFile(filepath.Join(dir, filepath.Base(j.segments[0].path)),
+			append(whole[:cut:cut], make([]byte, cut%3*100)...), 0o600); err != nil {
 			t.Fatal(err)
 		}
 		want := ""
@@ -197,8 +198,8 @@ func TestAFileCutAnywhereReadsBackToTheLastWholeBatch(t *testing.T) {
 			want += "new"
 		}
 		r := reader(t, again, ReaderConfig{})
-		if got, _ := rest(t, r); got != strings.TrimSpace(want) || r.at.Missed != 0 {
-			t.Fatalf("cut at byte %d: %q, %d missed; want %q", cut, got, r.at.Missed, want)
+		if got, _ := rest(t, r); got != strings.TrimSpace(want) || r.current.Missed != 0 {
+			t.Fatalf("cut at byte %d: %q, %d missed; want %q", cut, got, r.current.Missed, want)
 		}
 		_ = r.Close()
 		_ = again.Close()
@@ -229,14 +230,15 @@ func TestDamageCostsWhatItHits(t *testing.T) {
 			}
 			r := reader(t, j, ReaderConfig{})
 			got, end := rest(t, r)
-			if err := r.Settle(end, 6, 0); err != nil {
+			if err := r.Acknowledge(end, 6, 0); err != nil {
 				t.Fatal(err)
 			}
-			if got != c.want || books(r) != (Reconciliation{Kept: 6, Missed: c.missed}) {
+			if got != c.want || books(r) != (Reconciliation{Delivered: 6, Missed: c.missed}) {
 				t.Errorf("%q, %+v", got, books(r))
 			}
 			found, err := Verify(t.Context(), j.Dir(), nil)
-			if err != nil || found.Events != 6 || len(found.Damaged) != 1 || found.Damaged[0].Events != 2 || found.Damaged[0].Offset != ends[0] {
+			if err != nil || found.Events != 6 || len(found.Damaged) != 1 || found.Damaged[0].Events != 2 ||
+				found.Damaged[0].Offset != ends[0] {
 				t.Errorf("%+v, %v", found, err)
 			}
 		})
@@ -247,12 +249,14 @@ func TestAFullJournal(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		j := open(t, Config{Dir: t.TempDir(), SegmentBytes: 1000, BytesMax: 4000})
 		go func() { _ = j.Run(t.Context()) }()
-		pump, loose := reader(t, j, ReaderConfig{Name: "pump", Holds: true}), reader(t, j, ReaderConfig{Name: "loose"})
+		pump, loose := reader(t, j, ReaderConfig{Name: "pump", Pins: true}), reader(t, j, ReaderConfig{Name: "loose"})
 		taken := uint64(0)
 		for ; j.Offer(batch("flow", "dns")); taken += 2 {
-			<-time.After(flushEvery)
+			<-time.After(flushInterval)
 		}
-		if st := j.Stats(); st.Held != st.Bytes || taken < 20 || st.Shed["flow"] != 1 || st.Shed["dns"] != 1 || !errors.Is(st.Fault, ErrFull) || st.Bytes > 4000 {
+		if st := j.Stats(); st.PinnedBytes != st.Bytes || taken < 20 || st.Dropped["flow"] != 1 ||
+			st.Dropped["dns"] != 1 ||
+			!errors.Is(st.Err, ErrFull) || st.Bytes > 4000 {
 			t.Fatalf("%d taken, %+v", taken, st)
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -269,17 +273,18 @@ func TestAFullJournal(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if err := pump.Settle(at, 2, 0); err != nil {
+			if err := pump.Acknowledge(at, 2, 0); err != nil {
 				t.Fatal(err)
 			}
 		}
 		if err := <-done; err != nil {
 			t.Errorf("with room again: %v", err)
 		}
-		if got, _ := rest(t, pump); !strings.HasSuffix(got, "flowdns waits") || pump.at.Missed != 0 {
-			t.Errorf("the pump reads %q and misses %d", got, pump.at.Missed)
+		if got, _ := rest(t, pump); !strings.HasSuffix(got, "flowdns waits") || pump.current.Missed != 0 {
+			t.Errorf("the pump reads %q and misses %d", got, pump.current.Missed)
 		}
-		if got, at := rest(t, loose); !strings.HasSuffix(got, "flowdns waits") || at.Missed == 0 || uint64(strings.Count(got, "flow"))*2+at.Missed != taken {
+		if got, at := rest(t, loose); !strings.HasSuffix(got, "flowdns waits") || at.Missed == 0 ||
+			uint64(strings.Count(got, "flow"))*2+at.Missed != taken {
 			t.Errorf("who holds nothing back reads %q and misses %d of %d", got, at.Missed, taken)
 		}
 	})
@@ -296,7 +301,7 @@ func TestAJournalThatFillsWhileIdleLooksForRoom(t *testing.T) {
 		go func() { done <- j.Append(ctx, batch("waits")) }()
 		synctest.Wait()
 		j.mu.Lock()
-		full := j.full
+		full := j.fullErr
 		j.cfg.FreeMin = 1 // as if the disk had grown
 		j.mu.Unlock()
 		if err := <-done; err != nil || full == nil {
@@ -320,7 +325,8 @@ func TestAFullDiskIsNoEnd(t *testing.T) {
 	taken := 0
 	for ; j.Offer(batch("flow")); taken++ {
 	}
-	if err := j.Stats().Fault; !errors.Is(err, ErrFull) || !strings.Contains(err.Error(), "make room") && !strings.Contains(err.Error(), "make some") {
+	if err := j.Stats().Err; !errors.Is(err, ErrFull) ||
+		!strings.Contains(err.Error(), "free up space") {
 		t.Errorf("a full disk says %v", err)
 	}
 	if err := errors.Join(j.Commit(t.Context()), os.Remove(ballast)); err != nil {
@@ -328,7 +334,7 @@ func TestAFullDiskIsNoEnd(t *testing.T) {
 	}
 	add(t, j, "after")
 	r := reader(t, j, ReaderConfig{})
-	if got, _ := rest(t, r); got != strings.Repeat("flow ", taken)+"after" || r.at.Missed != 0 {
+	if got, _ := rest(t, r); got != strings.Repeat("flow ", taken)+"after" || r.current.Missed != 0 {
 		t.Errorf("%d were taken; read: %q", taken, got)
 	}
 }
@@ -340,7 +346,8 @@ func TestWhatWasCommittedIsThereAfterACrash(t *testing.T) {
 	for w := range 8 {
 		wg.Go(func() {
 			for i := range 20 {
-				if err := errors.Join(j.Append(t.Context(), batch(fmt.Sprintf("<%d.%d>", w, i))), j.Commit(t.Context())); err != nil {
+				if err := errors.Join(j.Append(t.Context(), batch(fmt.Sprintf("<%d.%d>", w, i))),
+					j.Commit(t.Context())); err != nil {
 					t.Error(err)
 				}
 			}
@@ -378,7 +385,8 @@ func TestManifestsTellWhatWasChanged(t *testing.T) {
 		}
 		<-time.After(time.Minute)
 		files := uint64(j.Stats().Segments)
-		if got, err := Verify(t.Context(), dir, check); err != nil || files < 4 || got.Signed != files-1 || len(got.Changed) != 0 {
+		if got, err := Verify(t.Context(), dir,
+			check); err != nil || files < 4 || got.Signed != files-1 || len(got.Changed) != 0 {
 			t.Errorf("%d files: %+v, %v", files, got, err)
 		}
 		cancel()
@@ -390,11 +398,13 @@ func TestManifestsTellWhatWasChanged(t *testing.T) {
 		if err := os.Truncate(victim.path, victim.size/2); err != nil {
 			t.Fatal(err)
 		}
-		if err := os.WriteFile(manifestOf(j.segments[2].path), []byte("sm3 00  x\nsignature AAAA\n"), 0o600); err != nil {
+		if err := os.WriteFile(manifestPath(j.segments[2].path), []byte("sm3 00  x\nsignature AAAA\n"),
+			0o600); err != nil {
 			t.Fatal(err)
 		}
 		got, err := Verify(t.Context(), dir, check)
-		if err != nil || got.Signed != files-3 || len(got.Changed) != 2 || !strings.Contains(got.Changed[0], "was changed") || !strings.Contains(got.Changed[1], "forged") {
+		if err != nil || got.Signed != files-3 || len(got.Changed) != 2 ||
+			!strings.Contains(got.Changed[0], "was changed") || !strings.Contains(got.Changed[1], "forged") {
 			t.Errorf("%+v, %v", got, err)
 		}
 	})
@@ -425,14 +435,17 @@ func TestFollowersSeeWhatIsWritten(t *testing.T) {
 		for i := range 30 { // several files
 			add(t, j, fmt.Sprint(i), fmt.Sprint(i, "b"))
 			want += fmt.Sprintf("%d %db ", i, i)
-			<-time.After(time.Duration(i%3) * followEvery)
+			<-time.After(time.Duration(i%3) * followPollInterval)
 		}
 		<-time.After(time.Second)
 		cancel()
 		if err := <-done; !errors.Is(err, context.Canceled) || live != want {
 			t.Errorf("while it was written: %q, %v", live, err)
 		}
-		if err := errors.Join(follow(t.Context(), 1000, false, &all), follow(t.Context(), 19, false, &some)); err != nil || all != want || len(strings.Fields(some)) != 20 || !strings.HasSuffix(want, some) {
+		if err := errors.Join(follow(t.Context(), 1000, false, &all),
+			follow(t.Context(), 19, false,
+				&some)); err != nil || all != want || len(strings.Fields(some)) != 20 ||
+			!strings.HasSuffix(want, some) {
 			t.Errorf("all: %q; the last ones: %q; %v", all, some, err)
 		}
 	})
@@ -441,7 +454,8 @@ func TestFollowersSeeWhatIsWritten(t *testing.T) {
 func FuzzRead(f *testing.F) {
 	dir := f.TempDir()
 	j := open(f, Config{Dir: dir})
-	if err := errors.Join(j.Append(context.Background(), batch("a", "log1")), j.Append(context.Background(), batch("b")), j.Close()); err != nil {
+	if err := errors.Join(j.Append(context.Background(), batch("a", "log1")),
+		j.Append(context.Background(), batch("b")), j.Close()); err != nil {
 		f.Fatal(err)
 	}
 	whole, err := os.ReadFile(j.segments[0].path)

@@ -14,50 +14,53 @@ import (
 	"fengsui/federation/durable"
 )
 
-const positionEnd = ".position"
+const positionSuffix = ".position"
 
-// Position is a place between two batches, and the books of who read up to there.
+// Position is a point between two batches, with a reader's counts up to that point.
 type Position struct {
-	Next    uint64 `json:"next"`              // number of the first event after it
-	Before  Totals `json:"before"`            // events taken before it
-	Kept    uint64 `json:"kept"`              // of those that the reader was to read: arrived where it brings them,
-	Refused uint64 `json:"refused,omitempty"` // … were not wanted there,
-	Missed  uint64 `json:"missed,omitempty"`  // … or could not be read any more
-	Reached uint64 `json:"reached,omitempty"` // events before this number may have arrived as well: whoever brings them again should ask
+	Next      uint64 `json:"next"`              // sequence number of the first event after it
+	Before    Totals `json:"before"`            // events accepted before it
+	Delivered uint64 `json:"kept"`              // selected events that were delivered to the reader's destination
+	Refused   uint64 `json:"refused,omitempty"` // selected events that the destination rejected
+	Missed    uint64 `json:"missed,omitempty"`  // selected events that could no longer be read
+	// InFlightLimit is the sequence number below which unsettled (unacknowledged) events may have been delivered. Check
+	// for them before resending.
+	InFlightLimit uint64 `json:"reached,omitempty"`
 }
 
-// reachAhead is how far Reach looks ahead, so that it seldom writes.
-const reachAhead = 1 << 20
+// reserveAhead is how far MarkInFlight overshoots, so that it rarely writes to disk.
+const reserveAhead = 1 << 20
 
-// ReaderConfig says what a reader reads.
+// ReaderConfig configures a Reader.
 type ReaderConfig struct {
-	Name      string       // of its position on disk; "" = it has none, and begins anew each time
-	Class     *event.Class // only events of this class; nil = all
-	NoTraffic bool         // without a Class: logs and alerts
-	Holds     bool         // nothing it has not settled is removed to make room: the journal gets full instead
-	Fresh     bool         // where there is no position yet, begin with what comes next, not with the oldest
+	Name       string       // names its position file; "" = the position is not saved
+	Class      *event.Class // only events of this class; nil = all
+	NoTraffic  bool         // if Class is nil: only logs and alerts
+	Pins       bool         // unsettled events are never removed; the journal fills up instead
+	StartAtEnd bool         // without a saved position, start at the next new event instead of the oldest
 }
 
-// Reader reads batches in order. What was read is settled later, when it has safely arrived; after a restart, or Rewind, reading begins there again.
+// Reader reads batches in order. The consumer settles (acknowledges) a position once the events before it are safely
+// delivered. After a restart or Rewind, reading resumes at the settled position.
 type Reader struct {
-	j   *Journal
-	cfg ReaderConfig
-	p   packing
-	all event.Batch // a batch of several classes
+	j     *Journal
+	cfg   ReaderConfig
+	codec batchCodec
+	mixed event.Batch // scratch space for a batch with several classes
 
 	file    *os.File
-	segment uint64 // the file's name
+	segment uint64 // the open segment's first sequence number
 	offset  int64
 
-	// Under the journal's mutex:
-	settled Position
-	at      Position // of what is read next; Kept and Refused are as settled
-	given   uint64   // at.Next when Next last returned
+	// The fields below are guarded by the journal's mutex.
+	settled  Position
+	current  Position // the next read; Delivered and Refused are only current in settled
+	returned uint64   // current.Next when Next last returned
 }
 
-// Reader begins to read where the reader of that name has settled.
+// Reader returns a reader that resumes at the settled position saved under cfg.Name.
 func (j *Journal) Reader(cfg ReaderConfig) (*Reader, error) {
-	r := &Reader{j: j, cfg: cfg, p: packing{sealer: j.cfg.Sealer}}
+	r := &Reader{j: j, cfg: cfg, codec: batchCodec{sealer: j.cfg.Sealer}}
 	found := false
 	if cfg.Name != "" {
 		b, err := os.ReadFile(r.path())
@@ -66,66 +69,69 @@ func (j *Journal) Reader(cfg ReaderConfig) (*Reader, error) {
 			found = true
 		}
 		if err != nil && !errors.Is(err, os.ErrNotExist) {
-			return nil, fmt.Errorf("read the position of %s in the event journal: %w: remove the file to begin anew", cfg.Name, err)
+			return nil, fmt.Errorf("read the position of %s in the event journal: %w: remove the file to begin anew",
+				cfg.Name, err)
 		}
 	}
-	r.begin(found)
+	r.register(found)
 	if found {
 		return r, nil
 	}
-	return r, r.save(r.settled) // or a restart before anything is settled would begin later
+	return r, r.save(r.settled) // otherwise a restart before the first Acknowledge would start later
 }
 
-// begin takes a reader in.
-func (r *Reader) begin(found bool) {
+// register adds the reader to the journal. If no saved position was found, it sets the initial one.
+func (r *Reader) register(found bool) {
 	j := r.j
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	if !found {
 		r.settled = Position{Next: j.next, Before: j.total}
-		if !r.cfg.Fresh {
+		if !r.cfg.StartAtEnd {
 			if len(j.segments) > 0 {
 				r.settled = Position{Next: j.segments[0].first, Before: j.segments[0].start}
 			}
-			r.settled.Missed = r.mine(r.settled.Before) // they were taken, and are gone
+			r.settled.Missed = r.countSelected(r.settled.Before) // accepted earlier and not available to this reader
 		}
 	}
-	r.at, r.given = r.settled, r.settled.Next
+	r.current = r.settled
+	r.returned = r.settled.Next
 	j.readers[r] = true
 }
 
-func (r *Reader) path() string { return filepath.Join(r.j.cfg.Dir, r.cfg.Name+positionEnd) }
+func (r *Reader) path() string { return filepath.Join(r.j.cfg.Dir, r.cfg.Name+positionSuffix) }
 
-// positionsIn reads the positions of all readers.
-func positionsIn(dir string) ([]Position, error) {
-	names, err := filepath.Glob(filepath.Join(dir, "*"+positionEnd))
+// readPositions reads the saved positions of all readers.
+func readPositions(dir string) ([]Position, error) {
+	names, err := filepath.Glob(filepath.Join(dir, "*"+positionSuffix))
 	var list []Position
 	for _, name := range names {
-		var m Position
+		var pos Position
 		b, readErr := os.ReadFile(name)
 		if readErr == nil {
-			readErr = json.Unmarshal(b, &m)
+			readErr = json.Unmarshal(b, &pos)
 		}
 		if readErr != nil {
-			err = errors.Join(err, fmt.Errorf("read position %s: %w: remove the file to begin anew", strings.TrimSuffix(filepath.Base(name), positionEnd), readErr))
+			err = errors.Join(err, fmt.Errorf("read position %s: %w: remove the file to begin anew",
+				strings.TrimSuffix(filepath.Base(name), positionSuffix), readErr))
 		}
-		list = append(list, m)
+		list = append(list, pos)
 	}
 	return list, err
 }
 
-// needed tells whether a reader has yet to settle something that was taken before start; called with mu held.
-func (j *Journal) needed(start Totals) bool {
+// isPinned reports whether a pinning reader has unsettled events that were accepted before start. The caller holds mu.
+func (j *Journal) isPinned(start Totals) bool {
 	for r := range j.readers {
-		if r.cfg.Holds && r.mine(r.settled.Before) < r.mine(start) {
+		if r.cfg.Pins && r.countSelected(r.settled.Before) < r.countSelected(start) {
 			return true
 		}
 	}
 	return false
 }
 
-// mine is how many of the events counted the reader is to read.
-func (r *Reader) mine(t Totals) uint64 {
+// countSelected returns how many of the events in t belong to the reader's classes.
+func (r *Reader) countSelected(t Totals) uint64 {
 	if r.cfg.Class != nil {
 		return t[*r.cfg.Class]
 	}
@@ -135,18 +141,19 @@ func (r *Reader) mine(t Totals) uint64 {
 	return t.Sum()
 }
 
-func (r *Reader) reads(c event.Class) bool {
+// selects reports whether the reader delivers events of class c.
+func (r *Reader) selects(c event.Class) bool {
 	var one Totals
 	one[c] = 1
-	return r.mine(one) > 0
+	return r.countSelected(one) > 0
 }
 
-// Next puts the next events into b, and returns the position after them. When there are none it waits, and returns ctx's error if that ends: so a ctx that has
-// ended reads what is there.
+// Next reads the next batch into b and returns the position after it. If there is none, it waits, and returns ctx's
+// error if ctx ends. With a ctx that has already ended, Next is a non-blocking read.
 func (r *Reader) Next(ctx context.Context, b *event.Batch) (Position, error) {
 	for {
 		b.Reset()
-		h, changed, err := r.step(b)
+		h, changed, err := r.readRecord(b)
 		switch {
 		case err != nil:
 			return Position{}, fmt.Errorf("read the event journal: %w", err)
@@ -157,19 +164,19 @@ func (r *Reader) Next(ctx context.Context, b *event.Batch) (Position, error) {
 			case <-changed:
 			}
 		case b.Len() > 0:
-			return r.pass(h, true), nil
+			return r.advancePast(h, true), nil
 		}
 	}
 }
 
-// step goes on by one record at most. changed is not nil when there is nothing to read.
-func (r *Reader) step(b *event.Batch) (h *head, changed <-chan struct{}, err error) {
-	size, changed, err := r.place()
+// readRecord advances by at most one record. changed is non-nil if there is nothing to read.
+func (r *Reader) readRecord(b *event.Batch) (h *header, changed <-chan struct{}, err error) {
+	size, changed, err := r.openSegment()
 	if err != nil || changed != nil {
 		return nil, changed, err
 	}
-	file := records{r.file, r.segment, size}
-	found, at, err := file.find(r.offset)
+	file := segmentFile{r.file, r.segment, size}
+	record, at, err := file.find(r.offset)
 	if errors.Is(err, io.EOF) {
 		r.offset = size
 		return nil, nil, nil
@@ -177,65 +184,76 @@ func (r *Reader) step(b *event.Batch) (h *head, changed <-chan struct{}, err err
 	if err != nil {
 		return nil, nil, err
 	}
-	r.offset = at + headBytes + int64(found.size)
-	if found.next() <= r.at.Next {
-		return nil, nil, nil // settled long ago
+	r.offset = at + headerBytes + int64(record.size)
+	if record.next() <= r.current.Next {
+		return nil, nil, nil // before the reader's position
 	}
-	if r.mine(found.events) == 0 {
-		r.pass(&found, false)
+	if r.countSelected(record.events) == 0 {
+		r.advancePast(&record, false)
 		return nil, nil, nil
 	}
 	into := b
-	if r.mine(found.events) < found.events.Sum() {
-		into = &r.all
+	if r.countSelected(record.events) < record.events.Sum() {
+		into = &r.mixed
 		into.Reset()
 	}
-	if err := r.p.unpack(file, at, &found, into); err != nil {
+	if err := r.codec.unpack(file, at, &record, into); err != nil {
 		b.Reset()
 		if !errors.Is(err, errDamaged) {
 			return nil, nil, err
 		}
-		r.offset = at + 1 // what it says of its size may be as wrong
-		r.j.cfg.Logger.Error("events in the journal are damaged and skipped", "file", r.file.Name(), "offset", at, "events", found.events.Sum())
+		r.offset = at + 1 // the size in its header may be damaged too
+		r.j.cfg.Logger.Error("events in the journal are damaged and skipped", "file", r.file.Name(), "offset", at,
+			"events", record.events.Sum())
 		return nil, nil, nil
 	}
 	if into != b {
 		var e event.Event
 		for i := range into.Len() {
-			if into.Event(i, &e); int(e.Class) < classes && r.reads(e.Class) {
+			into.Event(i, &e)
+			if int(e.Class) < classCount && r.selects(e.Class) {
 				b.Add(&e)
 			}
 		}
 	}
-	return &found, nil, nil
+	return &record, nil, nil
 }
 
-// pass moves the reader behind a record, and counts what is missing before it.
-func (r *Reader) pass(h *head, given bool) Position {
+// advancePast moves the reader past a record and counts the events missing before it. returned is true if the record's
+// events go to the consumer, and false if the record is skipped because it has no selected events.
+func (r *Reader) advancePast(h *header, returned bool) Position {
 	r.j.mu.Lock()
 	defer r.j.mu.Unlock()
-	if before, was := r.mine(h.before), r.mine(r.at.Before); before > was {
-		r.at.Missed += before - was
+	if before, was := r.countSelected(h.before), r.countSelected(r.current.Before); before > was {
+		r.current.Missed += before - was
 	}
-	r.at.Next, r.at.Before = h.next(), h.before.plus(h.events)
+	r.current.Next, r.current.Before = h.next(), h.before.plus(h.events)
 	switch {
-	case given:
-		r.given = r.at.Next
-	case r.settled.Next == r.given: // nothing is under way: events of others hold nobody up
-		r.at.Kept, r.at.Refused, r.at.Reached = r.settled.Kept, r.settled.Refused, r.settled.Reached
-		r.settled, r.given = r.at, r.at.Next
+	case returned:
+		r.returned = r.current.Next
+	case r.settled.Next == r.returned: // nothing is in flight, so settle past other classes' events and do not pin them
+		r.current.Delivered = r.settled.Delivered
+		r.current.Refused = r.settled.Refused
+		r.current.InFlightLimit = r.settled.InFlightLimit
+		r.settled = r.current
+		r.returned = r.current.Next
 	}
-	return r.at
+	return r.current
 }
 
-// place opens the file to read from. It returns how far that can be read, or what to wait for.
-func (r *Reader) place() (size int64, changed <-chan struct{}, err error) {
+// openSegment opens the segment to read from. It returns the readable size, or a channel to wait on if there is nothing
+// to read.
+func (r *Reader) openSegment() (size int64, changed <-chan struct{}, err error) {
 	r.j.mu.Lock()
 	var next *segment
 	for _, s := range r.j.segments {
-		if r.file == nil && (next == nil || s.first <= r.at.Next) || r.file != nil && next == nil && s.first > r.segment {
+		// With no file open, choose the last segment that starts at or before the reader's position, or else the
+		// oldest. With a file open, choose the first segment after it.
+		if r.file == nil && (next == nil || s.first <= r.current.Next) ||
+			r.file != nil && next == nil && s.first > r.segment {
 			next = s
 		}
+		// The open segment still has unread records.
 		if r.file != nil && s.first == r.segment && r.offset < s.size {
 			size = s.size
 			r.j.mu.Unlock()
@@ -253,13 +271,15 @@ func (r *Reader) place() (size int64, changed <-chan struct{}, err error) {
 	f, err := os.Open(path)
 	if errors.Is(err, os.ErrNotExist) {
 		r.close()
-		return r.place() // it was removed in this moment
+		return r.openSegment() // the segment was just removed
 	}
 	if err != nil {
 		return 0, nil, err
 	}
 	r.close()
-	r.file, r.segment, r.offset = f, segment, 0
+	r.file = f
+	r.segment = segment
+	r.offset = 0
 	return size, nil, nil
 }
 
@@ -270,34 +290,38 @@ func (r *Reader) close() {
 	}
 }
 
-// Settle says that everything before a position has arrived where the reader brings it: kept of it there, and refused not wanted. Then it is on disk.
-func (r *Reader) Settle(at Position, kept, refused uint64) error {
+// Acknowledge acknowledges all events before a position: delivered of them were accepted by the destination, and
+// refused were rejected. The position is on disk when Acknowledge returns.
+func (r *Reader) Acknowledge(at Position, delivered, refused uint64) error {
 	r.j.mu.Lock()
-	at.Kept, at.Refused, at.Reached = r.settled.Kept+kept, r.settled.Refused+refused, r.settled.Reached
+	at.Delivered = r.settled.Delivered + delivered
+	at.Refused = r.settled.Refused + refused
+	at.InFlightLimit = r.settled.InFlightLimit
 	r.settled = at
-	r.j.wake() // there may be room now
+	r.j.wake() // segments may have become removable
 	r.j.mu.Unlock()
 	return r.save(at)
 }
 
-// Reach says, before they are brought anywhere, that events before next may arrive there without being settled. Then it is on disk.
-func (r *Reader) Reach(next uint64) error {
+// MarkInFlight durably records that events below next may reach the destination without being settled. Call it before
+// sending them.
+func (r *Reader) MarkInFlight(next uint64) error {
 	r.j.mu.Lock()
-	if next <= r.settled.Reached {
+	if next <= r.settled.InFlightLimit {
 		r.j.mu.Unlock()
 		return nil
 	}
-	r.settled.Reached = next + reachAhead
+	r.settled.InFlightLimit = next + reserveAhead
 	at := r.settled
 	r.j.mu.Unlock()
 	return r.save(at)
 }
 
-// Reached returns the number before which events may have arrived.
-func (r *Reader) Reached() uint64 {
+// InFlightLimit returns the sequence number below which unsettled events may have been delivered.
+func (r *Reader) InFlightLimit() uint64 {
 	r.j.mu.Lock()
 	defer r.j.mu.Unlock()
-	return r.settled.Reached
+	return r.settled.InFlightLimit
 }
 
 func (r *Reader) save(at Position) error {
@@ -314,30 +338,37 @@ func (r *Reader) save(at Position) error {
 	return nil
 }
 
-// Rewind goes back to where the reader has settled.
+// Rewind moves the reader back to its settled position.
 func (r *Reader) Rewind() {
 	r.close()
 	r.j.mu.Lock()
 	defer r.j.mu.Unlock()
-	r.at, r.given = r.settled, r.settled.Next
+	r.current = r.settled
+	r.returned = r.settled.Next
 }
 
-// Reconciliation say what became of the events that a reader was to read.
+// Reconciliation counts the outcomes of the events that a reader selects.
 type Reconciliation struct {
-	Kept, Refused, Missed uint64
-	Waiting               uint64 // not settled yet
+	Delivered, Refused, Missed uint64
+	Waiting                    uint64 // not settled yet
 }
 
-// Account returns how many events the reader was to read since the journal began, and what became of them. Any goroutine may ask.
-func (r *Reader) Account() (taken uint64, b Reconciliation) {
+// Reconcile returns the number of events in the reader's classes since the journal was created, and their outcomes. It
+// is safe to call from any goroutine.
+func (r *Reader) Reconcile() (accepted uint64, outcomes Reconciliation) {
 	r.j.mu.Lock()
 	defer r.j.mu.Unlock()
 	s := r.settled
-	taken = r.mine(r.j.total)
-	return taken, Reconciliation{Kept: s.Kept, Refused: s.Refused, Missed: s.Missed, Waiting: taken - r.mine(s.Before)}
+	accepted = r.countSelected(r.j.total)
+	return accepted, Reconciliation{
+		Delivered: s.Delivered,
+		Refused:   s.Refused,
+		Missed:    s.Missed,
+		Waiting:   accepted - r.countSelected(s.Before),
+	}
 }
 
-// Close ends the reader, with its position on disk.
+// Close saves the reader's position and closes the reader.
 func (r *Reader) Close() error {
 	r.close()
 	r.j.mu.Lock()

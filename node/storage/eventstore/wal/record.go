@@ -13,36 +13,37 @@ import (
 	"fengsui/capture/event"
 )
 
-// A record on disk is a head of fixed size and a batch, packed with s2 and then sealed:
+// A record on disk is a fixed-size header followed by a batch, compressed with s2 and then encrypted. The header is:
 //
-//	magic 4 · packed size 4 · CRC of the packed batch 4 · sequence number of its first event 8 · events by class 3 × 4 · events of each class before it 3 × 8 · CRC of the head 4
+//	magic 4 · packed size 4 · CRC of the packed batch 4 · sequence number of its first event 8 ·
+//	events by class 3 × 4 · events of each class before it 3 × 8 · CRC of the header 4
 //
-// Numbers are little-endian. The head has a sum of its own, so that one can go from record to record without reading batches, and damage to a batch costs
-// that batch alone. The sum is over the head's place as well: text in an event that looks like a head is none, and neither is what a disk has left from an
-// older file.
+// Numbers are little-endian. The header has its own checksum, so that records can be skipped without reading their
+// batches, and damage to a batch loses only that batch. The checksum also covers the header's segment and offset, so
+// neither event text that looks like a header nor stale disk data from an older file passes as one.
 const (
-	magic     = "FJ1\x9d"
-	headBytes = 60
+	magic       = "FJ1\x9d"
+	headerBytes = 60
 	// batchBytesMax bounds a batch, packed or not: no length on disk is trusted beyond it.
 	batchBytesMax = 64 << 20
-	classes       = int(event.ClassAlert) + 1
-	// sealedMark in a head's size says that the batch is sealed.
-	sealedMark = 1 << 31
+	classCount    = int(event.ClassAlert) + 1
+	// encryptedFlag is set in a header's size field if the batch is encrypted.
+	encryptedFlag = 1 << 31
 )
 
-// Sealer keeps what lies on disk from whoever has the disk: gmcrypto.Sealer.
+// Sealer encrypts data at rest. gmcrypto.Sealer implements it.
 type Sealer interface {
 	Seal(dst, plaintext, aad []byte) []byte
 	Open(dst, sealed, aad []byte) ([]byte, error)
 }
 
-// purpose binds sealed batches to this journal.
-const purpose = "fengsui event journal v1"
+// batchAAD is the additional authenticated data that binds encrypted batches to the event journal.
+const batchAAD = "fengsui event journal v1"
 
 // Totals counts events by class.
-type Totals [classes]uint64
+type Totals [classCount]uint64
 
-// Sum is how many there are of all classes.
+// Sum returns the total of all classes.
 func (t Totals) Sum() (n uint64) {
 	for _, v := range t {
 		n += v
@@ -53,44 +54,45 @@ func (t Totals) Sum() (n uint64) {
 // Of counts the events of a class.
 func (t Totals) Of(c event.Class) uint64 { return t[c] }
 
-func (t Totals) plus(o Totals) Totals {
-	for i, v := range o {
+func (t Totals) plus(totals Totals) Totals {
+	for i, v := range totals {
 		t[i] += v
 	}
 	return t
 }
 
-// head is what stands before a batch.
-type head struct {
-	sealed bool
-	size   uint32
-	sum    uint32
-	first  uint64
-	events Totals // of the batch
-	before Totals // that the journal had taken before it
+// header precedes each batch on disk.
+type header struct {
+	sealed   bool
+	size     uint32
+	checksum uint32
+	first    uint64
+	events   Totals // in this batch
+	before   Totals // accepted by the journal before this batch
 }
 
 // next is the sequence number after the batch.
-func (h *head) next() uint64 { return h.first + h.events.Sum() }
+func (h *header) next() uint64 { return h.first + h.events.Sum() }
 
 func castagnoli(b []byte) uint32 { return crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli)) }
 
-// sumAt is the sum of a head that stands at offset in the file of segment.
-func sumAt(b []byte, segment uint64, offset int64) uint32 {
+// headerChecksum returns the checksum of header bytes b at the given segment and offset.
+func headerChecksum(b []byte, segment uint64, offset int64) uint32 {
 	var place [16]byte
 	binary.LittleEndian.PutUint64(place[:], segment)
 	binary.LittleEndian.PutUint64(place[8:], uint64(offset))
 	return crc32.Update(castagnoli(place[:]), crc32.MakeTable(crc32.Castagnoli), b)
 }
 
-// write fills the first bytes of dst.
-func (h *head) write(dst []byte, segment uint64, offset int64) {
-	b, size := append(dst[:0], magic...), h.size
+// write encodes the header into the first bytes of dst.
+func (h *header) write(dst []byte, segment uint64, offset int64) {
+	b := append(dst[:0], magic...)
+	size := h.size
 	if h.sealed {
-		size |= sealedMark
+		size |= encryptedFlag
 	}
 	b = binary.LittleEndian.AppendUint32(b, size)
-	b = binary.LittleEndian.AppendUint32(b, h.sum)
+	b = binary.LittleEndian.AppendUint32(b, h.checksum)
 	b = binary.LittleEndian.AppendUint64(b, h.first)
 	for _, n := range h.events {
 		b = binary.LittleEndian.AppendUint32(b, uint32(n))
@@ -98,45 +100,53 @@ func (h *head) write(dst []byte, segment uint64, offset int64) {
 	for _, n := range h.before {
 		b = binary.LittleEndian.AppendUint64(b, n)
 	}
-	binary.LittleEndian.AppendUint32(b, sumAt(b, segment, offset))
+	// b shares its memory with dst, so the result is not needed.
+	binary.LittleEndian.AppendUint32(b, headerChecksum(b, segment, offset))
 }
 
-// readHead reads a head; false when there is none.
-func readHead(b []byte, segment uint64, offset int64) (h head, ok bool) {
-	if len(b) < headBytes || string(b[:4]) != magic || sumAt(b[:headBytes-4], segment, offset) != binary.LittleEndian.Uint32(b[headBytes-4:]) {
+// parseHeader decodes a header and reports whether it is valid.
+func parseHeader(b []byte, segment uint64, offset int64) (h header, ok bool) {
+	if len(b) < headerBytes || string(b[:4]) != magic ||
+		headerChecksum(b[:headerBytes-4], segment, offset) != binary.LittleEndian.Uint32(b[headerBytes-4:]) {
 		return h, false
 	}
-	h.size, h.sum, h.first = binary.LittleEndian.Uint32(b[4:]), binary.LittleEndian.Uint32(b[8:]), binary.LittleEndian.Uint64(b[12:])
+	h.size = binary.LittleEndian.Uint32(b[4:])
+	h.checksum = binary.LittleEndian.Uint32(b[8:])
+	h.first = binary.LittleEndian.Uint64(b[12:])
 	for i := range h.events {
 		h.events[i] = uint64(binary.LittleEndian.Uint32(b[20+4*i:]))
-		h.before[i] = binary.LittleEndian.Uint64(b[20+4*classes+8*i:])
+		h.before[i] = binary.LittleEndian.Uint64(b[20+4*classCount+8*i:])
 	}
-	h.sealed, h.size = h.size&sealedMark != 0, h.size&^sealedMark
+	h.sealed = h.size&encryptedFlag != 0
+	h.size = h.size &^ encryptedFlag
 	return h, h.size <= batchBytesMax
 }
 
-// records is a file of the journal as it is read.
-type records struct {
+// segmentFile is a segment opened for reading.
+type segmentFile struct {
 	io.ReaderAt
-	segment uint64 // its name
+	segment uint64 // its first sequence number, which names the file
 	size    int64
 }
 
-// find returns the first head at or after offset, and where it stands; io.EOF when there is none. After damage it goes on from byte to byte.
-func (r records) find(offset int64) (h head, at int64, err error) {
-	var b [headBytes]byte
-	if offset+headBytes <= r.size {
-		if _, err = r.ReadAt(b[:], offset); err != nil {
+// find returns the first header at or after offset and its position, or io.EOF if there is none. It scans byte by byte
+// past damaged data.
+func (f segmentFile) find(offset int64) (h header, at int64, err error) {
+	var b [headerBytes]byte
+	if offset+headerBytes <= f.size {
+		if _, err = f.ReadAt(b[:], offset); err != nil {
 			return h, offset, err
 		}
-		if h, ok := readHead(b[:], r.segment, offset); ok {
+		if h, ok := parseHeader(b[:], f.segment, offset); ok {
 			return h, offset, nil
 		}
 	}
+	// No valid header is at offset, so search for the magic bytes. Windows overlap so that no header is split between
+	// two.
 	window := make([]byte, 256<<10)
-	for at = offset; at+headBytes <= r.size; at += int64(len(window)) - headBytes + 1 {
-		window = window[:min(int64(cap(window)), r.size-at)]
-		if _, err = r.ReadAt(window, at); err != nil {
+	for at = offset; at+headerBytes <= f.size; at += int64(len(window)) - headerBytes + 1 {
+		window = window[:min(int64(cap(window)), f.size-at)]
+		if _, err = f.ReadAt(window, at); err != nil {
 			return h, offset, err
 		}
 		for i := 0; i < len(window); i++ {
@@ -145,99 +155,104 @@ func (r records) find(offset int64) (h head, at int64, err error) {
 				break
 			}
 			i += n
-			if h, ok := readHead(window[i:], r.segment, at+int64(i)); ok {
+			if h, ok := parseHeader(window[i:], f.segment, at+int64(i)); ok {
 				return h, at + int64(i), nil
 			}
 		}
 	}
-	return h, r.size, io.EOF
+	return h, f.size, io.EOF
 }
 
-// errDamaged means that a batch does not have the sum its head tells.
+// errDamaged means that a batch fails its checksum or cannot be decoded.
 var errDamaged = errors.New("the batch is damaged")
 
-// packing is working memory for one batch on its way to disk or back.
-type packing struct {
-	sealer               Sealer // nil: batches are written in clear
-	plain, packed, small []byte
+// batchCodec encodes and decodes batches, reusing its buffers.
+type batchCodec struct {
+	sealer                    Sealer // nil: batches are written in plaintext
+	plain, packed, compressed []byte
 }
 
-// pack makes a record of a batch, but for what is known only when it is written: its place among the others.
-func (p *packing) pack(b *event.Batch) (h head, err error) {
+// pack encodes a batch as a record. The header fields that depend on the record's position are filled in when it is
+// written.
+func (c *batchCodec) pack(b *event.Batch) (h header, err error) {
 	var e event.Event
 	for i := range b.Len() {
 		b.Event(i, &e)
-		if int(e.Class) >= classes {
+		if int(e.Class) >= classCount {
 			return h, fmt.Errorf("append events: there is no class %d", e.Class)
 		}
 		h.events[e.Class]++
 	}
-	b.Number(0) // on disk they count from the head's
-	p.plain = b.AppendBinary(p.plain[:0])
-	if len(p.plain) > batchBytesMax {
-		return h, fmt.Errorf("append events: a batch of %d bytes is larger than %d: make smaller ones", len(p.plain), batchBytesMax)
+	b.Number(0) // stored sequence numbers are relative to the header's
+	c.plain = b.AppendBinary(c.plain[:0])
+	if len(c.plain) > batchBytesMax {
+		return h, fmt.Errorf("append events: a batch of %d bytes is larger than %d: make smaller ones", len(c.plain),
+			batchBytesMax)
 	}
-	if p.sealer != nil {
-		if need := s2.MaxEncodedLen(len(p.plain)); cap(p.small) < need {
-			p.small = make([]byte, need)
+	if c.sealer != nil {
+		if need := s2.MaxEncodedLen(len(c.plain)); cap(c.compressed) < need {
+			c.compressed = make([]byte, need)
 		}
-		p.small = s2.Encode(p.small[:cap(p.small)], p.plain)
-		p.packed = p.sealer.Seal(append(p.packed[:0], make([]byte, headBytes)...), p.small, []byte(purpose))
-		h.sealed, h.size, h.sum = true, uint32(len(p.packed)-headBytes), castagnoli(p.packed[headBytes:])
+		c.compressed = s2.Encode(c.compressed[:cap(c.compressed)], c.plain)
+		c.packed = c.sealer.Seal(append(c.packed[:0], make([]byte, headerBytes)...), c.compressed, []byte(batchAAD))
+		h.sealed, h.size, h.checksum = true, uint32(len(c.packed)-headerBytes), castagnoli(c.packed[headerBytes:])
 		return h, nil
 	}
-	if need := headBytes + s2.MaxEncodedLen(len(p.plain)); cap(p.packed) < need {
-		p.packed = make([]byte, need)
+	if need := headerBytes + s2.MaxEncodedLen(len(c.plain)); cap(c.packed) < need {
+		c.packed = make([]byte, need)
 	}
-	p.packed = p.packed[:cap(p.packed)]
-	body := s2.Encode(p.packed[headBytes:], p.plain)
-	p.packed = p.packed[:headBytes+len(body)]
-	h.size, h.sum = uint32(len(body)), castagnoli(body)
+	c.packed = c.packed[:cap(c.packed)]
+	body := s2.Encode(c.packed[headerBytes:], c.plain)
+	c.packed = c.packed[:headerBytes+len(body)]
+	h.size = uint32(len(body))
+	h.checksum = castagnoli(body)
 	return h, nil
 }
 
 // load reads the packed batch of the record at offset.
-func (p *packing) load(r records, offset int64, h *head) error {
-	if offset+headBytes+int64(h.size) > r.size {
+func (c *batchCodec) load(file segmentFile, offset int64, h *header) error {
+	if offset+headerBytes+int64(h.size) > file.size {
 		return errDamaged
 	}
-	if cap(p.packed) < int(h.size) {
-		p.packed = make([]byte, h.size)
+	if cap(c.packed) < int(h.size) {
+		c.packed = make([]byte, h.size)
 	}
-	p.packed = p.packed[:h.size]
-	if _, err := r.ReadAt(p.packed, offset+headBytes); err != nil {
+	c.packed = c.packed[:h.size]
+	if _, err := file.ReadAt(c.packed, offset+headerBytes); err != nil {
 		return err
 	}
-	if castagnoli(p.packed) != h.sum {
+	if castagnoli(c.packed) != h.checksum {
 		return errDamaged
 	}
 	return nil
 }
 
 // unpack reads the events of the record at offset into b, which is empty.
-func (p *packing) unpack(r records, offset int64, h *head, b *event.Batch) error {
-	if err := p.load(r, offset, h); err != nil {
+func (c *batchCodec) unpack(file segmentFile, offset int64, h *header, b *event.Batch) error {
+	if err := c.load(file, offset, h); err != nil {
 		return err
 	}
-	packed := p.packed
+	packed := c.packed
 	if h.sealed {
-		if p.sealer == nil {
+		if c.sealer == nil {
 			return errors.New("the event journal is encrypted, and there is no key")
 		}
 		var err error
-		if p.small, err = p.sealer.Open(p.small[:0], p.packed, []byte(purpose)); err != nil {
+		c.compressed, err = c.sealer.Open(c.compressed[:0], c.packed, []byte(batchAAD))
+		if err != nil {
 			return fmt.Errorf("%w: %w", errDamaged, err)
 		}
-		packed = p.small
+		packed = c.compressed
 	}
 	n, err := s2.DecodedLen(packed)
 	if err != nil || n > batchBytesMax {
 		return errDamaged
 	}
-	if p.plain, err = s2.Decode(p.plain[:cap(p.plain)], packed); err != nil {
+	c.plain, err = s2.Decode(c.plain[:cap(c.plain)], packed)
+	if err != nil {
 		return errDamaged
 	}
-	if err := b.Decode(p.plain); err != nil {
+	if err := b.Decode(c.plain); err != nil {
 		return fmt.Errorf("%w: %w", errDamaged, err)
 	}
 	if uint64(b.Len()) != h.events.Sum() {

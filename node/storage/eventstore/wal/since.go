@@ -9,27 +9,28 @@ import (
 	"fengsui/capture/event"
 )
 
-// Next returns the number that the next event gets.
+// Next returns the sequence number of the next event.
 func (j *Journal) Next() uint64 {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	return j.next
 }
 
-// Since shows the events from number first on that the journal holds now. It skips damaged batches.
-func (j *Journal) Since(first uint64, show func(*event.Event)) error {
+// Since passes the journal's current events to emit, starting with the batch that holds sequence number first. It skips
+// damaged batches.
+func (j *Journal) Since(first uint64, emit func(*event.Event)) error {
 	end := j.Next()
-	list, err := segmentsIn(j.cfg.Dir)
-	f := &follower{p: packing{sealer: j.cfg.Sealer}}
+	list, err := listSegments(j.cfg.Dir)
+	f := &follower{codec: batchCodec{sealer: j.cfg.Sealer}}
 	defer f.close()
 	for i := 0; i < len(list) && err == nil; i++ {
 		if i+1 < len(list) && list[i+1].first <= first {
 			continue
 		}
 		if err = f.open(list[i]); err == nil {
-			err = f.between(records{f.file, f.first, list[i].size}, first, end, show)
+			err = f.emitRange(segmentFile{f.file, f.first, list[i].size}, first, end, emit)
 		}
-		if errors.Is(err, io.EOF) || errors.Is(err, fs.ErrNotExist) { // removed meanwhile to make room
+		if errors.Is(err, io.EOF) || errors.Is(err, fs.ErrNotExist) { // removed meanwhile to free space
 			err = nil
 		}
 	}
@@ -39,25 +40,27 @@ func (j *Journal) Since(first uint64, show func(*event.Event)) error {
 	return nil
 }
 
-func (f *follower) between(r records, first, end uint64, show func(*event.Event)) error {
+// emitRange emits the events of the segment's intact batches that overlap the sequence numbers [first, end).
+func (f *follower) emitRange(file segmentFile, first, end uint64, emit func(*event.Event)) error {
 	var e event.Event
 	for offset := int64(0); ; {
-		h, at, err := r.find(offset)
+		h, at, err := file.find(offset)
 		if err != nil || h.first >= end {
 			return err
 		}
-		if offset = at + headBytes + int64(h.size); h.next() <= first {
+		offset = at + headerBytes + int64(h.size)
+		if h.next() <= first {
 			continue
 		}
-		f.b.Reset()
-		if err := f.p.unpack(r, at, &h, &f.b); errors.Is(err, errDamaged) {
+		f.batch.Reset()
+		if err := f.codec.unpack(file, at, &h, &f.batch); errors.Is(err, errDamaged) {
 			continue
 		} else if err != nil {
 			return err
 		}
-		for i := range f.b.Len() {
-			f.b.Event(i, &e)
-			show(&e)
+		for i := range f.batch.Len() {
+			f.batch.Event(i, &e)
+			emit(&e)
 		}
 	}
 }

@@ -9,72 +9,75 @@ import (
 	"path/filepath"
 )
 
-// Damage is a place in a file where something was and cannot be read.
+// Damage is a position in a segment at which events are missing or unreadable.
 type Damage struct {
 	File   string `json:"file"`
 	Offset int64  `json:"offset"`
-	Events uint64 `json:"events"` // that should be there
+	Events uint64 `json:"events"` // number of missing events
 }
 
-// Findings are what Verify finds.
+// Findings is the result of Verify.
 type Findings struct {
 	Files   uint64   `json:"files"`
 	Batches uint64   `json:"batches"`
 	Events  uint64   `json:"events"`
 	Bytes   int64    `json:"bytes"`
 	Damaged []Damage `json:"damaged,omitempty"`
-	Signed  uint64   `json:"signed"`            // files that are as their manifests say
-	Changed []string `json:"changed,omitempty"` // files that are not, and why
+	Signed  uint64   `json:"signed"`            // files that match their manifests
+	Changed []string `json:"changed,omitempty"` // files that do not, each with the reason
 }
 
-// Verify reads every batch in dir and compares its sum, and every finished file with its manifest, whose signature signed checks; nil leaves manifests out. It
-// changes nothing, and may run while a node writes there.
-func Verify(ctx context.Context, dir string, signed func(text, signature []byte) error) (out Findings, err error) {
-	list, err := segmentsIn(dir)
+// Verify checks the checksum of every batch in dir. Unless verifySignature is nil, it also checks every finished
+// segment against its signed manifest. It changes nothing, and may run while a node is writing to dir.
+func Verify(
+	ctx context.Context, dir string, verifySignature func(text, signature []byte) error,
+) (out Findings, err error) {
+	list, err := listSegments(dir)
 	if err != nil {
 		return out, fmt.Errorf("verify the event journal: %w", err)
 	}
-	var taken uint64 // by the journal, up to the place that is read
+	var taken uint64 // events that the journal had accepted up to the read position
 	for i, s := range list {
-		err := out.file(ctx, s, &taken, i == 0)
+		err := out.verifyFile(ctx, s, &taken, i == 0)
 		if errors.Is(err, os.ErrNotExist) {
-			continue // removed meanwhile to make room
+			continue // removed meanwhile to free space
 		}
 		if err != nil {
 			return out, fmt.Errorf("verify %s: %w", s.path, err)
 		}
-		if signed == nil {
+		if verifySignature == nil {
 			continue
 		}
-		switch err := checkManifest(ctx, s.path, signed); {
+		switch err := checkManifest(ctx, s.path, verifySignature); {
 		case err == nil:
 			out.Signed++
-		case !errors.Is(err, os.ErrNotExist): // the newest has none yet
+		case !errors.Is(err, os.ErrNotExist): // the newest segment has no manifest yet
 			out.Changed = append(out.Changed, filepath.Base(s.path)+": "+err.Error())
 		}
 	}
 	return out, nil
 }
 
-// file verifies one file. A hole shows when the next whole batch tells how many events came before it: so the end of the newest file, where a node may be
-// writing, is never taken for damage.
-func (out *Findings) file(ctx context.Context, s *segment, taken *uint64, oldest bool) error {
+// verifyFile verifies one segment. A gap is detected only from the count of earlier events in the next intact batch, so
+// the end of the newest segment, where a node may be writing, is never reported as damage.
+func (fi *Findings) verifyFile(ctx context.Context, s *segment, taken *uint64, oldest bool) error {
 	f, err := os.Open(s.path)
 	if err != nil {
 		return err
 	}
 	defer f.Close()
-	out.Files++
-	out.Bytes += s.size
-	var p packing
-	r := records{f, s.first, s.size}
-	for at, whole := int64(0), int64(0); ctx.Err() == nil; {
-		var h head
-		if h, at, err = r.find(at); errors.Is(err, io.EOF) {
+	fi.Files++
+	fi.Bytes += s.size
+	var codec batchCodec
+	r := segmentFile{f, s.first, s.size}
+	for at, validEnd := int64(0), int64(0); ctx.Err() == nil; {
+		var h header
+		h, at, err = r.find(at)
+		if errors.Is(err, io.EOF) {
 			return nil
 		}
 		if err == nil {
-			err = p.load(r, at, &h)
+			err = codec.load(r, at, &h)
 		}
 		if errors.Is(err, errDamaged) {
 			at++
@@ -83,13 +86,20 @@ func (out *Findings) file(ctx context.Context, s *segment, taken *uint64, oldest
 		if err != nil {
 			return err
 		}
-		if before := h.before.Sum(); before > *taken && !(oldest && whole == 0 && at == 0) {
-			out.Damaged = append(out.Damaged, Damage{File: filepath.Base(s.path), Offset: whole, Events: before - *taken})
+		// Events are missing if the header counts more earlier events than were read. The first batch of the oldest
+		// segment is exempt, because older segments are removed to free space.
+		if before := h.before.Sum(); before > *taken && !(oldest && validEnd == 0 && at == 0) {
+			fi.Damaged = append(fi.Damaged, Damage{
+				File:   filepath.Base(s.path),
+				Offset: validEnd,
+				Events: before - *taken,
+			})
 		}
-		at += headBytes + int64(h.size)
-		whole, *taken = at, h.before.plus(h.events).Sum()
-		out.Batches++
-		out.Events += h.events.Sum()
+		at += headerBytes + int64(h.size)
+		validEnd = at
+		*taken = h.before.plus(h.events).Sum()
+		fi.Batches++
+		fi.Events += h.events.Sum()
 	}
 	return ctx.Err()
 }

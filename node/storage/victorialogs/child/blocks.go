@@ -12,17 +12,19 @@ import (
 const (
 	// blockBytes is the size, as logstorage.EstimatedJSONRowLen counts, from which the engine regards a block as full.
 	blockBytes = 2 << 20
-	// BufferAge is how long a row waits for its block to fill while nobody searches. It counts toward victorialogs.Hold.
+	// BufferAge is how long a row waits for its block to fill if no search runs. It counts toward
+	// victorialogs.DurabilityDelay.
 	BufferAge = 5 * time.Second
-	// searchAge is the age from which a search must find a row. The engine's own buffer holds rows as long.
-	searchAge = time.Second
-	// bufferedMax limits the memory of the rows of all streams together.
-	bufferedMax = 24 << 20
-	chunkBytes  = 32 << 10
+	// maxSearchLag is the age from which a search must find a row. The engine's own buffer holds rows for as long.
+	maxSearchLag = time.Second
+	// maxBufferedBytes limits the memory for the rows of all streams together.
+	maxBufferedBytes = 24 << 20
+	chunkBytes       = 32 << 10
 )
 
-// blockBuffer gives rows to the engine in full blocks of one stream. The engine by itself cuts a part from whatever came last, so that every stream has a
-// short block in it, and each merge decodes, tokenizes and compresses those again. Full blocks are only copied.
+// blockBuffer passes rows to the engine (VictoriaLogs) in full blocks of one stream. The engine stores blocks in
+// immutable "parts", which it merges later. By itself, it makes a part from the latest rows, in which every stream has
+// a short block. Each merge decodes, tokenizes and compresses short blocks again, whereas it only copies full ones.
 type blockBuffer struct {
 	store      func(*logstorage.LogRows) // makes a searchable part of the rows
 	defaultMsg string
@@ -35,15 +37,15 @@ type blockBuffer struct {
 	timer    *time.Timer // runs while there are streams
 	closed   bool
 	row      logstorage.InsertRow
-	rows     *logstorage.LogRows // kept while the timer runs: it grows to several MB
+	rows     *logstorage.LogRows // reused while the timer runs, because it grows to several MB
 }
 
 // streamRows are the waiting rows of a stream, encoded as they were sent.
 type streamRows struct {
 	chunks [][]byte
-	size   int       // as the engine counts
-	since  time.Time // when the first of them came
-	busy   bool      // the rows before them filled a block
+	size   int       // by the engine's estimate
+	since  time.Time // arrival of the first row
+	busy   bool      // the stream's previous rows filled a block
 }
 
 func newBlockBuffer(store func(*logstorage.LogRows), defaultMsg string, age time.Duration) *blockBuffer {
@@ -52,7 +54,8 @@ func newBlockBuffer(store func(*logstorage.LogRows), defaultMsg string, age time
 	return b
 }
 
-// add takes the rows of a request. Those before a malformed one stay taken. With ordered, a full block takes the rows of all other streams with it.
+// add buffers the rows of a request. If a row is malformed, the rows before it stay buffered. If ordered is set, a full
+// block also flushes all other streams.
 func (b *blockBuffer) add(body []byte, ordered bool) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -73,12 +76,14 @@ func (b *blockBuffer) add(body []byte, ordered bool) error {
 		if s.size == 0 {
 			s.since = now
 		}
-		b.keep(s, body[:len(body)-len(rest)])
-		if s.size += size; s.size >= blockBytes {
+		b.bufferRow(s, body[:len(body)-len(rest)])
+		s.size += size
+		if s.size >= blockBytes {
 			b.write(s)
 			s.busy = true
 		}
-		if b.buffered > bufferedMax || ordered && s.size == 0 {
+		// A size of 0 means that this row has just completed a block.
+		if b.buffered > maxBufferedBytes || ordered && s.size == 0 {
 			b.flushLocked(func(*streamRows) bool { return true })
 		}
 		if b.timer == nil {
@@ -89,20 +94,23 @@ func (b *blockBuffer) add(body []byte, ordered bool) error {
 	return nil
 }
 
-// read decodes the first row of src, which measureRow has accepted. It adds the default message in front, where the engine sorts it; the engine would add it at the end.
-func (b *blockBuffer) read(row *logstorage.InsertRow, src []byte) (rest []byte) {
+// decodeRow decodes the first row of src, which measureRow has accepted. It inserts the default message as the first
+// field, which is its sorted position; the engine would append it.
+func (b *blockBuffer) decodeRow(row *logstorage.InsertRow, src []byte) (rest []byte) {
 	rest, err := row.UnmarshalInplace(src)
 	if err != nil {
-		panic(err) // the two disagree; the journal brings the rows again
+		panic(err) // measureRow and the decoder disagree; the journal resends the rows after the restart
 	}
-	if !slices.ContainsFunc(row.Fields, func(f logstorage.Field) bool { return f.Name == messageName || f.Name == "" }) {
+	if !slices.ContainsFunc(row.Fields, func(f logstorage.Field) bool {
+		return f.Name == messageName || f.Name == ""
+	}) {
 		row.Fields = slices.Insert(row.Fields, 0, logstorage.Field{Value: b.defaultMsg})
 	}
 	return rest
 }
 
-// keep copies an encoded row. A row never spans two chunks.
-func (b *blockBuffer) keep(s *streamRows, row []byte) {
+// bufferRow copies an encoded row into s. A row never spans two chunks.
+func (b *blockBuffer) bufferRow(s *streamRows, row []byte) {
 	if n := len(s.chunks); n > 0 && len(row) <= cap(s.chunks[n-1])-len(s.chunks[n-1]) {
 		s.chunks[n-1] = append(s.chunks[n-1], row...)
 		return
@@ -112,7 +120,8 @@ func (b *blockBuffer) keep(s *streamRows, row []byte) {
 		chunk = b.chunks.Get().(*[chunkBytes]byte)[:0]
 	}
 	chunk = append(chunk, row...)
-	s.chunks, b.buffered = append(s.chunks, chunk), b.buffered+cap(chunk)
+	s.chunks = append(s.chunks, chunk)
+	b.buffered = b.buffered + cap(chunk)
 }
 
 // write makes one part of the rows of some streams, and empties them.
@@ -125,15 +134,17 @@ func (b *blockBuffer) write(streams ...*streamRows) {
 	for _, s := range streams {
 		for _, chunk := range s.chunks {
 			for rest := chunk; len(rest) > 0; {
-				rest = b.read(&b.row, rest)
+				rest = b.decodeRow(&b.row, rest)
 				rows.MustAddInsertRow(&b.row)
 			}
-			if b.buffered -= cap(chunk); cap(chunk) == chunkBytes {
+			b.buffered -= cap(chunk)
+			if cap(chunk) == chunkBytes {
 				b.chunks.Put((*[chunkBytes]byte)(chunk[:chunkBytes]))
 			}
 		}
 		clear(s.chunks)
-		s.chunks, s.size = s.chunks[:0], 0
+		s.chunks = s.chunks[:0]
+		s.size = 0
 	}
 	b.row.Reset()
 	if rows.RowsCount() > 0 {
@@ -141,7 +152,7 @@ func (b *blockBuffer) write(streams ...*streamRows) {
 	}
 }
 
-// flushLocked writes the chosen streams and forgets them. Short blocks share parts of about the size of a full one.
+// flushLocked writes and removes the chosen streams. Short blocks share parts of about the size of a full block.
 func (b *blockBuffer) flushLocked(chosen func(*streamRows) bool) {
 	var part []*streamRows
 	size := 0
@@ -150,9 +161,12 @@ func (b *blockBuffer) flushLocked(chosen func(*streamRows) bool) {
 			continue
 		}
 		delete(b.streams, tags)
-		if part, size = append(part, s), size+s.size; size >= blockBytes {
+		part = append(part, s)
+		size = size + s.size
+		if size >= blockBytes {
 			b.write(part...)
-			part, size = part[:0], 0
+			part = part[:0]
+			size = 0
 		}
 	}
 	if len(part) > 0 {
@@ -160,7 +174,8 @@ func (b *blockBuffer) flushLocked(chosen func(*streamRows) bool) {
 	}
 }
 
-// flushOldLocked writes the streams with a row of that age, and with them the other quiet streams, so that these make few parts.
+// flushOldLocked writes the streams that have a row of at least the given age, together with all streams that are not
+// busy, so that those produce few parts.
 func (b *blockBuffer) flushOldLocked(now time.Time, age time.Duration) {
 	due := func(s *streamRows) bool { return now.Sub(s.since) >= age }
 	for _, s := range b.streams {
@@ -171,11 +186,12 @@ func (b *blockBuffer) flushOldLocked(now time.Time, age time.Duration) {
 	}
 }
 
-// beforeSearch makes the rows searchable that are searchAge old. However many search, a stream gets no more than one short block in that time.
+// beforeSearch makes rows older than maxSearchLag searchable. However many searches run, a stream gets at most one
+// short block in that time.
 func (b *blockBuffer) beforeSearch() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.flushOldLocked(time.Now(), searchAge)
+	b.flushOldLocked(time.Now(), maxSearchLag)
 }
 
 // expire writes the rows that have waited long enough.
@@ -188,7 +204,8 @@ func (b *blockBuffer) expire() {
 		if b.rows != nil {
 			logstorage.PutLogRows(b.rows)
 		}
-		b.timer, b.rows = nil, nil
+		b.timer = nil
+		b.rows = nil
 		return
 	}
 	oldest := now
@@ -207,7 +224,7 @@ func (b *blockBuffer) flush() {
 	b.flushLocked(func(*streamRows) bool { return true })
 }
 
-// close flushes. The buffer takes nothing afterwards, so the storage may close.
+// close flushes the buffer and rejects later rows, so that the storage can be closed.
 func (b *blockBuffer) close() {
 	b.mu.Lock()
 	defer b.mu.Unlock()

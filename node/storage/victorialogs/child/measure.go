@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// How the engine encodes a row, and how it estimates the row's size as JSON.
+// These constants mirror the engine's row encoding and its estimate of a row's size as JSON.
 const (
 	tenantBytes, timeBytes = 8, 8
 	fieldsMax              = 2000
@@ -18,9 +18,9 @@ const (
 
 var errRow = errors.New("it is cut off or damaged")
 
-// measureRow finds the stream tags and the end of the first row of src without decoding its fields. size is logstorage.EstimatedJSONRowLen of the row, which
-// gets a message of defaultMsg bytes if it has none.
-func measureRow(src []byte, defaultMsg int) (tags []byte, size int, rest []byte, ok bool) {
+// measureRow finds the stream tags and the end of the first row of src without decoding its fields. size is
+// logstorage.EstimatedJSONRowLen of the row, which gets a default message of length defaultMsgBytes if it has none.
+func measureRow(src []byte, defaultMsgBytes int) (tags []byte, size int, rest []byte, ok bool) {
 	if len(src) < tenantBytes {
 		return nil, 0, nil, false
 	}
@@ -32,10 +32,12 @@ func measureRow(src []byte, defaultMsg int) (tags []byte, size int, rest []byte,
 	if n <= 0 || count > fieldsMax {
 		return nil, 0, nil, false
 	}
-	size, rest = rowOverhead, rest[timeBytes+n:]
+	size = rowOverhead
+	rest = rest[timeBytes+n:]
 	for range count {
 		var name, value []byte
-		if name, rest, ok = cutText(rest); ok {
+		name, rest, ok = cutText(rest)
+		if ok {
 			value, rest, ok = cutText(rest)
 		}
 		if !ok {
@@ -43,19 +45,20 @@ func measureRow(src []byte, defaultMsg int) (tags []byte, size int, rest []byte,
 		}
 		nameBytes := len(name)
 		if nameBytes == 0 || string(name) == messageName {
-			nameBytes, defaultMsg = len(messageName), 0
+			nameBytes = len(messageName)
+			defaultMsgBytes = 0
 		}
 		if len(value) > 0 {
 			size += fieldOverhead + nameBytes + len(value)
 		}
 	}
-	if defaultMsg > 0 {
-		size += fieldOverhead + len(messageName) + defaultMsg
+	if defaultMsgBytes > 0 {
+		size += fieldOverhead + len(messageName) + defaultMsgBytes
 	}
 	return tags, size, rest, true
 }
 
-// cutText reads a text with its length in front.
+// cutText splits off a length-prefixed value.
 func cutText(src []byte) (text, rest []byte, ok bool) {
 	size, n := binary.Uvarint(src)
 	if n <= 0 || size > uint64(len(src)-n) {

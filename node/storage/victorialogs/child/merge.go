@@ -14,7 +14,8 @@ import (
 	"fengsui/node/storage/victorialogs/cluster"
 )
 
-// merger is an engine without a storage. It asks the storage nodes that each request names, and merges their answers.
+// merger is an engine without a storage. It queries the storage nodes that each request names, and merges their
+// responses.
 type merger struct {
 	next http.Handler
 
@@ -25,10 +26,12 @@ type merger struct {
 	running sync.WaitGroup
 }
 
-// isMerger tells that the engine was started with the key of storage nodes.
-func isMerger() bool { return len(*list("storageNode.tlsKeyFile")) > 0 }
+// isMerger reports whether the engine was started with a TLS key for storage nodes.
+func isMerger() bool { return len(*arrayFlag("storageNode.tlsKeyFile")) > 0 }
 
-func list(name string) *flagutil.ArrayString { return flag.Lookup(name).Value.(*flagutil.ArrayString) }
+func arrayFlag(name string) *flagutil.ArrayString {
+	return flag.Lookup(name).Value.(*flagutil.ArrayString)
+}
 
 // ServeHTTP implements http.Handler.
 func (m *merger) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -37,20 +40,23 @@ func (m *merger) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "no storage node is named", http.StatusServiceUnavailable)
 		return
 	}
-	current := m.enter(nodes)
+	nodesCtx := m.useNodes(nodes)
 	defer m.running.Done()
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
-	defer context.AfterFunc(current, cancel)()
-	defer context.AfterFunc(current, func() { _ = http.NewResponseController(w).SetWriteDeadline(time.Now()) })() // a slow reader must not hold up the change
-	whole(m.next).ServeHTTP(w, r.WithContext(ctx))
-	if current.Err() != nil { // the library ends a cancelled search like a finished one
+	defer context.AfterFunc(nodesCtx, cancel)()
+	// a slow reader must not delay a change of nodes
+	defer context.AfterFunc(nodesCtx, func() { _ = http.NewResponseController(w).SetWriteDeadline(time.Now()) })()
+	abortOnLateError(m.next).ServeHTTP(w, r.WithContext(ctx))
+	if nodesCtx.Err() != nil { // the library ends a cancelled search like a finished one
 		panic(http.ErrAbortHandler)
 	}
 }
 
-// enter points the library at other storage nodes if need be. It has one list for the whole process, so the searches under way are ended first.
-func (m *merger) enter(nodes string) context.Context {
+// useNodes registers a request, and switches the VictoriaLogs library to the given storage nodes ("address=token,...")
+// if they have changed. The library has one list for the whole process, so running searches are canceled first. The
+// returned context ends at the next change of nodes.
+func (m *merger) useNodes(nodes string) context.Context {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if nodes != m.nodes {
@@ -59,7 +65,8 @@ func (m *merger) enter(nodes string) context.Context {
 			m.running.Wait()
 			vlstorage.Stop()
 		}
-		addresses, tokens := list("storageNode"), list("storageNode.bearerToken")
+		addresses := arrayFlag("storageNode")
+		tokens := arrayFlag("storageNode.bearerToken")
 		*addresses, *tokens = nil, nil
 		for node := range strings.SplitSeq(nodes, ",") {
 			address, token, _ := strings.Cut(node, "=")
@@ -73,31 +80,35 @@ func (m *merger) enter(nodes string) context.Context {
 	return m.ctx
 }
 
-// whole breaks the connection when a handler fails after it has begun to answer. The library would append the error to the rows.
-func whole(next http.Handler) http.Handler {
+// abortOnLateError aborts the connection when a handler fails after it has begun its response. The library would
+// otherwise append the error to the rows.
+func abortOnLateError(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		watched := &lateFailure{ResponseWriter: w}
-		if next.ServeHTTP(watched, r); watched.failed {
+		watched := &lateErrorWriter{ResponseWriter: w}
+		next.ServeHTTP(watched, r)
+		if watched.failed {
 			panic(http.ErrAbortHandler)
 		}
 	})
 }
 
-type lateFailure struct {
+type lateErrorWriter struct {
 	http.ResponseWriter
 	begun, failed bool
 }
 
 // WriteHeader implements http.ResponseWriter.
-func (w *lateFailure) WriteHeader(code int) {
-	if w.failed = w.failed || w.begun; !w.failed {
+func (w *lateErrorWriter) WriteHeader(code int) {
+	w.failed = w.failed || w.begun
+	if !w.failed {
 		w.ResponseWriter.WriteHeader(code)
 	}
 }
 
 // Write implements http.ResponseWriter.
-func (w *lateFailure) Write(b []byte) (int, error) {
-	if w.begun = true; w.failed {
+func (w *lateErrorWriter) Write(b []byte) (int, error) {
+	w.begun = true
+	if w.failed {
 		return 0, http.ErrAbortHandler
 	}
 	return w.ResponseWriter.Write(b)

@@ -22,10 +22,12 @@ import (
 	"github.com/VictoriaMetrics/VictoriaMetrics/lib/logger"
 )
 
-// stopMax is how long requests may take to end once standard input is closed; then the storage closes under them.
-const stopMax = 5 * time.Second
+// shutdownTimeout is how long requests may run after standard input is closed. The storage is then closed even if they
+// have not finished.
+const shutdownTimeout = 5 * time.Second
 
-// Serve runs the engine until stdin ends. args are a socket and the engine's own flags, as package engine passes them.
+// Serve runs the engine until stdin ends. args are the socket's path and the engine's own flags, as package
+// victorialogs passes them.
 func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 	if len(args) == 0 {
 		return errors.New("this command is started by the node for its event store, not by people")
@@ -38,7 +40,8 @@ func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 	if err != nil {
 		return err
 	}
-	server := &http.Server{Handler: handler(), ReadHeaderTimeout: 10 * time.Second}
+	server := &http.Server{Handler: newEngineHandler(), ReadHeaderTimeout: 10 * time.Second}
+	// A merger stores nothing itself. It only combines the search results of storage nodes.
 	if isMerger() {
 		server.Handler = &merger{next: server.Handler}
 	} else {
@@ -53,19 +56,19 @@ func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 	server.Handler = withBlocks(blocks, server.Handler)
 	go func() { ended <- server.Serve(listener) }()
 	if _, err := io.WriteString(stdout, "ready\n"); err != nil {
-		return fmt.Errorf("tell the parent: %w", err)
+		return fmt.Errorf("notify the parent process: %w", err)
 	}
-	orphaned := make(chan struct{})
+	stdinClosed := make(chan struct{})
 	go func() {
-		_, _ = io.Copy(io.Discard, stdin) // an error is an end, too
-		close(orphaned)
+		_, _ = io.Copy(io.Discard, stdin) // a read error counts as the end of input
+		close(stdinClosed)
 	}()
 	select {
 	case err := <-ended:
 		return fmt.Errorf("serve %s: %w", args[0], err)
-	case <-orphaned:
+	case <-stdinClosed:
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), stopMax)
+	ctx, cancel := context.WithTimeout(context.Background(), shutdownTimeout)
 	defer cancel()
 	if server.Shutdown(ctx) != nil {
 		_ = server.Close()
@@ -73,27 +76,28 @@ func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 	return nil
 }
 
-// listen opens the socket in the place of one that a dead engine left. It is reached by a relative name: a path of more than 107 bytes is none.
+// listen opens the socket, replacing any that a dead engine left. It uses a relative name, because a socket path is
+// limited to 107 bytes.
 func listen(socket string) (net.Listener, error) {
 	if err := os.Chdir(filepath.Dir(socket)); err != nil {
 		return nil, fmt.Errorf("enter the store's directory: %w", err)
 	}
 	name := filepath.Base(socket)
 	if err := os.Remove(name); err != nil && !errors.Is(err, os.ErrNotExist) {
-		return nil, fmt.Errorf("take away the old socket: %w", err)
+		return nil, fmt.Errorf("remove the old socket: %w", err)
 	}
 	l, err := net.Listen("unix", name)
 	if err != nil {
 		return nil, fmt.Errorf("open %s: %w", socket, err)
 	}
 	if err := os.Chmod(name, 0o600); err != nil {
-		return nil, fmt.Errorf("close %s to others: %w", socket, err)
+		return nil, fmt.Errorf("restrict access to %s: %w", socket, err)
 	}
 	return l, nil
 }
 
-// handler is the table of what is served.
-func handler() http.Handler {
+// newEngineHandler returns the handler for all of the engine's routes.
+func newEngineHandler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("/internal/insert", internalinsert.RequestHandler)
 	for path, serve := range map[string]func(context.Context, http.ResponseWriter, *http.Request){
@@ -106,7 +110,9 @@ func handler() http.Handler {
 			serve(r.Context(), w, r)
 		})
 	}
-	mux.Handle("/internal/select/", whole(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { internalselect.RequestHandler(r.Context(), w, r) })))
+	mux.Handle("/internal/select/", abortOnLateError(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		internalselect.RequestHandler(r.Context(), w, r)
+	})))
 	mux.HandleFunc("/internal/", func(w http.ResponseWriter, r *http.Request) {
 		if !vlstorage.RequestHandler(w, r) {
 			http.NotFound(w, r)
@@ -116,7 +122,7 @@ func handler() http.Handler {
 	return mux
 }
 
-// writeMetrics adds the CPU time of this moment to the engine's metrics, which are up to a second old.
+// writeMetrics writes the current CPU time and the engine's metrics, which are up to a second old.
 func writeMetrics(w http.ResponseWriter, _ *http.Request) {
 	var u syscall.Rusage
 	if syscall.Getrusage(syscall.RUSAGE_SELF, &u) == nil {

@@ -16,7 +16,8 @@ var (
 	errBehind  = errors.New("the storage nodes are catching up with the journal")
 )
 
-// Copies sends each search of one class to a pool that has all events. Each pool is a full copy, and is written by its own reader of the journal.
+// Copies sends each search of one class to a pool that has all events. Each pool is a full copy, and is written by its
+// own reader of the journal.
 type Copies struct {
 	pools []*Pool
 	// Behind reports whether a copy has yet to get events from this node's journal. It is set before the pools run.
@@ -25,17 +26,17 @@ type Copies struct {
 	IsMember func(node string) bool
 }
 
-// NewCopies joins one or two pools that do not run yet.
+// NewCopies combines one or two pools, which must not be running yet.
 func NewCopies(pools ...*Pool) *Copies {
 	c := &Copies{pools: pools, Behind: func(int) bool { return false }, IsMember: func(string) bool { return true }}
 	for _, p := range pools {
-		p.lacking = c.lackingMask
+		p.lackingMask = c.lackingMask
 	}
 	return c
 }
 
-// ownGap says why a copy may lack events of this node.
-func (c *Copies) ownGap(copyIndex int) error {
+// localGapReason returns the reason why a copy may lack events from this node, or nil.
+func (c *Copies) localGapReason(copyIndex int) error {
 	switch {
 	case c.pools[copyIndex].Suspicion() != "":
 		return errSuspect
@@ -45,21 +46,24 @@ func (c *Copies) ownGap(copyIndex int) error {
 	return nil
 }
 
-// lackingMask has a bit for each copy that may lack events of this node. The storage nodes pass it on to the site's other nodes, which search the same copies.
+// lackingMask returns a bit for each copy that may lack events from this node. The storage nodes relay the mask to the
+// site's other nodes, which search the same copies.
 func (c *Copies) lackingMask() (mask uint8) {
 	for i := range c.pools {
-		if c.ownGap(i) != nil {
+		if c.localGapReason(i) != nil {
 			mask |= 1 << i
 		}
 	}
 	return mask
 }
 
-// ReportedBy names another node of the site whose events a copy may lack, or returns "".
+// ReportedBy returns another node of the site that has reported that a copy may lack its events, or "" if there is
+// none.
 func (c *Copies) ReportedBy(copyIndex int) string {
+	// A sender's name begins with its node, up to the first space.
 	self, _, _ := strings.Cut(c.pools[0].cfg.Sender, " ")
 	for _, p := range c.pools {
-		for sender, mask := range p.reports() {
+		for sender, mask := range p.lackingReports() {
 			node, _, _ := strings.Cut(sender, " ")
 			if mask&(1<<copyIndex) != 0 && node != self && c.IsMember(node) {
 				return node
@@ -69,9 +73,10 @@ func (c *Copies) ReportedBy(copyIndex int) string {
 	return ""
 }
 
-// Lacking says why a copy may lack events even if all its storage nodes are up. It returns nil if it lacks none.
+// Lacking returns the reason why a copy may lack events even if all its storage nodes are up. It returns nil if the
+// copy is complete.
 func (c *Copies) Lacking(copyIndex int) error {
-	if err := c.ownGap(copyIndex); err != nil {
+	if err := c.localGapReason(copyIndex); err != nil {
 		return err
 	}
 	if node := c.ReportedBy(copyIndex); node != "" {
@@ -80,20 +85,21 @@ func (c *Copies) Lacking(copyIndex int) error {
 	return nil
 }
 
-// gap says why an answer from a copy would be partial.
-func (c *Copies) gap(copyIndex int) error {
+// gapReason returns the reason why a search of a copy would be partial, or nil.
+func (c *Copies) gapReason(copyIndex int) error {
 	if err := c.pools[copyIndex].Unreachable(); err != nil {
 		return err
 	}
 	return c.Lacking(copyIndex)
 }
 
-// gapOfAll says why no copy is complete.
-func (c *Copies) gapOfAll() error {
+// combinedGapReason returns an error that explains why no copy is complete.
+func (c *Copies) combinedGapReason() error {
 	gaps := make([]error, len(c.pools))
 	for i := range gaps {
-		gaps[i] = c.gap(i)
+		gaps[i] = c.gapReason(i)
 		if gaps[i] == nil {
+			// This copy has no known gap, so the reason must be that it did not answer.
 			gaps[i] = errSilent
 		}
 	}
@@ -103,7 +109,7 @@ func (c *Copies) gapOfAll() error {
 	return fmt.Errorf("neither copy is complete (first: %w; second: %w)", gaps[0], gaps[1])
 }
 
-// RoundTrip answers the requests that a single engine would.
+// RoundTrip implements http.RoundTripper, and serves the same requests as a single engine.
 func (c *Copies) RoundTrip(r *http.Request) (*http.Response, error) {
 	body, err := io.ReadAll(r.Body)
 	if err := errors.Join(err, r.Body.Close()); err != nil {
@@ -112,28 +118,30 @@ func (c *Copies) RoundTrip(r *http.Request) (*http.Response, error) {
 	if r.URL.Path == pathInsert {
 		return c.insert(r, body)
 	}
-	strict := context.WithValue(r.Context(), gapKey{}, nil)
+	// Try each complete copy in turn. Hiding gapKey cancels AllowPartial, so a pool fails instead of answering in part.
+	strictCtx := context.WithValue(r.Context(), gapKey{}, nil)
 	var failure error
 	for i, p := range c.pools {
-		if err := await(strict, p.checked); err != nil {
+		if err := await(strictCtx, p.firstCheckDone); err != nil {
 			return nil, err
 		}
-		if c.gap(i) != nil {
+		if c.gapReason(i) != nil {
 			continue
 		}
-		answer, err := c.askCopy(strict, i, r, body)
+		answer, err := c.sendToCopy(strictCtx, i, r, body)
 		if err != nil {
 			failure = err
 			continue
 		}
-		// The pool may have found a loss while it answered.
-		lastChance := i == len(c.pools)-1 && c.gap(i) == nil
-		if c.Lacking(i) == nil && (answer.StatusCode < http.StatusInternalServerError || lastChance) {
+		// Check the copy again, because the pool may have detected data loss during the request. A server error is
+		// passed on only if no other copy is left to try.
+		isLastCandidate := i == len(c.pools)-1 && c.gapReason(i) == nil
+		if c.Lacking(i) == nil && (answer.StatusCode < http.StatusInternalServerError || isLastCandidate) {
 			return answer, nil
 		}
-		_ = answer.Body.Close() // only read
+		_ = answer.Body.Close() // nothing was written, so the error does not matter
 	}
-	if failure != nil && len(c.pools) == 1 && c.gap(0) == nil {
+	if failure != nil && len(c.pools) == 1 && c.gapReason(0) == nil {
 		return nil, failure
 	}
 	return c.searchPartially(r, body)
@@ -145,10 +153,10 @@ func withBody(ctx context.Context, r *http.Request, body []byte) *http.Request {
 	return clone
 }
 
-// searchPartially asks the copy that probably has most, if the caller allows a partial answer.
+// searchPartially searches the copy that probably has the most events, if the caller allows a partial result.
 func (c *Copies) searchPartially(r *http.Request, body []byte) (*http.Response, error) {
-	gap := c.gapOfAll()
-	note, allowed := r.Context().Value(gapKey{}).(*atomic.Value)
+	gap := c.combinedGapReason()
+	reportedGap, allowed := r.Context().Value(gapKey{}).(*atomic.Value)
 	if !allowed || r.URL.Path == pathFlush {
 		return nil, gap
 	}
@@ -159,30 +167,34 @@ func (c *Copies) searchPartially(r *http.Request, body []byte) (*http.Response, 
 		}
 	}
 	answer, err := best.RoundTrip(withBody(r.Context(), r, body))
-	if note.Load() == "" || len(c.pools) > 1 {
-		note.Store(gap.Error())
+	// Tell the caller of AllowPartial why the result is incomplete. A single pool may already have stored its own
+	// reason.
+	if reportedGap.Load() == "" || len(c.pools) > 1 {
+		reportedGap.Store(gap.Error())
 	}
 	return answer, err
 }
 
-// usableShare estimates how much of its events a pool would find: the share of its storage nodes that are up, and half of that while it is suspect.
+// usableShare estimates the fraction of its events that a pool would find. It is the fraction of its storage nodes that
+// are up, halved while the pool is suspect.
 func (p *Pool) usableShare() float64 {
 	up, _ := p.sessions()
-	share := float64(len(up)) / float64(max(len(p.list()), 1))
+	share := float64(len(up)) / float64(max(len(p.listMembers()), 1))
 	if p.Suspicion() != "" {
 		share /= 2
 	}
 	return share
 }
 
-// insert takes events that do not come through the journal, such as restored logs. They go to the copy that was asked what it lacks, and the other is then
+// insert stores events that do not come through the journal, such as restored logs. They go to the first complete copy,
+// which is also the one that the caller searched for existing events. The other copy is marked suspect, so that it is
 // refilled from that one.
 func (c *Copies) insert(r *http.Request, body []byte) (*http.Response, error) {
 	if len(c.pools) == 1 {
 		return c.pools[0].RoundTrip(withBody(r.Context(), r, body))
 	}
 	for i, p := range c.pools {
-		if c.gap(i) != nil {
+		if c.gapReason(i) != nil {
 			continue
 		}
 		other := c.pools[1-i]
@@ -190,26 +202,27 @@ func (c *Copies) insert(r *http.Request, body []byte) (*http.Response, error) {
 			return nil, err
 		}
 		answer, err := p.RoundTrip(withBody(r.Context(), r, body))
-		if err := other.Suspect(); err != nil { // a check that began meanwhile has not seen these events
+		if err := other.Suspect(); err != nil { // a check that started in the meantime has not seen these events
 			p.cfg.Logger.Error("the other copy could not be marked for a check", "error", err)
 		}
 		return answer, err
 	}
-	return nil, c.gapOfAll()
+	return nil, c.combinedGapReason()
 }
 
-// Unreachable says why some of the pool's events cannot be searched now. It returns nil if all can.
+// Unreachable returns the reason why some of the pool's events cannot be searched at the moment, or nil if all can.
 func (p *Pool) Unreachable() error {
 	_, gap := p.sessions()
 	return gap
 }
 
-// reports joins what the storage nodes that are up have heard from each sender.
-func (p *Pool) reports() map[string]uint8 {
+// lackingReports merges Status.Lacking from all storage nodes that are up. It maps each sender to its lackingMask.
+func (p *Pool) lackingReports() map[string]uint8 {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	all := map[string]uint8{}
 	for _, m := range p.members {
+		// A storage node without a session token is down.
 		if m.token == "" {
 			continue
 		}
@@ -220,7 +233,8 @@ func (p *Pool) reports() map[string]uint8 {
 	return all
 }
 
-// ExpiredBefore returns the first day (20060102, UTC) that no storage node has deleted on purpose, or "" if none says.
+// ExpiredBefore returns the first day (20060102, UTC) that no storage node has deliberately deleted, or "" if none
+// reports such a day.
 func (p *Pool) ExpiredBefore() (day string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

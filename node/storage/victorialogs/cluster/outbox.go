@@ -17,46 +17,48 @@ import (
 )
 
 const (
-	segmentEnd = ".rows"
-	segmentAge = 2 * time.Second
-	// syncAge is how long a batch may wait for its flush. The event journal has it for far longer.
-	syncAge    = time.Second
-	recordHead = 8 // length and CRC-32
+	segmentSuffix = ".rows"
+	maxSegmentAge = 2 * time.Second
+	// maxSyncDelay is how long a batch may wait for fsync. The event journal keeps the batch for much longer.
+	maxSyncDelay      = time.Second
+	recordHeaderBytes = 8 // length and CRC-32
 )
 
-// outbox holds the batches that one storage node may not have written yet: those of the last Config.Hold, or of the time before it failed.
+// outbox holds the batches that one storage node may not have written to disk yet: those of the last
+// Config.DurabilityDelay, or of that period before it failed.
 type outbox struct {
 	dir string
 
-	mu       sync.Mutex
-	segments []*segment
-	file     *os.File // of the last segment, while it is appended to
-	began    time.Time
-	size     int64
-	dirty    time.Time // since when the file has not been flushed
-	created  bool      // nor the directory
+	mu           sync.Mutex
+	segments     []*segment
+	file         *os.File // the last segment, while it is open for appending
+	fileOpenedAt time.Time
+	size         int64
+	dirtySince   time.Time // time of the oldest unsynced write; zero if there is none
+	dirNeedsSync bool      // a file was created since the directory was last synced
 }
 
+// segment is one file of an outbox. It holds a sequence of records, each with a header and one batch.
 type segment struct {
-	path  string
-	taken time.Time // when the storage node had all of it; zero while that is not known
+	path    string
+	ackedAt time.Time // when the storage node acknowledged all of it; zero until then
 }
 
 func segmentsIn(dir string) (paths []string, err error) {
 	entries, err := os.ReadDir(dir)
 	for _, e := range entries {
-		if strings.HasSuffix(e.Name(), segmentEnd) {
+		if strings.HasSuffix(e.Name(), segmentSuffix) {
 			paths = append(paths, filepath.Join(dir, e.Name()))
 		}
 	}
 	return paths, err
 }
 
-// reopen lists all segments, none of which counts as taken.
+// reopen lists all segments and marks them as unacknowledged.
 func (o *outbox) reopen() ([]string, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if err := o.endLocked(); err != nil {
+	if err := o.closeFileLocked(); err != nil {
 		return nil, err
 	}
 	paths, err := segmentsIn(o.dir)
@@ -67,99 +69,106 @@ func (o *outbox) reopen() ([]string, error) {
 	return paths, err
 }
 
-// add appends a batch. The caller then calls taken or, if the storage node has refused it, undo; or else reopen before the next add.
+// add appends a batch. Before the next add, the caller must call markAcked, undo (if the storage node refused the
+// batch) or reopen.
 func (o *outbox) add(body []byte) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if o.file == nil || time.Since(o.began) >= segmentAge {
-		if err := o.endLocked(); err != nil {
+	if o.file == nil || time.Since(o.fileOpenedAt) >= maxSegmentAge {
+		if err := o.closeFileLocked(); err != nil {
 			return err
 		}
-		path := filepath.Join(o.dir, rand.Text()+segmentEnd)
+		path := filepath.Join(o.dir, rand.Text()+segmentSuffix)
 		file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 		if err != nil {
 			return err
 		}
-		o.file, o.began, o.size, o.created, o.segments = file, time.Now(), 0, true, append(o.segments, &segment{path: path})
+		o.file, o.fileOpenedAt, o.size, o.dirNeedsSync, o.segments = file, time.Now(), 0, true,
+			append(o.segments, &segment{path: path})
 	}
-	record := binary.BigEndian.AppendUint32(make([]byte, 0, recordHead+len(body)), uint32(len(body)))
+	record := binary.BigEndian.AppendUint32(make([]byte, 0, recordHeaderBytes+len(body)), uint32(len(body)))
 	record = append(binary.BigEndian.AppendUint32(record, crc32.ChecksumIEEE(body)), body...)
 	if _, err := o.file.WriteAt(record, o.size); err != nil {
-		return err // what was written fails its checksum
+		return err // a partial record fails its checksum
 	}
 	o.size += int64(len(record))
-	o.segments[len(o.segments)-1].taken = time.Time{}
-	if o.dirty.IsZero() {
-		o.dirty = time.Now()
+	o.segments[len(o.segments)-1].ackedAt = time.Time{}
+	if o.dirtySince.IsZero() {
+		o.dirtySince = time.Now()
 	}
 	return nil
 }
 
+// undo removes body, which must be the batch that was added last.
 func (o *outbox) undo(body []byte) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	o.size -= int64(recordHead + len(body))
+	o.size -= int64(recordHeaderBytes + len(body))
 	return errors.Join(o.file.Truncate(o.size), o.file.Sync())
 }
 
-// taken notes that the storage node has everything.
-func (o *outbox) taken() {
+// markAcked records that the storage node has acknowledged all batches.
+func (o *outbox) markAcked() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for _, s := range o.segments {
-		if s.taken.IsZero() {
-			s.taken = time.Now()
+		if s.ackedAt.IsZero() {
+			s.ackedAt = time.Now()
 		}
 	}
 }
 
-// release removes what the storage node had before a moment. It first shows remember the newest of those segments.
+// release removes the segments that were acknowledged before the given time. It first calls remember with the newest of
+// them.
 func (o *outbox) release(before time.Time, remember func(path string) error) (err error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	written := func(s *segment) bool { return !s.taken.IsZero() && s.taken.Before(before) }
-	if n := len(o.segments); n > 0 && written(o.segments[n-1]) {
-		err = o.endLocked()
+	releasable := func(s *segment) bool { return !s.ackedAt.IsZero() && s.ackedAt.Before(before) }
+	if n := len(o.segments); n > 0 && releasable(o.segments[n-1]) {
+		err = o.closeFileLocked()
 	}
 	for _, s := range slices.Backward(o.segments) {
-		if written(s) {
+		if releasable(s) {
 			err = errors.Join(err, remember(s.path))
 			break
 		}
 	}
-	o.segments = slices.DeleteFunc(o.segments, func(s *segment) bool { return written(s) && os.Remove(s.path) == nil })
+	o.segments = slices.DeleteFunc(o.segments, func(s *segment) bool {
+		return releasable(s) && os.Remove(s.path) == nil
+	})
 	return err
 }
 
-// sync flushes what has waited for syncAge.
+// sync flushes the file to disk if a write has waited for maxSyncDelay.
 func (o *outbox) sync() error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if time.Since(o.dirty) < syncAge {
+	if time.Since(o.dirtySince) < maxSyncDelay {
 		return nil
 	}
 	return o.syncLocked()
 }
 
 func (o *outbox) syncLocked() error {
-	if o.dirty.IsZero() {
+	if o.dirtySince.IsZero() {
 		return nil
 	}
 	err := o.file.Sync()
-	if o.created {
+	if o.dirNeedsSync {
 		err = errors.Join(err, durable.SyncDir(o.dir))
 	}
-	o.dirty, o.created = time.Time{}, false
+	o.dirtySince = time.Time{}
+	o.dirNeedsSync = false
 	return err
 }
 
 func (o *outbox) close() error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return o.endLocked()
+	return o.closeFileLocked()
 }
 
-func (o *outbox) endLocked() error {
+func (o *outbox) closeFileLocked() error {
 	if o.file == nil {
 		return nil
 	}
@@ -168,18 +177,22 @@ func (o *outbox) endLocked() error {
 	return err
 }
 
-// readSegment returns the batches of a file. A torn end was never flushed, so the event journal still has those events.
+// readSegment returns the batches in a file. It ignores a torn record at the end: that was never synced, so the event
+// journal still has its events.
 func readSegment(path string) (bodies [][]byte, err error) {
 	rest, err := os.ReadFile(path)
 	if err != nil {
 		return nil, fmt.Errorf("read the batches for a storage node: %w", err)
 	}
-	for len(rest) >= recordHead {
-		size, sum := uint64(binary.BigEndian.Uint32(rest)), binary.BigEndian.Uint32(rest[4:])
-		if rest = rest[recordHead:]; size == 0 || size > uint64(len(rest)) || crc32.ChecksumIEEE(rest[:size]) != sum {
+	for len(rest) >= recordHeaderBytes {
+		size := uint64(binary.BigEndian.Uint32(rest))
+		sum := binary.BigEndian.Uint32(rest[4:])
+		rest = rest[recordHeaderBytes:]
+		if size == 0 || size > uint64(len(rest)) || crc32.ChecksumIEEE(rest[:size]) != sum {
 			break
 		}
-		bodies, rest = append(bodies, rest[:size]), rest[size:]
+		bodies = append(bodies, rest[:size])
+		rest = rest[size:]
 	}
 	return bodies, nil
 }

@@ -23,122 +23,135 @@ import (
 )
 
 const (
-	checkEvery    = time.Second
+	checkInterval = time.Second
 	checkTimeout  = 5 * time.Second
 	insertTimeout = 15 * time.Second
 	resendTimeout = 2 * time.Minute
-	// addressFile lies in the outbox of a storage node that is listed.
+	// addressFile exists in the outbox of each listed storage node, and holds its address.
 	addressFile = "address"
 )
 
-// Config is what a Pool needs.
+// Config configures a Pool.
 type Config struct {
-	Class   string          // events, logs or alerts
-	Sender  string          // names this process at the storage nodes
-	Nodes   func() []string // host:port of each; asked every second
-	Dir     string          // has an outbox for each, named by Status.ID
-	TLS     *tls.Config
-	Days    int               // a storage node must keep events this long
-	Hold    time.Duration     // after which an engine has written what it took
-	Version string            // of the engine's protocol for inserts
-	Merger  http.RoundTripper // the local engine that merges answers
-	Logger  *slog.Logger
-	Clock   *clockguard.Guard // while it is trusted, the storage nodes are told the time; nil tells them none
+	Class           string          // events, logs or alerts
+	Sender          string          // identifies this process to the storage nodes
+	Nodes           func() []string // host:port of each storage node; called every second
+	Dir             string          // holds one outbox per storage node, named by Status.ID
+	TLS             *tls.Config
+	RetentionDays   int               // a storage node must keep events this long
+	DurabilityDelay time.Duration     // time after which an engine has written acknowledged rows to disk
+	Version         string            // version of the engine's insert protocol
+	Merger          http.RoundTripper // the local engine that merges search results
+	Logger          *slog.Logger
+	Clock           *clockguard.Guard // while it is trusted, the time is sent to the storage nodes; nil = never sent
 
 	Second   bool   // this pool is the second of two copies
 	OtherDir string // Dir of the other copy, even if that is not in use now
 }
 
-// Pool is the storage nodes of one class.
+// Pool manages the storage nodes that hold one copy of one class of events.
 type Pool struct {
-	cfg     Config
-	http    *http.Transport
-	pack    *zstd.Encoder
-	unpack  *zstd.Decoder
-	life    atomic.Uint64
-	checks  chan chan struct{} // asks for a check, and is told of its end
-	checked chan struct{}      // closed after the first
-	once    sync.Once
-	lacking func() uint8 // see Copies.lackingMask
+	cfg            Config
+	http           *http.Transport
+	encoder        *zstd.Encoder
+	decoder        *zstd.Decoder
+	generation     atomic.Uint64
+	checkRequests  chan chan struct{} // requests a check; the channel sent is closed when the check ends
+	firstCheckDone chan struct{}      // closed after the first check
+	firstCheckOnce sync.Once
+	lackingMask    func() uint8 // returns a bit for each copy that may lack this node's events; set by NewCopies
 
 	mu      sync.Mutex
 	members []*member
 	orphans []string // outboxes of storage nodes that are no longer listed
 
-	suspicion string // see Suspicion
+	suspicion string // non-empty while the pool may lack events; see Suspicion
 	history   history
 }
 
 // member is a listed storage node.
 type member struct {
 	address string
-	writing sync.Mutex // held while rows are sent to it
+	writeMu sync.Mutex // held while rows are sent to it
 
-	// Under the pool's mutex:
-	box    *outbox // nil until it has answered for the first time
-	token  string  // of the session; "" while it is down
-	fault  error   // why it is
-	status Status
-	load   float64   // bytes sent for each byte that is free there
-	asked  time.Time // see setAsked
+	// The fields below are guarded by Pool.mu.
+	outbox            *outbox // nil until the storage node has responded once
+	token             string  // session token; "" while the storage node is down
+	downReason        error   // nil while it is up
+	status            Status
+	load              float64   // bytes sent, divided by its free bytes
+	statusRequestedAt time.Time // see setStatusRequestedAt
 }
 
-// session is a storage node as it was when it had all of its outbox.
+// session identifies a session with a storage node. It is used for new batches and searches only once the storage node
+// has all of its outbox.
 type session struct{ address, token string }
 
-// New prepares a pool; no storage node is asked before Run.
+// New returns a Pool. It contacts no storage node until Run is called.
 func New(cfg Config) (*Pool, error) {
-	p := &Pool{cfg: cfg, checks: make(chan chan struct{}), checked: make(chan struct{})}
-	p.http = &http.Transport{TLSClientConfig: cfg.TLS, TLSHandshakeTimeout: checkTimeout, MaxIdleConnsPerHost: 4, IdleConnTimeout: 30 * time.Second, DisableCompression: true}
-	p.life.Store(1)
-	p.lacking = func() uint8 { return 0 }
+	p := &Pool{cfg: cfg, checkRequests: make(chan chan struct{}), firstCheckDone: make(chan struct{})}
+	p.http = &http.Transport{
+		TLSClientConfig:     cfg.TLS,
+		TLSHandshakeTimeout: checkTimeout,
+		MaxIdleConnsPerHost: 4,
+		IdleConnTimeout:     30 * time.Second,
+		DisableCompression:  true,
+	}
+	p.generation.Store(1)
+	p.lackingMask = func() uint8 { return 0 }
 	if err := p.loadHistory(); err != nil {
 		return nil, err
 	}
 	var err error
-	if p.pack, err = zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(1<<20)); err != nil {
+	p.encoder, err = zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1),
+		zstd.WithWindowSize(1<<20))
+	if err != nil {
 		return nil, err
 	}
-	p.unpack, err = zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(bodyMax))
+	p.decoder, err = zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(bodyMax))
 	return p, err
 }
 
 // Run watches the storage nodes until ctx ends.
 func (p *Pool) Run(ctx context.Context) {
 	defer p.http.CloseIdleConnections()
-	tick := time.NewTicker(checkEvery)
+	tick := time.NewTicker(checkInterval)
 	defer tick.Stop()
-	for told, last := make(chan struct{}), ""; ; {
+	// done belongs to the caller of Check that requested this round, if there is one. A repeated error is logged only
+	// once.
+	for done, lastProblem := make(chan struct{}), ""; ; {
 		problem := ""
 		if err := p.check(ctx); err != nil && ctx.Err() == nil {
-			if problem = err.Error(); problem != last {
+			problem = err.Error()
+			if problem != lastProblem {
 				p.cfg.Logger.Error("the batches for storage nodes cannot be kept", "error", err)
 			}
 		}
-		p.once.Do(func() { close(p.checked) })
-		close(told)
-		told, last = make(chan struct{}), problem
+		p.firstCheckOnce.Do(func() { close(p.firstCheckDone) })
+		close(done)
+		done = make(chan struct{})
+		lastProblem = problem
 		select {
 		case <-ctx.Done():
-			for _, m := range p.list() {
+			for _, m := range p.listMembers() {
 				p.retire(m)
 			}
 			return
-		case told = <-p.checks:
+		case done = <-p.checkRequests:
 		case <-tick.C:
 		}
 	}
 }
 
-// Check returns when every storage node has been asked anew.
+// Check triggers a status check of all storage nodes, and waits for it to finish.
 func (p *Pool) Check(ctx context.Context) error {
-	told := make(chan struct{})
+	done := make(chan struct{})
 	select {
-	case p.checks <- told:
+	case p.checkRequests <- done:
 	case <-ctx.Done():
 		return context.Cause(ctx)
 	}
-	return await(ctx, told)
+	return await(ctx, done)
 }
 
 func await(ctx context.Context, done <-chan struct{}) error {
@@ -150,62 +163,71 @@ func await(ctx context.Context, done <-chan struct{}) error {
 	}
 }
 
-// Life stays the same as long as no batch that was taken can be lost. To make that true it flushes the outboxes.
-func (p *Pool) Life() uint64 {
-	for _, m := range p.list() {
-		if box, _ := p.state(m); box != nil {
-			_ = p.onDisk(box.sync()) // the number tells
+// Generation returns a number that changes whenever an accepted batch may have been lost. To guarantee that, it syncs
+// the outboxes that are due.
+func (p *Pool) Generation() uint64 {
+	for _, m := range p.listMembers() {
+		if box, _ := p.outboxAndSession(m); box != nil {
+			_ = p.noteOutboxError(box.sync()) // an error increments the generation
 		}
 	}
-	return p.life.Load()
+	return p.generation.Load()
 }
 
-// onDisk begins another life if an outbox has failed: the event journal then asks what the storage nodes have.
-func (p *Pool) onDisk(err error) error {
+// noteOutboxError increments the generation if err is not nil, and returns err. The event journal then asks which
+// events the storage nodes have.
+func (p *Pool) noteOutboxError(err error) error {
 	if err != nil {
-		p.life.Add(1)
+		p.generation.Add(1)
 	}
 	return err
 }
 
-func (p *Pool) list() []*member {
+func (p *Pool) listMembers() []*member {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return slices.Clone(p.members)
 }
 
-func (p *Pool) state(m *member) (*outbox, session) {
+func (p *Pool) outboxAndSession(m *member) (*outbox, session) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return m.box, session{m.address, m.token}
+	return m.outbox, session{m.address, m.token}
 }
 
-func (p *Pool) fail(m *member, err error) {
+// markDown ends the session with a storage node and records err as the reason.
+func (p *Pool) markDown(m *member, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if (m.token != "" || errors.Is(m.fault, errNotAsked)) && !errors.Is(err, context.Canceled) && !errors.Is(err, errResending) {
-		p.cfg.Logger.Warn("a storage node is down: the others take its events, and its copy is not complete", "address", m.address, "error", err)
+	// Warn only if the storage node was up or had never been contacted, and is not being taken down on purpose.
+	if (m.token != "" || errors.Is(m.downReason, errNotAsked)) && !errors.Is(err, context.Canceled) &&
+		!errors.Is(err, errResending) {
+		p.cfg.Logger.Warn("a storage node is down: the others take its events, and its copy is not complete",
+			"address", m.address, "error", err)
 	}
-	m.token, m.fault = "", err
+	m.token = ""
+	m.downReason = err
 }
 
 var (
-	errNotAsked  = errors.New("it has not been asked yet")
+	errNotAsked  = errors.New("it has not been contacted yet")
 	errResending = errors.New("it gets the last events of a removed storage node")
 )
 
-// retire lets nothing more go to a storage node.
+// retire stops sending to a storage node and closes its outbox.
 func (p *Pool) retire(m *member) {
-	m.writing.Lock()
-	defer m.writing.Unlock()
-	p.fail(m, context.Canceled)
-	if box, _ := p.state(m); box != nil {
-		_ = p.onDisk(box.close()) // the number tells
+	m.writeMu.Lock()
+	defer m.writeMu.Unlock()
+	p.markDown(m, context.Canceled)
+	if box, _ := p.outboxAndSession(m); box != nil {
+		_ = p.noteOutboxError(box.close()) // an error increments the generation
 	}
 }
 
+// check runs one round: it updates the list of storage nodes, checks all of them in parallel and adopts orphaned
+// outboxes.
 func (p *Pool) check(ctx context.Context) error {
-	if err := p.follow(p.cfg.Nodes()); err != nil {
+	if err := p.syncMembers(p.cfg.Nodes()); err != nil {
 		return err
 	}
 	if err := p.readSuspicion(); err != nil {
@@ -214,23 +236,24 @@ func (p *Pool) check(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	all := task.Group{Stop: cancel}
-	for _, m := range p.list() {
+	for _, m := range p.listMembers() {
 		all.Go(func() { p.checkMember(ctx, m) })
 	}
 	all.Wait()
-	p.Life()
-	return p.adopt(ctx)
+	// The call syncs the outboxes that are due.
+	p.Generation()
+	return p.adoptOrphans(ctx)
 }
 
-// follow makes the members those that are listed, each with the outbox that its address had.
-func (p *Pool) follow(addresses []string) error {
-	old := p.list()
+// syncMembers updates the members to match addresses. Each gets the outbox that was last used for its address.
+func (p *Pool) syncMembers(addresses []string) error {
+	old := p.listMembers()
 	if slices.EqualFunc(old, addresses, func(m *member, a string) bool { return m.address == a }) {
 		return nil
 	}
 	members := make([]*member, len(addresses))
 	for i, address := range addresses {
-		members[i] = &member{address: address, fault: errNotAsked}
+		members[i] = &member{address: address, downReason: errNotAsked}
 	}
 	for _, m := range old {
 		if i := slices.Index(addresses, m.address); i >= 0 {
@@ -253,6 +276,8 @@ func (p *Pool) follow(addresses []string) error {
 		}
 		dir := filepath.Join(p.cfg.Dir, e.Name())
 		address, err := os.ReadFile(filepath.Join(dir, addressFile))
+		// An outbox whose address is not listed is an orphan. If its address file still exists, the removal has not
+		// been recorded yet.
 		if i := slices.Index(addresses, string(address)); i < 0 {
 			orphans = append(orphans, dir)
 			if err == nil {
@@ -262,7 +287,7 @@ func (p *Pool) follow(addresses []string) error {
 				err = durable.Remove(filepath.Join(dir, addressFile))
 			}
 		} else if !slices.Contains(old, members[i]) {
-			members[i].box = &outbox{dir: dir}
+			members[i].outbox = &outbox{dir: dir}
 		}
 		if err != nil && !errors.Is(err, os.ErrNotExist) {
 			return err
@@ -270,16 +295,19 @@ func (p *Pool) follow(addresses []string) error {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.members, p.orphans = members, orphans
+	p.members = members
+	p.orphans = orphans
 	return nil
 }
 
+// checkMember refreshes the status of a storage node that is up, and releases the batches that it has written to disk.
+// It opens a new session with one that is down.
 func (p *Pool) checkMember(ctx context.Context, m *member) {
-	if box, at := p.state(m); at.token != "" {
-		asked := time.Now()
-		p.setAsked(m, asked)
-		status, err := p.askStatus(ctx, at, pathStatus+"?"+p.describeSender().Encode())
-		p.setAsked(m, time.Time{})
+	if box, sess := p.outboxAndSession(m); sess.token != "" {
+		requestedAt := time.Now()
+		p.setStatusRequestedAt(m, requestedAt)
+		status, err := p.fetchStatus(ctx, sess, pathStatus+"?"+p.senderParams().Encode())
+		p.setStatusRequestedAt(m, time.Time{})
 		if err == nil && status.ID != filepath.Base(box.dir) {
 			err = errors.New("its directory was replaced")
 		}
@@ -287,61 +315,67 @@ func (p *Pool) checkMember(ctx context.Context, m *member) {
 			p.mu.Lock()
 			m.status = status
 			p.mu.Unlock()
-			err = p.onDisk(box.release(asked.Add(-p.cfg.Hold), p.rememberNewest))
+			err = p.noteOutboxError(box.release(requestedAt.Add(-p.cfg.DurabilityDelay), p.rememberNewest))
 		}
 		if err == nil {
 			return
 		}
-		if p.fail(m, err); errors.Is(err, context.DeadlineExceeded) { // searches wait for this check
+		p.markDown(m, err)
+		if errors.Is(err, context.DeadlineExceeded) { // do not reconnect, because searches wait for this check
 			return
 		}
 	}
 	if err := p.connect(ctx, m); err != nil {
-		p.fail(m, err)
+		p.markDown(m, err)
 	}
 }
 
 // connect opens a session, and makes the storage node usable once it has all of its outbox.
 func (p *Pool) connect(ctx context.Context, m *member) error {
-	m.writing.Lock()
-	defer m.writing.Unlock()
-	query := p.describeSender()
+	m.writeMu.Lock()
+	defer m.writeMu.Unlock()
+	query := p.senderParams()
 	query.Set("sender", p.cfg.Sender)
-	status, err := p.askStatus(ctx, session{address: m.address}, pathOpen+"?"+query.Encode())
+	status, err := p.fetchStatus(ctx, session{address: m.address}, pathOpen+"?"+query.Encode())
 	if err != nil {
 		return err
 	}
-	if status.Days < p.cfg.Days {
-		return fmt.Errorf("it keeps %s for %d days, and %d are required: start it with a larger --%s", p.cfg.Class, status.Days, p.cfg.Days, p.cfg.Class)
+	if status.RetentionDays < p.cfg.RetentionDays {
+		return fmt.Errorf("it keeps %s for %d days, and %d are required: start it with a larger --%s", p.cfg.Class,
+			status.RetentionDays, p.cfg.RetentionDays, p.cfg.Class)
 	}
-	box, err := p.identify(m, status.ID)
+	box, err := p.outboxFor(m, status.ID)
 	if err != nil {
 		return err
 	}
-	at := session{m.address, status.Session}
-	if err := p.detectRollback(ctx, m, at, box); err != nil {
+	sess := session{m.address, status.Session}
+	if err := p.detectRollback(ctx, m, sess, box); err != nil {
 		return err
 	}
-	sent, err := p.resend(ctx, at, box)
+	sent, err := p.resend(ctx, sess, box)
 	if err != nil {
 		return err
 	}
 	p.cfg.Logger.Info("a storage node answers", "address", m.address, "events_sent_again", sent)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	m.token, m.fault, m.status = status.Session, nil, status
-	for _, other := range p.members { // or the new one would get everything until it had caught up
+	m.token = status.Session
+	m.downReason = nil
+	m.status = status
+	for _, other := range p.members { // otherwise the new one would get every batch until its load caught up
 		other.load = 0
 	}
 	return nil
 }
 
+// validID matches a Status.ID, which has the form of a result of rand.Text.
 var validID = regexp.MustCompile(`^[A-Z2-7]{26}$`)
 
-// identify returns the outbox of a storage node, unless it is listed twice or its events would be found twice.
-func (p *Pool) identify(m *member, id string) (*outbox, error) {
+// outboxFor returns the outbox of the storage node with the given ID, creating it if necessary. It fails if the storage
+// node is listed twice or its events would be found twice.
+func (p *Pool) outboxFor(m *member, id string) (*outbox, error) {
 	if !validID.MatchString(id) {
-		return nil, errors.New("it is no storage node")
+		return nil, errors.New("it is not a storage node")
 	}
 	if err := p.checkNotInFirstCopy(id); err != nil {
 		return nil, err
@@ -349,15 +383,15 @@ func (p *Pool) identify(m *member, id string) (*outbox, error) {
 	dir := filepath.Join(p.cfg.Dir, id)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if m.box != nil && m.box.dir == dir {
-		return m.box, nil
+	if m.outbox != nil && m.outbox.dir == dir {
+		return m.outbox, nil
 	}
 	for _, other := range p.members {
-		if other.box != nil && other.box.dir == dir {
+		if other.outbox != nil && other.outbox.dir == dir {
 			return nil, fmt.Errorf("it is the same storage node as %s: list it once", other.address)
 		}
 	}
-	if m.box == nil {
+	if m.outbox == nil {
 		if err := p.admitLocked(id); err != nil {
 			return nil, err
 		}
@@ -365,7 +399,8 @@ func (p *Pool) identify(m *member, id string) (*outbox, error) {
 	if err := durable.EnsureDir(dir, 0o700); err != nil {
 		return nil, err
 	}
-	if m.box != nil {
+	// The address now belongs to another data directory, so the old one's data is lost.
+	if m.outbox != nil {
 		if err := p.replaceOutboxLocked(m, dir); err != nil {
 			return nil, err
 		}
@@ -373,27 +408,31 @@ func (p *Pool) identify(m *member, id string) (*outbox, error) {
 	if err := durable.WriteFile(filepath.Join(dir, addressFile), []byte(m.address), 0o600); err != nil {
 		return nil, err
 	}
-	m.box, p.orphans = &outbox{dir: dir}, slices.DeleteFunc(p.orphans, func(orphan string) bool { return orphan == dir })
-	return m.box, nil
+	m.outbox, p.orphans = &outbox{dir: dir}, slices.DeleteFunc(p.orphans, func(orphan string) bool {
+		return orphan == dir
+	})
+	return m.outbox, nil
 }
 
-// adopt moves the outboxes of removed storage nodes to one that is up. It waits until all have answered once: one of them may only have a new address.
-func (p *Pool) adopt(ctx context.Context) error {
+// adoptOrphans moves the outboxes of removed storage nodes to one that is up. It does nothing until all members have
+// responded once, because one of them may be a removed storage node under a new address.
+func (p *Pool) adoptOrphans(ctx context.Context) error {
 	p.mu.Lock()
-	orphans, to := slices.Clone(p.orphans), p.pickLocked()
-	unknown := slices.ContainsFunc(p.members, func(m *member) bool { return m.box == nil })
+	orphans := slices.Clone(p.orphans)
+	to := p.pickLocked()
+	anyUnidentified := slices.ContainsFunc(p.members, func(m *member) bool { return m.outbox == nil })
 	p.mu.Unlock()
-	if len(orphans) == 0 || to == nil || unknown {
+	if len(orphans) == 0 || to == nil || anyUnidentified {
 		return nil
 	}
-	to.writing.Lock()
-	p.fail(to, errResending)
-	box, _ := p.state(to)
+	to.writeMu.Lock()
+	p.markDown(to, errResending)
+	box, _ := p.outboxAndSession(to)
 	var err error
 	for _, dir := range orphans {
 		err = errors.Join(err, moveSegments(dir, box.dir))
 	}
-	to.writing.Unlock()
+	to.writeMu.Unlock()
 	if err == nil {
 		p.mu.Lock()
 		p.orphans = nil
@@ -403,6 +442,7 @@ func (p *Pool) adopt(ctx context.Context) error {
 	return err
 }
 
+// moveSegments moves the segments of one outbox directory to another, and then deletes the first directory.
 func moveSegments(from, to string) error {
 	paths, err := segmentsIn(from)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
@@ -416,10 +456,10 @@ func moveSegments(from, to string) error {
 	return os.RemoveAll(from)
 }
 
-// Drained tells that no outbox holds anything.
+// Drained reports whether all outboxes are empty.
 func (p *Pool) Drained() bool {
-	for _, m := range p.list() {
-		if box, _ := p.state(m); box != nil {
+	for _, m := range p.listMembers() {
+		if box, _ := p.outboxAndSession(m); box != nil {
 			if paths, err := segmentsIn(box.dir); err != nil || len(paths) > 0 {
 				return false
 			}
@@ -432,9 +472,9 @@ func (p *Pool) Drained() bool {
 type Node struct {
 	Address    string
 	Second     bool  // it belongs to the second copy
-	Fault      error // nil while it is up
+	Err        error // nil while it is up
 	Size, Free uint64
-	// UntrustedTime is as in Status.
+	// UntrustedTime is the storage node's system time while its clock is not trusted. Otherwise it is zero.
 	UntrustedTime time.Time
 }
 
@@ -444,7 +484,7 @@ func (p *Pool) Nodes() (list []Node) {
 	defer p.mu.Unlock()
 	for _, m := range p.members {
 		list = append(list, Node{
-			Address: m.address, Second: p.cfg.Second, Fault: m.fault,
+			Address: m.address, Second: p.cfg.Second, Err: m.downReason,
 			Size: m.status.Size, Free: m.status.Free, UntrustedTime: m.status.UntrustedTime,
 		})
 	}

@@ -47,7 +47,7 @@ func (e *fakeEngine) with(f func()) {
 	f()
 }
 
-func (e *fakeEngine) Life() (life uint64) {
+func (e *fakeEngine) Generation() (life uint64) {
 	e.with(func() { life = e.life })
 	return life
 }
@@ -76,7 +76,11 @@ func (e *fakeEngine) RoundTrip(r *http.Request) (*http.Response, error) {
 		}
 	case pathQuery:
 		for _, r := range e.rows {
-			json.NewEncoder(&out).Encode(map[string]string{"_time": time.Unix(0, r.at).Format(time.RFC3339Nano), "fengsui.node": r.node, columnSequence: r.sequence})
+			json.NewEncoder(&out).Encode(map[string]string{
+				"_time":        time.Unix(0, r.at).Format(time.RFC3339Nano),
+				"fengsui.node": r.node,
+				columnSequence: r.sequence,
+			})
 		}
 	}
 	return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(&out)}, nil
@@ -86,7 +90,10 @@ func (e *fakeEngine) RoundTrip(r *http.Request) (*http.Response, error) {
 type fakeMerger struct{}
 
 func (fakeMerger) RoundTrip(r *http.Request) (*http.Response, error) {
-	return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(strings.NewReader(r.Header.Get(NodesHeader)))}, nil
+	return &http.Response{
+		StatusCode: http.StatusOK,
+		Body:       io.NopCloser(strings.NewReader(r.Header.Get(NodesHeader))),
+	}, nil
 }
 
 type site struct {
@@ -112,7 +119,16 @@ func testKey(t *testing.T) *tls.Config {
 
 func newSite(t *testing.T, hold time.Duration) *site {
 	s := &site{t: t, engines: map[string]*fakeEngine{}}
-	s.cfg = Config{Class: "logs", Sender: "440000/n1", Dir: t.TempDir(), TLS: testKey(t), Days: 184, Hold: hold, Merger: fakeMerger{}, Logger: slog.New(slog.DiscardHandler)}
+	s.cfg = Config{
+		Class:           "logs",
+		Sender:          "440000/n1",
+		Dir:             t.TempDir(),
+		TLS:             testKey(t),
+		RetentionDays:   184,
+		DurabilityDelay: hold,
+		Merger:          fakeMerger{},
+		Logger:          slog.New(slog.DiscardHandler),
+	}
 	s.cfg.Nodes = func() []string {
 		s.mu.Lock()
 		defer s.mu.Unlock()
@@ -154,7 +170,7 @@ func (s *site) serve(e *fakeEngine, key *tls.Config) string {
 }
 
 func (s *site) add(free uint64) (*fakeEngine, string) {
-	e := &fakeEngine{life: 1, status: Status{ID: rand.Text(), Days: 184, Free: free}}
+	e := &fakeEngine{life: 1, status: Status{ID: rand.Text(), RetentionDays: 184, Free: free}}
 	return e, s.serve(e, s.cfg.TLS)
 }
 
@@ -184,7 +200,8 @@ func (s *site) post(ctx context.Context, path string, body []byte) (int, string,
 func (s *site) send(batches int) {
 	s.t.Helper()
 	for range batches {
-		if code, _, err := s.post(s.t.Context(), pathInsert, testRow(testRow(nil, s.sent), s.sent+1)); err != nil || code != http.StatusOK {
+		if code, _, err := s.post(s.t.Context(), pathInsert,
+			testRow(testRow(nil, s.sent), s.sent+1)); err != nil || code != http.StatusOK {
 			s.t.Fatalf("insert: %d, %v", code, err)
 		}
 		s.sent += 2
@@ -205,7 +222,8 @@ func (s *site) eachOnce() {
 			}
 		})
 	}
-	if _, _, err := s.post(s.t.Context(), pathQuery, nil); err != nil || !slices.Equal(found, slices.Repeat([]int{1}, s.sent)) {
+	if _, _, err := s.post(s.t.Context(), pathQuery,
+		nil); err != nil || !slices.Equal(found, slices.Repeat([]int{1}, s.sent)) {
 		s.t.Fatalf("rows are found %v times; search: %v", found, err)
 	}
 }
@@ -244,7 +262,8 @@ func TestKilledStorageNodeGetsOnlyWhatItLost(t *testing.T) {
 			t.Errorf("a search that must be whole: %v", err)
 		}
 		ctx, gap := AllowPartial(t.Context())
-		if _, asked, err := s.post(ctx, pathQuery, nil); err != nil || !strings.Contains(gap(), dead) || strings.Contains(asked, dead) || !strings.Contains(asked, alive) {
+		if _, asked, err := s.post(ctx, pathQuery, nil); err != nil || !strings.Contains(gap(), dead) ||
+			strings.Contains(asked, dead) || !strings.Contains(asked, alive) {
 			t.Errorf("a search that may be partial asked %q, lacks %q: %v", asked, gap(), err)
 		}
 		if restartSender {
@@ -276,11 +295,12 @@ func TestBatchWhoseAnswerIsLostIsStoredOnce(t *testing.T) {
 func TestInsertOfAnEarlierSessionIsRefused(t *testing.T) {
 	s := newSite(t, time.Hour)
 	e, _ := s.add(1)
-	m := s.list()[0]
-	_, old := s.state(m)
-	s.fail(m, context.DeadlineExceeded)
+	m := s.listMembers()[0]
+	_, old := s.outboxAndSession(m)
+	s.markDown(m, context.DeadlineExceeded)
 	s.look()
-	if err := s.insertAt(t.Context(), old, s.pack.EncodeAll(testRow(nil, 1), nil)); !hasStatus(err, http.StatusConflict) || e.count() != 0 {
+	if err := s.insertAt(t.Context(), old,
+		s.encoder.EncodeAll(testRow(nil, 1), nil)); !hasStatus(err, http.StatusConflict) || e.count() != 0 {
 		t.Errorf("%d rows, %v", e.count(), err)
 	}
 }
@@ -331,9 +351,9 @@ func TestOutboxIsEmptiedOnlyByALivingEngine(t *testing.T) {
 		t.Error("a written batch is kept")
 	}
 	e.kill(2)
-	box, _ := s.state(s.list()[0])
-	check(t, box.add(s.pack.EncodeAll(testRow(nil, 2), nil)))
-	box.taken()
+	box, _ := s.outboxAndSession(s.listMembers()[0])
+	check(t, box.add(s.encoder.EncodeAll(testRow(nil, 2), nil)))
+	box.markAcked()
 	if s.look(); s.Drained() {
 		t.Error("a batch of a dead engine is gone")
 	}
@@ -345,25 +365,28 @@ func TestUnfitStorageNodesAreDown(t *testing.T) {
 		t.Helper()
 		s.look()
 		i := slices.IndexFunc(s.Nodes(), func(n Node) bool { return n.Address == address })
-		if err := s.Nodes()[i].Fault; err == nil || !strings.Contains(err.Error(), want) {
+		if err := s.Nodes()[i].Err; err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %q", err, want)
 		}
 	}
 	e, _ := s.add(1)
 	fault(s.serve(e, s.cfg.TLS), "same storage node")
-	fault(s.serve(&fakeEngine{life: 1, status: Status{ID: rand.Text(), Days: 30}}, s.cfg.TLS), "30 days")
+	fault(s.serve(&fakeEngine{life: 1, status: Status{ID: rand.Text(), RetentionDays: 30}}, s.cfg.TLS), "30 days")
 	fault(s.serve(&fakeEngine{life: 1}, testKey(t)), "certificate")
 }
 
 func TestStorageNodeServesOnlyHoldersOfItsKey(t *testing.T) {
 	s := newSite(t, time.Hour)
 	_, address := s.add(1)
-	for name, certificates := range map[string][]tls.Certificate{"no key": nil, "another key": testKey(t).Certificates} {
+	for name, certificates := range map[string][]tls.Certificate{
+		"no key":      nil,
+		"another key": testKey(t).Certificates,
+	} {
 		key := s.cfg.TLS.Clone()
 		key.Certificates = certificates
 		other, err := New(Config{Class: "logs", TLS: key})
 		check(t, err)
-		if _, err := other.askStatus(t.Context(), session{address: address}, pathOpen); err == nil {
+		if _, err := other.fetchStatus(t.Context(), session{address: address}, pathOpen); err == nil {
 			t.Errorf("%s was served", name)
 		}
 	}
@@ -378,7 +401,7 @@ func FuzzSplitRows(f *testing.F) {
 		for _, r := range rows {
 			joined = append(joined, r.bytes...)
 		}
-		if !errors.Is(err, errRow) && !bytes.Equal(joined, b) {
+		if !errors.Is(err, errDamagedBatch) && !bytes.Equal(joined, b) {
 			t.Errorf("rows of %x are %x", b, joined)
 		}
 	})

@@ -15,7 +15,8 @@ import (
 	"time"
 )
 
-// NodesHeader tells the merging engine whom to ask: HOST:PORT/CLASS=SESSION, separated by commas.
+// NodesHeader is the HTTP header that lists the storage nodes for the merging engine to query, as comma-separated
+// HOST:PORT/CLASS=SESSION.
 const NodesHeader = "Storage-Nodes"
 
 // maxStatusBytes bounds a Status, which may name every sender.
@@ -23,7 +24,7 @@ const maxStatusBytes = 1 << 20
 
 var errNoNode = errors.New("no storage node is up")
 
-// statusError is an answer other than 2xx.
+// statusError is an HTTP response other than 2xx.
 type statusError struct {
 	code int
 	text string
@@ -36,11 +37,12 @@ func hasStatus(err error, code int) bool {
 	return ok && e.code == code
 }
 
-func refused(err error) bool { return hasStatus(err, http.StatusBadRequest) }
+func isRejected(err error) bool { return hasStatus(err, http.StatusBadRequest) }
 
-// request asks one storage node. A body is compressed rows.
+// request sends a request to one storage node. body, if not nil, holds zstd-compressed rows.
 func (p *Pool) request(ctx context.Context, to session, path string, body []byte) (io.ReadCloser, error) {
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, "https://"+to.address+"/"+p.cfg.Class+path, bytes.NewReader(body))
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, "https://"+to.address+"/"+p.cfg.Class+path,
+		bytes.NewReader(body))
 	if err != nil {
 		return nil, err
 	}
@@ -56,11 +58,11 @@ func (p *Pool) request(ctx context.Context, to session, path string, body []byte
 		return answer.Body, nil
 	}
 	defer answer.Body.Close()
-	text, _ := io.ReadAll(io.LimitReader(answer.Body, 4096)) // the status says enough
+	text, _ := io.ReadAll(io.LimitReader(answer.Body, 4096)) // the status code is enough if the read fails
 	return nil, &statusError{answer.StatusCode, strings.TrimSpace(string(text))}
 }
 
-// call is request for an empty answer.
+// call is like request, but discards the response body.
 func (p *Pool) call(ctx context.Context, to session, path string, body []byte) error {
 	ctx, cancel := context.WithTimeout(ctx, insertTimeout)
 	defer cancel()
@@ -75,16 +77,16 @@ func (p *Pool) insertAt(ctx context.Context, to session, body []byte) error {
 	return p.call(ctx, to, pathInsert+"?version="+p.cfg.Version, body)
 }
 
-// describeSender returns what this node tells a storage node with each request for its status.
-func (p *Pool) describeSender() url.Values {
-	query := url.Values{"lacking": {strconv.Itoa(int(p.lacking()))}}
+// senderParams returns the query parameters that this node sends with each status request.
+func (p *Pool) senderParams() url.Values {
+	query := url.Values{"lacking": {strconv.Itoa(int(p.lackingMask()))}}
 	if p.cfg.Clock != nil && p.cfg.Clock.Trusted() {
 		query.Set("time", strconv.FormatInt(time.Now().Unix(), 10))
 	}
 	return query
 }
 
-func (p *Pool) askStatus(ctx context.Context, to session, path string) (status Status, err error) {
+func (p *Pool) fetchStatus(ctx context.Context, to session, path string) (status Status, err error) {
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
 	answer, err := p.request(ctx, to, path, nil)
@@ -99,22 +101,23 @@ func (p *Pool) askStatus(ctx context.Context, to session, path string) (status S
 	return status, err
 }
 
-// RoundTrip answers the requests that a single engine would.
+// RoundTrip implements http.RoundTripper, and serves the same requests as a single engine.
 func (p *Pool) RoundTrip(r *http.Request) (*http.Response, error) {
 	body, err := io.ReadAll(r.Body)
-	if err := errors.Join(err, r.Body.Close(), await(r.Context(), p.checked)); err != nil {
+	if err := errors.Join(err, r.Body.Close(), await(r.Context(), p.firstCheckDone)); err != nil {
 		return nil, err
 	}
 	switch r.URL.Path {
 	case pathInsert:
-		err = p.insert(r.Context(), p.pack.EncodeAll(body, nil))
+		err = p.insert(r.Context(), p.encoder.EncodeAll(body, nil))
 	case pathFlush:
 		err = p.flush(r.Context())
 	default:
 		return p.search(r, body)
 	}
 	answer := &http.Response{StatusCode: http.StatusOK, Body: http.NoBody, Request: r}
-	if e, ok := errors.AsType[*statusError](err); ok && (e.code == http.StatusBadRequest || e.code == http.StatusTooManyRequests) {
+	if e, ok := errors.AsType[*statusError](err); ok &&
+		(e.code == http.StatusBadRequest || e.code == http.StatusTooManyRequests) {
 		answer.StatusCode, answer.Body = e.code, io.NopCloser(strings.NewReader(e.text))
 	} else if err != nil {
 		return nil, err
@@ -125,6 +128,7 @@ func (p *Pool) RoundTrip(r *http.Request) (*http.Response, error) {
 // pickLocked chooses the storage node for a batch, so that each gets bytes in proportion to its free disk.
 func (p *Pool) pickLocked() (best *member) {
 	for _, m := range p.members {
+		// A storage node has a session token only while it is up.
 		if m.token != "" && !m.status.Full && (best == nil || m.load < best.load) {
 			best = m
 		}
@@ -132,10 +136,12 @@ func (p *Pool) pickLocked() (best *member) {
 	return best
 }
 
-// assign chooses the storage node for a batch of this size, and adds the batch to its load. It returns nil if none takes events.
+// assign chooses the storage node for a batch of this size, and adds the batch to its load. It returns nil if no
+// storage node accepts events.
 func (p *Pool) assign(ctx context.Context, size int) (*member, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	// Replacements for lost events go to the storage node that lost them; see Refilling.
 	if ctx.Value(refillKey{}) != nil {
 		if to, err := p.pickForRefillLocked(); to != nil || err != nil {
 			return to, err
@@ -156,6 +162,7 @@ func (p *Pool) insert(ctx context.Context, body []byte) error {
 			return err
 		}
 		if to == nil {
+			// All storage nodes that are up are full.
 			if up, _ := p.sessions(); len(up) > 0 {
 				return &statusError{http.StatusTooManyRequests, ""}
 			}
@@ -168,24 +175,26 @@ func (p *Pool) insert(ctx context.Context, body []byte) error {
 	return context.Cause(ctx)
 }
 
-// insertInto reports false when another storage node may be tried.
+// insertInto sends a batch to one storage node. done is false if another storage node may be tried.
 func (p *Pool) insertInto(ctx context.Context, m *member, body []byte) (done bool, err error) {
-	m.writing.Lock()
-	defer m.writing.Unlock()
-	box, to := p.state(m)
+	m.writeMu.Lock()
+	defer m.writeMu.Unlock()
+	box, to := p.outboxAndSession(m)
 	if to.token == "" {
 		return false, nil
 	}
-	if err := p.onDisk(box.add(body)); err != nil {
+	if err := p.noteOutboxError(box.add(body)); err != nil {
 		return true, err
 	}
 	err = p.insertAt(ctx, to, body)
 	full := hasStatus(err, http.StatusTooManyRequests)
-	if err != nil && (!full && !refused(err) || box.undo(body) != nil) {
-		p.fail(m, err) // it may have the batch, so no other gets it
+	// A batch that was clearly refused (the disk is full, or the rows are invalid) is taken out of the outbox again.
+	// After any other error, or if that fails, it stays there and is resent later.
+	if err != nil && (!full && !isRejected(err) || box.undo(body) != nil) {
+		p.markDown(m, err) // it may have the batch, so the batch must not go to another
 		return true, nil
 	}
-	box.taken()
+	box.markAcked()
 	if full {
 		p.mu.Lock()
 		m.status.Full = true
@@ -194,7 +203,8 @@ func (p *Pool) insertInto(ctx context.Context, m *member, body []byte) (done boo
 	return !full, err
 }
 
-// sessions lists the storage nodes that can be searched, and says what an answer from them lacks.
+// sessions returns the storage nodes that can be searched. gap explains why their results would be incomplete, or is
+// nil.
 func (p *Pool) sessions() (up []session, gap error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -210,7 +220,8 @@ func (p *Pool) sessions() (up []session, gap error) {
 	case len(up) == 0:
 		gap = errNoNode
 	case len(down) > 0:
-		gap = fmt.Errorf("%d of %d storage nodes are down and were not searched: %s", len(down), len(p.members), strings.Join(down, ", "))
+		gap = fmt.Errorf("%d of %d storage nodes are down and were not searched: %s", len(down), len(p.members),
+			strings.Join(down, ", "))
 	case len(p.orphans) > 0:
 		gap = errors.New("the last events of a removed storage node are not stored again yet")
 	}
@@ -227,26 +238,30 @@ func (p *Pool) flush(ctx context.Context) error {
 	return err
 }
 
+// gapKey is the context key set by AllowPartial. Its value is an *atomic.Value that receives the reason why a result is
+// incomplete.
 type gapKey struct{}
 
-// AllowPartial returns a context whose searches leave out storage nodes that are down, and a function that says afterwards what was left out; "" is nothing.
+// AllowPartial returns a context whose searches skip the storage nodes that are down. After a search, the returned
+// function describes the missing data, or returns "" if the result was complete.
 func AllowPartial(ctx context.Context) (context.Context, func() string) {
 	gap := &atomic.Value{}
 	gap.Store("")
 	return context.WithValue(ctx, gapKey{}, gap), func() string { return gap.Load().(string) }
 }
 
-// search has the merging engine ask the storage nodes that are up. It fails if any of them does, so an answer is from all of them.
+// search queries the storage nodes that are up, through the merging engine. It fails if any of them fails, so a result
+// always covers all of them.
 func (p *Pool) search(r *http.Request, body []byte) (*http.Response, error) {
 	ctx := r.Context()
-	note, partial := ctx.Value(gapKey{}).(*atomic.Value)
+	reportedGap, partialAllowed := ctx.Value(gapKey{}).(*atomic.Value)
 	for retried := false; ; retried = true {
 		up, gap := p.sessions()
-		if len(up) == 0 || gap != nil && !partial {
+		if len(up) == 0 || gap != nil && !partialAllowed {
 			return nil, gap
 		}
 		if gap != nil {
-			note.Store(gap.Error())
+			reportedGap.Store(gap.Error())
 		}
 		list := make([]string, len(up))
 		for i, s := range up {
@@ -260,9 +275,9 @@ func (p *Pool) search(r *http.Request, body []byte) (*http.Response, error) {
 			return answer, err
 		}
 		if err == nil {
-			_ = answer.Body.Close() // only read
+			_ = answer.Body.Close() // nothing was written, so the error does not matter
 		}
-		if err := p.Check(ctx); err != nil { // one may have failed since the last check
+		if err := p.Check(ctx); err != nil { // a storage node may have failed since the last check
 			return nil, err
 		}
 	}

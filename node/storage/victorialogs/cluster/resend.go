@@ -23,61 +23,65 @@ type row struct {
 	bytes []byte
 }
 
-// rowKey tells the events of a site apart.
+// rowKey identifies an event within a site.
 type rowKey struct {
 	at             int64
 	node, sequence string
 }
 
-var errRow = errors.New("a batch for a storage node is damaged")
+var errDamagedBatch = errors.New("a batch for a storage node is damaged")
 
-// rowReader cuts numbers and texts off its bytes.
+// rowReader decodes varints and length-prefixed strings from a byte slice.
 type rowReader struct {
 	rest []byte
 	bad  bool
 }
 
 func (r *rowReader) take(n uint64) (b []byte) {
-	if r.bad = r.bad || n > uint64(len(r.rest)); !r.bad {
-		b, r.rest = r.rest[:n], r.rest[n:]
+	r.bad = r.bad || n > uint64(len(r.rest))
+	if !r.bad {
+		b = r.rest[:n]
+		r.rest = r.rest[n:]
 	}
 	return b
 }
 
-func (r *rowReader) number() uint64 {
+func (r *rowReader) uvarint() uint64 {
 	v, n := binary.Uvarint(r.rest)
 	r.bad = r.bad || n <= 0
 	r.take(uint64(max(n, 0)))
 	return v
 }
 
-func (r *rowReader) text() []byte { return r.take(r.number()) }
+func (r *rowReader) text() []byte { return r.take(r.uvarint()) }
 
-// splitRows reads rows of the form: tenant(8) text(stream) time(8) count (text(name) text(value))…
+// splitRows splits a batch into rows. Each row has an 8-byte tenant, a stream name, an 8-byte time, a field count, and
+// a name and a value for each field. The count is a varint, and all strings are length-prefixed.
 func splitRows(b []byte) (rows []row, err error) {
 	for r := (rowReader{rest: b}); len(r.rest) > 0; {
-		one := row{bytes: r.rest}
+		current := row{bytes: r.rest}
 		r.take(8)
 		r.text()
 		at := r.take(8)
-		for fields := r.number(); fields > 0 && !r.bad; fields-- {
+		for fields := r.uvarint(); fields > 0 && !r.bad; fields-- {
 			switch name, value := r.text(), r.text(); string(name) {
 			case columnSequence:
-				one.sequence = string(value)
+				current.sequence = string(value)
 			case event.Node.String():
-				one.node = string(value)
+				current.node = string(value)
 			}
 		}
 		if r.bad {
-			return nil, errRow
+			return nil, errDamagedBatch
 		}
-		one.at, one.bytes = int64(binary.BigEndian.Uint64(at)), one.bytes[:len(one.bytes)-len(r.rest)]
-		rows = append(rows, one)
+		current.at = int64(binary.BigEndian.Uint64(at))
+		current.bytes = current.bytes[:len(current.bytes)-len(r.rest)]
+		rows = append(rows, current)
 	}
 	return rows, nil
 }
 
-// resend gives a storage node those rows of its outbox that it lacks.
+// resend sends a storage node the rows of its outbox that it lacks.
 func (p *Pool) resend(ctx context.Context, to session, box *outbox) (sent int, err error) {
 	paths, err := box.reopen()
 	if err != nil {
@@ -94,96 +98,110 @@ func (p *Pool) resend(ctx context.Context, to session, box *outbox) (sent int, e
 		var rows []row
 		size := 0
 		for i, body := range bodies {
-			plain, err := p.unpack.DecodeAll(body, nil)
+			plain, err := p.decoder.DecodeAll(body, nil)
 			if err != nil {
-				return sent, fmt.Errorf("%s: %w", path, errRow)
+				return sent, fmt.Errorf("%s: %w", path, errDamagedBatch)
 			}
 			more, err := splitRows(plain)
 			if err != nil {
 				return sent, fmt.Errorf("%s: %w", path, err)
 			}
-			if rows, size = append(rows, more...), size+len(plain); size < resendBytes && i < len(bodies)-1 {
+			rows = append(rows, more...)
+			size = size + len(plain)
+			if size < resendChunkBytes && i < len(bodies)-1 {
 				continue
 			}
 			n, err := p.resendRows(ctx, to, rows)
-			if sent += n; err != nil {
+			sent += n
+			if err != nil {
 				return sent, err
 			}
 			rows, size = nil, 0
 		}
 	}
-	// Searches count as complete from now on, so they must see these rows.
+	// Searches count as complete from here on, so the resent rows must be visible.
 	if sent > 0 {
 		if err := p.call(ctx, to, pathFlush, nil); err != nil {
 			return sent, err
 		}
 	}
-	box.taken()
+	box.markAcked()
 	return sent, nil
 }
 
-// resendBytes is how much is asked about at once.
-const resendBytes = 8 << 20
+// resendChunkBytes is the amount of row data that is checked and resent at a time.
+const resendChunkBytes = 8 << 20
 
+// resendRows sends a storage node those rows that neither it nor any other storage node that is up already has.
 func (p *Pool) resendRows(ctx context.Context, to session, rows []row) (sent int, err error) {
 	ctx, cancel := context.WithTimeout(ctx, resendTimeout)
 	defer cancel()
-	held, err := p.held(ctx, to, rows)
+	stored, err := p.countStoredRows(ctx, to, rows)
 	if err != nil {
 		return 0, err
 	}
 	// The rows may come from the outbox of a storage node that has left, and any of the others may have them.
 	others, _ := p.sessions()
 	for _, other := range others {
-		more, err := p.held(ctx, other, rows)
+		more, err := p.countStoredRows(ctx, other, rows)
 		if err != nil {
 			return 0, err
 		}
 		for key, n := range more {
-			held[key] += n
+			stored[key] += n
 		}
 	}
 	var body []byte
 	for _, r := range rows {
-		if held[r.rowKey] > 0 {
-			held[r.rowKey]--
+		if stored[r.rowKey] > 0 {
+			stored[r.rowKey]--
 			continue
 		}
-		body, sent = append(body, r.bytes...), sent+1
+		body = append(body, r.bytes...)
+		sent = sent + 1
 	}
 	if sent == 0 {
 		return 0, nil
 	}
-	err = p.insertAt(ctx, to, p.pack.EncodeAll(body, nil))
-	if refused(err) { // sending them for ever would keep the storage node out of every search
-		p.cfg.Logger.Error("a storage node refuses events that were sent again", "address", to.address, "events", sent, "error", err)
+	err = p.insertAt(ctx, to, p.encoder.EncodeAll(body, nil))
+	if isRejected(err) { // retrying forever would keep the storage node out of every search
+		p.cfg.Logger.Error("a storage node refuses events that were sent again", "address", to.address, "events", sent,
+			"error", err)
 		return 0, nil
 	}
 	return sent, err
 }
 
-// held counts the rows that a storage node has among and around those given. It uses no stream filter: a killed engine may have rows whose stream it has
-// not written.
-func (p *Pool) held(ctx context.Context, at session, rows []row) (map[rowKey]int, error) {
-	begin, end, first, last := int64(math.MaxInt64), int64(0), uint64(math.MaxUint64), uint64(0)
+// countStoredRows counts, by key, the rows that a storage node has within the time and sequence range of the given
+// rows. It uses no stream filter, because a killed engine may have written rows but not their stream.
+func (p *Pool) countStoredRows(ctx context.Context, sess session, rows []row) (map[rowKey]int, error) {
+	begin := int64(math.MaxInt64)
+	end := int64(0)
+	minSequence := uint64(math.MaxUint64)
+	maxSequence := uint64(0)
 	for _, r := range rows {
-		n, _ := strconv.ParseUint(r.sequence, 10, 64) // a copied row may have none
-		begin, end, first, last = min(begin, r.at), max(end, r.at), min(first, n), max(last, n)
+		n, _ := strconv.ParseUint(r.sequence, 10, 64) // a copied row may have no sequence number
+		begin = min(begin, r.at)
+		end = max(end, r.at)
+		minSequence = min(minSequence, n)
+		maxSequence = max(maxSequence, n)
 	}
-	moment := func(ns int64) string { return time.Unix(0, ns).UTC().Format(time.RFC3339Nano) }
-	form := url.Values{"start": {moment(begin)}, "end": {moment(end + 1)}, "query": {
-		fmt.Sprintf(`(%[1]s:range[%[2]d,%[3]d] or %[1]s:"") | fields _time, %[4]s, %[1]s`, columnSequence, first, last, event.Node),
+	formatTime := func(ns int64) string { return time.Unix(0, ns).UTC().Format(time.RFC3339Nano) }
+	form := url.Values{"start": {formatTime(begin)}, "end": {formatTime(end + 1)}, "query": {
+		fmt.Sprintf(`(%[1]s:range[%[2]d,%[3]d] or %[1]s:"") | fields _time, %[4]s, %[1]s`, columnSequence, minSequence,
+			maxSequence,
+			event.Node),
 	}}
-	answer, err := p.request(ctx, at, pathQuery+"?"+form.Encode(), nil)
+	answer, err := p.request(ctx, sess, pathQuery+"?"+form.Encode(), nil)
 	if err != nil {
 		return nil, err
 	}
 	defer answer.Close()
-	held := map[rowKey]int{}
+	stored := map[rowKey]int{}
 	for lines := json.NewDecoder(answer); ; {
 		var fields map[string]string
 		if err := lines.Decode(&fields); errors.Is(err, io.EOF) {
-			return held, nil
+			return stored, nil
 		} else if err != nil {
 			return nil, err
 		}
@@ -191,6 +209,6 @@ func (p *Pool) held(ctx context.Context, at session, rows []row) (map[rowKey]int
 		if err != nil {
 			return nil, err
 		}
-		held[rowKey{when.UnixNano(), fields[event.Node.String()], fields[columnSequence]}]++
+		stored[rowKey{when.UnixNano(), fields[event.Node.String()], fields[columnSequence]}]++
 	}
 }

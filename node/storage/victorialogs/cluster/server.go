@@ -16,14 +16,14 @@ import (
 	"fengsui/node/infra/clockguard"
 )
 
-// Paths below /CLASS. All but pathOpen take a session as their bearer token.
+// These paths are relative to /CLASS. All except pathOpen require a session token as the bearer token.
 const (
 	pathOpen   = "/open"
 	pathStatus = "/status"
 	pathInsert = "/internal/insert"
 	pathFlush  = "/internal/force_flush"
 	pathQuery  = "/select/logsql/query"
-	pathSelect = "/internal/select/query" // what the merging engine asks
+	pathSelect = "/internal/select/query" // called by the merging engine
 )
 
 const (
@@ -31,27 +31,29 @@ const (
 	bodyMax    = 64 << 20
 )
 
-// Status is what a storage node says of one class.
+// Status is a storage node's report on one class of events.
 type Status struct {
-	ID      string `json:"id"` // of its data directory
-	Days    int    `json:"days"`
-	Size    uint64 `json:"size"` // of the volume
-	Free    uint64 `json:"free"`
-	Full    bool   `json:"full"`
-	Session string `json:"session,omitempty"`
-	// ExpiredBefore is the first day (20060102, UTC) that it has not deleted on purpose. Earlier days are not missed.
+	ID            string `json:"id"` // identifies the data directory
+	RetentionDays int    `json:"days"`
+	Size          uint64 `json:"size"` // size of the volume
+	Free          uint64 `json:"free"`
+	Full          bool   `json:"full"`
+	Session       string `json:"session,omitempty"`
+	// ExpiredBefore is the first day (20060102, UTC) that the storage node has not deliberately deleted. Events of
+	// earlier days do not count as missing.
 	ExpiredBefore string `json:"expired_before,omitempty"`
-	// Lacking has, by sender, a bit for each copy of which that sender last said that it may lack events.
+	// Lacking holds the last report of each sender: a bit for each copy that may lack the sender's events.
 	Lacking map[string]uint8 `json:"lacking,omitempty"`
-	// UntrustedTime is what its clock says while deletion by age is paused, and zero otherwise.
+	// UntrustedTime is the storage node's system time while its clock is not trusted and deletion by age is paused.
+	// Otherwise it is zero.
 	UntrustedTime time.Time `json:"untrusted_time,omitzero"`
 }
 
-// Engine is one class of a storage node.
+// Engine is the storage engine for one class of events on a storage node.
 type Engine interface {
 	http.RoundTripper
-	// Life numbers the engine's process; 0 means that none runs.
-	Life() uint64
+	// Generation returns a number that changes with each restart of the engine's process, or 0 if it is not running.
+	Generation() uint64
 	Status() (Status, error)
 }
 
@@ -67,11 +69,11 @@ type Server struct {
 	sessions map[string]*sender // by token
 }
 
-// sender is a node that writes here. Its session ends when it opens another, or when the engine ends.
+// sender is a node that writes to this storage node. Its session ends when it opens another, or when the engine stops.
 type sender struct {
-	turn  chan struct{} // held during an insert, so that none takes effect after its session
-	token string
-	life  uint64
+	insertLock chan struct{} // held during an insert, so that no insert takes effect after its session has ended
+	token      string
+	generation uint64
 
 	lacking uint8 // see Status.Lacking
 }
@@ -88,16 +90,16 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	token := strings.TrimPrefix(r.Header.Get("Authorization"), "Bearer ")
-	from, life := s.session(token)
+	from, generation := s.lookupSession(token)
 	switch {
 	case from == nil:
 		http.Error(w, errRestarted.Error(), http.StatusConflict)
 	case r.URL.Path == pathStatus:
-		s.status(w, r, from, "")
+		s.writeStatus(w, r, from, "")
 	case r.URL.Path == pathInsert:
 		s.insert(w, r, from, token)
 	case r.URL.Path == pathFlush, r.URL.Path == pathQuery, r.URL.Path == pathSelect:
-		s.forward(r.Context(), w, r, r.Body, life)
+		s.forward(r.Context(), w, r, r.Body, generation)
 	default:
 		http.NotFound(w, r)
 	}
@@ -108,21 +110,24 @@ var (
 	errStarting  = errors.New("the storage node is starting")
 )
 
-func (s *Server) session(token string) (*sender, uint64) {
+// lookupSession returns the sender that holds token, and the engine's generation. The sender is nil if the session has
+// ended.
+func (s *Server) lookupSession(token string) (*sender, uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if from := s.sessions[token]; from != nil && from.life == s.engine.Life() {
-		return from, from.life
+	if from := s.sessions[token]; from != nil && from.generation == s.engine.Generation() {
+		return from, from.generation
 	}
 	return nil, 0
 }
 
+// open starts a new session for a sender, which ends its previous one. The token is returned in Status.Session.
 func (s *Server) open(w http.ResponseWriter, r *http.Request) {
 	name := r.URL.Query().Get("sender")
 	s.mu.Lock()
 	from := s.senders[name]
 	if from == nil && len(s.senders) < sendersMax {
-		from = &sender{turn: make(chan struct{}, 1)}
+		from = &sender{insertLock: make(chan struct{}, 1)}
 		s.senders[name] = from
 	}
 	s.mu.Unlock()
@@ -130,34 +135,37 @@ func (s *Server) open(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "too many nodes write to this storage node", http.StatusServiceUnavailable)
 		return
 	}
-	if !from.enter(r.Context()) {
+	if !from.lock(r.Context()) {
 		return
 	}
-	defer from.leave()
-	life, token := s.engine.Life(), rand.Text()
-	if life == 0 {
+	defer from.unlock()
+	generation := s.engine.Generation()
+	token := rand.Text()
+	if generation == 0 {
 		http.Error(w, errStarting.Error(), http.StatusServiceUnavailable)
 		return
 	}
 	s.mu.Lock()
 	delete(s.sessions, from.token)
-	from.token, from.life, s.sessions[token] = token, life, from
+	from.token = token
+	from.generation = generation
+	s.sessions[token] = from
 	s.mu.Unlock()
-	s.status(w, r, from, token)
+	s.writeStatus(w, r, from, token)
 }
 
-func (s *sender) enter(ctx context.Context) bool {
+func (s *sender) lock(ctx context.Context) bool {
 	select {
-	case s.turn <- struct{}{}:
+	case s.insertLock <- struct{}{}:
 		return true
 	case <-ctx.Done():
 		return false
 	}
 }
 
-func (s *sender) leave() { <-s.turn }
+func (s *sender) unlock() { <-s.insertLock }
 
-// exchangeReports notes which copies a sender says are lacking, and returns what all senders have said.
+// exchangeReports records which copies a sender reports as incomplete, and returns the reports of all senders.
 func (s *Server) exchangeReports(r *http.Request, from *sender) map[string]uint8 {
 	mask, _ := strconv.ParseUint(r.URL.Query().Get("lacking"), 10, 8) // earlier releases send none
 	s.mu.Lock()
@@ -172,7 +180,8 @@ func (s *Server) exchangeReports(r *http.Request, from *sender) map[string]uint8
 	return all
 }
 
-// compareClocks lets a sender's trusted time confirm this machine's. It returns the system time if that is still not trusted.
+// compareClocks lets a sender's trusted time confirm this machine's. It returns the system time if that is still not
+// trusted.
 func (s *Server) compareClocks(r *http.Request) time.Time {
 	if s.Clock == nil {
 		return time.Time{}
@@ -188,7 +197,7 @@ func (s *Server) compareClocks(r *http.Request) time.Time {
 	return status.System
 }
 
-func (s *Server) status(w http.ResponseWriter, r *http.Request, from *sender, session string) {
+func (s *Server) writeStatus(w http.ResponseWriter, r *http.Request, from *sender, session string) {
 	status, err := s.engine.Status()
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
@@ -197,23 +206,28 @@ func (s *Server) status(w http.ResponseWriter, r *http.Request, from *sender, se
 	status.Session = session
 	status.Lacking = s.exchangeReports(r, from)
 	status.UntrustedTime = s.compareClocks(r)
-	_ = json.NewEncoder(w).Encode(status) // the sender notices
+	_ = json.NewEncoder(w).Encode(status) // the sender detects a failed write
 }
 
 func (s *Server) insert(w http.ResponseWriter, r *http.Request, from *sender, token string) {
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, bodyMax))
-	if err != nil || !from.enter(r.Context()) {
+	if err != nil || !from.lock(r.Context()) {
 		panic(http.ErrAbortHandler)
 	}
-	defer from.leave()
-	if still, life := s.session(token); still != nil {
-		s.forward(context.WithoutCancel(r.Context()), w, r, bytes.NewReader(body), life) // the turn lasts until the engine has answered
+	defer from.unlock()
+	// The session may have ended while this request waited for the lock.
+	if current, generation := s.lookupSession(token); current != nil {
+		// hold the lock until the engine has responded
+		s.forward(context.WithoutCancel(r.Context()), w, r, bytes.NewReader(body), generation)
 		return
 	}
 	http.Error(w, errRestarted.Error(), http.StatusConflict)
 }
 
-func (s *Server) forward(ctx context.Context, w http.ResponseWriter, r *http.Request, body io.Reader, life uint64) {
+// forward passes a request to the engine. It answers 409 if the engine has restarted since the given generation.
+func (s *Server) forward(
+	ctx context.Context, w http.ResponseWriter, r *http.Request, body io.Reader, generation uint64,
+) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://engine"+r.URL.RequestURI(), body)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
@@ -226,12 +240,12 @@ func (s *Server) forward(ctx context.Context, w http.ResponseWriter, r *http.Req
 		return
 	}
 	defer answer.Body.Close()
-	if s.engine.Life() != life {
+	if s.engine.Generation() != generation {
 		http.Error(w, errRestarted.Error(), http.StatusConflict)
 		return
 	}
 	w.WriteHeader(answer.StatusCode)
 	if _, err := io.Copy(w, answer.Body); err != nil {
-		panic(http.ErrAbortHandler) // a cut answer must not end like a whole one
+		panic(http.ErrAbortHandler) // a truncated response must not look complete
 	}
 }

@@ -4,12 +4,12 @@ import { onBeforeUnmount, ref, watchEffect } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useKeys } from '../keys'
 import { useAction } from '../load'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { lastToast, toast } from '../toast'
 
-/** What was done last, with the way back. It stays ten seconds, and for as long as the pointer is on it. */
+/** Shows the last action, with an undo button. It stays for ten seconds, and for as long as the pointer is on it. */
 const { t } = useI18n()
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 const held = ref(false)
 
 function dismiss() {
@@ -21,14 +21,14 @@ watchEffect((cleanUp) => {
   const timer = setTimeout(dismiss, 10_000)
   cleanUp(() => clearTimeout(timer))
 })
-watchEffect(() => lastToast.value && (wrong.value = ''))
-onBeforeUnmount(dismiss) // the next person must not undo what this one did
+watchEffect(() => lastToast.value && (error.value = ''))
+onBeforeUnmount(dismiss) // the next user must not undo this user's action
 
 async function undo() {
   const shown = lastToast.value
   if (shown?.undo && (await run(shown.undo)) && lastToast.value === shown) toast(t('word.undone'))
 }
-useKeys([{ keys: ['z'], says: 'keys.undo', does: undo, when: () => !!lastToast.value?.undo }])
+useKeys([{ keys: ['z'], labelKey: 'keys.undo', handler: undo, when: () => !!lastToast.value?.undo }])
 </script>
 
 <template>
@@ -45,7 +45,7 @@ useKeys([{ keys: ['z'], says: 'keys.undo', does: undo, when: () => !!lastToast.v
           <kbd aria-hidden="true">Z</kbd>
         </button>
       </p>
-      <Trouble :text="wrong" />
+      <ErrorMessage :text="error" />
     </div>
   </div>
 </template>

@@ -1,19 +1,19 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 import { useOneOf, useScope } from '../address'
-import { client, take } from '../api/client'
+import { client, unwrap } from '../api/client'
 import { useLoad } from '../load'
 import Choice from '../parts/Choice.vue'
 import Tabs from '../parts/Tabs.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { spans } from './alerts/filter'
 import Catalog from './data/Catalog.vue'
 import Classes from './data/Classes.vue'
 import Posture from './data/Posture.vue'
 import Sources from './data/Sources.vue'
-import { optionsOf } from './office/office'
+import { optionsOf } from './dispatch/dispatch'
 
-/** Government data: how it stands, what there is, where it lies, and by what it is classed. */
+/** Government data: its security posture, catalogue, sources and classes. */
 const { t } = useI18n()
 const { scope } = useScope()
 const views = ['posture', 'assets', 'sources', 'classes'] as const
@@ -22,10 +22,10 @@ const span = useOneOf<string>('span', ['7d', '24h', '30d'])
 const query = () => ({ scope: scope.value || undefined, days: spans[span.value as keyof typeof spans] / 24 })
 const {
   data: posture,
-  wrong,
+  error,
   reload,
-} = useLoad((o) => take(client.GET('/api/v1/data/posture', { ...o, params: { query: query() } })), { every: 3000, watch: query })
-const { data: classes, wrong: unread } = useLoad((o) => take(client.GET('/api/v1/data/classes', o)), { every: 30_000 })
+} = useLoad((o) => unwrap(client.GET('/api/v1/data/posture', { ...o, params: { query: query() } })), { every: 3000, watch: query })
+const { data: classes, error: loadError } = useLoad((o) => unwrap(client.GET('/api/v1/data/classes', o)), { every: 30_000 })
 </script>
 
 <template>
@@ -35,7 +35,7 @@ const { data: classes, wrong: unread } = useLoad((o) => take(client.GET('/api/v1
       <Choice v-model="view" :label="t('office.show')" :options="optionsOf('data.view', views)" />
       <Choice v-if="view === 'posture'" v-model="span" class="push" :label="t('word.time')" :options="optionsOf('data.span', ['24h', '7d', '30d'])" />
     </div>
-    <Trouble :text="wrong || unread" />
+    <ErrorMessage :text="error || loadError" />
     <div v-if="posture && classes" class="view">
       <Posture v-if="view === 'posture'" :posture="posture" :classes="classes" :span="span" />
       <Catalog v-else-if="view === 'assets'" :classes="classes" />
@@ -45,7 +45,7 @@ const { data: classes, wrong: unread } = useLoad((o) => take(client.GET('/api/v1
   </div>
 </template>
 
-<style scoped src="./office/office.css"></style>
+<style scoped src="./dispatch/dispatch.css"></style>
 <style scoped>
 .data {
   display: flex;

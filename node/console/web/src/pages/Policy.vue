@@ -3,15 +3,15 @@ import { ChevronRight, Download, Undo2 } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useParam, useScope } from '../address'
-import { client, take } from '../api/client'
+import { client, unwrap } from '../api/client'
 import { download, useAction, useLoad } from '../load'
 import Meter from '../parts/Meter.vue'
-import Split from '../parts/Split.vue'
-import Topic from '../parts/Topic.vue'
-import Trouble from '../parts/Trouble.vue'
+import SplitView from '../parts/SplitView.vue'
+import ContentSection from '../parts/ContentSection.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { nameOf } from '../tree'
-import { word } from '../words/node'
-import { bytes, clock, count, latency } from '../words/say'
+import { translateValue } from '../words/node'
+import { formatBytes, formatTime, formatCount, formatLatency } from '../words/format'
 import Changes from './policies/Changes.vue'
 import Gate from './policies/Gate.vue'
 import Issue from './policies/Issue.vue'
@@ -22,7 +22,7 @@ import Rollback from './policies/Rollback.vue'
 import Steer from './policies/Steer.vue'
 import Waves from './policies/Waves.vue'
 
-/** One document on its way down: who has it in force, who has not and why, and what it changed. */
+/** The distribution of one policy: the sites where it is in force, those where it is not and why, and its changes. */
 const { kind, name } = defineProps<{ kind: string; name: string }>()
 const { t } = useI18n()
 const { covers } = useScope()
@@ -30,14 +30,14 @@ const issuer = useParam('issuer')
 const from = useParam('from')
 const all = useParam('all')
 const named = computed(() => ({ issuer: issuer.value, kind, name }))
-const { data: status, wrong, reload } = useLoad((o) => statusOf(named.value, o), { every: 1000, watch: () => named.value })
+const { data: status, error, reload } = useLoad((o) => statusOf(named.value, o), { every: 1000, watch: () => named.value })
 const policy = computed(() => status.value?.policy)
 const rollout = computed(() => (policy.value?.rollout?.version === policy.value?.version ? policy.value?.rollout : undefined))
-const { data: changes, wrong: uncompared } = useLoad(
+const { data: changes, error: changesError } = useLoad(
   async (o) => {
     if (!policy.value) return undefined
     const { path, query } = paramsOf(policy.value)
-    return take(
+    return unwrap(
       client.GET('/api/v1/policies/{kind}/{name}/changes', {
         ...o,
         params: { path, query: { ...query, from: Number(from.value) || rollout.value?.base, to: policy.value.version } },
@@ -51,11 +51,11 @@ const sites = computed(() => status.value?.sites.filter((s) => covers(s.site)) ?
 const applied = computed(() => those(sites.value, 'applied'))
 const received = computed(() => sites.value.filter((s) => s.received).sort((a, b) => Date.parse(a.received!) - Date.parse(b.received!)))
 function took(i: number) {
-  const time = latency(policy.value!.created, received.value.at(i)?.received ?? '')
+  const time = formatLatency(policy.value!.created, received.value.at(i)?.received ?? '')
   return time ? t('policies.received_in', { time }) : '—'
 }
 const notice = computed(() => policy.value && noticeOf(policy.value))
-// A version that was given up is not offered as the way back.
+// An abandoned version is not offered as a rollback target.
 const wayBack = computed(() => !!changes.value?.from && changes.value.from !== policy.value?.rollout?.version)
 
 const asking = ref<'issue' | 'back'>()
@@ -63,7 +63,7 @@ function answered() {
   asking.value = undefined
   void reload()
 }
-const { run, wrong: unsaved } = useAction()
+const { run, error: downloadError } = useAction()
 const save = () => run(async () => download(`${name}-v${policy.value!.version}.txt`, new Blob([await contentOf(named.value)])))
 </script>
 
@@ -73,7 +73,7 @@ const save = () => run(async () => download(`${name}-v${policy.value!.version}.t
       <p class="inline note">
         <RouterLink class="plain" to="/policies">{{ t('policies.title') }}</RouterLink>
         <ChevronRight class="icon" aria-hidden="true" />
-        {{ word('policies.kind', kind) }}
+        {{ translateValue('policies.kind', kind) }}
       </p>
       <div class="spread">
         <h1 class="title clip">{{ labelOf(named) }} {{ policy && `v${policy.version}` }}{{ changes?.title && t('policies.titled', changes) }}</h1>
@@ -90,11 +90,11 @@ const save = () => run(async () => download(`${name}-v${policy.value!.version}.t
           </button>
         </div>
       </div>
-      <Trouble :text="wrong || unsaved || status?.notice || ''" />
+      <ErrorMessage :text="error || downloadError || status?.notice || ''" />
       <template v-if="policy">
         <p class="second">
-          {{ t('policies.issued', { by: nameOf(policy.issuer), at: clock(policy.created) }) }} ·
-          {{ changes && t('policies.sum', { ...changes, n: count(changes.entries_after) }) }}
+          {{ t('policies.issued', { by: nameOf(policy.issuer), at: formatTime(policy.created) }) }} ·
+          {{ changes && t('policies.sum', { ...changes, n: formatCount(changes.entries_after) }) }}
           {{ ['', ...termsOf(policy.terms)].join(' · ') }}
           <b v-if="notice" class="notice" :class="notice.tone">{{ notice.text }}</b>
         </p>
@@ -106,21 +106,21 @@ const save = () => run(async () => download(`${name}-v${policy.value!.version}.t
         <Meter v-if="!rollout" :part="applied.length / sites.length" tone="accent" />
       </template>
     </header>
-    <Split v-if="status && policy" :side="t('policies.lagging')" :width="360">
+    <SplitView v-if="status && policy" :side="t('policies.lagging')" :width="360">
       <Reach :sites="sites" :nodes="status.nodes" />
-      <Topic :title="t('policies.changes')" :note="changes?.from ? `v${changes.from} → v${changes.to}` : t('policies.first')">
+      <ContentSection :title="t('policies.changes')" :note="changes?.from ? `v${changes.from} → v${changes.to}` : t('policies.first')">
         <template #end>
           <button v-if="changes && changes.changes.length > 12" class="link" @click="all = all ? '' : '1'">
             {{ t(all ? 'word.less' : 'policies.all_changes') }}
           </button>
         </template>
-        <Trouble :text="uncompared" />
-        <Changes v-if="changes" :changes="changes" :most="all ? Infinity : 12" />
-      </Topic>
+        <ErrorMessage :text="changesError" />
+        <Changes v-if="changes" :changes="changes" :limit="all ? Infinity : 12" />
+      </ContentSection>
       <template #side>
         <Lagging :sites="sites" />
         <Gate v-if="policy.rollout" :policy="policy" :rollout="policy.rollout" />
-        <Topic :title="t('policies.speed')">
+        <ContentSection :title="t('policies.speed')">
           <dl>
             <dt>{{ t('policies.half') }}</dt>
             <dd>{{ took(Math.ceil(sites.length / 2) - 1) }}</dd>
@@ -131,18 +131,18 @@ const save = () => run(async () => download(`${name}-v${policy.value!.version}.t
             <dt>SM3</dt>
             <dd class="mono" :title="policy.digest">{{ policy.digest.slice(0, 16) }}…</dd>
           </dl>
-        </Topic>
-        <Topic :title="t('policies.versions')">
+        </ContentSection>
+        <ContentSection :title="t('policies.versions')">
           <p v-for="v in status.versions" :key="v.version" class="version">
             <b>v{{ v.version }}</b>
-            <span class="second">{{ clock(v.created) }} · {{ bytes(v.bytes) }}</span>
+            <span class="second">{{ formatTime(v.created) }} · {{ formatBytes(v.bytes) }}</span>
             <span v-if="v.version === policy.version" class="note">{{ t('policies.newest') }}</span>
             <span v-else-if="v.version === changes?.from" class="note">{{ t('policies.compared') }}</span>
             <button v-else class="link" @click="from = String(v.version)">{{ t('policies.compare', v) }}</button>
           </p>
-        </Topic>
+        </ContentSection>
       </template>
-    </Split>
+    </SplitView>
     <Issue v-if="asking === 'issue'" :after="policy" @done="answered" />
     <Rollback v-if="asking === 'back' && policy && changes" :policy="policy" :to="changes.from" @done="answered" />
   </div>

@@ -1,4 +1,5 @@
-// Package gatewaytest runs real servers on loopback for tests of notification. Those for mail, robots and MAS enforce their services' documented rules.
+// Package gatewaytest runs real servers on loopback for tests of notification. The servers for mail, chat robots (WeCom
+// and DingTalk) and MAS (China Mobile's SMS gateway) enforce their services' documented rules.
 package gatewaytest
 
 import (
@@ -17,34 +18,37 @@ import (
 	"fengsui/node/soc/notify/gateway"
 )
 
-// Request is what a server was sent: for mail, the recipient as Target and the whole message as Body.
+// Request is a request that a server received. For mail, Target is the recipient and Body is the whole message.
 type Request struct {
 	Target, Body string
 	Header       http.Header
 }
 
-// Server is a gateway that tells what it has taken.
+// Server is a test gateway that reports the requests it accepts.
 type Server struct {
 	gateway.Gateway
-	Taken  chan Request
-	Refuse atomic.Int32 // the code with which it refuses; 0: it takes all
+	Accepted chan Request
+	Refuse   atomic.Int32 // status code with which it rejects requests; 0 accepts all
 }
 
 func newServer(g gateway.Gateway) *Server {
-	g.Local, g.Secret = true, "open sesame"
-	return &Server{Gateway: g, Taken: make(chan Request, 64)}
+	g.Local = true
+	g.Secret = "open sesame"
+	return &Server{Gateway: g, Accepted: make(chan Request, 64)}
 }
 
-// HTTP starts a gateway of a kind that gives one answer to all it takes.
+// HTTP starts a gateway of the given kind that returns the same response to every accepted request.
 func HTTP(t testing.TB, kind, answer string) *Server {
 	s := newServer(gateway.Gateway{Kind: kind, Body: `{"to":"{phone}","text":"{text}"}`, Expect: "OK"})
 	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if code := s.Refuse.Load(); code != 0 {
+			// Redirect writes any status code. It adds a Location header, so that tests can also refuse with a 3xx
+			// code.
 			http.Redirect(w, r, "/elsewhere", int(code))
 			return
 		}
-		body, _ := io.ReadAll(r.Body) // the test sees what is missing
-		s.Taken <- Request{r.RequestURI, string(body), r.Header}
+		body, _ := io.ReadAll(r.Body) // a short read shows up in the test
+		s.Accepted <- Request{r.RequestURI, string(body), r.Header}
 		_, _ = io.WriteString(w, answer)
 	}))
 	t.Cleanup(web.Close)
@@ -52,22 +56,32 @@ func HTTP(t testing.TB, kind, answer string) *Server {
 	return s
 }
 
-// SMTP starts a mail server that asks for STARTTLS, a login and, like Postfix with reject_non_fqdn_helo_hostname, a full name in the greeting.
+// SMTP starts a mail server that asks for STARTTLS, a login and, like Postfix with reject_non_fqdn_helo_hostname, a
+// full name in the greeting.
 func SMTP(t testing.TB) *Server {
-	lender := httptest.NewTLSServer(nil) // of its certificate
-	lender.Close()
+	certSource := httptest.NewTLSServer(nil) // started only for its certificate
+	certSource.Close()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	roots := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: lender.Certificate().Raw})
-	s := newServer(gateway.Gateway{Kind: gateway.Mail, Address: "smtp://" + l.Addr().String(), From: "soc@example.cn", User: "soc", Roots: string(roots)})
-	server := smtp.NewServer(smtp.BackendFunc(func(c *smtp.Conn) (smtp.Session, error) { return &session{Server: s, conn: c}, nil }))
-	server.TLSConfig = lender.TLS
+	roots := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certSource.Certificate().Raw})
+	s := newServer(gateway.Gateway{
+		Kind:    gateway.Mail,
+		Address: "smtp://" + l.Addr().String(),
+		From:    "soc@example.cn",
+		User:    "soc",
+		Roots:   string(roots),
+	})
+	server := smtp.NewServer(smtp.BackendFunc(func(c *smtp.Conn) (smtp.Session, error) {
+		return &session{Server: s, conn: c}, nil
+	}))
+	server.TLSConfig = certSource.TLS
 	ended := make(chan error)
 	go func() { ended <- server.Serve(l) }()
 	t.Cleanup(func() {
-		_, _ = server.Close(), l.Close()
+		_ = server.Close()
+		_ = l.Close()
 		<-ended //nolint:errcheck // it says that it was closed
 	})
 	return s
@@ -75,9 +89,9 @@ func SMTP(t testing.TB) *Server {
 
 type session struct {
 	*Server
-	conn  *smtp.Conn
-	known bool
-	to    string
+	conn          *smtp.Conn
+	authenticated bool
+	to            string
 }
 
 func (*session) AuthMechanisms() []string { return []string{sasl.Plain} }
@@ -86,7 +100,8 @@ func (*session) Logout() error            { return nil }
 
 func (s *session) Auth(string) (sasl.Server, error) {
 	return sasl.NewPlainServer(func(_, user, password string) error {
-		if s.known = user == s.User && password == s.Secret; !s.known {
+		s.authenticated = user == s.User && password == s.Secret
+		if !s.authenticated {
 			return smtp.ErrAuthFailed
 		}
 		return nil
@@ -94,7 +109,7 @@ func (s *session) Auth(string) (sasl.Server, error) {
 }
 
 func (s *session) Mail(string, *smtp.MailOptions) error {
-	if !s.known {
+	if !s.authenticated {
 		return smtp.ErrAuthRequired
 	}
 	return nil
@@ -104,7 +119,8 @@ func (s *session) Rcpt(to string, _ *smtp.RcptOptions) error {
 	if !strings.ContainsAny(s.conn.Hostname(), ".[") {
 		return &smtp.SMTPError{Code: 504, Message: "need a fully qualified host name"}
 	}
-	if s.to += to; s.Refuse.Load() != 0 {
+	s.to += to
+	if s.Refuse.Load() != 0 {
 		return &smtp.SMTPError{Code: int(s.Refuse.Load())}
 	}
 	return nil
@@ -112,6 +128,6 @@ func (s *session) Rcpt(to string, _ *smtp.RcptOptions) error {
 
 func (s *session) Data(r io.Reader) error {
 	message, err := io.ReadAll(r)
-	s.Taken <- Request{Target: s.to, Body: string(message)}
+	s.Accepted <- Request{Target: s.to, Body: string(message)}
 	return err
 }

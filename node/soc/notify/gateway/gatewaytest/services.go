@@ -25,27 +25,28 @@ import (
 type Limit struct {
 	Kind string
 
-	mu     sync.Mutex
-	taken  []time.Time
-	banned time.Time // until
+	mu          sync.Mutex
+	admitted    []time.Time
+	bannedUntil time.Time
 }
 
-// Admit counts a message, and returns the robot's errcode.
+// Admit counts a message and returns the robot's errcode: 0 if the message is accepted, 45009 over WeCom's limit,
+// 130101 over DingTalk's limit, and 410100 during the ban that follows.
 func (l *Limit) Admit() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	now := time.Now()
-	l.taken = slices.DeleteFunc(l.taken, func(at time.Time) bool { return now.Sub(at) > time.Minute })
+	l.admitted = slices.DeleteFunc(l.admitted, func(at time.Time) bool { return now.Sub(at) > time.Minute })
 	switch {
-	case now.Before(l.banned):
+	case now.Before(l.bannedUntil):
 		return 410100
-	case len(l.taken) < 20:
-		l.taken = append(l.taken, now)
+	case len(l.admitted) < 20:
+		l.admitted = append(l.admitted, now)
 		return 0
 	case l.Kind == gateway.WeCom:
 		return 45009
 	}
-	l.banned = now.Add(10 * time.Minute)
+	l.bannedUntil = now.Add(10 * time.Minute)
 	return 130101
 }
 
@@ -53,7 +54,7 @@ var mobile = regexp.MustCompile(`^1\d{10}$`)
 
 func (s *Server) serve(t testing.TB, path string, answer func(*http.Request, []byte) string) *Server {
 	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		body, _ := io.ReadAll(r.Body) // the test sees what is missing
+		body, _ := io.ReadAll(r.Body) // a short read shows up in the test
 		_, _ = io.WriteString(w, answer(r, body))
 	}))
 	t.Cleanup(web.Close)
@@ -61,9 +62,11 @@ func (s *Server) serve(t testing.TB, path string, answer func(*http.Request, []b
 	return s
 }
 
-// Robot starts one of WeCom or DingTalk. A Request has the text as Body, and the numbers that were really mentioned as Target.
+// Robot starts a WeCom or DingTalk robot. Its Requests have the text as Body, and the numbers that were actually
+// mentioned as Target.
 func Robot(t testing.TB, kind string) *Server {
-	s, limit := newServer(gateway.Gateway{Kind: kind}), &Limit{Kind: kind}
+	s := newServer(gateway.Gateway{Kind: kind})
+	limit := &Limit{Kind: kind}
 	secret := s.Secret
 	return s.serve(t, "/send?key=robotkey", func(r *http.Request, body []byte) string {
 		var m struct {
@@ -73,25 +76,31 @@ func Robot(t testing.TB, kind string) *Server {
 				Mobiles []string `json:"mentioned_mobile_list"`
 			}
 		}
-		q, mac, code := r.URL.Query(), hmac.New(sha256.New, []byte(secret)), 0
+		q := r.URL.Query()
+		mac := hmac.New(sha256.New, []byte(secret))
+		code := 0
 		mac.Write([]byte(q.Get("timestamp") + "\n" + secret))
-		at, _ := strconv.ParseInt(q.Get("timestamp"), 10, 64) // 0 is too old
+		at, _ := strconv.ParseInt(q.Get("timestamp"), 10, 64) // on error it is 0, which is rejected as too old
 		switch {
 		case json.Unmarshal(body, &m) != nil || m.Text.Content == "":
 			code = 40035
 		case kind == gateway.WeCom && len(m.Text.Content) > 2048:
 			code = 40058
-		case kind == gateway.DingTalk && (time.Since(time.UnixMilli(at)).Abs() > time.Hour || q.Get("sign") != base64.StdEncoding.EncodeToString(mac.Sum(nil))):
+		case kind == gateway.DingTalk &&
+			(time.Since(time.UnixMilli(at)).Abs() > time.Hour ||
+				q.Get("sign") != base64.StdEncoding.EncodeToString(mac.Sum(nil))):
 			code = 310000
 		default:
 			code = limit.Admit()
 		}
 		if kind == gateway.DingTalk {
-			m.Text.Mobiles = slices.DeleteFunc(m.At.AtMobiles, func(number string) bool { return !strings.Contains(m.Text.Content, "@"+number) })
+			m.Text.Mobiles = slices.DeleteFunc(m.At.AtMobiles, func(number string) bool {
+				return !strings.Contains(m.Text.Content, "@"+number)
+			})
 		}
 		if code == 0 {
 			known := slices.DeleteFunc(m.Text.Mobiles, func(number string) bool { return !mobile.MatchString(number) })
-			s.Taken <- Request{Target: strings.Join(known, ","), Body: m.Text.Content}
+			s.Accepted <- Request{Target: strings.Join(known, ","), Body: m.Text.Content}
 		}
 		return fmt.Sprintf(`{"errcode":%d}`, code)
 	})
@@ -99,7 +108,13 @@ func Robot(t testing.TB, kind string) *Server {
 
 // MAS starts a gateway of China Mobile. A Request has the number as Target and the text as Body.
 func MAS(t testing.TB) *Server {
-	s := newServer(gateway.Gateway{Kind: gateway.SMS, Protocol: gateway.MAS, Company: "天河区政务服务数据管理局", User: "soc", Sign: "Ab3dE9fGh"})
+	s := newServer(gateway.Gateway{
+		Kind:     gateway.SMS,
+		Protocol: gateway.MAS,
+		Company:  "天河区政务服务数据管理局",
+		User:     "soc",
+		Sign:     "Ab3dE9fGh",
+	})
 	account := s.Gateway
 	return s.serve(t, "/sms/norsubmit", func(_ *http.Request, body []byte) string {
 		var m map[string]string
@@ -115,7 +130,7 @@ func MAS(t testing.TB) *Server {
 		case m["sign"] != account.Sign:
 			code = "IllegalSignId"
 		default:
-			s.Taken <- Request{Target: m["mobiles"], Body: m["content"]}
+			s.Accepted <- Request{Target: m["mobiles"], Body: m["content"]}
 		}
 		return fmt.Sprintf(`{"msgGroup":"","rspcod":%q,"success":%t}`, code, code == "success")
 	})

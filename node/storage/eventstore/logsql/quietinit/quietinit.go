@@ -1,13 +1,16 @@
-// Package quietinit drops the notices that the store's metrics library prints before main begins, such as that a machine has no PSI counters.
+// Package quietinit suppresses the notices that the store's metrics library logs before main starts, such as that a
+// machine has no PSI counters.
 //
-// Go initialises packages in the order of their paths once their imports are ready. So this one comes first as long as it imports only what that library does.
+// Go initialises packages in the order of their paths once their imports are ready. This package therefore runs first,
+// as long as it imports only packages that the library also imports.
 package quietinit
 
 import (
 	"bytes"
 	"io"
 	"log"
-	_ "net/http" // the library's last import: waiting for it puts this package after capnslog, which replaces the log's writer
+	// the library's last import: waiting for it puts this package after capnslog, which replaces the log's writer
+	_ "net/http"
 )
 
 var _ = install()
@@ -17,7 +20,7 @@ func install() bool {
 	return true
 }
 
-// filter gets one line with each Write.
+// filter drops the metrics library's notices. It relies on receiving one line per Write.
 type filter struct{ io.Writer }
 
 func (f filter) Write(line []byte) (int, error) {

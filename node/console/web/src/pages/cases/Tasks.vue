@@ -2,42 +2,44 @@
 import { LockKeyhole, Square, SquareCheck } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { called, locked, lockOf, useDossier, type View } from './dossier'
+import { displayName, isBlocked, refusalText, useCaseDetails, type View } from './case-details'
 import type { Schemas } from '../../api/client'
-import { heading, isStaff, joined } from '../../cases'
+import { heading, isStaff, joinParts } from '../../cases'
 import { now } from '../../clock'
 import { useAction } from '../../load'
-import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
-import { minute } from '../../words/time'
+import ContentSection from '../../parts/ContentSection.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { formatMinute } from '../../words/time'
 
 type Task = Schemas['CaseTask']
 
-/** By the ID at its end the node finds a task's vulnerability again. It tells a reader nothing. */
+/** Removes the trailing ID, which the node uses to find a task's vulnerability but which means nothing to a reader. */
 const textOf = (task: Task) => heading(task.do).replace(/ \[[a-z]{16}\]$/, '')
 
-/** What is to be done. A task that has to wait has a lock, and says for what. The slot stands below each. */
+/** The tasks of a case. A blocked task shows a lock and the reason. The slot is rendered below each task. */
 const { view } = defineProps<{ view: View; title?: string }>()
 const { t } = useI18n()
-const dossier = useDossier()
-const { run, wrong } = useAction()
+const caseDetails = useCaseDetails()
+const { run, error } = useAction()
 const tasks = computed(() => view.tasks ?? [])
 const note = computed(() => (tasks.value.length ? t('cases.task.count', { n: tasks.value.length, done: tasks.value.filter((task) => task.done).length }) : ''))
 
 const standing = (task: Task) =>
-  task.done ? joined(called(task.who), minute(task.done)) : joined(task.owner, task.due && t('deadline.due', { at: minute(task.due) }), lockOf(task.offer))
+  task.done
+    ? joinParts(displayName(task.who), formatMinute(task.done))
+    : joinParts(task.owner, task.due && t('deadline.due', { at: formatMinute(task.due) }), refusalText(task.offer))
 
-/** What can be taken back is done at once; a step of the plan is asked about. */
+/** A reversible change is made immediately. A step of the plan needs confirmation. */
 function tick({ offer, id, do: what }: Task) {
-  if (offer?.entry.what === 'task done' && !offer.foreign) void run(() => dossier.enter(offer.entry, { what: 'task reopened', said: { task: id } }))
-  else if (offer) dossier.begin(offer, heading(what))
+  if (offer?.entry.what === 'task done' && !offer.foreign) void run(() => caseDetails.enter(offer.entry, { what: 'task reopened', said: { task: id } }))
+  else if (offer) caseDetails.begin(offer, heading(what))
 }
 </script>
 
 <template>
-  <Topic :title="title ?? t('cases.task.title')" :note>
+  <ContentSection :title="title ?? t('cases.task.title')" :note>
     <template #end>
-      <button v-if="isStaff() && !view.closed" class="link" @click="dossier.beginOwn('task added', ['text', 'owner?', 'until?', 'needs?'])">
+      <button v-if="isStaff() && !view.closed" class="link" @click="caseDetails.beginOwn('task added', ['text', 'owner?', 'until?', 'needs?'])">
         {{ t('cases.add') }}
       </button>
     </template>
@@ -48,10 +50,10 @@ function tick({ offer, id, do: what }: Task) {
           role="checkbox"
           :aria-checked="!!task.done"
           :aria-label="textOf(task)"
-          :disabled="!!task.done || !task.offer || locked(task.offer)"
+          :disabled="!!task.done || !task.offer || isBlocked(task.offer)"
           @click="tick(task)"
         >
-          <component :is="task.done ? SquareCheck : locked(task.offer) ? LockKeyhole : Square" :size="18" :stroke-width="1.6" />
+          <component :is="task.done ? SquareCheck : isBlocked(task.offer) ? LockKeyhole : Square" :size="18" :stroke-width="1.6" />
         </button>
         <div>
           <p class="prose" :class="{ second: task.done }" :title="task.clause">{{ textOf(task) }}</p>
@@ -64,8 +66,8 @@ function tick({ offer, id, do: what }: Task) {
       </li>
     </ul>
     <p v-else class="note">{{ t('cases.task.none') }}</p>
-    <Trouble :text="wrong" />
-  </Topic>
+    <ErrorMessage :text="error" />
+  </ContentSection>
 </template>
 
 <style scoped>

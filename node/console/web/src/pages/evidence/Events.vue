@@ -3,12 +3,12 @@ import { useI18n } from 'vue-i18n'
 import { searchBetween, searchSession, timeOf, type SessionEvents } from './events'
 import type { Placed } from './evidence'
 import { instant, visible } from './text'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf } from '../../tree'
-import { count } from '../../words/say'
+import { formatCount } from '../../words/format'
 import { masked, type Row } from '../search/rows'
 
-/** The stored events of the alert's own session; then the way to all else between its two addresses. */
+/** The stored events of the alert's session, and a link to all other events between its two addresses. */
 defineProps<{ alert: Placed; events: SessionEvents }>()
 const { t } = useI18n()
 const kindOf = ({ fields: f }: Row) =>
@@ -16,7 +16,7 @@ const kindOf = ({ fields: f }: Row) =>
 </script>
 
 <template>
-  <Trouble :text="events.wrong" />
+  <ErrorMessage :text="events.error" />
   <ol v-if="events.rows?.length" class="session-events" tabindex="0" :aria-label="t('evidence.view.events')">
     <li v-for="row in events.rows" :key="row.id">
       <span class="note">{{ instant(timeOf(row.fields)) }}</span>
@@ -27,7 +27,7 @@ const kindOf = ({ fields: f }: Row) =>
   </ol>
   <p v-if="events.rows && events.partial" class="warn">{{ t('evidence.events.partial', { site: nameOf(alert.origin) }) }}</p>
   <p v-else-if="events.rows && !events.rows.length" class="second">{{ t('evidence.events.none') }}</p>
-  <p v-if="events.more" class="note">{{ t('evidence.events.more', { n: count(events.more) }) }}</p>
+  <p v-if="events.more" class="note">{{ t('evidence.events.more', { n: formatCount(events.more) }) }}</p>
   <p class="links">
     <RouterLink :to="searchSession(alert)">{{ t('evidence.events.session') }}</RouterLink>
     <RouterLink :to="searchBetween(alert)">{{ t('evidence.events.between') }}</RouterLink>

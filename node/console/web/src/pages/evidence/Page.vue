@@ -6,10 +6,10 @@ import { useSessionEvents } from './events'
 import { useEvidence } from './evidence'
 import Request from './Request.vue'
 import Viewer from './Viewer.vue'
-import { client, take } from '../../api/client'
+import { client, unwrap } from '../../api/client'
 import { useLoad } from '../../load'
-import Fires from '../../parts/Fires.vue'
-import Trouble from '../../parts/Trouble.vue'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { title } from '../alerts/group'
 import Roles from '../alerts/Roles.vue'
 
@@ -17,7 +17,7 @@ import Roles from '../alerts/Roles.vue'
 const { id } = defineProps<{ id: string }>()
 const { t } = useI18n()
 const router = useRouter()
-const { data, wrong } = useLoad((o) => take(client.GET('/api/v1/triage/groups/{id}', { ...o, params: { path: { id } } })), { watch: () => id })
+const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/triage/groups/{id}', { ...o, params: { path: { id } } })), { watch: () => id })
 const alert = computed(() => data.value?.alert)
 const evidence = useEvidence(
   () => alert.value,
@@ -25,18 +25,18 @@ const evidence = useEvidence(
 )
 const events = useSessionEvents(() => alert.value)
 
-/** The list keeps its filter in its address, so the way back is the browser's where that leads there. */
+/** The list keeps its filter in its URL, so use the browser's history when the previous entry is the list. */
 const back = () => (String(router.options.history.state.back).startsWith('/alerts/') ? router.back() : router.push(`/alerts/${id}`))
 </script>
 
 <template>
   <div class="evidence-page">
     <header>
-      <Fires v-if="data" :severity="data.group.level" word />
+      <SeverityIcon v-if="data" :severity="data.group.level" word />
       <h1 class="page-title">{{ data ? title(data.group) : t('evidence.title') }}</h1>
       <button class="button small" @click="back">{{ t('evidence.back') }}</button>
     </header>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <div v-if="data" class="summary">
       <Roles :group="data.group" />
       <Request :evidence :events />

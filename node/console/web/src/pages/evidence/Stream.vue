@@ -4,14 +4,14 @@ import { useI18n } from 'vue-i18n'
 import Content from './Content.vue'
 import { instant } from './text'
 import type { Schemas } from '../../api/client'
-import { bytes, count } from '../../words/say'
+import { formatBytes, formatCount } from '../../words/format'
 
-/** What each side sent, from the alert's place on; what came before it unfolds. */
+/** The data that each side sent, starting at the alert's position. Earlier data can be expanded. */
 const { chunks } = defineProps<{ chunks: Schemas['TranscriptChunk'][] }>()
 const { t } = useI18n()
 const step = 20
 const own = chunks.findIndex((c) => c.alert)
-// A match in the server's answer needs the question.
+// For a match in the server's response, start at the request before it.
 const from = ref(Math.max(own - (chunks[own]?.from_client ? 0 : 1), 0))
 const to = ref(from.value + step)
 const shown = computed(() => chunks.slice(from.value, to.value))
@@ -21,10 +21,10 @@ const way = (c: Schemas['TranscriptChunk']) => t(c.from_client ? 'evidence.from_
 <template>
   <button v-if="from" class="link" @click="from = Math.max(from - step, 0)">{{ t('evidence.earlier', { n: from }) }}</button>
   <div v-for="(c, i) in shown" :key="from + i" class="chunk" :class="{ client: c.from_client, own: c.alert }">
-    <p v-if="c.missing" class="warn">{{ t('evidence.missing', { n: count(c.missing) }) }}</p>
+    <p v-if="c.missing" class="warn">{{ t('evidence.missing', { n: formatCount(c.missing) }) }}</p>
     <p class="note">
       <b>{{ way(c) }}</b>
-      {{ [instant(c.time), bytes(c.content.bytes), c.content.charset?.toUpperCase()].filter(Boolean).join(' · ') }}
+      {{ [instant(c.time), formatBytes(c.content.bytes), c.content.charset?.toUpperCase()].filter(Boolean).join(' · ') }}
       <span v-if="c.alert" class="tag">{{ t('evidence.raised') }}</span>
     </p>
     <Content v-if="c.content.bytes" :content="c.content" :label="way(c)" />

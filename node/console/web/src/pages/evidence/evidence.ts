@@ -1,32 +1,32 @@
 import { computed, onScopeDispose, reactive, ref, shallowRef, watch } from 'vue'
 import { login, reasonFor, state, withdraw } from './reason'
-import { client, Problem, take, type Schemas } from '../../api/client'
+import { client, Problem, unwrap, type Schemas } from '../../api/client'
 import { serverTime } from '../../clock'
-import { may, session } from '../../session'
+import { hasRight, session } from '../../session'
 import { nameOf } from '../../tree'
 import { i18n } from '../../words'
-import { why } from '../../words/say'
+import { describeError } from '../../words/format'
 
 export type Placed = Schemas['PlacedAlert']
 export type Evidence = ReturnType<typeof useEvidence>
 
-/** Who walks down the list does not fetch, and is not audited for, what they pass over. */
+/** The delay before fetching, so that alerts that the user steps past in the list are neither fetched nor audited. */
 export const pause = 300
 /** A node writes the packets 30 s after the alert, unless their flow has ended before. */
 export const isFresh = (a: Placed) => serverTime() - Date.parse(a.received) < 60_000
 const retry = 4000
 
-/** An approval is good for one fetch, so what it has brought stays for the way back. */
+/** An approval is valid for one fetch, so its result is kept for when the user returns. */
 let approved: { id: string; fetched: Schemas['Exhibit'] } | undefined
 watch(login, () => (approved = undefined), { flush: 'sync' })
 const needsApproval = () => !!session.me?.rules.second?.includes('raw')
 
 export const captureOf = (e: Schemas['Exhibit']) => Uint8Array.from(atob(e.capture ?? ''), (c) => c.charCodeAt(0))
 
-/** The evidence of an alert. It loads by itself while a reason is in force, except where each fetch would file a request for approval. */
+/** Loads the evidence of an alert. It loads automatically while a reason is in force, unless each fetch would file a request for approval. */
 export function useEvidence(alert: () => Placed | undefined, group: () => string) {
   const fetched = shallowRef<Schemas['Exhibit']>()
-  const [busy, waiting, wrong] = [ref(false), ref(false), ref('')]
+  const [busy, waiting, error] = [ref(false), ref(false), ref('')]
   const kept = computed(() => !!(alert()?.metadata?.evidence || alert()?.events?.length))
   const reason = computed(() => reasonFor(group()))
   let asking: AbortController | undefined
@@ -36,7 +36,7 @@ export function useEvidence(alert: () => Placed | undefined, group: () => string
     clearTimeout(timer)
     asking?.abort()
     busy.value = waiting.value = false
-    wrong.value = ''
+    error.value = ''
     fetched.value = undefined
   }
 
@@ -45,7 +45,7 @@ export function useEvidence(alert: () => Placed | undefined, group: () => string
     if (!a || !reason.value) return reset()
     const { signal } = (asking = new AbortController())
     const call = client.POST('/api/v1/triage/groups/{id}/evidence', { signal, params: { path: { id: a.id } }, body: { why: reason.value.why } })
-    const [answer] = await Promise.allSettled([take(call)])
+    const [answer] = await Promise.allSettled([unwrap(call)])
     if (signal.aborted) return
     const code = answer.status === 'rejected' && answer.reason instanceof Problem ? answer.reason.code : ''
     busy.value = waiting.value = code === 'not_found' && isFresh(a) && !needsApproval()
@@ -53,7 +53,10 @@ export function useEvidence(alert: () => Placed | undefined, group: () => string
       fetched.value = answer.value
       if (needsApproval()) approved = { id: a.id, fetched: answer.value }
     } else if (waiting.value) timer = window.setTimeout(load, retry)
-    else wrong.value = i18n.global.te(`evidence.problem.${code}`) ? i18n.global.t(`evidence.problem.${code}`, { site: nameOf(a.origin) }) : why(answer.reason)
+    else
+      error.value = i18n.global.te(`evidence.problem.${code}`)
+        ? i18n.global.t(`evidence.problem.${code}`, { site: nameOf(a.origin) })
+        : describeError(answer.reason)
   }
 
   watch(
@@ -61,7 +64,7 @@ export function useEvidence(alert: () => Placed | undefined, group: () => string
     (id) => {
       reset()
       if (id && id === approved?.id) fetched.value = approved.fetched
-      else if (kept.value && may('raw') && reason.value && !needsApproval()) {
+      else if (kept.value && hasRight('raw') && reason.value && !needsApproval()) {
         busy.value = true
         timer = window.setTimeout(load, pause)
       }
@@ -74,11 +77,11 @@ export function useEvidence(alert: () => Placed | undefined, group: () => string
     fetched,
     busy,
     waiting,
-    wrong,
+    error,
     kept,
     reason,
     fetch(text: string, shift: boolean) {
-      if (text !== reason.value?.why || shift !== !reason.value.group) state(text, group(), shift) // the same again does not make it last longer
+      if (text !== reason.value?.why || shift !== !reason.value.group) state(text, group(), shift) // repeating a reason does not extend it
       reset()
       busy.value = true
       return load()

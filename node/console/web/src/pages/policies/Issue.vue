@@ -3,20 +3,20 @@ import { X } from '@lucide/vue'
 import { computed, reactive, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { decodeText } from '../../decode'
 import { useAction } from '../../load'
-import Ask from '../../parts/Ask.vue'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import PickFile from '../../parts/PickFile.vue'
 import RowList from '../../parts/RowList.vue'
 import TablePreview from '../../parts/TablePreview.vue'
 import TemplateMenu from '../../parts/TemplateMenu.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { usePreview } from '../../preview'
 import { toast } from '../../toast'
-import { everySite, nameOf, placeOf } from '../../tree'
-import { told } from '../../words/node'
-import { bytes, count, some, why } from '../../words/say'
+import { allSites, nameOf, placeOf } from '../../tree'
+import { translateServerText } from '../../words/node'
+import { formatBytes, formatCount, formatNames, describeError } from '../../words/format'
 import Changes from './Changes.vue'
 import Covers from './Covers.vue'
 import Foresight from './Foresight.vue'
@@ -25,7 +25,7 @@ import { addressOf, base64, contentOf, filesOf, labelOf, termsOf, usualPlan, typ
 import Skipped from './Skipped.vue'
 import Working from './Working.vue'
 
-/** A new document, or the next version of one: first what it holds, then what that would change. */
+/** Creates a policy or its next version: first the content, then a preview of the changes. */
 const props = defineProps<{ after?: Policy; kind?: string }>()
 const emit = defineEmits<{ done: [] }>()
 const { t } = useI18n()
@@ -54,36 +54,38 @@ const listKinds = ['blocklist', 'indicators', 'suppress']
 const editableBytes = 256 << 10
 const uploadBytesMax = 32 << 20
 
-const base = props.after // as it was when the form opened: the node refuses if another version has come since
+const base = props.after // the version when the form opened; the node refuses if a newer one exists
 const form = reactive({ kind: base?.kind ?? props.kind ?? 'ruleset', name: base?.name ?? '', targets: base?.targets ?? [], text: '' })
 const terms = ref({ ...base?.terms })
-const plan = ref(base?.rollout && usualPlan()) // what went in waves must not go everywhere at once by oversight
+const plan = ref(base?.rollout && usualPlan()) // a policy that was rolled out in waves must not go to all sites at once by mistake
 const files = shallowRef<File[]>([])
 const tooLarge = computed(() => files.value.reduce((n, f) => n + f.size, 0) > uploadBytesMax)
 const choose = (file: File) => (files.value = [...files.value.filter((f) => f.name !== file.name), file])
 const submitted = shallowRef<Schemas['PolicyRequest']>()
 const preview = usePreview(
   () => submitted.value,
-  async (request) => ({ request, changes: await take(client.POST('/api/v1/policy-preview', { body: request })) }),
+  async (request) => ({ request, changes: await unwrap(client.POST('/api/v1/policy-preview', { body: request })) }),
 )
 const draft = computed(() => preview.answer)
 const meant = ref(false)
 const cutMeant = ref(false)
 watch(draft, () => (meant.value = cutMeant.value = false))
-const { run, busy, wrong } = useAction()
-// An edit while the preview is on its way would be shown but not signed.
+const { run, busy, error } = useAction()
+// Discard the preview on an edit. Otherwise an edit made while it loads would be shown but not signed.
 watch([form, files, terms, plan], () => (submitted.value = undefined), { deep: true })
 
 if (base && base.bytes <= editableBytes)
   void run(async () => {
-    form.text = decodeText(await contentOf(base)) ?? '' // else it is packed
+    form.text = decodeText(await contentOf(base)) ?? '' // empty if the content is packed
   })
 
-const reach = (targets: string[]) => (targets.length ? t('policies.below', { names: some(targets.map(nameOf)) }) : t('policies.everywhere'))
+const reach = (targets: string[]) => (targets.length ? t('policies.below', { names: formatNames(targets.map(nameOf)) }) : t('policies.everywhere'))
 const consequences = computed(() => {
   const c = draft.value?.changes
   const where = [reach(form.targets), ...termsOf(terms.value)].join(' · ')
-  return c && !refusal.value ? [t('policies.sum', { ...c, n: count(c.entries_after) }), t(plan.value ? 'rollout.goes' : 'policies.goes', { where })] : undefined
+  return c && !refusal.value
+    ? [t('policies.sum', { ...c, n: formatCount(c.entries_after) }), t(plan.value ? 'rollout.goes' : 'policies.goes', { where })]
+    : undefined
 })
 const loses = computed(() => !!draft.value?.changes.shrinks || !!draft.value?.changes.leaves)
 const refusal = computed(() => draft.value?.changes.refusal ?? '')
@@ -93,7 +95,7 @@ const signable = computed(() => !!preview.checked && !refusal.value && (!loses.v
 const ready = computed(() => !busy.value && !preview.busy && (draft.value ? signable.value : !tooLarge.value))
 const isTable = computed(() => tableKinds.includes(form.kind))
 
-// The node may ask for a decision on columns that it has detected rightly, and a select cannot choose its present value again.
+// The node may ask for a decision on columns that it detected correctly, and a select cannot choose its current value again.
 const detected = computed(() => draft.value?.changes.table?.columns.filter((c) => !Object.hasOwn(preview.columns, c.heading)) ?? [])
 const mayConfirm = computed(() => refusal.value.includes('--column') && detected.value.length > 0)
 const confirmColumns = () => (preview.columns = { ...preview.columns, ...Object.fromEntries(detected.value.map((c) => [c.heading, c.field ?? ''])) })
@@ -112,7 +114,7 @@ async function submit() {
 async function issue() {
   if (!signable.value) return
   const { request, changes } = draft.value!
-  const p = await take(
+  const p = await unwrap(
     client.POST('/api/v1/policies', { body: { ...request, replaces: base?.version ?? changes.from, shrink: meant.value, empty: meant.value } }),
   )
   toast(t('policies.done', { n: p.version }))
@@ -122,13 +124,13 @@ async function issue() {
 </script>
 
 <template>
-  <Ask
+  <ConfirmDialog
     class="issue"
     :title="draft ? t('policies.ask', { name: labelOf({ ...form, issuer: '' }) }) : base ? labelOf(base) : t('policies.fresh')"
     :then="consequences"
     :verb="t(draft ? 'policies.sign' : 'policies.preview')"
     :ready="ready"
-    :wrong="preview.error ? why(preview.error) : wrong"
+    :error="preview.error ? describeError(preview.error) : error"
     :danger="loses || !!covers"
     @yes="run(draft ? issue : submit)"
     @no="emit('done')"
@@ -143,18 +145,21 @@ async function issue() {
           :total="(draft.changes.account.notes?.length ?? 0) + (draft.changes.account.more_notes ?? 0)"
           :label="t('imports.account', draft.changes.account)"
         >
-          {{ told(row.text) }}
+          {{ translateServerText(row.text) }}
         </RowList>
       </template>
-      <Changes v-if="!refusal || draft.changes.changes.length" :changes="draft.changes" :most="6" />
+      <Changes v-if="!refusal || draft.changes.changes.length" :changes="draft.changes" :limit="6" />
       <p v-if="!refusal && listKinds.includes(form.kind)" class="note">{{ t('covers.adds_up') }}</p>
       <Covers v-if="covers" v-model="cutMeant" :covers act="block" />
-      <Trouble
+      <ErrorMessage
         v-for="m in draft.changes.mistakes?.slice(0, 3)"
         :key="m.line"
-        :text="t('word.place', m) + t('policies.mistake', { what: `${m.keyword ?? ''} ${told(m.reason)}` })"
+        :text="t('word.place', m) + t('policies.mistake', { what: `${m.keyword ?? ''} ${translateServerText(m.reason)}` })"
       />
-      <Trouble v-if="refusal" :text="draft.changes.mistakes?.length ? t('updates.not_signed') : t('updates.refusal', { why: told(refusal) })" />
+      <ErrorMessage
+        v-if="refusal"
+        :text="draft.changes.mistakes?.length ? t('updates.not_signed') : t('updates.refusal', { why: translateServerText(refusal) })"
+      />
       <p v-if="mayConfirm">
         <button type="button" class="button small" :disabled="preview.busy" @click="confirmColumns">{{ t('imports.confirm') }}</button>
       </p>
@@ -171,7 +176,7 @@ async function issue() {
       </label>
       <label v-if="draft.changes.leaves" class="inline bad">
         <input v-model="meant" type="checkbox" />
-        {{ t('policies.leaves', { names: some(draft.changes.leaves.map(nameOf)) }) }}
+        {{ t('policies.leaves', { names: formatNames(draft.changes.leaves.map(nameOf)) }) }}
       </label>
       <p>
         <button type="button" class="link" :disabled="busy" @click="submitted = undefined">{{ t('policies.edit') }}</button>
@@ -195,7 +200,7 @@ async function issue() {
         <select v-model="form.targets">
           <option :value="[]">{{ reach([]) }}</option>
           <option v-if="base?.targets.length" :value="base.targets">{{ reach(base.targets) }}</option>
-          <option v-for="s in everySite().slice(1)" :key="s.site" :value="[s.site]">{{ placeOf(s.site) }}</option>
+          <option v-for="s in allSites().slice(1)" :key="s.site" :value="[s.site]">{{ placeOf(s.site) }}</option>
         </select>
       </label>
       <label v-if="!files.length" class="labelled">
@@ -209,15 +214,15 @@ async function issue() {
       </div>
       <p v-if="files.length" class="inline files">
         <button v-for="f in files" :key="f.name" type="button" class="button small" @click="files = files.filter((other) => other !== f)">
-          {{ f.name }} · {{ bytes(f.size) }}
+          {{ f.name }} · {{ formatBytes(f.size) }}
           <X class="icon" role="img" :aria-label="t('rollout.remove')" />
         </button>
       </p>
-      <Trouble :text="tooLarge ? t('updates.too_large', { size: bytes(uploadBytesMax) }) : ''" />
+      <ErrorMessage :text="tooLarge ? t('updates.too_large', { size: formatBytes(uploadBytesMax) }) : ''" />
       <Planner v-model:terms="terms" v-model:plan="plan" />
     </template>
     <Working v-if="preview.busy || (busy && draft)" :title="t(preview.busy ? 'updates.checking' : 'updates.signing')" />
-  </Ask>
+  </ConfirmDialog>
 </template>
 
 <style scoped>

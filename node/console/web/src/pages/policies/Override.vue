@@ -3,13 +3,13 @@ import { computed, reactive } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 import { useAction } from '../../load'
-import Ask from '../../parts/Ask.vue'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import { toast } from '../../toast'
-import { count } from '../../words/say'
+import { formatCount } from '../../words/format'
 import { change, levels, type Action } from './overrides'
 import Working from './Working.vue'
 
-/** A new override: for one rule, its file or its class, or without a rule for whatever is typed. */
+/** A new override for one rule, its file or its class. Without a `rule`, the user types the target. */
 const { action, rule } = defineProps<{ action: Action; rule?: Schemas['TrafficRule'] }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()
@@ -30,26 +30,26 @@ const scopes = computed(() =>
     rule?.class && { value: `classtype:${rule.class}`, label: t('overrides.scope.class', { name: rule.class }) },
   ].flatMap((s) => s || []),
 )
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 
 async function add() {
   const threshold = `type ${form.type}, track ${form.track}, count ${form.count}, seconds ${form.seconds}`
   const value = { disable: '', enable: '', level: form.level, threshold }[form.action]
   const [added] = (await change({ add: [`${form.action} "${form.selector.replace(/[\\"]/g, '\\$&')}" ${value} # ${form.note}`] })).added
-  toast(added?.matched ? t('overrides.added', { n: count(added.matched - (added.failed ?? 0)) }) : t('overrides.added_none'))
+  toast(added?.matched ? t('overrides.added', { n: formatCount(added.matched - (added.failed ?? 0)) }) : t('overrides.added_none'))
   emit('done')
   emit('close')
 }
 </script>
 
 <template>
-  <Ask
+  <ConfirmDialog
     class="override"
     :title="rule ? t(`overrides.ask.${action}`) : t('overrides.add')"
     :then="[t('overrides.reach'), t('overrides.lasts')]"
     :verb="t(`overrides.action.${form.action}`)"
     :ready="!busy"
-    :wrong
+    :error
     @yes="run(add)"
     @no="emit('close')"
   >
@@ -98,7 +98,7 @@ async function add() {
       <input v-model.trim="form.note" name="note" maxlength="200" autocomplete="off" />
     </label>
     <Working v-if="busy" :title="t('updates.signing')" />
-  </Ask>
+  </ConfirmDialog>
 </template>
 
 <style scoped>

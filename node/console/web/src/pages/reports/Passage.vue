@@ -4,19 +4,22 @@ import { computed, nextTick, onBeforeUnmount, ref, useId } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { onBeforeRouteLeave, onBeforeRouteUpdate } from 'vue-router'
 import { behind, type Report } from './report'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
-import Lead from '../../parts/Lead.vue'
-import Trouble from '../../parts/Trouble.vue'
-import { minute } from '../../words/time'
-import { worded } from '../../words/wording'
-import { called } from '../../words/node'
+import OptionalLink from '../../parts/OptionalLink.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { formatMinute } from '../../words/time'
+import { localizedWording } from '../../words/wording'
+import { displayName } from '../../words/node'
 
-/** A section's heading and text. What is typed saves itself, and stays in the field until the node has it; `#` offers the numbers. */
+/**
+ * A section's heading and text. Input is saved automatically and stays in the field until the node has stored it. Typing `#` offers the report's
+ * numbers.
+ */
 const { report, section } = defineProps<{ report: Report; section: Schemas['ReportSection']; heading: string; linked: boolean }>()
 const emit = defineEmits<{ saved: [Report] }>()
 const { t } = useI18n()
-const { run, wrong } = useAction()
+const { run, error } = useAction()
 const id = useId()
 const field = ref<HTMLTextAreaElement>()
 const editing = ref(report.state === 'draft' && !!section.gap)
@@ -41,10 +44,10 @@ async function put() {
   if (!dirty.value) return
   const body = text.value
   const path = { id: report.id, section: section.id }
-  const now = await take(client.PUT('/api/v1/reports/{id}/sections/{section}', { params: { path }, body: { body, seen: base.value.version } }))
+  const now = await unwrap(client.PUT('/api/v1/reports/{id}/sections/{section}', { params: { path }, body: { body, seen: base.value.version } }))
   const kept = now.sections.find((s) => s.id === section.id)!
   if (text.value === body) text.value = kept.body
-  if (text.value === kept.body || !kept.merged) base.value = kept // else the field lacks the other's paragraphs, and the next save must merge again
+  if (text.value === kept.body || !kept.merged) base.value = kept // otherwise the field lacks the other user's paragraphs, and the next save must merge again
   emit('saved', now)
 }
 let saving = Promise.resolve(true)
@@ -90,7 +93,7 @@ function steer(e: KeyboardEvent) {
   <div class="spread">
     <h2 class="page-title">{{ heading }}</h2>
     <span v-if="report.state === 'draft' && !editing" class="note inline">
-      {{ section.at ? `${called(section.who)} ${minute(section.at)}` : section.body && t('periodic.suggested') }}
+      {{ section.at ? `${displayName(section.who)} ${formatMinute(section.at)}` : section.body && t('periodic.suggested') }}
       <button class="link" @click="edit">{{ t('periodic.edit') }}</button>
     </span>
   </div>
@@ -101,7 +104,7 @@ function steer(e: KeyboardEvent) {
         {{ t('periodic.insert') }}
       </button>
       <span class="inline">
-        <span role="status">{{ dirty ? t('periodic.writing') : section.at && t('periodic.saved', { at: minute(section.at) }) }}</span>
+        <span role="status">{{ dirty ? t('periodic.writing') : section.at && t('periodic.saved', { at: formatMinute(section.at) }) }}</span>
         <button class="link" @click="finish">{{ t('periodic.finish') }}</button>
       </span>
     </p>
@@ -110,7 +113,7 @@ function steer(e: KeyboardEvent) {
       v-model="text"
       rows="3"
       maxlength="8000"
-      :aria-label="worded(section.title)"
+      :aria-label="localizedWording(section.title)"
       :aria-activedescendant="offers.length ? `${id}-${chosen}` : undefined"
       @input="typed"
       @keydown="steer"
@@ -135,13 +138,13 @@ function steer(e: KeyboardEvent) {
   <template v-else>
     <p v-for="(parts, i) in paragraphs" :key="i" class="text" lang="zh-CN">
       <template v-for="({ words, number }, k) in parts" :key="k">
-        <Lead v-if="number" class="counted figure" :to="linked ? behind(report.figures, number.measure) : undefined">{{ number.value }}</Lead>
+        <OptionalLink v-if="number" class="counted figure" :to="linked ? behind(report.figures, number.measure) : undefined">{{ number.value }}</OptionalLink>
         <template v-else>{{ words }}</template>
       </template>
     </p>
   </template>
   <p v-if="section.merged && report.state === 'draft'" class="warn" role="status">{{ t('periodic.merged') }}</p>
-  <Trouble :text="wrong" />
+  <ErrorMessage :text="error" />
 </template>
 
 <style scoped>

@@ -3,16 +3,16 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { inputTypes, put, type Collected } from './settings'
 import { useAction } from '../../load'
-import Ask from '../../parts/Ask.vue'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import { toast } from '../../toast'
-import { word } from '../../words/node'
+import { translateValue } from '../../words/node'
 import Secret from '../people/Secret.vue'
 
 /** A log input. The form shows the keys that people usually set; others that the input has stay as they are. */
 const { input, directories, names } = defineProps<{ input?: Collected; directories: string[]; names: string[] }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 const lists = ['paths', 'units']
 const asText = (settings: Record<string, unknown>) =>
   Object.fromEntries(Object.entries(settings).map(([key, v]) => [key, lists.includes(key) && Array.isArray(v) ? v.join('\n') : v])) as Record<string, string>
@@ -22,7 +22,7 @@ const type = computed(() => form.value.type!)
 const has = (key: string) => key in inputTypes[type.value]!
 const secure = computed(() => has('tls') && form.value.protocol !== 'udp')
 
-/** Senders over HTTP prove themselves by a token, which is made here and shown once. */
+/** HTTP senders authenticate with a token, which is generated here and shown once. */
 const newToken = () => [...crypto.getRandomValues(new Uint8Array(20))].map((b) => b.toString(16).padStart(2, '0')).join('')
 const token = ref(input ? '' : newToken())
 const text = ref('')
@@ -50,11 +50,11 @@ const save = () =>
 </script>
 
 <template>
-  <Ask
+  <ConfirmDialog
     class="wide"
     :title="input?.name ?? t('collect.inputs.add')"
     :verb="t(input ? 'office.save' : 'collect.receive')"
-    :wrong="wrong"
+    :error="error"
     :ready="!busy"
     @yes="save"
     @no="emit('close')"
@@ -63,7 +63,7 @@ const save = () =>
       <label class="labelled">
         {{ t('collect.field.type') }}
         <select :value="type" name="type" :disabled="!!input" @change="choose">
-          <option v-for="(_, name) in inputTypes" :key="name" :value="name">{{ word('sensors.kinds', name) }} ({{ name }})</option>
+          <option v-for="(_, name) in inputTypes" :key="name" :value="name">{{ translateValue('sensors.kinds', name) }} ({{ name }})</option>
         </select>
       </label>
       <label class="labelled">
@@ -117,7 +117,7 @@ const save = () =>
       </p>
     </template>
     <p v-if="!input" class="note">{{ t('collect.other_types') }}</p>
-  </Ask>
+  </ConfirmDialog>
 </template>
 
 <style scoped src="./form.css"></style>

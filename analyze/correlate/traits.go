@@ -1,0 +1,225 @@
+package correlate
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"fengsui/analyze/alert"
+)
+
+// activity is the kind of behaviour that a rule detects. It determines which end is the victim.
+type activity uint8
+
+const (
+	unclear     activity = iota // suspicious, but of no known kind
+	harmless                    // policy, information, the platform's own state
+	attacking                   // scans and exploits: the client attacks
+	luring                      // phishing and exploit kits: the client is attacked
+	controlling                 // malware, mining, tunnels: the compromised host talks to its controller
+	intruding                   // commands and their output, exfiltration
+	delivering                  // a malicious file
+)
+
+// victimRole is the role that a rule's victims have in a connection.
+type victimRole uint8
+
+const (
+	victimEither victimRole = iota
+	victimClient
+	victimServer
+)
+
+// side returns the victim's side, given the client's.
+func (r victimRole) side(client alert.Side) alert.Side {
+	switch r {
+	case victimClient:
+		return client
+	case victimServer:
+		return client.Other()
+	}
+	return alert.SideUnknown
+}
+
+// ruleTraits holds the properties inferred from an alert's rule.
+type ruleTraits struct {
+	activity   activity
+	victimRole victimRole
+	output     bool // matches data that a victim sends
+	inbound    bool // matches data that a victim receives
+	reaction   bool // a server's reaction to an exploit: such rules often name the exploit's target, not the packet's
+	vague      bool // a match is a hint, and proves no compromise
+	// success and failure mean that the rule's class or message says that the attack succeeded, or failed.
+	success bool
+	failure bool
+	refusal bool // matches a response that refuses the request
+	blind   bool // the exploit may work regardless of the response
+}
+
+// Names of detectors in other packages.
+const (
+	detectorHoneypot = "decoy"
+	detectorFile     = "file"
+)
+
+// activityByDetector lists the detectors whose alerts are all of one kind.
+var activityByDetector = map[string]activity{
+	detectorHoneypot: attacking, "web": attacking, "business": attacking, "cloud": attacking,
+	alert.Intel: controlling, alert.YARA: delivering, detectorFile: delivering,
+	alert.Collection: harmless, "asset": harmless, "audit": harmless, "linkage": harmless,
+}
+
+// activityByClass lists the classes that are more specific than their stage, or have no stage.
+var activityByClass = invertLists(map[activity]string{
+	luring: "Exploit Kit Activity Detected|Known client side exploit attempt|Possible Social Engineering Attempted|Successful Credential Theft Detected|" +
+		"Known malicious file or file based exploit",
+	controlling: "Crypto Currency Mining Activity Detected|Possibly Unwanted Program Detected",
+	intruding:   "Information Leak|Large Scale Information Leak|Successful User Privilege Gain|Successful Administrator Privilege Gain",
+	attacking:   "Misc Attack|Denial of Service|Detection of a Denial of Service Attack|Decode of an RPC Query",
+	harmless:    "Not Suspicious Traffic|Potential Corporate Privacy Violation|Device Retrieving External IP Address Detected|Inappropriate Content was Detected",
+})
+
+// activityByFamily lists the categories with which Emerging Threats and Snort messages begin. The classes of those
+// rules are often too broad, such as trojan-activity for an exploit.
+var activityByFamily = invertLists(map[activity]string{
+	attacking: "SCAN|DOS|EXPLOIT|WEB_SERVER|WEB_SPECIFIC_APPS|SQL|SERVER-WEBAPP|SERVER-APACHE|SERVER-IIS|SERVER-OTHER|INDICATOR-SCAN",
+	luring:    "WEB_CLIENT|ACTIVEX|PHISHING|EXPLOIT_KIT|EXPLOIT-KIT|BROWSER-IE|BROWSER-PLUGINS|BROWSER-OTHER",
+	controlling: "MALWARE|TROJAN|MOBILE_MALWARE|ADWARE_PUP|COINMINER|CNC|JA3|USER_AGENTS|MALWARE-CNC|MALWARE-BACKDOOR|MALWARE-OTHER|PUA-OTHER|" +
+		"PUA-ADWARE",
+	intruding: "ATTACK_RESPONSE|INDICATOR-COMPROMISE",
+	harmless:  "POLICY|INFO|CHAT|GAMES|P2P|ICMP_INFO|FILE_SHARING|REMOTE_ACCESS|DYN_DNS",
+})
+
+// messageFamily returns the category of a message such as "ET WEB_SERVER …".
+func messageFamily(msg string) string {
+	first, rest, _ := strings.Cut(msg, " ")
+	if first == "ET" || first == "ETPRO" || first == "GPL" {
+		first, _, _ = strings.Cut(rest, " ")
+	}
+	return first
+}
+
+// traitsOf infers the traits of an alert's rule from its detector, class, stage and message.
+func traitsOf(a *alert.Alert) (traits ruleTraits) {
+	stage := StageOf(a.Class, a.Metadata)
+	traits.activity = activityByDetector[a.Detector]
+	if traits.activity != unclear {
+		return traits
+	}
+	traits.activity = activityByClass[a.Class]
+	if traits.activity == unclear || len(a.Metadata[LabelStage]) > 0 {
+		traits.activity = activityAt(stage, a.Metadata[LabelTechnique])
+	}
+	if a.Detector == alert.Signature {
+		traits.readMessage(a)
+	}
+	return traits
+}
+
+// readMessage refines the traits from the message of a signature.
+func (t *ruleTraits) readMessage(a *alert.Alert) {
+	family := messageFamily(a.Msg)
+	msg := strings.ToLower(a.Msg)
+	mentions := func(words ...string) bool {
+		return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(msg, w) })
+	}
+	isResponse := cmp.Or(a.Client, clientOf(a)) == alert.SideDestination
+	familyActivity := activityByFamily[family]
+	t.adjustActivity(a, family, isResponse, mentions("webshell", "web shell", "backdoor"))
+	t.victimRole = victimRoleOf(family, a.Metadata[LabelTarget])
+	if mentions("webshell", "web shell") && t.victimRole == victimEither {
+		t.victimRole = victimServer
+	}
+	t.inbound = mentions("inbound")
+	t.failure = a.Class == "Unsuccessful User Privilege Gain"
+	t.refusal = isResponse && mentions("unsuccessful", "fail", "denied", "forbidden", "incorrect", "brute")
+	t.success = strings.HasPrefix(a.Class, "Successful ") && t.activity != luring ||
+		mentions("success") && !mentions("unsuccess")
+	// The rule matches a victim's output if it names a reverse shell that is not inbound, an intruder's successful
+	// command, or a response to an attack that shows success or comes from a web or SQL server.
+	t.output = mentions("reverse shell") && !t.inbound || familyActivity == intruding && t.success ||
+		isResponse && t.activity == attacking &&
+			(t.success || family == "WEB_SERVER" || family == "WEB_SPECIFIC_APPS" || family == "SQL")
+	t.vague = familyActivity == harmless || family == "HUNTING" || family == "JA3" || family == "USER_AGENTS" ||
+		mentions("vulnerable")
+	t.blind = mentions("log4j", "log4shell", "jndi")
+	t.reaction = isResponse && family == "EXPLOIT" && a.Home == alert.SideSource
+}
+
+// adjustActivity replaces the activity derived from the rule's class with the one that its family implies, except where
+// the class is the better guide. The family is the category at the start of the message, such as WEB_SERVER. The empty
+// cases below keep the activity from the class.
+func (t *ruleTraits) adjustActivity(a *alert.Alert, family string, isResponse, namesBackdoor bool) {
+	// The activity rests on the rule's class or declared stage, not only on its techniques.
+	hasClassOrStage := activityByClass[a.Class] != unclear || stageBySign[a.Class] != "" ||
+		len(a.Metadata[LabelStage]) > 0
+	familyActivity := activityByFamily[family]
+	switch {
+	case familyActivity == harmless, family == "HUNTING":
+		// these families also have rules for intruders' tools and inbound traffic
+		if incoming := a.Home == alert.SideDestination && !isResponse; !incoming &&
+			(!hasClassOrStage || t.activity == attacking && !isResponse) {
+			t.activity = harmless
+		}
+	case familyActivity == unclear:
+	case familyActivity == attacking && (t.activity == intruding && hasClassOrStage || t.activity == luring):
+	case familyActivity == attacking && t.activity == controlling && namesBackdoor:
+	case family == "WEB_SERVER" && t.activity == controlling && a.Home == alert.SideSource && !isResponse:
+		// A web server that connects out is talking to its controller.
+	case (family == "USER_AGENTS" || family == "JA3") && t.activity != controlling:
+		if a.Home == alert.SideSource {
+			t.activity = unclear
+		}
+	default:
+		t.activity = familyActivity
+	}
+}
+
+const techniqueMining = "T1496"
+
+// activityAt returns the activity that an attack stage implies. Mining counts as contact with a controller.
+func activityAt(stage Stage, techniques []string) activity {
+	switch {
+	case stage == "":
+		return unclear
+	case stage == Control,
+		stage == Impact &&
+			slices.ContainsFunc(techniques, func(t string) bool { return strings.HasPrefix(t, techniqueMining) }):
+		return controlling
+	case stage.isBreach() && stage != Movement:
+		return intruding
+	}
+	return attacking
+}
+
+// victimRoleOf infers whether a rule's victims are clients or servers, from its family and its attack_target metadata.
+func victimRoleOf(family string, targets []string) victimRole {
+	switch {
+	case family == "WEB_SERVER", family == "WEB_SPECIFIC_APPS", family == "SQL", family == "SCAN":
+		return victimServer
+	case len(targets) != 1, targets[0] == "Client_and_Server":
+		return victimEither
+	case strings.Contains(targets[0], "Client"):
+		return victimClient
+	}
+	return victimServer // any kind of server or device
+}
+
+// indicatorMatches reports whether an indicator, in the notation of alerts, is the address a or a network that contains
+// it.
+func indicatorMatches(indicator string, a netip.Addr) bool {
+	if text, ok := strings.CutPrefix(indicator, "ip:port:"); ok {
+		listed, err := netip.ParseAddrPort(text)
+		return err == nil && listed.Addr().Unmap() == a
+	}
+	switch kind, text, _ := strings.Cut(indicator, ":"); kind {
+	case "ip":
+		listed, err := netip.ParseAddr(text)
+		return err == nil && listed.Unmap() == a
+	case "cidr":
+		listed, err := netip.ParsePrefix(text)
+		return err == nil && listed.Contains(a)
+	}
+	return false
+}

@@ -1,0 +1,63 @@
+package engine
+
+import (
+	"fengsui/analyze/alert"
+	"fengsui/capture/event"
+)
+
+// Evaluator passes events to the active event detectors. It must be used by one goroutine only.
+type Evaluator struct {
+	// Cover, if set, may modify the parts of the triggering event that an alert quotes, for example to mask them.
+	Cover func(*alert.Alert, *event.Event)
+
+	engine     *Engine
+	event      *event.Event // the event being evaluated
+	emit       func(*alert.Alert)
+	rs         *Ruleset
+	evaluators []EventEvaluator
+}
+
+// NewEvaluator returns an Evaluator that calls emit for each alert, on the caller's goroutine. emit takes ownership of
+// the alert.
+func (e *Engine) NewEvaluator(emit func(*alert.Alert)) *Evaluator {
+	return &Evaluator{engine: e, emit: emit}
+}
+
+// Event evaluates one event. A new ruleset is adopted between events.
+func (ev *Evaluator) Event(e *event.Event) {
+	ev.refresh()
+	ev.event = e
+	for _, one := range ev.evaluators {
+		one.Event(e)
+	}
+}
+
+// Batch evaluates the events of a batch. It returns immediately if there are no event detectors.
+func (ev *Evaluator) Batch(b *event.Batch) {
+	ev.refresh()
+	var e event.Event
+	for i := 0; i < b.Len() && len(ev.evaluators) > 0; i++ {
+		b.Event(i, &e)
+		ev.Event(&e)
+	}
+}
+
+func (ev *Evaluator) refresh() {
+	if rs := ev.engine.current.Load(); rs != ev.rs {
+		ev.rs = rs
+		ev.evaluators = ev.evaluators[:0]
+		for _, d := range rs.Detectors {
+			if t, ok := d.(EventDetector); ok {
+				ev.evaluators = append(ev.evaluators, t.NewJudge(ev.raise))
+			}
+		}
+	}
+}
+
+func (ev *Evaluator) raise(a *alert.Alert) {
+	ev.engine.countHit(a)
+	if ev.Cover != nil {
+		ev.Cover(a, ev.event)
+	}
+	ev.emit(a)
+}

@@ -1,0 +1,36 @@
+package intel
+
+import (
+	"sync/atomic"
+	"time"
+)
+
+// budgetSlack is how far work may exceed its budget before it is throttled.
+const budgetSlack = 2 * time.Second
+
+// workerBudget keeps patterns from starving a worker's packet processing. Each pattern is bounded, but a thousand at
+// their bounds take a second per event. While patterns use less than half of the worker's time, all are evaluated.
+// Beyond that they share a quarter of a core evenly, and expensive ones are skipped.
+//
+// Times are durations since an arbitrary fixed instant.
+type workerBudget struct {
+	due time.Duration // when the budget catches up with the work done so far
+}
+
+// patternBudget holds the time at which one pattern's budget catches up with its work.
+type patternBudget struct{ due atomic.Int64 }
+
+func (b *patternBudget) isExhausted(now time.Duration) bool {
+	return time.Duration(b.due.Load()) > now+budgetSlack
+}
+
+// charge accounts for the time that one pattern took. patterns is the number of patterns that share the budget.
+func (b *workerBudget) charge(budget *patternBudget, patterns int, from, to time.Duration) {
+	took := min(to-from, budgetSlack/4) // a single stall of the machine is not an overload
+	// Work is charged double, because patterns may use half of the worker's time.
+	b.due = min(max(b.due, from)+2*took, to+2*budgetSlack)
+	if b.due > to+budgetSlack {
+		// The worker is overloaded, so limit this pattern to its even share of a quarter of a core.
+		budget.due.Store(max(budget.due.Load(), int64(from)) + 4*int64(patterns)*int64(took))
+	}
+}

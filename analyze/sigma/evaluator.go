@@ -1,0 +1,259 @@
+package sigma
+
+import (
+	"slices"
+	"unsafe"
+
+	"fengsui/analyze/sigma/rule"
+	"fengsui/capture/event"
+)
+
+// maxCachedSources bounds an Evaluator's cache of matchers. An event from any further source costs a slower lookup.
+const maxCachedSources = 4096
+
+// Evaluator finds the rules that events match. It holds scratch memory, so each goroutine needs its own.
+//
+// An atom is one comparison, shared by all rules that make it. A slot numbers a field that the rules use. A rule is
+// evaluated only if it is triggered: one of its indexed atoms holds, or it has none.
+type Evaluator struct {
+	set      *Set
+	matchers map[sourceKey]*matcher
+	scratch  rule.Scratch
+
+	m           *matcher
+	e           *event.Event
+	generation  uint32   // incremented for each event; cached entries of other generations are stale
+	atomResults []uint32 // by atom: generation<<1 | whether it holds
+	atomTriedOn []uint64 // by atom: generation<<32 | the field it was last tried on
+	triggeredIn []uint32 // by rule: the generation in which it was triggered
+	triggered   []int32
+	heads       []int32 // by slot: the first of its links, 0 for none
+	links       []link
+	values      []span // by field: its range in lowercase
+	lowercase   []byte
+	plain       []byte // buffer for the text of a non-text value
+	costs       []Cost // by Rule.Number; nil: not measured
+}
+
+// link is a node in the list of the event's fields that belong to a slot.
+type link struct{ field, next int32 }
+
+type span struct{ from, to int32 } // to 0: not yet folded
+
+// NewEvaluator returns an Evaluator of the set, for use by one goroutine.
+func (s *Set) NewEvaluator() *Evaluator {
+	return &Evaluator{set: s, matchers: map[sourceKey]*matcher{}}
+}
+
+func unsafeString(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
+
+// Evaluate calls hit for each rule that e matches, in the order of the set. It does not modify e.
+func (ev *Evaluator) Evaluate(e *event.Event, hit func(*Rule)) {
+	ev.evaluate(e, func(r int32) { hit(ev.m.rules[r]) })
+}
+
+func (ev *Evaluator) evaluate(e *event.Event, hit func(r int32)) {
+	key := sourceKeyOf(e)
+	m, ok := ev.matchers[key]
+	if !ok {
+		m = ev.set.matcher(key.origin())
+		if len(ev.matchers) < maxCachedSources {
+			ev.matchers[key.clone()] = m
+		}
+	}
+	if m.isFallback {
+		ev.set.overflows.Add(1)
+	}
+	if len(m.rules) == 0 {
+		return
+	}
+	ev.begin(m, e)
+	ev.search()
+	slices.Sort(ev.triggered)
+	for _, r := range ev.triggered {
+		if ev.costs != nil {
+			ev.evalMeasured(r, hit)
+		} else if ev.eval(&m.conds[r]) {
+			hit(r)
+		}
+	}
+}
+
+// begin sorts the event's fields into the slots of the matcher.
+func (ev *Evaluator) begin(m *matcher, e *event.Event) {
+	ev.m = m
+	ev.e = e
+	ev.generation++
+	// atomResults stores the generation shifted left by one bit, so it must wrap before that overflows.
+	if ev.generation >= 1<<31 {
+		clear(ev.atomResults)
+		clear(ev.triggeredIn)
+		clear(ev.atomTriedOn)
+		ev.generation = 1
+	}
+	ev.atomResults, ev.atomTriedOn, ev.triggeredIn = grown(ev.atomResults, len(m.atoms)),
+		grown(ev.atomTriedOn, len(m.atoms)),
+		grown(ev.triggeredIn, len(m.rules))
+	ev.heads = zeroed(ev.heads, len(m.slots))
+	ev.values = zeroed(ev.values, len(e.Fields()))
+	// Link 0 is a placeholder, so that 0 can mark the end of a list.
+	ev.links = append(ev.links[:0], link{})
+	ev.lowercase = ev.lowercase[:0]
+	ev.triggered = append(ev.triggered[:0], m.always...)
+	fields := e.Fields()
+	for i := range fields {
+		f := &fields[i]
+		var slots []slot
+		// A field of the schema is looked up by its number, and any other field by its name.
+		if f.Name().Known() {
+			slots = m.byName[f.Name()]
+		} else {
+			slots = m.byText[e.NameOf(f)]
+		}
+		for _, s := range slots {
+			ev.link(s, int32(i))
+		}
+		if m.hasKeywords && isOriginalField(e, f) {
+			// Slot 0 holds the values that keywords are matched against.
+			ev.link(0, int32(i))
+		}
+	}
+}
+
+// isOriginalField reports whether a field came with the event. Keywords do not match fields that this program added.
+func isOriginalField(e *event.Event, f *event.Field) bool { return !event.IsReserved(e.NameOf(f)) }
+
+func (ev *Evaluator) link(s slot, field int32) {
+	ev.links = append(ev.links, link{field, ev.heads[s]})
+	ev.heads[s] = int32(len(ev.links) - 1)
+}
+
+func grown[T any](s []T, n int) []T {
+	if n > len(s) {
+		return append(s, make([]T, n-len(s))...)
+	}
+	return s
+}
+
+// zeroed returns s resized to n zero elements, reusing its memory if possible.
+func zeroed[T any](s []T, n int) []T {
+	s = slices.Grow(s[:0], n)[:n]
+	clear(s)
+	return s
+}
+
+// search looks up every value of an indexed field.
+func (ev *Evaluator) search() {
+	for s, index := range ev.m.slots {
+		if index == nil {
+			continue
+		}
+		for l := ev.heads[s]; l != 0; l = ev.links[l].next {
+			i := ev.links[l].field
+			index.lookup(ev, i, ev.folded(i))
+		}
+	}
+}
+
+// checkAtoms tests atoms against field i. Those that hold trigger their rules.
+func (ev *Evaluator) checkAtoms(atoms []int32, i int32) {
+	for _, a := range atoms {
+		stamp := uint64(ev.generation)<<32 | uint64(i)
+		// Skip an atom that already holds for this event, or was already tried on this field.
+		if ev.atomResults[a] == ev.generation<<1|1 || ev.atomTriedOn[a] == stamp {
+			continue // the same 4-gram often occurs in a value more than once
+		}
+		ev.atomTriedOn[a] = stamp
+		if ev.costs != nil {
+			ev.charge(a, i)
+		}
+		if !ev.compare(&ev.m.atoms[a], i) {
+			continue
+		}
+		ev.atomResults[a] = ev.generation<<1 | 1
+		for _, r := range ev.m.triggers[a] {
+			if ev.triggeredIn[r] != ev.generation {
+				ev.triggeredIn[r] = ev.generation
+				ev.triggered = append(ev.triggered, r)
+			}
+		}
+	}
+}
+
+func (ev *Evaluator) eval(c *cond) bool {
+	switch c.op {
+	case rule.Is:
+		return ev.holds(c.atom)
+	case rule.And:
+		for i := range c.of {
+			if !ev.eval(&c.of[i]) {
+				return false
+			}
+		}
+		return true
+	case rule.Or:
+		for i := range c.of {
+			if ev.eval(&c.of[i]) {
+				return true
+			}
+		}
+		return false
+	}
+	// The remaining operator is NOT.
+	return !ev.eval(&c.of[0])
+}
+
+// holds reports whether atom a holds for the current event, and caches the result.
+func (ev *Evaluator) holds(a int32) bool {
+	if k := ev.atomResults[a]; k>>1 == ev.generation {
+		return k&1 != 0
+	}
+	if ev.m.triggers[a] != nil {
+		return false // the index would have found it
+	}
+	k := ev.generation << 1
+	if ev.matchesAnyValue(&ev.m.atoms[a]) {
+		k |= 1
+	}
+	ev.atomResults[a] = k
+	return k&1 != 0
+}
+
+// folded returns the value of field i as lower-case text, valid until the next event.
+func (ev *Evaluator) folded(i int32) []byte {
+	v := &ev.values[i]
+	if v.to == 0 {
+		from := len(ev.lowercase)
+		f := &ev.e.Fields()[i]
+		if f.Type() == event.TypeText {
+			ev.lowercase = fold(ev.lowercase, ev.e.Raw(f))
+		} else {
+			ev.lowercase = ev.e.AppendValue(ev.lowercase, f)
+			ev.lowercase = fold(ev.lowercase[:from], ev.lowercase[from:])
+		}
+		v.from = int32(from)
+		v.to = int32(len(ev.lowercase))
+	}
+	return ev.lowercase[v.from:v.to]
+}
+
+// text returns the value of field i as text in its original case, valid until the next call.
+func (ev *Evaluator) text(i int32) []byte {
+	f := &ev.e.Fields()[i]
+	if f.Type() == event.TypeText {
+		return ev.e.Raw(f)
+	}
+	ev.plain = ev.e.AppendValue(ev.plain[:0], f)
+	return ev.plain
+}
+
+// SourcesSeen reports for each rule, by Rule.Number, whether an event from its log source has been seen.
+func (ev *Evaluator) SourcesSeen() []bool {
+	fed := make([]bool, len(ev.set.rules))
+	for _, m := range ev.matchers {
+		for _, r := range m.rules {
+			fed[r.Number] = true
+		}
+	}
+	return fed
+}

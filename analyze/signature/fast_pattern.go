@@ -1,0 +1,90 @@
+package signature
+
+import (
+	"fengsui/analyze/signature/field"
+	"fengsui/analyze/signature/inspect"
+	"fengsui/analyze/signature/prefilter"
+	"fengsui/analyze/signature/transform"
+)
+
+// prefilterPattern is the pattern that represents a rule in the prefilter. If pattern is nil, the rule has none and is
+// tried whenever its header matches.
+type prefilterPattern struct {
+	pattern  []byte
+	part     int // index in sig.parts, or onPayload or onNothing
+	from, to int // the pattern occurs within this range of its buffer; to 0: anywhere
+}
+
+const (
+	onPayload = -1
+	onNothing = -2
+)
+
+// choosePattern picks the content marked fast_pattern if it is usable, or else the longest. For a rule with both
+// payload and transaction keywords it picks from the payload, where the pattern is seen first.
+func (b *builder) choosePattern() prefilterPattern {
+	best := prefilterPattern{part: onNothing}
+	bestScore := 0
+	var chosen *inspect.Content
+	consider := func(c *inspect.Content, part int) {
+		if c.Negated {
+			return
+		}
+		pattern := c.Pattern
+		score := len(pattern)
+		if c == b.fastPattern {
+			pattern = pattern[b.fastPatternRange[0]:b.fastPatternRange[1]]
+			// Outrank every content that is not marked fast_pattern.
+			score = 1 << 16
+		}
+		// A body is long, and most rules on it have a more selective buffer. Prefer other buffers unless fast_pattern
+		// is set.
+		if part >= 0 && b.out.parts[part].buffer.grows && score < 1<<16 {
+			score /= 2
+		}
+		if score > bestScore {
+			best = prefilterPattern{pattern: pattern, part: part}
+			bestScore = score
+			chosen = c
+		}
+	}
+	if b.out.payload != nil {
+		for _, step := range b.out.payload.Steps() {
+			if c, ok := step.(*inspect.Content); ok {
+				consider(c, onPayload)
+			}
+		}
+		if best.part == onPayload {
+			if from, to, ok := b.out.payload.Bounds(chosen); ok && b.out.anchored {
+				best.from = from
+				best.to = to
+			}
+			return best
+		}
+	}
+	for i := range b.out.parts {
+		if b.out.parts[i].absent {
+			continue // may match without any of its contents
+		}
+		for _, step := range b.out.parts[i].program.Steps() {
+			if c, ok := step.(*inspect.Content); ok {
+				consider(c, i)
+			}
+		}
+	}
+	if best.part >= 0 {
+		if from, to, ok := b.out.parts[best.part].program.Bounds(chosen); ok {
+			best.from = from
+			best.to = to
+		}
+	}
+	return best
+}
+
+// bufferPrefilter is the prefilter of one buffer under one chain of transforms.
+type bufferPrefilter struct {
+	field      *field.Buffer
+	transforms []transform.Func
+	name       string
+	patterns   *prefilter.Table
+}

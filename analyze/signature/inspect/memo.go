@@ -1,0 +1,135 @@
+package inspect
+
+import "math"
+
+// memoKind is the conclusion that can be drawn when a keyword fails. Whether a keyword and all later ones hold depends
+// only on the start offset and on variables. So until a variable has been written, the same start need not be tried
+// again. And a keyword that may match anywhere after its start also fails from every later start.
+type memoKind uint8
+
+const (
+	memoNone        memoKind = iota
+	memoSameStart            // fails again from the same start
+	memoLaterStarts          // fails from every later start too
+	memoAnyStart             // does not depend on the start, so the search is over
+)
+
+// memoKinds returns the memoKind of each keyword. The first keyword is tried only once and needs none.
+func memoKinds(steps []Step) []memoKind {
+	list := make([]memoKind, len(steps))
+	for i, step := range steps {
+		if i > 0 && i < keywordsMax {
+			list[i] = memoKindOf(step)
+		}
+		switch step.(type) {
+		// Keywords after this one keep memoNone.
+		case *ByteExtract, *ByteMath:
+			return list // later keywords may depend on the variable that it writes
+		}
+	}
+	return list
+}
+
+func memoKindOf(step Step) memoKind {
+	switch t := step.(type) {
+	case *Content:
+		switch {
+		case t.Negated:
+		case !t.Relative():
+			return memoAnyStart
+		case !t.HasWithin && !t.HasDepth && !t.HasOffset:
+			return memoLaterStarts
+		}
+	case *Regex:
+		switch {
+		case t.Negated:
+		case !t.Relative:
+			return memoAnyStart
+		// The expression's match depends only on the text from its own start on, so it has none in any suffix either.
+		case t.Expr.IsPrefixIndependent():
+			return memoLaterStarts
+		}
+	}
+	return memoSameStart
+}
+
+const (
+	keywordsMax   = 1 << 10
+	runsMax       = 1 << 22
+	memoTableSize = 1 << 12
+	// memoAfterSteps is how many steps a program takes before failures at single starts are memoized.
+	memoAfterSteps = 20
+)
+
+// failsFromLaterStarts reports whether a keyword that has failed once also fails from every later start.
+func (p *Program) failsFromLaterStarts(index int) bool {
+	return index < len(p.memoKinds) && p.memoKinds[index] == memoLaterStarts
+}
+
+// failureMemo records the failed attempts of the programs that a Scratch runs. One program may run inside another.
+type failureMemo struct {
+	failsFrom []int32  // by keyword: it fails from this start on
+	run       int      // the current run
+	base      int      // offset of the current run's keywords in failsFrom
+	runs      int      // runs started so far
+	table     []uint64 // hash table of failed starts, by run and keyword; collisions overwrite
+}
+
+// begin prepares for a program, and returns the values that end needs to resume the enclosing one.
+func (m *failureMemo) begin(steps int) (run, base int) {
+	run = m.run
+	base = m.base
+	m.runs++
+	if m.runs == runsMax {
+		m.runs = 1
+		clear(m.table)
+	}
+	m.run = m.runs
+	m.base = len(m.failsFrom)
+	for range steps {
+		m.failsFrom = append(m.failsFrom, math.MaxInt32)
+	}
+	return run, base
+}
+
+func (m *failureMemo) end(run, base int) {
+	m.failsFrom = m.failsFrom[:m.base]
+	m.run = run
+	m.base = base
+}
+
+// keyAndSlot returns the key of a failed attempt and its slot in table. The key packs the run (22 bits), the keyword's
+// index (10 bits) and the start offset (32 bits). The slot is the top 12 bits of a multiplicative hash.
+func (m *failureMemo) keyAndSlot(index, offset int) (key uint64, slot int) {
+	key = uint64(m.run)<<42 | uint64(index)<<32 | uint64(uint32(offset))
+	return key, int(key * 0x9E3779B97F4A7C15 >> 52)
+}
+
+// isKnownFailure reports whether a keyword is known to fail from s.offset.
+func (s *Scratch) isKnownFailure(m memoKind, index int) bool {
+	if m != memoSameStart {
+		return s.offset >= int(s.memo.failsFrom[s.memo.base+index])
+	}
+	if s.steps < memoAfterSteps || s.memo.table == nil {
+		return false
+	}
+	key, slot := s.memo.keyAndSlot(index, s.offset)
+	return s.memo.table[slot] == key
+}
+
+// recordFailure records that a keyword failed from a start.
+func (s *Scratch) recordFailure(m memoKind, index, offset int) {
+	switch {
+	case m == memoAnyStart:
+		s.stop = true
+	case m == memoLaterStarts:
+		from := &s.memo.failsFrom[s.memo.base+index]
+		*from = min(*from, int32(offset))
+	case s.steps >= memoAfterSteps:
+		if s.memo.table == nil {
+			s.memo.table = make([]uint64, memoTableSize)
+		}
+		key, slot := s.memo.keyAndSlot(index, offset)
+		s.memo.table[slot] = key
+	}
+}

@@ -1,0 +1,254 @@
+package pcre
+
+import "bytes"
+
+// spanState caches, for one span (a repeat of one byte set) and one subject, the extent of the current run of bytes in
+// the set, and the end positions that have failed.
+type spanState struct {
+	from, to int32 // the bytes in [from, to) are in the set; from is noPos at first
+	// inclusive range of failed end positions, with only bytes of the set between them; empty if failTo < failFrom
+	failFrom, failTo int32
+}
+
+// runEnd returns the end of the run of the span's set that starts at at, up to limit.
+func (s *search) runEnd(state *spanState, sp *span, at, limit int32) int32 {
+	switch {
+	// The position is inside the cached run, which only needs extending.
+	case state.from != noPos && at >= state.from && at <= state.to:
+	case state.from != noPos && at < state.from: // the run may extend into the cached range
+		if to := s.scan(sp, at, min(state.from, limit)); to < state.from {
+			state.from = at
+			state.to = to
+			return to
+		}
+		state.from = at
+	default:
+		state.from = at
+		state.to = at
+	}
+	if state.to < limit {
+		state.to = s.scan(sp, state.to, limit)
+	}
+	return min(state.to, limit)
+}
+
+// scan finds the first byte from at on that is not in the set, up to limit.
+func (s *search) scan(sp *span, at, limit int32) int32 {
+	begun := at
+	// stop is the only byte that is not in the set. It is stopNever if the set has all bytes, and stopMany if it lacks
+	// several.
+	switch sp.stop {
+	case stopNever:
+		return limit
+	case stopMany:
+		for at < limit && sp.set.has(s.data[at]) {
+			at++
+		}
+	default:
+		if n := bytes.IndexByte(s.data[at:limit], byte(sp.stop)); n >= 0 {
+			at += int32(n)
+		} else {
+			at = limit
+		}
+	}
+	s.steps -= int(at-begun) / bytesPerStep
+	return at
+}
+
+// span consumes a run of bytes, and pushes a frame to try other lengths.
+func (s *search) span(cmd *command, pc, at int32) (to int32, ok bool) {
+	sp := &s.spans[cmd.n]
+	state := &s.runs[cmd.n]
+	size := int32(len(s.data))
+	if sp.min > size-at {
+		return 0, false
+	}
+	low, high := at+sp.min, size
+	if sp.max < size-at {
+		high = at + sp.max
+	}
+	if sp.form == lazy {
+		if s.runEnd(state, sp, at, low) < low {
+			return 0, false
+		}
+		return s.findLazyEnd(cmd, pc, low, high)
+	}
+	high = s.runEnd(state, sp, at, high)
+	if high < low {
+		return 0, false
+	}
+	if sp.form == possessive {
+		return high, true
+	}
+	return s.findGreedyEnd(cmd, pc, high, low)
+}
+
+// retrySpan tries the next length of a span whose last length failed.
+func (s *search) retrySpan(f frame) (to int32, ok bool) {
+	cmd := &s.list[f.pc]
+	sp := &s.spans[cmd.n]
+	// The outcome of a contextual command depends on more than the position, such as on captured groups, so the span
+	// cannot record its failures.
+	if !cmd.contextual && s.canMemoize(f.at) {
+		s.runs[cmd.n].recordFailure(f.at, f.at, s.data, sp.set)
+	}
+	if f.kind == shortenSpan {
+		return s.findGreedyEnd(cmd, f.pc, f.at-1, f.to)
+	}
+	if f.at < f.to && sp.set.has(s.data[f.at]) {
+		return s.findLazyEnd(cmd, f.pc, f.at+1, f.to)
+	}
+	return 0, false
+}
+
+// canMemoize reports whether a failure at a position holds regardless of how the search got there. It does not if a
+// loop's current iteration is still empty, because only a non-empty iteration may be followed by another.
+func (s *search) canMemoize(at int32) bool {
+	for _, register := range s.loopRegisters {
+		if s.registers[register] == at {
+			return false
+		}
+	}
+	return true
+}
+
+// recordFailure records that the span fails if it ends anywhere in [from, to]. Only one range is kept. The new range is
+// merged with the old one if they overlap, or if they are adjacent and the byte between them is in the set; otherwise
+// it replaces the old one.
+func (s *spanState) recordFailure(from, to int32, data []byte, set *byteSet) {
+	switch {
+	case s.failTo < s.failFrom:
+		s.failFrom = from
+		s.failTo = to
+	case from <= s.failTo && to >= s.failFrom,
+		from == s.failTo+1 && set.has(data[s.failTo]),
+		to == s.failFrom-1 && set.has(data[to]):
+		s.failFrom = min(s.failFrom, from)
+		s.failTo = max(s.failTo, to)
+	default:
+		s.failFrom = from
+		s.failTo = to
+	}
+}
+
+// canFollow reports whether the byte at a position can follow the span.
+func (s *search) canFollow(sp *span, at int32) bool {
+	return sp.follow == nil || int(at) < len(s.data) && sp.follow.has(s.data[at])
+}
+
+// findGreedyEnd finds the last position from high down to low at which the span may end successfully.
+func (s *search) findGreedyEnd(cmd *command, pc, high, low int32) (to int32, ok bool) {
+	sp := &s.spans[cmd.n]
+	state := &s.runs[cmd.n]
+	hasFailedRange := !cmd.contextual && state.failFrom <= state.failTo
+	scanned, at := 0, high
+	for ; at >= low; at-- {
+		if hasFailedRange && at >= state.failFrom && at <= state.failTo {
+			at = state.failFrom
+			continue
+		}
+		if s.canFollow(sp, at) {
+			break
+		}
+		scanned++
+	}
+	s.steps -= scanned / bytesPerStep
+	if !cmd.contextual && at < high {
+		state.recordFailure(max(at+1, low), high, s.data, sp.set)
+	}
+	if at < low {
+		return 0, false
+	}
+	s.push(frame{shortenSpan, pc, at, low})
+	return at, true
+}
+
+// findLazyEnd finds the first position from low up to high at which the span may end successfully.
+func (s *search) findLazyEnd(cmd *command, pc, low, high int32) (to int32, ok bool) {
+	sp := &s.spans[cmd.n]
+	state := &s.runs[cmd.n]
+	hasFailedRange := !cmd.contextual && state.failFrom <= state.failTo
+	scanned, at := 0, low
+	for ; ; at++ {
+		if hasFailedRange && at >= state.failFrom && at <= state.failTo {
+			at = min(state.failTo, high)
+		} else if s.canFollow(sp, at) {
+			ok = true
+			break
+		}
+		scanned++
+		if at == high || !sp.set.has(s.data[at]) {
+			break
+		}
+	}
+	s.steps -= scanned / bytesPerStep
+	// Every end position that was passed over has failed.
+	if last := at; !cmd.contextual {
+		if ok {
+			last--
+		}
+		if last >= low {
+			state.recordFailure(low, last, s.data, sp.set)
+		}
+	}
+	if ok {
+		s.push(frame{lengthenSpan, pc, at, high})
+	}
+	return at, ok
+}
+
+const (
+	failureTableSize = 1 << 16
+	// hashMultiplier has well-mixed bits, and is odd so that multiplication is a bijection.
+	hashMultiplier = 0x9E3779B97F4A7C15
+)
+
+// failureTable is a hash table of failed search states. Collisions overwrite.
+type failureTable struct {
+	table []uint64
+	count uint64 // advances with each search
+	salt  uint64 // mixed into the current search's entries, so that stale ones do not match
+}
+
+// begin starts a new search. It derives a fresh salt with SplitMix64, which invalidates the table without clearing it.
+func (f *failureTable) begin() {
+	f.count += hashMultiplier
+	mark := (f.count ^ f.count>>30) * 0xBF58476D1CE4E5B9
+	mark = (mark ^ mark>>27) * 0x94D049BB133111EB
+	f.salt = mark ^ mark>>31
+}
+
+func (f *failureTable) has(key uint64) bool {
+	// The top 16 bits of a key select its slot.
+	return f.table != nil && f.table[key>>48] == key^f.salt
+}
+
+func (f *failureTable) add(key uint64) {
+	if f.table == nil {
+		f.table = make([]uint64, failureTableSize)
+	}
+	f.table[key>>48] = key ^ f.salt
+}
+
+// stateKey hashes a command and a position, and the captured groups if the command depends on them.
+func (s *search) stateKey(cmd *command, pc, at int32) uint64 {
+	key := (uint64(uint32(pc))<<32 | uint64(uint32(at)) + 1) * hashMultiplier
+	if !cmd.contextual {
+		return key
+	}
+	for _, register := range s.context {
+		key = (key ^ key>>29 ^ uint64(uint32(s.registers[register]))) * hashMultiplier
+	}
+	return (key ^ key>>29 ^ uint64(uint32(s.origin))) * hashMultiplier
+}
+
+// shouldTry reports whether a state is not known to fail. If so, it arranges for a failure to be memoized.
+func (s *search) shouldTry(cmd *command, pc, at int32) bool {
+	if s.failures.has(s.stateKey(cmd, pc, at)) {
+		return false
+	}
+	if s.canMemoize(at) {
+		s.push(frame{memoizeFailure, pc, at, 0})
+	}
+	return true
+}

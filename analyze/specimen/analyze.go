@@ -1,0 +1,172 @@
+// Package specimen statically analyzes a file sample, and returns a verdict, the reasons, and the malware family that
+// it resembles.
+//
+// Package dissect splits the file into parts. Knowledge, which is data, assigns weights to the facts and words in a
+// part. Weights add up along the path from the file to each nested part, counting each trait once, and the heaviest
+// path is the file's score. So a thousand members with one oddity each do not make an archive malicious.
+//
+// It is not a virus scanner. "Clean" means that the whole file was read and nothing known was found. Like dissect, it
+// must run in a process that may be killed.
+package specimen
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"slices"
+	"strings"
+
+	"fengsui/analyze/specimen/dissect"
+)
+
+// Verdicts.
+const (
+	Malicious  = "malicious"
+	Suspicious = "suspicious"
+	Unknown    = "unknown" // nothing was found, but not everything was read
+	Clean      = "clean"
+)
+
+const (
+	minMaliciousScore  = 70
+	minSuspiciousScore = 35
+	maxListedParts     = 100
+	nameMax            = 200
+)
+
+// Report is the result of analyzing a file.
+type Report struct {
+	Verdict string `json:"verdict" enum:"malicious,suspicious,unknown,clean"`
+	Score   int    `json:"score" doc:"0 to 100; suspicious from 35, malicious from 70"`
+	Family  string `json:"family,omitempty"`
+	// Parts lists the file and its nested parts depth first, with the highest-scoring sibling first.
+	Parts []Part `json:"parts" doc:"the file, then what it holds, each followed by its own; the heaviest first"`
+	Count int    `json:"count" doc:"of parts, with those that are not listed"`
+}
+
+// Part is the file itself or an item nested in it.
+type Part struct {
+	Name    string   `json:"name"`
+	Depth   int      `json:"depth"`
+	Type    string   `json:"type"`
+	Size    int      `json:"size"`
+	SHA256  string   `json:"sha256"`
+	TLSH    string   `json:"tlsh,omitempty"`
+	Unread  string   `json:"unread,omitempty" doc:"why it was not read to its end: encrypted, damaged, too-large, too-deep, no-reader, limits"`
+	Reasons []Reason `json:"reasons,omitempty"`
+}
+
+// Reason is a trait that a part has.
+type Reason struct {
+	Trait     string   `json:"trait"`
+	Weight    int      `json:"weight"`
+	EN        string   `json:"en"`
+	ZH        string   `json:"zh"`
+	Technique string   `json:"technique,omitempty" doc:"of ATT&CK"`
+	Words     []string `json:"words,omitempty" doc:"those of the trait that were found"`
+}
+
+// MainReason returns the reason with the highest weight, or the zero Reason if there is none.
+func (r *Report) MainReason() (heaviest Reason) {
+	for _, p := range r.Parts {
+		if len(p.Reasons) > 0 && p.Reasons[0].Weight > heaviest.Weight {
+			heaviest = p.Reasons[0]
+		}
+	}
+	return heaviest
+}
+
+// subtree is a part with everything nested in it.
+type subtree struct {
+	parts       []Part
+	traits      []string // traits on its heaviest path
+	score       int
+	family      string
+	unreadParts int
+}
+
+// Analyze splits a file into parts and scores it.
+func (k *Knowledge) Analyze(name string, data []byte) Report {
+	var pending []subtree // subtrees whose container is still being read
+	count := 0
+	dissect.Walk(name, data, func(p *dissect.Part) {
+		count++
+		// Parts arrive in post-order, so the deeper subtrees at the end of pending are the children of p.
+		first := len(pending)
+		for first > 0 && pending[first-1].parts[0].Depth > p.Depth {
+			first--
+		}
+		pending = append(pending[:first], k.scorePart(p, pending[first:]))
+	})
+	root := pending[0]
+	r := Report{Verdict: Clean, Score: min(root.score, 100), Family: root.family, Parts: root.parts, Count: count}
+	switch {
+	case r.Score >= minMaliciousScore:
+		r.Verdict = Malicious
+	case r.Score >= minSuspiciousScore:
+		r.Verdict = Suspicious
+	case root.unreadParts > 0:
+		r.Verdict = Unknown
+	}
+	return r
+}
+
+// Describe returns a Part with only its name, size and hash.
+func Describe(name string, data []byte) Part {
+	sum := sha256.Sum256(data)
+	// control and bidi characters in a name could reorder the line that shows it
+	shown := strings.Map(func(r rune) rune {
+		if r < ' ' || r >= 0x7f && r < 0xa0 || r >= '\u202a' && r <= '\u202e' || r >= '\u2066' && r <= '\u2069' {
+			return '\ufffd'
+		}
+		return r
+	}, name[max(0, len(name)-nameMax):])
+	return Part{Name: shown, Size: len(data), SHA256: hex.EncodeToString(sum[:])}
+}
+
+// scorePart combines a part with the subtrees of its children. Its score is that of the heaviest child, plus the
+// weights of its own traits that are not yet on that path.
+func (k *Knowledge) scorePart(p *dissect.Part, inner []subtree) (tree subtree) {
+	part := Describe(p.Name, p.Data)
+	// Describe is used here only to sanitize the type's text.
+	part.Depth, part.Type = p.Depth, Describe(p.Type[:min(len(p.Type), nameMax)], nil).Name
+	// Harmless lists the files that a person has cleared.
+	if slices.Contains(k.Harmless, part.SHA256) {
+		return subtree{parts: []Part{part}}
+	}
+	// Sort the children by score and then by the number of parts that could not be read, highest first.
+	slices.SortStableFunc(inner, func(a, tree subtree) int {
+		return cmp.Or(tree.score-a.score, tree.unreadParts-a.unreadParts)
+	})
+	if len(inner) > 0 {
+		tree.traits = inner[0].traits
+		tree.score = inner[0].score
+		tree.family = inner[0].family
+	}
+	part.Reasons = k.reasons(p)
+	// Containers get no fuzzy hash, because they resemble each other regardless of their content.
+	if slices.Contains([]string{"pe", "elf", "macro", "text", "shortcut"}, p.Kind) {
+		part.TLSH = fuzzyHash(p.Data)
+		if family, reason := k.nearestFamily(part.TLSH); family != "" {
+			tree.family = family
+			part.Reasons = append(part.Reasons, reason)
+		}
+	}
+	slices.SortStableFunc(part.Reasons, func(a, tree Reason) int { return tree.Weight - a.Weight })
+	for _, r := range part.Reasons {
+		if !slices.Contains(tree.traits, r.Trait) {
+			tree.traits = append(tree.traits, r.Trait)
+			tree.score = tree.score + r.Weight
+		}
+	}
+	part.Unread = p.Unread
+	if p.Unread != "" {
+		tree.unreadParts++
+	}
+	tree.parts = []Part{part}
+	for _, child := range inner {
+		tree.parts = append(tree.parts, child.parts[:min(len(child.parts), maxListedParts-len(tree.parts))]...)
+		tree.unreadParts += child.unreadParts
+	}
+	return tree
+}

@@ -1,0 +1,147 @@
+package webpage
+
+import (
+	_ "embed"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"unicode"
+
+	"github.com/goccy/go-yaml"
+)
+
+// benignLists holds the word lists of ordinary.yaml, which identify harmless content.
+//
+// A notice contains one of Closed, such as "maintenance", is otherwise made of Notice words, and has none of Taunts.
+// Familiar lists well-known domains. Widgets are names of elements that are shown on demand. Adverts are words of
+// advertising links. Bodies are the endings of the names of public bodies.
+type benignLists struct {
+	Closed   []string `json:"closed"`
+	Notice   []string `json:"notice"`
+	Taunts   []string `json:"taunts"`
+	Familiar []string `json:"familiar"`
+	Widgets  []string `json:"widgets"`
+	Adverts  []string `json:"adverts"`
+	Bodies   []string `json:"bodies"`
+}
+
+//go:embed ordinary.yaml
+var benignYAML string
+
+var benignWords = sync.OnceValue(func() (o benignLists) {
+	if err := yaml.UnmarshalWithOptions([]byte(benignYAML), &o, yaml.Strict()); err != nil {
+		panic(err) // the file is embedded, and every test parses it
+	}
+	return o
+})
+
+// DetectPlaceholder reports whether p is a placeholder that the owner or a server shows instead of the page, such as a
+// notice of maintenance, a move or a closed site. It returns the text of the notice. An attacker can write
+// "maintenance" too, so every clause must be typical of notices, and the page must have no new external references.
+func (b *Baseline) DetectPlaceholder(l Lexicon, home *url.URL, p *Page) (notice string, ok bool) {
+	const lettersMax = 500
+	current, previous := p.Outline(), b.Outline
+	if previous == nil {
+		previous = &Outline{}
+	} else if _, isReplaced := detectReplacement(previous, current); !isReplaced {
+		return "", false
+	}
+	lines := slices.Concat(Missing([]string{current.Title}, []string{previous.Title}),
+		Missing(current.Lines, previous.Lines))
+	text := strings.ToLower(strings.Join(lines, "\n"))
+	words := benignWords()
+	if size, _ := countLetters(lines); size > lettersMax || !containsAny(text, words.Closed...) ||
+		containsAny(text, words.Taunts...) {
+		return "", false
+	}
+	previousText := strings.ToLower(previous.Title + "\n" + strings.Join(previous.Lines, "\n"))
+	for _, clause := range strings.FieldsFunc(contactPattern.ReplaceAllString(text, ""), endsClause) {
+		if !words.isNoticeClause(clause, previousText, strings.ToLower(previous.Title+"\n"+home.Hostname())) {
+			return "", false
+		}
+	}
+	for _, s := range l.Signs(home, p) {
+		// A notice may cover the window, and may load a script library or a visit counter from the same hosts as the
+		// website.
+		if !slices.Contains(b.Marks, s.Key()) && s.Why != coverReason && (s.Weight > Common || s.Kind != Injected) {
+			return "", false
+		}
+	}
+	for _, r := range p.Refs {
+		existedBefore := r.Use == Link && r.Text != "" && strings.Contains(previousText, strings.ToLower(r.Text))
+		// A third-party reference rules out a placeholder, unless it is an old link, a well-known domain, a style
+		// sheet, or a host that the baseline already knows.
+		if l.IsThirdParty(home, r.URL) && !existedBefore && !isWellKnownDomain(r.URL) && r.Use != Style &&
+			!slices.Contains(b.Marks, Sign{Kind: Injected, Subject: r.URL.Host}.Key()) {
+			return "", false
+		}
+	}
+	return strings.Join(lines, " "), true
+}
+
+// contactPattern matches details that any notice may contain: a government web or mail address, a place name or a
+// contact person.
+var contactPattern = regexp.MustCompile(
+	`[a-z0-9.@:/_-]+\.gov\.cn[a-z0-9./_-]*|联系人[:： ]*\p{Han}{2,3}|\p{Han}{2,3}[省市县区旗州镇乡](?:人民政府|政府)?`)
+
+// endsClause reports whether r ends a clause. A space does not, because it separates English words.
+func endsClause(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != ' ' }
+
+// isNoticeClause reports whether clause was on the page before, or consists mostly of the website's name and words
+// typical of notices.
+func (l benignLists) isNoticeClause(clause, previousText, siteName string) bool {
+	clause = strings.TrimSpace(clause)
+	if strings.Contains(previousText, clause) {
+		return true
+	}
+	known := make([]bool, len(clause))
+	mark := func(from, size int) {
+		for i := range size {
+			known[from+i] = true
+		}
+	}
+	const pair = 6 // bytes in two Chinese characters
+	for at, r := range clause {
+		if at+pair <= len(clause) && isHan(r) && strings.Contains(siteName, clause[at:at+pair]) {
+			mark(at, pair)
+		}
+		for _, list := range [][]string{l.Closed, l.Notice, l.Bodies} {
+			for _, w := range list {
+				if strings.HasPrefix(clause[at:], w) && (isHan(r) || isWholeWord(clause, at, at+len(w))) {
+					mark(at, len(w))
+				}
+			}
+		}
+	}
+	// Measure the text that no known word covers. A Chinese character counts as three letters. The clause passes if
+	// that text is at most three letters or less than half of the whole, and has no run of more than 15.
+	totalWeight := 0
+	unknownWeight := 0
+	unknownRun := 0
+	longestUnknownRun := 0
+	for at, r := range clause {
+		if !unicode.IsLetter(r) {
+			continue
+		}
+		weight := 1
+		if isHan(r) {
+			weight = 3
+		}
+		totalWeight = totalWeight + weight
+		unknownRun = unknownRun + weight
+		if known[at] {
+			unknownRun = 0
+		} else {
+			unknownWeight = unknownWeight + weight
+			longestUnknownRun = max(longestUnknownRun, unknownRun)
+		}
+	}
+	return (unknownWeight <= 3 || unknownWeight*2 < totalWeight) && longestUnknownRun <= 15
+}
+
+func isWholeWord(s string, from, to int) bool {
+	letter := func(i int) bool { return i >= 0 && i < len(s) && s[i] >= 'a' && s[i] <= 'z' }
+	return !letter(from-1) && !letter(to)
+}

@@ -1,0 +1,390 @@
+package normalize
+
+import (
+	"bytes"
+	"encoding/binary"
+	"slices"
+	"strings"
+)
+
+// freeTextStep implements the pack section "speech". It extracts addresses and the outcome of a login or access from
+// free text, for lines that no pattern matches. It fills its own slots, which are named pieces of the line: @from and
+// @to are the first source and destination address, with the port if one follows, and @said is failure, success or
+// denied. If there is an outcome, @user is the account that the text names. The struct's fields are slot numbers.
+type freeTextStep struct{ slot, from, to, port, verdict, user int }
+
+func (c *compiler) compileFreeText(n yamlNode) step {
+	s := &freeTextStep{
+		slot:    slotMessage,
+		from:    c.slot(n, "@from"),
+		to:      c.slot(n, "@to"),
+		port:    c.slot(n, "@port"),
+		verdict: c.slot(n, "@said"),
+		user:    c.slot(n, "@user"),
+	}
+	c.dispatchMembers(n, map[string]func(yamlNode){"from": func(node yamlNode) { s.slot = c.slot(node, c.text(node)) }})
+	return s
+}
+
+func (s *freeTextStep) source() int { return s.slot }
+
+func (s *freeTextStep) run(ps *parseState, from span) bool {
+	text := ps.text(from)
+	var bySide [3]span // first address of each side
+	verdict := span{}
+	for i := range text {
+		// Look only where a word, an address or a non-ASCII character can start.
+		if i > 0 && isWordByte(text[i-1]) && text[i-1] != '-' && text[i] < 0x80 ||
+			!isWordByte(text[i]) && text[i] < 0x80 && text[i] != ':' {
+			continue
+		}
+		if verdict.empty() && i+4 <= len(text) {
+			if word := verdictAt(text, i); word != "" {
+				start := len(ps.scratch)
+				ps.scratch = append(ps.scratch, word...)
+				verdict = ps.scratchSpan(start)
+			}
+		}
+		if unhex(text[i]) < 16 || text[i] == ':' {
+			if n := addressLen(text[i:]); n > 0 && !isInErlangDate(text, i) {
+				if at := sideOf(text, i); bySide[at].empty() {
+					bySide[at] = span{from.from + int32(i), from.from + int32(i+n)}
+				}
+			}
+		}
+	}
+	// Without an explicit source, an address of unknown role is taken as the source.
+	if bySide[sideFrom].empty() {
+		bySide[sideFrom], bySide[sideUnknown] = bySide[sideUnknown], span{}
+	}
+	if at := bySide[sideFrom]; !at.empty() {
+		if port, ok := bytes.CutPrefix(bytes.TrimLeft(text[at.to-from.from:], ",] "), []byte("port ")); ok {
+			n := 0
+			for n < len(port) && port[n]-'0' < 10 {
+				n++
+			}
+			begin := from.to - int32(len(port))
+			ps.setSlot(s.port, span{begin, begin + int32(n)})
+		} else if high, low := groupedPort(text[at.from-from.from:], int(at.to-at.from)); low != nil {
+			start := len(ps.scratch)
+			ps.scratch = append(append(ps.scratch, high...), low...)
+			ps.setSlot(s.port, ps.scratchSpan(start))
+		}
+	}
+	if !verdict.empty() {
+		if begin, end := findAccount(text); end > begin {
+			ps.setSlot(s.user, span{from.from + int32(begin), from.from + int32(end)})
+		}
+	}
+	ps.setSlot(s.from, bySide[sideFrom])
+	ps.setSlot(s.to, bySide[sideTo])
+	ps.setSlot(s.verdict, verdict)
+	return !bySide[sideFrom].empty() || !bySide[sideTo].empty() || !verdict.empty()
+}
+
+// isInErlangDate reports whether offset at is the year in a date such as "15-Dec-2026::09:30:05", which otherwise looks
+// like an IPv6 address.
+func isInErlangDate(text []byte, at int) bool {
+	return at > 0 && text[at-1] == '-' && at+6 < len(text) && matchDigits.accepts(text[at:at+4]) &&
+		string(text[at+4:at+6]) == "::"
+}
+
+// groupedPort returns the digits of a port that Java has formatted with a thousands separator, as in "192.0.2.1:51,234
+// ". end is the offset of the comma.
+func groupedPort(text []byte, end int) (high, low []byte) {
+	_, high, _ = bytes.Cut(text[:end], []byte(":"))
+	rest := text[end:]
+	if len(high) > 2 || !matchDigits.accepts(high) || len(rest) < 4 || rest[0] != ',' ||
+		!matchDigits.accepts(rest[1:4]) || len(rest) > 4 && rest[4] != ' ' && rest[4] != '>' {
+		return nil, nil
+	}
+	return high, rest[1:4]
+}
+
+// verdictAt returns the outcome that the phrase at the given offset states, or "". Surrounding words can negate a
+// success.
+func verdictAt(text []byte, at int) string {
+	p := verdictPhrases.matchPrefix(text[at:])
+	if p.meaning == "locked" {
+		if !endsWithAccount(text[:at]) {
+			return ""
+		}
+		p.meaning = "failure"
+	}
+	if p.meaning == "failure" && isUnlockMessage(unsafeString(text), at, p.text) {
+		return ""
+	}
+	if p.meaning != "success" {
+		return p.meaning
+	}
+	before := strings.TrimRight(unsafeString(text[:at]), " ")
+	after := strings.TrimLeft(unsafeString(text[at+len(p.text):]), "fuly") // the rest of "successfully"
+	for _, negation := range [...]string{" not", "n't", " never", " not been", " not be", "未", "未能", "没有", "无法", "不能"} {
+		if strings.HasSuffix(before, negation) {
+			return "failure"
+		}
+	}
+	// A phrase that is only a label, as in "login success: false", takes its meaning from the answer.
+	if answer := strings.TrimLeft(after, `:：=?？" `); strings.ContainsAny(after[:len(after)-len(answer)], ":：=?？") {
+		for _, negation := range [...]string{"false", "False", "FALSE", "否", "失败"} {
+			if strings.HasPrefix(answer, negation) {
+				return "failure"
+			}
+		}
+	}
+	// a successful CAPTCHA or logout is not a login
+	if strings.HasSuffix(before, "验证码") || strings.HasSuffix(before, "退出") || strings.HasSuffix(before, "注销") {
+		return ""
+	}
+	return p.meaning
+}
+
+// lockContextBytes is how far around a phrase to look for the locked account, or for an unlock.
+const lockContextBytes = 160
+
+// endsWithAccount reports whether text ends with an account, as in "账号 li ". The check is needed because files and
+// tables get locked too.
+func endsWithAccount(text []byte) bool {
+	text = text[max(0, len(text)-lockContextBytes):]
+	for {
+		begin, end := findAccount(text)
+		if end == begin {
+			return false
+		}
+		text = text[end:]
+		if len(bytes.Trim(text, ` '"])】”）」`)) == 0 {
+			return true
+		}
+	}
+}
+
+// isUnlockMessage reports whether the phrase describes an earlier lockout in a message that unlocks the account.
+// "请联系管理员解锁" (ask an administrator to unlock) does not count as an unlock.
+func isUnlockMessage(text string, at int, phrase string) bool {
+	before := text[max(0, at-lockContextBytes):at]
+	rest := text[at:min(len(text), at+lockContextBytes)]
+	// The phrase must mention a lock (锁定), or be an error (错误) that is followed by one.
+	if !strings.Contains(phrase, "锁定") && (!strings.HasSuffix(phrase, "错误") || !strings.Contains(rest, "锁定")) {
+		return false
+	}
+	for _, unlock := range [...]string{"解锁", "解除锁定"} {
+		if head, tail, ok := strings.Cut(before, unlock); ok {
+			// The unlock (解锁) does not count next to "failed", "not", "unable", "cannot" or "after".
+			negates := func(no string) bool { return strings.HasSuffix(head, no) || strings.HasPrefix(tail, no) }
+			return !slices.ContainsFunc([]string{"失败", "未", "无法", "不能", "后"}, negates)
+		}
+		if strings.Contains(rest, "已"+unlock) || strings.Contains(rest, unlock+"成功") {
+			return true
+		}
+	}
+	return false
+}
+
+// Roles of an address in a sentence.
+const (
+	sideUnknown = iota
+	sideFrom
+	sideTo
+)
+
+// addressLen returns the length of the address at the start of text, including a port. It returns 0 if there is none,
+// or if it is part of a version number or a name.
+func addressLen(text []byte) int {
+	if _, n, ok := parseIPv4Prefix(text); ok {
+		end := n
+		if end+1 < len(text) && text[end] == ':' && text[end+1]-'0' < 10 {
+			for end++; end < len(text) && text[end]-'0' < 10; end++ {
+			}
+		}
+		if end == len(text) || !isWordByte(text[end]) ||
+			text[end] == '.' && (end+1 == len(text) || !isWordByte(text[end+1])) {
+			return end
+		}
+		return 0
+	}
+	n := 0
+	for n < len(text) && n < 45 && (unhex(text[n]) < 16 || text[n] == ':' || text[n] == '.') {
+		n++
+	}
+	n = len(bytes.TrimRight(text[:n], ".:"))
+	if n < 4 || bytes.Count(text[:n], []byte(":")) < 2 || n < len(text) && isWordByte(text[n]) && text[n] != '.' {
+		return 0
+	}
+	if _, ok := parseAddr(text[:n]); !ok {
+		return 0
+	}
+	return n
+}
+
+// lookbehindWords is how many words before an address are examined to find its role.
+const lookbehindWords = 4
+
+// sideOf decides from the preceding words whether an address is a source or a destination.
+func sideOf(text []byte, at int) int {
+	for range lookbehindWords {
+		// Step back over everything but letters. An arrow, "->" or "=>", marks a destination.
+		for at > 0 && text[at-1] < 0x80 && (text[at-1]|0x20 < 'a' || text[at-1]|0x20 > 'z') {
+			if text[at-1] == '>' && at > 1 && (text[at-2] == '-' || text[at-2] == '=') {
+				return sideTo
+			}
+			at--
+		}
+		end := at
+		for at > 0 && (text[at-1]|0x20 >= 'a' && text[at-1]|0x20 <= 'z' || text[at-1] >= 0x80) {
+			at--
+		}
+		if at == end {
+			break
+		}
+		// An unknown word (0) ends the search with sideUnknown. A neutral word (3) continues it.
+		side := sideWords.get(text[at:end])
+		for _, s := range chineseSideWords {
+			if strings.HasSuffix(unsafeString(text[at:end]), s.word) {
+				side = s.side
+			}
+		}
+		if side <= sideTo {
+			return side
+		}
+	}
+	return sideUnknown
+}
+
+// sideWords maps words that precede an address to its role. Words of the third group are neutral, so the search
+// continues before them, as in "from host" or "to the address". Read-only.
+var sideWords = func() *keyIndex {
+	x := newKeyIndex(&caseFoldMap)
+	for i, words := range []string{
+		"from by client source src attacker offender remote rhost peer caller user clientip srcip sourceip remoteip",
+		"to destination dst target server victim dstip serverip into against listening listen",
+		"ip address addr host ipaddress hostname the an ipv node network interface tcp udp http https with port machine computer station on master",
+	} {
+		for w := range strings.FieldsSeq(words) {
+			x.set(w, i+1)
+		}
+	}
+	return x
+}()
+
+// chineseSideWords are matched as suffixes of the text before an address, because Chinese has no spaces between words.
+// Read-only.
+var chineseSideWords = [...]struct {
+	word string
+	side int
+}{
+	{"从", sideFrom},
+	{"来自", sideFrom},
+	{"源", sideFrom},
+	{"客户端", sideFrom},
+	{"攻击者", sideFrom},
+	{"到", sideTo},
+	{"访问", sideTo},
+	{"向", sideTo},
+	{"目的", sideTo},
+	{"目标", sideTo},
+	{"服务器", sideTo},
+	{"监听", sideTo},
+}
+
+// phraseTable finds which of many phrases a text starts with, ignoring case.
+type phraseTable struct {
+	buckets [1 << 10]uint8 // by hash of the first four bytes: index in lists plus one
+	lists   [][]phrase
+}
+
+type phrase struct{ text, meaning string }
+
+// hashFoldedPrefix returns a 10-bit multiplicative hash of the first four bytes, ignoring case.
+func hashFoldedPrefix(b []byte) uint32 {
+	return binary.LittleEndian.Uint32([]byte{
+		caseFoldMap[b[0]], caseFoldMap[b[1]], caseFoldMap[b[2]], caseFoldMap[b[3]],
+	}) * 2654435761 >> 22
+}
+
+func (p *phraseTable) matchPrefix(text []byte) phrase {
+	h := p.buckets[hashFoldedPrefix(text)]
+	if h == 0 {
+		return phrase{}
+	}
+	for _, s := range p.lists[h-1] {
+		if len(text) >= len(s.text) && equalNormalized(text[:len(s.text)], s.text) {
+			return s
+		}
+	}
+	return phrase{}
+}
+
+func equalNormalized(a []byte, b string) bool {
+	for i, c := range a {
+		if caseFoldMap[c] != caseFoldMap[b[i]] {
+			return false
+		}
+	}
+	return true
+}
+
+// verdictPhrases are the phrases with which programs report the outcome of a login or access. The first one in a text
+// wins. Read-only.
+var verdictPhrases = func() *phraseTable {
+	p := &phraseTable{}
+	for _, kind := range []phrase{
+		{
+			"login failed|login fail|login failure|login incorrect|login attempt failed|failed login|failed to " +
+				"log in|failed to login|failed log in|logon failure|logon failed|authentication failed|authentication failure|" +
+				"authentication error|authentication unsuccessful|auth failed|auth failure|auth error|auth fail|" +
+				"failed authentication|failed to authenticate|failed password|failed web|failed ssh|failed smtp|failed imap|failed pop3|failed http|could not authenticate|" +
+				"not authenticated|invalid user|invalid username|invalid account|invalid password|invalid login|" +
+				"invalid credential|wrong password|wrong username|incorrect password|incorrect username|bad password|" +
+				"bad username|bad rcon|unknown user|unknown account|no such user|password mismatch|password " +
+				"doesn't match|password does not match|password incorrect|password check failed|incorrect authentication|" +
+				"unauthorized login|unauthorised login|login denied|login rejected|login refused|tried to log in " +
+				"with|tried to login|authentication: failed|login not allowed|might not have worked|supplied wrong password|repeated login failures|not allowed to log in|" +
+				"unsuccessful login|login unsuccessful|authfail|account is locked|account locked|account has been locked|authenticate the locked user|" +
+				"登录系统失败|登录不成功|登录未成功|认证未通过|认证不通过|口令错误|用户不存在|账号不存在|鉴定故障|账号已锁定|账户已锁定|帐户已锁定|账号被锁定|账户被锁定|账号已被锁定|账户已被锁定|对锁定的用户|登录失败|登陆失败|认证失败|验证失败|鉴权失败|密码错误|密码不正确|用户名或密码",
+			"failure",
+		},
+		{"已被锁定|被锁定|已锁定", "locked"}, // a failure, if it follows an account name
+		{
+			"login successful|login succeeded|login success|successful login|successfully logged in|logged in " +
+				"successfully|logon success|authentication succeeded|authentication successful|authentication success|" +
+				"authenticated successfully|successfully authenticated|accepted password|has logged in|logged in from|authenticated and granted|成功登录|登录系统成功|登录成功|登陆成功|认证成功|验证成功",
+			"success",
+		},
+		{
+			"access denied|permission denied|access not allowed|not allowed to|connection rejected|connection " +
+				"refused by|relay attempt|relay access denied|has been blocked|was blocked|connection blocked|" +
+				"found in dns blacklist|spam attack detected|request blocked|unauthorized access|拒绝访问|禁止访问|已阻断",
+			"denied",
+		},
+	} {
+		for text := range strings.SplitSeq(kind.text, "|") {
+			h := &p.buckets[hashFoldedPrefix([]byte(text))]
+			if *h == 0 {
+				p.lists = append(p.lists, nil)
+				*h = uint8(len(p.lists))
+			}
+			p.lists[*h-1] = append(p.lists[*h-1], phrase{text, kind.meaning})
+		}
+	}
+	return p
+}()
+
+// accountStopWords are ordinary words that may follow "user" but are not account names. Read-only.
+var accountStopWords = func() *keyIndex {
+	x := newKeyIndex(&caseFoldMap)
+	for w := range strings.FieldsSeq(`a an the is was are has had have does did not no can cannot could may must will and or of to for from in on at by with as that
+		who which login logon logout logged logging log authentication authenticated authorization auth failed failure error name names id agent password account
+		accounts session sessions request requests data input information info list group groups interface mode space settings profile service already
+		successfully created deleted added removed changed updated count cache limit directory credentials access connection attempted tried`) {
+		x.set(w, 1)
+	}
+	return x
+}()
+
+// dropStopWord is the transform "username". It discards a value that is in accountStopWords.
+func dropStopWord(_ *parseState, v []byte) []byte {
+	if accountStopWords.get(bytes.TrimRight(v, ".,:;")) != 0 {
+		return nil
+	}
+	return v
+}

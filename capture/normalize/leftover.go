@@ -1,0 +1,66 @@
+package normalize
+
+import "fengsui/capture/event"
+
+// leftoverMax is the maximum number of leftover pairs (those that no field consumes) in an event. Further ones are
+// dropped, and the event is marked as truncated.
+const leftoverMax = 64
+
+// addLeftover records a pair to be written under its own name, unless a field later consumes it verbatim. It ignores
+// keys with other than word characters, which are really fragments of free text.
+func (ps *parseState) addLeftover(rest *passthroughRule, k pairKey, s span) {
+	for !s.empty() && ps.text(s)[0] == ' ' {
+		s.from++
+	}
+	if s.empty() || isPlaceholder(ps.text(s)) {
+		return
+	}
+	for _, c := range k.name {
+		if !isWordByte(c) && c < 0x80 {
+			return
+		}
+	}
+	before := len(ps.extras)
+	if before == extrasMax {
+		return
+	}
+	for i := range ps.extras { // the first value wins
+		if extra := &ps.extras[i]; extra.isLeftover && string(ps.text(extra.name)) == string(k.name) {
+			return
+		}
+	}
+	ps.addExtra(rest, k.name, s)
+	if len(ps.extras) > before {
+		ps.extras[before].slot = k.slot
+		ps.extras[before].isLeftover = true
+	}
+}
+
+// writeLeftover writes a leftover pair to the event, unless it should be skipped.
+func (ps *parseState) writeLeftover(extra *extraMember) {
+	if ps.shouldSkipLeftover(extra) {
+		return
+	}
+	if name := ps.event.Name(unsafeString(ps.text(extra.name))); name.Known() {
+		ps.writeExtra(extra)
+	} else {
+		ps.event.Bytes(name, ps.text(extra.value))
+	}
+}
+
+// shouldSkipLeftover reports whether a field already holds the pair's text, or the event has reached leftoverMax. It
+// counts the pair, and marks the event as truncated at the limit.
+func (ps *parseState) shouldSkipLeftover(extra *extraMember) bool {
+	// consumed is a bit set of the slots whose text a field holds verbatim.
+	if ps.consumed[extra.slot/64]>>(extra.slot%64)&1 != 0 {
+		return true
+	}
+	ps.leftovers++
+	if ps.leftovers <= leftoverMax {
+		return false
+	}
+	if ps.event.Find(event.EventTruncated) == nil {
+		ps.event.Bool(event.EventTruncated, true)
+	}
+	return true
+}

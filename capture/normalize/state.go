@@ -1,0 +1,104 @@
+package normalize
+
+import (
+	"time"
+	"unsafe"
+
+	"fengsui/capture/event"
+	"fengsui/capture/logs"
+)
+
+// span is a byte range of the line. Offsets from the line's length upward refer to the scratch buffer.
+type span struct{ from, to int32 }
+
+func (s span) empty() bool { return s.to <= s.from }
+
+// These are the slots that every pack has. A slot is a named piece of the line, and slot 0 means no slot.
+const (
+	slotMessage = iota + 1
+	slotHost
+	slotProgram
+	slotPID
+	slotData
+	slotBefore // the text between the header and the marker
+	slotCase   // the name of the pattern that matched
+	slotID     // the RFC 5424 MSGID
+	firstPackSlot
+)
+
+// slotsMax is the maximum number of slots in a pack.
+const slotsMax = 256
+
+// parseState is the per-goroutine state for parsing a line.
+type parseState struct {
+	line        []byte
+	scratch     []byte // derived text: decoded, joined or lower-cased
+	path        []byte // path of the JSON or XML member being parsed
+	slots       [slotsMax]span
+	extras      []extraMember
+	written     [targetsMax / 64]uint64 // bit set of the targets already written
+	consumed    [slotsMax / 64]uint64   // bit set of the slots whose text a field holds verbatim
+	transformed bool                    // the last value written differs from the text of its slot
+	leftovers   int                     // number of pairs that no field consumed
+
+	event          *event.Event
+	header         *logs.Header
+	deviceHeader   logs.Header // the device's header, found at the start of a relay's message
+	relayedHeader  logs.Header // the device's header, found between a relay's header and the marker
+	headerWithHost logs.Header // for a device's pack: the header with its ambiguous word taken as the host
+	hints          Hints
+	fate           Fate
+
+	windows     windowsState
+	assumedZone *time.Location // the zone of the event's time, if the line stated none
+
+	listener *Explanation // nil unless tracing
+}
+
+// extraMember is a parsed member that may be written to the event under its own name.
+type extraMember struct {
+	rest        *passthroughRule
+	slot        int
+	isLeftover  bool // written only if no field consumed it verbatim
+	name, value span
+}
+
+// extrasMax is the maximum number of extra members per event.
+const extrasMax = 512
+
+func (ps *parseState) text(s span) []byte {
+	if n := int32(len(ps.line)); s.from >= n {
+		return ps.scratch[s.from-n : s.to-n]
+	}
+	return ps.line[s.from:s.to]
+}
+
+// scratchSpan returns the span of the text appended to ps.scratch since offset start.
+func (ps *parseState) scratchSpan(start int) span {
+	n := int32(len(ps.line))
+	return span{n + int32(start), n + int32(len(ps.scratch))}
+}
+
+// setSlot fills a slot if it is empty, so the first value wins.
+func (ps *parseState) setSlot(slot int, s span) {
+	if ps.slots[slot].empty() {
+		ps.slots[slot] = s
+	}
+}
+
+// addExtra records a member that a passthrough rule covers. With a nil rule, it records a member that has no slot, and
+// only while tracing.
+func (ps *parseState) addExtra(rest *passthroughRule, name []byte, s span) {
+	if rest == nil && ps.listener == nil || s.empty() || len(ps.extras) >= extrasMax {
+		return
+	}
+	start := len(ps.scratch)
+	ps.scratch = append(ps.scratch, name...)
+	ps.extras = append(ps.extras, extraMember{rest: rest, name: ps.scratchSpan(start), value: s})
+}
+
+// unsafeString and unsafeBytes convert between bytes and strings without copying. The result of unsafeBytes must not be
+// modified.
+func unsafeString(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
+
+func unsafeBytes(s string) []byte { return unsafe.Slice(unsafe.StringData(s), len(s)) }

@@ -1,0 +1,167 @@
+package dns
+
+import "encoding/binary"
+
+// malformations is a set of the message defects that are used to attack the parsers of resolvers and servers. They
+// become anomalies of the transaction. A message that is merely truncated has none.
+type malformations uint8
+
+// The bits are in the order of malformationNames.
+const (
+	malformedName    malformations = 1 << iota // a name that expands beyond 255 bytes
+	malformedPointer                           // a compression pointer into the header, or a pointer loop
+	malformedOverrun                           // a name or text that does not end within its record
+	malformedAddress                           // an A or AAAA record of the wrong size
+	// a key or signature that nearly fills a message, and overflows 16 bits with its name
+	malformedSignature
+	malformedTKEY // a TKEY query without its TKEY record
+	// so many NSEC3 iterations that they only serve to exhaust a validator
+	malformedIterations
+	// an EDNS option that does not end within its record; faulty devices send these too
+	malformedOption
+)
+
+var malformationNames = [...]string{
+	"name_over_255", "invalid_pointer", "record_overrun", "invalid_address_length",
+	"oversized_signature", "tkey_missing", "excessive_iterations", "invalid_option",
+}
+
+const (
+	typeSIG    = 24
+	typeKEY    = 25
+	typeRRSIG  = 46
+	typeNSEC   = 47
+	typeDNSKEY = 48
+	typeNSEC3  = 50
+	typeTKEY   = 249
+
+	nameTextMax       = 253      // 255 bytes on the wire: RFC 1035 3.1
+	signatureBytesMax = 32 << 10 // 4096-bit RSA needs only 512
+	signerAt          = 18       // offset of the signer's name in a signature record
+	iterationsMax     = 2500     // RFC 5155 10.3
+)
+
+// checkRecord records the malformations of a record whose data begins at off.
+func (p *parser) checkRecord(r *Record, off int) {
+	size := len(r.Raw)
+	if size == 0 { // legal in an update that deletes records
+		return
+	}
+	fits := true
+	switch r.Type {
+	case TypeA, TypeAAAA:
+		if r.Class == classInternet && (r.Type == TypeA && size != 4 || r.Type == TypeAAAA && size != 16) {
+			p.malformations |= malformedAddress
+		}
+	case TypeNS, TypeCNAME, TypePTR, TypeDNAME:
+		fits = p.nameFits(off, off+size)
+	case TypeMX:
+		fits = p.nameFits(off+2, off+size)
+	case TypeSRV:
+		fits = p.nameFits(off+6, off+size)
+	case TypeSOA:
+		// Two names are followed by five 32-bit numbers.
+		fits = p.nameFits(off, off+size) && p.nameFits(p.skipName(off), off+size-20)
+	case typeSIG, typeRRSIG, typeKEY, typeDNSKEY:
+		if size > signatureBytesMax {
+			p.malformations |= malformedSignature
+		}
+		fits = r.Type == typeKEY || r.Type == typeDNSKEY || p.checkUnreadName(off+signerAt, off+size)
+	case typeNSEC:
+		fits = p.checkUnreadName(off, off+size)
+	case typeNSEC3:
+		if size >= 4 && binary.BigEndian.Uint16(r.Raw[2:]) > iterationsMax {
+			p.malformations |= malformedIterations
+		}
+	case TypeTXT:
+		at := 0
+		for at < size {
+			at += 1 + int(r.Raw[at])
+		}
+		fits = at == size
+	case TypeOPT:
+		at := 0
+		for at+4 <= size {
+			at += 4 + int(binary.BigEndian.Uint16(r.Raw[at+2:]))
+		}
+		if at > size {
+			p.malformations |= malformedOption
+		}
+	}
+	if !fits {
+		p.malformations |= malformedOverrun
+	}
+}
+
+// nameFits reports whether the name at off ends by end, and a pointer at its end stays within the message. It does not
+// follow pointers; recordText does.
+func (p *parser) nameFits(off, end int) bool {
+	for off < end {
+		switch c := int(p.msg[off]); {
+		case c == 0:
+			return true
+		// The two high bits mark a compression pointer with a 14-bit offset.
+		case c&0xc0 == 0xc0:
+			return off+2 <= end && c&0x3f<<8|int(p.msg[off+1]) < len(p.msg)
+		case c&0xc0 != 0:
+			return false
+		default:
+			off += 1 + c
+		}
+	}
+	return false
+}
+
+// checkUnreadName is nameFits for a name that recordText does not read, and also checks its pointers and length. The
+// name is not stored, and adds none of the anomalies that Parse returns.
+func (p *parser) checkUnreadName(off, end int) bool {
+	if !p.nameFits(off, end) {
+		return false
+	}
+	for length, jumps := -1, 0; off+1 < len(p.msg) && p.msg[off] != 0; {
+		c := int(p.msg[off])
+		if c&0xc0 == 0xc0 {
+			off = c&0x3f<<8 | int(p.msg[off+1])
+			jumps = jumps + 1
+			if off < headerBytes || jumps > jumpsMax {
+				p.malformations |= malformedPointer
+				break
+			}
+		} else if off, length = off+1+c, length+1+c; length > nameTextMax {
+			p.malformations |= malformedName
+			break
+		}
+	}
+	return true
+}
+
+// malformationsOf returns all malformations of a message after it was parsed.
+func (p *parser) malformationsOf(m *Message) malformations {
+	if p.pointerLoop {
+		p.malformations |= malformedPointer
+	}
+	if p.nameTooLong {
+		p.malformations |= malformedName
+	}
+	// A readable TKEY query that carries records, other than a lone OPT record, must have a TKEY record among them.
+	if !m.Response && p.sectionAnomaly == "" && len(m.Questions) > 0 && m.Questions[0].Type == typeTKEY &&
+		len(m.Answers)+len(m.Additionals) > 0 &&
+		!hasType(m.Answers, typeTKEY) && !hasType(m.Additionals, typeTKEY) && !hasOnlyOPT(m) {
+		p.malformations |= malformedTKEY
+	}
+	return p.malformations
+}
+
+func hasType(list []Record, kind uint16) bool {
+	for i := range list {
+		if list[i].Type == kind {
+			return true
+		}
+	}
+	return false
+}
+
+// hasOnlyOPT reports whether m has no answers and an OPT record as its only additional record, as in a query from dig.
+func hasOnlyOPT(m *Message) bool {
+	return len(m.Answers) == 0 && len(m.Additionals) == 1 && m.Additionals[0].Type == TypeOPT
+}

@@ -1,0 +1,145 @@
+package issue
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strings"
+
+	"go.etcd.io/bbolt"
+	"google.golang.org/protobuf/proto"
+
+	"fengsui/cascade/blob"
+	"fengsui/cascade/wire"
+	"fengsui/federation/ledger"
+)
+
+// Store gives access to a site's documents. Each method reads in one transaction.
+type Store struct {
+	Ledger *ledger.Handle
+	Sealer Sealer
+}
+
+// Shelf is an alias of Store.
+//
+// Deprecated: use Store.
+type Shelf = Store
+
+// Documents returns the newest version of every document.
+func (s Store) Documents() ([]*wire.StoredDocument, error) { return readDocuments(s.Ledger) }
+
+// Body decrypts the body of a version. It returns an empty body if d is nil.
+func (s Store) Body(d *wire.StoredDocument) ([]byte, error) { return readBody(s.Ledger, s.Sealer, d) }
+
+// Highest returns the highest version of a document that is stored here or was reported by a site below.
+func (s Store) Highest(key Key) (uint64, error) { return readHighest(s.Ledger, key) }
+
+// States returns the state of a document at every known site and node.
+func (s Store) States(key Key) (list []*wire.DocumentState, err error) {
+	err = s.Ledger.View(func(b *bbolt.Bucket) error {
+		list, err = States(b, s.Sealer, key)
+		return err
+	})
+	return list, err
+}
+
+// DocumentInfo returns a document's versions, roll-out progress and hold (a pin to one version at this site). The
+// result has no versions if the document does not exist.
+func (s Store) DocumentInfo(key Key) (d *DocumentInfo, err error) {
+	err = s.Ledger.View(func(b *bbolt.Bucket) error {
+		d, err = s.readInfo(b, key)
+		return err
+	})
+	return d, err
+}
+
+func (s Store) readInfo(b *bbolt.Bucket, key Key) (d *DocumentInfo, err error) {
+	d = &DocumentInfo{Progress: &wire.Progress{}}
+	d.Versions, err = History(b, key)
+	if err != nil {
+		return nil, err
+	}
+	if version, sealed, held := holdOf(b, key); held {
+		reason, err := s.Sealer.Open(nil, sealed, holdKey(key))
+		if err != nil {
+			return nil, fmt.Errorf("decrypting the reason for holding %s: %w", key, err)
+		}
+		d.Hold = &Hold{version, string(reason)}
+	}
+	// Roll-out progress is stored as a separate document whose kind has ProgressPrefix.
+	progress, err := Newest(b, Key{key.Issuer, ProgressPrefix + key.Kind, key.Name})
+	if err != nil {
+		return nil, err
+	}
+	d.ProgressVersion = progress.GetHeader().GetVersion()
+	body, err := Body(b, s.Sealer, progress)
+	if proto.Unmarshal(body, d.Progress) != nil {
+		d.Progress.Reset() // invalid progress starts no wave and does not block other documents
+	}
+	return d, err
+}
+
+// EvaluateTerms reports, for every document whose kind is wanted, which versions may be in force at the given site and
+// time.
+func (s Store) EvaluateTerms(at Place, wanted func(kind string) bool) (all []Standing, err error) {
+	err = s.Ledger.View(func(b *bbolt.Bucket) error {
+		for _, key := range documentKeys(b) {
+			if !wanted(key.Kind) {
+				continue
+			}
+			d, err := s.readInfo(b, key)
+			if err != nil {
+				return err
+			}
+			all = append(all, d.standingAt(at))
+		}
+		return nil
+	})
+	applyOverrides(all, at.Tree)
+	return all, err
+}
+
+// documentKeys lists the documents without decoding any.
+func documentKeys(b *bbolt.Bucket) (list []Key) {
+	cur := b.Cursor()
+	// After the prefix, a key holds the issuer, kind and name, each ended by a zero byte, and an 8-byte version.
+	// Compact merges the versions of one document.
+	for k, _ := cur.Seek([]byte{prefixDocument}); len(k) > 8 && k[0] == prefixDocument; k, _ = cur.Next() {
+		parts := strings.Split(string(k[1:]), "\x00")
+		list = append(list, Key{siteOf(parts[0]), parts[1], parts[2]})
+	}
+	return slices.Compact(list)
+}
+
+// FindBody returns the body that matches ref, from any stored version of any document, or nil if there is none.
+func (s Store) FindBody(ref blob.Ref) (body []byte) {
+	// Small bodies are never sent as blobs. They are not returned, because a child could guess the digest of a short
+	// list meant for other sites.
+	if ref.Size <= wire.DocumentChunkBytes {
+		return nil
+	}
+	_ = s.Ledger.View(func(b *bbolt.Bucket) error { // on an error the caller fetches the body instead
+		cur := b.Cursor()
+		for k, v := cur.Seek([]byte{prefixDocument}); len(k) > 0 && k[0] == prefixDocument; k, v = cur.Next() {
+			// Searching the encoded record for the digest avoids decoding every document.
+			if !bytes.Contains(v, ref.Digest[:]) {
+				continue
+			}
+			if d, err := parseDocument(v); err == nil && bodyRef(d.GetHeader()) == ref {
+				body, err = Body(b, s.Sealer, d)
+				return err
+			}
+		}
+		return nil
+	})
+	return body
+}
+
+// Labels returns the sites assigned to each of this site's labels.
+func (s Store) Labels() (labels map[string][]string, err error) {
+	err = s.Ledger.View(func(b *bbolt.Bucket) error {
+		labels = labelsOf(b)
+		return nil
+	})
+	return labels, err
+}

@@ -1,0 +1,131 @@
+package journal
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"time"
+
+	"fengsui/gmcrypto"
+	"fengsui/gmcrypto/identity"
+)
+
+// Limits that bound the stored state, however many epochs and sites a malicious child invents.
+const (
+	EpochsMax     = 256 // epochs per origin
+	maxEpochBurst = 8   // epochs that one origin may register within maxEpochBurst minutes
+	OriginsMax    = 256 // origins to which one site has granted epochs; not enforced at that site itself
+)
+
+// ErrBudget means that a child has exceeded its limit of epochs or origins.
+var ErrBudget = errors.New("over its budget")
+
+func epochKey(origin identity.Site, epoch uint32, epochID Hash) []byte {
+	return append(appendStream(nil, Stream{Origin: origin, Epoch: epoch}), epochID[:]...)
+}
+
+// eachEpoch calls f for each epoch of an origin, oldest first, with the time when it was registered here and the
+// parent's signed grant, if there is one.
+func (s store) eachEpoch(
+	origin identity.Site, f func(epoch uint32, epochID Hash, registeredAt int64, grant []byte) bool,
+) error {
+	return s.each(bucketEpochs, appendStr8(nil, string(origin)), func(k, v []byte) (bool, error) {
+		r := reader{b: k}
+		r.str8("origin")
+		epoch := r.u32("epoch")
+		epochID := r.hash("life")
+		if err := r.end(); err != nil {
+			return false, fmt.Errorf("a life of %s: %w", origin, err)
+		}
+		valueReader := reader{b: v}
+		registeredAt := int64(valueReader.u64("time"))
+		if valueReader.err != nil {
+			return false, fmt.Errorf("a life of %s: %w", origin, valueReader.err)
+		}
+		return f(epoch, epochID, registeredAt, v[valueReader.off:]), nil
+	})
+}
+
+// checkEpoch reports whether the stream's epoch is registered, and whether a range of the stream may begin at sequence
+// number first, after the head (chain hash) before. Only a range that begins at 1 is checked: before must then be the
+// genesis hash of the epoch.
+func (s store) checkEpoch(stream Stream, first uint64, before Hash) (known, validStart bool, err error) {
+	validStart = first > 1
+	err = s.eachEpoch(stream.Origin, func(epoch uint32, epochID Hash, _ int64, _ []byte) bool {
+		if epoch == stream.Epoch {
+			known = true
+			validStart = validStart || before == Genesis(stream.Origin, stream.Epoch, stream.Class, epochID)
+		}
+		return epoch <= stream.Epoch
+	})
+	return known, validStart, err
+}
+
+// putEpoch registers the epoch that a grant recognizes. In a grant, Head holds the epoch ID.
+func (s store) putEpoch(grant *Signed, at int64) error {
+	row, err := s.encodeStored(grant)
+	if err != nil {
+		return err
+	}
+	return s.put(bucketEpochs, epochKey(grant.Origin, grant.Epoch, grant.Head),
+		append(binary.BigEndian.AppendUint64(nil, uint64(at)), row...))
+}
+
+// checkEpochBudget refuses a new epoch if its origin has too many, or has registered too many recently; the caller may
+// retry later. A child that is enrolled here was invited by an operator, so the number of such children is not limited.
+func (s store) checkEpochBudget(grant *Signed, at int64, enrolled bool) error {
+	count, recent := 0, 0
+	err := s.eachEpoch(grant.Origin, func(_ uint32, _ Hash, registeredAt int64, _ []byte) bool {
+		count++
+		if at-registeredAt < int64(maxEpochBurst*time.Minute) {
+			recent++
+		}
+		return true
+	})
+	if err != nil {
+		return err
+	}
+	if count >= EpochsMax || recent >= maxEpochBurst {
+		return fmt.Errorf("%w: %s has %d lives on record, %d of them begun in the last %d minutes", ErrBudget,
+			grant.Origin, count, recent, maxEpochBurst)
+	}
+	if count > 0 || enrolled {
+		return nil
+	}
+	return s.checkChildBudget(grant.By)
+}
+
+// checkChildBudget refuses another child of a site that has granted epochs to too many sites. Without this limit, a
+// county could invent any number of counties.
+func (s store) checkChildBudget(by identity.Site) error {
+	lastCounted, children := "", 0
+	err := s.each(bucketEpochs, nil, func(k, value []byte) (bool, error) {
+		r := reader{b: k}
+		// The value is an 8-byte registration time, followed by the grant if there is one. Keys are sorted by origin,
+		// so each origin is counted once.
+		grantReader := reader{b: value, off: min(8, len(value))}
+		if origin := r.str8("origin"); origin != lastCounted && len(value) > 8 && readStatement(&grantReader).By == by {
+			lastCounted, children = origin, children+1
+		}
+		return children < OriginsMax, nil
+	})
+	if err == nil && children >= OriginsMax {
+		err = fmt.Errorf("%w: %s has granted lives to %d sites", ErrBudget, by, children)
+	}
+	return err
+}
+
+// beginEpoch starts a new epoch of this site, with a number that it has never used and an epoch ID derived from the
+// command's ID and time.
+func (s store) beginEpoch(own ownSite, at time.Time, commandID [16]byte) (ownSite, error) {
+	// The epoch number is the Unix time in seconds, clamped to 32 bits, or the previous number plus one if that is
+	// higher.
+	own.epoch = max(own.epoch+1, uint32(min(max(at.Unix(), 1), 1<<32-2)))
+	own.epochID = gmcrypto.SM3([]byte{hashEpochID}, commandID[:],
+		binary.BigEndian.AppendUint64(nil, uint64(at.UnixNano())))
+	if err := s.put(bucketEpochs, epochKey(own.origin, own.epoch, own.epochID),
+		binary.BigEndian.AppendUint64(nil, uint64(at.UnixNano()))); err != nil {
+		return own, err
+	}
+	return own, s.putOwnSite(own)
+}

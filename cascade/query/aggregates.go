@@ -1,0 +1,193 @@
+package query
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"fengsui/cascade/wire"
+	"fengsui/gmcrypto/identity"
+)
+
+// ValueLimit returns how many of its most frequent values a site reports, so that the overall top k can be found among
+// them.
+//
+// A wire.Figure specifies an aggregation, and wire.Figures is its result. The specification asks for the Top most
+// frequent values, for all values with a count of Least or more, or for the counts of the values in Only.
+func ValueLimit(spec *wire.Figure) int {
+	switch {
+	case len(spec.GetOnly()) > 0:
+		return len(spec.GetOnly())
+	case spec.GetLeast() > 0:
+		return wire.AggregateValuesMax
+	}
+	return min(max(100, 10*int(spec.GetTop())), wire.AggregateValuesMax)
+}
+
+// mergeAggregates adds up the aggregates that sites have computed. Steps are the buckets of a time histogram; if there
+// are too many, the newest are kept.
+func mergeAggregates(spec *wire.Figure, parts []*wire.Aggregates) *wire.Aggregates {
+	out := &wire.Aggregates{}
+	steps := map[int64]uint64{}
+	for _, p := range parts {
+		for _, s := range p.GetSteps() {
+			steps[s.GetAt()] += s.GetCount()
+		}
+	}
+	for at, n := range steps {
+		out.Steps = append(out.Steps, &wire.Step{At: at, Count: n})
+	}
+	slices.SortFunc(out.Steps, func(a, b *wire.Step) int { return cmp.Compare(a.At, b.At) })
+	out.Steps = out.Steps[max(0, len(out.Steps)-wire.AggregateStepsMax):]
+	if spec.GetField() != "" {
+		mergeValues(spec, out, parts)
+	}
+	return out
+}
+
+// mergeValues merges lists of frequent values. A value's Count is a lower bound: the sum over the parts that list it. A
+// part's Rest is an upper bound on the count of any value that it omits. It is added to the More of each omitted value,
+// so that the true count lies between Count and Count+More.
+func mergeValues(spec *wire.Figure, out *wire.Aggregates, parts []*wire.Aggregates) {
+	byValue := map[string]*wire.Value{}
+	restOfListing := map[string]uint64{} // by value: the sum of Rest over the parts that list it
+	for _, p := range parts {
+		out.Rest += p.GetRest()
+		for _, v := range p.GetValues() {
+			sum := byValue[v.GetValue()]
+			if sum == nil {
+				sum = &wire.Value{Value: v.GetValue()}
+				byValue[sum.Value] = sum
+			}
+			sum.Count, sum.More = sum.Count+v.GetCount(), sum.More+v.GetMore()
+			restOfListing[sum.Value] += p.GetRest()
+		}
+	}
+	totalRest := out.Rest
+	for text, v := range byValue {
+		if len(spec.GetOnly()) == 0 {
+			v.More += totalRest - restOfListing[text]
+		}
+		out.Values = append(out.Values, v)
+	}
+	Trim(out, ValueLimit(spec))
+	if len(spec.GetOnly()) > 0 {
+		out.Rest = 0
+	}
+}
+
+// Trim sorts the values, most frequent first, and keeps at most limit of them, or fewer if they would not fit into a
+// frame. It raises Rest to an upper bound on the count of any dropped value.
+func Trim(result *wire.Aggregates, limit int) {
+	slices.SortFunc(result.Values, func(a, b *wire.Value) int {
+		return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(b.More, a.More), cmp.Compare(a.Value, b.Value))
+	})
+	kept, size := result.Values[:0], 0
+	for _, v := range result.Values {
+		// Allow 24 bytes for the counts and the encoding overhead.
+		size += len(v.Value) + 24
+		if len(kept) < limit && size <= wire.AggregateBytesMax && len(v.Value) <= wire.AggregateTextBytesMax {
+			kept = append(kept, v)
+		} else {
+			result.Rest = max(result.Rest, v.Count+v.More)
+		}
+	}
+	result.Values = kept
+}
+
+// refineTopK sends follow-up queries until the k most frequent values are certain or time runs out. Few queries need
+// this, because each site reports more than k values.
+func (h *Hub) refineTopK(ctx context.Context, q *wire.Query, a *Answer, start time.Time, copies Copies) {
+	k := int(q.GetFigure().GetTop())
+	requery := func(f *wire.Figure) *Answer {
+		left := time.Duration(q.GetRemainingMs())*time.Millisecond - time.Since(start)
+		if left < 10*time.Millisecond {
+			return nil
+		}
+		next := proto.CloneOf(q)
+		next.Figure = f
+		next.Limit = 0
+		next.RemainingMs = uint32(left.Milliseconds())
+		b, err := h.ask(ctx, next, copies)
+		if err != nil || !coversSites(b, a) {
+			return nil
+		}
+		return b
+	}
+	threshold := kthCount(a.Figures.Values, k)
+	// A value that no site reported could be in the top k. It would then have at least an even share of the threshold
+	// at some site, so ask for all such values.
+	if a.Figures.Rest >= max(threshold, 1) {
+		if b := requery(&wire.Figure{
+			Field: q.Figure.Field,
+			Top:   q.Figure.Top,
+			Least: max(1, threshold/uint64(len(a.Sites))),
+		}); b != nil {
+			// The new result replaces the first one, which raises or confirms the threshold.
+			a.Figures, threshold = b.Figures, kthCount(b.Figures.Values, k)
+		}
+	}
+	// Collect the values that could be in the top k. If any of their counts is inexact, query exactly those values.
+	var unsure bool
+	var candidates []string
+	for _, v := range a.Figures.Values {
+		if v.Count+v.More >= threshold {
+			candidates = append(candidates, v.Value)
+			unsure = unsure || v.More > 0
+		}
+	}
+	if unsure {
+		if b := requery(&wire.Figure{Field: q.Figure.Field, Top: q.Figure.Top, Only: candidates}); b != nil {
+			b.Figures.Rest = a.Figures.Rest
+			a.Figures = b.Figures
+		}
+	}
+	Trim(a.Figures, k)
+	a.Took = time.Since(start)
+}
+
+// kthCount returns the count of the k-th value, or 0 if there are fewer values.
+func kthCount(values []*wire.Value, k int) uint64 {
+	if len(values) < k {
+		return 0
+	}
+	return values[k-1].Count
+}
+
+// coversSites reports whether every site that answered the earlier query also answered the later one. Otherwise the
+// later counts would be incomplete.
+func coversSites(later, earlier *Answer) bool {
+	answered := map[identity.Site]bool{}
+	for _, s := range later.Sites {
+		answered[identity.Site(s.GetSite())] = s.GetCompleteness() == wire.Answered
+	}
+	for _, s := range earlier.Sites {
+		if s.GetCompleteness() == wire.Answered && !answered[identity.Site(s.GetSite())] {
+			return false
+		}
+	}
+	return true
+}
+
+// AggregateCounts builds a site's contribution to the aggregation spec from the counts of all its values.
+func AggregateCounts(spec *wire.Figure, counts map[string]uint64) *wire.Aggregates {
+	out := &wire.Aggregates{}
+	if len(spec.GetOnly()) > 0 {
+		for _, v := range spec.GetOnly() {
+			out.Values = append(out.Values, &wire.Value{Value: v, Count: counts[v]})
+		}
+		return out
+	}
+	for v, n := range counts {
+		if n >= spec.GetLeast() {
+			out.Values = append(out.Values, &wire.Value{Value: v, Count: n})
+		} else {
+			out.Rest = max(out.Rest, n)
+		}
+	}
+	Trim(out, ValueLimit(spec))
+	return out
+}

@@ -1,0 +1,186 @@
+package deferred
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"log/slog"
+	"maps"
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"fengsui/cascade/query"
+	"fengsui/cascade/wire"
+	"fengsui/federation/ledger"
+	"fengsui/gmcrypto"
+)
+
+const (
+	// WaitMax is the longest time for which a query may stay open.
+	WaitMax = 7 * 24 * time.Hour
+
+	answerBytesMax     = 512 << 10 // byte budget for rows, which are stored in the ledger
+	minFollowUpTimeout = 30 * time.Second
+	pollInterval       = 2 * time.Second
+	retryInterval      = 30 * time.Second // for a site that seems online but has not answered
+)
+
+// Service manages the deferred queries of a site. All fields but Age are required.
+type Service struct {
+	Ledger *ledger.Handle
+	Sealer *gmcrypto.Sealer
+	Hub    *query.Hub
+	Online func(context.Context) map[string]bool // reports which sites below are online
+	// Leads reports whether this node is the Raft leader. LeadChanged signals when that changes.
+	Leads       func() bool
+	LeadChanged func() <-chan struct{}
+	Logger      *slog.Logger
+	// Age returns how long ago a time was, for deleting old queries. Nil means time.Since.
+	Age func(time.Time) time.Duration
+}
+
+// Query is a deferred query with its answer so far.
+type Query struct {
+	Head   `json:"-"`
+	Query  *wire.Query   `json:"query"`
+	Answer *query.Answer `json:"answer"`
+}
+
+// aad returns the additional authenticated data that binds an encrypted query to its ID.
+func aad(id []byte) []byte { return append([]byte("deferred question "), id...) }
+
+// Ask returns the results that are available at once, and keeps the query open for the missing sites. It modifies q to
+// match the query that was sent.
+func (s *Service) Ask(ctx context.Context, q *wire.Query, owner uint32, wait time.Duration) (out Query, err error) {
+	if wait <= 0 || wait > WaitMax {
+		return out, wire.Refuse(wire.CodeMalformed, "a question is deferred for up to %s, not for %s", WaitMax, wait)
+	}
+	now := time.Now().UTC()
+	// End the time range now, so that sites that answer later search the same range.
+	if q.Until == 0 || q.Until > now.UnixNano() {
+		q.Until = now.UnixNano() + 1
+	}
+	q.BudgetBytes = min(q.BudgetBytes, answerBytesMax)
+	out = Query{Head: Head{ID: q.Id, Owner: owner, Asked: now, Until: now.Add(wait)}, Query: q}
+	out.Answer, err = s.Hub.Ask(ctx, q)
+	if err == nil {
+		err = s.save(ctx, &out)
+	}
+	return out, err
+}
+
+// missingSites lists the sites that have contributed no matches and may still answer.
+func missingSites(a *query.Answer) (sites []string) {
+	for _, s := range a.Sites {
+		unreachable := s.Completeness == wire.Offline || s.Completeness == wire.Late
+		if temporary := s.Code == wire.CodeBusy ||
+			s.Code == wire.CodeUnavailable; (unreachable || temporary) && s.Matched == 0 {
+			sites = append(sites, s.Site)
+		}
+	}
+	return sites
+}
+
+func (s *Service) save(ctx context.Context, q *Query) error {
+	// Round is the version of the stored query. The ledger accepts only the next one.
+	q.Round, q.Missing = q.Round+1, missingSites(q.Answer)
+	plain, err := json.Marshal(q)
+	if err != nil {
+		return err
+	}
+	return s.propose(ctx, command{q.Head, s.Sealer.Seal(nil, plain, aad(q.ID))})
+}
+
+// Forget cancels a query and deletes its answer.
+func (s *Service) Forget(ctx context.Context, id []byte) error {
+	return s.propose(ctx, command{Head: Head{ID: id}})
+}
+
+func (s *Service) propose(ctx context.Context, c command) error {
+	_, err := s.Ledger.ProposeJSON(ctx, KindSave, c)
+	if refusal := new(ledger.Refusal); errors.As(err, &refusal) {
+		return wire.Refuse(wire.CodeConflict, "%s", refusal.Text)
+	} else if err != nil && !errors.Is(err, ledger.ErrEncoding) {
+		return wire.Refuse(wire.CodeUnavailable, "keep a deferred question: %w", err)
+	}
+	return err
+}
+
+// Run completes the answers of open queries while this node is the leader. It returns nil when ctx ends.
+func (s *Service) Run(ctx context.Context) error {
+	tried := map[string]time.Time{} // last attempt, by query ID and site
+	for {
+		changed := s.Ledger.Watch()
+		elected := s.LeadChanged()
+		var timer <-chan time.Time
+		if s.Leads() {
+			wait, err := s.poll(ctx, tried)
+			timer = time.After(wait)
+			if err != nil && ctx.Err() == nil {
+				s.Logger.Warn("a deferred query will be retried", "error", err)
+			}
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-changed:
+		case <-elected:
+		case <-timer:
+		}
+	}
+}
+
+// poll queries the missing sites that are back online, deletes queries past their retention, and returns the time until
+// the next poll.
+func (s *Service) poll(ctx context.Context, tried map[string]time.Time) (wait time.Duration, err error) {
+	now, open := time.Now(), false
+	age := s.Age
+	if age == nil {
+		age = time.Since
+	}
+	// List the queries past their retention. The same pass finds out whether any query is still open.
+	old, err := s.List(func(h Head) bool {
+		open = open || h.Open(now)
+		return age(h.Until) > retention
+	})
+	for _, q := range old {
+		err = errors.Join(err, s.Forget(ctx, q.ID))
+	}
+	if !open {
+		return time.Hour, err
+	}
+	maps.DeleteFunc(tried, func(_ string, at time.Time) bool { return now.Sub(at) >= retryInterval })
+	online := s.Online(ctx)
+	sitesToRetry := func(h Head) []string {
+		return slices.DeleteFunc(slices.Clone(h.Missing), func(site string) bool {
+			return !online[site] || !tried[string(h.ID)+site].IsZero()
+		})
+	}
+	due, listErr := s.List(func(h Head) bool { return h.Open(now) && len(sitesToRetry(h)) > 0 })
+	for _, q := range due {
+		sites := sitesToRetry(q.Head)
+		err = errors.Join(err, s.querySites(ctx, &q, sites))
+		for _, site := range sites {
+			tried[string(q.ID)+site] = time.Now()
+		}
+	}
+	return pollInterval, errors.Join(err, listErr)
+}
+
+// querySites repeats q under a new ID for the given sites only, and saves the merged answer if any of them answered.
+func (s *Service) querySites(ctx context.Context, q *Query, sites []string) error {
+	followUp := proto.CloneOf(q.Query)
+	followUp.Only = sites
+	followUp.RemainingMs = max(followUp.RemainingMs, uint32(minFollowUpTimeout.Milliseconds()))
+	_, _ = rand.Read(followUp.Id) // never fails
+	later, err := s.Hub.Ask(ctx, followUp)
+	if err != nil || len(missingSites(later)) == len(later.Sites) {
+		return err
+	}
+	q.Answer = query.MergeFollowUp(q.Query, q.Answer, later)
+	q.Answer.Took = time.Since(q.Asked)
+	return s.save(ctx, q)
+}

@@ -1,0 +1,150 @@
+package register
+
+import (
+	"bytes"
+	"errors"
+
+	"fengsui/cascade/wire"
+	"fengsui/federation/ledger"
+	"fengsui/federation/topology"
+	"fengsui/gmcrypto"
+	"fengsui/gmcrypto/identity"
+)
+
+// ErrOtherKey is wrapped in the refusal of a child whose key differs from the stored one.
+var ErrOtherKey = errors.New("a site key different from the enrolled one")
+
+// The Check functions authorize a peer against the current state of this replica. They return nil, or a *wire.Error
+// with the reason. Each reads one record and is fast enough to call for every stream.
+
+// CheckNode returns nil if peer is a node of this site that is listed under its name with the key that it authenticated
+// with. CodeNotFound means that no node of that name is listed, which can also happen on a lagging replica.
+func CheckNode(l *ledger.Handle, peer identity.Peer) error {
+	m, err := readMember(l, wire.PurposeNode, peer.Site, peer.Node)
+	switch {
+	case err != nil:
+		return err
+	case m == nil:
+		return wire.Refuse(wire.CodeNotFound, "%s is not listed", peer)
+	case m.State == wire.EnrolRevoked:
+		return wire.Refuse(wire.CodeRevoked, "%s was revoked", peer)
+	case m.State != wire.EnrolApproved:
+		return wire.Refuse(wire.CodeForbidden, "%s is %s", peer, stateName(m.State))
+	case peer.Key == nil || !bytes.Equal(m.Key, fingerprint(peer.Key)):
+		return wire.Refuse(wire.CodeForbidden, "%s is listed with another key", peer)
+	}
+	return nil
+}
+
+// NodeKnown reports whether the register has a record of a node of this site, even a revoked one.
+func NodeKnown(l *ledger.Handle, site identity.Site, node string) (bool, error) {
+	m, err := readMember(l, wire.PurposeNode, site, node)
+	return m != nil, err
+}
+
+// NodeRevoked reports whether a node of this site was revoked and its name has not been reused since.
+func NodeRevoked(l *ledger.Handle, site identity.Site, node string) (bool, error) {
+	m, err := readMember(l, wire.PurposeNode, site, node)
+	return m.GetState() == wire.EnrolRevoked, err
+}
+
+// Starts returns how many times a node of this site has started, according to this replica. Starts of another machine
+// that had the same name earlier do not count: a replica that is catching up may still list that machine.
+func Starts(l *ledger.Handle, node identity.Peer) (uint64, error) {
+	m, err := readMember(l, wire.PurposeNode, node.Site, node.Node)
+	if err != nil || node.Key == nil || !bytes.Equal(m.GetKey(), fingerprint(node.Key)) {
+		return 0, err
+	}
+	return m.GetStarts(), nil
+}
+
+// CheckChild returns nil if peer is a node of an approved child and presents the enrolled site key.
+func CheckChild(l *ledger.Handle, peer identity.Peer) error {
+	m, err := readMember(l, wire.PurposeSite, peer.Site, "")
+	switch {
+	case err != nil:
+		return err
+	case m == nil:
+		return wire.Refuse(wire.CodeForbidden, "%s is not a child of this site", peer.Site)
+	case m.State == wire.EnrolRevoked:
+		return wire.Refuse(wire.CodeRevoked, "%s was revoked", peer.Site)
+	case m.State != wire.EnrolApproved:
+		return wire.Refuse(wire.CodeForbidden, "%s is %s", peer.Site, stateName(m.State))
+	// Chain[0] is the node's certificate, and Chain[1] is the certificate of its site.
+	case len(peer.Chain) < 2 || !bytes.Equal(fingerprint(peer.Chain[1].PublicKey()), m.Key):
+		return wire.Refuse(wire.CodeForbidden, "%s comes with %w", peer, ErrOtherKey)
+	}
+	return nil
+}
+
+// CheckRenewer returns nil if peer may request the topology document or a renewal of its site's certificate. It must be
+// a node of a child, or of a child that was moved away, and present the stored site key or the previous one. Its
+// certificates may have expired.
+func CheckRenewer(l *ledger.Handle, peer identity.Peer) error {
+	m, err := readMember(l, wire.PurposeSite, peer.Site, "")
+	switch {
+	case err != nil:
+		return err
+	case m.GetState() == wire.EnrolRevoked:
+		return wire.Refuse(wire.CodeRevoked, "%s was revoked", peer.Site)
+	case m.GetState() != wire.EnrolApproved && m.GetState() != wire.EnrolMoved || len(peer.Chain) < 2:
+		return wire.Refuse(wire.CodeForbidden, "%s is not an approved child of this site", peer.Site)
+	}
+	if key := fingerprint(peer.Chain[1].PublicKey()); !bytes.Equal(key, m.Key) && !bytes.Equal(key, m.Previous) {
+		return wire.Refuse(wire.CodeForbidden, "%s comes with %w", peer, ErrOtherKey)
+	}
+	return nil
+}
+
+// CheckAncestor returns nil if peer is a node of a site above, unless it presents a site key that has been replaced. A
+// node that was removed from that site still knows the old key, but no site certifies that key again, so the newest
+// certificate seen decides.
+func CheckAncestor(l *ledger.Handle, topo *topology.Document, here identity.Site, peer identity.Peer) error {
+	parent, err := readParent(l)
+	if err != nil {
+		return err
+	}
+	// newest is the latest known key of the peer's site, and Certified is the Unix time of its certificate. It comes
+	// from the site's Station entry in the topology document or, if that is not more recent, from this site's record of
+	// its parent.
+	isParent, newest := parent.GetSite() == string(peer.Site), topo.Station(peer.Site)
+	// Any site other than the parent must be allowed to relay this site's data, now or in the past.
+	if !isParent && !topo.EverCarried(peer.Site, here) {
+		return wire.Refuse(wire.CodeForbidden, "%s is not above %s", peer.Site, here)
+	}
+	if isParent && parent.Certified >= newest.Certified {
+		newest.Key = parent.SiteKey
+		newest.Certified = parent.Certified
+	}
+	if len(newest.Key) == 0 || len(peer.Chain) < 2 {
+		return nil
+	}
+	if siteCert := peer.Chain[1]; !bytes.Equal(fingerprint(siteCert.PublicKey()), newest.Key) &&
+		siteCert.NotBefore().Unix() <= newest.Certified {
+		return wire.Refuse(wire.CodeRevoked, "%s comes with a key that %s has replaced", peer, peer.Site)
+	}
+	return nil
+}
+
+// RecordParentKey stores in p the site key that a node of the parent presented, if its certificate is newer than the
+// recorded one.
+func RecordParentKey(p *wire.Parent, node identity.Peer) {
+	if len(node.Chain) < 2 || string(node.Site) != p.GetSite() {
+		return
+	}
+	if siteCert := node.Chain[1]; siteCert.NotBefore().Unix() > p.Certified {
+		p.SiteKey, p.Certified = fingerprint(siteCert.PublicKey()), siteCert.NotBefore().Unix()
+	}
+}
+
+// NodeKeys returns the key fingerprints of this site's approved nodes, by node name.
+func NodeKeys(l *ledger.Handle) (map[string]gmcrypto.Fingerprint, error) {
+	nodes, err := readMembers(l, wire.PurposeNode)
+	keys := map[string]gmcrypto.Fingerprint{}
+	for _, m := range nodes {
+		if m.State == wire.EnrolApproved && len(m.Key) == wire.DigestBytes {
+			keys[m.Node] = gmcrypto.Fingerprint(m.Key)
+		}
+	}
+	return keys, err
+}

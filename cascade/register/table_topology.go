@@ -1,0 +1,165 @@
+package register
+
+import (
+	"bytes"
+	"cmp"
+	"time"
+
+	"go.etcd.io/bbolt"
+	"google.golang.org/protobuf/proto"
+
+	"fengsui/cascade/wire"
+	"fengsui/federation/ledger"
+	"fengsui/federation/topology"
+	"fengsui/gmcrypto/identity"
+)
+
+// isNewerTopology reports whether a supersedes b. A CommandChart is the stored form of a topology document, and Rooted
+// is the date of the root certificate that signed it. That date is compared first, so a stolen key of an earlier root
+// cannot override its successor by using a high version.
+func isNewerTopology(a, b *wire.CommandChart) bool {
+	return cmp.Or(cmp.Compare(a.GetRooted(), b.GetRooted()), cmp.Compare(a.GetVersion(), b.GetVersion())) > 0
+}
+
+// applyTopology stores a newer topology document, and updates the site's children to match it in the same transaction.
+func applyTopology(b *bbolt.Bucket, at time.Time, cmd *wire.CommandChart) (*wire.Outcome, error) {
+	topo, err := topology.Parse(cmd.GetChart().GetBody())
+	if err != nil {
+		return nil, err
+	}
+	current := &wire.CommandChart{}
+	if _, err := get(b, keyTopology, current); err != nil {
+		return nil, err
+	}
+	if proto.Equal(cmd, current) {
+		return &wire.Outcome{Code: wire.CodeDuplicate}, nil
+	}
+	if !isNewerTopology(cmd, current) {
+		return refusal(wire.CodeStaleVersion, "the chart is at version %d here", current.GetVersion()), nil
+	}
+	members, err := Members(b, wire.PurposeSite)
+	if err != nil {
+		return nil, err
+	}
+	here := identity.Site(cmd.GetSite())
+	// Add a member for each unknown site that the document allows to connect here. The next loop sets its final state.
+	for _, site := range topo.Sites() {
+		if topo.RoleOf(here, site) != "" && b.Get(memberKey(wire.PurposeSite, string(site), "")) == nil {
+			members = append(members, &wire.Member{
+				Purpose: wire.PurposeSite,
+				Site:    string(site),
+				Name:    topo.Place(site).Name,
+				State:   wire.EnrolMoved,
+				AskedAt: at.UnixNano(),
+			})
+		}
+	}
+	for _, m := range members {
+		before := m.State
+		updateMemberFromTopology(m, topo, here)
+		if m.State != before {
+			m.DecidedAt = at.UnixNano()
+			m.DecidedBy = string(topo.Top)
+			if m.GetLink().GetOnline() {
+				m.Link.Online = false
+				m.Link.Since = at.UnixNano()
+			}
+		}
+		if err := put(b, memberKey(wire.PurposeSite, m.Site, ""), m); err != nil {
+			return nil, err
+		}
+	}
+	return &wire.Outcome{Code: wire.CodeOK}, put(b, keyTopology, cmd)
+}
+
+// updateMemberFromTopology updates a member to match the topology document. A parent's own record of a key takes
+// precedence over the document, as does any site's revocation of a key.
+func updateMemberFromTopology(m *wire.Member, topo *topology.Document, here identity.Site) {
+	site := identity.Site(m.Site)
+	place := topo.Place(site)
+	// role is this site's role for the member, such as parent or backup. It is empty if the member may not connect
+	// here. place.Parent is empty if the document does not reposition the member.
+	role := topo.RoleOf(here, site)
+	sameKey := bytes.Equal(m.Key, place.Key)
+	switch {
+	// A pending, rejected or revoked member stays unchanged, unless the document gives it another key and this site has
+	// a role other than parent.
+	case m.State != wire.EnrolApproved && m.State != wire.EnrolMoved &&
+		(sameKey || len(place.Key) == 0 || role == "" || role == topology.Parent):
+	// The member may not connect here, or it never enrolled here and the document no longer places it here.
+	case role == "" || place.Parent == "" && len(m.InviteId) == 0:
+		m.State = wire.EnrolMoved
+		m.Standby = false
+		m.Reason = "its parent is " + cmp.Or(string(place.Parent), "another")
+	// The document retires the site, and names its current or previous key.
+	case place.Retired && (sameKey || bytes.Equal(m.Previous, place.Key)):
+		m.State = wire.EnrolRevoked
+		m.Reason = "retired"
+	// The member is already a regular child, so this site's own record stands.
+	case role == topology.Parent && m.State == wire.EnrolApproved && !m.Standby:
+	case place.Parent == "": // back at the parent where it enrolled
+		m.State = wire.EnrolApproved
+		m.Standby = false
+		m.Reason = ""
+	// The member's parent attests no key for it, so it cannot be authenticated.
+	case len(place.Key) == 0:
+		m.State = wire.EnrolMoved
+		m.Key = nil
+		m.Previous = nil
+		m.Reason = string(place.Parent) + " does not vouch for it"
+	// Admit the member with the document's key. Standby means that it may connect here although another site is its
+	// parent.
+	default:
+		if !sameKey {
+			m.Key = place.Key
+			m.Previous = nil
+			m.Request = nil
+			m.Chain = nil
+		}
+		m.State = wire.EnrolApproved
+		m.Standby = role != topology.Parent
+		m.Reason = ""
+	}
+}
+
+// storedTopology parses the stored topology document. It returns nil if there is none.
+func storedTopology(b *bbolt.Bucket) (*topology.Document, error) {
+	if b == nil {
+		return nil, nil
+	}
+	current := &wire.CommandChart{}
+	if found, err := get(b, keyTopology, current); err != nil || !found {
+		return nil, err
+	}
+	return topology.Parse(current.GetChart().GetBody())
+}
+
+// parsedTopology is a topology document with the bytes that it was parsed from.
+type parsedTopology struct {
+	stored []byte
+	topo   *topology.Document
+}
+
+// storedTopology returns the stored topology document, and parses it again only if its bytes have changed.
+func (t *Table) storedTopology(b *bbolt.Bucket) (*topology.Document, error) {
+	stored := b.Get(keyTopology)
+	if last := t.topologyCache.Load(); last != nil && bytes.Equal(last.stored, stored) {
+		return last.topo, nil
+	}
+	topo, err := storedTopology(b)
+	if err == nil {
+		t.topologyCache.Store(&parsedTopology{bytes.Clone(stored), topo})
+	}
+	return topo, err
+}
+
+// readTopologyRecord returns the stored form of the topology document, which is empty if there is none.
+func readTopologyRecord(l *ledger.Handle) (*wire.CommandChart, error) {
+	current := &wire.CommandChart{}
+	return current, l.View(func(b *bbolt.Bucket) (err error) {
+		if b != nil {
+			_, err = get(b, keyTopology, current)
+		}
+		return err
+	})
+}

@@ -1,0 +1,155 @@
+package upload
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"fengsui/cascade/journal"
+	"fengsui/cascade/wire"
+	"fengsui/gmcrypto/identity"
+)
+
+// usageDecayBytes is the usage of one child above which the usage counts of all children are halved.
+const usageDecayBytes = 16 << 20
+
+// chargeChild adds uploaded bytes to a child's usage.
+func (s *session) chargeChild(child identity.Site, bytes int) {
+	if s.usage == nil {
+		s.usage = map[identity.Site]int{}
+	}
+	s.usage[child] += bytes
+	if s.usage[child] > usageDecayBytes {
+		for c := range s.usage {
+			s.usage[c] /= 2
+		}
+	}
+}
+
+// sendFairShare prevents head-of-line blocking between children. The session's cursors send the journal in order of
+// position, so one child's bulk would delay every later record. While the backlog exceeds the window, the children that
+// have sent the least continue their own streams out of order. The cursors later find these batches already delivered.
+func (s *session) sendFairShare() (progressed bool, err error) {
+	s.mu.Lock()
+	windowFull := s.windowFull
+	s.windowFull = false
+	s.mu.Unlock()
+	if !windowFull {
+		return false, nil
+	}
+	if err := s.startNewestCursor(); err != nil {
+		return false, err
+	}
+	states, err := readStreamStates(s.cfg.Ledger, s.class)
+	if err != nil {
+		return false, err
+	}
+	var p sendPlan
+	for _, stream := range s.starvedStreams(&p, states) {
+		if err := s.continueStream(&p, stream); err != nil {
+			return false, err
+		}
+	}
+	return p.progressed, s.writePlan(p)
+}
+
+// starvedStreams lists the streams that have something to send, except those of the child with the highest usage,
+// ordered by lowest usage first. Streams that the parent has not heard of are added to p for a hello.
+func (s *session) starvedStreams(p *sendPlan, states []*journal.StreamState) (list []*streamState) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	maxUsage := 0
+	for _, n := range s.usage {
+		maxUsage = max(maxUsage, n)
+	}
+	for _, state := range states {
+		// Lane is the stream's ID. Ends lists the branches (unbroken ranges of the stream's hash chain) that this site
+		// holds.
+		stream := s.streams[state.Lane]
+		if stream == nil {
+			p.newStreams = append(p.newStreams, s.addStream(state.Lane))
+			continue
+		}
+		if stream.phase == phaseReady && state.Ends.Last() > stream.parentEnds.Last() &&
+			s.usage[stream.child] < maxUsage {
+			list = append(list, stream)
+		}
+	}
+	slices.SortStableFunc(list, func(a, b *streamState) int { return cmp.Compare(s.usage[a.child], s.usage[b.child]) })
+	return list
+}
+
+// continueStream plans the batches that follow the parent's end of a stream, until the window is full or the stream's
+// child has the highest usage.
+func (s *session) continueStream(p *sendPlan, stream *streamState) error {
+	for {
+		s.mu.Lock()
+		end, ok := stream.resumePoint()
+		maxUsage := 0
+		for _, n := range s.usage {
+			maxUsage = max(maxUsage, n)
+		}
+		ok = ok && stream.phase == phaseReady && s.windowHasSpace(sourceFairShare) && s.usage[stream.child] < maxUsage
+		s.mu.Unlock()
+		if !ok {
+			return nil
+		}
+		entry, err := readFollowing(s.cfg.Ledger, stream.Lane, end)
+		if err != nil || entry == nil {
+			return err
+		}
+		s.mu.Lock()
+		// Stop if the receive goroutine changed the stream while mu was released.
+		if current, ok := stream.resumePoint(); !ok || current != end || stream.phase != phaseReady {
+			s.mu.Unlock()
+			return nil
+		}
+		full, err := s.planEntry(p, entry, sourceFairShare, map[journal.Stream]journal.Ends{})
+		after, _ := stream.resumePoint()
+		advanced := err == nil && !full && after != end
+		p.progressed = p.progressed || advanced
+		s.mu.Unlock()
+		if !advanced {
+			return err
+		}
+	}
+}
+
+// resumePoint returns the newest branch end at the parent that is also in our own chain. Its sequence number is 0 while
+// the parent holds nothing. ok is false if the parent holds later records that are not in our chain.
+func (s *streamState) resumePoint() (p chainPoint, ok bool) {
+	for _, branch := range s.parentEnds {
+		// Last is the branch's last sequence number, and After is the chain's hash after that record.
+		if s.ownHeads[branch.After] && branch.Last > p.seq {
+			p = chainPoint{branch.Last, branch.After}
+		}
+	}
+	return p, len(s.parentEnds) == 0 || p.seq == s.parentEnds.Last()
+}
+
+// The window holds about as many bytes as the link carries in maxQueueDelay. A newly committed record therefore waits
+// no longer than that, however slow the link is.
+const (
+	initialWindowBytes = 64 << 10
+	maxQueueDelay      = time.Second
+)
+
+// pacer adapts the send window to the capacity of the link.
+type pacer struct {
+	window      int           // bytes that may be in flight
+	helloSentAt time.Time     // when the session's first hello was sent
+	baseRTT     time.Duration // round-trip time of that hello: the latency of the idle link
+	shrunkAt    uint64        // number of the last batch planned when the window last shrank
+}
+
+// onAck adjusts the window after a batch is acknowledged. last is the number of the last batch sent. A long queueing
+// delay halves the window, at most once for the batches then in flight. A short delay grows it.
+func (p *pacer) onAck(batch *sentBatch, last uint64) {
+	switch waited := time.Since(batch.at) - p.baseRTT; {
+	case waited > maxQueueDelay && batch.number > p.shrunkAt:
+		p.window = max(p.window/2, yieldBytes)
+		p.shrunkAt = last
+	case waited < maxQueueDelay/2:
+		p.window = min(p.window+batch.bytes, wire.WindowBytes)
+	}
+}

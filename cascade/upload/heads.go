@@ -1,0 +1,192 @@
+package upload
+
+import (
+	"fmt"
+	"time"
+
+	"fengsui/cascade/journal"
+	"fengsui/cascade/wire"
+	"fengsui/federation/topology"
+)
+
+// A head is the hash of a stream's chain up to some record. A signed head covers all records before it, so one head
+// serves many batches. A head is sent when a stream becomes idle, and periodically while it is active. The parent
+// replies with a receipt.
+const (
+	headIdleDelay      = time.Second
+	headActiveInterval = 10 * time.Second
+	maxHeadsPerRound   = 64 // streams handled at once
+)
+
+// headProgress tracks which signed heads of a stream have been sent to the parent.
+type headProgress struct {
+	seq            uint64 // sequence number of the last head sent
+	seen           uint64 // last delivered sequence number at the previous check
+	lastDueAt      time.Time
+	awaitingOrigin bool // the origin has signed nothing newer; check again when the ledger changes
+}
+
+// hasUnsentHeads reports whether the parent holds records for which it has not been sent a signed head.
+func (s *session) hasUnsentHeads() bool {
+	for _, stream := range s.streams {
+		if stream.phase != phaseRefused && !stream.heads.awaitingOrigin && stream.delivered.Last() > stream.heads.seq {
+			return true
+		}
+	}
+	return false
+}
+
+// resumeHeadChecks makes all streams check again for heads that their origins have signed.
+func (s *session) resumeHeadChecks() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, stream := range s.streams {
+		stream.heads.awaitingOrigin = false
+	}
+}
+
+// sendHeadsIfDue sends pending heads every headIdleDelay, however busy the session is.
+func (s *session) sendHeadsIfDue() error {
+	if !s.headsDue.IsZero() {
+		if time.Now().Before(s.headsDue) {
+			return nil
+		}
+		s.headsDue = time.Time{}
+		if err := s.sendHeads(); err != nil {
+			return err
+		}
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.hasUnsentHeads() {
+		s.headsDue = time.Now().Add(headIdleDelay)
+	}
+	return nil
+}
+
+// sendHeads sends the signed heads of streams that have become idle or have been active for long. This site signs the
+// heads of its own streams and relays the others unchanged.
+func (s *session) sendHeads() error {
+	now := time.Now()
+	var due []journal.Statement
+	s.mu.Lock()
+	for _, stream := range s.streams {
+		last := stream.delivered.Last()
+		// Skip the stream if this round is full, the parent refuses the stream, its origin has signed nothing newer, or
+		// the head of its last delivered record has already been sent.
+		if len(due) == maxHeadsPerRound || stream.phase == phaseRefused || stream.heads.awaitingOrigin ||
+			last <= stream.heads.seq {
+			continue
+		}
+		idle := stream.heads.seen == last
+		stream.heads.seen = last
+		if !idle && now.Sub(stream.heads.lastDueAt) < headActiveInterval {
+			continue
+		}
+		stream.heads.lastDueAt = now
+		if stream.Origin == s.cfg.Origin {
+			stream.heads.seq = last
+		}
+		for _, branch := range stream.delivered {
+			// The head to send is the chain's hash (After) at the end of the newest delivered range. Lane is the
+			// stream's ID.
+			if branch.Last == last {
+				due = append(due, journal.Statement{
+					Kind: journal.StatementHead,
+					By:   s.cfg.Origin,
+					Lane: stream.Lane,
+					Seq:  last,
+					Head: branch.After,
+					At:   now.UnixNano(),
+				})
+				break
+			}
+		}
+	}
+	s.mu.Unlock()
+	for _, head := range due {
+		var signed *journal.Signed
+		var err error
+		if head.Origin == s.cfg.Origin {
+			signed, err = head.Sign(s.cfg.Signer)
+		} else if signed, err = readHead(s.cfg.Ledger, head.Lane); err == nil {
+			if s.isFromFormerRoot(signed) { // its origin signs it again after joining the current tree
+				signed = nil
+			}
+			if !s.claimRelayedHead(head.Lane, signed) {
+				continue
+			}
+		}
+		if err != nil {
+			return fmt.Errorf("submitting the head of stream %s: %w", head.Lane, err)
+		}
+		if err := s.conn.Write(&wire.UploadUp{
+			Body: &wire.UploadUp_Head{Head: &wire.Statement{Signed: signed.Encode()}},
+		}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// claimRelayedHead reports whether a head signed by the origin should be sent, and if so marks it as sent. The head
+// must be new to the parent, and the parent must hold all records before it.
+func (s *session) claimRelayedHead(id journal.Stream, signed *journal.Signed) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	stream := s.streams[id]
+	stream.heads.awaitingOrigin = signed == nil || signed.Seq < stream.delivered.Last()
+	if signed == nil || signed.Seq <= stream.heads.seq || signed.Seq > stream.delivered.Last() {
+		return false
+	}
+	stream.heads.seq = signed.Seq
+	return true
+}
+
+// verifyStatement decodes and verifies the parent's signed statement about a stream.
+func (s *session) verifyStatement(statement *wire.Statement, kind byte) (*journal.Signed, error) {
+	signed, err := journal.DecodeSigned(statement.GetSigned())
+	if err != nil {
+		return nil, wire.Refuse(wire.CodeMalformed, "a statement of the parent: %w", err)
+	}
+	if err := signed.Verify(s.cfg.Trust); err != nil {
+		return nil, wire.Refuse(wire.CodeSignature, "a statement of the parent about lane %s: %w", signed.Lane, err)
+	}
+	if signed.Kind != kind || !topology.Outranks(signed.By, s.cfg.Origin) {
+		return nil, wire.Refuse(wire.CodeMalformed, "a statement of kind %d by %s", signed.Kind, signed.By)
+	}
+	return signed, nil
+}
+
+// handleGrant verifies a grant, the parent's signed recognition of a stream's epoch, and queues it for storage.
+func (s *session) handleGrant(stream *streamState, statement *wire.Statement) error {
+	grant, err := s.verifyStatement(statement, journal.StatementGrant)
+	if err != nil {
+		return err
+	}
+	if grant.Origin != stream.Origin || grant.Epoch != stream.Epoch {
+		return wire.Refuse(wire.CodeMalformed, "a grant for %s/%d, asked for lane %s", grant.Origin, grant.Epoch,
+			stream.Lane)
+	}
+	s.unsaved = append(s.unsaved, grant)
+	return nil
+}
+
+// handleReceipt verifies the parent's receipt for a stream up to a head, and queues it for storage if that head is
+// ours.
+func (s *session) handleReceipt(statement *wire.Statement) error {
+	receipt, err := s.verifyStatement(statement, journal.StatementReceipt)
+	if err != nil {
+		return err
+	}
+	held, _, archived, err := readChainPoints(s.cfg.Ledger, receipt.Lane, []chainPoint{{receipt.Seq, receipt.Head}})
+	if err != nil {
+		return err
+	}
+	if !held[0] && !archived {
+		return wire.Refuse(wire.CodeConflict, "a receipt for a head of lane %s at %d that was never here", receipt.Lane,
+			receipt.Seq)
+	}
+	s.unsaved = append(s.unsaved, receipt)
+	return nil
+}

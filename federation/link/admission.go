@@ -1,0 +1,177 @@
+package link
+
+import (
+	"errors"
+	"time"
+
+	"fengsui/gmcrypto/identity"
+)
+
+// Revocation records that a peer does not admit this node, or no longer does.
+type Revocation struct {
+	By identity.Site
+	At time.Time
+}
+
+// Revoked returns the most recent revocation, or nil if a connection to that site has been established since.
+func (t *Transport) Revoked() *Revocation { return t.revokedBy.Load() }
+
+// noteRevoked records that a site rejected this node. clearRevoked removes the record when that site admits it again.
+func (t *Transport) noteRevoked(by identity.Site) {
+	t.revokedBy.Store(&Revocation{By: by, At: time.Now()})
+}
+
+func (t *Transport) clearRevoked(by identity.Site) {
+	if r := t.revokedBy.Load(); r != nil && r.By == by {
+		t.revokedBy.CompareAndSwap(r, nil)
+	}
+}
+
+// Renewed notifies the transport that this node's identity has changed. Existing connections with other sites are
+// retired: their open streams continue, but new streams use new connections.
+func (t *Transport) Renewed() {
+	t.renewals.Add(1)
+	conns, _ := t.registry.snapshot()
+	for _, c := range conns {
+		if c.isOtherSite {
+			c.retire()
+		}
+	}
+}
+
+// Readmit calls Verify and Admit again for every established connection and every stream that a peer has open, and ends
+// those that are no longer allowed. Call it whenever Admit's results may have changed. It also runs once a minute.
+func (t *Transport) Readmit() {
+	conns, _ := t.registry.snapshot()
+	t.readmit(conns)
+}
+
+func (t *Transport) readmit(conns []*conn) {
+	for _, c := range conns {
+		p, err := t.cfg.Verify(c.peer.Chain)
+		if err == nil && (p.Site != c.peer.Site || p.Node != c.peer.Node || p.Role != c.peer.Role) {
+			err = ErrUntrusted
+		}
+		if err == nil {
+			// Admitting KindLink means that the peer may be connected at all.
+			err = t.admit(p, KindLink)
+		}
+		if errors.Is(err, ErrNotReady) {
+			t.log.Info("link closed: this node must catch up first", "peer", c.name())
+			c.close(codeNotReady)
+			continue
+		}
+		if err != nil {
+			t.stats.revoked.Add(1)
+			t.log.Warn("link closed: the peer is no longer authorized", "peer", c.name(), "err", err)
+			c.close(codeRevoked)
+			continue
+		}
+		for _, s := range c.servedStreams() {
+			if err := t.admit(p, s.kind); err != nil {
+				t.stats.revoked.Add(1)
+				t.log.Warn("stream closed: the peer is no longer authorized to use it", "peer", c.name(),
+					"kind", s.kind, "err", err)
+				s.reset(streamKindRefused)
+			}
+		}
+	}
+}
+
+// admissionError returns the handshake error for a peer that Config.Admit rejects, or cannot admit yet.
+func admissionError(err error) *handshakeError {
+	if errors.Is(err, ErrNotReady) {
+		return &handshakeError{reasonBusy, codeNotReady, err}
+	}
+	return &handshakeError{reasonUntrusted, codeRevoked, err}
+}
+
+// servedStreams returns the streams that the peer opened and that are still being served.
+func (c *conn) servedStreams() []*Stream {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	list := make([]*Stream, 0, len(c.served))
+	for s := range c.served {
+		list = append(list, s)
+	}
+	return list
+}
+
+// admitStream tracks an accepted stream for Readmit, and then checks it with Config.Admit. In this order, a concurrent
+// change of permissions is seen by at least one of the two checks.
+func (c *conn) admitStream(s *Stream) error {
+	c.mu.Lock()
+	c.served[s] = struct{}{}
+	c.mu.Unlock()
+	return c.t.admit(c.peer, s.kind)
+}
+
+func (c *conn) untrackStream(s *Stream) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	delete(c.served, s)
+}
+
+// MarkInvitationVerified records that a peer with a self-signed certificate has proved that it holds an invitation.
+// This extends its connection's time limit from three seconds to ten minutes, so that it can wait for a decision. For
+// other peers it does nothing.
+func (s *Stream) MarkInvitationVerified() {
+	if s.conn.isSelfSigned() {
+		s.conn.t.registry.markInvitationVerified(s.conn).run()
+	}
+}
+
+// closeIfExpired closes the incoming connection of a self-signed peer once it has exceeded its time limit.
+func (c *conn) closeIfExpired(now time.Time) {
+	if !c.isSelfSigned() || c.dialed {
+		return
+	}
+	limit := uninvitedTimeout
+	if c.invitationVerified.Load() {
+		limit = invitedTimeout
+	}
+	if now.Sub(c.createdAt) > limit {
+		c.close(codeTimeout)
+	}
+}
+
+// evictSelfSignedLocked returns the action that makes space for c when a limit on self-signed peers is reached. It
+// closes the oldest such connection from c's address, or the oldest overall, so that idle connections cannot lock out
+// new peers. Peers with and without a verified invitation are counted separately.
+func (r *registry) evictSelfSignedLocked(c *conn) deferredActions {
+	var oldest, oldestSameIP *conn
+	total, sameIP := 0, 0
+	for o := range r.selfSigned {
+		if o == c || o.invitationVerified.Load() != c.invitationVerified.Load() {
+			continue
+		}
+		total++
+		if oldest == nil || o.createdAt.Before(oldest.createdAt) {
+			oldest = o
+		}
+		if o.ip != c.ip {
+			continue
+		}
+		sameIP++
+		if oldestSameIP == nil || o.createdAt.Before(oldestSameIP.createdAt) {
+			oldestSameIP = o
+		}
+	}
+	switch {
+	case !c.invitationVerified.Load() && sameIP >= uninvitedPerIPMax:
+		return deferredActions{func() { oldestSameIP.close(codeBusy) }}
+	case total >= selfSignedConnectionsMax:
+		return deferredActions{func() { oldest.close(codeBusy) }}
+	}
+	return nil
+}
+
+// markInvitationVerified moves a self-signed peer to the group of those with a verified invitation.
+func (r *registry) markInvitationVerified(c *conn) deferredActions {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if _, in := r.selfSigned[c]; !in || c.invitationVerified.Swap(true) {
+		return nil
+	}
+	return r.evictSelfSignedLocked(c)
+}

@@ -1,0 +1,236 @@
+package link
+
+import (
+	"context"
+	"errors"
+	"net"
+	"net/netip"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/quic-go/quic-go"
+)
+
+// errTooManyHandshakes refuses a connection before any work is done for it, or aborts one that is evicted.
+var errTooManyHandshakes = errors.New("too many unauthenticated connections")
+
+// handshakeLimiter limits the connections that are not authenticated yet. When there are too many, it evicts one from
+// the network prefix that has the most, so that a flood displaces only itself. Addresses from which a node connected
+// recently have a separate pool of the same size.
+type handshakeLimiter struct {
+	mu            sync.Mutex
+	pools         [2]map[*slot]struct{} // [0] for unknown addresses, [1] for known ones
+	openByNetwork map[netip.Prefix]int  // unreleased slots, including evicted ones, by /16 (IPv4) or /48 (IPv6)
+	total         int                   // sum of openByNetwork
+	known         knownAddrs
+}
+
+func newHandshakeLimiter() *handshakeLimiter {
+	return &handshakeLimiter{
+		pools:         [2]map[*slot]struct{}{{}, {}},
+		openByNetwork: map[netip.Prefix]int{},
+		known:         knownAddrs{lastSeen: map[netip.Addr]time.Time{}},
+	}
+}
+
+// slot is one connection's entry in the handshakeLimiter. It is stored in the connection's context.
+type slot struct {
+	start         time.Time
+	ip            netip.Addr
+	authenticated atomic.Bool // allows the receive windows to grow
+	release       func()      // frees the slot; idempotent
+
+	// abort aborts the handshake. It is nil until setAbort. abort and evicted are guarded by handshakeLimiter.mu.
+	abort   context.CancelCauseFunc
+	evicted bool
+}
+
+// slotKey is the context key of a connection's slot.
+type slotKey struct{}
+
+// slotOf returns the slot of a connection. Every connection of a Transport has one.
+func slotOf(q *quic.Conn) *slot {
+	if s, ok := q.Context().Value(slotKey{}).(*slot); ok {
+		return s
+	}
+	return &slot{release: func() {}}
+}
+
+// acquire takes a slot for a source address, or returns errTooManyHandshakes. evicted reports whether another
+// connection lost its slot.
+func (l *handshakeLimiter) acquire(ip netip.Addr) (s *slot, evicted bool, err error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	pool := l.pools[0]
+	if l.known.has(ip) {
+		pool = l.pools[1]
+	}
+	s = &slot{start: time.Now(), ip: ip}
+	// Index 1 selects the /16 (IPv4) or /48 (IPv6) by which openByNetwork counts.
+	network, err := ip.Prefix(prefixLengths(ip)[1])
+	if err != nil {
+		return nil, false, errTooManyHandshakes
+	}
+	var victim *slot
+	// Refuse the connection at the overall limit, or if its network holds a quarter of that limit. If only the
+	// address's share or the pool is full, try to evict another connection, and refuse if none can be evicted.
+	switch sameIP := slotsFromIP(pool, ip); {
+	case l.total >= unauthenticatedMax || l.openByNetwork[network] >= unauthenticatedMax/4:
+		return nil, false, errTooManyHandshakes
+	case len(sameIP) >= handshakesPerIPMax:
+		victim = oldestPastGrace(sameIP)
+	case len(pool) >= handshakesMax:
+		victim = pickVictim(pool, s)
+	}
+	if victim == nil && (len(pool) >= handshakesMax || len(slotsFromIP(pool, ip)) >= handshakesPerIPMax) {
+		return nil, false, errTooManyHandshakes
+	}
+	if victim != nil {
+		delete(pool, victim)
+		victim.evicted = true
+		if victim.abort != nil {
+			victim.abort(errTooManyHandshakes)
+		}
+	}
+	pool[s] = struct{}{}
+	l.openByNetwork[network]++
+	l.total++
+	var once sync.Once
+	s.release = func() {
+		once.Do(func() {
+			l.mu.Lock()
+			defer l.mu.Unlock()
+			delete(pool, s)
+			l.total--
+			l.openByNetwork[network]--
+			if l.openByNetwork[network] == 0 {
+				delete(l.openByNetwork, network)
+			}
+		})
+	}
+	return s, victim != nil, nil
+}
+
+// setAbort registers the function that aborts the handshake on eviction. It calls abort at once if the slot was already
+// evicted.
+func (l *handshakeLimiter) setAbort(s *slot, abort context.CancelCauseFunc) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	s.abort = abort
+	if s.evicted {
+		abort(errTooManyHandshakes)
+	}
+}
+
+func slotsFromIP(pool map[*slot]struct{}, ip netip.Addr) (list []*slot) {
+	for s := range pool {
+		if s.ip == ip {
+			list = append(list, s)
+		}
+	}
+	return list
+}
+
+// prefixLengths returns the prefix lengths by which addresses are grouped, from the largest network to the smallest.
+func prefixLengths(ip netip.Addr) [4]int {
+	if ip.Is4() {
+		return [4]int{8, 16, 24, 32}
+	}
+	return [4]int{32, 48, 56, 64}
+}
+
+// pickVictim selects the connection to evict for a new one, or returns nil. It finds the network with the most
+// connections, then the busiest subnet within it, and so on, and picks the oldest connection there. If that is the new
+// connection's own network, or one with no more connections than it, the victim must be older than handshakeGrace.
+// Otherwise many legitimate nodes could evict each other forever.
+func pickVictim(pool map[*slot]struct{}, incoming *slot) *slot {
+	candidates := []*slot{incoming}
+	for s := range pool {
+		candidates = append(candidates, s)
+	}
+	for level := range 4 {
+		networks := map[netip.Prefix][]*slot{}
+		busiest := netip.Prefix{}
+		for _, s := range candidates {
+			p, err := s.ip.Prefix(prefixLengths(s.ip)[level])
+			if err != nil {
+				return nil
+			}
+			networks[p] = append(networks[p], s)
+		}
+		// Find the busiest network. Of equally busy ones, take the one with the oldest connection.
+		for p, slots := range networks {
+			if n := len(networks[busiest]); len(slots) > n ||
+				len(slots) == n && oldest(slots).start.Before(oldest(networks[busiest]).start) {
+				busiest = p
+			}
+		}
+		own, err := incoming.ip.Prefix(prefixLengths(incoming.ip)[level])
+		candidates = networks[busiest]
+		switch {
+		case err != nil:
+			return nil
+		case own != busiest && len(networks[own]) < len(candidates):
+			return oldest(candidates) // busier than the new connection's network, so no grace period applies
+		case own != busiest:
+			return oldestPastGrace(candidates)
+		}
+	}
+	return oldestPastGrace(candidates)
+}
+
+func oldest(list []*slot) *slot {
+	first := list[0]
+	for _, s := range list {
+		if s.start.Before(first.start) {
+			first = s
+		}
+	}
+	return first
+}
+
+// oldestPastGrace returns the oldest slot in list if it is at least handshakeGrace old, and nil otherwise.
+func oldestPastGrace(list []*slot) *slot {
+	if s := oldest(list); time.Since(s.start) >= handshakeGrace {
+		return s
+	}
+	return nil
+}
+
+// needsAddressValidation reports whether a new connection from ip must first validate its address (QUIC Retry).
+func (l *handshakeLimiter) needsAddressValidation(ip netip.Addr) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.total >= handshakesRetryAbove ||
+		len(slotsFromIP(l.pools[0], ip))+len(slotsFromIP(l.pools[1], ip)) >= handshakesPerIPRetryAbove
+}
+
+// pendingCount returns the number of unauthenticated connections that hold a slot.
+func (l *handshakeLimiter) pendingCount() int {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return len(l.pools[0]) + len(l.pools[1])
+}
+
+// verifySourceAddress and connContext are the quic-go callbacks that apply the handshakeLimiter. Both are called for
+// each Initial packet of an unknown connection, before this package does any cryptography.
+func (t *Transport) verifySourceAddress(a net.Addr) bool {
+	if !t.limiter.needsAddressValidation(addrPortOf(a).Addr()) {
+		return false
+	}
+	t.stats.retries.Add(1)
+	return true
+}
+
+func (t *Transport) connContext(ctx context.Context, info *quic.ClientInfo) (context.Context, error) {
+	s, evicted, err := t.limiter.acquire(addrPortOf(info.RemoteAddr).Addr())
+	if evicted || err != nil {
+		t.stats.countFailure(reasonBusy)
+	}
+	if err != nil {
+		return nil, err
+	}
+	context.AfterFunc(ctx, s.release)
+	return context.WithValue(ctx, slotKey{}, s), nil
+}

@@ -1,0 +1,155 @@
+package archtest
+
+import (
+	"errors"
+	"fmt"
+	"go/ast"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// TestRequirementsNameWhatExists holds docs/requirements.md to the code: whatever is said to show a clause can be run.
+func TestRequirementsNameWhatExists(t *testing.T) {
+	namesTests(t, "docs/requirements.md")
+}
+
+// TestEveryRequirementStandsOnce keeps the count honest: each is shown, or open with a reason.
+func TestEveryRequirementStandsOnce(t *testing.T) {
+	const requirements = 249
+	text, err := os.ReadFile("docs/requirements.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	shown, open := clauseRows(text, "## Shown", "## Open"), clauseRows(text, "## Open", "## Found")
+	if total := fmt.Sprintf("Of %d requirements %d are shown.", requirements,
+		len(shown)); len(shown)+len(open) != requirements || !strings.Contains(string(text), total) {
+		t.Errorf("%d rows are shown and %d open; the page must have %d and say %q", len(shown), len(open),
+			requirements, total)
+	}
+	reason := regexp.MustCompile(`^(Not built|Not shipped|Not tested|Needs|By design|People's duty|A provider's duty)`)
+	for _, row := range open {
+		if !reason.MatchString(row[len(row)-1]) {
+			t.Errorf("%s is open, and its last cell does not match %s", row[0], reason)
+		}
+	}
+	rows, clauses := map[string]bool{}, map[string]bool{}
+	for _, row := range append(shown, open...) {
+		rows[row[0]] = true
+		for clause := range strings.SplitSeq(row[0], ", ") {
+			if clauses[clause] {
+				t.Errorf("%s stands twice", clause)
+			}
+			clauses[clause] = true
+		}
+	}
+	matrix, err := os.ReadFile("../shared/requirements.md")
+	if err != nil {
+		t.Logf("not compared with the matrix beside the repository: %v", err)
+	}
+	for _, row := range clauseRows(matrix, "## 1 ", "## 13 ") {
+		if !rows[row[0]] {
+			t.Errorf("%s has no row", row[0])
+		}
+	}
+}
+
+// TestEveryShownRequirementNamesATestThatCIRuns refuses a row that rests on a benchmark, a long run or the full browser
+// test alone.
+func TestEveryShownRequirementNamesATestThatCIRuns(t *testing.T) {
+	text, err := os.ReadFile("docs/requirements.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	runs, names := testsOfCI(t), regexp.MustCompile("`(Test\\w+|[\\w-]+\\.test\\.ts)`")
+	if !runs["TestSyslogSenders"] || runs["TestBenchPackets"] {
+		t.Fatal(".ci/run or .ci/skips.txt is misread")
+	}
+	for _, row := range clauseRows(text, "## Shown", "## Open") {
+		if !slices.ContainsFunc(names.FindAllStringSubmatch(row[len(row)-1], -1), func(m []string) bool {
+			return runs[m[1]]
+		}) {
+			t.Errorf("%s is shown by %s: name a test that .ci/run runs", row[0], row[len(row)-1])
+		}
+	}
+}
+
+// testsOfCI returns the names of the Go tests, and of the console's test files, that .ci/run runs.
+func testsOfCI(t *testing.T) map[string]bool {
+	t.Helper()
+	script, errScript := os.ReadFile(".ci/run")
+	skips, errSkips := os.ReadFile(".ci/skips.txt")
+	if err := errors.Join(errScript, errSkips); err != nil {
+		t.Fatal(err)
+	}
+	entries := regexp.MustCompile(`(?m)^([^#\s]\S*) +(Test\S*) +(\S+)`).FindAllStringSubmatch(string(skips), -1)
+	byHand := func(folder, test string) bool {
+		for _, e := range entries {
+			if matches, _ := path.Match(e[2], test); matches && e[1] == folder {
+				target, isMake := strings.CutPrefix(e[3], "make:")
+				called := regexp.MustCompile(`(?m)^[^#\n]*\bmake (\S+ )*` + regexp.QuoteMeta(target) + `( |$)`)
+				return strings.HasPrefix(e[3], "env:") || isMake && !called.Match(script)
+			}
+		}
+		return false
+	}
+	runs := map[string]bool{}
+	for _, s := range sources(t) {
+		for _, d := range s.file.Decls {
+			if fn, ok := d.(*ast.FuncDecl); ok && s.test && !byHand(path.Dir(s.path), fn.Name.Name) {
+				runs[fn.Name.Name] = true
+			}
+		}
+	}
+	if err := filepath.WalkDir("node/console/web/src", func(name string, _ fs.DirEntry, err error) error {
+		if strings.HasSuffix(name, ".test.ts") {
+			runs[filepath.Base(name)] = true
+		}
+		return err
+	}); err != nil {
+		t.Fatal(err)
+	}
+	return runs
+}
+
+// clauseRows returns the cells of each row that begins with a clause, between two headings.
+func clauseRows(text []byte, from, to string) (rows [][]string) {
+	_, part, _ := strings.Cut(string(text), from)
+	part, _, _ = strings.Cut(part, to)
+	for _, m := range regexp.MustCompile(`(?m)^\| ([A-Z]\d?-.*) \|$`).FindAllStringSubmatch(part, -1) {
+		rows = append(rows, strings.Split(m[1], " | "))
+	}
+	return rows
+}
+
+// namesTests returns a document, each of whose tests must exist.
+func namesTests(t *testing.T, file string) string {
+	t.Helper()
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	exists := map[string]bool{}
+	for _, s := range sources(t) {
+		for _, d := range s.file.Decls {
+			if fn, ok := d.(*ast.FuncDecl); ok && s.test {
+				exists[fn.Name.Name] = true
+			}
+		}
+	}
+	names := regexp.MustCompile("`(Test[A-Za-z0-9]+)`").FindAllStringSubmatch(string(text), -1)
+	if len(names) < 10 {
+		t.Fatalf("only %d tests are named", len(names))
+	}
+	for _, n := range names {
+		if !exists[n[1]] {
+			t.Errorf("%s names %s, which does not exist", file, n[1])
+		}
+	}
+	return string(text)
+}

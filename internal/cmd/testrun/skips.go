@@ -1,0 +1,50 @@
+package main
+
+import (
+	"fmt"
+	"path"
+	"strings"
+)
+
+// withoutRace is the runBy value of a test that skips itself under the race detector.
+const withoutRace = "norace"
+
+// allowedSkip is a line of .ci/skips.txt: tests that may skip, how they are run instead, and the reason.
+type allowedSkip struct{ pkg, pattern, runBy, reason string }
+
+type allowedSkips []allowedSkip
+
+func parseAllowedSkips(text string) (allowedSkips, error) {
+	var all allowedSkips
+	for i, line := range strings.Split(text, "\n") {
+		f := strings.Fields(line)
+		if len(f) == 0 || strings.HasPrefix(f[0], "#") {
+			continue
+		}
+		if len(f) < 4 {
+			return nil, fmt.Errorf("%s:%d: want a package, a test, how it is run, and why", allowedSkipsFile, i+1)
+		}
+		kind, arg, _ := strings.Cut(f[2], ":")
+		if f[2] != withoutRace && (arg == "" || kind != "make" && kind != "child" && kind != "env") {
+			return nil, fmt.Errorf("%s:%d: %q is none of make:TARGET, child:TEST, env:VARIABLE, %s", allowedSkipsFile,
+				i+1, f[2], withoutRace)
+		}
+		if _, err := path.Match(f[1], ""); err != nil {
+			return nil, fmt.Errorf("%s:%d: %w", allowedSkipsFile, i+1, err)
+		}
+		all = append(all, allowedSkip{path.Join("fengsui", f[0]), f[1], f[2], strings.Join(f[3:], " ")})
+	}
+	return all, nil
+}
+
+// find returns the entry for a test or for one of its parent tests, or nil.
+func (all allowedSkips) find(t testID) *allowedSkip {
+	for i, e := range all {
+		for name := t.name; e.pkg == t.pkg && name != "." && name != "/"; name = path.Dir(name) {
+			if ok, _ := path.Match(e.pattern, name); ok { // the pattern was checked
+				return &all[i]
+			}
+		}
+	}
+	return nil
+}

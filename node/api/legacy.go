@@ -1,0 +1,219 @@
+package api
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"io"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"fengsui/node/storage/eventstore/fieldquery"
+)
+
+// LegacyPrefix is the path prefix of the first release's routes. As in that release, they are served only on the local
+// socket.
+const LegacyPrefix = "/v1"
+
+// object is a JSON object that is being converted between the legacy and the current form.
+type object = map[string]any
+
+// legacyRoute is a route of the first release, served by the current route of the same name.
+type legacyRoute struct {
+	pattern  string
+	params   bool               // whether it reads URL parameters; other routes ignore them
+	request  func(object) error // converts the request body
+	response func(object)       // converts the response, or each line of it
+}
+
+func legacyRoutes() []legacyRoute {
+	return []legacyRoute{
+		{pattern: "GET /status"},
+		{pattern: "GET /health"},
+		{pattern: "GET /metrics"},
+		{pattern: "GET /topology", response: toLegacyTopology},
+		{pattern: "GET /enforcement"},
+		{pattern: "GET /ledger/balance", response: toLegacyBalance},
+		{pattern: "GET /invites"},
+		{pattern: "POST /invites"},
+		{pattern: "GET /sites"},
+		{pattern: "POST /sites/{site}/approve"},
+		{pattern: "POST /sites/{site}/reject"},
+		{pattern: "POST /sites/{site}/revoke"},
+		{pattern: "DELETE /nodes/{node}", params: true},
+		{pattern: "GET /policies"},
+		{pattern: "POST /policies", request: convertLegacyPolicy},
+		{pattern: "GET /policies/{kind}/{name}", params: true},
+		{pattern: "GET /policies/{kind}/{name}/status", params: true},
+		{pattern: "GET /alerts", params: true, response: toLegacyAlerts},
+		{pattern: "GET /alerts/tail", params: true, response: toLegacyAlert},
+		{pattern: "POST /query", request: convertLegacyQuery, response: toLegacyAlerts},
+		{pattern: "GET /replays"},
+		{pattern: "POST /replays"},
+		{pattern: "GET /replays/{id}", params: true},
+		{pattern: "DELETE /replays/{id}"},
+	}
+}
+
+// withLegacyRoutes serves the first release's routes, with their fields and meanings, by translating them for next.
+// Other requests pass through unchanged.
+func withLegacyRoutes(next http.Handler) http.Handler {
+	mux := http.NewServeMux()
+	paths := map[string]bool{}
+	for _, route := range legacyRoutes() {
+		method, path, _ := strings.Cut(route.pattern, " ")
+		mux.HandleFunc(method+" "+LegacyPrefix+path, func(w http.ResponseWriter, r *http.Request) {
+			route.serve(next, w, r)
+		})
+		paths[path] = true
+	}
+	for path := range paths {
+		mux.HandleFunc(LegacyPrefix+path, func(w http.ResponseWriter, r *http.Request) {
+			writeLegacyProblem(w, Problemf(CodeBadMethod, "", "%s does not take %s", r.URL.Path, r.Method))
+		})
+	}
+	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
+		writeLegacyProblem(w, Problemf(CodeNoSuchRoute, "later routes begin with "+Prefix, "no route %s", r.URL.Path))
+	})
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasPrefix(r.URL.Path, LegacyPrefix+"/") {
+			mux.ServeHTTP(w, r)
+		} else {
+			next.ServeHTTP(w, r)
+		}
+	})
+}
+
+func (l legacyRoute) serve(next http.Handler, w http.ResponseWriter, old *http.Request) {
+	r := old.Clone(old.Context())
+	r.URL.Path = Prefix + strings.TrimPrefix(r.URL.Path, LegacyPrefix)
+	r.URL.RawPath = ""
+	r.URL.RawQuery = ""
+	if old.URL.RawPath != "" {
+		r.URL.RawPath = Prefix + strings.TrimPrefix(old.URL.RawPath, LegacyPrefix)
+	}
+	r.Header.Del("Accept")
+	r.Header.Del("If-None-Match")
+	var err error
+	if l.params {
+		err = convertLegacyParams(r.URL, old.URL.Query())
+	}
+	if err == nil && r.Method == http.MethodPost {
+		err = l.convertBody(r)
+	}
+	if err != nil {
+		writeLegacyProblem(w, err)
+		return
+	}
+	out := &legacyWriter{ResponseWriter: w, convert: l.response}
+	next.ServeHTTP(out, r)
+	out.finish()
+}
+
+func convertLegacyParams(u *url.URL, q url.Values) error {
+	for name := range q {
+		// The first release ignored empty parameters, and took any value but "true" as false for the two booleans.
+		if v := q.Get(name); v == "" || (name == "newest" || name == "wait") && v != "true" {
+			q.Del(name)
+		}
+	}
+	if u.Path == RouteAlerts && q.Has("form") {
+		if form := q.Get("form"); form != "ids" {
+			return Problemf(CodeBadRequest, "", "form is %q, want ids or nothing", form)
+		}
+		u.Path = RouteAlertIDs
+		q.Del("form")
+	}
+	if q.Has("q") {
+		expr, err := convertLegacyExpr(q.Get("q"))
+		if err != nil {
+			return err
+		}
+		q.Set("q", expr)
+	}
+	u.RawQuery = q.Encode()
+	return nil
+}
+
+// convertLegacyExpr validates an expression and marks it as written in the field=value language.
+func convertLegacyExpr(source string) (string, error) {
+	e, err := fieldquery.Parse(source, time.Now())
+	if err != nil {
+		return "", Problemf(CodeBadRequest, "see: fengsui help query", "%v", err)
+	}
+	if e.MatchesAll() {
+		return "*", nil
+	}
+	return fieldquery.Mark(source), nil
+}
+
+// convertBody converts the request body to the current form. The first release accepted any content type, null for
+// omitted fields, and field names in any case.
+func (l legacyRoute) convertBody(r *http.Request) error {
+	d := json.NewDecoder(r.Body)
+	d.UseNumber()
+	var given object
+	err := d.Decode(&given)
+	if large, ok := errors.AsType[*http.MaxBytesError](err); ok {
+		return Problemf(CodeTooLarge, "", "the request is over %d bytes", large.Limit)
+	}
+	if err != nil {
+		return Problemf(CodeBadRequest, "", "read the request at byte %d: %v", d.InputOffset(), err)
+	}
+	if _, err := d.Token(); !errors.Is(err, io.EOF) {
+		return Problemf(CodeBadRequest, "", "read the request: more than one value")
+	}
+	body := object{}
+	for name, v := range given {
+		if v != nil {
+			body[strings.ToLower(name)] = v
+		}
+	}
+	if l.request != nil {
+		if err := l.request(body); err != nil {
+			return err
+		}
+	}
+	b, err := json.Marshal(body)
+	r.Body = io.NopCloser(bytes.NewReader(b))
+	r.ContentLength = int64(len(b))
+	r.TransferEncoding = nil
+	r.Header.Set("Content-Type", "application/json")
+	return err
+}
+
+// convertLegacyPolicy disables the checks before signing, which the first release did not have: it allows an empty
+// policy, one that shrinks, and one that this node would refuse. Each node reports whether it could apply the policy.
+func convertLegacyPolicy(body object) error {
+	body["empty"] = true
+	body["shrink"] = true
+	body["force"] = true
+	return nil
+}
+
+func convertLegacyQuery(body object) (err error) {
+	if source, ok := body["expr"].(string); ok || body["expr"] == nil {
+		body["expr"], err = convertLegacyExpr(source)
+	}
+	return err
+}
+
+// writeLegacyProblem responds with a problem in the first release's form.
+func writeLegacyProblem(w http.ResponseWriter, err error) {
+	p, ok := errors.AsType[*Problem](err)
+	if !ok {
+		p = Problemf(CodeInternal, "", "%v", err)
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.Header().Del("Content-Length")
+	w.WriteHeader(p.GetStatus())
+	_ = json.NewEncoder(w).Encode(legacyProblem{p.Code, p.Message, p.Hint}) // fails only if the caller has disconnected
+}
+
+type legacyProblem struct {
+	Code    Code   `json:"code"`
+	Message string `json:"message"`
+	Hint    string `json:"hint,omitempty"`
+}

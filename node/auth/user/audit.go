@@ -1,0 +1,195 @@
+package user
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"strings"
+	"time"
+)
+
+// AuditProofUsed is the audit text for the use of a one-time proof. It immediately precedes the entry for the login.
+const AuditProofUsed = "one-time proof used"
+
+// auditObject returns the name of an account in the audit trail. It uses the account number, because names are
+// encrypted.
+func auditObject(number uint32) string { return fmt.Sprintf("user %d", number) }
+
+// AuditNameResolver returns a function that maps an audit object to the user's name, or to "" if the object is not an
+// account. The function caches results, and is not safe for concurrent use.
+func (svc *Service) AuditNameResolver() func(object string) string {
+	names := map[uint32]string{}
+	return func(object string) string {
+		var n uint32
+		if _, err := fmt.Sscanf(object, "user %d", &n); err == nil && names[n] == "" {
+			a, _ := svc.Account(n) // a refused command may name an account that never existed
+			names[n] = strings.TrimSpace(a.Name + " " + a.FullName)
+		}
+		return names[n]
+	}
+}
+
+// DescribeCommand returns the audit object and the audit text for a command. Every replica stores these strings, so
+// they are part of the on-disk format and must never change. A body that cannot be decoded gets no text.
+func DescribeCommand(kind uint16, body, result []byte) (object, text string) {
+	var request struct{ Number uint32 }
+	_ = json.Unmarshal(body, &request) // a refused command has no result, but its body may name the account
+	if n := cmp.Or(decodeNumber(result), request.Number); n != 0 {
+		object = auditObject(n)
+	}
+	switch kind {
+	case KindAccount:
+		var c accountCommand
+		if json.Unmarshal(body, &c) == nil {
+			text = c.auditText()
+		}
+	case KindProof:
+		var c proofCommand
+		if json.Unmarshal(body, &c) == nil {
+			text = c.auditText()
+		}
+	case KindSession:
+		var c sessionCommand
+		switch {
+		case json.Unmarshal(body, &c) != nil:
+		case c.Renewed:
+			text = "session renewed"
+		case c.Begin != nil:
+			text = "logged in with " + c.Begin.Factors
+		case c.User != 0:
+			text = "all sessions ended"
+		default:
+			text = "logged out"
+		}
+	case KindLock:
+		var c lockCommand
+		switch {
+		case json.Unmarshal(body, &c) != nil:
+		case c.Until == 0:
+			text = "unlocked"
+		default:
+			text = fmt.Sprintf("locked until %s after %d failures", time.Unix(0, c.Until).UTC().Format(time.RFC3339),
+				c.Failures)
+		}
+	case KindToken:
+		var c tokenCommand
+		switch {
+		case json.Unmarshal(body, &c) != nil:
+		case c.Create != nil:
+			text = fmt.Sprintf("token %s made for %s", c.Create.Name, joinWithCommas(c.Create.Rights))
+		default:
+			text = "token ended"
+		}
+	case KindRules, KindDirectories:
+		var c settingCommand
+		if json.Unmarshal(body, &c) == nil {
+			text = c.AuditText
+		}
+	case KindGroup:
+		var c groupCommand
+		if json.Unmarshal(body, &c) == nil {
+			object, text = "group "+c.Group.Name, c.auditText()
+		}
+	case KindAdmission:
+		var c admissionCommand
+		if json.Unmarshal(body, &c) == nil {
+			object, text = "admission "+c.Admission.ID, c.auditText()
+		}
+	}
+	return object, text
+}
+
+func (r *Rules) auditText() string {
+	var parts []string
+	for _, n := range r.Bounds() {
+		parts = append(parts, fmt.Sprint(n.Name, " ", *n.Value))
+	}
+	return "login rules: " + joinWithCommas(parts) +
+		"; second person: " + cmp.Or(joinWithCommas(r.RequireApproval), "none")
+}
+
+func (c *groupCommand) auditText() string {
+	if c.Remove {
+		return "removed"
+	}
+	text := "roles " + cmp.Or(joinWithCommas(c.Group.Roles), "none")
+	if c.Group.External != "" {
+		text += "; members of " + c.Group.External
+	}
+	if len(c.Group.Networks) > 0 {
+		text += "; networks " + joinWithCommas(c.Group.Networks)
+	}
+	return text
+}
+
+func (c *admissionCommand) auditText() string {
+	if c.End {
+		return "ended"
+	}
+	a, who := &c.Admission, "one person of"
+	if a.Name == nil {
+		who = "delegated to"
+	}
+	return fmt.Sprintf("%s %s until %s, roles %s", who, a.Site, timeFromNanos(a.Until).Format(time.RFC3339),
+		joinWithCommas(a.Roles))
+}
+
+func (c *accountCommand) auditText() string {
+	var parts []string
+	if c.Number == 0 {
+		parts = append(parts, "account made")
+	}
+	if c.Roles != nil {
+		parts = append(parts, "roles "+cmp.Or(joinWithCommas(c.Roles), "none"))
+	}
+	if c.Groups != nil {
+		parts = append(parts, "groups "+cmp.Or(joinWithCommas(c.Groups), "none"))
+	}
+	if c.Source != "" {
+		parts = append(parts, "from "+c.Source)
+	}
+	if c.DisabledReason != nil && *c.DisabledReason != "" {
+		parts = append(parts, "stopped: "+*c.DisabledReason)
+	} else if c.DisabledReason != nil {
+		// The account was enabled again.
+		parts = append(parts, "goes on")
+	}
+	if c.Until != nil {
+		// The account's expiry time was changed.
+		parts = append(parts, "another end")
+	}
+	if len(parts) == 0 {
+		parts = []string{"name or unit changed"}
+	}
+	return strings.Join(parts, ", ")
+}
+
+func (c *proofCommand) auditText() string {
+	switch {
+	case c.Reset:
+		return "reset"
+	case c.Password != nil && c.MustChangePassword:
+		return "first password given"
+	case c.Password != nil:
+		return "password changed"
+	case c.Add != nil:
+		return "second factor added: " + c.Add.Kind
+	case c.RemoveFactorID != "":
+		return "second factor removed"
+	case c.Recovery != nil:
+		return "new recovery codes"
+	case c.SigningKey != nil:
+		return "signing key made"
+	case c.UsedRecoveryCode != nil:
+		return "recovery code used"
+	}
+	return AuditProofUsed
+}
+
+func joinWithCommas[T ~string](list []T) string {
+	words := make([]string, len(list))
+	for i, w := range list {
+		words[i] = string(w)
+	}
+	return strings.Join(words, ", ")
+}

@@ -1,0 +1,141 @@
+package user
+
+import (
+	"crypto/rand"
+	"errors"
+	"net/netip"
+	"sync"
+	"time"
+
+	"fengsui/node/auth/user/idp"
+	"fengsui/node/auth/user/passkey"
+)
+
+// ticketTTL is how long a user has to answer a challenge, such as the request for a second factor.
+const ticketTTL = 5 * time.Minute
+
+// linkTTL is how long a login link is valid.
+const linkTTL = time.Hour
+
+// challengeStore holds this node's unanswered login challenges, such as CAPTCHAs and requests for a second factor.
+type challengeStore struct {
+	mu      sync.Mutex
+	pending map[string]pendingChallenge
+}
+
+// purpose is the kind of a challenge. An ID is valid only for its own purpose.
+type purpose uint8
+
+const (
+	forCaptcha purpose = iota + 1
+	forFactor
+	forLink
+	forPasskey
+	forProvider
+)
+
+type pendingChallenge struct {
+	purpose purpose
+	from    netip.Prefix // the client's source, while the user is unknown
+	user    uint32       // the account number, once it is known
+	// the account's Epoch when the challenge was issued; it increases when the password or the roles change
+	epoch       uint32
+	answer      string // the CAPTCHA text
+	firstFactor string // the factor used in the first step
+	ceremony    *passkey.Ceremony
+	flow        *idp.Flow
+	until       time.Time
+}
+
+// maxChallenges limits all pending challenges; at the limit, new ones are refused until old ones end.
+// maxChallengesPerClient limits those of one source or user, whose oldest is evicted.
+const (
+	maxChallenges          = 1 << 14
+	maxChallengesPerClient = 64
+)
+
+// ErrBusy means that the node has reached its limit of logins in progress.
+var ErrBusy = errors.New("too many people are logging in: try again in a minute")
+
+// add stores a challenge under a new random ID, and returns the ID. It returns ErrBusy if the store is full.
+func (s *challengeStore) add(challenge pendingChallenge, now time.Time) (string, error) {
+	id := rand.Text()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.pending == nil {
+		s.pending = map[string]pendingChallenge{}
+	}
+	s.evictOldest(challenge.from, challenge.user)
+	if len(s.pending) >= maxChallenges {
+		for k, challenge := range s.pending {
+			if now.After(challenge.until) {
+				delete(s.pending, k)
+			}
+		}
+		if len(s.pending) >= maxChallenges {
+			return "", ErrBusy
+		}
+	}
+	challenge.until = now.Add(ticketTTL)
+	if challenge.purpose == forLink {
+		challenge.until = now.Add(linkTTL)
+	}
+	s.pending[id] = challenge
+	return id, nil
+}
+
+// evictOldest drops the oldest challenge of a source or user that has reached maxChallengesPerClient.
+func (s *challengeStore) evictOldest(from netip.Prefix, user uint32) {
+	n := 0
+	oldest := ""
+	until := time.Time{}
+	for k, challenge := range s.pending {
+		if challenge.from != from || challenge.user != user {
+			continue
+		}
+		n++
+		if oldest == "" || challenge.until.Before(until) {
+			oldest = k
+			until = challenge.until
+		}
+	}
+	if n >= maxChallengesPerClient {
+		delete(s.pending, oldest)
+	}
+}
+
+// redeem returns the challenge with the given ID, and reports whether it is still valid. It removes the challenge
+// unless keep is set.
+func (s *challengeStore) redeem(id string, now time.Time, keep bool) (pendingChallenge, bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	challenge, ok := s.pending[id]
+	if !keep {
+		delete(s.pending, id)
+	}
+	return challenge, ok && now.Before(challenge.until)
+}
+
+// NewCaptcha creates a CAPTCHA image, and stores its answer under the returned ID.
+func (svc *Service) NewCaptcha(from netip.Addr) (id string, png []byte, err error) {
+	text, png := drawCaptcha()
+	id, err = svc.challenges.add(pendingChallenge{purpose: forCaptcha, answer: text, from: sourcePrefix(from)},
+		time.Now())
+	return id, png, err
+}
+
+// accountForTicket returns the account that a ticket (the ID of a challenge for the second factor) or login link
+// belongs to. It consumes the ticket or link unless keep is set. A later change of the password or the roles
+// invalidates either.
+func (svc *Service) accountForTicket(id string, p purpose, keep bool) (*storedAccount, pendingChallenge, error) {
+	now := time.Now()
+	challenge, ok := svc.challenges.redeem(id, now, keep)
+	if !ok || challenge.purpose != p {
+		return nil, challenge, ErrNoSession
+	}
+	a, err := svc.loadAccount(challenge.user)
+	if err == nil && (a.Epoch != challenge.epoch || checkActive(a, now) != nil) {
+		return nil, challenge, ErrNoSession
+	}
+	return a, challenge, err
+}

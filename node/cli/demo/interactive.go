@@ -1,0 +1,257 @@
+package demo
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/node/api"
+	"fengsui/node/cli/demo/day"
+)
+
+const (
+	dayRules = "day" // name of the rule set
+	// mean time between simulated events: frequent enough to see, rare enough to be cheap
+	trafficInterval = 4 * time.Second
+)
+
+// trafficSite is a site with simulated traffic.
+type trafficSite struct {
+	*day.Site
+	node *Node
+}
+
+// runInteractive simulates an ordinary day and runs the commands typed on standard input, until ctx ends or a step
+// fails. It never returns nil.
+func (s *scenario) runInteractive(ctx context.Context) error {
+	adminURL, err := s.createAdmin(ctx)
+	if err != nil {
+		return err
+	}
+	// A whole province (--shape) gets no simulated day and no commands. It only keeps running.
+	if s.opts.Shape != (Shape{}) {
+		s.out.printf("Still running until Ctrl-C. Ask the province with --data %s, or open its console: %s",
+			s.lab.Nodes[0].Data, adminURL)
+		<-ctx.Done()
+		return context.Cause(ctx)
+	}
+	roleURLs, err := s.createRoleAccounts(ctx)
+	if err != nil {
+		return err
+	}
+	if err := s.setUpStaff(ctx); err != nil {
+		return err
+	}
+	if !s.opts.JSON { // a user can choose a password while the day's data loads; a program waits for all of it
+		s.printInstructions(adminURL, roleURLs)
+	}
+	sites, err := s.startDay(ctx)
+	if err == nil {
+		err = s.createCases(ctx, sites)
+	}
+	if err == nil && s.opts.JSON {
+		err = s.printSitesJSON(ctx, adminURL, roleURLs)
+	}
+	if err != nil {
+		return err
+	}
+	samplesDone := s.startSamples(ctx)
+	commands := readLines(ctx, s.opts.Stdin)
+	tick := time.NewTicker(trafficInterval)
+	defer tick.Stop()
+	for turn := 0; err == nil; turn++ {
+		select {
+		case <-ctx.Done():
+			err = context.Cause(ctx)
+		case outcome := <-samplesDone:
+			if ctx.Err() == nil {
+				s.reportSamples(outcome)
+			}
+		case line := <-commands:
+			s.printCommandResult(line, s.runCommand(ctx, line))
+		case now := <-tick.C:
+			tick.Reset(trafficInterval/2 + rand.N(trafficInterval))
+			site := sites[turn%len(sites)]
+			if err = s.feedTraces(ctx, site.node, site.RandomEpisode(now)); isTransient(err) {
+				err = nil
+			}
+		}
+	}
+	return err
+}
+
+// startDay adds the extra cities, and feeds them and the counties the traffic of the past day.
+func (s *scenario) startDay(ctx context.Context) (sites []trafficSite, err error) {
+	if _, err := s.lab.RunningNode(province).Client().IssuePolicy(ctx, api.PolicyRequest{
+		Kind: kindRules,
+		Name: dayRules,
+		Body: day.Rules(),
+	}); err != nil {
+		return nil, fmt.Errorf("issue the demo's rules: %w", err)
+	}
+	codes := append([]string{county, siblingCounty}, cities()[1:max(1, s.opts.Cities)]...)
+	for i, code := range codes {
+		// The first site is the busiest, with 33 events in its peak hour. Each further site has fewer.
+		site, err := s.startSiteDay(ctx, code, 3+60/float64(i+2))
+		if err != nil {
+			return nil, fmt.Errorf("start the simulated day at %s: %w", siteLabel(code), err)
+		}
+		sites = append(sites, site)
+	}
+	return sites, s.feedTraces(ctx, sites[0].node, sites[0].Breach(time.Now()))
+}
+
+func (s *scenario) startSiteDay(ctx context.Context, code string, peakEventsPerHour float64) (trafficSite, error) {
+	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
+	defer cancel()
+	if len(s.lab.Site(code)) == 0 {
+		if err := s.lab.addSite(ctx, code); err != nil {
+			return trafficSite{}, err
+		}
+	}
+	site := trafficSite{day.New(code, siteName(code), peakEventsPerHour), s.lab.Site(code)[0]}
+	if err := site.node.awaitPolicy(ctx, dayRules); err != nil {
+		return site, err
+	}
+	return site, s.feedTraces(ctx, site.node, site.PastDay(time.Now()))
+}
+
+// awaitPolicy waits until the node's detection has applied the named policy.
+func (n *Node) awaitPolicy(ctx context.Context, name string) error {
+	err := poll(ctx, func() (bool, error) {
+		st, err := n.Client().Status(ctx)
+		return slices.ContainsFunc(st.Detection.Documents, func(d api.AppliedDocument) bool {
+			return d.Name == name && d.State == "applied"
+		}), err
+	})
+	if err != nil {
+		return fmt.Errorf("wait for the policy %s: %w", name, err)
+	}
+	return nil
+}
+
+// feedTraces replays traffic at a node. For the county, it also delivers the logs.
+func (s *scenario) feedTraces(ctx context.Context, n *Node, t *day.Traces) error {
+	pcap := filepath.Join(s.lab.Dir, "day.pcap")
+	if err := os.WriteFile(pcap, t.Pcap(), 0o600); err != nil {
+		return fmt.Errorf("prepare the demo's traffic: %w", err)
+	}
+	// OwnTime dates the alerts by the capture's timestamps instead of the time of the replay.
+	if _, err := n.replay(ctx, api.ReplayRequest{Path: pcap, OwnTime: true}); err != nil || n.Site != county {
+		return err
+	}
+	return errors.Join(appendTo(s.lab.accessLog(), t.Access), n.sendSyslog(ctx, t.Syslog))
+}
+
+// replay runs a capture through the node's detection, and returns when its alerts are in the ledger.
+func (n *Node) replay(ctx context.Context, request api.ReplayRequest) (api.Replay, error) {
+	request.Wait = true
+	r, err := n.Client().StartReplay(ctx, request)
+	if err == nil && r.State != "done" {
+		err = errors.New(r.State + ": " + r.Error)
+	}
+	if err != nil {
+		return r, fmt.Errorf("replay the capture at %s: %w", n.Site, err)
+	}
+	return r, nil
+}
+
+// sendSyslog sends lines to the node's syslog input, if it has one that is listening.
+func (n *Node) sendSyslog(ctx context.Context, lines []byte) error {
+	st, err := n.Client().Status(ctx)
+	i := slices.IndexFunc(st.Inputs, func(in api.InputStatus) bool {
+		return in.Type == "syslog" && len(in.Listens) > 0
+	})
+	if i < 0 {
+		return err
+	}
+	conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", st.Inputs[i].Listens[0])
+	if err != nil {
+		return fmt.Errorf("send syslog to %s: %w", n.ID(), err)
+	}
+	_, err = conn.Write(lines)
+	return errors.Join(err, conn.Close())
+}
+
+// readLines returns a channel of the lines read from r. Its goroutine cannot be waited for, because a read from a
+// terminal cannot be interrupted.
+func readLines(ctx context.Context, r io.Reader) <-chan string {
+	lines := make(chan string)
+	if r == nil {
+		return lines
+	}
+	go func() {
+		for in := bufio.NewScanner(r); in.Scan(); {
+			select {
+			case lines <- strings.TrimSpace(in.Text()):
+			case <-ctx.Done():
+				return
+			}
+		}
+	}()
+	return lines
+}
+
+// runCommand runs a typed command, and returns when the sites show its effect. "cut SITE" breaks a site's link to its
+// parent, "mend SITE" restores it, and "attack SITE" replays the demo's capture there.
+func (s *scenario) runCommand(ctx context.Context, command string) error {
+	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
+	defer cancel()
+	verb, site, _ := strings.Cut(command, " ")
+	if relay := s.lab.Relays[site]; relay != nil {
+		switch verb {
+		case "cut":
+			relay.Cut()
+			return s.lab.awaitLinkOnBothSides(ctx, site, "offline")
+		case "mend":
+			relay.Heal()
+			return s.lab.awaitLinkOnBothSides(ctx, site, "online")
+		case "attack":
+			// Rebase shifts the packet times so that the capture starts now.
+			_, err := s.lab.Site(site)[0].replay(ctx, api.ReplayRequest{Path: s.pcap, Rebase: true})
+			return err
+		}
+	}
+	return fmt.Errorf("%q is not a command: write cut, mend or attack, and the code of a site below the province",
+		command)
+}
+
+func (s *scenario) printCommandResult(command string, err error) {
+	verb, site, _ := strings.Cut(command, " ")
+	switch {
+	case s.opts.JSON && err != nil:
+		s.out.writeJSON(map[string]any{"step": verb, "error": err.Error()})
+	case s.opts.JSON:
+		s.out.writeJSON(map[string]any{"step": verb, "site": site})
+	case err != nil:
+		s.out.note("%v", err)
+	default:
+		s.out.row(siteLabel(site), verb, "done")
+	}
+}
+
+// awaitLinkOnBothSides waits until a site's parent and every node of the site see their link in the state want.
+func (l *Lab) awaitLinkOnBothSides(ctx context.Context, site, want string) error {
+	if err := l.AwaitLink(ctx, parentOf(site), site, want); err != nil {
+		return err
+	}
+	return poll(ctx, func() (bool, error) {
+		for _, n := range l.Site(site) {
+			// A node is online if it has no disconnection time. Keep polling while any node differs from want.
+			if st, err := n.Client().Status(ctx); err != nil ||
+				st.Parent.DisconnectedSince.IsZero() != (want == "online") {
+				return false, err
+			}
+		}
+		return true, nil
+	})
+}

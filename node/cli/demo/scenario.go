@@ -1,0 +1,192 @@
+package demo
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+
+	"fengsui/node/api"
+)
+
+// scenario holds the state of one run of the demo.
+type scenario struct {
+	opts    Options
+	lab     *Lab
+	out     *printer
+	watcher *watcher
+	wg      sync.WaitGroup // background goroutines, such as alert tails
+	pcap    string
+	rules   []byte
+
+	mu            sync.Mutex
+	raised        uint64 // alert records that the replays wrote to the county's ledger
+	alertsPerPass int    // alert records from one replay of the capture
+
+	blocked []string // entries blocked in the county's kernel, as read back
+	// reconciledAlerts is the number of the county's alert records in the latest reconciliation of a site's streams.
+	reconciledAlerts uint64
+
+	closedIncident string // case number of the county's closed incident
+
+	summary Summary
+}
+
+type step struct {
+	name string
+	run  func(context.Context) error
+}
+
+// steps returns the steps that the options select. demoCtx lasts for the whole demo, unlike the context of a step.
+func (s *scenario) steps(demoCtx context.Context) []step {
+	if s.opts.Shape != (Shape{}) {
+		return s.provinceSteps()
+	}
+	withTimeout := func(f func(context.Context) error) func(context.Context) error {
+		return func(ctx context.Context) error {
+			ctx, cancel := context.WithTimeout(ctx, stepTimeout)
+			defer cancel()
+			return f(ctx)
+		}
+	}
+	if s.opts.Small {
+		buildTree := func(ctx context.Context) error { _, err := s.lab.BuildTree(ctx); return err }
+		return []step{
+			{"start", withTimeout(buildTree)},
+			{"policy", withTimeout(s.policy)},
+			{"block", withTimeout(s.block)},
+		}
+	}
+	return []step{
+		{"start", withTimeout(s.start)},
+		{"follow", withTimeout(func(ctx context.Context) error { return s.startTails(demoCtx, ctx) })},
+		{"policy", withTimeout(s.policy)},
+		{"alerts", withTimeout(s.alerts)},
+		{"logs", withTimeout(s.logs)},
+		{"block", withTimeout(s.block)},
+		{"cut", withTimeout(s.cutLink)},
+		{"heal", withTimeout(s.restoreLink)},
+		{"leader", withTimeout(s.killLeader)},
+		{"intel", withTimeout(s.shareIndicator)},
+		{"account", withTimeout(s.checkReconciliation)},
+	}
+}
+
+// start builds the tree of sites through the real registration.
+func (s *scenario) start(ctx context.Context) error {
+	s.out.beginStep("start", "起", "Eight nodes start, and earn their place in the tree", "建站：邀请、登记、审批、入网")
+	durations, err := s.lab.BuildTree(ctx)
+	if err != nil {
+		return err
+	}
+	sites := map[string]float64{}
+	for _, site := range []struct{ branch, code, what string }{
+		{"", province, "root of trust; three nodes vote"},
+		{"└ ", city, "invited, asked, approved by the province; three nodes vote"},
+		{"  ├ ", county, "invited, asked, approved by the city; sees traffic"},
+		{"  └ ", siblingCounty, "invited, asked, approved by the city"},
+	} {
+		s.out.row(site.branch+siteLabel(site.code), site.what, formatDuration(durations[site.code]))
+		sites[site.code] = ms(durations[site.code])
+	}
+	s.out.endStep(map[string]any{"processes": len(s.lab.Nodes), "dir": s.lab.Dir, "sites_ms": sites})
+	return nil
+}
+
+// startTails starts following the alerts of the three tiers for the rest of the demo, and returns when all three tails
+// are connected.
+func (s *scenario) startTails(demoCtx, ctx context.Context) error {
+	ready := make(chan struct{}, numTiers)
+	for tier, site := range []string{county, city, province} {
+		nodes := s.lab.Site(site)
+		// Begin with the last node, because the first is likely to be the leader, and the province's leader will be
+		// killed.
+		slices.Reverse(nodes)
+		s.wg.Go(func() { s.watcher.tail(demoCtx, tier, nodes, func() { ready <- struct{}{} }) })
+	}
+	for range numTiers {
+		select {
+		case <-ready:
+		case <-ctx.Done():
+			return fmt.Errorf("open the alert tails: %w", context.Cause(ctx))
+		}
+	}
+	return nil
+}
+
+// replay runs the capture through the county's detection passes times, each as a separate job with its own state. It
+// returns when all their alerts are in the county's ledger.
+func (s *scenario) replay(ctx context.Context, passes int, speed float64) (int, error) {
+	total := 0
+	for range passes {
+		r, err := s.lab.Site(county)[0].replay(ctx, api.ReplayRequest{Path: s.pcap, Speed: speed, Rebase: true})
+		if err != nil {
+			return total, err
+		}
+		s.mu.Lock()
+		s.raised += r.Alerts
+		s.mu.Unlock()
+		total += int(r.Alerts)
+	}
+	return total, nil
+}
+
+// countyAlertIDs returns the IDs of the county's alerts in a node's ledger.
+func (s *scenario) countyAlertIDs(ctx context.Context, n *Node) ([]api.AlertID, error) {
+	var out []api.AlertID
+	err := poll(ctx, func() (bool, error) {
+		var err error
+		out, err = n.Client().AllAlertIDs(ctx, api.AlertFilter{Origin: county})
+		return err == nil, err
+	})
+	if err != nil {
+		return nil, fmt.Errorf("read the ledger of %s: %w", n.ID(), err)
+	}
+	return out, nil
+}
+
+// awaitEqualLedgers waits until the county's records are at all three tiers, and compares the ledgers by record ID.
+func (s *scenario) awaitEqualLedgers(ctx context.Context) (ledgerComparison, error) {
+	own, err := s.countyAlertIDs(ctx, s.lab.Node(county+"/n1"))
+	if err != nil {
+		return ledgerComparison{}, err
+	}
+	for _, tier := range []int{tierCounty, tierCity, tierProvince} {
+		if err := s.watcher.wait(ctx, tier, len(own)); err != nil {
+			n, _ := s.watcher.count(tier)
+			return ledgerComparison{}, fmt.Errorf("wait for the county's %d records at %s, %d are there: %w", len(own),
+				[]string{county, city, province}[tier], n, err)
+		}
+	}
+	cityIDs, err := s.countyAlertIDs(ctx, s.lab.RunningNode(city))
+	if err != nil {
+		return ledgerComparison{}, err
+	}
+	provinceIDs, err := s.countyAlertIDs(ctx, s.lab.RunningNode(province))
+	if err != nil {
+		return ledgerComparison{}, err
+	}
+	diff := compareLedgers(own, cityIDs, provinceIDs)
+	s.mu.Lock()
+	raised := int(s.raised)
+	s.mu.Unlock()
+	// The county's own ledger must hold exactly the alerts that the replays raised.
+	if raised != diff.county {
+		diff.lost += max(0, raised-diff.county)
+		diff.duplicated += max(0, diff.county-raised)
+	}
+	// An alert that a tail delivered more than once at one tier is a duplicate too.
+	for _, tracked := range s.watcher.since(0) {
+		for _, n := range tracked.seenCount {
+			if n > 1 {
+				diff.duplicated++
+			}
+		}
+	}
+	if !diff.equal() {
+		return diff, fmt.Errorf(
+			"the ledgers differ: raised %d, county %d, city %d, province %d; %d lost, %d duplicated, %d unexpected",
+			raised, diff.county, diff.city, diff.province, diff.lost, diff.duplicated, diff.unexpected)
+	}
+	return diff, nil
+}

@@ -1,0 +1,210 @@
+package demo
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/node/api"
+)
+
+const (
+	replaySpeed    = 5 // speed factor for the shipped capture, which lasts about 20 s; others replay at full speed
+	maxAlertsShown = 6 // alerts printed individually
+	minBurstAlerts = 2000
+	maxBurstPasses = 200 // limits the replays of a capture with few alerts
+)
+
+// alerts replays the traffic at the county and follows the alerts to city and province.
+func (s *scenario) alerts(ctx context.Context) error {
+	s.out.beginStep("alerts", "烽", "Attacks in a county's traffic; the province knows", "烽火传警：县区发现，省市即知")
+	speed := float64(replaySpeed)
+	if s.opts.Pcap != "" {
+		speed = 0
+	}
+	shown := make(chan struct{})
+	showing, stop := context.WithCancel(ctx)
+	go func() { defer close(shown); s.printAlerts(showing) }() // stopped and waited for below
+	n, err := s.replay(ctx, 1, speed)
+	if err == nil && n == 0 {
+		err = errors.New("no alert: the rules match nothing in the capture")
+	}
+	if err == nil {
+		_, err = s.awaitEqualLedgers(ctx)
+	}
+	stop()
+	<-shown
+	if err != nil {
+		return err
+	}
+	s.alertsPerPass = n
+	var toCity, toProvince []time.Duration
+	for _, tracked := range s.watcher.since(0) {
+		if !tracked.alert.Detected.IsZero() {
+			toCity, toProvince = append(toCity, tracked.latency(tierCity)),
+				append(toProvince, tracked.latency(tierProvince))
+		}
+	}
+	s.summary.UpstreamP50, s.summary.UpstreamP99 = ms(quantile(toProvince, 0.5)), ms(quantile(toProvince, 0.99))
+	s.out.row(fmt.Sprintf("%d alerts", n), "from detection to the city's ledger, half of them within",
+		formatDuration(quantile(toCity, 0.5)))
+	s.out.row("", "from detection to the province's ledger, half of them within",
+		formatDuration(quantile(toProvince, 0.5)))
+	s.out.row("", "and ninety-nine of a hundred within", formatDuration(quantile(toProvince, 0.99)))
+	s.out.endStep(map[string]any{
+		"alerts": n, "city_ms_p50": ms(quantile(toCity, 0.5)), "city_ms_p99": ms(quantile(toCity, 0.99)),
+		"up_ms_p50": s.summary.UpstreamP50, "up_ms_p99": s.summary.UpstreamP99,
+	})
+	return nil
+}
+
+// printAlerts prints some alerts as they reach the province, one for each kind of attack.
+func (s *scenario) printAlerts(ctx context.Context) {
+	printed := map[string]bool{}
+	for len(printed) < maxAlertsShown {
+		_, changed := s.watcher.count(tierProvince)
+		for _, tracked := range s.watcher.since(0) {
+			// Print an alert only after it has reached both the city and the province, once per message, and up to the
+			// limit.
+			if tracked.seenCount[tierProvince] == 0 || tracked.seenCount[tierCity] == 0 || printed[tracked.alert.Msg] ||
+				len(printed) >= maxAlertsShown {
+				continue
+			}
+			printed[tracked.alert.Msg] = true
+			s.out.row(tracked.alert.SrcIP,
+				fmt.Sprintf("%s · city %s", tracked.alert.Msg, formatDuration(tracked.latency(tierCity))),
+				formatDuration(tracked.latency(tierProvince)))
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-changed:
+		}
+	}
+}
+
+// cutLink cuts the link between county and city, and checks that the county continues to work.
+func (s *scenario) cutLink(ctx context.Context) error {
+	s.out.beginStep("cut", "断", "The line between county and city is cut; the county goes on alone", "断链：县区自治，检测与封禁不停")
+	before, _ := s.watcher.count(tierCity)
+	s.lab.Relays[county].Cut()
+	began := time.Now()
+	// Replay the capture once, at full speed.
+	n, err := s.replay(ctx, 1, 0)
+	if err != nil {
+		return err
+	}
+	own, err := s.countyAlertIDs(ctx, s.lab.Node(county+"/n1"))
+	if err != nil {
+		return err
+	}
+	if seen, _ := s.watcher.count(tierCity); seen != before {
+		return fmt.Errorf("%d records arrived while the link was cut", seen-before)
+	}
+	s.summary.OfflineDetected = len(own) - before
+	s.out.row(siteLabel(county),
+		fmt.Sprintf("detects alone: %d alerts in its ledger, %d at the city", len(own), before),
+		fmt.Sprintf("+%d", s.summary.OfflineDetected))
+	if s.summary.OfflineDetected != n {
+		return fmt.Errorf("%d alerts were raised while cut off, %d are in the ledger", n, s.summary.OfflineDetected)
+	}
+	if len(s.blocked) > 0 {
+		kernel, err := s.blockedEntries(ctx, county+"/n1")
+		if err != nil {
+			return err
+		}
+		if !slices.Equal(kernel, s.blocked) {
+			return fmt.Errorf("the county enforces %v instead of %v", kernel, s.blocked)
+		}
+		s.out.row("", "enforces alone: the kernel, asked again, holds the same", fmt.Sprint(len(kernel)))
+	}
+	if err := s.lab.AwaitLink(ctx, city, county, "offline"); err != nil {
+		return err
+	}
+	offlineAfter := time.Since(began)
+	s.out.row(siteLabel(city), "marks "+siteLabel(county)+" offline", formatDuration(offlineAfter))
+	q, err := s.queryWhileCut(ctx)
+	if err != nil {
+		return err
+	}
+	s.out.endStep(map[string]any{
+		"offline_detected": s.summary.OfflineDetected,
+		"offline_seen_ms":  ms(offlineAfter),
+		"enforced":         len(s.blocked),
+		"query":            q,
+	})
+	return nil
+}
+
+// queryWhileCut queries the whole subtree while one county is offline.
+func (s *scenario) queryWhileCut(ctx context.Context) ([]api.SiteAnswer, error) {
+	r, err := s.lab.Node(province+"/n1").Client().Query(ctx, api.QueryRequest{
+		Expr:     "*",
+		Scope:    "subtree",
+		Deadline: 2 * time.Second,
+		Limit:    10,
+	})
+	if err != nil {
+		return nil, fmt.Errorf("query the subtree: %w", err)
+	}
+	slices.SortFunc(r.Sites, func(a, b api.SiteAnswer) int { return strings.Compare(a.Site, b.Site) })
+	sitesByStatus := map[string][]string{}
+	for _, a := range r.Sites {
+		sitesByStatus[a.Status] = append(sitesByStatus[a.Status], siteName(a.Site))
+	}
+	s.summary.Query = QuerySummary{len(sitesByStatus["answered"]), len(sitesByStatus["offline"])}
+	var parts []string
+	for _, status := range slices.Sorted(maps.Keys(sitesByStatus)) {
+		parts = append(parts, status+" "+strings.Join(sitesByStatus[status], " "))
+	}
+	what := strings.Join(parts, " · ")
+	s.out.row("query the subtree", what, formatDuration(r.Elapsed))
+	if r.Complete || s.summary.Query.Offline != 1 || s.summary.Query.Answered != 3 {
+		return nil, fmt.Errorf("query the subtree: %d answered, %d offline, complete %v; want 3, 1, false",
+			s.summary.Query.Answered, s.summary.Query.Offline, r.Complete)
+	}
+	return r.Sites, nil
+}
+
+// restoreLink restores the link and waits until all records have arrived.
+func (s *scenario) restoreLink(ctx context.Context) error {
+	s.out.beginStep("heal", "续", "The line is back; everything arrives, once", "复链：补传不重不漏")
+	began := time.Now()
+	have, _ := s.watcher.count(tierProvince)
+	s.lab.Relays[county].Heal()
+	if err := s.watcher.wait(ctx, tierProvince, have+1); err != nil {
+		return fmt.Errorf("wait for the first record after the cut: %w", err)
+	}
+	first := time.Since(began)
+	if err := s.watcher.wait(ctx, tierProvince, have+s.summary.OfflineDetected); err != nil {
+		return fmt.Errorf("wait for the records created while the link was cut: %w", err)
+	}
+	all := time.Since(began)
+	diff, err := s.awaitEqualLedgers(ctx)
+	if err != nil {
+		return err
+	}
+	s.summary.CatchUpMS = ms(all)
+	s.out.row("first record", "at the province after", formatDuration(first))
+	s.out.row(fmt.Sprintf("all %d", s.summary.OfflineDetected), "at the province after", formatDuration(all))
+	s.printLedgersEqual(diff)
+	s.out.endStep(map[string]any{
+		"first_ms":    ms(first),
+		"catch_up_ms": ms(all),
+		"county":      diff.county,
+		"city":        diff.city,
+		"province":    diff.province,
+	})
+	return nil
+}
+
+// printLedgersEqual prints that the three ledgers hold the same records.
+func (s *scenario) printLedgersEqual(diff ledgerComparison) {
+	s.out.row("three ledgers",
+		fmt.Sprintf("county %d = city %d = province %d, record by record", diff.county, diff.city, diff.province),
+		"lost 0")
+}

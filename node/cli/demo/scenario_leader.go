@@ -1,0 +1,173 @@
+package demo
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+)
+
+// killLeader kills the province's leader in the middle of a burst of alerts.
+func (s *scenario) killLeader(ctx context.Context) error {
+	s.out.beginStep("leader", "折", "The province's leader is killed in the middle of a burst", "折将：省级主节点被杀，不丢不重")
+	passes := min(maxBurstPasses, minBurstAlerts/max(1, s.alertsPerPass)+1)
+	before, _ := s.watcher.count(tierProvince)
+	began := time.Now()
+	burst := make(chan error, 1)
+	go func() { _, err := s.replay(ctx, passes, 0); burst <- err }() // waited for below
+	// Let a quarter of the burst arrive before killing the leader.
+	err := s.watcher.wait(ctx, tierProvince, before+max(1, passes*s.alertsPerPass/4))
+	if err != nil {
+		return errors.Join(fmt.Errorf("wait for the burst to reach the province: %w", err), <-burst)
+	}
+	leader, err := s.leaderOf(ctx, province, nil)
+	if err != nil {
+		return errors.Join(err, <-burst)
+	}
+	countAtKill, _ := s.watcher.count(tierProvince)
+	if err := leader.Kill(); err != nil {
+		return errors.Join(err, <-burst)
+	}
+	killed := time.Now()
+	next, err := s.leaderOf(ctx, province, leader)
+	if err != nil {
+		return errors.Join(err, <-burst)
+	}
+	elected := time.Since(killed)
+	s.out.row(leader.ID(),
+		fmt.Sprintf("killed (-9) with %d of the burst's alerts at the province", countAtKill-before), "")
+	s.out.row(next.ID(), "leads after", formatDuration(elected))
+	if err := s.watcher.wait(ctx, tierProvince, countAtKill+1); err != nil {
+		return errors.Join(fmt.Errorf("wait for records after the election: %w", err), <-burst)
+	}
+	if err := <-burst; err != nil {
+		return err
+	}
+	diff, err := s.awaitEqualLedgers(ctx)
+	if err != nil {
+		return err
+	}
+	burstTime := time.Since(began)
+	burstAlerts := diff.province - before
+	s.out.row(fmt.Sprintf("%d alerts", burstAlerts),
+		fmt.Sprintf("raised and carried up two tiers through it: %.0f a second",
+			float64(burstAlerts)/burstTime.Seconds()),
+		formatDuration(burstTime))
+	s.printLedgersEqual(diff)
+	if burstAlerts < minBurstAlerts && passes < maxBurstPasses {
+		return fmt.Errorf("the burst was %d alerts, want %d", burstAlerts, minBurstAlerts)
+	}
+	restarted := time.Now()
+	if err := leader.Start(ctx); err != nil {
+		return err
+	}
+	err = poll(ctx, func() (bool, error) {
+		ids, err := s.countyAlertIDs(ctx, leader)
+		return len(ids) == diff.province, err
+	})
+	if err != nil {
+		return fmt.Errorf("wait until %s has caught up: %w", leader.ID(), err)
+	}
+	catchUpTime := time.Since(restarted)
+	s.out.row(leader.ID(), "started again, and holds everything after", formatDuration(catchUpTime))
+	s.out.endStep(map[string]any{
+		"killed":      leader.ID(),
+		"leads":       next.ID(),
+		"election_ms": ms(elected),
+		"burst":       burstAlerts,
+		"burst_ms":    ms(burstTime),
+		"rejoin_ms":   ms(catchUpTime),
+		"county":      diff.county,
+		"city":        diff.city,
+		"province":    diff.province,
+	})
+	return nil
+}
+
+// leaderOf waits until a node of the site other than exclude is the leader, and returns it.
+func (s *scenario) leaderOf(ctx context.Context, site string, exclude *Node) (*Node, error) {
+	var found *Node
+	err := poll(ctx, func() (bool, error) {
+		for _, n := range s.lab.Site(site) {
+			if n == exclude {
+				continue
+			}
+			st, err := n.Client().Status(ctx)
+			if err != nil {
+				return false, err
+			}
+			if st.Cluster.IsLeader {
+				found = n
+				return true, nil
+			}
+		}
+		return false, nil
+	})
+	if err != nil {
+		return nil, fmt.Errorf("find the leader of %s: %w", site, err)
+	}
+	return found, nil
+}
+
+// checkReconciliation checks that the ledgers are equal and that the counts of every stream add up.
+func (s *scenario) checkReconciliation(ctx context.Context) error {
+	s.out.beginStep("account", "账", "The books are closed", "对账：产生 = 已上报 + 待上报")
+	diff, err := s.awaitEqualLedgers(ctx)
+	if err != nil {
+		return err
+	}
+	var streams []map[string]any
+	for _, site := range []string{county, city} {
+		var siteStreams []map[string]any
+		err := poll(ctx, func() (bool, error) {
+			// Balance returns the counts of each stream, which is the sequence of records of one class from one site.
+			b, err := s.lab.RunningNode(site).Client().Balance(ctx)
+			if err != nil {
+				return false, err
+			}
+			siteStreams = nil
+			s.reconciledAlerts = 0
+			for _, stream := range b.Streams {
+				if stream.Produced != stream.Delivered+stream.Pending {
+					return false, fmt.Errorf(
+						"the counts of %s do not add up: %s %s produced %d, delivered %d, pending %d", site,
+						stream.Origin,
+						stream.Class, stream.Produced, stream.Delivered, stream.Pending)
+				}
+				if stream.Pending > 0 {
+					return false, nil
+				}
+				if stream.Origin == county {
+					siteStreams = append(siteStreams, map[string]any{
+						"site":      site,
+						"origin":    stream.Origin,
+						"class":     stream.Class,
+						"produced":  stream.Produced,
+						"delivered": stream.Delivered,
+						"pending":   stream.Pending,
+					})
+					if stream.Class == "alert" || stream.Class == "alarm" { // the other classes are not alerts
+						s.reconciledAlerts += stream.Produced
+					}
+				}
+			}
+			return len(siteStreams) > 0, nil
+		})
+		if err != nil {
+			return fmt.Errorf("reconcile the counts of %s: %w", site, err)
+		}
+		streams = append(streams, siteStreams...)
+		s.out.row(siteLabel(site),
+			fmt.Sprintf("produced %d = delivered %d + pending 0", s.reconciledAlerts, s.reconciledAlerts),
+			"balanced")
+	}
+	s.printLedgersEqual(diff)
+	s.summary.Detected = diff.county
+	s.summary.City = diff.city
+	s.summary.Province = diff.province
+	s.summary.Lost = diff.lost
+	s.summary.Duplicated = diff.duplicated
+	s.out.endStep(map[string]any{"lanes": streams})
+	s.out.printSummary(s.summary.Balance, s.summary)
+	return nil
+}

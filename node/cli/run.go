@@ -1,0 +1,261 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"os/signal"
+	"strings"
+	"syscall"
+
+	"fengsui/deploy/systemd"
+	"fengsui/deploy/upgrade"
+	"fengsui/node"
+	"fengsui/node/config"
+	"fengsui/node/console"
+	"fengsui/node/infra/telemetry"
+	"fengsui/node/infra/terminal"
+	"fengsui/node/module/command"
+	"fengsui/node/siem/eventsmod"
+	"fengsui/node/site/damagemod"
+	"fengsui/node/site/migrate"
+)
+
+// supervise runs the program of the node's installed upgrade bundle as a child process. If there is none, it returns
+// upgrade.ErrSwitch, and the caller runs the node in this process. It needs only the data directory, because the
+// configuration may hold keys that this version does not know.
+func supervise(
+	ctx context.Context,
+	f *command.Flags,
+	configFlags command.ConfigFlags,
+	args []string,
+	hangup <-chan os.Signal,
+) error {
+	e := f.Env
+	path, err := f.ConfigPath()
+	if err != nil {
+		return err
+	}
+	if err := damagemod.RestoreConfig(path); err != nil {
+		return err
+	}
+	readConfig := func() *config.Config {
+		return config.Peek(path, config.Overrides{Environ: command.ConfigEnviron(e), Flags: configFlags.Values})
+	}
+	cfg := readConfig()
+	// A supervisor sets EnvRelease for the program that it starts.
+	supervised := e.Getenv(upgrade.EnvRelease) != ""
+	// Run the node in this process if the data directory is unknown, or if this process already has a supervisor and
+	// need not supervise a trial run itself.
+	if cfg.Data == "" || supervised && !mustSuperviseTrial(e, cfg.Data) {
+		return upgrade.ErrSwitch
+	}
+	if err := checkNotPackaged("/", cfg.Data); err != nil {
+		return err
+	}
+	if err := damagemod.CheckRelease(cfg.Data); err != nil {
+		return err
+	}
+	logger, err := telemetry.NewLogger(systemd.Journal(terminal.Unwrap(e.Stderr), e.Getenv("JOURNAL_STREAM")),
+		cfg.Log.Level, cfg.Log.Format)
+	if err != nil {
+		return err
+	}
+	supervisor := upgrade.Supervisor{
+		Version:   thisBuild().Version,
+		Args:      args,
+		Environ:   e.Environ,
+		Stdout:    terminal.Unwrap(e.Stdout),
+		Stderr:    terminal.Unwrap(e.Stderr),
+		Signals:   hangup,
+		Logger:    logger,
+		Inspector: nodeInspector{socket: cfg.Socket(), readConfig: readConfig},
+	}
+	if supervised {
+		err = upgrade.In(cfg.Data).SuperviseTrial(ctx, supervisor)
+	} else {
+		err = upgrade.In(cfg.Data).Supervise(ctx, supervisor)
+	}
+	if supervised && errors.Is(err, upgrade.ErrSwitch) {
+		return command.Exit(upgrade.ExitSwitch)
+	}
+	var exit interface{ ExitCode() int }
+	if errors.As(err, &exit) && exit.ExitCode() > 0 { // the child process has already printed its error
+		return command.Exit(exit.ExitCode())
+	}
+	return err
+}
+
+// mustSuperviseTrial reports whether this program, which came in a bundle, has to supervise the next upgrade's trial
+// run itself, because the installed program is too old to notice lost sources and rules.
+func mustSuperviseTrial(e command.Env, data string) bool {
+	return e.Getenv(upgrade.EnvChecksCoverage) == "" && upgrade.In(data).HasUnstartedTrial()
+}
+
+func runNodeRun(ctx context.Context, e command.Env, args []string) error {
+	f := command.NewFlags(e).ForNode()
+	configFlags := command.ConfigFlags{Values: map[string]string{}}
+	configFlags.DeclareSet(f)
+	f.Stream()
+	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
+		return err
+	}
+	self, err := os.Executable()
+	if err != nil {
+		return fmt.Errorf("find this program: %w", err)
+	}
+	hangup := make(chan os.Signal, 1)
+	signal.Notify(hangup, syscall.SIGHUP)
+	defer signal.Stop(hangup)
+	argv := append([]string{self, "node", "run"}, args...)
+	if err := supervise(ctx, f, configFlags, argv[1:], hangup); !errors.Is(err, upgrade.ErrSwitch) {
+		return err
+	}
+	data, err := runNodeInProcess(ctx, f, configFlags, self, hangup)
+	// ErrSwitch from the node means that it has stopped so that another release can run. Without a supervisor, or if it
+	// must supervise the trial itself, this process becomes the supervisor. Otherwise it exits with ExitSwitch, and its
+	// supervisor starts the release.
+	execProgram := syscall.Exec
+	switch {
+	case !errors.Is(err, upgrade.ErrSwitch):
+		return err
+	case ctx.Err() != nil:
+		return nil
+	// There is no supervisor, so this process becomes one below.
+	case e.Getenv(upgrade.EnvRelease) == "":
+	case mustSuperviseTrial(e, data):
+		execProgram = upgrade.ExecTied
+	default:
+		return command.Exit(upgrade.ExitSwitch)
+	}
+	signal.Ignore(syscall.SIGHUP) // until the next program listens for it
+	// Re-execute this process as the supervisor, which releases the node's memory.
+	return fmt.Errorf("start %s again: %w", self, execProgram(self, argv, e.Environ))
+}
+
+// runNodeInProcess runs the node in this process. It returns the data directory and the error with which the node
+// stopped.
+func runNodeInProcess(
+	ctx context.Context, f *command.Flags, configFlags command.ConfigFlags, self string, hangup <-chan os.Signal,
+) (string, error) {
+	e := f.Env
+	process := &node.Process{
+		Load:   func() (*config.Config, error) { return f.LoadConfig(configFlags) },
+		Level:  &slog.LevelVar{},
+		Hangup: hangup,
+	}
+	cfg, err := process.Load()
+	if err != nil {
+		return "", err
+	}
+	stderr := limitLogSize(e.Stderr, cfg.Data, logBytesMax)
+	logger, err := telemetry.NewLoggerAt(systemd.Journal(terminal.Unwrap(stderr), e.Getenv("JOURNAL_STREAM")),
+		process.Level, cfg.Log.Level, cfg.Log.Format)
+	if err != nil {
+		return "", err
+	}
+	if !console.Built() {
+		logger.Warn(console.NotBuilt)
+	}
+	running := cmp.Or(e.Getenv(upgrade.EnvRelease), thisBuild().Version)
+	return cfg.Data, node.Run(ctx, *cfg,
+		node.Options{
+			Logger:  logger,
+			Version: running,
+			Engine:  []string{self, eventsmod.EngineSubcommand},
+			Process: process,
+			Ready: func() {
+				if err := systemd.Ready(e.Getenv("NOTIFY_SOCKET"),
+					fmt.Sprintf("%s/%s, version %s", cfg.Site, cfg.Node, running)); err != nil {
+					logger.Warn("notifying systemd that the node is ready failed", "error", err)
+				}
+				if *f.JSON {
+					// fails only if the reader has gone
+					_ = command.PrintJSON(e.Stdout, map[string]any{
+						"ready": true,
+						"site":  cfg.Site,
+						"node":  cfg.Node,
+						"pid":   os.Getpid(),
+					})
+				}
+			},
+		})
+}
+
+func nodeReloadCommand() command.Command {
+	return command.Command{
+		Name:    "node reload",
+		Args:    "[--json]",
+		Summary: "reload the configuration, and list changes that need a restart",
+		Help: `Applies capture.sources, capture.home_net, inputs, console.log_directories, log.level, parent.*, governor.link and .upward, backup.* and upgrade.keys,
+and lists every other key that has changed. Unchanged sources and inputs keep running; one that cannot be opened is reported and retried. An invalid
+configuration changes nothing. SIGHUP does the same and reports in the log.
+
+    fengsui node reload` + command.NodeFlagsHelp,
+		Run: func(ctx context.Context, e command.Env, args []string) error {
+			f := command.NewFlags(e).ForNode()
+			c, err := f.ParseAndDial(args, 0, 0, "")
+			if err != nil {
+				return err
+			}
+			r, err := c.Reload(ctx)
+			if err != nil {
+				return err
+			}
+			if *f.JSON {
+				return command.PrintJSON(e.Stdout, r)
+			}
+			for _, reason := range r.Failed {
+				e.Notef("not opened, and tried again: %s\n", terminal.Clean(e.Message(reason)))
+			}
+			return command.PrintPairs(e.Stdout, "applied", cmp.Or(strings.Join(r.Applied, ", "), e.T("nothing")),
+				"needs a restart", cmp.Or(strings.Join(r.Restart, ", "), e.T("nothing")))
+		},
+	}
+}
+
+func configCheckCommand() command.Command {
+	return command.Command{
+		Name:    "config check",
+		Args:    "[FILE | --data DIR] [--show] [--json]",
+		Summary: "check a configuration file for errors",
+		Help: `Checks every key and that the named files exist, and reads the files of zones, places, assets, masking, Sigma values and packs. It needs no running
+node. --show prints all settings, each marked as given or default, without secrets.
+
+    fengsui config check /var/lib/fengsui/fengsui.yaml`,
+		Run: func(_ context.Context, e command.Env, args []string) error {
+			f := command.NewFlags(e).ForNode()
+			show := f.Bool("show", false, "print the settings")
+			if err := f.ParseArgs(args, 0, 1, "at most one file"); err != nil {
+				return err
+			}
+			if len(f.Args) == 1 {
+				*f.Config = f.Args[0]
+			}
+			cfg, err := f.LoadConfig(command.ConfigFlags{})
+			if err == nil {
+				err = node.CheckConfig(cfg)
+			}
+			if err == nil && migrate.NeededFor(cfg) {
+				e.Notef("%s has format 1: the next start migrates it\n", cfg.Data)
+			}
+			switch {
+			case err != nil:
+				return err
+			case *f.JSON:
+				return command.PrintJSON(e.Stdout, map[string]string{
+					"config": cfg.Path,
+					"site":   cfg.Site,
+					"node":   cfg.Node,
+				})
+			case *show:
+				return cfg.Dump(e.Stdout)
+			}
+			e.Printf("%s is good for %s/%s\n", cfg.Path, cfg.Site, cfg.Node)
+			return nil
+		},
+	}
+}

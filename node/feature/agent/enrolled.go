@@ -1,0 +1,347 @@
+package agent
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"maps"
+	random "math/rand/v2"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+	"golang.org/x/time/rate"
+
+	"fengsui/capture/event"
+	"fengsui/federation/durable"
+	"fengsui/federation/task"
+	"fengsui/gmcrypto"
+	"fengsui/node/feature/agent/activity"
+	"fengsui/node/feature/agent/inventory"
+	"fengsui/node/feature/agent/protocol"
+	"fengsui/node/feature/agent/software"
+	"fengsui/node/feature/agent/spool"
+	"fengsui/node/siem/collector"
+)
+
+// Options are the settings chosen by the host's owner. The site cannot change them.
+type Options struct {
+	Data           string
+	RootDir        string          // root directory of the host's file system
+	Allow          []string        // permitted kinds of order, and protocol.Samples
+	Libraries      string          // directory in which signature libraries are installed
+	Patches        software.Origin // which package files may be installed
+	Watch          []string        // glob patterns of files to monitor
+	ActivitySource string          // activity.Auto, Audit, EBPF or Off
+	ScanInterval   time.Duration   // time between scans of the host
+	Rate           int             // bytes a second, of events and files; 0 = no bound
+	Inputs         []collector.Input
+
+	Version   string
+	Dial      Dial
+	Firewall  Firewall
+	AfterScan func() // called after each scan, a good time to release memory; may be nil
+	Logger    *slog.Logger
+}
+
+// Check validates the options. Its errors refer to the command-line flags.
+func (o *Options) Check() error {
+	for _, word := range o.Allow {
+		if !slices.Contains([]string{
+			protocol.DoIsolate, protocol.DoPatch, protocol.DoLibrary, protocol.Samples,
+		}, word) {
+			return fmt.Errorf("--allow takes isolate, patch, library and samples, not %q", word)
+		}
+	}
+	for _, path := range append([]string{o.RootDir}, o.Watch...) {
+		if _, err := filepath.Match(path, ""); err != nil || !filepath.IsAbs(path) || path != filepath.Clean(path) {
+			return fmt.Errorf("%q is not an absolute path: use a form such as /var/www, without a trailing slash", path)
+		}
+	}
+	switch {
+	case slices.Contains(o.Allow, protocol.DoLibrary) != (o.Libraries != ""):
+		return errors.New("--allow library and --libraries go together")
+	case o.Patches != (software.Origin{}) && !slices.Contains(o.Allow, protocol.DoPatch):
+		return errors.New("--patch-signed and --patch-pins need --allow patch")
+	case !slices.Contains([]string{activity.Auto, activity.Audit, activity.EBPF, activity.Off}, o.ActivitySource):
+		return errors.New("--hear is auto, audit, ebpf or off")
+	case o.ScanInterval < time.Second:
+		return errors.New("--every must be at least one second")
+	}
+	return o.Patches.Check()
+}
+
+const (
+	spoolBytes         = 256 << 20
+	maxEventUploadTime = 20 * time.Second // per check-in, so that orders do not wait behind a backlog
+	maxCheckInInterval = 5 * time.Minute
+)
+
+// enrolledAgent is a running enrolled agent. One goroutine scans the host, checks in and executes orders, in turn. The
+// others only fill the spool (the on-disk queue of events) and maintain the host's network isolation.
+type enrolledAgent struct {
+	Options
+	state      state
+	key        *gmcrypto.PrivateKey
+	spool      *spool.Spool
+	kernel     activity.Source // nil if kernel activity is not monitored
+	taskErrors map[string]string
+	nodeIndex  int // selects the node to contact; incremented after a failure
+	limiter    *rate.Limiter
+	isolation  *isolationManager
+	outcome    *protocol.Outcome // not yet reported to the site
+
+	collector      inventory.Collector
+	files          fileState
+	findings       protocol.Findings
+	findingsDigest string
+	lastScan       time.Time
+}
+
+// RunEnrolled monitors the host and checks in at its site until ctx ends.
+func RunEnrolled(ctx context.Context, opts Options) error {
+	agent := &enrolledAgent{
+		Options:    opts,
+		taskErrors: map[string]string{},
+		limiter:    newLimiter(opts.Rate),
+		collector:  inventory.Collector{Root: opts.RootDir, Proc: "/proc"},
+	}
+	agent.isolation = newIsolationManager(opts)
+	agent.state.Libraries = map[string]string{}
+	if err := loadJSON(agent.path(stateFile),
+		&agent.state); errors.Is(err, os.ErrNotExist) || err == nil && len(agent.state.Nodes) == 0 {
+		return fmt.Errorf("%s belongs to no site: run `fengsui agent enrol` first", agent.Data)
+	} else if err != nil {
+		return err
+	}
+	unlock, err := durable.LockDir(agent.Data)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = unlock() }() // the lock is released at process exit anyway
+	agent.key, err = gmcrypto.LoadKey(agent.path(keyFile), nil)
+	if err != nil {
+		return err
+	}
+	agent.spool, err = spool.Open(agent.path("spool"), spoolBytes)
+	if err != nil {
+		return err
+	}
+	if err := loadJSON(agent.path(fileStateFile), &agent.files); !errors.Is(err, os.ErrNotExist) {
+		agent.recordTaskResult("remember files", err)
+	}
+	if agent.ActivitySource != activity.Off {
+		agent.kernel, err = activity.Open(agent.ActivitySource)
+		agent.recordTaskResult("hear the kernel", err)
+	}
+	group, ctx := errgroup.WithContext(ctx)
+	group.Go(func() error {
+		agent.isolation.run(ctx)
+		return nil
+	})
+	if agent.kernel != nil {
+		var kernelEvent event.Event
+		group.Go(func() error {
+			return agent.kernel.Run(ctx, func(a activity.Activity) {
+				a.Event(&kernelEvent, time.Now())
+				agent.spool.Add(&kernelEvent)
+			})
+		})
+	}
+	if len(agent.Inputs) > 0 {
+		group.Go(func() error { return forwardInputs(ctx, agent.Inputs, agent.spool, agent.Data, agent.Logger) })
+	}
+	agent.Logger.Info("the agent has started", "host", agent.state.Name, "site", agent.state.Site,
+		"hears", agent.condition().ActivitySource,
+		"allows", agent.Allow)
+	if slices.Contains(agent.Allow, protocol.DoPatch) && agent.Patches == (software.Origin{}) {
+		agent.Logger.Warn("any package that the site sends runs its scripts as root: --patch-signed or --patch-pins restricts that")
+	}
+	agent.checkInLoop(ctx)
+	return errors.Join(group.Wait(), agent.spool.Close())
+}
+
+func (e *enrolledAgent) path(name string) string { return filepath.Join(e.Data, name) }
+
+// recordTaskResult stores the latest error of a task for the next report, or clears it on success. It logs the error
+// when it changes.
+func (e *enrolledAgent) recordTaskResult(taskName string, err error) {
+	if err == nil || errors.Is(err, context.Canceled) {
+		delete(e.taskErrors, taskName)
+	} else if text := taskName + ": " + err.Error(); e.taskErrors[taskName] != text {
+		e.taskErrors[taskName] = text
+		e.Logger.Warn("the agent cannot "+taskName, "error", err)
+	}
+}
+
+func (e *enrolledAgent) checkInLoop(ctx context.Context) {
+	retry := task.Backoff{First: minRetryDelay, Max: maxRetryDelay}
+	for ctx.Err() == nil {
+		e.recordTaskResult("keep the isolation", e.isolation.reconcile())
+		if time.Since(e.lastScan) >= e.ScanInterval {
+			e.recordTaskResult("look at the host", e.scanHost(ctx))
+		}
+		pause, err := e.checkIn(ctx)
+		if err == nil {
+			retry.Reset()
+		} else if ctx.Err() == nil {
+			pause = retry.Next()
+			if pause < maxRetryDelay { // stop logging at the maximum delay, so that a long outage logs only a few lines
+				e.Logger.Warn("the site was not reached and will be tried again", "error", err)
+			}
+			e.nodeIndex++
+		}
+		// jitter, so that hosts that started together do not check in together
+		task.Sleep(ctx, pause*3/4+random.N(pause/2+1))
+	}
+}
+
+func (e *enrolledAgent) call(
+	ctx context.Context, hello protocol.Hello, exchange func(net.Conn, protocol.Welcome) error,
+) error {
+	nodes := slices.Concat(e.state.Nodes, e.state.AnnouncedNodes)
+	addr := nodes[e.nodeIndex%len(nodes)]
+	if reachable := e.isolation.current().Nodes; len(reachable) > 0 { // DNS is unreachable while the host is isolated
+		addr = reachable[e.nodeIndex%len(reachable)].String()
+	}
+	hello.Host = e.state.Name
+	return e.Dial.call(ctx, e.state.Home, e.key, addr, hello, exchange)
+}
+
+// checkIn reports to the site once and acts on its answer. It returns the delay until the next check-in.
+func (e *enrolledAgent) checkIn(ctx context.Context) (time.Duration, error) {
+	var answer protocol.Answer
+	nonce := rand.Text()
+	err := e.call(ctx, protocol.Hello{}, func(conn net.Conn, welcome protocol.Welcome) error {
+		if err := protocol.Write(conn, e.buildReport(nonce, welcome)); err != nil {
+			return err
+		}
+		if err := protocol.Read(conn, protocol.FrameMax, &answer); err != nil {
+			return err
+		}
+		e.recordTaskResult("keep what the site says", e.applyAnswer(&answer))
+		// Upload events only if the node wants them, has accepted the report, and has sent no order to execute first.
+		if welcome.Events && answer.Accepted && answer.Order == nil {
+			e.recordTaskResult("hand over events", e.uploadEvents(ctx, conn))
+		}
+		return nil
+	})
+	if err != nil {
+		return 0, err
+	}
+	if answer.Order != nil {
+		e.recordTaskResult("carry out an order", e.handleOrder(ctx, answer.Order, nonce))
+	}
+	// Check in again at once if there is an outcome to report, a rescan is due, or the key has changed.
+	if e.outcome != nil || e.lastScan.IsZero() || answer.Renewed {
+		return minRetryDelay, nil
+	}
+	return min(max(answer.Next, minRetryDelay), maxCheckInInterval), nil
+}
+
+// condition returns the agent's own status, for its report to the site.
+func (e *enrolledAgent) condition() protocol.Condition {
+	c := protocol.Condition{
+		Version:        e.Version,
+		Allows:         e.Allow,
+		ActivitySource: activity.Off,
+		Watched:        len(e.files.Index.Files),
+		// Left counts the files that the scan left out.
+		Unwatched: e.files.Index.Left,
+		Dropped:   e.spool.Dropped(),
+		Faults:    slices.Sorted(maps.Values(e.taskErrors)),
+		Isolated:  len(e.isolation.current().Nodes) > 0 && e.Firewall.Isolated(),
+	}
+	gap := e.isolation.describeLastGap()
+	if gap != "" {
+		c.Faults = append(c.Faults, gap)
+	}
+	if e.kernel != nil {
+		c.ActivitySource = e.kernel.Name()
+		c.Dropped = c.Dropped + e.kernel.Lost()
+	}
+	return c
+}
+
+func (e *enrolledAgent) buildReport(nonce string, welcome protocol.Welcome) *protocol.Report {
+	r := &protocol.Report{
+		Nonce: nonce, Condition: e.condition(), Digest: e.findingsDigest, Baseline: protocol.Digest(e.state.Baseline),
+		Changes: e.files.Changes, OmittedChanges: e.files.Untold, Sample: e.nextSample(), Outcome: e.outcome,
+	}
+	// Send the findings only if the site's digest of them differs.
+	if e.findingsDigest != "" && e.findingsDigest != welcome.Findings {
+		r.Findings = &e.findings
+	}
+	if welcome.Renew {
+		next, err := ensureKey(e.path(nextKeyFile))
+		e.recordTaskResult("make a new key", err)
+		if err == nil {
+			r.NextKey = next.Public().Fingerprint()
+		}
+	}
+	r.Sanitize()
+	return r
+}
+
+// applyAnswer applies everything in the site's answer except its order.
+func (e *enrolledAgent) applyAnswer(a *protocol.Answer) error {
+	var errs []error
+	if a.Accepted {
+		e.outcome = nil
+		errs = append(errs, e.files.markReported(e.path(fileStateFile)))
+	}
+	if a.Renewed {
+		errs = append(errs, e.useNextKey())
+	}
+	if a.Baseline != nil {
+		e.state.Baseline = *a.Baseline
+		e.lastScan = time.Time{}
+	}
+	if a.Baseline != nil || a.Root != e.state.Root || !slices.Equal(a.Nodes, e.state.AnnouncedNodes) {
+		e.state.Root = a.Root
+		e.state.AnnouncedNodes = a.Nodes
+		errs = append(errs, saveJSON(e.path(stateFile), e.state))
+	}
+	return errors.Join(errs...)
+}
+
+func (e *enrolledAgent) useNextKey() error {
+	next, err := gmcrypto.LoadKey(e.path(nextKeyFile), nil)
+	if err != nil {
+		return err
+	}
+	if err := durable.Replace(e.path(nextKeyFile), e.path(keyFile)); err != nil {
+		return err
+	}
+	e.key = next
+	return nil
+}
+
+// uploadEvents sends the spool's segments, oldest first. It removes each one after the node's one-byte acknowledgement.
+func (e *enrolledAgent) uploadEvents(ctx context.Context, conn net.Conn) error {
+	for began := time.Now(); time.Since(began) < maxEventUploadTime; {
+		batches, more, err := e.spool.Oldest()
+		if err != nil || batches == nil {
+			return err
+		}
+		if err := pace(ctx, e.limiter, len(batches)); err != nil {
+			return err
+		}
+		if err := protocol.WriteFrame(conn, batches); err != nil {
+			return err
+		}
+		if _, err := io.CopyN(io.Discard, conn, 1); err != nil {
+			return err
+		}
+		if err := e.spool.RemoveOldest(); err != nil || !more {
+			return err
+		}
+	}
+	return nil
+}

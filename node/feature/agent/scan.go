@@ -1,0 +1,141 @@
+package agent
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"maps"
+	"math"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"fengsui/node/feature/agent/baseline"
+	"fengsui/node/feature/agent/integrity"
+	"fengsui/node/feature/agent/protocol"
+	"fengsui/node/feature/agent/software"
+)
+
+// fileState holds the last file scan and the changes not yet reported to the site. They are saved together, so that no
+// change is lost between scanning and reporting.
+type fileState struct {
+	Index    integrity.Index
+	Versions map[string]string // package versions at that scan
+	Changes  []integrity.Change
+	// Untold counts the changes that did not fit in Changes and that no package upgrade explains.
+	Untold  uint16
+	Samples []string // paths of files to send as samples
+}
+
+// add queues a change. If the queue is full, changes explained by a package upgrade are dropped first.
+func (f *fileState) add(c integrity.Change) {
+	switch explained := slices.IndexFunc(f.Changes, func(change integrity.Change) bool {
+		return change.Package != ""
+	}); {
+	case len(f.Changes) < protocol.ListMax:
+		f.Changes = append(f.Changes, c)
+	// The queue is full and this change is explained, so it is dropped.
+	case c.Package != "":
+	case explained >= 0:
+		f.Changes[explained] = c
+	case f.Untold < math.MaxUint16:
+		f.Untold++
+	}
+}
+
+// markReported removes the changes and the sample that the last report delivered, and saves the state.
+func (f *fileState) markReported(path string) error {
+	if len(f.Changes)+len(f.Samples) == 0 {
+		return nil
+	}
+	f.Changes = nil
+	f.Untold = 0
+	f.Samples = f.Samples[min(1, len(f.Samples)):]
+	return saveJSON(path, f)
+}
+
+// scanHost takes the inventory, runs the baseline checks and scans the files.
+func (e *enrolledAgent) scanHost(ctx context.Context) error {
+	e.lastScan = time.Now()
+	if e.AfterScan != nil {
+		defer e.AfterScan()
+	}
+	inv, err := e.collector.Collect(ctx)
+	if err != nil { // a broken package manager must not prevent the file scan
+		return errors.Join(err, e.scanFiles(ctx, e.files.Versions))
+	}
+	checks, err := baseline.Compile(e.state.Baseline)
+	e.findings = protocol.Findings{Inventory: inv, Results: baseline.Run(checks, e.RootDir, inv.Programs)}
+	for _, name := range slices.Sorted(maps.Keys(e.state.Libraries)) {
+		if _, err := os.Stat(filepath.Join(e.Libraries, name)); err == nil {
+			e.findings.Libraries = append(e.findings.Libraries, protocol.SignatureFile{
+				Name:    name,
+				Version: e.state.Libraries[name],
+			})
+		}
+	}
+	e.findingsDigest = protocol.Digest(e.findings)
+	versions := map[string]string{}
+	for _, p := range inv.Packages {
+		versions[p.Name] += p.Version + " "
+	}
+	return errors.Join(err, e.scanFiles(ctx, versions))
+}
+
+// scanFiles queues the file changes since the last scan. versions maps each package to its installed versions. A change
+// to a file of a package whose version has changed is attributed to that package. Other changed programs are queued as
+// samples, if the owner allows it.
+func (e *enrolledAgent) scanFiles(ctx context.Context, versions map[string]string) error {
+	saved := &e.files
+	e.recordTaskResult("watch files", integrity.CheckPatternsMatch(e.RootDir, e.Watch))
+	index, changes, err := integrity.Scan(ctx, e.RootDir, e.Watch, saved.Index)
+	if err != nil {
+		return err
+	}
+	upgraded := !maps.Equal(versions, saved.Versions)
+	var owners map[string]string
+	if upgraded {
+		var paths []string
+		for _, c := range changes {
+			paths = append(paths, c.Path)
+		}
+		owners, err = software.Find(e.RootDir).Owners(ctx, paths)
+	}
+	for _, c := range changes {
+		if name := owners[c.Path]; versions[name] != saved.Versions[name] {
+			c.Package = name
+		} else if slices.Contains(e.Allow, protocol.Samples) && len(saved.Samples) < protocol.ListMax &&
+			isProgram(c.Path, index.Files[c.Path]) {
+			saved.Samples = append(saved.Samples, c.Path)
+		}
+		saved.add(c)
+	}
+	changed := upgraded || len(changes) > 0 || !slices.Equal(index.Patterns, saved.Index.Patterns)
+	saved.Index = index
+	saved.Versions = versions
+	if changed {
+		return errors.Join(err, saveJSON(e.path(fileStateFile), saved))
+	}
+	return err
+}
+
+// isProgram reports whether a file is world-readable and can be executed, by the kernel or by a web server.
+func isProgram(path string, f integrity.File) bool {
+	return f.Mode&0o004 != 0 &&
+		(f.Mode&0o111 != 0 ||
+			slices.Contains([]string{".php", ".jsp", ".jspx", ".asp", ".aspx", ".so"}, filepath.Ext(path)))
+}
+
+func (e *enrolledAgent) nextSample() *protocol.Sample {
+	if len(e.files.Samples) == 0 || !slices.Contains(e.Allow, protocol.Samples) {
+		return nil
+	}
+	var content bytes.Buffer
+	path := e.files.Samples[0]
+	if integrity.CopyPublic(&content, e.RootDir, path, protocol.SampleMax+1) != nil ||
+		content.Len() > protocol.SampleMax {
+		return nil // the change to the file is still reported
+	}
+	return &protocol.Sample{Path: path, Content: content.Bytes()}
+}

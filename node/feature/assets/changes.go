@@ -1,0 +1,204 @@
+package assets
+
+import (
+	"cmp"
+	"net/netip"
+	"strconv"
+	"strings"
+	"time"
+
+	"fengsui/analyze/alert"
+	"fengsui/analyze/asset"
+	"fengsui/capture/event"
+	"fengsui/node/infra/i18n"
+	"fengsui/node/soc/directory"
+)
+
+// Detector is the detector name of the alerts, and the dataset of the events, that report changes of assets.
+const Detector = "asset"
+
+// maxAlertsPerHour keeps a first scan, or a renumbered network, from flooding the staff on duty. Every change is still
+// recorded as an event.
+const maxAlertsPerHour = 100
+
+// change is the effect of one sighting, which is one source's observation of an address. It holds the machine before
+// and after, and the individual changes (asset.Turn), whose What field gives their kind.
+type change struct {
+	asset.Effect
+	source string
+}
+
+// Kinds of change that are reported in addition to those of asset.Turn.
+const (
+	unregistered = "unregistered"
+	tooMany      = "too_many"
+)
+
+// changeKinds gives the title and alert level of each kind of change. Level 0 raises no alert. The map is read-only.
+var changeKinds = map[string]struct {
+	title string
+	level alert.Level
+}{
+	unregistered:         {"Unregistered machine", 0},
+	Shadow:               {"Shadow asset", alert.Low},
+	tooMany:              {"Further changes of assets in this hour are events only", alert.Medium},
+	leaseIgnored:         {"DHCP contradicts a server's address and was ignored", alert.Low},
+	asset.Found:          {"Registered asset seen for the first time", 0},
+	asset.Moved:          {"Machine has another address", 0},
+	asset.Replaced:       {"Another machine has taken the address", alert.Low},
+	asset.WentOffline:    {"Machine offline", 0},
+	asset.CameOnline:     {"Machine online", 0},
+	asset.PortOpened:     {"Port opened", alert.Medium},
+	asset.PortClosed:     {"Port closed", alert.Low},
+	asset.ServiceChanged: {"Service changed", alert.Low},
+	asset.PrintChanged:   {"Fingerprint changed", 0},
+	asset.BecameExposed:  {"Service now answers the Internet", alert.Medium},
+}
+
+// reportChanges records changes as events, and raises alerts for changes to registered assets and for new shadow assets
+// (unregistered machines that offer a service). learning is true during a site's first asset.Learning period, in which
+// shadow assets seen in traffic raise no alert.
+func (svc *Service) reportChanges(changes []change, learning bool) error {
+	view, err := svc.cfg.Directory.View()
+	if err != nil {
+		return err
+	}
+	var batch event.Batch
+	for _, c := range changes {
+		fromTraffic := c.source == asset.Traffic
+		noDirectory := len(view.Assets) == 0
+		entry := svc.entryOf(c.After, view)
+		// at a site without a directory, an unregistered machine is not worth reporting
+		if entry == nil && fromTraffic && noDirectory {
+			continue
+		}
+		for _, t := range c.reportedTurns(entry != nil) {
+			batch.Add(eventOf(c, t, entry))
+			// A shadow asset raises an alert unless the site has no directory, where every server would be one, or it
+			// was seen in traffic during the learning period. A change to a registered asset raises an alert if its
+			// kind has a level.
+			if t.What == Shadow && !noDirectory && (!fromTraffic || !learning) ||
+				entry != nil && changeKinds[t.What].level != 0 {
+				svc.changeAlerts.raise(alertOf(c.After.Addr(), t, entry), svc.cfg.Raise)
+			}
+		}
+	}
+	if batch.Len() > 0 {
+		svc.cfg.Record(&batch)
+	}
+	return nil
+}
+
+// entryOf returns a machine's registration, from the directory or from the description of a business system.
+func (svc *Service) entryOf(m *asset.Machine, v *directory.View) *directory.Asset {
+	entry := cmp.Or(svc.entriesOf(svc.cfg.Site, m, v, nil)...)
+	if svc.cfg.SystemAt != nil {
+		if name := svc.cfg.SystemAt(m.Addr()); name != "" {
+			entry = new(*cmp.Or(entry, &directory.Asset{}))
+			entry.System = name // the system's page finds alerts by this name, even if the directory uses another
+		}
+	}
+	return entry
+}
+
+// reportedTurns returns the individual changes (turns) to report, adjusted for whether the machine is registered.
+func (c *change) reportedTurns(registered bool) (turns []asset.Turn) {
+	for _, t := range c.Turns {
+		if t.What == asset.Found {
+			t.To = ""
+			if !registered {
+				t.What = unregistered
+			}
+		}
+		turns = append(turns, t)
+	}
+	// An unregistered machine becomes a shadow asset when it offers its first service.
+	if !registered && len(c.After.Services) > 0 && (c.Before == nil || len(c.Before.Services) == 0) {
+		first := c.After.Services[0]
+		turns = append(turns, asset.Turn{At: c.After.Last, What: Shadow, Port: first.Name(), To: first.Software()})
+	}
+	return turns
+}
+
+// describeTurn returns the title followed by the details of a change.
+func describeTurn(title, colon string, t asset.Turn) string {
+	detail := cmp.Or(t.To, t.From)
+	if t.From != "" && t.To != "" {
+		detail = t.From + " → " + t.To
+	}
+	return strings.TrimSuffix(title+colon+strings.TrimSpace(t.Port+" "+detail), colon)
+}
+
+func portOf(t asset.Turn) (port uint16, transport string) {
+	number, transport, _ := strings.Cut(t.Port, "/")
+	n, _ := strconv.ParseUint(number, 10, 16) // 0 for a change to the whole machine
+	return uint16(n), transport
+}
+
+func eventOf(c change, t asset.Turn, entry *directory.Asset) *event.Event {
+	var e event.Event
+	e.Reset(Detector, time.Now())
+	e.Class = event.ClassLog
+	e.Str(event.EventCategory, "host")
+	e.Str(event.EventAction, t.What)
+	e.Str(event.EventProvider, c.source)
+	e.Str(event.Message, describeTurn(changeKinds[t.What].title, ": ", t))
+	e.Addr(event.DestinationIP, c.After.Addr())
+	if port, transport := portOf(t); port != 0 {
+		e.Uint(event.DestinationPort, uint64(port))
+		e.Str(event.NetworkTransport, transport)
+	}
+	if entry != nil {
+		e.Str(event.DestinationAsset, entry.Name)
+		e.Str(event.ServiceName, entry.System)
+	}
+	return &e
+}
+
+func alertOf(addr netip.Addr, t asset.Turn, entry *directory.Asset) *alert.Alert {
+	kind := changeKinds[t.What]
+	zh := i18n.Printer{Language: i18n.Chinese}.T(kind.title)
+	port, transport := portOf(t)
+	a := &alert.Alert{
+		Detector:  Detector,
+		Rule:      t.What,
+		Indicator: t.Port,
+		Msg:       describeTurn(kind.title, ": ", t),
+		Class:     "Asset change",
+		Grade:     kind.level,
+		Severity:  int(kind.level),
+		Proto:     strings.ToUpper(transport),
+		Dst:       netip.AddrPortFrom(addr, port),
+		Metadata:  map[string][]string{"title_zh": {describeTurn(zh, "：", t)}},
+	}
+	if entry != nil {
+		a.Metadata["business_system"] = []string{entry.System}
+	}
+	return a
+}
+
+// alertLimiter limits the alerts per hour. Alerts about shadow assets are counted separately, so that they cannot
+// displace one about a port that opens on a business system.
+type alertLimiter struct {
+	windowStart      time.Time
+	shadows, changes int
+}
+
+// raise passes a on while its count is within the hourly limit. The first alert over the limit is replaced by one that
+// says so.
+func (l *alertLimiter) raise(a *alert.Alert, raise func(*alert.Alert)) {
+	if time.Since(l.windowStart) > time.Hour {
+		*l = alertLimiter{windowStart: time.Now()}
+	}
+	count := &l.changes
+	if a.Rule == Shadow {
+		count = &l.shadows
+	}
+	*count++
+	switch {
+	case *count <= maxAlertsPerHour:
+		raise(a)
+	case *count == maxAlertsPerHour+1:
+		raise(alertOf(netip.Addr{}, asset.Turn{What: tooMany}, nil))
+	}
+}

@@ -1,0 +1,125 @@
+package cloud
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"hash/fnv"
+	"slices"
+	"time"
+
+	"fengsui/node/feature/cloud/provider"
+)
+
+const (
+	listTimeout = 3 * time.Minute // the longest list needs 100 s of pauses
+	seenMax     = 25_000
+)
+
+// feedCursor records how far a feed has been processed. Everything before Until is done. The next window starts there,
+// less the feed's lag.
+type feedCursor struct {
+	Until time.Time       `json:"until"`
+	Seen  map[uint64]bool `json:"seen"` // hashes of the items in the last window, which the next window overlaps
+	// UnreadEnd and End are set after an interrupted read. Lists arrive newest first, so the part of the window from
+	// UnreadEnd to End has been processed, and the part before UnreadEnd has not.
+	UnreadEnd time.Time `json:"rest,omitzero"`
+	End       time.Time `json:"end,omitzero"`
+}
+
+// feed is a list from a cloud's API that is read in time windows. The windows overlap by lag, the maximum delay with
+// which the cloud lists an item.
+type feed[T any] struct {
+	name   string
+	lag    time.Duration
+	list   func(ctx context.Context, from, to time.Time) ([]T, error)
+	id     func(T) string
+	at     func(T) time.Time // the time that the window filters on; nil if unknown
+	handle func([]T) error
+}
+
+// poll passes the feed's new items to handle, even if only some pages could be read. It advances past a window only
+// when the whole window has been handled.
+func (f feed[T]) poll(ctx context.Context, r *tenantSyncer) error {
+	key := r.tenant.ID + "/" + f.name
+	cursor, _, err := r.cursors.Get(r.cfg.Site, key)
+	if err != nil {
+		return err
+	}
+	from := cmp.Or(cursor.Until, r.now)
+	end := cmp.Or(cursor.End, from.Add(min(r.now.Sub(from), maxCatchUpWindow)))
+	to := cmp.Or(cursor.UnreadEnd, end)
+	limited, cancel := context.WithTimeout(ctx, listTimeout)
+	defer cancel()
+	items, listErr := f.list(limited, from.Add(-f.lag), to)
+	tooMany := errors.Is(listErr, provider.ErrTooMany)
+	if listErr != nil && !tooMany && len(items) == 0 {
+		return listErr
+	}
+	seen := map[uint64]bool{}
+	var fresh []T
+	for _, item := range items {
+		h := f.hash(item)
+		if !cursor.Seen[h] && !seen[h] {
+			fresh = append(fresh, item)
+		}
+		seen[h] = true
+	}
+	if len(fresh) > 0 {
+		if err := f.handle(fresh); err != nil {
+			return err
+		}
+	}
+
+	next := feedCursor{Until: end, Seen: seen}
+	switch unreadEnd := f.unreadEnd(items, from.Add(-f.lag), to); {
+	case listErr == nil, tooMany && !unreadEnd.After(from):
+		// Advance to the next window: this one is complete, or another read would return the same items or only the
+		// overlap. The read failed and the unread part is unknown, so repeat it.
+	case unreadEnd.IsZero():
+		next = feedCursor{Until: from, Seen: seen, UnreadEnd: cursor.UnreadEnd, End: cursor.End}
+	default:
+		// The newer part of the window was read. Continue with the older part next time.
+		next = feedCursor{Until: from, Seen: seen, UnreadEnd: unreadEnd, End: end}
+		for _, item := range items {
+			// Forget the items that cannot appear in a later window.
+			if at := f.at(item); at.After(unreadEnd.Add(time.Second)) && at.Before(end.Add(-f.lag-time.Second)) {
+				delete(seen, f.hash(item))
+			}
+		}
+		if tooMany {
+			listErr = nil // nothing is lost: the rest is read next time
+		}
+	}
+	// If this window takes more than one read, keep the hashes from earlier reads too.
+	if unfinished := listErr != nil && !tooMany || !next.UnreadEnd.IsZero(); unfinished || !cursor.UnreadEnd.IsZero() {
+		for h := range cursor.Seen {
+			if len(seen) < seenMax { // beyond this limit a log may be stored twice
+				seen[h] = true
+			}
+		}
+	}
+	return errors.Join(listErr, r.cursors.Put(key, next))
+}
+
+func (f feed[T]) hash(item T) uint64 {
+	h := fnv.New64a()
+	_, _ = h.Write([]byte(f.id(item))) // writing to a hash never fails
+	return h.Sum64()
+}
+
+// unreadEnd returns the end of the unread part of a window, if the items show that the list is ordered newest first.
+// Otherwise it returns the zero time.
+func (f feed[T]) unreadEnd(items []T, from, to time.Time) time.Time {
+	if f.at == nil || len(items) == 0 ||
+		!slices.IsSortedFunc(items, func(a, b T) int { return f.at(b).Compare(f.at(a)) }) {
+		return time.Time{}
+	}
+	newest := f.at(items[0])
+	oldest := f.at(items[len(items)-1])
+	rest := oldest.Add(time.Second) // the next page may have more items from the same second
+	if !newest.After(oldest) || !rest.After(from) || !rest.Before(to) {
+		return time.Time{}
+	}
+	return rest
+}

@@ -1,0 +1,223 @@
+package datasec
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/netip"
+	"strings"
+
+	"fengsui/analyze/alert"
+	"fengsui/analyze/apiwatch"
+	"fengsui/analyze/dataalert"
+	"fengsui/analyze/dataclass"
+	"fengsui/analyze/scenario"
+	"fengsui/analyze/vuln"
+)
+
+// Detector is this package's name in alerts.
+const Detector = "data"
+
+// Alert types other than API vulnerabilities.
+const (
+	Leak      = "personal-leak"
+	Misplaced = "misplaced"
+)
+
+const criticalLeakPeople = 100 // people in one response to an unauthenticated client
+
+type bilingual struct{ en, zh string }
+
+// alertTypes gives the severity, title and advice for each alert type. It is read-only.
+var alertTypes = map[string]struct {
+	level         alert.Level
+	cwe           string
+	title, advice bilingual
+}{
+	apiwatch.Enumerable: {
+		alert.High, "CWE-639",
+		bilingual{"A parameter of an API can be enumerated", "接口参数可遍历"},
+		bilingual{
+			"Check for each record that the caller may see it, and use identifiers that cannot be guessed.",
+			"逐条校验调用者是否有权查看，并改用不可猜测的标识。",
+		},
+	},
+	apiwatch.NoLogin: {
+		alert.High, "CWE-306",
+		bilingual{"An API serves callers without a login", "接口未鉴权"},
+		bilingual{"Answer 401 to calls without a valid session or token.", "对没有有效会话或令牌的调用返回 401。"},
+	},
+	apiwatch.WeakPassword: {
+		alert.High, "CWE-521",
+		bilingual{"An API accepted a weak password", "接口登录弱口令"},
+		bilingual{"Change the password, and refuse short and common ones.", "更换该口令，并拒绝过短或常见的口令。"},
+	},
+	apiwatch.PlainPassword: {
+		alert.Medium, "CWE-319",
+		bilingual{"An API carries passwords in clear", "接口口令明文传输"},
+		bilingual{"Use TLS or TLCP, and put no password into a URL or a response.", "改用 TLS 或 TLCP，口令不要出现在网址和响应中。"},
+	},
+	apiwatch.Unmasked: {
+		alert.Low, "CWE-359",
+		bilingual{"An API lists people's numbers unmasked", "接口返回的个人信息未脱敏"},
+		bilingual{"Mask the numbers in lists on the server.", "在服务端对列表中的号码脱敏。"},
+	},
+	Leak: {
+		alert.High, "",
+		bilingual{"Personal data leaks in a response", "响应中泄露个人信息"},
+		bilingual{"Find out who the client is and what else it has fetched.", "查明访问者是谁、还取走了什么。"},
+	},
+	Misplaced: {
+		alert.Medium, "",
+		bilingual{"Data lies where its grade may not", "数据存放位置超出允许级别"},
+		bilingual{"Move or mask the data, or correct its grade.", "迁走或脱敏这些数据，或者更正其级别。"},
+	},
+}
+
+// raise fills in and raises an alert whose Rule is already set to its type. grade is the sensitivity of the asset,
+// whereas a.Grade is the severity of the alert.
+func (c *Catalog) raise(a alert.Alert, asset string, grade int, reason bilingual) {
+	t := alertTypes[a.Rule]
+	a.Detector = Detector
+	a.Msg = t.title.en
+	a.Grade = cmp.Or(a.Grade, t.level)
+	a.Metadata = map[string][]string{
+		"title_zh":          {t.title.zh},
+		scenario.LabelWhy:   {reason.en, t.advice.en},
+		scenario.LabelWhyZH: {reason.zh, t.advice.zh},
+	}
+	if err := dataalert.Stamp(&a, asset, grade); err != nil {
+		c.cfg.Logger.Error("an alert was not raised", "error", err)
+		return
+	}
+	c.cfg.Raise(&a)
+}
+
+// raiseCallAlerts raises an alert for every leak, and for a vulnerability when it is first seen. before and after are
+// the endpoint's state before and after the call.
+func (c *Catalog) raiseCallAlerts(call *apiwatch.Call, verdict apiwatch.Verdict, before, after *Asset) {
+	// Flaws holds the vulnerabilities that the call showed, and Leaked the personal data that it exposed.
+	if len(verdict.Flaws) == 0 && verdict.Leaked == nil {
+		return
+	}
+	g := grader{scheme: c.Scheme()}
+	if latest := c.latest.Load(); latest != nil {
+		g.corrections = latest.grader.corrections
+	}
+	graded := g.grade(*after)
+	a := alert.Alert{
+		Time:     call.Time,
+		Proto:    "TCP",
+		AppProto: "http",
+		Src:      call.Client,
+		Dst:      call.Server,
+		FlowID:   call.FlowID,
+	}
+	for _, vulnerability := range after.Vulnerabilities {
+		a.Rule = vulnerability.Type
+		// Smaller levels are more severe, so this leaves out vulnerabilities of low severity.
+		if before.findVulnerability(vulnerability.Type) == nil && alertTypes[vulnerability.Type].level < alert.Low {
+			where := strings.TrimSuffix(after.Name+", "+vulnerability.Parameter, ", ")
+			c.raise(a, after.Title(), graded.Grade, bilingual{"Seen at " + where, "见于 " + where})
+		}
+	}
+	// An endpoint that a user has graded as public cannot leak.
+	if verdict.Leaked == nil || graded.Correction != nil && graded.Grade == dataclass.Public {
+		return
+	}
+	var en, zh []string
+	for _, l := range g.scheme.LabelsOf(verdict.Leaked) {
+		class := g.scheme.Class(l.Class)
+		en, zh = append(en, fmt.Sprintf("%s × %d", class.Name, l.Matched)),
+			append(zh, fmt.Sprintf("%s %d 个", class.NameZH, l.Matched))
+	}
+	loginState := bilingual{"with a login", "已登录"}
+	a.Rule = Leak
+	if verdict.Anonymous {
+		loginState = (bilingual{"without a login", "未登录"})
+		if verdict.Leaked.People() >= criticalLeakPeople {
+			a.Grade = alert.Critical
+		}
+	}
+	c.raise(a, after.Title(), graded.Grade, bilingual{
+		fmt.Sprintf("%s gave a caller %s: %s", after.Name, loginState.en, strings.Join(en, ", ")),
+		fmt.Sprintf("%s 向%s的访问者返回了%s", after.Name, loginState.zh, strings.Join(zh, "、")),
+	})
+}
+
+// checkGradeCeiling raises one alert for all assets whose grade exceeds the source's ceiling. The alert names no file,
+// because alerts are forwarded to the sites above.
+func (c *Catalog) checkGradeCeiling(s *Source) error {
+	v, err := c.currentView()
+	if err != nil || s.Ceiling == 0 {
+		return err
+	}
+	count, grade := 0, 0
+	for _, a := range v.assets {
+		if a.Source == s.ID && a.Grade > s.Ceiling {
+			count = count + 1
+			grade = max(grade, a.Grade)
+		}
+	}
+	if count == 0 {
+		return nil
+	}
+	a := alert.Alert{Rule: Misplaced}
+	// A host name or a folder leaves the address empty.
+	a.Dst, _ = netip.ParseAddrPort(s.Address)
+	if grade == dataclass.HighlySensitive { // the highest data grade raises the severity
+		a.Grade = alert.High
+	}
+	c.raise(a, s.ID, grade, bilingual{
+		fmt.Sprintf("%s may hold grade %d; assets above that: %d, up to grade %d", s.ID, s.Ceiling, count, grade),
+		fmt.Sprintf("%s 最高允许存放 %d 级数据，有 %d 项超出，最高 %d 级", s.ID, s.Ceiling, count, grade),
+	})
+	return nil
+}
+
+// vulnFindings returns an endpoint's open vulnerabilities, and those that it no longer has as fixed.
+func vulnFindings(before, after *Asset) (list []vuln.Finding) {
+	server, _ := netip.ParseAddrPort(before.Server) // written by this package, so it is valid
+	method, _, _ := strings.Cut(before.Name, " ")
+	where := method + " " + before.path()
+	add := func(vulnerability Vulnerability, status vuln.Status) {
+		t := alertTypes[vulnerability.Type]
+		list = append(list, vuln.Finding{
+			Tool:    "apis",
+			Check:   vulnerability.Type,
+			Title:   t.title.en + ": " + where,
+			TitleZH: t.title.zh + "：" + where,
+			// Alert levels count up from critical, and vulnerability severities count down from it.
+			Severity:  vuln.Critical - vuln.Severity(t.level-alert.Critical),
+			Status:    status,
+			Host:      vuln.Host{Address: server.Addr().String()},
+			Port:      server.Port(),
+			Protocol:  "tcp",
+			Service:   "http",
+			Path:      before.path(),
+			Component: vulnerability.Parameter,
+			CWEs:      []string{t.cwe},
+			Solution:  t.advice.zh + "\n" + t.advice.en,
+			FirstSeen: vulnerability.Since,
+		})
+	}
+	for _, vulnerability := range before.Vulnerabilities {
+		if after.findVulnerability(vulnerability.Type) == nil {
+			add(vulnerability, vuln.Fixed)
+		}
+	}
+	for _, vulnerability := range after.Vulnerabilities {
+		// Report only those that the latest call has added or refreshed.
+		if vulnerability.Seen.Equal(after.Seen) {
+			add(vulnerability, vuln.Open)
+		}
+	}
+	return list
+}
+
+func (c *Catalog) submitFindings(ctx context.Context, found []vuln.Finding) error {
+	if len(found) == 0 {
+		return nil
+	}
+	return c.cfg.SubmitFindings(ctx, vuln.Survey{Source: "apis", Findings: found})
+}

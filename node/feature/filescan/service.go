@@ -1,0 +1,279 @@
+// Package filescan analyses a site's files for malware: those from traffic, mail and hosts, and those that users
+// submit. Package analyze/specimen reads each file in a sandboxed child process, one at a time. Reports are kept in the
+// observation store and stay at the site. Only alerts are forwarded to the parent, and they identify a file by its
+// digest alone.
+//
+// Only a user who submits a file waits for its analysis. Other files are queued, and those that do not fit into the
+// queue are counted.
+package filescan
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"net/netip"
+	"path"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"fengsui/analyze/alert"
+	"fengsui/analyze/correlate"
+	"fengsui/analyze/scenario"
+	"fengsui/analyze/specimen"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/site/policy"
+	"fengsui/node/storage/lwwstore"
+)
+
+// Where files come from.
+const (
+	FromTraffic = "traffic"
+	FromMail    = "mail"
+	FromHost    = "host"
+	FromPerson  = "person"
+)
+
+const (
+	queueMax      = 256
+	queueBytesMax = 64 << 20
+	hostQueueMax  = 16 // per host, so that one compromised host cannot fill the queue
+	filesMax      = 20_000
+	sightingsMax  = 10
+)
+
+// Sample is a file waiting to be analysed.
+type Sample struct {
+	Name     string
+	Origin   string
+	Where    string // the host's name, or the protocol
+	Src, Dst netip.AddrPort
+	Data     []byte
+	Open     func() (io.ReadCloser, error) // used instead of Data for a file on disk
+}
+
+// Config configures a Service.
+type Config struct {
+	Observations *lwwstore.Store
+	Raise        func(*alert.Alert)
+	Traffic      bool // files from traffic and mail are analysed
+	Logger       *slog.Logger
+}
+
+// Service analyses files and stores the reports.
+type Service struct {
+	// counts of files analysed, and of files missed because the queue was full or the analysis failed
+	Analyzed, Missed atomic.Uint64
+
+	cfg           Config
+	site          identity.Site
+	files         *lwwstore.Collection[File]
+	traitPolicies atomic.Pointer[[]string]
+	queue         chan *Sample
+	queuedBytes   atomic.Int64
+	analysisSlot  chan struct{} // semaphore, held while a file is analysed and its report stored
+
+	mu           sync.Mutex
+	index        map[string]Summary
+	queuedByHost map[string]int // files in the queue, by host
+}
+
+// New returns a Service and indexes the stored reports.
+func New(cfg Config) (*Service, error) {
+	svc := &Service{
+		cfg:          cfg,
+		site:         cfg.Observations.Site(),
+		queue:        make(chan *Sample, queueMax),
+		analysisSlot: make(chan struct{}, 1),
+		index:        map[string]Summary{},
+		queuedByHost: map[string]int{},
+	}
+	svc.files = lwwstore.NewCollection[File](cfg.Observations, lwwstore.Options{
+		Name: "specimens",
+		TTL:  180 * 24 * time.Hour,
+	})
+	svc.traitPolicies.Store(new([]string))
+	return svc, svc.files.Watch(svc.updateIndex)
+}
+
+// Build implements policy.Builder for policies of file traits, which are the rules for analysing files. The policies of
+// lower sites come later, and so take precedence.
+func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
+	var texts []string
+	size, refused := 0, map[policy.Key]string{}
+	for _, d := range slices.SortedFunc(slices.Values(docs), func(a, b policy.Document) int {
+		return cmp.Compare(a.Key.String(), b.Key.String())
+	}) {
+		// Accept a policy only if it compiles together with those accepted before it.
+		if combined, err := specimen.CompileTraits(append(texts, string(d.Body))...); err != nil {
+			refused[d.Key] = err.Error()
+		} else {
+			texts, size = append(texts, string(d.Body)), combined.Size()
+		}
+	}
+	return func(context.Context) (int, error) { svc.traitPolicies.Store(&texts); return size, nil }, refused
+}
+
+// Offer queues a file and reports whether it fit into the queue. It never blocks.
+func (svc *Service) Offer(s Sample) bool {
+	if svc.adjustQueueCounts(&s, 1) {
+		select {
+		case svc.queue <- &s:
+			return true
+		default:
+		}
+	}
+	svc.adjustQueueCounts(&s, -1)
+	svc.Missed.Add(1)
+	return false
+}
+
+// adjustQueueCounts records that a file joins the queue (n = 1) or leaves it (n = -1), and reports whether the queue is
+// within its limits.
+func (svc *Service) adjustQueueCounts(s *Sample, n int) bool {
+	fits := svc.queuedBytes.Add(int64(n*len(s.Data))) <= queueBytesMax
+	if s.Origin != FromHost {
+		return fits
+	}
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
+	svc.queuedByHost[s.Where] += n
+	if svc.queuedByHost[s.Where] == 0 {
+		delete(svc.queuedByHost, s.Where)
+	}
+	return fits && svc.queuedByHost[s.Where] <= hostQueueMax
+}
+
+// Run analyses queued files until ctx ends.
+func (svc *Service) Run(ctx context.Context) error {
+	for failing := false; ; {
+		select {
+		case <-ctx.Done():
+			return nil
+		case s := <-svc.queue:
+			svc.adjustQueueCounts(s, -1)
+			_, err := svc.Analyze(ctx, *s)
+			if err != nil && ctx.Err() == nil {
+				svc.Missed.Add(1)
+				if !failing {
+					svc.cfg.Logger.Error("a file was not analyzed", "from", s.Origin, "error", err)
+				}
+			}
+			failing = err != nil
+		}
+	}
+}
+
+// Analyze waits for the running analysis to finish, analyses a file and stores the report. A file that was analysed in
+// the last 24 hours under the same name and traits is not analysed again, unless a user submits it.
+func (svc *Service) Analyze(ctx context.Context, s Sample) (File, error) {
+	select {
+	case svc.analysisSlot <- struct{}{}:
+		defer func() { <-svc.analysisSlot }()
+	case <-ctx.Done():
+		return File{}, ctx.Err()
+	}
+	if err := s.loadData(); err != nil {
+		return File{}, err
+	}
+	// Describe returns the basic facts of a file, such as its digest, without analysing it.
+	now, traits, part := time.Now(), *svc.traitPolicies.Load(), specimen.Describe(s.Name, s.Data)
+	f, _, err := svc.files.Get(svc.site, part.SHA256)
+	if err != nil {
+		return f, err
+	}
+	traitsDigest := specimen.Describe("", fmt.Append(nil, traits)).SHA256[:16]
+	report := f.Report
+	// Analyse the file if a user submitted it, if it is new or the traits have changed, if its report is more than a
+	// day old, or if its name differs.
+	if s.Origin == FromPerson || f.TraitsDigest != traitsDigest || now.Sub(f.AnalyzedAt) > 24*time.Hour ||
+		path.Base(report.Parts[0].Name) != path.Base(part.Name) {
+		report, err = AnalyzeInSandbox(ctx, s.Name, s.Data, traits)
+		if err != nil {
+			return f, err
+		}
+		svc.Analyzed.Add(1)
+		// With unchanged traits, keep the higher score. A harmless file name must not clear a file that was seen under
+		// a deceptive one.
+		if f.TraitsDigest != traitsDigest || report.Score >= f.Report.Score {
+			f.Report = report
+			f.AnalyzedAt = now
+			f.TraitsDigest = traitsDigest
+		}
+	}
+	f.SHA256 = part.SHA256
+	f.FirstSeen = cmp.Or(f.FirstSeen, now)
+	f.TimesSeen = f.TimesSeen + 1
+	f.Sightings = append([]Sighting{s.sighting(now, part.Name)}, f.Sightings[:min(len(f.Sightings), sightingsMax-1)]...)
+	if s.Origin != FromPerson && (report.Verdict == specimen.Malicious || report.Verdict == specimen.Suspicious) {
+		svc.cfg.Raise(s.alert(f.SHA256, &report))
+	}
+	return f, errors.Join(svc.files.Delete(svc.keysToEvict()...), svc.files.Put(f.SHA256, f))
+}
+
+func (s *Sample) loadData() error {
+	if s.Open == nil {
+		return nil
+	}
+	r, err := s.Open()
+	if err != nil {
+		return err
+	}
+	s.Data, err = io.ReadAll(io.LimitReader(r, BytesMax+1))
+	return errors.Join(err, r.Close())
+}
+
+func (s *Sample) sighting(at time.Time, name string) Sighting {
+	where := s.Where
+	if s.Src.IsValid() {
+		where = fmt.Sprintf("%s %s → %s", s.Where, s.Src.Addr(), s.Dst)
+	}
+	return Sighting{At: at, Name: name, Origin: s.Origin, Where: where}
+}
+
+func (s *Sample) alert(digest string, r *specimen.Report) *alert.Alert {
+	mainReason := r.MainReason()
+	en := "Suspicious file: "
+	zh := "可疑文件："
+	severity := 3
+	if r.Verdict == specimen.Malicious {
+		en = "Malicious file: "
+		zh = "恶意文件："
+		severity = 1
+	}
+	a := &alert.Alert{
+		Detector:  "file",
+		Rule:      mainReason.Trait,
+		Indicator: digest,
+		Msg:       en + mainReason.EN,
+		Class:     "Executable code was detected",
+		Severity:  severity,
+		Src:       s.Src,
+		Dst:       s.Dst,
+		Metadata:  map[string][]string{"title_zh": {zh + mainReason.ZH}},
+	}
+	if s.Origin == FromHost {
+		a.Entity = "host:" + s.Where
+	} else {
+		a.AppProto = s.Where
+	}
+	// label adds text to the metadata under name, which holds up to 8 distinct values.
+	label := func(name, text string) {
+		if list := a.Metadata[name]; text != "" && len(list) < 8 && !slices.Contains(list, text) {
+			a.Metadata[name] = append(list, text)
+		}
+	}
+	label("malware_family", r.Family)
+	for _, p := range r.Parts {
+		for _, reason := range p.Reasons {
+			label(scenario.LabelWhy, reason.EN)
+			label(scenario.LabelWhyZH, reason.ZH)
+			label(correlate.LabelTechnique, reason.Technique)
+		}
+	}
+	return a
+}

@@ -1,0 +1,234 @@
+package handback
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/cascade/acts"
+	"fengsui/cascade/register"
+	"fengsui/federation/ledger"
+	"fengsui/node/auth/audit"
+	"fengsui/node/auth/user"
+	"fengsui/node/site/thirdparty"
+	"fengsui/node/soc/directory"
+	"fengsui/node/storage/docstore"
+)
+
+// RevokeFunc repeats a revocation that was made after the backup, and reports whether that changed anything.
+type RevokeFunc func(ctx context.Context, name, reason string, restored time.Time) (bool, error)
+
+// outcome is the result of a hand-back as shown to operators: the changes that were recovered, and those that need a
+// manual check.
+type outcome struct{ recoveredChanges, needsReview []string }
+
+// accountState is the final state of one account according to the lost audit entries.
+type accountState struct {
+	user.Change
+	unsigned bool // the entry that disabled the account is unsigned
+}
+
+// replayer replays the lost audit entries that remove rights. Entries that grant rights are only reported, because a
+// later entry that removed those rights may never have reached the parent.
+type replayer struct {
+	*Service
+	restored    time.Time
+	accounts    map[uint32]*accountState
+	notReplayed []string // changes that are not replayed
+	outcome
+}
+
+const (
+	replayReason     = "repeated after the restore"
+	maxListedChanges = 10
+)
+
+// replay applies the data that the parent returned to a site that was restored at the given time. It repeats
+// revocations and account restrictions, recovers the signed directory filings, and lists everything else for review.
+func (s *Service) replay(ctx context.Context, lost lostData, restored time.Time) (outcome, error) {
+	r := &replayer{Service: s, restored: restored, accounts: map[uint32]*accountState{}}
+	var filings [][]byte
+	unsigned := 0
+	for _, rec := range lost.records {
+		if rec.Type == directory.RecordType && rec.signed {
+			filings = append(filings, rec.Payload())
+		} else if rec.Type == directory.RecordType {
+			unsigned++
+		} else if line, err := audit.Decode(rec.Payload()); err == nil && !line.Refused() {
+			if err := r.replayEntry(ctx, line, rec.signed); err != nil {
+				return outcome{}, err
+			}
+		}
+	}
+	for _, number := range slices.Sorted(maps.Keys(r.accounts)) {
+		if err := r.restrict(ctx, number, r.accounts[number]); err != nil {
+			return outcome{}, err
+		}
+	}
+	recovered, err := s.RecoverDirectory(ctx, filings, restored)
+	if err != nil {
+		return outcome{}, err
+	}
+	addCount := func(to *[]string, n int, what string) {
+		if n > 0 {
+			*to = append(*to, fmt.Sprint(what, ": ", n))
+		}
+	}
+	addCount(&r.recoveredChanges, recovered.Changed, "entries of the directory")
+	addCount(&r.recoveredChanges, int(lost.alerts), "alerts that stay at the sites above")
+	addCount(&r.needsReview, recovered.Masked, "assets whose owner came back masked")
+	addCount(&r.needsReview, recovered.Rejected+unsigned,
+		"entries of the directory that are not signed or no longer fit")
+	addCount(&r.needsReview, lost.gaps, "audit lines and filings that were given up on the way")
+	if n := len(r.notReplayed); n > 0 {
+		r.needsReview = append(r.needsReview, fmt.Sprintf("changes that are not repeated: %d (%s)", n,
+			strings.Join(r.notReplayed[:min(n, maxListedChanges)], "; ")))
+	}
+	return r.outcome, nil
+}
+
+// replayEntry handles one lost audit entry. A revocation is repeated only if the entry is signed. Account changes are
+// collected for restrict.
+func (r *replayer) replayEntry(ctx context.Context, l audit.Line, signed bool) error {
+	var revoke RevokeFunc
+	objectKind, name, _ := strings.Cut(l.Object, " ")
+	switch {
+	case l.Kind == user.KindAccount && user.NumberOf(l.Object) != 0:
+		r.trackAccountChange(l, signed)
+		return nil
+	// The register is the table of enrolled members. An object without "/" is a site rather than a node. What is the
+	// entry's action.
+	case l.Kind == register.KindDecide && strings.HasPrefix(l.What, "revoked") && !strings.Contains(l.Object, "/"):
+		revoke = r.RevokeSite
+		objectKind = "site"
+		name = l.Object
+	case l.Kind == thirdparty.KindRevoke:
+		revoke = r.RevokePlatform
+	case l.Kind == docstore.KindChange && objectKind == "host" && l.What == "revoke":
+		revoke = r.RevokeHost
+	case l.Kind == user.KindAdmission && l.What == "ended":
+		revoke = r.endAdmission
+	default:
+		r.reportChange(l)
+		return nil
+	}
+	if !signed {
+		r.needsReview = append(r.needsReview,
+			fmt.Sprintf("%.60s was revoked, says a line that this site had not signed yet", objectKind+" "+name))
+		r.needsReview = r.needsReview[:min(len(r.needsReview), 10*maxListedChanges)]
+		return nil
+	}
+	changed, err := revoke(ctx, name, replayReason, r.restored)
+	if changed && err == nil {
+		r.recoveredChanges = append(r.recoveredChanges, objectKind+" "+name+" is revoked")
+	}
+	return err
+}
+
+// reportChange lists a notable change by a user or operator for manual review. It skips logins and audit operations,
+// and the changes that are recovered in another way: cases and triage decisions (package acts), units and assets.
+func (r *replayer) reportChange(l audit.Line) {
+	objectKind, _, _ := strings.Cut(l.Object, " ")
+	switch {
+	case l.Actor != ledger.ActorUser && l.Actor != ledger.ActorOperator,
+		!slices.Contains(l.Topics(), audit.TopicNotable):
+	case slices.Contains(l.Topics(), audit.TopicLogin), slices.Contains(audit.Kinds(), l.Kind),
+		l.Kind == acts.KindAppend, l.Kind == acts.KindAppendLasting:
+	case l.Kind == docstore.KindChange && slices.Contains([]string{"unit", "units", "asset", "assets"}, objectKind):
+	default:
+		object := l.Object
+		if a, err := r.Users.Account(user.NumberOf(object)); err == nil {
+			object = "account " + a.Name
+		}
+		r.notReplayed = append(r.notReplayed, fmt.Sprintf("%.60s: %.60s", object, l.What))
+	}
+}
+
+// trackAccountChange records a change of an account. An unsigned entry is trusted only if it disables the account: a
+// site signs within seconds, but the machine may be lost in that time, and disabling is easy to undo.
+func (r *replayer) trackAccountChange(l audit.Line, signed bool) {
+	number := user.NumberOf(l.Object)
+	change := user.ParseChange(l.What)
+	if known, err := r.Users.Account(number); err != nil || known.Made.After(r.restored) {
+		r.reportChange(l) // the account was created after the backup
+		return
+	}
+	a := r.accounts[number]
+	if a == nil {
+		a = &accountState{}
+		r.accounts[number] = a
+	}
+	// Stopped is nil if unchanged, "" to enable the account, and otherwise the reason for disabling it.
+	stop := change.DisabledReason != nil && *change.DisabledReason != ""
+	if stop || signed && change.DisabledReason != nil {
+		a.DisabledReason = change.DisabledReason
+		a.unsigned = !signed
+	}
+	if signed && change.Roles != nil {
+		a.Roles = change.Roles
+	}
+	if signed && change.Groups != nil {
+		a.Groups = change.Groups
+	}
+	if !stop {
+		r.reportChange(l)
+	}
+}
+
+// intersect returns the elements of have that are also in want. It returns nil, meaning no change, if want is nil or
+// contains all of them.
+func intersect[T comparable](have, want []T) []T {
+	kept := slices.DeleteFunc(append([]T{}, have...), func(one T) bool { return !slices.Contains(want, one) })
+	if want == nil || len(kept) == len(have) {
+		return nil
+	}
+	return kept
+}
+
+// restrict disables an account, or removes its roles and groups, as the lost entries did. It never adds a right.
+func (r *replayer) restrict(ctx context.Context, number uint32, a *accountState) error {
+	old, err := r.Users.Account(number)
+	if err != nil {
+		return err
+	}
+	var change user.Change
+	message := "account " + old.Name + " has lost roles or groups"
+	// Only a local account has roles and groups to remove here. Own lists the roles that it was given directly.
+	if old.Source == "" {
+		change.Roles = intersect(old.Own, a.Roles)
+		change.Groups = intersect(old.Groups, a.Groups)
+	}
+	if a.DisabledReason != nil && *a.DisabledReason != "" && old.Stopped == "" {
+		change.DisabledReason = new(fmt.Sprintf("%.200s", *a.DisabledReason))
+		message = "account " + old.Name + " is stopped"
+	}
+	if change.Roles == nil && change.Groups == nil && change.DisabledReason == nil {
+		return nil
+	}
+	_, err = r.Users.Update(ctx, number, change)
+	switch _, refused := errors.AsType[*ledger.Refusal](err); {
+	case refused:
+		r.needsReview = append(r.needsReview, fmt.Sprintf(
+			"account %s was stopped or restricted after the backup, which cannot be repeated: %v", old.Name, err))
+	case err != nil:
+		return err
+	case a.unsigned && change.DisabledReason != nil:
+		r.needsReview = append(r.needsReview, message+" by a line that this site had not signed yet: check that")
+	default:
+		r.recoveredChanges = append(r.recoveredChanges, message)
+	}
+	return nil
+}
+
+// endAdmission is the RevokeFunc for an admission, which lets users of another site log in here.
+func (r *replayer) endAdmission(ctx context.Context, id, _ string, _ time.Time) (bool, error) {
+	all, err := r.Users.Admissions()
+	if err != nil || !slices.ContainsFunc(all, func(a user.Admission) bool { return a.ID == id }) {
+		return false, err
+	}
+	return true, r.Users.EndAdmission(ctx, id)
+}

@@ -1,0 +1,123 @@
+package emulator
+
+import (
+	"bytes"
+	"crypto/rand"
+	"regexp"
+	"strings"
+)
+
+const (
+	mysqlVersion    = "5.7.36-log"
+	mysqlOK         = "\x00\x00\x00\x02\x00\x00\x00" // no rows, autocommit, no warnings
+	mysqlEOF        = "\xfe\x00\x00\x02\x00"
+	mysqlUserOffset = 32 // offset in the client's handshake response
+
+	mysqlQuit, mysqlUse, mysqlQuery, mysqlPing = 1, 2, 3, 14
+)
+
+var (
+	sqlExploit = regexp.MustCompile(`(?i)into\s+(out|dump)file|load_file|load\s+data|soname|general_log|sys_(eval|exec)|^\s*(drop|grant|create\s+user)\s`)
+	sqlBridge  = regexp.MustCompile(`(?i)change\s+master|federated`)
+)
+
+type mysql struct {
+	*session
+	sequence byte
+}
+
+func serveMySQL(s *session) {
+	m, salt := &mysql{session: s}, rand.Text()
+	// The greeting has protocol version 10, a connection ID, the capabilities of 4.1 without TLS and compression, utf8,
+	// and a salt in two parts.
+	m.send("\x0a" + mysqlVersion + "\x00" + salt[20:22] + "\x00\x00" + salt[:8] +
+		"\x00" + "\x0f\xa2\x21\x02\x00\x08\x00\x15" + strings.Repeat("\x00", 10) +
+		salt[8:20] + "\x00mysql_native_password\x00")
+	login := m.receive()
+	if len(login) <= mysqlUserOffset {
+		return
+	}
+	user, _, _ := bytes.Cut(login[mysqlUserOffset:], []byte{0})
+	s.record(Login, string(user), "accepted")
+	m.send(mysqlOK)
+	for p := m.receive(); len(p) > 0 && p[0] != mysqlQuit; p = m.receive() {
+		switch text := string(p[1:]); p[0] {
+		case mysqlQuery:
+			m.query(text)
+		case mysqlUse:
+			m.query("use " + text)
+		case mysqlPing:
+			m.send(mysqlOK)
+		default:
+			s.record(Command, text, "Unknown command")
+			m.send("\xff\x17\x04#08S01Unknown command")
+		}
+	}
+}
+
+func (m *mysql) receive() []byte {
+	// A packet begins with a 3-byte length and a 1-byte sequence number.
+	head := m.readN(4)
+	if head == nil {
+		return nil
+	}
+	m.sequence = head[3] + 1
+	return m.readN(int(le.Uint32(head) & 0xffffff))
+}
+
+func (m *mysql) send(packets ...string) {
+	var b []byte
+	for _, p := range packets {
+		b = append(le.AppendUint32(b, uint32(len(p))|uint32(m.sequence)<<24), p...)
+		m.sequence++
+	}
+	m.respond(b)
+}
+
+func (m *mysql) query(text string) {
+	action := Command
+	if sqlBridge.MatchString(text) {
+		action = Bridge
+	} else if sqlExploit.MatchString(text) {
+		action = Exploit
+	}
+	column, rows := m.result(strings.ToLower(text))
+	m.record(action, text, strings.Join(rows, ", "))
+	if column == "" {
+		m.send(mysqlOK)
+		return
+	}
+	lengthPrefixed := func(s string) string { return string([]byte{byte(len(s))}) + s }
+	// The result set is the column count (1), the definition of one VARCHAR column, EOF, the rows, and EOF.
+	packets := []string{
+		"\x01",
+		lengthPrefixed("def") + "\x00\x00\x00" + lengthPrefixed(column) +
+			"\x00" + "\x0c\x21\x00\xff\x00\x00\x00\xfd\x00\x00\x00\x00\x00",
+		mysqlEOF,
+	}
+	for _, row := range rows {
+		packets = append(packets, lengthPrefixed(row))
+	}
+	m.send(append(packets, mysqlEOF)...)
+}
+
+// result returns a canned result with one column. The column is "" for a statement without a result set.
+func (m *mysql) result(query string) (column string, rows []string) {
+	// Each entry is a substring to look for, the column name, and then the rows. The first match wins.
+	for _, known := range [][]string{
+		{"version_comment", "@@version_comment", "MySQL Community Server (GPL)"},
+		{"version", "version()", mysqlVersion},
+		{"max_allowed_packet", "@@max_allowed_packet", "4194304"},
+		{"@@hostname", "@@hostname", m.Host},
+		{"user()", "user()", "root@%"},
+		{"show databases", "Database", "information_schema", "mysql", "oa", "portal"},
+		{"show tables", "Tables", "document", "sys_role", "sys_user"},
+		{"select", "id"},
+		{"show", "Value"},
+	} {
+		if strings.Contains(query, known[0]) {
+			return known[1], known[2:]
+		}
+	}
+	return "", nil
+}

@@ -1,0 +1,160 @@
+package emulator
+
+import (
+	"bytes"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/asn1"
+	"encoding/binary"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf16"
+)
+
+// Constants from [MS-SMB2] and [MS-NLMP].
+const (
+	smbHeader = 64
+
+	smbNegotiate, smbSessionSetup, smbTreeConnect = 0, 1, 3
+
+	statusMore, statusDenied, statusLogonFailure = 0xc0000016, 0xc0000022, 0xc000006d
+
+	smbError      = "\x09\x00\x00\x00\x00\x00\x00\x00\x00"
+	ntlmSignature = "NTLMSSP\x00"
+
+	oidSPNEGO = "\x06\x06\x2b\x06\x01\x05\x05\x02"
+	oidNTLM   = "\x06\x0a\x2b\x06\x01\x04\x01\x82\x37\x02\x02\x0a"
+)
+
+var le = binary.LittleEndian
+
+// serveSMB emulates an SMB 2.0.2 server that accepts every login as a guest and denies every share. By then it has
+// recorded the account, the machine and the requested share.
+func serveSMB(s *session) {
+	// Each message is preceded by its length, in four bytes.
+	for head := s.readN(4); head != nil; head = s.readN(4) {
+		request := s.readN(int(binary.BigEndian.Uint32(head)))
+		// An SMB1 message begins with "\xffSMB", and an SMB2 message with "\xfeSMB".
+		if bytes.HasPrefix(request, []byte("\xffSMB")) {
+			if !bytes.Contains(request, []byte("SMB 2.")) {
+				s.record(Connect, "negotiate SMB1 alone", "closed")
+				return
+			}
+			// answer the SMB1 request as SMB2 message 0
+			request = append([]byte("\xfeSMB\x40"), make([]byte, smbHeader-5)...)
+		}
+		if len(request) < smbHeader || !bytes.HasPrefix(request, []byte("\xfeSMB")) {
+			return
+		}
+		status, body := s.smbAnswer(request)
+		// Reuse the request's header for the response. It has the status at offset 8 and the command at offset 12.
+		header := request[:smbHeader]
+		le.PutUint32(header[8:], status)
+		le.PutUint16(header[14:], 1) // grant one credit
+		le.PutUint64(header[16:], 1) // flags: response; no further command in the chain
+		clear(header[40:])
+		if le.Uint16(header[12:]) != smbNegotiate {
+			le.PutUint64(header[40:], 0x4000000005) // session ID
+		}
+		s.respond(slices.Concat(binary.BigEndian.AppendUint32(nil, uint32(smbHeader+len(body))), header, body))
+	}
+}
+
+func (s *session) smbAnswer(request []byte) (status uint32, body []byte) {
+	switch le.Uint16(request[12:]) {
+	case smbNegotiate:
+		s.record(Connect, "negotiate SMB2", "2.0.2")
+		const maySign, dialect, since1601 = 1, 0x0202, 11644473600
+		guid := sha256.Sum256([]byte(s.Host))
+		// The SPNEGO token offers NTLM as the only mechanism.
+		offer := der(0x60, []byte(oidSPNEGO), der(0xa0, der(0x30, der(0xa0, der(0x30, []byte(oidNTLM))))))
+		// The fields are those of the NEGOTIATE response in [MS-SMB2] 2.2.4.
+		return 0, pack([]uint16{65, maySign, dialect, 0}, guid[:16], []uint32{
+			0, messageBytesMax, messageBytesMax, messageBytesMax,
+		},
+			[]int64{(time.Now().Unix() + since1601) * 1e7, 0}, []uint16{2 * smbHeader, uint16(len(offer)), 0, 0}, offer)
+	case smbSessionSetup:
+		return s.smbLogin(request)
+	case smbTreeConnect:
+		s.record(Command, "open "+decodeUTF16(request[min(smbHeader+8, len(request)):]), "denied")
+	}
+	return statusDenied, []byte(smbError)
+}
+
+// smbLogin answers a SESSION_SETUP request. It responds to the first NTLM message with a challenge, and accepts the
+// AUTHENTICATE message (type 3) as a guest login.
+func (s *session) smbLogin(request []byte) (status uint32, body []byte) {
+	const unwrappedOffset, guest, accepted, incomplete = smbHeader + 24, 1, 0, 1
+	ntlmOffset := bytes.Index(request, []byte(ntlmSignature))
+	if ntlmOffset < 0 {
+		s.record(Login, "Kerberos or another mechanism", "denied")
+		return statusLogonFailure, []byte(smbError)
+	}
+	var flags uint16
+	var token, wrapped []byte
+	// Record the domain, user and workstation, at offsets 28, 36 and 44. The hashes are not recorded, because they
+	// could be cracked.
+	if message := request[ntlmOffset:]; bytes.HasPrefix(message, []byte(ntlmSignature+"\x03")) {
+		s.record(Login, ntlmField(message, 28)+`\`+ntlmField(message, 36)+" at "+ntlmField(message, 44), "guest")
+		flags = guest
+		wrapped = der(0xa0, der(0x0a, []byte{accepted}))
+	} else {
+		status = statusMore
+		token = ntlmChallenge(s.Host)
+		wrapped = slices.Concat(der(0xa0, der(0x0a, []byte{incomplete})), der(0xa1, []byte(oidNTLM)),
+			der(0xa2, der(0x04, token)))
+	}
+	// The client wrapped its NTLM message in SPNEGO, so wrap the response too.
+	if ntlmOffset != unwrappedOffset {
+		token = der(0xa1, der(0x30, wrapped))
+	}
+	return status, pack([]uint16{9, flags, smbHeader + 8, uint16(len(token))}, token)
+}
+
+// ntlmChallenge returns an NTLM CHALLENGE_MESSAGE ([MS-NLMP] 2.2.1.2) that gives host as every name.
+func ntlmChallenge(host string) []byte {
+	const fixed, negotiateFlags, windows2008R2 = 56, 0xe28a8215, "\x06\x01\xb1\x1d\x00\x00\x00\x0f"
+	name := pack(utf16.Encode([]rune(strings.ToUpper(host))))
+	length := uint16(len(name))
+	var names []byte
+	for _, kind := range []uint16{2, 1, 4, 3} { // domain and computer, for NetBIOS and for DNS
+		names = pack(names, kind, length, name)
+	}
+	names = pack(names, uint32(0))
+	return pack([]byte(ntlmSignature), uint32(2), length, length, []uint32{fixed, negotiateFlags},
+		[]byte(rand.Text()[:8]), uint64(0),
+		uint16(len(names)), uint16(len(names)), uint32(fixed+length), []byte(windows2008R2), name, names)
+}
+
+// ntlmField returns the string whose length and offset are stored at position at of the message.
+func ntlmField(message []byte, at int) string {
+	if len(message) < at+8 {
+		return ""
+	}
+	text := message[min(le.Uint32(message[at+4:]), uint32(len(message))):]
+	return decodeUTF16(text[:min(int(le.Uint16(message[at:])), len(text))])
+}
+
+func decodeUTF16(wide []byte) string {
+	units := make([]uint16, len(wide)/2)
+	for i := range units {
+		units[i] = le.Uint16(wide[2*i:])
+	}
+	return string(utf16.Decode(units))
+}
+
+// pack concatenates the little-endian encodings of fields.
+func pack(fields ...any) (b []byte) {
+	for _, field := range fields {
+		b, _ = binary.Append(b, le, field) // all have a fixed size
+	}
+	return b
+}
+
+// der returns a DER element with the given tag and content.
+func der(tag byte, content ...[]byte) []byte {
+	b, _ := asn1.Marshal(slices.Concat(content...)) // marshalling a byte slice cannot fail
+	b[0] = tag
+	return b
+}

@@ -1,0 +1,126 @@
+package emulator
+
+import (
+	"bufio"
+	"crypto/ed25519"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+
+	"golang.org/x/crypto/ssh"
+	"golang.org/x/term"
+
+	"fengsui/federation/task"
+)
+
+const sshChannelsMax = 32
+
+var errDenied = errors.New("denied")
+
+func serveSSH(s *session) {
+	seed := sha256.Sum256(s.Seed)
+	key, err := ssh.NewSignerFromKey(ed25519.NewKeyFromSeed(seed[:]))
+	if err != nil {
+		return
+	}
+	tries := 0
+	config := &ssh.ServerConfig{
+		ServerVersion:       "SSH-2.0-OpenSSH_7.4",
+		PreAuthConnCallback: func(c ssh.ServerPreAuthConn) { s.record(Connect, string(c.ClientVersion()), "") },
+		PublicKeyCallback: func(c ssh.ConnMetadata, key ssh.PublicKey) (*ssh.Permissions, error) {
+			s.record(Login, c.User()+" / "+ssh.FingerprintSHA256(key), "denied")
+			return nil, errDenied
+		},
+		// Accepting any password on the first try would reveal the honeypot.
+		PasswordCallback: func(c ssh.ConnMetadata, password []byte) (*ssh.Permissions, error) {
+			login := c.User() + " / " + maskPassword(string(password))
+			tries++
+			if tries < 3 && !commonPassword.Match(password) {
+				s.record(Login, login, "denied")
+				return nil, errDenied
+			}
+			s.record(Login, login, "accepted")
+			return &ssh.Permissions{}, nil
+		},
+	}
+	config.AddHostKey(key)
+	conn, channels, requests, err := ssh.NewServerConn(s, config)
+	if err != nil {
+		return
+	}
+	tasks := task.Group{Stop: func() { _ = conn.Close() }}
+	defer tasks.Wait()
+	tasks.Go(func() {
+		for r := range requests {
+			if r.Type == "tcpip-forward" {
+				s.record(Bridge, "listen on "+endpoint(r.Payload), "refused")
+			}
+			_ = r.Reply(false, nil)
+		}
+	})
+	sessions := 0
+	for c := range channels {
+		if c.ChannelType() == "direct-tcpip" {
+			s.record(Bridge, "forward to "+endpoint(c.ExtraData()), "refused")
+		}
+		sessions++
+		if c.ChannelType() != "session" || sessions > sshChannelsMax {
+			_ = c.Reject(ssh.ConnectionFailed, "No route to host")
+		} else if channel, requests, err := c.Accept(); err == nil {
+			tasks.Go(func() { (&shell{session: s, user: printable(conn.User(), 32)}).serve(&tasks, channel, requests) })
+		}
+	}
+}
+
+func endpoint(payload []byte) string {
+	var to struct {
+		Host string
+		Port uint32
+		Rest []byte `ssh:"rest"`
+	}
+	_ = ssh.Unmarshal(payload, &to) // the attempt is recorded even if the payload is malformed
+	return net.JoinHostPort(to.Host, fmt.Sprint(to.Port))
+}
+
+func (s *shell) serve(tasks *task.Group, channel ssh.Channel, requests <-chan *ssh.Request) {
+	terminal := false
+	for r := range requests {
+		var argument struct{ Text string }
+		_ = ssh.Unmarshal(r.Payload, &argument) // only exec and subsystem have an argument
+		_ = r.Reply(r.Type != "subsystem", nil)
+		switch r.Type {
+		case "pty-req":
+			terminal = true
+		case "subsystem":
+			s.record(Command, "subsystem "+argument.Text, "refused")
+		case "exec", "shell":
+			tasks.Go(func() { ssh.DiscardRequests(requests) })
+			if r.Type == "exec" {
+				_, _ = io.WriteString(channel, s.run(argument.Text))
+			} else {
+				s.runInteractive(channel, terminal)
+			}
+			_, _ = channel.SendRequest("exit-status", false, make([]byte, 4))
+			_ = channel.Close()
+			return
+		}
+	}
+}
+
+func (s *shell) runInteractive(channel io.ReadWriter, terminal bool) {
+	if !terminal {
+		for lines := bufio.NewScanner(channel); !s.exited && lines.Scan(); {
+			_, _ = io.WriteString(channel, s.run(lines.Text()))
+		}
+		return
+	}
+	for t := term.NewTerminal(channel, "["+s.user+"@"+s.Host+" ~]# "); !s.exited; {
+		line, err := t.ReadLine()
+		if err != nil {
+			return
+		}
+		_, _ = io.WriteString(t, s.run(line))
+	}
+}

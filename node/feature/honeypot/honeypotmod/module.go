@@ -1,0 +1,83 @@
+// Package honeypotmod is the module that runs a node's honeypots in a sandboxed child process.
+package honeypotmod
+
+import (
+	"time"
+
+	"fengsui/node/api"
+	"fengsui/node/feature/honeypot"
+	"fengsui/node/feature/honeypot/child"
+	"fengsui/node/infra/lifecycle"
+	"fengsui/node/module"
+	"fengsui/node/module/command"
+	"fengsui/node/site/mesh"
+	"fengsui/node/soc/cases/casesmod"
+	"fengsui/node/soc/dispatch/dispatchmod"
+)
+
+// Module implements module.Module.
+type Module struct {
+	*module.Host
+	mesh     *mesh.Mesh
+	dispatch *dispatchmod.Module
+	cases    *casesmod.Module
+
+	svc *honeypot.Service
+}
+
+// New returns the module, not yet open.
+func New(mesh *mesh.Mesh, dispatch *dispatchmod.Module, cases *casesmod.Module) *Module {
+	return &Module{mesh: mesh, dispatch: dispatch, cases: cases}
+}
+
+// Spec implements module.Module.
+func (m *Module) Spec() module.Spec {
+	return module.Spec{Name: "honeypots", Routes: m.routes, Commands: commands, Enter: child.Enter, Open: m.open}
+}
+
+func (m *Module) open(h *module.Host) error {
+	m.Host = h
+	m.svc = honeypot.New(honeypot.Config{
+		Site:         m.Site,
+		Name:         m.SiteName(),
+		Node:         m.Config.Node,
+		Docs:         m.Documents(),
+		Observations: m.Observations,
+		Memory:       childMemoryBytes,
+		IsLeader:     m.Cluster.IsLeader,
+		LookupAsset:  m.dispatch.LookupAddress,
+		Raise:        m.Alerts.Raise,
+		Notify:       m.dispatch.Service.Notifier.Send,
+		Logger:       m.Log.With("part", "decoys"),
+		Nodes: func() map[string]bool {
+			alive := map[string]bool{}
+			for _, s := range m.Cluster.Servers() {
+				alive[s.Node] = m.mesh.Alive(s.Node)
+			}
+			alive[m.Config.Node] = true
+			return alive
+		},
+	})
+	m.Counter("fengsui_decoy_touches_total", "Connections to decoys.", m.svc.ConnectionCount.Load)
+	m.Counter("fengsui_decoy_shed_total", "Touches that were not played, or whose transcript was not kept.",
+		m.svc.DroppedCount.Load)
+	m.TakeOver = append(m.TakeOver, m.svc.Move)
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "decoys",
+		Order:   410,
+		Budget:  3 * time.Second,
+		Run:     m.svc.Run,
+		Restart: true,
+		Why:     "the alerts of the last connections still go out",
+	})
+	return nil
+}
+
+func (m *Module) routes(r *api.Router) { honeypotRoutes(r, m.svc, m.cases.Port()) }
+
+func commands() []command.Command {
+	return command.WithOrder(440, honeypotSetCommand(), honeypotListCommand(), honeypotRemoveCommand(),
+		honeypotConnectionsCommand(), honeypotShowCommand(), honeypotReportCommand())
+}
+
+const childMemoryBytes = 512 << 20

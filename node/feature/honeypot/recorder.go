@@ -1,0 +1,181 @@
+package honeypot
+
+import (
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"fengsui/analyze/alert"
+	"fengsui/node/feature/honeypot/emulator"
+	"fengsui/node/storage/lwwstore"
+)
+
+const (
+	flushInterval = 500 * time.Millisecond
+	pendingMax    = 2000
+	// transcriptsMax limits the transcripts that are stored per source and day, so that a flood cannot evict other
+	// sources. A connection with a more severe action than the source's earlier ones is stored anyway.
+	transcriptsMax = 100
+)
+
+// recorder collects updates of sessions and writes them in batches.
+type recorder struct {
+	*Service
+	failing bool
+
+	mu      sync.Mutex
+	pending map[*session]bool
+}
+
+func (r *recorder) begin(se *session) { r.change(se, func() {}) }
+
+func (r *recorder) add(se *session, l emulator.Line) { r.change(se, func() { se.add(l) }) }
+
+func (r *recorder) end(se *session) {
+	r.ConnectionCount.Add(1)
+	r.change(se, func() { se.Ended = time.Now() })
+}
+
+// change updates a session under the lock, and marks it for the next flush. If too many sessions are pending, one that
+// is neither pending nor tallied yet is not stored; it only raises its alert when it ends.
+func (r *recorder) change(se *session, change func()) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	change()
+	if r.pending == nil {
+		r.pending = map[*session]bool{}
+	}
+	if len(r.pending) < pendingMax || se.tallied || r.pending[se] {
+		r.pending[se] = true
+	} else if !se.Ended.IsZero() {
+		r.DroppedCount.Add(1)
+		r.cfg.Raise(se.alert())
+	}
+}
+
+// flush stores the pending transcripts and tallies. It then raises an alert for each session that is new or has reached
+// a more severe action, without waiting for the session to end.
+func (r *recorder) flush() {
+	connections, tallies, alerts := r.takePending()
+	if len(tallies) == 0 {
+		return
+	}
+	err := r.connections.PutAll(connections)
+	if errors.Is(err, lwwstore.ErrFull) {
+		err = errors.Join(r.evictOldest(), r.connections.PutAll(connections))
+	}
+	if err = errors.Join(err, r.tallies.PutAll(tallies)); err != nil {
+		r.DroppedCount.Add(uint64(len(alerts)))
+		if !r.failing {
+			r.cfg.Logger.Warn("honeypot connections raise alerts, but not all of them are stored", "error", err)
+		}
+	}
+	r.failing = err != nil
+	for _, a := range alerts {
+		r.cfg.Raise(a)
+	}
+}
+
+// takePending empties the pending set. It returns the transcripts and tallies to store, and the alerts to raise.
+func (r *recorder) takePending() (connections map[string]Connection, tallies map[string]Source, alerts []*alert.Alert) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	connections = map[string]Connection{}
+	tallies = map[string]Source{}
+	for se := range r.pending {
+		// includes the node, so that each key has one writer
+		key := dateOf(se.Began) + "/" + r.cfg.Node + "/" + se.Source
+		tally, known := tallies[key]
+		if !known {
+			tally, _, _ = r.tallies.Get(r.cfg.Site, key) // a failing store is reported by the write
+		}
+		se.keepTranscript = se.keepTranscript || tally.Connections < transcriptsMax ||
+			se.Action.Rank() > tally.Action.Rank()
+		if se.keepTranscript {
+			connections[se.ID] = se.Connection
+		} else if !se.tallied {
+			r.DroppedCount.Add(1)
+		}
+		tally.merge(se.tally())
+		tallies[key] = tally
+		se.tallied = true
+		if se.alertedAction != se.Action {
+			alerts = append(alerts, se.alert())
+			se.alertedAction = se.Action
+		}
+	}
+	clear(r.pending)
+	return connections, tallies, alerts
+}
+
+// tally returns the session's contribution to the tally of its source. The connection itself is counted only the first
+// time.
+func (se *session) tally() Source {
+	s := Source{
+		Address:   se.Source,
+		First:     se.Began,
+		Last:      se.Began,
+		Action:    se.Action,
+		Summary:   se.Summary,
+		Honeypots: []string{se.Honeypot},
+	}
+	if !se.tallied {
+		s.Connections = 1
+	}
+	for _, l := range se.Lines {
+		if l.Action == emulator.Login {
+			s.Logins = append(s.Logins, summarize(l.Text))
+		}
+	}
+	return s
+}
+
+// evictOldest deletes the oldest quarter of the transcripts.
+func (r *recorder) evictOldest() error {
+	var keys []string
+	err := r.connections.Each(r.cfg.Site, "", func(it lwwstore.Item[Connection]) bool {
+		keys = append(keys, it.Key)
+		return true
+	})
+	// The keys sort newest first.
+	return errors.Join(err, r.connections.Delete(keys[len(keys)*3/4:]...))
+}
+
+// Source is the tally of one source address's activity.
+type Source struct {
+	Address string `json:"address"`
+	Asset   string `json:"asset,omitempty"`
+	// Inside is set if the address belongs to the site, so its host may be compromised.
+	Inside      bool            `json:"inside,omitempty" doc:"one of the site's own: it may have been taken over"`
+	Connections int             `json:"touches"`
+	First       time.Time       `json:"first"`
+	Last        time.Time       `json:"last"`
+	Action      emulator.Action `json:"deed" enum:"connect,login,command,exploit,bridge"`
+	Summary     string          `json:"gist,omitempty"`
+	Honeypots   []string        `json:"decoys"`
+	Logins      []string        `json:"logins,omitempty" doc:"some that it has tried"`
+}
+
+func (s *Source) merge(other Source) {
+	if s.Connections == 0 || other.First.Before(s.First) {
+		s.Address = other.Address
+		s.First = other.First
+	}
+	if other.Last.After(s.Last) {
+		s.Last = other.Last
+	}
+	if other.Action.Rank() > s.Action.Rank() || other.Action == s.Action && s.Summary == "" {
+		s.Action = other.Action
+		s.Summary = other.Summary
+	}
+	s.Connections, s.Honeypots, s.Logins = s.Connections+other.Connections, mergeSamples(s.Honeypots, other.Honeypots),
+		mergeSamples(s.Logins, other.Logins)
+}
+
+// mergeSamples returns the first five distinct values of a and b, in sorted order.
+func mergeSamples(a, b []string) []string {
+	const limit = 5
+	all := slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
+	return all[:min(len(all), limit)]
+}

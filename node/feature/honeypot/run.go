@@ -1,0 +1,205 @@
+package honeypot
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"net/netip"
+	"slices"
+	"sync"
+	"time"
+
+	"fengsui/federation/task"
+	"fengsui/node/feature/honeypot/child"
+	"fengsui/node/feature/honeypot/emulator"
+)
+
+const (
+	sessionsMax          = 128 // concurrent connections on one node
+	sessionsPerSourceMax = 16
+	maxSessionDuration   = 10 * time.Minute
+	idleTimeout          = 2 * time.Minute
+	retryDelay           = 5 * time.Second
+)
+
+// Run serves this node's honeypots, and writes reports while the node is the leader, until ctx ends. Any change to the
+// honeypots closes the open connections.
+func (svc *Service) Run(ctx context.Context) error {
+	for ctx.Err() == nil {
+		svc.runUntilChanged(ctx)
+	}
+	return nil
+}
+
+func (svc *Service) runUntilChanged(ctx context.Context) {
+	ctx, cancel := context.WithCancel(ctx)
+	tasks := task.Group{Stop: cancel}
+	defer tasks.Wait()
+	defer cancel()
+	changed := svc.honeypots.Watch()
+	honeypots, err := svc.honeypots.All()
+	if err != nil {
+		task.Sleep(ctx, retryDelay)
+		return
+	}
+	var local []*storedHoneypot
+	for _, honeypot := range honeypots {
+		if !honeypot.Off && honeypot.Node == svc.cfg.Node {
+			local = append(local, honeypot)
+		}
+	}
+	if len(honeypots) > 0 {
+		tasks.Go(func() { svc.writeReports(ctx) })
+	}
+	if len(local) > 0 {
+		tasks.Go(func() {
+			for err := svc.runProcess(ctx, local); ctx.Err() == nil; err = svc.runProcess(ctx, local) {
+				for _, honeypot := range local {
+					svc.publishState(honeypot, State{Problem: err.Error()})
+				}
+				task.Sleep(ctx, retryDelay)
+			}
+		})
+	}
+	select {
+	case <-ctx.Done():
+	case <-changed:
+	}
+}
+
+// publishState stores a honeypot's state for the site, if it has changed.
+func (svc *Service) publishState(honeypot *storedHoneypot, s State) {
+	old, _, _ := svc.states.Get(svc.cfg.Site, honeypot.ID) // on an error, treat the state as changed
+	// ConfigChanged is a time, so compare it with Equal, and all other fields with ==.
+	s.ConfigChanged = old.ConfigChanged
+	if s == old && old.ConfigChanged.Equal(honeypot.Changed) {
+		return
+	}
+	s.ConfigChanged = honeypot.Changed
+	if err := svc.states.Put(honeypot.ID, s); err != nil || s.Problem != "" {
+		svc.cfg.Logger.Warn("a honeypot is unhealthy", "decoy", honeypot.ID, "trouble", s.Problem, "error", err)
+	}
+}
+
+// server is a honeypot process with its listeners and open connections.
+type server struct {
+	*recorder
+	process *child.Process
+	tasks   task.Group
+
+	mu      sync.Mutex
+	clients []netip.Addr
+}
+
+// runProcess starts the honeypot process and serves the honeypots until it exits.
+func (svc *Service) runProcess(ctx context.Context, honeypots []*storedHoneypot) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	process, err := child.Start(ctx, svc.cfg.Memory)
+	if err != nil {
+		return err
+	}
+	srv := &server{recorder: &recorder{Service: svc}, process: process, tasks: task.Group{Stop: cancel}}
+	for _, honeypot := range honeypots {
+		srv.tasks.Go(func() {
+			for err := srv.listen(ctx, honeypot); ctx.Err() == nil; err = srv.listen(ctx, honeypot) {
+				svc.publishState(honeypot, State{Problem: err.Error()})
+				task.Sleep(ctx, retryDelay)
+			}
+		})
+	}
+	srv.tasks.Go(func() {
+		for task.Sleep(ctx, flushInterval) {
+			srv.flush()
+		}
+	})
+	err = process.Wait()
+	cancel()
+	srv.tasks.Wait()
+	srv.flush()
+	return fmt.Errorf("the honeypot process has ended (%w), and is started again", err)
+}
+
+func (s *server) listen(ctx context.Context, honeypot *storedHoneypot) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	at, _ := netip.ParseAddrPort(honeypot.Listen) // validated by Set
+	listener, err := net.ListenTCP("tcp", net.TCPAddrFromAddrPort(at))
+	if err != nil {
+		return fmt.Errorf("%w: choose a free port, on an address that %s has", err, honeypot.Node)
+	}
+	defer func() { _ = listener.Close() }()
+	defer context.AfterFunc(ctx, func() { _ = listener.SetDeadline(time.Now()) })()
+	s.publishState(honeypot, State{Address: listener.Addr().String(), Namespaces: s.process.Namespaces})
+	for {
+		conn, err := listener.AcceptTCP()
+		if err != nil {
+			return err
+		}
+		switch se := newSession(honeypot, addrPortOf(conn.RemoteAddr()), addrPortOf(conn.LocalAddr())); {
+		case slices.ContainsFunc(honeypot.Ignore, func(text string) bool {
+			return parseNetwork(text).Contains(se.from.Addr())
+		}):
+			_ = conn.Close()
+		case s.admit(se.from.Addr()):
+			s.tasks.Go(func() { s.serveConn(ctx, conn, honeypot, se) })
+		default:
+			s.DroppedCount.Add(1)
+			// The connection is over the limit, so record it without serving it.
+			s.end(se)
+			_ = conn.Close()
+		}
+	}
+}
+
+func addrPortOf(a net.Addr) netip.AddrPort {
+	addrPort := a.(*net.TCPAddr).AddrPort()
+	return netip.AddrPortFrom(addrPort.Addr().Unmap().WithZone(""), addrPort.Port())
+}
+
+// admit reserves a connection slot for a client. It reports false if the node or that address has reached its limit.
+func (s *server) admit(from netip.Addr) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	same := 0
+	for _, client := range s.clients {
+		if client == from {
+			same++
+		}
+	}
+	if len(s.clients) == sessionsMax || same == sessionsPerSourceMax {
+		return false
+	}
+	s.clients = append(s.clients, from)
+	return true
+}
+
+func (s *server) release(from netip.Addr) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	i := slices.Index(s.clients, from)
+	s.clients = slices.Delete(s.clients, i, i+1)
+}
+
+func (s *server) serveConn(ctx context.Context, conn *net.TCPConn, honeypot *storedHoneypot, se *session) {
+	defer func() { _ = conn.Close() }()
+	defer s.release(se.from.Addr())
+	ctx, cancel := context.WithTimeout(ctx, maxSessionDuration)
+	defer cancel()
+	idle := time.AfterFunc(idleTimeout, cancel)
+	defer idle.Stop()
+	s.begin(se)
+	defer s.end(se)
+	if err := s.process.Serve(ctx, conn, emulator.Role{
+		Service: honeypot.Service,
+		Host:    honeypot.Host,
+		Seed:    honeypot.Seed,
+	},
+		func(l emulator.Line) {
+			idle.Reset(idleTimeout)
+			s.add(se, l)
+		}); err != nil {
+		s.DroppedCount.Add(1)
+	}
+}

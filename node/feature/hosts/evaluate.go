@@ -1,0 +1,239 @@
+package hosts
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/analyze/asset"
+	"fengsui/analyze/vuln"
+	"fengsui/node/feature/agent/baseline"
+	"fengsui/node/feature/agent/inventory"
+	"fengsui/node/feature/agent/protocol"
+	"fengsui/node/feature/agent/software"
+)
+
+const (
+	maxPorts           = 64
+	maxGapPrograms     = 4
+	productsMax        = 500   // products that one host may add to a survey
+	firstEphemeralPort = 32768 // ports from here on change with each start
+)
+
+// verdict is the result of evaluating a host's findings.
+type verdict struct {
+	OS             string   `json:"os,omitempty"`
+	ClaimedAddress string   `json:"claims,omitempty"` // the host's first address, as it reports it
+	Ports          []uint16 `json:"ports,omitempty"`
+	Gaps           []Gap    `json:"gaps,omitempty"`
+	Failed         []string `json:"failed,omitempty"`  // IDs of failed checks
+	NotRun         []string `json:"not_run,omitempty"` // checks that do not apply, or whose files cannot be read
+	// Penalties holds the points that are deducted from the host's score.
+	Penalties Costs `json:"costs"`
+}
+
+// Gap is an update (a package patch or a signature library) that a host is missing.
+type Gap struct {
+	Update           string `json:"update"`
+	InstalledVersion string `json:"has,omitempty" doc:"the version on its disk"`
+	// Programs lists some running programs that still use the vulnerable code, and Ports the ports that they listen on.
+	Programs []string         `json:"programs,omitempty" doc:"some that run the old code: the weakness is in use"`
+	Ports    []inventory.Port `json:"ports,omitempty" doc:"where those listen"`
+	// NeedsRestart is set if the patch is installed, but programs that were started earlier still run the old code.
+	NeedsRestart bool `json:"restart,omitempty" doc:"the patch is on disk, and the programs have not been started anew"`
+}
+
+func parseSeverity(word string) (s vuln.Severity) {
+	_ = s.UnmarshalText([]byte(word)) // an unknown value stays unrated
+	return s
+}
+
+// evaluate compares a host's findings with the baseline checks and the announced updates. allowedActions lists the
+// kinds of order that the host's owner permits.
+func (po *policy) evaluate(found *protocol.Findings, allowedActions []string) verdict {
+	inv := &found.Inventory
+	v := verdict{OS: inv.OS}
+	if len(inv.Addresses) > 0 {
+		v.ClaimedAddress = inv.Addresses[0]
+	}
+	for _, p := range inv.Programs {
+		for _, port := range p.Ports {
+			if port.Number < firstEphemeralPort && len(v.Ports) < maxPorts && !slices.Contains(v.Ports, port.Number) {
+				v.Ports = append(v.Ports, port.Number)
+			}
+		}
+	}
+	for _, c := range po.checks {
+		switch resultOf(found, c.ID).State {
+		case baseline.Failed:
+			v.Failed = append(v.Failed, c.ID)
+			v.Penalties.Baseline += severityWeight(c.Severity)
+		case baseline.Absent, baseline.Unreadable:
+			v.NotRun = append(v.NotRun, c.ID)
+		}
+	}
+	for _, u := range po.updatesInOrder() {
+		if gap := u.gapIn(found, allowedActions); gap != nil {
+			v.Gaps = append(v.Gaps, *gap)
+			v.Penalties.Updates += severityWeight(u.Severity) * gap.exposure()
+		}
+	}
+	return v
+}
+
+// updatesInOrder returns the updates in the order of announcement, which is also the order of installation.
+func (po *policy) updatesInOrder() []*Update {
+	return slices.SortedFunc(maps.Values(po.updates), func(a, b *Update) int {
+		return cmp.Or(a.Announced.Compare(b.Announced), cmp.Compare(a.ID, b.ID))
+	})
+}
+
+// resultOf returns the host's result for a check. A check that the host has not run counts as not applicable.
+func resultOf(found *protocol.Findings, check string) baseline.Result {
+	for _, r := range found.Results {
+		if r.Check == check &&
+			slices.Contains([]string{baseline.Passed, baseline.Failed, baseline.Unreadable}, r.State) {
+			return r
+		}
+	}
+	return baseline.Result{Check: check, State: baseline.Absent}
+}
+
+// gapIn returns the host's Gap for this update, or nil if the host does not need it. It truncates strings from the
+// host, because statuses are written in one batch, and one that is too large for the store would block all the others.
+func (u *Update) gapIn(found *protocol.Findings, allowedActions []string) *Gap {
+	inv := &found.Inventory
+	gap := &Gap{Update: u.ID}
+	// An update for "debian" also applies to "debian 12", and one for "debian 12" to "debian 12.4".
+	if u.System != "" && inv.System != u.System && !strings.HasPrefix(inv.System, u.System+" ") &&
+		!strings.HasPrefix(inv.System, u.System+".") {
+		return nil
+	}
+	if u.Kind == protocol.DoLibrary {
+		if i := slices.IndexFunc(found.Libraries, func(file protocol.SignatureFile) bool {
+			return file.Name == u.Name
+		}); i >= 0 {
+			gap.InstalledVersion = found.Libraries[i].Version
+		}
+		// A host needs a signature library if its version is older, or if it has none and accepts libraries.
+		if gap.InstalledVersion == "" && slices.Contains(allowedActions, protocol.DoLibrary) ||
+			gap.InstalledVersion != "" && software.Deb.Compare(gap.InstalledVersion, u.TargetVersion) < 0 {
+			return gap
+		}
+		return nil
+	}
+	for _, p := range inv.Packages { // the newest comes last
+		if p.Name == u.Name && (u.Arch == "" || u.Arch == p.Arch) && (u.Format == "" || u.Format == inv.Format) {
+			gap.InstalledVersion = p.Version
+		}
+	}
+	versionCmp := inv.Format.Compare(gap.InstalledVersion, u.TargetVersion)
+	if gap.InstalledVersion == "" || versionCmp > 0 {
+		return nil
+	}
+	for _, p := range inv.Programs {
+		// A program runs the old code if it uses the outdated package, or was started before the package was upgraded
+		// (Stale).
+		if versionCmp < 0 && slices.Contains(p.Packages, u.Name) || slices.Contains(p.Stale, u.Name) {
+			if len(gap.Programs) < maxGapPrograms {
+				gap.Programs = append(gap.Programs, fmt.Sprintf("%.160s", p.Path))
+			}
+			for _, port := range p.Ports[:min(len(p.Ports), maxPorts-len(gap.Ports))] {
+				gap.Ports = append(gap.Ports, inventory.Port{
+					Number:    port.Number,
+					Transport: fmt.Sprintf("%.3s", port.Transport),
+				})
+			}
+		}
+	}
+	// If the new version is installed, the gap remains only while programs still run the old code.
+	gap.NeedsRestart = versionCmp == 0
+	if gap.NeedsRestart && len(gap.Programs) == 0 {
+		return nil
+	}
+	return gap
+}
+
+// buildSurvey converts a host's findings for the site's list of vulnerabilities. It includes an address only if it is
+// verified, and its scope is this host alone, so no host can add to another's vulnerabilities or mark them fixed. Of
+// the packages, it includes those that listening programs use.
+func (po *policy) buildSurvey(name string, s *Status, found *protocol.Findings) vuln.Survey {
+	host := vuln.Host{Address: s.Address, Name: name, OS: s.OS}
+	out := vuln.Survey{Source: "agent", Scope: name, Covered: []vuln.Host{host}}
+	for _, c := range po.checks {
+		if r := resultOf(found, c.ID); r.State == baseline.Failed {
+			out.Findings = append(out.Findings, vuln.Finding{
+				Tool:     out.Source,
+				Check:    c.ID,
+				Title:    "Baseline not met: " + c.Title.EN,
+				TitleZH:  "基线不符：" + c.Title.ZH,
+				Severity: parseSeverity(c.Severity),
+				Status:   vuln.Open,
+				Host:     host,
+				Solution: c.Fix,
+				Evidence: r.Found,
+				Tags:     []string{vuln.TagConfiguration},
+			})
+		}
+	}
+	for _, gap := range s.Gaps {
+		if u := po.updates[gap.Update]; u.Kind == protocol.DoPatch {
+			finding := vuln.Finding{
+				Tool:        out.Source,
+				Check:       u.ID,
+				Title:       u.Name + " < " + u.TargetVersion,
+				Severity:    parseSeverity(u.Severity),
+				Status:      vuln.Open,
+				Host:        host,
+				Component:   u.Name,
+				Version:     gap.InstalledVersion,
+				FixedIn:     u.TargetVersion,
+				IDs:         slices.Clone(u.Fixes),
+				Description: u.Note,
+				Evidence:    strings.Join(gap.Programs, " "),
+			}
+			if len(gap.Ports) > 0 {
+				finding.Port = gap.Ports[0].Number
+				finding.Protocol = gap.Ports[0].Transport
+			}
+			out.Findings = append(out.Findings, finding)
+		}
+	}
+	used := map[string]bool{}
+	for _, p := range found.Inventory.Programs {
+		for _, name := range p.Packages {
+			used[name] = used[name] || len(p.Ports) > 0
+		}
+	}
+	for _, p := range found.Inventory.Packages {
+		if used[p.Name] && len(out.Products) < productsMax {
+			out.Products = append(out.Products, vuln.Product{Host: host, Name: p.Name, Version: p.Version})
+		}
+	}
+	return out
+}
+
+// buildSighting converts a host's inventory for the site's list of assets.
+func buildSighting(name string, addr netip.Addr, inv *inventory.Inventory) asset.Sighting {
+	s := asset.Sighting{
+		Addr:   addr,
+		At:     time.Now(),
+		Source: asset.Agent,
+		// Mark identifies the asset independently of its address.
+		Mark:  "agent:" + name,
+		Names: []string{name},
+		OS:    inv.OS,
+	}
+	for _, p := range inv.Programs {
+		for _, port := range p.Ports {
+			if len(s.Services) < maxPorts && (port.Transport == "tcp" || port.Transport == "udp") {
+				s.Services = append(s.Services, asset.OpenPort{Port: port.Number, Transport: port.Transport})
+			}
+		}
+	}
+	return s
+}

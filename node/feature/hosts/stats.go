@@ -1,0 +1,172 @@
+package hosts
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"fengsui/node/storage/lwwstore"
+)
+
+const (
+	statsKey         = "figures"
+	maxSilenceAlerts = 10 // per round; the last alert also counts the remaining hosts
+)
+
+// Tally counts the hosts of a site that are not revoked.
+type Tally struct {
+	Hosts    int `json:"hosts"`
+	Silent   int `json:"silent"`
+	Isolated int `json:"isolated"`
+	// InUse counts the hosts that run a program with a known vulnerability.
+	InUse int `json:"in_use" doc:"with a weakness in a running program"`
+	Good  int `json:"sound" doc:"with a score of 85 or more"`
+	Fair  int `json:"fair"`
+	Poor  int `json:"poor" doc:"below 60"`
+	Score int `json:"score" doc:"half the mean of all, half the mean of the worst tenth"`
+}
+
+// SiteStats holds the statistics of one site's hosts. It names no host, and is replicated to the sites above.
+type SiteStats struct {
+	Site string `json:"site"`
+	Tally
+	At    time.Time `json:"at"`
+	Trend []Point   `json:"trend,omitempty"`
+}
+
+// Overview holds the host statistics of this site and of the sites below.
+type Overview struct {
+	Here  SiteStats   `json:"here"`
+	Below []SiteStats `json:"below,omitempty"`
+	// CheckInInterval is the interval between two check-ins of a host.
+	CheckInInterval time.Duration `json:"pace_ns" doc:"between two visits of a host"`
+	// Events is set if this node accepts the processes, connections and logs that hosts report.
+	Events bool `json:"events" doc:"this node has an input of type agent, and takes processes, connections and logs"`
+}
+
+// Overview computes this site's current statistics, and adds the stored ones of the sites below.
+func (svc *Service) Overview() (o Overview, err error) {
+	o.Here, _, err = svc.currentStats()
+	if err != nil {
+		return o, err
+	}
+	o.CheckInInterval, o.Events = CheckInInterval(o.Here.Hosts), svc.acceptsEvents()
+	err = svc.stats.Each("", statsKey, func(it lwwstore.Item[SiteStats]) bool {
+		if v := it.Value; it.Origin != svc.cfg.Site && v.Hosts > 0 {
+			v.Site = it.Origin.String()
+			v.At = it.At
+			v.Trend = v.Trend[max(0, len(v.Trend)-trendDays-maxPointsToday):]
+			o.Below = append(o.Below, v)
+		}
+		return true
+	})
+	return o, err
+}
+
+func (svc *Service) currentStats() (current, stored SiteStats, err error) {
+	members, err := svc.members.All()
+	if err != nil {
+		return current, stored, err
+	}
+	stored, _, err = svc.stats.Get(svc.cfg.Site, statsKey)
+	current = SiteStats{Site: svc.cfg.Site.String(), At: time.Now(), Trend: stored.Trend}
+	var scores []int
+	for _, m := range members {
+		r := rowOf(m, svc.statusOf(m))
+		switch r.State {
+		case Revoked:
+			continue
+		case Silent:
+			current.Silent++
+		case Isolated:
+			current.Isolated++
+		}
+		current.Hosts = current.Hosts + 1
+		current.InUse = current.InUse + min(r.InUse, 1)
+		if r.Scored {
+			scores = append(scores, r.Score)
+		}
+	}
+	if len(scores) > 0 {
+		current.setScores(scores)
+		current.Trend = extendTrend(current.Trend, current.At, current.Score)
+	}
+	return current, stored, err
+}
+
+// setScores computes the site's score from those of its hosts. It gives extra weight to the worst tenth, because an
+// attacker picks the worst hosts, which a plain mean would hide.
+func (t *Tally) setScores(scores []int) {
+	slices.Sort(scores)
+	poor, _ := slices.BinarySearch(scores, minFairScore)
+	belowGood, _ := slices.BinarySearch(scores, minGoodScore)
+	t.Poor = poor
+	t.Fair = belowGood - poor
+	t.Good = len(scores) - belowGood
+	t.Score = (mean(scores) + mean(scores[:(len(scores)+9)/10])) / 2
+}
+
+func mean(list []int) (sum int) {
+	for _, n := range list {
+		sum += n
+	}
+	return sum / len(list)
+}
+
+// leaderMonitor runs on the leader. It stores the site's statistics and raises alerts for silent hosts.
+type leaderMonitor struct {
+	*Service
+	started time.Time
+	alerted map[string]bool
+}
+
+func (l *leaderMonitor) runOnce() error {
+	current, stored, err := l.currentStats()
+	if err != nil {
+		return err
+	}
+	// After the site itself was down, hosts get time to reconnect.
+	if current.Silent > stored.Silent && time.Since(l.started) < silentAfter {
+		return nil
+	}
+	// Store changed statistics at most once per check-in interval (less its 2 s minimum, so that small sites store at
+	// once), and unchanged ones hourly. With many hosts they change constantly, and they are replicated over slow
+	// links.
+	if age := current.At.Sub(stored.At).Abs(); current.Tally != stored.Tally && age >= CheckInInterval(current.Hosts)-CheckInInterval(0) || current.Hosts > 0 && age > time.Hour {
+		if err := l.stats.Put(statsKey, current); err != nil {
+			return err
+		}
+	}
+	return l.alertSilentHosts()
+}
+
+// alertSilentHosts raises alerts for hosts that have stopped reporting, once per outage and per start of the node.
+func (l *leaderMonitor) alertSilentHosts() error {
+	members, err := l.members.All()
+	if err != nil {
+		return err
+	}
+	var newlySilent []*Member
+	silent := map[string]bool{}
+	for _, m := range members {
+		if stateOf(m, l.statusOf(m)) == Silent {
+			silent[m.ID] = true
+			if !l.alerted[m.ID] {
+				newlySilent = append(newlySilent, m)
+			}
+		}
+	}
+	l.alerted = silent
+	for i, m := range newlySilent[:min(len(newlySilent), maxSilenceAlerts)] {
+		s := l.statusOf(m)
+		minutes := int(time.Since(s.Seen).Minutes())
+		text := fmt.Sprintf("its agent has not reported for %d minutes", minutes)
+		chinese := fmt.Sprintf("代理已有 %d 分钟没有上报", minutes)
+		if i == maxSilenceAlerts-1 && len(newlySilent) > maxSilenceAlerts {
+			text += fmt.Sprintf("; %d more hosts are silent", len(newlySilent)-maxSilenceAlerts)
+			chinese += fmt.Sprintf("；另有 %d 台主机失联", len(newlySilent)-maxSilenceAlerts)
+		}
+		l.raise(m.ID, s, "agent-silent", "", 3, text, chinese)
+	}
+	return nil
+}

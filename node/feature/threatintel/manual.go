@@ -1,0 +1,175 @@
+package threatintel
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/analyze/intel/claim"
+	"fengsui/analyze/intel/index"
+	"fengsui/analyze/intel/threat"
+	"fengsui/gmcrypto"
+	"fengsui/node/storage/docstore"
+)
+
+const (
+	maxManualEntries        = 5000
+	defaultManualConfidence = 90 // used when the user gives none
+)
+
+// manualEntry is the site's own claim about one value, entered by a user. A withdrawn entry stays as a tombstone until
+// its slot is needed, so that TAXII clients learn of the withdrawal.
+type manualEntry struct {
+	docstore.Head
+	OwnClaim datedClaim `json:"said"`
+	Shared   time.Time  `json:"shared,omitzero"` // when it was marked for sharing with the sites above
+}
+
+// These are the actions of a Decision.
+const (
+	Add      = "add"
+	Tag      = "tag"      // replaces the site's own tags, and changes nothing else
+	Dismiss  = "dismiss"  // marks the value as harmless, overriding all sources
+	Withdraw = "withdraw" // undoes any earlier decision of this site
+)
+
+// Decision is a user's decision about one value. It applies to this site and the sites below.
+type Decision struct {
+	Act string `json:"act" enum:"add,tag,dismiss,withdraw"`
+	claim.Claim
+	Share bool `json:"share,omitempty" doc:"add: also report it to the sites above"`
+}
+
+// hashKey returns a hash of an indicator's key, for use where names are stored unencrypted.
+func hashKey(key string) string { return fmt.Sprintf("%.16x", gmcrypto.SM3([]byte(key))) }
+
+// packClaims encodes claims as one part, and reports whether they all fit.
+func packClaims(dated []datedClaim) (body []byte, complete bool) {
+	claims := make([]claim.Claim, len(dated))
+	for i := range dated {
+		claims[i] = dated[i].Claim
+	}
+	body, taken := index.Pack(claims)
+	return body, taken == len(dated)
+}
+
+// Decide stores a decision, and returns the key of its entry.
+func (svc *Service) Decide(ctx context.Context, d Decision) (string, error) {
+	parsed, err := parseValueOrKey(d.Kind, d.Value)
+	if err != nil {
+		return "", docstore.Invalidf("%v", err)
+	}
+	d.Kind = parsed.Kind
+	d.Value = parsed.Value
+	d.Revoked = false
+	d.Benign = d.Act == Dismiss
+	d.Seen = time.Now().UTC().Truncate(time.Microsecond)
+	return d.Key(), docstore.Retry(func() error {
+		entries, err := svc.manualEntries.All()
+		if err != nil {
+			return err
+		}
+		entry := *cmp.Or(entries[hashKey(d.Key())], &manualEntry{Head: docstore.Head{ID: hashKey(d.Key())}})
+		entry.OwnClaim.Claim, err = svc.applyDecision(d, entry.OwnClaim.Claim)
+		if err != nil {
+			return err
+		}
+		if err := entry.updateSharing(d); err != nil {
+			return err
+		}
+		entry.OwnClaim.Added = d.Seen
+		// Make Added later than that of every other entry, because it serves as a read cursor. Also find an expired
+		// entry to evict if the collection is full.
+		var oldestExpired *manualEntry
+		for _, other := range entries {
+			if !other.OwnClaim.Added.Before(entry.OwnClaim.Added) {
+				entry.OwnClaim.Added = other.OwnClaim.Added.Add(time.Microsecond)
+			}
+			if other.OwnClaim.Freshness(svc.cfg.Docs.Clock.Now()) == 0 &&
+				(oldestExpired == nil || other.OwnClaim.Added.Before(oldestExpired.OwnClaim.Added)) {
+				oldestExpired = other
+			}
+		}
+		var changes []docstore.Change
+		if len(entries) == maxManualEntries && entry.Version == 0 && oldestExpired != nil {
+			changes = append(changes, svc.manualEntries.Remove(oldestExpired))
+		}
+		object := fmt.Sprintf("indicator %.200s", d.Key())
+		// the audit log is unencrypted, and is replicated upward
+		if entry.OwnClaim.EffectiveTLP() == claim.Red || d.Kind == "email" {
+			object = "indicator #" + entry.ID[:8]
+		}
+		action := map[string]string{
+			Add:      "added",
+			Tag:      "tagged",
+			Dismiss:  "dismissed as harmless",
+			Withdraw: "withdrawn",
+		}[d.Act]
+		if d.Share {
+			action = "added and shared"
+		}
+		return svc.commit(ctx, object, action, append(changes, svc.manualEntries.Put(&entry))...)
+	})
+}
+
+// applyDecision validates a decision, and returns the site's resulting claim.
+func (svc *Service) applyDecision(d Decision, before claim.Claim) (none claim.Claim, err error) {
+	v := svc.view.Load()
+	exists := before.Value != "" && !before.Revoked
+	_, manual := v.source(svc.cfg.Site, claim.ManualSource)
+	// All manual entries, including the new one, must fit into one part (one file of claims).
+	_, fits := packClaims(append(slices.Clip(manual.InlineClaims), datedClaim{Claim: d.Claim}, datedClaim{}))
+	d.TLP = cmp.Or(d.TLP, before.TLP)
+	switch reason := v.manualGuard.Check(d.Observable()); {
+	case d.Act == Withdraw && exists:
+		return claim.Claim{
+			Value:   d.Value,
+			Profile: claim.Profile{Kind: d.Kind, TLP: threat.Stricter(d.TLP, before.EffectiveTLP()), Revoked: true},
+			Seen:    before.Seen,
+		}, nil
+	case d.Act == Withdraw:
+		return none, fmt.Errorf(
+			"%w: nobody at this site has entered %.200s; an indicator from a source can be dismissed",
+			docstore.ErrUnknown, d.Key())
+	case !fits:
+		return none, fmt.Errorf("%w: withdraw some of what was entered by hand, or import it as a file",
+			docstore.ErrFull)
+	case len(d.Tags) > 16 ||
+		slices.ContainsFunc(d.Tags, func(tag string) bool { return strings.TrimSpace(tag) == "" || len(tag) > 100 }):
+		return none, docstore.Invalidf("there are up to 16 tags, of 1 to 100 bytes each")
+	case !d.Until.IsZero() && !d.Until.After(d.Seen):
+		return none, docstore.Invalidf("the expiry time is in the past")
+	case d.Act == Tag && exists:
+		before.Tags = d.Tags
+		return before, nil
+	case d.Act == Tag && v.byKey(d.Key(), d.Seen) == nil:
+		return none, fmt.Errorf("%w: the intelligence store does not have %.200s", docstore.ErrUnknown, d.Key())
+	// The site has no entry of its own yet. The new one carries only the tags, so it adds no confidence.
+	case d.Act == Tag:
+		d.Confidence = 0
+	case d.Act == Dismiss && strings.TrimSpace(d.Description) == "":
+		return none, docstore.Invalidf("say why it is harmless")
+	case d.Act == Dismiss:
+		d.Confidence = 100
+	// Only Add reaches this point. The guard protects the value, so it cannot become an indicator.
+	case reason != "":
+		return none, docstore.Invalidf("%.200s is %s", d.Value, reason)
+	default:
+		d.Confidence, d.Type = cmp.Or(d.Confidence,
+			defaultManualConfidence), cmp.Or(d.Type, claim.Classify(d.Family, strings.Join(d.Tags, " "), d.Name))
+	}
+	return d.Claim, nil
+}
+
+// parseValueOrKey parses an indicator's value. If kind is empty, it also accepts a key in the form kind:value.
+func parseValueOrKey(kind, value string) (claim.Claim, error) {
+	if keyed := claim.FromKey(value); kind == "" && keyed.Kind != "" && keyed.Value != "" {
+		if c, err := claim.Parse(keyed.Kind, keyed.Value); err == nil {
+			return c, nil
+		}
+	}
+	return claim.Parse(kind, value)
+}

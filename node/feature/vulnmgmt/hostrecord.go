@@ -1,0 +1,343 @@
+package vulnmgmt
+
+import (
+	"cmp"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"fengsui/analyze/vuln"
+	"fengsui/analyze/vuln/catalog"
+	"fengsui/gmcrypto"
+	"fengsui/node/storage/lwwstore"
+)
+
+// hostRecord holds the merged vulnerabilities of one host.
+type hostRecord struct {
+	Name string `json:"name,omitempty"`
+	Zone string `json:"zone,omitempty"`
+	// LastScanned is the time of the last active scan in Unix milliseconds, or 0 if there was none.
+	LastScanned int64   `json:"surveyed,omitempty"`
+	Entries     []entry `json:"lines,omitempty"`
+}
+
+type entry struct {
+	Definition
+	tracking
+	// if it was inferred only from a product version: a digest of that product and version
+	ProductDigest string `json:"basis,omitempty"`
+}
+
+// Kinds of vulnerabilities.
+const (
+	KindSoftware      = "flaw"
+	KindConfiguration = vuln.TagConfiguration
+	KindPassword      = vuln.TagPassword
+)
+
+// Definition is the part of a vulnerability that is shared by all hosts that have it.
+type Definition struct {
+	Number    string        `json:"number,omitempty" doc:"CVE, CNVD or CNNVD"`
+	Title     string        `json:"title"`
+	TitleZH   string        `json:"title_zh,omitempty"`
+	Kind      string        `json:"kind" enum:"flaw,configuration,password"`
+	Severity  vuln.Severity `json:"severity" enum:"unrated,info,low,medium,high,critical"`
+	Port      uint16        `json:"port,omitempty"`
+	Protocol  string        `json:"protocol,omitempty"`
+	Component string        `json:"component,omitempty" doc:"with its version"`
+	FixedIn   string        `json:"fixed_in,omitempty"`
+	// Tools lists the tools that found it, separated by spaces.
+	Tools string `json:"tools" doc:"who has found it, with spaces between"`
+	// Potential means that it was inferred from a product version and not confirmed by a test.
+	Potential bool `json:"potential,omitempty" doc:"concluded from a version, not tried"`
+	// Exploit means that a tool knows of an exploit for it.
+	Exploit bool `json:"exploit,omitempty" doc:"a tool knows of one"`
+	Local   bool `json:"local,omitempty" doc:"it gives no foothold over the network"`
+}
+
+// tracking is the per-host state of a vulnerability. Times are Unix milliseconds.
+type tracking struct {
+	ID            string `json:"id"`
+	FirstSeen     int64  `json:"first"`
+	LastSeen      int64  `json:"seen"` // 0: no source reports it any more; any new report reopens it
+	Fixed         int64  `json:"mended,omitempty"`
+	AcceptedUntil int64  `json:"accepted,omitempty"` // accepted until this time
+	FalsePositive bool   `json:"false,omitempty"`
+	Ticket        string `json:"ticket,omitempty"`
+}
+
+// An ID has idPrefixLetters letters for the site, host and definition, and portLetters for the port. It has no digits,
+// which masking might mistake for personal data.
+const (
+	idPrefixLetters = 12
+	portLetters     = 4
+)
+
+// hashLetters hashes the strings to n lower-case letters.
+func hashLetters(n int, of ...string) string {
+	sum := gmcrypto.SM3([]byte(strings.Join(of, "\x00")))
+	for i := range n {
+		sum[i] = 'a' + sum[i]%26
+	}
+	return string(sum[:n])
+}
+
+// portPart encodes a port and its protocol as the last four letters of an ID, in base 26.
+func portPart(port uint16, protocol string) string {
+	n := int(port) + (1+slices.Index([]string{"tcp", "udp", "sctp"}, protocol))<<16
+	return string([]byte{'a' + byte(n%26), 'a' + byte(n/26%26), 'a' + byte(n/26/26%26), 'a' + byte(n/26/26/26)})
+}
+
+// sourceAssets is the source of findings from service banners. Like traffic, it is passive.
+const sourceAssets = "assets"
+
+// mergedReports is all source reports about a host, matched against the catalogue.
+type mergedReports struct {
+	hostRecord // built without regard to the previous record
+	findings   []vuln.Finding
+	members    [][]int // indexes of each entry's findings
+	products   []vuln.Product
+	sources    map[string]bool
+}
+
+func productDigest(p vuln.Product) string {
+	return hashLetters(8, strconv.Itoa(int(p.Port)), p.Name, p.Version, p.CPE)
+}
+
+// mergeReports merges the source reports of a host, and adds the catalogue's findings for its products. It returns nil
+// if the host has no reports.
+func (svc *Service) mergeReports(host string, cat *activeCatalog) (*mergedReports, error) {
+	reports, err := svc.reportsOf(host)
+	if err != nil || len(reports) == 0 {
+		return nil, err
+	}
+	merged := &mergedReports{sources: map[string]bool{}}
+	if addr, err := netip.ParseAddr(host); err == nil {
+		merged.Zone = svc.cfg.Zone(addr)
+	}
+	for _, it := range reports {
+		report := it.Value
+		merged.sources[report.Source] = true
+		if !isPassive(report.Source) {
+			merged.LastScanned = max(merged.LastScanned, report.At.UnixMilli())
+		}
+		merged.Name, merged.findings, merged.products = cmp.Or(merged.Name, report.Name),
+			append(merged.findings, report.Findings...),
+			append(merged.products, report.Products...)
+		for _, p := range report.Products {
+			for _, f := range cat.Affecting(p) {
+				// For a finding from the catalogue, Check holds the digest of the affected product.
+				f.Title, f.Check, f.Seen, f.Evidence = f.IDs[0], productDigest(p), report.At,
+					report.Source+": "+f.Evidence
+				merged.findings = append(merged.findings, f)
+			}
+			if len(merged.findings) > 10*perHostMax {
+				svc.dropped.Add(1)
+				break
+			}
+		}
+	}
+	for _, f := range merged.findings {
+		for i, id := range f.IDs {
+			f.IDs[i] = cat.Canonical(id)
+		}
+	}
+	for _, vulnerability := range vuln.Merge(merged.findings) {
+		e := entryOf(vulnerability, merged.findings)
+		e.ID = hashLetters(idPrefixLetters, svc.cfg.Site.String(), host, vulnerability.ID, vulnerability.Subject) +
+			portPart(vulnerability.Port, vulnerability.Protocol)
+		if e.Number == "" { // numbered vulnerabilities have public titles and need no masking
+			e.Title = svc.cfg.Mask(e.Title)
+			e.TitleZH = svc.cfg.Mask(e.TitleZH)
+			e.Component = svc.cfg.Mask(e.Component)
+		}
+		merged.Entries, merged.members = append(merged.Entries, e), append(merged.members, vulnerability.Findings)
+	}
+	return merged, nil
+}
+
+// entryOf builds the entry of a merged vulnerability, whose Findings are indexes into findings.
+func entryOf(vulnerability vuln.Vulnerability, findings []vuln.Finding) entry {
+	e := entry{Definition: Definition{
+		Number:    truncate(vulnerability.ID, 40),
+		Title:     truncate(vulnerability.Title, 200),
+		Kind:      KindSoftware,
+		Severity:  vulnerability.Severity,
+		Port:      vulnerability.Port,
+		Protocol:  vulnerability.Protocol,
+		Tools:     truncate(strings.Join(vulnerability.Tools, " "), 200),
+		Potential: vulnerability.Status == vuln.Potential,
+		Exploit:   vulnerability.Exploit,
+	}}
+	for _, i := range vulnerability.Findings {
+		f := &findings[i]
+		e.TitleZH = cmp.Or(e.TitleZH, truncate(f.TitleZH, 200))
+		e.FixedIn = cmp.Or(e.FixedIn, truncate(f.FixedIn, 100))
+		e.Component = cmp.Or(e.Component, truncate(strings.TrimSpace(f.Component+" "+f.Version), 100))
+		e.Local = e.Local || givesNoFoothold(f.Vector)
+		first := clampTime(f.FirstSeen, f.Seen).UnixMilli()
+		e.FirstSeen = min(cmp.Or(e.FirstSeen, first), first)
+		e.LastSeen = max(e.LastSeen, f.Seen.UnixMilli())
+		for _, kind := range []string{KindConfiguration, KindPassword} {
+			if slices.Contains(f.Tags, kind) {
+				e.Kind = kind
+			}
+		}
+		if e.Tools == catalog.Tool {
+			e.ProductDigest = f.Check
+		}
+	}
+	return e
+}
+
+// givesNoFoothold reports whether a CVSS vector requires local or physical access, or affects only availability.
+func givesNoFoothold(vector string) bool {
+	return strings.Contains(vector, "AV:L") || strings.Contains(vector, "AV:P") ||
+		strings.Contains(vector, "/C:N/I:N") || strings.Contains(vector, "/VC:N/VI:N")
+}
+
+// reuseIDs gives each entry that continues an old entry the old ID, and returns the old entries by ID. A vulnerability
+// thus keeps its identity when a second tool adds its port.
+func (r *mergedReports) reuseIDs(old []entry) map[string]entry {
+	byID := make(map[string]entry, len(old))
+	orphans := map[string]entry{}
+	present := make(map[string]bool, len(r.Entries))
+	for _, e := range r.Entries {
+		present[e.ID] = true
+	}
+	for _, e := range old {
+		byID[e.ID] = e
+		if !present[e.ID] {
+			orphans[e.ID[:idPrefixLetters]] = e
+		}
+	}
+	for i, e := range r.Entries {
+		// An orphan is an old entry whose ID no longer occurs. A new entry continues it if they share the ID prefix,
+		// and their ports are equal or one is unknown.
+		if orphan, ok := orphans[e.ID[:idPrefixLetters]]; ok && byID[e.ID].ID == "" &&
+			(orphan.Port == 0 || e.Port == 0 || orphan.Port == e.Port) {
+			r.Entries[i].ID = orphan.ID
+			delete(orphans, e.ID[:idPrefixLetters])
+		}
+	}
+	return byID
+}
+
+// carryOver copies the tracking state from the old entries, and decides the outcome of those that no source reports any
+// more.
+func (r *mergedReports) carryOver(old []entry, cat *activeCatalog, now time.Time, out *Outcome) {
+	unmatched := r.reuseIDs(old)
+	for i := range r.Entries {
+		e := &r.Entries[i]
+		prev, known := unmatched[e.ID]
+		delete(unmatched, e.ID)
+		// The old state continues, unless the vulnerability was fixed and has reappeared since. It then counts as new.
+		if known && (prev.Fixed == 0 || e.LastSeen <= prev.Fixed && prev.LastSeen != 0) {
+			e.FirstSeen = min(prev.FirstSeen, e.FirstSeen)
+			e.Fixed = prev.Fixed
+			e.Ticket = prev.Ticket
+		} else {
+			out.New++
+		}
+	}
+	// Now handle the old entries that no source reports any more. installed holds the digest of each product that the
+	// host still has.
+	var installed map[string]bool
+	for _, prev := range old {
+		if _, missing := unmatched[prev.ID]; !missing {
+			continue
+		}
+		if prev.ProductDigest != "" && installed == nil {
+			installed = map[string]bool{}
+			for _, p := range r.products {
+				installed[productDigest(p)] = true
+			}
+		}
+		switch {
+		case prev.Fixed != 0 && now.Sub(time.UnixMilli(prev.Fixed)) > fixedRetention:
+			continue
+		case prev.Fixed != 0:
+			prev.LastSeen = 0
+		case r.wasEvicted(prev):
+			continue
+		// The catalogue is not loaded yet and the product is still there, so the entry is kept unchanged.
+		case cat.edition == 0 && installed[prev.ProductDigest]:
+		case installed[prev.ProductDigest], cat.Canonical(prev.Number) != prev.Number:
+			// the catalogue has dropped or renumbered it, so it does not count as fixed
+			continue
+		default:
+			prev.Fixed = now.UnixMilli()
+			prev.LastSeen = 0
+			out.Fixed++
+		}
+		r.Entries = append(r.Entries, prev)
+	}
+}
+
+// rebuildLocked rebuilds the records of hosts, calls edit on each entry if edit is not nil, and writes the records that
+// changed. The caller holds the writing mutex.
+func (svc *Service) rebuildLocked(hosts []string, edit func(*tracking), out *Outcome) error {
+	decisions, err := svc.decisions.All()
+	if err != nil {
+		return err
+	}
+	cat := svc.catalog.Load()
+	now := time.Now()
+	changed := map[string]hostRecord{}
+	for _, host := range hosts {
+		old, had, errOld := svc.hostRecords.Get(svc.cfg.Site, host)
+		merged, err := svc.mergeReports(host, cat)
+		if err := cmp.Or(errOld, err); err != nil {
+			return fmt.Errorf("read what is known of %s: %w", host, err)
+		}
+		if merged == nil {
+			continue
+		}
+		merged.carryOver(old.Entries, cat, now, out)
+		for i := range merged.Entries {
+			c := &merged.Entries[i].tracking
+			decisions[c.ID].apply(c)
+			if edit != nil {
+				edit(c)
+			}
+		}
+		out.Dropped += merged.trimToFit()
+		if !had || merged.Name != old.Name || merged.Zone != old.Zone || merged.LastScanned != old.LastScanned ||
+			!slices.Equal(merged.Entries, old.Entries) {
+			changed[host] = merged.hostRecord
+		}
+	}
+	if cat.edition == 0 {
+		svc.writtenWithoutCatalog.Store(true)
+	}
+	if len(changed) == 0 {
+		return nil
+	}
+	return svc.hostRecords.PutAll(changed)
+}
+
+// rebuild takes the writing mutex and calls rebuildLocked, for callers that store no source reports.
+func (svc *Service) rebuild(edit func(*tracking), hosts ...string) error {
+	svc.writing.Lock()
+	defer svc.writing.Unlock()
+	return svc.rebuildLocked(hosts, edit, &Outcome{})
+}
+
+// trimToFit sorts the entries, unfixed and most severe first, and drops those beyond the count and size limits.
+func (r *hostRecord) trimToFit() (dropped int) {
+	slices.SortFunc(r.Entries, func(a, b entry) int {
+		return cmp.Or(cmp.Compare(min(a.Fixed, 1), min(b.Fixed, 1)), cmp.Compare(b.Severity, a.Severity),
+			cmp.Compare(a.ID, b.ID))
+	})
+	// This many entries always fit, so their size need not be measured.
+	const surelyFit = 300
+	if len(r.Entries) <= surelyFit {
+		return 0
+	}
+	dropped = max(0, len(r.Entries)-perHostMax)
+	r.Entries = r.Entries[:len(r.Entries)-dropped]
+	return dropped + shrink(&r.Entries, lwwstore.ValueMax*7/8)
+}

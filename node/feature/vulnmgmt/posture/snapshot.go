@@ -1,0 +1,336 @@
+package posture
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"iter"
+	"net/netip"
+	"slices"
+	"time"
+
+	"fengsui/analyze/alert"
+	"fengsui/analyze/correlate"
+	"fengsui/analyze/risk"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/feature/assets/lookup"
+	"fengsui/node/feature/vulnmgmt"
+	"fengsui/node/soc/cases"
+	"fengsui/node/soc/triage"
+)
+
+// These time windows define the risk marks, which are flags on an asset such as attacked or surveyed. They do not
+// change in a key period (a time of heightened protection), so that scores stay comparable.
+const (
+	alertWindow    = 7 * day
+	surveyValidity = 30 * day
+	untendedAfter  = 7 * day
+)
+
+const groupsMax = 50_000
+
+// staffCaller reads cases on behalf of any user who may read vulnerabilities.
+var staffCaller = cases.Caller{Staff: true}
+
+// assetState is one asset with its vulnerabilities, alerts and risk.
+type assetState struct {
+	lookup.Asset
+	assetKey
+	marks  risk.Marks
+	levels [4]int // vulnerability counts by level, critical first
+	worst  vulnmgmt.Ranked
+	// openings lists the vulnerabilities that give remote access.
+	openings []risk.Opening
+	hosts    []*vulnmgmt.Host
+	alerts   []*triage.Group
+	rating   risk.Rating // zero if no risk is known
+}
+
+// assetKey identifies an asset by its address, or by its name if it has no address.
+type assetKey struct {
+	site identity.Site
+	addr netip.Addr
+	name string
+}
+
+func (k assetKey) host() string {
+	if k.addr.IsValid() {
+		return k.addr.String()
+	}
+	return k.name
+}
+
+type hop struct {
+	*assetState
+	risk.Step
+}
+
+type snapshot struct {
+	scope           string
+	at, cachedUntil time.Time
+	partial         bool              // alerts are missing
+	ranking         *vulnmgmt.Ranking // its cache already holds every definition, so it is only read
+	assets          []*assetState     // highest risk first
+	byKey           map[assetKey]*assetState
+	paths           [][]hop
+	censuses        censuses
+}
+
+// A snapshot of at least cacheMinAssets assets is slow to build, so it is cached for cacheTTL.
+const (
+	cacheMinAssets = 10_000
+	cacheTTL       = 30 * time.Second
+)
+
+func (svc *Service) getSnapshot(ctx context.Context, scope string) (*snapshot, error) {
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
+	if snap := svc.last; snap != nil && snap.scope == scope && time.Now().Before(snap.cachedUntil) {
+		return snap, nil
+	}
+	p, err := svc.buildSnapshot(ctx, scope)
+	if err == nil && len(p.assets) >= cacheMinAssets {
+		p.cachedUntil = time.Now().Add(cacheTTL)
+		svc.last = p
+	}
+	return p, err
+}
+
+func (svc *Service) buildSnapshot(ctx context.Context, scope string) (*snapshot, error) {
+	tree, errTree := svc.cfg.Cases.Tree()
+	ranking, err := svc.cfg.Vulnerabilities.Ranking(scope)
+	if err := errors.Join(errTree, err); err != nil {
+		return nil, err
+	}
+	snap := &snapshot{
+		scope:    scope,
+		at:       time.Now().UTC(),
+		ranking:  ranking,
+		byKey:    make(map[assetKey]*assetState, len(ranking.Hosts)),
+		censuses: censuses{},
+	}
+	for _, site := range tree.Sites {
+		if svc.cfg.Covers(scope, site) {
+			for a := range ranking.Assets.All(site) {
+				snap.addAsset(assetKey{site: site, addr: a.Addr}, a)
+			}
+		}
+	}
+	for _, h := range ranking.Hosts {
+		if !h.IsBlank() {
+			snap.addVulnerabilities(h)
+		}
+	}
+	if len(snap.assets) == 0 {
+		return snap, nil
+	}
+	if err := errors.Join(svc.addAlerts(ctx, snap), svc.addTickets(ctx, snap)); err != nil {
+		return nil, err
+	}
+	slices.SortFunc(snap.assets, func(a, b *assetState) int { return a.compare(b.assetKey) })
+	// The assets are sorted by site, so each site is evaluated as one run.
+	for rest := snap.assets; len(rest) > 0; {
+		n := slices.IndexFunc(rest, func(s *assetState) bool { return s.site != rest[0].site })
+		if n < 0 {
+			n = len(rest)
+		}
+		snap.evaluateSite(rest[:n])
+		rest = rest[n:]
+	}
+	slices.SortFunc(snap.assets, func(a, b *assetState) int {
+		if order := cmp.Or(b.rating.Risk.Value-a.rating.Risk.Value, b.worst.Priority-a.worst.Priority); order != 0 {
+			return order
+		}
+		return a.compare(b.assetKey)
+	})
+	return snap, nil
+}
+
+func (k assetKey) compare(key assetKey) int {
+	return cmp.Or(cmp.Compare(k.site, key.site), k.addr.Compare(key.addr), cmp.Compare(k.name, key.name))
+}
+
+func (sn *snapshot) addAsset(key assetKey, a lookup.Asset) *assetState {
+	if s := sn.byKey[key]; s != nil {
+		return s
+	}
+	s := &assetState{Asset: a, assetKey: key}
+	s.marks.Set(risk.Important, a.Important())
+	s.marks.Set(risk.Exposed, a.Exposed(0))
+	// the directory lists only addresses, not names
+	s.marks.Set(risk.Unregistered, a.Entry == nil && key.addr.IsValid())
+	s.marks.Set(risk.Unowned, a.Entry != nil && a.Entry.Unit == "")
+	s.marks.Set(risk.HoldsData, a.Entry != nil && len(a.Entry.Data) > 0)
+	sn.byKey[key], sn.assets = s, append(sn.assets, s)
+	return s
+}
+
+// find returns the asset at an address or name; nil when there is none.
+func (sn *snapshot) find(site identity.Site, host string) *assetState {
+	if addr, err := netip.ParseAddr(host); err == nil {
+		return sn.byKey[assetKey{site: site, addr: sn.ranking.Assets.At(site, addr).Addr}]
+	}
+	return sn.byKey[assetKey{site: site, name: host}]
+}
+
+func (sn *snapshot) addVulnerabilities(h *vulnmgmt.Host) {
+	a := sn.ranking.Assets.At(h.Site, h.Addr)
+	key := assetKey{site: h.Site, addr: a.Addr}
+	if !h.Addr.IsValid() {
+		key.name = h.Host
+	}
+	s := sn.addAsset(key, a)
+	s.hosts = append(s.hosts, h)
+	s.marks.Set(risk.Scanned, sn.at.Sub(h.LastScanned) < surveyValidity)
+	for vulnerability := range sn.ranking.VulnerabilitiesOf(h, &s.Asset) {
+		if !vulnerability.State.Exists() {
+			continue
+		}
+		s.levels[vulnmgmt.Level(vulnerability.Severity)-1]++
+		first, _ := vulnerability.Span()
+		// risk.Vulnerable marks a severe vulnerability. Set only adds marks, so one vulnerability is enough.
+		s.marks.Set(risk.Vulnerable, vulnerability.IsSevere())
+		s.marks.Set(risk.Exploitable, vulnerability.Exploited)
+		s.marks.Set(risk.VulnUnticketed,
+			vulnerability.IsSevere() && vulnerability.State == vulnmgmt.Open && sn.at.Sub(first) > untendedAfter)
+		insertAt := len(s.openings)
+		if s.worst.EnrichedDefinition == nil || vulnerability.Priority > s.worst.Priority {
+			s.worst = vulnerability
+			insertAt = 0
+		}
+		if vulnerability.GivesRemoteAccess() {
+			s.openings = slices.Insert(s.openings, insertAt, risk.Opening{
+				ID:      vulnerability.ID(),
+				Port:    vulnerability.Port,
+				Exposed: vulnerability.Exposed,
+			})
+		}
+	}
+}
+
+func (svc *Service) addAlerts(ctx context.Context, snap *snapshot) error {
+	list, err := svc.cfg.Alerts(ctx, triage.Filter{
+		Scope:  triage.Scope(snap.scope),
+		From:   snap.at.Add(-alertWindow),
+		Levels: []string{"1", "2", "3"},
+		// The levels above are critical to medium. These states select the groups that are open, being handled or
+		// resolved.
+		States: []string{"open", "taken", "handed", "done"},
+		Limit:  groupsMax,
+	})
+	snap.partial = list.Next != "" || !list.Partial.IsZero()
+	for i := range list.Groups {
+		g := &list.Groups[i]
+		attackerHost, victimHost := g.Parties()
+		s := snap.find(g.Origin, victimHost)
+		source := snap.find(g.Origin, g.Source)
+		// The alert belongs to its victim. It belongs to the attacker if the victim is not a known asset, or if the
+		// alert shows that the attacking asset is itself compromised.
+		if attacker := snap.find(g.Origin, attackerHost); s == nil ||
+			attacker != nil && attacker == source && sourceIsCompromised(g) {
+			s = attacker
+		}
+		// Skip alerts about no known asset, and those that do not describe an attack.
+		if s == nil || g.Stage == "" && !slices.Contains(attackDetectors, g.Detector) {
+			continue
+		}
+		s.alerts = append(s.alerts, g)
+		s.marks = s.marks | risk.Attacked
+		// Levels 1 and 2 are critical and high. risk.Compromised marks a compromised asset.
+		s.marks.Set(risk.AlertUnclaimed, g.State == triage.StateOpen && g.Level <= 2)
+		s.marks.Set(risk.Compromised, indicatesBreach(g, s == source) && g.State != triage.StateDone)
+	}
+	return err
+}
+
+// attackDetectors are the detectors whose alerts count as attacks even without an attack stage. Other detectors report
+// things such as a new port or a site that is down.
+var attackDetectors = []string{alert.Signature, alert.Intel, alert.Sigma, alert.YARA}
+
+// sourceIsCompromised reports whether the alert's stage implies that the attacker controls its source machine.
+func sourceIsCompromised(g *triage.Group) bool {
+	return g.Stage == correlate.Control || g.Stage == correlate.Movement || g.Stage == correlate.Exfiltration
+}
+
+// indicatesBreach reports whether an alert shows that one of its endpoints is compromised. source is true if that
+// endpoint is the alert's source. A resolver that is asked for a malicious name is not compromised.
+func indicatesBreach(g *triage.Group, source bool) bool {
+	return g.Level <= 2 &&
+		(g.Stage == correlate.Execution || g.Stage == correlate.Foothold || sourceIsCompromised(g) && source)
+}
+
+func (svc *Service) addTickets(ctx context.Context, snap *snapshot) error {
+	return svc.cfg.Cases.Each(ctx, staffCaller, cases.Filter{Kind: cases.KindTicket, State: "open", Scope: snap.scope},
+		func(r *cases.Row) bool {
+			if s := snap.find(r.Site, r.Address); s != nil {
+				s.marks |= risk.Ticketed
+				s.marks.Set(risk.Overdue, r.NextDeadline != nil && r.NextDeadline.State == cases.Overdue)
+			}
+			return true
+		})
+}
+
+// evaluateSite finds the attack paths among the assets of one site, and then rates and counts the assets.
+func (sn *snapshot) evaluateSite(assets []*assetState) {
+	machines := make([]risk.Machine, len(assets))
+	for i, s := range assets {
+		machines[i] = risk.Machine{Address: s.addr, Marks: s.marks, Openings: s.openings}
+		if s.Machine == nil {
+			continue
+		}
+		for _, open := range s.Machine.Services {
+			service := risk.Service{Port: open.Port}
+			for _, client := range open.Clients {
+				service.Clients = append(service.Clients, sn.ranking.Assets.At(s.site, client).Addr)
+			}
+			machines[i].Services = append(machines[i].Services, service)
+		}
+	}
+	for _, steps := range risk.Paths(machines) {
+		path := make([]hop, len(steps))
+		for i, step := range steps {
+			path[i] = hop{assets[step.Machine], step}
+			path[i].marks |= risk.Reachable
+		}
+		sn.paths = append(sn.paths, path)
+	}
+	// A census counts the site's assets by their combination of marks.
+	census := risk.Census{}
+	for _, s := range assets {
+		census[s.marks]++
+		// Weakness is the grade of the asset's vulnerability, and 0 if none is known.
+		if f := s.factors(); f.Weakness > 0 {
+			s.rating = f.Rate()
+		}
+	}
+	sn.censuses[assets[0].site] = census
+}
+
+// factors returns an asset's risk factors, grading its vulnerability from 2 (low) to 5 (critical). A compromised
+// machine gets 5 even without a known vulnerability, and one on an attack path at least 3.
+func (s *assetState) factors() risk.Factors {
+	f := risk.Factors{Threat: s.marks.ThreatGrade()}
+	f.Confidentiality, f.Integrity, f.Availability = s.Value()
+	if level := slices.IndexFunc(s.levels[:], func(n int) bool { return n > 0 }); level >= 0 {
+		f.Weakness = 5 - level
+	}
+	if s.marks.Has(risk.Compromised) {
+		f.Weakness = 5
+	} else if s.marks.Has(risk.Reachable) {
+		f.Weakness = max(f.Weakness, 3)
+	}
+	return f
+}
+
+// vulnerabilities yields the vulnerabilities on all of an asset's addresses.
+func (sn *snapshot) vulnerabilities(s *assetState) iter.Seq[vulnmgmt.Ranked] {
+	return func(yield func(vulnmgmt.Ranked) bool) {
+		for _, h := range s.hosts {
+			for vulnerability := range sn.ranking.VulnerabilitiesOf(h, &s.Asset) {
+				if !yield(vulnerability) {
+					return
+				}
+			}
+		}
+	}
+}

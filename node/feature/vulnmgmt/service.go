@@ -1,0 +1,108 @@
+package vulnmgmt
+
+import (
+	"context"
+	"log/slog"
+	"net/netip"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"fengsui/analyze/vuln/catalog"
+	"fengsui/analyze/vuln/traffic"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/feature/assets/lookup"
+	"fengsui/node/soc/cases"
+	"fengsui/node/storage/docstore"
+	"fengsui/node/storage/lwwstore"
+)
+
+// Limits.
+const (
+	hostsMax           = 200_000   // per site
+	vulnerabilitiesMax = 2_000_000 // for this site; the sites below share a second limit of this size
+	sourceReportsMax   = 5 * hostsMax
+	perHostMax         = 5000
+	decisionsMax       = 50_000
+	fixedRetention     = 90 * 24 * time.Hour // how long fixed vulnerabilities stay listed
+)
+
+// Config configures a Service.
+type Config struct {
+	*lookup.Context
+	Observations *lwwstore.Store
+	Docs         *docstore.Store
+	Cases        *cases.Engine
+	Inside       func(netip.Addr) bool
+	Zone         func(netip.Addr) string
+	// Mask masks personal data in text that is replicated upward.
+	Mask func(string) string
+	// Rescan scans ports of an address, and returns once the findings are stored. It is nil if the node has no scanner.
+	Rescan   func(ctx context.Context, addr netip.Addr, ports []uint16) error
+	IsLeader func() bool
+	Logger   *slog.Logger
+}
+
+// Service manages the vulnerabilities known to a node.
+type Service struct {
+	Traffic *traffic.Watch // must be given every event
+
+	cfg                   Config
+	sourceReports         *lwwstore.Collection[sourceReport]
+	hostRecords           *lwwstore.Collection[hostRecord]
+	rebuilds              *lwwstore.Collection[rebuildRecord]
+	decisions             *docstore.Collection[*Decision]
+	index                 index
+	load                  func() error
+	catalog               atomic.Pointer[activeCatalog]
+	writtenWithoutCatalog atomic.Bool // a host record was written before the catalogue was in force
+	dropped               atomic.Uint64
+	wake                  chan struct{}
+
+	writing   sync.Mutex // held from reading a host record to writing it
+	ticketing sync.Mutex // held from checking that a vulnerability has no ticket to recording its new one
+}
+
+// New returns a Service. It loads no data until Run or the first query.
+func New(cfg Config) *Service {
+	svc := &Service{
+		cfg: cfg, wake: make(chan struct{}, 1), index: index{site: cfg.Site, bySite: map[identity.Site]int{}},
+		sourceReports: lwwstore.NewCollection[sourceReport](cfg.Observations, lwwstore.Options{
+			Name:             "surveys",
+			MaxKeysPerOrigin: sourceReportsMax,
+		}),
+		hostRecords: lwwstore.NewCollection[hostRecord](cfg.Observations, lwwstore.Options{
+			Name:             "weaknesses",
+			ReplicateUp:      true,
+			MaxKeysPerOrigin: hostsMax,
+		}),
+		rebuilds: lwwstore.NewCollection[rebuildRecord](cfg.Observations, lwwstore.Options{
+			Name:             "weakness-review",
+			MaxKeysPerOrigin: 1,
+		}),
+		decisions: docstore.Open[*Decision](cfg.Docs, "decisions on weaknesses", decisionsMax),
+	}
+	svc.enableEviction()
+	svc.Traffic = traffic.New(cfg.Inside, svc.wakeRun)
+	svc.catalog.Store(&activeCatalog{Catalog: catalog.New()})
+	svc.load = sync.OnceValue(func() error {
+		return svc.hostRecords.Watch(func(it lwwstore.Item[hostRecord]) {
+			svc.dropped.Add(uint64(svc.index.put(it)))
+			if it.Origin == cfg.Site {
+				svc.wakeRun()
+			}
+		})
+	})
+	return svc
+}
+
+// Dropped returns the number of findings and vulnerabilities dropped because of a limit, or because a site below sent
+// them malformed.
+func (svc *Service) Dropped() uint64 { return svc.dropped.Load() + svc.Traffic.Missed.Load() }
+
+func (svc *Service) wakeRun() {
+	select {
+	case svc.wake <- struct{}{}:
+	default:
+	}
+}

@@ -1,0 +1,339 @@
+package vulnmgmt
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"fengsui/analyze/vuln"
+	"fengsui/node/storage/docstore"
+	"fengsui/node/storage/lwwstore"
+)
+
+// sourceReport holds one source's findings for one host. Its key is the host, source and scope, separated by newlines.
+type sourceReport struct {
+	Source       string         `json:"source"`
+	Name         string         `json:"name,omitempty"` // the host's name
+	At           time.Time      `json:"at"`
+	LastFullScan time.Time      `json:"covered,omitzero"` // when the source last scanned the host completely
+	Findings     []vuln.Finding `json:"findings,omitempty"`
+	Products     []vuln.Product `json:"products,omitempty"`
+}
+
+// Outcome counts the changes made by a survey, which is a set of findings from one source.
+type Outcome struct {
+	Hosts    int `json:"hosts"`
+	Findings int `json:"findings"`
+	// New counts new and reopened vulnerabilities.
+	New         int `json:"new" doc:"weaknesses, also those that are back"`
+	Fixed       int `json:"mended"`
+	Information int `json:"information" doc:"findings that are no weakness, such as an open port: only their products are kept"`
+	Stale       int `json:"stale" doc:"findings that are older than the last retest by the same tool"`
+	Dropped     int `json:"dropped" doc:"findings without a host, or beyond what one host may have"`
+}
+
+// hostsPerBatch is how many hosts are written with one disk flush.
+const hostsPerBatch = 500
+
+// Ingest stores a survey. After an error it may be partly stored, and it is safe to retry.
+func (svc *Service) Ingest(ctx context.Context, s vuln.Survey) (Outcome, error) {
+	return svc.ingest(ctx, s, nil)
+}
+
+// ingest is like Ingest. partlyScanned lists further hosts that were scanned, but not completely.
+func (svc *Service) ingest(ctx context.Context, s vuln.Survey, partlyScanned []vuln.Host) (out Outcome, err error) {
+	if !isValidName(s.Source) {
+		return out, docstore.Invalidf("a scan result requires the name of its source")
+	}
+	if err := svc.load(); err != nil {
+		return out, err
+	}
+	defer func() { svc.dropped.Add(uint64(out.Dropped)) }()
+	reports := svc.splitSurvey(s, partlyScanned, &out)
+	out.Hosts = len(reports)
+	out.Findings = len(s.Findings)
+	for hosts := range slices.Chunk(slices.Sorted(maps.Keys(reports)), hostsPerBatch) {
+		if err := ctx.Err(); err != nil {
+			return out, err
+		}
+		if err := svc.storeReports(hosts, reports, &out); err != nil {
+			return out, fmt.Errorf("save the findings of %s: %w", s.Source, err)
+		}
+	}
+	return out, nil
+}
+
+func isValidName(s string) bool {
+	return s != "" && len(s) <= 255 && !strings.ContainsFunc(s, unicode.IsControl)
+}
+
+// normalizeHost returns the form of a host that is used as the key of host records.
+func normalizeHost(s string) string {
+	if addr, err := netip.ParseAddr(s); err == nil {
+		return addr.Unmap().String()
+	}
+	return strings.ToLower(s)
+}
+
+// splitSurvey splits a survey into source reports, indexed by host and key.
+func (svc *Service) splitSurvey(
+	s vuln.Survey, partlyScanned []vuln.Host, out *Outcome,
+) map[string]map[string]*sourceReport {
+	reports := map[string]map[string]*sourceReport{}
+	at := clampTime(s.At, time.Now())
+	resolve := svc.index.resolver()
+	reportFor := func(h vuln.Host) *sourceReport {
+		name := normalizeHost(h.String())
+		if !isValidName(name) {
+			out.Dropped++
+			return &sourceReport{}
+		}
+		host := resolve(name)
+		// two websites on one machine get separate reports
+		key := host + "\n" + s.Source + "\n" + hashLetters(12, s.Scope, name)
+		if reports[host] == nil {
+			reports[host] = map[string]*sourceReport{}
+		}
+		if reports[host][key] == nil {
+			reports[host][key] = &sourceReport{Source: s.Source, Name: truncate(normalizeHost(h.Name), 255), At: at}
+		}
+		return reports[host][key]
+	}
+	for _, h := range partlyScanned {
+		reportFor(h)
+	}
+	// Covered lists the hosts that the source scanned completely.
+	for _, h := range s.Covered {
+		reportFor(h).LastFullScan = at
+	}
+	products := slices.Clip(s.Products)
+	for _, f := range s.Findings {
+		f.Tool, f.Status, f.Seen = cmp.Or(f.Tool, s.Source), cmp.Or(f.Status, vuln.Open), clampTime(f.Seen, at)
+		products = append(products, f.Products()...)
+		// NeedsFix reports whether the finding's status means that it is still present.
+		if f.Severity == vuln.Info && len(f.IDs) == 0 && f.Status.NeedsFix() {
+			out.Information++
+			continue
+		}
+		report := reportFor(f.Host)
+		report.Findings = append(report.Findings, trimFinding(f))
+	}
+	listed := map[vuln.Product]bool{}
+	for _, p := range products {
+		if report := reportFor(p.Host); !listed[p] {
+			listed[p] = true
+			report.Products = append(report.Products, vuln.Product{
+				Port:     p.Port,
+				Protocol: normalizeProtocol(p.Port, p.Protocol),
+				Name:     truncate(p.Name, 100),
+				Version:  truncate(p.Version, 100),
+				CPE:      truncate(p.CPE, 200),
+			})
+		}
+	}
+	return reports
+}
+
+// clampTime returns t in UTC, or limit if t is unset or later than limit.
+func clampTime(t, limit time.Time) time.Time {
+	if t.Unix() <= 0 || t.After(limit) {
+		t = limit
+	}
+	return t.UTC()
+}
+
+func normalizeProtocol(port uint16, protocol string) string {
+	if port == 0 {
+		return ""
+	}
+	return cmp.Or(truncate(strings.ToLower(protocol), 8), "tcp")
+}
+
+func truncate(s string, bytes int) string {
+	if len(s) <= bytes {
+		return s
+	}
+	return strings.ToValidUTF8(s[:bytes], "") + "…"
+}
+
+func trimFinding(f vuln.Finding) vuln.Finding {
+	f.Host = vuln.Host{}
+	f.CPEs = nil
+	f.Protocol = normalizeProtocol(f.Port, f.Protocol)
+	f.Severity = min(max(f.Severity, vuln.Unrated), vuln.Critical)
+	f.Title = truncate(f.Title, 1000)
+	f.Description = truncate(f.Description, 2000)
+	f.Solution = truncate(f.Solution, 1000)
+	f.Evidence = truncate(f.Evidence, 1000)
+	f.URLs = f.URLs[:min(len(f.URLs), 10)]
+	f.References = f.References[:min(len(f.References), 5)]
+	return f
+}
+
+// storeReports writes the source reports of hosts, and then rebuilds their host records.
+func (svc *Service) storeReports(hosts []string, reports map[string]map[string]*sourceReport, out *Outcome) error {
+	svc.writing.Lock()
+	defer svc.writing.Unlock()
+	all := map[string]sourceReport{}
+	grows := false
+	for _, host := range hosts {
+		for key, update := range reports[host] {
+			report, _, err := svc.sourceReports.Get(svc.cfg.Site, key)
+			if err != nil {
+				return err
+			}
+			before := len(report.Findings)
+			report.merge(update, out)
+			all[key] = report
+			grows = grows || len(report.Findings) > before
+		}
+	}
+	if grows && svc.index.full() {
+		return fmt.Errorf("%w: a site keeps %d vulnerabilities; forget hosts that are gone", docstore.ErrFull,
+			vulnerabilitiesMax)
+	}
+	if err := svc.sourceReports.PutAll(all); err != nil {
+		return err
+	}
+	return svc.rebuildLocked(hosts, nil, out)
+}
+
+// merge merges a new report from the same source. Reports may arrive in any order, and an older one neither fixes nor
+// reopens a vulnerability.
+func (st *sourceReport) merge(update *sourceReport, out *Outcome) {
+	if time.Until(st.At) > 0 { // written with a clock that was ahead, which must not block all later reports
+		st.At = update.At
+		st.LastFullScan = time.Time{}
+		for i := range st.Findings {
+			st.Findings[i].Seen = clampTime(st.Findings[i].Seen, update.At)
+		}
+	}
+	if update.At.Before(st.LastFullScan) {
+		out.Stale += len(update.Findings)
+		return
+	}
+	fullScan := !update.LastFullScan.IsZero()
+	repeated := map[string]bool{}
+	newer := map[string]bool{}
+	for i := range update.Findings {
+		repeated[findingKey(&update.Findings[i])] = true
+	}
+	// Keep the stored findings that are newer than the update. Of the others, a full scan replaces all, and a partial
+	// scan only those that it repeats.
+	st.Findings = slices.DeleteFunc(st.Findings, func(f vuln.Finding) bool {
+		if f.Seen.After(update.At) {
+			newer[findingKey(&f)] = true
+			return false
+		}
+		return fullScan || repeated[findingKey(&f)]
+	})
+	for _, f := range update.Findings {
+		// Add the findings that are still present, unless a newer one is already stored.
+		if f.Status.NeedsFix() && (len(newer) == 0 || !newer[findingKey(&f)]) {
+			st.Findings = append(st.Findings, f)
+		}
+	}
+	if !update.At.Before(st.At) {
+		for _, p := range update.Products {
+			repeated[productKey(p)] = true
+		}
+		st.Products = append(slices.DeleteFunc(st.Products, func(p vuln.Product) bool {
+			return fullScan || repeated[productKey(p)]
+		}), update.Products...)
+		st.At = update.At
+	}
+	st.Source = update.Source
+	st.Name = cmp.Or(update.Name, st.Name)
+	st.LastFullScan = cmp.Or(update.LastFullScan, st.LastFullScan)
+	out.Dropped += st.trimToFit()
+}
+
+func findingKey(f *vuln.Finding) string {
+	return fmt.Sprintln(f.Port, f.Protocol, f.Check, f.Title, f.IDs, f.Path, f.URLs[:min(len(f.URLs), 1)], f.Component)
+}
+
+// productKey identifies a product regardless of its version.
+func productKey(p vuln.Product) string {
+	// After converting CPE 2.3 to the URI form, the first four fields are "cpe", part, vendor and product.
+	fields := strings.Split(strings.Replace(p.CPE, ":2.3:", ":/", 1), ":")
+	return fmt.Sprint(p.Port, p.Protocol, p.Name, fields[:min(len(fields), 4)])
+}
+
+// trimToFit shrinks a report to the store's size limit, first by dropping descriptive text and then the least severe
+// findings. It returns the number of findings and products dropped.
+func (st *sourceReport) trimToFit() (dropped int) {
+	if fitsAsJSON(st, lwwstore.ValueMax) {
+		return 0
+	}
+	for i := range st.Findings {
+		f := &st.Findings[i]
+		f.Description, f.Evidence, f.References, f.Solution = "", "", nil, truncate(f.Solution, 200)
+	}
+	slices.SortStableFunc(st.Findings, func(a, b vuln.Finding) int { return cmp.Compare(b.Severity, a.Severity) })
+	return shrink(&st.Findings, lwwstore.ValueMax*5/8) + shrink(&st.Products, lwwstore.ValueMax/4)
+}
+
+func fitsAsJSON(v any, bytes int) bool {
+	text, err := json.Marshal(v)
+	return err == nil && len(text) <= bytes
+}
+
+// shrink truncates a list until its JSON fits in the given size.
+func shrink[T any](list *[]T, bytes int) (dropped int) {
+	before := len(*list)
+	for !fitsAsJSON(*list, bytes) {
+		*list = (*list)[:len(*list)*3/4]
+	}
+	return before - len(*list)
+}
+
+func later(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}
+
+// Forget removes all data about a host of this site, such as one that was decommissioned.
+func (svc *Service) Forget(host string) error {
+	svc.writing.Lock()
+	defer svc.writing.Unlock()
+	host = normalizeHost(host)
+	reports, err := svc.reportsOf(host)
+	if err != nil {
+		return err
+	}
+	if !isValidName(host) {
+		return fmt.Errorf("%w: %.80q is not a host", docstore.ErrUnknown, host)
+	}
+	if len(reports) == 0 { // mistyped, or lost in a restore
+		if err := svc.hostRecords.ForceDelete(host); err != nil {
+			return err
+		}
+		return fmt.Errorf("%w: no source of this site has reported %.80q; sites above that still list it are notified to remove it",
+			docstore.ErrUnknown, host)
+	}
+	var keys []string
+	for _, report := range reports {
+		keys = append(keys, report.Key)
+	}
+	if err := svc.hostRecords.Delete(host); err != nil {
+		return err
+	}
+	return svc.sourceReports.Delete(keys...)
+}
+
+func (svc *Service) reportsOf(host string) (list []lwwstore.Item[sourceReport], err error) {
+	err = svc.sourceReports.Each(svc.cfg.Site, host+"\n", func(it lwwstore.Item[sourceReport]) bool {
+		list = append(list, it)
+		return true
+	})
+	return list, err
+}

@@ -1,0 +1,187 @@
+package website
+
+import (
+	"cmp"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"fengsui/analyze/alert"
+	"fengsui/analyze/correlate"
+	"fengsui/analyze/webpage"
+	"fengsui/node/feature/website/checks"
+	"fengsui/node/storage/docstore"
+)
+
+// Kinds that no single check returns.
+const (
+	kindVulnerability webpage.Kind = "weakness"
+	kindDownHere      webpage.Kind = "down-here" // down from one of several probe sites
+)
+
+type alertKind struct {
+	kind      webpage.Kind
+	level     alert.Level
+	en, zh    string
+	stage     correlate.Stage
+	technique string
+}
+
+// alertKinds returns the kinds of alert, most severe first.
+func alertKinds() []alertKind {
+	return []alertKind{
+		{webpage.Defaced, alert.Critical, "Website defaced", "网页被篡改", correlate.Impact, "T1491.002"},
+		{webpage.Trojan, alert.Critical, "Website attacks its visitors", "网页被挂马", correlate.Impact, "T1189"},
+		{checks.DNSHijack, alert.Critical, "Website's name hijacked", "域名被劫持", correlate.Impact, "T1584.001"},
+		{webpage.Mining, alert.High, "Website mines coins", "网页被植入挖矿脚本", correlate.Impact, "T1496"},
+		{webpage.HiddenLink, alert.High, "Hidden links in website", "网页被植入暗链", correlate.Impact, "T1608.006"},
+		{webpage.Injected, alert.High, "Unknown script in website", "网页出现可疑脚本", correlate.Execution, "T1059.007"},
+		{webpage.Leak, alert.High, "Website leaks personal data", "网站泄露个人信息", "", ""},
+		{checks.Down, alert.High, "Website down", "网站无法访问", "", ""},
+		{kindVulnerability, alert.High, "Website has a grave weakness", "网站存在高危漏洞", "", ""},
+		{kindDownHere, alert.Medium, "Website down from here", "网站从本监测点无法访问", "", ""},
+		{checks.DNSFailure, alert.Medium, "Website's name not resolved", "域名解析失败", "", ""},
+		{checks.Certificate, alert.Medium, "Website's certificate", "网站证书异常", "", ""},
+		{checks.ProbeRefused, alert.Medium, "Website refuses the probe", "网站拒绝探测", "", ""},
+		{checks.Slow, alert.Low, "Website slow", "网站响应缓慢", "", ""},
+	}
+}
+
+// updateFindings replaces the findings of one check type with the given signs, the suspicious observations of that
+// check. It reports whether the findings changed. saveEvidence, if not nil, stores evidence and returns its ID.
+func (mo *monitor) updateFindings(
+	checkType CheckType, signs []webpage.Sign, saveEvidence func([]webpage.Sign) string,
+) (changed bool) {
+	const maxPerKind = 10
+	signs = webpage.MostSuspicious(checks.Mask(signs), maxPerKind)
+	before := mo.Findings
+	newSigns := map[webpage.Kind][]webpage.Sign{}
+	mo.Findings = slices.DeleteFunc(slices.Clone(before), func(f Finding) bool { return f.Check == checkType })
+	for _, s := range signs {
+		f := Finding{Sign: s, ID: docstore.NewID(), Check: checkType, Since: time.Now()}
+		// A sign that was already a finding keeps its ID and start time.
+		if i := slices.IndexFunc(before, func(f Finding) bool { return f.Key() == s.Key() }); i >= 0 {
+			f.ID = before[i].ID
+			f.Since = before[i].Since
+		} else {
+			newSigns[s.Kind] = append(newSigns[s.Kind], s)
+		}
+		mo.Findings = append(mo.Findings, f)
+	}
+	evidence := func() string { return "" }
+	if saveEvidence != nil {
+		evidence = sync.OnceValue(func() string { return saveEvidence(signs) })
+	}
+	alerted := mo.updateEpisodes(newSigns, evidence)
+	changed = alerted || len(before) != len(mo.Findings)
+	if changed || len(newSigns) > 0 {
+		// A zero time makes runJob store the sighting.
+		mo.publishedAt = time.Time{}
+	}
+	return changed
+}
+
+// updateEpisodes begins and ends episodes, the periods during which there are findings of one kind. Each episode begins
+// with an alert. Further signs of the same kind, such as spam that changes with every request, begin at most one new
+// episode an hour.
+func (mo *monitor) updateEpisodes(newSigns map[webpage.Kind][]webpage.Sign, evidence func() string) (alerted bool) {
+	const maxEpisodes = 20
+	now := time.Now()
+	mo.Episodes = slices.Clone(mo.Episodes)
+	for _, spec := range alertKinds() {
+		// i is the open episode of this kind, if any. It ends when a new one begins, or when no finding of the kind
+		// remains.
+		i := slices.IndexFunc(mo.Episodes, func(e Episode) bool { return e.Kind == spec.kind && e.Until.IsZero() })
+		signs := newSigns[spec.kind]
+		begins := len(signs) > 0 && (i < 0 || now.Sub(mo.Episodes[i].Since) >= time.Hour)
+		if i >= 0 && (begins || !mo.has(spec.kind)) {
+			mo.Episodes[i].Until = now
+		}
+		if !begins {
+			continue
+		}
+		mo.Episodes = slices.Insert(mo.Episodes, 0, Episode{Kind: spec.kind, Since: now, Evidence: evidence()})
+		alerted = true
+		// With several probe sites, this site knows only that the website is down from here.
+		if spec.kind == checks.Down && len(mo.Entry.ProbeFrom) > 1 {
+			spec.kind = kindDownHere
+		}
+		mo.watcher.Raise(alertOf(mo.key, &mo.Sighting, spec.kind, signs, evidence()))
+	}
+	// Keep the newest maxEpisodes episodes, and any that are still open.
+	n := 0
+	mo.Episodes = slices.DeleteFunc(mo.Episodes, func(e Episode) bool {
+		n++
+		return n > maxEpisodes && !e.Until.IsZero()
+	})
+	return alerted
+}
+
+func alertOf(key Key, s *Sighting, kind webpage.Kind, signs []webpage.Sign, evidence string) *alert.Alert {
+	spec := alertKinds()[slices.IndexFunc(alertKinds(), func(spec alertKind) bool { return spec.kind == kind })]
+	name := cmp.Or(s.Entry.Name, key.ID)
+	a := &alert.Alert{
+		Detector: "website",
+		Rule:     string(kind),
+		Class:    spec.en,
+		Grade:    spec.level,
+		Severity: int(spec.level),
+		Entity:   "website:" + key.ID,
+		Msg:      fmt.Sprintf("%s: %s (%s)", spec.en, name, s.Entry.URL),
+		Proto:    "TCP",
+		AppProto: "http",
+		Metadata: map[string][]string{},
+	}
+	a.Dst, _ = netip.ParseAddrPort(s.Address) // empty if the website has never answered
+	label := func(name, value string) {
+		if value != "" {
+			a.Metadata[name] = append(a.Metadata[name], value)
+		}
+	}
+	for name, value := range map[string]string{
+		"title_zh":               spec.zh + "：" + name,
+		"website_id":             key.ID,
+		"website_url":            s.Entry.URL,
+		"website_owner":          string(key.Owner),
+		"website_evidence":       evidence,
+		"fengsui_asset":          name,
+		"fengsui_unit":           s.Entry.Unit,
+		correlate.LabelStage:     string(spec.stage),
+		correlate.LabelTechnique: spec.technique,
+	} {
+		label(name, value)
+	}
+	for _, sign := range signs[:min(len(signs), 3)] {
+		label("why", strings.TrimSuffix(sign.Why+": "+sign.Subject, ": "))
+		label("why_zh", strings.TrimSuffix(sign.WhyZH+"："+sign.Subject, "："))
+	}
+	return a
+}
+
+// alertIfDownEverywhere raises an alert when none of a website's several probe sites can reach it. Only the site that
+// owns the entry can detect that.
+func (s *schedule) alertIfDownEverywhere(policies *policySet, now time.Time) {
+	down := map[Key]bool{}
+	for key, e := range policies.entries {
+		if key.Owner != s.Site || len(e.ProbeFrom) < 2 || e.Paused {
+			continue
+		}
+		probes := s.probeSites(key, e, now)
+		down[key] = reachOf(probes) == Down
+		if down[key] && !s.downEverywhere[key] {
+			var from []string
+			for _, v := range probes {
+				if v.Reach == Down {
+					from = append(from, string(v.Site))
+				}
+			}
+			sign := webpage.NewSign(checks.Down, webpage.Sure, "no vantage reaches it", "所有监测点均无法访问",
+				strings.Join(from, ", "))
+			s.Raise(alertOf(key, &Sighting{Entry: *e}, checks.Down, []webpage.Sign{sign}, ""))
+		}
+	}
+	s.downEverywhere = down
+}

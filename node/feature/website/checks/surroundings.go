@@ -1,0 +1,245 @@
+package checks
+
+import (
+	"context"
+	"fmt"
+	"hash/crc32"
+	"net/http"
+	"net/url"
+	"path"
+	"slices"
+	"strings"
+
+	"fengsui/analyze/webpage"
+	"fengsui/node/infra/textextract"
+)
+
+// CheckCloaking requests the page as a search engine, and as a phone that comes from a search. It returns the signs
+// (indications of compromise) that only those clients are shown.
+func (c Checker) CheckCloaking(ctx context.Context, usual View) (v View) {
+	shown := map[string]bool{}
+	for _, s := range usual.Signs {
+		shown[s.Key()] = true
+	}
+	for _, persona := range []struct {
+		who, whoZH string
+		header     http.Header
+	}{
+		{
+			"search engines",
+			"搜索引擎",
+			http.Header{
+				"User-Agent": {
+					"Mozilla/5.0 (compatible; Baiduspider/2.0; Googlebot/2.1; +http://www.baidu.com/search/spider.html)",
+				},
+			},
+		},
+		{"phones that come from a search", "经搜索进入的手机", http.Header{
+			"User-Agent": {
+				"Mozilla/5.0 (Linux; Android 10; K) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 Mobile Safari/537.36",
+			},
+			"Referer": {"https://www.baidu.com/s?wd=google.com"},
+		}},
+	} {
+		a := c.Client.Get(ctx, c.Client.Site, persona.header)
+		// Skip an error from the same host, because firewalls recognize and block a fake crawler.
+		if a.Status >= http.StatusBadRequest && a.URL.Host == usual.Page.URL.Host {
+			continue
+		}
+		other := c.Read(ctx, a)
+		if other.Leaks() {
+			other.Source = ""
+		}
+		// Compare links only for the crawler (which sends no Referer), because phones may get a page of their own.
+		if more := c.moreLinks(usual.Page, other.Page); len(more) > 1 && persona.header.Get("Referer") == "" {
+			other.Signs = append(other.Signs, webpage.NewSign(webpage.HiddenLink, webpage.Odd,
+				"there are links to other domains", "多出外链", strings.Join(more, " ")))
+		}
+		for _, s := range other.Signs {
+			if !shown[s.Key()] {
+				// Content that is hidden from ordinary visitors is more suspicious.
+				s.Weight = min(s.Weight+1, webpage.Sure)
+				s.Why = s.Why + ", only for " + persona.who
+				s.WhyZH = s.WhyZH + "，仅对" + persona.whoZH + "显示"
+				v.Signs = append(v.Signs, s)
+				v.Source = other.Source
+			}
+		}
+	}
+	return v
+}
+
+// moreLinks returns the foreign hosts that only the other page links to. It returns none if the links rotate between
+// requests, or if scripts build the usual page.
+func (c Checker) moreLinks(usual, other *webpage.Page) []string {
+	hosts := func(p *webpage.Page) (list []string) {
+		for _, r := range p.Refs {
+			if r.Use == webpage.Link && c.Lexicon.IsThirdParty(c.Client.Site, r.URL) {
+				list = append(list, r.URL.Host)
+			}
+		}
+		slices.Sort(list)
+		return slices.Compact(list)
+	}
+	if len(usual.Lines) < 2 || len(webpage.Missing(hosts(usual), hosts(other))) > 0 {
+		return nil
+	}
+	return webpage.Missing(hosts(other), hosts(usual))
+}
+
+// Banner identifies the accepted version of one of a page's images, by its checksum and a coarse grid of its
+// brightness.
+type Banner struct {
+	Sum  uint32       `json:"sum"`
+	Grid webpage.Grid `json:"grid,omitempty"`
+}
+
+// Surroundings is the stored state of a page's files and links.
+type Surroundings struct {
+	Digest  uint32            `json:"digest"` // digest of its scripts, styles and images
+	Banners map[string]Banner `json:"banners,omitempty"`
+	Read    []uint32          `json:"read,omitempty"` // checksums of followed links, least recent first
+	// links with findings, followed in every pass until they are fixed
+	LinksWithFindings []string `json:"bad,omitempty"`
+
+	Attachments  []Attachment `json:"attachments,omitempty"`
+	OverflowPage string       `json:"overflow,omitempty"` // a page whose attachments exceeded the limit
+}
+
+// sameHostURLs returns up to limit URLs of the given use that a page references on its own host.
+func sameHostURLs(p *webpage.Page, use webpage.Use, limit int) (list []*url.URL) {
+	seen := map[string]bool{p.URL.RequestURI(): true}
+	for _, r := range p.Refs {
+		if at := r.URL.RequestURI(); r.Use == use && r.URL.Host == p.URL.Host && !seen[at] && len(at) < 1000 &&
+			len(list) < limit {
+			seen[at], list = true, append(list, r.URL)
+		}
+	}
+	return list
+}
+
+// Files checks a page's own scripts, styles and first images, which can change while the page does not.
+func (c Checker) Files(ctx context.Context, p *webpage.Page, known *Surroundings) (signs []webpage.Sign) {
+	known.Digest = 0
+	get := func(u *url.URL) []byte {
+		a := c.Client.Get(ctx, u, nil)
+		if !a.OK() {
+			return nil
+		}
+		known.Digest += crc32.ChecksumIEEE(a.Body)
+		return a.Body
+	}
+	for _, u := range sameHostURLs(p, webpage.Style, 4) {
+		get(u)
+	}
+	for _, u := range sameHostURLs(p, webpage.Script, 12) {
+		signs = append(signs,
+			annotateLocation(u, c.Lexicon.Signs(c.Client.Site, &webpage.Page{Code: []string{string(get(u))}}))...)
+	}
+	banners := map[string]Banner{}
+	for _, u := range sameHostURLs(p, webpage.Image, 4) {
+		file := get(u)
+		stored := known.Banners[u.RequestURI()]
+		if sum := crc32.ChecksumIEEE(file); file != nil && sum != stored.Sum {
+			// Editors upload a new image under a new name, whereas intruders overwrite it. Accept a change only if less
+			// than half of the picture differs.
+			if now := (Banner{sum, webpage.GridOf(file)}); stored.Grid.Differs(now.Grid) < 50 {
+				stored = now
+			} else {
+				signs = append(signs, webpage.NewSign(webpage.Defaced, webpage.Odd, "a picture has been overwritten",
+					"图片被替换", fmt.Sprintf("%s (%08x)", u.Path, sum)))
+			}
+		}
+		banners[u.RequestURI()] = stored
+	}
+	known.Banners = banners
+	return signs
+}
+
+func annotateLocation(u *url.URL, signs []webpage.Sign) []webpage.Sign {
+	for i, s := range signs {
+		if at := webpage.Clip(u.RequestURI()); s.Kind != webpage.Leak {
+			signs[i].Why = s.Why + " in " + at
+			signs[i].WhyZH = s.WhyZH + "，位于 " + at
+		}
+	}
+	return signs
+}
+
+// Links follows a few of a page's links, new ones first, and returns the sure signs of those pages. It records the
+// attachments of all these pages, for Attachments.
+func (c Checker) Links(ctx context.Context, p *webpage.Page, known *Surroundings) (signs []webpage.Sign) {
+	const linksPerPass, maxRemembered = 8, 500
+	key := func(u *url.URL) uint32 { return crc32.ChecksumIEEE([]byte(u.RequestURI())) }
+	p, signs = c.withFrames(ctx, p)
+	links := sameHostURLs(p, webpage.Link, maxRemembered)
+	pages := map[string]bool{c.Client.Site.String(): true}
+	for _, u := range links {
+		pages[u.String()] = true
+	}
+	for _, bad := range known.LinksWithFindings {
+		pages[bad] = true
+	}
+	// Forget the attachments of pages that are no longer linked, unless they are still queued.
+	known.removeAttachments(func(a Attachment) bool { return !pages[a.Page] && a.UnreadReason != errWaiting.Error() })
+	if len(known.Attachments) < attachmentsMax {
+		known.OverflowPage = ""
+	}
+	c.discoverAttachments(c.Client.Site.String(), p, pages, known)
+	links = slices.DeleteFunc(links, func(u *url.URL) bool {
+		return slices.Contains(known.LinksWithFindings, u.String()) || !isSafeToFetch(u) ||
+			textextract.IsDocumentName(u.Path)
+	})
+	// Links never followed have the index -1 and come first, and then the least recently followed.
+	slices.SortStableFunc(links, func(a, b *url.URL) int {
+		return slices.Index(known.Read, key(a)) - slices.Index(known.Read, key(b))
+	})
+	links = links[:min(len(links), linksPerPass)]
+	for _, bad := range known.LinksWithFindings {
+		if u, err := url.Parse(bad); err == nil {
+			links = append(links, u)
+		}
+	}
+	known.LinksWithFindings = nil
+	for _, u := range links {
+		// Move the link to the end of the bounded list.
+		known.Read = append(slices.DeleteFunc(known.Read[max(0, len(known.Read)-maxRemembered):], func(k uint32) bool {
+			return k == key(u)
+		}), key(u))
+		found := onlySure(c.checkLinkedPage(ctx, u, pages, known))
+		signs = append(signs, annotateLocation(u, found)...)
+		if len(found) > 0 && len(known.LinksWithFindings) < linksPerPass {
+			known.LinksWithFindings = append(known.LinksWithFindings, u.String())
+		}
+	}
+	return signs
+}
+
+// isSafeToFetch reports whether u may be fetched. It excludes programs, audio, video, and links that may have side
+// effects.
+func isSafeToFetch(u *url.URL) bool {
+	return !webpage.MayHaveSideEffects(u) && !webpage.IsProgram(u.Path) &&
+		!slices.Contains(strings.Fields(".mp4 .mp3 .flv .avi .wmv .mov"), strings.ToLower(path.Ext(u.Path)))
+}
+
+// checkLinkedPage evaluates a linked page and records its attachments. A link that turns out to be a file is recorded
+// as an attachment itself.
+func (c Checker) checkLinkedPage(
+	ctx context.Context, u *url.URL, frontLinks map[string]bool, known *Surroundings,
+) []webpage.Sign {
+	a := c.Client.Get(ctx, u, nil)
+	if a.Status/100 == 2 && (!isPage(a) || a.Err != nil) {
+		known.findOrAddAttachment(u.String(), u.String())
+		return nil
+	}
+	if !a.OK() {
+		return nil
+	}
+	v := c.Read(ctx, a)
+	if v.Outline == nil {
+		return v.Signs
+	}
+	combined, framed := c.withFrames(ctx, v.Page)
+	c.discoverAttachments(u.String(), combined, frontLinks, known)
+	return append(v.Signs, framed...)
+}

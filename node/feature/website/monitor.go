@@ -1,0 +1,417 @@
+package website
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/netip"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/analyze/vuln"
+	"fengsui/analyze/webpage"
+	"fengsui/node/feature/scanpermit"
+	"fengsui/node/feature/website/checks"
+	"fengsui/node/feature/website/fetch"
+	"fengsui/node/feature/website/vulnscan"
+)
+
+// republishInterval is how often an unchanged sighting (this site's view of a website) is stored, and thereby
+// replicated upward.
+const republishInterval = 30 * time.Minute
+
+// baselines describes a website in its healthy state. It is not replicated beyond the probe site. Page, Around and
+// Browser belong to the basic check, the surroundings check (cloaking, files and links) and the browser check.
+// Addresses holds the addresses that the name is known to resolve to.
+type baselines struct {
+	URL          string                `json:"url"`
+	Page         webpage.Baseline      `json:"page"`
+	Around       webpage.Baseline      `json:"around"`
+	Browser      webpage.Baseline      `json:"browser"`
+	Surroundings checks.Surroundings   `json:"surroundings"`
+	Addresses    checks.KnownAddresses `json:"whereabouts"`
+}
+
+// monitor is this node's monitoring state for one website.
+type monitor struct {
+	Sighting
+	watcher   *Watcher
+	key       Key
+	policies  *policySet
+	baselines *baselines // set only during a job
+
+	digest           uint32             // digest of the page in the last round; 0: no page was received
+	urgent           map[CheckType]bool // checks that run without waiting for their interval
+	scanConsideredAt time.Time          // when it was last decided whether a vulnerability scan is due and allowed
+	evidenceTimes    []time.Time        // when evidence was stored during the last day
+	publishedAt      time.Time          // when the sighting was last stored; zero: it has unstored changes
+}
+
+func (w *Watcher) newMonitor(key Key) *monitor {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return &monitor{
+		Sighting: *cmp.Or(w.sightingCache[key][w.Site], &Sighting{}),
+		watcher:  w,
+		key:      key,
+		urgent:   map[CheckType]bool{},
+	}
+}
+
+// applyPolicies updates the monitor's entry from the policies in force.
+func (mo *monitor) applyPolicies(policies *policySet) {
+	if mo.policies == policies {
+		return
+	}
+	e := *policies.entries[mo.key]
+	mo.policies = policies
+	e.policyName = ""
+	if reflect.DeepEqual(e, mo.Entry) {
+		return
+	}
+	// A new URL starts from scratch. Any other change reruns the checks, and a requested recheck also repeats the
+	// vulnerability scan.
+	if e.URL != mo.Entry.URL {
+		mo.Sighting = Sighting{}
+		mo.digest = 0
+	} else if mo.markUrgent(); e.RecheckCount != mo.Entry.RecheckCount {
+		mo.NextScan = time.Time{}
+		mo.scanConsideredAt = time.Time{}
+	}
+	mo.Entry = e
+	mo.urgent[checkPage] = true
+	mo.publishedAt = time.Time{}
+}
+
+func (mo *monitor) markUrgent() {
+	mo.urgent[checkSurroundingsType] = true
+	mo.urgent[checkBrowser] = true
+}
+
+func (mo *monitor) checker() checks.Checker {
+	site, _ := fetch.ParseURL(mo.Entry.URL) // the entry has been validated
+	return checks.Checker{
+		Client:  fetch.Client{Network: &mo.watcher.Network, Site: site, Inside: mo.Entry.Inside},
+		Lexicon: mo.policies.lexicon().With(webpage.Lexicon{Trusted: mo.Entry.Trusted}),
+		Listed:  mo.watcher.Listed,
+		Parsers: mo.watcher.Parsers,
+	}
+}
+
+// runJob loads the baselines, runs a job, and stores any changes.
+func (mo *monitor) runJob(ctx context.Context, job func(*monitor, context.Context) error) error {
+	base, _, errRead := mo.watcher.baselineStore.Get(mo.watcher.Site, mo.key.String())
+	if base.URL != mo.Entry.URL {
+		base = baselines{URL: mo.Entry.URL}
+	}
+	mo.baselines = &base
+	defer func() { mo.baselines = nil }()
+	before, _ := json.Marshal(base) // cannot fail: it was just decoded from JSON
+	mo.applyAccepted()
+	err := errors.Join(errRead, job(mo, ctx))
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	if after, _ := json.Marshal(base); errRead == nil && !slices.Equal(before, after) {
+		err = errors.Join(err, mo.watcher.baselineStore.Put(mo.key.String(), base))
+	}
+	if time.Since(mo.publishedAt) >= republishInterval {
+		mo.publishedAt, err = time.Now(), errors.Join(err, mo.watcher.sightings.Put(mo.key.String(), mo.Sighting))
+	}
+	mo.watcher.setSighting(mo.key, mo.watcher.Site, new(mo.Sighting))
+	return err
+}
+
+// applyAccepted adds the findings that a user has accepted as harmless to every baseline.
+func (mo *monitor) applyAccepted() {
+	base := mo.baselines
+	mo.Findings = slices.DeleteFunc(slices.Clone(mo.Findings), func(f Finding) bool {
+		accepted := f.isAboutContent() && slices.Contains(mo.Entry.Accepted, f.ID)
+		if accepted {
+			for _, b := range []*webpage.Baseline{&base.Page, &base.Around, &base.Browser} {
+				b.Accept(f.Sign)
+			}
+		}
+		return accepted
+	})
+}
+
+func (mo *monitor) roundDue(now time.Time) time.Time {
+	if mo.urgent[checkPage] || mo.At.After(now) { // the clock was set back
+		return dueImmediately()
+	}
+	return mo.At.Add(mo.Entry.interval())
+}
+
+// dueImmediately returns a due time that sorts before all others.
+func dueImmediately() time.Time { return time.Time{}.Add(1) }
+
+// round runs the basic check, which uses plain HTTP and DNS.
+func (mo *monitor) round(ctx context.Context) error {
+	if !mo.publishedAt.IsZero() && time.Since(mo.At) > 2*mo.Entry.interval() {
+		mo.watcher.Late.Add(1)
+	}
+	mo.At = time.Now()
+	mo.urgent[checkPage] = false
+	mo.digest = 0
+	if mo.Entry.Paused {
+		return nil
+	}
+	check := mo.checker()
+	response := check.Get(ctx)
+	if !response.OK() && !mo.has(checks.Down) && !mo.has(checks.ProbeRefused) { // a single failure is not an outage
+		select {
+		case <-ctx.Done():
+		case <-time.After(mo.watcher.retryDelay):
+			response = check.Get(ctx)
+		}
+	}
+	v := check.Read(ctx, response)
+	addresses := &mo.baselines.Addresses
+	original := v
+	notice, placeholder := mo.detectPlaceholder(check, &mo.baselines.Page, &v)
+	addresses.Page = cmp.Or(mo.baselines.Page.Outline, v.Outline)
+	addresses.Declared, _ = mo.Entry.networks() // the entry has been validated
+	names, signs := check.CheckDNS(ctx, mo.Entry.Resolvers, addresses)
+	if ctx.Err() != nil {
+		return nil
+	}
+	mo.Status, mo.Phases, mo.Certificate, mo.Names = response.Status, response.Phases, response.Certificate, names
+	if response.Address.IsValid() {
+		mo.Address = response.Address.String()
+	}
+	// A sign is one indication of a problem. The website counts as down if it shows a placeholder, or lacks the
+	// expected text.
+	var saveEvidence func([]webpage.Sign) string
+	if placeholder {
+		signs = append(signs,
+			webpage.NewSign(checks.Down, webpage.Sure, "a notice stands in for the website", "网站被维护或停用公告代替", notice))
+		saveEvidence = func(signs []webpage.Sign) string {
+			return mo.saveEvidence(signs, mo.baselines.Page.Outline, original)
+		}
+	} else if response.OK() && !strings.Contains(v.Source, mo.Entry.Expect) &&
+		!strings.Contains(strings.Join(v.Page.Lines, " "), mo.Entry.Expect) {
+		signs = append(signs,
+			webpage.NewSign(checks.Down, webpage.Sure, "the page lacks the words", "页面缺少应有内容", mo.Entry.Expect))
+	}
+	mo.updateFindings(checkReach, append(signs, checks.Reach(response, mo.At)...), saveEvidence)
+	mo.countRound(mo.has(checks.Down))
+	mo.watcher.Rounds.Add(1)
+	if mo.has(checks.Down) {
+		mo.watcher.Failed.Add(1)
+	}
+	if response.OK() || mo.has(checks.ProbeRefused) { // a browser may still be admitted
+		// The low bit is set because 0 means that no page was received.
+		mo.digest = v.Page.Digest() | 1
+	}
+	if mo.evaluate(checkPage, &mo.baselines.Page, v, response.OK() && !placeholder) {
+		mo.markUrgent()
+	}
+	return nil
+}
+
+// detectPlaceholder reports whether a view shows a maintenance or closure notice instead of the website. If so, it
+// marks the view as incomplete, so that it counts neither as a defacement nor as a baseline.
+func (mo *monitor) detectPlaceholder(
+	check checks.Checker, b *webpage.Baseline, v *checks.View,
+) (notice string, ok bool) {
+	if v.Outline == nil {
+		return "", false
+	}
+	notice, ok = b.DetectPlaceholder(check.Lexicon, check.Client.Site, v.Page)
+	if ok {
+		// Signs of weight Common also occur on legitimate pages, and are dropped.
+		v.Outline, v.Signs = nil, slices.DeleteFunc(slices.Clone(v.Signs), func(s webpage.Sign) bool {
+			return s.Weight == webpage.Common
+		})
+	}
+	return notice, ok
+}
+
+// evaluate compares a view with its baseline, and reports whether the findings changed. An incomplete view closes no
+// findings and does not update the baseline.
+func (mo *monitor) evaluate(checkType CheckType, b *webpage.Baseline, v checks.View, complete bool) bool {
+	if !complete {
+		b = &webpage.Baseline{Seen: b.Seen, Outline: b.Outline, Marks: slices.Clone(b.Marks)}
+		// error pages often come from third parties
+		v.Signs = slices.DeleteFunc(v.Signs, func(s webpage.Sign) bool { return s.Kind == webpage.Injected })
+	}
+	previous := b.Outline
+	alarms := b.Evaluate(v.Outline, checks.Mask(v.Signs))
+	for _, f := range mo.Findings {
+		if !complete && f.Check == checkType {
+			alarms = append(alarms, f.Sign)
+		}
+	}
+	return mo.updateFindings(checkType, alarms, func(signs []webpage.Sign) string {
+		return mo.saveEvidence(signs, previous, v)
+	})
+}
+
+// passDue returns when an expensive check is due: after its period or, if the page has changed or the check has open
+// findings, sooner but at most every third round. It returns the zero time, which means not due, while no page has been
+// received or a basic round is pending.
+func (mo *monitor) passDue(checkType CheckType, last Pass, period time.Duration) time.Time {
+	switch {
+	case mo.digest == 0 || mo.urgent[checkPage]:
+		return time.Time{}
+	case mo.urgent[checkType]:
+		return dueImmediately()
+	case last.Digest != mo.digest ||
+		slices.ContainsFunc(mo.Findings, func(f Finding) bool { return f.Check == checkType }):
+		period = min(period, 3*mo.Entry.interval())
+	}
+	return last.At.Add(period)
+}
+
+func (mo *monitor) surroundingsDue(time.Time) time.Time {
+	return mo.passDue(checkSurroundingsType, mo.SurroundingsPass, time.Hour)
+}
+
+// checkSurroundings checks the page for cloaking, and checks its files and links.
+func (mo *monitor) checkSurroundings(ctx context.Context) error {
+	mo.SurroundingsPass = Pass{At: time.Now(), Digest: mo.digest}
+	mo.urgent[checkSurroundingsType] = false
+	attachmentCtx, stop := context.WithTimeout(ctx, 5*time.Minute) // leaves the first attachment its full time limit
+	defer stop()
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
+	defer cancel()
+	check := mo.checker()
+	known := &mo.baselines.Surroundings
+	usual := check.Read(ctx, check.Get(ctx))
+	mo.detectPlaceholder(check, &mo.baselines.Page, &usual)
+	if usual.Outline == nil {
+		return nil
+	}
+	v := check.CheckCloaking(ctx, usual)
+	filesDigest := known.Digest
+	v.Signs = slices.Concat(v.Signs, check.Files(ctx, usual.Page, known), check.Links(ctx, usual.Page, known))
+	complete := ctx.Err() == nil
+	v.Signs = append(v.Signs, check.Attachments(attachmentCtx, known)...)
+	mo.recordUnreadAttachments(known)
+	// The page's files have changed, so schedule the browser check as if the page had.
+	if mo.baselines.Around.Seen && filesDigest != known.Digest {
+		mo.Browser.Digest = 0
+	}
+	if mo.evaluate(checkSurroundingsType, &mo.baselines.Around, v, complete) {
+		mo.urgent[checkBrowser] = true
+	}
+	return nil
+}
+
+// recordUnreadAttachments records the attachments that could not be read in the sighting. While some are still queued,
+// the next pass is scheduled as if the page had changed.
+func (mo *monitor) recordUnreadAttachments(known *checks.Surroundings) {
+	const shown = 20
+	all := known.UnreadAttachments()
+	if list := all[:min(len(all), shown)]; len(all) != mo.UnreadCount || !slices.Equal(list, mo.Unread) {
+		mo.Unread = list
+		mo.UnreadCount = len(all)
+		mo.publishedAt = time.Time{}
+	}
+	if known.HasQueuedAttachments() {
+		mo.SurroundingsPass.Digest = 0
+	}
+}
+
+func (mo *monitor) renderDue(time.Time) time.Time {
+	if mo.Browser.Error != "" {
+		return mo.passDue(checkBrowser, mo.Browser, time.Hour)
+	}
+	return mo.passDue(checkBrowser, mo.Browser, day)
+}
+
+func (mo *monitor) render(ctx context.Context) error {
+	if mo.Browser.At.IsZero() || mo.urgent[checkBrowser] {
+		mo.publishedAt = time.Time{}
+	}
+	mo.Browser = Pass{At: time.Now(), Digest: mo.digest}
+	mo.urgent[checkBrowser] = false
+	check := mo.checker()
+	check.Browser = mo.watcher.Browser()
+	v, err := check.Render(ctx)
+	if err != nil {
+		mo.Browser.Error = webpage.Clip(err.Error())
+	}
+	if check.Browser == "" || ctx.Err() != nil {
+		return nil
+	}
+	// Content that the basic rounds consider bad must not become the browser's baseline.
+	b := mo.baselines.Browser
+	mo.detectPlaceholder(check, &webpage.Baseline{
+		Outline: cmp.Or(b.Outline, mo.baselines.Page.Outline),
+		Marks:   slices.Concat(b.Marks, mo.baselines.Page.Marks),
+	}, &v)
+	mo.evaluate(checkBrowser, &b, v, v.Outline != nil)
+	if !mo.has(webpage.Defaced) {
+		mo.baselines.Browser = b
+	}
+	return errors.Join(err, mo.saveScreenshot(v))
+}
+
+func (mo *monitor) scanDue(time.Time) time.Time {
+	if mo.digest == 0 || mo.urgent[checkPage] {
+		return time.Time{}
+	}
+	return mo.scanConsideredAt.Add(mo.Entry.interval())
+}
+
+// scanVulnerabilities runs a vulnerability scan once a week, or once a day in a key period (a time of heightened
+// protection), and only under a recorded authorisation.
+func (mo *monitor) scanVulnerabilities(ctx context.Context) error {
+	now, period := time.Now(), 7*day
+	if mo.watcher.KeyPeriod() {
+		period = day
+	}
+	mo.scanConsideredAt = now
+	// The time of the next scan is set only after a scan, so the list of scans is not empty. The second test applies a
+	// period that has become shorter since.
+	if now.Before(mo.NextScan) && now.Sub(mo.Scans[0].At).Abs() < period {
+		return nil
+	}
+	client := mo.checker().Client
+	permit, err := mo.watcher.Allows(scanpermit.Vulnerabilities, client.Site.Hostname(), now)
+	// The host name must be authorised, and the server's address must not be excluded.
+	if at, parseErr := netip.ParseAddrPort(mo.Address); err == nil && parseErr == nil {
+		if _, addrErr := mo.watcher.Allows(scanpermit.Vulnerabilities, at.Addr().String(),
+			now); errors.Is(addrErr, scanpermit.ErrExcluded) {
+			err = addrErr
+		}
+	}
+	if err == nil && mo.has(checks.DNSHijack) {
+		err = errors.New("the name resolves to somebody else's server")
+	}
+	if err != nil {
+		mo.ScanBlockedReason = err.Error()
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, min(4*time.Minute, permit.Until.Sub(now)))
+	defer cancel()
+	// The last argument is the pause between requests, which keeps to the authorised rate.
+	result, survey := vulnscan.Run(ctx, client, mo.policies.exposures,
+		max(mo.watcher.retryDelay/4, time.Second/time.Duration(max(permit.Rate, 1))))
+	result.Permit = permit.Reference
+	mo.Scans = append([]vulnscan.Result{result}, mo.Scans[:min(len(mo.Scans), 1)]...)
+	mo.NextScan = now.Add(period)
+	mo.ScanBlockedReason = ""
+	mo.publishedAt = time.Time{}
+	var severe []webpage.Sign
+	for _, w := range result.Vulnerabilities {
+		if w.Grade() >= vuln.High {
+			severe = append(severe,
+				webpage.NewSign(kindVulnerability, webpage.Sure, w.Title, w.TitleZH, fmt.Sprint(w.ID, " ", w.Path)))
+		}
+	}
+	if result.Error != "" {
+		mo.NextScan = now.Add(day)
+		if len(severe) == 0 {
+			return nil
+		}
+	}
+	mo.updateFindings(checkVulnerabilities, severe, nil)
+	return mo.watcher.Survey(context.WithoutCancel(ctx), survey)
+}

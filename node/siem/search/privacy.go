@@ -1,0 +1,132 @@
+package search
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/capture/event"
+	"fengsui/cascade/wire"
+	"fengsui/node/infra/privacy"
+	"fengsui/node/storage/eventstore/logsql"
+	"fengsui/node/storage/victorialogs"
+)
+
+// maskingFor returns the masking rules for a query from another site, or nil for this site's own queries.
+func (s *Site) maskingFor(q *wire.Query) *privacy.Transforms {
+	if s.Masking == nil || q.GetAsker() == "" || q.GetAsker() == s.Records.Site().String() {
+		return nil
+	}
+	return s.Masking()
+}
+
+// sealedValues returns the mapping from searched values to their encrypted form in the store, or nil if values are
+// stored in clear. Hidden kinds are excluded, so that a caller who may not read a value cannot confirm a guess either.
+func (s *Site) sealedValues(q *wire.Query, masking *privacy.Transforms) logsql.Sealed {
+	if s.Seals == nil {
+		return nil
+	}
+	forbidden := privacy.KindsOf(q.GetHidden())
+	if masking != nil {
+		forbidden = append(forbidden, masking.Hidden()...)
+	}
+	return privacy.SearchExpander{Seals: s.Seals, ForbiddenKinds: forbidden}
+}
+
+// needsLedgerSearch reports whether an alert query must go to the ledger because it matches parts of values. The event
+// store cannot find a part of an encrypted value.
+func (s *Site) needsLedgerSearch(q *wire.Query) bool {
+	if s.Seals == nil {
+		return false
+	}
+	parsed, err := logsql.Parse(Expand(q.GetStore(), q.GetExpr()).Text, time.Now(), nil)
+	return err == nil && parsed.MatchesSubstring
+}
+
+// checkAllowedFields refuses queries from other sites about fields that may not leave this site, because a count
+// reveals as much as a row.
+func (s *Site) checkAllowedFields(q *wire.Query, parsed *logsql.Query, masking *privacy.Transforms) error {
+	if masking == nil {
+		return nil
+	}
+	refuse := func(name string) error {
+		return wire.Refuse(wire.CodeForbidden, "%s does not leave this site: ask there", name)
+	}
+	// ReadsOtherFields is set if the query searches all fields, and FieldNames lists the fields that it names.
+	readsWholeLines := parsed.ReadsOtherFields
+	for _, name := range parsed.FieldNames {
+		prefix, isWildcard := strings.CutSuffix(name, "*")
+		field, known := event.Lookup(name)
+		if isWildcard && masking.DropsAny(prefix) || known && masking.Drops(field) ||
+			slices.Contains(q.GetHidden(), name) {
+			return refuse(name)
+		}
+		readsWholeLines = readsWholeLines || isWildcard || isWholeLine(name)
+	}
+	if readsWholeLines && masking.DropsPlain(s.Seals) {
+		return wire.Refuse(wire.CodeForbidden,
+			"lines of this site hold fields that do not leave it: name the field to look in, or ask there")
+	}
+	// The Figure is the query's aggregation. A top list would reveal the values of its field.
+	topField := q.GetFigure().GetField()
+	if field, known := event.Lookup(topField); known && masking.Changes(field) ||
+		slices.Contains(q.GetHidden(), topField) {
+		return refuse(topField)
+	}
+	if isWholeLine(topField) {
+		return wire.Refuse(wire.CodeForbidden, "a list of whole lines cannot be masked: ask for rows, or ask there")
+	}
+	return nil
+}
+
+// isWholeLine reports whether a field holds the whole log line, and so repeats the other fields.
+func isWholeLine(name string) bool {
+	return name == event.EventOriginal.String() || logsql.Column(name) == "_msg"
+}
+
+// columns converts field names to the engine's column names.
+func columns(names []string) []string {
+	var list []string
+	for _, n := range names {
+		list = append(list, logsql.Column(n))
+	}
+	return list
+}
+
+// privacyRow adapts a row of the engine for package privacy.
+type privacyRow victorialogs.Row
+
+func (r privacyRow) Len() int          { return len(r) }
+func (r privacyRow) Text(i int) string { return r[i].Text }
+
+// Name returns the field's name in this program, not the engine's column name.
+func (r privacyRow) Name(i int) string {
+	if r[i].Name == "_msg" {
+		return "message"
+	}
+	return r[i].Name
+}
+
+// maskRow prepares a row for leaving the site. It decrypts the encrypted values, and then masks them according to the
+// site's rules.
+func (s *eventSearch) maskRow(r victorialogs.Row) victorialogs.Row {
+	if s.masking == nil {
+		return r
+	}
+	if seals := s.site.Seals; seals != nil {
+		if len(s.q.GetHidden()) > 0 {
+			seals = seals.WithoutRaw()
+		}
+		for i := range r {
+			r[i].Text = seals.OpenValue(r[i].Text)
+		}
+	}
+	masked := privacy.NewMasker(s.masking).Row(privacyRow(r))
+	out := r[:0:0]
+	for i := range r {
+		if text, ok := masked(i); ok && !slices.Contains(s.q.GetHidden(), r[i].Name) {
+			out = append(out, victorialogs.Value{Name: r[i].Name, Text: text})
+		}
+	}
+	return out
+}

@@ -1,0 +1,185 @@
+package sensor
+
+import (
+	"context"
+	"log/slog"
+	"maps"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"fengsui/analyze/alert"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/api"
+	"fengsui/node/siem/alertcodec"
+	"fengsui/node/storage/ingest"
+)
+
+// The records of a file that is read at full speed go to the intake in batches, because each single record would cost a
+// commit with its disk flushes.
+const (
+	batchAgeMax     = 200 * time.Millisecond
+	batchRecordsMax = 1024
+)
+
+// alertSink receives the alerts of one source or replay, aggregates (folds) repeats, and passes them to the intake.
+type alertSink struct {
+	site        identity.Site
+	node        string
+	intake      *ingest.Intake
+	job         *ingest.Job // nil for live traffic
+	ctx         context.Context
+	log         *slog.Logger
+	addressInfo alertcodec.Known
+
+	groupOf func(*api.Alert) string // names an alert's triage group; may be nil
+
+	replayName string // name of a capture that is replayed with its own times; otherwise ""
+	batching   bool   // a file is read at full speed
+
+	raised  atomic.Uint64
+	emitted atomic.Uint64
+	folding atomic.Int64 // open aggregation windows; atomic because a replay may hold mu for long
+	total   *totals
+
+	mu    sync.Mutex // guards the fields below, which the workers of one source share
+	fold  *alert.Fold
+	batch []ingest.Record
+	timer *time.Timer // runs while records are batched
+}
+
+// totals counts over all sources and replays since the start: the alerts raised, the records emitted after aggregation,
+// and the alerts that bypassed aggregation for lack of capacity.
+type totals struct{ raised, emitted, unfolded atomic.Uint64 }
+
+func newAlertSink(ctx context.Context, s *Sensor, job *ingest.Job) *alertSink {
+	sink := &alertSink{
+		site:    s.cfg.Site,
+		node:    s.cfg.Node,
+		intake:  s.cfg.Intake,
+		job:     job,
+		ctx:     ctx,
+		log:     s.cfg.Logger,
+		total:   &s.total,
+		groupOf: s.cfg.GroupOf,
+	}
+	sink.addressInfo = alertcodec.Known{Assets: s.cfg.Assets, Zones: s.cfg.Zones, Home: s.cfg.Home}
+	sink.fold = alert.NewFold(s.cfg.FoldWindow, func() [16]byte { return s.cfg.Intake.NewID() }, sink.emit)
+	sink.fold.Limit(s.cfg.FoldsMax)
+	return sink
+}
+
+// raisedAlert is an alert and its packets.
+type raisedAlert struct {
+	*alert.Alert
+	packets *pendingEvidence // nil if no evidence is stored
+}
+
+// raise adds an alert that has no packets.
+func (s *alertSink) raise(a *alert.Alert) { s.addAlert(raisedAlert{Alert: a}) }
+
+// addAlert adds an alert from a worker.
+func (s *alertSink) addAlert(a raisedAlert) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if a.packets != nil {
+		a.packets.attach(a.Alert, s.fold.Previous(a.Alert))
+	}
+	s.raised.Add(1)
+	s.total.raised.Add(1)
+	bypassedBefore := s.fold.Passed
+	s.fold.Add(a.Alert)
+	if s.fold.Passed > bypassedBefore {
+		s.total.unfolded.Add(1)
+	}
+	s.folding.Store(int64(s.fold.Len()))
+}
+
+// advance closes expired aggregation windows while no alerts arrive.
+func (s *alertSink) advance(now time.Time) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.fold.Advance(now)
+	s.folding.Store(int64(s.fold.Len()))
+}
+
+// flush closes every aggregation window. It is called when the source has ended.
+func (s *alertSink) flush() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.fold.Flush()
+	s.folding.Store(0)
+	s.flushBatch()
+	if s.timer != nil {
+		s.timer.Stop()
+		s.timer = nil
+	}
+}
+
+// emit encodes an aggregated alert and passes it on. The caller holds mu.
+func (s *alertSink) emit(a *alert.Alert) {
+	now := time.Now()
+	// Add the asset, unit and zone that this site knows for the alert's addresses.
+	a = s.addressInfo.Label(a)
+	if s.replayName != "" {
+		marked := *a
+		marked.Metadata = map[string][]string{api.LabelReplay: {s.replayName}}
+		maps.Copy(marked.Metadata, a.Metadata)
+		a = &marked
+	}
+	class, r, err := alertcodec.AlertRecord(a, s.site, s.node, now)
+	if err != nil {
+		s.log.Error("an alert could not be encoded", "sid", a.SID, "error", err)
+		return
+	}
+	if s.replayName != "" {
+		r.At = now.UnixNano() // a replayed alert is filed under the time of its detection; see api.Alert.When
+	}
+	s.emitted.Add(1)
+	s.total.emitted.Add(1)
+	s.enqueue(ingest.Record{Class: class, Record: r})
+}
+
+// enqueue passes a record on at once or, if another was just sent, adds it to the batch. The caller holds mu.
+func (s *alertSink) enqueue(r ingest.Record) {
+	if s.timer != nil {
+		s.batch = append(s.batch, r)
+		if len(s.batch) >= batchRecordsMax {
+			s.flushBatch()
+		}
+		return
+	}
+	s.put(r)
+	if s.batching {
+		s.timer = time.AfterFunc(batchAgeMax, s.onBatchTimer)
+	}
+}
+
+func (s *alertSink) onBatchTimer() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.batch) == 0 {
+		s.timer = nil
+		return
+	}
+	s.flushBatch()
+	s.timer.Reset(batchAgeMax)
+}
+
+// flushBatch passes the batched records to the intake. The caller holds mu.
+func (s *alertSink) flushBatch() {
+	for _, r := range s.batch {
+		s.put(r)
+	}
+	clear(s.batch)
+	s.batch = s.batch[:0]
+}
+
+func (s *alertSink) put(r ingest.Record) {
+	if s.job != nil && s.intake.Put(s.ctx, r, s.job) == nil {
+		return
+	}
+	// The source is live, or the job is being cancelled. Alerts found during shutdown are still kept if there is
+	// capacity.
+	s.intake.Offer(r)
+}

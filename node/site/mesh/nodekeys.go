@@ -1,0 +1,58 @@
+package mesh
+
+import (
+	"context"
+	"encoding/json"
+	"maps"
+	"os"
+	"path/filepath"
+	"time"
+
+	"fengsui/cascade/register"
+	"fengsui/federation/durable"
+	"fengsui/node/auth/enrol"
+	"fengsui/node/storage/schema"
+)
+
+// NodesFile holds the names and key fingerprints of the site's nodes. Without it, a node that has lost its state would
+// refuse all of them, and could not fetch the state again.
+const NodesFile = "nodes.json"
+
+func (m *Mesh) loadNodeKeys() (nodeKeys enrol.NodeKeys) {
+	if b, err := os.ReadFile(filepath.Join(m.Config.Data,
+		NodesFile)); err != nil || json.Unmarshal(b, &nodeKeys) != nil {
+		return nil
+	}
+	return nodeKeys
+}
+
+// restoreNodeKeys admits the nodes that were known before the state was lost. The state takes precedence as soon as it
+// is back.
+func (m *Mesh) restoreNodeKeys() {
+	if applied, _ := m.State.Applied(); applied == 0 {
+		m.Auth.Learn(m.loadNodeKeys())
+	}
+}
+
+// SaveNodeKeys writes NodesFile if the site's nodes have changed. A failure is retried at the next call.
+func (m *Mesh) SaveNodeKeys(ctx context.Context) {
+	changed := func() (enrol.NodeKeys, bool) {
+		nodeKeys, err := register.NodeKeys(m.Table(schema.TableRegister))
+		saved := m.loadNodeKeys()
+		return nodeKeys, err == nil && (len(nodeKeys) > 1 || saved != nil) && !maps.Equal(nodeKeys, saved)
+	}
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	if _, due := changed(); !due || m.Cluster.Catchup(ctx) != nil { // a state that is being rebuilt lacks some nodes
+		return
+	}
+	if nodeKeys, due := changed(); due {
+		b, err := json.Marshal(nodeKeys)
+		if err == nil {
+			err = durable.WriteFile(filepath.Join(m.Config.Data, NodesFile), b, 0o600)
+		}
+		if err != nil {
+			m.Log.Debug("the site's node list could not be saved", "error", err)
+		}
+	}
+}

@@ -1,0 +1,214 @@
+package reconciler
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/analyze/alert"
+	"fengsui/capture/pipeline"
+	"fengsui/cascade/issue"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/api"
+	"fengsui/node/site/policy"
+	"fengsui/node/site/policy/dryrun"
+)
+
+const maxHitsListed = 10
+
+// Runner builds policies of one kind separately from those in force.
+type Runner struct {
+	Builder policy.Builder
+	// Worker inspects traffic with the policies that Builder has installed. If it is nil, nothing is installed, so
+	// Builder may be the node's live builder.
+	Worker func(emit func(*alert.Alert)) pipeline.Inspector
+	Cost   func(context.Context) (uint64, error) // cost of the installed policies; nil if negligible
+}
+
+// CheckDraft builds a draft together with the other policies in force, as if it had been issued. It changes nothing on
+// the node.
+func (mgr *Manager) CheckDraft(
+	ctx context.Context, key issue.Key, body []byte, dryRun bool,
+) (out api.SiteCheck, err error) {
+	refuse := func(reason string) (api.SiteCheck, error) {
+		return api.SiteCheck{State: "refuses", Reason: reason}, nil
+	}
+	runner := mgr.cfg.NewRunner(key.Kind)
+	if runner.Builder == nil {
+		return refuse("this node does not apply documents of kind " + key.Kind)
+	}
+	text, err := policy.Text(body)
+	if err != nil {
+		return refuse(err.Error())
+	}
+	before, after, err := mgr.policiesBeforeAndAfter(key, []byte(text))
+	if err != nil {
+		return out, err
+	}
+	install, refused := runner.Builder.Build(after)
+	if reason, draftRefused := refused[keyOf(key)]; draftRefused {
+		return refuse(reason)
+	}
+	for _, d := range after {
+		if reason, otherRefused := refused[d.Key]; otherRefused {
+			return refuse(fmt.Sprintf("it would put %s out of force: %s", d.Key, reason))
+		}
+	}
+	out.State = "accepts"
+	if runner.Worker == nil {
+		return out, nil
+	}
+	if _, err = install(ctx); err == nil && runner.Cost != nil {
+		out.Cost, err = runner.Cost(ctx)
+	}
+	if err == nil && dryRun {
+		out.DryRun, err = mgr.dryRun(ctx, key, before, runner)
+	}
+	return out, err
+}
+
+// AcceptsAlone reports whether a draft could be built if no other policy were in force.
+func (mgr *Manager) AcceptsAlone(key issue.Key, text []byte) bool {
+	builder := mgr.cfg.NewRunner(key.Kind).Builder
+	if builder == nil {
+		return true // another node may have a builder
+	}
+	_, refused := builder.Build([]policy.Document{{Key: keyOf(key), Body: text}})
+	return len(refused) == 0
+}
+
+// policiesBeforeAndAfter lists the policies of a kind that are in force, and those that would be if the draft were
+// issued.
+func (mgr *Manager) policiesBeforeAndAfter(key issue.Key, draft []byte) (before, after []policy.Document, err error) {
+	for _, v := range mgr.cfg.Applier.Summary().Verdicts {
+		if v.Kind != key.Kind || v.InForce == 0 {
+			continue
+		}
+		other := issue.Key{Issuer: identity.Site(v.Issuer), Kind: v.Kind, Name: v.Name}
+		d, err := mgr.cfg.Store.DocumentInfo(other)
+		if err != nil {
+			return nil, nil, err
+		}
+		body, err := mgr.cfg.Store.Body(d.Version(v.InForce))
+		if err != nil {
+			return nil, nil, err
+		}
+		text, _ := policy.Text(body) // cannot fail, because the policy is in force
+		doc := policy.Document{
+			Key:     v.Key,
+			Version: v.InForce,
+			Body:    policy.Unexpired(v.Key, []byte(text), mgr.cfg.Applier.Now()),
+		}
+		// The draft replaces a default policy of the same name from a site above.
+		overridden := v.Name == key.Name && mgr.cfg.Tree.Above(other.Issuer, key.Issuer) &&
+			issue.TermsOf(d.Version(v.InForce).GetHeader()).Default
+		before = append(before, doc)
+		if other != key && !overridden {
+			after = append(after, doc)
+		}
+	}
+	after = append(after, policy.Document{Key: keyOf(key), Body: draft})
+	slices.SortFunc(after, func(a, b policy.Document) int { return strings.Compare(a.Key.String(), b.Key.String()) })
+	return before, after, nil
+}
+
+// dryRun replays the same recent traffic against the policies in force and against the draft.
+func (mgr *Manager) dryRun(
+	ctx context.Context, key issue.Key, inForce []policy.Document, draft Runner,
+) (*api.DryRun, error) {
+	traffic := mgr.cfg.Traffic()
+	if key.Issuer != mgr.cfg.Site {
+		traffic = mgr.cfg.Mask(traffic)
+	}
+	// Kept is the number of packets in the sample, and Seen the number that the node observed.
+	out := &api.DryRun{Packets: traffic.Kept}
+	if traffic.Kept == 0 {
+		return out, nil
+	}
+	current := mgr.cfg.NewRunner(key.Kind)
+	if install, refused := current.Builder.Build(inForce); len(refused) == 0 {
+		if _, err := install(ctx); err != nil {
+			return nil, err
+		}
+	}
+	frames := map[int][2][]string{} // alerts raised on each frame: [0] currently, [1] with the draft
+	for i, runner := range []Runner{current, draft} {
+		record := func(frame int, a *alert.Alert) {
+			raised := frames[frame]
+			raised[i] = append(raised[i],
+				fmt.Sprintf("%.100s", cmp.Or(a.Indicator, fmt.Sprintf("sid %d %s", a.SID, a.Msg))))
+			frames[frame] = raised
+		}
+		if err := dryrun.Replay(ctx, traffic, runner.Worker, record); err != nil {
+			return nil, err
+		}
+	}
+	counts := map[string][2]uint64{}
+	for _, raised := range frames {
+		if key.Kind != policy.KindRuleset {
+			attributeToExisting(raised[0], raised[1])
+		}
+		for i, names := range raised {
+			for _, name := range names {
+				pair := counts[name]
+				pair[i]++
+				counts[name] = pair
+			}
+		}
+	}
+	for name, pair := range counts {
+		out.Before = out.Before + pair[0]
+		out.After = out.After + pair[1]
+		out.Hits = append(out.Hits, api.DryRunHit{RuleOrEntry: name, Before: pair[0], After: pair[1]})
+	}
+	out.Hits = MostChanged(out.Hits)
+	// Extrapolate the draft's hits from the sampled packets to all packets, and to a whole day.
+	if traffic.Span >= time.Minute {
+		perDay := uint64(float64(out.After) * float64(traffic.Seen) / float64(traffic.Kept) * 24 / traffic.Span.Hours())
+		out.PerDay = &perDay
+	}
+	return out, nil
+}
+
+// attributeToExisting renames the draft's hits on one frame to the existing entries that already match that frame. A
+// list reports only its first matching entry, so a new entry that precedes an existing one would otherwise seem to
+// remove the existing one's hits.
+func attributeToExisting(before, after []string) {
+	unmatched := slices.Clone(before)
+	newHits := []int{}
+	for i, name := range after {
+		if at := slices.Index(unmatched, name); at >= 0 {
+			unmatched = slices.Delete(unmatched, at, at+1)
+		} else {
+			newHits = append(newHits, i)
+		}
+	}
+	for n := range min(len(unmatched), len(newHits)) {
+		after[newHits[n]] = unmatched[n]
+	}
+}
+
+// MostChanged adds up the hits of the same name and returns the few whose counts differ most.
+func MostChanged(hits []api.DryRunHit) (list []api.DryRunHit) {
+	sums := map[string]api.DryRunHit{}
+	for _, h := range hits {
+		sums[h.RuleOrEntry] = api.DryRunHit{
+			RuleOrEntry: h.RuleOrEntry,
+			Before:      sums[h.RuleOrEntry].Before + h.Before,
+			After:       sums[h.RuleOrEntry].After + h.After,
+		}
+	}
+	change := func(h api.DryRunHit) uint64 { return max(h.Before, h.After) - min(h.Before, h.After) }
+	for _, h := range sums {
+		if change(h) > 0 {
+			list = append(list, h)
+		}
+	}
+	slices.SortFunc(list, func(a, b api.DryRunHit) int {
+		return cmp.Or(cmp.Compare(change(b), change(a)), strings.Compare(a.RuleOrEntry, b.RuleOrEntry))
+	})
+	return list[:min(len(list), maxHitsListed)]
+}

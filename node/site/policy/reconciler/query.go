@@ -1,0 +1,172 @@
+package reconciler
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+
+	"fengsui/cascade/blob"
+	"fengsui/cascade/issue"
+	"fengsui/cascade/query"
+	"fengsui/cascade/wire"
+	"fengsui/gmcrypto"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/api"
+	"fengsui/node/site/policy"
+)
+
+// These are the values of Query.Ask. They request a node's health under a policy's version, the policies that it runs,
+// a check of a draft, and a repair.
+const (
+	AskVitals  = "vitals"
+	AskRunning = "runs"
+	AskCheck   = "check"
+	AskRepair  = "repair" // apply all policies again
+)
+
+// Query is the expression of a query to query.StoreNodes. Query and Reply are sent between sites, so fields may only be
+// added.
+type Query struct {
+	Ask    string   `json:"ask"`
+	Kind   string   `json:"kind,omitempty"` // with Name, identifies a policy
+	Name   string   `json:"name,omitempty"` // the policy's issuer is the querying site
+	Draft  blob.Ref `json:"draft,omitzero"`
+	DryRun bool     `json:"dry_run,omitempty"`
+}
+
+// Reply is one node's row in the answer.
+type Reply struct {
+	Node   string        `json:"node"`
+	Vitals Vitals        `json:"vitals,omitzero"`
+	Runs   []Running     `json:"runs,omitempty"`
+	Check  api.SiteCheck `json:"check,omitzero"`
+}
+
+// Running describes a policy as it is loaded in the engine or the firewall.
+type Running struct {
+	Document string `json:"document"`
+	Version  uint64 `json:"version"`
+	Digest   []byte `json:"digest"`
+	// Fault is the reason why policies of this kind have no effect on the node, or "".
+	Fault string `json:"fault,omitempty"`
+}
+
+// Searcher answers queries about this node's policies, and passes all other queries to Next.
+type Searcher struct {
+	Manager *Manager
+	Next    query.Searcher
+}
+
+// Search implements query.Searcher.
+func (s Searcher) Search(
+	ctx context.Context, q *wire.Query, found func(*wire.Row) bool,
+) (uint64, *wire.Aggregates, error) {
+	if q.GetStore() != query.StoreNodes {
+		return s.Next.Search(ctx, q, found)
+	}
+	var nodeQuery Query
+	if err := json.Unmarshal([]byte(q.GetExpr()), &nodeQuery); err != nil {
+		return 0, nil, wire.Refuse(wire.CodeQuery, "a question about policies: %w", err)
+	}
+	reply, err := s.Manager.answer(ctx, identity.Site(q.GetAsker()), nodeQuery)
+	if err != nil {
+		return 0, nil, err
+	}
+	payload, err := json.Marshal(reply)
+	if err != nil || len(payload) > wire.RecordPayloadBytesMax {
+		return 0, nil, wire.Refuse(wire.CodeTooLarge, "it runs more documents than one answer holds")
+	}
+	id := gmcrypto.SM3([]byte(reply.Node))
+	found(&wire.Row{Origin: s.Manager.cfg.Site.String(), Id: id[:wire.IDBytes], Type: "node", Payload: payload})
+	return 1, nil, nil
+}
+
+func (mgr *Manager) answer(ctx context.Context, asker identity.Site, q Query) (r Reply, err error) {
+	r.Node = mgr.cfg.Node
+	key := issue.Key{Issuer: asker, Kind: q.Kind, Name: q.Name}
+	switch q.Ask {
+	case AskVitals:
+		r.Vitals = mgr.vitals(ctx, key)
+	case AskRunning:
+		r.Runs, err = mgr.running(asker)
+	case AskCheck:
+		r.Check, err = mgr.check(ctx, key, q)
+	case AskRepair:
+		mgr.cfg.Applier.Invalidate()
+		mgr.repairs.signalAll()
+	default:
+		err = wire.Refuse(wire.CodeVersion, "it does not know the question %.40q: upgrade it", q.Ask)
+	}
+	return r, err
+}
+
+// running lists the policies in force that the querying site also has: those issued by it or by a site above it.
+func (mgr *Manager) running(asker identity.Site) (list []Running, err error) {
+	faults := map[string]string{}
+	for _, kind := range policy.Kinds() {
+		faults[kind] = mgr.cfg.Fault(kind)
+	}
+	for _, v := range mgr.cfg.Applier.Summary().Verdicts {
+		key := issue.Key{Issuer: identity.Site(v.Issuer), Kind: v.Kind, Name: v.Name}
+		if v.InForce == 0 || !mgr.cfg.Tree.Contains(key.Issuer, asker) {
+			continue
+		}
+		d, err := mgr.cfg.Store.DocumentInfo(key)
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, Running{
+			key.String(), v.InForce, d.Version(v.InForce).GetHeader().GetBodyDigest(), faults[v.Kind],
+		})
+	}
+	return list, nil
+}
+
+// check evaluates a draft. The work runs in Run's goroutine, because compiling cannot be interrupted and the answer
+// must not miss its deadline.
+func (mgr *Manager) check(ctx context.Context, key issue.Key, q Query) (none api.SiteCheck, err error) {
+	if q.Draft.Size > wire.DocumentBodyBytesMax {
+		return none, wire.Refuse(wire.CodeTooLarge, "a draft of %d bytes", q.Draft.Size)
+	}
+	body, err := mgr.cfg.Blob(ctx, q.Draft)
+	if err != nil {
+		return none, wire.Refuse(wire.CodeUnavailable, "the draft did not reach it: %w", err)
+	}
+	d, err := mgr.cfg.Store.DocumentInfo(key)
+	if err != nil {
+		return none, err
+	}
+	if q.DryRun {
+		reason := fmt.Sprintf("asked by %s for a draft with the SM3 digest %x", key.Issuer, gmcrypto.SM3(body))
+		if err := mgr.cfg.Disclose(ctx, fmt.Sprintf("%.120s", key), "dry run on the recent packets of "+mgr.cfg.Node,
+			reason); err != nil {
+			return none, wire.Refuse(wire.CodeUnavailable, "the dry run cannot be written to its audit: %w", err)
+		}
+	}
+	var out api.SiteCheck
+	done := make(chan error, 1)
+	job := func() {
+		var err error
+		out, err = mgr.CheckDraft(ctx, key, body, q.DryRun)
+		if fault := mgr.cfg.Fault(key.Kind); out.Reason == "" && fault != "" {
+			out.State = "refuses"
+			out.Reason = fault
+			// A hold pins this site to an earlier version, so the draft would not come into force.
+		} else if out.Reason == "" && d.Hold != nil {
+			out.State = "holds"
+			out.Reason = d.Hold.Why
+		}
+		done <- err
+	}
+	// Submit the job once, since a nil channel blocks, and then wait for its result.
+	for jobs := mgr.jobs; ; {
+		select {
+		case jobs <- job:
+			jobs = nil
+		case err := <-done:
+			return out, err
+		case <-ctx.Done():
+			return none, ctx.Err()
+		}
+	}
+}

@@ -1,0 +1,186 @@
+package rollout
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"fengsui/cascade/issue"
+	"fengsui/cascade/wire"
+	"fengsui/node/api"
+	"fengsui/node/site/policy/reconciler"
+)
+
+const (
+	minPollInterval      = 500 * time.Millisecond
+	maxPollInterval      = 10 * time.Second
+	unhealthyGracePeriod = time.Minute // how long a site may be unhealthy; a restart or an election takes less
+	maxFinishedIDs       = 16          // more than the number of versions that are kept
+)
+
+func (svc *Service) publishProgress(ctx context.Context, history *issue.DocumentInfo, p *wire.Progress) error {
+	p.Changed = time.Now().UnixNano()
+	draft, err := history.Advance(p)
+	if err == nil {
+		_, err = svc.publish(ctx, draft)
+	}
+	return err
+}
+
+// controller holds the leader's in-memory state between polls. A new leader starts without it, which only restarts the
+// grace periods.
+type controller struct {
+	*Service
+	unhealthySince map[issue.Key]time.Time // when each roll-out's gate began to fail
+}
+
+// Run drives this site's roll-outs while this node is the leader. It returns nil when ctx ends.
+func (svc *Service) Run(ctx context.Context) error {
+	c := controller{svc, map[issue.Key]time.Time{}}
+	for {
+		changed := svc.Store.Ledger.WatchTopic(issue.TopicDocuments)
+		elected := svc.LeaderChanged()
+		var nextPoll <-chan time.Time
+		if !svc.IsLeader() {
+			clear(c.unhealthySince)
+		} else if waits := c.stepAll(ctx); len(waits) > 0 {
+			nextPoll = time.After(slices.Min(waits))
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-changed:
+		case <-elected:
+		case <-nextPoll:
+		}
+	}
+}
+
+// stepAll advances every roll-out once, and returns the delay until each needs its next step.
+func (c controller) stepAll(ctx context.Context) (waits []time.Duration) {
+	docs, err := c.Store.Documents()
+	if err != nil {
+		c.Logger.Error("roll-outs cannot be read", "error", err)
+		return []time.Duration{maxPollInterval}
+	}
+	for _, doc := range docs {
+		key := issue.KeyOf(doc.GetHeader())
+		plan := issue.TermsOf(doc.GetHeader()).Rollout
+		if key.Issuer != c.Site || plan == nil {
+			delete(c.unhealthySince, key)
+			continue
+		}
+		running, err := c.step(ctx, key)
+		if err != nil && ctx.Err() == nil {
+			c.Logger.Warn("a roll-out could not take its next step, and will try again", "document", key.String(),
+				"error", err)
+		}
+		if running || err != nil {
+			// Poll about five times in the period for which a wave is watched.
+			waits = append(waits, min(max(time.Duration(plan.Watch)/5, minPollInterval), maxPollInterval))
+		}
+	}
+	return waits
+}
+
+// step advances one roll-out. It reads the gate, which is the health check that a wave of sites must pass, and then
+// opens the next wave, pauses, or keeps waiting. It reports whether the roll-out needs further steps.
+func (c controller) step(ctx context.Context, key issue.Key) (running bool, err error) {
+	history, err := c.Store.DocumentInfo(key)
+	if err != nil || !issue.Unfinished(history.Newest(), history.Progress) {
+		return false, err
+	}
+	terms := issue.TermsOf(history.Newest())
+	progress := history.Current()
+	log := c.Logger.With("document", key.String(), "version", history.Newest().Version, "wave", len(progress.Passed)+1)
+	if progress.Paused { // a failure is first stored as a pause, so that its reason survives a change of leader
+		delete(c.unhealthySince, key)
+		// Roll back if any measure other than measureStalled has failed.
+		if terms.Rollout.RollBack && len(failuresExcept(progress.Readings, measureStalled)) > 0 {
+			log.Warn("a roll-out is rolled back", "to", terms.Base)
+			_, err = c.Restore(ctx, history, history.Version(terms.Base))
+		}
+		return false, err
+	}
+	if time.Now().UnixNano() < terms.NotBefore {
+		return true, nil
+	}
+	readings, ready, err := c.readGate(ctx, history)
+	if err != nil {
+		return true, err
+	}
+	failed := failuresExcept(readings, "")
+	if len(failed) == 0 {
+		delete(c.unhealthySince, key)
+	} else if c.unhealthySince[key].IsZero() {
+		c.unhealthySince[key] = time.Now()
+	}
+	switch {
+	// measureUnhealthy fails the gate only after a grace period. Any other measure fails it at once.
+	case len(failuresExcept(readings, measureUnhealthy)) > 0 ||
+		len(failed) > 0 && time.Since(c.unhealthySince[key]) >= unhealthyGracePeriod:
+		log.Warn("a roll-out has failed its gate", "measure", failed[0].Measure, "value", failed[0].Value,
+			"limit", failed[0].Limit, "sites", failed[0].Sites)
+		progress.Paused = true
+	case len(failed) > 0 || !ready:
+		return true, nil
+	default:
+		log.Info("a wave has passed its gate")
+		progress.Passed = append(progress.Passed, time.Now().UnixNano())
+		// The last wave has passed, so add the roll-out to the bounded list of finished ones.
+		if len(progress.Passed) == len(terms.Rollout.Waves) {
+			progress.Finished = append(progress.Finished[max(len(progress.Finished)-maxFinishedIDs, 0):], progress.Id)
+		}
+	}
+	progress.Readings = readings
+	return true, c.publishProgress(ctx, history, progress)
+}
+
+// readGate queries the health of the sites in the open waves, and evaluates the gate.
+func (svc *Service) readGate(
+	ctx context.Context, history *issue.DocumentInfo,
+) (readings []*wire.Reading, ready bool, err error) {
+	reader, err := svc.statusReader(ctx)
+	if err != nil {
+		return nil, false, err
+	}
+	reader = reader.withSites(slices.DeleteFunc(reader.all, func(site api.TopologySite) bool {
+		return site.ThirdParty
+	}))
+	st, err := reader.status(history)
+	if err != nil {
+		return nil, false, err
+	}
+	h := history.Newest()
+	g := gate{
+		version:  h.Version,
+		plan:     issue.TermsOf(h).Rollout,
+		progress: history.Current(),
+		nodes:    st.Nodes,
+		now:      time.Now(),
+	}
+	var openSites []string
+	for _, site := range st.Sites {
+		// Waves count from 1. Those that have passed are open, and so is the next one.
+		if site.Wave <= len(g.progress.Passed)+1 {
+			g.sites, openSites = append(g.sites, site), append(openSites, site.Site)
+		}
+	}
+	g.replies, _, err = svc.queryNodes(ctx, reconciler.Query{Ask: reconciler.AskVitals, Kind: h.Kind, Name: h.Name},
+		openSites, queryTimeout)
+	if err != nil {
+		return nil, false, err
+	}
+	readings, ready = g.read()
+	return readings, ready, ctx.Err() // after cancellation, missing replies do not mean failed sites
+}
+
+// Gate returns the current gate readings of one of this site's roll-outs.
+func (svc *Service) Gate(ctx context.Context, kind, name string) ([]api.GateReading, error) {
+	history, err := svc.OwnPolicy(kind, name, 0)
+	if err != nil || !issue.Unfinished(history.Newest(), history.Progress) {
+		return []api.GateReading{}, err
+	}
+	readings, _, err := svc.readGate(ctx, history)
+	return readingsOf(readings), err
+}

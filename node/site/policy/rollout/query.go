@@ -1,0 +1,164 @@
+package rollout
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"slices"
+	"time"
+
+	"fengsui/cascade/issue"
+	"fengsui/cascade/query"
+	"fengsui/cascade/wire"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/api"
+	"fengsui/node/site/policy"
+	"fengsui/node/site/policy/dryrun"
+	"fengsui/node/site/policy/reconciler"
+)
+
+const (
+	queryTimeout = 5 * time.Second
+	// a draft must be transferred and compiled; a retry does not transfer the same data again
+	checkTimeout = time.Minute
+)
+
+// queryNodes sends a query to every live node of the given sites. It returns the replies by site and, for each site
+// whose replies are incomplete, the reason.
+func (svc *Service) queryNodes(
+	ctx context.Context, nodeQuery reconciler.Query, sites []string, timeout time.Duration,
+) (map[string][]reconciler.Reply, map[string]string, error) {
+	replies := map[string][]reconciler.Reply{}
+	missing := map[string]string{}
+	expr, err := json.Marshal(nodeQuery)
+	if err != nil || len(sites) == 0 {
+		return replies, missing, err
+	}
+	q := &wire.Query{
+		Id:          make([]byte, wire.IDBytes),
+		Asker:       svc.Site.String(),
+		Scope:       svc.Site.String(),
+		Subtree:     true,
+		Only:        sites,
+		Store:       query.StoreNodes,
+		Expr:        string(expr),
+		Limit:       wire.QueryRowsMax,
+		BudgetBytes: wire.QueryBytesMax,
+		RemainingMs: uint32(timeout.Milliseconds()),
+	}
+	_, _ = rand.Read(q.Id) // never fails
+	answer, err := svc.Hub.Ask(ctx, q)
+	if err != nil {
+		return nil, nil, api.Problemf(api.CodeRefused, "", "ask the sites: %v", err)
+	}
+	for _, row := range answer.Rows {
+		var r reconciler.Reply
+		if json.Unmarshal(row.Payload, &r) == nil {
+			replies[row.Origin] = append(replies[row.Origin], r)
+		}
+	}
+	for _, site := range sites {
+		if len(replies[site]) == 0 {
+			missing[site] = "it gave no answer that can be read"
+		}
+	}
+	for _, s := range answer.Sites {
+		if s.Code == wire.CodeDeadline {
+			missing[s.Site] = "no answer in " + timeout.String()
+		} else if s.Completeness != wire.Answered {
+			missing[s.Site] = cmp.Or(s.Text, "no answer")
+		}
+	}
+	return replies, missing, nil
+}
+
+// querySites is like queryNodes, but the sites may include third-party platforms, which cannot be queried.
+func (svc *Service) querySites(
+	ctx context.Context, q reconciler.Query, sites []api.TopologySite, timeout time.Duration,
+) (map[string][]reconciler.Reply, map[string]string, error) {
+	var native []string
+	for _, s := range sites {
+		if !s.ThirdParty {
+			native = append(native, s.Site)
+		}
+	}
+	replies, missing, err := svc.queryNodes(ctx, q, native, timeout)
+	for _, s := range sites {
+		if s.ThirdParty && err == nil {
+			missing[s.Site] = "a platform of another maker cannot be asked"
+		}
+	}
+	return replies, missing, err
+}
+
+// Check asks every target site to evaluate a draft. Nothing is signed or changed.
+func (svc *Service) Check(ctx context.Context, r api.PolicyCheckRequest) (out api.PolicyCheck, err error) {
+	draft, sites, err := svc.buildDraft(ctx, r.PolicyRequest)
+	if err != nil {
+		return out, err
+	}
+	if r.DryRun && !slices.Contains([]string{policy.KindRuleset, policy.KindIndicators, policy.KindBlocklist}, r.Kind) {
+		return out, badRequestf("a dry run is on packets, so for a ruleset, indicators or a blocklist")
+	}
+	ref, err := svc.Blobs.Put(bytes.NewReader(r.Body))
+	if err != nil {
+		return out, err
+	}
+	replies, missing, err := svc.querySites(ctx, reconciler.Query{
+		Ask:    reconciler.AskCheck,
+		Kind:   r.Kind,
+		Name:   r.Name,
+		Draft:  ref,
+		DryRun: r.DryRun,
+	}, sites, checkTimeout)
+	out = api.PolicyCheck{CostMax: dryrun.CostMax, Sites: []api.SiteCheck{}}
+	for _, s := range sites {
+		siteCheck := api.SiteCheck{Site: s.Site, State: "accepts"}
+		if reason := missing[s.Site]; reason != "" {
+			siteCheck.State = "unknown"
+			siteCheck.Reason = reason
+		}
+		for _, reply := range replies[s.Site] {
+			// A refusal by any node decides. A hold counts only if the site would otherwise accept, and the policy is
+			// not mandatory.
+			if c := reply.Check; c.State == "refuses" ||
+				c.State == "holds" && siteCheck.State == "accepts" && !draft.Terms.Mandatory {
+				siteCheck.State = c.State
+				siteCheck.Reason = wire.Clip(c.Reason)
+			}
+			siteCheck.Cost = max(siteCheck.Cost, reply.Check.Cost)
+			siteCheck.DryRun = addDryRuns(siteCheck.DryRun, reply.Check.DryRun)
+		}
+		if plan := draft.Terms.Rollout; plan != nil {
+			siteCheck.Wave = issue.WaveOf(plan, identity.Site(s.Site)) + 1
+		}
+		out.Sites = append(out.Sites, siteCheck)
+	}
+	return out, err
+}
+
+// RefusedByAll returns the check result for a draft that no site could read.
+func (svc *Service) RefusedByAll(ctx context.Context, r api.PolicyRequest, reason string) (api.PolicyCheck, error) {
+	_, sites, err := svc.buildDraft(ctx, r)
+	out := api.PolicyCheck{CostMax: dryrun.CostMax, Sites: []api.SiteCheck{}}
+	for _, s := range sites {
+		out.Sites = append(out.Sites, api.SiteCheck{Site: s.Site, State: "refuses", Reason: wire.Clip(reason)})
+	}
+	return out, err
+}
+
+// addDryRuns adds b to a. Either may be nil.
+func addDryRuns(a, b *api.DryRun) *api.DryRun {
+	if a == nil || b == nil {
+		return cmp.Or(a, b)
+	}
+	a.Packets, a.Before, a.After, a.Hits = a.Packets+b.Packets, a.Before+b.Before, a.After+b.After,
+		reconciler.MostChanged(append(a.Hits, b.Hits...))
+	if a.PerDay != nil && b.PerDay != nil {
+		*a.PerDay += *b.PerDay
+	}
+	a.PerDay = cmp.Or(a.PerDay, b.PerDay)
+	return a
+}

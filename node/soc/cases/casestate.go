@@ -1,0 +1,371 @@
+package cases
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/federation/topology"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/clockguard"
+	"fengsui/node/soc/cases/activeplan"
+	"fengsui/node/soc/plan"
+	"fengsui/node/soc/plan/eval"
+)
+
+// caseState is the state of a case, derived from its events, as one site sees it at one time.
+type caseState struct {
+	*head
+	number string
+	// here is the local site. The embedded Site is the site that the case belongs to.
+	here             identity.Site
+	tree             *topology.Lineage
+	now              time.Time
+	guard            *clockguard.Guard
+	edition          *activeplan.Edition
+	plan             *plan.Plan // the edition's plan, with only the registers that concern this case
+	calendar         *plan.Calendar
+	directory        Directory
+	mask             func(string) string
+	verify           func(Document, *Signature) error
+	messenger        Messenger
+	noticeRecipients func(key string) ([]Addressee, error)
+	siteName         func(identity.Site) string
+	installed        time.Time
+
+	allEvents []*event // all events with the case's number
+	events    []*event // the events that count, corrected and in order
+	byID      map[string]*event
+	quotaUsed map[quotaKey]int
+	evalCase  eval.Case
+	// evaluated holds the level, deadlines and approval chains that the plan yields for evalCase.
+	evaluated *eval.View
+
+	deliveryPreview Delivery // set only when the case is shown
+}
+
+// findOpening returns the event that defines the case. Only the site in the case's number can define it.
+func findOpening(number string, events []*event) (first *event) {
+	for _, e := range events {
+		h := e.Head
+		if h == nil || h.Site != e.act.Case.Home || !isPlausibleTime(h.Opened) ||
+			!oneOf(h.Kind, KindIncident, KindTicket, KindWarning, KindPeriod, KindRegister) {
+			continue
+		}
+		opener := e.origin()
+		if h.Kind.isBroadcast() { // a site above may issue a case that was drafted below
+			opener = h.Site
+		}
+		if strings.HasPrefix(number, opener.String()+"-") && (first == nil || compareEvents(e, first) < 0) {
+			first = e
+		}
+	}
+	return first
+}
+
+// voidBackdatedOpenings voids any opening that another site sent later but dated before the first one. Such an opening
+// could turn an incident into a drill, or select a more lenient plan. events must be in order of arrival.
+func voidBackdatedOpenings(number string, events []*event, here identity.Site) []*event {
+	events = slices.Clone(events)
+	var first *event
+	for i, e := range events {
+		switch {
+		// This event is not an opening.
+		case findOpening(number, events[i:i+1]) == nil:
+		case first == nil:
+			first = e
+		case e.origin() != here && compareEvents(e, first) < 0:
+			void := *e
+			void.Head = nil
+			if void.What == opened {
+				void.What = ""
+			}
+			events[i] = &void
+		}
+	}
+	return events
+}
+
+// planOf returns the edition's plan without the registers that do not concern the case.
+func (h *head) planOf(edition *activeplan.Edition) *plan.Plan {
+	p := *edition.Plan
+	p.Registers = nil
+	for _, r := range edition.Registers {
+		// Keep the case's own register, and those that are kept during periods of the case's mode.
+		if r.ID == h.Register || r.During != "" && r.During == h.Mode {
+			p.Registers = append(p.Registers, r)
+		}
+	}
+	return &p
+}
+
+func (e *Engine) newCaseState(number string, h *head, edition *activeplan.Edition, events []*event) *caseState {
+	c := &caseState{
+		head:             h,
+		number:           number,
+		here:             e.Log.Site,
+		now:              time.Now().In(edition.Zone),
+		edition:          edition,
+		plan:             h.planOf(edition),
+		calendar:         e.Plans.Calendar(),
+		tree:             e.Lineage,
+		directory:        e.Directory,
+		mask:             e.Mask,
+		verify:           e.Verify,
+		allEvents:        slices.Clone(events),
+		messenger:        e.Messenger,
+		noticeRecipients: e.NoticeRecipients,
+		siteName:         e.SiteName,
+		installed:        e.Installed,
+		guard:            e.Clock,
+	}
+	c.replay()
+	return c
+}
+
+// replay rebuilds the derived state from allEvents. It drops duplicate, untrusted and over-quota events, applies
+// corrections, and evaluates the rest against the plan.
+func (c *caseState) replay() {
+	slices.SortFunc(c.allEvents, compareEvents)
+	c.events = nil
+	c.byID = make(map[string]*event, len(c.allEvents))
+	c.quotaUsed = map[quotaKey]int{}
+	for _, e := range c.allEvents {
+		if c.byID[e.id()] != nil || !c.isTrusted(e) {
+			continue
+		}
+		quota, limit := c.quotaOf(e.origin(), e)
+		c.quotaUsed[quota]++
+		if c.quotaUsed[quota] > limit {
+			continue
+		}
+		c.events, c.byID[e.id()] = append(c.events, e), e
+	}
+	c.applyCorrections()
+
+	// The evaluator accepts the first event and all its prerequisites without checks, so the first event must not be
+	// one that a user chose.
+	c.evalCase = eval.Case{
+		Facts:  map[string]string{},
+		Events: []eval.Event{{Kind: opened, At: c.Opened.In(c.plan.Zone)}},
+	}
+	maps.Copy(c.evalCase.Facts, c.Facts)
+	until := c.now
+	for _, e := range c.events {
+		if !c.isEvaluated(e) {
+			continue
+		}
+		evalEvent := c.toEvalEvent(e)
+		c.evalCase.Events[0].At, until = earliest(c.evalCase.Events[0].At, evalEvent.At), latest(until, evalEvent.At)
+		c.evalCase.Events = append(c.evalCase.Events, evalEvent)
+		if class := e.Attrs["class"]; class != "" {
+			c.evalCase.Facts["class"] = class
+		}
+	}
+	if c.Kind == KindPeriod {
+		c.evalCase.Modes = map[string]eval.Span{c.Mode: {From: c.From.In(c.plan.Zone), Until: c.Until.In(c.plan.Zone)}}
+	}
+	// Since is no later than this site's installation. That date is also used for a site below, whose own is not known
+	// here.
+	c.evalCase.Since = earliest(c.evalCase.Events[0].At, c.installed)
+	for _, r := range c.plan.Registers {
+		for _, u := range c.directory.Units(c.actingSite(), r.From...) {
+			c.evalCase.Units = append(c.evalCase.Units, u.ID)
+		}
+	}
+	c.evaluated = eval.Derive(c.plan, c.calendar, c.evalCase, until)
+}
+
+// isTrusted reports whether an event's origin is entitled to enter it. The plan's rules are not checked again, because
+// the origin checked them against the events that it knew.
+func (c *caseState) isTrusted(e *event) bool {
+	// An event filed under another site counts only as a plain answer from below to a warning or period.
+	if home := e.act.Case.Home; home != c.Site &&
+		(!c.Kind.isBroadcast() || !c.wasAbove(c.Site, home) || !isAnswer(e.What) || e.hasForm()) {
+		return false
+	}
+	switch {
+	// Voided and unreadable events have no kind. Drafts and records of sent notices count only at their own site.
+	case e.What == "", oneOf(e.What, drafted, notified) && e.origin() != c.here:
+		return false
+	// A record needs a register, and built-in events take no form.
+	case e.What == Recorded && len(c.plan.Registers) == 0 && c.Kind != KindRegister,
+		e.hasForm() && builtinEvents[e.What] != "":
+		return false
+		// A signature must be the signer's own, on an event that takes one. Its digest is bounded because the next
+		// approval quotes it.
+	case e.Signature != nil &&
+		(e.DecidedBy != "" || !takesSignature(e.What) && e.What != Signed || len(e.Signature.Digest) > attrMax):
+		return false
+	case e.What == Faulted:
+		return c.wasAbove(e.origin(), c.Site)
+	case !c.hasValidSigner(e):
+		return false
+	}
+	// The origin must be able to act for the role, unless it only records the decision of the person named in
+	// DecidedBy.
+	return e.By == "" || e.DecidedBy != "" || c.isRoleAt(e.By, e.origin())
+}
+
+// wasAbove reports whether a is above b, or was before b was moved.
+func (c *caseState) wasAbove(a, b identity.Site) bool { return a != b && c.tree.Carried(a, b) }
+
+// isAnswer reports whether the sites below may add this kind of event to a warning or period.
+func isAnswer(what string) bool {
+	return oneOf(what, confirmed, reported, Noted, Called, TaskDone, TaskReopened, Reminded, Recorded, Receipted,
+		FileWithdrawn, fileAdded, delivered, notified)
+}
+
+// actingSite returns the site whose duties are shown. In a warning or period, each site below has its own duties.
+func (c *caseState) actingSite() identity.Site {
+	if c.wasAbove(c.Site, c.here) {
+		return c.here
+	}
+	return c.Site
+}
+
+// isEvaluated reports whether the plan's rules apply to an event.
+func (c *caseState) isEvaluated(e *event) bool {
+	switch {
+	case c.Kind.isBroadcast() && oneOf(e.What, reported, Recorded):
+		return e.origin() == c.actingSite()
+	case e.What == Recorded:
+		return e.Attrs["replaces"] == ""
+	}
+	return !oneOf(e.What, confirmed, opened, drafted, fileAdded, delivered, notified) && builtinEvents[e.What] == ""
+}
+
+// toEvalEvent converts an event for the plan's evaluator. A register record counts as the event that fulfils its
+// register.
+func (c *caseState) toEvalEvent(e *event) eval.Event {
+	out := eval.Event{
+		ID:     e.id(),
+		Number: uint64(len(c.evalCase.Events)),
+		At:     e.At.In(c.plan.Zone),
+		Kind:   e.What,
+		By:     e.By,
+		To:     e.To,
+		Attrs:  e.Attrs,
+	}
+	if r := registerOf(c.plan, e.Attrs["register"]); r != nil && e.What == Recorded {
+		out.By = cmp.Or(e.Attrs["unit"], e.By)
+		if len(r.Done) > 0 {
+			out.Kind = r.Done[0].Event
+		}
+	}
+	return out
+}
+
+// applyCorrections applies each correction to the event that it names. A site can correct only its own events.
+func (c *caseState) applyCorrections() {
+	corrections := c.all(Corrected)
+	for _, correction := range corrections {
+		old := c.byID[correction.Attrs["event"]]
+		if old == nil || old.origin() != correction.origin() {
+			continue
+		}
+		e := *old
+		e.corrected = true
+		e.Attrs = maps.Clone(e.Attrs)
+		for key, v := range correction.Attrs {
+			if !c.isCorrectable(old, key) {
+				continue
+			}
+			if key != "at" {
+				e.setAttr(key, v)
+			} else if at, ok := parseDueTime(v, c.plan.Zone); ok {
+				e.At = at.At
+			}
+		}
+		c.events[slices.Index(c.events, old)], c.byID[e.id()] = &e, &e
+	}
+	if len(corrections) > 0 {
+		slices.SortFunc(c.events, compareEvents)
+	}
+}
+
+// isCorrectable reports whether an attribute of an event may be corrected. Attributes on which the plan's preconditions
+// and approval chains were evaluated may not, and a document is corrected by a new version.
+func (c *caseState) isCorrectable(e *event, key string) bool {
+	_, isFact := c.plan.Fact(key)
+	return c.isEvaluated(e) && !e.hasForm() && !c.inChain(e.What) &&
+		(isFact || oneOf(key, "at", "class", "answered") || key == "level" && e.Attrs[key] != "")
+}
+
+func (c *caseState) all(kinds ...string) (list []*event) {
+	for _, e := range c.events {
+		if oneOf(e.What, kinds...) {
+			list = append(list, e)
+		}
+	}
+	return list
+}
+
+func (c *caseState) first(kinds ...string) *event {
+	if i := slices.IndexFunc(c.events, func(e *event) bool { return oneOf(e.What, kinds...) }); i >= 0 {
+		return c.events[i]
+	}
+	return nil
+}
+
+func (c *caseState) last(kinds ...string) *event {
+	return c.lastMatching(func(e *event) bool { return oneOf(e.What, kinds...) })
+}
+
+func (c *caseState) lastMatching(match func(*event) bool) *event {
+	for _, e := range slices.Backward(c.events) {
+		if match(e) {
+			return e
+		}
+	}
+	return nil
+}
+
+// follows reports whether a has happened, and b happened before it or not at all.
+func follows(a, b *event) bool { return a != nil && (b == nil || compareEvents(a, b) > 0) }
+
+// closingEvent returns the event that closed the case, or nil.
+func (c *caseState) closingEvent() *event { return c.first(closed, Dismissed, warningCleared) }
+
+// grading returns the event that last decided the level, or nil.
+func (c *caseState) grading() *event {
+	return c.lastMatching(func(e *event) bool {
+		return e.Attrs["level"] != "" && matchesEvent(c.plan.Levels.DecidedBy, e.What)
+	})
+}
+
+func matchesEvent(patterns []plan.Pattern, what string) bool {
+	return slices.ContainsFunc(patterns, func(p plan.Pattern) bool { return p.Event == what })
+}
+
+// facts returns the newest value of each of the plan's facts.
+func (c *caseState) facts() map[string]string {
+	facts := maps.Clone(c.evalCase.Facts)
+	for _, e := range c.evalCase.Events {
+		for key, v := range e.Attrs {
+			if _, ok := c.plan.Fact(key); ok {
+				facts[key] = v
+			}
+		}
+	}
+	return facts
+}
+
+func (c *caseState) localize(chapter, name string) Word { return localize(c.plan, chapter, name) }
+
+// earliest returns the earlier of two times, ignoring a zero time.
+func earliest(a, b time.Time) time.Time {
+	if a.IsZero() || !b.IsZero() && b.Before(a) {
+		return b
+	}
+	return a
+}
+
+func latest(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}

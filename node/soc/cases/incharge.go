@@ -1,0 +1,83 @@
+package cases
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+)
+
+// InCharge is the body that currently leads an incident.
+type InCharge struct {
+	Emergency bool      `json:"emergency,omitempty" doc:"a response runs; else it is the standing body"`
+	Roles     []Word    `json:"roles"`
+	Since     time.Time `json:"since,omitzero"`
+}
+
+func (c *caseState) isResponding() bool {
+	return follows(c.last(responseStarted), c.last(responseEnded))
+}
+
+func (c *caseState) inCharge() InCharge {
+	roles := c.plan.Notify.Standing
+	if c.isResponding() {
+		roles = c.plan.Notify.Emergency
+	}
+	if c.Kind != KindIncident || len(roles) == 0 {
+		return InCharge{}
+	}
+	return InCharge{c.isResponding(), c.officeNames(roles), c.last(responseStarted, responseEnded).time()}
+}
+
+// handoverJobs notifies the standing and the emergency body when one takes over from the other. It also notifies the
+// handlers of the tasks that a new level adds.
+func (c *caseState) handoverJobs() (list []job) {
+	if c.Kind != KindIncident || c.here != c.Site || c.closingEvent() != nil {
+		return nil
+	}
+	bodies := c.plan.Notify
+	if e := c.last(responseStarted, responseEnded); e != nil && len(bodies.Emergency) > 0 {
+		title := Word{"响应结束，恢复日常工作机构", "the response has ended: the standing body is in charge again"}
+		if e.What == responseStarted {
+			title = Word{"响应启动，转入应急指挥机构", "the response has started: the emergency body is in charge"}
+		}
+		n := c.noticeFor(title, slices.Concat(bodies.Emergency, bodies.Standing)...)
+		n.Urgent = e.What == responseStarted && len(n.Roles) > 0
+		list = append(list, job{key: "body/" + e.id(), notice: n})
+	}
+	grading := c.grading()
+	for _, d := range c.evaluated.Duties {
+		if role := c.leadingRole(d.ZH); role != "" && grading != nil && d.Since.Equal(grading.At) {
+			n := c.noticeFor(c.renameLeadingOffice(Word{d.ZH, d.EN}), role)
+			list = append(list, job{key: "handler/" + grading.id() + "/" + d.EN, notice: n})
+		}
+	}
+	return list
+}
+
+// fillMemberFromRegister fills in a working group member from the register record that the entry names: an expert, a
+// team, or equipment.
+func (e *Engine) fillMemberFromRegister(ctx context.Context, who Caller, in Entry) (Entry, error) {
+	if in.What != MemberJoined || in.Attrs["record"] == "" {
+		return in, nil
+	}
+	r, err := e.Register(ctx, who, "", in.Attrs["register"])
+	if err != nil {
+		return in, err
+	}
+	i := slices.IndexFunc(r.Records, func(record Record) bool { return record.ID == in.Attrs["record"] })
+	if i < 0 {
+		return in, fmt.Errorf("%w: the register %s has no record %.40q", ErrUnknown, r.ID, in.Attrs["record"])
+	}
+	fields := r.Records[i].Fields
+	attrs := maps.Clone(in.Attrs)
+	delete(attrs, "record")
+	// The record's first field is the name. The Chinese field names mean speciality (专长), contact (联系人), storage place
+	// (存放地点) and telephone (电话).
+	attrs["name"], attrs["duty"] = fields[cmp.Or(r.Fields...)], cmp.Or(attrs["duty"], fields["专长"], r.What.ZH)
+	attrs["office"], attrs["phone"] = cmp.Or(fields["联系人"], fields["存放地点"]), fields["电话"]
+	in.Attrs = attrs
+	return in, nil
+}

@@ -1,0 +1,304 @@
+package cases
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/soc/plan"
+)
+
+// job is an automatic action that a site must take for a case. An event of this site with the job's key marks it as
+// done.
+type job struct {
+	key string
+	at  time.Time // zero: immediately
+
+	checkDeliveryOf *event  // if set, check the delivery of this event's notice
+	receipt         *event  // if set, enter this receipt
+	notice          *Notice // if set, send this notice; if all three are nil, archive the case
+}
+
+// isDue reports whether a job's time has come. A jump of the system clock alone makes nothing overdue, but a case that
+// has changed since the jump follows the new time.
+func (c *caseState) isDue(at time.Time) bool {
+	if at.After(c.now) {
+		return false
+	}
+	var changed time.Time
+	for _, e := range c.allEvents {
+		changed = latest(changed, e.act.At)
+	}
+	return c.guard.HasPassed(changed, at)
+}
+
+// dueJobs returns the jobs that are due, and the next time at which the case changes without a new event.
+func (c *caseState) dueJobs(clocks []clock) (due []job, next time.Time) {
+	wakeAt := func(t time.Time) {
+		if t.After(c.now) {
+			next = earliest(next, t)
+		}
+	}
+	done := map[string]bool{}
+	for _, e := range c.events {
+		if e.JobKey != "" && e.origin() == c.here {
+			done[e.JobKey] = true
+		}
+	}
+	var all []job
+	if c.concerns(c.here) {
+		all = slices.Concat(c.updateJobs(), c.handoverJobs(), c.forwardJobs(done), c.deliveryJobs(done),
+			c.deliveryCheckJobs(done), c.recordJobs(clocks))
+		for _, k := range clocks {
+			all = append(all, c.reminderJobs(k)...)
+			if k.isOpen() && !k.Due.IsZero() {
+				wakeAt(k.Due.Add(time.Nanosecond))
+			}
+		}
+	}
+	if end := c.closingEvent(); end != nil {
+		all = append(all, job{at: end.act.At.Add(archiveAfter)})
+	} else if c.Kind == KindPeriod || c.Kind == KindRegister {
+		wakeAt(plan.Midnight(c.now).AddDate(0, 0, 1))
+	}
+	for _, j := range all {
+		if done[j.key] {
+			continue
+		}
+		wakeAt(j.at)
+		if c.isDue(j.at) {
+			due = append(due, j)
+		}
+	}
+	return due, next
+}
+
+// noticeFor returns a notice for the holders of the given roles at this site, and for the officer on duty, who stands
+// in for the offices.
+func (c *caseState) noticeFor(title Word, roles ...string) *Notice {
+	n := &Notice{Title: title, ToDutyOfficer: len(roles) == 0}
+	for _, role := range roles {
+		switch {
+		case oneOf(role, c.evalCase.Units...):
+			n.Units = append(n.Units, role)
+		case c.isUnitRole(role) && c.Unit.ID != "" && c.here == c.Site:
+			n.Units = []string{c.Unit.ID}
+		case c.isOffice(role) && c.isRoleAt(role, c.here):
+			n.Roles = append(n.Roles, role)
+			n.ToDutyOfficer = true
+		default:
+			n.ToDutyOfficer = true
+		}
+	}
+	return n
+}
+
+// reminderJobs returns the reminders for a clock (a deadline). The responsible party is reminded at half time. At the
+// deadline its leader is notified too, and so is the tier above, by its own clock.
+func (c *caseState) reminderJobs(k clock) (list []job) {
+	responsibleDepth := c.depthOf(k.derived.From)
+	if c.Kind == KindPeriod {
+		responsibleDepth = depth(c.actingSite())
+	}
+	// add schedules a notice and returns it, so that the caller can set further fields.
+	add := func(kind string, at time.Time, zh, en string, roles ...string) *Notice {
+		n := c.noticeFor(Word{
+			k.From.ZH + k.Via.ZH + k.What.ZH + zh,
+			strings.Join(strings.Fields(k.From.EN+" "+k.Via.EN+" "+k.What.EN), " ") + ": " + en,
+		}, roles...)
+		n.IsDeadline = true
+		list = append(list, job{
+			key:    fmt.Sprintf("%s/%s/%s/%d", kind, k.ID, k.derived.From, at.Unix()),
+			at:     at,
+			notice: n,
+		})
+		return n
+	}
+	responsibleHere := responsibleDepth == depth(c.here)
+	end := cmp.Or(k.Due, k.Alarm)
+	// NextReportDue is set if the rule asks for progress reports, at intervals of Rule.Again.
+	if responsibleHere && !k.NextReportDue.IsZero() {
+		add("again", k.NextReportDue, "：该续报了", "the next one is due", k.derived.From)
+		if c.Kind == KindIncident {
+			add("missed", c.after(k.NextReportDue, k.derived.Rule.Again),
+				"：两次没有续报", "two in a row were missed").Leader = true
+		}
+	}
+	// deliveryJobs sends the reminders for confirmClock
+	if !k.isOpen() || k.Optional || k.State == Paused || k.ID == confirmClock {
+		return list
+	}
+	if responsibleHere && len(k.derived.EscalateTo) > 0 {
+		add("tell", cmp.Or(k.Due, k.Start), "：按预案通知", "told as the plan says", k.derived.EscalateTo...).Urgent = true
+	}
+	if responsibleHere && k.State == Running && !k.Due.IsZero() {
+		half := k.Due.Add(-k.Due.Sub(cmp.Or(k.Start, plan.Midnight(k.Due))) / 2)
+		add("remind", cmp.Or(k.derived.Remind.At, half), "："+c.formatMinute(k.Due)+" 到期", "due "+c.formatMinute(k.Due),
+			k.derived.From).TimeLeft = plan.HalfLeft
+	}
+	if responsibleHere && !end.IsZero() {
+		n := add("due", end.Add(time.Nanosecond), "：时间已到，还没有完成", "the time is over", k.derived.From)
+		n.ToDutyOfficer = true
+		n.Leader = true
+		n.Urgent = c.Kind == KindIncident
+		n.TimeLeft = plan.NoneLeft
+		if c.isResponding() {
+			n.Roles = append(n.Roles, c.noticeFor(n.Title, c.plan.Notify.Emergency...).Roles...)
+		}
+	}
+	if responsibleDepth == depth(c.here)+1 && !k.Due.IsZero() && oneOf(c.Kind, KindIncident, KindTicket) {
+		add("below", end.Add(time.Nanosecond), "：下级超时，本级还没有收到",
+			"overdue below, for all that is known here").Urgent = c.Kind == KindIncident
+	}
+	return list
+}
+
+func receiptFor(e *event, units []Unit) *event {
+	return &event{What: delivered, Units: units, texts: texts{Attrs: map[string]string{"event": e.id()}}}
+}
+
+// updateJobs returns the notices to people at this site about the actions of others, and the receipts for those
+// actions.
+func (c *caseState) updateJobs() (list []job) {
+	isOwnCase, open := c.here == c.Site, c.closingEvent() == nil
+	for _, e := range c.events {
+		var n *Notice
+		addressed := e.What == reported && c.tree.Above(c.here, e.origin()) &&
+			slices.ContainsFunc(e.To, func(role string) bool { return c.isOffice(role) && c.isRoleAt(role, c.here) })
+		switch {
+		case addressed && e.Attrs["via"] == inWriting:
+			list = append(list, job{key: "receipt/" + e.id(), receipt: receiptFor(e, nil)})
+			n = c.noticeFor(Word{"收到书面报告", "a written report has come"}, e.To...)
+		// The remaining notices apply only to open cases other than warnings and periods.
+		case !open || c.Kind.isBroadcast():
+		// The program drafted this ticket from alerts, and it has not been assessed yet.
+		case c.Kind == KindTicket && isOwnCase && e.What == opened && e.Who == Person{} && c.Source == "alert" &&
+			c.first(assessed) == nil:
+			n = &Notice{
+				Title:         Word{"告警无人认领，已自动起草工单，请核实", "alerts that nobody took have become a ticket: verify it"},
+				ToDutyOfficer: true,
+				ToDutyAnalyst: true,
+			}
+		// The staff have acted on a ticket that was sent, so its unit is notified.
+		case c.Kind == KindTicket && isOwnCase && oneOf(e.What, noticeSent, retested, extended, Noted) &&
+			e.Unit == "" &&
+			c.first(noticeSent) != nil:
+			n = &Notice{Title: c.localize("event", e.What), Units: []string{c.Unit.ID}}
+		// A unit or another site has acted on this site's case, or a site below has graded a case.
+		case isOwnCase && (e.Unit != "" || e.origin() != c.here) &&
+			oneOf(e.What, opened, retestAsked, Noted, responseStarted, responseEnded, regraded),
+			c.tree.Above(c.here, e.origin()) && oneOf(e.What, verified, graded, regraded):
+			n = c.noticeFor(c.localize("event", e.What))
+		}
+		if n != nil {
+			n.Urgent = c.Kind == KindIncident && e.What != Noted
+			list = append(list, job{key: "news/" + e.id(), notice: n})
+		}
+	}
+	if !open || !c.tree.Contains(c.here, c.Site) {
+		return list
+	}
+	return append(list, c.stepAndTaskJobs()...)
+}
+
+// stepAndTaskJobs returns the notifications for people at this site whose approval step is next, or whose task is due.
+func (c *caseState) stepAndTaskJobs() (list []job) {
+	isOwnCase := c.here == c.Site
+	for _, ch := range c.chains() {
+		if i := ch.next(); i > 0 && i < len(ch.steps) && ch.taken[0] != nil && c.isRoleAt(ch.steps[i].Who, c.here) {
+			s := ch.steps[i]
+			n := c.noticeFor(Word{ch.subject.ZH + "：等你" + s.Event.ZH, ch.subject.EN + ": it is your turn"}, s.Who)
+			n.Urgent = true
+			list = append(list, job{key: fmt.Sprintf("turn/%s/%d", ch.taken[0].id(), i), notice: n})
+		}
+	}
+	for _, t := range c.tasks("") {
+		if isOwnCase && t.Done.IsZero() && !t.Due.IsZero() {
+			list = append(list, job{
+				key: "task/" + t.ID,
+				at:  t.Due,
+				notice: &Notice{
+					Title:         Word{"任务到期：" + t.Description.ZH, "task due: " + t.Description.EN},
+					ToDutyOfficer: true,
+					IsDeadline:    true,
+				},
+			})
+		}
+	}
+	return list
+}
+
+// maxUnitsPerNotice limits the units that one receipt or one notice names.
+const maxUnitsPerNotice = 100
+
+// maxClearingReminderDelay is how late a reminder about a cleared warning is still sent.
+const maxClearingReminderDelay = 24 * time.Hour
+
+// deliveryJobs delivers an announcement to this site and its units, and reminds those who have not confirmed it.
+func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
+	announcement := c.announcement()
+	if announcement == nil || !c.isAddressedTo(c.here) {
+		return nil
+	}
+	title := Word{"保障期通知", "a period is announced"}
+	if colour := c.colour(); c.Kind == KindWarning {
+		title = Word{
+			c.localize("event", announcement.What).ZH + "：" + colour.ZH + "色",
+			announcement.What + ": " + colour.EN,
+		}
+	}
+	if key := "receipt/" + announcement.id(); !done[key] {
+		list = append(list, job{key: key, receipt: receiptFor(announcement, nil)})
+		if len(c.Targets) == 0 ||
+			slices.ContainsFunc(c.Targets, func(site identity.Site) bool { return c.tree.Contains(site, c.here) }) {
+			for units := range slices.Chunk(c.directory.Units(c.here), maxUnitsPerNotice) {
+				list = append(list, job{key: key, receipt: receiptFor(announcement, units)})
+			}
+		}
+		return list // the recipients of the notices follow from these receipts
+	}
+	// addNotice schedules a notice. Once it is due, it is addressed to this site's receivers that have not confirmed
+	// and that concerned accepts.
+	addNotice := func(key string, at time.Time, title Word, concerned func(Receiver) bool) *Notice {
+		n := &Notice{Title: title, Urgent: c.Kind == KindWarning && c.closingEvent() == nil}
+		if !done[key] && !at.After(c.now) {
+			for _, r := range c.receivers(nil) {
+				switch {
+				case r.Site != c.here || !r.Confirmed.IsZero() || !concerned(r):
+				case r.Unit.ID == "":
+					n.ToDutyOfficer = true
+					n.Leader = true
+				default:
+					n.Units = append(n.Units, r.Unit.ID)
+				}
+			}
+		}
+		list = append(list, job{key: key, at: at, notice: n})
+		return n
+	}
+	everybody := func(Receiver) bool { return true }
+	reminder := Word{"请确认收到。" + title.ZH, "please confirm: " + title.EN}
+	addNotice("news/"+announcement.id(), time.Time{}, title, everybody)
+	// Remind while the case is open, or shortly after the announcement that cleared the warning.
+	if at := c.after(announcement.At, c.plan.Warning.Remind); !at.IsZero() &&
+		(c.closingEvent() == nil || c.closingEvent() == announcement && c.now.Sub(at) < maxClearingReminderDelay) {
+		key := "remind/" + announcement.id()
+		if n := addNotice(key, at, reminder, everybody); !done[key] && !at.After(c.now) {
+			n.People = c.unconfirmedPeople()
+		}
+	}
+	if c.closingEvent() != nil {
+		return list
+	}
+	for _, e := range c.all(Reminded) {
+		if c.tree.Carried(e.origin(), c.here) {
+			addNotice("news/"+e.id(), time.Time{}, reminder, func(r Receiver) bool {
+				return slices.ContainsFunc(r.Reminded, e.At.Equal)
+			})
+		}
+	}
+	return list
+}

@@ -1,0 +1,151 @@
+package cases
+
+import (
+	"context"
+	"time"
+
+	"fengsui/gmcrypto/identity"
+)
+
+// Quotas of one county in one case. The county's own site refuses further events, and other sites ignore them. Costly
+// events are those whose processing time is quadratic.
+const (
+	costlyEventsMax = 500    // per category of costly events
+	eventsMax       = 30_000 // all other events: as many as the log accepts under three topics
+)
+
+// Quotas of one unit (an organisation that the site looks after), which leave capacity for the staff and for other
+// units.
+const (
+	unitCostlyEventsMax = 50 // per case; all units together get half of costlyEventsMax
+	unitEventsMax       = 200
+	unitFilesMax        = 20
+	unitUnverifiedMax   = 10      // incidents, each of which has alerted the officer on duty
+	unitEventBytesMax   = 8 << 20 // in the ledger
+	unitFileBytesMax    = 128 << 20
+)
+
+// quotaKey identifies the events that count against one quota.
+type quotaKey struct {
+	county   identity.Site
+	category string
+}
+
+// quotaOf returns the quota that an event counts against, and its limit. Events whose processing time is quadratic have
+// smaller quotas of their own.
+func (c *caseState) quotaOf(origin identity.Site, e *event) (key quotaKey, limit int) {
+	// The first six digits of a site code identify its county. The category "played" covers the events that the plan
+	// evaluates.
+	switch county := origin[:6]; {
+	case c.isEvaluated(e) && e.What != Recorded:
+		return quotaKey{county, "played"}, costlyEventsMax
+	case oneOf(e.What, DocumentApproved, PublicCleared, Corrected, TaskAdded, MemberJoined, MemberLeft, Reminded,
+		VulnerabilityAdded, AttackersNamed):
+		return quotaKey{county, e.What}, costlyEventsMax
+	default:
+		return quotaKey{county: county}, eventsMax
+	}
+}
+
+// refuseExcess refuses an event that exceeds a quota. Confirmations are exempt from the quotas of units, because there
+// is only one per person and announcement.
+func (c *caseState) refuseExcess(e *event) *Refusal {
+	placed := *e
+	placed.act.Origin = c.here
+	if key, limit := c.quotaOf(c.here, &placed); c.quotaUsed[key] >= limit {
+		return refusal("本级在这件事里的记录已到上限", "this site has entered as many events as a case takes")
+	}
+	if e.Unit == "" || e.What == confirmed {
+		return nil
+	}
+	ofUnits := func(e *event) bool { return e.Unit != "" && e.origin() == c.here }
+	own := func(o *event) bool { return ofUnits(o) && o.Unit == e.Unit }
+	countEvaluated := func(whose func(*event) bool) int {
+		return c.count(func(e *event) bool { return whose(e) && c.isEvaluated(e) })
+	}
+	if c.count(own) >= unitEventsMax ||
+		c.isEvaluated(&placed) &&
+			(countEvaluated(own) >= unitCostlyEventsMax || countEvaluated(ofUnits) >= costlyEventsMax/2) {
+		return refusal("单位在这件事里的记录已到上限，请电话联系运营中心",
+			"the unit has entered as many events as a case takes: telephone the centre")
+	}
+	return nil
+}
+
+func (c *caseState) count(match func(*event) bool) (n int) {
+	for _, e := range c.events {
+		if match(e) {
+			n++
+		}
+	}
+	return n
+}
+
+// storageUsage is the number of bytes that a unit has in the ledger.
+type storageUsage struct{ events, files int64 }
+
+// addUsage adds an event to its unit's usage, or subtracts it if sign is -1.
+func (i *index) addUsage(e *event, sign int64) {
+	if e.usage != (storageUsage{}) {
+		usage := i.unitUsage[e.Unit]
+		i.unitUsage[e.Unit] = storageUsage{usage.events + sign*e.usage.events, usage.files + sign*e.usage.files}
+	}
+}
+
+// checkStorageQuota refuses a change by a unit that has used up its quota in the ledger.
+func (e *Engine) checkStorageQuota(ctx context.Context, ch *change) error {
+	for _, ev := range ch.added {
+		if ev.Unit == "" || ev.What == confirmed {
+			continue
+		}
+		var usage storageUsage
+		if err := e.withIndex(ctx, func(i *index) { usage = i.unitUsage[ev.Unit] }); err != nil {
+			return err
+		}
+		if usage.events >= unitEventBytesMax ||
+			ev.File != nil && ev.File.StoredHere && usage.files >= unitFileBytesMax {
+			return refusal("单位的存储份额已用完，办结归档后恢复，请电话联系运营中心",
+				"the unit has used its share until its cases are archived: telephone the centre")
+		}
+	}
+	return nil
+}
+
+// checkUnverified refuses a unit's new incident while too many of its incidents await verification by the staff.
+func (e *Engine) checkUnverified(ctx context.Context, who Caller) error {
+	if who.Staff {
+		return nil
+	}
+	waiting := 0
+	err := e.Each(ctx, who, Filter{Kind: KindIncident, State: "open"}, func(r *Row) bool {
+		if r.Source == "unit" && r.Answered.IsZero() {
+			waiting++
+		}
+		return true
+	})
+	if waiting >= unitUnverifiedMax {
+		return refusal("已有多起事件等待核实，请补充到其中，或电话联系运营中心",
+			"many incidents of the unit wait to be verified: add to one of them, or telephone the centre")
+	}
+	return err
+}
+
+// A county's cases get a burst of 300 receipts and notices, and then 300 an hour, because these use this site's ledger
+// space and its people's attention.
+const (
+	jobInterval    = 12 * time.Second
+	jobBurstWindow = time.Hour
+)
+
+// jobLimiter rate-limits the jobs of each county below. It holds the time at which the county's allowance is full
+// again. Only Run uses it.
+type jobLimiter map[identity.Site]time.Time
+
+// wait returns a positive duration while a site's jobs are deferred.
+func (l jobLimiter) wait(site identity.Site) time.Duration {
+	return time.Until(l[site[:6]].Add(-jobBurstWindow))
+}
+
+func (l jobLimiter) charge(site identity.Site, jobs int) {
+	l[site[:6]] = latest(l[site[:6]], time.Now()).Add(time.Duration(jobs) * jobInterval)
+}

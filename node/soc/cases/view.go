@@ -1,0 +1,434 @@
+package cases
+
+import (
+	"time"
+
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/soc/plan"
+)
+
+// Row is a case in a list.
+type Row struct {
+	Number       string        `json:"number" example:"440106-2026-0042"`
+	Kind         Kind          `json:"kind" enum:"incident,ticket,warning,period,register"`
+	Title        string        `json:"title"`
+	Site         identity.Site `json:"site"`
+	Unit         Unit          `json:"unit,omitzero"`
+	Address      string        `json:"address,omitempty"`
+	Source       string        `json:"source,omitempty"`
+	Groups       []string      `json:"groups,omitempty"`
+	Drill        bool          `json:"drill,omitempty"`
+	Class        Word          `json:"class,omitzero"`
+	ParentClass  Word          `json:"family,omitzero" doc:"the class above it"`
+	Level        Level         `json:"level,omitzero" doc:"as decided; of a warning, that of its colour"`
+	Colour       Word          `json:"colour,omitzero"`
+	Severity     int           `json:"severity,omitempty"`
+	Stage        Word          `json:"stage"`
+	Active       bool          `json:"active,omitempty" doc:"a warning or period that is in force"`
+	Mode         string        `json:"mode,omitempty"`
+	From         time.Time     `json:"from,omitzero"`
+	Until        time.Time     `json:"until,omitzero"`
+	Occurred     time.Time     `json:"occurred,omitzero"`
+	Opened       time.Time     `json:"opened"`
+	Sent         time.Time     `json:"sent,omitzero" doc:"when a ticket, warning or period first went out"`
+	Delivery     Delivery      `json:"reach,omitzero" doc:"of a ticket that was sent, for staff: whom it has reached"`
+	Answered     time.Time     `json:"answered,omitzero" doc:"verified, or first answered by the unit"`
+	Changed      time.Time     `json:"changed"`
+	Closed       time.Time     `json:"closed,omitzero" doc:"from then on it is read-only"`
+	Outcome      string        `json:"outcome,omitempty" doc:"of a case that was dismissed: false alarm, handed over, withdrawn"`
+	Late         int           `json:"late,omitempty" doc:"clocks that were met late, or have run out"`
+	NextDeadline *Clock        `json:"urgent,omitempty" doc:"the open clock that ends first"`
+	// ReportingStats shows how punctually each party has reported.
+	ReportingStats []ReportingStats `json:"conduct,omitempty"`
+
+	SourceIPs []string `json:"source_ips,omitempty" doc:"the sources of its path; this and the next two are for staff"`
+	TargetIPs []string `json:"target_ips,omitempty" doc:"its address, and the targets of its path"`
+	// AssetNames holds the names of the assets at TargetIPs.
+	AssetNames []string `json:"asset_names,omitempty" doc:"what stands at these"`
+}
+
+// Listing is a page of cases, the newest first.
+type Listing struct {
+	Rows []Row  `json:"rows"`
+	Open int    `json:"open" doc:"open cases that fit, on all pages"`
+	Next string `json:"next,omitempty"`
+}
+
+// Level is a severity level of the plan.
+type Level struct {
+	Rank int    `json:"rank" doc:"1 is the gravest"`
+	Key  string `json:"key" example:"III"`
+	Name Word   `json:"name"`
+}
+
+// View is the state derived from a case's events, for one caller at one time. "The plan" in this file is the emergency
+// plan under which the case is handled, and a unit is an organisation that a site looks after.
+type View struct {
+	Row
+	Now             time.Time         `json:"now"`
+	Text            string            `json:"text,omitempty"`
+	Informant       string            `json:"informant,omitempty"`
+	Asset           Asset             `json:"asset,omitzero"`
+	Plan            PlanName          `json:"plan"`
+	Facts           map[string]string `json:"facts,omitempty"`
+	Advice          Advice            `json:"advice,omitzero"`
+	Stages          []Phase           `json:"stages,omitempty"`
+	Clocks          []Clock           `json:"clocks,omitempty" doc:"open ones first, the soonest first"`
+	Timeline        []Line            `json:"timeline" doc:"the oldest first"`
+	Path            []Hop             `json:"path,omitempty"`
+	Tasks           []Task            `json:"tasks,omitempty"`
+	Chains          []Chain           `json:"chains,omitempty"`
+	Forms           []Form            `json:"forms,omitempty" doc:"this site's drafts"`
+	Reports         []Report          `json:"reports,omitempty" doc:"papers that were sent; the last is what a warning or notice says now"`
+	Members         []Member          `json:"members,omitempty"`
+	Files           []File            `json:"files,omitempty"`
+	Receivers       []Receiver        `json:"receivers,omitempty" doc:"of a warning or period: sites from this one down, and their units"`
+	DeliveryPreview Delivery          `json:"reach_if_sent,omitzero" doc:"of an open ticket, for the staff of its own site: whom it would reach now; pending or nobody"`
+	ConfirmBy       time.Time         `json:"confirm_by,omitzero"`
+	Indicators      string            `json:"indicators,omitempty"`
+	Public          Public            `json:"public,omitzero"`
+	Offers          []Offer           `json:"offers,omitempty" doc:"what else the plan lets happen now"`
+	SimilarCases    []Row             `json:"like,omitempty" doc:"closed incidents of the same class"`
+
+	InCharge        InCharge        `json:"in_charge,omitzero" doc:"of an incident"`
+	Confirmations   []Confirmation  `json:"people,omitempty" doc:"of a warning or period: who was notified at this site, or has confirmed here"`
+	Vulnerabilities []Vulnerability `json:"vulnerabilities,omitempty"`
+	Attackers       []string        `json:"attackers,omitempty" doc:"of an exercise; not shown below its site"`
+	Summary         string          `json:"summary,omitempty" doc:"of a period"`
+	Seal            Seal            `json:"seal,omitzero" doc:"of a closed incident or ticket"`
+}
+
+// Asset is the directory's entry for the address at the time the case was opened.
+type Asset struct {
+	Name      string `json:"name,omitempty"`
+	System    string `json:"system,omitempty"`
+	Place     string `json:"place,omitempty"`
+	Unit      string `json:"unit,omitempty"`
+	CII       bool   `json:"cii,omitempty"`
+	Important bool   `json:"important,omitempty"`
+	Vital     bool   `json:"vital,omitempty" doc:"especially important"`
+	Data      string `json:"data,omitempty" doc:"the gravest kind that it holds, in the words of plans"`
+}
+
+// PlanName identifies an edition of a plan.
+type PlanName struct {
+	ID      string `json:"id"`
+	Name    Word   `json:"name"`
+	Version int    `json:"version"`
+	Digest  string `json:"digest"`
+
+	Conflict string `json:"conflict,omitempty" doc:"of a case from below: where its plan departs from the plans in force here"`
+}
+
+// Advice is the level that the plan's tables recommend for a set of facts.
+type Advice struct {
+	Level   Level  `json:"level,omitzero"`
+	Clause  string `json:"clause,omitempty"`
+	Because []Word `json:"because,omitempty" doc:"the answers that decide"`
+
+	Unanswered []Word `json:"unanswered,omitempty" doc:"questions whose answer alone may raise the level"`
+}
+
+// Phase is a stage in the progress of a case.
+type Phase struct {
+	Name   Word      `json:"name"`
+	At     time.Time `json:"at,omitzero" doc:"when it was passed"`
+	Now    bool      `json:"now,omitempty"`
+	Missed bool      `json:"missed,omitempty" doc:"a ticket was sent, and has reached nobody"`
+}
+
+// Offer is a prefilled entry that the caller can submit.
+type Offer struct {
+	Name  Word  `json:"name"`
+	Entry Entry `json:"entry"`
+	// Prompts lists the keys of Entry.Attrs that the user must fill in.
+	Prompts []string `json:"ask,omitempty" doc:"keys of said for the person to fill: level, class, facts, reason, result, colour, until, answered, outcome"`
+	Form    string   `json:"form,omitempty" doc:"whose draft goes with it"`
+	Sign    bool     `json:"sign,omitempty" doc:"is signed with the person's own key"`
+	// OnBehalf means that the caller does not hold the role, so Entry.DecidedBy must name the person who decided.
+	OnBehalf bool     `json:"foreign,omitempty" doc:"the role is not the caller's: it takes stated"`
+	Refusal  *Refusal `json:"refusal,omitempty" doc:"why not yet"`
+}
+
+// States of a clock.
+const (
+	Running = "running"
+	Paused  = "paused"
+	Overdue = "overdue"
+	OnTime  = "on time"
+	Late    = "late"
+	Delayed = "delayed" // sent before the deadline but received after it
+	Unclear = "unclear" // too close to the deadline to decide, given the error of the system clocks
+)
+
+// Clock is a deadline for an obligation, open or past.
+type Clock struct {
+	ID     string    `json:"id" doc:"of its rule"`
+	What   Word      `json:"what"`
+	From   Word      `json:"from,omitzero"`
+	To     []Word    `json:"to,omitempty"`
+	Via    Word      `json:"via,omitzero"`
+	After  Word      `json:"after,omitzero"`
+	Within Word      `json:"within,omitzero"`
+	Period string    `json:"period,omitempty"`
+	Start  time.Time `json:"start,omitzero"`
+	// Due is zero if the plan gives no numeric limit, as with "at once".
+	Due time.Time `json:"due,omitzero" doc:"absent where the plan prints no number"`
+	// Alarm is when an "at once" clock, which has no Due, raises an alarm.
+	Alarm         time.Time `json:"alarm,omitzero" doc:"when a clock without a number turns red"`
+	NextReportDue time.Time `json:"again,omitzero" doc:"when the next progress report is expected"`
+	Done          time.Time `json:"done,omitzero"`
+	Received      time.Time `json:"received,omitzero" doc:"by the receiver's site"`
+	// Unproven means that no receipt or answered call confirms Done yet.
+	Unproven bool          `json:"unproven,omitempty" doc:"done is the sender's word so far"`
+	State    string        `json:"state" enum:"running,paused,overdue,on time,late,delayed,unclear"`
+	LateBy   time.Duration `json:"late_by_ns,omitempty"`
+	// Optional means that the action is allowed but not required.
+	Optional    bool   `json:"may,omitempty" doc:"a right, not a duty"`
+	Past        bool   `json:"past,omitempty" doc:"it was started anew or the case has ended; the verdict stands"`
+	Provisional bool   `json:"provisional,omitempty" doc:"the calendar does not reach that far"`
+	Clause      string `json:"clause,omitempty"`
+	Offer       *Offer `json:"offer,omitempty"`
+	Extend      *Offer `json:"extend,omitempty"`
+
+	Receipts []Acknowledgement `json:"receipts,omitempty" doc:"of a report to units or outside parties: one for each receiver"`
+}
+
+// Due is an open clock with its case.
+type Due struct {
+	Case  Row   `json:"case"`
+	Clock Clock `json:"clock"`
+}
+
+// Line is an event on the timeline.
+type Line struct {
+	ID        string          `json:"id"`
+	At        time.Time       `json:"at"`
+	Entered   time.Time       `json:"entered"`
+	Site      identity.Site   `json:"site"`
+	Who       Person          `json:"who,omitzero" doc:"absent: the program"`
+	OfUnit    bool            `json:"of_unit,omitempty" doc:"entered by a unit's user"`
+	What      Word            `json:"what"`
+	By        Word            `json:"by,omitzero"`
+	To        []Word          `json:"to,omitempty"`
+	Attrs     map[string]Word `json:"said,omitempty"`
+	Text      string          `json:"text,omitempty"`
+	DecidedBy string          `json:"stated,omitempty"`
+	Corrected bool            `json:"corrected,omitempty"`
+	Unsigned  bool            `json:"unsigned,omitempty" doc:"it came without the signature of its site"`
+	// Objection is set if the plan would have refused the event, given all events now known. The event still counts.
+	Objection *Refusal `json:"objection,omitempty" doc:"it stands, but by what is known now the plan would have refused it"`
+}
+
+// Hop is one step of an attack.
+type Hop struct {
+	At     time.Time `json:"at"`
+	Source string    `json:"source" doc:"the attacker, where the alerts tell"`
+	Target string    `json:"target" doc:"the victim, likewise"`
+	Asset  string    `json:"asset,omitempty" doc:"what stands at the target"`
+	How    string    `json:"how"`
+	Count  uint64    `json:"count,omitempty"`
+	Level  int       `json:"level,omitempty" doc:"of the alerts: 1 critical to 4 low"`
+	Group  string    `json:"group,omitempty"`
+
+	Outcome string `json:"outcome,omitempty" enum:"attempt,failed,likely_succeeded"`
+	Own     string `json:"-"` // the site's own address, if the alerts identify it
+}
+
+// Task is a step of a procedure, a duty from the plan, or a task that a user has added.
+type Task struct {
+	ID          string    `json:"id"`
+	Description Word      `json:"do"`
+	Owner       string    `json:"owner,omitempty"`
+	Due         time.Time `json:"due,omitzero"`
+	Done        time.Time `json:"done,omitzero"`
+	Who         Person    `json:"who,omitzero"`
+	Clause      string    `json:"clause,omitempty"`
+	// Offer completes the task. It has a Refusal while the task is blocked.
+	Offer *Offer `json:"offer,omitempty" doc:"its refusal is the lock"`
+
+	Act            string    `json:"act,omitempty" enum:"block,isolate" doc:"what the site's devices do when it is ticked off"`
+	ResponseAction *plan.Act `json:"-"`
+}
+
+// Chain is an approval chain, whose steps are signed in order.
+type Chain struct {
+	Subject Word   `json:"subject"`
+	Steps   []Step `json:"steps"`
+	Clause  string `json:"clause,omitempty"`
+}
+
+// Step is one step of a Chain.
+type Step struct {
+	What      Word       `json:"what"`
+	Role      Word       `json:"role"`
+	At        time.Time  `json:"at,omitzero"`
+	Who       Person     `json:"who,omitzero"`
+	DecidedBy string     `json:"stated,omitempty"`
+	Unsigned  bool       `json:"unsigned,omitempty" doc:"is owed a signature"`
+	Signature *Signature `json:"signature,omitempty"`
+	Offer     *Offer     `json:"offer,omitempty" doc:"of the next step, and of one that is owed a signature"`
+}
+
+// Signature is a person's signature over a document.
+type Signature struct {
+	Digest string `json:"digest" doc:"SM3 of the printed paper"`
+	Proof  []byte `json:"proof" doc:"key, signature and what vouches for them"`
+}
+
+// Form is this site's draft of a form.
+type Form struct {
+	Name      Word       `json:"name"`
+	Clause    string     `json:"clause,omitempty"`
+	Fields    []FormItem `json:"fields"`
+	Missing   []string   `json:"missing,omitempty"`
+	Begun     bool       `json:"begun,omitempty" doc:"somebody has written into it"`
+	Digest    string     `json:"digest" doc:"of its text; approvals of another text do not count"`
+	Approvals []Step     `json:"approvals,omitempty"`
+	// Send has an offer for each party that must send the form. After sending, it offers to send a new version.
+	Send []Offer `json:"send,omitempty" doc:"one for each who owes it; once it was sent, for a new version"`
+}
+
+// FormItem is one field of a form.
+type FormItem struct {
+	Name    string    `json:"name"`
+	Value   string    `json:"value"`
+	Source  string    `json:"source,omitempty" doc:"where the program took it from, as the plan says: 资产.单位"`
+	Who     Person    `json:"who,omitzero"`
+	At      time.Time `json:"at,omitzero"`
+	Version int       `json:"version,omitempty"`
+	Merged  bool      `json:"merged,omitempty" doc:"two people wrote at once: it holds both texts"`
+}
+
+// Report is a document as it was sent.
+type Report struct {
+	ID        string        `json:"id" doc:"of its event"`
+	Form      Word          `json:"form"`
+	Version   int           `json:"version"`
+	At        time.Time     `json:"at"`
+	Site      identity.Site `json:"site"`
+	Who       Person        `json:"who"`
+	By        Word          `json:"by,omitzero"`
+	To        []Word        `json:"to,omitempty"`
+	Fields    []FormItem    `json:"fields"`
+	Changed   []string      `json:"changed,omitempty" doc:"fields that differ from the version before"`
+	Approvals []Step        `json:"approvals,omitempty"`
+	Receipts  []Receipt     `json:"receipts,omitempty"`
+	Offer     *Offer        `json:"offer,omitempty" doc:"to sign for it"`
+}
+
+// Receipt records that a site has received a report, or that a person there has signed for it.
+type Receipt struct {
+	Site identity.Site `json:"site"`
+	At   time.Time     `json:"at"`
+	Who  Person        `json:"who,omitzero"`
+}
+
+// Document is a draft, a report or a decision in the form that is printed and signed.
+type Document struct {
+	Report
+	Case     Row
+	Template string // the plan's text for the form, if it has one
+	Draft    bool
+
+	// Path and Vulnerabilities form the annex of an investigation report.
+	Path            []Hop
+	Vulnerabilities []Vulnerability
+}
+
+// Member is a member of a working group.
+type Member struct {
+	Name   string `json:"name"`
+	Duty   string `json:"duty,omitempty"`
+	Office string `json:"office,omitempty"`
+	Phone  string `json:"phone,omitempty"`
+}
+
+// File is evidence attached to a case. Its content stays at the site where it was attached.
+type File struct {
+	Name       string        `json:"name"`
+	SM3        string        `json:"sm3"`
+	Bytes      int64         `json:"bytes"`
+	Text       string        `json:"text,omitempty"`
+	At         time.Time     `json:"at"`
+	Who        Person        `json:"who"`
+	Site       identity.Site `json:"site"`
+	StoredHere bool          `json:"here,omitempty" doc:"it can be fetched from this site"`
+}
+
+// Receiver is a site or unit that a warning or period is addressed to. Each change of colour must be confirmed again.
+type Receiver struct {
+	Site      identity.Site `json:"site"`
+	Unit      Unit          `json:"unit,omitzero" doc:"absent: the site itself"`
+	Delivered time.Time     `json:"delivered,omitzero"`
+	Confirmed time.Time     `json:"confirmed,omitzero"`
+	Who       string        `json:"who,omitempty"`
+	Via       string        `json:"via,omitempty" doc:"absent: on the platform"`
+	Reminded  []time.Time   `json:"reminded,omitempty"`
+	Done      []string      `json:"done,omitempty" doc:"IDs of tasks"`
+}
+
+// Public is a text for the public, which needs its own approval.
+type Public struct {
+	Text     string `json:"text"`
+	Who      Person `json:"who"`
+	Approval *Step  `json:"approval,omitempty"`
+}
+
+// ReportingStats counts an office's or unit's reports by outcome.
+type ReportingStats struct {
+	Site    identity.Site `json:"site"`
+	Who     Word          `json:"who"`
+	OnTime  int           `json:"on_time,omitempty"`
+	Delayed int           `json:"delayed,omitempty" doc:"sent in time, received after it"`
+	Late    int           `json:"late,omitempty" doc:"迟报"`
+	Missing int           `json:"missing,omitempty" doc:"漏报"`
+	// False counts reports that a site above found to be false, and Withheld those that it found were concealed.
+	False    int      `json:"false,omitempty" doc:"谎报"`
+	Withheld int      `json:"withheld,omitempty" doc:"瞒报"`
+	Cases    []string `json:"cases,omitempty" doc:"the newest with a fault"`
+}
+
+// RecordList is a register: a list of records that the plan requires a site to keep.
+type RecordList struct {
+	ID      string   `json:"id"`
+	What    Word     `json:"what"`
+	Fields  []string `json:"fields,omitempty"`
+	Cycle   Word     `json:"cycle,omitzero"`
+	Clause  string   `json:"clause,omitempty"`
+	Count   int      `json:"count"`
+	Clocks  []Clock  `json:"clocks,omitempty" doc:"the open ones"`
+	Records []Record `json:"records,omitempty" doc:"the newest first; only where one register was asked for"`
+	RecordListDetails
+}
+
+// Record is one record of a register.
+type Record struct {
+	ID     string            `json:"id"`
+	At     time.Time         `json:"at"`
+	Who    Person            `json:"who,omitzero"`
+	By     Word              `json:"by,omitzero"`
+	Text   string            `json:"text,omitempty"`
+	Fields map[string]string `json:"fields,omitempty"`
+	Late   bool              `json:"late,omitempty"`
+	RecordDetails
+}
+
+// Vocabulary lists the terms that a plan offers for selection.
+type Vocabulary struct {
+	Plan    PlanName `json:"plan"`
+	Classes []Choice `json:"classes" doc:"each with its sub-classes"`
+	Facts   []Choice `json:"facts"`
+	Levels  []Level  `json:"levels"`
+	Colours []Word   `json:"colours" doc:"from the gravest down"`
+	Roles   []Choice `json:"roles" doc:"kind is the tier"`
+	Events  []Word   `json:"events"`
+	Forms   []Choice `json:"forms" doc:"kind is that of the cases it serves, values are its fields"`
+}
+
+// Choice is a term with its possible values.
+type Choice struct {
+	Name   Word   `json:"name"`
+	Kind   string `json:"kind,omitempty" doc:"of a fact: choice, yes or no, number"`
+	Values []Word `json:"values,omitempty"`
+}

@@ -1,0 +1,242 @@
+package cases
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"fengsui/node/soc/cases/activeplan"
+	"fengsui/node/soc/plan"
+	"fengsui/node/soc/plan/eval"
+)
+
+// Built-in events, which every plan has in addition to its own. Each comment lists the fields and attributes (attrs) of
+// the Entry.
+const (
+	Noted   = "noted"   // Text; also used for a ticket's conversation
+	Decided = "decided" // Text
+	Called  = "called"  // Text; attrs: answered. A call that is not a report
+	// attrs: outcome (false alarm, handed over, withdrawn), reason, receiver. Closes the case
+	Dismissed        = "dismissed"
+	AlertsAdded      = "alerts added"   // Groups
+	HopAdded         = "hop added"      // Text; attrs: source, target
+	MemberJoined     = "member joined"  // attrs: name, duty, office, phone; or register and record
+	MemberLeft       = "member left"    // attrs: name
+	TaskAdded        = "task added"     // Text; attrs: owner, until, needs (an event or another task's ID)
+	TaskDone         = "task done"      // attrs: task
+	TaskReopened     = "task reopened"  // attrs: task
+	FileWithdrawn    = "file withdrawn" // attrs: sm3
+	DocumentApproved = "paper approved" // attrs: form, digest
+	Signed           = "signed"         // attrs: event. Signs an approval afterwards
+	Receipted        = "receipted"      // attrs: event. A person signs for a report
+	Corrected        = "corrected"      // attrs: event, reason, and the corrected values (at, level …)
+	Faulted          = "faulted"        // attrs: finding (false, withheld), reason. Entered by a site above
+	Reminded         = "reminded"       // To; if empty, all who have not confirmed
+	PublicDrafted    = "public drafted" // Text
+	PublicCleared    = "public cleared" // must be entered by a person other than the author
+	Recorded         = "register entry" // Fields; attrs: register, day, month, year, replaces
+
+	UsersWarned = "users warned" // Text, for all people of the incident's unit
+	// attrs: vulnerability. It must pass its own retest before the incident can close
+	VulnerabilityAdded = "vulnerability added"
+	AttackersNamed     = "attackers named" // Text: addresses and networks of an exercise's attacking team
+	Summarised         = "summarised"      // Text: the summary of a period
+)
+
+// Events that the program enters by itself.
+const (
+	opened    = "opened"
+	drafted   = "drafted"
+	fileAdded = "file added"
+	delivered = "delivered"
+	notified  = "notified"
+)
+
+// Events of the plan to which the program gives a meaning.
+const (
+	occurred        = "occurred"
+	discovered      = "discovered"
+	reported        = "reported"
+	verified        = "verified"
+	graded          = "graded"
+	regraded        = "regraded"
+	assessed        = "assessed"
+	reviewed        = "reviewed"
+	approved        = "approved"
+	informed        = "told"
+	filed           = "filed"
+	extended        = "extended"
+	responseStarted = "response started"
+	disposed        = "disposal finished"
+	responseEnded   = "response ended"
+	reviewFinished  = "review finished"
+	noticeSent      = "notice sent"
+	fixed           = "fixed"
+	retestAsked     = "retest asked for"
+	retested        = "retested"
+	closed          = "closed"
+	warningProposed = "warning proposed"
+	warningIssued   = "warning issued"
+	warningRaised   = "warning raised"
+	warningLowered  = "warning lowered"
+	warningCleared  = "warning cleared"
+	confirmed       = "confirmed"
+	verdictAsked    = "verification asked for"
+	released        = "information released"
+)
+
+// builtinEvents holds the Chinese names of the built-in events that users may enter.
+var builtinEvents = map[string]string{
+	Noted: "添加记录", Decided: "决定", Called: "通话",
+	Dismissed: "排除", AlertsAdded: "关联告警", HopAdded: "补充攻击路径", MemberJoined: "加入工作组",
+	MemberLeft: "退出工作组", TaskAdded: "添加任务", TaskDone: "完成任务",
+	TaskReopened: "重开任务", FileWithdrawn: "撤回文件", DocumentApproved: "签批", Signed: "补签",
+	Receipted: "签收", Corrected: "更正", Faulted: "认定",
+	Reminded: "催办", PublicDrafted: "起草公开信息", PublicCleared: "批准公开", Recorded: "登记",
+	UsersWarned: "通知本单位用户", VulnerabilityAdded: "登记漏洞", AttackersNamed: "登记攻击队地址", Summarised: "提交总结",
+}
+
+// builtinTerms holds the Chinese names of the other built-in terms.
+var builtinTerms = map[string]string{
+	opened: "建档", fileAdded: "添加文件", delivered: "送达", notified: "提醒",
+	"false alarm": "误报", "handed over": "已转交", "withdrawn": "已撤回", "false": "谎报", "withheld": "瞒报",
+}
+
+// Reporting channels that the program distinguishes.
+const (
+	byPhone   = "phone"
+	inWriting = "written"
+)
+
+// localize returns a stored name from one of the plan's chapters in both languages.
+func localize(p *plan.Plan, chapter, name string) Word {
+	if zh := p.ChineseName(chapter, name); zh != name {
+		return Word{zh, name}
+	}
+	return Word{cmp.Or(builtinEvents[name], builtinTerms[name], name), name}
+}
+
+// localizeValue is like localize, for the value of an event's attribute.
+func localizeValue(p *plan.Plan, key, value string) Word {
+	if f, ok := p.Fact(key); ok {
+		if f.Kind == plan.FactBool {
+			return Word{map[string]string{"true": "是", "false": "否"}[value], value}
+		}
+		if i := slices.IndexFunc(f.Values, func(w plan.Word) bool { return w.EN == value }); i >= 0 {
+			return Word(f.Values[i])
+		}
+	}
+	return localize(p, key, value)
+}
+
+var spanUnits = map[plan.Unit]string{
+	plan.Minutes:  "分钟",
+	plan.Hours:    "小时",
+	plan.Days:     "天",
+	plan.Workdays: "个工作日",
+	plan.Months:   "个月",
+	plan.Years:    "年",
+}
+
+func localizeSpan(p *plan.Plan, s plan.Span) Word {
+	// A span without a number is a term such as "at once".
+	switch s.N {
+	case 0:
+		return localize(p, "due", s.Word)
+	case 1:
+		return Word{"1 " + spanUnits[s.Unit], strings.TrimSuffix(s.String(), "s")}
+	}
+	return Word{fmt.Sprintf("%d %s", s.N, spanUnits[s.Unit]), s.String()}
+}
+
+// localizeCycle formats a recurring span: 每年 for one year, and 每 6 个月 for six months.
+func localizeCycle(p *plan.Plan, s plan.Span) Word {
+	every := localizeSpan(p, s)
+	if s.N == 1 {
+		return Word{
+			"每" + strings.Replace(spanUnits[s.Unit], "个月", "月", 1),
+			"every " + strings.TrimPrefix(every.EN, "1 "),
+		}
+	}
+	return Word{"每 " + every.ZH, "every " + every.EN}
+}
+
+func levelOf(p *plan.Plan, l plan.Level) Level {
+	if p.LevelKey(l) == "" {
+		return Level{}
+	}
+	return Level{int(l), p.LevelKey(l), Word(p.Levels.Names[l-1].Word)}
+}
+
+func nameOf(edition *activeplan.Edition) PlanName {
+	return PlanName{ID: edition.ID, Name: Word(edition.Name), Version: edition.Version, Digest: edition.Digest}
+}
+
+// advise returns the level that the tables recommend for the facts, with the answers that decide it and the open facts
+// that could raise it.
+func advise(p *plan.Plan, tables []plan.Table, facts map[string]string) Advice {
+	row := eval.Advise(p, tables, facts)
+	if row == nil {
+		return Advice{}
+	}
+	a := Advice{Level: levelOf(p, row.Level), Clause: row.Clause}
+	for _, key := range eval.Unanswered(p, tables, facts, row.Level) {
+		a.Unanswered = append(a.Unanswered, localize(p, "fact", key))
+	}
+	for _, c := range row.If {
+		fact := localize(p, "fact", c.Key)
+		answer := localizeValue(p, c.Key, facts[c.Key])
+		a.Because = append(a.Because, Word{fact.ZH + "：" + answer.ZH, fact.EN + ": " + answer.EN})
+	}
+	return a
+}
+
+func wordsOf(list []plan.Word) []Word {
+	words := []Word{}
+	for _, w := range list {
+		words = append(words, Word(w))
+	}
+	return words
+}
+
+func vocabulary(edition *activeplan.Edition) Vocabulary {
+	v := Vocabulary{
+		Plan:    nameOf(edition),
+		Events:  wordsOf(edition.Events),
+		Classes: []Choice{},
+		Facts:   []Choice{},
+		Colours: []Word{},
+		Forms:   []Choice{},
+	}
+	for _, c := range edition.Classes {
+		family := Word(cmp.Or(c.Group, c.Word))
+		if n := len(v.Classes); n == 0 || v.Classes[n-1].Name != family {
+			v.Classes = append(v.Classes, Choice{Name: family})
+		}
+		last := &v.Classes[len(v.Classes)-1]
+		last.Values = append(last.Values, Word(c.Word))
+	}
+	for _, f := range edition.Facts {
+		v.Facts = append(v.Facts, Choice{Word(f.Word), string(f.Kind), wordsOf(f.Values)})
+	}
+	for i := range edition.Levels.Names {
+		v.Levels = append(v.Levels, levelOf(edition.Plan, plan.Level(i+1)))
+	}
+	for _, c := range edition.Warning.Colours {
+		v.Colours = append(v.Colours, Word(c.Word))
+	}
+	for _, r := range edition.Roles {
+		v.Roles = append(v.Roles, Choice{Name: Word(r.Word), Kind: r.Tier})
+	}
+	for _, f := range edition.Forms {
+		form := Choice{Name: Word(f.Word), Kind: string(kindOf(&f))}
+		for _, field := range f.Fields {
+			form.Values = append(form.Values, Word{field.Name, field.Name})
+		}
+		v.Forms = append(v.Forms, form)
+	}
+	return v
+}
+
+func oneOf[T comparable](v T, list ...T) bool { return slices.Contains(list, v) }

@@ -1,0 +1,178 @@
+package plan
+
+import (
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Device actions, and the addresses to which they apply.
+const (
+	Block   = "block"
+	Isolate = "isolate"
+
+	Attacker = "source"
+	Target   = "target"
+)
+
+// MaxActDuration is the longest that an action lasts. Permanent blocks belong in a block list.
+const MaxActDuration = 90 * 24 * time.Hour
+
+// Values of Act.Logs. If it is empty, only an action on one of the site's own addresses waits for confirmation.
+const (
+	TrustLogs   = "trust"
+	ConfirmLogs = "confirm"
+)
+
+// Act is a response action that devices carry out. It is triggered by an alert, by a completed step, or manually.
+type Act struct {
+	ID     string
+	Alert  *Alerts
+	ByHand bool // the rule limits manual requests
+	// Do is Block or Isolate.
+	Do string
+	// Whom selects the address: Attacker or Target.
+	Whom string
+	// For is how long the action lasts.
+	For     time.Duration
+	Until   int      // number of the later step that ends it
+	On      []string // devices; empty means all capable ones
+	Approve []Word   // roles, in this order
+	Most    int      // maximum number of addresses per hour
+	Inside  bool     // also block the site's own addresses
+	Logs    string   // whether an alert from logs needs confirmation if Approve is empty
+	Dry     bool
+	Source
+}
+
+// AppliesTo reports whether the action applies to the named device.
+func (a *Act) AppliesTo(device string) bool { return emptyOrContains(a.On, device) }
+
+// Alerts selects the alerts that trigger an action.
+type Alerts struct {
+	Level                        int // this level or a more severe one
+	Count                        int
+	Detectors, Rules, Categories []string
+}
+
+// RuleAlertOnly is the rule of alerts on an indicator that only one other site has reported. They never trigger an
+// automatic action.
+const RuleAlertOnly = "intel-unconfirmed"
+
+// Matches reports whether an alert group with these properties triggers the action.
+func (a *Alerts) Matches(level int, count uint64, detector, rule, category string) bool {
+	return rule != RuleAlertOnly && level <= a.Level && count >= uint64(a.Count) &&
+		emptyOrContains(a.Detectors, detector) && emptyOrContains(a.Rules, rule) &&
+		emptyOrContains(a.Categories, category)
+}
+
+func emptyOrContains(list []string, value string) bool {
+	return len(list) == 0 || slices.Contains(list, value)
+}
+
+func (r *reader) responseRules(n *node) {
+	for _, rule := range expandRows(n) {
+		var a Act
+		r.act(rule, &a, append(r.source(rule, &a.Source), []handler{
+			{"id", func(n *node) { a.ID = r.text(n) }},
+			{"alert", func(n *node) { a.Alert = r.alerts(n) }},
+			{"by_hand", func(n *node) { a.ByHand = r.boolean(n) }},
+			{"logs", func(n *node) { a.Logs = r.choice(n, Word{"信任", TrustLogs}, Word{"确认", ConfirmLogs}) }},
+		}...))
+		// A rule needs an ID, and exactly one of by_hand and alert.
+		if a.ID == "" || a.ByHand == (a.Alert != nil) {
+			r.addProblem(rule, "a rule of linkage wants its id, and either alert or by_hand")
+		}
+		if a.Logs != "" && a.Alert == nil {
+			r.addProblem(rule, "logs belongs to a rule with alert")
+		}
+		r.plan.Linkage = append(r.plan.Linkage, a)
+	}
+}
+
+// stepAct reads the response action of a procedure step.
+func (r *reader) stepAct(n *node, p *Procedure, number int) *Act {
+	a := &Act{ID: p.ID + "/" + strconv.Itoa(number), Source: Source{Clause: StepClause(p.Clause, number), at: n}}
+	r.act(n, a,
+		[]handler{{"until", func(n *node) { a.Until = r.intBetween(n, number+1, len(p.at.get("steps").items())) }}})
+	return a
+}
+
+// act reads the keys that all actions share into a. more holds the handlers for the caller's own keys.
+func (r *reader) act(rule *node, a *Act, more []handler) {
+	// By default, an action applies to at most 30 addresses per hour.
+	a.Most = 30
+	r.readMap(rule, "an act", append(more, []handler{
+		{"do", func(n *node) {
+			a.Do = r.choice(n, Word{"封禁", Block}, Word{"隔离", Isolate})
+			a.Whom = map[string]string{Block: Attacker, Isolate: Target}[a.Do]
+		}},
+		{"whom", func(n *node) { a.Whom = r.choice(n, Word{"来源", Attacker}, Word{"目标", Target}) }},
+		{"for", func(n *node) { a.For = r.duration(n) }},
+		{"on", func(n *node) { a.On = r.texts(n) }},
+		{"approve", func(n *node) {
+			for _, name := range r.roleList(n) {
+				a.Approve = append(a.Approve, Word{r.plan.ChineseName(chapterRole, name), name})
+			}
+		}},
+		{"most", func(n *node) { a.Most = r.intBetween(n, 1, 1000) }},
+		{"inside", func(n *node) { a.Inside = r.boolean(n) }},
+		{"dry", func(n *node) { a.Dry = r.boolean(n) }},
+	}...))
+	r.requireKeys(rule, "an act", "do", "for")
+}
+
+func (r *reader) alerts(n *node) *Alerts {
+	a := &Alerts{}
+	r.readMap(n, "alert", []handler{
+		{"level", func(n *node) { a.Level = r.intBetween(n, 1, 4) }},
+		{"count", func(n *node) { a.Count = r.intBetween(n, 1, 1_000_000) }},
+		{"detector", func(n *node) { a.Detectors = r.texts(n) }},
+		{"rule", func(n *node) { a.Rules = r.texts(n) }},
+		{"category", func(n *node) { a.Categories = r.texts(n) }},
+	})
+	r.requireKeys(n, "alert", "level")
+	return a
+}
+
+// choice reads one of words, written in Chinese or English, and returns its English name.
+func (r *reader) choice(n *node, words ...Word) string {
+	var names []string
+	for _, w := range words {
+		if n.text == w.ZH || n.text == w.EN {
+			return w.EN
+		}
+		names = append(names, w.ZH+" ("+w.EN+")")
+	}
+	r.addProblem(n, "write %s", strings.Join(names, " or "))
+	return ""
+}
+
+func (r *reader) intBetween(n *node, low, high int) int {
+	v, err := strconv.Atoi(n.text)
+	if err != nil || v < low || v > high {
+		r.addProblem(n, "a number from %d to %d is wanted here", low, high)
+	}
+	return v
+}
+
+var durationPattern = regexp.MustCompile(`^([1-9]\d{0,3}) ?(秒|分钟|小时|天)$`)
+
+// duration reads a fixed duration, which does not depend on the calendar.
+func (r *reader) duration(n *node) (d time.Duration) {
+	if m := durationPattern.FindStringSubmatch(n.text); m != nil {
+		count, _ := strconv.Atoi(m[1]) // four digits
+		d = time.Duration(count) * map[string]time.Duration{
+			"秒":  time.Second,
+			"分钟": time.Minute,
+			"小时": time.Hour,
+			"天":  24 * time.Hour,
+		}[m[2]]
+	}
+	if d == 0 || d > MaxActDuration {
+		r.addProblem(n, "%q is no time for an act; write 30秒, 20分钟, 24小时, or up to 90天", n.text)
+	}
+	return d
+}

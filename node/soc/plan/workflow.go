@@ -1,0 +1,303 @@
+package plan
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// gates reads the preconditions on events.
+func (r *reader) gates(n *node) {
+	for _, rule := range expandRows(n) {
+		var g Gate
+		r.readMap(rule, "a gate", append(r.source(rule, &g.Source), []handler{
+			{"id", func(*node) {}},
+			{"for", func(n *node) { g.For = r.patterns(n) }},
+			{"after", func(n *node) { g.After = r.patterns(n) }},
+			{"since", func(n *node) { g.Since = r.patterns(n) }},
+			{"levels", func(n *node) { g.Levels = r.levelList(n) }},
+			{"needs", func(n *node) { g.Needs = r.needs(n) }},
+			{"needs_any", func(n *node) {
+				for _, i := range n.items() {
+					g.NeedsAny = append(g.NeedsAny, r.needs(i))
+				}
+			}},
+			{"by", func(n *node) { g.By = r.roleList(n) }},
+			{"reason", func(n *node) { g.Reason = r.boolean(n) }},
+			{"say", func(n *node) { g.Say = r.word("say", n) }},
+		}...))
+		// A gate needs the events that it applies to, and at least one requirement.
+		if g.For == nil || g.Needs == nil && g.NeedsAny == nil && g.By == nil && !g.Reason {
+			r.addProblem(rule, "a gate wants for, and what it waits for: needs, needs_any, by or reason")
+		}
+		r.plan.Gates = append(r.plan.Gates, g)
+	}
+}
+
+// needs reads a list of events that must have happened and facts that must be true. Names are unique, so the plan's
+// author need not mark which is which.
+func (r *reader) needs(n *node) []Need {
+	var all []Need
+	for _, i := range n.items() {
+		if f, ok := r.plan.Fact(i.text); ok && i.isScalar {
+			if f.Kind != FactBool {
+				r.addProblem(i, "%s is not answered by yes or no", f.ZH)
+			}
+			all = append(all, Need{Fact: f.EN, Word: f.Word})
+			continue
+		}
+		for _, p := range r.patterns(i) {
+			all = append(all, Need{Event: &p, Word: Word{r.plan.ChineseName(chapterEvent, p.Event), p.Event}})
+		}
+	}
+	return all
+}
+
+// flow reads the states of the case workflow.
+func (r *reader) flow(n *node) {
+	for _, i := range n.items() {
+		var s State
+		r.readMap(i, "a state", []handler{
+			{"after", func(n *node) { s.After = r.patterns(n) }},
+			{"state", func(n *node) { s.State = r.word("state", n) }},
+			{"next", func(n *node) { s.Next = r.word("next", n) }},
+		})
+		r.plan.Flow = append(r.plan.Flow, s)
+	}
+}
+
+// chainSteps reads the steps of an approval chain, each an event and a role.
+func (r *reader) chainSteps(n *node) []ApprovalStep {
+	var all []ApprovalStep
+	for _, i := range n.items() {
+		for _, m := range i.keys {
+			event := r.event(m.key)
+			for _, who := range r.roleList(m.value) {
+				all = append(all, ApprovalStep{Word{r.plan.ChineseName(chapterEvent, event), event}, who})
+			}
+		}
+	}
+	return all
+}
+
+// chains reads the approval chains.
+func (r *reader) chains(n *node) {
+	for _, rule := range expandRows(n) {
+		var c Chain
+		r.readMap(rule, "a chain", append(r.source(rule, &c.Source), []handler{
+			{"id", func(*node) {}},
+			{"subject", func(n *node) { c.Subject = r.word("subject", n) }},
+			{"levels", func(n *node) { c.Levels = r.levelList(n) }},
+			{"if", func(n *node) { c.If = r.conds(n) }},
+			{"steps", func(n *node) { c.Steps = r.chainSteps(n) }},
+			{"then", func(n *node) { c.Then = r.chainSteps(n) }},
+		}...))
+		r.requireKeys(rule, "a chain", "subject", "steps")
+		// a subject such as 启动响应 is also the event that the chain allows
+		c.Event = r.plan.words[chapterEvent][c.Subject.ZH]
+		r.plan.Chains = append(r.plan.Chains, c)
+	}
+}
+
+func (r *reader) warning(n *node) {
+	w := &r.plan.Warning
+	colours := func(n *node) []Level {
+		var all []Level
+		for _, i := range n.items() {
+			c, ok := r.plan.Colour(r.text(i))
+			if !ok {
+				r.addProblem(i, "%s is no colour of this plan", i.text)
+			}
+			all = append(all, c.Level)
+		}
+		return all
+	}
+	r.readMap(n, "warning", []handler{
+		{"colours", func(n *node) {
+			for _, m := range n.keys {
+				w.Colours = append(w.Colours, Colour{r.word("colour", m.key), r.level(m.value)})
+			}
+		}},
+		{"tables", func(n *node) { w.Tables = r.tables(n, r.level) }},
+		{"confirm", func(n *node) {
+			if t := n.get("remind"); t != nil {
+				w.Remind = r.span(t)
+			}
+		}},
+		{"chains", func(n *node) {
+			for _, rule := range expandRows(n) {
+				var c Chain
+				r.readMap(rule, "a chain of warnings", append(r.source(rule, &c.Source), []handler{
+					{"colours", func(n *node) { c.Levels = colours(n) }},
+					{"if", func(n *node) { c.If = r.conds(n) }},
+					{"steps", func(n *node) { c.Steps = r.chainSteps(n) }},
+				}...))
+				w.Chains = append(w.Chains, c)
+			}
+		}},
+	})
+}
+
+// Colour looks up a warning colour by its Chinese or English name.
+func (p *Plan) Colour(name string) (Colour, bool) {
+	for _, c := range p.Warning.Colours {
+		if c.ZH == name || c.EN == name {
+			return c, true
+		}
+	}
+	return Colour{}, false
+}
+
+func (r *reader) tasks(n *node) {
+	for _, rule := range expandRows(n) {
+		var t Task
+		r.readMap(rule, "a task", append(r.source(rule, &t.Source), []handler{
+			{"id", func(*node) {}},
+			{"after", func(n *node) { t.After = r.patterns(n) }},
+			{"until", func(n *node) { t.Until = r.patterns(n) }},
+			{"during", func(n *node) { t.During = r.word(chapterMode, n).EN }},
+			{"levels", func(n *node) { t.Levels = r.levelList(n) }},
+			{"do", func(n *node) { t.Do = r.words("task", n) }},
+		}...))
+		if t.After == nil && t.During == "" || t.Do == nil {
+			r.addProblem(rule, "a task wants after or during, and do")
+		}
+		r.plan.Tasks = append(r.plan.Tasks, t)
+	}
+}
+
+func (r *reader) procedures(n *node) {
+	for _, rule := range n.items() {
+		var p Procedure
+		r.readMap(rule, "a procedure", append(r.source(rule, &p.Source), []handler{
+			{"id", func(n *node) { p.ID = r.text(n) }},
+			{"name", func(n *node) { p.Name = r.word("procedure", n) }},
+			{"if", func(n *node) { p.If = r.conds(n) }},
+			{"order", func(n *node) {
+				p.Numbered = n.text == "numbered"
+				if !p.Numbered {
+					r.addProblem(n, "the order is numbered, or not given")
+				}
+			}},
+			{"steps", func(n *node) {
+				for i, s := range n.items() {
+					p.Steps = append(p.Steps, r.step(s, &p, i+1))
+				}
+			}},
+			{"clocks", func(n *node) {
+				for _, c := range r.clocks(n) {
+					c.Procedure = p.ID
+					r.plan.Clocks = append(r.plan.Clocks, c)
+				}
+			}},
+		}...))
+		r.requireKeys(rule, "a procedure", "id", "if", "steps")
+		r.plan.Procedures = append(r.plan.Procedures, p)
+	}
+}
+
+// step reads one step of a procedure. Its preconditions become an ordinary gate.
+func (r *reader) step(n *node, p *Procedure, number int) Step {
+	var s Step
+	if n.isScalar {
+		s.Do = r.word("step", n)
+		return s
+	}
+	g := Gate{
+		Procedure: p.ID,
+		Step:      number,
+		For:       []Pattern{{StepDone, []Cond{{Key: "step", In: []string{strconv.Itoa(number)}}}}},
+	}
+	g.Clause = StepClause(p.Clause, number)
+	r.readMap(n, "a step", []handler{
+		{"do", func(n *node) { s.Do = r.word("step", n) }},
+		{"for", func(n *node) { g.For = append(g.For, r.patterns(n)...) }},
+		{"act", func(n *node) { s.Act = r.stepAct(n, p, number) }},
+		{"may", func(n *node) { s.May = r.boolean(n) }},
+		{"by", func(n *node) { s.By = r.roleList(n) }},
+		{"needs", func(n *node) { g.Needs = r.needs(n) }},
+		{"say", func(n *node) { g.Say = r.word("say", n) }},
+	})
+	if g.Needs != nil {
+		r.plan.Gates = append(r.plan.Gates, g)
+	}
+	return s
+}
+
+// StepClause returns the citation for a step of a procedure, such as J2-5.1 (6).
+func StepClause(clause string, number int) string {
+	return strings.TrimSpace(clause + " (" + strconv.Itoa(number) + ")")
+}
+
+// StepDone is the built-in event 步骤完成.
+const StepDone = "step done"
+
+func (r *reader) forms(n *node) {
+	for _, m := range n.keys {
+		f := Form{Word: r.word(chapterForm, m.key)}
+		r.readMap(m.value, "a form", append(r.source(m.value, &f.Source), []handler{
+			{"for", func(n *node) { f.For = r.patterns(n) }},
+			{"fields", func(n *node) {
+				for _, field := range n.keys {
+					f.Fields = append(f.Fields, FormItem{field.key.text, r.text(field.value)})
+				}
+			}},
+			{"approve", func(n *node) { f.Approve = r.approvals(n) }},
+		}...))
+		r.requireKeys(m.value, "a form", "for", "fields")
+		r.plan.Forms = append(r.plan.Forms, f)
+	}
+}
+
+// approvals reads the approval steps of a form. The first step may name the drafter, which needs no role and no
+// signature.
+func (r *reader) approvals(n *node) []ApprovalStep {
+	var all []ApprovalStep
+	for i, item := range n.items() {
+		for _, m := range item.keys {
+			if _, ok := r.plan.Role(m.value.text); !ok && i == 0 {
+				continue
+			}
+			for _, who := range r.roleList(m.value) {
+				all = append(all, ApprovalStep{r.word("approval", m.key), who})
+			}
+		}
+	}
+	return all
+}
+
+// registers reads the lists of records that a site must keep, with their deadlines.
+func (r *reader) registers(n *node) {
+	for _, rule := range expandRows(n) {
+		var register RecordList
+		r.readMap(rule, "a register", append(r.source(rule, &register.Source), []handler{
+			{"id", func(n *node) { register.ID = r.text(n) }},
+			{"what", func(n *node) { register.What = r.word(chapterClock, n) }},
+			{"done", func(n *node) { register.Done = r.patterns(n) }},
+			{"from", func(n *node) { register.From = r.roleList(n) }},
+			{"to", func(n *node) { register.To = r.roleList(n) }},
+			{"every", func(n *node) { register.Every = r.span(n) }},
+			{"each", func(n *node) {
+				register.Each = map[string]Period{"日": EachDay, "月": EachMonth, "年": EachYear}[r.text(n)]
+				if register.Each == "" {
+					r.addProblem(n, "a register is due each 日, 月 or 年")
+				}
+			}},
+			{"before", func(n *node) { register.Before = r.text(n) }},
+			{"during", func(n *node) { register.During = r.word(chapterMode, n).EN }},
+			{"fields", func(n *node) { register.Fields = r.texts(n) }},
+			{"expires", func(n *node) { register.Expires = r.text(n) }},
+			{"lasts", func(n *node) { register.Lasts = r.span(n) }},
+			{"settled", func(n *node) { register.Settled = r.text(n) }},
+			{"rules", func(*node) {}}, // read below, also when absent
+		}...))
+		r.requireKeys(rule, "a register", "id", "what")
+		for _, name := range []string{register.Expires, register.Settled} {
+			if name != "" && !slices.Contains(register.Fields, name) {
+				r.addProblem(rule, "%s is none of the register's fields", name)
+			}
+		}
+		r.recordRules(rule, &register)
+		r.plan.Registers = append(r.plan.Registers, register)
+	}
+}

@@ -1,0 +1,265 @@
+package report
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"fengsui/cascade/acts"
+	"fengsui/gmcrypto/identity"
+)
+
+// Topics in the log of acts, which is the log that sites exchange along the tree. An entry (an act) is filed under a
+// topic, a home site and a key. Here the key is a report's ID. An edition is an issued report as it is sent to other
+// sites.
+const (
+	// The home of an edition is the issuing site. Each act's body holds one byte for the part number, one for the
+	// number of parts, and then that part of the packed report.
+	topicEdition = acts.Down + "report"
+	topicReceipt = "report.read" // its home is the site that read the report
+)
+
+const (
+	partBytes = 16 << 10
+	partsMax  = 64
+	// editionTTL is how long an edition stays in the log. The issuing site keeps the report in its table permanently.
+	editionTTL = 3 * 365 * 24 * time.Hour
+)
+
+func editionOf(id string) acts.Case {
+	site, _, _ := strings.Cut(id, "-")
+	return acts.Case{Topic: topicEdition, Home: identity.Site(site), Key: id}
+}
+
+// isSent reports whether an issued report is in the log of acts, or is so old that its edition has expired.
+func (svc *Service) isSent(w *workflow) bool {
+	held, _ := svc.ActLog.Holds(editionOf(w.ID)) // if the ledger is unreadable, sending reports the error
+	return held || time.Since(w.Steps[0].At) > editionTTL
+}
+
+func (svc *Service) send(ctx context.Context, who Caller, id string) error {
+	r, err := svc.loadOwn(id)
+	if err == nil {
+		err = svc.postEdition(ctx, r)
+	}
+	if err != nil {
+		return fmt.Errorf("%s is issued but was not sent: send it again: %w", id, err)
+	}
+	svc.OnIssued(ctx, who, r.Workflow.Head)
+	return nil
+}
+
+func (svc *Service) postEdition(ctx context.Context, r *report) error {
+	packed, err := pack(r)
+	if err != nil {
+		return err
+	}
+	parts := slices.Collect(slices.Chunk(packed, partBytes))
+	if len(parts) > partsMax {
+		return fmt.Errorf("it has %d bytes, over the transfer limit", len(packed))
+	}
+	var drafts []acts.Draft
+	for i, part := range parts {
+		drafts = append(drafts, acts.Draft{
+			Case: editionOf(r.Workflow.ID),
+			Body: append([]byte{byte(i), byte(len(parts))}, part...),
+		})
+	}
+	return svc.appendActs(ctx, Send, drafts)
+}
+
+func (svc *Service) appendActs(ctx context.Context, action string, drafts []acts.Draft) error {
+	if _, err := svc.ActLog.Append(ctx, action, drafts...); err != nil {
+		return err
+	}
+	if err := svc.releaseExpiredEditions(ctx); err != nil {
+		svc.ActLog.Logger.Warn("old reports stay in the ledger until the next one is sent or read", "error", err)
+	}
+	// Wait until this node has applied the new acts.
+	svc.WaitApplied(ctx)
+	return nil
+}
+
+// releaseExpiredEditions removes a batch of editions that are older than editionTTL.
+func (svc *Service) releaseExpiredEditions(ctx context.Context) error {
+	const batchSize = 1000
+	var old []acts.Act
+	_, err := svc.ActLog.Follow(0, func(topic string) bool { return topic == topicEdition && len(old) < batchSize },
+		func(a acts.Act) {
+			a.Body = nil
+			if svc.Clock.Age(a.At) > editionTTL {
+				old = append(old, a)
+			}
+		})
+	if err != nil || old == nil {
+		return err
+	}
+	return svc.ActLog.Release(ctx, old)
+}
+
+// errForged is treated like a missing report, but is also logged.
+var errForged = fmt.Errorf("%w: the content received under its name is not trusted", ErrUnknown)
+
+// loadReceived returns another site's report, once all its parts have arrived.
+func (svc *Service) loadReceived(id string) (*report, error) {
+	edition := editionOf(id)
+	found, err := svc.ActLog.Read(edition)
+	if err != nil {
+		return nil, err
+	}
+	var parts [partsMax][]byte
+	count := 0
+	for _, a := range slices.Backward(found[0]) { // the earliest act for each part wins
+		// Accept only acts from the issuing site with a valid header: Body[0] is the part number, and Body[1] the
+		// number of parts.
+		if a.Origin == edition.Home && len(a.Body) > 2 && a.Body[0] < a.Body[1] && a.Body[1] <= partsMax {
+			parts[a.Body[0]] = a.Body[2:]
+			count = int(a.Body[1])
+		}
+	}
+	if edition.Home == svc.Site || count == 0 ||
+		slices.ContainsFunc(parts[:count], func(p []byte) bool { return p == nil }) {
+		return nil, ErrUnknown
+	}
+	r := &report{}
+	if err = unpack(slices.Concat(parts[:count]...), r); err == nil {
+		err = r.verify(id, svc.Trust)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", errForged, err)
+	}
+	return r, nil
+}
+
+// inbox caches the verified reports of other sites, with only the fields that a list needs.
+type inbox struct {
+	sync.Mutex
+	logPosition uint64
+	reports     map[string]workflow
+}
+
+func (svc *Service) listReceived() (list []workflow, err error) {
+	in := &svc.inbox
+	changed := map[string]bool{}
+	in.Lock()
+	defer in.Unlock()
+	after, err := svc.ActLog.Changes(in.logPosition, func(c acts.Case, _ identity.Site) {
+		if c.Topic == topicEdition {
+			changed[c.Key] = true
+		}
+	})
+	if err != nil {
+		return nil, err
+	}
+	if in.reports == nil {
+		in.reports = map[string]workflow{}
+	}
+	for id := range changed {
+		switch r, err := svc.loadReceived(id); {
+		case err == nil:
+			in.reports[id] = workflow{
+				Head:      r.Workflow.Head,
+				Receivers: svc.relevantReceivers(&r.Workflow),
+				Steps:     []Step{{At: r.Workflow.lastStep().At}},
+			}
+		case errors.Is(err, errForged):
+			svc.ActLog.Logger.Warn("a report of another site is not shown", "report", id, "error", err)
+		case !errors.Is(err, ErrUnknown):
+			return nil, err
+		}
+	}
+	in.logPosition = after
+	for id, w := range in.reports {
+		// Forget a report whose edition has left the log.
+		if held, err := svc.ActLog.Holds(editionOf(id)); held || err != nil {
+			list = append(list, w)
+		} else {
+			delete(in.reports, id)
+		}
+	}
+	return list, nil
+}
+
+// relevantReceivers returns the receivers whose receipts concern this site: all receivers of its own report, and only
+// itself for another site's.
+func (svc *Service) relevantReceivers(w *workflow) (list []Receiver) {
+	for _, r := range w.Receivers {
+		if w.Site == svc.Site || r.Site == svc.Site && r.Unit == "" && list == nil {
+			list = append(list, Receiver{Site: r.Site, Unit: r.Unit, Name: r.Name})
+		}
+	}
+	return list
+}
+
+type receipt struct {
+	Unit string `json:"unit,omitempty"`
+	Who  string `json:"who"`
+}
+
+// receivers returns the receivers that the caller may see, each with its first receipt. No site can give a receipt in
+// another site's name.
+func (svc *Service) receivers(who Caller, w *workflow) ([]Receiver, error) {
+	list := slices.DeleteFunc(svc.relevantReceivers(w), func(r Receiver) bool {
+		return !who.Staff && !svc.speaksFor(who, r)
+	})
+	var receiptCases []acts.Case
+	waiting := map[[2]string]*Receiver{}
+	for i, r := range list {
+		receiptCases = append(receiptCases, acts.Case{Topic: topicReceipt, Home: r.Site, Key: w.ID})
+		waiting[[2]string{r.Site.String(), r.Unit}] = &list[i]
+	}
+	found, err := svc.ActLog.Read(slices.Compact(receiptCases)...)
+	for _, a := range slices.Concat(found...) {
+		var rec receipt
+		if json.Unmarshal(a.Body, &rec) != nil {
+			continue
+		}
+		if r := waiting[[2]string{a.Origin.String(), rec.Unit}]; r != nil && r.Read.IsZero() {
+			r.Read = a.At
+			r.Who = rec.Who
+		}
+	}
+	return list, err
+}
+
+// speaksFor reports whether the caller may acknowledge a report for r. Staff do so for the site, and a unit's users for
+// their unit.
+func (svc *Service) speaksFor(who Caller, r Receiver) bool {
+	return r.Site == svc.Site && (r.Unit == "" && who.Staff || r.Unit != "" && slices.Contains(who.Units, r.Unit))
+}
+
+func (svc *Service) owedReceipts(who Caller, receivers []Receiver) (list []Receiver) {
+	for _, r := range receivers {
+		if r.Read.IsZero() && svc.speaksFor(who, r) {
+			list = append(list, r)
+		}
+	}
+	return list
+}
+
+func (svc *Service) acknowledge(ctx context.Context, who Caller, w *workflow) error {
+	receivers, err := svc.receivers(who, w)
+	if err != nil {
+		return err
+	}
+	var drafts []acts.Draft
+	for _, r := range svc.owedReceipts(who, receivers) {
+		body, err := json.Marshal(receipt{r.Unit, cmp.Or(who.FullName, who.Name)})
+		if err != nil {
+			return fmt.Errorf("write a receipt: %w", err)
+		}
+		drafts = append(drafts, acts.Draft{
+			Case: acts.Case{Topic: topicReceipt, Home: svc.Site, Key: w.ID},
+			Body: body,
+			// Append even if other receipts have been added in the meantime.
+			Unjudged: true,
+		})
+	}
+	return svc.appendActs(ctx, Read, drafts)
+}

@@ -1,0 +1,89 @@
+package report
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"fengsui/node/soc/duty"
+	"fengsui/node/soc/notify"
+)
+
+const (
+	pollInterval = time.Minute
+	// notifications are sent this long after a report's last step; a report that arrives later only appears in the list
+	// as unread
+	notifyWindow = 7 * 24 * time.Hour
+)
+
+// Run notifies users of the reports that wait for them, while this node is the leader, until ctx ends. send must
+// deduplicate messages by their key.
+func (svc *Service) Run(
+	ctx context.Context, isLeader func() bool, send func(context.Context, ...notify.Message) error,
+) error {
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-time.After(pollInterval):
+		}
+		if !isLeader() {
+			continue
+		}
+		list, err := svc.pendingNotifications()
+		if len(list) > 0 {
+			err = errors.Join(err, send(ctx, list...))
+		}
+		if err != nil && ctx.Err() == nil {
+			svc.ActLog.Logger.Warn("report notifications are delayed", "error", err)
+		}
+	}
+}
+
+func (svc *Service) pendingNotifications() (list []notify.Message, _ error) {
+	own, err := svc.listOwn()
+	others, errReceived := svc.listReceived()
+	officer := notify.Address{Post: duty.Officer}
+	leader := notify.Address{Post: duty.Leader}
+	for _, w := range append(own, others...) {
+		last := w.lastStep()
+		if time.Since(last.At).Abs() > notifyWindow {
+			continue
+		}
+		m := notify.Message{
+			Key:  fmt.Sprint("report/", w.ID, "/", w.State, "/", last.At.Unix()),
+			Kind: "report",
+			Body: notify.Text(w.Title),
+			Link: "/reports/" + w.ID,
+		}
+		switch {
+		case w.State == Issued:
+			m.Title = notify.Text{ZH: w.Issuer + "发来报告，阅后回执", EN: "A report of " + w.Issuer + " asks for your receipt"}
+			for _, r := range w.Receivers {
+				if r.Unit != "" {
+					m.To = append(m.To, notify.Address{Unit: r.Unit})
+				} else if r.Site == svc.Site {
+					m.To = append(m.To, officer)
+				}
+			}
+		case w.State != Draft:
+			m.Title = notify.Text{ZH: "报告等待审签", EN: "A report waits for a signature"}
+			m.To = []notify.Address{leader}
+		case last.Action == Return:
+			m.Title = notify.Text{ZH: "报告被退回", EN: "A report was returned"}
+			m.To = []notify.Address{officer}
+		}
+		if m.To != nil {
+			list = append(list, m)
+		}
+	}
+	return list, errors.Join(err, errReceived)
+}
+
+func (w *workflow) lastStep() Step {
+	if len(w.Steps) == 0 {
+		return w.Returned
+	}
+	return w.Steps[len(w.Steps)-1]
+}

@@ -1,0 +1,237 @@
+// Package stats counts a period's alerts, vulnerabilities, tickets, incidents and warnings, by region and unit.
+//
+// It keeps no counters of its own. Alerts are counted with the same queries to the tree that a user runs in the search,
+// and cases by iterating over their list. Each number can therefore be drilled down, and the result names the sites
+// that did not answer. Drills and dismissed cases do not count. Package report writes the text about the numbers.
+//
+// A Counter is safe for concurrent use.
+package stats
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"time"
+
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/soc/cases"
+)
+
+// Measures. The names are stored and must never change.
+const (
+	Alerts          = "alerts"
+	High            = "high"       // alerts that are high or critical
+	Vulnerabilities = "weaknesses" // tickets that come from a vulnerability
+	Unfixed         = "unfixed"    // vulnerability tickets that are still open
+	Tickets         = "tickets"
+	Closed          = "closed"
+	Late            = "late" // tickets that missed a deadline
+	Incidents       = "incidents"
+	Major           = "major"  // incidents of the two most severe levels
+	Faulty          = "faulty" // incidents with a report that was late, missing, false or withheld
+	Warnings        = "warnings"
+)
+
+// Measures that reports do not print. Incidents also count as level1 (the most severe) to level4, or as Ungraded.
+const (
+	Ungraded    = "ungraded"
+	Findings    = "findings"     // vulnerabilities that are open or ticketed now, whenever they were found
+	Fixed       = "fixed"        // vulnerabilities that are fixed now
+	Groups      = "groups"       // alert groups
+	Unassigned  = "unassigned"   // alert groups without an assignee
+	Taken       = "taken"        // alert groups that a user has acted on
+	TakeSeconds = "take_seconds" // total waiting time of the taken groups
+)
+
+func levelOf(r *cases.Row) string {
+	if r.Level.Rank < 1 || r.Level.Rank > 4 {
+		return Ungraded
+	}
+	return "level" + strconv.Itoa(r.Level.Rank)
+}
+
+// Measures lists the measures that a report prints.
+func Measures() []string {
+	return []string{Alerts, High, Vulnerabilities, Unfixed, Tickets, Closed, Late, Incidents, Major, Faulty, Warnings}
+}
+
+// measuresOf returns the measures that a case counts towards.
+func measuresOf(r *cases.Row) (list []string) {
+	// Drills do not count, and neither do dismissed cases, which are those with an Outcome.
+	if r.Drill || r.Outcome != "" {
+		return nil
+	}
+	ticket := r.Kind == cases.KindTicket
+	incident := r.Kind == cases.KindIncident
+	open := r.Closed.IsZero()
+	count := func(measure string, applies bool) {
+		if applies {
+			list = append(list, measure)
+		}
+	}
+	count(Tickets, ticket)
+	count(Closed, ticket && !open)
+	count(Late, ticket && r.Late > 0)
+	count(Vulnerabilities, ticket && r.Source == "weakness")
+	count(Unfixed, ticket && r.Source == "weakness" && open)
+	count(Incidents, incident)
+	count(levelOf(r), incident)
+	count(Major, incident && (r.Level.Rank == 1 || r.Level.Rank == 2))
+	// ReportingStats counts the reports about the incident that were late, missing, false or withheld.
+	count(Faulty,
+		incident &&
+			slices.ContainsFunc(r.ReportingStats, func(c cases.ReportingStats) bool {
+				return c.Late+c.Missing+c.False+c.Withheld > 0
+			}))
+	count(Warnings, r.Kind == cases.KindWarning && !r.Answered.IsZero())
+	return list
+}
+
+// Counts holds numbers by measure. An absent measure is 0.
+type Counts map[string]int64
+
+// Summary holds the statistics of a period. Cases belong to the period in which they were opened, and count with their
+// state at the time of counting.
+type Summary struct {
+	Scope  string    `json:"scope,omitempty" doc:"as asked; absent: this site and all below it"`
+	Period Period    `json:"period"`
+	Until  time.Time `json:"until" doc:"the end of the period, or of what had passed of it"`
+	Total  Counts    `json:"total"`
+	// PreviousAlerts counts the alerts in an equally long part of the previous period. It is 0 if they have expired.
+	PreviousAlerts int64   `json:"before" doc:"alerts in as much of the period before; 0 where they have expired"`
+	Regions        []Row   `json:"regions"`
+	Units          []Row   `json:"units,omitempty" doc:"the most open weaknesses first; a last one without a name has the rest"`
+	Days           []Value `json:"days,omitempty" doc:"high and critical alerts"`
+	Kinds          []Value `json:"kinds,omitempty" doc:"the most frequent categories of alerts"`
+	Incidents      []Item  `json:"incidents,omitempty" doc:"the gravest first; at most 500"`
+	Pending        []Item  `json:"pending,omitempty" doc:"open tickets, late ones first; at most 500"`
+	Detect         Mean    `json:"detect" doc:"from the occurrence of an incident to its case"`
+	Respond        Mean    `json:"respond" doc:"from the opening of an incident or ticket to its first answer"`
+	// Close is the mean time from opening an incident or ticket to closing it.
+	Close         Mean     `json:"close" doc:"and to its closing"`
+	RetainedSince string   `json:"kept,omitempty" doc:"a day before which alerts of the period may have expired"`
+	Missing       []string `json:"missing,omitempty" doc:"sites that did not answer in full: their alerts are not all counted"`
+	Risk          *Risk    `json:"risk,omitempty" doc:"only in reports, and not in those of earlier releases"`
+}
+
+// Row is a region or a unit.
+type Row struct {
+	Name   string `json:"name"`
+	Scope  string `json:"scope,omitempty" doc:"of a region, for the search"`
+	Filter string `json:"filter,omitempty" doc:"of a unit: finds its alerts"`
+	Counts Counts `json:"counts"`
+}
+
+// Value is a named count, such as the alerts of one day or one category.
+type Value struct {
+	Name  string `json:"name"`
+	Count int64  `json:"count"`
+}
+
+// Mean is an average duration over a number of cases.
+type Mean struct {
+	Cases   int64   `json:"cases"`
+	Minutes float64 `json:"minutes"`
+}
+
+func (m *Mean) add(from, to time.Time) {
+	if !from.IsZero() && !to.Before(from) {
+		m.Cases++
+		m.Minutes += (to.Sub(from).Minutes() - m.Minutes) / float64(m.Cases)
+	}
+}
+
+// Item is a case in a list.
+type Item struct {
+	Number string        `json:"number"`
+	Kind   cases.Kind    `json:"kind"`
+	Title  string        `json:"title"`
+	Site   identity.Site `json:"site"`
+	Unit   string        `json:"unit,omitempty"`
+	Level  cases.Level   `json:"level,omitzero"`
+	Stage  cases.Word    `json:"stage"`
+	Opened time.Time     `json:"opened"`
+	// Late is the number of missed deadlines.
+	Late int `json:"late,omitempty" doc:"times that were not kept"`
+}
+
+// itemsMax limits the length of a list. The counts are not limited.
+const itemsMax = 500
+
+// insertItem inserts a case into a sorted list: most severe first, then most deadlines missed, then oldest.
+func insertItem(list []Item, r *cases.Row) []Item {
+	const ungraded = 99
+	item := Item{
+		Number: r.Number,
+		Kind:   r.Kind,
+		Title:  r.Title,
+		Site:   r.Site,
+		Unit:   r.Unit.Name,
+		Level:  r.Level,
+		Stage:  r.Stage,
+		Opened: r.Opened,
+		Late:   r.Late,
+	}
+	at, _ := slices.BinarySearchFunc(list, item, func(a, b Item) int {
+		return cmp.Or(cmp.Or(a.Level.Rank, ungraded)-cmp.Or(b.Level.Rank, ungraded), b.Late-a.Late,
+			a.Opened.Compare(b.Opened), cmp.Compare(a.Number, b.Number))
+	})
+	list = slices.Insert(list, at, item)
+	return list[:min(len(list), itemsMax)]
+}
+
+// Check is the result of comparing stored statistics with a new count.
+type Check struct {
+	Numbers     int          `json:"numbers" doc:"that were compared"`
+	Differ      []Difference `json:"differ,omitempty"`
+	TotalsAgree bool         `json:"ties" doc:"regions and units each add up to the total"`
+	Missing     []string     `json:"missing,omitempty" doc:"sites that did not answer this time"`
+}
+
+// Difference is a number that has changed.
+type Difference struct {
+	Row     string `json:"row,omitempty" doc:"absent: the total"`
+	Measure string `json:"measure"`
+	Was     int64  `json:"was"`
+	Is      int64  `json:"is"`
+}
+
+// Compare compares every count with that of newer statistics.
+func (s *Summary) Compare(now *Summary) Check {
+	c := Check{TotalsAgree: s.addsUp(s.Regions) && s.addsUp(s.Units), Missing: now.Missing}
+	compare := func(row string, was, is Counts) {
+		for _, m := range Measures() {
+			c.Numbers++
+			if was[m] != is[m] {
+				c.Differ = append(c.Differ, Difference{row, m, was[m], is[m]})
+			}
+		}
+	}
+	compare("", s.Total, now.Total)
+	counts := map[string]Counts{}
+	for _, r := range slices.Concat(now.Regions, now.Units) {
+		counts[r.Scope+r.Name] = r.Counts
+	}
+	for _, r := range slices.Concat(s.Regions, s.Units) {
+		if r.Name != "" {
+			compare(r.Name, r.Counts, counts[r.Scope+r.Name])
+		}
+	}
+	return c
+}
+
+func (s *Summary) addsUp(rows []Row) bool { return len(s.remainder(rows)) == 0 }
+
+// remainder returns the difference between the total and the sum of the rows.
+func (s *Summary) remainder(rows []Row) Counts {
+	rest := Counts{}
+	for m, n := range s.Total {
+		for _, r := range rows {
+			n -= r.Counts[m]
+		}
+		if n != 0 {
+			rest[m] = n
+		}
+	}
+	return rest
+}

@@ -1,0 +1,301 @@
+package archiver
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"fengsui/cascade/journal"
+	"fengsui/cascade/wire"
+	"fengsui/federation/archive"
+	"fengsui/federation/ledger"
+	"fengsui/federation/task"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/clockguard"
+)
+
+// Config configures a Manager. All fields are required.
+type Config struct {
+	Site     identity.Site
+	Node     string
+	Ledger   *ledger.Handle // the journal's table
+	Archive  *archive.Archive
+	Sealer   journal.Sealer
+	Codec    *journal.Codec
+	IsLeader func() bool     // reports whether this node leads its site
+	Voters   func() []string // returns the site's voting nodes
+	IsTop    func() bool     // reports whether the site has no parent
+	// returns the owner of an origin's records: the child that it is below, or this site
+	Child       func(identity.Site) identity.Site
+	ReadBarrier func(context.Context) error // blocks until the local state has all earlier commits
+	Retention   Retention
+	Clock       *clockguard.Guard
+	Logger      *slog.Logger
+}
+
+// Intervals and timeouts of the main loop.
+const (
+	pollInterval   = time.Second      // between two checks of the journals
+	idleInterval   = 10 * time.Second // the same, while nothing changes
+	retryDelay     = 5 * time.Second  // after an error
+	proposeTimeout = 10 * time.Second // for one command
+
+	// replaces pollInterval while records arrive faster than they are archived
+	backlogPollInterval = 100 * time.Millisecond
+)
+
+// Thresholds for the number of closed runs still in the state.
+const (
+	backlogRuns = 2  // above this, freeing the state takes priority over rate limiting
+	stalledRuns = 32 // above this, the other voters are evidently not taking segments, so polling faster would not help
+)
+
+// Manager moves a node's closed runs (completed ranges of journal records) from the Raft state into segment files.
+type Manager struct {
+	cfg Config
+
+	// runs with lower numbers need no more work; used only by Run
+	firstUnsettled map[wire.Class]uint64
+	maintenance    maintenanceState                            // used only by Run
+	usageCache     map[archive.Digest]map[identity.Site]uint64 // bytes per child in each segment; used only by Run
+	trims          map[journal.RunRef]trimResult               // used only by Run
+	countedAt      time.Time                                   // when Stats.Waiting was last computed; used only by Run
+
+	mu    sync.Mutex
+	stats Stats
+}
+
+// Stats describes the state of archiving on this node.
+type Stats struct {
+	Missing   uint64 // segments that the state refers to, still to be fetched
+	Waiting   uint64 // closed runs whose records are still in the state
+	Built     uint64 // segments this node has written
+	LastError string // error of the last step; "" if it succeeded
+	Usage     Usage
+}
+
+// New returns a Manager.
+func New(cfg Config) *Manager {
+	return &Manager{cfg: cfg, firstUnsettled: map[wire.Class]uint64{}, trims: map[journal.RunRef]trimResult{}}
+}
+
+// Stats returns the current statistics.
+func (m *Manager) Stats() Stats {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.stats
+}
+
+// Run works until ctx ends, and then returns nil. Failed steps are retried, and Stats reports the last error.
+func (m *Manager) Run(ctx context.Context) error {
+	for ctx.Err() == nil {
+		changed := m.cfg.Ledger.Watch()
+		worked, err := m.step(ctx)
+		m.recordError(err)
+		wait := idleInterval
+		switch {
+		case err != nil:
+			wait = retryDelay
+		case worked:
+			wait = 0
+		}
+		minWait := pollInterval
+		if waiting := m.Stats().Waiting; err == nil && waiting > 0 && waiting <= stalledRuns {
+			minWait = backlogPollInterval
+		}
+		// The first minWait of the pause is unconditional. A change in the ledger cuts the rest short.
+		if !task.Sleep(ctx, min(wait, minWait)) {
+			break
+		}
+		if wait > minWait {
+			timer := time.NewTimer(wait - minWait)
+			select {
+			case <-ctx.Done():
+			case <-changed:
+			case <-timer.C:
+			}
+			timer.Stop()
+		}
+	}
+	return nil
+}
+
+func (m *Manager) recordError(err error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	text := ""
+	if err != nil {
+		text = err.Error()
+	}
+	if text != "" && text != m.stats.LastError {
+		m.cfg.Logger.Warn("history: a step failed and is tried again", "error", err)
+	}
+	m.stats.LastError = text
+}
+
+// step runs the pending jobs, the most urgent first, and returns after about idleInterval so that they are planned
+// again. A failed job does not block the others.
+func (m *Manager) step(ctx context.Context) (worked bool, err error) {
+	jobs, err := m.planJobs()
+	if err != nil {
+		return false, err
+	}
+	start := time.Now()
+	dropTried := map[journal.RunRef]bool{}
+	do := func(j job) {
+		// Planning again can yield the same drop job, so try it only once per step.
+		if dropTried[runRef(j.run)] && j.action == actionDrop {
+			return
+		}
+		dropTried[runRef(j.run)] = j.action == actionDrop
+		if jobErr := j.do(ctx); jobErr != nil {
+			err = fmt.Errorf("%s %s: %w", j.action, runRef(j.run), jobErr)
+		}
+	}
+	for _, j := range jobs {
+		if ctx.Err() != nil || time.Since(start) > idleInterval {
+			return true, err
+		}
+		do(j)
+		if j.action == actionDrop || m.Stats().Waiting <= backlogRuns {
+			continue
+		}
+		ready, _ := m.planJobs() // an error is reported by the next step
+		for _, next := range ready {
+			if next.action == actionDrop { // during a backlog, drop runs before starting the next job
+				do(next)
+			}
+		}
+	}
+	return len(jobs) > 0, errors.Join(err, m.maintain(ctx))
+}
+
+// actionDrop names the job that removes a run's records from the state once a majority holds its segment.
+const actionDrop = "dropping"
+
+// refreshWaiting keeps Stats.Waiting current during a long job, because rate limiting depends on it.
+func (m *Manager) refreshWaiting() {
+	if time.Since(m.countedAt) >= backlogPollInterval {
+		_, _ = m.planJobs() // an error is reported by the next step
+	}
+}
+
+// job is one action on a run.
+type job struct {
+	action string
+	run    *journal.Run
+	do     func(context.Context) error
+}
+
+// planJobs returns the jobs for unsettled runs. Runs whose records are still in the state come first, oldest first.
+// Segments that this node lacks follow, newest first.
+func (m *Manager) planJobs() (jobs []job, err error) {
+	var waiting, missing []job
+	var s Stats
+	isLeader := m.cfg.IsLeader()
+	m.countedAt = time.Now()
+	if err := m.forEachJournal(m.firstUnsettled, func(state *journal.ClassState, runs []*journal.Run) {
+		olderSettled := true // all older runs are settled
+		for _, run := range runs {
+			j, settled := m.jobFor(run, isLeader)
+			olderSettled = olderSettled && settled
+			if olderSettled {
+				m.firstUnsettled[state.Class] = run.Number + 1
+			}
+			switch {
+			case j == nil:
+			// The run's records have left the state, so the job concerns only this node's segment file.
+			case run.Dropped:
+				missing = append(missing, *j)
+			default:
+				waiting = append(waiting, *j)
+			}
+			if run.Closed && !run.Dropped && !run.Expired {
+				s.Waiting++
+			}
+		}
+	}); err != nil {
+		return nil, err
+	}
+	s.Missing = uint64(len(missing))
+	m.mu.Lock()
+	m.stats.Waiting = s.Waiting
+	m.stats.Missing = s.Missing
+	m.mu.Unlock()
+	// Sort newest first. The time difference is clamped to -1, 0 or 1 so that it fits in an int.
+	slices.SortStableFunc(missing, func(a, b job) int { return int(min(max(b.run.Newest-a.run.Newest, -1), 1)) })
+	return append(waiting, missing...), nil
+}
+
+// jobFor returns the next job for a run, if any, and reports whether the run is settled and needs no further work. A
+// run is closed, sealed (the leader writes its segment), held (each node stores and confirms the segment), dropped (its
+// records leave the state) and finally expired, in that order.
+func (m *Manager) jobFor(run *journal.Run, isLeader bool) (*job, bool) {
+	isHolder := slices.Contains(run.Holders, m.cfg.Node)
+	hasFile := run.Sealed && m.cfg.Archive.Has(run.Segment)
+	command := func(kind uint16, body []byte) func(context.Context) error {
+		return func(ctx context.Context) error { return m.propose(ctx, kind, body) }
+	}
+	switch {
+	case !run.Closed:
+		if isLeader && time.Since(time.Unix(0, run.Opened)) > journal.RunTimeMax {
+			return &job{"closing", run, command(journal.KindClose, journal.CloseBody(runRef(run)))}, false
+		}
+		return nil, false
+	case run.Expired:
+		if hasFile {
+			return &job{
+				"removing", run, func(context.Context) error { return m.cfg.Archive.Remove(run.Segment) },
+			}, false
+		}
+		return nil, true
+	case !run.Sealed:
+		if isLeader {
+			return &job{"sealing", run, func(ctx context.Context) error { return m.seal(ctx, run) }}, false
+		}
+		return nil, false
+	case !hasFile || !isHolder:
+		return &job{"holding", run, func(ctx context.Context) error { return m.holdSegment(ctx, run, isLeader) }}, false
+	case !run.Dropped && isLeader && m.hasMajority(run.Holders):
+		return &job{
+			actionDrop, run, command(journal.KindDrop, journal.DropBody(runRef(run), len(m.cfg.Voters()))),
+		}, false
+	}
+	return nil, run.Dropped
+}
+
+func runRef(r *journal.Run) journal.RunRef { return journal.RunRef{Class: r.Class, Number: r.Number} }
+
+// propose commits a command about segments. All such commands free space or lead to that, so they may use the ledger's
+// reserved space.
+func (m *Manager) propose(ctx context.Context, kind uint16, body []byte) error {
+	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
+	defer cancel()
+	_, err := m.cfg.Ledger.Propose(ctx, ledger.Command{Kind: kind, Flags: ledger.FlagReserve, Body: body})
+	return err
+}
+
+// holdSegment makes sure that this node has the run's segment and that it matches the state, and then records this node
+// as a holder.
+func (m *Manager) holdSegment(ctx context.Context, run *journal.Run, isLeader bool) error {
+	err := m.cfg.Archive.Ensure(ctx, run.Segment)
+	if errors.Is(err, archive.ErrMissing) && isLeader && !run.Dropped {
+		return m.seal(ctx, run) // the segment's writer has lost it, but the records are still in the state
+	}
+	if err != nil {
+		return err
+	}
+	if slices.Contains(run.Holders, m.cfg.Node) {
+		return nil
+	}
+	if !run.Dropped {
+		if err := m.verifySegment(ctx, run); err != nil {
+			return err
+		}
+	}
+	return m.propose(ctx, journal.KindHeld, journal.HeldBody(m.cfg.Node, true, runRef(run)))
+}

@@ -1,0 +1,245 @@
+package archiver
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"fengsui/cascade/journal"
+	"fengsui/cascade/wire"
+	"fengsui/federation/archive"
+	"fengsui/gmcrypto/identity"
+)
+
+// FairShare is the archive usage of one child together with the sites below it, or of this site itself.
+type FairShare struct {
+	Site      identity.Site
+	Bytes     uint64
+	FairShare uint64 // bytes it may use when the archive is full
+	Throttled bool   // its uploads are paused, and its records are evicted next
+}
+
+// segmentUsage returns the bytes of each child in a segment. Segments are immutable, so the result is cached.
+func (m *Manager) segmentUsage(ctx context.Context, d archive.Digest) (map[identity.Site]uint64, error) {
+	if known := m.usageCache[d]; known != nil {
+		return known, nil
+	}
+	segment, err := m.cfg.Archive.Segment(ctx, d)
+	if err != nil {
+		return nil, err
+	}
+	bytesByChild := map[identity.Site]uint64{}
+	// Shares gives the bytes of each origin site in the segment.
+	for origin, bytes := range segment.Shares() {
+		bytesByChild[m.cfg.Child(identity.Site(origin))] += bytes
+	}
+	m.usageCache[d] = bytesByChild
+	return bytesByChild, nil
+}
+
+// computeUsage adds each child's usage to s. A segment that cannot be read counts for no child and is not evicted. If a
+// run has a trimmed replacement segment pending (Next), that one is counted.
+func (m *Manager) computeUsage(ctx context.Context, s *survey) error {
+	var errs []error
+	s.bytesByRun = map[*journal.Run]map[identity.Site]uint64{}
+	s.bytesByChild = map[identity.Site]uint64{}
+	known := m.usageCache
+	m.usageCache = make(map[archive.Digest]map[identity.Site]uint64, len(known))
+	for _, runs := range s.runs {
+		for _, r := range runs {
+			d := archive.Digest(r.Segment)
+			if r.Next.Exists() {
+				d = archive.Digest(r.Next.Segment)
+			}
+			if known[d] != nil {
+				m.usageCache[d] = known[d]
+			}
+			bytesByChild, err := m.segmentUsage(ctx, d)
+			if err != nil {
+				errs = append(errs, err)
+				continue
+			}
+			s.bytesByRun[r] = bytesByChild
+			for site, bytes := range bytesByChild {
+				s.bytesByChild[site] += bytes
+			}
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// fairShare returns the max-min fair share of one child when the archive is full: an equal part of the space, plus a
+// part of the space that smaller children leave unused.
+func (s *survey) fairShare() (share uint64) {
+	rest := s.usage.Quota / 100 * shedPercent
+	sizes := make([]uint64, 0, len(s.bytesByChild))
+	for _, n := range s.bytesByChild {
+		sizes = append(sizes, n)
+	}
+	slices.Sort(sizes)
+	for i, n := range sizes {
+		share = rest / uint64(len(sizes)-i)
+		if n > share {
+			return share
+		}
+		rest -= n
+	}
+	return share
+}
+
+// eviction identifies the records of one child site in one run, a range of journal records that is archived as one
+// segment.
+type eviction struct {
+	run       *journal.Run
+	owner     identity.Site
+	protected bool // still within the legal retention period
+}
+
+// nextEviction selects the records to evict next. Children above their fair share come first, and only then the others.
+// Within each group, records without legal protection come first, starting with the largest child.
+func (s *survey) nextEviction(now time.Time) *eviction {
+	share := s.fairShare()
+	var overShare, others []identity.Site
+	for site, bytes := range s.bytesByChild {
+		if bytes > share {
+			overShare = append(overShare, site)
+		} else {
+			others = append(others, site)
+		}
+	}
+	for _, sites := range [][]identity.Site{overShare, others} {
+		slices.SortFunc(sites, func(a, b identity.Site) int {
+			return cmp.Or(cmp.Compare(s.bytesByChild[b], s.bytesByChild[a]), cmp.Compare(a, b))
+		})
+		for _, protected := range []bool{false, true} {
+			for _, site := range sites {
+				if run := s.leastUrgentRun(now, site, protected); run != nil {
+					return &eviction{run, site, protected}
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// leastUrgentRun returns the run from which to evict a child's records next. Runs are ordered by class, then delivered
+// before undelivered, then oldest first.
+func (s *survey) leastUrgentRun(now time.Time, site identity.Site, protected bool) *journal.Run {
+	for _, class := range sheddableClasses() {
+		for _, delivered := range []bool{true, false} {
+			i := slices.IndexFunc(s.runs[class], func(r *journal.Run) bool {
+				isProtected := class.History() && now.Sub(time.Unix(0, r.Newest)) < journal.LegalFloor
+				// The run must exist only as a segment, be under no operator's hold, have no trim pending, and contain
+				// records of the site.
+				return r.Dropped && !r.Expired && !r.Held && !r.Next.Exists() && s.bytesByRun[r][site] > 0 &&
+					isProtected == protected && (r.End() <= s.delivered[class]) == delivered
+			})
+			if i >= 0 {
+				return s.runs[class][i]
+			}
+		}
+	}
+	return nil
+}
+
+// freeSpace evicts records until the archive is below its limit. A child is throttled first, and its records are
+// evicted only if space is still short at the next survey. Every node computes which children to throttle, but only the
+// leader evicts.
+func (m *Manager) freeSpace(ctx context.Context, s *survey, now time.Time) (err error) {
+	throttled := map[identity.Site]bool{}
+	start := time.Now()
+	used := s.usage.Bytes
+	for used*100 > s.usage.Quota*shedPercent {
+		next := s.nextEviction(now)
+		// Legally protected records are evicted only above the higher threshold.
+		if next == nil || next.protected && used*100 <= s.usage.Quota*shedProtectedPercent {
+			break
+		}
+		bytes := s.bytesByRun[next.run][next.owner]
+		soleOwner := len(s.bytesByRun[next.run]) == 1
+		throttled[next.owner] = next.owner != m.cfg.Site
+		// This site's own records are evicted at once, and a child's only if it was already throttled at the last
+		// survey. Without an eviction the loop still continues, to find all children to throttle.
+		if err == nil && m.cfg.IsLeader() && (!throttled[next.owner] || m.maintenance.throttled[next.owner]) &&
+			time.Since(start) < idleInterval {
+			if err = m.evict(ctx, next, soleOwner); err == nil {
+				s.usage.Bytes -= min(bytes, s.usage.Bytes)
+			}
+			if err == nil && soleOwner {
+				next.run.Expired = true
+				s.usage.Shed += next.run.Records
+			}
+		}
+		s.bytesByRun[next.run] = withoutSite(s.bytesByRun[next.run], next.owner)
+		s.bytesByChild[next.owner] -= bytes
+		used -= min(bytes, used)
+	}
+	m.maintenance.throttled = throttled
+	return err
+}
+
+func withoutSite(bytesByChild map[identity.Site]uint64, site identity.Site) map[identity.Site]uint64 {
+	rest := make(map[identity.Site]uint64, len(bytesByChild))
+	for s, n := range bytesByChild {
+		if s != site {
+			rest[s] = n
+		}
+	}
+	return rest
+}
+
+// evict discards one owner's records from a run: the whole run if it has no other owner, or else by rewriting its
+// segment without them.
+func (m *Manager) evict(ctx context.Context, target *eviction, soleOwner bool) (err error) {
+	reason := fmt.Sprintf("the archive of %s is full", m.cfg.Site)
+	if !soleOwner || target.owner != m.cfg.Site {
+		reason += fmt.Sprintf(" and %s has the most in it", target.owner)
+	}
+	if target.protected {
+		reason += "; the law wanted this kept: T/DSAG 003-2025 §6.2 c"
+	}
+	if soleOwner {
+		err = m.shed(ctx, target.run, reason)
+	} else {
+		err = m.trim(ctx, target.run, target.owner, reason)
+	}
+	if err != nil {
+		return fmt.Errorf("discarding the records of %s in %s: %w", target.owner, runRef(target.run), err)
+	}
+	m.cfg.Logger.Error("history: records are discarded to free space", "run", runRef(target.run).String(),
+		"of", target.owner,
+		"reason", reason)
+	return nil
+}
+
+// shares lists the usage of each child, the largest first.
+func (m *Manager) shares(s *survey) (list []FairShare) {
+	limit := s.fairShare()
+	for site, bytes := range s.bytesByChild {
+		list = append(list, FairShare{Site: site, Bytes: bytes, FairShare: limit})
+	}
+	slices.SortFunc(list, func(a, b FairShare) int {
+		return cmp.Or(cmp.Compare(b.Bytes, a.Bytes), cmp.Compare(a.Site, b.Site))
+	})
+	return list
+}
+
+// ThrottleReason returns why a child must hold back records of a class, or "" if it may send. Alarms and classes that
+// are never evicted are always accepted.
+func (m *Manager) ThrottleReason(child identity.Site, class wire.Class) string {
+	if class == wire.ClassAlarm || !slices.Contains(sheddableClasses(), class) {
+		return ""
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, share := range m.stats.Usage.Shares {
+		if share.Site == child && share.Throttled {
+			return fmt.Sprintf("the archive of %s is full: %s has %d MB in it, its share is %d MB. Records wait until room was made, at the cost of older ones of %s",
+				m.cfg.Site, child, share.Bytes>>20, share.FairShare>>20, child)
+		}
+	}
+	return ""
+}

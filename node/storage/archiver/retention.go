@@ -1,0 +1,305 @@
+package archiver
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"fengsui/cascade/journal"
+	"fengsui/cascade/wire"
+	"fengsui/federation/archive"
+	"fengsui/gmcrypto/identity"
+)
+
+const day = 24 * time.Hour
+
+// Retention is the retention policy: how long records are kept and how much space they may use.
+type Retention struct {
+	Days  int    // for most classes; cases are kept for at least three years
+	Bytes uint64 // for all segments together
+}
+
+// minCaseRetention is the minimum retention of warnings, incidents and tickets.
+const minCaseRetention = 3 * 365 * day
+
+func (r Retention) forClass(class wire.Class) time.Duration {
+	d := time.Duration(r.Days) * day
+	switch class {
+	case wire.ClassWarning, wire.ClassIncident, wire.ClassTicket:
+		return max(d, minCaseRetention)
+	}
+	return d
+}
+
+// Thresholds, in percent of the quota.
+const (
+	warnPercent          = 80 // operators are warned and shown how many days fit
+	shedPercent          = 95 // records without legal protection are evicted
+	shedProtectedPercent = 98 // legally protected records are evicted too
+)
+
+// sheddableClasses lists the classes that may be evicted to free space, in order of eviction. Other classes are never
+// evicted.
+func sheddableClasses() []wire.Class {
+	return []wire.Class{
+		wire.ClassAlertLog, wire.ClassAsset, wire.ClassKnowledge,
+		wire.ClassStatistics, wire.ClassPosture, wire.ClassIntel,
+		wire.ClassAlert, wire.ClassAuthentication, wire.ClassAlarm,
+	}
+}
+
+// Usage describes how full the archive is.
+type Usage struct {
+	Segments uint64
+	Bytes    uint64 // of all segments
+	Quota    uint64
+	Days     int         // days that fit at the rate of the last 30 days; -1 if not known yet
+	Shed     uint64      // evicted records that would still be within their retention
+	Shares   []FairShare // usage per child, the largest first
+	Alarm    string      // set while an operator should act
+}
+
+// survey is a snapshot of all runs (ranges of journal records, each archived as one segment) and of the space that they
+// use.
+type survey struct {
+	usage     Usage
+	runs      map[wire.Class][]*journal.Run // runs with an unexpired segment, the oldest first
+	delivered map[wire.Class]uint64         // the parent holds everything before this position
+	obsolete  []archive.Digest              // segments that are no longer needed
+	// bytesByRun holds the bytes of each child in each run.
+	bytesByRun   map[*journal.Run]map[identity.Site]uint64
+	bytesByChild map[identity.Site]uint64 // total bytes per child
+}
+
+func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
+	s := &survey{
+		runs:      map[wire.Class][]*journal.Run{},
+		delivered: map[wire.Class]uint64{},
+		usage:     Usage{Quota: m.cfg.Retention.Bytes, Days: -1},
+	}
+	recentSince, recentBytes := now, uint64(0)
+	if err := m.forEachJournal(nil, func(state *journal.ClassState, runs []*journal.Run) {
+		class := state.Class
+		// The parent holds all records before the position Above.
+		s.delivered[class] = state.Above
+		for _, r := range runs {
+			newest := time.Unix(0, r.Newest)
+			opened := time.Unix(0, r.Opened)
+			if m.cfg.Clock.Age(newest) < m.cfg.Retention.forClass(class) {
+				// Given counts the records that were trimmed from the run. If the run expired early, the rest are lost
+				// too.
+				s.usage.Shed += r.Given
+				if r.Expired {
+					s.usage.Shed += r.Records - r.Given
+				}
+			}
+			// Past is the segment that a trim has replaced.
+			if r.Past != (journal.Hash{}) {
+				s.obsolete = append(s.obsolete, archive.Digest(r.Past))
+			}
+			if r.Sealed && r.Expired {
+				s.obsolete = append(s.obsolete, archive.Digest(r.Segment))
+			}
+			if !r.Sealed || r.Expired {
+				continue
+			}
+			size := r.Size
+			// Next is a trimmed segment that is about to replace the current one.
+			if r.Next.Exists() {
+				size = r.Next.Size
+			}
+			s.runs[class] = append(s.runs[class], r)
+			s.usage.Segments++
+			s.usage.Bytes += size
+			if now.Sub(newest) < 30*day {
+				recentBytes += size
+				if opened.Before(recentSince) {
+					recentSince = opened
+				}
+			}
+		}
+	}); err != nil {
+		return nil, err
+	}
+	// Estimate how many days fit in the quota from recent growth, up to 100 years.
+	if elapsed := min(now.Sub(recentSince), 30*day); recentBytes > 0 && elapsed >= time.Hour {
+		perDay := float64(recentBytes) / (float64(elapsed) / float64(day))
+		s.usage.Days = int(min(float64(s.usage.Quota)/perDay, 36500))
+	}
+	return s, nil
+}
+
+// expire deletes the runs whose retention has ended. Apply additionally refuses to expire legally protected runs.
+func (m *Manager) expire(ctx context.Context, s *survey) error {
+	for class, runs := range s.runs {
+		for _, r := range runs {
+			if m.cfg.Clock.Age(time.Unix(0, r.Newest)) < m.cfg.Retention.forClass(class) {
+				break // the remaining runs are newer
+			}
+			// Skip runs whose records are still in the Raft state, and runs that an operator has put on hold.
+			if !r.Dropped || r.Held {
+				continue
+			}
+			if err := m.propose(ctx, journal.KindExpire, journal.ExpireBody(runRef(r), m.cfg.IsTop())); err != nil {
+				return err
+			}
+			r.Expired = true
+		}
+	}
+	return nil
+}
+
+// shed evicts a run, and replaces its undelivered records with gaps. A stretch is an unbroken range of one stream, and
+// its Lane identifies that stream.
+func (m *Manager) shed(ctx context.Context, run *journal.Run, reason string) error {
+	segment, err := m.cfg.Archive.Segment(ctx, run.Segment)
+	if err != nil {
+		return err
+	}
+	list := make([]journal.Stretch, len(segment.Stretches))
+	for i, s := range segment.Stretches {
+		list[i] = journal.Stretch{
+			Lane: journalStream(run.Class, s.Lane),
+			Link: journal.Link{First: s.First, Before: s.Before, Last: s.Last, After: s.After},
+		}
+	}
+	return m.propose(ctx, journal.KindShed, journal.ShedBody(runRef(run), m.cfg.Site, reason, list))
+}
+
+// alarmText returns the warning for operators about the archive's space, or "".
+func (u *Usage) alarmText() string {
+	if u.Quota == 0 {
+		return ""
+	}
+	percent := u.Bytes * 100 / u.Quota
+	text := fmt.Sprintf("the archive is %d %% full", percent)
+	if u.Days >= 0 {
+		text += fmt.Sprintf(" and holds %d days at this pace", u.Days)
+	}
+	switch {
+	case u.Shed > 0:
+		return fmt.Sprintf("%d records were given up for room; %s: make room or raise history.quota", u.Shed, text)
+	case percent < warnPercent:
+		return ""
+	case u.Days >= 0 && time.Duration(u.Days)*day < journal.LegalFloor:
+		return text + "; T/DSAG 003-2025 §6.2 c wants 6 months: make room or raise history.quota"
+	}
+	return text
+}
+
+// Intervals of the maintenance tasks.
+const (
+	surveyInterval         = 10 * time.Minute
+	surveyIntervalWhenFull = 10 * time.Second // when little space is left
+	sweepInterval          = day
+	minSweepAge            = day // of an unreferenced file
+	scrubPeriod            = 30 * day
+	scrubBlockDelay        = 7 * time.Millisecond // after each block: about 5 MB/s
+)
+
+// maintenanceState records when each maintenance task last ran.
+type maintenanceState struct {
+	surveyed, swept, scrubbed time.Time
+	lastScrubbed              archive.Digest         // the segment scrubbed most recently
+	throttled                 map[identity.Site]bool // children that must wait because the archive is full
+}
+
+// maintain runs the maintenance tasks that are due: repair, expiry, eviction, sweeping and scrubbing.
+func (m *Manager) maintain(ctx context.Context) error {
+	now := time.Now()
+	var errs []error
+	for _, d := range m.cfg.Archive.Stats().Damaged {
+		errs = append(errs, m.cfg.Archive.Ensure(ctx, d))
+	}
+	interval := surveyInterval
+	if usage := m.Stats().Usage; usage.Bytes*100 > usage.Quota*warnPercent {
+		interval = surveyIntervalWhenFull
+	}
+	if now.Sub(m.maintenance.surveyed) < interval {
+		return errors.Join(errs...)
+	}
+	s, err := m.takeSurvey(now)
+	if err != nil {
+		return errors.Join(append(errs, err)...)
+	}
+	m.maintenance.surveyed = now
+	if m.cfg.IsLeader() {
+		errs = append(errs, m.expire(ctx, s))
+	}
+	errs = append(errs, m.computeUsage(ctx, s), m.replaceTrimmed(ctx, s))
+	s.usage.Shares = m.shares(s)
+	errs = append(errs, m.freeSpace(ctx, s, m.cfg.Clock.Now()))
+	for i := range s.usage.Shares {
+		s.usage.Shares[i].Throttled = m.maintenance.throttled[s.usage.Shares[i].Site]
+	}
+	for _, d := range s.obsolete {
+		if m.cfg.Archive.Has(d) {
+			errs = append(errs, m.cfg.Archive.Remove(d))
+		}
+	}
+	m.mu.Lock()
+	s.usage.Alarm = s.usage.alarmText()
+	m.stats.Usage = s.usage
+	m.mu.Unlock()
+	return errors.Join(append(errs, m.sweep(ctx, now), m.scrub(ctx, s, now))...)
+}
+
+// sweep removes unreferenced files once a day.
+func (m *Manager) sweep(ctx context.Context, now time.Time) error {
+	if now.Sub(m.maintenance.swept) < sweepInterval {
+		return nil
+	}
+	if err := m.cfg.ReadBarrier(ctx); err != nil {
+		return nil // a lagging state may lack references; try again later
+	}
+	s, err := m.takeSurvey(now)
+	if err != nil {
+		return err
+	}
+	referenced := map[archive.Digest]bool{}
+	for _, runs := range s.runs {
+		for _, r := range runs {
+			referenced[r.Segment], referenced[r.Next.Segment] = true, true
+		}
+	}
+	m.maintenance.swept = now
+	n, err := m.cfg.Archive.Sweep(m.cfg.Clock.Now().Add(-minSweepAge), func(d archive.Digest) bool {
+		return referenced[d]
+	})
+	if n > 0 {
+		m.cfg.Logger.Info("history: unreferenced files were removed", "count", n)
+	}
+	return err
+}
+
+// scrub verifies one whole segment, at a rate that covers every segment once a month.
+func (m *Manager) scrub(ctx context.Context, s *survey, now time.Time) error {
+	// Go through the segments in digest order: take the one after lastScrubbed, or wrap around to the lowest.
+	var next, lowest *archive.Digest
+	for _, runs := range s.runs {
+		for _, r := range runs {
+			d := archive.Digest(r.Segment)
+			if lowest == nil || string(d[:]) < string(lowest[:]) {
+				lowest = &d
+			}
+			if string(d[:]) > string(m.maintenance.lastScrubbed[:]) && (next == nil || string(d[:]) < string(next[:])) {
+				next = &d
+			}
+		}
+	}
+	if next == nil {
+		next = lowest
+	}
+	// Do nothing if there is no segment, the next scrub is not due yet, or this node lacks the file.
+	if next == nil || now.Sub(m.maintenance.scrubbed) < scrubPeriod/time.Duration(s.usage.Segments) ||
+		!m.cfg.Archive.Has(*next) {
+		return nil
+	}
+	m.maintenance.lastScrubbed = *next
+	m.maintenance.scrubbed = now
+	if err := m.cfg.Archive.Check(ctx, *next, scrubBlockDelay); err != nil {
+		return errors.Join(err, m.cfg.Archive.Ensure(ctx, *next))
+	}
+	return nil
+}

@@ -1,0 +1,143 @@
+package logsql
+
+import (
+	"strconv"
+	"strings"
+	"unicode/utf8"
+)
+
+// normalizePunctuation replaces the full-width punctuation of a Chinese keyboard with that of LogsQL. Quoted text is
+// left unchanged. A Chinese sentence keeps its punctuation too, and is put in quotes.
+func normalizePunctuation(src string) *rewriter {
+	rw := &rewriter{src: src, tok: tokenize(src)}
+	openLists := 0 // open brackets of functions and ranges, in which a comma separates values
+	for rw.pos < len(rw.tok) {
+		t := rw.current()
+		if rw.rewriteCurlyQuotes() || openLists == 0 && rw.quoteSentence() {
+			continue
+		}
+		ascii := t.text
+		if r, _ := utf8.DecodeRuneInString(ascii); !t.isWord() && r >= '！' && r <= '～' {
+			// The full-width forms have the same order as their ASCII counterparts.
+			ascii = string(r - '！' + '!')
+		} else if i := strings.Index("。【】、", ascii); i >= 0 {
+			// Each of the four Chinese characters takes three bytes in UTF-8.
+			ascii = ".[],"[i/3 : i/3+1]
+		}
+		switch {
+		// A list is opened by a square bracket, or by a parenthesis that follows a range name, is inside another list,
+		// or is attached to a function name.
+		case ascii == "[", ascii == "(" && rw.afterRangeName(0):
+			openLists++
+		case ascii == "(" &&
+			(openLists > 0 ||
+				rw.pos > 0 && !t.spaceBefore && rw.peek(-1).isWord() && !rw.peek(-1).is("not", "and", "or")):
+			openLists++
+		case (ascii == ")" || ascii == "]") && openLists > 0:
+			openLists--
+		}
+		if ascii != t.text {
+			rw.replace(t.start, t.end, ascii)
+		}
+		rw.pos++
+	}
+	rw.replace(len(src), len(src), "")
+	return rw
+}
+
+// rewriteCurlyQuotes converts a phrase in Chinese quotes to ASCII quotes, and reports whether it found one. An input
+// method alternates opening and closing quotes, so either may come first.
+func (r *rewriter) rewriteCurlyQuotes() bool {
+	open := r.current()
+	for _, pair := range []string{"“”", "‘’", "「」", "＂"} {
+		if !strings.Contains(pair, open.text) {
+			continue
+		}
+		for i := r.pos + 1; i < len(r.tok); i++ {
+			if t := r.tok[i]; strings.Contains(pair, t.text) {
+				r.replace(open.start, t.end, strconv.Quote(r.src[open.end:t.start]))
+				r.pos = i + 1
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// quoteSentence puts quotes around text with Chinese punctuation, such as text pasted from a log, and reports whether
+// it found any.
+func (r *rewriter) quoteSentence() bool {
+	first := r.current()
+	atTermStart := r.pos == 0 || first.spaceBefore || !r.peek(-1).isWord()
+	// A sentence begins with a word, or with prose punctuation that is not attached to a preceding word. It cannot
+	// begin a range.
+	if !first.isWord() && (!atTermStart || !first.isProsePunctuation() && !r.atProseParenthesis()) || r.opensRange(0) ||
+		r.opensRange(1) {
+		return false
+	}
+	end := r.pos
+	openParens := 0
+	hasPunctuation := false
+	isProse := false
+scan:
+	// Scan up to the next space or LogsQL operator. The text is quoted only if it has Chinese punctuation and reads as
+	// prose.
+	for ; end < len(r.tok) && (end == r.pos || !r.tok[end].spaceBefore); end++ {
+		switch t := r.tok[end]; {
+		case t.isWord() || t.is(".", "-", "/"):
+			isProse = isProse || hasHan(t.text)
+			continue
+		case t.is("（") && (isProse || end == r.pos):
+			openParens++
+		case t.is("）") && openParens > 0:
+			openParens--
+		case t.isProsePunctuation():
+			// between Latin words these may be meant as LogsQL punctuation
+			isProse = isProse || end == r.pos || !t.is("，", "。", "、", "；")
+		// A full-width colon or exclamation mark continues prose. Any other token ends the sentence.
+		case !isProse || !t.is("：", "！"):
+			break scan
+		}
+		hasPunctuation = true
+	}
+	if !hasPunctuation || !isProse {
+		return false
+	}
+	stop := r.tok[end-1].end
+	r.replace(first.start, stop, strconv.Quote(r.src[first.start:stop]))
+	r.pos = end
+	return true
+}
+
+// isProsePunctuation reports whether t is non-ASCII punctuation that is neither a quote nor the full-width form of an
+// operator.
+func (t token) isProsePunctuation() bool {
+	r, _ := utf8.DecodeRuneInString(t.text)
+	return t.is("，", "；", "？") ||
+		r >= utf8.RuneSelf && !t.isWord() && (r < '！' || r > '～') && !t.is("“", "”", "‘", "’", "「", "」")
+}
+
+// atProseParenthesis reports whether the current token is a full-width bracket that belongs to the text and does not
+// group filters. That is so if text directly follows the closing bracket: （一）登录.
+func (r *rewriter) atProseParenthesis() bool {
+	if !r.current().is("（") {
+		return false
+	}
+	for i := 1; !r.peek(i).spaceBefore; i++ {
+		if r.peek(i).is("）") {
+			return !r.peek(i+1).spaceBefore && hasHan(r.peek(i+1).text) && r.peek(i+1).isWord()
+		}
+	}
+	return false
+}
+
+// opensRange reports whether the n-th token from here is a 【 used as the [ of a range.
+func (r *rewriter) opensRange(n int) bool {
+	return r.peek(n).is("【") && r.afterRangeName(n)
+}
+
+// afterRangeName reports whether the n-th token from here follows the name of a range function, or "_time:".
+func (r *rewriter) afterRangeName(n int) bool {
+	return r.pos+n > 0 && r.peek(n-1).is("range", "day_range", "week_range") ||
+		r.pos+n > 1 && r.peek(n-1).is(":", "：") && r.peek(n-2).is("_time")
+}

@@ -1,0 +1,76 @@
+package maintenance
+
+import (
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"fengsui/federation/durable"
+	"fengsui/gmcrypto/sealfile"
+	"fengsui/node/storage/format"
+)
+
+// dayIndex describes the backup of one day.
+type dayIndex struct {
+	Format  int              `json:"format,omitempty"` // 2 if absent
+	Parts   map[string]int64 `json:"parts"`            // size of each part's encrypted file
+	Rows    uint64           `json:"rows"`
+	Sources []string         `json:"sources"` // see sources
+}
+
+func readDayIndex(dir, name, day string, vault sealfile.Vault) (index dayIndex, err error) {
+	text, err := readEncrypted(filepath.Join(dir, dayIndexFile), vault, encryptionPurpose(name, day, ""))
+	if err == nil {
+		err = json.Unmarshal(text, &index)
+	}
+	if index.Format > format.Current {
+		err = &format.NewerError{What: "the backup in " + dir, Found: index.Format, MaxSupported: format.Current}
+	}
+	return index, err
+}
+
+// covers reports whether the day has only grown since the earlier index old.
+func (i dayIndex) covers(old dayIndex) bool {
+	return i.Rows >= old.Rows &&
+		!slices.ContainsFunc(old.Sources, func(s string) bool { return !slices.Contains(i.Sources, s) })
+}
+
+// sources returns the IDs of the storages whose events a day holds: this storage, and those of backups that were
+// restored into it. Days without a common source have no event in common.
+func sources(dir, day string) ([]string, error) {
+	if err := os.MkdirAll(filepath.Join(dir, sourcesDir), 0o700); err != nil {
+		return nil, err
+	}
+	path := filepath.Join(dir, sourcesDir, "self")
+	self, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		self = []byte(rand.Text())
+		err = durable.WriteFile(path, self, 0o600)
+	}
+	if err != nil {
+		return nil, err
+	}
+	others, err := os.ReadFile(filepath.Join(dir, sourcesDir, day))
+	if errors.Is(err, fs.ErrNotExist) {
+		err = nil
+	}
+	return append(strings.Fields(string(others)), string(self)), err
+}
+
+// addSources records additional sources of a day, and reports whether all of them are new to it.
+func addSources(dir, day string, more []string) (disjoint bool, err error) {
+	had, err := sources(dir, day)
+	if err != nil {
+		return false, err
+	}
+	all := slices.Concat(had, more)
+	slices.Sort(all)
+	disjoint = !slices.ContainsFunc(more, func(s string) bool { return slices.Contains(had, s) })
+	return disjoint, durable.WriteFile(filepath.Join(dir, sourcesDir, day),
+		[]byte(strings.Join(slices.Compact(all), "\n")), 0o600)
+}

@@ -1,0 +1,95 @@
+package lwwstore
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/klauspost/compress/s2"
+)
+
+const (
+	ownQuotaBytes          = 4 << 30   // for this site, over all collections
+	lowerSiteQuotaBytes    = 256 << 20 // for each site below
+	withinCountyQuotaBytes = 512 << 20 // for all sites within one county, which could invent a million of them
+
+	// countyDigits is the length of a county's site code. The sites below a county have longer codes that begin with
+	// it.
+	countyDigits = 6
+	// objectBytes is the assumed memory size of one decoded JSON object.
+	objectBytes = 64
+)
+
+// charge is a change to a quota counter. A limit of 0 means unlimited.
+type charge struct {
+	counterKey    string
+	amount, limit int64
+}
+
+// chargedBytes returns the size of a row for quota purposes: the larger of its stored and decoded sizes, plus the key
+// twice, because both the items bucket and the change log hold it.
+func chargedBytes(key itemKey, r row) int64 {
+	if r == nil {
+		return 0
+	}
+	return int64(max(len(r), r.memorySize()) + 2*len(key.bytes()))
+}
+
+// charges returns the counter changes for replacing the row old with r. Either may be nil.
+func (s *Store) charges(key itemKey, old, r row) []charge {
+	origin, localSite, collectionKey := string(key.origin), string(s.cfg.Site),
+		string(itemKey{key.collection, key.origin, ""}.bytes())
+	bytesAdded := chargedBytes(key, r) - chargedBytes(key, old)
+	quota := int64(lowerSiteQuotaBytes)
+	groupDigits := countyDigits
+	if origin == localSite {
+		quota = ownQuotaBytes
+	}
+	// Three counters always apply: the origin's bytes, its bytes in this collection, and its number of keys in this
+	// collection, excluding tombstones.
+	list := []charge{
+		{origin, bytesAdded, quota},
+		{collectionKey + "bytes", bytesAdded, quota / 4 * 3}, // a full collection leaves space for the others
+		{
+			collectionKey,
+			int64(boolByte(r.live())) - int64(boolByte(old.live())),
+			int64(s.optionsOf(key.collection).MaxKeysPerOrigin),
+		},
+	}
+	// origin's code extends this site's: each direct child (two more digits) forms its own group
+	if strings.HasPrefix(origin, localSite) {
+		groupDigits = len(localSite) + 2
+	}
+	// Sites below a county also share one counter with all sites whose codes have the same first groupDigits digits.
+	if len(origin) > groupDigits {
+		list = append(list, charge{"within " + origin[:groupDigits], bytesAdded, withinCountyQuotaBytes})
+	}
+	return list
+}
+
+func (s *Store) fitsQuotas(t tables, key itemKey, old, r row) bool {
+	return !slices.ContainsFunc(s.charges(key, old, r), func(c charge) bool {
+		return c.amount > 0 && c.limit > 0 && t.counter([]byte(c.counterKey))+c.amount > c.limit
+	})
+}
+
+// estimateMemory estimates the size of a decoded value, as watchers hold it in memory. That is its uncompressed length,
+// except for a list of {} or null, where each element becomes a whole struct.
+func estimateMemory(compressed []byte) int {
+	text, _ := s2.Decode(nil, compressed) // empty for a tombstone or an undecodable value
+	// Count the objects and the null list elements outside strings. An n that does not follow a colon begins a null
+	// that is not a field's value.
+	objects, quoted := 0, false
+	for i := 0; i < len(text); i++ {
+		switch c := text[i]; {
+		case c == '\\':
+			i++
+		case c == '"':
+			quoted = !quoted
+		case !quoted && (c == '{' || c == 'n' && i > 0 && text[i-1] != ':'):
+			objects++
+		}
+	}
+	// also for a damaged value, because the receiving store relies on this length
+	length, _ := s2.DecodedLen(compressed)
+	return max(length, objects*objectBytes)
+}

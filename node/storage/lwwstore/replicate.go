@@ -1,0 +1,285 @@
+package lwwstore
+
+import (
+	"bufio"
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"slices"
+	"time"
+
+	"github.com/klauspost/compress/s2"
+
+	"fengsui/cascade/wire"
+	"fengsui/federation/task"
+	"fengsui/gmcrypto/identity"
+)
+
+// In a replication session, the sender sends its file ID, and the receiver replies with the number of the last change
+// that it has from that file. Pages follow, and the receiver acknowledges each with its number once it is on disk. All
+// numbers are big-endian.
+type (
+	pageHeader struct {
+		Last    uint64
+		Entries uint16
+	}
+	entryHeader struct {
+		At               int64
+		ReplicateUp      bool
+		KeyLen, ValueLen uint32 // lengths of the item key and the compressed value that follow
+	}
+)
+
+const (
+	maxItemKeyBytes  = KeyMax + 128
+	peerPollInterval = 5 * time.Second
+)
+
+// Dial opens a stream to a peer's Serve.
+type Dial func(context.Context) (net.Conn, error)
+
+// Run replicates changes to the other nodes of the site and removes expired items, until ctx ends. It is idle until the
+// store has a file.
+func (s *Store) Run(
+	ctx context.Context,
+	siteNodes func() []string,
+	dial func(ctx context.Context, node string) (net.Conn, error),
+) error {
+	if !s.waitForFile(ctx) {
+		return nil
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	pushers := task.Group{Stop: cancel}
+	defer pushers.Wait()
+	defer cancel()
+	stops := map[string]context.CancelFunc{}
+	sweep := time.Tick(sweepInterval)
+	for {
+		nodes := siteNodes()
+		for node, stop := range stops {
+			if !slices.Contains(nodes, node) {
+				stop()
+				delete(stops, node)
+			}
+		}
+		for _, node := range nodes {
+			if stops[node] == nil {
+				ctx, stop := context.WithCancel(ctx)
+				stops[node] = stop
+				pushers.Go(func() {
+					s.replicateTo(ctx, func(ctx context.Context) (net.Conn, error) { return dial(ctx, node) }, false)
+				})
+			}
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-time.After(peerPollInterval):
+		case <-sweep:
+			if err := s.sweep(); err != nil {
+				s.cfg.Logger.Error("old items could not be purged", "error", err)
+			}
+		}
+	}
+}
+
+// Uplink replicates the collections with ReplicateUp to the parent, until ctx ends.
+func (s *Store) Uplink(ctx context.Context, dial Dial) error {
+	if s.waitForFile(ctx) {
+		s.replicateTo(ctx, dial, true)
+	}
+	return nil
+}
+
+// replicateTo pushes changes to one peer, and reconnects after a failure, until ctx ends. upward means that the peer is
+// the parent site.
+func (s *Store) replicateTo(ctx context.Context, dial Dial, upward bool) {
+	// Keep runs one session after another, with backoff.
+	wire.Keep(ctx, func(ctx context.Context) (bool, error) {
+		conn, err := dial(ctx)
+		if err != nil {
+			return false, err
+		}
+		return false, s.push(ctx, conn, upward)
+	}, func(err error) { s.cfg.Logger.Debug("replication to a peer failed", "upward", upward, "error", err) })
+}
+
+// push runs the sending side of one replication session.
+func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	var reader task.Group
+	defer reader.Wait()
+	defer cancel(nil)
+	defer wire.Bind(ctx, conn)()
+	acks := make(chan uint64)
+	reader.Go(func() { // read even while idle, because a reconnecting peer may have lost its disk
+		defer close(acks)
+		for {
+			var n uint64
+			if err := binary.Read(conn, binary.BigEndian, &n); err != nil {
+				cancel(err)
+				return
+			}
+			select {
+			case acks <- n:
+			case <-ctx.Done():
+				return
+			}
+		}
+	})
+	if _, err := conn.Write(s.file.Load().id[:]); err != nil {
+		return err
+	}
+	sent := <-acks
+	// Offer signatures. A peer without support echoes the probe, and any other replies with its position in the signed
+	// changes.
+	if _, err := conn.Write(encodePage(nil, signatureProbe)); err != nil {
+		return err
+	}
+	ack := <-acks
+	signed := ack != signatureProbe
+	if signed {
+		sent = ack
+	}
+	for ctx.Err() == nil {
+		changed := *s.changed.Load()
+		list, last, err := s.changesSince(sent, upward)
+		switch {
+		case err != nil:
+			return err
+		case len(list) > 0:
+			var chains [][]byte
+			if signed && upward { // nodes of this site have its keys and need no signatures from it
+				chains, err = s.sign(ctx, list)
+				if err != nil {
+					return err
+				}
+			}
+			page := encodePage(list, last)
+			if signed {
+				page = appendProofs(page, chains, list)
+			}
+			if _, err := conn.Write(page); err != nil {
+				return err
+			}
+			<-acks
+		// There are no new changes, so wait for one. If all changes on a page were filtered out, no case applies and
+		// only the position advances.
+		case last == sent:
+			select {
+			case <-ctx.Done():
+			case <-changed:
+			}
+		}
+		sent = last
+	}
+	return context.Cause(ctx)
+}
+
+// Serve receives the changes that a node of this site or of a child pushes.
+func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) error {
+	defer wire.Bind(ctx, conn)()
+	in := bufio.NewReader(conn)
+	from := peerCursor{peer: peer.Site.String() + "/" + peer.Node, child: peer.Site != s.cfg.Site}
+	if from.child {
+		// The exceptions to signature checking are part of the cursor's name, so the child sends its items again when
+		// they change.
+		from.peer += s.Signatures.Exceptions()
+	}
+	_, err := io.ReadFull(in, from.file[:])
+	if err == nil {
+		err = s.loadCursor(&from)
+	}
+	for signed := false; err == nil; {
+		if _, err = conn.Write(encodeUint64(from.number)); err != nil {
+			break
+		}
+		var list []entry
+		var chains [][]byte
+		list, from.number, err = readPage(in)
+		if err == nil && signed {
+			chains, err = readProofs(in, list)
+		} else if err == nil && len(list) == 0 && from.number == signatureProbe {
+			// use a separate cursor, so that items received unsigned are sent again
+			signed = true
+			from.peer = from.peer + " signed"
+			from.number = 0
+			err = s.loadCursor(&from)
+			continue
+		}
+		list = slices.DeleteFunc(list, func(e entry) bool { return !s.acceptsFrom(peer.Site, e) })
+		if err == nil && from.child {
+			list, err = s.verify(ctx, peer.Site, chains, list)
+		}
+		if err == nil {
+			err = s.write(list, &from)
+		}
+	}
+	// Either side closing the stream is a normal end.
+	if wire.Ended(err) {
+		return nil
+	}
+	return err
+}
+
+// acceptsFrom reports whether a site may send an entry. A child may send only entries that originate in its current
+// subtree, in collections that replicate upward.
+func (s *Store) acceptsFrom(from identity.Site, e entry) bool {
+	_, err := identity.ParseSite(string(e.origin))
+	if err == nil &&
+		(from == s.cfg.Site ||
+			e.origin != s.cfg.Site && s.cfg.Tree.Carries(from, e.origin) && s.optionsOf(e.collection).ReplicateUp) {
+		return true
+	}
+	s.refuse(e.itemKey, "is not for "+from.String()+" to bring")
+	return false
+}
+
+func encodePage(list []entry, last uint64) []byte {
+	// cannot fail for fixed-size types
+	b, _ := binary.Append(nil, binary.BigEndian, pageHeader{last, uint16(len(list))})
+	for _, e := range list {
+		k := e.bytes()
+		b, _ = binary.Append(b, binary.BigEndian, entryHeader{
+			e.at, e.replicateUp, uint32(len(k)), uint32(len(e.compressed)),
+		})
+		b = append(append(b, k...), e.compressed...)
+	}
+	return b
+}
+
+var errOversize = errors.New("larger than any store sends")
+
+func readPage(r io.Reader) (list []entry, last uint64, err error) {
+	var page pageHeader
+	if err := binary.Read(r, binary.BigEndian, &page); err != nil {
+		return nil, 0, err
+	}
+	for size, decodedBytes := 0, 0; len(list) < int(page.Entries); {
+		var h entryHeader
+		if err := binary.Read(r, binary.BigEndian, &h); err != nil {
+			return nil, 0, err
+		}
+		// Reject an entry that follows a full page, or whose key or value is too long.
+		if len(list) == pageRows || size > pageBytes || decodedBytes > ValueMax || h.KeyLen > maxItemKeyBytes ||
+			int(h.ValueLen) > s2.MaxEncodedLen(ValueMax) {
+			return nil, 0, fmt.Errorf("entry %d of a page: %w", len(list)+1, errOversize)
+		}
+		b := make([]byte, h.KeyLen+h.ValueLen)
+		if _, err := io.ReadFull(r, b); err != nil {
+			return nil, 0, err
+		}
+		e := entry{itemKey: parseItemKey(b[:h.KeyLen]), at: h.At, replicateUp: h.ReplicateUp, compressed: b[h.KeyLen:]}
+		n, err := s2.DecodedLen(e.compressed)
+		if !e.isTombstone() && (err != nil || n > ValueMax) {
+			return nil, 0, fmt.Errorf("entry %d of a page, unpacked: %w", len(list)+1, errOversize)
+		}
+		list = append(list, e)
+		size = size + len(b)
+		decodedBytes = decodedBytes + n
+	}
+	return list, page.Last, nil
+}
